@@ -1,7 +1,7 @@
 // Command mutations proves the tests: it switches off one rule of the checker
 // at a time and requires that the test which guards the rule fails.
 //
-//	go run ./bench/mutations [-write] [-only REGEXP] [-part I/N] [-list]
+//	go run ./bench/mutations [-only REGEXP] [-part I/N] [-list]
 //
 // A mutation replaces one fragment of one source file, through go test's
 // -overlay flag, so the working tree is never touched. It counts as killed when
@@ -12,8 +12,7 @@
 // What it shows: that somebody looks at every rule of the table. What it does
 // not: that the table holds every rule.
 //
-// The table is docs/MUTATIONS.md too, which -write renews; without it a file
-// that differs fails the run.
+// -list prints the table: each rule, its file, and the test that guards it.
 package main
 
 import (
@@ -30,11 +29,7 @@ import (
 	"time"
 )
 
-// document is where the table is written down, below the module's root.
-const document = "docs/MUTATIONS.md"
-
 func main() {
-	write := flag.Bool("write", false, "renew "+document+" after the run")
 	only := flag.String("only", "", "run only the mutations whose rule, file or test this regular expression matches")
 	part := flag.String("part", "1/1", "run every Nth mutation only, from the I-th on: `I/N`")
 	list := flag.Bool("list", false, "print the table and run nothing")
@@ -50,7 +45,7 @@ func main() {
 	}
 	if err == nil {
 		r := &runner{root: root, out: os.Stdout, workers: max(1, *workers), timeout: 100 * time.Second}
-		err = run(ctx, r, ms, *only == "", *write, *list)
+		err = run(ctx, r, ms, *list)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "mutations:", err)
@@ -58,9 +53,8 @@ func main() {
 	}
 }
 
-// run does what the flags say; whole is false when only a part of the table
-// was chosen, which then says nothing about the document.
-func run(ctx context.Context, r *runner, ms []mutation, whole, write, list bool) error {
+// run lists the mutations or runs them.
+func run(ctx context.Context, r *runner, ms []mutation, list bool) error {
 	if list {
 		for _, m := range ms {
 			fmt.Fprintf(r.out, "%s\n\t%s, %s in %s\n", m.Name, m.File, m.Test, m.Package)
@@ -70,17 +64,7 @@ func run(ctx context.Context, r *runner, ms []mutation, whole, write, list bool)
 	if len(ms) == 0 {
 		return errors.New("no mutation matches")
 	}
-	err := r.all(ctx, ms)
-	path := filepath.Join(r.root, document)
-	switch text := markdown(mutations); {
-	case write && err == nil:
-		return os.WriteFile(path, []byte(text), 0o644)
-	case whole:
-		if old, readErr := os.ReadFile(path); readErr != nil || string(old) != text {
-			err = errors.Join(err, errors.New(document+" is not the table; renew it with: go run ./bench/mutations -write"))
-		}
-	}
-	return err
+	return r.all(ctx, ms)
 }
 
 // chosen returns the mutations that -only names.
@@ -146,29 +130,6 @@ func moduleRoot() (string, error) {
 		}
 		dir = up
 	}
-}
-
-// markdown writes the table of docs/MUTATIONS.md.
-func markdown(ms []mutation) string {
-	var b strings.Builder
-	fmt.Fprintf(&b, `# Rules and the tests that guard them
-
-Each row is a rule of the checker that `+"`go run ./bench/mutations`"+` switches off in
-turn, by changing one fragment of one file, and the test that must fail then.
-All %d are killed. The table is generated from bench/mutations by
-`+"`go run ./bench/mutations -write`"+`; do not edit it here.
-
-| rule | file | test |
-|---|---|---|
-`, len(ms))
-	for _, m := range ms {
-		pkg := strings.TrimPrefix(m.Package, "./")
-		if pkg == "." {
-			pkg = "the root"
-		}
-		fmt.Fprintf(&b, "| %s | %s | %s in %s |\n", strings.ReplaceAll(m.Name, "|", `\|`), m.File, m.Test, pkg)
-	}
-	return b.String()
 }
 
 // seconds writes a duration for a line of the run.

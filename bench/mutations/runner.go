@@ -27,6 +27,15 @@ type mutation struct {
 	Hang     bool     // without the rule the test never ends: that is a kill
 }
 
+// mutations is the whole table. Each table_*.go file adds its own rows.
+var mutations []mutation
+
+func add(tables ...[]mutation) {
+	for _, t := range tables {
+		mutations = append(mutations, t...)
+	}
+}
+
 // runner runs mutations.
 type runner struct {
 	root    string

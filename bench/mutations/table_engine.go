@@ -1,15 +1,5 @@
 package main
 
-// mutations is the table, in the order of docs/MUTATIONS.md.
-var mutations = concat(searchRules, inferRules, growRules, returnRules, orderRules, levelRules, modelRules, modelFileRules, historyRules, importRules, evidenceRules, viewRules, viewEvidenceRules, laggingRules, registerRules, staleRules, stalenessRules, hierarchyRules, pathRules, grownRules, setPathRules, manyRules, faultRules, storeRules, harnessRules, oracleRules, epaxosRules, raftStoreRules)
-
-func concat(tables ...[]mutation) (all []mutation) {
-	for _, t := range tables {
-		all = append(all, t...)
-	}
-	return all
-}
-
 // twin is a rule without which the engine and the twin disagree.
 func twin(name, file, from, to string) mutation {
 	return mutation{Name: name, File: file, Old: from, New: to, Package: "./consistency",
@@ -114,3 +104,5 @@ var searchRules = []mutation{
 	squeezed("A part without an answer is vacuous.", "engine/decide.go", `if !answered {`, `if false {`),
 	by("engine", "TestMalformedCircle", "A circle of session and real time is an error.", "engine/decide.go", `	if plain {`, `	if false {`),
 }
+
+func init() { add(searchRules) }

@@ -65,3 +65,5 @@ var epaxosRules = []mutation{
 	by("kvstores", "TestEpaxosJournal", "What a replica votes for survives a kill.", epaxosLogGo,
 		`	return e.journal.append(x)`, `	return e.journal.end(), nil`),
 }
+
+func init() { add(epaxosRules) }

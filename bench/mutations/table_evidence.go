@@ -44,3 +44,5 @@ var evidenceRules = []mutation{
 	by("engine/brute", "TestDecideIsTheDefinition", "The twin keeps order through operations that never happen.", "engine/brute/brute.go",
 		`case s.after[x]&(placed|bit) != 0:`, `case false:`),
 }
+
+func init() { add(evidenceRules) }

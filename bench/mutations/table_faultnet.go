@@ -119,3 +119,5 @@ var faultRules = []mutation{
 	by("faultnet", "TestEncodeRefuses", "A schedule that could not be read is not written.", "faultnet/encode.go",
 		`if err := s.Check(); err != nil {`, `if err := s.checkHeader(); err != nil {`),
 }
+
+func init() { add(faultRules) }

@@ -135,3 +135,5 @@ var harnessRules = []mutation{
 func lab(test, name, file, from, to string) mutation {
 	return by("harness", test, name, file, from, to)
 }
+
+func init() { add(harnessRules) }

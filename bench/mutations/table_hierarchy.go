@@ -50,3 +50,5 @@ func onKeys(test, name, file, from, to string) mutation {
 	m.Args = []string{"-locality.n=1000", "-locality.engine=0"}
 	return m
 }
+
+func init() { add(hierarchyRules) }

@@ -60,3 +60,5 @@ var historyRules = []mutation{
 	by("engine/history/importers", "TestLoadRefuses", "A completion completes what was invoked.", buildGo, `ev.f != "" && call.f != "" && ev.f != call.f`, `false`),
 	by("engine/history/importers", "TestLoadRefuses", "Strict refuses a process that goes on after info.", buildGo, `case b.opts.Strict:`, `case false:`),
 }
+
+func init() { add(historyRules) }

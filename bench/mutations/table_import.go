@@ -50,3 +50,5 @@ var importRules = []mutation{
 	reading("TestMalformedFilesAreRefusedWithLineAndReason", "An index stands once.", buildGo, `grows && ev.index > last, ev.index`, `grows && ev.index >= last, ev.index`),
 	reading("TestLoad", "A new name of a process is nobody else's.", buildGo, `for b.names[name] {`, `for false {`),
 }
+
+func init() { add(importRules) }

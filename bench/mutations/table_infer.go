@@ -76,3 +76,5 @@ var returnRules = []mutation{
 }
 
 const explainGo = "consistency/explain.go"
+
+func init() { add(inferRules, growRules, returnRules) }

@@ -77,3 +77,5 @@ var laggingRules = []mutation{
 			return y`, Package: "./consistency", Test: "TestViewsEqualTwin", Args: []string{"-breadth.n=20000"}},
 	{Name: "Weakly regular: the initial value is older than every write.", File: weakGo, Old: `		if over = w.between(initially, x); over < 0 {`, New: `		if over = -1; over < 0 {`, Package: "./consistency", Test: "TestViewsEqualTwin", Args: []string{"-breadth.n=20000"}},
 }
+
+func init() { add(laggingRules) }

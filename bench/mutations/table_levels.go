@@ -68,3 +68,5 @@ var levelRules = []mutation{
 	by("engine/spec", "TestWorse", "What is unknown outranks a pass.", "engine/spec/verdict.go", `Consistent: 1, Violation: 3, Unknown: 2`, `Consistent: 2, Violation: 3, Unknown: 1`),
 	by("engine/spec", "TestWorse", "A pass outranks what is vacuous.", "engine/spec/verdict.go", `Vacuous: 0}`, `Vacuous: 2}`),
 }
+
+func init() { add(levelRules) }

@@ -57,3 +57,5 @@ var modelRules = []mutation{
 	by("models", "TestRepeatedInputIsNoAnswerInForeignFormats", "Only foreign formats repeat the input for an answer.", bindGo,
 		`b.h.Format != "" && b.h.Format != "native"`, `true`),
 }
+
+func init() { add(modelRules) }

@@ -87,3 +87,5 @@ var modelFileRules = []mutation{
 	by("cmd/pinyon", "TestModelFiles", "A value of the wrong kind is the input's fault.", "cmd/pinyon/exit.go",
 		`, modelStopped(err):`, `:`),
 }
+
+func init() { add(modelFileRules) }

@@ -156,3 +156,5 @@ var oracleRules = []mutation{
 	by("oracles", "TestForgedHints", "No order is a pass where hints contradict each other.", "engine/verify/check.go",
 		`if c.contradicted(members) {`, `if false && c.contradicted(members) {`),
 }
+
+func init() { add(oracleRules) }

@@ -129,3 +129,5 @@ var orderRules = []mutation{
 	by("engine/order", "TestForms", "Between components of dependencies the graph decides.", formsGo,
 		`pairs = append(pairs, [2]int32{comp[a], comp[b]})`, `pairs = append(pairs, [2]int32{comp[b], comp[a]})`),
 }
+
+func init() { add(orderRules) }

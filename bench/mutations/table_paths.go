@@ -210,3 +210,5 @@ var pathRules = []mutation{
 	by("engine/paths", "TestLostTakesInCores", "A core holds the takes without an answer that can come first.", coreGo,
 		`		if v.Call[x] < last {`, `		if false {`),
 }
+
+func init() { add(grownRules, pathRules) }

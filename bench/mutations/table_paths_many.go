@@ -90,3 +90,5 @@ var manyRules = []mutation{
 	by("consistency", "TestManyKeysBeforeMerge", "A path over all keys comes before a merge of many operations.", partsGo,
 		`if c.view.N <= soonMerged {`, `if true {`),
 }
+
+func init() { add(manyRules) }

@@ -137,3 +137,5 @@ var setPathRules = []mutation{
 		`if kind := m.Kind[among]; c.v.Info[among] || kind != spec.MemberEnter && kind != spec.MemberLeave {`, `if false {`),
 	coreOf("A core holds whole blocks of a lock.", `if c.in[x] != c.in[ops[begin]] {`, `if false {`),
 }
+
+func init() { add(setPathRules) }

@@ -80,3 +80,5 @@ var raftStoreRules = []mutation{
 	logged("TestSkyrosFailover", "A write is durable at a supermajority, not at a majority.", skyrosGo,
 		`held < n.supermajority() {`, `held < n.config.Majority() {`),
 }
+
+func init() { add(raftStoreRules) }

@@ -89,3 +89,5 @@ var registerRules = []mutation{
 		`w.hard.clocks[0].Out[y] >= w.hard.clocks[0].In[over]`, `w.hard.clocks[0].Out[y] > w.hard.clocks[0].In[over]`),
 	registered("An unanswered operation in a core has somebody who read from it.", registerGo, `if r.because != nil {`, `if false {`),
 }
+
+func init() { add(registerRules) }

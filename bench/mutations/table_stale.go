@@ -36,3 +36,5 @@ var staleRules = []mutation{
 	{Name: "Reads of bounded-staleness:k=2 may see the last but one version.", File: "engine/spec/validity.go", Old: `		if k == 1 {`, New: `		if k <= 2 {`,
 		Package: "./consistency", Test: "TestEngineEqualsTwin", Args: []string{"-fuzz.n=20000"}},
 }
+
+func init() { add(staleRules) }

@@ -54,3 +54,5 @@ var stalenessRules = []mutation{
 func ages(name, from, to string) mutation {
 	return by("consistency", "TestAgesEqualTwin", name, readAgesGo, from, to)
 }
+
+func init() { add(stalenessRules) }

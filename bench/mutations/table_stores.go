@@ -96,3 +96,5 @@ var storeRules = []mutation{
 	by("kvstores", "TestZabDropsWhatIsOld", "What was dropped from the log is in the state that is read back.", zabGo, `	n, ok := z.find(max(z.restored, z.base))`, `	n, ok := z.find(z.base)`),
 	by("kvstores", "TestZabServesTheMajority", "A leader commits what a majority has.", zabLeadGo, `have[len(have)-z.Majority()]`, `have[len(have)-1]`),
 }
+
+func init() { add(storeRules) }

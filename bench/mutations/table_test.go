@@ -1,13 +1,8 @@
 package main
 
-import (
-	"os"
-	"path/filepath"
-	"testing"
-)
+import "testing"
 
-// TestTableStands: every fragment stands once in its file, no rule has two rows,
-// and the document is the table.
+// TestTableStands: every fragment occurs once in its file, and no rule has two rows.
 func TestTableStands(t *testing.T) {
 	root, err := moduleRoot()
 	if err != nil {
@@ -22,12 +17,5 @@ func TestTableStands(t *testing.T) {
 			t.Errorf("%s: two rows have this name", m.Name)
 		}
 		seen[m.Name] = true
-	}
-	text, err := os.ReadFile(filepath.Join(root, document))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if string(text) != markdown(mutations) {
-		t.Errorf("%s is not the table; renew it with: go run ./bench/mutations -write -only RULE", document)
 	}
 }

@@ -127,3 +127,5 @@ var viewEvidenceRules = []mutation{
 	weakly("TestUnusableModels", "A compare-and-set whose answer was not recorded is no register's.", readsFromGo,
 		`if !v.Info[x] && r.demand[x] >= 0 && tokens.Demand(x) < 0 {`, `if false {`),
 }
+
+func init() { add(viewEvidenceRules) }

@@ -62,3 +62,5 @@ var viewRules = []mutation{
 	by("consistency", "TestHierarchy", "The ladder concludes only what random histories bear out.", "consistency/ladder.go",
 		`	{"sequential", "pram"}, //`, `	{"causal-memory", "pram"}, //`),
 }
+
+func init() { add(viewRules) }
