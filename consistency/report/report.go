@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"pinyon/consistency"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
 
@@ -29,6 +31,14 @@ type Input struct {
 	Notices      []string            // what a reader must know, beside the verdict's own
 	Ladder       *consistency.Ladder // every level's verdict, where asked for
 	Repeat       string              // the command that repeats the check, without a key; "": none
+
+	// Raw is the history as it was checked, with its notes and failed operations.
+	// It is nil for a typed history.
+	Raw *history.Raw
+	// CheckedLevel and CheckedOracles are what Level and Oracles name. Without
+	// them an explanation cannot reduce a violation to its core.
+	CheckedLevel   consistency.Level
+	CheckedOracles []order.Oracle
 
 	// Err is why there is no verdict; Subject and Verdict are then nil.
 	Err     error

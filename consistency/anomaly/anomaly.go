@@ -1,0 +1,110 @@
+// Package anomaly explains a violation. It finds the few operations that
+// contradict each other, names what went wrong, and says why in plain sentences.
+// The terminal, JSON, JUnit and the page are all written from one Anomaly.
+//
+// An explanation never changes a verdict. Its work is bounded by counts, not by
+// time, so the same history gives the same explanation.
+package anomaly
+
+// MaxOps is the most operations that an Anomaly shows.
+const MaxOps = 12
+
+// Anomaly explains one violation.
+type Anomaly struct {
+	Name Name `json:"name"`
+	// Title is Name with its measure, if any: "stale read, 1 version behind".
+	Title string `json:"title"`
+	// Key is the key of the core; "" if it spans keys or has none.
+	Key string `json:"key"`
+	// Ops are the operations of the core, in the order of the reasons.
+	Ops []Op `json:"operations"`
+	// Links are the reasons why one of Ops comes before another.
+	Links []Link `json:"links"`
+	// Context prepares the Conclusion, which is the one sentence to read.
+	Context    []string `json:"context"`
+	Conclusion string   `json:"conclusion"`
+	// Advice points at a likely fault of the recording: "--numeric equal ...".
+	Advice []string `json:"advice,omitempty"`
+	// Size is the number of operations that the violation needs. If that is more
+	// than len(Ops), Omitted says what the others are and why they are needed.
+	Size    int    `json:"size"`
+	Omitted string `json:"omitted,omitempty"`
+	// Faults were in force while the core ran.
+	Faults []Fault `json:"faults"`
+	// Stale measures a stale read; nil for other anomalies.
+	Stale *Stale `json:"stale,omitempty"`
+	// Needs are the Size operations, as ascending indexes into the history. They
+	// are a violation by themselves.
+	Needs []int32 `json:"-"`
+
+	_ struct{}
+}
+
+// Name is the usual name of an anomaly.
+type Name string
+
+// Op is one operation of a core.
+type Op struct {
+	At      int32  `json:"-"` // index into the history
+	ID      int64  `json:"id"`
+	Index   *int64 `json:"index,omitempty"` // what an imported file calls it
+	Line    int32  `json:"line,omitempty"`  // of its call
+	Process string `json:"process"`
+	Node    string `json:"node,omitempty"`
+	Key     string `json:"key"`
+	Text    string `json:"text"`    // "get = 3"
+	Outcome string `json:"outcome"` // "ok", "pending" or "failed"
+	// Invoke and Return are nanoseconds as recorded, or event positions in a history
+	// without times. Return is nil for a pending operation.
+	Invoke int64  `json:"invoke"`
+	Return *int64 `json:"return"`
+	// From and To place it on the axis to draw: Invoke and Return if Timed, else
+	// event positions. To is history.Never for a pending operation.
+	From, To int64 `json:"-"`
+	// Timed is false if times are missing, or disagree with the order of the lines.
+	Timed   bool   `json:"-"`
+	Hints   []Hint `json:"hints,omitempty"`
+	Culprit bool   `json:"culprit,omitempty"` // its result is the impossible one
+
+	_ struct{}
+}
+
+// Hint is a hint that the store returned.
+type Hint struct {
+	Name  string `json:"name"`
+	Value string `json:"value"`
+}
+
+// Source says where a Link comes from.
+type Source string
+
+// The sources of order.
+const (
+	RealTime Source = "real time"
+	Session  Source = "session"
+	Hinted   Source = "hint"
+	Value    Source = "value"
+)
+
+// Link says that Ops[From] must come before Ops[To].
+type Link struct {
+	From   int    `json:"from"`
+	To     int    `json:"to"`
+	Source Source `json:"source"`
+	Why    string `json:"why"` // a label: "called 78 us after it returned"
+	Short  string `json:"-"`   // a label for where Why does not fit: "78 us later"
+	// Closes marks the link that leads back and makes the contradiction.
+	Closes bool `json:"closes,omitempty"`
+
+	_ struct{}
+}
+
+// Stale says how stale a read was, at the least.
+type Stale struct {
+	Versions int `json:"versions"` // writes that had certainly replaced its value
+	// Late is how long its value had been replaced when it was called, in
+	// nanoseconds; 0 if times do not show it.
+	Late int64 `json:"late_ns"`
+
+	_ struct{}
+}
