@@ -30,7 +30,7 @@ var importRules = []mutation{
 	reading("TestTwoFormatsThatFitAreAQuestion", "Two formats that fit are a question.", detectGo, `	case 1:
 		return fit[0]`, `	case 1, 2:
 		return fit[0]`),
-	reading("TestTwoFormatsThatFitAreAQuestion", "An etcd log with a mistake is no log of another store.", detectGo, `case t.fit > 0 && t.alike == t.ops:`, `case false:`),
+	reading("TestTwoFormatsThatFitAreAQuestion", "An etcd log with a mistake is no log of another store.", detectGo, `case t.fitClients > 0 && t.alike == t.ops:`, `case false:`),
 	reading("TestTwoFormatsThatFitAreAQuestion", "An operation that etcd lacks makes a log of another store.", detectGo,
 		`if !client || l.f == ":read" || l.f == ":write" || l.f == ":cas" {`, `if client || !client {`),
 	reading("TestTwoFormatsThatFitAreAQuestion", "A key-value log has no other fields.", detectGo, `		default:
