@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -80,7 +81,8 @@ func EraseOperations[S, In, Out any](h *history.About, v *history.View, from Ope
 			return nil, err
 		}
 	}
-	s.Text = func(i int32) string { return e.text(i) }
+	s.Text = func(i int32) string { return e.text(i, true) }
+	s.CallText = func(i int32) string { return strings.TrimSuffix(e.text(i, false), NoResult) }
 	if m.ReadOnly != nil {
 		s.Asks = func(i int32) bool {
 			in, _ := e.at(i, new(lent[In, Out]))
@@ -114,8 +116,11 @@ type erased[S, In, Out any] struct {
 	place   []int32       // index in the history -> position in the whole View
 }
 
-func (e *erased[S, In, Out]) text(i int32) string {
+func (e *erased[S, In, Out]) text(i int32, withOutput bool) string {
 	in, out := e.at(i, new(lent[In, Out]))
+	if !withOutput {
+		out = nil
+	}
 	if e.model.Text != nil {
 		return e.model.Text(*in, out)
 	}

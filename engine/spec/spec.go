@@ -84,6 +84,10 @@ type Model[S, In, Out any] struct {
 	// Text writes an operation for people, Describe a state; nil: by %v.
 	Text     func(in In, out *Out) string
 	Describe func(s S) string
+	// Why says in one short clause why in cannot return *out in s, such as
+	// "account 3 holds only 5"; "" if it has nothing to add. It is called only for
+	// steps that were refused. nil: what Apply returns is reported.
+	Why func(s S, in In, out *Out) string
 
 	_ struct{}
 }
@@ -185,6 +189,8 @@ type Subject struct {
 	// Asks reports whether operation i is read-only whatever its answer; nil:
 	// the model cannot tell.
 	Asks func(i int32) bool
+	// CallText is Text without the output.
+	CallText func(i int32) string
 	// Text writes operation i of the View (its input and output).
 	Text   func(i int32) string
 	ID     func(i int32) int64

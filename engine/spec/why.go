@@ -1,0 +1,70 @@
+package spec
+
+import (
+	"fmt"
+
+	"pinyon/engine/history"
+)
+
+// NoResult is what a model's Text may append to an operation whose output is
+// not known. Subject.CallText leaves it out.
+const NoResult = " (no answer)"
+
+// Explainer is implemented by a Machine that can say why it refuses a step.
+type Explainer interface {
+	// Why is called only where op is illegal in state; "": it cannot say.
+	Why(state, op int32) string
+}
+
+// WhyRefused says in one clause why op is illegal in state, such as "it should
+// have returned 3". It returns "" if op is legal there or m cannot say. m is a
+// Machine that Subject.Machine returned, or Deterministic of one.
+func WhyRefused(m Machine, state, op int32) string {
+	e, ok := m.(Explainer)
+	if !ok || legal(m, state, op) {
+		return ""
+	}
+	return e.Why(state, op)
+}
+
+func legal(m Machine, state, op int32) bool {
+	if nd, ok := m.(Nondeterministic); ok {
+		return len(nd.Steps(state, op)) > 0
+	}
+	_, ok := m.Step(state, op)
+	return ok
+}
+
+// Why implements Explainer.
+func (t *typed[S, In, Out]) Why(state, op int32) string {
+	defer t.blame(op)
+	s := t.states.State(state)
+	in, out := t.call(op)
+	if t.model.Why != nil {
+		return t.model.Why(s, *in, out)
+	}
+	if t.model.Apply == nil || out == nil {
+		return ""
+	}
+	_, want, ok := t.model.Apply(s, *in)
+	v, recorded := any(want).(history.Value)
+	switch {
+	case !ok, recorded && v == history.Absent:
+		return ""
+	case recorded:
+		return "it should have returned " + v.Label()
+	}
+	return fmt.Sprintf("it should have returned %+v", want)
+}
+
+// Why implements Explainer where all possible states give the same reason.
+func (s *sets) Why(state, op int32) (why string) {
+	for i, n := range s.members[state] {
+		w := WhyRefused(s.base, n, op)
+		if i > 0 && w != why {
+			return ""
+		}
+		why = w
+	}
+	return why
+}
