@@ -45,10 +45,11 @@ var imports = []struct {
 	{"consistency", []string{"engine", "engine/brute", "engine/history", "engine/history/strictyaml", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "engine/views", "oracles/rule"}},
 	{"consistency/anomaly", []string{"consistency", "engine/history", "engine/order", "engine/spec"}},
 	{"consistency/report", []string{"consistency", "consistency/anomaly", "engine/history", "engine/order", "engine/spec"}},
+	{".", []string{"consistency", "consistency/report", "engine/brute", "engine/history", "engine/history/importers", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "engine/views", "models", "oracles"}},
 	{"bench/gen", []string{"engine/history"}},
 	{"kvstores", nil},
-	{"harness", []string{"consistency", "engine/history", "engine/history/importers", "engine/order", "engine/spec", "faultnet", "kvstores", "models", "oracles"}},
-	{"cmd/pinyon", []string{"bench/gen", "consistency", "consistency/report", "engine/brute", "engine/history", "engine/history/importers", "engine/history/strictyaml", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "engine/views", "faultnet", "harness", "kvstores", "models", "oracles"}},
+	{"harness", []string{".", "consistency", "engine/history", "engine/spec", "faultnet", "kvstores"}},
+	{"cmd/pinyon", []string{".", "bench/gen", "consistency", "consistency/report", "engine/history", "engine/history/importers", "engine/history/strictyaml", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "faultnet", "harness", "kvstores", "models", "oracles"}},
 	{"bench/mutations", nil},
 	{"bench/phenomena", nil},
 }
@@ -135,7 +136,7 @@ func goFiles(t *testing.T, fset *token.FileSet) []source {
 			return err
 		}
 		slash := filepath.ToSlash(path)
-		pkg := slash[:max(0, strings.LastIndexByte(slash, '/'))]
+		pkg := filepath.ToSlash(filepath.Dir(path))
 		files = append(files, source{slash, pkg, strings.HasSuffix(name, "_test.go"), text, f})
 		return nil
 	})
@@ -163,6 +164,9 @@ func lintImports(t *testing.T, files []source) {
 		for _, spec := range f.file.Imports {
 			path, _ := strconv.Unquote(spec.Path.Value)
 			own, isOwn := strings.CutPrefix(path, "pinyon/")
+			if path == "pinyon" {
+				own, isOwn = ".", true
+			}
 			first, _, _ := strings.Cut(path, "/")
 			switch {
 			case isOwn && !slices.Contains(imports[row].may, own):

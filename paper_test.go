@@ -4,9 +4,11 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"testing"
 
+	"pinyon"
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
@@ -18,7 +20,7 @@ import (
 
 // paperCases are the figures of the Pine paper (arXiv 2608.17388) with the
 // verdicts that they illustrate. A file is named after the sentence that it
-// proves; an oracle is a file of testdata/oracles-paper, or "dependencies".
+// proves; an oracle is a file of testdata/paper, or "dependencies".
 var paperCases = []struct {
 	file, level, oracle string
 	want                spec.Kind
@@ -75,6 +77,20 @@ func TestPaperFigures(t *testing.T) {
 	}
 }
 
+// With no options, each figure gives the verdict that its name states.
+func TestPaperFiguresClaimTheirVerdicts(t *testing.T) {
+	allowed := regexp.MustCompile(`may-return|is-sequential|-agree`)
+	for _, path := range glob(t, "testdata/paper/*.jsonl") {
+		want := pinyon.Violation
+		if allowed.MatchString(path) {
+			want = pinyon.Consistent
+		}
+		if r, _ := pinyon.CheckFile(t.Context(), path, pinyon.Options{}); r.Kind != want {
+			t.Errorf("%s: want %v, got\n%v", path, want, r)
+		}
+	}
+}
+
 // Figure 3 is why hints are more than better clocks: two ordered pairs with
 // nothing between them are no interval order (Fishburn, 1970), so no choice of
 // invoke and return times says the same as the two streams.
@@ -120,7 +136,7 @@ func paperOracle(t *testing.T, name string) []order.Oracle {
 	case "dependencies":
 		return []order.Oracle{{Name: name, Order: dependencies}}
 	}
-	return []order.Oracle{loadOracle(t, filepath.Join("testdata/oracles-paper", name))}
+	return []order.Oracle{loadOracle(t, filepath.Join("testdata/paper", name))}
 }
 
 // dependencies is EPaxos' execution order: b depends on a when a's slot is at

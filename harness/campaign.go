@@ -45,7 +45,7 @@ func (c Case) Name() string {
 	}
 	parts = append(parts, c.Faults)
 	if c.Level != "" {
-		parts = append(parts, strings.NewReplacer(":", "-", "=", "").Replace(c.Level))
+		parts = append(parts, strings.NewReplacer(":", "-", "=", "").Replace(filepath.Base(c.Level)))
 	}
 	for _, n := range []struct {
 		what string
@@ -101,6 +101,9 @@ type Campaign struct {
 // Run runs the cases that have no result yet and returns the results of all,
 // in the order of cases. When ctx ends, what has not begun is left out.
 func (c *Campaign) Run(ctx context.Context, cases []Case) ([]CaseResult, error) {
+	if err := distinctLevels(cases); err != nil {
+		return nil, err
+	}
 	done, err := c.earlier()
 	if err != nil {
 		return nil, err
@@ -144,6 +147,19 @@ func (c *Campaign) Run(ctx context.Context, cases []Case) ([]CaseResult, error) 
 		}
 	}
 	return list, failure
+}
+
+// distinctLevels rejects cases that would share a folder and a result because
+// their level files have the same base name.
+func distinctLevels(cases []Case) error {
+	levels := map[string]string{}
+	for _, k := range cases {
+		if other, ok := levels[k.Name()]; ok && other != k.Level {
+			return fmt.Errorf("levels %s and %s give two runs the name %s; rename one file", other, k.Level, k.Name())
+		}
+		levels[k.Name()] = k.Level
+	}
+	return nil
 }
 
 // earlier are the results that an interrupted campaign left, by name. A last

@@ -2,17 +2,12 @@ package harness
 
 import (
 	"context"
-	"fmt"
-	"slices"
 	"time"
 
+	"pinyon"
 	"pinyon/consistency"
 	"pinyon/engine/history"
-	"pinyon/engine/history/importers"
-	"pinyon/engine/order"
 	"pinyon/engine/spec"
-	"pinyon/models"
-	"pinyon/oracles"
 )
 
 // Checker holds recorded histories to a level.
@@ -27,65 +22,21 @@ type Checker struct {
 // Check decides whether the history in the file was possible. An error means
 // that there is no verdict.
 func (c Checker) Check(ctx context.Context, path string) (*spec.Verdict, *spec.Subject, error) {
-	h, _, err := importers.Load(path, importers.Options{Format: "native", Context: ctx})
-	if err != nil {
-		return nil, nil, err
-	}
-	return c.check(ctx, h)
+	r, err := pinyon.CheckFile(ctx, path, c.options())
+	return r.Report.Verdict, r.Report.Subject, err
 }
 
 func (c Checker) check(ctx context.Context, h *history.Raw) (*spec.Verdict, *spec.Subject, error) {
-	if err := history.Validate(h); err != nil {
-		return nil, nil, err
-	}
-	subject, err := bind(h)
-	if err != nil {
-		return nil, nil, err
-	}
-	level, list, err := c.level(h)
-	if err != nil {
-		return nil, nil, err
-	}
-	v, err := consistency.CheckSubject(ctx, subject, level, consistency.Options{Oracles: list, Timeout: c.Budget, Workers: c.Workers})
-	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", h.Path, err)
-	}
-	return v, subject, nil
+	r, err := pinyon.CheckRaw(ctx, h, c.options())
+	return r.Report.Verdict, r.Report.Subject, err
 }
 
-func bind(h *history.Raw) (*spec.Subject, error) {
-	entry, err := models.Lookup(h.Header.Model)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", h.Path, err)
+func (c Checker) options() pinyon.Options {
+	o := pinyon.Options{Level: c.Level, Oracles: c.Oracles, Budget: c.Budget, Workers: max(0, c.Workers)}
+	if c.Oracles != nil && len(c.Oracles) == 0 {
+		o.Oracles = []string{"none"}
 	}
-	return entry.Bind(h, models.Options{Initial: h.Header.Initial, NilRead: h.Header.NilRead})
-}
-
-// level is the one in force, with its oracles.
-func (c Checker) level(h *history.Raw) (consistency.Level, []order.Oracle, error) {
-	name, names := h.Header.Level, h.Header.Oracles
-	if c.Level != "" {
-		name = c.Level
-	}
-	if name == "" {
-		name = "linearizable"
-	}
-	if c.Oracles != nil {
-		names = c.Oracles
-	}
-	level, err := consistency.LookupLevel(name)
-	if err != nil {
-		return level, nil, fmt.Errorf("%s: %w", h.Path, err)
-	}
-	var list []order.Oracle
-	for _, n := range slices.DeleteFunc(slices.Clone(names), func(n string) bool { return n == "none" }) {
-		o, err := oracles.Lookup(n)
-		if err != nil {
-			return level, nil, fmt.Errorf("%s: %w", h.Path, err)
-		}
-		list = append(list, o)
-	}
-	return level, list, nil
+	return o
 }
 
 // strongest are the strongest levels of the ladder that the history keeps.

@@ -48,6 +48,7 @@ type Config struct {
 	Faults   string             // a profile of faultnet; "": none
 	Schedule *faultnet.Schedule // what to replay instead
 
+	Model   string   // a name or a YAML file, which is copied into Dir; "": the claimed one
 	Level   string   // the level to hold it to; "": the claimed one
 	Oracles []string // likewise; nil: the claimed ones
 
@@ -173,6 +174,9 @@ func Record(ctx context.Context, c Config) (sum *Summary, err error) {
 	if err := c.defaults(); err != nil {
 		return nil, err
 	}
+	if err := c.keepFiles(); err != nil {
+		return nil, err
+	}
 	topo := Topology(c.Nodes, c.Clients)
 	plan, err := c.schedule(topo)
 	if err != nil {
@@ -259,7 +263,7 @@ var errDone = errors.New("the load is done")
 // header is the history's.
 func (c *Config) header(t faultnet.Topology, granularity int64) *history.Header {
 	claim := c.Target.Claim()
-	h := &history.Header{Model: claim.Model, Level: claim.Level, Oracles: claim.Oracles, Initial: claim.Initial, NilRead: claim.NilRead,
+	h := &history.Header{Model: cmp.Or(c.Model, claim.Model), Level: claim.Level, Oracles: claim.Oracles, Initial: claim.Initial, NilRead: claim.NilRead,
 		ClockError: history.ClockError{All: granularity}, Nodes: t.Nodes, Seed: history.Int(int64(c.Seed)),
 		Source: "pinyon run: " + claim.Name, Started: time.Now().UTC().Format(time.RFC3339)}
 	if c.Level != "" {

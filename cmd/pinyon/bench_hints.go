@@ -201,19 +201,15 @@ func exactCopy(to, from string) error {
 	return errors.Join(history.WriteNative(out, h), out.Close())
 }
 
-// oracles are those of a job, by name.
-func (j *benchJob) oracles() (list []order.Oracle, err error) {
-	for _, name := range j.Oracles {
-		o, err := findOracle(name)
-		if err != nil {
-			return nil, err
-		}
+// oracles returns the job's oracles as it measures them.
+func (j *benchJob) oracles(resolved []order.Oracle) (list []order.Oracle) {
+	for _, o := range resolved {
 		if j.NoSoft {
 			o = withoutSoft(o)
 		}
 		list = append(list, o)
 	}
-	return list, nil
+	return list
 }
 
 // withoutSoft is an oracle whose soft order is left out.
@@ -232,11 +228,7 @@ func withoutSoft(o order.Oracle) order.Oracle {
 // than each that comes after it, and begins no earlier than each that comes
 // before it. That keeps what the oracles order apart where it can, but two
 // operations whose times still overlap lose their order.
-func modify(h *history.Raw, list []order.Oracle) error {
-	e, err := models.Lookup(h.Header.Model)
-	if err != nil {
-		return err
-	}
+func modify(h *history.Raw, e models.Entry, list []order.Oracle) error {
 	s, err := e.Bind(h, models.Options{Initial: h.Header.Initial, NilRead: h.Header.NilRead})
 	if err != nil {
 		return err

@@ -10,8 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/spf13/cobra"
-
+	"pinyon"
 	"pinyon/bench/gen"
 	"pinyon/consistency"
 	"pinyon/engine/history"
@@ -60,21 +59,21 @@ func (a *app) benchOne(ctx context.Context, text string) error {
 	if err != nil {
 		return err
 	}
-	level, err := consistency.LookupLevel(firstOf(job.Level, h.Header.Level, "linearizable"))
+	d, err := pinyon.Options{Level: job.Level, Oracles: append([]string{"none"}, job.Oracles...)}.Resolve(&h.About)
 	if err != nil {
-		return usagef("%v", err)
-	}
-	opts := consistency.Options{Engine: job.Engine, Timeout: job.Budget, MaxStates: job.MaxStates, Mute: !job.Explain}
-	if opts.Oracles, err = job.oracles(); err != nil {
 		return err
 	}
+	if d.Model.Bind == nil {
+		return usagef("%s: the history names no model", job.File)
+	}
+	opts := consistency.Options{Oracles: job.oracles(d.Oracles), Engine: job.Engine, Timeout: job.Budget, MaxStates: job.MaxStates, Mute: !job.Explain}
 	if job.Modified {
-		if err := modify(h, opts.Oracles); err != nil {
+		if err := modify(h, d.Model, opts.Oracles); err != nil {
 			return err
 		}
 		opts.Oracles = nil
 	}
-	check := benchCheck(h)
+	check := benchCheck(h, d.Model)
 	if job.Opaque {
 		typed := opaqueHistory(h)
 		check = func(ctx context.Context, level consistency.Level, o consistency.Options) (*spec.Verdict, error) {
@@ -86,7 +85,7 @@ func (a *app) benchOne(ctx context.Context, text string) error {
 	debug.FreeOSMemory()
 	m := measure{Ops: h.Len(), BaseMB: resetPeak()}
 	cpu, start := processTime(), time.Now()
-	v, err := check(ctx, level, opts)
+	v, err := check(ctx, d.Level, opts)
 	m.CPU, m.Wall = (processTime() - cpu).Seconds(), time.Since(start).Seconds()
 	m.PeakMB = residentPeak()
 	if err != nil {
@@ -114,27 +113,17 @@ func (a *app) benchHistory(job *benchJob) (*history.Raw, error) {
 	if job.File == "" {
 		return job.Shape.History()
 	}
-	f := &readFlags{}
-	f.add(&cobra.Command{}) // for the defaults
-	l, err := a.load(job.File, f)
-	if err != nil {
-		return nil, err
-	}
-	l.raw.Header.Model = firstOf(l.raw.Header.Model, modelOfFormat[l.report.Format])
-	return l.raw, nil
+	h, _, err := pinyon.ReadFile(a.ctx, job.File, pinyon.Options{})
+	return h, err
 }
 
 // benchCheck decides from operations in memory, which for a model of Pinyon's own
 // are recorded values: validation and decoding into the model's types are part
 // of it.
-func benchCheck(h *history.Raw) func(context.Context, consistency.Level, consistency.Options) (*spec.Verdict, error) {
+func benchCheck(h *history.Raw, e models.Entry) func(context.Context, consistency.Level, consistency.Options) (*spec.Verdict, error) {
 	return func(ctx context.Context, level consistency.Level, o consistency.Options) (*spec.Verdict, error) {
 		if err := history.Validate(h); err != nil {
 			return nil, err
-		}
-		e, err := models.Lookup(h.Header.Model)
-		if err != nil {
-			return nil, usagef("%v", err)
 		}
 		s, err := e.Bind(h, models.Options{Initial: h.Header.Initial, NilRead: h.Header.NilRead})
 		if err != nil {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"runtime"
@@ -216,7 +217,7 @@ func benchCSV(rows []benchRow) string {
 			shape = fmt.Sprintf("%d,%d,%g,%d,%d,%g,%v", s.Clients, r.ours[0].Ops, s.Reads, s.Values, s.Keys, s.Crash, s.Impossible())
 		}
 		fmt.Fprintf(&b, "%s,%s,%s,%s,%s,%s,%d,%s,%s,%.0f,%s,%d,%s,%s\n", r.suite, csvText(r.name), model,
-			firstOf(r.job.Level, "linearizable"), firstOf(r.job.Engine, "auto"), shape, len(r.ours), verdictOf(r.ours), csvText(engineOf(r.ours)),
+			cmp.Or(r.job.Level, "linearizable"), cmp.Or(r.job.Engine, "auto"), shape, len(r.ours), verdictOf(r.ours), csvText(engineOf(r.ours)),
 			median(r.ours, func(m *measure) float64 { return float64(m.States) }), costs(r.ours), len(r.theirs), verdictOf(r.theirs), costs(r.theirs))
 	}
 	return b.String()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 )
@@ -47,19 +48,12 @@ Where that name ends in .gz, the file is packed by gzip.`,
 }
 
 func (a *app) convert(ctx context.Context, f *readFlags, path, to, out string) error {
-	l, err := a.loadUntil(ctx, path, f)
+	h, imported, err := pinyon.ReadFile(ctx, path, f.options)
 	if err != nil {
 		return err
 	}
-	for _, line := range l.report.Lines() {
+	for _, line := range imported.Lines() {
 		a.say("%s", line)
-	}
-	h := l.raw
-	if err := l.nameModel(f); err != nil {
-		return err
-	}
-	if h.Header.Ties == history.TiesPrecede {
-		h.Header.HasTies = true
 	}
 	if h.Len() == 0 {
 		h.Order = history.ByTime // there are no lines to keep in order

@@ -1,15 +1,14 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
 
-	"pinyon/consistency"
+	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
-	"pinyon/engine/views"
-	"pinyon/oracles"
 )
 
 // The exit statuses. Those from 64 on are sysexits.h's.
@@ -50,6 +49,14 @@ func malformedf(format string, args ...any) error {
 	return &status{exitMalformed, fmt.Errorf(format, args...)}
 }
 
+// missingFile is the error of a file that cannot be opened.
+func missingFile(err error) error {
+	if path, ok := errors.AsType[*fs.PathError](err); ok {
+		err = fmt.Errorf("%s: %w", path.Path, path.Err)
+	}
+	return &status{exitNoInput, err}
+}
+
 // codeOf classifies an error.
 func codeOf(err error) int {
 	var s *status
@@ -60,12 +67,14 @@ func codeOf(err error) int {
 		return exitConsistent
 	case errors.As(err, &s):
 		return s.code
-	case errors.As(err, &malformed), errors.Is(err, oracles.ErrOwn), modelStopped(err):
-		return exitMalformed
-	case errors.Is(err, spec.ErrCannotTell), errors.Is(err, consistency.ErrOptions), errors.Is(err, views.ErrModel):
+	case errors.Is(err, pinyon.ErrOptions):
 		return exitUsage
-	case errors.As(err, &path):
+	case errors.Is(err, pinyon.ErrMalformed), errors.As(err, &malformed):
+		return exitMalformed
+	case errors.Is(err, pinyon.ErrUnreadable), errors.As(err, &path):
 		return exitNoInput
+	case errors.Is(err, context.Canceled):
+		return exitUnknown
 	}
 	return exitFailure
 }

@@ -1,35 +1,32 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"math"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
-	"pinyon/models"
 )
 
 // readFlags say how to read a history; check, verify and convert share them.
 // An empty string leaves a matter to the header, the format and the model, in
 // this order.
 type readFlags struct {
-	model, format, init  string
-	mapping              string
-	keyed, numeric       *choice
-	nilRead, ties        *choice
-	order, failCas       *choice
-	clockError           string
-	strict               bool
-	initial              history.Value // of init
-	clock                time.Duration // of clockError
-	hasInit, hasClockErr bool
-	entry                *models.Entry // of a model that is a file, or stands in a proof
+	model, format, init string
+	mapping             string
+	keyed, numeric      *choice
+	nilRead, ties       *choice
+	order, failCas      *choice
+	clockError          string
+	strict              bool
+	options             pinyon.Options // the result of parse
 }
 
 func (f *readFlags) add(cmd *cobra.Command) {
@@ -48,45 +45,33 @@ func (f *readFlags) add(cmd *cobra.Command) {
 	fs.BoolVar(&f.strict, "strict", false, "refuse a process that goes on after an operation without an answer")
 }
 
-// parse reads the values that are not plain words, and refuses names that do
-// not exist.
-func (f *readFlags) parse(cmd *cobra.Command) error {
-	var err error
-	if f.hasInit = cmd.Flags().Changed("init"); f.hasInit {
-		if f.initial, err = history.ParseValue(f.init); err != nil {
-			return usagef("--init %q is not JSON: %v (a string needs its quotes: --init '\"a\"')", f.init, err)
+// parse turns the flags into options.
+func (f *readFlags) parse(cmd *cobra.Command) (err error) {
+	o := &f.options
+	*o = pinyon.Options{
+		Model: f.model, Format: f.format, Map: f.mapping, Keyed: f.keyed.value, Order: f.order.value, Strict: f.strict,
+		Stdin: cmd.InOrStdin(), NilRead: f.nilRead.value, FailCas: f.failCas.value, Ties: f.ties.value,
+	}
+	if f.numeric.value == "equal" { // the default must not override a proof's rule
+		o.Numeric = f.numeric.value
+	}
+	if cmd.Flags().Changed("init") {
+		if o.Init, err = history.ParseValue(f.init); err != nil {
+			return usagef("--init %q is not JSON: %v (quote strings: --init '\"a\"')", f.init, err)
 		}
 	}
-	if f.hasClockErr = cmd.Flags().Changed("clock-error"); f.hasClockErr {
-		f.clock, err = time.ParseDuration(f.clockError)
-		if err != nil || f.clock < 0 {
+	if cmd.Flags().Changed("clock-error") {
+		d, err := time.ParseDuration(f.clockError)
+		if err != nil || d < 0 {
 			return usagef("--clock-error %q: expected a duration such as 5ms", f.clockError)
 		}
-	}
-	if f.model != "" {
-		_, analysis := models.LookupAnalysis(f.model)
-		e, err := findModel(f.model)
-		if err != nil && analysis != nil {
-			return err
-		}
-		if e.Text != "" {
-			f.entry = &e
-		}
-	}
-	if f.mapping != "" {
-		if _, err := importers.ParseMapping(f.mapping); err != nil {
-			return usagef("--map: %v", err)
-		}
-		if f.format != "" && f.format != "table" {
-			return usagef("--map reads the format table, not %s", f.format)
-		}
-	}
-	names := formatNames()
-	if f.format != "" && !slices.Contains(names, f.format) {
-		return usagef("--format: unknown format %q%s", f.format, didYouMean(f.format, names, "there are "+strings.Join(names, ", ")))
+		o.ClockError = &d
 	}
 	return nil
 }
+
+// timeLimit converts --budget, where 0 means no limit, to Options.Budget.
+func timeLimit(budget time.Duration) time.Duration { return cmp.Or(budget, -1) }
 
 func formatNames() []string {
 	var names []string

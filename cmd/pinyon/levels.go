@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pinyon"
 	"pinyon/consistency"
 )
 
@@ -29,7 +30,7 @@ pinyon check FILE --level NAME uses it.`,
 		ValidArgsFunction: completeOne(consistency.Names),
 		RunE: func(_ *cobra.Command, names []string) error {
 			switch {
-			case len(names) == 1 && isOracleFile(names[0]):
+			case len(names) == 1 && pinyon.IsFile(names[0]):
 				return a.levelFile(names[0])
 			case len(names) == 1:
 				l, err := levelInfo(names[0])
@@ -77,10 +78,11 @@ func levelInfo(name string) (consistency.Info, error) {
 
 // levelFile describes the level of a file.
 func (a *app) levelFile(path string) error {
-	l, err := findLevel(path)
+	d, err := pinyon.Options{Level: path}.Resolve(nil)
 	if err != nil {
 		return err
 	}
+	l := d.Level
 	a.print("%s: %s\n\n%s\nlocal: %s\n", path, l.Name, l.Text(), locality(l.Local))
 	return nil
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pinyon"
 	"pinyon/models"
 )
 
@@ -58,7 +59,7 @@ pinyon check FILE --model lease.yaml uses it. docs/MODELS.md has the whole langu
 
 // model describes one, built in or in a file.
 func (a *app) model(name string) error {
-	if !isOracleFile(name) {
+	if !pinyon.IsFile(name) {
 		e, err := models.Lookup(name)
 		if err != nil {
 			return usagef("%v", err)
@@ -66,10 +67,11 @@ func (a *app) model(name string) error {
 		a.print("%s", modelText(e))
 		return nil
 	}
-	e, err := loadModel(name)
+	d, err := pinyon.Options{Model: name}.Resolve(nil)
 	if err != nil {
 		return err
 	}
+	e := d.Model
 	a.print("%s: %s", name, modelText(e))
 	return nil
 }
@@ -147,4 +149,18 @@ func modelsMarkdown() string {
 		}
 	}
 	return b.String()
+}
+
+func modelNames() (names []string) {
+	for _, x := range models.All() {
+		names = append(names, x.Name)
+	}
+	return names
+}
+
+func analysisNames() (names []string) {
+	for _, x := range models.Analyses() {
+		names = append(names, x.Name)
+	}
+	return names
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pinyon"
 	"pinyon/oracles"
 )
 
@@ -46,7 +47,7 @@ that the history claims. docs/ORACLES.md walks through writing one.`,
 		ValidArgsFunction: completeOne(oracleNames),
 		RunE: func(_ *cobra.Command, names []string) error {
 			switch {
-			case plan && (len(names) == 0 || !isOracleFile(names[0])):
+			case plan && (len(names) == 0 || !pinyon.IsFile(names[0])):
 				return usagef("--explain-plan takes a YAML file, such as pinyon oracles my-store.yaml --explain-plan")
 			case plan:
 				return a.explainPlan(names[0])
@@ -107,22 +108,24 @@ func oracleLines() (rows [][2]string) {
 
 // oracle describes one, built in or in a file.
 func (a *app) oracle(name string) error {
-	o, err := findOracle(name)
-	if err != nil && !isOracleFile(name) {
-		_, err := oracles.Lookup(name) // no --oracle was given
-		return usagef("%v; pinyon oracles lists them", err)
+	if pinyon.IsFile(name) {
+		d, err := pinyon.Options{Oracles: []string{name}}.Resolve(nil)
+		if err != nil {
+			return err
+		}
+		o := d.Oracles[0]
+		a.print("%s: %s\n\n%sorders: %s\n", name, o.Name, o.Text, keysOrdered(o.AllKeys))
+		return nil
 	}
+	o, err := oracles.Lookup(name)
 	if err != nil {
-		return err
+		return usagef("%v; pinyon oracles lists them", err)
 	}
 	base, _, _ := strings.Cut(name, ":") // bounds may follow
 	for _, i := range oracles.Infos() {
 		if i.Name == base {
 			a.print("%s\n\n%s\n\nhints: %s\n", i.Name, i.Doc, strings.Join(i.Hints, ", "))
 		}
-	}
-	if isOracleFile(name) {
-		a.print("%s: %s\n\n%s", name, o.Name, o.Text)
 	}
 	a.print("orders: %s\n", keysOrdered(o.AllKeys))
 	return nil
@@ -133,4 +136,11 @@ func keysOrdered(all bool) string {
 		return "operations of all keys, so no level stays local"
 	}
 	return "operations of one key"
+}
+
+func oracleNames() (names []string) {
+	for _, x := range oracles.Builtin() {
+		names = append(names, x.Name)
+	}
+	return names
 }

@@ -26,28 +26,28 @@ type reportFlags struct {
 func (a *app) reportCommand() *cobra.Command {
 	f := &reportFlags{}
 	cmd := &cobra.Command{
-		Use:   "report BUNDLE...",
-		Short: "Tell of a recorded run: how it was made, its faults, and its verdict",
+		Use:   "report FOLDER...",
+		Short: "Summarize a recorded run",
 		Example: `  pinyon report runs/latest
   pinyon report runs/latest --as junit > run.xml
   pinyon report sweep/kvsplit-halves-seed1 --explain`,
-		Long: `Reads BUNDLE, a folder that pinyon run or sweep kept, and tells how the run was
-made, which faults were applied and seen to work, and what its history says,
-checked again. The exit status is that of the verdict (pinyon help exit-codes).`,
-		Args: args(cobra.MinimumNArgs(1), "at least one folder of a run"),
+		Long: `Shows how the run in FOLDER (from pinyon run or sweep) was started and which
+faults took effect, then checks its history again. The exit status is the
+verdict (see pinyon help exit-codes).`,
+		Args: args(cobra.MinimumNArgs(1), "at least one run folder"),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			if err := f.parse(cmd); err != nil {
 				return err
 			}
 			for _, other := range ofCheck {
 				if cmd.Flags().Changed(other) {
-					return usagef("--%s is for pinyon check; here it is --as text, json or junit", other)
+					return usagef("--%s is a flag of pinyon check; use --as text, json or junit", other)
 				}
 			}
 			return a.report(cmd.Context(), f, dirs)
 		},
 	}
-	f.as = word(cmd.Flags(), "as", "text", "what to print", "text", "json", "junit")
+	f.as = word(cmd.Flags(), "as", "text", "output format", "text", "json", "junit")
 	f.add(cmd)
 	for _, other := range ofCheck {
 		_ = cmd.Flags().MarkHidden(other)
@@ -108,7 +108,7 @@ func isBundle(dir string) error {
 			return nil
 		}
 	}
-	return usagef("%s: expected the folder of a run, which holds history.jsonl; pinyon check takes any recorded history", dir)
+	return usagef("%s: not a run folder (no history.jsonl); use pinyon check for other histories", dir)
 }
 
 // tellRun says how the run was made, and what became of its faults.
@@ -148,9 +148,9 @@ func faultWords(e *harness.Evidence) string {
 	case !e.Applied:
 		text += ": not applied"
 	case e.Verified:
-		text += fmt.Sprintf(" from %v to %v: seen to work", about(e.From), about(e.To))
+		text += fmt.Sprintf(" from %v to %v: verified", about(e.From), about(e.To))
 	default:
-		text += fmt.Sprintf(" from %v to %v: applied, and not seen to work", about(e.From), about(e.To))
+		text += fmt.Sprintf(" from %v to %v: applied but not verified", about(e.From), about(e.To))
 	}
 	if e.Error != "" {
 		text += ": " + e.Error

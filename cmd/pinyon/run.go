@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 	"golang.org/x/term"
 
+	"pinyon"
 	"pinyon/consistency"
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
@@ -24,7 +25,7 @@ import (
 
 // runFlags are those of `pinyon run`.
 type runFlags struct {
-	store, bug, target                string
+	store, bug, target, model         string
 	options                           []string
 	nodes, clients, keys, values      int
 	ops                               int
@@ -36,7 +37,8 @@ type runFlags struct {
 	online                            bool
 	budget                            time.Duration
 	expect                            *choice
-	set                               []string // as they were given, for run.yaml
+	set                               []string           // as they were given, for run.yaml
+	definitions                       pinyon.Definitions // of the flags, then of the claim
 }
 
 func (a *app) runCommand() *cobra.Command {
@@ -91,6 +93,7 @@ func (f *runFlags) add(cmd *cobra.Command) {
 	fs.StringVar(&f.faults, "faults", "none", "the `PROFILE` of faults (pinyon schedule lists them)")
 	fs.StringVar(&f.schedule, "schedule", "", "replay the schedule in this `FILE`, or of an earlier run")
 	fs.Uint64Var(&f.seed, "seed", 1, "the seed `N` of load and faults")
+	fs.StringVar(&f.model, "model", "", "model `NAME` or YAML file (default: the store's claim)")
 	fs.StringVar(&f.level, "level", "", "hold it to this `LEVEL` (default: what the store claims)")
 	fs.StringArrayVar(&f.oracles, "oracle", nil, "with this oracle, a `NAME` of pinyon oracles, or none; repeatable (default: what the store claims)")
 	fs.BoolVar(&f.online, "online", false, "check while it runs; stop at the first impossible answer, the nodes frozen")
@@ -107,11 +110,11 @@ func recorded(cmd *cobra.Command) (list []string) {
 		}
 		if values, ok := f.Value.(pflag.SliceValue); ok {
 			for _, v := range values.GetSlice() {
-				list = append(list, f.Name, v)
+				list = append(list, f.Name+"="+v)
 			}
 			return
 		}
-		list = append(list, f.Name, f.Value.String())
+		list = append(list, f.Name+"="+f.Value.String())
 	})
 	return list
 }
@@ -119,21 +122,14 @@ func recorded(cmd *cobra.Command) (list []string) {
 // config makes the harness' configuration.
 func (f *runFlags) config(ctx context.Context) (c harness.Config, err error) {
 	c = harness.Config{Nodes: f.nodes, Clients: f.clients, Keys: f.keys, Values: f.values, Duration: f.duration, Ops: f.ops, Rate: f.rate,
-		Think: f.think, Timeout: f.timeout, Seed: f.seed, Faults: f.faults, Level: f.level, Oracles: f.oracles, Online: f.online}
+		Think: f.think, Timeout: f.timeout, Seed: f.seed, Faults: f.faults, Model: f.model, Level: f.level, Oracles: f.oracles, Online: f.online}
 	if f.mix != "" {
 		if c.Mix, err = harness.ParseMix(f.mix); err != nil {
 			return c, usagef("--mix: %v", err)
 		}
 	}
-	if f.level != "" {
-		if _, err := findLevel(f.level); err != nil {
-			return c, err
-		}
-	}
-	for _, o := range f.oracles {
-		if _, err := findOracle(o); o != "none" && err != nil {
-			return c, err
-		}
+	if f.definitions, err = resolveForRun(pinyon.Options{Model: f.model, Level: f.level, Oracles: f.oracles}); err != nil {
+		return c, err
 	}
 	if f.schedule != "" {
 		if c.Schedule, err = loadSchedule(f.schedule); err != nil {
@@ -227,7 +223,7 @@ func (a *app) run(ctx context.Context, f *runFlags) (err error) {
 	c.Say = a.say
 	c.Hold = func(s *harness.Stop) { a.inspect(ctx, s) }
 	a.say("%s in %s", c.Target.Claim().Name, c.Dir)
-	if err := writeRunYAML(filepath.Join(c.Dir, "run.yaml"), f.set); err != nil {
+	if err := f.keep(&c); err != nil {
 		return err
 	}
 	sum, err := harness.Record(ctx, c)
@@ -268,22 +264,13 @@ func (a *app) inspect(ctx context.Context, s *harness.Stop) {
 
 // judge checks what was recorded, prints it, and returns the exit status.
 func (a *app) judge(f *runFlags, c *harness.Config, sum *harness.Summary) (int, error) {
-	check := &checkFlags{budget: f.budget}
-	cmd := &cobra.Command{}
-	check.add(cmd)
+	var flags []string
 	if f.budget != consistency.DefaultTimeout {
-		if err := cmd.Flags().Set("budget", f.budget.String()); err != nil {
-			return exitFailure, err
-		}
-	}
-	if err := check.parse(cmd); err != nil {
-		return exitFailure, err
+		flags = []string{"--budget", f.budget.String()}
 	}
 	// An interrupt ended the load; what was recorded is checked all the same,
 	// unless a second one comes, which ends the program.
-	fresh := *a
-	fresh.ctx = context.WithoutCancel(a.ctx)
-	in := fresh.checkFile(fresh.ctx, check, sum.History)
+	in := a.decide(context.WithoutCancel(a.ctx), sum.History, pinyon.Options{Budget: timeLimit(f.budget)}, flags).Report
 	if in.Err != nil {
 		return exitFailure, in.Err
 	}

@@ -3,9 +3,11 @@ package main
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
+	"pinyon"
 	"pinyon/harness"
 	"pinyon/kvstores"
 )
@@ -49,7 +51,12 @@ func (f *runFlags) fits(c *harness.Config) error {
 	if err := checkMix(c.Mix, claim.Name, claim.Ops); err != nil {
 		return err
 	}
-	err := c.Vain()
+	var err error
+	f.definitions, err = resolveForRun(pinyon.Options{Definitions: f.definitions, Model: claim.Model, Level: claim.Level, Oracles: claim.Oracles})
+	if err != nil {
+		return fmt.Errorf("the claim of %s: %w", claim.Name, err)
+	}
+	err = c.Vain()
 	switch {
 	case err == nil:
 		return nil
@@ -59,6 +66,14 @@ func (f *runFlags) fits(c *harness.Config) error {
 		return usagef("--schedule %s: %v", f.schedule, err)
 	}
 	return usagef("--faults %s: %s", f.faults, strings.TrimPrefix(err.Error(), "faultnet: plan "+f.faults+": "))
+}
+
+// resolveForRun loads what a run will be checked against.
+func resolveForRun(o pinyon.Options) (pinyon.Definitions, error) {
+	if o.Level == allLevels {
+		return pinyon.Definitions{}, usagef("--level all: a run is checked against one level; use pinyon check FOLDER --level all afterwards")
+	}
+	return o.Resolve(nil)
 }
 
 func checkProfile(name string) error {

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -13,7 +14,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"pinyon"
+	"pinyon/engine/history"
 	"pinyon/engine/history/strictyaml"
+	"pinyon/harness"
 )
 
 // newRunDir makes the folder of a run, named by when it starts and its seed,
@@ -43,12 +47,57 @@ func newRunDir(out string, seed uint64) (string, error) {
 	return dir, nil
 }
 
-// writeRunYAML keeps the flags of a run: name and value in turn.
+// keep writes run.yaml and copies the run's YAML files next to it. Both run.yaml
+// and c then name the copies, so the folder no longer needs the originals.
+func (f *runFlags) keep(c *harness.Config) error {
+	path := filepath.Join(c.Dir, "run.yaml")
+	if err := writeRunYAML(path, f.set); err != nil { // first, so that no copy takes its name
+		return err
+	}
+	var h history.Header
+	if err := f.definitions.Save(c.Dir, &h); err != nil {
+		return err
+	}
+	pin := func(flag string, names ...string) (paths []string) {
+		f.set = slices.DeleteFunc(f.set, func(s string) bool { return strings.HasPrefix(s, flag+"=") })
+		for _, name := range names {
+			f.set, paths = append(f.set, flag+"="+name), append(paths, inRun(c.Dir, flag, name))
+		}
+		return paths
+	}
+	if pinyon.IsFile(h.Model) {
+		c.Model = pin("model", h.Model)[0]
+	}
+	if pinyon.IsFile(h.Level) {
+		c.Level = pin("level", h.Level)[0]
+	}
+	if slices.ContainsFunc(h.Oracles, pinyon.IsFile) {
+		c.Oracles = pin("oracle", h.Oracles...)
+	}
+	return writeRunYAML(path, f.set)
+}
+
+// inRun returns the value of a flag in the run.yaml of dir. If it names a file
+// of which dir has a copy, that is the copy.
+func inRun(dir, flag, value string) string {
+	kept := filepath.Join(dir, value)
+	if flag == "schedule" && value != "" {
+		kept = filepath.Join(dir, "schedule.jsonl")
+	} else if !slices.Contains([]string{"model", "level", "oracle"}, flag) || !pinyon.IsFile(value) {
+		return value
+	}
+	if _, err := os.Stat(kept); err != nil {
+		return value
+	}
+	return kept
+}
+
+// writeRunYAML keeps the flags of a run, each NAME=VALUE.
 func writeRunYAML(path string, flags []string) error {
 	var b strings.Builder
 	b.WriteString("run: 1\nflags:\n")
-	for i := 0; i+1 < len(flags); i += 2 {
-		fmt.Fprintf(&b, "  - %s\n", strconv.Quote(flags[i]+"="+flags[i+1]))
+	for _, flag := range flags {
+		fmt.Fprintf(&b, "  - %s\n", strconv.Quote(flag))
 	}
 	if len(flags) == 0 {
 		b.WriteString("  []\n")
@@ -97,7 +146,7 @@ func setFromYAML(cmd *cobra.Command, path string, text []byte) error {
 		if given[name] {
 			continue
 		}
-		if err := cmd.Flags().Set(name, value); err != nil {
+		if err := cmd.Flags().Set(name, inRun(filepath.Dir(path), name, value)); err != nil {
 			return file.At(n, "%v", err)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"pinyon/consistency"
+	"pinyon"
 	"pinyon/harness"
 	"pinyon/kvstores"
 )
@@ -27,6 +27,7 @@ type sweepFlags struct {
 	rate                    float64
 	duration, budget        time.Duration
 	level, mix              string
+	definitions             pinyon.Definitions // of level
 }
 
 func (a *app) sweepCommand() *cobra.Command {
@@ -222,10 +223,9 @@ func (f *sweepFlags) check() (map[string]string, error) {
 			return nil, err
 		}
 	}
-	if f.level != "" {
-		if _, err := consistency.LookupLevel(f.level); err != nil {
-			return nil, usagef("--level: %v", err)
-		}
+	var err error
+	if f.definitions, err = resolveForRun(pinyon.Options{Level: f.level}); err != nil {
+		return nil, err
 	}
 	return storeOptions(f.options, stores...)
 }

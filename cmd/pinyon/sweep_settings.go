@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"pinyon"
+	"pinyon/engine/history"
 	"pinyon/harness"
 )
 
@@ -25,6 +27,9 @@ type sweepSettings struct {
 // settings, and returns how many of the cases have their results there.
 func (a *app) settle(f *sweepFlags, mix harness.Mix, cases []harness.Case) (made int, err error) {
 	if err := os.MkdirAll(f.out, 0o755); err != nil {
+		return 0, err
+	}
+	if err := f.pinLevel(cases); err != nil {
 		return 0, err
 	}
 	now := sweepSettings{f.duration.String(), f.rate, mix.String()}
@@ -55,6 +60,22 @@ func (a *app) settle(f *sweepFlags, mix harness.Mix, cases []harness.Case) (made
 		return 0, usagef("%s was made with %s; choose another --out", f.out, strings.Join(others, " and "))
 	}
 	return a.made(f.out, earlier, cases), nil
+}
+
+// pinLevel points the cases at a copy of the level's file. An edited file gets a
+// new name, and so do its runs: old results are not mistaken for theirs.
+func (f *sweepFlags) pinLevel(cases []harness.Case) error {
+	if !pinyon.IsFile(f.level) {
+		return nil
+	}
+	var h history.Header
+	if err := f.definitions.Save(f.out, &h); err != nil {
+		return err
+	}
+	for i := range cases {
+		cases[i].Level = filepath.Join(f.out, h.Level)
+	}
+	return nil
 }
 
 // made says how many of the cases have results, and returns it.

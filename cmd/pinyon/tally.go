@@ -12,10 +12,14 @@ import (
 type tally struct {
 	files, errors int
 	of            [spec.Vacuous + 1]int
+	failed        []string // the files that did not pass
 }
 
-func (t *tally) add(in *report.Input) {
+func (t *tally) add(in *report.Input, passed bool) {
 	t.files++
+	if !passed {
+		t.failed = append(t.failed, report.ShellWord(in.Path))
+	}
 	if in.Err != nil {
 		t.errors++
 		return
@@ -23,7 +27,7 @@ func (t *tally) add(in *report.Input) {
 	t.of[in.Verdict.Kind]++
 }
 
-// String is the last line about several files.
+// String is the summary of several files. It ends with those that failed.
 func (t *tally) String() string {
 	var words []string
 	add := func(n int, one, many string) {
@@ -40,7 +44,11 @@ func (t *tally) String() string {
 	add(t.of[spec.Vacuous], "vacuous", "vacuous")
 	add(t.of[spec.Consistent], "consistent", "consistent")
 	add(t.errors, "without a verdict", "without a verdict")
-	return fmt.Sprintf("%d files: %s", t.files, strings.Join(words, ", "))
+	text := fmt.Sprintf("%d files: %s", t.files, strings.Join(words, ", "))
+	if t.failed != nil {
+		text += "\nfailed: " + strings.Join(t.failed, " ")
+	}
+	return text
 }
 
 // many is a number of things: "1 run", "2 runs".

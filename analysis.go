@@ -1,35 +1,31 @@
-package main
+package pinyon
 
 import (
+	"context"
 	"fmt"
+	"reflect"
 	"strings"
 
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/verify"
 	"pinyon/models"
 )
 
 // analysisShown is how many findings of an analysis stand in a report.
 const analysisShown = 20
 
-// analyse decides a history by an analysis, which is no search at a level: it
-// knows by itself what its findings mean. ok is false where the model in force
-// is none.
-func (l *loaded) analyse(f *checkFlags, in *report.Input) (ok bool, err error) {
-	a, err := models.LookupAnalysis(l.raw.Header.Model)
-	if err != nil {
-		return false, nil
+// analyse decides a history by an analysis, which needs no level: it knows
+// what its findings mean.
+func (r *Result) analyse(a models.Analysis, o *Options) error {
+	in, d := &r.Report, &r.Definitions
+	if o.Level != "" || d.Level.Name != "" || len(d.Oracles) > 0 || o.Key != nil {
+		return usagef("--model %s is an analysis: it cannot be used with --level, --oracle or --key", a.Name)
 	}
-	switch {
-	case f.level != "" || len(f.oracles) > 0:
-		return true, usagef("--model %s is an analysis: it takes no level and no oracle", a.Name)
-	case f.hasKey || f.proof != "":
-		return true, usagef("--model %s is an analysis: it takes no --key and gives no --proof", a.Name)
-	}
-	result, err := a.Run(l.raw, models.Options{Initial: l.raw.Header.Initial, NilRead: l.raw.Header.NilRead})
+	result, err := a.Run(in.Raw, modelOptions(in.Raw))
 	if err != nil {
-		return true, err
+		return err
 	}
 	v := result.Verdict(a.Name)
 	v.Level = "valid by " + a.Name
@@ -43,17 +39,37 @@ func (l *loaded) analyse(f *checkFlags, in *report.Input) (ok bool, err error) {
 	if others := findings(result, "", false); others != "" {
 		v.Notices = strings.Split(others, "\n")
 	}
-	l.rules.Initial = "the analysis'"
-	in.Subject, in.Verdict, in.Rules = plainSubject(l.raw, a.Name), v, l.rules
-	return true, nil
+	in.Subject, in.Verdict, in.Rules.Initial = plainSubject(in.Raw, a.Name), v, "the analysis'"
+	return nil
 }
 
-// analysisNames lists the analyses.
-func analysisNames() (names []string) {
-	for _, a := range models.Analyses() {
-		names = append(names, a.Name)
+// reanalyse verifies the proof of an analysis. There is no second
+// implementation, so it repeats the analysis and says so.
+func (v *verifier) reanalyse(ctx context.Context) (verify.Result, error) {
+	var again Result
+	if err := again.recorded(ctx, v.loaded, &v.options); err != nil {
+		return verify.Result{}, err
 	}
-	return names
+	want, err := again.Proof()
+	if err != nil {
+		return verify.Result{}, err
+	}
+	p, r := v.proof, verify.Result{Answer: verify.Refused}
+	want.Producer, want.Initial = p.Producer, p.Initial
+	switch {
+	case p.Digest != want.Digest:
+		r.Reason = "the proof is for a different history, or for different reading rules"
+	case p.Verdict != want.Verdict:
+		r.Reason = fmt.Sprintf("the verdict of %s is %s, but the proof says %s", want.Model, want.Verdict, p.Verdict)
+	case !reflect.DeepEqual(p, want):
+		r.Reason = fmt.Sprintf("the proof's rules or per-key verdicts differ from those of %s", want.Model)
+	case p.Verdict == Unknown.String():
+		r.Answer, r.Reason = verify.NotCheckable, "the verdict is unknown"
+	default:
+		r.Answer = verify.Accepted
+		r.Notes = []string{fmt.Sprintf("not an independent check: the digest matches, and running the analysis %s again gave the same verdict for every key", p.Model)}
+	}
+	return r, nil
 }
 
 // findings writes the findings that convict a key, or all that do not.

@@ -1,0 +1,198 @@
+package pinyon
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"pinyon/consistency/report"
+	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
+	"pinyon/engine/spec"
+	"pinyon/models"
+)
+
+// ReadFile reads a history as CheckFile does, without checking it. The model
+// and the reading rules go into its header, so it keeps its verdict when it is
+// written in another format. A YAML model is named as a file next to it.
+func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *importers.Report, error) {
+	var err error
+	if o.Definitions, err = o.Resolve(nil); err != nil {
+		return nil, nil, err
+	}
+	l, err := load(ctx, path, &o)
+	if err != nil {
+		return nil, nil, classify(err)
+	}
+	switch name := l.raw.Header.Model; {
+	case name == "" || o.Model != "":
+	case IsFile(name): // it need not exist yet
+		_, err = beside(&l.raw.About, "model", name)
+	default:
+		_, err = modelKind.resolve(name, &l.raw.About, nil)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	return l.raw, l.report, nil
+}
+
+// loaded is a valid history with the reading rules applied.
+type loaded struct {
+	raw    *history.Raw
+	report *importers.Report
+	rules  report.Rules
+	claim  history.Header // as the file has it
+}
+
+// load reads the history at path. It returns as soon as ctx is done, even if
+// reading is blocked on a pipe.
+func load(ctx context.Context, path string, o *Options) (*loaded, error) {
+	how := importers.Options{Format: o.Format, Map: o.Map, Keyed: o.Keyed, Order: o.Order, Strict: o.Strict, Stdin: o.Stdin, Context: ctx}
+	if how.Stdin == nil {
+		how.Stdin = os.Stdin
+	}
+	var l *loaded
+	done := make(chan error, 1)
+	go func() {
+		done <- guarded(func() error {
+			h, rep, err := importers.Load(path, how)
+			if err != nil {
+				return unreadable(err)
+			}
+			h.Untimed = !rep.Timed
+			l, err = prepare(h, rep, o)
+			return err
+		})
+	}()
+	select {
+	case err := <-done:
+		if ctx.Err() == nil {
+			return l, err
+		}
+	case <-ctx.Done():
+	}
+	return nil, &classed{ctx.Err(), fmt.Errorf("%s: interrupted while reading", path)}
+}
+
+// prepare settles the reading rules of h, applies them and validates it.
+func prepare(h *history.Raw, rep *importers.Report, o *Options) (*loaded, error) {
+	l := &loaded{raw: h, report: rep, claim: h.Header}
+	l.rules = o.settle(&h.About, rep.Defaults)
+	h.Header.Model = cmp.Or(h.Header.Model, modelOfFormat[rep.Format])
+	if o.Model != "" {
+		h.Header.Model = filepath.Base(o.Model)
+	}
+	if h.Header.FailCas == "observe" {
+		l.rules.Observed = history.ObserveRefusedCas(h)
+	}
+	if o.Numeric == "equal" {
+		history.FoldNumbers(h)
+	}
+	return l, history.Validate(h)
+}
+
+// settle writes the reading rules into the header: options override the header,
+// which overrides the format's defaults.
+func (o *Options) settle(h *history.About, d importers.Defaults) report.Rules {
+	head := &h.Header
+	head.Initial = cmp.Or(o.Init, head.Initial, d.Initial)
+	head.NilRead = cmp.Or(o.NilRead, head.NilRead, d.NilRead, "absent")
+	head.FailCas = cmp.Or(o.FailCas, head.FailCas, d.FailCas, "drop")
+	switch {
+	case o.Ties == "precede":
+		head.Ties = history.TiesPrecede
+	case o.Ties == "concurrent":
+		head.Ties = history.TiesConcurrent
+	case !head.HasTies:
+		head.Ties = cmp.Or(head.Ties, d.Ties)
+	}
+	head.HasTies = head.HasTies || o.Ties != "" || head.Ties == history.TiesPrecede
+	if o.ClockError != nil {
+		head.ClockError = history.ClockError{All: int64(*o.ClockError)}
+	}
+	if o.clockByNode != nil {
+		head.ClockError = history.ClockError{ByNode: o.clockByNode}
+	}
+	return report.Rules{
+		NilRead: head.NilRead, FailCas: head.FailCas, Ties: head.Ties.String(), Order: h.Order.String(),
+		Numeric: cmp.Or(o.Numeric, "exact"), ClockError: clockErrorText(head.ClockError),
+	}
+}
+
+// modelOfFormat names the model of formats that can hold no other.
+var modelOfFormat = map[string]string{"etcd-log": "cas-register", "splitbrain": "cas-register", "porcupine-kv": "kv", "s2": "s2"}
+
+func formatDefaults(name string) importers.Defaults {
+	for _, f := range importers.Formats() {
+		if f.Name == name {
+			return f.Defaults
+		}
+	}
+	return importers.Defaults{}
+}
+
+func clockErrorText(c history.ClockError) string {
+	if c.ByNode != nil {
+		return "by node"
+	}
+	return time.Duration(c.All).String()
+}
+
+// notices are what the import did that a reader would not expect.
+func (l *loaded) notices() []string {
+	list := slices.Clone(l.report.Warnings)
+	if n := l.report.Skipped; n > 0 {
+		list = append(list, fmt.Sprintf("skipped lines that are not operations: %d (-v shows the first)", n))
+	}
+	if n := len(l.report.Dropped); n > 0 {
+		list = append(list, fmt.Sprintf("dropped fields that cannot be hints: %d (-v lists them)", n))
+	}
+	return list
+}
+
+// noModel is the model of an empty history that names none.
+const noModel = "none"
+
+// bind decodes the history for its model. An empty history is vacuous under any.
+func (l *loaded) bind(e models.Entry, o *Options) (*spec.Subject, error) {
+	if e.Bind == nil && l.raw.Len() == 0 {
+		s, err := models.All()[0].Bind(l.raw, models.Options{})
+		if err == nil {
+			s.Model = noModel
+		}
+		return s, err
+	}
+	if e.Bind == nil {
+		all := names(models.All(), func(e models.Entry) string { return e.Name })
+		return nil, usagef("%s: the history names no model; choose one with --model: %s", l.raw.Path, strings.Join(all, ", "))
+	}
+	s, err := e.Bind(l.raw, modelOptions(l.raw))
+	if err != nil && o.Init != history.Absent && strings.Contains(err.Error(), "initial value") {
+		return nil, usagef("--init %q: %w", o.Init.Text(), err)
+	}
+	return s, err
+}
+
+func modelOptions(h *history.Raw) models.Options {
+	return models.Options{Initial: h.Header.Initial, NilRead: h.Header.NilRead}
+}
+
+// initialText describes the initial value.
+func initialText(s *spec.Subject, given history.Value) string {
+	switch {
+	case given != history.Absent:
+		return given.Text()
+	case s.Model == noModel:
+		return "none"
+	case len(s.View.KeyName) == 0:
+		return "the model's"
+	}
+	m := s.Machine(context.Background(), s.View, false)
+	return spec.DescribeState(m, m.Init(0))
+}
