@@ -4,14 +4,15 @@ package oracles
 // of the whole store, so it orders operations of all keys.
 func etcd() builtin {
 	const doc = `etcd: by the revision of the whole store
-Hard, over all keys: a.revision < b.revision orders a before b; of equal
-revisions, a write (which made the revision) comes before a read (which saw
-it). A compare that failed changed nothing and counts as a read.
-Two acknowledged writes with one revision are a finding, but for leases, compaction and
-defragmentation, which need no revision of their own. mod_revision is the
-revision of the write that a read saw: the write comes before the read, and it is
-a finding where the values contradict it.`
-	return native("etcd", doc, true, []string{"revision", "mod_revision"},
-		numberLine("revision", "revision"), uniqueBut(true, []string{"lease-grant", "lease-revoke", "compact", "defragment"}, "revision"),
-		(&readsFrom{read: "mod_revision", write: "revision", grows: true}).order(true))
+Hard, across keys: a.revision < b.revision orders a before b. At equal revisions
+the write that created the revision precedes the reads that saw it.
+An operation that changes no key keeps the revision and is ordered as a read: a
+failed compare, a delete of an absent key, a lease operation, a compaction. A
+delete is a write if its result or the preceding writes show that the key existed.
+Two acknowledged writes with the same revision are a violation. mod_revision is
+the revision of the write that a read saw: that write precedes the read, and their
+values must match.`
+	return native("etcd", doc, true, []string{"revision", "mod_revision"}, countsChanges("revision", steps(
+		numberLine("revision", "revision"), unique(true, "revision"),
+		(&readsFrom{read: "mod_revision", write: "revision", grows: true}).order(true))))
 }

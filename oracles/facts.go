@@ -145,7 +145,9 @@ func (f *readsFrom) order(allKeys bool) func(*history.View, *order.Rules) error 
 func (f *readsFrom) writers(v *history.View) map[int32]*writers {
 	keys := map[int32]*writers{}
 	for i := range int32(v.N) {
-		if v.Read[i] || slices.Contains(readNames, v.FName[v.F[i]]) { // a read without an answer is no write
+		// A successful cas from a value to itself is read-only, yet a read may name it.
+		rewrites := v.Read[i] && v.In != nil && v.Out != nil && v.Out.At(int(i)) != history.False && samePair(v.In.At(int(i)))
+		if v.Read[i] && !rewrites || slices.Contains(readNames, v.FName[v.F[i]]) { // a read without an answer is no write
 			continue
 		}
 		w := keys[v.Key[i]]
@@ -153,7 +155,7 @@ func (f *readsFrom) writers(v *history.View) map[int32]*writers {
 			w = &writers{named: map[int64][]int32{}, wrote: map[history.Value][]int32{}, plain: true}
 			keys[v.Key[i]] = w
 		}
-		if n, ok := v.Hints[f.write].Int(i); ok && !v.Info[i] {
+		if n, ok := v.Hints[f.write].Int(i); ok && !v.Info[i] && !rewrites {
 			w.named[n] = append(w.named[n], i)
 			if !w.some || n < w.least {
 				w.least, w.some = n, true
@@ -169,6 +171,11 @@ func (f *readsFrom) writers(v *history.View) map[int32]*writers {
 	return keys
 }
 
+func samePair(in history.Value) bool {
+	pair, _ := in.Elems()
+	return len(pair) == 2 && pair[0] == pair[1]
+}
+
 // readNames are the plain reads of registers.
 var readNames = []string{"get", "read"}
 
@@ -177,6 +184,9 @@ func plainWrite(v *history.View, i int32) bool {
 }
 
 func plainRead(v *history.View, i int32) bool {
+	if v.In != nil && v.In.At(int(i)).Kind() == history.KindObject {
+		return false // a query, such as etcd's range, returns more than the value
+	}
 	return v.Out != nil && v.Out.At(int(i)) != history.Absent && slices.Contains(readNames, v.FName[v.F[i]])
 }
 

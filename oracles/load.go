@@ -13,7 +13,7 @@ import (
 
 // documentKeys are the keys of an oracle file.
 var documentKeys = []string{"oracle", "version", "fields", "lists", "scope", "hard", "soft", "order_by", "strength", "ties", "only",
-	"unique", "reads_from", "deps", "staleness"}
+	"unique", "reads_from", "deps", "staleness", "counts_changes"}
 
 // document is an oracle as its file says it.
 type document struct {
@@ -29,6 +29,7 @@ type document struct {
 	readsFrom *readsFrom
 	deps      *depsNames
 	staleness *staleness
+	changes   string // the field of counts_changes; "": none
 }
 
 // Load reads an oracle from YAML. The file is a table of these keys:
@@ -51,6 +52,8 @@ type document struct {
 //	                        its strongly connected components (order.Dependencies)
 //	staleness: {write: f, read: g, entries: 3, time: 100ms}   how far the entry g
 //	                        that a read knew lags behind the writes' entries f
+//	counts_changes: f       f grows only when a key changes; an operation that may
+//	                        have changed nothing counts as a read
 //
 // A rule is a condition over the operations a and b, with quantifiers in front
 // (package rule), or {name, when}. What breaks unique, reads_from or staleness is
@@ -80,6 +83,14 @@ func parse(path string, data []byte) (*document, error) {
 
 // order is the Order function of the oracle.
 func (d *document) order(v *history.View, r *order.Rules) error {
+	if d.changes != "" {
+		return countsChanges(d.changes, d.apply)(v, r)
+	}
+	return d.apply(v, r)
+}
+
+// apply adds the oracle's relations and findings.
+func (d *document) apply(v *history.View, r *order.Rules) error {
 	several := len(d.rules) > 1 || len(d.rules) == 1 && (d.orderBy != nil || d.deps != nil) || d.orderBy != nil && d.deps != nil
 	label := func(name string) string {
 		if several {

@@ -9,14 +9,26 @@ import (
 	"pinyon/oracles/rule"
 )
 
-// facts reads unique, reads_from, deps and staleness.
+// facts reads unique, reads_from, deps, staleness and counts_changes.
 func (l *loader) facts(root *strictyaml.Node) error {
-	for _, step := range []func(*strictyaml.Node) error{l.unique, l.readsFrom, l.deps, l.staleness} {
+	for _, step := range []func(*strictyaml.Node) error{l.unique, l.readsFrom, l.deps, l.staleness, l.countsChanges} {
 		if err := step(root); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (l *loader) countsChanges(root *strictyaml.Node) (err error) {
+	n := root.Get("counts_changes")
+	if n == nil {
+		return nil
+	}
+	if !l.doc.allKeys {
+		return l.At(n, "counts_changes requires scope: all")
+	}
+	l.doc.changes, _, err = l.field(n, "counts_changes", rule.Int)
+	return err
 }
 
 func (l *loader) unique(root *strictyaml.Node) (err error) {

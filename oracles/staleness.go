@@ -138,6 +138,16 @@ level prefix-linearizable, which lets reads lag without bound.`
 	return builtin{Info{appliedName, doc, []string{"index", "applied"}}, o}
 }
 
+// CheckBounds rejects the name of a built-in oracle that needs a bound and has
+// none. Use it on names that users supply: Lookup reads a missing bound as 0, as
+// existing proof files require.
+func CheckBounds(name string) error {
+	if strings.TrimSuffix(name, ":") == appliedName {
+		return fmt.Errorf("%s needs a bound, e.g. %[1]s:t=100ms or %[1]s:k=3 (k=0 allows no lag)", appliedName)
+	}
+	return nil
+}
+
 // appliedStaleness is the oracle with its bounds: "applied-staleness", or with
 // ":k=3", ":t=100ms" or ":k=3,t=100ms"; what is not named is 0.
 func appliedStaleness(name string) (order.Oracle, error) {
