@@ -2,8 +2,9 @@
 // contradict each other, names what went wrong, and says why in plain sentences.
 // The terminal, JSON, JUnit and the page are all written from one Anomaly.
 //
-// An explanation never changes a verdict. Its work is bounded by counts, not by
-// time, so the same history gives the same explanation.
+// An explanation never changes a verdict. Its work is bounded by counts, so the
+// same history gives the same explanation unless the context ends first.
+// docs/ARCHITECTURE.md, section 18, has the method.
 package anomaly
 
 // MaxOps is the most operations that an Anomaly shows.
@@ -36,12 +37,12 @@ type Anomaly struct {
 	// Needs are the Size operations, as ascending indexes into the history. They
 	// are a violation by themselves.
 	Needs []int32 `json:"-"`
+	// InFlight are those of Needs that returned only after the violation was
+	// certain. They count as pending.
+	InFlight []int32 `json:"-"`
 
 	_ struct{}
 }
-
-// Name is the usual name of an anomaly.
-type Name string
 
 // Op is one operation of a core.
 type Op struct {

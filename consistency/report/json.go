@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 
+	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -31,6 +32,7 @@ type fileReport struct {
 	Verdict  string        `json:"verdict,omitempty"` // absent: there is an error
 	Error    *errorReport  `json:"error,omitempty"`
 	Summary  string        `json:"summary,omitempty"`
+	Holds    string        `json:"still_holds,omitempty"`
 	Engine   string        `json:"engine,omitempty"`
 	Split    bool          `json:"split"`
 	Counts   *counts       `json:"counts,omitempty"`
@@ -84,6 +86,7 @@ type keyReport struct {
 	Reason      string             `json:"reason,omitempty"`
 	Budget      string             `json:"budget,omitempty"`
 	Placed      int                `json:"placed,omitempty"`
+	Anomaly     *anomaly.Anomaly   `json:"anomaly,omitempty"`
 	Proof       *proofReport       `json:"proof,omitempty"`
 	Explanation *explanationReport `json:"explanation,omitempty"`
 	Text        []string           `json:"text,omitempty"`
@@ -205,9 +208,10 @@ func (in *Input) document() fileReport {
 	f.Stats = &stats{ElapsedNS: v.Elapsed.Nanoseconds(), KeysNS: []int64{}}
 	f.Repeat = in.repeat()
 	f.Ladder = ladderOf(in.Ladder)
-	f.Engine = engines(v)
+	f.Engine, f.Holds = engines(v), in.StillHolds()
+	anomalies := in.anomalies()
 	for i := range v.Parts {
-		f.Keys = append(f.Keys, in.key(&v.Parts[i]))
+		f.Keys = append(f.Keys, in.key(&v.Parts[i], anomalies[&v.Parts[i]]))
 		f.Stats.KeysNS = append(f.Stats.KeysNS, v.Parts[i].Elapsed.Nanoseconds())
 	}
 	return f
@@ -247,14 +251,13 @@ func errorOf(err error) *errorReport {
 	return &errorReport{Message: fmt.Sprint(err)}
 }
 
-func (in *Input) key(p *spec.Part) keyReport {
+func (in *Input) key(p *spec.Part, a *anomaly.Anomaly) keyReport {
 	k := keyReport{
 		Key: p.Key, Culprit: p.Culprit, Verdict: p.Kind.String(), Skipped: p.Skipped, Operations: p.Ops, States: p.States,
 		Engine: p.Engine, Tried: p.Tried, Reason: p.Reason, Budget: p.Budget, Placed: p.Placed,
 	}
 	if p.Kind == spec.Violation {
-		k.Text = in.explain(p, true)
-		k.Reason = in.sentence(p)
+		k.Anomaly, k.Text, k.Reason = a, in.explain(p, a), in.reason(p, a)
 	}
 	if p.Kind != spec.Unknown {
 		k.Placed = 0

@@ -6,6 +6,7 @@ import (
 	"io"
 	"strings"
 
+	"pinyon/consistency/anomaly"
 	"pinyon/engine/spec"
 )
 
@@ -70,10 +71,10 @@ func (in *Input) suite() junitSuite {
 		s.add(junitCase{Class: in.Path, Name: "check", Error: &junitReason{Message: fmt.Sprint(in.Err)}})
 		return s
 	}
-	v := in.Verdict
+	v, anomalies := in.Verdict, in.anomalies()
 	if len(v.Parts) > 1 || len(v.Parts) == 1 && v.Parts[0].Key != "" {
 		for i := range v.Parts {
-			s.add(in.part(&v.Parts[i]))
+			s.add(in.part(&v.Parts[i], anomalies[&v.Parts[i]]))
 		}
 	}
 	whole := junitCase{Class: in.Path, Name: v.Level}
@@ -81,7 +82,7 @@ func (in *Input) suite() junitSuite {
 	case spec.Violation:
 		whole.Failure = &junitReason{Message: summary}
 		if len(s.Cases) == 0 {
-			whole.Failure.Text = in.told(&v.Parts[0])
+			whole.Failure = in.failure(&v.Parts[0], anomalies[&v.Parts[0]])
 		}
 	case spec.Unknown, spec.Vacuous:
 		whole.Error = &junitReason{Message: summary}
@@ -91,14 +92,14 @@ func (in *Input) suite() junitSuite {
 }
 
 // part is one key.
-func (in *Input) part(p *spec.Part) junitCase {
+func (in *Input) part(p *spec.Part, a *anomaly.Anomaly) junitCase {
 	v := in.Verdict
 	c := junitCase{Class: in.Path, Name: v.Level + ", " + name(v, p)}
 	switch {
 	case p.Skipped:
 		c.Skipped = &junitReason{Message: "not checked: stopped at the first violation"}
 	case p.Kind == spec.Violation:
-		c.Failure = &junitReason{Message: fmt.Sprintf("%s is not %s%s: %s", name(v, p), v.Level, culprit(p), in.sentence(p)), Text: in.told(p)}
+		c.Failure = in.failure(p, a)
 	case p.Kind == spec.Unknown:
 		c.Error = &junitReason{Message: p.Reason}
 	case p.Kind == spec.Vacuous:
@@ -107,13 +108,13 @@ func (in *Input) part(p *spec.Part) junitCase {
 	return c
 }
 
-// told is the explanation of a part, and how to repeat it.
-func (in *Input) told(p *spec.Part) string {
-	lines := in.explain(p, false)
+// failure is the explanation of a part, and how to repeat it.
+func (in *Input) failure(p *spec.Part, a *anomaly.Anomaly) *junitReason {
+	lines := in.explain(p, a)
 	if in.Repeat != "" {
-		lines = append(lines, "repeat  "+in.repeatOf(p))
+		lines = append(lines, "repeat  "+in.RepeatOf(p))
 	}
-	return "\n" + strings.Join(lines, "\n") + "\n"
+	return &junitReason{Message: in.Headline(p) + ": " + in.reason(p, a), Text: "\n" + strings.Join(lines, "\n") + "\n"}
 }
 
 func (s *junitSuite) add(c junitCase) {

@@ -67,7 +67,7 @@ func ladderSummary(l *consistency.Ladder) (lines []string) {
 		}
 		strongest = strings.Join(names, ", ")
 	}
-	lines = append(lines, "the strongest that hold: "+strongest+undecided(l))
+	lines = append(lines, "strongest levels that hold: "+strongest+undecided(l))
 	if words := sessionGuarantees(l); words != "" {
 		lines = append(lines, "session guarantees: "+words)
 	}
@@ -101,7 +101,7 @@ func undecided(l *consistency.Ladder) string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf(", of those decided (%s not)", counted(n, "is", "are"))
+	return fmt.Sprintf(" (%s undecided)", counted(n, "level is", "levels are"))
 }
 
 // sessionGuarantees says which of the session guarantees hold.

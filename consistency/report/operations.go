@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/spec"
 )
 
 // imported reports whether the history came from another tool, whose people
@@ -39,6 +40,9 @@ func (in *Input) process(i int32) string {
 // did says what operation i did, with its key where several stand together.
 func (in *Input) did(i int32, withKey bool) string {
 	s := Clipped(in.Subject.Text(i))
+	if in.Subject.View.Info[i] && in.Subject.CallText != nil {
+		s = Clipped(in.Subject.CallText(i)) + " (pending)"
+	}
 	if v := in.Subject.View; withKey && len(v.KeyName) > 1 && v.KeyName[v.Key[i]] != "" {
 		s += " on " + v.KeyName[v.Key[i]]
 	}
@@ -60,12 +64,12 @@ func (in *Input) when(i int32) string {
 	v := in.Subject.View
 	if o, ok := in.Subject.Origin(i); ok && v.Order == history.ByLine && o.Line > 0 {
 		if v.Info[i] {
-			return fmt.Sprintf("from line %d, no answer", o.Line)
+			return fmt.Sprintf("from line %d, pending", o.Line)
 		}
 		return fmt.Sprintf("from line %d to line %d", o.Line, o.DoneLine)
 	}
 	if v.Info[i] {
-		return fmt.Sprintf("from %s, no answer", order.At(v.Invoke[i]))
+		return fmt.Sprintf("from %s, pending", order.At(v.Invoke[i]))
 	}
 	return fmt.Sprintf("from %s to %s", order.At(v.Invoke[i]), order.At(v.Return[i]))
 }
@@ -103,11 +107,17 @@ func (in *Input) short(i int32, withKey bool) string {
 	return fmt.Sprintf("%s [%s]", in.op(i), in.did(i, withKey))
 }
 
-// shorts lists operations.
-func (in *Input) shorts(ops []int32, withKey bool) string {
+// placed lists operations of the order found. One that was still in flight at the
+// first impossible return was placed as pending, so its later result is left out.
+func (in *Input) placed(e *spec.Explanation, ops []int32, withKey bool) string {
+	v := in.Subject.View
 	var words []string
 	for _, i := range ops {
-		words = append(words, in.short(i, withKey))
+		if e.AtReturn && !v.Info[i] && (v.Ret[i] > v.Ret[e.Op] || v.Ret[i] == v.Ret[e.Op] && i > e.Op) && in.Subject.CallText != nil {
+			words = append(words, fmt.Sprintf("%s [%s, in flight]", in.op(i), Clipped(in.Subject.CallText(i))))
+		} else {
+			words = append(words, in.short(i, withKey))
+		}
 	}
 	return strings.Join(words, ", ")
 }

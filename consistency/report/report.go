@@ -1,10 +1,9 @@
-// Package report writes a verdict for people (Text) and for programs (JSON).
-// Both are made of the same value, an Input, and the words of an explanation
-// are written by one function, so that the two cannot disagree.
+// Package report writes a verdict for people (Text) and for programs (JSON,
+// JUnit). All are made from one Input, and explain a violation from one
+// anomaly.Anomaly, so they cannot disagree.
 //
-// Rules that hold everywhere: the same Input gives the same bytes; elapsed
-// time stands in Text only when it is asked for and in JSON only under "stats";
-// the most important line of a text comes last.
+// The same Input gives the same bytes. Elapsed time appears in Text only with
+// Verbose, and in JSON only under "stats".
 package report
 
 import (
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"pinyon/consistency"
+	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -39,12 +39,13 @@ type Input struct {
 	// them an explanation cannot reduce a violation to its core.
 	CheckedLevel   consistency.Level
 	CheckedOracles []order.Oracle
+	Recording      anomaly.Recording // lets an explanation name failed writes and faults
 
 	// Err is why there is no verdict; Subject and Verdict are then nil.
 	Err     error
 	ErrCode int // the exit status for Err, for the JSON document
 
-	_ struct{}
+	explained *explanations
 }
 
 // notices are all that a reader must know.
@@ -101,8 +102,9 @@ type Budget struct {
 // Options say how Text writes.
 type Options struct {
 	Color   bool
-	Verbose bool // consistent keys too, the import report, elapsed time
-	Explain bool // every refused candidate, not the main sentence alone
+	Verbose bool // counts, rules, every key, the search's own view, elapsed time
+	Explain bool // the search's own view, with every refused candidate
+	Width   int  // of the terminal; 0: draw 80 wide and do not wrap sentences
 
 	_ struct{}
 }

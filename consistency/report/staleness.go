@@ -33,7 +33,7 @@ func (t *text) staleness() {
 		t.line("  not measured     %s", words)
 	}
 	if !m.Timed {
-		t.line("  no ages in time: %s", m.NoTimes)
+		t.line("  time behind is not measured: %s", m.NoTimes)
 	}
 }
 
@@ -177,10 +177,10 @@ func unmeasured(m *consistency.Staleness) string {
 		n         int
 		one, many string
 	}{
-		{m.Unwritten, "read of what nobody had written", "reads of what nobody had written"},
+		{m.Unwritten, "read of a value nobody wrote", "reads of a value nobody wrote"},
 		{m.Unsettled, "read that may have seen an update of unknown effect", "reads that may have seen an update of unknown effect"},
-		{m.Unnamed, "answer that names no value", "answers that name no value"},
-		{m.Unanswered, "read without an answer", "reads without an answer"},
+		{m.Unnamed, "result that names no value", "results that name no value"},
+		{m.Unanswered, "pending read", "pending reads"},
 	} {
 		if c.n > 0 {
 			words = append(words, counted(c.n, c.one, c.many))

@@ -2,6 +2,8 @@ package report
 
 import (
 	"strconv"
+	"strings"
+	"unicode"
 
 	"pinyon/engine/spec"
 )
@@ -25,6 +27,19 @@ func counted[T ~int | ~int32 | ~int64](n T, one, many string) string {
 		return "1 " + one
 	}
 	return number(n) + " " + many
+}
+
+// printable escapes what would act on a terminal: recorded text stays text.
+func printable(s string) string {
+	var b strings.Builder
+	for _, r := range s {
+		if unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) {
+			b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
+		} else {
+			b.WriteRune(r)
+		}
+	}
+	return b.String()
 }
 
 // Colours of a terminal, by what they stand for.

@@ -1,0 +1,146 @@
+package anomaly
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"pinyon/consistency"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+)
+
+// Case is a checked history. Only Subject is required; every other field makes
+// explanations better. A Case is not safe for concurrent use.
+type Case struct {
+	Subject *spec.Subject
+	Level   consistency.Level
+	Oracles []order.Oracle
+	Recording
+
+	whole   *scope
+	keys    map[string][]int32 // positions in the Subject's View
+	revived *spec.Subject
+}
+
+// Recording is what a history holds beyond its Subject.
+type Recording struct {
+	About *history.About // for the faults and the initial value
+	// Revive returns the same history with its failed operations pending. It is
+	// called at most once, to find a failed write that took effect.
+	Revive func() (*spec.Subject, error)
+	// Returned is when the operation with this index returned, also if it failed.
+	Returned func(i int) int64
+	// Finds stands in for Level where an analysis decided. It reports whether the
+	// operations (indexes into the history) show the first finding of the key,
+	// and nothing that the whole history does not show.
+	Finds func(key string, ops []int32) bool
+
+	_ struct{}
+}
+
+// Explain explains a part of the verdict that is a violation. If ctx ends, it
+// returns what it knows by then.
+func (c *Case) Explain(ctx context.Context, p *spec.Part) *Anomaly {
+	e := c.newExplainer(ctx, p)
+	return e.write(e.tell())
+}
+
+// explainer explains one part. Operations are positions in the scope.
+type explainer struct {
+	*scope
+	c     *Case
+	ctx   context.Context
+	key   string
+	proof spec.Proof
+	stuck int32   // where the search stopped; -1: not known
+	pool  []int32 // the operations of the part
+	work  int     // what is left of maxWork
+	core  core
+}
+
+func (c *Case) newExplainer(ctx context.Context, p *spec.Part) *explainer {
+	e := &explainer{c: c, ctx: ctx, key: cmp.Or(p.Key, p.Culprit), stuck: -1, work: maxWork}
+	e.pool = c.partOps(e.key, p.Ops)
+	local := func(x int32) int32 { return x }
+	if ops := e.pool; len(ops) < c.Subject.View.N && len(c.Oracles) == 0 { // an oracle may need other keys
+		e.scope = c.newScope(subset(c.Subject, ops, nil))
+		e.pool = e.v.Positions()
+		local = func(x int32) int32 { return position(ops, x) }
+	} else {
+		if c.whole == nil {
+			c.whole = c.newScope(c.Subject)
+		}
+		e.scope = c.whole
+	}
+	if p.Proof != nil {
+		e.proof = *p.Proof
+		e.proof.Ops, e.proof.Cycle = slices.Clone(p.Proof.Ops), slices.Clone(p.Proof.Cycle)
+		e.proof.Steps, e.proof.Hinted = nil, nil
+		e.proof.Translate(local)
+	}
+	if p.Explain != nil {
+		e.stuck = local(p.Explain.Op)
+	}
+	return e
+}
+
+// partOps lists the operations of a part with this key and this many operations.
+func (c *Case) partOps(key string, count int) []int32 {
+	v := c.Subject.View
+	if len(v.KeyName) < 2 || key == "" && count >= v.N {
+		return v.Positions()
+	}
+	if c.keys == nil {
+		c.keys = map[string][]int32{}
+		for code, ops := range v.Keys() {
+			c.keys[v.KeyName[code]] = ops
+		}
+	}
+	if ops, ok := c.keys[key]; ok {
+		return ops
+	}
+	return v.Positions()
+}
+
+// tell finds the core, and the first pattern that it fits.
+func (e *explainer) tell() (s *story) {
+	e.core = core{ops: e.pool, seeds: e.suspects(), whole: true}
+	defer func() {
+		// A model may fail in a state that only a part of the history leads to.
+		if r := recover(); r != nil {
+			if _, ok := r.(*spec.StepError); !ok {
+				panic(r)
+			}
+			s = e.unnamed()
+		}
+	}()
+	switch {
+	case e.c.Finds != nil:
+		return e.finding()
+	case e.proof.Kind == spec.ProofHints || e.proof.Kind == spec.ProofCycle:
+		return e.contradiction()
+	}
+	e.reduce()
+	for _, pattern := range []func() *story{e.unwritten, e.duplicate, e.sameVersion, e.overwritten, e.cycle, e.replayed} {
+		if s = pattern(); s != nil {
+			break
+		}
+	}
+	if s == nil {
+		s = e.unnamed()
+	}
+	e.include(s.ops)
+	e.supportOracles()
+	return s
+}
+
+// suspects are the operations that the engine named.
+func (e *explainer) suspects() []int32 {
+	ops := append(slices.Clone(e.proof.Ops), e.stuck)
+	for _, edge := range e.proof.Cycle {
+		ops = append(ops, edge.From)
+	}
+	return filter(union(ops), func(x int32) bool { return x >= 0 })
+}

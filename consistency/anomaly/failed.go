@@ -1,0 +1,84 @@
+package anomaly
+
+import (
+	"fmt"
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// failedWrite fits a result that an operation recorded as failed would explain.
+// value is what x saw and nobody wrote; Absent if that is not known.
+func (e *explainer) failedWrite(x int32, value history.Value) *story {
+	all := e.c.revive()
+	if all == nil {
+		return nil
+	}
+	f := e.findFailed(all, x, value)
+	if f < 0 {
+		return nil
+	}
+	s := e.newStory(FailedWrite, x, x)
+	op := describe(all, f, false)
+	op.Outcome, op.Return, op.To = "failed", new(op.Invoke), op.From
+	if e.c.Returned != nil {
+		*op.Return = e.c.Returned(int(op.At))
+		op.To = *op.Return
+	}
+	if origin, _ := all.Origin(f); e.v.Order == history.ByLine {
+		op.To = max(op.From, int64(origin.DoneSeq))
+	}
+	s.failed = &op
+	s.advice = []string{"If that was a timeout, record it as info: fail means that it certainly had no effect."}
+	s.conclusion = fmt.Sprintf("%s (op %d) was recorded as failed, but %s saw its effect.", quote(op.Text), op.ID, s.ref(x))
+	if value != history.Absent {
+		s.conclusion = fmt.Sprintf("Op %d wrote %s, but was recorded as failed; %s saw it anyway.", op.ID, valueText(value), s.ref(x))
+	}
+	return s
+}
+
+// revive returns the history with its failed operations pending, or nil. In its
+// View a position is an index into the history.
+func (c *Case) revive() *spec.Subject {
+	if c.Revive != nil && c.Subject.Failed > 0 {
+		c.revived, _ = c.Revive() // nil if the model refuses them: then they explain nothing
+		c.Revive = nil
+	}
+	return c.revived
+}
+
+// findFailed returns the latest failed operation that wrote what x saw, or with
+// which the core is no violation; -1 if there is none.
+func (e *explainer) findFailed(all *spec.Subject, x int32, value history.Value) int32 {
+	const tries = 64
+	v, at := all.View, e.v.Ops[x]
+	failed := filter(v.Positions(), func(f int32) bool {
+		return v.Info[f] && v.Key[f] == v.Key[at] && v.Call[f] <= v.Ret[at] && (v.Idle == nil || !v.Idle[f]) && !has(e.v.Ops, f)
+	})
+	switch {
+	case e.registers != nil && e.registers.finds[x] >= 0 && len(filter(e.writers(x), func(w int32) bool { return !e.precedes(x, w) })) == 0:
+		t := all.Machine(e.ctx, v, false).(spec.Tokens)
+		if exact := filter(failed, func(f int32) bool { return t.Write(f) == t.Want(at) }); len(exact) > 0 {
+			return exact[len(exact)-1]
+		}
+	case e.registers != nil && e.registers.finds[x] < 0 && !e.isUpdate(x):
+		return -1 // any write would explain a refused compare-and-set
+	case value != history.Absent:
+		for _, f := range slices.Backward(failed) {
+			if in := v.In.At(int(f)); in == value || e.family != cells && slices.Contains(atoms(in), value) {
+				return f
+			}
+		}
+	}
+	ops, inFlight := e.indexes(e.core.ops), e.indexes(e.core.inFlight)
+	if len(failed) == 0 || e.run(subset(all, ops, inFlight), nil).Kind != spec.Violation {
+		return -1
+	}
+	for _, f := range slices.Backward(last(failed, tries)) {
+		if allowed(e.run(subset(all, union(ops, []int32{f}), inFlight), nil)) {
+			return f
+		}
+	}
+	return -1
+}

@@ -1,0 +1,66 @@
+package anomaly
+
+import (
+	"context"
+	"slices"
+
+	"pinyon/consistency"
+	"pinyon/engine/spec"
+)
+
+// quick is the most operations for which weaker levels are tried unasked.
+const quick = 20_000
+
+// Holds returns a level that the whole history keeps, without its oracles: the
+// strongest that a short check confirms, or "". a explains one of its violations.
+// exact reports that every level above it was refuted.
+func (c *Case) Holds(ctx context.Context, a *Anomaly) (level string, exact bool) {
+	v := c.Subject.View
+	if c.Level.Name == "" || v.N > quick || a.Name == NeverWritten || a.Name == FailedWrite {
+		return "", false
+	}
+	kind := func(l consistency.Level) spec.Kind {
+		verdict, err := consistency.CheckSubject(ctx, c.Subject, l, consistency.Options{
+			MaxStates: 2000 + 2*int64(v.N), MaxMemory: checkMemory, Timeout: -1, Workers: 1, Mute: true, FailFast: true,
+		})
+		if err != nil { // the level does not apply to this model
+			return spec.Vacuous
+		}
+		return verdict.Kind
+	}
+	if len(c.Oracles) > 0 && kind(c.Level) == spec.Consistent {
+		return c.Level.Name, true
+	}
+	undecided := 0
+	for _, name := range weaker(c.Level.Name) {
+		l, _ := consistency.LookupLevel(name) // its own names
+		switch kind(l) {
+		case spec.Consistent:
+			return name, undecided == 0
+		case spec.Unknown:
+			if undecided++; undecided == 3 {
+				return "", false
+			}
+		}
+	}
+	return "", false
+}
+
+// weaker lists the levels that do not imply this one, stronger ones first.
+func weaker(level string) (names []string) {
+	for _, pair := range consistency.Implications() {
+		if !slices.Contains(names, pair[1]) {
+			names = append(names, pair[1])
+		}
+	}
+	below := map[string]int{}
+	for _, a := range names {
+		for _, b := range names {
+			if consistency.Implies(a, b) {
+				below[a]++
+			}
+		}
+	}
+	slices.SortStableFunc(names, func(a, b string) int { return below[b] - below[a] })
+	return slices.DeleteFunc(names, func(name string) bool { return consistency.Implies(name, level) })
+}

@@ -1,0 +1,52 @@
+package anomaly
+
+// Name is the usual name of an anomaly. An analysis may add names of its own.
+type Name string
+
+// The anomalies; docs/GLOSSARY.md defines each.
+const (
+	StaleRead        Name = "stale read"
+	Inversion        Name = "new-old inversion"
+	LostUpdate       Name = "lost update"
+	AppliedTwice     Name = "update applied twice"
+	NeverWritten     Name = "value nobody wrote"
+	FailedWrite      Name = "read of a failed write"
+	FutureRead       Name = "read from the future"
+	WrongRefusal     Name = "compare-and-set wrongly refused"
+	SessionBroken    Name = "session broken"
+	CausalityBroken  Name = "causality broken"
+	OrderCycle       Name = "cycle of dependencies"
+	DuplicateElement Name = "duplicate element"
+	LostElement      Name = "lost element"
+	FalseEmpty       Name = "wrongly empty"
+	OutOfOrder       Name = "element out of order"
+	TwoHolders       Name = "two lock holders"
+	TooManyHolders   Name = "more holders than permits"
+	NotHolder        Name = "release without the lock"
+	HintsConflict    Name = "hints contradict each other"
+	HintsAgainstTime Name = "hints contradict real time"
+	HintsAgainstOwn  Name = "hints contradict session order"
+	// Impossible is a violation that fits none of the patterns above.
+	Impossible Name = "impossible result"
+)
+
+// family is what kind of object a model describes. It chooses words, and never
+// which operations are in a core.
+type family uint8
+
+const (
+	unknown    family = iota // a user's model: no guess
+	cells                    // results are values that were written
+	numbers                  // results are computed from the updates
+	collection               // results list or test the elements that were added
+	container                // elements are taken out one by one
+	lock
+)
+
+var families = map[string]family{
+	"register": cells, "cas-register": cells, "multi-register": cells, "rw-register": cells,
+	"kv": numbers, "counter": numbers, "bank": numbers, "versioned-kv": numbers, "etcd": numbers, "s2": numbers,
+	"set": collection, "list-append": collection, "log": collection,
+	"queue": container, "stack": container, "priority-queue": container, "deque": container, "unordered-queue": container,
+	"mutex": lock, "owner-mutex": lock, "reentrant-mutex": lock, "fenced-mutex": lock, "rw-mutex": lock, "semaphore": lock,
+}

@@ -1,0 +1,78 @@
+package anomaly
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"pinyon/engine/spec"
+)
+
+// These violations come with their operations: there is nothing to search for but
+// what else a counterexample needs.
+
+// contradiction tells hard order with a cycle, or hints that exclude each other.
+func (e *explainer) contradiction() (s *story) {
+	ops := slices.SortedFunc(slices.Values(e.suspects()), e.byCall)
+	var cycle []link
+	if e.proof.Kind == spec.ProofCycle && len(ops) <= maxGraph {
+		cycle = e.hardGraph(ops).shortestCycle(ops)
+	}
+	if cycle == nil {
+		for _, edge := range e.proof.Cycle {
+			l := link{from: edge.From, to: edge.To, source: Source(edge.Source), why: edge.Source + ": " + edge.Why, short: edge.Source}
+			if l.source != RealTime && l.source != Session && e.proof.HintEdge {
+				l.source = Hinted
+			}
+			cycle = append(cycle, l)
+		}
+	}
+	switch {
+	case cycle == nil:
+		s = e.tellWords(HintsConflict, ops, sentence(e.proof.Words))
+	case !uses(cycle, Hinted):
+		s = e.tellCycle(OrderCycle, cycle)
+	case uses(cycle, RealTime):
+		s = e.tellCycle(HintsAgainstTime, cycle)
+	case uses(cycle, Session):
+		s = e.tellCycle(HintsAgainstOwn, cycle)
+	default:
+		s = e.tellCycle(HintsConflict, cycle)
+	}
+	if e.core = e.closure(s.ops); len(e.core.ops) > MaxOps {
+		e.core.ops = e.core.seeds // values play no part in it
+	}
+	e.supportOracles()
+	return s
+}
+
+// findingNames are the anomalies that analyses have shorter names for.
+var findingNames = map[string]Name{"lost": LostElement, "duplicated": DuplicateElement, "unexpected": "unexpected element"}
+
+// finding tells the first finding of an analysis, whose Words are lines of
+// "name: text".
+func (e *explainer) finding() *story {
+	name, text, _ := strings.Cut(firstLine(e.proof.Words), ": ")
+	seeds := e.core.seeds
+	e.grow(e.pool, func(more []int32) (core, bool) {
+		c := core{ops: union(seeds, more), seeds: seeds}
+		e.work -= checkWork + 20*len(c.ops) // its results are long lists
+		return c, e.c.Finds(e.key, e.indexes(c.ops))
+	})
+	s := e.tellWords(cmp.Or(findingNames[name], Name(name)), e.shown(seeds), text+".")
+	if strings.Contains(e.proof.Words, "\n") {
+		s.context = []string{"This is the first of several findings (-v lists them)."}
+	}
+	return s
+}
+
+// tellWords shows operations with a sentence that is given.
+func (e *explainer) tellWords(name Name, ops []int32, words string) *story {
+	s := e.newStory(name, -1, last(ops, MaxOps)...)
+	for _, x := range last(e.returns(e.core.seeds), 1) {
+		s.culprit = x
+	}
+	s.linkInOrder()
+	s.conclusion = words
+	return s
+}

@@ -1,0 +1,195 @@
+package anomaly
+
+import (
+	"math/bits"
+	"slices"
+	"sort"
+
+	"pinyon/consistency"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+)
+
+// The work of one explanation. A unit is an operation checked or a state visited,
+// roughly a microsecond.
+const (
+	maxWork      = 2_000_000
+	checkWork    = 50     // to set up a check
+	scansPerUnit = 128    // operations passed in a scan
+	spareStates  = 20_000 // for one check, beyond two per operation
+	checkMemory  = 512 << 20
+	// ownCore is the size of a closure above which the engine's core is taken as it is.
+	ownCore = 200
+)
+
+func (e *explainer) spent() bool { return e.work <= 0 || e.ctx.Err() != nil }
+
+// run checks a history at the level of the case. An error counts as unknown.
+func (e *explainer) run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
+	if e.work -= checkWork + s.View.N; e.spent() {
+		return &spec.Verdict{Kind: spec.Unknown}
+	}
+	v, err := consistency.CheckSubject(e.ctx, s, e.c.Level, consistency.Options{
+		Oracles: oracles, MaxStates: spareStates + 2*int64(s.View.N), MaxMemory: checkMemory, Timeout: -1, Workers: 1, Mute: true,
+	})
+	if err != nil {
+		return &spec.Verdict{Kind: spec.Unknown}
+	}
+	for i := range v.Parts {
+		e.work -= int(v.Parts[i].States)
+	}
+	return v
+}
+
+// check checks a core under the order that the oracles found in the whole history.
+// Asked about the core alone, they might say something else.
+func (e *explainer) check(c core) *spec.Verdict {
+	var known []order.Oracle
+	if len(e.hints.Hard) > 0 {
+		known = []order.Oracle{{Name: "hints", AllKeys: true, Order: func(v *history.View, r *order.Rules) error {
+			e.work -= e.v.N / scansPerUnit
+			r.Hard = e.hints.Slice(c.ops, v).Hard
+			return nil
+		}}}
+	}
+	return e.run(subset(e.s, c.ops, c.inFlight), known)
+}
+
+func (e *explainer) violates(c core) bool { return e.check(c).Kind == spec.Violation }
+
+func allowed(v *spec.Verdict) bool { return v.Kind == spec.Consistent || v.Kind == spec.Vacuous }
+
+// reduce finds a small core: seeds that suffice, then the earliest return at
+// which they do, then as few of the seeds before it as possible.
+func (e *explainer) reduce() {
+	if own := union(e.proof.Ops); e.proof.Kind == spec.ProofCore {
+		e.core = core{ops: own, seeds: own, fixed: true}
+		if len(e.closure(own).ops) > ownCore {
+			return
+		}
+	}
+	suffice := func(seeds []int32) bool {
+		c := e.cut(e.closure(seeds))
+		if !e.violates(c) {
+			return false
+		}
+		e.core = c
+		return true
+	}
+	suspects := e.core.seeds
+	if !e.widen(suspects, e.pool, func(more []int32) bool { return suffice(union(suspects, more)) }) {
+		return
+	}
+	open := filter(e.core.seeds, func(x int32) bool { return !e.completed(x) })
+	done := e.returns(e.core.ops)
+	sort.Search(len(done), func(i int) bool { return suffice(union(open, done[:i+1])) })
+	done = e.returns(e.core.seeds)
+	final := last(done, 1)
+	e.shrink(slices.Concat(open, without(done, final)), func(seeds []int32) bool { return suffice(union(seeds, final)) })
+	if full := e.closure(e.core.seeds); len(e.core.inFlight) > 0 && len(full.ops) == len(e.core.ops) {
+		e.core = full // the cut saves nothing, so show the results
+	}
+}
+
+// widen offers ever more of the pool, from none to all, to try, until that
+// reports true. It begins with what was called around the last return of near.
+func (e *explainer) widen(near, pool []int32, try func(more []int32) bool) bool {
+	if try(nil) {
+		return true
+	}
+	pool = slices.Clone(pool)
+	order.SortBy(pool, e.v.Call)
+	at := 0
+	for _, x := range last(e.returns(near), 1) {
+		at = sort.Search(len(pool), func(i int) bool { return e.v.Call[pool[i]] > e.v.Ret[x] })
+	}
+	for n := 16; !e.spent(); n *= 4 {
+		more := pool[max(0, at-n):min(len(pool), at+n/4)]
+		if try(more) {
+			return true
+		}
+		if len(more) == len(pool) {
+			break
+		}
+	}
+	return false
+}
+
+// shrink drops runs of ops, long and early ones first, as long as enough reports
+// true (after Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing
+// Input", 2002). Pairs are tried at every offset: an acquire goes with its release.
+func (e *explainer) shrink(ops []int32, enough func(ops []int32) bool) {
+	for size := 1 << bits.Len(uint(len(ops))); size > 0; size /= 2 {
+		for at := 0; at < len(ops) && !e.spent(); {
+			switch fewer := slices.Concat(ops[:at], ops[min(len(ops), at+size):]); {
+			case enough(fewer):
+				ops = fewer
+			case size > 2:
+				at += size
+			default:
+				at++
+			}
+		}
+	}
+}
+
+// include makes the core hold the operations that a story names.
+func (e *explainer) include(ops []int32) {
+	if len(without(ops, e.core.ops)) == 0 {
+		return
+	}
+	c := e.closure(union(e.core.seeds, ops))
+	if e.core.fixed || len(c.ops) > MaxOps {
+		c = e.core
+		c.ops = union(c.ops, ops)
+	}
+	if e.endsSessions(c) && e.violates(c) {
+		e.core = c
+	}
+}
+
+// supportOracles adds what the oracles need to find the violation in the core alone.
+func (e *explainer) supportOracles() {
+	if len(e.c.Oracles) == 0 {
+		return
+	}
+	e.work = maxWork
+	base := e.core
+	e.grow(e.v.Positions(), func(more []int32) (core, bool) {
+		c := base
+		if len(more) > 0 {
+			c.ops, c.inFlight = e.closure(union(base.ops, more)).ops, nil
+		}
+		return c, e.run(subset(e.s, c.ops, c.inFlight), e.c.Oracles).Kind == spec.Violation
+	})
+}
+
+// grow sets the core to what try makes of the fewest operations of the pool that
+// it accepts, or else to the whole pool.
+func (e *explainer) grow(pool []int32, try func(more []int32) (core, bool)) {
+	var found []int32
+	enough := func(more []int32) bool {
+		c, ok := try(more)
+		if ok {
+			e.core, found = c, more
+		}
+		return ok
+	}
+	if e.widen(e.core.seeds, pool, enough) {
+		e.shrink(found, enough)
+		return
+	}
+	e.core = core{ops: pool, seeds: e.core.seeds, whole: true}
+}
+
+// culprits lists the operations that may be the impossible one, the likeliest first.
+func (e *explainer) culprits() []int32 {
+	ops := e.returns(e.core.seeds)
+	if !e.core.whole {
+		ops = append(e.returns(without(without(e.core.ops, e.core.seeds), e.core.inFlight)), ops...)
+	}
+	ops = last(ops, MaxOps)
+	slices.Reverse(ops)
+	return ops
+}

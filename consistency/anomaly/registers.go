@@ -1,0 +1,154 @@
+package anomaly
+
+import (
+	"slices"
+	"sort"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// registers is what operations find in, and leave in, objects like registers.
+// Values are the model's tokens; -1 is none, or one that the model cannot name.
+type registers struct {
+	spec.Tokens
+	machine       spec.Machine
+	finds, leaves []int32
+	needs         map[int32][]int32 // of sources, by operation
+}
+
+func newRegisters(m spec.Machine, v *history.View) *registers {
+	t, ok := m.(spec.Tokens)
+	if !ok || v.Read == nil {
+		return nil
+	}
+	r := &registers{Tokens: t, machine: m, needs: map[int32][]int32{}}
+	r.finds, r.leaves = spec.TokenColumns(t, v)
+	return r
+}
+
+// accepts reports whether x may run where value is held.
+func (r *registers) accepts(x, value int32) bool {
+	if r.finds[x] >= 0 {
+		return r.finds[x] == value
+	}
+	a, ok := r.Tokens.(spec.Avoider)
+	return !ok || a.Avoid(x) != value
+}
+
+// supplies reports whether x may run right after the update w.
+func (r *registers) supplies(w, x int32) bool {
+	if r.leaves[w] >= 0 {
+		return r.accepts(x, r.leaves[w])
+	}
+	if a, ok := r.Tokens.(spec.Appends); ok && r.finds[x] >= 0 {
+		if piece, ok := a.Piece(w); ok {
+			text, _ := a.Text(r.finds[x])
+			return strings.HasSuffix(text, piece)
+		}
+	}
+	return true
+}
+
+// blind reports whether x does the same in every state.
+func (sc *scope) blind(x int32) bool {
+	r := sc.registers
+	if !sc.isUpdate(x) {
+		return !sc.completed(x) || r.finds[x] < 0 && !r.Observes(x)
+	}
+	return r.finds[x] < 0 && r.leaves[x] >= 0
+}
+
+// acceptsInitial reports whether x may run in the initial state.
+func (sc *scope) acceptsInitial(x int32) bool {
+	r := sc.registers
+	return r.accepts(x, r.Held(r.machine.Init(sc.v.Key[x])))
+}
+
+// writers lists the updates that may leave what x finds, by call.
+func (e *explainer) writers(x int32) []int32 {
+	all := e.updates[e.v.Key[x]]
+	e.work -= len(all) / scansPerUnit
+	return filter(all, func(w int32) bool { return w != x && e.registers.supplies(w, x) })
+}
+
+// withSources adds to ops every update that one of them may have read from, and
+// so on. In a linearization of the history, restricted to the result, whatever
+// looks at the state still follows the same update.
+func (e *explainer) withSources(seeds []int32) []int32 {
+	ops, in := slices.Clone(seeds), map[int32]bool{}
+	for _, x := range ops {
+		in[x] = true
+	}
+	for i := 0; i < len(ops); i++ {
+		if e.spent() {
+			return e.withUpdates(seeds)
+		}
+		for _, w := range e.sources(ops[i]) {
+			if !in[w] {
+				in[w], ops = true, append(ops, w)
+			}
+		}
+	}
+	return union(ops)
+}
+
+// sources lists the updates that x may have read from. If all were overwritten
+// before x, it lists the last of them and what overwrote it: without these two a
+// stale value would look like one that nobody wrote.
+func (e *explainer) sources(x int32) []int32 {
+	if ops, ok := e.registers.needs[x]; ok || e.blind(x) {
+		e.work -= len(ops) / scansPerUnit
+		return ops
+	}
+	ops := e.writers(x)
+	if e.plain {
+		earlier := filter(ops, func(w int32) bool { return !e.precedes(x, w) })
+		walls := e.latestBefore(x)
+		ops = filter(earlier, func(w int32) bool {
+			return every(walls, func(u int32) bool { return !e.precedes(w, u) })
+		})
+		if len(ops) == 0 && e.completed(x) && (len(earlier) > 0 || e.acceptsInitial(x)) {
+			ops = e.lastVersion(last(e.returns(earlier), 1), x)
+		}
+	}
+	e.registers.needs[x] = ops
+	return ops
+}
+
+// latestBefore lists a few of the last completed updates that precede x.
+func (sc *scope) latestBefore(x int32) (ops []int32) {
+	const few, reach = 3, 500
+	all := sc.updates[sc.v.Key[x]]
+	end := sort.Search(len(all), func(i int) bool { return sc.v.Call[all[i]] > sc.v.Call[x] })
+	for _, u := range slices.Backward(last(all[:end], reach)) {
+		if sc.completed(u) && sc.precedes(u, x) {
+			if ops = append(ops, u); len(ops) == few {
+				break
+			}
+		}
+	}
+	return ops
+}
+
+// between lists, by return, the completed updates that follow all of from and
+// precede x.
+func (e *explainer) between(from []int32, x int32) []int32 {
+	all := e.updates[e.v.Key[x]]
+	e.work -= len(all) / scansPerUnit
+	return e.returns(filter(all, func(u int32) bool {
+		return e.precedes(u, x) && every(from, func(w int32) bool { return e.precedes(w, u) })
+	}))
+}
+
+// lastVersion returns the write w (none: the initial value) and an update that
+// replaced it before x: the first that needs no further operations, if any.
+func (e *explainer) lastVersion(w []int32, x int32) []int32 {
+	newer, r := e.between(w, x), e.registers
+	if len(newer) == 0 {
+		return w
+	}
+	i := slices.IndexFunc(newer, func(u int32) bool { return e.blind(u) || r.finds[u] >= 0 && r.finds[u] == r.finds[x] })
+	return append(w, newer[max(i, 0)])
+}

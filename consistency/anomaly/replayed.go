@@ -1,0 +1,264 @@
+package anomaly
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// replayed fits any core in which one operation is the impossible one.
+func (e *explainer) replayed() *story {
+	if e.core.whole || !e.ordered {
+		return nil
+	}
+	e.work = max(e.work, maxWork/2)
+	for _, x := range e.culprits() {
+		r := e.newReplay(x)
+		if r == nil {
+			continue
+		}
+		patterns := []func() *story{r.oldState, r.failed, r.skipped, r.repeated}
+		switch {
+		case e.family == lock:
+			patterns = []func() *story{r.lock}
+		case e.family == container:
+			patterns = []func() *story{r.container}
+		}
+		for _, pattern := range patterns {
+			if s := pattern(); s != nil {
+				return s
+			}
+		}
+		return r.refused(Impossible)
+	}
+	return nil
+}
+
+// story begins a story about the culprit, which missed some operations.
+func (r *replay) story(name Name, missed []int32, key ...int32) *story {
+	e, before := r.e, r.e.core
+	if len(missed) > 0 && (e.registers == nil || len(before.ops) > MaxOps) {
+		r.trim(missed)
+	}
+	s := e.newStory(name, r.x, e.shown(union(e.core.seeds, key, []int32{r.x}))...)
+	s.linkInOrder()
+	if open := filter(without(before.ops, e.core.ops), func(y int32) bool { return !e.completed(y) }); len(open) > 0 {
+		s.context = append(s.context, fmt.Sprintf("No outcome of the %s left out here fits the rest of the history.", count(len(open), "pending operation")))
+	}
+	return s
+}
+
+// refused tells in which state the model refuses the culprit, and why.
+func (r *replay) refused(name Name) *story {
+	s := r.story(name, nil)
+	r.sayRefusal(s)
+	return s
+}
+
+func (r *replay) sayRefusal(s *story) {
+	e, state := r.e, r.states[len(r.order)]
+	s.sayHidden(slices.DeleteFunc(slices.Clone(s.links), func(l link) bool { return l.source == Session }))
+	when := "in the initial state"
+	for _, u := range last(filter(r.order, e.isUpdate), 1) {
+		when = "after " + s.ref(u)
+	}
+	why := r.why()
+	if why == "" {
+		why = "the state is " + Clip(spec.DescribeState(r.machine, state), 2*quoted)
+	}
+	s.conclusion = fmt.Sprintf("%s is impossible %s: %s.", s.ref(r.x), when, why)
+	line := append(slices.Clone(r.order), r.x)
+	single := len(line) == len(r.ops)
+	for i := range r.order {
+		single = single && e.precedes(line[i], line[i+1])
+	}
+	if !single {
+		s.conclusion = strings.TrimSuffix(s.conclusion, ".") + ", and no other order fits."
+	}
+}
+
+// why is the model's own reason to refuse the culprit, or "".
+func (r *replay) why() string {
+	if _, sets := r.base.(spec.Nondeterministic); sets {
+		return ""
+	}
+	return Clip(spec.WhyRefused(r.base, r.states[len(r.order)], position(r.ops, r.x)), 4*quoted)
+}
+
+// missing tells that the culprit came after u and does not show its effect.
+func (r *replay) missing(name Name, missed []int32, u int32, verdict string) *story {
+	s := r.story(name, missed, u)
+	if why := r.why(); why != "" && r.e.family == unknown {
+		s.context = append(s.context, fmt.Sprintf("The model refuses %s: %s.", s.ref(r.x), why))
+	}
+	s.links = append(s.links, closing(r.x, u, "but its result needs the state before that"))
+	s.conclusion = s.clause(r.e.hardLink(u, r.x)) + ", " + verdict + "."
+	return s
+}
+
+// oldState fits a result that was right earlier.
+func (r *replay) oldState() *story {
+	e, missed := r.e, r.since()
+	before := filter(missed, func(y int32) bool { return e.certain(y) && e.precedes(y, r.x) })
+	newer := filter(before, e.isUpdate)
+	switch {
+	case len(missed) == 0 || e.family == unknown && e.isUpdate(r.x):
+		return nil
+	case len(before) == 0 && e.isUpdate(r.x) && e.certain(missed[0]):
+		s := r.story(LostUpdate, missed, missed[0])
+		s.links = append(s.links, closing(r.x, missed[0], "but neither saw the other"))
+		s.conclusion = fmt.Sprintf("%s and %s both started from the same state, but one of them must come second.", s.ref(missed[0]), s.ref(r.x))
+		return s
+	case len(before) == 0:
+		return nil
+	}
+	u := append(newer, before...)[0]
+	s := r.missing(StaleRead, missed, u, "whose result fits only an earlier state")
+	switch s.nameOldRead([]link{e.hardLink(u, r.x)}); {
+	case s.name != StaleRead:
+	case e.family == collection && e.neverSeenAgain(u, r.x):
+		s.name = LostElement
+	default:
+		s.measure(u, newer)
+	}
+	return s
+}
+
+// added is the element that the update u names last in its input.
+func (e *explainer) added(u int32) history.Value {
+	if list := atoms(e.v.In.At(int(u))); len(list) > 0 {
+		return list[len(list)-1]
+	}
+	return history.Absent
+}
+
+// neverSeenAgain reports whether u names an element that no operation sees from x on.
+func (e *explainer) neverSeenAgain(u, x int32) bool {
+	if e.v.In == nil {
+		return false
+	}
+	element := e.added(u)
+	return every(e.pool, func(y int32) bool {
+		if y == u || e.byReturn(y, x) < 0 || e.v.Key[y] != e.v.Key[x] {
+			return true
+		}
+		if out := e.v.Out.At(int(y)); out == history.True {
+			return e.isUpdate(y) || e.added(y) != element
+		} else if !strings.Contains(out.Text(), element.Text()) {
+			return true
+		}
+		return e.elements.does(y, spec.AccessAdd) || e.seen(y) != element && !slices.Contains(e.elementsSeen(y), element)
+	})
+}
+
+func (r *replay) failed() *story {
+	if e := r.e; e.registers != nil && every(e.core.ops, func(u int32) bool { return !e.isUpdate(u) || e.registers.leaves[u] >= 0 }) {
+		return nil // its value was written by others, too: a match would be chance
+	}
+	return r.e.failedWrite(r.x, history.Absent)
+}
+
+// skipped fits a result that is right if one completed update never happened.
+func (r *replay) skipped() *story {
+	u := r.miscounted(0)
+	if u < 0 || !r.e.certain(u) || !r.e.precedes(u, r.x) || r.e.family == unknown && r.e.isUpdate(r.x) {
+		return nil
+	}
+	name := LostUpdate
+	if r.e.family == collection {
+		name = LostElement
+	}
+	return r.missing(name, []int32{u}, u, "whose result lacks its effect")
+}
+
+// repeated fits a result that is right if one update happened twice.
+func (r *replay) repeated() *story {
+	if r.e.family == unknown && r.e.isUpdate(r.x) {
+		return nil
+	}
+	u := r.miscounted(2)
+	if u < 0 {
+		return nil
+	}
+	s := r.story(AppliedTwice, nil, u)
+	if r.e.family == collection {
+		s.name = DuplicateElement
+	}
+	s.conclusion = fmt.Sprintf("%s fits no order of the updates, but it would if %s had been applied twice.", s.ref(r.x), s.ref(u))
+	return s
+}
+
+// lock fits a lock that was granted while it was held, or released while it was not.
+func (r *replay) lock() *story {
+	e, missed := r.e, r.since()
+	acquires := func(y int32) bool { return e.isUpdate(y) && strings.Contains(e.s.Text(y), "acquire") }
+	holders := filter(missed, acquires)
+	switch {
+	case e.isUpdate(r.x) && !acquires(r.x):
+		s := r.story(NotHolder, missed)
+		r.sayRefusal(s)
+		return s
+	case !acquires(r.x) || 2*len(holders) <= len(filter(missed, e.isUpdate)):
+		s := r.story(Impossible, missed)
+		r.sayRefusal(s)
+		return s
+	}
+	u := holders[0]
+	s := r.story(TwoHolders, missed, u)
+	s.links = append(s.links, closing(r.x, u, "but the lock was still held"))
+	s.conclusion = fmt.Sprintf("%s and %s both got the lock, and no release fits between them.", s.ref(u), s.ref(r.x))
+	if e.s.Model == "semaphore" && len(filter(s.ops, acquires)) > 2 {
+		s.name = TooManyHolders
+		r.sayRefusal(s)
+	}
+	return s
+}
+
+// container fits a take or a peek that finds the wrong element, or none.
+func (r *replay) container() *story {
+	e, missed := r.e, r.since()
+	empty := e.elements.does(r.x, spec.AccessEmpty) || e.elements == nil && !e.isUpdate(r.x) && e.seen(r.x) == history.Null
+	switch {
+	case len(missed) > 0 && empty:
+		return r.empty(missed)
+	case len(missed) > 0 && e.seen(r.x) != history.Absent && e.seen(missed[0]) == e.seen(r.x):
+		s := r.story(DuplicateElement, missed, missed[0])
+		r.sayRefusal(s)
+		if !e.isUpdate(r.x) {
+			s.name = StaleRead
+		}
+		return s
+	case empty:
+		return r.refused(FalseEmpty)
+	}
+	if u := r.miscounted(0); u >= 0 && e.vanished(u) {
+		s := r.story(LostElement, []int32{u}, u)
+		s.conclusion = fmt.Sprintf("%s skipped the element of %s, which never came out.", s.ref(r.x), s.ref(u))
+		return s
+	}
+	return r.refused(OutOfOrder)
+}
+
+// vanished reports whether u added an element that nobody took, though the
+// container was empty later.
+func (e *explainer) vanished(u int32) bool {
+	return e.elements.does(u, spec.AccessAdd) && len(e.sameElement(u, spec.AccessTake)) == 0 &&
+		slices.ContainsFunc(e.pool, func(y int32) bool {
+			return e.elements.does(y, spec.AccessEmpty) && e.v.Key[y] == e.v.Key[u] && e.precedes(u, y)
+		})
+}
+
+// empty tells of a container that was found empty after missed.
+func (r *replay) empty(missed []int32) *story {
+	e, u := r.e, r.miscounted(0)
+	if u < 0 || !e.certain(u) || !e.precedes(u, r.x) {
+		return r.refused(FalseEmpty)
+	}
+	if e.vanished(u) || e.elements == nil && e.neverSeenAgain(u, r.x) {
+		return r.missing(LostElement, missed, u, "which found nothing, and the element never came out")
+	}
+	return r.missing(FalseEmpty, missed, u, "which found nothing, though the element came out later")
+}

@@ -1,0 +1,215 @@
+package anomaly
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// story is what a pattern makes of a core: an Anomaly in positions of the scope.
+type story struct {
+	e          *explainer
+	name       Name
+	detail     string  // follows the name in the title
+	ops        []int32 // in the order of the reasons
+	culprit    int32   // -1: none stands out
+	failed     *Op     // a failed write to show before ops
+	links      []link
+	context    []string
+	conclusion string
+	advice     []string
+	stale      *Stale
+}
+
+// link is a Link between positions.
+type link struct {
+	from, to   int32
+	source     Source
+	why, short string
+	closes     bool
+	missed     bool // a value link from a reader to an update that it did not see
+}
+
+// newStory begins a story about ops, which may repeat.
+func (e *explainer) newStory(name Name, culprit int32, ops ...int32) *story {
+	s := &story{e: e, name: name, culprit: culprit}
+	for _, x := range ops {
+		if !slices.Contains(s.ops, x) {
+			s.ops = append(s.ops, x)
+		}
+	}
+	return s
+}
+
+// unnamed tells a core that fits no pattern.
+func (e *explainer) unnamed() *story {
+	s := e.newStory(Impossible, -1, e.shown(e.core.seeds)...)
+	s.linkInOrder()
+	s.conclusion = "No order that the level allows gives these results."
+	if e.core.whole && e.proof.Words != "" {
+		s.conclusion = sentence(firstLine(e.proof.Words))
+	}
+	return s
+}
+
+// shown chooses what to draw, by call: the whole core if it is small, else the
+// key operations and the last few others.
+func (e *explainer) shown(key []int32) []int32 {
+	ops := union(e.core.ops, key)
+	if len(ops) > MaxOps {
+		ops = last(union(key), MaxOps)
+		if len(ops) < 2 && !e.core.whole {
+			ops = union(ops, last(e.returns(e.core.ops), 4))
+		}
+	}
+	slices.SortFunc(ops, e.byCall)
+	return ops
+}
+
+// linkInOrder links the operations by hard order, without the links that follow
+// from others.
+func (s *story) linkInOrder() {
+	before := func(a, b int32) bool { return !has(s.e.core.inFlight, a) && s.e.precedes(a, b) }
+	for _, a := range s.ops {
+		for _, b := range s.ops {
+			if before(a, b) && every(s.ops, func(m int32) bool { return !before(a, m) || !before(m, b) }) {
+				s.links = append(s.links, s.e.hardLink(a, b))
+			}
+		}
+	}
+}
+
+// write makes the Anomaly of a story.
+func (e *explainer) write(s *story) *Anomaly {
+	a := &Anomaly{Name: s.name, Title: string(s.name), Key: e.key, Ops: []Op{}, Links: []Link{}, Faults: []Fault{},
+		Context: append([]string{}, s.context...), Conclusion: s.conclusion, Advice: s.advice, Stale: s.stale,
+		Needs: e.indexes(e.core.ops), InFlight: e.indexes(e.core.inFlight)}
+	if s.detail != "" {
+		a.Title += ", " + s.detail
+	}
+	if s.failed != nil {
+		a.Ops, a.Needs = append(a.Ops, *s.failed), union(a.Needs, []int32{s.failed.At})
+	}
+	row := map[int32]int{}
+	for _, x := range last(s.ops, MaxOps-len(a.Ops)) {
+		op := describe(e.s, x, has(e.core.inFlight, x))
+		op.Culprit, row[x] = x == s.culprit, len(a.Ops)
+		a.Ops = append(a.Ops, op)
+	}
+	for _, l := range s.links {
+		from, okFrom := row[l.from]
+		if to, ok := row[l.to]; ok && okFrom {
+			a.Links = append(a.Links, Link{From: from, To: to, Source: l.source, Why: l.why, Short: l.short, Closes: l.closes})
+		}
+	}
+	if s.failed != nil {
+		a.Links = append(a.Links, Link{To: row[s.culprit], Source: Value, Why: "saw its effect, though it failed", Short: "saw it"})
+	}
+	if len(a.Ops) > 0 && !slices.ContainsFunc(a.Ops, func(op Op) bool { return op.Key != a.Ops[0].Key }) {
+		a.Key = a.Ops[0].Key
+	}
+	a.Size = len(a.Needs)
+	a.Omitted = e.omitted(a.Size, len(a.Ops))
+	a.chooseAxis(e.v.Untimed)
+	if e.c.About != nil {
+		a.findFaults(Faults(e.c.About))
+	}
+	return a
+}
+
+// indexes turns positions into indexes into the history.
+func (sc *scope) indexes(ops []int32) []int32 {
+	at := make([]int32, len(ops))
+	for i, x := range ops {
+		at[i] = sc.v.Ops[x]
+	}
+	return at
+}
+
+func (e *explainer) omitted(size, shown int) string {
+	switch {
+	case size <= shown:
+		return ""
+	case e.core.whole:
+		return fmt.Sprintf("Not all %d operations are shown: no smaller violation was found within the budget for explanations.", size)
+	}
+	return fmt.Sprintf("Not shown: %s that these results depend on.", count(size-shown, "more operation"))
+}
+
+// describe makes the Op of position x. One in flight is shown without the result
+// that it got later.
+func describe(s *spec.Subject, x int32, inFlight bool) Op {
+	v := s.View
+	op := Op{At: v.Ops[x], ID: s.ID(x), Process: v.ProcessName[v.Process[x]], Node: v.NodeName[v.Node[x]], Key: v.KeyName[v.Key[x]],
+		Text: textOf(s, x, inFlight), Outcome: "pending", Invoke: v.Invoke[x], From: v.Call[x], To: history.Never}
+	if !v.Info[x] && !inFlight {
+		op.Outcome, op.Return, op.To = "ok", new(v.Return[x]), v.Ret[x]
+	}
+	if origin, ok := s.Origin(x); ok {
+		op.Line = origin.Line
+	}
+	if index, ok := s.Index(x); ok && v.Order == history.ByLine {
+		op.Index = &index
+	}
+	for _, name := range v.Hints.Names() {
+		if text, ok := v.Hints[name].Text(x); ok {
+			op.Hints = append(op.Hints, Hint{name, text})
+		}
+	}
+	return op
+}
+
+func textOf(s *spec.Subject, x int32, inFlight bool) string {
+	if (inFlight || s.View.Info[x]) && s.CallText != nil {
+		return s.CallText(x)
+	}
+	return s.Text(x)
+}
+
+// chooseAxis draws by recorded times if they agree with the clock that decides.
+func (a *Anomaly) chooseAxis(untimed bool) {
+	for _, x := range a.Ops {
+		for _, y := range a.Ops {
+			if untimed || x.Return != nil && cmp.Compare(x.To, y.From) != cmp.Compare(*x.Return, y.Invoke) {
+				return
+			}
+		}
+	}
+	for i := range a.Ops {
+		op := &a.Ops[i]
+		if op.Timed, op.From = true, op.Invoke; op.Return != nil {
+			op.To = *op.Return
+		}
+	}
+}
+
+// findFaults keeps the last few faults that were in force between the first call
+// and the last return, and says if one hit the culprit's node.
+func (a *Anomaly) findFaults(all []Fault) {
+	const most = 4
+	from, to := int64(history.Never), int64(-history.Never)
+	for _, op := range a.Ops {
+		from, to = min(from, op.Invoke), max(to, *cmp.Or(op.Return, &op.Invoke))
+	}
+	for _, f := range all {
+		if f.From <= to && from <= f.To {
+			a.Faults = append(a.Faults, f)
+		}
+	}
+	a.Faults = a.Faults[max(0, len(a.Faults)-most):]
+	for _, op := range a.Ops {
+		var hit []string
+		for _, f := range a.Faults {
+			if op.Culprit && op.Return != nil && slices.Contains(f.Nodes, op.Node) && f.From <= *op.Return && op.Invoke <= f.To {
+				hit = append(hit, f.Text)
+			}
+		}
+		if hit != nil {
+			a.Context = slices.Insert(a.Context, 0, fmt.Sprintf("Node %s served %s during a fault: %s.", op.Node, quote(op.Text), strings.Join(hit, "; ")))
+		}
+	}
+}

@@ -1,0 +1,159 @@
+package anomaly
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// unwritten fits a value that nobody had written when it was seen. That is more
+// often a fault of the recording than of the store, so it names near misses.
+func (e *explainer) unwritten() *story {
+	for _, x := range e.culprits() {
+		value, later, ok := e.unsourced(x)
+		if !ok {
+			continue
+		}
+		if s := e.failedWrite(x, value); s != nil {
+			return s
+		}
+		if len(later) > 0 {
+			s := e.newStory(FutureRead, x, x, later[0])
+			s.links = []link{e.hardLink(x, later[0]), closing(later[0], x, "but the earlier operation saw its value")}
+			s.conclusion = fmt.Sprintf("%s, and nobody wrote %s earlier.", s.clause(s.links[0]), valueText(value))
+			return s
+		}
+		s := e.newStory(NeverWritten, x, x)
+		s.conclusion = fmt.Sprintf("Nobody wrote %s, which %s saw.", valueText(value), s.ref(x))
+		if value == history.Absent {
+			s.conclusion = fmt.Sprintf("Nobody wrote the value that %s saw.", s.ref(x))
+		}
+		s.advise(value)
+		return s
+	}
+	return nil
+}
+
+// unsourced reports whether x saw a value that only later operations write, if any.
+func (e *explainer) unsourced(x int32) (value history.Value, later []int32, ok bool) {
+	after := func(w int32) bool { return e.precedes(x, w) }
+	switch el := e.elements; {
+	case e.registers != nil:
+		if e.registers.finds[x] < 0 || e.acceptsInitial(x) {
+			return value, nil, false
+		}
+		later = e.writers(x)
+		return e.seen(x), later, every(later, after)
+	case el.does(x, spec.AccessTake) || el.does(x, spec.AccessPeek):
+		later = e.sameElement(x, spec.AccessAdd)
+		return e.seen(x), later, every(later, after)
+	}
+	seen := e.elementsSeen(x)
+	if len(seen) == 0 {
+		return value, nil, false
+	}
+	writers := map[history.Value][]int32{}
+	for _, w := range e.updates[e.v.Key[x]] {
+		for _, v := range atoms(e.v.In.At(int(w))) {
+			writers[v] = append(writers[v], w)
+		}
+	}
+	for _, v := range seen {
+		if every(writers[v], after) {
+			return v, writers[v], true
+		}
+	}
+	return value, nil, false
+}
+
+// elementsSeen lists the values in the result of x that an update must have put
+// there, for the models of which that is known.
+func (e *explainer) elementsSeen(x int32) []history.Value {
+	if e.v.In == nil || e.c.About == nil {
+		return nil
+	}
+	in, out := e.v.In.At(int(x)), e.v.Out.At(int(x))
+	steps, isList := out.Elems()
+	switch {
+	case e.family == cells || e.s.Model == "list-append": // steps of [verb key value]
+		for i, step := range steps {
+			parts, _ := step.Elems()
+			steps[i] = history.Array(parts[min(2, len(parts)):]...)
+		}
+		out = history.Array(steps...)
+	case e.family == collection && isList:
+	case e.family == container && e.isUpdate(x) && len(atoms(in)) == 0:
+	default:
+		return nil
+	}
+	initial := atoms(e.c.About.Header.Initial)
+	return slices.DeleteFunc(atoms(out), func(v history.Value) bool { return slices.Contains(initial, v) })
+}
+
+// atoms lists the numbers, strings and names in a value.
+func atoms(v history.Value) (list []history.Value) {
+	elems, isList := v.Elems()
+	members, isObject := v.Members()
+	for _, m := range members {
+		elems = append(elems, m.Value)
+	}
+	for _, elem := range elems {
+		list = append(list, atoms(elem)...)
+	}
+	if _, isBool := v.Bool(); isList || isObject || isBool || v == history.Null || v == history.Absent {
+		return list
+	}
+	return []history.Value{v}
+}
+
+// advise looks for a write that nearly explains the value that the culprit saw.
+func (s *story) advise(value history.Value) {
+	const reach = 2000 // updates
+	e, x := s.e, s.culprit
+	if value == history.Absent {
+		return
+	}
+	earlier := filter(e.updates[e.v.Key[x]], func(w int32) bool { return w != x && !e.precedes(x, w) })
+	near := nearMiss(value)
+	for _, w := range slices.Backward(last(earlier, reach)) {
+		in := e.v.In.At(int(w))
+		written := append(atoms(in), in)
+		if pair, _ := in.Elems(); e.registers != nil && e.registers.finds[w] >= 0 && len(pair) == 2 {
+			written = pair[1:]
+		}
+		for _, v := range written {
+			if advice := near(v); advice != "" {
+				s.ops, s.advice = []int32{w, x}, []string{advice}
+				s.linkInOrder()
+				return
+			}
+		}
+	}
+	s.advice = []string{"Is an initial value missing (--init)?"}
+	if e.registers != nil && len(e.latestBefore(x)) > 0 {
+		s.advice = []string{"Is a write missing from the recording? An initial value (--init) would have been overwritten."}
+	}
+}
+
+// nearMiss returns a function that says how a written value resembles the one that
+// was read, or "".
+func nearMiss(read history.Value) func(written history.Value) string {
+	bare := func(v history.Value) string { return strings.Trim(v.Label(), "\": \t\r\n") }
+	folded, label, parts := read.FoldNumbers(), bare(read), atoms(read)
+	return func(v history.Value) string {
+		both := func(format string) string { return fmt.Sprintf(format, valueText(v), valueText(read)) }
+		switch {
+		case v == read || v == history.Absent:
+		case v.FoldNumbers() == folded:
+			return both("%s and %s differ; --numeric equal makes them one.")
+		case strings.EqualFold(bare(v), label):
+			return both("%s was written, %s was read: does the client change the type or the spelling?")
+		case slices.Contains(parts, v):
+			return both("%s was written, %s was read: does the client record more than the value?")
+		}
+		return ""
+	}
+}

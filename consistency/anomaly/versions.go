@@ -1,0 +1,218 @@
+package anomaly
+
+import (
+	"fmt"
+	"slices"
+)
+
+// The patterns of registers, in which a result names the write that it came from.
+
+// versions is the graph of a core with its value links.
+type versions struct {
+	graph
+	ops  []int32           // by call
+	from map[int32][]int32 // the writers of the core that an operation may have read from
+}
+
+// versions returns nil if the object is no register.
+func (e *explainer) versions() *versions {
+	if e.registers == nil || e.core.whole {
+		return nil
+	}
+	ops := slices.SortedFunc(slices.Values(e.core.ops), e.byCall)
+	g := &versions{ops: last(ops, maxGraph), from: map[int32][]int32{}}
+	g.graph = e.hardGraph(g.ops)
+	for _, x := range g.ops {
+		if e.blind(x) {
+			continue
+		}
+		g.from[x] = filter(ops, func(w int32) bool {
+			return w != x && e.isUpdate(w) && e.v.Key[w] == e.v.Key[x] && e.registers.supplies(w, x) && !e.precedes(x, w)
+		})
+		if w := g.from[x]; len(w) == 1 && !e.acceptsInitial(x) && e.certain(x) {
+			g.graph[w[0]] = append(g.graph[w[0]], valueLink(w[0], x))
+		}
+	}
+	return g
+}
+
+// certain reports whether x is completed in the core.
+func (e *explainer) certain(x int32) bool { return e.completed(x) && !has(e.core.inFlight, x) }
+
+// sameVersion fits two updates that both replaced a value which was there once.
+func (e *explainer) sameVersion() *story {
+	g, r := e.versions(), e.registers
+	if g == nil || !e.ordered {
+		return nil
+	}
+	swaps := e.returns(filter(g.ops, func(x int32) bool {
+		return e.certain(x) && e.isUpdate(x) && r.finds[x] >= 0 && r.leaves[x] >= 0 && r.leaves[x] != r.finds[x]
+	}))
+	for i, x := range swaps {
+		for _, y := range swaps[:i] {
+			from := union(g.from[x], g.from[y])
+			once := len(from) == 1 && !e.acceptsInitial(x) || len(from) == 0 && e.acceptsInitial(x)
+			if !once || r.finds[x] != r.finds[y] || e.v.Key[x] != e.v.Key[y] {
+				continue
+			}
+			s := e.newStory(LostUpdate, x, append(from, y, x)...)
+			for _, w := range from {
+				s.links = append(s.links, valueLink(w, y))
+			}
+			s.links = append(s.links, closing(x, y, "but both replaced the same value"))
+			s.conclusion = fmt.Sprintf("%s and %s both succeeded, but only one of them can have found %s.", s.ref(y), s.ref(x), valueText(e.seen(x)))
+			return s
+		}
+	}
+	return nil
+}
+
+// overwritten fits an operation x, and an operation u that comes after every write
+// that x can have seen, comes before x, and wrote or saw something else.
+func (e *explainer) overwritten() *story {
+	g := e.versions()
+	if g == nil {
+		return nil
+	}
+	for _, x := range e.culprits() {
+		if e.blind(x) || len(g.from[x]) == 0 && !e.acceptsInitial(x) {
+			continue
+		}
+		var before, after []link // the best paths to u, and from u to x
+		cost := func(before, after []link) int {
+			if e.isUpdate(after[0].from) { // the plainest reason
+				return len(after)*2*maxGraph + len(before)
+			}
+			return (len(after)*2+1)*maxGraph + len(before)
+		}
+		for _, u := range e.returns(g.ops) {
+			if b, a := e.around(g, u, x); a != nil && (after == nil || cost(b, a) < cost(before, after)) {
+				before, after = b, a
+			}
+		}
+		if after != nil && len(union(ends(before), ends(after))) < MaxOps {
+			return e.tellOverwritten(g, before, after)
+		}
+	}
+	return nil
+}
+
+// around returns the paths from the sources of x to u, and from u to x, if u
+// separates x from all its sources.
+func (e *explainer) around(g *versions, u, x int32) (before, after []link) {
+	r := e.registers
+	differs := e.isUpdate(u) && !r.supplies(u, x) || !e.isUpdate(u) && r.finds[u] >= 0 && !r.accepts(x, r.finds[u])
+	if u == x || !differs || !e.certain(u) || e.v.Key[u] != e.v.Key[x] {
+		return nil, nil
+	}
+	for _, w := range g.from[x] {
+		p := g.path(w, u)
+		if p == nil || slices.Contains(ends(p), x) || r.leaves[w] < 0 && !e.isUpdate(u) {
+			return nil, nil
+		}
+		before = append(before, p...)
+	}
+	return before, g.path(u, x)
+}
+
+func (e *explainer) tellOverwritten(g *versions, before, after []link) *story {
+	u, final := after[0].from, after[len(after)-1]
+	x, value := final.to, valueText(e.seen(final.to))
+	var newer []int32 // the write that u saw
+	if !e.isUpdate(u) && len(g.from[u]) == 1 {
+		newer = g.from[u]
+	}
+	s := e.newStory(StaleRead, x, slices.Concat(without(ends(before), []int32{u}), newer, ends(after))...)
+	s.links = slices.Concat(before, after)
+	if !e.plain && len(e.core.ops) <= MaxOps && len(s.ops) < len(e.core.ops) { // the others use up a bound
+		s.ops = e.shown(s.ops)
+	}
+	s.sayHidden(s.links[:len(s.links)-1])
+	for _, w := range newer {
+		s.links = append(s.links, valueLink(w, u))
+	}
+	if e.registers.finds[x] < 0 {
+		s.name = WrongRefusal
+		s.links = append(s.links, closing(x, u, "but it found something else"))
+		s.conclusion = fmt.Sprintf("%s, and nothing can have replaced %s in between.", s.clause(final), value)
+		return s
+	}
+	s.links = append(s.links, closing(x, u, "but it saw the older value, so it must come first"))
+	s.nameOldRead(after)
+	writers := filter(e.writers(x), func(w int32) bool { return !e.precedes(x, w) })
+	switch {
+	case len(writers) == 0:
+		s.conclusion = s.clause(final) + ", which still saw the initial value."
+	case !e.isUpdate(u) || len(after) > 1:
+		s.conclusion = s.clause(final) + ", which saw the older value."
+	case e.registers.leaves[u] >= 0 && every(writers, func(w int32) bool { return e.precedes(w, u) || slices.Contains(g.from[x], w) }):
+		s.conclusion = fmt.Sprintf("%s, and nobody wrote %s again in between.", s.clause(final), value)
+	default:
+		s.conclusion = s.clause(final) + ", which did not see it."
+	}
+	if s.name == StaleRead {
+		s.measure(u, e.between(union(g.from[x], last(e.returns(writers), 1)), x))
+	}
+	return s
+}
+
+// nameOldRead names the read of an old value by the path to it from the operation
+// that wrote or saw a newer one.
+func (s *story) nameOldRead(path []link) {
+	wrote := s.e.isUpdate(path[0].from)
+	own := len(path) == 1 && path[0].source == Session
+	switch {
+	case own && wrote:
+		s.name, s.detail = SessionBroken, "a client missed its own write"
+	case own:
+		s.name, s.detail = SessionBroken, "a client's reads went backward"
+	case s.e.isUpdate(s.culprit):
+		s.name = LostUpdate
+	case uses(path, Value) && uses(path, Session):
+		s.name = CausalityBroken
+	case !wrote || uses(path, Value):
+		s.name = Inversion
+	default:
+		s.name = StaleRead
+	}
+}
+
+// measure says how stale the culprit was. It missed u, which is shown, and the
+// updates newer, which precede it.
+func (s *story) measure(u int32, newer []int32) {
+	e, x := s.e, s.culprit
+	newer = union(newer, []int32{u})
+	s.stale = &Stale{Versions: len(newer)}
+	s.detail = count(len(newer), "version") + " behind"
+	if first := slices.MinFunc(newer, e.byReturn); e.gap(first, x) != "" {
+		s.stale.Late = e.v.Invoke[x] - e.v.Return[first]
+		if e.gap(first, x) != e.gap(u, x) {
+			s.context = append(s.context, fmt.Sprintf("The value had been out of date for %s.", Duration(s.stale.Late)))
+		}
+	}
+}
+
+// cycle fits a cycle of hard order, of what was seen, and of what was missed: a
+// reader comes before whatever replaced its value.
+func (e *explainer) cycle() *story {
+	g := e.versions()
+	if g == nil {
+		return nil
+	}
+	var missed []link
+	for _, x := range g.ops {
+		for _, u := range g.ops {
+			if e.plain && u != x && e.certain(x) && !e.blind(x) && e.certain(u) && e.isUpdate(u) && e.v.Key[u] == e.v.Key[x] &&
+				every(g.from[x], func(w int32) bool { return w != u && g.path(w, u) != nil }) {
+				missed = append(missed, link{from: x, to: u, source: Value, why: "did not see it, so it must come first", short: "missed it", missed: true})
+			}
+		}
+	}
+	for _, l := range missed {
+		g.graph[l.from] = append(g.graph[l.from], l)
+	}
+	if cycle := g.shortestCycle(g.ops); cycle != nil && len(cycle) <= MaxOps {
+		return e.tellCycle(OrderCycle, cycle)
+	}
+	return nil
+}

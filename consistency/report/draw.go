@@ -1,0 +1,217 @@
+package report
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"pinyon/consistency/anomaly"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// Widths of a drawing, in characters.
+const (
+	defaultWidth = 78 // 80 with its indent
+	maxWidth     = 118
+	minAxis      = 16
+)
+
+// draw draws a core to scale: a row for each operation, with its hints below, and
+// one for each fault.
+func draw(a *anomaly.Anomaly, width int, color bool) (lines []string) {
+	if len(a.Ops) == 0 {
+		return nil
+	}
+	width = min(width, maxWidth)
+	labels := labelsOf(a, width)
+	left := max(length(labels[0]), len("fault  "))
+	x := newAxis(a, max(minAxis, width-left))
+	lines = append(lines, pad("", left)+x.heading(a.Ops[0].Timed))
+	for i, op := range a.Ops {
+		lines = append(lines, paint(pad(labels[i], left)+x.bar(&op), spec.Violation, color && op.Culprit))
+		if hints := hintsOf(&op); hints != "" {
+			lines = append(lines, pad("", left)+x.below(&op, hints))
+		}
+	}
+	for _, f := range a.Faults {
+		lines = append(lines, paint(pad("fault", left)+x.band(a, f), spec.Unknown, color))
+	}
+	return lines
+}
+
+func length(s string) int { return utf8.RuneCountInString(s) }
+
+func pad(s string, width int) string { return s + strings.Repeat(" ", max(0, width-length(s))) }
+
+// labelsOf writes place, process, node, key and text of each operation in columns,
+// without the columns that are empty. The widest give way to the axis.
+func labelsOf(a *anomaly.Anomaly, width int) []string {
+	var widths [5]int
+	cells := make([][5]string, len(a.Ops))
+	oneLine := len(a.Ops) > 1 && a.Ops[0].Line == a.Ops[1].Line
+	for i, op := range a.Ops {
+		cells[i] = [5]string{fmt.Sprintf("line %d", op.Line), anomaly.Client(op.Process), op.Node, "", op.Text}
+		if op.Line == 0 || oneLine {
+			cells[i][0] = fmt.Sprintf("op %d", op.ID)
+		}
+		if op.Key != a.Key {
+			cells[i][3] = op.Key
+		}
+		for c := range widths {
+			cells[i][c] = printable(cells[i][c])
+			widths[c] = min(max(widths[c], length(cells[i][c])), width)
+		}
+	}
+	for rest := widths[1:]; widths[0]+rest[0]+rest[1]+rest[2]+rest[3]+8 > width*3/5 && slices.Max(rest) > 12; {
+		rest[slices.Index(rest, slices.Max(rest))]--
+	}
+	labels := make([]string, len(cells))
+	for i := range cells {
+		for c, w := range widths {
+			if w > 0 {
+				labels[i] += pad(anomaly.Clip(cells[i][c], w), w+2)
+			}
+		}
+	}
+	return labels
+}
+
+func hintsOf(op *anomaly.Op) string {
+	var words []string
+	for _, h := range op.Hints {
+		words = append(words, h.Name+" "+h.Value)
+	}
+	return printable(strings.Join(words, ", "))
+}
+
+// axis maps the instants of a core to columns. It is to scale, except that distinct
+// instants get distinct columns: the order of two events is never drawn wrong.
+type axis struct {
+	at     []int64
+	column []int
+	width  int
+}
+
+func newAxis(a *anomaly.Anomaly, width int) *axis {
+	x, tail := &axis{}, 0
+	for _, op := range a.Ops {
+		if x.at = append(x.at, op.From); op.To == history.Never {
+			tail = 3
+		} else {
+			x.at = append(x.at, op.To)
+		}
+	}
+	slices.Sort(x.at)
+	x.at = slices.Compact(x.at)
+	n := len(x.at)
+	x.width = max(width, n+tail)
+	end, span := x.width-1-tail, max(1, float64(x.at[n-1]-x.at[0]))
+	for i, t := range x.at {
+		c := int(math.Round(float64(t-x.at[0]) / span * float64(end)))
+		if i > 0 {
+			c = max(c, x.column[i-1]+1)
+		}
+		x.column = append(x.column, min(c, end-(n-1-i)))
+	}
+	return x
+}
+
+// of is the column of any instant.
+func (x *axis) of(t int64) int {
+	i, exact := slices.BinarySearch(x.at, t)
+	switch {
+	case exact || i == 0:
+		return x.column[i]
+	case i == len(x.at):
+		return x.width - 1
+	}
+	share := float64(t-x.at[i-1]) / float64(x.at[i]-x.at[i-1])
+	return x.column[i-1] + int(math.Round(share*float64(x.column[i]-x.column[i-1])))
+}
+
+// heading says when the drawing begins, and how long it is.
+func (x *axis) heading(timed bool) string {
+	from, to := x.at[0], x.at[len(x.at)-1]
+	start, end := fmt.Sprintf("event %d", from), fmt.Sprintf("event %d", to)
+	if timed {
+		start, end = anomaly.Duration(from), "+"+anomaly.Duration(to-from)
+		if from >= 1e9 {
+			start = fmt.Sprintf("%.3f s", float64(from)/1e9)
+		}
+	}
+	if from == to {
+		return start
+	}
+	return pad(start+" ", x.of(to)+1-length(end)) + end
+}
+
+// centered fills a width, with the word in the middle if it fits.
+func centered(word, fill string, width int) string {
+	if length(word) > width {
+		word = ""
+	}
+	spare := width - length(word)
+	return strings.Repeat(fill, spare/2) + word + strings.Repeat(fill, spare-spare/2)
+}
+
+// bar draws one operation. Any outcome but ok is spelled out, if need be beside it.
+func (x *axis) bar(op *anomaly.Op) string {
+	from, to, end := x.of(op.From), x.of(op.To), "|"
+	if op.To == history.Never {
+		end = ">"
+	}
+	bar := "|"
+	if to > from {
+		bar += centered(op.Outcome, "-", to-from-1) + end
+	}
+	if op.Outcome == "ok" || strings.Contains(bar, op.Outcome) {
+		return pad("", from) + bar
+	}
+	return beside(from, bar, op.Outcome)
+}
+
+// beside puts a label before a bar if there is room, else after it.
+func beside(from int, bar, label string) string {
+	if from > length(label) {
+		return pad("", from-length(label)-1) + label + " " + bar
+	}
+	return pad("", from) + bar + " " + label
+}
+
+// below puts text under the bar of an operation.
+func (x *axis) below(op *anomaly.Op, text string) string {
+	text = anomaly.Clip(text, x.width)
+	return pad("", min(x.of(op.From), x.width-length(text))) + text
+}
+
+// band draws a fault. On an axis of events it covers those that fell into it.
+func (x *axis) band(a *anomaly.Anomaly, f anomaly.Fault) string {
+	from, to := x.of(f.From), x.of(f.To)
+	if !a.Ops[0].Timed {
+		from, to = x.width-1, 0
+		event := func(time, at int64) {
+			if time >= f.From {
+				from = min(from, x.of(at))
+			}
+			if time <= f.To {
+				to = max(to, x.of(at))
+			}
+		}
+		for _, op := range a.Ops {
+			if event(op.Invoke, op.From); op.Return != nil {
+				event(*op.Return, op.To)
+			}
+		}
+		if to < from {
+			from, to = (from+to)/2, (from+to)/2
+		}
+	}
+	text, n := anomaly.Clip(printable(f.Text), 80), max(1, to-from+1)
+	if length(text)+4 <= n {
+		return pad("", from) + centered(" "+text+" ", "=", n)
+	}
+	return beside(from, strings.Repeat("=", n), text)
+}

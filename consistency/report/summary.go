@@ -1,0 +1,108 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
+	"pinyon/engine/spec"
+)
+
+// Summary is the verdict in one line.
+func Summary(v *spec.Verdict) string {
+	var of [spec.Vacuous + 1]int
+	var reason string
+	skipped := 0
+	for i := range v.Parts {
+		p := &v.Parts[i]
+		if p.Skipped {
+			skipped++
+			continue
+		}
+		of[p.Kind]++
+		if p.Kind == v.Kind && reason == "" {
+			reason = p.Reason
+			if len(v.Parts) > 1 {
+				reason = fmt.Sprintf("%s: %s", name(v, p), reason)
+			}
+		}
+	}
+	n := len(v.Parts)
+	s := v.Kind.String()
+	switch {
+	case v.Kind == spec.Violation && n == 1:
+		return fmt.Sprintf("%s: %s is not %s", s, name(v, &v.Parts[0]), v.Level)
+	case v.Kind == spec.Violation:
+		s = fmt.Sprintf("%s: %s of %s", s, number(of[spec.Violation]), counted(n, "key", "keys"))
+		if skipped > 0 {
+			s += fmt.Sprintf(", %s not checked", number(skipped))
+		}
+		return s
+	case v.Kind == spec.Unknown && n == 1:
+		return s + ": " + reason
+	case v.Kind == spec.Unknown:
+		return fmt.Sprintf("%s: %s of %s undecided; %s", s, number(of[spec.Unknown]), counted(n, "key", "keys"), reason)
+	case v.Kind == spec.Vacuous:
+		return s + ": nothing was tested: " + cmp.Or(reason, "no operation completed")
+	case of[spec.Vacuous] > 0:
+		return fmt.Sprintf("%s: %s %s, %s vacuous", s, counted(of[spec.Consistent], "key", "keys"), v.Level, number(of[spec.Vacuous]))
+	case n > 1:
+		return fmt.Sprintf("%s: %s, each %s", s, counted(n, "key", "keys"), v.Level)
+	}
+	return s + ": " + v.Level
+}
+
+// Line is the verdict on one history in one line, its path first.
+func Line(in *Input, o Options) string {
+	path := ""
+	if in.Path != "" {
+		path = printable(in.Path) + ": "
+	}
+	if p := in.FirstViolation(); p != nil {
+		return path + paint(printable(in.title(p)), spec.Violation, o.Color)
+	}
+	if in.Verdict == nil {
+		return path + "no verdict"
+	}
+	c := in.Verdict.Counts
+	facts := []string{counted(c.OK+c.Fail+c.Info, "operation", "operations")}
+	if c.Info > 0 {
+		facts = append(facts, number(c.Info)+" pending")
+	}
+	facts = append(facts, in.unusualRules()...)
+	return path + paint(printable(Summary(in.Verdict)), in.Verdict.Kind, o.Color) + " (" + printable(strings.Join(facts, ", ")) + ")"
+}
+
+// title is the headline of a violation with the name of its anomaly.
+func (in *Input) title(p *spec.Part) string {
+	a, headline := in.Anomaly(p), in.Headline(p)
+	if p.Key == "" && p.Culprit == "" && a.Key != "" {
+		return headline + ": " + a.Title + " (key " + Clipped(a.Key) + ")"
+	}
+	return headline + ": " + a.Title
+}
+
+// unusualRules lists the rules in force that are not the defaults of the format.
+func (in *Input) unusualRules() (list []string) {
+	formats, r := importers.Formats(), in.Rules
+	d := formats[0].Defaults
+	for _, f := range formats {
+		if f.Name == in.Format {
+			d = f.Defaults
+		}
+	}
+	if in.Raw != nil && in.Raw.Header.Initial != history.Absent && in.Raw.Header.Initial != d.Initial {
+		list = append(list, "initial "+Clipped(r.Initial))
+	}
+	for _, rule := range [][3]string{
+		{"nil-read", r.NilRead, d.NilRead}, {"fail-cas", r.FailCas, d.FailCas}, {"order", r.Order, d.Order.String()},
+		{"ties", r.Ties, d.Ties.String()}, {"clock-error", r.ClockError, "0s"}, {"numeric", r.Numeric, "exact"},
+	} {
+		if rule[1] != "" && rule[1] != rule[2] {
+			list = append(list, rule[0]+" "+rule[1])
+		}
+	}
+	return list
+}

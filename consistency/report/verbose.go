@@ -1,0 +1,82 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"pinyon/engine/spec"
+)
+
+// details says what was read, by which rules it was checked, and how each key fared.
+func (t *text) details() {
+	v, c := t.in.Verdict, t.in.Verdict.Counts
+	t.line("%s: %s, %s, %s pending", cmp.Or(t.in.Path, "history"),
+		counted(c.OK+c.Fail+c.Info, "operation", "operations"), counted(c.Keys, "key", "keys"), number(c.Info))
+	for _, l := range t.in.Import {
+		t.line("  import  %s", l)
+	}
+	t.line("  counts  %s", t.counts())
+	oracles := ""
+	if len(t.in.Oracles) > 0 {
+		oracles = ", oracle " + strings.Join(t.in.Oracles, ", ")
+	}
+	t.line("  rules   model %s, level %s%s, %s", v.Model, t.in.Level, oracles, t.in.Rules.line())
+	rows := make([]*spec.Part, len(v.Parts))
+	for i := range rows {
+		rows[i] = &v.Parts[i]
+	}
+	t.table(rows)
+	t.line("  elapsed %s", v.Elapsed.Round(time.Millisecond))
+}
+
+// counts says what became of the operations.
+func (t *text) counts() string {
+	c := t.in.Verdict.Counts
+	var words []string
+	if c.Info > 0 {
+		words = append(words, number(c.Info)+" pending may have taken effect later or never")
+	}
+	if c.Fail > 0 {
+		words = append(words, counted(c.Fail, "failed and was dropped", "failed and were dropped"))
+	}
+	if n := t.in.Rules.Observed; n > 0 {
+		words = append(words, counted(n, "refused cas is an observation", "refused cas are observations"))
+	}
+	return strings.Join(append(words, counted(c.Constrained, "result checked", "results checked")), "; ")
+}
+
+// table writes a line for each part, in columns.
+func (t *text) table(rows []*spec.Part) {
+	var key, ops, verdict, states int // widths
+	for _, p := range rows {
+		key, ops = max(key, utf8.RuneCountInString(t.key(p))), max(ops, len(counted(p.Ops, "op", "ops")))
+		verdict, states = max(verdict, len(kindWord(p))), max(states, len(counted(p.States, "state", "states")))
+	}
+	for _, p := range rows {
+		word := paint(kindWord(p), p.Kind, t.o.Color) + strings.Repeat(" ", verdict-len(kindWord(p)))
+		s := fmt.Sprintf("  %-*s  %*s  %s  %*s", key, t.key(p), ops, counted(p.Ops, "op", "ops"), word,
+			states, counted(p.States, "state", "states"))
+		s += fmt.Sprintf("  %s by %s", p.Elapsed.Round(time.Millisecond), cmp.Or(p.Engine, "nothing"))
+		if p.Tried != "" {
+			s += " (not by " + printable(p.Tried) + ")"
+		}
+		if p.Reason != "" {
+			s += "  " + printable(p.Reason)
+		}
+		t.painted(s)
+	}
+}
+
+// key names a part in the table.
+func (t *text) key(p *spec.Part) string {
+	switch {
+	case p.Key != "":
+		return printable(p.Key)
+	case t.in.Verdict.Split:
+		return "(no key)"
+	}
+	return "(all)"
+}
