@@ -105,6 +105,9 @@ func Decide(ctx context.Context, t Task) (spec.Part, error) {
 	if !early && (t.byPath(ctx, &part, fast, paths.All) || t.withoutHints(ctx, &part, graph, fast.Stop)) {
 		return part, nil
 	}
+	if t.bySolver(ctx, &part, fast) {
+		return part, nil
+	}
 	g := graph()
 	if g == nil {
 		part.Kind, part.Budget = spec.Unknown, timeOf(ctx)

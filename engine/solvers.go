@@ -1,0 +1,62 @@
+package engine
+
+import (
+	"context"
+	"slices"
+
+	"pinyon/engine/order"
+	"pinyon/engine/paths"
+	"pinyon/engine/spec"
+)
+
+// A solver decides one object from what its model says about the operations,
+// such as which write a result names. Unlike a fast path, it may search.
+//
+// g is the hard order, which has no cycle; g returns nil once stop reports true.
+// The result names the solver in Engine, or leaves it empty if the model has no
+// such description. It sets Kind and States, and with them Witness, Proof, or for
+// Unknown the Reason. The witness is checked here.
+type solver func(t Task, g func() *order.Graph, stop func() bool) spec.Part
+
+// solvers are tried in order, after the fast paths and before the search.
+var solvers = []solver{}
+
+// bySolver reports whether a solver decided the part; otherwise part.Tried says
+// what was tried.
+func (t Task) bySolver(ctx context.Context, part *spec.Part, p *paths.Problem) bool {
+	if keys := t.Rules.View.Key; t.NoPaths || slices.Min(keys) != slices.Max(keys) {
+		return false
+	}
+	for _, solve := range solvers {
+		found := solve(t, p.Graph, p.Stop)
+		if found.Engine == "" {
+			continue
+		}
+		if found.Kind == spec.Consistent && !t.linearizes(p, found.Witness) && ctx.Err() == nil {
+			found.Kind, found.Reason = spec.Unknown, "the order that it found does not hold"
+		}
+		if ctx.Err() != nil {
+			return false
+		}
+		if found.Kind == spec.Unknown {
+			if part.Tried != "" {
+				part.Tried += "; "
+			}
+			part.Tried += found.Engine + ": " + found.Reason
+			continue
+		}
+		part.Engine, part.Kind, part.States, part.Tried = found.Engine, found.Kind, found.States, ""
+		part.Witness, part.Proof = found.Witness, found.Proof
+		if found.Kind == spec.Violation {
+			t.explain(part, -1, func() *spec.Explanation { return t.retell(ctx) })
+		}
+		return true
+	}
+	return false
+}
+
+// linearizes checks an order of one object against hard order and the model.
+func (t Task) linearizes(p *paths.Problem, line []int32) bool {
+	m := t.Machine
+	return obeys(p.Graph(), line) && spec.Trying(m).Perform(m.Init(t.Rules.View.Key[0]), line, p.Stop) == len(line)
+}
