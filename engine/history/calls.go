@@ -23,7 +23,10 @@ func (h *Of[In, Out]) parts() (*About, *calls) {
 			c.hints.set(i, c.n, c.room(), op.Hints)
 		}
 	}
-	return &h.About, c
+	about := h.About // h is the caller's, and stays as it is
+	rebase(&about, c)
+	absorbClockSteps(&about, c)
+	return &about, c
 }
 
 // newCalls makes room for n operations.
@@ -83,7 +86,8 @@ func (p *processes) codeOf(number int) int32 {
 		if c := p.near[number]; c > 0 {
 			return c - 1
 		}
-	} else if c, known := p.far[number]; known {
+	}
+	if c, known := p.far[number]; known {
 		return c
 	}
 	c := int32(p.count)

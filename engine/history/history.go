@@ -2,8 +2,8 @@
 // store. A history is a list of operations, notes on what happened around them
 // (faults, leader changes) and a header.
 //
-// Rules that hold everywhere: times are nanoseconds as they were recorded,
-// never adjusted; an operation that did not get an answer is Info and has no
+// Rules that hold everywhere: times are nanoseconds as they were recorded (but see
+// Rebase and AbsorbClockSteps); an operation that did not get an answer is Info and has no
 // return; nothing is silently sorted, defaulted or dropped. Operations are
 // typed at the edge (Of, with the user's own input and output types) and
 // columns inside (Raw, what a file holds, and View, what a check sees).
@@ -32,7 +32,8 @@ func (o Outcome) String() string { return [...]string{"ok", "fail", "info"}[o] }
 const Never = math.MaxInt64
 
 // MaxTime bounds recorded times (either sign), so that order keys cannot
-// overflow: 2^60 + 2^59 ns, fifty-four years from the start of the run.
+// overflow: 2^60 + 2^59 ns, fifty-four years from the start of the run. Unix
+// nanoseconds exceed it, and are counted from the first call: see Rebase.
 const MaxTime = 1<<60 + 1<<59
 
 // Hint is a named value that the store returned with a response and that says
@@ -51,7 +52,7 @@ type Op[In, Out any] struct {
 	In      In
 	Out     Out // meaningful for an OK operation without NoOut
 
-	Invoke, Return int64 // ns from the start of the run; Return is ignored for Info
+	Invoke, Return int64 // ns since the start of the run or the Unix epoch; Return must not be 0, and is ignored for Info
 	Outcome        Outcome
 	NoOut          bool // OK, but what it returned was not recorded: any output fits
 
@@ -77,6 +78,10 @@ func (t Ties) String() string { return [...]string{"concurrent", "precede"}[t] }
 // All, "a returned before b was invoked" needs return + All < invoke, for
 // every pair. With ByNode (which then names every node), it needs return +
 // ByNode[a's] + ByNode[b's] < invoke; pairs of one node are exact.
+//
+// So All bounds the difference between any two clocks, and ByNode each clock's
+// distance from true time: 100 for every node is as lenient across nodes as an All
+// of 200. Only All lets the clock of one client step back.
 type ClockError struct {
 	All    int64
 	ByNode map[string]int64
@@ -108,6 +113,7 @@ type Header struct {
 	Seed         Value
 	Source       string
 	Started      string
+	TimeOrigin   int64 // the recorded time, in ns, that is now time 0; see Rebase
 }
 
 // Note is something that happened around the operations, such as a fault.

@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -104,7 +105,7 @@ func shortInt(s string, at int) (n int64, next int, ok bool) {
 		i, neg = i+1, true
 	}
 	from := i
-	for i < len(s) && s[i] >= '0' && s[i] <= '9' && i-from < 18 {
+	for i < len(s) && s[i] >= '0' && s[i] <= '9' && n < math.MaxInt64/10 {
 		n = n*10 + int64(s[i]-'0')
 		i++
 	}

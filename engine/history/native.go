@@ -308,7 +308,7 @@ func (n *nativeReader) settle(i int32, rec *record, when field) error {
 	from.DoneLine, from.DoneSeq = int32(rec.line), rec.seq
 	// A native completion repeats nothing, so an error is all that tells a
 	// refused compare from a request that never arrived.
-	from.Refused = outcome == Fail && h.F(int(i)) == "cas" && rec.str[fError] == ""
+	from.Refused = outcome == Fail && IsCas(h.F(int(i))) && rec.str[fError] == ""
 	return nil
 }
 
@@ -353,5 +353,19 @@ func (n *nativeReader) finish() (*Raw, error) {
 	if !ordinals {
 		n.h.IDs = n.ids
 	}
+	if err := n.settleTimes(); err != nil {
+		return nil, err
+	}
 	return n.h, nil
+}
+
+// settleTimes rebases Unix times, and rejects those that remain out of range.
+func (n *nativeReader) settleTimes() error {
+	Rebase(n.h)
+	for _, note := range n.h.Notes {
+		if beyond(note.From) || beyond(note.To) && note.To != Never {
+			return &Error{Path: n.h.Path, Line: note.Line, Msg: "the note's time is " + outOfRange}
+		}
+	}
+	return (&validator{&n.h.About, &n.h.calls}).ranges()
 }

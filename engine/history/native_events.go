@@ -26,7 +26,7 @@ type Called struct {
 	Key     Value // Absent: the model describes one object only
 	In      Value // Absent: the operation takes none
 	Node    string
-	Time    int64 // ns
+	Time    int64 // ns on any one clock, such as time.Now().UnixNano(); written as given
 }
 
 // Ended is its completion.

@@ -53,6 +53,18 @@ var headerFields = []headerField{
 	}, func(h *Header) string { return h.Seed.Text() }},
 	textField("source", func(h *Header) *string { return &h.Source }),
 	textField("started", func(h *Header) *string { return &h.Started }),
+	{"time_origin", func(h *Header, v Value) error {
+		var ok bool
+		if h.TimeOrigin, ok = v.Int64(); !ok {
+			return fmt.Errorf("must be an int64, got %s", v.Kind())
+		}
+		return nil
+	}, func(h *Header) string {
+		if h.TimeOrigin == 0 {
+			return ""
+		}
+		return Int(h.TimeOrigin).Text()
+	}},
 }
 
 // textField is a field that holds a string, one of the choices if there are

@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 )
 
@@ -37,7 +38,7 @@ type holds uint8
 const (
 	anyValue holds = iota
 	anInteger
-	aTime // an integer within ±MaxTime
+	aTime // see readTime
 	aString
 	aName // an integer or a string
 	hintObject
@@ -146,11 +147,10 @@ func (rec *record) member(s, name string, nameAt, at int, intern func(string) st
 	rec.seen |= setOf(f)
 	rec.at[f] = at
 	switch fieldTypes[f].holds {
-	case anInteger, aTime:
+	case anInteger:
 		rec.num[f], next, err = readInt(s, at, name)
-		if t := rec.num[f]; err == nil && fieldTypes[f].holds == aTime && (t > MaxTime || t < -MaxTime) {
-			err = syntax(at, "%q is %d, beyond the greatest time of ±%d nanoseconds from the start of the run", name, t, int64(MaxTime))
-		}
+	case aTime:
+		rec.num[f], next, err = readTime(s, at, name)
 	case aString:
 		var str string
 		if str, next, err = readString(s, at, name); err == nil {
@@ -191,6 +191,21 @@ func readInt(s string, at int, name string) (n int64, next int, err error) {
 		return 0, at, wrongType(at, name, "an int64", v)
 	}
 	return n, next, nil
+}
+
+// readTime reads nanoseconds. A time too large for a float64 to hold exactly may
+// be quoted, which is how JavaScript and protobuf write Unix nanoseconds.
+func readTime(s string, at int, name string) (t int64, next int, err error) {
+	if at < len(s) && s[at] == '"' {
+		text, next, _ := unquote(s, at)
+		if t, err := strconv.ParseInt(text, 10, 64); err == nil && t >= 1<<53 {
+			return t, next, nil
+		}
+	}
+	if t, next, err = readInt(s, at, name); err == nil && t < -MaxTime {
+		err = syntax(at, "%q is %d, %s", name, t, outOfRange)
+	}
+	return t, next, err
 }
 
 func readString(s string, at int, name string) (string, int, error) {

@@ -106,7 +106,7 @@ func (c nativeClock) withTimes(i int32) []Hint {
 	hints := c.h.hints.list(int(i))
 	add := func(name string, t int64) {
 		if !slices.ContainsFunc(hints, func(h Hint) bool { return h.Name == name }) {
-			hints = append(hints, Hint{name, Int(t)})
+			hints = append(hints, Hint{name, Int(c.h.Header.TimeOrigin + t)})
 		}
 	}
 	add("invoke_time", c.h.invoke[i])

@@ -64,7 +64,9 @@ func newNativeWriter(h *Raw) (*nativeWriter, error) {
 		if h.Origins == nil {
 			return nil, &Error{Path: h.Path, Msg: "the order of lines is the clock, but the operations have no lines"}
 		}
-		nw.clock.lines = !NativeTimes(h)
+		if nw.clock.lines = !NativeTimes(h); nw.clock.lines {
+			nw.header.TimeOrigin = 0
+		}
 		nw.header.Ties, nw.header.HasTies, nw.header.ClockError = TiesConcurrent, false, ClockError{}
 	}
 	if err := nw.unrecorded(); err != nil {
@@ -153,7 +155,7 @@ func (nw *nativeWriter) appendOp(b []byte, i int32) []byte {
 
 // nameText writes the name of a process or client, an integer or a string.
 func nameText(v Value) string {
-	if k := v.Kind(); k != KindInt && k != KindString {
+	if k := v.Kind(); k != KindInt && k != KindString && v != Absent {
 		v = String(v.Label())
 	}
 	return v.Text()
@@ -163,7 +165,7 @@ func nameText(v Value) string {
 // would read back as refused by the store, so where the origin says otherwise
 // it gets one.
 func (nw *nativeWriter) errorText(i int32, op *Op[Value, Value]) string {
-	if op.Outcome == Fail && op.F == "cas" && op.Error == "" && nw.h.Origins != nil && !nw.h.Origins[i].Refused {
+	if op.Outcome == Fail && IsCas(op.F) && op.Error == "" && nw.h.Origins != nil && !nw.h.Origins[i].Refused {
 		return "no refusal was recorded"
 	}
 	return op.Error

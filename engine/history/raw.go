@@ -15,13 +15,15 @@ type Raw struct {
 // NewRaw returns an empty history with room for n operations.
 func NewRaw(n int) *Raw { return &Raw{calls: *newCalls(n)} }
 
-// Pack makes a Raw of records. The slices beside the operations are shared.
+// Pack makes a Raw of records. The slices beside the operations are shared. Unix
+// nanoseconds are counted from the first call, see Rebase.
 func Pack(h *Records) *Raw {
 	r := NewRaw(len(h.Ops))
 	r.About = h.About
 	for i := range h.Ops {
 		r.Add(&h.Ops[i])
 	}
+	Rebase(r)
 	return r
 }
 

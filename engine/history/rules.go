@@ -1,5 +1,19 @@
 package history
 
+import "strings"
+
+var dropSeparators = strings.NewReplacer("-", "", "_", "", " ", "")
+
+// IsCas reports whether f is a name for compare-and-set, such as cas, CAS,
+// compareAndSet or compare_and_swap.
+func IsCas(f string) bool {
+	switch strings.ToLower(dropSeparators.Replace(f)) {
+	case "cas", "compareandset", "compareandswap":
+		return true
+	}
+	return false
+}
+
 // ObserveRefusedCas turns every failed compare-and-set that the store refused
 // (Origin.Refused) into an ok one that returned false: the state was not what
 // it was compared with. It returns how many there were. It is the meaning of
@@ -10,7 +24,7 @@ func ObserveRefusedCas(h *Raw) int {
 	}
 	n := 0
 	for i, outcome := range h.outcome {
-		if outcome == Fail && h.Origins[i].Refused && h.F(i) == "cas" {
+		if outcome == Fail && h.Origins[i].Refused && IsCas(h.F(i)) {
 			op := h.Op(i)
 			op.Outcome, op.Out, op.NoOut = OK, False, false
 			h.Set(i, &op)

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Validate reports the first thing that makes h no history of sequential
@@ -16,7 +17,8 @@ import (
 //   - a time beyond ±MaxTime, a clock error that is negative or beyond it, an
 //     operation on a node whose clock error is not given though others' are;
 //   - an id that stands for two operations;
-//   - an operation that returns before it is invoked;
+//   - an operation that returns before it is invoked, or whose Return was left at 0
+//     in a history built in Go (one without Format and Origins);
 //   - a process that invokes an operation while another of its own is in
 //     flight, or after one that got no answer. A process's operations follow
 //     each other by call, return and position; one may be called at the very
@@ -66,15 +68,20 @@ func (c *validator) lengths() error {
 	return nil
 }
 
+const outOfRange = "more than 54 years from the start of the run; all times must be nanoseconds on one clock"
+
 func (c *validator) ranges() error {
+	origin, builtInGo := c.Header.TimeOrigin, c.Format == "" && c.Origins == nil
 	for i, outcome := range c.outcome {
 		switch {
 		case outcome > Info:
-			return c.Errorf(i, "outcome %d does not exist; it must be ok, fail or info", uint8(outcome))
+			return c.Errorf(i, "invalid outcome %d; must be ok, fail or info", uint8(outcome))
 		case beyond(c.invoke[i]):
-			return c.Errorf(i, "the invoke time %d is beyond ±%d nanoseconds from the start of the run", c.invoke[i], int64(MaxTime))
+			return c.Errorf(i, "invoke time %d is %s", origin+c.invoke[i], outOfRange)
+		case builtInGo && outcome != Info && origin+c.ret[i] == 0:
+			return c.Errorf(i, "it returns at 0, as if Return were never set; set Return, or set Outcome to history.Info if the call is pending")
 		case outcome != Info && beyond(c.ret[i]):
-			return c.Errorf(i, "the return time %d is beyond ±%d nanoseconds from the start of the run", c.ret[i], int64(MaxTime))
+			return c.Errorf(i, "return time %d is %s (a pending operation has outcome info)", origin+c.ret[i], outOfRange)
 		}
 	}
 	return nil
@@ -150,7 +157,7 @@ func (c *validator) at(t int64) string {
 	if c.Order == ByLine {
 		return fmt.Sprintf("event %d", t)
 	}
-	return fmt.Sprintf("%d ns", t)
+	return fmt.Sprintf("%d ns", c.Header.TimeOrigin+t)
 }
 
 func (c *validator) intervals() error {
@@ -161,7 +168,7 @@ func (c *validator) intervals() error {
 		case c.Order == ByLine && ret < 0:
 			return c.Errorf(i, "it is %s, but no line completes it; only an info operation has no completion", c.outcome[i])
 		default:
-			return c.Errorf(i, "it returns at %s, before it is invoked at %s", c.at(ret), c.at(call))
+			return c.Errorf(i, "it returns at %s, before it is invoked at %s%s", c.at(ret), c.at(call), c.stepAdvice(call-ret))
 		}
 	}
 	return nil
@@ -218,11 +225,27 @@ func (c *validator) sessions() error {
 			return c.Errorf(b, "process %s goes on at %s, although its %s got no answer; a process ends there, so what follows needs another name",
 				c.processOf(b), c.at(call), c.Where(a))
 		case ret > call:
-			return c.Errorf(b, "process %s invokes it at %s, while its %s is in flight until %s; a process has one operation at a time",
-				c.processOf(b), c.at(call), c.Where(a), c.at(ret))
+			return c.Errorf(b, "process %s invokes it at %s, while its %s is in flight until %s; %s%s",
+				c.processOf(b), c.at(call), c.Where(a), c.at(ret), c.asyncAdvice(), c.stepAdvice(ret-call))
 		}
 	}
 	return nil
+}
+
+// asyncAdvice says how to record a client with several calls in flight.
+func (c *validator) asyncAdvice() string {
+	if c.Format == "table" {
+		return "if the client is asynchronous, omit process from --map"
+	}
+	return "if the client is asynchronous, give each concurrent call its own process"
+}
+
+// stepAdvice says how to accept a clock that stepped back by ns.
+func (c *validator) stepAdvice(ns int64) string {
+	if c.Order == ByLine || ns <= c.Header.ClockError.All {
+		return ""
+	}
+	return fmt.Sprintf("; if the clock stepped back, set --clock-error to at least %v", time.Duration(ns))
 }
 
 // instants checks that TiesPrecede decides every order on a key.

@@ -21,7 +21,7 @@ type View struct {
 	Process, Node, F, Key                 []int32 // codes into the names below
 	ProcessName, NodeName, FName, KeyName []string
 
-	Invoke, Return []int64 // ns as recorded; Return is Never for Info
+	Invoke, Return []int64 // ns since TimeOrigin; Return is Never for Info
 	Call, Ret      []int64 // the clock that decides real-time order: Invoke and Return, or event positions
 	Info           []bool
 	Read           []bool // read-only by input and output; Info is never one; nil: the model cannot tell
@@ -35,6 +35,7 @@ type View struct {
 	ClockError ClockError
 	Order      OrderBy
 	Untimed    bool
+	TimeOrigin int64 // added to Invoke or Return, it gives the recorded time
 }
 
 // NewView builds the View of h, which may share columns with it. Read is left nil:
@@ -52,6 +53,7 @@ func ValidView(h History) (*View, error) {
 
 func newView(about *About, c *calls) *View {
 	v := &View{Ties: about.Header.Ties, ClockError: about.Header.ClockError, Order: about.Order, Untimed: about.Untimed, Hints: Columns{}}
+	v.TimeOrigin = about.Header.TimeOrigin
 	v.Ops = make([]int32, 0, c.n)
 	for i, outcome := range c.outcome {
 		if outcome != Fail {

@@ -197,9 +197,9 @@ func (o *operand) ints(v *history.View) intOf {
 		n := o.num
 		return func(_, _ int32) (int64, bool) { return n, true }
 	case o.built && o.name == "invoke":
-		return pick(o, func(i int32) (int64, bool) { return v.Invoke[i], true })
+		return pick(o, func(i int32) (int64, bool) { return v.TimeOrigin + v.Invoke[i], true })
 	case o.built: // return
-		return pick(o, func(i int32) (int64, bool) { return v.Return[i], !v.Info[i] })
+		return pick(o, func(i int32) (int64, bool) { return v.TimeOrigin + v.Return[i], !v.Info[i] })
 	case o.index == nil:
 		return pick(o, v.Hints[o.name].Int)
 	}

@@ -109,7 +109,7 @@ func New(seed uint64, o Options) *Gen {
 
 // Next returns the next history.
 func (g *Gen) Next() *Case {
-	c := &Case{Raw: &history.Records{}, Seed: g.seed, Number: g.number}
+	c := &Case{Raw: &history.Records{About: history.About{Format: "native"}}, Seed: g.seed, Number: g.number}
 	g.number++
 	c.Model = g.o.Models[g.r.IntN(len(g.o.Models))]
 	c.Raw.Header.Model = c.Model

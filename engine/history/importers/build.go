@@ -71,6 +71,8 @@ type client struct {
 // build makes a history of the events of a file.
 func build(src *source, events *eventList, o *Options, rep *Report) (*history.Raw, error) {
 	b := &builder{src: src, opts: o, rep: rep, events: events}
+	b.demoteNemeses()
+	src.renameEvents(events)
 	calls := 0
 	for i := range events.n {
 		if ev := events.at(i); ev.kind == evInvoke {
@@ -141,7 +143,7 @@ func (b *builder) checkIndexes() error {
 // they can serve. Where one client event has no time, none is used: a mixture
 // of nanoseconds and positions would mean nothing.
 func (b *builder) checkTimes() error {
-	timed, started, last := true, false, int64(0)
+	timed, started, last := true, false, b.earliestNoteTime()
 	for i := range b.events.n {
 		ev := b.events.at(i)
 		switch {
@@ -170,6 +172,19 @@ func (b *builder) checkTimes() error {
 		b.rep.warn("some events have no time: the times of the others are not used, positions in the file stand for all")
 	}
 	return nil
+}
+
+// earliestNoteTime is the time of notes that precede every timed event: 0, or the
+// first time of the file if that is a Unix time.
+func (b *builder) earliestNoteTime() int64 {
+	for i := range b.events.n {
+		if ev := b.events.at(i); ev.hasTime && ev.time > history.MaxTime {
+			return ev.time
+		} else if ev.hasTime {
+			break
+		}
+	}
+	return 0
 }
 
 // index returns what reports call event i: its :index, or its position.
@@ -213,7 +228,7 @@ func (b *builder) invoke(i int32, c *client) error {
 	ev := b.events.at(i)
 	if c.open >= 0 {
 		first := b.events.at(b.invoked[c.open])
-		return b.src.errorOn(ev.line, "%s invokes %s while its %s of line %d is still open", ev.who(), orOp(ev.f), orOp(first.f), first.line)
+		return b.src.errorOn(ev.line, "%s invokes %s while its %s of line %d is still in flight; an asynchronous client needs a process for each concurrent call", ev.who(), orOp(ev.f), orOp(first.f), first.line)
 	}
 	if err := b.name(ev, c); err != nil {
 		return err

@@ -28,7 +28,7 @@ func detect(src *source) (name, why string, err error) {
 		name, why = detectHash(text)
 	}
 	if name == "" && err == nil {
-		name, why, err = detectTable(src, text)
+		name, why, err = detectTable(src)
 	}
 	if name == "" && err == nil {
 		name, why, err = detectLog(src)
@@ -248,16 +248,12 @@ func detectHash(text string) (name, why string) {
 }
 
 // detectTable tells the tables whose columns are known.
-func detectTable(src *source, text string) (name, why string, err error) {
-	columns := map[string]bool{}
-	for _, c := range strings.Split(firstLine(text), ",") {
-		columns[strings.Trim(strings.TrimSpace(c), `"`)] = true
-	}
+func detectTable(src *source) (name, why string, err error) {
 	var fit []guess
-	if columns["call_ns"] && columns["return_ns"] && columns["op"] {
+	if src.hasColumns("call_ns", "return_ns", "op") {
 		fit = append(fit, guess{"turnpike", "the columns call_ns, return_ns and op"})
 	}
-	if columns["ClientID"] && columns["Kind"] && columns["Action"] {
+	if src.hasColumns("ClientID", "Kind", "Action") {
 		fit = append(fit, guess{"turnpike-events", "the columns ClientID, Kind and Action"})
 	}
 	return src.only(fit)

@@ -143,7 +143,7 @@ func ordinal(src *source, e entry) (int64, bool, error) {
 		return 0, false, nil
 	case !ok:
 		return 0, false, src.errorAt(e.at, ":%s must be an integer, got %s", e.key, e.src)
-	case n > history.MaxTime || n < -history.MaxTime:
+	case n >= endless || n < -history.MaxTime:
 		return 0, false, src.errorAt(e.at, ":%s %d is out of range", e.key, n)
 	}
 	return n, n != -1 || src.exact, nil

@@ -31,12 +31,14 @@ type Options struct {
 	Format string    // a name of Formats; "": detect
 	Keyed  string    // "yes" or "no": whether event values are [key value]; "" or "auto": detect
 	Order  string    // "file" or "time": which clock decides; "": the format's default
-	Map    string    // how the columns of a table are named, see ParseMapping; "": no table
+	Map    string    // the columns of a table, or op.NAME for any format; see MappingText
 	Strict bool      // refuse a process that goes on after an operation without an answer
 	Stdin  io.Reader // what the path "-" reads
 
+	ClockError  int64           // how far a client's clock may step back in a table, in ns; not copied to the header
 	MaxUnpacked int64           // what a gzip file may unpack to, in bytes; 0: DefaultUnpacked
 	Context     context.Context // ends reading early, with its error; nil: nothing does
+	renames     *Mapping
 	_           struct{}
 }
 
@@ -124,16 +126,20 @@ func findFormat(name string) (format, bool) {
 	return format{}, false
 }
 
-// check refuses option values that mean nothing.
+// check refuses option values that mean nothing, and sets aside a mapping that
+// names no columns.
 func (o *Options) check() error {
 	if _, ok := findFormat(o.Format); o.Format != "" && !ok {
 		return fmt.Errorf("unknown format %q; the formats are %s", o.Format, formatNames())
 	}
 	if o.Map != "" {
-		if _, err := ParseMapping(o.Map); err != nil {
+		m, err := ParseMapping(o.Map)
+		if err != nil {
 			return err
 		}
-		if o.Format != "" && o.Format != "table" {
+		if m.onlyRenames() {
+			o.Map, o.renames = "", m
+		} else if o.Format != "" && o.Format != "table" {
 			return fmt.Errorf("a mapping reads the format table, not %s", o.Format)
 		}
 	}
@@ -199,6 +205,8 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 		}
 	}
 	h.Path, h.Format, h.Order = p.path, name, r.Order
+	src.renameOps(h)
+	history.Rebase(h)
 	r.count(h)
 	return h, r, nil
 }

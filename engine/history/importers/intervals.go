@@ -17,7 +17,6 @@ type intervals struct {
 	h       *history.Raw
 	numbers perProcess[int32] // of the processes, and 1; an operation has its number until finish names it
 	names   []history.Value   // by number; Absent: the file does not say
-	epoch   bool              // times are dates
 
 	nameless int // operations whose process the file does not say
 }
@@ -57,7 +56,6 @@ func (x *intervals) add(process history.Value, op rawOp, line int32) {
 // events.
 func (x *intervals) finish(o *Options, rep *Report) (*history.Raw, error) {
 	rep.Timed = true
-	x.rebase(rep)
 	byTime := make([]int32, x.h.Len())
 	for i := range byTime {
 		byTime[i] = int32(i)
@@ -85,28 +83,4 @@ func (x *intervals) finish(o *Options, rep *Report) (*history.Raw, error) {
 	}
 	rep.warnRenamed()
 	return x.h, nil
-}
-
-// rebase counts times from the first invocation where they are too great, as
-// nanoseconds since 1970 are.
-func (x *intervals) rebase(rep *Report) {
-	first, beyond := int64(0), false
-	for i := range x.h.Len() {
-		invoke := x.h.Invoke(i)
-		if i == 0 || invoke < first {
-			first = invoke
-		}
-		beyond = beyond || invoke > history.MaxTime || x.h.Outcome(i) != history.Info && x.h.Return(i) > history.MaxTime
-	}
-	if !x.epoch && (!beyond || first <= 0) {
-		return
-	}
-	for i := range x.h.Len() {
-		ret := x.h.Return(i)
-		if x.h.Outcome(i) != history.Info {
-			ret -= first
-		}
-		x.h.SetTimes(i, x.h.Invoke(i)-first, ret)
-	}
-	rep.warn("times are counted from the first invocation, which is at %d", first)
 }

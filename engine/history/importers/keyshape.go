@@ -27,9 +27,6 @@ func (t *keyTally) undecided() bool {
 	return t.first[eitherWay] != nil && t.first[onlyKeyed] == nil && t.first[onlyPlain] == nil
 }
 
-// comparesAndSets are the names of an operation that takes [from to].
-var comparesAndSets = map[string]bool{"cas": true, "compare-and-set": true, "compareAndSet": true, "compare-and-swap": true, "compareAndSwap": true}
-
 // callShape looks at the value that a call of f was made with. The rules:
 //
 //   - A key is never nil, and only a list of two holds one.
@@ -51,9 +48,9 @@ func callShape(f string, v history.Value) keyShape {
 		return onlyPlain
 	case steps(p.value), f == "txn", p.value == history.Null && !setters[f], getters[f] && p.value == unread:
 		return onlyKeyed
-	case comparesAndSets[f] && !split(p.value).ok:
+	case history.IsCas(f) && !split(p.value).ok:
 		return onlyPlain
-	case comparesAndSets[f] && p.key.Kind() != history.KindArray, !setters[f] && isMap(p.value):
+	case history.IsCas(f) && p.key.Kind() != history.KindArray, !setters[f] && isMap(p.value):
 		return onlyKeyed
 	}
 	return eitherWay

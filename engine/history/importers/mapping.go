@@ -104,7 +104,7 @@ func (m *Mapping) assign(name, value string) error {
 	timed, isUnit := strings.CutPrefix(name, "unit")
 	timed = strings.TrimPrefix(timed, ".")
 	isUnit = isUnit && (name == "unit" || slices.Contains(timeColumns, timed))
-	op = strings.ToLower(unescape(op))
+	op = opName(unescape(op))
 	switch {
 	case m.columns[name] != nil || m.words[name] != nil || isUnit && m.units[timed] != 0 || isOp && m.ops[op] != "":
 		return fmt.Errorf("%q stands twice", name)
@@ -159,6 +159,7 @@ func (m *Mapping) check() error {
 		}
 	}
 	switch {
+	case m.onlyRenames():
 	case !has("f"):
 		return fmt.Errorf("the mapping names no column for f, the operation")
 	case has("type") && ends > 0:
@@ -176,6 +177,10 @@ func (m *Mapping) check() error {
 	}
 	return nil
 }
+
+// onlyRenames reports whether the mapping has nothing but op.NAME. It then applies
+// to any format.
+func (m *Mapping) onlyRenames() bool { return len(m.columns)+len(m.words)+len(m.units) == 0 }
 
 // word tells for which of the names a cell stands, "" for none. The mapping's own
 // words outrank the program's, and those in the very case of the cell all others.
@@ -195,7 +200,7 @@ func (m *Mapping) word(cell string, names ...string) string {
 		}
 	}
 	for _, name := range names {
-		if found == "" && m.words[name] == nil && slices.Contains(mappingWords[name], strings.ToLower(cell)) {
+		if found == "" && m.words[name] == nil && slices.Contains(mappingWords[name], opName(cell)) {
 			return name
 		}
 	}

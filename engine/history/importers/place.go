@@ -3,6 +3,7 @@ package importers
 import (
 	"cmp"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -67,7 +68,7 @@ func inFolder(dir string) (place, bool) {
 	if has(dir, "history.jsonl") {
 		return place{path: filepath.Join(dir, "history.jsonl"), why: "history.jsonl of a Pinyon bundle"}, true
 	}
-	if parts, _ := filepath.Glob(filepath.Join(dir, "client-*", "operations.json")); len(parts) > 0 {
+	if parts := clientFiles(dir, "operations.json"); len(parts) > 0 {
 		return etcdPlace(dir, parts), true
 	}
 	for i, name := range storeFiles {
@@ -88,6 +89,15 @@ func inFolder(dir string) (place, bool) {
 	return place{}, false
 }
 
+// clientFiles lists dir/client-*/name; dir itself is not a pattern.
+func clientFiles(dir, name string) []string {
+	files, _ := fs.Glob(os.DirFS(dir), "client-*/"+name)
+	for i := range files {
+		files[i] = filepath.Join(dir, files[i])
+	}
+	return files
+}
+
 func has(dir, name string) bool {
 	info, err := os.Stat(filepath.Join(dir, name))
 	return err == nil && info.Mode().IsRegular()
@@ -101,7 +111,7 @@ func etcdPlace(dir string, parts []string) place {
 	}
 	slices.SortStableFunc(parts, func(a, b string) int { return cmp.Compare(number(a), number(b)) })
 	p := place{path: dir, why: fmt.Sprintf("%d files client-*/operations.json of an etcd robustness report", len(parts)), parts: parts}
-	if watches, _ := filepath.Glob(filepath.Join(dir, "client-*", "watch.json")); len(watches) > 0 {
+	if watches := clientFiles(dir, "watch.json"); len(watches) > 0 {
 		p.notices = append(p.notices, fmt.Sprintf("%d files watch.json are not read: watches are no operations of the store's model", len(watches)))
 	}
 	return p

@@ -40,65 +40,182 @@ const porcupineWay = "; name them, as in --map process=ClientId,f=Input.Op,key=I
 // opNames are what people call the field that says what was done.
 var opNames = []string{"op", "operation", "f", "fn", "func", "function", "method", "action", "command", "cmd", "type", "kind"}
 
-// porcupineMapping is the mapping for Porcupine's []Operation as Go prints it in
-// JSON. What stands in Input and Output is the user's own, and so told by the
-// usual names.
-func porcupineMapping(src *source) (string, error) {
+// readPorcupine reads Porcupine's []Operation as Go prints it in JSON. Input and
+// Output are the user's own types, so their fields are recognized by name.
+func readPorcupine(src *source, o *Options, rep *Report) (*history.Raw, error) {
 	if !porcupineShape(src.text) {
-		return "", &history.Error{Path: src.path, Msg: "the format table needs a mapping: --map process=client,f=op,in=value,invoke=start,return=end"}
+		return nil, &history.Error{Path: src.path, Msg: "the format table needs a mapping: --map process=client,f=op,in=value,invoke=start,return=end"}
 	}
-	var in, out []string
-	var code history.Value
-	found := 0
-	const most = 100 // an operation without an answer may have no Output
-	err := src.objects(func(es []entry, _ int) error {
-		for _, e := range es {
-			members, _ := e.value.Members()
-			for _, m := range members {
-				name, _ := m.Key.Str()
-				if list := map[string]*[]string{"Input": &in, "Output": &out}[e.key]; list != nil && !slices.Contains(*list, name) {
-					*list = append(*list, name)
-				}
+	p := &porcupineFields{src: src}
+	if err := src.objects(p.see); err != nil {
+		return nil, err
+	}
+	mapping, err := p.mapping()
+	if err != nil {
+		return nil, err
+	}
+	rep.Why += ", read with --map " + mapping
+	h, err := readMapped(src, mapping, o, rep)
+	if err == nil {
+		h.Header.Model = evidentModel(h)
+	}
+	return h, err
+}
+
+// porcupineFields is what the operations of a file hold.
+type porcupineFields struct {
+	src      *source
+	in, out  []string      // the fields of Input and Output; of Output, without those that say nothing
+	plainOut bool          // some Output is not a struct
+	code     history.Value // the first operation that is neither a string nor mapped
+	clients  bool          // some ClientId is not 0
+	spans    [][2]int64    // calls and returns, while every ClientId is 0
+}
+
+func (p *porcupineFields) see(es []entry, _ int) error {
+	var span [2]int64
+	for _, e := range es {
+		switch e.key {
+		case "Input":
+			p.in = addFields(p.in, e.value, func(string, history.Value) bool { return false })
+			if op := e.value.Get(pick(p.in, opNames...)); p.code == history.Absent && op.Kind() != history.KindString && p.src.ops[op.Text()] == "" {
+				p.code = op
 			}
-			if op := pick(in, opNames...); e.key == "Input" && op != "" {
-				code = e.value.Get(op)
-			}
+		case "Output":
+			p.out = addFields(p.out, e.value, saysSuccess)
+			p.plainOut = p.plainOut || e.value != history.Null && e.value.Kind() != history.KindObject
+		case "ClientId":
+			p.clients = p.clients || e.val() != history.Int(0)
+		case "Call":
+			span[0], _ = e.whole()
+		case "Return":
+			span[1], _ = e.whole()
 		}
-		if found++; found == most || len(in) > 0 && len(out) > 0 {
-			return errEnough
+	}
+	if !p.clients {
+		p.spans = append(p.spans, span)
+	}
+	return nil
+}
+
+// addFields adds the names of the fields of v to a list, except those to skip.
+func addFields(list []string, v history.Value, skip func(string, history.Value) bool) []string {
+	members, _ := v.Members()
+	for _, m := range members {
+		if name, _ := m.Key.Str(); !slices.Contains(list, name) && !skip(name, m.Value) {
+			list = append(list, name)
 		}
-		return nil
-	})
-	if err != nil && err != errEnough {
-		return "", err
 	}
-	f := pick(in, opNames...)
-	key := pick(in, "key", "k")
-	in = slices.DeleteFunc(in, func(n string) bool { return n == f || n == key })
-	if value := pick(out, "value", "val", "v", "result"); value != "" {
-		out = []string{value}
+	return list
+}
+
+// saysSuccess reports whether a field of Output only says that all went well.
+func saysSuccess(name string, v history.Value) bool {
+	switch strings.ToLower(name) {
+	case "err", "error":
+		return v == history.Null || v == history.String("") || v == history.String("OK")
+	case "unknown", "timeout":
+		return v == history.False
+	case "ok", "found", "exists":
+		return v == history.True
 	}
+	return false
+}
+
+// hasClients reports whether ClientId names processes. Porcupine only draws it, so
+// many tests leave it at 0 for all their goroutines.
+func (p *porcupineFields) hasClients() bool {
+	slices.SortFunc(p.spans, func(a, b [2]int64) int { return slices.Compare(a[:], b[:]) })
+	for i := 1; i < len(p.spans) && !p.clients; i++ {
+		if p.spans[i][0] < p.spans[i-1][1] {
+			return false
+		}
+	}
+	return slices.Contains(p.src.firstNames(), "ClientId")
+}
+
+func (p *porcupineFields) mapping() (string, error) {
+	f, key := pick(p.in, opNames...), pick(p.in, "key", "k")
+	in := slices.DeleteFunc(p.in, func(n string) bool { return n == f || n == key })
 	switch {
 	case f == "":
-		return "", src.errorOn(1, "Porcupine's operations, whose Input has no field Op that names what was done (Go prints only fields that begin with a capital)%s", porcupineWay)
-	case len(in) > 1 || len(out) > 1:
-		return "", src.errorOn(1, "Porcupine's operations, of which Input or Output has several values: %s%s", strings.Join(append(in, out...), ", "), porcupineWay)
+		return "", p.src.errorOn(1, "Porcupine operations: Input has no field such as Op that names the operation (Go marshals only exported fields)%s", porcupineWay)
+	case len(in) > 1:
+		return "", p.src.errorOn(1, "Porcupine operations: Input has several values (%s)%s", strings.Join(in, ", "), porcupineWay)
+	case len(p.out) > 1 || len(p.out) == 1 && p.plainOut:
+		return "", p.src.errorOn(1, "Porcupine operations: Output has several values (%s)%s, and outcome= for a field that reports errors", strings.Join(p.out, ", "), porcupineWay)
+	case p.code != history.Absent:
+		return "", p.src.errorOn(1, "Porcupine operations: unknown operation %s; map your constants to names, e.g. --map op.0=get,op.1=put", p.code.Text())
 	}
-	m := "process=ClientId,f=Input." + f
+	m := "f=Input." + f
+	if p.hasClients() {
+		m = "process=ClientId," + m
+	}
 	if key != "" {
 		m += ",key=Input." + key
 	}
 	if len(in) > 0 {
 		m += ",in=Input." + in[0]
 	}
-	if len(out) > 0 {
-		m += ",out=Output." + out[0]
+	if len(p.out) > 0 {
+		m += ",out=Output." + p.out[0]
+	} else if p.plainOut {
+		m += ",out=Output"
 	}
-	m += ",invoke=Call,return=Return"
-	if code.Kind() != history.KindString {
-		return "", src.errorOn(1, "Porcupine's operations, of which a number says what was done; say what each means: --map %s,op.0=get,op.1=put (and so on, as your constants are)", m)
+	return m + ",invoke=Call,return=Return", nil
+}
+
+// evidentModel returns the model that the names of the operations imply, or "".
+func evidentModel(h *history.Raw) string {
+	for _, m := range [...]struct {
+		name string
+		ops  []string
+	}{
+		{"kv", []string{"get", "put", "set", "append", "delete"}},
+		{"register", []string{"read", "write"}},
+		{"queue", []string{"enqueue", "dequeue", "enq", "deq"}},
+	} {
+		i := 0
+		for i < h.Len() && slices.Contains(m.ops, h.F(i)) {
+			i++
+		}
+		if i == h.Len() {
+			return m.name
+		}
 	}
-	return m, nil
+	return ""
+}
+
+func isZero(v history.Value) bool { return v == history.String("") || v == history.Int(0) }
+
+// readZeroValues accounts for Go having no null: a read of a missing key, or a
+// removal from an empty collection, returns the zero value. The former makes it
+// the default initial value, as in Porcupine's own models. The latter is null
+// unless that value was ever added.
+func readZeroValues(h *history.Raw, rep *Report) {
+	added, null, zero := false, false, history.Absent
+	for i := range h.Len() {
+		added = added || isZero(h.In(i))
+		if answering(h.F(i)) {
+			if null = null || h.Out(i) == history.Null; isZero(h.Out(i)) {
+				zero = h.Out(i)
+			}
+		}
+	}
+	if null || zero == history.Absent {
+		return
+	}
+	for i := range h.Len() {
+		switch f := h.F(i); {
+		case h.Out(i) != zero || !answering(f):
+		case f == "get" || f == "read" || f == "load" || f == "fetch":
+			rep.Defaults.Initial = zero
+		case !added:
+			op := h.Op(i)
+			op.Out = history.Null
+			h.Set(i, &op)
+		}
+	}
 }
 
 // errEnough ends the reading of rows early.

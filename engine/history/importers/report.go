@@ -86,6 +86,9 @@ func (r *Report) count(h *history.Raw) {
 		}
 	}
 	r.Keys, r.Notes = len(keys), len(h.Notes)
+	if origin := h.Header.TimeOrigin; origin != 0 {
+		r.warn("times are counted from the first invocation, which is at %d", origin)
+	}
 	if r.Inversions > 0 {
 		r.warn("times run backwards %s, first at line %d; trusted: the order of %s", times(r.Inversions), r.FirstInversion, trusted(r.Order))
 	}

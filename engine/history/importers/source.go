@@ -18,8 +18,11 @@ type source struct {
 	parts              []string // the files of an etcd report, in place of text
 	ctx                context.Context
 
+	ops map[string]string // op.NAME of the mapping, until a reader has applied them
+
 	exact bool // -1 is a time like any other
 
+	colAt, lineStart int // the latest position that col was asked for, and where its line starts
 	lastAt, lastLine int // the latest position asked for; lines are counted from there
 }
 
@@ -36,7 +39,11 @@ func open(path string, o *Options) (*source, error) {
 	if text, err = decodeText(path, text); err != nil {
 		return nil, err
 	}
-	return &source{path: path, member: member, text: text, ctx: o.Context, lastLine: 1}, nil
+	src := &source{path: path, member: member, text: text, ctx: o.Context, lastLine: 1}
+	if o.renames != nil {
+		src.ops = o.renames.ops
+	}
+	return src, nil
 }
 
 // readAll reads a file or stdin into one string, without a second copy where
@@ -84,23 +91,34 @@ func (s *source) interrupted(i int32) error {
 	return s.ctx.Err()
 }
 
-// line returns the line of an offset, from 1. Offsets that grow from call to
-// call cost one pass over the text in all.
+// line returns the line of an offset, from 1. It costs the distance from the
+// previous offset.
 func (s *source) line(at int) int32 {
 	at = min(at, len(s.text))
 	if at < s.lastAt {
-		s.lastAt, s.lastLine = 0, 1
+		s.lastAt, s.lastLine = at, s.lastLine-strings.Count(s.text[at:s.lastAt], "\n")
 	}
 	s.lastLine += strings.Count(s.text[s.lastAt:at], "\n")
 	s.lastAt = at
 	return int32(s.lastLine)
 }
 
+// col returns the column of an offset, from 1, without rescanning a long line: a
+// JSON array may be a single one.
+func (s *source) col(at int) int {
+	if at < s.lineStart {
+		s.lineStart = strings.LastIndexByte(s.text[:at], '\n') + 1
+	} else if n := strings.LastIndexByte(s.text[min(s.colAt, at):at], '\n'); n >= 0 {
+		s.lineStart = s.colAt + n + 1
+	}
+	s.colAt = at
+	return at - s.lineStart + 1
+}
+
 // errorAt builds the error about the text at an offset.
 func (s *source) errorAt(at int, format string, args ...any) error {
 	at = min(at, len(s.text))
-	col := at - strings.LastIndexByte(s.text[:at], '\n')
-	return &history.Error{Path: s.path, Line: int(s.line(at)), Col: col, Msg: fmt.Sprintf(format, args...)}
+	return &history.Error{Path: s.path, Line: int(s.line(at)), Col: s.col(at), Msg: fmt.Sprintf(format, args...)}
 }
 
 // errorOn builds the error about a line.

@@ -20,7 +20,9 @@ type tableReader struct {
 	clock, took tableClock      // of instants, and of how long operations took
 	nulls       map[string]cell // answers that may mean null, by their text
 	written     map[string]bool // inputs of the same texts
-	f           string          // the latest operation's, not a piece of its row, which would stay
+	clockError  int64
+	okWithError int32  // a line that has an error but is taken as ok; 0: none
+	f           string // the latest operation's, not a piece of its row, which would stay
 }
 
 // readTable reads CSV and JSON Lines by the user's mapping, or by the one that
@@ -29,12 +31,7 @@ func readTable(src *source, o *Options, rep *Report) (*history.Raw, error) {
 	if o.Map != "" {
 		return readMapped(src, o.Map, o, rep)
 	}
-	mapping, err := porcupineMapping(src)
-	if err != nil {
-		return nil, err
-	}
-	rep.Why += ", read with --map " + mapping
-	return readMapped(src, mapping, o, rep)
+	return readPorcupine(src, o, rep)
 }
 
 func readMapped(src *source, mapping string, o *Options, rep *Report) (*history.Raw, error) {
@@ -43,7 +40,9 @@ func readMapped(src *source, mapping string, o *Options, rep *Report) (*history.
 		return nil, err
 	}
 	r := &tableReader{src: src, m: m, rep: rep, seen: map[string]bool{}, nulls: map[string]cell{}, written: map[string]bool{}}
-	r.took.unix = notUnix
+	r.took.unix, r.clockError = notUnix, o.ClockError
+	maps.Copy(m.ops, src.ops)
+	src.ops = nil
 	visit, events := r.operation, m.columns["type"] != nil
 	if events {
 		visit = r.event
@@ -64,17 +63,34 @@ func readMapped(src *source, mapping string, o *Options, rep *Report) (*history.
 	if err := r.checkNulls(); err != nil {
 		return nil, err
 	}
-	if events {
+	h, err := r.assemble(o)
+	if err != nil {
+		return nil, err
+	}
+	if strings.HasPrefix(r.clock.way, "a date") {
+		history.CountFromFirstCall(h)
+	}
+	if m.goStructs() {
+		readZeroValues(h, rep)
+	}
+	if r.okWithError > 0 {
+		rep.warn("line %d has an error but no outcome, so it counts as ok; if it may not have taken effect, map outcome=", r.okWithError)
+	}
+	return h, nil
+}
+
+// assemble makes a history of the rows that were read.
+func (r *tableReader) assemble(o *Options) (*history.Raw, error) {
+	if r.x == nil {
 		if err := r.orderEvents(); err != nil {
 			return nil, err
 		}
-		return build(src, &r.events, o, rep)
+		return build(r.src, &r.events, o, r.rep)
 	}
 	if err := r.checkSpans(); err != nil {
 		return nil, err
 	}
-	r.x.epoch = strings.HasPrefix(r.clock.way, "a date")
-	return r.x.finish(o, rep)
+	return r.x.finish(o, r.rep)
 }
 
 // checkNames refuses a mapping to a column that a CSV table lacks, or has twice.
@@ -216,7 +232,7 @@ func (r *tableReader) name(row *tableRow) (string, error) {
 	if err != nil || c.v == history.Absent {
 		return "", err
 	}
-	f := strings.ToLower(strings.TrimPrefix(strings.TrimSpace(c.text), ":"))
+	f := opName(c.text)
 	if to := r.m.ops[f]; to != "" {
 		f = to
 	}
@@ -261,8 +277,11 @@ func (r *tableReader) operation(row *tableRow) error {
 	if err := r.extras(row, &op); err != nil {
 		return err
 	}
+	if !named && k == evOK && op.Error != "" {
+		note(&r.okWithError, row.line)
+	}
 	r.x.add(process, op, row.line)
-	r.x.h.Origins[len(r.x.h.Origins)-1].Refused = k == evFail && f == "cas" && op.Error == ""
+	r.x.h.Origins[len(r.x.h.Origins)-1].Refused = k == evFail && history.IsCas(f) && op.Error == ""
 	return nil
 }
 
@@ -300,7 +319,7 @@ func (r *tableReader) checkSpans() error {
 		switch took := r.x.h.Return(i) - r.x.h.Invoke(i); {
 		case took == 0:
 			still++
-		case took < 0:
+		case took < -r.clockError:
 			if backwards++; first < 0 {
 				first = i
 			}
@@ -308,7 +327,7 @@ func (r *tableReader) checkSpans() error {
 	}
 	if 2*backwards > answered {
 		return r.fail(cell{line: int(r.x.h.Origins[first].Line)}, "return",
-			"most operations return before their call; where the column says how long they took, write took in place of return")
+			"the operation returns at %d ns, before its call, and so do most; if the column is a latency, map it with took=, and if the clock stepped back, set --clock-error", r.x.h.Return(first))
 	}
 	return r.checkStill(answered, still)
 }
@@ -371,13 +390,14 @@ func (r *tableReader) extras(row *tableRow, op *rawOp) error {
 // outcome reads a word for an outcome; named is false where there is none.
 func (r *tableReader) outcome(row *tableRow, name string) (k kind, named bool, err error) {
 	c, err := r.get(row, name)
-	if err != nil || c.v == history.Absent || c.v == history.Null {
+	if err != nil || r.m.columns[name] == nil {
 		return 0, false, err
 	}
-	for _, k := range [...]kind{evOK, evFail, evInfo} {
-		if r.m.word(c.text, "ok", "fail", "info") == k.outcome().String() {
-			return k, true, nil
-		}
+	if word := r.m.word(c.text, "ok", "fail", "info"); word != "" {
+		return kinds[word], true, nil
+	}
+	if c.text == "" || c.v == history.Null {
+		return 0, false, nil
 	}
 	return 0, false, r.fail(c, name, "%s is no outcome; name its word with ok=, fail= or info=", orNone(c.text))
 }

@@ -3,7 +3,6 @@ package importers
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"pinyon/engine/history"
 )
@@ -96,7 +95,7 @@ func (r *tableReader) byTime() bool {
 // of the rows. Those of one time touch, unless told otherwise (--ties); only the
 // calls and returns of one process keep their turns.
 func (r *tableReader) orderEvents() error {
-	if r.byTime() {
+	if r.byTime() && (r.clockError == 0 || !r.rowsInTurn()) {
 		order := make([]int32, r.events.n)
 		for i := range order {
 			order[i] = int32(i)
@@ -118,8 +117,30 @@ func (r *tableReader) orderEvents() error {
 			r.events = sorted
 		}
 	}
-	r.countDates()
 	return r.pairEvents()
+}
+
+// rowsInTurn reports whether each process calls and returns in turn down the rows,
+// with a clock that steps back by at most the clock error. Sorting such rows by
+// time could pair the wrong ones.
+func (r *tableReader) rowsInTurn() bool {
+	type state struct {
+		seen, open bool
+		latest     int64
+	}
+	var states perProcess[state]
+	for i := range r.events.n {
+		ev := r.events.at(i)
+		s, opens := states.get(ev.process), ev.kind == evInvoke
+		if !s.seen {
+			s.latest = ev.time
+		}
+		if opens == s.open || ev.time < s.latest-r.clockError {
+			return false
+		}
+		states.set(ev.process, state{true, opens, max(s.latest, ev.time)})
+	}
+	return true
 }
 
 // mostTies is how far a call or return is looked for among the events of one time.
@@ -168,6 +189,7 @@ func (r *tableReader) pairEvents() error {
 		if key := call.key(); key != history.Absent {
 			ev.exact().key = key
 		}
+		r.settleOutput(call, ev)
 		if ev.kind != evInfo {
 			if answered++; ev.time == call.time {
 				still++
@@ -180,24 +202,16 @@ func (r *tableReader) pairEvents() error {
 	return r.checkStill(answered, still)
 }
 
-// countDates counts the times of events from the first, where they are dates or
-// too great.
-func (r *tableReader) countDates() {
-	first, any, dates := int64(0), false, strings.HasPrefix(r.clock.way, "a date")
-	for i := range r.events.n {
-		if ev := r.events.at(i); ev.hasTime {
-			if dates = dates || ev.time > history.MaxTime; !any || ev.time < first {
-				first, any = ev.time, true
-			}
-		}
+// settleOutput drops an output that is only a blank or an echo of the input. That
+// takes the call, as a completion need not name its operation.
+func (r *tableReader) settleOutput(call, done *event) {
+	out := done.own.out
+	echo := r.m.oneColumn() && out != history.Absent && out == call.own.in
+	switch {
+	case echo && (history.IsCas(call.f) || call.f == "transfer"):
+		done.exact().out = history.True
+	case storing(call.f) && out == history.String(""), echo && (storing(call.f) || setters[call.f]):
+		own := done.exact()
+		own.out, own.noOut = history.Absent, true
 	}
-	if !dates {
-		return
-	}
-	for i := range r.events.n {
-		if ev := r.events.at(i); ev.hasTime {
-			ev.time -= first
-		}
-	}
-	r.rep.warn("times are counted from the first event, which is at %d", first)
 }

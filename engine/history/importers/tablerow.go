@@ -121,6 +121,26 @@ func (s *source) header(check func(names []string) error) (*csvTable, error) {
 	return nil, worst
 }
 
+// needColumns rejects a header that lacks one of the wanted columns.
+func (s *source) needColumns(names []string, wanted ...string) error {
+	for _, name := range wanted {
+		if columnOf(names, name) < 0 {
+			return s.noColumn(name, names)
+		}
+	}
+	return nil
+}
+
+// hasColumns reports whether the text is a CSV table with these columns.
+func (s *source) hasColumns(wanted ...string) bool {
+	head := &source{text: s.text[:min(len(s.text), 1<<14)]}
+	if !strings.Contains(strings.ToLower(head.text), strings.ToLower(wanted[0])) {
+		return false
+	}
+	t, _ := head.header(func(names []string) error { return s.needColumns(names, wanted...) })
+	return t != nil
+}
+
 func countBlank(names []string) (n int) {
 	for _, name := range names {
 		if name == "" {
@@ -144,6 +164,7 @@ func inLine(err error, line int) error {
 func (s *source) tableAt(at int, comma rune, above int) (*csvTable, []string, error) {
 	t := &csvTable{r: csv.NewReader(strings.NewReader(s.text[at:])), above: above, found: map[string]int{}}
 	t.r.Comma, t.r.FieldsPerRecord, t.r.ReuseRecord = comma, -1, true
+	t.r.TrimLeadingSpace = comma != '\t' // a space before a quoted cell
 	header, err := t.r.Read()
 	if err != nil {
 		return nil, nil, s.csvError(err, above)
@@ -232,8 +253,7 @@ func (r *tableRow) column(name string) (cell, bool) {
 	if r.table == nil {
 		for i := range r.fields {
 			if e := &r.fields[i]; e.key == name {
-				col := e.at - strings.LastIndexByte(r.src.text[:e.at], '\n')
-				return cell{v: e.val(), line: int(r.src.line(e.at)), col: col}, true
+				return cell{v: e.val(), line: int(r.src.line(e.at)), col: r.src.col(e.at)}, true
 			}
 		}
 		return cell{}, false

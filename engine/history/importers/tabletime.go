@@ -5,6 +5,7 @@ import (
 	"math"
 	"math/big"
 	"regexp"
+	"strconv"
 	"strings"
 	"time"
 
@@ -45,7 +46,7 @@ const endless = 1 << 62
 // time reads the time of a row; ok is false where it has none.
 func (r *tableReader) time(row *tableRow, name string) (ns int64, ok bool, err error) {
 	c, err := r.get(row, name)
-	if err != nil || c.v == history.Absent || c.v == history.Null || noTimes[strings.ToLower(c.text)] {
+	if err != nil || c.text == "" || c.v == history.Null || noTimes[strings.ToLower(c.text)] {
 		return 0, false, err
 	}
 	clock := &r.clock
@@ -149,8 +150,7 @@ func (k *tableClock) parse(c cell, unit int64) (ns int64, way, problem string) {
 
 // number reads the parts of a decimal: sign, digits, point, fraction, exponent.
 func (k *tableClock) number(c cell, m []string, unit int64) (ns int64, way, problem string) {
-	exponent := 0
-	fmt.Sscan(m[5], &exponent)
+	exponent, _ := strconv.Atoi(m[5])
 	if len(m[2]) > 400 || len(m[4]) > 400 {
 		return 0, "", notATime
 	}

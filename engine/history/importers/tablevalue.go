@@ -30,7 +30,7 @@ func storing(f string) bool {
 
 // plainName has one spelling for pop_front, popFront (in lower case) and pop-front.
 func plainName(f string) string {
-	f = strings.NewReplacer("_", "-", " ", "-").Replace(f)
+	f = strings.ReplaceAll(strings.ReplaceAll(f, "_", "-"), " ", "-")
 	for _, end := range [...]string{"front", "back", "first", "last"} {
 		if verb, found := strings.CutSuffix(f, end); found && verb != "" && !strings.HasSuffix(verb, "-") {
 			return verb + "-" + end
@@ -48,6 +48,8 @@ func (r *tableReader) input(f string, c cell) history.Value {
 		return history.Absent
 	case answering(f) && r.m.goStructs() && c.v == history.Int(0):
 		return history.Absent
+	case plainName(f) == "delete" && r.m.goStructs() && isZero(c.v):
+		return history.Absent
 	case !answering(f) && looksNull(c):
 		r.written[c.text] = true
 	}
@@ -57,7 +59,7 @@ func (r *tableReader) input(f string, c cell) history.Value {
 // output is what a row says that an operation returned, in the same way.
 func (r *tableReader) output(f string, c cell) history.Value {
 	switch {
-	case storing(f) && (c.v == history.String("") || r.m.goStructs() && c.v == history.Int(0)):
+	case (storing(f) || f == "append" && c.v == history.String("")) && (c.v == history.String("") || r.m.goStructs() && c.v == history.Int(0)):
 		return history.Absent
 	case !answering(f) && r.m.oneColumn() && r.x != nil:
 		return history.Absent

@@ -18,7 +18,7 @@ const (
 
 func readTurnpike(src *source, o *Options, rep *Report) (*history.Raw, error) {
 	mapping, model, names := turnpikeKV, "kv", []string{"get", "put", "delete"}
-	if !slices.Contains(strings.Split(strings.TrimSpace(firstLine(src.text)), ","), "key") {
+	if !src.hasColumns("call_ns", "key") {
 		mapping, model, names = turnpikeQueue, "queue", []string{"enq", "deq"}
 	}
 	h, err := readMapped(src, mapping, o, rep)
@@ -102,18 +102,8 @@ func (r *turnpikeEvents) logs() {
 }
 
 func (r *turnpikeEvents) checkNames(names []string) error {
-	known := map[string]bool{}
-	for _, n := range names {
-		if known[n] = true; strings.HasPrefix(n, "Payload") {
-			r.payloads = append(r.payloads, n)
-		}
-	}
-	for _, n := range [...]string{"ClientID", "Kind", "Action"} {
-		if !known[n] {
-			return r.src.noColumn(n, names)
-		}
-	}
-	return nil
+	r.payloads = slices.DeleteFunc(slices.Clone(names), func(n string) bool { return !strings.HasPrefix(strings.ToLower(n), "payload") })
+	return r.src.needColumns(names, "ClientID", "Kind", "Action")
 }
 
 // turnpikeRow is a row by its parts.
@@ -157,8 +147,9 @@ func (r *turnpikeEvents) fail(c cell, msg string) error {
 }
 
 func (r *turnpikeEvents) cells(row *tableRow) (t turnpikeRow, err error) {
-	for name, to := range map[string]*cell{"UniqueID": &t.id, "ClientID": &t.client, "Kind": &t.kind, "Action": &t.action} {
-		if *to, err = row.cell(name); err != nil {
+	to := [...]*cell{&t.id, &t.client, &t.kind, &t.action}
+	for i, name := range [...]string{"UniqueID", "ClientID", "Kind", "Action"} {
+		if *to[i], err = row.cell(name); err != nil {
 			return t, err
 		}
 	}
@@ -211,6 +202,9 @@ func (r *turnpikeEvents) call(ev *event, t *turnpikeRow, toClient bool) {
 	}
 	for n := 2; r.busy[ev.process]; n++ {
 		ev.process = history.String(client.Label() + "/" + strconv.Itoa(n))
+	}
+	if ev.process != client {
+		ev.rare().client = client
 	}
 	r.busy[ev.process] = true
 	r.open[t.id.v] = turnpikeCall{ev.process, own.key}

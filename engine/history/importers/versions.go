@@ -41,7 +41,7 @@ func (b *builder) takeVersions() {
 }
 
 // versioned reports whether every call has the form above, and some answer has
-// a version.
+// a version or some call is a read.
 func (b *builder) versioned() bool {
 	answered := false
 	for i := range b.events.n {
@@ -54,10 +54,10 @@ func (b *builder) versioned() bool {
 		switch {
 		case !p.ok || p.key != history.Null && !(isInt && ev.kind == evOK):
 			return false
-		case ev.kind == evInvoke && (getters[ev.f] && p.value != history.Null || comparesAndSets[ev.f] && !split(p.value).ok):
+		case ev.kind == evInvoke && (getters[ev.f] && p.value != history.Null || history.IsCas(ev.f) && !split(p.value).ok):
 			return false
 		}
-		answered = answered || isInt
+		answered = answered || isInt || ev.kind == evInvoke && getters[ev.f]
 	}
 	return answered
 }
