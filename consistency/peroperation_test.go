@@ -215,7 +215,7 @@ func TestLoadLevel(t *testing.T) {
 func TestLoadLevelRefuses(t *testing.T) {
 	const head = "level: x\nversion: 1\nfields: {rev: int}\n"
 	for _, c := range []struct{ name, text, want string }{
-		{"empty", "", "l.yaml:1: the file is empty; a level has at least the keys level, version and operations"},
+		{"empty", "", "l.yaml:1: the file is empty; a level needs at least the keys level, version and operations"},
 		{"a list", "- a\n", "l.yaml:1:1: a level is a table of the keys level, version, fields and operations, and this is a list"},
 		{"unknown key", head + "operation: []\n", "l.yaml:4:1: a level has no key operation (did you mean operations?); its keys are level, version, fields, operations"},
 		{"no classes", head, "l.yaml:1:1: the key operations, its classes, is missing"},

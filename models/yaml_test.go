@@ -29,16 +29,16 @@ const oneOp = modelHead + "operations:\n  - f: go\n"
 
 // Every error of the loader, with its place.
 var modelErrors = []struct{ name, text, want string }{
-	{"empty", "", "m.yaml:1: the file is empty; a model has at least the keys model, version, initial and operations"},
+	{"empty", "", "m.yaml:1: the file is empty; a model needs at least the keys model, version, initial and operations"},
 	{"two documents", oneOp + "---\nmodel: y\n", "m.yaml:6: a second document begins here; a file holds one model"},
 	{"a text", "hello\n", "m.yaml:1:1: a model is a table of keys (model, version, doc, initial, operations), and this is a single value"},
 	{"unknown key", "modle: x\n", "m.yaml:1:1: a model has no key modle (did you mean model?); its keys are model, version, doc, initial, operations"},
 	{"no name", "version: 1\n", "m.yaml:1:1: the key model, its name, is missing"},
-	{"a number as name", "model: 7\n", "m.yaml:1:8: the model's name must be a text; YAML reads this as an integer, so put it in quotes if it is meant"},
+	{"a number as name", "model: 7\n", "m.yaml:1:8: the model's name must be a string; YAML reads this as an integer, so quote it"},
 	{"an odd name", "model: my lease\n", `m.yaml:1:8: the model's name "my lease" may hold letters, digits, - _ and . only`},
 	{"no version", "model: x\n", "m.yaml:1:1: the key version is missing; this is version 1"},
 	{"version 2", "model: x\nversion: 2\n", "m.yaml:2:10: the version must be 1"},
-	{"doc that is none", "model: x\nversion: 1\ndoc: [a]\n", "m.yaml:3:6: doc must be a text, and this is a list"},
+	{"doc that is none", "model: x\nversion: 1\ndoc: [a]\n", "m.yaml:3:6: doc must be a string, got a list"},
 	{"no initial", "model: x\nversion: 1\n", "m.yaml:1:1: the key initial, the state before any operation, is missing; initial: null is nothing"},
 	{"initial without value", "model: x\nversion: 1\ninitial:\n", "m.yaml:3:9: the value is missing; nothing is written null"},
 	{"initial that is no JSON", "model: x\nversion: 1\ninitial: 0x10\n", "m.yaml:3:10: 0x10 is not how JSON writes a value; YAML reads it as an integer, so put it in quotes if it is a text"},
@@ -51,7 +51,7 @@ var modelErrors = []struct{ name, text, want string }{
 	{"operation key", oneOp + "    outptu: state\n", "m.yaml:6:5: an operation has no key outptu (did you mean output?); its keys are f, input, when, next, output, else"},
 	{"operation without name", modelHead + "operations:\n  - next: input\n", "m.yaml:5:5: the key f, the operation's name, is missing"},
 	{"empty names", modelHead + "operations:\n  - f: []\n", "m.yaml:5:8: f is a name or a list of names, such as [read, get]"},
-	{"name that YAML reads otherwise", modelHead + "operations:\n  - f: [null, get]\n", "m.yaml:5:9: the operation's name must be a text; YAML reads this as nothing (null), so put it in quotes if it is meant"},
+	{"name that YAML reads otherwise", modelHead + "operations:\n  - f: [null, get]\n", "m.yaml:5:9: the operation's name must be a string; YAML reads this as nothing (null), so quote it"},
 	{"a name twice", oneOp + "  - f: [run, Go]\n", "m.yaml:6:14: two operations are named go; the other is on line 5"},
 	{"reserved part", oneOp + "    input: [state]\n", "m.yaml:6:13: state has a meaning of its own; give this part of the input another name"},
 	{"keyword as part", oneOp + "    input: [type]\n", `m.yaml:6:13: "type" cannot be a name here: a name begins with a letter, holds letters, digits and _, and is no keyword of Go`},
@@ -59,7 +59,7 @@ var modelErrors = []struct{ name, text, want string }{
 	{"a part twice", oneOp + "    input: [a, a]\n", "m.yaml:6:16: two parts of the input are named a"},
 	{"no part", oneOp + "    input: []\n", "m.yaml:6:12: an input has 1 to 6 named parts, and this has 0"},
 	{"many parts", oneOp + "    input: [a, b, c, d, e, f, g]\n", "m.yaml:6:12: an input has 1 to 6 named parts, and this has 7"},
-	{"part that is a number", oneOp + "    input: [1]\n", "m.yaml:6:13: the name of an input's part must be a text; YAML reads this as an integer, so put it in quotes if it is meant"},
+	{"part that is a number", oneOp + "    input: [1]\n", "m.yaml:6:13: the name of an input's part must be a string; YAML reads this as an integer, so quote it"},
 	{"unknown name", oneOp + "    input: [old, new]\n    when: state == odl\n", "m.yaml:7:20: odl is unknown here (did you mean old?); there are state, true, false, null, input, old, new\n  state == odl\n           ^"},
 	{"a text without quotes of its own", oneOp + "    output: \"ready\"\n", "m.yaml:6:14: ready is unknown here; a text has quotes of its own: '\"ready\"'; there are state, true, false, null, input, next\n  ready\n  ^"},
 	{"next in a condition", oneOp + "    when: next == 1\n", "m.yaml:6:11: next, the state after the operation, is known under output only\n  next == 1\n  ^"},
@@ -89,7 +89,7 @@ var modelErrors = []struct{ name, text, want string }{
 	{"else without when", oneOp + "    else: {output: false}\n", "m.yaml:6:11: else belongs to when, which is missing here"},
 	{"else that is no table", oneOp + "    when: state == 1\n    else: false\n", "m.yaml:7:11: else is a table of keys (when, next, output, else), and this is a single value"},
 	{"key of else", oneOp + "    when: state == 1\n    else: {ouput: false}\n", "m.yaml:7:12: an else has no key ouput (did you mean output?); its keys are when, next, output, else"},
-	{"an unquoted not", oneOp + "    when: !(state == 1)\n", "m.yaml:6:11: !(state is read as a YAML tag, and tags are refused"},
+	{"an unquoted not", oneOp + "    when: !(state == 1)\n", "m.yaml:6:11: !(state is read as a YAML tag, and tags are not supported"},
 	{"an alias", oneOp + "    next: *state\n", "m.yaml:6: unknown anchor 'state' referenced"},
 }
 
@@ -100,7 +100,7 @@ func TestModelFileErrors(t *testing.T) {
 		switch {
 		case !errors.As(err, &e):
 			t.Errorf("%s: got %v, want a *history.Error", c.name, err)
-		case err.Error() != c.want && !(strings.HasPrefix(err.Error(), c.want) && strings.Contains(err.Error(), "put the whole of it in quotes")):
+		case err.Error() != c.want && !(strings.HasPrefix(err.Error(), c.want) && strings.Contains(err.Error(), "put it in quotes")):
 			t.Errorf("%s:\ngot  %q\nwant %q", c.name, err, c.want)
 		}
 	}

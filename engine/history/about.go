@@ -78,7 +78,7 @@ func (a *About) processValue(process int) Value {
 // where another was named before.
 func (a *About) SetClient(process int, client Value) error {
 	if process < len(a.Clients) && a.Clients[process] != Absent && a.Clients[process] != client {
-		return fmt.Errorf("process %s cannot be client %s, as it is client %s elsewhere; a process has one client",
+		return fmt.Errorf("process %s has two clients, %s here and %s elsewhere",
 			a.nameOf(process), client.Label(), a.Clients[process].Label())
 	}
 	a.Clients = grown(a.Clients, max(process+1, len(a.Clients)), 0)

@@ -97,7 +97,7 @@ func parseValue(s string, at, depth int) (Value, int, error) {
 	return Absent, at, syntax(at, "unexpected %s, expected a JSON value", near(s, at))
 }
 
-// shortInt reads the integer at s[at], where it has at most eighteen digits and
+// shortInt reads the integer at s[at], where it fits an int64 with room to spare and
 // nothing follows that could belong to it. ok is false where another must look.
 func shortInt(s string, at int) (n int64, next int, ok bool) {
 	i, neg := at, false
@@ -190,7 +190,7 @@ func unquote(s string, at int) (string, int, error) {
 			i += n
 		}
 	}
-	return "", at, syntax(at, "the string that starts here is not closed")
+	return "", at, syntax(at, "unterminated string")
 }
 
 // unescape reads one escape at s[i] and returns its text and its length.
@@ -215,7 +215,7 @@ func unescape(s string, i int) (string, int, error) {
 		}
 		pair := utf16.DecodeRune(r, low)
 		if !ok || pair == utf8.RuneError {
-			return "", 0, syntax(i, "half of a surrogate pair")
+			return "", 0, syntax(i, "unpaired surrogate")
 		}
 		return string(pair), 12, nil
 	}
@@ -262,7 +262,7 @@ func separator(s string, at int, closing byte) (int, error) {
 	}
 	at = skipSpace(s, at+1)
 	if at < len(s) && s[at] == closing {
-		return at, syntax(at, "a comma before %q", closing)
+		return at, syntax(at, "trailing comma before %q", closing)
 	}
 	return at, nil
 }
@@ -336,7 +336,7 @@ func parseRawMembers(s string, at, depth int) ([]rawMember, int, error) {
 	var names repeats
 	next, err := eachMember(s, at, func(name string, nameAt, valueAt int) (int, error) {
 		if names.again(name) {
-			return nameAt, syntax(nameAt, "the field %q stands twice", name)
+			return nameAt, syntax(nameAt, "duplicate field %q", name)
 		}
 		v, next, err := parseValue(s, valueAt, depth+1)
 		ms = append(ms, rawMember{name, v, nameAt, valueAt})

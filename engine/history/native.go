@@ -135,7 +135,7 @@ func (n *nativeReader) locate(err error, line string, cut bool) error {
 	}
 	e := &Error{Path: n.h.Path, Line: n.line, Col: s.Offset + 1, Msg: s.Msg}
 	if cut && (s.Offset >= len(line) || !strings.HasSuffix(strings.TrimSpace(line), "}")) {
-		e.Msg = "the last line is cut off: " + e.Msg
+		e.Msg = "truncated last line: " + e.Msg
 	}
 	return e
 }
@@ -155,7 +155,7 @@ func (n *nativeReader) readLine(line string) error {
 	case n.line == 1 && strings.HasPrefix(line, "\uFEFF"):
 		return syntax(0, "the file starts with a byte order mark; remove it")
 	case start == len(line):
-		return syntax(0, "an empty line; remove it")
+		return syntax(0, "blank line; remove it")
 	case n.line == 1:
 		return readHeader(line, &n.h.Header)
 	}
@@ -211,7 +211,7 @@ func (n *nativeReader) add(rec *record, invoke int64) (int32, error) {
 	if rec.has(fID) {
 		id = rec.num[fID]
 		if other, known := n.byID.get(id); known {
-			return 0, syntax(rec.at[fID], "the id %d stands for two operations, here and in line %d; ids must differ", id, n.h.Origins[other].Line)
+			return 0, syntax(rec.at[fID], "duplicate id %d (also on line %d); ids must be unique", id, n.h.Origins[other].Line)
 		}
 		n.byID.set(id, i)
 	}
@@ -266,7 +266,7 @@ func (n *nativeReader) complete(rec *record) error {
 	i, known := n.byID.get(id)
 	if !known {
 		if other, twice := n.early[id]; twice {
-			return syntax(rec.at[fID], "op %d completes twice, here and in line %d", id, other.line)
+			return syntax(rec.at[fID], "op %d completes twice, here and on line %d", id, other.line)
 		}
 		kept := *rec
 		n.early[id] = &kept
@@ -276,7 +276,7 @@ func (n *nativeReader) complete(rec *record) error {
 	case o.DoneLine == o.Line:
 		return syntax(rec.at[fID], "op %d completes here, but line %d already holds the whole operation", id, o.Line)
 	case o.DoneLine > 0:
-		return syntax(rec.at[fID], "op %d completes twice, here and in line %d; it was invoked in line %d", id, o.DoneLine, o.Line)
+		return syntax(rec.at[fID], "op %d completes twice, here and on line %d; it was invoked on line %d", id, o.DoneLine, o.Line)
 	}
 	return n.settle(i, rec, fTime)
 }
@@ -296,13 +296,13 @@ func (n *nativeReader) settle(i int32, rec *record, when field) error {
 	}
 	switch {
 	case outcome == Info && rec.has(fReturn):
-		return syntax(rec.at[fReturn], `an info operation has no "return": nobody knows when it ended; leave it out, or say ok or fail`)
+		return syntax(rec.at[fReturn], `an info operation cannot have "return"; omit it, or use outcome ok or fail`)
 	case outcome != Info && !rec.has(when):
-		return syntax(0, `the field "return" is missing; only an info operation has none`)
+		return syntax(0, `the field "return" is missing; only info operations may omit it`)
 	case outcome != OK && rec.has(fOut):
-		return syntax(rec.at[fOut], `%s operation carries no "out": only an answer that is ok has one`, a(outcome))
+		return syntax(rec.at[fOut], `%s operation cannot have "out"; only ok operations have a result`, a(outcome))
 	case rec.has(fNode) && h.node.get(int(i)) != "" && rec.str[fNode] != h.node.get(int(i)):
-		return syntax(rec.at[fNode], "op %d was sent to node %q in line %d, and %q answers; an operation has one node", n.ids[i], h.node.get(int(i)), from.Line, rec.str[fNode])
+		return syntax(rec.at[fNode], "op %d was sent to node %q on line %d, but completes on node %q; the two must match", n.ids[i], h.node.get(int(i)), from.Line, rec.str[fNode])
 	}
 	n.answer(int(i), outcome, rec, when)
 	from.DoneLine, from.DoneSeq = int32(rec.line), rec.seq

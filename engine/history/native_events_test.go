@@ -39,6 +39,9 @@ func TestRecorderIsReadBack(t *testing.T) {
 	if c := h.ClientOf(h.Process(3)); c != history.Int(1) {
 		t.Errorf("process 4 is client %s, want 1", c.Label())
 	}
+	if c := h.ClientOf(h.Process(1)); c != history.Int(2) {
+		t.Errorf("process 2 is client %s, want itself", c.Label())
+	}
 	if !slices.Equal(got, want) || h.Op(1).Return != 25 || len(h.Notes) != 1 || h.Op(1).Hints[0].Value != history.Int(3) {
 		t.Errorf("read back:\n%s\nwant:\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}

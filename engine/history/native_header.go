@@ -143,7 +143,7 @@ func readTies(h *Header, v Value) error {
 }
 
 func readClockError(h *Header, v Value) error {
-	const expected = "must be nanoseconds, an integer from 0 on, or an object of such by node"
+	const expected = "must be a non-negative integer (nanoseconds), or an object with one per node"
 	good := func(v Value) (int64, error) {
 		n, ok := v.Int64()
 		if !ok {
@@ -209,15 +209,15 @@ func readHeader(line string, h *Header) error {
 	}
 	switch m, ok := find("pinyon"); {
 	case !ok:
-		return syntax(0, "the header line is missing; the first line must be %s, with more fields if you like", headerForm)
+		return syntax(0, "the header line is missing; the first line must be %s, plus optional fields", headerForm)
 	case m.value != String("history"):
-		return syntax(m.valueAt, `"pinyon" must be "history", got %s; this is no history`, m.value.Text())
+		return syntax(m.valueAt, `"pinyon" must be "history", got %s; not a history file`, m.value.Text())
 	}
 	switch m, ok := find("version"); {
 	case !ok:
 		return syntax(0, `the field "version" is missing from the header; it must be %d`, nativeVersion)
 	case m.value != Int(nativeVersion):
-		return syntax(m.valueAt, "the version must be %d, got %s; this program reads no other", nativeVersion, m.value.Text())
+		return syntax(m.valueAt, "the version must be %d, got %s (unsupported)", nativeVersion, m.value.Text())
 	}
 	for _, m := range ms {
 		if m.name == "pinyon" || m.name == "version" {

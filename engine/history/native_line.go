@@ -142,7 +142,7 @@ func (rec *record) member(s, name string, nameAt, at int, intern func(string) st
 		return next, err
 	}
 	if rec.has(f) {
-		return nameAt, syntax(nameAt, "the field %q stands twice", name)
+		return nameAt, syntax(nameAt, "duplicate field %q", name)
 	}
 	rec.seen |= setOf(f)
 	rec.at[f] = at
@@ -171,7 +171,7 @@ func (rec *record) member(s, name string, nameAt, at int, intern func(string) st
 
 func wrongType(at int, name, expected string, got Value) error {
 	if got.Kind() == KindBigInt {
-		return syntax(at, "%q must be %s, got %s, which does not fit", name, expected, got.Text())
+		return syntax(at, "%q must be %s, got %s, which is out of range", name, expected, got.Text())
 	}
 	return syntax(at, "%q must be %s, got %s", name, expected, got.Kind())
 }
@@ -232,7 +232,7 @@ func readHints(s string, at int, intern func(string) string) (hints []Hint, next
 	var names repeats
 	next, err = eachMember(s, at, func(name string, nameAt, valueAt int) (int, error) {
 		if names.again(name) {
-			return nameAt, syntax(nameAt, "the hint %q stands twice", name)
+			return nameAt, syntax(nameAt, "duplicate hint %q", name)
 		}
 		v, next, err := parseValue(s, valueAt, 2)
 		if hints == nil {
@@ -249,7 +249,7 @@ func (rec *record) shape() (*shape, error) {
 	sh := operationLine
 	switch {
 	case rec.strange == "pinyon":
-		return nil, syntax(rec.strangeAt, "a second header line; the header is line 1, and a file holds one history")
+		return nil, syntax(rec.strangeAt, "duplicate header; a file holds one history, with its header on line 1")
 	case rec.has(fEvent) && rec.str[fEvent] == "invoke":
 		sh = invokeLine
 	case rec.has(fEvent) && rec.str[fEvent] == "complete":
@@ -271,7 +271,7 @@ func (rec *record) shape() (*shape, error) {
 				first = f
 			}
 		}
-		return nil, syntax(rec.at[first], "the field %q does not belong on %s; its fields are %s",
+		return nil, syntax(rec.at[first], "the field %q is not allowed on %s; valid fields: %s",
 			fieldTypes[first].name, sh.name, strings.Join((sh.needed|sh.fine).names(), ", "))
 	}
 	if missing := sh.needed &^ rec.seen; missing != 0 {

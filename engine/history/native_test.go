@@ -140,27 +140,27 @@ func TestReadNativeDetails(t *testing.T) {
 func TestReadNativeRefuses(t *testing.T) {
 	op := `{"process":0,"f":"w","invoke":1,"return":2,"outcome":"ok"`
 	for line, want := range map[string]string{
-		op + `,"hints":{"a":1,"a":2}}`:                 `2:74: the hint "a" stands twice`,
+		op + `,"hints":{"a":1,"a":2}}`:                 `2:74: duplicate hint "a"`,
 		op + `,"hints":[1]}`:                           `2:67: "hints" must be an object, got an array`,
 		op + `,"node":7}`:                              `2:66: "node" must be a string, got an integer`,
-		op + `,"f":"w"}`:                               `2:59: the field "f" stands twice`,
-		op + `,"in":{"a":1,"a":2}}`:                    `2:71: the field "a" stands twice`,
+		op + `,"f":"w"}`:                               `2:59: duplicate field "f"`,
+		op + `,"in":{"a":1,"a":2}}`:                    `2:71: duplicate field "a"`,
 		op + `,"in":{"$kw":3}}`:                        `2:65: unknown or malformed special value "$kw"`,
 		op + `,"in":"` + "\xff" + `"}`:                 `2:65: byte 0xff is not valid UTF-8`,
-		op + `,"colour":1}`:                            `2:59: unknown field "colour" on an operation; known are process, f, key, in, out, invoke, return, outcome, hints, id, node, error, client`,
-		op + `,"in":12`:                                `2:66: the last line is cut off: unexpected end of line, expected ',' or '}'`,
-		op + `,"in":"12`:                               `2:64: the last line is cut off: the string that starts here is not closed`,
-		op + `,"in":{"a":1}`:                           `2:71: the last line is cut off: unexpected end of line, expected ',' or '}'`,
+		op + `,"colour":1}`:                            `2:59: unknown field "colour" on an operation; expected one of process, f, key, in, out, invoke, return, outcome, hints, id, node, error, client`,
+		op + `,"in":12`:                                `2:66: truncated last line: unexpected end of line, expected ',' or '}'`,
+		op + `,"in":"12`:                               `2:64: truncated last line: unterminated string`,
+		op + `,"in":{"a":1}`:                           `2:71: truncated last line: unexpected end of line, expected ',' or '}'`,
 		op + `,"in":` + strings.Repeat("[", 300) + `}`: `2:264: values are nested deeper than 200`,
-		`[]`: `2:1: the last line is cut off: unexpected '[', expected an object`,
+		`[]`: `2:1: truncated last line: unexpected '[', expected an object`,
 		`{"process":1.5,"f":"w","invoke":1,"outcome":"info"}`:       `2:12: "process" must be an int64 or a string, got a decimal`,
 		`{"process":0,"f":"w","invoke":01,"outcome":"info"}`:        `2:31: malformed number`,
 		`{"f":"w","invoke":1,"outcome":"info"}`:                     `2:1: the field "process" is missing from an operation`,
 		`{"f":"w","outcome":"info"}`:                                `2:1: the fields "process", "invoke" are missing from an operation`,
-		`{"note":"x","from":1,"key":2}`:                             `2:28: the field "key" does not belong on a note; its fields are note, from, to, detail`,
+		`{"note":"x","from":1,"key":2}`:                             `2:28: the field "key" is not allowed on a note; valid fields: note, from, to, detail`,
 		`{"event":"complete","id":1,"time":1}`:                      `2:1: the field "outcome" is missing from a complete event`,
 		`{"event":"invoke","id":1,"time":1,"process":1,"F":"w"}`:    `2:47: unknown field "F" on an invoke event; did you mean "f"?`,
-		`{"process":0,"f":"w","invoke":1,"outcome":"info","out":1}`: `2:56: an info operation carries no "out": only an answer that is ok has one`,
+		`{"process":0,"f":"w","invoke":1,"outcome":"info","out":1}`: `2:56: an info operation cannot have "out"; only ok operations have a result`,
 	} {
 		_, err := history.ReadNative("", strings.NewReader(header+line))
 		if err == nil || err.Error() != want {
@@ -170,7 +170,7 @@ func TestReadNativeRefuses(t *testing.T) {
 	for text, want := range map[string]string{
 		"\uFEFF" + header:                                           `1:1: the file starts with a byte order mark; remove it`,
 		"{\"pinyon\":\"history\"}\n":                                `1:1: the field "version" is missing from the header; it must be 1`,
-		"{\"pinyon\":\"proof\",\"version\":1}\n":                    `1:11: "pinyon" must be "history", got "proof"; this is no history`,
+		"{\"pinyon\":\"proof\",\"version\":1}\n":                    `1:11: "pinyon" must be "history", got "proof"; not a history file`,
 		"{\"pinyon\":\"history\",\"version\":1,\"nodes\":[1]}\n":    `1:41: "nodes" must be a list of strings, got an integer in the list`,
 		"{\"pinyon\":\"history\",\"version\":1,\"seed\":null}\n":    `1:40: "seed" must be an integer or a string, got null`,
 		"{\"pinyon\":\"history\",\"version\":1,\"nil_read\":\"a\"}": `1:44: "nil_read" must be unknown or absent, got "a"`,
@@ -185,7 +185,7 @@ func TestReadNativeRefuses(t *testing.T) {
 func TestReadNativeNamesBothLinesOfTwoNodes(t *testing.T) {
 	_, err := history.ReadNative("h", strings.NewReader(header+`{"event":"complete","id":1,"time":3,"outcome":"ok","node":"b"}
 {"event":"invoke","id":1,"time":1,"process":1,"f":"w","node":"a"}`))
-	want := `h:2:59: op 1 was sent to node "a" in line 3, and "b" answers; an operation has one node`
+	want := `h:2:59: op 1 was sent to node "a" on line 3, but completes on node "b"; the two must match`
 	if err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}

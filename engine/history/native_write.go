@@ -62,7 +62,7 @@ func newNativeWriter(h *Raw) (*nativeWriter, error) {
 	nw := &nativeWriter{h: h, header: h.Header, clock: nativeClock{h: h}}
 	if h.Order == ByLine {
 		if h.Origins == nil {
-			return nil, &Error{Path: h.Path, Msg: "the order of lines is the clock, but the operations have no lines"}
+			return nil, &Error{Path: h.Path, Msg: "cannot order by file: the operations have no line numbers"}
 		}
 		if nw.clock.lines = !NativeTimes(h); nw.clock.lines {
 			nw.header.TimeOrigin = 0
@@ -96,7 +96,7 @@ func (nw *nativeWriter) unrecorded() error {
 		read := op.F == "read" || op.F == "get"
 		switch {
 		case op.Outcome == OK && op.NoOut && !read:
-			return nw.h.Errorf(i, "the answer of this %s was not recorded, and the native format can say so of a read or get only", op.F)
+			return nw.h.Errorf(i, "the result of this %s was not recorded, which the native format supports only for read and get", op.F)
 		case op.Outcome == OK && op.NoOut && first < 0:
 			first = i
 		case op.Outcome == OK && !op.NoOut && read && op.Out == Null:
@@ -107,7 +107,7 @@ func (nw *nativeWriter) unrecorded() error {
 		return nil
 	}
 	if null {
-		return nw.h.Errorf(first, "the answer was not recorded, and other reads returned null; the native format cannot tell the two apart")
+		return nw.h.Errorf(first, "the result was not recorded, and other reads returned null; the native format cannot tell the two apart")
 	}
 	nw.header.NilRead = "unknown"
 	return nil

@@ -13,5 +13,5 @@ func suggest(name string, known []string) string {
 	if near := nearest.Closest(name, known); near != "" {
 		return fmt.Sprintf("did you mean %q?", near)
 	}
-	return "known are " + strings.Join(known, ", ")
+	return "expected one of " + strings.Join(known, ", ")
 }

@@ -58,11 +58,11 @@ func (c *validator) lengths() error {
 	case c.Origins != nil && len(c.Origins) != n:
 		return fail("there are %d operations but %d origins; give each operation one, or set Origins to nil", n, len(c.Origins))
 	case c.Order == ByLine && c.Origins == nil && n > 0:
-		return fail("the order of lines is to be the clock, but the operations have no lines; set Origins, or order by time")
+		return fail("cannot order by file: the operations have no line numbers; set Origins, or order by time")
 	}
 	for i, code := range c.process.code {
 		if p := c.process.numberOf(code); c.Processes != nil && (p < 0 || p >= len(c.Processes)) {
-			return fail("operation %d is of process %d, but %d processes have names; name them all, or set Processes to nil", i, p, len(c.Processes))
+			return fail("operation %d belongs to process %d, but %d processes have names; name them all, or set Processes to nil", i, p, len(c.Processes))
 		}
 	}
 	return nil
@@ -90,7 +90,7 @@ func (c *validator) ranges() error {
 func (c *validator) clockErrors() error {
 	e := c.Header.ClockError
 	fail := func(what string, ns int64) error {
-		return &Error{Path: c.Path, Msg: fmt.Sprintf("the clock error%s is %d ns; it must lie between 0 and %d", what, ns, int64(MaxTime))}
+		return &Error{Path: c.Path, Msg: fmt.Sprintf("the clock error%s is %d ns; it must be between 0 and %d", what, ns, int64(MaxTime))}
 	}
 	if e.All < 0 || e.All > MaxTime {
 		return fail("", e.All)
@@ -125,7 +125,7 @@ func (c *validator) uniqueIDs() error {
 	for i, id := range c.IDs {
 		first, known := seen[id]
 		if known {
-			return c.Errorf(i, "the id stands for two operations: %s and %s", c.position(first), c.position(i))
+			return c.Errorf(i, "duplicate id: %s and %s", c.position(first), c.position(i))
 		}
 		seen[id] = i
 	}
@@ -222,7 +222,7 @@ func (c *validator) sessions() error {
 		call, _ := c.interval(b)
 		switch {
 		case c.outcome[a] == Info:
-			return c.Errorf(b, "process %s goes on at %s, although its %s got no answer; a process ends there, so what follows needs another name",
+			return c.Errorf(b, "process %s continues at %s while its %s is pending; use a new process after a timeout, and set client to link the two",
 				c.processOf(b), c.at(call), c.Where(a))
 		case ret > call:
 			return c.Errorf(b, "process %s invokes it at %s, while its %s is in flight until %s; %s%s",
@@ -269,7 +269,7 @@ func (c *validator) instants() error {
 			first[at] = i
 			continue
 		}
-		return c.Errorf(i, "it takes no time at %s, as does %s on the same key; with ties precede neither comes first, so use ties concurrent",
+		return c.Errorf(i, "it has zero duration at %s, as does %s on the same key; with ties precede neither comes first, so use ties concurrent",
 			c.at(call), c.Where(other))
 	}
 	return nil

@@ -31,32 +31,33 @@ func TestValidate(t *testing.T) {
 		"touching":                  {h: history.Of[string, string]{Ops: []op{{Invoke: 5, Return: 9}, {Invoke: 1, Return: 5}}}},
 		"zero width then wide":      {h: history.Of[string, string]{Ops: []op{{Invoke: 5, Return: 9}, {Invoke: 5, Return: 5}}}},
 		"info last":                 {h: history.Of[string, string]{Ops: []op{{Invoke: 5, Outcome: info}, {Invoke: 1, Return: 5}}}},
-		"overlap":                   {history.Of[string, string]{Ops: []op{{Invoke: 4, Return: 9}, {Invoke: 1, Return: 5}}}, "op 0: process 0 invokes it at 4 ns, while its op 1 is in flight until 5 ns; a process has one operation at a time"},
-		"failed ones overlap":       {history.Of[string, string]{Ops: []op{{Invoke: 1, Return: 5, Outcome: history.Fail}, {Invoke: 2, Return: 3}}}, "op 1: process 0 invokes it at 2 ns, while its op 0 is in flight until 5 ns; a process has one operation at a time"},
-		"after info":                {history.Of[string, string]{Ops: []op{{Process: 2, Invoke: 1, Outcome: info}, {Process: 2, Invoke: 7, Outcome: info}}}, "op 1: process 2 goes on at 7 ns, although its op 0 got no answer; a process ends there, so what follows needs another name"},
-		"backwards":                 {history.Of[string, string]{Ops: []op{{Invoke: 4, Return: 3}}}, "op 0: it returns at 3 ns, before it is invoked at 4 ns"},
-		"far":                       {history.Of[string, string]{Ops: []op{{Return: history.Never}}}, "op 0: the return time 9223372036854775807 is beyond ±1729382256910270464 nanoseconds from the start of the run"},
-		"far invoke":                {history.Of[string, string]{Ops: []op{{Invoke: -history.MaxTime - 1}}}, "op 0: the invoke time -1729382256910270465 is beyond ±1729382256910270464 nanoseconds from the start of the run"},
-		"outcome":                   {history.Of[string, string]{Ops: []op{{Outcome: 7}}}, "op 0: outcome 7 does not exist; it must be ok, fail or info"},
+		"overlap":                   {history.Of[string, string]{Ops: []op{{Invoke: 4, Return: 9}, {Invoke: 1, Return: 5}}}, "op 0: process 0 invokes it at 4 ns, while its op 1 is in flight until 5 ns; if the client is asynchronous, give each concurrent call its own process; if the clock stepped back, set --clock-error to at least 1ns"},
+		"failed ones overlap":       {history.Of[string, string]{Ops: []op{{Invoke: 1, Return: 5, Outcome: history.Fail}, {Invoke: 2, Return: 3}}}, "op 1: process 0 invokes it at 2 ns, while its op 0 is in flight until 5 ns; if the client is asynchronous, give each concurrent call its own process; if the clock stepped back, set --clock-error to at least 3ns"},
+		"after info":                {history.Of[string, string]{Ops: []op{{Process: 2, Invoke: 1, Outcome: info}, {Process: 2, Invoke: 7, Outcome: info}}}, "op 1: process 2 continues at 7 ns while its op 0 is pending; use a new process after a timeout, and set client to link the two"},
+		"backwards":                 {history.Of[string, string]{Ops: []op{{Invoke: 4, Return: 3}}}, "op 0: it returns at 3 ns, before it is invoked at 4 ns; if the clock stepped back, set --clock-error to at least 1ns"},
+		"far":                       {history.Of[string, string]{Ops: []op{{Return: history.Never}}}, "op 0: return time 9223372036854775807 is more than 54 years from the start of the run; all times must be nanoseconds on one clock (a pending operation has outcome info)"},
+		"far invoke":                {history.Of[string, string]{Ops: []op{{Invoke: -history.MaxTime - 1}}}, "op 0: invoke time -1729382256910270465 is more than 54 years from the start of the run; all times must be nanoseconds on one clock"},
+		"outcome":                   {history.Of[string, string]{Ops: []op{{Outcome: 7}}}, "op 0: invalid outcome 7; must be ok, fail or info"},
 		"ids":                       {history.Of[string, string]{About: history.About{IDs: []int64{1}}, Ops: []op{{}, {}}}, "there are 2 operations but 1 ids; give each operation one, or set IDs to nil"},
-		"process name":              {history.Of[string, string]{About: history.About{Processes: []history.Value{history.Null}}, Ops: []op{{Process: 1}}}, "operation 0 is of process 1, but 1 processes have names; name them all, or set Processes to nil"},
+		"process name":              {history.Of[string, string]{About: history.About{Processes: []history.Value{history.Null}}, Ops: []op{{Process: 1}}}, "operation 0 belongs to process 1, but 1 processes have names; name them all, or set Processes to nil"},
 		"origins":                   {history.Of[string, string]{About: history.About{Origins: lines(0, 1, 2, 3)}, Ops: []op{{}}}, "there are 1 operations but 2 origins; give each operation one, or set Origins to nil"},
-		"same id":                   {history.Of[string, string]{About: history.About{IDs: []int64{4, 2, 4}}, Ops: []op{{}, {}, {}}}, "op 4: the id stands for two operations: operation 0 of the list and operation 2 of the list"},
-		"same id in a file":         {history.Of[string, string]{About: history.About{IDs: []int64{4, 4}, Path: "f", Origins: lines(0, 1, 2, 3)}, Ops: []op{{}, {}}}, "f:3: op 4: the id stands for two operations: f:1 and f:3"},
-		"clock error":               {history.Of[string, string]{About: history.About{Header: history.Header{ClockError: history.ClockError{All: -1}}}}, "the clock error is -1 ns; it must lie between 0 and 1729382256910270464"},
-		"clock error of a node":     {history.Of[string, string]{About: history.About{Header: history.Header{ClockError: history.ClockError{ByNode: map[string]int64{"b": -2}}}}}, `the clock error of node "b" is -2 ns; it must lie between 0 and 1729382256910270464`},
+		"same id":                   {history.Of[string, string]{About: history.About{IDs: []int64{4, 2, 4}}, Ops: []op{{}, {}, {}}}, "op 4: duplicate id: operation 0 of the list and operation 2 of the list"},
+		"same id in a file":         {history.Of[string, string]{About: history.About{IDs: []int64{4, 4}, Path: "f", Origins: lines(0, 1, 2, 3)}, Ops: []op{{}, {}}}, "f:3: op 4: duplicate id: f:1 and f:3"},
+		"clock error":               {history.Of[string, string]{About: history.About{Header: history.Header{ClockError: history.ClockError{All: -1}}}}, "the clock error is -1 ns; it must be between 0 and 1729382256910270464"},
+		"clock error of a node":     {history.Of[string, string]{About: history.About{Header: history.Header{ClockError: history.ClockError{ByNode: map[string]int64{"b": -2}}}}}, `the clock error of node "b" is -2 ns; it must be between 0 and 1729382256910270464`},
 		"node unknown":              {history.Of[string, string]{About: history.About{Header: byNode}, Ops: []op{{Node: "n1"}, {Node: "n3", Process: 1}}}, `op 1: no clock error is given for its node "n3", only for n1, n2`},
 		"node missing":              {history.Of[string, string]{About: history.About{Header: byNode}, Ops: []op{{}}}, `op 0: it names no node, but the clock error is given by node, for n1, n2`},
-		"instants":                  {history.Of[string, string]{About: history.About{Header: precede}, Ops: []op{{Key: "a"}, {Key: "b", Process: 1}, {Key: "a", Process: 2}}}, "op 2: it takes no time at 0 ns, as does op 0 on the same key; with ties precede neither comes first, so use ties concurrent"},
+		"instants":                  {history.Of[string, string]{About: history.About{Header: precede}, Ops: []op{{Key: "a"}, {Key: "b", Process: 1}, {Key: "a", Process: 2}}}, "op 2: it has zero duration at 0 ns, as does op 0 on the same key; with ties precede neither comes first, so use ties concurrent"},
 		"instants, one failed":      {h: history.Of[string, string]{About: history.About{Header: precede}, Ops: []op{{}, {Process: 1, Outcome: history.Fail}}}},
 		"instants, ties concurrent": {h: history.Of[string, string]{Ops: []op{{}, {Process: 1}}}},
-		"lines without lines":       {history.Of[string, string]{About: history.About{Order: history.ByLine}, Ops: []op{{}}}, "the order of lines is to be the clock, but the operations have no lines; set Origins, or order by time"},
+		"lines without lines":       {history.Of[string, string]{About: history.About{Order: history.ByLine}, Ops: []op{{}}}, "cannot order by file: the operations have no line numbers; set Origins, or order by time"},
 		"times backwards by line":   {h: history.Of[string, string]{About: history.About{Order: history.ByLine, Origins: lines(0, 1, 2, 3)}, Ops: []op{{Invoke: 9, Return: 3}, {Invoke: 1, Return: 0}}}},
-		"overlap by line":           {history.Of[string, string]{About: history.About{Order: history.ByLine, Origins: lines(0, 2, 1, 3)}, Ops: []op{{Invoke: 0, Return: 1}, {Invoke: 2, Return: 3}}}, "2: op 1: process 0 invokes it at event 1, while its op 0 (line 1) is in flight until event 2; a process has one operation at a time"},
+		"overlap by line":           {history.Of[string, string]{About: history.About{Order: history.ByLine, Origins: lines(0, 2, 1, 3)}, Ops: []op{{Invoke: 0, Return: 1}, {Invoke: 2, Return: 3}}}, "2: op 1: process 0 invokes it at event 1, while its op 0 (line 1) is in flight until event 2; if the client is asynchronous, give each concurrent call its own process"},
 		"backwards by line":         {history.Of[string, string]{About: history.About{Order: history.ByLine, Origins: lines(3, 2)}, Ops: []op{{}}}, "4: op 0: it returns at event 2, before it is invoked at event 3"},
 		"no completion by line":     {history.Of[string, string]{About: history.About{Order: history.ByLine, Origins: lines(3, -1)}, Ops: []op{{}}}, "4: op 0: it is ok, but no line completes it; only an info operation has no completion"},
 	} {
 		t.Run(name, func(t *testing.T) {
+			c.h.Format = "native" // where a return at 0 is meant
 			err := history.Validate(&c.h)
 			if got := message(err); got != c.want {
 				t.Errorf("got  %s\nwant %s", got, c.want)
@@ -168,8 +169,8 @@ func TestUnrecordedAnswersAreWrittenAsNullOrRefused(t *testing.T) {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 	for want, h := range map[string]*history.Raw{
-		"op 0: the answer of this dequeue was not recorded, and the native format can say so of a read or get only":     raw(rawOp{F: "dequeue", NoOut: true}),
-		"op 0: the answer was not recorded, and other reads returned null; the native format cannot tell the two apart": raw(rawOp{F: "read", NoOut: true}, rawOp{F: "read", Out: history.Null}),
+		"op 0: the result of this dequeue was not recorded, which the native format supports only for read and get":     raw(rawOp{F: "dequeue", NoOut: true}),
+		"op 0: the result was not recorded, and other reads returned null; the native format cannot tell the two apart": raw(rawOp{F: "read", NoOut: true}, rawOp{F: "read", Out: history.Null}),
 	} {
 		if err := history.WriteNative(&strings.Builder{}, h); message(err) != want {
 			t.Errorf("got %v, want %s", err, want)

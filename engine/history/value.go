@@ -171,7 +171,7 @@ func Object(ms ...Member) (Value, error) {
 	plain := true
 	for i, m := range s {
 		if i > 0 && m.Key == s[i-1].Key {
-			return Absent, fmt.Errorf("the key %s stands twice", m.Key.Text())
+			return Absent, fmt.Errorf("duplicate key %s", m.Key.Text())
 		}
 		plain = plain && m.Key.Kind() == KindString
 	}

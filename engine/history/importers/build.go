@@ -132,7 +132,7 @@ func (b *builder) checkIndexes() error {
 			continue
 		}
 		if line, twice := seen[ev.index]; twice {
-			return b.src.errorOn(ev.line, "%s: :index %d stands twice, on lines %d and %d", ev.who(), ev.index, line, ev.line)
+			return b.src.errorOn(ev.line, "%s: duplicate :index %d on lines %d and %d", ev.who(), ev.index, line, ev.line)
 		}
 		seen[ev.index] = ev.line
 	}
@@ -169,7 +169,7 @@ func (b *builder) checkTimes() error {
 		b.events.at(i).time = int64(i)
 	}
 	if started {
-		b.rep.warn("some events have no time: the times of the others are not used, positions in the file stand for all")
+		b.rep.warn("some events have no time, so all events are timed by their position in the file")
 	}
 	return nil
 }
@@ -296,7 +296,7 @@ func (b *builder) name(ev *event, c *client) error {
 	case c.retired == 0:
 		return nil
 	case b.opts.Strict:
-		return b.src.errorOn(ev.line, "%s goes on after its operation without an answer (line %d)", ev.who(), c.retired)
+		return b.src.errorOn(ev.line, "%s continues after its pending operation (line %d)", ev.who(), c.retired)
 	default:
 		c.lives++
 		name = b.fresh(ev.process.Label(), c.lives)

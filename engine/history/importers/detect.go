@@ -34,7 +34,7 @@ func detect(src *source) (name, why string, err error) {
 		name, why, err = detectLog(src)
 	}
 	if name == "" && err == nil {
-		err = &history.Error{Path: src.path, Line: 1, Msg: "no known history format; formats tried: " + formatNames() +
+		err = &history.Error{Path: src.path, Line: 1, Msg: "unknown history format; formats tried: " + formatNames() +
 			"; to read a CSV table or JSON Lines, name the columns with --map (pinyon help formats)"}
 	}
 	return name, why, err
@@ -52,7 +52,7 @@ func detectObject(src *source, text string) (name, why string, err error) {
 		return src.only(kvMap(text))
 	}
 	if strings.HasPrefix(afterSpace(text, 1), `"pinyon"`) {
-		return "native", "a header that opens with \"pinyon\"", nil // its own reader says best what is wrong
+		return "native", "a header that starts with \"pinyon\"", nil // its own reader says best what is wrong
 	}
 	r := &jsonRows{src: src, at: len(src.text) - len(text), end: len(src.text)}
 	es, err := r.object()
@@ -107,7 +107,7 @@ func (s *source) only(fit []guess) (name, why string, err error) {
 	for _, g := range fit {
 		both = append(both, g.name+" ("+g.why+")")
 	}
-	return "", "", s.errorOn(1, "may have more than one format: %s; name the right one with --format", strings.Join(both, ", "))
+	return "", "", s.errorOn(1, "ambiguous format: %s; choose one with --format", strings.Join(both, ", "))
 }
 
 // chaosAfterState reports whether the object behind the first is an event of
@@ -170,7 +170,7 @@ func detectList(text string) (name, why string) {
 	case text[0] == '[' && strings.HasPrefix(inner, "{") && strings.HasPrefix(afterSpace(inner, 1), `"`):
 		return "elle-json", "a JSON array of objects"
 	case inner == "" || strings.IndexByte("{[(#;])", inner[0]) >= 0:
-		return "knossos", fmt.Sprintf("one EDN list that opens with %q", text[0])
+		return "knossos", fmt.Sprintf("one EDN list that starts with %q", text[0])
 	case tupleOpens(text):
 		return "knossos", "EDN tuples [process type f value]"
 	}
@@ -222,7 +222,7 @@ func detectAfterComment(src *source) (name, why string, err error) {
 	case rest[0] == '#':
 		return "jepsen-edn", "a stream of EDN maps after a comment", nil
 	case rest[0] == '[' || rest[0] == '(':
-		return "knossos", fmt.Sprintf("EDN that opens with %q after a comment", rest[0]), nil
+		return "knossos", fmt.Sprintf("EDN that starts with %q after a comment", rest[0]), nil
 	}
 	return "", "", nil
 }
@@ -269,8 +269,8 @@ func detectLog(src *source) (name, why string, err error) {
 	if err := src.lines(t.line(src)); err != nil {
 		return "", "", err
 	}
-	etcd := guess{"etcd-log", "operations read, write and cas behind " + strings.TrimSpace(etcdPrefix)}
-	log := guess{"jepsen-log", "columns process, type, f, value behind a logger's prefix"}
+	etcd := guess{"etcd-log", "operations read, write and cas after " + strings.TrimSpace(etcdPrefix)}
+	log := guess{"jepsen-log", "columns process, type, f, value after a logger prefix"}
 	switch {
 	case t.ops == 0 && t.logged:
 		return "jepsen-log", "a Jepsen log without operations", nil

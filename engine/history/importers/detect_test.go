@@ -192,24 +192,24 @@ func TestTwoFormatsThatFitAreAQuestion(t *testing.T) {
 	for name, c := range map[string]struct{ text, want string }{
 		"a key-value log with a field of its own": {
 			lines(`{:process 0, :type :invoke, :f :put, :key "a", :value "b", :node "n1"}`),
-			"-:1: may have more than one format: jepsen-edn (a stream of EDN maps), porcupine-kv (EDN maps with :key and get, put or append); name the right one with --format",
+			"-:1: ambiguous format: jepsen-edn (a stream of EDN maps), porcupine-kv (EDN maps with :key and get, put or append); choose one with --format",
 		},
 		"a key-value log of numbers": {
 			lines("; a comment", `{:process 0, :type :invoke, :f :put, :key "a", :value 7}`),
-			"-:1: may have more than one format: jepsen-edn (a stream of EDN maps), porcupine-kv (EDN maps with :key and get, put or append); name the right one with --format",
+			"-:1: ambiguous format: jepsen-edn (a stream of EDN maps), porcupine-kv (EDN maps with :key and get, put or append); choose one with --format",
 		},
 		"an etcd log with a mistake": {
 			lines("INFO  jepsen.util - 0\t:invoke\t:write\t1", "INFO  jepsen.util - 0\t:ok\t:write\tnil"),
 			"-:1: may have more than one format: etcd-log (the grammar of 1 of 2 operations; the first that is not: -:2: process 0: not in the grammar of the etcd logs: :ok :write nil), " +
-				"jepsen-log (columns process, type, f, value behind a logger's prefix); name the right one with --format",
+				"jepsen-log (columns process, type, f, value after a logger prefix); name the right one with --format",
 		},
 		"an event of two tools": {
 			lines(`{"type":"invoke","f":"read","process":0,"action":"invoke","proc":0}`),
-			`-:1: may have more than one format: chaos (JSON lines with "action"), elle-json (JSON lines with "type"); name the right one with --format`,
+			`-:1: ambiguous format: chaos (JSON lines with "action"), elle-json (JSON lines with "type"); choose one with --format`,
 		},
 		"a table of two tools": {
 			lines("call_ns,return_ns,op,ClientID,Kind,Action", "1,2,put,1,Invocation,put"),
-			"-:1: may have more than one format: turnpike (the columns call_ns, return_ns and op), turnpike-events (the columns ClientID, Kind and Action); name the right one with --format",
+			"-:1: ambiguous format: turnpike (the columns call_ns, return_ns and op), turnpike-events (the columns ClientID, Kind and Action); choose one with --format",
 		},
 	} {
 		if _, _, err := load(c.text, Options{}); err == nil || err.Error() != c.want {

@@ -159,7 +159,7 @@ func (r *edn) value(depth int) (history.Value, error) {
 	case '\\':
 		return r.char()
 	case ']', ')', '}':
-		return history.Absent, r.fail(r.at, "%q closes nothing", r.s[r.at])
+		return history.Absent, r.fail(r.at, "%q has no opening bracket", r.s[r.at])
 	}
 	return r.atom()
 }
@@ -175,7 +175,7 @@ func (r *edn) list(n int, closing byte, depth int, build func(...history.Value) 
 		}
 		switch {
 		case r.at >= len(r.s):
-			return history.Absent, r.fail(start, "the %q that starts here is not closed", r.s[start:start+n])
+			return history.Absent, r.fail(start, "unclosed %q", r.s[start:start+n])
 		case r.s[r.at] == closing:
 			r.at++
 			return build(elems...), nil
@@ -203,7 +203,7 @@ func (r *edn) mapValue(depth int) (history.Value, error) {
 	}
 	v, err := history.Object(members...)
 	if err != nil {
-		return history.Absent, r.fail(start, "the key %s stands twice in the map that starts here", repeated(members))
+		return history.Absent, r.fail(start, "duplicate key %s in the map that starts here", repeated(members))
 	}
 	return v, nil
 }
@@ -230,7 +230,7 @@ func (r *edn) pairs(depth int, visit func(k history.Value, keyAt int) error) err
 			return err
 		}
 		if r.at >= len(r.s) {
-			return r.fail(start, "the map that starts here is not closed")
+			return r.fail(start, "unclosed map")
 		}
 		if r.s[r.at] == '}' {
 			r.at++
@@ -266,7 +266,7 @@ func (r *edn) entries() ([]entry, error) {
 		}
 		for i := range es {
 			if es[i].key == e.key {
-				return r.fail(keyAt, "the key %s stands twice in one operation", k.Label())
+				return r.fail(keyAt, "duplicate key %s in one operation", k.Label())
 			}
 		}
 		valueAt := r.at
@@ -299,7 +299,7 @@ func (r *edn) dispatch(depth int) (history.Value, error) {
 		if name := r.token(); name == "Inf" || name == "-Inf" || name == "NaN" {
 			return history.Symbol("##" + name), nil
 		}
-		return history.Absent, r.fail(start, "unknown symbolic value; ##Inf, ##-Inf and ##NaN are known")
+		return history.Absent, r.fail(start, "unknown symbolic value; expected ##Inf, ##-Inf or ##NaN")
 	}
 	name, err := r.tag()
 	if err != nil {
@@ -331,7 +331,7 @@ func (r *edn) unreadable() (history.Value, error) {
 			return history.String(text), nil
 		}
 	}
-	return history.Absent, r.fail(r.at, "unreadable: the '#<' that starts here is not closed")
+	return history.Absent, r.fail(r.at, "unreadable: unclosed '#<'")
 }
 
 // namespaced reads #:name{...}, a map whose keys share the namespace.

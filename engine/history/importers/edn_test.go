@@ -37,10 +37,10 @@ var ednMistakes = []struct {
 	at  int
 	msg string
 }{
-	{"", 0, "a value is missing"}, {"[1", 0, "not closed"}, {"[1)", 2, "expected ']'"}, {"{:a}", 1, "has no value"}, {"{1 2", 0, "not closed"},
-	{"{1 2 1 3}", 0, "stands twice"}, {`"a`, 0, "not closed"}, {`"\q"`, 1, "unknown escape"}, {`"\ud800"`, 1, "surrogate"}, {`"\u12"`, 1, "hexadecimal"},
+	{"", 0, "a value is missing"}, {"[1", 0, "unclosed"}, {"[1)", 2, "expected ']'"}, {"{:a}", 1, "has no value"}, {"{1 2", 0, "unclosed"},
+	{"{1 2 1 3}", 0, "duplicate key"}, {`"a`, 0, "unterminated"}, {`"\q"`, 1, "unknown escape"}, {`"\ud800"`, 1, "surrogate"}, {`"\u12"`, 1, "hexadecimal"},
 	{"007", 0, "not a number"}, {"1x", 0, "not a number"}, {"1/0", 0, "not a number"}, {"0x", 0, "not a number"}, {"1e", 0, "not a number"}, {"1.2.3", 0, "not a number"},
-	{":", 0, "not a keyword"}, {"::a", 0, "not a keyword"}, {"]", 0, "closes nothing"}, {"#<a", 0, "unreadable"}, {"#: {}", 0, "expected a map"}, {"##Foo", 0, "symbolic"}, {"@a", 0, "expected an EDN value"},
+	{":", 0, "not a keyword"}, {"::a", 0, "not a keyword"}, {"]", 0, "has no opening bracket"}, {"#<a", 0, "unreadable"}, {"#: {}", 0, "expected a map"}, {"##Foo", 0, "symbolic"}, {"@a", 0, "expected an EDN value"},
 	{`\foo`, 0, "not a character"}, {`\`, 0, "must follow"}, {"\"\xff\"", 1, "UTF-8"}, {":a\xff", 2, "UTF-8"}, {"1 2", 2, "after the value"}, {"#tag", 4, "missing"},
 	{strings.Repeat("[", 100000), 61, "nested deeper"}, {strings.Repeat("#_", 100000), 122, "nested deeper"},
 }

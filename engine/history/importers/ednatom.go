@@ -177,7 +177,7 @@ func (r *edn) str() (string, error) {
 			i += n
 		}
 	}
-	return "", r.fail(start, "the string that starts here is not closed")
+	return "", r.fail(start, "unterminated string")
 }
 
 // escape reads the escape at offset i: its text and its length.
@@ -205,7 +205,7 @@ func (r *edn) escape(i int) (string, int, error) {
 			}
 		}
 	}
-	return "", 0, r.fail(i, "half of a surrogate pair")
+	return "", 0, r.fail(i, "unpaired surrogate")
 }
 
 func hex4(s string, at int) (rune, bool) {

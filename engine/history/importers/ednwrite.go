@@ -42,7 +42,7 @@ func WriteEDN(w io.Writer, h *history.Raw) error {
 func writeMaps(w io.Writer, h *history.Records) error {
 	e := &ednWriter{h: h, w: bufio.NewWriterSize(w, 1<<16), names: map[string]string{}}
 	if h.Order == history.ByLine && h.Origins == nil && len(h.Ops) > 0 {
-		return &history.Error{Path: h.Path, Msg: "the order of lines is the clock, but the operations have no lines"}
+		return &history.Error{Path: h.Path, Msg: "cannot order by file: the operations have no line numbers"}
 	}
 	for i := range h.Ops {
 		if h.Ops[i].F == "" {

@@ -18,15 +18,15 @@ const mark = "\uFEFF"
 func decodeText(file, text string) (string, error) {
 	fail := func(msg string) error { return &history.Error{Path: file, Msg: msg} }
 	if strings.HasPrefix(text, "\xff\xfe\x00\x00") || strings.HasPrefix(text, "\x00\x00\xfe\xff") {
-		return "", fail("a binary file, or a text in UTF-32; save it as UTF-8")
+		return "", fail("a binary file, or UTF-32 text; save it as UTF-8")
 	}
 	if wide, order := wideText(text); wide {
 		if len(text)%2 != 0 {
-			return "", fail("a text in UTF-16 that ends within a character; it was cut off, or is still being written")
+			return "", fail("UTF-16 text that ends mid-character; the file is truncated or still being written")
 		}
 		var ok bool
 		if text, ok = fromUTF16(text, order); !ok {
-			return "", fail("a binary file, or a damaged text in UTF-16; save it as UTF-8")
+			return "", fail("a binary file, or corrupt UTF-16 text; save it as UTF-8")
 		}
 	}
 	text = strings.TrimPrefix(text, mark)

@@ -84,7 +84,7 @@ func openEtcdPart(path string, o *Options) (*source, error) {
 		return nil, err
 	}
 	if !info.Mode().IsRegular() {
-		return nil, &history.Error{Path: path, Msg: "is no file"}
+		return nil, &history.Error{Path: path, Msg: "is not a regular file"}
 	}
 	src, err := open(path, o)
 	if err == nil {
@@ -126,7 +126,7 @@ func (r *etcdReader) operation(es []entry, at int) error {
 		return r.src.errorAt(output.at, "%s", why)
 	}
 	if op.Outcome != history.Info && op.Return < op.Invoke {
-		return r.src.errorAt(ret.at, "the request has an answer, but returns at %d, before its call at %d", op.Return, op.Invoke)
+		return r.src.errorAt(ret.at, "the request has a response, but returns at %d, before its call at %d", op.Return, op.Invoke)
 	}
 	line := int32(0)
 	if r.one {
@@ -155,7 +155,7 @@ func etcdRequest(in history.Value) (f string, v history.Value, why string) {
 	case "defragment":
 		return "defragment", object(), ""
 	}
-	return "", v, "unknown type " + orNone(in.Get("Type").Text()) + " of a request; range, txn, leaseGrant, leaseRevoke, compact and defragment are known"
+	return "", v, "unknown type " + orNone(in.Get("Type").Text()) + " of a request; expected range, txn, leaseGrant, leaseRevoke, compact or defragment"
 }
 
 // unknownField says that a part of a request asks for something that none of
@@ -168,7 +168,7 @@ func unknownField(what string, v history.Value, names ...string) (why string) {
 			continue
 		}
 		if name, _ := m.Key.Str(); !slices.Contains(names, name) {
-			return "a " + what + " with the field " + orNone(name) + ", whose meaning is not known here; known are " + strings.Join(names, ", ")
+			return "a " + what + " with the field " + orNone(name) + ", which is not supported; supported fields: " + strings.Join(names, ", ")
 		}
 	}
 	return ""
@@ -238,7 +238,7 @@ func etcdOps(list history.Value) (ops []history.Value, why string) {
 			why = unknownField("delete", op.Get("Delete"), "Key")
 			ops[i] = object("op", history.String("delete"), "key", text(op.Get("Delete").Get("Key")))
 		default:
-			return nil, "unknown type " + orNone(op.Get("Type").Text()) + " of an operation; range-operation, put-operation and delete-operation are known"
+			return nil, "unknown type " + orNone(op.Get("Type").Text()) + " of an operation; expected range-operation, put-operation or delete-operation"
 		}
 		if why != "" {
 			return nil, why
@@ -313,7 +313,7 @@ func etcdAnswer(op *rawOp, out history.Value) (v history.Value, why string) {
 	switch op.F {
 	case "range":
 		if answer.Kind() != history.KindObject {
-			return v, "the answer of a range needs Range"
+			return v, "the response to a range needs Range"
 		}
 		v = etcdKVs(op.In, answer)
 		if kvs, _ := v.Get("kvs").Elems(); len(kvs) == 1 && op.In.Get("end") == history.String("") {
@@ -322,7 +322,7 @@ func etcdAnswer(op *rawOp, out history.Value) (v history.Value, why string) {
 		return v, ""
 	case "put", "delete", "txn":
 		if txn.Kind() != history.KindObject {
-			return v, "the answer of a " + op.F + " needs Txn"
+			return v, "the response to a " + op.F + " needs Txn"
 		}
 	default:
 		return object(), ""
@@ -332,7 +332,7 @@ func etcdAnswer(op *rawOp, out history.Value) (v history.Value, why string) {
 	case op.F == "put":
 		return object(), ""
 	case op.F == "delete" && len(results) != 1:
-		return v, "the answer of a delete needs one result"
+		return v, "the response to a delete needs one result"
 	case op.F == "delete":
 		return object("deleted", number64(results[0].Get("Deleted"))), ""
 	}
@@ -341,7 +341,7 @@ func etcdAnswer(op *rawOp, out history.Value) (v history.Value, why string) {
 		branch, _ = op.In.Get("else").Elems()
 	}
 	if len(branch) != len(results) {
-		return v, "the answer of a txn needs a result for each operation of the branch taken"
+		return v, "the response to a txn needs a result for each operation of the branch taken"
 	}
 	for i, step := range branch {
 		kind, _ := step.Get("op").Str()

@@ -80,7 +80,7 @@ func newEvent(src *source, es []entry, at int, withKey bool) (event, error) {
 		case "type":
 			name, _ := e.value.Str()
 			if ev.kind, typed = kinds[name]; !typed {
-				err = src.errorAt(e.at, "unknown :type %s; invoke, ok, fail and info are known", e.src)
+				err = src.errorAt(e.at, "unknown :type %s; expected invoke, ok, fail or info", e.src)
 			}
 		case "process":
 			if e.value != history.Null && ev.process == history.Absent {
@@ -198,7 +198,7 @@ func errorText(e entry) string {
 // who names the event's process, for messages.
 func (ev *event) who() string {
 	if ev.process == history.Absent {
-		return "a process without a name"
+		return "an unnamed process"
 	}
 	return "process " + ev.process.Label()
 }

@@ -47,7 +47,7 @@ func (b *builder) checkObjects() error {
 			ev.value = v
 			continue
 		}
-		const advice = "is the identity of an object and not its value, so it says nothing: let the client print the value itself"
+		const advice = "is an object's identity, not its value; make the client log the value itself"
 		if !lockNames[ev.f] {
 			return b.src.errorOn(ev.line, "%s: in %s, %s %s", ev.who(), orOp(ev.f), b.src.written(identity), advice)
 		}

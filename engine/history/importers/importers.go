@@ -81,22 +81,22 @@ func formats() []format {
 	objects := Defaults{Order: history.ByTime, Ties: history.TiesPrecede, NilRead: "absent", FailCas: "drop"} // their events are sorted so
 	return []format{
 		{describe("native", "Pinyon's own JSON Lines", Defaults{NilRead: "absent", FailCas: "drop"}), readNative},
-		{describe("jepsen-edn", "Jepsen's history.edn: one EDN map a line", jepsen), readEDN},
+		{describe("jepsen-edn", "Jepsen's history.edn: one EDN map per line", jepsen), readEDN},
 		{describe("knossos", "one EDN vector or list of maps, or [process type f value] tuples", jepsen), readEDN},
 		{describe("jepsen-txt", "Jepsen's history.txt: process, type, f, value in columns", jepsen), readLog},
-		{describe("jepsen-log", "jepsen.log: the columns of history.txt behind a logger's prefix", jepsen), readLog},
-		{describe("elle-json", "elle-cli: the maps of Jepsen as JSON, an array or one a line", jepsen), readElleJSON},
+		{describe("jepsen-log", "jepsen.log: the columns of history.txt after a logger prefix", jepsen), readLog},
+		{describe("elle-json", "elle-cli: Jepsen's maps as JSON, in an array or one per line", jepsen), readElleJSON},
 		{describe("etcd-log", "Jepsen logs of etcd as Porcupine ships them: one cas-register", etcd), readLog},
 		{describe("porcupine-kv", "Porcupine's key-value logs: EDN maps with :key", kv), readEDN},
-		{describe("splitbrain", "Splitbrain's JSON Lines: one operation a line", splitbrain), readSplitbrain},
+		{describe("splitbrain", "Splitbrain's JSON Lines: one operation per line", splitbrain), readSplitbrain},
 		{describe("violin", "violin's queue and stack logs: [id] call push(1), [id] return", calls), readViolin},
-		{describe("object-log", "fptlin, PolyLin and fastlin: # stack, and an operation with both its times a line", objects), readObjectLog},
+		{describe("object-log", "fptlin, PolyLin and fastlin: # stack, then one timed operation per line", objects), readObjectLog},
 		{describe("etcd-report", "an etcd robustness report: client-*/operations.json", intervals), readEtcdReport},
 		{describe("chaos", "the JSON Lines of chaos (tipocket): action, proc, time, data", calls), readChaos},
 		{describe("s2", "the records of S2's verification: JSON Lines of Start and Finish", calls), readS2},
 		{describe("turnpike", "turnpike's CSV: call_ns, return_ns, client_id, op, key, value, output", intervals), readTurnpike},
 		{describe("turnpike-events", "turnpike's CSV of events: UniqueID, ClientID, Kind, Action and JSON payloads", calls), readTurnpikeEvents},
-		{describe("table", "any CSV or JSON Lines, whose columns --map names", intervals), readTable},
+		{describe("table", "any CSV or JSON Lines, described by --map; Porcupine's []Operation as JSON", intervals), readTable},
 	}
 }
 
@@ -140,7 +140,7 @@ func (o *Options) check() error {
 		if m.onlyRenames() {
 			o.Map, o.renames = "", m
 		} else if o.Format != "" && o.Format != "table" {
-			return fmt.Errorf("a mapping reads the format table, not %s", o.Format)
+			return fmt.Errorf("a mapping of columns applies to the format table, not %s", o.Format)
 		}
 	}
 	if k := o.Keyed; k != "" && k != "auto" && k != "yes" && k != "no" {
@@ -187,7 +187,7 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 		r.Order = history.ByTime
 	}
 	if o.Keyed == "yes" && fieldForKey[name] {
-		r.warn("keyed yes means nothing for the format %s, which has a field for the key", name)
+		r.warn("--keyed yes is ignored: the format %s has a key field", name)
 	}
 	var h *history.Raw
 	switch {
@@ -198,7 +198,7 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 		}
 	case src.parts == nil && blank(src.text):
 		// A line that a writer began and did not fill is no empty history.
-		return nil, nil, src.errorAt(0, "an empty line; remove it")
+		return nil, nil, src.errorAt(0, "blank line; remove it")
 	default:
 		if h, err = f.read(src, &o, r); err != nil {
 			return nil, nil, err

@@ -185,30 +185,30 @@ var refusals = []struct {
 	name, text, want string
 	options          Options
 }{
-	{"a file of one empty line", "\n", "-:1:1: an empty line; remove it", Options{}},
-	{"a file of blanks, whatever its format", " \n\t\n", "-:1:1: an empty line; remove it", Options{Format: "violin"}},
+	{"a file of one empty line", "\n", "-:1:1: blank line; remove it", Options{}},
+	{"a file of blanks, whatever its format", " \n\t\n", "-:1:1: blank line; remove it", Options{Format: "violin"}},
 	{"strict refuses a process after its info", lines(`{:type :invoke :process 0 :f :w}`, `{:type :info :process 0 :f :w}`, `{:type :invoke :process 0 :f :w}`),
-		"-:3: process 0 goes on after its operation without an answer (line 2)", Options{Strict: true}},
+		"-:3: process 0 continues after its pending operation (line 2)", Options{Strict: true}},
 	{"time order needs times", lines(`{:type :invoke :process 0 :f :read :time 1}`, `{:type :ok :process 0 :f :read :time -1}`),
 		"-:2: ordered by time, but this event of process 0 has no :time", Options{Order: "time"}},
 	{"intervals have no order of lines", `{"process":1,"key":"k","kind":"read","outcome":"info","invoke_ns":1}`,
-		"-: the format splitbrain cannot be ordered by file: its lines do not stand in the order of events", Options{Order: "file"}},
+		"-: the format splitbrain cannot be ordered by file: its lines are not in event order", Options{Order: "file"}},
 	{"another f", lines(`{:type :invoke :process 0 :f :read}`, `{:type :ok :process 0 :f :write}`),
 		"-:2: process 0 completes write, but what it invoked on line 1 is read", Options{}},
 	{"another key", lines(`{:type :invoke :process 0 :f :read :value [1 nil]}`, `{:type :ok :process 0 :f :read :value [2 5]}`),
 		"-:2: process 0 completes read of key 2, but invoked it on line 1 for key 1", Options{}},
 	{"keyed by demand", `{:type :invoke :process 0 :f :write :value 5}`, "-:1: process 0 invokes write with 5, not with [key value]", Options{Keyed: "yes"}},
 	{"no type", `{:process 0 :f :read}`, "-:1:1: an operation without :type", Options{}},
-	{"a type of the future", `{:process 0 :f :read :type :sleep}`, "-:1:22: unknown :type :sleep; invoke, ok, fail and info are known", Options{}},
+	{"a type of the future", `{:process 0 :f :read :type :sleep}`, "-:1:22: unknown :type :sleep; expected invoke, ok, fail or info", Options{}},
 	{"a time that is no integer", `{:process 0 :f :read :type :invoke :time 1.5}`, "-:1:36: :time must be an integer, got 1.5", Options{}},
-	{"a field twice", `{:process 0 :f :read :f :write}`, "-:1:22: the key :f stands twice in one operation", Options{}},
-	{"text behind the vector", "[]\n{}", "-:2:1: unexpected '{' after the history's end", Options{}},
+	{"a field twice", `{:process 0 :f :read :f :write}`, "-:1:22: duplicate key :f in one operation", Options{}},
+	{"text behind the vector", "[]\n{}", "-:2:1: unexpected '{' after the end of the history", Options{}},
 	{"an operation that is none", "[{:type :info} 5]", "-:1:16: expected an operation (a map), got '5'", Options{}},
 	{"a tab and an event type, but no operation", "0\t:invoke\t:read\tnil\n:ok\t:read\n", "-:2: an operation needs the columns process, type, f and value", Options{}},
 	{"a process that is no name", "x\t:invoke\t:read\tnil\n", `-:1: "x" is not a process: expected a number or a keyword before :invoke`, Options{}},
-	{"Jepsen's binary", "JEPSEN\x00\x00", "-: a binary Jepsen test file (test.jepsen); convert it with `lein run serve` or jepsen.store/load, or give the history.edn that stands beside it", Options{}},
-	{"damaged gzip", "\x1f\x8bnothing", "-: damaged gzip file: it ends early; it was cut off, or is still being written", Options{}},
-	{"two objects", "# @object atomic-queue\n# @object atomic-stack", `-:2: unknown or second object "atomic-stack"; atomic-queue and atomic-stack are known`, Options{}},
+	{"Jepsen's binary", "JEPSEN\x00\x00", "-: a binary Jepsen test file (test.jepsen); convert it with `lein run serve` or jepsen.store/load, or pass the history.edn next to it", Options{}},
+	{"damaged gzip", "\x1f\x8bnothing", "-: damaged gzip file: it is truncated or still being written", Options{}},
+	{"two objects", "# @object atomic-queue\n# @object atomic-stack", `-:2: unknown or duplicate object "atomic-stack"; expected atomic-queue or atomic-stack`, Options{}},
 	{"a format that is not known", "", `unknown format "edn"; the formats are ` + formatNames(), Options{Format: "edn"}},
 }
 
@@ -241,11 +241,11 @@ func TestReportSaysWhatWasDecidedSkippedAndDropped(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []string{
-		"-: jepsen-log (columns process, type, f, value behind a logger's prefix)",
+		"-: jepsen-log (columns process, type, f, value after a logger prefix)",
 		"2 operations: 0 ok, 0 fail, 2 info; keys 1, processes 2, notes 0",
 		"order of the lines; by default nil reads are unknown, a failed cas is dropped, the initial value is the model's",
-		"4 lines skipped that are no operations:", "  line 1: one", "  line 2: two", "  line 3: three",
-		`warning: 1 time a process went on after an operation without an answer and got a new name ("0#2")`,
+		"4 skipped lines that are not operations:", "  line 1: one", "  line 2: two", "  line 3: three",
+		`warning: 1 time a process continued after a pending operation and was renamed ("0#2")`,
 	}
 	if d := cmp.Diff(want, r.Lines()); d != "" {
 		t.Errorf("-want +got:\n%s", d)
@@ -257,8 +257,8 @@ func TestReportSaysWhatWasDecidedSkippedAndDropped(t *testing.T) {
 	want = []string{
 		"-: jepsen-edn (a stream of EDN maps)", "1 operations: 1 ok, 0 fail, 0 info; keys 1, processes 1, notes 0",
 		"order of the lines; by default nil reads are unknown, a failed cas is dropped, the initial value is the model's",
-		"values are [key value]", "fields dropped, no hint can hold them: odd (1 time)",
-		"warning: times run backwards 1 time, first at line 2; trusted: the order of the lines",
+		"values are [key value]", "dropped fields (not usable as hints): odd (1 time)",
+		"warning: times run backwards 1 time, first at line 2; using the order of the lines",
 	}
 	if d := cmp.Diff(want, r.Lines()); d != "" {
 		t.Errorf("-want +got:\n%s", d)
@@ -320,7 +320,7 @@ func TestRenamedProcessesKeepTheirClient(t *testing.T) {
 		}
 	}
 	twice := lines(`{:type :invoke, :process 0, :f :w, :pinyon/client 1}`, `{:type :ok, :process 0, :f :w}`, `{:type :invoke, :process 0, :f :w, :pinyon/client 2}`)
-	if _, _, err := load(twice, Options{}); err == nil || !strings.Contains(err.Error(), "-:3: process 0 cannot be client 2, as it is client 1 elsewhere") {
+	if _, _, err := load(twice, Options{}); err == nil || !strings.Contains(err.Error(), "-:3: process 0 has two clients") {
 		t.Errorf("two clients of one process: %v", err)
 	}
 }

@@ -56,13 +56,7 @@ func (x *intervals) add(process history.Value, op rawOp, line int32) {
 // events.
 func (x *intervals) finish(o *Options, rep *Report) (*history.Raw, error) {
 	rep.Timed = true
-	byTime := make([]int32, x.h.Len())
-	for i := range byTime {
-		byTime[i] = int32(i)
-	}
-	slices.SortStableFunc(byTime, func(a, b int32) int {
-		return cmp.Compare(x.h.Invoke(int(a)), x.h.Invoke(int(b)))
-	})
+	byTime := x.callOrder(o.ClockError)
 	x.numbers = perProcess[int32]{} // it is large where processes are many
 	x.h.Processes = make([]history.Value, 0, len(x.names)+x.nameless)
 	b := &builder{src: x.src, opts: o, rep: rep, h: x.h, known: x.names}
@@ -83,4 +77,28 @@ func (x *intervals) finish(o *Options, rep *Report) (*history.Raw, error) {
 	}
 	rep.warnRenamed()
 	return x.h, nil
+}
+
+// callOrder sorts the operations by call time. One that is listed after a pending
+// operation of its process stays after it if a clock step can explain its time.
+func (x *intervals) callOrder(clockError int64) []int32 {
+	order := make([]int32, x.h.Len())
+	pending, moved := map[int]int64{}, map[int32]int64{}
+	for i := range order {
+		order[i] = int32(i)
+		if clockError == 0 {
+			continue
+		}
+		p, call := x.h.Process(i), x.h.Invoke(i)
+		if since, ok := pending[p]; ok && call < since && call >= since-clockError {
+			call, moved[int32(i)] = since, since-call
+		}
+		if x.h.Outcome(i) == history.Info {
+			pending[p] = call
+		}
+	}
+	slices.SortStableFunc(order, func(a, b int32) int {
+		return cmp.Compare(x.h.Invoke(int(a))+moved[a], x.h.Invoke(int(b))+moved[b])
+	})
+	return order
 }

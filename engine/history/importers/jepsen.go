@@ -93,13 +93,13 @@ func (f *ednFile) forms(closing byte, start int) error {
 		case f.end() && closing == 0:
 			return nil
 		case f.end():
-			return f.r.fail(start, "the %q that starts here is not closed", f.src.text[start])
+			return f.r.fail(start, "unclosed %q", f.src.text[start])
 		case closing != 0 && f.src.text[f.r.at] == closing:
 			f.r.at++
 			if err := f.r.skip(0); err != nil || f.end() {
 				return err
 			}
-			return f.r.fail(f.r.at, "unexpected %s after the history's end", f.r.near())
+			return f.r.fail(f.r.at, "unexpected %s after the end of the history", f.r.near())
 		}
 		ev, err := f.form()
 		if err != nil {
@@ -149,7 +149,7 @@ func (f *ednFile) tuple(v history.Value, start int) (event, error) {
 	elems, _ := v.Elems()
 	keys := [...]string{"process", "type", "f", "value", "error"}
 	if len(elems) < 3 || len(elems) > len(keys) {
-		return event{}, f.r.fail(start, "expected a tuple [process type f value], with an error behind it or none; got %d elements", len(elems))
+		return event{}, f.r.fail(start, "expected a tuple [process type f value], optionally followed by an error; got %d elements", len(elems))
 	}
 	var es []entry
 	for i, e := range elems {
@@ -162,7 +162,7 @@ func (f *ednFile) tuple(v history.Value, start int) (event, error) {
 func checkKV(src *source, ev *event) error {
 	switch {
 	case ev.f != "get" && ev.f != "put" && ev.f != "append":
-		return src.errorOn(ev.line, "unknown operation %q in a key-value log; get, put and append are known", ev.f)
+		return src.errorOn(ev.line, "unknown operation %q in a key-value log; expected get, put or append", ev.f)
 	case ev.key().Kind() != history.KindString:
 		return src.errorOn(ev.line, "%s needs a :key that is a string", ev.f)
 	}

@@ -57,7 +57,7 @@ func (r *jsonRows) object() ([]entry, error) {
 		}
 		for i := range es {
 			if es[i].key == e.key {
-				return nil, r.fail(e.at, "the field %q stands twice", e.key)
+				return nil, r.fail(e.at, "duplicate field %q", e.key)
 			}
 		}
 		es = append(es, e)
@@ -68,7 +68,7 @@ func (r *jsonRows) object() ([]entry, error) {
 
 func (r *jsonRows) unclosed(start int, expected string) error {
 	if r.at >= r.end {
-		return r.fail(start, "the object that starts here is not closed")
+		return r.fail(start, "unclosed object")
 	}
 	return r.fail(r.at, "%s", expected)
 }
@@ -77,7 +77,7 @@ func (r *jsonRows) unclosed(start int, expected string) error {
 func (r *jsonRows) field(start int) (entry, error) {
 	e := entry{at: r.at}
 	if r.next() != '"' {
-		return e, r.unclosed(start, "expected a field's name in quotes")
+		return e, r.unclosed(start, "expected a quoted field name")
 	}
 	name, src, err := r.value()
 	if err != nil {
@@ -166,7 +166,7 @@ func (s *source) objects(visit func(es []entry, at int) error) error {
 		case c == ']' && array:
 			r.at++
 			if r.next() != 0 {
-				return s.errorAt(r.at, "unexpected text after the history's end")
+				return s.errorAt(r.at, "unexpected text after the end of the history")
 			}
 			return nil
 		case c == 0 && !array:

@@ -110,10 +110,10 @@ func (b *builder) looksKeyed() (bool, error) {
 	switch {
 	case keyed != nil && plain != nil:
 		return false, b.src.errorOn(max(keyed.line, plain.line), "%s looks like [key value], but %s (line %d) does not: "+
-			"leave out the operations without a key, or say with --keyed no that no value has one", text(keyed), text(plain), plain.line)
+			"remove the operations without a key, or pass --keyed no if no value has one", text(keyed), text(plain), plain.line)
 	case t.undecided():
 		p := split(either.value)
-		return false, b.src.errorOn(either.line, "%s may mean %s of the key %s, or a value that is the list %s: say which with --keyed yes or --keyed no",
+		return false, b.src.errorOn(either.line, "%s may mean %s of the key %s, or a value that is the list %s: pass --keyed yes or --keyed no",
 			text(either), orNone(b.src.written(p.value)), orNone(b.src.written(p.key)), orNone(b.src.written(either.value)))
 	}
 	return keyed != nil, nil

@@ -12,7 +12,7 @@ var keyings = []struct{ name, text, want string }{
 	{"a cas and writes of keys", "[1 :invoke :write [4 0]] [2 :invoke :cas [4 [0 6]]]", "keyed"},
 	{"a plain cas", "[1 :invoke :cas [0 6]]", "plain"},
 	{"a plain cas from nil", "[1 :invoke :cas [nil [0 6]]]", "plain"},
-	{"a cas between lists", "[1 :invoke :cas [[0 1] [0 2]]]", "-:1: cas [[0 1] [0 2]] may mean [0 2] of the key [0 1], or a value that is the list [[0 1] [0 2]]: say which with --keyed yes or --keyed no"},
+	{"a cas between lists", "[1 :invoke :cas [[0 1] [0 2]]]", "-:1: cas [[0 1] [0 2]] may mean [0 2] of the key [0 1], or a value that is the list [[0 1] [0 2]]: pass --keyed yes or --keyed no"},
 	{"writes of lists that plain reads tell", "[1 :invoke :write [0 1]] [2 :invoke :read nil]", "plain"},
 	{"writes that nothing tells", "[1 :invoke :write [0 1]] [1 :ok :write [0 1]]", "-:1: write [0 1] may mean 1 of the key 0"},
 	{"a write whose answer fills in the value", "[1 :invoke :write [0 nil]] [1 :ok :write [0 7]]", "keyed"},
@@ -29,7 +29,7 @@ var keyings = []struct{ name, text, want string }{
 	{"a tuple with a tag", "[1 :invoke :read #independent/tuple [3 nil]]", "keyed"},
 	{"a list of another type", "[1 :invoke :add #ordered/set (1 2)]", "plain"},
 	{"one operation without a key", "[1 :invoke :write [3 5]]\n[2 :invoke :read [3 nil]]\n[4 :invoke :drain nil]",
-		"-:3: read [3 nil] looks like [key value], but drain nil (line 3) does not: leave out"},
+		"-:3: read [3 nil] looks like [key value], but drain nil (line 3) does not: remove"},
 	{"what the nemesis does", "[1 :invoke :read [3 nil]] [:nemesis :info :kill nil]", "keyed"},
 }
 

@@ -129,7 +129,7 @@ func (l *logLine) event(src *source, line int32) (event, error) {
 	}
 	f, err := parseEDN(l.f)
 	if k := f.Kind(); err != nil || k != history.KindKeyword && k != history.KindString && k != history.KindArray && f != history.Null {
-		return ev, src.errorOn(line, "%q is not an operation's name: expected a keyword after :%s", l.f, l.kind)
+		return ev, src.errorOn(line, "%q is not an operation name: expected a keyword after :%s", l.f, l.kind)
 	}
 	ev.f = fName(f)
 	l.value(src, &ev)

@@ -9,47 +9,45 @@ import (
 )
 
 // MappingText describes the grammar of mappings, for help and documents.
-const MappingText = `A mapping (--map) says what the columns of a CSV table, or the members of JSON
-Lines, mean. It is a list of assignments with commas between them:
+const MappingText = `A mapping (--map) describes the columns of a CSV table or the fields of JSON
+Lines. It is a comma-separated list of assignments:
 
     process=client_id,f=op,key=key,in=value,out=output,invoke=call_ns,return=return_ns
 
-The names of columns:
+Columns:
 
-    process  the client; without it each operation is a client of its own
-    f        the name of the operation, in any case, with or without a colon
+    process  the client; omit it if clients are asynchronous
+    f        the operation's name, in any case (required)
     key      the object
-    in, out  input and output; a+b is the list of those of the columns a and b
-             that are not empty, and one alone stands for itself. Both may name
-             one column, which then holds what was written or what was read
-    invoke   where a row is an operation: the time of its call ...
-    return   ... and of its return; empty where it got no answer
-    took     how long it took, in place of invoke or return
-    type     where a row is an event: what it is, by the words below
-    time     its time, which orders the events; without it the order of rows does
-    outcome  ok, fail or info, by the words below; without it an operation
-             that returned is ok
-    error    why it failed
-    node     the node that was asked
-    hint.x   a hint with the name x
+    in, out  input and output; both may name the same column. a+b makes a list
+             of the columns a and b, or a single value if one is empty
+    invoke   for one row per operation: the call time
+    return   the return time; empty if the operation is pending
+    took     the latency, instead of invoke or return
+    type     for one row per event: start, end or an outcome (see below)
+    time     the event's time; without it, row order is used
+    outcome  ok, fail or info; by default an operation that returned is ok
+    error    the error message
+    node     the node that received the request
+    hint.x   the hint x
 
-A column is the name of one, or a path into JSON that stands there:
-data.value is the member value of the column data. The names of words, each
-with alternatives between |; those in brackets count, in any case, where the
-mapping gives none:
+A column may be a path into JSON, such as data.value. A backslash escapes the
+next character.
+
+Words, with alternatives separated by | and defaults in brackets:
 
     ok       [ok, success, succeeded, true]
-    fail     [fail, failed, failure, error, false]
-    info     [info, unknown, timeout, indeterminate]
-    start    a type that invokes [invoke, invocation, call, start, request]
-    end      a type that completes [return, response, complete, end, finish]
-    nil      cells that mean null [none]; nil= is for empty cells and ""
-    op.x     what the model calls the operation x: op.INCR=add, op.1=put
+    fail     had no effect [fail, failed, failure, error, false]
+    info     may have had an effect [info, unknown, timeout, indeterminate]
+    start    [invoke, invocation, call, start, request]
+    end      [return, response, complete, end, finish]
+    nil      cells that mean null [none]; nil= means empty cells and ""
+    op.x     the model's name for operation x: op.INCR=add, op.1=put
 
-And unit is ns (the default), us, ms or s; unit.took=us is the unit of that
-column alone. Times may also be durations (12ms), times of day and dates such as
-2020-05-13 10:57:38.07. A backslash takes the next character as it is, also a dot
-that is part of a name.`
+A mapping with only op.x assignments works with any format.
+
+unit is ns (default), us, ms or s; unit.took=us sets it for one column. Times may
+also be durations (12ms), times of day, or dates (2020-05-13 10:57:38.07).`
 
 // Mapping says what the columns of a CSV table, or the members of JSON Lines,
 // mean; see MappingText.
@@ -107,10 +105,10 @@ func (m *Mapping) assign(name, value string) error {
 	op = opName(unescape(op))
 	switch {
 	case m.columns[name] != nil || m.words[name] != nil || isUnit && m.units[timed] != 0 || isOp && m.ops[op] != "":
-		return fmt.Errorf("%q stands twice", name)
+		return fmt.Errorf("%q appears twice", name)
 	case isUnit:
 		if m.units[timed] = mappingUnits[value]; m.units[timed] == 0 {
-			return fmt.Errorf("unknown unit %q; ns, us, ms and s are known", value)
+			return fmt.Errorf("unknown unit %q; expected ns, us, ms or s", value)
 		}
 	case isOp && op != "":
 		m.ops[op] = unescape(value)
@@ -140,7 +138,7 @@ func (m *Mapping) assignWords(name, value string) error {
 		for _, rivals := range [...][]string{{"ok", "fail", "info"}, {"start", "end"}} {
 			for _, other := range rivals {
 				if slices.Contains(rivals, name) && slices.Contains(m.words[other], w) {
-					return fmt.Errorf("%q means %s already", w, other)
+					return fmt.Errorf("%q already means %s", w, other)
 				}
 			}
 		}
@@ -169,11 +167,11 @@ func (m *Mapping) check() error {
 	case !has("type") && ends < 2:
 		return fmt.Errorf("the mapping needs columns for invoke and return, or for type")
 	case ends == 3:
-		return fmt.Errorf("the mapping has invoke, return and took; two of them say it all")
+		return fmt.Errorf("the mapping has invoke, return and took; give only two of them")
 	case !has("type") && has("time"):
 		return fmt.Errorf("the mapping has time without type: a row that is an operation has invoke and return")
 	case has("invoke") && has("return") && m.columns["invoke"][0].text == m.columns["return"][0].text:
-		return fmt.Errorf("invoke and return name one column; where a row has one time only, say with took how long the operation took")
+		return fmt.Errorf("invoke and return name the same column; if rows have one time and a latency, use took=")
 	}
 	return nil
 }

@@ -24,7 +24,7 @@ func readNative(src *source, o *Options, rep *Report) (*history.Raw, error) {
 // operation, their order says nothing of real time.
 func refuseLineOrder(src *source, rep *Report) error {
 	if rep.Order == history.ByLine {
-		return &history.Error{Path: src.path, Msg: "the format " + src.format + " cannot be ordered by file: its lines do not stand in the order of events"}
+		return &history.Error{Path: src.path, Msg: "the format " + src.format + " cannot be ordered by file: its lines are not in event order"}
 	}
 	return nil
 }

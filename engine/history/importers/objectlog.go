@@ -75,7 +75,7 @@ func readObjectLog(src *source, o *Options, rep *Report) (*history.Raw, error) {
 		return nil, err
 	}
 	if l.model == "" {
-		return nil, src.errorOn(1, "no line says what the object is; # stack, # queue, # deque, # pqueue, # set, # rmw and # semaphore are known")
+		return nil, src.errorOn(1, "missing object line; expected # stack, # queue, # deque, # pqueue, # set, # rmw or # semaphore")
 	}
 	if err := src.lines(l.line); err != nil {
 		return nil, err
@@ -174,7 +174,7 @@ func (l *objectLog) line(text string, line int32, _ int) error {
 	op.Invoke, okStart = start.Int64()
 	op.Return, okEnd = end.Int64()
 	if !okStart || !okEnd {
-		return l.src.errorOn(line, "start %q and end %q must be integers of 64 bits", row.start, row.end)
+		return l.src.errorOn(line, "start %q and end %q must be 64-bit integers", row.start, row.end)
 	}
 	if !l.values(&op, &row) {
 		return l.src.errorOn(line, "%s has the wrong values: %q", row.method, strings.Join(row.values, " "))

@@ -60,7 +60,7 @@ func locate(path string) (place, error) {
 		}
 		dir = next
 	}
-	return place{}, &history.Error{Path: path, Msg: "leads from link to link and to no history"}
+	return place{}, &history.Error{Path: path, Msg: "too many latest or current links; no history found"}
 }
 
 // inFolder finds the history that stands in the folder itself.
@@ -81,7 +81,7 @@ func inFolder(dir string) (place, bool) {
 		}
 		for _, other := range storeFiles[i+1:] {
 			if has(dir, other) {
-				p.notices = append(p.notices, other+" of the store is not read: "+name+" says more")
+				p.notices = append(p.notices, other+" is ignored: "+name+" has more detail")
 			}
 		}
 		return p, true
@@ -110,9 +110,9 @@ func etcdPlace(dir string, parts []string) place {
 		return n
 	}
 	slices.SortStableFunc(parts, func(a, b string) int { return cmp.Compare(number(a), number(b)) })
-	p := place{path: dir, why: fmt.Sprintf("%d files client-*/operations.json of an etcd robustness report", len(parts)), parts: parts}
+	p := place{path: dir, why: fmt.Sprintf("%d client-*/operations.json files of an etcd robustness report", len(parts)), parts: parts}
 	if watches := clientFiles(dir, "watch.json"); len(watches) > 0 {
-		p.notices = append(p.notices, fmt.Sprintf("%d files watch.json are not read: watches are no operations of the store's model", len(watches)))
+		p.notices = append(p.notices, fmt.Sprintf("%d watch.json files are ignored: watches are not checked", len(watches)))
 	}
 	return p
 }
@@ -124,8 +124,8 @@ func emptyFolder(dir string) string {
 			return "a Jepsen store with nothing but the binary " + name + binaryWay
 		}
 	}
-	return "is a folder that holds no history: no history.jsonl (a Pinyon bundle), " + strings.Join(storeFiles[:], ", ") +
-		" (a Jepsen store), client-*/operations.json (an etcd robustness report), and no link latest or current to one"
+	return "no history in this folder: no history.jsonl (a Pinyon bundle), " + strings.Join(storeFiles[:], ", ") +
+		" (a Jepsen store), client-*/operations.json (an etcd robustness report), and no latest or current link"
 }
 
 // open reads the place; the parts of an etcd report are opened one by one.
@@ -140,7 +140,7 @@ func (p *place) open(o *Options) (*source, error) {
 func (p *place) tell(src *source, o *Options) (name, why string, err error) {
 	switch {
 	case p.parts != nil && o.Format != "" && o.Format != "etcd-report" || p.parts != nil && o.Map != "":
-		return "", "", &history.Error{Path: p.path, Msg: "is an etcd robustness report; to read one of its files otherwise, name that file"}
+		return "", "", &history.Error{Path: p.path, Msg: "is an etcd robustness report; to read one of its files in another format, pass that file"}
 	case p.parts != nil:
 		return "etcd-report", p.why, nil
 	case o.Map != "":

@@ -50,14 +50,14 @@ func TestFolders(t *testing.T) {
 	}{
 		{"a bundle", map[string]string{"history.jsonl": oneOwn, "history.edn": oneEDN}, "history.jsonl", "inc", []string{"history.jsonl of a Pinyon bundle"}},
 		{"a store", map[string]string{"history.edn": oneEDN, "history.txt": oneText, "test.jepsen": "JEPSEN", "results.edn": "{:valid? true}"}, "history.edn", "write",
-			[]string{"history.edn of a Jepsen store", "results.edn: :valid? true", "warning: history.txt of the store is not read: history.edn says more"}},
+			[]string{"history.edn of a Jepsen store", "results.edn: :valid? true", "warning: history.txt is ignored: history.edn has more detail"}},
 		{"a packed store", map[string]string{"history.edn.gz": oneEDN, "history.txt": oneText}, "history.edn.gz", "write", []string{"history.edn.gz of a Jepsen store"}},
 		{"a store of text", map[string]string{"history.txt": oneText, "results.edn": `{:valid? :unknown, :independent {:valid? false, :results {3 {:valid? false}, 4 {:valid? true}}}, :perf {:valid? true}}`}, "history.txt", "read",
 			[]string{"results.edn: :valid? :unknown (independent false, independent results 3 false)"}},
 		{"a test above a run", map[string]string{"latest/history.edn": oneEDN, "20260101T000000Z/x": ""}, "latest/history.edn", "write", nil},
 		{"a store above a test above a run", map[string]string{"current/latest/history.edn": oneEDN}, "current/latest/history.edn", "write", nil},
 		{"results that cannot be read", map[string]string{"history.edn": oneEDN, "results.edn": "{:valid? "}, "history.edn", "write", []string{"results.edn cannot be read: a value is missing at the end of the file"}},
-		{"results that say nothing", map[string]string{"history.edn": oneEDN, "results.edn": "{}"}, "history.edn", "write", []string{"results.edn names no :valid?"}},
+		{"results that say nothing", map[string]string{"history.edn": oneEDN, "results.edn": "{}"}, "history.edn", "write", []string{"results.edn has no :valid?"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := folder(t, c.files)
@@ -84,10 +84,10 @@ func TestFoldersWithoutAHistory(t *testing.T) {
 		files map[string]string
 		want  string
 	}{
-		{map[string]string{"test.jepsen": "JEPSEN"}, ": a Jepsen store with nothing but the binary test.jepsen; convert it with `lein run serve` or jepsen.store/load, or give the history.edn that stands beside it"},
+		{map[string]string{"test.jepsen": "JEPSEN"}, ": a Jepsen store with nothing but the binary test.jepsen; convert it with `lein run serve` or jepsen.store/load, or pass the history.edn next to it"},
 		{map[string]string{"test.fressian": ""}, ": a Jepsen store with nothing but the binary test.fressian; convert it with"},
-		{map[string]string{"readme": ""}, ": is a folder that holds no history: no history.jsonl (a Pinyon bundle), history.edn, "},
-		{map[string]string{"latest/latest/latest/latest/latest/x": ""}, ": leads from link to link and to no history"},
+		{map[string]string{"readme": ""}, ": no history in this folder: no history.jsonl (a Pinyon bundle), history.edn, "},
+		{map[string]string{"latest/latest/latest/latest/latest/x": ""}, ": too many latest or current links; no history found"},
 	} {
 		dir := folder(t, c.files)
 		if _, _, err := Load(dir, Options{}); err == nil || !strings.HasPrefix(err.Error(), dir+c.want) {

@@ -46,7 +46,7 @@ func (r *Report) skip(line int32, text string) {
 
 func (r *Report) warnRenamed() {
 	if n := len(r.Renamed); n > 0 {
-		r.warn("%s a process went on after an operation without an answer and got a new name (%s)", times(n), first(r.Renamed))
+		r.warn("%s a process continued after a pending operation and was renamed (%s)", times(n), first(r.Renamed))
 	}
 }
 
@@ -90,7 +90,7 @@ func (r *Report) count(h *history.Raw) {
 		r.warn("times are counted from the first invocation, which is at %d", origin)
 	}
 	if r.Inversions > 0 {
-		r.warn("times run backwards %s, first at line %d; trusted: the order of %s", times(r.Inversions), r.FirstInversion, trusted(r.Order))
+		r.warn("times run backwards %s, first at line %d; using the order of %s", times(r.Inversions), r.FirstInversion, trusted(r.Order))
 	}
 }
 
@@ -114,7 +114,7 @@ func (r *Report) Lines() []string {
 		lines = append(lines, "values are [key value]")
 	}
 	if r.Skipped > 0 {
-		lines = append(lines, fmt.Sprintf("%d lines skipped that are no operations:", r.Skipped))
+		lines = append(lines, fmt.Sprintf("%d skipped lines that are not operations:", r.Skipped))
 		for _, s := range r.SkippedFirst {
 			lines = append(lines, "  "+s)
 		}
@@ -125,7 +125,7 @@ func (r *Report) Lines() []string {
 			fields = append(fields, fmt.Sprintf("%s (%s)", name, times(n)))
 		}
 		slices.Sort(fields)
-		lines = append(lines, "fields dropped, no hint can hold them: "+strings.Join(fields, ", "))
+		lines = append(lines, "dropped fields (not usable as hints): "+strings.Join(fields, ", "))
 	}
 	if r.Results != "" {
 		lines = append(lines, r.Results)

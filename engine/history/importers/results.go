@@ -22,7 +22,7 @@ func readResults(path string) string {
 	}
 	valid := member(v, "valid?")
 	if valid == history.Absent {
-		return "results.edn names no :valid?"
+		return "results.edn has no :valid?"
 	}
 	line := "results.edn: :valid? " + validText(valid)
 	var parts []string

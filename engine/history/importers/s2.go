@@ -104,10 +104,10 @@ func (r *s2Reader) call(ev *event, start, id history.Value, at int) error {
 	name, fields := variant(start)
 	ev.f = s2Start[name]
 	if ev.f == "" {
-		return r.src.errorAt(at, "unknown start %s; Append, Read and CheckTail are known", orNone(name))
+		return r.src.errorAt(at, "unknown start %s; expected Append, Read or CheckTail", orNone(name))
 	}
 	if before, open := r.calls[ev.process]; open {
-		return r.src.errorAt(at, "%s starts %s while its %s (op_id %s) has no end", ev.who(), ev.f, before.f, before.id.Text())
+		return r.src.errorAt(at, "%s starts %s while its %s (op_id %s) is still in flight", ev.who(), ev.f, before.f, before.id.Text())
 	}
 	r.calls[ev.process] = s2Call{ev.f, id}
 	own := ev.exact()
@@ -122,8 +122,8 @@ func (r *s2Reader) answer(ev *event, finish, id history.Value, at int) error {
 	call, open := r.calls[ev.process]
 	switch {
 	case !known:
-		return r.src.errorAt(at, "unknown finish %s; AppendSuccess, AppendDefiniteFailure, AppendIndefiniteFailure, "+
-			"ReadSuccess, ReadFailure, CheckTailSuccess and CheckTailFailure are known", orNone(name))
+		return r.src.errorAt(at, "unknown finish %s; expected AppendSuccess, AppendDefiniteFailure, AppendIndefiniteFailure, "+
+			"ReadSuccess, ReadFailure, CheckTailSuccess or CheckTailFailure", orNone(name))
 	case !open:
 		return r.src.errorAt(at, "%s finishes %s without having started it", ev.who(), how.f)
 	case call.f != how.f || call.id != id:

@@ -61,7 +61,7 @@ func readAll(path string, o *Options) (string, error) {
 		}
 		r = file
 	} else if r == nil {
-		return "", errors.New("standard input was asked for, but there is none")
+		return "", errors.New("no standard input to read")
 	}
 	var b strings.Builder
 	b.Grow(size)

@@ -88,7 +88,7 @@ func (row *splitbrainRow) readOutcome(src *source) error {
 	name, _ := row.fields["outcome"].value.Str()
 	k, known := kinds[name]
 	if !known || k == evInvoke {
-		return src.errorAt(row.fields["outcome"].at, "unknown outcome %q; ok, fail and info are known", name)
+		return src.errorAt(row.fields["outcome"].at, "unknown outcome %q; expected ok, fail or info", name)
 	}
 	row.outcome = k
 	done, has := row.fields["complete_ns"]
@@ -112,7 +112,7 @@ func (row *splitbrainRow) op(src *source) (rawOp, error) {
 	answer := map[string]string{"read": "observed", "cas": "swapped"}[op.F]
 	names, known := needs[op.F]
 	if !known {
-		return op, src.errorAt(row.fields["kind"].at, "unknown kind %q; read, write and cas are known", op.F)
+		return op, src.errorAt(row.fields["kind"].at, "unknown kind %q; expected read, write or cas", op.F)
 	}
 	if answer != "" && row.outcome == evOK {
 		names = append(names, answer)

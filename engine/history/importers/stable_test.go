@@ -111,7 +111,7 @@ func TestUnpackingHasACeiling(t *testing.T) {
 		want string
 	}{
 		{int64(len(text)), ""},
-		{int64(len(text)) - 1, "-: unpacks to more than 60 bytes, which is the ceiling for a gzip file; if it is meant to be that large, unpack it and give the file itself"},
+		{int64(len(text)) - 1, "-: unpacks to more than 60 bytes, the limit for a gzip file; if it is meant to be that large, unpack it and pass the unpacked file"},
 	} {
 		_, _, err := load(gzipped(t, text), Options{MaxUnpacked: c.most})
 		if (c.want == "") != (err == nil) || err != nil && err.Error() != c.want {

@@ -16,7 +16,7 @@ type tableReader struct {
 	rep         *Report
 	x           *intervals      // rows that are operations
 	events      eventList       // rows that are events
-	seen        map[string]bool // columns that some row has
+	seen        map[string]bool // by column that was looked for: some row has it
 	clock, took tableClock      // of instants, and of how long operations took
 	nulls       map[string]cell // answers that may mean null, by their text
 	written     map[string]bool // inputs of the same texts
@@ -106,7 +106,7 @@ func (r *tableReader) checkNames(names []string) error {
 			}
 			err := r.src.noColumn(c.text, names).(*history.Error)
 			if i >= 0 {
-				err.Msg = "the column " + ednString(names[i]) + " stands twice"
+				err.Msg = "the column " + ednString(names[i]) + " appears twice"
 			} else {
 				err.Msg += " (mapping " + r.m.assignment(name) + ")"
 			}
@@ -124,15 +124,14 @@ func mayBeNowhere(name string) bool {
 
 // checkSeen refuses a mapping to what no row has, as it is misspelt.
 func (r *tableReader) checkSeen() error {
-	rows := r.events.n > 0 || r.x != nil && r.x.h.Len() > 0
 	for _, name := range slices.Sorted(maps.Keys(r.m.columns)) {
 		var missing []string
 		for _, c := range r.m.columns[name] {
-			if !r.seen[c.text] {
+			if seen, asked := r.seen[c.text]; asked && !seen {
 				missing = append(missing, c.text)
 			}
 		}
-		if len(missing) == 0 || !rows {
+		if len(missing) == 0 {
 			continue
 		}
 		text := fmt.Sprintf("no row has %q (mapping %s)", missing[0], r.m.assignment(name))
@@ -177,8 +176,8 @@ func (r *tableReader) get(row *tableRow, name string) (cell, error) {
 		if err != nil {
 			return c, err
 		}
-		if c.there {
-			r.seen[column.text] = true
+		if !r.seen[column.text] {
+			r.seen[column.text] = c.there
 		}
 		if r.isNull(c, name, len(columns) > 1) {
 			c.v = history.Null
@@ -263,9 +262,9 @@ func (r *tableReader) operation(row *tableRow) error {
 	case !named:
 		k = evInfo
 	case k != evInfo && !hasReturn:
-		return r.fail(cell{line: int(row.line)}, r.timeName(), "the operation is %s, but has no time of its return", k.outcome())
+		return r.fail(cell{line: int(row.line)}, r.timeName(), "the operation is %s, but has no return time", k.outcome())
 	case k == evInfo && hasReturn:
-		r.rep.Dropped["return of an operation without an answer"]++
+		r.rep.Dropped["return time of a pending operation"]++
 	}
 	if op.Outcome = k.outcome(); k == evOK {
 		c, err := r.get(row, "out")
@@ -303,7 +302,7 @@ func (r *tableReader) span(row *tableRow) (invoke, ret int64, returned bool, err
 		at[0], has[0] = at[1]-at[2], true
 	}
 	if !has[0] {
-		return 0, 0, false, r.fail(cell{line: int(row.line)}, "invoke", "the operation has no time of its call")
+		return 0, 0, false, r.fail(cell{line: int(row.line)}, "invoke", "the operation has no invoke time")
 	}
 	return at[0], at[1], has[1], nil
 }
@@ -341,7 +340,7 @@ func (r *tableReader) checkStill(answered, still int) error {
 	case answered < 2 || still < answered:
 		return nil
 	}
-	return r.fail(c, r.timeName(), "no operation takes any time, as times like %s were rounded, perhaps by a spreadsheet; export them with all their digits", c.text)
+	return r.fail(c, r.timeName(), "operations have zero duration: times like %s look rounded, perhaps by a spreadsheet; export them at full precision", c.text)
 }
 
 // timeName is the name whose column tells when an operation returned.
@@ -399,5 +398,5 @@ func (r *tableReader) outcome(row *tableRow, name string) (k kind, named bool, e
 	if c.text == "" || c.v == history.Null {
 		return 0, false, nil
 	}
-	return 0, false, r.fail(c, name, "%s is no outcome; name its word with ok=, fail= or info=", orNone(c.text))
+	return 0, false, r.fail(c, name, "%s is not an outcome; map it with ok=, fail= or info=", orNone(c.text))
 }

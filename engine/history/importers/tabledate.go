@@ -75,7 +75,7 @@ func dateOf(m []string) (year, month, day int, problem string) {
 	c, _ := strconv.Atoi(m[5])
 	switch {
 	case m[2] != m[4] || len(m[1]) != 4 && len(m[5]) != 4:
-		return 0, 0, 0, "may be several dates; write it as 2024-02-01"
+		return 0, 0, 0, "is an ambiguous date; write it as 2024-02-01"
 	case len(m[1]) == 4:
 		return a, b, c, ""
 	case m[2] == "." || a > 12 || a == b:

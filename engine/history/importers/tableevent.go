@@ -75,7 +75,7 @@ func (r *tableReader) event(row *tableRow) error {
 func (r *tableReader) completion(row *tableRow, c cell, what string) (kind, error) {
 	switch what {
 	case "":
-		return 0, r.fail(c, "type", "%s is neither a start nor an end of an operation, nor an outcome; name its word with start=, end=, ok=, fail= or info=", orNone(c.text))
+		return 0, r.fail(c, "type", "%s is not a known event type; map it with start=, end=, ok=, fail= or info=", orNone(c.text))
 	case "end":
 		k, named, err := r.outcome(row, "outcome")
 		if err == nil && !named {

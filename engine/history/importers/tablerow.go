@@ -73,7 +73,7 @@ func (s *source) rows(check func(names []string) error, visit func(*tableRow) er
 		switch {
 		case !slices.ContainsFunc(record, isData):
 		case cells != t.width:
-			return s.errorOn(row.line, "the row has %d cells, but the header %d; a cell with a separator inside needs quotes around it", cells, t.width)
+			return s.errorOn(row.line, "the row has %d cells, but the header has %d; quote cells that contain the separator", cells, t.width)
 		default:
 			if err := visit(row); err != nil {
 				return err

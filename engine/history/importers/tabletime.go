@@ -66,7 +66,7 @@ func (r *tableReader) time(row *tableRow, name string) (ns int64, ok bool, err e
 		clock.fraction = false
 		n, way, problem = clock.parse(c, unit)
 		if clock.fraction && !given {
-			problem = "has a fraction, and nanoseconds have none; say in which unit the times are: unit=s, unit=ms, unit=us or unit=ns"
+			problem = "has a fraction, so its unit is unclear; add unit=s, unit=ms, unit=us or unit=ns"
 		}
 	}
 	switch {
@@ -75,7 +75,7 @@ func (r *tableReader) time(row *tableRow, name string) (ns int64, ok bool, err e
 	case problem == "" && (n >= endless || name == "took" && way != wayNumber && way != wayDuration && way != wayOfDay):
 		problem = notATime
 	case problem == "" && name == "took" && n < 0:
-		problem = "is less than no time"
+		problem = "is a negative duration"
 	}
 	if problem == "" && (n != 0 || !isInt) { // 0 is 0 however the others are written
 		problem = clock.see(c, n, way)
@@ -95,13 +95,13 @@ func (k *tableClock) see(c cell, n int64, way string) (problem string) {
 	k.early, k.late = min(k.early, n), max(k.late, n)
 	switch {
 	case k.way != way:
-		return fmt.Sprintf("is %s, but %s on line %d is %s; write all times in one way", way, k.first.text, k.first.line, k.way)
+		return fmt.Sprintf("is %s, but %s on line %d is %s; use one format for all times", way, k.first.text, k.first.line, k.way)
 	case way == wayOfDay && k.late-k.early > int64(12*time.Hour):
-		return fmt.Sprintf("is more than 12 hours from %s on line %d, so midnight may lie between them; write the dates too", k.first.text, k.first.line)
+		return fmt.Sprintf("is more than 12 hours from %s on line %d, so midnight may fall between them; include the dates", k.first.text, k.first.line)
 	case way == wayNumber:
 		unit := unixUnit(n)
 		if k.unix |= unit; k.unix < notUnix && k.unix != unit {
-			return fmt.Sprintf("counts from 1970 in another unit than %s on line %d; write all times in one", k.first.text, k.first.line)
+			return fmt.Sprintf("is a Unix time in a different unit from %s on line %d; use one unit for all times", k.first.text, k.first.line)
 		}
 	}
 	return ""
@@ -121,7 +121,7 @@ func unixUnit(n int64) uint8 {
 	return notUnix
 }
 
-const notATime = "is no time; expected a number, or a date such as 2020-05-13T10:57:38.07Z"
+const notATime = "is not a time; expected a number, or a date such as 2020-05-13T10:57:38.07Z"
 
 var (
 	numberForm = regexp.MustCompile(`^([+-]?)([0-9]+)(?:([.,])([0-9]*))?(?:[eE]([+-]?[0-9]{1,3}))?$`)
@@ -135,7 +135,7 @@ func (k *tableClock) parse(c cell, unit int64) (ns int64, way, problem string) {
 	text := strings.ToValidUTF8(c.text, "?")
 	if m := numberForm.FindStringSubmatch(text); m != nil {
 		if thousands.MatchString(text) {
-			return 0, "", "may have a decimal comma, or one between thousands; write it without one"
+			return 0, "", "is ambiguous (decimal comma or thousands separator); write it without a comma"
 		}
 		return k.number(c, m, unit)
 	}

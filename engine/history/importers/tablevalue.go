@@ -97,7 +97,7 @@ func looksNull(c cell) bool {
 func (r *tableReader) checkNulls() error {
 	for _, text := range slices.Sorted(maps.Keys(r.nulls)) {
 		if !r.written[text] {
-			return r.fail(r.nulls[text], "out", "%s was answered, but never written: where it means null, add nil=%s to the mapping; where it is a text, nil=null", text, text)
+			return r.fail(r.nulls[text], "out", "%s was returned but never written; add nil=%s to the mapping if it means null, or nil=null if it is a string", text, text)
 		}
 	}
 	return nil

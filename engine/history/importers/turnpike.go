@@ -73,7 +73,7 @@ func readTurnpikeEvents(src *source, o *Options, rep *Report) (*history.Raw, err
 	}
 	if r.lists > 0 && r.wrote == 0 {
 		if r.other > 0 {
-			return nil, src.errorOn(r.other, "this read returned a value, and that of line %d the list of what was written: no model takes both", r.lists)
+			return nil, src.errorOn(r.other, "this read returned a value, but the read on line %d returned a list of writes; no model accepts both", r.lists)
 		}
 		model = "log"
 		r.logs()
@@ -133,10 +133,10 @@ func (r *turnpikeEvents) row(row *tableRow) error {
 	case t.kind.text == "Response":
 		r.answer(&ev, &t, toClient)
 		if list, _ := ev.own.out.Elems(); len(list) > 0 && ev.f == "read" && toClient && list[0].Kind() == history.KindArray {
-			return r.fail(t.action, "the read returned pairs of what was written before and after, which are for turnpike's own model kv_rmw")
+			return r.fail(t.action, "the read returned before/after pairs; turnpike's kv_rmw model is not supported")
 		}
 	default:
-		return r.fail(t.kind, "unknown Kind "+orNone(t.kind.text)+"; Invocation and Response are known")
+		return r.fail(t.kind, "unknown Kind "+orNone(t.kind.text)+"; expected Invocation or Response")
 	}
 	r.events.add(ev)
 	return nil

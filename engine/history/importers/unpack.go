@@ -67,12 +67,12 @@ func unpack(file, kind string, o *Options, open func() (io.Reader, error)) (stri
 		case err != nil && o.Context != nil && o.Context.Err() != nil:
 			return "", err
 		case errors.Is(err, io.ErrUnexpectedEOF):
-			return "", &history.Error{Path: file, Msg: "damaged " + kind + " file: it ends early; it was cut off, or is still being written"}
+			return "", &history.Error{Path: file, Msg: "damaged " + kind + " file: it is truncated or still being written"}
 		case err != nil:
 			return "", &history.Error{Path: file, Msg: fmt.Sprintf("damaged %s file: %v", kind, err)}
 		case size > most:
-			return "", &history.Error{Path: file, Msg: fmt.Sprintf("unpacks to more than %d bytes, which is the ceiling for a %s file; "+
-				"if it is meant to be that large, unpack it and give the file itself", most, kind)}
+			return "", &history.Error{Path: file, Msg: fmt.Sprintf("unpacks to more than %d bytes, the limit for a %s file; "+
+				"if it is meant to be that large, unpack it and pass the unpacked file", most, kind)}
 		}
 	}
 	return b.String(), nil
@@ -93,7 +93,7 @@ func historyOfZip(file, data string) (*zip.File, error) {
 	for _, f := range z.File {
 		switch {
 		case f.Name == "[Content_Types].xml", f.Name == "mimetype":
-			return nil, fail("a binary file: an office document, such as an Excel workbook; save the sheet as CSV (UTF-8) and give that")
+			return nil, fail("a binary file: an office document, such as an Excel workbook; save the sheet as CSV (UTF-8) first")
 		case strings.HasSuffix(f.Name, "/"), strings.HasPrefix(f.Name, "__MACOSX/"), path.Base(f.Name) == ".DS_Store":
 		default:
 			files, names = append(files, f), append(names, f.Name)
@@ -108,20 +108,20 @@ func historyOfZip(file, data string) (*zip.File, error) {
 	}
 	switch {
 	case len(files) == 0:
-		return nil, fail("a zip archive without a file")
+		return nil, fail("an empty zip archive")
 	case len(found) != 1:
-		return nil, fail("a zip archive of %d files (%s); unpack it and name the history", len(files), first(names))
+		return nil, fail("a zip archive of %d files (%s); unpack it and pass the history file", len(files), first(names))
 	case found[0].Flags&1 != 0:
-		return nil, fail("a zip archive with a password; unpack it and name the history")
+		return nil, fail("a password-protected zip archive; unpack it and pass the history file")
 	}
 	return found[0], nil
 }
 
 // binaryWay is how to get a history out of Jepsen's binary files.
-const binaryWay = "; convert it with `lein run serve` or jepsen.store/load, or give the history.edn that stands beside it"
+const binaryWay = "; convert it with `lein run serve` or jepsen.store/load, or pass the history.edn next to it"
 
 // exportWay is how to get one out of a file of columns.
-const exportWay = "; export its rows as CSV or JSON Lines and give that"
+const exportWay = "; export its rows as CSV or JSON Lines first"
 
 // binaries are files that people have and no reader here takes, by the text at
 // an offset.
@@ -130,13 +130,13 @@ var binaries = []struct {
 	magic, is string
 }{
 	{0, "JEPSEN", "a binary Jepsen test file (test.jepsen)" + binaryWay},
-	{0, "(\xb5/\xfd", "a binary file, packed with zstd; unpack it (zstd -d) and give the file itself"},
-	{0, "\xfd7zXZ\x00", "a binary file, packed with xz; unpack it (xz -d) and give the file itself"},
-	{0, "\x04\x22\x4d\x18", "a binary file, packed with lz4; unpack it (lz4 -d) and give the file itself"},
-	{0, "7z\xbc\xaf", "a binary file: a 7z archive; unpack it and name the history"},
-	{0, "Rar!", "a binary file: a rar archive; unpack it and name the history"},
-	{257, "ustar", "a binary file: a tar archive; unpack it (tar -xf) and name the history, or the folder that holds it"},
-	{0, "\xd0\xcf\x11\xe0", "a binary file: an old office document, such as an Excel workbook; save the sheet as CSV (UTF-8) and give that"},
+	{0, "(\xb5/\xfd", "a binary file, compressed with zstd; unpack it (zstd -d) and pass the unpacked file"},
+	{0, "\xfd7zXZ\x00", "a binary file, compressed with xz; unpack it (xz -d) and pass the unpacked file"},
+	{0, "\x04\x22\x4d\x18", "a binary file, compressed with lz4; unpack it (lz4 -d) and pass the unpacked file"},
+	{0, "7z\xbc\xaf", "a binary file: a 7z archive; unpack it and pass the history file"},
+	{0, "Rar!", "a binary file: a rar archive; unpack it and pass the history file"},
+	{257, "ustar", "a binary file: a tar archive; unpack it (tar -xf) and pass the history file or its folder"},
+	{0, "\xd0\xcf\x11\xe0", "a binary file: an old office document, such as an Excel workbook; save the sheet as CSV (UTF-8) first"},
 	{0, "SQLite format 3\x00", "a binary file: an SQLite database" + exportWay},
 	{8, "DUCK", "a binary file: a DuckDB database" + exportWay},
 	{0, "PAR1", "a binary file: a Parquet file" + exportWay},
@@ -154,7 +154,7 @@ func refuseBinary(file, data string) error {
 	}
 	head := data[:min(len(data), 512)]
 	if start := strings.ToLower(strings.TrimSpace(head)); strings.HasPrefix(start, "<!doctype html") || strings.HasPrefix(start, "<html") {
-		return fail("a web page and no history; download the file that it shows")
+		return fail("a web page, not a history; download the raw file")
 	}
 	if wide, _ := wideText(head); wide || isText(head) {
 		return nil

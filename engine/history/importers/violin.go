@@ -85,7 +85,7 @@ func (v *violin) ambiguous() error {
 	case s.bare == 0 || s.empty == 0 && (s.value > 0 || s.space > 0):
 		return nil
 	case s.empty > 0:
-		return v.src.errorOn(s.bare, "this removal returned nothing, and that of line %d says that there was nothing: write either \"return empty\" or what was removed", s.empty)
+		return v.src.errorOn(s.bare, "this removal returned nothing, but line %d reports an empty collection explicitly: write either \"return empty\" or what was removed", s.empty)
 	}
 	return v.src.errorOn(s.bare, "this removal returned nothing, and none in the file names a value: write \"return empty\" if there was nothing, or what was removed")
 }
@@ -117,7 +117,7 @@ func (v *violin) scan(text string, line int32, _ int) error {
 		object = strings.TrimSpace(object)
 		model := map[string]string{"atomic-queue": "queue", "atomic-stack": "stack"}[object]
 		if model == "" || v.model != "" && v.model != model {
-			return v.src.errorOn(line, "unknown or second object %q; atomic-queue and atomic-stack are known", object)
+			return v.src.errorOn(line, "unknown or duplicate object %q; expected atomic-queue or atomic-stack", object)
 		}
 		v.model = model
 		return nil
@@ -142,7 +142,7 @@ func (v *violin) line(text string, line int32, _ int) error {
 	id, rest, ok := strings.Cut(strings.TrimPrefix(text, "["), "]")
 	n, err := strconv.ParseInt(strings.TrimSpace(id), 10, 64)
 	if text == "crash" {
-		return v.src.errorOn(line, "a crash of the object: what it forgets then is no question of linearizability")
+		return v.src.errorOn(line, "crash events are not supported: linearizability does not define what survives a crash")
 	}
 	if text[0] != '[' || !ok || err != nil {
 		return v.src.errorOn(line, "expected [number] call or [number] return")

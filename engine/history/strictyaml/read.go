@@ -51,9 +51,9 @@ func didYouMean(name string, known []string) string {
 func (f *File) Word(n *Node, what string) (string, error) {
 	switch {
 	case n.Form != Scalar:
-		return "", f.At(n, "%s must be a text, and this is %s", what, n.Form)
+		return "", f.At(n, "%s must be a string, got %s", what, n.Form)
 	case n.Tag != "!!str":
-		return "", f.At(n, "%s must be a text; YAML reads this as %s, so put it in quotes if it is meant", what, TagName(n.Tag))
+		return "", f.At(n, "%s must be a string; YAML reads this as %s, so quote it", what, TagName(n.Tag))
 	case n.Text == "":
 		return "", f.At(n, "%s is empty", what)
 	}

@@ -28,7 +28,7 @@ const (
 	Table
 )
 
-func (f Form) String() string { return [...]string{"a single value", "a list", "a table of keys"}[f] }
+func (f Form) String() string { return [...]string{"a single value", "a list", "a mapping"}[f] }
 
 // Quoting says how a scalar was written.
 type Quoting uint8
@@ -73,7 +73,7 @@ func (f *File) Parse() (*Node, error) {
 	dec := yaml.NewDecoder(bytes.NewReader(f.Data))
 	err := dec.Decode(&doc)
 	if errors.Is(err, io.EOF) || err == nil && (len(doc.Content) == 0 || doc.Content[0].Kind == yaml.ScalarNode && doc.Content[0].ShortTag() == "!!null") {
-		return nil, f.errorf(1, 0, "the file is empty; %s has at least %s", f.What, f.Has)
+		return nil, f.errorf(1, 0, "the file is empty; %s needs at least %s", f.What, f.Has)
 	}
 	if err != nil {
 		return nil, f.syntax(err)
@@ -93,7 +93,7 @@ func one(what string) string {
 }
 
 // QuoteHint says what a leading character does to an unquoted text.
-const QuoteHint = `; if this is a rule, put the whole of it in quotes: a text that begins with ! * & [ { > | % @ " ' or a backtick means something else to YAML`
+const QuoteHint = `; if this is a rule, put it in quotes: a string that begins with ! * & [ { > | % @ " ' or a backtick means something else to YAML`
 
 // convert refuses everything in n that a reader could take for something else.
 func (f *File) convert(n *yaml.Node) (*Node, error) {
@@ -102,11 +102,11 @@ func (f *File) convert(n *yaml.Node) (*Node, error) {
 	}
 	switch {
 	case n.Kind == yaml.AliasNode:
-		return fail("*%s is an alias, and aliases are refused%s", n.Value, QuoteHint)
+		return fail("*%s is an alias, and aliases are not supported%s", n.Value, QuoteHint)
 	case n.Anchor != "":
-		return fail("&%s is an anchor, and anchors are refused%s", n.Anchor, QuoteHint)
+		return fail("&%s is an anchor, and anchors are not supported%s", n.Anchor, QuoteHint)
 	case n.Style&yaml.TaggedStyle != 0:
-		return fail("%s is read as a YAML tag, and tags are refused%s", n.Tag, QuoteHint)
+		return fail("%s is read as a YAML tag, and tags are not supported%s", n.Tag, QuoteHint)
 	}
 	out := &Node{Text: n.Value, Tag: n.ShortTag(), Line: n.Line, Col: n.Column, Comment: n.LineComment != ""}
 	switch n.Kind {
@@ -134,7 +134,7 @@ func (f *File) convert(n *yaml.Node) (*Node, error) {
 		out.Form = Table
 		return out, f.convertTable(n, out)
 	}
-	return fail("this has no place in %s", f.What)
+	return fail("not allowed in %s", f.What)
 }
 
 func (f *File) convertTable(n *yaml.Node, out *Node) error {
@@ -146,13 +146,13 @@ func (f *File) convertTable(n *yaml.Node, out *Node) error {
 		}
 		switch {
 		case key.Tag == "!!merge":
-			return f.errorf(key.Line, key.Col, "merge keys (<<) are refused")
+			return f.errorf(key.Line, key.Col, "merge keys (<<) are not supported")
 		case key.Form != Scalar:
-			return f.errorf(key.Line, key.Col, "a key must be a name, and this is %s%s", key.Form, QuoteHint)
+			return f.errorf(key.Line, key.Col, "a key must be a name, got %s%s", key.Form, QuoteHint)
 		case key.Tag != "!!str":
 			return f.errorf(key.Line, key.Col, "a key must be a name; YAML reads %s as %s", key.Text, TagName(key.Tag))
 		case seen[key.Text] > 0:
-			return f.errorf(key.Line, key.Col, "the key %s stands twice; it was given on line %d", key.Text, seen[key.Text])
+			return f.errorf(key.Line, key.Col, "duplicate key %s; first defined on line %d", key.Text, seen[key.Text])
 		}
 		seen[key.Text] = key.Line
 		value, err := f.convert(n.Content[i+1])
@@ -206,12 +206,12 @@ func (f *File) syntax(err error) error {
 	switch {
 	case strings.Contains(msg, "mapping values are not allowed"):
 		if l, col := f.find(nestedRule, line); l > 0 {
-			return f.errorf(l, col, `": " in an unquoted text starts a value, so a rule like this is no valid YAML; put it in quotes: when: "all s in xs: ..."`)
+			return f.errorf(l, col, `": " in an unquoted string starts a value, so this rule is not valid YAML; put it in quotes: when: "all s in xs: ..."`)
 		}
 		if l, _ := f.find(secondPair, line); l > 0 {
 			line = l
 		}
-		return f.errorf(line, 0, `": " in an unquoted text starts a value; put the text in quotes`)
+		return f.errorf(line, 0, `": " in an unquoted string starts a value; put it in quotes`)
 	case strings.Contains(msg, "unknown anchor"):
 		if l, _ := f.find(aliasMark, 0); l > 0 {
 			line = l
