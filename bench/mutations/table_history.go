@@ -34,8 +34,8 @@ var historyRules = []mutation{
 	validation("A clock error of a node is not negative.", `ns < 0 || ns > MaxTime {`, `ns > MaxTime {`),
 	validation("Every node has a clock error where one has.", `if _, known := e.ByNode[node]; known {`, `if _, known := e.ByNode[node]; known || true {`),
 	validation("An id stands for one operation.", `		if known {
-			return c.Errorf(i, "the id`, `		if known && false {
-			return c.Errorf(i, "the id`),
+			return c.Errorf(i, "duplicate id`, `		if known && false {
+			return c.Errorf(i, "duplicate id`),
 	validation("An operation does not return before it is invoked.", `case ret >= call:`, `case ret >= call || ret >= 0:`),
 	validation("Only an unanswered operation has no completion.", `case c.Order == ByLine && ret < 0:`, `case false:`),
 	validation("A process has one operation in flight.", `case ret > call:`, `case false:`),

@@ -36,7 +36,7 @@ var importRules = []mutation{
 	reading("TestTwoFormatsThatFitAreAQuestion", "A key-value log has no other fields.", detectGo, `		default:
 			strict = false`, `		default:`),
 	reading("TestUnpackingHasACeiling", "What a gzip file unpacks to has a ceiling.", "engine/history/importers/unpack.go", `case size > most:`, `case false:`),
-	reading("TestTables", "Events with a time are ordered by it.", "engine/history/importers/tableevent.go", `	if r.byTime() {
+	reading("TestTables", "Events with a time are ordered by it.", "engine/history/importers/tableevent.go", `	if r.byTime() && (r.clockError == 0 || !r.rowsInTurn()) {
 		order`, `	if false {
 		order`),
 	reading("TestTablesAreRefusedWithThePlaceAndTheMapping", "Times that were rounded away are refused.", "engine/history/importers/table.go", `case answered < 2 || still < answered:`, `case true:`),

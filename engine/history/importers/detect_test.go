@@ -200,8 +200,8 @@ func TestTwoFormatsThatFitAreAQuestion(t *testing.T) {
 		},
 		"an etcd log with a mistake": {
 			lines("INFO  jepsen.util - 0\t:invoke\t:write\t1", "INFO  jepsen.util - 0\t:ok\t:write\tnil"),
-			"-:1: may have more than one format: etcd-log (the grammar of 1 of 2 operations; the first that is not: -:2: process 0: not in the grammar of the etcd logs: :ok :write nil), " +
-				"jepsen-log (columns process, type, f, value after a logger prefix); name the right one with --format",
+			"-:1: ambiguous format: etcd-log (the grammar of 1 of 2 operations; the first that is not: -:2: process 0: not in the grammar of the etcd logs: :ok :write nil), " +
+				"jepsen-log (columns process, type, f, value after a logger prefix); choose one with --format",
 		},
 		"an event of two tools": {
 			lines(`{"type":"invoke","f":"read","process":0,"action":"invoke","proc":0}`),

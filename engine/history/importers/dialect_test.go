@@ -140,7 +140,7 @@ var dialects = []dialect{
 	{"table", "process=p,f=f,key=k,in=v,out=v,invoke=a,took=d,unit.took=ms,outcome=s,info=error,op.W=put,op.R=get", "p\tf\tk\tv\ta\td\ts\n",
 		"$P\t<W¦R>\tk$K\t$V\t$C\t$D\t«OK¦error»", "", wantKV, unixNanos, true},
 	{"table", "process=p,f=f,key=x.db.key,in=x.v,out=x.r,invoke=a,return=b", "[", `{"b":"«$R¦»","a":"$C","p":$P,"f":"<put¦get>","x":{"db.key":"k$K","<v¦r>":$V}}`, "", wantKV, unixNanos, true},
-	{"table", "process=p,type=t,time=a,f=f,key=k,in=v,out=v", "p,t,a,f,k,v\n", "$P,:invoke,$C,:<put¦get>,k$K,<$V¦>", "$P,:«ok¦info»,$R,,,$V", wantKV, dated(time.RFC3339Nano), true},
+	{"table", "process=p,type=t,time=a,f=f,key=k,in=v,out=v", "p,t,a,f,k,v\n", "$P,:invoke,$C,:<put¦get>,k$K,<$V¦>", "$P,:«ok¦info»,$R,,,<¦$V>", wantKV, dated(time.RFC3339Nano), true},
 	{"table", "process=p,type=t,f=f,key=k,in=v,out=r,outcome=s", "", `{"p":$P,"t":"call","f":"<put¦get>","k":"k$K","v":<$V¦"">}`, `{"p":$P,"t":"end","s":"«ok¦timeout»","r":<""¦$V>}`, wantKV, nil, false},
 
 	{"table", "", "[", `{"ClientId":$P,"Input":{"Op":"<Put¦Get>","Key":"k$K","Value":"<v$V¦>"},"Output":«{"Value":"<¦v$V>","Err":""}¦null»,` + goTimes, "", wantStrings, unixNanos, true},

@@ -202,7 +202,7 @@ func (r *tableReader) pairEvents() error {
 	return r.checkStill(answered, still)
 }
 
-// settleOutput drops an output that is only a blank or an echo of the input. That
+// settleOutput interprets an output that is blank, or a cas that echoes its input. That
 // takes the call, as a completion need not name its operation.
 func (r *tableReader) settleOutput(call, done *event) {
 	out := done.own.out
@@ -210,7 +210,7 @@ func (r *tableReader) settleOutput(call, done *event) {
 	switch {
 	case echo && (history.IsCas(call.f) || call.f == "transfer"):
 		done.exact().out = history.True
-	case storing(call.f) && out == history.String(""), echo && (storing(call.f) || setters[call.f]):
+	case storing(call.f) && out == history.String(""):
 		own := done.exact()
 		own.out, own.noOut = history.Absent, true
 	}
