@@ -49,7 +49,19 @@ func (p *port) listen() (net.Listener, error) {
 	if err != nil {
 		return nil, err
 	}
-	return ln, p.share(0)
+	return listener{ln.(*net.TCPListener)}, p.share(0)
+}
+
+// listener stops listening as soon as it is closed. A plain close is not enough:
+// between fork and exec a child holds a copy of the socket, which would go on
+// accepting dials and make the next listen fail.
+type listener struct{ *net.TCPListener }
+
+func (l listener) Close() error {
+	if raw, err := l.SyscallConn(); err == nil {
+		_ = raw.Control(func(fd uintptr) { _ = syscall.Shutdown(int(fd), syscall.SHUT_RD) })
+	}
+	return l.TCPListener.Close()
 }
 
 func (p *port) share(yes int) error {

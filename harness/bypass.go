@@ -1,176 +1,137 @@
 package harness
 
 import (
-	"bufio"
-	"bytes"
-	"encoding/hex"
+	"cmp"
+	"context"
+	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
+	"net/netip"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
+
+	"pinyon/faultnet"
 )
 
-// bypassEvery is how often the table of connections is read during a run.
+// bypassEvery is how often the connection table is read during a run.
 const bypassEvery = 300 * time.Millisecond
 
-// bypassSightings is in how many readings in a row a connection must stand: a
-// proxy that was held up may not have listed a young one as its own yet.
+// bypassSightings is the number of consecutive readings in which a connection
+// that belongs to no node must appear: it may be a proxy's that has just opened
+// or closed. A connection between two nodes counts the first time.
 const bypassSightings = 4
 
-// watchBypass reads the table of connections until the returned function is
-// called, which says whether any connection to a node did not come from a
-// proxy. Every run is watched: a store that finds its peers some other way would
-// make each fault a fiction.
-func watchBypass(c *cluster) (end func() error) {
-	stop, found := make(chan struct{}), make(chan error, 1)
+// bypass is a connection to a node that no proxy is known to hold.
+type bypass struct {
+	connection
+	from, to string // nodes; from is "" for any other process
+}
+
+func (b bypass) String() string {
+	return fmt.Sprintf("from %s (%s) to %s (%s)", cmp.Or(b.from, "a client"), b.local, b.to, b.remote)
+}
+
+// guardLinks watches for a bypass until end is called. A bypass would make link
+// faults ineffective, so it stops a run that has any; in other runs it is a notice.
+func guardLinks(c *cluster, plan *faultnet.Schedule, stop context.CancelCauseFunc) (end func(*Summary) error) {
+	fatal := slices.ContainsFunc(plan.Steps, func(s faultnet.Step) bool { return len(s.Links) > 0 })
+	ctx, cancel := context.WithCancel(context.Background())
+	found := make(chan error, 1)
 	go func() {
-		seen := map[string]int{} // readings in a row
-		ending := false
-		for {
-			err := sight(c, seen)
-			if err != nil || ending && len(seen) == 0 {
-				found <- err
-				return
-			}
-			if ending { // whoever is under suspicion is looked at again, no sooner than before
-				time.Sleep(bypassEvery)
-				continue
-			}
-			select {
-			case <-stop:
-				ending = true
-			case <-time.After(bypassEvery):
-			}
+		err := watchBypass(ctx, c.bypasses)
+		if err != nil && fatal {
+			stop(err)
 		}
+		found <- err
 	}()
-	return func() error {
-		close(stop)
-		return <-found
+	return func(sum *Summary) error {
+		cancel()
+		err := <-found
+		switch {
+		case !errors.Is(err, ErrBypass):
+			return err
+		case fatal:
+			return fmt.Errorf("%w; link faults cannot affect it, so nodes and clients must dial only the addresses they are given", err)
+		}
+		sum.Notices = append(sum.Notices, err.Error()+"; the verdict stands because this run has no link faults")
+		return nil
 	}
 }
 
-// sight reads the table once and counts on.
-func sight(c *cluster, seen map[string]int) error {
-	now, err := strangers(c)
-	if err != nil {
-		return err
-	}
-	for s := range seen {
-		if !slices.Contains(now, s) {
-			delete(seen, s)
+// watchBypass calls scan until it confirms a bypass, which it returns as an
+// ErrBypass, or until ctx ends. It then follows up only on the connections already
+// under suspicion, so it returns within bypassSightings readings.
+func watchBypass(ctx context.Context, scan func() ([]bypass, error)) error {
+	var seen map[bypass]int
+	for final := false; ; {
+		ended := ctx.Err() != nil
+		list, err := scan()
+		if err != nil {
+			return err
+		}
+		next := map[bypass]int{}
+		for _, b := range list {
+			if b.from != "" || seen[b]+1 >= bypassSightings {
+				return fmt.Errorf("%w: %s", ErrBypass, b)
+			}
+			if !final || seen[b] > 0 {
+				next[b] = seen[b] + 1
+			}
+		}
+		switch seen, final = next, ended; {
+		case len(seen) > 0:
+			time.Sleep(bypassEvery)
+		case final:
+			return nil
+		default:
+			sleep(ctx, bypassEvery)
 		}
 	}
-	for _, s := range now {
-		if seen[s]++; seen[s] >= bypassSightings {
-			return fmt.Errorf("%w: %s", ErrBypass, s)
-		}
-	}
-	return nil
 }
 
-// strangers are the established connections that no proxy holds, to the address
-// of a node or between two processes of the store, as "ADDRESS of NODE to NODE".
-func strangers(c *cluster) ([]string, error) {
-	table, err := connections("/proc/net/tcp")
+// bypasses lists the connections that reach a node's port without a proxy, or
+// that join two nodes on any port. A node may connect to itself.
+func (c *cluster) bypasses() (list []bypass, err error) {
+	members, owners := c.members(), map[string]string{}
+	findOwners := func() {
+		for pid, id := range members {
+			for _, inode := range socketsOf(pid) {
+				owners[inode] = id
+			}
+		}
+	}
+	findOwners()
+	table, err := connections("/proc/net")
 	if err != nil {
 		return nil, err
 	}
-	listens := map[string]string{}
-	for _, id := range c.topo.Nodes {
-		listens[c.nodes[id].spec.Listen] = id
+	findOwners() // before and after, to catch more short connections
+	listens, ports := map[netip.AddrPort]string{}, map[string]uint16{}
+	for id, n := range c.nodes {
+		address := netip.MustParseAddrPort(n.spec.Listen)
+		listens[address], ports[id] = id, address.Port()
 	}
 	proxies := c.network.Outgoing()
-	owners := c.sockets()
-	ends := map[string]string{} // the node at an end of a connection
-	for _, e := range table {
-		if id, ok := owners[e.inode]; ok {
-			ends[e.local] = id
-		}
-	}
-	var list []string
-	for _, e := range table {
-		id, ok := listens[e.remote]
+	for e, inode := range table {
+		from := owners[inode]
+		to := cmp.Or(listens[e.remote], owners[table[connection{e.remote, e.local}]])
 		switch {
-		case ok && !slices.Contains(proxies, e.local):
-			from := "no node"
-			if owner := ends[e.local]; owner != "" {
-				from = owner
-			}
-			list = append(list, fmt.Sprintf("%s of %s to %s", e.local, from, id))
-		case !ok && listens[e.local] == "" && ends[e.local] != "" && ends[e.remote] != "" && ends[e.local] != ends[e.remote]:
-			list = append(list, e.local+" of "+ends[e.local]+" to "+ends[e.remote]) // at a port of its own
+		case to == "" || from == to:
+		case from != "" && e.local.Port() != ports[from], // not the accepting end
+			from == "" && e.remote.Port() == ports[to] && !slices.Contains(proxies, e.local.String()):
+			list = append(list, bypass{e, from, to})
 		}
 	}
+	slices.SortFunc(list, func(a, b bypass) int { return cmp.Compare(a.String(), b.String()) })
 	return list, nil
 }
 
-// sockets are the sockets of the nodes' processes, by number: of all that are
-// in a node's group.
-func (c *cluster) sockets() map[string]string {
-	nodes := map[string]string{}
-	for id, pid := range c.pids() {
-		nodes[strconv.Itoa(pid)] = id
-	}
-	owners := map[string]string{}
-	stats, _ := filepath.Glob("/proc/[0-9]*/stat")
-	for _, path := range stats {
-		text, _ := os.ReadFile(path) // of one that has ended meanwhile: nothing
-		fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:]))
-		if len(fields) < 3 || nodes[fields[2]] == "" { // state, parent, group
-			continue
-		}
-		files, _ := filepath.Glob(filepath.Join(filepath.Dir(path), "fd", "*"))
-		for _, f := range files {
-			link, _ := os.Readlink(f)
-			if inode, ok := strings.CutPrefix(link, "socket:["); ok {
-				owners[strings.TrimSuffix(inode, "]")] = nodes[fields[2]]
-			}
+// members maps every process of the store to its node.
+func (c *cluster) members() map[int]string {
+	tree, members := readProcessTree(), map[int]string{}
+	for _, id := range c.topo.Nodes {
+		for _, pid := range c.process(id).members(tree) {
+			members[pid] = id
 		}
 	}
-	return owners
-}
-
-// connection is an established one, seen from one of its ends.
-type connection struct{ local, remote, inode string }
-
-// connections reads a table of connections as the kernel prints it (man 5
-// proc): addresses in hexadecimal, the bytes of the IPv4 address in host order.
-// Where connections come and go while it is read, it prints some rows many times;
-// each is returned once.
-func connections(path string) ([]connection, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, fmt.Errorf("the table of connections: %w", err)
-	}
-	defer f.Close()
-	var list []connection
-	met := map[connection]bool{}
-	lines := bufio.NewScanner(f)
-	for lines.Scan() {
-		fields := strings.Fields(lines.Text())
-		if len(fields) < 10 || fields[3] != "01" { // 01: established
-			continue
-		}
-		local, okLocal := tableAddress(fields[1])
-		remote, okRemote := tableAddress(fields[2])
-		if c := (connection{local, remote, fields[9]}); okLocal && okRemote && !met[c] {
-			met[c] = true
-			list = append(list, c)
-		}
-	}
-	return list, lines.Err()
-}
-
-// tableAddress reads 0100007F:1F90 as 127.0.0.1:8080.
-func tableAddress(text string) (string, bool) {
-	host, port, ok := strings.Cut(text, ":")
-	b, err := hex.DecodeString(host)
-	n, bad := strconv.ParseUint(port, 16, 16)
-	if !ok || err != nil || bad != nil || len(b) != 4 {
-		return "", false
-	}
-	return fmt.Sprintf("%d.%d.%d.%d:%d", b[3], b[2], b[1], b[0], n), true
+	return members
 }

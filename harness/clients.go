@@ -24,6 +24,9 @@ type load struct {
 	processes atomic.Int64 // the last process
 	left      atomic.Int64 // operations that may still begin; below 0: none
 	counts    [3]atomic.Int64
+
+	unsent    atomic.Int64 // operations not recorded because Connect failed
+	whyUnsent atomic.Value // the last such error, a string
 }
 
 // run lets every client work until ctx ends, the duration is over, or all
@@ -48,7 +51,7 @@ func (l *load) more(ctx context.Context, until time.Time) bool {
 // client is one client: a process after the other, each of which ends with the
 // first operation whose outcome it does not learn.
 func (l *load) client(ctx context.Context, c faultnet.Client, gen *generator, until time.Time) {
-	s := &session{load: l, name: c.Name, link: faultnet.Link{From: c.Name, To: c.Node}}
+	s := &session{load: l, name: c.Name, owner: history.String(c.Name), link: faultnet.Link{From: c.Name, To: c.Node}}
 	defer s.close()
 	pace := newPacer(l.config.Rate, len(l.cluster.topo.Clients), l.config.Think)
 	for l.more(ctx, until) {
@@ -69,6 +72,7 @@ func (l *load) client(ctx context.Context, c faultnet.Client, gen *generator, un
 type session struct {
 	*load
 	name    string
+	owner   history.Value // the client, across its processes; Absent for final reads
 	link    faultnet.Link
 	process int
 	client  Client
@@ -89,6 +93,8 @@ func (s *session) do(op Operation) Result {
 		client, err := s.cluster.target.Connect(ctx, fmt.Sprintf("%s.%d", s.name, s.process), s.cluster.network.Addr(s.link))
 		cancel()
 		if err != nil { // the operation was never sent
+			s.unsent.Add(1)
+			s.whyUnsent.Store(err.Error())
 			return Result{Outcome: history.Fail, Error: err.Error()}
 		}
 		s.client = client
@@ -96,7 +102,7 @@ func (s *session) do(op Operation) Result {
 	id := s.ids.Add(1) - 1
 	ctx, cancel := context.WithTimeout(context.Background(), s.config.Timeout)
 	defer cancel()
-	s.recorder.Call(history.Called{ID: id, Process: s.process, F: op.F, Key: op.Key, In: op.In, Node: s.link.To, Time: s.clock.now()})
+	s.recorder.Call(history.Called{ID: id, Process: s.process, Client: s.owner, F: op.F, Key: op.Key, In: op.In, Node: s.link.To, Time: s.clock.now()})
 	r := s.client.Do(ctx, op)
 	s.recorder.End(history.Ended{ID: id, Time: s.clock.now(), Outcome: r.Outcome, Out: r.Out, Error: r.Error, Hints: r.Hints})
 	s.counts[r.Outcome].Add(1)

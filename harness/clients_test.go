@@ -263,3 +263,21 @@ func TestTopologyServesEveryNode(t *testing.T) {
 		}
 	}
 }
+
+// A client that times out continues as a new process but remains one lock owner.
+func TestClientOutlivesItsProcesses(t *testing.T) {
+	target := &fakeTarget{connect: func(string, string) (Client, error) {
+		return &scripted{func(Operation) Result { return Result{Outcome: history.Info} }, make(chan struct{})}, nil
+	}}
+	l, out := newLoad(t, target, &Config{Ops: 7})
+	l.run(t.Context())
+	h := parsed(t, out.Bytes())
+	if len(h.Clients) != 7 {
+		t.Fatalf("clients by process: %v, want 7", h.Clients)
+	}
+	for _, op := range h.Records().Ops {
+		if got, want := h.Clients[op.Process], history.String("c"+op.Node[1:]); got != want {
+			t.Errorf("process %d belongs to %v, want %v", op.Process, got, want)
+		}
+	}
+}

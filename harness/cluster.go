@@ -18,13 +18,15 @@ import (
 // links that no fault touches.
 const admin = "admin"
 
+// startWithin is how long a store may take to start.
+const startWithin = 20 * time.Second
+
 // cluster is the running store: a process for each node and a proxy for each
 // link.
 type cluster struct {
 	target  Target
 	network *faultnet.Network
 	topo    faultnet.Topology
-	spawner *spawner
 	dir     string
 	held    []io.Closer // the ports of the nodes
 
@@ -45,7 +47,7 @@ type node struct {
 // newCluster opens every proxy, so that addresses are known before anything
 // starts.
 func newCluster(target Target, topo faultnet.Topology, dir string, seed uint64) (*cluster, error) {
-	c := &cluster{target: target, network: faultnet.New(seed), topo: topo, spawner: newSpawner(), dir: dir, nodes: map[string]*node{},
+	c := &cluster{target: target, network: faultnet.New(seed), topo: topo, dir: dir, nodes: map[string]*node{},
 		probed: map[faultnet.Link]time.Time{}}
 	links := append(topo.Peers(), topo.ClientLinks()...)
 	for _, n := range topo.Nodes {
@@ -162,7 +164,7 @@ func (c *cluster) launch(id string) error {
 		return fmt.Errorf("node %s: %w", id, err)
 	}
 	fmt.Fprintf(n.log, "-- %s starts\n", id)
-	fresh, err := c.spawner.start(command, n.log)
+	fresh, err := startProcess(command, n.log, n.log)
 	if err != nil {
 		return fmt.Errorf("node %s: %w", id, err) // it keeps the process that has ended
 	}
@@ -254,9 +256,9 @@ func (c *cluster) restart(ctx context.Context, id string) error {
 
 func (c *cluster) pause(id string) error {
 	c.mutex.Lock()
-	defer c.mutex.Unlock()
 	c.nodes[id].paused = true
-	return c.nodes[id].process.pause()
+	c.mutex.Unlock()
+	return c.process(id).pause() // unlocked, so that several nodes stop at once
 }
 
 func (c *cluster) resume(id string) error {
@@ -325,6 +327,5 @@ func (c *cluster) close() (err error) {
 	for _, h := range c.held {
 		err = errors.Join(err, h.Close())
 	}
-	c.spawner.close()
 	return err
 }

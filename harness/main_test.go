@@ -6,7 +6,6 @@ import (
 	"flag"
 	"fmt"
 	"io"
-	"net"
 	"os"
 	"os/signal"
 	"path/filepath"
@@ -22,6 +21,9 @@ import (
 	"pinyon/kvstores"
 )
 
+// helpers are further programs that the test binary can be, by first argument.
+var helpers = map[string]func(args []string) error{}
+
 // TestMain lets the test binary be a node of a store, as pinyon store is, and
 // a program that adapts one.
 func TestMain(m *testing.M) {
@@ -32,6 +34,8 @@ func TestMain(m *testing.M) {
 		exit(runProgram(os.Args[2]))
 	case len(os.Args) > 2 && os.Args[1] == "echo":
 		exit(runEcho(os.Args[2]))
+	case len(os.Args) > 2 && helpers[os.Args[1]] != nil:
+		exit(helpers[os.Args[1]](os.Args[2:]))
 	case len(os.Args) > 3 && os.Args[1] == "panics":
 		exit(runPanicking(os.Args[2], os.Args[3]))
 	}
@@ -46,9 +50,7 @@ func exit(err error) {
 	os.Exit(0)
 }
 
-// runNode is pinyon store NAME. With PINYON_DIRECT in its environment it also
-// holds a connection to that address; with PINYON_SIDE it listens there too; with PINYON_STUBBORN it ends with a kill
-// only.
+// runNode is pinyon store NAME. With PINYON_STUBBORN set, only SIGKILL ends it.
 func runNode(name string, args []string) error {
 	s, err := kvstores.Lookup(name)
 	if err != nil {
@@ -69,30 +71,6 @@ func runNode(name string, args []string) error {
 	f.Func("option", "", pairs(options))
 	if err := f.Parse(args); err != nil {
 		return err
-	}
-	if direct := os.Getenv("PINYON_DIRECT"); direct != "" {
-		go func() {
-			for {
-				if c, err := net.Dial("tcp", direct); err == nil {
-					defer c.Close()
-					_, _ = io.Copy(io.Discard, c)
-				}
-				time.Sleep(10 * time.Millisecond)
-			}
-		}()
-	}
-	if side := os.Getenv("PINYON_SIDE"); side != "" {
-		l, err := net.Listen("tcp", side)
-		if err != nil {
-			return err
-		}
-		go func() {
-			for {
-				if c, err := l.Accept(); err == nil {
-					defer c.Close()
-				}
-			}
-		}()
 	}
 	nodes := []string{*id}
 	for p := range peers {

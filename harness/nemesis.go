@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -86,14 +87,15 @@ func (n *nemesis) step(ctx context.Context, e *Evidence) {
 		return
 	}
 	defer n.turn(step.Nodes)()
+	probes := n.before(ctx, step, places)
 	if ctx.Err() != nil {
 		e.Error = tooLate
 		return
 	}
-	e.Probes = n.before(ctx, step, places)
-	from := n.clock.now()
-	e.From = from
+	e.Probes, e.From = probes, n.clock.now()
 	err = n.apply(ctx, &step)
+	var missed nodeErrors
+	errors.As(err, &missed)
 	e.Applied = err == nil
 	if err == nil {
 		n.say("%s %s for %s", step.Kind, describe(step), step.For)
@@ -106,13 +108,35 @@ func (n *nemesis) step(ctx context.Context, e *Evidence) {
 	defer cancel()
 	err = errors.Join(err, n.undo(undo, &step))
 	e.To = n.clock.now()
-	n.note(history.Note{Name: string(step.Kind), From: from, To: e.To, Detail: history.String(e.Hits)})
+	n.annotate(e, missed)
 	n.after(undo, step, places, e.Probes)
 	if err != nil {
 		e.Error = err.Error()
 		n.say("%s %s: %v", step.Kind, describe(step), err)
 	}
 	e.judge()
+}
+
+// annotate notes a finished fault in the history. Nodes that it missed are left
+// out, and a killed node that did not restart gets a note without an end.
+func (n *nemesis) annotate(e *Evidence, missed nodeErrors) {
+	note := func(hit faultnet.Step, to int64) {
+		if len(hit.Links)+len(hit.Nodes) > 0 {
+			n.note(history.Note{Name: string(e.Kind), From: e.From, To: to, Detail: history.String(describe(hit))})
+		}
+	}
+	healed, down := faultnet.Step{Links: e.Step.Links}, faultnet.Step{}
+	for _, id := range e.Step.Nodes {
+		switch {
+		case missed[id] != nil:
+		case e.Kind == faultnet.Kill && !n.cluster.process(id).alive():
+			down.Nodes = append(down.Nodes, id)
+		default:
+			healed.Nodes = append(healed.Nodes, id)
+		}
+	}
+	note(healed, e.To)
+	note(down, history.Never)
 }
 
 // place is a link or a node that a fault hits; of a node, the admin's link.
@@ -257,7 +281,7 @@ func (n *nemesis) apply(ctx context.Context, s *faultnet.Step) error {
 }
 
 // together does something to all nodes at once, and returns when all of it is
-// done, with the errors in the order of the nodes: a store whose nodes die one
+// done, with any errors as nodeErrors: a store whose nodes die one
 // after the other has time to save what the last of them knows.
 func together(nodes []string, do func(id string) error) error {
 	errs := make([]error, len(nodes))
@@ -266,7 +290,27 @@ func together(nodes []string, do func(id string) error) error {
 		wg.Go(func() { errs[i] = do(id) })
 	}
 	wg.Wait()
-	return errors.Join(errs...)
+	failed := nodeErrors{}
+	for i, err := range errs {
+		if err != nil {
+			failed[nodes[i]] = err
+		}
+	}
+	if len(failed) == 0 {
+		return nil
+	}
+	return failed
+}
+
+// nodeErrors holds the error of each node on which an action failed.
+type nodeErrors map[string]error
+
+func (e nodeErrors) Error() string {
+	var lines []string
+	for _, id := range slices.Sorted(keysOf(e)) {
+		lines = append(lines, e[id].Error())
+	}
+	return strings.Join(lines, "\n")
 }
 
 // undo takes it back: at every link and node, whatever fails.

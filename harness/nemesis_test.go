@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"pinyon/engine/history"
 	"pinyon/faultnet"
 )
 
@@ -249,6 +250,35 @@ func TestStepsEndWithTheRun(t *testing.T) {
 	}
 	if there, _ := e.network.Rules(cut.Links[0]); there.Kind != faultnet.Pass {
 		t.Errorf("the link is not healed: %v", there)
+	}
+	want := history.Note{Name: "drop", From: list[0].From, To: list[0].To, Detail: history.String("n1>n2 n2>n1")}
+	if len(e.notes) != 1 || e.notes[0] != want || want.From <= 0 || want.To <= want.From || want.To > e.nemesis.clock.now() {
+		t.Errorf("notes %+v, want %+v, ending with the run", e.notes, want)
+	}
+}
+
+// A node that does not restart stays down in the notes, and is not noted as paused.
+func TestNotesNameWhatWasHit(t *testing.T) {
+	t.Parallel()
+	target := processEchoes(t)
+	e := newEchoes(t, target)
+	nodes := []string{"n1", "n2"}
+	must(t, e.nemesis.undo(t.Context(), &faultnet.Step{Kind: faultnet.Kill, Nodes: nodes}))
+	target.command = processEchoes(t, "n1").command
+	note := e.nemesis.note
+	e.nemesis.note = func(n history.Note) {
+		note(n)
+		e.network.Aim("n1", e.listens["n1"].Addr().String()) // spares the probes their wait for n1
+	}
+	kill := e.apply(t, faultnet.Step{Kind: faultnet.Kill, Nodes: nodes})
+	pause := e.apply(t, faultnet.Step{Kind: faultnet.Pause, Nodes: nodes})
+	want := []history.Note{
+		{Name: "kill", From: kill.From, To: kill.To, Detail: history.String("[n2]")},
+		{Name: "kill", From: kill.From, To: history.Never, Detail: history.String("[n1]")},
+		{Name: "pause", From: pause.From, To: pause.To, Detail: history.String("[n2]")},
+	}
+	if !slices.Equal(e.notes, want) {
+		t.Errorf("notes %+v, want %+v", e.notes, want)
 	}
 }
 

@@ -1,100 +1,128 @@
 package harness
 
 import (
-	"bytes"
+	"encoding/gob"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
-	"sync"
+	"strings"
 	"syscall"
 	"time"
 )
 
-// process is one node's process. It runs in a group of its own, which is ended
-// by its id; it holds one end of a pipe whose other end is this process', and
-// the kernel kills it when this process dies, stopped or not.
+// process is a node or an adapter, with everything it starts, under a supervisor.
 type process struct {
-	cmd   *exec.Cmd
-	stdin io.WriteCloser
-	ended chan struct{}
-	err   error
-	once  sync.Once
+	id, supervisor int
+	stdin          *os.File
+	lifeline       io.WriteCloser // closing it makes the supervisor kill everything
+	ended          chan struct{}  // the command has exited
+	err            error          // how it exited
+	gone           chan struct{}  // so have its descendants and the supervisor
 }
 
-// spawner starts processes on one thread that lives as long as the run: the
-// kernel sends a child's death signal when the thread that made it ends.
-type spawner struct{ work chan func() }
-
-func newSpawner() *spawner {
-	s := &spawner{make(chan func())}
-	go func() {
-		runtime.LockOSThread() // never unlocked: the thread ends with the goroutine
-		for f := range s.work {
-			f()
-		}
-	}()
-	return s
-}
-
-func (s *spawner) close() { close(s.work) }
-
-// start runs c; what it prints goes to log.
-func (s *spawner) start(c Command, log *os.File) (*process, error) { return s.piped(c, log, log) }
-
-// piped is start with a file for each stream.
-func (s *spawner) piped(c Command, out, log *os.File) (*process, error) {
-	p := &process{ended: make(chan struct{})}
-	p.cmd = exec.Command(c.Path, c.Args...)
-	p.cmd.Env = append(os.Environ(), c.Env...)
-	p.cmd.Stdout, p.cmd.Stderr = out, log
-	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
-	in, err := p.cmd.StdinPipe()
+// startProcess runs c with the given standard output and standard error.
+func startProcess(c Command, out, log *os.File) (*process, error) {
+	p := &process{ended: make(chan struct{}), gone: make(chan struct{})}
+	pipe, err := p.startSupervisor(out, log)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("cannot start a supervisor for %s: %w", c.Path, err)
 	}
-	p.stdin = in
-	started := make(chan error)
-	s.work <- func() { started <- p.cmd.Start() }
-	if err := <-started; err != nil {
-		return nil, fmt.Errorf("%s does not start: %w", c.Path, err)
+	var started event
+	events := gob.NewDecoder(pipe)
+	_ = pipe.SetReadDeadline(time.Now().Add(startWithin))
+	if err := errors.Join(gob.NewEncoder(p.lifeline).Encode(c), events.Decode(&started)); err != nil {
+		started.Error = "no response from its supervisor: " + err.Error()
 	}
+	if started.Error != "" {
+		closeAll(pipe, p.stdin, p.lifeline)
+		return nil, fmt.Errorf("cannot start %s: %s", c.Path, started.Error)
+	}
+	_ = pipe.SetReadDeadline(time.Time{})
+	p.id = started.Pid
 	go func() {
-		p.err = p.cmd.Wait()
+		exited := event{Error: "its supervisor was killed"}
+		_ = events.Decode(&exited)
+		p.err = errors.New(exited.Error)
+		closeAll(pipe)
 		close(p.ended)
 	}()
 	return p, nil
 }
 
-func (p *process) pid() int { return p.cmd.Process.Pid }
+// startSupervisor returns the pipe on which the new supervisor sends its events.
+func (p *process) startSupervisor(out, log *os.File) (*os.File, error) {
+	events, theirEvents, errEvents := os.Pipe()
+	theirStdin, stdin, errStdin := os.Pipe()
+	defer closeAll(theirEvents, theirStdin)
+	cmd := &exec.Cmd{Path: "/proc/self/exe", Args: []string{supervisorName}, Stderr: log,
+		ExtraFiles:  []*os.File{theirEvents, theirStdin, out},
+		SysProcAttr: &syscall.SysProcAttr{Setpgid: true}} // it must survive a kill of our group
+	err := errors.Join(errEvents, errStdin)
+	if err == nil {
+		p.lifeline, err = cmd.StdinPipe()
+	}
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err != nil {
+		closeAll(events, stdin)
+		return nil, err
+	}
+	p.supervisor, p.stdin = cmd.Process.Pid, stdin
+	go func() {
+		_ = cmd.Wait()
+		close(p.gone)
+	}()
+	return events, nil
+}
 
-// alive reports whether the process has not ended.
-func (p *process) alive() bool {
-	select {
-	case <-p.ended:
-		return false
-	default:
-		return true
+func closeAll(files ...io.Closer) {
+	for _, f := range files {
+		_ = f.Close()
 	}
 }
 
+func closed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
+
+func (p *process) pid() int { return p.id }
+
+// alive reports whether the command is still running.
+func (p *process) alive() bool { return !closed(p.ended) }
+
+// members lists the command's process and everything it started.
+func (p *process) members(tree processTree) []int {
+	if closed(p.gone) {
+		return nil // the supervisor's pid may have been reused
+	}
+	return tree.descendants(p.supervisor)
+}
+
+func signalAll(pids []int, s syscall.Signal) {
+	for _, pid := range pids {
+		_ = syscall.Kill(pid, s)
+	}
+}
+
+// signal sends s to the command's process group at once, then to the members
+// that have left the group.
 func (p *process) signal(s syscall.Signal) error {
 	if !p.alive() {
-		return errors.New("the process has ended")
+		return errors.New("the process has exited")
 	}
-	return syscall.Kill(-p.pid(), s)
-}
-
-// pause stops the process and everything in its group, and returns when no
-// thread of the process runs any more, which is a moment after the signal.
-func (p *process) pause() error {
-	err := p.signal(syscall.SIGSTOP)
-	for until := time.Now().Add(stopWithin); err == nil && !p.stopped(); time.Sleep(time.Millisecond) {
-		if time.Now().After(until) {
-			err = fmt.Errorf("process %d does not stop", p.pid())
+	err := syscall.Kill(-p.id, s)
+	for _, pid := range p.members(readProcessTree()) {
+		if group, _ := syscall.Getpgid(pid); group != p.id {
+			_ = syscall.Kill(pid, s)
 		}
 	}
 	return err
@@ -103,48 +131,60 @@ func (p *process) pause() error {
 // stopWithin is how long a process may take to stop.
 const stopWithin = 2 * time.Second
 
-// stopped reports whether every thread of the process is stopped (proc(5)).
-func (p *process) stopped() bool {
-	files, err := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", p.pid()))
-	for _, f := range files {
-		text, err := os.ReadFile(f)
-		// The state follows the name, which may hold anything, in brackets.
-		state := text[bytes.LastIndexByte(text, ')')+1:]
-		if err == nil && !bytes.HasPrefix(state, []byte(" T")) {
-			return false
+// pause stops all members and returns once none of their threads is running.
+func (p *process) pause() error {
+	for until := time.Now().Add(stopWithin); time.Now().Before(until); time.Sleep(time.Millisecond) {
+		if err := p.signal(syscall.SIGSTOP); err != nil || p.stopped() {
+			return err
 		}
 	}
-	return err == nil && len(files) > 0
+	// A thread blocked in the kernel (D: fsync, vfork) stops before it runs again.
+	if strings.Trim(p.unstopped(), "D") != "" {
+		return fmt.Errorf("process %d did not stop", p.id)
+	}
+	return nil
 }
 
-// resume lets the group go on.
+func (p *process) stopped() bool { return p.unstopped() == "" }
+
+// unstopped returns the state letters of the threads that are neither stopped
+// nor dead.
+func (p *process) unstopped() (states string) {
+	for _, pid := range p.members(readProcessTree()) {
+		files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", pid))
+		for _, f := range files {
+			state, _ := readStat(f)
+			states += strings.Trim(state, "TtZX")
+		}
+	}
+	return states
+}
+
 func (p *process) resume() error { return p.signal(syscall.SIGCONT) }
 
-// kill ends the whole group at once and waits for it.
+// kill kills all members and waits until they are gone.
 func (p *process) kill() error {
-	err := syscall.Kill(-p.pid(), syscall.SIGKILL)
-	if errors.Is(err, syscall.ESRCH) {
-		err = nil
-	}
-	p.once.Do(func() { _ = p.stdin.Close() })
+	_ = p.signal(syscall.SIGKILL)
+	closeAll(p.lifeline, p.stdin)
 	select {
-	case <-p.ended:
-		return err
-	case <-time.After(5 * time.Second):
-		return errors.Join(err, fmt.Errorf("process %d does not end", p.pid()))
+	case <-p.gone:
+		<-p.ended
+		return nil
+	case <-time.After(10 * time.Second):
+		return fmt.Errorf("processes %v did not exit after SIGKILL", p.members(readProcessTree()))
 	}
 }
 
-// stop asks the process to end, and kills it where it does not.
+// stop asks the process to exit, then kills whatever is left.
 func (p *process) stop() error {
 	_ = p.signal(syscall.SIGCONT)
 	_ = p.signal(syscall.SIGTERM)
-	p.once.Do(func() { _ = p.stdin.Close() })
+	closeAll(p.stdin)
 	select {
 	case <-p.ended:
 	case <-time.After(time.Second):
 	}
-	return p.kill() // the group may outlive its leader
+	return p.kill()
 }
 
 // reserve takes a loopback port for a node that starts later, and starts again

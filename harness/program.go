@@ -2,6 +2,7 @@ package harness
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -35,7 +36,6 @@ import (
 // It ends when its standard input does.
 type program struct {
 	process *process
-	spawner *spawner
 	stdin   io.WriteCloser
 	claim   Claim
 
@@ -45,8 +45,17 @@ type program struct {
 	ended   error // why no more answers come
 }
 
-// readWithin is how long the program may take to read a line.
+// readWithin is how long the program may take to read a line, or to name a
+// node's command.
 const readWithin = 5 * time.Second
+
+// claimWithin is how long the program may take to start, which may include
+// compiling it.
+const claimWithin = time.Minute
+
+// replyGrace is how long the harness waits beyond the timeout it gave the program,
+// so that the history records the program's own outcome and reason.
+const replyGrace = 500 * time.Millisecond
 
 // answer is one line of the program.
 type answer struct {
@@ -73,18 +82,20 @@ func Program(ctx context.Context, command []string) (Target, error) {
 	if len(command) == 0 {
 		return nil, errors.New("no program was named")
 	}
-	p := &program{spawner: newSpawner(), waiting: map[int64]chan answer{}}
+	p := &program{waiting: map[int64]chan answer{}}
 	read, write, err := os.Pipe()
 	if err != nil {
 		return nil, err
 	}
-	p.process, err = p.spawner.piped(Command{Path: command[0], Args: command[1:]}, write, os.Stderr)
+	p.process, err = startProcess(Command{Path: command[0], Args: command[1:]}, write, os.Stderr)
 	_ = write.Close()
 	if err != nil {
 		return nil, errors.Join(err, read.Close())
 	}
 	p.stdin = p.process.stdin
 	go p.listen(read)
+	ctx, cancel := context.WithTimeout(ctx, claimWithin)
+	defer cancel()
 	a, err := p.ask(ctx, map[string]any{"call": "claim"})
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("%s: %w", strings.Join(command, " "), err), p.Close())
@@ -102,11 +113,7 @@ func Program(ctx context.Context, command []string) (Target, error) {
 }
 
 // Close ends the program.
-func (p *program) Close() error {
-	err := p.process.stop()
-	p.spawner.close()
-	return err
-}
+func (p *program) Close() error { return p.process.stop() }
 
 // listen hands every answer to whoever asked.
 func (p *program) listen(out io.ReadCloser) {
@@ -174,7 +181,7 @@ func (p *program) ask(ctx context.Context, call map[string]any) (answer, error) 
 		p.mutex.Lock()
 		delete(p.waiting, call["id"].(int64))
 		p.mutex.Unlock()
-		return answer{}, ctx.Err()
+		return answer{}, fmt.Errorf("the adapter did not reply to %q: %w", call["call"], ctx.Err())
 	}
 }
 
@@ -206,7 +213,9 @@ func (p *program) Err() error {
 func (p *program) Claim() Claim { return p.claim }
 
 func (p *program) Command(n NodeSpec) (Command, error) {
-	a, err := p.ask(context.Background(), map[string]any{"call": "command", "node": n.ID, "listen": n.Listen, "dir": n.Dir, "nodes": n.Nodes, "peers": n.Peers})
+	ctx, cancel := context.WithTimeout(context.Background(), readWithin)
+	defer cancel()
+	a, err := p.ask(ctx, map[string]any{"call": "command", "node": n.ID, "listen": n.Listen, "dir": n.Dir, "nodes": n.Nodes, "peers": n.Peers})
 	return Command{a.Path, a.Args, a.Env}, err
 }
 
@@ -242,6 +251,17 @@ func (c *programClient) Close() {
 	_, _ = c.ask(ctx, map[string]any{"call": "close", "client": c.name})
 }
 
+// extend returns ctx with a later deadline. Canceling ctx still cancels it.
+func extend(ctx context.Context, deadline time.Time) (context.Context, func()) {
+	later, cancel := context.WithDeadline(context.WithoutCancel(ctx), deadline)
+	stop := context.AfterFunc(ctx, func() {
+		if errors.Is(ctx.Err(), context.Canceled) {
+			cancel()
+		}
+	})
+	return later, func() { stop(); cancel() }
+}
+
 // Do never knows more than the program says: no answer in time, or one that
 // does not parse, is Info.
 func (c *programClient) Do(ctx context.Context, op Operation) Result {
@@ -254,10 +274,13 @@ func (c *programClient) Do(ctx context.Context, op Operation) Result {
 	}
 	if until, ok := ctx.Deadline(); ok {
 		call["timeout_ms"] = untilMilliseconds(until)
+		var cancel func()
+		ctx, cancel = extend(ctx, until.Add(replyGrace))
+		defer cancel()
 	}
 	a, err := c.ask(ctx, call)
 	if err != nil {
-		return Result{Outcome: history.Info, Error: "no answer: " + err.Error()}
+		return Result{Outcome: history.Info, Error: err.Error()}
 	}
 	r := Result{Outcome: history.Info, Error: a.Error}
 	switch a.Outcome {
@@ -269,7 +292,8 @@ func (c *programClient) Do(ctx context.Context, op Operation) Result {
 	case "info":
 		return r
 	default:
-		return Result{Outcome: history.Info, Error: fmt.Sprintf("unexpected outcome %q", a.Outcome)}
+		r.Error = cmp.Or(a.Error, fmt.Sprintf("invalid outcome %q: expected ok, fail or info", a.Outcome))
+		return r
 	}
 	if a.Out != nil {
 		if r.Out, err = history.ParseValue(string(a.Out)); err != nil {

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"pinyon/engine/history"
+	"pinyon/faultnet"
 	"pinyon/kvstores"
 )
 
@@ -25,6 +26,7 @@ import (
 //	deaf       answers the claim and reads nothing more
 //	backwards  answers two calls of "do" at a time, the later one first
 //	silent     never answers "do"
+//	late       replies to "do" once its timeout has passed; the key is the outcome
 //	NAME       claims less than a claim needs
 func runProgram(mode string) error {
 	var mutex sync.Mutex
@@ -41,6 +43,7 @@ func runProgram(mode string) error {
 			ID   json.RawMessage `json:"id"`
 			Call string          `json:"call"`
 			Key  string          `json:"key"`
+			Wait time.Duration   `json:"timeout_ms"`
 		}
 		line := append([]byte(nil), lines.Bytes()...)
 		if err := json.Unmarshal(line, &q); err != nil {
@@ -58,6 +61,9 @@ func runProgram(mode string) error {
 			go func() { reply(q.ID, a.answer(line)) }()
 		case mode == "dies":
 			return errors.New("fake: ends as it was told")
+		case mode == "late":
+			time.Sleep((q.Wait + 20) * time.Millisecond)
+			reply(q.ID, fmt.Sprintf(`,"outcome":%q,"error":"no quorum"`, q.Key))
 		case mode == "garbage":
 			fmt.Println("no JSON")
 		case mode == "backwards":
@@ -205,6 +211,34 @@ func TestProgramThatGoesWrong(t *testing.T) {
 	}
 	if _, err := startProgram(t, "nameless"); err == nil || !strings.Contains(err.Error(), "needs name, model and ops") {
 		t.Errorf("a claim without a name: %v", err)
+	}
+}
+
+// An adapter that uses its whole timeout still has its outcome and reason recorded.
+func TestProgramKeepsItsReason(t *testing.T) {
+	p, err := startProgram(t, "late")
+	must(t, err)
+	for outcome, want := range map[string]history.Outcome{"fail": history.Fail, "info": history.Info, "": history.Info} {
+		eventually(t, "the adapter's reason for outcome "+outcome, func() bool {
+			r := ask(t, p, 20*time.Millisecond, outcome)
+			return r.Outcome == want && r.Error == "no quorum"
+		})
+	}
+}
+
+func TestProgramTakesNoClockFaults(t *testing.T) {
+	p, err := startProgram(t, "good")
+	must(t, err)
+	plan, err := faultnet.Plan("chaos", 1, Topology(3, 6), time.Minute)
+	must(t, err)
+	for _, c := range []Config{{Target: p, Faults: "clock", Duration: time.Second}, {Target: p, Schedule: &plan, Duration: time.Second}} {
+		if sum, err := try(t, c); sum != nil || c.Vain() == nil || !strings.Contains(fmt.Sprint(err), "cannot be shifted") {
+			t.Errorf("the run was not rejected: %v", err)
+		}
+	}
+	c := Config{Target: p, Faults: "chaos", Seed: 1, Duration: time.Minute}
+	if s, err := c.schedule(plan.Topology); err != nil || len(s.Steps) == 0 || len(s.Steps) >= len(plan.Steps) {
+		t.Errorf("chaos without its clock faults: %+v, %v", s, err)
 	}
 }
 

@@ -3,13 +3,10 @@ package harness
 import (
 	"bytes"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
@@ -124,58 +121,6 @@ func TestKillAllFindsWhatWasNotSynced(t *testing.T) {
 		if sum.Failed == 0 {
 			t.Errorf("%q: nobody was refused by a dead node", bug)
 		}
-	}
-}
-
-// A node that dials another without the proxy is caught, whatever it sends.
-func TestBypassIsCaught(t *testing.T) {
-	t.Parallel()
-	inner := fixtureOf(t, "kvforward", "")
-	var mutex sync.Mutex
-	first := ""
-	target := wrapped{inner, func(n NodeSpec) (Command, error) {
-		mutex.Lock()
-		defer mutex.Unlock()
-		c, err := inner.Command(n)
-		if first == "" {
-			first = n.Listen
-		} else {
-			c.Env = append(c.Env, "PINYON_DIRECT="+first)
-		}
-		return c, err
-	}}
-	_, err := try(t, Config{Target: target, Duration: time.Second, Rate: 50})
-	if !errors.Is(err, ErrBypass) || !strings.Contains(err.Error(), "to n1") {
-		t.Errorf("error %v, want %v, to n1", err, ErrBypass)
-	}
-}
-
-// The kernel may print a connection many times in one reading; that is one sighting.
-func TestRepeatedRowsAreOneConnection(t *testing.T) {
-	table := filepath.Join(t.TempDir(), "tcp")
-	row := "   1: 0100007F:964A 0100007F:898B 01 00000000:000000E7 02:00000422 00000000     0        0 1841389 4\n"
-	must(t, os.WriteFile(table, []byte("  sl  local_address rem_address   st\n"+row+row+strings.Replace(row, " 01 ", " 06 ", 1)+row), 0o644))
-	got, err := connections(table)
-	if want := []connection{{"127.0.0.1:38474", "127.0.0.1:35211", "1841389"}}; err != nil || !slices.Equal(got, want) {
-		t.Errorf("%v, %v; want %v", got, err, want)
-	}
-}
-
-// Nor may two nodes meet at a port that the harness knows nothing of.
-func TestBypassAtAnotherPortIsCaught(t *testing.T) {
-	t.Parallel()
-	held, side, err := reserve()
-	must(t, err)
-	defer held.Close()
-	inner := fixtureOf(t, "kvforward", "")
-	target := wrapped{inner, func(n NodeSpec) (Command, error) {
-		c, err := inner.Command(n)
-		c.Env = append(c.Env, map[string]string{"n1": "PINYON_SIDE=" + side, "n2": "PINYON_DIRECT=" + side, "n3": "PINYON_NONE=1"}[n.ID])
-		return c, err
-	}}
-	_, err = try(t, Config{Target: target, Duration: time.Second, Rate: 50})
-	if !errors.Is(err, ErrBypass) || !strings.Contains(err.Error(), "n1") || !strings.Contains(err.Error(), "n2") {
-		t.Errorf("error %v, want %v, between n1 and n2", err, ErrBypass)
 	}
 }
 

@@ -12,6 +12,10 @@
 //  4. A fault counts only when it was seen to work. A run that asked for faults
 //     and shows none has tested nothing: it is vacuous.
 //  5. Processes, links and ports are let go of on every way out.
+//
+// Each node and adapter runs under a supervisor, which is the importing program
+// executed again. This package's init takes it over before main starts, but the
+// init functions of other imported packages may run in it.
 package harness
 
 import (
@@ -21,6 +25,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"pinyon/engine/history"
@@ -121,13 +126,19 @@ func Topology(nodes, clients int) faultnet.Topology {
 func (c *Config) schedule(t faultnet.Topology) (*faultnet.Schedule, error) {
 	if c.Schedule == nil {
 		s, err := faultnet.Plan(c.Faults, c.Seed, t, c.Duration)
-		return &s, err
+		if err != nil {
+			return nil, err
+		}
+		if c.omitsClocks() {
+			s.Steps = slices.DeleteFunc(s.Steps, shiftsClock)
+		}
+		return &s, supports(c.Target, &s)
 	}
 	if fmt.Sprint(c.Schedule.Topology) != fmt.Sprint(t) {
 		return nil, fmt.Errorf("the schedule is for %d nodes and %d clients, the run has %d and %d",
 			len(c.Schedule.Topology.Nodes), len(c.Schedule.Topology.Clients), len(t.Nodes), len(t.Clients))
 	}
-	return c.Schedule, nil
+	return c.Schedule, supports(c.Target, c.Schedule)
 }
 
 // Summary is what a run was.
@@ -145,6 +156,7 @@ type Summary struct {
 	Asked       time.Duration // how long clients were to work
 	Interrupted time.Duration // after how long an interrupt ended that; 0: none did
 	Stopped     *Stop         // not nil: a run with Online found an impossible return
+	Notices     []string      // problems that do not affect the verdict
 }
 
 // Vacuous says why the run tested nothing, or "".
@@ -190,7 +202,7 @@ func Record(ctx context.Context, c Config) (sum *Summary, err error) {
 	if err != nil {
 		return nil, err
 	}
-	starting, cancel := context.WithTimeout(ctx, 20*time.Second)
+	starting, cancel := context.WithTimeout(ctx, startWithin)
 	defer cancel()
 	if err := cl.start(starting); err != nil {
 		return nil, fmt.Errorf("starting %s: %w", c.Target.Claim().Name, err)
@@ -224,9 +236,9 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	}
 	work := &workload{mix: c.Mix, keys: c.Keys, values: c.Values, log: c.Target.Claim().Model == "log"}
 	l := &load{cluster: cl, clock: clk, recorder: rec, work: work, config: c}
-	bypass := watchBypass(cl)
 	working, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
+	bypass := guardLinks(cl, plan, stop)
 	online := c.watch(working, sum.History, cl, stop)
 
 	evidence := make(chan []Evidence, 1)
@@ -242,7 +254,7 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	if sum.Stopped != nil && c.Hold != nil {
 		c.Hold(sum.Stopped)
 	}
-	if sum.Stopped == nil {
+	if sum.Stopped == nil && !errors.Is(context.Cause(working), ErrBypass) {
 		err = cl.network.HealAll()
 		if f := c.Target.Claim().Read; f != "" && err == nil {
 			sum.Unread = l.lastReads(context.WithoutCancel(ctx), f, work.log)
@@ -254,7 +266,13 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	if t, ok := c.Target.(interface{ Err() error }); ok { // a program that died
 		err = errors.Join(err, t.Err())
 	}
-	return sum, errors.Join(err, bypass(), rec.Err(), file.Sync(), writeFaults(filepath.Join(c.Dir, "faults.jsonl"), sum.Evidence))
+	if c.omitsClocks() {
+		sum.Notices = append(sum.Notices, "chaos ran without clock faults: this target's clocks cannot be shifted")
+	}
+	if n := l.unsent.Load(); n > 0 {
+		sum.Notices = append(sum.Notices, fmt.Sprintf("%s failed; last error: %s", many(int(n), "connection attempt"), l.whyUnsent.Load()))
+	}
+	return sum, errors.Join(err, bypass(sum), rec.Err(), file.Sync(), writeFaults(filepath.Join(c.Dir, "faults.jsonl"), sum.Evidence))
 }
 
 // errDone ends the faults of a run whose load is done.

@@ -34,6 +34,9 @@ func (s *Summary) Print(w io.Writer) {
 	for _, u := range s.Unread {
 		fmt.Fprintf(w, "last reads  none of %s at %s: %s\n", some(u.Keys), u.Node, u.Why)
 	}
+	for _, n := range s.Notices {
+		fmt.Fprintf(w, "notice      %s\n", n)
+	}
 	fmt.Fprintf(w, "clock       steps of %s\n", time.Duration(s.Granularity))
 }
 

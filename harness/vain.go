@@ -41,6 +41,23 @@ func vain(c Claim, s *faultnet.Schedule) error {
 	return fmt.Errorf("%w: %s", ErrVain, why)
 }
 
+// supports rejects a schedule with a fault that the target cannot take.
+func supports(t Target, s *faultnet.Schedule) error {
+	if _, ok := t.(Clocked); !ok && slices.ContainsFunc(s.Steps, shiftsClock) {
+		return fmt.Errorf("the clocks of %s cannot be shifted; use a schedule without clock faults", t.Claim().Name)
+	}
+	return nil
+}
+
+func shiftsClock(s faultnet.Step) bool { return s.Kind == faultnet.Clock }
+
+// omitsClocks reports whether clock faults are left out of the plan: chaos means
+// every fault that the target can take.
+func (c *Config) omitsClocks() bool {
+	_, clocked := c.Target.(Clocked)
+	return !clocked && c.Schedule == nil && c.Faults == "chaos"
+}
+
 // led refuses a run whose every fault hits the leader where nobody leads: of a
 // store from outside this is known once it runs.
 func (c *cluster) led(ctx context.Context, s *faultnet.Schedule) error {

@@ -40,4 +40,7 @@ func many(n int, one string) string {
 	return fmt.Sprintf("%d %ss", n, one)
 }
 
-func untilMilliseconds(t time.Time) int64 { return time.Until(t).Milliseconds() }
+// untilMilliseconds is at least 1: many client libraries read 0 as "no timeout".
+func untilMilliseconds(t time.Time) int64 {
+	return max(1, time.Until(t).Round(time.Millisecond).Milliseconds())
+}

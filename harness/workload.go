@@ -118,8 +118,8 @@ func (g *generator) operation() Operation {
 	case "put", "write":
 		op.In = g.value()
 	case "cas":
-		from, ok := g.seen[op.Key.Label()]
-		if !ok {
+		from := g.seen[op.Key.Label()]
+		if from == history.Absent { // never read, or read without an output
 			from = history.Null
 		}
 		op.In = history.Array(from, g.value())

@@ -54,7 +54,7 @@ var faultRules = []mutation{
 	by("faultnet", "TestRefuseInARequest", "A refused dial is refused by the operating system.", proxyGo,
 		`!p.closed && !p.has(Refuse) &&`, `!p.closed &&`),
 	by("faultnet", "TestRefuseInARequest", "Nobody else gets the port of a link that refuses.", "faultnet/port_linux.go",
-		`return ln, p.share(0)`, `return ln, nil`),
+		`, p.share(0)`, `, nil`),
 	by("faultnet", "TestNodeDown", "A dial to a node that is down is refused.", proxyGo,
 		`(p.target != "" || p.has(Drop, Stall, Reset))`, `true`),
 	by("faultnet", "TestNodeDown", "Silence hides that a node is down.", proxyGo,

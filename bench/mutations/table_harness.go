@@ -49,7 +49,7 @@ var harnessRules = []mutation{
 	lab("TestConfigRefuses", "Fewer clients than nodes are refused.", harnessGo, `case c.Clients < c.Nodes:`, `case false:`),
 	lab("TestTopologyServesEveryNode", "Clients are on both sides of every cut.", harnessGo, `Node: t.Nodes[i%nodes]`, `Node: t.Nodes[0]`),
 	lab("TestRecord", "The clock's granularity is in the header.", harnessGo, `ClockError: history.ClockError{All: granularity}, `, ``),
-	lab("TestSavedScheduleIsReplayed", "A saved schedule is the one that runs.", harnessGo, `	return c.Schedule, nil
+	lab("TestSavedScheduleIsReplayed", "A saved schedule is the one that runs.", harnessGo, `	return c.Schedule, supports(c.Target, c.Schedule)
 `, `	s, err := faultnet.Plan("halves", c.Seed, t, c.Duration)
 	return &s, err
 `),
@@ -58,11 +58,7 @@ var harnessRules = []mutation{
 	lab("TestEvidence", "A run in which no fault was seen to work is vacuous.", harnessGo, `planned > 0 && verified == 0`, `false`),
 	lab("TestDisarmedRunIsVacuous", "A campaign calls such a run vacuous.", campaignGo, `why != "" && v.Kind == spec.Consistent`, `false`),
 	lab("TestProgramThatDiesInARun", "A program that died is no quiet store.", harnessGo, `err = errors.Join(err, t.Err())`, `_ = t`),
-	lab("TestBypassIsCaught", "A connection that no proxy holds is found.", harnessGo, `errors.Join(err, bypass(), rec.Err()`, `errors.Join(err, func() error { _ = bypass(); return nil }(), rec.Err()`),
 
-	lab("TestRepeatedRowsAreOneConnection", "A connection that the kernel prints twice is seen once.", "harness/bypass.go", `okLocal && okRemote && !met[c]`, `okLocal && okRemote`),
-	lab("TestBypassAtAnotherPortIsCaught", "Two nodes may meet at no other port either.", "harness/bypass.go",
-		`case !ok && listens[e.local] == "" &&`, `case !ok && false &&`),
 	lab("TestFaultOnIdleLinkIsNotVerified", "A fault on links that nobody uses shows nothing.", evidenceGo,
 		`e.Verified = e.Verified && busy`, `_ = busy`),
 	lab("TestFaultOnIdleLinkIsNotVerified", "A probe is no use of a link by the store.", clusterGo,
@@ -108,11 +104,9 @@ var harnessRules = []mutation{
 	lab("TestOverlappingSteps", "A fault of one way leaves the other alone.", nemesisGo,
 		`(s.Way == w || s.Way == faultnet.Both) && `, ``),
 	lab("TestStepsOfANodeTakeTurns", "Two faults of one node take turns.", nemesisGo, `held[len(held)-1].Lock()`, `held[len(held)-1] = new(sync.Mutex); held[len(held)-1].Lock()`),
-	lab("TestPauseIsComplete", "A node is paused when it has stopped, not when it was told to.", processGo, `err == nil && !p.stopped(); time.Sleep`, `false; time.Sleep`),
-	lab("TestPanicLeavesNoProcess", "A child dies with the thread that made it.", processGo, `, Pdeathsig: syscall.SIGKILL`, ``),
+	lab("TestPauseIsComplete", "A node is paused when it has stopped, not when it was told to.", processGo, `p.signal(syscall.SIGSTOP); err != nil || p.stopped()`, `syscall.Kill(-p.id, syscall.SIGSTOP); true`),
+	lab("TestPanicLeavesNoProcess", "A node dies with the harness.", supervisorGo, `quit <- syscall.SIGHUP`, ``),
 	lab("TestOnlineStopsWithNodesFrozen", "The nodes are frozen where a run with --online stops.", "harness/online.go", `if err := cl.freeze(); err != nil {`, `if err := error(nil); err != nil {`),
-	lab("TestRunLeavesNoGoroutine", "The thread that starts processes ends with the run.", clusterGo, `	c.spawner.close()
-`, ``),
 
 	lab("TestServedCountsTheMajoritySide", "A majority is asked for answers only where it can be one.", "harness/served.go",
 		`|| overlapped(evidence, i) {`, `|| i < 0 {`),
@@ -126,7 +120,7 @@ var harnessRules = []mutation{
 	lab("TestCampaignGoesOn", "A line that was cut off does not spoil the next.", campaignGo, `err == nil && whole < len(text)`, `false`),
 	lab("TestCampaignKeepsWhatDidNotPass", "A run that did not pass keeps its folder.", campaignGo, `if c.Dir == "" || r.Passed() {`, `if true {`),
 	lab("TestProgramThatGoesWrong", "No answer of a program is no refusal.", programGo,
-		`return Result{Outcome: history.Info, Error: "no answer: " + err.Error()}`, `return Result{Outcome: history.Fail, Error: "no answer: " + err.Error()}`),
+		`return Result{Outcome: history.Info, Error: err.Error()}`, `return Result{Outcome: history.Fail, Error: err.Error()}`),
 	lab("TestProgramThatDoesNotRead", "A program that does not read holds nobody up.", programGo,
 		`in.SetWriteDeadline(until)`, `in.SetWriteDeadline(until.Add(7 * time.Second))`),
 }

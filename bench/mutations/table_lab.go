@@ -1,0 +1,29 @@
+package main
+
+const (
+	bypassGo     = "harness/bypass.go"
+	procfsGo     = "harness/procfs.go"
+	supervisorGo = "harness/supervisor_linux.go"
+)
+
+// labRules cover bypass detection, process cleanup and what a run records.
+var labRules = []mutation{
+	lab("TestBypassStopsTheRun/IPv4", "A bypass stops the run at once.", bypassGo, `err != nil && fatal {`, `false {`),
+	lab("TestBypassStopsTheRun/short", "A short connection between nodes is a bypass.", bypassGo, `b.from != "" || `, ``),
+	lab("TestBypassStopsTheRun/port", "A bypass may use any port.", bypassGo, `, owners[table[connection{e.remote, e.local}]]`, ``),
+	lab("TestBypassStopsTheRun/mapped", "A bypass may use an IPv6 socket.", procfsGo, `{"tcp", "tcp6"}`, `{"tcp"}`),
+	lab("TestBypassWithoutLinkFaults", "A bypass without link faults is a notice.", bypassGo, `case fatal:`, `case true:`),
+	lab("TestNodeMayConnectToItself", "A self-connection is not a bypass.", bypassGo, ` || from == to`, ``),
+	lab("TestBypassWatchEnds", "The bypass watch ends with the run.", bypassGo, `!final || seen[b] > 0`, `true`),
+	lab("TestKill9LeavesNoDescendant", "A supervisor adopts orphans.", supervisorGo, `setChildSubreaper, 1, 0`, `setChildSubreaper, 0, 0`),
+	lab("TestKill9LeavesNoDescendant", "A supervisor survives a kill of the harness's group.", processGo, `Setpgid: true`, `Setpgid: false`),
+	lab("TestFaultsReachDetachedChildren", "A pause reaches detached children.", processGo, `group != p.id`, `group < 0`),
+	lab("TestProgramKeepsItsReason", "The harness waits longer than the adapter.", programGo, `until.Add(replyGrace)`, `until`),
+	lab("TestProgramTakesNoClockFaults", "An unsupported fault is rejected before the run.", vainGo, `!ok && slices`, `ok && slices`),
+	lab("TestClientOutlivesItsProcesses", "The harness records each process's client.", clientsGo, `Client: s.owner, `, ``),
+	lab("TestNotesNameWhatWasHit", "A note omits the nodes a fault missed.", nemesisGo, `case missed[id] != nil:`, `case false:`),
+	lab("TestNotesNameWhatWasHit", "A note on a node that stays down has no end.", nemesisGo, `note(down, history.Never)`, `note(down, e.To)`),
+	by("faultnet", "TestPortClosesDespiteACopy", "A fork does not keep a proxy's port open.", "faultnet/port_linux.go", `listener{ln.(*net.TCPListener)}`, `ln`),
+}
+
+func init() { add(labRules) }

@@ -1,0 +1,180 @@
+package harness
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"pinyon/engine/history"
+	"pinyon/faultnet"
+)
+
+func init() { helpers["dials"] = runDialer }
+
+// runDialer is an echo node on args[0] that also listens on args[1] and stays
+// connected to args[2], each unless empty. Its connections last args[3] each.
+func runDialer(args []string) error {
+	l, err := net.Listen("tcp", args[0])
+	if err != nil {
+		return err
+	}
+	if args[1] != "" {
+		go func() { exit(runEcho(args[1])) }()
+	}
+	if args[2] != "" {
+		to := netip.MustParseAddrPort(args[2])
+		hold, _ := time.ParseDuration(args[3])
+		fd := connect(to) // before the node responds
+		go func() {
+			for range time.Tick(hold) {
+				old := fd
+				fd = connect(to)
+				_ = syscall.Close(old)
+			}
+		}()
+	}
+	return echoAt(l)
+}
+
+// connect dials until it succeeds. Like the JVM, and unlike net.Dial, it uses an
+// IPv6 socket for an IPv4-mapped address.
+func connect(to netip.AddrPort) (fd int) {
+	family, address := syscall.AF_INET6, syscall.Sockaddr(&syscall.SockaddrInet6{Addr: to.Addr().As16(), Port: int(to.Port())})
+	if to.Addr().Is4() {
+		family, address = syscall.AF_INET, &syscall.SockaddrInet4{Addr: to.Addr().As4(), Port: int(to.Port())}
+	}
+	for ; ; time.Sleep(5 * time.Millisecond) {
+		if fd, _ = syscall.Socket(family, syscall.SOCK_STREAM, 0); syscall.Connect(fd, address) == nil {
+			return fd
+		}
+		_ = syscall.Close(fd)
+	}
+}
+
+// dialers is a store in which n1 also listens on side and node from dials to.
+// PORT in either address is n1's port.
+func dialers(t *testing.T, side, from, to, hold string) *fakeTarget {
+	port := ""
+	return &fakeTarget{command: func(n NodeSpec) (Command, error) {
+		args := []string{"dials", n.Listen, "", "", hold}
+		if n.ID == "n1" {
+			_, port, _ = net.SplitHostPort(n.Listen)
+			args[2] = strings.Replace(side, "PORT", port, 1)
+		}
+		if n.ID == from {
+			args[3] = strings.Replace(to, "PORT", port, 1)
+		}
+		return Command{Path: self(t), Args: args}, nil
+	}, connect: func(string, string) (Client, error) {
+		return &scripted{func(Operation) Result { return Result{Outcome: history.OK} }, make(chan struct{})}, nil
+	}}
+}
+
+// partitioned is a long run that ends with a link fault.
+func partitioned(target Target) Config {
+	step := cut
+	step.At = 19 * time.Second
+	plan, _ := faultnet.Plan("none", 1, Topology(2, 4), 20*time.Second)
+	plan.Steps = []faultnet.Step{step}
+	return Config{Target: target, Nodes: 2, Schedule: &plan, Duration: 20 * time.Second, Rate: 50}
+}
+
+func TestBypassStopsTheRun(t *testing.T) {
+	t.Parallel()
+	held, other, err := reserve()
+	must(t, err)
+	defer held.Close()
+	for _, test := range []struct{ name, side, to, hold string }{
+		{"IPv4", "", "127.0.0.1:PORT", "1h"},
+		{"short", "", "127.0.0.1:PORT", "50ms"},
+		{"port", other, other, "1h"},
+		{"mapped", "", "[::ffff:127.0.0.1]:PORT", "1h"},
+		{"IPv6", "[::1]:PORT", "[::1]:PORT", "1h"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			if l, err := net.Listen("tcp", "[::1]:0"); err == nil {
+				l.Close()
+			} else if test.to[0] == '[' {
+				t.Skip("no IPv6:", err)
+			}
+			sum, err := try(t, partitioned(dialers(t, test.side, "n2", test.to, test.hold)))
+			if !errors.Is(err, ErrBypass) || !strings.Contains(err.Error(), "n1") || !strings.Contains(err.Error(), "n2") {
+				t.Fatalf("error %v, want a bypass between n1 and n2", err)
+			}
+			if sum.Evidence[0].Applied {
+				t.Error("the run went on")
+			}
+		})
+	}
+}
+
+func TestBypassByAClient(t *testing.T) {
+	t.Parallel()
+	target := dialers(t, "", "", "", "")
+	listen := ""
+	c := partitioned(wrapped{target, func(n NodeSpec) (Command, error) { listen = n.Listen; return target.Command(n) }})
+	scripted := target.connect
+	target.connect = func(name, address string) (Client, error) {
+		if direct, err := net.Dial("tcp", listen); err == nil {
+			t.Cleanup(func() { direct.Close() })
+		}
+		return scripted(name, address)
+	}
+	if _, err := try(t, c); !errors.Is(err, ErrBypass) || !strings.Contains(err.Error(), "from a client") {
+		t.Errorf("error %v, want a bypass from a client", err)
+	}
+}
+
+func TestBypassWithoutLinkFaultsIsANotice(t *testing.T) {
+	t.Parallel()
+	var out strings.Builder
+	recorded(t, Config{Target: dialers(t, "", "n2", "127.0.0.1:PORT", "1h"), Nodes: 2, Ops: 10}).Print(&out)
+	if !strings.Contains(out.String(), "bypasses the proxies: from n2") {
+		t.Errorf("no notice in:\n%s", &out)
+	}
+}
+
+func TestNodeMayConnectToItself(t *testing.T) {
+	t.Parallel()
+	for _, hold := range []string{"1h", "2ms"} {
+		c := partitioned(dialers(t, "", "n1", "127.0.0.1:PORT", hold))
+		c.Ops = 4
+		if sum := recorded(t, c); len(sum.Notices) > 0 {
+			t.Errorf("notices %q", sum.Notices)
+		}
+	}
+}
+
+// The watch ends even if every reading shows a new suspect.
+func TestBypassWatchEnds(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	readings := 0
+	must(t, watchBypass(ctx, func() ([]bypass, error) {
+		if readings++; readings > bypassSightings {
+			return nil, errors.New("still watching")
+		}
+		return []bypass{{to: fmt.Sprint("n", readings)}}, nil
+	}))
+}
+
+// Repeated rows are one connection, closed ones are skipped, and tcp6 may be missing.
+func TestConnectionTable(t *testing.T) {
+	dir := t.TempDir()
+	row := "   1: 0100007F:964A 0100007F:898B 01 00000000:000000E7 02:00000422 00000000     0        0 1841389 4\n"
+	must(t, os.WriteFile(filepath.Join(dir, "tcp"), []byte("  sl  local_address rem_address   st\n"+row+strings.Replace(row, "B 01 ", "C 06 ", 1)+row), 0o644))
+	got, err := connections(dir)
+	want := connection{netip.MustParseAddrPort("127.0.0.1:38474"), netip.MustParseAddrPort("127.0.0.1:35211")}
+	if err != nil || len(got) != 1 || got[want] != "1841389" {
+		t.Errorf("%v, %v; want %v", got, err, want)
+	}
+}

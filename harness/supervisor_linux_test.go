@@ -1,0 +1,113 @@
+package harness
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"os/signal"
+	"syscall"
+	"testing"
+	"time"
+)
+
+func init() {
+	helpers["daemon"] = func([]string) error {
+		signal.Ignore(syscall.SIGHUP, syscall.SIGTERM)
+		if _, err := syscall.Setsid(); err != nil {
+			return err
+		}
+		fmt.Fprintln(os.Stderr, os.Getpid())
+		time.Sleep(time.Minute)
+		return nil
+	}
+	helpers["harness"] = runHarness
+}
+
+// launcher is a shell that leaves an orphaned daemon in another session, and then
+// runs an adapter as its child. The daemon prints its pid on standard error.
+// All three processes have dir in their arguments.
+func launcher(dir string) Command {
+	// An unprivileged user may be unable to reach the test binary by its own path.
+	self := fmt.Sprintf("/proc/%d/exe", os.Getpid())
+	return Command{Path: "sh", Args: []string{"-c", `trap '' HUP TERM; ("$0" daemon "$1" &); "$0" program deaf "$1"; :`, self, dir + "/"}}
+}
+
+// runHarness starts a launcher as an adapter and another as a node. After one line
+// of input it pauses the node.
+func runHarness(args []string) error {
+	c := launcher(args[0])
+	adapter, err := Program(context.Background(), append([]string{c.Path}, c.Args...))
+	if err != nil {
+		return err
+	}
+	defer adapter.(Closer).Close()
+	node, err := startProcess(c, os.Stderr, os.Stderr)
+	if err != nil {
+		return err
+	}
+	_, _ = fmt.Scanln()
+	fmt.Fprintln(os.Stderr, "paused:", node.pause())
+	_, _ = fmt.Scanln()
+	return node.kill()
+}
+
+func TestKill9LeavesNoDescendant(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	t.Cleanup(func() { signalAll(processes(t, dir), syscall.SIGKILL) })
+	cmd := exec.CommandContext(t.Context(), "/proc/self/exe", "harness", dir)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	if os.Getuid() == 0 {
+		cmd.SysProcAttr.Credential = &syscall.Credential{Uid: 65534, Gid: 65534}
+	}
+	in, err := cmd.StdinPipe()
+	must(t, err)
+	out, err := cmd.StderrPipe()
+	must(t, err)
+	must(t, cmd.Start())
+	lines := bufio.NewScanner(out)
+	lines.Scan() // the two daemons
+	lines.Scan()
+	fmt.Fprintln(in)
+	if lines.Scan(); lines.Text() != "paused: <nil>" || len(processes(t, dir)) < 5 {
+		t.Fatalf("%q, processes %v", lines.Text(), processes(t, dir))
+	}
+	all := readProcessTree().descendants(cmd.Process.Pid) // includes the supervisors
+	must(t, syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL))
+	_ = cmd.Wait()
+	eventually(t, "the end of shells and daemons", func() bool { return len(processes(t, dir)) == 0 })
+	for _, pid := range all {
+		eventually(t, "the end of the supervisors", func() bool { s := stateOf(pid); return s == "" || s == "Z" })
+	}
+}
+
+func stateOf(pid int) string {
+	state, _ := readStat(fmt.Sprintf("/proc/%d/stat", pid))
+	return state
+}
+
+// Pause and kill reach a server that its launcher has detached.
+func TestFaultsReachDetachedChildren(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	t.Cleanup(func() { signalAll(processes(t, dir), syscall.SIGKILL) })
+	r, w, err := os.Pipe()
+	must(t, err)
+	defer closeAll(r, w)
+	p, err := startProcess(launcher(dir), w, w)
+	must(t, err)
+	var daemon int
+	_, err = fmt.Fscan(r, &daemon)
+	must(t, err)
+	if must(t, p.pause()); stateOf(daemon) != "T" {
+		t.Errorf("the daemon of a paused node is in state %q", stateOf(daemon))
+	}
+	if must(t, p.resume()); stateOf(daemon) == "T" {
+		t.Error("the daemon was not resumed")
+	}
+	if must(t, p.kill()); stateOf(daemon) != "" {
+		t.Errorf("the daemon of a killed node is in state %q", stateOf(daemon))
+	}
+}
