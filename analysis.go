@@ -40,6 +40,7 @@ func (r *Result) analyse(a models.Analysis, o *Options) error {
 		v.Notices = strings.Split(others, "\n")
 	}
 	in.Subject, in.Verdict, in.Rules.Initial = plainSubject(in.Raw, a.Name), v, "the analysis'"
+	in.Recording = analysisRecording(in.Raw, a, result, in.Subject, v)
 	return nil
 }
 
@@ -95,7 +96,6 @@ func findings(r *models.Result, key string, bad bool) string {
 // no model.
 func plainSubject(h *history.Raw, name string) *spec.Subject {
 	plain := &history.Of[string, string]{About: h.About}
-	plain.Untimed = false
 	for i := range h.Len() {
 		op := h.Op(i)
 		plain.Ops = append(plain.Ops, history.Op[string, string]{Process: op.Process, F: op.F, Key: op.Key, In: strings.TrimSpace(op.F + " " + op.In.Label()),

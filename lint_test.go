@@ -45,7 +45,7 @@ var imports = []struct {
 	{"consistency", []string{"engine", "engine/brute", "engine/history", "engine/history/strictyaml", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "engine/views", "oracles/rule"}},
 	{"consistency/anomaly", []string{"consistency", "engine/history", "engine/order", "engine/spec"}},
 	{"consistency/report", []string{"consistency", "consistency/anomaly", "engine/history", "engine/history/importers", "engine/order", "engine/spec"}},
-	{".", []string{"consistency", "consistency/report", "engine/brute", "engine/history", "engine/history/importers", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "engine/views", "models", "oracles"}},
+	{".", []string{"consistency", "consistency/anomaly", "consistency/report", "engine/brute", "engine/history", "engine/history/importers", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "engine/views", "models", "oracles"}},
 	{"bench/gen", []string{"engine/history"}},
 	{"kvstores", nil},
 	{"harness", []string{".", "consistency", "engine/history", "engine/spec", "faultnet", "kvstores"}},

@@ -122,7 +122,7 @@ func Check[S, In, Out any](ctx context.Context, h *history.Of[In, Out], m spec.M
 		if err := r.decide(ctx, s, &o); err != nil {
 			return err
 		}
-		r.Report.Rules.Initial = initialText(s, history.Absent)
+		r.Report.Rules.Initial, r.Report.Recording = initialText(s, history.Absent), typedRecording(&own, view, m)
 		return nil
 	})
 }
@@ -159,6 +159,7 @@ func (r *Result) recorded(ctx context.Context, l *loaded, o *Options) (err error
 		return err
 	}
 	r.Report.Rules.Initial = initialText(s, l.raw.Header.Initial)
+	r.Report.Recording = rawRecording(l.raw, r.Definitions.Model)
 	return r.decide(ctx, s, o)
 }
 

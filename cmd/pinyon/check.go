@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -41,6 +42,8 @@ type checkFlags struct {
 	debug     bool
 	proof     string
 	junit     string
+	quiet     bool
+	example   string   // --counterexample
 	set       []string // the flags as they were given, to repeat the check
 }
 
@@ -64,7 +67,7 @@ Flags override the file's header, which overrides the defaults of the format
 			if err := f.parse(cmd); err != nil {
 				return err
 			}
-			if err := f.placeProof(files); err != nil {
+			if err := cmp.Or(placeFile("--proof", f.proof, files), placeFile("--counterexample", f.example, files)); err != nil {
 				return err
 			}
 			return a.check(cmd.Context(), f, files)
@@ -97,9 +100,11 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	fs.BoolVar(&f.json, "json", false, "print one JSON document")
 	fs.StringVar(&f.junit, "junit", "", "also write the verdicts to `FILE` as JUnit XML")
 	fs.BoolVar(&f.explain, "explain", false, "show why each candidate operation cannot come next")
-	fs.BoolVarP(&f.verbose, "verbose", "v", false, "also show consistent keys, import details and timings")
+	fs.BoolVarP(&f.verbose, "verbose", "v", false, "also show counts, rules, every key and how the search went")
+	fs.BoolVarP(&f.quiet, "quiet", "q", false, "print only one line for each file that does not pass")
 	f.color = word(fs, "color", "auto", "colorize the output", "auto", "always", "never")
 	fs.StringVar(&f.proof, "proof", "", "write a proof to `FILE` for pinyon verify")
+	fs.StringVar(&f.example, "counterexample", "", "write the core of the first violation to `FILE`, as a history of its own")
 	fs.BoolVar(&f.debug, "debug", false, "verify that the model's steps do not modify their argument")
 }
 
@@ -118,6 +123,8 @@ func (f *checkFlags) parse(cmd *cobra.Command) error {
 		return usagef("--proof needs the whole history; it cannot be used with --key")
 	case f.proof != "" && f.failFast:
 		return usagef("--proof needs every key; it cannot be used with --fail-fast")
+	case f.quiet && (f.verbose || f.explain):
+		return usagef("--quiet cannot be used with --verbose or --explain")
 	case f.budget < 0 || f.maxStates < 0 || f.workers < 0:
 		return usagef("--budget, --max-states and --workers cannot be negative")
 	}
@@ -137,7 +144,7 @@ func (f *checkFlags) parse(cmd *cobra.Command) error {
 // given lists the flags that were given and bear on the verdict, for the
 // command that repeats it.
 func given(cmd *cobra.Command) []string {
-	talk := []string{"key", "json", "as", "explain", "verbose", "color", "expect", "fail-fast", "workers", "proof", "junit", "debug"}
+	talk := []string{"key", "json", "as", "explain", "verbose", "color", "expect", "fail-fast", "workers", "proof", "junit", "debug", "quiet", "counterexample"}
 	var set []string
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if slices.Contains(talk, f.Name) {
@@ -172,7 +179,7 @@ func (a *app) check(ctx context.Context, f *checkFlags, files []string) error {
 		if in.Err != nil {
 			a.exit(in.Err)
 		} else if !f.json {
-			if err := a.text(f, &in, i > 0); err != nil {
+			if err := a.text(f, &in, len(files) > 1); err != nil {
 				return err
 			}
 		}
@@ -191,8 +198,8 @@ func (a *app) check(ctx context.Context, f *checkFlags, files []string) error {
 		if err := report.JSON(a.stdout, ins); err != nil {
 			return unwritten(err)
 		}
-	} else if len(files) > 1 {
-		a.print("\n%s\n", tally)
+	} else if len(files) > 1 && !f.quiet {
+		a.print("%s\n", tally)
 	}
 	if code != exitConsistent {
 		return &status{code: code}
@@ -225,13 +232,24 @@ func (f *checkFlags) code(in *report.Input) int {
 	return expectedCode(in.Verdict.Kind, expected)
 }
 
-func (a *app) text(f *checkFlags, in *report.Input, gap bool) error {
-	if gap {
-		a.print("\n")
+// text reports on one file. One of several gets a line, if it does not pass,
+// unless the flags ask for more.
+func (a *app) text(f *checkFlags, in *report.Input, several bool) (err error) {
+	o := textOptions(f.color.value, a.stdout)
+	o.Verbose, o.Explain = f.verbose, f.explain
+	if !f.quiet && (!several || f.verbose || f.explain || in.Ladder != nil) {
+		if err = report.Text(a.stdout, in, o); several {
+			a.print("\n")
+		}
+		return unwritten(err)
 	}
-	return unwritten(report.Text(a.stdout, in, report.Options{
-		Color: colorful(f.color.value, a.stdout), Verbose: f.verbose, Explain: f.explain,
-	}))
+	if n := len(in.Notices) + len(in.Verdict.Notices); n > 0 && !f.quiet {
+		a.say("%s: %s (-v shows more)", in.Path, many(n, "notice"))
+	}
+	if f.code(in) != exitConsistent {
+		_, err = fmt.Fprintln(a.stdout, report.Line(in, o))
+	}
+	return unwritten(err)
 }
 
 // unwritten marks an error of writing, which is no error of what was read.
@@ -248,6 +266,9 @@ func (a *app) checkFile(ctx context.Context, f *checkFlags, path string) report.
 	in := &r.Report
 	if in.Err == nil && f.proof != "" {
 		in.Err = writeProof(f.proof, r)
+	}
+	if in.Err == nil && f.example != "" {
+		in.Err = a.writeCounterexample(ctx, f.example, r)
 	}
 	in.ErrCode = codeOf(in.Err)
 	return *in

@@ -9,24 +9,21 @@ import (
 	"pinyon/engine/verify"
 )
 
-// placeProof refuses a proof that cannot be written, before a check is spent on
-// it.
-func (f *checkFlags) placeProof(files []string) error {
-	if f.proof == "" {
-		return nil
-	}
-	folder := filepath.Dir(f.proof)
-	switch {
+// placeFile rejects the value of a flag that writes a file about one history,
+// before a check is spent on it.
+func placeFile(flag, path string, files []string) error {
+	switch folder := filepath.Dir(path); {
+	case path == "":
 	case len(files) > 1:
-		return usagef("--proof takes one history, got %d", len(files))
-	case f.proof == "-":
-		return usagef("--proof writes a file; - is none")
-	case sameFile(f.proof, files[0]):
-		return usagef("--proof %s would overwrite the history", f.proof)
-	case isFolder(f.proof):
-		return usagef("--proof %s is a folder; name a file", f.proof)
+		return usagef("%s takes one history, got %d", flag, len(files))
+	case path == "-":
+		return usagef("%s needs a file name, not -", flag)
+	case sameFile(path, files[0]), sameFile(path, filepath.Join(files[0], "history.jsonl")), sameFile(path, filepath.Join(files[0], "history.edn")):
+		return usagef("%s %s would overwrite the history", flag, path)
+	case isFolder(path):
+		return usagef("%s %s is a folder; name a file", flag, path)
 	case !isFolder(folder):
-		return usagef("--proof %s: there is no folder %s", f.proof, folder)
+		return usagef("%s %s: there is no folder %s", flag, path, folder)
 	}
 	return nil
 }

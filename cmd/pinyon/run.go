@@ -281,7 +281,7 @@ func (a *app) judge(f *runFlags, c *harness.Config, sum *harness.Summary) (int, 
 	if s := sum.Stopped; s != nil {
 		a.print("stopped     at the answer of %s, the first that no order explains\n", s.Where)
 	}
-	if err := unwritten(report.Text(a.stdout, &in, report.Options{})); err != nil {
+	if err := unwritten(report.Text(a.stdout, &in, textOptions("auto", a.stdout))); err != nil {
 		return exitFailure, err
 	}
 	kind := in.Verdict.Kind

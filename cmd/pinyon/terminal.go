@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strconv"
 	"time"
 
 	"golang.org/x/term"
 
 	"pinyon/consistency"
+	"pinyon/consistency/report"
 )
 
 // The rules of the terminal:
@@ -36,6 +38,18 @@ func colorful(mode string, w io.Writer) bool {
 		return false
 	}
 	return isTerminal(w) && os.Getenv("NO_COLOR") == ""
+}
+
+// textOptions fits a report to w. COLUMNS overrides the width of the terminal.
+func textOptions(color string, w io.Writer) report.Options {
+	o := report.Options{Color: colorful(color, w)}
+	if n, err := strconv.Atoi(os.Getenv("COLUMNS")); err == nil && n > 0 {
+		o.Width = n
+	} else if f, ok := w.(*os.File); ok {
+		width, _, _ := term.GetSize(int(f.Fd()))
+		o.Width = max(width, 0)
+	}
+	return o
 }
 
 // quietFor is the time between two lines where progress cannot be drawn.

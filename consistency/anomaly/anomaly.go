@@ -55,6 +55,8 @@ type Op struct {
 	Key     string `json:"key"`
 	Text    string `json:"text"`    // "get = 3"
 	Outcome string `json:"outcome"` // "ok", "pending" or "failed"
+	// InFlight: it is shown as pending because the violation was certain before it returned.
+	InFlight bool `json:"in_flight,omitempty"`
 	// Invoke and Return are nanoseconds as recorded, or event positions in a history
 	// without times. Return is nil for a pending operation.
 	Invoke int64  `json:"invoke"`

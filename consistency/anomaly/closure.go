@@ -1,6 +1,10 @@
 package anomaly
 
-import "slices"
+import (
+	"slices"
+
+	"pinyon/engine/history"
+)
 
 // core is a part of a history.
 //
@@ -63,7 +67,9 @@ func (e *explainer) cut(c core) core {
 	short.inFlight = filter(without(short.ops, c.seeds), func(x int32) bool {
 		return e.completed(x) && (e.byReturn(x, end) > 0 || !every(later, func(y int32) bool { return e.precedes(x, y) }))
 	})
-	if !e.endsSessions(short) {
+	// Where ties precede, an operation of zero width would gain order by becoming pending.
+	instant := func(x int32) bool { return e.v.Ties == history.TiesPrecede && e.v.Call[x] == e.v.Ret[x] }
+	if !e.endsSessions(short) || slices.ContainsFunc(short.inFlight, instant) {
 		return c
 	}
 	return short

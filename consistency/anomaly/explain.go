@@ -123,7 +123,7 @@ func (e *explainer) tell() (s *story) {
 		return e.contradiction()
 	}
 	e.reduce()
-	for _, pattern := range []func() *story{e.unwritten, e.duplicate, e.sameVersion, e.overwritten, e.cycle, e.replayed} {
+	for _, pattern := range []func() *story{e.unwritten, e.duplicate, e.sameVersion, e.overwritten, e.disagreement, e.cycle, e.replayed} {
 		if s = pattern(); s != nil {
 			break
 		}

@@ -52,18 +52,13 @@ func (c *Case) revive() *spec.Subject {
 // which the core is no violation; -1 if there is none.
 func (e *explainer) findFailed(all *spec.Subject, x int32, value history.Value) int32 {
 	const tries = 64
-	v, at := all.View, e.v.Ops[x]
-	failed := filter(v.Positions(), func(f int32) bool {
-		return v.Info[f] && v.Key[f] == v.Key[at] && v.Call[f] <= v.Ret[at] && (v.Idle == nil || !v.Idle[f]) && !has(e.v.Ops, f)
-	})
+	v := all.View
+	failed := e.failedBefore(all, x)
 	switch {
 	case e.registers != nil && e.registers.finds[x] >= 0 && len(filter(e.writers(x), func(w int32) bool { return !e.precedes(x, w) })) == 0:
-		t := all.Machine(e.ctx, v, false).(spec.Tokens)
-		if exact := filter(failed, func(f int32) bool { return t.Write(f) == t.Want(at) }); len(exact) > 0 {
+		if exact := e.failedWriters(all, failed, x); len(exact) > 0 {
 			return exact[len(exact)-1]
 		}
-	case e.registers != nil && e.registers.finds[x] < 0 && !e.isUpdate(x):
-		return -1 // any write would explain a refused compare-and-set
 	case value != history.Absent:
 		for _, f := range slices.Backward(failed) {
 			if in := v.In.At(int(f)); in == value || e.family != cells && slices.Contains(atoms(in), value) {
@@ -81,4 +76,37 @@ func (e *explainer) findFailed(all *spec.Subject, x int32, value history.Value) 
 		}
 	}
 	return -1
+}
+
+// failedBefore lists the failed updates of x's key that were called before x returned.
+func (e *explainer) failedBefore(all *spec.Subject, x int32) []int32 {
+	v, at := all.View, e.v.Ops[x]
+	return filter(v.Positions(), func(f int32) bool {
+		return v.Info[f] && v.Key[f] == v.Key[at] && v.Call[f] <= v.Ret[at] && (v.Idle == nil || !v.Idle[f]) && !has(e.v.Ops, f)
+	})
+}
+
+// failedWriters keeps those of failed that would have written what x finds in a register.
+func (e *explainer) failedWriters(all *spec.Subject, failed []int32, x int32) []int32 {
+	ops := union(failed, []int32{e.v.Ops[x]})
+	t := all.Machine(e.ctx, all.View.Slice(ops), false).(spec.Tokens)
+	want := t.Want(position(ops, e.v.Ops[x]))
+	return filter(failed, func(f int32) bool { return t.Write(position(ops, f)) == want })
+}
+
+// mentionFailed names a failed write that would have brought back the value that
+// u replaced. Compare-and-sets fail all the time, so they do not count.
+func (s *story) mentionFailed(u int32) {
+	e := s.e
+	if e.c.Subject.View.N > maxWork/10 || e.c.revive() == nil {
+		return
+	}
+	all := e.c.revived
+	since := filter(e.failedBefore(all, s.culprit), func(f int32) bool { return all.View.Call[f] >= e.v.Call[u] })
+	for _, f := range slices.Backward(e.failedWriters(all, since, s.culprit)) {
+		if all.Machine(e.ctx, all.View.Slice([]int32{f}), false).(spec.Tokens).Want(0) < 0 {
+			s.advice = append(s.advice, fmt.Sprintf("%s (op %d) would explain it, but was recorded as failed.", quote(textOf(all, f, true)), all.ID(f)))
+			return
+		}
+	}
 }

@@ -7,6 +7,7 @@ type Name string
 const (
 	StaleRead        Name = "stale read"
 	Inversion        Name = "new-old inversion"
+	Disagreement     Name = "reads disagree"
 	LostUpdate       Name = "lost update"
 	AppliedTwice     Name = "update applied twice"
 	NeverWritten     Name = "value nobody wrote"

@@ -87,8 +87,9 @@ func (e *explainer) reduce() {
 	done = e.returns(e.core.seeds)
 	final := last(done, 1)
 	e.shrink(slices.Concat(open, without(done, final)), func(seeds []int32) bool { return suffice(union(seeds, final)) })
-	if full := e.closure(e.core.seeds); len(e.core.inFlight) > 0 && len(full.ops) == len(e.core.ops) {
-		e.core = full // the cut saves nothing, so show the results
+	silent := func(x int32) bool { return textOf(e.s, x, true) == e.s.Text(x) }
+	if len(e.core.inFlight) > 0 && e.registers != nil && every(e.core.inFlight, silent) && len(e.closure(e.core.seeds).ops) == len(e.core.ops) {
+		e.core.inFlight = nil // the cut neither saves an operation nor hides a result
 	}
 }
 

@@ -112,7 +112,7 @@ func (r *replay) trim(missed []int32) {
 		return !has(base.seeds, y) && y != r.x && y != first && (e.precedes(y, first) || has(missed, y) || !e.certain(y) && len(base.ops) > MaxOps)
 	})
 	kept := without(base.ops, union(loose))
-	e.shrink(loose, func(more []int32) bool {
+	enough := func(more []int32) bool {
 		c := core{ops: union(kept, more), seeds: base.seeds, fixed: true}
 		c.inFlight = filter(base.inFlight, func(y int32) bool { return has(c.ops, y) })
 		repaired := func(drop []int32) bool {
@@ -123,5 +123,12 @@ func (r *replay) trim(missed []int32) {
 			e.core = c
 		}
 		return same
-	})
+	}
+	for n := range min(len(loose), MaxOps) { // the latest are the easiest to follow
+		if enough(last(loose, n)) {
+			loose = last(loose, n)
+			break
+		}
+	}
+	e.shrink(loose, enough)
 }

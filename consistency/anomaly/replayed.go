@@ -22,6 +22,8 @@ func (e *explainer) replayed() *story {
 		}
 		patterns := []func() *story{r.oldState, r.failed, r.skipped, r.repeated}
 		switch {
+		case e.registers != nil && every(e.core.ops, func(u int32) bool { return !e.isUpdate(u) || e.registers.leaves[u] >= 0 }):
+			patterns = []func() *story{r.unreachable} // what the values prove has been tried
 		case e.family == lock:
 			patterns = []func() *story{r.lock}
 		case e.family == container:
@@ -95,7 +97,7 @@ func (r *replay) missing(name Name, missed []int32, u int32, verdict string) *st
 		s.context = append(s.context, fmt.Sprintf("The model refuses %s: %s.", s.ref(r.x), why))
 	}
 	s.links = append(s.links, closing(r.x, u, "but its result needs the state before that"))
-	s.conclusion = s.clause(r.e.hardLink(u, r.x)) + ", " + verdict + "."
+	s.conclusion = s.clause(r.e.hardLink(u, r.x)) + ", yet the latter " + verdict + "."
 	return s
 }
 
@@ -116,7 +118,7 @@ func (r *replay) oldState() *story {
 		return nil
 	}
 	u := append(newer, before...)[0]
-	s := r.missing(StaleRead, missed, u, "whose result fits only an earlier state")
+	s := r.missing(StaleRead, missed, u, "fits only an earlier state")
 	switch s.nameOldRead([]link{e.hardLink(u, r.x)}); {
 	case s.name != StaleRead:
 	case e.family == collection && e.neverSeenAgain(u, r.x):
@@ -154,11 +156,20 @@ func (e *explainer) neverSeenAgain(u, x int32) bool {
 	})
 }
 
-func (r *replay) failed() *story {
-	if e := r.e; e.registers != nil && every(e.core.ops, func(u int32) bool { return !e.isUpdate(u) || e.registers.leaves[u] >= 0 }) {
-		return nil // its value was written by others, too: a match would be chance
+func (r *replay) failed() *story { return r.e.failedWrite(r.x, history.Absent) }
+
+// unreachable fits a value that only a pending compare-and-set could have left.
+func (r *replay) unreachable() *story {
+	e := r.e
+	from := e.sources(r.x)
+	if len(from) == 0 || e.registers.finds[r.x] < 0 || !every(from, func(w int32) bool { return !e.completed(w) && !e.blind(w) }) {
+		return nil
 	}
-	return r.e.failedWrite(r.x, history.Absent)
+	s := r.story(Impossible, nil, from...)
+	r.sayRefusal(s)
+	s.context = append(s.context, fmt.Sprintf("Only a pending compare-and-set, such as %s, could have left %s there, and none can have succeeded at that point.",
+		s.ref(from[len(from)-1]), valueText(e.seen(r.x))))
+	return s
 }
 
 // skipped fits a result that is right if one completed update never happened.
@@ -171,7 +182,7 @@ func (r *replay) skipped() *story {
 	if r.e.family == collection {
 		name = LostElement
 	}
-	return r.missing(name, []int32{u}, u, "whose result lacks its effect")
+	return r.missing(name, []int32{u}, u, "lacks its effect")
 }
 
 // repeated fits a result that is right if one update happened twice.
@@ -258,7 +269,7 @@ func (r *replay) empty(missed []int32) *story {
 		return r.refused(FalseEmpty)
 	}
 	if e.vanished(u) || e.elements == nil && e.neverSeenAgain(u, r.x) {
-		return r.missing(LostElement, missed, u, "which found nothing, and the element never came out")
+		return r.missing(LostElement, missed, u, "found nothing. The element never came out")
 	}
-	return r.missing(FalseEmpty, missed, u, "which found nothing, though the element came out later")
+	return r.missing(FalseEmpty, missed, u, "found nothing. The element came out only later")
 }

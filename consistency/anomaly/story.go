@@ -145,7 +145,7 @@ func (e *explainer) omitted(size, shown int) string {
 func describe(s *spec.Subject, x int32, inFlight bool) Op {
 	v := s.View
 	op := Op{At: v.Ops[x], ID: s.ID(x), Process: v.ProcessName[v.Process[x]], Node: v.NodeName[v.Node[x]], Key: v.KeyName[v.Key[x]],
-		Text: textOf(s, x, inFlight), Outcome: "pending", Invoke: v.Invoke[x], From: v.Call[x], To: history.Never}
+		Text: textOf(s, x, inFlight), Outcome: "pending", InFlight: inFlight, Invoke: v.Invoke[x], From: v.Call[x], To: history.Never}
 	if !v.Info[x] && !inFlight {
 		op.Outcome, op.Return, op.To = "ok", new(v.Return[x]), v.Ret[x]
 	}
@@ -156,7 +156,7 @@ func describe(s *spec.Subject, x int32, inFlight bool) Op {
 		op.Index = &index
 	}
 	for _, name := range v.Hints.Names() {
-		if text, ok := v.Hints[name].Text(x); ok {
+		if text, ok := v.Hints[name].Text(x); ok && text != op.Node {
 			op.Hints = append(op.Hints, Hint{name, text})
 		}
 	}

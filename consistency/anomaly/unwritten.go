@@ -27,7 +27,7 @@ func (e *explainer) unwritten() *story {
 			return s
 		}
 		s := e.newStory(NeverWritten, x, x)
-		s.conclusion = fmt.Sprintf("Nobody wrote %s, which %s saw.", valueText(value), s.ref(x))
+		s.conclusion = fmt.Sprintf("Nobody wrote %s, yet %s saw it.", valueText(value), s.ref(x))
 		if value == history.Absent {
 			s.conclusion = fmt.Sprintf("Nobody wrote the value that %s saw.", s.ref(x))
 		}
@@ -85,6 +85,8 @@ func (e *explainer) elementsSeen(x int32) []history.Value {
 		}
 		out = history.Array(steps...)
 	case e.family == collection && isList:
+	case e.family == collection && out == history.True && !e.isUpdate(x): // contains
+		out = in
 	case e.family == container && e.isUpdate(x) && len(atoms(in)) == 0:
 	default:
 		return nil

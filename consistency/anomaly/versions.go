@@ -140,16 +140,21 @@ func (e *explainer) tellOverwritten(g *versions, before, after []link) *story {
 	s.links = append(s.links, closing(x, u, "but it saw the older value, so it must come first"))
 	s.nameOldRead(after)
 	writers := filter(e.writers(x), func(w int32) bool { return !e.precedes(x, w) })
+	until := ""
+	if len(e.writers(x)) > len(writers) {
+		until = " in between"
+	}
 	switch {
 	case len(writers) == 0:
-		s.conclusion = s.clause(final) + ", which still saw the initial value."
+		s.conclusion = s.clause(final) + ", yet the latter still saw the initial value."
 	case !e.isUpdate(u) || len(after) > 1:
-		s.conclusion = s.clause(final) + ", which saw the older value."
+		s.conclusion = s.clause(final) + ", yet the latter saw the older value."
 	case e.registers.leaves[u] >= 0 && every(writers, func(w int32) bool { return e.precedes(w, u) || slices.Contains(g.from[x], w) }):
-		s.conclusion = fmt.Sprintf("%s, and nobody wrote %s again in between.", s.clause(final), value)
+		s.conclusion = fmt.Sprintf("%s, and nobody wrote %s again%s.", s.clause(final), value, until)
 	default:
-		s.conclusion = s.clause(final) + ", which did not see it."
+		s.conclusion = s.clause(final) + ", yet the latter did not see it."
 	}
+	s.mentionFailed(u)
 	if s.name == StaleRead {
 		s.measure(u, e.between(union(g.from[x], last(e.returns(writers), 1)), x))
 	}
@@ -190,6 +195,31 @@ func (s *story) measure(u int32, newer []int32) {
 			s.context = append(s.context, fmt.Sprintf("The value had been out of date for %s.", Duration(s.stale.Late)))
 		}
 	}
+}
+
+// disagreement fits two writes, each of which was seen after the other.
+func (e *explainer) disagreement() *story {
+	g := e.versions()
+	if g == nil {
+		return nil
+	}
+	readers := e.returns(filter(g.ops, func(x int32) bool { return e.certain(x) && len(g.from[x]) == 1 && !e.acceptsInitial(x) }))
+	for i, x := range slices.Backward(readers) {
+		for _, y := range readers[:i] {
+			wx, wy := g.from[x][0], g.from[y][0]
+			toY, toX := g.path(wx, y), g.path(wy, x)
+			if wx == wy || wx == y || wy == x || e.v.Key[x] != e.v.Key[y] || toX == nil || toY == nil || len(toX)+len(toY) > MaxOps-2 {
+				continue
+			}
+			s := e.newStory(Disagreement, x, e.shown(union(ends(toY), ends(toX)))...)
+			s.links = slices.Concat(toY, toX, []link{closing(x, y, "but they disagree on the last write")})
+			s.sayHidden(slices.Concat(toY, toX))
+			s.context = append(s.context, fmt.Sprintf("%s came after %s, so %s is the later write.", s.ref(y), s.ref(wx), s.ref(wy)))
+			s.conclusion = fmt.Sprintf("%s and %s both came after the two writes, but disagree on which was last.", s.ref(y), s.ref(x))
+			return s
+		}
+	}
+	return nil
 }
 
 // cycle fits a cycle of hard order, of what was seen, and of what was missed: a

@@ -29,6 +29,9 @@ func Duration(ns int64) string {
 
 // Client writes the name of a process: "p3" for a number, else the name.
 func Client(process string) string {
+	if name, err := strconv.Unquote(process); err == nil {
+		process = name
+	}
 	if process != "" && process[0] >= '0' && process[0] <= '9' {
 		return "p" + process
 	}
@@ -73,12 +76,18 @@ func sentence(s string) string {
 	return string(unicode.ToUpper(r)) + strings.TrimSuffix(s[n:], ".") + "."
 }
 
-// where says where to find an operation: its line, or else its id.
-func (op *Op) where() string {
-	if op.Line > 0 {
-		return fmt.Sprintf("line %d", op.Line)
+// Places says where to find each operation: by its line, or by its id if lines do
+// not tell them apart.
+func Places(ops []Op) []string {
+	byID, byLine := make([]string, len(ops)), make([]string, len(ops))
+	seen := map[int32]bool{0: true}
+	for i, op := range ops {
+		byID[i], byLine[i], seen[op.Line] = fmt.Sprintf("op %d", op.ID), fmt.Sprintf("line %d", op.Line), true
 	}
-	return fmt.Sprintf("op %d", op.ID)
+	if len(seen) <= len(ops) {
+		return byID
+	}
+	return byLine
 }
 
 // ref names x so that no other operation of the story is meant.
@@ -96,8 +105,11 @@ func (s *story) ref(x int32) string {
 	case every(alike, func(y int32) bool { return v.Process[y] != v.Process[x] }):
 		return name + " by " + e.client(x)
 	}
-	op := describe(e.s, x, false)
-	return name + " (" + op.where() + ")"
+	ops := []Op{describe(e.s, x, false)}
+	for _, y := range without(s.ops, []int32{x}) {
+		ops = append(ops, describe(e.s, y, false))
+	}
+	return name + " (" + Places(ops)[0] + ")"
 }
 
 func (sc *scope) client(x int32) string {

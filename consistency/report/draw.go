@@ -32,8 +32,8 @@ func draw(a *anomaly.Anomaly, width int, color bool) (lines []string) {
 	lines = append(lines, pad("", left)+x.heading(a.Ops[0].Timed))
 	for i, op := range a.Ops {
 		lines = append(lines, paint(pad(labels[i], left)+x.bar(&op), spec.Violation, color && op.Culprit))
-		if hints := hintsOf(&op); hints != "" {
-			lines = append(lines, pad("", left)+x.below(&op, hints))
+		if hints := anomaly.Clip(hintsOf(&op), width); hints != "" {
+			lines = append(lines, pad("", min(left+x.of(op.From), left+x.width-length(hints)))+hints)
 		}
 	}
 	for _, f := range a.Faults {
@@ -51,12 +51,9 @@ func pad(s string, width int) string { return s + strings.Repeat(" ", max(0, wid
 func labelsOf(a *anomaly.Anomaly, width int) []string {
 	var widths [5]int
 	cells := make([][5]string, len(a.Ops))
-	oneLine := len(a.Ops) > 1 && a.Ops[0].Line == a.Ops[1].Line
+	places := anomaly.Places(a.Ops)
 	for i, op := range a.Ops {
-		cells[i] = [5]string{fmt.Sprintf("line %d", op.Line), anomaly.Client(op.Process), op.Node, "", op.Text}
-		if op.Line == 0 || oneLine {
-			cells[i][0] = fmt.Sprintf("op %d", op.ID)
-		}
+		cells[i] = [5]string{places[i], anomaly.Client(op.Process), op.Node, "", op.Text}
 		if op.Key != a.Key {
 			cells[i][3] = op.Key
 		}
@@ -65,7 +62,7 @@ func labelsOf(a *anomaly.Anomaly, width int) []string {
 			widths[c] = min(max(widths[c], length(cells[i][c])), width)
 		}
 	}
-	for rest := widths[1:]; widths[0]+rest[0]+rest[1]+rest[2]+rest[3]+8 > width*3/5 && slices.Max(rest) > 12; {
+	for rest := widths[1:]; widths[0]+rest[0]+rest[1]+rest[2]+rest[3]+8 > width*2/3 && slices.Max(rest) > 12; {
 		rest[slices.Index(rest, slices.Max(rest))]--
 	}
 	labels := make([]string, len(cells))
@@ -163,14 +160,17 @@ func (x *axis) bar(op *anomaly.Op) string {
 	if op.To == history.Never {
 		end = ">"
 	}
-	bar := "|"
-	if to > from {
-		bar += centered(op.Outcome, "-", to-from-1) + end
+	bar, word := "|", op.Outcome
+	if op.InFlight {
+		word = "in flight"
 	}
-	if op.Outcome == "ok" || strings.Contains(bar, op.Outcome) {
+	if to > from {
+		bar += centered(word, "-", to-from-1) + end
+	}
+	if op.Outcome == "ok" || strings.Contains(bar, word) {
 		return pad("", from) + bar
 	}
-	return beside(from, bar, op.Outcome)
+	return beside(from, bar, word)
 }
 
 // beside puts a label before a bar if there is room, else after it.
@@ -179,12 +179,6 @@ func beside(from int, bar, label string) string {
 		return pad("", from-length(label)-1) + label + " " + bar
 	}
 	return pad("", from) + bar + " " + label
-}
-
-// below puts text under the bar of an operation.
-func (x *axis) below(op *anomaly.Op, text string) string {
-	text = anomaly.Clip(text, x.width)
-	return pad("", min(x.of(op.From), x.width-length(text))) + text
 }
 
 // band draws a fault. On an axis of events it covers those that fell into it.

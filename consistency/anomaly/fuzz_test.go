@@ -1,0 +1,96 @@
+package anomaly
+
+import (
+	"flag"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"pinyon/consistency"
+	"pinyon/engine/brute"
+	"pinyon/engine/brute/histgen"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/models"
+)
+
+var fuzzN = flag.Int("fuzz.n", 12_000, "random histories for TestCoresAgainstBruteForce")
+
+var (
+	orderLevels = []string{"linearizable", "linearizable", "linearizable", "linearizable", "sequential", "ordered-sequential", "regular-sequential",
+		"bounded-staleness:k=2", "bounded-staleness:t=2ns", "per-key-sequential", "timeline", "regular", "safe", "prefix-linearizable"}
+	viewLevels = []string{"pram", "causal", "causal-memory", "causal-convergence", "read-your-writes", "monotonic-reads", "writes-follow-reads"}
+)
+
+// The brute-force reference accepts every closure of a consistent history, and
+// rejects the core of every violation.
+func TestCoresAgainstBruteForce(t *testing.T) {
+	gens := []*histgen.Gen{
+		histgen.New(1, histgen.Options{Lines: true, MaxKeys: 2}),
+		histgen.New(2, histgen.Options{Squeezed: true}),
+		histgen.New(3, histgen.Options{Models: []string{"cas-register", "kv", "queue", "stack"}, MaxKeys: 1, MaxOps: 10}),
+		histgen.New(4, histgen.Options{Models: []string{"register", "kv"}, Weak: true, MaxOps: 7}),
+	}
+	rng, names, closures := rand.New(rand.NewPCG(1, 1)), map[Name]int{}, 0
+	for n := 0; n < *fuzzN && !t.Failed(); n++ {
+		h, levels := gens[n%4].Next(), orderLevels
+		if n%4 == 3 {
+			levels = viewLevels
+		}
+		c, v := checkCase(t, h, levels[rng.IntN(len(levels))])
+		if i := slices.IndexFunc(v.Parts, func(p spec.Part) bool { return p.Kind == spec.Violation }); i >= 0 {
+			a := c.Explain(t.Context(), &v.Parts[i])
+			names[a.Name]++
+			if c.possible(t, c.positions(a.Needs), c.positions(a.InFlight)) || len(a.Ops) == 0 || a.Conclusion == "" {
+				t.Errorf("%s: this explains nothing: %+v\n%s", c.Level.Name, a, h.Text())
+			}
+			continue
+		}
+		e := c.newExplainer(t.Context(), &spec.Part{Ops: c.Subject.View.N})
+		for range 2 {
+			part := e.cut(e.closure(filter(e.pool, func(int32) bool { return rng.IntN(3) == 0 })))
+			if closures++; !c.possible(t, part.ops, part.inFlight) {
+				t.Errorf("%s: the closure %+v of a consistent history is a violation\n%s", c.Level.Name, part, h.Text())
+			}
+		}
+	}
+	if t.Log(closures, "closures;", names); !t.Failed() && (closures < *fuzzN/2 || len(names) < 12) {
+		t.Error("too few closures or kinds of anomalies")
+	}
+}
+
+func checkCase(t *testing.T, h *histgen.Case, level string) (*Case, *spec.Verdict) {
+	entry, _ := models.Lookup(h.Model)
+	s, err := entry.Bind(history.Pack(h.Raw), models.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := &Case{Subject: s, Recording: Recording{About: &h.Raw.About}}
+	c.Level, _ = consistency.LookupLevel(level)
+	v, err := consistency.CheckSubject(t.Context(), s, c.Level, consistency.Options{Workers: 1, Timeout: -1, MaxMemory: checkMemory})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c, v
+}
+
+func (c *Case) positions(indexes []int32) (ops []int32) {
+	for _, i := range indexes {
+		ops = append(ops, position(c.Subject.View.Ops, i))
+	}
+	return ops
+}
+
+// possible asks the brute-force reference about a part of the history.
+func (c *Case) possible(t *testing.T, ops, inFlight []int32) (ok bool) {
+	var err error
+	if s := subset(c.Subject, ops, inFlight); slices.Contains(viewLevels, c.Level.Name) {
+		ok, err = brute.DecideViews(s, c.Level.Name)
+	} else {
+		ok, _, err = brute.Decide(s, c.Level.Name, nil)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return ok
+}

@@ -1,0 +1,95 @@
+package pinyon
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"pinyon/consistency/anomaly"
+	"pinyon/engine/history"
+)
+
+// WriteCounterexample writes the core of the first violation to path, as a native
+// history that is a violation without any options, and returns its number of
+// operations. YAML definitions are copied next to it. It fails for a result that
+// is no violation, and for a typed history.
+func (r *Result) WriteCounterexample(ctx context.Context, path string) (int, error) {
+	in := &r.Report
+	a := in.Anomaly(in.FirstViolation())
+	if a == nil || in.Raw == nil {
+		return 0, errors.New("a counterexample needs a violation in a history of recorded values")
+	}
+	header := in.Raw.Header
+	if err := r.Definitions.Save(filepath.Dir(path), &header); err != nil {
+		return 0, err
+	}
+	err := errors.New("the history is not a violation once it is written in the native format")
+	for _, ops := range r.candidates(a) {
+		h := in.Raw
+		if ops != nil {
+			h = excerpt(h, ops, a.InFlight)
+			h.Notes = faultNotes(in.Raw.Notes, a.Faults)
+		}
+		own := *h
+		own.Header = header
+		var text bytes.Buffer
+		if bad := history.WriteNative(&text, &own); bad != nil {
+			err = bad
+		} else if r.reproduces(ctx, text.Bytes()) {
+			return h.Len(), os.WriteFile(path, text.Bytes(), 0o666)
+		}
+	}
+	return 0, fmt.Errorf("no counterexample: %w", errors.Join(ctx.Err(), err))
+}
+
+// candidates lists what a counterexample may hold, smallest first: the core; the
+// core and the first read, from which some models take their initial value; and
+// nil for everything.
+func (r *Result) candidates(a *anomaly.Anomaly) [][]int32 {
+	v, list := r.Report.Subject.View, [][]int32{a.Needs}
+	if x := slices.Index(v.Read, true); x >= 0 {
+		if at, ok := slices.BinarySearch(a.Needs, v.Ops[x]); !ok {
+			list = append(list, slices.Insert(slices.Clone(a.Needs), at, v.Ops[x]))
+		}
+	}
+	return append(list, nil)
+}
+
+// reproduces reports whether a native history is a violation, starting from the
+// same initial value as r.
+func (r *Result) reproduces(ctx context.Context, text []byte) bool {
+	again, _ := CheckFile(ctx, "-", Options{Stdin: bytes.NewReader(text), Definitions: r.Definitions, Budget: r.Report.Budget.Time, FailFast: true})
+	return again.Kind == Violation && again.Report.Rules.Initial == r.Report.Rules.Initial
+}
+
+// excerpt returns the operations ops of h, with their ids, and those of inFlight
+// pending. Both are ascending indexes.
+func excerpt(h *history.Raw, ops, inFlight []int32) *history.Raw {
+	part := history.NewRaw(len(ops))
+	part.About = h.About
+	part.Notes, part.IDs, part.Origins, part.Indexes = nil, nil, nil, nil
+	for _, i := range ops {
+		op := h.Op(int(i))
+		_, pending := slices.BinarySearch(inFlight, i)
+		if pending {
+			op.Outcome, op.Return, op.NoOut = history.Info, history.Never, false
+		}
+		part.Add(&op)
+		part.IDs = append(part.IDs, h.ID(int(i)))
+		if h.Origins != nil {
+			part.Origins = append(part.Origins, h.Origins[i])
+		}
+	}
+	return part
+}
+
+// faultNotes keeps the notes from the time of the faults.
+func faultNotes(notes []history.Note, faults []anomaly.Fault) []history.Note {
+	return slices.DeleteFunc(slices.Clone(notes), func(n history.Note) bool {
+		return !slices.ContainsFunc(faults, func(f anomaly.Fault) bool { return f.From <= n.From && n.From <= f.To })
+	})
+}

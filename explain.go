@@ -1,0 +1,74 @@
+package pinyon
+
+import (
+	"slices"
+
+	"pinyon/consistency/anomaly"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/models"
+)
+
+// What an explanation needs of a history beyond its Subject. None of it costs
+// anything until a violation is explained.
+
+func rawRecording(h *history.Raw, model models.Entry) anomaly.Recording {
+	return anomaly.Recording{About: &h.About, Returned: h.Return, Revive: func() (*spec.Subject, error) {
+		all := history.NewRaw(h.Len())
+		all.About = h.About
+		for i := range h.Len() {
+			all.Add(revived(h.Op(i)))
+		}
+		return model.Bind(all, modelOptions(h))
+	}}
+}
+
+func typedRecording[S, In, Out any](h *history.Of[In, Out], v *history.View, m spec.Model[S, In, Out]) anomaly.Recording {
+	shift := v.TimeOrigin - h.Header.TimeOrigin // the View counts from the first call
+	about := h.About
+	about.Notes = slices.Clone(about.Notes)
+	for i := range about.Notes {
+		n := &about.Notes[i]
+		if n.From -= shift; n.To != history.Never {
+			n.To -= shift
+		}
+	}
+	return anomaly.Recording{About: &about, Returned: func(i int) int64 { return h.Ops[i].Return - shift }, Revive: func() (*spec.Subject, error) {
+		all := history.Of[In, Out]{About: h.About}
+		for _, op := range h.Ops {
+			all.Ops = append(all.Ops, *revived(op))
+		}
+		return spec.Erase(&all, m)
+	}}
+}
+
+// revived makes a failed operation pending.
+func revived[In, Out any](op history.Op[In, Out]) *history.Op[In, Out] {
+	if op.Outcome == history.Fail {
+		op.Outcome, op.Return = history.Info, history.Never
+	}
+	return &op
+}
+
+// analysisRecording lets an explanation run the analysis on parts of h. It gives
+// the violations of v the operations of their first finding.
+func analysisRecording(h *history.Raw, a models.Analysis, whole *models.Result, s *spec.Subject, v *spec.Verdict) anomaly.Recording {
+	first, known := map[string]models.Finding{}, map[string]bool{}
+	for _, f := range slices.Backward(whole.Findings) {
+		if f.Bad {
+			first[f.Key], known[f.Text] = f, true
+		}
+	}
+	for _, p := range v.Parts {
+		for _, i := range first[p.Key].Ops {
+			if x, ok := slices.BinarySearch(s.View.Ops, int32(i)); ok {
+				p.Proof.Ops = append(p.Proof.Ops, int32(x))
+			}
+		}
+	}
+	return anomaly.Recording{About: &h.About, Finds: func(key string, ops []int32) bool {
+		part, err := a.Run(excerpt(h, ops, nil), modelOptions(h))
+		return err == nil && slices.ContainsFunc(part.Findings, func(f models.Finding) bool { return f.Text == first[key].Text }) &&
+			!slices.ContainsFunc(part.Findings, func(f models.Finding) bool { return f.Bad && !known[f.Text] })
+	}}
+}
