@@ -46,10 +46,11 @@ var imports = []struct {
 	{"consistency/anomaly", []string{"consistency", "engine/history", "engine/order", "engine/spec"}},
 	{"consistency/report", []string{"consistency", "consistency/anomaly", "engine/history", "engine/history/importers", "engine/order", "engine/spec"}},
 	{".", []string{"consistency", "consistency/anomaly", "consistency/report", "engine/brute", "engine/history", "engine/history/importers", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "engine/views", "models", "oracles"}},
+	{"consistency/report/page", []string{"consistency", "consistency/anomaly", "consistency/report", "engine/history", "engine/order", "engine/spec"}},
 	{"bench/gen", []string{"engine/history"}},
 	{"kvstores", nil},
 	{"harness", []string{".", "consistency", "engine/history", "engine/spec", "faultnet", "kvstores"}},
-	{"cmd/pinyon", []string{".", "bench/gen", "consistency", "consistency/report", "engine/history", "engine/history/importers", "engine/history/strictyaml", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "faultnet", "harness", "kvstores", "models", "oracles"}},
+	{"cmd/pinyon", []string{".", "bench/gen", "consistency", "consistency/report", "consistency/report/page", "engine/history", "engine/history/importers", "engine/history/strictyaml", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "faultnet", "harness", "kvstores", "models", "oracles"}},
 	{"bench/mutations", nil},
 	{"bench/phenomena", nil},
 }

@@ -16,6 +16,7 @@ import (
 	"sync"
 	"time"
 
+	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/kvstores"
@@ -93,6 +94,8 @@ type Campaign struct {
 	First     bool          // find the first impossible return
 	Done      func(CaseResult)
 	Say       func(format string, args ...any)
+	// Kept is called with the check of each run whose folder stays, possibly concurrently.
+	Kept func(Case, *pinyon.Result)
 	// disarm, for tests, takes the teeth out of every injector.
 	disarm bool
 	_      struct{}
@@ -298,10 +301,11 @@ func (c *Campaign) record(ctx context.Context, k Case, dir string, r *CaseResult
 		return err
 	}
 	// An interrupted run is checked all the same.
-	v, subject, err := Checker{Budget: c.Budget, Workers: 1}.Check(context.WithoutCancel(ctx), sum.History)
+	checked, err := pinyon.CheckFile(context.WithoutCancel(ctx), sum.History, Checker{Budget: c.Budget, Workers: 1}.options())
 	if err != nil {
 		return err
 	}
+	v, subject := checked.Report.Verdict, checked.Report.Subject
 	if r.Served, r.Cuts, err = c.served(sum, cfg.Nodes); err != nil {
 		return err
 	}
@@ -309,6 +313,9 @@ func (c *Campaign) record(ctx context.Context, k Case, dir string, r *CaseResult
 	r.Verdict, r.Why = v.Kind.String(), reasonOf(v)
 	if why := sum.Vacuous(); why != "" && v.Kind == spec.Consistent {
 		r.Verdict, r.Why = spec.Vacuous.String(), why
+	}
+	if c.Kept != nil && c.Dir != "" && !r.Passed() {
+		c.Kept(k, checked)
 	}
 	if v.Kind != spec.Violation {
 		return nil

@@ -40,6 +40,7 @@ type checkFlags struct {
 	explain   bool
 	verbose   bool
 	debug     bool
+	html      string
 	proof     string
 	junit     string
 	quiet     bool
@@ -97,6 +98,7 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	fs.IntVar(&f.workers, "workers", 0, "check `N` keys in parallel (default: one per CPU)")
 	fs.BoolVar(&f.failFast, "fail-fast", false, "stop at the first violation in key order")
 	f.expect = word(fs, "expect", "", "exit 0 only if every file has this verdict", "consistent", "violation", "unknown", "vacuous")
+	fs.StringVar(&f.html, "html", "", "write a page that explains the verdict to `FILE`; for several histories, a folder with an index")
 	fs.BoolVar(&f.json, "json", false, "print one JSON document")
 	fs.StringVar(&f.junit, "junit", "", "also write the verdicts to `FILE` as JUnit XML")
 	fs.BoolVar(&f.explain, "explain", false, "show why each candidate operation cannot come next")
@@ -144,7 +146,7 @@ func (f *checkFlags) parse(cmd *cobra.Command) error {
 // given lists the flags that were given and bear on the verdict, for the
 // command that repeats it.
 func given(cmd *cobra.Command) []string {
-	talk := []string{"key", "json", "as", "explain", "verbose", "color", "expect", "fail-fast", "workers", "proof", "junit", "debug", "quiet", "counterexample"}
+	talk := []string{"key", "json", "html", "as", "explain", "verbose", "color", "expect", "fail-fast", "workers", "proof", "junit", "debug", "quiet", "counterexample"}
 	var set []string
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if slices.Contains(talk, f.Name) {
@@ -166,6 +168,10 @@ func given(cmd *cobra.Command) []string {
 
 // check checks the files one after the other and reports each as it is known.
 func (a *app) check(ctx context.Context, f *checkFlags, files []string) error {
+	pages, err := placeSite(f.html, files, f.junit, f.proof, f.example)
+	if err != nil {
+		return err
+	}
 	defer limitMemory(f.memory)()
 	var ins []report.Input
 	code := exitConsistent
@@ -188,6 +194,9 @@ func (a *app) check(ctx context.Context, f *checkFlags, files []string) error {
 			code = worse(code, exitUnknown)
 			break
 		}
+	}
+	if err := a.writeSite(pages, ins); err != nil {
+		return err
 	}
 	if f.junit != "" {
 		if err := writeJUnit(f.junit, ins); err != nil {

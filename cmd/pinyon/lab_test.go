@@ -316,6 +316,9 @@ func labBundle(t *testing.T, program string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if page, err := os.ReadFile(filepath.Join(dir, runPage)); !bytes.Contains(page, []byte("pinyon run --store kvforward")) {
+		t.Errorf("the run has no page that says how to repeat it: %v", err)
+	}
 	again := laboratory(t, program, dir)
 	if code := again.status(20 * time.Second); code != exitConsistent && code != exitVacuous {
 		t.Errorf("run RUN: exit status %d", code)

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"pinyon/consistency/report"
+	"pinyon/consistency/report/page"
 	"pinyon/harness"
 )
 
@@ -30,6 +31,7 @@ func (a *app) reportCommand() *cobra.Command {
 		Short: "Summarize a recorded run",
 		Example: `  pinyon report runs/latest
   pinyon report runs/latest --as junit > run.xml
+  pinyon report runs/latest --as html > run.html
   pinyon report sweep/kvsplit-halves-seed1 --explain`,
 		Long: `Shows how the run in FOLDER (from pinyon run or sweep) was started and which
 faults took effect, then checks its history again. The exit status is the
@@ -41,13 +43,16 @@ verdict (see pinyon help exit-codes).`,
 			}
 			for _, other := range ofCheck {
 				if cmd.Flags().Changed(other) {
-					return usagef("--%s is a flag of pinyon check; use --as text, json or junit", other)
+					return usagef("--%s is a flag of pinyon check; use --as text, json, junit or html", other)
 				}
+			}
+			if f.as.value == "html" && len(dirs) > 1 {
+				return usagef("--as html takes one run; for several, use pinyon check FOLDER... --html pages")
 			}
 			return a.report(cmd.Context(), f, dirs)
 		},
 	}
-	f.as = word(cmd.Flags(), "as", "text", "output format", "text", "json", "junit")
+	f.as = word(cmd.Flags(), "as", "text", "output format", "text", "json", "junit", "html")
 	f.add(cmd)
 	for _, other := range ofCheck {
 		_ = cmd.Flags().MarkHidden(other)
@@ -57,7 +62,7 @@ verdict (see pinyon help exit-codes).`,
 }
 
 // ofCheck are flags of check that report has no use for.
-var ofCheck = []string{"json", "junit", "proof"}
+var ofCheck = []string{"json", "html", "junit", "proof"}
 
 // report checks the bundles one after the other; text tells of each at once.
 func (a *app) report(ctx context.Context, f *reportFlags, dirs []string) error {
@@ -89,6 +94,10 @@ func (a *app) report(ctx context.Context, f *reportFlags, dirs []string) error {
 	switch f.as.value {
 	case "json":
 		err = report.JSON(a.stdout, ins)
+	case "html":
+		if ins[0].Err == nil {
+			err = page.Write(a.stdout, &ins[0], aboutRun(dirs[0]))
+		}
 	case "junit":
 		err = report.JUnit(a.stdout, ins)
 	}

@@ -274,6 +274,9 @@ func (a *app) judge(f *runFlags, c *harness.Config, sum *harness.Summary) (int, 
 	if in.Err != nil {
 		return exitFailure, in.Err
 	}
+	if err := a.savePage(filepath.Join(c.Dir, runPage), &in, aboutRun(c.Dir)); err != nil {
+		a.say("%v", err) // the verdict stands without it
+	}
 	if err := writeVerdict(filepath.Join(c.Dir, "verdict.json"), in); err != nil {
 		return exitFailure, err
 	}

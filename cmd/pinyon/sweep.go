@@ -87,6 +87,7 @@ func (a *app) sweep(ctx context.Context, f *sweepFlags) error {
 	}
 	done := 0
 	c := &harness.Campaign{Dir: f.out, Program: program, Parallel: f.parallel, Duration: f.duration, Budget: f.budget, Rate: f.rate, Mix: mix,
+		Kept: func(k harness.Case, r *pinyon.Result) { a.sweepPage(f, k, r) },
 		Done: func(r harness.CaseResult) {
 			done++
 			a.say("%d/%d %s: %s", done, len(cases), r.Name(), strings.TrimSpace(r.Verdict+" "+r.Why))

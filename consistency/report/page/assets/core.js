@@ -1,0 +1,137 @@
+// The core: one row for each operation, in the order of the reasons. A link to the next row goes
+// down; any other, above all the one that closes the cycle, goes round by the right margin.
+
+const coreFont = "650 14px";
+
+/** @param {Element} figure @param {number} w */
+function drawCore(figure, w) {
+  const { core, links = [], faults = [], timed } = scene();
+  if (!core) return;
+  const narrow = w < 600, keyed = core.some(o => o.key !== core[0].key);
+  const names = core.map(o => [processName(o.process), o.node && (narrow ? "at " : "at node ") + o.node]);
+  const left = clamp(Math.max(...names.flat().map(n => width(n, coreFont))) + 12, narrow ? 40 : 84, w / 5);
+  const round = links.filter(e => e.closes || e.to !== e.from + 1).sort((e, f) => Math.abs(e.to - e.from) - Math.abs(f.to - f.from));
+  const track = Math.min(10, 50 / round.length), margin = w - (narrow ? 8 : 16) - track * Math.max(0, round.length - 1), right = margin - 22;
+  const axis = coreAxis(core, timed, [left + 12, right - (core.some(o => o.order[1] === Infinity) ? w / 10 : 0)]);
+  const bands = layFaults(faults, axis.atTime, [left, w]), pitch = links.length ? 80 : 52;
+  const bars = core.map((o, i) => {
+    const [a, b] = (timed ? o.time : o.order).map(axis.x);
+    return { a, b: Math.max(Math.min(b, right), a + 4), y: bands.height + 50 + i * pitch };
+  });
+  const bottom = bars[bars.length - 1].y + 34, s = drawing(figure, w, bottom + 26), space = freeSpace(left + 4, margin - 6);
+  bands.draw(s, bottom);
+  axis.draw(s, [left, w], bands.height, bottom);
+
+  for (const { a, b, y } of bars) space.take(a, y - 6, b, y + 6);
+  const routes = [...round.map((e, i) => routeRound(s, e, bars, margin + i * track, round)),
+    ...links.filter(e => !round.includes(e)).map(e => routeDown(s, e, bars, space))];
+  core.forEach((o, i) => {
+    const { a, b, y } = bars[i], role = o.culprit ? "culprit" : "core";
+    label(s, 0, y + (o.node ? -2 : 5), fit(names[i][0], left - 6, coreFont), "strong large");
+    label(s, 0, y + 16, fit(names[i][1], left - 6));
+    box(s, a, y - 6, b - a, 12, `op ${role} ${o.outcome}`, 3);
+    const words = (keyed && o.key ? o.key + ": " : "") + o.text + (o.outcome === "ok" ? "" : ` (${o.outcome})`);
+    const room = Math.min(space.widest(y - 14), 640) - 2, text = fit(words, o.hints ? room * .65 : room, coreFont);
+    const hints = o.hints ? fit("  " + o.hints.join(", "), room - width(text, coreFont), "14px") : "";
+    const x = space.claim(a, y - 14, width(text, coreFont) + width(hints, "14px")) ?? left;
+    svg(label(s, x, y - 14, text, "strong large " + role), "tspan", { class: "hint" }, hints);
+  });
+  for (const r of routes) labelLink(s, r, space);
+}
+
+/**
+ * The axis of a core: to scale, but for a few waits so long that nothing else could be seen.
+ * @param {Op[]} core @param {boolean} timed @param {Span} range
+ */
+function coreAxis(core, timed, [left, right]) {
+  const events = [...new Set(core.flatMap(o => timed ? o.time : o.order))].filter(isFinite).sort((a, b) => a - b);
+  const gaps = events.map((t, i) => i && t - events[i - 1]), longest = [...gaps].sort((a, b) => b - a);
+  const rest = (/** @type {number} */ k) => longest.slice(k).reduce((a, b) => a + b, 0);
+  const breaks = [1, 2, 3].find(k => rest(k) > 0 && longest[k - 1] > 8 * rest(k)) ?? 0;
+  const drawn = gaps.map(g => breaks && g >= longest[breaks - 1] ? rest(breaks) / 2 : g);
+  const total = drawn.reduce((a, b) => a + b) || 1;
+  let sum = 0;
+  const x = through(events.map((t, i) => [t, left + (sum += drawn[i]) / total * (right - left)]), Infinity);
+  const toOrder = through(eventsOf(core), Infinity);
+  /** @param {Element} s @param {Span} range @param {number} top @param {number} y */
+  function draw(s, range, top, y) {
+    const marks = breaks ? events.map(t => ({ t: t - events[0], text: duration(t - events[0]) })) : ticks(0, total, (right - left) / 70);
+    drawAxis(s, timed ? marks.map(m => m.t ? m : { t: 0, text: "0" }).filter(m => isFinite(x(events[0] + m.t))) : [], t => x(events[0] + t), range, y);
+    if (!timed) label(s, left, y + 20, "events in their order, not to scale");
+    gaps.forEach((g, i) => {
+      if (g === drawn[i]) return;
+      const a = x(events[i - 1]), b = x(events[i]), text = duration(g) + ", not to scale";
+      path(s, `M${(a + b) / 2 - 3} ${top}V${y - 22}m6 0V${top}`, "break");
+      label(s, (a + b) / 2, y - 6, width(text) < b - a ? text : duration(g), "soft middle");
+    });
+  }
+  return { x, draw, atTime: timed ? x : (/** @type {number} */ t) => x(toOrder(t)) };
+}
+
+/** Keeps labels clear of each other and of lines. @param {number} left @param {number} right */
+function freeSpace(left, right) {
+  /** @type {number[][]} */
+  const taken = [];
+  /** The free stretches for text on a baseline. @param {number} y */
+  function stretches(y) {
+    let from = left;
+    return [...taken.filter(t => t[1] < y + 3 && t[3] > y - 12).sort((t, u) => t[0] - u[0]), [right + 8, 0, right]].map(t => {
+      const free = [from, t[0] - 8];
+      from = Math.max(from, t[2] + 8);
+      return free;
+    });
+  }
+  return {
+    /** @param {number[]} corners left, top, right, bottom */
+    take: (...corners) => taken.push(corners),
+    /** @param {number} y */
+    widest: y => Math.max(...stretches(y).map(([a, b]) => b - a)),
+    /** Takes the free place nearest to x, if it is within reach. @param {number} x @param {number} y @param {number} w */
+    claim(x, y, w, reach = Infinity) {
+      const at = least(stretches(y).filter(([a, b]) => b - a >= w).map(([a, b]) => clamp(x, a, b - w)), at => Math.abs(at - x));
+      if (at === undefined || at > x + reach || at + w < x - reach) return undefined;
+      taken.push([at, y - 12, at + w, y + 3]);
+      return at;
+    },
+  };
+}
+
+/** @typedef {ReturnType<typeof freeSpace>} Space */
+/** @typedef {{edge: Edge, x: number, ys: number[]}} Route where a link's label may go */
+
+/** @param {Element} s @param {Edge} e @param {Bar[]} bars @param {Space} space @returns {Route} */
+function routeDown(s, e, bars, space) {
+  const p = bars[e.from], q = bars[e.to], overlap = Math.min(p.b, q.b) - Math.max(p.a, q.a);
+  const x = overlap > 4 ? Math.max(p.a, q.a) + overlap * .7 : q.b <= p.a + 4 ? p.a + 2 : p.b - 1;
+  if (q.a - x > 21) { // round a corner, into the call
+    arrow(s, e, `M${x} ${p.y + 6}V${q.y - 8}q0 8 8 8H${q.a - 9}`, q.a - 3, q.y, 0);
+    space.take(x, p.y, x, q.y);
+  } else { // from above
+    const to = clamp(x, q.a + 2, q.b - 2), bend = p.y + 40;
+    arrow(s, e, `M${x} ${p.y + 6}V${bend - 6}C${x} ${bend + 8} ${to} ${bend - 2} ${to} ${bend + 12}V${q.y - 14}`, to, q.y - 8, 90);
+    space.take(x, p.y, x, bend);
+    space.take(Math.min(x, to), bend, Math.max(x, to), bend + 8);
+    space.take(to, bend, to, q.y);
+  }
+  return { edge: e, x: x + 9, ys: [p.y + 27, p.y + 44] };
+}
+
+/** @param {Element} s @param {Edge} e @param {Bar[]} bars @param {number} x @param {Edge[]} others @returns {Route} */
+function routeRound(s, e, bars, x, others) {
+  const p = bars[e.from], q = bars[e.to];
+  const y0 = p.y + (others.some(f => f.to === e.from) ? 4 : 0), y1 = q.y - (others.some(f => f.from === e.to) ? 4 : 0);
+  const r = clamp((y1 - y0) / 2, -8, 8);
+  arrow(s, e, `M${p.b + 2} ${y0}H${x - 8}q8 0 8 ${r}V${y1 - r}q0 ${r} -8 ${r}H${q.b + 9}`, q.b + 3, y1, 180);
+  return { edge: e, x, ys: [y1 - 10, q.y - 33, p.y + 22, y0 - 10] };
+}
+
+/** Writes the long label if it has room, else the short one. The table has all in full. @param {Element} s @param {Route} r @param {Space} space */
+function labelLink(s, { edge, x, ys }, space) {
+  const short = edge.short || edge.why;
+  for (const text of [edge.why, short, ...ys.map(y => fit(short, space.widest(y)))]) {
+    for (const y of ys) {
+      const at = text ? space.claim(x, y, width(text), 60) : undefined;
+      if (at !== undefined) return void label(s, at, y, text, "soft " + edgeStyle(edge));
+    }
+  }
+}

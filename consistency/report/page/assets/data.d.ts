@@ -1,0 +1,40 @@
+// What data.go, steps.go and overview.go pack into a page; the fields are explained there.
+
+/** From and to. The end of what has none is Infinity. */
+type Span = [number, number];
+
+interface Op {
+  id: string; index?: string; line?: number;
+  process: string; node: string; key: string;
+  text: string; outcome: "ok" | "failed" | "pending"; error?: string; hints?: string[];
+  time: Span; order: Span;
+  behind?: number; late?: number; skipped?: number;
+}
+interface CoreOp extends Op { at: number; culprit: boolean }
+interface Edge { from: number; to: number; source: string; why: string; short?: string; closes?: boolean }
+interface Fault { text: string; time: Span }
+interface Step { at: number; text: string; state: string; pending?: boolean; refused?: boolean }
+interface Scene {
+  key: string; timed: boolean; focus: number;
+  core?: CoreOp[]; links?: Edge[]; faults?: Fault[];
+  order?: { title: string; skipped: number; total: number; steps: Step[] };
+}
+interface Overview { time: Span; calls: number[][]; cells?: number[][]; violations?: number[]; stale?: number[] }
+interface Data { timed: boolean; total: number; ops: Op[]; edges?: Edge[]; faults?: Fault[]; scenes: Scene[]; run: Overview }
+
+// What the scripts share.
+
+/** All that a reader can change. It is kept in the URL's fragment. */
+interface View {
+  scene: number;
+  by: "process" | "node" | "key";
+  scale: "time" | "order";
+  /** The middle and the length of the window, on that scale. */
+  at: number; span: number;
+  /** The selection, in Data.ops, and the current step, in the scene's order. */
+  op: number; step: number;
+}
+type Scale = (t: number) => number;
+type Attributes = Record<string, string | number>;
+/** A bar in a drawing: its left and right ends, and the height of its middle. */
+interface Bar { a: number; b: number; y: number }

@@ -1,0 +1,76 @@
+// The details of the selected operation, and the steps of the order found.
+
+/** The edges of an operation: those of the core, then the nearest by each other source. @param {number} i */
+function edgesOf(i) {
+  const { core = [], links = [] } = scene();
+  const touches = (/** @type {Edge} */ e) => e.from >= 0 && e.to >= 0 && (e.from === i || e.to === i);
+  const list = links.map(e => ({ ...e, from: core[e.from].at, to: core[e.to].at })).filter(touches);
+  for (const e of (data.edges ?? []).filter(touches).sort((e, f) => Math.abs(e.to - e.from) - Math.abs(f.to - f.from))) {
+    const implied = e.source === "real time" && list.some(f => f.from === e.from && f.to === e.to);
+    if (!implied && !list.some(f => f.source === e.source && (f.to === i) === (e.to === i))) list.push(e);
+  }
+  return list;
+}
+
+/** @param {Op} o @returns {[string, string | number | false | undefined][]} */
+function detailsOf(o) {
+  const [call, back] = o.time, step = scene().order?.steps[view.step];
+  const faults = (data.faults ?? []).filter(f => f.time[0] <= end(o.time) && call <= f.time[1]);
+  return [
+    ["key", o.key], ["process", o.process], ["node", o.node], ["called", moment(call)],
+    ["returned", back < Infinity && moment(back)], ["took", back < Infinity && data.timed && duration(back - call)],
+    ["outcome", { ok: "ok", failed: "failed, without effect", pending: "pending: it may take effect at any later time, or never" }[o.outcome]],
+    ["error", o.error], ["hints", o.hints?.join(", ")],
+    ["stale by", o.behind && `${count(o.behind)} version${o.behind > 1 ? "s" : ""}${o.late ? ", " + duration(o.late) : ""}`],
+    ["faults", [...new Set(faults.map(f => f.text))].join("; ")],
+    [step?.refused ? "state before" : "state after", step?.at === view.op && step.state],
+    ["op", o.id + (o.index ? ", index " + o.index : "") + (o.line ? ", line " + o.line : "")],
+  ];
+}
+
+function drawPane() {
+  const o = data.ops[view.op], pane = $("pane");
+  if (pane.contains(document.activeElement)) $("lanes").focus({ preventScroll: true });
+  pane.replaceChildren();
+  html(pane, "h3", o.text, o.text.length > 80 ? "long" : "");
+  const facts = html(pane, "dl");
+  for (const [name, value] of detailsOf(o)) {
+    if (!value) continue;
+    html(facts, "dt", name);
+    html(facts, "dd", String(value));
+  }
+  for (const after of [true, false]) {
+    const edges = edgesOf(view.op).filter(e => (e.to === view.op) === after);
+    if (!edges.length) continue;
+    html(pane, "h4", after ? "Must come after" : "Must come before");
+    const list = html(pane, "ul");
+    for (const e of edges) {
+      const i = after ? e.from : e.to, other = data.ops[i], item = html(list, "li");
+      const name = `${fit(other.text, 400)}${other.key === o.key ? "" : " on " + other.key}, ${processName(other.process)}`;
+      html(item, "button", name, "link").onclick = () => change(() => select(i));
+      const why = html(item, "p", "", e.closes ? "violation" : "soft");
+      arrow(drawing(why, 26, 9), e, "M0 4.5H20", 26, 4.5, 0);
+      why.append(`${e.source}: ${e.why}`);
+    }
+  }
+}
+
+function drawSteps() {
+  const order = scene().order;
+  $("order").hidden = !order;
+  if (!order) return;
+  const { steps, skipped, total } = order, held = steps.filter(s => !s.refused).length;
+  $("order-title").textContent = order.title + (scene().key && " for " + fit(scene().key, 200));
+  html($("order-title"), "span", held < total ? ` steps ${count(skipped + 1)} to ${count(skipped + held)} of ${count(total)}` : "", "soft");
+  const room = Math.max(2, Math.floor(widthOf($("order")) / 155)), first = clamp(view.step - (room >> 1), 0, steps.length - room);
+  const keyed = steps.some(s => data.ops[s.at].key !== data.ops[steps[0].at].key);
+  $("steps").replaceChildren();
+  steps.slice(first, first + room).forEach((s, k) => {
+    const item = html($("steps"), "li", "", s.refused ? "violation" : ""), o = data.ops[s.at];
+    html(item, "p", `${s.refused ? "next" : count(skipped + first + k + 1)} · ${processName(o.process)}${s.pending ? " · pending" : ""}`, "soft");
+    html(item, "p", (keyed ? o.key + ": " : "") + s.text, "strong");
+    html(item, "p", s.refused ? "cannot be placed" : "state " + s.state);
+    if (first + k === view.step) item.setAttribute("aria-current", "step");
+    item.onclick = () => change(() => select(s.at));
+  });
+}

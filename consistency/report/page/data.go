@@ -1,0 +1,125 @@
+package page
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"pinyon/consistency/anomaly"
+	"pinyon/engine/history"
+)
+
+// data is what the script draws. assets/data.d.ts declares the same types.
+type data struct {
+	Timed  bool     `json:"timed"` // otherwise times are positions of events
+	Total  int      `json:"total"` // operations in the history
+	Ops    []op     `json:"ops"`   // those in the page, in the order of their calls
+	Edges  []edge   `json:"edges,omitempty"`
+	Faults []fault  `json:"faults,omitempty"`
+	Scenes []scene  `json:"scenes"`
+	Run    overview `json:"run"`
+}
+
+// scene is what the page shows for one key, or for all keys checked together.
+type scene struct {
+	Key    string    `json:"key"`
+	Timed  bool      `json:"timed"` // times agree with the order of events
+	Core   []coreOp  `json:"core,omitempty"`
+	Links  []edge    `json:"links,omitempty"` // between positions in Core
+	Faults []fault   `json:"faults,omitempty"`
+	Focus  int32     `json:"focus"` // the operation to select first; -1: none
+	Order  *stepping `json:"order,omitempty"`
+}
+
+type op struct {
+	ID      int64    `json:"id,string"`
+	Index   *int64   `json:"index,omitempty,string"`
+	Line    int32    `json:"line,omitempty"`
+	Process string   `json:"process"`
+	Node    string   `json:"node"`
+	Key     string   `json:"key"`
+	Text    string   `json:"text"`
+	Outcome string   `json:"outcome"`
+	Error   string   `json:"error,omitempty"`
+	Hints   []string `json:"hints,omitempty"`
+	Time    span     `json:"time"`
+	Order   span     `json:"order"`             // ranks among the events drawn with it
+	Behind  int32    `json:"behind,omitempty"`  // a stale read's age in versions,
+	Late    int64    `json:"late,omitempty"`    // and in nanoseconds
+	Skipped int32    `json:"skipped,omitempty"` // calls just before it that are not in the page
+}
+
+type coreOp struct {
+	op
+	At      int32 `json:"at"` // in data.Ops; -1: not there
+	Culprit bool  `json:"culprit"`
+}
+
+// edge says that one operation comes before another.
+type edge struct {
+	From   int            `json:"from"`
+	To     int            `json:"to"`
+	Source anomaly.Source `json:"source"`
+	Why    string         `json:"why"`
+	Short  string         `json:"short,omitempty"`
+	Closes bool           `json:"closes,omitempty"`
+}
+
+type fault struct {
+	Text string `json:"text"`
+	Time span   `json:"time"`
+}
+
+// span is an interval; to is history.Never if it has no end.
+type span struct{ from, to int64 }
+
+// end is the last instant that is known.
+func (s span) end() int64 {
+	if s.to == history.Never {
+		return s.from
+	}
+	return s.to
+}
+
+func (s span) mapped(f func(int64) int64) span {
+	if s.to == history.Never {
+		return span{f(s.from), s.to}
+	}
+	return span{f(s.from), f(s.to)}
+}
+
+func (s span) since(origin int64) span { return s.mapped(func(t int64) int64 { return t - origin }) }
+
+// MarshalJSON writes [from, to]. A script reads 1e999 as Infinity.
+func (s span) MarshalJSON() ([]byte, error) {
+	if s.to == history.Never {
+		return fmt.Appendf(nil, "[%d,1e999]", s.from), nil
+	}
+	return fmt.Appendf(nil, "[%d,%d]", s.from, s.to), nil
+}
+
+// rank replaces the ends of n spans by their ranks.
+func rank(n int, at func(i int) *span) {
+	var events []int64
+	for i := range n {
+		events = append(events, at(i).from, at(i).end())
+	}
+	slices.Sort(events)
+	events = slices.Compact(events)
+	for i := range n {
+		*at(i) = at(i).mapped(func(t int64) int64 {
+			k, _ := slices.BinarySearch(events, t)
+			return int64(k)
+		})
+	}
+}
+
+func (d *data) packed() ([]byte, error) {
+	var b bytes.Buffer
+	z := gzip.NewWriter(&b)
+	err := errors.Join(json.NewEncoder(z).Encode(d), z.Close())
+	return b.Bytes(), err
+}

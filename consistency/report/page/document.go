@@ -1,0 +1,235 @@
+package page
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"pinyon/consistency/anomaly"
+	"pinyon/consistency/report"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// document is the part of a page that reads without scripts: what page.html prints.
+type document struct {
+	Title, Source string
+	Articles      []article // one for each scene
+	Notices       []string
+	Summary       string
+	Keys          []keyRow
+	MoreKeys      int
+	Stale, Late   bool // columns of Keys
+	Facts         []Fact
+	Faults        []Fact // when, and what
+	MoreFaults    int
+	Record        string
+	Data          []byte
+}
+
+// article is the verdict of a scene in words.
+type article struct {
+	Kind                  spec.Kind
+	Headline, Title, Lead string
+	Context, Notes        []string // above and below the drawing
+	Core                  []coreRow
+	Faults                string
+	Repeat                string
+}
+
+type coreRow struct {
+	coreOp
+	Number           int
+	Called, Returned string
+	Reasons          []string
+}
+
+type keyRow struct {
+	Key, Verdict, Late string
+	Ops, Stale         int
+	Scene              int // -1: none
+}
+
+func (b builder) document(o Options) (doc *document, err error) {
+	l, parts := b.limits, b.shown()
+	d := b.data(parts)
+	doc = &document{Source: b.source(o), Summary: l.long(capital(report.Summary(b.in.Verdict))), Facts: b.facts(o), Record: l.long(o.Record),
+		Notices: l.sentences(slices.Concat(b.in.Notices, b.in.Verdict.Notices)...)}
+	for i, p := range parts {
+		t := b.article(p, &d.Scenes[i])
+		if o.Vacuous != "" && b.in.Verdict.Kind == spec.Consistent {
+			t.Kind, t.Headline, t.Title, t.Lead = spec.Vacuous, spec.Vacuous.String(), "The run tested nothing", l.long(capital(o.Vacuous))
+		}
+		doc.Articles = append(doc.Articles, t)
+	}
+	doc.Title = doc.Articles[0].Title + ": " + cmp.Or(doc.Source, doc.Articles[0].Headline)
+	doc.Keys, doc.MoreKeys = b.keyRows(parts)
+	for _, k := range doc.Keys {
+		doc.Stale, doc.Late = doc.Stale || k.Stale > 0, doc.Late || k.Late != ""
+	}
+	for _, f := range head(d.Faults, l.rows) {
+		doc.Faults = append(doc.Faults, Fact{b.moment(f.Time.from) + " to " + b.moment(f.Time.to), f.Text})
+	}
+	doc.MoreFaults = len(b.faults) - len(doc.Faults)
+	doc.Data, err = d.packed()
+	return doc, err
+}
+
+func (b builder) article(p *spec.Part, s *scene) article {
+	l, v := b.limits, b.in.Verdict
+	t := article{Kind: p.Kind, Headline: p.Kind.String(), Repeat: l.long(b.in.Repeat)}
+	a := b.in.Anomaly(p)
+	if a == nil {
+		t.Title, t.Lead = l.short(capital(b.verdict(p))), l.long(capital(report.Summary(v)))
+		if p.Kind != v.Kind { // a reader must not take this key for the whole
+			t.Title, t.Lead = l.short(p.Key)+": "+l.short(b.verdict(p)), l.long("The whole history: "+report.Summary(v))
+		}
+		if !strings.Contains(t.Lead, p.Reason) {
+			t.Context = l.sentences(p.Reason)
+		}
+		t.Context = append(t.Context, "Operations: "+b.counts()+".")
+		return t
+	}
+	t.Headline, t.Title, t.Lead = l.long(b.in.Headline(p)), l.short(capital(a.Title)), l.long(a.Conclusion)
+	t.Context, t.Repeat = l.sentences(a.Context...), l.long(b.in.RepeatOf(p))
+	t.Notes = l.sentences(slices.Concat([]string{a.Omitted}, a.Advice, []string{b.in.StillHolds()})...)
+	var faults []string
+	for _, f := range s.Faults {
+		if !slices.Contains(faults, f.Text) {
+			faults = append(faults, f.Text)
+		}
+	}
+	t.Core, t.Faults = coreRows(s), l.long(strings.Join(faults, "; "))
+	return t
+}
+
+// coreRows lists a core with its times counted from its first call.
+func coreRows(s *scene) (rows []coreRow) {
+	first := int64(history.Never)
+	for _, o := range s.Core {
+		first = min(first, o.Time.from)
+	}
+	when := func(time, rank int64) string {
+		switch {
+		case time == history.Never || rank == history.Never:
+			return "never"
+		case s.Timed:
+			return "+" + anomaly.Duration(time-first)
+		}
+		return fmt.Sprint("event ", rank+1)
+	}
+	for i, o := range s.Core {
+		o.Process = anomaly.Client(o.Process)
+		rows = append(rows, coreRow{coreOp: o, Number: i + 1, Called: when(o.Time.from, o.Order.from), Returned: when(o.Time.to, o.Order.to)})
+	}
+	for _, l := range s.Links {
+		row, side, other := l.To, "after", l.From
+		if l.Closes {
+			row, side, other = l.From, "before", l.To
+		}
+		rows[row].Reasons = append(rows[row].Reasons, fmt.Sprintf("%s #%d by %s: %s", side, other+1, l.Source, l.Why))
+	}
+	return rows
+}
+
+// verdict is that of a part in a word or two.
+func (r *run) verdict(p *spec.Part) string {
+	if p.Skipped {
+		return "not checked"
+	}
+	level := r.in.Verdict.Level
+	return [...]string{spec.Consistent: level, spec.Violation: "not " + level, spec.Unknown: "undecided", spec.Vacuous: "nothing was tested"}[p.Kind]
+}
+
+// keyRows lists the worst keys, and counts the rest.
+func (b builder) keyRows(shown []*spec.Part) (rows []keyRow, more int) {
+	add := func(key, verdict string, scene int) {
+		c := b.count(key)
+		row := keyRow{Key: cmp.Or(b.limits.short(key), "(no key)"), Verdict: b.limits.short(verdict), Ops: c.ops, Stale: c.stale, Scene: scene}
+		if c.late > 0 {
+			row.Late = anomaly.Duration(c.late)
+		}
+		rows = append(rows, row)
+	}
+	if len(b.parts) == 1 && b.parts[0].Key == "" && len(b.keys) > 1 {
+		codes := b.v.KeyOrder()
+		slices.SortStableFunc(codes, func(x, y int32) int { return b.keys[y].stale - b.keys[x].stale })
+		for _, code := range head(codes, b.limits.rows) {
+			add(b.v.KeyName[code], "checked together", -1)
+		}
+		return rows, len(codes) - len(rows)
+	}
+	for i, p := range b.parts {
+		if i >= b.limits.rows && p != shown[0] {
+			continue
+		}
+		key := p.Key
+		if len(b.keys) == 1 {
+			key = b.v.KeyName[0]
+		}
+		add(key, b.verdict(p), slices.Index(shown, p))
+	}
+	return rows, len(b.parts) - len(rows)
+}
+
+// moment writes a time of the page.
+func (r *run) moment(t int64) string {
+	switch {
+	case t == history.Never:
+		return "the end"
+	case !r.timed():
+		return fmt.Sprint("event ", t)
+	case r.last-r.first < 1e9:
+		return time.Duration(t).String()
+	}
+	return fmt.Sprintf("%.3f s", float64(t)/1e9)
+}
+
+// source names the history: by its store and seed, or else by its file.
+func (b builder) source(o Options) string {
+	if o.Store == "" {
+		return b.limits.short(b.in.Path)
+	}
+	return b.limits.short(named(Fact{"store", o.Store}, Fact{"seed", b.about.Header.Seed.Label()}))
+}
+
+// named writes the facts that have a value: "model kv, level linearizable".
+func named(facts ...Fact) string {
+	var words []string
+	for _, f := range facts {
+		if f.Value != "" {
+			words = append(words, f.Name+" "+f.Value)
+		}
+	}
+	return strings.Join(words, ", ")
+}
+
+func (r *run) counts() string {
+	c := r.in.Verdict.Counts
+	return fmt.Sprintf("%s ok, %s failed, %s pending", number(c.OK), number(c.Fail), number(c.Info))
+}
+
+func (b builder) facts(o Options) (list []Fact) {
+	in, h, rules := b.in, b.about.Header, b.in.Rules
+	all := slices.Concat([]Fact{{"file", in.Path}, {"store", o.Store}, {"nodes", strings.Join(h.Nodes, ", ")}}, head(o.Facts, b.limits.rows), []Fact{
+		{"operations", b.counts()},
+		{"checked", named(Fact{"model", in.Verdict.Model}, Fact{"level", in.Level}, Fact{"oracle", strings.Join(in.Oracles, " and ")})},
+		{"rules", named(Fact{"initial", rules.Initial}, Fact{"nil-read", rules.NilRead}, Fact{"fail-cas", rules.FailCas},
+			Fact{"order", rules.Order}, Fact{"ties", rules.Ties}, Fact{"clock-error", rules.ClockError}, Fact{"numeric", rules.Numeric})},
+		{"source", h.Source}, {"started", h.Started},
+	})
+	if b.origin != 0 {
+		all = append(all, Fact{"times", fmt.Sprintf("counted from the first call, at %d ns", b.origin)})
+	}
+	if n := len(b.faults); n > b.limits.faults {
+		all = append(all, Fact{"faults drawn", number(b.limits.faults) + " of " + number(n)})
+	}
+	for _, f := range all {
+		if f.Value != "" {
+			list = append(list, Fact{b.limits.short(f.Name), b.limits.long(f.Value)})
+		}
+	}
+	return list
+}

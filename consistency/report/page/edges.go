@@ -1,0 +1,170 @@
+package page
+
+import (
+	"context"
+	"slices"
+
+	"pinyon/consistency/anomaly"
+	"pinyon/consistency/report"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+)
+
+// hardOrder returns the order that the level and the oracles demand.
+func hardOrder(in *report.Input) []order.Source {
+	rules := order.NewRules(in.Subject.View)
+	if level := in.CheckedLevel.Order; level != nil && level(rules.View, rules) != nil {
+		return nil
+	}
+	for _, o := range in.CheckedOracles {
+		_ = o.Apply(rules) // adds nothing if it fails, as it may on keys that were not checked
+	}
+	return rules.Hard
+}
+
+// writers returns, for each operation, the only one that can have produced the value
+// it saw, or -1. It returns nil for models without such values.
+func writers(s *spec.Subject) []int32 {
+	v := s.View
+	m := s.Machine(context.Background(), v, false)
+	sees, makes, opaque := valueUses(m, v)
+	if sees == nil {
+		return nil
+	}
+	const several = -1
+	writer := slices.Repeat([]int32{-1}, v.N)
+	for key, ops := range v.Keys() {
+		if slices.ContainsFunc(ops, opaque) {
+			continue
+		}
+		by := map[int32]int32{-1: several}
+		if t, ok := m.(spec.Tokens); ok {
+			by[t.Held(m.Init(int32(key)))] = several
+		}
+		for _, x := range ops {
+			if _, twice := by[makes(x)]; twice {
+				by[makes(x)] = several
+			} else {
+				by[makes(x)] = x
+			}
+		}
+		for _, x := range ops {
+			if w, ok := by[sees(x)]; ok && w != x {
+				writer[x] = w
+			}
+		}
+	}
+	return writer
+}
+
+// valueUses tells which value an operation saw and which it produced (-1: none), and
+// whether it may have produced one without saying which.
+func valueUses(m spec.Machine, v *history.View) (sees, makes func(int32) int32, opaque func(int32) bool) {
+	if t, ok := m.(spec.Tokens); ok && v.Read != nil {
+		_, leaves := spec.TokenColumns(t, v)
+		return t.Demand, func(x int32) int32 { return leaves[x] },
+			func(x int32) bool { return leaves[x] < 0 && !v.Read[x] && (v.Idle == nil || !v.Idle[x]) }
+	}
+	c, ok := m.(spec.Containers)
+	if !ok {
+		return nil, nil, nil
+	}
+	a := c.Accesses()
+	value := func(adds bool) func(int32) int32 {
+		return func(x int32) int32 {
+			if adds != (a.Kind[x] == spec.AccessAdd) {
+				return -1
+			}
+			return a.Value[x]
+		}
+	}
+	return value(false), value(true), func(x int32) bool { return a.Kind[x] == spec.AccessOther }
+}
+
+func (r *run) writerOf(x int32) int32 {
+	if int(x) < len(r.writer) {
+		return r.writer[x]
+	}
+	return -1
+}
+
+// reach is how many operations of its key or process are asked for an edge.
+const reach = 96
+
+// edges links each operation in the page to its nearest neighbours by every source
+// of order. at gives their positions in ops.
+func (b builder) edges(ops []int32, at map[int32]int32) (list []edge) {
+	ops = slices.DeleteFunc(slices.Clone(ops), func(x int32) bool { return int(x) >= b.v.N })
+	seen := map[edge]bool{}
+	add := func(x, y int32, source anomaly.Source, why string) {
+		from, ok := at[x]
+		if e := (edge{From: int(from), To: int(at[y]), Source: source}); ok && !seen[e] {
+			seen[e] = true
+			e.Why = b.limits.short(why)
+			list = append(list, e)
+		}
+	}
+	for _, x := range ops {
+		if w := b.writerOf(x); w >= 0 {
+			add(w, x, anomaly.Value, "its only source")
+		}
+	}
+	for _, s := range head(b.hard, b.limits.rows/2) {
+		group := b.v.Key
+		if sourceOf(s) == anomaly.Session {
+			group = b.v.Process
+		}
+		peers, done := map[int32][]int32{}, map[int32]int{}
+		for _, x := range ops {
+			peers[group[x]] = append(peers[group[x]], x)
+		}
+		for _, x := range ops {
+			before, after := neighbours(s, x, around(peers[group[x]], done[group[x]], reach))
+			done[group[x]]++
+			if before >= 0 {
+				add(before, x, sourceOf(s), b.why(s, before, x))
+			}
+			if after >= 0 {
+				add(x, after, sourceOf(s), b.why(s, x, after))
+			}
+		}
+	}
+	return list
+}
+
+// neighbours returns a last operation before x and a first one after it, or -1.
+func neighbours(s order.Relation, x int32, among []int32) (before, after int32) {
+	before, after = -1, -1
+	for _, y := range among {
+		switch {
+		case y == x:
+		case s.Precedes(y, x) && (before < 0 || !s.Precedes(y, before)):
+			before = y
+		case s.Precedes(x, y) && (after < 0 || s.Precedes(y, after)):
+			after = y
+		}
+	}
+	return before, after
+}
+
+func sourceOf(s order.Source) anomaly.Source {
+	switch {
+	case s.Hint:
+		return anomaly.Hinted
+	case s.Name == order.SessionName:
+		return anomaly.Session
+	}
+	return anomaly.Source(s.Name) // real time, or a level's own rule
+}
+
+// why gives the reason for an edge, in words that fit at either end of it.
+func (r *run) why(s order.Source, x, y int32) string {
+	if sourceOf(s) != anomaly.RealTime {
+		return s.Why(x, y)
+	}
+	if gap := r.v.Invoke[y] - r.v.Return[x]; r.timed() && gap > 0 {
+		return anomaly.Duration(gap) + " between return and call"
+	}
+	return "the return precedes the call"
+}

@@ -1,0 +1,67 @@
+package page
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"net/url"
+	"slices"
+	"strings"
+
+	"pinyon/consistency/report"
+	"pinyon/engine/spec"
+)
+
+// Index lists several histories, worst first. The zero value is empty.
+type Index struct{ entries []entry }
+
+type entry struct {
+	Path, Link string
+	Kind, Text string
+	Ops, Bad   int // operations, and keys with a violation
+}
+
+// Add lists a history, and keeps no reference to it. file is the path of its page
+// relative to the index, with slashes; "" if it has none, as when in.Err is set.
+func (x *Index) Add(in *report.Input, file string) {
+	e := entry{Path: in.Path, Kind: "error", Text: fmt.Sprint(in.Err)}
+	if file != "" {
+		e.Link = (&url.URL{Path: "./" + file}).EscapedPath()
+	}
+	if v := in.Verdict; v != nil {
+		e.Kind, e.Text, e.Ops = v.Kind.String(), report.Summary(v), v.Counts.OK+v.Counts.Fail+v.Counts.Info
+		e.Text = strings.TrimPrefix(e.Text, e.Kind+": ")
+		for i := range v.Parts {
+			if v.Parts[i].Kind == spec.Violation {
+				e.Bad++
+			}
+		}
+	}
+	if p := in.FirstViolation(); p != nil {
+		e.Text = in.Headline(p) + ": " + in.Anomaly(p).Title
+	}
+	x.entries = append(x.entries, e)
+}
+
+// Write writes the index.
+func (x *Index) Write(w io.Writer) error {
+	all := slices.Clone(x.entries)
+	slices.SortStableFunc(all, func(a, b entry) int { return cmp.Or(severity[b.Kind]-severity[a.Kind], b.Bad-a.Bad) })
+	failed := 0
+	for _, e := range all {
+		if e.Kind != spec.Consistent.String() {
+			failed++
+		}
+	}
+	title := fmt.Sprintf("%s of %s histories did not pass", number(failed), number(len(all)))
+	if failed == 0 {
+		title = fmt.Sprintf("%s of %[1]s histories passed", number(len(all)))
+	}
+	return render(w, "index.html", func(l limits) (any, error) {
+		rows := slices.Clone(head(all, l.ops))
+		for i, e := range rows {
+			rows[i].Path, rows[i].Text = l.short(e.Path), l.long(e.Text)
+		}
+		return map[string]any{"Title": title, "Rows": rows, "More": len(all) - len(rows)}, nil
+	})
+}

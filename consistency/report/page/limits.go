@@ -1,0 +1,81 @@
+package page
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// limits bound every list and every string in a page, and so its size.
+type limits struct {
+	scenes   int // keys that are explained
+	ops      int // operations around them, and as many from the rest of the run
+	faults   int // faults drawn
+	rows     int // lines of a table or list
+	hints    int // hints of an operation
+	label    int // bytes of a name or an operation
+	sentence int // bytes of a sentence or command
+	value    int // bytes of an operation of a core, in the details pane
+}
+
+// budgets are tried in order. The first fits unless texts are long and do not
+// compress. The last fits whatever the texts are.
+var budgets = []limits{
+	{scenes: 8, ops: 3000, faults: 2000, rows: 100, hints: 8, label: 200, sentence: 4000, value: 24_000},
+	{scenes: 4, ops: 600, faults: 1000, rows: 50, hints: 6, label: 120, sentence: 2000, value: 12_000},
+	{scenes: 1, ops: 60, faults: 100, rows: 20, hints: 3, label: 60, sentence: 800, value: 2000},
+}
+
+func (l limits) short(s string) string { return clip(s, l.label) }
+func (l limits) long(s string) string  { return clip(s, l.sentence) }
+
+// sentences bounds a list of sentences.
+func (l limits) sentences(all ...string) (list []string) {
+	for _, s := range head(all, l.rows) {
+		if s != "" {
+			list = append(list, l.long(s))
+		}
+	}
+	if n := len(all) - l.rows; n > 0 {
+		list = append(list, "And "+number(n)+" more.")
+	}
+	return list
+}
+
+func head[T any](list []T, n int) []T { return list[:min(n, len(list))] }
+
+// clip keeps both ends of a long string, since values often differ only at one. It
+// spells out characters that are invisible or would reorder the text around them.
+func clip(s string, most int) string {
+	if len(s) > most {
+		s = strings.ToValidUTF8(s[:most*2/3], "") + "…" + strings.ToValidUTF8(s[len(s)-most/3:], "")
+	}
+	var b strings.Builder
+	for _, r := range s {
+		if r != '\n' && unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) {
+			fmt.Fprintf(&b, `\u%04x`, r)
+		} else {
+			b.WriteRune(r)
+		}
+	}
+	return b.String()
+}
+
+// number writes a count with commas between thousands.
+func number(n int) string {
+	s := strconv.Itoa(n)
+	for i := len(s) - 3; i > 0; i -= 3 {
+		s = s[:i] + "," + s[i:]
+	}
+	return s
+}
+
+func capital(s string) string {
+	if s == "" {
+		return s
+	}
+	r, n := utf8.DecodeRuneInString(s)
+	return string(unicode.ToUpper(r)) + s[n:]
+}

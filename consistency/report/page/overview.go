@@ -1,0 +1,87 @@
+package page
+
+import (
+	"math"
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// The resolution of the overview, which fixes its size.
+const (
+	maxColumns    = 200
+	rowsPerDecade = 8 // of latency
+	tickColumns   = 2000
+)
+
+// overview is the whole run, counted in equal columns of time by the calls.
+type overview struct {
+	Time span `json:"time"`
+	// Calls counts by outcome (ok, failed, pending) and column.
+	Calls [3][]int `json:"calls"`
+	// Cells are {outcome, column, row, count}. A latency of 10^(row/rowsPerDecade) ns
+	// is the bottom of a row. Pending operations have no latency.
+	Cells [][4]int `json:"cells,omitempty"`
+	// Violations and Stale are the times of ticks.
+	Violations []int64 `json:"violations,omitempty"`
+	Stale      []int64 `json:"stale,omitempty"`
+}
+
+func (r *run) overview(shown []*spec.Part, scenes []scene) overview {
+	o := overview{Time: span{r.first, max(r.last, r.first+1)}.since(r.origin)}
+	columns := min(maxColumns, max(len(r.byCall)/8, 40))
+	for i := range o.Calls {
+		o.Calls[i] = make([]int, columns)
+	}
+	cells := new([2][maxColumns][19 * rowsPerDecade]int)
+	var stale, violations []int32
+	for x := range int32(len(r.byCall)) {
+		t, outcome := r.times(x), r.outcome(x)
+		column := r.column(t.from, columns)
+		o.Calls[outcome][column]++
+		if outcome != history.Info && r.timed() {
+			cells[outcome][column][int(rowsPerDecade*math.Log10(float64(max(1, t.end()-t.from))))]++
+		}
+		if r.age(x).Versions > 0 {
+			stale = append(stale, x)
+		}
+	}
+	for outcome := range cells {
+		for column := range columns {
+			for row, n := range cells[outcome][column] {
+				if n > 0 {
+					o.Cells = append(o.Cells, [4]int{outcome, column, row, n})
+				}
+			}
+		}
+	}
+	for _, p := range r.parts {
+		x := stuckAt(p)
+		if i := slices.Index(shown, p); i >= 0 && len(scenes[i].Core) > 0 {
+			x = scenes[i].Focus
+		}
+		if p.Kind == spec.Violation && x >= 0 {
+			violations = append(violations, x)
+		}
+	}
+	o.Stale, o.Violations = r.ticks(stale), r.ticks(violations)
+	return o
+}
+
+// column says in which of n equal parts of the run a time lies.
+func (r *run) column(t int64, n int) int {
+	return min(n-1, int(float64(t-r.first)/float64(max(1, r.last-r.first))*float64(n)))
+}
+
+// ticks returns the calls of ops, but only one of those too close to tell apart.
+func (r *run) ticks(ops []int32) (times []int64) {
+	var taken [tickColumns]bool
+	for _, x := range ops {
+		t := r.times(x).from
+		if c := r.column(t, tickColumns); !taken[c] {
+			taken[c], times = true, append(times, t-r.origin)
+		}
+	}
+	return times
+}

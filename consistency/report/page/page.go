@@ -1,0 +1,100 @@
+// Package page writes a verdict as one offline HTML file.
+//
+// The words and tables are plain HTML. A script adds the drawings from data packed
+// into the file. The same input gives the same bytes, never more than MaxSize.
+// Recorded text enters only as text, and a content security policy allows nothing
+// but the page's own script and style.
+package page
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"embed"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"html/template"
+	"io"
+	"io/fs"
+	"strings"
+	"sync"
+
+	"pinyon/consistency/report"
+)
+
+// MaxSize is the size in bytes that no page or index exceeds.
+const MaxSize = 1_000_000
+
+// Options add what a history does not record about its run. All are optional.
+type Options struct {
+	Store  string // the store that was tested
+	Facts  []Fact // such as the load
+	Record string // the command that records such a history again
+	// Vacuous says why the run tested nothing, e.g. that no fault took effect. A
+	// consistent history is then not shown as a pass.
+	Vacuous string
+
+	_ struct{}
+}
+
+// Fact is one line under "How it was recorded".
+type Fact struct{ Name, Value string }
+
+// Write writes the page for a checked history, whatever its verdict.
+func Write(w io.Writer, in *report.Input, o Options) error {
+	if in.Verdict == nil || in.Subject == nil {
+		return cmp.Or(in.Err, errors.New("the history has not been checked"))
+	}
+	r := newRun(in)
+	return render(w, "page.html", func(l limits) (any, error) { return builder{r, l}.document(o) })
+}
+
+// render writes a template with the most generous limits that fit MaxSize.
+func render(w io.Writer, name string, content func(limits) (any, error)) error {
+	for _, l := range budgets {
+		c, err := content(l)
+		if err != nil {
+			return err
+		}
+		var b bytes.Buffer
+		if err := templates().ExecuteTemplate(&b, name, c); err != nil {
+			return err
+		}
+		if b.Len() <= MaxSize {
+			_, err = b.WriteTo(w)
+			return err
+		}
+	}
+	return fmt.Errorf("the page exceeds %d bytes", MaxSize)
+}
+
+//go:embed assets/*.html assets/*.css assets/*.js
+var assets embed.FS
+
+var templates = sync.OnceValue(func() *template.Template {
+	style, script := joined("assets/*.css"), "\"use strict\";\n"+joined("assets/*.js")+"start();\n"
+	policy := fmt.Sprintf("default-src 'none'; style-src %s; script-src %s; base-uri 'none'; form-action 'none'", hash(style), hash(script))
+	return template.Must(template.New("").Funcs(template.FuncMap{
+		"style":  func() template.CSS { return template.CSS(style) },
+		"script": func() template.JS { return template.JS(script) },
+		"policy": func() string { return policy },
+		"number": number,
+	}).ParseFS(assets, "assets/*.html"))
+})
+
+// joined concatenates embedded files, with the line ends that a browser hashes.
+func joined(pattern string) string {
+	var all []byte
+	names, _ := fs.Glob(assets, pattern)
+	for _, name := range names {
+		text, _ := assets.ReadFile(name) // embedded, and just listed
+		all = append(all, text...)
+	}
+	return strings.ReplaceAll(string(all), "\r\n", "\n")
+}
+
+func hash(text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
+}

@@ -1,0 +1,205 @@
+package page
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sort"
+
+	"pinyon/consistency/anomaly"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// shown are the parts that get a scene. The first has the verdict of the history.
+func (b builder) shown() []*spec.Part {
+	parts := slices.DeleteFunc(slices.Clone(b.parts), func(p *spec.Part) bool {
+		return p.Skipped || p.Kind == spec.Vacuous && b.in.Verdict.Kind != spec.Vacuous
+	})
+	if i := slices.Index(parts, b.in.FirstViolation()); i > 0 { // open where the terminal does
+		parts = slices.Concat(parts[i:i+1], parts[:i], parts[i+1:])
+	}
+	if len(parts) == 0 {
+		return []*spec.Part{{Kind: b.in.Verdict.Kind}}
+	}
+	return head(parts, b.limits.scenes)
+}
+
+// data makes a scene for each part, and gathers the operations that they need.
+func (b builder) data(parts []*spec.Part) *data {
+	d := &data{Timed: b.timed(), Total: len(b.byCall), Ops: []op{}}
+	pool, share := pool{}, b.limits.ops/len(parts)
+	for _, p := range parts {
+		ops := b.opsOf(p)
+		s := b.scene(p, ops, share/3)
+		b.gather(pool, &s, ops, share)
+		d.Scenes = append(d.Scenes, s)
+	}
+	d.Run, d.Faults = b.overview(parts, d.Scenes), b.drawnFaults(d.Scenes)
+	b.sample(pool)
+	for _, x := range slices.Collect(maps.Keys(pool)) {
+		pool.add(b.limits.label, b.writerOf(x))
+	}
+	ops := slices.SortedFunc(maps.Keys(pool), func(x, y int32) int { return cmp.Compare(b.place[x], b.place[y]) })
+	at, next := map[int32]int32{-1: -1}, int32(0)
+	for i, x := range ops {
+		o := b.op(x, pool[x])
+		o.Skipped, next = b.place[x]-next, b.place[x]+1
+		d.Ops, at[x] = append(d.Ops, o), int32(i)
+	}
+	rank(len(ops), func(i int) *span { return &d.Ops[i].Order })
+	optional(func() { d.Edges = b.edges(ops, at) })
+	for i := range d.Scenes {
+		for _, x := range d.Scenes[i].references() {
+			*x = at[*x]
+		}
+	}
+	return d
+}
+
+// references are the operations that a scene names: by their numbers in the run,
+// until data replaces those by positions in data.Ops.
+func (s *scene) references() []*int32 {
+	list := []*int32{&s.Focus}
+	for i := range s.Core {
+		list = append(list, &s.Core[i].At)
+	}
+	for i := 0; s.Order != nil && i < len(s.Order.Steps); i++ {
+		list = append(list, &s.Order.Steps[i].At)
+	}
+	return list
+}
+
+// scene describes a part, whose operations are ops.
+func (b builder) scene(p *spec.Part, ops []int32, steps int) scene {
+	short := b.limits.short
+	s := scene{Key: short(p.Key), Timed: b.timed(), Focus: stuckAt(p)}
+	if s.Focus < 0 && len(ops) > 0 {
+		s.Focus = ops[0]
+	}
+	optional(func() { s.Order = b.stepping(p, ops, steps) })
+	a := b.in.Anomaly(p)
+	if a == nil {
+		return s
+	}
+	found := false // a culprit
+	for _, o := range a.Ops {
+		c := b.coreOp(o)
+		if c.At >= 0 && (c.Culprit || !found) {
+			s.Focus, found = c.At, c.Culprit
+		}
+		s.Core, s.Timed = append(s.Core, c), s.Timed && o.Timed
+	}
+	rank(len(s.Core), func(i int) *span { return &s.Core[i].Order })
+	for _, l := range head(a.Links, b.limits.rows) {
+		s.Links = append(s.Links, edge{l.From, l.To, l.Source, b.limits.long(l.Why), short(l.Short), l.Closes})
+	}
+	s.Faults = b.faultsOf(head(a.Faults, b.limits.rows))
+	return s
+}
+
+func (b builder) coreOp(o anomaly.Op) coreOp {
+	short := b.limits.short
+	times := span{o.Invoke, history.Never}
+	if o.Return != nil {
+		times.to = *o.Return
+	}
+	c := coreOp{At: -1, Culprit: o.Culprit, op: op{ID: o.ID, Line: o.Line, Process: short(o.Process), Node: short(o.Node),
+		Key: short(o.Key), Text: short(o.Text), Outcome: o.Outcome, Time: times.since(b.origin), Order: span{o.From, o.To}}}
+	for _, h := range head(o.Hints, b.limits.hints) {
+		c.Hints = append(c.Hints, short(h.Name+" "+h.Value))
+	}
+	if x, ok := b.find(o.At); ok {
+		c.At = x
+	}
+	return c
+}
+
+// stuckAt is an operation at which a part fails by the checker's own account, which
+// costs nothing to ask for; -1 if it names none.
+func stuckAt(p *spec.Part) int32 {
+	switch {
+	case p.Explain != nil && p.Explain.Op >= 0:
+		return p.Explain.Op
+	case p.Proof != nil && len(p.Proof.Ops) > 0:
+		return slices.Max(p.Proof.Ops)
+	case p.Proof != nil && len(p.Proof.Cycle) > 0:
+		return p.Proof.Cycle[0].To
+	}
+	return -1
+}
+
+// pool holds the operations that go into the page, each with the size of its text.
+type pool map[int32]int
+
+func (p pool) add(size int, ops ...int32) {
+	for _, x := range ops {
+		if x >= 0 {
+			p[x] = max(p[x], size)
+		}
+	}
+}
+
+// gather adds what a scene names, and about share operations around that. own are
+// the operations of its part.
+func (b builder) gather(p pool, s *scene, own []int32, share int) {
+	size := b.limits.label
+	for _, x := range s.references() {
+		p.add(size, *x)
+	}
+	for _, c := range s.Core {
+		if c.At >= 0 {
+			p.add(b.limits.value, c.At)
+			p.add(size, around(b.byCall, int(b.place[c.At]), share/2/len(s.Core))...)
+		}
+	}
+	if len(b.byCall) <= b.limits.ops || s.Focus < 0 {
+		p.add(size, head(b.byCall, b.limits.ops)...)
+		return
+	}
+	place := int(b.place[s.Focus])
+	p.add(size, around(b.byCall, place, share)...)
+	p.add(size, around(own, sort.Search(len(own), func(i int) bool { return own[i] >= s.Focus }), share/8)...)
+	// Slow operations were called long before, and still run.
+	called := b.events(s.Focus).from
+	for i, room := place-share/2, share/8; i >= 0 && room > 0; i-- {
+		if x := b.byCall[i]; b.events(x).end() >= called {
+			p.add(size, x)
+			room--
+		}
+	}
+}
+
+// sample adds stretches from all over the run, each around a stale read if there is one.
+func (b builder) sample(p pool) {
+	const stretch = 75
+	n := b.limits.ops / stretch
+	for k := range n {
+		part := b.byCall[k*len(b.byCall)/n : (k+1)*len(b.byCall)/n]
+		stale := slices.IndexFunc(part, func(x int32) bool { return b.age(x).Versions > 0 })
+		p.add(b.limits.label, around(part, stale, stretch)...)
+	}
+}
+
+// around returns the n elements nearest to list[i].
+func around(list []int32, i, n int) []int32 {
+	return head(list[max(0, min(i-n/2, len(list)-n)):], n)
+}
+
+// drawnFaults are all faults, or those nearest to the first scene.
+func (b builder) drawnFaults(scenes []scene) []fault {
+	list := slices.Clone(b.faults)
+	if x := scenes[0].Focus; x >= 0 && len(list) > b.limits.faults {
+		t := b.times(x).from
+		distance := func(f anomaly.Fault) int64 { return max(f.From-t, t-min(f.To, t)) }
+		slices.SortStableFunc(list, func(f, g anomaly.Fault) int { return cmp.Compare(distance(f), distance(g)) })
+	}
+	return b.faultsOf(head(list, b.limits.faults))
+}
+
+func (b builder) faultsOf(all []anomaly.Fault) (list []fault) {
+	for _, f := range all {
+		list = append(list, fault{b.limits.short(f.Text), span{f.From, f.To}.since(b.origin)})
+	}
+	return list
+}

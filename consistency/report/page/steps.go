@@ -1,0 +1,124 @@
+package page
+
+import (
+	"context"
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// stepping is a stretch of the order that the checker found: the start of a
+// complete order, or the end of one that cannot be continued.
+type stepping struct {
+	Title   string `json:"title"`
+	Skipped int    `json:"skipped"` // steps before Steps
+	Total   int    `json:"total"`
+	Steps   []step `json:"steps"`
+}
+
+type step struct {
+	At      int32  `json:"at"`
+	Text    string `json:"text"`
+	Pending bool   `json:"pending,omitempty"`
+	State   string `json:"state"`             // of its key, after the step
+	Refused bool   `json:"refused,omitempty"` // it cannot come next; State is unchanged
+}
+
+// maxReplay bounds the bytes that the states of a replay may take.
+const maxReplay = 512 << 20
+
+// orderOf returns the order found for a part, if there is a single one.
+func orderOf(p *spec.Part) (title string, ops []int32) {
+	switch {
+	case p.Kind != spec.Consistent && p.Explain != nil:
+		return "Longest order found", p.Explain.Prefix
+	case len(p.Witness) > 0:
+		return "Order found", p.Witness
+	}
+	return "", nil
+}
+
+// stepping replays the order found for a part, whose operations are ops, and keeps
+// at most so many steps. It returns nil rather than a state that it is not sure of.
+func (b builder) stepping(p *spec.Part, ops []int32, most int) *stepping {
+	title, found := orderOf(p)
+	if title == "" {
+		return nil
+	}
+	s, refused := &stepping{Title: title, Total: len(found)}, int32(-1)
+	if p.Kind == spec.Violation && p.Explain != nil {
+		s.Skipped, refused = max(0, len(found)-most), p.Explain.Op
+	}
+	ops, view := b.seenBy(p, ops)
+	m, err := b.machine(view)
+	if err != nil {
+		return nil
+	}
+	states := map[int32]int32{}
+	stateOf := func(x int32) int32 {
+		if state, ok := states[b.v.Key[x]]; ok {
+			return state
+		}
+		return m.Init(b.v.Key[x])
+	}
+	add := func(x int32, pending, refused bool) {
+		s.Steps = append(s.Steps, step{x, b.limits.short(b.text(x, pending)), pending, b.limits.short(spec.DescribeState(m, stateOf(x))), refused})
+	}
+	for i, x := range head(found, s.Skipped+most) {
+		j, known := slices.BinarySearch(ops, x)
+		if !known || spec.BytesOf(m) > maxReplay {
+			return nil
+		}
+		next, legal := m.Step(stateOf(x), int32(j))
+		if !legal {
+			return nil
+		}
+		states[b.v.Key[x]] = next
+		if w, ok := m.(spec.Watcher); ok {
+			w.Placed(int32(j))
+		}
+		if i >= s.Skipped {
+			add(x, view.Info[j], false)
+		}
+	}
+	if refused >= 0 && !slices.Contains(found, refused) {
+		add(refused, b.v.Info[refused], true)
+	}
+	if len(s.Steps) == 0 {
+		return nil
+	}
+	return s
+}
+
+// seenBy returns the operations among which a part's order was found, and their
+// View. An explanation at a return knows nothing that happened after it.
+func (r *run) seenBy(p *spec.Part, ops []int32) ([]int32, *history.View) {
+	if p.Explain == nil || !p.Explain.AtReturn {
+		return ops, r.v.Slice(ops)
+	}
+	var keep []int32
+	var lost []bool
+	last := p.Explain.Op
+	for _, x := range ops {
+		if now := r.v.Ret[last]; r.v.Call[x] <= now {
+			keep, lost = append(keep, x), append(lost, r.v.Ret[x] > now || r.v.Ret[x] == now && x > last)
+		}
+	}
+	return keep, r.in.Subject.Cut(keep, lost)
+}
+
+// machine returns the model under the level that was checked, ready for a replay.
+func (r *run) machine(view *history.View) (m spec.Machine, err error) {
+	m = r.in.Subject.Machine(context.Background(), view, false)
+	if over := r.in.CheckedLevel.Validity.Over; over != nil {
+		if m, err = over(m, view); err != nil {
+			return nil, err
+		}
+	}
+	m = spec.Deterministic(m)
+	if w, ok := m.(spec.Watcher); ok {
+		w.Restart()
+	}
+	return m, nil
+}
