@@ -132,6 +132,9 @@ func (e *explainer) tell() (s *story) {
 		s = e.unnamed()
 	}
 	e.include(s.ops)
+	if len(e.core.ops) <= MaxOps/2 { // quicker to draw than to explain away
+		s.ops = append(without(e.shown(nil), union(s.ops)), s.ops...)
+	}
 	e.supportOracles()
 	return s
 }

@@ -46,7 +46,7 @@ func checked(t *testing.T, level string, oracles []order.Oracle, lines ...string
 	in := &Input{
 		Path: "run.jsonl", Format: "native", Level: level, Subject: s, Verdict: v, Oracles: v.Oracles,
 		Rules:  Rules{Initial: "{}", NilRead: "absent", FailCas: "drop", Ties: "concurrent", Order: "time"},
-		Repeat: "pinyon check run.jsonl",
+		Repeat: "pinyon check run.jsonl", CheckedLevel: l, CheckedOracles: oracles,
 	}
 	return in
 }
@@ -151,7 +151,7 @@ func TestErrorHasNoVerdict(t *testing.T) {
 // TestSummaryOfKeys: the last line counts what there is.
 func TestSummaryOfKeys(t *testing.T) {
 	part := func(k spec.Kind, reason string) spec.Part { return spec.Part{Key: "k", Kind: k, Reason: reason} }
-	c, bad, open, none := part(spec.Consistent, ""), part(spec.Violation, ""), part(spec.Unknown, "no time"), part(spec.Vacuous, "")
+	c, bad, open, none := part(spec.Consistent, ""), part(spec.Violation, ""), part(spec.Unknown, "no time"), part(spec.Vacuous, "no read")
 	skipped := spec.Part{Key: "s", Kind: spec.Unknown, Skipped: true}
 	for _, test := range []struct {
 		kind  spec.Kind
@@ -166,8 +166,8 @@ func TestSummaryOfKeys(t *testing.T) {
 		{spec.Violation, []spec.Part{bad, skipped}, "violation: 1 of 2 keys, 1 not checked"},
 		{spec.Unknown, []spec.Part{open}, "unknown: no time"},
 		{spec.Unknown, []spec.Part{c, open}, "unknown: 1 of 2 keys undecided; k: no time"},
-		{spec.Vacuous, []spec.Part{none, none}, "vacuous: nothing was tested, no operation has an answer"},
-		{spec.Vacuous, nil, "vacuous: nothing was tested, no operation has an answer"},
+		{spec.Vacuous, []spec.Part{none, none}, "vacuous: nothing was tested: k: no read"},
+		{spec.Vacuous, nil, "vacuous: nothing was tested: no operation completed"},
 	} {
 		if got := Summary(&spec.Verdict{Kind: test.kind, Level: "linearizable", Parts: test.parts}); got != test.want {
 			t.Errorf("got %q, want %q", got, test.want)

@@ -1,0 +1,27 @@
+package main
+
+// explained is a rule of explanations.
+func explained(test, name, file, from, to string) mutation {
+	return mutation{Name: name, File: "consistency/anomaly/" + file, Old: from, New: to, Package: "./consistency/anomaly", Test: test}
+}
+
+const (
+	coresTest   = "TestCoresAgainstBruteForce"
+	plantedTest = "TestPlantedAnomalies"
+)
+
+func init() {
+	add([]mutation{
+		explained(coresTest, "A core holds the sources of its sources.", "registers.go", `i < len(ops); i++`, `i < len(seeds); i++`),
+		explained(coresTest, "Under staleness a core keeps overwritten sources.", "registers.go", `if e.plain {`, `if true {`),
+		explained(coresTest, "A core holds the pending takes that may explain it.", "elements.go", `if n > 0 {`, `if n > 99 {`),
+		explained(coresTest, "A core with a read of a whole set holds every update.", "elements.go", `kind == spec.MemberOther`, `kind == 99`),
+		explained(coresTest, "What is in flight at the end of a core is pending.", "closure.go", `return e.completed(x) && (e.byReturn`, `return false && (e.byReturn`),
+		explained(plantedTest, "A stale value is shown with the write that it came from.", "registers.go", `ops = e.lastVersion(last(e.returns(earlier), 1), x)`, `ops = nil`),
+		explained("TestCoresOfLongHistories", "A trimmed core is the same violation.", "replay.go", `repaired(missed) && `, ``),
+		explained("TestNearMisses", "A failed write of another key explains nothing.", "failed.go", `v.Key[f] == v.Key[at] && `, ``),
+		explained("TestTypedHistory", "A fault after the core is not shown.", "story.go", `f.From <= to && from <= f.To`, `from <= f.To && from <= to`),
+		{Name: "A drawing keeps the order of close instants.", File: "consistency/report/draw.go", Old: `x.column[i-1]+1)`, New: `x.column[i-1])`,
+			Package: "./consistency/report", Test: "TestAxisKeepsOrder"},
+	})
+}
