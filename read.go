@@ -57,6 +57,9 @@ func load(ctx context.Context, path string, o *Options) (*loaded, error) {
 	if how.Stdin == nil {
 		how.Stdin = os.Stdin
 	}
+	if o.ClockError != nil {
+		how.ClockError = int64(*o.ClockError)
+	}
 	var l *loaded
 	done := make(chan error, 1)
 	go func() {
@@ -93,6 +96,9 @@ func prepare(h *history.Raw, rep *importers.Report, o *Options) (*loaded, error)
 	}
 	if o.Numeric == "equal" {
 		history.FoldNumbers(h)
+	}
+	if notice := history.AbsorbClockSteps(h); notice != "" {
+		rep.Warnings = append(rep.Warnings, notice)
 	}
 	return l, history.Validate(h)
 }

@@ -106,7 +106,9 @@ func (r *chaosReader) line(es []entry, at int) error {
 		var err error
 		switch e.key {
 		case "action":
-			action, _ = e.value.Str()
+			if action, _ = e.value.Str(); action == "call" { // as chaos itself writes it
+				action = "invoke"
+			}
 		case "proc":
 			ev.process = e.value
 		case "time":
@@ -144,6 +146,11 @@ func (r *chaosReader) line(es []entry, at int) error {
 func (r *chaosReader) time(ev *event, e entry) error {
 	s, _ := e.val().Str()
 	t, err := time.Parse(time.RFC3339Nano, s)
+	if err != nil {
+		if ns, _, problem := parseDate(s); problem == "" {
+			t, err = time.Unix(0, ns), nil
+		}
+	}
 	if err != nil {
 		return r.src.errorAt(e.at, "%q must be a time such as 2020-05-13T10:57:38.07Z, got %s", e.key, orNone(e.src))
 	}

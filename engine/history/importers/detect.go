@@ -2,6 +2,7 @@ package importers
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -19,8 +20,8 @@ func detect(src *source) (name, why string, err error) {
 		name, why, err = detectObject(src, text)
 	case '[', '(':
 		name, why = detectList(text)
-		if name == "elle-json" && porcupineShape(text) {
-			name, why = "table", porcupineWhy
+		if name == "elle-json" {
+			name, why, err = detectArray(src, afterSpace(text, 1), why)
 		}
 	case ';':
 		name, why, err = detectAfterComment(src)
@@ -87,6 +88,17 @@ func detectObject(src *source, text string) (name, why string, err error) {
 		return "chaos", `JSON lines with "action" after a state`, nil
 	}
 	return src.only(fit)
+}
+
+// detectArray identifies a JSON array by its first object.
+func detectArray(src *source, first, elleWhy string) (name, why string, err error) {
+	if names := src.firstNames(); len(names) == 0 || slices.Contains(names, "type") {
+		return "elle-json", elleWhy, nil
+	}
+	if name, why, err = detectObject(src, first); name == "native" || name == "splitbrain" {
+		err = src.errorOn(1, "a JSON array, but the format %s has one object per line; convert it with jq -c '.[]'", name)
+	}
+	return name, why, err
 }
 
 const porcupineWhy = `Porcupine's operations, with "Input", "Call", "Output" and "Return"`

@@ -35,7 +35,7 @@ func readEDN(src *source, o *Options, rep *Report) (*history.Raw, error) {
 		}
 	}
 	h, err := build(src, &f.events, o, rep)
-	if err == nil {
+	if err == nil && src.exact {
 		h.Header = header
 	}
 	return h, err

@@ -21,6 +21,7 @@ Columns:
     key      the object
     in, out  input and output; both may name the same column. a+b makes a list
              of the columns a and b, or a single value if one is empty
+    found    a boolean; if false, the output is null
     invoke   for one row per operation: the call time
     return   the return time; empty if the operation is pending
     took     the latency, instead of invoke or return
@@ -66,7 +67,7 @@ type column struct {
 	parts []string
 }
 
-var mappingColumns = []string{"process", "f", "key", "in", "out", "invoke", "return", "took", "type", "time", "outcome", "error", "node"}
+var mappingColumns = []string{"process", "f", "key", "in", "out", "invoke", "return", "took", "type", "time", "outcome", "error", "node", "found"}
 
 var mappingWords = map[string][]string{
 	"ok": {"ok", "success", "succeeded", "true"}, "fail": {"fail", "failed", "failure", "error", "false"},

@@ -33,6 +33,12 @@ var ordinaryFiles = []struct{ name, text, mapping, want string }{
 	{"Porcupine: no client ids", porcupineOp(0, `{"Op":"write","Value":1}`, "0", 1, 5) + porcupineOp(0, `{"Op":"read","Value":0}`, "1", 2, 4), "", "1 write(1) ok @1..5\n2 read() = 1"},
 	{"Porcupine: an error field", porcupineOp(0, `{"Op":"put","Value":1}`, `{"Value":0,"Err":"timeout"}`, 1, 2), "", "outcome="},
 	{"Porcupine: an unmapped code", porcupineOp(0, `{"Op":2,"Value":1}`, "0", 1, 2), "op.1=put", "unknown operation 2"},
+	{"Porcupine: a Found flag", porcupineOp(0, `{"Op":"get","Value":0}`, `{"Value":0,"Found":false}`, 1, 2) + porcupineOp(0, `{"Op":"get","Value":0}`, `{"Value":0,"Found":true}`, 3, 4), "",
+		"= null ok @1..2\n0 get() = 0 ok @3..4\nmodel kv, initially ,"},
+	{"Porcupine: only a flag", porcupineOp(0, `{"Op":"contains","Value":3}`, `{"Ok":true}`, 1, 2), "", "contains(3) = true"},
+	{"null is not a client", "p,f,v,r,a,b\nnull,put,1,,1,2\nnull,put,2,,3,4\n", plainRows + ",process=p", "1 put(1) ok @1..2\n2 put(2)"},
+	{"native lines in an array", `[{"pinyon":"history","version":1}]`, "", "one object per line"},
+	{"an unknown array", `[{"who":1}]`, "", "--map"},
 	{"an empty outcome", "f,v,r,a,b,s\nput,1,,1,2,\n", plainRows + ",outcome=s,info=", "put(1) info"},
 	{"an error without an outcome", "f,v,r,a,b,e\nput,1,,1,2,timeout\n", plainRows + ",error=e", "line 2 has an error but no outcome"},
 	{"an exponent with a leading zero", "f,v,r,a,b\nput,1,,1.5e+08,1.25e+09\n", plainRows, "@150000000..1250000000"},
@@ -50,6 +56,13 @@ func TestOrdinaryFiles(t *testing.T) {
 		if !strings.Contains(got, c.want) {
 			t.Errorf("%s:\ngot  %s\nwant %s", c.name, got, c.want)
 		}
+	}
+}
+
+func TestVersionsClaimTheirOracle(t *testing.T) {
+	h, _, err := load("[0 :invoke :write [nil 2]] [0 :ok :write [1 2]]", Options{})
+	if err != nil || fmt.Sprint(h.Header.Oracles) != "[key-version]" || show(h) != "0 write(2) ok @0..1 version=1\n" {
+		t.Errorf("%+v, %v", h, err)
 	}
 }
 

@@ -35,7 +35,7 @@ func porcupineShape(text string) bool {
 
 // porcupineWay ends the messages about operations whose fields have no names of
 // the usual kind.
-const porcupineWay = "; name them, as in --map process=ClientId,f=Input.Op,key=Input.Key,in=Input.Value,out=Output.Value,invoke=Call,return=Return"
+const porcupineWay = "; map the fields, as in --map process=ClientId,f=Input.Op,key=Input.Key,in=Input.Value,out=Output.Value,invoke=Call,return=Return"
 
 // opNames are what people call the field that says what was done.
 var opNames = []string{"op", "operation", "f", "fn", "func", "function", "method", "action", "command", "cmd", "type", "kind"}
@@ -66,6 +66,7 @@ func readPorcupine(src *source, o *Options, rep *Report) (*history.Raw, error) {
 type porcupineFields struct {
 	src      *source
 	in, out  []string      // the fields of Input and Output; of Output, without those that say nothing
+	allOut   []string      // all fields of Output
 	plainOut bool          // some Output is not a struct
 	code     history.Value // the first operation that is neither a string nor mapped
 	clients  bool          // some ClientId is not 0
@@ -77,12 +78,12 @@ func (p *porcupineFields) see(es []entry, _ int) error {
 	for _, e := range es {
 		switch e.key {
 		case "Input":
-			p.in = addFields(p.in, e.value, func(string, history.Value) bool { return false })
+			p.in = addFields(p.in, e.value, nil)
 			if op := e.value.Get(pick(p.in, opNames...)); p.code == history.Absent && op.Kind() != history.KindString && p.src.ops[op.Text()] == "" {
 				p.code = op
 			}
 		case "Output":
-			p.out = addFields(p.out, e.value, saysSuccess)
+			p.out, p.allOut = addFields(p.out, e.value, saysSuccess), addFields(p.allOut, e.value, nil)
 			p.plainOut = p.plainOut || e.value != history.Null && e.value.Kind() != history.KindObject
 		case "ClientId":
 			p.clients = p.clients || e.val() != history.Int(0)
@@ -102,7 +103,7 @@ func (p *porcupineFields) see(es []entry, _ int) error {
 func addFields(list []string, v history.Value, skip func(string, history.Value) bool) []string {
 	members, _ := v.Members()
 	for _, m := range members {
-		if name, _ := m.Key.Str(); !slices.Contains(list, name) && !skip(name, m.Value) {
+		if name, _ := m.Key.Str(); !slices.Contains(list, name) && (skip == nil || !skip(name, m.Value)) {
 			list = append(list, name)
 		}
 	}
@@ -134,16 +135,32 @@ func (p *porcupineFields) hasClients() bool {
 	return slices.Contains(p.src.firstNames(), "ClientId")
 }
 
+// takeFound returns the flag that says whether Output holds a value, and removes it
+// from the values. A flag without a value is itself the result.
+func (p *porcupineFields) takeFound() string {
+	found := pick(p.allOut, "found", "exists")
+	if p.out = slices.DeleteFunc(p.out, func(n string) bool { return n == found }); len(p.out) > 0 {
+		return found
+	}
+	if flag := pick(p.allOut, "found", "exists", "ok"); flag != "" {
+		p.out = []string{flag}
+	}
+	return ""
+}
+
 func (p *porcupineFields) mapping() (string, error) {
 	f, key := pick(p.in, opNames...), pick(p.in, "key", "k")
 	in := slices.DeleteFunc(p.in, func(n string) bool { return n == f || n == key })
+	found := p.takeFound()
 	switch {
 	case f == "":
 		return "", p.src.errorOn(1, "Porcupine operations: Input has no field such as Op that names the operation (Go marshals only exported fields)%s", porcupineWay)
 	case len(in) > 1:
 		return "", p.src.errorOn(1, "Porcupine operations: Input has several values (%s)%s", strings.Join(in, ", "), porcupineWay)
+	case pick(p.out, "err", "error", "unknown", "timeout") != "":
+		return "", p.src.errorOn(1, "Porcupine operations: Output reports errors (%s)%s, plus outcome=Output.FIELD and its words for ok=, fail= and info=", strings.Join(p.out, ", "), porcupineWay)
 	case len(p.out) > 1 || len(p.out) == 1 && p.plainOut:
-		return "", p.src.errorOn(1, "Porcupine operations: Output has several values (%s)%s, and outcome= for a field that reports errors", strings.Join(p.out, ", "), porcupineWay)
+		return "", p.src.errorOn(1, "Porcupine operations: Output has several values (%s)%s, plus found= or outcome= for a flag", strings.Join(p.out, ", "), porcupineWay)
 	case p.code != history.Absent:
 		return "", p.src.errorOn(1, "Porcupine operations: unknown operation %s; map your constants to names, e.g. --map op.0=get,op.1=put", p.code.Text())
 	}
@@ -161,6 +178,9 @@ func (p *porcupineFields) mapping() (string, error) {
 		m += ",out=Output." + p.out[0]
 	} else if p.plainOut {
 		m += ",out=Output"
+	}
+	if found != "" {
+		m += ",found=Output." + found
 	}
 	return m + ",invoke=Call,return=Return", nil
 }

@@ -70,7 +70,7 @@ func readMapped(src *source, mapping string, o *Options, rep *Report) (*history.
 	if strings.HasPrefix(r.clock.way, "a date") {
 		history.CountFromFirstCall(h)
 	}
-	if m.goStructs() {
+	if m.goStructs() && m.columns["found"] == nil {
 		readZeroValues(h, rep)
 	}
 	if r.okWithError > 0 {
@@ -214,15 +214,24 @@ func (r *tableReader) common(row *tableRow) (process, key, in history.Value, f s
 			return process, key, in, f, err
 		}
 	}
-	process = cells[0].v
-	if k := process.Kind(); k != history.KindAbsent && k != history.KindInt && k != history.KindString {
-		process = history.String(cells[0].text)
-	}
+	process = cells[0].process()
 	if f, err = r.name(row); f == "" && err == nil {
 		c, _ := r.get(row, "f")
 		err = r.fail(c, "f", "the row names no operation")
 	}
 	return process, cells[1].v, r.input(f, cells[2]), f, err
+}
+
+// process is the client that a cell names. Rows with a null there are not all one
+// client.
+func (c cell) process() history.Value {
+	switch k := c.v.Kind(); {
+	case c.v == history.Null || c.text == "" || looksNull(c):
+		return history.Absent
+	case k == history.KindInt || k == history.KindString:
+		return c.v
+	}
+	return history.String(c.text)
 }
 
 // name reads the name of the operation, as the model has it; "" where there is none.
@@ -267,7 +276,7 @@ func (r *tableReader) operation(row *tableRow) error {
 		r.rep.Dropped["return time of a pending operation"]++
 	}
 	if op.Outcome = k.outcome(); k == evOK {
-		c, err := r.get(row, "out")
+		c, err := r.result(row, f)
 		if err != nil {
 			return err
 		}

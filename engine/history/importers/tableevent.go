@@ -52,14 +52,12 @@ func (r *tableReader) event(row *tableRow) error {
 	if err != nil {
 		return err
 	}
-	out, err := r.get(row, "out")
+	ev.process = process.process()
+	f, err := r.name(row)
 	if err != nil {
 		return err
 	}
-	if ev.process = process.v; ev.process.Kind() != history.KindInt && ev.process != history.Absent {
-		ev.process = history.String(process.text)
-	}
-	f, err := r.name(row)
+	out, err := r.result(row, f)
 	if err != nil {
 		return err
 	}

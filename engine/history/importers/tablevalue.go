@@ -3,6 +3,7 @@ package importers
 import (
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"pinyon/engine/history"
@@ -54,6 +55,25 @@ func (r *tableReader) input(f string, c cell) history.Value {
 		r.written[c.text] = true
 	}
 	return c.v
+}
+
+// result returns the cell of the output, which is null if the column found says
+// that a read found nothing.
+func (r *tableReader) result(row *tableRow, f string) (cell, error) {
+	out, err := r.get(row, "out")
+	if err != nil || r.m.columns["found"] == nil || storing(f) || setters[f] || history.IsCas(f) {
+		return out, err
+	}
+	found, err := r.get(row, "found")
+	if err != nil || found.text == "" {
+		return out, err
+	}
+	if yes, err := strconv.ParseBool(found.text); err != nil {
+		return out, r.fail(found, "found", "%s is not true or false", orNone(found.text))
+	} else if !yes {
+		out.v = history.Null
+	}
+	return out, nil
 }
 
 // output is what a row says that an operation returned, in the same way.

@@ -12,11 +12,12 @@ import (
 var unread = history.Array(history.Null, history.Null)
 
 // takeVersions makes the versions of such a history hints, and leaves the
-// values: what a register returned must be possible without them, too.
+// values: the model checks those, and an oracle the versions.
 func (b *builder) takeVersions() {
 	if !b.versioned() {
 		return
 	}
+	versionOracle := []string{"key-version"}
 	for i := range b.events.n {
 		ev := b.events.at(i)
 		if b.clients.get(ev.process) == nil {
@@ -35,9 +36,10 @@ func (b *builder) takeVersions() {
 		ev.forgetPair()
 		if isInt {
 			ev.also("version", history.Int(version))
+			b.h.Header.Oracles = versionOracle
 		}
 	}
-	b.rep.warn("values are [version value], as in Jepsen's test of etcd: only the values are checked, and the versions are hints for an --oracle")
+	b.rep.warn("values are [version value], as in Jepsen's test of etcd: the versions are hints for the oracle key-version")
 }
 
 // versioned reports whether every call has the form above, and some answer has

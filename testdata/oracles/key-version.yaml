@@ -1,0 +1,8 @@
+# Every response carries the version of its key, which each write increases.
+oracle: key-version
+version: 1
+fields: {version: int}
+scope: key
+order_by: version
+ties: write_before_read
+unique: version
