@@ -86,10 +86,11 @@ func (o *Options) validate() error {
 		return usagef("--max-states, --max-memory, --workers and --clock-error must not be negative")
 	}
 	if o.Map != "" {
-		if _, err := importers.ParseMapping(o.Map); err != nil {
+		m, err := importers.ParseMapping(o.Map)
+		if err != nil {
 			return usagef("--map: %v", err)
 		}
-		if o.Format != "" && o.Format != "table" {
+		if m.HasColumns() && o.Format != "" && o.Format != "table" {
 			return usagef("--map requires the format table, not %s", o.Format)
 		}
 	}

@@ -25,6 +25,9 @@ var defined = map[string]func(d *reader) definition{
 	"redisraft": func(d *reader) definition {
 		return definition{d.line("logidx", "applied", true, false, nil), d.twice(false, "logidx")}
 	},
+	"key-version": func(d *reader) definition {
+		return definition{d.line("version", "version", true, false, nil), d.twice(false, "version")}
+	},
 	"holipaxos": func(d *reader) definition { return definition{hard: d.line("instance", "instance", false, false, nil)} },
 	"raft": func(d *reader) definition {
 		return definition{func(a, b int32) bool {

@@ -38,7 +38,7 @@ type Options struct {
 	ClockError  int64           // how far a client's clock may step back in a table, in ns; not copied to the header
 	MaxUnpacked int64           // what a gzip file may unpack to, in bytes; 0: DefaultUnpacked
 	Context     context.Context // ends reading early, with its error; nil: nothing does
-	renames     *Mapping
+	additions   *Mapping        // a Map without columns
 	_           struct{}
 }
 
@@ -137,8 +137,8 @@ func (o *Options) check() error {
 		if err != nil {
 			return err
 		}
-		if m.onlyRenames() {
-			o.Map, o.renames = "", m
+		if !m.HasColumns() {
+			o.Map, o.additions = "", m
 		} else if o.Format != "" && o.Format != "table" {
 			return fmt.Errorf("a mapping of columns applies to the format table, not %s", o.Format)
 		}

@@ -158,7 +158,7 @@ func (m *Mapping) check() error {
 		}
 	}
 	switch {
-	case m.onlyRenames():
+	case !m.HasColumns():
 	case !has("f"):
 		return fmt.Errorf("the mapping names no column for f, the operation")
 	case has("type") && ends > 0:
@@ -177,9 +177,9 @@ func (m *Mapping) check() error {
 	return nil
 }
 
-// onlyRenames reports whether the mapping has nothing but op.NAME. It then applies
-// to any format.
-func (m *Mapping) onlyRenames() bool { return len(m.columns)+len(m.words)+len(m.units) == 0 }
+// HasColumns reports whether the mapping describes a table. One without columns
+// adds to the format that is detected.
+func (m *Mapping) HasColumns() bool { return len(m.columns) > 0 }
 
 // word tells for which of the names a cell stands, "" for none. The mapping's own
 // words outrank the program's, and those in the very case of the cell all others.

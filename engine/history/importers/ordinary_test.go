@@ -36,6 +36,8 @@ var ordinaryFiles = []struct{ name, text, mapping, want string }{
 	{"Porcupine: a Found flag", porcupineOp(0, `{"Op":"get","Value":0}`, `{"Value":0,"Found":false}`, 1, 2) + porcupineOp(0, `{"Op":"get","Value":0}`, `{"Value":0,"Found":true}`, 3, 4), "",
 		"= null ok @1..2\n0 get() = 0 ok @3..4\nmodel kv, initially ,"},
 	{"Porcupine: only a flag", porcupineOp(0, `{"Op":"contains","Value":3}`, `{"Ok":true}`, 1, 2), "", "contains(3) = true"},
+	{"Porcupine: additions to its mapping", porcupineOp(0, `{"Op":0,"Value":0}`, "-1", 1, 2), "op.0=get,nil=-1,unit=us", "get() = null ok @1000..2000"},
+	{"a unit for EDN", clientRead, "unit=ms", "only op.NAME applies"},
 	{"null is not a client", "p,f,v,r,a,b\nnull,put,1,,1,2\nnull,put,2,,3,4\n", plainRows + ",process=p", "1 put(1) ok @1..2\n2 put(2)"},
 	{"native lines in an array", `[{"pinyon":"history","version":1}]`, "", "one object per line"},
 	{"an unknown array", `[{"who":1}]`, "", "--map"},

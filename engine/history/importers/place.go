@@ -139,7 +139,7 @@ func (p *place) open(o *Options) (*source, error) {
 // tell tells the format, and why it is that.
 func (p *place) tell(src *source, o *Options) (name, why string, err error) {
 	switch {
-	case p.parts != nil && o.Format != "" && o.Format != "etcd-report" || p.parts != nil && o.Map != "":
+	case p.parts != nil && o.Format != "" && o.Format != "etcd-report" || p.parts != nil && (o.Map != "" || o.additions != nil):
 		return "", "", &history.Error{Path: p.path, Msg: "is an etcd robustness report; to read one of its files in another format, pass that file"}
 	case p.parts != nil:
 		return "etcd-report", p.why, nil
@@ -149,6 +149,9 @@ func (p *place) tell(src *source, o *Options) (name, why string, err error) {
 		name, why = o.Format, "named by the user"
 	default:
 		name, why, err = detect(src)
+	}
+	if m := o.additions; err == nil && m != nil && len(m.words)+len(m.units) > 0 && name != "table" && name != "turnpike" {
+		err = src.errorOn(0, "the mapping names no columns, and only op.NAME applies to the format %s", name)
 	}
 	if src.member != "" && err == nil {
 		why = src.member + " of an archive: " + why

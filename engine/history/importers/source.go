@@ -40,8 +40,8 @@ func open(path string, o *Options) (*source, error) {
 		return nil, err
 	}
 	src := &source{path: path, member: member, text: text, ctx: o.Context, lastLine: 1}
-	if o.renames != nil {
-		src.ops = o.renames.ops
+	if o.additions != nil {
+		src.ops = o.additions.ops
 	}
 	return src, nil
 }

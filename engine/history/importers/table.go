@@ -41,8 +41,10 @@ func readMapped(src *source, mapping string, o *Options, rep *Report) (*history.
 	}
 	r := &tableReader{src: src, m: m, rep: rep, seen: map[string]bool{}, nulls: map[string]cell{}, written: map[string]bool{}}
 	r.took.unix, r.clockError = notUnix, o.ClockError
-	maps.Copy(m.ops, src.ops)
-	src.ops = nil
+	if more := o.additions; more != nil {
+		m.ops, m.units, src.ops = more.ops, more.units, nil
+		maps.Copy(m.words, more.words)
+	}
 	visit, events := r.operation, m.columns["type"] != nil
 	if events {
 		visit = r.event
