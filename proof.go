@@ -111,7 +111,7 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 		}
 		p.Entitled = level.Entitled()
 	}
-	p.TryCore = brute.Core
+	p.TryCore, p.TryOrders, p.TryViews = brute.Core, brute.Allows, brute.DecideViews
 	r, err = p.Check(s, hinted)
 	return r, located(path, err)
 }

@@ -48,36 +48,49 @@ func Decide(s *spec.Subject, level string, extra func(a, b int32) bool) (consist
 
 // DecideDefinition is Decide for a level by its definition.
 func DecideDefinition(s *spec.Subject, d verify.Definition, extra func(a, b int32) bool) (consistent bool, order []int32, err error) {
+	return decide(s, d, extra, 0)
+}
+
+// maxWork bounds the states that Allows and DecideViews visit. States that keep
+// the order of many concurrent writes, such as a queue's, do not repeat.
+const maxWork = 4_000_000
+
+var errWork = fmt.Errorf("%w: gave up after %d states", ErrTooLarge, maxWork)
+
+// Allows is DecideDefinition with bounded time and memory, for verify.File.
+func Allows(s *spec.Subject, d verify.Definition, extra func(a, b int32) bool) (bool, error) {
+	ok, _, err := decide(s, d, extra, maxWork)
+	return ok, err
+}
+
+func decide(s *spec.Subject, d verify.Definition, extra func(a, b int32) bool, limit int) (consistent bool, order []int32, err error) {
 	if s.View.N > MaxOps {
 		return false, nil, fmt.Errorf("%w: %d, at most %d", ErrTooLarge, s.View.N, MaxOps)
 	}
 	if d.Parts != nil {
-		return decideAll(s, d, extra)
+		return decideAll(s, d, extra, limit)
 	}
 	hard, err := d.Order(s.View, extra)
 	if err != nil {
 		return false, nil, err
 	}
 	m := s.Machine(context.Background(), s.View, false)
-	o := objectFor(m, s.View, d.Versions)
+	o := objectFor(m, s.View, max(d.Versions, d.LogVersions))
 	if free := d.Free(s.View); free != nil {
 		o = lenient{o, free}
 	}
-	judge, byOrder, err := judgeFor(d, s)
-	if err != nil {
-		return false, nil, err
+	by := &searcher{object: o, judge: judgeFor(d, s), limit: limit}
+	if d.LogVersions > 0 {
+		by.age = o.(*pasts).age
 	}
-	if byOrder {
-		o = lenient{o, s.View.Read}
-	}
-	return search(s.View, hard.Close(), o, judge, byOrder)
+	return search(s.View, hard.Close(), by)
 }
 
 // decideAll decides a level that is several: each needs an order of its own.
 // The order returned is the last one's.
-func decideAll(s *spec.Subject, d verify.Definition, extra func(a, b int32) bool) (ok bool, order []int32, err error) {
+func decideAll(s *spec.Subject, d verify.Definition, extra func(a, b int32) bool, limit int) (ok bool, order []int32, err error) {
 	for _, part := range d.Parts {
-		if ok, order, err = DecideDefinition(s, part, extra); !ok || err != nil {
+		if ok, order, err = decide(s, part, extra, limit); !ok || err != nil {
 			return ok, nil, err
 		}
 	}
@@ -97,7 +110,7 @@ func DecideFunc(s *spec.Subject, hard func(a, b int32) bool, validity spec.Valid
 			return false, nil, err
 		}
 	}
-	return search(s.View, verify.NewRelation(s.View.N, hard).Close(), objectFor(m, s.View, 0), nil, false)
+	return search(s.View, verify.NewRelation(s.View.N, hard).Close(), &searcher{object: objectFor(m, s.View, 0)})
 }
 
 // searcher is one search. Sets of operations are bit masks.
@@ -108,17 +121,17 @@ type searcher struct {
 	key           []int32  // by operation: index into states
 	states        []int32  // by key with operations: the state now
 	object        object
-	judge         judge // nil: everything that the object allows
-	byOrder       bool  // judge asks for the order, so configurations are no sets
+	judge         judge                       // nil: everything that the object allows
+	age           func(state, op int32) int32 // what op does to the other keys; nil: nothing
+	limit         int                         // on the size of seen; 0: none
 	seen          map[uint64]struct{}
 	pairs         map[uint64]int32 // numbers for pairs of states, see config
 	order         []int32
 }
 
 // search tries every order of v's operations that hard, a closed relation,
-// allows. judge may refuse an operation besides; byOrder says that it looks at
-// more than which operations are placed.
-func search(v *history.View, hard *verify.Relation, o object, judge judge, byOrder bool) (ok bool, order []int32, err error) {
+// allows.
+func search(v *history.View, hard *verify.Relation, s *searcher) (ok bool, order []int32, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			step, mine := r.(*spec.StepError)
@@ -128,7 +141,7 @@ func search(v *history.View, hard *verify.Relation, o object, judge judge, byOrd
 			ok, order, err = false, nil, step
 		}
 	}()
-	s := &searcher{n: v.N, object: o, judge: judge, byOrder: byOrder, seen: map[uint64]struct{}{}}
+	s.n, s.seen = v.N, map[uint64]struct{}{}
 	s.before, s.after, s.key = make([]uint32, v.N), make([]uint32, v.N), make([]int32, v.N)
 	s.order = make([]int32, 0, v.N)
 	for a := range int32(v.N) {
@@ -148,15 +161,20 @@ func search(v *history.View, hard *verify.Relation, o object, judge judge, byOrd
 		if !known {
 			i = int32(len(s.states))
 			index[k] = i
-			s.states = append(s.states, o.init(k))
+			s.states = append(s.states, s.object.init(k))
 		}
 		s.key[a] = i
 	}
-	if !s.place(0) {
-		return false, nil, nil
+	switch {
+	case s.place(0):
+		return true, s.order, nil
+	case s.spent():
+		return false, nil, errWork
 	}
-	return true, s.order, nil
+	return false, nil, nil
 }
+
+func (s *searcher) spent() bool { return s.limit > 0 && len(s.seen) >= s.limit }
 
 // place reports whether the operations of placed can be followed by others
 // until every required one is placed. s.order then holds them all.
@@ -165,10 +183,12 @@ func (s *searcher) place(placed uint32) bool {
 		return true
 	}
 	here := s.config(placed)
-	if _, ok := s.seen[here]; ok && !s.byOrder {
+	if _, ok := s.seen[here]; ok || s.spent() {
 		return false
 	}
 	s.seen[here] = struct{}{}
+	var now [MaxOps]int32
+	copy(now[:], s.states)
 	for x := range int32(s.n) {
 		bit := uint32(1) << x
 		switch {
@@ -182,10 +202,14 @@ func (s *searcher) place(placed uint32) bool {
 			continue
 		}
 		k := s.key[x]
-		now := s.states[k]
-		next, ok := s.object.step(now, x)
+		next, ok := s.object.step(now[k], x)
 		if !ok {
 			continue
+		}
+		if s.age != nil {
+			for other := range s.states {
+				s.states[other] = s.age(now[other], x)
+			}
 		}
 		s.states[k] = next
 		s.order = append(s.order, x)
@@ -193,7 +217,7 @@ func (s *searcher) place(placed uint32) bool {
 			return true
 		}
 		s.order = s.order[:len(s.order)-1]
-		s.states[k] = now
+		copy(s.states, now[:])
 	}
 	return false
 }

@@ -11,44 +11,71 @@ import (
 type choice struct {
 	*registers
 	happened []int32 // updates
-	lookers  []int32 // those that saw something
+	lookers  []int32 // those for which saw is chosen so far
 	saw      map[int32]int32
 }
 
-// some makes a level of a condition on a choice: one choice must meet it.
-func some(meets func(c *choice) bool) func(r *registers) bool {
+// some makes a level of a condition on a choice: one choice must meet it. The
+// condition must hold for every part of a choice that meets it.
+func some(meets func(c *choice) bool) func(r *registers) bool { return someWhole(meets, meets) }
+
+// someWhole is some for a condition that only a whole choice can be asked. part
+// holds for every part of a choice that meets it.
+func someWhole(part, whole func(c *choice) bool) func(r *registers) bool {
 	return func(r *registers) bool {
 		return r.someHappened(func(happened []int32) bool {
 			c := &choice{registers: r, happened: happened, saw: map[int32]int32{}}
+			var lookers []int32
 			for x := range r.n {
-				if r.looks[x] && (r.view.Read[x] || slices.Contains(happened, x)) {
-					c.lookers = append(c.lookers, x)
+				if r.looks[x] && c.isThere(x) {
+					lookers = append(lookers, x)
 				}
 			}
-			return c.choose(c.lookers, meets)
+			return c.choose(lookers, part, whole)
 		})
 	}
 }
 
-// choose tries everything that the lookers of rest may have seen: a write of
-// their key, or the initial value, that leaves what they name, and that is not
-// one that their own session does later.
-func (c *choice) choose(rest []int32, meets func(c *choice) bool) bool {
+// choose tries everything that the lookers of rest may have seen, starting with
+// the one that has the fewest candidates.
+func (c *choice) choose(rest []int32, part, whole func(c *choice) bool) bool {
 	if len(rest) == 0 {
-		return meets(c)
+		return whole(c)
 	}
-	x := rest[0]
-	key := c.view.Key[x]
+	first, fewest := 0, c.candidates(rest[0], part)
+	for i := 1; i < len(rest) && len(fewest) > 1; i++ {
+		if writes := c.candidates(rest[i], part); len(writes) < len(fewest) {
+			first, fewest = i, writes
+		}
+	}
+	others := slices.Concat(rest[:first], rest[first+1:])
+	return slices.ContainsFunc(fewest, func(w int32) bool {
+		return c.assuming(rest[first], w, func(c *choice) bool { return c.choose(others, part, whole) })
+	})
+}
+
+// candidates are what x may have seen without breaking part: a write of its
+// key, or the initial value, that leaves what x names, and that its own session
+// does not do later.
+func (c *choice) candidates(x int32, part func(c *choice) bool) (writes []int32) {
 	for _, w := range append([]int32{nobody}, c.happened...) {
-		if w == x || w != nobody && (c.view.Key[w] != key || c.session.Has(x, w)) || !c.fits(x, w) {
+		if w == x || w != nobody && (c.view.Key[w] != c.view.Key[x] || c.session.Has(x, w)) || !c.fits(x, w) {
 			continue
 		}
-		c.saw[x] = w
-		if c.choose(rest[1:], meets) {
-			return true
+		if c.assuming(x, w, part) {
+			writes = append(writes, w)
 		}
 	}
-	return false
+	return writes
+}
+
+// assuming reports whether the choice meets a condition once x saw w.
+func (c *choice) assuming(x, w int32, meets func(c *choice) bool) bool {
+	c.lookers, c.saw[x] = append(c.lookers, x), w
+	ok := !c.spent() && meets(c)
+	c.lookers = c.lookers[:len(c.lookers)-1]
+	delete(c.saw, x)
+	return ok
 }
 
 // isThere reports whether x is an operation of this story.
@@ -104,30 +131,31 @@ func (c *choice) notOverwritten(co *verify.Relation) bool {
 // saw the last write to its key in its causal past.
 func causalConvergence(c *choice) bool {
 	co, acyclic := c.causality()
-	if !acyclic {
-		return false
-	}
-	return c.orders(c.happened, co, func(order []int32) bool {
-		if len(order) < len(c.happened) {
-			return true // not yet whole
-		}
-		for _, x := range c.lookers {
-			if last(order, c.past(x, co)) != c.saw[x] {
-				return false
-			}
-		}
-		return true
-	})
+	return acyclic && c.sawLast(co.Has, func(x int32) []int32 { return c.past(x, co) })
 }
 
-// last returns the one of writes that stands last in order, nobody for none.
-func last(order, writes []int32) int32 {
-	for _, w := range slices.Backward(order) {
-		if slices.Contains(writes, w) {
-			return w
+// sawLast reports whether the writes have an order that contains before and in
+// which each looker saw the last of the writes that it knows. There is one
+// exactly when the pairs that this requires form no cycle.
+func (c *choice) sawLast(before func(a, b int32) bool, knows func(x int32) []int32) bool {
+	var must [MaxViewOps][MaxViewOps]bool
+	for _, a := range c.happened {
+		for _, b := range c.happened {
+			must[a][b] = before(a, b)
 		}
 	}
-	return nobody
+	for _, x := range c.lookers {
+		for _, w := range knows(x) {
+			if c.saw[x] == nobody {
+				return false
+			}
+			if w != c.saw[x] {
+				must[w][c.saw[x]] = true
+			}
+		}
+	}
+	closed := verify.NewRelation(int(c.n), func(a, b int32) bool { return must[a][b] }).Close()
+	return !slices.ContainsFunc(c.happened, func(w int32) bool { return closed.Has(w, w) })
 }
 
 // causalMemory: causal, and for each process the updates in the causal past of
@@ -140,18 +168,22 @@ func causalMemory(c *choice) bool {
 		return false
 	}
 	for p := range c.view.ProcessName {
-		if !c.orders(c.ownView(int32(p), co), co, c.effective) {
+		if !c.legalOrder(c.ownView(int32(p), co), co, effective{plain{c.machine}, c.registers}) {
 			return false
 		}
 	}
 	return true
 }
 
-// effective: legal, and each cas of the order, answered or not, had its effect.
-func (c *choice) effective(order []int32) bool {
-	return c.play(order, func(x, held int32) bool {
-		return c.view.Read[x] || !c.looks[x] || held == c.values.Want(x)
-	})
+// effective is an object on which each cas, completed or not, must have its effect.
+type effective struct {
+	plain
+	*registers
+}
+
+func (e effective) step(state, x int32) (int32, bool) {
+	next, ok := e.Step(state, x)
+	return next, ok && (e.view.Read[x] || !e.looks[x] || e.values.Held(state) == e.values.Want(x))
 }
 
 // ownView is what process p's order in causal memory is about.
@@ -180,25 +212,13 @@ func (c *choice) ownView(p int32, co *verify.Relation) (members []int32) {
 // writes that more adds (nil: none). Who saw the initial value must have seen
 // nothing.
 func (c *choice) arbitrated(more func(x int32) []int32, precedes func(a, b int32) bool) bool {
-	before := verify.NewRelation(int(c.n), func(a, b int32) bool {
+	if more == nil {
+		more = func(int32) []int32 { return nil }
+	}
+	return c.sawLast(func(a, b int32) bool {
 		w, looked := c.saw[b]
 		return precedes != nil && precedes(a, b) || looked && w == a
-	})
-	return c.orders(c.happened, before, func(order []int32) bool {
-		if len(order) < len(c.happened) {
-			return true // not yet whole
-		}
-		for _, x := range c.lookers {
-			must := []int32{c.saw[x]}
-			if more != nil {
-				must = append(must, more(x)...)
-			}
-			if last(order, must) != c.saw[x] {
-				return false
-			}
-		}
-		return true
-	})
+	}, more)
 }
 
 // ownWrites is what read-your-writes adds: the earlier writes of the process.

@@ -60,6 +60,8 @@ func Core(s *spec.Subject, d verify.Definition, extra func(a, b int32) bool, ops
 		hinted = func(a, b int32) bool { return extra(ops[a], ops[b]) }
 	}
 	switch ok, _, err := DecideDefinition(&sub, d, hinted); {
+	case errors.Is(err, ErrTooLarge):
+		return fmt.Errorf("%w: %w", verify.ErrUnclear, err)
 	case err != nil:
 		return err
 	case ok:

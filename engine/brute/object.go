@@ -85,14 +85,35 @@ func (p *pasts) step(state, op int32) (int32, bool) {
 			continue
 		}
 		for _, version := range p.steps(h[len(h)-1], op) {
-			longer := append(slices.Clone(h), version)
-			next = append(next, longer[max(0, len(longer)-max(1, p.versions)):])
+			next = append(next, p.then(h, version))
 		}
 	}
 	if len(next) == 0 {
 		return 0, false
 	}
 	return p.number(next), true
+}
+
+// age is what op, which has another key, does to a state at a level that counts
+// the writes of all keys: a write makes a new version with the same value.
+func (p *pasts) age(state, op int32) int32 {
+	if p.view.Read[op] {
+		return state
+	}
+	var next []past
+	for _, h := range p.sets[state] {
+		next = append(next, p.then(h, h[len(h)-1]))
+	}
+	return p.number(next)
+}
+
+// then is h followed by one more version.
+func (p *pasts) then(h past, version int32) past {
+	if p.versions > p.view.N { // no version ever expires, so their order does not matter
+		return append(slices.Compact(slices.Sorted(slices.Values(h))), version)
+	}
+	longer := append(slices.Clone(h), version)
+	return longer[max(0, len(longer)-max(1, p.versions)):]
 }
 
 // number gives a set of pasts its number, whatever its order and repetitions.

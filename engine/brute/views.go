@@ -13,7 +13,7 @@ import (
 
 // MaxViewOps is the greatest number of operations for which every choice of
 // what was seen and every order is tried.
-const MaxViewOps = 8
+const MaxViewOps = 12
 
 // ErrNotRegister is returned for a model or an operation that does not name the
 // value that it sees or leaves.
@@ -25,7 +25,7 @@ var viewLevels = map[string]func(r *registers) bool{
 	"regular-weak":        (*registers).weak,
 	"pram":                (*registers).pram,
 	"causal":              some(causal),
-	"causal-memory":       some(causalMemory),
+	"causal-memory":       someWhole(causal, causalMemory),
 	"causal-convergence":  some(causalConvergence),
 	"read-your-writes":    some(func(c *choice) bool { return c.arbitrated(c.ownWrites, nil) }),
 	"monotonic-reads":     some(func(c *choice) bool { return c.arbitrated(c.ownReads, nil) }),
@@ -35,8 +35,8 @@ var viewLevels = map[string]func(r *registers) bool{
 
 // DecideViews reports whether s is consistent at a level without a single
 // order: pram, causal, causal-memory, causal-convergence, or one session
-// guarantee alone. The model must be register-like: a read names the value that
-// it saw, a write the value that it leaves, a cas both (it succeeded, or got no
+// guarantee alone. Except at pram, the model must be register-like: a read
+// names the value that it saw, a write the value that it leaves, a cas both (it succeeded, or got no
 // answer). Every choice is tried: which of the unanswered updates happened,
 // which of the writes of its value each read and cas saw, and every order.
 func DecideViews(s *spec.Subject, level string) (consistent bool, err error) {
@@ -59,10 +59,16 @@ func DecideViews(s *spec.Subject, level string) (consistent bool, err error) {
 		}
 	}()
 	r, err := newRegisters(s)
+	if err == nil && level != "pram" {
+		err = r.nameValues()
+	}
 	if err != nil {
 		return false, err
 	}
-	return decide(r), nil
+	if consistent = decide(r); r.work > maxWork {
+		return false, errWork
+	}
+	return consistent, nil
 }
 
 // nobody stands for the initial value where a write is asked for.
@@ -73,6 +79,8 @@ type registers struct {
 	n       int32
 	view    *history.View
 	machine spec.Machine
+	object  object // over machine
+	work    int    // states and choices tried
 	values  spec.Tokens
 	session *verify.Relation
 	updates []int32 // answered writes and cas, and those without an answer
@@ -90,28 +98,39 @@ func newRegisters(s *spec.Subject) (*registers, error) {
 		return nil, err
 	}
 	r := &registers{n: int32(v.N), view: v, machine: s.Machine(context.Background(), v, false), session: order}
+	r.object = objectFor(r.machine, v, 0)
+	for x := range r.n {
+		if !v.Read[x] && (v.Idle == nil || !v.Idle[x]) {
+			r.updates = append(r.updates, x)
+		}
+	}
+	return r, nil
+}
+
+// nameValues finds out which operations see a value, or fails with ErrNotRegister.
+func (r *registers) nameValues() error {
+	v := r.view
 	r.looks = make([]bool, v.N)
 	var named bool
 	if r.values, named = r.machine.(spec.Tokens); !named {
-		return nil, ErrNotRegister
+		return ErrNotRegister
 	}
 	for x := range r.n {
 		switch {
 		case v.Read[x]:
 			r.looks[x] = true
-		case v.Idle == nil || !v.Idle[x]:
-			r.updates = append(r.updates, x)
+		case slices.Contains(r.updates, x):
 			r.looks[x] = r.values.Want(x) >= 0
 			uncertain := !v.Info[x] && r.looks[x] && r.values.Demand(x) < 0 // a cas whose answer was not recorded
 			if r.values.Write(x) < 0 || uncertain {
-				return nil, ErrNotRegister
+				return ErrNotRegister
 			}
 		}
 		if r.values.Observes(x) && r.looks[x] {
-			return nil, ErrNotRegister // a cas that failed
+			return ErrNotRegister // a cas that failed
 		}
 	}
-	return r, nil
+	return nil
 }
 
 // left is the value that a write left, or the initial one.
@@ -145,7 +164,7 @@ func (r *registers) pram() bool {
 					members = append(members, x)
 				}
 			}
-			return r.orders(members, r.session, r.legal)
+			return r.legalOrder(members, r.session, r.object)
 		}) {
 			return false
 		}
@@ -170,49 +189,42 @@ func (r *registers) someHappened(accept func(happened []int32) bool) bool {
 	return try(r.updates, nil)
 }
 
-// orders reports whether accept takes one of the orders of members that
-// respect before. It is asked for every prefix of an order, the whole included,
-// and may refuse early.
-func (r *registers) orders(members []int32, before *verify.Relation, accept func(order []int32) bool) bool {
-	var try func(order []int32) bool
-	try = func(order []int32) bool {
-		if !accept(order) {
-			return false
+// spent counts one unit of work and reports whether it was one too many.
+func (r *registers) spent() bool {
+	r.work++
+	return r.work > maxWork
+}
+
+// legalOrder reports whether members have an order that respects before and is
+// legal for o. It remembers the sets and states from which there is none.
+func (r *registers) legalOrder(members []int32, before *verify.Relation, o object) bool {
+	type config struct {
+		left   uint32
+		states [MaxViewOps]int32 // at the position of each key's first operation
+	}
+	slot := func(x int32) int { return slices.Index(r.view.Key, r.view.Key[x]) }
+	var start config
+	for _, x := range members {
+		start.left |= 1 << x
+		start.states[slot(x)] = o.init(r.view.Key[x])
+	}
+	seen := map[config]bool{}
+	var try func(c config) bool
+	try = func(c config) bool {
+		if c.left == 0 || seen[c] || r.spent() {
+			return c.left == 0
 		}
-		if len(order) == len(members) {
-			return true
-		}
+		seen[c] = true
 		for _, x := range members {
-			waits := slices.ContainsFunc(members, func(m int32) bool { return before.Has(m, x) && !slices.Contains(order, m) })
-			if !slices.Contains(order, x) && !waits && try(append(slices.Clone(order), x)) {
+			if c.left&(1<<x) == 0 || slices.ContainsFunc(members, func(m int32) bool { return c.left&(1<<m) != 0 && before.Has(m, x) }) {
+				continue
+			}
+			next, ok := config{c.left &^ (1 << x), c.states}, false
+			if next.states[slot(x)], ok = o.step(c.states[slot(x)], x); ok && try(next) {
 				return true
 			}
 		}
 		return false
 	}
-	return try(nil)
-}
-
-// legal plays an order on the model.
-func (r *registers) legal(order []int32) bool {
-	return r.play(order, func(int32, int32) bool { return true })
-}
-
-// play reports whether order is legal on the model, and allows takes each
-// operation with what its object holds.
-func (r *registers) play(order []int32, allows func(x, held int32) bool) bool {
-	states := map[int32]int32{}
-	for _, x := range order {
-		k := r.view.Key[x]
-		now, ok := states[k]
-		if !ok {
-			now = r.machine.Init(k)
-		}
-		next, ok := r.machine.Step(now, x)
-		if !ok || !allows(x, r.values.Held(now)) {
-			return false
-		}
-		states[k] = next
-	}
-	return true
+	return try(start)
 }

@@ -96,7 +96,7 @@ func TestDecideViewsErrors(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := brute.DecideViews(s, "pram"); !errors.Is(err, brute.ErrNotRegister) {
+	if _, err := brute.DecideViews(s, "causal"); !errors.Is(err, brute.ErrNotRegister) {
 		t.Errorf("append: %v", err)
 	}
 }

@@ -131,6 +131,7 @@ func (c *checker) parts() (Result, error) {
 		return r, nil
 	}
 	open := Result{} // the first part that is not checkable
+	shown := false   // some part is a verified violation
 	all := spec.Vacuous
 	for i := range c.file.Parts {
 		p := &c.file.Parts[i]
@@ -143,6 +144,7 @@ func (c *checker) parts() (Result, error) {
 		if err != nil || r.Answer == Refused {
 			return r, err
 		}
+		shown = shown || kind == spec.Violation && r.Answer == Accepted
 		if open.Answer == Accepted {
 			open = r
 		}
@@ -152,6 +154,10 @@ func (c *checker) parts() (Result, error) {
 	}
 	if open.Answer == Accepted && all == spec.Consistent && c.file.Split {
 		open = c.join()
+	}
+	if shown && open.Answer == NotCheckable {
+		c.notes = append(c.notes, "one verified key is enough for a violation, but not every key was verified: "+open.Reason)
+		open = Result{}
 	}
 	open.Notes = c.notes
 	return open, nil
@@ -231,13 +237,13 @@ func (c *checker) part(p *FilePart, kind spec.Kind, members []int32) (Result, er
 		return c.order(p, members)
 	}
 	if c.Parts == nil {
-		return c.cycle(p, members), nil
+		return c.violation(p, members), nil
 	}
 	for _, d := range c.Parts {
 		if d.Name == p.Level {
 			one := *c
 			one.Definition = d
-			return one.cycle(p, members), nil
+			return one.violation(p, members), nil
 		}
 	}
 	return refuse("part %q does not say which of the levels of %s it breaks", p.Key, c.Name), nil

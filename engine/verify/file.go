@@ -35,6 +35,11 @@ type File struct {
 	// TryCore checks a core by trying every order of it (brute.Core); nil: cores
 	// are not checkable.
 	TryCore func(s *spec.Subject, d Definition, extra func(a, b int32) bool, core []int32) error `json:"-"`
+	// TryOrders and TryViews report whether a level allows a small history, by
+	// trying everything (brute.Allows, brute.DecideViews); the second is for levels
+	// without a single order. If nil, a violation found by a search is not checkable.
+	TryOrders func(s *spec.Subject, d Definition, extra func(a, b int32) bool) (bool, error) `json:"-"`
+	TryViews  func(s *spec.Subject, level string) (bool, error)                              `json:"-"`
 	// Contradictions lists the operations whose hints contradict each other by what
 	// the oracles say of single ones; nil: hints are not checkable.
 	Contradictions func() [][]int32 `json:"-"`

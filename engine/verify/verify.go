@@ -14,6 +14,8 @@
 // that a proof file belongs to the history, has a part for every key, and that
 // its verdict follows from its parts. At levels without a single order: that
 // what operations are said to have seen, the order of the writes and the orders
-// of the processes meet the definition, and that every step of a proof follows. What it does not: that a search was
-// exhaustive ("exhausted" is not checkable), and the words of a reason.
+// of the processes meet the definition, and that every step of a proof follows.
+// A violation found by a search is verified by trying every order, if the history
+// or a violating key has at most 12 operations; otherwise it is not checkable.
+// The text of a reason is not verified.
 package verify

@@ -79,7 +79,8 @@ func (f *File) checkWeak(s *spec.Subject, l weakLevel) (r Result, err error) {
 	for i := range int32(s.View.N) {
 		c.at[s.ID(i)] = i
 	}
-	return c.verdict()
+	r, err = c.verdict()
+	return f.exhaustWeak(s, r), err
 }
 
 // weak is one run of checkWeak.
