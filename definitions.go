@@ -120,6 +120,9 @@ func lookupModel(name string) (models.Entry, error) {
 }
 
 func lookupOracle(name string) (order.Oracle, error) {
+	if err := oracles.CheckBounds(name); err != nil {
+		return order.Oracle{}, err
+	}
 	o, err := oracles.Lookup(name)
 	if err != nil {
 		all := names(oracles.Builtin(), func(o order.Oracle) string { return o.Name })

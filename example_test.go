@@ -5,10 +5,12 @@ import (
 	"fmt"
 	"time"
 
+	"pinyon"
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/models"
 )
 
 type call struct {
@@ -166,4 +168,25 @@ func Example_hints() {
 	}
 	fmt.Println(v.Kind)
 	// Output: violation
+}
+
+func ExampleCheckFile() {
+	ctx := context.Background()
+	r, err := pinyon.CheckFile(ctx, "testdata/compat/histories/jepsen-stale.edn", pinyon.Options{Model: "cas-register"})
+	fmt.Println(r.Kind, err)
+	// Output: violation <nil>
+}
+
+func ExampleCheck() {
+	ctx := context.Background()
+	h := &history.Of[models.RegisterIn, history.Value]{Ops: []history.Op[models.RegisterIn, history.Value]{
+		{Process: 0, F: "write", In: models.Write(history.Int(1)), Invoke: 0, Return: 10},
+		{Process: 1, F: "read", In: models.Read(), Out: history.Int(1), Invoke: 20, Return: 30},
+	}}
+	r, err := pinyon.Check(ctx, h, models.Register(history.Int(0)), pinyon.Options{})
+	if r.Kind != pinyon.Consistent {
+		fmt.Println(r) // prints the explanation; in a test, t.Error(r)
+	}
+	fmt.Println(r.Kind, err)
+	// Output: consistent <nil>
 }

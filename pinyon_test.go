@@ -101,7 +101,7 @@ func TestOneVerdictInEveryForm(t *testing.T) {
 	levels := []string{"", "sequential", "bounded-staleness:k=2"}
 	kinds := map[pinyon.Kind]int{}
 	for i := range 1500 {
-		c := g.Next()
+		c := writable(g)
 		c.Raw.Header.Level = levels[i%len(levels)]
 		typed := &history.Of[histgen.Call, history.Value]{About: c.Raw.About}
 		for _, op := range c.Raw.Ops {
@@ -109,8 +109,12 @@ func TestOneVerdictInEveryForm(t *testing.T) {
 				In: histgen.Call{F: op.F, In: op.In}, Out: op.Out, NoOut: op.NoOut, Invoke: op.Invoke, Return: op.Return, Outcome: op.Outcome})
 		}
 		want, err := pinyon.Check(t.Context(), typed, histgen.Model(c.Model, c.Raw.Header.Initial), pinyon.Options{})
+		raw, _, unread := pinyon.ReadFile(t.Context(), "-", pinyon.Options{Stdin: bytes.NewReader(c.Text())})
+		if err := errors.Join(err, unread); err != nil {
+			t.Fatalf("%v\n%s", err, c.Text())
+		}
 		var edn bytes.Buffer
-		if err = errors.Join(err, importers.WriteEDN(&edn, history.Pack(c.Raw))); err != nil {
+		if err := importers.WriteEDN(&edn, raw); err != nil {
 			t.Fatal(err)
 		}
 		for _, text := range [][]byte{c.Text(), edn.Bytes()} {

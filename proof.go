@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/oracles"
 )
 
 // Proof returns the evidence for the verdict, with all that VerifyFile needs to
@@ -172,8 +173,10 @@ func (v *verifier) hinted(s *spec.Subject) (func(a, b int32) bool, error) {
 	}
 	rules := order.NewRules(s.View)
 	v.proof.Contradictions = rules.Contradictions
+	lenient := oracleKind
+	lenient.lookup = oracles.Lookup // old proofs may omit a bound
 	for _, t := range v.proof.Oracles {
-		o, err := oracleKind.ofProof(v.proofPath, t.Name, t.Text)
+		o, err := lenient.ofProof(v.proofPath, t.Name, t.Text)
 		if err != nil {
 			return nil, err
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -14,6 +15,7 @@ import (
 	"pinyon"
 	"pinyon/consistency"
 	"pinyon/engine/brute/histgen"
+	"pinyon/engine/history"
 	"pinyon/engine/verify"
 )
 
@@ -70,7 +72,8 @@ func verifyBothWays(t *testing.T, dir, path string, o pinyon.Options) pinyon.Kin
 	t.Helper()
 	r, err := pinyon.CheckFile(t.Context(), path, o)
 	if err != nil && !errors.Is(err, pinyon.ErrOptions) { // not every level takes every model
-		t.Fatal(err)
+		text, _ := os.ReadFile(path)
+		t.Fatalf("%v\n%s", err, text)
 	}
 	switch r.Kind {
 	case pinyon.Violation:
@@ -82,22 +85,37 @@ func verifyBothWays(t *testing.T, dir, path string, o pinyon.Options) pinyon.Kin
 	return r.Kind
 }
 
-func everyLevel() []string {
+// writable returns the next history that the native format can express.
+func writable(g *histgen.Gen) *histgen.Case {
+	for {
+		if c := g.Next(); history.WriteNative(io.Discard, history.Pack(c.Raw)) == nil {
+			return c
+		}
+	}
+}
+
+func everyLevel(t *testing.T) []string {
 	list := []string{"testdata/levels/cached-reads.yaml", "cosmos-tla2022:k=100", "bounded-staleness:k=100"}
-	for _, name := range consistency.Names() {
-		list = append(list, consistency.Member(name))
+	chart, err := consistency.DrawChart()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, node := range chart.Nodes {
+		for _, pattern := range node.Levels {
+			list = append(list, consistency.Member(pattern))
+		}
 	}
 	return list
 }
 
 func TestSmallViolationsAreVerified(t *testing.T) {
 	dir := t.TempDir()
-	for seed, level := range everyLevel() {
+	for seed, level := range everyLevel(t) {
 		kinds := map[pinyon.Kind]int{}
 		for _, o := range []histgen.Options{{MaxOps: 12}, {MaxOps: 12, Weak: true, Models: []string{"register", "cas-register", "kv"}}} {
 			g := histgen.New(uint64(seed), o)
 			for range *proofRuns {
-				kinds[verifyBothWays(t, dir, writeFile(t, dir, "h.jsonl", string(g.Next().Text())), pinyon.Options{Level: level})]++
+				kinds[verifyBothWays(t, dir, writeFile(t, dir, "h.jsonl", string(writable(g).Text())), pinyon.Options{Level: level})]++
 			}
 		}
 		if kinds[pinyon.Consistent] == 0 {
@@ -117,14 +135,14 @@ func TestViolationsOfHintsAreVerified(t *testing.T) {
 // fields, # stands for its number.
 func concurrent(first, n int, fields string) (text string) {
 	for i := first; i < first+n; i++ {
-		text += fmt.Sprintf(`{"process":%d,"invoke":0,"return":9,"outcome":"ok",%s}`+"\n", i, strings.ReplaceAll(fields, "#", strconv.Itoa(i)))
+		text += fmt.Sprintf(`{"process":%d,"invoke":0,"return":9,"outcome":"ok","node":"n",%s}`+"\n", i, strings.ReplaceAll(fields, "#", strconv.Itoa(i)))
 	}
 	return text
 }
 
 const (
 	casHeader = `{"pinyon":"history","version":1,"model":"cas-register","initial":0}` + "\n"
-	badRead   = `{"process":99,"key":"a","f":"read","out":99,"invoke":20,"return":21,"outcome":"ok"}` + "\n"
+	badRead   = `{"process":99,"node":"n","key":"a","f":"read","out":99,"invoke":20,"return":21,"outcome":"ok"}` + "\n"
 )
 
 // Eleven concurrent operations have more orders than the verifier's limit on
@@ -136,7 +154,7 @@ func TestTwelveConcurrentOperationsAreVerified(t *testing.T) {
 		concurrent(0, 11, `"key":"a","f":"cas","in":[0,0],"out":true`),
 	} {
 		path := writeFile(t, dir, "h.jsonl", casHeader+ops+badRead)
-		for _, level := range everyLevel() {
+		for _, level := range everyLevel(t) {
 			r, _ := pinyon.CheckFile(t.Context(), path, pinyon.Options{Level: level, MaxStates: 1})
 			p := bareClaim(t, r)
 			if d, err := verify.Define(level); err == nil && d.Parts != nil {

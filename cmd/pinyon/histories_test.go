@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/models"
@@ -55,6 +57,7 @@ func TestRecordedHistories(t *testing.T) {
 		wg.Go(func() {
 			for i := range next {
 				outcomes[i] = check(dir, rows[i])
+				sameInGo(t, dir, outcomes[i])
 			}
 		})
 	}
@@ -64,6 +67,36 @@ func TestRecordedHistories(t *testing.T) {
 	close(next)
 	wg.Wait()
 	judge(t, outcomes)
+	for _, f := range manifestLines(t, dir) {
+		if f[2] == "-" { // no verdict is published
+			sameInGo(t, dir, check(dir, row{file: f[0], flags: f[1], hard: true}))
+		}
+	}
+}
+
+// sameInGo requires pinyon.CheckFile to agree with the command. Whether a budget
+// runs out depends on the machine, so an undecided row is not repeated.
+func sameInGo(t *testing.T, dir string, command outcome) {
+	if command.got == exitUnknown {
+		return
+	}
+	var o pinyon.Options
+	var initial, oracle string
+	field := map[string]*string{"--model": &o.Model, "--level": &o.Level, "--oracle": &oracle, "--init": &initial,
+		"--nil-read": &o.NilRead, "--fail-cas": &o.FailCas, "--ties": &o.Ties}
+	for pair := range slices.Chunk(strings.Fields(strings.ReplaceAll(command.flags, "'", "")), 2) {
+		if field[pair[0]] == nil {
+			t.Errorf("%s: add %s to this test", command.file, pair[0])
+			return
+		}
+		*field[pair[0]] = pair[1]
+	}
+	o.Oracles = strings.Fields(oracle)
+	o.Init, _ = history.ParseValue(initial) // Absent if there is none
+	r, err := pinyon.CheckFile(t.Context(), filepath.Join(dir, command.file), o)
+	if got := cmp.Or(codeOf(err), verdictCode(r.Kind)); got != command.got {
+		t.Errorf("%s %s: the command exits with %d, but CheckFile says\n%v", command.file, command.flags, command.got, r)
+	}
 }
 
 func historiesDir(t *testing.T) string {
