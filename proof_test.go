@@ -19,7 +19,7 @@ import (
 	"pinyon/engine/verify"
 )
 
-var proofRuns = flag.Int("proofs.n", 16, "random histories per level and generator in TestSmallViolationsAreVerified")
+var proofRuns = flag.Int("proofs.n", 10, "random histories per level and generator in TestSmallViolationsAreVerified")
 
 func writeFile(t *testing.T, dir, name, text string) string {
 	t.Helper()

@@ -53,7 +53,7 @@ func DecideDefinition(s *spec.Subject, d verify.Definition, extra func(a, b int3
 
 // maxWork bounds the states that Allows and DecideViews visit. States that keep
 // the order of many concurrent writes, such as a queue's, do not repeat.
-const maxWork = 4_000_000
+var maxWork = 4_000_000
 
 var errWork = fmt.Errorf("%w: gave up after %d states", ErrTooLarge, maxWork)
 

@@ -9,6 +9,7 @@ import (
 	"pinyon/engine/brute/histgen"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/verify"
 )
 
 // drawn makes a history of a cas-register from one line for each process:
@@ -98,5 +99,20 @@ func TestDecideViewsErrors(t *testing.T) {
 	}
 	if _, err := brute.DecideViews(s, "causal"); !errors.Is(err, brute.ErrNotRegister) {
 		t.Errorf("append: %v", err)
+	}
+}
+
+func TestGivingUpIsNoVerdict(t *testing.T) {
+	defer func(old int) { *brute.MaxWork = old }(*brute.MaxWork)
+	*brute.MaxWork = 1
+	s := drawn(t, "Wx1 Rx1 Wx2 Rx2")
+	d, _ := verify.Define("sequential")
+	if _, err := brute.Allows(s, d, nil); !errors.Is(err, brute.ErrTooLarge) {
+		t.Errorf("sequential: %v", err)
+	}
+	for _, level := range []string{"pram", "causal"} {
+		if _, err := brute.DecideViews(s, level); !errors.Is(err, brute.ErrTooLarge) {
+			t.Errorf("%s: %v", level, err)
+		}
 	}
 }

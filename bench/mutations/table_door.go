@@ -1,0 +1,21 @@
+package main
+
+// doorRules are those of the root package, of small proofs and of compatibility.
+var doorRules = []mutation{
+	by("", "TestErrorsAreNeverAPass", "A result without a verdict is not a pass.", "pinyon.go", `&Result{Kind: Unknown,`, `&Result{`),
+	by("", "TestErrorsAreNeverAPass", "An option that cannot be honoured is an error.", "options.go", `if s.set {`, `if s.set && false {`),
+	by("", "TestCheckHonoursHeaderAndOptions", "The header's oracles apply.", "definitions.go", `h.Header.Oracles, h)`, `nil, h)`),
+	by("", "TestProofOfAnAnalysis", "The proof of an analysis must match on every key.", "analysis.go", `!reflect.DeepEqual(p, want)`, `!reflect.DeepEqual(p, p)`),
+	by("", "TestSmallViolationsAreVerified", "A false claim of a violation is refused.", "engine/verify/exhaust.go", `case !ok:`, `case !ok || true:`),
+	by("", "TestViolationsOfHintsAreVerified", "Trying every order respects the oracles.", "engine/verify/exhaust.go", `c.extra != nil &&`, `false &&`),
+	by("", "TestOneSmallKeyIsEnough", "Only a verified violation excuses the other keys.", "engine/verify/check.go", `kind == spec.Violation && r.Answer == Accepted`, `r.Answer == Accepted`),
+	by("engine/brute", "TestGivingUpIsNoVerdict", "A search that gives up has found no violation.", "engine/brute/brute.go", `case s.spent():`, `case false:`),
+	by("engine/brute", "TestGivingUpIsNoVerdict", "A search of views that gives up has found no violation.", "engine/brute/views.go", `decide(r); r.work > maxWork {`, `decide(r); false {`),
+	by("cmd/pinyon", "TestScripts/run-files", "Files with equal names stay apart in a run's folder.", "definitions.go", `string(old) == text`, `old != nil`),
+	by("cmd/pinyon", "TestScripts/compat", "The run.yaml of an earlier release is read.", "cmd/pinyon/rundir.go", `root.Get("flags")`, `root.Get("args")`),
+	by("cmd/pinyon", "TestCompatFlags", "Flags keep their names.", "cmd/pinyon/flags.go", `&f.strict, "strict"`, `&f.strict, "pedantic"`),
+	by("cmd/pinyon", "TestCompatJSON", "JSON fields keep their names.", "consistency/report/json.go", `json:"nil_read`, `json:"null_read`),
+	by("cmd/pinyon", "TestCompatProofs", "The digest in old proofs stays valid.", "engine/verify/file.go", `h.Write(append(line, '\n'))`, `h.Write(line)`),
+}
+
+func init() { add(doorRules) }

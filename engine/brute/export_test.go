@@ -1,0 +1,3 @@
+package brute
+
+var MaxWork = &maxWork
