@@ -55,7 +55,7 @@ func TestFirstBadReturnIsTheFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	check := func(ops []registerOp, engine string) *spec.Verdict {
-		h := &history.Of[models.RegisterIn, history.Value]{Ops: ops}
+		h := &history.Of[models.RegisterIn, history.Value]{About: history.About{Format: "native"}, Ops: ops} // some return at 0
 		v, err := consistency.Check(context.Background(), h, models.Register(history.Null), level, consistency.Options{Engine: engine})
 		if err != nil {
 			t.Fatal(err)

@@ -43,7 +43,7 @@ func TestNondeterministicEqualsTwin(t *testing.T) {
 		g := histgen.New(11, o)
 		for i := range 2000 {
 			c, level := g.Next(), fuzzLevels[i%len(fuzzLevels)]
-			h := &history.Of[histgen.Call, history.Value]{About: history.About{Header: c.Raw.Header}}
+			h := &history.Of[histgen.Call, history.Value]{About: history.About{Header: c.Raw.Header, Format: c.Raw.Format}}
 			for _, op := range c.Raw.Ops {
 				h.Ops = append(h.Ops, history.Op[histgen.Call, history.Value]{Process: op.Process, F: op.F, Key: op.Key,
 					In: histgen.Call{F: op.F, In: op.In}, Out: op.Out, Invoke: op.Invoke, Return: op.Return, Outcome: op.Outcome, Node: op.Node})
