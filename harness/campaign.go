@@ -395,10 +395,10 @@ func TallyOf(list []CaseResult) (t Tally) {
 // the rate of failures is below 3/N with 95 % confidence (the rule of three,
 // Hanley and Lippman-Hand, 1983). Of three runs or fewer that is nothing.
 func (t Tally) String() string {
-	s := fmt.Sprintf("%s, %s seen to work: %d passed, %s, %d unknown, %d vacuous, %d failed to run",
+	s := fmt.Sprintf("%s, %s verified: %d passed, %s, %d unknown, %d vacuous, %d failed to run",
 		many(t.Runs, "run"), many(t.Verified, "fault"), t.Passed, many(t.Violations, "violation"), t.Unknown, t.Vacuous, t.Errors)
 	if t.Passed > 3 && t.Violations == 0 {
-		s += fmt.Sprintf("; a violation comes in fewer than %.2g of such runs (95 %%)", 3/float64(t.Passed))
+		s += fmt.Sprintf("; the violation rate is below %.2g (95%% confidence)", 3/float64(t.Passed))
 	}
 	return s
 }

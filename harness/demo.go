@@ -227,12 +227,12 @@ func (m *Matrix) Broken() (broken []string, vacuous bool) {
 			case c.Unknown > 0:
 				say("%s under %s: %d of %d runs undecided: %s", r.name(), p, c.Unknown, c.Runs, c.Why)
 			case c.Caught > 0 && (r.Correct || slices.Contains(r.Clean, p)):
-				say("%s under %s: accused in %d of %d runs, and it is correct there", r.name(), p, c.Caught, c.Runs)
+				say("%s under %s: unexpected violation in %d of %d runs", r.name(), p, c.Caught, c.Runs)
 			case c.Caught < c.Runs && slices.Contains(r.Always, p):
-				say("%s under %s: accused in %d of %d runs only, expected all", r.name(), p, c.Caught, c.Runs)
+				say("%s under %s: caught in only %d of %d runs, expected all", r.name(), p, c.Caught, c.Runs)
 			}
 			if r.Majority && c.Mute > 0 {
-				say("%s under %s: the majority side of the cuts got no answer in %d of %d runs", r.name(), p, c.Mute, c.Runs)
+				say("%s under %s: the majority side of the partitions got no response in %d of %d runs", r.name(), p, c.Mute, c.Runs)
 			}
 			if c.Vacuous == c.Runs {
 				vacuous = true
@@ -240,7 +240,7 @@ func (m *Matrix) Broken() (broken []string, vacuous bool) {
 			}
 		}
 		if !r.Correct && !m.caught(i) {
-			say("%s was never accused", r.name())
+			say("%s was never caught", r.name())
 		}
 	}
 	return broken, vacuous

@@ -25,7 +25,7 @@ type Stop struct {
 }
 
 // errImpossible ends the load.
-var errImpossible = errors.New("an answer was impossible")
+var errImpossible = errors.New("the online check found a violation")
 
 // watch checks the growing history every so often, and at the first impossible
 // return stops the load with every node frozen. The returned function ends it.
@@ -126,5 +126,5 @@ func shortest(ctx context.Context, path string) (h *history.Raw, op int, v *spec
 			return h, i, v, nil
 		}
 	}
-	return nil, 0, nil, fmt.Errorf("%s: line %d makes the history impossible, but ends no operation", path, hi)
+	return nil, 0, nil, fmt.Errorf("%s: line %d causes a violation but completes no operation", path, hi)
 }

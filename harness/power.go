@@ -87,7 +87,7 @@ func (s *Strength) measure(runs []CaseResult) {
 // PrintPower writes a line for each row and setting.
 func PrintPower(out io.Writer, list []Strength) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(w, "mistake\tfaults\tclients\trate\tcaught\tmedian operations\tmedian seconds\n")
+	fmt.Fprintf(w, "bug\tfaults\tclients\trate\tcaught\tmedian operations\tmedian seconds\n")
 	for _, s := range list {
 		fmt.Fprintf(w, "%s\t%s\t%d\t%g/s\t%d/%d", s.Row.name(), s.Row.quickest(), s.Clients, s.Rate, s.Caught, s.Runs)
 		if s.Caught > 0 {

@@ -32,37 +32,36 @@ func (a *app) benchCommand() *cobra.Command {
 	f := &benchFlags{}
 	cmd := &cobra.Command{
 		Use:   "bench SUITE|FILE...",
-		Short: "Measure checks of generated histories, beside another checker",
+		Short: "Benchmark Pinyon, optionally against another checker",
 		Example: `  pinyon bench matrix --seeds 5 --csv --svg --out results
   pinyon bench matrix bursts --rival ./rivals      # built in bench/rivals
   pinyon bench history.jsonl --rival ./rivals      # one recorded history
   pinyon bench hints --only kvholipaxos --budget 30s   # records the store, then checks with and without hints
   pinyon bench --quick                             # verdicts and states only`,
-		Long: `Makes histories from seeds, checks each in a process of its own, and prints a table
-in Markdown. The suites are ` + strings.Join(benchNames(), ", ") + `.
-The suite hints records the fixture stores that return hints, five healthy nodes of
-each, and checks what was recorded with and without the hints.
+		Long: `Generates histories from seeds, checks each in a separate process, and prints a
+Markdown table. The suites are ` + strings.Join(benchNames(), ", ") + `.
+The hints suite records each fixture store that returns hints, on five healthy
+nodes, and checks the recording with and without them.
 
-Times are processor seconds from operations in memory to the verdict, the median over
-the seeds; memory is what the check added to the resident memory of its process. A rival
-(--rival) reads the same files; a verdict that differs from its, or from what the making
-of the history implies, keeps the file and exits with 1. A rival that exceeded its limit
-on a case is not run on greater ones of the same kind.
+Times are CPU seconds from operations in memory to the verdict (median over seeds).
+Memory is the growth in resident memory. A --rival checks the same files; after it
+times out on a case, it skips larger cases of that kind. If a verdict differs from
+the rival's or from the expected one, bench keeps the file and exits 1.
 
---quick measures no time. It compares verdicts and counts of states with a committed
-table, and exits with 1 where a verdict differs or a count grew by more than a quarter.`,
+--quick measures no time. It compares verdicts and state counts with a baseline,
+and exits 1 if a verdict differs or a count grew by more than 25%.`,
 		RunE: func(cmd *cobra.Command, names []string) error {
 			switch {
 			case f.one != "":
 				return a.benchOne(cmd.Context(), f.one)
 			case f.quick && len(names) > 0:
-				return usagef("--quick has cases of its own; it takes no suite")
+				return usagef("--quick cannot be used with a suite")
 			case f.quick:
 				return a.benchQuick(cmd.Context(), f)
 			case f.update:
-				return usagef("--update goes with --quick")
+				return usagef("--update requires --quick")
 			case len(names) == 0:
-				return usagef("pinyon bench wants a suite (%s), a history or --quick", strings.Join(benchNames(), ", "))
+				return usagef("pinyon bench needs a suite (%s), a history or --quick", strings.Join(benchNames(), ", "))
 			case f.seeds < 1 || f.rivalSeeds < 0 || f.budget <= 0 || f.rivalTimeout <= 0:
 				return usagef("--seeds, --budget and --rival-timeout must be positive")
 			}
@@ -77,21 +76,21 @@ table, and exits with 1 where a verdict differs or a count grew by more than a q
 func (f *benchFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.IntVar(&f.seeds, "seeds", 5, "how many histories are made of each case, `N`")
-	fs.DurationVar(&f.budget, "budget", 20*time.Second, "`TIME` that a check may take; with hints 30s where it is not said")
+	fs.IntVar(&f.seeds, "seeds", 5, "generate `N` histories per case")
+	fs.DurationVar(&f.budget, "budget", 20*time.Second, "`TIME` limit per check; the hints suite defaults to 30s")
 	fs.StringVar(&f.only, "only", "", "run the cases whose name contains this `TEXT`")
 	fs.StringVar(&f.rival, "rival", "", "another checker's `PROGRAM`, called as PROGRAM FILE --model NAME --timeout TIME")
-	fs.IntVar(&f.rivalSeeds, "rival-seeds", 0, "how many of the seeds the rival checks, `N`; 0: all")
-	fs.DurationVar(&f.rivalTimeout, "rival-timeout", 20*time.Second, "`TIME` that the rival may take; with hints 30s where it is not said")
-	fs.StringVar(&f.out, "out", ".", "`FOLDER` for tables, plots and histories that are kept")
-	fs.BoolVar(&f.csv, "csv", false, "write SUITE.csv too")
-	fs.BoolVar(&f.svg, "svg", false, "write plots of time against operations and against clients too")
-	fs.BoolVar(&f.quick, "quick", false, "compare verdicts and counts of states with the committed table")
-	fs.BoolVar(&f.update, "update", false, "with --quick: rewrite the committed table")
-	fs.StringVar(&f.baseline, "baseline", filepath.Join("bench", "testdata", "quick.csv"), "with --quick: the committed table, a `FILE`")
-	fs.StringVar(&f.record, "record", "recordings", "with hints: the `FOLDER` of recordings, which are made once")
-	fs.BoolVar(&f.long, "long", false, "with hints: three recordings of two minutes for each setting")
-	fs.DurationVar(&f.recordFor, "record-for", 0, "with hints: one recording of each setting, this long, `TIME` (default: three of 30 s of a total order and of a log, one of 15 s of the others)")
+	fs.IntVar(&f.rivalSeeds, "rival-seeds", 0, "run the rival on `N` of the seeds; 0 for all")
+	fs.DurationVar(&f.rivalTimeout, "rival-timeout", 20*time.Second, "`TIME` limit for the rival; the hints suite defaults to 30s")
+	fs.StringVar(&f.out, "out", ".", "`FOLDER` for tables, plots and kept histories")
+	fs.BoolVar(&f.csv, "csv", false, "also write SUITE.csv")
+	fs.BoolVar(&f.svg, "svg", false, "also plot time against operations and clients")
+	fs.BoolVar(&f.quick, "quick", false, "compare verdicts and state counts with the baseline")
+	fs.BoolVar(&f.update, "update", false, "with --quick: update the baseline")
+	fs.StringVar(&f.baseline, "baseline", filepath.Join("bench", "testdata", "quick.csv"), "with --quick: the baseline `FILE`")
+	fs.StringVar(&f.record, "record", "recordings", "with hints: `FOLDER` in which recordings are cached")
+	fs.BoolVar(&f.long, "long", false, "with hints: make three 2-minute recordings per setting")
+	fs.DurationVar(&f.recordFor, "record-for", 0, "with hints: make one recording of this `TIME` per setting (default: three of 30s for total orders and logs, else one of 15s)")
 	fs.StringVar(&f.one, "one", "", "measure one case in this process")
 	fs.MarkHidden("one")
 }
@@ -110,7 +109,7 @@ func (a *app) bench(cmd *cobra.Command, f *benchFlags, names []string) error {
 		}
 		cases, err := a.hintCases(cmd.Context(), f)
 		if cmd.Context().Err() != nil {
-			a.say("interrupted while recording; what was recorded stays in %s, nothing was measured", f.record)
+			a.say("interrupted before measuring; the recordings so far are in %s", f.record)
 			return &status{code: exitUnknown}
 		}
 		if err != nil {
@@ -176,7 +175,7 @@ func benchPlan(names []string, only string) (plan [][]benchCase, err error) {
 				if filepath.Ext(name) != "" || name != filepath.Base(name) { // no suite is spelt so
 					return nil, missingFile(err)
 				}
-				return nil, usagef("unknown suite %q%s", name, didYouMean(name, benchNames(), "there are "+strings.Join(benchNames(), ", ")+", and files that exist"))
+				return nil, usagef("unknown suite %q%s", name, didYouMean(name, benchNames(), "expected one of "+strings.Join(benchNames(), ", ")+", or an existing file"))
 			}
 			files = append(files, benchCase{suite: "files", name: filepath.Base(name), job: benchJob{File: name}, rival: true})
 			continue
@@ -189,7 +188,7 @@ func benchPlan(names []string, only string) (plan [][]benchCase, err error) {
 	}
 	plan = slices.DeleteFunc(plan, func(cases []benchCase) bool { return len(cases) == 0 })
 	if len(plan) == 0 {
-		return nil, usagef("--only %q: no case has that in its name", only)
+		return nil, usagef("--only %q matches no case", only)
 	}
 	return plan, nil
 }

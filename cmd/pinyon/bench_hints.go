@@ -116,7 +116,7 @@ func (a *app) hintCases(ctx context.Context, f *benchFlags) (cases []benchCase, 
 		}
 	}
 	if cases == nil {
-		return nil, usagef("--only %q: no store with hints has that in its name", f.only)
+		return nil, usagef("--only %q matches no store with hints", f.only)
 	}
 	return cases, nil
 }
@@ -240,7 +240,7 @@ func modify(h *history.Raw, e models.Entry, list []order.Oracle) error {
 			return err
 		}
 		if len(r.Findings) > 0 {
-			return errors.New("the hints contradict each other; there is no order to write into the times")
+			return errors.New("the hints contradict each other, so they cannot be turned into times")
 		}
 		for _, source := range r.Hard {
 			tighten(v, source)

@@ -21,7 +21,7 @@ func hintsFaster(rows []benchRow) string {
 		of[r.setting+", "+r.variant] = r
 	}
 	var b strings.Builder
-	b.WriteString("How many times faster with hints (CPU time without / CPU time with; \">=\" where the check without\nthem, \"<=\" where the one with them had not ended at its limit, \"-\" where neither had)\n\n")
+	b.WriteString("Speedup from hints (CPU time without / with; \">=\": timed out without hints,\n\"<=\": timed out with hints, \"-\": both timed out)\n\n")
 	fmt.Fprintf(&b, "| store and setting | %s |\n|%s\n", strings.Join(hintEngines, " | "), strings.Repeat("---|", 1+len(hintEngines)))
 	for _, s := range settings {
 		fmt.Fprintf(&b, "| %s |", s)

@@ -114,7 +114,7 @@ func runQuick(ctx context.Context, cases []benchCase) ([]quickRow, error) {
 				}
 				rows[i] = quickRow{cases[i].name, m.Verdict, m.Engine, m.States}
 				if want := impliedVerdict(&job); m.Verdict != "unknown" && m.Verdict != want && want != "" {
-					errs[i] = fmt.Errorf("%s: %s, but its making implies %s", cases[i].name, m.Verdict, want)
+					errs[i] = fmt.Errorf("%s: %s, but expected %s", cases[i].name, m.Verdict, want)
 				}
 			}
 		})
@@ -143,18 +143,18 @@ func compareQuick(old, rows []quickRow) (worse, notes []string) {
 		delete(was, r.name)
 		switch {
 		case !ok:
-			worse = append(worse, r.name+": not in the table; --update writes it")
+			worse = append(worse, r.name+": not in the baseline; --update adds it")
 		case o.verdict != r.verdict:
-			worse = append(worse, fmt.Sprintf("%s: the verdict was %s and is %s", r.name, o.verdict, r.verdict))
+			worse = append(worse, fmt.Sprintf("%s: the verdict changed from %s to %s", r.name, o.verdict, r.verdict))
 		case 4*r.states > 5*o.states:
-			worse = append(worse, fmt.Sprintf("%s: it took %d states by %s and takes %d by %s", r.name, o.states, o.engine, r.states, r.engine))
+			worse = append(worse, fmt.Sprintf("%s: grew from %d states (%s) to %d (%s)", r.name, o.states, o.engine, r.states, r.engine))
 		case o.engine != r.engine:
-			notes = append(notes, fmt.Sprintf("%s: decided by %s, no longer by %s", r.name, r.engine, o.engine))
+			notes = append(notes, fmt.Sprintf("%s: decided by %s instead of %s", r.name, r.engine, o.engine))
 		}
 	}
 	for _, r := range old {
 		if _, left := was[r.name]; left {
-			worse = append(worse, r.name+": in the table, and no longer a case; --update takes it out")
+			worse = append(worse, r.name+": in the baseline, but no longer a case; --update removes it")
 		}
 	}
 	return worse, notes
@@ -172,7 +172,7 @@ func quickCSV(rows []quickRow) string {
 func readQuick(path string) (rows []quickRow, err error) {
 	file, err := os.Open(path)
 	if err != nil {
-		return nil, &status{exitNoInput, fmt.Errorf("%w: run it in the root of the source, or name the table with --baseline", err)}
+		return nil, &status{exitNoInput, fmt.Errorf("%w: run this in the repository root, or use --baseline", err)}
 	}
 	defer file.Close()
 	records, err := csv.NewReader(file).ReadAll()

@@ -182,7 +182,7 @@ func runChecker(ctx context.Context, limit time.Duration, program string, args .
 func (r *runner) compare(row *benchRow, job *benchJob) error {
 	got := row.ours[len(row.ours)-1].Verdict
 	want := impliedVerdict(job)
-	who := "its making implies"
+	who := "the generator expects"
 	if len(row.theirs) == len(row.ours) && len(row.theirs) > 0 {
 		if them := row.theirs[len(row.theirs)-1].Verdict; them != "unknown" && (want == "" || want == got) {
 			want, who = them, "the rival says"

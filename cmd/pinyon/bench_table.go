@@ -187,18 +187,18 @@ func rivalSummary(rows []benchRow) string {
 	if ended+beyond == 0 {
 		return ""
 	}
-	text := fmt.Sprintf("- the rival ended in %s and exceeded its limit in %d (those after the first of a kind were not run)\n", many(ended, "case"), beyond)
+	text := fmt.Sprintf("- the rival finished %s and timed out on %d (those after the first of a kind were skipped)\n", many(ended, "case"), beyond)
 	if ended > 0 {
-		text += fmt.Sprintf("- where it ended: its times add up to %s ms, ours to %s ms\n", milliseconds(total), milliseconds(totalOurs))
+		text += fmt.Sprintf("- where it finished: it took %s ms in total, Pinyon %s ms\n", milliseconds(total), milliseconds(totalOurs))
 	}
 	if counted > 0 {
 		text += fmt.Sprintf("- where it needed 10 ms or more (%s): %.3g times faster in the geometric mean\n", many(counted, "case"), math.Exp(logs/float64(counted)))
 	}
 	if leastName != "" {
-		text += fmt.Sprintf("- where it needed 1 ms or more: slower than it in %s, at worst %.2f times as fast (%s)\n", many(slower, "case"), least, leastName)
+		text += fmt.Sprintf("- where it needed 1 ms or more: slower in %s, at worst %.2f times as fast (%s)\n", many(slower, "case"), least, leastName)
 	}
 	if large > 0 {
-		text += fmt.Sprintf("- where it ended and took more than 100 MB (%s): at most %.3f of its memory\n", many(large, "case"), memory)
+		text += fmt.Sprintf("- where it finished and used more than 100 MB (%s): at most %.3f of its memory\n", many(large, "case"), memory)
 	}
 	return text
 }

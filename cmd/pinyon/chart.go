@@ -41,7 +41,7 @@ text { fill: #f0f3f6; }
 
 // kindClass is the class of a node's box, and what the legend says of it.
 var kindClass = map[consistency.LevelKind][2]string{
-	consistency.LocalKind:    {"local", "local: keys are decided apart"},
+	consistency.LocalKind:    {"local", "local: keys are checked separately"},
 	consistency.OneOrderKind: {"order", "one order of all operations, across keys"},
 	consistency.ViewsKind:    {"views", "an order for each process, or of writes alone"},
 }
@@ -157,7 +157,7 @@ func drawLegend(b *strings.Builder, y int) {
 	}
 	for i, line := range []string{
 		"A line: whatever the upper level allows, the lower one allows. K ≥ 2 versions, T > 0, T′ > T.",
-		"Broken: only where no operation reads and writes at once, such as a compare-and-set.",
+		"Dashed: only if no operation both reads and writes, as a compare-and-set does.",
 	} {
 		class := [2]string{"edge", "edge blind"}[i]
 		at := y + 13 + (i+1)*lineHeight + 2

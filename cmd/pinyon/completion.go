@@ -14,7 +14,7 @@ func (a *app) completionCommand() *cobra.Command {
 		Example: `  source <(pinyon completion bash)
   pinyon completion zsh > "${fpath[1]}/_pinyon"
   pinyon completion fish > ~/.config/fish/completions/pinyon.fish`,
-		Args:              args(cobra.ExactArgs(1), "the name of a shell"),
+		Args:              args(cobra.ExactArgs(1), "a shell name"),
 		ValidArgsFunction: completeOne(func() []string { return shells }),
 		RunE: func(cmd *cobra.Command, names []string) error {
 			root := cmd.Root()
@@ -28,7 +28,7 @@ func (a *app) completionCommand() *cobra.Command {
 			case "powershell":
 				return root.GenPowerShellCompletionWithDesc(a.stdout)
 			}
-			return usagef("no completion for %q%s", names[0], didYouMean(names[0], shells, "there are bash, zsh, fish and powershell"))
+			return usagef("no completion for %q%s", names[0], didYouMean(names[0], shells, "expected bash, zsh, fish or powershell"))
 		},
 	}
 }

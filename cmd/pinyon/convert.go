@@ -16,17 +16,17 @@ func (a *app) convertCommand() *cobra.Command {
 	out, to := "", &choice{}
 	cmd := &cobra.Command{
 		Use:   "convert FILE",
-		Short: "Write a history in the native format, or as Jepsen's EDN",
+		Short: "Convert a history to the native format or Jepsen EDN",
 		Example: `  pinyon convert history.edn --model cas-register --init 0 -o history.jsonl
   pinyon convert jepsen.log | pinyon check - --model cas-register
   pinyon convert store/latest --to edn -o history.edn
   pinyon convert runs.csv --map process=client,f=op,in=value,out=result,invoke=start,return=end,unit=ms`,
-		Long: `Reads FILE in any format that is known and writes it as JSON Lines, or with --to edn
-as Jepsen's history.edn. The rules that the format or the flags imply (initial value,
-nil reads, refused compare-and-sets, ties) go into the header, in EDN a comment, so
-that the new file has the same verdict. Either file converts to the other and back
-without loss. What -o names is replaced once all is written: an interrupt leaves it as it was.
-Where that name ends in .gz, the file is packed by gzip.`,
+		Long: `Reads FILE in any supported format and writes it as JSON Lines, or as Jepsen EDN
+with --to edn. The model and the reading rules (initial value, nil reads, failed
+compare-and-sets, ties) go into the header, so the new file has the same verdict.
+Conversion between the two output formats is lossless.
+
+The -o file is replaced only when it is complete. A name ending in .gz is gzipped.`,
 		Args: args(cobra.ExactArgs(1), "one file"),
 		RunE: func(cmd *cobra.Command, files []string) error {
 			if err := f.parse(cmd); err != nil {
@@ -40,8 +40,8 @@ Where that name ends in .gz, the file is packed by gzip.`,
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
 	}
 	cmd.Flags().SortFlags = false
-	cmd.Flags().StringVarP(&out, "out", "o", "", "the `FILE` to write (default: stdout)")
-	to = word(cmd.Flags(), "to", "native", "the format to write", "native", "edn")
+	cmd.Flags().StringVarP(&out, "out", "o", "", "output `FILE` (default: stdout)")
+	to = word(cmd.Flags(), "to", "native", "output format", "native", "edn")
 	f.add(cmd)
 	a.completeFlags(cmd)
 	return cmd
@@ -59,13 +59,13 @@ func (a *app) convert(ctx context.Context, f *readFlags, path, to, out string) e
 		h.Order = history.ByTime // there are no lines to keep in order
 	}
 	if h.Untimed {
-		a.say("the file has no times: positions of events stand for them, and no level with a bound in time means anything on the new file")
+		a.say("the file has no timestamps; event positions are used instead, so time-bounded levels are meaningless on the new file")
 	}
 	if to == "edn" {
 		return a.writeTo(ctx, out, func(w io.Writer) error { return importers.WriteEDN(w, h) })
 	}
 	if !history.NativeTimes(h) {
-		a.say("the recorded times contradict the order of the lines, which decides: times in the new file are positions of events")
+		a.say("the timestamps contradict the line order, which takes precedence; the new file uses event positions as times")
 	}
 	return a.writeTo(ctx, out, func(w io.Writer) error { return history.WriteNative(w, h) })
 }

@@ -18,7 +18,7 @@ func (a *app) writeTo(ctx context.Context, path string, write func(io.Writer) er
 	if path == "" || path == "-" {
 		err := until(ctx, func() error { return write(a.stdout) })
 		if ctx.Err() != nil {
-			return &status{exitUnknown, fmt.Errorf("interrupted: what was written to standard output is not complete")}
+			return &status{exitUnknown, fmt.Errorf("interrupted: the output is incomplete")}
 		}
 		return err
 	}
@@ -37,7 +37,7 @@ func (a *app) writeTo(ctx context.Context, path string, write func(io.Writer) er
 	case ctx.Err() != nil && o.drop():
 		return &status{exitUnknown, fmt.Errorf("interrupted: %s was not written", path)}
 	case ctx.Err() != nil:
-		return &status{exitUnknown, fmt.Errorf("interrupted: what was written to %s is not complete", path)}
+		return &status{exitUnknown, fmt.Errorf("interrupted: %s is incomplete", path)}
 	case err != nil:
 		o.drop()
 		return err

@@ -38,7 +38,7 @@ func TestInterruptedConvertLeavesNothing(t *testing.T) {
 		var stdout, stderr bytes.Buffer
 		start := time.Now()
 		code := run([]string{"convert", "-", "-o", out}, &blocking{}, &stdout, &stderr)
-		if code != exitUnknown || stderr.String() != "pinyon: -: interrupted while it was read\n" || time.Since(start) > 5*time.Second {
+		if code != exitUnknown || stderr.String() != "pinyon: -: interrupted while reading\n" || time.Since(start) > 5*time.Second {
 			t.Errorf("exit %d after %v: %s", code, time.Since(start), stderr.String())
 		}
 		ctx, cancel := context.WithCancel(context.Background())

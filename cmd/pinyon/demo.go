@@ -29,28 +29,28 @@ func (a *app) demoCommand() *cobra.Command {
 	f := &demoFlags{}
 	cmd := &cobra.Command{
 		Use:   "demo",
-		Short: "Show which store is caught with which mistake, under which faults",
+		Short: "Show which faults expose which bugs in the fixture stores",
 		Example: `  pinyon demo
   pinyon demo --quick
   pinyon demo --store kvraft,kvabd --seeds 5`,
-		Long: `Runs every fixture store, correct and with each of its mistakes, healthy and under
-the faults that matter, and prints in how many of the runs it was caught. The
-table asserts what it shows: a correct store is never accused and never
-undecided, and every mistake is caught under at least one profile. "?" marks a
-cell with a run that was undecided, "-" one in which no fault was seen to work, "!"
-one with a run that failed.`,
-		Args: args(cobra.NoArgs, "no words"),
+		Long: `Runs each fixture store with and without each of its bugs, under the relevant
+faults, and prints how many runs found a violation. It fails if a correct store
+gets a violation or is undecided, or if a bug is never caught.
+
+In the table, "?" marks an undecided run, "-" a run with no verified fault, and
+"!" a run that failed.`,
+		Args: args(cobra.NoArgs, "no arguments"),
 		RunE: func(cmd *cobra.Command, _ []string) error { return a.demo(cmd.Context(), f) },
 	}
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.BoolVar(&f.quick, "quick", false, "one run a cell, and fewer cells")
-	fs.StringSliceVar(&f.only, "store", nil, "these stores only, `NAME,...`")
-	fs.IntVar(&f.seeds, "seeds", 1, "runs a cell, `N`; a mistake that gets away gets up to three times as many more")
-	fs.BoolVar(&f.power, "power", true, "also how long it takes until a mistake shows, by clients and rate")
-	fs.DurationVar(&f.duration, "duration", 4*time.Second, "of each run, `TIME`")
-	fs.Float64Var(&f.rate, "rate", 400, "operations a second of all clients of a run, `N`")
-	fs.IntVar(&f.parallel, "parallel", 3*runtime.GOMAXPROCS(0), "how many runs at once, `N`")
+	fs.BoolVar(&f.quick, "quick", false, "use a smaller table with one run per cell")
+	fs.StringSliceVar(&f.only, "store", nil, "run only these stores, `NAME,...`")
+	fs.IntVar(&f.seeds, "seeds", 1, "`N` runs per cell; up to 4N for a bug that is not caught")
+	fs.BoolVar(&f.power, "power", true, "also measure how soon each bug shows, by clients and rate")
+	fs.DurationVar(&f.duration, "duration", 4*time.Second, "`TIME` per run")
+	fs.Float64Var(&f.rate, "rate", 400, "`N` operations per second in each run")
+	fs.IntVar(&f.parallel, "parallel", 3*runtime.GOMAXPROCS(0), "do `N` runs in parallel")
 	fs.StringVar(&f.out, "out", "", "keep results and runs that did not pass in this `FOLDER`")
 	return cmd
 }
@@ -63,7 +63,7 @@ func (a *app) demo(ctx context.Context, f *demoFlags) error {
 		}
 	}
 	if len(rows) == 0 {
-		return usagef("--store %s: no such store; pinyon stores lists them", strings.Join(f.only, ","))
+		return usagef("--store: unknown store %q; pinyon stores lists them", strings.Join(f.only, ","))
 	}
 	if f.quick {
 		f.seeds = 1
@@ -95,13 +95,13 @@ func (a *app) asserted(m *harness.Matrix) error {
 	}
 	switch {
 	case vacuous:
-		a.print("vacuous: faults were asked for, and none was seen to work\n")
+		a.print("vacuous: faults were requested, but none was verified\n")
 		return &status{code: exitVacuous}
 	case len(broken) > 0:
-		a.print("the matrix does not hold: %s\n", many(len(broken), "finding"))
+		a.print("demo failed: %s\n", many(len(broken), "finding"))
 		return &status{code: exitViolation}
 	}
-	a.print("the matrix holds: no correct store is accused or undecided, every mistake is caught\n")
+	a.print("demo passed: no correct store was rejected or undecided, and every bug was caught\n")
 	return nil
 }
 

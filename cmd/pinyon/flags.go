@@ -31,18 +31,18 @@ type readFlags struct {
 
 func (f *readFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
-	fs.StringVar(&f.model, "model", "", "what the object is: a `NAME` of pinyon models, or a YAML file (default: the header's)")
-	fs.StringVar(&f.format, "format", "", "the file's format: a `NAME` of pinyon help formats (default: detected)")
-	fs.StringVar(&f.mapping, "map", "", "what the columns of a CSV table or of JSON Lines mean, as `NAME=COLUMN,...` (pinyon help formats)")
-	f.keyed = word(fs, "keyed", "auto", "whether the values of a foreign file are [key value]", "auto", "yes", "no")
-	fs.StringVar(&f.init, "init", "", "the initial value, as `JSON` (default: the header's, the format's or the model's)")
-	f.nilRead = word(fs, "nil-read", "", "what a read of null means: the answer was not recorded, or nothing was there", "unknown", "absent")
-	f.ties = word(fs, "ties", "", "how an operation stands to one invoked at the instant of its return", "concurrent", "precede")
-	f.order = word(fs, "order", "", "which clock decides: the order of the lines, or the recorded times", "file", "time")
-	f.failCas = word(fs, "fail-cas", "", "what a refused compare-and-set is: dropped, or an observation", "drop", "observe")
-	f.numeric = word(fs, "numeric", "exact", "whether 1 and 1.0 differ, or are equal", "exact", "equal")
-	fs.StringVar(&f.clockError, "clock-error", "", "how far recorded times may be off: a `DURATION` such as 5ms")
-	fs.BoolVar(&f.strict, "strict", false, "refuse a process that goes on after an operation without an answer")
+	fs.StringVar(&f.model, "model", "", "model: a `NAME` from pinyon models, or a YAML file (default: from the header)")
+	fs.StringVar(&f.format, "format", "", "file format: a `NAME` from pinyon help formats (default: detected)")
+	fs.StringVar(&f.mapping, "map", "", "columns of a table as `NAME=COLUMN,...`, or op.OLD=NEW in any format (see pinyon help formats)")
+	f.keyed = word(fs, "keyed", "auto", "whether imported values are [key value] pairs", "auto", "yes", "no")
+	fs.StringVar(&f.init, "init", "", "initial value as `JSON` (default: from the header, format or model)")
+	f.nilRead = word(fs, "nil-read", "", "whether a read of null means an unrecorded result or an absent value", "unknown", "absent")
+	f.ties = word(fs, "ties", "", "how to order a return and a call at the same instant", "concurrent", "precede")
+	f.order = word(fs, "order", "", "order events by line or by timestamp", "file", "time")
+	f.failCas = word(fs, "fail-cas", "", "whether to drop a failed compare-and-set or check it as a read", "drop", "observe")
+	f.numeric = word(fs, "numeric", "exact", "whether 1 and 1.0 are different or equal", "exact", "equal")
+	fs.StringVar(&f.clockError, "clock-error", "", "maximum difference between two clocks, or step back of one: a `DURATION` such as 5ms")
+	fs.BoolVar(&f.strict, "strict", false, "reject a process that continues after a pending operation")
 }
 
 // parse turns the flags into options.
@@ -102,5 +102,5 @@ func parseSize(text string) (int64, error) {
 		}
 		return n * u.bytes, nil
 	}
-	return 0, fmt.Errorf("%q is no size; expected a number with a unit, such as 512MiB", text)
+	return 0, fmt.Errorf("invalid size %q; expected a number with a unit, e.g. 512MiB", text)
 }

@@ -13,40 +13,40 @@ import (
 // topics are pages of help that belong to no subcommand.
 func topics() []*cobra.Command {
 	return []*cobra.Command{
-		{Use: "exit-codes", Short: "What the exit status means", Long: exitCodesText},
-		{Use: "formats", Short: "The formats of histories, and what each implies", Long: formatsText()},
+		{Use: "exit-codes", Short: "Exit statuses", Long: exitCodesText},
+		{Use: "formats", Short: "History formats and their defaults", Long: formatsText()},
 	}
 }
 
-const exitCodesText = `The exit status is the same for every subcommand:
+const exitCodesText = `All commands use the same exit statuses:
 
-   0  consistent: an order exists (or --expect is met)
-   1  violation: none exists
+   0  consistent (or the verdict matches --expect)
+   1  violation
    2  unknown: a budget ran out, or the check was interrupted
-   3  vacuous: nothing was tested, no operation has an answer
-  64  the command was called wrongly
-  65  malformed input: a history, oracle, level, model or proof that contradicts itself or its format
-  66  a file that cannot be read
-  70  the tool itself failed
+   3  vacuous: no result could have been wrong, or an oracle found no hints
+  64  usage error
+  65  malformed history, oracle, level, model or proof
+  66  unreadable file
+  70  internal error
 
-Unknown and vacuous are never a pass. Of several files the first of 70, 64, 66,
-65, 1, 2, 3, 0 wins; an error in one file does not stop the others.
+Unknown and vacuous are never a pass. With several files, an error in one does
+not stop the others, and the status is the first of 70, 64, 66, 65, 1, 2, 3, 0
+that applies.
 
-An interrupt of run ends its load, and the verdict on what was recorded until then
-is its status, 2 where nothing was. One of sweep or bench leaves cases out; what was found stands, and
-the status is 2 where it would be 0 or 3.
+Interrupting run stops the load and checks what was recorded; the status is 2 if
+nothing was. Interrupting sweep or bench skips the remaining cases and turns a
+status of 0 or 3 into 2.
 
---expect VERDICT turns the command into an assertion over every file: 0 when met;
-otherwise 1 when the verdict was decided the other way, 2 when it is unknown, 3
-when it is vacuous. Errors stay errors.`
+With --expect VERDICT, the status is 0 if every file has that verdict. Otherwise
+it is 2 for unknown, 3 for vacuous and 1 for the others. Errors keep their status.`
 
 func formatsText() string {
 	var b strings.Builder
-	b.WriteString("A file's format is told by its content; --format names it. gzip is unpacked, \"-\" is\nstandard input. A Pinyon bundle, a Jepsen or Maelstrom store and an etcd robustness\nreport are folders.\n\n")
+	b.WriteString("The format is detected from the content; --format overrides it. Files may be UTF-8 or\nUTF-16, and compressed with gzip, bzip2 or zip; \"-\" is standard input. For a Pinyon\nrun, a Jepsen or Maelstrom store or an etcd robustness report, pass the folder.\n\n")
 	for _, f := range importers.Formats() {
 		fmt.Fprintf(&b, "  %-16s %s\n", f.Name, f.Doc)
 	}
-	b.WriteString("\nWhat each implies where neither a flag nor the header says otherwise:\n\n")
+	b.WriteString("\nDefaults, unless a flag or the header overrides them:\n\n")
 	fmt.Fprintf(&b, "  %-16s %-6s %-11s %-9s %-9s %s\n", "", "order", "ties", "nil-read", "fail-cas", "initial value")
 	for _, f := range importers.Formats() {
 		d := f.Defaults
@@ -60,7 +60,7 @@ func formatsText() string {
 		fmt.Fprintf(&b, "  %-16s %-6s %-11s %-9s %-9s %s\n", f.Name, d.Order, ties, d.NilRead, d.FailCas, initial)
 	}
 	b.WriteString("\n" + importers.MappingText + "\n")
-	b.WriteString("\nThe native format, line by line, is in docs/FORMATS.md.")
+	b.WriteString("\nSee docs/FORMATS.md for the native format.")
 	return b.String()
 }
 
@@ -68,7 +68,7 @@ func formatsText() string {
 func (a *app) helpCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "help [COMMAND|TOPIC]",
-		Short: "Help about a command or a topic",
+		Short: "Show help for a command or topic",
 		Example: `  pinyon help check
   pinyon help exit-codes`,
 		RunE: func(cmd *cobra.Command, words []string) error {
@@ -78,7 +78,7 @@ func (a *app) helpCommand() *cobra.Command {
 			case err != nil || len(words) > 0 && target == root:
 				return unknownCommand(root, words[0])
 			case len(rest) > 0:
-				return usagef("help takes a command or a topic, and %q is none of %s; %s --help says what it takes", rest[0], target.Name(), target.CommandPath())
+				return usagef("%q is not a subcommand of %s; see %s --help", rest[0], target.Name(), target.CommandPath())
 			}
 			target.InitDefaultHelpFlag()
 			return target.Help()

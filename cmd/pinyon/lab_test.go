@@ -371,7 +371,7 @@ func TestSweepPartsAddUp(t *testing.T) {
 		}
 	}
 	var out bytes.Buffer
-	if code := run(dirs, nil, &out, io.Discard); code != exitConsistent || !strings.Contains(out.String(), "28 runs") || !strings.Contains(out.String(), "fewer than 0.11 of") {
+	if code := run(dirs, nil, &out, io.Discard); code != exitConsistent || !strings.Contains(out.String(), "28 runs") || !strings.Contains(out.String(), "below 0.11 ") {
 		t.Errorf("merge: exit status %d\n%s", code, &out)
 	}
 	if code := run(append(slices.Clone(dirs), dirs[1]), nil, io.Discard, io.Discard); code != exitMalformed {

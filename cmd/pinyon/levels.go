@@ -18,14 +18,13 @@ func (a *app) levelsCommand() *cobra.Command {
 		Example: `  pinyon levels
   pinyon levels bounded-staleness
   pinyon levels cached-reads.yaml  # check that a file loads`,
-		Long: `A level says which orders of the operations a store may answer by. pinyon levels
-NAME tells one whole: its parameters, what it promises, where that is from, and
-whether a history may be split by key. docs/LEVELS.md has all of them, with
-histories that each allows and forbids, and a chart of which implies which. A YAML
-file gives each class of operations a level of its own
-(docs/LEVELS-PER-OPERATION.md).
+		Long: `A level defines which orders of operations a store may appear to follow. Select
+one with pinyon check FILE --level NAME.
 
-pinyon check FILE --level NAME uses it.`,
+pinyon levels NAME shows its parameters, definition and source, and whether keys
+can be checked separately. docs/LEVELS.md adds examples and a chart of the
+hierarchy. A YAML file can give each class of operations its own level (see
+docs/LEVELS-PER-OPERATION.md).`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one name"),
 		ValidArgsFunction: completeOne(consistency.Names),
 		RunE: func(_ *cobra.Command, names []string) error {
@@ -56,8 +55,8 @@ pinyon check FILE --level NAME uses it.`,
 			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&markdown, "markdown", false, "print all of them as a document (docs/LEVELS.md)")
-	cmd.Flags().BoolVar(&svg, "svg", false, "print the chart of which level implies which (docs/levels.svg)")
+	cmd.Flags().BoolVar(&markdown, "markdown", false, "print all levels as Markdown (docs/LEVELS.md)")
+	cmd.Flags().BoolVar(&svg, "svg", false, "print the hierarchy as SVG (docs/levels.svg)")
 	return cmd
 }
 

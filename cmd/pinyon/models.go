@@ -14,34 +14,34 @@ func (a *app) modelsCommand() *cobra.Command {
 	markdown := false
 	cmd := &cobra.Command{
 		Use:   "models [NAME|FILE]",
-		Short: "List the models: what an object may be",
+		Short: "List the models",
 		Example: `  pinyon models
   pinyon models cas-register
   pinyon models my-model.yaml     # check that a file loads`,
-		Long: `A model says what one object does when one client uses it. Built-in ones are
-named; a model of one value may also be a YAML file:
+		Long: `A model defines the sequential behavior of one object. Besides the built-in
+models, you can define a single-value model in YAML:
 
   model: lease                # its name
   version: 1
-  initial: null               # the state before any operation
+  initial: null               # initial state
   operations:
     - f: [read, get]          # names of the operation
-      output: state           # its answer
+      output: state           # its result
     - f: acquire
       input: client           # a name for the input, or for its parts: [from, to]
-      when: state == null     # the condition under which it takes effect
-      next: client            # the state afterwards
+      when: state == null     # precondition
+      next: client            # new state
       output: true
-      else: {output: false}   # what it does otherwise; without else it is impossible
+      else: {output: false}   # if the precondition fails (default: not allowed)
 
-pinyon check FILE --model lease.yaml uses it. docs/MODELS.md has the whole language.`,
+Use it with pinyon check FILE --model lease.yaml. See docs/MODELS.md for the language.`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one name"),
 		ValidArgsFunction: completeOneOrFile(func() []string { return append(modelNames(), analysisNames()...) }),
 		RunE: func(_ *cobra.Command, names []string) error {
 			switch {
 			case len(names) == 1:
 				if an, err := models.LookupAnalysis(names[0]); err == nil {
-					a.print("%s, an analysis: it decides by itself, at no level\n\n%s\n", an.Name, an.Doc)
+					a.print("%s (an analysis; takes no level)\n\n%s\n", an.Name, an.Doc)
 					return nil
 				}
 				return a.model(names[0])
@@ -53,7 +53,7 @@ pinyon check FILE --model lease.yaml uses it. docs/MODELS.md has the whole langu
 			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&markdown, "markdown", false, "print all of them as a document")
+	cmd.Flags().BoolVar(&markdown, "markdown", false, "print all models as Markdown")
 	return cmd
 }
 

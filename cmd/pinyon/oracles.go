@@ -14,35 +14,35 @@ func (a *app) oraclesCommand() *cobra.Command {
 	plan := false
 	cmd := &cobra.Command{
 		Use:   "oracles [NAME|FILE]",
-		Short: "List the built-in oracles: what hints of a store say about order",
+		Short: "List the oracles, which order operations by a store's hints",
 		Example: `  pinyon oracles
   pinyon oracles etcd
   pinyon oracles my-store.yaml     # check that a file loads
   pinyon oracles my-store.yaml --explain-plan`,
 		Long: `An oracle reads hints that a store returned with its responses (a log index, a
-revision, a zxid) and says which operation came before which. Built-in ones are
-named; others are YAML files:
+revision, a zxid) and derives an order of operations. Besides the built-in
+oracles, you can define one in YAML:
 
-  oracle: my-store            # the name in every reason
+  oracle: my-store            # shown in explanations
   version: 1
-  fields: {index: int}        # the hints that are used
+  fields: {index: int}        # the hints it reads
   order_by: index             # or {write: index, read: applied}, or [term, index]
   ties: write_before_read     # concurrent | write_before_read | read_before_write
   scope: key                  # key | all
   hard:                       # rules over two operations a and b
     - a.kind == "write" && b.kind == "read" && a.index <= b.index
     - "all s in a.seqs: a.seqs[s] < b.seqs[s]"      # or some, at least 2 of, at most 2 of
-  soft: []                    # what to try first; never decides
-  unique: index               # two acknowledged writes with one value are a finding
+  soft: []                    # what to try first; never changes the verdict
+  unique: index               # no two acknowledged writes may share this hint
   reads_from: {read: version, write: index}         # names the write that a read saw
   deps: {replica: replica, inst: inst, deps: deps, seq: seq}   # a dependency graph
   staleness: {write: index, read: applied, entries: 3, time: 100ms}
 
---explain-plan says of each rule how it is evaluated, and which are asked pair by
-pair: those are for thousands of operations, the others for millions.
+--explain-plan shows how each rule is evaluated. Rules that compare every pair
+scale to thousands of operations, the others to millions.
 
-pinyon check FILE --oracle my-store.yaml uses it, --oracle none drops the one
-that the history claims. docs/ORACLES.md walks through writing one.`,
+Use it with pinyon check FILE --oracle my-store.yaml; --oracle none turns off
+the header's oracles. See docs/ORACLES.md for a tutorial.`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one name"),
 		ValidArgsFunction: completeOne(oracleNames),
 		RunE: func(_ *cobra.Command, names []string) error {
@@ -58,7 +58,7 @@ that the history claims. docs/ORACLES.md walks through writing one.`,
 			return a.oracle(names[0])
 		},
 	}
-	cmd.Flags().BoolVar(&plan, "explain-plan", false, "say how each rule of a file is evaluated, and the pairs that it tries")
+	cmd.Flags().BoolVar(&plan, "explain-plan", false, "show how each rule of a YAML oracle is evaluated")
 	return cmd
 }
 
@@ -88,9 +88,9 @@ func (a *app) explainPlan(path string) error {
 	a.list(rows)
 	switch of := map[bool]string{true: "n operations", false: "n operations of one key"}[all]; {
 	case pairs:
-		a.print("pairs tried: n*(n-1) for %s, 10,000 operations make %d; a check says when it is more than %d\n", of, 10_000*9_999, oracles.ManyPairs)
+		a.print("pairs tried: n*(n-1) for %s, or %d for 10,000 operations; check warns above %d\n", of, 10_000*9_999, oracles.ManyPairs)
 	default:
-		a.print("pairs tried: none; a sort does it, and a dominance or components pass over what cannot precede in whole stretches\n")
+		a.print("pairs tried: none; sorting and indexing are enough\n")
 	}
 	return nil
 }
@@ -133,7 +133,7 @@ func (a *app) oracle(name string) error {
 
 func keysOrdered(all bool) string {
 	if all {
-		return "operations of all keys, so no level stays local"
+		return "operations across keys, so keys cannot be checked separately"
 	}
 	return "operations of one key"
 }

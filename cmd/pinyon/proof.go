@@ -49,7 +49,7 @@ func writeProof(path string, r *pinyon.Result) error {
 		err = closed
 	}
 	if err != nil {
-		return &status{exitFailure, fmt.Errorf("the proof could not be written: %w", err)}
+		return &status{exitFailure, fmt.Errorf("cannot write the proof: %w", err)}
 	}
 	return nil
 }

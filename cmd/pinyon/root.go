@@ -125,8 +125,8 @@ func flagValue(err error) string {
 	text := err.Error()
 	for parser, want := range map[string]string{
 		": time: ":               "a duration such as 5s or 200ms",
-		": strconv.ParseInt: ":   "a whole number",
-		": strconv.ParseUint: ":  "a whole number, not negative",
+		": strconv.ParseInt: ":   "an integer",
+		": strconv.ParseUint: ":  "a non-negative integer",
 		": strconv.ParseFloat: ": "a number",
 		": strconv.ParseBool: ":  "true or false",
 	} {
@@ -141,7 +141,7 @@ func flagValue(err error) string {
 func args(check cobra.PositionalArgs, want string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if check(cmd, args) != nil {
-			return usagef("%s wants %s, got %d; see %s --help", cmd.CommandPath(), want, len(args), cmd.CommandPath())
+			return usagef("%s takes %s, got %d; see %s --help", cmd.CommandPath(), want, len(args), cmd.CommandPath())
 		}
 		return nil
 	}

@@ -45,18 +45,18 @@ func (a *app) runCommand() *cobra.Command {
 	f := &runFlags{}
 	cmd := &cobra.Command{
 		Use:   "run [RUN]",
-		Short: "Start a store, break its network, record, and hold it to what it claims",
+		Short: "Run a store under faults, record its history and check it",
 		Example: `  pinyon run --store kvraft --faults isolate-leader
   pinyon run --store kvsplit --faults halves --seed 7 --expect violation
   pinyon run --store kvfollower --option t=200ms --duration 20s
-  pinyon run --target "my-adapter --port 0" --faults chaos     # any store, through a program
-  pinyon run runs/latest                                       # once more, as run.yaml says`,
-		Long: `Starts the nodes of a store as processes, with a proxy on every link between two
-nodes and between a client and a node, puts load and a schedule of faults on it,
-records what clients saw, and checks the history against the level that the store
-claims. Everything is kept in a folder of its own under --out. A run that asked
-for faults, none of which was seen to work, has tested nothing and is vacuous.
-RUN is the folder of an earlier run, whose flags it repeats.`,
+  pinyon run --target "my-adapter --port 0" --faults chaos     # any store, through an adapter
+  pinyon run runs/latest                                       # repeat a run`,
+		Long: `Starts a store's nodes with a proxy on every link, applies load and faults,
+records what the clients see, and checks the history against the store's claim.
+Each run gets its own folder under --out, with copies of its YAML files. A run
+is vacuous if faults were requested but none was verified.
+
+To repeat an earlier run with the same flags, pass its folder as RUN.`,
 		Args: args(cobra.MaximumNArgs(1), "at most one earlier run"),
 		RunE: func(cmd *cobra.Command, runs []string) error {
 			if len(runs) == 1 {
@@ -76,30 +76,30 @@ RUN is the folder of an earlier run, whose flags it repeats.`,
 func (f *runFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.StringVar(&f.store, "store", "", "the fixture store: a `NAME` of pinyon stores")
-	fs.StringVar(&f.bug, "bug", "", "a `MISTAKE` that the store shall make (pinyon stores NAME lists them)")
-	fs.StringArrayVar(&f.options, "option", nil, "a setting of the store, `NAME=VALUE`; repeatable")
-	fs.StringVar(&f.target, "target", "", "a `PROGRAM` with its arguments that adapts any other store (docs/LABORATORY.md, section 5)")
-	fs.IntVar(&f.nodes, "nodes", 3, "how many nodes, `N`")
-	fs.IntVar(&f.clients, "clients", 0, "how many clients, `N`; at least one for each node (default: twice the nodes)")
-	fs.IntVar(&f.keys, "keys", 0, "how many keys, `N` (default: 4, but as the store says)")
-	fs.IntVar(&f.values, "values", 0, "how many values are written, `N`; 0: every one is new")
-	fs.DurationVar(&f.duration, "duration", 8*time.Second, "how long clients work, `TIME`")
-	fs.IntVar(&f.ops, "ops", 0, "end after so many operations, `N`; 0: no limit")
-	fs.Float64Var(&f.rate, "rate", 0, "operations a second of all clients together, `N`; 0: as fast as they can")
-	fs.DurationVar(&f.think, "think", 0, "how long a client waits between two operations, `TIME`")
-	fs.DurationVar(&f.timeout, "timeout", time.Second, "how long an operation may take before its outcome is unknown, `TIME`")
-	fs.StringVar(&f.mix, "mix", "", "how often each operation is asked for, such as `get=50,put=50`")
-	fs.StringVar(&f.faults, "faults", "none", "the `PROFILE` of faults (pinyon schedule lists them)")
-	fs.StringVar(&f.schedule, "schedule", "", "replay the schedule in this `FILE`, or of an earlier run")
-	fs.Uint64Var(&f.seed, "seed", 1, "the seed `N` of load and faults")
+	fs.StringVar(&f.store, "store", "", "fixture store: a `NAME` from pinyon stores")
+	fs.StringVar(&f.bug, "bug", "", "enable this `BUG` (pinyon stores NAME lists them)")
+	fs.StringArrayVar(&f.options, "option", nil, "store option, `NAME=VALUE`; repeatable")
+	fs.StringVar(&f.target, "target", "", "adapter `PROGRAM` for any other store, with its arguments (see docs/LABORATORY.md)")
+	fs.IntVar(&f.nodes, "nodes", 3, "use `N` nodes")
+	fs.IntVar(&f.clients, "clients", 0, "use `N` clients, at least one per node (default: two per node)")
+	fs.IntVar(&f.keys, "keys", 0, "use `N` keys (default: 4, or the store's choice)")
+	fs.IntVar(&f.values, "values", 0, "write `N` distinct values (default: every value is unique)")
+	fs.DurationVar(&f.duration, "duration", 8*time.Second, "apply load for this `TIME`")
+	fs.IntVar(&f.ops, "ops", 0, "stop after `N` operations; 0 for no limit")
+	fs.Float64Var(&f.rate, "rate", 0, "`N` operations per second in total; 0 for no limit")
+	fs.DurationVar(&f.think, "think", 0, "`TIME` a client waits between operations")
+	fs.DurationVar(&f.timeout, "timeout", time.Second, "`TIME` after which an operation's outcome is unknown")
+	fs.StringVar(&f.mix, "mix", "", "relative frequency of operations, e.g. `get=50,put=50`")
+	fs.StringVar(&f.faults, "faults", "none", "fault `PROFILE` (pinyon schedule lists them)")
+	fs.StringVar(&f.schedule, "schedule", "", "replay the faults in this schedule `FILE` or run folder")
+	fs.Uint64Var(&f.seed, "seed", 1, "random seed `N` for load and faults")
 	fs.StringVar(&f.model, "model", "", "model `NAME` or YAML file (default: the store's claim)")
-	fs.StringVar(&f.level, "level", "", "hold it to this `LEVEL` (default: what the store claims)")
-	fs.StringArrayVar(&f.oracles, "oracle", nil, "with this oracle, a `NAME` of pinyon oracles, or none; repeatable (default: what the store claims)")
-	fs.BoolVar(&f.online, "online", false, "check while it runs; stop at the first impossible answer, the nodes frozen")
-	fs.DurationVar(&f.budget, "budget", time.Minute, "`TIME` that the check may take")
-	fs.StringVar(&f.out, "out", "runs", "the `FOLDER` that gets a folder for the run")
-	f.expect = word(fs, "expect", "", "exit with 0 exactly when this is the verdict", "consistent", "violation", "unknown", "vacuous")
+	fs.StringVar(&f.level, "level", "", "level `NAME` or YAML file (default: the store's claim)")
+	fs.StringArrayVar(&f.oracles, "oracle", nil, "oracle `NAME`, YAML file or none; repeatable (default: the store's claim)")
+	fs.BoolVar(&f.online, "online", false, "check during the run and freeze the nodes at the first violation")
+	fs.DurationVar(&f.budget, "budget", time.Minute, "`TIME` limit for the check")
+	fs.StringVar(&f.out, "out", "runs", "create the run's folder in `FOLDER`")
+	f.expect = word(fs, "expect", "", "exit 0 only for this verdict", "consistent", "violation", "unknown", "vacuous")
 }
 
 // recorded are the flags that were given, for run.yaml.
@@ -150,10 +150,10 @@ func (f *runFlags) config(ctx context.Context) (c harness.Config, err error) {
 func (f *runFlags) newTarget(ctx context.Context) (harness.Target, error) {
 	switch {
 	case (f.store == "") == (f.target == ""):
-		return nil, usagef("name one store: --store NAME (pinyon stores lists them) or --target PROGRAM")
+		return nil, usagef("specify either --store NAME (pinyon stores lists them) or --target PROGRAM")
 	case f.target != "":
 		if f.bug != "" || f.options != nil {
-			return nil, usagef("--bug and --option are for --store; give them to the program itself")
+			return nil, usagef("--bug and --option require --store; with --target, pass arguments to the program")
 		}
 		t, err := harness.Program(ctx, strings.Fields(f.target))
 		if err != nil {
@@ -257,7 +257,7 @@ func (a *app) inspect(ctx context.Context, s *harness.Stop) {
 	slices.Sort(nodes)
 	a.say("stopped at %s; the nodes are frozen: %s", s.Where, strings.Join(nodes, ", "))
 	if in, ok := a.stdin.(*os.File); ok && term.IsTerminal(int(in.Fd())) {
-		a.say("look at them as long as you like; an interrupt ends them")
+		a.say("inspect them now; press Ctrl-C to stop them")
 		<-ctx.Done()
 	}
 }
@@ -282,7 +282,7 @@ func (a *app) judge(f *runFlags, c *harness.Config, sum *harness.Summary) (int, 
 	}
 	sum.Print(a.stdout)
 	if s := sum.Stopped; s != nil {
-		a.print("stopped     at the answer of %s, the first that no order explains\n", s.Where)
+		a.print("stopped     at %s, the first result that violates the level\n", s.Where)
 	}
 	if err := unwritten(report.Text(a.stdout, &in, textOptions("auto", a.stdout))); err != nil {
 		return exitFailure, err

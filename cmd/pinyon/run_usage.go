@@ -22,25 +22,25 @@ func (f *runFlags) numbers() error {
 	case f.nodes < 1 || f.nodes > 99:
 		return usagef("--nodes %d: expected 1 to 99", f.nodes)
 	case f.clients < 0:
-		return usagef("--clients %d: expected at least one for each node", f.clients)
+		return usagef("--clients %d: must be at least one per node", f.clients)
 	case f.clients > 0 && f.clients < f.nodes:
-		return usagef("--clients %d: expected at least %d, one for each node; a cut would silence a side", f.clients, f.nodes)
+		return usagef("--clients %d: must be at least %d, so that each side of a partition has a client", f.clients, f.nodes)
 	case f.keys < 0 || f.keys > 10000:
 		return usagef("--keys %d: expected 1 to 10,000", f.keys)
 	case f.values < 0:
-		return usagef("--values %d: expected 0, for new ones only, or more", f.values)
+		return usagef("--values %d: must be positive, or 0 for unique values", f.values)
 	case f.ops < 0:
-		return usagef("--ops %d: expected 0, for no limit, or more", f.ops)
+		return usagef("--ops %d: must be positive, or 0 for no limit", f.ops)
 	case !(f.rate >= 0): // or no number
-		return usagef("--rate %g: expected 0, for as fast as they can, or more", f.rate)
+		return usagef("--rate %g: must be positive, or 0 for no limit", f.rate)
 	case f.duration <= 0:
-		return usagef("--duration %s: expected more than nothing, such as 8s", f.duration)
+		return usagef("--duration %s: must be positive, e.g. 8s", f.duration)
 	case f.timeout <= 0:
-		return usagef("--timeout %s: expected more than nothing, such as 1s", f.timeout)
+		return usagef("--timeout %s: must be positive, e.g. 1s", f.timeout)
 	case f.think < 0:
-		return usagef("--think %s: expected 0 or more, such as 10ms", f.think)
+		return usagef("--think %s: must not be negative", f.think)
 	case f.budget < 0:
-		return usagef("--budget %s: expected 0, for no limit, or more", f.budget)
+		return usagef("--budget %s: must be positive, or 0 for no limit", f.budget)
 	}
 	return nil
 }
@@ -78,7 +78,7 @@ func resolveForRun(o pinyon.Options) (pinyon.Definitions, error) {
 
 func checkProfile(name string) error {
 	if !slices.Contains(profileNames(), name) {
-		return usagef("--faults: there is no profile %q%s", name, didYouMean(name, profileNames(), "pinyon schedule lists them"))
+		return usagef("--faults: unknown profile %q%s", name, didYouMean(name, profileNames(), "pinyon schedule lists them"))
 	}
 	return nil
 }
@@ -87,7 +87,7 @@ func checkProfile(name string) error {
 func checkMix(m harness.Mix, store string, answered []string) error {
 	for _, s := range m {
 		if s.Parts > 0 && !slices.Contains(answered, s.F) {
-			return usagef("--mix: %s does not answer %q%s", store, s.F, didYouMean(s.F, answered, "it answers "+strings.Join(answered, ", ")))
+			return usagef("--mix: %s does not support %q%s", store, s.F, didYouMean(s.F, answered, "it supports "+strings.Join(answered, ", ")))
 		}
 	}
 	return nil

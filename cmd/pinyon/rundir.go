@@ -132,7 +132,7 @@ func setFromYAML(cmd *cobra.Command, path string, text []byte) error {
 	cmd.Flags().Visit(func(f *pflag.Flag) { given[f.Name] = true })
 	list := root.Get("flags")
 	if list == nil || list.Form != strictyaml.List {
-		return file.Errorf(1, 1, `the key "flags" is missing; it is a list of flags, each "NAME=VALUE"`)
+		return file.Errorf(1, 1, `missing key "flags"; expected a list of "NAME=VALUE"`)
 	}
 	for _, n := range list.Items {
 		word, err := file.Word(n, "a flag")
@@ -141,7 +141,7 @@ func setFromYAML(cmd *cobra.Command, path string, text []byte) error {
 		}
 		name, value, ok := strings.Cut(word, "=")
 		if !ok || cmd.Flags().Lookup(name) == nil {
-			return file.At(n, "%q is no flag of pinyon run; expected NAME=VALUE", word)
+			return file.At(n, "%q is not a flag of pinyon run; expected NAME=VALUE", word)
 		}
 		if given[name] {
 			continue

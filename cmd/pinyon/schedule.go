@@ -15,7 +15,7 @@ func (a *app) scheduleCommand() *cobra.Command {
 	var seed uint64
 	c := &cobra.Command{
 		Use:   "schedule [PROFILE]",
-		Short: "Print a schedule of faults; pinyon run --schedule replays it",
+		Short: "Print a fault schedule for pinyon run --schedule",
 		Example: `  pinyon schedule
   pinyon schedule halves --seed 7 > cuts.jsonl
   pinyon run --store kvraft --schedule cuts.jsonl`,
@@ -43,10 +43,10 @@ func (a *app) scheduleCommand() *cobra.Command {
 			return unwritten(faultnet.Encode(a.stdout, s))
 		},
 	}
-	c.Flags().IntVar(&nodes, "nodes", 3, "how many nodes, `N`")
-	c.Flags().IntVar(&clients, "clients", 0, "how many clients, `N` (default: twice the nodes)")
-	c.Flags().DurationVar(&duration, "duration", 8*time.Second, "of the run, `TIME`")
-	c.Flags().Uint64Var(&seed, "seed", 1, "the seed, `N`")
+	c.Flags().IntVar(&nodes, "nodes", 3, "use `N` nodes")
+	c.Flags().IntVar(&clients, "clients", 0, "use `N` clients (default: two per node)")
+	c.Flags().DurationVar(&duration, "duration", 8*time.Second, "`TIME` the run lasts")
+	c.Flags().Uint64Var(&seed, "seed", 1, "random seed `N`")
 	return c
 }
 

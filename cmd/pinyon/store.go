@@ -28,9 +28,9 @@ func (a *app) storeCommand() *cobra.Command {
 		Short: "Run one node of a fixture store",
 		Example: `  pinyon store kvsingle                                  # one node, on a free port
   pinyon store kvabd --id n1 --peer n2=127.0.0.1:7002 --peer n3=127.0.0.1:7003`,
-		Long: `Runs one node, as pinyon run starts several. It prints the address on which it
-listens, and ends with its standard input or an interrupt.`,
-		Args:              args(cobra.ExactArgs(1), "one store, see pinyon stores"),
+		Long: `Runs a single node and prints the address it listens on. The node exits when its
+standard input closes or it is interrupted.`,
+		Args:              args(cobra.ExactArgs(1), "one store name"),
 		ValidArgsFunction: completeOne(storeNames),
 		RunE: func(_ *cobra.Command, names []string) error {
 			s, err := findStore(names[0])
@@ -44,10 +44,10 @@ listens, and ends with its standard input or an interrupt.`,
 	l.SortFlags = false
 	l.StringVar(&f.id, "id", "n1", "the `NAME` of this node")
 	l.StringVar(&f.listen, "listen", "127.0.0.1:0", "the `ADDRESS` to listen on")
-	l.StringVar(&f.dir, "dir", "", "the `FOLDER` of what survives a kill (default: nothing does)")
-	l.StringVar(&f.bug, "bug", "", "a `MISTAKE` to make (pinyon stores NAME lists them)")
-	l.StringArrayVar(&f.peers, "peer", nil, "another node and where to reach it, `NAME=ADDRESS`; repeatable")
-	l.StringArrayVar(&f.options, "option", nil, "a setting of the store, `NAME=VALUE`; repeatable")
+	l.StringVar(&f.dir, "dir", "", "`FOLDER` for durable data (default: keep nothing)")
+	l.StringVar(&f.bug, "bug", "", "enable this `BUG` (pinyon stores NAME lists them)")
+	l.StringArrayVar(&f.peers, "peer", nil, "another node, `NAME=ADDRESS`; repeatable")
+	l.StringArrayVar(&f.options, "option", nil, "store option, `NAME=VALUE`; repeatable")
 	return c
 }
 
@@ -81,7 +81,7 @@ func pairs(flag string, list []string) (map[string]string, error) {
 	for _, text := range list {
 		name, value, ok := strings.Cut(text, "=")
 		if _, twice := m[name]; !ok || name == "" || twice {
-			return nil, fmt.Errorf("%s %q: expected NAME=VALUE, each name once", flag, text)
+			return nil, fmt.Errorf("%s %q: expected NAME=VALUE with a unique name", flag, text)
 		}
 		m[name] = value
 	}

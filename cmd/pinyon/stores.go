@@ -13,7 +13,7 @@ import (
 func (a *app) storesCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "stores [NAME]",
-		Short: "List the fixture stores: what each claims and the mistakes it can make",
+		Short: "List the fixture stores, their claims and their bugs",
 		Example: `  pinyon stores
   pinyon stores kvraft`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one name"),
@@ -41,7 +41,7 @@ func (a *app) storesCommand() *cobra.Command {
 func findStore(name string) (kvstores.Store, error) {
 	s, err := kvstores.Lookup(name)
 	if near := suggest.Closest(name, storeNames()); err != nil && near != "" {
-		return s, fmt.Errorf("there is no store %q; did you mean %s?", name, near)
+		return s, fmt.Errorf("unknown store %q; did you mean %s?", name, near)
 	}
 	return s, err
 }
@@ -65,14 +65,14 @@ func (a *app) store(s kvstores.Store) {
 		a.print("answers  %s\n", strings.Join(s.Ops, ", "))
 	}
 	if s.Wrong != "" {
-		a.print("wrong even without a bug: %s\n", s.Wrong)
+		a.print("incorrect by design: %s\n", s.Wrong)
 	}
 	var rows [][2]string
 	for _, o := range s.Options {
 		rows = append(rows, [2]string{"--option " + o.Name + "=" + o.Default, o.Doc})
 	}
 	for _, b := range s.Bugs {
-		rows = append(rows, [2]string{"--bug " + b.Name, fmt.Sprintf("%s (shows under %s)", b.Doc, strings.Join(b.Faults, ", "))})
+		rows = append(rows, [2]string{"--bug " + b.Name, fmt.Sprintf("%s (exposed by %s)", b.Doc, strings.Join(b.Faults, ", "))})
 	}
 	if rows != nil {
 		a.print("\n")

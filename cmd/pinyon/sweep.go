@@ -34,35 +34,36 @@ func (a *app) sweepCommand() *cobra.Command {
 	f := &sweepFlags{}
 	cmd := &cobra.Command{
 		Use:   "sweep",
-		Short: "Run many seeds, stores and fault profiles; keep every run that did not pass",
+		Short: "Run combinations of stores, fault profiles and seeds",
 		Example: `  pinyon sweep --store kvraft --faults halves,kill,chaos --seeds 1-30
   pinyon sweep --store kvraft --bug no-read-index --faults isolate-leader --seeds 1-10
   pinyon sweep --store all --faults chaos --seeds 1-100 --shard 2/4 --out sweeps/2   # then: pinyon merge sweeps/*`,
-		Long: `Runs every store under every profile with every seed, several at once. Results
-stand in OUT/results.jsonl, a line as each run ends; with the same OUT an
-interrupted sweep goes on where it stopped, which needs the same --duration,
---rate and --mix (OUT/settings.json). Runs that did not pass keep their
-folder in OUT, for pinyon check and pinyon run --schedule.`,
-		Args: args(cobra.NoArgs, "no words"),
+		Long: `Runs every combination of store, profile and seed, in parallel, and appends each
+result to OUT/results.jsonl. Runs that did not pass keep their folder in OUT, for
+pinyon check and pinyon run --schedule.
+
+To resume an interrupted sweep, use the same --out, --duration, --rate and --mix
+(recorded in OUT/settings.json).`,
+		Args: args(cobra.NoArgs, "no arguments"),
 		RunE: func(cmd *cobra.Command, _ []string) error { return a.sweep(cmd.Context(), f) },
 	}
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.StringSliceVar(&f.stores, "store", nil, "the stores, `NAME,...` of pinyon stores, or all that are correct")
-	fs.StringVar(&f.bug, "bug", "", "a `MISTAKE` that every one of them shall make")
-	fs.StringArrayVar(&f.options, "option", nil, "a setting of the stores, `NAME=VALUE`; repeatable")
-	fs.StringSliceVar(&f.faults, "faults", []string{"none"}, "the `PROFILES` of faults, or all")
-	fs.StringVar(&f.seeds, "seeds", "1-10", "the seeds, `FROM-TO`")
-	fs.IntVar(&f.clients, "clients", 0, "how many clients, `N` (default: twice the nodes)")
-	fs.IntVar(&f.keys, "keys", 0, "how many keys, `N` (default: 4, but as the store says)")
-	fs.Float64Var(&f.rate, "rate", 500, "operations a second of all clients of a run, `N`; 0: as fast as they can")
-	fs.StringVar(&f.mix, "mix", "", "how often each operation is asked for, such as `get=50,put=50`")
-	fs.DurationVar(&f.duration, "duration", 4*time.Second, "of each run, `TIME`")
-	fs.StringVar(&f.level, "level", "", "hold them to this `LEVEL` without oracles (default: what each claims)")
-	fs.DurationVar(&f.budget, "budget", time.Minute, "`TIME` that each check may take")
-	fs.IntVar(&f.parallel, "parallel", runtime.GOMAXPROCS(0), "how many runs at once, `N`")
-	fs.StringVar(&f.shard, "shard", "", "only each n-th run, from the i-th: `I/N`")
-	fs.StringVar(&f.out, "out", "sweep", "the `FOLDER` of results")
+	fs.StringSliceVar(&f.stores, "store", nil, "stores: `NAME,...` from pinyon stores, or all for every correct one")
+	fs.StringVar(&f.bug, "bug", "", "enable this `BUG` in every store")
+	fs.StringArrayVar(&f.options, "option", nil, "store option, `NAME=VALUE`; repeatable")
+	fs.StringSliceVar(&f.faults, "faults", []string{"none"}, "fault `PROFILES`, or all")
+	fs.StringVar(&f.seeds, "seeds", "1-10", "range of seeds, `FROM-TO`")
+	fs.IntVar(&f.clients, "clients", 0, "use `N` clients (default: two per node)")
+	fs.IntVar(&f.keys, "keys", 0, "use `N` keys (default: 4, or the store's choice)")
+	fs.Float64Var(&f.rate, "rate", 500, "`N` operations per second in each run; 0 for no limit")
+	fs.StringVar(&f.mix, "mix", "", "relative frequency of operations, e.g. `get=50,put=50`")
+	fs.DurationVar(&f.duration, "duration", 4*time.Second, "`TIME` per run")
+	fs.StringVar(&f.level, "level", "", "check against this level `NAME` or YAML file, without oracles (default: each store's claim)")
+	fs.DurationVar(&f.budget, "budget", time.Minute, "`TIME` limit for each check")
+	fs.IntVar(&f.parallel, "parallel", runtime.GOMAXPROCS(0), "do `N` runs in parallel")
+	fs.StringVar(&f.shard, "shard", "", "run only shard `I/N`: every N-th run, starting with the I-th")
+	fs.StringVar(&f.out, "out", "sweep", "`FOLDER` for results")
 	return cmd
 }
 
@@ -122,7 +123,7 @@ func (a *app) worthwhile(c *harness.Campaign, cases []harness.Case) (list []harn
 		return nil, usagef("%s", strings.Join(why, "\n"))
 	}
 	for _, of := range why {
-		a.say("left out: %s of %s", many(count[of], "run"), of)
+		a.say("skipping %s of %s", many(count[of], "run"), of)
 	}
 	return list, nil
 }
@@ -155,7 +156,7 @@ func (a *app) results(list []harness.CaseResult, of int) error {
 		code = exitVacuous
 	}
 	if len(list) < of {
-		a.print("%d of %s not made\n", of-len(list), were(of, "run"))
+		a.print("%d of %s not completed\n", of-len(list), were(of, "run"))
 	}
 	a.print("%s\n", t)
 	if code != exitConsistent {
@@ -167,7 +168,7 @@ func (a *app) results(list []harness.CaseResult, of int) error {
 // cases are the runs of a sweep, or of its part.
 func (f *sweepFlags) cases() ([]harness.Case, error) {
 	if len(f.stores) == 0 {
-		return nil, usagef("name the stores: --store NAME,... (pinyon stores lists them), or --store all")
+		return nil, usagef("specify --store NAME,... (pinyon stores lists them) or --store all")
 	}
 	if slices.Equal(f.stores, []string{"all"}) {
 		f.stores = nil
@@ -252,9 +253,9 @@ func (f *sweepFlags) part(cases []harness.Case) ([]harness.Case, error) {
 func (a *app) mergeCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:     "merge SWEEP...",
-		Short:   "Put the results of several sweeps, or of the parts of one, together",
+		Short:   "Merge the results of sweeps or shards",
 		Example: `  pinyon merge sweeps/1 sweeps/2`,
-		Args:    args(cobra.MinimumNArgs(1), "the folders of sweeps"),
+		Args:    args(cobra.MinimumNArgs(1), "at least one sweep folder"),
 		RunE: func(_ *cobra.Command, dirs []string) error {
 			var list []harness.CaseResult
 			seen := map[string]string{}
@@ -265,7 +266,7 @@ func (a *app) mergeCommand() *cobra.Command {
 				}
 				for _, r := range part {
 					if other, twice := seen[r.Name()]; twice {
-						return malformedf("%s: the run %s stands in %s too; each counts once", dir, r.Name(), other)
+						return malformedf("%s: duplicate run %s, also in %s", dir, r.Name(), other)
 					}
 					seen[r.Name()] = dir
 					list = append(list, r)

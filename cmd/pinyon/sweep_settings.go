@@ -48,7 +48,7 @@ func (a *app) settle(f *sweepFlags, mix harness.Mix, cases []harness.Case) (made
 	text, err := os.ReadFile(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return 0, usagef("%s holds results of an older version, which does not say with which --duration, --rate and --mix they were made; choose another --out", f.out)
+		return 0, usagef("%s has results from an older version that did not record --duration, --rate and --mix; choose another --out", f.out)
 	case err != nil:
 		return 0, err
 	}
@@ -91,9 +91,9 @@ func (a *app) made(out string, earlier []harness.CaseResult, cases []harness.Cas
 	}
 	switch {
 	case n == 1:
-		a.say("1 of %s was made before; its result stands in %s", many(len(cases), "run"), out)
+		a.say("1 of %s is already done; reusing its result in %s", many(len(cases), "run"), out)
 	case n > 1:
-		a.say("%d of %s were made before; their results stand in %s", n, many(len(cases), "run"), out)
+		a.say("%d of %s are already done; reusing their results in %s", n, many(len(cases), "run"), out)
 	}
 	return n
 }
@@ -107,6 +107,6 @@ func (s sweepSettings) differ(now sweepSettings) (list []string) {
 	}
 	add("duration", s.Duration, now.Duration)
 	add("rate", s.Rate, now.Rate)
-	add("mix", cmp.Or(s.Mix, "of each store"), cmp.Or(now.Mix, "of each store"))
+	add("mix", cmp.Or(s.Mix, "unset"), cmp.Or(now.Mix, "unset"))
 	return list
 }

@@ -15,12 +15,16 @@ func (a *app) verifyCommand() *cobra.Command {
 	f := &readFlags{}
 	cmd := &cobra.Command{
 		Use:   "verify FILE PROOF",
-		Short: "Check the evidence behind a verdict again, without the engine",
+		Short: "Verify the proof of a verdict, independently of the engine",
 		Example: `  pinyon check history.jsonl --proof proof.json
   pinyon verify history.jsonl proof.json`,
-		Long: `Reads the history as the proof says it was read (flags override), and checks the
-orders and cycles in the proof one by one. Exit status: 0 accepted, 1 refused,
-2 not checkable (the verdict rests on an exhausted search, or is unknown).`,
+		Long: `Reads FILE with the rules recorded in PROOF (flags override them) and checks the
+evidence against the level's definition. A violation found by a search is verified
+by trying every order, if the history or a violating key has at most 12 operations.
+An analysis has no independent check: it is run again and its verdicts compared.
+
+Exit status: 0 accepted, 1 refused, 2 not checkable (too large, or the verdict
+is unknown).`,
 		Args: args(cobra.ExactArgs(2), "a history and a proof"),
 		RunE: func(cmd *cobra.Command, files []string) error {
 			if err := f.parse(cmd); err != nil {

@@ -13,7 +13,7 @@ func (a *app) versionCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
 		Short: "Print the version",
-		Args:  args(cobra.NoArgs, "no argument"),
+		Args:  args(cobra.NoArgs, "no arguments"),
 		RunE: func(*cobra.Command, []string) error {
 			a.printVersion()
 			return nil

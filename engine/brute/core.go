@@ -11,7 +11,7 @@ import (
 )
 
 // ErrCore is wrapped by what Core says of operations that refute nothing.
-var ErrCore = errors.New("no core")
+var ErrCore = errors.New("not a core")
 
 // Core re-checks that the operations ops of s (positions in s.View) alone show
 // that s is a violation at the level with this definition; nil: they do. It
@@ -90,7 +90,7 @@ func oneKey(s *spec.Subject, ops []int32) (whole *spec.Subject, within []int32, 
 			return s, ops, nil
 		}
 		if !ok {
-			return nil, nil, fmt.Errorf("operation %d is of another key", x)
+			return nil, nil, fmt.Errorf("operation %d has a different key", x)
 		}
 		within = append(within, i)
 	}
@@ -119,7 +119,7 @@ func closed(s *spec.Subject, ops []int32, realTime bool) error {
 	in, of := make(map[int32]bool, len(ops)), map[int32]*element{}
 	for _, x := range ops {
 		if in[x] {
-			return fmt.Errorf("operation %d stands twice", x)
+			return fmt.Errorf("operation %d appears twice", x)
 		}
 		in[x] = true
 		if v := a.Value[x]; v >= 0 {
@@ -154,7 +154,7 @@ func closed(s *spec.Subject, ops []int32, realTime bool) error {
 		return nil
 	}
 	if !realTime {
-		return fmt.Errorf("%w: only real time tells which takes without an answer may be left out", verify.ErrUnclear)
+		return fmt.Errorf("%w: pending removals can be left out only under real-time order", verify.ErrUnclear)
 	}
 	return spared(s.View, inside, outside, open)
 }
@@ -173,7 +173,7 @@ func (e *element) count(kind spec.AccessKind) {
 // have taken, and each was invoked no later than any outside.
 func spared(v *history.View, inside, outside []int32, elements int) error {
 	if len(inside) < elements {
-		return errors.New("a take without an answer, which is left out, may have taken an element of the core")
+		return errors.New("a pending removal outside the core may have removed one of its elements")
 	}
 	last := v.Call[inside[0]]
 	for _, x := range inside {
@@ -181,7 +181,7 @@ func spared(v *history.View, inside, outside []int32, elements int) error {
 	}
 	for _, x := range outside {
 		if v.Call[x] < last {
-			return fmt.Errorf("operation %d could take an element of the core earlier than those that are in it", x)
+			return fmt.Errorf("operation %d could remove an element earlier than the core's own removals", x)
 		}
 	}
 	return nil

@@ -33,7 +33,7 @@ func closedEffects(e spec.Effects, v *history.View, ops []int32, before func(a, 
 	c := &closure{v: v, before: before, in: make(map[int32]bool, len(ops)), ops: ops}
 	for _, x := range ops {
 		if c.in[x] {
-			return fmt.Errorf("operation %d stands twice", x)
+			return fmt.Errorf("operation %d appears twice", x)
 		}
 		c.in[x] = true
 	}
@@ -46,7 +46,7 @@ func closedEffects(e spec.Effects, v *history.View, ops []int32, before func(a, 
 	if t := e.Tallies(); t != nil {
 		return c.number(t)
 	}
-	return errors.New("the model says nothing of its operations")
+	return errors.New("the model does not describe the effects of its operations")
 }
 
 // closure is what closedEffects looks at.
@@ -118,24 +118,24 @@ func (c *closure) leaveOut(m *spec.Memberships, ops, early []int32) error {
 			switch {
 			case c.before(x, y) || y == among:
 			case among >= 0:
-				return fmt.Errorf("operation %d changes a member of the core and is left out, and two of the core need not come after", x)
+				return fmt.Errorf("operation %d is left out but changes a member of the core, and need not precede two of its operations", x)
 			default:
 				among = y
 			}
 		}
 	}
 	if sum != 0 {
-		return errors.New("what is left out changes a member of the core")
+		return errors.New("an operation outside the core changes one of its members")
 	}
 	if among < 0 {
 		return nil
 	}
 	if kind := m.Kind[among]; c.v.Info[among] || kind != spec.MemberEnter && kind != spec.MemberLeave {
-		return fmt.Errorf("operation %d may stand among those that are left out", among)
+		return fmt.Errorf("operation %d may be ordered among those left out", among)
 	}
 	for _, y := range ops {
 		if y != among && !c.before(among, y) {
-			return fmt.Errorf("operation %d may stand among those that are left out, after %d", among, y)
+			return fmt.Errorf("operation %d may be ordered among those left out, after %d", among, y)
 		}
 	}
 	return nil
@@ -192,7 +192,7 @@ func (c *closure) owner(l *spec.Locks, ops []int32, alone bool) error {
 			begin = i
 		}
 		if c.in[x] != c.in[ops[begin]] {
-			return fmt.Errorf("operation %d belongs to some of the core and is left out, or the other way round", x)
+			return fmt.Errorf("the core separates operation %d from the operations it belongs with", x)
 		}
 		depth = depthAfter(l, ops[begin:i+1])
 	}

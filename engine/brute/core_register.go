@@ -17,7 +17,7 @@ func closedRegister(v *history.View, t spec.Tokens, ops []int32) error {
 	in, found := make(map[int32]bool, len(ops)), map[held]bool{} // operations, and the values that they find
 	for _, x := range ops {
 		if in[x] {
-			return fmt.Errorf("operation %d stands twice", x)
+			return fmt.Errorf("operation %d appears twice", x)
 		}
 		if in[x] = true; v.Read[x] && t.Observes(x) {
 			return fmt.Errorf("operation %d says only which value was not there", x)
@@ -36,10 +36,10 @@ func closedRegister(v *history.View, t spec.Tokens, ops []int32) error {
 		switch {
 		case idle || in[x] || t.Write(x) >= 0 && t.Write(x) == t.Want(x): // the last finds what it leaves
 		case t.Write(x) < 0 && texts.leaves(x, found):
-			return fmt.Errorf("operation %d appends what may end a text that one of the core finds, and is left out", x)
+			return fmt.Errorf("operation %d is left out but may append the end of a string that the core reads", x)
 		case t.Write(x) < 0:
 		case found[held{v.Key[x], t.Write(x)}]:
-			return fmt.Errorf("operation %d leaves a value that one of the core finds, and is left out", x)
+			return fmt.Errorf("operation %d is left out but writes a value that the core reads", x)
 		}
 	}
 	return nil
@@ -80,16 +80,16 @@ func newTexts(v *history.View, t spec.Tokens, ops []int32) (*texts, error) {
 			continue
 		}
 		if piece, ok := s.piece(x); !ok || piece == "" {
-			return nil, fmt.Errorf("operation %d may leave anything", x)
+			return nil, fmt.Errorf("operation %d may write anything", x)
 		}
 		s.appends = append(s.appends, x)
 		if _, ok := s.ap.Text(t.Held(t.(spec.Machine).Init(v.Key[x]))); !ok {
-			return nil, fmt.Errorf("operation %d appends, and what is there at first is no text", x)
+			return nil, fmt.Errorf("operation %d appends, but the initial value is not a string", x)
 		}
 	}
 	for _, x := range s.appends {
 		if y, ok := strange[v.Key[x]]; ok {
-			return nil, fmt.Errorf("operation %d appends, and operation %d has to do with what is no text", x, y)
+			return nil, fmt.Errorf("operation %d appends, but operation %d uses a value that is not a string", x, y)
 		}
 	}
 	return s, nil

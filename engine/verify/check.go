@@ -72,10 +72,10 @@ func (f *File) Check(s *spec.Subject, extra func(a, b int32) bool) (Result, erro
 		return Result{}, err
 	}
 	if len(f.Oracles) > 0 && extra == nil {
-		return cannot("the order of the oracles is not known"), nil
+		return cannot("the proof uses oracles, but their order was not provided"), nil
 	}
 	if len(f.Oracles) == 0 && extra != nil {
-		return cannot("an order of oracles is given, and the file names none"), nil
+		return cannot("an oracle order was provided, but the proof uses no oracle"), nil
 	}
 	c := &checker{Definition: d, file: f, subject: s, extra: extra}
 	return c.parts()
@@ -87,7 +87,7 @@ func (f *File) define() (Definition, error) {
 	case f.LevelText == "":
 		return Define(f.Level)
 	case f.Entitled == nil:
-		return Definition{}, fmt.Errorf("level %s: what its text promises each operation is not known", f.Level)
+		return Definition{}, fmt.Errorf("level %s is defined per operation, but File.Entitled is not set", f.Level)
 	}
 	return PerOperation(f.Level, f.Entitled), nil
 }
@@ -97,15 +97,15 @@ func (f *File) belongs(s *spec.Subject) Result {
 	rules := rulesOf(s.View)
 	switch {
 	case f.Digest != Digest(s):
-		return refuse("the digest is that of another history, or of this one read under other rules")
+		return refuse("digest mismatch: the proof is for a different history, or for different reading rules")
 	case f.Model != s.Model:
-		return refuse("the model is %s, the file says %s", s.Model, f.Model)
+		return refuse("the model is %s, but the proof says %s", s.Model, f.Model)
 	case f.Rules.Ties != rules.Ties:
-		return refuse("the rule of ties is %s, the file says %s", rules.Ties, f.Rules.Ties)
+		return refuse("the rule for ties is %s, but the proof says %s", rules.Ties, f.Rules.Ties)
 	case f.Rules.Order != rules.Order:
-		return refuse("the order is by %s, the file says %s", rules.Order, f.Rules.Order)
+		return refuse("events are ordered by %s, but the proof says %s", rules.Order, f.Rules.Order)
 	case f.Rules.ClockError != rules.ClockError || !maps.Equal(f.Rules.ByNode, rules.ByNode):
-		return refuse("the clock error is not the file's")
+		return refuse("the clock error differs from the proof's")
 	}
 	return Result{}
 }
@@ -150,7 +150,7 @@ func (c *checker) parts() (Result, error) {
 		}
 	}
 	if c.file.Verdict != all.String() {
-		return refuse("the verdicts of the parts make %v, the file says %s", all, c.file.Verdict), nil
+		return refuse("the parts give the verdict %v, but the proof says %s", all, c.file.Verdict), nil
 	}
 	if open.Answer == Accepted && all == spec.Consistent && c.file.Split {
 		open = c.join()
@@ -168,7 +168,7 @@ func (c *checker) members() ([][]int32, Result) {
 	v, parts := c.subject.View, c.file.Parts
 	if !c.file.Split {
 		if len(parts) != 1 {
-			return nil, refuse("a file that is not split has one part, not %d", len(parts))
+			return nil, refuse("a proof that is not split by key must have one part, not %d", len(parts))
 		}
 		if key := parts[0].Key; key != "" && (len(v.KeyName) != 1 || key != v.KeyName[0]) {
 			return nil, refuse("the only part is named %q, which is not the only key", key)
@@ -188,7 +188,7 @@ func (c *checker) members() ([][]int32, Result) {
 	for i := range parts {
 		k, ok := code[parts[i].Key]
 		if !ok {
-			return nil, refuse("part %q is not a key of the history, or stands twice", parts[i].Key)
+			return nil, refuse("part %q is not a key of the history, or appears twice", parts[i].Key)
 		}
 		delete(code, parts[i].Key)
 		members[i] = append([]int32{}, byKey[k]...)
@@ -208,25 +208,25 @@ func (c *checker) part(p *FilePart, kind spec.Kind, members []int32) (Result, er
 		answered = answered || !c.subject.View.Info[i]
 	}
 	if len(p.Saw)+len(p.Arbitration)+len(p.Views) > 0 || p.Pattern != nil {
-		return refuse("part %q has evidence that is no order and no cycle, which level %s does not ask for", p.Key, c.Name), nil
+		return refuse("part %q has a kind of evidence that level %s does not use", p.Key, c.Name), nil
 	}
 	if kind != spec.Consistent && len(p.Order)+len(p.Orders) > 0 {
-		return refuse("part %q is no pass and has an order", p.Key), nil
+		return refuse("part %q has an order but is not marked consistent", p.Key), nil
 	}
 	if kind != spec.Violation && (len(p.Cycle)+len(p.Core)+len(p.Hints) > 0 || p.Exhausted) {
-		return refuse("part %q is no violation and has a proof of one", p.Key), nil
+		return refuse("part %q has evidence of a violation but is not marked as one", p.Key), nil
 	}
 	switch kind {
 	case spec.Vacuous:
 		if answered {
-			return refuse("part %q is not vacuous: an operation of it got an answer", p.Key), nil
+			return refuse("part %q is not vacuous: it has a completed operation", p.Key), nil
 		}
 		return Result{}, nil
 	case spec.Unknown:
 		return cannot("part %q is unknown: there is nothing to check", p.Key), nil
 	case spec.Consistent:
 		if !answered {
-			return refuse("part %q is vacuous: no operation of it got an answer", p.Key), nil
+			return refuse("part %q is vacuous: it has no completed operation", p.Key), nil
 		}
 		if c.contradicted(members) {
 			return refuse("part %q: hints contradict each other, so no order is possible", p.Key), nil
@@ -252,11 +252,11 @@ func (c *checker) part(p *FilePart, kind spec.Kind, members []int32) (Result, er
 // ordersOf checks the witnesses of a level that is several, one for each.
 func (c *checker) ordersOf(p *FilePart, members []int32) (Result, error) {
 	if len(p.Orders) != len(c.Parts) || len(p.Order) > 0 {
-		return refuse("part %q has %d orders and not %d, one for each level of %s", p.Key, len(p.Orders), len(c.Parts), c.Name), nil
+		return refuse("part %q has %d orders; expected %d, one for each level of %s", p.Key, len(p.Orders), len(c.Parts), c.Name), nil
 	}
 	for i, d := range c.Parts {
 		if p.Orders[i].Level != d.Name {
-			return refuse("part %q: order %d is for %s and not for %s", p.Key, i, p.Orders[i].Level, d.Name), nil
+			return refuse("part %q: order %d is for %s; expected %s", p.Key, i, p.Orders[i].Level, d.Name), nil
 		}
 		one := *c
 		one.Definition = d
@@ -293,12 +293,12 @@ func (c *checker) order(p *FilePart, members []int32) (Result, error) {
 
 // ErrUnclear is wrapped by what TryCore says of a core that may well be one, but
 // not by what can be checked.
-var ErrUnclear = errors.New("that the other operations do not matter is not clear")
+var ErrUnclear = errors.New("cannot show that the other operations are irrelevant")
 
 // core checks operations of a part that are impossible by themselves.
 func (c *checker) core(p *FilePart, members []int32) Result {
 	if c.file.TryCore == nil {
-		return cannot("part %q rests on a core, and nobody tries its orders", p.Key)
+		return cannot("part %q relies on a core, but File.TryCore is not set", p.Key)
 	}
 	core := make([]int32, len(p.Core))
 	for k, id := range p.Core {
@@ -320,7 +320,7 @@ func (c *checker) core(p *FilePart, members []int32) Result {
 // hints checks operations of a part whose hints contradict each other.
 func (c *checker) hints(p *FilePart, members []int32) Result {
 	if c.file.Contradictions == nil {
-		return cannot("part %q rests on hints that contradict each other, and nobody reads them", p.Key)
+		return cannot("part %q relies on contradictory hints, but File.Contradictions is not set", p.Key)
 	}
 	ops := make([]int32, len(p.Hints))
 	for k, id := range p.Hints {
@@ -359,7 +359,7 @@ func (c *checker) cycle(p *FilePart, members []int32) Result {
 	case len(p.Core) > 0:
 		return c.core(p, members)
 	case p.Exhausted:
-		return cannot("part %q rests on a search that tried every order", p.Key)
+		return cannot("part %q relies on an exhaustive search", p.Key)
 	}
 	in := make(map[int32]bool, len(members))
 	for _, i := range members {

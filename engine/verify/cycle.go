@@ -42,7 +42,7 @@ func (d Definition) circle(s *spec.Subject, extra func(a, b int32) bool, edges [
 		required = required || !s.View.Info[e.From]
 	}
 	if !required {
-		return errors.New("no operation of the cycle got an answer: all of them may have never happened")
+		return errors.New("every operation in the cycle is pending, so none need have taken effect")
 	}
 	return nil
 }

@@ -131,7 +131,7 @@ func Define(name string) (Definition, error) {
 	family, list, _ := strings.Cut(name, ":")
 	read, ok := boundedLevels[family]
 	if !ok {
-		return d, fmt.Errorf("level %q has no definition here", name)
+		return d, fmt.Errorf("the verifier has no definition of level %q", name)
 	}
 	if err := d.bounds(list); err != nil {
 		return d, err
@@ -198,7 +198,7 @@ var boundedLevels = map[string]func(d *Definition) error{
 func (d *Definition) exactly(l level, timed bool) error {
 	hasK := d.Versions+d.Missing+d.LogVersions > 0
 	if !hasK || timed != d.Timed {
-		return fmt.Errorf("level %q does not have the parameters of its family", d.Name)
+		return fmt.Errorf("level %q has the wrong parameters", d.Name)
 	}
 	d.level = l
 	return nil
@@ -236,7 +236,7 @@ func (d *Definition) guarantee(list string) error {
 	for _, name := range strings.Split(list, "+") {
 		class, ok := guarantees[name]
 		if !ok {
-			return fmt.Errorf("level %q: %q is no session guarantee", d.Name, name)
+			return fmt.Errorf("level %q: %q is not a session guarantee", d.Name, name)
 		}
 		d.session |= class
 	}

@@ -63,7 +63,7 @@ func (p *piece) misplaced(late, early int32) error {
 	if late == early {
 		return fmt.Errorf("%s precedes itself %s", p.name(late), why)
 	}
-	return fmt.Errorf("%s stands in the order after %s, which it precedes %s", p.name(late), p.name(early), why)
+	return fmt.Errorf("%s is ordered after %s, which it precedes %s", p.name(late), p.name(early), why)
 }
 
 // sessions checks the session part of the level: along each session, in its

@@ -37,7 +37,7 @@ func (c *checker) joinAll() Result {
 	r.Close()
 	for x := range int32(r.n) {
 		if r.Has(x, x) && !c.subject.View.Info[x] {
-			return refuse("%s precedes itself over the keys", name(c.subject, x))
+			return refuse("%s precedes itself through other keys", name(c.subject, x))
 		}
 	}
 	// The operations that never happened have played their part in the closure.

@@ -22,7 +22,7 @@ func (c *weak) refuted(p *FilePattern) error {
 	}
 	name := spec.Pattern(p.Name)
 	if name != spec.ThinAirRead && !slices.Contains(c.patterns, name) {
-		return fmt.Errorf("%q is no pattern that level %s forbids", p.Name, c.level)
+		return fmt.Errorf("%q is not a pattern that level %s forbids", p.Name, c.level)
 	}
 	if c.level == "regular-weak" {
 		return c.noSource(t, p, ops)
@@ -63,7 +63,7 @@ func (r *refuter) ofProcess(name string, pattern spec.Pattern) error {
 	about := r.level == "pram" || pattern == spec.WriteHBInitRead || pattern == spec.CyclicHB
 	if !about {
 		if name != "" {
-			return fmt.Errorf("%s is not about one process, and the proof names %s", pattern, name)
+			return fmt.Errorf("%s does not involve a single process, but the proof names %s", pattern, name)
 		}
 		return nil
 	}
@@ -133,10 +133,10 @@ func (r *refuter) add(s FileStep) error {
 		step.After = ops[len(ops)-1]
 	}
 	if !slices.Contains(r.steps, step.Why) {
-		return fmt.Errorf("%q is no reason at level %s", s.Why, r.level)
+		return fmt.Errorf("%q is not a valid reason at level %s", s.Why, r.level)
 	}
 	if !r.holds(step) {
-		return fmt.Errorf("it does not hold that %s comes before %s (%s)", r.name(step.From), r.name(step.To), s.Why)
+		return fmt.Errorf("%s does not have to precede %s (%s)", r.name(step.From), r.name(step.To), s.Why)
 	}
 	r.next[step.From] = append(r.next[step.From], step.To)
 	if step.Why == spec.StepSession || step.Why == spec.StepSaw {
@@ -224,7 +224,7 @@ var sizes = map[spec.Pattern][]int{
 // pattern checks that the steps make the pattern of these operations.
 func (r *refuter) pattern(name spec.Pattern, ops []int32) error {
 	if n := sizes[name]; n != nil && !slices.Contains(n, len(ops)) || len(ops) == 0 {
-		return fmt.Errorf("it is not made of %d operations", len(ops))
+		return fmt.Errorf("expected %d operations", len(ops))
 	}
 	x, w := ops[len(ops)-1], ops[0]
 	before := r.causes // of the patterns of causality
@@ -238,14 +238,14 @@ func (r *refuter) pattern(name spec.Pattern, ops []int32) error {
 		}
 	case spec.WriteCOInitRead, spec.WriteHBInitRead:
 		if !r.saw(x, initially) || !r.rival(w, x) || !path(before, w, x) {
-			return fmt.Errorf("%s does not come before %s, or that may have seen something else than the initial value", r.name(w), r.name(x))
+			return fmt.Errorf("%s does not precede %s, or the latter may not have seen the initial value", r.name(w), r.name(x))
 		}
 		if name == spec.WriteHBInitRead && (!r.inOrder(x) || !r.inOrder(w)) {
-			return fmt.Errorf("%s or %s does not stand in the order of the process", r.name(w), r.name(x))
+			return fmt.Errorf("%s or %s is not in the process's order", r.name(w), r.name(x))
 		}
 	case spec.WriteCORead:
 		if over := ops[1]; !r.saw(x, w) || w == over || !r.rival(over, x) || !path(before, w, over) || !path(before, over, x) {
-			return fmt.Errorf("%s does not come between %s and %s, or that may have seen something else", r.name(over), r.name(w), r.name(x))
+			return fmt.Errorf("%s is not between %s and %s, or the last may have seen another write", r.name(over), r.name(w), r.name(x))
 		}
 	case spec.ForgottenWrite:
 		return r.forgotten(ops)
@@ -262,7 +262,7 @@ func (r *refuter) forgotten(ops []int32) error {
 	must := r.conflict == ownWrite && len(ops) == 2 && session(r.view, w, x) ||
 		r.conflict == ownRead && len(ops) == 3 && session(r.view, ops[1], x) && r.saw(ops[1], w)
 	if !r.saw(x, initially) || !r.rival(w, x) || !must {
-		return fmt.Errorf("%s need not have seen %s, or may have seen something else than the initial value", r.name(x), r.name(w))
+		return fmt.Errorf("%s need not have seen %s, or may not have seen the initial value", r.name(x), r.name(w))
 	}
 	return nil
 }

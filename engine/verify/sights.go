@@ -29,7 +29,7 @@ type sights struct {
 	session [][]int32            // by process, in its own order
 }
 
-var errNotRegisters = errors.New("an operation does not name what it saw or what it leaves")
+var errNotRegisters = errors.New("an operation does not name the value it read or wrote")
 
 func newSights(s *spec.Subject) (*sights, error) {
 	v := s.View

@@ -65,13 +65,13 @@ func (f *File) checkWeak(s *spec.Subject, l weakLevel) (r Result, err error) {
 	}()
 	switch {
 	case len(f.Oracles) > 0:
-		return refuse("level %s has no single order, which an oracle could strengthen", f.Level), nil
+		return refuse("level %s has no single order, so it cannot use an oracle", f.Level), nil
 	case f.Split || len(f.Parts) != 1:
-		return refuse("level %s is about all keys together: the file must have one part", f.Level), nil
+		return refuse("level %s spans all keys, so the proof must have one part", f.Level), nil
 	case f.Parts[0].Key != "" && (len(s.View.KeyName) != 1 || f.Parts[0].Key != s.View.KeyName[0]):
 		return refuse("the only part is named %q, which is not the only key", f.Parts[0].Key), nil
 	case f.Parts[0].Verdict != f.Verdict:
-		return refuse("the part is %s, the file says %s", f.Parts[0].Verdict, f.Verdict), nil
+		return refuse("the part is %s, but the proof says %s", f.Parts[0].Verdict, f.Verdict), nil
 	case s.View.Read == nil:
 		return Result{}, spec.ErrCannotTell
 	}
@@ -101,15 +101,15 @@ func (c *weak) verdict() (Result, error) {
 	answered := slices.Contains(c.subject.View.Info, false)
 	switch {
 	case len(p.Order) > 0 || len(p.Cycle) > 0:
-		return refuse("level %s has no single order of all operations, and the part has one, or a cycle in it", c.level), nil
+		return refuse("level %s has no single order, but the part has an order or a cycle", c.level), nil
 	case kind != spec.Consistent && len(p.Saw)+len(p.Arbitration)+len(p.Views) > 0:
-		return refuse("the part is no pass and has evidence of one"), nil
+		return refuse("the part has a witness but is not marked consistent"), nil
 	case kind != spec.Violation && (p.Exhausted || p.Pattern != nil):
-		return refuse("the part is no violation and has a proof of one"), nil
+		return refuse("the part has evidence of a violation but is not marked as one"), nil
 	case kind == spec.Unknown:
 		return cannot("the part is unknown: there is nothing to check"), nil
 	case (kind == spec.Vacuous) == answered:
-		return refuse("the part is %v, and whether an operation got an answer is %v", kind, answered), nil
+		return refuse("the part cannot be %v (has a completed operation: %v)", kind, answered), nil
 	case kind == spec.Vacuous:
 		return Result{}, nil
 	case kind == spec.Consistent:
@@ -117,9 +117,9 @@ func (c *weak) verdict() (Result, error) {
 	case p.Exhausted && p.Pattern != nil:
 		return refuse("the part has two proofs"), nil
 	case p.Exhausted:
-		return cannot("the part rests on a search that tried everything"), nil
+		return cannot("the part relies on an exhaustive search"), nil
 	case p.Pattern == nil:
-		return refuse("the part is a violation and has no proof"), nil
+		return refuse("the part claims a violation but has no proof"), nil
 	}
 	return c.result(c.refuted(p.Pattern)), nil
 }

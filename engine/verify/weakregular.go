@@ -46,7 +46,7 @@ func (c *weak) everyRead(t *sights) error {
 		w, ok := saw[x]
 		switch {
 		case ok != t.looks(x):
-			return fmt.Errorf("%s: whether it saw something, and whether the part says what, differ", t.name(x))
+			return fmt.Errorf("%s: the part must name a write exactly for the operations that read one", t.name(x))
 		case ok && !t.weaklyRegular(x, w):
 			return fmt.Errorf("%s cannot have seen what the part says", t.name(x))
 		}
@@ -57,7 +57,7 @@ func (c *weak) everyRead(t *sights) error {
 // noSource checks that the last of ops can have seen nothing.
 func (c *weak) noSource(t *sights, p *FilePattern, ops []int32) error {
 	if len(ops) == 0 || len(p.Steps) > 0 || p.Process != "" {
-		return errors.New("the pattern names operations and nothing else")
+		return errors.New("this pattern must contain only operations")
 	}
 	x := ops[len(ops)-1]
 	if !t.looks(x) {

@@ -10,10 +10,10 @@ func (c *weak) orders() (map[string][]int32, error) {
 	orders := map[string][]int32{}
 	for _, p := range c.part.Views {
 		if !slices.Contains(c.subject.View.ProcessName, p.Process) {
-			return nil, fmt.Errorf("there is an order of process %q, which is not there", p.Process)
+			return nil, fmt.Errorf("there is an order for unknown process %q", p.Process)
 		}
 		if _, twice := orders[p.Process]; twice {
-			return nil, fmt.Errorf("there are two orders of process %s", p.Process)
+			return nil, fmt.Errorf("duplicate order for process %s", p.Process)
 		}
 		list, err := c.positions(p.Order)
 		if err != nil {
@@ -32,7 +32,7 @@ func (c *weak) pramViews() error {
 		return err
 	}
 	if len(orders) == 0 {
-		return fmt.Errorf("there is no order of any process")
+		return fmt.Errorf("the orders of the processes are missing")
 	}
 	v := c.subject.View
 	sequential, err := Define("sequential")
@@ -50,7 +50,7 @@ func (c *weak) pramViews() error {
 		}
 		order, ok := orders[name]
 		if !ok && reads {
-			return fmt.Errorf("there is no order of process %s", name)
+			return fmt.Errorf("missing order for process %s", name)
 		}
 		if ok {
 			if _, err := sequential.witness(c.subject, nil, part, order); err != nil {
@@ -79,7 +79,7 @@ func (w *witness) views() error {
 			last = len(ops)
 		}
 		if ok != (last > 0) {
-			return fmt.Errorf("whether process %s has an order: %v, and whether an operation of it got an answer: %v", name, ok, last > 0)
+			return fmt.Errorf("process %s needs an order exactly if it has a completed operation (order: %v, completed: %v)", name, ok, last > 0)
 		}
 		if !ok {
 			continue
@@ -105,7 +105,7 @@ func (w *witness) oneView(process, last int32, order, previous []int32) error {
 	place := make([]int, v.N)
 	for k, x := range order {
 		if place[x] > 0 {
-			return fmt.Errorf("%s stands in it twice", w.name(x))
+			return fmt.Errorf("%s appears twice", w.name(x))
 		}
 		place[x] = k + 1
 	}
@@ -113,13 +113,13 @@ func (w *witness) oneView(process, last int32, order, previous []int32) error {
 	for _, x := range w.line {
 		member := past[x] && (w.write[x] >= 0 || v.Read[x] && v.Process[x] == process)
 		if member != (place[x] > 0) {
-			return fmt.Errorf("whether %s stands in it: %v, and whether it must: %v", w.name(x), place[x] > 0, member)
+			return fmt.Errorf("%s (included: %v, required: %v)", w.name(x), place[x] > 0, member)
 		}
 		for _, y := range w.causes(x, previous) {
 			latest[x] = max(latest[x], latest[y], place[y])
 		}
 		if member && place[x] < latest[x] {
-			return fmt.Errorf("%s stands in it before one of its causal past", w.name(x))
+			return fmt.Errorf("%s is ordered before an operation in its causal past", w.name(x))
 		}
 	}
 	return w.play(order)
@@ -139,7 +139,7 @@ func (w *witness) play(order []int32) error {
 		next := steps(m, state, x)
 		held := w.tokens.Held(state)
 		if len(next) == 0 || w.write[x] >= 0 && w.want[x] >= 0 && held != w.want[x] {
-			return fmt.Errorf("%s cannot happen there: the object is %s", w.name(x), describe(m, [][]int32{{state}}))
+			return fmt.Errorf("%s is not legal there: the state is %s", w.name(x), describe(m, [][]int32{{state}}))
 		}
 		states[k] = next[0]
 	}

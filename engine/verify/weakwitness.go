@@ -24,7 +24,7 @@ func (c *weak) consistent() error {
 	p := c.part
 	switch {
 	case c.evidence&hasSaw == 0 && len(p.Saw) > 0, c.evidence&hasArbitration == 0 && len(p.Arbitration) > 0, c.evidence&hasViews == 0 && len(p.Views) > 0:
-		return fmt.Errorf("the part has evidence that level %s does not ask for", c.level)
+		return fmt.Errorf("the part has a kind of evidence that level %s does not use", c.level)
 	case c.evidence == hasViews:
 		return c.pramViews()
 	}
@@ -97,9 +97,9 @@ func (w *witness) readSaw(edges []FileSaw) error {
 		}
 		switch {
 		case w.saw[x] != nothing:
-			return fmt.Errorf("%s is said to have seen two things", w.name(x))
+			return fmt.Errorf("duplicate entry for what %s saw", w.name(x))
 		case !slices.Contains(w.maySee(x), saw):
-			return fmt.Errorf("%s cannot have seen that: it names another value or key, or its session wrote it only later", w.name(x))
+			return fmt.Errorf("%s cannot have seen that write: the value or key differs, or it comes later in the session", w.name(x))
 		}
 		w.saw[x] = saw
 		w.there[x] = true
@@ -107,9 +107,9 @@ func (w *witness) readSaw(edges []FileSaw) error {
 	for x, saw := range w.saw {
 		switch {
 		case saw == nothing && w.want[x] >= 0 && !v.Info[x]:
-			return fmt.Errorf("nobody says what %s saw", w.name(int32(x)))
+			return fmt.Errorf("missing entry for what %s saw", w.name(int32(x)))
 		case saw >= 0 && v.Info[saw] && w.want[saw] >= 0 && w.saw[saw] == nothing:
-			return fmt.Errorf("%s was seen, and nobody says what it saw itself", w.name(saw))
+			return fmt.Errorf("%s was seen, but has no entry for what it saw itself", w.name(saw))
 		case saw >= 0:
 			w.there[saw] = true
 		}
@@ -128,17 +128,17 @@ func (w *witness) readArbitration(ids []int64) error {
 	for k, x := range list {
 		switch {
 		case w.write[x] < 0:
-			return fmt.Errorf("%s is no write and stands in the order of the writes", w.name(x))
+			return fmt.Errorf("%s is in the write order but is not a write", w.name(x))
 		case w.place[x] > 0:
-			return fmt.Errorf("%s stands in the order of the writes twice", w.name(x))
+			return fmt.Errorf("%s appears twice in the write order", w.name(x))
 		case !w.there[x] && w.want[x] >= 0:
-			return fmt.Errorf("%s stands in the order of the writes, and nobody says what it saw", w.name(x))
+			return fmt.Errorf("%s is in the write order but has no entry for what it saw", w.name(x))
 		}
 		w.place[x], w.there[x] = k+1, true
 	}
 	for x := range int32(w.view.N) {
 		if w.write[x] >= 0 && w.there[x] && w.place[x] == 0 {
-			return fmt.Errorf("%s happened and does not stand in the order of the writes", w.name(x))
+			return fmt.Errorf("%s took effect but is missing from the write order", w.name(x))
 		}
 	}
 	return nil
@@ -196,7 +196,7 @@ func (w *witness) causality() error {
 	}
 	if len(w.line) < n {
 		x := slices.IndexFunc(left, func(l int) bool { return l > 0 })
-		return fmt.Errorf("what was seen and the sessions form a circle before %s", w.name(int32(x)))
+		return fmt.Errorf("reads-from and session order form a cycle before %s", w.name(int32(x)))
 	}
 	return nil
 }
@@ -247,7 +247,7 @@ func (w *witness) fromTheStart() error {
 				written[x] = written[x] || written[y] || w.write[y] >= 0 && w.view.Key[y] == key
 			}
 			if w.saw[x] == initially && w.view.Key[x] == key && written[x] {
-				return fmt.Errorf("%s saw the initial value, and its key was written in its causal past", w.name(x))
+				return fmt.Errorf("%s saw the initial value, but its key was written in its causal past", w.name(x))
 			}
 		}
 	}
@@ -264,7 +264,7 @@ func (w *witness) convergent() error {
 			latest[x] = max(latest[x], latest[y], w.place[y])
 		}
 		if w.place[x] > 0 && w.place[x] < latest[x] {
-			return fmt.Errorf("%s stands in the order of the writes before one of its causal past", w.name(x))
+			return fmt.Errorf("the write order puts %s before a write in its causal past", w.name(x))
 		}
 	}
 	for key := range int32(len(w.view.KeyName)) {
@@ -295,7 +295,7 @@ func (w *witness) arbitrated() error {
 				continue
 			}
 			if y := w.saw[x]; y >= 0 && w.place[x] > 0 && w.place[y] > w.place[x] {
-				return fmt.Errorf("%s stands in the order of the writes before what it saw", w.name(x))
+				return fmt.Errorf("the write order puts %s before the write it saw", w.name(x))
 			}
 			for _, y := range ops[:i] {
 				if err := w.guarantee(y, x); err != nil {
@@ -315,9 +315,9 @@ func (w *witness) guarantee(y, x int32) error {
 	must := nothing // have been seen by x
 	switch {
 	case w.level == "monotonic-writes" && w.write[y] >= 0 && w.write[x] >= 0 && w.place[y] > w.place[x]:
-		return fmt.Errorf("%s stands in the order of the writes after %s, which its process wrote later", w.name(y), w.name(x))
+		return fmt.Errorf("the write order puts %s after %s, which its process wrote later", w.name(y), w.name(x))
 	case w.level == "writes-follow-reads" && w.saw[y] >= 0 && w.write[x] >= 0 && w.place[w.saw[y]] > w.place[x]:
-		return fmt.Errorf("%s stands in the order of the writes before %s, which its process saw earlier", w.name(x), w.name(w.saw[y]))
+		return fmt.Errorf("the write order puts %s before %s, which its process saw earlier", w.name(x), w.name(w.saw[y]))
 	case w.conflict == ownWrite && w.rival(y, x):
 		must = y
 	case w.conflict == ownRead && w.saw[y] >= 0 && w.view.Key[y] == w.view.Key[x]:
@@ -325,7 +325,7 @@ func (w *witness) guarantee(y, x int32) error {
 	}
 	saw := w.saw[x]
 	if must >= 0 && saw != nothing && must != saw && (saw == initially || w.place[must] > w.place[saw]) {
-		return fmt.Errorf("%s must have seen %s, and saw what stands before that", w.name(x), w.name(must))
+		return fmt.Errorf("%s must have seen %s, but saw an earlier value", w.name(x), w.name(must))
 	}
 	return nil
 }

@@ -104,17 +104,17 @@ func (p *piece) members(order []int32) ([]int32, error) {
 		x, ok := at[i]
 		switch {
 		case i < 0 || int(i) >= p.subject.View.N:
-			return nil, fmt.Errorf("place %d of the order names operation %d, which does not exist", k, i)
+			return nil, fmt.Errorf("position %d of the order names operation %d, which does not exist", k, i)
 		case !ok:
-			return nil, fmt.Errorf("%s stands in the order but is not of this part", name(p.subject, i))
+			return nil, fmt.Errorf("%s is in the order but not in this part", name(p.subject, i))
 		case seen[x]:
-			return nil, fmt.Errorf("%s stands in the order twice", p.name(x))
+			return nil, fmt.Errorf("%s appears twice in the order", p.name(x))
 		}
 		seen[x], placed[k] = true, x
 	}
 	for x := range int32(p.view.N) {
 		if !seen[x] && !p.view.Info[x] {
-			return nil, fmt.Errorf("%s got an answer but does not stand in the order", p.name(x))
+			return nil, fmt.Errorf("%s completed but is missing from the order", p.name(x))
 		}
 	}
 	return placed, nil
@@ -128,7 +128,7 @@ func (p *piece) replay(placed []int32) error {
 	lag := p.newLag()
 	for _, x := range placed {
 		if n := lag.missed(x); p.Missing > 0 && n >= p.Missing {
-			return fmt.Errorf("%s misses %d writes, and fewer than %d are allowed", p.name(x), n, p.Missing)
+			return fmt.Errorf("%s misses %d writes, but must miss fewer than %d", p.name(x), n, p.Missing)
 		}
 		window := lag.window(x)
 		lag.place(x)
@@ -142,7 +142,7 @@ func (p *piece) replay(placed []int32) error {
 		}
 		next := p.follow(m, pasts, x, window)
 		if len(next) == 0 {
-			return fmt.Errorf("%s cannot happen there: the object is %s", p.name(x), describe(m, pasts))
+			return fmt.Errorf("%s is not legal there: the state is %s", p.name(x), describe(m, pasts))
 		}
 		byKey[k] = next
 	}
