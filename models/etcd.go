@@ -105,11 +105,12 @@ type EtcdState struct {
 // that is not there is impossible.
 func Etcd(revision int64) spec.Model[EtcdState, EtcdIn, history.Value] {
 	return spec.Model[EtcdState, EtcdIn, history.Value]{
-		Name:     "etcd",
-		Init:     func() EtcdState { return EtcdState{Revision: revision} },
-		Step:     etcdStep,
-		ReadOnly: etcdReadOnly,
-		Text:     etcdText,
+		Name:      "etcd",
+		Init:      func() EtcdState { return EtcdState{Revision: revision} },
+		Step:      etcdStep,
+		Revisions: etcdRevisions(),
+		ReadOnly:  etcdReadOnly,
+		Text:      etcdText,
 		Describe: func(s EtcdState) string {
 			return "revision " + strconv.FormatInt(s.Revision, 10) + " " + listed("{", s.Keys.Len(), s.Keys.pairs, ", ", "}")
 		},

@@ -65,9 +65,10 @@ func S2CheckTail() S2In { return S2In{F: "check-tail"} }
 // small and yet stands for all that was written.
 func S2(initial S2Stream) spec.Model[S2Stream, S2In, S2Out] {
 	return spec.Model[S2Stream, S2In, S2Out]{
-		Name: "s2",
-		Init: func() S2Stream { return initial },
-		Step: s2Step,
+		Name:      "s2",
+		Init:      func() S2Stream { return initial },
+		Step:      s2Step,
+		Revisions: s2Revisions(),
 		ReadOnly: func(in S2In, _ *S2Out) bool {
 			return in.F != "append" || in.Hashes == "" && (in.Set == history.Absent || in.Set == in.Fence)
 		},

@@ -52,7 +52,8 @@ func VersionedKV(initial history.Value) spec.Model[Versioned, VersionedIn, Versi
 			s, _ := versionedPair(initialUnder(members, history.ParseLabel(key)))
 			return s
 		},
-		Step: versionedStep,
+		Step:      versionedStep,
+		Revisions: versionedRevisions(),
 		ReadOnly: func(in VersionedIn, out *Versioned) bool {
 			return in.F == "get" || out != nil && (out.Answer == versionError || out.Answer == noKey)
 		},

@@ -50,18 +50,19 @@ func (c *Case) Explain(ctx context.Context, p *spec.Part) *Anomaly {
 // explainer explains one part. Operations are positions in the scope.
 type explainer struct {
 	*scope
-	c     *Case
-	ctx   context.Context
-	key   string
-	proof spec.Proof
-	stuck int32   // where the search stopped; -1: not known
-	pool  []int32 // the operations of the part
-	work  int     // what is left of maxWork
-	core  core
+	c      *Case
+	ctx    context.Context
+	key    string
+	engine string // what decided
+	proof  spec.Proof
+	stuck  int32   // where the search stopped; -1: not known
+	pool   []int32 // the operations of the part
+	work   int     // what is left of maxWork
+	core   core
 }
 
 func (c *Case) newExplainer(ctx context.Context, p *spec.Part) *explainer {
-	e := &explainer{c: c, ctx: ctx, key: cmp.Or(p.Key, p.Culprit), stuck: -1, work: maxWork}
+	e := &explainer{c: c, ctx: ctx, key: cmp.Or(p.Key, p.Culprit), engine: p.Engine, stuck: -1, work: maxWork}
 	e.pool = c.partOps(e.key, p.Ops)
 	local := func(x int32) int32 { return x }
 	if ops := e.pool; len(ops) < c.Subject.View.N && len(c.Oracles) == 0 { // an oracle may need other keys
@@ -121,6 +122,8 @@ func (e *explainer) tell() (s *story) {
 		return e.finding()
 	case e.proof.Kind == spec.ProofHints || e.proof.Kind == spec.ProofCycle:
 		return e.contradiction()
+	case e.engine == "revisions" && e.proof.Words != "":
+		return e.misnumbered()
 	}
 	e.reduce()
 	for _, pattern := range []func() *story{e.unwritten, e.duplicate, e.sameVersion, e.overwritten, e.disagreement, e.cycle, e.replayed} {

@@ -81,6 +81,10 @@ type Model[S, In, Out any] struct {
 	Members *Members[In, Out]
 	Count   *Count[In, Out]
 
+	// Revisions describes a store that numbers its writes, so that pending writes
+	// cost little.
+	Revisions *Revisions[S, In, Out]
+
 	// Text writes an operation for people, Describe a state; nil: by %v.
 	Text     func(in In, out *Out) string
 	Describe func(s S) string

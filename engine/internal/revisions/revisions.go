@@ -1,0 +1,83 @@
+// Package revisions decides histories of stores that number their writes, from
+// the description in spec.Revisions.
+//
+// The description defines a simple store of its own: a revision, and a few numbers
+// for each key. By its contract, every linearization of the model is also a run
+// of that store, in which each operation takes one of its cases. So:
+//
+//  1. A fact that holds in every such run holds in every linearization, and facts
+//     that contradict each other prove a violation (facts.go, sightings.go).
+//  2. A search of the runs that agree with the facts misses no linearization
+//     (search.go). It steps the model alongside, so what it finds is legal.
+//
+// Both ignore order that leads out of a pending operation, which only hints can
+// give. Less order allows more runs, so a violation stands; a linearization is
+// checked against all hard order by the caller.
+package revisions
+
+import (
+	"fmt"
+	"slices"
+
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+)
+
+// Problem is the history of one object.
+type Problem struct {
+	Rules   *order.Rules
+	Machine spec.Machine
+	Graph   func() *order.Graph // the hard order, without a cycle; nil once stopped
+	Stop    func() bool
+	// States and Memory limit the search; 0 means its own limits only.
+	States, Memory int64
+}
+
+// Decide decides p. The result has no Engine if the model has no description or
+// no update is pending: the revisions then leave the general search no choice.
+//
+// The Words of a proof have the form "name of the anomaly: what is wrong".
+func Decide(p Problem) spec.Part {
+	v := p.Rules.View
+	d := spec.RevisionsOf(p.Machine, v.Key[0])
+	if d == nil || !slices.ContainsFunc(v.Positions(), func(x int32) bool { return v.Info[x] && (v.Idle == nil || !v.Idle[x]) }) {
+		return spec.Part{}
+	}
+	part := spec.Part{Kind: spec.Unknown}
+	if s, reason := compile(p, d); s == nil {
+		part.Reason = reason
+	} else if part.Proof = s.derive(); part.Proof != nil {
+		part.Kind = spec.Violation
+	} else if g := p.Graph(); g != nil {
+		part = newSearch(s, g).run()
+	}
+	part.Engine = "revisions"
+	return part
+}
+
+// The names of anomalies that do not depend on the name of the counter.
+const (
+	staleRead    = "stale read"
+	lostUpdate   = "lost update"
+	neverWritten = "value nobody wrote"
+	futureRead   = "read from the future"
+	impossible   = "impossible result"
+)
+
+// refute makes a proof. ops may repeat and include none.
+func refute(name string, ops []int32, format string, args ...any) *spec.Proof {
+	ops = slices.Compact(slices.Sorted(slices.Values(ops)))
+	ops = slices.DeleteFunc(ops, func(x int32) bool { return x == none })
+	return &spec.Proof{Kind: spec.ProofPattern, Ops: ops, Words: name + ": " + fmt.Sprintf(format, args...)}
+}
+
+// at writes a revision.
+func (s *store) at(n int64) string { return fmt.Sprintf("%s %d", s.name, n) }
+
+// keyText writes a key.
+func (s *store) keyText(k int32) string {
+	if name, ok := s.keys[k].name.(string); ok {
+		return fmt.Sprintf("key %q", name)
+	}
+	return fmt.Sprint(s.keys[k].name)
+}
