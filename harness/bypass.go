@@ -20,6 +20,10 @@ const bypassEvery = 300 * time.Millisecond
 // or closed. A connection between two nodes counts the first time.
 const bypassSightings = 4
 
+// bypassWithin is how long the end of a run waits for the last reading, which can
+// take minutes on an overloaded machine with tens of thousands of sockets.
+const bypassWithin = 10 * time.Second
+
 // bypass is a connection to a node that no proxy is known to hold.
 type bypass struct {
 	connection
@@ -32,12 +36,12 @@ func (b bypass) String() string {
 
 // guardLinks watches for a bypass until end is called. A bypass would make link
 // faults ineffective, so it stops a run that has any; in other runs it is a notice.
-func guardLinks(c *cluster, plan *faultnet.Schedule, stop context.CancelCauseFunc) (end func(*Summary) error) {
+func guardLinks(scan func() ([]bypass, error), plan *faultnet.Schedule, stop context.CancelCauseFunc) (end func(*Summary) error) {
 	fatal := slices.ContainsFunc(plan.Steps, func(s faultnet.Step) bool { return len(s.Links) > 0 })
 	ctx, cancel := context.WithCancel(context.Background())
 	found := make(chan error, 1)
 	go func() {
-		err := watchBypass(ctx, c.bypasses)
+		err := watchBypass(ctx, scan)
 		if err != nil && fatal {
 			stop(err)
 		}
@@ -45,7 +49,12 @@ func guardLinks(c *cluster, plan *faultnet.Schedule, stop context.CancelCauseFun
 	}()
 	return func(sum *Summary) error {
 		cancel()
-		err := <-found
+		var err error
+		select {
+		case err = <-found:
+		case <-time.After(bypassWithin):
+			sum.Notices = append(sum.Notices, "the last check for connections that bypass the proxies timed out; the machine is overloaded")
+		}
 		switch {
 		case !errors.Is(err, ErrBypass):
 			return err
@@ -63,7 +72,7 @@ func guardLinks(c *cluster, plan *faultnet.Schedule, stop context.CancelCauseFun
 func watchBypass(ctx context.Context, scan func() ([]bypass, error)) error {
 	var seen map[bypass]int
 	for final := false; ; {
-		ended := ctx.Err() != nil
+		ended, began := ctx.Err() != nil, time.Now()
 		list, err := scan()
 		if err != nil {
 			return err
@@ -83,7 +92,7 @@ func watchBypass(ctx context.Context, scan func() ([]bypass, error)) error {
 		case final:
 			return nil
 		default:
-			sleep(ctx, bypassEvery)
+			sleep(ctx, max(bypassEvery, 2*time.Since(began))) // slow readings must not starve the proxies
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"pinyon/engine/history"
@@ -165,6 +166,17 @@ func TestBypassWatchEnds(t *testing.T) {
 		}
 		return []bypass{{to: fmt.Sprint("n", readings)}}, nil
 	}))
+}
+
+// Nor does a reading that never finishes keep the run from ending.
+func TestBypassWatchTimesOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		stuck := func() ([]bypass, error) { <-t.Context().Done(); return nil, nil }
+		var sum Summary
+		if err := guardLinks(stuck, &faultnet.Schedule{}, nil)(&sum); err != nil || len(sum.Notices) != 1 {
+			t.Errorf("error %v, notices %q; want one notice", err, sum.Notices)
+		}
+	})
 }
 
 // Repeated rows are one connection, closed ones are skipped, and tcp6 may be missing.

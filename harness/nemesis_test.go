@@ -287,13 +287,10 @@ func TestDelayIsVerified(t *testing.T) {
 	e := newEchoes(t, &fakeTarget{})
 	s := faultnet.Step{For: 300 * time.Millisecond, Kind: faultnet.Delay, Delay: 100 * time.Millisecond, Links: cut.Links[:1]}
 	e.talk(t, s.Links[0])
-	if got := e.apply(t, s); !got.Verified {
-		t.Errorf("evidence %+v: want verified", got)
-	}
+	// On a busy machine any one probe may be slow by itself.
+	eventually(t, "a verified delay", func() bool { return e.apply(t, s).Verified })
 	e.nemesis.disarm = true
-	if got := e.apply(t, s); got.Verified {
-		t.Errorf("evidence %+v: want not verified, as nothing was slow", got)
-	}
+	eventually(t, "no verified delay when nothing is slow", func() bool { return !e.apply(t, s).Verified })
 }
 
 // A probe that cannot succeed would take every silence for a fault: before the

@@ -164,8 +164,11 @@ func (p *process) resume() error { return p.signal(syscall.SIGCONT) }
 
 // kill kills all members and waits until they are gone.
 func (p *process) kill() error {
-	_ = p.signal(syscall.SIGKILL)
-	closeAll(p.lifeline, p.stdin)
+	if p.alive() {
+		_ = syscall.Kill(-p.id, syscall.SIGKILL) // at once; the supervisor kills the rest
+	}
+	closeAll(p.lifeline)
+	defer closeAll(p.stdin)
 	select {
 	case <-p.gone:
 		<-p.ended
@@ -177,8 +180,9 @@ func (p *process) kill() error {
 
 // stop asks the process to exit, then kills whatever is left.
 func (p *process) stop() error {
-	_ = p.signal(syscall.SIGCONT)
-	_ = p.signal(syscall.SIGTERM)
+	members := p.members(readProcessTree())
+	signalAll(members, syscall.SIGCONT)
+	signalAll(members, syscall.SIGTERM)
 	closeAll(p.stdin)
 	select {
 	case <-p.ended:

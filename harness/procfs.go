@@ -81,6 +81,9 @@ func connections(dir string) (map[connection]string, error) {
 			return nil, fmt.Errorf("reading the connection table: %w", err)
 		}
 		for line := range strings.Lines(string(text)) {
+			if !strings.Contains(line, " 01 ") {
+				continue // most rows are in TIME_WAIT and not worth splitting
+			}
 			if f := strings.Fields(line); len(f) >= 10 && f[3] == "01" { // 01: established
 				table[connection{tableAddress(f[1]), tableAddress(f[2])}] = f[9]
 			}

@@ -42,15 +42,24 @@ func TestMinoritiesMayDie(t *testing.T) {
 			nodes := 2*len(minorities[0]) + 1
 			t.Run(s.Name+"/"+strings.Join(Topology(nodes, nodes).Nodes, "-"), func(t *testing.T) {
 				t.Parallel()
-				killed(t, s.Name, nodes, minorities)
+				// A busy machine needs longer for an election. A store that cannot
+				// make progress stalls at any pace, and a violation is never retried.
+				var stalls []string
+				for _, slow := range []time.Duration{1, 4} {
+					if stalls = killed(t, s.Name, nodes, minorities, slow); len(stalls) == 0 {
+						return
+					}
+				}
+				t.Error(strings.Join(stalls, "\n"))
 			})
 		}
 	}
 }
 
-// killed kills one minority after the other.
-func killed(t *testing.T, store string, nodes int, minorities [][]string) {
-	const down, up = 1500 * time.Millisecond, 700 * time.Millisecond
+// killed kills one minority after the other, with all times multiplied by slow,
+// and returns the faults during which no progress was seen.
+func killed(t *testing.T, store string, nodes int, minorities [][]string, slow time.Duration) (stalls []string) {
+	down, up := slow*1500*time.Millisecond, slow*700*time.Millisecond
 	schedule := &faultnet.Schedule{Version: 1, Profile: "minorities", Seed: 1, Topology: Topology(nodes, 2*nodes)}
 	for _, list := range minorities {
 		schedule.Duration += up
@@ -58,14 +67,14 @@ func killed(t *testing.T, store string, nodes int, minorities [][]string) {
 		schedule.Duration += down
 	}
 	schedule.Duration += up
-	sum := recorded(t, Config{Target: fixtureOf(t, store, ""), Nodes: nodes, Clients: 2 * nodes, Duration: schedule.Duration, Rate: 200, Seed: 1, Schedule: schedule})
+	sum := recorded(t, Config{Target: fixtureOf(t, store, ""), Nodes: nodes, Clients: 2 * nodes, Duration: schedule.Duration, Rate: 200 / float64(slow), Seed: 1, Schedule: schedule})
 	h := loaded(t, sum.History)
 	if len(sum.Evidence) != len(minorities) {
 		t.Fatalf("%d faults, want %d", len(sum.Evidence), len(minorities))
 	}
 	for _, e := range sum.Evidence {
 		if !e.Applied || e.To-e.From < int64(down)/2 {
-			t.Errorf("killing %s: %+v", e.Hits, e)
+			stalls = append(stalls, fmt.Sprintf("killing %s: %+v", e.Hits, e))
 			continue
 		}
 		count := map[string]int{}
@@ -76,11 +85,12 @@ func killed(t *testing.T, store string, nodes int, minorities [][]string) {
 		}
 		read, write := count["get"], count["put"]+count["append"]
 		if t.Logf("%s dead: %v acknowledged by the others", e.Hits, count); min(read, write) == 0 {
-			t.Errorf("while %s were dead: %d reads and %d writes acknowledged by the others", e.Hits, read, write)
+			stalls = append(stalls, fmt.Sprintf("while %s were dead: %d reads and %d writes acknowledged by the others", e.Hits, read, write))
 		}
 	}
 	verdict, _, err := Checker{Budget: time.Minute}.Check(t.Context(), sum.History)
-	if err != nil || verdict.Kind != spec.Consistent {
+	if err != nil || verdict.Kind != spec.Consistent && (verdict.Kind != spec.Vacuous || stalls == nil) {
 		t.Errorf("%v %v", verdict, err)
 	}
+	return stalls
 }

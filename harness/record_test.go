@@ -35,7 +35,7 @@ func TestRecord(t *testing.T) {
 	nodes, last := map[string]bool{}, map[string]bool{}
 	for i, op := range h.Records().Ops {
 		nodes[op.Node] = true
-		if op.F == "get" && op.Outcome == history.OK && op.Return > h.Op(h.Len()-1).Invoke-int64(time.Second) {
+		if op.F == "get" && op.Outcome == history.OK && op.Invoke >= int64(c.Duration) {
 			last[op.Node+" "+op.Key] = true
 		}
 		if h.Origins[i].DoneLine == 0 {

@@ -238,7 +238,7 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	l := &load{cluster: cl, clock: clk, recorder: rec, work: work, config: c}
 	working, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	bypass := guardLinks(cl, plan, stop)
+	bypass := guardLinks(cl.bypasses, plan, stop)
 	online := c.watch(working, sum.History, cl, stop)
 
 	evidence := make(chan []Evidence, 1)
