@@ -57,7 +57,7 @@ function chooseScale(scale) {
 
 /** @param {string | null} by */
 function chooseLanes(by) {
-  if (by === "process" || by === "node" || by === "key") view.by = by;
+  view.by = by === "node" || by === "key" ? by : "process";
 }
 
 /** Selects the next operation of the lane. @param {number} direction */
@@ -97,7 +97,7 @@ function fromFragment(fragment) {
   /** @param {string} name @param {number} otherwise */
   const number = (name, otherwise) => isFinite(parseFloat(h.get(name) ?? "")) ? parseFloat(h.get(name) ?? "") : otherwise;
   chooseScene(Math.max(0, data.scenes.findIndex(s => s.key === h.get("key"))));
-  chooseLanes(h.get("by") ?? "process");
+  chooseLanes(h.get("by"));
   chooseScale(h.get("scale"));
   select(data.ops.findIndex(o => o.id === h.get("op")));
   view.at = number("at", view.at);

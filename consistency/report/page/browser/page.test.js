@@ -1,0 +1,182 @@
+// Tests the pages that the pinyon command writes, in Chromium. Run them with .ci/page.
+import assert from "node:assert/strict";
+import fs from "node:fs";
+import { after, test } from "node:test";
+import { pathToFileURL } from "node:url";
+import { header, histories, longValue, markup, note, staleRead, traffic } from "./histories.js";
+import { launch, load, pinyon } from "./tools.js";
+
+const browser = await launch();
+after(() => browser.close());
+
+/** Checks a history, and returns the file of its page and the terminal's text. */
+function check(name, [status, lines, ...flags] = histories[name]) {
+  fs.writeFileSync(name, lines.map(l => (typeof l === "string" ? l : JSON.stringify(l)) + "\n").join(""));
+  const run = pinyon("check", name, "--html", name + ".html", ...flags);
+  assert.equal(run.status, status, run.stdout);
+  return { file: name + ".html", terminal: run.stdout };
+}
+
+/** A new tab. Any console message, error or request but for a page itself fails the test. */
+async function tab(t, options) {
+  const page = await browser.newPage({ viewport: { width: 1400, height: 900 }, offline: true, ...options }), problems = [];
+  page.on("console", m => problems.push(m.text()));
+  page.on("pageerror", e => problems.push(e.stack));
+  page.on("request", r => r.isNavigationRequest() && r.url().startsWith("file:") || problems.push(r.url()));
+  t.after(async () => {
+    await page.close();
+    assert.deepEqual(problems, []);
+  });
+  return page;
+}
+
+async function open(t, name, options) {
+  const page = await tab(t, options);
+  await load(page, check(name).file);
+  return page;
+}
+
+const text = (page, selector) => page.locator(selector + ":visible").innerText();
+const selected = page => text(page, "#pane h3");
+const boxes = (page, selector) => page.$$eval(selector, list => list.map(e => e.getBoundingClientRect().toJSON()).filter(b => b.height));
+const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top + 4 < b.bottom && b.top + 4 < a.bottom;
+
+async function press(page, keys) {
+  for (const key of keys.split(" ")) await page.keyboard.press(key);
+}
+
+async function tabTo(page, selector) {
+  for (let n = 0; !await page.locator(selector + ":focus").count(); n++) {
+    assert.ok(n < 40, "Tab does not reach " + selector);
+    await press(page, "Tab");
+  }
+}
+
+test("every kind of page draws, fits its window and refers to nothing outside", async t => {
+  const page = await tab(t);
+  for (const [name, [status]] of Object.entries(histories)) {
+    const { file } = check(name);
+    for (const width of [1400, 400]) {
+      await page.goto("about:blank");
+      await page.setViewportSize({ width, height: 900 });
+      await load(page, file);
+      const what = `${name} at ${width} px`, labels = await boxes(page, "figure text");
+      assert.equal(await page.locator("article:visible ." + ["consistent", "violation", "unknown", "vacuous"][status] + ".verdict").count(), 1, what);
+      assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width, what);
+      assert.equal(labels.length > 0, status === 1, what);
+      assert.ok(!labels.some(a => labels.some(b => a !== b && overlap(a, b))), "labels overlap: " + what);
+      assert.equal((await boxes(page, "#lanes .ring")).length, name === "empty" ? 0 : 1, what);
+    }
+    await page.$$eval("button", list => list.forEach(b => b.click()));
+    assert.doesNotMatch(await page.innerHTML("main"), /NaN|Infinity|undefined/, name);
+    assert.equal(await page.locator("[src], [href], [title], svg title").count(), 0, name);
+    assert.doesNotMatch(fs.readFileSync(file, "utf8").replace("http://www.w3.org/2000/svg", ""), /https?:|url\(|@import/, name);
+  }
+});
+
+test("without scripts it has the terminal's sentence, the core and the fault", async t => {
+  const page = await tab(t, { javaScriptEnabled: false }), { file, terminal } = check("stale");
+  await page.goto(pathToFileURL(file).href);
+  const lead = await page.locator(".lead").first().innerText();
+  assert.ok(lead && terminal.includes(lead), lead);
+  assert.match(await page.locator("article").first().innerText(), /Stale read[^]*n1 cut off from n2[^]*put -1[^]*put -2[^]*get = -1/);
+});
+
+test("the keyboard reaches the culprit, its reasons, the steps and other keys", async t => {
+  const page = await open(t, "stale");
+  await tabTo(page, "#run");
+  await press(page, "Home");
+  assert.equal(await selected(page), "put 0");
+  await tabTo(page, "#lanes");
+  await press(page, "ArrowRight");
+  assert.equal(await selected(page), "put 8");
+  await press(page, "c");
+  assert.equal(await selected(page), "get = -1");
+  assert.equal(await page.locator("#lanes .edge.closes").count(), 1);
+  await press(page, "ArrowUp");
+  assert.equal(await selected(page), "put -2");
+  await press(page, "p");
+  assert.match(await text(page, "#steps [aria-current]"), /put -1\s+state -1/);
+  await press(page, "n n Tab Enter");
+  assert.equal(await selected(page), "put -2");
+  await tabTo(page, "[data-scene='1'] button");
+  await press(page, "Enter");
+  assert.equal(await selected(page), "get = -3");
+  assert.match(await text(page, ".verdict"), /^y /);
+  assert.match(await text(page, ".repeat"), /--key y$/);
+});
+
+test("the fragment restores the view, and a bad one is ignored", async t => {
+  const page = await open(t, "stale"), shown = p => Promise.all([p.innerHTML(".split"), text(p, "article")]);
+  const first = await shown(page);
+  for (const button of ["[data-scene='1'] button", "[value=node]", "[value=order]"]) await page.click(button);
+  await press(page, "p - .");
+  const other = await tab(t);
+  await load(other, "stale.html", await page.evaluate(() => location.hash));
+  assert.notDeepEqual(await shown(page), first);
+  assert.deepEqual(await shown(other), await shown(page));
+  await other.evaluate(() => new Promise(done => {
+    addEventListener("hashchange", () => done());
+    location.hash = "key=none&op=-1&by=constructor&at=NaN&span=1e999&step=99";
+  }));
+  assert.deepEqual(await shown(other), first);
+});
+
+test("it follows dark mode, but prints light and without controls", async t => {
+  const page = await open(t, "stale", { colorScheme: "dark" });
+  const dark = () => page.$eval("body", e => getComputedStyle(e).backgroundColor.match(/\d+/g).every(c => c < 64));
+  assert.equal(await dark(), true);
+  await page.emulateMedia({ media: "print" });
+  assert.equal(await dark(), false);
+  assert.equal(await page.isVisible("#by"), false);
+});
+
+test("markup and a 10,000-character value stay text", async t => {
+  const page = await open(t, "hostile");
+  assert.ok((await selected(page)).includes(longValue));
+  assert.ok((await text(page, "#pane dl")).includes(markup));
+  assert.deepEqual(await page.evaluate(() => [window.ran, document.scripts.length, document.images.length]), [undefined, 2, 0]);
+  page.removeAllListeners("console"); // the policy reports what it blocks
+  assert.equal(await page.evaluate(() => {
+    document.body.append(Object.assign(document.createElement("script"), { text: "window.ran = 1" }));
+    return window.ran;
+  }), undefined);
+});
+
+test("a million operations: small, quick, the same bytes, and faults at their times", async t => {
+  const faults = [note("kill", 100e3, undefined, "n2"), note("isolate", 200e3, undefined, "n3"), note("heal", 300e3), note("pause", 900_004, 900_010, "[n1]")];
+  const lines = traffic(1e6);
+  lines.splice(900e3, 0, ...staleRead("x", 900e3));
+  const { file } = check("long", [1, [header("kv"), ...faults, ...lines]]);
+  pinyon("check", "long", "--html", "again.html", "--workers", "1");
+  const bytes = fs.readFileSync(file);
+  assert.ok(bytes.length < 1e6 && bytes.equals(fs.readFileSync("again.html")));
+
+  // The limit is on CPU time, which does not grow when the machine is busy.
+  const page = await open(t, "empty"), devtools = await page.context().newCDPSession(page);
+  await devtools.send("Performance.enable", { timeDomain: "threadTicks" });
+  const ready = await load(page, file);
+  const cpu = (await devtools.send("Performance.getMetrics")).metrics.find(m => m.name === "TaskDuration").value;
+  t.diagnostic(`${bytes.length} bytes, ready after ${Math.round(ready)} ms, ${Math.round(cpu * 1000)} ms of CPU`);
+  assert.ok(cpu > 0 && cpu < 1);
+
+  const near = (a, b) => assert.ok(Math.abs(a - b) < 2, `at ${a} px, want ${b}`);
+  const middle = b => b.x + b.width / 2, axis = async s => middle(await page.locator("#run").getByText(s + " s", { exact: true }).boundingBox());
+  const [kill, isolate, pause] = await boxes(page, "#run .band"), [tick] = await boxes(page, "#run .violations");
+  for (const [x, s] of [[kill.left, 100], [isolate.left, 200], [kill.right, 300], [isolate.right, 300], [pause.left, 900], [middle(tick), 900]]) near(x, await axis(s));
+  for (const drawing of ["figure", "#lanes"]) { // the pause runs from the second call of the core to the third
+    const [band, ...others] = await boxes(page, drawing + " .band"), core = await boxes(page, drawing + " rect:is(.core, .culprit)");
+    assert.deepEqual(others, []);
+    near(band.left, core[1].left);
+    near(band.right, core[2].left);
+  }
+});
+
+test("the index leads to the worst history first", async t => {
+  for (const name of ["consistent", "stale"]) check(name);
+  pinyon("check", "consistent", "stale", "--html", "pages");
+  const page = await tab(t);
+  await page.goto(pathToFileURL("pages/index.html").href);
+  await press(page, "Tab Enter");
+  assert.equal(await selected(page), "get = -1");
+});
