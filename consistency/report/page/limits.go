@@ -25,7 +25,7 @@ type limits struct {
 var budgets = []limits{
 	{scenes: 8, ops: 3000, faults: 2000, rows: 100, hints: 8, label: 200, sentence: 4000, value: 24_000},
 	{scenes: 4, ops: 600, faults: 1000, rows: 50, hints: 6, label: 120, sentence: 2000, value: 12_000},
-	{scenes: 1, ops: 60, faults: 100, rows: 20, hints: 3, label: 60, sentence: 800, value: 2000},
+	{scenes: 1, ops: 60, faults: 100, rows: 20, hints: 3, label: 60, sentence: 500, value: 2000},
 }
 
 func (l limits) short(s string) string { return clip(s, l.label) }

@@ -239,5 +239,5 @@ func (r *run) text(x int32, pending bool) string {
 			text = r.in.Subject.Text(x)
 		}
 	})
-	return text
+	return strings.TrimSuffix(text, spec.NoResult)
 }

@@ -29,9 +29,13 @@ func (b builder) shown() []*spec.Part {
 func (b builder) data(parts []*spec.Part) *data {
 	d := &data{Timed: b.timed(), Total: len(b.byCall), Ops: []op{}}
 	pool, share := pool{}, b.limits.ops/len(parts)
+	steps := share / 3
+	if d.Total <= b.limits.ops {
+		steps = d.Total
+	}
 	for _, p := range parts {
 		ops := b.opsOf(p)
-		s := b.scene(p, ops, share/3)
+		s := b.scene(p, ops, steps)
 		b.gather(pool, &s, ops, share)
 		d.Scenes = append(d.Scenes, s)
 	}
@@ -80,6 +84,9 @@ func (b builder) scene(p *spec.Part, ops []int32, steps int) scene {
 	optional(func() { s.Order = b.stepping(p, ops, steps) })
 	a := b.in.Anomaly(p)
 	if a == nil {
+		if s.Order != nil {
+			s.Focus = s.Order.Steps[0].At
+		}
 		return s
 	}
 	found := false // a culprit

@@ -103,10 +103,11 @@ function ticks(from, to, most) {
  */
 function drawAxis(s, marks, x, [left, right], y) {
   path(s, `M${left} ${y}H${right}`, "grid");
-  let taken = -Infinity;
+  let taken = -Infinity, last = "";
   for (const { t, text } of marks) {
     const half = width(text) / 2, at = Math.min(x(t), right - half);
-    if (at - half < taken) continue;
+    if (at - half < taken || text === last) continue;
+    last = text;
     path(s, `M${x(t)} ${y}v5`, "grid tick");
     label(s, at, y + 20, text, "soft middle");
     taken = at + half + 10;

@@ -5,7 +5,7 @@ const coreFont = "650 14px";
 
 /** @param {Element} figure @param {number} w */
 function drawCore(figure, w) {
-  const { core, links = [], faults = [], timed } = scene();
+  const { core, faults = [], timed } = scene(), links = drawnLinks(scene().links ?? []);
   if (!core) return;
   const narrow = w < 600, keyed = core.some(o => o.key !== core[0].key);
   const names = core.map(o => [processName(o.process), o.node && (narrow ? "at " : "at node ") + o.node]);
@@ -37,6 +37,12 @@ function drawCore(figure, w) {
     svg(label(s, x, y - 14, text, "strong large " + role), "tspan", { class: "hint" }, hints);
   });
   for (const r of routes) labelLink(s, r, space);
+}
+
+/** Several real-time links across rows would only hide what the bars show already. @param {Edge[]} links */
+function drawnLinks(links) {
+  const plain = links.filter(e => e.source === "real time" && !e.closes && e.to !== e.from + 1);
+  return plain.length > 1 ? links.filter(e => !plain.includes(e)) : links;
 }
 
 /**

@@ -60,7 +60,7 @@ function drawSteps() {
   $("order").hidden = !order;
   if (!order) return;
   const { steps, skipped, total } = order, held = steps.filter(s => !s.refused).length;
-  $("order-title").textContent = order.title + (scene().key && " for " + fit(scene().key, 200));
+  $("order-title").textContent = order.title + (scene().key && " for key " + fit(scene().key, 200));
   html($("order-title"), "span", held < total ? ` steps ${count(skipped + 1)} to ${count(skipped + held)} of ${count(total)}` : "", "soft");
   const room = Math.max(2, Math.floor(widthOf($("order")) / 155)), first = clamp(view.step - (room >> 1), 0, steps.length - room);
   const keyed = steps.some(s => data.ops[s.at].key !== data.ops[steps[0].at].key);

@@ -26,8 +26,8 @@ function drawRun() {
   const bands = layFaults(data.faults ?? [], x, [runLeft, w]);
   /** @type {[unknown, number, (s: Element, top: number, height: number, w: number) => void][]} whether, how high, what */
   const strips = [
-    [data.run.calls[2].some(n => n), 22, drawPending],
     [cells, data.total < 100 ? 84 : 140, drawLatency],
+    [data.run.calls[2].some(n => n), 22, drawPending],
     [violations, 22, (s, top) => drawTicks(s, top, "violations", violations?.map(x), "violations")],
     [stale, 22, (s, top) => drawTicks(s, top, "stale reads", stale?.map(x), violations ? "" : "allowed")],
     [true, 50, drawRate],

@@ -31,8 +31,9 @@ function goHome() {
   const pauses = near.map((i, k) => k && spanOf(i)[0] - spanOf(i - 1)[0]).sort((a, b) => a - b);
   const readable = Math.max(usual, pauses[pauses.length >> 1], 1) * w / 85, few = data.total <= 16;
   let [from, to] = extent(few ? near : [focus, ...core.map(o => o.at).filter(i => i >= 0)]);
+  const widest = core.length > 1 && to > from ? (to - from) * 6 : Infinity;
   if (!few && to - from > 3 * readable) [from, to] = extent([focus]);
-  view.span = Math.max((to - from) * 1.15, few ? 2 : readable);
+  view.span = Math.max((to - from) * 1.15, few ? 2 : Math.min(readable, widest));
   view.at = Math.max((from + to) / 2, spanOf(0)[0] + view.span * .48);
   view.step = order && core.length ? order.steps.length - 1 : 0;
   select(focus);
