@@ -105,7 +105,7 @@ func Check[S, In, Out any](ctx context.Context, h *history.Of[In, Out], m spec.M
 		if err := unsupported("a typed history", append(o.parsing(), o.decoding(&h.Header)...)); err != nil {
 			return err
 		}
-		own := *h
+		own, m := *h, byContent(m)
 		own.Header.Model, own.Header.Initial = "", history.Absent
 		r.Report.Rules = o.settle(&own.About, importers.Defaults{})
 		if r.Definitions, err = o.Resolve(&own.About); err != nil {

@@ -7,4 +7,9 @@ require (
 	pinyon v0.0.0
 )
 
+require (
+	github.com/bits-and-blooms/bitset v1.29.0 // indirect
+	gopkg.in/yaml.v3 v3.0.1 // indirect
+)
+
 replace pinyon => ../..

@@ -39,6 +39,8 @@ type classes struct {
 	of    []atomic.Int32 // by position in the whole View: the first of the class that was asked for, plus one; 0: not asked yet
 	mutex sync.Mutex     // guards what follows
 	first map[call]int32 // nil: calls cannot be compared, and each is a class of its own
+
+	dynamic bool // an interface in a call may hold a slice or map
 }
 
 // call is all that a step may depend on beside the state.
@@ -47,14 +49,16 @@ type call struct {
 	has, read bool
 }
 
-// classify asks for all classes. It fails where values cannot be compared.
-func (e *erased[S, In, Out]) classify() (err error) {
-	cur := int32(0)
-	defer e.failed(&cur, &err)
-	for ; cur < int32(e.whole.N); cur++ {
-		e.classOf(cur)
+// firstOf returns the first operation with the same call as i.
+func (k *classes) firstOf(what call, i int32) int32 {
+	if k.dynamic && !reflect.ValueOf(what).Comparable() {
+		return i
 	}
-	return nil
+	if first, ok := k.first[what]; ok {
+		return first
+	}
+	k.first[what] = i
+	return i
 }
 
 // classOf is the class of operation i of the whole View.
@@ -64,6 +68,7 @@ func (e *erased[S, In, Out]) classOf(i int32) int32 {
 		k.of = make([]atomic.Int32, e.whole.N)
 		if reflect.TypeFor[In]().Comparable() && reflect.TypeFor[Out]().Comparable() {
 			k.first = map[call]int32{}
+			k.dynamic = mayPanic(reflect.TypeFor[In]()) || mayPanic(reflect.TypeFor[Out]())
 		}
 	})
 	if c := k.of[i].Load(); c > 0 {
@@ -78,11 +83,7 @@ func (e *erased[S, In, Out]) classOf(i int32) int32 {
 		if out != nil {
 			what.out = *out
 		}
-		if first, ok := k.first[what]; ok {
-			c = first
-		} else {
-			k.first[what] = i
-		}
+		c = k.firstOf(what, i)
 	}
 	k.of[i].Store(c + 1)
 	return c

@@ -76,11 +76,6 @@ func EraseOperations[S, In, Out any](h *history.About, v *history.View, from Ope
 	if s.Constrained, err = e.survey(v); err != nil {
 		return nil, err
 	}
-	if mayPanic(reflect.TypeFor[In]()) || mayPanic(reflect.TypeFor[Out]()) {
-		if err := e.classify(); err != nil {
-			return nil, err
-		}
-	}
 	s.Text = func(i int32) string { return e.text(i, true) }
 	s.CallText = func(i int32) string { return strings.TrimSuffix(e.text(i, false), NoResult) }
 	if m.ReadOnly != nil {

@@ -1,0 +1,86 @@
+// Package porcupine is the API of github.com/anishathalye/porcupine v1.3.1 on
+// Pinyon's engine. To switch, change the import path.
+//
+// Checks then have a memory budget, [Visualize] writes Pinyon's page, and printing
+// a [LinearizationInfo] explains the verdict. A malformed history panics with a
+// message that names the operation: a return without a call or before it, a call
+// without a return, an Id that is used twice. docs/GO.md lists all differences.
+package porcupine
+
+import "time"
+
+// An Operation is a call with its result. [Call, Return] is a closed interval on
+// any clock: operations that share an instant are concurrent.
+type Operation struct {
+	ClientId int // for display only
+	Input    any
+	Call     int64
+	Output   any
+	Return   int64
+	Metadata any // for display only
+
+	_ struct{}
+}
+
+// EventKind tells calls from returns.
+type EventKind bool
+
+// The kinds of event.
+const (
+	CallEvent   EventKind = false
+	ReturnEvent EventKind = true
+)
+
+// An Event is a call or a return in a history that is ordered by position.
+type Event struct {
+	ClientId int // for display only
+	Kind     EventKind
+	Value    any // the input or the output
+	Id       int // pairs a call with its return
+	Metadata any // for display only; the return's overrides the call's
+
+	_ struct{}
+}
+
+// CheckResult is a verdict.
+type CheckResult string
+
+// The verdicts.
+const (
+	Unknown CheckResult = "Unknown" // time or memory ran out
+	Ok      CheckResult = "Ok"
+	Illegal CheckResult = "Illegal"
+)
+
+// CheckOperations reports whether history is linearizable. It panics if memory
+// runs out first.
+func CheckOperations(model Model, history []Operation) bool {
+	return CheckOperationsTimeout(model, history, 0) == Ok
+}
+
+// CheckOperationsTimeout returns Unknown if time or memory runs out. With a
+// timeout of 0 it is like CheckOperations, and never returns Unknown.
+func CheckOperationsTimeout(model Model, history []Operation, timeout time.Duration) CheckResult {
+	return check(model, splitOperations(model, history), timeout, false)
+}
+
+// CheckOperationsVerbose is CheckOperationsTimeout, but checks every partition
+// and returns the details.
+func CheckOperationsVerbose(model Model, history []Operation, timeout time.Duration) (CheckResult, LinearizationInfo) {
+	return checkVerbose(model, splitOperations(model, history), timeout)
+}
+
+// CheckEvents is [CheckOperations] for events.
+func CheckEvents(model Model, history []Event) bool {
+	return CheckEventsTimeout(model, history, 0) == Ok
+}
+
+// CheckEventsTimeout is [CheckOperationsTimeout] for events.
+func CheckEventsTimeout(model Model, history []Event, timeout time.Duration) CheckResult {
+	return check(model, splitEvents(model, history), timeout, false)
+}
+
+// CheckEventsVerbose is [CheckOperationsVerbose] for events.
+func CheckEventsVerbose(model Model, history []Event, timeout time.Duration) (CheckResult, LinearizationInfo) {
+	return checkVerbose(model, splitEvents(model, history), timeout)
+}

@@ -1,0 +1,106 @@
+package porcupine
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+// list appends an int, and reads all for a nil input. It appends without copying.
+var list = Model{
+	Init: func() any { return make([]int, 0, 64) },
+	Step: func(s, in, out any) (bool, any) {
+		if in == nil {
+			return slices.Equal(s.([]int), out.([]int)), s
+		}
+		return true, append(s.([]int), in.(int))
+	},
+	Equal: func(a, b any) bool { return slices.Equal(a.([]int), b.([]int)) },
+}
+
+func wantPanic(t *testing.T, want string, f func()) {
+	t.Helper()
+	defer func() {
+		if got := fmt.Sprint(recover()); !strings.Contains(got, want) {
+			t.Errorf("panic %q, want %q", got, want)
+		}
+	}()
+	f()
+}
+
+func TestMalformedHistoriesPanic(t *testing.T) {
+	call, ret := Event{Id: 7, ClientId: 2, Value: 5}, Event{Kind: ReturnEvent, Id: 7, ClientId: 2}
+	for want, events := range map[string][]Event{
+		"event 0 (Id 7, client 2, nil) is a return without a call":       {ret},
+		"event 0 (Id 7, client 2, nil) returns before its call, event 1": {ret, call},
+		"event 0 (Id 7, client 2, 5) is a call without a return":         {call},
+		"event 2 (Id 7, client 2, 5) reuses the Id of event 0":           {call, ret, call, ret},
+		"event 2 (Id 7, client 2, nil) is a second return":               {call, ret, ret},
+	} {
+		wantPanic(t, want, func() { CheckEvents(list, events) })
+	}
+	wantPanic(t, "operation 0 (client 0, 5) returns at 0", func() { CheckOperations(list, []Operation{{Input: 5, Call: 1}}) })
+	wantPanic(t, "operation 0 (client 0, five)", func() { CheckOperations(list, []Operation{{Input: "five"}}) })
+	torn := list
+	torn.PartitionEvent = func(h []Event) [][]Event { return [][]Event{h[:1], h[1:]} }
+	wantPanic(t, "partition 0: event 0", func() { CheckEvents(torn, []Event{call, ret}) })
+}
+
+func TestOnlyTimeOrders(t *testing.T) {
+	for _, base := range []int64{math.MinInt64, 0, math.MaxInt64 - 9} {
+		for at, want := range []bool{true, true, false} {
+			ops := []Operation{{Input: 1, Call: base, Return: base + 1}, {Output: []int{}, Call: base + int64(at), Return: math.MaxInt64}}
+			if got := CheckOperations(list, ops); got != want {
+				t.Errorf("read at %d+%d: %v", base, at, got)
+			}
+		}
+	}
+}
+
+func TestAppendingModel(t *testing.T) {
+	ops := []Operation{{Input: 1}, {Input: 2}, {Input: 3}, {Output: []int{3, 1, 2}, Call: 1, Return: 1}}
+	bare := list
+	bare.Equal = nil
+	if !CheckOperations(list, ops) || !CheckOperations(bare, ops) {
+		t.Error("a linearizable history was rejected")
+	}
+}
+
+func TestBudgets(t *testing.T) {
+	blocked := list
+	blocked.StepContext = func(ctx context.Context, _, _, _ any) (bool, any) { <-ctx.Done(); return false, nil }
+	if got, _ := CheckOperationsVerbose(blocked, []Operation{{}}, 10*time.Millisecond); got != Unknown {
+		t.Errorf("out of time: %s", got)
+	}
+	maxMemory = 1 << 10
+	defer func() { maxMemory = 0 }()
+	hard := []Operation{{Output: []int{}, Call: 1, Return: 1}}
+	for i := range 30 {
+		hard = append(hard, Operation{Input: i})
+	}
+	wantPanic(t, "out of memory", func() { CheckOperations(list, hard) })
+}
+
+func TestReasonAndPage(t *testing.T) {
+	m := list
+	m.Partition = func(h []Operation) [][]Operation { return [][]Operation{h[:1], nil, h[1:]} }
+	got, info := CheckOperationsVerbose(m, []Operation{{Input: 1}, {Input: 4711}, {Output: []int{}, Call: 5, Return: 6, Metadata: "node-b"}}, 0)
+	if text := info.String(); got != Illegal || !strings.Contains(text, "partition 2") || !strings.Contains(text, "4711") {
+		t.Errorf("%s: %s", got, text)
+	}
+	info.AddAnnotations([]Annotation{{Tag: "server", Start: 1, Description: "restarted <b>"}})
+	m.DescribeOperation = func(in, _ any) string { return fmt.Sprint("described ", in) }
+	var page strings.Builder
+	if err := Visualize(m, info, &page); err != nil {
+		t.Fatal(err)
+	}
+	for _, want := range []string{"described 4711", "restarted &lt;b&gt;", "node-b"} {
+		if !strings.Contains(page.String(), want) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+}

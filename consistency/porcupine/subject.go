@@ -1,0 +1,159 @@
+package porcupine
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/internal/govalue"
+)
+
+// call is the engine's input. It includes the output, because a Model cannot step
+// without one, not even where an explanation takes an operation for pending.
+// Equal calls share a pointer, which makes them interchangeable for the search.
+type call struct {
+	in, out any
+	mark    uint64 // see state.path
+}
+
+type calls = history.Of[*call, struct{}]
+
+// instant is the call or the return of an operation.
+type instant struct {
+	time         int64
+	isReturn, op int
+	client       int
+}
+
+// newHistory joins partitions into a history with a key for each. Timestamps have
+// no known unit or range, so its times are positions in the returned instants.
+func newHistory(parts []partition) (*calls, []instant) {
+	h := &calls{About: history.About{Untimed: true}}
+	var instants []instant
+	shared := map[[2]any]*call{}
+	for k := range parts {
+		p, key := &parts[k], keyOf(k, len(parts))
+		for i, op := range p.ops {
+			n := len(h.Ops)
+			c := &call{op.Input, op.Output, scramble(uint64(n))}
+			if same := [2]any{c.in, c.out}; canCompare(c.in) && canCompare(c.out) {
+				c = cmp.Or(shared[same], c)
+				shared[same] = c
+			}
+			from, to := p.interval(i)
+			instants = append(instants, instant{from, 0, n, op.ClientId}, instant{to, 1, n, op.ClientId})
+			h.Ops = append(h.Ops, history.Op[*call, struct{}]{F: "call", Key: key, In: c})
+		}
+	}
+	slices.SortFunc(instants, func(a, b instant) int {
+		return cmp.Or(cmp.Compare(a.time, b.time), a.isReturn-b.isReturn, a.op-b.op)
+	})
+	schedule(h, instants)
+	return h, instants
+}
+
+func keyOf(partition, of int) string {
+	if of == 1 {
+		return ""
+	}
+	return partitionName(partition)
+}
+
+// schedule sets times and processes. ClientId must not affect the verdict, so a
+// client whose calls overlap gets more processes: p3, p3.1, and so on.
+func schedule(h *calls, instants []instant) {
+	idle, count := map[int][]int{}, map[int]int{} // by client
+	for at, e := range instants {
+		op, free := &h.Ops[e.op], idle[e.client]
+		if e.isReturn == 1 {
+			op.Return, idle[e.client] = int64(at), append(free, op.Process)
+			continue
+		}
+		if len(free) == 0 {
+			name := history.Int(int64(e.client))
+			if n := count[e.client]; n > 0 {
+				name = history.String(fmt.Sprintf("p%d.%d", e.client, n))
+			}
+			count[e.client]++
+			free, h.Processes = append(free, len(h.Processes)), append(h.Processes, name)
+		}
+		op.Invoke, op.Process, idle[e.client] = int64(at), free[len(free)-1], free[:len(free)-1]
+	}
+}
+
+// state is a state of a Model.
+type state struct {
+	value any
+	// path stands in for a missing Hash: the sum of the marks of the calls that led
+	// here. A search needs to recognize a state only after the same set of calls.
+	path uint64
+}
+
+// scramble is the finalizer of SplitMix64.
+func scramble(x uint64) uint64 {
+	x += 0x9e3779b97f4a7c15
+	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
+	x = (x ^ x>>27) * 0x94d049bb133111eb
+	return x ^ x>>31
+}
+
+// states numbers the states of a Model.
+type states struct {
+	model   *Model
+	all     []state
+	byValue map[any]int32
+	byHash  map[uint64][]int32
+}
+
+func (t *states) State(n int32) state { return t.all[n] }
+
+func (t *states) Number(s state) int32 {
+	equal, hash, next := t.model.Equal, s.path, int32(len(t.all))
+	if equal == nil && canCompare(s.value) {
+		if n, ok := t.byValue[s.value]; ok {
+			return n
+		}
+		t.byValue[s.value], t.all = next, append(t.all, s)
+		return next
+	}
+	if equal == nil {
+		equal = defaultEqual
+	}
+	if t.model.Hash != nil {
+		hash = t.model.Hash(s.value)
+	}
+	for _, n := range t.byHash[hash] {
+		if equal(s.value, t.all[n].value) {
+			return n
+		}
+	}
+	// Many models append to their state, which Porcupine's depth-first search forgives.
+	s.value = govalue.Clip(s.value)
+	t.byHash[hash], t.all = append(t.byHash[hash], next), append(t.all, s)
+	return next
+}
+
+func newSubject(m Model, h *calls) (*spec.Subject, error) {
+	m = m.withDescriptions()
+	return spec.Erase(h, spec.Model[state, *call, struct{}]{
+		Name: "custom",
+		Init: func() state { return state{value: m.Init()} },
+		StepContext: func(ctx context.Context, s state, c *call, _ *struct{}) (next state, ok bool) {
+			if m.StepContext != nil {
+				ok, next.value = m.StepContext(ctx, s.value, c.in, c.out)
+			} else {
+				ok, next.value = m.Step(s.value, c.in, c.out)
+			}
+			next.path = s.path + c.mark
+			return next, ok
+		},
+		States: func() spec.States[state] {
+			return &states{model: &m, byValue: map[any]int32{}, byHash: map[uint64][]int32{}}
+		},
+		Text:     func(c *call, _ *struct{}) string { return m.DescribeOperation(c.in, c.out) },
+		Describe: func(s state) string { return m.DescribeState(s.value) },
+	})
+}

@@ -1,0 +1,134 @@
+package govalue
+
+import (
+	"encoding/hex"
+	"fmt"
+	"reflect"
+	"strconv"
+	"time"
+	"unicode/utf8"
+
+	"pinyon/engine/history"
+)
+
+// A Codec converts Go values to recorded values and back. Go cannot find a type
+// by its name, so an interface decodes only to a basic type or to one that the
+// Codec has encoded. Likewise a pointer decodes to one with the same content
+// that it has met, if any, which keeps sentinel errors comparable.
+type Codec struct {
+	types    map[string]reflect.Type
+	pointers map[pointee]reflect.Value
+}
+
+type pointee struct {
+	typ     reflect.Type
+	content history.Value
+}
+
+// NewCodec returns a Codec that knows the basic types.
+func NewCodec() *Codec {
+	c := &Codec{map[string]reflect.Type{}, map[pointee]reflect.Value{}}
+	for _, x := range []any{false, "", 0, int32(0), int64(0), uint(0), uint32(0), uint64(0), 0.0, []byte{}, struct{}{}} {
+		c.typeName(reflect.TypeOf(x))
+	}
+	return c
+}
+
+func (c *Codec) typeName(t reflect.Type) string {
+	if old, ok := c.types[t.String()]; ok && old != t {
+		panic(failure{fmt.Errorf("two types are named %v", t)})
+	}
+	c.types[t.String()] = t
+	return t.String()
+}
+
+// Encode returns the recorded value of *p.
+func (c *Codec) Encode(p any) (v history.Value, err error) {
+	err = try(func() { v = c.encode(reflect.ValueOf(p).Elem(), 0) })
+	return v, err
+}
+
+func (c *Codec) encode(v reflect.Value, depth int) history.Value {
+	t, depth := v.Type(), deeper(depth)
+	switch {
+	case t == valueType && v.IsZero():
+		return absent
+	case t == valueType:
+		return v.Interface().(history.Value)
+	case t == timeType:
+		return history.String(v.Interface().(time.Time).UTC().Format(time.RFC3339Nano))
+	case v.CanInt():
+		return history.Int(v.Int())
+	case v.CanUint():
+		return must(history.Number(strconv.FormatUint(v.Uint(), 10)))
+	case v.CanFloat():
+		return history.ParseLabel(strconv.FormatFloat(v.Float(), 'g', -1, t.Bits())) // NaN and Inf are strings
+	case nilable(t) && v.IsNil():
+		return history.Null
+	case isBytes(t):
+		return encodeString(string(v.Bytes()))
+	}
+	var members []history.Member
+	switch v.Kind() {
+	case reflect.Bool:
+		return history.Bool(v.Bool())
+	case reflect.String:
+		return encodeString(v.String())
+	case reflect.Slice, reflect.Array:
+		elems := make([]history.Value, v.Len())
+		for i := range elems {
+			elems[i] = c.encode(v.Index(i), depth)
+		}
+		return history.Array(elems...)
+	case reflect.Pointer:
+		content := c.encode(v.Elem(), depth)
+		if nilable(t.Elem()) { // a pointer to nil is not nil
+			content = history.Array(content)
+		}
+		c.pointers[pointee{t, content}] = reflect.ValueOf(v.Interface())
+		return content
+	case reflect.Interface:
+		members = append(members, member(c.typeName(v.Elem().Type()), c.encode(v.Elem(), depth)))
+	case reflect.Struct:
+		for _, f := range describe(t).fields {
+			members = append(members, member(f.Name, c.encode(field(v, f), depth)))
+		}
+	case reflect.Map:
+		for it := v.MapRange(); it.Next(); {
+			members = append(members, history.Member{Key: c.encode(it.Key(), depth), Value: c.encode(it.Value(), depth)})
+		}
+	default:
+		panic(failure{fmt.Errorf("cannot encode a value of type %v", t)})
+	}
+	return must(history.Object(members...))
+}
+
+// absent stands for history.Absent, which no other value can contain.
+var absent = history.Symbol("absent")
+
+func nilable(t reflect.Type) bool {
+	switch t.Kind() {
+	case reflect.Pointer, reflect.Interface, reflect.Slice, reflect.Map, reflect.Chan, reflect.Func:
+		return true
+	}
+	return false
+}
+
+// encodeString keeps the bytes that JSON would replace.
+func encodeString(s string) history.Value {
+	if utf8.ValidString(s) {
+		return history.String(s)
+	}
+	return must(history.Object(member("hex", history.String(hex.EncodeToString([]byte(s))))))
+}
+
+func member(name string, v history.Value) history.Member {
+	return history.Member{Key: history.String(name), Value: v}
+}
+
+func must[T any](x T, err error) T {
+	if err != nil {
+		panic(failure{err})
+	}
+	return x
+}
