@@ -229,7 +229,7 @@ func TestFieldsOfTheProofInTheDocs(t *testing.T) {
 func TestLinksOfTheDocs(t *testing.T) {
 	link := regexp.MustCompile(`\]\(([^)#:]+)(#[^)]*)?\)`)
 	for _, page := range pages {
-		for _, m := range link.FindAllStringSubmatch(readFile(t, page), -1) {
+		for _, m := range link.FindAllStringSubmatch(blocks("go").ReplaceAllString(readFile(t, page), ""), -1) {
 			if _, err := os.Stat(filepath.Join(filepath.Dir(page), m[1])); err != nil {
 				t.Errorf("%s links to %s: %v", page, m[1], err)
 			}

@@ -18,11 +18,28 @@ type (
 		n    uint8 // of args
 	}
 	response[V any] struct {
-		value    V
-		hasValue bool
-		constant history.Value // the result otherwise: true, false, null or absent
+		value V
+		kind  responseKind
 	}
 )
+
+// responseKind says whether a response has a value, or else which constant it is.
+type responseKind uint8
+
+const (
+	isVoid responseKind = iota
+	isFalse
+	isTrue
+	isNull
+	isValue
+)
+
+func either(cond bool, yes, no responseKind) responseKind {
+	if cond {
+		return yes
+	}
+	return no
+}
 
 // noKey is the key of a model that has one object.
 type noKey struct{}
@@ -63,6 +80,7 @@ func (m builtinModel[K, V]) text(in request[K, V]) string {
 
 func (m builtinModel[K, V]) encode(h *history.Of[request[K, V], response[V]]) (*history.Raw, error) {
 	var failure error
+	constants := [isValue + 1]history.Value{isFalse: history.False, isTrue: history.True, isNull: history.Null}
 	codec := govalue.NewCodec()
 	value := func(p any) (v history.Value) {
 		if failure == nil {
@@ -71,7 +89,7 @@ func (m builtinModel[K, V]) encode(h *history.Of[request[K, V], response[V]]) (*
 		return v
 	}
 	records, err := convertOps(h, func(from *history.Op[request[K, V], response[V]], to *recordedOp) error {
-		to.F, to.Out = from.In.f, from.Out.constant
+		to.F, to.Out = from.In.f, constants[from.Out.kind]
 		if m.keyed() {
 			to.Key = value(&from.In.key).Label()
 		}
@@ -81,7 +99,7 @@ func (m builtinModel[K, V]) encode(h *history.Of[request[K, V], response[V]]) (*
 		case 2:
 			to.In = value(&from.In.args)
 		}
-		if from.Out.hasValue {
+		if from.Out.kind == isValue {
 			to.Out = value(&from.Out.value)
 		}
 		return failure
@@ -129,15 +147,15 @@ func (c builtinClient[K, V]) void(call func() error, f string, key K, args ...V)
 func (c builtinClient[K, V]) boolean(call func() (bool, error), f string, key K, args ...V) (bool, error) {
 	r, err := c.do(f, key, args, funcSite(call), func() (response[V], error) {
 		ok, err := call()
-		return response[V]{constant: history.Bool(ok)}, err
+		return response[V]{kind: either(ok, isTrue, isFalse)}, err
 	})
-	return r.constant == history.True, err
+	return r.kind == isTrue, err
 }
 
 func (c builtinClient[K, V]) value(call func() (V, error), f string, key K, args ...V) (V, error) {
 	r, err := c.do(f, key, args, funcSite(call), func() (response[V], error) {
 		v, err := call()
-		return response[V]{value: v, hasValue: true}, err
+		return response[V]{v, isValue}, err
 	})
 	return r.value, err
 }
@@ -145,7 +163,7 @@ func (c builtinClient[K, V]) value(call func() (V, error), f string, key K, args
 func (c builtinClient[K, V]) optional(call func() (V, bool, error), f string, key K) (V, bool, error) {
 	r, err := c.do(f, key, nil, funcSite(call), func() (response[V], error) {
 		v, found, err := call()
-		return response[V]{v, found, history.Null}, err
+		return response[V]{v, either(found, isValue, isNull)}, err
 	})
-	return r.value, r.hasValue, err
+	return r.value, r.kind == isValue, err
 }

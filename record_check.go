@@ -151,7 +151,7 @@ func noVerdict(err error) *Result {
 var opInError = regexp.MustCompile(`\bop (\d+)`)
 
 // withCallSite adds the source of the operation that an error names by number.
-func withCallSite[In, Out any](err error, ops []*logged[In, Out]) error {
+func withCallSite[In, Out any](err error, ops []logged[In, Out]) error {
 	if m := opInError.FindStringSubmatch(fmt.Sprint(err)); m != nil {
 		if i, _ := strconv.Atoi(m[1]); i < len(ops) {
 			return fmt.Errorf("%w\nop %d is %v, by %v", err, i, ops[i], ops[i].client)

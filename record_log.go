@@ -20,34 +20,54 @@ type eventClock struct {
 	events atomic.Int32
 }
 
-type stamp struct {
-	seq  int32
-	time int64
-}
-
 func (c *eventClock) now() int64 { return int64(time.Since(c.start)) }
 
 // next reads the time after the previous event and before its own, so that time
 // and counter never disagree.
-func (c *eventClock) next() stamp {
+func (c *eventClock) next() (seq int32, at int64) {
 	for {
 		seq := c.events.Load()
 		if now := c.now(); c.events.CompareAndSwap(seq, seq+1) {
-			return stamp{seq, now}
+			return seq, now
 		}
 	}
 }
 
-// logged is one operation of a client.
+// chunks is a list that never moves its elements, so the cost of adding stays flat.
+type chunks[T any] [][]T
+
+func (c *chunks[T]) add(x T) *T {
+	if n := len(*c); n == 0 || len((*c)[n-1]) == cap((*c)[n-1]) {
+		*c = append(*c, make([]T, 0, 1<<min(n, 10)))
+	}
+	last := &(*c)[len(*c)-1]
+	*last = append(*last, x)
+	return &(*last)[len(*last)-1]
+}
+
+// entry is what every operation has. Most of the cost of recording is memory and
+// its scanning, so an entry is small and has no pointers of its own.
+type entry[In, Out any] struct {
+	in              In
+	out             Out
+	invoke, ret     int64
+	callSeq, retSeq int32
+	site            site
+}
+
+// extra is what only some operations have.
+type extra struct {
+	of    int32 // the entry's callSeq
+	key   string
+	err   error
+	hints []history.Hint
+}
+
+// logged is a whole operation.
 type logged[In, Out any] struct {
-	in        In
-	out       Out
-	key       string
-	err       error
-	hints     []history.Hint
-	call, ret stamp
-	site      site
-	client    *clientLog[In, Out]
+	*entry[In, Out]
+	*extra
+	client *clientLog[In, Out]
 }
 
 // opLog holds the operations of all clients of a recorder.
@@ -64,10 +84,12 @@ type clientLog[In, Out any] struct {
 	id      int
 	created site
 
-	mu      sync.Mutex
-	chunks  [][]logged[In, Out] // never copied, so the cost of a call stays flat
-	last    *logged[In, Out]
-	running bool // last has not returned
+	mu        sync.Mutex
+	entries   chunks[entry[In, Out]]
+	extras    chunks[extra]
+	last      *entry[In, Out]
+	lastExtra *extra // of last, or nil
+	running   bool   // last has not returned
 }
 
 func (l *opLog[In, Out]) newClient(created site) *clientLog[In, Out] {
@@ -92,7 +114,7 @@ func (c *clientLog[In, Out]) describe(in In, at site) string {
 	return fmt.Sprintf("%.200s at %v", c.all.model.text(in), at)
 }
 
-func (op *logged[In, Out]) String() string { return op.client.describe(op.in, op.site) }
+func (op logged[In, Out]) String() string { return op.client.describe(op.in, op.site) }
 
 func (c *clientLog[In, Out]) do(key string, in In, at site, call func() (Out, error)) (Out, error) {
 	op := c.begin(key, in, at)
@@ -102,7 +124,7 @@ func (c *clientLog[In, Out]) do(key string, in In, at site, call func() (Out, er
 	returned := false
 	defer func() {
 		if !returned {
-			c.all.misused("%v: %v never returned: it panicked or ended its goroutine; return an error instead", c, op)
+			c.all.misused("%v: %v never returned: it panicked or ended its goroutine; return an error instead", c, c.describe(in, at))
 		}
 	}()
 	out, err := call()
@@ -115,7 +137,7 @@ func (c *clientLog[In, Out]) do(key string, in In, at site, call func() (Out, er
 }
 
 // begin logs a call. It returns nil if the client may not make one.
-func (c *clientLog[In, Out]) begin(key string, in In, at site) *logged[In, Out] {
+func (c *clientLog[In, Out]) begin(key string, in In, at site) *entry[In, Out] {
 	if c == nil {
 		panic("pinyon: call on a zero client; get one from Recorder.Client")
 	}
@@ -126,29 +148,37 @@ func (c *clientLog[In, Out]) begin(key string, in In, at site) *logged[In, Out] 
 		c.all.misused("%v called %s after the recording ended; wait for its goroutine first", c, c.describe(in, at))
 		return nil
 	case c.running:
-		c.all.misused("%v called %s while its %v was still running; each goroutine needs its own Client", c, c.describe(in, at), c.last)
+		c.all.misused("%v called %s while its %v was still running; each goroutine needs its own Client", c, c.describe(in, at), c.describe(c.last.in, c.last.site))
 		return nil
 	case c.all.cloneIn:
 		in = govalue.Clone(in)
 	}
-	n := len(c.chunks)
-	if n == 0 || len(c.chunks[n-1]) == cap(c.chunks[n-1]) {
-		c.chunks = append(c.chunks, make([]logged[In, Out], 0, 1<<min(n, 9)))
-		n++
+	c.last, c.lastExtra, c.running = c.entries.add(entry[In, Out]{in: in, site: at}), nil, true
+	c.last.callSeq, c.last.invoke = c.all.clock.next()
+	if key != "" {
+		c.extra().key = key
 	}
-	chunk := append(c.chunks[n-1], logged[In, Out]{in: in, key: key, site: at, client: c})
-	c.chunks[n-1], c.last, c.running = chunk, &chunk[len(chunk)-1], true
-	c.last.call = c.all.clock.next()
 	return c.last
 }
 
-func (c *clientLog[In, Out]) end(op *logged[In, Out], out Out, err error) {
-	ret := c.all.clock.next()
+// extra returns that of the last entry.
+func (c *clientLog[In, Out]) extra() *extra {
+	if c.lastExtra == nil {
+		c.lastExtra = c.extras.add(extra{of: c.last.callSeq})
+	}
+	return c.lastExtra
+}
+
+func (c *clientLog[In, Out]) end(op *entry[In, Out], out Out, err error) {
+	seq, ret := c.all.clock.next()
 	if c.all.cloneOut {
 		out = govalue.Clone(out)
 	}
 	c.mu.Lock()
-	op.ret, op.out, op.err, c.running = ret, out, err, false
+	op.retSeq, op.ret, op.out, c.running = seq, ret, out, false
+	if err != nil {
+		c.extra().err = err
+	}
 	c.mu.Unlock()
 }
 
@@ -159,7 +189,7 @@ func (c *clientLog[In, Out]) hint(h history.Hint) {
 		c.all.misused("%v has no operation for the hint %q; call Hint during the operation", c, h.Name)
 		return
 	}
-	c.last.hints = append(slices.DeleteFunc(c.last.hints, func(old history.Hint) bool { return old.Name == h.Name }), h)
+	c.extra().hints = append(slices.DeleteFunc(c.extra().hints, func(old history.Hint) bool { return old.Name == h.Name }), h)
 }
 
 // unfinished describes the calls that are running.
@@ -167,7 +197,7 @@ func (l *opLog[In, Out]) unfinished() (calls []string) {
 	for _, c := range l.allClients() {
 		c.mu.Lock()
 		if c.running {
-			calls = append(calls, fmt.Sprintf("%v: %v has not returned", c, c.last))
+			calls = append(calls, fmt.Sprintf("%v: %v has not returned", c, c.describe(c.last.in, c.last.site)))
 		}
 		c.mu.Unlock()
 	}
@@ -175,21 +205,27 @@ func (l *opLog[In, Out]) unfinished() (calls []string) {
 }
 
 // byCall lists the operations of a closed log that has no unfinished ones.
-func (l *opLog[In, Out]) byCall() (ops []*logged[In, Out]) {
+func (l *opLog[In, Out]) byCall() (ops []logged[In, Out]) {
+	none := &extra{}
 	for _, c := range l.allClients() {
-		for _, chunk := range c.chunks {
+		extras := slices.Concat(c.extras...)
+		for _, chunk := range c.entries {
 			for i := range chunk {
-				ops = append(ops, &chunk[i])
+				op := logged[In, Out]{&chunk[i], none, c}
+				if len(extras) > 0 && extras[0].of == op.callSeq {
+					op.extra, extras = &extras[0], extras[1:]
+				}
+				ops = append(ops, op)
 			}
 		}
 	}
-	slices.SortFunc(ops, func(a, b *logged[In, Out]) int { return cmp.Compare(a.call.seq, b.call.seq) })
+	slices.SortFunc(ops, func(a, b logged[In, Out]) int { return cmp.Compare(a.callSeq, b.callSeq) })
 	return ops
 }
 
 // history makes a history of ops. Nothing is ordered after a pending operation,
 // so its client continues as a new process: p3, then p3.1, and so on.
-func (l *opLog[In, Out]) history(ops []*logged[In, Out]) *history.Of[In, Out] {
+func (l *opLog[In, Out]) history(ops []logged[In, Out]) *history.Of[In, Out] {
 	h := &history.Of[In, Out]{About: l.about(), Ops: make([]history.Op[In, Out], len(ops))}
 	h.Order, h.Origins = history.ByLine, make([]history.Origin, len(ops))
 	process, pending := map[int]int{}, map[int]int{} // by client
@@ -204,8 +240,8 @@ func (l *opLog[In, Out]) history(ops []*logged[In, Out]) *history.Of[In, Out] {
 			h.Processes = append(h.Processes, name)
 		}
 		o := &h.Ops[i]
-		*o = history.Op[In, Out]{Process: process[id], Key: op.key, In: op.in, Out: op.out, Invoke: op.call.time, Return: op.ret.time, Outcome: outcomeOf(op.err), Hints: op.hints}
-		h.Origins[i] = history.Origin{Seq: op.call.seq, DoneSeq: op.ret.seq}
+		*o = history.Op[In, Out]{Process: process[id], Key: op.key, In: op.in, Out: op.out, Invoke: op.invoke, Return: op.ret, Outcome: outcomeOf(op.err), Hints: op.hints}
+		h.Origins[i] = history.Origin{Seq: op.callSeq, DoneSeq: op.retSeq}
 		if op.err != nil {
 			o.Error = strings.ToValidUTF8(fmt.Sprint(op.err), "?")
 		}
