@@ -1,9 +1,11 @@
 package consistency
 
 import (
+	"context"
 	"errors"
 
 	"pinyon/engine/brute"
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
 )
@@ -17,6 +19,9 @@ func (c *checker) brute(v *spec.Verdict) error {
 	}
 	s := *c.subject
 	s.View = c.view
+	s.Machine = func(_ context.Context, v *history.View, _ bool) spec.Machine {
+		return spec.Interruptible(c.subject.Machine(c.ctx, v, c.opts.Debug))
+	}
 	if len(c.rules.Findings) > 0 && c.answered() > 0 {
 		f := c.rules.Findings[0]
 		part.Kind, part.Proof = spec.Violation, &spec.Proof{Kind: spec.ProofHints, Words: "oracle " + f.Name + ": " + f.Words}
@@ -26,14 +31,21 @@ func (c *checker) brute(v *spec.Verdict) error {
 		v.Parts = []spec.Part{part}
 		return nil
 	}
-	consistent, line, err := c.bruteDecide(&s)
+	var (
+		consistent bool
+		line       []int32
+		err        error
+	)
+	late := spec.Interrupted(func() { consistent, line, err = c.bruteDecide(&s) })
 	switch {
+	case late:
+		part.Kind, part.Reason = spec.Unknown, "stopped before every order was tried"
 	case errors.Is(err, brute.ErrTooLarge):
 		part.Kind, part.Reason = spec.Unknown, err.Error()
 	case err != nil:
 		return c.partPanic(task{keep: positions(c.view.N)}, err)
 	case c.answered() == 0:
-		part.Kind, part.Reason = spec.Vacuous, "no operation has an answer"
+		part.Kind, part.Reason = spec.Vacuous, "no operation completed"
 	case consistent:
 		part.Kind = spec.Consistent
 		for _, x := range line {

@@ -29,6 +29,7 @@ type checker struct {
 	view      *history.View // what is checked; a slice of the subject's with OnlyKey
 	whole     []int32       // position in view -> position in the subject's View
 	rules     *order.Rules
+	uses      []oracleUse
 	live      engine.Live
 	parts     atomic.Int64 // to decide, and decided, for progress
 	done      atomic.Int64
@@ -75,6 +76,7 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level Level, o Options) 
 	if err != nil {
 		return nil, err
 	}
+	c.vacuous(verdict)
 	c.onlyConvicts(verdict)
 	verdict.Kind = spec.Vacuous
 	for _, p := range verdict.Parts {
@@ -125,9 +127,11 @@ func newChecker(s *spec.Subject, level Level, o Options) (*checker, error) {
 		}
 	}
 	for i := range o.Oracles {
-		if err := o.Oracles[i].Apply(c.rules); err != nil {
+		use, err := applyOracle(&o.Oracles[i], c.rules)
+		if err != nil {
 			return nil, err
 		}
+		c.uses = append(c.uses, use)
 	}
 	c.softConflicts()
 	c.split = c.splits()
@@ -205,7 +209,7 @@ func timesRunForwards(s *spec.Subject) error {
 }
 
 func (c *checker) verdict() *spec.Verdict {
-	v := &spec.Verdict{Model: c.subject.Model, Level: c.level.Name, Notices: c.rules.Notices}
+	v := &spec.Verdict{Model: c.subject.Model, Level: c.level.Name, Notices: slices.Concat(c.subject.Notices, c.rules.Notices)}
 	for _, o := range c.opts.Oracles {
 		v.Oracles = append(v.Oracles, o.Name)
 	}

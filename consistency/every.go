@@ -28,7 +28,7 @@ func (c *checker) everyLevel(v *spec.Verdict) error {
 			p.Level = l.Name
 			v.Parts = []spec.Part{p}
 			return nil
-		case p.Kind == spec.Consistent && whole.Kind != spec.Unknown:
+		case len(p.Witness) > 0 && whole.Kind != spec.Unknown: // consistent, or vacuous with an order
 			p.Orders = append(whole.Orders, spec.LevelOrder{Level: l.Name, Order: p.Witness})
 			p.Witness = nil
 			whole = p

@@ -86,8 +86,8 @@ type Rung struct {
 	States int64
 	// By names the stronger level that settled it without a check.
 	By string
-	// Reason is why there is no verdict: a budget, or a model that the level
-	// cannot judge.
+	// Reason is why there is no verdict: a budget, a model that the level cannot
+	// judge, or why nothing was tested.
 	Reason string
 	// Undecided: with a greater budget there may be a verdict.
 	Undecided bool
@@ -156,6 +156,10 @@ func reach(name string) (n int) {
 
 func (l *Ladder) ask(ctx context.Context, s *spec.Subject, name string, o Options) (Rung, error) {
 	r := Rung{Level: name}
+	if l.kind("linearizable") == spec.Vacuous { // the first rung; no weaker one tests more
+		r.Kind, r.Reason = spec.Vacuous, l.Rungs[0].Reason
+		return r, nil
+	}
 	if len(o.Oracles) == 0 && !o.HasOnlyKey { // what one key alone allows implies nothing
 		for _, done := range l.Rungs {
 			if done.Kind == spec.Consistent && Implies(done.Level, name) {
@@ -190,7 +194,7 @@ func askLevel(ctx context.Context, s *spec.Subject, name string, o Options) (Run
 	r.Kind, r.Undecided = v.Kind, v.Kind == spec.Unknown
 	for _, p := range v.Parts {
 		r.States += p.States
-		if p.Kind == spec.Unknown && r.Reason == "" {
+		if (p.Kind == spec.Unknown || v.Kind == spec.Vacuous) && r.Reason == "" {
 			r.Reason = p.Reason
 		}
 	}

@@ -68,8 +68,9 @@ func (c *checker) decideBy(ctx context.Context, t task, memory int64, by func(co
 		machine = spec.Plain(machine)
 	}
 	var later engine.Later
-	part, err = by(ctx, engine.Task{Rules: rules, Machine: machine, Eager: c.eager(), Live: &c.live, Focus: -1, Mute: c.opts.Mute, Later: &later,
-		NoPaths: c.opts.Engine == "search" || c.opts.Engine == wingGong, Sweep: c.opts.Engine == "sweep", Limits: engine.Limits{States: c.opts.MaxStates, Memory: memory, Heap: c.heap, Forget: memory >= c.opts.MaxMemory}})
+	job := engine.Task{Rules: rules, Machine: machine, Eager: c.eager(), Live: &c.live, Focus: -1, Mute: c.opts.Mute, Later: &later,
+		NoPaths: c.opts.Engine == "search" || c.opts.Engine == wingGong, Sweep: c.opts.Engine == "sweep", Limits: engine.Limits{States: c.opts.MaxStates, Memory: memory, Heap: c.heap, Forget: memory >= c.opts.MaxMemory}}
+	part, err = engine.InTime(ctx, view.N, func() (spec.Part, error) { return by(ctx, job) })
 	if errors.Is(err, engine.ErrMalformed) {
 		return part, c.malformed(t, part.Proof, err)
 	}
@@ -77,13 +78,15 @@ func (c *checker) decideBy(ctx context.Context, t task, memory int64, by func(co
 		part.Engine = wingGong
 	}
 	part.Key = t.key
-	told := later.Explain != nil || part.Proof != nil && part.Proof.Kind == spec.ProofPattern
-	if part.Kind == spec.Violation && told && c.level.prefix && c.opts.Oracles == nil && !c.opts.Mute {
-		c.firstBadReturn(ctx, t, view, &part, later.Stuck)
-	}
-	if part.Explain == nil && later.Explain != nil {
-		part.Explain = later.Explain()
-	}
+	spec.Interrupted(func() { // the verdict stands without its explanation
+		told := later.Explain != nil || part.Proof != nil && part.Proof.Kind == spec.ProofPattern
+		if part.Kind == spec.Violation && told && c.level.prefix && c.opts.Oracles == nil && !c.opts.Mute {
+			c.firstBadReturn(ctx, t, view, &part, later.Stuck)
+		}
+		if part.Explain == nil && later.Explain != nil {
+			part.Explain = later.Explain()
+		}
+	})
 	hintedCore(part.Proof, rules)
 	part.Translate(func(x int32) int32 { return c.whole[t.keep[x]] })
 	part.Elapsed = time.Since(start)
@@ -128,7 +131,7 @@ func hintedCore(p *spec.Proof, r *order.Rules) {
 
 // machine builds the machine of a view under the level's validity.
 func (c *checker) machine(ctx context.Context, view *history.View) (spec.Machine, error) {
-	m := c.subject.Machine(ctx, view, c.opts.Debug)
+	m := spec.Interruptible(c.subject.Machine(ctx, view, c.opts.Debug))
 	if c.level.Validity.Over != nil {
 		var err error
 		if m, err = c.level.Validity.Over(m, view); err != nil {

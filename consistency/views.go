@@ -45,7 +45,9 @@ func (c *checker) byViews(v *spec.Verdict) (err error) {
 	}
 	machine := func(view *history.View) (spec.Machine, error) { return c.machine(c.ctx, view) }
 	limits := engine.Limits{States: c.opts.MaxStates, Memory: c.opts.MaxMemory, Heap: c.heap, Forget: true}
-	part, err := c.level.views(c.ctx, views.Problem{View: c.view, Machine: machine, Limits: limits, Live: &c.live})
+	part, err := engine.InTime(c.ctx, c.view.N, func() (spec.Part, error) {
+		return c.level.views(c.ctx, views.Problem{View: c.view, Machine: machine, Limits: limits, Live: &c.live})
+	})
 	if err != nil {
 		return fmt.Errorf("level %s: %w", c.level.Name, err)
 	}

@@ -62,7 +62,7 @@ func Decide(ctx context.Context, t Task) (spec.Part, error) {
 		answered = answered || !info
 	}
 	if !answered {
-		part.Kind, part.Reason = spec.Vacuous, "no operation has an answer"
+		part.Kind, part.Reason = spec.Vacuous, "no operation completed"
 		return part, nil
 	}
 	if len(r.Findings) > 0 {

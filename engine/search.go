@@ -198,9 +198,20 @@ func (s *search) objects() {
 	}
 }
 
-func (s *search) run() Result {
+func (s *search) run() Result { return s.inTime(s.begin) }
+
+// inTime runs a part of the search, which a step may interrupt.
+func (s *search) inTime(part func() Result) (r Result) {
+	if spec.Interrupted(func() { r = part() }) {
+		return s.finish(spec.Unknown, timeOf(s.ctx))
+	}
+	return r
+}
+
+func (s *search) begin() Result {
+	s.result.Hopeless = -1
 	s.commit()
-	if s.result.Hopeless = -1; s.inst != nil && s.inst.hopeless >= 0 {
+	if s.inst != nil && s.inst.hopeless >= 0 {
 		s.result.Hopeless = s.inst.hopeless
 		s.deepest()
 		s.memo.insert(s.pack())
@@ -214,7 +225,7 @@ func (s *search) run() Result {
 func (s *search) resume(limits Limits) Result {
 	s.limits = limits
 	s.live.Bytes.Add(s.memo.held()) // finish gave it back
-	return s.walk()
+	return s.inTime(s.walk)
 }
 
 func (s *search) walk() Result {
@@ -499,6 +510,15 @@ func timeOf(ctx context.Context) string {
 		return "time"
 	}
 	return "cancelled"
+}
+
+// InTime returns what decide finds about so many operations, or an unknown part
+// if ctx interrupts a step (spec.Interruptible).
+func InTime(ctx context.Context, ops int, decide func() (spec.Part, error)) (part spec.Part, err error) {
+	if spec.Interrupted(func() { part, err = decide() }) {
+		return spec.Part{Kind: spec.Unknown, Ops: ops, Budget: timeOf(ctx)}, nil
+	}
+	return part, err
 }
 
 // over returns the budget that ran out, or "".

@@ -81,6 +81,9 @@ func Bank(initial history.Value) spec.Model[Map, BankIn, BankOut] {
 		Describe: func(s Map) string {
 			return listed("{", s.Len(), s.pairs, ", ", "}")
 		},
+
+		Refusable: func(in BankIn, out *BankOut) bool { return out != nil && in.F == "read" },
+		Why:       bankWhy,
 	}
 }
 
@@ -168,10 +171,10 @@ func balancesOutput(r recorded) (out BankOut, known bool, want string) {
 	return Balances(ms...), true, ""
 }
 
-// bankInitial finds out what the accounts held at first where nobody says it:
-// what the first read to return saw, if no transfer that may have moved
-// anything was invoked before.
-func bankInitial(h *history.Raw) (history.Value, error) {
+// initialRead finds the read that shows the initial balances: the first to
+// return, if no transfer that may have moved anything was invoked before. It
+// returns -1 if nothing was read.
+func initialRead(h *history.Raw, isRead func(f string) bool) (int, error) {
 	w := newWhen(h)
 	first, earliest, change := -1, int64(math.MaxInt64), int64(math.MaxInt64)
 	for i := range h.Len() {
@@ -179,7 +182,7 @@ func bankInitial(h *history.Raw) (history.Value, error) {
 		call, ret := w.call(i), w.ret(i)
 		_, isObject := op.Out.Members()
 		switch {
-		case fold(op.F) != "read":
+		case !isRead(op.F):
 			if op.Outcome != history.Fail && op.Out != history.False {
 				change = min(change, call)
 			}
@@ -187,13 +190,10 @@ func bankInitial(h *history.Raw) (history.Value, error) {
 			first, earliest = i, ret
 		}
 	}
-	switch {
-	case first < 0:
-		return history.Absent, nil // nothing was seen: any balances fit
-	case change <= earliest+w.slack:
-		return history.Absent, h.Errorf(first, "initial value for model bank: the history does not show it, as a transfer was invoked before this read, the first, returned; give the balances at the start")
+	if first >= 0 && change <= earliest+w.slack {
+		return 0, h.Errorf(first, "initial value for model bank: a transfer was invoked before this first read returned; give the initial balances with --init")
 	}
-	return h.Out(first), nil
+	return first, nil
 }
 
 func bankEntry() Entry {
@@ -223,14 +223,24 @@ func bankEntry() Entry {
 	})
 	bind := e.Bind
 	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
-		if o.Initial == history.Absent && h.Header.Initial == history.Absent {
-			initial, err := bankInitial(h)
-			if err != nil {
-				return nil, err
-			}
-			o.Initial = initial
+		s, err := bind(h, o) // first, so that an invalid operation is what is reported
+		if err != nil || o.Initial != history.Absent || h.Header.Initial != history.Absent {
+			return s, err
 		}
-		return bind(h, o)
+		first, err := initialRead(h, func(f string) bool { return find(ops, f).F == "read" })
+		switch {
+		case err != nil:
+			return nil, err
+		case first < 0:
+			return s, nil // nothing was seen: any balances fit
+		}
+		o.Initial = h.Out(first)
+		if s, err = bind(h, o); err != nil {
+			return nil, err
+		}
+		refusable := s.Refusable // the read that defines the balances cannot be wrong
+		s.Refusable = func(i int32) bool { return int(s.View.Ops[i]) != first && refusable(i) }
+		return s, nil
 	}
 	return e
 }

@@ -180,14 +180,37 @@ func (b *binder[In, Out]) named(f string) *operation[In, Out] {
 			return b.met[k].op
 		}
 	}
-	folded := fold(f)
-	for i := range b.ops {
-		if b.ops[i].F == folded || slices.Contains(b.ops[i].Aliases, folded) {
-			b.met = append(b.met, met[In, Out]{f, &b.ops[i]})
-			return &b.ops[i]
+	o := find(b.ops, f)
+	if o != nil {
+		b.met = append(b.met, met[In, Out]{f, o})
+	}
+	return o
+}
+
+// find returns the operation called f, or nil. An exact name wins over one whose
+// words are joined differently.
+func find[In, Out any](ops []operation[In, Out], f string) *operation[In, Out] {
+	for _, spell := range []func(string) string{fold, squeeze} {
+		want := spell(f)
+		same := func(name string) bool { return spell(name) == want }
+		for i := range ops {
+			if same(ops[i].F) || slices.ContainsFunc(ops[i].Aliases, same) {
+				return &ops[i]
+			}
 		}
 	}
 	return nil
+}
+
+// squeeze is fold without punctuation: compareAndSet is compare-and-set, and
+// contains? is contains.
+func squeeze(name string) string {
+	return strings.Map(func(r rune) rune {
+		if strings.ContainsRune("- ?!()", r) {
+			return -1
+		}
+		return r
+	}, fold(name))
 }
 
 // met is a name as a history spells it, and what it means.

@@ -69,7 +69,7 @@ func judgeCounter(b *object[CounterIn, history.Value]) {
 		}
 	}
 	if len(reads) == 0 {
-		b.settle(spec.Vacuous, "no read returned")
+		b.settle(spec.Vacuous, "no read returned a result")
 		return
 	}
 	zero := history.Int(0)

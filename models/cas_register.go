@@ -52,6 +52,8 @@ func CasRegister(initial history.Value) spec.Model[history.Value, RegisterIn, hi
 		},
 		Text:     registerText,
 		Describe: history.Value.Label,
+
+		Refusable: returnsValue[RegisterIn],
 	}
 }
 

@@ -87,6 +87,9 @@ func Counter(initial history.Value) spec.Model[Count, CounterIn, history.Value] 
 			return answered(in.F, out, "null")
 		},
 		Describe: func(s Count) string { return s.Value().Label() },
+
+		Refusable: func(in CounterIn, out *history.Value) bool { return out != nil && in.F != "add" },
+		Why:       counterWhy,
 	}
 	if n, small := initial.Int64(); small {
 		m.Count = &spec.Count[CounterIn, history.Value]{Initial: n, Use: counterUse}

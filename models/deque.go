@@ -134,6 +134,8 @@ func Deque(initial ...history.Value) spec.Model[Line, DequeIn, history.Value] {
 			return answered(in.F, out, "empty")
 		},
 		Describe: func(s Line) string { return listed("[", s.Len(), s.words(), " ", "]") },
+
+		Refusable: returnsValue[DequeIn],
 	}
 }
 

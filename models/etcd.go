@@ -114,6 +114,8 @@ func Etcd(revision int64) spec.Model[EtcdState, EtcdIn, history.Value] {
 		Describe: func(s EtcdState) string {
 			return "revision " + strconv.FormatInt(s.Revision, 10) + " " + listed("{", s.Keys.Len(), s.Keys.pairs, ", ", "}")
 		},
+
+		Refusable: etcdRefusable,
 	}
 }
 

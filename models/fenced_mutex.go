@@ -46,6 +46,9 @@ func FencedMutex(initial history.Value) spec.Model[Fence, OwnedIn, history.Value
 		Lock: &spec.Lock[OwnedIn, history.Value]{Fenced: true, Use: func(in OwnedIn, out *history.Value) spec.LockUse {
 			return fencedUse(in, out, first)
 		}},
+
+		Refusable: ownedRefusable,
+		Why:       fencedWhy,
 	}
 }
 

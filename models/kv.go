@@ -65,6 +65,8 @@ func KV(initial history.Value) spec.Model[history.Value, KVIn, history.Value] {
 		},
 		Text:     kvText,
 		Describe: func(s history.Value) string { return orNull(s, "absent") },
+
+		Refusable: returnsValue[KVIn],
 	}
 }
 

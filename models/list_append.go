@@ -2,6 +2,7 @@ package models
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -50,6 +51,11 @@ func ListAppend(initial history.Value) spec.Model[Tree[List[history.Value]], Lis
 		},
 		Text:     listAppendText,
 		Describe: l.describe,
+
+		Refusable: func(in List[ListStep], out *List[ListStep]) bool {
+			return out != nil && slices.ContainsFunc(in.Slice(), func(s ListStep) bool { return !s.Append })
+		},
+		Why: l.why,
 	}
 }
 

@@ -68,6 +68,9 @@ func Log(initial ...history.Value) spec.Model[LogState, LogIn, LogOut] {
 			}
 			return text
 		},
+
+		Refusable: func(in LogIn, out *LogOut) bool { return out != nil && in.F != "trim" },
+		Why:       logWhy,
 	}
 }
 

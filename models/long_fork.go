@@ -53,8 +53,8 @@ func judgeLongFork(b *object[List[Micro], List[Micro]]) {
 		}
 		groups[group] = append(groups[group], s)
 	}
-	if len(names) == 0 {
-		b.settle(spec.Vacuous, "no transaction that reads several keys returned")
+	if !slices.ContainsFunc(names, func(name string) bool { return len(groups[name]) > 1 }) {
+		b.settle(spec.Vacuous, "no two completed transactions read the same two or more keys")
 	}
 	for _, name := range names {
 		forks(b, groups[name])

@@ -2,6 +2,7 @@ package models
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -40,6 +41,11 @@ func MultiRegister(initial history.Value) spec.Model[Map, List[Micro], List[Micr
 		ReadOnly: txnReadOnly,
 		Text:     txnText,
 		Describe: t.describe,
+
+		Refusable: func(in List[Micro], out *List[Micro]) bool {
+			return out != nil && slices.ContainsFunc(in.Slice(), func(m Micro) bool { return !m.Write })
+		},
+		Why: t.why,
 	}
 }
 

@@ -41,6 +41,9 @@ func Mutex() spec.Model[bool, MutexIn, history.Value] {
 		Members: &spec.Members[MutexIn, history.Value]{Use: func(in MutexIn, out *history.Value) spec.MemberUse {
 			return heldUse(in.F, out)
 		}},
+
+		Refusable: func(in MutexIn, out *history.Value) bool { return lockRefusable(in.F, out) },
+		Why:       mutexWhy,
 	}
 }
 

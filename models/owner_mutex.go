@@ -46,6 +46,9 @@ func OwnerMutex() spec.Model[history.Value, OwnedIn, history.Value] {
 		Text:     func(in OwnedIn, out *history.Value) string { return lockText(in.F, out) },
 		Describe: heldBy,
 		Lock:     &spec.Lock[OwnedIn, history.Value]{Use: ownedUse},
+
+		Refusable: ownedRefusable,
+		Why:       func(s history.Value, _ OwnedIn, _ *history.Value) string { return lockWhy(s) },
 	}
 }
 

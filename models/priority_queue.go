@@ -59,6 +59,8 @@ func PriorityQueue(initial ...history.Value) spec.Model[Tree[Pile], PriorityIn, 
 		},
 		Describe:  describePiles,
 		Container: elements,
+
+		Refusable: returnsValue[PriorityIn],
 	}
 }
 

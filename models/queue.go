@@ -41,6 +41,8 @@ func Queue(initial ...history.Value) spec.Model[Run, QueueIn, history.Value] {
 		},
 		Describe:  func(s Run) string { return listed("[", s.n, s.words(), " ", "]") },
 		Container: containerOf(spec.FIFO, len(initial), queueAccess),
+
+		Refusable: returnsValue[QueueIn],
 	}
 }
 

@@ -31,6 +31,9 @@ func ReentrantMutex() spec.Model[Hold, OwnedIn, history.Value] {
 			return heldBy(s.Owner) + ", " + strconv.Itoa(s.Depth) + " times"
 		},
 		Lock: &spec.Lock[OwnedIn, history.Value]{Reentrant: true, Use: ownedUse},
+
+		Refusable: ownedRefusable,
+		Why:       func(s Hold, _ OwnedIn, _ *history.Value) string { return lockWhy(s.Owner) },
 	}
 }
 

@@ -44,6 +44,9 @@ func RWMutex() spec.Model[RWHold, OwnedIn, history.Value] {
 			}
 			return "read by " + listed("", s.Readers.Len(), s.Readers.words, " ", "")
 		},
+
+		Refusable: ownedRefusable,
+		Why:       rwWhy,
 	}
 }
 

@@ -80,6 +80,10 @@ func S2(initial S2Stream) spec.Model[S2Stream, S2In, S2Out] {
 			}
 			return text
 		},
+
+		Refusable: func(in S2In, out *S2Out) bool {
+			return out != nil || in.F == "append" && (in.Match >= 0 || in.Fence != history.Absent)
+		},
 	}
 }
 

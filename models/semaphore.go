@@ -49,6 +49,11 @@ func Semaphore(permits int64) spec.Model[int64, SemaphoreIn, history.Value] {
 		Describe: func(s int64) string {
 			return strconv.FormatInt(s, 10) + " of " + strconv.FormatInt(permits, 10) + " permits"
 		},
+
+		Refusable: func(in SemaphoreIn, out *history.Value) bool { return lockRefusable(in.F, out) },
+		Why: func(s int64, _ SemaphoreIn, _ *history.Value) string {
+			return fmt.Sprintf("%d of %d permits are free", s, permits)
+		},
 	}
 	if permits == 1 { // a lock that anyone may release
 		m.Members = &spec.Members[SemaphoreIn, history.Value]{Use: func(in SemaphoreIn, out *history.Value) (use spec.MemberUse) {

@@ -67,6 +67,9 @@ func Set(initial ...history.Value) spec.Model[Map, SetIn, SetOut] {
 		Members: &spec.Members[SetIn, SetOut]{Use: setUse, Initial: func(member any) bool {
 			return first.Get(member.(history.Value)) != history.Absent
 		}},
+
+		Refusable: hasOutput[SetIn, SetOut],
+		Why:       setWhy,
 	}
 }
 

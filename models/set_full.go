@@ -83,7 +83,7 @@ func setFull() Analysis {
 func judgeSetFull(b *object[SetIn, taken]) {
 	s := collect(b)
 	if len(s.reads) == 0 {
-		b.settle(spec.Vacuous, "no read returned")
+		b.settle(spec.Vacuous, "no read returned a result")
 		return
 	}
 	for _, v := range s.seen.values {
@@ -141,14 +141,14 @@ func (s setHistory) element(b *object[SetIn, taken], v history.Value) (stays boo
 func setFinal() Analysis {
 	return analysis(Analysis{
 		Name: "set-final",
-		Doc:  "A set that grows and is read whole at the end: the last read holds every element whose add was acknowledged, and none that was never added. Unknown when no read returned.",
+		Doc:  "A set that grows and is read whole at the end: the last read holds every element whose add was acknowledged, and none that was never added.",
 	}, fullReadOps(), judgeSetFinal)
 }
 
 func judgeSetFinal(b *object[SetIn, taken]) {
 	s := collect(b)
 	if len(s.reads) == 0 {
-		b.settle(spec.Unknown, "no read returned")
+		b.settle(spec.Vacuous, "no read returned a result")
 		return
 	}
 	final := s.reads[0]

@@ -42,6 +42,8 @@ func Stack(initial ...history.Value) spec.Model[List[history.Value], StackIn, hi
 			return listed("[", s.Len(), Run{s, s.Len()}.words(), " ", "]")
 		},
 		Container: containerOf(spec.LIFO, len(initial), stackAccess),
+
+		Refusable: returnsValue[StackIn],
 	}
 }
 

@@ -76,7 +76,7 @@ func judgeQueue(b *object[QueueIn, taken], once bool) {
 		}
 	}
 	if !f.answered {
-		b.settle(spec.Vacuous, "no operation was answered")
+		b.settle(spec.Vacuous, "no operation completed")
 		return
 	}
 	for _, v := range f.out.values {

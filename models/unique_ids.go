@@ -20,8 +20,8 @@ func uniqueIDs() Analysis {
 				ids.add(b.Ops[i].Out, i)
 			}
 		}
-		if len(ids.values) == 0 {
-			b.settle(spec.Vacuous, "no id was given out")
+		if len(ids.values) < 2 {
+			b.settle(spec.Vacuous, "fewer than two ids were returned")
 		}
 		for _, v := range ids.values {
 			if by := ids.by[v]; len(by) > 1 {

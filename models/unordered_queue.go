@@ -29,6 +29,9 @@ func UnorderedQueue(initial ...history.Value) spec.Model[Tree[Pile], QueueIn, hi
 			return answered(in.F, out, "empty")
 		},
 		Describe: describePiles,
+
+		Refusable: func(in QueueIn, out *history.Value) bool { return out != nil && in.F != "enqueue" },
+		Why:       unorderedWhy,
 	}
 }
 

@@ -64,6 +64,9 @@ func VersionedKV(initial history.Value) spec.Model[Versioned, VersionedIn, Versi
 			}
 			return s.Value.Label() + " at version " + s.Version.Label()
 		},
+
+		Refusable: hasOutput[VersionedIn, Versioned],
+		Why:       versionedWhy,
 	}
 }
 

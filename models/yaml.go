@@ -15,7 +15,7 @@ import (
 // The keys of a model file, of its operations, and of what follows an else.
 var (
 	modelKeys     = []string{"model", "version", "doc", "initial", "operations"}
-	operationKeys = []string{"f", "input", "when", "next", "output", "else"}
+	operationKeys = []string{"f", "input", "when", "next", "output", "else", "why"}
 	elseKeys      = []string{"when", "next", "output", "else"}
 )
 
@@ -36,6 +36,7 @@ var (
 //	    output: true        the answer (left out: none; any: whatever it is)
 //	    else: {output: false}  the same keys for when the condition does not
 //	                        hold; left out, the operation is then impossible
+//	    why: held by {state}   optional: the reason shown when it is refused
 //
 // when, next and output are Go expressions over state, input and its named
 // parts, and under output next; see docs/MODELS.md for the language.
@@ -196,6 +197,9 @@ func (l *modelLoader) operation(n *strictyaml.Node) (*fileOp, error) {
 	if err := l.cases(n, c, o); err != nil {
 		return nil, err
 	}
+	if err := l.why(n.Get("why"), o); err != nil {
+		return nil, err
+	}
 	for i, asked := range c.asked {
 		if asked {
 			c.needs[i] = anyKind // the file itself tells the kinds apart
@@ -207,6 +211,22 @@ func (l *modelLoader) operation(n *strictyaml.Node) (*fileOp, error) {
 	}
 	o.In, o.Out = o.describeIn(), o.describeOut()
 	return o, nil
+}
+
+// why reads the reason for a refusal, in which {name} is a value.
+func (l *modelLoader) why(n *strictyaml.Node, o *fileOp) error {
+	if n == nil {
+		return nil
+	}
+	text, err := l.Word(n, "why")
+	names := append([]string{"state"}, o.parts...)
+	for _, rest := range strings.Split(text, "{")[1:] {
+		if name, _, closed := strings.Cut(rest, "}"); closed && token.IsIdentifier(name) && !slices.Contains(names, name) {
+			return l.At(n, "unknown name {%s} in why; %s", name, expected(name, names))
+		}
+	}
+	o.why = strings.TrimSpace(text)
+	return err
 }
 
 // opNames reads the names of an operation, spelt as the histories' are once

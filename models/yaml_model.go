@@ -26,6 +26,7 @@ type fileOp struct {
 	members []string   // of an object, by part; the first is ""
 	needs   []exprKind // by part
 	cases   []fileCase // the first whose condition holds applies
+	why     string     // the reason for a refusal; "": derived from the cases
 }
 
 // fileCase is what an operation does under a condition.
@@ -192,6 +193,12 @@ func fileModel(name string, initial history.Value) spec.Model[history.Value, fil
 		Writes:   func(in fileIn, out *fileOut) (any, bool) { return in.writes(out) },
 		Text:     fileText,
 		Describe: history.Value.Label,
+
+		Refusable: func(in fileIn, out *fileOut) bool {
+			_, total := in.effects(out)
+			return !total
+		},
+		Why: fileWhy,
 	}
 }
 

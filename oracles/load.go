@@ -1,6 +1,7 @@
 package oracles
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -69,7 +70,7 @@ func Load(path string, data []byte) (order.Oracle, error) {
 	if err != nil {
 		return order.Oracle{}, err
 	}
-	return order.Oracle{Name: d.name, AllKeys: d.allKeys, Order: d.order, Text: string(data)}, nil
+	return order.Oracle{Name: d.name, AllKeys: d.allKeys, Order: d.order, Text: string(data), Hints: slices.Sorted(maps.Keys(d.fields))}, nil
 }
 
 func parse(path string, data []byte) (*document, error) {

@@ -145,6 +145,9 @@ type Oracle struct {
 	Order func(v *history.View, r *Rules) error
 	// Text describes the oracle in proof files: its YAML source, or a name.
 	Text string
+	// Hints are the names of the hints that Order reads; optional. A check in which
+	// no operation has any of them is vacuous.
+	Hints []string
 
 	_ struct{}
 }

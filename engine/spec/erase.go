@@ -84,6 +84,12 @@ func EraseOperations[S, In, Out any](h *history.About, v *history.View, from Ope
 			return m.ReadOnly(*in, nil)
 		}
 	}
+	if m.Refusable != nil {
+		s.Refusable = func(i int32) bool {
+			in, out := e.at(i, new(lent[In, Out]))
+			return m.Refusable(*in, out)
+		}
+	}
 	s.ID = func(i int32) int64 { return h.ID(int(v.Ops[i])) }
 	s.Where = func(i int32) string { return h.Where(int(v.Ops[i])) }
 	s.Index = func(i int32) (int64, bool) { return h.Index(int(v.Ops[i])) }
@@ -188,6 +194,9 @@ type typed[S, In, Out any] struct {
 	memo   *transitions // (state, class) -> next, or -1
 	many   map[uint64][]int32
 	lent   lent[In, Out]
+
+	interruptible bool
+	prints        map[int32]uint64 // with debug: fingerprints by state
 }
 
 func (t *typed[S, In, Out]) Init(key int32) int32 {
@@ -245,6 +254,7 @@ func (t *typed[S, In, Out]) step(state, op int32) (number int32) {
 		return -1
 	}
 	number = t.states.Number(next)
+	t.unchanged(number)
 	if t.debug && number != state && t.view.Read != nil && t.view.Read[op] {
 		panic("ReadOnly says that this operation changes no state, and the step changed one")
 	}
@@ -254,6 +264,17 @@ func (t *typed[S, In, Out]) step(state, op int32) (number int32) {
 
 // stepFrom performs one operation on a state of the model.
 func (t *typed[S, In, Out]) stepFrom(s S, op int32) (next S, ok bool) {
+	t.checkTime()
+	if !t.debug {
+		return t.callStep(s, op)
+	}
+	before := fingerprint(s)
+	next, ok = t.callStep(s, op)
+	sameAs(before, s)
+	return next, ok
+}
+
+func (t *typed[S, In, Out]) callStep(s S, op int32) (next S, ok bool) {
 	in, out := t.call(op)
 	switch {
 	case t.model.Apply != nil:
@@ -265,7 +286,9 @@ func (t *typed[S, In, Out]) stepFrom(s S, op int32) (next S, ok bool) {
 	case t.model.Step != nil:
 		return t.model.Step(s, *in, out)
 	}
-	return t.model.StepContext(t.ctx, s, *in, out)
+	next, ok = t.model.StepContext(t.ctx, s, *in, out)
+	t.checkTime() // it may have given up, with any result
+	return next, ok
 }
 
 func (t *typed[S, In, Out]) equal(a, b Out) bool {
@@ -275,21 +298,18 @@ func (t *typed[S, In, Out]) equal(a, b Out) bool {
 	return any(a) == any(b)
 }
 
-// unchanged is the debug check that a step left its argument alone.
-func (t *typed[S, In, Out]) unchanged(state int32) {
-	if t.debug && t.states.Number(t.states.State(state)) != state {
-		panic("the step changed the state that it was given; states must be immutable values")
-	}
-}
-
 // blame turns a panic of a user's function into one that names the operation.
 func (t *typed[S, In, Out]) blame(op int32) {
 	if r := recover(); r != nil {
-		if e, ok := r.(*StepError); ok {
-			panic(e)
-		}
-		panic(&StepError{Op: op, Cause: r})
+		panic(blamed(op, r))
 	}
+}
+
+func blamed(op int32, cause any) any {
+	if _, named := cause.(*StepError); named || cause == any(ErrInterrupted) {
+		return cause
+	}
+	return &StepError{Op: op, Cause: cause}
 }
 
 // branching is typed for a model with Steps.
@@ -310,10 +330,13 @@ func (b *branching[S, In, Out]) Steps(state, op int32) []int32 {
 
 func (b *branching[S, In, Out]) steps(state, op int32) []int32 {
 	defer b.blame(op)
+	b.checkTime()
+	b.unchanged(state)
 	in, out := b.call(op)
 	var numbers []int32
 	for _, s := range b.model.Steps(b.states.State(state), *in, out) {
 		n := b.states.Number(s)
+		b.unchanged(n)
 		b.count = max(b.count, n+1)
 		numbers = append(numbers, n)
 	}

@@ -39,9 +39,6 @@ func (t *typed[S, In, Out]) replay(order []int32) int {
 // performed.
 func (t *typed[S, In, Out]) blameLast(cur *int32) {
 	if r := recover(); r != nil {
-		if e, ok := r.(*StepError); ok {
-			panic(e)
-		}
-		panic(&StepError{Op: *cur, Cause: r})
+		panic(blamed(*cur, r))
 	}
 }

@@ -51,6 +51,12 @@ type Model[S, In, Out any] struct {
 	// nil: the model cannot tell, and levels that ask refuse it.
 	ReadOnly func(in In, out *Out) bool
 
+	// Refusable reports whether a completed operation with this output (nil: not
+	// recorded) is illegal in some state: a read, or a lock that was granted, but
+	// not a plain write. A history without any such operation is vacuous. nil:
+	// every completed operation counts.
+	Refusable func(in In, out *Out) bool
+
 	// Holds, Demands and Writes describe register-like objects and let a search
 	// leave dead ends early; set all three or none. Holds is the comparable
 	// thing that a state holds. Demands is what the state must hold for the
@@ -193,6 +199,10 @@ type Subject struct {
 	// Asks reports whether operation i is read-only whatever its answer; nil:
 	// the model cannot tell.
 	Asks func(i int32) bool
+	// Refusable is Model.Refusable for the completed operation i; see Tests.
+	Refusable func(i int32) bool
+	// Notices say how the model read the history, where that is not obvious.
+	Notices []string
 	// CallText is Text without the output.
 	CallText func(i int32) string
 	// Text writes operation i of the View (its input and output).
@@ -204,6 +214,11 @@ type Subject struct {
 
 	OK, Failed, Unanswered int // operations by outcome, the failed ones too
 	Constrained            int // outputs that had to fit
+}
+
+// Tests reports whether operation i completed and could have been wrong.
+func (s *Subject) Tests(i int32) bool {
+	return !s.View.Info[i] && (s.Refusable == nil || s.Refusable(i))
 }
 
 // Cut returns the View of the operations keep (positions in s.View), in

@@ -7,7 +7,8 @@ import (
 )
 
 // NoResult is what a model's Text may append to an operation whose output is
-// not known. Subject.CallText leaves it out.
+// not known. Subject.CallText leaves it out. Proofs hold a digest of these
+// texts, so the wording cannot change.
 const NoResult = " (no answer)"
 
 // Explainer is implemented by a Machine that can say why it refuses a step.

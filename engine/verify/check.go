@@ -207,6 +207,9 @@ func (c *checker) part(p *FilePart, kind spec.Kind, members []int32) (Result, er
 	for _, i := range members {
 		answered = answered || !c.subject.View.Info[i]
 	}
+	if kind == spec.Vacuous && answered && (c.extra != nil || !slices.ContainsFunc(members, c.subject.Tests)) {
+		kind = spec.Consistent // it claims less than a pass, with the same evidence
+	}
 	if len(p.Saw)+len(p.Arbitration)+len(p.Views) > 0 || p.Pattern != nil {
 		return refuse("part %q has a kind of evidence that level %s does not use", p.Key, c.Name), nil
 	}

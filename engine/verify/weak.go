@@ -99,6 +99,9 @@ func (c *weak) verdict() (Result, error) {
 		return refuse("%v", err), nil
 	}
 	answered := slices.Contains(c.subject.View.Info, false)
+	if kind == spec.Vacuous && answered && !slices.ContainsFunc(c.subject.View.Positions(), c.subject.Tests) {
+		kind = spec.Consistent // it claims less than a pass, with the same evidence
+	}
 	switch {
 	case len(p.Order) > 0 || len(p.Cycle) > 0:
 		return refuse("level %s has no single order, but the part has an order or a cycle", c.level), nil

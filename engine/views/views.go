@@ -48,7 +48,7 @@ func answered(v *history.View) bool {
 }
 
 func vacuous(v *history.View) spec.Part {
-	return spec.Part{Kind: spec.Vacuous, Ops: v.N, Reason: "no operation has an answer"}
+	return spec.Part{Kind: spec.Vacuous, Ops: v.N, Reason: "no operation completed"}
 }
 
 // Pram decides PRAM (Lipton and Sandberg, 1988): for each process there is an

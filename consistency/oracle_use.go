@@ -1,0 +1,116 @@
+package consistency
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/history/suggest"
+	"pinyon/engine/order"
+)
+
+// oracleUse is what an oracle made of a history. Operations are positions in
+// the subject's View.
+type oracleUse struct {
+	*order.Oracle
+	view      *history.View
+	relations []order.Relation // hard and soft; real time that the oracle repeats is left out
+	onlySoft  bool
+}
+
+// applyOracle adds the order of o to r.
+func applyOracle(o *order.Oracle, r *order.Rules) (oracleUse, error) {
+	hard, soft := len(r.Hard), len(r.Soft)
+	err := o.Apply(r)
+	u := oracleUse{Oracle: o, view: r.View, onlySoft: len(r.Hard) == hard && len(r.Soft) > soft}
+	for _, s := range slices.Concat(r.Hard[hard:], r.Soft[soft:]) {
+		if s.Name != o.Name+": "+order.RealTimeName {
+			u.relations = append(u.relations, s.Relation)
+		}
+	}
+	return u, err
+}
+
+// applies reports whether the oracle found hints on x that it could use. A
+// clock shows that exactly; for other relations one of the hints must be there.
+func (u oracleUse) applies(x int32) bool {
+	has := func(name string) bool { return u.view.Hints[name].Has(x) }
+	places := func(r order.Relation) bool {
+		c, ok := r.(*order.Clock)
+		return !ok || (c.Within == nil || c.Within[x] >= 0) && (c.Out[x] != order.OutNever || c.In[x] != order.InNever)
+	}
+	return (len(u.Hints) == 0 || slices.ContainsFunc(u.Hints, has)) && (len(u.relations) == 0 || slices.ContainsFunc(u.relations, places))
+}
+
+// compared reports whether the hints of two of the operations whole[keep] could
+// have contradicted each other.
+func (u oracleUse) compared(whole, keep []int32) bool {
+	seen := map[int32]bool{} // keys
+	for _, k := range keep {
+		x, key := whole[k], int32(0)
+		if u.onlySoft || !u.applies(x) {
+			continue
+		}
+		if !u.AllKeys {
+			key = u.view.Key[x]
+		}
+		if seen[key] {
+			return true
+		}
+		seen[key] = true
+	}
+	return false
+}
+
+// missing reports whether the oracle applied to none of ops. The notice says
+// so, or that some hints look misspelled; "" if neither.
+func (u oracleUse) missing(ops []int32) (notice string, unused bool) {
+	near := u.nearMisses()
+	if len(ops) == 0 || slices.ContainsFunc(ops, u.applies) {
+		if near != "" {
+			notice = fmt.Sprintf("oracle %s: %s", u.Name, near)
+		}
+		return notice, false
+	}
+	notice = "oracle " + u.Name + " found no usable hints on any operation"
+	if len(u.Hints) > 0 {
+		notice += ": it reads " + strings.Join(u.Hints, ", ")
+	}
+	if near == "" {
+		near = u.recorded(ops)
+	}
+	return notice + "; " + near, true
+}
+
+// nearMisses names the recorded hints that resemble missing ones.
+func (u oracleUse) nearMisses() string {
+	others := slices.DeleteFunc(u.view.Hints.Names(), func(name string) bool { return slices.Contains(u.Hints, name) })
+	var pairs []string
+	for _, name := range u.Hints {
+		if near := suggest.Closest(name, others); near != "" && u.view.Hints[name] == nil {
+			pairs = append(pairs, fmt.Sprintf("%q instead of %q", near, name))
+		}
+	}
+	if pairs == nil {
+		return ""
+	}
+	return "the history has " + strings.Join(pairs, ", ")
+}
+
+// recorded lists the first few hints of ops with a value each, which shows a
+// wrong type.
+func (u oracleUse) recorded(ops []int32) string {
+	var samples []string
+	for _, name := range u.view.Hints.Names() {
+		column := u.view.Hints[name]
+		if at := slices.IndexFunc(ops, column.Has); at >= 0 && len(samples) < 6 {
+			text, _ := column.Text(ops[at])
+			samples = append(samples, fmt.Sprintf("%s=%.30s", name, text))
+		}
+	}
+	if samples == nil {
+		return "none were recorded"
+	}
+	return "the history has hints such as " + strings.Join(samples, ", ")
+}

@@ -1,0 +1,163 @@
+package models
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"pinyon/engine/history"
+)
+
+// The reasons that built-in models give for refusing a step (spec.Model.Why).
+
+func shouldReturn(text string) string { return "it should have returned " + text }
+
+func lockWhy(holder history.Value) string { return "the lock is " + heldBy(holder) }
+
+func mutexWhy(held bool, _ MutexIn, _ *history.Value) string {
+	if held {
+		return "the lock is already held"
+	}
+	return lockWhy(history.Absent)
+}
+
+func rwWhy(s RWHold, _ OwnedIn, _ *history.Value) string {
+	if s.Readers.empty() {
+		return lockWhy(s.Writer)
+	}
+	return "the lock is held for reading by " + listed("", s.Readers.Len(), s.Readers.words, ", ", "")
+}
+
+func fencedWhy(s Fence, in OwnedIn, out *history.Value) string {
+	if s.Owner == history.Absent && in.F != "release" && out != nil && isInt(*out) {
+		return "its token must be greater than " + s.Last.Label()
+	}
+	return lockWhy(s.Owner)
+}
+
+func counterWhy(s Count, _ CounterIn, _ *history.Value) string {
+	return "the count is " + s.Value().Label()
+}
+
+// differing returns a key under which two maps differ.
+func differing(a, b Map) (key history.Value) {
+	for _, m := range []Map{a, b} {
+		for k := range m.All() {
+			if a.Get(k) != b.Get(k) {
+				return k
+			}
+		}
+	}
+	return history.Absent
+}
+
+func bankWhy(s Map, in BankIn, out *BankOut) string {
+	if in.F != "read" {
+		return "the amount is not an integer"
+	}
+	total := func(m Map) history.Value {
+		n := history.Int(0)
+		for _, balance := range m.All() {
+			n, _ = sum(n, balance)
+		}
+		return n
+	}
+	if want, got := total(s), total(out.Balances); got != want && isInt(got) {
+		return fmt.Sprintf("the balances add up to %s, not %s", got.Label(), want.Label())
+	}
+	k := differing(s, out.Balances)
+	balance := func(m Map) string { return cmp.Or(m.Get(k), history.Int(0)).Label() }
+	return fmt.Sprintf("account %s holds %s, not %s", k.Label(), balance(s), balance(out.Balances))
+}
+
+func setWhy(s Map, in SetIn, out *SetOut) string {
+	elem := in.Elem
+	if in.F == "read" {
+		if out.Answer != history.Absent {
+			return "a set holds no element twice"
+		}
+		elem = differing(s, out.Elems)
+	}
+	if s.has(elem) {
+		return elem.Label() + " is in the set"
+	}
+	return elem.Label() + " is not in the set"
+}
+
+// wrongStep returns the first step of a transaction that returned something else.
+func wrongStep[T comparable](want, got List[T]) (step T, ok bool) {
+	gots := got.Slice()
+	for i, step := range want.Slice() {
+		if i < len(gots) && gots[i] != step {
+			return step, true
+		}
+	}
+	return step, false
+}
+
+func (t txns) why(s Map, in List[Micro], out *List[Micro]) string {
+	_, want, _ := t.apply(s, in)
+	if m, ok := wrongStep(want, *out); ok && !m.Write {
+		return "its read of " + m.Key.Label() + " should have returned " + m.Value.Label()
+	}
+	return ""
+}
+
+func (l lists) why(s Tree[List[history.Value]], in List[ListStep], out *List[ListStep]) string {
+	_, want, _ := l.apply(s, in)
+	if m, ok := wrongStep(want, *out); ok && !m.Append {
+		return "its read of " + m.Key.Label() + " should have returned " + label(m.List)
+	}
+	return ""
+}
+
+func versionedWhy(s Versioned, _ VersionedIn, _ *Versioned) string {
+	if s == (Versioned{}) {
+		return "the key is absent"
+	}
+	return "the key holds " + s.Value.Label() + " at version " + s.Version.Label()
+}
+
+func logWhy(s LogState, in LogIn, _ *LogOut) string {
+	switch in.F {
+	case "append":
+		return fmt.Sprintf("the next position is %d", s.end())
+	case "get":
+		return shouldReturn(s.get(in.Index).Label())
+	}
+	tail := s.trim(in.Index).entries
+	return shouldReturn(listed("[", tail.n, tail.words(), " ", "]"))
+}
+
+func unorderedWhy(_ Tree[Pile], _ QueueIn, out *history.Value) string {
+	if *out == history.Null {
+		return "the queue is not empty"
+	}
+	return out.Label() + " is not in the queue"
+}
+
+// fileWhy is the operation's own why, or else what its cases ask for.
+func fileWhy(s history.Value, in fileIn, _ *fileOut) string {
+	if in.op.why != "" {
+		pairs := []string{"{state}", s.Label()}
+		for i, name := range in.op.parts {
+			pairs = append(pairs, "{"+name+"}", in.part(i).Label())
+		}
+		return strings.NewReplacer(pairs...).Replace(in.op.why)
+	}
+	var needs []string
+	for _, c := range in.op.cases { // the step has evaluated all of this without an error
+		if c.when != nil {
+			if holds, _ := c.when.truth(s, &in); !holds {
+				needs = append(needs, c.when.text)
+				continue
+			}
+		}
+		if c.output.value == nil {
+			return shouldReturn("nothing")
+		}
+		v, _ := c.output.value.eval(s, &in)
+		return shouldReturn(v.Label())
+	}
+	return "it requires " + strings.Join(needs, " or ") + ", but the state is " + s.Label()
+}
