@@ -3,6 +3,7 @@ package consistency
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"pinyon/engine/history"
@@ -106,6 +107,9 @@ func (u oracleUse) recorded(ops []int32) string {
 		column := u.view.Hints[name]
 		if at := slices.IndexFunc(ops, column.Has); at >= 0 && len(samples) < 6 {
 			text, _ := column.Text(ops[at])
+			if _, isString := column.Str(ops[at]); isString {
+				text = strconv.Quote(text)
+			}
 			samples = append(samples, fmt.Sprintf("%s=%.30s", name, text))
 		}
 	}

@@ -131,11 +131,10 @@ func analysis[In, Out any](a Analysis, ops []operation[In, Out], judge func(b *o
 		a.Ops = append(a.Ops, ops[i].OpDoc)
 	}
 	a.Run = func(h *history.Raw, o Options) (*Result, error) {
-		unknown, err := o.nilIsUnknown(h)
+		b, err := newBinder(h, Entry{Name: a.Name}, ops, o)
 		if err != nil {
 			return nil, err
 		}
-		b := &binder[In, Out]{h: h, model: a.Name, ops: ops, nilUnknown: unknown}
 		typed, err := b.decode()
 		if err != nil {
 			return nil, err

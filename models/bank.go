@@ -145,7 +145,7 @@ func transferInput(v history.Value) (in BankIn, want string) {
 		name, _ := m.Key.Str()
 		parts[name] = m.Value
 	}
-	if len(ms) != 3 || parts["from"] == history.Absent || parts["to"] == history.Absent || !isInt(parts["amount"]) {
+	if parts["from"] == history.Absent || parts["to"] == history.Absent || !isInt(parts["amount"]) {
 		return in, transferWant
 	}
 	return Transfer(parts["from"], parts["to"], parts["amount"]), ""
@@ -198,11 +198,11 @@ func initialRead(h *history.Raw, isRead func(f string) bool) (int, error) {
 
 func bankEntry() Entry {
 	ops := []operation[BankIn, BankOut]{{
-		OpDoc: OpDoc{F: "transfer", In: "{from, to, amount}", Out: "true, or false when it was refused; an ok without an output, or that repeats the input, moved the amount"},
-		in:    transferInput, out: transferOutput,
+		OpDoc: OpDoc{F: "transfer", Aliases: []string{"move"}, In: "{from, to, amount}", Out: "true, or false when it was refused; an ok without an output, or that repeats the input, moved the amount"},
+		in:    transferInput, out: transferOutput, completion: isSuccess,
 	}, {
-		OpDoc: OpDoc{F: "read", Out: "an object of balances by account; one that is left out counts as 0"},
-		in:    noInput(BankRead()), out: balancesOutput,
+		OpDoc: OpDoc{F: "read", Aliases: []string{"get", "balances", "read-all"}, Out: "an object of balances by account; one that is left out counts as 0"},
+		in:    noInput(BankRead()), out: balancesOutput, nilRead: true,
 	}}
 	e := entry(Entry{
 		Name:       "bank",

@@ -19,12 +19,14 @@ type operation[In, Out any] struct {
 	// could be compared was recorded.
 	out func(r recorded) (out Out, known bool, want string)
 	// as tells the input who made the call; nil: the model does not ask.
-	as func(in In, process history.Value) In
+	as func(in In, client history.Value) In
 	// nilRead: a null output falls under the nil-read rule.
 	nilRead bool
 	// happened stands in for an answer that was not recorded, where it already
 	// says something that the operation took effect; nil: it says nothing.
 	happened *Out
+	// completion says what the value of a Jepsen :ok is.
+	completion completion
 }
 
 // recorded is the call as the history holds it.
@@ -33,6 +35,14 @@ type recorded struct {
 	// foreign: the history comes from a format whose completions may repeat the
 	// input where the operation returns nothing (Jepsen's).
 	foreign bool
+	// completion: out is the value of a Jepsen :ok, and Absent repeats the input.
+	completion bool
+}
+
+// acknowledges reports whether the output says no more than "done".
+func (r recorded) acknowledges() bool {
+	_, _, want := noOutput[struct{}](r)
+	return want == ""
 }
 
 // repeats reports whether the output only repeats the input.
@@ -53,11 +63,11 @@ func entry[S, In, Out any](e Entry, ops []operation[In, Out], model func(initial
 		if err != nil {
 			return nil, &history.Error{Path: h.Path, Msg: fmt.Sprintf("initial value for model %s: %v", e.Name, err)}
 		}
-		unknown, err := o.nilIsUnknown(h)
+		b, err := newBinder(h, e, ops, o)
 		if err != nil {
 			return nil, err
 		}
-		b := &binder[In, Out]{h: h, model: e.Name, ops: ops, nilUnknown: unknown}
+		h = b.h
 		v := history.NewView(h)
 		from, err := b.operations(v)
 		if err != nil {
@@ -68,6 +78,7 @@ func entry[S, In, Out any](e Entry, ops []operation[In, Out], model func(initial
 			return nil, err
 		}
 		v.In, v.Out = h.Recorded(v)
+		s.Notices = b.notices
 		return s, nil
 	}
 	return e
@@ -90,11 +101,29 @@ func (o Options) nilIsUnknown(h *history.Raw) (bool, error) {
 
 // binder decodes one history.
 type binder[In, Out any] struct {
-	h          *history.Raw
+	reading
 	model      string
 	ops        []operation[In, Out]
 	nilUnknown bool
 	met        []met[In, Out]
+}
+
+// newBinder reads h as the model e does.
+func newBinder[In, Out any](h *history.Raw, e Entry, ops []operation[In, Out], o Options) (*binder[In, Out], error) {
+	unknown, err := o.nilIsUnknown(h)
+	b := &binder[In, Out]{reading: reading{h: h}, model: e.Name, ops: ops, nilUnknown: unknown}
+	for i := 0; err == nil && e.prepare != nil && i < h.Len(); i++ {
+		if b.named(h.F(i)) == nil {
+			err = b.unknownName(i)
+		}
+	}
+	if err == nil && e.prepare != nil {
+		err = e.prepare(&b.reading, func(i int) string { return b.named(h.F(i)).F })
+	}
+	if err == nil && h.Header.Completions != "" {
+		b.complete()
+	}
+	return b, err
 }
 
 // decode decodes all operations.
@@ -239,10 +268,13 @@ func (b *binder[In, Out]) unknownName(i int) error {
 func (b *binder[In, Out]) decodeOp(o *operation[In, Out], i int, in *In, out *Out) (known bool, err error) {
 	given, want := b.h.In(i), ""
 	if *in, want = o.in(given); want != "" {
+		if b.h.Header.Completions != "" && b.h.Outcome(i) == history.Fail && isNil(given) {
+			return false, nil // its client never got to fill in the value
+		}
 		return false, b.h.Errorf(i, "%s of model %s: want %s as input, got %s", b.h.F(i), b.model, want, got(given))
 	}
 	if o.as != nil {
-		*in = o.as(*in, b.process(b.h.Process(i)))
+		*in = o.as(*in, b.h.ClientOf(b.h.Process(i)))
 	}
 	if b.h.Outcome(i) != history.OK {
 		return false, nil
@@ -264,7 +296,7 @@ func (b *binder[In, Out]) decodeOut(o *operation[In, Out], i int, given history.
 		return false, nil
 	}
 	foreign, want := b.h.Format != "" && b.h.Format != "native", ""
-	if *out, known, want = o.out(recorded{given, answer, foreign}); want != "" {
+	if *out, known, want = o.out(recorded{in: given, out: answer, foreign: foreign}); want != "" {
 		hint := ""
 		if o.nilRead && null {
 			hint = "; with nil-read unknown, a read of null fits anything"
@@ -274,18 +306,13 @@ func (b *binder[In, Out]) decodeOut(o *operation[In, Out], i int, given history.
 	return known, nil
 }
 
-// process is the name of a process as a value.
-func (b *binder[In, Out]) process(p int) history.Value {
-	if b.h.Processes != nil {
-		return b.h.Processes[p]
-	}
-	return history.Int(int64(p))
-}
-
 // got writes a value for an error message.
 func got(v history.Value) string {
 	if v == history.Absent {
 		return "nothing"
+	}
+	if v.Kind() == history.KindKeyword {
+		return v.Label()
 	}
 	if t := []rune(v.Text()); len(t) > 60 {
 		return string(t[:57]) + "..."

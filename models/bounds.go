@@ -20,7 +20,7 @@ func counterBounds() Analysis {
 		Name:    "counter-bounds",
 		Doc:     "A counter whose reads lie between the sum of the acknowledged and the sum of the attempted additions.",
 		Initial: "an integer; 0",
-	}, counterOps()[:2], judgeCounter)
+	}, append(counterOps()[:2], increments(func(n history.Value) CounterIn { return CounterIn{"add", n} })...), judgeCounter)
 }
 
 // steps is a sum that grows at certain times.

@@ -77,15 +77,7 @@ func Counter(initial history.Value) spec.Model[Count, CounterIn, history.Value] 
 		ReadOnly: func(in CounterIn, _ *history.Value) bool {
 			return in.F == "read" || in.N == history.Int(0)
 		},
-		Text: func(in CounterIn, out *history.Value) string {
-			switch in.F {
-			case "add":
-				return "add " + in.N.Label()
-			case "add-and-get":
-				return answered(in.F+" "+in.N.Label(), out, "null")
-			}
-			return answered(in.F, out, "null")
-		},
+		Text:     counterText,
 		Describe: func(s Count) string { return s.Value().Label() },
 
 		Refusable: func(in CounterIn, out *history.Value) bool { return out != nil && in.F != "add" },
@@ -126,7 +118,7 @@ func counterStep(s Count, in CounterIn, out *history.Value) (next Count, ok bool
 		return s, out == nil || s.is(*out)
 	case "add":
 		return s.plus(in.N)
-	case "add-and-get":
+	case "add-and-get", "increment", "get-and-add":
 		next, ok = s.plus(in.N)
 		return next, ok && (out == nil || next.is(*out))
 	}
@@ -134,16 +126,18 @@ func counterStep(s Count, in CounterIn, out *history.Value) (next Count, ok bool
 }
 
 func counterOps() []operation[CounterIn, history.Value] {
-	return []operation[CounterIn, history.Value]{{
+	ops := []operation[CounterIn, history.Value]{{
 		OpDoc: OpDoc{F: "add", In: "an integer"},
 		in:    intInput(func(n history.Value) CounterIn { return CounterIn{"add", n} }), out: noOutput[history.Value],
 	}, {
-		OpDoc: OpDoc{F: "read", Aliases: []string{"get"}, Out: "the count"},
+		OpDoc: OpDoc{F: "read", Aliases: []string{"get", "load", "value"}, Out: "the count"},
 		in:    noInput(CounterRead()), out: intOutput, nilRead: true,
 	}, {
 		OpDoc: OpDoc{F: "add-and-get", In: "an integer", Out: "the sum"},
 		in:    intInput(func(n history.Value) CounterIn { return CounterIn{"add-and-get", n} }), out: intOutput,
 	}}
+	ops = append(ops, increments(func(n history.Value) CounterIn { return CounterIn{"increment", n} })...)
+	return append(ops, fetchAdd(false, "get-and-add", "get-and-increment", "fetch-add", "fetch-and-add"), fetchAdd(true, "get-and-decrement", "fetch-sub"))
 }
 
 func counterEntry() Entry {

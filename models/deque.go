@@ -184,9 +184,12 @@ func dequeEntry() Entry {
 		Doc:     "A queue with two ends. As a queue's, enqueue adds at the back, dequeue and peek are at the front.",
 		Initial: "an array of elements, front first; []",
 	}, []operation[DequeIn, history.Value]{
-		push("push-front", "add-first"), push("push-back", "add-last", "enqueue"),
-		take("pop-front", "poll-first", "remove-first", "dequeue"), take("pop-back", "poll-last", "remove-last"),
-		take("peek-front", "peek-first", "peek"), take("peek-back", "peek-last"),
+		push("push-front", "add-first", "offer-first", "lpush", "append-left"),
+		push("push-back", "add-last", "enqueue", "offer-last", "offer", "add", "rpush", "append"),
+		take("pop-front", "poll-first", "remove-first", "dequeue", "poll", "lpop", "pop-left"),
+		take("pop-back", "poll-last", "remove-last", "rpop"),
+		take("peek-front", "peek-first", "peek", "get-first", "front"),
+		take("peek-back", "peek-last", "get-last", "back"),
 	}, func(initial history.Value) (m spec.Model[Line, DequeIn, history.Value], err error) {
 		elems, err := containerElements(initial)
 		return Deque(elems...), err

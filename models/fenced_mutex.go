@@ -126,6 +126,7 @@ func fencedMutexEntry() Entry {
 		Name:    "fenced-mutex",
 		Doc:     "A lock that only its holder may release, and whose acquisitions return tokens that grow.",
 		Initial: "an integer that all tokens lie above; none",
+		prepare: lockStyle{owners: true, tokens: true}.read,
 	}, ops, func(initial history.Value) (m spec.Model[Fence, OwnedIn, history.Value], err error) {
 		if initial != history.Absent && initial != history.Null && !isInt(initial) {
 			return m, fmt.Errorf("want an integer, got %s", got(initial))

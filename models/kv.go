@@ -238,25 +238,26 @@ func appendInput(v history.Value) (in KVIn, want string) {
 }
 
 func kvOps() []operation[KVIn, history.Value] {
-	return []operation[KVIn, history.Value]{{
-		OpDoc: OpDoc{F: "put", Aliases: []string{"write"}, In: "the value; null deletes the key"},
+	add := func(n history.Value) KVIn { return KVIn{F: "add", Value: n} }
+	return append([]operation[KVIn, history.Value]{{
+		OpDoc: OpDoc{F: "put", Aliases: []string{"write", "set", "store"}, In: "the value; null deletes the key"},
 		in:    anyInput(Put), out: noOutput[history.Value],
 	}, {
-		OpDoc: OpDoc{F: "get", Aliases: []string{"read"}, Out: "the value, or null when absent"},
+		OpDoc: OpDoc{F: "get", Aliases: []string{"read", "load", "fetch", "lookup"}, Out: "the value, or null when absent"},
 		in:    noInput(Get()), out: anyOutput, nilRead: true,
 	}, {
 		OpDoc: OpDoc{F: "append", In: "a string, appended to the key's (an absent key counts as empty)"},
 		in:    appendInput, out: noOutput[history.Value],
 	}, {
-		OpDoc: OpDoc{F: "delete"},
+		OpDoc: OpDoc{F: "delete", Aliases: []string{"del", "remove"}},
 		in:    noInput(Delete()), out: noOutput[history.Value],
 	}, {
-		OpDoc: OpDoc{F: "cas", Aliases: []string{"compare-and-set"}, In: "[from, to]; from null means absent", Out: casDoc},
-		in:    pairInput(CasKey), out: casOutput,
+		OpDoc: OpDoc{F: "cas", Aliases: []string{"compare-and-set", "compare-and-swap"}, In: "[from, to]; from null means absent", Out: casDoc},
+		in:    pairInput(CasKey), out: casOutput, completion: isSuccess,
 	}, {
-		OpDoc: OpDoc{F: "add", In: "an integer", Out: "the sum; an absent key counts as 0"},
-		in:    intInput(func(n history.Value) KVIn { return KVIn{F: "add", Value: n} }), out: intOutput,
-	}}
+		OpDoc: OpDoc{F: "add", Aliases: []string{"add-and-get"}, In: "an integer", Out: "the sum; an absent key counts as 0"},
+		in:    intInput(add), out: intOutput, completion: mayEcho,
+	}}, increments(add)...)
 }
 
 func kvEntry() Entry {

@@ -174,8 +174,8 @@ func listAppendEntry() Entry {
 		Initial:    "an object of arrays by key; {}",
 		NeverSplit: true,
 	}, []operation[List[ListStep], List[ListStep]]{{
-		OpDoc: OpDoc{F: "txn", In: listWant + ` (also "read", or keywords)`, Out: "the same with the reads filled in, null for an empty list"},
-		in:    listInput, out: listOutput,
+		OpDoc: OpDoc{F: "txn", Aliases: []string{"transaction", "tx", "read", "write", "append"}, In: listWant + ` (also "read", or keywords)`, Out: "the same with the reads filled in, null for an empty list"},
+		in:    listInput, out: listOutput, completion: isInput,
 	}}, func(initial history.Value) (m spec.Model[state, List[ListStep], List[ListStep]], err error) {
 		ms, ok := initial.Members()
 		if !ok && initial != history.Absent && initial != history.Null {

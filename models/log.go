@@ -198,13 +198,13 @@ func entriesOutput(r recorded) (out LogOut, known bool, want string) {
 
 func logEntry() Entry {
 	ops := []operation[LogIn, LogOut]{{
-		OpDoc: OpDoc{F: "append", In: "an entry", Out: "its position; optional"},
+		OpDoc: OpDoc{F: "append", Aliases: []string{"add", "push", "produce", "publish"}, In: "an entry", Out: "its position; optional"},
 		in:    anyInput(LogAppend), out: appendOutput,
 	}, {
 		OpDoc: OpDoc{F: "get", In: "a position", Out: "the entry, or null beyond the end and below a trim"},
 		in:    indexInput(LogGet), out: entryOutput,
 	}, {
-		OpDoc: OpDoc{F: "read", In: "a position", Out: "the entries from there on, trimmed ones left out"},
+		OpDoc: OpDoc{F: "read", Aliases: []string{"read-from", "scan"}, In: "a position", Out: "the entries from there on, trimmed ones left out"},
 		in:    indexInput(LogRead), out: entriesOutput,
 	}, {
 		OpDoc: OpDoc{F: "trim", In: "a position; entries below it are forgotten"},

@@ -17,8 +17,8 @@ func longFork() Analysis {
 		Doc: "Transactions that read several keys, each of which is written once: of two that read the same keys, one must see all that the other sees. " +
 			"Unknown where a key turns out to hold two values.",
 	}, []operation[List[Micro], List[Micro]]{{
-		OpDoc: OpDoc{F: "txn", Aliases: []string{"read", "write"}, In: txnWant, Out: "the same with the reads filled in; null: not written yet"},
-		in:    txnInput, out: txnOutput,
+		OpDoc: OpDoc{F: "txn", Aliases: []string{"read", "write", "transaction", "tx"}, In: txnWant, Out: "the same with the reads filled in; null: not written yet"},
+		in:    txnInput, out: txnOutput, completion: isInput,
 	}}, judgeLongFork)
 }
 

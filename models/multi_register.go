@@ -221,8 +221,8 @@ func txnEntry(name, doc string) Entry {
 		Initial:    "an object of values by key; {}",
 		NeverSplit: true,
 	}, []operation[List[Micro], List[Micro]]{{
-		OpDoc: OpDoc{F: "txn", In: txnWant + ` (also "read" and "write", or keywords)`, Out: "the same with the reads filled in"},
-		in:    txnInput, out: txnOutput,
+		OpDoc: OpDoc{F: "txn", Aliases: []string{"transaction", "tx", "read", "write"}, In: txnWant + ` (also "read" and "write", or keywords)`, Out: "the same with the reads filled in"},
+		in:    txnInput, out: txnOutput, completion: isInput,
 	}}, func(initial history.Value) (m spec.Model[Map, List[Micro], List[Micro]], err error) {
 		if _, ok := initial.Members(); !ok && initial != history.Absent && initial != history.Null {
 			return m, fmt.Errorf("want an object of values by key, got %s", got(initial))

@@ -101,6 +101,7 @@ func mutexEntry() Entry {
 		Name:    "mutex",
 		Doc:     "A lock that anyone may release; releasing a free one is a violation.",
 		Initial: `"free"`,
+		prepare: lockStyle{}.read,
 	}, ops, func(initial history.Value) (m spec.Model[bool, MutexIn, history.Value], err error) {
 		return Mutex(), free(initial)
 	})

@@ -8,7 +8,7 @@ import (
 // OwnedIn is an input of the locks that know who holds them: AcquireBy,
 // TryAcquireBy and ReleaseBy make one, for rw-mutex also AcquireReadBy and
 // AcquireWriteBy, TryAcquireReadBy and TryAcquireWriteBy. In a recorded history
-// the owner is the process.
+// the owner is the client, unless the operation names one.
 type OwnedIn struct {
 	F     string
 	Owner history.Value
@@ -92,9 +92,11 @@ func ownerMutexApply(s history.Value, in OwnedIn) (next, out history.Value, ok b
 	panic(noSuch("owner-mutex", in.F))
 }
 
-// byProcess makes the process the owner.
-func byProcess(in OwnedIn, process history.Value) OwnedIn {
-	in.Owner = process
+// byClient makes the client the owner, unless the input names one.
+func byClient(in OwnedIn, client history.Value) OwnedIn {
+	if isNil(in.Owner) {
+		in.Owner = client
+	}
 	return in
 }
 
@@ -103,7 +105,8 @@ func byProcess(in OwnedIn, process history.Value) OwnedIn {
 func owned(f string, aliases []string, answer string) operation[OwnedIn, history.Value] {
 	o := operation[OwnedIn, history.Value]{
 		OpDoc: OpDoc{F: f, Aliases: aliases, Out: answer},
-		in:    noInput(OwnedIn{F: f}), as: byProcess, out: noOutput[history.Value],
+		in:    func(owner history.Value) (OwnedIn, string) { return OwnedIn{f, owner}, "" },
+		as:    byClient, out: noOutput[history.Value],
 	}
 	if answer != "" {
 		o.out = boolOutput
@@ -124,8 +127,9 @@ func ownedOps() []operation[OwnedIn, history.Value] {
 func ownerMutexEntry() Entry {
 	return entry(Entry{
 		Name:    "owner-mutex",
-		Doc:     "A lock that only the process that holds it may release, and that its holder cannot take again.",
+		Doc:     "A lock that only the client that holds it may release, and that its holder cannot take again.",
 		Initial: `"free"`,
+		prepare: lockStyle{owners: true}.read,
 	}, ownedOps(), func(initial history.Value) (spec.Model[history.Value, OwnedIn, history.Value], error) {
 		return OwnerMutex(), free(initial)
 	})

@@ -128,13 +128,13 @@ func priorityApply(s Tree[Pile], in PriorityIn) (next Tree[Pile], out history.Va
 
 func priorityQueueEntry() Entry {
 	ops := []operation[PriorityIn, history.Value]{{
-		OpDoc: OpDoc{F: "insert", Aliases: []string{"offer", "add", "enqueue"}, In: "an element"},
+		OpDoc: OpDoc{F: "insert", Aliases: []string{"offer", "add", "enqueue", "push", "put"}, In: "an element"},
 		in:    elementInput(PriorityInsert), out: noOutput[history.Value],
 	}, {
-		OpDoc: OpDoc{F: "poll", Aliases: []string{"remove", "dequeue", "delete-max"}, Out: "the greatest " + elementDoc[len("the "):]},
+		OpDoc: OpDoc{F: "poll", Aliases: []string{"remove", "dequeue", "delete-max", "pop", "take", "extract-max"}, Out: "the greatest " + elementDoc[len("the "):]},
 		in:    noInput(PriorityPoll()), out: elementOutput,
 	}, {
-		OpDoc: OpDoc{F: "peek", Aliases: []string{"max"}, Out: "the greatest " + elementDoc[len("the "):]},
+		OpDoc: OpDoc{F: "peek", Aliases: []string{"max", "top"}, Out: "the greatest " + elementDoc[len("the "):]},
 		in:    noInput(PriorityPeek()), out: elementOutput,
 	}}
 	return entry(Entry{

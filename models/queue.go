@@ -72,13 +72,13 @@ func queueApply(s Run, in QueueIn) (next Run, out history.Value, ok bool) {
 
 func queueOps() []operation[QueueIn, history.Value] {
 	return []operation[QueueIn, history.Value]{{
-		OpDoc: OpDoc{F: "enqueue", Aliases: []string{"enq", "add"}, In: "an element"},
+		OpDoc: OpDoc{F: "enqueue", Aliases: []string{"enq", "add", "offer", "push", "put", "send", "produce", "publish"}, In: "an element"},
 		in:    elementInput(Enqueue), out: noOutput[history.Value],
 	}, {
-		OpDoc: OpDoc{F: "dequeue", Aliases: []string{"deq", "remove"}, Out: elementDoc},
+		OpDoc: OpDoc{F: "dequeue", Aliases: []string{"deq", "remove", "poll", "pop", "take", "receive", "consume"}, Out: elementDoc},
 		in:    noInput(Dequeue()), out: elementOutput,
 	}, {
-		OpDoc: OpDoc{F: "peek", Out: elementDoc},
+		OpDoc: OpDoc{F: "peek", Aliases: []string{"front", "element"}, Out: elementDoc},
 		in:    noInput(Peek()), out: elementOutput,
 	}}
 }

@@ -59,10 +59,10 @@ func registerText(in RegisterIn, out *history.Value) string {
 
 func registerOps() []operation[RegisterIn, history.Value] {
 	return []operation[RegisterIn, history.Value]{{
-		OpDoc: OpDoc{F: "write", Aliases: []string{"put"}, In: "the value"},
+		OpDoc: OpDoc{F: "write", Aliases: []string{"put", "set", "store", "w"}, In: "the value"},
 		in:    anyInput(Write), out: noOutput[history.Value],
 	}, {
-		OpDoc: OpDoc{F: "read", Aliases: []string{"get"}, Out: "the value"},
+		OpDoc: OpDoc{F: "read", Aliases: []string{"get", "load", "r"}, Out: "the value"},
 		in:    noInput(Read()), out: anyOutput, nilRead: true,
 	}}
 }

@@ -33,6 +33,10 @@ type Entry struct {
 	// What does not decode is a *history.Error.
 	Bind func(h *history.Raw, o Options) (*spec.Subject, error)
 
+	// prepare rewrites the history before it is decoded; name gives the model's
+	// name for an operation. May be nil.
+	prepare func(r *reading, name func(i int) string) error
+
 	_ struct{}
 }
 
@@ -49,7 +53,7 @@ type Options struct {
 	// model's own.
 	Initial history.Value
 	// NilRead says what it means that a read of a register, cas-register,
-	// counter or kv returned null: "absent", null is what was there, or
+	// counter, kv, set or bank returned null: "absent", null is what was there, or
 	// "unknown", the answer was not recorded and any value fits. "": the
 	// header's, else absent.
 	NilRead string

@@ -102,19 +102,20 @@ func permitsInput(make func(n int64) SemaphoreIn) func(history.Value) (Semaphore
 func semaphoreEntry() Entry {
 	const permits = "how many permits; 1 where absent"
 	ops := []operation[SemaphoreIn, history.Value]{{
-		OpDoc: OpDoc{F: "acquire", In: permits},
+		OpDoc: OpDoc{F: "acquire", Aliases: []string{"lock", "down", "wait"}, In: permits},
 		in:    permitsInput(AcquirePermits), out: noOutput[history.Value],
 	}, {
-		OpDoc: OpDoc{F: "try-acquire", In: permits, Out: "true when it took them, false when there were fewer"},
+		OpDoc: OpDoc{F: "try-acquire", Aliases: []string{"try-lock", "try-wait"}, In: permits, Out: "true when it took them, false when there were fewer"},
 		in:    permitsInput(TryAcquirePermits), out: boolOutput,
 	}, {
-		OpDoc: OpDoc{F: "release", In: permits},
+		OpDoc: OpDoc{F: "release", Aliases: []string{"unlock", "up", "signal", "post"}, In: permits},
 		in:    permitsInput(ReleasePermits), out: noOutput[history.Value],
 	}}
 	return entry(Entry{
 		Name:    "semaphore",
 		Doc:     "A number of permits that are taken and given back, by anyone; giving back more than are taken is a violation.",
 		Initial: "the number of permits; 1",
+		prepare: lockStyle{permits: true}.read,
 	}, ops, func(initial history.Value) (m spec.Model[int64, SemaphoreIn, history.Value], err error) {
 		if initial == history.Absent || initial == history.Null {
 			return Semaphore(1), nil

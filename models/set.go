@@ -159,7 +159,7 @@ func setBool(optional bool) func(r recorded) (SetOut, bool, string) {
 }
 
 func setElementsOutput(r recorded) (out SetOut, known bool, want string) {
-	if k := r.out.Kind(); k != history.KindArray && k != history.KindSet {
+	if k := r.out.Kind(); k != history.KindArray && k != history.KindSet && r.out != history.Null {
 		return out, false, "an array or set of the elements"
 	}
 	elems, _ := r.out.Elems()
@@ -168,17 +168,17 @@ func setElementsOutput(r recorded) (out SetOut, known bool, want string) {
 
 func setEntry() Entry {
 	ops := []operation[SetIn, SetOut]{{
-		OpDoc: OpDoc{F: "add", In: "an element", Out: "true when it was new, else false; optional"},
-		in:    anyInput(SetAdd), out: setBool(true),
+		OpDoc: OpDoc{F: "add", Aliases: []string{"insert", "put", "sadd"}, In: "an element", Out: "true when it was new, else false; optional"},
+		in:    anyInput(SetAdd), out: setBool(true), completion: isInput,
 	}, {
-		OpDoc: OpDoc{F: "remove", In: "an element", Out: "true when it was there, else false"},
-		in:    anyInput(SetRemove), out: setBool(false),
+		OpDoc: OpDoc{F: "remove", Aliases: []string{"delete", "del", "erase", "srem"}, In: "an element", Out: "true when it was there, else false; optional"},
+		in:    anyInput(SetRemove), out: setBool(true), completion: isInput,
 	}, {
-		OpDoc: OpDoc{F: "contains", In: "an element", Out: "true or false"},
+		OpDoc: OpDoc{F: "contains", Aliases: []string{"has", "member", "exists", "sismember"}, In: "an element", Out: "true or false"},
 		in:    anyInput(SetContains), out: setBool(false),
 	}, {
-		OpDoc: OpDoc{F: "read", Out: "all elements, in any order"},
-		in:    noInput(SetRead()), out: setElementsOutput,
+		OpDoc: OpDoc{F: "read", Aliases: []string{"get", "members", "elements", "smembers"}, Out: "all elements, in any order"},
+		in:    noInput(SetRead()), out: setElementsOutput, nilRead: true,
 	}}
 	return entry(Entry{
 		Name:    "set",

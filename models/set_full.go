@@ -11,13 +11,13 @@ import (
 // fullReadOps are the operations of sets that grow and are read whole.
 func fullReadOps() []operation[SetIn, taken] {
 	return []operation[SetIn, taken]{{
-		OpDoc: OpDoc{F: "add", In: "an element"},
+		OpDoc: OpDoc{F: "add", Aliases: []string{"insert", "put", "sadd"}, In: "an element"},
 		in:    anyInput(SetAdd), out: noOutput[taken],
 	}, {
-		OpDoc: OpDoc{F: "read", Out: "all elements, in any order"},
-		in:    ignored(SetRead()), out: func(r recorded) (out taken, known bool, want string) {
+		OpDoc: OpDoc{F: "read", Aliases: []string{"get", "members", "elements", "smembers", "final-read"}, Out: "all elements, in any order"},
+		in:    ignored(SetRead()), nilRead: true, out: func(r recorded) (out taken, known bool, want string) {
 			elems, _ := r.out.Elems()
-			if k := r.out.Kind(); k != history.KindArray && k != history.KindSet {
+			if k := r.out.Kind(); k != history.KindArray && k != history.KindSet && r.out != history.Null {
 				return out, false, "an array or set of the elements"
 			}
 			return ListOf(elems...), true, ""

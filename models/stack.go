@@ -73,10 +73,10 @@ func stackApply(s List[history.Value], in StackIn) (next List[history.Value], ou
 
 func stackEntry() Entry {
 	ops := []operation[StackIn, history.Value]{{
-		OpDoc: OpDoc{F: "push", Aliases: []string{"add"}, In: "an element"},
+		OpDoc: OpDoc{F: "push", Aliases: []string{"add", "offer"}, In: "an element"},
 		in:    elementInput(Push), out: noOutput[history.Value],
 	}, {
-		OpDoc: OpDoc{F: "pop", Aliases: []string{"remove"}, Out: elementDoc},
+		OpDoc: OpDoc{F: "pop", Aliases: []string{"remove", "poll"}, Out: elementDoc},
 		in:    noInput(Pop()), out: elementOutput,
 	}, {
 		OpDoc: OpDoc{F: "peek", Aliases: []string{"top"}, Out: elementDoc},

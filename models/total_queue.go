@@ -38,9 +38,9 @@ func totalQueueOps() []operation[QueueIn, taken] {
 			}
 			return out, known, want
 		}},
-		{OpDoc: OpDoc{F: "drain", Out: "the elements that were left, in the order in which they came"}, in: ignored(QueueIn{F: "drain"}), out: func(r recorded) (out taken, known bool, want string) {
-			elems, ok := r.out.Elems()
-			if !ok || r.out.Kind() != history.KindArray && r.out.Kind() != history.KindSet {
+		{OpDoc: OpDoc{F: "drain", Out: "the elements that were left, in the order in which they came; null for none"}, in: ignored(QueueIn{F: "drain"}), out: func(r recorded) (out taken, known bool, want string) {
+			elems, _ := r.out.Elems()
+			if r.out != history.Null && r.out.Kind() != history.KindArray && r.out.Kind() != history.KindSet {
 				return out, false, "an array of the elements"
 			}
 			return ListOf(elems...), true, ""

@@ -11,7 +11,7 @@ func uniqueIDs() Analysis {
 		Name: "unique-ids",
 		Doc:  "A generator that gives out no id twice. Over all keys of a history each key is a generator of its own.",
 	}, []operation[struct{}, history.Value]{{
-		OpDoc: OpDoc{F: "generate", Aliases: []string{"generate-id", "next"}, Out: "the id, any value"},
+		OpDoc: OpDoc{F: "generate", Aliases: []string{"generate-id", "next", "next-id", "new-id"}, Out: "the id, any value"},
 		in:    ignored(struct{}{}), out: anyOutput,
 	}}, func(b *object[struct{}, history.Value]) {
 		var ids tally

@@ -166,14 +166,14 @@ func versionedKVEntry() Entry {
 		Initial: "an object of [value, version] by key; {}",
 		Keyed:   true,
 	}, []operation[VersionedIn, Versioned]{{
-		OpDoc: OpDoc{F: "put", Aliases: []string{"write"}, In: "[value, version]", Out: `the new version or "ok"; "version-error" (also ErrVersion, false), "no-key" (ErrNoKey), or "maybe" (ErrMaybe)`},
+		OpDoc: OpDoc{F: "put", Aliases: []string{"write", "set"}, In: "[value, version]", Out: `the new version or "ok"; "version-error" (also ErrVersion, false), "no-key" (ErrNoKey), or "maybe" (ErrMaybe)`},
 		in: func(v history.Value) (in VersionedIn, want string) {
 			pair, _ := v.Elems()
 			if v.Kind() != history.KindArray || len(pair) != 2 || !isCount(pair[1], 0) {
 				return in, "[value, version] with a version from 0"
 			}
 			return PutVersion(pair[0], pair[1]), ""
-		}, out: putVersionOutput,
+		}, out: putVersionOutput, completion: isInput,
 	}, {
 		OpDoc: OpDoc{F: "get", Aliases: []string{"read"}, Out: `[value, version], also {"value": v, "version": n}; null or "no-key" (ErrNoKey) where there is no key`},
 		in:    noInput(GetVersion()), out: func(r recorded) (out Versioned, known bool, want string) {

@@ -166,7 +166,8 @@ func (o *fileOp) decodeOut(r recorded) (out fileOut, known bool, want string) {
 	case o.boolean():
 		v, known, want := casOutput(r)
 		return fileOut{v: v}, known, want
-	case r.out == history.Absent && o.every(func(c *fileCase) bool { return c.output.value != nil }):
+	case r.out == history.Absent && o.every(func(c *fileCase) bool { return c.output.value != nil }),
+		r.out == history.Absent && r.completion && !o.every(func(c *fileCase) bool { return c.output.value == nil }):
 		return out, false, "a value"
 	}
 	return fileOut{v: r.out}, true, ""
@@ -175,6 +176,9 @@ func (o *fileOp) decodeOut(r recorded) (out fileOut, known bool, want string) {
 // operation is the row of o in the table of its model.
 func (o *fileOp) operation() operation[fileIn, fileOut] {
 	row := operation[fileIn, fileOut]{OpDoc: o.OpDoc, in: o.decodeIn, out: o.decodeOut, nilRead: o.looks()}
+	if o.boolean() {
+		row.completion = isSuccess
+	}
 	if o.partial() {
 		row.happened = &fileOut{any: true}
 	}

@@ -114,6 +114,10 @@ type Header struct {
 	Source       string
 	Started      string
 	TimeOrigin   int64 // the recorded time, in ns, that is now time 0; see Rebase
+	// Completions is "jepsen" where an output is the value of a Jepsen :ok, left
+	// out if it repeats the call's. The model then decides whether that value is
+	// an output or replaces the input. "": outputs are outputs.
+	Completions string
 }
 
 // Note is something that happened around the operations, such as a fault.

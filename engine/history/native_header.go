@@ -33,6 +33,7 @@ var headerFields = []headerField{
 		func(h *Header) string { return h.Initial.Text() }},
 	textField("nil_read", func(h *Header) *string { return &h.NilRead }, "unknown", "absent"),
 	textField("fail_cas", func(h *Header) *string { return &h.FailCas }, "drop", "observe"),
+	textField("completions", func(h *Header) *string { return &h.Completions }, "jepsen"),
 	{"ties", readTies, func(h *Header) string {
 		if !h.HasTies && h.Ties == TiesConcurrent {
 			return ""

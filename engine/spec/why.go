@@ -2,6 +2,7 @@ package spec
 
 import (
 	"fmt"
+	"strings"
 
 	"pinyon/engine/history"
 )
@@ -55,7 +56,10 @@ func (t *typed[S, In, Out]) Why(state, op int32) string {
 	case recorded:
 		return "it should have returned " + v.Label()
 	}
-	return fmt.Sprintf("it should have returned %+v", want)
+	if text := fmt.Sprintf("%+v", want); !strings.Contains(text, "0x") { // an address tells nothing, and differs between runs
+		return "it should have returned " + text
+	}
+	return ""
 }
 
 // Why implements Explainer where all possible states give the same reason.

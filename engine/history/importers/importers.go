@@ -207,6 +207,9 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 	h.Path, h.Format, h.Order = p.path, name, r.Order
 	src.renameOps(h)
 	history.Rebase(h)
+	if jepsenValues[name] && !src.exact { // an exact file has its own header
+		h.Header.Completions = "jepsen"
+	}
 	r.count(h)
 	return h, r, nil
 }

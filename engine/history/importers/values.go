@@ -16,12 +16,16 @@ import (
 //   - txn: the input is the invocation's micro-operations and the output the
 //     completion's, always.
 //   - cas and transfer: Jepsen reports success as ok, so ok means true, unless
-//     the completion itself is a boolean.
+//     the completion has a value of its own.
 //   - Setters (write, enqueue and the like) keep a nil input: it is a value.
 //     For all others nil is no input.
-//   - Everything else: the completion's value is an output if it is not nil
-//     and differs from the input; a repeated input is no output.
+//   - Everything else: the completion's value is kept as the output if it
+//     differs from the call's. Whether it is one, or replaces the input, only the
+//     model can say: see history.Header.Completions.
 //   - A fail or info completion says nothing of its operation's values.
+
+// jepsenValues are the formats that have one value for input and output.
+var jepsenValues = map[string]bool{"jepsen-edn": true, "knossos": true, "jepsen-txt": true, "jepsen-log": true, "elle-json": true, "etcd-log": true}
 
 var getters = map[string]bool{"read": true, "get": true, "dequeue": true, "deq": true, "pop": true, "peek": true,
 	"poll": true, "pop-front": true, "pop-back": true, "peek-front": true, "peek-back": true}
@@ -70,14 +74,14 @@ func settle(f string, called, done history.Value) (in, out history.Value) {
 		}
 		return in, done
 	case f == "cas" || f == "transfer":
-		if done.Kind() == history.KindBool && done != called {
+		if done != history.Absent && done != called {
 			return in, done
 		}
 		return in, history.True
 	case f == "add-and-get":
 		return in, done
-	case done == history.Null || done == called:
+	case orNull(done) == orNull(called):
 		return in, history.Absent
 	}
-	return in, done
+	return in, orNull(done)
 }

@@ -1,0 +1,45 @@
+package models
+
+import (
+	"fmt"
+
+	"pinyon/engine/history"
+)
+
+// reading is a history as one model understands it. Some recorded values mean
+// nothing without a model: the value of a Jepsen completion, the argument of a
+// lock. They are rewritten here before anything is decoded, in a copy that is
+// made at the first change.
+type reading struct {
+	h       *history.Raw
+	copied  bool
+	notices []string
+}
+
+type rawOp = history.Op[history.Value, history.Value]
+
+// set replaces the key, input and output of operation i.
+func (r *reading) set(i int, key string, in, out history.Value) {
+	if key == r.h.Key(i) && in == r.h.In(i) && out == r.h.Out(i) {
+		return
+	}
+	var op rawOp
+	if !r.copied {
+		own := history.NewRaw(r.h.Len())
+		own.About = r.h.About
+		for j := range r.h.Len() {
+			op = r.h.Op(j)
+			own.Add(&op)
+		}
+		r.h, r.copied = own, true
+	}
+	op = r.h.Op(i)
+	op.Key, op.In, op.Out = key, in, out
+	r.h.Set(i, &op)
+}
+
+func (r *reading) notice(format string, args ...any) {
+	r.notices = append(r.notices, fmt.Sprintf(format, args...))
+}
+
+func isNil(v history.Value) bool { return v == history.Absent || v == history.Null }
