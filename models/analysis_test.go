@@ -121,7 +121,7 @@ func TestAnalyses(t *testing.T) {
 		{"the last read counts", "set-final", []call{{"add", "1", ""}, {"read", "", "[]"}, {"read", "", "[1]"}}, sequential, spec.Consistent, ""},
 		{"added after the last read", "set-final", []call{{"read", "", "[]"}, {"add", "1", ""}}, sequential, spec.Consistent, ""},
 		{"read before it was added", "set-final", []call{{"read", "", "[1]"}, {"add", "1", ""}}, sequential, spec.Violation, "unexpected"},
-		{"not read at the end", "set-final", []call{{"add", "1", ""}}, sequential, spec.Unknown, ""},
+		{"not read at the end", "set-final", []call{{"add", "1", ""}}, sequential, spec.Vacuous, ""},
 		{"ids", "unique-ids", []call{{"generate", "", "1"}, {"generate", "", `"1"`}}, sequential, spec.Consistent, ""},
 		{"an id twice", "unique-ids", []call{{"generate", "", "1"}, {"generate", "", "1"}}, sequential, spec.Violation, "duplicated"},
 		{"one saw more", "long-fork", []call{{"read", `[["r","x",null],["r","y",null]]`, `[["r","x",1],["r","y",null]]`}, {"read", `[["r","y",null],["r","x",null]]`, `[["r","y",1],["r","x",1]]`}}, overlapping, spec.Consistent, ""},
@@ -207,7 +207,7 @@ func TestAnalysesSplitByKey(t *testing.T) {
 	h.Ops[0].Key, h.Ops[1].Key, h.Ops[2].Key = "a", "b", "b"
 	a, _ := LookupAnalysis("unique-ids")
 	r, err := a.Run(history.Pack(h), Options{})
-	if err != nil || r.Kind != spec.Violation || len(r.Parts) != 2 || r.Parts[0].Kind != spec.Consistent || len(r.Findings) != 1 || r.Findings[0].Key != "b" {
+	if err != nil || r.Kind != spec.Violation || len(r.Parts) != 2 || r.Parts[0].Kind != spec.Vacuous || len(r.Findings) != 1 || r.Findings[0].Key != "b" {
 		t.Errorf("%+v, %v", r, err)
 	}
 	h.Ops[0].F = "genrate"
@@ -223,7 +223,7 @@ func TestAnalysesSplitByKey(t *testing.T) {
 // the first read does not show it.
 func TestBankNeedsItsBalances(t *testing.T) {
 	h := raw(t, []call{{"transfer", `{"from":0,"to":1,"amount":4}`, "true"}, {"read", "", `{"0":6,"1":4}`}}, sequential)
-	if _, err := lookup(t, "bank").Bind(history.Pack(h), Options{}); err == nil || !strings.Contains(err.Error(), "give the balances at the start") {
+	if _, err := lookup(t, "bank").Bind(history.Pack(h), Options{}); err == nil || !strings.Contains(err.Error(), "give the initial balances") {
 		t.Error(err)
 	}
 	h.Ops[0].Outcome = history.Fail // then it changed nothing

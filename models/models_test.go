@@ -360,8 +360,6 @@ func TestDecodeErrors(t *testing.T) {
 		{"multi-register", call{"txn", `[["r","x",2]]`, `[["r","x",1]]`}, `h.jsonl:9: op 0: txn of model multi-register: want the steps of the input with the reads filled in as output, got [["r","x",1]]`},
 		{"counter", call{"read", "", "null"}, `h.jsonl:9: op 0: read of model counter: want an integer as output, got null; with nil-read unknown, a read of null fits anything`},
 		{"counter", call{"add", `"1"`, ""}, `h.jsonl:9: op 0: add of model counter: want an integer as input, got "1"`},
-		{"set", call{"remove", "1", ""}, `h.jsonl:9: op 0: remove of model set: want true or false as output, got nothing`},
-		{"set", call{"read", "", "null"}, `h.jsonl:9: op 0: read of model set: want an array or set of the elements as output, got null`},
 		{"queue", call{"enqueue", `"empty"`, ""}, `h.jsonl:9: op 0: enqueue of model queue: want an element (not null, "empty", "EMPTY" or :empty, which name the answer of an empty one) as input, got "empty"`},
 		{"queue", call{"dequeue", "", ""}, `h.jsonl:9: op 0: dequeue of model queue: want an element, or null for empty as output, got nothing`},
 		{"stack", call{"enqueue", "1", ""}, `h.jsonl:9: op 0: model stack has no operation "enqueue"; expected one of push, pop, peek`},
@@ -687,7 +685,7 @@ func everything(t *testing.T, e Entry) *history.Records {
 		for _, in := range world.in {
 			for _, out := range world.out {
 				h := raw(t, []call{{o.F, in, out}}, overlapping)
-				if _, err := e.Bind(history.Pack(h), Options{Initial: world.initial(t)}); err != nil {
+				if s, err := e.Bind(history.Pack(h), Options{Initial: world.initial(t)}); err != nil || s.Notices != nil {
 					continue
 				}
 				for process := range processes {
@@ -732,6 +730,26 @@ func explore(m spec.Machine, ops int, r *rand.Rand) []int32 {
 	}
 	slices.Sort(states)
 	return states
+}
+
+// TestRefusableAndWhy: an operation that some states allow and others refuse is
+// Refusable, and no refusal makes Why fail.
+func TestRefusableAndWhy(t *testing.T) {
+	for _, e := range All() {
+		s := bindTo(t, e.Name, everything(t, e), Options{Initial: worlds[e.Name].initial(t)})
+		m := s.Machine(context.Background(), s.View, false)
+		states := explore(m, s.View.N, rand.New(rand.NewPCG(3, 4)))
+		for op := range int32(s.View.N) {
+			refusing := slices.IndexFunc(states, func(state int32) bool { return len(next(m, state, op)) == 0 })
+			if refusing < 0 {
+				continue
+			}
+			// kv refuses to append to a number or add to a string, which tests no store.
+			if why := spec.WhyRefused(m, states[refusing], op); !s.Tests(op) && (e.Name != "kv" || why != "") {
+				t.Errorf("%s: %s is refused in %s", e.Name, s.Text(op), spec.DescribeState(m, states[refusing]))
+			}
+		}
+	}
 }
 
 // TestReadOnlyIsExact: an operation is a read if and only if no state is

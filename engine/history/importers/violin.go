@@ -204,6 +204,7 @@ func (v *violin) ret(ev *event, text string) error {
 	delete(v.taken, ev.process)
 	switch {
 	case setters[ev.f] && (text == "" || text == "true" || text == "ok"):
+		ev.own = noOutput
 	case setters[ev.f]:
 		return v.src.errorOn(ev.line, "%s: %s returns nothing, got %q", ev.who(), ev.f, text)
 	case ev.f == "":
