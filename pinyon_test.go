@@ -108,7 +108,11 @@ func TestOneVerdictInEveryForm(t *testing.T) {
 			typed.Ops = append(typed.Ops, history.Op[histgen.Call, history.Value]{Process: op.Process, F: op.F, Key: op.Key, Node: op.Node,
 				In: histgen.Call{F: op.F, In: op.In}, Out: op.Out, NoOut: op.NoOut, Invoke: op.Invoke, Return: op.Return, Outcome: op.Outcome})
 		}
-		want, err := pinyon.Check(t.Context(), typed, histgen.Model(c.Model, c.Raw.Header.Initial), pinyon.Options{})
+		m := histgen.Model(c.Model, c.Raw.Header.Initial)
+		m.Refusable = func(in histgen.Call, out *history.Value) bool {
+			return in.F == "acquire" || in.F == "release" || out != nil && *out != history.Absent && (in.F != "txn" || strings.Contains(in.In.Text(), `"r"`))
+		}
+		want, err := pinyon.Check(t.Context(), typed, m, pinyon.Options{})
 		raw, _, unread := pinyon.ReadFile(t.Context(), "-", pinyon.Options{Stdin: bytes.NewReader(c.Text())})
 		if err := errors.Join(err, unread); err != nil {
 			t.Fatalf("%v\n%s", err, c.Text())

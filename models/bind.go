@@ -33,7 +33,8 @@ type operation[In, Out any] struct {
 type recorded struct {
 	in, out history.Value
 	// foreign: the history comes from a format whose completions may repeat the
-	// input where the operation returns nothing (Jepsen's).
+	// input where the operation returns nothing. Jepsen's readers drop such
+	// repeats themselves.
 	foreign bool
 	// completion: out is the value of a Jepsen :ok, and Absent repeats the input.
 	completion bool
@@ -105,6 +106,7 @@ type binder[In, Out any] struct {
 	model      string
 	ops        []operation[In, Out]
 	nilUnknown bool
+	foreign    bool // see recorded
 	met        []met[In, Out]
 }
 
@@ -112,6 +114,8 @@ type binder[In, Out any] struct {
 func newBinder[In, Out any](h *history.Raw, e Entry, ops []operation[In, Out], o Options) (*binder[In, Out], error) {
 	unknown, err := o.nilIsUnknown(h)
 	b := &binder[In, Out]{reading: reading{h: h}, model: e.Name, ops: ops, nilUnknown: unknown}
+	exact := h.Format == "" || h.Format == "native" || h.Format == "jepsen-edn" || h.Header.Completions != ""
+	b.foreign = !exact
 	for i := 0; err == nil && e.prepare != nil && i < h.Len(); i++ {
 		if b.named(h.F(i)) == nil {
 			err = b.unknownName(i)
@@ -295,8 +299,8 @@ func (b *binder[In, Out]) decodeOut(o *operation[In, Out], i int, given history.
 	if o.nilRead && null && b.nilUnknown {
 		return false, nil
 	}
-	foreign, want := b.h.Format != "" && b.h.Format != "native", ""
-	if *out, known, want = o.out(recorded{in: given, out: answer, foreign: foreign}); want != "" {
+	want := ""
+	if *out, known, want = o.out(recorded{in: given, out: answer, foreign: b.foreign}); want != "" {
 		hint := ""
 		if o.nilRead && null {
 			hint = "; with nil-read unknown, a read of null fits anything"

@@ -199,7 +199,7 @@ func entriesOutput(r recorded) (out LogOut, known bool, want string) {
 func logEntry() Entry {
 	ops := []operation[LogIn, LogOut]{{
 		OpDoc: OpDoc{F: "append", Aliases: []string{"add", "push", "produce", "publish"}, In: "an entry", Out: "its position; optional"},
-		in:    anyInput(LogAppend), out: appendOutput,
+		in:    anyInput(LogAppend), out: appendOutput, completion: mayEcho,
 	}, {
 		OpDoc: OpDoc{F: "get", In: "a position", Out: "the entry, or null beyond the end and below a trim"},
 		in:    indexInput(LogGet), out: entryOutput,

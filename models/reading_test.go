@@ -124,6 +124,7 @@ func TestCompletions(t *testing.T) {
 		{"bank", "0 read nil > {1 9}; 0 transfer nil > {:from 1 :to 3 :amount 6 :ts 5}; 0 read nil > {1 3, 3 6}", "consistent"},
 		{"queue", "0 offer 1 > false", "got false"},
 		{"set", "0 add nil > 4; 0 add 4 > false; 0 add 5; 0 remove 5; 0 read nil > #{4}", "consistent"},
+		{"log", "0 append 5 > 0; 0 append 0", "violation"},
 		{"set-full", "0 add nil > 4; 0 read nil > #{4}", "consistent"},
 		{"total-queue", "0 enqueue nil > 4; 0 dequeue nil > 4; 0 drain nil", "consistent"},
 		{"total-queue", "0 enqueue 4; 0 drain nil", "violation"},

@@ -55,7 +55,7 @@ var modelRules = []mutation{
 	by("models", "TestReadOnlyIsExact", "A successful cas is a write.", "models/cas_register.go",
 		`in.Value == in.To || out != nil && *out == history.False`, `in.Value == in.To || out != nil`),
 	by("models", "TestRepeatedInputIsNoAnswerInForeignFormats", "Only foreign formats repeat the input for an answer.", bindGo,
-		`b.h.Format != "" && b.h.Format != "native"`, `true`),
+		`b.foreign = !exact`, `b.foreign = !exact || true`),
 }
 
 func init() { add(modelRules) }

@@ -190,14 +190,18 @@ func check(dir string, r row) outcome {
 		}
 	}
 	if r.want == 0 {
-		if raw, _, err := importers.Load(path, importers.Options{}); err == nil && !slices.ContainsFunc(raw.Records().Ops, answered) {
+		if raw, _, err := importers.Load(path, importers.Options{}); err == nil && !slices.ContainsFunc(raw.Records().Ops, testsSomething) {
 			o.want = exitVacuous
 		}
 	}
 	return o
 }
 
-func answered(op history.Op[history.Value, history.Value]) bool { return op.Outcome == history.OK }
+// testsSomething: an operation completed, and is more than an acknowledged write.
+// A history without one is vacuous, though its source calls it valid.
+func testsSomething(op history.Op[history.Value, history.Value]) bool {
+	return op.Outcome == history.OK && (op.Out != history.Absent || op.F != "write" && op.F != "add")
+}
 
 // judge prints the table and fails on a wrong row, on more than 3 % of
 // undecided ones among those that are not hard on purpose, or if more than 5 %

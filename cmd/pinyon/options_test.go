@@ -18,7 +18,7 @@ var readings = []struct {
 	{"issues/k8-float-vs-int.edn", "--model cas-register --init 42 --numeric equal", exitConsistent},
 	{"issues/mutex-foreign-release.edn", "--model mutex", exitConsistent},
 	{"issues/mutex-foreign-release.edn", "--model owner-mutex", exitViolation},
-	{"issues/nil-ok-read.edn", "--model cas-register --init null --nil-read unknown", exitConsistent},
+	{"issues/nil-ok-read.edn", "--model cas-register --init null --nil-read unknown", exitVacuous},
 	{"issues/nil-ok-read.edn", "--model cas-register --init null --nil-read absent", exitViolation},
 	{"issues/out-of-order-lines.edn", "--model cas-register --init 0 --order time", exitConsistent},
 	{"issues/out-of-order-lines.edn", "--model cas-register --init 0 --order file", exitViolation},
@@ -44,14 +44,14 @@ var readings = []struct {
 	{"elle-cli/jepsen/long-fork.edn", "--model long-fork", exitViolation},
 	{"elle-cli/jepsen/bank.edn", "--model bank", exitConsistent},
 	{"elle-cli/jepsen/bank-tidb.edn", "--model bank", exitViolation},
-	{"elle-cli/jepsen/bank-neg.edn", "--model bank", exitConsistent},
+	{"elle-cli/jepsen/bank-neg.edn", "--model bank", exitVacuous},
 	{"elle/paper-example.edn", "--model list-append", exitViolation},
 	{"elle/si-without-g-single.edn", "--model list-append", exitViolation}, // its second transaction misses what the first appended before
 	{"elle-cli/elle/paper-example.edn", "--model list-append", exitViolation},
 	{"elle-cli/elle/rw-register.json", "--model rw-register", exitViolation},
 	{"fast-jepsen/20180612T165047.000Z/independent/node1/history.edn", "--model register --init null", exitConsistent},
 	{"fast-jepsen/20180612T165047.000Z/independent/node2/history.edn", "--model register --init null", exitConsistent},
-	{"jepsen-rs/ex_history.edn", "--model rw-register", exitConsistent},
+	{"jepsen-rs/ex_history.edn", "--model rw-register", exitVacuous},
 }
 
 func TestReadings(t *testing.T) {
