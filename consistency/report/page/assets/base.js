@@ -53,12 +53,12 @@ function width(text, font = "13px") {
   return pen.measureText(text).width;
 }
 
-/** Shortens text in its middle until it fits. @param {string} text @param {number} room */
-function fit(text, room, font = "13px") {
+/** Shortens text until it fits; a share of what stays is from its end. @param {string} text @param {number} room */
+function fit(text, room, font = "13px", fromEnd = 1 / 3) {
   const full = width(text, font), letters = [...text];
   if (full <= room) return text;
   for (let n = Math.floor(letters.length * room / full); n >= 3; n--) {
-    const tail = Math.floor(n / 3), short = letters.slice(0, n - tail).join("") + "…" + letters.slice(-tail).join("");
+    const tail = Math.floor(n * fromEnd), short = letters.slice(0, n - tail).join("") + "…" + letters.slice(letters.length - tail).join("");
     if (width(short, font) <= room) return short;
   }
   return "";
@@ -156,7 +156,7 @@ function layFaults(faults, x, [left, right]) {
       box(s, f.a, f.line * 22, Math.max(f.b - f.a, 1), 2, "extent");
       const alone = !bands.some(g => g !== f && g.line === f.line), next = bands.find((g, j) => j > i && g.line === f.line);
       const at = alone ? clamp(right - width(f.text) - 8, left + 6, f.a + 6) : f.a + 6, room = (next?.a ?? right) - at - 4;
-      if (room > 44) label(s, at, f.line * 22 + 17, fit(f.text, room), "fault");
+      if (room > 44) label(s, at, f.line * 22 + 17, fit(f.text, room, "13px", 0), "fault");
     });
   }
   return { height: Math.min(ends.length, maxLines) * 22, draw };
