@@ -22,9 +22,17 @@ func TestMain(m *testing.M) {
 
 // TestScripts runs the scripts of testdata/script against the real main. Each
 // pins the exit status, stdout and stderr; -update rewrites the latter two.
-func TestScripts(t *testing.T) {
+func TestScripts(t *testing.T) { runScripts(t, "testdata/script/*.txtar") }
+
+func TestRunKeepsItsFiles(t *testing.T) { runScripts(t, "testdata/run-files.txtar") }
+
+func runScripts(t *testing.T, pattern string) {
+	files, _ := filepath.Glob(pattern)
+	if files == nil {
+		t.Fatalf("no script matches %s", pattern)
+	}
 	testscript.Run(t, testscript.Params{
-		Dir:           filepath.Join("testdata", "script"),
+		Files:         files,
 		UpdateScripts: *update,
 		Setup: func(e *testscript.Env) error {
 			root, err := filepath.Abs(filepath.Join("..", ".."))
