@@ -22,7 +22,7 @@ func (c *checker) firstBadReturn(ctx context.Context, t task, view *history.View
 	k := c.newCutter(ctx, t, view)
 	n := len(k.returns)
 	if n == 0 || part.States > mostToHalve || part.Proof.Kind != spec.ProofExhausted && part.Ops > mostToHalve ||
-		part.Engine == "stale-register" && part.Ops > mostStale {
+		part.Engine == "stale-register" && part.Ops > mostStale || part.Engine == "revisions" {
 		return
 	}
 	budget := 2*part.States + 10_000

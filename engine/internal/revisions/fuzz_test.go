@@ -63,8 +63,8 @@ func randomCheck(model string, seed uint64, ops int) (sub *spec.Subject, level s
 }
 
 func compareWith(t *testing.T, engine string, count, ops int) {
-	for model, sixths := range map[string]int{"etcd": 4, "versioned-kv": 1, "s2": 1} {
-		n, decided := count*sixths/6, map[spec.Kind]int{}
+	for i, model := range []string{"s2", "versioned-kv", "etcd"} {
+		n, decided := count*[]int{1, 1, 4}[i]/6, map[spec.Kind]int{}
 		for seed := range uint64(n) {
 			s, level, o := randomCheck(model, seed, ops)
 			got := check(s, level, o)

@@ -139,6 +139,10 @@ func (s *search) spread(n node, moves []move) (all []move) {
 			all = append(all, m)
 			continue
 		}
+		if m.adds == 0 && n.idle >= s.width/6 { // their orders multiply, and rarely matter
+			s.truncated = true
+			continue
+		}
 		for _, m.op = range s.ready(m.lane, n.revision, s.width+1) {
 			pending = append(pending, m)
 		}

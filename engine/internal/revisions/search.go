@@ -25,6 +25,7 @@ package revisions
 import (
 	"cmp"
 	"encoding/binary"
+	"iter"
 	"math"
 	"slices"
 	"sort"
@@ -39,7 +40,13 @@ const (
 	baseWork  = 100_000_000
 	workPerOp = 5_000
 	stepWork  = 50
-	maxDepth  = 200_000 // bounds the stack
+)
+
+// The recursion takes about levelBytes of stack for each write. Go limits the size
+// of a stack, so it moves to a new one every stackLevels.
+const (
+	levelBytes  = 3000
+	stackLevels = 256
 )
 
 type search struct {
@@ -73,6 +80,7 @@ type node struct {
 	open     []int32 // the others that are not placed
 	state    int32
 	uses     int64 // equal only for equal sets of pending operations
+	idle     int   // how many of them were placed since the revision last grew
 }
 
 // A place is where dead ends are filed; state and uses are set for opaque ones.
@@ -137,7 +145,9 @@ func (s *search) run() spec.Part {
 
 // advance returns the position after x has added to the revision.
 func (s *search) advance(n node, x int32, adds int64) node {
-	n.revision += adds
+	if adds > 0 {
+		n.revision, n.idle = n.revision+adds, 0
+	}
 	n.open = slices.DeleteFunc(slices.Clone(n.open), func(y int32) bool { return y == x })
 	for ; n.next < len(s.completed) && s.lo[s.completed[n.next]] <= n.revision; n.next++ {
 		n.open = append(n.open, s.completed[n.next])
@@ -157,15 +167,26 @@ func (s *search) visit(n node) *deadEnd {
 	if rest.open = s.placeReads(n); s.frontier.Left == 0 {
 		return nil
 	}
-	s.depth++
-	end := s.branch(rest)
-	if s.depth--; end == nil {
+	end := s.descend(rest)
+	if end == nil {
 		return nil
 	}
 	s.takeBack(mark)
 	at := n.place(end.opaque)
 	s.ends[at] = append(s.ends[at], end)
 	s.bytes += 200 + 32*int64(cap(end.tests))
+	return end
+}
+
+// descend is branch, one level deeper.
+func (s *search) descend(n node) *deadEnd {
+	defer func() { s.depth-- }()
+	if s.depth++; s.depth%stackLevels != 0 {
+		return s.branch(n)
+	}
+	next, stop := iter.Pull(func(yield func(*deadEnd) bool) { yield(s.branch(n)) }) // it passes panics on
+	defer stop()
+	end, _ := next()
 	return end
 }
 
@@ -176,7 +197,7 @@ func (s *search) spent(n node) bool {
 	switch {
 	case s.work > baseWork+workPerOp*int64(len(s.ops)) || s.states > cmp.Or(s.States, math.MaxInt64) || s.Stop():
 		s.gaveUp = "the results leave too many choices open"
-	case s.depth > maxDepth || s.Memory > 0 && s.bytes+spec.BytesOf(s.Machine) > s.Memory:
+	case s.states%64 == 0 && s.TooLarge(s.bytes+levelBytes*int64(s.depth)+spec.BytesOf(s.Machine)):
 		s.gaveUp = "out of memory"
 	}
 	return s.gaveUp != ""
@@ -322,7 +343,9 @@ func (s *search) step(to node, m move) *deadEnd {
 	}
 	if m.lane != nil {
 		s.uses++
-		to.uses = s.uses
+		if to.uses = s.uses; m.adds == 0 {
+			to.idle++
+		}
 	} else if end := s.known(to.place(true)); end != nil {
 		return end
 	}

@@ -2,6 +2,7 @@ package revisions
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"sort"
 
@@ -140,17 +141,30 @@ func (s *store) merge(k *key) *spec.Proof {
 // disagree explains two sightings that overlap and differ in field f.
 func (s *store) disagree(g, h *sighting, f int) *spec.Proof {
 	if g.from == h.from || f > exists {
-		return refute(impossible, s.reasons(g.by[f], g.last, h.by[f]), "these operations disagree about %s at %s", s.keyText(g.key), s.at(h.from))
+		return refute(impossible, s.reasons(g.by[f], g.last, h.by[f]), "at %s, %s cannot both %s and %s",
+			s.at(h.from), s.keyText(g.key), s.shows(g, f, "one"), s.shows(h, f, "another"))
 	}
-	name, what := staleRead, "rewritten at"
+	name, what, by := staleRead, "rewritten", s.writerOf(h)
 	if !s.ops[g.last].reads() {
 		name = lostUpdate
 	}
 	if !h.written() {
-		what = "deleted by"
+		if what = "absent"; s.ops[by].reads() { // either result may be the wrong one
+			name = impossible
+		}
 	}
-	return refute(name, s.reasons(g.last, s.writerOf(h)), "%s was %s %s, but an operation at %s found it unchanged since %s",
+	return refute(name, s.reasons(g.last, by), "%s was %s at %s, but an operation at %s found it unchanged since %s",
 		s.keyText(g.key), what, s.at(h.from), s.at(g.to), s.at(g.from))
+}
+
+// shows says what a sighting shows in field f, after "cannot".
+func (s *store) shows(g *sighting, f int, which string) string {
+	if g.cell[exists] == 0 {
+		return "be absent"
+	}
+	n := g.cell[f]
+	return [fields]string{modified: "date from " + s.at(n), exists: "exist", value: "have " + which + " value",
+		created: "have been created at " + s.at(n), version: fmt.Sprint("have version ", n), owner: "have " + which + " owner"}[f]
 }
 
 // writerOf returns the write behind a sighting if it is known, else who saw it.
