@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sort"
+	"strings"
 
 	"pinyon/engine/spec"
 )
@@ -46,12 +47,15 @@ func (s *store) sight() *spec.Proof {
 			s.left(x, w)
 		}
 	}
+	var unnamed *spec.Proof // another key may show more clearly what went wrong
 	for k := range s.keys {
-		if p := s.merge(&s.keys[k]); p != nil {
+		p := s.merge(&s.keys[k])
+		if p != nil && !strings.HasPrefix(p.Words, impossible) {
 			return p
 		}
+		unnamed = cmp.Or(unnamed, p)
 	}
-	return nil
+	return unnamed
 }
 
 func (s *store) add(g sighting) {
