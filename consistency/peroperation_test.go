@@ -227,7 +227,7 @@ func TestLoadLevelRefuses(t *testing.T) {
 		{"unknown level", head + "operations:\n  - {when: a.rev < 7, level: causal}\n", "l.yaml:5:30: the level of a class is linearizable, serializable or bounded-staleness:t=DURATION, and not causal"},
 		{"a bound in versions", head + "operations:\n  - {when: a.rev < 7, level: \"bounded-staleness:k=2\"}\n", "l.yaml:5:30: level bounded-staleness:k=2: it takes t=DURATION alone"},
 		{"session", head + "operations:\n  - {when: a.rev < 7, level: serializable, session: maybe}\n", "l.yaml:5:53: session is keep or drop, and not maybe"},
-		{"unknown field", head + "operations:\n  - {when: a.revision < 7, level: serializable}\n", "l.yaml:5:14: the field revision is not declared"},
+		{"unknown field", head + "operations:\n  - {when: a.revision < 7, level: serializable}\n", "l.yaml:5:14: undeclared field revision"},
 	} {
 		_, err := consistency.LoadLevel("l.yaml", []byte(c.text))
 		if err == nil || len(err.Error()) < len(c.want) || err.Error()[:len(c.want)] != c.want {

@@ -42,11 +42,11 @@ func Decode(r io.Reader, path string) (Schedule, error) {
 	err := in.Err()
 	switch {
 	case errors.Is(err, bufio.ErrTooLong):
-		return Schedule{}, fmt.Errorf("%s:%d: a line of more than %d bytes; expected one step a line", path, line+1, maxLine)
+		return Schedule{}, fmt.Errorf("%s:%d: line exceeds %d bytes; expected one step per line", path, line+1, maxLine)
 	case err != nil:
 		return Schedule{}, fmt.Errorf("%s:%d: %w", path, line+1, err)
 	case line == 0:
-		return Schedule{}, fmt.Errorf(`%s:1: an empty file; expected a header, {"pinyon":"schedule","version":%d,...}`, path, version)
+		return Schedule{}, fmt.Errorf(`%s:1: empty file; expected a header, {"pinyon":"schedule","version":%d,...}`, path, version)
 	}
 	return s, nil
 }
@@ -87,7 +87,7 @@ func (s *Schedule) decodeStep(text []byte, taken *occupancy, line int) error {
 		err = s.checkStep(step)
 	}
 	if n := len(s.Steps); err == nil && n > 0 && step.At < s.Steps[n-1].At {
-		err = fmt.Errorf("at %v is before the line above; expected steps in the order of their times", step.At)
+		err = fmt.Errorf("at %v is earlier than the previous line; expected steps sorted by time", step.At)
 	}
 	if err == nil {
 		err = taken.add(step, fmt.Sprintf("line %d", line))
@@ -123,11 +123,11 @@ func object(text []byte, fields []field) error {
 		return fmt.Errorf("%s; expected the end of the object", notJSON(err))
 	}
 	if _, err := in.Token(); err != io.EOF {
-		return errors.New("something after the object; expected the end of the line")
+		return errors.New("trailing data after the object; expected the end of the line")
 	}
 	for _, f := range fields {
 		if f.must && !seen[f.name] {
-			return fmt.Errorf("no field %q; expected %s", f.name, fieldNames(fields))
+			return fmt.Errorf("missing field %q; expected %s", f.name, fieldNames(fields))
 		}
 	}
 	return nil
@@ -138,14 +138,14 @@ func member(in *json.Decoder, fields []field, seen map[string]bool) error {
 	token, err := in.Token()
 	name, ok := token.(string)
 	if err != nil || !ok {
-		return fmt.Errorf("%s; expected the name of a field", notJSON(err))
+		return fmt.Errorf("%s; expected a field name", notJSON(err))
 	}
 	i := slices.IndexFunc(fields, func(f field) bool { return f.name == name })
 	switch {
 	case i < 0:
 		return fmt.Errorf("unknown field %q; expected %s", name, fieldNames(fields))
 	case seen[name]:
-		return fmt.Errorf("field %q stands twice; expected it once", name)
+		return fmt.Errorf("duplicate field %q; expected it once", name)
 	}
 	seen[name] = true
 	var value json.RawMessage
@@ -165,7 +165,7 @@ func notJSON(err error) string {
 	case err == nil:
 		return "another JSON value"
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return "the line ends early"
+		return "unexpected end of line"
 	}
 	return err.Error()
 }
@@ -192,7 +192,7 @@ func into[T any](to *T) func([]byte) error {
 func expected(to any) string {
 	switch to.(type) {
 	case *uint64:
-		return "an integer, 0 or more"
+		return "a non-negative integer"
 	case *int, *int64:
 		return "an integer"
 	}

@@ -24,7 +24,7 @@ func ParseLink(text string) (Link, error) {
 	from, to, ok := strings.Cut(text, ">")
 	l := Link{from, to}
 	if !ok {
-		return Link{}, fmt.Errorf("%q is no link; expected FROM>TO, as in n1>n2", text)
+		return Link{}, fmt.Errorf("invalid link %q; expected FROM>TO, e.g. n1>n2", text)
 	}
 	return l, l.check()
 }
@@ -56,9 +56,9 @@ func checkName(name string) error {
 	odd := func(r rune) bool { return r == '>' || unicode.IsSpace(r) || !unicode.IsPrint(r) }
 	switch {
 	case name == "":
-		return fmt.Errorf("an empty name; expected the name of a node or client")
+		return fmt.Errorf("empty name; expected the name of a node or client")
 	case !utf8.ValidString(name) || strings.ContainsFunc(name, odd):
-		return fmt.Errorf("name %q: expected printable text without blanks and without >", name)
+		return fmt.Errorf("name %q: expected printable characters other than space and >", name)
 	}
 	return nil
 }

@@ -77,7 +77,7 @@ func (n *Network) Set(l Link, w Way, r Rule) error {
 		return fmt.Errorf("faultnet: set %v: %w", l, err)
 	}
 	if w > Backward {
-		return fmt.Errorf("faultnet: set %v: %v is no way; expected both, forward or backward", l, w)
+		return fmt.Errorf("faultnet: set %v: invalid direction %v; expected both, forward or backward", l, w)
 	}
 	n.mu.Lock()
 	p := n.proxies[l]

@@ -29,7 +29,7 @@ type taking struct {
 func (o *occupancy) add(step Step, name string) error {
 	for _, p := range o.places(step) {
 		if t, ok := o.ends[p]; ok && step.At < t.end {
-			return fmt.Errorf("it begins at %v on %s, which %s holds until %v; expected one after the other (%s may be any node)", step.At, p, t.step, t.end, Leader)
+			return fmt.Errorf("starts at %v on %s, which %s holds until %v; expected no overlap (%s may be any node)", step.At, p, t.step, t.end, Leader)
 		}
 	}
 	for _, p := range o.places(step) {

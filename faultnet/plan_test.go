@@ -397,14 +397,14 @@ func TestPlanRefusesNonsense(t *testing.T) {
 		{"havles", three, time.Second, `faultnet: plan: unknown profile "havles"; expected one of none, halves, isolate-one,`},
 		{"halves", cluster(1), time.Second, "faultnet: plan halves: 1 node; expected at least 2"},
 		{"halves", three, time.Millisecond, "a run of 1ms; expected at least 100ms"},
-		{"halves", Topology{}, time.Second, "a topology without nodes"},
+		{"halves", Topology{}, time.Second, "topology has no nodes"},
 		{"flaky", Topology{Nodes: []string{"n1"}}, time.Second, "nothing to break"},
-		{"pause", Topology{Nodes: []string{"n1", "n1"}}, time.Second, `"n1" is the name of two nodes or clients`},
-		{"pause", Topology{Nodes: []string{"n1", ""}}, time.Second, "an empty name"},
-		{"pause", Topology{Nodes: []string{"leader"}}, time.Second, `"leader" is the name of a node or client; expected another`},
-		{"pause", Topology{Nodes: []string{"a>b"}}, time.Second, `name "a>b": expected printable text`},
+		{"pause", Topology{Nodes: []string{"n1", "n1"}}, time.Second, `duplicate node or client "n1"`},
+		{"pause", Topology{Nodes: []string{"n1", ""}}, time.Second, "empty name"},
+		{"pause", Topology{Nodes: []string{"leader"}}, time.Second, `"leader" is reserved in schedules; expected another`},
+		{"pause", Topology{Nodes: []string{"a>b"}}, time.Second, `name "a>b": expected printable characters`},
 		{"pause", Topology{Nodes: []string{"n1"}, Clients: []Client{{"c1", "n2"}}}, time.Second, `client "c1" dials "n2"; expected one of the nodes ["n1"]`},
-		{"pause", Topology{Nodes: []string{"n1"}, Clients: []Client{{"n1", "n1"}}}, time.Second, `"n1" is the name of two`},
+		{"pause", Topology{Nodes: []string{"n1"}, Clients: []Client{{"n1", "n1"}}}, time.Second, `duplicate node or client "n1"`},
 	} {
 		if _, err := Plan(c.name, 1, c.t, c.d); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s %+v: %v\nwant %s", c.name, c.t, err, c.want)

@@ -25,21 +25,21 @@ type profile struct {
 // (Drop) on the links between nodes, both ways, and leaves the links of clients
 // alone, so that each side has clients that go on asking.
 var profiles = []profile{
-	{Profile{"none", "no fault"}, 1, func(*planner) {}},
-	{Profile{"halves", "the nodes fall into two halves that do not hear each other"}, 2, (*planner).halves},
-	{Profile{"isolate-one", "one node is cut off from all others"}, 2, (*planner).isolateOne},
-	{Profile{"isolate-leader", "the node that leads is cut off from all others"}, 2, (*planner).isolateLeader},
-	{Profile{"majority-ring", "each node hears a majority, no two the same one"}, 3, (*planner).majorityRing},
-	{Profile{"bridge", "two halves that hear each other only through one node"}, 3, (*planner).bridge},
-	{Profile{"one-way", "some nodes hear the others but are not heard by them"}, 2, (*planner).oneWay},
-	{Profile{"flaky", "single links are slow, silent, stalled or reset for a moment, those of clients too"}, 1, (*planner).flaky},
-	{Profile{"refuse", "dials to or from one node are refused, or for a moment those of one client"}, 1, (*planner).refuse},
-	{Profile{"pause", "a node, often the leader, is stopped and goes on later as if nothing had been"}, 1, (*planner).pause},
-	{Profile{"kill", "a node, the leader, or a majority dies at once and restarts on its data"}, 1, (*planner).kill},
-	{Profile{"kill-all", "all nodes die at one instant and restart together on their data"}, 1, (*planner).killAll},
-	{Profile{"hammer", "the same node is cut off again and again, briefly"}, 2, (*planner).hammer},
-	{Profile{"clock", "the clock of a node, often the leader, is wrong; every other time the node is cut off meanwhile"}, 1, (*planner).clock},
-	{Profile{"chaos", "a mix of all, faults of nodes and of links at the same time"}, 1, (*planner).chaos},
+	{Profile{"none", "no faults"}, 1, func(*planner) {}},
+	{Profile{"halves", "partition the nodes into two halves"}, 2, (*planner).halves},
+	{Profile{"isolate-one", "isolate one node from all others"}, 2, (*planner).isolateOne},
+	{Profile{"isolate-leader", "isolate the leader from all others"}, 2, (*planner).isolateLeader},
+	{Profile{"majority-ring", "let each node reach a different majority"}, 3, (*planner).majorityRing},
+	{Profile{"bridge", "partition into two halves joined by one node"}, 3, (*planner).bridge},
+	{Profile{"one-way", "let some nodes receive from the others but not send to them"}, 2, (*planner).oneWay},
+	{Profile{"flaky", "briefly delay, drop, stall or reset single links, including client links"}, 1, (*planner).flaky},
+	{Profile{"refuse", "refuse connections to or from one node, or briefly from one client"}, 1, (*planner).refuse},
+	{Profile{"pause", "pause a node, often the leader, then resume it"}, 1, (*planner).pause},
+	{Profile{"kill", "kill a node, the leader or a majority, then restart from disk"}, 1, (*planner).kill},
+	{Profile{"kill-all", "kill all nodes at once, then restart them from disk"}, 1, (*planner).killAll},
+	{Profile{"hammer", "isolate the same node briefly and repeatedly"}, 2, (*planner).hammer},
+	{Profile{"clock", "skew the clock of a node, often the leader; every other time also isolate it"}, 1, (*planner).clock},
+	{Profile{"chaos", "mix node faults and link faults, overlapping in time"}, 1, (*planner).chaos},
 }
 
 // Profiles lists the profiles, the simple ones first.

@@ -62,7 +62,7 @@ func (w Way) String() string {
 // MarshalText implements encoding.TextMarshaler.
 func (w Way) MarshalText() ([]byte, error) {
 	if int(w) >= len(wayNames) {
-		return nil, fmt.Errorf("%v is no way; expected %s", w, strings.Join(wayNames[:], ", "))
+		return nil, fmt.Errorf("invalid direction %v; expected %s", w, strings.Join(wayNames[:], ", "))
 	}
 	return []byte(w.String()), nil
 }
@@ -126,13 +126,13 @@ type Rule struct {
 func (r Rule) check() error {
 	switch {
 	case r.Kind.OnNodes():
-		return fmt.Errorf("%s is a fault of nodes; a link takes one of %s", r.Kind, joinKinds(linkKinds))
+		return fmt.Errorf("%s is a node fault; a link takes one of %s", r.Kind, joinKinds(linkKinds))
 	case r.Kind != "" && !slices.Contains(linkKinds, r.Kind):
 		return fmt.Errorf("unknown kind %q; expected one of %s", r.Kind, joinKinds(linkKinds))
 	case r.Delay < 0 || r.Jitter < 0:
-		return fmt.Errorf("%s: delay %v, jitter %v: expected none below 0", r.Kind, r.Delay, r.Jitter)
+		return fmt.Errorf("%s: delay %v, jitter %v: expected non-negative durations", r.Kind, r.Delay, r.Jitter)
 	case r.Kind == Delay && r.Delay == 0 && r.Jitter == 0:
-		return fmt.Errorf("delay: delay and jitter are both 0; expected at least one above")
+		return fmt.Errorf("delay: delay and jitter are both 0; expected at least one to be positive")
 	case r.Kind != Delay && (r.Delay != 0 || r.Jitter != 0):
 		return fmt.Errorf("%s: takes neither delay nor jitter; expected them with delay only", r.Kind)
 	case r.Kind == Throttle && r.BytesPerSecond < 1:

@@ -51,7 +51,7 @@ func (t Topology) ClientLinks() []Link {
 // check says what is wrong with t.
 func (t Topology) check() error {
 	if len(t.Nodes) == 0 {
-		return fmt.Errorf("a topology without nodes; expected at least one")
+		return fmt.Errorf("topology has no nodes; expected at least one")
 	}
 	names := slices.Clone(t.Nodes)
 	for _, c := range t.Clients {
@@ -66,10 +66,10 @@ func (t Topology) check() error {
 			return err
 		}
 		if name == Leader || name == Every {
-			return fmt.Errorf("%q is the name of a node or client; expected another, for it has a meaning in schedules", name)
+			return fmt.Errorf("%q is reserved in schedules; expected another node or client name", name)
 		}
 		if seen[name] {
-			return fmt.Errorf("%q is the name of two nodes or clients; expected a different name for each", name)
+			return fmt.Errorf("duplicate node or client %q; expected unique names", name)
 		}
 		seen[name] = true
 	}
@@ -175,7 +175,7 @@ func (s Schedule) Check() error {
 			err = taken.add(step, fmt.Sprintf("step %d", i))
 		}
 		if err == nil && i > 0 && step.At < s.Steps[i-1].At {
-			err = fmt.Errorf("it begins at %v, before the one ahead of it; expected steps in the order of their times", step.At)
+			err = fmt.Errorf("starts at %v, before the previous step; expected steps sorted by time", step.At)
 		}
 		if err != nil {
 			return fmt.Errorf("faultnet: schedule: step %d: %w", i, err)
@@ -190,7 +190,7 @@ func (s Schedule) checkHeader() error {
 	case s.Version != version:
 		return fmt.Errorf("version %d; expected %d", s.Version, version)
 	case s.Duration <= 0:
-		return fmt.Errorf("duration %v; expected one above 0", s.Duration)
+		return fmt.Errorf("duration %v; expected a positive duration", s.Duration)
 	}
 	return s.Topology.check()
 }
@@ -217,16 +217,16 @@ func (s Schedule) checkNodes(step Step) error {
 	case len(step.Links) > 0 || len(step.Nodes) == 0:
 		return fmt.Errorf("%s: %d links, %d nodes; expected nodes only", step.Kind, len(step.Links), len(step.Nodes))
 	case step.Way != Both || step.Rule() != (Rule{Kind: step.Kind}):
-		return fmt.Errorf("%s: way, delay, jitter or bytes_per_second; expected them with faults of links only", step.Kind)
+		return fmt.Errorf("%s: way, delay, jitter or bytes_per_second; expected them with link faults only", step.Kind)
 	case (step.Offset != 0) != (step.Kind == Clock):
-		return fmt.Errorf("%s: offset %v; expected one that is not 0, with clock only", step.Kind, step.Offset)
+		return fmt.Errorf("%s: offset %v; expected a nonzero offset, with clock only", step.Kind, step.Offset)
 	}
 	for i, name := range step.Nodes {
 		if name != Leader && !slices.Contains(s.Topology.Nodes, name) {
 			return fmt.Errorf("%s: unknown node %q; expected %s or one of %q", step.Kind, name, Leader, s.Topology.Nodes)
 		}
 		if slices.Contains(step.Nodes[:i], name) {
-			return fmt.Errorf("%s: node %q stands twice; expected each once", step.Kind, name)
+			return fmt.Errorf("%s: duplicate node %q; expected each once", step.Kind, name)
 		}
 	}
 	return nil
@@ -252,7 +252,7 @@ func (s Schedule) checkLinks(step Step) error {
 			return fmt.Errorf("%s: unknown link %q; expected one between the nodes %q (also %s and %s), or from a client to its node", step.Kind, l, s.Topology.Nodes, Leader, Every)
 		}
 		if slices.Contains(step.Links[:i], l) {
-			return fmt.Errorf("%s: link %q stands twice; expected each once", step.Kind, l)
+			return fmt.Errorf("%s: duplicate link %q; expected each once", step.Kind, l)
 		}
 	}
 	return nil

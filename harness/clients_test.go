@@ -191,7 +191,7 @@ func TestLastReadsReachEveryNode(t *testing.T) {
 	}
 	var text strings.Builder
 	(&Summary{Unread: unread}).Print(&text)
-	if want := "last reads  none of k0, k1, k3 at n3: not yet\n"; !strings.Contains(text.String(), want) {
+	if want := "final reads failed for k0, k1, k3 at n3: not yet\n"; !strings.Contains(text.String(), want) {
 		t.Errorf("the summary does not say %q:\n%s", want, &text)
 	}
 	got := map[string]int{}
@@ -234,7 +234,7 @@ func TestConfigRefuses(t *testing.T) {
 		{Config{Keys: 10001}, "10001 keys"},
 		{Config{Rate: -1}, "cannot be negative"},
 		{Config{Timeout: -1}, "must be positive"},
-		{Config{Mix: Mix{{"pop", 1}}}, `does not answer "pop"`},
+		{Config{Mix: Mix{{"pop", 1}}}, `does not support "pop"`},
 	} {
 		test.c.Target = target
 		if err := test.c.defaults(); err == nil || !strings.Contains(err.Error(), test.want) {

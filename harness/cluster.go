@@ -55,7 +55,7 @@ func newCluster(target Target, topo faultnet.Topology, dir string, seed uint64) 
 	}
 	for _, l := range links {
 		if _, err := c.network.Open(l); err != nil {
-			return c, fmt.Errorf("proxy of %s: %w", l, err)
+			return c, fmt.Errorf("proxy for %s: %w", l, err)
 		}
 	}
 	for _, id := range topo.Nodes {
@@ -125,7 +125,7 @@ func (c *cluster) ended(id string) error {
 	path := filepath.Join(c.dir, "node-"+id+".log")
 	text, _ := os.ReadFile(path)
 	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
-	return fmt.Errorf("node %s ended: %v: %s; see %s", id, c.process(id).err, lines[len(lines)-1], path)
+	return fmt.Errorf("node %s exited: %v: %s; see %s", id, c.process(id).err, lines[len(lines)-1], path)
 }
 
 // probeAll has one exchange over every link: a probe that cannot succeed would
@@ -144,7 +144,7 @@ func (c *cluster) probeAll(ctx context.Context) error {
 					return
 				}
 			}
-			errs[i] = fmt.Errorf("a probe of the healthy link %s does not pass: %w", l, errs[i])
+			errs[i] = fmt.Errorf("ping failed on healthy link %s: %w", l, errs[i])
 		})
 	}
 	wg.Wait()
@@ -185,7 +185,7 @@ func (c *cluster) await(ctx context.Context, id string) error {
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
-	return fmt.Errorf("node %s does not answer (%v); see %s", id, last, filepath.Join(c.dir, "node-"+id+".log"))
+	return fmt.Errorf("node %s is not responding (%v); see %s", id, last, filepath.Join(c.dir, "node-"+id+".log"))
 }
 
 // ping has one exchange over a link.

@@ -94,7 +94,7 @@ func (f *fixture) Bootstrap(ctx context.Context, nodes map[string]string) error 
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("node %s does not become ready: %w", late, ctx.Err())
+			return fmt.Errorf("node %s did not become ready: %w", late, ctx.Err())
 		case <-time.After(20 * time.Millisecond):
 		}
 	}
@@ -215,7 +215,7 @@ func understood(r kvstores.Reply) Result {
 	if r.Out != nil && res.Outcome == history.OK {
 		v, err := history.ParseValue(string(r.Out))
 		if err != nil {
-			return Result{Outcome: history.Info, Error: "unexpected answer: " + err.Error()}
+			return Result{Outcome: history.Info, Error: "invalid response: " + err.Error()}
 		}
 		res.Out = v
 	}
@@ -224,7 +224,7 @@ func understood(r kvstores.Reply) Result {
 		return res
 	}
 	if res.Hints, err = hintsOf(string(text)); err != nil {
-		res.Error = "unexpected hints: " + err.Error()
+		res.Error = "invalid hints: " + err.Error()
 	}
 	return res
 }

@@ -124,7 +124,7 @@ func recorded(t *testing.T, c Config) *Summary {
 func try(t *testing.T, c Config) (*Summary, error) {
 	t.Helper()
 	if runtime.GOOS != "linux" {
-		t.Skip("the laboratory needs Linux")
+		t.Skip("the laboratory requires Linux")
 	}
 	c.Dir = t.TempDir()
 	sum, err := Record(t.Context(), c)

@@ -21,7 +21,7 @@ const (
 )
 
 // tooLate is why a step was not applied.
-const tooLate = "the run ended before its turn"
+const tooLate = "the run ended before the fault started"
 
 // nemesis carries out a schedule against a cluster and gathers the evidence.
 type nemesis struct {
@@ -75,7 +75,7 @@ func (n *nemesis) step(ctx context.Context, e *Evidence) {
 	leader, err := "", error(nil)
 	if e.Step.NeedsLeader() {
 		if leader, err = n.cluster.leader(ctx); err != nil || leader == "" {
-			e.Error = fmt.Sprintf("nobody leads (%v)", err)
+			e.Error = fmt.Sprintf("no leader (%v)", err)
 			return
 		}
 	}
@@ -276,7 +276,7 @@ func (n *nemesis) apply(ctx context.Context, s *faultnet.Step) error {
 		case faultnet.Clock:
 			return n.shift(ctx, id, s.Offset)
 		}
-		return fmt.Errorf("fault %q does not hit nodes", s.Kind)
+		return fmt.Errorf("fault %q does not apply to nodes", s.Kind)
 	})
 }
 

@@ -89,7 +89,7 @@ func TestFaultThatHitsNothingIsAnError(t *testing.T) {
 		t.Errorf("evidence %+v: want an error that says that it hits nothing", got)
 	}
 	lead := faultnet.Step{For: time.Millisecond, Kind: faultnet.Drop, Links: []faultnet.Link{{From: faultnet.Leader, To: faultnet.Every}}}
-	if got := e.apply(t, lead); got.Applied || got.Verified || !strings.Contains(got.Error, "nobody leads") {
+	if got := e.apply(t, lead); got.Applied || got.Verified || !strings.Contains(got.Error, "no leader") {
 		t.Errorf("evidence %+v: want an error that says that nobody leads", got)
 	}
 }

@@ -10,7 +10,7 @@ import (
 
 // errLinux: process groups, death signals and the table of connections are
 // Linux's.
-var errLinux = errors.New("the laboratory needs Linux")
+var errLinux = errors.New("the laboratory requires Linux")
 
 type process struct {
 	err   error

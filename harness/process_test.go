@@ -46,7 +46,7 @@ func (panicking) Bootstrap(context.Context, map[string]string) error { panic("as
 // that heeds no signal and no end of its input.
 func TestPanicLeavesNoProcess(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		t.Skip("the laboratory needs Linux")
+		t.Skip("the laboratory requires Linux")
 	}
 	for _, where := range []string{"step", "target"} {
 		t.Run(where, func(t *testing.T) {

@@ -80,7 +80,7 @@ type answer struct {
 // Program starts command (a path and its arguments) and speaks to it.
 func Program(ctx context.Context, command []string) (Target, error) {
 	if len(command) == 0 {
-		return nil, errors.New("no program was named")
+		return nil, errors.New("empty adapter command")
 	}
 	p := &program{waiting: map[int64]chan answer{}}
 	read, write, err := os.Pipe()
@@ -120,11 +120,11 @@ func (p *program) listen(out io.ReadCloser) {
 	defer out.Close()
 	lines := bufio.NewScanner(out)
 	lines.Buffer(nil, 64<<20)
-	why := errors.New("the program ended")
+	why := errors.New("the adapter exited")
 	for lines.Scan() {
 		var a answer
 		if err := json.Unmarshal(lines.Bytes(), &a); err != nil {
-			why = fmt.Errorf("the program wrote %.80q: expected one JSON object a line (%w)", lines.Text(), err)
+			why = fmt.Errorf("the adapter wrote %.80q: expected one JSON object per line (%w)", lines.Text(), err)
 			break
 		}
 		p.mutex.Lock()
@@ -198,7 +198,7 @@ func (p *program) write(ctx context.Context, line []byte) error {
 	}
 	n, err := p.stdin.Write(line)
 	if err != nil && n > 0 && p.ended == nil {
-		p.ended = fmt.Errorf("the program stopped reading: %w", err)
+		p.ended = fmt.Errorf("the adapter stopped reading: %w", err)
 	}
 	return err
 }
@@ -297,12 +297,12 @@ func (c *programClient) Do(ctx context.Context, op Operation) Result {
 	}
 	if a.Out != nil {
 		if r.Out, err = history.ParseValue(string(a.Out)); err != nil {
-			return Result{Outcome: history.Info, Error: "unexpected answer: " + err.Error()}
+			return Result{Outcome: history.Info, Error: "invalid response: " + err.Error()}
 		}
 	}
 	if a.Hints != nil {
 		if r.Hints, err = hintsOf(string(a.Hints)); err != nil {
-			r.Error = "unexpected hints: " + err.Error()
+			r.Error = "invalid hints: " + err.Error()
 		}
 	}
 	return r

@@ -152,7 +152,7 @@ func (a *adapter) answer(line []byte) string {
 func startProgram(t *testing.T, mode string) (*program, error) {
 	t.Helper()
 	if runtime.GOOS != "linux" {
-		t.Skip("the laboratory needs Linux")
+		t.Skip("the laboratory requires Linux")
 	}
 	target, err := Program(t.Context(), []string{self(t), "program", mode})
 	if err != nil {
@@ -191,7 +191,7 @@ func TestProgramRecordsARun(t *testing.T) {
 // error of the run, not a quiet store.
 func TestProgramThatGoesWrong(t *testing.T) {
 	t.Parallel()
-	for mode, want := range map[string]string{"garbage": "expected one JSON object a line", "dies": "the program ended", "silent": "deadline"} {
+	for mode, want := range map[string]string{"garbage": "expected one JSON object per line", "dies": "the adapter exited", "silent": "deadline"} {
 		p, err := startProgram(t, mode)
 		must(t, err)
 		limit := 8 * time.Second
@@ -287,8 +287,8 @@ func TestProgramThatDiesInARun(t *testing.T) {
 	p, err := startProgram(t, "dies")
 	must(t, err)
 	sum, err := try(t, Config{Target: p, Duration: 300 * time.Millisecond, Seed: 1})
-	if err == nil || !strings.Contains(err.Error(), "the program ended") {
-		t.Errorf("error %v, want that the program ended", err)
+	if err == nil || !strings.Contains(err.Error(), "the adapter exited") {
+		t.Errorf("error %v, want that the adapter exited", err)
 	}
 	if sum == nil || sum.Unknown == 0 {
 		t.Fatalf("summary %+v: want operations without an answer", sum)

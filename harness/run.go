@@ -98,13 +98,13 @@ func (c *Config) defaults() error {
 	case c.Nodes < 1 || c.Nodes > 99:
 		return fmt.Errorf("%d nodes: expected 1 to 99", c.Nodes)
 	case c.Clients < c.Nodes:
-		return fmt.Errorf("%d clients for %d nodes: every node needs at least one, or a cut would silence a side", c.Clients, c.Nodes)
+		return fmt.Errorf("%d clients for %d nodes: every node needs at least one, so that both sides of a partition have clients", c.Clients, c.Nodes)
 	case c.Keys < 1 || c.Keys > 10000:
 		return fmt.Errorf("%d keys: expected 1 to 10,000", c.Keys)
 	case c.Values < 0 || c.Ops < 0 || c.Rate < 0 || c.Think < 0:
 		return errors.New("values, operations, rate and think time cannot be negative")
 	case c.Duration <= 0 || c.Timeout <= 0:
-		return errors.New("the duration and the time-out must be positive")
+		return errors.New("duration and timeout must be positive")
 	}
 	return c.Mix.fits(claim)
 }
@@ -168,9 +168,9 @@ func (s *Summary) Vacuous() string {
 	}
 	if planned > 0 && verified == 0 {
 		if planned == 1 {
-			return "1 fault was planned and was not seen to work"
+			return "1 fault was planned but not verified"
 		}
-		return fmt.Sprintf("%d faults were planned and none was seen to work", planned)
+		return fmt.Sprintf("%d faults were planned but none was verified", planned)
 	}
 	return ""
 }

@@ -10,15 +10,15 @@ import (
 // Print prints the summary for people: operations by outcome, faults by kind,
 // bytes by link, keys without a last read, the clock's granularity.
 func (s *Summary) Print(w io.Writer) {
-	fmt.Fprintf(w, "operations  %d ok, %d failed, %d without an answer, in %s\n", s.OK, s.Failed, s.Unknown, s.Elapsed.Round(time.Millisecond))
+	fmt.Fprintf(w, "operations  %d ok, %d failed, %d pending, in %s\n", s.OK, s.Failed, s.Unknown, s.Elapsed.Round(time.Millisecond))
 	if s.Interrupted > 0 {
-		fmt.Fprintf(w, "interrupted after %.1f s of %g s; what was recorded until then is checked\n", s.Interrupted.Seconds(), s.Asked.Seconds())
+		fmt.Fprintf(w, "interrupted after %.1f s of %g s; checking what was recorded\n", s.Interrupted.Seconds(), s.Asked.Seconds())
 	}
 	for _, f := range s.Faults {
-		fmt.Fprintf(w, "faults      %s: %d planned, %d applied, %d seen to work\n", f.Kind, f.Planned, f.Applied, f.Verified)
+		fmt.Fprintf(w, "faults      %s: %d planned, %d applied, %d verified\n", f.Kind, f.Planned, f.Applied, f.Verified)
 	}
 	if len(s.Faults) == 0 {
-		fmt.Fprintf(w, "faults      none were asked for\n")
+		fmt.Fprintf(w, "faults      none requested\n")
 	}
 	for _, l := range s.Links {
 		if l.DroppedForward+l.DroppedBackward > 0 {
@@ -32,12 +32,12 @@ func (s *Summary) Print(w io.Writer) {
 	}
 	fmt.Fprintf(w, "network     %d links, %d bytes forwarded, %d dropped\n", len(s.Links), forward, dropped)
 	for _, u := range s.Unread {
-		fmt.Fprintf(w, "last reads  none of %s at %s: %s\n", some(u.Keys), u.Node, u.Why)
+		fmt.Fprintf(w, "final reads failed for %s at %s: %s\n", some(u.Keys), u.Node, u.Why)
 	}
 	for _, n := range s.Notices {
 		fmt.Fprintf(w, "notice      %s\n", n)
 	}
-	fmt.Fprintf(w, "clock       steps of %s\n", time.Duration(s.Granularity))
+	fmt.Fprintf(w, "clock       resolution %s\n", time.Duration(s.Granularity))
 }
 
 // some lists at most ten names, and says how many there are beside.

@@ -32,9 +32,9 @@ func vain(c Claim, s *faultnet.Schedule) error {
 	why := ""
 	switch {
 	case c.Leaderless && onlyLeader(s):
-		why = fmt.Sprintf("every fault hits the leader, and %s has none; isolate-one cuts off any node", c.Name)
+		why = fmt.Sprintf("every fault targets the leader, but %s has none; isolate-one isolates any node", c.Name)
 	case c.Apart && onlyPeers(s):
-		why = fmt.Sprintf("every fault hits links between nodes, and those of %s do not speak to each other; pause and kill hit the nodes", c.Name)
+		why = fmt.Sprintf("every fault targets links between nodes, but %s nodes do not communicate; use pause or kill", c.Name)
 	default:
 		return nil
 	}
@@ -65,7 +65,7 @@ func (c *cluster) led(ctx context.Context, s *faultnet.Schedule) error {
 		return nil
 	}
 	if leader, err := c.leader(ctx); err != nil || leader == "" {
-		return errors.Join(fmt.Errorf("%w: every fault hits the leader, and nobody leads %s", ErrVain, c.target.Claim().Name), err)
+		return errors.Join(fmt.Errorf("%w: every fault targets the leader, but %s reports no leader", ErrVain, c.target.Claim().Name), err)
 	}
 	return nil
 }

@@ -18,9 +18,9 @@ func TestVain(t *testing.T) {
 	}{
 		{"kvabd", "isolate-leader", "kvabd has none; isolate-one"},
 		{"kvepaxos", "isolate-leader", "kvepaxos has none"},
-		{"kvsingle", "isolate-leader", "those of kvsingle do not speak to each other"},
-		{"kvsingle", "halves", "those of kvsingle do not speak to each other"},
-		{"kvsingle", "one-way", "those of kvsingle do not speak to each other"},
+		{"kvsingle", "isolate-leader", "kvsingle nodes do not communicate"},
+		{"kvsingle", "halves", "kvsingle nodes do not communicate"},
+		{"kvsingle", "one-way", "kvsingle nodes do not communicate"},
 		{"kvabd", "isolate-one", ""}, {"kvabd", "pause", ""}, {"kvabd", "kill", ""}, {"kvabd", "clock", ""}, {"kvabd", "chaos", ""}, {"kvabd", "none", ""},
 		{"kvraft", "isolate-leader", ""}, {"kvlog", "isolate-leader", ""}, {"kvzab", "isolate-leader", ""},
 		{"kvsingle", "pause", ""}, {"kvsingle", "kill-all", ""}, {"kvsingle", "none", ""}, {"kvsingle", "chaos", ""},
@@ -54,7 +54,7 @@ func TestVainFromOutside(t *testing.T) {
 	e := newEchoes(t, target)
 	plan, err := faultnet.Plan("isolate-leader", 1, e.topo, time.Second)
 	must(t, err)
-	if err := e.led(t.Context(), &plan); !errors.Is(err, ErrVain) || !strings.Contains(err.Error(), "nobody leads fake") {
+	if err := e.led(t.Context(), &plan); !errors.Is(err, ErrVain) || !strings.Contains(err.Error(), "fake reports no leader") {
 		t.Errorf("nobody leads: %v", err)
 	}
 	target.leads = "n2"

@@ -98,7 +98,7 @@ func TestFixtureClientOutcomes(t *testing.T) {
 		{"error of a server", func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusBadGateway) }, history.Info, "unexpected"},
 		{"no value", func(w http.ResponseWriter, _ *http.Request) {
 			_, _ = w.Write([]byte(`{"outcome":"ok","out":{"a":1,"a":2}}`))
-		}, history.Info, "unexpected"},
+		}, history.Info, "invalid response"},
 		{"decided", func(w http.ResponseWriter, _ *http.Request) {
 			_, _ = w.Write([]byte(`{"outcome":"fail","error":"no"}`))
 		}, history.Fail, "no"},

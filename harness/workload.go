@@ -27,12 +27,12 @@ func ParseMix(text string) (Mix, error) {
 		f, n, ok := strings.Cut(strings.TrimSpace(part), "=")
 		parts, err := strconv.Atoi(n)
 		if !ok || f == "" || err != nil || parts < 0 || parts > 1e6 {
-			return nil, fmt.Errorf("mix %q: expected OPERATION=PARTS, such as get=50,put=50", part)
+			return nil, fmt.Errorf("invalid mix %q: expected OPERATION=WEIGHT, e.g. get=50,put=50", part)
 		}
 		m = append(m, Share{f, parts})
 	}
 	if m.sum() == 0 {
-		return nil, fmt.Errorf("mix %q asks for nothing", text)
+		return nil, fmt.Errorf("mix %q needs a positive weight", text)
 	}
 	return m, nil
 }
@@ -57,7 +57,7 @@ func (m Mix) sum() (n int) {
 func (m Mix) fits(c Claim) error {
 	for _, s := range m {
 		if s.Parts > 0 && !slices.Contains(c.Ops, s.F) {
-			return fmt.Errorf("%s does not answer %q; it answers %s", c.Name, s.F, strings.Join(c.Ops, ", "))
+			return fmt.Errorf("%s does not support %q; it supports %s", c.Name, s.F, strings.Join(c.Ops, ", "))
 		}
 	}
 	return nil

@@ -122,7 +122,7 @@ func (a *acceptors) step(key string, s stamp, change func(*instance) bool) (prom
 	k := a.of(key)
 	if s.compare(k.floor) <= 0 {
 		a.mutex.Unlock()
-		return promise{}, errors.New("that instance is forgotten")
+		return promise{}, errors.New("the instance was discarded")
 	}
 	now := instance{Key: key, Stamp: s}
 	if at, known := k.at(s); known {

@@ -21,7 +21,7 @@ const (
 )
 
 // errNoMajority says that too few nodes answered in time.
-var errNoMajority = errors.New("no majority answered")
+var errNoMajority = errors.New("no majority responded")
 
 // circle is a node among its peers, and what it has started: goroutines that
 // end with it.

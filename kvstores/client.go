@@ -65,7 +65,7 @@ func understood(status int, text []byte) Reply {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
 	if err := d.Decode(&r); err != nil {
-		return unknown(fmt.Sprintf("unexpected answer (status %d)", status))
+		return unknown(fmt.Sprintf("unexpected response (status %d)", status))
 	}
 	switch {
 	case r.Outcome == Fail && (status == http.StatusOK || status == http.StatusBadRequest):
@@ -73,7 +73,7 @@ func understood(status int, text []byte) Reply {
 	case status == http.StatusOK && (r.Outcome == OK || r.Outcome == Info):
 		return r
 	}
-	return unknown(fmt.Sprintf("unexpected answer (status %d, outcome %q)", status, r.Outcome))
+	return unknown(fmt.Sprintf("unexpected response (status %d, outcome %q)", status, r.Outcome))
 }
 
 // reason is err without the address, which differs from run to run.

@@ -48,11 +48,11 @@ func TestClientKnowsThreeOutcomes(t *testing.T) {
 			case <-time.After(2 * time.Second):
 			}
 		}), Info, "timeout"},
-		{"a cut-off answer", text(200, `{"outcome":"ok","ou`), Info, "unexpected answer (status 200)"},
-		{"no answer at all", text(200, ``), Info, "unexpected answer (status 200)"},
-		{"an outcome that is none", text(200, `{"outcome":"maybe"}`), Info, `unexpected answer (status 200, outcome "maybe")`},
-		{"an unexpected status", text(503, `{"outcome":"fail"}`), Info, `unexpected answer (status 503, outcome "fail")`},
-		{"success under an unexpected status", text(500, `{"outcome":"ok"}`), Info, `unexpected answer (status 500, outcome "ok")`},
+		{"a cut-off answer", text(200, `{"outcome":"ok","ou`), Info, "unexpected response (status 200)"},
+		{"no answer at all", text(200, ``), Info, "unexpected response (status 200)"},
+		{"an outcome that is none", text(200, `{"outcome":"maybe"}`), Info, `unexpected response (status 200, outcome "maybe")`},
+		{"an unexpected status", text(503, `{"outcome":"fail"}`), Info, `unexpected response (status 503, outcome "fail")`},
+		{"success under an unexpected status", text(500, `{"outcome":"ok"}`), Info, `unexpected response (status 500, outcome "ok")`},
 		{"another protocol", socket(t, "SSH-2.0\r\n", false), Info, "connection failed"},
 		{"a reset in the middle", socket(t, "HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{\"outc", true), Info, "connection reset"},
 		{"a reset before the answer", socket(t, "", true), Info, "connection reset"},

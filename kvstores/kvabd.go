@@ -10,13 +10,13 @@ import (
 func kvabd() Store {
 	return Store{
 		Name: "kvabd", Majority: true, Leaderless: true,
-		Doc: "a register for each key, kept by majorities, without a leader\n" +
-			"A put asks a majority for the newest stamp and stores its value under a higher one at a majority; a get asks a majority for the newest version and writes it back to a majority before it answers. " +
+		Doc: "leaderless registers on majority quorums (ABD)\n" +
+			"A put reads the newest timestamp from a majority and stores its value at a majority under a higher one. A get reads the newest version from a majority and writes it back before returning. " +
 			"Attiya, Bar-Noy, Dolev, \"Sharing Memory Robustly in Message-Passing Systems\", JACM 1995, with several writers as in Lynch, Shvartsman, FTCS 1997.",
 		Model: "kv", Claim: "linearizable",
 		Ops: []string{"put", "get"}, Options: []Option{hintsOption},
 		Bugs: []Bug{{Name: "no-write-back", Faults: []string{"none", "flaky", "hammer", "chaos"},
-			Doc: "a get answers what it found without storing it at a majority: of two gets during one put the first may see the new value and the second the old one. Still regular."}},
+			Doc: "a get skips the write-back. Of two gets during one put, the first may see the new value and the second the old one. Still regular."}},
 		New: func(c Config) (Node, error) {
 			g, err := openRegisters(c.Dir)
 			return &abd{newCircle(c), g}, err
@@ -34,7 +34,7 @@ func (a *abd) Do(ctx context.Context, r Request) Reply {
 		return failed(why)
 	}
 	if r.F != "put" && r.F != "get" {
-		return failed("kvabd answers put and get only")
+		return failed("kvabd supports only put and get")
 	}
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()

@@ -29,17 +29,17 @@ const (
 
 func kvepaxos() Store {
 	return epaxosStore("kvepaxos", "epaxos", false,
-		"a state machine without a leader: whoever is asked has the others say what a request depends on (EPaxos)\n"+
-			"The node asked numbers the request among its own and sends it to all; each adds the requests it knows of that conflict (one key, and not both gets), and a seq above theirs. Where all agree, it is committed; otherwise the union of a majority is accepted by a majority first. "+
-			"Every node executes strongly connected components of the dependencies in their order, and inside a component by seq, then by replica, once all that they depend on is committed. "+
-			"The fast path needs all nodes, not the paper's smaller quorum: so what a dead node left undecided is decided as in Paxos, an instance at a time, by whoever misses it. "+
-			"Moraru, Andersen, Kaminsky, \"There Is More Consensus in Egalitarian Parliaments\", SOSP 2013; with two ballots an instance, as Sutra, \"On the correctness of Egalitarian Paxos\", 2020, found to be needed.")
+		"a leaderless state machine ordered by dependencies (EPaxos)\n"+
+			"The receiving node numbers the request and broadcasts it. Each node adds the conflicting requests it knows (same key, not both gets) and a higher seq. If all agree, the request commits; otherwise a majority first accepts the union of a majority's replies. "+
+			"Once its dependencies are committed, each strongly connected component executes in dependency order, and internally by seq, then replica. "+
+			"The fast path needs all nodes rather than the paper's smaller quorum, so any node can recover a dead node's instances with plain Paxos. "+
+			"Moraru, Andersen, Kaminsky, \"There Is More Consensus in Egalitarian Parliaments\", SOSP 2013; with two ballots per instance, following Sutra, \"On the correctness of Egalitarian Paxos\", 2020.")
 }
 
 func kvepaxosRevisited() Store {
 	return epaxosStore("kvepaxos-revisited", "epaxos-revisited", true,
-		"kvepaxos whose nodes order a request at a time that its first node set, so that they agree more often\n"+
-			"The time is 2 ms ahead by the clock of the node asked; a node that gets the request earlier waits for it, by its own clock and for at most 20 ms. Clocks that differ cost agreement and never correctness. The time is the hint timestamp, in µs. "+
+		"kvepaxos with timestamp-ordered queuing, which reduces conflicts\n"+
+			"The receiving node schedules each request 2 ms ahead. Other nodes wait for that time by their own clocks, for at most 20 ms. Clock skew causes conflicts but never affects correctness. The hint timestamp is that time in µs. "+
 			"Tollman, Park, Ousterhout, \"EPaxos Revisited\", NSDI 2021, section 5.2 (timestamp-ordered queuing).")
 }
 
@@ -54,14 +54,14 @@ func epaxosStore(name, oracle string, queued bool, doc string) Store {
 
 func epaxosBugs(queued bool) []Bug {
 	skips := Bug{Name: skipCommitted, Faults: []string{"none", "flaky", "chaos"}, Hidden: true,
-		Doc: "a get is executed although something that it depends on is not committed yet: it misses a write that comes before it by their dependencies, and that nobody has been answered yet."}
+		Doc: "a get executes before all its dependencies are committed. It misses an unacknowledged write that precedes it in dependency order."}
 	blind := Bug{Name: blindWrites, Faults: []string{"none", "flaky", "chaos"},
-		Doc: "puts do not conflict with each other, and so there is no hurry to tell of them (15 ms): nodes execute them in the order in which they learn of them, and differ from then on."}
+		Doc: "puts do not conflict with each other, and their commits are sent 15 ms late. Nodes execute them in arrival order and diverge."}
 	if queued {
 		return []Bug{skips, blind}
 	}
 	return []Bug{skips, blind, {Name: noTieBreak, Faults: []string{"none", "flaky", "chaos"}, Hidden: true,
-		Doc: "requests that depend on each other are executed in the order in which a node learnt of their commits, and not by seq and replica: nodes differ, and a get misses a write that comes before it."}}
+		Doc: "mutually dependent requests execute in commit arrival order instead of by seq and replica. Nodes diverge, and a get misses a preceding write."}}
 }
 
 // epaxos is one replica. Replicas go by their index among the sorted nodes,
@@ -132,9 +132,9 @@ func (e *epaxos) Do(ctx context.Context, r Request) Reply {
 	case a := <-reply:
 		return a
 	case <-ctx.Done():
-		return unknown("not executed here in time")
+		return unknown("timed out waiting for execution")
 	case <-e.life.Done():
-		return unknown("the node stops")
+		return unknown("the node is stopping")
 	}
 }
 

@@ -21,7 +21,7 @@ type epaxosVote struct {
 }
 
 // errPreempted says that another node decides the instance, or has.
-var errPreempted = errors.New("another node decides it")
+var errPreempted = errors.New("another node is deciding the instance")
 
 // step lets change alter an entry, and answers once that survives. What is
 // committed is not altered any more, and is no vote.

@@ -91,9 +91,9 @@ func (e *epaxos) execute(x *epaxosEntry) {
 	}
 	switch {
 	case x.Request == nil:
-		x.reply = unknown("no majority took it over; another node may have been asked for it")
+		x.reply = unknown("no majority accepted the request; it may have been sent to another node")
 	case e.repeated(x):
-		x.reply = unknown("it was asked for before, and is carried out once")
+		x.reply = unknown("duplicate request; it executes only once")
 	default:
 		x.reply = e.run.state.Apply(*x.Request)
 		if x.reply.Outcome == Fail { // it stands in the dependencies of others, which only an answer can say

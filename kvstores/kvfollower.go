@@ -21,31 +21,26 @@ type staleness struct {
 func kvfollower() Store {
 	return Store{
 		Name: "kvfollower",
-		Doc: `kvraft whose replicas answer reads from what they have applied, boundedly stale
-Option k (the default, 3): a read returns one of the last k versions of its key.
-Option t: it may miss what was acknowledged in the last t, and nothing older.
-Followers apply what is committed every 50 ms, or when they need it.
+		Doc: `kvraft with local reads of bounded staleness
+With option k (default 3), a read returns one of the last k versions of its key.
+With option t, a read may miss only writes acknowledged within the last t.
+Followers apply committed entries every 50 ms, or on demand.
 
-By versions. The replica asks the leader for a read index: it learns an index i
-that is at least every entry that had an effect anybody saw before the read was
-asked for (ReadIndex). When it knows the entries up to i to be committed, it
-counts those that concern the key and that it has not applied; if they are
-fewer than k it answers from what it has applied, and otherwise it applies them
-first. So at the moment of the question at most k-1 versions were missing. No
-clock is involved. A replica that reaches no majority does not answer.
+By versions: the replica gets a read index from the leader (ReadIndex), which
+covers every entry visible before the read began. Once those entries are
+committed, it counts the unapplied ones for the key and applies them first if
+there are k or more. At most k-1 versions are therefore missed. No clock is
+involved. A replica that cannot reach a majority does not respond.
 
-By time. Each replica asks for a read index every 30 ms, and notes by its own
-clock when it asked. Once it has applied everything up to the index that came
-back, everything acknowledged before it asked is applied. While that is at most
-t ago it answers reads from what it has applied, at once; later, each read asks
-for an index of its own, and gets no answer without a majority. The time is
-measured by one node's monotonic clock between two events of that node, which
-setting the clock does not move and which runs on while the process is stopped;
-assumed is only that clocks of different nodes run at the same rate, to one in a
-thousand over t, for which t less a thousandth is used.
+By time: each replica requests a read index every 30 ms and records when it did.
+Once it has applied up to that index, it has every write acknowledged before the
+request, and it serves local reads until the request is t old. After that each
+read needs its own index, and thus a majority. Time is measured on the node's
+monotonic clock, which ignores clock changes and keeps running during a pause.
+Clock rates are assumed to agree within 0.1%, and t is reduced by that much.
 
-Hints: index of the entry that a write is; applied, the last entry that the
-replica had applied when it answered (for an entry: itself).`,
+Hints: index is a write's log entry; applied is the last entry the replica had
+applied when it responded (for a write, its own).`,
 		Model: "kv", Claim: "bounded-staleness:k=3",
 		ClaimFor: func(o Options) (level, oracle string) {
 			s, err := stalenessOf(o)
@@ -63,10 +58,10 @@ replica had applied when it answered (for an entry: itself).`,
 		},
 		Options: []Option{
 			{"k", "3", "a read returns one of the last k versions of its key"},
-			{"t", "", "instead: a read may miss what was acknowledged in the last t, such as 200ms"},
+			{"t", "", "instead of k: a read may miss writes acknowledged within the last t, e.g. 200ms"},
 			hintsOption,
 		},
-		Bugs: []Bug{{Name: "unbounded-lag", Doc: "replicas answer reads from what they have applied, however old that is",
+		Bugs: []Bug{{Name: "unbounded-lag", Doc: "replicas serve local reads no matter how stale they are",
 			Faults: []string{"isolate-one", "halves", "pause", "none", "chaos"}}},
 		New: func(c Config) (Node, error) {
 			s, err := stalenessOf(c.Options)
@@ -92,7 +87,7 @@ func stalenessOf(o Options) (*staleness, error) {
 	case byTime:
 		age, err := time.ParseDuration(t)
 		if err != nil || age <= 0 {
-			return nil, fmt.Errorf("option t=%s: expected a duration above 0, such as 200ms", t)
+			return nil, fmt.Errorf("option t=%s: must be a positive duration, e.g. 200ms", t)
 		}
 		return &staleness{age: age}, nil
 	case !byVersions:
@@ -100,7 +95,7 @@ func stalenessOf(o Options) (*staleness, error) {
 	}
 	versions, err := strconv.Atoi(k)
 	if err != nil || versions < 1 {
-		return nil, fmt.Errorf("option k=%s: expected a whole number above 0", k)
+		return nil, fmt.Errorf("option k=%s: must be a positive integer", k)
 	}
 	return &staleness{versions: versions}, nil
 }

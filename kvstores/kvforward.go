@@ -10,8 +10,8 @@ import (
 func kvforward() Store {
 	return Store{
 		Name: "kvforward",
-		Doc: "the first node leads for ever, the others forward to it\n" +
-			"Nothing is replicated: without its leader the store answers nothing. A request that was forwarded and got no answer may have been applied, and is answered with info.",
+		Doc: "the first node is a fixed leader; the others forward to it\n" +
+			"Nothing is replicated, so the store is unavailable without its leader. A forwarded request that gets no response may have been applied; its outcome is info.",
 		Model: "kv", Claim: "linearizable",
 		New: func(c Config) (Node, error) {
 			f := &forwardNode{circle: newCircle(c)}
@@ -52,9 +52,9 @@ func forwarded(ctx context.Context, c *circle, leader string, r Request) Reply {
 	case errors.Is(err, ErrNotSent):
 		return failed("the leader cannot be reached")
 	case err != nil:
-		return unknown("forwarded, but no answer came: " + reason(err))
+		return unknown("no response to forwarded request: " + reason(err))
 	case reply.Outcome != OK && reply.Outcome != Fail && reply.Outcome != Info:
-		return unknown("forwarded, and the answer made no sense")
+		return unknown("invalid response to forwarded request")
 	}
 	return reply
 }

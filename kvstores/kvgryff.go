@@ -14,13 +14,13 @@ import (
 func kvgryff() Store {
 	return Store{
 		Name: "kvgryff", Majority: true, Leaderless: true,
-		Doc: "registers of majorities whose gets take one round, and compare-and-set beside them (Gryff-RSC)\n" +
-			"Versions are ordered by carstamps: a counter, a writer, and how many read-modify-writes were built on that write. A get answers the newest version of a majority without writing it back; where the majority did not agree, " +
-			"the client carries the version along, and its next operation stores it before it reads. A read-modify-write is built on the newest version found, and the nodes agree by Paxos on which one comes next after that version. " +
+		Doc: "quorum registers with one-round gets and compare-and-set (Gryff-RSC)\n" +
+			"Versions are ordered by carstamp: a counter, a writer, and the number of read-modify-writes since that write. A get returns the newest version in a majority without writing it back. If the majority disagreed, " +
+			"the client carries the version, and its next operation stores it first. A read-modify-write builds on the newest version found; Paxos decides which one follows that version. " +
 			"Burke, Cheng, Lloyd, \"Gryff: Unifying Consensus and Shared Registers\", NSDI 2020; Helt, Burke, Levy, Lloyd, \"Regular Sequential Serializability and Regular Sequential Consistency\", SOSP 2021.",
 		Model: "kv", Claim: "regular-sequential", Oracle: "gryff", Options: []Option{hintsOption},
 		Bugs: []Bug{{Name: "lose-causality", Faults: []string{"none", "flaky", "hammer", "chaos"},
-			Doc: "what a client carries is dropped: after it saw a new value, it, or whoever reads what it wrote, may see the old one."}},
+			Doc: "the version a client carries is dropped. After the client sees a new value, it or a reader of its writes may see the old one."}},
 		New: func(c Config) (Node, error) {
 			g, err := openRegisters(c.Dir)
 			if err != nil {

@@ -139,6 +139,6 @@ func (g *gryff) enter(ctx context.Context, key string) (leave func(), err error)
 		return func() { <-q.turn; done() }, nil
 	case <-ctx.Done():
 		done()
-		return nil, errors.New("others of its key came first, for too long")
+		return nil, errors.New("timed out behind other operations on the key")
 	}
 }

@@ -25,28 +25,26 @@ const (
 func kvlog() Store {
 	return Store{
 		Name: "kvlog",
-		Doc: `a shared log whose tail is ordered late (after Erwin of LazyLog)
+		Doc: `a shared log that orders its tail lazily (after LazyLog's Erwin)
 Luo, Alagappan, Ganesan, LazyLog: A New Shared Log Abstraction for Low-Latency
-Applications, SOSP 2024. An append goes to all sequencers of the view at once,
-each of which puts it at the end of a log of its own; when all have it, it is
-acknowledged, without a position. The leader's log is the order: it is made
-final bit by bit, through Raft, every 120 ms or when somebody reads a position
-that has no entry yet. Views are agreed on through Raft too. The leader of Raft
-begins a view: it seals the one before at a majority of the nodes, makes final
-what one sealed sequencer of that view has left, in that sequencer's order, and
-names those that answered as the new sequencers. Every sequencer had all that
-was acknowledged, and two majorities meet, so nothing is lost; and what was
-acknowledged before something else was sent stands before it in every log.
-Hints, over the whole log. view, of an append that in which it was acknowledged,
-of a read that of the replica; seqIdx, for each sequencer the place that the
-append has there, counted from the beginning of the whole log, the leader's
-first (a node that is no sequencer counts as the leader); idx, of a read, the
-last final position that its replica knew.`,
+Applications, SOSP 2024. An append goes to all sequencers of the view, and each
+adds it to its own log. It is acknowledged, without a position, once all have it.
+The leader's log defines the order and is finalized through Raft every 120 ms, or
+when a client reads an empty position. Raft also decides views. To start one, the
+Raft leader seals the previous view at a majority, finalizes the remaining
+records of one sealed sequencer in that sequencer's order, and makes the nodes
+that responded the new sequencers. Nothing is lost, because every sequencer has
+all acknowledged records and majorities intersect. A record acknowledged before
+another was sent precedes it in every log.
+Hints, across the whole log: view is the view that acknowledged an append, or the
+replica's view for a read; seqIdx is the append's absolute position at each
+sequencer, leader first (other nodes repeat the leader's); idx is the last final
+position known to a read's replica.`,
 		Model: "log", Claim: "linearizable", Oracle: "erwin",
 		Options: []Option{hintsOption},
 		Ops:     []string{"append", "get", "read"},
-		Bugs: []Bug{{Name: "reorder-at-failover", Doc: `a new view makes final what it finds in an order of its own
-It takes the last first, and not the order that a sequencer had.`,
+		Bugs: []Bug{{Name: "reorder-at-failover", Doc: `a new view finalizes records in the wrong order
+It reverses the sequencer's order.`,
 			Faults: []string{"isolate-leader", "pause", "kill", "chaos"}}},
 		New: func(c Config) (Node, error) { return newLogNode(c, false) },
 	}
@@ -197,13 +195,13 @@ func (n *logNode) Do(ctx context.Context, r Request) Reply {
 	switch r.F {
 	case "append":
 		if !json.Valid(r.In) {
-			return failed("append needs a value in")
+			return failed("append needs a value as input")
 		}
 		return n.append(ctx, r, compact(r.In))
 	case "get", "read":
 		var at int64
 		if json.Unmarshal(r.In, &at) != nil || at < 0 {
-			return failed(r.F + " needs a position in, from 0")
+			return failed(r.F + " needs a non-negative position as input")
 		}
 		return n.read(ctx, r.F, at)
 	}
@@ -239,9 +237,9 @@ func (n *logNode) append(ctx context.Context, r Request, value json.RawMessage) 
 		switch {
 		case n.wait(ctx, changed):
 		case sent:
-			return unknown("sent to sequencers, and not known to be at all of them in time")
+			return unknown("timed out waiting for all sequencers")
 		default:
-			return failed("no view in time; the record was not sent")
+			return failed("timed out waiting for a view; the record was not sent")
 		}
 	}
 }
@@ -340,7 +338,7 @@ func (n *logNode) upToDate(ctx context.Context, key string, answer func() Reply)
 			}
 		}
 		if !n.wait(ctx, changed) {
-			return failed("the read was not answered in time")
+			return failed("the read timed out")
 		}
 	}
 }

@@ -173,7 +173,7 @@ func (n *logNode) Peer(ctx context.Context, from, kind string, body []byte) ([]b
 	case "raft":
 		return n.raft.Peer(ctx, from, kind, body)
 	}
-	return nil, fmt.Errorf("unknown kind of message %q", kind)
+	return nil, fmt.Errorf("unknown message kind %q", kind)
 }
 
 func (s *sequencer) close() error { return s.log.close() }

@@ -11,10 +11,10 @@ import (
 func kvquorum() Store {
 	return Store{
 		Name: "kvquorum", Leaderless: true,
-		Doc: "quorums of one: local reads, and writes that reach the others later, if at all\n" +
-			"A write is answered at once and sent to the others every 20 ms, once, without waiting for an answer. The last writer wins by the nodes' clocks. Nothing survives a kill.",
+		Doc: "quorums of one: local reads and best-effort asynchronous replication\n" +
+			"Writes are acknowledged immediately and sent to the other nodes every 20 ms, without retries. The last writer wins by node clock. Nothing survives a kill.",
 		Model: "kv", Claim: "linearizable",
-		Wrong:  "reads are local and replication is asynchronous: a read misses a write that another node has answered; no fault is needed",
+		Wrong:  "reads are local and replication is asynchronous, so a read can miss an acknowledged write; no fault is needed",
 		Faults: []string{"none"},
 		New: func(c Config) (Node, error) {
 			q := &quorum{circle: newCircle(c), copies: newCopies()}

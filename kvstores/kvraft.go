@@ -169,17 +169,17 @@ func (n *raftNode) Do(ctx context.Context, r Request) Reply {
 	}
 	switch {
 	case isRead(r.F):
-		return failed("the read was not answered in time")
+		return failed("the read timed out")
 	case was == fresh:
-		return failed("no leader in time; the request was not proposed")
+		return failed("timed out waiting for a leader; the request was not proposed")
 	}
-	return unknown("proposed, and not known to be applied in time")
+	return unknown("proposed, but timed out before it was applied")
 }
 
 // Peer takes the messages of another node.
 func (n *raftNode) Peer(_ context.Context, _, kind string, body []byte) ([]byte, error) {
 	if kind != "raft" {
-		return nil, fmt.Errorf("unknown kind of message %q", kind)
+		return nil, fmt.Errorf("unknown message kind %q", kind)
 	}
 	list, err := unpack(body)
 	if err != nil {
@@ -275,7 +275,7 @@ func (n *raftNode) reload(r walRecord) error {
 		n.saved = s.GetMetadata().GetIndex()
 		return errors.Join(n.storage.ApplySnapshot(s), n.state.restore(s.GetData()))
 	}
-	return fmt.Errorf("unknown kind of record %d", r.kind)
+	return fmt.Errorf("unknown record kind %d", r.kind)
 }
 
 // publish renews what Status says.

@@ -15,35 +15,33 @@ const lateBytes = 256 << 10
 // raftBugs are the mistakes of kvraft.
 func raftBugs() []Bug {
 	return []Bug{
-		{Name: "stale-lease-read", Doc: `the leader answers reads while it holds a lease, without asking a majority
-The lease runs 150 ms by the node's own clock, read once a tick, from when
-heartbeats were answered, and is never shortened: a leader that was paused, or
-whose clock was set back, believes in it for too long.`, Faults: []string{"pause", "chaos", "clock"}},
+		{Name: "stale-lease-read", Doc: `the leader serves reads under a lease, without contacting a majority
+The lease lasts 150 ms from the last heartbeat responses, by the node's own clock
+sampled once per tick, and is never shortened. A leader that was paused, or whose
+clock was set back, trusts it for too long.`, Faults: []string{"pause", "chaos", "clock"}},
 		noReadIndex(),
 		retryTwice("kvraft"),
-		{Name: "ack-before-commit", Doc: `the leader answers when a request is in its own log, not when it is committed
-Its result is computed from the entries before it in that log.`,
+		{Name: "ack-before-commit", Doc: `the leader acknowledges a request once it is in its own log, before it commits
+The result is computed from the preceding entries of that log.`,
 			Faults: []string{"isolate-leader", "halves", "kill", "chaos"}},
-		{Name: "lose-unsynced-log", Doc: fmt.Sprintf(`the log stays in memory until %d KiB have gathered, though it is said to be on disk
-A node that is killed comes back without its last entries and votes, and in a
-hurry to lead (without PreVote). Shows when a majority is killed, and for certain
-when all are.`, lateBytes>>10),
+		{Name: "lose-unsynced-log", Doc: fmt.Sprintf(`the log is reported as synced but stays in memory until it reaches %d KiB
+A killed node restarts without its latest entries and votes, and campaigns early
+(without PreVote). This may show when a majority is killed, and always shows when
+all nodes are.`, lateBytes>>10),
 			Faults: []string{"kill-all", "kill", "chaos"}},
-		{Name: "stale-leader-cas", Doc: `whoever believes to lead decides a cas by its own log and answers at once
-A leader that lost its majority does not notice, because it does not look
-whether the others still answer.`, Faults: []string{"isolate-leader", "halves", "one-way", "chaos"}},
+		{Name: "stale-leader-cas", Doc: `a node that believes it is the leader decides a cas from its own log
+It never checks its quorum, so it does not notice losing its majority.`, Faults: []string{"isolate-leader", "halves", "one-way", "chaos"}},
 	}
 }
 
 func noReadIndex() Bug {
-	return Bug{Name: "no-read-index", Doc: `whoever believes to lead answers reads from its own state, without asking a majority
-A leader that lost its majority does not notice, because it does not look
-whether the others still answer.`, Faults: []string{"isolate-leader", "pause", "halves", "chaos"}}
+	return Bug{Name: "no-read-index", Doc: `a node that believes it is the leader serves reads without contacting a majority
+It never checks its quorum, so it does not notice losing its majority.`, Faults: []string{"isolate-leader", "pause", "halves", "chaos"}}
 }
 
 func retryTwice(store string) Bug {
-	return Bug{Name: "apply-retry-twice", Doc: `no table of clients: a request that is proposed again is applied again
-Shows where a proposal survives a change of leader and so does its repetition.`,
+	return Bug{Name: "apply-retry-twice", Doc: `requests are not deduplicated, so a retried proposal is applied twice
+This shows when a proposal and its retry both survive a leader change.`,
 		Faults: []string{"flaky", "pause", "chaos"}, Hidden: store == "kvholipaxos"}
 }
 

@@ -129,7 +129,7 @@ func unpack(body []byte) ([]*raftpb.Message, error) {
 	var list []*raftpb.Message
 	for len(body) > 0 {
 		if len(body) < 4 || len(body)-4 < int(binary.BigEndian.Uint32(body)) {
-			return nil, errors.New("raft messages: the body is cut off")
+			return nil, errors.New("raft messages: truncated body")
 		}
 		size := 4 + int(binary.BigEndian.Uint32(body))
 		m := new(raftpb.Message)

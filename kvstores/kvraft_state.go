@@ -57,7 +57,7 @@ func place(e *raftpb.Entry) (placed, error) {
 	}
 	p.command = new(command)
 	if err := json.Unmarshal(e.GetData(), p.command); err != nil {
-		return p, fmt.Errorf("entry %d is no command: %w", p.index, err)
+		return p, fmt.Errorf("entry %d is not a command: %w", p.index, err)
 	}
 	return p, nil
 }
@@ -113,7 +113,7 @@ func (s *raftState) stored(o operation) (result, bool) {
 	case !known || o.seq > last.Seq:
 		return result{}, false
 	case o.seq < last.Seq:
-		return result{Seq: o.seq, Reply: unknown("a later request of this client was carried out already")}, true
+		return result{Seq: o.seq, Reply: unknown("a later request from this client was already applied")}, true
 	}
 	return last, true
 }

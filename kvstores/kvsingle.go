@@ -15,7 +15,7 @@ func plainStores() []Store {
 func kvsingle() Store {
 	return Store{
 		Name: "kvsingle", Apart: true,
-		Doc:   "one map behind one lock, on the first node; the others send their clients away",
+		Doc:   "one map behind one lock on the first node; the other nodes reject requests",
 		Model: "kv", Claim: "linearizable",
 		New: func(c Config) (Node, error) {
 			b, err := openBook(c.Dir)

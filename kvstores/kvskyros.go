@@ -10,30 +10,27 @@ import (
 func kvskyros() Store {
 	return Store{
 		Name: "kvskyros",
-		Doc: `keys whose writes are durable first and ordered later (after Skyros)
+		Doc: `a key-value store that makes writes durable first and orders them later (after Skyros)
 Ganesan, Alagappan, Arpaci-Dusseau, Arpaci-Dusseau, Exploiting Nil-Externality for
-Fast Replicated Storage, SOSP 2021. A put or delete, whose answer says nothing of
-the state, goes to all replicas, each of which puts it at the end of its
-durability log; it is acknowledged when the leader and a supermajority have it, f
-+ ceil(f/2) + 1 of 2f + 1. The leader makes its log final bit by bit, through
-Raft, which stands for the consensus log: every 120 ms, and within 20 ms when
-somebody reads a key that it has writes of or a write finds no supermajority.
-Raft's leader begins a view: it seals the one before at a majority and recovers
-what enough of their logs hold, first what enough of them have first; an
-acknowledged write is in enough of any majority's logs, and in front of whatever
-was sent after its acknowledgement.
-Hints, over the whole store. view and, for a write, leader, the leader's place
-among the replicas in the order of their names; DIdx, the write's place in each
-replica's durability log, counted from the beginning, -1 where it was not known
-to be when it was acknowledged; CIdx, for a get, the last place of the consensus
-log that its replica had. A write that was sent before, in an earlier view, only
-has its view.`,
+Fast Replicated Storage, SOSP 2021. A put or delete reveals no state, so it goes
+straight to every replica's durability log. It is acknowledged once the leader and
+a supermajority (f + ceil(f/2) + 1 of 2f + 1) have it. The leader finalizes its
+log through Raft, which serves as the consensus log: every 120 ms, or within 20 ms
+when a client reads a key with unordered writes or a write misses its
+supermajority. To start a view, the Raft leader seals the previous one at a
+majority and recovers the writes, and the order, that enough of their logs share.
+An acknowledged write is in enough logs of any majority, ahead of everything sent
+after it was acknowledged.
+Hints, across the whole store: view; leader, for a write, the leader's index among
+the sorted replica names; DIdx, the write's absolute position in each durability
+log, or -1 if unknown when it was acknowledged; CIdx, for a get, the replica's last
+position in the consensus log. A write retried from an earlier view has only view.`,
 		Model: "kv", Claim: "linearizable", Oracle: "skyros",
 		Options: []Option{hintsOption},
 		Ops:     []string{"get", "put", "delete"},
 		Keys:    2, // so that several of the few writes that a failover finds are of one key
-		Bugs: []Bug{{Name: "forget-durability-order", Doc: `a new view recovers the writes, and not the order of the durability logs
-It takes the last first.`, Faults: []string{"isolate-leader", "pause", "kill", "chaos"}}},
+		Bugs: []Bug{{Name: "forget-durability-order", Doc: `a new view recovers the writes in the wrong order
+It reverses the order of the durability logs.`, Faults: []string{"isolate-leader", "pause", "kill", "chaos"}}},
 		New: func(c Config) (Node, error) { return newLogNode(c, true) },
 	}
 }

@@ -136,7 +136,7 @@ func Lookup(name string) (Store, error) {
 		}
 		names = append(names, s.Name)
 	}
-	return Store{}, fmt.Errorf("there is no store %q; the stores are %s", name, strings.Join(names, ", "))
+	return Store{}, fmt.Errorf("unknown store %q; the stores are %s", name, strings.Join(names, ", "))
 }
 
 // Claims returns the level and the oracle that the store promises under o.

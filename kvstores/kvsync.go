@@ -11,10 +11,10 @@ import (
 func kvsync() Store {
 	return Store{
 		Name: "kvsync", Leaderless: true,
-		Doc: "writes go to all replicas, and are answered with ok even when one was unreachable\n" +
-			"Reads are local. The last writer wins, by a clock that ticks every 10 ms; of writes in one tick each replica keeps whichever came last. A compare-and-set compares at one replica, without asking the others. Nothing survives a kill.",
+		Doc: "writes go to all replicas but are acknowledged even if one is unreachable\n" +
+			"Reads are local. The last writer wins, by a clock that ticks every 10 ms; within a tick each replica keeps the write that arrived last. A compare-and-set compares at one replica only. Nothing survives a kill.",
 		Model: "kv", Claim: "linearizable",
-		Wrong:  "replicas disagree about writes in one tick of the clock, and two nodes can both compare and both set; no fault is needed",
+		Wrong:  "replicas disagree about writes within one clock tick, and the same cas can succeed on two nodes; no fault is needed",
 		Faults: []string{"none"},
 		New:    func(c Config) (Node, error) { return &syncing{circle: newCircle(c), copies: newCopies()}, nil },
 	}

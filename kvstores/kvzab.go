@@ -14,12 +14,12 @@ import (
 func kvzab() Store {
 	return Store{
 		Name: "kvzab", Majority: true,
-		Doc: "a log that a leader orders and every replica applies, with local reads (a small Zab)\n" +
-			"Writes go through the leader of an epoch and count once a majority has them; every replica applies them in order and answers reads from what it has applied. A client carries the number of the last write it has seen, and a replica that lags behind that waits. " +
+		Doc: "a leader-ordered log with local reads (a small Zab)\n" +
+			"Writes go through the epoch's leader and commit once a majority has them. Every replica applies them in order and serves reads locally. A client carries the zxid of the last write it saw, and a lagging replica waits until it has caught up. " +
 			"Junqueira, Reed, Serafini, \"Zab: High-performance broadcast for primary-backup systems\", DSN 2011.",
 		Model: "kv", Claim: "ordered-sequential", Oracle: "zookeeper", Options: []Option{hintsOption},
 		Bugs: []Bug{{Name: "read-backwards-after-reconnect", Faults: []string{"none", "halves", "isolate-one", "kill", "chaos"},
-			Doc: "a replica pays no heed to sessions: it answers reads from what it has, whatever the client has seen before, and a write as soon as the leader does."}},
+			Doc: "replicas ignore sessions. They serve reads regardless of what the client has seen, and acknowledge a write as soon as the leader does."}},
 		New: func(c Config) (Node, error) {
 			z := &zab{circle: newCircle(c), state: Machine{}, keep: zabKeep, moved: make(chan struct{})}
 			var err error
@@ -108,7 +108,7 @@ func (z *zab) replay(record []byte) error {
 	case r.Cut != 0:
 		n, ok := z.find(max(r.Cut, 0))
 		if !ok {
-			return fmt.Errorf("a cut at an entry %d that is not there", r.Cut)
+			return fmt.Errorf("cannot truncate at missing entry %d", r.Cut)
 		}
 		z.log = z.log[:n-z.dropped]
 	case r.Whole != nil:
@@ -288,7 +288,7 @@ func (z *zab) write(ctx context.Context, r Request) Reply {
 		case errors.Is(err, ErrNotSent):
 			return failed("the leader cannot be reached")
 		case err != nil:
-			return unknown("forwarded, but no answer came: " + reason(err))
+			return unknown("no response to forwarded request: " + reason(err))
 		}
 	}
 	if w.Reply.Outcome == Fail && w.Zxid == 0 {
@@ -312,7 +312,7 @@ func (z *zab) write(ctx context.Context, r Request) Reply {
 func (z *zab) result(zxid int64) Reply {
 	n, ok := z.find(zxid)
 	if !ok || n <= z.dropped || z.log[n-z.dropped-1].reply.Outcome == "" {
-		return unknown("another leader's writes took its place")
+		return unknown("overwritten by another leader")
 	}
 	return z.zxided(z.log[n-z.dropped-1].reply, zxid)
 }

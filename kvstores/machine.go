@@ -26,21 +26,21 @@ func Check(r Request) string {
 		return ""
 	case "put":
 		if !json.Valid(r.In) {
-			return "put needs a value in"
+			return "put needs a value as input"
 		}
 	case "cas":
 		var pair []json.RawMessage
 		if json.Unmarshal(r.In, &pair) != nil || len(pair) != 2 {
-			return "cas needs in: [from, to]"
+			return "cas needs [from, to] as input"
 		}
 	case "append":
 		var s string
 		if json.Unmarshal(r.In, &s) != nil {
-			return "append needs a string in"
+			return "append needs a string as input"
 		}
 	case "add":
 		if _, ok := new(big.Int).SetString(string(bytes.TrimSpace(r.In)), 10); !ok {
-			return "add needs an integer in"
+			return "add needs an integer as input"
 		}
 	default:
 		return "unknown operation " + r.F

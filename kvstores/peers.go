@@ -58,7 +58,7 @@ func (p *Peers) Call(ctx context.Context, to, kind string, in, out any) error {
 func (p *Peers) Send(ctx context.Context, to, kind string, body []byte) ([]byte, error) {
 	address, ok := p.address[to]
 	if !ok {
-		return nil, fmt.Errorf("no address of node %q: %w", to, ErrNotSent)
+		return nil, fmt.Errorf("no address for node %q: %w", to, ErrNotSent)
 	}
 	p.sent.Add(1)
 	target := url.URL{Scheme: "http", Host: address, Path: "/peer/" + kind, RawQuery: "from=" + url.QueryEscape(p.self)}

@@ -24,20 +24,19 @@ type raftFlavor struct {
 	observe func(placed)
 }
 
-var hintsOption = Option{"hints", "on", "off: the replies carry no hints (to measure that they cost no message)"}
+var hintsOption = Option{"hints", "on", "off: omit hints from responses (to measure their overhead)"}
 
 func kvraft() Store {
 	return Store{
 		Name: "kvraft", Majority: true,
-		Doc: `Raft (go.etcd.io/raft) with a write-ahead log; reads ask a majority who leads
-Any node answers. Writes are entries of one log, answered by the node that was
-asked once it has applied them; the replicated state keeps the last result of
-each client, so that a request that is proposed again after a failover is
-answered once. Reads use ReadIndex (Ongaro, Consensus: Bridging Theory and
-Practice, 2014, section 6.4) and are no entries.
-Hints, both counted over the whole store: index, of the entry that the request
-is, or for a get of the last entry that the replica had applied when it read;
-term, the term of that entry. A write comes before a get of the same index.`,
+		Doc: `Raft (go.etcd.io/raft) with a write-ahead log and ReadIndex reads
+Any node takes requests. A write is a log entry, acknowledged once the receiving
+node has applied it. The replicated state keeps each client's last result, so a
+request retried after a failover is applied once. Reads bypass the log using
+ReadIndex (Ongaro, Consensus: Bridging Theory and Practice, 2014, section 6.4).
+Hints, across the whole store: index and term identify the request's entry or, for
+a get, the last entry the replica had applied. A write precedes a get with the
+same index.`,
 		Model: "kv", Claim: "linearizable", Oracle: "raft",
 		Options: []Option{hintsOption},
 		Bugs:    raftBugs(),
@@ -52,11 +51,10 @@ func raftHints(term, index uint64) map[string]any {
 func kvholipaxos() Store {
 	return Store{
 		Name: "kvholipaxos", Majority: true,
-		Doc: `kvraft with the hints of HoliPaxos: every request is an instance of the log
-Gets are instances too, so that all requests of the store stand in one order.
-Hints: instance, the place in the log; ballot, the term that it was proposed in.
-A request that is proposed again after a change of leader is answered with the
-instance at which it was applied, which is the first.`,
+		Doc: `kvraft with HoliPaxos hints: every request is a log instance
+Gets are instances too, so all requests are totally ordered.
+Hints: instance is the log position; ballot is the term of the proposal. A request
+retried after a leader change returns its first instance, where it was applied.`,
 		Model: "kv", Claim: "linearizable", Oracle: "holipaxos",
 		Options: []Option{hintsOption},
 		Bugs:    []Bug{retryTwice("kvholipaxos")},
@@ -70,10 +68,10 @@ instance at which it was applied, which is the first.`,
 func kvredisraft() Store {
 	return Store{
 		Name: "kvredisraft", Majority: true,
-		Doc: `kvraft with the hints of Redis Raft: log index of writes, applied index of reads
-Hints: logidx, of the entry that the request is; applied, the last entry that
-the replica had applied when it answered (for an entry: itself), which is what
-places a get, and a cas that failed.`,
+		Doc: `kvraft with Redis Raft hints: log index for writes, applied index for reads
+Hints: logidx is the request's entry; applied is the last entry the replica had
+applied when it responded (for a write, its own). A get or failed cas is ordered
+by applied.`,
 		Model: "kv", Claim: "linearizable", Oracle: "redisraft",
 		Options: []Option{hintsOption},
 		Bugs:    []Bug{noReadIndex()},
@@ -89,11 +87,10 @@ places a get, and a cas that failed.`,
 func kvetcd() Store {
 	return Store{
 		Name: "kvetcd", Majority: true,
-		Doc: `kvraft with the hints of etcd: the revision of the store, and of the value that was read
-Hints: revision, which counts the writes of the whole store that changed
-something (a cas that failed, and a delete of nothing, did not), as the replica
-had applied them when it answered; mod_revision, of a get: the revision of the
-write that it saw.`,
+		Doc: `kvraft with etcd hints: the revision of the store and of the value read
+Hints: revision counts the changes the replica had applied when it responded; a
+failed cas or a delete of an absent key is not a change. For a get, mod_revision
+is the revision of the write it saw.`,
 		Model: "kv", Claim: "linearizable", Oracle: "etcd",
 		Options: []Option{hintsOption},
 		Bugs:    []Bug{retryTwice("kvetcd"), noReadIndex()},

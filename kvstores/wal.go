@@ -90,7 +90,7 @@ func readWAL(text []byte) (records []walRecord, good int, err error) {
 		case size == 0 && !onlyZeros(rest), wrongLength(payload, sum, startsRecord):
 			return nil, 0, fmt.Errorf("the length of the record at byte %d is damaged", good)
 		case fits && !onlyZeros(payload[size:]):
-			return nil, 0, fmt.Errorf("the record at byte %d is broken and others follow it; the file was damaged after it was written", good)
+			return nil, 0, fmt.Errorf("the record at byte %d is damaged and is not the last; the file was corrupted after it was written", good)
 		}
 		break // zeros, or cut off
 	}

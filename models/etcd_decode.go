@@ -100,7 +100,7 @@ func etcdTxnInput(v history.Value) (in EtcdIn, want string) {
 	for _, e := range compare {
 		c, ok := etcdCompare(e)
 		if !ok {
-			return in, fmt.Sprintf("%s with comparisons such as {key, mod_revision} (one is %s)", txn, got(e))
+			return in, fmt.Sprintf("%s with comparisons such as {key, mod_revision} (found %s)", txn, got(e))
 		}
 		in.Compare = in.Compare.push(c)
 	}
@@ -110,7 +110,7 @@ func etcdTxnInput(v history.Value) (in EtcdIn, want string) {
 			f, _ := e.Get("op").Str()
 			op, ok := etcdOp(f, e)
 			if !ok {
-				return in, fmt.Sprintf("%s with operations %s (one is %s)", txn, etcdOpWant, got(e))
+				return in, fmt.Sprintf("%s with operations %s (found %s)", txn, etcdOpWant, got(e))
 			}
 			if i == 0 {
 				in.Then = in.Then.push(op)
@@ -148,7 +148,7 @@ func etcdOutput(r recorded) (out history.Value, known bool, want string) {
 		return r.out, true, ""
 	}
 	if _, _, want = noOutput[history.Value](r); want != "" {
-		return out, false, "an object of what the answer held: revision, kvs, count, deleted, succeeded, results"
+		return out, false, "an object with any of the fields revision, kvs, count, deleted, succeeded, results"
 	}
 	return out, false, ""
 }
@@ -176,7 +176,7 @@ func etcdOps() []operation[EtcdIn, history.Value] {
 		return EtcdCompact(revision), ""
 	}
 	return []operation[EtcdIn, history.Value]{
-		row("range", rangeIn, "{kvs, count, revision}, kvs a list of {key, value, mod_revision, create_revision, version}; what is left out is not compared", etcdSingle("range", rangeIn), "get"),
+		row("range", rangeIn, "{kvs, count, revision}, kvs a list of {key, value, mod_revision, create_revision, version}; omitted fields are not checked", etcdSingle("range", rangeIn), "get"),
 		row("put", putIn, "{revision}", etcdSingle("put", putIn)),
 		row("delete", deleteIn, "{deleted, revision}", etcdSingle("delete", deleteIn)),
 		row("txn", "{compare, then, else}: comparisons {key, mod_revision} (or create_revision, version, value; op: =, !=, < or >), operations "+etcdOpWant,
@@ -201,7 +201,7 @@ func etcdEntry() Entry {
 		}
 		n, ok := initial.Int64()
 		if !ok || n < 0 {
-			return m, fmt.Errorf("want a revision from 0, got %s", got(initial))
+			return m, fmt.Errorf("want a non-negative revision, got %s", got(initial))
 		}
 		return Etcd(n), nil
 	})

@@ -380,7 +380,7 @@ func TestDecodeErrors(t *testing.T) {
 		{"s2", call{"read", "", `{"tail":1,"stream_hash":-1}`}, `h.jsonl:9: op 0: read of model s2: want {tail, stream_hash} with a position and a hash from 0 below 2^64 as output, got {"stream_hash":-1,"tail":1}`},
 		{"s2", call{"check-tail", "", `{"tail":1,"stream_hash":1}`}, `h.jsonl:9: op 0: check-tail of model s2: want {tail} with a position as output, got {"stream_hash":1,"tail":1}`},
 		{"etcd", call{"put", `{"key":"x"}`, ""}, `h.jsonl:9: op 0: put of model etcd: want {key, value, lease} as input, got {"key":"x"}`},
-		{"etcd", call{"delete", `{"key":"x"}`, `{"delted":1}`}, `h.jsonl:9: op 0: delete of model etcd: want an object of what the answer held: revision, kvs, count, deleted, succeeded, results as output, got {"delted":1}`},
+		{"etcd", call{"delete", `{"key":"x"}`, `{"delted":1}`}, `h.jsonl:9: op 0: delete of model etcd: want an object with any of the fields revision, kvs, count, deleted, succeeded, results as output, got {"delted":1}`},
 		{"mutex", call{"acquire", "", "false"}, `h.jsonl:9: op 0: acquire of model mutex: want nothing, null, true, "ok", or the input once more as output, got false`},
 	} {
 		h := raw(t, []call{c.call}, sequential)
@@ -408,7 +408,7 @@ func TestInitialErrors(t *testing.T) {
 		{"list-append", `{"a":1}`, `h.jsonl: initial value for model list-append: want an array under a, got 1`},
 		{"versioned-kv", `{"a":1}`, `h.jsonl: initial value for model versioned-kv: want [value, version] with a version from 1, or null or "no-key" where there is no key under a, got 1`},
 		{"s2", `{"tail":1}`, `h.jsonl: initial value for model s2: want {tail, stream_hash, fencing_token}, the token optional, got {"tail":1}`},
-		{"etcd", `"x"`, `h.jsonl: initial value for model etcd: want a revision from 0, got "x"`},
+		{"etcd", `"x"`, `h.jsonl: initial value for model etcd: want a non-negative revision, got "x"`},
 		{"multi-register", "0", `h.jsonl: initial value for model multi-register: want an object of values by key, got 0`},
 	} {
 		_, err := lookup(t, c.model).Bind(history.Pack(raw(t, nil, sequential)), Options{Initial: value(t, c.initial)})

@@ -80,7 +80,7 @@ func effectOf(v *history.View, i int, name string) effect {
 			return unproven // its key is part of the input
 		}
 		return deletes
-	case "put", "write", "set":
+	case "put", "write", "set", "store":
 		if in == history.Null {
 			return deletes
 		}

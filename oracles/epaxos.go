@@ -12,18 +12,18 @@ var epaxosHints = depsNames{"replica", "inst", "deps", "seq"}
 // epaxos: the order in which it executes.
 func epaxos() builtin {
 	const doc = `EPaxos: by strongly connected components of the dependency graph
-Hard, per key: b depends on a when a.inst <= b.deps[a.replica]. Components of the
-graph come in the order of their dependencies; within one, lower seq comes first,
-and equal seq leaves operations unordered. Where an operation may depend on one
-without hints, only what has a greater seq follows it. In O(n log n).`
+Hard, per key: b depends on a when a.inst <= b.deps[a.replica]. Components are
+ordered by their dependencies. Within one, lower seq comes first and equal seq is
+unordered. An operation that may depend on one without hints precedes only
+operations with a greater seq. Takes O(n log n).`
 	return native("epaxos", doc, false, []string{"replica", "inst", "deps", "seq"}, epaxosHints.order("", false))
 }
 
 // epaxosRevisited is epaxos, with the time at which a replica first saw the
 // operation as a first guess.
 func epaxosRevisited() builtin {
-	const doc = `EPaxos revisited: as EPaxos, and timestamps for what to try first
-Hard, per key: as the oracle epaxos. Soft: a.timestamp < b.timestamp.`
+	const doc = `EPaxos revisited: like epaxos, with timestamps to guide the search
+Hard, per key: the same as epaxos. Soft: a.timestamp < b.timestamp.`
 	return native("epaxos-revisited", doc, false, []string{"replica", "inst", "deps", "seq", "timestamp"},
 		epaxosHints.order("deps", false), byTimestamp)
 }
@@ -40,7 +40,7 @@ func byTimestamp(v *history.View, r *order.Rules) error {
 		}
 	}
 	if lacking > 0 {
-		r.Notice("%d of %d operations lack what rule soft 1 asks for", lacking, v.N)
+		r.Notice("%d of %d operations lack a hint that rule soft 1 needs", lacking, v.N)
 	}
 	c.Reason = func(a, b int32) string {
 		return fmt.Sprintf("a.timestamp < b.timestamp: %d < %d", c.Out[a], c.In[b])
@@ -53,10 +53,10 @@ func byTimestamp(v *history.View, r *order.Rules) error {
 // correct runs: three operations of which each depends on the next form one
 // component, which the protocol orders by seq, and the rule in a circle.
 func epaxosPairs() builtin {
-	const doc = `EPaxos by pairs: the published rule, which accuses correct stores
-Hard, per key: where b depends on a and a does not depend on b, a comes first;
-where each depends on the other, lower seq comes first. Three operations that each
-depend on the next, one way, are ordered in a circle. Kept to compare; use epaxos.`
+	const doc = `EPaxos by pairs: the published rule, which can reject correct stores
+Hard, per key: if b depends on a but not vice versa, a comes first; if each depends
+on the other, lower seq comes first. Three operations that each depend on the next
+are wrongly ordered in a cycle. Kept for comparison; use epaxos.`
 	return native("epaxos-pairs", doc, false, []string{"replica", "inst", "deps", "seq"}, epaxosByPairs)
 }
 
@@ -71,7 +71,7 @@ func epaxosByPairs(v *history.View, r *order.Rules) error {
 		on, known := depends(b, a)
 		back, knows := depends(a, b)
 		return known && on && knows && !back
-	}, Reason: func(a, b int32) string { return "it depends on it, one way" }}
+	}, Reason: func(a, b int32) string { return "one-way dependency" }}
 	bothWays := &order.Pair{Before: func(a, b int32) bool {
 		on, known := depends(b, a)
 		back, knows := depends(a, b)

@@ -10,10 +10,10 @@ import (
 
 // erwin: a shared log whose tail is ordered late, from what every sequencer saw.
 func erwin() builtin {
-	const doc = `Erwin (LazyLog): by view and the indexes of the sequencers
-Hard, per key: an append of a lower view comes first; in one view, one with a lower
-seqIdx at every sequencer; an append comes before a read whose idx is at least its
-seqIdx at every sequencer. Soft: by the first sequencer, the leader, alone.`
+	const doc = `Erwin (LazyLog): by view and sequencer indexes
+Hard, per key: appends are ordered by view. Within a view, an append with a lower
+seqIdx at every sequencer comes first. An append precedes a read whose idx is at
+least its seqIdx at every sequencer. Soft: by the first sequencer, the leader.`
 	return native("erwin", doc, false, []string{"view", "seqIdx", "idx"}, erwinOrder)
 }
 

@@ -50,7 +50,7 @@ func uniqueBut(allKeys bool, except []string, names ...string) func(*history.Vie
 			}
 			if j, twice := first[at]; twice {
 				values, _ := hintTexts(v, i, names)
-				r.AddFinding(fmt.Sprintf("both writes were acknowledged with %s, which the store gives to one write only", pairsText(names, values)), j, i)
+				r.AddFinding(fmt.Sprintf("both writes were acknowledged with %s, which must be unique", pairsText(names, values)), j, i)
 			} else {
 				first[at] = i
 			}
@@ -199,7 +199,7 @@ func (f *readsFrom) contradiction(v *history.View, r *order.Rules, i int32, m in
 	if len(named) > 0 {
 		right := func(x int32) bool { return !plainWrite(v, x) || v.In.At(int(x)) == saw }
 		if !slices.ContainsFunc(named, right) {
-			r.AddFinding(fmt.Sprintf("%s %d of the read names the write with %s %d, and it returned another value", f.read, m, f.write, m), named[0], i)
+			r.AddFinding(fmt.Sprintf("the read's %s %d names the write with %s %d, but it returned a different value", f.read, m, f.write, m), named[0], i)
 		}
 		return
 	}
@@ -213,5 +213,5 @@ func (f *readsFrom) contradiction(v *history.View, r *order.Rules, i int32, m in
 		}
 	}
 	n, _ := v.Hints[f.write].Int(wrote[0])
-	r.AddFinding(fmt.Sprintf("the read returned what was written with %s %d, and its %s says %d", f.write, n, f.read, m), wrote[0], i)
+	r.AddFinding(fmt.Sprintf("the read returned the value written with %s %d, but its %s is %d", f.write, n, f.read, m), wrote[0], i)
 }

@@ -163,7 +163,7 @@ type loader struct {
 
 func (l *loader) document(root *strictyaml.Node) (*document, error) {
 	if root.Form != strictyaml.Table {
-		return nil, l.At(root, "an oracle is a table of keys (%s), and this is %s", strings.Join(documentKeys, ", "), root.Form)
+		return nil, l.At(root, "an oracle must be a mapping (keys: %s), got %s", strings.Join(documentKeys, ", "), root.Form)
 	}
 	if err := l.KnownKeys(root, "an oracle", documentKeys...); err != nil {
 		return nil, err
@@ -176,7 +176,7 @@ func (l *loader) document(root *strictyaml.Node) (*document, error) {
 	}
 	d := &l.doc
 	if d.orderBy == nil && len(d.rules) == 0 && d.unique == nil && d.readsFrom == nil && d.deps == nil && d.staleness == nil {
-		return nil, l.At(root, "the oracle says nothing: it has none of hard, soft, order_by, deps, unique, reads_from and staleness")
+		return nil, l.At(root, "the oracle has no rules: add hard, soft, order_by, deps, unique, reads_from or staleness")
 	}
 	return &l.doc, nil
 }
@@ -193,7 +193,7 @@ func (l *loader) choice(root *strictyaml.Node, key string, words ...string) (int
 	}
 	i := slices.Index(words, s)
 	if i < 0 {
-		return 0, l.At(n, "%s is one of %s, not %s%s", key, strings.Join(words, ", "), s, rule.DidYouMean(s, words))
+		return 0, l.At(n, "%s must be one of %s, not %s%s", key, strings.Join(words, ", "), s, rule.DidYouMean(s, words))
 	}
 	return i, nil
 }
@@ -201,16 +201,16 @@ func (l *loader) choice(root *strictyaml.Node, key string, words ...string) (int
 func (l *loader) header(root *strictyaml.Node) (err error) {
 	n, version := root.Get("oracle"), root.Get("version")
 	if n == nil {
-		return l.At(root, "the key oracle, its name, is missing")
+		return l.At(root, "missing key oracle (the oracle's name)")
 	}
 	if l.doc.name, err = l.Word(n, "the oracle's name"); err != nil {
 		return err
 	}
 	if !isName(l.doc.name) {
-		return l.At(n, "the oracle's name %q may hold letters, digits, - _ and . only", l.doc.name)
+		return l.At(n, "invalid oracle name %q: use only letters, digits, - _ and .", l.doc.name)
 	}
 	if version == nil {
-		return l.At(root, "the key version is missing; this is version 1")
+		return l.At(root, "missing key version; add version: 1")
 	}
 	if version.Form != strictyaml.Scalar || version.Tag != "!!int" || version.Text != "1" {
 		return l.At(version, "the version must be 1")
@@ -233,18 +233,18 @@ func (l *loader) lists(root *strictyaml.Node) error {
 		return nil
 	}
 	if n.Form != strictyaml.Table {
-		return l.At(n, "lists is a table from names to lists, such as {replicas: [0, 1, 2]}, and this is %s", n.Form)
+		return l.At(n, "lists must map names to lists, e.g. {replicas: [0, 1, 2]}, got %s", n.Form)
 	}
 	l.doc.lists = map[string][]int64{}
 	for i, k := range n.Keys {
 		v := n.Items[i]
 		if v.Form != strictyaml.List || len(v.Items) == 0 {
-			return l.At(v, "the list %s must hold integers, such as [0, 1, 2]", k.Text)
+			return l.At(v, "list %s must contain integers, e.g. [0, 1, 2]", k.Text)
 		}
 		for _, e := range v.Items {
 			num, err := strconv.ParseInt(e.Text, 10, 64)
 			if e.Form != strictyaml.Scalar || e.Tag != "!!int" || err != nil {
-				return l.At(e, "the list %s holds integers only", k.Text)
+				return l.At(e, "list %s must contain only integers", k.Text)
 			}
 			l.doc.lists[k.Text] = append(l.doc.lists[k.Text], num)
 		}
@@ -267,7 +267,7 @@ func (l *loader) rules(root *strictyaml.Node) error {
 			continue
 		}
 		if n.Form != strictyaml.List || len(n.Items) == 0 {
-			return l.At(n, "%s is a list of rules; each stands on a line of its own behind a -", key)
+			return l.At(n, "%s must be a list of rules, each on its own line after a -", key)
 		}
 		for i, item := range n.Items {
 			p, err := l.rule(item)
@@ -275,7 +275,7 @@ func (l *loader) rules(root *strictyaml.Node) error {
 				return err
 			}
 			if p.name != "" && names[p.name] > 0 {
-				return l.At(item, "two rules are named %s; the other is on line %d", p.name, names[p.name])
+				return l.At(item, "duplicate rule name %s; first used on line %d", p.name, names[p.name])
 			}
 			names[p.name] = item.Line
 			p.soft, p.place = key == "soft", key+" "+strconv.Itoa(i+1)
@@ -291,20 +291,20 @@ func (l *loader) rule(n *strictyaml.Node) (*pairRule, error) {
 		return l.condition(n)
 	}
 	if n.Form == strictyaml.List {
-		return nil, l.At(n, "a rule is a text or {name, when}, and this is a list%s", strictyaml.QuoteHint)
+		return nil, l.At(n, "a rule must be a string or {name, when}, got a list%s", strictyaml.QuoteHint)
 	}
 	for _, k := range n.Keys {
 		if k.Text != "name" && k.Text != "when" {
 			hint := rule.DidYouMean(k.Text, []string{"name", "when"})
 			if hint == "" {
-				hint = `; if it is a condition, put the whole of it in quotes (": " in an unquoted text starts a value)`
+				hint = `; if it is a condition, quote it (YAML reads an unquoted ": " as a key and value)`
 			}
-			return nil, l.At(k, "a rule is a text or has the keys name and when, and this has %s%s", k.Text, hint)
+			return nil, l.At(k, "a rule must be a string or {name, when}, got key %s%s", k.Text, hint)
 		}
 	}
 	when := n.Get("when")
 	if when == nil {
-		return nil, l.At(n, "the rule has no condition: the key when is missing")
+		return nil, l.At(n, "missing key when (the rule's condition)")
 	}
 	p, err := l.condition(when)
 	if err != nil {

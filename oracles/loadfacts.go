@@ -65,14 +65,14 @@ func (l *loader) unique(root *strictyaml.Node) (err error) {
 // table checks that the node has exactly the given keys.
 func (l *loader) table(n *strictyaml.Node, what, example string, keys ...string) error {
 	if n.Form != strictyaml.Table {
-		return l.At(n, "%s is a table, such as %s, and this is %s", what, example, n.Form)
+		return l.At(n, "%s must be a mapping, e.g. %s, got %s", what, example, n.Form)
 	}
 	if err := l.KnownKeys(n, what, keys...); err != nil {
 		return err
 	}
 	for _, k := range keys {
 		if n.Get(k) == nil {
-			return l.At(n, "%s has the keys of %s, and %s is missing", what, example, k)
+			return l.At(n, "%s must have the form %s; %s is missing", what, example, k)
 		}
 	}
 	return nil
@@ -90,10 +90,10 @@ func (l *loader) field(n *strictyaml.Node, what string, types ...rule.Type) (str
 		for k := range l.doc.fields {
 			known = append(known, k)
 		}
-		return "", 0, l.At(n, "the field %s is not declared%s; declare it under fields, such as {%s: int}", name, rule.DidYouMean(name, known), name)
+		return "", 0, l.At(n, "undeclared field %s%s; declare it under fields, e.g. {%s: int}", name, rule.DidYouMean(name, known), name)
 	}
 	if len(types) > 0 && !slices.Contains(types, typ) {
-		return "", 0, l.At(n, "%s takes %s here, and %s is %s", what, types[0], name, typ)
+		return "", 0, l.At(n, "%s needs %s here, but %s is %s", what, types[0], name, typ)
 	}
 	return name, typ, nil
 }
@@ -160,10 +160,10 @@ func (l *loader) staleness(root *strictyaml.Node) (err error) {
 	entries, bound := n.Get("entries"), n.Get("time")
 	s.entries, err = strconv.ParseInt(entries.Text, 10, 64)
 	if entries.Form != strictyaml.Scalar || entries.Tag != "!!int" || err != nil || s.entries < 0 {
-		return l.At(entries, "entries is how many entries of the log a read may lag, a whole number from 0")
+		return l.At(entries, "entries must be a non-negative integer: how many log entries a read may lag")
 	}
 	if s.time, err = time.ParseDuration(bound.Text); bound.Form != strictyaml.Scalar || err != nil || s.time < 0 {
-		return l.At(bound, "time is how long a read may miss a write that was acknowledged, such as 100ms or 0s")
+		return l.At(bound, "time must be a duration, e.g. 100ms or 0s: how long a read may miss an acknowledged write")
 	}
 	l.doc.staleness = s
 	return nil

@@ -27,7 +27,7 @@ import (
 
 // ErrOwn is returned from an oracle's Order, wrapped, where the oracle orders
 // an operation before itself or a pair both ways by one rule.
-var ErrOwn = errors.New("this is the oracle's own error, not the store's")
+var ErrOwn = errors.New("this is a bug in the oracle, not in the store")
 
 // ErrCannotTell is returned from an oracle's Order, wrapped, where the oracle
 // asks what a read is and the model cannot tell.
@@ -99,5 +99,5 @@ func Lookup(name string) (order.Oracle, error) {
 		}
 		names = append(names, b.Name)
 	}
-	return order.Oracle{}, fmt.Errorf("there is no oracle %q%s", name, rule.DidYouMean(name, names))
+	return order.Oracle{}, fmt.Errorf("unknown oracle %q%s", name, rule.DidYouMean(name, names))
 }

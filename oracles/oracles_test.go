@@ -39,9 +39,9 @@ func load(t *testing.T, text string) order.Oracle {
 // An oracle that contradicts itself is at fault itself.
 func TestOwnErrors(t *testing.T) {
 	for text, want := range map[string]string{
-		"hard: [a.rev <= b.rev]":                                     "oracle x: rule hard 1 orders op 1 before itself (a.rev <= b.rev: 40 <= 40): this is the oracle's own error, not the store's",
-		"soft: [{name: up, when: a.rev != b.rev || a.idx <= b.idx}]": "oracle x: rule up orders op 1 before itself (a.rev != b.rev || a.idx <= b.idx: -40 <= -40): this is the oracle's own error, not the store's",
-		"hard: [a.rev < b.rev, a.rev < b.rev || a.idx < b.idx]":      "oracle x: rule hard 2 orders op 1 before op 2 (a.rev < b.rev || a.idx < b.idx: 40 < 41) and op 2 before op 1 (a.rev < b.rev || a.idx < b.idx: -41 < -40): this is the oracle's own error, not the store's",
+		"hard: [a.rev <= b.rev]":                                     "oracle x: rule hard 1 orders op 1 before itself (a.rev <= b.rev: 40 <= 40): this is a bug in the oracle, not in the store",
+		"soft: [{name: up, when: a.rev != b.rev || a.idx <= b.idx}]": "oracle x: rule up orders op 1 before itself (a.rev != b.rev || a.idx <= b.idx: -40 <= -40): this is a bug in the oracle, not in the store",
+		"hard: [a.rev < b.rev, a.rev < b.rev || a.idx < b.idx]":      "oracle x: rule hard 2 orders op 1 before op 2 (a.rev < b.rev || a.idx < b.idx: 40 < 41) and op 2 before op 1 (a.rev < b.rev || a.idx < b.idx: -41 < -40): this is a bug in the oracle, not in the store",
 	} {
 		_, err := apply(load(t, text), revisions(nil, 40, 41))
 		if !errors.Is(err, ErrOwn) || err.Error() != want {
@@ -112,7 +112,7 @@ func TestManyPairsAreSaid(t *testing.T) {
 		revs[i] = int64(i)
 	}
 	r, err := apply(load(t, "hard: [\"a.rev < b.rev && a.rev != b.rev\"]"), revisions(nil, revs...))
-	const want = "oracle x: rule hard 1 is asked pair by pair, for up to 101999900 pairs, as it is no conjunction of comparisons that each have a on one side and b on the other (pinyon oracles FILE --explain-plan)"
+	const want = "oracle x: rule hard 1 is evaluated pair by pair, for up to 101999900 pairs, because it is not a conjunction of comparisons with a on one side and b on the other (pinyon oracles FILE --explain-plan)"
 	if err != nil || len(r.Notices) != 1 || r.Notices[0] != want {
 		t.Errorf("%v %q", err, r.Notices)
 	}
@@ -170,9 +170,9 @@ func TestReasonsAndNotices(t *testing.T) {
 		{"order_by: {write: idx, read: rev}", 0, 2, "x: idx -40 < rev 41", "oracle x: 1 of 4 operations lack idx (writes) or rev (reads) and are unordered"},
 		{"order_by: [rev, idx]", 0, 2, "x: (rev, idx) (40, -40) < (41, -41)", "oracle x: 1 of 4 operations lack rev or idx and are unordered"},
 		{"order_by: rev\nonly: [cas]", 0, 2, "unordered", "oracle x: no operation is named cas, so order_by orders nothing"},
-		{"hard: [a.rev < b.rev]", 0, 2, "x: a.rev < b.rev: 40 < 41", "oracle x: 1 of 4 operations lack what rule hard 1 asks for"},
-		{"soft: [{name: up, when: a.rev < b.rev}]", 0, 2, "x: up: a.rev < b.rev: 40 < 41", "oracle x: 1 of 4 operations lack what rule up asks for"},
-		{"hard: [a.rev == 40 && a.rev < b.rev && a.idx > b.idx]", 0, 2, "x: a.rev == 40 && a.rev < b.rev && a.idx > b.idx: 40 < 41, -40 > -41", "oracle x: 1 of 4 operations lack what rule hard 1 asks for"},
+		{"hard: [a.rev < b.rev]", 0, 2, "x: a.rev < b.rev: 40 < 41", "oracle x: 1 of 4 operations lack a hint that rule hard 1 needs"},
+		{"soft: [{name: up, when: a.rev < b.rev}]", 0, 2, "x: up: a.rev < b.rev: 40 < 41", "oracle x: 1 of 4 operations lack a hint that rule up needs"},
+		{"hard: [a.rev == 40 && a.rev < b.rev && a.idx > b.idx]", 0, 2, "x: a.rev == 40 && a.rev < b.rev && a.idx > b.idx: 40 < 41, -40 > -41", "oracle x: 1 of 4 operations lack a hint that rule hard 1 needs"},
 		{"hard: [a.rev == 40 && a.rev < b.rev && a.idx != b.idx]", 0, 2, "x: a.rev == 40 && a.rev < b.rev && a.idx != b.idx: 40 < 41, -40 != -41", "oracle x: rule hard 1 is unknown for 5 of 12 pairs"},
 	} {
 		got, notices := why(c.text, c.a, c.b)
@@ -202,7 +202,7 @@ func TestCannotTell(t *testing.T) {
 }
 
 func TestLookup(t *testing.T) {
-	if _, err := Lookup("zokeeper"); err == nil || err.Error() != `there is no oracle "zokeeper" (did you mean zookeeper?)` {
+	if _, err := Lookup("zokeeper"); err == nil || err.Error() != `unknown oracle "zokeeper" (did you mean zookeeper?)` {
 		t.Errorf("got %v", err)
 	}
 	for i, o := range Builtin() {

@@ -43,7 +43,7 @@ func (l *loader) ordering(root *strictyaml.Node) error {
 	if n == nil {
 		for _, key := range []string{"strength", "ties", "only"} {
 			if k := root.Get(key); k != nil {
-				return l.At(k, "%s belongs to order_by, which is missing", key)
+				return l.At(k, "%s requires order_by", key)
 			}
 		}
 		return nil
@@ -78,7 +78,7 @@ func (l *loader) orderByKind(n *strictyaml.Node, o *orderBy) (err error) {
 	}
 	write, read := n.Get("write"), n.Get("read")
 	if write == nil || read == nil {
-		return l.At(n, "order_by by kind has both keys, write and read")
+		return l.At(n, "order_by needs both write and read")
 	}
 	if o.write, err = l.parts(write); err != nil {
 		return err
@@ -88,7 +88,7 @@ func (l *loader) orderByKind(n *strictyaml.Node, o *orderBy) (err error) {
 	}
 	same := slices.EqualFunc(o.write, o.read, func(a, b part) bool { return a.typ == b.typ })
 	if !same {
-		return l.At(read, "writes and reads stand on one line only if their fields have the same types")
+		return l.At(read, "the write and read fields of order_by must have the same types")
 	}
 	return nil
 }
@@ -114,10 +114,10 @@ func (l *loader) parts(n *strictyaml.Node) ([]part, error) {
 			for k := range l.doc.fields {
 				known = append(known, k)
 			}
-			return nil, l.At(f, "the field %s is not declared%s; declare it under fields, such as {%s: int}", name, rule.DidYouMean(name, known), name)
+			return nil, l.At(f, "undeclared field %s%s; declare it under fields, e.g. {%s: int}", name, rule.DidYouMean(name, known), name)
 		}
 		if typ == rule.Str {
-			return nil, l.At(f, "order_by takes integers and arrays of integers, and %s is a string", name)
+			return nil, l.At(f, "order_by needs integers or arrays of integers, but %s is a string", name)
 		}
 		parts = append(parts, part{name, typ})
 	}
@@ -137,7 +137,7 @@ func (l *loader) only(root *strictyaml.Node, o *orderBy) error {
 // names reads a list of operation names.
 func (l *loader) names(n *strictyaml.Node, key string) (names []string, err error) {
 	if n.Form != strictyaml.List || len(n.Items) == 0 {
-		return nil, l.At(n, "%s is a list of operation names, such as [append, put]", key)
+		return nil, l.At(n, "%s must be a list of operation names, e.g. [append, put]", key)
 	}
 	for _, f := range n.Items {
 		name, err := l.Word(f, "an operation's name")

@@ -50,10 +50,10 @@ func (d *document) plan() (lines []PlanLine) {
 		lines = append(lines, PlanLine{"unique", "findings", "a table of " + strings.Join(names, " and "), false, ""})
 	}
 	if f := d.readsFrom; f != nil {
-		lines = append(lines, PlanLine{"reads_from", "edges", fmt.Sprintf("one from the write with the %s that a read's %s names, and findings", f.write, f.read), false, "hard"})
+		lines = append(lines, PlanLine{"reads_from", "edges", fmt.Sprintf("from the write whose %s matches a read's %s; also checks values", f.write, f.read), false, "hard"})
 	}
 	if s := d.staleness; s != nil {
-		lines = append(lines, PlanLine{"staleness", "clock", fmt.Sprintf("real time into writes; and findings, from a sort by time of %s", s.write), false, "hard"})
+		lines = append(lines, PlanLine{"staleness", "clock", fmt.Sprintf("real-time order before writes; checks lag by sorting %s by time", s.write), false, "hard"})
 	}
 	return lines
 }

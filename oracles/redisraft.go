@@ -4,9 +4,8 @@ package oracles
 // the server had applied; both count the same log.
 func redisRaft() builtin {
 	const doc = `Redis Raft: writes by log index, reads by last applied index
-Hard, per key: writes follow their logidx, reads their applied; a read comes
-before the writes that its server had not applied (applied < logidx), and after
-those that it had (logidx <= applied).
-Two acknowledged writes with one logidx are a finding.`
+Hard, per key: writes are ordered by logidx and reads by applied. A read follows
+the writes its server had applied (logidx <= applied) and precedes the rest.
+Two acknowledged writes with the same logidx are a violation.`
 	return native("redisraft", doc, false, []string{"logidx", "applied"}, numberLine("logidx", "applied"), unique(false, "logidx"))
 }

@@ -74,7 +74,7 @@ func (p *pairRule) apart(v *history.View, b *rule.Bound, parts rule.Parts, allKe
 		}
 	}
 	if lacking := s.lacking(); lacking > 0 {
-		r.Notice("%d of %d operations lack what rule %s asks for", lacking, v.N, p.label())
+		r.Notice("%d of %d operations lack a hint that rule %s needs", lacking, v.N, p.label())
 	}
 	return rel, nil
 }
@@ -338,7 +338,7 @@ func (p *pairRule) pairs(v *history.View, b *rule.Bound, allKeys bool, r *order.
 	}
 	if n := 2 * pairsOf(gs); n > manyPairs {
 		_, why := p.rule.Plan()
-		r.Notice("rule %s is asked pair by pair, for up to %d pairs, as %s (pinyon oracles FILE --explain-plan)", p.label(), n, why)
+		r.Notice("rule %s is evaluated pair by pair, for up to %d pairs, because %s (pinyon oracles FILE --explain-plan)", p.label(), n, why)
 	}
 	return &order.Pair{Before: func(x, y int32) bool { return b.Eval(x, y) == rule.True }, Reason: b.Why}, nil
 }

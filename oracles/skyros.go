@@ -11,11 +11,11 @@ import (
 // skyros: what is durable on a supermajority is ordered later.
 func skyros() builtin {
 	const doc = `Skyros: by view, durability log and consensus log
-Hard, per key: a lower view comes first. In one view: of two writes, the one with
-the lower DIdx both at the leader and at a supermajority of the replicas (f +
-ceil(f/2) + 1 of 2f + 1) that hold it; a write comes before a read whose CIdx is at
-least its DIdx at the leader; of two reads, the one with the lower CIdx. DIdx is -1
-at a replica that does not hold the write. Soft: DIdx at the leader alone.`
+Hard, per key: a lower view comes first. Within a view, a write precedes another
+if its DIdx is lower at the leader and at a supermajority (f + ceil(f/2) + 1 of
+2f + 1) of replicas that hold it. A write precedes a read whose CIdx is at least
+its DIdx at the leader. Reads are ordered by CIdx. DIdx is -1 at a replica that
+does not hold the write. Soft: by DIdx at the leader.`
 	return native("skyros", doc, false, []string{"view", "leader", "DIdx", "CIdx"}, skyrosOrder)
 }
 

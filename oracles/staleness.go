@@ -31,7 +31,7 @@ func (s *staleness) order(allKeys bool) func(*history.View, *order.Rules) error 
 			return ErrCannotTell
 		}
 		if v.Untimed && s.time > 0 {
-			return &history.Error{Msg: "the oracle has a bound in time, and some events of the history have no time"}
+			return &history.Error{Msg: "the oracle has a time bound, but some events have no timestamp"}
 		}
 		write := func(i int32) bool { return !v.Read[i] }
 		read := func(i int32) bool { return v.Read[i] }
@@ -115,7 +115,7 @@ func (s *staleness) judge(v *history.View, r *order.Rules, i, w int32) {
 	if applied >= entry || uint64(entry)-uint64(applied) <= uint64(s.entries) {
 		return
 	}
-	r.AddFinding(fmt.Sprintf("the read knew the log up to %s %d, %d entries behind %s %d, which was acknowledged more than %v before it was invoked; at most %d may be missing",
+	r.AddFinding(fmt.Sprintf("the read saw the log up to %s %d, %d entries behind %s %d, which was acknowledged more than %v before the read began; the limit is %d",
 		s.read, applied, uint64(entry)-uint64(applied), s.write, entry, s.time, s.entries), w, i)
 }
 
@@ -123,14 +123,13 @@ func (s *staleness) judge(v *history.View, r *order.Rules, i, w int32) {
 const appliedName = "applied-staleness"
 
 func applied() builtin {
-	const doc = `Bounded staleness: by how far the log that a read knew lags behind
-Hard, over all keys of one log: writes follow their index, reads their applied, and
-a write comes before a read that had applied it; what returned before a write was
-invoked comes before the write. With the bounds k and t
-(applied-staleness:k=3,t=100ms) a read is a finding that misses more than k of the
-entries that were acknowledged more than t before it was invoked; without them k and
-t are 0. Two acknowledged writes with one index are a finding. To be used with the
-level prefix-linearizable, which lets reads lag without bound.`
+	const doc = `Bounded staleness: by how far a read lags behind the log
+Hard, across keys: writes are ordered by index and reads by applied. A write
+precedes a read that had applied it, and follows whatever returned before it was
+invoked. A read is a violation if it misses more than k entries acknowledged more
+than t before it began. Give at least one bound (applied-staleness:k=3,t=100ms);
+the other defaults to 0. Two acknowledged writes with the same index are a
+violation. Use with the level prefix-linearizable, which allows unbounded lag.`
 	o, err := appliedStaleness(appliedName)
 	if err != nil {
 		panic(err) // the name alone has no bounds that could be wrong
@@ -163,10 +162,10 @@ func appliedStaleness(name string) (order.Oracle, error) {
 		case key == "t":
 			s.time, err = time.ParseDuration(value)
 		default:
-			err = fmt.Errorf("no bound is called %q", key)
+			err = fmt.Errorf("unknown bound %q", key)
 		}
 		if err != nil || s.entries < 0 || s.time < 0 {
-			return order.Oracle{}, fmt.Errorf("the oracle %q: bounds are k (entries of the log) and t (a time), such as %s:k=3,t=100ms", name, appliedName)
+			return order.Oracle{}, fmt.Errorf("invalid oracle %q: bounds are k (log entries) and t (a duration), e.g. %s:k=3,t=100ms", name, appliedName)
 		}
 	}
 	steps := steps(numberLine("index", "applied"), unique(true, "index"), s.order(true))

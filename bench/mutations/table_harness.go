@@ -71,7 +71,7 @@ var harnessRules = []mutation{
 		`p.Before && p.During && p.After`, `p.During && p.After`),
 	lab("TestEvidence", "A fault that could not be taken back is not verified.", evidenceGo, `e.Applied && e.Error == "" &&`, `e.Applied &&`),
 	lab("TestEveryLinkIsProbedBefore", "Every link passes a probe before the load begins.", clusterGo,
-		`errs[i] = fmt.Errorf("a probe of the healthy link %s does not pass: %w", l, errs[i])`, `errs[i] = nil`),
+		`errs[i] = fmt.Errorf("ping failed on healthy link %s: %w", l, errs[i])`, `errs[i] = nil`),
 	lab("TestFaultThatHitsNothingIsAnError", "A fault that hits nothing is an error.", nemesisGo, `if len(places) == 0 {`, `if false {`),
 
 	lab("TestFaultIsVerified", "Every fault is taken back.", nemesisGo,

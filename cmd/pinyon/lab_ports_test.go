@@ -87,7 +87,7 @@ func labPortOfANodeTaken(t *testing.T, program string) {
 	}
 	for _, mode := range []string{"silent", "answering"} {
 		l := laboratory(t, program, "--target", strings.Join([]string{name, mode, program}, " "), "--duration", "5s", "--rate", "50")
-		l.says(`node n2 ended: exit status \d+: .*listen tcp 127\.0\.0\.1:\d+: bind: address already in use; see .*node-n2\.log`)
+		l.says(`node n2 exited: exit status \d+: .*listen tcp 127\.0\.0\.1:\d+: bind: address already in use; see .*node-n2\.log`)
 		if code := l.status(20 * time.Second); code != exitFailure {
 			t.Errorf("%s: exit status %d, want %d\n%s", mode, code, exitFailure, &l.stdout)
 		}
@@ -121,7 +121,7 @@ func labPortTakenWhileDown(t *testing.T, program string) {
 			t.Errorf("taking %s: %v", a, err)
 		}
 	}
-	l.says(`kill \[` + killed + `\]: node ` + killed + ` ended: exit status \d+: .*bind: address already in use; see `)
+	l.says(`kill \[` + killed + `\]: node ` + killed + ` exited: exit status \d+: .*bind: address already in use; see `)
 	if code := l.status(30 * time.Second); code != exitConsistent && code != exitVacuous {
 		t.Errorf("exit status %d, want a verdict\n%s", code, &l.stdout)
 	}

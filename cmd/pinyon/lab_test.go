@@ -25,7 +25,7 @@ import (
 // starts the nodes of its stores.
 func TestLab(t *testing.T) {
 	if runtime.GOOS != "linux" {
-		t.Skip("the laboratory needs Linux")
+		t.Skip("the laboratory requires Linux")
 	}
 	program := filepath.Join(t.TempDir(), "pinyon")
 	if out, err := exec.Command("go", "build", "-o", program, ".").CombinedOutput(); err != nil {
@@ -238,7 +238,7 @@ func labInterrupted(t *testing.T, program string) {
 	}
 	l.gone(0)
 	l.closed(ports)
-	for _, want := range []string{"operations ", `interrupted after \d+\.\d s of 30 s; what was recorded until then is checked`, "kept in ", "consistent"} {
+	for _, want := range []string{"operations ", `interrupted after \d+\.\d s of 30 s; checking what was recorded`, "kept in ", "consistent"} {
 		if !regexp.MustCompile(want).MatchString(l.stdout.String()) {
 			t.Errorf("it does not print %q:\n%s", want, &l.stdout)
 		}
@@ -396,7 +396,7 @@ func labRedis(t *testing.T, program string) {
 	if code := l.status(30 * time.Second); code != exitViolation {
 		t.Fatalf("exit status %d, want a violation\n%s", code, &l.stdout)
 	}
-	if !regexp.MustCompile(`faults +drop: \d+ planned, \d+ applied, [1-9]\d* seen to work`).MatchString(l.stdout.String()) {
+	if !regexp.MustCompile(`faults +drop: \d+ planned, \d+ applied, [1-9]\d* verified`).MatchString(l.stdout.String()) {
 		t.Errorf("no cut was seen to work:\n%s", &l.stdout)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)

@@ -224,9 +224,9 @@ func add(a, b int64) int64 {
 
 func returnedBefore(v *history.View, a, b int32) string {
 	if v.Order == history.ByLine {
-		return fmt.Sprintf("event %d, its return, before event %d, the call", v.Ret[a], v.Call[b])
+		return fmt.Sprintf("returned at event %d, before the other was invoked at event %d", v.Ret[a], v.Call[b])
 	}
-	return fmt.Sprintf("answered at %s, the other invoked at %s", At(v.Return[a]), At(v.Invoke[b]))
+	return fmt.Sprintf("returned at %s, the other invoked at %s", At(v.Return[a]), At(v.Invoke[b]))
 }
 
 // At writes a time since the start of the run.

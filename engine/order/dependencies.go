@@ -253,10 +253,10 @@ func (d *Dependencies) Why(a, b int32) string {
 	}
 	q := h.Replica[a]
 	if int(q) < len(h.Known[b]) && h.Inst[a] <= h.Known[b][q] {
-		return fmt.Sprintf("it depends on it: instance %d of replica %d <= deps[%d] %d", h.Inst[a], q, q, h.Known[b][q])
+		return fmt.Sprintf("direct dependency: instance %d of replica %d <= deps[%d] %d", h.Inst[a], q, q, h.Known[b][q])
 	}
 	r := d.depends(a, b)
-	return fmt.Sprintf("what depends on each other with it depends on instance %d of replica %d, which is executed together with it",
+	return fmt.Sprintf("the later operation's component depends on instance %d of replica %d, which is in the earlier one's component",
 		d.row(d.low, a)[r], r)
 }
 

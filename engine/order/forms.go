@@ -238,7 +238,7 @@ func (c *Components) Precedes(a, b int32) bool {
 // Why implements Relation.
 func (c *Components) Why(a, b int32) string {
 	if c.comp[a] == c.comp[b] {
-		return fmt.Sprintf("one dependency component, rank %d < %d", c.rank[a], c.rank[b])
+		return fmt.Sprintf("same dependency component, rank %d < %d", c.rank[a], c.rank[b])
 	}
 	return "a dependency of its component"
 }

@@ -78,7 +78,7 @@ func (c *cond) sides() (s side) {
 }
 
 // supported says what a condition may hold, for errors.
-const supported = "a condition holds comparisons of a's and b's fields and constants, joined by && || ! and parentheses"
+const supported = "a condition compares fields of a and b and constants, joined by && || ! and parentheses"
 
 // maxText bounds a condition; the work per pair is at most in proportion.
 const maxText = 1 << 14
@@ -138,7 +138,7 @@ func (c *compiler) expr() (ast.Expr, error) {
 		return nil, c.errorf(c.skip, "%s is empty", c.the())
 	}
 	if len(c.text) > maxText {
-		return nil, c.errorf(maxText, "%s has at most %d bytes", c.noun, maxText)
+		return nil, c.errorf(maxText, "%s must not exceed %d bytes", c.noun, maxText)
 	}
 	source, err := c.goSource()
 	if err != nil {
@@ -157,7 +157,7 @@ func (c *compiler) expr() (ast.Expr, error) {
 func (c *compiler) syntax(msg string) string {
 	msg = strings.ReplaceAll(msg, "'EOF'", "the end of "+c.the())
 	if inside.MatchString(c.text[c.skip:]) {
-		return msg + "; a quantifier stands in front of the whole condition"
+		return msg + "; a quantifier must precede the whole condition"
 	}
 	for found, hint := range map[string]string{"':='": "==", "and": "&&", "or": "||", "'&'": "&&", "'|'": "||"} {
 		if strings.HasSuffix(msg, "found "+found) {
@@ -194,9 +194,9 @@ func (c *compiler) goSource() ([]byte, error) {
 		case tok == token.EOF:
 			return src, nil
 		case tok == token.COMMENT:
-			return nil, c.errorf(at, "%s holds no comment", c.noun)
+			return nil, c.errorf(at, "%s cannot contain a comment", c.noun)
 		case tok == token.SEMICOLON && lit == ";":
-			return nil, c.errorf(at, "a semicolon has no place in %s%s", c.noun, c.instead)
+			return nil, c.errorf(at, "a semicolon is not allowed in %s%s", c.noun, c.instead)
 		case tok.IsKeyword() && afterPoint:
 			src[at] -= 'a' - 'A'
 		}
@@ -232,7 +232,7 @@ func (c *compiler) cond(e ast.Expr) (*cond, error) {
 	if err != nil {
 		return nil, err
 	}
-	return nil, c.errorf(o.at, "%s alone is no condition: it is %s; compare it with something", c.source(e), o.typ)
+	return nil, c.errorf(o.at, "%s is not a condition: it is %s; compare it with something", c.source(e), o.typ)
 }
 
 func (c *compiler) source(e ast.Expr) string { return c.text[c.at(e.Pos()):c.at(e.End())] }
@@ -250,12 +250,12 @@ func (c *compiler) operand(e ast.Expr) (*operand, error) {
 			return c.constant(lit, at, "-")
 		}
 		if e.Op == token.SUB {
-			return nil, c.errorf(at, "a minus stands only before an integer")
+			return nil, c.errorf(at, "a minus is allowed only before an integer")
 		}
 		if e.Op == token.NOT {
 			return nil, c.errorf(at, "! binds more tightly than a comparison; write !(a.x < b.x)")
 		}
-		return nil, c.errorf(at, "%s has no place before an operand; %s", e.Op, supported)
+		return nil, c.errorf(at, "%s is not allowed before an operand; %s", e.Op, supported)
 	case *ast.SelectorExpr:
 		return c.field(e)
 	case *ast.IndexExpr:
@@ -264,17 +264,17 @@ func (c *compiler) operand(e ast.Expr) (*operand, error) {
 		if slices.ContainsFunc(c.quants, func(q quantifier) bool { return q.name == e.Name }) {
 			return &operand{typ: Int, loop: true, name: e.Name, at: at}, nil
 		}
-		return nil, c.errorf(at, "%s is unknown here: operands are fields of the operations a and b, such as a.%s, integers and texts in quotes", e.Name, e.Name)
+		return nil, c.errorf(at, "unknown name %s: an operand is a field of a or b (e.g. a.%s), an integer or a quoted string", e.Name, e.Name)
 	case *ast.BinaryExpr:
 		switch e.Op.Precedence() {
 		case token.EQL.Precedence():
 			return nil, c.errorf(c.at(e.OpPos), "the result of a comparison cannot be compared; join comparisons with &&")
 		case token.LAND.Precedence(), token.LOR.Precedence():
-			return nil, c.errorf(c.at(e.OpPos), "a condition cannot be compared; put the comparison in parentheses of its own")
+			return nil, c.errorf(c.at(e.OpPos), "a condition cannot be compared; parenthesize the comparison")
 		}
-		return nil, c.errorf(c.at(e.OpPos), "arithmetic (%s) has no place in a condition; %s", e.Op, supported)
+		return nil, c.errorf(c.at(e.OpPos), "arithmetic (%s) is not allowed in a condition; %s", e.Op, supported)
 	}
-	return nil, c.errorf(at, "%s has no place in a condition; %s", construct(e), supported)
+	return nil, c.errorf(at, "%s is not allowed in a condition; %s", construct(e), supported)
 }
 
 // construct names a piece of Go that conditions do not have.
@@ -305,22 +305,22 @@ func (c *compiler) constant(lit *ast.BasicLit, at int, sign string) (*operand, e
 		}
 		n, err := strconv.ParseInt(sign+lit.Value, 0, 64)
 		if err != nil {
-			return nil, c.errorf(at, "%s%s does not fit 64 bits", sign, lit.Value)
+			return nil, c.errorf(at, "%s%s does not fit in 64 bits", sign, lit.Value)
 		}
 		return &operand{typ: Int, konst: true, num: n, at: at}, nil
 	case token.STRING:
 		if strings.ContainsAny(c.source(lit), "\n\r") {
-			return nil, c.errorf(at, "a text cannot hold a line break")
+			return nil, c.errorf(at, "a string cannot contain a line break")
 		}
 		s, err := strconv.Unquote(lit.Value)
 		if err != nil {
-			return nil, c.errorf(at, "%s is not a text in quotes", lit.Value)
+			return nil, c.errorf(at, "%s is not a quoted string", lit.Value)
 		}
 		return &operand{typ: Str, konst: true, str: s, at: at}, nil
 	case token.CHAR:
-		return nil, c.errorf(at, "texts stand in double quotes")
+		return nil, c.errorf(at, "strings need double quotes")
 	}
-	return nil, c.errorf(at, "%s is not an integer; numbers are integers of 64 bits", lit.Value)
+	return nil, c.errorf(at, "%s is not an integer; numbers must be 64-bit integers", lit.Value)
 }
 
 // field types a.name.
@@ -330,7 +330,7 @@ func (c *compiler) field(e *ast.SelectorExpr) (*operand, error) {
 		return nil, c.errorf(c.at(e.X.Pos()), "only a.field and b.field can be selected")
 	}
 	if of.Name != "a" && of.Name != "b" {
-		return nil, c.errorf(c.at(of.Pos()), "%s is unknown here: the two operations are a and b", of.Name)
+		return nil, c.errorf(c.at(of.Pos()), "unknown name %s: the two operations are a and b", of.Name)
 	}
 	name := c.source(e.Sel) // not e.Sel.Name: see goSource
 	o := &operand{b: of.Name == "b", name: name, at: c.at(e.Pos())}
@@ -346,7 +346,7 @@ func (c *compiler) field(e *ast.SelectorExpr) (*operand, error) {
 			known = append(known, n)
 		}
 	}
-	return nil, c.errorf(c.at(e.Sel.Pos()), "the field %s is not declared%s", name, DidYouMean(name, known))
+	return nil, c.errorf(c.at(e.Sel.Pos()), "undeclared field %s%s", name, DidYouMean(name, known))
 }
 
 // element types a.array[index].
@@ -363,10 +363,10 @@ func (c *compiler) element(e *ast.IndexExpr) (*operand, error) {
 		return nil, err
 	}
 	if index.typ != Int {
-		return nil, c.errorf(index.at, "an index is an integer, and %s is %s", c.source(e.Index), index.typ)
+		return nil, c.errorf(index.at, "an index must be an integer, but %s is %s", c.source(e.Index), index.typ)
 	}
 	if index.konst && index.num < 0 {
-		return nil, c.errorf(index.at, "an index counts from 0, and %d is negative", index.num)
+		return nil, c.errorf(index.at, "index %d must not be negative", index.num)
 	}
 	o.typ, o.index = Int, index
 	return o, nil
@@ -396,15 +396,15 @@ func (c *compiler) comparison(e *ast.BinaryExpr) (*comparison, error) {
 		return cmp, c.checkKind(cmp, at)
 	case l.typ == valueType || r.typ == valueType:
 		if l.typ != r.typ && !l.konst && !r.konst {
-			return nil, c.errorf(at, "%s is %s and %s is %s; a recorded value is compared with a constant or another recorded value", ls, l.typ, rs, r.typ)
+			return nil, c.errorf(at, "%s is %s and %s is %s; a recorded value can only be compared with a constant or another recorded value", ls, l.typ, rs, r.typ)
 		}
 		if (l.konst && l.typ == Str || r.konst && r.typ == Str) && !equality(e.Op) {
-			return nil, c.errorf(at, "recorded values are compared with texts by == and != only")
+			return nil, c.errorf(at, "only == and != can compare a recorded value with a string")
 		}
 	case l.typ != r.typ:
 		hint := ""
 		if l.konst && l.typ == Int || r.konst && r.typ == Int {
-			hint = "; a text stands in double quotes"
+			hint = "; strings need double quotes"
 		}
 		return nil, c.errorf(at, "%s is %s and %s is %s%s", ls, l.typ, rs, r.typ, hint)
 	}
@@ -420,10 +420,10 @@ func (c *compiler) checkKind(cmp *comparison, at int) error {
 		kind, other = other, kind
 	}
 	if !equality(cmp.op) {
-		return c.errorf(at, "a kind is compared with == and != only")
+		return c.errorf(at, "a kind supports only == and !=")
 	}
 	if !other.konst || other.typ != Str {
-		return c.errorf(other.at, `a kind is compared with "read" or "write" only`)
+		return c.errorf(other.at, `a kind can only be compared with "read" or "write"`)
 	}
 	if other.str != "read" && other.str != "write" {
 		return c.errorf(other.at, `a kind is "read" or "write"%s`, DidYouMean(other.str, []string{"read", "write"}))

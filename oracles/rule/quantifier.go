@@ -64,7 +64,7 @@ func (c *compiler) quantifiers() error {
 		m := header.FindStringSubmatchIndex(c.text[c.skip:])
 		if m == nil {
 			at := c.skip + len(c.text[c.skip:]) - len(strings.TrimLeft(c.text[c.skip:], " \t\r\n"))
-			return c.errorf(at, `a quantifier reads "all s in xs: ...", "some s in xs: ..." or "at least 2 of s in xs: ...", with a colon before the condition`)
+			return c.errorf(at, `a quantifier has the form "all s in xs: ...", "some s in xs: ..." or "at least 2 of s in xs: ...", with a colon before the condition`)
 		}
 		q, err := c.quantifier(m, c.skip)
 		if err != nil {
@@ -93,11 +93,11 @@ func (c *compiler) quantifier(m []int, from int) (q quantifier, err error) {
 	q.mode = map[string]mode{"all": forAll, "some": forSome, "any": forSome, "least": atLeast, "most": atMost}[word+least]
 	switch {
 	case !variable.MatchString(name):
-		return q, c.errorf(nameAt, "%s is no name for a variable", name)
+		return q, c.errorf(nameAt, "%s is not a valid variable name", name)
 	case name == "a" || name == "b":
-		return q, c.errorf(nameAt, "%s is an operation; name the variable otherwise", name)
+		return q, c.errorf(nameAt, "%s is an operation; choose another variable name", name)
 	case slices.ContainsFunc(c.quants, func(p quantifier) bool { return p.name == name }):
-		return q, c.errorf(nameAt, "two quantifiers have the variable %s", name)
+		return q, c.errorf(nameAt, "duplicate quantifier variable %s", name)
 	}
 	if err := c.domain(&q, domain, domainAt); err != nil {
 		return q, err
@@ -126,10 +126,10 @@ func (c *compiler) domain(q *quantifier, text string, at int) error {
 		if typ, declared := c.fields[text]; declared && typ == Ints {
 			hint = " (did you mean a." + text + "?)"
 		}
-		return c.errorf(at, "there is no list %s%s; declare it under lists, such as {%s: [0, 1, 2]}", text, hint, text)
+		return c.errorf(at, "unknown list %s%s; declare it under lists, e.g. {%s: [0, 1, 2]}", text, hint, text)
 	}
 	if of != "a" && of != "b" {
-		return c.errorf(at, "%s is unknown here: the two operations are a and b", of)
+		return c.errorf(at, "unknown name %s: the two operations are a and b", of)
 	}
 	typ, ok := c.fields[field]
 	if !ok {
@@ -137,7 +137,7 @@ func (c *compiler) domain(q *quantifier, text string, at int) error {
 		for name := range c.fields {
 			known = append(known, name)
 		}
-		return c.errorf(at+len(of)+1, "the field %s is not declared%s", field, DidYouMean(field, known))
+		return c.errorf(at+len(of)+1, "undeclared field %s%s", field, DidYouMean(field, known))
 	}
 	if typ != Ints {
 		return c.errorf(at, "%s is %s and has no elements", text, typ)
@@ -158,7 +158,7 @@ func (c *compiler) count(q *quantifier, text string, at int) error {
 	}
 	n, err := strconv.Atoi(text)
 	if err != nil || n < 1 {
-		return c.errorf(at, "%s is no count: it is a whole number from 1, majority or supermajority%s", text, DidYouMean(text, []string{"majority", "supermajority"}))
+		return c.errorf(at, "%s is not a count: expected a positive integer, majority or supermajority%s", text, DidYouMean(text, []string{"majority", "supermajority"}))
 	}
 	if q.list != nil && n > len(q.list) {
 		return c.errorf(at, "the list has %d elements, so %d is never reached", len(q.list), n)

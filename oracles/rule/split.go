@@ -295,7 +295,7 @@ func (r *Rule) Plan() (Class, string) {
 		for _, o := range s.same {
 			names = append(names, o.name)
 		}
-		within = ", within operations of the same " + strings.Join(names, " and ")
+		within = ", among operations with the same " + strings.Join(names, " and ")
 	}
 	switch {
 	case len(s.each) > 0:
@@ -303,7 +303,7 @@ func (r *Rule) Plan() (Class, string) {
 	case len(s.must) > 1 || len(s.must) == 1 && s.must[0].op == token.EQL:
 		return Dominance, counted(len(s.must), "comparison") + " at once" + within
 	case len(s.must) == 0:
-		return Clock, "no comparison between the two but of what each is" + within
+		return Clock, "tests each operation separately" + within
 	}
 	return Clock, "one comparison" + within
 }
@@ -321,11 +321,11 @@ func (r *Rule) whyPairs() string {
 	case len(r.quants) > 1:
 		return "it has several quantifiers"
 	case len(r.quants) == 1 && r.quants[0].mode == atMost:
-		return "at most does not come apart"
+		return "at most cannot be decomposed"
 	case r.root.op == token.LOR:
-		return "it is an alternative (||): two rules would be two clocks"
+		return "it is a disjunction (||); two separate rules would be faster"
 	case r.root.op == token.NOT:
 		return "it is a negation"
 	}
-	return "it is no conjunction of comparisons that each have a on one side and b on the other"
+	return "it is not a conjunction of comparisons with a on one side and b on the other"
 }

@@ -14,11 +14,11 @@ func ReadFields(f *strictyaml.File, n *strictyaml.Node) (Fields, error) {
 		return fields, nil
 	}
 	if n.Form != strictyaml.Table {
-		return nil, f.At(n, "fields is a table from names to types, such as {revision: int}, and this is %s", n.Form)
+		return nil, f.At(n, "fields must map names to types, e.g. {revision: int}, got %s", n.Form)
 	}
 	for i, k := range n.Keys {
 		if IsBuiltin(k.Text) {
-			return nil, f.At(k, "%s is built in: every operation has it, and no hint can be declared under its name", k.Text)
+			return nil, f.At(k, "%s is built in and cannot be declared as a hint", k.Text)
 		}
 		typ, err := fieldType(f, n.Items[i])
 		if err != nil {
@@ -30,7 +30,7 @@ func ReadFields(f *strictyaml.File, n *strictyaml.Node) (Fields, error) {
 }
 
 func fieldType(f *strictyaml.File, n *strictyaml.Node) (Type, error) {
-	const types = "a type is int, string or [int]"
+	const types = "a type must be int, string or [int]"
 	inner := n
 	if n.Form == strictyaml.List && len(n.Items) == 1 {
 		inner = n.Items[0]
@@ -66,7 +66,7 @@ func read(f *strictyaml.File, n *strictyaml.Node, what string, compile func(text
 		return nil, err
 	}
 	if n.Quoting == strictyaml.Plain && n.Comment {
-		return nil, f.At(n, `" #" starts a comment, so the rule ends there: %s; put the rule in quotes, or the comment on a line of its own`, text)
+		return nil, f.At(n, `" #" starts a comment, so the rule ends there: %s; quote the rule, or move the comment to its own line`, text)
 	}
 	r, err := compile(text)
 	var bad *Error

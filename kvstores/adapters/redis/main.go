@@ -67,7 +67,7 @@ func (c call) answer() (answer, error) {
 	case "bootstrap": // until every replica follows
 		replicas := strconv.Itoa(len(c.Addresses) - 1)
 		if n, err := once(c.Addresses["n1"], "WAIT", replicas, "15000"); n != replicas {
-			return nil, fmt.Errorf("%q of %s replicas follow: %v", n, replicas, err)
+			return nil, fmt.Errorf("%q of %s replicas are in sync: %v", n, replicas, err)
 		}
 		return answer{}, nil
 	case "leader":
