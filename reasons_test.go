@@ -75,7 +75,7 @@ func TestReasonsKeysPassAlone(t *testing.T) {
 				t.Fatal(err)
 			}
 			// Nothing speaks against the key, and alone it is not believed either.
-			if v.Kind != spec.Unknown || !strings.Contains(v.Parts[0].Reason, "this key alone is possible") {
+			if v.Kind != spec.Unknown || !strings.Contains(v.Parts[0].Reason, "this key passes on its own") {
 				t.Errorf("%s: key %s alone is %v: %s", c.file, key, v.Kind, v.Parts[0].Reason)
 			}
 		}

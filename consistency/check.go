@@ -97,12 +97,12 @@ func (c *checker) onlyConvicts(v *spec.Verdict) {
 	}
 	(*p)[0].Kind, (*p)[0].Witness = spec.Unknown, nil
 	(*p)[0].Views, (*p)[0].Saw, (*p)[0].Arbitration = nil, nil, nil
-	(*p)[0].Reason = "this key alone is possible, but the level is not local: together with the other keys it may not be"
+	(*p)[0].Reason = "this key passes on its own, but the level is not local, so it may fail together with the other keys"
 }
 
 func newChecker(s *spec.Subject, level Level, o Options) (*checker, error) {
 	if level.Name == "" || level.Order == nil && level.views == nil && level.all == nil {
-		return nil, errors.New("the level has no name or no order; take one from LookupLevel (and look at its error), or set Name and Order")
+		return nil, errors.New("the level has no name or no order; use LookupLevel (and check its error), or set Name and Order")
 	}
 	c := &checker{subject: s, level: level, opts: o, started: time.Now(), view: s.View}
 	if err := c.defaults(); err != nil {
@@ -150,7 +150,7 @@ func (c *checker) defaults() error {
 	switch o.Engine {
 	case "", "auto", "search", "sweep", "brute", wingGong:
 	default:
-		return fmt.Errorf("no engine is called %q; there are auto, search, sweep, wing-gong and brute", o.Engine)
+		return fmt.Errorf("unknown engine %q; expected auto, search, sweep, wing-gong or brute", o.Engine)
 	}
 	if o.Workers <= 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
@@ -176,7 +176,7 @@ func positions(n int) []int32 {
 func usableTimes(s *spec.Subject, level Level) error {
 	switch {
 	case s.View.Untimed:
-		return &history.Error{Msg: "level " + level.Name + " has a bound in time, and some events of the history have no time"}
+		return &history.Error{Msg: "level " + level.Name + " has a time bound, but some events have no time"}
 	case s.View.Order == history.ByLine:
 		return timesRunForwards(s)
 	}
@@ -201,7 +201,7 @@ func timesRunForwards(s *spec.Subject) error {
 	slices.SortFunc(events, func(a, b event) int { return int(a.seq - b.seq) })
 	for i := 1; i < len(events); i++ {
 		if a, b := events[i-1], events[i]; b.time < a.time {
-			return &history.Error{Msg: fmt.Sprintf("%s: an event at %s stands after one at %s, of %s; a level with a bound in time needs times that run forwards along the lines, or --order time",
+			return &history.Error{Msg: fmt.Sprintf("%s: an event at %s follows one at %s, of %s; a level with a time bound needs increasing times, or --order time",
 				s.Where(b.op), order.At(b.time), order.At(a.time), s.Where(a.op))}
 		}
 	}

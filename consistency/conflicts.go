@@ -35,7 +35,7 @@ func (c *checker) softConflicts() {
 			return
 		}
 		if against++; first == "" {
-			first = fmt.Sprintf("first: %s before %s (%s: %s), and the other way round (%s: %s)",
+			first = fmt.Sprintf("first: %s before %s (%s: %s), and the reverse (%s: %s)",
 				c.subject.Where(a), c.subject.Where(b), s.Name, s.Why(a, b), h.Name, h.Why(b, a))
 		}
 	}
@@ -58,7 +58,7 @@ func (c *checker) softConflicts() {
 		}
 	}
 	if against > 0 {
-		r.Notice("soft order is against hard order for %d of the %d %s that it orders; hard order wins (%s)", against, ordered, of, first)
+		r.Notice("soft order contradicts hard order for %d of the %d %s that it orders; hard order wins (%s)", against, ordered, of, first)
 	}
 }
 

@@ -46,7 +46,7 @@ func buildCosmosDocs(p params) (Level, error) {
 		return Level{}, err
 	}
 	if p.k == maxK {
-		return Level{}, fmt.Errorf("k=%d: expected a whole number from 1 to %d", p.k, maxK-1)
+		return Level{}, fmt.Errorf("k=%d: must be an integer from 1 to %d", p.k, maxK-1)
 	}
 	var l Level
 	for _, bound := range []params{{k: p.k + 1}, {t: p.t, hasT: true}} {
@@ -72,7 +72,7 @@ func orderRegions(v *history.View, r *order.Rules) error {
 	}
 	for i := range int32(v.N) {
 		if v.Read[i] && v.NodeName[v.Node[i]] == "" {
-			return &history.Error{Msg: "the level asks for the region of every read, which is its node, and some answered reads have none"}
+			return &history.Error{Msg: "the level uses each read's node as its region, but some completed reads have no node"}
 		}
 	}
 	addAll(r, order.RealTime(v, order.Span{To: writes(v)})...)

@@ -35,9 +35,9 @@ func parseGuarantees(text string) (chosen []int, err error) {
 		case i < 0 && suggest.Closest(word, names) != "":
 			return nil, fmt.Errorf("unknown guarantee %q; did you mean %q?", word, suggest.Closest(word, names))
 		case i < 0:
-			return nil, fmt.Errorf("unknown guarantee %q; there are %s", word, strings.Join(names, ", "))
+			return nil, fmt.Errorf("unknown guarantee %q; expected one of %s", word, strings.Join(names, ", "))
 		case slices.Contains(chosen, i):
-			return nil, fmt.Errorf("%s stands twice", word)
+			return nil, fmt.Errorf("duplicate %s", word)
 		}
 		chosen = append(chosen, i)
 	}

@@ -26,7 +26,7 @@ func (l *Ladder) bounds(ctx context.Context, s *spec.Subject, o Options) error {
 	case spec.Consistent:
 		l.SmallestK, l.SmallestT = 1, 0
 		if !timed(s.View) {
-			l.SmallestT, l.NoT = -1, "not asked: "+noTimes(s.View)
+			l.SmallestT, l.NoT = -1, "not checked: "+noTimes(s.View)
 		}
 		return nil
 	case spec.Vacuous:
@@ -38,7 +38,7 @@ func (l *Ladder) bounds(ctx context.Context, s *spec.Subject, o Options) error {
 		return b.run(func(n int64) (Rung, error) { return askLevel(ctx, s, "bounded-staleness:"+b.name(n), o) })
 	}
 	if !timed(s.View) {
-		l.NoT = "not asked: " + noTimes(s.View)
+		l.NoT = "not checked: " + noTimes(s.View)
 	} else if err := ask(t); err != nil {
 		return err
 	} else {
@@ -48,7 +48,7 @@ func (l *Ladder) bounds(ctx context.Context, s *spec.Subject, o Options) error {
 		l.SmallestT = time.Duration(t.high)
 	}
 	if t.none && len(o.Oracles) == 0 {
-		l.NoK = "none holds, since none in time does"
+		l.NoK = "none holds, because no time bound does"
 		return nil
 	}
 	err := ask(k)
@@ -104,7 +104,7 @@ func (b *search) run(ask func(n int64) (Rung, error)) error {
 		case r.Kind == spec.Consistent:
 			b.found, b.high = true, n
 		case r.Kind != spec.Violation:
-			b.why = "the least is not known: "
+			b.why = "the smallest is unknown: "
 			if b.found {
 				b.why += b.name(b.high) + " holds, "
 			}

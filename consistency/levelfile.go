@@ -68,7 +68,7 @@ func (f *levelFile) ordering(inner func(v *history.View, r *order.Rules) error) 
 				}
 			}
 			if lacking > 0 {
-				r.Notice("%d of %d operations lack what class %d of level %s asks for; it is not theirs", lacking, v.N, k+1, f.name)
+				r.Notice("%d of %d operations lack a hint that class %d of level %s uses, so they do not match it", lacking, v.N, k+1, f.name)
 			}
 		}
 		return inner(v, r)
@@ -84,7 +84,7 @@ func (l Level) Entitled() func(v *history.View, i int32) Entitlement { return l.
 
 func (f *levelFile) read(root *strictyaml.Node) (err error) {
 	if root.Form != strictyaml.Table {
-		return f.At(root, "a level is a table of the keys level, version, fields and operations, and this is %s", root.Form)
+		return f.At(root, "a level must be a mapping (level, version, fields, operations), got %s", root.Form)
 	}
 	if err := f.KnownKeys(root, "a level", "level", "version", "fields", "operations"); err != nil {
 		return err
@@ -93,9 +93,9 @@ func (f *levelFile) read(root *strictyaml.Node) (err error) {
 	for _, k := range []struct {
 		n    *strictyaml.Node
 		what string
-	}{{name, "level, its name,"}, {version, "version"}, {ops, "operations, its classes,"}} {
+	}{{name, "level (the level's name)"}, {version, "version"}, {ops, "operations (the list of classes)"}} {
 		if k.n == nil {
-			return f.At(root, "the key %s is missing", k.what)
+			return f.At(root, "missing key %s", k.what)
 		}
 	}
 	if f.name, err = f.Word(name, "the level's name"); err != nil {
@@ -111,7 +111,7 @@ func (f *levelFile) read(root *strictyaml.Node) (err error) {
 		return err
 	}
 	if ops.Form != strictyaml.List || len(ops.Items) == 0 {
-		return f.At(ops, "operations is a list of classes; each stands behind a - with the keys when, level and session")
+		return f.At(ops, "operations must be a list of classes, each with the keys when, level and session")
 	}
 	for _, n := range ops.Items {
 		c, err := f.class(n)
@@ -126,7 +126,7 @@ func (f *levelFile) read(root *strictyaml.Node) (err error) {
 // ownName keeps the names of levels apart.
 func (f *levelFile) ownName(n *strictyaml.Node) error {
 	if strings.Trim(f.name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") != "" {
-		return f.At(n, "the level's name %q may hold letters, digits, - _ and . only", f.name)
+		return f.At(n, "invalid level name %q: use only letters, digits, - _ and .", f.name)
 	}
 	for _, known := range append(Names(), "all", "osc", "rsc") {
 		if f.name == known {
@@ -138,14 +138,14 @@ func (f *levelFile) ownName(n *strictyaml.Node) error {
 
 func (f *levelFile) class(n *strictyaml.Node) (c class, err error) {
 	if n.Form != strictyaml.Table {
-		return c, f.At(n, "a class is a table of the keys when, level and session, and this is %s", n.Form)
+		return c, f.At(n, "a class must be a mapping (when, level, session), got %s", n.Form)
 	}
 	if err := f.KnownKeys(n, "a class", "when", "level", "session"); err != nil {
 		return c, err
 	}
 	when, level := n.Get("when"), n.Get("level")
 	if when == nil || level == nil {
-		return c, f.At(n, "a class has both keys, when and level")
+		return c, f.At(n, "a class needs both when and level")
 	}
 	if c.when, err = f.condition(when); err != nil {
 		return c, err
@@ -162,7 +162,7 @@ func (f *levelFile) class(n *strictyaml.Node) (c class, err error) {
 	case err != nil:
 		return c, err
 	case word != "keep" && word != "drop":
-		return c, f.At(session, "session is keep or drop, and not %s", word)
+		return c, f.At(session, "session must be keep or drop, got %s", word)
 	}
 	c.what.Sessionless = word == "drop"
 	return c, nil
@@ -171,7 +171,7 @@ func (f *levelFile) class(n *strictyaml.Node) (c class, err error) {
 func (f *levelFile) condition(n *strictyaml.Node) (*rule.Rule, error) {
 	r, err := rule.ReadCondition(&f.File, n, "when", f.fields)
 	if err == nil && !r.OnlyA() {
-		return nil, f.At(n, "the condition of a class is about one operation, a; this one mentions b")
+		return nil, f.At(n, "the condition of a class can only use a, not b")
 	}
 	return r, err
 }
@@ -197,7 +197,7 @@ func (f *levelFile) promise(n *strictyaml.Node) (e Entitlement, err error) {
 		}
 		return Entitlement{Early: p.t}, nil
 	}
-	return e, f.At(n, "the level of a class is linearizable, serializable or bounded-staleness:t=DURATION, and not %s", word)
+	return e, f.At(n, "the level of a class must be linearizable, serializable or bounded-staleness:t=DURATION, got %s", word)
 }
 
 // classifier binds the conditions to a View when it is first asked about it.

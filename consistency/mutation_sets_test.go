@@ -110,7 +110,7 @@ func TestTimesRunForwards(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err = consistency.Check(context.Background(), h, lossy(), l, consistency.Options{})
-		if (err != nil) != refused || refused && !strings.Contains(err.Error(), "run forwards") {
+		if (err != nil) != refused || refused && !strings.Contains(err.Error(), "increasing times") {
 			t.Errorf("%s: %v", level, err)
 		}
 	}

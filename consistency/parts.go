@@ -264,7 +264,7 @@ func stateCount(n int64) string {
 // finishPart words the reason of an unknown part.
 func finishPart(p *spec.Part) {
 	if p.Kind == spec.Unknown && p.Reason == "" {
-		p.Reason = fmt.Sprintf("the budget of %s ran out after %s; at best %d of %d operations were placed", p.Budget, stateCount(p.States), p.Placed, p.Ops)
+		p.Reason = fmt.Sprintf("the %s budget ran out after %s; at most %d of %d operations were ordered", p.Budget, stateCount(p.States), p.Placed, p.Ops)
 		if p.Budget == "cancelled" {
 			p.Reason = "cancelled after " + stateCount(p.States)
 		}

@@ -34,9 +34,9 @@ func PerOperation(name string, of func(v *history.View, i int32) Entitlement) Le
 	}
 	return Level{
 		Name: name, Local: true, entitled: of,
-		Doc:      "One order of all operations; real time and session order bind each operation as far as its class says.",
+		Doc:      "A single order of all operations. Each operation's class says whether real time and session order constrain it.",
 		Source:   "linearizable, sequential and bounded-staleness:t, each for its own operations",
-		WhyLocal: "what real time is left is an interval order; where session order goes beyond it, the history is not split",
+		WhyLocal: "the remaining real-time order is an interval order; if session order adds to it, the history is not split",
 		Order:    func(v *history.View, r *order.Rules) error { return orderEntitled(v, r, classify(v)) },
 	}
 }

@@ -216,17 +216,17 @@ func TestLoadLevelRefuses(t *testing.T) {
 	const head = "level: x\nversion: 1\nfields: {rev: int}\n"
 	for _, c := range []struct{ name, text, want string }{
 		{"empty", "", "l.yaml:1: the file is empty; a level needs at least the keys level, version and operations"},
-		{"a list", "- a\n", "l.yaml:1:1: a level is a table of the keys level, version, fields and operations, and this is a list"},
+		{"a list", "- a\n", "l.yaml:1:1: a level must be a mapping (level, version, fields, operations), got a list"},
 		{"unknown key", head + "operation: []\n", "l.yaml:4:1: a level has no key operation (did you mean operations?); its keys are level, version, fields, operations"},
-		{"no classes", head, "l.yaml:1:1: the key operations, its classes, is missing"},
+		{"no classes", head, "l.yaml:1:1: the key operations (the list of classes) is missing"},
 		{"a taken name", "level: sequential\nversion: 1\noperations: [{when: a.f == \"x\", level: serializable}]\n", "l.yaml:1:8: sequential is the name of another level"},
-		{"an odd name", "level: my level\nversion: 1\noperations: [{when: a.f == \"x\", level: serializable}]\n", `l.yaml:1:8: the level's name "my level" may hold letters, digits, - _ and . only`},
+		{"an odd name", "level: my level\nversion: 1\noperations: [{when: a.f == \"x\", level: serializable}]\n", `l.yaml:1:8: invalid level name "my level": use only letters, digits, - _ and .`},
 		{"version 2", "level: x\nversion: 2\noperations: []\n", "l.yaml:2:10: the version must be 1"},
-		{"no condition", head + "operations:\n  - level: serializable\n", "l.yaml:5:5: a class has both keys, when and level"},
-		{"mentions b", head + "operations:\n  - {when: a.rev < b.rev, level: serializable}\n", "l.yaml:5:12: the condition of a class is about one operation, a; this one mentions b"},
-		{"unknown level", head + "operations:\n  - {when: a.rev < 7, level: causal}\n", "l.yaml:5:30: the level of a class is linearizable, serializable or bounded-staleness:t=DURATION, and not causal"},
+		{"no condition", head + "operations:\n  - level: serializable\n", "l.yaml:5:5: a class needs both when and level"},
+		{"mentions b", head + "operations:\n  - {when: a.rev < b.rev, level: serializable}\n", "l.yaml:5:12: the condition of a class can only use a, not b"},
+		{"unknown level", head + "operations:\n  - {when: a.rev < 7, level: causal}\n", "l.yaml:5:30: the level of a class must be linearizable, serializable or bounded-staleness:t=DURATION, got causal"},
 		{"a bound in versions", head + "operations:\n  - {when: a.rev < 7, level: \"bounded-staleness:k=2\"}\n", "l.yaml:5:30: level bounded-staleness:k=2: it takes t=DURATION alone"},
-		{"session", head + "operations:\n  - {when: a.rev < 7, level: serializable, session: maybe}\n", "l.yaml:5:53: session is keep or drop, and not maybe"},
+		{"session", head + "operations:\n  - {when: a.rev < 7, level: serializable, session: maybe}\n", "l.yaml:5:53: session must be keep or drop, got maybe"},
 		{"unknown field", head + "operations:\n  - {when: a.revision < 7, level: serializable}\n", "l.yaml:5:14: undeclared field revision"},
 	} {
 		_, err := consistency.LoadLevel("l.yaml", []byte(c.text))

@@ -112,7 +112,7 @@ func noTimes(v *history.View) string {
 	case v.Untimed:
 		return "some events have no time"
 	case v.Order != history.ByTime:
-		return "the order of the lines is the clock"
+		return "events are ordered by line, not by time"
 	}
 	return ""
 }

@@ -107,7 +107,7 @@ func TestStalenessOfOneKey(t *testing.T) {
 	}
 }
 
-// Where the order of the lines is the clock, ages are in versions only.
+// Where events are ordered by line, not by time, ages are in versions only.
 func TestStalenessWithoutTimes(t *testing.T) {
 	for name, change := range map[string]func(v *history.View){
 		"lines":   func(v *history.View) { v.Order = history.ByLine },

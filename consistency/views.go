@@ -38,10 +38,10 @@ func (c *checker) byViews(v *spec.Verdict) (err error) {
 		}
 	}()
 	if c.opts.Oracles != nil {
-		return fmt.Errorf("%w: level %s has no single order of all operations, which an oracle could strengthen; drop the oracle or choose another level", ErrOptions, c.level.Name)
+		return fmt.Errorf("%w: level %s has no single order for an oracle to constrain; drop the oracle or choose another level", ErrOptions, c.level.Name)
 	}
 	if c.opts.Engine == "brute" {
-		return fmt.Errorf("%w: level %s is not decided by the engine brute", ErrOptions, c.level.Name)
+		return fmt.Errorf("%w: level %s is not supported by the brute engine", ErrOptions, c.level.Name)
 	}
 	machine := func(view *history.View) (spec.Machine, error) { return c.machine(c.ctx, view) }
 	limits := engine.Limits{States: c.opts.MaxStates, Memory: c.opts.MaxMemory, Heap: c.heap, Forget: true}

@@ -60,7 +60,7 @@ func (t Task) sweep(ctx context.Context, part *spec.Part, p *paths.Problem) {
 	}
 	part.Kind, part.Engine, part.Reason = spec.Unknown, "sweep", part.Tried
 	if part.Tried == "" {
-		part.Reason = "the sweep knows registers and keys alone"
+		part.Reason = "the sweep supports only registers and key-value stores"
 	}
 	part.Budget = timeOf(ctx)
 }
@@ -104,7 +104,7 @@ func (t Task) convict(ctx context.Context, part *spec.Part, a paths.Answer) (why
 	}
 	p, res := t.searchCore(ctx, a.Core)
 	if res.Kind != spec.Violation {
-		return "the operations that it named are possible by themselves"
+		return "the operations it reported are consistent on their own"
 	}
 	part.Proof = &spec.Proof{Kind: spec.ProofCore, Ops: a.Core}
 	t.explain(part, -1, func() *spec.Explanation {

@@ -143,7 +143,7 @@ func analysis[In, Out any](a Analysis, ops []operation[In, Out], judge func(b *o
 		if initial == history.Absent {
 			initial = h.Header.Initial
 		}
-		r := &Result{Kind: spec.Vacuous, Reason: "the history holds no operation"}
+		r := &Result{Kind: spec.Vacuous, Reason: "the history has no operations"}
 		for _, part := range objects(typed, newWhen(h), initial) {
 			judge(part)
 			r.add(part.part, part.found)

@@ -198,16 +198,16 @@ func initialRead(h *history.Raw, isRead func(f string) bool) (int, error) {
 
 func bankEntry() Entry {
 	ops := []operation[BankIn, BankOut]{{
-		OpDoc: OpDoc{F: "transfer", Aliases: []string{"move"}, In: "{from, to, amount}", Out: "true, or false when it was refused; an ok without an output, or that repeats the input, moved the amount"},
+		OpDoc: OpDoc{F: "transfer", Aliases: []string{"move"}, In: "{from, to, amount}", Out: "true, or false if refused; an ok with no output, or with the input repeated, means true"},
 		in:    transferInput, out: transferOutput, completion: isSuccess,
 	}, {
-		OpDoc: OpDoc{F: "read", Aliases: []string{"get", "balances", "read-all"}, Out: "an object of balances by account; one that is left out counts as 0"},
+		OpDoc: OpDoc{F: "read", Aliases: []string{"get", "balances", "read-all"}, Out: "an object of balances by account; a missing account counts as 0"},
 		in:    noInput(BankRead()), out: balancesOutput, nilRead: true,
 	}}
 	e := entry(Entry{
 		Name:       "bank",
-		Doc:        "Accounts between which amounts are transferred atomically. A balance may fall below 0.",
-		Initial:    "an object of balances by account; what the first read saw, where no transfer was invoked before it returned",
+		Doc:        "Accounts with atomic transfers. A balance may be negative.",
+		Initial:    "an object of balances by account; the result of the first read, if it returned before any transfer was invoked",
 		NeverSplit: true,
 	}, ops, func(initial history.Value) (m spec.Model[Map, BankIn, BankOut], err error) {
 		ms, ok := initial.Members()

@@ -97,7 +97,7 @@ func (o Options) nilIsUnknown(h *history.Raw) (bool, error) {
 	case "", "absent":
 		return false, nil
 	}
-	return false, &history.Error{Path: h.Path, Msg: fmt.Sprintf("nil-read %q; expected unknown or absent", rule)}
+	return false, &history.Error{Path: h.Path, Msg: fmt.Sprintf("invalid nil-read %q; expected unknown or absent", rule)}
 }
 
 // binder decodes one history.
@@ -303,7 +303,7 @@ func (b *binder[In, Out]) decodeOut(o *operation[In, Out], i int, given history.
 	if *out, known, want = o.out(recorded{in: given, out: answer, foreign: b.foreign}); want != "" {
 		hint := ""
 		if o.nilRead && null {
-			hint = "; with nil-read unknown, a read of null fits anything"
+			hint = "; use --nil-read unknown if null means not recorded"
 		}
 		return false, b.h.Errorf(i, "%s of model %s: want %s as output, got %s%s", b.h.F(i), b.model, want, got(answer), hint)
 	}

@@ -18,7 +18,7 @@ func CounterBounds(h *history.Raw, o Options) (*Result, error) { return counterB
 func counterBounds() Analysis {
 	return analysis(Analysis{
 		Name:    "counter-bounds",
-		Doc:     "A counter whose reads lie between the sum of the acknowledged and the sum of the attempted additions.",
+		Doc:     "A counter whose reads must lie between the sum of acknowledged adds and the sum of attempted adds.",
 		Initial: "an integer; 0",
 	}, append(counterOps()[:2], increments(func(n history.Value) CounterIn { return CounterIn{"add", n} })...), judgeCounter)
 }
@@ -95,7 +95,7 @@ func judgeCounter(b *object[CounterIn, history.Value]) {
 		low, _ = sum(start, low)
 		high, _ = sum(start, high)
 		if out := b.Ops[i].Out; compareNumbers(out, low) < 0 || compareNumbers(out, high) > 0 {
-			b.report(true, "out of bounds", []int{i}, "%s read %s, which is not between %s (what was surely added before) and %s (what may have been added by then)",
+			b.report(true, "out of bounds", []int{i}, "%s read %s, which is not between %s and %s, the least and the most that the adds allow",
 				b.Where(i), out.Label(), low.Label(), high.Label())
 		}
 	}

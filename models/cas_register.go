@@ -77,7 +77,7 @@ func casRegisterEntry() Entry {
 	})
 	return entry(Entry{
 		Name:    "cas-register",
-		Doc:     "One value that is written, read, and compared and set.",
+		Doc:     "A single value with read, write and compare-and-set.",
 		Initial: "any value; null",
 	}, ops, func(initial history.Value) (spec.Model[history.Value, RegisterIn, history.Value], error) {
 		return CasRegister(initial), nil

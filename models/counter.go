@@ -143,7 +143,7 @@ func counterOps() []operation[CounterIn, history.Value] {
 func counterEntry() Entry {
 	return entry(Entry{
 		Name:    "counter",
-		Doc:     "An integer that is added to and read.",
+		Doc:     "An integer with add and read.",
 		Initial: "an integer; 0",
 	}, counterOps(), func(initial history.Value) (m spec.Model[Count, CounterIn, history.Value], err error) {
 		if initial != history.Absent && initial != history.Null && !isInt(initial) {

@@ -57,7 +57,7 @@ func noOutput[Out any](r recorded) (out Out, known bool, want string) {
 	case history.Absent, history.Null, history.True, r.in, history.String("ok"), history.String("OK"), history.Keyword("ok"):
 		return out, false, ""
 	}
-	return out, false, "nothing, null, true, \"ok\", or the input once more"
+	return out, false, "nothing, null, true, \"ok\", or the input repeated"
 }
 
 // anyOutput is for operations that return a value of any kind.
@@ -92,7 +92,7 @@ func casOutput(r recorded) (out history.Value, known bool, want string) {
 	return boolOutput(r)
 }
 
-const casDoc = "true or false; an ok without an output, or that repeats the input, succeeded"
+const casDoc = "true or false; an ok with no output, or with the input repeated, means true"
 
 // isEmptyName reports whether v is a name that logs give to the answer of an
 // empty queue or stack.
@@ -105,7 +105,7 @@ func isEmptyName(v history.Value) bool {
 func elementInput[In any](make func(v history.Value) In) func(history.Value) (In, string) {
 	return func(v history.Value) (in In, want string) {
 		if v == history.Absent || isEmptyName(v) {
-			return in, "an element (not null, \"empty\", \"EMPTY\" or :empty, which name the answer of an empty one)"
+			return in, "an element (not null, \"empty\", \"EMPTY\" or :empty, which mean empty)"
 		}
 		return make(v), ""
 	}
@@ -142,7 +142,7 @@ func containerElements(initial history.Value) ([]history.Value, error) {
 	elems, err := elementsOf(initial)
 	for _, e := range elems {
 		if isEmptyName(e) {
-			return nil, fmt.Errorf("%s cannot be an element: it names the answer of an empty one", got(e))
+			return nil, fmt.Errorf("%s cannot be an element: it means empty", got(e))
 		}
 	}
 	return elems, err

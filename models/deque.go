@@ -141,7 +141,7 @@ func Deque(initial ...history.Value) spec.Model[Line, DequeIn, history.Value] {
 
 func dequeApply(s Line, in DequeIn) (next Line, out history.Value, ok bool) {
 	if in.Elem == history.Null {
-		panic("null cannot be pushed: it is the answer of an empty deque")
+		panic("cannot push null: it means that the deque is empty")
 	}
 	switch in.F {
 	case "push-front":
@@ -181,7 +181,7 @@ func dequeEntry() Entry {
 	}
 	return entry(Entry{
 		Name:    "deque",
-		Doc:     "A queue with two ends. As a queue's, enqueue adds at the back, dequeue and peek are at the front.",
+		Doc:     "A double-ended queue. enqueue adds at the back; dequeue and peek use the front.",
 		Initial: "an array of elements, front first; []",
 	}, []operation[DequeIn, history.Value]{
 		push("push-front", "add-first", "offer-first", "lpush", "append-left"),

@@ -110,22 +110,22 @@ func tokenOutput(orHeld bool) func(r recorded) (history.Value, bool, string) {
 		case isInt(r.out):
 			return r.out, true, ""
 		case !orHeld:
-			return out, false, "a token, which is an integer"
+			return out, false, "an integer token"
 		case r.out == history.Null || r.out == history.False:
 			return history.Null, true, ""
 		}
-		return out, false, "a token, which is an integer, or null or false"
+		return out, false, "an integer token, null or false"
 	}
 }
 
 func fencedMutexEntry() Entry {
 	ops := ownedOps()
-	ops[0].Out, ops[0].out = "the token, an integer above all earlier ones", tokenOutput(false)
+	ops[0].Out, ops[0].out = "the token, an integer greater than all earlier ones", tokenOutput(false)
 	ops[1].Out, ops[1].out = "the token, or null (also false) when the lock was held", tokenOutput(true)
 	return entry(Entry{
 		Name:    "fenced-mutex",
-		Doc:     "A lock that only its holder may release, and whose acquisitions return tokens that grow.",
-		Initial: "an integer that all tokens lie above; none",
+		Doc:     "A lock that only its holder may release. Each acquire returns a greater fencing token.",
+		Initial: "an integer that every token must exceed; none",
 		prepare: lockStyle{owners: true, tokens: true}.read,
 	}, ops, func(initial history.Value) (m spec.Model[Fence, OwnedIn, history.Value], err error) {
 		if initial != history.Absent && initial != history.Null && !isInt(initial) {

@@ -246,7 +246,7 @@ func kvOps() []operation[KVIn, history.Value] {
 		OpDoc: OpDoc{F: "get", Aliases: []string{"read", "load", "fetch", "lookup"}, Out: "the value, or null when absent"},
 		in:    noInput(Get()), out: anyOutput, nilRead: true,
 	}, {
-		OpDoc: OpDoc{F: "append", In: "a string, appended to the key's (an absent key counts as empty)"},
+		OpDoc: OpDoc{F: "append", In: "a string to append (an absent key counts as empty)"},
 		in:    appendInput, out: noOutput[history.Value],
 	}, {
 		OpDoc: OpDoc{F: "delete", Aliases: []string{"del", "remove"}},
@@ -263,7 +263,7 @@ func kvOps() []operation[KVIn, history.Value] {
 func kvEntry() Entry {
 	return entry(Entry{
 		Name:    "kv",
-		Doc:     "A key-value store; each key is an object of its own.",
+		Doc:     "A key-value store; each key is a separate object.",
 		Initial: "an object of values by key, or one value that every absent key reads as; {}",
 		Keyed:   true,
 	}, kvOps(), func(initial history.Value) (spec.Model[history.Value, KVIn, history.Value], error) {

@@ -170,7 +170,7 @@ func listAppendEntry() Entry {
 	type state = Tree[List[history.Value]]
 	return entry(Entry{
 		Name:       "list-append",
-		Doc:        "Transactions that append to lists and read them, each one atomic step: linearizable then means strictly serializable.",
+		Doc:        "Atomic transactions that append to lists and read them. Linearizable here means strictly serializable.",
 		Initial:    "an object of arrays by key; {}",
 		NeverSplit: true,
 	}, []operation[List[ListStep], List[ListStep]]{{

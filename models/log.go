@@ -165,7 +165,7 @@ func indexInput(make func(index int64) LogIn) func(history.Value) (LogIn, string
 	return func(v history.Value) (in LogIn, want string) {
 		i, ok := v.Int64()
 		if !ok || i < 0 || i == math.MaxInt64 {
-			return in, "a position from 0"
+			return in, "a non-negative position"
 		}
 		return make(i), ""
 	}
@@ -204,15 +204,15 @@ func logEntry() Entry {
 		OpDoc: OpDoc{F: "get", In: "a position", Out: "the entry, or null beyond the end and below a trim"},
 		in:    indexInput(LogGet), out: entryOutput,
 	}, {
-		OpDoc: OpDoc{F: "read", Aliases: []string{"read-from", "scan"}, In: "a position", Out: "the entries from there on, trimmed ones left out"},
+		OpDoc: OpDoc{F: "read", Aliases: []string{"read-from", "scan"}, In: "a position", Out: "the entries from that position on, except trimmed ones"},
 		in:    indexInput(LogRead), out: entriesOutput,
 	}, {
-		OpDoc: OpDoc{F: "trim", In: "a position; entries below it are forgotten"},
+		OpDoc: OpDoc{F: "trim", In: "a position; earlier entries are discarded"},
 		in:    indexInput(LogTrim), out: noOutput[LogOut],
 	}}
 	return entry(Entry{
 		Name:    "log",
-		Doc:     "A list that grows at its end, with positions from 0.",
+		Doc:     "An append-only list; positions start at 0.",
 		Initial: "an array of entries; []",
 	}, ops, func(initial history.Value) (m spec.Model[LogState, LogIn, LogOut], err error) {
 		elems, err := elementsOf(initial)

@@ -14,8 +14,8 @@ import (
 func longFork() Analysis {
 	return analysis(Analysis{
 		Name: "long-fork",
-		Doc: "Transactions that read several keys, each of which is written once: of two that read the same keys, one must see all that the other sees. " +
-			"Unknown where a key turns out to hold two values.",
+		Doc: "Transactions that read several write-once keys. Of two that read the same keys, one must see everything the other sees. " +
+			"Unknown if a key has two values.",
 	}, []operation[List[Micro], List[Micro]]{{
 		OpDoc: OpDoc{F: "txn", Aliases: []string{"read", "write", "transaction", "tx"}, In: txnWant, Out: "the same with the reads filled in; null: not written yet"},
 		in:    txnInput, out: txnOutput, completion: isInput,
@@ -41,7 +41,7 @@ func judgeLongFork(b *object[List[Micro], List[Micro]]) {
 		}
 		s, twice := readSnapshot(b, i, value)
 		if twice != history.Absent {
-			b.settle(spec.Unknown, "key "+twice.Label()+" holds two values, so it was not written once; this analysis says nothing then")
+			b.settle(spec.Unknown, "key "+twice.Label()+" has two values, but this analysis needs keys that are written once")
 			return
 		}
 		if len(s.keys) < 2 {
@@ -101,7 +101,7 @@ func forks(b *object[List[Micro], List[Micro]], group []snapshot) {
 			}
 		}
 		if len(onlyX) > 0 {
-			b.report(true, "long fork", []int{x.op, y.op}, "%s saw the write of %s and not of %s, %s the other way round",
+			b.report(true, "long fork", []int{x.op, y.op}, "%s saw the write of %s but not of %s, and %s saw the opposite",
 				b.Where(x.op), strings.Join(onlyX, ", "), strings.Join(onlyY, ", "), b.Where(y.op))
 		}
 	}

@@ -345,10 +345,10 @@ func TestDecodeErrors(t *testing.T) {
 		{"register", call{"wrte", "1", ""}, `h.jsonl:9: op 0: model register has no operation "wrte"; did you mean write? expected one of write, read`},
 		{"register", call{"cas", "[1,2]", ""}, `h.jsonl:9: op 0: model register has no operation "cas"; expected one of write, read`},
 		{"register", call{"write", "", ""}, `h.jsonl:9: op 0: write of model register: want a value as input, got nothing`},
-		{"register", call{"write", "1", "2"}, `h.jsonl:9: op 0: write of model register: want nothing, null, true, "ok", or the input once more as output, got 2`},
-		{"register", call{"write", "1", "false"}, `h.jsonl:9: op 0: write of model register: want nothing, null, true, "ok", or the input once more as output, got false`},
+		{"register", call{"write", "1", "2"}, `h.jsonl:9: op 0: write of model register: want nothing, null, true, "ok", or the input repeated as output, got 2`},
+		{"register", call{"write", "1", "false"}, `h.jsonl:9: op 0: write of model register: want nothing, null, true, "ok", or the input repeated as output, got false`},
 		{"register", call{"read", "1", "1"}, `h.jsonl:9: op 0: read of model register: want nothing as input, got 1`},
-		{"register", call{"read", "", ""}, `h.jsonl:9: op 0: read of model register: want a value as output, got nothing; with nil-read unknown, a read of null fits anything`},
+		{"register", call{"read", "", ""}, `h.jsonl:9: op 0: read of model register: want a value as output, got nothing; use --nil-read unknown if null means not recorded`},
 		{"cas-register", call{"cas", "[1]", ""}, `h.jsonl:9: op 0: cas of model cas-register: want [from, to] as input, got [1]`},
 		{"cas-register", call{"cas", "[1,2]", "null"}, `h.jsonl:9: op 0: cas of model cas-register: want true or false as output, got null`},
 		{"kv", call{"append", "1", ""}, `h.jsonl:9: op 0: append of model kv: want a string as input, got 1`},
@@ -358,30 +358,30 @@ func TestDecodeErrors(t *testing.T) {
 		{"multi-register", call{"txn", `[["r","x",null]]`, ""}, `h.jsonl:9: op 0: txn of model multi-register: want the steps of the input with the reads filled in as output, got nothing`},
 		{"multi-register", call{"txn", `[["r","x",null]]`, `[["r","y",1]]`}, `h.jsonl:9: op 0: txn of model multi-register: want the steps of the input with the reads filled in as output, got [["r","y",1]]`},
 		{"multi-register", call{"txn", `[["r","x",2]]`, `[["r","x",1]]`}, `h.jsonl:9: op 0: txn of model multi-register: want the steps of the input with the reads filled in as output, got [["r","x",1]]`},
-		{"counter", call{"read", "", "null"}, `h.jsonl:9: op 0: read of model counter: want an integer as output, got null; with nil-read unknown, a read of null fits anything`},
+		{"counter", call{"read", "", "null"}, `h.jsonl:9: op 0: read of model counter: want an integer as output, got null; use --nil-read unknown if null means not recorded`},
 		{"counter", call{"add", `"1"`, ""}, `h.jsonl:9: op 0: add of model counter: want an integer as input, got "1"`},
-		{"queue", call{"enqueue", `"empty"`, ""}, `h.jsonl:9: op 0: enqueue of model queue: want an element (not null, "empty", "EMPTY" or :empty, which name the answer of an empty one) as input, got "empty"`},
+		{"queue", call{"enqueue", `"empty"`, ""}, `h.jsonl:9: op 0: enqueue of model queue: want an element (not null, "empty", "EMPTY" or :empty, which mean empty) as input, got "empty"`},
 		{"queue", call{"dequeue", "", ""}, `h.jsonl:9: op 0: dequeue of model queue: want an element, or null for empty as output, got nothing`},
 		{"stack", call{"enqueue", "1", ""}, `h.jsonl:9: op 0: model stack has no operation "enqueue"; expected one of push, pop, peek`},
-		{"log", call{"get", "-1", "null"}, `h.jsonl:9: op 0: get of model log: want a position from 0 as input, got -1`},
+		{"log", call{"get", "-1", "null"}, `h.jsonl:9: op 0: get of model log: want a non-negative position as input, got -1`},
 		{"log", call{"append", "1", `"x"`}, `h.jsonl:9: op 0: append of model log: want the entry's position, or nothing as output, got "x"`},
 		{"mutex", call{"try-acquire", "", ""}, `h.jsonl:9: op 0: try-acquire of model mutex: want true or false as output, got nothing`},
 		{"owner-mutex", call{"aquire", "", ""}, `h.jsonl:9: op 0: model owner-mutex has no operation "aquire"; did you mean acquire? expected one of acquire, try-acquire, release`},
-		{"fenced-mutex", call{"acquire", "", ""}, `h.jsonl:9: op 0: acquire of model fenced-mutex: want a token, which is an integer as output, got nothing`},
-		{"semaphore", call{"acquire", "0", ""}, `h.jsonl:9: op 0: acquire of model semaphore: want a number of permits from 1 as input, got 0`},
+		{"fenced-mutex", call{"acquire", "", ""}, `h.jsonl:9: op 0: acquire of model fenced-mutex: want an integer token as output, got nothing`},
+		{"semaphore", call{"acquire", "0", ""}, `h.jsonl:9: op 0: acquire of model semaphore: want a positive number of permits as input, got 0`},
 		{"bank", call{"transfer", `{"from":1,"to":2}`, ""}, `h.jsonl:9: op 0: transfer of model bank: want {from, to, amount} with an integer amount as input, got {"from":1,"to":2}`},
 		{"bank", call{"read", "", "7"}, `h.jsonl:9: op 0: read of model bank: want an object of balances by account as output, got 7`},
 		{"list-append", call{"txn", `[["w","x",1]]`, ""}, `h.jsonl:9: op 0: txn of model list-append: want a list of ["append", key, value] and ["r", key, null] (step 0 is ["w","x",1]) as input, got [["w","x",1]]`},
 		{"list-append", call{"txn", `[["r","x",null]]`, `[["r","y",[]]]`}, `h.jsonl:9: op 0: txn of model list-append: want the steps of the input with the reads filled in as output, got [["r","y",[]]]`},
-		{"versioned-kv", call{"put", `["a",-1]`, ""}, `h.jsonl:9: op 0: put of model versioned-kv: want [value, version] with a version from 0 as input, got ["a",-1]`},
-		{"versioned-kv", call{"get", "", `["a",0]`}, `h.jsonl:9: op 0: get of model versioned-kv: want [value, version] with a version from 1, or null or "no-key" where there is no key as output, got ["a",0]`},
+		{"versioned-kv", call{"put", `["a",-1]`, ""}, `h.jsonl:9: op 0: put of model versioned-kv: want [value, version] with a non-negative version as input, got ["a",-1]`},
+		{"versioned-kv", call{"get", "", `["a",0]`}, `h.jsonl:9: op 0: get of model versioned-kv: want [value, version] with a positive version, or null or "no-key" for an absent key as output, got ["a",0]`},
 		{"s2", call{"append", `{"num_records":2,"record_hashes":[1]}`, `{"tail":2}`}, `h.jsonl:9: op 0: append of model s2: want ` + s2AppendWant + ` as input, got {"num_records":2,"record_hashes":[1]}`},
 		{"s2", call{"append", `{"num_records":0,"fencing_token":""}`, `{"tail":0}`}, `h.jsonl:9: op 0: append of model s2: want ` + s2AppendWant + ` as input, got {"fencing_token":"","num_records":0}`},
-		{"s2", call{"read", "", `{"tail":1,"stream_hash":-1}`}, `h.jsonl:9: op 0: read of model s2: want {tail, stream_hash} with a position and a hash from 0 below 2^64 as output, got {"stream_hash":-1,"tail":1}`},
+		{"s2", call{"read", "", `{"tail":1,"stream_hash":-1}`}, `h.jsonl:9: op 0: read of model s2: want {tail, stream_hash} with a position and an unsigned 64-bit hash as output, got {"stream_hash":-1,"tail":1}`},
 		{"s2", call{"check-tail", "", `{"tail":1,"stream_hash":1}`}, `h.jsonl:9: op 0: check-tail of model s2: want {tail} with a position as output, got {"stream_hash":1,"tail":1}`},
 		{"etcd", call{"put", `{"key":"x"}`, ""}, `h.jsonl:9: op 0: put of model etcd: want {key, value, lease} as input, got {"key":"x"}`},
 		{"etcd", call{"delete", `{"key":"x"}`, `{"delted":1}`}, `h.jsonl:9: op 0: delete of model etcd: want an object with any of the fields revision, kvs, count, deleted, succeeded, results as output, got {"delted":1}`},
-		{"mutex", call{"acquire", "", "false"}, `h.jsonl:9: op 0: acquire of model mutex: want nothing, null, true, "ok", or the input once more as output, got false`},
+		{"mutex", call{"acquire", "", "false"}, `h.jsonl:9: op 0: acquire of model mutex: want nothing, null, true, "ok", or the input repeated as output, got false`},
 	} {
 		h := raw(t, []call{c.call}, sequential)
 		h.Origins = []history.Origin{{Line: 9}}
@@ -397,16 +397,16 @@ func TestInitialErrors(t *testing.T) {
 	for _, c := range []struct{ model, initial, want string }{
 		{"counter", `"0"`, `h.jsonl: initial value for model counter: want an integer, got "0"`},
 		{"queue", "7", `h.jsonl: initial value for model queue: want an array of elements, got 7`},
-		{"stack", "[1,null]", `h.jsonl: initial value for model stack: null cannot be an element: it names the answer of an empty one`},
+		{"stack", "[1,null]", `h.jsonl: initial value for model stack: null cannot be an element: it means empty`},
 		{"set", "{}", `h.jsonl: initial value for model set: want an array of elements, got {}`},
 		{"log", "true", `h.jsonl: initial value for model log: want an array of elements, got true`},
 		{"mutex", `"held"`, `h.jsonl: initial value for model mutex: want "free", got "held"`},
 		{"owner-mutex", "1", `h.jsonl: initial value for model owner-mutex: want "free", got 1`},
 		{"fenced-mutex", `"x"`, `h.jsonl: initial value for model fenced-mutex: want an integer, got "x"`},
-		{"semaphore", "-1", `h.jsonl: initial value for model semaphore: want a number of permits from 0, got -1`},
+		{"semaphore", "-1", `h.jsonl: initial value for model semaphore: want a non-negative number of permits, got -1`},
 		{"bank", `{"a":"x"}`, `h.jsonl: initial value for model bank: want integer balances, got {"a":"x"}`},
 		{"list-append", `{"a":1}`, `h.jsonl: initial value for model list-append: want an array under a, got 1`},
-		{"versioned-kv", `{"a":1}`, `h.jsonl: initial value for model versioned-kv: want [value, version] with a version from 1, or null or "no-key" where there is no key under a, got 1`},
+		{"versioned-kv", `{"a":1}`, `h.jsonl: initial value for model versioned-kv: want [value, version] with a positive version, or null or "no-key" for an absent key under a, got 1`},
 		{"s2", `{"tail":1}`, `h.jsonl: initial value for model s2: want {tail, stream_hash, fencing_token}, the token optional, got {"tail":1}`},
 		{"etcd", `"x"`, `h.jsonl: initial value for model etcd: want a non-negative revision, got "x"`},
 		{"multi-register", "0", `h.jsonl: initial value for model multi-register: want an object of values by key, got 0`},
@@ -417,7 +417,7 @@ func TestInitialErrors(t *testing.T) {
 		}
 	}
 	_, err := lookup(t, "register").Bind(history.Pack(raw(t, nil, sequential)), Options{NilRead: "maybe"})
-	if err == nil || err.Error() != `h.jsonl: nil-read "maybe"; expected unknown or absent` {
+	if err == nil || err.Error() != `h.jsonl: invalid nil-read "maybe"; expected unknown or absent` {
 		t.Error(err)
 	}
 }

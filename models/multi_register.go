@@ -211,7 +211,7 @@ func multiRegisterEntry() Entry {
 
 // rwRegisterEntry is the same under the name that transactional tests give it.
 func rwRegisterEntry() Entry {
-	return txnEntry("rw-register", "Transactions that read and write registers, each one atomic step: linearizable then means strictly serializable.")
+	return txnEntry("rw-register", "Atomic transactions that read and write registers. Linearizable here means strictly serializable.")
 }
 
 func txnEntry(name, doc string) Entry {

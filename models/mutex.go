@@ -99,7 +99,7 @@ func mutexEntry() Entry {
 	}}
 	return entry(Entry{
 		Name:    "mutex",
-		Doc:     "A lock that anyone may release; releasing a free one is a violation.",
+		Doc:     "A lock that anyone may release. Releasing a free lock is a violation.",
 		Initial: `"free"`,
 		prepare: lockStyle{}.read,
 	}, ops, func(initial history.Value) (m spec.Model[bool, MutexIn, history.Value], err error) {

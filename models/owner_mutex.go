@@ -28,7 +28,7 @@ func ReleaseBy(owner history.Value) OwnedIn { return OwnedIn{"release", owner} }
 // look free.
 func (in OwnedIn) holder() history.Value {
 	if in.Owner == history.Absent {
-		panic(in.F + " of a lock with owners names no owner")
+		panic(in.F + " needs an owner")
 	}
 	return in.Owner
 }
@@ -127,7 +127,7 @@ func ownedOps() []operation[OwnedIn, history.Value] {
 func ownerMutexEntry() Entry {
 	return entry(Entry{
 		Name:    "owner-mutex",
-		Doc:     "A lock that only the client that holds it may release, and that its holder cannot take again.",
+		Doc:     "A non-reentrant lock that only its holder may release.",
 		Initial: `"free"`,
 		prepare: lockStyle{owners: true}.read,
 	}, ownedOps(), func(initial history.Value) (spec.Model[history.Value, OwnedIn, history.Value], error) {

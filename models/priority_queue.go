@@ -108,7 +108,7 @@ func describePiles(s Tree[Pile]) string {
 func priorityApply(s Tree[Pile], in PriorityIn) (next Tree[Pile], out history.Value, ok bool) {
 	if in.F == "insert" {
 		if in.Elem == history.Null {
-			panic("null cannot be inserted: it is the answer of an empty queue")
+			panic("cannot insert null: it means that the queue is empty")
 		}
 		return pile(s, priorityKey(in.Elem), in.Elem, 1), history.Absent, true
 	}

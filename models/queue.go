@@ -53,7 +53,7 @@ func queueAccess(in QueueIn, out *history.Value) spec.Access {
 func queueApply(s Run, in QueueIn) (next Run, out history.Value, ok bool) {
 	if in.F == "enqueue" {
 		if in.Elem == history.Null {
-			panic("null cannot be enqueued: it is the answer of an empty queue")
+			panic("cannot enqueue null: it means that the queue is empty")
 		}
 		return s.push(in.Elem), history.Absent, true
 	}
@@ -87,7 +87,7 @@ func queueEntry() Entry {
 	return entry(Entry{
 		Name:    "queue",
 		Doc:     "First in, first out.",
-		Initial: "an array of elements, first one first; []",
+		Initial: "an array of elements, front first; []",
 	}, queueOps(), func(initial history.Value) (m spec.Model[Run, QueueIn, history.Value], err error) {
 		elems, err := containerElements(initial)
 		return Queue(elems...), err

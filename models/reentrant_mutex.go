@@ -60,7 +60,7 @@ func reentrantApply(s Hold, in OwnedIn) (next Hold, out history.Value, ok bool) 
 func reentrantMutexEntry() Entry {
 	return entry(Entry{
 		Name:    "reentrant-mutex",
-		Doc:     "A lock that the client that holds it may take again; it is free once it was released as often.",
+		Doc:     "A lock that its holder may acquire again. It is free after as many releases as acquires.",
 		Initial: `"free"`,
 		prepare: lockStyle{owners: true}.read,
 	}, ownedOps(), func(initial history.Value) (spec.Model[Hold, OwnedIn, history.Value], error) {

@@ -70,7 +70,7 @@ func registerOps() []operation[RegisterIn, history.Value] {
 func registerEntry() Entry {
 	return entry(Entry{
 		Name:    "register",
-		Doc:     "One value that is written and read.",
+		Doc:     "A single value with read and write.",
 		Initial: "any value; null",
 	}, registerOps(), func(initial history.Value) (spec.Model[history.Value, RegisterIn, history.Value], error) {
 		return Register(initial), nil

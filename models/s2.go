@@ -188,8 +188,8 @@ func s2Members(v history.Value, names ...string) (members map[string]history.Val
 	return members, ok
 }
 
-const s2AppendWant = "{num_records, record_hashes, match_seq_num, fencing_token, set_fencing_token} with one hash from 0 below 2^64 for each record, " +
-	"and tokens that are strings and not empty"
+const s2AppendWant = "{num_records, record_hashes, match_seq_num, fencing_token, set_fencing_token} with an unsigned 64-bit hash for each record, " +
+	"and non-empty strings as tokens"
 
 func s2AppendInput(v history.Value) (in S2In, want string) {
 	m, ok := s2Members(v, "num_records", "record_hashes", "match_seq_num", "fencing_token", "set_fencing_token")
@@ -226,7 +226,7 @@ func s2Output(hashed bool) func(recorded) (S2Out, bool, string) {
 	return func(r recorded) (out S2Out, known bool, want string) {
 		want, names := "{tail} with a position", []string{"tail"}
 		if hashed {
-			want, names = "{tail, stream_hash} with a position and a hash from 0 below 2^64", []string{"tail", "stream_hash"}
+			want, names = "{tail, stream_hash} with a position and an unsigned 64-bit hash", []string{"tail", "stream_hash"}
 		}
 		m, ok := s2Members(r.out, names...)
 		tail, isTail := positionOf(m["tail"])
@@ -239,13 +239,13 @@ func s2Output(hashed bool) func(recorded) (S2Out, bool, string) {
 }
 
 func s2Entry() Entry {
-	const tail = "{tail}: the position behind the last record"
+	const tail = "{tail}: the position after the last record"
 	return entry(Entry{
 		Name:    "s2",
-		Doc:     "One stream of S2: appends under conditions, reads that return a hash of everything, and checks of the tail.",
+		Doc:     "An S2 stream: conditional appends, reads that return a hash of the stream, and tail checks.",
 		Initial: "an object {tail, stream_hash, fencing_token}; an empty stream without a token",
 	}, []operation[S2In, S2Out]{{
-		OpDoc: OpDoc{F: "append", In: "{num_records, record_hashes, match_seq_num, fencing_token, set_fencing_token}; the latter three optional", Out: tail},
+		OpDoc: OpDoc{F: "append", In: "{num_records, record_hashes, match_seq_num, fencing_token, set_fencing_token}; the last three are optional", Out: tail},
 		in:    s2AppendInput, out: s2Output(false),
 	}, {
 		OpDoc: OpDoc{F: "read", Out: "{tail, stream_hash}; the hash is optional"},

@@ -68,7 +68,7 @@ func Semaphore(permits int64) spec.Model[int64, SemaphoreIn, history.Value] {
 
 func semaphoreApply(s, permits int64, in SemaphoreIn) (next int64, out history.Value, ok bool) {
 	if in.N < 1 {
-		panic("a semaphore takes and gives at least one permit")
+		panic("the number of permits must be positive")
 	}
 	switch in.F {
 	case "acquire":
@@ -93,19 +93,19 @@ func permitsInput(make func(n int64) SemaphoreIn) func(history.Value) (Semaphore
 		}
 		n, ok := v.Int64()
 		if !ok || n < 1 {
-			return in, "a number of permits from 1"
+			return in, "a positive number of permits"
 		}
 		return make(n), ""
 	}
 }
 
 func semaphoreEntry() Entry {
-	const permits = "how many permits; 1 where absent"
+	const permits = "the number of permits; 1 if omitted"
 	ops := []operation[SemaphoreIn, history.Value]{{
 		OpDoc: OpDoc{F: "acquire", Aliases: []string{"lock", "down", "wait"}, In: permits},
 		in:    permitsInput(AcquirePermits), out: noOutput[history.Value],
 	}, {
-		OpDoc: OpDoc{F: "try-acquire", Aliases: []string{"try-lock", "try-wait"}, In: permits, Out: "true when it took them, false when there were fewer"},
+		OpDoc: OpDoc{F: "try-acquire", Aliases: []string{"try-lock", "try-wait"}, In: permits, Out: "true if it took the permits, false if too few were free"},
 		in:    permitsInput(TryAcquirePermits), out: boolOutput,
 	}, {
 		OpDoc: OpDoc{F: "release", Aliases: []string{"unlock", "up", "signal", "post"}, In: permits},
@@ -113,7 +113,7 @@ func semaphoreEntry() Entry {
 	}}
 	return entry(Entry{
 		Name:    "semaphore",
-		Doc:     "A number of permits that are taken and given back, by anyone; giving back more than are taken is a violation.",
+		Doc:     "Permits that anyone may acquire and release. Releasing more than were acquired is a violation.",
 		Initial: "the number of permits; 1",
 		prepare: lockStyle{permits: true}.read,
 	}, ops, func(initial history.Value) (m spec.Model[int64, SemaphoreIn, history.Value], err error) {
@@ -122,7 +122,7 @@ func semaphoreEntry() Entry {
 		}
 		n, ok := initial.Int64()
 		if !ok || n < 0 || n == math.MaxInt64 {
-			return m, fmt.Errorf("want a number of permits from 0, got %s", got(initial))
+			return m, fmt.Errorf("want a non-negative number of permits, got %s", got(initial))
 		}
 		return Semaphore(n), nil
 	})

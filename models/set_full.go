@@ -75,8 +75,8 @@ func (s setHistory) unexpected(b *object[SetIn, taken], v history.Value, reads [
 func setFull() Analysis {
 	return analysis(Analysis{
 		Name: "set-full",
-		Doc: "A set that grows and is read whole, again and again: once an element is known (its add was acknowledged or a read returned it), reads may miss it for a while (stale) but not for good (lost). " +
-			"Unknown when no element was seen to stay.",
+		Doc: "A grow-only set that is read repeatedly. Once an element was acknowledged or read, reads may miss it for a while (stale) but not permanently (lost). " +
+			"Unknown if no element is stable.",
 	}, fullReadOps(), judgeSetFull)
 }
 
@@ -96,7 +96,7 @@ func judgeSetFull(b *object[SetIn, taken]) {
 		}
 	}
 	if stable == 0 {
-		b.settle(spec.Unknown, "no element was seen to stay")
+		b.settle(spec.Unknown, "no element is stable")
 	}
 }
 
@@ -141,7 +141,7 @@ func (s setHistory) element(b *object[SetIn, taken], v history.Value) (stays boo
 func setFinal() Analysis {
 	return analysis(Analysis{
 		Name: "set-final",
-		Doc:  "A set that grows and is read whole at the end: the last read holds every element whose add was acknowledged, and none that was never added.",
+		Doc:  "A grow-only set that is read at the end. The last read must contain every acknowledged element, and none that was never added.",
 	}, fullReadOps(), judgeSetFinal)
 }
 

@@ -54,7 +54,7 @@ func stackAccess(in StackIn, out *history.Value) spec.Access {
 func stackApply(s List[history.Value], in StackIn) (next List[history.Value], out history.Value, ok bool) {
 	if in.F == "push" {
 		if in.Elem == history.Null {
-			panic("null cannot be pushed: it is the answer of an empty stack")
+			panic("cannot push null: it means that the stack is empty")
 		}
 		return s.push(in.Elem), history.Absent, true
 	}
@@ -85,7 +85,7 @@ func stackEntry() Entry {
 	return entry(Entry{
 		Name:    "stack",
 		Doc:     "Last in, first out.",
-		Initial: "an array of elements, the top one last; []",
+		Initial: "an array of elements, top last; []",
 	}, ops, func(initial history.Value) (m spec.Model[List[history.Value], StackIn, history.Value], err error) {
 		elems, err := containerElements(initial)
 		return Stack(elems...), err

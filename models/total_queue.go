@@ -12,8 +12,8 @@ type taken = List[history.Value]
 func totalQueue() Analysis {
 	return analysis(Analysis{
 		Name: "total-queue",
-		Doc: "A queue that is read out at the end: every element whose enqueue was acknowledged is dequeued, and nothing that was never enqueued. " +
-			"Elements that come out twice or in another order are listed and allowed. What an unanswered dequeue may have taken is unknown, not lost.",
+		Doc: "A queue that is drained at the end. Every acknowledged element must be dequeued, and none that was never enqueued. " +
+			"Duplicates and reordering are reported but allowed. An element that a pending dequeue may have taken is unknown, not lost.",
 	}, totalQueueOps(), func(b *object[QueueIn, taken]) { judgeQueue(b, false) })
 }
 
@@ -21,8 +21,8 @@ func totalQueue() Analysis {
 func onceQueue() Analysis {
 	return analysis(Analysis{
 		Name: "once-queue",
-		Doc: "A queue that is read out at the end, as total-queue, each element once and in order: one that was enqueued after another had been is not dequeued before it. " +
-			"Elements that are lost, duplicated, reordered or came from nowhere are listed.",
+		Doc: "Like total-queue, but each element must be dequeued exactly once and in order. " +
+			"Lost, duplicated, reordered and unexpected elements are reported.",
 	}, totalQueueOps(), func(b *object[QueueIn, taken]) { judgeQueue(b, true) })
 }
 
@@ -38,7 +38,7 @@ func totalQueueOps() []operation[QueueIn, taken] {
 			}
 			return out, known, want
 		}},
-		{OpDoc: OpDoc{F: "drain", Out: "the elements that were left, in the order in which they came; null for none"}, in: ignored(QueueIn{F: "drain"}), out: func(r recorded) (out taken, known bool, want string) {
+		{OpDoc: OpDoc{F: "drain", Out: "the remaining elements, in order; null for none"}, in: ignored(QueueIn{F: "drain"}), out: func(r recorded) (out taken, known bool, want string) {
 			elems, _ := r.out.Elems()
 			if r.out != history.Null && r.out.Kind() != history.KindArray && r.out.Kind() != history.KindSet {
 				return out, false, "an array of the elements"
@@ -127,8 +127,8 @@ func queueLost(b *object[QueueIn, taken], f *flow) {
 		if lost {
 			b.report(true, "lost", ins, "%s, enqueued by %s, was never dequeued", v.Label(), b.Where(ins[0]))
 		} else {
-			b.report(false, "possibly dequeued", ins, "%s, enqueued by %s, came out nowhere, but a dequeue or drain without an answer may have taken it", v.Label(), b.Where(ins[0]))
+			b.report(false, "possibly dequeued", ins, "%s, enqueued by %s, is missing, but a pending dequeue or drain may have taken it", v.Label(), b.Where(ins[0]))
 		}
 	}
-	b.settle(spec.Unknown, "elements are missing that an unanswered dequeue or drain may have taken")
+	b.settle(spec.Unknown, "some elements are missing, but a pending dequeue or drain may have taken them")
 }

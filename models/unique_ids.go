@@ -9,7 +9,7 @@ import (
 func uniqueIDs() Analysis {
 	return analysis(Analysis{
 		Name: "unique-ids",
-		Doc:  "A generator that gives out no id twice. Over all keys of a history each key is a generator of its own.",
+		Doc:  "A generator that never returns an id twice. Each key is a separate generator.",
 	}, []operation[struct{}, history.Value]{{
 		OpDoc: OpDoc{F: "generate", Aliases: []string{"generate-id", "next", "next-id", "new-id"}, Out: "the id, any value"},
 		in:    ignored(struct{}{}), out: anyOutput,
@@ -25,7 +25,7 @@ func uniqueIDs() Analysis {
 		}
 		for _, v := range ids.values {
 			if by := ids.by[v]; len(by) > 1 {
-				b.report(true, "duplicated", by, "%s was given out %d times, first by %s and then by %s", v.Label(), len(by), b.Where(by[0]), b.Where(by[1]))
+				b.report(true, "duplicated", by, "%s was returned %d times, first by %s and then by %s", v.Label(), len(by), b.Where(by[0]), b.Where(by[1]))
 			}
 		}
 	})

@@ -39,7 +39,7 @@ func unorderedSteps(s Tree[Pile], in QueueIn, out *history.Value) []Tree[Pile] {
 	switch in.F {
 	case "enqueue":
 		if in.Elem == history.Null {
-			panic("null cannot be enqueued: it is the answer of an empty queue")
+			panic("cannot enqueue null: it means that the queue is empty")
 		}
 		return []Tree[Pile]{pile(s, in.Elem, in.Elem, 1)}
 	case "peek", "dequeue":
@@ -69,7 +69,7 @@ func unorderedSteps(s Tree[Pile], in QueueIn, out *history.Value) []Tree[Pile] {
 func unorderedQueueEntry() Entry {
 	return entry(Entry{
 		Name:    "unordered-queue",
-		Doc:     "A queue that hands out its elements in any order. Many dequeues without an answer make it slow: each may have taken any element.",
+		Doc:     "A queue that returns its elements in any order. Many pending dequeues make the check slow.",
 		Initial: "an array of elements; []",
 	}, queueOps(), func(initial history.Value) (m spec.Model[Tree[Pile], QueueIn, history.Value], err error) {
 		elems, err := containerElements(initial)

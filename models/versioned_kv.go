@@ -109,7 +109,7 @@ func isCount(v history.Value, least int64) bool {
 	return isInt(v) && compareNumbers(v, history.Int(least)) >= 0
 }
 
-const versionedWant = `[value, version] with a version from 1, or null or "no-key" where there is no key`
+const versionedWant = `[value, version] with a positive version, or null or "no-key" for an absent key`
 
 // versionedPair decodes [value, version], or absence.
 func versionedPair(v history.Value) (s Versioned, want string) {
@@ -162,7 +162,7 @@ func putVersionOutput(r recorded) (out Versioned, known bool, want string) {
 func versionedKVEntry() Entry {
 	return entry(Entry{
 		Name:    "versioned-kv",
-		Doc:     "A key-value store whose puts name the version that they replace, 0 for a key that is absent; each key is an object of its own.",
+		Doc:     "A key-value store in which a put names the version it replaces (0 for an absent key). Each key is a separate object.",
 		Initial: "an object of [value, version] by key; {}",
 		Keyed:   true,
 	}, []operation[VersionedIn, Versioned]{{
@@ -170,12 +170,12 @@ func versionedKVEntry() Entry {
 		in: func(v history.Value) (in VersionedIn, want string) {
 			pair, _ := v.Elems()
 			if v.Kind() != history.KindArray || len(pair) != 2 || !isCount(pair[1], 0) {
-				return in, "[value, version] with a version from 0"
+				return in, "[value, version] with a non-negative version"
 			}
 			return PutVersion(pair[0], pair[1]), ""
 		}, out: putVersionOutput, completion: isInput,
 	}, {
-		OpDoc: OpDoc{F: "get", Aliases: []string{"read"}, Out: `[value, version], also {"value": v, "version": n}; null or "no-key" (ErrNoKey) where there is no key`},
+		OpDoc: OpDoc{F: "get", Aliases: []string{"read"}, Out: `[value, version] or {"value": v, "version": n}; null or "no-key" (ErrNoKey) for an absent key`},
 		in:    noInput(GetVersion()), out: func(r recorded) (out Versioned, known bool, want string) {
 			out, want = versionedPair(r.out)
 			return out, want == "", want

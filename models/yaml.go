@@ -80,24 +80,24 @@ type modelLoader struct {
 
 func (l *modelLoader) header(root *strictyaml.Node, e *Entry) (err error) {
 	if root.Form != strictyaml.Table {
-		return l.At(root, "a model is a table of keys (%s), and this is %s", strings.Join(modelKeys, ", "), root.Form)
+		return l.At(root, "a model must be a mapping (%s), got %s", strings.Join(modelKeys, ", "), root.Form)
 	}
 	if err := l.KnownKeys(root, "a model", modelKeys...); err != nil {
 		return err
 	}
 	n := root.Get("model")
 	if n == nil {
-		return l.At(root, "the key model, its name, is missing")
+		return l.At(root, "missing key model (the model's name)")
 	}
 	if e.Name, err = l.Word(n, "the model's name"); err != nil {
 		return err
 	}
 	if !isFileName(e.Name) {
-		return l.At(n, "the model's name %q may hold letters, digits, - _ and . only", e.Name)
+		return l.At(n, "invalid model name %q: use only letters, digits, - _ and .", e.Name)
 	}
 	switch n := root.Get("version"); {
 	case n == nil:
-		return l.At(root, "the key version is missing; this is version 1")
+		return l.At(root, "missing key version; add version: 1")
 	case n.Form != strictyaml.Scalar || n.Tag != "!!int" || n.Text != "1":
 		return l.At(n, "the version must be 1")
 	}
@@ -109,7 +109,7 @@ func (l *modelLoader) header(root *strictyaml.Node, e *Entry) (err error) {
 		e.Doc = strings.TrimSpace(e.Doc)
 	}
 	if n = root.Get("initial"); n == nil {
-		return l.At(root, "the key initial, the state before any operation, is missing; initial: null is nothing")
+		return l.At(root, "missing key initial (the initial state), e.g. initial: null")
 	}
 	l.initial, err = l.value(n)
 	return err
@@ -154,18 +154,18 @@ func (l *modelLoader) value(n *strictyaml.Node) (history.Value, error) {
 		return v, nil
 	}
 	if n.Tag == "!!null" && n.Text == "" {
-		return history.Absent, l.At(n, "the value is missing; nothing is written null")
+		return history.Absent, l.At(n, "missing value; write null for none")
 	}
-	return history.Absent, l.At(n, "%s is not how JSON writes a value; YAML reads it as %s, so put it in quotes if it is a text", n.Text, strictyaml.TagName(n.Tag))
+	return history.Absent, l.At(n, "%s is not a JSON value; YAML reads it as %s, so quote it if it is a string", n.Text, strictyaml.TagName(n.Tag))
 }
 
 func (l *modelLoader) operations(root *strictyaml.Node) error {
 	n := root.Get("operations")
 	if n == nil {
-		return l.At(root, "the key operations is missing; a model has at least one")
+		return l.At(root, "missing key operations; a model needs at least one")
 	}
 	if n.Form != strictyaml.List || len(n.Items) == 0 {
-		return l.At(n, "operations is a list; each begins with - f: NAME")
+		return l.At(n, "operations must be a list of items that begin with - f: NAME")
 	}
 	l.names = map[string]int{}
 	for _, item := range n.Items {
@@ -180,7 +180,7 @@ func (l *modelLoader) operations(root *strictyaml.Node) error {
 
 func (l *modelLoader) operation(n *strictyaml.Node) (*fileOp, error) {
 	if n.Form != strictyaml.Table {
-		return nil, l.At(n, "an operation is a table of keys (%s), and this is %s", strings.Join(operationKeys, ", "), n.Form)
+		return nil, l.At(n, "an operation must be a mapping (%s), got %s", strings.Join(operationKeys, ", "), n.Form)
 	}
 	if err := l.KnownKeys(n, "an operation", operationKeys...); err != nil {
 		return nil, err
@@ -234,14 +234,14 @@ func (l *modelLoader) why(n *strictyaml.Node, o *fileOp) error {
 func (l *modelLoader) opNames(n *strictyaml.Node, o *fileOp) error {
 	f := n.Get("f")
 	if f == nil {
-		return l.At(n, "the key f, the operation's name, is missing")
+		return l.At(n, "missing key f (the operation's name)")
 	}
 	items := []*strictyaml.Node{f}
 	if f.Form == strictyaml.List {
 		items = f.Items
 	}
 	if len(items) == 0 {
-		return l.At(f, "f is a name or a list of names, such as [read, get]")
+		return l.At(f, "f must be a name or a list of names, e.g. [read, get]")
 	}
 	for i, item := range items {
 		name, err := l.Word(item, "the operation's name")
@@ -250,7 +250,7 @@ func (l *modelLoader) opNames(n *strictyaml.Node, o *fileOp) error {
 		}
 		name = fold(name)
 		if line := l.names[name]; line > 0 {
-			return l.At(item, "two operations are named %s; the other is on line %d", name, line)
+			return l.At(item, "duplicate operation %s; first defined on line %d", name, line)
 		}
 		l.names[name] = item.Line
 		if i == 0 {
@@ -283,7 +283,7 @@ func (l *modelLoader) input(n *strictyaml.Node, o *fileOp) error {
 		}
 	}
 	if len(items) == 0 || len(items) > maxParts {
-		return l.At(n, "an input has 1 to %d named parts, and this has %d", maxParts, len(items))
+		return l.At(n, "an input must have 1 to %d named parts, got %d", maxParts, len(items))
 	}
 	for _, item := range items {
 		name, err := l.Word(item, "the name of an input's part")
@@ -291,11 +291,11 @@ func (l *modelLoader) input(n *strictyaml.Node, o *fileOp) error {
 		case err != nil:
 			return err
 		case slices.Contains(reserved, name):
-			return l.At(item, "%s has a meaning of its own; give this part of the input another name", name)
+			return l.At(item, "%s is reserved; choose another name", name)
 		case !token.IsIdentifier(name):
-			return l.At(item, "%q cannot be a name here: a name begins with a letter, holds letters, digits and _, and is no keyword of Go", name)
+			return l.At(item, "invalid name %q: must start with a letter, contain only letters, digits and _, and not be a Go keyword", name)
 		case slices.Contains(o.parts, name):
-			return l.At(item, "two parts of the input are named %s", name)
+			return l.At(item, "duplicate input name %s", name)
 		}
 		o.parts = append(o.parts, name)
 	}
@@ -308,7 +308,7 @@ func (l *modelLoader) cases(n *strictyaml.Node, c *exprCompiler, o *fileOp) (err
 	when, next, output, otherwise := n.Get("when"), n.Get("next"), n.Get("output"), n.Get("else")
 	if when != nil {
 		if when.Form != strictyaml.Scalar {
-			return l.At(when, "when is a condition, such as state == null, and this is %s", when.Form)
+			return l.At(when, "when must be a condition such as state == null, got %s", when.Form)
 		}
 		if k.when, err = l.expression(when, c.condition); err != nil {
 			return err
@@ -337,9 +337,9 @@ func (l *modelLoader) cases(n *strictyaml.Node, c *exprCompiler, o *fileOp) (err
 	case otherwise == nil:
 		return nil
 	case when == nil:
-		return l.At(otherwise, "else belongs to when, which is missing here")
+		return l.At(otherwise, "else without when")
 	case otherwise.Form != strictyaml.Table:
-		return l.At(otherwise, "else is a table of keys (%s), and this is %s", strings.Join(elseKeys, ", "), otherwise.Form)
+		return l.At(otherwise, "else must be a mapping (%s), got %s", strings.Join(elseKeys, ", "), otherwise.Form)
 	}
 	if err := l.KnownKeys(otherwise, "an else", elseKeys...); err != nil {
 		return err

@@ -12,7 +12,7 @@ import (
 
 // ErrKind is what a model from a file stops with where a value has the wrong
 // kind, such as a sum with null. It is no verdict about the store.
-var ErrKind = errors.New("a value of the wrong kind")
+var ErrKind = errors.New("wrong type of value")
 
 // eval returns the value of x in a state. The error wraps ErrKind.
 func (x *expr) eval(state history.Value, in *fileIn) (history.Value, error) {
@@ -55,7 +55,7 @@ func (x *expr) truth(state history.Value, in *fileIn) (bool, error) {
 	}
 	b, ok := v.Bool()
 	if !ok {
-		return false, fmt.Errorf("%w: %s is %s here, and a condition is true or false", ErrKind, x.text, got(v))
+		return false, fmt.Errorf("%w: %s is %s here, but a condition must be true or false", ErrKind, x.text, got(v))
 	}
 	return b, nil
 }
@@ -75,7 +75,7 @@ func (x *expr) apply(l, r history.Value) (history.Value, error) {
 		v history.Value
 	}{{x.l, l}, {x.r, r}} {
 		if side.e != nil && !isNumber(side.v) {
-			return history.Absent, fmt.Errorf("%w: %s is %s here, and %q takes numbers (a condition such as isNumber(%s) leaves it out)",
+			return history.Absent, fmt.Errorf("%w: %s is %s here, but %q takes numbers (guard it with isNumber(%s))",
 				ErrKind, side.e.text, got(side.v), x.text, side.e.text)
 		}
 	}

@@ -47,7 +47,7 @@ const (
 )
 
 func (k exprKind) String() string {
-	return [...]string{"any value", "true or false", "a number", "a text", "null"}[k]
+	return [...]string{"any value", "true or false", "a number", "a string", "null"}[k]
 }
 
 // value names what a recorded value must be.
@@ -112,7 +112,7 @@ func (c *exprCompiler) condition(text string) (*expr, error) {
 	return c.typed(tree, boolKind, "a condition")
 }
 
-const exprSupported = "an expression holds state, input, the named parts of the input, numbers, texts in double quotes, true, false and null, joined by == != < <= > >= && || ! + - and parentheses"
+const exprSupported = "an expression may use state, input, the named parts of the input, numbers, double-quoted strings, true, false, null, == != < <= > >= && || ! + - and parentheses"
 
 func (c *exprCompiler) expr(e ast.Expr) (*expr, error) {
 	switch e := e.(type) {
@@ -131,15 +131,15 @@ func (c *exprCompiler) expr(e ast.Expr) (*expr, error) {
 			x, err := c.typed(e.X, numberKind, "-")
 			return &expr{op: opNegate, l: x, kind: numberKind, text: c.source(e)}, err
 		}
-		return nil, c.errorf(e.Pos(), "%s has no place before an operand; %s", e.Op, exprSupported)
+		return nil, c.errorf(e.Pos(), "unsupported unary operator %s; %s", e.Op, exprSupported)
 	case *ast.BinaryExpr:
 		return c.binary(e)
 	case *ast.CallExpr:
 		return c.call(e)
 	case *ast.SelectorExpr, *ast.IndexExpr:
-		return nil, c.errorf(e.Pos(), "%s: a value cannot be taken apart here; name the parts of an input under input", c.source(e))
+		return nil, c.errorf(e.Pos(), "%s: fields and indexes are not supported; name the parts under input instead", c.source(e))
 	}
-	return nil, c.errorf(e.Pos(), "this has no place in an expression; %s", exprSupported)
+	return nil, c.errorf(e.Pos(), "unsupported syntax; %s", exprSupported)
 }
 
 func (c *exprCompiler) call(e *ast.CallExpr) (*expr, error) {
@@ -168,7 +168,7 @@ var binaryOps = map[token.Token]exprOp{
 func (c *exprCompiler) binary(e *ast.BinaryExpr) (*expr, error) {
 	op, ok := binaryOps[e.Op]
 	if !ok {
-		return nil, c.errorf(e.OpPos, "%s has no place in an expression; %s", e.Op, exprSupported)
+		return nil, c.errorf(e.OpPos, "%s is not supported; %s", e.Op, exprSupported)
 	}
 	takes, gives := numberKind, boolKind
 	switch op {
@@ -204,7 +204,7 @@ func (c *exprCompiler) typed(e ast.Expr, kind exprKind, what string) (*expr, err
 		return x, nil
 	}
 	if x.kind != anyKind {
-		return nil, c.errorf(e.Pos(), "%s is %s, and %s takes %s", x.text, x.kind, what, kind)
+		return nil, c.errorf(e.Pos(), "%s is %s, but %s takes %s", x.text, x.kind, what, kind)
 	}
 	if x.op == opPart {
 		if was := c.needs[x.part]; was != anyKind && was != kind {
@@ -230,11 +230,11 @@ func (c *exprCompiler) name(e *ast.Ident) (*expr, error) {
 		if c.next != nil {
 			return c.next, nil
 		}
-		return nil, c.errorf(e.Pos(), "next, the state after the operation, is known under output only")
+		return nil, c.errorf(e.Pos(), "next (the new state) can only be used in output")
 	case "output":
-		return nil, c.errorf(e.Pos(), "the answer cannot be asked for: it follows from the state and the input (a model in Go may ask for it)")
+		return nil, c.errorf(e.Pos(), "an expression cannot use the output; write the model in Go for that")
 	case "any":
-		return nil, c.errorf(e.Pos(), "any stands alone, under output")
+		return nil, c.errorf(e.Pos(), "any can only be used as output: any")
 	}
 	if i := slices.Index(c.parts, e.Name); i >= 0 {
 		c.used[i] = true
@@ -246,9 +246,9 @@ func (c *exprCompiler) name(e *ast.Ident) (*expr, error) {
 	}
 	hint := rule.DidYouMean(e.Name, known)
 	if hint == "" {
-		hint = fmt.Sprintf(`; a text has quotes of its own: '"%s"'`, e.Name)
+		hint = fmt.Sprintf(`; a string needs its own quotes: '"%s"'`, e.Name)
 	}
-	return nil, c.errorf(e.Pos(), "%s is unknown here%s; there are %s", e.Name, hint, strings.Join(known, ", "))
+	return nil, c.errorf(e.Pos(), "unknown name %s%s; expected one of %s", e.Name, hint, strings.Join(known, ", "))
 }
 
 // jsonNumber is JSON's grammar of numbers without a sign.
@@ -260,7 +260,7 @@ func (c *exprCompiler) literal(e *ast.BasicLit) (*expr, error) {
 	switch e.Kind {
 	case token.INT, token.FLOAT:
 		if !jsonNumber.MatchString(e.Value) {
-			return nil, c.errorf(e.Pos(), "%s is not a number as JSON writes it, such as 12, 0.5 or 1e9", e.Value)
+			return nil, c.errorf(e.Pos(), "%s is not a JSON number, such as 12, 0.5 or 1e9", e.Value)
 		}
 		if x.lit, err = history.Number(e.Value); err != nil {
 			return nil, c.errorf(e.Pos(), "%v", err)
@@ -270,15 +270,15 @@ func (c *exprCompiler) literal(e *ast.BasicLit) (*expr, error) {
 		if strings.HasPrefix(e.Value, `"`) {
 			s, err := strconv.Unquote(e.Value)
 			if err != nil {
-				return nil, c.errorf(e.Pos(), "%s is not a text in double quotes", e.Value)
+				return nil, c.errorf(e.Pos(), "%s is not a double-quoted string", e.Value)
 			}
 			x.lit, x.kind = history.String(s), textKind
 			return x, nil
 		}
 	case token.IMAG:
-		return nil, c.errorf(e.Pos(), "%s is not a number as JSON writes it", e.Value)
+		return nil, c.errorf(e.Pos(), "%s is not a JSON number", e.Value)
 	}
-	return nil, c.errorf(e.Pos(), "texts stand in double quotes")
+	return nil, c.errorf(e.Pos(), "strings need double quotes")
 }
 
 // literalOf is an expression that is one value.

@@ -158,7 +158,7 @@ func (o *fileOp) decodeOut(r recorded) (out fileOut, known bool, want string) {
 	switch {
 	case o.silent():
 		if _, _, want = noOutput[struct{}](r); want != "" {
-			want += " (the model gives it no output; output: any takes whatever was answered)"
+			want += " (the model defines no output; use output: any to accept any result)"
 		}
 		return out, false, want
 	case o.every(func(c *fileCase) bool { return c.output.any }):
@@ -309,7 +309,7 @@ func (o *fileOp) describeOut() string {
 	}
 	text := strings.Join(words, ", ")
 	if o.boolean() {
-		text += "; an ok without an output, or that repeats the input, is true"
+		text += "; an ok with no output, or with the input repeated, means true"
 	}
 	return text
 }

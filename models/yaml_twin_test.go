@@ -415,7 +415,7 @@ func TestRandomModelFilesEqualTwin(t *testing.T) {
 			count[1]++
 		}
 	}
-	t.Logf("%d consistent, %d violations, %d stopped on a value of the wrong kind", count[0], count[1], failed)
+	t.Logf("%d consistent, %d violations, %d stopped on wrong type of value", count[0], count[1], failed)
 	if min(count[0], count[1]) < (count[0]+count[1])*15/100 || count[0]+count[1] < 2500 {
 		t.Errorf("%d consistent and %d violations are too few or too uneven", count[0], count[1])
 	}

@@ -292,7 +292,7 @@ func TestResidentMemory(t *testing.T) {
 		t.Skip("SKIPPED: this system does not tell a process' memory")
 	}
 	t.Logf("resident %d MiB: %s", kib>>10, out.String())
-	if cmd.ProcessState.ExitCode() != exitUnknown || !strings.Contains(out.String(), "budget of memory ran out") {
+	if cmd.ProcessState.ExitCode() != exitUnknown || !strings.Contains(out.String(), "memory budget ran out") {
 		t.Errorf("exit %d: %s", cmd.ProcessState.ExitCode(), out.String())
 	}
 	if kib<<10 > 256<<20*5/4 {

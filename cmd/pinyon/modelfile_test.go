@@ -53,7 +53,7 @@ func stepHistories(t *testing.T) string {
 }
 
 // TestModelFiles: a history may name the model file that stands beside it and
-// no other, a proof holds the model's text, and a value of the wrong kind is no
+// no other, a proof holds the model's text, and wrong type of value is no
 // verdict. testdata/script/model-files.txtar shows the words.
 func TestModelFiles(t *testing.T) {
 	dir := stepHistories(t)

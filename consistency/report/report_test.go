@@ -92,7 +92,7 @@ func TestTextAndJSON(t *testing.T) {
 		"hints_are_a_finding":                 checked(t, "linearizable", twice(), putA, putA2),
 		"hints_are_behind_a_core":             checked(t, "linearizable", both()[:1], putA, putA2, getA1),
 		"one_order_for_all_keys":              checked(t, "sequential", nil, putA, getA, putC),
-		"nothing_to_complain_of":              checked(t, "linearizable", nil, putA, putC),
+		"nothing_to_complain_of":              checked(t, "linearizable", nil, putA, getA1, putC),
 	} {
 		t.Run(name, func(t *testing.T) {
 			var text bytes.Buffer

@@ -212,7 +212,7 @@ func (a *arranger) holding(k int32) (from, to int32) {
 			}
 		}
 	}
-	panic("a chain that nothing holds back was not taken")
+	panic("an unblocked chain was not scheduled")
 }
 
 func sortedSet(ops []int32) []int32 {

@@ -28,7 +28,7 @@ type aside struct {
 const maxAside = 50_000_000
 
 // misplaced is why an operation found no place.
-const misplaced = "an answer says which value was not there, and it is there wherever the order that was found lets it stand"
+const misplaced = "a failed compare-and-set fits nowhere in the order that was found"
 
 func (a *aside) add(op, avoid int32) {
 	a.ops, a.avoid = append(a.ops, op), append(a.avoid, avoid)
@@ -41,7 +41,7 @@ func (a *aside) putBack(line []int32, h *hardOrder, key, write []int32, initial 
 	if len(a.ops) == 0 {
 		return line, ""
 	}
-	why = "there are too many answers that say only which value was not there"
+	why = "too many failed compare-and-sets"
 	if c := h.interval(); c != nil {
 		whole, why = a.bySlots(line, c, key, write, initial)
 	} else if len(a.ops)*(len(line)+len(a.ops)) <= maxAside {

@@ -63,7 +63,7 @@ func (c *container) Decide(p *Problem) Answer {
 			}
 			fallthrough
 		case b.by != nil:
-			return cannotTell("takes without an answer may explain what nobody took, and there are several ways")
+			return cannotTell("pending removals could explain the missing elements in several ways")
 		}
 		small := c.shrink(b, bad)
 		suspects := small.suspects()
@@ -77,7 +77,7 @@ func (c *container) Decide(p *Problem) Answer {
 			}
 		}
 		if rounds > 20 && rounds*len(b.ops) > maxLoosening {
-			return cannotTell("many takes without an answer may explain what nobody took")
+			return cannotTell("too many pending removals could explain the missing elements")
 		}
 		add := small.ops[small.add[suspects[0]]] // b numbers operations as the View does
 		b.loose[slices.Index(b.add, add)] = true

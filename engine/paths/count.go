@@ -50,7 +50,7 @@ func (countPath) Applies(p *Problem) (ok bool, reason string) {
 		case use.Kind == spec.CountOther:
 			return false, reasonOther
 		case adds && by != 0 && use.By != by:
-			return false, "not all add the same"
+			return false, "the adds have different amounts"
 		case adds:
 			by = use.By
 		}
@@ -173,9 +173,9 @@ func (c *count) gather(ops []int32) *clash {
 		v, ok := c.value(x, total)
 		switch {
 		case !ok || changes && v == 0:
-			return &clash{"no number of the adds gives what it saw", []int32{x}}
+			return &clash{"no number of adds gives the value that was read", []int32{x}}
 		case changes && c.pinned[v] >= 0:
-			return &clash{"two adds saw the same sum", []int32{c.pinned[v], x}}
+			return &clash{"two adds returned the same sum", []int32{c.pinned[v], x}}
 		case changes:
 			c.pinned[v] = x
 		default:
@@ -228,7 +228,7 @@ func (c *count) line() (line []int32, bad *clash) {
 	next := 0
 	for v := 1; v < len(c.pinned); v++ {
 		if v <= c.highest && c.from[v] > c.to[v] {
-			return nil, &clash{"one saw less, after another had seen more", []int32{c.lastRead[v], c.nextRead[v]}}
+			return nil, &clash{"a later operation saw fewer adds than an earlier one", []int32{c.lastRead[v], c.nextRead[v]}}
 		}
 		for ; next < len(c.adds) && c.in[c.adds[next]] <= c.to[v]; next++ {
 			if x := c.adds[next]; c.info[x] {
@@ -242,14 +242,14 @@ func (c *count) line() (line []int32, bad *clash) {
 		case x >= 0: // from and to lie within its bounds, for it is a read, too
 		case len(open.ops) > 0:
 			if x = open.pop(); c.out[x] < c.from[v] {
-				return nil, &clash{"the add was over, and too few others were left to come after it", []int32{x, c.lastRead[v]}}
+				return nil, &clash{"the add had completed, and too few other adds remained to follow it", []int32{x, c.lastRead[v]}}
 			}
 		case v > c.highest:
 			return line, nil
 		case len(spare) > 0:
 			x, spare = spare[0], spare[1:]
 		default:
-			return nil, &clash{"it saw more than had been added", []int32{c.nextRead[v]}}
+			return nil, &clash{"the value read is more than had been added", []int32{c.nextRead[v]}}
 		}
 		line = append(line, x)
 		line = append(line, c.reads[v]...)

@@ -48,11 +48,11 @@ func (c *tally) compare(t testing.TB, name string, s *spec.Subject, limits engin
 		return
 	case got.Kind != want.Kind:
 		t.Fatalf("%s: the path says %v (%s, tried %q), the search %v\n%s", name, got.Kind, got.Engine, got.Tried, want.Kind, show(s))
-	case strings.Contains(got.Tried, "hold") || strings.Contains(got.Tried, "possible by themselves"):
+	case strings.Contains(got.Tried, "hold") || strings.Contains(got.Tried, "consistent on their own"):
 		t.Fatalf("%s: %s; the search says %v\n%s", name, got.Tried, want.Kind, show(s))
 	case !interval:
 		c.otherOrder++
-	case got.Engine != name && strings.Contains(got.Tried, "takes without an answer"):
+	case got.Engine != name && strings.Contains(got.Tried, "pending removals"):
 		c.lostTakes++
 	case got.Engine != name:
 		c.unknown++

@@ -77,7 +77,7 @@ func (w *ways) next() bool {
 func (r *register) grown(appends []int32) Answer {
 	ap, ok := r.p.Machine.(spec.Appends)
 	if !ok {
-		return cannotTell("an update does not say what it leaves")
+		return cannotTell("the value that an update writes is unknown")
 	}
 	first, w := Answer{}, &ways{}
 	for tried := 1; ; tried++ {
@@ -96,9 +96,9 @@ func (r *register) grown(appends []int32) Answer {
 		case a.Kind != spec.Violation || tried == 1 && !more:
 			return a
 		case !more:
-			return Answer{Kind: spec.Violation, Core: first.Core, Words: fmt.Sprintf("the texts that were read can have come about in %d ways, and each is impossible; these show it for one", tried)}
+			return Answer{Kind: spec.Violation, Core: first.Core, Words: fmt.Sprintf("the strings that were read could have been built in %d ways, all impossible; these operations rule out one", tried)}
 		case tried == maxWays || r.p.stopped():
-			return cannotTell("the texts that were read can have come about in too many ways")
+			return cannotTell("the strings that were read could have been built in too many ways")
 		}
 	}
 }
@@ -123,7 +123,7 @@ func (g *grown) grow() (a Answer, done bool) {
 		}
 	}
 	if g.weary() {
-		return cannotTell("the texts that were read can have come about in too many ways"), true
+		return cannotTell("the strings that were read could have been built in too many ways"), true
 	}
 	unread := int32(0)
 	for _, v := range slices.Concat(g.write, g.demand) {
@@ -145,7 +145,7 @@ func (g *grown) pieces() (reason string) {
 		piece, ok := g.ap.Piece(x)
 		switch {
 		case !ok:
-			return "an update does not say what it leaves"
+			return "the value that an update writes is unknown"
 		case piece == "":
 			return "an append adds nothing"
 		}
@@ -160,7 +160,7 @@ func (g *grown) pieces() (reason string) {
 // ever held must be a text: an append to anything else would be impossible.
 func (g *grown) values() (reason string) {
 	if slices.ContainsFunc(g.register.aside.avoid, func(v int32) bool { return v >= 0 }) {
-		return "an answer says only which value was not there, and others append"
+		return "failed compare-and-sets are mixed with appends"
 	}
 	g.left[g.initial] = nil
 	for x := range int32(g.v.N) {
@@ -169,14 +169,14 @@ func (g *grown) values() (reason string) {
 		}
 		if v := g.demand[x]; v >= 0 {
 			if _, ok := g.ap.Text(v); !ok {
-				return "what is held is not always a text, and others append"
+				return "non-string values are mixed with appends"
 			}
 		}
 	}
 	for _, v := range slices.Sorted(maps.Keys(g.left)) {
 		switch text, ok := g.ap.Text(v); {
 		case !ok:
-			return "what is held is not always a text, and others append"
+			return "non-string values are mixed with appends"
 		case text == "":
 			g.empty = append(g.empty, v)
 		}
@@ -194,7 +194,7 @@ func (g *grown) look(w wanted) (a Answer, done bool) {
 	others, also := g.left[w.value]
 	all := g.inTime(g.last(text), text, also)
 	if len(all) > 1 && g.twice(text, all) || g.guess(w.value, len(all)) {
-		return cannotTell("a text that was read can have come about in more than one way"), true
+		return cannotTell("a string that was read could have been built in several ways"), true
 	}
 	possible := slices.DeleteFunc(slices.Clone(all), func(x int32) bool {
 		return g.demand[x] >= 0 || !also && g.hard.precedes(w.by, x)
@@ -209,7 +209,7 @@ func (g *grown) look(w wanted) (a Answer, done bool) {
 		possible = all // where it cannot have been, that is found out later, with its reason
 	case len(possible) == 0:
 		return Answer{Kind: spec.Violation, Core: sortedSet([]int32{all[0], g.reader(all[0]), g.reader(w.by)}),
-			Words: "the texts that were read put what one of them appended in two places, or before it was invoked"}, true
+			Words: "the reads place an append in two positions, or before it was invoked"}, true
 	}
 	for _, y := range others {
 		if g.demand[y] >= 0 {

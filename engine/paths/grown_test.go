@@ -146,7 +146,7 @@ func TestGrownTexts(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			part, err := engine.Decide(context.Background(), engine.Task{Rules: rules(c.s), Machine: c.s.Machine(context.Background(), c.s.View, false), Eager: true, Focus: -1})
-			if err != nil || part.Kind != c.want || strings.Contains(part.Tried, "possible by themselves") {
+			if err != nil || part.Kind != c.want || strings.Contains(part.Tried, "consistent on their own") {
 				t.Errorf("%v by %s, tried %q, %v", part.Kind, part.Engine, part.Tried, err)
 			}
 			againstTwin(t, c.s)

@@ -139,11 +139,11 @@ func (l *entries) gather(a *spec.Accesses) {
 func (l *entries) saw(op, value int32, at int64) {
 	switch {
 	case l.add[value] < 0:
-		l.refute("nobody appended what it saw", op)
+		l.refute("nobody appended the entry that was read", op)
 	case l.position[value] >= 0 && l.position[value] != at:
-		l.refute("they tell two positions of one entry", l.witness[value], op, l.add[value])
+		l.refute("one entry appears at two positions", l.witness[value], op, l.add[value])
 	case at >= int64(l.adds):
-		l.refute(fmt.Sprintf("it tells of position %d, and there are %d appends", at, l.adds), op)
+		l.refute(fmt.Sprintf("it reports position %d, but there are only %d appends", at, l.adds), op)
 	}
 	l.position[value], l.witness[value] = at, op
 }
@@ -159,7 +159,7 @@ func (l *logged) bounds() {
 	}
 	for _, v := range l.views {
 		if v.least > int64(l.adds) {
-			l.refute(fmt.Sprintf("it saw %d entries, and there are %d appends", v.least, l.adds), v.op)
+			l.refute(fmt.Sprintf("it saw %d entries, but there are only %d appends", v.least, l.adds), v.op)
 			return
 		}
 		if v.least > 0 {
@@ -183,7 +183,7 @@ func (l *entries) own() {
 			continue
 		}
 		if l.owner[at] >= 0 {
-			l.refute("they tell two entries of one position", told[at], l.witness[x])
+			l.refute("two entries appear at one position", told[at], l.witness[x])
 			return
 		}
 		l.owner[at], told[at] = l.add[x], l.witness[x]
@@ -218,14 +218,14 @@ func (l *logged) fillAll() {
 			x = w.next(l.slots.out[due])
 		}
 		if x < 0 {
-			l.refute("an entry is missing before this operation: no append that may stand there is left", due)
+			l.refute("an entry is missing before this operation, and no remaining append can fill the gap", due)
 			return
 		}
 		if last < 0 || l.slots.in[x] > l.slots.in[last] {
 			last = x
 		}
 		if due >= 0 && l.slots.out[due] < l.slots.in[last] {
-			l.refute("the log puts one before the other, which had returned before that one was invoked", due, last)
+			l.refute("the order of the log contradicts real time", due, last)
 			return
 		}
 		l.order, l.at = append(l.order, x), append(l.at, l.slots.in[last])

@@ -40,7 +40,7 @@ func (orderedLogPath) Applies(p *Problem) (ok bool, reason string) {
 	g := p.Graph()
 	for x, optional := range g.Optional {
 		if optional && g.Bridge(int32(x)) {
-			return false, "an operation without an answer comes before another"
+			return false, "a pending operation precedes another"
 		}
 	}
 	return p.unique()
@@ -58,7 +58,7 @@ func (orderedLogPath) Decide(p *Problem) Answer {
 	var ok bool
 	own, grows := l.bounds()
 	if l.Lengths, ok = p.Graph().Lengths(own, grows, l.seen); !ok {
-		return Answer{Kind: spec.Unknown, Reason: "the hard order has a circle"}
+		return Answer{Kind: spec.Unknown, Reason: "the hard order has a cycle"}
 	}
 	if l.meet(); l.bad == nil {
 		l.fill()
@@ -111,7 +111,7 @@ func (l *orderedLog) meet() {
 		for y := x; l.MostFrom[y] != y; core = append(core, y) {
 			y = l.MostFrom[y]
 		}
-		l.refute(fmt.Sprintf("the log would have to be %d long, and at most %d, before one of them", l.Least[x], l.Most[x]), core...)
+		l.refute(fmt.Sprintf("the log would need at least %d and at most %d entries before one of these operations", l.Least[x], l.Most[x]), core...)
 		return
 	}
 }
@@ -176,7 +176,7 @@ func (l *orderedLog) fill() {
 		case len(fillers) > 0 && l.Least[fillers[0]] <= k:
 			x, fillers = fillers[0], fillers[1:]
 		default:
-			l.refute(fmt.Sprintf("no append is left that may stand at position %d", k), l.later(k)...)
+			l.refute(fmt.Sprintf("no remaining append can fill position %d", k), l.later(k)...)
 			return
 		}
 		l.order = append(l.order, x)

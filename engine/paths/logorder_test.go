@@ -75,7 +75,7 @@ func TestLogUnderAnyOrderEqualsSearch(t *testing.T) {
 		switch {
 		case got.Kind != want.Kind:
 			t.Fatalf("the path says %v (%s, tried %q), the search %v\n%s%s", got.Kind, got.Engine, got.Tried, want.Kind, show(s), edgesOf(hard))
-		case strings.Contains(got.Tried, "hold") || strings.Contains(got.Tried, "possible by themselves"):
+		case strings.Contains(got.Tried, "hold") || strings.Contains(got.Tried, "consistent on their own"):
 			t.Fatalf("%s; the search says %v\n%s%s", got.Tried, want.Kind, show(s), edgesOf(hard))
 		case got.Engine != "log":
 			left[got.Engine+": "+got.Tried]++

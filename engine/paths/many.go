@@ -113,7 +113,7 @@ func (k *keyed) read() (reason string) {
 		if k.v.Read[x] {
 			switch avoid, known := avoided(t, x); {
 			case !known:
-				return "an answer says less than which value was not there"
+				return "a result neither names nor excludes a value"
 			case avoid >= 0:
 				k.aside.add(x, avoid)
 				k.live[x] = false
@@ -121,10 +121,10 @@ func (k *keyed) read() (reason string) {
 			continue
 		}
 		if k.write[x] < 0 {
-			return "an update does not say what it leaves"
+			return "the value that an update writes is unknown"
 		}
 		if k.live[x] && k.demand[x] >= 0 && t.Demand(x) < 0 {
-			return "the answer of an update was not recorded"
+			return "the result of an update was not recorded"
 		}
 		if k.write[x] == k.demand[x] {
 			k.write[x] = -1 // it finds what it leaves
@@ -151,7 +151,7 @@ func (k *keyed) sources() (a Answer, done bool) {
 		from, many := k.writers.of(x)
 		switch {
 		case many:
-			return cannotTell("a value that was read was written more than once, and more than one of the writes could be meant"), true
+			return cannotTell("a read matches several writes of the same value"), true
 		case from == fromNobody:
 			return k.unwritten(x), true
 		}
@@ -174,7 +174,7 @@ func (k *keyed) unwritten(x int32) Answer {
 	}
 	a := Answer{Kind: spec.Violation, Core: k.closed(core)}
 	if len(core) > 1 || k.initial[k.v.Key[x]] == k.demand[x] || len(a.Core) > maxCore {
-		a.Words = "no write of the value that one of them read can have been the last one before it"
+		a.Words = "no write of the value that was read can be the latest one before the read"
 	}
 	return a
 }

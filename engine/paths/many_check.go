@@ -21,7 +21,7 @@ func (k *keyed) fault(line []int32) string {
 	seen := make([]bool, k.v.N)
 	for _, x := range line {
 		if seen[x] {
-			return "an operation stands twice"
+			return "an operation appears twice"
 		}
 		seen[x] = true
 	}
@@ -31,14 +31,14 @@ func (k *keyed) fault(line []int32) string {
 		}
 	}
 	if !k.hard.obeyed(line) {
-		return "hard order is not obeyed"
+		return "hard order is violated"
 	}
 	held := append([]int32(nil), k.initial...)
 	byKey := make([][]int32, len(held))
 	for _, x := range line {
 		key := k.v.Key[x]
 		if k.demand[x] >= 0 && held[key] != k.demand[x] {
-			return "an operation does not find what it must"
+			return "an operation does not find the value it needs"
 		}
 		if k.write[x] >= 0 {
 			held[key] = k.write[x]

@@ -15,7 +15,7 @@ const (
 	maxShrink    = 2_000_000
 )
 
-const circleWords = "a write and what read it stand together among the writes of their key, and with that the order of these operations leads in a circle"
+const circleWords = "each read must come before the next write to its key, which puts these operations in a cycle"
 
 // refuted is the answer where the operations have no order: a circle of known
 // order, with what it rests on.

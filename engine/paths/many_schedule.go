@@ -48,7 +48,7 @@ func (w *web) decide() (order []int32, reason string) {
 		case a < 0:
 			return nil, "it found no place for an operation"
 		case count == maxGuesses || w.looks+s.undone > maxLooks+50*len(w.op):
-			return nil, "too many pairs of writes of a key have no order that follows from what was read"
+			return nil, "the reads leave too many pairs of writes unordered"
 		}
 		count++
 		w.writesTrail = true

@@ -167,7 +167,7 @@ func (c *manyTally) compare(t *testing.T, s *spec.Subject, level string, rules *
 		return false, got
 	case got.Kind != want.Kind:
 		t.Fatalf("%s: the path says %v (%s, tried %q), the search %v\n%s", level, got.Kind, got.Engine, got.Tried, want.Kind, showMany(s, rules))
-	case strings.Contains(got.Tried, "hold") || strings.Contains(got.Tried, "possible by themselves"):
+	case strings.Contains(got.Tried, "hold") || strings.Contains(got.Tried, "consistent on their own"):
 		t.Fatalf("%s: %s; the search says %v\n%s", level, got.Tried, want.Kind, showMany(s, rules))
 	case got.Engine == "many-keys" && got.Kind == spec.Consistent:
 		c.yes++

@@ -72,7 +72,7 @@ func (membersPath) Decide(p *Problem) Answer {
 		}
 	}
 	if blind {
-		return cannotTell("a change of unknown effect to a member that others change, too")
+		return cannotTell("an operation with an unknown result changes an element that others also change")
 	}
 	for x, kind := range m.kind {
 		if kind == spec.MemberNothing && !m.info[x] {

@@ -27,7 +27,7 @@ func (p *Problem) several() bool {
 const (
 	reasonKeys  = "there are several keys"
 	reasonOrder = "the hard order is not one interval order"
-	reasonOther = "an operation does what the path does not know"
+	reasonOther = "an operation is not supported by this fast path"
 )
 
 // acceptLine turns a line into an answer, after it was checked: every required
@@ -42,7 +42,7 @@ func (p *Problem) acceptLine(h *hardOrder, line []int32, plain func(line []int32
 	seen := make([]bool, p.Rules.View.N)
 	for _, x := range line {
 		if seen[x] {
-			return broken("operation %d stands twice", x)
+			return broken("operation %d appears twice", x)
 		}
 		seen[x] = true
 	}
@@ -52,7 +52,7 @@ func (p *Problem) acceptLine(h *hardOrder, line []int32, plain func(line []int32
 		}
 	}
 	if !h.obeyed(line) {
-		return broken("hard order is not obeyed")
+		return broken("hard order is violated")
 	}
 	at := plain(line)
 	if at == len(line) && at <= maxReplay {

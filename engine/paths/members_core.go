@@ -45,7 +45,7 @@ func (m *membership) refute(ops []int32, start bool, puts plan) Answer {
 	if len(left) > maxCore {
 		left = left[:maxCore]
 	}
-	return Answer{Kind: spec.Violation, Core: sortedSet(left), Words: "whatever came before, none of these can come next, and one of them must"}
+	return Answer{Kind: spec.Violation, Core: sortedSet(left), Words: "one of these operations must come next, but none can"}
 }
 
 // between returns the operations between the cuts around overdue, with one of

@@ -287,7 +287,7 @@ func (c *tally) effects(t *testing.T, path string, s *spec.Subject, level string
 	switch {
 	case got.Kind != want.Kind:
 		t.Fatalf("%s: the path says %v (%s, tried %q), the search %v\n%s", level, got.Kind, got.Engine, got.Tried, want.Kind, show(s))
-	case strings.Contains(got.Tried, "hold:") || strings.Contains(got.Tried, "possible by themselves"):
+	case strings.Contains(got.Tried, "hold:") || strings.Contains(got.Tried, "consistent on their own"):
 		t.Fatalf("%s: %s; the search says %v\n%s", level, got.Tried, want.Kind, show(s))
 	case want.Kind == spec.Vacuous || got.Engine == "order":
 	case got.Engine == path && got.Kind == spec.Consistent:

@@ -51,24 +51,24 @@ func TestEffectsStandBack(t *testing.T) {
 		name, reason string
 		s            *spec.Subject
 	}{
-		{"a read of the whole set", "members: an operation does what the path does not know", setOf(setOp(1, models.SetAdd(one), true, 0, 1), read)},
+		{"a read of the whole set", "members: an operation is not supported by this fast path", setOf(setOp(1, models.SetAdd(one), true, 0, 1), read)},
 		{"several keys", "members: there are several keys", setOf(setOp(1, models.SetAdd(one), true, 0, 1), twoKeys)},
 		{"a session at one instant", "members: the hard order is not one interval order",
 			setOf(setOp(1, models.SetAdd(one), true, 0, 1), setOp(1, models.SetContains(one), true, 1, 2), setOp(2, models.SetContains(one), true, 0, 5))},
-		{"an add of unknown effect", "members: a change of unknown effect to a member that others change, too",
+		{"an add of unknown effect", "members: an operation with an unknown result changes an element that others also change",
 			setOf(silent(setOp(1, models.SetAdd(one), true, 0, 1)), setOp(2, models.SetRemove(one), true, 2, 3))},
-		{"a remove of unknown effect", "members: a change of unknown effect to a member that others change, too", setOf(dropped)},
-		{"an attempt that failed", "mutex: an attempt that failed says only that somebody held the lock",
+		{"a remove of unknown effect", "members: an operation with an unknown result changes an element that others also change", setOf(dropped)},
+		{"a failed try-acquire", "mutex: a failed try-acquire does not say who held the lock",
 			lockOf(models.OwnerMutex(), owning(1, "acquire", none, 0, 1), owning(2, "try-acquire", history.False, 2, 3))},
-		{"owners without an order", "mutex: the operations of an owner have no order of their own",
+		{"owners without an order", "mutex: the operations of one owner overlap",
 			lockOf(models.OwnerMutex(), owning(1, "acquire", none, 0, 1), history.Op[models.OwnedIn, history.Value]{Process: 2, F: "release", In: models.ReleaseBy(value(1)), Invoke: 1, Return: 2})},
-		{"a token that was not recorded", "mutex: the answer of an attempt was not recorded",
+		{"a token that was not recorded", "mutex: the result of a try-acquire was not recorded",
 			lockOf(models.FencedMutex(history.Absent), func() history.Op[models.OwnedIn, history.Value] {
 				op := owning(1, "acquire", none, 0, 1)
 				op.NoOut = true
 				return op
 			}())},
-		{"addends that differ", "counter: not all add the same",
+		{"addends that differ", "counter: the adds have different amounts",
 			lockOf(models.Counter(none), counting(1, models.CounterAdd(1), none, 0, 1), counting(1, models.CounterAdd(2), none, 2, 3))},
 		{"large addends", "counter: the numbers are too large", lockOf(models.Counter(none), counting(1, models.CounterAdd(1<<40), none, 0, 1))},
 	} {
@@ -188,7 +188,7 @@ func TestCoresOfEffects(t *testing.T) {
 		{"as many entered as left", "", over, []int32{3}},
 		{"a block is cut", "belongs to some of the core", lock, []int32{0, 2, 3}},
 		{"two hold it", "", lock, []int32{2, 3}},
-		{"twice", "stands twice", lock, []int32{2, 3, 2}},
+		{"twice", "appears twice", lock, []int32{2, 3, 2}},
 		{"all of a number", "", count, []int32{0, 2}},
 		{"an add to a number is missing", "adds to the number", count, []int32{1}},
 	} {

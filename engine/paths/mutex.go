@@ -39,9 +39,9 @@ func (mutexPath) Applies(p *Problem) (ok bool, reason string) {
 		case kind == spec.LockOther || p.locks.Owner[x] < 0:
 			return false, reasonOther
 		case kind == spec.LockMaybe && !lost:
-			return false, "the answer of an attempt was not recorded"
+			return false, "the result of a try-acquire was not recorded"
 		case kind == spec.LockFail && !lost:
-			return false, "an attempt that failed says only that somebody held the lock"
+			return false, "a failed try-acquire does not say who held the lock"
 		}
 	}
 	_, reason = p.hard()
@@ -102,7 +102,7 @@ func (m *holdings) byOwner() [][]int32 {
 func (m *holdings) owner(ops []int32) (a Answer, done bool) {
 	for i := 1; i < len(ops); i++ {
 		if !m.hard.precedes(ops[i-1], ops[i]) {
-			return cannotTell("the operations of an owner have no order of their own"), true
+			return cannotTell("the operations of one owner overlap"), true
 		}
 	}
 	begin, depth := 0, 0
@@ -213,7 +213,7 @@ func (m *holdings) refuted(ops []int32) Answer {
 func (m *holdings) impossible(core []int32) Answer {
 	a := Answer{Kind: spec.Violation, Core: sortedSet(core)}
 	if len(a.Core) > maxCore {
-		a.Words = "from a take to where it is given back everything must stand together, and these blocks have no order"
+		a.Words = "these critical sections cannot be ordered without overlapping"
 	}
 	return a
 }

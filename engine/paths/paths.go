@@ -214,9 +214,9 @@ func (p *Problem) unique() (ok bool, reason string) {
 	for i, kind := range p.accesses.Kind {
 		switch {
 		case kind == spec.AccessOther:
-			return false, "an operation does what the path does not know"
+			return false, "an operation is not supported by this fast path"
 		case kind == spec.AccessUnknown && !v.Info[i]:
-			return false, "what an operation took out was not recorded"
+			return false, "the result of a removal was not recorded"
 		case kind != spec.AccessAdd:
 		case adds[p.accesses.Value[i]]:
 			return false, "two operations add the same element"
@@ -238,11 +238,11 @@ func (p *Problem) check(line []int32) string {
 	latest := int64(order.InNever)
 	for _, x := range line {
 		if seen[x] {
-			return fmt.Sprintf("operation %d stands twice", x)
+			return fmt.Sprintf("operation %d appears twice", x)
 		}
 		seen[x] = true
 		if latest = max(latest, in[x]); out[x] < latest {
-			return fmt.Sprintf("operation %d stands too late", x)
+			return fmt.Sprintf("operation %d is placed too late", x)
 		}
 	}
 	for x, info := range p.Rules.View.Info {
@@ -276,7 +276,7 @@ func (p *Problem) acceptOrder(line []int32) Answer {
 	f := p.Graph().NewFrontier()
 	for _, x := range line {
 		if !f.Ready(x) {
-			why = fmt.Sprintf("operation %d stands too early or twice", x)
+			why = fmt.Sprintf("operation %d is placed too early or twice", x)
 			break
 		}
 		f.Place(x)

@@ -58,7 +58,7 @@ func TestPathsStandBack(t *testing.T) {
 		{"the same element twice", "two operations add the same element", queueOf(t, models.Queue(),
 			enqueue(1, 1, 0, 1), dequeue(1, 1, 2, 3), enqueue(1, 1, 4, 5), dequeue(1, 1, 6, 7))},
 		{"several keys", "there are several keys", queueOf(t, models.Queue(), enqueue(1, 1, 0, 1), keyed)},
-		{"a take whose answer was not recorded", "what an operation took out was not recorded",
+		{"a take whose answer was not recorded", "the result of a removal was not recorded",
 			queueOf(t, models.Queue(), enqueue(1, 1, 0, 1), blind, dequeue(1, 0, 4, 5))},
 		{"a session at one instant", "the hard order is not one interval order",
 			queueOf(t, models.Queue(), enqueue(1, 1, 0, 1), dequeue(1, 1, 1, 2), enqueue(2, 2, 0, 5))},
@@ -147,7 +147,7 @@ func TestCoreIsLeast(t *testing.T) {
 		{"the core", "", want},
 		{"without a take", "is left out", want[:3]},
 		{"other operations", "an order of these operations is legal", []int32{1, 1001}},
-		{"an operation twice", "stands twice", []int32{500, 501, 1500, 1501, 500}},
+		{"an operation twice", "appears twice", []int32{500, 501, 1500, 1501, 500}},
 	} {
 		err := coreAt(s, "linearizable", c.ops)
 		if (err == nil) != (c.err == "") || err != nil && !strings.Contains(err.Error(), c.err) {

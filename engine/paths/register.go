@@ -61,21 +61,21 @@ func (p *Problem) hard() (h hardOrder, reason string) {
 	info := p.Rules.View.Info
 	sources, ok := p.sparse()
 	if !ok {
-		return h, "an operation without an answer comes before others"
+		return h, "a pending operation precedes others"
 	}
 	for _, s := range sources {
 		switch r := s.Relation.(type) {
 		case *order.Clock:
 			for i, lost := range info {
 				if lost && r.Out[i] != order.OutNever {
-					return h, "an operation without an answer comes before others"
+					return h, "a pending operation precedes others"
 				}
 			}
 			h.clocks = append(h.clocks, r)
 		case *order.Edges:
 			for i, to := range r.To {
 				if info[i] && len(to) > 0 {
-					return h, "an operation without an answer comes before others"
+					return h, "a pending operation precedes others"
 				}
 			}
 			h.edges = append(h.edges, r)
@@ -163,7 +163,7 @@ func (r *register) decide() Answer {
 		return a
 	}
 	if r.rank = r.byRank(); len(r.rank) < r.v.N {
-		return cannotTell("hard order has a circle, or it was stopped")
+		return cannotTell("hard order has a cycle, or the check was stopped")
 	}
 	b, bad := r.blocks()
 	if bad != nil {
@@ -230,7 +230,7 @@ func (r *register) read() (reason string, appends []int32) {
 			}
 			switch avoid, known := avoided(t, x); {
 			case !known:
-				return "an answer says less than which value was not there", nil
+				return "a result neither names nor excludes a value", nil
 			case avoid >= 0 || r.demand[x] < 0 && r.hard.interval() == nil:
 				r.aside.add(x, avoid)
 				r.live[x] = false
@@ -241,13 +241,13 @@ func (r *register) read() (reason string, appends []int32) {
 		}
 		if r.write[x] < 0 {
 			if r.demand[x] >= 0 {
-				return "an update does not say what it leaves", nil
+				return "the value that an update writes is unknown", nil
 			}
 			appends = append(appends, x)
 			continue
 		}
 		if required && r.demand[x] >= 0 && t.Demand(x) < 0 {
-			return "the answer of an update was not recorded", nil
+			return "the result of an update was not recorded", nil
 		}
 		if r.write[x] == r.demand[x] {
 			r.write[x] = -1 // it finds what it leaves
@@ -266,7 +266,7 @@ func (r *register) read() (reason string, appends []int32) {
 func (r *register) refuted(core []int32) Answer {
 	a := Answer{Kind: spec.Violation, Core: r.closed(core)}
 	if len(a.Core) > maxCore || r.loose || !r.whole(a.Core) {
-		a.Words = "each block of a write and what read it must stand together, and these blocks have no order"
+		a.Words = "no order keeps each of these writes together with its reads"
 	}
 	return a
 }
@@ -347,7 +347,7 @@ func (p *Problem) acceptRegister(r *register, line []int32) Answer {
 	seen := make([]bool, r.v.N)
 	for _, x := range line {
 		if seen[x] {
-			return broken("an operation stands twice")
+			return broken("an operation appears twice")
 		}
 		seen[x] = true
 	}
@@ -357,7 +357,7 @@ func (p *Problem) acceptRegister(r *register, line []int32) Answer {
 		}
 	}
 	if !r.hard.obeyed(line) {
-		return broken("hard order is not obeyed")
+		return broken("hard order is violated")
 	}
 	if at := p.Machine.(spec.Replayer).Replay(line); at < len(line) {
 		return broken("an operation is not legal")

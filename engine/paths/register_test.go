@@ -217,7 +217,7 @@ func (c *tally) register(t *testing.T, s *spec.Subject, level string, rules *ord
 		t.Fatalf("%s: the path says %v (%s, tried %q), the search %v\n%s%v", level, got.Kind, got.Engine, got.Tried, want.Kind, show(s), rules.Hard[len(rules.Hard)-1].Name)
 	case general != possible(want.Kind) && general != spec.Unknown:
 		t.Fatalf("%s: no order tried outright, the path says %v, the search %v\n%s", level, general, want.Kind, show(s))
-	case strings.Contains(got.Tried, "hold") || strings.Contains(got.Tried, "possible by themselves"):
+	case strings.Contains(got.Tried, "hold") || strings.Contains(got.Tried, "consistent on their own"):
 		t.Fatalf("%s: %s; the search says %v\n%s", level, got.Tried, want.Kind, show(s))
 	case got.Engine == "register" && got.Kind == spec.Consistent:
 		c.yes++

@@ -73,7 +73,7 @@ func refutes(ops []int32) Answer {
 	slices.Sort(core)
 	a := Answer{Kind: spec.Violation, Core: slices.Compact(core)}
 	if len(a.Core) > maxCore {
-		a.Words = "these operations alone have no order that fits"
+		a.Words = "these operations have no valid order"
 	}
 	return a
 }

@@ -39,7 +39,7 @@ func (r *register) sourceOf(x int32) (next int32, a Answer, done bool) {
 	from, many := r.writers.of(x)
 	switch {
 	case many:
-		return -1, cannotTell("a value that was read was written more than once, and more than one of the writes could be meant"), true
+		return -1, cannotTell("a read matches several writes of the same value"), true
 	case from == fromNobody:
 		return -1, r.writers.refuse(x), true
 	}
@@ -220,7 +220,7 @@ func (w *writers) refuse(x int32) Answer {
 	}
 	a.Core = w.closed(core)
 	if len(a.Core) > maxCore || w.loose || !closed || !w.whole(a.Core) {
-		a.Words = "no write of the value that one of them read can have been the last one before it"
+		a.Words = "no write of the value that was read can be the latest one before the read"
 	}
 	return a
 }

@@ -81,7 +81,7 @@ func (stalePath) Decide(p *Problem) Answer {
 	k, base := p.Machine.(spec.Recent).Versions()
 	s := &stale{p: p, v: p.Rules.View, k: k, tokens: base.(spec.Tokens)}
 	if k < 2 {
-		return cannotTell("one version alone is not stale")
+		return cannotTell("a bound of one version allows no staleness")
 	}
 	s.in, s.out, _ = p.Intervals()
 	s.initial = s.tokens.Held(base.Init(s.v.Key[0]))
@@ -98,7 +98,7 @@ func (stalePath) Decide(p *Problem) Answer {
 		return s.accept(search.line)
 	case spec.Violation:
 		return Answer{Kind: spec.Violation, Core: search.stuck(), Words: fmt.Sprintf("no order of the writes keeps each read within the last %d versions;"+
-			" all were tried, and the longest ends before this write and the first and the last read of it", k)}
+			" all were tried, and the longest stops before this write, shown with its first and last read", k)}
 	}
 	return cannotTell("too many orders of the writes were tried")
 }
@@ -120,17 +120,17 @@ func (s *stale) read() (seen map[int32][]int32, reason string) {
 		case s.v.Read[x]:
 			avoid, known := avoided(s.tokens, x)
 			if !known {
-				return nil, "an answer says what the path does not know"
+				return nil, "a result is not supported by this fast path"
 			}
 			s.aside.add(x, avoid)
 		default:
 			s.want[x] = s.tokens.Want(x)
 			value := s.tokens.Write(x)
 			if value < 0 {
-				return nil, "an update does not say what it leaves"
+				return nil, "the value that an update writes is unknown"
 			}
 			if !s.v.Info[x] && s.want[x] >= 0 && s.tokens.Demand(x) < 0 {
-				return nil, "the answer of an update was not recorded"
+				return nil, "the result of an update was not recorded"
 			}
 			if _, ok := s.writer[value]; ok {
 				twice[value] = true
@@ -192,7 +192,7 @@ func (s *stale) link(seen map[int32][]int32) (a Answer, bad bool) {
 		if w, ok := s.writer[value]; ok {
 			need(w)
 		} else if value >= 0 {
-			return staleViolation(x, "nothing wrote what it saw"), true
+			return staleViolation(x, "nobody wrote the value that was read"), true
 		}
 	}
 	for i := 0; i < len(todo); i++ {
@@ -200,7 +200,7 @@ func (s *stale) link(seen map[int32][]int32) (a Answer, bad bool) {
 		if value := s.want[x]; value >= 0 && s.v.Info[x] {
 			w, ok := s.writer[value]
 			if !ok {
-				return staleViolation(x, "it was seen, and nothing wrote what it must have found"), true
+				return staleViolation(x, "its value was read, but nobody wrote the value it expected"), true
 			}
 			need(w)
 		}
@@ -283,10 +283,10 @@ func (s *stale) tighten() (a Answer, bad bool) {
 	}
 	for i, w := range s.writes {
 		if !reached[i] {
-			return staleViolation(w.op, "compare-and-sets found each other's values in a circle"), true
+			return staleViolation(w.op, "compare-and-sets read each other's values in a cycle"), true
 		}
 		if w.in > w.due {
-			return staleViolation(max(w.op, 0), "it was seen before it can have had its effect"), true
+			return staleViolation(max(w.op, 0), "its value was read before it could have taken effect"), true
 		}
 	}
 	return a, false

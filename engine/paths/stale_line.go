@@ -56,7 +56,7 @@ func (s *stale) fill(line []int32) (whole []int32, why string) {
 			p++
 		}
 		if p == len(line) || max(s.in[x], slot[p]) > s.out[x] {
-			return nil, "an answer says which value was not there, and it is there wherever the order that was found lets it stand"
+			return nil, "a failed compare-and-set fits nowhere in the order that was found"
 		}
 		stand(x, p)
 	}
@@ -95,11 +95,11 @@ func (s *stale) check(line []int32) string {
 	state := s.p.Machine.Init(s.v.Key[0])
 	for _, x := range line {
 		if seen[x] {
-			return fmt.Sprintf("operation %d stands twice", x)
+			return fmt.Sprintf("operation %d appears twice", x)
 		}
 		seen[x] = true
 		if latest = max(latest, s.in[x]); s.out[x] < latest {
-			return fmt.Sprintf("operation %d stands too late", x)
+			return fmt.Sprintf("operation %d is placed too late", x)
 		}
 		next, ok := s.p.Machine.Step(state, x)
 		if !ok {

@@ -80,7 +80,7 @@ func (path sweepPath) Decide(p *Problem) Answer {
 		}
 		if !e.ret {
 			if !s.call(e.op) {
-				return cannotTell("more operations are open at once than it can tell apart")
+				return cannotTell("too many concurrent operations")
 			}
 			continue
 		}
@@ -90,7 +90,7 @@ func (path sweepPath) Decide(p *Problem) Answer {
 		}
 		if len(s.configs) == 0 {
 			return Answer{Kind: spec.Violation, Core: []int32{e.op},
-				Words: "when it returned, nothing that the object can have held lets it have had its effect"}
+				Words: "no value that the object could have held before this operation returned explains its result"}
 		}
 	}
 	r := &register{p: p, v: p.Rules.View, hard: s.hard, idle: s.idle}
@@ -180,10 +180,10 @@ func (s *sweep) read() (reason string) {
 		case v.Read[x]:
 		default:
 			if s.write[x] = s.tokens.Write(x); s.write[x] < 0 {
-				return "an update does not say what it leaves"
+				return "the value that an update writes is unknown"
 			}
 			if !v.Info[x] && s.want[x] >= 0 && s.tokens.Demand(x) < 0 {
-				return "the answer of an update was not recorded"
+				return "the result of an update was not recorded"
 			}
 		}
 		ops = append(ops, x)

@@ -256,7 +256,7 @@ func (t *typed[S, In, Out]) step(state, op int32) (number int32) {
 	number = t.states.Number(next)
 	t.unchanged(number)
 	if t.debug && number != state && t.view.Read != nil && t.view.Read[op] {
-		panic("ReadOnly says that this operation changes no state, and the step changed one")
+		panic("ReadOnly is true for this operation, but its step changed the state")
 	}
 	t.count = max(t.count, number+1)
 	return number

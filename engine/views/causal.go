@@ -153,7 +153,7 @@ func (r *reader) causality() (past, *spec.Proof) {
 	if circle != nil {
 		t := newTrace(r)
 		t.causality()
-		return k, t.round(spec.CyclicCO, "what was seen and the sessions form a circle", t.circle())
+		return k, t.round(spec.CyclicCO, "reads-from and session order form a cycle", t.circle())
 	}
 	r.line = line
 	for _, x := range line {
@@ -307,7 +307,7 @@ func (r *reader) final(process int32) int32 {
 
 // thinAir is the proof that nothing can have answered a demand.
 func (r *reader) thinAir(x int32) *spec.Proof {
-	return &spec.Proof{Kind: spec.ProofPattern, Name: spec.ThinAirRead, Words: "nothing wrote what it saw, at least nothing that is not later in its own session", Ops: []int32{x}}
+	return &spec.Proof{Kind: spec.ProofPattern, Name: spec.ThinAirRead, Words: "nobody wrote the value that was read, except possibly later in the same session", Ops: []int32{x}}
 }
 
 // stale is the proof that w overwrote what x saw before x, causally.
@@ -316,8 +316,8 @@ func (r *reader) stale(x, w int32) *spec.Proof {
 	t.causality()
 	seen := r.saw[x]
 	if seen == initially {
-		return t.proof(spec.WriteCOInitRead, "the last saw the initial value, and the first wrote to its key in its causal past", []int32{w, x}, t.path(w, x, t.base))
+		return t.proof(spec.WriteCOInitRead, "the last operation read the initial value, although the first wrote to that key in its causal past", []int32{w, x}, t.path(w, x, t.base))
 	}
-	return t.proof(spec.WriteCORead, "the last saw what the first wrote, and the one between overwrote it, causally after the first and before the last",
+	return t.proof(spec.WriteCORead, "the last operation read the first one's value, although the middle one overwrote it causally between them",
 		[]int32{seen, w, x}, t.path(seen, w, t.base), t.path(w, x, t.base))
 }

@@ -134,9 +134,9 @@ func (s *sessionWalk) mustHaveSeen(must *gathered, x, w int32) *spec.Proof {
 		return nil
 	}
 	m := must.list[0]
-	p := &spec.Proof{Kind: spec.ProofPattern, Name: spec.ForgottenWrite, Words: "the last saw the initial value and must have seen what the first wrote", Ops: []int32{m.write, x}}
+	p := &spec.Proof{Kind: spec.ProofPattern, Name: spec.ForgottenWrite, Words: "the last operation read the initial value, but should have seen the first one's write", Ops: []int32{m.write, x}}
 	if m.by >= 0 {
-		p.Words += ", which the one between saw"
+		p.Words += ", which the middle one saw"
 		p.Ops = []int32{m.write, m.by, x}
 	}
 	return p

@@ -61,7 +61,7 @@ func (t *trace) impossible(ctx context.Context, member func(x int32) bool) *spec
 			}
 		}
 		if circle := t.circle(); circle != nil {
-			return t.round(spec.CyclicHB, "what must come before what in the order of one process forms a circle", circle)
+			return t.round(spec.CyclicHB, "the constraints on one process's view form a cycle", circle)
 		}
 		switch {
 		case len(t.steps) > before:
@@ -86,7 +86,7 @@ func (t *trace) noLater(x int32, member func(x int32) bool) *spec.Proof {
 				continue
 			}
 			if r.saw[x] == initially {
-				return t.proof(spec.WriteHBInitRead, "the last saw the initial value, and in the order of its process the first, which wrote to its key, must come before it",
+				return t.proof(spec.WriteHBInitRead, "the last operation read the initial value, but in its process's view it must follow the first, which wrote to that key",
 					[]int32{w, x}, t.path(w, x, int32(len(t.steps))))
 			}
 			if !t.has(w, r.saw[x]) {

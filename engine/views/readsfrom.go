@@ -80,10 +80,10 @@ func newReaderOf(p Problem, counts func(v *history.View, x int32) bool) (*reader
 				return nil, fmt.Errorf("%w; %s does not", ErrModel, v.FName[v.F[x]])
 			}
 			if !v.Info[x] && r.demand[x] >= 0 && tokens.Demand(x) < 0 {
-				return nil, fmt.Errorf("%w; the answer of a %s was not recorded", ErrModel, v.FName[v.F[x]])
+				return nil, fmt.Errorf("%w; the result of a %s was not recorded", ErrModel, v.FName[v.F[x]])
 			}
 		case v.Read[x] && tokens.Observes(x):
-			return nil, fmt.Errorf("%w; a failed %s says only what it did not see (--fail-cas drop leaves it out where its outcome is fail)", ErrModel, v.FName[v.F[x]])
+			return nil, fmt.Errorf("%w; a failed %s does not say what it saw (--fail-cas drop ignores it if its outcome is fail)", ErrModel, v.FName[v.F[x]])
 		case idle:
 			r.demand[x] = -1
 		}
@@ -271,7 +271,7 @@ func (r *reader) try(ctx context.Context, limit int64, fits func(complete bool) 
 func (r *reader) ghost() *spec.Proof {
 	for x, w := range r.saw {
 		if w >= 0 && r.saw[w] == absent {
-			return &spec.Proof{Kind: spec.ProofPattern, Words: "the last saw what the first wrote, which can have had no effect", Ops: []int32{w, int32(x)}}
+			return &spec.Proof{Kind: spec.ProofPattern, Words: "the last operation read the first one's value, but the first cannot have taken effect", Ops: []int32{w, int32(x)}}
 		}
 	}
 	return nil

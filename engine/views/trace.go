@@ -221,6 +221,6 @@ func tried(p *spec.Proof) *spec.Proof {
 		return p
 	}
 	p.Kind = spec.ProofExhausted
-	p.Words = "no choice of what each may have seen is possible; all were tried. The one that went farthest fails so:\n" + p.Words
+	p.Words = "every way to match reads to writes fails. The one that got furthest fails like this:\n" + p.Words
 	return p
 }

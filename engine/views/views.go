@@ -35,7 +35,7 @@ type Problem struct {
 
 // ErrModel is returned, wrapped, where a level needs to know which write a
 // read saw and the model or the history does not let it.
-var ErrModel = errors.New("the level needs a register-like model, in which a read names the value it saw and an update the value it leaves")
+var ErrModel = errors.New("the level needs a register-like model, in which each read names the value it saw and each update the value it writes")
 
 // answered reports whether any operation has an answer.
 func answered(v *history.View) bool {

@@ -145,7 +145,7 @@ func TestPatterns(t *testing.T) {
 func TestExhausted(t *testing.T) {
 	s := drawn(t, "p: w x 1\nq: w x 1\nu: w x 2\ns: r x 1; r x 2; r x 1; r x 2")
 	part := decideAt(t, s, "monotonic-reads")
-	if part.Kind != spec.Violation || part.Proof.Kind != spec.ProofExhausted || !strings.Contains(part.Proof.Words, "all were tried") || len(part.Proof.Steps) == 0 {
+	if part.Kind != spec.Violation || part.Proof.Kind != spec.ProofExhausted || !strings.Contains(part.Proof.Words, "every way to match") || len(part.Proof.Steps) == 0 {
 		t.Errorf("%v: %+v", part.Kind, part.Proof)
 	}
 	if r, err := file(s, "monotonic-reads", part).Check(s, nil); err != nil || r.Answer != verify.NotCheckable {

@@ -115,8 +115,8 @@ func (w *weak) between(y, x int32) int32 {
 
 func (w *weak) proof(x, over int32) *spec.Proof {
 	if over < 0 {
-		return &spec.Proof{Kind: spec.ProofPattern, Name: spec.ThinAirRead, Ops: []int32{x}, Words: "nothing wrote what it saw, at least nothing that was invoked before it returned"}
+		return &spec.Proof{Kind: spec.ProofPattern, Name: spec.ThinAirRead, Ops: []int32{x}, Words: "nobody wrote the value before the read returned"}
 	}
 	return &spec.Proof{Kind: spec.ProofPattern, Name: spec.StaleRead, Ops: []int32{over, x},
-		Words: "the first overwrote, before the last was invoked, every write that the last may have seen"}
+		Words: "every write that the last operation could have read was overwritten by the first before the last was invoked"}
 }

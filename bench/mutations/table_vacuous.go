@@ -1,0 +1,17 @@
+package main
+
+func init() { add(modelReadingRules) }
+
+// modelReadingRules are how a model reads a history, and when a pass is vacuous.
+var modelReadingRules = []mutation{
+	by("consistency", "TestVacuousAtEveryLevel", "Vacuous: writes alone test nothing.", "consistency/vacuous.go", `!c.tested(keep)`, `!c.tested(keep) && false`),
+	by("consistency", "TestVacuousOracles", "Vacuous: an oracle without hints tests nothing.", "consistency/vacuous.go", `idle = notice`, `idle = ""`),
+	by("consistency", "TestVacuousOracles", "Vacuous: writes whose hints were compared are a test.", "consistency/oracle_use.go", `seen[key] = true`, `seen[key] = false`),
+	by("models", "TestVacuousModels", "Vacuous: a granted lock is a test.", "models/refusable.go", `out != nil || !strings`, `out != nil && !strings`),
+	by("models", "TestCompletions", "Reading: a completion replaces the input of a write.", "models/completion.go", `return done, history.Absent`, `return called, history.Absent`),
+	by("models", "TestCompletions", "Reading: an output may equal the input.", "models/completion.go", `done = cmp.Or(called, history.Null)`, `done = history.Null`),
+	by("models", "TestLockValues", "Reading: a lock belongs to the client, also after a timeout.", bindGo, `b.h.ClientOf(b.h.Process(i))`, `history.Int(int64(b.h.Process(i)))`),
+	by("models", "TestLockValues", "Reading: what may be an owner is not taken for a lock's name.", "models/lock_values.go", `case u.shared && !u.partial`, `case !u.partial`),
+	by("consistency", "TestNoStepAfterTheEnd", "Steps: the result of a cancelled step is not used.", eraseGo, `t.checkTime() // it may`, `// it may`),
+	by("consistency", "TestDebugLooksBehindPointers", "Steps: Debug follows pointers.", "engine/spec/debug.go", `return top + w.behind`, `return top`),
+}
