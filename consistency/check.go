@@ -30,6 +30,7 @@ type checker struct {
 	whole     []int32       // position in view -> position in the subject's View
 	rules     *order.Rules
 	uses      []oracleUse
+	keys      []task // of the parts, once the history was split
 	live      engine.Live
 	parts     atomic.Int64 // to decide, and decided, for progress
 	done      atomic.Int64

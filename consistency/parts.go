@@ -175,7 +175,7 @@ func (c *checker) malformed(t task, p *spec.Proof, err error) error {
 // key order is reported as skipped, decided or not.
 func (c *checker) perKey(v *spec.Verdict) error {
 	ts := c.tasks()
-	v.Split = true
+	v.Split, c.keys = true, ts
 	parts, errs, err := c.pool(ts)
 	if err != nil {
 		return err

@@ -218,7 +218,7 @@ func TestLoadLevelRefuses(t *testing.T) {
 		{"empty", "", "l.yaml:1: the file is empty; a level needs at least the keys level, version and operations"},
 		{"a list", "- a\n", "l.yaml:1:1: a level must be a mapping (level, version, fields, operations), got a list"},
 		{"unknown key", head + "operation: []\n", "l.yaml:4:1: a level has no key operation (did you mean operations?); its keys are level, version, fields, operations"},
-		{"no classes", head, "l.yaml:1:1: the key operations (the list of classes) is missing"},
+		{"no classes", head, "l.yaml:1:1: missing key operations (the list of classes)"},
 		{"a taken name", "level: sequential\nversion: 1\noperations: [{when: a.f == \"x\", level: serializable}]\n", "l.yaml:1:8: sequential is the name of another level"},
 		{"an odd name", "level: my level\nversion: 1\noperations: [{when: a.f == \"x\", level: serializable}]\n", `l.yaml:1:8: invalid level name "my level": use only letters, digits, - _ and .`},
 		{"version 2", "level: x\nversion: 2\noperations: []\n", "l.yaml:2:10: the version must be 1"},

@@ -24,7 +24,7 @@ func (c *checker) vacuous(v *spec.Verdict) {
 	}
 	tasks := []task{{keep: c.all()}}
 	if v.Split {
-		tasks = c.tasks()
+		tasks = c.keys
 	}
 	for i := range v.Parts {
 		p := &v.Parts[i]

@@ -92,7 +92,7 @@ func TestSeveralOraclesTogether(t *testing.T) {
 		t.Errorf("two oracles that contradict each other: %v %+v", v.Kind, p)
 	}
 	v = check(by("one", "up", ""), by("two", "down", "strength: soft\n"))
-	const want = "soft order is against hard order for 1 of the 1 pairs that it orders; hard order wins (first: op 1 before op 0 (two: down -1 < 0), and the other way round (one: up 0 < 1))"
+	const want = "soft order contradicts hard order for 1 of the 1 pairs that it orders; hard order wins (first: op 1 before op 0 (two: down -1 < 0), and the reverse (one: up 0 < 1))"
 	if v.Kind != spec.Consistent || !slices.Contains(v.Notices, want) {
 		t.Errorf("soft against hard: %v %q", v.Kind, v.Notices)
 	}
