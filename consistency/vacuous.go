@@ -37,6 +37,9 @@ func (c *checker) vacuous(v *spec.Verdict) {
 			p.Kind, p.Reason = spec.Vacuous, c.whyUntested(keep)
 		}
 	}
+	if len(v.Parts) == 1 { // say it once
+		v.Notices = slices.DeleteFunc(v.Notices, func(n string) bool { return n == v.Parts[0].Reason })
+	}
 }
 
 // tested reports whether the model or an oracle could have rejected any of the
