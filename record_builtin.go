@@ -12,16 +12,45 @@ import (
 // values V. They become recorded values only when the test ends.
 type (
 	request[K, V any] struct {
-		f    string
 		key  K
 		args [2]V
 		n    uint8 // of args
+		f    opCode
 	}
 	response[V any] struct {
 		value V
 		kind  responseKind
 	}
 )
+
+// opCode names an operation without a pointer; see entry.
+type opCode uint8
+
+const (
+	opPut opCode = iota
+	opGet
+	opDelete
+	opCas
+	opWrite
+	opRead
+	opAdd
+	opAddAndGet
+	opRemove
+	opContains
+	opEnqueue
+	opDequeue
+	opPush
+	opPop
+	opAcquire
+	opTryAcquire
+	opRelease
+)
+
+var opNames = [...]string{
+	opPut: "put", opGet: "get", opDelete: "delete", opCas: "cas", opWrite: "write", opRead: "read",
+	opAdd: "add", opAddAndGet: "add-and-get", opRemove: "remove", opContains: "contains", opEnqueue: "enqueue", opDequeue: "dequeue",
+	opPush: "push", opPop: "pop", opAcquire: "acquire", opTryAcquire: "try-acquire", opRelease: "release",
+}
 
 // responseKind says whether a response has a value, or else which constant it is.
 type responseKind uint8
@@ -68,7 +97,7 @@ func recordBuiltin[K, V, C any](t TB, m builtinModel[K, V], o []Options, wrap fu
 func (m builtinModel[K, V]) keyed() bool { return reflect.TypeFor[K]() != reflect.TypeFor[noKey]() }
 
 func (m builtinModel[K, V]) text(in request[K, V]) string {
-	s := in.f
+	s := opNames[in.f]
 	if m.keyed() {
 		s += " " + govalue.Text(in.key)
 	}
@@ -89,7 +118,7 @@ func (m builtinModel[K, V]) encode(h *history.Of[request[K, V], response[V]]) (*
 		return v
 	}
 	records, err := convertOps(h, func(from *history.Op[request[K, V], response[V]], to *recordedOp) error {
-		to.F, to.Out = from.In.f, constants[from.Out.kind]
+		to.F, to.Out = opNames[from.In.f], constants[from.Out.kind]
 		if m.keyed() {
 			to.Key = value(&from.In.key).Label()
 		}
@@ -133,18 +162,18 @@ type builtinClient[K, V any] struct {
 // Hint is [Client.Hint].
 func (c builtinClient[K, V]) Hint(name string, value int64) { c.client.Hint(name, value) }
 
-func (c builtinClient[K, V]) do(f string, key K, args []V, at site, call func() (response[V], error)) (response[V], error) {
+func (c builtinClient[K, V]) do(f opCode, key K, args []V, at site, call func() (response[V], error)) (response[V], error) {
 	in := request[K, V]{f: f, key: key, n: uint8(len(args))}
 	copy(in.args[:], args)
 	return c.client.log.do("", in, at, call)
 }
 
-func (c builtinClient[K, V]) void(call func() error, f string, key K, args ...V) error {
+func (c builtinClient[K, V]) void(call func() error, f opCode, key K, args ...V) error {
 	_, err := c.do(f, key, args, funcSite(call), func() (response[V], error) { return response[V]{}, call() })
 	return err
 }
 
-func (c builtinClient[K, V]) boolean(call func() (bool, error), f string, key K, args ...V) (bool, error) {
+func (c builtinClient[K, V]) boolean(call func() (bool, error), f opCode, key K, args ...V) (bool, error) {
 	r, err := c.do(f, key, args, funcSite(call), func() (response[V], error) {
 		ok, err := call()
 		return response[V]{kind: either(ok, isTrue, isFalse)}, err
@@ -152,7 +181,7 @@ func (c builtinClient[K, V]) boolean(call func() (bool, error), f string, key K,
 	return r.kind == isTrue, err
 }
 
-func (c builtinClient[K, V]) value(call func() (V, error), f string, key K, args ...V) (V, error) {
+func (c builtinClient[K, V]) value(call func() (V, error), f opCode, key K, args ...V) (V, error) {
 	r, err := c.do(f, key, args, funcSite(call), func() (response[V], error) {
 		v, err := call()
 		return response[V]{v, isValue}, err
@@ -160,7 +189,7 @@ func (c builtinClient[K, V]) value(call func() (V, error), f string, key K, args
 	return r.value, err
 }
 
-func (c builtinClient[K, V]) optional(call func() (V, bool, error), f string, key K) (V, bool, error) {
+func (c builtinClient[K, V]) optional(call func() (V, bool, error), f opCode, key K) (V, bool, error) {
 	r, err := c.do(f, key, nil, funcSite(call), func() (response[V], error) {
 		v, found, err := call()
 		return response[V]{v, either(found, isValue, isNull)}, err

@@ -12,22 +12,22 @@ type KVClient[K, V comparable] struct{ builtinClient[K, V] }
 
 // Put records a call that stores v under key.
 func (c KVClient[K, V]) Put(key K, v V, call func() error) error {
-	return c.void(call, "put", key, v)
+	return c.void(call, opPut, key, v)
 }
 
 // Get records a call that returns the value under key, and whether there is one.
 func (c KVClient[K, V]) Get(key K, call func() (V, bool, error)) (V, bool, error) {
-	return c.optional(call, "get", key)
+	return c.optional(call, opGet, key)
 }
 
 // Delete records a call that removes key, present or not.
 func (c KVClient[K, V]) Delete(key K, call func() error) error {
-	return c.void(call, "delete", key)
+	return c.void(call, opDelete, key)
 }
 
 // CompareAndSwap records a call that stores new if key holds old, and reports whether it did.
 func (c KVClient[K, V]) CompareAndSwap(key K, old, new V, call func() (bool, error)) (bool, error) {
-	return c.boolean(call, "cas", key, old, new)
+	return c.boolean(call, opCas, key, old, new)
 }
 
 // RecordRegister is [Record] for a single value that starts as initial.
@@ -42,17 +42,17 @@ type RegisterClient[V comparable] struct{ builtinClient[noKey, V] }
 
 // Write records a call that stores v.
 func (c RegisterClient[V]) Write(v V, call func() error) error {
-	return c.void(call, "write", noKey{}, v)
+	return c.void(call, opWrite, noKey{}, v)
 }
 
 // Read records a call that returns the value.
 func (c RegisterClient[V]) Read(call func() (V, error)) (V, error) {
-	return c.value(call, "read", noKey{})
+	return c.value(call, opRead, noKey{})
 }
 
 // CompareAndSwap records a call that stores new if the value is old, and reports whether it did.
 func (c RegisterClient[V]) CompareAndSwap(old, new V, call func() (bool, error)) (bool, error) {
-	return c.boolean(call, "cas", noKey{}, old, new)
+	return c.boolean(call, opCas, noKey{}, old, new)
 }
 
 // RecordCounter is [Record] for a counter that starts at 0.
@@ -67,17 +67,17 @@ type CounterClient struct{ builtinClient[noKey, int64] }
 
 // Add records a call that adds n.
 func (c CounterClient) Add(n int64, call func() error) error {
-	return c.void(call, "add", noKey{}, n)
+	return c.void(call, opAdd, noKey{}, n)
 }
 
 // AddAndGet records a call that adds n and returns the new sum.
 func (c CounterClient) AddAndGet(n int64, call func() (int64, error)) (int64, error) {
-	return c.value(call, "add-and-get", noKey{}, n)
+	return c.value(call, opAddAndGet, noKey{}, n)
 }
 
 // Read records a call that returns the sum.
 func (c CounterClient) Read(call func() (int64, error)) (int64, error) {
-	return c.value(call, "read", noKey{})
+	return c.value(call, opRead, noKey{})
 }
 
 // RecordSet is [Record] for a set that starts empty.
@@ -92,17 +92,17 @@ type SetClient[V comparable] struct{ builtinClient[noKey, V] }
 
 // Add records a call that adds v and reports whether it was new.
 func (c SetClient[V]) Add(v V, call func() (bool, error)) (bool, error) {
-	return c.boolean(call, "add", noKey{}, v)
+	return c.boolean(call, opAdd, noKey{}, v)
 }
 
 // Remove records a call that removes v and reports whether it was present.
 func (c SetClient[V]) Remove(v V, call func() (bool, error)) (bool, error) {
-	return c.boolean(call, "remove", noKey{}, v)
+	return c.boolean(call, opRemove, noKey{}, v)
 }
 
 // Contains records a call that reports whether v is present.
 func (c SetClient[V]) Contains(v V, call func() (bool, error)) (bool, error) {
-	return c.boolean(call, "contains", noKey{}, v)
+	return c.boolean(call, opContains, noKey{}, v)
 }
 
 // RecordQueue is [Record] for a first-in, first-out queue that starts empty.
@@ -117,12 +117,12 @@ type QueueClient[V comparable] struct{ builtinClient[noKey, V] }
 
 // Enqueue records a call that adds v at the back.
 func (c QueueClient[V]) Enqueue(v V, call func() error) error {
-	return c.void(call, "enqueue", noKey{}, v)
+	return c.void(call, opEnqueue, noKey{}, v)
 }
 
 // Dequeue records a call that takes the front element, or reports that there is none.
 func (c QueueClient[V]) Dequeue(call func() (V, bool, error)) (V, bool, error) {
-	return c.optional(call, "dequeue", noKey{})
+	return c.optional(call, opDequeue, noKey{})
 }
 
 // RecordStack is [Record] for a stack that starts empty.
@@ -137,12 +137,12 @@ type StackClient[V comparable] struct{ builtinClient[noKey, V] }
 
 // Push records a call that adds v on top.
 func (c StackClient[V]) Push(v V, call func() error) error {
-	return c.void(call, "push", noKey{}, v)
+	return c.void(call, opPush, noKey{}, v)
 }
 
 // Pop records a call that takes the top element, or reports that there is none.
 func (c StackClient[V]) Pop(call func() (V, bool, error)) (V, bool, error) {
-	return c.optional(call, "pop", noKey{})
+	return c.optional(call, opPop, noKey{})
 }
 
 // RecordMutex is [Record] for a lock that starts free and that any client may release.
@@ -157,15 +157,15 @@ type MutexClient struct{ builtinClient[noKey, bool] }
 
 // Lock records a call that waits for the lock and takes it.
 func (c MutexClient) Lock(call func() error) error {
-	return c.void(call, "acquire", noKey{})
+	return c.void(call, opAcquire, noKey{})
 }
 
 // TryLock records a call that takes the lock if it is free, and reports whether it did.
 func (c MutexClient) TryLock(call func() (bool, error)) (bool, error) {
-	return c.boolean(call, "try-acquire", noKey{})
+	return c.boolean(call, opTryAcquire, noKey{})
 }
 
 // Unlock records a call that releases the lock.
 func (c MutexClient) Unlock(call func() error) error {
-	return c.void(call, "release", noKey{})
+	return c.void(call, opRelease, noKey{})
 }

@@ -315,7 +315,7 @@ func TestRecordDoesNotImportTesting(t *testing.T) {
 }
 
 func TestRecordAllocatesOnlyChunks(t *testing.T) {
-	c, sum := pinyon.Record(t, adder).Client(), 0
+	c, sum := pinyon.Record(&innerTest{TB: t}, adder).Client(), 0
 	if n := testing.AllocsPerRun(5000, func() { c.Do(1, func() (int, error) { sum++; return sum, nil }) }); n > 0 {
 		t.Errorf("%v allocations per operation", n)
 	}
