@@ -79,9 +79,6 @@ func Decide(ctx context.Context, t Task) (spec.Part, error) {
 	if early && t.byPath(ctx, &part, fast, paths.All) {
 		return part, nil
 	}
-	if early && !cancelled.Load() && t.asRegister(ctx, &part, in, out, fast.Stop) {
-		return part, nil
-	}
 	graph := sync.OnceValue(func() *order.Graph {
 		if cancelled.Load() {
 			return nil
@@ -106,6 +103,9 @@ func Decide(ctx context.Context, t Task) (spec.Part, error) {
 		return part, nil
 	}
 	if t.bySolver(ctx, &part, fast) {
+		return part, nil
+	}
+	if early && !cancelled.Load() && t.asRegister(ctx, &part, in, out, fast.Stop) {
 		return part, nil
 	}
 	g := graph()

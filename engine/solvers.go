@@ -19,7 +19,7 @@ import (
 type solver func(t Task, g func() *order.Graph, stop func() bool) spec.Part
 
 // solvers are tried in order, after the fast paths and before the search.
-var solvers = []solver{byRevisions}
+var solvers = []solver{byRevisions, byCells}
 
 // bySolver reports whether a solver decided the part; otherwise part.Tried says
 // what was tried.

@@ -77,7 +77,8 @@ func Bank(initial history.Value) spec.Model[Map, BankIn, BankOut] {
 		ReadOnly: func(in BankIn, out *BankOut) bool {
 			return in.F == "read" || in.From == in.To || in.Amount == history.Int(0) || out != nil && out.Moved == history.False
 		},
-		Text: bankText,
+		Cells: bankCells(first),
+		Text:  bankText,
 		Describe: func(s Map) string {
 			return listed("{", s.Len(), s.pairs, ", ", "}")
 		},

@@ -77,6 +77,7 @@ func Counter(initial history.Value) spec.Model[Count, CounterIn, history.Value] 
 		ReadOnly: func(in CounterIn, _ *history.Value) bool {
 			return in.F == "read" || in.N == history.Int(0)
 		},
+		Cells:    counterCells(initial),
 		Text:     counterText,
 		Describe: func(s Count) string { return s.Value().Label() },
 

@@ -59,6 +59,7 @@ func KV(initial history.Value) spec.Model[history.Value, KVIn, history.Value] {
 		Demands: func(in KVIn, out *history.Value) (any, bool) { return kvDemands(in, out, gone) },
 		Writes:  func(in KVIn, out *history.Value) (any, bool) { return kvWrites(in, out, gone) },
 		Values:  func(in KVIn, out *history.Value) spec.ValueUse { return kvValues(in, out, gone) },
+		Cells:   kvCells(members, gone),
 		Texts:   kvTexts(),
 		Avoids: func(in KVIn, out *history.Value) (any, bool) {
 			return kvHeld(in.Value, gone), in.F == "cas" && out != nil && *out == history.False

@@ -49,6 +49,7 @@ func ListAppend(initial history.Value) spec.Model[Tree[List[history.Value]], Lis
 			}
 			return true
 		},
+		Cells:    l.cells(),
 		Text:     listAppendText,
 		Describe: l.describe,
 

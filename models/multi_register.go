@@ -39,6 +39,7 @@ func MultiRegister(initial history.Value) spec.Model[Map, List[Micro], List[Micr
 		Init:     func() Map { return Map{} },
 		Apply:    t.apply,
 		ReadOnly: txnReadOnly,
+		Cells:    t.cells(),
 		Text:     txnText,
 		Describe: t.describe,
 

@@ -21,7 +21,8 @@ import (
 // and Ops is useful.
 type Shape struct {
 	// Model is register, cas-register, kv, queue, stack, priority-queue, set,
-	// counter, mutex, owner-mutex or log.
+	// counter, mutex, owner-mutex or log; or multi-register, rw-register, list-append
+	// or bank, where one object holds all Keys.
 	Model   string `json:"model"`
 	Clients int    `json:"clients,omitempty"` // each issues an operation when its last returned
 	Ops     int    `json:"ops,omitempty"`
@@ -41,6 +42,8 @@ type Shape struct {
 	// Stale spoils one answer in the second half: it was right once, and no
 	// longer is. The history is then impossible.
 	Stale bool `json:"stale,omitempty"`
+	// Lost plants a lost update instead, where one object holds all keys.
+	Lost bool `json:"lost,omitempty"`
 	// Burst, if positive, makes another history: so many writes (or appends) at
 	// once, then what Look says; see burst.
 	Burst int    `json:"burst,omitempty"`
@@ -71,6 +74,9 @@ func (s Shape) History() (*history.Raw, error) {
 	if s.Model == "register" || s.Model == "cas-register" {
 		m.h.Header.Initial = history.Int(0)
 	}
+	if s.Model == "bank" {
+		m.h.Header.Initial = record()
+	}
 	if s.Burst > 0 {
 		if err := m.burst(); err != nil {
 			return nil, err
@@ -87,7 +93,7 @@ func (s Shape) History() (*history.Raw, error) {
 		m.intervals()
 		m.perform()
 	}
-	if s.Stale && !m.spoil() {
+	if (s.Stale || s.Lost) && !m.spoil() {
 		return nil, fmt.Errorf("gen: no answer of this %s history can be made stale; take more operations", s.Model)
 	}
 	slices.SortStableFunc(m.h.Ops, func(a, b call) int { return cmp.Compare(a.Invoke, b.Invoke) })
@@ -112,7 +118,7 @@ func (m *maker) intervals() {
 		free[c] = op.Return
 		m.effect[i] = op.Invoke + m.rng.Int64N(op.Return-op.Invoke+1)
 		m.change[i] = m.rng.Float64() >= m.Reads
-		if m.Keys > 0 {
+		if m.Keys > 0 && !m.wholeStore() {
 			op.Key = history.String(fmt.Sprintf("k%d", m.rng.IntN(m.Keys))).Label()
 		}
 		if m.change[i] && m.rng.Float64() < m.Crash {

@@ -29,6 +29,10 @@ var objects = map[string]func() object{
 	"set":            func() object { return &set{in: map[int64]bool{}} },
 	"counter":        func() object { return &counter{} },
 	"log":            func() object { return &log{} },
+	"multi-register": func() object { return newStore(false) },
+	"rw-register":    func() object { return newStore(false) },
+	"list-append":    func() object { return newStore(true) },
+	"bank":           func() object { return &bank{balance: map[int64]int64{}} },
 	"mutex":          nil,
 	"owner-mutex":    nil,
 }

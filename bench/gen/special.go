@@ -62,6 +62,10 @@ var looks = map[string]struct {
 // Look names, a log ("full") at everything. An initial value, and two values
 // after all the writes, are impossible.
 func (m *maker) burst() error {
+	if m.Model == "counter" && m.Look == "sum" {
+		m.additions()
+		return nil
+	}
 	look, ok := looks[m.Look]
 	isLog := m.Model == "log"
 	if !ok || isLog != (m.Look == "full") || isLog != (look.reads == nil) {
@@ -105,5 +109,5 @@ func (m *maker) burst() error {
 
 // Impossible reports whether the histories of s are linearizable by no order.
 func (s Shape) Impossible() bool {
-	return s.Stale || s.Burst > 0 && (s.Look == "initial" || s.Look == "two" && s.Burst > 1)
+	return s.Stale || s.Lost || s.Burst > 0 && (s.Look == "initial" || s.Look == "two" && s.Burst > 1)
 }

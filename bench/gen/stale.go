@@ -12,6 +12,9 @@ func (m *maker) spoil() bool {
 	if m.Model == "mutex" || m.Model == "owner-mutex" {
 		return m.spoilLock()
 	}
+	if m.wholeStore() && m.Model != "bank" {
+		return m.spoilTransaction()
+	}
 	for i := len(m.h.Ops) / 2; i < len(m.h.Ops); i++ {
 		op := &m.h.Ops[i]
 		if op.Outcome != history.OK {
@@ -32,6 +35,8 @@ func (m *maker) stale(op *call) (history.Value, bool) {
 		switch m.Model {
 		case "counter":
 			return m.staleCount(op)
+		case "bank":
+			return m.staleBalances(op)
 		case "log":
 			return m.staleEntry(op)
 		case "set":

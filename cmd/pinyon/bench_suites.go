@@ -36,6 +36,7 @@ var suites = []struct {
 	{"registers", registerCases},
 	{"containers", containerCases},
 	{"keys", keyCases},
+	{"transactions", transactionCases},
 	{"opaque", opaqueCases},
 }
 

@@ -86,6 +86,8 @@ type Model[S, In, Out any] struct {
 	Lock    *Lock[In, Out]
 	Members *Members[In, Out]
 	Count   *Count[In, Out]
+	// Cells does the same for transactions on registers, lists and numbers.
+	Cells *Cells[In, Out]
 
 	// Revisions describes a store that numbers its writes, so that pending writes
 	// cost little.

@@ -1,0 +1,135 @@
+package engine_test
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"pinyon/bench/gen"
+	"pinyon/consistency"
+	"pinyon/engine/brute"
+	"pinyon/engine/brute/cellgen"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/models"
+)
+
+var cellsN = flag.Int("cells.n", 3600, "histories of each model in TestCellsAgainstReference")
+
+func bindCells(t *testing.T, h *history.Raw) *spec.Subject {
+	t.Helper()
+	entry, err := models.Lookup(h.Header.Model)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := entry.Bind(h, models.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func checkCells(t *testing.T, s *spec.Subject, level string, o consistency.Options) spec.Part {
+	t.Helper()
+	l, err := consistency.LookupLevel(level)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.Mute, o.Workers = true, 1
+	v, err := consistency.CheckSubject(context.Background(), s, l, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return v.Parts[0]
+}
+
+func byCellSolver(p spec.Part) bool { return p.Engine == "transactions" || p.Engine == "sums" }
+
+// compareCells checks n random histories of each model against a reference.
+func compareCells(t *testing.T, n, size int, reference func(s *spec.Subject, level string) spec.Kind) {
+	levels := []string{"linearizable", "linearizable", "linearizable", "sequential", "ordered-sequential"}
+	for _, model := range cellgen.Models {
+		t.Run(model, func(t *testing.T) {
+			solved := map[spec.Kind]int{}
+			for seed := range n {
+				h, level := cellgen.History(rand.New(rand.NewPCG(uint64(seed), 1)), model, size), levels[seed%len(levels)]
+				s := bindCells(t, h)
+				got, want := checkCells(t, s, level, consistency.Options{}), reference(s, level)
+				if want == spec.Unknown {
+					continue
+				}
+				// The description of kv is not exact, so its orders may not hold.
+				gaveUp := model != "kv" && (strings.Contains(got.Tried, "sums:") || strings.Contains(got.Tried, "transactions:"))
+				if (got.Kind == spec.Violation) != (want == spec.Violation) || gaveUp {
+					for x := range int32(s.View.N) {
+						t.Log(s.View.Process[x], s.View.Call[x], s.View.Ret[x], s.Text(x))
+					}
+					t.Fatalf("seed %d, %s: %v by %s (%s), want %v", seed, level, got.Kind, got.Engine, got.Tried, want)
+				}
+				if byCellSolver(got) {
+					solved[got.Kind]++
+				}
+			}
+			if t.Log(solved); 5*min(solved[spec.Consistent], solved[spec.Violation]) < n {
+				t.Errorf("the solver must give each verdict for 20 %% of %d histories", n)
+			}
+		})
+	}
+}
+
+func TestCellsAgainstReference(t *testing.T) {
+	compareCells(t, *cellsN, 9, func(s *spec.Subject, level string) spec.Kind {
+		ok, _, err := brute.Decide(s, level, nil)
+		if err != nil {
+			panic(err)
+		}
+		if ok {
+			return spec.Consistent
+		}
+		return spec.Violation
+	})
+}
+
+// Learning and the tables of sums need larger histories than the reference can take.
+func TestCellsAgainstSearch(t *testing.T) {
+	compareCells(t, *cellsN/24, 22, func(s *spec.Subject, level string) spec.Kind {
+		return checkCells(t, s, level, consistency.Options{Engine: "search", MaxStates: 5000}).Kind
+	})
+}
+
+func TestCellsAtScale(t *testing.T) {
+	shapes := []gen.Shape{
+		{Model: "rw-register", Keys: 10, Values: 5, Crash: .25},
+		{Model: "counter", Burst: 48, Look: "sum"},
+		{Model: "counter", Burst: 48, Look: "sum", Stale: true},
+		{Model: "counter", Values: 5, Reads: .5, Crash: .1},
+		{Model: "counter", Values: 5, Reads: .5, Crash: .1, Stale: true},
+	}
+	for _, s := range []gen.Shape{
+		{Model: "rw-register", Keys: 10, Crash: .25},
+		{Model: "list-append", Keys: 10, Crash: .25},
+		{Model: "bank", Keys: 8, Reads: .5, Crash: .02},
+	} {
+		stale, lost := s, s
+		stale.Stale, lost.Lost = true, true
+		shapes = append(shapes, s, stale, lost)
+	}
+	for i, s := range shapes {
+		t.Run(fmt.Sprint(s.Model, i), func(t *testing.T) {
+			s.Clients, s.Ops = 20, 1000
+			for s.Seed = 1; s.Seed <= 2; s.Seed++ {
+				h, err := s.History()
+				if err != nil {
+					t.Fatal(err)
+				}
+				p := checkCells(t, bindCells(t, h), "linearizable", consistency.Options{MaxStates: 100_000})
+				if !byCellSolver(p) || (p.Kind == spec.Violation) != s.Impossible() {
+					t.Fatalf("%+v: %v by %s (%s)", s, p.Kind, p.Engine, p.Tried)
+				}
+			}
+		})
+	}
+}

@@ -1,0 +1,89 @@
+package sums
+
+import (
+	"slices"
+
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+)
+
+// Work is counted in operations looked at.
+const (
+	workPerState  = 64 // makes a state about as costly as one of the search
+	firstPatience = 1 << 17
+	lastPatience  = 1 << 28
+)
+
+// Decide looks for a linearization that obeys r.Hard, which has no cycle and in
+// which no pending operation precedes another. It stops once spent reports true.
+// The Proof of a violation lists the reads near which it shows.
+func Decide(uses *spec.CellUses, r *order.Rules, spent func(states, bytes int64) bool) (part spec.Part) {
+	p := &problem{v: r.View, spent: spent, absurd: -1, width: 1}
+	if !p.describe(uses) {
+		return unknown("an update is not an addition of a small enough integer")
+	}
+	switch x := max(p.absurd, p.wrongTotal()); {
+	case x >= 0:
+		part = violation([]int32{x})
+	case !p.obey(r):
+		return unknown("unsupported form of hard order")
+	case !p.resetsAlone():
+		return unknown("a write overlaps another operation")
+	default:
+		part = p.decide()
+	}
+	part.States = p.states()
+	return part
+}
+
+func unknown(why string) spec.Part { return spec.Part{Kind: spec.Unknown, Reason: why} }
+
+func violation(reads []int32) spec.Part {
+	return spec.Part{Kind: spec.Violation, Proof: &spec.Proof{Kind: spec.ProofExhausted, Ops: slices.Sorted(slices.Values(reads))}}
+}
+
+func (p *problem) states() int64 { return 1 + p.work/workPerState }
+
+// decide searches with all reads. Whenever that stalls, it tries to refute the reads
+// at that point alone, which saves revisiting every earlier choice.
+func (p *problem) decide() spec.Part {
+	if r := p.outOfBounds(); r >= 0 {
+		return violation([]int32{r})
+	}
+	s := p.newSearch(p.v.Positions())
+	for patience := int64(firstPatience); patience <= lastPatience && !s.exhausted(); patience *= 2 {
+		switch s.run(patience) {
+		case spec.Consistent:
+			return spec.Part{Kind: spec.Consistent, Witness: s.witness()}
+		case spec.Violation:
+			return violation(s.anchors(s.latest))
+		}
+		suspects := s.suspects()
+		for _, reads := range suspects {
+			if !s.exhausted() && p.newSearch(reads).run(patience/int64(2*len(suspects))) == spec.Violation {
+				return violation(reads)
+			}
+		}
+	}
+	return unknown("too many sets of additions remain open")
+}
+
+// suspects lists sets of reads around the point where the search stalls: each that
+// may come next, then all of these with more and more of their predecessors.
+func (s *search) suspects() (sets [][]int32) {
+	reads := s.anchors(s.latest)
+	if s.latest.culprit >= 0 && s.count > 1 {
+		sets = append(sets, []int32{s.latest.culprit})
+	}
+	for _, r := range reads {
+		if r != s.latest.culprit && s.count > 1 {
+			sets = append(sets, []int32{r})
+		}
+	}
+	for n, back := s.latest, 1; n.depth > 1 && back <= 64; n, back = n.parent, back+1 {
+		if reads = append(reads, n.anchor); back == 1 || back == 8 || back == 64 {
+			sets = append(sets, slices.Clone(reads))
+		}
+	}
+	return sets
+}
