@@ -72,11 +72,25 @@ func excerpt(h *history.Raw, ops, inFlight []int32) *history.Raw {
 	part := history.NewRaw(len(ops))
 	part.About = h.About
 	part.Notes, part.IDs, part.Origins, part.Indexes = nil, nil, nil, nil
+	part.Processes = slices.Clip(h.Processes)
+	last, spare := map[int]int32{}, max(len(h.Processes), len(h.Clients))
+	for _, i := range ops {
+		op := h.Op(int(i))
+		if j, ok := last[op.Process]; !ok || h.Op(int(j)).Invoke <= op.Invoke {
+			last[op.Process], spare = i, max(spare, op.Process+1)
+		}
+	}
 	for _, i := range ops {
 		op := h.Op(int(i))
 		_, pending := slices.BinarySearch(inFlight, i)
 		if pending {
 			op.Outcome, op.Return, op.NoOut = history.Info, history.Never, false
+			if i != last[op.Process] { // a pending operation ends its process
+				op.Process, spare = spare, spare+1
+				if part.Processes != nil {
+					part.Processes = append(part.Processes, history.String(fmt.Sprintf("op %d", h.ID(int(i)))))
+				}
+			}
 		}
 		part.Add(&op)
 		part.IDs = append(part.IDs, h.ID(int(i)))

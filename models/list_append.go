@@ -119,7 +119,7 @@ func listAppendText(in List[ListStep], out *List[ListStep]) string {
 const listWant = `a list of ["append", key, value] and ["r", key, null]`
 
 // listSteps decodes steps; filled: reads hold what they saw, null for nothing.
-func listSteps(v history.Value, filled bool) (steps List[ListStep], want string) {
+func listSteps(v history.Value, filled bool) (steps []ListStep, want string) {
 	elems, _ := v.Elems()
 	if v.Kind() != history.KindArray {
 		return steps, listWant
@@ -132,12 +132,12 @@ func listSteps(v history.Value, filled bool) (steps List[ListStep], want string)
 		}
 		switch {
 		case f == "append":
-			steps = steps.push(AppendTo(part[1], part[2]))
+			steps = append(steps, AppendTo(part[1], part[2]))
 		case (f == "r" || f == "read") && !filled:
-			steps = steps.push(ReadList(part[1]))
+			steps = append(steps, ReadList(part[1]))
 		case (f == "r" || f == "read") && (part[2] == history.Null || part[2].Kind() == history.KindArray):
 			saw, _ := part[2].Elems()
-			steps = steps.push(SawList(part[1], saw...))
+			steps = append(steps, SawList(part[1], saw...))
 		default:
 			return steps, fmt.Sprintf("%s (step %d is %s)", listWant, i, got(e))
 		}
@@ -147,24 +147,28 @@ func listSteps(v history.Value, filled bool) (steps List[ListStep], want string)
 
 // listInput decodes the steps. The value of a read is usually null; a history
 // without invocations repeats the answer there.
-func listInput(v history.Value) (List[ListStep], string) { return listSteps(v, false) }
+func listInput(v history.Value) (List[ListStep], string) {
+	steps, want := listSteps(v, false)
+	return ListOf(steps...), want
+}
 
 // listOutput decodes the same steps with the reads filled in. A transaction
 // that reads nothing may leave its output out.
 func listOutput(r recorded) (out List[ListStep], known bool, want string) {
 	in, _ := listSteps(r.in, false)
 	reads := false
-	for _, step := range in.Slice() {
+	for _, step := range in {
 		reads = reads || !step.Append
 	}
 	if _, _, want = noOutput[struct{}](r); want == "" && !reads {
 		return out, false, ""
 	}
-	out, want = listSteps(r.out, true)
-	if back, _ := listSteps(r.out, false); want != "" || back != in {
+	filled, want := listSteps(r.out, true)
+	same := func(a, b ListStep) bool { return a.Append == b.Append && a.Key == b.Key && a.Elem == b.Elem }
+	if want != "" || !slices.EqualFunc(in, filled, same) {
 		return List[ListStep]{}, false, "the steps of the input with the reads filled in"
 	}
-	return out, true, ""
+	return ListOf(filled...), true, ""
 }
 
 func listAppendEntry() Entry {

@@ -38,7 +38,7 @@ type Anomaly struct {
 	// are a violation by themselves.
 	Needs []int32 `json:"-"`
 	// InFlight are those of Needs that returned only after the violation was
-	// certain. They count as pending.
+	// certain, or that only supply a value to a transaction. They count as pending.
 	InFlight []int32 `json:"-"`
 
 	_ struct{}

@@ -28,6 +28,8 @@ func (e *explainer) closure(seeds []int32) core {
 		c.ops = e.withSources(c.seeds)
 	case e.plain && e.elements != nil:
 		c.ops = e.withElements(c.seeds)
+	case e.txns != nil:
+		c.ops = e.withSuppliers(c.seeds)
 	default:
 		c.ops = e.withUpdates(c.seeds)
 	}

@@ -125,6 +125,10 @@ func (e *explainer) tell() (s *story) {
 	case e.engine == "revisions" && e.proof.Words != "":
 		return e.misnumbered()
 	}
+	if s = e.transactions(); s != nil {
+		e.supportOracles()
+		return s
+	}
 	e.reduce()
 	for _, pattern := range []func() *story{e.unwritten, e.duplicate, e.sameVersion, e.overwritten, e.disagreement, e.cycle, e.replayed} {
 		if s = pattern(); s != nil {

@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/engine/txn"
 )
 
 // scope is the history that a core is taken from, one key or all, with what the
@@ -25,6 +26,7 @@ type scope struct {
 	updates   map[int32][]int32 // by key, in the order of their calls
 	registers *registers        // nil: the object is not like a register
 	elements  *elements         // nil: it has no independent elements
+	txns      *txn.History      // nil: its operations are not transactions
 }
 
 func (c *Case) newScope(s *spec.Subject) *scope {
@@ -42,6 +44,7 @@ func (c *Case) newScope(s *spec.Subject) *scope {
 	sc.registers, sc.elements = newRegisters(m, sc.v), newElements(m, sc.v)
 	over := c.Level.Validity.Over
 	sc.plain, sc.projects = sc.ordered && over == nil, over == nil
+	sc.txns = sc.newTransactions(m)
 	if over != nil && sc.registers != nil {
 		wrapped, _ := over(m, sc.v) // nil after an error
 		_, sc.projects = wrapped.(spec.Recent)

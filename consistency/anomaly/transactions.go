@@ -1,0 +1,161 @@
+package anomaly
+
+import (
+	"slices"
+
+	"pinyon/engine/spec"
+	"pinyon/engine/txn"
+)
+
+// A core of transactions is faithful if it has every write that one of its checked
+// reads may have seen. Leaving the rest out of a linearization changes no result.
+
+// newTransactions returns nil unless the scope is one object of registers and lists.
+func (sc *scope) newTransactions(m spec.Machine) *txn.History {
+	if !sc.plain || sc.registers != nil || sc.family == numbers || sc.v.N == 0 || slices.Min(sc.v.Key) != slices.Max(sc.v.Key) {
+		return nil
+	}
+	return txn.New(spec.CellsOf(m))
+}
+
+func (sc *scope) txnOrder() txn.Order { return txn.Order{Precedes: sc.precedes, Call: sc.v.Call} }
+
+// suppliers lists the transactions whose writes x may have seen.
+func (e *explainer) suppliers(x int32) (ops []int32) {
+	for _, r := range e.txns.Reads[x] {
+		c := &e.txns.Cells[r.Cell]
+		if !c.IsList {
+			sources, _ := e.txns.Sources(r, e.txnOrder(), c.Writers(r.Value))
+			ops = append(ops, without(sources, []int32{txn.Initial})...)
+		}
+		for _, v := range r.List {
+			for _, w := range c.Writers(v) {
+				ops = append(ops, w.Txn)
+			}
+		}
+	}
+	return ops
+}
+
+// withSuppliers adds the suppliers of ops, then theirs, and so on.
+func (e *explainer) withSuppliers(ops []int32) (all []int32) {
+	seen := map[int32]bool{}
+	for queue := slices.Clone(ops); len(queue) > 0; queue = queue[1:] {
+		if x := queue[0]; !seen[x] {
+			seen[x], all, queue = true, append(all, x), append(queue, e.suppliers(x)...)
+		}
+	}
+	return union(all)
+}
+
+// supplied is the seeds with their direct suppliers. Those that read count as
+// pending, so that they need none of their own.
+func (e *explainer) supplied(seeds []int32) core {
+	c := core{seeds: union(seeds), fixed: true}
+	for _, x := range seeds {
+		c.ops = append(c.ops, e.suppliers(x)...)
+	}
+	c.ops = union(c.ops, seeds)
+	c.inFlight = filter(without(c.ops, c.seeds), func(x int32) bool { return len(e.txns.Reads[x]) > 0 })
+	return c
+}
+
+// refutes makes the seeds the core if they are a violation.
+func (e *explainer) refutes(seeds []int32) bool {
+	c := e.supplied(seeds)
+	if len(c.ops) <= MaxOps/2 && len(e.withSuppliers(seeds)) == len(c.ops) {
+		c.inFlight = nil // so that all can be drawn as they are
+	}
+	if !e.violates(c) {
+		return false
+	}
+	e.core = c
+	return true
+}
+
+// transactions fits an impossible read, or a cycle of transactions.
+func (e *explainer) transactions() *story {
+	if e.txns == nil {
+		return nil
+	}
+	if f := e.txns.Flaw; f != nil && e.refutes([]int32{f.Txn, f.Other}) {
+		return e.tellFlaw(f)
+	}
+	start := e.core
+	if s := e.txnCycle(); s != nil {
+		return s
+	}
+	if e.widen(start.seeds, e.pool, func(more []int32) bool { return e.refutes(union(start.seeds, more)) }) {
+		e.shrink(e.core.seeds, e.refutes)
+		if s := e.txnCycle(); s != nil {
+			return s
+		}
+		if len(e.withSuppliers(e.core.seeds)) > maxGraph { // too many for the other patterns
+			return e.tellWords(Impossible, e.core.seeds, "No order of these transactions gives their results, whichever writes they saw.")
+		}
+	}
+	e.core = start
+	return nil
+}
+
+// txnCycle looks for a cycle among the seeds and their neighbors.
+func (e *explainer) txnCycle() *story {
+	if len(e.core.seeds) > maxGraph {
+		return nil
+	}
+	cycle := e.txns.Cycle(e.neighbors(e.core.seeds), e.txnOrder())
+	if ops := txn.Txns(cycle); cycle == nil || len(ops) > MaxOps || !e.refutes(ops) {
+		return nil
+	}
+	return e.tellTxnCycle(cycle)
+}
+
+// neighbors adds transactions that may make a cycle shorter: for each read its
+// source, and the writers that read the same version or were called just before it.
+func (e *explainer) neighbors(seeds []int32) []int32 {
+	var more, earlier []int32
+	for _, x := range seeds {
+		for _, r := range e.txns.Reads[x] {
+			var writers []int32
+			for _, w := range e.txns.Cells[r.Cell].Writes {
+				writers = append(writers, w.Txn)
+			}
+			if source, ok := e.txns.Source(r); ok && source != txn.Initial {
+				more = append(more, source)
+			}
+			more = append(more, last(filter(writers, func(w int32) bool { return e.readsSame(w, r) }), 2)...)
+			earlier = append(earlier, last(filter(writers, func(w int32) bool { return e.precedes(w, x) }), 3)...)
+		}
+	}
+	return union(seeds, last(append(earlier, more...), maxGraph))
+}
+
+// readsSame reports whether x found in a cell what r did.
+func (e *explainer) readsSame(x int32, r *txn.Access) bool {
+	return slices.ContainsFunc(e.txns.Reads[x], func(q *txn.Access) bool {
+		return q.Cell == r.Cell && q.Value == r.Value && slices.Equal(q.List, r.List)
+	})
+}
+
+// writeOf returns the write of x to a cell, or nil.
+func (e *explainer) writeOf(x, cell int32) *txn.Access {
+	for _, w := range e.txns.Writes[x] {
+		if w.Cell == cell {
+			return w
+		}
+	}
+	return nil
+}
+
+// failedSupplier returns the last of the failed transactions that wrote the flaw's
+// value to its cell, or -1.
+func (e *explainer) failedSupplier(all *spec.Subject, failed []int32, flaw *txn.Flaw) int32 {
+	uses := spec.CellsOf(all.Machine(e.ctx, all.View, false))
+	wrote := func(s spec.CellUse) bool { return s.Key == e.txns.Cells[flaw.Cell].Key && s.Value == flaw.Value }
+	for _, f := range slices.Backward(failed) {
+		if uses != nil && slices.ContainsFunc(uses.Steps[f], wrote) {
+			return f
+		}
+	}
+	return -1
+}

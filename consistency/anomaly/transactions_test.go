@@ -1,0 +1,77 @@
+package anomaly
+
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"pinyon/bench/gen"
+	"pinyon/consistency"
+	"pinyon/engine/brute/cellgen"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/models"
+)
+
+func checkTransactions(t *testing.T, h *history.Raw, level string) (*Case, *spec.Part) {
+	entry, _ := models.Lookup(h.Header.Model)
+	s, err := entry.Bind(h, models.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := &Case{Subject: s, Recording: Recording{About: &h.About}}
+	c.Level, _ = consistency.LookupLevel(level)
+	v, err := consistency.CheckSubject(t.Context(), s, c.Level, consistency.Options{Workers: 1, Timeout: -1, MaxMemory: checkMemory, Mute: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return c, &v.Parts[0]
+}
+
+// A consistent history has no cycle and only consistent cores. The core of a
+// violation is one.
+func TestTransactionCores(t *testing.T) {
+	rng, names := rand.New(rand.NewPCG(1, 1)), map[Name]int{}
+	for n := range *fuzzN / 6 {
+		c, part := checkTransactions(t, cellgen.History(rng, cellgen.Models[n%2], 8), []string{"linearizable", "linearizable", "sequential"}[n%3])
+		if part.Kind == spec.Violation {
+			a := c.Explain(t.Context(), part)
+			if names[a.Name]++; c.possible(t, c.positions(a.Needs), c.positions(a.InFlight)) || a.Conclusion == "" {
+				t.Fatalf("history %d: this explains nothing: %+v", n, a)
+			}
+			continue
+		}
+		e := c.newExplainer(t.Context(), part)
+		if e.txns.Cycle(e.pool, e.txnOrder()) != nil {
+			t.Fatalf("history %d is consistent, but has a cycle", n)
+		}
+		seeds := filter(e.pool, func(int32) bool { return rng.IntN(3) == 0 })
+		for _, part := range []core{e.cut(e.closure(seeds)), e.supplied(seeds)} {
+			if !c.possible(t, part.ops, part.inFlight) {
+				t.Fatalf("history %d is consistent, but its core %+v is not", n, part)
+			}
+		}
+	}
+	if t.Log(names); len(names) < 9 {
+		t.Error("too few kinds of anomalies")
+	}
+}
+
+func TestPlantedTransactions(t *testing.T) {
+	for _, model := range []string{"rw-register", "list-append"} {
+		for seed := range uint64(6) {
+			s := gen.Shape{Model: model, Clients: 20, Ops: 800, Keys: 10, Crash: .25, Seed: seed, Stale: seed%2 == 0, Lost: seed%2 == 1}
+			h, err := s.History()
+			if err != nil {
+				t.Fatal(err)
+			}
+			c, part := checkTransactions(t, h, "linearizable")
+			a := c.Explain(t.Context(), part)
+			// The read of a lost update may be stale, too.
+			named := a.Name == StaleRead || s.Lost && a.Name == LostUpdate
+			if !named || len(a.Ops) > 4 || !slices.ContainsFunc(a.Links, func(l Link) bool { return l.Closes }) {
+				t.Errorf("%+v: %s, %d operations: %s %s", s, a.Name, len(a.Ops), a.Context, a.Conclusion)
+			}
+		}
+	}
+}
