@@ -43,7 +43,7 @@ func byCells(t Task, graph func() *order.Graph, stop func() bool) (part spec.Par
 func (t Task) plainRegister() bool {
 	v := t.Rules.View
 	tokens, ok := t.Machine.(spec.Tokens)
-	return ok && v.Read != nil && !slices.ContainsFunc(v.Positions(), func(x int32) bool {
+	return ok && v.Read != nil && v.Idle != nil && !slices.ContainsFunc(v.Positions(), func(x int32) bool {
 		return !v.Read[x] && !v.Idle[x] && tokens.Write(x) < 0
 	})
 }

@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/brute"
 	"pinyon/engine/brute/cellgen"
 	"pinyon/engine/history"
+	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/models"
 )
@@ -98,6 +99,82 @@ func TestCellsAgainstSearch(t *testing.T) {
 	compareCells(t, *cellsN/24, 22, func(s *spec.Subject, level string) spec.Kind {
 		return checkCells(t, s, level, consistency.Options{Engine: "search", MaxStates: 5000}).Kind
 	})
+}
+
+// Other levels, and hints that order any two operations, pending ones too.
+func TestCellsUnderOtherOrders(t *testing.T) {
+	levels := []string{"sequential", "linearizable", "regular-sequential", "real-time-writes", "bounded-staleness:t=5ns", "bounded-staleness:k=2", "pram"}
+	solved := 0
+	for seed := range *cellsN {
+		r, level := rand.New(rand.NewPCG(uint64(seed), 2)), levels[seed%len(levels)]
+		s := bindCells(t, cellgen.History(r, cellgen.Models[seed%len(cellgen.Models)], 7))
+		var o consistency.Options
+		var hinted func(a, b int32) bool
+		if pair := r.Perm(s.View.N); seed%len(levels) < 2 {
+			hinted = func(a, b int32) bool { return int(a) == pair[0] && int(b) == pair[1] }
+			o.Oracles = []order.Oracle{{Name: "pair", Order: func(_ *history.View, rules *order.Rules) error {
+				rules.AddHard("pair", &order.Pair{Before: hinted})
+				return nil
+			}}}
+		}
+		want, _, err := brute.Decide(s, level, hinted)
+		if level == "pram" {
+			want, err = brute.DecideViews(s, level)
+		}
+		got := checkCells(t, s, level, o)
+		if err != nil || (got.Kind == spec.Violation) == want || got.Kind == spec.Unknown {
+			t.Fatalf("seed %d, %s: %v by %s, want consistent = %v (%v)", seed, level, got.Kind, got.Engine, want, err)
+		}
+		if byCellSolver(got) {
+			solved++
+		}
+	}
+	if 3*solved < *cellsN {
+		t.Errorf("the solvers decided only %d histories", solved)
+	}
+}
+
+// A user's model gets the solver from its description, and a description that omits a
+// read does not make a violation pass.
+func TestCellsOfOwnModel(t *testing.T) {
+	h := &history.Of[int64, int64]{}
+	for i := range 8 {
+		h.Ops = append(h.Ops, history.Op[int64, int64]{Process: i, F: "add", In: 2 << i, Invoke: 1, Outcome: history.Info})
+	}
+	h.Ops = append(h.Ops, history.Op[int64, int64]{Process: 8, F: "add", In: 2, Out: 101, Invoke: 2, Return: 3})
+	for _, describesRead := range []bool{true, false} {
+		s, err := spec.Erase(h, spec.Model[int64, int64, int64]{
+			Init:  func() int64 { return 0 },
+			Apply: func(s, in int64) (int64, int64, bool) { return s + in, s + in, true },
+			Cells: &spec.Cells[int64, int64]{Steps: func(steps []spec.CellStep, in int64, out *int64) ([]spec.CellStep, bool) {
+				steps = append(steps, spec.CellStep{Kind: spec.CellAdd, Value: history.Int(in)})
+				if out != nil && describesRead {
+					steps = append(steps, spec.CellStep{Kind: spec.CellRead, Value: history.Int(*out)})
+				}
+				return steps, true
+			}},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if p := checkCells(t, s, "linearizable", consistency.Options{}); p.Kind != spec.Violation || byCellSolver(p) != describesRead {
+			t.Errorf("read described: %v; got %v by %s", describesRead, p.Kind, p.Engine)
+		}
+	}
+}
+
+// Sums beyond an int64 are left to the search.
+func TestCellsDoNotOverflow(t *testing.T) {
+	h := &history.Records{}
+	h.Header.Model = "counter"
+	for i := range int64(9) {
+		h.Ops = append(h.Ops, history.Op[history.Value, history.Value]{F: "add", In: history.Int(1<<60 - i), Invoke: 2 * i, Return: 2*i + 1})
+	}
+	sum, _ := history.Number(fmt.Sprint(uint64(9<<60 - 36)))
+	h.Ops = append(h.Ops, history.Op[history.Value, history.Value]{F: "read", Out: sum, Invoke: 20, Return: 21})
+	if p := checkCells(t, bindCells(t, history.Pack(h)), "linearizable", consistency.Options{}); p.Kind != spec.Consistent {
+		t.Errorf("got %v by %s", p.Kind, p.Engine)
+	}
 }
 
 func TestCellsAtScale(t *testing.T) {

@@ -47,7 +47,7 @@ func (t Task) bySolver(ctx context.Context, part *spec.Part, p *paths.Problem) b
 		}
 		part.Engine, part.Kind, part.States, part.Tried = found.Engine, found.Kind, found.States, ""
 		part.Witness, part.Proof = found.Witness, found.Proof
-		if found.Kind == spec.Violation && found.Proof.Words == "" {
+		if found.Kind == spec.Violation && found.Proof.Words == "" && narrow(p.Graph()) {
 			t.explain(part, -1, func() *spec.Explanation { return t.retell(ctx) })
 		}
 		return true
@@ -59,4 +59,20 @@ func (t Task) bySolver(ctx context.Context, part *spec.Part, p *paths.Problem) b
 func (t Task) linearizes(p *paths.Problem, line []int32) bool {
 	m := t.Machine
 	return obeys(p.Graph(), line) && spec.Trying(m).Perform(m.Init(t.Rules.View.Key[0]), line, p.Stop) == len(line)
+}
+
+// narrow reports whether so few operations can be open at once that a short search
+// has a chance to retell a violation.
+func narrow(g *order.Graph) bool {
+	const most = 12
+	if g == nil {
+		return false
+	}
+	open := len(g.Chains)
+	for _, pending := range g.Optional {
+		if pending {
+			open++
+		}
+	}
+	return open <= most
 }

@@ -187,7 +187,7 @@ func TestShares(t *testing.T) {
 
 func TestRefused(t *testing.T) {
 	for _, s := range []gen.Shape{
-		{Model: "bank", Clients: 1, Ops: 1}, {Model: "register"}, {Model: "register", Burst: 3, Look: "full"},
+		{Model: "no-such-model", Clients: 1, Ops: 1}, {Model: "register"}, {Model: "register", Burst: 3, Look: "full"},
 		{Model: "log", Burst: 3, Look: "first"}, {Model: "register", Clients: 1, Ops: 2, Reads: 0, Stale: true},
 	} {
 		if _, err := s.History(); err == nil {
