@@ -139,7 +139,7 @@ func TestInterruptReportsWhatIsKnown(t *testing.T) {
 	text.WriteString(`{"process":40,"f":"read","invoke":10,"return":99,"outcome":"ok","out":-1}` + "\n")
 	in := io.MultiReader(strings.NewReader(text.String()), interrupting{})
 	var stdout, stderr bytes.Buffer
-	if code := run([]string{"check", "-"}, in, &stdout, &stderr); code != exitUnknown {
+	if code := run([]string{"check", "--engine", "search", "-"}, in, &stdout, &stderr); code != exitUnknown {
 		t.Errorf("exit status %d, want %d: %s", code, exitUnknown, stderr.String())
 	}
 	if last := lastLine(stdout.String()); !regexp.MustCompile(`^unknown: cancelled after \d+ states$`).MatchString(last) {
