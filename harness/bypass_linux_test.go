@@ -82,10 +82,10 @@ func dialers(t *testing.T, side, from, to, hold string) *fakeTarget {
 // partitioned is a long run that ends with a link fault.
 func partitioned(target Target) Config {
 	step := cut
-	step.At = 19 * time.Second
-	plan, _ := faultnet.Plan("none", 1, Topology(2, 4), 20*time.Second)
+	step.At = 9 * time.Second
+	plan, _ := faultnet.Plan("none", 1, Topology(2, 4), 10*time.Second)
 	plan.Steps = []faultnet.Step{step}
-	return Config{Target: target, Nodes: 2, Schedule: &plan, Duration: 20 * time.Second, Rate: 50}
+	return Config{Target: target, Nodes: 2, Schedule: &plan, Duration: 10 * time.Second, Rate: 50}
 }
 
 func TestBypassStopsTheRun(t *testing.T) {

@@ -8,11 +8,11 @@ const (
 
 // labRules cover bypass detection, process cleanup and what a run records.
 var labRules = []mutation{
-	lab("TestBypassStopsTheRun/IPv4", "A bypass stops the run at once.", bypassGo, `err != nil && fatal {`, `false {`),
-	lab("TestBypassStopsTheRun/short", "A short connection between nodes is a bypass.", bypassGo, `b.from != "" || `, ``),
-	lab("TestBypassStopsTheRun/port", "A bypass may use any port.", bypassGo, `, owners[table[connection{e.remote, e.local}]]`, ``),
-	lab("TestBypassStopsTheRun/mapped", "A bypass may use an IPv6 socket.", procfsGo, `{"tcp", "tcp6"}`, `{"tcp"}`),
-	lab("TestBypassWithoutLinkFaults", "A bypass without link faults is a notice.", bypassGo, `case fatal:`, `case true:`),
+	lab("TestBypassStopsTheRun", "A bypass stops the run at once.", bypassGo, `err != nil && fatal {`, `false {`),
+	lab("TestBypassStopsTheRun", "A short connection between nodes is a bypass.", bypassGo, `b.from != "" || `, ``),
+	lab("TestBypassStopsTheRun", "A bypass may use any port.", bypassGo, `, owners[table[connection{e.remote, e.local}]]`, ``),
+	lab("TestBypassStopsTheRun", "A bypass may use an IPv6 socket.", procfsGo, `{"tcp", "tcp6"}`, `{"tcp"}`),
+	lab("TestBypassWithoutLinkFaultsIsANotice", "A bypass without link faults is a notice.", bypassGo, `case fatal:`, `case true:`),
 	lab("TestNodeMayConnectToItself", "A self-connection is not a bypass.", bypassGo, ` || from == to`, ``),
 	lab("TestBypassWatchEnds", "The bypass watch ends with the run.", bypassGo, `!final || seen[b] > 0`, `true`),
 	lab("TestKill9LeavesNoDescendant", "A supervisor adopts orphans.", supervisorGo, `setChildSubreaper, 1, 0`, `setChildSubreaper, 0, 0`),
