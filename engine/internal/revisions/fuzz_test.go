@@ -70,7 +70,8 @@ func compareWith(t *testing.T, engine string, count, ops int) {
 			got := check(s, level, o)
 			o.Engine, o.MaxStates = engine, 20_000
 			want := check(s, level, o)
-			if got.Kind != want.Kind && want.Kind != spec.Unknown || o.Oracles == nil && got.Tried != "" && !strings.Contains(got.Tried, "no result has") {
+			declined := strings.Contains(got.Tried, "no result has") || strings.Contains(got.Tried, "too many choices")
+			if got.Kind != want.Kind && want.Kind != spec.Unknown || o.Oracles == nil && got.Tried != "" && !declined {
 				t.Fatalf("%s, seed %d, %s: got %v (%+v; %s), want %v\n%s", model, seed, level, got.Kind, got.Proof, got.Tried, want.Kind, listing(s))
 			}
 			if got.Engine == "revisions" && want.Kind != spec.Unknown {
@@ -88,3 +89,23 @@ func TestAgainstBruteForce(t *testing.T) { compareWith(t, "brute", *histories, 9
 
 // Dead ends are reused mostly in histories that are too long for brute force.
 func TestAgainstSearch(t *testing.T) { compareWith(t, "search", *histories/20, 20) }
+
+// With few reads and few spare writes, first guesses are often wrong. A dead end
+// that claims too much then rejects a correct store.
+func TestCorrectStoresPass(t *testing.T) {
+	n, passed := *histories/40, 0
+	for seed := range uint64(n) {
+		s := &simulator{Rand: rand.New(rand.NewPCG(seed, 4))}
+		w := traffic{model: "etcd", ops: 60, clients: 4, keys: 4, reads: .2, pending: .7, applied: .9, values: s.IntN(2), gets: s.chance(.7), rich: s.chance(.3),
+			hide: pick(s, nil, []string{"create_revision"}, []string{"mod_revision", "create_revision"}, []string{"mod_revision", "version"})}
+		switch p := check(bind(w.model, w.run(seed)), "linearizable", consistency.Options{MaxStates: 1000}); p.Kind {
+		case spec.Violation:
+			t.Fatalf("seed %d: %+v", seed, p.Proof)
+		case spec.Consistent:
+			passed++
+		}
+	}
+	if t.Logf("%d of %d passed", passed, n); passed < n*9/10 {
+		t.Error("too many are unknown")
+	}
+}

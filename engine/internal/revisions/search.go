@@ -42,6 +42,12 @@ const (
 	stepWork  = 50
 )
 
+// It gives up sooner on opaque dead ends, which the general search shares better.
+const (
+	baseOpaque  = 1000
+	opaquePerOp = 50
+)
+
 // The recursion takes about levelBytes of stack for each write. Go limits the size
 // of a stack, so it moves to a new one every stackLevels.
 const (
@@ -68,7 +74,7 @@ type search struct {
 	truncated bool // width has left one out
 	furthest  int64
 
-	depth                     int
+	depth, opaque             int
 	states, work, bytes, uses int64
 	gaveUp                    string
 }
@@ -172,6 +178,9 @@ func (s *search) visit(n node) *deadEnd {
 		return nil
 	}
 	s.takeBack(mark)
+	if end.opaque {
+		s.opaque++
+	}
 	at := n.place(end.opaque)
 	s.ends[at] = append(s.ends[at], end)
 	s.bytes += 200 + 32*int64(cap(end.tests))
@@ -195,7 +204,8 @@ func (s *search) spent(n node) bool {
 	s.states++
 	s.bytes += 12 * int64(len(n.open))
 	switch {
-	case s.work > baseWork+workPerOp*int64(len(s.ops)) || s.states > cmp.Or(s.States, math.MaxInt64) || s.Stop():
+	case s.work > baseWork+workPerOp*int64(len(s.ops)), s.opaque > baseOpaque+opaquePerOp*len(s.ops),
+		s.states > cmp.Or(s.States, math.MaxInt64), s.Stop():
 		s.gaveUp = "the results leave too many choices open"
 	case s.states%64 == 0 && s.TooLarge(s.bytes+levelBytes*int64(s.depth)+spec.BytesOf(s.Machine)):
 		s.gaveUp = "out of memory"
@@ -215,10 +225,7 @@ func (s *search) placeReads(n node) []int32 {
 			}
 			s.work += stepWork
 			next, ok := s.model.Try(n.state, x)
-			if ok && next != n.state {
-				s.gaveUp = "a step changed the state, but its description says that it does not"
-			}
-			if ok {
+			if ok = ok && next == n.state; ok { // the cells may follow a case that the model did not take
 				s.put(x)
 			}
 			return ok
