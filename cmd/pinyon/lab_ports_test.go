@@ -156,7 +156,7 @@ func labNoPortForAProxy(t *testing.T, program string) {
 	if !errors.As(err, &exit) || exit.ExitCode() != exitFailure {
 		t.Errorf("%v, want exit status %d", err, exitFailure)
 	}
-	if text := stderr.String(); !strings.Contains(text, "proxy of ") || !strings.Contains(text, "too many open files") {
+	if text := stderr.String(); !strings.Contains(text, "proxy for ") || !strings.Contains(text, "too many open files") {
 		t.Errorf("it does not say which proxy got no port, and why:\n%s", text)
 	}
 	(&lab{t: t, cmd: cmd, out: out}).gone(0)
