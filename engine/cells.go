@@ -34,6 +34,9 @@ func byCells(t Task, graph func() *order.Graph, stop func() bool) (part spec.Par
 	} else {
 		part.Kind, part.Reason = spec.Unknown, "a pending operation precedes another"
 	}
+	if part.Proof != nil && narrow(g) {
+		part.Proof.Words = "" // a search can tell more
+	}
 	part.Engine = name
 	return part
 }

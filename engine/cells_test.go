@@ -20,6 +20,8 @@ import (
 
 var cellsN = flag.Int("cells.n", 3600, "histories of each model in TestCellsAgainstReference")
 
+var cellsModel = flag.String("cells.model", "", "test only the models whose name contains this")
+
 func bindCells(t *testing.T, h *history.Raw) *spec.Subject {
 	t.Helper()
 	entry, err := models.Lookup(h.Header.Model)
@@ -53,6 +55,9 @@ func byCellSolver(p spec.Part) bool { return p.Engine == "transactions" || p.Eng
 func compareCells(t *testing.T, n, size int, reference func(s *spec.Subject, level string) spec.Kind) {
 	levels := []string{"linearizable", "linearizable", "linearizable", "sequential", "ordered-sequential"}
 	for _, model := range cellgen.Models {
+		if !strings.Contains(model, *cellsModel) {
+			continue
+		}
 		t.Run(model, func(t *testing.T) {
 			solved := map[spec.Kind]int{}
 			for seed := range n {
@@ -195,6 +200,9 @@ func TestCellsAtScale(t *testing.T) {
 		shapes = append(shapes, s, stale, lost)
 	}
 	for i, s := range shapes {
+		if !strings.Contains(s.Model, *cellsModel) {
+			continue
+		}
 		t.Run(fmt.Sprint(s.Model, i), func(t *testing.T) {
 			s.Clients, s.Ops = 20, 1000
 			for s.Seed = 1; s.Seed <= 2; s.Seed++ {

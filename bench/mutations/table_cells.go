@@ -1,9 +1,13 @@
 package main
 
+import "strings"
+
 func init() { add(cellRules) }
 
+// celled is a rule that a test of the engine guards, written as TEST or TEST/MODEL.
 func celled(name, file, from, to, test string) mutation {
-	return mutation{Name: "Cells: " + name, File: file, Old: from, New: to, Package: "./engine", Test: test}
+	test, model, _ := strings.Cut(test, "/")
+	return mutation{Name: "Cells: " + name, File: file, Old: from, New: to, Package: "./engine", Test: test, Args: []string{"-cells.model=" + model}}
 }
 
 // cellRules are those of the solvers for transactions and sums, and of their explanations.
@@ -33,11 +37,11 @@ var cellRules = []mutation{
 	celled("A write may move behind a read.", "engine/txn/repair.go",
 		`s.allow(c, r.Txn, other)`, ``, "TestCellsAgainstReference/multi-register"),
 	celled("What follows from one source holds only if it is chosen.", "engine/txn/repair.go",
-		`c.source, c.chosen.not())`, `c.source)`, "TestCellsAtScale/rw-register0"),
+		`c.source, c.chosen.not())`, `c.source)`, "TestCellsAtScale/rw-register"),
 	celled("Another append may join those before a read.", "engine/txn/repair.go",
 		`s.allow(c, w.Txn, end)`, ``, "TestCellsAgainstReference/list-append"),
 	celled("A learned clause keeps the literals of earlier levels.", "engine/txn/learn.go",
-		`learned.literals = append(learned.literals, l)`, `v.marked = false`, "TestCellsAtScale/rw-register0"),
+		`learned.literals = append(learned.literals, l)`, `v.marked = false`, "TestCellsAtScale/rw-register"),
 	celled("Sums that may overflow are left to the search.", "engine/internal/sums/problem.go",
 		`ok && p.volume <= maxVolume`, `ok`, "TestCellsDoNotOverflow"),
 	celled("A write that overlaps additions is left to the search.", "engine/internal/sums/decide.go",
@@ -46,8 +50,10 @@ var cellRules = []mutation{
 		`e.resets || total(e.adds) != 0`, `e.resets`, "TestCellsAgainstReference/counter"),
 	celled("An addition that touches a read counts toward its bound.", "engine/internal/sums/bounds.go",
 		`p.in[u] <= p.out[r]`, `p.in[u] < p.out[r]`, "TestCellsAgainstReference/counter"),
+	celled("Values order reads only if nothing is subtracted.", "engine/internal/sums/bounds.go",
+		`e.resets || total(e.adds) < 0`, `e.resets`, "TestCellsAgainstReference/counter"),
 	celled("Only a read that adds nothing is placed at once.", "engine/internal/sums/search.go",
-		`fits && len(op.adds) == 0 &&`, `fits &&`, "TestCellsAgainst/kv"),
+		`fits && len(op.adds) == 0 &&`, `fits &&`, "TestCellsAgainstReference/kv"),
 	celled("Looking ahead includes additions that are called later.", "engine/internal/sums/search.go",
 		`s.pool = append(s.pool, later[0])`, ``, "TestCellsAgainstReference/bank"),
 	celled("A node that hit a limit is expanded again.", "engine/internal/sums/search.go",
@@ -55,7 +61,7 @@ var cellRules = []mutation{
 	celled("Only equal additions stand in for each other.", "engine/internal/sums/subsets.go",
 		` && e.ops[v.op].class == e.ops[u.op].class`, ``, "TestCellsAgainstReference/bank"),
 	celled("An addition that waits for another stands in for none.", "engine/internal/sums/subsets.go",
-		`ok && e.settled == before.settled+1`, `true`, "TestCellsAgainst/counter"),
+		`ok && e.settled == before.settled+1`, `true`, "TestCellsAgainstReference/counter"),
 	celled("A set of additions includes their predecessors.", "engine/internal/sums/subsets.go",
 		`return e.takeBefore(x)`, `return true`, "TestCellsAgainstReference/counter"),
 	celled("Reachable sums are a set of numbers.", "engine/internal/sums/subsets.go",

@@ -135,6 +135,9 @@ func (e *explainer) tell() (s *story) {
 			break
 		}
 	}
+	if s == nil || s.name == Impossible {
+		s = cmp.Or(e.sums(), s)
+	}
 	if s == nil {
 		s = e.unnamed()
 	}

@@ -3,6 +3,7 @@ package anomaly
 import (
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"pinyon/bench/gen"
@@ -72,6 +73,20 @@ func TestPlantedTransactions(t *testing.T) {
 			if !named || len(a.Ops) > 4 || !slices.ContainsFunc(a.Links, func(l Link) bool { return l.Closes }) {
 				t.Errorf("%+v: %s, %d operations: %s %s", s, a.Name, len(a.Ops), a.Context, a.Conclusion)
 			}
+		}
+	}
+}
+
+func TestPlantedSums(t *testing.T) {
+	for want, s := range map[string]gen.Shape{"was found at": {Stale: true}, "add up to -1": {Lost: true}} {
+		s.Model, s.Clients, s.Ops, s.Keys, s.Reads, s.Crash = "bank", 20, 300, 8, .5, .02
+		h, err := s.History()
+		if err != nil {
+			t.Fatal(err)
+		}
+		c, part := checkTransactions(t, h, "linearizable")
+		if a := c.Explain(t.Context(), part); s.Stale != (a.Name == StaleRead) || len(a.Ops) > 2 || !strings.Contains(a.Conclusion, want) {
+			t.Errorf("%+v: %s, %d operations: %s", s, a.Name, len(a.Ops), a.Conclusion)
 		}
 	}
 }

@@ -1,12 +1,15 @@
 package sums
 
-// Two checks of single reads. They find the usual bugs even where the search could
+// Checks of one or two reads. They find the usual bugs even where the search could
 // not get as far as the read.
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 
 	"pinyon/engine/order"
+	"pinyon/engine/spec"
 )
 
 func total(terms []term) (sum int64) {
@@ -16,27 +19,33 @@ func total(terms []term) (sum int64) {
 	return sum
 }
 
-// wrongTotal returns a read of all cells whose total is not the initial one though
-// no operation changes the total, or -1.
-func (p *problem) wrongTotal() int32 {
+// wrongTotal refutes a read of all cells whose total is not the initial one though
+// no operation changes the total.
+func (p *problem) wrongTotal() *spec.Proof {
 	if slices.ContainsFunc(p.ops, func(e effect) bool { return e.resets || total(e.adds) != 0 }) {
-		return -1
+		return nil
 	}
 	var want int64
 	for _, n := range p.initial {
 		want += n
 	}
-	return int32(slices.IndexFunc(p.ops, func(e effect) bool { return len(e.sees) == len(p.initial) && total(e.sees) != want }))
+	for x, e := range p.ops {
+		if len(e.sees) == len(p.initial) && total(e.sees) != want {
+			return proof(fmt.Sprintf("the values read add up to %d, but no update changes the total of %d", total(e.sees), want), int32(x))
+		}
+	}
+	return nil
 }
 
-// outOfBounds returns a read that is too large or too small, or -1. At most it
+// outOfBounds refutes a read that is too large or too small. At most it
 // finds the increases that do not follow it and the decreases that precede it; at
 // least, the reverse.
-func (p *problem) outOfBounds() int32 {
+func (p *problem) outOfBounds() *spec.Proof {
 	if slices.ContainsFunc(p.ops, func(e effect) bool { return e.resets }) {
-		return -1
+		return nil
 	}
 	byOut := order.Places(p.rank, p.v.N)
+	var first *spec.Proof
 	for _, sign := range []int64{1, -1} {
 		room := make([][]int64, p.v.N) // by read and term
 		// sweep gives each read the amounts of one sign that count for it.
@@ -60,9 +69,55 @@ func (p *problem) outOfBounds() int32 {
 		}
 		sweep(byOut, p.byIn, true, func(u, r int32) bool { return p.in[u] <= p.out[r] })
 		sweep(p.byIn, byOut, false, func(u, r int32) bool { return p.out[u] < p.in[r] })
-		if r := slices.IndexFunc(room, func(room []int64) bool { return len(room) > 0 && slices.Min(room) < 0 }); r >= 0 {
-			return int32(r)
+		for _, r := range byOut {
+			i := slices.IndexFunc(room[r], func(n int64) bool { return n < 0 })
+			if i >= 0 && (first == nil || p.rank[r] < p.rank[first.Ops[0]]) {
+				first = p.beyond(r, p.ops[r].sees[i], sign*room[r][i])
+			}
 		}
 	}
-	return -1
+	return first
+}
+
+// beyond refutes r, which found t where the bound is t.n+off.
+func (p *problem) beyond(r int32, t term, off int64) *spec.Proof {
+	what, bound := "the value", "at most"
+	if len(p.keys) > 1 {
+		what = "key " + p.keys[t.cell].Label()
+	}
+	if off > 0 {
+		bound = "at least"
+	}
+	return proof(fmt.Sprintf("%s was found at %d, but it was %s %d, however the concurrent and pending updates turned out", what, t.n, bound, t.n+off), r)
+}
+
+// backward refutes two reads of a single number that only grows. a can come before b
+// only if it leaves no more than b finds, and hard order allows it.
+func (p *problem) backward() *spec.Proof {
+	if len(p.initial) != 1 || slices.ContainsFunc(p.ops, func(e effect) bool { return e.resets || total(e.adds) < 0 }) {
+		return nil
+	}
+	finds := func(x int32) int64 { return p.ops[x].sees[0].n }
+	leaves := func(x int32) int64 { return finds(x) + total(p.ops[x].adds) }
+	cannotPrecede := func(a, b int32) bool { return leaves(a) > finds(b) || p.out[b] < p.in[a] }
+	reads := slices.DeleteFunc(slices.Clone(p.byIn), func(x int32) bool { return len(p.ops[x].sees) == 0 })
+	slices.SortStableFunc(reads, func(a, b int32) int {
+		return cmp.Or(cmp.Compare(finds(a), finds(b)), cmp.Compare(leaves(a), leaves(b)))
+	})
+	for i, latest := 1, 0; i < len(reads); i++ {
+		for _, a := range []int32{reads[i-1], reads[latest]} {
+			switch b := reads[i]; {
+			case !cannotPrecede(a, b) || !cannotPrecede(b, a):
+			case p.out[b] < p.in[a]:
+				return proof(fmt.Sprintf("the value only grows, but it went back from %d to %d", leaves(b), finds(a)), a, b)
+			default:
+				return proof(fmt.Sprintf("the value only grows, so neither can come first: one took it from %d to %d, the other from %d to %d",
+					finds(a), leaves(a), finds(b), leaves(b)), a, b)
+			}
+		}
+		if p.in[reads[i]] > p.in[reads[latest]] {
+			latest = i
+		}
+	}
+	return nil
 }

@@ -1,6 +1,7 @@
 package sums
 
 import (
+	"cmp"
 	"slices"
 
 	"pinyon/engine/order"
@@ -18,13 +19,15 @@ const (
 // which no pending operation precedes another. It stops once spent reports true.
 // The Proof of a violation lists the reads near which it shows.
 func Decide(uses *spec.CellUses, r *order.Rules, spent func(states, bytes int64) bool) (part spec.Part) {
-	p := &problem{v: r.View, spent: spent, absurd: -1, width: 1}
+	p := &problem{v: r.View, keys: uses.Key, spent: spent, absurd: -1, width: 1}
 	if !p.describe(uses) {
 		return unknown("an update is not an addition of a small enough integer")
 	}
-	switch x := max(p.absurd, p.wrongTotal()); {
-	case x >= 0:
-		part = violation([]int32{x})
+	switch wrong := p.wrongTotal(); {
+	case p.absurd >= 0:
+		part = violation([]int32{p.absurd})
+	case wrong != nil:
+		part = spec.Part{Kind: spec.Violation, Proof: wrong}
 	case !p.obey(r):
 		return unknown("unsupported form of hard order")
 	case !p.resetsAlone():
@@ -39,7 +42,11 @@ func Decide(uses *spec.CellUses, r *order.Rules, spent func(states, bytes int64)
 func unknown(why string) spec.Part { return spec.Part{Kind: spec.Unknown, Reason: why} }
 
 func violation(reads []int32) spec.Part {
-	return spec.Part{Kind: spec.Violation, Proof: &spec.Proof{Kind: spec.ProofExhausted, Ops: slices.Sorted(slices.Values(reads))}}
+	return spec.Part{Kind: spec.Violation, Proof: proof("", reads...)}
+}
+
+func proof(words string, reads ...int32) *spec.Proof {
+	return &spec.Proof{Kind: spec.ProofExhausted, Ops: slices.Sorted(slices.Values(reads)), Words: words}
 }
 
 func (p *problem) states() int64 { return 1 + p.work/workPerState }
@@ -47,8 +54,8 @@ func (p *problem) states() int64 { return 1 + p.work/workPerState }
 // decide searches with all reads. Whenever that stalls, it tries to refute the reads
 // at that point alone, which saves revisiting every earlier choice.
 func (p *problem) decide() spec.Part {
-	if r := p.outOfBounds(); r >= 0 {
-		return violation([]int32{r})
+	if wrong := cmp.Or(p.backward(), p.outOfBounds()); wrong != nil {
+		return spec.Part{Kind: spec.Violation, Proof: wrong}
 	}
 	s := p.newSearch(p.v.Positions())
 	for patience := int64(firstPatience); patience <= lastPatience && !s.exhausted(); patience *= 2 {

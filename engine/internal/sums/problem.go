@@ -39,6 +39,7 @@ type effect struct {
 type problem struct {
 	v       *history.View
 	ops     []effect
+	keys    []history.Value
 	initial []int64
 	width   int   // the most cells that one operation adds to
 	volume  int64 // the sum of the magnitudes of all amounts
