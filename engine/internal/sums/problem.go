@@ -60,7 +60,7 @@ const maxVolume = 1 << 60
 
 // maxUntimed is the most operations that are tried without a clock to limit what
 // may come next.
-const maxUntimed = 200
+const maxUntimed = 64
 
 func small(v history.Value) (int64, bool) {
 	n, ok := v.Int64()
