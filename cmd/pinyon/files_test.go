@@ -142,7 +142,7 @@ func TestInterruptReportsWhatIsKnown(t *testing.T) {
 	if code := run([]string{"check", "--engine", "search", "-"}, in, &stdout, &stderr); code != exitUnknown {
 		t.Errorf("exit status %d, want %d: %s", code, exitUnknown, stderr.String())
 	}
-	if last := lastLine(stdout.String()); !regexp.MustCompile(`^unknown: cancelled after \d+ states$`).MatchString(last) {
+	if last := lastLine(stdout.String()); !regexp.MustCompile(`^-: unknown: cancelled after [\d,]+ states? \(41 operations\)$`).MatchString(last) {
 		t.Errorf("last line %q", last)
 	}
 }
