@@ -146,7 +146,7 @@ func firstDifference(want, got string) string {
 // that a test loads.
 func TestCodeOfTheDocs(t *testing.T) {
 	sources := map[string][]string{
-		"go":   {"example_test.go", "models/example_test.go", "engine/internal/revisions/revisions_test.go", "record_manual_test.go", "bench/rivals/jobqueue/pinyon_test.go"},
+		"go":   {"pinyon.go", "example_test.go", "models/example_test.go", "engine/internal/revisions/revisions_test.go", "record_manual_test.go", "bench/rivals/jobqueue/pinyon_test.go"},
 		"yaml": append(append(glob(t, "testdata/oracles-docs/*.yaml"), glob(t, "testdata/levels/*.yaml")...), glob(t, "testdata/models/*.yaml")...),
 		"json": append(glob(t, "testdata/oracles-docs/*.jsonl"), glob(t, "testdata/models/*.jsonl")...),
 	}
@@ -155,7 +155,7 @@ func TestCodeOfTheDocs(t *testing.T) {
 		for language, files := range sources {
 			var all string
 			for _, f := range files {
-				all += unindented(readFile(t, f))
+				all += unindented(strings.ReplaceAll(readFile(t, f), "\n//\t", "\n")) // with the code of doc comments
 			}
 			for _, block := range blocks(language).FindAllString(text, -1) {
 				body := strings.TrimSuffix(strings.TrimPrefix(block, "```"+language+"\n"), "```")

@@ -87,9 +87,30 @@ func (e *explainer) reduce() {
 	done = e.returns(e.core.seeds)
 	final := last(done, 1)
 	e.shrink(slices.Concat(open, without(done, final)), func(seeds []int32) bool { return suffice(union(seeds, final)) })
+	if e.registers != nil {
+		e.lighten(final, suffice)
+	}
 	silent := func(x int32) bool { return textOf(e.s, x, true) == e.s.Text(x) }
 	if len(e.core.inFlight) > 0 && e.registers != nil && every(e.core.inFlight, silent) && len(e.closure(e.core.seeds).ops) == len(e.core.ops) {
 		e.core.inFlight = nil // the cut neither saves an operation nor hides a result
+	}
+}
+
+// lighten shrinks a core once more, dropping first the seeds that need the most.
+// A seed may have stayed only because its closure happens to hold a needed write.
+func (e *explainer) lighten(final []int32, suffice func(seeds []int32) bool) {
+	best := e.core
+	if len(best.ops) <= MaxOps/2 || len(best.ops) > ownCore {
+		return
+	}
+	seeds, weight := without(filter(best.ops, e.certain), final), map[int32]int{}
+	for _, x := range seeds {
+		weight[x] = len(e.closure([]int32{x}).ops)
+	}
+	slices.SortStableFunc(seeds, func(a, b int32) int { return weight[b] - weight[a] })
+	e.shrink(seeds, func(seeds []int32) bool { return suffice(union(seeds, final)) })
+	if len(e.core.ops) >= len(best.ops) {
+		e.core = best
 	}
 }
 

@@ -34,7 +34,7 @@ func (e *explainer) replayed() *story {
 				return s
 			}
 		}
-		return r.refused(Impossible)
+		return r.tooLate()
 	}
 	return nil
 }
@@ -57,6 +57,22 @@ func (r *replay) story(name Name, missed []int32, key ...int32) *story {
 func (r *replay) refused(name Name) *story {
 	s := r.story(name, nil)
 	r.sayRefusal(s)
+	return s
+}
+
+// tooLate tells a result without a name, with the update that ruled it out, if it
+// was ever possible.
+func (r *replay) tooLate() *story {
+	missed := r.since()
+	if len(missed) == 0 || !r.e.certain(missed[0]) {
+		return r.refused(Impossible)
+	}
+	s := r.story(Impossible, missed, missed[0])
+	s.links = append(s.links, closing(r.x, missed[0], "but its result needs the state before that"))
+	if why := r.why(); why != "" {
+		s.context = append(s.context, fmt.Sprintf("The model refuses %s: %s.", s.ref(r.x), why))
+	}
+	s.conclusion = fmt.Sprintf("%s was last possible before %s, and no order fits both.", s.ref(r.x), s.ref(missed[0]))
 	return s
 }
 
@@ -221,6 +237,9 @@ func (r *replay) lock() *story {
 	s := r.story(TwoHolders, missed, u)
 	s.links = append(s.links, closing(r.x, u, "but the lock was still held"))
 	s.conclusion = fmt.Sprintf("%s and %s both got the lock, and no release fits between them.", s.ref(u), s.ref(r.x))
+	if slices.ContainsFunc(s.ops, func(y int32) bool { return e.isUpdate(y) && !acquires(y) && !e.precedes(y, u) }) {
+		s.conclusion = fmt.Sprintf("%s and %s both got the lock, and there are too few releases to separate all the holders.", s.ref(u), s.ref(r.x))
+	}
 	if e.s.Model == "semaphore" && len(filter(s.ops, acquires)) > 2 {
 		s.name = TooManyHolders
 		r.sayRefusal(s)

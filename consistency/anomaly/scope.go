@@ -133,6 +133,7 @@ func subset(s *spec.Subject, ops, inFlight []int32) *spec.Subject {
 	}
 	sub.Asks, sub.ID, sub.Where = through(s.Asks, ops), through(s.ID, ops), through(s.Where, ops)
 	sub.Text, sub.CallText = through(s.Text, ops), through(s.CallText, ops)
+	sub.Refusable = through(s.Refusable, ops)
 	sub.Origin = func(i int32) (history.Origin, bool) { return s.Origin(ops[i]) }
 	sub.Index = func(i int32) (int64, bool) { return s.Index(ops[i]) }
 	return &sub

@@ -188,7 +188,7 @@ func (a *Anomaly) chooseAxis(untimed bool) {
 }
 
 // findFaults keeps the last few faults that were in force between the first call
-// and the last return, and says if one hit the culprit's node.
+// and the last return, and names the last operation whose node one of them hit.
 func (a *Anomaly) findFaults(all []Fault) {
 	const most = 4
 	from, to := int64(history.Never), int64(-history.Never)
@@ -201,15 +201,16 @@ func (a *Anomaly) findFaults(all []Fault) {
 		}
 	}
 	a.Faults = a.Faults[max(0, len(a.Faults)-most):]
-	for _, op := range a.Ops {
+	for _, op := range slices.Backward(a.Ops) {
 		var hit []string
 		for _, f := range a.Faults {
-			if op.Culprit && op.Return != nil && slices.Contains(f.Nodes, op.Node) && f.From <= *op.Return && op.Invoke <= f.To {
+			if op.Return != nil && slices.Contains(f.Nodes, op.Node) && f.From <= *op.Return && op.Invoke <= f.To {
 				hit = append(hit, f.Text)
 			}
 		}
 		if hit != nil {
 			a.Context = slices.Insert(a.Context, 0, fmt.Sprintf("Node %s served %s during a fault: %s.", op.Node, quote(op.Text), strings.Join(hit, "; ")))
+			return
 		}
 	}
 }

@@ -166,7 +166,7 @@ func TestSummaryOfKeys(t *testing.T) {
 		{spec.Violation, []spec.Part{bad, skipped}, "violation: 1 of 2 keys, 1 not checked"},
 		{spec.Unknown, []spec.Part{open}, "unknown: no time"},
 		{spec.Unknown, []spec.Part{c, open}, "unknown: 1 of 2 keys undecided; k: no time"},
-		{spec.Vacuous, []spec.Part{none, none}, "vacuous: nothing was tested: k: no read"},
+		{spec.Vacuous, []spec.Part{none, none}, "vacuous: nothing was tested: key k: no read"},
 		{spec.Vacuous, nil, "vacuous: nothing was tested: no operation completed"},
 	} {
 		if got := Summary(&spec.Verdict{Kind: test.kind, Level: "linearizable", Parts: test.parts}); got != test.want {

@@ -26,6 +26,9 @@ func Summary(v *spec.Verdict) string {
 			reason = p.Reason
 			if len(v.Parts) > 1 {
 				reason = fmt.Sprintf("%s: %s", name(v, p), reason)
+				if v.Kind == spec.Vacuous && p.Key != "" {
+					reason = "key " + reason
+				}
 			}
 		}
 	}
