@@ -7,8 +7,8 @@ import (
 	"hash/maphash"
 	"sync/atomic"
 
+	"pinyon/engine/govalue"
 	"pinyon/engine/spec"
-	"pinyon/internal/govalue"
 )
 
 // Model is the sequential specification of an object with state S, whose

@@ -4,8 +4,8 @@ import (
 	"context"
 	"reflect"
 
+	"pinyon/engine/govalue"
 	"pinyon/engine/history"
-	"pinyon/internal/govalue"
 )
 
 // request and response are an operation of a ready-made model with keys K and

@@ -11,8 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"pinyon/engine/govalue"
 	"pinyon/engine/history"
-	"pinyon/internal/govalue"
 )
 
 // recordedModel is what a recorder checks against: the user's model or a ready-made one.

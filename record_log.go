@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"pinyon/engine/govalue"
 	"pinyon/engine/history"
-	"pinyon/internal/govalue"
 )
 
 // eventClock orders calls and returns by a counter, since time may be coarse or

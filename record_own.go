@@ -7,8 +7,8 @@ import (
 	"slices"
 	"sync"
 
+	"pinyon/engine/govalue"
 	"pinyon/engine/history"
-	"pinyon/internal/govalue"
 )
 
 // ownModel is a recordedModel that the user wrote.

@@ -85,7 +85,7 @@ func Bank(initial history.Value) spec.Model[Map, BankIn, BankOut] {
 
 		Refusable: func(in BankIn, out *BankOut) bool { return out != nil && in.F == "read" },
 		Why:       bankWhy,
-	}
+	}.Sealed()
 }
 
 // pairs yields keys with their values as people write them.

@@ -83,7 +83,7 @@ func Counter(initial history.Value) spec.Model[Count, CounterIn, history.Value] 
 
 		Refusable: func(in CounterIn, out *history.Value) bool { return out != nil && in.F != "add" },
 		Why:       counterWhy,
-	}
+	}.Sealed()
 	if n, small := initial.Int64(); small {
 		m.Count = &spec.Count[CounterIn, history.Value]{Initial: n, Use: counterUse}
 	}

@@ -116,7 +116,7 @@ func Etcd(revision int64) spec.Model[EtcdState, EtcdIn, history.Value] {
 		},
 
 		Refusable: etcdRefusable,
-	}
+	}.Sealed()
 }
 
 // String writes a key's value with its numbers.

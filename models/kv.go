@@ -68,7 +68,7 @@ func KV(initial history.Value) spec.Model[history.Value, KVIn, history.Value] {
 		Describe: func(s history.Value) string { return orNull(s, "absent") },
 
 		Refusable: returnsValue[KVIn],
-	}
+	}.Sealed()
 }
 
 // kvHeld maps every way to say "absent" to what an absent key reads as.

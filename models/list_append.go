@@ -57,7 +57,7 @@ func ListAppend(initial history.Value) spec.Model[Tree[List[history.Value]], Lis
 			return out != nil && slices.ContainsFunc(in.Slice(), func(s ListStep) bool { return !s.Append })
 		},
 		Why: l.why,
-	}
+	}.Sealed()
 }
 
 // lists holds the initial lists; a state holds those that were appended to.

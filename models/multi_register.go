@@ -47,7 +47,7 @@ func MultiRegister(initial history.Value) spec.Model[Map, List[Micro], List[Micr
 			return out != nil && slices.ContainsFunc(in.Slice(), func(m Micro) bool { return !m.Write })
 		},
 		Why: t.why,
-	}
+	}.Sealed()
 }
 
 type txns struct{ initial []history.Member }

@@ -84,7 +84,7 @@ func S2(initial S2Stream) spec.Model[S2Stream, S2In, S2Out] {
 		Refusable: func(in S2In, out *S2Out) bool {
 			return out != nil || in.F == "append" && (in.Match >= 0 || in.Fence != history.Absent)
 		},
-	}
+	}.Sealed()
 }
 
 func s2Step(s S2Stream, in S2In, out *S2Out) (next S2Stream, ok bool) {

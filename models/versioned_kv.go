@@ -67,7 +67,7 @@ func VersionedKV(initial history.Value) spec.Model[Versioned, VersionedIn, Versi
 
 		Refusable: hasOutput[VersionedIn, Versioned],
 		Why:       versionedWhy,
-	}
+	}.Sealed()
 }
 
 func versionedStep(s Versioned, in VersionedIn, out *Versioned) (next Versioned, ok bool) {

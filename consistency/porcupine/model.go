@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"pinyon/internal/govalue"
+	"pinyon/engine/govalue"
 )
 
 // A Model is a sequential specification. Init and one of Step and StepContext are

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/engine/govalue"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
-	"pinyon/internal/govalue"
 )
 
 // call is the engine's input. It includes the output, because a Model cannot step

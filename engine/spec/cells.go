@@ -38,7 +38,7 @@ type Cells[In, Out any] struct {
 	// conditional write whose outcome is unknown; the search then decides.
 	Steps func(steps []CellStep, in In, out *Out) ([]CellStep, bool)
 
-	_ struct{}
+	of *behavior // see Model.Sealed
 }
 
 // CellUse is a step with the number of its cell.
@@ -65,7 +65,7 @@ func CellsOf(m Machine) *CellUses {
 
 func (t *typed[S, In, Out]) cells() *CellUses {
 	d := t.model.Cells
-	if d == nil {
+	if d == nil || t.model.changedSince(d.of) {
 		return nil
 	}
 	c := &CellUses{Steps: make([][]CellUse, t.view.N)}

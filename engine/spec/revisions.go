@@ -19,7 +19,7 @@ type Revisions[S, In, Out any] struct {
 	// Returning none turns the description off for the history.
 	Cases func(in In, out *Out) []Case
 
-	_ struct{}
+	of *behavior // see Model.Sealed
 }
 
 // Case is one way for an operation to run. Without Adds, Changes and Expires it
@@ -100,7 +100,7 @@ func RevisionsOf(m Machine, key int32) *Revised {
 
 func (t *typed[S, In, Out]) revised(key int32) *Revised {
 	d := t.model.Revisions
-	if d == nil || d.Start == nil || d.Cases == nil {
+	if d == nil || t.model.changedSince(d.of) || d.Start == nil || d.Cases == nil {
 		return nil
 	}
 	r := &Revised{Name: d.Name, Cases: func(op int32) []Case {
