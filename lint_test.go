@@ -56,7 +56,8 @@ var imports = []struct {
 	{"bench/gen", []string{"engine/history"}},
 	{"kvstores", nil},
 	{"harness", []string{".", "consistency", "engine/history", "engine/spec", "faultnet", "kvstores"}},
-	{"cmd/pinyon", []string{".", "bench/gen", "consistency", "consistency/report", "consistency/report/page", "engine/history", "engine/history/importers", "engine/history/strictyaml", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "faultnet", "harness", "kvstores", "models", "oracles"}},
+	{"cmd", []string{".", "bench/gen", "consistency", "consistency/report", "consistency/report/page", "engine/history", "engine/history/importers", "engine/history/strictyaml", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "faultnet", "harness", "kvstores", "models", "oracles"}},
+	{"cmd/pinyon", []string{"cmd"}},
 	{"bench/mutations", nil},
 	{"bench/phenomena", nil},
 }
@@ -65,11 +66,11 @@ var imports = []struct {
 // their tests.
 var external = map[string][]string{
 	"github.com/bits-and-blooms/bitset": {"engine", "engine/order"},
-	"github.com/spf13/cobra":            {"cmd/pinyon"},
-	"github.com/spf13/pflag":            {"cmd/pinyon"},
+	"github.com/spf13/cobra":            {"cmd"},
+	"github.com/spf13/pflag":            {"cmd"},
 	"go.etcd.io/raft/v3":                {"kvstores"},
 	"go.etcd.io/raft/v3/raftpb":         {"kvstores"},
-	"golang.org/x/term":                 {"cmd/pinyon"},
+	"golang.org/x/term":                 {"cmd"},
 	"google.golang.org/protobuf/proto":  {"kvstores"},
 	"gopkg.in/yaml.v3":                  {"engine/history/strictyaml"},
 }

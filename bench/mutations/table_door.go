@@ -11,11 +11,11 @@ var doorRules = []mutation{
 	by("", "TestOneSmallKeyIsEnough", "Only a verified violation excuses the other keys.", "engine/verify/check.go", `kind == spec.Violation && r.Answer == Accepted`, `r.Answer == Accepted`),
 	by("engine/brute", "TestGivingUpIsNoVerdict", "A search that gives up has found no violation.", "engine/brute/brute.go", `case s.spent():`, `case false:`),
 	by("engine/brute", "TestGivingUpIsNoVerdict", "A search of views that gives up has found no violation.", "engine/brute/views.go", `decide(r); r.work > maxWork {`, `decide(r); false {`),
-	by("cmd/pinyon", "TestRunKeepsItsFiles", "Files with equal names stay apart in a run's folder.", "definitions.go", `string(old) == text`, `old != nil`),
-	by("cmd/pinyon", "TestCompatRun", "The run.yaml of an earlier release is read.", "cmd/pinyon/rundir.go", `root.Get("flags")`, `root.Get("args")`),
-	by("cmd/pinyon", "TestCompatFlags", "Flags keep their names.", "cmd/pinyon/flags.go", `&f.strict, "strict"`, `&f.strict, "pedantic"`),
-	by("cmd/pinyon", "TestCompatJSON", "JSON fields keep their names.", "consistency/report/json.go", `json:"nil_read`, `json:"null_read`),
-	by("cmd/pinyon", "TestCompatProofs", "The digest in old proofs stays valid.", "engine/verify/file.go", `h.Write(append(line, '\n'))`, `h.Write(line)`),
+	by("cmd", "TestRunKeepsItsFiles", "Files with equal names stay apart in a run's folder.", "definitions.go", `string(old) == text`, `old != nil`),
+	by("cmd", "TestCompatRun", "The run.yaml of an earlier release is read.", "cmd/rundir.go", `root.Get("flags")`, `root.Get("args")`),
+	by("cmd", "TestCompatFlags", "Flags keep their names.", "cmd/flags.go", `&f.strict, "strict"`, `&f.strict, "pedantic"`),
+	by("cmd", "TestCompatJSON", "JSON fields keep their names.", "consistency/report/json.go", `json:"nil_read`, `json:"null_read`),
+	by("cmd", "TestCompatProofs", "The digest in old proofs stays valid.", "engine/verify/file.go", `h.Write(append(line, '\n'))`, `h.Write(line)`),
 }
 
 func init() { add(doorRules) }

@@ -1,0 +1,311 @@
+package cmd
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"pinyon"
+	"pinyon/consistency"
+	"pinyon/consistency/report"
+	"pinyon/engine/spec"
+)
+
+// checkFlags are the flags of check beside those of reading.
+type checkFlags struct {
+	readFlags
+	level     string
+	oracles   []string
+	split     *choice
+	engine    *choice
+	expect    *choice
+	color     *choice
+	key       string
+	budget    time.Duration
+	maxStates int64
+	maxMemory string
+	memory    int64 // of maxMemory; 0: the default
+	workers   int
+	failFast  bool
+	json      bool
+	explain   bool
+	verbose   bool
+	debug     bool
+	html      string
+	proof     string
+	junit     string
+	quiet     bool
+	example   string   // --counterexample
+	set       []string // the flags as they were given, to repeat the check
+}
+
+func (a *app) checkCommand() *cobra.Command {
+	f := &checkFlags{}
+	cmd := &cobra.Command{
+		Use:   "check FILE...",
+		Short: "Check histories against a consistency level",
+		Example: `  pinyon check history.jsonl                      # model and level from the file's header
+  pinyon check history.edn --model cas-register --init 0
+  pinyon check run.jsonl --model kv --level sequential --oracle etcd
+  pinyon check *.jsonl --expect consistent --json
+  zcat big.jsonl.gz | pinyon check - --model register --budget 10s --max-memory 512MiB`,
+		Long: `Checks each FILE ("-" for standard input) against a model and a consistency
+level. The exit status is the verdict (see pinyon help exit-codes).
+
+Flags override the file's header, which overrides the defaults of the format
+(see pinyon help formats) and of the model.`,
+		Args: args(cobra.MinimumNArgs(1), "at least one file"),
+		RunE: func(cmd *cobra.Command, files []string) error {
+			if err := f.parse(cmd); err != nil {
+				return err
+			}
+			if err := cmp.Or(placeFile("--proof", f.proof, files), placeFile("--counterexample", f.example, files)); err != nil {
+				return err
+			}
+			return a.check(cmd.Context(), f, files)
+		},
+		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
+	}
+	f.add(cmd)
+	a.completeFlags(cmd)
+	return cmd
+}
+
+// allLevels is the value of --level that asks every level.
+const allLevels = "all"
+
+func (f *checkFlags) add(cmd *cobra.Command) {
+	fs := cmd.Flags()
+	fs.SortFlags = false
+	f.readFlags.add(cmd)
+	fs.StringVar(&f.level, "level", "", "consistency level: a `NAME` from pinyon levels, a YAML file, or all (default: from the header, else linearizable)")
+	fs.StringArrayVar(&f.oracles, "oracle", nil, "order operations by their hints: a `NAME` from pinyon oracles, a YAML file, or none; repeatable (default: from the header)")
+	f.split = word(fs, "split", "auto", "check keys separately if the level allows it", "auto", "never")
+	fs.StringVar(&f.key, "key", "", "check only this `KEY`")
+	f.engine = word(fs, "engine", "auto", "algorithm (search skips the fast paths, sweep handles only registers, wing-gong uses no model-specific pruning, brute tries every order)", "auto", "search", "sweep", "wing-gong", "brute")
+	fs.DurationVar(&f.budget, "budget", consistency.DefaultTimeout, "`TIME` limit per file, or per level with --level all; 0 for no limit")
+	fs.Int64Var(&f.maxStates, "max-states", 0, "explore at most `N` states per key; 0 for no limit")
+	fs.StringVar(&f.maxMemory, "max-memory", "", "memory limit, a `SIZE` such as 512MiB (default: half of the available memory)")
+	fs.IntVar(&f.workers, "workers", 0, "check `N` keys in parallel (default: one per CPU)")
+	fs.BoolVar(&f.failFast, "fail-fast", false, "stop at the first violation in key order")
+	f.expect = word(fs, "expect", "", "exit 0 only if every file has this verdict", "consistent", "violation", "unknown", "vacuous")
+	fs.StringVar(&f.html, "html", "", "write a page that explains the verdict to `FILE`; for several histories, a folder with an index")
+	fs.BoolVar(&f.json, "json", false, "print one JSON document")
+	fs.StringVar(&f.junit, "junit", "", "also write the verdicts to `FILE` as JUnit XML")
+	fs.BoolVar(&f.explain, "explain", false, "show why each candidate operation cannot come next")
+	fs.BoolVarP(&f.verbose, "verbose", "v", false, "also show counts, rules, every key and how the search went")
+	fs.BoolVarP(&f.quiet, "quiet", "q", false, "print only one line for each file that does not pass")
+	f.color = word(fs, "color", "auto", "colorize the output", "auto", "always", "never")
+	fs.StringVar(&f.proof, "proof", "", "write a proof to `FILE` for pinyon verify")
+	fs.StringVar(&f.example, "counterexample", "", "write the core of the first violation to `FILE`, as a history of its own")
+	fs.BoolVar(&f.debug, "debug", false, "verify that the model's steps do not modify their argument")
+}
+
+func (f *checkFlags) parse(cmd *cobra.Command) error {
+	if err := f.readFlags.parse(cmd); err != nil {
+		return err
+	}
+	o := &f.options
+	if cmd.Flags().Changed("key") {
+		o.Key = &f.key
+	}
+	switch {
+	case cmd.Flags().Changed("level") && f.level == "":
+		return usagef("--level is empty; omit it to use the history's level")
+	case f.proof != "" && o.Key != nil:
+		return usagef("--proof needs the whole history; it cannot be used with --key")
+	case f.proof != "" && f.failFast:
+		return usagef("--proof needs every key; it cannot be used with --fail-fast")
+	case f.quiet && (f.verbose || f.explain):
+		return usagef("--quiet cannot be used with --verbose or --explain")
+	case f.budget < 0 || f.maxStates < 0 || f.workers < 0:
+		return usagef("--budget, --max-states and --workers cannot be negative")
+	}
+	var err error
+	if f.maxMemory != "" {
+		if f.memory, err = parseSize(f.maxMemory); err != nil {
+			return usagef("--max-memory: %v", err)
+		}
+	}
+	o.Level, o.Oracles, o.Engine, o.NoSplit, o.FailFast = f.level, f.oracles, f.engine.value, f.split.value == "never", f.failFast
+	o.Budget, o.MaxStates, o.MaxMemory, o.Workers, o.Debug = timeLimit(f.budget), f.maxStates, f.memory, f.workers, f.debug
+	f.set = given(cmd)
+	o.Definitions, err = o.Resolve(nil) // once for all files
+	return err
+}
+
+// given lists the flags that were given and bear on the verdict, for the
+// command that repeats it.
+func given(cmd *cobra.Command) []string {
+	talk := []string{"key", "json", "html", "as", "explain", "verbose", "color", "expect", "fail-fast", "workers", "proof", "junit", "debug", "quiet", "counterexample"}
+	var set []string
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		if slices.Contains(talk, f.Name) {
+			return
+		}
+		if list, ok := f.Value.(pflag.SliceValue); ok {
+			for _, v := range list.GetSlice() {
+				set = append(set, "--"+f.Name, report.ShellWord(v))
+			}
+			return
+		}
+		set = append(set, "--"+f.Name)
+		if f.Value.Type() != "bool" {
+			set = append(set, report.ShellWord(f.Value.String()))
+		}
+	})
+	return set
+}
+
+// check checks the files one after the other and reports each as it is known.
+func (a *app) check(ctx context.Context, f *checkFlags, files []string) error {
+	pages, err := placeSite(f.html, files, f.junit, f.proof, f.example)
+	if err != nil {
+		return err
+	}
+	defer limitMemory(f.memory)()
+	var ins []report.Input
+	code := exitConsistent
+	tally := &tally{}
+	for i, path := range files {
+		in := a.checkFile(ctx, f, path)
+		ins = append(ins, in)
+		own := f.code(&in)
+		code = worse(code, own)
+		tally.add(&in, own == exitConsistent)
+		if in.Err != nil {
+			a.exit(in.Err)
+		} else if !f.json {
+			if err := a.text(f, &in, len(files) > 1); err != nil {
+				return err
+			}
+		}
+		if ctx.Err() != nil && i+1 < len(files) {
+			a.say("interrupted: %d of %d files were not checked", len(files)-i-1, len(files))
+			code = worse(code, exitUnknown)
+			break
+		}
+	}
+	if err := a.writeSite(pages, ins); err != nil {
+		return err
+	}
+	if f.junit != "" {
+		if err := writeJUnit(f.junit, ins); err != nil {
+			return err
+		}
+	}
+	if f.json {
+		if err := report.JSON(a.stdout, ins); err != nil {
+			return unwritten(err)
+		}
+	} else if len(files) > 1 && !f.quiet {
+		a.print("%s\n", tally)
+	}
+	if code != exitConsistent {
+		return &status{code: code}
+	}
+	return nil
+}
+
+// writeJUnit writes the verdicts to a file.
+func writeJUnit(path string, ins []report.Input) error {
+	var b bytes.Buffer
+	err := report.JUnit(&b, ins)
+	if err == nil {
+		err = os.WriteFile(path, b.Bytes(), 0o644)
+	}
+	if err != nil {
+		return &status{exitFailure, fmt.Errorf("--junit: %w", err)}
+	}
+	return nil
+}
+
+// code is the exit status of one file.
+func (f *checkFlags) code(in *report.Input) int {
+	if in.Err != nil {
+		return codeOf(in.Err)
+	}
+	if f.expect.value == "" {
+		return verdictCode(in.Verdict.Kind)
+	}
+	expected, _ := spec.ParseKind(f.expect.value) // Set let no other word in
+	return expectedCode(in.Verdict.Kind, expected)
+}
+
+// text reports on one file. One of several gets a line, if it does not pass,
+// unless the flags ask for more.
+func (a *app) text(f *checkFlags, in *report.Input, several bool) (err error) {
+	o := textOptions(f.color.value, a.stdout)
+	o.Verbose, o.Explain = f.verbose, f.explain
+	if !f.quiet && (!several || f.verbose || f.explain || in.Ladder != nil) {
+		if err = report.Text(a.stdout, in, o); several {
+			a.print("\n")
+		}
+		return unwritten(err)
+	}
+	if n := len(in.Notices) + len(in.Verdict.Notices); n > 0 && !f.quiet {
+		a.say("%s: %s (-v shows more)", in.Path, many(n, "notice"))
+	}
+	if f.code(in) != exitConsistent {
+		_, err = fmt.Fprintln(a.stdout, report.Line(in, o))
+	}
+	return unwritten(err)
+}
+
+// unwritten marks an error of writing, which is no error of what was read.
+func unwritten(err error) error {
+	if err == nil {
+		return nil
+	}
+	return &status{exitFailure, fmt.Errorf("cannot write the report: %w", err)}
+}
+
+// checkFile checks one history; the report's Err is why there is no verdict.
+func (a *app) checkFile(ctx context.Context, f *checkFlags, path string) report.Input {
+	r := a.decide(ctx, path, f.options, f.set)
+	in := &r.Report
+	if in.Err == nil && f.proof != "" {
+		in.Err = writeProof(f.proof, r)
+	}
+	if in.Err == nil && f.example != "" {
+		in.Err = a.writeCounterexample(ctx, f.example, r)
+	}
+	in.ErrCode = codeOf(in.Err)
+	return *in
+}
+
+// decide is pinyon.CheckFile with a progress line. flags repeat the check.
+func (a *app) decide(ctx context.Context, path string, o pinyon.Options, flags []string) *pinyon.Result {
+	progress := a.newProgress(path)
+	defer progress.clear()
+	o.Progress = progress.show
+	r, _ := pinyon.CheckFile(ctx, path, o) // the error is in the report
+	r.Report.Repeat = strings.Join(append([]string{"pinyon check", report.ShellWord(path)}, flags...), " ")
+	return r
+}
+
+// sameFile reports whether two paths lead to one file.
+func sameFile(a, b string) bool {
+	x, errX := os.Stat(a)
+	y, errY := os.Stat(b)
+	return errX == nil && errY == nil && os.SameFile(x, y)
+}
+
+// limitMemory makes the collector work harder when memory nears the budget:
+// what the searches hold is counted by themselves, what they dropped is not.
+func limitMemory(budget int64) (restore func()) {
+	if budget <= 0 {
+		budget = consistency.DefaultMemory()
+	}
+	old := debug.SetMemoryLimit(budget + budget/10)
+	return func() { debug.SetMemoryLimit(old) }
+}

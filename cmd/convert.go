@@ -1,0 +1,71 @@
+package cmd
+
+import (
+	"context"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"pinyon"
+	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
+)
+
+func (a *app) convertCommand() *cobra.Command {
+	f := &readFlags{}
+	out, to := "", &choice{}
+	cmd := &cobra.Command{
+		Use:   "convert FILE",
+		Short: "Convert a history to the native format or Jepsen EDN",
+		Example: `  pinyon convert history.edn --model cas-register --init 0 -o history.jsonl
+  pinyon convert jepsen.log | pinyon check - --model cas-register
+  pinyon convert store/latest --to edn -o history.edn
+  pinyon convert runs.csv --map process=client,f=op,in=value,out=result,invoke=start,return=end,unit=ms`,
+		Long: `Reads FILE in any supported format and writes it as JSON Lines, or as Jepsen EDN
+with --to edn. The model and the reading rules (initial value, nil reads, failed
+compare-and-sets, ties) go into the header, so the new file has the same verdict.
+Conversion between the two output formats is lossless.
+
+The -o file is replaced only when it is complete. A name ending in .gz is gzipped.`,
+		Args: args(cobra.ExactArgs(1), "one file"),
+		RunE: func(cmd *cobra.Command, files []string) error {
+			if err := f.parse(cmd); err != nil {
+				return err
+			}
+			if out != "" && sameFile(out, files[0]) {
+				return usagef("-o %s would overwrite the history", out)
+			}
+			return a.convert(cmd.Context(), f, files[0], to.value, out)
+		},
+		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
+	}
+	cmd.Flags().SortFlags = false
+	cmd.Flags().StringVarP(&out, "out", "o", "", "output `FILE` (default: stdout)")
+	to = word(cmd.Flags(), "to", "native", "output format", "native", "edn")
+	f.add(cmd)
+	a.completeFlags(cmd)
+	return cmd
+}
+
+func (a *app) convert(ctx context.Context, f *readFlags, path, to, out string) error {
+	h, imported, err := pinyon.ReadFile(ctx, path, f.options)
+	if err != nil {
+		return err
+	}
+	for _, line := range imported.Lines() {
+		a.say("%s", line)
+	}
+	if h.Len() == 0 {
+		h.Order = history.ByTime // there are no lines to keep in order
+	}
+	if h.Untimed {
+		a.say("the file has no timestamps; event positions are used instead, so time-bounded levels are meaningless on the new file")
+	}
+	if to == "edn" {
+		return a.writeTo(ctx, out, func(w io.Writer) error { return importers.WriteEDN(w, h) })
+	}
+	if !history.NativeTimes(h) {
+		a.say("the timestamps contradict the line order, which takes precedence; the new file uses event positions as times")
+	}
+	return a.writeTo(ctx, out, func(w io.Writer) error { return history.WriteNative(w, h) })
+}

@@ -1,0 +1,135 @@
+package cmd
+
+import (
+	"context"
+	"os"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"pinyon/harness"
+)
+
+// demoFlags are those of `pinyon demo`.
+type demoFlags struct {
+	quick    bool
+	only     []string
+	seeds    int
+	parallel int
+	duration time.Duration
+	rate     float64
+	out      string
+	power    bool
+}
+
+func (a *app) demoCommand() *cobra.Command {
+	f := &demoFlags{}
+	cmd := &cobra.Command{
+		Use:   "demo",
+		Short: "Show which faults expose which bugs in the fixture stores",
+		Example: `  pinyon demo
+  pinyon demo --quick
+  pinyon demo --store kvraft,kvabd --seeds 5`,
+		Long: `Runs each fixture store with and without each of its bugs, under the relevant
+faults, and prints how many runs found a violation. It fails if a correct store
+gets a violation or is undecided, or if a bug is never caught.
+
+In the table, "?" marks an undecided run, "-" a run with no verified fault, and
+"!" a run that failed.`,
+		Args: args(cobra.NoArgs, "no arguments"),
+		RunE: func(cmd *cobra.Command, _ []string) error { return a.demo(cmd.Context(), f) },
+	}
+	fs := cmd.Flags()
+	fs.SortFlags = false
+	fs.BoolVar(&f.quick, "quick", false, "use a smaller table with one run per cell")
+	fs.StringSliceVar(&f.only, "store", nil, "run only these stores, `NAME,...`")
+	fs.IntVar(&f.seeds, "seeds", 1, "`N` runs per cell; up to 4N for a bug that is not caught")
+	fs.BoolVar(&f.power, "power", true, "also measure how soon each bug shows, by clients and rate")
+	fs.DurationVar(&f.duration, "duration", 4*time.Second, "`TIME` per run")
+	fs.Float64Var(&f.rate, "rate", 400, "`N` operations per second in each run")
+	fs.IntVar(&f.parallel, "parallel", 3*runtime.GOMAXPROCS(0), "do `N` runs in parallel")
+	fs.StringVar(&f.out, "out", "", "keep results and runs that did not pass in this `FOLDER`")
+	return cmd
+}
+
+func (a *app) demo(ctx context.Context, f *demoFlags) error {
+	var rows []harness.Row
+	for _, r := range harness.Rows(f.quick) {
+		if len(f.only) == 0 || slices.Contains(f.only, r.Store) {
+			rows = append(rows, r)
+		}
+	}
+	if len(rows) == 0 {
+		return usagef("--store: unknown store %q; pinyon stores lists them", strings.Join(f.only, ","))
+	}
+	if f.quick {
+		f.seeds = 1
+	}
+	c, err := f.campaign(a)
+	if err != nil {
+		return err
+	}
+	m, err := harness.Demo(ctx, c, rows, f.seeds)
+	if err := m.Print(a.stdout); err != nil {
+		return unwritten(err)
+	}
+	if err != nil {
+		return err
+	}
+	if f.power && !f.quick {
+		if err := a.power(ctx, c, rows); err != nil {
+			return err
+		}
+	}
+	return a.asserted(m)
+}
+
+// asserted says whether the matrix shows what it must.
+func (a *app) asserted(m *harness.Matrix) error {
+	broken, vacuous := m.Broken()
+	for _, b := range broken {
+		a.print("%s\n", b)
+	}
+	switch {
+	case vacuous:
+		a.print("vacuous: faults were requested, but none was verified\n")
+		return &status{code: exitVacuous}
+	case len(broken) > 0:
+		a.print("demo failed: %s\n", many(len(broken), "finding"))
+		return &status{code: exitViolation}
+	}
+	a.print("demo passed: no correct store was rejected or undecided, and every bug was caught\n")
+	return nil
+}
+
+func (f *demoFlags) campaign(a *app) (*harness.Campaign, error) {
+	program, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+	if f.out != "" {
+		if err := os.MkdirAll(f.out, 0o755); err != nil {
+			return nil, err
+		}
+	}
+	done := 0
+	return &harness.Campaign{Dir: f.out, Program: program, Parallel: f.parallel, Duration: f.duration, Budget: 20 * time.Second,
+		Rate: f.rate, Timeout: 500 * time.Millisecond, Strongest: true,
+		Done: func(r harness.CaseResult) {
+			done++
+			a.say("run %d: %s: %s", done, r.Name(), strings.TrimSpace(r.Verdict+" "+r.Why))
+		}}, nil
+}
+
+// power prints how soon each mistake shows.
+func (a *app) power(ctx context.Context, c *harness.Campaign, rows []harness.Row) error {
+	list, err := harness.Power(ctx, c, rows, 1)
+	if err != nil {
+		return err
+	}
+	a.print("\n")
+	return unwritten(harness.PrintPower(a.stdout, list))
+}

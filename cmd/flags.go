@@ -1,0 +1,106 @@
+package cmd
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"pinyon"
+	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
+)
+
+// readFlags say how to read a history; check, verify and convert share them.
+// An empty string leaves a matter to the header, the format and the model, in
+// this order.
+type readFlags struct {
+	model, format, init string
+	mapping             string
+	keyed, numeric      *choice
+	nilRead, ties       *choice
+	order, failCas      *choice
+	clockError          string
+	strict              bool
+	options             pinyon.Options // the result of parse
+}
+
+func (f *readFlags) add(cmd *cobra.Command) {
+	fs := cmd.Flags()
+	fs.StringVar(&f.model, "model", "", "model: a `NAME` from pinyon models, or a YAML file (default: from the header)")
+	fs.StringVar(&f.format, "format", "", "file format: a `NAME` from pinyon help formats (default: detected)")
+	fs.StringVar(&f.mapping, "map", "", "columns of a table as `NAME=COLUMN,...`, or op.OLD=NEW in any format (see pinyon help formats)")
+	f.keyed = word(fs, "keyed", "auto", "whether imported values are [key value] pairs", "auto", "yes", "no")
+	fs.StringVar(&f.init, "init", "", "initial value as `JSON` (default: from the header, format or model)")
+	f.nilRead = word(fs, "nil-read", "", "whether a read of null means an unrecorded result or an absent value", "unknown", "absent")
+	f.ties = word(fs, "ties", "", "how to order a return and a call at the same instant", "concurrent", "precede")
+	f.order = word(fs, "order", "", "order events by line or by timestamp", "file", "time")
+	f.failCas = word(fs, "fail-cas", "", "whether to drop a failed compare-and-set or check it as a read", "drop", "observe")
+	f.numeric = word(fs, "numeric", "exact", "whether 1 and 1.0 are different or equal", "exact", "equal")
+	fs.StringVar(&f.clockError, "clock-error", "", "maximum difference between two clocks, or step back of one: a `DURATION` such as 5ms")
+	fs.BoolVar(&f.strict, "strict", false, "reject a process that continues after a pending operation")
+}
+
+// parse turns the flags into options.
+func (f *readFlags) parse(cmd *cobra.Command) (err error) {
+	o := &f.options
+	*o = pinyon.Options{
+		Model: f.model, Format: f.format, Map: f.mapping, Keyed: f.keyed.value, Order: f.order.value, Strict: f.strict,
+		Stdin: cmd.InOrStdin(), NilRead: f.nilRead.value, FailCas: f.failCas.value, Ties: f.ties.value,
+	}
+	if f.numeric.value == "equal" { // the default must not override a proof's rule
+		o.Numeric = f.numeric.value
+	}
+	if cmd.Flags().Changed("init") {
+		if o.Init, err = history.ParseValue(f.init); err != nil {
+			return usagef("--init %q is not JSON: %v (quote strings: --init '\"a\"')", f.init, err)
+		}
+	}
+	if cmd.Flags().Changed("clock-error") {
+		d, err := time.ParseDuration(f.clockError)
+		if err != nil || d < 0 {
+			return usagef("--clock-error %q: expected a duration such as 5ms", f.clockError)
+		}
+		o.ClockError = &d
+	}
+	return nil
+}
+
+// timeLimit converts --budget, where 0 means no limit, to Options.Budget.
+func timeLimit(budget time.Duration) time.Duration { return cmp.Or(budget, -1) }
+
+func formatNames() []string {
+	var names []string
+	for _, i := range importers.Formats() {
+		names = append(names, i.Name)
+	}
+	return names
+}
+
+// parseSize reads a number of bytes: 512MiB, 2GiB, 64KiB, 100MB, 1024B. Whoever
+// writes 512 means no bytes, so the unit must be there.
+func parseSize(text string) (int64, error) {
+	units := []struct {
+		suffix string
+		bytes  int64
+	}{
+		{"KiB", 1 << 10}, {"MiB", 1 << 20}, {"GiB", 1 << 30}, {"TiB", 1 << 40},
+		{"kB", 1e3}, {"KB", 1e3}, {"MB", 1e6}, {"GB", 1e9}, {"TB", 1e12}, {"B", 1},
+	}
+	for _, u := range units {
+		digits, ok := strings.CutSuffix(text, u.suffix)
+		if !ok {
+			continue
+		}
+		n, err := strconv.ParseInt(strings.TrimSpace(digits), 10, 64)
+		if err != nil || n <= 0 || n > math.MaxInt64/u.bytes {
+			break
+		}
+		return n * u.bytes, nil
+	}
+	return 0, fmt.Errorf("invalid size %q; expected a number with a unit, e.g. 512MiB", text)
+}

@@ -1,0 +1,96 @@
+package cmd
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
+)
+
+// topics are pages of help that belong to no subcommand.
+func topics() []*cobra.Command {
+	return []*cobra.Command{
+		{Use: "exit-codes", Short: "Exit statuses", Long: exitCodesText},
+		{Use: "formats", Short: "History formats and their defaults", Long: formatsText()},
+	}
+}
+
+const exitCodesText = `All commands use the same exit statuses:
+
+   0  consistent (or the verdict matches --expect)
+   1  violation
+   2  unknown: a budget ran out, or the check was interrupted
+   3  vacuous: no result could have been wrong, or an oracle found no hints
+  64  usage error
+  65  malformed history, oracle, level, model or proof
+  66  unreadable file
+  70  internal error
+
+Unknown and vacuous are never a pass. With several files, an error in one does
+not stop the others, and the status is the first of 70, 64, 66, 65, 1, 2, 3, 0
+that applies.
+
+Interrupting run stops the load and checks what was recorded; the status is 2 if
+nothing was. Interrupting sweep or bench skips the remaining cases and turns a
+status of 0 or 3 into 2.
+
+With --expect VERDICT, the status is 0 if every file has that verdict. Otherwise
+it is 2 for unknown, 3 for vacuous and 1 for the others. Errors keep their status.`
+
+func formatsText() string {
+	var b strings.Builder
+	b.WriteString("The format is detected from the content; --format overrides it. Files may be UTF-8 or\nUTF-16, and compressed with gzip, bzip2 or zip; \"-\" is standard input. For a Pinyon\nrun, a Jepsen or Maelstrom store or an etcd robustness report, pass the folder.\n\n")
+	for _, f := range importers.Formats() {
+		fmt.Fprintf(&b, "  %-16s %s\n", f.Name, f.Doc)
+	}
+	b.WriteString("\nDefaults, unless a flag or the header overrides them:\n\n")
+	fmt.Fprintf(&b, "  %-16s %-6s %-11s %-9s %-9s %s\n", "", "order", "ties", "nil-read", "fail-cas", "initial value")
+	for _, f := range importers.Formats() {
+		d := f.Defaults
+		initial, ties := "the model's", d.Ties.String()
+		if d.Initial != history.Absent {
+			initial = d.Initial.Text()
+		}
+		if d.Order == history.ByLine {
+			ties = "-"
+		}
+		fmt.Fprintf(&b, "  %-16s %-6s %-11s %-9s %-9s %s\n", f.Name, d.Order, ties, d.NilRead, d.FailCas, initial)
+	}
+	b.WriteString("\n" + importers.MappingText + "\n")
+	b.WriteString("\nSee docs/FORMATS.md for the native format.")
+	return b.String()
+}
+
+// helpCommand is cobra's, but for words that are no command: those are errors.
+func (a *app) helpCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "help [COMMAND|TOPIC]",
+		Short: "Show help for a command or topic",
+		Example: `  pinyon help check
+  pinyon help exit-codes`,
+		RunE: func(cmd *cobra.Command, words []string) error {
+			root := cmd.Root()
+			target, rest, err := root.Find(words)
+			switch {
+			case err != nil || len(words) > 0 && target == root:
+				return unknownCommand(root, words[0])
+			case len(rest) > 0:
+				return usagef("%q is not a subcommand of %s; see %s --help", rest[0], target.Name(), target.CommandPath())
+			}
+			target.InitDefaultHelpFlag()
+			return target.Help()
+		},
+		ValidArgsFunction: func(cmd *cobra.Command, args []string, _ string) ([]cobra.Completion, cobra.ShellCompDirective) {
+			var names []string
+			for _, c := range cmd.Root().Commands() {
+				if len(args) == 0 && (c.IsAvailableCommand() || c.IsAdditionalHelpTopicCommand()) {
+					names = append(names, c.Name())
+				}
+			}
+			return names, cobra.ShellCompDirectiveNoFileComp
+		},
+	}
+}

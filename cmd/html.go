@@ -1,0 +1,153 @@
+package cmd
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"pinyon/consistency/report"
+	"pinyon/consistency/report/page"
+)
+
+// site is where check --html writes: one page, or a folder of pages with an index.
+type site struct {
+	pages []string // by history
+	index string   // "" for a single page
+}
+
+// placeSite plans the pages of files at path. It rejects a bad destination before
+// any time is spent on checking. outputs are the other files that check writes.
+func placeSite(path string, files []string, outputs ...string) (s site, err error) {
+	folder := len(files) > 1 || isFolder(path) || strings.HasSuffix(filepath.ToSlash(path), "/")
+	switch _, missing := os.Stat(path); {
+	case path == "":
+		return s, nil
+	case path == "-":
+		return s, usagef("--html needs a file name, not -")
+	case folder && !isFolder(path) && (missing == nil || isHTMLName(path)):
+		return s, usagef("--html %s: several histories need a folder, e.g. --html pages", path)
+	case folder:
+		if err := os.MkdirAll(path, 0o755); err != nil {
+			return s, usagef("--html: %v", err)
+		}
+		s.index = filepath.Join(path, "index.html")
+		for _, name := range pageNames(files) {
+			s.pages = append(s.pages, filepath.Join(path, name))
+		}
+	default:
+		s.pages = []string{path}
+	}
+	for _, p := range append([]string{s.index}, s.pages...) {
+		if p == "" {
+			continue
+		}
+		if err := mayWritePage(p, files, outputs); err != nil {
+			return s, usagef("--html %s: %v", p, err)
+		}
+	}
+	return s, nil
+}
+
+func isHTMLName(path string) bool {
+	return strings.HasPrefix(strings.ToLower(filepath.Ext(path)), ".htm")
+}
+
+// mayWritePage refuses to replace anything but a page. That also protects the first
+// file of `check --html *.jsonl`, and the YAML files that a history names.
+func mayWritePage(path string, inputs, outputs []string) error {
+	same := func(other string) bool { return filepath.Clean(path) == filepath.Clean(other) || sameFile(path, other) }
+	real, _ := filepath.EvalSymlinks(path)
+	switch info, err := os.Stat(path); {
+	case slices.ContainsFunc(outputs, same):
+		return errors.New("another flag writes the same file")
+	case !isFolder(filepath.Dir(path)):
+		return fmt.Errorf("there is no folder %s", filepath.Dir(path))
+	case err == nil && !info.Mode().IsRegular() && !info.IsDir():
+		return nil // a pipe or a device
+	case err != nil || info.IsDir() || holdsHTML(path):
+	case slices.ContainsFunc(inputs, same):
+		return errors.New("would overwrite the history")
+	case info.Size() > 0 && !isHTMLName(real):
+		return errors.New("would overwrite a file that is not HTML; name a new file, e.g. --html report.html")
+	}
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	if err == nil {
+		return errors.Join(file.Close(), os.Remove(path))
+	}
+	if errors.Is(err, os.ErrExist) {
+		if file, err = os.OpenFile(path, os.O_WRONLY, 0); err == nil {
+			return file.Close()
+		}
+	}
+	return errors.Unwrap(err)
+}
+
+func holdsHTML(path string) bool {
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	start, _ := io.ReadAll(io.LimitReader(file, 512))
+	return strings.HasPrefix(http.DetectContentType(start), "text/html")
+}
+
+var unsafeInName = regexp.MustCompile(`[^\w.]+`)
+
+// pageNames gives each history a file name made of its path, unique in any case.
+func pageNames(files []string) (names []string) {
+	taken := map[string]bool{"index": true, "": true}
+	for _, file := range files {
+		stem := unsafeInName.ReplaceAllString(strings.TrimSuffix(file, filepath.Ext(file)), "-")
+		stem = strings.Trim(stem[max(0, len(stem)-80):], "-.")
+		name := stem
+		for n := 2; taken[strings.ToLower(name)]; n++ {
+			name = strings.TrimPrefix(fmt.Sprintf("%s-%d", stem, n), "-")
+		}
+		taken[strings.ToLower(name)], names = true, append(names, name+".html")
+	}
+	return names
+}
+
+// writeSite writes the pages of the histories that have a verdict, and the index.
+func (a *app) writeSite(s site, ins []report.Input) error {
+	var index page.Index
+	for i := range min(len(ins), len(s.pages)) {
+		in, name := &ins[i], ""
+		if in.Verdict != nil {
+			if err := a.savePage(s.pages[i], in, aboutRun(in.Path)); err != nil {
+				return err
+			}
+			name = filepath.Base(s.pages[i])
+		}
+		index.Add(in, name)
+	}
+	if s.index == "" {
+		return nil
+	}
+	return a.saveHTML(s.index, index.Write)
+}
+
+func (a *app) savePage(path string, in *report.Input, o page.Options) error {
+	return a.saveHTML(path, func(w io.Writer) error { return page.Write(w, in, o) })
+}
+
+// saveHTML also writes after an interrupt: what was checked is worth keeping.
+func (a *app) saveHTML(path string, write func(io.Writer) error) error {
+	var b bytes.Buffer
+	if err := write(&b); err != nil {
+		return unwritten(err)
+	}
+	return unwritten(a.writeTo(context.Background(), path, func(w io.Writer) error {
+		_, err := b.WriteTo(w)
+		return err
+	}))
+}

@@ -1,0 +1,310 @@
+package cmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+	"golang.org/x/term"
+
+	"pinyon"
+	"pinyon/consistency"
+	"pinyon/consistency/report"
+	"pinyon/engine/spec"
+	"pinyon/faultnet"
+	"pinyon/harness"
+	"pinyon/kvstores"
+)
+
+// runFlags are those of `pinyon run`.
+type runFlags struct {
+	store, bug, target, model         string
+	options                           []string
+	nodes, clients, keys, values      int
+	ops                               int
+	duration, think, timeout          time.Duration
+	rate                              float64
+	mix, faults, schedule, level, out string
+	oracles                           []string
+	seed                              uint64
+	online                            bool
+	budget                            time.Duration
+	expect                            *choice
+	set                               []string           // as they were given, for run.yaml
+	definitions                       pinyon.Definitions // of the flags, then of the claim
+}
+
+func (a *app) runCommand() *cobra.Command {
+	f := &runFlags{}
+	cmd := &cobra.Command{
+		Use:   "run [RUN]",
+		Short: "Run a store under faults, record its history and check it",
+		Example: `  pinyon run --store kvraft --faults isolate-leader
+  pinyon run --store kvsplit --faults halves --seed 7 --expect violation
+  pinyon run --store kvfollower --option t=200ms --duration 20s
+  pinyon run --target "my-adapter --port 0" --faults chaos     # any store, through an adapter
+  pinyon run runs/latest                                       # repeat a run`,
+		Long: `Starts a store's nodes with a proxy on every link, applies load and faults,
+records what the clients see, and checks the history against the store's claim.
+Each run gets its own folder under --out, with copies of its YAML files. A run
+is vacuous if faults were requested but none was verified.
+
+To repeat an earlier run with the same flags, pass its folder as RUN.`,
+		Args: args(cobra.MaximumNArgs(1), "at most one earlier run"),
+		RunE: func(cmd *cobra.Command, runs []string) error {
+			if len(runs) == 1 {
+				if err := again(cmd, runs[0]); err != nil {
+					return err
+				}
+			}
+			f.set = recorded(cmd)
+			return a.run(cmd.Context(), f)
+		},
+	}
+	f.add(cmd)
+	a.completeFlags(cmd)
+	return cmd
+}
+
+func (f *runFlags) add(cmd *cobra.Command) {
+	fs := cmd.Flags()
+	fs.SortFlags = false
+	fs.StringVar(&f.store, "store", "", "fixture store: a `NAME` from pinyon stores")
+	fs.StringVar(&f.bug, "bug", "", "enable this `BUG` (pinyon stores NAME lists them)")
+	fs.StringArrayVar(&f.options, "option", nil, "store option, `NAME=VALUE`; repeatable")
+	fs.StringVar(&f.target, "target", "", "adapter `PROGRAM` for any other store, with its arguments (see docs/LABORATORY.md)")
+	fs.IntVar(&f.nodes, "nodes", 3, "use `N` nodes")
+	fs.IntVar(&f.clients, "clients", 0, "use `N` clients, at least one per node (default: two per node)")
+	fs.IntVar(&f.keys, "keys", 0, "use `N` keys (default: 4, or the store's choice)")
+	fs.IntVar(&f.values, "values", 0, "write `N` distinct values (default: every value is unique)")
+	fs.DurationVar(&f.duration, "duration", 8*time.Second, "apply load for this `TIME`")
+	fs.IntVar(&f.ops, "ops", 0, "stop after `N` operations; 0 for no limit")
+	fs.Float64Var(&f.rate, "rate", 0, "`N` operations per second in total; 0 for no limit")
+	fs.DurationVar(&f.think, "think", 0, "`TIME` a client waits between operations")
+	fs.DurationVar(&f.timeout, "timeout", time.Second, "`TIME` after which an operation's outcome is unknown")
+	fs.StringVar(&f.mix, "mix", "", "relative frequency of operations, e.g. `get=50,put=50`")
+	fs.StringVar(&f.faults, "faults", "none", "fault `PROFILE` (pinyon schedule lists them)")
+	fs.StringVar(&f.schedule, "schedule", "", "replay the faults in this schedule `FILE` or run folder")
+	fs.Uint64Var(&f.seed, "seed", 1, "random seed `N` for load and faults")
+	fs.StringVar(&f.model, "model", "", "model `NAME` or YAML file (default: the store's claim)")
+	fs.StringVar(&f.level, "level", "", "level `NAME` or YAML file (default: the store's claim)")
+	fs.StringArrayVar(&f.oracles, "oracle", nil, "oracle `NAME`, YAML file or none; repeatable (default: the store's claim)")
+	fs.BoolVar(&f.online, "online", false, "check during the run and freeze the nodes at the first violation")
+	fs.DurationVar(&f.budget, "budget", time.Minute, "`TIME` limit for the check")
+	fs.StringVar(&f.out, "out", "runs", "create the run's folder in `FOLDER`")
+	f.expect = word(fs, "expect", "", "exit 0 only for this verdict", "consistent", "violation", "unknown", "vacuous")
+}
+
+// recorded are the flags that were given, for run.yaml.
+func recorded(cmd *cobra.Command) (list []string) {
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		if slices.Contains([]string{"out", "expect"}, f.Name) {
+			return
+		}
+		if values, ok := f.Value.(pflag.SliceValue); ok {
+			for _, v := range values.GetSlice() {
+				list = append(list, f.Name+"="+v)
+			}
+			return
+		}
+		list = append(list, f.Name+"="+f.Value.String())
+	})
+	return list
+}
+
+// config makes the harness' configuration.
+func (f *runFlags) config(ctx context.Context) (c harness.Config, err error) {
+	c = harness.Config{Nodes: f.nodes, Clients: f.clients, Keys: f.keys, Values: f.values, Duration: f.duration, Ops: f.ops, Rate: f.rate,
+		Think: f.think, Timeout: f.timeout, Seed: f.seed, Faults: f.faults, Model: f.model, Level: f.level, Oracles: f.oracles, Online: f.online}
+	if f.mix != "" {
+		if c.Mix, err = harness.ParseMix(f.mix); err != nil {
+			return c, usagef("--mix: %v", err)
+		}
+	}
+	if f.definitions, err = resolveForRun(pinyon.Options{Model: f.model, Level: f.level, Oracles: f.oracles}); err != nil {
+		return c, err
+	}
+	if f.schedule != "" {
+		if c.Schedule, err = loadSchedule(f.schedule); err != nil {
+			return c, err
+		}
+	}
+	if err := f.numbers(); err != nil {
+		return c, err
+	}
+	if err := checkProfile(f.faults); err != nil {
+		return c, err
+	}
+	c.Target, err = f.newTarget(ctx)
+	return c, err
+}
+
+// newTarget is the store, built in or from outside.
+func (f *runFlags) newTarget(ctx context.Context) (harness.Target, error) {
+	switch {
+	case (f.store == "") == (f.target == ""):
+		return nil, usagef("specify either --store NAME (pinyon stores lists them) or --target PROGRAM")
+	case f.target != "":
+		if f.bug != "" || f.options != nil {
+			return nil, usagef("--bug and --option require --store; with --target, pass arguments to the program")
+		}
+		t, err := harness.Program(ctx, strings.Fields(f.target))
+		if err != nil {
+			return nil, &status{exitFailure, fmt.Errorf("--target: %w", err)}
+		}
+		return t, nil
+	}
+	s, err := findStore(f.store)
+	if err != nil {
+		return nil, usagef("--store: %v", err)
+	}
+	if f.bug != "" && !slices.ContainsFunc(s.Bugs, func(b kvstores.Bug) bool { return b.Name == f.bug }) {
+		return nil, usagef("--bug: %s has no bug %q%s", s.Name, f.bug, didYouMean(f.bug, bugNames(s), "pinyon stores "+s.Name+" lists them"))
+	}
+	if f.nodes < s.Nodes {
+		return nil, usagef("--nodes %d: %s needs at least %d", f.nodes, s.Name, s.Nodes)
+	}
+	options, err := storeOptions(f.options, s)
+	if err != nil {
+		return nil, err
+	}
+	program, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+	return harness.Fixture(s, f.bug, options, program), nil
+}
+
+func bugNames(s kvstores.Store) (names []string) {
+	for _, b := range s.Bugs {
+		names = append(names, b.Name)
+	}
+	return names
+}
+
+func loadSchedule(path string) (*faultnet.Schedule, error) {
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		path = filepath.Join(path, "schedule.jsonl")
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, missingFile(err)
+	}
+	defer file.Close()
+	s, err := faultnet.Decode(file, path)
+	if err != nil {
+		return nil, &status{exitMalformed, err}
+	}
+	return &s, nil
+}
+
+// run records one run and checks it.
+func (a *app) run(ctx context.Context, f *runFlags) (err error) {
+	c, err := f.config(ctx)
+	if err != nil {
+		return err
+	}
+	if t, ok := c.Target.(harness.Closer); ok {
+		defer func() { err = errors.Join(err, t.Close()) }()
+	}
+	if err := f.fits(&c); err != nil {
+		return err
+	}
+	if c.Dir, err = newRunDir(f.out, f.seed); err != nil {
+		return err
+	}
+	c.Say = a.say
+	c.Hold = func(s *harness.Stop) { a.inspect(ctx, s) }
+	a.say("%s in %s", c.Target.Claim().Name, c.Dir)
+	if err := f.keep(&c); err != nil {
+		return err
+	}
+	sum, err := harness.Record(ctx, c)
+	if sum == nil && ctx.Err() != nil {
+		a.say("interrupted before anything was recorded: %v", err)
+		return &status{code: exitUnknown}
+	}
+	if sum == nil {
+		return err
+	}
+	if err != nil {
+		a.say("%v", err) // what was recorded is checked all the same
+	}
+	code, bad := a.judge(f, &c, sum)
+	if err = errors.Join(err, bad); err != nil {
+		return &status{exitFailure, err}
+	}
+	if code != exitConsistent {
+		return &status{code: code}
+	}
+	return nil
+}
+
+// inspect says where a run with --online stopped and, at a terminal, keeps the
+// frozen nodes until an interrupt.
+func (a *app) inspect(ctx context.Context, s *harness.Stop) {
+	var nodes []string
+	for id, pid := range s.Process {
+		nodes = append(nodes, fmt.Sprintf("%s is process %d", id, pid))
+	}
+	slices.Sort(nodes)
+	a.say("stopped at %s; the nodes are frozen: %s", s.Where, strings.Join(nodes, ", "))
+	if in, ok := a.stdin.(*os.File); ok && term.IsTerminal(int(in.Fd())) {
+		a.say("inspect them now; press Ctrl-C to stop them")
+		<-ctx.Done()
+	}
+}
+
+// judge checks what was recorded, prints it, and returns the exit status.
+func (a *app) judge(f *runFlags, c *harness.Config, sum *harness.Summary) (int, error) {
+	var flags []string
+	if f.budget != consistency.DefaultTimeout {
+		flags = []string{"--budget", f.budget.String()}
+	}
+	// An interrupt ended the load; what was recorded is checked all the same,
+	// unless a second one comes, which ends the program.
+	in := a.decide(context.WithoutCancel(a.ctx), sum.History, pinyon.Options{Budget: timeLimit(f.budget)}, flags).Report
+	if in.Err != nil {
+		return exitFailure, in.Err
+	}
+	if err := a.savePage(filepath.Join(c.Dir, runPage), &in, aboutRun(c.Dir)); err != nil {
+		a.say("%v", err) // the verdict stands without it
+	}
+	if err := writeVerdict(filepath.Join(c.Dir, "verdict.json"), in); err != nil {
+		return exitFailure, err
+	}
+	sum.Print(a.stdout)
+	if s := sum.Stopped; s != nil {
+		a.print("stopped     at %s, the first result that violates the level\n", s.Where)
+	}
+	if err := unwritten(report.Text(a.stdout, &in, textOptions("auto", a.stdout))); err != nil {
+		return exitFailure, err
+	}
+	kind := in.Verdict.Kind
+	if why := sum.Vacuous(); why != "" && kind == spec.Consistent {
+		kind = spec.Vacuous
+		a.print("vacuous: %s\n", why)
+	}
+	a.print("kept in     %s\n", c.Dir)
+	a.print("again       pinyon run %s\n", report.ShellWord(c.Dir))
+	if f.expect.value == "" {
+		return verdictCode(kind), nil
+	}
+	expected, _ := spec.ParseKind(f.expect.value)
+	return expectedCode(kind, expected), nil
+}
+
+func writeVerdict(path string, in report.Input) error {
+	file, err := os.Create(path)
+	if err != nil {
+		return err
+	}
+	return errors.Join(report.JSON(file, []report.Input{in}), file.Close())
+}

@@ -1,0 +1,120 @@
+package cmd
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon"
+	"pinyon/harness"
+	"pinyon/kvstores"
+)
+
+// What run and sweep refuse before anything is created: a folder without a
+// history would only be in the way.
+
+// numbers refuses what no run can have. The flags whose zero means a default
+// are those whose help says so.
+func (f *runFlags) numbers() error {
+	switch {
+	case f.nodes < 1 || f.nodes > 99:
+		return usagef("--nodes %d: expected 1 to 99", f.nodes)
+	case f.clients < 0:
+		return usagef("--clients %d: must be at least one per node", f.clients)
+	case f.clients > 0 && f.clients < f.nodes:
+		return usagef("--clients %d: must be at least %d, so that each side of a partition has a client", f.clients, f.nodes)
+	case f.keys < 0 || f.keys > 10000:
+		return usagef("--keys %d: expected 1 to 10,000", f.keys)
+	case f.values < 0:
+		return usagef("--values %d: must be positive, or 0 for unique values", f.values)
+	case f.ops < 0:
+		return usagef("--ops %d: must be positive, or 0 for no limit", f.ops)
+	case !(f.rate >= 0): // or no number
+		return usagef("--rate %g: must be positive, or 0 for no limit", f.rate)
+	case f.duration <= 0:
+		return usagef("--duration %s: must be positive, e.g. 8s", f.duration)
+	case f.timeout <= 0:
+		return usagef("--timeout %s: must be positive, e.g. 1s", f.timeout)
+	case f.think < 0:
+		return usagef("--think %s: must not be negative", f.think)
+	case f.budget < 0:
+		return usagef("--budget %s: must be positive, or 0 for no limit", f.budget)
+	}
+	return nil
+}
+
+// fits refuses what the store, or the schedule, does not go with.
+func (f *runFlags) fits(c *harness.Config) error {
+	claim := c.Target.Claim()
+	if err := checkMix(c.Mix, claim.Name, claim.Ops); err != nil {
+		return err
+	}
+	var err error
+	f.definitions, err = resolveForRun(pinyon.Options{Definitions: f.definitions, Model: claim.Model, Level: claim.Level, Oracles: claim.Oracles})
+	if err != nil {
+		return fmt.Errorf("the claim of %s: %w", claim.Name, err)
+	}
+	err = c.Vain()
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, harness.ErrVain):
+		return usagef("%v", err)
+	case f.schedule != "":
+		return usagef("--schedule %s: %v", f.schedule, err)
+	}
+	return usagef("--faults %s: %s", f.faults, strings.TrimPrefix(err.Error(), "faultnet: plan "+f.faults+": "))
+}
+
+// resolveForRun loads what a run will be checked against.
+func resolveForRun(o pinyon.Options) (pinyon.Definitions, error) {
+	if o.Level == allLevels {
+		return pinyon.Definitions{}, usagef("--level all: a run is checked against one level; use pinyon check FOLDER --level all afterwards")
+	}
+	return o.Resolve(nil)
+}
+
+func checkProfile(name string) error {
+	if !slices.Contains(profileNames(), name) {
+		return usagef("--faults: unknown profile %q%s", name, didYouMean(name, profileNames(), "pinyon schedule lists them"))
+	}
+	return nil
+}
+
+// checkMix refuses an operation that the store does not answer.
+func checkMix(m harness.Mix, store string, answered []string) error {
+	for _, s := range m {
+		if s.Parts > 0 && !slices.Contains(answered, s.F) {
+			return usagef("--mix: %s does not support %q%s", store, s.F, didYouMean(s.F, answered, "it supports "+strings.Join(answered, ", ")))
+		}
+	}
+	return nil
+}
+
+// storeOptions reads --option, each of which every one of the stores must have.
+func storeOptions(list []string, stores ...kvstores.Store) (map[string]string, error) {
+	options, err := pairs("--option", list)
+	if err != nil {
+		return nil, &status{exitUsage, err}
+	}
+	for _, s := range stores {
+		var names []string
+		for _, o := range s.Options {
+			names = append(names, o.Name)
+		}
+		for _, text := range list {
+			if name, _, _ := strings.Cut(text, "="); !slices.Contains(names, name) {
+				has := "it has " + cmp.Or(strings.Join(names, ", "), "none")
+				return nil, usagef("--option: %s has no option %q%s", s.Name, name, didYouMean(name, names, has))
+			}
+		}
+		if s.Valid != nil {
+			if err := s.Valid(options); err != nil {
+				return nil, usagef("--option: %s", strings.TrimPrefix(err.Error(), "option "))
+			}
+		}
+	}
+	return options, nil
+}

@@ -1,0 +1,154 @@
+package cmd
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"pinyon"
+	"pinyon/engine/history"
+	"pinyon/engine/history/strictyaml"
+	"pinyon/harness"
+)
+
+// newRunDir makes the folder of a run, named by when it starts and its seed,
+// and points "latest" at it. No earlier run is overwritten.
+func newRunDir(out string, seed uint64) (string, error) {
+	name := fmt.Sprintf("%s-seed%d", time.Now().Format("2006-01-02T15-04-05"), seed)
+	if err := os.MkdirAll(out, 0o755); err != nil {
+		return "", err
+	}
+	dir := filepath.Join(out, name)
+	for n := 2; ; n++ {
+		err := os.Mkdir(dir, 0o755)
+		if err == nil {
+			break
+		}
+		if !errors.Is(err, fs.ErrExist) {
+			return "", err
+		}
+		dir = filepath.Join(out, name+"-"+strconv.Itoa(n))
+	}
+	latest := filepath.Join(out, "latest")
+	next := latest + strconv.Itoa(os.Getpid())
+	if err := os.Symlink(filepath.Base(dir), next); err == nil {
+		_ = os.Rename(next, latest) // a convenience; a folder of that name stays
+		_ = os.Remove(next)
+	}
+	return dir, nil
+}
+
+// keep writes run.yaml and copies the run's YAML files next to it. Both run.yaml
+// and c then name the copies, so the folder no longer needs the originals.
+func (f *runFlags) keep(c *harness.Config) error {
+	path := filepath.Join(c.Dir, "run.yaml")
+	if err := writeRunYAML(path, f.set); err != nil { // first, so that no copy takes its name
+		return err
+	}
+	var h history.Header
+	if err := f.definitions.Save(c.Dir, &h); err != nil {
+		return err
+	}
+	pin := func(flag string, names ...string) (paths []string) {
+		f.set = slices.DeleteFunc(f.set, func(s string) bool { return strings.HasPrefix(s, flag+"=") })
+		for _, name := range names {
+			f.set, paths = append(f.set, flag+"="+name), append(paths, inRun(c.Dir, flag, name))
+		}
+		return paths
+	}
+	if pinyon.IsFile(h.Model) {
+		c.Model = pin("model", h.Model)[0]
+	}
+	if pinyon.IsFile(h.Level) {
+		c.Level = pin("level", h.Level)[0]
+	}
+	if slices.ContainsFunc(h.Oracles, pinyon.IsFile) {
+		c.Oracles = pin("oracle", h.Oracles...)
+	}
+	return writeRunYAML(path, f.set)
+}
+
+// inRun returns the value of a flag in the run.yaml of dir. If it names a file
+// of which dir has a copy, that is the copy.
+func inRun(dir, flag, value string) string {
+	kept := filepath.Join(dir, value)
+	if flag == "schedule" && value != "" {
+		kept = filepath.Join(dir, "schedule.jsonl")
+	} else if !slices.Contains([]string{"model", "level", "oracle"}, flag) || !pinyon.IsFile(value) {
+		return value
+	}
+	if _, err := os.Stat(kept); err != nil {
+		return value
+	}
+	return kept
+}
+
+// writeRunYAML keeps the flags of a run, each NAME=VALUE.
+func writeRunYAML(path string, flags []string) error {
+	var b strings.Builder
+	b.WriteString("run: 1\nflags:\n")
+	for _, flag := range flags {
+		fmt.Fprintf(&b, "  - %s\n", strconv.Quote(flag))
+	}
+	if len(flags) == 0 {
+		b.WriteString("  []\n")
+	}
+	return os.WriteFile(path, []byte(b.String()), 0o644)
+}
+
+// again sets the flags of an earlier run that were not given now.
+func again(cmd *cobra.Command, run string) error {
+	path := run
+	if info, err := os.Stat(run); err == nil && info.IsDir() {
+		path = filepath.Join(run, "run.yaml")
+	}
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return missingFile(err)
+	}
+	return setFromYAML(cmd, path, text)
+}
+
+// setFromYAML sets the flags that a run.yaml names and that were not given.
+func setFromYAML(cmd *cobra.Command, path string, text []byte) error {
+	file := strictyaml.File{Path: path, Data: text, What: "a run", Has: "the keys run and flags"}
+	root, err := file.Parse()
+	if err != nil {
+		return err
+	}
+	if err := file.KnownKeys(root, "a run", "run", "flags"); err != nil {
+		return err
+	}
+	given := map[string]bool{}
+	cmd.Flags().Visit(func(f *pflag.Flag) { given[f.Name] = true })
+	list := root.Get("flags")
+	if list == nil || list.Form != strictyaml.List {
+		return file.Errorf(1, 1, `missing key "flags"; expected a list of "NAME=VALUE"`)
+	}
+	for _, n := range list.Items {
+		word, err := file.Word(n, "a flag")
+		if err != nil {
+			return err
+		}
+		name, value, ok := strings.Cut(word, "=")
+		if !ok || cmd.Flags().Lookup(name) == nil {
+			return file.At(n, "%q is not a flag of pinyon run; expected NAME=VALUE", word)
+		}
+		if given[name] {
+			continue
+		}
+		if err := cmd.Flags().Set(name, inRun(filepath.Dir(path), name, value)); err != nil {
+			return file.At(n, "%v", err)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,115 @@
+package cmd
+
+import (
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"pinyon"
+	"pinyon/engine/spec"
+	"pinyon/engine/verify"
+)
+
+func (a *app) verifyCommand() *cobra.Command {
+	f := &readFlags{}
+	cmd := &cobra.Command{
+		Use:   "verify FILE PROOF",
+		Short: "Verify the proof of a verdict, independently of the engine",
+		Example: `  pinyon check history.jsonl --proof proof.json
+  pinyon verify history.jsonl proof.json`,
+		Long: `Reads FILE with the rules recorded in PROOF (flags override them) and checks the
+evidence against the level's definition. A violation found by a search is verified
+by trying every order, if the history or a violating key has at most 12 operations.
+An analysis has no independent check: it is run again and its verdicts compared.
+
+Exit status: 0 accepted, 1 refused, 2 not checkable (too large, or the verdict
+is unknown).`,
+		Args: args(cobra.ExactArgs(2), "a history and a proof"),
+		RunE: func(cmd *cobra.Command, files []string) error {
+			if err := f.parse(cmd); err != nil {
+				return err
+			}
+			r, p, err := pinyon.VerifyFile(cmd.Context(), files[0], files[1], f.options)
+			if err != nil {
+				return err
+			}
+			return a.answer(files[0], p, r)
+		},
+		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
+	}
+	cmd.Flags().SortFlags = false
+	f.add(cmd)
+	a.completeFlags(cmd)
+	return cmd
+}
+
+// answer says what became of the proof.
+func (a *app) answer(path string, p *verify.File, r verify.Result) error {
+	for _, n := range r.Notes {
+		a.print("note: %s\n", n)
+	}
+	switch r.Answer {
+	case verify.Accepted:
+		a.print("rules   %s\n", proofRules(p))
+		if p.Level == "none" { // an analysis
+			a.print("accepted: %s is %s according to %s\n", path, verdictWords(p.Verdict), p.Model)
+			return nil
+		}
+		a.print("accepted: the evidence shows that %s is %s at level %s%s\n", path, verdictWords(p.Verdict), p.Level, oracleWords(p))
+		return nil
+	case verify.Refused:
+		a.print("refused: %s\n", r.Reason)
+		return &status{code: exitViolation}
+	}
+	a.print("not checkable: %s\n", r.Reason)
+	return &status{code: exitUnknown}
+}
+
+// proofRules names the rules under which the evidence holds: they are the
+// proof's, and the history's own header may say otherwise.
+func proofRules(p *verify.File) string {
+	words := []string{"model " + modelWords(p), "order " + p.Rules.Order, "ties " + p.Rules.Ties}
+	if p.Initial != nil {
+		words = append(words, "initial "+string(p.Initial))
+	}
+	for _, w := range [][2]string{{"nil-read", p.NilRead}, {"fail-cas", p.Rules.FailCas}, {"numeric", p.Rules.Numeric}} {
+		if w[1] != "" {
+			words = append(words, w[0]+" "+w[1])
+		}
+	}
+	if p.Rules.ClockError != 0 {
+		words = append(words, "clock error "+time.Duration(p.Rules.ClockError).String())
+	}
+	if p.Rules.ByNode != nil {
+		words = append(words, "clock error by node")
+	}
+	return strings.Join(words, ", ")
+}
+
+func verdictWords(verdict string) string {
+	if verdict == spec.Violation.String() {
+		return "a violation"
+	}
+	return verdict
+}
+
+// oracleWords names the oracles of a proof.
+func oracleWords(p *verify.File) string {
+	if len(p.Oracles) == 0 {
+		return ""
+	}
+	var names []string
+	for _, o := range p.Oracles {
+		names = append(names, o.Name)
+	}
+	return " with oracle " + strings.Join(names, ", ")
+}
+
+// modelWords names the model of a proof.
+func modelWords(p *verify.File) string {
+	if p.ModelText != "" {
+		return p.Model + " (its file is in the proof)"
+	}
+	return p.Model
+}
