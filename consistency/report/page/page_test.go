@@ -1,4 +1,4 @@
-package page
+package page_test
 
 import (
 	"bytes"
@@ -13,6 +13,7 @@ import (
 
 	"pinyon"
 	"pinyon/consistency/report"
+	"pinyon/consistency/report/page"
 	"pinyon/engine/history"
 	"pinyon/models"
 )
@@ -48,15 +49,10 @@ func must(t *testing.T) func(*pinyon.Result, error) *report.Input {
 	}
 }
 
-func dataOf(in *report.Input) *data {
-	b := builder{newRun(in), budgets[0]}
-	return b.data(b.shown())
-}
-
-func written(t *testing.T, in *report.Input, o Options) string {
+func written(t *testing.T, in *report.Input, o page.Options) string {
 	t.Helper()
 	var b strings.Builder
-	if err := Write(&b, in, o); err != nil {
+	if err := page.Write(&b, in, o); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
@@ -74,7 +70,7 @@ func TestEdges(t *testing.T) {
 		"0 hint 1, 0 real time 2, 0 value 2, 1 hint 2, 1 real time 2": must(t)(pinyon.CheckFile(t.Context(), "../../../testdata/examples/hidden-by-time.jsonl", pinyon.Options{})),
 	} {
 		var edges []string
-		for _, e := range dataOf(in).Edges {
+		for _, e := range page.DataOf(in).Edges {
 			edges = append(edges, fmt.Sprintf("%d %s %d", e.From, e.Source, e.To))
 		}
 		if slices.Sort(edges); strings.Join(edges, ", ") != want {
@@ -86,12 +82,12 @@ func TestEdges(t *testing.T) {
 // The cas returns false later, but at the first bad return it may still succeed.
 func TestStepsKnowNoLaterResult(t *testing.T) {
 	in := checked(t, pinyon.Options{Model: "cas-register", Engine: "search"}, "0 write 1 _ 1 2", "1 cas [1,2] false 3 99", "0 read _ 2 5 6", "0 read _ 1 7 8")
-	order := dataOf(in).Scenes[0].Order
+	order := page.DataOf(in).Scenes[0].Order
 	if order == nil {
 		t.Fatal("no steps")
 	}
 	s := in.Subject
-	want := []step{{0, s.Text(0), false, "1", false}, {1, s.CallText(1), true, "2", false}, {2, s.Text(2), false, "2", false}, {3, s.Text(3), false, "2", true}}
+	want := []page.Step{{0, s.Text(0), false, "1", false}, {1, s.CallText(1), true, "2", false}, {2, s.Text(2), false, "2", false}, {3, s.Text(3), false, "2", true}}
 	if !slices.Equal(order.Steps, want) {
 		t.Errorf("got %v, want %v", order.Steps, want)
 	}
@@ -107,18 +103,15 @@ func TestLitmusPages(t *testing.T) {
 	for _, file := range files {
 		for _, level := range []string{"linearizable", "sequential", "bounded-staleness:k=2", "causal"} {
 			in := must(t)(pinyon.CheckFile(t.Context(), file, pinyon.Options{Level: level}))
-			page := written(t, in, Options{})
-			if page != written(t, in, Options{}) {
+			text := written(t, in, page.Options{})
+			if text != written(t, in, page.Options{}) {
 				t.Errorf("%s, %s: two pages differ", file, level)
 			}
-			if a := in.Anomaly(in.FirstViolation()); a != nil && !strings.Contains(html.UnescapeString(page), a.Conclusion) {
+			if a := in.Anomaly(in.FirstViolation()); a != nil && !strings.Contains(html.UnescapeString(text), a.Conclusion) {
 				t.Errorf("%s, %s: the page lacks %q", file, level, a.Conclusion)
 			}
-			b := builder{newRun(in), budgets[0]}
-			for _, p := range b.shown() {
-				if _, found := orderOf(p); len(found) > 0 && b.stepping(p, b.opsOf(p), 100) == nil {
-					t.Errorf("%s, %s: the order %v has no steps", file, level, found)
-				}
+			if found := page.WithoutSteps(in); found != nil {
+				t.Errorf("%s, %s: the order %v has no steps", file, level, found)
 			}
 		}
 	}
@@ -132,8 +125,8 @@ func TestTypedHistory(t *testing.T) {
 			Invoke: int64(2*i + 1), Return: int64(2*i + 2), Outcome: outcome})
 	}
 	in := must(t)(pinyon.Check(t.Context(), h, models.Mutex(), pinyon.Options{}))
-	d := dataOf(in)
-	if got := d.Ops[d.Scenes[0].Focus].ID; got != 2 || len(d.Faults) != 1 || !strings.Contains(written(t, in, Options{}), "n1 paused") {
+	d := page.DataOf(in)
+	if got := d.Ops[d.Scenes[0].Focus].ID; got != 2 || len(d.Faults) != 1 || !strings.Contains(written(t, in, page.Options{}), "n1 paused") {
 		t.Errorf("opens on op %d, with the faults %v", got, d.Faults)
 	}
 }
@@ -147,8 +140,8 @@ func TestOpensOnTheTerminalsKey(t *testing.T) {
 		}
 		h.Ops = append(h.Ops, op)
 	}
-	b := builder{newRun(must(t)(pinyon.CheckRaw(t.Context(), history.Pack(h), pinyon.Options{Model: "kv"}))), budgets[0]}
-	if rows, _ := b.keyRows(b.shown()); rows[0].Key != "b" || rows[0].Stale != 2 || rows[1].Scene != 0 {
+	rows := page.KeyRows(must(t)(pinyon.CheckRaw(t.Context(), history.Pack(h), pinyon.Options{Model: "kv"})))
+	if rows[0].Key != "b" || rows[0].Stale != 2 || rows[1].Scene != 0 {
 		t.Errorf("want b first in the list and a as the first scene, got %+v", rows)
 	}
 }
@@ -171,17 +164,17 @@ func TestSizeIsBounded(t *testing.T) {
 	}
 	in := must(t)(pinyon.CheckRaw(t.Context(), history.Pack(h), pinyon.Options{Model: "kv"}))
 	in.Path, in.Repeat, in.Notices = swelling, swelling, slices.Repeat([]string{swelling}, 200)
-	if n := len(written(t, in, Options{Store: swelling, Record: swelling, Facts: slices.Repeat([]Fact{{swelling, swelling}}, 200)})); n > MaxSize {
+	if n := len(written(t, in, page.Options{Store: swelling, Record: swelling, Facts: slices.Repeat([]page.Fact{{swelling, swelling}}, 200)})); n > page.MaxSize {
 		t.Errorf("the page has %d bytes", n)
 	}
 
-	var index Index
+	var index page.Index
 	for range 300 {
 		index.Add(&report.Input{Path: swelling, Err: errors.New(swelling)}, "")
 	}
 	index.Add(in, "a b#.html")
 	var b bytes.Buffer
-	if err := index.Write(&b); err != nil || b.Len() > MaxSize || !strings.Contains(b.String(), `href="./a%20b%23.html"`) {
+	if err := index.Write(&b); err != nil || b.Len() > page.MaxSize || !strings.Contains(b.String(), `href="./a%20b%23.html"`) {
 		t.Errorf("the index has %d bytes, or lacks the violation: %v", b.Len(), err)
 	}
 }
