@@ -1,5 +1,12 @@
 package paths
 
+// A refused compare-and-set says only which value was not there. Such operations are
+// put back into the order that was found, each into the first gap that hard order
+// leaves it where another value is held. Where there is none, a write that nobody read
+// may make room, at the beginning of a block: a pending one, or a completed one that is
+// nearby and may as well go there. The result is checked; where it does not hold, the
+// search decides.
+
 import (
 	"cmp"
 	"container/heap"

@@ -1,5 +1,16 @@
 package paths
 
+// Pending operations. An add that nobody saw is dropped. One that somebody saw
+// happened, with no end. A pending take may have taken any one element that nobody else
+// took. So the paths decide without these takes; where a conflict holds an element that
+// nobody took, that element counts as perhaps taken, from the call of the first such
+// take on, and it is tried again. A conflict that is left then is one whatever those
+// takes did, and its core has as many of them, the earliest. An element that was alone
+// in its conflict must have been taken; more of these than there are such takes refute,
+// too. An order that was found must find a take for every element that leaves in it;
+// where it does not, each of these elements is given one take, in the order of their
+// calls, and the path tries once more. If that does not do, it cannot tell.
+
 import (
 	"cmp"
 	"slices"

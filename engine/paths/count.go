@@ -1,5 +1,21 @@
 package paths
 
+// Counter. For numbers to which all add the same, under one interval order. Count in
+// addends. Let T(v) be the slot at which v is reached. A read of v says that T(v) is no
+// later than its out, and T(v+1) no earlier than its in. So T(v) lies between the
+// greatest in of reads of less and the least out of reads of as much or more, and both
+// grow with v. Whether an add can be the v-th is a question of overlap, true for a run
+// of values; to give each value an add is then a matching in a convex graph, which
+// taking the add that must be over first solves (Glover, 1967). Let u be less than v,
+// and let the adds chosen for them be such that the v-th must come before the u-th:
+// then both fit the other's place, and the v-th, being over first, would have been
+// taken for u. So the slots can be chosen ascending. An add that saw the sum has its
+// place, and is a read of the sum and of one less. Pending adds fill only what must be
+// filled. O(n log n).
+//
+// A core of a number holds all adds, as leaving one out would move the others. Where
+// they are many, the violation is described in words.
+
 import (
 	"math"
 	"slices"

@@ -1,5 +1,9 @@
 package paths
 
+// Empty. It was seen empty at a slot that is strictly between lo and hi (slots.go) of
+// no element. The first such slot will do: move what ends up to it before it, the rest
+// after it, and no operation crosses its bounds. It splits the history in two.
+
 import "slices"
 
 // vacancies chooses for every observation of emptiness the first slot at which

@@ -1,5 +1,16 @@
 package paths
 
+// Strings that are appended to. A string that somebody read tells how it came about.
+// Where no update leaves it by itself, an append did whose piece ends it, and found the
+// rest; so that append is a compare-and-set from the rest to the string, and the rest
+// was there as well. What appends that no string reveals leave was read by nobody. Then
+// the history is one of a register (register.go). Two appends of one piece give two
+// ways, as does a string that was put elsewhere; each way is tried, up to 256. As an
+// append takes effect once, a string that can have been there once only was made by one
+// of them. What may have been there twice with two appends of the next piece is left to
+// the search, and so is a history in which something is held that is not a string, as
+// an append to it would be impossible.
+
 import (
 	"fmt"
 	"maps"

@@ -1,5 +1,11 @@
 package paths
 
+// Log. Only the length matters. An append whose position is known waits for that
+// length; every observation bounds it. A position that nobody saw goes to the append
+// that returned first among those that nothing left must precede; an exchange with any
+// other choice loses nothing. Pending appends fill only what must be filled. O(n log
+// n). A log that was trimmed is left to the search.
+
 import (
 	"container/heap"
 	"fmt"

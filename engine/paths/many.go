@@ -1,5 +1,25 @@
 package paths
 
+// Registers of several keys. At a level that is not local the keys are decided
+// together. Where each result names one write, order follows from what was read: for r
+// that reads w, and any other write v of the key, v before r gives v before w, and w
+// before v gives r before v; a read of the initial value comes before every write of
+// its key; a compare-and-set that succeeded is both a read and a write. The operations
+// are cut into chains of hard order (mostly the sessions), and a row for each operation
+// says how many of each chain come before it. A rule looks only at rows that grew, and
+// of each chain only at the last write and the last reader. Edges of clocks that others
+// imply are not kept. A cycle refutes: its operations, with what their order rests on
+// and without what can be left out, are the core. Deciding this in general is
+// NP-complete (Gibbons and Korach, 1997), so the rules do not always decide. An order
+// is then built in which a write waits until the value that it overwrites was read by
+// all. Where that gets stuck, a write waits for another of its key, and their order is
+// open: it is put one way, then the other, up to a bound. All ways refuted refute the
+// whole; the bound reached, it cannot tell. An order that was found is checked against
+// all hard order, and replayed key by key. Up to 1000 operations the orders of the keys
+// are merged first (docs/ARCHITECTURE.md, section 9), beyond that this path comes
+// first. A core of several registers holds, for each value found, every write of it in
+// that key.
+
 import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"

@@ -1,5 +1,20 @@
 package paths
 
+// Members. For sets, and for locks that anyone may release (mutex, semaphore of one
+// permit), which are sets of one member; under one interval order. A give of such a
+// lock does not say which take it ends, so there are no blocks. But members do not see
+// each other: each is decided alone, and their lines are merged by slot. Of one
+// member's operations that may come next, one that sees what is there comes at once, as
+// it changes nothing. Otherwise the member changes next, and its state says in which
+// direction. Of the changes in that direction the one that must be over first comes
+// next: in a legal order with another one here they can change places, for both do the
+// same, and whatever must come after the other must come after this one. A pending
+// change comes only where there is no completed one. So there is never a choice, and
+// where nothing can come next there is no order. An add whose result is not known,
+// though it returned, is a choice, since it may change nothing; not so where nothing
+// removes the element: the first add then makes it there, that is the one which says so
+// if there is one, and all others see it. O(n log n).
+
 import (
 	"slices"
 

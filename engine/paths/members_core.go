@@ -1,5 +1,11 @@
 package paths
 
+// What a core may leave out: other members; what only sees; changes that come after all
+// of the core, since an order can end before them; and completed changes that come
+// before all of the core, as many in one direction as in the other, since they leave
+// the member as it was. One operation of the core may be among the latter, and then
+// leaves what they leave together.
+
 import (
 	"slices"
 

@@ -1,5 +1,20 @@
 package paths
 
+// Lock. For locks whose holder is known (owner-mutex, reentrant-mutex, fenced-mutex),
+// under any clocks and edges. The operations of one owner must have one order; then it
+// is known what belongs together: a take, what the owner does while it holds the lock,
+// and the give that frees it. In a legal order nothing of another owner comes between
+// them, so the lock has a legal order exactly when these blocks, each taken as one,
+// have one. A block that is never given back comes last; two of them are a violation. A
+// pending take is the last operation of its owner, nobody waits for it, and it is
+// dropped. A pending give is kept: if it did not happen, its block is last, and it can
+// as well happen then. The tokens of a fenced lock are one clock more. An attempt that
+// failed says that somebody, no matter who, held the lock: that is left to the search,
+// where it costs little, since it changes nothing. O(n log n) for each clock.
+//
+// What a core may leave out: whole blocks, and owners; where all of it is of one owner,
+// what that owner did later.
+
 import (
 	"cmp"
 	"slices"

@@ -1,5 +1,11 @@
 package paths
 
+// Where each value was written once and nothing finds one value and leaves another, one
+// order is tried before the method of register.go: the blocks by their first return or
+// their last call, whichever is earlier. In real time it holds whenever any does, and a
+// store that claims less than real time mostly keeps it too. It is checked like any
+// other; where it does not hold, nothing was learned.
+
 import (
 	"cmp"
 	"slices"

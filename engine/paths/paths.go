@@ -7,8 +7,8 @@
 // Hamza ("On Reducing Linearizability to State Reachability", ICALP 2015), Lee
 // and Mathur ("Efficient Decrease-and-Conquer Linearizability Monitoring",
 // OOPSLA 2025) and Abdulla and others ("Efficient Linearizability Monitoring",
-// PLDI 2025), and add peeks and operations without an answer. The statements
-// that the code rests on are in docs/ARCHITECTURE.md, section 16.
+// PLDI 2025), and add peeks and pending operations. Each proof is at the top of
+// its file; start with slots.go. docs/ARCHITECTURE.md, section 16, is the overview.
 //
 // Rules that hold everywhere:
 //

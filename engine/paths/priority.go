@@ -1,5 +1,10 @@
 package paths
 
+// Priority queue. From the greatest element down: each take and each peek must be at a
+// slot that no greater element needs. Among the free slots the nearest to where the
+// element must be anyway is chosen, so that the element stays longer only where greater
+// ones hide it. O(n log n). Elements of one priority are left to the search.
+
 // solvePriority lays out the operations of a priority queue, from the greatest
 // item to the least. An operation that sees or takes an item must be at a slot
 // where no greater item must be; where greater items leave none, they and the

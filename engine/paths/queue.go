@@ -1,5 +1,11 @@
 package paths
 
+// Queue. Elements x and y in this order need that y's add need not come before x's, and
+// that no operation on y at the front need come before one of x's. Kahn's algorithm
+// finds an order of the elements, each of the two conditions being a clock. When it is
+// stuck, three of the elements left form a cycle. Adds then go in that order,
+// operations at the front too, each as early as it can. O(n log n).
+
 import (
 	"cmp"
 	"slices"

@@ -1,5 +1,21 @@
 package paths
 
+// Registers. Where each result names one write (its value was written once, or all
+// other writes of it are out by the order), a legal order consists of blocks: a write,
+// or the start, and what read it. A compare-and-set ends the block that it read and
+// begins its own, so blocks form chains, and each chain is contiguous. An order exists
+// exactly when no hard edge leads back within a chain and the chains, each taken as
+// one, have an order under the edges between them; the chain of the initial value is
+// first (Gibbons and Korach, "Testing Shared Memories", 1997, for real time). Hard
+// order may be any number of clocks and explicit edges. On a clock a chain has an entry
+// with its least out and its greatest in; the edges are never listed. A chain may come
+// next when no other that is left has an out less than its in. Where the groups of a
+// clock are sequences, as sessions are, nothing is sorted: each operation waits for the
+// one ahead of it that completed. Where that is stuck, two chains (on one clock) or a
+// cycle of them hold each other back. A core must hold every write of each value that
+// it finds; then what it leaves out is of no value to it (brute.Core checks that, and
+// tries every order).
+
 import (
 	"cmp"
 	"slices"

@@ -1,5 +1,15 @@
 package paths
 
+// What may be left out. Take a legal order of a queue, stack or priority queue and
+// leave out every operation on some elements. What is left is legal: elements meet only
+// in the order in which they come out, and that is the order of the rest. A peek, or an
+// observation of emptiness, may be left out as well, since it changes nothing. So
+// operations on a few elements, with all that adds or takes them, refute the whole when
+// they are impossible alone. That is what a core is, how it is made small (leave out
+// whatever can be left out), and what brute.Core checks by trying every order. It does
+// not hold for a log, where leaving out an entry moves the others; violations of a log
+// are patterns.
+
 import (
 	"slices"
 
@@ -14,7 +24,7 @@ const maxCore = 12
 // peeks that it does not need, as far as a bounded effort finds them. A legal
 // order of all operations stays legal when every operation on an item is left
 // out, or a peek, or an observation of emptiness: so what is impossible in the
-// bag is impossible in the whole (docs/ARCHITECTURE.md, section 16).
+// bag is impossible in the whole (see the top of this file).
 func (c *container) shrink(b *bag, bad *conflict) *bag {
 	b = b.choose(bad.items, bad.empties, nil)
 	effort := 8*len(b.ops) + 100_000

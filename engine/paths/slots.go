@@ -1,5 +1,15 @@
 package paths
 
+// Slots. The values of in and out are numbered, equal ones alike. An order of the
+// operations is allowed exactly when each can be given a slot from its in to its out,
+// both included, so that slots never fall along the order: take for each the greatest
+// in up to it. Operations at one slot come in any order. This is all that strictness
+// means here. For an element x let lo be the least out of all operations on it, and hi
+// their greatest in. If lo < hi, x is in the container at every slot strictly between
+// them, and at lo and hi it need not be. If lo >= hi all its operations fit on one
+// slot. The ends of in and out are enough: what is free between two slots is free at
+// both.
+
 import "slices"
 
 // slots are the clock values that occur, numbered in order. An operation may

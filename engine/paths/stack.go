@@ -1,5 +1,14 @@
 package paths
 
+// Stack. The elements with lo >= hi (slots.go) are set aside; each fits between any two
+// others. Where no element must be there, the history splits. A stretch that does not
+// split has one element at its bottom throughout. It can be any element that can be
+// pushed at the start of the stretch, taken at its end, and seen by each of its peeks
+// where nothing else must be there: if the rest has an order, put it around that, its
+// peeks at slots where the rest is empty. Without that clause on peeks the rule is
+// wrong. A tree counts, by slot, the elements that must be there; each is taken out
+// once. O(n log n), but for the elements that are tried as bottom and refused.
+
 import "slices"
 
 // solveStack lays out the operations of a stack.

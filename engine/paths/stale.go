@@ -1,5 +1,27 @@
 package paths
 
+// Stale registers. Under bounded-staleness:k, k above 1, and one interval order, where
+// each value that was seen was written once. The search comes first, with 2,000 states.
+// A pending write that nobody saw is dropped: taken out of an order, it only keeps
+// older versions longer. Results that say which value was not there are left out and
+// put back at the end, as that is seldom a question where several versions may be read;
+// where one finds no place, the path cannot tell. What is left are writes with their
+// readers. For a write let due be the least out of itself and its readers, and hold the
+// greatest in of the same. A line of the writes can be filled up exactly when, for a
+// before b in it,
+//
+//  1. in(a) <= due(b);
+//  2. hold(a) <= due(b), where b is the k-th after a or comes later;
+//
+// and each compare-and-set comes right after the write that it found. Both are needed:
+// at the slot of b, which is no later than due(b), a has its place behind it, and all
+// reads of a come before the k-th write after a. They are enough: give the writes slots
+// in turn, each the least that is no less than the slot before, its own in, and the
+// hold of the write k places before; that is at most its due. A read of a fits into the
+// span from the slot of a to that of the k-th write after it, for that span meets its
+// own. Reads do not see each other, and at one slot any order will do. The initial
+// value is the first write.
+
 import (
 	"cmp"
 	"fmt"
@@ -24,8 +46,7 @@ import (
 //   - hold(a) <= due(b) where at least k-1 others stand between them,
 //
 // and a compare-and-set stands next to the write that it found. What is left is
-// to find such an order (staleSearch); docs/ARCHITECTURE.md, section 16, gives
-// the argument.
+// to find such an order (staleSearch); the proof is at the top of this file.
 type stalePath struct{}
 
 // Name implements Path.

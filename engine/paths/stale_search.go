@@ -1,5 +1,35 @@
 package paths
 
+// The line of writes (see stale.go for conditions 1 and 2) is searched depth first, the
+// least due first, so that the first one found is the least of all, compared place by
+// place by due. A write may come next when all that is left can come after it by 1, and
+// when, for it and for each of the last k-1, no more of what is left is due before its
+// hold than its window has room for. A configuration is what is left, and the holds of
+// the last k-1 writes so far as something left is due before them; it is not entered
+// twice. What the least line never does is not tried. Both rules speak of writes that
+// no compare-and-set ties to another:
+//
+//   - Let u and v be allowed next, v due no later than u and with a hold no later than
+//     that of u (a hold that nothing left is due before counts as none). Then u does
+//     not come next. Else change it for v, which comes later: all that came after u
+//     fits behind v by 1 since v is allowed now, and by 2 since its hold is no later;
+//     u, being due later, fits where v was, before the same writes. The line would be
+//     less.
+//   - Let u come right before w, and be due later. Then something due before the hold
+//     of w comes k-1 places behind w or later; else u and w could change places. This
+//     is asked when that place is given out. What it asks is not part of the
+//     configuration, and the memo is right all the same: let the least line lead
+//     through a configuration that was left before. It was entered by a beginning that
+//     was tried earlier, so by a lesser one; with the end of the least line that
+//     beginning is feasible, too, since only the configuration says what may follow. It
+//     would be less than the least.
+//
+// Writes whose holds are over, which are most of those that wait, leave one candidate,
+// the one that is due first. So the line is nearly always found without going back.
+// Whether the question is polynomial for k above 2 is open; at half a million
+// configurations the path gives up. Its violation is described in words. An order is
+// checked and replayed. With k = 1 the level is linearizable, and is decided as that.
+
 import (
 	"cmp"
 	"encoding/binary"

@@ -1,5 +1,18 @@
 package paths
 
+// Registers whose values repeat. The search comes first, with as many states as the
+// history has operations, twice: it knows which reads may have read from which write
+// (docs/ARCHITECTURE.md, section 6), and that is most often enough. What is left is
+// swept: calls and returns are read in time order, and every configuration is kept that
+// the object may be in: its state, which of the open operations had their effect, which
+// open writes may have had it unseen just before another write, and which pending
+// updates were used. Only what a return forces is decided. A write is dead when nobody
+// can read from it any more, now or later; whether it had its effect does not matter
+// then. A compare-and-set that failed may need any write to take the value away that it
+// did not find, as long as a write of that value may be current. No configuration left
+// at a return: the history up to there is the shortest that shows the violation. An
+// order is read off the updates that were applied, and checked.
+
 import (
 	"slices"
 
