@@ -76,7 +76,7 @@ func load(ctx context.Context, path string, o *Options) (*loaded, error) {
 	select {
 	case err := <-done:
 		if ctx.Err() == nil {
-			return l, err
+			return l, located(path, err)
 		}
 	case <-ctx.Done():
 	}

@@ -248,10 +248,10 @@ func judge(t *testing.T, outcomes []outcome) {
 func TestFailureIsPinned(t *testing.T) {
 	path := filepath.Join(historiesDir(t), "knossos", "cas-register", "bad", "cas-failure.edn")
 	var out, errs bytes.Buffer
-	if code := run([]string{"check", path, "--model", "cas-register", "--init", "0", "--nil-read", "unknown"}, nil, &out, &errs); code != exitViolation {
+	if code := run([]string{"check", path, "--model", "cas-register", "--init", "0", "--nil-read", "unknown", "-v"}, nil, &out, &errs); code != exitViolation {
 		t.Fatalf("exit %d: %s", code, errs.String())
 	}
-	for _, want := range []string{`op \d+ \(index 491\) cannot be placed`, `previous ok, .*\(index 478\)`} {
+	for _, want := range []string{`op \d+ \(index 491\) cannot be placed`, `an order exists: .*\(index 478\)`} {
 		if !regexp.MustCompile(want).Match(out.Bytes()) {
 			t.Errorf("nothing matches %s in\n%s", want, out.String())
 		}

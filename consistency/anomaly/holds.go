@@ -8,8 +8,9 @@ import (
 	"pinyon/engine/spec"
 )
 
-// quick is the most operations for which weaker levels are tried unasked.
-const quick = 20_000
+// The most operations for which weaker levels are tried unasked: of registers,
+// which have fast paths at these levels, and of other objects.
+const quick, quickSearch = 20_000, 500
 
 // Holds returns a level that the whole history keeps, without its oracles: the
 // strongest that a short check confirms, or "". a explains one of its violations.
@@ -17,6 +18,9 @@ const quick = 20_000
 func (c *Case) Holds(ctx context.Context, a *Anomaly) (level string, exact bool) {
 	v := c.Subject.View
 	if c.Level.Name == "" || v.N > quick || a.Name == NeverWritten || a.Name == FailedWrite {
+		return "", false
+	}
+	if _, ok := c.Subject.Machine(ctx, v, false).(spec.Tokens); !ok && v.N > quickSearch {
 		return "", false
 	}
 	kind := func(l consistency.Level) spec.Kind {

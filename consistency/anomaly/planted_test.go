@@ -117,6 +117,7 @@ func TestCoresOfLongHistories(t *testing.T) {
 		{"rw-mutex", "0 acquire-read; 1 acquire-read; 0 release; 1 release", "0 acquire-write; 1 acquire-read; 0 release; 1 release", anomaly.TwoHolders, 2, 2},
 		{"mutex", "0 acquire; 0 release", "0 acquire; 1 acquire; 0 release; 1 release", anomaly.TwoHolders, 2, 2},
 		{"deque", "0 push-back #; 1 pop-front =#", "0 push-back -1; 1 pop-front =-1; 2 pop-front =-1", anomaly.DuplicateElement, 3, 3},
+		{"cas-register", "0 write #; 0 cas [#,-#.5] =true", "1 read =3", anomaly.StaleRead, 3, 3},
 		{"counter", "0 add 1", "1 read =199", anomaly.StaleRead, 2, 201},
 	} {
 		var ops []string

@@ -11,11 +11,12 @@ import (
 	"pinyon/engine/spec"
 )
 
-// The work of one explanation. A unit is an operation checked or a state visited,
-// roughly a microsecond.
+// The work of one explanation. A unit is an operation checked, roughly
+// a microsecond.
 const (
 	maxWork      = 2_000_000
 	checkWork    = 50     // to set up a check
+	stateWork    = 4      // for a state of a search
 	scansPerUnit = 128    // operations passed in a scan
 	spareStates  = 20_000 // for one check, beyond two per operation
 	checkMemory  = 512 << 20
@@ -37,7 +38,7 @@ func (e *explainer) run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
 		return &spec.Verdict{Kind: spec.Unknown}
 	}
 	for i := range v.Parts {
-		e.work -= int(v.Parts[i].States)
+		e.work -= stateWork * int(v.Parts[i].States)
 	}
 	return v
 }

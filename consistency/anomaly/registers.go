@@ -15,7 +15,9 @@ type registers struct {
 	spec.Tokens
 	machine       spec.Machine
 	finds, leaves []int32
-	needs         map[int32][]int32 // of sources, by operation
+	needs         map[int32][]int32    // of sources, by operation
+	scans         int                  // how often writers scanned all updates of a key
+	byValue       map[[2]int32][]int32 // updates by key and what they leave; made once scans add up
 }
 
 func newRegisters(m spec.Machine, v *history.View) *registers {
@@ -68,7 +70,21 @@ func (sc *scope) acceptsInitial(x int32) bool {
 
 // writers lists the updates that may leave what x finds, by call.
 func (e *explainer) writers(x int32) []int32 {
-	all := e.updates[e.v.Key[x]]
+	const fewScans = 32
+	r, key := e.registers, e.v.Key[x]
+	all := e.updates[key]
+	if r.scans++; r.scans == fewScans {
+		r.byValue = map[[2]int32][]int32{}
+		for k, ops := range e.updates {
+			for _, w := range ops {
+				id := [2]int32{k, r.leaves[w]}
+				r.byValue[id] = append(r.byValue[id], w)
+			}
+		}
+	}
+	if r.byValue != nil && r.finds[x] >= 0 && r.byValue[[2]int32{key, -1}] == nil {
+		all = r.byValue[[2]int32{key, r.finds[x]}]
+	}
 	e.work -= len(all) / scansPerUnit
 	return filter(all, func(w int32) bool { return w != x && e.registers.supplies(w, x) })
 }

@@ -130,5 +130,7 @@ func (r *replay) trim(missed []int32) {
 			break
 		}
 	}
-	e.shrink(loose, enough)
+	if len(loose) <= ownCore { // else the result depends on them, as a sum does
+		e.shrink(loose, enough)
+	}
 }

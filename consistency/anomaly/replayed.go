@@ -44,6 +44,9 @@ func (r *replay) story(name Name, missed []int32, key ...int32) *story {
 	e, before := r.e, r.e.core
 	if len(missed) > 0 && (e.registers == nil || len(before.ops) > MaxOps) {
 		r.trim(missed)
+		if short := e.newReplay(r.x); short != nil {
+			*r = *short // states are told as they are in what is shown
+		}
 	}
 	s := e.newStory(name, r.x, e.shown(union(e.core.seeds, key, []int32{r.x}))...)
 	s.linkInOrder()

@@ -20,7 +20,11 @@ func (e *explainer) versions() *versions {
 		return nil
 	}
 	ops := slices.SortedFunc(slices.Values(e.core.ops), e.byCall)
-	g := &versions{ops: last(ops, maxGraph), from: map[int32][]int32{}}
+	near := last(ops, maxGraph)
+	for _, x := range last(e.core.seeds, MaxOps) { // what they read may lie far back
+		near = union(near, []int32{x}, filter(last(e.sources(x), 2), func(w int32) bool { return has(e.core.ops, w) }))
+	}
+	g := &versions{ops: slices.SortedFunc(slices.Values(near), e.byCall), from: map[int32][]int32{}}
 	g.graph = e.hardGraph(g.ops)
 	for _, x := range g.ops {
 		if e.blind(x) {
