@@ -104,12 +104,13 @@ func (r *replay) miscounted(times int) int32 {
 // trim drops what ran before the operations that the culprit missed, and pending
 // operations, as far as the violation stays the same one: it must go away both
 // without the culprit and without what it missed. Whatever completed beside the
-// missed operations stays, as a reader would want to rule it out.
-func (r *replay) trim(missed []int32) {
+// missed operations stays, as a reader would want to rule it out. The later missed
+// ones may go only if the first is reason enough.
+func (r *replay) trim(missed []int32, firstSuffices bool) {
 	e, base := r.e, r.e.core
 	first, missed := missed[0], union(missed)
 	loose := filter(slices.Concat(without(base.ops, union(r.order)), r.order), func(y int32) bool {
-		return !has(base.seeds, y) && y != r.x && y != first && (e.precedes(y, first) || has(missed, y) || !e.certain(y) && len(base.ops) > MaxOps)
+		return !has(base.seeds, y) && y != r.x && y != first && (e.precedes(y, first) || firstSuffices && has(missed, y) || !e.certain(y) && len(base.ops) > MaxOps)
 	})
 	kept := without(base.ops, union(loose))
 	enough := func(more []int32) bool {

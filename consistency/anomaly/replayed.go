@@ -43,7 +43,7 @@ func (e *explainer) replayed() *story {
 func (r *replay) story(name Name, missed []int32, key ...int32) *story {
 	e, before := r.e, r.e.core
 	if len(missed) > 0 && (e.registers == nil || len(before.ops) > MaxOps) {
-		r.trim(missed)
+		r.trim(missed, name != Impossible && name != NotHolder)
 		if short := e.newReplay(r.x); short != nil {
 			*r = *short // states are told as they are in what is shown
 		}
