@@ -99,12 +99,13 @@ type kind[T any] struct {
 	flag   string
 	lookup func(name string) (T, error)
 	load   func(path string, text []byte) (T, error)
+	own    *registry[T]
 }
 
 var (
-	modelKind  = kind[models.Entry]{"model", lookupModel, models.Load}
-	levelKind  = kind[consistency.Level]{"level", consistency.LookupLevel, consistency.LoadLevel}
-	oracleKind = kind[order.Oracle]{"oracle", lookupOracle, oracles.Load}
+	modelKind  = kind[models.Entry]{"model", lookupModel, models.Load, new(registry[models.Entry])}
+	levelKind  = kind[consistency.Level]{"level", consistency.LookupLevel, consistency.LoadLevel, new(registry[consistency.Level])}
+	oracleKind = kind[order.Oracle]{"oracle", lookupOracle, oracles.Load, new(registry[order.Oracle])}
 )
 
 func lookupModel(name string) (models.Entry, error) {
@@ -131,11 +132,11 @@ func lookupOracle(name string) (order.Oracle, error) {
 	return o, err
 }
 
-// resolve returns a built-in definition, or loads a file and adds it to files.
+// resolve returns a named definition, or loads a file and adds it to files.
 // The name is from the header of from, or from the options if it is nil.
 func (k kind[T]) resolve(name string, from *history.About, files map[string]string) (def T, err error) {
 	if !IsFile(name) {
-		if def, err = k.lookup(name); err == nil {
+		if def, err = k.named(name); err == nil {
 			return def, nil
 		}
 		if from != nil {

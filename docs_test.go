@@ -116,7 +116,7 @@ func (s *shell) run(command string) string {
 	}
 	cmd := exec.Command("sh", "-c", command)
 	cmd.Dir = s.dir
-	cmd.Env = append(os.Environ(), "PATH="+s.bin+string(os.PathListSeparator)+os.Getenv("PATH"))
+	cmd.Env = append(os.Environ(), "GITHUB_ACTIONS=", "PATH="+s.bin+string(os.PathListSeparator)+os.Getenv("PATH"))
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
@@ -146,7 +146,7 @@ func firstDifference(want, got string) string {
 // that a test loads.
 func TestCodeOfTheDocs(t *testing.T) {
 	sources := map[string][]string{
-		"go":   {"pinyon.go", "example_test.go", "models/example_test.go", "engine/internal/revisions/revisions_test.go", "record_manual_test.go", "bench/rivals/jobqueue/pinyon_test.go"},
+		"go":   {"pinyon.go", "example_test.go", "models/example_test.go", "engine/internal/revisions/revisions_test.go", "record_manual_test.go", "cmd/example_test.go", "bench/rivals/jobqueue/pinyon_test.go"},
 		"yaml": append(append(glob(t, "testdata/oracles-docs/*.yaml"), glob(t, "testdata/levels/*.yaml")...), glob(t, "testdata/models/*.yaml")...),
 		"json": append(glob(t, "testdata/oracles-docs/*.jsonl"), glob(t, "testdata/models/*.jsonl")...),
 	}

@@ -61,6 +61,7 @@ type Options struct {
 	Progress func(consistency.Progress)
 
 	clockByNode map[string]int64 // from a proof
+	content     io.Reader        // from Follow: the file so far
 }
 
 // allLevels is the Level that reports every level. The verdict is that of the

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"pinyon/consistency"
 	"pinyon/engine/brute"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -113,6 +114,11 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 		p.Entitled = level.Entitled()
 	}
 	p.TryCore, p.TryOrders, p.TryViews = brute.Core, brute.Allows, brute.DecideViews
+	if level, ok := levelKind.own.snapshot()[p.Level]; ok && p.LevelText == "" {
+		if err := v.define(ctx, level, s); err != nil {
+			return r, located(path, err)
+		}
+	}
 	r, err = p.Check(s, hinted)
 	return r, located(path, err)
 }
@@ -135,7 +141,7 @@ func (k kind[T]) ofProof(path, name, text string) (T, error) {
 	if text != "" {
 		return k.parse(fmt.Sprintf("%s: %s %s", path, k.flag, name), text)
 	}
-	def, err := k.lookup(name)
+	def, err := k.named(name)
 	if err != nil {
 		err = malformedf("%s: %w", path, err)
 	}
@@ -184,6 +190,35 @@ func (v *verifier) hinted(s *spec.Subject) (func(a, b int32) bool, error) {
 			return nil, err
 		}
 	}
+	return hardOrder(rules), nil
+}
+
+// define gives the proof the order of a registered level, and s its validity.
+func (v *verifier) define(ctx context.Context, level consistency.Level, s *spec.Subject) error {
+	rules := order.NewRules(s.View)
+	if err := level.Order(s.View, rules); err != nil {
+		return err
+	}
+	if v.proof.Entitled = level.Entitled(); v.proof.Entitled == nil {
+		v.proof.LevelOrder = hardOrder(rules)
+	}
+	over, plain := level.Validity.Over, s.Machine
+	if over == nil {
+		return nil
+	}
+	v.proof.TryCore = nil // it relies on the model's own steps
+	s.Machine = func(ctx context.Context, v *history.View, debug bool) spec.Machine {
+		m, err := over(plain(ctx, v, debug), v)
+		if err != nil {
+			panic(err) // guarded reports it
+		}
+		return m
+	}
+	_, err := over(plain(ctx, s.View, false), s.View)
+	return err
+}
+
+func hardOrder(rules *order.Rules) func(a, b int32) bool {
 	return func(a, b int32) bool {
 		for _, r := range rules.Hard {
 			if r.Precedes(a, b) {
@@ -191,7 +226,7 @@ func (v *verifier) hinted(s *spec.Subject) (func(a, b int32) bool, error) {
 			}
 		}
 		return false
-	}, nil
+	}
 }
 
 // differences lists where the proof's rules are not those the history claims.

@@ -53,7 +53,7 @@ type loaded struct {
 // load reads the history at path. It returns as soon as ctx is done, even if
 // reading is blocked on a pipe.
 func load(ctx context.Context, path string, o *Options) (*loaded, error) {
-	how := importers.Options{Format: o.Format, Map: o.Map, Keyed: o.Keyed, Order: o.Order, Strict: o.Strict, Stdin: o.Stdin, Context: ctx}
+	how := importers.Options{Format: o.Format, Map: o.Map, Keyed: o.Keyed, Order: o.Order, Strict: o.Strict, Stdin: o.Stdin, Content: o.content, Context: ctx}
 	if how.Stdin == nil {
 		how.Stdin = os.Stdin
 	}
@@ -175,7 +175,7 @@ func (l *loaded) bind(e models.Entry, o *Options) (*spec.Subject, error) {
 		return s, err
 	}
 	if e.Bind == nil {
-		all := names(models.All(), func(e models.Entry) string { return e.Name })
+		all := names(append(RegisteredModels(), models.All()...), func(e models.Entry) string { return e.Name })
 		return nil, usagef("%s: the history names no model; choose one with --model: %s", l.raw.Path, strings.Join(all, ", "))
 	}
 	s, err := e.Bind(l.raw, modelOptions(l.raw))

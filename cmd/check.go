@@ -44,6 +44,7 @@ type checkFlags struct {
 	proof     string
 	junit     string
 	quiet     bool
+	follow    bool
 	example   string   // --counterexample
 	set       []string // the flags as they were given, to repeat the check
 }
@@ -71,11 +72,15 @@ Flags override the file's header, which overrides the defaults of the format
 			if err := cmp.Or(placeFile("--proof", f.proof, files), placeFile("--counterexample", f.example, files)); err != nil {
 				return err
 			}
+			if f.follow && len(files) > 1 {
+				return usagef("--follow takes one history, got %d", len(files))
+			}
 			return a.check(cmd.Context(), f, files)
 		},
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
 	}
 	f.add(cmd)
+	cmd.Flags().BoolVar(&f.follow, "follow", false, "check the history as it grows, until a certain violation, an interrupt or the end of a pipe")
 	a.completeFlags(cmd)
 	return cmd
 }
@@ -125,6 +130,8 @@ func (f *checkFlags) parse(cmd *cobra.Command) error {
 		return usagef("--proof needs the whole history; it cannot be used with --key")
 	case f.proof != "" && f.failFast:
 		return usagef("--proof needs every key; it cannot be used with --fail-fast")
+	case f.proof != "" && f.follow:
+		return usagef("--proof needs the finished history; it cannot be used with --follow")
 	case f.quiet && (f.verbose || f.explain):
 		return usagef("--quiet cannot be used with --verbose or --explain")
 	case f.budget < 0 || f.maxStates < 0 || f.workers < 0:
@@ -146,7 +153,7 @@ func (f *checkFlags) parse(cmd *cobra.Command) error {
 // given lists the flags that were given and bear on the verdict, for the
 // command that repeats it.
 func given(cmd *cobra.Command) []string {
-	talk := []string{"key", "json", "html", "as", "explain", "verbose", "color", "expect", "fail-fast", "workers", "proof", "junit", "debug", "quiet", "counterexample"}
+	talk := []string{"key", "json", "html", "as", "explain", "verbose", "color", "expect", "fail-fast", "workers", "proof", "junit", "debug", "quiet", "counterexample", "follow"}
 	var set []string
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if slices.Contains(talk, f.Name) {
@@ -195,6 +202,7 @@ func (a *app) check(ctx context.Context, f *checkFlags, files []string) error {
 			break
 		}
 	}
+	a.github(ins, f.code)
 	if err := a.writeSite(pages, ins); err != nil {
 		return err
 	}
@@ -271,7 +279,14 @@ func unwritten(err error) error {
 
 // checkFile checks one history; the report's Err is why there is no verdict.
 func (a *app) checkFile(ctx context.Context, f *checkFlags, path string) report.Input {
-	r := a.decide(ctx, path, f.options, f.set)
+	check := pinyon.CheckFile
+	if f.follow {
+		check = func(ctx context.Context, path string, o pinyon.Options) (*pinyon.Result, error) {
+			o.Progress = nil
+			return pinyon.Follow(ctx, path, o, func(text string) { a.say("%s", text) })
+		}
+	}
+	r := a.decide(ctx, check, path, f.options, f.set)
 	in := &r.Report
 	if in.Err == nil && f.proof != "" {
 		in.Err = writeProof(f.proof, r)
@@ -283,13 +298,16 @@ func (a *app) checkFile(ctx context.Context, f *checkFlags, path string) report.
 	return *in
 }
 
-// decide is pinyon.CheckFile with a progress line. flags repeat the check.
-func (a *app) decide(ctx context.Context, path string, o pinyon.Options, flags []string) *pinyon.Result {
+// checkFunc is pinyon.CheckFile or a variant of it.
+type checkFunc func(context.Context, string, pinyon.Options) (*pinyon.Result, error)
+
+// decide calls check with a progress line. flags repeat the check.
+func (a *app) decide(ctx context.Context, check checkFunc, path string, o pinyon.Options, flags []string) *pinyon.Result {
 	progress := a.newProgress(path)
 	defer progress.clear()
 	o.Progress = progress.show
-	r, _ := pinyon.CheckFile(ctx, path, o) // the error is in the report
-	r.Report.Repeat = strings.Join(append([]string{"pinyon check", report.ShellWord(path)}, flags...), " ")
+	r, _ := check(ctx, path, o) // the error is in the report
+	r.Report.Repeat = strings.Join(append([]string{programName, "check", report.ShellWord(path)}, flags...), " ")
 	return r
 }
 

@@ -2,8 +2,6 @@ package cmd
 
 import (
 	"github.com/spf13/cobra"
-
-	"pinyon/consistency"
 )
 
 func (a *app) completionCommand() *cobra.Command {
@@ -59,7 +57,7 @@ func (a *app) completeFlags(cmd *cobra.Command) {
 		return cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)
 	}
 	complete := map[string]cobra.CompletionFunc{
-		"model": cobra.FixedCompletions(append(modelNames(), analysisNames()...), cobra.ShellCompDirectiveDefault), "format": fixed(formatNames()...), "level": cobra.FixedCompletions(append(consistency.Names(), allLevels), cobra.ShellCompDirectiveDefault),
+		"model": cobra.FixedCompletions(append(modelNames(), analysisNames()...), cobra.ShellCompDirectiveDefault), "format": fixed(formatNames()...), "level": cobra.FixedCompletions(append(levelNames(), allLevels), cobra.ShellCompDirectiveDefault),
 		"oracle": cobra.FixedCompletions(append(oracleNames(), "none"), cobra.ShellCompDirectiveDefault),
 	}
 	for name, words := range complete {

@@ -39,7 +39,7 @@ func aboutRun(dir string, flags ...string) (o page.Options) {
 		}
 	}
 	if flags != nil || again(cmd, dir) == nil {
-		o.Store, o.Record = cmp.Or(f.store, f.target), strings.Join(append([]string{"pinyon run"}, given(cmd)...), " ")
+		o.Store, o.Record = cmp.Or(f.store, f.target), strings.Join(append([]string{programName, "run"}, given(cmd)...), " ")
 		o.Facts = []page.Fact{{Name: "bug", Value: f.bug}, {Name: "load", Value: f.load()}}
 	}
 	if c := countFaults(dir); c.Planned > 0 {
@@ -90,7 +90,7 @@ func (a *app) sweepPage(f *sweepFlags, k harness.Case, r *pinyon.Result) {
 		flags = append(flags, "level="+k.Level, "oracle=none")
 	}
 	in, dir := &r.Report, filepath.Dir(r.Report.Path)
-	in.Repeat = "pinyon check " + report.ShellWord(dir)
+	in.Repeat = programName + " check " + report.ShellWord(dir)
 	if err := a.savePage(filepath.Join(dir, runPage), in, aboutRun(dir, flags...)); err != nil {
 		a.say("%v", err) // the verdict stands without it
 	}

@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -26,7 +27,7 @@ can be checked separately. docs/LEVELS.md adds examples and a chart of the
 hierarchy. A YAML file can give each class of operations its own level (see
 docs/LEVELS-PER-OPERATION.md).`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one name"),
-		ValidArgsFunction: completeOne(consistency.Names),
+		ValidArgsFunction: completeOne(levelNames),
 		RunE: func(_ *cobra.Command, names []string) error {
 			switch {
 			case len(names) == 1 && pinyon.IsFile(names[0]):
@@ -60,10 +61,24 @@ docs/LEVELS-PER-OPERATION.md).`,
 	return cmd
 }
 
+func levelInfos() (own []consistency.Info) {
+	for _, l := range pinyon.RegisteredLevels() {
+		own = append(own, consistency.Info{Name: l.Name, Doc: cmp.Or(l.Doc, ownDoc), Source: cmp.Or(l.Source, "this program"), Local: l.Local, WhyLocal: cmp.Or(l.WhyLocal, "its definition says so")})
+	}
+	return append(own, consistency.Levels()...)
+}
+
+func levelNames() (own []string) {
+	for _, l := range pinyon.RegisteredLevels() {
+		own = append(own, l.Name)
+	}
+	return append(own, consistency.Names()...)
+}
+
 // levelInfo describes the level with this name, its parameters given or not.
 func levelInfo(name string) (consistency.Info, error) {
 	base, _, _ := strings.Cut(name, ":")
-	for _, l := range consistency.Levels() {
+	for _, l := range levelInfos() {
 		if l.Name == base {
 			return l, nil
 		}
@@ -87,7 +102,7 @@ func (a *app) levelFile(path string) error {
 }
 
 func levelLines() (rows [][2]string) {
-	for _, l := range consistency.Levels() {
+	for _, l := range levelInfos() {
 		params, _, _ := strings.Cut(l.Params, " ") // the first form; the full description has all
 		rows = append(rows, [2]string{l.Name + params, firstSentence(l.Doc)})
 	}

@@ -19,11 +19,34 @@ import (
 	"os"
 	"os/signal"
 	"runtime/debug"
+	"strings"
 	"syscall"
+
+	"pinyon/consistency/report"
 )
 
-// Main runs the command and exits.
-func Main() { os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) }
+// Main runs the command and exits. The options add models, levels and oracles
+// to the built-in ones:
+//
+//	func main() { cmd.Main(cmd.WithModel(jobQueue)) }
+func Main(options ...Option) {
+	for _, o := range options {
+		if err := o.register(); err != nil {
+			fmt.Fprintln(os.Stderr, "pinyon:", err)
+			os.Exit(exitFailure)
+		}
+		programName = invocation() // plain pinyon could not repeat the check
+	}
+	os.Exit(run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
+}
+
+// invocation is the command that starts this program again.
+func invocation() string {
+	if info, ok := debug.ReadBuildInfo(); ok && strings.Contains(os.Args[0], "go-build") && info.Path != "command-line-arguments" {
+		return "go run " + report.ShellWord(info.Path) // the executable is temporary
+	}
+	return report.ShellWord(os.Args[0])
+}
 
 // run is the program: it returns the exit status, and lets no panic out. With
 // PINYON_TRACE in the environment, a panic's message comes with its stack.

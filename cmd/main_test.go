@@ -17,7 +17,10 @@ import (
 var update = flag.Bool("update", false, "rewrite what the scripts expect")
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"pinyon": func() { Main() }, "squatter": squatter})
+	if strings.Contains(filepath.Base(os.Args[0]), ".test") { // not a command of a script
+		os.Unsetenv("GITHUB_ACTIONS")
+	}
+	testscript.Main(m, map[string]func(){"pinyon": func() { Main() }, "jobcheck": jobcheck, "squatter": squatter})
 }
 
 // TestScripts runs the scripts of testdata/script against the real main. Each

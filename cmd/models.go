@@ -57,8 +57,16 @@ Use it with pinyon check FILE --model lease.yaml. See docs/MODELS.md for the lan
 	return cmd
 }
 
+func allModels() []models.Entry { return append(pinyon.RegisteredModels(), models.All()...) }
+
 // model describes one, built in or in a file.
 func (a *app) model(name string) error {
+	for _, e := range pinyon.RegisteredModels() {
+		if e.Name == name {
+			a.print("%s", modelText(e))
+			return nil
+		}
+	}
 	if !pinyon.IsFile(name) {
 		e, err := models.Lookup(name)
 		if err != nil {
@@ -88,7 +96,7 @@ func (a *app) list(rows [][2]string) {
 }
 
 func modelLines() (rows [][2]string) {
-	for _, e := range models.All() {
+	for _, e := range allModels() {
 		rows = append(rows, [2]string{e.Name, firstSentence(e.Doc)})
 	}
 	for _, a := range models.Analyses() {
@@ -137,7 +145,7 @@ func modelsMarkdown() string {
 	var b strings.Builder
 	b.WriteString("# Models\n\nWritten by `pinyon models --markdown`. A model describes one object; a history may hold many, one for each key.\n")
 	cell := strings.NewReplacer("|", `\|`, "\n", " ")
-	for _, e := range models.All() {
+	for _, e := range allModels() {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n\nInitial value: %s.\n", e.Name, e.Doc, e.Initial)
 		if e.NeverSplit {
 			b.WriteString("\nNever split: one operation may touch several parts of the object.\n")
@@ -152,7 +160,7 @@ func modelsMarkdown() string {
 }
 
 func modelNames() (names []string) {
-	for _, x := range models.All() {
+	for _, x := range allModels() {
 		names = append(names, x.Name)
 	}
 	return names

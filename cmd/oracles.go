@@ -96,6 +96,9 @@ func (a *app) explainPlan(path string) error {
 }
 
 func oracleLines() (rows [][2]string) {
+	for _, o := range pinyon.RegisteredOracles() {
+		rows = append(rows, [2]string{o.Name, ownDoc})
+	}
 	for _, i := range oracles.Infos() {
 		line := firstSentence(i.Doc)
 		if _, what, named := strings.Cut(line, ": "); named {
@@ -116,6 +119,12 @@ func (a *app) oracle(name string) error {
 		o := d.Oracles[0]
 		a.print("%s: %s\n\n%sorders: %s\n", name, o.Name, o.Text, keysOrdered(o.AllKeys))
 		return nil
+	}
+	for _, o := range pinyon.RegisteredOracles() {
+		if o.Name == name {
+			a.print("%s\n\n%s\n\nhints: %s\norders: %s\n", name, ownDoc, strings.Join(o.Hints, ", "), keysOrdered(o.AllKeys))
+			return nil
+		}
 	}
 	o, err := oracles.Lookup(name)
 	if err != nil {
@@ -139,7 +148,7 @@ func keysOrdered(all bool) string {
 }
 
 func oracleNames() (names []string) {
-	for _, x := range oracles.Builtin() {
+	for _, x := range append(pinyon.RegisteredOracles(), oracles.Builtin()...) {
 		names = append(names, x.Name)
 	}
 	return names

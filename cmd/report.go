@@ -90,6 +90,7 @@ func (a *app) report(ctx context.Context, f *reportFlags, dirs []string) error {
 			}
 		}
 	}
+	a.github(ins, f.code)
 	var err error
 	switch f.as.value {
 	case "json":
@@ -131,7 +132,7 @@ func (a *app) tellRun(dir string, gap bool) error {
 		if err := setFromYAML(run, made, text); err != nil {
 			return err
 		}
-		a.print("run     %s\n", strings.Join(append([]string{"pinyon run"}, given(run)...), " "))
+		a.print("run     %s\n", strings.Join(append([]string{programName, "run"}, given(run)...), " "))
 	}
 	path := filepath.Join(dir, "faults.jsonl")
 	text, err := os.ReadFile(path)

@@ -270,7 +270,7 @@ func (a *app) judge(f *runFlags, c *harness.Config, sum *harness.Summary) (int, 
 	}
 	// An interrupt ended the load; what was recorded is checked all the same,
 	// unless a second one comes, which ends the program.
-	in := a.decide(context.WithoutCancel(a.ctx), sum.History, pinyon.Options{Budget: timeLimit(f.budget)}, flags).Report
+	in := a.decide(context.WithoutCancel(a.ctx), pinyon.CheckFile, sum.History, pinyon.Options{Budget: timeLimit(f.budget)}, flags).Report
 	if in.Err != nil {
 		return exitFailure, in.Err
 	}
@@ -293,12 +293,14 @@ func (a *app) judge(f *runFlags, c *harness.Config, sum *harness.Summary) (int, 
 		a.print("vacuous: %s\n", why)
 	}
 	a.print("kept in     %s\n", c.Dir)
-	a.print("again       pinyon run %s\n", report.ShellWord(c.Dir))
-	if f.expect.value == "" {
-		return verdictCode(kind), nil
+	a.print("again       %s run %s\n", programName, report.ShellWord(c.Dir))
+	code := verdictCode(kind)
+	if f.expect.value != "" {
+		expected, _ := spec.ParseKind(f.expect.value)
+		code = expectedCode(kind, expected)
 	}
-	expected, _ := spec.ParseKind(f.expect.value)
-	return expectedCode(kind, expected), nil
+	a.github([]report.Input{in}, func(*report.Input) int { return code })
+	return code, nil
 }
 
 func writeVerdict(path string, in report.Input) error {

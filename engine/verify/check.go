@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
 
@@ -78,13 +79,18 @@ func (f *File) Check(s *spec.Subject, extra func(a, b int32) bool) (Result, erro
 		return cannot("an oracle order was provided, but the proof uses no oracle"), nil
 	}
 	c := &checker{Definition: d, file: f, subject: s, extra: extra}
+	if f.LevelOrder != nil {
+		c.extra = func(a, b int32) bool { return a != b && f.LevelOrder(a, b) || extra != nil && extra(a, b) }
+	}
 	return c.parts()
 }
 
 // define returns the definition of the file's level.
 func (f *File) define() (Definition, error) {
 	switch {
-	case f.LevelText == "":
+	case f.LevelOrder != nil:
+		return PerOperation(f.Level, func(*history.View, int32) spec.Entitlement { return spec.Entitlement{Untimed: true, Sessionless: true} }), nil
+	case f.LevelText == "" && f.Entitled == nil:
 		return Define(f.Level)
 	case f.Entitled == nil:
 		return Definition{}, fmt.Errorf("level %s is defined per operation, but File.Entitled is not set", f.Level)

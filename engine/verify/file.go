@@ -32,6 +32,9 @@ type File struct {
 	// proof turns it into Entitled before Check.
 	LevelText string                                          `json:"level_text,omitempty"`
 	Entitled  func(v *history.View, i int32) spec.Entitlement `json:"-"`
+	// LevelOrder is the whole order of a level written in Go. It is checked like
+	// the order of an oracle.
+	LevelOrder func(a, b int32) bool `json:"-"`
 	// TryCore checks a core by trying every order of it (brute.Core); nil: cores
 	// are not checkable.
 	TryCore func(s *spec.Subject, d Definition, extra func(a, b int32) bool, core []int32) error `json:"-"`

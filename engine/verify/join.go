@@ -65,6 +65,8 @@ func (c *checker) joinAll() Result {
 func (c *checker) joinIntervals() Result {
 	v := c.subject.View
 	switch {
+	case c.file.LevelOrder != nil:
+		return cannot("%s is written in Go, and there are too many operations to join the orders of the keys", c.Name)
 	case c.level != linearizable && c.level != staleByVersions && c.level != staleByTime && c.level != perOperation:
 		return cannot("%s is not decided key by key", c.Name)
 	case v.ClockError.ByNode != nil && v.Order == history.ByTime:

@@ -34,6 +34,8 @@ type Options struct {
 	Map    string    // the columns of a table, or op.NAME for any format; see MappingText
 	Strict bool      // refuse a process that goes on after an operation without an answer
 	Stdin  io.Reader // what the path "-" reads
+	// Content, if set, is read in place of the file at the path.
+	Content io.Reader
 
 	ClockError  int64           // how far a client's clock may step back in a table, in ns; not copied to the header
 	MaxUnpacked int64           // what a gzip file may unpack to, in bytes; 0: DefaultUnpacked

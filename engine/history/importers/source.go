@@ -50,7 +50,9 @@ func open(path string, o *Options) (*source, error) {
 // the size is known.
 func readAll(path string, o *Options) (string, error) {
 	r, size := o.Stdin, 0
-	if path != "-" {
+	if o.Content != nil {
+		r = o.Content
+	} else if path != "-" {
 		file, err := os.Open(path)
 		if err != nil {
 			return "", err

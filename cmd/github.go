@@ -1,0 +1,95 @@
+package cmd
+
+import (
+	"errors"
+	"fmt"
+	"html"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"pinyon/consistency/report"
+	"pinyon/engine/history"
+)
+
+const (
+	maxAnnotations = 10   // GitHub shows no more errors for a step
+	maxDetail      = 4000 // characters of one explanation
+)
+
+var (
+	escapeData     = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A")
+	escapeProperty = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C")
+)
+
+// github annotates the histories that did not pass and appends to the step
+// summary, when running in GitHub Actions. The annotations go to stderr, which
+// the runner reads too, so stdout is the same everywhere.
+func (a *app) github(ins []report.Input, code func(*report.Input) int) {
+	if os.Getenv("GITHUB_ACTIONS") != "true" {
+		return
+	}
+	var details strings.Builder
+	failed := 0
+	for i := range ins {
+		in := &ins[i]
+		if code(in) == exitConsistent {
+			continue
+		}
+		if failed++; failed > maxAnnotations {
+			continue
+		}
+		text := fmt.Sprintf("%.*s", maxDetail, failureText(in))
+		fmt.Fprintf(a.stderr, "::error %stitle=%s::%s\n", annotationPlace(in), escapeProperty.Replace(in.Path+" did not pass"), escapeData.Replace(text))
+		fmt.Fprintf(&details, "<pre><b>%s</b>\n%s</pre>\n\n", html.EscapeString(in.Path), html.EscapeString(text))
+	}
+	if failed > maxAnnotations {
+		fmt.Fprintf(&details, "See the log for %d more.\n\n", failed-maxAnnotations)
+	}
+	if path := os.Getenv("GITHUB_STEP_SUMMARY"); path != "" {
+		file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o644)
+		if err == nil {
+			_, err = fmt.Fprintf(file, "\n### Pinyon: %d of %d passed\n\n%s", len(ins)-failed, len(ins), &details)
+			err = errors.Join(err, file.Close())
+		}
+		if err != nil {
+			a.say("cannot write the step summary: %v", err) // the verdict stands without it
+		}
+	}
+}
+
+func failureText(in *report.Input) string {
+	if in.Err != nil {
+		return in.Err.Error()
+	}
+	var b strings.Builder
+	if err := report.Text(&b, in, report.Options{}); err != nil {
+		return err.Error()
+	}
+	return strings.TrimSpace(b.String())
+}
+
+// annotationPlace is the file, relative to the repository, and the line at fault.
+func annotationPlace(in *report.Input) string {
+	path, line := in.Path, 0
+	if bad, ok := errors.AsType[*history.Error](in.Err); ok && bad.Path != "" {
+		path, line = bad.Path, bad.Line
+	} else if in.Err == nil && in.Raw != nil {
+		path = in.Raw.Path
+		if a := in.Anomaly(in.FirstViolation()); a != nil {
+			for _, op := range a.Ops {
+				if op.Culprit || line == 0 {
+					line = int(op.Line)
+				}
+			}
+		}
+	}
+	if in.Path == "-" {
+		return ""
+	}
+	abs, _ := filepath.Abs(path)
+	if rel, err := filepath.Rel(os.Getenv("GITHUB_WORKSPACE"), abs); err == nil && filepath.IsLocal(rel) {
+		path = rel
+	}
+	return fmt.Sprintf("file=%s,line=%d,", escapeProperty.Replace(filepath.ToSlash(path)), max(line, 1))
+}
