@@ -134,6 +134,9 @@ func (e *explainer) tellOverwritten(g *versions, before, after []link) *story {
 	s.sayHidden(s.links[:len(s.links)-1])
 	for _, w := range newer {
 		s.links = append(s.links, valueLink(w, u))
+		if old := g.from[x]; len(old) == 1 && !e.precedes(old[0], w) {
+			s.context = append(s.context, fmt.Sprintf("%s came after %s, so %s is the later write.", s.ref(u), s.ref(old[0]), s.ref(w)))
+		}
 	}
 	if e.registers.finds[x] < 0 {
 		s.name = WrongRefusal

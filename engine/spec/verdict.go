@@ -28,7 +28,7 @@ func ParseKind(s string) (Kind, error) {
 			return k, nil
 		}
 	}
-	return 0, fmt.Errorf("%q is no verdict; expected consistent, violation, unknown or vacuous", s)
+	return 0, fmt.Errorf("invalid verdict %q; expected consistent, violation, unknown or vacuous", s)
 }
 
 // Worse combines the verdicts of parts (docs/ARCHITECTURE.md, section 12): any violation is a
