@@ -60,6 +60,7 @@ var imports = []struct {
 	{"cmd/pinyon", []string{"cmd"}},
 	{"bench/mutations", nil},
 	{"bench/phenomena", nil},
+	{"bench/release", nil},
 }
 
 // external says which packages may import a module from outside, outside

@@ -4,6 +4,7 @@ import (
 	"hash/maphash"
 	"math"
 	"reflect"
+	"strings"
 )
 
 const mutated = "the step changed the state that it was given; states must be immutable values"
@@ -123,5 +124,8 @@ func (w *walker) elements(v reflect.Value, follow bool) (h uint64) {
 // to caches: times, recorded values, and the lists and trees of package models.
 func immutable(t reflect.Type) bool {
 	pkg := t.PkgPath()
-	return pkg == "time" || pkg == "unique" || pkg == "pinyon/models" || pkg == "pinyon/engine/history"
+	return pkg == "time" || pkg == "unique" || pkg == module+"/models" || pkg == module+"/engine/history"
 }
+
+// module is Pinyon's module path, which a release changes.
+var module = strings.TrimSuffix(reflect.TypeFor[walker]().PkgPath(), "/engine/spec")

@@ -1,0 +1,131 @@
+//go:build unix
+
+package main
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+)
+
+const lostWrite = `{"pinyon":"history","version":1,"model":"register"}
+{"process":0,"f":"write","in":1,"invoke":0,"return":10,"outcome":"ok"}
+{"process":1,"f":"read","out":null,"invoke":20,"return":30,"outcome":"ok"}
+`
+
+const userTest = `package user
+
+import (
+	"testing"
+
+	%q
+)
+
+func count(t *testing.T, results ...int) {
+	add := func(sum, n int) (int, int, bool) { return sum + n, sum + n, true }
+	c := pinyon.Record(t, pinyon.Model[int, int, int]{Apply: add}).Client()
+	for _, result := range results {
+		c.Do(1, func() (int, error) { return result, nil })
+	}
+}
+
+func TestCorrect(t *testing.T)    { count(t, 1, 2) }
+func TestLostUpdate(t *testing.T) { count(t, 1, 1) }
+`
+
+// TestInstall releases a copy of this checkout and uses it in every way that
+// docs/INSTALL.md describes, without a network.
+func TestInstall(t *testing.T) {
+	if testing.Short() {
+		t.Skip("compiles Pinyon three times")
+	}
+	t.Setenv("GOPROXY", "off")
+	if _, err := run(".", nil, "go", "mod", "download"); err != nil {
+		t.Skip("dependencies are missing from the module cache; run go mod download:", err)
+	}
+	dependencies := "file://" + must(t, ".", "go", "env", "GOMODCACHE") + "/cache/download"
+	t.Setenv("GOFLAGS", "-trimpath -modcacherw -ldflags=-s '-gcflags=all=-N -l -dwarf=false'")
+	t.Setenv("GOGC", "400")
+	t.Setenv("CGO_ENABLED", "0")
+	t.Setenv("GOSUMDB", "off")
+	t.Setenv("GOWORK", "off")
+	t.Setenv("TMPDIR", t.TempDir())
+
+	r := newRelease(t, checkout(t)...)
+	r.targets = []string{runtime.GOOS + "/" + runtime.GOARCH}
+	if err := r.make(); err != nil {
+		t.Fatal(err)
+	}
+	t.Run("archive", func(t *testing.T) { useArchive(t, r) })
+
+	// Both sources share the projects, so go.sum requires the same contents of them.
+	hosted, replaced := t.TempDir(), t.TempDir()
+	install := func(t *testing.T, proxy, direct string) {
+		t.Setenv("GOPROXY", proxy)
+		t.Setenv("GONOPROXY", direct)
+		t.Setenv("GOMODCACHE", t.TempDir())
+		t.Setenv("GOBIN", t.TempDir())
+		must(t, t.TempDir(), "go", "install", testModule+"/cmd/pinyon@"+testVersion)
+		useCommand(t, os.Getenv("GOBIN"))
+		useLibrary(t, hosted, testModule, testModule+"@latest", "")
+		useLibrary(t, replaced, "pinyon", "pinyon", "replace pinyon => "+testModule+" "+r.sourceTag())
+	}
+	t.Run("proxy", func(t *testing.T) { install(t, "file://"+r.out+"/proxy,"+dependencies, "none") })
+	t.Run("git", func(t *testing.T) {
+		host := t.TempDir()
+		must(t, host, "git", "clone", "--bare", r.repo, "You/pinyon.git")
+		must(t, host, "git", "config", "--file", os.Getenv("GIT_CONFIG_GLOBAL"), "url.file://"+host+"/.insteadOf", "https://git.example/")
+		install(t, dependencies, testModule)
+	})
+}
+
+// checkout reads the files of this repository, including uncommitted changes.
+func checkout(t *testing.T) (files []file) {
+	names, err := run("../..", nil, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard")
+	if err != nil {
+		t.Skip(err)
+	}
+	for name := range strings.SplitSeq(strings.TrimSuffix(names, "\x00"), "\x00") {
+		if data, err := os.ReadFile("../../" + name); err == nil {
+			files = append(files, file{name: name, data: data})
+		}
+	}
+	return files
+}
+
+func useArchive(t *testing.T, r release) {
+	name := fmt.Sprintf("pinyon_%s_%s_%s", testVersion, runtime.GOOS, runtime.GOARCH)
+	data, err := os.ReadFile(filepath.Join(r.out, name+".tar.gz"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	contains(t, must(t, r.out, "cat", "SHA256SUMS"), fmt.Sprintf("%x  %s.tar.gz", sha256.Sum256(data), name))
+	must(t, r.out, "tar", "xzf", name+".tar.gz")
+	dir := filepath.Join(r.out, name)
+	useCommand(t, dir)
+	contains(t, must(t, dir, "./pinyon", "version"), must(t, r.repo, "git", "rev-parse", "--short=12", testVersion))
+	contains(t, must(t, dir, "cat", "completions/_pinyon"), "#compdef pinyon")
+}
+
+func useCommand(t *testing.T, dir string) {
+	contains(t, must(t, dir, "./pinyon", "version"), "pinyon "+testVersion+" (")
+	write(t, dir, "good.jsonl", strings.Replace(lostWrite, "null", "1", 1))
+	must(t, dir, "./pinyon", "check", "good.jsonl")
+	write(t, dir, "bad.jsonl", lostWrite)
+	_, err := run(dir, nil, "./pinyon", "check", "bad.jsonl", "--html", "page.html")
+	contains(t, err, "exit status 1\n")
+	contains(t, must(t, dir, "cat", "page.html"), "<script")
+}
+
+func useLibrary(t *testing.T, dir, importPath, get, replace string) {
+	write(t, dir, "go.mod", "module user\n"+replace+"\n")
+	write(t, dir, "user_test.go", fmt.Sprintf(userTest, importPath))
+	must(t, dir, "go", "get", get)
+	out, err := run(dir, nil, "go", "test", "-v", "-vet=off")
+	contains(t, fmt.Sprint(out, err), "--- PASS: TestCorrect")
+	contains(t, out, "--- FAIL: TestLostUpdate")
+}

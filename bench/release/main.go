@@ -1,0 +1,137 @@
+// Release turns the current commit into a release: two local tags, static
+// binaries and a file-system module proxy. It pushes nothing.
+//
+//	go run ./bench/release [-out DIR] [-targets OS/ARCH,...] VERSION MODULE-PATH
+//
+// See docs/INSTALL.md.
+package main
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+)
+
+const allTargets = "linux/amd64,linux/arm64,darwin/amd64,darwin/arm64,windows/amd64,windows/arm64"
+
+var (
+	// Go would rank a prerelease below its own -src tag, and from v2 on it
+	// rejects the -src tag, whose module path has no major version.
+	validVersion = regexp.MustCompile(`^v[01](\.(0|[1-9]\d*)){2}$`)
+	validModule  = regexp.MustCompile(`^[a-z0-9][a-z0-9-]*(\.[a-z0-9-]+)+(/[\w~-]+(\.[\w~-]+)*)+$`)
+	validTarget  = regexp.MustCompile(`^[a-z0-9]+/[a-z0-9]+$`)
+)
+
+type release struct {
+	version, module string
+	targets         []string // OS/ARCH
+	repo, out       string   // directories
+	log             io.Writer
+}
+
+func main() {
+	out := flag.String("out", "", "`directory` to create (default dist/VERSION)")
+	targets := flag.String("targets", allTargets, "`platforms` to build for; empty for none")
+	flag.Usage = func() {
+		fmt.Fprintln(os.Stderr, "usage: go run ./bench/release [flags] VERSION MODULE-PATH")
+		flag.PrintDefaults()
+	}
+	if flag.Parse(); flag.NArg() != 2 {
+		flag.Usage()
+		os.Exit(2)
+	}
+	r := release{version: flag.Arg(0), module: flag.Arg(1), repo: ".", out: *out, log: os.Stderr}
+	r.targets = strings.Fields(strings.ReplaceAll(*targets, ",", " "))
+	if r.out == "" {
+		r.out = filepath.Join("dist", r.version)
+	}
+	if err := r.make(); err != nil {
+		fmt.Fprintln(os.Stderr, "release:", err)
+		os.Exit(1)
+	}
+}
+
+// sourceTag names the commit as it is, with the module path "pinyon".
+func (r release) sourceTag() string { return r.version + "-src" }
+
+func (r release) validate() error {
+	if !validVersion.MatchString(r.version) {
+		return fmt.Errorf("invalid version %q; want v0.MINOR.PATCH or v1.MINOR.PATCH", r.version)
+	}
+	if !validModule.MatchString(r.module) {
+		return fmt.Errorf("invalid module path %q; want HOST/PATH, e.g. github.com/you/pinyon", r.module)
+	}
+	for _, target := range r.targets {
+		if !validTarget.MatchString(target) {
+			return fmt.Errorf("invalid target %q; want OS/ARCH, e.g. linux/amd64", target)
+		}
+	}
+	if _, err := os.Lstat(r.out); !errors.Is(err, os.ErrNotExist) {
+		return fmt.Errorf("%s already exists; remove it or choose another -out", r.out)
+	}
+	if changed, err := run(r.repo, nil, "git", "status", "--short", "--untracked-files=no"); err != nil {
+		return err
+	} else if changed != "" {
+		return fmt.Errorf("uncommitted changes; commit or stash them:\n%s", changed)
+	}
+	tags, err := run(r.repo, nil, "git", "tag", "--list", r.version, r.sourceTag())
+	if err == nil && tags != "" {
+		return fmt.Errorf("tag %s already exists; choose a new version", strings.Fields(tags)[0])
+	}
+	return err
+}
+
+// make works in a temporary clone and fetches the tags from it last, so a
+// failed release leaves neither tags nor files.
+func (r release) make() (err error) {
+	if err := r.validate(); err != nil {
+		return err
+	}
+	scratch, err := os.MkdirTemp("", "pinyon-release-")
+	if err != nil {
+		return err
+	}
+	defer func() {
+		os.RemoveAll(scratch)
+		if err != nil {
+			os.RemoveAll(r.out)
+		}
+	}()
+	tree := filepath.Join(scratch, "tree")
+	if _, err := run(r.repo, nil, "git", "clone", "--quiet", "--no-tags", "--config=core.autocrlf=false", ".", tree); err != nil {
+		return fmt.Errorf("%w\nrun release at the root of the repository", err)
+	}
+	if len(licenses(tree)) == 0 {
+		fmt.Fprintln(r.log, "warning: no LICENSE file; without one, others have no right to use this release")
+	}
+	if err := r.modules(tree); err != nil {
+		return err
+	}
+	if err := r.binaries(tree, filepath.Join(scratch, "bin")); err != nil {
+		return err
+	}
+	if _, err := run(r.repo, nil, "git", "fetch", "--quiet", "--atomic", "--no-tags", tree, "tag", r.version, "tag", r.sourceTag()); err != nil {
+		return err
+	}
+	fmt.Fprintf(r.log, "wrote %s and two tags; publish them with\n\tgit push origin %s %s\n", r.out, r.version, r.sourceTag())
+	return nil
+}
+
+// run returns a command's standard output without the final newline.
+func run(dir string, env []string, argv ...string) (string, error) {
+	var stderr strings.Builder
+	cmd := exec.Command(argv[0], argv[1:]...)
+	cmd.Dir, cmd.Stderr = dir, &stderr
+	cmd.Env = append(cmd.Environ(), env...)
+	out, err := cmd.Output()
+	if err != nil {
+		err = fmt.Errorf("%s: %w\n%s", strings.Join(argv, " "), err, strings.TrimSpace(stderr.String()))
+	}
+	return strings.TrimSuffix(string(out), "\n"), err
+}

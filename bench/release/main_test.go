@@ -1,0 +1,102 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// The suffix .git tells Go the version control system, so it does not ask the host.
+const testModule, testVersion = "git.example/You/pinyon.git", "v0.3.0"
+
+func must(t *testing.T, dir string, argv ...string) string {
+	t.Helper()
+	out, err := run(dir, nil, argv...)
+	if err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	return out
+}
+
+func write(t *testing.T, dir, name, text string) {
+	t.Helper()
+	if err := writeFiles(dir, file{name: name, data: []byte(text)}); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func contains(t *testing.T, got any, want string) {
+	t.Helper()
+	if !strings.Contains(fmt.Sprint(got), want) {
+		t.Errorf("want %q in:\n%v", want, got)
+	}
+}
+
+// newRelease commits files to a temporary repository. From here on git has a
+// temporary configuration and can reach only local files.
+func newRelease(t *testing.T, files ...file) release {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip(err)
+	}
+	for name := range strings.FieldsSeq(must(t, ".", "git", "rev-parse", "--local-env-vars")) {
+		t.Setenv(name, "") // in a git hook, these point to the real repository
+		os.Unsetenv(name)
+	}
+	dir := t.TempDir()
+	write(t, dir, "config", "[user]\nname=Test\nemail=test@git.example\n[protocol]\nallow=never\n[protocol \"file\"]\nallow=always\n")
+	t.Setenv("GIT_CONFIG_GLOBAL", filepath.Join(dir, "config"))
+	t.Setenv("GIT_CONFIG_NOSYSTEM", "1")
+	r := release{version: testVersion, module: testModule, repo: t.TempDir(), out: filepath.Join(dir, "dist"), log: new(strings.Builder)}
+	if err := writeFiles(r.repo, files...); err != nil {
+		t.Fatal(err)
+	}
+	must(t, r.repo, "git", "init")
+	must(t, r.repo, "git", "add", "--force", ".")
+	must(t, r.repo, "git", "commit", "--message", "Start")
+	return r
+}
+
+var goMod = file{name: "go.mod", data: []byte("module pinyon\n")}
+
+func TestTags(t *testing.T) {
+	const source = "package a\n\nimport (\n\t\"%s\"\n\tm \"%[1]s/models\"\n\t\"pinyons\"\n)\n\nconst field, prefix = \"pinyon\", \"pinyon/\""
+	r := newRelease(t, goMod, file{name: "a.go", data: fmt.Appendf(nil, source, "pinyon")})
+	head := must(t, r.repo, "git", "rev-parse", "HEAD")
+	if err := r.make(); err != nil {
+		t.Fatal(err)
+	}
+	contains(t, r.log, "no LICENSE")
+	contains(t, must(t, r.repo, "git", "show", testVersion+":a.go"), fmt.Sprintf(source, testModule))
+	for _, revision := range []string{"HEAD", testVersion + "-src", testVersion + "^"} {
+		contains(t, must(t, r.repo, "git", "rev-parse", revision), head)
+	}
+	r.out += "2"
+	contains(t, r.make(), "tag v0.3.0 already exists")
+
+	r = newRelease(t, goMod, file{name: "LICENSE"})
+	if err := r.make(); err != nil || strings.Contains(fmt.Sprint(r.log), "warning") {
+		t.Errorf("with a license: %v\n%s", err, r.log)
+	}
+}
+
+func TestFailureLeavesNothing(t *testing.T) {
+	for want, change := range map[string]func(*release){
+		"invalid version":     func(r *release) { r.version = "v2.0.0" },
+		"invalid module path": func(r *release) { r.module = "https://git.example/pinyon" },
+		"invalid target":      func(r *release) { r.targets = []string{"linux"} },
+		"already exists":      func(r *release) { r.out = r.repo },
+		"uncommitted changes": func(r *release) { write(t, r.repo, "README.md", "new") },
+		"go build":            func(r *release) { r.targets = []string{"linux/amd64"} },
+	} {
+		r := newRelease(t, goMod, file{name: "README.md"})
+		out := r.out
+		change(&r)
+		contains(t, r.make(), want)
+		if _, err := os.Stat(out); err == nil || must(t, r.repo, "git", "tag") != "" {
+			t.Errorf("%s: files or tags remain", want)
+		}
+	}
+}
