@@ -167,7 +167,9 @@ func (l *lab) gone(limit time.Duration) {
 		if time.Now().After(until) {
 			l.t.Errorf("after %s processes are left: %v", limit, left)
 			for _, pid := range left {
-				_ = syscall.Kill(pid, syscall.SIGKILL)
+				if p, err := os.FindProcess(pid); err == nil {
+					_ = p.Kill()
+				}
 			}
 			return
 		}

@@ -7,7 +7,6 @@ import (
 	"os/exec"
 	"runtime"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -60,7 +59,9 @@ func TestPanicLeavesNoProcess(t *testing.T) {
 			}
 			t.Cleanup(func() {
 				for _, pid := range processes(t, dir) {
-					_ = syscall.Kill(pid, syscall.SIGKILL)
+					if p, err := os.FindProcess(pid); err == nil {
+						_ = p.Kill()
+					}
 				}
 			})
 			until := time.Now().Add(2 * time.Second)

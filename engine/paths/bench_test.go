@@ -9,9 +9,7 @@ import (
 	"math/rand/v2"
 	"runtime"
 	"slices"
-	"syscall"
 	"testing"
-	"time"
 
 	"pinyon/engine/history"
 	"pinyon/engine/paths"
@@ -132,15 +130,6 @@ func spoil(structure string, ops []event) {
 	}
 	a, b := some[0], some[49]
 	ops[a].out, ops[b].out = ops[b].out, ops[a].out
-}
-
-// processTime is the processor time of the process so far, on all processors.
-func processTime() time.Duration {
-	var u syscall.Rusage
-	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {
-		return 0
-	}
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
 // BenchmarkPaths times the paths on long histories: from the columns of the

@@ -1,0 +1,42 @@
+//go:build unix
+
+package cmd
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// TestInterruptReportsWhatIsKnown: the first interrupt ends the check, not the
+// program: the verdict is unknown.
+func TestInterruptReportsWhatIsKnown(t *testing.T) {
+	var text strings.Builder
+	text.WriteString(`{"pinyon":"history","version":1,"model":"counter"}` + "\n")
+	for i := range 40 { // every sum of them differs, so no state is met twice
+		fmt.Fprintf(&text, `{"process":%d,"f":"add","in":%d,"invoke":10,"return":99,"outcome":"ok"}`+"\n", i, int64(1)<<i)
+	}
+	text.WriteString(`{"process":40,"f":"read","invoke":10,"return":99,"outcome":"ok","out":-1}` + "\n")
+	in := io.MultiReader(strings.NewReader(text.String()), interrupting{})
+	var stdout, stderr bytes.Buffer
+	if code := run([]string{"check", "--engine", "search", "-"}, in, &stdout, &stderr); code != exitUnknown {
+		t.Errorf("exit status %d, want %d: %s", code, exitUnknown, stderr.String())
+	}
+	if last := lastLine(stdout.String()); !regexp.MustCompile(`^-: unknown: cancelled after [\d,]+ states? \(41 operations\)$`).MatchString(last) {
+		t.Errorf("last line %q", last)
+	}
+}
+
+// interrupting is the end of an input, shortly after which the user interrupts.
+type interrupting struct{}
+
+func (interrupting) Read([]byte) (int, error) {
+	time.AfterFunc(200*time.Millisecond, func() { syscall.Kill(os.Getpid(), syscall.SIGINT) })
+	return 0, io.EOF
+}
