@@ -45,7 +45,7 @@ func (t Task) bySolver(ctx context.Context, part *spec.Part, p *paths.Problem) b
 			part.Tried += found.Engine + ": " + found.Reason
 			continue
 		}
-		part.Engine, part.Kind, part.States, part.Tried = found.Engine, found.Kind, found.States, ""
+		part.Engine, part.Kind, part.States = found.Engine, found.Kind, found.States
 		part.Witness, part.Proof = found.Witness, found.Proof
 		if found.Kind == spec.Violation && found.Proof.Words == "" && narrow(p.Graph()) {
 			t.explain(part, -1, func() *spec.Explanation { return t.retell(ctx) })
