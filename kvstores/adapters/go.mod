@@ -1,0 +1,3 @@
+module pinyon/kvstores/adapters
+
+go 1.26.0
