@@ -71,6 +71,8 @@ func fuzzFormat(f *testing.F, format string) {
 	for _, c := range foreignRefusals {
 		f.Add(c.text)
 	}
+	f.Add("\xff\xfe{")
+	f.Add("PK\x05\x06" + strings.Repeat("\x00", 18))
 	if format == "native" {
 		f.Add(lines(`{"pinyon":"history","version":1}`, `{"process":0,"f":"r","invoke":1,"return":2,"outcome":"ok","out":{"$kw":"a b"}}`, `{"note":"n","from":-1}`))
 	}
@@ -98,7 +100,7 @@ func detour(t *testing.T, text string, o Options) {
 		t.Fatalf("%v\n%s", err, want.String())
 	}
 	if err := WriteEDN(&edn, a); err != nil {
-		if strings.Contains(err.Error(), "without a name") {
+		if slices.ContainsFunc(a.Records().Ops, func(op rawOp) bool { return op.F == "" }) {
 			return
 		}
 		t.Fatal(err)
@@ -123,7 +125,7 @@ func loadTwice(t *testing.T, text string, o Options) (h *history.Raw, ok bool) {
 		t.Fatalf("%v, and then %v", err, errAgain)
 	}
 	if err != nil {
-		wantPlace(t, text, err)
+		wantPlace(t, text, o, err)
 		return nil, false
 	}
 	if d := cmp.Diff(r.Lines(), s.Lines()); d != "" {
@@ -138,20 +140,18 @@ func loadTwice(t *testing.T, text string, o Options) (h *history.Raw, ok bool) {
 	return h, true
 }
 
-// ofTheWhole are the beginnings of messages about a file as a whole.
-var ofTheWhole = []string{"a binary", "damaged ", "unpacks to more", "the format ", "a zip archive", "a text in UTF-16", "a web page"}
-
-// wantPlace checks that a refusal names the file, and a line that it has.
-func wantPlace(t *testing.T, text string, err error) {
+// wantPlace checks that an error names the file and one of its lines. No line is
+// needed if the data cannot be unpacked or decoded, or if a table has no mapping.
+func wantPlace(t *testing.T, data string, o Options, err error) {
 	var e *history.Error
 	if !errors.As(err, &e) || e.Path != "-" || e.Msg == "" {
 		t.Fatalf("not a *history.Error that names the file: %v", err)
 	}
-	if strings.HasPrefix(text, "\x1f\x8b") || strings.HasPrefix(text, "PK") || strings.HasPrefix(text, "BZh") {
-		return // its lines are inside
+	src, notText := open("-", &Options{Stdin: strings.NewReader(data)})
+	if notText != nil || e.Line == 0 && o.Format == "table" && o.Map == "" {
+		return
 	}
-	whole := slices.ContainsFunc(ofTheWhole, func(s string) bool { return strings.HasPrefix(e.Msg, s) })
-	if most := max(strings.Count(text, "\n"), strings.Count(text, "\r")) + 1; !whole && (e.Line < 1 || e.Line > most) {
+	if most := strings.Count(src.text, "\n") + 1; e.Line < 1 || e.Line > most {
 		t.Fatalf("line %d of %d: %v", e.Line, most, err)
 	}
 }
