@@ -125,12 +125,12 @@ type Unread struct {
 
 // lastReads reads every key at every node, once the store is quiet, and returns
 // what could not be read, in the order of the nodes.
-func (l *load) lastReads(ctx context.Context, f string, log bool) []Unread {
+func (l *load) lastReads(ctx context.Context, f string) []Unread {
 	nodes := l.cluster.topo.Nodes
 	lists := make([]Unread, len(nodes))
 	var wg sync.WaitGroup
 	for i, id := range nodes {
-		wg.Go(func() { lists[i] = l.lastReadsAt(ctx, id, f, log) })
+		wg.Go(func() { lists[i] = l.lastReadsAt(ctx, id, f) })
 	}
 	wg.Wait()
 	return slices.DeleteFunc(lists, func(u Unread) bool { return len(u.Keys) == 0 })
@@ -139,21 +139,17 @@ func (l *load) lastReads(ctx context.Context, f string, log bool) []Unread {
 // lastReadsAt is lastReads at one node. A read that fails is tried again after
 // the other keys, less and less often, until the node has answered none for
 // quietWithin, or says that it never will.
-func (l *load) lastReadsAt(ctx context.Context, id, f string, log bool) Unread {
+func (l *load) lastReadsAt(ctx context.Context, id, f string) Unread {
 	s := &session{load: l, name: admin, link: faultnet.Link{From: admin, To: id}}
 	defer s.close()
 	u := Unread{Node: id}
 	var left []int
-	for k := range l.config.Keys {
+	for k := range l.work.keysUsed() {
 		left = append(left, k)
 	}
 	pause, until := lastReadPause, time.Now().Add(quietWithin)
 	for len(left) > 0 && time.Now().Before(until) {
-		op := Operation{F: f, Key: keyName(left[0])}
-		if log {
-			op.In = history.Int(0)
-		}
-		if r := s.do(op); r.Outcome != history.OK {
+		if r := s.do(l.work.lastRead(f, left[0])); r.Outcome != history.OK {
 			left, u.Why = append(left[1:], left[0]), r.Error
 			if r.Never || !sleep(ctx, pause) {
 				break

@@ -185,7 +185,7 @@ func TestLastReadsReachEveryNode(t *testing.T) {
 	}}
 	l, out := newLoad(t, target, &Config{Keys: 4})
 	deaf = l.cluster.network.Addr(faultnet.Link{From: admin, To: "n3"})
-	unread := l.lastReads(t.Context(), "get", false)
+	unread := l.lastReads(t.Context(), "get")
 	if want := []Unread{{"n3", []string{"k0", "k1", "k3"}, "not yet"}}; !reflect.DeepEqual(unread, want) {
 		t.Errorf("unread %v, want %v", unread, want)
 	}

@@ -234,7 +234,7 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	if err != nil {
 		return nil, err
 	}
-	work := &workload{mix: c.Mix, keys: c.Keys, values: c.Values, log: c.Target.Claim().Model == "log"}
+	work := newWorkload(c.Target.Claim().Model, c)
 	l := &load{cluster: cl, clock: clk, recorder: rec, work: work, config: c}
 	working, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
@@ -257,7 +257,7 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	if sum.Stopped == nil && !errors.Is(context.Cause(working), ErrBypass) {
 		err = cl.network.HealAll()
 		if f := c.Target.Claim().Read; f != "" && err == nil {
-			sum.Unread = l.lastReads(context.WithoutCancel(ctx), f, work.log)
+			sum.Unread = l.lastReads(context.WithoutCancel(ctx), f)
 		}
 	}
 	sum.Faults, sum.Links = countFaults(sum.Evidence), cl.network.Counters()

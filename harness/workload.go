@@ -63,11 +63,15 @@ func (m Mix) fits(c Claim) error {
 	return nil
 }
 
-// DefaultMix is half reads, and of the rest what the store answers.
+// DefaultMix suits the claim's model and operations.
 func DefaultMix(c Claim) Mix {
 	switch {
 	case c.Model == "log":
 		return Mix{{"append", 50}, {"get", 50}}
+	case writeSteps[c.Model] != "" && slices.Contains(c.Ops, "read"):
+		return Mix{{"txn", 75}, {"read", 25}}
+	case writeSteps[c.Model] != "":
+		return Mix{{"txn", 100}}
 	case slices.Contains(c.Ops, "cas"):
 		return Mix{{"get", 50}, {"put", 35}, {"cas", 15}}
 	}
@@ -84,6 +88,36 @@ type workload struct {
 	log    bool         // the object is a log: values are appended, positions asked for
 	next   atomic.Int64 // the last new value
 	length atomic.Int64 // of a log, as far as anybody knows
+
+	writeStep string   // how a transaction writes
+	pool      *keyPool // nil unless operations are transactions
+}
+
+func newWorkload(model string, c *Config) *workload {
+	w := &workload{mix: c.Mix, keys: c.Keys, values: c.Values, log: model == "log", writeStep: writeSteps[model]}
+	if w.writeStep != "" {
+		w.pool = newKeyPool(c.Keys)
+	}
+	return w
+}
+
+// keysUsed is the number of keys, including retired ones. The load must have ended.
+func (w *workload) keysUsed() int {
+	if w.pool != nil {
+		return w.pool.used
+	}
+	return w.keys
+}
+
+// lastRead is the final read of a key.
+func (w *workload) lastRead(f string, key int) Operation {
+	switch {
+	case w.pool != nil:
+		return Operation{F: f, In: history.Array(readStep(keyName(key)))}
+	case w.log:
+		return Operation{F: f, Key: keyName(key), In: history.Int(0)}
+	}
+	return Operation{F: f, Key: keyName(key)}
 }
 
 // generator makes the operations of one client.
@@ -110,6 +144,9 @@ func (g *generator) value() history.Value {
 // operation makes the next one. A compare-and-set names the value that the
 // client last saw under the key.
 func (g *generator) operation() Operation {
+	if g.pool != nil {
+		return g.transaction(g.pick())
+	}
 	op := Operation{F: g.pick(), Key: keyName(g.rng.IntN(g.keys))}
 	if g.log {
 		return g.logOperation(op)

@@ -1,0 +1,72 @@
+package harness
+
+import (
+	"math/rand/v2"
+	"sync"
+
+	"pinyon/engine/history"
+)
+
+// writeSteps names the step that writes, for each model of transactions.
+var writeSteps = map[string]string{"list-append": "append", "rw-register": "w", "multi-register": "w"}
+
+const (
+	maxSteps     = 4  // in one transaction
+	writesPerKey = 32 // then the key is retired, so that lists stay short
+)
+
+// keyPool holds the keys that transactions are using, one per slot.
+type keyPool struct {
+	mutex sync.Mutex
+	slots []struct{ key, writes int }
+	used  int // every key so far is below this
+}
+
+func newKeyPool(size int) *keyPool {
+	p := &keyPool{slots: make([]struct{ key, writes int }, size), used: size}
+	for i := range p.slots {
+		p.slots[i].key = i
+	}
+	return p
+}
+
+// pick returns a random active key to read or write.
+func (p *keyPool) pick(rng *rand.Rand, write bool) history.Value {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	s := &p.slots[rng.IntN(len(p.slots))]
+	if write {
+		if s.writes == writesPerKey {
+			s.key, s.writes = p.used, 0
+			p.used++
+		}
+		s.writes++
+	}
+	return keyName(s.key)
+}
+
+// transaction makes an operation whose input is a list of steps, as in
+// [["r","k0",null],["append","k1",7]]. A "read" has only reads, a "write" is a
+// single write, and any other f mixes both.
+func (g *generator) transaction(f string) Operation {
+	n := 1 + g.rng.IntN(maxSteps)
+	switch f {
+	case "read":
+		n = maxSteps
+	case "write":
+		n = 1
+	}
+	steps := make([]history.Value, n)
+	for i := range steps {
+		if f == "write" || f != "read" && g.rng.IntN(2) == 0 {
+			steps[i] = history.Array(history.String(g.writeStep), g.pool.pick(g.rng, true), g.value())
+		} else {
+			steps[i] = readStep(g.pool.pick(g.rng, false))
+		}
+	}
+	return Operation{F: f, In: history.Array(steps...)}
+}
+
+func readStep(key history.Value) history.Value {
+	return history.Array(history.String("r"), key, history.Null)
+}
