@@ -1,0 +1,39 @@
+// Package catalog describes the real stores that have an adapter in the module
+// kvstores/adapters. The command lists them without linking their clients, and
+// each adapter takes its claim from here.
+package catalog
+
+import (
+	"maps"
+	"slices"
+
+	"pinyon/harness/adapter"
+)
+
+// Store is a real store. Its adapter is the package kvstores/adapters/pinyon-NAME.
+type Store struct {
+	adapter.Claim // with default options
+
+	Doc     string   // the first sentence appears in listings
+	Hints   string   // the hints that its adapter returns
+	Nodes   int      // the minimum number of nodes
+	Servers []string // where to look for the server, in order: names on PATH or absolute glob patterns
+	Install []string // alternative shell commands that install the server
+}
+
+var stores = map[string]Store{}
+
+// Register adds a store during initialization and returns it.
+func Register(s Store) Store {
+	stores[s.Name] = s
+	return s
+}
+
+// Names lists the stores in alphabetical order.
+func Names() []string { return slices.Sorted(maps.Keys(stores)) }
+
+// Lookup finds a store by name.
+func Lookup(name string) (Store, bool) {
+	s, ok := stores[name]
+	return s, ok
+}
