@@ -65,14 +65,12 @@ func modelFor(path string) string {
 	return "cas-register"
 }
 
-// TestLevelsDocument: docs/LEVELS.md is what the command prints.
 func TestLevelsDocument(t *testing.T) {
-	text, err := os.ReadFile("../docs/LEVELS.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, stdout, _ := call("levels", "--markdown"); stdout != string(text) {
-		t.Error("docs/LEVELS.md differs; write it with: go run ./cmd/pinyon levels --markdown > docs/LEVELS.md")
+	for flag, file := range map[string]string{"--markdown": "../docs/LEVELS.md", "--svg": "../docs/levels.svg"} {
+		text, err := os.ReadFile(file)
+		if _, stdout, _ := call("levels", flag); err != nil || stdout != string(text) {
+			t.Errorf("levels %s does not print %s (%v)", flag, file, err)
+		}
 	}
 }
 

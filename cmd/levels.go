@@ -9,6 +9,7 @@ import (
 
 	"pinyon"
 	"pinyon/consistency"
+	"pinyon/docs"
 )
 
 func (a *app) levelsCommand() *cobra.Command {
@@ -39,17 +40,9 @@ docs/LEVELS-PER-OPERATION.md).`,
 				}
 				a.print("%s", levelText(l))
 			case svg:
-				text, err := chartSVG()
-				if err != nil {
-					return err
-				}
-				a.print("%s", text)
+				a.print("%s", docs.LevelsChart)
 			case markdown:
-				text, err := levelsMarkdown()
-				if err != nil {
-					return err
-				}
-				a.print("%s", text)
+				a.print("%s", docs.Levels)
 			default:
 				a.list(levelLines())
 			}

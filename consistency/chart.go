@@ -300,14 +300,16 @@ func leads(edges []ChartEdge, from, to int, blind bool, nodes int) bool {
 }
 
 // PairFiles names the two litmus histories, in testdata/litmus/pairs, that one
-// level accepts and another rejects.
+// level accepts and another rejects. A history with several names has one file;
+// testdata/litmus/aliases.json maps the other names to it.
 func PairFiles(accepts, rejects string) [2]string {
 	name := fileName.Replace(accepts) + "--not--" + fileName.Replace(rejects)
 	return [2]string{name + ".jsonl", name + "--2.jsonl"}
 }
 
 // LocalityFile names the litmus history, in testdata/litmus/locality, of which
-// the level allows each key alone and not both together.
+// the level allows each key alone and not both together. It may be an alias, as
+// with PairFiles.
 func LocalityFile(level string) string { return fileName.Replace(level) + ".jsonl" }
 
 var fileName = strings.NewReplacer(":", "-", "=", "-", "+", "-", ",", "-")

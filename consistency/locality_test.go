@@ -5,6 +5,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -41,8 +42,8 @@ type localityCase struct {
 	never bool // not local by its flag, and yet no history shows it
 }
 
-func (l *localityCase) file() string {
-	return filepath.Join("..", "testdata", "litmus", "locality", consistency.LocalityFile(l.name))
+func (l *localityCase) file(t *testing.T) string {
+	return litmusPath(t, "locality/"+consistency.LocalityFile(l.name))
 }
 
 // localityCases are the levels of the chart, one of each place, and the related
@@ -400,8 +401,8 @@ func TestLocalityFiles(t *testing.T) {
 		if *localityWrite > 0 {
 			l.write(t, *localityWrite)
 		}
-		known = append(known, filepath.Base(l.file()))
-		raw, err := readHistory(l.file())
+		known = append(known, consistency.LocalityFile(l.name))
+		raw, err := readHistory(l.file(t))
 		if err != nil {
 			t.Error(err)
 			continue
@@ -411,11 +412,11 @@ func TestLocalityFiles(t *testing.T) {
 			most = n
 		}
 		if len(raw.Ops) > most {
-			t.Errorf("%s has %d operations, at most %d", l.file(), len(raw.Ops), most)
+			t.Errorf("%s has %d operations, at most %d", l.file(t), len(raw.Ops), most)
 		}
 		l.twoVerdicts(t, raw)
 	}
-	for _, path := range litmusFiles(t) {
+	for _, path := range slices.AppendSeq(litmusFiles(t), maps.Keys(litmusAliases(t))) {
 		if filepath.Base(filepath.Dir(path)) == "locality" && !slices.Contains(known, filepath.Base(path)) {
 			t.Errorf("%s belongs to a level that is local, or to none", path)
 		}
@@ -433,13 +434,13 @@ func (l *localityCase) twoVerdicts(t *testing.T, raw *history.Records) {
 	}{{"engine", bind, l.engine}, {"twin", twinSubject, l.twin}} {
 		a, err := bindKeys(raw, who.bind)
 		if err != nil {
-			t.Errorf("%s: %v", l.file(), err)
+			t.Errorf("%s: %v", l.file(t), err)
 			continue
 		}
 		each, err := a.eachKey(who.decide)
 		whole, err2 := who.decide(a.whole)
 		if !each || whole || err != nil || err2 != nil {
-			t.Errorf("%s: by the %s each key is allowed: %v (%v), the whole: %v (%v)", l.file(), who.name, each, err, whole, err2)
+			t.Errorf("%s: by the %s each key is allowed: %v (%v), the whole: %v (%v)", l.file(t), who.name, each, err, whole, err2)
 		}
 	}
 }
@@ -447,7 +448,7 @@ func (l *localityCase) twoVerdicts(t *testing.T, raw *history.Records) {
 // write keeps the smallest history that n random ones shrink to.
 func (l *localityCase) write(t *testing.T, n int) {
 	t.Helper()
-	if _, err := os.Stat(l.file()); err == nil {
+	if _, err := os.Stat(l.file(t)); err == nil {
 		return
 	}
 	var mutex sync.Mutex
@@ -483,5 +484,5 @@ func (l *localityCase) write(t *testing.T, n int) {
 		return
 	}
 	best.Header.Source = fmt.Sprintf("%s allows each key alone and not all together", l.name)
-	writeHistory(t, l.file(), best)
+	writeHistory(t, l.file(t), best)
 }

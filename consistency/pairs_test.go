@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -41,10 +42,10 @@ func (s separation) blind() bool {
 }
 
 // files are where the two histories are kept.
-func (s separation) files() [2]string {
+func (s separation) files(t *testing.T) [2]string {
 	var paths [2]string
 	for i, name := range consistency.PairFiles(s.accepts, s.rejects) {
-		paths[i] = filepath.Join("..", "testdata", "litmus", "pairs", name)
+		paths[i] = litmusPath(t, "pairs/"+name)
 	}
 	return paths
 }
@@ -57,8 +58,8 @@ func TestPairsAreSeparated(t *testing.T) {
 	}
 	var known []string
 	for _, s := range separationsKept() {
-		for _, path := range s.files() {
-			known = append(known, filepath.Base(path))
+		for i, path := range s.files(t) {
+			known = append(known, consistency.PairFiles(s.accepts, s.rejects)[i])
 			raw, err := readHistory(path)
 			if err != nil {
 				t.Error(err)
@@ -75,7 +76,7 @@ func TestPairsAreSeparated(t *testing.T) {
 			}
 		}
 	}
-	for _, path := range litmusFiles(t) {
+	for _, path := range slices.AppendSeq(litmusFiles(t), maps.Keys(litmusAliases(t))) {
 		if filepath.Base(filepath.Dir(path)) == "pairs" && !slices.Contains(known, filepath.Base(path)) {
 			t.Errorf("%s belongs to no pair of the hierarchy", path)
 		}
@@ -107,7 +108,7 @@ func twoVerdicts(raw *history.Records, name string) (engine, twin bool, err erro
 func litmusFiles(t *testing.T) (paths []string) {
 	t.Helper()
 	for _, pattern := range []string{"*.jsonl", "*/*.jsonl"} {
-		found, err := filepath.Glob(filepath.Join("..", "testdata", "litmus", pattern))
+		found, err := filepath.Glob(litmusDir + pattern)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -144,7 +145,7 @@ func writePairs(t *testing.T, n int) {
 	t.Helper()
 	var list []separation
 	for _, s := range separationsKept() {
-		if _, err := os.Stat(s.files()[1]); err != nil {
+		if _, err := os.Stat(s.files(t)[1]); err != nil {
 			list = append(list, s)
 		}
 	}
@@ -172,7 +173,7 @@ func writePairs(t *testing.T, n int) {
 		two := found[i].choose()
 		for j, raw := range two {
 			raw.Header.Source = fmt.Sprintf("%s accepts it, %s does not", s.accepts, s.rejects)
-			writeHistory(t, s.files()[j], raw)
+			writeHistory(t, s.files(t)[j], raw)
 		}
 		if len(two) < 2 {
 			t.Errorf("%s, %s: %d histories found", s.accepts, s.rejects, len(two))
@@ -273,20 +274,6 @@ func shape(raw *history.Records) string {
 		fmt.Fprintf(&b, "%d %s %s %v %s %s;", op.Process, op.F, op.Key, op.Outcome, op.In.Text(), op.Out.Text())
 	}
 	return b.String()
-}
-
-func writeHistory(t *testing.T, path string, raw *history.Records) {
-	t.Helper()
-	var b bytes.Buffer
-	if err := history.WriteNative(&b, history.Pack(raw)); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(path, b.Bytes(), 0o644); err != nil {
-		t.Fatal(err)
-	}
 }
 
 // separates reports whether the one level accepts raw and the other does not.
