@@ -38,6 +38,7 @@ var imports = []struct {
 	{"engine/brute", []string{"engine/history", "engine/spec", "engine/verify"}},
 	{"engine/brute/cellgen", []string{"engine/history"}},
 	{"engine/brute/histgen", []string{"engine/history", "engine/spec"}},
+	{"engine/brute/isolation", nil},
 	{"engine/paths", []string{"engine/history", "engine/order", "engine/spec"}},
 	{"engine/internal/revisions", []string{"engine/order", "engine/spec"}},
 	{"engine/internal/sums", []string{"engine/history", "engine/order", "engine/spec"}},

@@ -1,0 +1,196 @@
+package isolation
+
+import (
+	"math/rand/v2"
+	"slices"
+)
+
+// Random returns a history of at most size transactions (2 to MaxTxns) on keys of
+// one Kind. It simulates a store of a random level, and may then corrupt a read.
+func Random(seed uint64, size int) ([]Txn, Kind) {
+	g := generator{Rand: rand.New(rand.NewPCG(seed, 18))}
+	g.level, g.kind = levels[g.IntN(len(levels))], [...]Kind{Register, Register, List, List, Set}[g.IntN(5)]
+	if g.oneIn(4) {
+		size = 2 + g.IntN(size-1)
+	}
+	g.txns = make([]Txn, size)
+	g.schedule()
+	g.plan()
+	g.run()
+	if g.oneIn(3) {
+		g.corrupt()
+	}
+	return g.txns, g.kind
+}
+
+type generator struct {
+	*rand.Rand
+	search
+	kind   Kind
+	values int // the largest value written
+}
+
+func (g *generator) oneIn(n int) bool { return g.IntN(n) == 0 }
+
+// schedule gives the transactions their processes, times and statuses.
+func (g *generator) schedule() {
+	var running [MaxTxns]*Txn
+	var retired [MaxTxns]int
+	clients := 2 + g.IntN(1+g.IntN(len(g.txns)-1))
+	for now, called := 1, 0; now <= 2*len(g.txns); {
+		c := g.IntN(clients)
+		switch t := running[c]; {
+		case t != nil:
+			t.Return, running[c] = now, nil
+			if g.oneIn(8) {
+				t.Status = Fail + Status(g.IntN(2))
+			}
+			if t.Status == Pending {
+				retired[c]++
+			}
+		case called < len(g.txns):
+			g.txns[called] = Txn{Process: c + clients*retired[c], Call: now}
+			running[c] = &g.txns[called]
+			called++
+		default:
+			continue
+		}
+		now++
+	}
+}
+
+// plan chooses the steps. Besides random ones it makes the shapes that tell
+// levels apart: reading every key, updating one, or both.
+func (g *generator) plan() {
+	keys, shaped := [...]int{1, 2, 2, 2, 2, 3}[g.IntN(6)], g.oneIn(2)
+	repeats, readFirst := g.kind == Register && g.oneIn(3), g.oneIn(4)
+	for i := range g.txns {
+		steps := make([]Step, 0, 4)
+		add := func(read bool, key int) {
+			if read || readFirst {
+				steps = append(steps, Step{Kind: g.kind, Read: true, Key: key})
+			}
+			if !read {
+				g.values++
+				steps = append(steps, Step{Kind: g.kind, Key: key, Value: g.values})
+			}
+			if !read && repeats {
+				steps[len(steps)-1].Value = g.IntN(3)
+			}
+		}
+		if shaped {
+			shape, from := g.IntN(len(g.txns))+i, g.IntN(keys) // later ones read more
+			for k := 0; k < keys && shape >= len(g.txns)-1; k++ {
+				add(true, (from+k)%keys)
+			}
+			if len(steps) == 0 || g.oneIn(2) {
+				add(false, g.IntN(keys))
+			}
+		} else {
+			for range 1 + g.IntN(4) {
+				add(g.oneIn(2), g.IntN(keys))
+			}
+		}
+		g.txns[i].Steps = steps
+	}
+}
+
+// run commits the transactions in an order that the level allows.
+func (g *generator) run() {
+	var done group
+	for n := 0; done != 1<<len(g.txns)-1; {
+		t := min(g.IntN(len(g.txns)), g.IntN(len(g.txns)))
+		if done.has(t) || !done.covers(g.predecessors(g.txns, t)) {
+			continue
+		}
+		done |= 1 << t
+		if status := g.txns[t].Status; status == OK || status == Pending && !g.oneIn(3) || g.sees == uncommitted {
+			g.place(n, t)
+			g.fillReads(n)
+			n++
+		}
+	}
+}
+
+// visible chooses what order[n] sees.
+func (g *generator) visible(n int) group {
+	t := g.order[n]
+	some, must := group(g.Uint32())&g.first[n], g.predecessors(g.txns, t)
+	switch g.sees {
+	case uncommitted, committed, monotonic:
+		return some
+	case atomic:
+		return some | must
+	case causal:
+		g.past[t] = g.closure(some&group(g.Uint32()) | must)
+		return g.past[t]
+	case serializable:
+		return g.first[n]
+	}
+	for _, step := range g.txns[t].Steps {
+		if g.sees == snapshot && !step.Read {
+			must |= g.writers(n, step.Key)
+		}
+	}
+	return g.first[max(g.IntN(1+g.IntN(n+1)), g.shortest(must))]
+}
+
+// shortest is the length of the shortest prefix that has all of must.
+func (g *generator) shortest(must group) int {
+	return slices.IndexFunc(g.first[:], func(first group) bool { return first.covers(must) })
+}
+
+func (g *generator) fillReads(n int) {
+	steps, seen := g.txns[g.order[n]].Steps, g.visible(n)
+	for i := range steps {
+		read := &steps[i]
+		if !read.Read {
+			continue
+		}
+		if g.sees < monotonic {
+			seen = 0
+		}
+		if g.sees <= monotonic {
+			seen |= g.visible(n)
+		}
+		values := g.version(g.shortest(seen&g.writers(n, read.Key)), read.Key)
+		if g.sees == uncommitted && len(values) > 0 && g.oneIn(3) {
+			values = values[:len(values)-1] // possibly an intermediate state
+		}
+		if values = updates(values, steps[:i], read.Key); g.kind == Register {
+			read.Value = latest(values)
+		} else {
+			read.Elems = slices.Clone(values)
+		}
+	}
+}
+
+// corrupt changes the result of one read, if there is any.
+func (g *generator) corrupt() {
+	var read *Step
+	count := 0
+	for _, t := range g.txns {
+		for i := range t.Steps {
+			if t.Status == OK && t.Steps[i].Read {
+				if count++; g.oneIn(count) {
+					read = &t.Steps[i]
+				}
+			}
+		}
+	}
+	if read == nil {
+		return
+	}
+	switch n, e := len(read.Elems), 1+g.IntN(g.values+1); {
+	case g.kind == Register:
+		read.Value = g.IntN(g.values + 2)
+	case n > 1 && g.kind == List && g.oneIn(3):
+		k := g.IntN(n - 1)
+		slices.Reverse(read.Elems[k : k+2])
+	case n > 0 && (g.oneIn(2) || g.kind == Set && slices.Contains(read.Elems, e)):
+		k := g.IntN(n)
+		read.Elems = slices.Delete(read.Elems, k, k+1)
+	default:
+		read.Elems = slices.Insert(read.Elems, g.IntN(n+1), e)
+	}
+}
