@@ -76,11 +76,40 @@ func TestInstall(t *testing.T) {
 	}
 	t.Run("proxy", func(t *testing.T) { install(t, "file://"+r.out+"/proxy,"+dependencies, "none") })
 	t.Run("git", func(t *testing.T) {
-		host := t.TempDir()
-		must(t, host, "git", "clone", "--bare", r.repo, "You/pinyon.git")
-		must(t, host, "git", "config", "--file", os.Getenv("GIT_CONFIG_GLOBAL"), "url.file://"+host+"/.insteadOf", "https://git.example/")
+		host(t, r)
 		install(t, dependencies, testModule)
 	})
+}
+
+// An adapter installs from the proxy and from git, with the same checksum.
+func TestAdapterModule(t *testing.T) {
+	r := newRelease(t, goMod, file{name: "LICENSE", data: []byte("free")},
+		file{name: adaptersDir + "/a.go", data: []byte("package adapters")},
+		file{name: adaptersDir + "/pinyon-x/main.go", data: []byte(`package main; import _ "pinyon/kvstores/adapters"; func main() {}`)})
+	if err := r.make(); err != nil {
+		t.Fatal(err)
+	}
+	host(t, r)
+	t.Setenv("GOSUMDB", "off")
+	t.Setenv("GOPROXY", "file://"+r.out+"/proxy")
+	var builds []string
+	for _, direct := range []string{"none", testModule} {
+		bin := t.TempDir()
+		t.Setenv("GONOPROXY", direct)
+		t.Setenv("GOMODCACHE", t.TempDir())
+		t.Setenv("GOBIN", bin)
+		must(t, bin, "go", "install", "-modcacherw", testModule+"/kvstores/adapters/pinyon-x@"+testVersion)
+		builds = append(builds, must(t, bin, "go", "version", "-m", "pinyon-x"))
+	}
+	contains(t, builds[0], "adapters\t"+testVersion+"\th1:")
+	contains(t, builds[1], builds[0])
+}
+
+// host makes git find the released repository under testModule.
+func host(t *testing.T, r release) {
+	dir := t.TempDir()
+	must(t, dir, "git", "clone", "--bare", r.repo, "You/pinyon.git")
+	must(t, dir, "git", "config", "--file", os.Getenv("GIT_CONFIG_GLOBAL"), "url.file://"+dir+"/.insteadOf", "https://git.example/")
 }
 
 // checkout reads the files of this repository, including uncommitted changes.

@@ -1,4 +1,4 @@
-// Release turns the current commit into a release: two local tags, static
+// Release turns the current commit into a release: three local tags, static
 // binaries and a file-system module proxy. It pushes nothing.
 //
 //	go run ./bench/release [-out DIR] [-targets OS/ARCH,...] VERSION MODULE-PATH
@@ -60,6 +60,11 @@ func main() {
 // sourceTag names the commit as it is, with the module path "pinyon".
 func (r release) sourceTag() string { return r.version + "-src" }
 
+// tags lists the tags of a release. Go finds a nested module by its directory.
+func (r release) tags() []string {
+	return []string{r.version, r.sourceTag(), adaptersDir + "/" + r.version}
+}
+
 func (r release) validate() error {
 	if !validVersion.MatchString(r.version) {
 		return fmt.Errorf("invalid version %q; want v0.MINOR.PATCH or v1.MINOR.PATCH", r.version)
@@ -80,7 +85,7 @@ func (r release) validate() error {
 	} else if changed != "" {
 		return fmt.Errorf("uncommitted changes; commit or stash them:\n%s", changed)
 	}
-	tags, err := run(r.repo, nil, "git", "tag", "--list", r.version, r.sourceTag())
+	tags, err := run(r.repo, nil, append([]string{"git", "tag", "--list"}, r.tags()...)...)
 	if err == nil && tags != "" {
 		return fmt.Errorf("tag %s already exists; choose a new version", strings.Fields(tags)[0])
 	}
@@ -116,10 +121,10 @@ func (r release) make() (err error) {
 	if err := r.binaries(tree, filepath.Join(scratch, "bin")); err != nil {
 		return err
 	}
-	if _, err := run(r.repo, nil, "git", "fetch", "--quiet", "--atomic", "--no-tags", tree, "tag", r.version, "tag", r.sourceTag()); err != nil {
+	if _, err := run(r.repo, nil, "git", "fetch", "--quiet", "--atomic", "--no-tags", tree, "refs/tags/*:refs/tags/*"); err != nil {
 		return err
 	}
-	fmt.Fprintf(r.log, "wrote %s and two tags; publish them with\n\tgit push origin %s %s\n", r.out, r.version, r.sourceTag())
+	fmt.Fprintf(r.log, "wrote %s and three tags; publish them with\n\tgit push origin %s\n", r.out, strings.Join(r.tags(), " "))
 	return nil
 }
 

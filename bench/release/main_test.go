@@ -50,7 +50,7 @@ func newRelease(t *testing.T, files ...file) release {
 	t.Setenv("GIT_CONFIG_GLOBAL", filepath.Join(dir, "config"))
 	t.Setenv("GIT_CONFIG_NOSYSTEM", "1")
 	r := release{version: testVersion, module: testModule, repo: t.TempDir(), out: filepath.Join(dir, "dist"), log: new(strings.Builder)}
-	if err := writeFiles(r.repo, files...); err != nil {
+	if err := writeFiles(r.repo, append([]file{adaptersMod}, files...)...); err != nil {
 		t.Fatal(err)
 	}
 	must(t, r.repo, "git", "init")
@@ -59,7 +59,10 @@ func newRelease(t *testing.T, files ...file) release {
 	return r
 }
 
-var goMod = file{name: "go.mod", data: []byte("module pinyon\n")}
+var (
+	goMod       = file{name: "go.mod", data: []byte("module pinyon\n")}
+	adaptersMod = file{name: adaptersDir + "/go.mod", data: []byte("module pinyon/kvstores/adapters\n")}
+)
 
 func TestTags(t *testing.T) {
 	const source = "package a\n\nimport (\n\t\"%s\"\n\tm \"%[1]s/models\"\n\t\"pinyons\"\n)\n\nconst field, prefix = \"pinyon\", \"pinyon/\""
@@ -74,7 +77,7 @@ func TestTags(t *testing.T) {
 		contains(t, must(t, r.repo, "git", "rev-parse", revision), head)
 	}
 	r.out += "2"
-	contains(t, r.make(), "tag v0.3.0 already exists")
+	contains(t, r.make(), "v0.3.0 already exists")
 
 	r = newRelease(t, goMod, file{name: "LICENSE"})
 	if err := r.make(); err != nil || strings.Contains(fmt.Sprint(r.log), "warning") {

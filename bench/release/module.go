@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"go/format"
 	"go/parser"
@@ -16,29 +17,22 @@ import (
 	"strings"
 )
 
-// localModule is the module path on the main branch.
-const localModule = "pinyon"
+const (
+	localModule = "pinyon"            // the module path on the main branch
+	adaptersDir = "kvstores/adapters" // the nested module that is released with it
+)
 
-// modules tags both forms of the module in the clone at tree and writes them to
-// the proxy. It leaves the hosted form checked out.
+// modules tags the source and the hosted modules in the clone at tree and writes
+// them to the proxy. It leaves the hosted form checked out.
 func (r release) modules(tree string) error {
 	date, err := run(tree, nil, "git", "log", "-1", "--no-show-signature", "--format=%cI")
 	if err != nil {
 		return err
 	}
-	files, err := moduleFiles(tree)
-	if err != nil {
+	if err := r.tag(tree, ".", r.sourceTag(), date); err != nil {
 		return err
 	}
-	if err := r.tag(tree, r.sourceTag(), date, files); err != nil {
-		return err
-	}
-	for i, f := range files {
-		if files[i].data, err = rehost(f, r.module); err != nil {
-			return err
-		}
-	}
-	if err := writeFiles(tree, files...); err != nil {
+	if err := errors.Join(r.rehostModule(tree, "."), r.rehostModule(tree, adaptersDir)); err != nil {
 		return err
 	}
 	var env []string // fixed, so that one commit always yields the same release
@@ -48,23 +42,48 @@ func (r release) modules(tree string) error {
 	if _, err := run(tree, env, "git", "commit", "--all", "--no-gpg-sign", "--message", "Release "+r.module+" "+r.version); err != nil {
 		return err
 	}
-	return r.tag(tree, r.version, date, files)
+	return errors.Join(r.tag(tree, ".", r.version, date), r.tag(tree, adaptersDir, r.version, date))
 }
 
-// tag tags the clone's commit and adds it to the proxy; see "go help goproxy".
-func (r release) tag(tree, version, date string, files []file) error {
-	if _, err := run(tree, nil, "git", "update-ref", "refs/tags/"+version, "HEAD"); err != nil {
-		return err
-	}
-	mod, err := os.ReadFile(filepath.Join(tree, "go.mod"))
+// rehostModule gives the module in the clone's directory dir its hosted path.
+func (r release) rehostModule(tree, dir string) error {
+	files, err := moduleFiles(filepath.Join(tree, dir))
 	if err != nil {
 		return err
 	}
-	archive, err := zipped(r.module+"@"+version, files)
+	for i, f := range files {
+		if files[i].data, err = rehost(f, r.module, dir); err != nil {
+			return err
+		}
+	}
+	return writeFiles(filepath.Join(tree, dir), files...)
+}
+
+// tag tags the clone's commit as a version of the module in dir and adds it to
+// the proxy; see "go help goproxy".
+func (r release) tag(tree, dir, version, date string) error {
+	if _, err := run(tree, nil, "git", "update-ref", path.Join("refs/tags", dir, version), "HEAD"); err != nil {
+		return err
+	}
+	mod, err := os.ReadFile(filepath.Join(tree, dir, "go.mod"))
 	if err != nil {
 		return err
 	}
-	escaped := strings.ToLower(regexp.MustCompile(`[A-Z]`).ReplaceAllString(r.module, "!$0"))
+	files, err := moduleFiles(filepath.Join(tree, dir))
+	if err != nil {
+		return err
+	}
+	// Go adds the repository's license to a nested module, and the checksums must agree.
+	license, err := os.ReadFile(filepath.Join(tree, "LICENSE"))
+	if err == nil && !slices.ContainsFunc(files, func(f file) bool { return f.name == "LICENSE" }) {
+		files = append(files, file{name: "LICENSE", data: license})
+	}
+	module := path.Join(r.module, dir)
+	archive, err := zipped(module+"@"+version, files)
+	if err != nil {
+		return err
+	}
+	escaped := strings.ToLower(regexp.MustCompile(`[A-Z]`).ReplaceAllString(module, "!$0"))
 	return writeFiles(filepath.Join(r.out, "proxy", escaped, "@v"),
 		file{name: "list", data: []byte(r.version + "\n")},
 		file{name: version + ".info", data: fmt.Appendf(nil, `{"Version":%q,"Time":%q}`, version, date)},
@@ -93,15 +112,16 @@ func moduleFiles(tree string) (files []file, err error) {
 	return files, err
 }
 
-// rehost returns the contents of f under another module path. In Go files only
-// imports change: "pinyon" and "pinyon/" are also strings in the file formats.
-func rehost(f file, module string) ([]byte, error) {
+// rehost returns the contents of f, a file of the module in dir, under another path.
+// In Go files only imports change: "pinyon" and "pinyon/" also appear in the file formats.
+func rehost(f file, module, dir string) ([]byte, error) {
 	if f.name == "go.mod" {
-		line := []byte("module " + localModule + "\n")
+		local := path.Join(localModule, dir)
+		line := []byte("module " + local + "\n")
 		if !bytes.Contains(f.data, line) {
-			return nil, fmt.Errorf("go.mod does not declare module %s; release from the main branch", localModule)
+			return nil, fmt.Errorf("go.mod does not declare module %s; release from the main branch", local)
 		}
-		return bytes.Replace(f.data, line, []byte("module "+module+"\n"), 1), nil
+		return bytes.Replace(f.data, line, []byte("module "+path.Join(module, dir)+"\n"), 1), nil
 	}
 	if path.Ext(f.name) != ".go" {
 		return f.data, nil
