@@ -61,7 +61,7 @@ func canonicalEnd(s string, at int) int {
 			if depth > 0 {
 				continue
 			}
-			for i+1 < len(s) && !strings.ContainsRune(",:]}", rune(s[i+1])) {
+			for i+1 < len(s) && !endsNumber[s[i+1]] {
 				i++
 			}
 		}
@@ -94,6 +94,9 @@ func fromCanonical(text string) Value {
 		return intern(KindArray, text)
 	case '{':
 		return intern(canonicalObject(text), text)
+	}
+	if n, _, ok := shortInt(text, 0); ok {
+		return Int(n)
 	}
 	v, _ := Number(text)
 	return v

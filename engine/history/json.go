@@ -112,8 +112,11 @@ func shortInt(s string, at int) (n int64, next int, ok bool) {
 	if neg {
 		n = -n
 	}
-	return n, i, i > from && (i == from+1 || s[from] != '0') && (i == len(s) || strings.IndexByte(",}] \t\r", s[i]) >= 0)
+	return n, i, i > from && (i == from+1 || s[from] != '0') && (i == len(s) || endsNumber[s[i]])
 }
+
+// endsNumber are the bytes that may follow a number.
+var endsNumber = [256]bool{',': true, '}': true, ']': true, ' ': true, '\t': true, '\r': true}
 
 func parseNumber(s string, at int) (Value, int, error) {
 	if n, next, ok := shortInt(s, at); ok {

@@ -97,6 +97,22 @@ func (h *Raw) In(i int) Value { return h.in.At(i) }
 // Out returns the output of operation i.
 func (h *Raw) Out(i int) Value { return h.out.At(i) }
 
+// InLiteral is In as a Literal, which is much faster for a transaction.
+func (h *Raw) InLiteral(i int) Literal { return h.in.Literal(i) }
+
+// OutLiteral is Out as a Literal.
+func (h *Raw) OutLiteral(i int) Literal { return h.out.Literal(i) }
+
+// SetIn replaces the input of operation i.
+func (h *Raw) SetIn(i int, in Literal) { h.in.setLiteral(i, h.n, h.room(), in) }
+
+// SetOut replaces the output of operation i, if it is OK and not NoOut.
+func (h *Raw) SetOut(i int, out Literal) {
+	if h.outcome[i] == OK && !h.NoOut(i) {
+		h.out.setLiteral(i, h.n, h.room(), out)
+	}
+}
+
 // Invoke returns when operation i was called.
 func (h *Raw) Invoke(i int) int64 { return h.invoke[i] }
 

@@ -1,12 +1,15 @@
 package history
 
+import "strings"
+
 // Values is a column of recorded values. Integers, which most are, lie in a list
 // without pointers, so that millions of them cost the garbage collector nothing.
 // The zero Values is a column of any length in which every value is Absent.
 type Values struct {
-	kind  []uint8 // by position: what lies in num; nil: all are absent
-	num   []int64 // the integer, the short string, or the position in other
-	other []Value
+	kind   []uint8 // by position: what lies in num; nil: all are absent
+	num    []int64 // the integer, the short string, or the position in other or nested
+	other  []Value
+	nested []Literal // arrays of arrays, which are only interned on demand
 }
 
 // What an entry of Values.kind says.
@@ -15,6 +18,7 @@ const (
 	anInt
 	aShort
 	another
+	aNested
 )
 
 // NewValues returns the column of vs.
@@ -38,8 +42,31 @@ func (c *Values) At(i int) Value {
 		return Value{shorts, c.num[i]}
 	case another:
 		return c.other[c.num[i]]
+	case aNested:
+		return c.nested[c.num[i]].Value()
 	}
 	return Absent
+}
+
+// Literal returns the value at position i. For a transaction it is much faster
+// than At.
+func (c *Values) Literal(i int) Literal {
+	if i < len(c.kind) && c.kind[i] == aNested {
+		return c.nested[c.num[i]]
+	}
+	return c.At(i).Literal()
+}
+
+// setLiteral is set for a Literal.
+func (c *Values) setLiteral(i, n, room int, l Literal) {
+	if !strings.HasPrefix(string(l), "[[") {
+		c.set(i, n, room, l.Value())
+		return
+	}
+	c.kind, c.num = grown(c.kind, n, room), grown(c.num, n, room)
+	last := len(c.nested)
+	c.nested = grown(c.nested, last+1, min(room, 8*last))
+	c.kind[i], c.num[i], c.nested[last] = aNested, int64(last), l
 }
 
 // set stores v at position i of n; there may be room for more.
@@ -68,7 +95,7 @@ func (c *Values) pick(keep []int32) *Values {
 	if c == nil || c.kind == nil {
 		return c
 	}
-	return &Values{kind: pickUpTo(c.kind, keep), num: pickUpTo(c.num, keep), other: c.other}
+	return &Values{kind: pickUpTo(c.kind, keep), num: pickUpTo(c.num, keep), other: c.other, nested: c.nested}
 }
 
 // pickUpTo is pick for a list that may end early: zeros follow.

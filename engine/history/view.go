@@ -107,6 +107,18 @@ func (v *View) orderByLine(origins []Origin) {
 	}
 }
 
+// NoRealTime reports whether every call and return is at time 0, which is how a
+// history without any clock is stored. Its only order is that within each process,
+// by position.
+func (v *View) NoRealTime() bool {
+	for i := range v.N {
+		if v.Call[i] != 0 || v.Ret[i] != 0 && !v.Info[i] {
+			return false
+		}
+	}
+	return v.N > 0
+}
+
 // inOrder returns the numbers of the texts of the operations ops (nil: all), and the
 // texts, in the order in which they come there. alike are as many zeros as there are
 // operations.

@@ -27,6 +27,10 @@ func detect(src *source) (name, why string, err error) {
 		name, why, err = detectAfterComment(src)
 	case '#':
 		name, why = detectHash(text)
+	case 'r', 'w':
+		if plumeOpens(text) {
+			name, why = "plume", "a line r(...) or w(...)"
+		}
 	}
 	if name == "" && err == nil {
 		name, why, err = detectTable(src)

@@ -27,6 +27,7 @@ func FuzzKnossos(f *testing.F)        { fuzzFormat(f, "knossos") }
 func FuzzJepsenText(f *testing.F)     { fuzzFormat(f, "jepsen-txt") }
 func FuzzJepsenLog(f *testing.F)      { fuzzFormat(f, "jepsen-log") }
 func FuzzElleJSON(f *testing.F)       { fuzzFormat(f, "elle-json") }
+func FuzzPlume(f *testing.F)          { fuzzFormat(f, "plume") }
 func FuzzEtcdLog(f *testing.F)        { fuzzFormat(f, "etcd-log") }
 func FuzzPorcupineKV(f *testing.F)    { fuzzFormat(f, "porcupine-kv") }
 func FuzzSplitbrain(f *testing.F)     { fuzzFormat(f, "splitbrain") }
@@ -46,6 +47,7 @@ func FuzzTable(f *testing.F) {
 	for _, c := range tableRefusals {
 		f.Add(c.mapping, c.text)
 	}
+	f.Add("unit=s", "{:type :info}")
 	f.Fuzz(func(t *testing.T, mapping, text string) {
 		if _, err := ParseMapping(mapping); mapping != "" && err != nil {
 			return
@@ -141,14 +143,16 @@ func loadTwice(t *testing.T, text string, o Options) (h *history.Raw, ok bool) {
 }
 
 // wantPlace checks that an error names the file and one of its lines. No line is
-// needed if the data cannot be unpacked or decoded, or if a table has no mapping.
+// needed if the data cannot be unpacked or decoded, or if the mapping does not
+// suit the format.
 func wantPlace(t *testing.T, data string, o Options, err error) {
 	var e *history.Error
 	if !errors.As(err, &e) || e.Path != "-" || e.Msg == "" {
 		t.Fatalf("not a *history.Error that names the file: %v", err)
 	}
 	src, notText := open("-", &Options{Stdin: strings.NewReader(data)})
-	if notText != nil || e.Line == 0 && o.Format == "table" && o.Map == "" {
+	noColumns := o.check() == nil && o.Map == "" && (o.Format == "table" || o.additions != nil)
+	if notText != nil || e.Line == 0 && noColumns {
 		return
 	}
 	if most := strings.Count(src.text, "\n") + 1; e.Line < 1 || e.Line > most {

@@ -88,6 +88,7 @@ func formats() []format {
 		{describe("jepsen-txt", "Jepsen's history.txt: process, type, f, value in columns", jepsen), readLog},
 		{describe("jepsen-log", "jepsen.log: the columns of history.txt after a logger prefix", jepsen), readLog},
 		{describe("elle-json", "elle-cli: Jepsen's maps as JSON, in an array or one per line", jepsen), readElleJSON},
+		{describe("plume", "transactions of Plume, PolySI and AWDIT: r(key,value,session,txn), w(...)", intervals), readPlume},
 		{describe("etcd-log", "Jepsen logs of etcd as Porcupine ships them: one cas-register", etcd), readLog},
 		{describe("porcupine-kv", "Porcupine's key-value logs: EDN maps with :key", kv), readEDN},
 		{describe("splitbrain", "Splitbrain's JSON Lines: one operation per line", splitbrain), readSplitbrain},
@@ -218,6 +219,6 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 
 // fieldForKey are the formats whose values are never [key value].
 var fieldForKey = map[string]bool{"native": true, "splitbrain": true, "porcupine-kv": true, "object-log": true, "etcd-report": true,
-	"turnpike": true, "turnpike-events": true, "table": true}
+	"turnpike": true, "turnpike-events": true, "table": true, "plume": true}
 
 func blank(text string) bool { return strings.TrimSpace(text) == "" }

@@ -22,7 +22,7 @@ var malformed = map[string]string{
 	"index-stands-twice.edn":               `2: process 0: duplicate :index 4 on lines 1 and 2`,
 	"info-with-a-completion-time.jsonl":    `1:1: "complete_ns" must be absent exactly when the outcome is info`,
 	"map-with-a-key-twice.edn":             `1:47: duplicate key :a in the map that starts here`,
-	"no-history-at-all.txt":                `1: unknown history format; formats tried: native, jepsen-edn, knossos, jepsen-txt, jepsen-log, elle-json, etcd-log, porcupine-kv, splitbrain, violin, object-log, etcd-report, chaos, s2, turnpike, turnpike-events, table; to read a CSV table or JSON Lines, name the columns with --map (pinyon help formats)`,
+	"no-history-at-all.txt":                `1: unknown history format; formats tried: native, jepsen-edn, knossos, jepsen-txt, jepsen-log, elle-json, plume, etcd-log, porcupine-kv, splitbrain, violin, object-log, etcd-report, chaos, s2, turnpike, turnpike-events, table; to read a CSV table or JSON Lines, name the columns with --map (pinyon help formats)`,
 	"ok-read-without-observed.jsonl":       `1:1: a read with the outcome ok needs the field "observed"`,
 	"process-with-two-operations-open.edn": `3: process 0 invokes write while its write of line 2 is still in flight; an asynchronous client needs a process for each concurrent call`,
 	"stack-operation-of-a-queue.log":       `4: process 2: unknown operation "pop" of a queue`,

@@ -1,0 +1,144 @@
+package history
+
+import "strings"
+
+// Literal is a value as its canonical JSON, which is what Value.Text returns; ""
+// is absent. Literals are equal exactly when their values are. Unlike a Value, a
+// Literal is not interned, so it is much cheaper for a nested value that appears
+// only once, such as a transaction.
+//
+// The methods assume canonical text. Use ParseValue for any other.
+type Literal string
+
+// NullLiteral is the Literal of Null.
+const NullLiteral Literal = "null"
+
+// Literal returns v as a Literal.
+func (v Value) Literal() Literal { return Literal(v.Text()) }
+
+// Value returns l as a Value.
+func (l Literal) Value() Value {
+	if l == "" {
+		return Absent
+	}
+	return fromCanonical(string(l))
+}
+
+// Kind is l.Value().Kind(), without interning strings and nested values.
+func (l Literal) Kind() Kind {
+	if l != "" {
+		switch l[0] {
+		case '[':
+			return KindArray
+		case '"':
+			return KindString
+		case '{':
+			return canonicalObject(string(l))
+		}
+	}
+	return l.Value().Kind()
+}
+
+// Cursor returns a cursor in front of l.
+func (l Literal) Cursor() Cursor { return Cursor{text: string(l)} }
+
+// Cursor walks nested arrays in one pass, without allocating:
+//
+//	if c := l.Cursor(); c.Enter() {
+//		for c.More() {
+//			use(c.Value())
+//		}
+//	}
+//
+// Enter, Int and Name report false and do not move if the next value is of another
+// kind, or if the array has ended.
+type Cursor struct {
+	text string
+	at   int
+}
+
+// peek returns the next byte. The end of the text acts as the end of an array.
+func (c *Cursor) peek() byte {
+	if c.at < len(c.text) {
+		return c.text[c.at]
+	}
+	return ']'
+}
+
+// advance moves to the end of a value, and past the comma that may follow.
+func (c *Cursor) advance(end int) {
+	if end < len(c.text) && c.text[end] == ',' {
+		end++
+	}
+	c.at = end
+}
+
+// Enter moves into an array.
+func (c *Cursor) Enter() bool {
+	if c.peek() != '[' {
+		return false
+	}
+	c.at++
+	return true
+}
+
+// More reports whether the current array has another element. If not, it moves
+// out of the array.
+func (c *Cursor) More() bool {
+	if c.peek() != ']' {
+		return true
+	}
+	c.advance(min(c.at+1, len(c.text)))
+	return false
+}
+
+// Literal reads any value. It returns "" at the end of an array.
+func (c *Cursor) Literal() Literal {
+	from, end := c.at, canonicalEnd(c.text, c.at)
+	c.advance(end)
+	return Literal(c.text[from:end])
+}
+
+// Value reads any value. It returns Absent at the end of an array.
+func (c *Cursor) Value() Value {
+	if n, end, ok := shortInt(c.text, c.at); ok {
+		c.advance(end)
+		return Int(n)
+	}
+	return c.Literal().Value()
+}
+
+// Int reads an integer that fits an int64.
+func (c *Cursor) Int() (n int64, ok bool) {
+	from := c.at
+	if b := c.peek(); b != '-' && b-'0' > 9 {
+		return 0, false
+	}
+	if n, ok = c.Value().Int64(); !ok {
+		c.at = from
+	}
+	return n, ok
+}
+
+// Name reads a string, keyword or symbol, as Value.Str does.
+func (c *Cursor) Name() (name string, ok bool) {
+	const keyword = `{"$kw":"`
+	from := c.at
+	switch {
+	case c.peek() == '"':
+		name, end, _ := unquote(c.text, from)
+		c.advance(end)
+		return name, true
+	case c.peek() != '{':
+		return "", false
+	case strings.HasPrefix(c.text[from:], keyword):
+		if name, end, _ := unquote(c.text, from+len(keyword)-1); c.text[end] == '}' {
+			c.advance(end + 1)
+			return name, true
+		}
+	}
+	if name, ok = c.Value().Str(); !ok {
+		c.at = from
+	}
+	return name, ok
+}
