@@ -55,6 +55,7 @@ var imports = []struct {
 	{"consistency/porcupine", []string{"consistency", "consistency/report", "consistency/report/page", "engine/history", "engine/spec", "engine/govalue"}},
 	{".", []string{"consistency", "consistency/anomaly", "consistency/report", "consistency/report/page", "engine/brute", "engine/history", "engine/history/importers", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "engine/views", "engine/govalue", "models", "oracles"}},
 	{"bench/gen", []string{"engine/history"}},
+	{"harness/internal/disk", nil},
 	{"kvstores", nil},
 	{"harness/adapter", nil},
 	{"kvstores/catalog", []string{"harness/adapter"}},
@@ -72,10 +73,13 @@ var imports = []struct {
 // their tests.
 var external = map[string][]string{
 	"github.com/bits-and-blooms/bitset": {"engine", "engine/order"},
+	"github.com/hanwen/go-fuse/v2/fs":   {"harness/internal/disk"},
+	"github.com/hanwen/go-fuse/v2/fuse": {"harness/internal/disk"},
 	"github.com/spf13/cobra":            {"cmd"},
 	"github.com/spf13/pflag":            {"cmd"},
 	"go.etcd.io/raft/v3":                {"kvstores"},
 	"go.etcd.io/raft/v3/raftpb":         {"kvstores"},
+	"golang.org/x/sys/unix":             {"harness/internal/disk"},
 	"golang.org/x/term":                 {"cmd"},
 	"google.golang.org/protobuf/proto":  {"kvstores"},
 	"gopkg.in/yaml.v3":                  {"engine/history/strictyaml"},

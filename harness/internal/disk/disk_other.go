@@ -1,0 +1,20 @@
+//go:build !linux
+
+package disk
+
+import "errors"
+
+// Disk is not available on this system.
+type Disk struct{}
+
+// New always fails.
+func New(string) (*Disk, error) { return nil, errors.ErrUnsupported }
+
+// Sync does nothing.
+func (*Disk) Sync() {}
+
+// PowerOff always fails.
+func (*Disk) PowerOff() (int64, error) { return 0, errors.ErrUnsupported }
+
+// Close does nothing.
+func (*Disk) Close() error { return nil }

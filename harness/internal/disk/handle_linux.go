@@ -1,0 +1,82 @@
+package disk
+
+import (
+	"context"
+	"syscall"
+
+	"github.com/hanwen/go-fuse/v2/fs"
+)
+
+// passedOn are the operations on an open file that go straight to the underlying
+// file; node.Setattr has already dealt with truncation. Kernel passthrough and
+// ioctls are left out, because they would change the file unnoticed.
+type passedOn interface {
+	fs.FileReader
+	fs.FileLseeker
+	fs.FileGetattrer
+	fs.FileSetattrer
+	fs.FileReleaser
+}
+
+// handle is an open file.
+type handle struct {
+	passedOn
+	disk *Disk
+	fd   int
+}
+
+// track wraps a file that the loopback file system opened, if it did.
+func (d *Disk) track(opened fs.FileHandle) fs.FileHandle {
+	file, ok := opened.(*fs.LoopbackFile)
+	if !ok {
+		return nil
+	}
+	fd, _ := file.PassthroughFd()
+	return &handle{file, d, fd}
+}
+
+// underlyingFlags returns the flags for opening the underlying file. It must be
+// readable for touch. The kernel follows each O_SYNC or O_DSYNC write with an fsync.
+func underlyingFlags(flags uint32) uint32 {
+	if flags&syscall.O_ACCMODE == syscall.O_WRONLY {
+		flags = flags&^syscall.O_ACCMODE | syscall.O_RDWR
+	}
+	return flags&^(syscall.O_DIRECT|syscall.O_SYNC) | syscall.O_CLOEXEC
+}
+
+// Write implements fs.FileWriter.
+func (h *handle) Write(_ context.Context, data []byte, at int64) (uint32, syscall.Errno) {
+	h.disk.mutex.Lock()
+	defer h.disk.mutex.Unlock()
+	f, err := h.disk.touch(h.fd, at, at+int64(len(data)))
+	if err != nil {
+		return 0, fs.ToErrno(err)
+	}
+	n, err := f.file.WriteAt(data, at)
+	f.written += int64(n)
+	return uint32(n), fs.ToErrno(err)
+}
+
+// Allocate implements fs.FileAllocater. FUSE has no modes that move data.
+func (h *handle) Allocate(_ context.Context, at, size uint64, mode uint32) syscall.Errno {
+	h.disk.mutex.Lock()
+	defer h.disk.mutex.Unlock()
+	if _, err := h.disk.touch(h.fd, int64(at), int64(at+size)); err != nil {
+		return fs.ToErrno(err)
+	}
+	return fs.ToErrno(syscall.Fallocate(h.fd, mode, int64(at), int64(size)))
+}
+
+// Fsync implements fs.FileFsyncer. It also syncs the underlying file, so that a
+// sync takes as long as it normally does.
+func (h *handle) Fsync(context.Context, uint32) syscall.Errno {
+	var st syscall.Stat_t
+	if err := syscall.Fstat(h.fd, &st); err != nil {
+		return fs.ToErrno(err)
+	}
+	h.disk.mutex.Lock()
+	h.disk.forget(st.Ino)
+	h.disk.commit()
+	h.disk.mutex.Unlock()
+	return fs.ToErrno(syscall.Fdatasync(h.fd))
+}

@@ -1,0 +1,145 @@
+package disk
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"os"
+	"os/exec"
+	"syscall"
+	"time"
+
+	"github.com/hanwen/go-fuse/v2/fs"
+	"github.com/hanwen/go-fuse/v2/fuse"
+	"golang.org/x/sys/unix"
+)
+
+// Parent and child share a socket. The parent sends the directory, and the child
+// replies with the mount's /dev/fuse descriptor or with an error message.
+
+const maxTransfer = 128 << 10 // bytes per read or write request
+
+// Start starts cmd in a new mount namespace and serves the disk until that ends.
+// It appends a socket to cmd.ExtraFiles, which the child must pass to Mount. After
+// an error no child is left.
+func (d *Disk) Start(cmd *exec.Cmd) error {
+	if err := d.awaitUnmount(); err != nil {
+		return err
+	}
+	pair, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_SEQPACKET|syscall.SOCK_CLOEXEC, 0)
+	if err != nil {
+		return os.NewSyscallError("socketpair", err)
+	}
+	defer syscall.Close(pair[0])
+	theirs := os.NewFile(uintptr(pair[1]), "socket")
+	cmd.ExtraFiles = append(cmd.ExtraFiles, theirs)
+	cmd.SysProcAttr = cmp.Or(cmd.SysProcAttr, &syscall.SysProcAttr{})
+	isolate(cmd.SysProcAttr)
+	err = cmd.Start()
+	_ = theirs.Close()
+	if err != nil {
+		return fmt.Errorf("cannot create a mount namespace: %w", err)
+	}
+	device, err := requestMount(pair[0], d.dir)
+	if err == nil {
+		err = d.serve(device)
+	}
+	if err != nil {
+		_ = cmd.Process.Kill()
+		_ = cmd.Wait()
+	}
+	return err
+}
+
+// isolate asks for a mount namespace. Users other than root get the right to mount
+// from a user namespace, in which they keep their IDs.
+func isolate(a *syscall.SysProcAttr) {
+	a.Cloneflags |= syscall.CLONE_NEWNS
+	if uid, gid := os.Geteuid(), os.Getegid(); uid != 0 {
+		a.Cloneflags |= syscall.CLONE_NEWUSER
+		a.UidMappings = []syscall.SysProcIDMap{{ContainerID: uid, HostID: uid, Size: 1}}
+		a.GidMappings = []syscall.SysProcIDMap{{ContainerID: gid, HostID: gid, Size: 1}}
+		a.AmbientCaps = []uintptr{unix.CAP_SYS_ADMIN}
+	}
+}
+
+func requestMount(socket int, dir string) (device int, err error) {
+	if _, err := syscall.Write(socket, []byte(dir)); err != nil {
+		return 0, os.NewSyscallError("write", err)
+	}
+	text, control := make([]byte, 2*unix.PathMax), make([]byte, syscall.CmsgSpace(4))
+	n, controlled, _, _, err := syscall.Recvmsg(socket, text, control, syscall.MSG_CMSG_CLOEXEC)
+	if err != nil {
+		return 0, os.NewSyscallError("recvmsg", err)
+	}
+	if messages, _ := syscall.ParseSocketControlMessage(control[:controlled]); len(messages) == 1 {
+		if fds, _ := syscall.ParseUnixRights(&messages[0]); len(fds) == 1 {
+			return fds[0], nil
+		}
+	}
+	return 0, errors.New(cmp.Or(string(text[:n]), "the process exited before mounting "+dir))
+}
+
+// serve takes over the descriptor of a mount.
+func (d *Disk) serve(device int) error {
+	root, err := fs.NewLoopbackRoot(d.dir)
+	if err != nil {
+		return errors.Join(err, syscall.Close(device))
+	}
+	cached := 100 * time.Millisecond // how long a change made outside the mount may go unseen
+	options := &fs.Options{EntryTimeout: &cached, AttrTimeout: &cached, NullPermissions: true, MountOptions: fuse.MountOptions{
+		MaxWrite: maxTransfer, DisableXAttrs: true, DisableSplice: true, Logger: log.New(io.Discard, "", 0)}}
+	files := fileSystem{fs.NewNodeFS(&node{root.(*fs.LoopbackNode), d}, options), d}
+	server, err := fuse.NewServer(files, fmt.Sprint("/dev/fd/", device), &options.MountOptions)
+	if err != nil {
+		return err
+	}
+	unmounted := make(chan struct{})
+	d.mutex.Lock()
+	d.unmounted = unmounted
+	d.mutex.Unlock()
+	go func() {
+		server.Serve()
+		close(unmounted)
+	}()
+	return nil
+}
+
+// Mount is the child's half of Start: it mounts the disk over its directory, and
+// closes the socket. Processes that the calling thread starts afterwards do not
+// inherit the capability that Start granted.
+func Mount(socket int) error {
+	defer syscall.Close(socket)
+	dir := make([]byte, unix.PathMax)
+	n, err := syscall.Read(socket, dir)
+	if err != nil {
+		return os.NewSyscallError("read", err)
+	}
+	if err = mount(socket, string(dir[:n])); err != nil {
+		_, _ = syscall.Write(socket, []byte(err.Error()))
+	}
+	return err
+}
+
+func mount(socket int, dir string) error {
+	device, err := syscall.Open("/dev/fuse", syscall.O_RDWR|syscall.O_CLOEXEC, 0)
+	if err != nil {
+		return fmt.Errorf("cannot open /dev/fuse: %w", err)
+	}
+	defer syscall.Close(device) // so that requests fail, rather than hang, if the parent dies
+	// Where mounts are shared, as under systemd, ours would appear in the parent's namespace.
+	if err := syscall.Mount("", "/", "", syscall.MS_REC|syscall.MS_PRIVATE, ""); err != nil {
+		return fmt.Errorf("cannot make the mount namespace private: %w", err)
+	}
+	options := fmt.Sprintf("fd=%d,rootmode=%o,user_id=%d,group_id=%d,max_read=%d,allow_other,default_permissions",
+		device, syscall.S_IFDIR, os.Geteuid(), os.Getegid(), maxTransfer)
+	if err := syscall.Mount("pinyon", dir, "fuse.pinyon", syscall.MS_NOSUID|syscall.MS_NODEV, options); err != nil {
+		return fmt.Errorf("cannot mount a FUSE file system: %w", err)
+	}
+	if err := unix.Prctl(unix.PR_CAP_AMBIENT, unix.PR_CAP_AMBIENT_LOWER, unix.CAP_SYS_ADMIN, 0, 0); err != nil {
+		return os.NewSyscallError("prctl", err)
+	}
+	return os.NewSyscallError("sendmsg", syscall.Sendmsg(socket, []byte("mounted"), syscall.UnixRights(device), nil, 0))
+}

@@ -1,0 +1,149 @@
+package disk
+
+import (
+	"context"
+	"math"
+	"path/filepath"
+	"syscall"
+
+	"github.com/hanwen/go-fuse/v2/fs"
+	"github.com/hanwen/go-fuse/v2/fuse"
+	"golang.org/x/sys/unix"
+)
+
+// node is a file or directory of go-fuse's loopback file system. It overrides the
+// operations that change names or contents.
+type node struct {
+	*fs.LoopbackNode
+	disk *Disk
+}
+
+// WrapChild implements fs.NodeWrapChilder.
+func (n *node) WrapChild(_ context.Context, child fs.InodeEmbedder) fs.InodeEmbedder {
+	return &node{child.(*fs.LoopbackNode), n.disk}
+}
+
+func (n *node) path(name string) string { return filepath.Join(n.disk.dir, n.Path(n.Root()), name) }
+
+// change journals an operation that creates, replaces or removes a name in n.
+// When it is undone, first runs before the name's old file is put back.
+func (n *node) change(name string, do func() syscall.Errno, first ...func() error) syscall.Errno {
+	d := n.disk
+	d.mutex.Lock()
+	defer d.mutex.Unlock()
+	putBack, err := d.preserve(n.path(name))
+	if err != nil {
+		return fs.ToErrno(err)
+	}
+	errno := do()
+	if errno == 0 {
+		d.journal = append(append(d.journal, putBack), first...)
+	}
+	return errno
+}
+
+// add is change for an operation that returns a new child.
+func (n *node) add(name string, do func() (*fs.Inode, syscall.Errno)) (child *fs.Inode, errno syscall.Errno) {
+	errno = n.change(name, func() syscall.Errno {
+		child, errno = do()
+		return errno
+	})
+	return child, errno
+}
+
+// Create implements fs.NodeCreater.
+func (n *node) Create(ctx context.Context, name string, flags, mode uint32, out *fuse.EntryOut) (child *fs.Inode, file fs.FileHandle, _ uint32, errno syscall.Errno) {
+	errno = n.change(name, func() syscall.Errno {
+		child, file, _, errno = n.LoopbackNode.Create(ctx, name, underlyingFlags(flags), mode, out)
+		return errno
+	})
+	return child, n.disk.track(file), 0, errno
+}
+
+// Open implements fs.NodeOpener. The kernel sends O_TRUNC as a separate Setattr.
+func (n *node) Open(ctx context.Context, flags uint32) (fs.FileHandle, uint32, syscall.Errno) {
+	file, _, errno := n.LoopbackNode.Open(ctx, underlyingFlags(flags))
+	return n.disk.track(file), 0, errno
+}
+
+// Tmpfile rejects O_TMPFILE, as many file systems do.
+func (n *node) Tmpfile(context.Context, uint32, uint32, *fuse.EntryOut) (*fs.Inode, fs.FileHandle, uint32, syscall.Errno) {
+	return nil, nil, 0, syscall.EOPNOTSUPP
+}
+
+// Mkdir implements fs.NodeMkdirer.
+func (n *node) Mkdir(ctx context.Context, name string, mode uint32, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
+	return n.add(name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Mkdir(ctx, name, mode, out) })
+}
+
+// Mknod implements fs.NodeMknoder.
+func (n *node) Mknod(ctx context.Context, name string, mode, device uint32, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
+	return n.add(name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Mknod(ctx, name, mode, device, out) })
+}
+
+// Symlink implements fs.NodeSymlinker.
+func (n *node) Symlink(ctx context.Context, target, name string, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
+	return n.add(name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Symlink(ctx, target, name, out) })
+}
+
+// Link implements fs.NodeLinker.
+func (n *node) Link(ctx context.Context, target fs.InodeEmbedder, name string, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
+	return n.add(name, func() (*fs.Inode, syscall.Errno) { return n.LoopbackNode.Link(ctx, target, name, out) })
+}
+
+// Unlink implements fs.NodeUnlinker.
+func (n *node) Unlink(ctx context.Context, name string) syscall.Errno {
+	return n.change(name, func() syscall.Errno { return n.LoopbackNode.Unlink(ctx, name) })
+}
+
+// Rmdir implements fs.NodeRmdirer.
+func (n *node) Rmdir(ctx context.Context, name string) syscall.Errno {
+	return n.change(name, func() syscall.Errno { return n.LoopbackNode.Rmdir(ctx, name) })
+}
+
+// Rename implements fs.NodeRenamer. Undoing an exchange is another exchange, after
+// which putting the target back changes nothing.
+func (n *node) Rename(_ context.Context, name string, newParent fs.InodeEmbedder, newName string, flags uint32) syscall.Errno {
+	parent := newParent.(*node)
+	from, to := n.path(name), parent.path(newName)
+	rename := func(from, to string, flags uint32) error {
+		return unix.Renameat2(unix.AT_FDCWD, from, unix.AT_FDCWD, to, uint(flags))
+	}
+	return parent.change(newName,
+		func() syscall.Errno { return fs.ToErrno(rename(from, to, flags)) },
+		func() error { return rename(to, from, flags&unix.RENAME_EXCHANGE) })
+}
+
+// Setattr implements fs.NodeSetattrer.
+func (n *node) Setattr(ctx context.Context, file fs.FileHandle, in *fuse.SetAttrIn, out *fuse.AttrOut) (errno syscall.Errno) {
+	size, resizes := in.GetSize()
+	if !resizes {
+		return n.LoopbackNode.Setattr(ctx, file, in, out)
+	}
+	if file == nil {
+		if file, _, errno = n.Open(ctx, syscall.O_RDWR); errno != 0 {
+			return errno
+		}
+		defer file.(*handle).Release(ctx)
+	}
+	n.disk.mutex.Lock()
+	defer n.disk.mutex.Unlock()
+	if _, err := n.disk.touch(file.(*handle).fd, int64(size), math.MaxInt64); err != nil {
+		return fs.ToErrno(err)
+	}
+	return n.LoopbackNode.Setattr(ctx, file, in, out)
+}
+
+// fileSystem adds the one operation that go-fuse does not route through a node.
+type fileSystem struct {
+	fuse.RawFileSystem
+	disk *Disk
+}
+
+// FsyncDir commits the journal.
+func (f fileSystem) FsyncDir(<-chan struct{}, *fuse.FsyncIn) fuse.Status {
+	f.disk.mutex.Lock()
+	defer f.disk.mutex.Unlock()
+	f.disk.commit()
+	return fuse.OK
+}
