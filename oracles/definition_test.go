@@ -28,6 +28,9 @@ var defined = map[string]func(d *reader) definition{
 	"key-version": func(d *reader) definition {
 		return definition{d.line("version", "version", true, false, nil), d.twice(false, "version")}
 	},
+	"nats": func(d *reader) definition {
+		return definition{d.line("sequence", "sequence", true, false, nil), d.twice(false, "sequence")}
+	},
 	"holipaxos": func(d *reader) definition { return definition{hard: d.line("instance", "instance", false, false, nil)} },
 	"raft": func(d *reader) definition {
 		return definition{func(a, b int32) bool {

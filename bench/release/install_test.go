@@ -81,11 +81,12 @@ func TestInstall(t *testing.T) {
 	})
 }
 
-// An adapter installs from the proxy and from git, with the same checksum.
+// An adapter installs from the proxy and from git, with the same checksum,
+// and builds in a checkout of the tag.
 func TestAdapterModule(t *testing.T) {
 	r := newRelease(t, goMod, file{name: "LICENSE", data: []byte("free")},
-		file{name: adaptersDir + "/a.go", data: []byte("package adapters")},
-		file{name: adaptersDir + "/pinyon-x/main.go", data: []byte(`package main; import _ "pinyon/kvstores/adapters"; func main() {}`)})
+		file{name: "a.go", data: []byte("package pinyon")},
+		file{name: adaptersDir + "/pinyon-x/main.go", data: []byte(`package main; import _ "pinyon"; func main() {}`)})
 	if err := r.make(); err != nil {
 		t.Fatal(err)
 	}
@@ -103,6 +104,9 @@ func TestAdapterModule(t *testing.T) {
 	}
 	contains(t, builds[0], "adapters\t"+testVersion+"\th1:")
 	contains(t, builds[1], builds[0])
+
+	must(t, r.repo, "git", "checkout", "--quiet", testVersion)
+	must(t, r.repo, "go", "build", "-C", adaptersDir, "-modcacherw", "-o", os.DevNull, "./pinyon-x")
 }
 
 // host makes git find the released repository under testModule.

@@ -50,7 +50,7 @@ func newRelease(t *testing.T, files ...file) release {
 	t.Setenv("GIT_CONFIG_GLOBAL", filepath.Join(dir, "config"))
 	t.Setenv("GIT_CONFIG_NOSYSTEM", "1")
 	r := release{version: testVersion, module: testModule, repo: t.TempDir(), out: filepath.Join(dir, "dist"), log: new(strings.Builder)}
-	if err := writeFiles(r.repo, append([]file{adaptersMod}, files...)...); err != nil {
+	if err := writeFiles(r.repo, append([]file{adaptersMod, {name: adaptersDir + "/go.sum"}}, files...)...); err != nil {
 		t.Fatal(err)
 	}
 	must(t, r.repo, "git", "init")
@@ -61,7 +61,7 @@ func newRelease(t *testing.T, files ...file) release {
 
 var (
 	goMod       = file{name: "go.mod", data: []byte("module pinyon\n")}
-	adaptersMod = file{name: adaptersDir + "/go.mod", data: []byte("module pinyon/kvstores/adapters\n")}
+	adaptersMod = file{name: adaptersDir + "/go.mod", data: []byte("module pinyon/kvstores/adapters\nrequire pinyon v0.0.0\nreplace pinyon => ../..\n")}
 )
 
 func TestTags(t *testing.T) {

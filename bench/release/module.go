@@ -32,7 +32,7 @@ func (r release) modules(tree string) error {
 	if err := r.tag(tree, ".", r.sourceTag(), date); err != nil {
 		return err
 	}
-	if err := errors.Join(r.rehostModule(tree, "."), r.rehostModule(tree, adaptersDir)); err != nil {
+	if err := errors.Join(r.rehostModule(tree, "."), r.rehostModule(tree, adaptersDir), r.pinAdapters(tree)); err != nil {
 		return err
 	}
 	var env []string // fixed, so that one commit always yields the same release

@@ -1,0 +1,99 @@
+// Pinyon-etcd is the adapter behind pinyon run --store etcd.
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	etcd "go.etcd.io/etcd/client/v3"
+
+	"pinyon/harness/adapter"
+	"pinyon/kvstores/adapters/internal/leader"
+	"pinyon/kvstores/catalog"
+)
+
+// Guarded writes compare this many keys with this prefix.
+const guardKeys, guardPrefix = 2000, "guard/"
+
+type store struct {
+	server string
+	flags  []string
+	reads  []etcd.OpOption
+	guard  []etcd.Cmp // always true
+}
+
+func main() {
+	s := new(store)
+	adapter.Main(adapter.Store{Claim: catalog.Etcd.Claim, Configure: s.configure, Command: s.command,
+		Ping: ping, Bootstrap: s.bootstrap, Leader: leader.ByTerm(leads), Connect: s.connect})
+}
+
+func (s *store) configure(c adapter.Config, _ *adapter.Claim) error {
+	*s = store{server: cmp.Or(c.Server, "etcd"), flags: strings.Fields(c.Options["flags"])}
+	if c.Options["reads"] == "serializable" {
+		s.reads = []etcd.OpOption{etcd.WithSerializable()}
+	}
+	if c.Options["writes"] == "guarded" {
+		s.guard = []etcd.Cmp{etcd.Compare(etcd.Version(guardPrefix), ">", 0).WithPrefix()}
+	}
+	return nil
+}
+
+func (s *store) command(n adapter.Node) (adapter.Command, error) {
+	client, peer := n.Ports[adapter.ClientPort], n.Ports["peer"]
+	var members []string
+	for _, node := range n.Nodes {
+		members = append(members, node+"=http://"+peer.Shared[node])
+	}
+	return adapter.Command{Path: s.server, Args: append([]string{
+		"--name", n.Name, "--data-dir", filepath.Join(n.Dir, "etcd"),
+		"--listen-client-urls", "http://" + client.Listen, "--advertise-client-urls", "http://" + client.Shared[n.Name],
+		"--listen-peer-urls", "http://" + peer.Listen, "--initial-advertise-peer-urls", "http://" + peer.Shared[n.Name],
+		"--initial-cluster", strings.Join(members, ","), "--enable-grpc-gateway=false",
+		"--heartbeat-interval=30", "--election-timeout=300", // so that short faults cause elections
+	}, s.flags...)}, nil
+}
+
+func ping(ctx context.Context, address string) error {
+	c, _, err := dial(ctx, address)
+	if err == nil {
+		c.Close()
+	}
+	return err
+}
+
+func leads(ctx context.Context, address string) (term uint64, _ bool) {
+	c, status, err := dial(ctx, address)
+	if err != nil {
+		return 0, false
+	}
+	defer c.Close()
+	return status.RaftTerm, status.Leader == status.Header.MemberId
+}
+
+// bootstrap waits for a quorum and writes the keys that guarded writes compare.
+func (s *store) bootstrap(ctx context.Context, cluster adapter.Cluster) error {
+	const batch = 100 // etcd allows 128 operations per transaction
+	written := 0
+	return adapter.Retry(ctx, func(ctx context.Context) error {
+		c, _, err := dial(ctx, cluster.Addr(cluster.Nodes[0]))
+		if err != nil {
+			return err
+		}
+		defer c.Close()
+		for ; s.guard != nil && written < guardKeys; written += batch {
+			var puts []etcd.Op
+			for i := range batch {
+				puts = append(puts, etcd.OpPut(fmt.Sprint(guardPrefix, written+i), "x"))
+			}
+			if _, err := c.Txn(ctx).Then(puts...).Commit(); err != nil {
+				return err
+			}
+		}
+		_, err = c.Get(ctx, guardPrefix)
+		return err
+	})
+}

@@ -1,0 +1,128 @@
+// Pinyon-nats is the adapter behind pinyon run --store nats.
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"pinyon/harness/adapter"
+	"pinyon/kvstores/catalog"
+)
+
+const (
+	bucket      = "pinyon"
+	stream      = "KV_" + bucket
+	maxReplicas = 5 // JetStream's limit
+)
+
+type store struct{ adapter.Config }
+
+func main() {
+	s := new(store)
+	adapter.Main(adapter.Store{Claim: catalog.NATS.Claim, Configure: s.configure, Command: s.command,
+		Ping: ping, Bootstrap: s.bootstrap, Leader: leader, Connect: connect})
+}
+
+func (s *store) configure(c adapter.Config, _ *adapter.Claim) error {
+	s.Config = c
+	return nil
+}
+
+func (s *store) command(n adapter.Node) (adapter.Command, error) {
+	config := fmt.Sprintf("server_name: %s\nlisten: %q\n", n.Name, n.Ports[adapter.ClientPort].Listen)
+	if s.Options["sync"] == "always" {
+		config += "jetstream { sync_interval: always }\n"
+	}
+	if route := n.Ports["route"]; len(n.Nodes) > 1 {
+		// Servers gossip their route addresses, so each must advertise its proxy.
+		config += fmt.Sprintf("cluster {\nname: pinyon\nlisten: %q\nadvertise: %q\nno_advertise: true\nroutes: [\n", route.Listen, route.Shared[n.Name])
+		for _, node := range n.Nodes {
+			if node != n.Name {
+				config += fmt.Sprintf("%q\n", "nats://"+route.Shared[node])
+			}
+		}
+		config += "]\n}\n"
+	}
+	return adapter.Command{
+		Path:  cmp.Or(s.Server, "nats-server"),
+		Args:  []string{"--config", filepath.Join(n.Dir, "nats.conf"), "--jetstream", "--store_dir", n.Dir},
+		Files: map[string]string{"nats.conf": config},
+	}, nil
+}
+
+func ping(ctx context.Context, address string) error {
+	js, err := dial(ctx, address) // the handshake ends with a ping
+	if err == nil {
+		js.Conn().Close()
+	}
+	return err
+}
+
+// bootstrap creates the bucket and waits until every node can open it.
+func (s *store) bootstrap(ctx context.Context, c adapter.Cluster) error {
+	if err := adapter.Retry(ctx, func(ctx context.Context) error { return s.create(ctx, c) }); err != nil {
+		return fmt.Errorf("creating the bucket: %w", err)
+	}
+	return adapter.Retry(ctx, func(ctx context.Context) (err error) {
+		for _, node := range c.Nodes {
+			_, failure := leaderAt(ctx, c.Addr(node))
+			err = errors.Join(err, failure)
+		}
+		return err
+	})
+}
+
+func (s *store) create(ctx context.Context, c adapter.Cluster) error {
+	js, err := dial(ctx, c.Addr(c.Nodes[0]))
+	if err != nil {
+		return err
+	}
+	defer js.Conn().Close()
+	_, err = js.CreateKeyValue(ctx, jetstream.KeyValueConfig{Bucket: bucket, Replicas: min(len(c.Nodes), maxReplicas)})
+	if err != nil && !errors.Is(err, jetstream.ErrBucketExists) {
+		return err
+	}
+	created, err := js.Stream(ctx, stream)
+	if err != nil {
+		return err
+	}
+	config := created.CachedInfo().Config
+	config.AllowDirect = s.Options["reads"] == "direct" // a bucket has no such setting, only its stream
+	_, err = js.UpdateStream(ctx, config)
+	return err
+}
+
+// leader returns the stream's leader according to the first node that knows it.
+func leader(ctx context.Context, c adapter.Cluster) (string, error) {
+	for _, node := range c.Nodes {
+		ctx, cancel := context.WithTimeout(ctx, 400*time.Millisecond)
+		name, _ := leaderAt(ctx, c.Addr(node))
+		cancel()
+		if name != "" {
+			return name, nil
+		}
+	}
+	return "", nil
+}
+
+func leaderAt(ctx context.Context, address string) (string, error) {
+	js, err := dial(ctx, address)
+	if err != nil {
+		return "", err
+	}
+	defer js.Conn().Close()
+	s, err := js.Stream(ctx, stream)
+	if err != nil {
+		return "", err
+	}
+	if cluster := s.CachedInfo().Cluster; cluster != nil {
+		return cluster.Leader, nil
+	}
+	return js.Conn().ConnectedServerName(), nil
+}

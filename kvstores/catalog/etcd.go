@@ -1,0 +1,23 @@
+package catalog
+
+import "pinyon/harness/adapter"
+
+// Etcd is etcd 3.4 or later.
+var Etcd = Register(Store{
+	Claim: adapter.Claim{
+		Name: "etcd", Model: "kv", Level: "linearizable", Oracles: []string{"etcd"},
+		Ops: []string{"get", "put", "cas"}, Read: "get", Ports: []string{"peer"}, StartMS: 60_000,
+		Options: []adapter.Option{
+			{Name: "reads", Default: "linearizable", Values: []string{"linearizable", "serializable"},
+				Doc: "serializable reads skip the quorum and can be stale"},
+			{Name: "writes", Default: "plain", Values: []string{"plain", "guarded"},
+				Doc: "guarded writes first compare 2,000 keys, so that kills hit them midway"},
+			{Name: "flags", Doc: "more server flags, e.g. --unsafe-no-fsync"},
+		},
+	},
+	Doc:     "An etcd cluster, replicated with Raft. The election timeout is shortened to 300 ms.",
+	Hints:   "revision, raft_term, mod_revision",
+	Nodes:   1,
+	Servers: []string{"etcd"},
+	Install: []string{"sudo apt-get install etcd-server", "conda install -c conda-forge etcd"},
+})

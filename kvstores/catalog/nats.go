@@ -1,0 +1,22 @@
+package catalog
+
+import "pinyon/harness/adapter"
+
+// NATS is the key-value store of NATS JetStream.
+var NATS = Register(Store{
+	Claim: adapter.Claim{
+		Name: "nats", Model: "kv", Level: "linearizable", Oracles: []string{"nats"},
+		Ops: []string{"get", "put"}, Read: "get", Ports: []string{"route"}, StartMS: 60_000,
+		Options: []adapter.Option{
+			{Name: "reads", Default: "leader", Values: []string{"leader", "direct"},
+				Doc: "direct gets, the default in NATS, go to any replica and can be stale"},
+			{Name: "sync", Default: "default", Values: []string{"default", "always"},
+				Doc: "the server's sync_interval, by default two minutes; always needs NATS 2.10"},
+		},
+	},
+	Doc:     "A NATS JetStream key-value bucket. It has a replica on each node, up to five.",
+	Hints:   "sequence",
+	Nodes:   1,
+	Servers: []string{"nats-server", "/usr/sbin/nats-server"},
+	Install: []string{"go install github.com/nats-io/nats-server/v2@v2.15.2", "sudo apt-get install nats-server"},
+})

@@ -1,0 +1,22 @@
+package catalog
+
+import "pinyon/harness/adapter"
+
+// ZooKeeper is Apache ZooKeeper. Its server is a jar file.
+var ZooKeeper = Register(Store{
+	Claim: adapter.Claim{
+		Name: "zookeeper", Model: "kv", Level: "ordered-sequential", Oracles: []string{"zookeeper"},
+		Ops: []string{"get", "put"}, Read: "get", Ports: []string{"quorum", "election"}, StartMS: 90_000,
+		Options: []adapter.Option{
+			{Name: "reads", Default: "local", Values: []string{"local", "sync"},
+				Doc: "sync makes the server catch up with the leader before each read"},
+			{Name: "sync", Default: "always", Values: []string{"always", "never"},
+				Doc: "never sets forceSync=no, which acknowledges writes before they are on disk"},
+		},
+	},
+	Doc:     "A ZooKeeper ensemble, whose servers read locally. --server names its jar file.",
+	Hints:   "zxid, mzxid",
+	Nodes:   1,
+	Servers: []string{"/usr/share/java/zookeeper.jar"},
+	Install: []string{"sudo apt-get install libzookeeper-java default-jre-headless"},
+})
