@@ -58,6 +58,7 @@ var imports = []struct {
 	{"harness/internal/disk", nil},
 	{"kvstores", nil},
 	{"harness/adapter", nil},
+	{"harness/adapter/example", []string{"harness/adapter"}},
 	{"kvstores/catalog", []string{"harness/adapter"}},
 	{"harness", []string{".", "consistency", "engine/history", "engine/spec", "faultnet", "harness/adapter", "kvstores"}},
 	{"docs", nil},

@@ -107,7 +107,7 @@ func labPortTakenWhileDown(t *testing.T, program string) {
 	for until := time.Now().Add(10 * time.Second); len(ports) < 3 && time.Now().Before(until); time.Sleep(5 * time.Millisecond) {
 		ports = l.listens()
 	}
-	killed := regexp.MustCompile(`kill \[(n\d)\] for`).FindStringSubmatch(l.says(`kill \[n\d\] for`))[1]
+	killed := regexp.MustCompile(`kill (n\d) for`).FindStringSubmatch(l.says(`kill n\d for`))[1]
 	port, err := net.Listen("tcp", ports[killed])
 	if err != nil {
 		t.Fatalf("taking the port of %s: %v", killed, err)
@@ -121,7 +121,7 @@ func labPortTakenWhileDown(t *testing.T, program string) {
 			t.Errorf("taking %s: %v", a, err)
 		}
 	}
-	l.says(`kill \[` + killed + `\]: node ` + killed + ` exited: exit status \d+: .*bind: address already in use; see `)
+	l.says(`kill ` + killed + `: node ` + killed + ` exited: exit status \d+: .*bind: address already in use; see `)
 	if code := l.status(30 * time.Second); code != exitConsistent && code != exitVacuous {
 		t.Errorf("exit status %d, want a verdict\n%s", code, &l.stdout)
 	}

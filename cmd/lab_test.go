@@ -232,7 +232,7 @@ func (l *lab) listener(address string) int {
 // left, and what was recorded is checked.
 func labInterrupted(t *testing.T, program string) {
 	l := laboratory(t, program, "--store", "kvforward", "--faults", "halves", "--duration", "30s", "--rate", "100")
-	l.says(`drop n\d>n\d.* for`)
+	l.says(`partition n\d from n\d and n\d for`)
 	ports := l.addresses()
 	l.signal(syscall.SIGINT)
 	if code := l.status(20 * time.Second); code != exitConsistent && code != exitVacuous {
@@ -276,7 +276,7 @@ done
 // The second interrupt ends the program at once, and its nodes with it.
 func labInterruptedTwice(t *testing.T, program string) {
 	l := laboratory(t, program, "--store", "kvraft", "--faults", "pause", "--duration", "30s", "--timeout", "20s", "--rate", "100")
-	l.says(`pause \[`)
+	l.says(`pause n`)
 	l.signal(syscall.SIGINT)
 	time.Sleep(20 * time.Millisecond) // two signals at once may count as one
 	l.signal(syscall.SIGINT)
@@ -289,7 +289,7 @@ func labInterruptedTwice(t *testing.T, program string) {
 // When the harness is killed its nodes die too, also those that are stopped.
 func labKilled(t *testing.T, program string) {
 	l := laboratory(t, program, "--store", "kvforward", "--faults", "pause", "--duration", "30s", "--rate", "100")
-	l.says(`pause \[`)
+	l.says(`pause n`)
 	if len(l.children()) < 3 {
 		t.Errorf("children %v, want three nodes", l.children())
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,13 +21,12 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
 	"pinyon/harness"
-	"pinyon/kvstores"
 )
 
 // runFlags are those of `pinyon run`.
 type runFlags struct {
-	store, bug, target, model         string
-	options                           []string
+	targetFlags
+	model                             string
 	nodes, clients, keys, values      int
 	ops                               int
 	duration, think, timeout          time.Duration
@@ -34,7 +34,7 @@ type runFlags struct {
 	mix, faults, schedule, level, out string
 	oracles                           []string
 	seed                              uint64
-	online                            bool
+	online, keepData                  bool
 	budget                            time.Duration
 	expect                            *choice
 	set                               []string           // as they were given, for run.yaml
@@ -47,6 +47,7 @@ func (a *app) runCommand() *cobra.Command {
 		Use:   "run [RUN]",
 		Short: "Run a store under faults, record its history and check it",
 		Example: `  pinyon run --store kvraft --faults isolate-leader
+  pinyon run --store etcd --faults halves
   pinyon run --store kvsplit --faults halves --seed 7 --expect violation
   pinyon run --store kvfollower --option t=200ms --duration 20s
   pinyon run --target "my-adapter --port 0" --faults chaos     # any store, through an adapter
@@ -76,9 +77,10 @@ To repeat an earlier run with the same flags, pass its folder as RUN.`,
 func (f *runFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.StringVar(&f.store, "store", "", "fixture store: a `NAME` from pinyon stores")
+	fs.StringVar(&f.store, "store", "", "store to test: a `NAME` from pinyon stores")
 	fs.StringVar(&f.bug, "bug", "", "enable this `BUG` (pinyon stores NAME lists them)")
 	fs.StringArrayVar(&f.options, "option", nil, "store option, `NAME=VALUE`; repeatable")
+	fs.StringVar(&f.server, "server", "", "`PATH` of a real store's server (default: search for it)")
 	fs.StringVar(&f.target, "target", "", "adapter `PROGRAM` for any other store, with its arguments (see docs/LABORATORY.md)")
 	fs.IntVar(&f.nodes, "nodes", 3, "use `N` nodes")
 	fs.IntVar(&f.clients, "clients", 0, "use `N` clients, at least one per node (default: two per node)")
@@ -99,6 +101,7 @@ func (f *runFlags) add(cmd *cobra.Command) {
 	fs.BoolVar(&f.online, "online", false, "check during the run and freeze the nodes at the first violation")
 	fs.DurationVar(&f.budget, "budget", time.Minute, "`TIME` limit for the check")
 	fs.StringVar(&f.out, "out", "runs", "create the run's folder in `FOLDER`")
+	fs.BoolVar(&f.keepData, "keep-data", false, "keep the nodes' data folders even if the run passes")
 	f.expect = word(fs, "expect", "", "exit 0 only for this verdict", "consistent", "violation", "unknown", "vacuous")
 }
 
@@ -120,7 +123,7 @@ func recorded(cmd *cobra.Command) (list []string) {
 }
 
 // config makes the harness' configuration.
-func (f *runFlags) config(ctx context.Context) (c harness.Config, err error) {
+func (f *runFlags) config() (c harness.Config, err error) {
 	c = harness.Config{Nodes: f.nodes, Clients: f.clients, Keys: f.keys, Values: f.values, Duration: f.duration, Ops: f.ops, Rate: f.rate,
 		Think: f.think, Timeout: f.timeout, Seed: f.seed, Faults: f.faults, Model: f.model, Level: f.level, Oracles: f.oracles, Online: f.online}
 	if f.mix != "" {
@@ -139,54 +142,26 @@ func (f *runFlags) config(ctx context.Context) (c harness.Config, err error) {
 	if err := f.numbers(); err != nil {
 		return c, err
 	}
-	if err := checkProfile(f.faults); err != nil {
-		return c, err
-	}
-	c.Target, err = f.newTarget(ctx)
-	return c, err
+	f.deferToClaim(&c)
+	return c, checkProfile(f.faults)
 }
 
-// newTarget is the store, built in or from outside.
-func (f *runFlags) newTarget(ctx context.Context) (harness.Target, error) {
-	switch {
-	case (f.store == "") == (f.target == ""):
-		return nil, usagef("specify either --store NAME (pinyon stores lists them) or --target PROGRAM")
-	case f.target != "":
-		if f.bug != "" || f.options != nil {
-			return nil, usagef("--bug and --option require --store; with --target, pass arguments to the program")
-		}
-		t, err := harness.Program(ctx, strings.Fields(f.target))
-		if err != nil {
-			return nil, &status{exitFailure, fmt.Errorf("--target: %w", err)}
-		}
-		return t, nil
-	}
-	s, err := findStore(f.store)
-	if err != nil {
-		return nil, usagef("--store: %v", err)
-	}
-	if f.bug != "" && !slices.ContainsFunc(s.Bugs, func(b kvstores.Bug) bool { return b.Name == f.bug }) {
-		return nil, usagef("--bug: %s has no bug %q%s", s.Name, f.bug, didYouMean(f.bug, bugNames(s), "pinyon stores "+s.Name+" lists them"))
-	}
-	if f.nodes < s.Nodes {
-		return nil, usagef("--nodes %d: %s needs at least %d", f.nodes, s.Name, s.Nodes)
-	}
-	options, err := storeOptions(f.options, s)
-	if err != nil {
-		return nil, err
-	}
-	program, err := os.Executable()
-	if err != nil {
-		return nil, err
-	}
-	return harness.Fixture(s, f.bug, options, program), nil
+// given reports whether the user set a flag.
+func (f *runFlags) given(name string) bool {
+	return slices.ContainsFunc(f.set, func(s string) bool { return strings.HasPrefix(s, name+"=") })
 }
 
-func bugNames(s kvstores.Store) (names []string) {
-	for _, b := range s.Bugs {
-		names = append(names, b.Name)
+// deferToClaim lets the store's claim supply the defaults of flags that are unset.
+func (f *runFlags) deferToClaim(c *harness.Config) {
+	if !f.given("nodes") {
+		c.Nodes = 0
 	}
-	return names
+	if !f.given("timeout") {
+		c.Timeout = 0
+	}
+	if f.given("rate") && f.rate == 0 {
+		c.Rate = math.Inf(1)
+	}
 }
 
 func loadSchedule(path string) (*faultnet.Schedule, error) {
@@ -207,8 +182,15 @@ func loadSchedule(path string) (*faultnet.Schedule, error) {
 
 // run records one run and checks it.
 func (a *app) run(ctx context.Context, f *runFlags) (err error) {
-	c, err := f.config(ctx)
+	c, err := f.config()
 	if err != nil {
+		return err
+	}
+	open, err := a.resolveTarget(ctx, f.targetFlags, f.nodes)
+	if err != nil {
+		return err
+	}
+	if c.Target, err = open(ctx); err != nil {
 		return err
 	}
 	if t, ok := c.Target.(harness.Closer); ok {
@@ -236,6 +218,7 @@ func (a *app) run(ctx context.Context, f *runFlags) (err error) {
 	}
 	if err != nil {
 		a.say("%v", err) // what was recorded is checked all the same
+		f.keepData = true
 	}
 	code, bad := a.judge(f, &c, sum)
 	if err = errors.Join(err, bad); err != nil {
@@ -291,6 +274,11 @@ func (a *app) judge(f *runFlags, c *harness.Config, sum *harness.Summary) (int, 
 	if why := sum.Vacuous(); why != "" && kind == spec.Consistent {
 		kind = spec.Vacuous
 		a.print("vacuous: %s\n", why)
+	}
+	if kind == spec.Consistent && !f.keepData {
+		if err := harness.DropData(c.Dir); err != nil {
+			a.say("%v", err)
+		}
 	}
 	a.print("kept in     %s\n", c.Dir)
 	a.print("again       %s run %s\n", programName, report.ShellWord(c.Dir))

@@ -1,30 +1,41 @@
 package cmd
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 
-	"pinyon/engine/history/suggest"
+	"pinyon/harness"
+	"pinyon/harness/adapter"
 	"pinyon/kvstores"
+	"pinyon/kvstores/catalog"
 )
 
 func (a *app) storesCommand() *cobra.Command {
-	return &cobra.Command{
+	var target string
+	cmd := &cobra.Command{
 		Use:   "stores [NAME]",
-		Short: "List the fixture stores, their claims and their bugs",
+		Short: "List the stores that run can test, with their claims and options",
 		Example: `  pinyon stores
-  pinyon stores kvraft`,
+  pinyon stores etcd
+  pinyon stores --target ./my-adapter`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one name"),
-		ValidArgsFunction: completeOne(storeNames),
-		RunE: func(_ *cobra.Command, names []string) error {
-			if len(names) == 0 {
-				var rows [][2]string
-				for _, s := range kvstores.Stores() {
-					rows = append(rows, [2]string{s.Name, firstSentence(s.Doc)})
-				}
-				a.list(rows)
+		ValidArgsFunction: completeOne(allStoreNames),
+		RunE: func(cmd *cobra.Command, names []string) error {
+			switch {
+			case target != "" && len(names) > 0:
+				return usagef("specify either NAME or --target PROGRAM")
+			case target != "":
+				return a.describeTarget(cmd.Context(), target)
+			case len(names) == 0:
+				a.listStores()
+				return nil
+			}
+			if s, ok := catalog.Lookup(names[0]); ok {
+				a.realStore(s)
 				return nil
 			}
 			s, err := findStore(names[0])
@@ -35,16 +46,88 @@ func (a *app) storesCommand() *cobra.Command {
 			return nil
 		},
 	}
+	cmd.Flags().StringVar(&target, "target", "", "show the claim and options of this adapter `PROGRAM`")
+	return cmd
 }
 
-// findStore returns a store, or an error with the name that was probably meant.
+func (a *app) listStores() {
+	var fixtures, servers [][2]string
+	for _, s := range kvstores.Stores() {
+		fixtures = append(fixtures, [2]string{s.Name, firstSentence(s.Doc)})
+	}
+	for _, name := range catalog.Names() {
+		s, _ := catalog.Lookup(name)
+		var options []string
+		for _, o := range s.Options {
+			options = append(options, o.Name)
+		}
+		servers = append(servers, [2]string{name, firstSentence(s.Doc)}, [2]string{"", "claim: " + claimText(s.Level, s.Oracles...)},
+			[2]string{"", "hints: " + s.Hints}, [2]string{"", "options: " + cmp.Or(strings.Join(options, ", "), "none")})
+	}
+	a.print("Fixture stores (built in):\n")
+	a.list(fixtures)
+	a.print("\nReal stores (pinyon stores NAME shows how to install one):\n")
+	a.list(servers)
+}
+
+func claimText(level string, oracles ...string) string {
+	if names := strings.Join(oracles, ", "); names != "" {
+		return level + ", oracle " + names
+	}
+	return level
+}
+
+func (a *app) realStore(s catalog.Store) {
+	a.print("%s: %s\n\n", s.Name, s.Doc)
+	a.claim(s.Claim, [2]string{"hints", s.Hints})
+	a.print("\nTo install the server:\n  %s\n", strings.Join(s.Install, "\nor:\n  "))
+}
+
+func (a *app) describeTarget(ctx context.Context, target string) error {
+	open, err := a.resolveTarget(ctx, targetFlags{target: target}, 0)
+	if err != nil {
+		return err
+	}
+	t, err := open(ctx)
+	if err != nil {
+		return err
+	}
+	c := t.Claim()
+	a.print("%s\n\n", c.Name)
+	a.claim(adapter.Claim{Model: c.Model, Level: c.Level, Oracles: c.Oracles, Ops: c.Ops, Options: c.Options})
+	return t.(harness.Closer).Close()
+}
+
+// claim prints an adapter's claim, any further rows, and its options.
+func (a *app) claim(c adapter.Claim, more ...[2]string) {
+	a.list(append([][2]string{{"model", c.Model}, {"claim", claimText(cmp.Or(c.Level, "the model's default"), c.Oracles...)},
+		{"operations", strings.Join(c.Ops, ", ")}}, more...))
+	var rows [][2]string
+	for _, o := range c.Options {
+		if len(o.Values) > 0 {
+			o.Doc = strings.TrimSpace(o.Doc + " (" + strings.Join(o.Values, ", ") + ")")
+		}
+		rows = append(rows, [2]string{"--option " + o.Name + "=" + o.Default, o.Doc})
+	}
+	if rows != nil {
+		a.print("\n")
+		a.list(rows)
+	}
+}
+
+// findStore returns a fixture store, or an error with the name that was probably meant.
 func findStore(name string) (kvstores.Store, error) {
 	s, err := kvstores.Lookup(name)
-	if near := suggest.Closest(name, storeNames()); err != nil && near != "" {
-		return s, fmt.Errorf("unknown store %q; did you mean %s?", name, near)
+	if _, isReal := catalog.Lookup(name); isReal {
+		return s, fmt.Errorf("%s is not a fixture store; use pinyon run --store %[1]s", name)
 	}
-	return s, err
+	if err != nil {
+		return s, fmt.Errorf("unknown store %q%s", name, didYouMean(name, allStoreNames(), "pinyon stores lists them"))
+	}
+	return s, nil
 }
+
+func allStoreNames() []string { return append(storeNames(), catalog.Names()...) }
 
 func storeNames() (names []string) {
 	for _, s := range kvstores.Stores() {
@@ -56,10 +139,7 @@ func storeNames() (names []string) {
 // store describes one store.
 func (a *app) store(s kvstores.Store) {
 	level, oracle := s.Claims(nil)
-	claim := level
-	if oracle != "" {
-		claim += ", oracle " + oracle
-	}
+	claim := claimText(level, oracle)
 	a.print("%s: %s\n\nmodel  %s\nclaim  %s\n", s.Name, s.Doc, s.Model, claim)
 	if s.Ops != nil {
 		a.print("answers  %s\n", strings.Join(s.Ops, ", "))

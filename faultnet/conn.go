@@ -13,6 +13,7 @@ type conn struct {
 	socks [2]*net.TCPConn // by the direction whose bytes it reads: From's, To's (nil until dialed)
 	pipes [2]*pipe
 	local string // our end of the socket to To
+	fixed string // the port of To to dial; "": the proxy's target
 
 	life    context.Context // ends with the connection
 	over    context.CancelFunc
@@ -64,7 +65,10 @@ func (c *conn) connect() {
 func (c *conn) mayDial() (target string, ok bool) {
 	c.p.mu.Lock()
 	defer c.p.mu.Unlock()
-	return c.p.target, !c.p.rules[forward].holds() && !c.pipes[forward].hole
+	if target = c.p.target; target != "" && c.fixed != "" {
+		target = c.fixed
+	}
+	return target, !c.p.rules[forward].holds() && !c.pipes[forward].hole
 }
 
 // obey applies rules that have just changed to what the connection holds.

@@ -3,6 +3,7 @@ package faultnet
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"slices"
 	"sync"
@@ -17,6 +18,7 @@ type Network struct {
 	mu      sync.Mutex
 	proxies map[Link]*proxy
 	targets map[string]string // by node: where it listens
+	shared  []*proxy          // see Share
 	closed  bool
 }
 
@@ -61,8 +63,8 @@ func (n *Network) Aim(node, target string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.targets[node] = target
-	for l, p := range n.proxies {
-		if l.To == node {
+	for _, p := range slices.AppendSeq(slices.Clone(n.shared), maps.Values(n.proxies)) {
+		if p.link.To == node {
 			_ = p.aim(target)
 		}
 	}
@@ -177,7 +179,7 @@ func (n *Network) Counters() []Counter {
 // table first, then this, and accuse only what two such rounds found.
 func (n *Network) Outgoing() []string {
 	var all []string
-	for _, p := range n.sorted() {
+	for _, p := range n.all() {
 		p.mu.Lock()
 		for c := range p.conns {
 			if c.local != "" {
@@ -212,7 +214,7 @@ func (n *Network) Close() (err error) {
 	if closed {
 		return nil
 	}
-	for _, p := range n.sorted() {
+	for _, p := range n.all() {
 		if e := p.close(); e != nil {
 			err = errors.Join(err, fmt.Errorf("faultnet: close %v: %w", p.link, e))
 		}

@@ -7,38 +7,47 @@ import (
 	"time"
 )
 
-// proxy is one link: a port, the rules of its two ways, and its connections.
+// proxy is one link: its ports, the rules of its two ways, and its connections.
 //
 // One lock guards all of it, connections and their queues included; nobody
 // reads, writes or dials while holding it. A change of rules takes control
 // first, so that one change is complete before the next begins.
 type proxy struct {
-	link   Link
-	seed   uint64
-	port   *port
-	listen func() (net.Listener, error) // the port's; tests make it fail
-	stop   chan struct{}                // closed by close
-	work   sync.WaitGroup               // all goroutines of the proxy
+	link  Link
+	seed  uint64
+	door                     // the first of doors
+	route func(*net.TCPConn) // at a shared address: hands a connection to its link
+	stop  chan struct{}      // closed by close
+	work  sync.WaitGroup     // all goroutines of the proxy
 
 	control sync.Mutex
 
-	mu       sync.Mutex
-	quiet    *sync.Cond // a write has ended
-	rules    [2]Rule
-	free     [2]time.Time // throttle: when the next piece may go
-	target   string
-	listener net.Listener // nil while dials are refused
-	conns    map[*conn]struct{}
-	serial   int // connections so far
-	count    Counter
-	closed   bool
+	mu     sync.Mutex
+	quiet  *sync.Cond // a write has ended
+	rules  [2]Rule
+	free   [2]time.Time // throttle: when the next piece may go
+	target string
+	doors  []*door
+	conns  map[*conn]struct{}
+	serial int // connections so far
+	count  Counter
+	closed bool
+}
+
+// door is one address of a proxy.
+type door struct {
+	port     *port
+	listen   func() (net.Listener, error) // the port's; tests make it fail
+	listener net.Listener                 // nil while dials are refused
+	fixed    string                       // where it leads; "": to the proxy's target
 }
 
 func newProxy(l Link, seed uint64, port *port) *proxy {
-	p := &proxy{link: l, seed: seed, port: port, listen: port.listen, stop: make(chan struct{}), conns: map[*conn]struct{}{}}
+	p := &proxy{link: l, seed: seed, door: door{port: port, listen: port.listen}, stop: make(chan struct{}), conns: map[*conn]struct{}{}}
 	p.quiet = sync.NewCond(&p.mu)
 	p.rules = [2]Rule{{Kind: Pass}, {Kind: Pass}}
 	p.count.Link = l
+	p.doors = []*door{&p.door}
 	return p
 }
 
@@ -111,34 +120,36 @@ func (p *proxy) has(kinds ...Kind) bool {
 
 // attend listens, or stops to, as the rules and the target want. A dial to a
 // node that is down is refused, unless the silence of the link hides that.
-func (p *proxy) attend() error {
+func (p *proxy) attend() (err error) {
 	wanted := !p.closed && !p.has(Refuse) && (p.target != "" || p.has(Drop, Stall, Reset))
-	switch {
-	case wanted && p.listener == nil:
-		ln, err := p.listen()
-		if err != nil {
-			return err
+	for _, d := range p.doors {
+		switch {
+		case wanted && d.listener == nil:
+			ln, failed := d.listen()
+			if err = errors.Join(err, failed); failed == nil {
+				d.listener = ln
+				p.work.Go(func() { p.accept(ln, d.fixed) })
+			}
+		case !wanted && d.listener != nil:
+			err = errors.Join(err, d.listener.Close())
+			d.listener = nil
 		}
-		p.listener = ln
-		p.work.Go(func() { p.accept(ln) })
-	case !wanted && p.listener != nil:
-		err := p.listener.Close()
-		p.listener = nil
-		return err
 	}
-	if p.closed {
+	if p.closed && err == nil {
 		return net.ErrClosed
 	}
-	return nil
+	return err
 }
 
 // accept admits connections until ln is closed.
-func (p *proxy) accept(ln net.Listener) {
+func (p *proxy) accept(ln net.Listener, fixed string) {
 	for {
 		s, err := ln.Accept()
 		switch {
+		case err == nil && p.route != nil:
+			p.work.Go(func() { p.route(s.(*net.TCPConn)) })
 		case err == nil:
-			p.admit(s.(*net.TCPConn))
+			p.admit(s.(*net.TCPConn), fixed)
 		case errors.Is(err, net.ErrClosed):
 			return
 		default: // out of descriptors, or the dialer gave up: go on, but not in a tight loop
@@ -152,10 +163,10 @@ func (p *proxy) accept(ln net.Listener) {
 }
 
 // admit begins the life of an accepted connection.
-func (p *proxy) admit(s *net.TCPConn) {
+func (p *proxy) admit(s *net.TCPConn, fixed string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.closed {
+	if p.closed || fixed != "" && p.has(Refuse) { // a shared address cannot stop listening for one dialer
 		abort(s)
 		return
 	}
@@ -168,6 +179,7 @@ func (p *proxy) admit(s *net.TCPConn) {
 	}
 	p.serial++
 	c := newConn(p, s)
+	c.fixed = fixed
 	p.conns[c] = struct{}{}
 	p.work.Go(c.connect)
 	p.work.Go(c.pipes[forward].read)
@@ -190,7 +202,10 @@ func (p *proxy) close() error {
 	if errors.Is(err, net.ErrClosed) {
 		err = nil
 	}
-	return errors.Join(err, p.port.close())
+	for _, d := range p.doors {
+		err = errors.Join(err, d.port.close())
+	}
+	return err
 }
 
 // abort closes s with RST.

@@ -37,7 +37,7 @@ func (b bypass) String() string {
 // guardLinks watches for a bypass until end is called. A bypass would make link
 // faults ineffective, so it stops a run that has any; in other runs it is a notice.
 func guardLinks(scan func() ([]bypass, error), plan *faultnet.Schedule, stop context.CancelCauseFunc) (end func(*Summary) error) {
-	fatal := slices.ContainsFunc(plan.Steps, func(s faultnet.Step) bool { return len(s.Links) > 0 })
+	fatal := slices.ContainsFunc(plan.Steps, hitsLinks)
 	ctx, cancel := context.WithCancel(context.Background())
 	found := make(chan error, 1)
 	go func() {
@@ -100,6 +100,9 @@ func watchBypass(ctx context.Context, scan func() ([]bypass, error)) error {
 // bypasses lists the connections that reach a node's port without a proxy, or
 // that join two nodes on any port. A node may connect to itself.
 func (c *cluster) bypasses() (list []bypass, err error) {
+	if c.target.Claim().Direct {
+		return nil, nil
+	}
 	members, owners := c.members(), map[string]string{}
 	findOwners := func() {
 		for pid, id := range members {
@@ -114,10 +117,12 @@ func (c *cluster) bypasses() (list []bypass, err error) {
 		return nil, err
 	}
 	findOwners() // before and after, to catch more short connections
-	listens, ports := map[netip.AddrPort]string{}, map[string]uint16{}
+	listens, ports := map[netip.AddrPort]string{}, map[uint16]string{}
 	for id, n := range c.nodes {
-		address := netip.MustParseAddrPort(n.spec.Listen)
-		listens[address], ports[id] = id, address.Port()
+		for _, p := range n.spec.Ports {
+			address := netip.MustParseAddrPort(p.Listen)
+			listens[address], ports[address.Port()] = id, id
+		}
 	}
 	proxies := c.network.Outgoing()
 	for e, inode := range table {
@@ -125,8 +130,8 @@ func (c *cluster) bypasses() (list []bypass, err error) {
 		to := cmp.Or(listens[e.remote], owners[table[connection{e.remote, e.local}]])
 		switch {
 		case to == "" || from == to:
-		case from != "" && e.local.Port() != ports[from], // not the accepting end
-			from == "" && e.remote.Port() == ports[to] && !slices.Contains(proxies, e.local.String()):
+		case from != "" && ports[e.local.Port()] != from, // not the accepting end
+			from == "" && ports[e.remote.Port()] == to && !slices.Contains(proxies, e.local.String()):
 			list = append(list, bypass{e, from, to})
 		}
 	}

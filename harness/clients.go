@@ -90,7 +90,7 @@ func (s *session) do(op Operation) Result {
 	if s.client == nil {
 		s.process = int(s.processes.Add(1)) - 1
 		ctx, cancel := context.WithTimeout(context.Background(), s.config.Timeout)
-		client, err := s.cluster.target.Connect(ctx, fmt.Sprintf("%s.%d", s.name, s.process), s.cluster.network.Addr(s.link))
+		client, err := s.cluster.target.Connect(s.cluster.withRoutes(ctx, s.link), fmt.Sprintf("%s.%d", s.name, s.process), s.cluster.network.Addr(s.link))
 		cancel()
 		if err != nil { // the operation was never sent
 			s.unsent.Add(1)

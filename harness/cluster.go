@@ -1,17 +1,19 @@
 package harness
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"pinyon/faultnet"
+	"pinyon/harness/adapter"
 )
 
 // admin is the name under which the harness itself speaks to nodes: through
@@ -28,7 +30,10 @@ type cluster struct {
 	network *faultnet.Network
 	topo    faultnet.Topology
 	dir     string
-	held    []io.Closer // the ports of the nodes
+	held    []io.Closer                         // the nodes' ports and temporary folders
+	routes  map[faultnet.Link]map[string]string // each link's addresses, by port
+
+	lastLeader atomic.Value // a string
 
 	mutex  sync.Mutex
 	nodes  map[string]*node
@@ -48,37 +53,34 @@ type node struct {
 // starts.
 func newCluster(target Target, topo faultnet.Topology, dir string, seed uint64) (*cluster, error) {
 	c := &cluster{target: target, network: faultnet.New(seed), topo: topo, dir: dir, nodes: map[string]*node{},
-		probed: map[faultnet.Link]time.Time{}}
+		probed: map[faultnet.Link]time.Time{}, routes: map[faultnet.Link]map[string]string{}}
 	links := append(topo.Peers(), topo.ClientLinks()...)
 	for _, n := range topo.Nodes {
 		links = append(links, faultnet.Link{From: admin, To: n})
 	}
 	for _, l := range links {
-		if _, err := c.network.Open(l); err != nil {
-			return c, fmt.Errorf("proxy for %s: %w", l, err)
-		}
+		c.routes[l] = map[string]string{}
 	}
 	for _, id := range topo.Nodes {
-		held, address, err := reserve()
+		data, err := c.dataDir(id)
 		if err != nil {
-			return c, err
-		}
-		c.held = append(c.held, held)
-		spec := NodeSpec{ID: id, Listen: address, Dir: filepath.Join(dir, "data-"+id), Nodes: topo.Nodes, Peers: map[string]string{}}
-		for _, p := range topo.Nodes {
-			if p != id {
-				spec.Peers[p] = c.network.Addr(faultnet.Link{From: id, To: p})
-			}
-		}
-		if err := os.MkdirAll(spec.Dir, 0o755); err != nil {
 			return c, err
 		}
 		log, err := os.OpenFile(filepath.Join(dir, "node-"+id+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 		if err != nil {
 			return c, err
 		}
-		c.nodes[id] = &node{spec: spec, log: log}
-		c.network.Aim(id, address)
+		c.nodes[id] = &node{spec: NodeSpec{ID: id, Dir: data, Nodes: topo.Nodes, Ports: map[string]adapter.Port{}}, log: log}
+	}
+	for _, name := range target.Claim().portNames() {
+		if err := c.openPort(name); err != nil {
+			return c, err
+		}
+	}
+	for id, n := range c.nodes {
+		port := n.spec.Ports[adapter.ClientPort]
+		n.spec.Listen, n.spec.Peers = port.Listen, port.Peers
+		c.network.Aim(id, port.Listen)
 	}
 	return c, nil
 }
@@ -95,7 +97,7 @@ func (c *cluster) addresses() map[string]string {
 // start starts every node and waits until all answer.
 func (c *cluster) start(ctx context.Context) error {
 	for _, id := range c.topo.Nodes {
-		if err := c.launch(id); err != nil {
+		if err := c.launch(ctx, id); err != nil {
 			return err
 		}
 	}
@@ -104,7 +106,7 @@ func (c *cluster) start(ctx context.Context) error {
 			return err
 		}
 	}
-	if err := c.target.Bootstrap(ctx, c.addresses()); err != nil {
+	if err := c.target.Bootstrap(c.withRoutes(ctx, faultnet.Link{From: admin}), c.addresses()); err != nil {
 		return fmt.Errorf("bootstrap: %w", err)
 	}
 	if err := c.probeAll(ctx); err != nil {
@@ -122,10 +124,14 @@ func (c *cluster) start(ctx context.Context) error {
 // ended is the error that the process of a node has ended by itself, with what
 // it said last.
 func (c *cluster) ended(id string) error {
-	path := filepath.Join(c.dir, "node-"+id+".log")
-	text, _ := os.ReadFile(path)
-	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
-	return fmt.Errorf("node %s exited: %v: %s; see %s", id, c.process(id).err, lines[len(lines)-1], path)
+	return fmt.Errorf("node %s exited: %v: %s", id, c.process(id).err, c.nodes[id].lastWords())
+}
+
+// lastWords quotes the last line of the node's log and says where the rest is.
+func (n *node) lastWords() string {
+	text, _ := os.ReadFile(n.log.Name())
+	text = bytes.TrimSpace(text)
+	return fmt.Sprintf("%.400s; see %s", text[bytes.LastIndexByte(text, '\n')+1:], n.log.Name())
 }
 
 // probeAll has one exchange over every link: a probe that cannot succeed would
@@ -151,39 +157,20 @@ func (c *cluster) probeAll(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// launch starts the process of a node, on the data that it has.
-func (c *cluster) launch(id string) error {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	n := c.nodes[id]
-	if c.frozen {
-		return fmt.Errorf("node %s: the store is frozen", id)
-	}
-	command, err := c.target.Command(n.spec)
-	if err != nil {
-		return fmt.Errorf("node %s: %w", id, err)
-	}
-	fmt.Fprintf(n.log, "-- %s starts\n", id)
-	fresh, err := startProcess(command, n.log, n.log)
-	if err != nil {
-		return fmt.Errorf("node %s: %w", id, err) // it keeps the process that has ended
-	}
-	n.process, n.paused = fresh, false
-	return nil
-}
-
 // await waits until a node answers, or has ended.
 func (c *cluster) await(ctx context.Context, id string) error {
 	var last error
-	for ctx.Err() == nil {
-		last = c.ping(ctx, faultnet.Link{From: admin, To: id}, time.Second)
+	for pause := 10 * time.Millisecond; ctx.Err() == nil; pause = min(pause+pause/8, 100*time.Millisecond) {
+		err := c.ping(ctx, faultnet.Link{From: admin, To: id}, time.Second)
 		switch {
 		case !c.process(id).alive():
 			return c.ended(id)
-		case last == nil:
+		case err == nil:
 			return nil
+		case last == nil || ctx.Err() == nil:
+			last = err
 		}
-		time.Sleep(10 * time.Millisecond)
+		time.Sleep(pause)
 	}
 	return fmt.Errorf("node %s is not responding (%v); see %s", id, last, filepath.Join(c.dir, "node-"+id+".log"))
 }
@@ -218,13 +205,6 @@ func (c *cluster) used() map[faultnet.Link]bool {
 	return m
 }
 
-// leader asks who leads.
-func (c *cluster) leader(ctx context.Context) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
-	return c.target.Leader(ctx, c.addresses())
-}
-
 // kill ends the process of a node. Nobody waits for its end with the mutex held,
 // so that all nodes can be killed at one instant. Until it is started again its
 // links refuse dials, as a dead node does: a link that took them would leave
@@ -243,7 +223,7 @@ func (c *cluster) process(id string) *process {
 
 // restart starts a node that was killed and waits until it answers.
 func (c *cluster) restart(ctx context.Context, id string) error {
-	if err := c.launch(id); err != nil {
+	if err := c.launch(ctx, id); err != nil {
 		return err
 	}
 	c.network.Aim(id, c.nodes[id].spec.Listen)

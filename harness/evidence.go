@@ -23,6 +23,8 @@ type Evidence struct {
 	Verified bool          `json:"verified"`
 	Probes   []Probe       `json:"probes,omitempty"`
 	Error    string        `json:"error,omitempty"` // why it was not applied, or not taken back
+
+	LeaderAssumed bool `json:"leader_assumed,omitempty"` // the store named no leader, so the last known one was hit
 }
 
 // Probe is the evidence of one link or node.

@@ -74,8 +74,8 @@ func sleep(ctx context.Context, d time.Duration) bool {
 func (n *nemesis) step(ctx context.Context, e *Evidence) {
 	leader, err := "", error(nil)
 	if e.Step.NeedsLeader() {
-		if leader, err = n.cluster.leader(ctx); err != nil || leader == "" {
-			e.Error = fmt.Sprintf("no leader (%v)", err)
+		if leader, e.LeaderAssumed, err = n.cluster.victim(ctx); err != nil {
+			e.Error = err.Error()
 			return
 		}
 	}
@@ -98,13 +98,13 @@ func (n *nemesis) step(ctx context.Context, e *Evidence) {
 	errors.As(err, &missed)
 	e.Applied = err == nil
 	if err == nil {
-		n.say("%s %s for %s", step.Kind, describe(step), step.For)
+		n.say("%s for %s", narrate(step), step.For)
 		began := time.Now()
 		n.during(ctx, &step, places, e.Probes)
 		sleep(ctx, step.For-time.Since(began))
 	}
 	// Everything is taken back, also after an error and when ctx has ended.
-	undo, cancel := context.WithTimeout(context.WithoutCancel(ctx), healWithin)
+	undo, cancel := context.WithTimeout(context.WithoutCancel(ctx), max(healWithin, n.cluster.target.Claim().Startup))
 	defer cancel()
 	err = errors.Join(err, n.undo(undo, &step))
 	e.To = n.clock.now()
@@ -112,7 +112,7 @@ func (n *nemesis) step(ctx context.Context, e *Evidence) {
 	n.after(undo, step, places, e.Probes)
 	if err != nil {
 		e.Error = err.Error()
-		n.say("%s %s: %v", step.Kind, describe(step), err)
+		n.say("%s: %v", narrate(step), err)
 	}
 	e.judge()
 }
@@ -218,6 +218,8 @@ func (n *nemesis) during(ctx context.Context, s *faultnet.Step, places []place, 
 
 // after waits for each place to come back.
 func (n *nemesis) after(ctx context.Context, s faultnet.Step, places []place, probes []Probe) {
+	ctx, cancel := context.WithTimeout(ctx, healWithin)
+	defer cancel()
 	each(places, func(i int, p place) {
 		for ctx.Err() == nil && !probes[i].After && !n.cluster.stopped() {
 			if probes[i].After = n.passes(ctx, s, p); !probes[i].After {

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"context"
 	"encoding/gob"
 	"errors"
 	"fmt"
@@ -99,9 +100,22 @@ func (p *process) pid() int { return p.id }
 // alive reports whether the command is still running.
 func (p *process) alive() bool { return !closed(p.ended) }
 
+// wait waits for the command to succeed, then kills whatever it left running.
+func (p *process) wait(ctx context.Context) error {
+	select {
+	case <-ctx.Done():
+		return ctx.Err()
+	case <-p.ended:
+	}
+	if p.err.Error() != exitText(0) {
+		return p.err
+	}
+	return p.kill()
+}
+
 // members lists the command's process and everything it started.
 func (p *process) members(tree processTree) []int {
-	if closed(p.gone) {
+	if p == nil || closed(p.gone) {
 		return nil // the supervisor's pid may have been reused
 	}
 	return tree.descendants(p.supervisor)

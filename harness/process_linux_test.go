@@ -8,7 +8,7 @@ func TestPauseIsComplete(t *testing.T) {
 	e := newEchoes(t, &fakeTarget{command: func(n NodeSpec) (Command, error) {
 		return Command{Path: self(t), Args: []string{"store", "kvsingle", "--id", n.ID, "--listen", n.Listen}}, nil
 	}})
-	must(t, e.launch("n1"))
+	must(t, e.launch(t.Context(), "n1"))
 	p := e.nodes["n1"].process
 	for range 30 {
 		must(t, e.pause("n1"))

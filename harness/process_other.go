@@ -3,6 +3,7 @@
 package harness
 
 import (
+	"context"
 	"errors"
 	"io"
 	"os"
@@ -25,4 +26,6 @@ func (*process) pause() error                                    { return errLin
 func (*process) resume() error                                   { return errLinux }
 func (*process) kill() error                                     { return errLinux }
 func (*process) stop() error                                     { return errLinux }
+func (*process) wait(context.Context) error                      { return errLinux }
 func reserve() (io.Closer, string, error)                        { return nil, "", errLinux }
+func socketInode(connection) string                              { return "" }

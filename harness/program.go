@@ -2,6 +2,7 @@ package harness
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -14,26 +15,12 @@ import (
 	"time"
 
 	"pinyon/engine/history"
+	"pinyon/harness/adapter"
 )
 
-// program is a Target that is another program: the harness writes one JSON
-// object a line to its standard input, and reads one for each from its standard
-// output, in any order; what it says on standard error is shown as it is.
-//
-//	{"id":1,"call":"claim"}                        {"id":1,"name":"redis","model":"kv","level":"linearizable","ops":["get","put"],"read":"get"}
-//	{"id":2,"call":"command","node":"n1","listen":"127.0.0.1:7001","dir":"...","nodes":["n1","n2"],"peers":{"n2":"127.0.0.1:9002"}}
-//	                                               {"id":2,"path":"redis-server","args":["--port","7001"]}
-//	{"id":3,"call":"ping","address":"..."}         {"id":3}
-//	{"id":4,"call":"bootstrap","addresses":{"n1":"..."}}   {"id":4}
-//	{"id":5,"call":"leader","addresses":{"n1":"..."}}      {"id":5,"leader":"n1"}
-//	{"id":6,"call":"connect","client":"c1.0","address":"..."}          {"id":6}
-//	{"id":7,"call":"do","client":"c1.0","f":"get","key":"k0","timeout_ms":1000}   {"id":7,"outcome":"ok","out":5,"hints":{"offset":9}}
-//	{"id":8,"call":"close","client":"c1.0"}        {"id":8}
-//
-// A call that went wrong is answered with an "error"; of "do", error says why
-// the outcome is "fail" or "info". The program may take the calls of several
-// clients at once, and must: a client that waits must not hold up the others.
-// It ends when its standard input does.
+// program is a Target that is another program, an adapter. The harness writes one
+// [adapter.Request] per line to its standard input and reads the replies from its
+// standard output, in any order. See docs/LABORATORY.md.
 type program struct {
 	process *process
 	stdin   io.WriteCloser
@@ -57,28 +44,27 @@ const claimWithin = time.Minute
 // so that the history records the program's own outcome and reason.
 const replyGrace = 500 * time.Millisecond
 
-// answer is one line of the program.
+// answer is one reply. Only the fields of "do" are decoded at once.
 type answer struct {
 	ID      int64           `json:"id"`
 	Error   string          `json:"error"`
-	Name    string          `json:"name"`
-	Model   string          `json:"model"`
-	Level   string          `json:"level"`
-	Oracles []string        `json:"oracles"`
-	Ops     []string        `json:"ops"`
-	Read    string          `json:"read"`
-	Initial json.RawMessage `json:"initial"`
-	Path    string          `json:"path"`
-	Args    []string        `json:"args"`
-	Env     []string        `json:"env"`
-	Leader  string          `json:"leader"`
 	Outcome string          `json:"outcome"`
 	Out     json.RawMessage `json:"out"`
 	Hints   json.RawMessage `json:"hints"`
+	Never   bool            `json:"never"`
+	line    []byte
 }
+
+// ErrOption means that an adapter's claim does not allow an option it was given.
+var ErrOption = errors.New("invalid option")
 
 // Program starts command (a path and its arguments) and speaks to it.
 func Program(ctx context.Context, command []string) (Target, error) {
+	return ProgramWith(ctx, command, adapter.Config{})
+}
+
+// ProgramWith is Program with options and a server for the adapter.
+func ProgramWith(ctx context.Context, command []string, config adapter.Config) (Target, error) {
 	if len(command) == 0 {
 		return nil, errors.New("empty adapter command")
 	}
@@ -96,18 +82,16 @@ func Program(ctx context.Context, command []string) (Target, error) {
 	go p.listen(read)
 	ctx, cancel := context.WithTimeout(ctx, claimWithin)
 	defer cancel()
-	a, err := p.ask(ctx, map[string]any{"call": "claim"})
+	var claim adapter.Claim
+	err = p.call(ctx, adapter.Request{Call: "claim", Config: config}, &claim)
+	if _, bad := claim.Resolve(config.Options); bad != nil && claim.Name != "" {
+		return nil, errors.Join(fmt.Errorf("%w: %w", ErrOption, bad), p.Close())
+	}
+	if err == nil {
+		p.claim, err = claimOf(claim)
+	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("%s: %w", strings.Join(command, " "), err), p.Close())
-	}
-	p.claim = Claim{Name: a.Name, Model: a.Model, Level: a.Level, Oracles: a.Oracles, Ops: a.Ops, Read: a.Read}
-	if a.Initial != nil {
-		if p.claim.Initial, err = history.ParseValue(string(a.Initial)); err != nil {
-			return nil, errors.Join(fmt.Errorf("%s: claim: initial: %w", strings.Join(command, " "), err), p.Close())
-		}
-	}
-	if p.claim.Name == "" || p.claim.Model == "" || len(p.claim.Ops) == 0 {
-		return nil, errors.Join(fmt.Errorf("%s: its claim needs name, model and ops", strings.Join(command, " ")), p.Close())
 	}
 	return p, nil
 }
@@ -122,7 +106,7 @@ func (p *program) listen(out io.ReadCloser) {
 	lines.Buffer(nil, 64<<20)
 	why := errors.New("the adapter exited")
 	for lines.Scan() {
-		var a answer
+		a := answer{line: bytes.Clone(lines.Bytes())}
 		if err := json.Unmarshal(lines.Bytes(), &a); err != nil {
 			why = fmt.Errorf("the adapter wrote %.80q: expected one JSON object per line (%w)", lines.Text(), err)
 			break
@@ -146,8 +130,34 @@ func (p *program) listen(out io.ReadCloser) {
 	p.waiting = nil
 }
 
+// call makes a request other than "do" and decodes the response into reply, if any.
+func (p *program) call(ctx context.Context, q adapter.Request, reply any) error {
+	if node, routes := Routes(ctx); routes != nil {
+		q.Node, q.Routes = node, routes
+	}
+	a, err := p.ask(ctx, q)
+	if err == nil && reply != nil {
+		err = json.Unmarshal(a.line, reply)
+	}
+	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		err = fmt.Errorf("invalid reply to %q: unexpected %s in field %q", q.Call, wrong.Value, wrong.Field)
+	}
+	if a.Error != "" {
+		return errors.New(a.Error)
+	}
+	return err
+}
+
 // ask writes one call and waits for its answer.
-func (p *program) ask(ctx context.Context, call map[string]any) (answer, error) {
+func (p *program) ask(ctx context.Context, call adapter.Request) (answer, error) {
+	if until, ok := ctx.Deadline(); ok {
+		call.TimeoutMS = untilMilliseconds(until)
+		if call.Call != "ping" { // a late ping is a failed probe
+			var cancel func()
+			ctx, cancel = extend(ctx, until.Add(replyGrace))
+			defer cancel()
+		}
+	}
 	c := make(chan answer, 1)
 	p.mutex.Lock()
 	if p.ended != nil {
@@ -155,7 +165,7 @@ func (p *program) ask(ctx context.Context, call map[string]any) (answer, error) 
 		return answer{}, p.ended
 	}
 	p.last++
-	call["id"] = p.last
+	call.ID = p.last
 	p.waiting[p.last] = c
 	line, err := json.Marshal(call)
 	if err == nil {
@@ -170,18 +180,15 @@ func (p *program) ask(ctx context.Context, call map[string]any) (answer, error) 
 	}
 	select {
 	case a, ok := <-c:
-		switch {
-		case !ok:
+		if !ok {
 			return a, p.ended
-		case a.Error != "" && call["call"] != "do":
-			return a, errors.New(a.Error)
 		}
 		return a, nil
 	case <-ctx.Done():
 		p.mutex.Lock()
-		delete(p.waiting, call["id"].(int64))
+		delete(p.waiting, call.ID)
 		p.mutex.Unlock()
-		return answer{}, fmt.Errorf("the adapter did not reply to %q: %w", call["call"], ctx.Err())
+		return answer{}, fmt.Errorf("the adapter did not reply to %q: %w", call.Call, ctx.Err())
 	}
 }
 
@@ -215,28 +222,28 @@ func (p *program) Claim() Claim { return p.claim }
 func (p *program) Command(n NodeSpec) (Command, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), readWithin)
 	defer cancel()
-	a, err := p.ask(ctx, map[string]any{"call": "command", "node": n.ID, "listen": n.Listen, "dir": n.Dir, "nodes": n.Nodes, "peers": n.Peers})
-	return Command{a.Path, a.Args, a.Env}, err
+	var c adapter.Command
+	err := p.call(ctx, adapter.Request{Call: "command", Node: n.ID, Listen: n.Listen, Dir: n.Dir, Nodes: n.Nodes, Peers: n.Peers,
+		Ports: n.Ports, Restart: n.Restart}, &c)
+	return Command{Path: c.Path, Args: c.Args, Env: c.Env, Sidecars: c.Sidecars, Setup: c.Setup, After: c.After, Files: c.Files}, err
 }
 
 func (p *program) Ping(ctx context.Context, address string) error {
-	_, err := p.ask(ctx, map[string]any{"call": "ping", "address": address})
-	return err
+	return p.call(ctx, adapter.Request{Call: "ping", Address: address}, nil)
 }
 
 func (p *program) Bootstrap(ctx context.Context, nodes map[string]string) error {
-	_, err := p.ask(ctx, map[string]any{"call": "bootstrap", "addresses": nodes})
-	return err
+	return p.call(ctx, adapter.Request{Call: "bootstrap", Addresses: nodes}, nil)
 }
 
 func (p *program) Leader(ctx context.Context, nodes map[string]string) (string, error) {
-	a, err := p.ask(ctx, map[string]any{"call": "leader", "addresses": nodes})
-	return a.Leader, err
+	var reply struct{ Leader string }
+	err := p.call(ctx, adapter.Request{Call: "leader", Addresses: nodes}, &reply)
+	return reply.Leader, err
 }
 
 func (p *program) Connect(ctx context.Context, name, address string) (Client, error) {
-	_, err := p.ask(ctx, map[string]any{"call": "connect", "client": name, "address": address})
-	return &programClient{p, name}, err
+	return &programClient{p, name}, p.call(ctx, adapter.Request{Call: "connect", Client: name, Address: address}, nil)
 }
 
 // programClient is one client of a program.
@@ -248,7 +255,7 @@ type programClient struct {
 func (c *programClient) Close() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	_, _ = c.ask(ctx, map[string]any{"call": "close", "client": c.name})
+	_, _ = c.ask(ctx, adapter.Request{Call: "close", Client: c.name})
 }
 
 // extend returns ctx with a later deadline. Canceling ctx still cancels it.
@@ -265,18 +272,12 @@ func extend(ctx context.Context, deadline time.Time) (context.Context, func()) {
 // Do never knows more than the program says: no answer in time, or one that
 // does not parse, is Info.
 func (c *programClient) Do(ctx context.Context, op Operation) Result {
-	call := map[string]any{"call": "do", "client": c.name, "f": op.F}
+	call := adapter.Request{Call: "do", Client: c.name, F: op.F}
 	if op.Key != history.Absent {
-		call["key"] = json.RawMessage(op.Key.Text())
+		call.Key = json.RawMessage(op.Key.Text())
 	}
 	if op.In != history.Absent {
-		call["in"] = json.RawMessage(op.In.Text())
-	}
-	if until, ok := ctx.Deadline(); ok {
-		call["timeout_ms"] = untilMilliseconds(until)
-		var cancel func()
-		ctx, cancel = extend(ctx, until.Add(replyGrace))
-		defer cancel()
+		call.In = json.RawMessage(op.In.Text())
 	}
 	a, err := c.ask(ctx, call)
 	if err != nil {
@@ -285,7 +286,7 @@ func (c *programClient) Do(ctx context.Context, op Operation) Result {
 	r := Result{Outcome: history.Info, Error: a.Error}
 	switch a.Outcome {
 	case "fail":
-		r.Outcome = history.Fail
+		r.Outcome, r.Never = history.Fail, a.Never
 		return r
 	case "ok":
 		r.Outcome = history.OK

@@ -35,7 +35,7 @@ func runProgram(mode string) error {
 		defer mutex.Unlock()
 		fmt.Printf("{\"id\":%s%s}\n", id, more)
 	}
-	a := &adapter{clients: map[string]*fixtureClient{}, path: os.Args[0]}
+	a := &singleAdapter{clients: map[string]*fixtureClient{}, path: os.Args[0]}
 	var held []func()
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
@@ -78,14 +78,14 @@ func runProgram(mode string) error {
 	return nil
 }
 
-// adapter speaks to kvsingle for the program.
-type adapter struct {
+// singleAdapter speaks to kvsingle for the program.
+type singleAdapter struct {
 	mutex   sync.Mutex
 	clients map[string]*fixtureClient
 	path    string
 }
 
-func (a *adapter) answer(line []byte) string {
+func (a *singleAdapter) answer(line []byte) string {
 	var q struct {
 		Call, Node, Listen, Dir, Address, Client, F string
 		Key, In                                     json.RawMessage

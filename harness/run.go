@@ -38,15 +38,15 @@ type Config struct {
 	Target Target
 	Dir    string // the bundle's folder; it must exist
 
-	Nodes    int           // 0: 3
+	Nodes    int           // 0: as the target claims, or 3
 	Clients  int           // 0: twice the nodes; at least one for each node
 	Keys     int           // 0: as the target claims, or 4; at most 10,000
 	Values   int           // how many values are written; 0: every one is new
 	Duration time.Duration // 0: 8 s
 	Ops      int           // at most so many operations; 0: no limit
-	Rate     float64       // operations a second of all clients together; 0: no limit
+	Rate     float64       // operations a second of all clients together; 0: as claimed, or no limit; +Inf: no limit
 	Think    time.Duration // between two operations of a client
-	Timeout  time.Duration // of one operation; 0: 1 s
+	Timeout  time.Duration // of one operation; 0: as claimed, or 1 s
 	Mix      Mix           // nil: DefaultMix
 	Seed     uint64
 
@@ -73,7 +73,7 @@ func (c *Config) defaults() error {
 			*n = v
 		}
 	}
-	def(&c.Nodes, 3)
+	def(&c.Nodes, cmp.Or(claim.Nodes, 3))
 	def(&c.Clients, 2*c.Nodes)
 	def(&c.Keys, cmp.Or(claim.Keys, 4))
 	if claim.Model == "log" {
@@ -82,9 +82,7 @@ func (c *Config) defaults() error {
 	if c.Duration == 0 {
 		c.Duration = 8 * time.Second
 	}
-	if c.Timeout == 0 {
-		c.Timeout = time.Second
-	}
+	c.Timeout, c.Rate = cmp.Or(c.Timeout, claim.Timeout, time.Second), cmp.Or(c.Rate, claim.Rate)
 	if c.Faults == "" {
 		c.Faults = "none"
 	}
@@ -129,8 +127,10 @@ func (c *Config) schedule(t faultnet.Topology) (*faultnet.Schedule, error) {
 		if err != nil {
 			return nil, err
 		}
-		if c.omitsClocks() {
-			s.Steps = slices.DeleteFunc(s.Steps, shiftsClock)
+		for _, g := range c.omitted() {
+			if s.Steps = slices.DeleteFunc(s.Steps, g.covers); len(s.Steps) == 0 {
+				return nil, fmt.Errorf("%w: %s, and this seed plans no other faults", ErrVain, g.why)
+			}
 		}
 		return &s, supports(c.Target, &s)
 	}
@@ -202,7 +202,7 @@ func Record(ctx context.Context, c Config) (sum *Summary, err error) {
 	if err != nil {
 		return nil, err
 	}
-	starting, cancel := context.WithTimeout(ctx, startWithin)
+	starting, cancel := context.WithTimeout(ctx, cmp.Or(c.Target.Claim().Startup, startWithin))
 	defer cancel()
 	if err := cl.start(starting); err != nil {
 		return nil, fmt.Errorf("starting %s: %w", c.Target.Claim().Name, err)
@@ -266,8 +266,13 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	if t, ok := c.Target.(interface{ Err() error }); ok { // a program that died
 		err = errors.Join(err, t.Err())
 	}
-	if c.omitsClocks() {
-		sum.Notices = append(sum.Notices, "chaos ran without clock faults: this target's clocks cannot be shifted")
+	for _, g := range c.omitted() {
+		sum.Notices = append(sum.Notices, fmt.Sprintf("chaos ran without %s faults: %s", g.name, g.why))
+	}
+	for _, id := range cl.topo.Nodes {
+		if !cl.process(id).alive() && sum.Stopped == nil {
+			sum.Notices = append(sum.Notices, cl.ended(id).Error())
+		}
 	}
 	if n := l.unsent.Load(); n > 0 {
 		sum.Notices = append(sum.Notices, fmt.Sprintf("%s failed; last error: %s", many(int(n), "connection attempt"), l.whyUnsent.Load()))

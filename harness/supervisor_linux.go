@@ -8,8 +8,12 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"path/filepath"
+	"slices"
 	"syscall"
 	"time"
+
+	"pinyon/harness/adapter"
 )
 
 // Every node and adapter runs under a supervisor: a copy of the running program
@@ -49,12 +53,12 @@ func supervise() {
 	quit := make(chan os.Signal, 1)
 	signal.Notify(quit, syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP)
 	events := gob.NewEncoder(inherited(eventsFD))
-	pid, err := startSupervised()
+	pids, err := startSupervised()
 	if err != nil {
-		_ = events.Encode(event{Error: err.Error()})
-		return
+		_ = events.Encode(event{Error: err.Error()}) // the harness then hangs up
+	} else {
+		_ = events.Encode(event{Pid: pids[0]})
 	}
-	_ = events.Encode(event{Pid: pid})
 	go func() {
 		_, _ = io.Copy(io.Discard, os.Stdin)
 		quit <- syscall.SIGHUP
@@ -66,7 +70,7 @@ func supervise() {
 			time.Sleep(pause)
 		}
 	}()
-	reap(pid, events)
+	reap(pids, events)
 }
 
 func inherited(fd int) *os.File {
@@ -74,42 +78,61 @@ func inherited(fd int) *os.File {
 	return os.NewFile(uintptr(fd), "inherited")
 }
 
-// startSupervised starts the command in its own process group.
-func startSupervised() (pid int, err error) {
+// startSupervised starts the command and its sidecars in a new process group.
+func startSupervised() (pids []int, err error) {
 	const setChildSubreaper = 36 // PR_SET_CHILD_SUBREAPER
 	if _, _, errno := syscall.RawSyscall(syscall.SYS_PRCTL, setChildSubreaper, 1, 0); errno != 0 {
-		return 0, os.NewSyscallError("prctl", errno)
+		return nil, os.NewSyscallError("prctl", errno)
 	}
 	var c Command
 	if err := gob.NewDecoder(os.Stdin).Decode(&c); err != nil {
-		return 0, err
+		return nil, err
 	}
 	in, out := inherited(stdinFD), inherited(stdoutFD)
 	defer closeAll(in, out)
-	cmd := exec.Command(c.Path, c.Args...)
-	cmd.Env = append(os.Environ(), c.Env...)
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = in, out, os.Stderr
-	// The death signal is tied to this thread; init runs on the main thread.
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
-	if err := cmd.Start(); err != nil {
-		return 0, err
+	for _, p := range append([]adapter.Process{{Path: c.Path, Args: c.Args, Env: c.Env}}, c.Sidecars...) {
+		cmd := exec.Command(p.Path, p.Args...)
+		if c.Dir != "" {
+			cmd.Path, _ = filepath.Abs(cmd.Path)
+		}
+		cmd.Dir, cmd.Env = c.Dir, append(os.Environ(), p.Env...)
+		cmd.Stdin, cmd.Stdout, cmd.Stderr = in, out, os.Stderr
+		// The death signal is tied to this thread; init runs on the main thread.
+		cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+		if len(pids) > 0 {
+			cmd.SysProcAttr.Pgid = pids[0]
+		}
+		if c.User != 0 {
+			cmd.SysProcAttr.Credential = &syscall.Credential{Uid: c.User, Gid: c.User}
+		}
+		if err := cmd.Start(); c.User != 0 && errors.Is(err, os.ErrPermission) {
+			return pids, fmt.Errorf("%w; it runs as user %d, so install it where all users can read it", err, c.User)
+		} else if err != nil {
+			return pids, err
+		}
+		pids = append(pids, cmd.Process.Pid)
 	}
-	return cmd.Process.Pid, nil
+	return pids, nil
 }
 
-// reap waits until no descendant is left, and reports the command's exit.
-func reap(command int, events *gob.Encoder) {
+// reap waits until no descendant is left, and reports the first of pids to exit.
+func reap(pids []int, events *gob.Encoder) {
 	for {
 		var status syscall.WaitStatus
 		pid, err := syscall.Wait4(-1, &status, 0, nil)
-		switch {
-		case errors.Is(err, syscall.ECHILD):
+		if errors.Is(err, syscall.ECHILD) {
 			return
-		case pid != command:
-		case status.Signaled():
-			_ = events.Encode(event{Error: "signal: " + status.Signal().String()})
-		default:
-			_ = events.Encode(event{Error: fmt.Sprint("exit status ", status.ExitStatus())})
+		}
+		if slices.Contains(pids, pid) {
+			_ = events.Encode(event{Error: exitText(status)})
+			pids = nil
 		}
 	}
+}
+
+func exitText(status syscall.WaitStatus) string {
+	if status.Signaled() {
+		return "signal: " + status.Signal().String()
+	}
+	return fmt.Sprint("exit status ", status.ExitStatus())
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"pinyon/engine/history"
+	"pinyon/harness/adapter"
 )
 
 // Target is a store under test: how its nodes start, how a client speaks to
@@ -56,6 +57,18 @@ type Claim struct {
 	// What is known of the store beforehand, to refuse faults that cannot hit it.
 	Leaderless bool // no node ever leads
 	Apart      bool // the nodes do not speak to each other
+	Direct     bool // the nodes bypass the proxies, so only node faults apply
+
+	Ports        []string         // each node's ports besides the client port
+	Unprivileged bool             // under root, run the nodes as the user nobody
+	Startup      time.Duration    // the time limit for startup and for a restart; 0: 20 s and 5 s
+	Options      []adapter.Option // those an adapter accepts
+
+	// Defaults for the Config fields of the same names.
+	Nodes   int
+	Rate    float64
+	Timeout time.Duration
+	Mix     Mix
 }
 
 // NodeSpec is where one node stands.
@@ -65,6 +78,9 @@ type NodeSpec struct {
 	Dir    string            // where it keeps what survives a kill; it exists
 	Nodes  []string          // all nodes, sorted
 	Peers  map[string]string // where it reaches each of the others
+
+	Ports   map[string]adapter.Port // by name; Listen and Peers repeat the client port
+	Restart bool                    // the node has run before
 }
 
 // Command is a process to start.
@@ -72,6 +88,13 @@ type Command struct {
 	Path string
 	Args []string
 	Env  []string // beside the harness' own
+	Dir  string   // the working directory; "": the harness's
+	User uint32   // the user and group ID; 0: the harness's
+
+	// These are documented at [adapter.Command].
+	Sidecars, Setup []adapter.Process
+	After           []string
+	Files           map[string]string
 }
 
 // Client carries out operations one after the other.

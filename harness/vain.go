@@ -41,30 +41,52 @@ func vain(c Claim, s *faultnet.Schedule) error {
 	return fmt.Errorf("%w: %s", ErrVain, why)
 }
 
+// gap is a class of faults that a target cannot take.
+type gap struct {
+	name, why string
+	covers    func(faultnet.Step) bool
+}
+
+func gapsOf(t Target) (gaps []gap) {
+	if _, ok := t.(Clocked); !ok {
+		gaps = append(gaps, gap{"clock", "the clocks of " + t.Claim().Name + " cannot be shifted", shiftsClock})
+	}
+	if t.Claim().Direct {
+		gaps = append(gaps, gap{"link", t.Claim().Name + ` claims "links": false`, hitsLinks})
+	}
+	return gaps
+}
+
+func shiftsClock(s faultnet.Step) bool { return s.Kind == faultnet.Clock }
+func hitsLinks(s faultnet.Step) bool   { return len(s.Links) > 0 }
+
 // supports rejects a schedule with a fault that the target cannot take.
 func supports(t Target, s *faultnet.Schedule) error {
-	if _, ok := t.(Clocked); !ok && slices.ContainsFunc(s.Steps, shiftsClock) {
-		return fmt.Errorf("the clocks of %s cannot be shifted; use a schedule without clock faults", t.Claim().Name)
+	for _, g := range gapsOf(t) {
+		if slices.ContainsFunc(s.Steps, g.covers) {
+			return fmt.Errorf("%s; use a schedule without %s faults", g.why, g.name)
+		}
 	}
 	return nil
 }
 
-func shiftsClock(s faultnet.Step) bool { return s.Kind == faultnet.Clock }
-
-// omitsClocks reports whether clock faults are left out of the plan: chaos means
-// every fault that the target can take.
-func (c *Config) omitsClocks() bool {
-	_, clocked := c.Target.(Clocked)
-	return !clocked && c.Schedule == nil && c.Faults == "chaos"
+// omitted lists what is left out of the plan: chaos means every fault that the
+// target can take.
+func (c *Config) omitted() []gap {
+	if c.Schedule == nil && c.Faults == "chaos" {
+		return gapsOf(c.Target)
+	}
+	return nil
 }
 
 // led refuses a run whose every fault hits the leader where nobody leads: of a
-// store from outside this is known once it runs.
+// store from outside this is known once it runs. Asking now also gives later faults
+// a last known leader.
 func (c *cluster) led(ctx context.Context, s *faultnet.Schedule) error {
-	if !onlyLeader(s) {
+	if !slices.ContainsFunc(s.Steps, faultnet.Step.NeedsLeader) {
 		return nil
 	}
-	if leader, err := c.leader(ctx); err != nil || leader == "" {
+	if leader, err := c.leader(ctx); leader == "" && onlyLeader(s) {
 		return errors.Join(fmt.Errorf("%w: every fault targets the leader, but %s reports no leader", ErrVain, c.target.Claim().Name), err)
 	}
 	return nil

@@ -66,6 +66,8 @@ func (m Mix) fits(c Claim) error {
 // DefaultMix suits the claim's model and operations.
 func DefaultMix(c Claim) Mix {
 	switch {
+	case c.Mix != nil:
+		return c.Mix
 	case c.Model == "log":
 		return Mix{{"append", 50}, {"get", 50}}
 	case writeSteps[c.Model] != "" && slices.Contains(c.Ops, "read"):

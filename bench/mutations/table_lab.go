@@ -19,7 +19,7 @@ var labRules = []mutation{
 	lab("TestKill9LeavesNoDescendant", "A supervisor survives a kill of the harness's group.", processGo, `Setpgid: true`, `Setpgid: false`),
 	lab("TestFaultsReachDetachedChildren", "A pause reaches detached children.", processGo, `group != p.id`, `group < 0`),
 	lab("TestProgramKeepsItsReason", "The harness waits longer than the adapter.", programGo, `until.Add(replyGrace)`, `until`),
-	lab("TestProgramTakesNoClockFaults", "An unsupported fault is rejected before the run.", vainGo, `!ok && slices`, `ok && slices`),
+	lab("TestProgramTakesNoClockFaults", "An unsupported fault is rejected before the run.", vainGo, `t.(Clocked); !ok`, `t.(Clocked); ok`),
 	lab("TestClientOutlivesItsProcesses", "The harness records each process's client.", clientsGo, `Client: s.owner, `, ``),
 	lab("TestNotesNameWhatWasHit", "A note omits the nodes a fault missed.", nemesisGo, `case missed[id] != nil:`, `case false:`),
 	lab("TestNotesNameWhatWasHit", "A note on a node that stays down has no end.", nemesisGo, `note(down, history.Never)`, `note(down, e.To)`),

@@ -31,16 +31,19 @@ type Store struct {
 
 // Claim is what a store promises and needs. Name, Model and Ops are required.
 type Claim struct {
-	Name    string          `json:"name,omitempty"`
-	Model   string          `json:"model,omitempty"`
-	Level   string          `json:"level,omitempty"`
-	Oracles []string        `json:"oracles,omitempty"`
-	Ops     []string        `json:"ops,omitempty"`     // the supported operations
-	Read    string          `json:"read,omitempty"`    // the operation for final reads
-	Initial json.RawMessage `json:"initial,omitempty"` // the value of an unwritten key
-	Keys    int             `json:"keys,omitempty"`    // the default for --keys
-	Mix     string          `json:"mix,omitempty"`     // the default for --mix
-	Options []Option        `json:"options,omitempty"`
+	Name      string          `json:"name,omitempty"`
+	Model     string          `json:"model,omitempty"`
+	Level     string          `json:"level,omitempty"`
+	Oracles   []string        `json:"oracles,omitempty"`
+	Ops       []string        `json:"ops,omitempty"`        // the supported operations
+	Read      string          `json:"read,omitempty"`       // the operation for final reads
+	Initial   json.RawMessage `json:"initial,omitempty"`    // the value of an unwritten key
+	Keys      int             `json:"keys,omitempty"`       // the default for --keys
+	Mix       string          `json:"mix,omitempty"`        // the default for --mix
+	Nodes     int             `json:"nodes,omitempty"`      // the default for --nodes
+	Rate      float64         `json:"rate,omitempty"`       // the default for --rate
+	TimeoutMS int64           `json:"timeout_ms,omitempty"` // the default for --timeout
+	Options   []Option        `json:"options,omitempty"`
 
 	Ports        []string `json:"ports,omitempty"`        // each node's ports besides ClientPort
 	Links        *bool    `json:"links,omitempty"`        // false: nodes connect directly, so only node faults apply

@@ -1,0 +1,150 @@
+package cmd
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"reflect"
+	"runtime"
+	"slices"
+	"strings"
+
+	"pinyon/harness/adapter"
+	"pinyon/kvstores/catalog"
+)
+
+// This file finds the two programs that a real store needs: its server and its adapter.
+
+const adaptersDir = "kvstores/adapters"
+
+var adaptersModule = path.Join(path.Dir(reflect.TypeFor[app]().PkgPath()), adaptersDir)
+
+// locate fills in config.Server and returns the adapter's path. The error says
+// how to install everything that is missing.
+func (a *app) locate(ctx context.Context, s catalog.Store, config *adapter.Config) (program string, err error) {
+	if config.Server = cmp.Or(config.Server, findServer(s)); config.Server == "" {
+		err = fmt.Errorf("the %s server was not found; name it with --server PATH, or install it:\n  %s", s.Name, strings.Join(s.Install, "\nor:\n  "))
+	}
+	name := "pinyon-" + s.Name
+	switch source := adapterSource(); {
+	case source != "" && err == nil:
+		return a.buildAdapter(ctx, source, name)
+	case source == "":
+		if program = findProgram(name); program == "" {
+			err = errors.Join(err, fmt.Errorf("the %s adapter was not found; %s", s.Name, installAdapter(adaptersModule, version, name)))
+		}
+	}
+	return program, err
+}
+
+// installAdapter says how to install the adapter that matches this pinyon.
+func installAdapter(module, version, name string) string {
+	if !strings.Contains(module, ".") || version == "dev" { // not a release
+		return fmt.Sprintf("install it from a clone of Pinyon:\n  go install -C %s ./%s", adaptersDir, name)
+	}
+	return fmt.Sprintf("install it:\n  go install %s/%s@%s", module, name, version)
+}
+
+// findServer returns the path of a store's server, or "".
+func findServer(s catalog.Store) string {
+	for _, place := range s.Servers {
+		if rest, ok := strings.CutPrefix(place, "~/"); ok {
+			place = "$HOME/" + rest
+		}
+		if !strings.Contains(place, "/") {
+			if found := findProgram(place); found != "" {
+				return found
+			}
+		} else if found, _ := filepath.Glob(os.ExpandEnv(place)); found != nil {
+			// The newest version: 9 < 15 < 18.
+			return slices.MaxFunc(found, func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) })
+		}
+	}
+	return ""
+}
+
+// givenServer resolves --server: a file, a program on PATH, or a folder.
+func givenServer(given string, s catalog.Store) (string, error) {
+	for _, place := range s.Servers {
+		for _, sub := range []string{"", "bin"} {
+			if inside := filepath.Join(given, sub, path.Base(place)); isFile(inside) {
+				return filepath.Abs(inside)
+			}
+		}
+	}
+	if found := findProgram(given); found != "" && !isFile(given) {
+		return found, nil
+	}
+	if _, err := os.Stat(given); err != nil {
+		return "", usagef("--server %s: no such file, folder or program on PATH", given)
+	}
+	return filepath.Abs(given)
+}
+
+func isFile(name string) bool {
+	info, err := os.Stat(name)
+	return err == nil && !info.IsDir()
+}
+
+// findProgram looks on PATH, next to pinyon, and where go install puts programs.
+func findProgram(name string) string {
+	self, _ := os.Executable()
+	home, _ := os.UserHomeDir()
+	gopath := filepath.SplitList(cmp.Or(os.Getenv("GOPATH"), filepath.Join(home, "go")))[0]
+	for _, dir := range []string{"", filepath.Dir(self), cmp.Or(os.Getenv("GOBIN"), filepath.Join(gopath, "bin"))} {
+		if found, err := exec.LookPath(filepath.Join(dir, name)); err == nil && filepath.IsAbs(found) {
+			return found
+		}
+	}
+	return ""
+}
+
+// adapterSource returns the adapters' folder in the clone that pinyon was built
+// from, is in, or runs in. It returns "" without a clone or without Go.
+func adapterSource() string {
+	if _, err := exec.LookPath("go"); err != nil {
+		return ""
+	}
+	_, built, _, _ := runtime.Caller(0)
+	self, _ := os.Executable()
+	here, _ := os.Getwd()
+	for _, dir := range []string{built, self, here} {
+		// Stop at folders in which any user could plant code.
+		for ; filepath.IsAbs(dir) && dir != filepath.Dir(dir) && !sticky(dir); dir = filepath.Dir(dir) {
+			mod, _ := os.ReadFile(filepath.Join(dir, adaptersDir, "go.mod"))
+			if slices.Contains(strings.Fields(string(mod)), adaptersModule) {
+				return filepath.Join(dir, adaptersDir)
+			}
+		}
+	}
+	return ""
+}
+
+func sticky(dir string) bool {
+	info, err := os.Stat(dir)
+	return err == nil && info.Mode()&os.ModeSticky != 0
+}
+
+// buildAdapter builds an adapter into the user's cache, unless it is up to date.
+func (a *app) buildAdapter(ctx context.Context, source, name string) (string, error) {
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return "", fmt.Errorf("building %s: %w", name, err)
+	}
+	program := filepath.Join(cache, "pinyon", fmt.Sprintf("adapters-%.6x", sha256.Sum256([]byte(source))), name)
+	if !isFile(program) {
+		a.say("building %s; the first build can take a minute", name)
+	}
+	build := exec.CommandContext(ctx, "go", "build", "-C", source, "-buildvcs=false", "-o", program, "./"+name)
+	build.Env = append(os.Environ(), "GOWORK=off")
+	if out, err := build.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("building %s in %s: %w\n%s", name, source, err, strings.TrimSpace(string(out)))
+	}
+	return program, nil
+}

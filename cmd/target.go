@@ -1,0 +1,136 @@
+package cmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"unicode"
+
+	"pinyon/harness"
+	"pinyon/harness/adapter"
+	"pinyon/kvstores"
+	"pinyon/kvstores/catalog"
+)
+
+// targetFlags choose the store under test.
+type targetFlags struct {
+	store, bug, target, server string
+	options                    []string
+}
+
+// openTarget returns the target for one run. Close it if it is a harness.Closer.
+type openTarget = func(context.Context) (harness.Target, error)
+
+// resolveTarget validates the flags and finds or builds the programs they need.
+func (a *app) resolveTarget(ctx context.Context, f targetFlags, nodes int) (openTarget, error) {
+	s, isReal := catalog.Lookup(f.store)
+	switch {
+	case (f.store == "") == (f.target == ""):
+		return nil, usagef("specify either --store NAME (pinyon stores lists them) or --target PROGRAM")
+	case f.store != "" && !isReal:
+		return f.fixture(nodes)
+	case f.bug != "":
+		return nil, usagef("--bug applies only to fixture stores; other stores take --option")
+	case nodes < s.Nodes:
+		return nil, usagef("--nodes %d: %s needs at least %d", nodes, s.Name, s.Nodes)
+	}
+	var config adapter.Config
+	var err error
+	if config.Options, err = pairs("--option", f.options); err != nil {
+		return nil, &status{exitUsage, err}
+	}
+	if f.server != "" {
+		if config.Server, err = givenServer(f.server, s); err != nil {
+			return nil, err
+		}
+	}
+	if !isReal {
+		command, err := splitCommand(f.target)
+		if err != nil {
+			return nil, usagef("--target: %v", err)
+		}
+		return openAdapter("--target", command, config), nil
+	}
+	if _, err := s.Resolve(config.Options); err != nil {
+		return nil, usagef("--option: %v", err)
+	}
+	program, err := a.locate(ctx, s, &config)
+	if err != nil {
+		return nil, &status{exitFailure, err}
+	}
+	return openAdapter("--store "+s.Name, []string{program}, config), nil
+}
+
+func openAdapter(flag string, command []string, config adapter.Config) openTarget {
+	return func(ctx context.Context) (harness.Target, error) {
+		t, err := harness.ProgramWith(ctx, command, config)
+		switch {
+		case errors.Is(err, harness.ErrOption):
+			return nil, usagef("%v", err)
+		case err != nil:
+			return nil, &status{exitFailure, fmt.Errorf("%s: %w", flag, err)}
+		}
+		return t, nil
+	}
+}
+
+func (f targetFlags) fixture(nodes int) (openTarget, error) {
+	s, err := findStore(f.store)
+	switch {
+	case err != nil:
+		return nil, usagef("--store: %v", err)
+	case f.server != "":
+		return nil, usagef("--server: %s is a fixture store, built into pinyon", s.Name)
+	case f.bug != "" && !slices.Contains(bugNames(s), f.bug):
+		return nil, usagef("--bug: %s has no bug %q%s", s.Name, f.bug, didYouMean(f.bug, bugNames(s), "pinyon stores "+s.Name+" lists them"))
+	case nodes < s.Nodes:
+		return nil, usagef("--nodes %d: %s needs at least %d", nodes, s.Name, s.Nodes)
+	}
+	options, err := storeOptions(f.options, s)
+	if err != nil {
+		return nil, err
+	}
+	program, err := os.Executable()
+	return func(context.Context) (harness.Target, error) { return harness.Fixture(s, f.bug, options, program), nil }, err
+}
+
+func bugNames(s kvstores.Store) (names []string) {
+	for _, b := range s.Bugs {
+		names = append(names, b.Name)
+	}
+	return names
+}
+
+// splitCommand splits a command line at unquoted spaces. Outside single quotes, a
+// backslash escapes a quote, a space or itself. No other shell syntax is special.
+func splitCommand(line string) (words []string, err error) {
+	if isFile(line) {
+		return []string{line}, nil
+	}
+	var word []rune // nil between words
+	var quote rune
+	for rest := []rune(line); len(rest) > 0; rest = rest[1:] {
+		switch r := rest[0]; {
+		case r == '\\' && quote != '\'' && len(rest) > 1 && strings.ContainsRune(`"' \`, rest[1]):
+			word, rest = append(word, rest[1]), rest[1:]
+		case r == quote:
+			quote = 0
+		case quote == 0 && (r == '"' || r == '\''):
+			quote, word = r, append([]rune{}, word...)
+		case quote != 0 || !unicode.IsSpace(r):
+			word = append(word, r)
+		case word != nil:
+			words, word = append(words, string(word)), nil
+		}
+	}
+	if quote != 0 {
+		return nil, fmt.Errorf("missing closing %c in %s", quote, line)
+	}
+	if word != nil {
+		words = append(words, string(word))
+	}
+	return words, nil
+}

@@ -1,0 +1,85 @@
+package faultnet
+
+import (
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+)
+
+// OpenPort adds an address to the open link l that leads to target, another port
+// of l.To. The link's rules and counters cover all its ports.
+func (n *Network) OpenPort(l Link, target string) (addr string, err error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	p := n.proxies[l]
+	if p == nil || n.closed {
+		return "", fmt.Errorf("faultnet: open a port on %v: the link is not open", l)
+	}
+	port, err := reserve()
+	if err != nil {
+		return "", fmt.Errorf("faultnet: open a port on %v: %w", l, err)
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.doors = append(p.doors, &door{port: port, listen: port.listen, fixed: target})
+	return port.addr, p.attend()
+}
+
+// Identify names the owner of the socket at from that is connected to to. If it
+// cannot tell, as when the socket is already closed, known is false.
+type Identify func(from, to netip.AddrPort) (name string, known bool)
+
+// Share returns one address at which everyone can reach target, a port of node.
+// Each connection joins the link from its dialer to node; if that link refuses
+// dials, the connection is reset. A dialer with no such link is never faulted.
+// An unknown dialer is admitted only while all links to node are healthy.
+func (n *Network) Share(node, target string, identify Identify) (addr string, err error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.closed {
+		return "", fmt.Errorf("faultnet: share %s: %w", node, net.ErrClosed)
+	}
+	port, err := reserve()
+	if err != nil {
+		return "", fmt.Errorf("faultnet: share %s: %w", node, err)
+	}
+	p := newProxy(Link{Every, node}, n.seed, port)
+	p.route = func(s *net.TCPConn) {
+		from, known := identify(s.RemoteAddr().(*net.TCPAddr).AddrPort(), s.LocalAddr().(*net.TCPAddr).AddrPort())
+		n.mu.Lock()
+		link := n.proxies[Link{from, node}]
+		n.mu.Unlock()
+		switch {
+		case link != nil:
+			link.admit(s, target)
+		case known || n.healthy(node):
+			p.admit(s, target)
+		default:
+			abort(s)
+		}
+	}
+	if err := p.aim(n.targets[node]); err != nil {
+		return "", errors.Join(fmt.Errorf("faultnet: share %s: %w", node, err), p.close())
+	}
+	n.shared = append(n.shared, p)
+	return port.addr, nil
+}
+
+// healthy reports whether every link to node passes everything.
+func (n *Network) healthy(node string) bool {
+	for _, l := range n.Links() {
+		if there, back := n.Rules(l); l.To == node && (there.Kind != Pass || back.Kind != Pass) {
+			return false
+		}
+	}
+	return true
+}
+
+// all lists the proxies of the links, then those of the shared addresses.
+func (n *Network) all() []*proxy {
+	links := n.sorted()
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return append(links, n.shared...)
+}

@@ -1,0 +1,84 @@
+package harness
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+)
+
+// dataPrefix starts the name of each node's data folder.
+const dataPrefix = "data-"
+
+// nobody is the user and group ID for nodes that refuse to run as root.
+const nobody = 65534
+
+// DropData removes the nodes' data folders from the folder of a finished run.
+func DropData(dir string) error {
+	entries, err := os.ReadDir(dir)
+	for _, e := range entries {
+		if e.IsDir() && strings.HasPrefix(e.Name(), dataPrefix) {
+			err = errors.Join(err, os.RemoveAll(filepath.Join(dir, e.Name())))
+		}
+	}
+	return err
+}
+
+func (c *cluster) dropsRoot() bool { return c.target.Claim().Unprivileged && os.Geteuid() == 0 }
+
+// dataDir creates a node's data folder. If the node's user cannot reach the run's
+// folder, the data lives in a temporary one until the cluster closes.
+func (c *cluster) dataDir(id string) (string, error) {
+	dir, err := filepath.Abs(filepath.Join(c.dir, dataPrefix+id))
+	if err != nil {
+		return "", err
+	}
+	if !c.dropsRoot() || public(filepath.Dir(dir)) {
+		return dir, os.MkdirAll(dir, 0o755)
+	}
+	if !public(os.TempDir()) {
+		return "", fmt.Errorf("the nodes run as the user nobody, who cannot reach %s or %s; choose another output folder", c.dir, os.TempDir())
+	}
+	temp, err := os.MkdirTemp("", "pinyon-"+dataPrefix)
+	if err != nil {
+		return "", err
+	}
+	c.held = append(c.held, movedDir{temp, dir})
+	return temp, os.Symlink(temp, dir)
+}
+
+// public reports whether every user can enter dir.
+func public(dir string) bool {
+	resolved, _ := filepath.EvalSymlinks(dir)
+	for _, path := range []string{dir, resolved} {
+		for ; path != filepath.Dir(path); path = filepath.Dir(path) {
+			if info, err := os.Stat(path); err != nil || info.Mode()&0o001 == 0 {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// movedDir is a temporary folder with a symbolic link to it.
+type movedDir struct{ temp, link string }
+
+// Close replaces the link with the folder.
+func (m movedDir) Close() error {
+	if err := os.Remove(m.link); err != nil {
+		return err
+	}
+	if os.Rename(m.temp, m.link) != nil { // another file system
+		_ = os.CopyFS(m.link, os.DirFS(m.temp)) // best effort: no verdict depends on the data
+	}
+	return os.RemoveAll(m.temp)
+}
+
+// handOver gives dir and its contents to the user nobody.
+func handOver(dir string) error {
+	return filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
+		return errors.Join(err, os.Lchown(path, nobody, nobody))
+	})
+}

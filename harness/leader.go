@@ -1,0 +1,50 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"pinyon/faultnet"
+)
+
+const (
+	leaderWithin   = 2 * time.Second        // the time limit of Target.Leader
+	electionWithin = 500 * time.Millisecond // how long a fault waits for there to be a leader
+)
+
+// leader asks which node leads, and retries briefly if none does.
+func (c *cluster) leader(ctx context.Context) (string, error) {
+	if c.target.Claim().Leaderless {
+		return "", nil
+	}
+	ctx, cancel := context.WithTimeout(c.withRoutes(ctx, faultnet.Link{From: admin}), leaderWithin)
+	defer cancel()
+	for until := time.Now().Add(electionWithin); ; {
+		id, err := c.target.Leader(ctx, c.addresses())
+		switch {
+		case err == nil && c.nodes[id] != nil:
+			c.lastLeader.Store(id)
+			return id, nil
+		case err == nil && id != "":
+			return "", fmt.Errorf("the reported leader %q is not a node; expected a name such as n1", id)
+		case time.Now().After(until) || !sleep(ctx, electionWithin/10):
+			return "", err
+		}
+	}
+}
+
+// victim is the node that a fault of the leader hits: the leader or, if the store
+// cannot name one now, the last one it named.
+func (c *cluster) victim(ctx context.Context) (id string, assumed bool, err error) {
+	if id, err = c.leader(ctx); id != "" {
+		return id, false, nil
+	}
+	if last, ok := c.lastLeader.Load().(string); ok {
+		return last, true, nil
+	}
+	if err != nil {
+		return "", false, fmt.Errorf("no leader: %w", err)
+	}
+	return "", false, fmt.Errorf("no leader: %s has never reported one", c.target.Claim().Name)
+}

@@ -1,0 +1,66 @@
+package harness
+
+import (
+	"encoding/binary"
+	"strconv"
+	"syscall"
+)
+
+// socketInode returns the inode of the local end of an IPv4 connection, or "" if
+// no process has it open.
+func socketInode(c connection) string {
+	inode, ok := querySocket(c)
+	if !ok { // the table is far slower, but every kernel has it
+		table, _ := connections("/proc/net")
+		inode = table[c]
+	}
+	if inode == "0" {
+		return ""
+	}
+	return inode
+}
+
+// querySocket looks up one socket with sock_diag(7).
+func querySocket(c connection) (inode string, ok bool) {
+	const byFamily = 20    // SOCK_DIAG_BY_FAMILY
+	type socketID struct { // inet_diag_sockid
+		LocalPort, RemotePort [2]byte
+		Local, Remote         [16]byte
+		Interface             uint32
+		Cookie                int64
+	}
+	var request struct { // inet_diag_req_v2
+		syscall.NlMsghdr
+		Family, Protocol uint8
+		_                [6]byte
+		ID               socketID
+	}
+	var reply struct { // inet_diag_msg
+		syscall.NlMsghdr
+		_     [4]byte
+		ID    socketID
+		_     [4]uint32
+		Inode uint32
+	}
+	request.NlMsghdr = syscall.NlMsghdr{Len: uint32(binary.Size(request)), Type: byFamily, Flags: syscall.NLM_F_REQUEST}
+	request.Family, request.Protocol, request.ID.Cookie = syscall.AF_INET, syscall.IPPROTO_TCP, -1
+	binary.BigEndian.PutUint16(request.ID.LocalPort[:], c.local.Port())
+	binary.BigEndian.PutUint16(request.ID.RemotePort[:], c.remote.Port())
+	copy(request.ID.Local[:], c.local.Addr().AsSlice())
+	copy(request.ID.Remote[:], c.remote.Addr().AsSlice())
+
+	fd, err := syscall.Socket(syscall.AF_NETLINK, syscall.SOCK_DGRAM|syscall.SOCK_CLOEXEC|syscall.SOCK_NONBLOCK, syscall.NETLINK_INET_DIAG)
+	if err != nil {
+		return "", false
+	}
+	defer syscall.Close(fd)
+	buf := make([]byte, 1024)
+	n, _ := binary.Encode(buf, binary.NativeEndian, request)
+	if _, err = syscall.Write(fd, buf[:n]); err == nil {
+		n, err = syscall.Read(fd, buf) // the kernel replies during the write
+	}
+	if err == nil {
+		_, err = binary.Decode(buf[:n], binary.NativeEndian, &reply)
+	}
+	return strconv.FormatUint(uint64(reply.Inode), 10), err == nil && reply.Type == byFamily && reply.ID.RemotePort == request.ID.RemotePort
+}
