@@ -47,50 +47,51 @@ func (s *store) configure(c adapter.Config, _ *adapter.Claim) error {
 	return nil
 }
 
-// A follower gives up on its leader after syncLimit ticks, so short faults cause elections.
+// Timeouts are short, so that faults cause elections, and those end before the next fault.
 const settings = `tickTime=200
-initLimit=50
+initLimit=10
 syncLimit=4
+fastleader.maxNotificationInterval=400
 maxSessionTimeout=30000
 maxClientCnxns=0
+clientPortAddress=127.0.0.1
+preAllocSize=1024
 admin.enableServer=false
 4lw.commands.whitelist=ruok,srvr
 `
 
-func (s *store) command(n adapter.Node) (adapter.Command, error) {
-	host, port, err := net.SplitHostPort(n.Ports[adapter.ClientPort].Listen)
-	servers, hosts := ensemble(n, host)
-	config := fmt.Sprintf("%sdataDir=%s\nclientPortAddress=%s\nclientPort=%s\n%s", settings, escape(n.Dir), host, port, servers)
+func (s *store) command(n adapter.Node) (c adapter.Command, err error) {
+	c = adapter.Command{Path: "java", Args: []string{
+		"-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", // small, and quick to start
+		"-Djdk.net.hosts.file=/etc/hosts",                                              // no DNS queries
+		"-Dorg.slf4j.simpleLogger.log.org.apache.zookeeper.server.NIOServerCnxn=error", // or a stack trace per refused client
+		"-Dorg.slf4j.simpleLogger.showDateTime=true", "-Dzookeeper.jmx.log4j.disable=true", "-cp", s.classPath,
+		"org.apache.zookeeper.server.quorum.QuorumPeerMain", filepath.Join(n.Dir, "zoo.cfg"),
+	}}
+	if !n.Restart {
+		c.Files = map[string]string{"myid": fmt.Sprintln(slices.Index(n.Nodes, n.Name) + 1)}
+		c.Files["zoo.cfg"], err = s.config(n)
+	}
+	return c, err
+}
+
+// config starts a node's relays and returns its configuration file.
+func (s *store) config(n adapter.Node) (config string, err error) {
+	config = fmt.Sprintf("%sdataDir=%s\nclientPort=%s\n", settings, escape(n.Dir), portOf(n.Ports[adapter.ClientPort].Listen))
 	if s.options["sync"] == "never" {
 		config += "forceSync=no\n"
 	}
-	return adapter.Command{
-		Path: "java",
-		Args: []string{"-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", // small, and quick to start
-			"-Djava.net.preferIPv4Stack=true", "-Djdk.net.hosts.file=" + filepath.Join(n.Dir, "hosts"),
-			"-Dzookeeper.preAllocSize=1024", "-Dzookeeper.jmx.log4j.disable=true", "-cp", s.classPath,
-			"org.apache.zookeeper.server.quorum.QuorumPeerMain", filepath.Join(n.Dir, "zoo.cfg")},
-		Files: map[string]string{"zoo.cfg": config, "hosts": hosts, "myid": fmt.Sprintln(slices.Index(n.Nodes, n.Name) + 1)},
-	}, err
-}
-
-// ensemble returns a node's list of servers and its hosts file.
-//
-// A server asks the others to call back at the address it binds, which would bypass
-// the proxies. They ignore a wildcard address and use their own list. So each server
-// binds a name that is loopback in its own hosts file and the wildcard in the others'.
-func ensemble(n adapter.Node, loopback string) (servers, hosts string) {
-	quorum, election := n.Ports["quorum"], n.Ports["election"]
-	hosts = loopback + " localhost " + n.Name + "\n"
 	for i, node := range n.Nodes {
-		if node == n.Name {
-			servers += fmt.Sprintf("server.%d=%s:%s:%s\n", i+1, node, portOf(quorum.Listen), portOf(election.Listen))
-		} else {
-			servers += fmt.Sprintf("server.%d=%s:%s\n", i+1, quorum.Peers[node], portOf(election.Peers[node]))
-			hosts += "0.0.0.0 " + node + "\n"
+		quorum, election := n.Ports["quorum"].Listen, n.Ports["election"].Listen
+		if node != n.Name {
+			quorum = n.Ports["quorum"].Peers[node]
+			if election, err = relay(n.Ports["election"].Peers[node]); err != nil {
+				return "", err
+			}
 		}
+		config += fmt.Sprintf("server.%d=%s:%s\n", i+1, quorum, portOf(election))
 	}
-	return servers, hosts
+	return config, nil
 }
 
 func portOf(address string) string {
