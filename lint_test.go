@@ -60,7 +60,7 @@ var imports = []struct {
 	{"harness/adapter", nil},
 	{"harness/adapter/example", []string{"harness/adapter"}},
 	{"kvstores/catalog", []string{"harness/adapter"}},
-	{"harness", []string{".", "consistency", "engine/history", "engine/spec", "faultnet", "harness/adapter", "kvstores"}},
+	{"harness", []string{".", "consistency", "engine/history", "engine/spec", "faultnet", "harness/adapter", "harness/internal/disk", "kvstores"}},
 	{"docs", nil},
 	{"cmd", []string{".", "docs", "bench/gen", "consistency", "consistency/report", "consistency/report/page", "engine/history", "engine/history/importers", "engine/history/strictyaml", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "faultnet", "harness", "harness/adapter", "kvstores", "kvstores/catalog", "models", "oracles"}},
 	{"cmd/pinyon", []string{"cmd"}},

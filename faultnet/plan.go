@@ -241,6 +241,34 @@ func (p *planner) slayAll(at, length time.Duration) {
 	p.nodes(at, length, Kill, slices.Clone(p.t.Nodes)...)
 }
 
+// power alternates between all nodes and one. It starts with all, so that even
+// the shortest run has a failure that replication cannot hide.
+func (p *planner) power() {
+	p.fill(outage, func(at, length time.Duration) {
+		if len(p.steps)%2 == 0 {
+			p.nodes(at, length, Power, slices.Clone(p.t.Nodes)...)
+		} else {
+			p.nodes(at, length, Power, p.anyNode())
+		}
+	})
+}
+
+// slowOne delays a node's requests long enough for it to retry them, but loses none.
+func (p *planner) slowOne() {
+	p.fill(steady, func(at, length time.Duration) {
+		p.add(Step{At: at, For: length, Kind: Delay, Way: Forward, Links: []Link{{p.anyNode(), Every}}, Delay: p.dice.between(150*ms, 300*ms, ms)})
+	})
+}
+
+// leaderClock sets the leader's clock back by more than the partition lasts, so a
+// lease that depends on that clock outlives the next election.
+func (p *planner) leaderClock() {
+	p.fill(steady, func(at, length time.Duration) {
+		p.add(Step{At: at, For: length, Kind: Clock, Nodes: []string{Leader}, Offset: -2 * length})
+		p.dethrone(at+p.share(5), length-p.share(5))
+	})
+}
+
 // hammer cuts off the same node again and again.
 func (p *planner) hammer() {
 	node := p.anyNode()

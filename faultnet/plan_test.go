@@ -85,7 +85,7 @@ func TestStepsDoNotOverlap(t *testing.T) {
 					switch {
 					case name == "chaos" && (a.Kind.OnNodes() != b.Kind.OnNodes() || a.At == b.At && a.Way == Forward && b.Way == Backward):
 					case name == "one-way" && a.At == b.At && a.For == b.For:
-					case name == "clock" && a.Kind == Clock && b.Kind == Drop && b.End() <= a.End():
+					case strings.HasSuffix(name, "clock") && a.Kind == Clock && b.Kind == Drop && b.End() <= a.End():
 					default:
 						t.Errorf("%+v\noverlaps %+v", a, b)
 					}
@@ -307,6 +307,7 @@ func TestKinds(t *testing.T) {
 	want := map[string][]Kind{
 		"none": nil, "halves": {Drop}, "isolate-one": {Drop}, "isolate-leader": {Drop}, "majority-ring": {Drop}, "bridge": {Drop}, "one-way": {Drop},
 		"flaky": {Delay, Drop, Reset, Stall}, "refuse": {Refuse}, "pause": {Pause}, "kill": {Kill}, "kill-all": {Kill}, "hammer": {Drop}, "clock": {Clock, Drop},
+		"power": {Power}, "slow-one": {Delay}, "leader-clock": {Clock, Drop},
 		"chaos": {Clock, Delay, Drop, Kill, Pause, Refuse, Reset, Stall, Throttle},
 	}
 	each(t, func(t *testing.T, name string) {
@@ -322,7 +323,7 @@ func TestKinds(t *testing.T) {
 		if !slices.Equal(got, want[name]) {
 			t.Errorf("kinds %v, want %v", got, want[name])
 		}
-		if want := slices.Contains([]string{"isolate-leader", "pause", "kill", "clock", "chaos"}, name); leads != want {
+		if want := slices.Contains([]string{"isolate-leader", "pause", "kill", "clock", "leader-clock", "chaos"}, name); leads != want {
 			t.Errorf("asks for the leader: %v, want %v", leads, want)
 		}
 	})

@@ -33,12 +33,15 @@ var profiles = []profile{
 	{Profile{"bridge", "partition into two halves joined by one node"}, 3, (*planner).bridge},
 	{Profile{"one-way", "let some nodes receive from the others but not send to them"}, 2, (*planner).oneWay},
 	{Profile{"flaky", "briefly delay, drop, stall or reset single links, including client links"}, 1, (*planner).flaky},
+	{Profile{"slow-one", "delay the requests that one node sends to the others"}, 2, (*planner).slowOne},
 	{Profile{"refuse", "refuse connections to or from one node, or briefly from one client"}, 1, (*planner).refuse},
 	{Profile{"pause", "pause a node, often the leader, then resume it"}, 1, (*planner).pause},
 	{Profile{"kill", "kill a node, the leader or a majority, then restart from disk"}, 1, (*planner).kill},
 	{Profile{"kill-all", "kill all nodes at once, then restart them from disk"}, 1, (*planner).killAll},
+	{Profile{"power", "kill all nodes or one, and discard the writes they have not synced"}, 1, (*planner).power},
 	{Profile{"hammer", "isolate the same node briefly and repeatedly"}, 2, (*planner).hammer},
 	{Profile{"clock", "skew the clock of a node, often the leader; every other time also isolate it"}, 1, (*planner).clock},
+	{Profile{"leader-clock", "set the leader's clock back, then isolate it"}, 2, (*planner).leaderClock},
 	{Profile{"chaos", "mix node faults and link faults, overlapping in time"}, 1, (*planner).chaos},
 }
 
@@ -62,9 +65,9 @@ const shortest = 100 * time.Millisecond
 //     units for most profiles); longer runs get slightly longer faults, at most
 //     8 s each, and more of them.
 //  3. One fault ends before the next begins; only chaos overlaps two different
-//     ones, clock may cut off the node whose clock is wrong, and one-way is two
-//     steps at the same time: what the deaf side sends, on the connections that
-//     it opened and on those that it answers.
+//     ones, clock and leader-clock may isolate the node whose clock is wrong, and
+//     one-way is two steps at the same time: what the deaf side sends, on the
+//     connections that it opened and on those that it answers.
 //  4. Only flaky, refuse and chaos touch links of clients.
 //
 // It is an error when there is no such profile, the topology is malformed or too

@@ -13,7 +13,8 @@ type Kind string
 // The faults of a link are rules of its proxy (see Rule). Those of a node are
 // done to its process by whoever runs it, and stand here because schedules name
 // them: Kill ends it at once and starts it again on the same data when the step
-// ends, Pause stops it (SIGSTOP) for as long, Clock shifts its clock.
+// ends, Pause stops it (SIGSTOP) for as long, Clock shifts its clock. Power is Kill
+// that also discards what the node has written but not synced.
 const (
 	Pass     Kind = "pass"
 	Delay    Kind = "delay"
@@ -26,11 +27,12 @@ const (
 	Kill  Kind = "kill"
 	Pause Kind = "pause"
 	Clock Kind = "clock"
+	Power Kind = "power"
 )
 
 var (
 	linkKinds = []Kind{Pass, Delay, Drop, Stall, Reset, Refuse, Throttle}
-	nodeKinds = []Kind{Kill, Pause, Clock}
+	nodeKinds = []Kind{Kill, Pause, Clock, Power}
 )
 
 // OnLinks tells whether k is a fault of links (and no healthy state).

@@ -33,6 +33,7 @@ type cluster struct {
 	held    []io.Closer                         // the nodes' ports and temporary folders
 	routes  map[faultnet.Link]map[string]string // each link's addresses, by port
 
+	disks      disks
 	lastLeader atomic.Value // a string
 
 	mutex  sync.Mutex
@@ -112,6 +113,7 @@ func (c *cluster) start(ctx context.Context) error {
 	if err := c.probeAll(ctx); err != nil {
 		return err
 	}
+	c.disks.sync() // a real store is set up long before the power fails
 	// Whoever had taken the port of a node that could not start may have answered for it.
 	for _, id := range c.topo.Nodes {
 		if !c.process(id).alive() {
@@ -303,7 +305,7 @@ func (c *cluster) close() (err error) {
 	}
 	wg.Wait()
 	err = errors.Join(errs...)
-	err = errors.Join(err, c.network.Close())
+	err = errors.Join(err, c.disks.close(), c.network.Close())
 	for _, h := range c.held {
 		err = errors.Join(err, h.Close())
 	}

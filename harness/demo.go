@@ -49,13 +49,14 @@ var variants = map[string][]map[string]string{"kvfollower": {{"k": "3"}, {"t": "
 // surest are the mistakes that show in nearly every run: those of the quick
 // matrix.
 var surest = map[string]bool{"skip-uncommitted-dependency": true, "blind-write-no-conflict": true, "no-tie-break": true,
-	"read-backwards-after-reconnect": true, "unbounded-lag": true, "ack-before-commit": true, "no-read-index": true, "lose-unsynced-log": true}
+	"read-backwards-after-reconnect": true, "unbounded-lag": true, "ack-before-commit": true, "no-read-index": true, "lose-buffered-log": true}
 
 // dense are the mistakes that need operations close to each other, and at which
 // rate they show.
 var dense = map[string]float64{"lose-causality": 3000, "no-write-back": 3000}
 
-// Rows are those of the detection matrix: every store and every bug.
+// Rows are those of the detection matrix: every store, and every bug that this
+// machine can expose.
 func Rows(quick bool) []Row {
 	columns, shown := []string{"none", "halves", "isolate-leader", "kill", "kill-all", "chaos"}, 3
 	if quick {
@@ -66,7 +67,7 @@ func Rows(quick bool) []Row {
 		for _, options := range variantsOf(s.Name) {
 			rows = append(rows, correctRow(s, options, columns))
 			for _, b := range s.Bugs {
-				if quick && !surest[b.Name] {
+				if quick && !surest[b.Name] || b.Faults[0] == "power" && canCutPower() != nil {
 					continue
 				}
 				rows = append(rows, Row{Store: s.Name, Bug: b.Name, Options: options, Rate: dense[b.Name], Columns: b.Faults[:min(len(b.Faults), shown)]})

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+
+	"pinyon/harness/internal/disk"
 )
 
 // launch starts a node's processes. The first time, it also runs its setup.
@@ -19,7 +21,7 @@ func (c *cluster) launch(ctx context.Context, id string) error {
 	}
 	if err == nil {
 		fmt.Fprintf(n.log, "-- %s starts\n", id)
-		err = c.spawn(n, command)
+		err = c.spawn(n, c.disks.of[id], command)
 	}
 	if err != nil {
 		return fmt.Errorf("node %s: %w", id, err)
@@ -28,7 +30,7 @@ func (c *cluster) launch(ctx context.Context, id string) error {
 }
 
 // spawn makes command the node's process. On failure the node keeps its old one.
-func (c *cluster) spawn(n *node, command Command) error {
+func (c *cluster) spawn(n *node, d *disk.Disk, command Command) error {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if c.frozen {
@@ -40,7 +42,7 @@ func (c *cluster) spawn(n *node, command Command) error {
 	if c.dropsRoot() {
 		command.User, command.Dir = nobody, n.spec.Dir // the working directory may be closed to it
 	}
-	fresh, err := startProcess(command, n.log, n.log)
+	fresh, err := startOnDisk(d, command, n.log, n.log)
 	if err == nil {
 		n.process, n.paused = fresh, false
 	}
@@ -71,7 +73,7 @@ func (c *cluster) setUp(ctx context.Context, n *node, command Command) error {
 		}
 	}
 	for _, step := range command.Setup {
-		if err := c.spawn(n, Command{Path: step.Path, Args: step.Args, Env: step.Env}); err != nil {
+		if err := c.spawn(n, nil, Command{Path: step.Path, Args: step.Args, Env: step.Env}); err != nil {
 			return err
 		}
 		if err := c.process(n.spec.ID).wait(ctx); err != nil {

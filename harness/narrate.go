@@ -13,6 +13,8 @@ func narrate(s faultnet.Step) string {
 	switch {
 	case s.Kind == faultnet.Clock:
 		return fmt.Sprintf("shift the clock of %s by %s", and(s.Nodes), s.Offset)
+	case s.Kind == faultnet.Power:
+		return "power off " + and(s.Nodes)
 	case len(s.Links) == 0:
 		return fmt.Sprintf("%s %s", s.Kind, and(s.Nodes))
 	}

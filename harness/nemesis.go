@@ -129,7 +129,7 @@ func (n *nemesis) annotate(e *Evidence, missed nodeErrors) {
 	for _, id := range e.Step.Nodes {
 		switch {
 		case missed[id] != nil:
-		case e.Kind == faultnet.Kill && !n.cluster.process(id).alive():
+		case (e.Kind == faultnet.Kill || e.Kind == faultnet.Power) && !n.cluster.process(id).alive():
 			down.Nodes = append(down.Nodes, id)
 		default:
 			healed.Nodes = append(healed.Nodes, id)
@@ -273,6 +273,8 @@ func (n *nemesis) apply(ctx context.Context, s *faultnet.Step) error {
 		switch s.Kind {
 		case faultnet.Kill:
 			return n.cluster.kill(id)
+		case faultnet.Power:
+			return n.cluster.cutPower(id)
 		case faultnet.Pause:
 			return n.cluster.pause(id)
 		case faultnet.Clock:
@@ -327,7 +329,7 @@ func (n *nemesis) undo(ctx context.Context, s *faultnet.Step) error {
 	}
 	return together(s.Nodes, func(id string) error {
 		switch s.Kind {
-		case faultnet.Kill:
+		case faultnet.Kill, faultnet.Power:
 			return n.cluster.restart(ctx, id)
 		case faultnet.Pause:
 			return n.cluster.resume(id)

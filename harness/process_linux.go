@@ -12,6 +12,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"pinyon/harness/internal/disk"
 )
 
 // process is a node or an adapter, with everything it starts, under a supervisor.
@@ -26,8 +28,13 @@ type process struct {
 
 // startProcess runs c with the given standard output and standard error.
 func startProcess(c Command, out, log *os.File) (*process, error) {
+	return startOnDisk(nil, c, out, log)
+}
+
+// startOnDisk is startProcess in a namespace in which d, unless nil, is mounted.
+func startOnDisk(d *disk.Disk, c Command, out, log *os.File) (*process, error) {
 	p := &process{ended: make(chan struct{}), gone: make(chan struct{})}
-	pipe, err := p.startSupervisor(out, log)
+	pipe, err := p.startSupervisor(d, out, log)
 	if err != nil {
 		return nil, fmt.Errorf("cannot start a supervisor for %s: %w", c.Path, err)
 	}
@@ -54,7 +61,7 @@ func startProcess(c Command, out, log *os.File) (*process, error) {
 }
 
 // startSupervisor returns the pipe on which the new supervisor sends its events.
-func (p *process) startSupervisor(out, log *os.File) (*os.File, error) {
+func (p *process) startSupervisor(d *disk.Disk, out, log *os.File) (*os.File, error) {
 	events, theirEvents, errEvents := os.Pipe()
 	theirStdin, stdin, errStdin := os.Pipe()
 	defer closeAll(theirEvents, theirStdin)
@@ -65,7 +72,10 @@ func (p *process) startSupervisor(out, log *os.File) (*os.File, error) {
 	if err == nil {
 		p.lifeline, err = cmd.StdinPipe()
 	}
-	if err == nil {
+	if err == nil && d != nil {
+		cmd.Args = append(cmd.Args, withDisk)
+		err = d.Start(cmd)
+	} else if err == nil {
 		err = cmd.Start()
 	}
 	if err != nil {
@@ -78,6 +88,17 @@ func (p *process) startSupervisor(out, log *os.File) (*os.File, error) {
 		close(p.gone)
 	}()
 	return events, nil
+}
+
+// tryMount starts a supervisor that mounts d and is given nothing to run.
+func tryMount(d *disk.Disk) error {
+	p := &process{gone: make(chan struct{})}
+	events, err := p.startSupervisor(d, os.Stderr, os.Stderr)
+	if err == nil {
+		closeAll(events, p.stdin, p.lifeline)
+		<-p.gone
+	}
+	return err
 }
 
 func closeAll(files ...io.Closer) {

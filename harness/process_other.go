@@ -7,6 +7,8 @@ import (
 	"errors"
 	"io"
 	"os"
+
+	"pinyon/harness/internal/disk"
 )
 
 // errLinux: process groups, death signals and the table of connections are
@@ -18,6 +20,9 @@ type process struct {
 	stdin io.WriteCloser
 }
 
+func startOnDisk(*disk.Disk, Command, *os.File, *os.File) (*process, error) { return nil, errLinux }
+
+func tryMount(*disk.Disk) error                                  { return errLinux }
 func startProcess(Command, *os.File, *os.File) (*process, error) { return nil, errLinux }
 func (*process) members(processTree) []int                       { return nil }
 func (*process) pid() int                                        { return 0 }

@@ -108,7 +108,7 @@ func TestDisarmedRunIsVacuous(t *testing.T) {
 // without an answer by a node that is known to be dead.
 func TestKillAllFindsWhatWasNotSynced(t *testing.T) {
 	t.Parallel()
-	for bug, want := range map[string]spec.Kind{"": spec.Consistent, "lose-unsynced-log": spec.Violation} {
+	for bug, want := range map[string]spec.Kind{"": spec.Consistent, "lose-buffered-log": spec.Violation} {
 		sum := recorded(t, Config{Target: fixtureOf(t, "kvraft", bug), Faults: "kill-all", Duration: 2 * time.Second, Rate: 300, Seed: 5})
 		if len(sum.Faults) != 1 || sum.Faults[0].Verified == 0 {
 			t.Fatalf("%q: no fault was seen to work: %+v", bug, sum.Evidence)

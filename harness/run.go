@@ -156,6 +156,7 @@ type Summary struct {
 	Asked       time.Duration // how long clients were to work
 	Interrupted time.Duration // after how long an interrupt ended that; 0: none did
 	Stopped     *Stop         // not nil: a run with Online found an impossible return
+	Unsynced    int64         // bytes that power failures discarded
 	Notices     []string      // problems that do not affect the verdict
 }
 
@@ -199,6 +200,9 @@ func Record(ctx context.Context, c Config) (sum *Summary, err error) {
 	}
 	cl, err := newCluster(c.Target, topo, c.Dir, c.Seed)
 	defer func() { err = errors.Join(err, cl.close()) }() // also while a panic passes
+	if err == nil {
+		err = cl.disks.attach(cl.nodes, plan)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -262,7 +266,7 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	}
 	sum.Faults, sum.Links = countFaults(sum.Evidence), cl.network.Counters()
 	sum.OK, sum.Failed, sum.Unknown = l.counts[history.OK].Load(), l.counts[history.Fail].Load(), l.counts[history.Info].Load()
-	sum.Elapsed = time.Duration(clk.now())
+	sum.Elapsed, sum.Unsynced = time.Duration(clk.now()), cl.disks.lost
 	if t, ok := c.Target.(interface{ Err() error }); ok { // a program that died
 		err = errors.Join(err, t.Err())
 	}

@@ -5,6 +5,8 @@ import (
 	"io"
 	"strings"
 	"time"
+
+	"pinyon/faultnet"
 )
 
 // Print prints the summary for people: operations by outcome, faults by kind,
@@ -16,6 +18,9 @@ func (s *Summary) Print(w io.Writer) {
 	}
 	for _, f := range s.Faults {
 		fmt.Fprintf(w, "faults      %s: %d planned, %d applied, %d verified\n", f.Kind, f.Planned, f.Applied, f.Verified)
+		if f.Kind == faultnet.Power {
+			fmt.Fprintf(w, "disks       %s discarded\n", many(int(s.Unsynced), "unsynced byte"))
+		}
 	}
 	if len(s.Faults) == 0 {
 		fmt.Fprintf(w, "faults      none requested\n")

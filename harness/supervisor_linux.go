@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/disk"
 )
 
 // Every node and adapter runs under a supervisor: a copy of the running program
@@ -25,15 +26,19 @@ import (
 // The harness sends one gob-encoded Command on standard input. The supervisor
 // sends one event when the command has started and one when it has exited.
 
-// supervisorName is a supervisor's whole command line. It omits "pinyon" so that
+// supervisorName is a supervisor's program name. It omits "pinyon" so that
 // killing pinyon by name leaves the supervisors to clean up.
 const supervisorName = "lab-supervisor"
+
+// withDisk is the argument of a supervisor that first mounts a simulated disk.
+const withDisk = "disk"
 
 // The file descriptors that a supervisor inherits.
 const (
 	eventsFD = 3 + iota
 	stdinFD
 	stdoutFD
+	diskFD
 )
 
 // event reports that a supervised command started or exited.
@@ -43,8 +48,10 @@ type event struct {
 }
 
 func init() {
-	if len(os.Args) == 1 && os.Args[0] == supervisorName {
-		supervise()
+	if len(os.Args) > 0 && os.Args[0] == supervisorName {
+		if !slices.Contains(os.Args, withDisk) || disk.Mount(diskFD) == nil {
+			supervise()
+		}
 		syscall.Exit(0) // os.Exit would run the coverage and race detector hooks
 	}
 }

@@ -14,7 +14,8 @@ import (
 var ErrVain = errors.New("the run would test nothing")
 
 // Vain says, before anything starts, whether no fault of the run can be seen to
-// work on its store. The error is ErrVain where that is so, another where the
+// work on its store. The error is ErrVain where that is so, errors.ErrUnsupported
+// where the store or machine cannot take a fault, another where the
 // configuration is wrong, nil where faults may work or none are asked for.
 func (c Config) Vain() error {
 	if err := c.defaults(); err != nil {
@@ -60,15 +61,23 @@ func gapsOf(t Target) (gaps []gap) {
 func shiftsClock(s faultnet.Step) bool { return s.Kind == faultnet.Clock }
 func hitsLinks(s faultnet.Step) bool   { return len(s.Links) > 0 }
 
-// supports rejects a schedule with a fault that the target cannot take.
+// supports rejects a schedule with a fault that the target or machine cannot take.
 func supports(t Target, s *faultnet.Schedule) error {
 	for _, g := range gapsOf(t) {
 		if slices.ContainsFunc(s.Steps, g.covers) {
-			return fmt.Errorf("%s; use a schedule without %s faults", g.why, g.name)
+			return unsupported{fmt.Errorf("%s; use a schedule without %s faults", g.why, g.name)}
 		}
+	}
+	if slices.ContainsFunc(s.Steps, cutsPower) && canCutPower() != nil {
+		return unsupported{canCutPower()}
 	}
 	return nil
 }
+
+type unsupported struct{ error }
+
+// Is matches errors.ErrUnsupported.
+func (unsupported) Is(target error) bool { return target == errors.ErrUnsupported }
 
 // omitted lists what is left out of the plan: chaos means every fault that the
 // target can take.

@@ -65,7 +65,7 @@ type raftNode struct {
 	lease   lease
 	saved   uint64 // the index of the last snapshot
 	sent    map[raftpb.MessageType]int64
-	hasty   bool // of lose-unsynced-log: it comes back after a kill
+	hasty   bool // of lose-buffered-log: it comes back after a kill
 }
 
 // asked is a request of a client at this node.
@@ -217,7 +217,7 @@ const (
 // load reads the log back into storage and state.
 func (n *raftNode) load() error {
 	late := 0
-	if n.config.Bug == "lose-unsynced-log" {
+	if n.config.Bug == "lose-buffered-log" {
 		late = lateBytes
 		_, err := os.Stat(filepath.Join(n.config.Dir, "wal"))
 		n.hasty = n.config.Dir != "" && err == nil
@@ -226,6 +226,9 @@ func (n *raftNode) load() error {
 	var err error
 	if n.log, records, err = openWAL(n.config.Dir, late); err != nil {
 		return err
+	}
+	if n.log != nil {
+		n.log.unsynced = n.config.Bug == "lose-unsynced-log"
 	}
 	var voters []uint64
 	for i := range n.names {

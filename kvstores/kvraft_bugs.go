@@ -9,7 +9,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// lateBytes is what lose-unsynced-log gathers before it writes.
+// lateBytes is what lose-buffered-log gathers before it writes.
 const lateBytes = 256 << 10
 
 // raftBugs are the mistakes of kvraft.
@@ -18,13 +18,16 @@ func raftBugs() []Bug {
 		{Name: "stale-lease-read", Doc: `the leader serves reads under a lease, without contacting a majority
 The lease lasts 150 ms from the last heartbeat responses, by the node's own clock
 sampled once per tick, and is never shortened. A leader that was paused, or whose
-clock was set back, trusts it for too long.`, Faults: []string{"pause", "chaos", "clock"}},
+clock was set back, trusts it for too long.`, Faults: []string{"leader-clock", "pause", "clock", "chaos"}},
 		noReadIndex(),
 		retryTwice("kvraft"),
 		{Name: "ack-before-commit", Doc: `the leader acknowledges a request once it is in its own log, before it commits
 The result is computed from the preceding entries of that log.`,
 			Faults: []string{"isolate-leader", "halves", "kill", "chaos"}},
-		{Name: "lose-unsynced-log", Doc: fmt.Sprintf(`the log is reported as synced but stays in memory until it reaches %d KiB
+		{Name: "lose-unsynced-log", Doc: `the log is written but never synced
+A kill loses nothing, because the kernel has the data. After a power failure a node
+restarts without its latest entries and votes.`, Faults: []string{"power"}},
+		{Name: "lose-buffered-log", Doc: fmt.Sprintf(`the log is reported as synced but stays in memory until it reaches %d KiB
 A killed node restarts without its latest entries and votes, and campaigns early
 (without PreVote). This may show when a majority is killed, and always shows when
 all nodes are.`, lateBytes>>10),
@@ -41,8 +44,8 @@ It never checks its quorum, so it does not notice losing its majority.`, Faults:
 
 func retryTwice(store string) Bug {
 	return Bug{Name: "apply-retry-twice", Doc: `requests are not deduplicated, so a retried proposal is applied twice
-This shows when a proposal and its retry both survive a leader change.`,
-		Faults: []string{"flaky", "pause", "chaos"}, Hidden: store == "kvholipaxos"}
+This shows when a proposal and its retry both reach the log.`,
+		Faults: []string{"slow-one", "flaky", "pause", "chaos"}, Hidden: store == "kvholipaxos"}
 }
 
 // clings reports whether the mistake includes that a leader without a majority

@@ -160,7 +160,7 @@ func (n *raftNode) propose(a *asked) {
 func (n *raftNode) step(list []*raftpb.Message) {
 	for _, m := range list {
 		n.heard(m)
-		if n.config.Bug == "lose-unsynced-log" {
+		if n.config.Bug == "lose-unsynced-log" || n.config.Bug == "lose-buffered-log" {
 			n.stepForgetful(m)
 			continue
 		}

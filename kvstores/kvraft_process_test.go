@@ -164,7 +164,7 @@ func personOf(t *testing.T, list []*process, name string) *person {
 }
 
 func TestRaftKeepsWhatItAcknowledgedOverKill9(t *testing.T) {
-	for _, bug := range []string{"", "lose-unsynced-log"} {
+	for _, bug := range []string{"", "lose-unsynced-log", "lose-buffered-log"} {
 		t.Run("bug="+bug, func(t *testing.T) {
 			t.Parallel()
 			list := processes(t, "kvraft", bug)
@@ -184,7 +184,7 @@ func TestRaftKeepsWhatItAcknowledgedOverKill9(t *testing.T) {
 			for _, n := range list {
 				n.start()
 			}
-			want := map[string]string{"": "20", "lose-unsynced-log": "null"}[bug]
+			want := map[string]string{"": "20", "lose-unsynced-log": "20", "lose-buffered-log": "null"}[bug]
 			eventually(t, "what is there after the kill is "+want, func() error {
 				if a := p.say("n2", 2*time.Second, "get", "x", ""); string(a.Out) != want {
 					return fmt.Errorf("%+v", a)

@@ -29,9 +29,11 @@ type wal struct {
 	buffer []byte
 	end    int64 // where the next record goes
 	room   int64 // up to where the file is filled
-	// late is the mistake lose-unsynced-log: sync leaves everything in the
+	// late is the bug lose-buffered-log: sync leaves everything in the
 	// buffer until it has grown to that many bytes. 0: sync does its work.
 	late int
+	// unsynced is the bug lose-unsynced-log: sync writes, but skips the fsync.
+	unsynced bool
 }
 
 // walRecord is one record as it was read back.
@@ -162,6 +164,9 @@ func (w *wal) flush() error {
 		return err
 	}
 	w.end, w.buffer = need, w.buffer[:0]
+	if w.unsynced {
+		return nil
+	}
 	return syncData(w.file)
 }
 

@@ -29,7 +29,7 @@ var faultWords = func() map[string]faultKind {
 	for kind, list := range map[faultKind]string{
 		otherFault:     "fault nemesis drop stall reset refuse delay throttle slow flaky packet loss corrupt bitflip truncate torn disk outage",
 		partitionFault: "partition partitioned partitioner isolate isolated netsplit cut blackhole network disconnect reconnect",
-		killFault:      "kill killed sigkill crash crashed restart restarted",
+		killFault:      "kill killed sigkill crash crashed restart restarted power",
 		pauseFault:     "pause paused sigstop freeze suspend resume resumed unpause sigcont",
 		clockFault:     "clock clocks skew bump strobe",
 	} {

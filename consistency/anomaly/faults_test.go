@@ -39,6 +39,7 @@ func TestFaultsWithDuration(t *testing.T) {
 		{"delay", `"n1>n2 n2>n1"`, "connections between n1 and n2 delayed [n1]"},
 		{"throttle", `"n1>n2 n1>n3 n2>n1 n3>n1"`, "connections of n1 with n2 and n3 throttled [n1]"},
 		{"reset", `"c10>n1 c4>n1"`, "connections from c4 and c10 to n1 reset [n1]"},
+		{"power", `"[n2]"`, "power failure on n2 [n2]"},
 		{"kill", `"[n2]"`, "n2 killed [n2]"},
 		{"pause", `"[a b]"`, "a and b paused [a b]"},
 		{"clock", `"[n3]"`, "clock shifted on n3 [n3]"},

@@ -32,6 +32,8 @@ func (n *faultNote) fault(to int64) Fault {
 		f.Text = who + " cut off"
 	case n.is("restart"):
 		f.Text = who + " restarted"
+	case n.is("power"):
+		f.Text = "power failure on " + who
 	case n.kind == killFault:
 		f.Text = who + " killed"
 	case n.kind == pauseFault:

@@ -8,7 +8,7 @@ import "errors"
 type Disk struct{}
 
 // New always fails.
-func New(string) (*Disk, error) { return nil, errors.ErrUnsupported }
+func New(string) (*Disk, error) { return nil, errors.New("power failures require Linux") }
 
 // Sync does nothing.
 func (*Disk) Sync() {}

@@ -1,0 +1,122 @@
+package harness
+
+import (
+	"bufio"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"pinyon/engine/spec"
+	"pinyon/faultnet"
+	"pinyon/harness/internal/disk"
+)
+
+func needPower(t *testing.T) {
+	if err := canCutPower(); err != nil {
+		t.Skip(err)
+	}
+	t.Parallel()
+}
+
+// The test steps through a run itself, so that nothing depends on timing.
+func TestPowerLosesWhatKillKeeps(t *testing.T) {
+	needPower(t)
+	target := &fakeTarget{command: func(n NodeSpec) (Command, error) {
+		script := `printf x >> "$1/synced"; printf x >> "$1/unsynced"; sync "$1/synced"; exec "$0" store kvsingle --id n1 --listen "$2"`
+		return Command{Path: "sh", Args: []string{"-c", script, self(t), n.Dir, n.Listen}}, nil
+	}}
+	c, err := newCluster(commanded{fixtureOf(t, "kvsingle", ""), target}, Topology(1, 1), t.TempDir(), 1)
+	defer func() { must(t, c.close()) }()
+	must(t, err)
+	must(t, c.disks.attach(c.nodes, &faultnet.Schedule{Steps: []faultnet.Step{{Kind: faultnet.Power}}}))
+	must(t, c.start(t.Context()))
+	n, got := &nemesis{cluster: c}, ""
+	for _, kind := range []faultnet.Kind{faultnet.Kill, faultnet.Kill, faultnet.Power} {
+		step := &faultnet.Step{Kind: kind, Nodes: []string{"n1"}}
+		must(t, n.apply(t.Context(), step))
+		for _, name := range []string{"synced", "unsynced"} {
+			text, _ := os.ReadFile(filepath.Join(c.nodes["n1"].spec.Dir, name))
+			got += string(text) + " "
+		}
+		must(t, n.undo(t.Context(), step))
+	}
+	// The first write belongs to the startup, which counts as synced.
+	if want := "x x xx xx xxx x "; got != want || c.disks.lost != 2 || !c.process("n1").alive() {
+		t.Errorf("files %q, want %q; %d bytes lost, want 2", got, want, c.disks.lost)
+	}
+}
+
+// commanded is a target that starts its nodes as another one does.
+type commanded struct {
+	Target
+	by Target
+}
+
+func (c commanded) Command(n NodeSpec) (Command, error) { return c.by.Command(n) }
+
+func TestPowerFindsUnsyncedLog(t *testing.T) {
+	needPower(t)
+	verdict := func(bug string, d time.Duration) spec.Kind {
+		sum := recorded(t, Config{Target: fixtureOf(t, "kvraft", bug), Nodes: 1, Faults: "power", Duration: d, Rate: 100, Seed: 5})
+		v, _, err := Checker{}.Check(t.Context(), sum.History)
+		must(t, err)
+		return v.Kind
+	}
+	if verdict("", time.Second) == spec.Violation {
+		t.Error("correct kvraft has a violation")
+	}
+	for d := time.Second; verdict("lose-unsynced-log", d) != spec.Violation; d *= 2 { // a busy machine needs longer
+		if d >= 8*time.Second {
+			t.Fatal("lose-unsynced-log was not found")
+		}
+	}
+}
+
+func init() {
+	helpers["mounted"] = func(args []string) error {
+		d, err := disk.New(args[0])
+		if err != nil {
+			return err
+		}
+		script := `echo $$; while :; do echo x >> "$0/file"; done 2>/dev/null`
+		p, err := startOnDisk(d, Command{Path: "sh", Args: []string{"-c", script, args[0] + "/"}}, os.Stdout, os.Stderr)
+		if err != nil {
+			return err
+		}
+		_, _ = fmt.Scanln()
+		return p.kill()
+	}
+}
+
+// The harness dies while it serves the writes of a node. Only the node ever sees
+// the mount, which therefore ends with it.
+func TestKill9LeavesNoMount(t *testing.T) {
+	needPower(t)
+	dir := t.TempDir()
+	cmd := exec.CommandContext(t.Context(), "/proc/self/exe", "mounted", dir)
+	_, err := cmd.StdinPipe()
+	must(t, err)
+	out, err := cmd.StdoutPipe()
+	must(t, err)
+	must(t, cmd.Start())
+	node, err := bufio.NewReader(out).ReadString('\n')
+	must(t, err)
+	sees := func(pid any) bool {
+		text, _ := os.ReadFile(fmt.Sprintf("/proc/%v/mountinfo", pid))
+		return strings.Contains(string(text), "fuse.pinyon")
+	}
+	if !sees(strings.TrimSpace(node)) || sees(cmd.Process.Pid) {
+		t.Error("the node, and only the node, should see the mount")
+	}
+	all := readProcessTree().descendants(cmd.Process.Pid)
+	must(t, cmd.Process.Signal(syscall.SIGKILL))
+	_ = cmd.Wait()
+	for _, pid := range all {
+		eventually(t, "the end of the mount", func() bool { return !sees(pid) })
+	}
+}
