@@ -24,9 +24,6 @@ var foreignLoads = []struct {
 	{"fptlin's sets answer behind the value", "object-log", "set", lines("# set", "2 0 2 CONTAINS 2 0", "0 0 4 INSERT 2 1", "1 5 6 REMOVE 2 1", "3 5 7 contains_true 2"), Options{},
 		lines("2 contains(2) = false ok @0..2", "0 add(2) = true ok @0..4", "1 remove(2) = true ok @5..6", "3 contains(2) = true ok @5..7")},
 	{"a read-modify-write is a cas that found what it read", "object-log", "cas-register", lines("# rmw", "0 1 10 READ_MODIFY_WRITE 0 2"), Options{}, lines("0 cas([0,2]) = true ok @1..10")},
-	{"Plume: interleaved and aborted transactions", "plume", "rw-register", lines("w(1,5,7,9)", "r(1,0,8,2)", "", " r(02, 18446744073709551615, 7, 9)\r", "w(1,6,7,-1) w(1,-7,8,-1)", "w(1,0,7,3)"), Options{},
-		lines(`7 txn([["w",1,5],["r",2,null]]) = [["w",1,5],["r",2,18446744073709551615]] ok @0..0`, `8 txn([["r",1,null]]) = [["r",1,null]] ok @0..0`,
-			`7 txn([["w",1,6]]) fail @0..0`, `8 txn([["w",1,-7]]) fail @0..0`, `7 txn([["w",1,null]]) = [["w",1,null]] ok @0..0`)},
 	{"a deque", "object-log", "deque", lines("# deque", "push_front 1 1 2", "pop_back 1 3 4"), Options{}, lines("1 push-front(1) ok @1..2", "2 pop-back() = 1 ok @3..4")},
 	{"LiMo: indentation, pending calls, call deq", "violin", "queue", lines("# @object atomic-queue", "\t[1] call enq(a)", "[2] call deq", "  [2] return empty"), Options{},
 		lines(`1 enqueue("a") info @0`, "2 dequeue() = null ok @1..2")},
@@ -79,6 +76,9 @@ var foreignLoads = []struct {
 	), Options{}, lines(`3 write k1("a") ok @0..2`, `4 read k1() = "a" ok @1..3`, "4 read k1() = null ok @4..5")},
 	{"turnpike's events with one payload", "turnpike-events", "", lines("UniqueID,ClientID,Kind,Action,Payload", `0,3,Invocation,put,"[""k"",5]"`, "0,3,Response,put,", "1,3,Invocation,inc,4"), Options{},
 		lines("3 put k(5) ok @0..1", "3 inc(4) info @2")},
+	{"Plume: interleaved and aborted transactions", "plume", "rw-register", lines("w(1,5,7,9)", "r(1,0,8,2)", "", " r(02, 18446744073709551615, 7, 9)\r", "w(1,6,7,-1) w(1,-7,8,-1)", "w(1,0,7,3)"), Options{},
+		lines(`7 txn([["w",1,5],["r",2,null]]) = [["w",1,5],["r",2,18446744073709551615]] ok @0..0`, `8 txn([["r",1,null]]) = [["r",1,null]] ok @0..0`,
+			`7 txn([["w",1,6]]) fail @0..0`, `8 txn([["w",1,-7]]) fail @0..0`, `7 txn([["w",1,null]]) = [["w",1,null]] ok @0..0`)},
 }
 
 const eventMap = "process=who,type=kind,time=at,f=what,in=arg,out=result,outcome=status,error=why,node=at_node,hint.rev=r,start=begin,fail=no,unit=us"
