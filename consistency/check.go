@@ -47,6 +47,9 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level Level, o Options) 
 			v, err = nil, panicError(s, r)
 		}
 	}()
+	if s.Learns && (level.views != nil || level.Validity.OldStates) {
+		return checkGuessed(ctx, s, level, o)
+	}
 	c, err := newChecker(s, level, o)
 	if err != nil {
 		return nil, err

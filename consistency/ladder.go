@@ -185,7 +185,7 @@ func askLevel(ctx context.Context, s *spec.Subject, name string, o Options) (Run
 	r.Oracles = oracleNames(o)
 	v, err := CheckSubject(ctx, s, level, o)
 	switch {
-	case errors.Is(err, views.ErrModel), errors.Is(err, spec.ErrCannotTell):
+	case errors.Is(err, views.ErrModel), errors.Is(err, spec.ErrCannotTell), errors.Is(err, ErrLearns):
 		r.Reason = strings.TrimPrefix(err.Error(), "level "+name+": ")
 		return r, nil
 	case err != nil:

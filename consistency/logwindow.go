@@ -14,7 +14,7 @@ import (
 // prefixes of it, the whole log included (k >= 1; 1 is RVal). KStale counts
 // the versions of one key; this counts the entries of the log.
 func logWindow(k int) spec.Validity {
-	return spec.Validity{Name: fmt.Sprintf("LogWindow(%d)", k), EagerReads: true, Over: func(m spec.Machine, v *history.View) (spec.Machine, error) {
+	return spec.Validity{Name: fmt.Sprintf("LogWindow(%d)", k), OldStates: true, EagerReads: true, Over: func(m spec.Machine, v *history.View) (spec.Machine, error) {
 		if v.Read == nil {
 			return nil, spec.ErrCannotTell
 		}

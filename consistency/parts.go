@@ -52,7 +52,7 @@ func (c *checker) decide(ctx context.Context, t task, memory int64) (spec.Part, 
 }
 
 // decideBy is decide, with what decides.
-func (c *checker) decideBy(ctx context.Context, t task, memory int64, by func(context.Context, engine.Task) (spec.Part, error)) (part spec.Part, err error) {
+func (c *checker) decideBy(ctx context.Context, t task, memory int64, by decider) (part spec.Part, err error) {
 	start := time.Now()
 	defer func() {
 		if r := recover(); r != nil {
@@ -70,7 +70,7 @@ func (c *checker) decideBy(ctx context.Context, t task, memory int64, by func(co
 	var later engine.Later
 	job := engine.Task{Rules: rules, Machine: machine, Eager: c.eager(), Live: &c.live, Focus: -1, Mute: c.opts.Mute, Later: &later,
 		NoPaths: c.opts.Engine == "search" || c.opts.Engine == wingGong, Sweep: c.opts.Engine == "sweep", Limits: engine.Limits{States: c.opts.MaxStates, Memory: memory, Heap: c.heap, Forget: memory >= c.opts.MaxMemory}}
-	part, err = engine.InTime(ctx, view.N, func() (spec.Part, error) { return by(ctx, job) })
+	part, err = engine.InTime(ctx, view.N, func() (spec.Part, error) { return c.guessing(by)(ctx, job) })
 	if errors.Is(err, engine.ErrMalformed) {
 		return part, c.malformed(t, part.Proof, err)
 	}

@@ -17,7 +17,8 @@ type optionals struct {
 	at    [][2]int32 // by position: its lane and place there
 	// timed: hard order is one interval order, so where one of a lane has not
 	// been invoked yet, none after it has.
-	timed bool
+	timed    bool
+	relevant *relevance // nil: any of them may matter
 }
 
 // lane are operations of one class on one object, by invocation: of those that may come next
@@ -37,6 +38,7 @@ func newOptionals(p Problem, class, object []int32) *optionals {
 		}
 	}
 	order.SortBy(o.ops, p.View.Call)
+	o.relevant = newRelevance(p, o.ops)
 	o.bits = make([]byte, (len(o.ops)+7)/8)
 	o.at = make([][2]int32, len(o.ops))
 	for k, x := range o.ops {
@@ -87,11 +89,17 @@ func (o *optionals) turn(x int32, placed []bool) {
 // optionalChildren adds to cs the optional operations that may come next.
 // blocked: see children.
 func (s *search) optionalChildren(cs []child, blocked bool) []child {
-	required := len(cs)
+	required, relevant := len(cs), s.optional.relevant
+	if relevant != nil {
+		relevant.update(s)
+	}
 	for i := range s.optional.lanes {
 		l := &s.optional.lanes[i]
 		for _, y := range l.ops[l.first:] {
 			if s.f.Placed[y] || s.unwanted(y, blocked) {
+				continue
+			}
+			if relevant != nil && !relevant.matters[s.optional.slot[y]] {
 				continue
 			}
 			if !s.f.Ready(y) {

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 )
@@ -13,6 +14,7 @@ type About struct {
 	IDs     []int64  // nil: an operation's id is its position
 	Origins []Origin // nil: not imported
 	Indexes []int64  // what the file itself calls each operation, see Index; nil: it does not
+	Files   []File   // the files that were merged, by FirstID; nil: there is only Path
 	Path    string   // the file, for messages; may be empty
 
 	Processes []Value // names by Op.Process; nil: the number is the name
@@ -101,12 +103,12 @@ func (a *About) lineName(i int) string {
 	if a.Path == "" {
 		return fmt.Sprintf("line %d", a.Origins[i].Line)
 	}
-	return fmt.Sprintf("%s:%d", a.Path, a.Origins[i].Line)
+	return fmt.Sprintf("%s:%d", cmp.Or(a.FileOf(a.ID(i)), a.Path), a.Origins[i].Line)
 }
 
 // Errorf builds an *Error about operation i.
 func (a *About) Errorf(i int, format string, args ...any) error {
-	e := &Error{Path: a.Path, Msg: fmt.Sprintf("op %d: ", a.ID(i)) + fmt.Sprintf(format, args...)}
+	e := &Error{Path: cmp.Or(a.FileOf(a.ID(i)), a.Path), Msg: fmt.Sprintf("op %d: ", a.ID(i)) + fmt.Sprintf(format, args...)}
 	if a.Origins != nil {
 		e.Line = int(a.Origins[i].Line)
 	}

@@ -118,6 +118,8 @@ type Header struct {
 	// out if it repeats the call's. The model then decides whether that value is
 	// an output or replaces the input. "": outputs are outputs.
 	Completions string
+	// InitialUnknown: the objects existed before the recording, in any state.
+	InitialUnknown bool
 }
 
 // Note is something that happened around the operations, such as a fault.

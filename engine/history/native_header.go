@@ -21,7 +21,7 @@ type headerField struct {
 }
 
 var headerFields = []headerField{
-	textField("model", func(h *Header) *string { return &h.Model }),
+	{"model", readModel, textField("model", func(h *Header) *string { return &h.Model }).write},
 	textField("level", func(h *Header) *string { return &h.Level }),
 	{"oracle", readOracles, func(h *Header) string {
 		if len(h.Oracles) == 1 {
@@ -31,6 +31,18 @@ var headerFields = []headerField{
 	}},
 	{"initial", func(h *Header, v Value) error { h.Initial = v; return nil },
 		func(h *Header) string { return h.Initial.Text() }},
+	{"initial_unknown", func(h *Header, v Value) error {
+		var ok bool
+		if h.InitialUnknown, ok = v.Bool(); !ok {
+			return fmt.Errorf("must be true or false, got %s", v.Kind())
+		}
+		return nil
+	}, func(h *Header) string {
+		if !h.InitialUnknown {
+			return ""
+		}
+		return "true"
+	}},
 	textField("nil_read", func(h *Header) *string { return &h.NilRead }, "unknown", "absent"),
 	textField("fail_cas", func(h *Header) *string { return &h.FailCas }, "drop", "observe"),
 	textField("completions", func(h *Header) *string { return &h.Completions }, "jepsen"),
@@ -118,6 +130,28 @@ func listText(list []string) string {
 		vs[i] = String(s)
 	}
 	return Array(vs...).Text()
+}
+
+// readModel also accepts several models: a list of PATTERN=MODEL, or an object of
+// models by pattern.
+func readModel(h *Header, v Value) error {
+	members, isObject := v.Members()
+	var names []Value
+	for _, m := range members {
+		names = append(names, m.Value)
+	}
+	if isObject {
+		v = Array(names...)
+	} else if v.Kind() == KindString {
+		v = Array(v)
+	}
+	rules, err := stringList(v, "a string")
+	for i := 0; err == nil && i < len(members); i++ {
+		pattern, _ := members[i].Key.Str()
+		rules[i] = pattern + "=" + rules[i]
+	}
+	h.Model = strings.Join(rules, ", ")
+	return err
 }
 
 func readOracles(h *Header, v Value) (err error) {

@@ -65,7 +65,7 @@ func EraseOperations[S, In, Out any](h *history.About, v *history.View, from Ope
 			return nil, err
 		}
 	}
-	s := &Subject{Model: m.Name, View: v, Machine: e.machine, Failed: v.Failed}
+	s := &Subject{Model: m.Name, View: v, Machine: e.machine, Failed: v.Failed, Learns: m.Learns, File: h.FileOf}
 	for _, info := range v.Info {
 		if info {
 			s.Unanswered++
@@ -189,6 +189,7 @@ type typed[S, In, Out any] struct {
 	view   *history.View
 	index  []int32 // position here -> position in the whole View
 	states States[S]
+	start  *S // replaces the initial state; see StartAt
 	debug  bool
 	count  int32        // states numbered
 	memo   *transitions // (state, class) -> next, or -1
@@ -199,12 +200,7 @@ type typed[S, In, Out any] struct {
 	prints        map[int32]uint64 // with debug: fingerprints by state
 }
 
-func (t *typed[S, In, Out]) Init(key int32) int32 {
-	if t.model.InitFor != nil {
-		return t.states.Number(t.model.InitFor(t.view.KeyName[key]))
-	}
-	return t.states.Number(t.model.Init())
-}
+func (t *typed[S, In, Out]) Init(key int32) int32 { return t.states.Number(t.initial(key)) }
 
 // Class implements Classer. An operation whose answer a cut view does not show
 // is a class of its own.
@@ -255,7 +251,7 @@ func (t *typed[S, In, Out]) step(state, op int32) (number int32) {
 	}
 	number = t.states.Number(next)
 	t.unchanged(number)
-	if t.debug && number != state && t.view.Read != nil && t.view.Read[op] {
+	if t.debug && number != state && t.view.Read != nil && t.view.Read[op] && !t.model.Learns {
 		panic("ReadOnly is true for this operation, but its step changed the state")
 	}
 	t.count = max(t.count, number+1)

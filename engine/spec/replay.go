@@ -16,12 +16,7 @@ func (t *typed[S, In, Out]) replay(order []int32) int {
 	if len(order) == 0 {
 		return 0
 	}
-	var s S
-	if t.model.InitFor != nil {
-		s = t.model.InitFor(t.view.KeyName[t.view.Key[order[0]]])
-	} else {
-		s = t.model.Init()
-	}
+	s := t.initial(t.view.Key[order[0]])
 	cur := order[0]
 	defer t.blameLast(&cur)
 	for i, op := range order {

@@ -51,6 +51,15 @@ type Model[S, In, Out any] struct {
 	// nil: the model cannot tell, and levels that ask refuse it.
 	ReadOnly func(in In, out *Out) bool
 
+	// Learns says that a state is what is known of the object, so that a read-only
+	// operation may still change it. The new state must allow nothing that the old
+	// one forbade.
+	Learns bool
+
+	// Footprint, where set, keeps pending operations cheap on an object that is made
+	// of independent places.
+	Footprint *Footprint[S, In, Out]
+
 	// Refusable reports whether a completed operation with this output (nil: not
 	// recorded) is illegal in some state: a read, or a lock that was granted, but
 	// not a plain write. A history without any such operation is vacuous. nil:
@@ -188,6 +197,9 @@ type Validity struct {
 	// that a search may place a read as soon as it is legal. Leave it out when in
 	// doubt: the search is then slower and still right.
 	EagerReads bool
+	// OldStates says that Over checks reads against earlier states, which a model
+	// that Learns does not support.
+	OldStates bool
 }
 
 // Subject is an erased history under an erased model.
@@ -213,6 +225,16 @@ type Subject struct {
 	Where  func(i int32) string // "op 7 (file:12)"
 	Origin func(i int32) (history.Origin, bool)
 	Index  func(i int32) (int64, bool) // what the file calls it, see history.Of.Index
+	File   func(id int64) string       // see history.About.FileOf; may be nil
+
+	// ModelOf is set if the keys have different models; see ModelFor.
+	ModelOf func(v *history.View) string
+	// Learns is Model.Learns, of any of the models.
+	Learns bool
+	// Guess is set if registers have unknown initial values. It is Machine for one
+	// value: what the operation at position x of v finds, GuessLikeliest or
+	// GuessUnseen. It returns nil if v has other objects.
+	Guess func(ctx context.Context, v *history.View, x int32) Machine
 
 	OK, Failed, Unanswered int // operations by outcome, the failed ones too
 	Constrained            int // outputs that had to fit

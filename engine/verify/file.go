@@ -26,8 +26,12 @@ type File struct {
 	// ModelText is the file that defines the model; absent where it is built in.
 	ModelText string          `json:"model_text,omitempty"`
 	Initial   json.RawMessage `json:"initial,omitempty"` // absent: the model's own
-	NilRead   string          `json:"nil_read,omitempty"`
-	Level     string          `json:"level"` // its full name, without oracles
+	// ModelTexts are the files of several models, by pattern.
+	ModelTexts     map[string]string `json:"model_texts,omitempty"`
+	InitialUnknown bool              `json:"initial_unknown,omitempty"`
+	Ignore         []string          `json:"ignore,omitempty"` // names of operations that were left out
+	NilRead        string            `json:"nil_read,omitempty"`
+	Level          string            `json:"level"` // its full name, without oracles
 	// LevelText is the file that defines a level per operation. Whoever reads the
 	// proof turns it into Entitled before Check.
 	LevelText string                                          `json:"level_text,omitempty"`

@@ -1,0 +1,41 @@
+package spec
+
+import (
+	"context"
+
+	"pinyon/engine/history"
+)
+
+// Initial values for Subject.Guess, besides the position of an operation.
+const (
+	GuessLikeliest = -1 // for each key, the first value seen that no write explains
+	GuessUnseen    = -2 // a value that appears nowhere in the history
+)
+
+// Guessed returns s with the likeliest values in place of unknown initial ones, or
+// s itself if there is nothing to guess. Any order that it allows, s allows too.
+func (s *Subject) Guessed() *Subject {
+	if s.Guess == nil || s.Guess(context.Background(), s.View, GuessLikeliest) == nil {
+		return s
+	}
+	known := *s
+	known.Learns, known.Guess = false, nil
+	known.Machine = func(ctx context.Context, v *history.View, _ bool) Machine { return s.Guess(ctx, v, GuessLikeliest) }
+	return &known
+}
+
+// StartAt makes every key of m start in state. m must be new from Subject.Machine,
+// and its model must state its initial value only in Init or InitFor.
+func StartAt[S any](m Machine, state S) { m.(interface{ startAt(S) }).startAt(state) }
+
+func (t *typed[S, In, Out]) startAt(state S) { t.start = &state }
+
+func (t *typed[S, In, Out]) initial(key int32) S {
+	switch {
+	case t.start != nil:
+		return *t.start
+	case t.model.InitFor != nil:
+		return t.model.InitFor(t.view.KeyName[key])
+	}
+	return t.model.Init()
+}
