@@ -5,10 +5,8 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -81,17 +79,9 @@ func countFaults(dir string) (c harness.FaultCount) {
 
 // sweepPage writes the page of a run that a sweep keeps.
 func (a *app) sweepPage(f *sweepFlags, k harness.Case, r *pinyon.Result) {
-	flags := []string{"store=" + k.Store, "bug=" + k.Bug, "faults=" + k.Faults, fmt.Sprint("seed=", k.Seed), fmt.Sprint("clients=", k.Clients),
-		fmt.Sprint("keys=", k.Keys), fmt.Sprint("rate=", f.rate), fmt.Sprint("duration=", f.duration), "mix=" + f.mix}
-	for _, name := range slices.Sorted(maps.Keys(k.Options)) {
-		flags = append(flags, "option="+name+"="+k.Options[name])
-	}
-	if k.Level != "" {
-		flags = append(flags, "level="+k.Level, "oracle=none")
-	}
 	in, dir := &r.Report, filepath.Dir(r.Report.Path)
 	in.Repeat = programName + " check " + report.ShellWord(dir)
-	if err := a.savePage(filepath.Join(dir, runPage), in, aboutRun(dir, flags...)); err != nil {
+	if err := a.savePage(filepath.Join(dir, runPage), in, aboutRun(dir, f.runFlags(k)...)); err != nil {
 		a.say("%v", err) // the verdict stands without it
 	}
 }

@@ -34,10 +34,11 @@ type runFlags struct {
 	mix, faults, schedule, level, out string
 	oracles                           []string
 	seed                              uint64
-	online, keepData                  bool
+	online, keepData, shrink          bool
 	budget                            time.Duration
 	expect                            *choice
 	set                               []string           // as they were given, for run.yaml
+	violated                          bool               // the run found a violation
 	definitions                       pinyon.Definitions // of the flags, then of the claim
 }
 
@@ -99,6 +100,7 @@ func (f *runFlags) add(cmd *cobra.Command) {
 	fs.StringVar(&f.level, "level", "", "level `NAME` or YAML file (default: the store's claim)")
 	fs.StringArrayVar(&f.oracles, "oracle", nil, "oracle `NAME`, YAML file or none; repeatable (default: the store's claim)")
 	fs.BoolVar(&f.online, "online", false, "check during the run and freeze the nodes at the first violation")
+	fs.BoolVar(&f.shrink, "shrink", false, "after a violation, rerun with fewer and shorter faults while it still occurs")
 	fs.DurationVar(&f.budget, "budget", time.Minute, "`TIME` limit for the check")
 	fs.StringVar(&f.out, "out", "runs", "create the run's folder in `FOLDER`")
 	fs.BoolVar(&f.keepData, "keep-data", false, "keep the nodes' data folders even if the run passes")
@@ -108,7 +110,7 @@ func (f *runFlags) add(cmd *cobra.Command) {
 // recorded are the flags that were given, for run.yaml.
 func recorded(cmd *cobra.Command) (list []string) {
 	cmd.Flags().Visit(func(f *pflag.Flag) {
-		if slices.Contains([]string{"out", "expect"}, f.Name) {
+		if slices.Contains([]string{"out", "expect", "shrink"}, f.Name) {
 			return
 		}
 		if values, ok := f.Value.(pflag.SliceValue); ok {
@@ -193,9 +195,11 @@ func (a *app) run(ctx context.Context, f *runFlags) (err error) {
 	if c.Target, err = open(ctx); err != nil {
 		return err
 	}
-	if t, ok := c.Target.(harness.Closer); ok {
-		defer func() { err = errors.Join(err, t.Close()) }()
-	}
+	defer func() {
+		if err = errors.Join(err, closeTarget(c.Target)); f.shrink && f.violated {
+			a.shrink(ctx, c.Dir, open)
+		}
+	}()
 	if err := f.fits(&c); err != nil {
 		return err
 	}
@@ -203,7 +207,9 @@ func (a *app) run(ctx context.Context, f *runFlags) (err error) {
 		return err
 	}
 	c.Say = a.say
-	c.Hold = func(s *harness.Stop) { a.inspect(ctx, s) }
+	if !f.shrink { // the Ctrl-C that ends an inspection would end the shrinking too
+		c.Hold = func(s *harness.Stop) { a.inspect(ctx, s) }
+	}
 	a.say("%s in %s", c.Target.Claim().Name, c.Dir)
 	if err := f.keep(&c); err != nil {
 		return err
@@ -271,6 +277,7 @@ func (a *app) judge(f *runFlags, c *harness.Config, sum *harness.Summary) (int, 
 		return exitFailure, err
 	}
 	kind := in.Verdict.Kind
+	f.violated = kind == spec.Violation
 	if why := sum.Vacuous(); why != "" && kind == spec.Consistent {
 		kind = spec.Vacuous
 		a.print("vacuous: %s\n", why)

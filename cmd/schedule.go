@@ -13,15 +13,25 @@ func (a *app) scheduleCommand() *cobra.Command {
 	var nodes, clients int
 	var duration time.Duration
 	var seed uint64
+	var faults string
 	c := &cobra.Command{
 		Use:   "schedule [PROFILE]",
 		Short: "Print a fault schedule for pinyon run --schedule",
 		Example: `  pinyon schedule
-  pinyon schedule halves --seed 7 > cuts.jsonl
+  pinyon schedule --faults halves --seed 7 > cuts.jsonl
   pinyon run --store kvraft --schedule cuts.jsonl`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one profile"),
 		ValidArgsFunction: completeOne(profileNames),
 		RunE: func(_ *cobra.Command, names []string) error {
+			if faults != "" {
+				if len(names) > 0 && names[0] != faults {
+					return usagef("two profiles, %s and --faults %s; specify one", names[0], faults)
+				}
+				if err := checkProfile(faults); err != nil {
+					return err
+				}
+				names = []string{faults}
+			}
 			if len(names) == 0 {
 				var rows [][2]string
 				for _, p := range faultnet.Profiles() {
@@ -43,6 +53,7 @@ func (a *app) scheduleCommand() *cobra.Command {
 			return unwritten(faultnet.Encode(a.stdout, s))
 		},
 	}
+	c.Flags().StringVar(&faults, "faults", "", "fault `PROFILE`, as for pinyon run (default: list the profiles)")
 	c.Flags().IntVar(&nodes, "nodes", 3, "use `N` nodes")
 	c.Flags().IntVar(&clients, "clients", 0, "use `N` clients (default: two per node)")
 	c.Flags().DurationVar(&duration, "duration", 8*time.Second, "`TIME` the run lasts")

@@ -1,10 +1,11 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"os"
+	"math"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -15,19 +16,27 @@ import (
 	"github.com/spf13/cobra"
 
 	"pinyon"
+	"pinyon/engine/spec"
 	"pinyon/harness"
-	"pinyon/kvstores"
 )
 
 // sweepFlags are those of `pinyon sweep`.
 type sweepFlags struct {
-	stores, faults, options []string
-	bug, seeds, shard, out  string
-	clients, keys, parallel int
-	rate                    float64
-	duration, budget        time.Duration
-	level, mix              string
-	definitions             pinyon.Definitions // of level
+	stores, faults, options  []string
+	bug, seeds, shard, out   string
+	clients, keys, parallel  int
+	rate                     float64
+	duration, budget         time.Duration
+	level, mix               string
+	target, server           string
+	nodes                    int
+	timeout                  time.Duration
+	online, shrink, keepData bool
+	expect                   *choice
+
+	rateGiven, budgetGiven bool
+	swept                  map[string]sweptStore // by name
+	definitions            pinyon.Definitions    // of level
 }
 
 func (a *app) sweepCommand() *cobra.Command {
@@ -36,47 +45,64 @@ func (a *app) sweepCommand() *cobra.Command {
 		Use:   "sweep",
 		Short: "Run combinations of stores, fault profiles and seeds",
 		Example: `  pinyon sweep --store kvraft --faults halves,kill,chaos --seeds 1-30
-  pinyon sweep --store kvraft --bug no-read-index --faults isolate-leader --seeds 1-10
+  pinyon sweep --store kvraft --bug no-read-index --faults isolate-leader --expect violation --shrink
+  pinyon sweep --store etcd --faults chaos,power --seeds 1-20
+  pinyon sweep --target ./my-adapter --faults all --online
   pinyon sweep --store all --faults chaos --seeds 1-100 --shard 2/4 --out sweeps/2   # then: pinyon merge sweeps/*`,
 		Long: `Runs every combination of store, profile and seed, in parallel, and appends each
 result to OUT/results.jsonl. Runs that did not pass keep their folder in OUT, for
-pinyon check and pinyon run --schedule.
+pinyon check and pinyon run. The verdict of a sweep is violation if any run finds
+one, and consistent only if every run passes.
 
-To resume an interrupted sweep, use the same --out, --duration, --rate and --mix
-(recorded in OUT/settings.json).`,
+To resume an interrupted sweep, use the same --out and the settings recorded in
+OUT/settings.json.`,
 		Args: args(cobra.NoArgs, "no arguments"),
-		RunE: func(cmd *cobra.Command, _ []string) error { return a.sweep(cmd.Context(), f) },
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			f.rateGiven, f.budgetGiven = cmd.Flags().Changed("rate"), cmd.Flags().Changed("budget")
+			return a.sweep(cmd.Context(), f)
+		},
 	}
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.StringSliceVar(&f.stores, "store", nil, "stores: `NAME,...` from pinyon stores, or all for every correct one")
+	fs.StringSliceVar(&f.stores, "store", nil, "stores: `NAME,...` from pinyon stores, or all for every correct fixture")
 	fs.StringVar(&f.bug, "bug", "", "enable this `BUG` in every store")
 	fs.StringArrayVar(&f.options, "option", nil, "store option, `NAME=VALUE`; repeatable")
+	fs.StringVar(&f.server, "server", "", "`PATH` of a real store's server (default: search for it)")
+	fs.StringVar(&f.target, "target", "", "adapter `PROGRAM` for any other store, with its arguments; started once per run")
 	fs.StringSliceVar(&f.faults, "faults", []string{"none"}, "fault `PROFILES`, or all")
 	fs.StringVar(&f.seeds, "seeds", "1-10", "range of seeds, `FROM-TO`")
+	fs.IntVar(&f.nodes, "nodes", 0, "use `N` nodes (default: 3, or the store's choice)")
 	fs.IntVar(&f.clients, "clients", 0, "use `N` clients (default: two per node)")
 	fs.IntVar(&f.keys, "keys", 0, "use `N` keys (default: 4, or the store's choice)")
 	fs.Float64Var(&f.rate, "rate", 500, "`N` operations per second in each run; 0 for no limit")
 	fs.StringVar(&f.mix, "mix", "", "relative frequency of operations, e.g. `get=50,put=50`")
 	fs.DurationVar(&f.duration, "duration", 4*time.Second, "`TIME` per run")
+	fs.DurationVar(&f.timeout, "timeout", 0, "`TIME` after which an operation's outcome is unknown (default: 1s, or the store's choice)")
 	fs.StringVar(&f.level, "level", "", "check against this level `NAME` or YAML file, without oracles (default: each store's claim)")
+	fs.BoolVar(&f.online, "online", false, "check during each run and end it at the first violation")
+	fs.BoolVar(&f.shrink, "shrink", false, "reduce the faults of the first violation of each store and profile")
 	fs.DurationVar(&f.budget, "budget", time.Minute, "`TIME` limit for each check")
 	fs.IntVar(&f.parallel, "parallel", runtime.GOMAXPROCS(0), "do `N` runs in parallel")
 	fs.StringVar(&f.shard, "shard", "", "run only shard `I/N`: every N-th run, starting with the I-th")
 	fs.StringVar(&f.out, "out", "sweep", "`FOLDER` for results")
+	fs.BoolVar(&f.keepData, "keep-data", false, "also keep the folders of runs that pass")
+	f.expect = expectSweep(cmd)
 	return cmd
 }
 
+func expectSweep(cmd *cobra.Command) *choice {
+	return word(cmd.Flags(), "expect", "", "exit 0 only for this overall verdict", "consistent", "violation", "unknown", "vacuous")
+}
+
 func (a *app) sweep(ctx context.Context, f *sweepFlags) error {
-	each := runFlags{nodes: 3, clients: f.clients, keys: f.keys, rate: f.rate, duration: f.duration, timeout: time.Second, budget: f.budget}
+	each := runFlags{nodes: cmp.Or(f.nodes, 3), clients: f.clients, keys: f.keys, rate: f.rate, duration: f.duration, timeout: cmp.Or(f.timeout, time.Second), budget: f.budget}
 	if err := each.numbers(); err != nil {
 		return err
 	}
-	cases, err := f.cases()
-	if err != nil {
+	if err := a.resolveStores(ctx, f); err != nil {
 		return err
 	}
-	program, err := os.Executable()
+	cases, err := f.cases()
 	if err != nil {
 		return err
 	}
@@ -87,30 +113,42 @@ func (a *app) sweep(ctx context.Context, f *sweepFlags) error {
 		}
 	}
 	done := 0
-	c := &harness.Campaign{Dir: f.out, Program: program, Parallel: f.parallel, Duration: f.duration, Budget: f.budget, Rate: f.rate, Mix: mix,
+	c := &harness.Campaign{Dir: f.out, Parallel: f.parallel, Duration: f.duration, Budget: timeLimit(f.budget), Rate: cmp.Or(f.rate, math.Inf(1)), Mix: mix,
+		Nodes: f.nodes, Timeout: f.timeout, Online: f.online, KeepData: f.keepData,
+		Open: func(ctx context.Context, k harness.Case) (harness.Target, error) { return f.swept[k.Store].open(ctx) },
 		Kept: func(k harness.Case, r *pinyon.Result) { a.sweepPage(f, k, r) },
 		Done: func(r harness.CaseResult) {
-			done++
+			if done++; r.Bundle != "" {
+				a.saveFlags(f, r)
+			}
 			a.say("%d/%d %s: %s", done, len(cases), r.Name(), strings.TrimSpace(r.Verdict+" "+r.Why))
 		}}
-	if cases, err = a.worthwhile(c, cases); err != nil {
+	if cases, err = a.worthwhile(f, c, cases); err != nil {
 		return err
 	}
 	if done, err = a.settle(f, mix, cases); err != nil {
 		return err
 	}
 	list, err := c.Run(ctx, cases)
-	return errors.Join(err, a.results(list, len(cases)))
+	err = errors.Join(err, a.results(list, len(cases), f.expect.value))
+	if f.shrink {
+		a.shrinkFirsts(ctx, f, list)
+	}
+	return err
 }
 
 // worthwhile leaves out the runs whose faults cannot hit their store, and says
-// so: a sweep crosses all stores with all profiles.
-func (a *app) worthwhile(c *harness.Campaign, cases []harness.Case) (list []harness.Case, err error) {
+// so: a sweep crosses all stores with all profiles. A profile that a store or this
+// machine cannot run is an error if the user named it.
+func (a *app) worthwhile(f *sweepFlags, c *harness.Campaign, cases []harness.Case) (list []harness.Case, err error) {
 	var why []string
 	count := map[string]int{}
 	for _, k := range cases {
-		vain := c.Vain(k)
-		if !errors.Is(vain, harness.ErrVain) {
+		vain := c.VainOn(f.swept[k.Store].sample, k)
+		switch unsupported := errors.Is(vain, errors.ErrUnsupported); {
+		case unsupported && slices.Contains(f.faults, k.Faults):
+			return nil, usagef("--faults %s: %v", k.Faults, vain)
+		case !unsupported && !errors.Is(vain, harness.ErrVain):
 			list = append(list, k)
 			continue
 		}
@@ -129,8 +167,7 @@ func (a *app) worthwhile(c *harness.Campaign, cases []harness.Case) (list []harn
 }
 
 // results prints what did not pass and the count, and gives the exit status.
-func (a *app) results(list []harness.CaseResult, of int) error {
-	code := exitConsistent
+func (a *app) results(list []harness.CaseResult, of int, expect string) error {
 	for _, r := range list {
 		if r.Passed() {
 			continue
@@ -145,42 +182,43 @@ func (a *app) results(list []harness.CaseResult, of int) error {
 		a.print("\n")
 	}
 	t := harness.TallyOf(list)
-	switch {
-	case t.Violations > 0:
-		code = exitViolation
-	case t.Errors > 0:
-		code = exitFailure
-	case t.Unknown > 0 || len(list) < of:
-		code = exitUnknown
-	case t.Vacuous > 0 || t.Runs == 0:
-		code = exitVacuous
-	}
 	if len(list) < of {
 		a.print("%d of %s not completed\n", of-len(list), were(of, "run"))
 	}
 	a.print("%s\n", t)
-	if code != exitConsistent {
+	if code := sweepCode(t, len(list) == of, expect); code != exitConsistent {
 		return &status{code: code}
 	}
 	return nil
 }
 
+// sweepCode is the exit status of a sweep. A failed run never meets an expectation.
+func sweepCode(t harness.Tally, complete bool, expect string) int {
+	kind := spec.Consistent
+	switch {
+	case t.Violations > 0:
+		kind = spec.Violation
+	case t.Unknown > 0 || !complete:
+		kind = spec.Unknown
+	case t.Vacuous > 0 || t.Runs == 0:
+		kind = spec.Vacuous
+	}
+	expected, _ := spec.ParseKind(cmp.Or(expect, "consistent"))
+	if t.Errors > 0 && (kind != spec.Violation || expected == spec.Violation) {
+		return exitFailure
+	}
+	return expectedCode(kind, expected)
+}
+
+func (f *sweepFlags) profiles() []string {
+	if slices.Equal(f.faults, []string{"all"}) {
+		return profileNames()
+	}
+	return f.faults
+}
+
 // cases are the runs of a sweep, or of its part.
 func (f *sweepFlags) cases() ([]harness.Case, error) {
-	if len(f.stores) == 0 {
-		return nil, usagef("specify --store NAME,... (pinyon stores lists them) or --store all")
-	}
-	if slices.Equal(f.stores, []string{"all"}) {
-		f.stores = nil
-		for _, s := range kvstores.Stores() {
-			if s.Wrong == "" {
-				f.stores = append(f.stores, s.Name)
-			}
-		}
-	}
-	if slices.Equal(f.faults, []string{"all"}) {
-		f.faults = profileNames()
-	}
 	options, err := f.check()
 	if err != nil {
 		return nil, err
@@ -197,9 +235,9 @@ func (f *sweepFlags) cases() ([]harness.Case, error) {
 	}
 	var cases []harness.Case
 	for _, s := range f.stores {
-		for _, p := range f.faults {
+		for _, p := range f.profiles() {
 			for seed := from; seed <= to; seed++ {
-				cases = append(cases, harness.Case{Store: s, Bug: f.bug, Options: options, Faults: p, Seed: seed, Clients: f.clients, Keys: f.keys, Level: f.level})
+				cases = append(cases, harness.Case{Store: s, Bug: f.bug, Options: options, Faults: p, Seed: seed, Clients: f.clients, Keys: f.keys, Level: f.level, Rate: f.swept[s].rate})
 			}
 		}
 	}
@@ -209,18 +247,14 @@ func (f *sweepFlags) cases() ([]harness.Case, error) {
 // check refuses names that nobody has before anything starts, and gives the
 // options.
 func (f *sweepFlags) check() (map[string]string, error) {
-	var stores []kvstores.Store
-	for _, name := range f.stores {
-		s, err := findStore(name)
-		if err != nil {
-			return nil, usagef("--store: %v", err)
+	for _, names := range [][]string{f.stores, f.faults} {
+		for i, name := range names {
+			if slices.Contains(names[:i], name) { // the two runs would share a folder
+				return nil, usagef("%q is listed twice", name)
+			}
 		}
-		if f.bug != "" && !slices.Contains(bugNames(s), f.bug) {
-			return nil, usagef("--bug: %s has no bug %q%s", name, f.bug, didYouMean(f.bug, bugNames(s), "pinyon stores "+name+" lists them"))
-		}
-		stores = append(stores, s)
 	}
-	for _, p := range f.faults {
+	for _, p := range f.profiles() {
 		if err := checkProfile(p); err != nil {
 			return nil, err
 		}
@@ -229,7 +263,7 @@ func (f *sweepFlags) check() (map[string]string, error) {
 	if f.definitions, err = resolveForRun(pinyon.Options{Level: f.level}); err != nil {
 		return nil, err
 	}
-	return storeOptions(f.options, stores...)
+	return pairs("--option", f.options)
 }
 
 // part is the shard that was asked for.
@@ -251,7 +285,8 @@ func (f *sweepFlags) part(cases []harness.Case) ([]harness.Case, error) {
 }
 
 func (a *app) mergeCommand() *cobra.Command {
-	return &cobra.Command{
+	var expect *choice
+	cmd := &cobra.Command{
 		Use:     "merge SWEEP...",
 		Short:   "Merge the results of sweeps or shards",
 		Example: `  pinyon merge sweeps/1 sweeps/2`,
@@ -272,7 +307,9 @@ func (a *app) mergeCommand() *cobra.Command {
 					list = append(list, r)
 				}
 			}
-			return a.results(list, len(list))
+			return a.results(list, len(list), expect.value)
 		},
 	}
+	expect = expectSweep(cmd)
+	return cmd
 }

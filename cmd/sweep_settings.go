@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -9,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"pinyon"
 	"pinyon/engine/history"
@@ -18,9 +18,13 @@ import (
 // sweepSettings are what a result depends on and its name does not say. They
 // stand in OUT/settings.json, so that no result is taken for one of another run.
 type sweepSettings struct {
-	Duration string  `json:"duration"`
-	Rate     float64 `json:"rate"`
-	Mix      string  `json:"mix"` // "": that of each store
+	Duration string        `json:"duration"`
+	Rate     float64       `json:"rate"`
+	Mix      string        `json:"mix"` // "": that of each store
+	Target   string        `json:"target,omitempty"`
+	Server   string        `json:"server,omitempty"`
+	Nodes    int           `json:"nodes,omitempty"`
+	Timeout  time.Duration `json:"timeout_ns,omitempty"`
 }
 
 // settle makes the folder of a sweep, or refuses one that was made with other
@@ -32,7 +36,7 @@ func (a *app) settle(f *sweepFlags, mix harness.Mix, cases []harness.Case) (made
 	if err := f.pinLevel(cases); err != nil {
 		return 0, err
 	}
-	now := sweepSettings{f.duration.String(), f.rate, mix.String()}
+	now := sweepSettings{f.duration.String(), f.rate, mix.String(), f.target, f.server, f.nodes, f.timeout}
 	earlier, err := harness.ReadResults(filepath.Join(f.out, "results.jsonl"))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return 0, err
@@ -107,6 +111,18 @@ func (s sweepSettings) differ(now sweepSettings) (list []string) {
 	}
 	add("duration", s.Duration, now.Duration)
 	add("rate", s.Rate, now.Rate)
-	add("mix", cmp.Or(s.Mix, "unset"), cmp.Or(now.Mix, "unset"))
+	add("mix", orUnset(s.Mix), orUnset(now.Mix))
+	add("target", orUnset(s.Target), orUnset(now.Target))
+	add("server", orUnset(s.Server), orUnset(now.Server))
+	add("nodes", orUnset(s.Nodes), orUnset(now.Nodes))
+	add("timeout", orUnset(s.Timeout), orUnset(now.Timeout))
 	return list
+}
+
+func orUnset[T comparable](value T) any {
+	var zero T
+	if value == zero {
+		return "unset"
+	}
+	return value
 }

@@ -56,7 +56,7 @@ func (c Case) Name() string {
 			parts = append(parts, fmt.Sprintf("%s%g", n.what, n.n))
 		}
 	}
-	return fmt.Sprintf("%s-seed%d", strings.Join(parts, "-"), c.Seed)
+	return fmt.Sprintf("%s-seed%d", strings.ReplaceAll(strings.Join(parts, "-"), "/", "%2F"), c.Seed)
 }
 
 // CaseResult is what came of it.
@@ -92,8 +92,14 @@ type Campaign struct {
 	Timeout   time.Duration // of one operation
 	Strongest bool          // find which levels still hold, of a violation
 	First     bool          // find the first impossible return
-	Done      func(CaseResult)
-	Say       func(format string, args ...any)
+	Nodes     int           // 0: each store's default
+	Online    bool          // end each run at its first violation
+	KeepData  bool          // also keep the folders of runs that pass
+	// Open returns a new target for one run, which closes it if it is a Closer.
+	// If Open is nil, cases name fixture stores.
+	Open func(context.Context, Case) (Target, error)
+	Done func(CaseResult)
+	Say  func(format string, args ...any)
 	// Kept is called with the check of each run whose folder stays, possibly concurrently.
 	Kept func(Case, *pinyon.Result)
 	// disarm, for tests, takes the teeth out of every injector.
@@ -234,23 +240,25 @@ func (c *Campaign) keep(r CaseResult) error {
 	return errors.Join(err, f.Close())
 }
 
-// one runs and checks one case; its folder stays only where it did not pass.
+// one runs and checks one case.
 func (c *Campaign) one(ctx context.Context, k Case) (r CaseResult) {
 	r = CaseResult{Case: k, Verdict: "error"}
 	dir, err := c.folder(k)
 	if err == nil {
-		err = c.record(ctx, k, dir, &r)
+		err = c.withTarget(ctx, k, func(t Target) error { return c.record(ctx, k, c.config(t, k, dir), &r) })
 	}
 	if err != nil {
 		r.Verdict, r.Why = "error", err.Error()
 	}
-	if c.Dir == "" || r.Passed() {
+	if !c.keeps(r) {
 		_ = os.RemoveAll(dir)
 	} else {
 		r.Bundle = dir
 	}
 	return r
 }
+
+func (c *Campaign) keeps(r CaseResult) bool { return c.Dir != "" && (c.KeepData || !r.Passed()) }
 
 func (c *Campaign) folder(k Case) (string, error) {
 	if c.Dir == "" {
@@ -263,34 +271,44 @@ func (c *Campaign) folder(k Case) (string, error) {
 	return dir, os.MkdirAll(dir, 0o755)
 }
 
-// config is that of one case, recorded in dir.
-func (c *Campaign) config(k Case, dir string) (Config, error) {
-	store, err := kvstores.Lookup(k.Store)
-	if err != nil {
-		return Config{}, err
+// withTarget opens the store of a case, calls f, and closes it.
+func (c *Campaign) withTarget(ctx context.Context, k Case, f func(Target) error) (err error) {
+	if c.Open == nil {
+		store, err := kvstores.Lookup(k.Store)
+		if err != nil {
+			return err
+		}
+		return f(Fixture(store, k.Bug, k.Options, c.Program))
 	}
-	cfg := Config{Target: Fixture(store, k.Bug, k.Options, c.Program), Dir: dir, Clients: k.Clients, Keys: k.Keys,
+	t, err := c.Open(ctx, k)
+	if err != nil {
+		return err
+	}
+	if t, ok := t.(Closer); ok {
+		defer func() { err = errors.Join(err, t.Close()) }()
+	}
+	return f(t)
+}
+
+// config is that of one case, recorded in dir.
+func (c *Campaign) config(t Target, k Case, dir string) Config {
+	cfg := Config{Target: t, Dir: dir, Nodes: c.Nodes, Clients: k.Clients, Keys: k.Keys, Online: c.Online,
 		Rate: cmp.Or(k.Rate, c.Rate), Mix: c.Mix, Duration: c.Duration, Timeout: c.Timeout, Seed: k.Seed, Faults: k.Faults, Level: k.Level, disarm: c.disarm}
 	if k.Level != "" {
 		cfg.Oracles = []string{}
 	}
-	return cfg, nil
+	return cfg
 }
 
 // Vain is Config.Vain, of a case.
 func (c *Campaign) Vain(k Case) error {
-	cfg, err := c.config(k, "")
-	if err != nil {
-		return err
-	}
-	return cfg.Vain()
+	return c.withTarget(context.Background(), k, func(t Target) error { return c.VainOn(t, k) })
 }
 
-func (c *Campaign) record(ctx context.Context, k Case, dir string, r *CaseResult) error {
-	cfg, err := c.config(k, dir)
-	if err != nil {
-		return err
-	}
+// VainOn is Vain without the cost of opening a target for each case.
+func (c *Campaign) VainOn(t Target, k Case) error { return c.config(t, k, "").Vain() }
+
+func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult) error {
 	claim := cfg.Target.Claim()
 	sum, err := Record(ctx, cfg)
 	if sum == nil {
@@ -306,7 +324,7 @@ func (c *Campaign) record(ctx context.Context, k Case, dir string, r *CaseResult
 		return err
 	}
 	v, subject := checked.Report.Verdict, checked.Report.Subject
-	if r.Served, r.Cuts, err = c.served(sum, cfg.Nodes); err != nil {
+	if r.Served, r.Cuts, err = c.served(sum, cmp.Or(cfg.Nodes, claim.Nodes)); err != nil {
 		return err
 	}
 	r.Against = strings.Join(append([]string{cmp.Or(k.Level, claim.Level)}, cfg.oracles(claim)...), "+")
@@ -314,7 +332,7 @@ func (c *Campaign) record(ctx context.Context, k Case, dir string, r *CaseResult
 	if why := sum.Vacuous(); why != "" && v.Kind == spec.Consistent {
 		r.Verdict, r.Why = spec.Vacuous.String(), why
 	}
-	if c.Kept != nil && c.Dir != "" && !r.Passed() {
+	if c.Kept != nil && c.keeps(*r) {
 		c.Kept(k, checked)
 	}
 	if v.Kind != spec.Violation {

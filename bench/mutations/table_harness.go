@@ -118,7 +118,7 @@ var harnessRules = []mutation{
 `, `			results[i] = &r
 `),
 	lab("TestCampaignGoesOn", "A line that was cut off does not spoil the next.", campaignGo, `err == nil && whole < len(text)`, `false`),
-	lab("TestCampaignKeepsWhatDidNotPass", "A run that did not pass keeps its folder.", campaignGo, `if c.Dir == "" || r.Passed() {`, `if true {`),
+	lab("TestCampaignKeepsWhatDidNotPass", "A run that did not pass keeps its folder.", campaignGo, `if !c.keeps(r) {`, `if true {`),
 	lab("TestProgramThatGoesWrong", "No answer of a program is no refusal.", programGo,
 		`return Result{Outcome: history.Info, Error: err.Error()}`, `return Result{Outcome: history.Fail, Error: err.Error()}`),
 	lab("TestProgramThatDoesNotRead", "A program that does not read holds nobody up.", programGo,
