@@ -27,9 +27,10 @@ var imports = []struct {
 	may []string
 }{
 	{"engine/history/suggest", nil},
-	{"engine/history", []string{"engine/history/suggest"}},
+	{"engine/history/internal/ahead", nil},
+	{"engine/history", []string{"engine/history/internal/ahead", "engine/history/suggest"}},
 	{"engine/history/strictyaml", []string{"engine/history", "engine/history/suggest"}},
-	{"engine/history/importers", []string{"engine/history", "engine/history/suggest"}},
+	{"engine/history/importers", []string{"engine/history", "engine/history/internal/ahead", "engine/history/suggest"}},
 	{"oracles/rule", []string{"engine/history", "engine/history/strictyaml", "engine/history/suggest"}},
 	{"faultnet", nil},
 	{"engine/order", []string{"engine/history"}},

@@ -43,7 +43,7 @@ func ParseValue(text string) (Value, error) {
 }
 
 func skipSpace(s string, at int) int {
-	for at < len(s) && (s[at] == ' ' || s[at] == '\t' || s[at] == '\n' || s[at] == '\r') {
+	for at < len(s) && s[at] <= ' ' && (s[at] == ' ' || s[at] == '\t' || s[at] == '\n' || s[at] == '\r') {
 		at++
 	}
 	return at
@@ -72,6 +72,9 @@ func parseValue(s string, at, depth int) (Value, int, error) {
 	case c == '{':
 		return parseObject(s, at, depth)
 	case c == '[':
+		if l, next := plainArray(s, at); l != "" && depth+plainDepth < maxDepth {
+			return l.Value(), next, nil
+		}
 		elems, next, err := parseArray(s, at, depth)
 		if err != nil {
 			return Absent, next, err
@@ -161,6 +164,9 @@ func parseNumber(s string, at int) (Value, int, error) {
 
 // unquote reads the JSON string that starts at s[at].
 func unquote(s string, at int) (string, int, error) {
+	if end := plainString(s, at); end > 0 {
+		return s[at+1 : end-1], end, nil
+	}
 	if at >= len(s) || s[at] != '"' {
 		return "", at, syntax(at, "unexpected %s, expected a string", near(s, at))
 	}
@@ -435,7 +441,7 @@ func appendQuoted(b []byte, s string) []byte {
 // plainText reports whether s is ASCII that needs no escape.
 func plainText(s string) bool {
 	for i := 0; i < len(s); i++ {
-		if c := s[i]; c < ' ' || c >= utf8.RuneSelf || c == '"' || c == '\\' {
+		if !plainBytes[s[i]] {
 			return false
 		}
 	}

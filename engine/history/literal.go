@@ -122,7 +122,6 @@ func (c *Cursor) Int() (n int64, ok bool) {
 
 // Name reads a string, keyword or symbol, as Value.Str does.
 func (c *Cursor) Name() (name string, ok bool) {
-	const keyword = `{"$kw":"`
 	from := c.at
 	switch {
 	case c.peek() == '"':
@@ -131,8 +130,8 @@ func (c *Cursor) Name() (name string, ok bool) {
 		return name, true
 	case c.peek() != '{':
 		return "", false
-	case strings.HasPrefix(c.text[from:], keyword):
-		if name, end, _ := unquote(c.text, from+len(keyword)-1); c.text[end] == '}' {
+	case strings.HasPrefix(c.text[from:], keywordOpens):
+		if name, end, _ := unquote(c.text, from+len(keywordOpens)-1); c.text[end] == '}' {
 			c.advance(end + 1)
 			return name, true
 		}

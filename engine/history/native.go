@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"runtime"
 	"slices"
 	"strings"
 )
@@ -37,45 +38,41 @@ const smallest = len(`{"process":0,"f":"","invoke":0,"outcome":"ok"}`)
 // ParseNative is ReadNative for a text in memory. It ends with the error of ctx
 // soon after that has one.
 func ParseNative(ctx context.Context, path, text string) (*Raw, error) {
-	n := newNativeReader(path, min(roughOps(text), len(text)/smallest))
-	for text != "" {
-		if n.line%512 == 0 && ctx.Err() != nil {
-			return nil, ctx.Err()
-		}
-		n.line++
-		line, rest, whole := strings.Cut(text, "\n")
-		if len(line) > MaxLine {
-			return nil, &Error{Path: path, Line: n.line, Msg: fmt.Sprintf("the line is longer than %d bytes; each line holds one operation, event or note", MaxLine)}
-		}
-		if err := n.readLine(strings.TrimSuffix(line, "\r")); err != nil {
-			return nil, n.locate(err, line, !whole)
-		}
-		text = rest
-	}
-	return n.finish()
+	return ReadNativeAt(ctx, path, strings.NewReader(text), int64(len(text)))
 }
 
-// roughOps is about how many operations a text holds, so that their list need
-// not grow.
-func roughOps(text string) int {
-	n := strings.Count(text, "\n")
-	if strings.Contains(text[:min(len(text), 1<<16)], `"event":`) { // two lines each
-		n -= strings.Count(text, `"event":"complete"`)
+// ReadNativeAt is ParseNative for the first size bytes of a file. It never holds
+// the whole text, and reads a large one in parallel.
+func ReadNativeAt(ctx context.Context, path string, r io.ReaderAt, size int64) (*Raw, error) {
+	workers := min(runtime.GOMAXPROCS(0), maxWorkers)
+	if workers == 1 || size < 32*blockSize {
+		workers = 0
 	}
-	return n
+	return readNative(ctx, path, io.NewSectionReader(r, 0, size), min(blockSize, 1024+size/32), workers)
+}
+
+func readNative(ctx context.Context, path string, file *io.SectionReader, block int64, workers int) (*Raw, error) {
+	n := newNativeReader(path, roughOps(file))
+	first, err := new(nativeBlock).read(file, 0, 1)
+	if err == nil && first != "" {
+		err = n.readFirstLine(first)
+	}
+	if err != nil {
+		return nil, n.locate(err, first)
+	}
+	if err := n.readBlocks(ctx, file, int64(len(first)), block, workers); err != nil {
+		return nil, err
+	}
+	return n.finish()
 }
 
 // nativeReader builds a history line by line.
 type nativeReader struct {
 	h    *Raw
-	line int   // number of the line at hand
-	seq  int32 // its position among the lines after the header
-	rec  record
+	line int // number of the line at hand
 
-	strings   map[string]string // one copy of each name, however often it stands
-	labels    map[Value]string  // by key
+	labels    map[Value]string // by key
 	processes map[Value]int
-	ids       []int64
 	byID      places            // of the operations with an id of their own
 	early     map[int64]*record // completions whose invocation did not come yet
 }
@@ -87,10 +84,8 @@ func newNativeReader(path string, room int) *nativeReader {
 	h.Path, h.Format, h.Origins = path, "native", make([]Origin, 0, room)
 	return &nativeReader{
 		h:         h,
-		strings:   map[string]string{},
 		labels:    map[Value]string{Absent: ""},
 		processes: map[Value]int{},
-		ids:       make([]int64, 0, room),
 		early:     map[int64]*record{},
 	}
 }
@@ -127,59 +122,39 @@ func (p *places) set(id int64, at int32) {
 	}
 }
 
-// locate turns an error about the line at hand into an *Error.
-func (n *nativeReader) locate(err error, line string, cut bool) error {
+// locate turns an error about the line at hand into an *Error. raw is that line,
+// with its line feed if it has one.
+func (n *nativeReader) locate(err error, raw string) error {
+	if err == errLongLine {
+		return &Error{Path: n.h.Path, Line: n.line, Msg: err.Error()}
+	}
+	line, whole := strings.CutSuffix(raw, "\n")
 	s, ok := err.(*SyntaxError)
 	if !ok {
 		return err
 	}
 	e := &Error{Path: n.h.Path, Line: n.line, Col: s.Offset + 1, Msg: s.Msg}
-	if cut && (s.Offset >= len(line) || !strings.HasSuffix(strings.TrimSpace(line), "}")) {
+	if !whole && (s.Offset >= len(line) || !strings.HasSuffix(strings.TrimSpace(line), "}")) {
 		e.Msg = "truncated last line: " + e.Msg
 	}
 	return e
 }
 
-func (n *nativeReader) intern(s string) string {
-	if c, ok := n.strings[s]; ok {
-		return c
-	}
-	c := strings.Clone(s) // s is a piece of its line
-	n.strings[c] = c
-	return c
-}
-
-func (n *nativeReader) readLine(line string) error {
-	start := skipSpace(line, 0)
-	switch {
-	case n.line == 1 && strings.HasPrefix(line, "\uFEFF"):
-		return syntax(0, "the file starts with a byte order mark; remove it")
-	case start == len(line):
-		return syntax(0, "blank line; remove it")
-	case n.line == 1:
-		return readHeader(line, &n.h.Header)
-	}
-	n.rec = record{line: n.line, seq: n.seq}
-	n.seq++
-	next, err := eachMember(line, start, func(name string, nameAt, valueAt int) (int, error) {
-		return n.rec.member(line, name, nameAt, valueAt, n.intern)
-	})
-	if err == nil {
-		err = atEnd(line, next)
-	}
+func (n *nativeReader) readFirstLine(raw string) error {
+	n.line = 1
+	line, err := lineText(raw)
 	if err != nil {
 		return err
 	}
-	return n.take(&n.rec)
+	if strings.HasPrefix(line, "\uFEFF") {
+		return syntax(0, "the file starts with a byte order mark; remove it")
+	}
+	return readHeader(line, &n.h.Header)
 }
 
 // take adds what a line records to the history.
 func (n *nativeReader) take(rec *record) error {
-	sh, err := rec.shape()
-	if err != nil {
-		return err
-	}
-	switch sh {
+	switch rec.shape {
 	case noteLine:
 		n.addNote(rec)
 		return nil
@@ -188,7 +163,7 @@ func (n *nativeReader) take(rec *record) error {
 	case invokeLine:
 		return n.invoke(rec)
 	}
-	i, err := n.add(rec, rec.num[fInvoke])
+	i, err := n.add(rec, rec.num(fInvoke))
 	if err != nil {
 		return err
 	}
@@ -196,9 +171,9 @@ func (n *nativeReader) take(rec *record) error {
 }
 
 func (n *nativeReader) addNote(rec *record) {
-	note := Note{Name: rec.str[fNote], From: rec.num[fFrom], To: Never, Detail: rec.val[fDetail], Line: rec.line}
+	note := Note{Name: strings.Clone(rec.str(fNote)), From: rec.num(fFrom), To: Never, Detail: rec.val(fDetail), Line: rec.line}
 	if rec.has(fTo) {
-		note.To = rec.num[fTo]
+		note.To = rec.num(fTo)
 	}
 	n.h.Notes = append(n.h.Notes, note)
 }
@@ -209,44 +184,60 @@ func (n *nativeReader) add(rec *record, invoke int64) (int32, error) {
 	i := int32(n.h.n)
 	id := int64(i)
 	if rec.has(fID) {
-		id = rec.num[fID]
+		id = rec.num(fID)
 		if other, known := n.byID.get(id); known {
-			return 0, syntax(rec.at[fID], "duplicate id %d (also on line %d); ids must be unique", id, n.h.Origins[other].Line)
+			return 0, syntax(rec.at(fID), "duplicate id %d (also on line %d); ids must be unique", id, n.h.Origins[other].Line)
 		}
 		n.byID.set(id, i)
 	}
-	n.ids = append(n.ids, id)
-	process, known := n.processes[rec.val[fProcess]]
+	n.addID(id)
+	process, known := n.processes[rec.val(fProcess)]
 	if !known {
 		process = len(n.processes)
-		n.processes[rec.val[fProcess]] = process
-		n.h.Processes = append(n.h.Processes, rec.val[fProcess])
+		n.processes[rec.val(fProcess)] = process
+		n.h.Processes = append(n.h.Processes, rec.val(fProcess))
 	}
 	if rec.has(fClient) {
-		if err := n.h.SetClient(process, rec.val[fClient]); err != nil {
-			return 0, syntax(rec.at[fClient], "%v", err)
+		if err := n.h.SetClient(process, rec.val(fClient)); err != nil {
+			return 0, syntax(rec.at(fClient), "%v", err)
 		}
 	}
-	key, known := n.labels[rec.val[fKey]]
+	key, known := n.labels[rec.val(fKey)]
 	if !known {
-		key = rec.val[fKey].Label()
-		n.labels[rec.val[fKey]] = key
+		key = rec.val(fKey).Label()
+		n.labels[rec.val(fKey)] = key
 	}
-	n.h.add(process, rec.str[fF], key, rec.str[fNode], invoke, Never, Info)
-	n.h.in.set(int(i), n.h.n, n.h.room(), rec.val[fIn])
+	n.h.add(process, rec.str(fF), key, rec.str(fNode), invoke, Never, Info)
+	n.h.errors.set(int(i), n.h.n, n.h.room(), "")
+	rec.store(fIn, &n.h.in, int(i), n.h.n, n.h.room())
 	n.h.Origins = append(n.h.Origins, Origin{
-		Line: int32(rec.line), Seq: rec.seq, DoneSeq: -1,
+		Line: int32(rec.line), Seq: rec.seq(), DoneSeq: -1,
 	})
 	return i, nil
 }
 
+// addID records the id of the next operation. IDs stays nil while ids are positions.
+func (n *nativeReader) addID(id int64) {
+	h := n.h
+	if h.IDs == nil {
+		if id == int64(h.n) {
+			return
+		}
+		h.IDs = grown(h.IDs, h.n, h.room())
+		for i := range h.IDs {
+			h.IDs[i] = int64(i)
+		}
+	}
+	h.IDs = append(h.IDs, id)
+}
+
 // invoke opens the operation of an invoke event.
 func (n *nativeReader) invoke(rec *record) error {
-	i, err := n.add(rec, rec.num[fTime])
+	i, err := n.add(rec, rec.num(fTime))
 	if err != nil {
 		return err
 	}
-	id := rec.num[fID]
+	id := rec.num(fID)
 	done, ok := n.early[id]
 	if !ok {
 		return nil
@@ -262,21 +253,20 @@ func (n *nativeReader) invoke(rec *record) error {
 // complete answers the operation of a complete event, or keeps the answer
 // until the invocation comes.
 func (n *nativeReader) complete(rec *record) error {
-	id := rec.num[fID]
+	id := rec.num(fID)
 	i, known := n.byID.get(id)
 	if !known {
 		if other, twice := n.early[id]; twice {
-			return syntax(rec.at[fID], "op %d completes twice, here and on line %d", id, other.line)
+			return syntax(rec.at(fID), "op %d completes twice, here and on line %d", id, other.line)
 		}
-		kept := *rec
-		n.early[id] = &kept
+		n.early[id] = rec.clone()
 		return nil
 	}
 	switch o := n.h.Origins[i]; {
 	case o.DoneLine == o.Line:
-		return syntax(rec.at[fID], "op %d completes here, but line %d already holds the whole operation", id, o.Line)
+		return syntax(rec.at(fID), "op %d completes here, but line %d already holds the whole operation", id, o.Line)
 	case o.DoneLine > 0:
-		return syntax(rec.at[fID], "op %d completes twice, here and on line %d; it was invoked on line %d", id, o.DoneLine, o.Line)
+		return syntax(rec.at(fID), "op %d completes twice, here and on line %d; it was invoked on line %d", id, o.DoneLine, o.Line)
 	}
 	return n.settle(i, rec, fTime)
 }
@@ -285,30 +275,30 @@ func (n *nativeReader) complete(rec *record) error {
 // in the field when.
 func (n *nativeReader) settle(i int32, rec *record, when field) error {
 	h, from, outcome := n.h, &n.h.Origins[i], Info
-	switch s := rec.str[fOutcome]; s {
+	switch s := rec.str(fOutcome); s {
 	case "ok":
 		outcome = OK
 	case "fail":
 		outcome = Fail
 	case "info":
 	default:
-		return syntax(rec.at[fOutcome], "unknown outcome %q; %s", s, suggest(s, []string{"ok", "fail", "info"}))
+		return syntax(rec.at(fOutcome), "unknown outcome %q; %s", s, suggest(s, []string{"ok", "fail", "info"}))
 	}
 	switch {
 	case outcome == Info && rec.has(fReturn):
-		return syntax(rec.at[fReturn], `an info operation cannot have "return"; omit it, or use outcome ok or fail`)
+		return syntax(rec.at(fReturn), `an info operation cannot have "return"; omit it, or use outcome ok or fail`)
 	case outcome != Info && !rec.has(when):
 		return syntax(0, `the field "return" is missing; only info operations may omit it`)
 	case outcome != OK && rec.has(fOut):
-		return syntax(rec.at[fOut], `%s operation cannot have "out"; only ok operations have a result`, a(outcome))
-	case rec.has(fNode) && h.node.get(int(i)) != "" && rec.str[fNode] != h.node.get(int(i)):
-		return syntax(rec.at[fNode], "op %d was sent to node %q on line %d, but completes on node %q; the two must match", n.ids[i], h.node.get(int(i)), from.Line, rec.str[fNode])
+		return syntax(rec.at(fOut), `%s operation cannot have "out"; only ok operations have a result`, a(outcome))
+	case rec.has(fNode) && h.node.get(int(i)) != "" && rec.str(fNode) != h.node.get(int(i)):
+		return syntax(rec.at(fNode), "op %d was sent to node %q on line %d, but completes on node %q; the two must match", h.ID(int(i)), h.node.get(int(i)), from.Line, rec.str(fNode))
 	}
 	n.answer(int(i), outcome, rec, when)
-	from.DoneLine, from.DoneSeq = int32(rec.line), rec.seq
+	from.DoneLine, from.DoneSeq = int32(rec.line), rec.seq()
 	// A native completion repeats nothing, so an error is all that tells a
 	// refused compare from a request that never arrived.
-	from.Refused = outcome == Fail && IsCas(h.F(int(i))) && rec.str[fError] == ""
+	from.Refused = outcome == Fail && IsCas(h.F(int(i))) && rec.str(fError) == ""
 	return nil
 }
 
@@ -316,13 +306,13 @@ func (n *nativeReader) settle(i int32, rec *record, when field) error {
 func (n *nativeReader) answer(i int, outcome Outcome, rec *record, when field) {
 	h, room := n.h, n.h.room()
 	if h.outcome[i] = outcome; outcome != Info {
-		h.ret[i] = rec.num[when]
+		h.ret[i] = rec.num(when)
 	}
-	h.out.set(i, h.n, room, rec.val[fOut])
-	h.errors.set(i, h.n, room, rec.str[fError])
+	rec.store(fOut, &h.out, i, h.n, room)
+	h.errors.set(i, h.n, room, rec.str(fError))
 	h.hints.set(i, h.n, room, rec.hints)
 	if rec.has(fNode) {
-		h.node.set(i, h.n, room, rec.str[fNode])
+		h.node.set(i, h.n, room, rec.str(fNode))
 	}
 }
 
@@ -337,21 +327,16 @@ func a(o Outcome) string {
 func (n *nativeReader) finish() (*Raw, error) {
 	if len(n.early) > 0 {
 		first := slices.MinFunc(slices.Collect(maps.Values(n.early)), func(a, b *record) int { return a.line - b.line })
-		return nil, &Error{Path: n.h.Path, Line: first.line, Col: first.at[fID] + 1,
-			Msg: fmt.Sprintf("op %d completes, but no line invokes it", first.num[fID])}
+		return nil, &Error{Path: n.h.Path, Line: first.line, Col: first.at(fID) + 1,
+			Msg: fmt.Sprintf("op %d completes, but no line invokes it", first.num(fID))}
 	}
-	ordinals := true
-	for i, id := range n.ids {
-		ordinals = ordinals && id == int64(i)
+	for i, id := range n.h.IDs {
 		other, taken := n.byID.get(int64(i))
 		if id != int64(i) || !taken || other == int32(i) {
 			continue
 		}
 		return nil, &Error{Path: n.h.Path, Line: int(n.h.Origins[i].Line), Col: 1,
 			Msg: fmt.Sprintf("the operation has no id, so it is op %d by its position, and line %d gives that id to another; give ids to all operations or to none", id, n.h.Origins[other].Line)}
-	}
-	if !ordinals {
-		n.h.IDs = n.ids
 	}
 	if err := n.settleTimes(); err != nil {
 		return nil, err

@@ -70,7 +70,7 @@ var fieldsBySize = func() (by [9][]field) {
 func fieldNamed(name string) (field, bool) {
 	if len(name) < len(fieldsBySize) {
 		for _, f := range fieldsBySize[len(name)] {
-			if fieldTypes[f].name == name {
+			if known := fieldTypes[f].name; known[0] == name[0] && known == name {
 				return f, true
 			}
 		}
@@ -116,55 +116,107 @@ var (
 // record is one line after the header, with its fields read but not yet
 // understood together.
 type record struct {
-	line  int
-	seq   int32
-	seen  fieldSet
-	at    [fieldCount]int // where each value starts in the line
-	num   [fieldCount]int64
-	str   [fieldCount]string
-	val   [fieldCount]Value
-	hints []Hint
+	line   int
+	shape  *shape
+	seen   fieldSet
+	starts [fieldCount]int32 // where each value starts in the line
 
-	strange   string // the first unknown field
-	strangeAt int
+	// The values, by slots.
+	nums   [6]int64
+	strs   [6]string
+	vals   [6]Value
+	nested [2]Literal // fIn and fOut, in place of vals, if they are arrays of arrays
+	hints  []Hint
+}
+
+// slots gives each field an index among those of its Go type.
+var slots = [fieldCount]uint8{
+	fInvoke: 0, fReturn: 1, fID: 2, fTime: 3, fFrom: 4, fTo: 5,
+	fF: 0, fOutcome: 1, fNode: 2, fError: 3, fEvent: 4, fNote: 5,
+	fIn: 0, fOut: 1, fProcess: 2, fKey: 3, fClient: 4, fDetail: 5,
+}
+
+func (rec *record) at(f field) int     { return int(rec.starts[f]) }
+func (rec *record) num(f field) int64  { return rec.nums[slots[f]] }
+func (rec *record) str(f field) string { return rec.strs[slots[f]] }
+func (rec *record) val(f field) Value  { return rec.vals[slots[f]] }
+
+// seq is the record's position among the lines after the header.
+func (rec *record) seq() int32 { return int32(rec.line - 2) }
+
+// clone returns a copy that outlives the record's block.
+func (rec *record) clone() *record {
+	c := *rec
+	for i, s := range c.strs {
+		c.strs[i] = strings.Clone(s)
+	}
+	for i, h := range c.hints {
+		c.hints[i].Name = strings.Clone(h.Name)
+	}
+	return &c
+}
+
+// store puts fIn or fOut into a column, as Values.set does.
+func (rec *record) store(f field, c *Values, i, n, room int) {
+	if l := rec.nested[slots[f]]; l != "" {
+		c.setLiteral(i, n, room, l)
+	} else {
+		c.set(i, n, room, rec.val(f))
+	}
+}
+
+// parse reads a line and checks everything that does not depend on other lines.
+func (rec *record) parse(line string) error {
+	strange, strangeAt := "", 0 // the first unknown field
+	next, err := eachMember(line, skipSpace(line, 0), func(name string, nameAt, at int) (int, error) {
+		f, known := fieldNamed(name)
+		switch {
+		case known && rec.has(f):
+			return nameAt, syntax(nameAt, "duplicate field %q", name)
+		case known:
+			return rec.member(line, f, at)
+		case strange == "":
+			strange, strangeAt = name, nameAt
+		}
+		_, next, err := parseValue(line, at, 1)
+		return next, err
+	})
+	if err == nil {
+		err = atEnd(line, next)
+	}
+	if err == nil {
+		rec.shape, err = rec.findShape(strange, strangeAt)
+	}
+	return err
 }
 
 func (rec *record) has(f field) bool { return rec.seen.has(f) }
 
-// member reads one member of the line; it is a visitor of eachMember.
-func (rec *record) member(s, name string, nameAt, at int, intern func(string) string) (next int, err error) {
-	f, known := fieldNamed(name)
-	if !known {
-		if rec.strange == "" {
-			rec.strange, rec.strangeAt = name, nameAt
-		}
-		_, next, err = parseValue(s, at, 1)
-		return next, err
-	}
-	if rec.has(f) {
-		return nameAt, syntax(nameAt, "duplicate field %q", name)
-	}
-	rec.seen |= setOf(f)
-	rec.at[f] = at
-	switch fieldTypes[f].holds {
+// member reads the value of a field.
+func (rec *record) member(s string, f field, at int) (next int, err error) {
+	rec.seen |= 1 << f
+	rec.starts[f] = int32(at)
+	switch name, slot := fieldTypes[f].name, slots[f]; fieldTypes[f].holds {
 	case anInteger:
-		rec.num[f], next, err = readInt(s, at, name)
+		rec.nums[slot], next, err = readInt(s, at, name)
 	case aTime:
-		rec.num[f], next, err = readTime(s, at, name)
+		rec.nums[slot], next, err = readTime(s, at, name)
 	case aString:
-		var str string
-		if str, next, err = readString(s, at, name); err == nil {
-			rec.str[f] = intern(str)
-		}
+		rec.strs[slot], next, err = readString(s, at, name)
 	case hintObject:
-		rec.hints, next, err = readHints(s, at, intern)
+		rec.hints, next, err = readHints(s, at)
 	case aName:
-		rec.val[f], next, err = parseValue(s, at, 1)
-		if k := rec.val[f].Kind(); err == nil && k != KindInt && k != KindString {
-			err = wrongType(at, name, "an int64 or a string", rec.val[f])
+		rec.vals[slot], next, err = parseValue(s, at, 1)
+		if k := rec.vals[slot].Kind(); err == nil && k != KindInt && k != KindString {
+			err = wrongType(at, name, "an int64 or a string", rec.vals[slot])
 		}
 	case anyValue:
-		rec.val[f], next, err = parseValue(s, at, 1)
+		if (f == fIn || f == fOut) && strings.HasPrefix(s[at:], "[[") {
+			if rec.nested[slot], next = plainArray(s, at); rec.nested[slot] != "" {
+				break
+			}
+		}
+		rec.vals[slot], next, err = parseValue(s, at, 1)
 	}
 	return next, err
 }
@@ -221,7 +273,7 @@ func readString(s string, at int, name string) (string, int, error) {
 
 // readHints reads the object of hints, in order. Any value may stand there:
 // one that no hint can hold counts as missing later.
-func readHints(s string, at int, intern func(string) string) (hints []Hint, next int, err error) {
+func readHints(s string, at int) (hints []Hint, next int, err error) {
 	if at < len(s) && s[at] != '{' {
 		v, next, err := parseValue(s, at, 1)
 		if err == nil {
@@ -238,40 +290,40 @@ func readHints(s string, at int, intern func(string) string) (hints []Hint, next
 		if hints == nil {
 			hints = make([]Hint, 0, 2)
 		}
-		hints = append(hints, Hint{intern(name), v})
+		hints = append(hints, Hint{name, v})
 		return next, err
 	})
 	return hints, next, err
 }
 
-// shape says what sort of line rec is, and checks its fields.
-func (rec *record) shape() (*shape, error) {
+// findShape says what sort of line rec is, and checks its fields.
+func (rec *record) findShape(strange string, strangeAt int) (*shape, error) {
 	sh := operationLine
 	switch {
-	case rec.strange == "pinyon":
-		return nil, syntax(rec.strangeAt, "duplicate header; a file holds one history, with its header on line 1")
-	case rec.has(fEvent) && rec.str[fEvent] == "invoke":
+	case strange == "pinyon":
+		return nil, syntax(strangeAt, "duplicate header; a file holds one history, with its header on line 1")
+	case rec.has(fEvent) && rec.str(fEvent) == "invoke":
 		sh = invokeLine
-	case rec.has(fEvent) && rec.str[fEvent] == "complete":
+	case rec.has(fEvent) && rec.str(fEvent) == "complete":
 		sh = completeLine
 	case rec.has(fEvent):
 		known := []string{"invoke", "complete"}
-		return nil, syntax(rec.at[fEvent], "unknown event %q; %s", rec.str[fEvent], suggest(rec.str[fEvent], known))
+		return nil, syntax(rec.at(fEvent), "unknown event %q; %s", rec.str(fEvent), suggest(rec.str(fEvent), known))
 	case rec.has(fNote):
 		sh = noteLine
 	}
-	if rec.strange != "" {
+	if strange != "" {
 		known := (sh.needed | sh.fine).names()
-		return nil, syntax(rec.strangeAt, "unknown field %q on %s; %s", rec.strange, sh.name, suggest(rec.strange, known))
+		return nil, syntax(strangeAt, "unknown field %q on %s; %s", strange, sh.name, suggest(strange, known))
 	}
 	if wrong := rec.seen &^ (sh.needed | sh.fine); wrong != 0 {
 		first := fieldCount
 		for f := range fieldCount {
-			if wrong.has(f) && (first == fieldCount || rec.at[f] < rec.at[first]) {
+			if wrong.has(f) && (first == fieldCount || rec.at(f) < rec.at(first)) {
 				first = f
 			}
 		}
-		return nil, syntax(rec.at[first], "the field %q is not allowed on %s; valid fields: %s",
+		return nil, syntax(rec.at(first), "the field %q is not allowed on %s; valid fields: %s",
 			fieldTypes[first].name, sh.name, strings.Join((sh.needed|sh.fine).names(), ", "))
 	}
 	if missing := sh.needed &^ rec.seen; missing != 0 {

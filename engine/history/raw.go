@@ -13,7 +13,13 @@ type Raw struct {
 }
 
 // NewRaw returns an empty history with room for n operations.
-func NewRaw(n int) *Raw { return &Raw{calls: *newCalls(n)} }
+func NewRaw(n int) *Raw {
+	h := &Raw{calls: *newCalls(n)}
+	for _, w := range [...]*words{&h.f, &h.key, &h.node, &h.errors, &h.hints.names} {
+		w.clone = true
+	}
+	return h
+}
 
 // Pack makes a Raw of records. The slices beside the operations are shared. Unix
 // nanoseconds are counted from the first call, see Rebase.
@@ -137,6 +143,24 @@ func (h *Raw) SetTimes(i int, invoke, ret int64) {
 		ret = Never
 	}
 	h.invoke[i], h.ret[i] = invoke, ret
+}
+
+// Complete gives the pending operation i its outcome and return time.
+func (h *Raw) Complete(i int, outcome Outcome, ret int64) {
+	h.outcome[i] = outcome
+	h.SetTimes(i, h.invoke[i], ret)
+}
+
+// Details returns the Node, Error and Hints of operation i.
+func (h *Raw) Details(i int) (node, errText string, hints []Hint) {
+	return h.node.get(i), h.errors.get(i), h.hints.list(i)
+}
+
+// SetDetails replaces the Node, Error and Hints of operation i.
+func (h *Raw) SetDetails(i int, node, errText string, hints []Hint) {
+	h.node.set(i, h.n, h.room(), node)
+	h.errors.set(i, h.n, h.room(), errText)
+	h.hints.set(i, h.n, h.room(), hints)
 }
 
 // Recorded returns the inputs and outputs of the operations of v, the View of h. An

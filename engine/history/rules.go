@@ -7,6 +7,9 @@ var dropSeparators = strings.NewReplacer("-", "", "_", "", " ", "")
 // IsCas reports whether f is a name for compare-and-set, such as cas, CAS,
 // compareAndSet or compare_and_swap.
 func IsCas(f string) bool {
+	if strings.IndexByte(f, 'c') < 0 && strings.IndexByte(f, 'C') < 0 {
+		return false // readers ask for every operation
+	}
 	switch strings.ToLower(dropSeparators.Replace(f)) {
 	case "cas", "compareandset", "compareandswap":
 		return true

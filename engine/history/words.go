@@ -1,6 +1,9 @@
 package history
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // words is a column of texts of which few differ: a number for each operation,
 // and a list of the texts. While all operations have one text there are no
@@ -10,6 +13,7 @@ type words struct {
 	names []string
 	last  int32            // the text that was asked for last
 	byStr map[string]int32 // made when there are more than fewNames
+	clone bool             // texts may be substrings of a file, which they must not keep alive
 }
 
 // fewNames is the number of names up to which looking at each is faster than
@@ -40,6 +44,9 @@ func (w *words) find(s string) int32 {
 		if k, ok := w.byStr[s]; ok {
 			return k
 		}
+	}
+	if w.clone {
+		s = strings.Clone(s)
 	}
 	k := int32(len(w.names))
 	w.names = append(w.names, s)

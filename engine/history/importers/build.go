@@ -1,8 +1,10 @@
 package importers
 
 import (
+	"maps"
 	"math"
 	"strconv"
+	"strings"
 
 	"pinyon/engine/history"
 )
@@ -24,16 +26,30 @@ type builder struct {
 	src    *source
 	opts   *Options
 	rep    *Report
-	events *eventList // once checkTimes ran, each has a time: recorded, or its position where a client's is missing
-	keyed  bool
-	// indexed: some event has an :index.
-	indexed bool
+	events *eventList // the batch; after checkTimes each has a time: recorded, or its position if a client's is missing
+	decisions
+	evidence
 
-	h       *history.Raw
-	clients clients
-	known   []history.Value        // processes, where there are no events
-	names   map[history.Value]bool // of processes, those in the file included; nil until a new one is needed
-	invoked []int32                // the event that invoked each operation
+	partial bool             // the batch is not the whole file; see buildStream
+	base    int32            // the position of its first event in the file
+	carried map[int32]*event // open calls of earlier batches, by position
+
+	h          *history.Raw
+	clients    clients
+	bystanders map[history.Value]bool // processes that invoke nothing
+	known      []history.Value        // processes, where there are no events
+	names      map[history.Value]bool // of processes, those in the file included; nil until a new one is needed
+}
+
+// evidence is what the events so far say about how to read the file.
+type evidence struct {
+	lastIndex, lastTime      int64
+	anyTime, timeMissing     bool // some event has a time; some client's has none
+	shapes                   keyTally
+	keyField                 bool          // some event has a field for its key
+	saidKeyed                history.Value // :pinyon/keyed
+	anyVersion, notVersioned bool          // for and against [version value]
+	identity                 string        // the warning about an object's identity
 }
 
 // clients are the processes that invoke something, in the order of their first
@@ -52,17 +68,16 @@ func (c *clients) get(process history.Value) *client {
 	return &c.list[n-1]
 }
 
-// add makes a client of a process, unless it is one.
+// add makes a client of a process.
 func (c *clients) add(process history.Value) {
-	if c.number.get(process) == 0 {
-		c.list = append(c.list, client{open: -1, process: -1})
-		c.number.set(process, int32(len(c.list)))
-	}
+	c.list = append(c.list, client{open: -1, process: -1})
+	c.number.set(process, int32(len(c.list)))
 }
 
 // client is what is known of one process while events are paired.
 type client struct {
 	open    int32 // its operation in flight, -1: none
+	call    int32 // the position of the event that invoked it
 	process int32 // its current number in the history
 	retired int32 // the line of its Info, 0: none
 	lives   int32 // names used: p, p#2, ...
@@ -70,60 +85,110 @@ type client struct {
 
 // build makes a history of the events of a file.
 func build(src *source, events *eventList, o *Options, rep *Report) (*history.Raw, error) {
-	b := &builder{src: src, opts: o, rep: rep, events: events}
-	b.demoteNemeses()
-	src.renameEvents(events)
-	calls := 0
-	for i := range events.n {
-		if ev := events.at(i); ev.kind == evInvoke {
-			calls++
-			b.clients.add(ev.process)
+	return newBuilder(src, events, o, rep).finish()
+}
+
+func newBuilder(src *source, events *eventList, o *Options, rep *Report) *builder {
+	return &builder{src: src, opts: o, rep: rep, events: events, evidence: evidence{lastIndex: math.MinInt64},
+		carried: map[int32]*event{}, bystanders: map[history.Value]bool{}}
+}
+
+// batch adds the current events to the history.
+func (b *builder) batch() error {
+	before := b.decisions
+	if err := b.demoteNemeses(); err != nil {
+		return err
+	}
+	b.src.renameEvents(b.events)
+	for _, pass := range [...]func() error{b.findClients, b.checkIndexes, b.checkTimes, b.decideKeyed} {
+		if err := pass(); err != nil {
+			return err
 		}
 	}
-	b.h = history.NewRaw(calls)
-	b.h.Origins, b.invoked = make([]history.Origin, 0, calls), make([]int32, 0, calls)
-	b.h.Notes = make([]history.Note, 0, b.countNotes())
-	if err := b.checkIndexes(); err != nil {
-		return nil, err
+	if b.base > 0 && b.decisions != before {
+		return errNeedsWhole
 	}
-	if err := b.checkTimes(); err != nil {
-		return nil, err
-	}
-	if err := b.decideKeyed(); err != nil {
-		return nil, err
-	}
-	for i := range events.n {
-		if err := src.interrupted(i); err != nil {
-			return nil, err
+	for i := range b.events.n {
+		if err := b.src.interrupted(i); err != nil {
+			return err
 		}
 		if err := b.add(i); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	rep.warnRenamed()
+	return nil
+}
+
+// finish adds the last batch and reports the decisions.
+func (b *builder) finish() (*history.Raw, error) {
+	if err := b.batch(); err != nil {
+		return nil, err
+	}
+	b.src.ops = nil // applied
+	b.rep.Timed, b.rep.Keyed = b.timed, b.keyed
+	if b.anyTime && !b.timed {
+		b.rep.warn("some events have no time, so all events are timed by their position in the file")
+	}
+	if b.identity != "" {
+		b.rep.warn("%s", b.identity)
+	}
+	if b.versioned {
+		b.rep.warn("values are [version value], as in Jepsen's test of etcd: the versions are hints for the oracle key-version")
+	}
+	b.rep.warnRenamed()
 	return b.h, nil
 }
 
-// countNotes says for how many notes there must be room.
-func (b *builder) countNotes() (n int) {
+// findClients tells clients from bystanders, and makes room for what they do.
+func (b *builder) findClients() error {
+	calls, notes := 0, 0
 	for i := range b.events.n {
-		if ev := b.events.at(i); ev.kind == evInfo && b.clients.get(ev.process) == nil {
-			n++
+		ev := b.events.at(i)
+		if ev.kind != evInvoke {
+			continue
+		}
+		if calls++; b.clients.get(ev.process) == nil {
+			if err := b.meet(ev.process); err != nil {
+				return err
+			}
+			b.clients.add(ev.process)
 		}
 	}
-	return n
+	for i := range b.events.n {
+		ev := b.events.at(i)
+		if ev.kind != evInfo || b.clients.get(ev.process) != nil {
+			continue
+		}
+		if notes++; !b.bystanders[ev.process] {
+			if err := b.meet(ev.process); err != nil {
+				return err
+			}
+			b.bystanders[ev.process] = true
+		}
+	}
+	if b.h == nil {
+		b.h = history.NewRaw(b.room(calls))
+		b.h.Origins, b.h.Notes = make([]history.Origin, 0, b.room(calls)), make([]history.Note, 0, b.room(notes))
+	}
+	return nil
 }
 
 // checkIndexes refuses an :index that stands twice.
 func (b *builder) checkIndexes() error {
-	grows, last := true, int64(math.MinInt64)
+	grows, last := true, b.lastIndex
 	for i := range b.events.n {
 		if ev := b.events.at(i); ev.hasIndex {
 			grows, last, b.indexed = grows && ev.index > last, ev.index, true
 		}
 	}
-	if grows {
+	if b.indexed && b.h.Indexes == nil && cap(b.h.Origins) > 0 {
+		b.h.Indexes = make([]int64, 0, cap(b.h.Origins))
+	}
+	if b.lastIndex = last; grows {
 		return nil // the usual, and it needs no table
+	}
+	if b.partial {
+		return errNeedsWhole
 	}
 	seen := map[int64]int32{}
 	for i := range b.events.n {
@@ -143,33 +208,31 @@ func (b *builder) checkIndexes() error {
 // they can serve. Where one client event has no time, none is used: a mixture
 // of nanoseconds and positions would mean nothing.
 func (b *builder) checkTimes() error {
-	timed, started, last := true, false, b.earliestNoteTime()
+	if !b.anyTime {
+		b.lastTime = b.earliestNoteTime()
+	}
 	for i := range b.events.n {
 		ev := b.events.at(i)
 		switch {
 		case ev.hasTime:
-			if started && ev.time < last {
+			if b.anyTime && ev.time < b.lastTime {
 				if b.rep.Inversions++; b.rep.Inversions == 1 {
 					b.rep.FirstInversion = ev.line
 				}
 			}
-			last, started = ev.time, true
+			b.lastTime, b.anyTime = ev.time, true
 		case b.clients.get(ev.process) != nil && b.rep.Order == history.ByTime:
 			return b.src.errorOn(ev.line, "ordered by time, but this event of %s has no :time", ev.who())
 		case b.clients.get(ev.process) != nil:
-			timed = false
+			b.timeMissing = true
 		}
-		ev.time = last // a note without a time happened when the event above it did
+		ev.time = b.lastTime // a note without a time happened when the event above it did
 	}
-	b.rep.Timed = timed && started
-	if b.rep.Timed {
+	if b.timed = b.anyTime && !b.timeMissing; b.timed {
 		return nil
 	}
 	for i := range b.events.n {
-		b.events.at(i).time = int64(i)
-	}
-	if started {
-		b.rep.warn("some events have no time, so all events are timed by their position in the file")
+		b.events.at(i).time = int64(b.base + i)
 	}
 	return nil
 }
@@ -192,7 +255,7 @@ func (b *builder) index(i int32) int64 {
 	if ev := b.events.at(i); ev.hasIndex {
 		return ev.index
 	}
-	return int64(i)
+	return int64(b.base + i)
 }
 
 func (b *builder) add(i int32) error {
@@ -214,7 +277,7 @@ func (b *builder) add(i int32) error {
 
 func (b *builder) note(i int32) {
 	ev := b.events.at(i)
-	note := history.Note{Name: ev.f, From: ev.time, To: ev.time, Detail: ev.value, Line: int(ev.line)}
+	note := history.Note{Name: strings.Clone(ev.f), From: ev.time, To: ev.time, Detail: ev.value.Value(), Line: int(ev.line)}
 	if to := ev.seldom().to; to != history.Absent {
 		note.To = history.Never
 		if n, ok := to.Int64(); ok {
@@ -227,7 +290,7 @@ func (b *builder) note(i int32) {
 func (b *builder) invoke(i int32, c *client) error {
 	ev := b.events.at(i)
 	if c.open >= 0 {
-		first := b.events.at(b.invoked[c.open])
+		first := b.takeCall(c)
 		return b.src.errorOn(ev.line, "%s invokes %s while its %s of line %d is still in flight; an asynchronous client needs a process for each concurrent call", ev.who(), orOp(ev.f), orOp(first.f), first.line)
 	}
 	if err := b.name(ev, c); err != nil {
@@ -240,7 +303,7 @@ func (b *builder) invoke(i int32, c *client) error {
 	}
 	op := rawOp{Process: int(c.process), F: ev.f, Invoke: ev.time, Return: history.Never, Outcome: history.Info}
 	if op.F == "" {
-		if !microOps(ev.value) {
+		if !microOps(ev.value) && ev.value != "[]" {
 			return b.src.errorOn(ev.line, "%s: an invocation without :f", ev.who())
 		}
 		op.F = "txn" // Elle's files leave it out
@@ -249,13 +312,12 @@ func (b *builder) invoke(i int32, c *client) error {
 	if err != nil {
 		return err
 	}
-	op.In = ev.own.input(input(op.F, value))
 	b.takeID(ev)
 	b.extras(&op, ev)
-	c.open = int32(b.h.Len())
+	c.open, c.call = int32(b.h.Len()), b.base+i
 	b.h.Add(&op)
-	b.invoked = append(b.invoked, i)
-	b.h.Origins = append(b.h.Origins, history.Origin{Line: ev.line, Seq: i, DoneSeq: -1})
+	b.h.SetIn(int(c.open), ev.own.input(input(op.F, value)))
+	b.h.Origins = append(b.h.Origins, history.Origin{Line: ev.line, Seq: c.call, DoneSeq: -1})
 	if b.indexed {
 		b.h.Indexes = append(b.h.Indexes, b.index(i))
 	}
@@ -347,54 +409,60 @@ func (b *builder) nameAll() {
 	if b.events == nil {
 		return
 	}
+	maps.Copy(b.names, b.bystanders)
+	for _, process := range b.h.Processes {
+		b.names[process] = true
+	}
 	for i := range b.events.n {
 		b.names[b.events.at(i).process] = true
 	}
 }
 
 func (b *builder) complete(i int32, c *client) error {
-	ev := b.events.at(i)
-	at := int(c.open)
-	op, origin := b.h.Op(at), &b.h.Origins[at]
-	call := b.events.at(b.invoked[at])
+	ev, call, at := b.events.at(i), b.takeCall(c), int(c.open)
 	if ev.f != "" && call.f != "" && ev.f != call.f {
 		return b.src.errorOn(ev.line, "%s completes %s, but what it invoked on line %d is %s", ev.who(), ev.f, call.line, call.f)
 	}
-	defer ev.forgetPair()
-	defer call.forgetPair()
-	op.Outcome = ev.kind.outcome()
-	origin.DoneLine, origin.DoneSeq = ev.line, i
+	origin := &b.h.Origins[at]
+	origin.DoneLine, origin.DoneSeq = ev.line, b.base+i
 	if b.indexed {
 		b.h.Indexes[at] = b.index(i)
 	}
 	c.open = -1
-	b.extras(&op, ev)
+	b.h.Complete(at, ev.kind.outcome(), ev.time)
+	if ev.own != nil || ev.kind != evOK {
+		var op rawOp
+		op.Node, op.Error, op.Hints = b.h.Details(at)
+		b.extras(&op, ev)
+		if op.Error == "" && ev.kind != evOK && ev.value != call.value && ev.value.Kind() == history.KindKeyword {
+			op.Error = b.src.written(ev.value) // :timed-out in place of the value
+		}
+		b.h.SetDetails(at, op.Node, op.Error, op.Hints)
+	}
 	switch ev.kind {
 	case evOK:
-		value, err := b.unwrapDone(ev, call)
-		if err != nil {
-			return err
-		}
-		in := call.value
-		if b.keyed {
-			in = call.tuple().value
-		}
-		op.In, op.Out = settle(op.F, in, value)
-		op.In, op.Out = call.own.input(op.In), ev.own.output(op.Out)
+		return b.result(at, call, ev)
 	case evFail:
-		origin.Refused = ev.value == call.value && ev.value != history.Null && ev.value != history.Absent && ev.error() == ""
+		origin.Refused = ev.value == call.value && orNil(ev.value) != history.NullLiteral && ev.error() == ""
 		if said := ev.seldom().refused; said != history.Absent {
 			origin.Refused = said == history.True
 		}
 	case evInfo:
 		c.retired = ev.line
 	}
-	if ev.kind != evInfo {
-		op.Return = ev.time
+	return nil
+}
+
+// result stores the values of an operation that completed with :ok.
+func (b *builder) result(at int, call, ev *event) error {
+	called, done, err := b.unwrapDone(ev, call)
+	if err != nil {
+		return err
 	}
-	if op.Error == "" && ev.kind != evOK && ev.value != call.value && ev.value.Kind() == history.KindKeyword {
-		op.Error = b.src.written(ev.value) // :timed-out in place of the value
+	out, keepsCall := settle(b.h.F(at), called, done)
+	if keepsCall {
+		b.h.SetIn(at, call.own.input(called))
 	}
-	b.h.Set(at, &op)
+	b.h.SetOut(at, ev.own.output(out))
 	return nil
 }

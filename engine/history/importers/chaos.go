@@ -167,7 +167,7 @@ func (r *chaosReader) time(ev *event, e entry) error {
 
 // state makes a note of what is no operation.
 func (r *chaosReader) state(ev *event, action string, data history.Value) {
-	ev.process, ev.f, ev.value = history.Keyword(action), action, data
+	ev.process, ev.f, ev.value = history.Keyword(action), action, data.Literal()
 	if !r.invoked && action == "dump" {
 		r.dumped = data
 	}
@@ -243,7 +243,7 @@ func (r *chaosReader) call(ev *event, data history.Value) {
 	asked := &chaosAsked{}
 	asked.of, asked.f = chaosCaseOf(data)
 	r.cases[asked.of] = true
-	ev.kind, ev.f, ev.value = evInvoke, asked.f, data
+	ev.kind, ev.f, ev.value = evInvoke, asked.f, data.Literal()
 	own := ev.exact()
 	arg := func(names ...string) history.Value {
 		v := orNull(anyCase(data, names...))
@@ -277,7 +277,7 @@ func (r *chaosReader) answer(ev *event, data history.Value) {
 	if asked == nil {
 		asked = &chaosAsked{} // build says that nothing was called
 	}
-	ev.kind, ev.f, ev.value = evOK, asked.f, data
+	ev.kind, ev.f, ev.value = evOK, asked.f, data.Literal()
 	for _, name := range [...]string{"err", "error"} {
 		if e := anyCase(data, name); e != history.Absent && e != history.Null && e != history.String("") {
 			ev.kind = evInfo

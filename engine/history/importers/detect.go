@@ -160,7 +160,7 @@ func kvMap(text string) []guess {
 		case "f":
 			f = fName(e.value)
 		case "value":
-			strict = strict && (e.value == history.Null || e.value.Kind() == history.KindString)
+			strict = strict && (e.literal == history.NullLiteral || e.literal.Kind() == history.KindString)
 		case "time", "index":
 			return []guess{jepsen}
 		case "process", "type":

@@ -1,6 +1,7 @@
 package importers
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"unicode/utf8"
@@ -17,7 +18,8 @@ type edn struct {
 	at    int
 	names map[string]history.Value // keywords and symbols seen: interning is the cost of reading
 
-	fields map[history.Value]string // keys of operations seen
+	es  []entry // reused by entries
+	buf []byte  // reused by plainLiteral
 }
 
 // maxDepth bounds nesting. Real histories nest four or five.
@@ -30,45 +32,11 @@ type entry struct {
 	src   string // the value as it was written
 	at    int
 
-	num   int64 // with isNum: the integer, in place of value, which is Absent
-	isNum bool
-}
-
-// isOrdinal names the fields whose values are numbers that hardly repeat. They
-// are read as such: a Value for each would be half the cost of a file.
-func isOrdinal(key string) bool {
-	switch key {
-	case "time", "index", "invoke_ns", "complete_ns", "Call", "Return", "call_ns", "return_ns":
-		return true
-	}
-	return false
-}
-
-// plainInt reads a short decimal integer at an offset, and where it ends. All
-// else is left to the general reader.
-func plainInt(s string, at int) (n int64, end int, ok bool) {
-	end = at
-	if end < len(s) && s[end] == '-' {
-		end++
-	}
-	first := end
-	for end < len(s) && isDigit(s[end]) && end-first < 18 {
-		n = n*10 + int64(s[end]-'0')
-		end++
-	}
-	digits := end - first
-	delimited := end < len(s) && (isSpace(s[end]) || s[end] == '}')
-	if !delimited || digits == 0 || digits > 1 && s[first] == '0' {
-		return 0, at, false
-	}
-	if first > at {
-		n = -n
-	}
-	return n, end, true
+	literal history.Literal // the :value of a Jepsen event, in place of value
 }
 
 func newEDN(text string) *edn {
-	return &edn{s: text, names: map[string]history.Value{}, fields: map[history.Value]string{}}
+	return &edn{s: text, names: map[string]history.Value{}}
 }
 
 // parseEDN reads the one EDN value that text holds.
@@ -104,7 +72,7 @@ func (r *edn) near() string {
 }
 
 func isSpace(c byte) bool {
-	return c == ' ' || c == '\n' || c == '\t' || c == ',' || c == '\r' || c == '\f' || c == '\v'
+	return c == ' ' || c == ',' || c >= '\t' && c <= '\r'
 }
 
 // skip passes white space, comments and discarded values.
@@ -193,9 +161,16 @@ func (r *edn) list(n int, closing byte, depth int, build func(...history.Value) 
 func (r *edn) mapValue(depth int) (history.Value, error) {
 	start := r.at
 	var members []history.Member
-	err := r.pairs(depth, func(k history.Value, _ int) error {
-		v, err := r.value(depth + 1)
-		members = append(members, history.Member{Key: k, Value: v})
+	err := r.pairs(depth, func(keyAt int) (err error) {
+		var m history.Member
+		if m.Key, err = r.value(depth + 1); err != nil {
+			return err
+		}
+		if err := r.toValue(depth, keyAt); err != nil {
+			return err
+		}
+		m.Value, err = r.value(depth + 1)
+		members = append(members, m)
 		return err
 	})
 	if err != nil {
@@ -220,9 +195,8 @@ func repeated(members []history.Member) string {
 	return ""
 }
 
-// pairs reads the map at the current place. For each key it calls visit, which
-// reads the value at the current place.
-func (r *edn) pairs(depth int, visit func(k history.Value, keyAt int) error) error {
+// pairs reads the map at the current place. visit reads each key and its value.
+func (r *edn) pairs(depth int, visit func(keyAt int) error) error {
 	start := r.at
 	r.at++
 	for {
@@ -236,51 +210,57 @@ func (r *edn) pairs(depth int, visit func(k history.Value, keyAt int) error) err
 			r.at++
 			return nil
 		}
-		keyAt := r.at
-		k, err := r.value(depth + 1)
-		if err != nil {
-			return err
-		}
-		if err := r.skip(depth); err != nil {
-			return err
-		}
-		if r.at < len(r.s) && r.s[r.at] == '}' {
-			return r.fail(keyAt, "the map's last key has no value")
-		}
-		if err := visit(k, keyAt); err != nil {
+		if err := visit(r.at); err != nil {
 			return err
 		}
 	}
 }
 
-// entries reads the map at the current place as the fields of an operation.
+// toValue moves from the end of a key to its value.
+func (r *edn) toValue(depth, keyAt int) error {
+	err := r.skip(depth)
+	if err == nil && r.at < len(r.s) && r.s[r.at] == '}' {
+		return r.fail(keyAt, "the map's last key has no value")
+	}
+	return err
+}
+
+// entries reads the map at the current place as the fields of an operation. They
+// are valid until the next call.
 func (r *edn) entries() ([]entry, error) {
-	es := make([]entry, 0, 8)
-	err := r.pairs(0, func(k history.Value, keyAt int) (err error) {
-		e := entry{at: keyAt}
-		if name, ok := r.fields[k]; ok {
-			e.key = name
-		} else {
-			e.key = fName(k)
-			r.fields[k] = e.key
-		}
-		for i := range es {
-			if es[i].key == e.key {
-				return r.fail(keyAt, "duplicate key %s in one operation", k.Label())
-			}
-		}
-		valueAt := r.at
-		if isOrdinal(e.key) {
-			e.num, r.at, e.isNum = plainInt(r.s, r.at)
-		}
-		if !e.isNum {
-			e.value, err = r.value(1)
-		}
-		e.src = r.s[valueAt:r.at]
-		es = append(es, e)
+	r.es = r.es[:0]
+	err := r.pairs(0, r.entry)
+	return r.es, err
+}
+
+func (r *edn) entry(keyAt int) (err error) {
+	key, k := plainKeyword(r.s, keyAt), history.Absent
+	if key != "" {
+		r.at += 1 + len(key)
+	} else if k, err = r.value(1); err != nil {
 		return err
-	})
-	return es, err
+	} else {
+		key = fName(k)
+	}
+	if err := r.toValue(0, keyAt); err != nil {
+		return err
+	}
+	for i := range r.es {
+		if r.es[i].key == key {
+			return r.fail(keyAt, "duplicate key %s in one operation", cmp.Or(k, history.Keyword(key)).Label())
+		}
+	}
+	r.es = append(r.es, entry{})
+	e, valueAt := &r.es[len(r.es)-1], r.at
+	if key == "value" {
+		e.literal, err = r.literal()
+	} else if n, end, ok := plainInt(r.s, r.at); ok {
+		e.value, r.at = history.Int(n), end
+	} else {
+		e.value, err = r.value(1)
+	}
+	e.key, e.at, e.src = key, keyAt, r.s[valueAt:r.at]
+	return err
 }
 
 // dispatch reads what starts with '#': a set, a symbolic float or a tagged

@@ -86,7 +86,15 @@ func FuzzEDN(f *testing.F) {
 	}
 	f.Add(`{:linear {:valid? false}, :valid? :unknown}`)
 	f.Add(`{:a #x {:valid? nil}, :valid? 1/2}`)
+	f.Add(`[[:r -1 nil] [:append "k" [0 12,]] []]`)
+	f.Add(`[-0]`)
 	f.Fuzz(func(t *testing.T, text string) {
+		r := newEDN(text)
+		if l, end := r.plainLiteral(); l != "" {
+			if v, err := r.value(1); err != nil || v.Literal() != l || r.at != end {
+				t.Errorf("%q: the shortcut reads %s, want %s, %v", text, l, v.Text(), err)
+			}
+		}
 		v, err := parseEDN(text)
 		if err != nil {
 			return

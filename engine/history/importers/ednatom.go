@@ -25,17 +25,25 @@ var delimiters = func() (is [256]bool) {
 
 // token passes a run of bytes up to a delimiter and returns it.
 func (r *edn) token() string {
-	start := r.at
-	for r.at < len(r.s) && !delimiters[r.s[r.at]] {
-		r.at++
+	rest, n := r.s[r.at:], 0
+	for n < len(rest) && !delimiters[rest[n]] {
+		n++
 	}
-	return r.s[start:r.at]
+	r.at += n
+	return rest[:n]
 }
 
 // atom reads a number, keyword, symbol, nil or boolean.
 func (r *edn) atom() (history.Value, error) {
 	start := r.at
+	if n, end, ok := plainInt(r.s, start); ok {
+		r.at = end
+		return history.Int(n), nil
+	}
 	t := r.token()
+	if v, ok := r.names[t]; ok {
+		return v, nil
+	}
 	if t == "" || strings.IndexByte("@^~`'", t[0]) >= 0 {
 		r.at = start
 		return history.Absent, r.fail(start, "unexpected %s, expected an EDN value", r.near())
@@ -46,9 +54,6 @@ func (r *edn) atom() (history.Value, error) {
 		if !ok {
 			return history.Absent, r.fail(start, "%q is not a number", t)
 		}
-		return v, nil
-	}
-	if v, ok := r.names[t]; ok {
 		return v, nil
 	}
 	if err := r.checkText(t, start); err != nil {

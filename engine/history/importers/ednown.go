@@ -33,9 +33,8 @@ type ownFields struct {
 	in, out     history.Value
 	key         history.Value // Absent: not a field of this format, or inside value
 	noIn, noOut bool
-	*rareFields       // nil: none of them
-	*saidFields       // nil: none of them
-	pair        *pair // what tuple found
+	*rareFields // nil: none of them
+	*saidFields // nil: none of them
 }
 
 // rareFields are apart because events are many.
@@ -134,35 +133,37 @@ func (ev *event) rare() *ownFields {
 }
 
 // seldom returns the rare fields, to be read.
-func (ev *event) seldom() rareFields {
+func (ev *event) seldom() *rareFields {
 	if ev.own == nil || ev.own.rareFields == nil {
-		return rareFields{}
+		return &noRareFields
 	}
-	return *ev.own.rareFields
+	return ev.own.rareFields
 }
 
+var noRareFields rareFields
+
 // input is the input that a call names itself; else what the rules say.
-func (own *ownFields) input(byRule history.Value) history.Value {
+func (own *ownFields) input(byRule history.Literal) history.Literal {
 	switch {
 	case own == nil:
 		return byRule
 	case own.noIn:
-		return history.Absent
+		return ""
 	case own.in != history.Absent:
-		return own.in
+		return own.in.Literal()
 	}
 	return byRule
 }
 
 // output is the output that a completion names itself; else what the rules say.
-func (own *ownFields) output(byRule history.Value) history.Value {
+func (own *ownFields) output(byRule history.Literal) history.Literal {
 	switch {
 	case own == nil:
 		return byRule
 	case own.noOut:
-		return history.Absent
+		return ""
 	case own.out != history.Absent:
-		return own.out
+		return own.out.Literal()
 	}
 	return byRule
 }
@@ -175,12 +176,12 @@ func hintPairs(v history.Value) ([]history.Hint, bool) {
 	}
 	var hints []history.Hint
 	for _, p := range pairs {
-		half := split(p)
+		half := split(p.Literal())
 		if p.Kind() != history.KindArray || !half.ok || half.key.Kind() != history.KindString {
 			return nil, false
 		}
-		name, _ := half.key.Str()
-		hints = setHint(hints, name, half.value)
+		name, _ := half.key.Value().Str()
+		hints = setHint(hints, name, half.value.Value())
 	}
 	return hints, len(hints) == len(pairs)
 }

@@ -181,7 +181,7 @@ func (e *ednWriter) decideKeys() {
 	for i := range e.h.Ops {
 		op := &e.h.Ops[i]
 		call, _ := e.values(op)
-		t.add(callShape(op.F, call), &event{})
+		t.add(callShape(op.F, call.Literal()), &event{})
 	}
 	keyed, plain := t.first[onlyKeyed] != nil, t.first[onlyPlain] != nil
 	e.marked = t.undecided() || keyed != e.tuples || keyed && plain
@@ -192,7 +192,7 @@ func (e *ednWriter) decideKeys() {
 func (e *ednWriter) values(op *rawOp) (call, done history.Value) {
 	call, done = op.In, op.Out
 	switch {
-	case op.F == "txn" || op.F == "read" && microOps(op.In):
+	case op.F == "txn" || op.F == "read" && microOps(op.In.Literal()):
 	case call == history.Absent && !setters[op.F]:
 		call = history.Null
 	}
@@ -223,11 +223,11 @@ func orNull(v history.Value) history.Value {
 }
 
 // untuple is what a reader takes off a tuple.
-func (e *ednWriter) untuple(v history.Value) history.Value {
+func (e *ednWriter) untuple(v history.Value) history.Literal {
 	if e.tuples {
-		return split(v).value
+		return split(v.Literal()).value
 	}
-	return v
+	return v.Literal()
 }
 
 func (e *ednWriter) start(k int, at int64, kind, process, f string) {
@@ -296,9 +296,9 @@ func (e *ednWriter) event(k int, line ednLine) {
 // readInput is the input that a reader takes from the values of a call and its
 // completion; where the two would disagree, one that is not the operation's.
 func (e *ednWriter) readInput(op *rawOp, call, done history.Value) history.Value {
-	in := input(op.F, e.untuple(call))
-	if settled, _ := settle(op.F, e.untuple(call), e.untuple(done)); op.Outcome == history.OK && in == op.In {
-		return settled
+	in := input(op.F, e.untuple(call)).Value()
+	if _, keepsCall := settle(op.F, e.untuple(call), e.untuple(done)); keepsCall && op.Outcome == history.OK && in == op.In {
+		return e.untuple(call).Value()
 	}
 	return in
 }
@@ -316,9 +316,9 @@ func (e *ednWriter) completion(k, i int, call, done history.Value) {
 		e.field(":error", ednError(op.Error))
 	}
 	if op.Outcome == history.OK {
-		_, got := settle(op.F, e.untuple(call), e.untuple(done))
+		got, _ := settle(op.F, e.untuple(call), e.untuple(done))
 		switch {
-		case got == op.Out:
+		case got == op.Out.Literal():
 		case op.Out == history.Absent:
 			e.own("no-out", history.True)
 		default:

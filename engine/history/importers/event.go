@@ -33,9 +33,9 @@ type event struct {
 	kind              kind
 	hasTime, hasIndex bool
 	line              int32
-	process           history.Value // Absent: the file does not say
-	f                 string        // "": the file does not say
-	value             history.Value // Absent: none
+	process           history.Value   // Absent: the file does not say
+	f                 string          // "": the file does not say
+	value             history.Literal // "": none
 	time, index       int64
 	own               *ownFields
 }
@@ -74,12 +74,12 @@ func (ev *event) error() string {
 func newEvent(src *source, es []entry, at int, withKey bool) (event, error) {
 	ev := event{line: src.line(at)}
 	typed := false
-	for _, e := range es {
+	for i := range es {
+		e := &es[i]
 		var err error
 		switch e.key {
 		case "type":
-			name, _ := e.value.Str()
-			if ev.kind, typed = kinds[name]; !typed {
+			if ev.kind, typed = kinds[e.name()]; !typed {
 				err = src.errorAt(e.at, "unknown :type %s; expected invoke, ok, fail or info", e.src)
 			}
 		case "process":
@@ -90,15 +90,15 @@ func newEvent(src *source, es []entry, at int, withKey bool) (event, error) {
 				}
 			}
 		case "f":
-			ev.f = fName(e.value)
+			ev.f = e.name()
 		case "value":
-			ev.value = e.value
+			ev.value = e.literal
 		case "time":
 			ev.time, ev.hasTime, err = ordinal(src, e)
 		case "index":
 			ev.index, ev.hasIndex, err = ordinal(src, e)
 		case "error":
-			if text := errorText(e); text != "" {
+			if text := errorText(*e); text != "" {
 				ev.say().err = text
 			}
 		case "key":
@@ -109,7 +109,7 @@ func newEvent(src *source, es []entry, at int, withKey bool) (event, error) {
 			fallthrough
 		default:
 			if strings.HasPrefix(e.key, ownPrefix) {
-				err = ev.ownField(src, e)
+				err = ev.ownField(src, *e)
 				break
 			}
 			ev.also(e.key, e.val())
@@ -135,8 +135,19 @@ func fName(v history.Value) string {
 	return v.Label()
 }
 
+// name is fName of the entry's value, from its source text where possible.
+func (e *entry) name() string {
+	switch {
+	case e.src[0] == ':':
+		return e.src[1:]
+	case plainString(e.src, 0) != "":
+		return e.src[1 : len(e.src)-1]
+	}
+	return fName(e.value)
+}
+
 // ordinal reads :time or :index; nil and -1 mean that there is none.
-func ordinal(src *source, e entry) (int64, bool, error) {
+func ordinal(src *source, e *entry) (int64, bool, error) {
 	n, ok := e.whole()
 	switch {
 	case e.value == history.Null:
@@ -151,9 +162,6 @@ func ordinal(src *source, e entry) (int64, bool, error) {
 
 // int64 returns the integer that the entry holds.
 func (e *entry) int64() (int64, bool) {
-	if e.isNum {
-		return e.num, true
-	}
 	return e.value.Int64()
 }
 
@@ -177,8 +185,8 @@ func (e *entry) whole() (int64, bool) {
 
 // val returns the value of the entry, however it was read.
 func (e *entry) val() history.Value {
-	if e.isNum {
-		return history.Int(e.num)
+	if e.literal != "" {
+		return e.literal.Value()
 	}
 	return e.value
 }

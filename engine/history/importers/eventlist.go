@@ -28,3 +28,11 @@ func (l *eventList) add(ev event) {
 func (l *eventList) at(i int32) *event {
 	return &l.pieces[i>>pieceBits][i&(1<<pieceBits-1)]
 }
+
+// reset empties the list and keeps its memory.
+func (l *eventList) reset() {
+	for i := range l.pieces {
+		l.pieces[i] = l.pieces[i][:0]
+	}
+	l.n = 0
+}

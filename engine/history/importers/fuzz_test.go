@@ -15,7 +15,7 @@ import (
 
 // One fuzz target for each format; .ci/run runs them all. Whatever the text:
 //
-//   - nothing panics, and the same text gives the same twice;
+//   - nothing panics, and the same text gives the same in small batches;
 //   - a refusal is a *history.Error that names the file and, where the text has
 //     lines, the line;
 //   - what loads and is valid is written in the native format and read again;
@@ -47,6 +47,8 @@ func FuzzTable(f *testing.F) {
 	for _, c := range tableRefusals {
 		f.Add(c.mapping, c.text)
 	}
+	f.Add(statementMap, lines(statementHead, "1,1,w,1,5,ok", "2,1,r,1,5,info", "1,1,commit,,,", "2,2,abort,,,"))
+	f.Add("process=p,in=v,out=v", lines("p,v", "1,[[:w 1 5] [:r 2 nil]]", "1,[]"))
 	f.Add("unit=s", "{:type :info}")
 	f.Fuzz(func(t *testing.T, mapping, text string) {
 		if _, err := ParseMapping(mapping); mapping != "" && err != nil {
@@ -73,6 +75,7 @@ func fuzzFormat(f *testing.F, format string) {
 	for _, c := range foreignRefusals {
 		f.Add(c.text)
 	}
+	f.Add(lines("{:process 1 :type :ok :value [[:w 1 5]]}", "{:type :info :f :txn}"))
 	f.Add("\xff\xfe{")
 	f.Add("PK\x05\x06" + strings.Repeat("\x00", 18))
 	if format == "native" {
@@ -122,6 +125,7 @@ func detour(t *testing.T, text string, o Options) {
 // loadTwice loads a text; ok is false where it is refused, as it must be.
 func loadTwice(t *testing.T, text string, o Options) (h *history.Raw, ok bool) {
 	h, r, err := load(text, o)
+	o.batch = 2
 	again, s, errAgain := load(text, o)
 	if (err == nil) != (errAgain == nil) || err != nil && err.Error() != errAgain.Error() {
 		t.Fatalf("%v, and then %v", err, errAgain)

@@ -1,6 +1,7 @@
 package importers
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,9 +21,10 @@ var (
 	otherIdentity = regexp.MustCompile(`^<.* (object )?at 0x[0-9a-fA-F]+>$|^\[object \w+\]$|^#<[\w.$]+@[0-9a-f]+(: .*)?>$`)
 )
 
-// mayHoldIdentity is quick, as it looks at all of a file.
-func mayHoldIdentity(text string) bool {
-	return strings.Contains(text, "#object") || strings.Contains(text, "@") || strings.Contains(text, "at 0x") || strings.Contains(text, "[object ")
+// mayHoldIdentity is a quick test, since it sees every value.
+func mayHoldIdentity(v history.Literal) bool {
+	s := string(v)
+	return strings.Contains(s, `"`) && (strings.Contains(s, "@") || strings.Contains(s, "ject") || strings.Contains(s, " at 0x"))
 }
 
 // lockNames are the operations that mean the same whatever their values are.
@@ -33,28 +35,23 @@ var lockNames = map[string]bool{"acquire": true, "try-acquire": true, "release":
 // takes the identity off objects that also have a text: two of the same text
 // are one value.
 func (b *builder) checkObjects() error {
-	if !mayHoldIdentity(b.src.text) {
-		return nil
-	}
-	warned := false
 	for i := range b.events.n {
 		ev := b.events.at(i)
-		if ev.kind != evInvoke && ev.kind != evOK || b.clients.get(ev.process) == nil {
+		if ev.kind != evInvoke && ev.kind != evOK || !mayHoldIdentity(ev.value) || b.clients.get(ev.process) == nil {
 			continue
 		}
-		v, identity := withoutIdentity(ev.value)
+		v, identity := withoutIdentity(ev.value.Value())
 		if identity == history.Absent {
-			ev.value = v
+			ev.value = v.Literal()
 			continue
 		}
 		const advice = "is an object's identity, not its value; make the client log the value itself"
 		if !lockNames[ev.f] {
-			return b.src.errorOn(ev.line, "%s: in %s, %s %s", ev.who(), orOp(ev.f), b.src.written(identity), advice)
+			return b.src.errorOn(ev.line, "%s: in %s, %s %s", ev.who(), orOp(ev.f), b.src.written(identity.Literal()), advice)
 		}
-		if !warned {
-			b.rep.warn("line %d: in %s, %s %s", ev.line, orOp(ev.f), b.src.written(identity), advice)
+		if b.identity == "" {
+			b.identity = fmt.Sprintf("line %d: in %s, %s %s", ev.line, orOp(ev.f), b.src.written(identity.Literal()), advice)
 		}
-		warned = true
 	}
 	return nil
 }

@@ -1,6 +1,6 @@
 // Package importers reads the logs of other tools as histories.
 //
-// Every format goes the same way: the file is read whole (unpacked when it is
+// Every format goes the same way: the file is read (unpacked when it is
 // gzip), its format is told by its content, a reader for that format yields
 // either events (an invocation, a completion, a note) or whole operations, and
 // one builder pairs events into operations. What was decided on the way stands
@@ -41,6 +41,8 @@ type Options struct {
 	MaxUnpacked int64           // what a gzip file may unpack to, in bytes; 0: DefaultUnpacked
 	Context     context.Context // ends reading early, with its error; nil: nothing does
 	additions   *Mapping        // a Map without columns
+	batch       int32           // for tests; 0: batchSize
+	window      int             // for tests; 0: windowSize
 	_           struct{}
 }
 
@@ -172,6 +174,7 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	defer src.close()
 	name, why, err := p.tell(src, &o)
 	if err != nil {
 		return nil, nil, err

@@ -97,8 +97,11 @@ func (x *intervals) callOrder(clockError int64) []int32 {
 			pending[p] = call
 		}
 	}
-	slices.SortStableFunc(order, func(a, b int32) int {
+	byCall := func(a, b int32) int {
 		return cmp.Compare(x.h.Invoke(int(a))+moved[a], x.h.Invoke(int(b))+moved[b])
-	})
+	}
+	if !slices.IsSortedFunc(order, byCall) {
+		slices.SortStableFunc(order, byCall)
+	}
 	return order
 }

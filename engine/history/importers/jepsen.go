@@ -13,28 +13,20 @@ type ednFile struct {
 	src     *source
 	r       *edn
 	withKey bool
-	events  eventList
+	emit    func(*event) error
 }
 
 // readEDN reads jepsen-edn, knossos and porcupine-kv, which differ in their
 // defaults and in what :key means.
 func readEDN(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	f := &ednFile{src: src, r: newEDN(src.text), withKey: src.format == "porcupine-kv"}
 	header, err := ownHeader(src, o, rep)
 	if err != nil {
 		return nil, err
 	}
-	if err := f.read(); err != nil {
-		return nil, f.locate(err)
-	}
-	if f.withKey {
-		for i := range f.events.n {
-			if err := checkKV(src, f.events.at(i)); err != nil {
-				return nil, err
-			}
-		}
-	}
-	h, err := build(src, &f.events, o, rep)
+	h, err := buildStream(src, o, rep, func(emit func(*event) error) error {
+		f := &ednFile{src: src, r: newEDN(src.text), withKey: src.format == "porcupine-kv", emit: emit}
+		return f.locate(f.read())
+	})
 	if err == nil && src.exact {
 		h.Header = header
 	}
@@ -51,15 +43,28 @@ func (f *ednFile) locate(err error) error {
 }
 
 func (f *ednFile) read() error {
-	if err := f.r.skip(0); err != nil || f.end() {
+	if err := f.next(); err != nil || f.end() {
 		return err
 	}
 	if closing := f.container(); closing != 0 {
-		start := f.r.at
+		unclosed := f.r.fail(f.r.at, "unclosed %q", f.src.text[f.r.at])
 		f.r.at++
-		return f.forms(closing, start)
+		return f.forms(closing, unclosed)
 	}
-	return f.forms(0, 0)
+	return f.forms(0, nil)
+}
+
+// next moves to the next form, or to the end of the file.
+func (f *ednFile) next() (err error) {
+	for {
+		if f.r.at, err = f.src.slide(f.r.at); err != nil {
+			return err
+		}
+		f.r.s = f.src.text
+		if err := f.r.skip(0); err != nil || !f.end() || !f.src.more() {
+			return err
+		}
+	}
 }
 
 func (f *ednFile) end() bool { return f.r.at >= len(f.src.text) }
@@ -79,33 +84,36 @@ func (f *ednFile) container() byte {
 	return 0
 }
 
-// forms reads operations up to the closing byte (0: the end of the file) of
-// the container that started at start.
-func (f *ednFile) forms(closing byte, start int) error {
-	for {
-		if err := f.src.interrupted(f.events.n); err != nil {
+// forms reads operations up to the closing byte of their container, 0 if there is
+// none. It returns atEnd if the file ends first.
+func (f *ednFile) forms(closing byte, atEnd error) (err error) {
+	var ev event
+	for n := int32(0); ; n++ {
+		if err := f.src.interrupted(n); err != nil {
 			return err
 		}
-		if err := f.r.skip(0); err != nil {
+		if err := f.next(); err != nil {
 			return err
 		}
 		switch {
-		case f.end() && closing == 0:
-			return nil
 		case f.end():
-			return f.r.fail(start, "unclosed %q", f.src.text[start])
+			return atEnd
 		case closing != 0 && f.src.text[f.r.at] == closing:
 			f.r.at++
-			if err := f.r.skip(0); err != nil || f.end() {
+			if err := f.next(); err != nil || f.end() {
 				return err
 			}
 			return f.r.fail(f.r.at, "unexpected %s after the end of the history", f.r.near())
 		}
-		ev, err := f.form()
+		if ev, err = f.form(); err == nil && f.withKey {
+			err = checkKV(f.src, &ev)
+		}
 		if err != nil {
 			return err
 		}
-		f.events.add(ev)
+		if err := f.emit(&ev); err != nil {
+			return err
+		}
 	}
 }
 
@@ -153,7 +161,7 @@ func (f *ednFile) tuple(v history.Value, start int) (event, error) {
 	}
 	var es []entry
 	for i, e := range elems {
-		es = append(es, entry{key: keys[i], value: e, src: ednText(e), at: start})
+		es = append(es, entry{key: keys[i], value: e, literal: e.Literal(), src: ednText(e), at: start})
 	}
 	return newEvent(f.src, es, start, false)
 }
@@ -171,14 +179,13 @@ func checkKV(src *source, ev *event) error {
 
 // readElleJSON reads elle-cli's JSON: an array of operations, or one a line.
 func readElleJSON(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	var events eventList
-	err := src.objects(func(es []entry, at int) error {
-		ev, err := newEvent(src, es, at, false)
-		events.add(ev)
-		return err
+	return buildStream(src, o, rep, func(emit func(*event) error) error {
+		var ev event
+		return src.objects(func(es []entry, at int) (err error) {
+			if ev, err = newEvent(src, es, at, false); err != nil {
+				return err
+			}
+			return emit(&ev)
+		})
 	})
-	if err != nil {
-		return nil, err
-	}
-	return build(src, &events, o, rep)
 }

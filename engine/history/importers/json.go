@@ -2,7 +2,6 @@ package importers
 
 import (
 	"errors"
-	"strings"
 
 	"pinyon/engine/history"
 )
@@ -20,8 +19,10 @@ func (r *jsonRows) fail(at int, format string, args ...any) error {
 	return r.src.errorAt(at, format, args...)
 }
 
+func jsonSpace(c byte) bool { return c == ' ' || c == '\t' || c == '\r' || c == '\n' }
+
 func (r *jsonRows) skip() {
-	for r.at < r.end && strings.IndexByte(" \t\r\n", r.src.text[r.at]) >= 0 {
+	for r.at < r.end && jsonSpace(r.src.text[r.at]) {
 		r.at++
 	}
 }
@@ -74,16 +75,16 @@ func (r *jsonRows) unclosed(start int, expected string) error {
 }
 
 // field reads "name": value.
-func (r *jsonRows) field(start int) (entry, error) {
-	e := entry{at: r.at}
+func (r *jsonRows) field(start int) (e entry, err error) {
+	e.at = r.at
 	if r.next() != '"' {
 		return e, r.unclosed(start, "expected a quoted field name")
 	}
-	name, src, err := r.value()
-	if err != nil {
+	if quoted := plainString(r.src.text[:r.end], r.at); quoted != "" {
+		e.key, r.at = quoted[1:len(quoted)-1], r.at+len(quoted)
+	} else if name, _, err := nextJSON(r, history.ParseValue); err != nil {
 		return e, err
-	}
-	if e.key = src[1 : len(src)-1]; strings.IndexByte(src, '\\') >= 0 {
+	} else {
 		e.key, _ = name.Str()
 	}
 	if r.next() != ':' {
@@ -91,28 +92,25 @@ func (r *jsonRows) field(start int) (entry, error) {
 	}
 	r.at++
 	r.skip()
-	if isOrdinal(e.key) {
-		from := r.at
-		if e.num, r.at, e.isNum = plainInt(r.src.text[:r.end], r.at); e.isNum {
-			e.src = r.src.text[from:r.at]
-			return e, nil
-		}
+	if e.key == "value" && r.src.format == "elle-json" {
+		e.literal, e.src, err = nextJSON(r, history.ParseLiteral)
+	} else {
+		e.value, e.src, err = nextJSON(r, history.ParseValue)
 	}
-	e.value, e.src, err = r.value()
 	return e, err
 }
 
-// value reads the value at the current place and returns its text too.
-func (r *jsonRows) value() (history.Value, string, error) {
+// nextJSON parses the value at the current place and returns its text too.
+func nextJSON[V any](r *jsonRows, parse func(string) (V, error)) (V, string, error) {
 	from := r.at
 	text := r.src.text[from:r.extent()]
-	v, err := history.ParseValue(text)
+	v, err := parse(text)
 	if err != nil {
 		var syntax *history.SyntaxError
 		if errors.As(err, &syntax) {
 			from += syntax.Offset
 		}
-		return history.Absent, "", r.fail(from, "%v", err)
+		return v, "", r.fail(from, "%v", err)
 	}
 	r.at += len(text)
 	return v, text, nil
@@ -141,7 +139,7 @@ func (r *jsonRows) extent() int {
 			if depth == 0 {
 				return i + 1
 			}
-		case depth == 0 && strings.IndexByte(", \t\r\n:", c) >= 0:
+		case depth == 0 && (c == ',' || c == ':' || jsonSpace(c)):
 			return i
 		}
 	}

@@ -6,45 +6,37 @@ import (
 	"pinyon/engine/history"
 )
 
-// pair is the two halves of a value; nil in an event that was not asked yet.
+// pair is the two halves of a value.
 type pair struct {
-	key, value history.Value
+	key, value history.Literal
 	ok         bool // the value was a pair
 }
 
-// tuple splits an event's value [key value], plain or tagged, once.
-func (ev *event) tuple() *pair {
-	own := ev.exact()
-	if own.pair == nil {
-		own.pair = split(ev.value)
-	}
-	return own.pair
-}
-
-// forgetPair is for when nobody asks again.
-func (ev *event) forgetPair() {
-	if ev.own != nil && ev.own.pair != nil {
-		ev.own.pair = nil
-	}
-}
-
 // split reads [key value], or #independent/tuple [key value] as some tools tag it.
-func split(v history.Value) *pair {
-	if v.Kind() == history.KindTag {
-		parts, _ := v.Elems()
-		if name, _ := parts[0].Str(); !strings.Contains(strings.ToLower(name), "tuple") {
-			return &pair{}
+func split(v history.Literal) pair {
+	c := v.Cursor()
+	if !c.Enter() {
+		if v.Kind() != history.KindTag {
+			return pair{}
 		}
-		v = parts[1]
+		parts, _ := v.Value().Elems()
+		c = parts[1].Literal().Cursor()
+		if name, _ := parts[0].Str(); !strings.Contains(strings.ToLower(name), "tuple") || !c.Enter() {
+			return pair{}
+		}
 	}
-	if v.Kind() != history.KindArray {
-		return &pair{}
+	if key, value := c.Literal(), c.Literal(); value != "" && !c.More() {
+		return pair{key, value, true}
 	}
-	elems, _ := v.Elems()
-	if len(elems) != 2 {
-		return &pair{}
+	return pair{}
+}
+
+// label is the Label of a key.
+func label(key history.Literal) string {
+	if isDigit(key[0]) {
+		return string(key)
 	}
-	return &pair{elems[0], elems[1], true}
+	return key.Value().Label()
 }
 
 // decideKeyed decides whether the values are [key value], by what the shapes of
@@ -59,25 +51,24 @@ func (b *builder) decideKeyed() error {
 			return err
 		}
 	}
-	fieldForKey, said := false, history.Absent
 	for i := range b.events.n {
 		ev := b.events.at(i)
-		fieldForKey = fieldForKey || ev.key() != history.Absent
+		b.keyField = b.keyField || ev.key() != history.Absent
 		if own := ev.seldom().keyed; own != history.Absent {
-			said = own
+			b.saidKeyed = own
 		}
 	}
 	var err error
 	switch {
-	case b.opts.Keyed == "no" || fieldForKey:
+	case b.opts.Keyed == "no" || b.keyField:
+		b.keyed = false
 	case b.opts.Keyed == "yes":
 		b.keyed = true // a value that is no tuple is an error when it comes up
-	case said != history.Absent:
-		b.keyed = said == history.True
+	case b.saidKeyed != history.Absent:
+		b.keyed = b.saidKeyed == history.True
 	default:
 		b.keyed, err = b.looksKeyed()
 	}
-	b.rep.Keyed = b.keyed
 	if err == nil && !b.src.exact {
 		b.takeVersions()
 	}
@@ -86,13 +77,16 @@ func (b *builder) decideKeyed() error {
 
 // looksKeyed looks at every call and, where none of them tells, at the answers.
 func (b *builder) looksKeyed() (bool, error) {
-	var t keyTally
+	t := &b.shapes
 	for i := range b.events.n {
-		if ev := b.events.at(i); ev.kind == evInvoke && b.clients.get(ev.process) != nil {
+		if ev := b.events.at(i); ev.kind == evInvoke {
 			t.add(callShape(ev.f, ev.value), ev)
 		}
 	}
 	if t.undecided() {
+		if b.partial {
+			return false, errNeedsWhole
+		}
 		calls := map[history.Value]*event{}
 		for i := range b.events.n {
 			ev := b.events.at(i)
@@ -121,45 +115,45 @@ func (b *builder) looksKeyed() (bool, error) {
 
 // unwrap sets the key of the operation that event i invokes, and returns the
 // value without it.
-func (b *builder) unwrap(i int32, op *history.Op[history.Value, history.Value]) (history.Value, error) {
+func (b *builder) unwrap(i int32, op *history.Op[history.Value, history.Value]) (history.Literal, error) {
 	ev := b.events.at(i)
 	if !b.keyed {
 		op.Key = ev.key().Label()
 		return ev.value, nil
 	}
-	p := ev.tuple()
+	p := split(ev.value)
 	if !p.ok {
 		return p.value, b.src.errorOn(ev.line, "%s invokes %s with %s, not with [key value]", ev.who(), op.F, orNone(b.src.written(ev.value)))
 	}
-	op.Key = p.key.Label()
+	op.Key = label(p.key)
 	return p.value, nil
 }
 
-// unwrapDone returns the value of an ok completion without its key, which must
-// be the key of the invocation. A client that drops it (knossos issue 27)
-// would otherwise look as if it had read nothing.
-func (b *builder) unwrapDone(ev, call *event) (history.Value, error) {
+// unwrapDone returns the values of a call and its ok completion without their key,
+// which must be the same. A client that drops it (knossos issue 27) would otherwise
+// look as if it had read nothing.
+func (b *builder) unwrapDone(ev, call *event) (called, returned history.Literal, err error) {
 	if !b.keyed {
 		if ev.key() != call.key() {
-			return history.Absent, b.src.errorOn(ev.line, "%s completes %s of key %s, but invoked it on line %d for key %s",
+			err = b.src.errorOn(ev.line, "%s completes %s of key %s, but invoked it on line %d for key %s",
 				ev.who(), ev.f, orNone(ev.key().Label()), call.line, orNone(call.key().Label()))
 		}
-		return ev.value, nil
+		return call.value, ev.value, err
 	}
-	want := call.tuple()
+	want := split(call.value)
 	if ev.value == call.value {
-		return want.value, nil
+		return want.value, want.value, nil
 	}
-	done := ev.tuple()
+	done := split(ev.value)
 	switch {
 	case !done.ok:
-		return done.value, b.src.errorOn(ev.line, "%s completes %s with %s: the key %s of its invocation (line %d) is lost",
-			ev.who(), orOp(ev.f), orNone(b.src.written(ev.value)), want.key.Label(), call.line)
+		err = b.src.errorOn(ev.line, "%s completes %s with %s: the key %s of its invocation (line %d) is lost",
+			ev.who(), orOp(ev.f), orNone(b.src.written(ev.value)), label(want.key), call.line)
 	case done.key != want.key:
-		return done.value, b.src.errorOn(ev.line, "%s completes %s of key %s, but invoked it on line %d for key %s",
-			ev.who(), orOp(ev.f), done.key.Label(), call.line, want.key.Label())
+		err = b.src.errorOn(ev.line, "%s completes %s of key %s, but invoked it on line %d for key %s",
+			ev.who(), orOp(ev.f), label(done.key), call.line, label(want.key))
 	}
-	return done.value, nil
+	return want.value, done.value, err
 }
 
 // orNone shows a value in a message, cut to a length that people read.

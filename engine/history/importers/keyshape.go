@@ -1,6 +1,8 @@
 package importers
 
 import (
+	"strings"
+
 	"pinyon/engine/history"
 )
 
@@ -38,15 +40,15 @@ func (t *keyTally) undecided() bool {
 //   - A transaction is a list of steps, and [7 [[:w 1 2]]] has it behind a key.
 //   - Only what stores values takes a scalar or a list of them behind the key
 //     or instead of it. A map, as a transfer takes, is behind one.
-func callShape(f string, v history.Value) keyShape {
-	if k := v.Kind(); k != history.KindArray && k != history.KindTag {
+func callShape(f string, v history.Literal) keyShape {
+	if k := v.Kind(); k != history.KindArray && k != history.KindTag || steps(v) {
 		return onlyPlain
 	}
 	p := split(v)
 	switch {
-	case !p.ok || p.key == history.Null || steps(v):
+	case !p.ok || p.key == history.NullLiteral:
 		return onlyPlain
-	case steps(p.value), f == "txn", p.value == history.Null && !setters[f], getters[f] && p.value == unread:
+	case steps(p.value), f == "txn", p.value == history.NullLiteral && !setters[f], getters[f] && p.value == unread:
 		return onlyKeyed
 	case history.IsCas(f) && !split(p.value).ok:
 		return onlyPlain
@@ -58,8 +60,8 @@ func callShape(f string, v history.Value) keyShape {
 
 // answerShape looks at an ok answer that differs from its call. One for a key
 // repeats it.
-func answerShape(call, done history.Value) keyShape {
-	if done == call || done == history.Null || done == history.Absent {
+func answerShape(call, done history.Literal) keyShape {
+	if done == call || done == history.NullLiteral || done == "" {
 		return eitherWay
 	}
 	if p := split(done); p.ok && p.key == split(call).key {
@@ -68,23 +70,26 @@ func answerShape(call, done history.Value) keyShape {
 	return onlyPlain
 }
 
-func isMap(v history.Value) bool {
-	return v.Kind() == history.KindObject || v.Kind() == history.KindMap
+func isMap(v history.Literal) bool {
+	k := v.Kind()
+	return k == history.KindObject || k == history.KindMap
 }
 
 // steps reports whether v is a non-empty list of steps such as [:r 1 nil].
-func steps(v history.Value) bool {
-	if !microOps(v) {
+func steps(v history.Literal) bool {
+	c := v.Cursor()
+	if !strings.HasPrefix(string(v), "[[") {
 		return false
 	}
-	elems, _ := v.Elems()
-	for _, e := range elems {
-		step, _ := e.Elems()
-		if len(step) == 0 {
+	for c.Enter(); c.More(); {
+		if !c.Enter() {
 			return false
 		}
-		if _, named := step[0].Str(); !named {
+		if _, named := c.Name(); !named {
 			return false
+		}
+		for c.More() {
+			c.Literal()
 		}
 	}
 	return true

@@ -142,17 +142,19 @@ func (l *logLine) event(src *source, line int32) (event, error) {
 func (l *logLine) value(src *source, ev *event) {
 	rest := strings.TrimSpace(l.rest)
 	text, errText, err := rest, "", error(nil)
+	var v history.Value
 	if l.columns {
 		text, errText, _ = strings.Cut(rest, "\t")
 		if text = strings.TrimSpace(text); text != "" {
-			ev.value, err = parseEDN(text)
+			v, err = parseEDN(text)
 		}
 	} else if rest != "" {
 		r := newEDN(rest)
-		if ev.value, err = r.value(0); err == nil {
+		if v, err = r.value(0); err == nil {
 			text, errText = rest[:r.at], rest[r.at:]
 		}
 	}
+	ev.value = v.Literal()
 	if errText = strings.TrimSpace(errText); errText != "" {
 		ev.say().err = errText
 	}
@@ -163,9 +165,9 @@ func (l *logLine) value(src *source, ev *event) {
 			msg = syntax.Msg
 		}
 		ev.rare().malformed = src.errorOn(ev.line, "%s: the value %q of %s cannot be read: %s", ev.who(), text, ev.f, msg)
-		ev.value = history.Absent
+		ev.value = ""
 		if strings.ToValidUTF8(text, "") == text {
-			ev.value = history.String(text)
+			ev.value = history.String(text).Literal()
 		}
 	}
 }
@@ -191,16 +193,16 @@ func etcdEvent(ev *event, l *logLine) bool {
 	if l.prefix != etcdPrefix || ev.error() != "" {
 		return false
 	}
-	timedOut := ev.value == history.Keyword("timed-out")
+	timedOut := ev.value.Value() == history.Keyword("timed-out")
 	scalar := ev.value.Kind() == history.KindInt
 	pair := ev.value.Kind() == history.KindArray
 	if pair {
-		elems, _ := ev.value.Elems()
+		elems, _ := ev.value.Value().Elems()
 		pair = len(elems) == 2 && elems[0].Kind() == history.KindInt && elems[1].Kind() == history.KindInt
 	}
 	switch ev.f {
 	case "read":
-		return ev.kind == evInvoke && ev.value == history.Null || ev.kind == evOK && (ev.value == history.Null || scalar) ||
+		return ev.kind == evInvoke && ev.value == history.NullLiteral || ev.kind == evOK && (ev.value == history.NullLiteral || scalar) ||
 			(ev.kind == evFail || ev.kind == evInfo) && timedOut
 	case "write":
 		return (ev.kind == evInvoke || ev.kind == evOK) && scalar || ev.kind == evInfo && timedOut

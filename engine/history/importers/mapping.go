@@ -17,7 +17,9 @@ Lines. It is a comma-separated list of assignments:
 Columns:
 
     process  the client; omit it if clients are asynchronous
-    f        the operation's name, in any case (required)
+    f        the operation's name, in any case; optional if in and out are
+             transactions, such as [["r","x",1],["w","y",2]]
+    txn      for one row per read, write, commit or abort: its transaction
     key      the object
     in, out  input and output; both may name the same column. a+b makes a list
              of the columns a and b, or a single value if one is empty
@@ -58,6 +60,7 @@ type Mapping struct {
 	ops     map[string]string // the model's names of operations, by those in the file, in lower case
 	hints   []string          // names, in order
 	units   map[string]int64  // nanoseconds, by the name of a column; "": of all others
+	noClock bool              // rows are transactions or their statements, without times
 	_       struct{}
 }
 
@@ -67,7 +70,7 @@ type column struct {
 	parts []string
 }
 
-var mappingColumns = []string{"process", "f", "key", "in", "out", "invoke", "return", "took", "type", "time", "outcome", "error", "node", "found"}
+var mappingColumns = []string{"process", "f", "key", "in", "out", "invoke", "return", "took", "type", "time", "outcome", "error", "node", "found", "txn"}
 
 var mappingWords = map[string][]string{
 	"ok": {"ok", "success", "succeeded", "true"}, "fail": {"fail", "failed", "failure", "error", "false"},
@@ -157,15 +160,19 @@ func (m *Mapping) check() error {
 			ends++
 		}
 	}
+	wholeTxns := !has("f") && !has("txn") && !has("key") && has("in") && has("out")
+	m.noClock = ends == 0 && !has("type") && (wholeTxns || has("txn"))
 	switch {
 	case !m.HasColumns():
-	case !has("f"):
+	case has("txn") && (has("type") || !has("key") || !has("in") || !has("out")):
+		return fmt.Errorf("with txn each row is one statement, so the mapping needs key, in and out, and cannot have type")
+	case !has("f") && !wholeTxns:
 		return fmt.Errorf("the mapping names no column for f, the operation")
 	case has("type") && ends > 0:
 		return fmt.Errorf("the mapping has type, for rows that are events, and invoke or return, for rows that are operations")
 	case has("type") && !has("process"):
 		return fmt.Errorf("the mapping of events names no column for process, which pairs them")
-	case !has("type") && ends < 2:
+	case !has("type") && ends < 2 && !m.noClock:
 		return fmt.Errorf("the mapping needs columns for invoke and return, or for type")
 	case ends == 3:
 		return fmt.Errorf("the mapping has invoke, return and took; give only two of them")

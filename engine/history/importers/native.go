@@ -12,7 +12,8 @@ func readNative(src *source, o *Options, rep *Report) (*history.Raw, error) {
 	if err := refuseLineOrder(src, rep); err != nil {
 		return nil, err
 	}
-	h, err := history.ParseNative(cmp.Or(src.ctx, context.Background()), src.path, src.text)
+	file := src.whole()
+	h, err := history.ReadNativeAt(cmp.Or(src.ctx, context.Background()), src.path, file, file.Size())
 	if err != nil {
 		return nil, err
 	}

@@ -12,7 +12,7 @@ import (
 // A process with a name instead of a number may still be a client, as in Knossos.
 // It is a nemesis if it is called so, or if there are numbered clients and it
 // neither completes anything nor invokes anything that a client might.
-func (b *builder) demoteNemeses() {
+func (b *builder) demoteNemeses() error {
 	suspects := map[history.Value]bool{}
 	for i := range b.events.n {
 		if ev := b.events.at(i); ev.kind != evInfo && ev.process != history.Absent && ev.process.Kind() != history.KindInt {
@@ -20,7 +20,7 @@ func (b *builder) demoteNemeses() {
 		}
 	}
 	if len(suspects) == 0 || b.src.exact {
-		return
+		return nil
 	}
 	clientOps := map[string]bool{}
 	for i := range b.events.n {
@@ -31,7 +31,11 @@ func (b *builder) demoteNemeses() {
 	for i := range b.events.n {
 		ev := b.events.at(i)
 		client := len(clientOps) == 0 || ev.kind == evOK || ev.kind == evFail || ev.kind == evInvoke && (clientOps[ev.f] || !namesFault(ev.f))
-		if client && suspects[ev.process] && !strings.Contains(strings.ToLower(ev.process.Label()), "nemesis") {
+		switch {
+		case ev.kind == evInfo || !suspects[ev.process] || strings.Contains(strings.ToLower(ev.process.Label()), "nemesis"):
+		case b.partial && ev.kind == evInvoke && namesFault(ev.f):
+			return errNeedsWhole // other batches have a say
+		case client:
 			delete(suspects, ev.process)
 		}
 	}
@@ -40,6 +44,7 @@ func (b *builder) demoteNemeses() {
 			ev.kind = evInfo
 		}
 	}
+	return nil
 }
 
 // namesFault reports whether an operation is named like one of Jepsen's faults.

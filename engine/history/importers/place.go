@@ -133,6 +133,9 @@ func (p *place) open(o *Options) (*source, error) {
 	if p.parts != nil {
 		return &source{path: p.path, parts: p.parts, ctx: o.Context, lastLine: 1}, nil
 	}
+	if src := p.openWindow(o); src != nil {
+		return src, nil
+	}
 	return open(p.path, o)
 }
 

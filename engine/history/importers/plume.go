@@ -1,6 +1,8 @@
 package importers
 
 import (
+	"maps"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -23,6 +25,7 @@ type plumeStep struct {
 	f            byte   // r or w
 	key, value   string // canonical JSON
 	session, txn int64
+	tail         string // the text of these two, which the next line usually repeats
 }
 
 // plumeOpens reports whether text starts like a step.
@@ -30,42 +33,49 @@ func plumeOpens(text string) bool {
 	return strings.HasPrefix(text, "r(") || strings.HasPrefix(text, "w(")
 }
 
-// plumeTxn is a transaction being read. Each step of in and out starts with a comma.
-type plumeTxn struct {
-	in, out         []byte
-	session, number int64
-	first, last     int32 // lines
-}
+// plumeRun is steps of one transaction as JSON, each with a comma in front.
+type plumeRun struct{ in, out []byte }
 
 // plumeReader groups steps into transactions.
 type plumeReader struct {
-	src     *source
-	txns    []plumeTxn
-	place   perProcess[int32] // by transaction number: its index in txns, plus 1
-	in, out []byte            // the latest adjacent steps of one transaction
-	current int32             // that transaction's index, plus 1
+	src            *source
+	h              *history.Raw
+	sessions, txns perProcess[int] // by their numbers in the file: the process or operation, plus 1
+
+	step    plumeStep        // the latest
+	current int              // its operation; -1: none yet
+	run     plumeRun         // its steps since the last line of another
+	later   map[int]plumeRun // the steps of transactions after their first run
 }
 
 func readPlume(src *source, _ *Options, rep *Report) (*history.Raw, error) {
 	if err := refuseLineOrder(src, rep); err != nil {
 		return nil, err
 	}
-	r := &plumeReader{src: src}
+	room := min(strings.Count(src.text, "\n")/4, 1<<16)
+	h := history.NewRaw(room)
+	h.Header.Model = "rw-register"
+	h.Origins, h.Indexes = make([]history.Origin, 0, room), make([]int64, 0, room)
+	r := &plumeReader{src: src, h: h, current: -1, later: map[int]plumeRun{}}
 	if err := src.lines(r.line); err != nil {
 		return nil, err
 	}
 	r.flush()
-	return r.history(), nil
+	for _, i := range slices.Sorted(maps.Keys(r.later)) {
+		in, out, run := h.InLiteral(i), h.OutLiteral(i), r.later[i]
+		h.SetIn(i, in[:len(in)-1]+history.Literal(run.in)+"]")
+		h.SetOut(i, out[:len(out)-1]+history.Literal(run.out)+"]")
+	}
+	return h, nil
 }
 
 func (r *plumeReader) line(text string, line int32, _ int) error {
 	for text = strings.TrimSpace(text); text != ""; text = strings.TrimSpace(text) {
-		var s plumeStep
-		rest, ok := s.parse(text)
+		rest, ok := r.step.parse(text)
 		if !ok {
 			return r.src.errorOn(line, "invalid step %q; expected r(key,value,session,transaction) or w(...), with four integers", orNone(text))
 		}
-		if err := r.add(&s, line); err != nil {
+		if err := r.add(&r.step, line); err != nil {
 			return err
 		}
 		text = rest
@@ -78,20 +88,27 @@ func (s *plumeStep) parse(text string) (rest string, ok bool) {
 	if !plumeOpens(text) {
 		return "", false
 	}
-	s.f, rest = text[0], text[2:]
-	var fields [4]string
-	for i := range fields {
-		if fields[i], rest, ok = plumeField(rest, ",,,)"[i]); !ok {
+	s.f = text[0]
+	if s.key, rest, ok = plumeField(text[2:], ','); ok {
+		s.value, rest, ok = plumeField(rest, ',')
+	}
+	if s.value == "0" {
+		s.value = "null"
+	}
+	if !ok || rest == s.tail && rest != "" {
+		return "", ok
+	}
+	tail := rest
+	for i, n := range [...]*int64{&s.session, &s.txn} {
+		if text, rest, ok = plumeField(rest, ",)"[i]); ok {
+			*n, ok = history.Literal(text).Value().Int64()
+		}
+		if !ok {
 			return "", false
 		}
 	}
-	if s.key, s.value = fields[0], fields[1]; s.value == "0" {
-		s.value = "null"
-	}
-	if s.session, ok = history.Literal(fields[2]).Value().Int64(); ok {
-		s.txn, ok = history.Literal(fields[3]).Value().Int64()
-	}
-	return rest, ok
+	s.tail = tail[:len(tail)-len(rest)]
+	return rest, true
 }
 
 // plumeField reads an integer of any size and the byte that ends it.
@@ -109,25 +126,42 @@ func plumeField(text string, end byte) (canonical, rest string, ok bool) {
 }
 
 func (r *plumeReader) add(s *plumeStep, line int32) error {
-	if r.current == 0 || s.txn == plumeAborted || s.txn != r.txns[r.current-1].number {
+	h := r.h
+	if r.current < 0 || s.txn == plumeAborted || s.txn != h.Indexes[r.current] {
 		r.flush()
-		if r.current = r.place.get(history.Int(s.txn)); r.current == 0 || s.txn == plumeAborted {
-			r.txns = append(r.txns, plumeTxn{session: s.session, number: s.txn, first: line})
-			r.current = int32(len(r.txns))
-			r.place.set(history.Int(s.txn), r.current)
+		if r.current = r.txns.get(history.Int(s.txn)) - 1; r.current < 0 || s.txn == plumeAborted {
+			r.begin(s, line)
 		}
 	}
-	t := &r.txns[r.current-1]
-	if t.session != s.session {
-		return r.src.errorOn(line, "transaction %d is in session %d here, but in session %d on line %d; transaction numbers must be unique across sessions",
-			s.txn, s.session, t.session, t.first)
+	origin := &h.Origins[r.current]
+	if session := h.Processes[h.Process(r.current)]; session != history.Int(s.session) {
+		return r.src.errorOn(line, "transaction %d is in session %d here, but in session %s on line %d; transaction numbers must be unique across sessions",
+			s.txn, s.session, session.Text(), origin.Line)
 	}
-	t.last = line
-	if r.out = s.appendTo(r.out); s.f == 'r' {
+	origin.DoneLine = line
+	if r.run.out = s.appendTo(r.run.out); s.f == 'r' {
 		s.value = "null"
 	}
-	r.in = s.appendTo(r.in)
+	r.run.in = s.appendTo(r.run.in)
 	return nil
+}
+
+// begin adds the operation for a step that is the first of its transaction.
+func (r *plumeReader) begin(s *plumeStep, line int32) {
+	h, session := r.h, history.Int(s.session)
+	if r.sessions.get(session) == 0 {
+		h.Processes = append(h.Processes, session)
+		r.sessions.set(session, len(h.Processes))
+	}
+	op := rawOp{Process: r.sessions.get(session) - 1, F: "txn"}
+	if s.txn == plumeAborted {
+		op.Outcome = history.Fail
+	}
+	r.current = h.Len()
+	r.txns.set(history.Int(s.txn), r.current+1)
+	h.Add(&op)
+	h.Origins = append(h.Origins, history.Origin{Line: line, Seq: int32(r.current), DoneSeq: int32(r.current)})
+	h.Indexes = append(h.Indexes, s.txn)
 }
 
 // appendTo appends a comma and the step as JSON.
@@ -136,37 +170,15 @@ func (s *plumeStep) appendTo(b []byte) []byte {
 	return append(append(append(b, ','), s.value...), ']')
 }
 
-// flush moves the buffered steps to their transaction, which usually takes one
-// allocation of the right size.
+// flush moves the run to its transaction.
 func (r *plumeReader) flush() {
-	if r.current > 0 {
-		t := &r.txns[r.current-1]
-		t.in, t.out = append(t.in, r.in...), append(t.out, r.out...)
-		r.in, r.out = r.in[:0], r.out[:0]
+	switch i, run := r.current, r.run; {
+	case i < 0:
+	case r.h.InLiteral(i) != "":
+		r.later[i] = plumeRun{append(r.later[i].in, run.in...), append(r.later[i].out, run.out...)}
+	default:
+		r.h.SetIn(i, "["+history.Literal(run.in[1:])+"]")
+		r.h.SetOut(i, "["+history.Literal(run.out[1:])+"]")
 	}
-}
-
-func (r *plumeReader) history() *history.Raw {
-	h := history.NewRaw(len(r.txns))
-	h.Header.Model = "rw-register"
-	h.Origins, h.Indexes = make([]history.Origin, len(r.txns)), make([]int64, len(r.txns))
-	array := func(steps []byte) history.Literal { return history.Literal("[" + string(steps[1:]) + "]") }
-	var sessions perProcess[int] // their process numbers, plus 1
-	for i, t := range r.txns {
-		session := history.Int(t.session)
-		if sessions.get(session) == 0 {
-			h.Processes = append(h.Processes, session)
-			sessions.set(session, len(h.Processes))
-		}
-		op := rawOp{Process: sessions.get(session) - 1, F: "txn"}
-		if t.number == plumeAborted {
-			op.Outcome = history.Fail
-		}
-		h.Add(&op)
-		h.SetIn(i, array(t.in))
-		h.SetOut(i, array(t.out))
-		h.Origins[i] = history.Origin{Line: t.first, DoneLine: t.last, Seq: int32(i), DoneSeq: int32(i)}
-		h.Indexes[i], r.txns[i] = t.number, plumeTxn{}
-	}
-	return h
+	r.run = plumeRun{r.run.in[:0], r.run.out[:0]}
 }

@@ -18,7 +18,6 @@ func (s *source) renameEvents(events *eventList) {
 			ev.f = to
 		}
 	}
-	s.ops = nil
 }
 
 // renameOps applies op.NAME where the format's reader has not.

@@ -11,12 +11,13 @@ import (
 	"pinyon/engine/history"
 )
 
-// source is a file read whole, with the positions of its text.
+// source is the text of a file, with positions in it.
 type source struct {
 	path, text, format string
 	member             string   // of the archive that path is; "" where it is none
 	parts              []string // the files of an etcd report, in place of text
 	ctx                context.Context
+	window             *window // nil: text is the whole file
 
 	ops map[string]string // op.NAME of the mapping, until a reader has applied them
 
@@ -39,11 +40,17 @@ func open(path string, o *Options) (*source, error) {
 	if text, err = decodeText(path, text); err != nil {
 		return nil, err
 	}
-	src := &source{path: path, member: member, text: text, ctx: o.Context, lastLine: 1}
+	src := newSource(path, text, o)
+	src.member = member
+	return src, nil
+}
+
+func newSource(path, text string, o *Options) *source {
+	src := &source{path: path, text: text, ctx: o.Context, lastLine: 1}
 	if o.additions != nil {
 		src.ops = o.additions.ops
 	}
-	return src, nil
+	return src
 }
 
 // readAll reads a file or stdin into one string, without a second copy where
@@ -65,6 +72,10 @@ func readAll(path string, o *Options) (string, error) {
 	} else if r == nil {
 		return "", errors.New("no standard input to read")
 	}
+	return readSized(r, size, o)
+}
+
+func readSized(r io.Reader, size int, o *Options) (string, error) {
 	var b strings.Builder
 	b.Grow(size)
 	_, err := io.Copy(&b, stoppable{o.Context, r})
@@ -163,7 +174,8 @@ func (s *source) lines(visit func(text string, line int32, at int) error) error 
 }
 
 // written is how the file would write a value, for messages.
-func (s *source) written(v history.Value) string {
+func (s *source) written(l history.Literal) string {
+	v := l.Value()
 	if v == history.Absent || s.format == "elle-json" {
 		return v.Text()
 	}

@@ -66,7 +66,7 @@ func readSplitbrainRow(src *source, line int32, at, end int) (splitbrainRow, err
 		if !known {
 			return row, src.errorAt(e.at, "unknown field %q", e.key)
 		}
-		if want != history.KindAbsent && e.value.Kind() != want && !e.isNum {
+		if want != history.KindAbsent && e.value.Kind() != want {
 			return row, src.errorAt(e.at, "%q must be %s, got %s", e.key, want, e.value.Kind())
 		}
 		row.fields[e.key] = e

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"pinyon/engine/history"
 )
@@ -14,15 +15,24 @@ type tableReader struct {
 	src         *source
 	m           *Mapping
 	rep         *Report
-	x           *intervals      // rows that are operations
-	events      eventList       // rows that are events
-	seen        map[string]bool // by column that was looked for: some row has it
-	clock, took tableClock      // of instants, and of how long operations took
-	nulls       map[string]cell // answers that may mean null, by their text
-	written     map[string]bool // inputs of the same texts
+	x           *intervals        // rows that are operations
+	txns        *tableTxns        // nil: rows are not statements
+	fields      [128][]tableField // by their first letter, which is faster than hashing
+	events      eventList         // rows that are events
+	seen        map[string]bool   // by column that was looked for: some row has it
+	clock, took tableClock        // of instants, and of how long operations took
+	nulls       map[string]cell   // answers that may mean null, by their text
+	written     map[string]bool   // inputs of the same texts
 	clockError  int64
-	okWithError int32  // a line that has an error but is taken as ok; 0: none
-	f           string // the latest operation's, not a piece of its row, which would stay
+	okWithError int32             // a line that has an error but is taken as ok; 0: none
+	opNames     map[string]string // by the text of their cells
+}
+
+// tableField is a name of the mapping, prepared for reading many rows.
+type tableField struct {
+	name    string
+	columns []column
+	plain   int // the CSV column that is taken as it is; -1: none
 }
 
 // readTable reads CSV and JSON Lines by the user's mapping, or by the one that
@@ -39,11 +49,17 @@ func readMapped(src *source, mapping string, o *Options, rep *Report) (*history.
 	if err != nil {
 		return nil, err
 	}
-	r := &tableReader{src: src, m: m, rep: rep, seen: map[string]bool{}, nulls: map[string]cell{}, written: map[string]bool{}}
+	r := &tableReader{src: src, m: m, rep: rep, seen: map[string]bool{}, nulls: map[string]cell{}, written: map[string]bool{}, opNames: map[string]string{}}
 	r.took.unix, r.clockError = notUnix, o.ClockError
 	if more := o.additions; more != nil {
 		m.ops, m.units, src.ops = more.ops, more.units, nil
 		maps.Copy(m.words, more.words)
+	}
+	for name, columns := range m.columns {
+		r.fields[name[0]] = append(r.fields[name[0]], tableField{name, columns, -1})
+	}
+	if m.columns["txn"] != nil {
+		r.txns = &tableTxns{place: map[[2]history.Value]int{}}
 	}
 	visit, events := r.operation, m.columns["type"] != nil
 	if events {
@@ -89,10 +105,17 @@ func (r *tableReader) assemble(o *Options) (*history.Raw, error) {
 		}
 		return build(r.src, &r.events, o, r.rep)
 	}
-	if err := r.checkSpans(); err != nil {
+	if r.txns != nil {
+		if err := r.joinStatements(); err != nil {
+			return nil, err
+		}
+	}
+	if err := r.checkSpans(); err != nil && !r.m.noClock {
 		return nil, err
 	}
-	return r.x.finish(o, r.rep)
+	h, err := r.x.finish(o, r.rep)
+	r.rep.Timed = !r.m.noClock
+	return h, err
 }
 
 // checkNames refuses a mapping to a column that a CSV table lacks, or has twice.
@@ -113,6 +136,13 @@ func (r *tableReader) checkNames(names []string) error {
 				err.Msg += " (mapping " + r.m.assignment(name) + ")"
 			}
 			return err
+		}
+	}
+	for _, fields := range r.fields {
+		for i, f := range fields {
+			if len(f.columns) == 1 && r.m.words["nil"] == nil {
+				fields[i].plain = columnOf(names, f.columns[0].text)
+			}
 		}
 	}
 	return nil
@@ -170,9 +200,24 @@ func (r *tableReader) fail(c cell, name, format string, args ...any) error {
 // columns that are not empty, one alone as it is, Absent where all are empty or
 // the mapping lacks the name.
 func (r *tableReader) get(row *tableRow, name string) (cell, error) {
+	fields := r.fields[name[0]]
+	for i := range fields {
+		f := &fields[i]
+		if f.name != name {
+			continue
+		}
+		if f.plain >= 0 && f.plain < len(row.cells) && utf8.ValidString(row.cells[f.plain].text) {
+			return *row.parsed(f.plain), nil
+		}
+		return r.combine(row, name, f.columns)
+	}
+	return cell{line: int(row.line)}, nil
+}
+
+// combine is get for paths, lists of columns, and JSON.
+func (r *tableReader) combine(row *tableRow, name string, columns []column) (cell, error) {
 	out := cell{line: int(row.line)}
-	var list []history.Value
-	columns := r.m.columns[name]
+	list := make([]history.Value, 0, 4)
 	for _, column := range columns {
 		c, err := row.find(column)
 		if err != nil {
@@ -217,7 +262,13 @@ func (r *tableReader) common(row *tableRow) (process, key, in history.Value, f s
 		}
 	}
 	process = cells[0].process()
-	if f, err = r.name(row); f == "" && err == nil {
+	switch f, err = r.name(row); {
+	case f != "" || err != nil:
+	case cells[2].isSteps() || cells[2].text == "[]" && r.m.columns["f"] == nil:
+		f = "txn"
+	case r.m.columns["f"] == nil:
+		err = r.fail(cells[2], "in", `the mapping names no column for f, the operation, and %s is not a transaction such as [["w","x",1]]`, orNone(cells[2].text))
+	default:
 		c, _ := r.get(row, "f")
 		err = r.fail(c, "f", "the row names no operation")
 	}
@@ -242,14 +293,19 @@ func (r *tableReader) name(row *tableRow) (string, error) {
 	if err != nil || c.v == history.Absent {
 		return "", err
 	}
+	if f, known := r.opNames[c.text]; known {
+		return f, nil
+	}
 	f := opName(c.text)
 	if to := r.m.ops[f]; to != "" {
 		f = to
 	}
-	if f != r.f {
-		r.f = strings.Clone(f)
+	if to := statements[f]; to != "" && r.txns != nil {
+		f = to
 	}
-	return r.f, nil
+	f = strings.Clone(f) // or its row would stay alive
+	r.opNames[strings.Clone(c.text)] = f
+	return f, nil
 }
 
 // operation reads a row that is an operation.
@@ -274,7 +330,7 @@ func (r *tableReader) operation(row *tableRow) error {
 		k = evInfo
 	case k != evInfo && !hasReturn:
 		return r.fail(cell{line: int(row.line)}, r.timeName(), "the operation is %s, but has no return time", k.outcome())
-	case k == evInfo && hasReturn:
+	case k == evInfo && hasReturn && !r.m.noClock:
 		r.rep.Dropped["return time of a pending operation"]++
 	}
 	if op.Outcome = k.outcome(); k == evOK {
@@ -292,12 +348,18 @@ func (r *tableReader) operation(row *tableRow) error {
 	}
 	r.x.add(process, op, row.line)
 	r.x.h.Origins[len(r.x.h.Origins)-1].Refused = k == evFail && history.IsCas(f) && op.Error == ""
+	if r.txns != nil {
+		return r.statement(row, process, f)
+	}
 	return nil
 }
 
 // span reads when an operation was called and when it returned: two of the call,
 // the return and how long it took.
 func (r *tableReader) span(row *tableRow) (invoke, ret int64, returned bool, err error) {
+	if r.m.noClock {
+		return 0, 0, true, nil
+	}
 	var at [3]int64
 	var has [3]bool
 	for i, name := range [...]string{"invoke", "return", "took"} {

@@ -3,7 +3,6 @@ package importers
 import (
 	"encoding/csv"
 	"errors"
-	"io"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -18,7 +17,7 @@ type tableRow struct {
 	at   int // the offset of a JSON object
 
 	table  *csvTable // nil: JSON
-	record []string
+	cells  []cell
 	fields []entry
 }
 
@@ -52,34 +51,7 @@ func (s *source) rows(check func(names []string) error, visit func(*tableRow) er
 	if err != nil || t == nil {
 		return err
 	}
-	row := &tableRow{src: s, table: t}
-	for n := int32(0); ; n++ {
-		if err := s.interrupted(n); err != nil {
-			return err
-		}
-		record, err := t.r.Read()
-		if err == io.EOF {
-			return nil
-		}
-		if err != nil {
-			return s.csvError(err, t.above)
-		}
-		line, _ := t.r.FieldPos(0)
-		row.line, row.record = int32(line+t.above), record
-		cells := len(record)
-		for cells > t.width && strings.TrimSpace(record[cells-1]) == "" {
-			cells-- // a separator at the end of the row
-		}
-		switch {
-		case !slices.ContainsFunc(record, isData):
-		case cells != t.width:
-			return s.errorOn(row.line, "the row has %d cells, but the header has %d; quote cells that contain the separator", cells, t.width)
-		default:
-			if err := visit(row); err != nil {
-				return err
-			}
-		}
-	}
+	return s.csvRows(t, visit)
 }
 
 // isData reports whether a cell is more than nothing, and than the lines that
@@ -263,25 +235,33 @@ func (r *tableRow) column(name string) (cell, bool) {
 		i = columnOf(r.table.names, name)
 		r.table.found[name] = i
 	}
-	if i < 0 || i >= len(r.record) {
+	if i < 0 || i >= len(r.cells) {
 		return cell{}, false
 	}
-	c := cell{text: strings.TrimSpace(r.record[i])}
-	c.line, c.col = r.table.r.FieldPos(i)
-	c.line += r.table.above
-	if c.text != "" {
-		c.v = cellValue(c.text)
-	}
-	return c, true
+	return *r.parsed(i), true
 }
 
-// cellValue is what a cell of CSV means: JSON where it is JSON, else a string.
+// parsed returns cell i of a CSV row, with its value.
+func (r *tableRow) parsed(i int) *cell {
+	c := &r.cells[i]
+	if c.v == history.Absent && c.text != "" {
+		c.v = cellValue(c.text)
+	}
+	return c
+}
+
+// cellValue is what a cell of CSV means: JSON, a transaction in EDN, or else a string.
 func cellValue(text string) history.Value {
 	if first := text[0]; first >= 'A' && first <= 'Z' || first >= 'a' && first <= 'z' && text != "null" && text != "true" && text != "false" {
 		return history.String(text) // a word; the message of an error would cost more than all else
 	}
 	if v, err := history.ParseValue(text); err == nil {
 		return v
+	}
+	if strings.HasPrefix(text, "[[:") {
+		if v, err := parseEDN(text); err == nil {
+			return v
+		}
 	}
 	return history.String(text)
 }

@@ -46,7 +46,7 @@ const endless = 1 << 62
 // time reads the time of a row; ok is false where it has none.
 func (r *tableReader) time(row *tableRow, name string) (ns int64, ok bool, err error) {
 	c, err := r.get(row, name)
-	if err != nil || c.text == "" || c.v == history.Null || noTimes[strings.ToLower(c.text)] {
+	if err != nil || c.text == "" || c.v == history.Null || c.v.Kind() != history.KindInt && noTimes[strings.ToLower(c.text)] {
 		return 0, false, err
 	}
 	clock := &r.clock
@@ -114,7 +114,7 @@ const notUnix = 1 << 4
 // 2042) since 1970: 1 for seconds, 2, 4 and 8 for ms, us and ns.
 func unixUnit(n int64) uint8 {
 	for i, second := range [...]int64{1, 1e3, 1e6, 1e9} {
-		if s := n / second; s >= 1_200_000_000 && s < 2_300_000_000 {
+		if n >= 1_200_000_000*second && n < 2_300_000_000*second {
 			return 1 << i
 		}
 	}

@@ -31,6 +31,9 @@ func storing(f string) bool {
 
 // plainName has one spelling for pop_front, popFront (in lower case) and pop-front.
 func plainName(f string) string {
+	if len(f) <= len("write") {
+		return f // too short for two words
+	}
 	f = strings.ReplaceAll(strings.ReplaceAll(f, "_", "-"), " ", "-")
 	for _, end := range [...]string{"front", "back", "first", "last"} {
 		if verb, found := strings.CutSuffix(f, end); found && verb != "" && !strings.HasSuffix(verb, "-") {
@@ -45,6 +48,7 @@ func plainName(f string) string {
 // Go prints a struct with the fields that an operation does not use.
 func (r *tableReader) input(f string, c cell) history.Value {
 	switch {
+	case c.v == history.Absent, f == "read" && c.isSteps():
 	case answering(f) && (r.m.oneColumn() || c.v == history.String("")):
 		return history.Absent
 	case answering(f) && r.m.goStructs() && c.v == history.Int(0):
@@ -79,6 +83,7 @@ func (r *tableReader) result(row *tableRow, f string) (cell, error) {
 // output is what a row says that an operation returned, in the same way.
 func (r *tableReader) output(f string, c cell) history.Value {
 	switch {
+	case c.v == history.Absent, (f == "txn" || f == "transaction" || f == "tx") && c.v.Kind() == history.KindArray:
 	case (storing(f) || f == "append" && c.v == history.String("")) && (c.v == history.String("") || r.m.goStructs() && c.v == history.Int(0)):
 		return history.Absent
 	case !answering(f) && r.m.oneColumn() && r.x != nil:

@@ -127,7 +127,7 @@ func (r *turnpikeEvents) row(row *tableRow) error {
 	case ev.f == "":
 		return r.fail(t.action, "the row names no action")
 	case strings.Contains(t.action.text, "System.") || ev.f == "simulatetimeout":
-		ev.kind, ev.process, ev.value = evInfo, history.Keyword("system"), oneOrList(there(t.args))
+		ev.kind, ev.process, ev.value = evInfo, history.Keyword("system"), oneOrList(there(t.args)).Literal()
 	case t.kind.text == "Invocation":
 		r.call(&ev, &t, toClient)
 	case t.kind.text == "Response":

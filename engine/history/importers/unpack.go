@@ -4,6 +4,7 @@ import (
 	"archive/zip"
 	"compress/bzip2"
 	"compress/gzip"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
@@ -29,14 +30,14 @@ func unpackAll(file, data string, o *Options) (text, member string, err error) {
 	for range maxLayers {
 		switch {
 		case strings.HasPrefix(data, "\x1f\x8b"):
-			data, err = unpack(file, "gzip", o, func() (io.Reader, error) { return gzip.NewReader(strings.NewReader(data)) })
+			data, err = unpack(file, "gzip", gzipSize(data), o, func() (io.Reader, error) { return gzip.NewReader(strings.NewReader(data)) })
 		case strings.HasPrefix(data, "BZh") && len(data) > 4 && (data[4] == '1' || data[4] == '\x17'):
-			data, err = unpack(file, "bzip2", o, func() (io.Reader, error) { return bzip2.NewReader(strings.NewReader(data)), nil })
+			data, err = unpack(file, "bzip2", 0, o, func() (io.Reader, error) { return bzip2.NewReader(strings.NewReader(data)), nil })
 		case strings.HasPrefix(data, "PK\x03\x04") || strings.HasPrefix(data, "PK\x05\x06"):
 			var f *zip.File
 			if f, err = historyOfZip(file, data); err == nil {
 				member = f.Name
-				data, err = unpack(file, "zip", o, func() (io.Reader, error) { return f.Open() })
+				data, err = unpack(file, "zip", 0, o, func() (io.Reader, error) { return f.Open() })
 			}
 		default:
 			return data, member, refuseBinary(file, data)
@@ -48,17 +49,34 @@ func unpackAll(file, data string, o *Options) (text, member string, err error) {
 	return data, member, refuseBinary(file, data)
 }
 
-// unpack unpacks a file twice: first to learn its size, as a small file can hold
-// more than any memory, and then into a string of that size.
-func unpack(file, kind string, o *Options, open func() (io.Reader, error)) (string, error) {
+// gzipSize is the size that a gzip file claims to hold, or 0 if that is implausible.
+func gzipSize(data string) int64 {
+	if n := len(data); n >= 4 {
+		if size := int64(binary.LittleEndian.Uint32([]byte(data[n-4:]))); size/64 <= int64(n) {
+			return size
+		}
+	}
+	return 0
+}
+
+// fixedBuffer discards what does not fit its capacity.
+type fixedBuffer struct{ text strings.Builder }
+
+func (b *fixedBuffer) Write(p []byte) (int, error) {
+	b.text.Write(p[:min(len(p), b.text.Cap()-b.text.Len())])
+	return len(p), nil
+}
+
+// unpack unpacks a file into a string of the expected size. If that is too small, it
+// only measures the file, which may hold more than any memory, and starts over.
+func unpack(file, kind string, size int64, o *Options, open func() (io.Reader, error)) (string, error) {
 	most := o.MaxUnpacked
 	if most <= 0 {
 		most = DefaultUnpacked
 	}
-	size := int64(0)
-	var b strings.Builder
-	for _, w := range [...]io.Writer{io.Discard, &b} {
-		b.Grow(int(size))
+	for {
+		w := &fixedBuffer{}
+		w.text.Grow(int(min(size, most)))
 		z, err := open()
 		if err == nil {
 			size, err = io.Copy(w, io.LimitReader(stoppable{o.Context, z}, most+1))
@@ -73,9 +91,10 @@ func unpack(file, kind string, o *Options, open func() (io.Reader, error)) (stri
 		case size > most:
 			return "", &history.Error{Path: file, Msg: fmt.Sprintf("unpacks to more than %d bytes, the limit for a %s file; "+
 				"if it is meant to be that large, unpack it and pass the unpacked file", most, kind)}
+		case size == int64(w.text.Len()):
+			return w.text.String(), nil
 		}
 	}
-	return b.String(), nil
 }
 
 // historyOfZip finds the one file of an archive, or the one that has the name of

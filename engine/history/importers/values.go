@@ -1,6 +1,9 @@
 package importers
 
 import (
+	"cmp"
+	"strings"
+
 	"pinyon/engine/history"
 )
 
@@ -34,54 +37,51 @@ var setters = map[string]bool{"write": true, "put": true, "enqueue": true, "enq"
 	"append": true, "add": true, "push-front": true, "push-back": true}
 
 // microOps reports whether v is a non-empty list of lists, as in [[:r 1 nil]].
-func microOps(v history.Value) bool {
-	if v.Kind() != history.KindArray {
+func microOps(v history.Literal) bool {
+	c := v.Cursor()
+	if !strings.HasPrefix(string(v), "[[") {
 		return false
 	}
-	elems, _ := v.Elems()
-	for _, e := range elems {
-		if e.Kind() != history.KindArray {
+	for c.Enter(); c.More(); {
+		if c.Literal().Kind() != history.KindArray {
 			return false
 		}
 	}
-	return len(elems) > 0
+	return true
 }
 
 // input returns the input of an operation from its invocation's value.
-func input(f string, v history.Value) history.Value {
+func input(f string, v history.Literal) history.Literal {
 	switch {
-	case v == history.Null && !setters[f]:
-		return history.Absent
+	case v == history.NullLiteral && !setters[f]:
+		return ""
 	case getters[f] && f != "get" && !(f == "read" && microOps(v)):
-		return history.Absent
+		return ""
 	}
 	return v
 }
 
-// settle returns the input and the output of an ok operation from the values
-// of its invocation and its completion.
-func settle(f string, called, done history.Value) (in, out history.Value) {
-	in = input(f, called)
+// settle returns the output of an ok operation from the values of its invocation
+// and its completion. keepsCall reports that called is the input after all, although
+// the function input dropped it.
+func settle(f string, called, done history.Literal) (out history.Literal, keepsCall bool) {
 	switch {
 	case f == "txn" || f == "read" && microOps(called):
-		return called, done
+		return done, called == history.NullLiteral
 	case getters[f]:
-		if done == history.Absent {
-			done = history.Null
-		}
-		if f == "read" && called.Kind() == history.KindInt && done.Kind() == history.KindArray {
-			in = called
-		}
-		return in, done
+		return orNil(done), f == "read" && called.Kind() == history.KindInt && done.Kind() == history.KindArray
 	case f == "cas" || f == "transfer":
-		if done != history.Absent && done != called {
-			return in, done
+		if done != "" && done != called {
+			return done, false
 		}
-		return in, history.True
+		return "true", false
 	case f == "add-and-get":
-		return in, done
-	case orNull(done) == orNull(called):
-		return in, history.Absent
+		return done, false
+	case orNil(done) == orNil(called):
+		return "", false
 	}
-	return in, orNull(done)
+	return orNil(done), false
 }
+
+// orNil is orNull for a Literal.
+func orNil(v history.Literal) history.Literal { return cmp.Or(v, history.NullLiteral) }

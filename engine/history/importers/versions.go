@@ -9,12 +9,12 @@ import (
 // [nil 2] and a cas with [nil [2 3]], and the answers fill in the version.
 
 // unread is what its reads are called with.
-var unread = history.Array(history.Null, history.Null)
+const unread history.Literal = "[null,null]"
 
 // takeVersions makes the versions of such a history hints, and leaves the
 // values: the model checks those, and an oracle the versions.
 func (b *builder) takeVersions() {
-	if !b.versioned() {
+	if b.versioned = b.looksVersioned(); !b.versioned {
 		return
 	}
 	versionOracle := []string{"key-version"}
@@ -24,48 +24,45 @@ func (b *builder) takeVersions() {
 			continue
 		}
 		p := split(b.untupled(ev))
-		version, isInt := p.key.Int64()
-		if !p.ok || !isInt && p.key != history.Null {
+		version, isInt := p.key.Value().Int64()
+		if !p.ok || !isInt && p.key != history.NullLiteral {
 			continue // an error in place of the value
 		}
 		if b.keyed {
-			ev.value = history.Array(split(ev.value).key, p.value)
+			ev.value = "[" + split(ev.value).key + "," + p.value + "]"
 		} else {
 			ev.value = p.value
 		}
-		ev.forgetPair()
 		if isInt {
 			ev.also("version", history.Int(version))
 			b.h.Header.Oracles = versionOracle
 		}
 	}
-	b.rep.warn("values are [version value], as in Jepsen's test of etcd: the versions are hints for the oracle key-version")
 }
 
-// versioned reports whether every call has the form above, and some answer has
+// looksVersioned reports whether every call has the form above, and some answer has
 // a version or some call is a read.
-func (b *builder) versioned() bool {
-	answered := false
-	for i := range b.events.n {
+func (b *builder) looksVersioned() bool {
+	for i := int32(0); i < b.events.n && !b.notVersioned; i++ {
 		ev := b.events.at(i)
 		if ev.kind != evInvoke && ev.kind != evOK || b.clients.get(ev.process) == nil {
 			continue
 		}
 		p := split(b.untupled(ev))
-		_, isInt := p.key.Int64()
+		_, isInt := p.key.Value().Int64()
 		switch {
-		case !p.ok || p.key != history.Null && !(isInt && ev.kind == evOK):
-			return false
-		case ev.kind == evInvoke && (getters[ev.f] && p.value != history.Null || history.IsCas(ev.f) && !split(p.value).ok):
-			return false
+		case !p.ok || p.key != history.NullLiteral && !(isInt && ev.kind == evOK):
+			b.notVersioned = true
+		case ev.kind == evInvoke && (getters[ev.f] && p.value != history.NullLiteral || history.IsCas(ev.f) && !split(p.value).ok):
+			b.notVersioned = true
 		}
-		answered = answered || isInt || ev.kind == evInvoke && getters[ev.f]
+		b.anyVersion = b.anyVersion || isInt || ev.kind == evInvoke && getters[ev.f]
 	}
-	return answered
+	return b.anyVersion && !b.notVersioned
 }
 
 // untupled is the value of an event without its key.
-func (b *builder) untupled(ev *event) history.Value {
+func (b *builder) untupled(ev *event) history.Literal {
 	if b.keyed {
 		return split(ev.value).value
 	}

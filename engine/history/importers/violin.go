@@ -177,7 +177,7 @@ func (v *violin) call(ev *event, text string) error {
 	}
 	switch {
 	case setters[f]:
-		ev.value = violinValue(arg)
+		ev.value = violinValue(arg).Literal()
 		note(&v.seen.add, ev.line)
 	case arg != "":
 		value := v.removed(arg, ev.line)
@@ -210,14 +210,14 @@ func (v *violin) ret(ev *event, text string) error {
 	case ev.f == "":
 		// build says that nothing was called
 	case text != "":
-		ev.value = v.removed(text, ev.line)
-		if taken != nil && *taken != ev.value {
-			return v.src.errorOn(ev.line, "%s: the call of this %s names %s, and it returned %s", ev.who(), ev.f, taken.Label(), ev.value.Label())
+		ev.value = v.removed(text, ev.line).Literal()
+		if taken != nil && taken.Literal() != ev.value {
+			return v.src.errorOn(ev.line, "%s: the call of this %s names %s, and it returned %s", ev.who(), ev.f, taken.Label(), label(ev.value))
 		}
 	case taken != nil:
-		ev.value = *taken
+		ev.value = taken.Literal()
 	default:
-		if ev.value = history.Null; v.seen.add > 0 {
+		if ev.value = history.NullLiteral; v.seen.add > 0 {
 			note(&v.seen.bare, ev.line)
 		}
 	}

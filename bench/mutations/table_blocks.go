@@ -1,0 +1,30 @@
+package main
+
+// blockRule is a rule of reading the native format in parallel.
+func blockRule(name, file, from, to string) mutation {
+	return timeRule("TestParallelReadingEqualsSequential", "blocks: "+name, file, from, to)
+}
+
+// batchRule is a rule of reading events in batches.
+func batchRule(name, file, from, to string) mutation {
+	return fileRule("TestBatchesEqualTheWholeFile", "batches: "+name, "importers/"+file, from, to)
+}
+
+// txnInputRule is a rule of reading transactions.
+func txnInputRule(test, name, file, from, to string) mutation {
+	return fileRule(test, "transactions: "+name, "importers/"+file, from, to)
+}
+
+func init() {
+	add([]mutation{
+		blockRule("a line may start at the edge of a block.", "native_block.go", `max(from-1, 0)`, `from`),
+		blockRule("an early completion outlives its block.", "native_line.go", `c.strs[i] = strings.Clone(s)`, `c.strs[i] = s`),
+		batchRule("a later batch cannot change a decision.", "build.go", `b.base > 0 && b.decisions != before`, `false && b.decisions != before`),
+		batchRule("a bystander may turn out to be a client.", "batch.go", `b.bystanders[process] || `, ``),
+		batchRule("an invented name may turn out to be taken.", "batch.go", `b.names[process] || `, ``),
+		batchRule("the whole file decides who is a nemesis.", "nemesis.go", `case b.partial &&`, `case false &&`),
+		txnInputRule("TestTransactionsInEveryFormat", "Plume's 0 is the initial state.", "plume.go", `s.value == "0"`, `false`),
+		txnInputRule("TestTransactionsInEveryFormat", "Plume's transaction -1 is aborted.", "plume.go", `op.Outcome = history.Fail`, `op.Outcome = history.OK`),
+		txnInputRule("TestStatements", "without its commit a transaction is pending.", "tabletxn.go", `r.txns.commits && `, `false && `),
+	})
+}

@@ -1,0 +1,91 @@
+package importers
+
+import (
+	"io"
+	"runtime"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/history/internal/ahead"
+)
+
+// The rows of a large CSV table are split into cells by one goroutine while the
+// caller interprets earlier ones.
+const (
+	largeTable = 2 << 20 // bytes
+	blockCells = 8192
+)
+
+// csvBlock is some rows, up to the first invalid one.
+type csvBlock struct {
+	cells []cell // row by row; the value of a long cell is not parsed yet
+	ends  []int  // of each row in cells
+	err   error  // what follows the rows; io.EOF at the end of the table
+}
+
+// csvRows calls visit with each row after the header.
+func (s *source) csvRows(t *csvTable, visit func(*tableRow) error) error {
+	if len(s.text) < largeTable || runtime.GOMAXPROCS(0) == 1 {
+		return s.csvBlocks(t, 0, blockCells/16, visit)
+	}
+	return s.csvBlocks(t, 1, blockCells, visit)
+}
+
+func (s *source) csvBlocks(t *csvTable, workers, size int, visit func(*tableRow) error) error {
+	row := &tableRow{src: s, table: t}
+	return ahead.Each(workers, func(_ int, b *csvBlock) bool {
+		for b.cells, b.ends = b.cells[:0], b.ends[:0]; len(b.cells) < size && b.err == nil; {
+			b.err = s.csvRow(t, b)
+		}
+		return b.err != nil
+	}, func(b *csvBlock) error {
+		if err := s.interrupted(0); err != nil {
+			return err
+		}
+		from := 0
+		for _, end := range b.ends {
+			row.line, row.cells, from = int32(b.cells[from].line), b.cells[from:end], end
+			if err := visit(row); err != nil {
+				return err
+			}
+		}
+		if b.err == io.EOF {
+			return nil
+		}
+		return b.err
+	})
+}
+
+// csvRow adds the next row to b, unless it is blank.
+func (s *source) csvRow(t *csvTable, b *csvBlock) error {
+	record, err := t.r.Read()
+	switch {
+	case err == io.EOF:
+		return err
+	case err != nil:
+		return s.csvError(err, t.above)
+	case !slices.ContainsFunc(record, isData):
+		return nil
+	}
+	cells := len(record)
+	for cells > t.width && strings.TrimSpace(record[cells-1]) == "" {
+		cells-- // a separator at the end of the row
+	}
+	if line, _ := t.r.FieldPos(0); cells != t.width {
+		return s.errorOn(int32(line+t.above), "the row has %d cells, but the header has %d; quote cells that contain the separator", cells, t.width)
+	}
+	for i, text := range record {
+		c := cell{text: strings.TrimSpace(text)}
+		c.line, c.col = t.r.FieldPos(i)
+		c.line += t.above
+		if n, end, ok := plainInt(c.text, 0); ok && end == len(c.text) {
+			c.v = history.Int(n)
+		} else if c.text != "" && len(c.text) <= 8 && c.text[0] >= 'A' {
+			c.v = cellValue(c.text) // cheap, even if nobody asks for the column
+		}
+		b.cells = append(b.cells, c)
+	}
+	b.ends = append(b.ends, len(b.cells))
+	return nil
+}

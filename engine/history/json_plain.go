@@ -1,0 +1,93 @@
+package history
+
+import "strings"
+
+// ParseLiteral is ParseValue for a Literal.
+func ParseLiteral(text string) (Literal, error) {
+	if l, next := plainArray(text, 0); l != "" && next == len(text) {
+		return l, nil
+	}
+	v, err := ParseValue(text)
+	return v.Literal(), err
+}
+
+// plainDepth is how deeply the arrays of plainArray may be nested.
+const plainDepth = 6
+
+// plainArray reads the array at s[at] without making values of its parts, if it is
+// canonical except for spaces after commas. It returns "" for anything else,
+// including invalid JSON.
+func plainArray(s string, at int) (l Literal, next int) {
+	if at >= len(s) || s[at] != '[' {
+		return "", at
+	}
+	b, from := make([]byte, 0, 512), at
+	for depth := 0; ; {
+		opened := at
+		for ; at < len(s) && s[at] == '['; at++ {
+			depth++
+		}
+		if empty := at > opened && at < len(s) && s[at] == ']'; !empty {
+			at = plainAtom(s, at)
+		}
+		if at < 0 || depth > plainDepth {
+			return "", 0
+		}
+		for ; at < len(s) && s[at] == ']'; at++ {
+			if depth--; depth == 0 {
+				return Literal(append(b, s[from:at+1]...)), at + 1
+			}
+		}
+		if at+1 >= len(s) || s[at] != ',' {
+			return "", 0
+		}
+		if at++; s[at] == ' ' {
+			b = append(b, s[from:at]...)
+			at++
+			from = at
+		}
+	}
+}
+
+// plainAtom returns the end of the canonical integer, null, ASCII string or keyword
+// at s[at], or -1.
+func plainAtom(s string, at int) int {
+	if n, next, ok := shortInt(s, at); ok && (n != 0 || s[at] != '-') {
+		return next
+	}
+	switch rest := s[at:]; {
+	case strings.HasPrefix(rest, "null"):
+		return at + len("null")
+	case strings.HasPrefix(rest, keywordOpens):
+		if end := plainString(s, at+len(keywordOpens)-1); end > 0 && end < len(s) && s[end] == '}' {
+			return end + 1
+		}
+		return -1
+	}
+	return plainString(s, at)
+}
+
+// keywordOpens is the text of a keyword up to its name.
+const keywordOpens = `{"$kw":"`
+
+// plainBytes are the ASCII characters that a string holds without an escape.
+var plainBytes = func() (is [256]bool) {
+	for c := ' '; c <= 0x7f; c++ {
+		is[c] = c != '"' && c != '\\'
+	}
+	return is
+}()
+
+// plainString returns the end of the string of plainBytes at s[at], or -1.
+func plainString(s string, at int) int {
+	if at >= len(s) || s[at] != '"' {
+		return -1
+	}
+	for at++; at < len(s) && plainBytes[s[at]]; {
+		at++
+	}
+	if at >= len(s) || s[at] != '"' {
+		return -1
+	}
+	return at + 1
+}
