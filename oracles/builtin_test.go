@@ -16,7 +16,7 @@ import (
 var builtinRuns = flag.Int("oracles.runs", 3_000, "random histories for each built-in oracle and its file")
 
 // arrays are the hints that are arrays.
-var arrays = []string{"deps", "seqIdx", "DIdx", "carstamp"}
+var arrays = []string{"deps", "seqIdx", "DIdx", "carstamp", "cluster_time"}
 
 // hinted makes operations with random hints of the given names: few values, so
 // that ties and circles are common, now and then extremes, missing hints, and
@@ -54,6 +54,8 @@ func unevenly(r *rand.Rand, names []string, n, lengths int) *history.View {
 					list = append(list, number())
 				}
 				o.Hints = append(o.Hints, history.Hint{Name: name, Value: history.Array(list...)})
+			case name == "replid":
+				o.Hints = append(o.Hints, history.Hint{Name: name, Value: history.String(fmt.Sprint("id", r.IntN(4)/3))})
 			case name == "leader" || name == "replica":
 				o.Hints = append(o.Hints, history.Hint{Name: name, Value: history.Int(int64(r.IntN(3)))})
 			default:

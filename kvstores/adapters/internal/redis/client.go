@@ -1,0 +1,155 @@
+package redis
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	goredis "github.com/redis/go-redis/v9"
+
+	"pinyon/harness/adapter"
+	"pinyon/kvstores/adapters/internal/route"
+)
+
+// writeScript performs a put, append or cas. A key is a hash of the value, as JSON,
+// and the replication position of its write. The result is like that of a get, or
+// empty if a cas does not match.
+const writeScript = `local f, value = ARGV[1], ARGV[2]
+local old = f ~= 'put' and redis.call('HGET', KEYS[1], 'value')
+if f == 'cas' and (old or 'null') ~= ARGV[3] then return {} end
+if f == 'append' and old then value = '"' .. old:gsub('"', '') .. value:sub(2) end
+local info = redis.call('INFO', 'replication')
+local replid, offset = info:match('master_replid:(%x+)'):sub(1, 12), info:match('master_repl_offset:(%d+)')
+redis.call('HSET', KEYS[1], 'value', value, 'replid', replid, 'offset', offset)
+return {'', replid, offset}`
+
+// askEvery is how often a client asks its node's sentinel for the primary.
+const askEvery = 100 * time.Millisecond
+
+// options turn off retries, and all timeouts but the context's.
+func options(address string) *goredis.Options {
+	return &goredis.Options{Addr: address, Protocol: 2, DisableIdentity: true, PoolSize: 1,
+		MaxRetries: -1, DialerRetries: 1, ReadTimeout: -1, WriteTimeout: -1, ContextTimeoutEnabled: true}
+}
+
+func dial(ctx context.Context, _, address string) (*goredis.Client, error) {
+	conn := goredis.NewClient(options(address))
+	if err := conn.Ping(ctx).Err(); err != nil {
+		conn.Close()
+		return nil, err
+	}
+	return conn, nil
+}
+
+type client struct {
+	route.Conns[*goredis.Client]
+	localReads bool
+	replicas   int // how many must acknowledge a write
+
+	sentinel *goredis.SentinelClient // nil without failover
+	primary  string
+	asked    time.Time
+}
+
+func (s *store) connect(_ context.Context, session adapter.Session) (adapter.Client, error) {
+	c := &client{primary: firstPrimary, localReads: s.Options["reads"] == "replica"}
+	c.Session, c.Dial, c.HangUp = session, dial, func(conn *goredis.Client) { conn.Close() }
+	if s.Options["wait"] == "majority" {
+		c.replicas = len(session.Nodes) / 2
+	}
+	if s.sentinels {
+		c.sentinel = openSentinel(session.Cluster, session.Node)
+	}
+	return c, nil
+}
+
+func (c *client) Close() {
+	c.Conns.Close()
+	if c.sentinel != nil {
+		c.sentinel.Close()
+	}
+}
+
+// server returns the node that performs an operation.
+func (c *client) server(ctx context.Context, f string) (_ string, err error) {
+	if f == "get" && c.localReads {
+		return c.Node, nil
+	}
+	if c.sentinel != nil && time.Since(c.asked) > askEvery {
+		if c.primary, err = askSentinel(ctx, c.sentinel, c.Cluster); err == nil {
+			c.asked = time.Now()
+		}
+	}
+	return c.primary, err
+}
+
+func (c *client) Do(ctx context.Context, op adapter.Op) adapter.Result {
+	node, err := c.server(ctx, op.F)
+	if err != nil {
+		return adapter.Fail(err)
+	}
+	conn, err := c.To(ctx, node)
+	if err != nil {
+		return adapter.Fail(err)
+	}
+	if op.F != "get" {
+		return c.write(ctx, conn, op)
+	}
+	fields, err := conn.HMGet(ctx, op.Key, "value", "replid", "offset").Result()
+	if err != nil {
+		c.Drop(node)
+		return adapter.Fail(err)
+	}
+	value, _ := fields[0].(string)
+	return adapter.OK(adapter.Value(value), hints(fields))
+}
+
+func (c *client) write(ctx context.Context, conn *goredis.Client, op adapter.Op) adapter.Result {
+	from, to := "", string(op.In)
+	if op.F == "cas" {
+		from, to = op.Pair()
+	}
+	reply, err := replicated(ctx, conn, c.replicas, "EVAL", writeScript, 1, op.Key, op.F, to, from)
+	fields, _ := reply.([]any)
+	switch {
+	case err != nil:
+		return writeError(err)
+	case op.F == "cas":
+		return adapter.OK(len(fields) > 0, hints(fields))
+	}
+	return adapter.OK(nil, hints(fields))
+}
+
+// writeError reports a failure only if the server refused to run the write.
+func writeError(err error) adapter.Result {
+	switch code, _, _ := strings.Cut(err.Error(), " "); code {
+	case "READONLY", "LOADING", "NOREPLICAS", "MASTERDOWN":
+		return adapter.Fail(err)
+	}
+	return adapter.Info(err)
+}
+
+// replicated runs a command and waits until some replicas have its effect.
+func replicated(ctx context.Context, conn *goredis.Client, replicas int, command ...any) (any, error) {
+	if replicas == 0 {
+		return conn.Do(ctx, command...).Result()
+	}
+	pipe := conn.Pipeline() // WAIT covers only the writes of its own connection
+	write, wait := pipe.Do(ctx, command...), pipe.Do(ctx, "WAIT", replicas, 0)
+	if _, err := pipe.Exec(ctx); write.Err() == nil && err != nil {
+		return nil, fmt.Errorf("waiting for replicas: %w", err)
+	}
+	if n, _ := wait.Int(); write.Err() == nil && n < replicas {
+		return nil, fmt.Errorf("only %d of %d replicas acknowledged", n, replicas)
+	}
+	return write.Result()
+}
+
+func hints(fields []any) adapter.Hints {
+	if len(fields) < 3 || fields[2] == nil {
+		return nil
+	}
+	return adapter.Hints{"replid": fields[1], "offset": json.Number(fmt.Sprint(fields[2]))}
+}

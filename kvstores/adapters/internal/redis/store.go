@@ -1,0 +1,100 @@
+// Package redis is the adapter for Redis and Valkey, which share a protocol.
+package redis
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"path/filepath"
+	"strings"
+
+	goredis "github.com/redis/go-redis/v9"
+	"github.com/redis/go-redis/v9/logging"
+
+	"pinyon/harness/adapter"
+	"pinyon/kvstores/catalog"
+)
+
+const firstPrimary = "n1"
+
+type store struct {
+	adapter.Config
+	sentinels bool
+}
+
+// Main serves the adapter protocol for catalog.Redis or catalog.Valkey.
+func Main(entry catalog.Store) {
+	logging.Disable()
+	s := &store{Config: adapter.Config{Server: entry.Servers[0]}}
+	adapter.Main(adapter.Store{Claim: entry.Claim, Configure: s.configure, Command: s.command,
+		Ping: ping, Bootstrap: s.bootstrap, Leader: s.leader, Connect: s.connect})
+}
+
+func (s *store) configure(c adapter.Config, claim *adapter.Claim) error {
+	s.Server, s.Options = cmp.Or(c.Server, s.Server), c.Options
+	if s.sentinels = c.Options["failover"] == "sentinel"; s.sentinels {
+		claim.Ports = []string{sentinelPort}
+	}
+	return nil
+}
+
+// command keeps the node's role in a file, which sentinels rewrite at a failover.
+func (s *store) command(n adapter.Node) (adapter.Command, error) {
+	port := n.Ports[adapter.ClientPort]
+	config := listen(n, port, "replica-") + `save ""
+appendonly yes
+repl-diskless-sync-delay 0
+repl-backlog-size 64mb
+repl-ping-replica-period 1
+repl-timeout 5
+shutdown-timeout 0
+appendfsync ` + s.Options["fsync"] + "\n"
+	c := adapter.Command{Path: s.Server, Args: append([]string{filepath.Join(n.Dir, "server.conf")}, strings.Fields(s.Options["flags"])...)}
+	if n.Name != firstPrimary {
+		config += "replicaof " + hostPort(port.Shared[firstPrimary]) + "\n"
+		c.After = []string{firstPrimary}
+	}
+	c.Files = map[string]string{"server.conf": config}
+	if s.sentinels {
+		if len(n.Nodes) < 3 {
+			return c, errors.New("sentinels need a majority to fail over; use --nodes 3 or more")
+		}
+		c.Files["sentinel.conf"] = sentinelConfig(n)
+		c.Sidecars = []adapter.Process{{Path: s.Server, Args: []string{filepath.Join(n.Dir, "sentinel.conf"), "--sentinel"}}}
+	}
+	return c, nil
+}
+
+// listen configures a server or sentinel to bind one address and announce another.
+func listen(n adapter.Node, p adapter.Port, prefix string) string {
+	host, port, _ := net.SplitHostPort(p.Listen)
+	sharedHost, sharedPort, _ := net.SplitHostPort(p.Shared[n.Name])
+	return fmt.Sprintf("dir %q\nbind %s\nport %s\n%sannounce-ip %s\n%sannounce-port %s\n", n.Dir, host, port, prefix, sharedHost, prefix, sharedPort)
+}
+
+// hostPort writes an address as configuration files do.
+func hostPort(address string) string { return strings.Replace(address, ":", " ", 1) }
+
+func ping(ctx context.Context, address string) error {
+	conn, err := dial(ctx, "", address)
+	if err == nil {
+		conn.Close()
+	}
+	return err
+}
+
+// bootstrap waits until a write reaches every replica, and the sentinels are ready.
+func (s *store) bootstrap(ctx context.Context, cluster adapter.Cluster) error {
+	return adapter.Retry(ctx, func(ctx context.Context) error {
+		primary, _ := s.leader(ctx, cluster) // a slow start can cause a failover
+		conn := goredis.NewClient(options(cluster.Addr(cmp.Or(primary, firstPrimary))))
+		defer conn.Close()
+		_, err := replicated(ctx, conn, len(cluster.Nodes)-1, "SET", "ready", 1)
+		if err == nil && s.sentinels {
+			err = sentinelsReady(ctx, cluster)
+		}
+		return err
+	})
+}

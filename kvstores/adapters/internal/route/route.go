@@ -1,0 +1,47 @@
+// Package route holds a client's connections to a store that has one primary.
+package route
+
+import (
+	"context"
+
+	"pinyon/harness/adapter"
+)
+
+// Conns opens a session's connection to each node when it is first needed.
+type Conns[C any] struct {
+	adapter.Session
+	Dial   func(ctx context.Context, node, address string) (C, error)
+	HangUp func(C)
+
+	open map[string]C
+}
+
+// To returns the connection to a node. After an error, nothing has been sent.
+func (c *Conns[C]) To(ctx context.Context, node string) (C, error) {
+	if conn, ok := c.open[node]; ok {
+		return conn, nil
+	}
+	conn, err := c.Dial(ctx, node, c.Addr(node))
+	if err == nil {
+		if c.open == nil {
+			c.open = map[string]C{}
+		}
+		c.open[node] = conn
+	}
+	return conn, err
+}
+
+// Drop closes the connection to a node, so that To dials again.
+func (c *Conns[C]) Drop(node string) {
+	if conn, ok := c.open[node]; ok {
+		c.HangUp(conn)
+		delete(c.open, node)
+	}
+}
+
+// Close closes all connections.
+func (c *Conns[C]) Close() {
+	for node := range c.open {
+		c.Drop(node)
+	}
+}

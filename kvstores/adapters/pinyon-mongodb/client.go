@@ -1,0 +1,165 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/event"
+	"go.mongodb.org/mongo-driver/v2/mongo"
+	"go.mongodb.org/mongo-driver/v2/mongo/options"
+	"go.mongodb.org/mongo-driver/v2/mongo/readconcern"
+	"go.mongodb.org/mongo-driver/v2/mongo/writeconcern"
+
+	"pinyon/harness/adapter"
+	"pinyon/kvstores/adapters/internal/route"
+)
+
+// dial connects to one member, without retries. The driver's own discovery would
+// use the advertised addresses, where partitions do not affect clients.
+func dial(ctx context.Context, _, address string) (*mongo.Client, error) {
+	ctx, cancel := context.WithCancelCause(ctx) // the driver would wait for a dead member
+	defer cancel(nil)
+	conn, err := mongo.Connect(options.Client().SetHosts([]string{address}).SetDirect(true).
+		SetRetryReads(false).SetRetryWrites(false).SetServerMonitoringMode(options.ServerMonitoringModePoll).
+		SetServerMonitor(&event.ServerMonitor{ServerHeartbeatFailed: func(e *event.ServerHeartbeatFailedEvent) { cancel(e.Failure) }}))
+	if err != nil {
+		return nil, err
+	}
+	if err := conn.Ping(ctx, nil); err != nil {
+		hangUp(conn)
+		return nil, cmp.Or(context.Cause(ctx), err)
+	}
+	return conn, nil
+}
+
+// hangUp does not wait, since the driver says goodbye to the server first.
+func hangUp(conn *mongo.Client) {
+	go func() {
+		ctx, cancel := context.WithTimeout(context.Background(), 100*time.Millisecond)
+		defer cancel()
+		conn.Disconnect(ctx)
+	}()
+}
+
+type client struct {
+	route.Conns[*mongo.Client]
+	concerns   *options.CollectionOptionsBuilder
+	localReads bool
+	confirm    bool   // check the role before a read, which a secondary would serve too
+	primary    string // "" after an error
+}
+
+func (s *store) connect(_ context.Context, session adapter.Session) (adapter.Client, error) {
+	return s.newClient(session), nil
+}
+
+func (s *store) newClient(session adapter.Session) *client {
+	c := &client{localReads: s.Options["reads"] == "secondary"}
+	c.Session, c.Dial, c.HangUp = session, dial, hangUp
+	read, write := &readconcern.ReadConcern{Level: s.Options["read-concern"]}, writeconcern.Majority()
+	if c.localReads && read.Level == "linearizable" { // which a secondary rejects
+		read = readconcern.Majority()
+	}
+	if s.Options["write-concern"] == "1" {
+		write = writeconcern.W1()
+	}
+	c.confirm = !c.localReads && read.Level != "linearizable"
+	c.concerns = options.Collection().SetReadConcern(read).SetWriteConcern(write)
+	return c
+}
+
+// server returns the member that performs an operation. The client's own member
+// says which one is the primary.
+func (c *client) server(ctx context.Context, f string) (*mongo.Client, error) {
+	if f == "get" && c.localReads {
+		return c.To(ctx, c.Node)
+	}
+	if c.primary == "" {
+		conn, err := c.To(ctx, c.Node)
+		if err != nil {
+			return nil, err
+		}
+		r, err := hello(ctx, conn)
+		if c.primary = c.NodeAt(r.Primary); c.primary == "" {
+			return nil, cmp.Or(err, errors.New("no primary"))
+		}
+	}
+	return c.To(ctx, c.primary)
+}
+
+// document holds a value, as JSON, and the cluster time of its write.
+type document struct {
+	Value   string
+	Time    bson.Timestamp
+	Swapped bool // the result of the last cas
+}
+
+func (d document) hints() adapter.Hints {
+	return adapter.Hints{"cluster_time": [2]uint32{d.Time.T, d.Time.I}}
+}
+
+func (c *client) Do(ctx context.Context, op adapter.Op) (r adapter.Result) {
+	conn, err := c.server(ctx, op.F)
+	switch {
+	case err != nil:
+		r = adapter.Fail(err)
+	case op.F == "get":
+		r = c.get(ctx, conn, op.Key)
+	default:
+		r = c.write(ctx, conn, op)
+	}
+	if r.Error != "" {
+		c.primary = ""
+	}
+	return r
+}
+
+func (c *client) collection(conn *mongo.Client) *mongo.Collection {
+	return conn.Database("pinyon").Collection("kv", c.concerns)
+}
+
+func (c *client) get(ctx context.Context, conn *mongo.Client, key string) adapter.Result {
+	if c.confirm {
+		if r, err := hello(ctx, conn); !r.Writable {
+			return adapter.Fail(cmp.Or(err, errors.New("not primary")))
+		}
+	}
+	var d document
+	if err := c.collection(conn).FindOne(ctx, bson.M{"_id": key}).Decode(&d); err != nil && !errors.Is(err, mongo.ErrNoDocuments) {
+		return adapter.Fail(err)
+	}
+	return adapter.OK(adapter.Value(d.Value), d.hints())
+}
+
+// write performs a put or cas. It reports every error as unknown.
+func (c *client) write(ctx context.Context, conn *mongo.Client, op adapter.Op) adapter.Result {
+	var update any = bson.M{"$set": bson.M{"value": string(op.In)}, "$currentDate": bson.M{"time": bson.M{"$type": "timestamp"}}}
+	if op.F == "cas" {
+		update = swap(op.Pair())
+	}
+	var d document
+	after := options.FindOneAndUpdate().SetUpsert(true).SetReturnDocument(options.After)
+	if err := c.collection(conn).FindOneAndUpdate(ctx, bson.M{"_id": op.Key}, update, after).Decode(&d); err != nil {
+		return adapter.Info(err)
+	}
+	if op.F == "cas" {
+		return adapter.OK(d.Swapped, d.hints())
+	}
+	return adapter.OK(nil, d.hints())
+}
+
+// swap is a cas that changes the document even if it does not match. An update
+// that changes nothing is not replicated, so a deposed primary could complete it.
+// The server replaces an empty timestamp with a new cluster time.
+func swap(from, to string) []bson.M {
+	matches := bson.M{"$eq": bson.A{bson.M{"$ifNull": bson.A{"$value", "null"}}, from}}
+	return []bson.M{{"$set": bson.M{
+		"attempt": bson.NewObjectID(),
+		"swapped": matches,
+		"value":   bson.M{"$cond": bson.A{matches, to, "$value"}},
+		"time":    bson.M{"$cond": bson.A{matches, bson.Timestamp{}, "$time"}},
+	}}}
+}

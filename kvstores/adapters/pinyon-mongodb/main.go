@@ -1,0 +1,103 @@
+// Pinyon-mongodb is the adapter behind pinyon run --store mongodb.
+package main
+
+import (
+	"cmp"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"net"
+	"strings"
+	"sync/atomic"
+
+	"go.mongodb.org/mongo-driver/v2/bson"
+	"go.mongodb.org/mongo-driver/v2/mongo"
+	"go.mongodb.org/mongo-driver/v2/mongo/options"
+	"go.mongodb.org/mongo-driver/v2/mongo/writeconcern"
+
+	"pinyon/harness/adapter"
+	"pinyon/kvstores/adapters/internal/leader"
+	"pinyon/kvstores/catalog"
+)
+
+type store struct {
+	adapter.Config
+	members atomic.Pointer[map[string]string] // advertised addresses, by node
+}
+
+func main() {
+	s := new(store)
+	adapter.Main(adapter.Store{Claim: catalog.MongoDB.Claim, Command: s.command,
+		Configure: func(c adapter.Config, _ *adapter.Claim) error { s.Config = c; return nil },
+		Ping:      ping, Bootstrap: s.bootstrap, Leader: leader.ByTerm(leads), Connect: s.connect})
+}
+
+func (s *store) command(n adapter.Node) (adapter.Command, error) {
+	if len(n.Nodes) > 7 {
+		return adapter.Command{}, errors.New("a replica set has at most 7 voting members; use fewer --nodes")
+	}
+	port := n.Ports[adapter.ClientPort]
+	s.members.Store(&port.Shared)
+	host, number, _ := net.SplitHostPort(port.Listen)
+	return adapter.Command{Path: cmp.Or(s.Server, "mongod"), Args: append([]string{
+		"--replSet=pinyon", "--dbpath", n.Dir, "--bind_ip", host, "--port", number, "--nounixsocket", "--quiet",
+		"--wiredTigerCacheSizeGB=0.25", "--oplogSize=256", "--setParameter=diagnosticDataCollectionEnabled=false",
+	}, strings.Fields(s.Options["flags"])...)}, nil
+}
+
+func ping(ctx context.Context, address string) error {
+	conn, err := dial(ctx, "", address)
+	if err == nil {
+		hangUp(conn)
+	}
+	return err
+}
+
+// role is a member's view of the replica set.
+type role struct {
+	Primary  string        `bson:"primary"`
+	Writable bool          `bson:"isWritablePrimary"`
+	Election bson.ObjectID `bson:"electionId"` // ends with the term
+}
+
+func hello(ctx context.Context, conn *mongo.Client) (r role, err error) {
+	err = conn.Database("admin").RunCommand(ctx, bson.M{"hello": 1}).Decode(&r)
+	return r, err
+}
+
+func leads(ctx context.Context, address string) (term uint64, _ bool) {
+	conn, err := dial(ctx, "", address)
+	if err != nil {
+		return 0, false
+	}
+	defer hangUp(conn)
+	r, _ := hello(ctx, conn)
+	return binary.BigEndian.Uint64(r.Election[4:]), r.Writable
+}
+
+// bootstrap forms the replica set and waits until a write reaches every member.
+func (s *store) bootstrap(ctx context.Context, cluster adapter.Cluster) error {
+	c := s.newClient(adapter.Session{Cluster: cluster, Node: cluster.Nodes[0]})
+	defer c.Close()
+	conn, err := c.To(ctx, c.Node)
+	if err != nil {
+		return err
+	}
+	var members []bson.M
+	for i, node := range cluster.Nodes {
+		members = append(members, bson.M{"_id": i, "host": (*s.members.Load())[node]})
+	}
+	config := bson.M{"_id": "pinyon", "members": members, // short timeouts, so that short faults cause elections
+		"settings": bson.M{"electionTimeoutMillis": 700, "heartbeatIntervalMillis": 100}}
+	if err := conn.Database("admin").RunCommand(ctx, bson.M{"replSetInitiate": config}).Err(); err != nil {
+		return fmt.Errorf("replSetInitiate: %w", err)
+	}
+	c.concerns = options.Collection().SetWriteConcern(&writeconcern.WriteConcern{W: len(members)})
+	return adapter.Retry(ctx, func(ctx context.Context) error {
+		if r := c.Do(ctx, adapter.Op{F: "put", Key: "ready", In: []byte("1")}); r.Error != "" {
+			return errors.New(r.Error)
+		}
+		return nil
+	})
+}

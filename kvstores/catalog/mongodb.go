@@ -1,0 +1,25 @@
+package catalog
+
+import "pinyon/harness/adapter"
+
+// MongoDB is MongoDB 5 or later.
+var MongoDB = Register(Store{
+	Claim: adapter.Claim{
+		Name: "mongodb", Model: "kv", Level: "linearizable", Oracles: []string{"mongodb"},
+		Ops: []string{"get", "put", "cas"}, Read: "get", StartMS: 120_000,
+		Options: []adapter.Option{
+			{Name: "read-concern", Default: "linearizable", Values: []string{"linearizable", "majority", "local"},
+				Doc: "with majority or local (MongoDB's default), a deposed primary returns stale values"},
+			{Name: "write-concern", Default: "majority", Values: []string{"majority", "1"},
+				Doc: "with 1, a failover can roll back acknowledged writes"},
+			{Name: "reads", Default: "primary", Values: []string{"primary", "secondary"},
+				Doc: "with secondary, each client reads at its own node, with read concern majority at most"},
+			{Name: "flags", Doc: "more server flags, e.g. --journalCommitInterval=500"},
+		},
+	},
+	Doc:     "A MongoDB replica set. The election timeout is shortened to 700 ms.",
+	Hints:   "cluster_time",
+	Nodes:   1,
+	Servers: []string{"mongod"},
+	Install: []string{"conda install -c conda-forge mongodb"},
+})

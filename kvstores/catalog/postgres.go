@@ -1,0 +1,27 @@
+package catalog
+
+import "pinyon/harness/adapter"
+
+// Postgres is PostgreSQL 13 or later.
+var Postgres = Register(Store{
+	Claim: adapter.Claim{
+		Name: "postgres", Model: "kv", Level: "linearizable", Oracles: []string{"postgres"},
+		Ops: []string{"get", "put", "cas"}, Read: "get", Nodes: 2, Unprivileged: true, StartMS: 120_000,
+		Options: []adapter.Option{
+			{Name: "workload", Default: "kv", Values: []string{"kv", "list-append", "rw-register"},
+				Doc: "single operations, or transactions checked against their isolation level"},
+			{Name: "isolation", Default: "read-committed", Values: []string{"read-committed", "repeatable-read", "serializable"},
+				Doc: "PostgreSQL's isolation level; standbys go no higher than repeatable-read"},
+			{Name: "reads", Default: "primary", Values: []string{"primary", "standby"},
+				Doc: "with standby, each client reads at its own node, which can be stale"},
+			{Name: "commit", Default: "local", Values: []string{"local", "off", "remote_apply", "mixed"},
+				Doc: "synchronous_commit; off can lose commits; mixed alternates local and remote_apply by connection"},
+			{Name: "flags", Doc: "more server flags, e.g. --fsync=off"},
+		},
+	},
+	Doc:     "A PostgreSQL primary with streaming standbys. The primary is n1, and there is no failover.",
+	Hints:   "lsn; write_lsn for transactions",
+	Nodes:   1,
+	Servers: []string{"postgres", "/usr/lib/postgresql/*/bin/postgres", "/usr/pgsql-*/bin/postgres"},
+	Install: []string{"sudo apt-get install postgresql", "conda install -c conda-forge postgresql"},
+})

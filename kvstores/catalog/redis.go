@@ -1,0 +1,34 @@
+package catalog
+
+import "pinyon/harness/adapter"
+
+// Redis is Redis 7 or later.
+var Redis = redisLike("redis", "Redis", "sudo apt-get install redis-server", "conda install -c conda-forge redis-server")
+
+// Valkey is a fork of Redis, with the same options.
+var Valkey = redisLike("valkey", "Valkey", "conda install -c conda-forge valkey-server")
+
+func redisLike(name, title string, install ...string) Store {
+	return Register(Store{
+		Claim: adapter.Claim{
+			Name: name, Model: "kv", Level: "linearizable", Oracles: []string{"redis"},
+			Ops: []string{"get", "put", "cas", "append"}, Read: "get", StartMS: 60_000,
+			Options: []adapter.Option{
+				{Name: "reads", Default: "primary", Values: []string{"primary", "replica"},
+					Doc: "with replica, each client reads at its own node, which can be stale"},
+				{Name: "failover", Default: "none", Values: []string{"none", "sentinel"},
+					Doc: "a sentinel on each node replaces an unreachable primary, which can lose writes"},
+				{Name: "wait", Default: "none", Values: []string{"none", "majority"},
+					Doc: "WAIT after each write until a majority of the nodes has it"},
+				{Name: "fsync", Default: "always", Values: []string{"always", "everysec", "no"},
+					Doc: "appendfsync; only always survives a power failure"},
+				{Name: "flags", Doc: "more server flags, e.g. --appendonly no"},
+			},
+		},
+		Doc:     "A " + title + " primary with asynchronous replicas. The first primary is n1.",
+		Hints:   "replid, offset",
+		Nodes:   1,
+		Servers: []string{name + "-server"},
+		Install: install,
+	})
+}

@@ -1,0 +1,7 @@
+# MongoDB: cluster_time is the timestamp stored in the document version written or read.
+oracle: mongodb
+version: 1
+fields: {cluster_time: [int]}
+order_by: cluster_time
+ties: write_before_read
+unique: cluster_time
