@@ -92,9 +92,8 @@ func (c *client) server(ctx context.Context, f string) (*mongo.Client, error) {
 
 // document holds a value, as JSON, and the cluster time of its write.
 type document struct {
-	Value   string
-	Time    bson.Timestamp
-	Swapped bool // the result of the last cas
+	Value string
+	Time  bson.Timestamp
 }
 
 func (d document) hints() adapter.Hints {
@@ -111,7 +110,7 @@ func (c *client) Do(ctx context.Context, op adapter.Op) (r adapter.Result) {
 	default:
 		r = c.write(ctx, conn, op)
 	}
-	if r.Error != "" {
+	if r.Error != "" && r.Error != errMismatch.Error() {
 		c.primary = ""
 	}
 	return r
@@ -134,32 +133,26 @@ func (c *client) get(ctx context.Context, conn *mongo.Client, key string) adapte
 	return adapter.OK(adapter.Value(d.Value), d.hints())
 }
 
-// write performs a put or cas. It reports every error as unknown.
+// errMismatch makes a cas that does not match a failure rather than a read. It is
+// not replicated, so a deposed primary can report it whatever the write concern.
+var errMismatch = errors.New("the value does not match")
+
+// write performs a put or cas.
 func (c *client) write(ctx context.Context, conn *mongo.Client, op adapter.Op) adapter.Result {
-	var update any = bson.M{"$set": bson.M{"value": string(op.In)}, "$currentDate": bson.M{"time": bson.M{"$type": "timestamp"}}}
+	var out any
+	filter, from, to := bson.M{"_id": op.Key}, "null", string(op.In)
 	if op.F == "cas" {
-		update = swap(op.Pair())
+		from, to = op.Pair()
+		filter["value"], out = from, true // no document holds "null", so that can only insert
 	}
+	update := bson.M{"$set": bson.M{"value": to}, "$currentDate": bson.M{"time": bson.M{"$type": "timestamp"}}}
+	how := options.FindOneAndUpdate().SetUpsert(from == "null").SetReturnDocument(options.After)
 	var d document
-	after := options.FindOneAndUpdate().SetUpsert(true).SetReturnDocument(options.After)
-	if err := c.collection(conn).FindOneAndUpdate(ctx, bson.M{"_id": op.Key}, update, after).Decode(&d); err != nil {
+	switch err := c.collection(conn).FindOneAndUpdate(ctx, filter, update, how).Decode(&d); {
+	case errors.Is(err, mongo.ErrNoDocuments), mongo.IsDuplicateKeyError(err):
+		return adapter.Fail(errMismatch)
+	case err != nil:
 		return adapter.Info(err)
 	}
-	if op.F == "cas" {
-		return adapter.OK(d.Swapped, d.hints())
-	}
-	return adapter.OK(nil, d.hints())
-}
-
-// swap is a cas that changes the document even if it does not match. An update
-// that changes nothing is not replicated, so a deposed primary could complete it.
-// The server replaces an empty timestamp with a new cluster time.
-func swap(from, to string) []bson.M {
-	matches := bson.M{"$eq": bson.A{bson.M{"$ifNull": bson.A{"$value", "null"}}, from}}
-	return []bson.M{{"$set": bson.M{
-		"attempt": bson.NewObjectID(),
-		"swapped": matches,
-		"value":   bson.M{"$cond": bson.A{matches, to, "$value"}},
-		"time":    bson.M{"$cond": bson.A{matches, bson.Timestamp{}, "$time"}},
-	}}}
+	return adapter.OK(out, d.hints())
 }
