@@ -2,7 +2,6 @@ package history
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -100,7 +99,7 @@ func parseValue(s string, at, depth int) (Value, int, error) {
 	return Absent, at, syntax(at, "unexpected %s, expected a JSON value", near(s, at))
 }
 
-// shortInt reads the integer at s[at], where it fits an int64 with room to spare and
+// shortInt reads the integer at s[at], where it fits an int64 and
 // nothing follows that could belong to it. ok is false where another must look.
 func shortInt(s string, at int) (n int64, next int, ok bool) {
 	i, neg := at, false
@@ -108,9 +107,11 @@ func shortInt(s string, at int) (n int64, next int, ok bool) {
 		i, neg = i+1, true
 	}
 	from := i
-	for i < len(s) && s[i] >= '0' && s[i] <= '9' && n < math.MaxInt64/10 {
+	for ; i < len(s) && s[i]-'0' <= 9; i++ {
 		n = n*10 + int64(s[i]-'0')
-		i++
+	}
+	if i-from > 19 || n < 0 { // 19 digits cannot wrap around further
+		return 0, i, false
 	}
 	if neg {
 		n = -n

@@ -7,8 +7,8 @@ import (
 )
 
 func randomJSON(r *rand.Rand, depth int) string {
-	atoms := []string{"0", "-0", "-7", "01", "1.50", "9223372036854775807", "9223372036854775808", "null", "nullx", "true", "",
-		`"a"`, `"], ["`, `"\u0061\""`, `"é"`, `{"$kw":"r"}`, `{"$kw":"r","b":[1]}`, `{"$sym":"s"}`, `{"$set":[2,1]}`}
+	atoms := []string{"0", "-0", "-7", "01", "1.50", "9223372036854775807", "9223372036854775808", "-9223372036854775808", "null", "nullx", "true", "",
+		`"a"`, `"x], [x"`, `"\u0061\""`, `"é"`, `{"$kw":"r"}`, `{"$kw":"r","b":[1]}`, `{"$sym":"s"}`, `{"$set":[2,1]}`}
 	if depth > 0 && r.IntN(depth+1) > 0 {
 		return atoms[r.IntN(len(atoms))]
 	}
@@ -24,7 +24,7 @@ func TestLiteralsEqualValues(t *testing.T) {
 	for range 20_000 {
 		text := randomJSON(r, 0)
 		// The space keeps plainArray out of it.
-		want, wantErr := ParseValue(strings.NewReplacer(`"], ["`, `"], ["`, "[", "[ ").Replace(text))
+		want, wantErr := ParseValue(strings.NewReplacer(`"x], [x"`, `"x], [x"`, "[", "[ ").Replace(text))
 		l, err := ParseLiteral(text)
 		if (err == nil) != (wantErr == nil) || l != want.Literal() || l.Value() != want {
 			t.Fatalf("%s: got %s, %v; want %s, %v", text, l, err, want.Text(), wantErr)

@@ -71,8 +71,8 @@ type nativeReader struct {
 	h    *Raw
 	line int // number of the line at hand
 
-	labels    map[Value]string // by key
-	processes map[Value]int
+	keys      valueIndex // their numbers in h.key
+	processes valueIndex
 	byID      places            // of the operations with an id of their own
 	early     map[int64]*record // completions whose invocation did not come yet
 }
@@ -83,11 +83,38 @@ func newNativeReader(path string, room int) *nativeReader {
 	h := NewRaw(room)
 	h.Path, h.Format, h.Origins = path, "native", make([]Origin, 0, room)
 	return &nativeReader{
-		h:         h,
-		labels:    map[Value]string{Absent: ""},
-		processes: map[Value]int{},
-		early:     map[int64]*record{},
+		h:     h,
+		early: map[int64]*record{},
 	}
+}
+
+// valueIndex is a map with a small cache in front, which spares hashing the few
+// processes and keys of most files.
+type valueIndex struct {
+	all    map[Value]int
+	recent [512]struct {
+		v Value
+		n int
+	}
+}
+
+func (x *valueIndex) get(v Value) (n int, ok bool) {
+	e := &x.recent[uint64(v.num)*0x9e3779b97f4a7c15>>55]
+	if e.v == v {
+		return e.n, v != Absent
+	}
+	if n, ok = x.all[v]; ok {
+		e.v, e.n = v, n
+	}
+	return n, ok
+}
+
+// set adds a new value, which is not Absent.
+func (x *valueIndex) set(v Value, n int) {
+	if x.all == nil {
+		x.all = map[Value]int{}
+	}
+	x.all[v] = n
 }
 
 // places finds operations by their ids: in a list while ids are about as great
@@ -191,10 +218,10 @@ func (n *nativeReader) add(rec *record, invoke int64) (int32, error) {
 		n.byID.set(id, i)
 	}
 	n.addID(id)
-	process, known := n.processes[rec.val(fProcess)]
+	process, known := n.processes.get(rec.val(fProcess))
 	if !known {
-		process = len(n.processes)
-		n.processes[rec.val(fProcess)] = process
+		process = len(n.h.Processes)
+		n.processes.set(rec.val(fProcess), process)
 		n.h.Processes = append(n.h.Processes, rec.val(fProcess))
 	}
 	if rec.has(fClient) {
@@ -202,12 +229,17 @@ func (n *nativeReader) add(rec *record, invoke int64) (int32, error) {
 			return 0, syntax(rec.at(fClient), "%v", err)
 		}
 	}
-	key, known := n.labels[rec.val(fKey)]
-	if !known {
+	key := ""
+	code, known := n.keys.get(rec.val(fKey))
+	if known {
+		key = n.h.key.expect(code)
+	} else {
 		key = rec.val(fKey).Label()
-		n.labels[rec.val(fKey)] = key
 	}
 	n.h.add(process, rec.str(fF), key, rec.str(fNode), invoke, Never, Info)
+	if !known && key != "" {
+		n.keys.set(rec.val(fKey), int(n.h.key.number(key)))
+	}
 	n.h.errors.set(int(i), n.h.n, n.h.room(), "")
 	rec.store(fIn, &n.h.in, int(i), n.h.n, n.h.room())
 	n.h.Origins = append(n.h.Origins, Origin{

@@ -74,8 +74,9 @@ func (b *nativeBlock) parse(text string) {
 		n := len(b.records)
 		b.records = append(b.records, record{})
 		line, err := lineText(raw)
-		if err == nil {
-			err = b.records[n].parse(line)
+		if rec := &b.records[n]; err == nil && !rec.parsePlain(line) {
+			*rec = record{}
+			err = rec.parse(line)
 		}
 		if err != nil {
 			b.records, b.err, b.bad = b.records[:n], err, raw

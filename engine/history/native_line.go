@@ -57,22 +57,10 @@ var fieldTypes = [fieldCount]struct {
 	fNote: {"note", aString}, fFrom: {"from", aTime}, fTo: {"to", aTime}, fDetail: {"detail", anyValue},
 }
 
-// fieldsBySize are the fields by the length of their names, few of each.
-var fieldsBySize = func() (by [9][]field) {
-	for f := range fieldCount {
-		n := len(fieldTypes[f].name)
-		by[n] = append(by[n], f)
-	}
-	return by
-}()
-
-// fieldNamed finds a field; a table of names would be asked eight times a line.
 func fieldNamed(name string) (field, bool) {
-	if len(name) < len(fieldsBySize) {
-		for _, f := range fieldsBySize[len(name)] {
-			if known := fieldTypes[f].name; known[0] == name[0] && known == name {
-				return f, true
-			}
+	for f := range fieldCount {
+		if fieldTypes[f].name == name {
+			return f, true
 		}
 	}
 	return 0, false
@@ -200,8 +188,16 @@ func (rec *record) member(s string, f field, at int) (next int, err error) {
 	case anInteger:
 		rec.nums[slot], next, err = readInt(s, at, name)
 	case aTime:
+		if t, next, ok := shortInt(s, at); ok && t >= 0 {
+			rec.nums[slot] = t
+			return next, nil
+		}
 		rec.nums[slot], next, err = readTime(s, at, name)
 	case aString:
+		if next = plainString(s, at); next > 0 {
+			rec.strs[slot] = s[at+1 : next-1]
+			break
+		}
 		rec.strs[slot], next, err = readString(s, at, name)
 	case hintObject:
 		rec.hints, next, err = readHints(s, at)

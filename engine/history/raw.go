@@ -97,6 +97,15 @@ func (h *Raw) F(i int) string { return h.f.get(i) }
 // Key returns the Label of operation i's key.
 func (h *Raw) Key(i int) string { return h.key.get(i) }
 
+// KeyCount returns the number of distinct keys; having none counts as one.
+func (h *Raw) KeyCount() int {
+	if h.key.code == nil {
+		return min(h.n, 1)
+	}
+	_, distinct := renumber(h.key.code, nil, len(h.key.names))
+	return len(distinct)
+}
+
 // In returns the input of operation i.
 func (h *Raw) In(i int) Value { return h.in.At(i) }
 

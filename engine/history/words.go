@@ -29,6 +29,12 @@ func (w *words) number(s string) int32 {
 	return w.last
 }
 
+// expect returns text k, and lets number find it at once.
+func (w *words) expect(k int) string {
+	w.last = int32(k)
+	return w.names[k]
+}
+
 func (w *words) find(s string) int32 {
 	if len(w.names) <= fewNames {
 		if k := slices.Index(w.names, s); k >= 0 {

@@ -67,7 +67,7 @@ func first(names []string) string {
 
 // count fills in what the history itself tells.
 func (r *Report) count(h *history.Raw) {
-	keys, last, processes := map[string]bool{}, "", make([]bool, len(h.Processes))
+	processes := make([]bool, len(h.Processes))
 	for i := range h.Len() {
 		switch h.Outcome(i) {
 		case history.OK:
@@ -77,15 +77,12 @@ func (r *Report) count(h *history.Raw) {
 		case history.Info:
 			r.Info++
 		}
-		if key := h.Key(i); i == 0 || key != last {
-			keys[key], last = true, key
-		}
 		if p := h.Process(i); !processes[p] {
 			processes[p] = true
 			r.Processes++
 		}
 	}
-	r.Keys, r.Notes = len(keys), len(h.Notes)
+	r.Keys, r.Notes = h.KeyCount(), len(h.Notes)
 	if origin := h.Header.TimeOrigin; origin != 0 {
 		r.warn("times are counted from the first invocation, which is at %d", origin)
 	}
