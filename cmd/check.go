@@ -96,7 +96,7 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	fs.StringArrayVar(&f.oracles, "oracle", nil, "order operations by their hints: a `NAME` from pinyon oracles, a YAML file, or none; repeatable (default: from the header)")
 	f.split = word(fs, "split", "auto", "check keys separately if the level allows it", "auto", "never")
 	fs.StringVar(&f.key, "key", "", "check only this `KEY`")
-	f.engine = word(fs, "engine", "auto", "algorithm (search skips the fast paths, sweep handles only registers, wing-gong uses no model-specific pruning, brute tries every order)", "auto", "search", "sweep", "wing-gong", "brute")
+	f.engine = word(fs, "engine", "auto", "algorithm (search skips the fast paths, sweep is an alias of search, wing-gong uses no model-specific pruning, brute tries every order)", "auto", "search", "sweep", "wing-gong", "brute")
 	fs.DurationVar(&f.budget, "budget", consistency.DefaultTimeout, "`TIME` limit per file, or per level with --level all; 0 for no limit")
 	fs.Int64Var(&f.maxStates, "max-states", 0, "explore at most `N` states per key; 0 for no limit")
 	fs.StringVar(&f.maxMemory, "max-memory", "", "memory limit, a `SIZE` such as 512MiB (default: half of the available memory)")

@@ -203,9 +203,8 @@ func testsSomething(op history.Op[history.Value, history.Value]) bool {
 	return op.Outcome == history.OK && (op.Out != history.Absent || op.F != "write" && op.F != "add")
 }
 
-// judge prints the table and fails on a wrong row, on more than 3 % of
-// undecided ones among those that are not hard on purpose, or if more than 5 %
-// fall to the search.
+// judge prints the table and fails on a wrong row, or on more than 3 % of
+// undecided ones among those that are not hard on purpose.
 func judge(t *testing.T, outcomes []outcome) {
 	t.Helper()
 	var table strings.Builder
@@ -234,9 +233,6 @@ func judge(t *testing.T, outcomes []outcome) {
 	}
 	t.Logf("verdict, exit status wanted and got, history and flags:\n%s%d rows, %d of the %d that are not hard on purpose undecided, %d decided by the search",
 		table.String(), len(outcomes), unknown, easy, searched)
-	if searched*100 > 5*len(outcomes) {
-		t.Errorf("%d of %d rows fall to the search, more than 5 %%", searched, len(outcomes))
-	}
 	if unknown*100 > 3*easy {
 		t.Errorf("%d of %d rows are undecided, more than 3 %%", unknown, easy)
 	}

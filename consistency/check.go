@@ -152,7 +152,9 @@ func newChecker(s *spec.Subject, level Level, o Options) (*checker, error) {
 func (c *checker) defaults() error {
 	o := &c.opts
 	switch o.Engine {
-	case "", "auto", "search", "sweep", "brute", wingGong:
+	case "", "auto", "search", "brute", wingGong:
+	case "sweep": // a former engine
+		o.Engine = "search"
 	default:
 		return fmt.Errorf("unknown engine %q; expected auto, search, sweep, wing-gong or brute", o.Engine)
 	}

@@ -105,7 +105,7 @@ func TestFirstBadReturnIsTheFirst(t *testing.T) {
 	if cores < 100 || told*10 < cores*9 {
 		t.Errorf("of %d cores %d hold the operation that is explained", cores, told)
 	}
-	for _, engine := range []string{"register", "sweep", "search"} {
+	for _, engine := range []string{"register", "search"} {
 		if engines[engine] < 100 {
 			t.Errorf("few violations by %s", engine)
 		}

@@ -131,10 +131,6 @@ func bothVerdicts(c *histgen.Case, level string, oracles []order.Oracle, extra f
 	o := consistency.Options{Oracles: oracles, Engine: []string{"auto", "search", "auto", "search", "wing-gong", "sweep"}[rng.IntN(6)],
 		Timeout: -1, MaxMemory: 1 << 30, Workers: 1, NoSplit: rng.IntN(4) == 0, Debug: rng.IntN(8) == 0}
 	v, err = consistency.CheckSubject(context.Background(), s, l, o)
-	if o.Engine == "sweep" && err == nil && v.Kind == spec.Unknown { // not every object and order is swept
-		o.Engine = "auto"
-		v, err = consistency.CheckSubject(context.Background(), s, l, o)
-	}
 	if err != nil {
 		return want, false, v, err
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // TestManyKeysBeforeMerge decides histories of several keys that are too long
-// for a merge to come first.
+// for a merge to come first, and that are not linearizable.
 func TestManyKeysBeforeMerge(t *testing.T) {
 	for _, crossed := range []bool{false, true} {
 		h := &history.Of[models.RegisterIn, history.Value]{}
@@ -21,7 +21,7 @@ func TestManyKeysBeforeMerge(t *testing.T) {
 			if f == "read" {
 				op.In, op.Out = models.Read(), history.Int(int64(v))
 			}
-			op.Invoke = int64(2 * len(h.Ops))
+			op.Invoke = int64(2*len(h.Ops) + 100*(1-process)) // values are read before they are written
 			op.Return = op.Invoke + 1
 			h.Ops = append(h.Ops, op)
 		}

@@ -51,6 +51,9 @@ func (c *checker) decide(ctx context.Context, t task, memory int64) (spec.Part, 
 	return c.decideBy(ctx, t, memory, engine.Decide)
 }
 
+// decider is engine.Decide or a variant of it.
+type decider func(context.Context, engine.Task) (spec.Part, error)
+
 // decideBy is decide, with what decides.
 func (c *checker) decideBy(ctx context.Context, t task, memory int64, by decider) (part spec.Part, err error) {
 	start := time.Now()
@@ -69,7 +72,7 @@ func (c *checker) decideBy(ctx context.Context, t task, memory int64, by decider
 	}
 	var later engine.Later
 	job := engine.Task{Rules: rules, Machine: machine, Eager: c.eager(), Live: &c.live, Focus: -1, Mute: c.opts.Mute, Later: &later,
-		NoPaths: c.opts.Engine == "search" || c.opts.Engine == wingGong, Sweep: c.opts.Engine == "sweep", Limits: engine.Limits{States: c.opts.MaxStates, Memory: memory, Heap: c.heap, Forget: memory >= c.opts.MaxMemory}}
+		NoPaths: c.opts.Engine == "search" || c.opts.Engine == wingGong, Limits: engine.Limits{States: c.opts.MaxStates, Memory: memory, Heap: c.heap, Forget: memory >= c.opts.MaxMemory}}
 	part, err = engine.InTime(ctx, view.N, func() (spec.Part, error) { return c.guessing(by)(ctx, job) })
 	if errors.Is(err, engine.ErrMalformed) {
 		return part, c.malformed(t, part.Proof, err)
@@ -176,7 +179,7 @@ func (c *checker) malformed(t task, p *spec.Proof, err error) error {
 func (c *checker) perKey(v *spec.Verdict) error {
 	ts := c.tasks()
 	v.Split, c.keys = true, ts
-	parts, errs, err := c.pool(ts)
+	parts, errs, err := c.pool(ts, engine.Decide)
 	if err != nil {
 		return err
 	}
@@ -196,7 +199,7 @@ func (c *checker) perKey(v *spec.Verdict) error {
 }
 
 // pool runs decide over the tasks.
-func (c *checker) pool(ts []task) ([]spec.Part, []error, error) {
+func (c *checker) pool(ts []task, by decider) ([]spec.Part, []error, error) {
 	workers := max(1, min(c.opts.Workers, len(ts)))
 	share := max(1, c.opts.MaxMemory/int64(workers))
 	parts, errs := make([]spec.Part, len(ts)), make([]error, len(ts))
@@ -206,7 +209,7 @@ func (c *checker) pool(ts []task) ([]spec.Part, []error, error) {
 	c.parts.Store(int64(len(ts)))
 	work := func() {
 		for i := q.next(); i >= 0; i = q.next() {
-			parts[i], errs[i] = c.decide(ctx, ts[i], share)
+			parts[i], errs[i] = c.decideBy(ctx, ts[i], share, by)
 			c.done.Add(1)
 			if errs[i] != nil || c.opts.FailFast && parts[i].Kind == spec.Violation {
 				q.stop(i)
@@ -221,7 +224,7 @@ func (c *checker) pool(ts []task) ([]spec.Part, []error, error) {
 	wg.Wait()
 	for i := range parts {
 		if workers > 1 && parts[i].Budget == "memory" && i < q.stopAt {
-			parts[i], errs[i] = c.decide(ctx, ts[i], c.opts.MaxMemory)
+			parts[i], errs[i] = c.decideBy(ctx, ts[i], c.opts.MaxMemory, by)
 		}
 	}
 	for i := range parts {
@@ -281,8 +284,7 @@ func (c *checker) together(v *spec.Verdict) error {
 		whole.key = c.opts.OnlyKey
 	}
 	states := int64(0)
-	auto := c.opts.Engine == "" || c.opts.Engine == "auto"
-	if (auto || !c.opts.NoSplit) && c.severalKeys() {
+	if (c.auto() || !c.opts.NoSplit) && c.severalKeys() {
 		part, err := c.filter(whole, &states)
 		if err != nil {
 			return err
@@ -318,7 +320,11 @@ func (c *checker) filter(whole task, states *int64) (*spec.Part, error) {
 		return part, err
 	}
 	ts := c.tasks()
-	parts, errs, err := c.pool(ts)
+	by := engine.Decide
+	if c.triesRealTime() {
+		by = engine.DecidePreferringRealTime
+	}
+	parts, errs, err := c.pool(ts, by)
 	if err != nil {
 		return nil, err
 	}
@@ -343,6 +349,11 @@ func (c *checker) filter(whole task, states *int64) (*spec.Part, error) {
 	if !merge || c.level.spans || c.answered() == 0 {
 		return nil, nil
 	}
+	if c.triesRealTime() {
+		if line := engine.Interleave(c.rules, parts); line != nil {
+			return &spec.Part{Kind: spec.Consistent, Ops: c.view.N, Engine: "merge", States: *states, Witness: line}, nil
+		}
+	}
 	if part, err := c.fast(whole, *states); part != nil || err != nil {
 		return part, err
 	}
@@ -352,6 +363,14 @@ func (c *checker) filter(whole task, states *int64) (*spec.Part, error) {
 // soonMerged is the number of operations up to which the orders of the keys are
 // merged at once. To merge more takes longer than a fast path over all keys.
 const soonMerged = 1000
+
+// triesRealTime reports whether to try first if the history happens to be
+// linearizable, which is much cheaper to find out. Hints order keys their own way.
+func (c *checker) triesRealTime() bool {
+	return c.view.N > soonMerged && c.auto() && len(c.opts.Oracles) == 0 && c.level.Validity.Over == nil && !c.level.spans
+}
+
+func (c *checker) auto() bool { return c.opts.Engine == "" || c.opts.Engine == "auto" }
 
 // fast asks the fast paths about all keys together.
 func (c *checker) fast(whole task, states int64) (*spec.Part, error) {

@@ -28,7 +28,6 @@ type Task struct {
 	Mute    bool   // leave the explanation of a violation out
 	Later   *Later // where set, the explanation of a violation is left to it; may be nil
 	NoPaths bool   // search, even where a fast path would decide
-	Sweep   bool   // decide by the sweep or not at all
 }
 
 // Later holds what Decide left undone: the caller may have a better explanation
@@ -71,10 +70,6 @@ func Decide(ctx context.Context, t Task) (spec.Part, error) {
 	var cancelled atomic.Bool
 	defer context.AfterFunc(ctx, func() { cancelled.Store(true) })()
 	fast := &paths.Problem{Rules: r, Machine: t.Machine, Stop: cancelled.Load}
-	if t.Sweep {
-		t.sweep(ctx, &part, fast)
-		return part, nil
-	}
 	in, out, early := fast.Intervals()
 	if early && t.byPath(ctx, &part, fast, paths.All) {
 		return part, nil
@@ -99,13 +94,13 @@ func Decide(ctx context.Context, t Task) (spec.Part, error) {
 		}
 	}
 	fast.Graph = graph
-	if !early && (t.byPath(ctx, &part, fast, paths.All) || t.withoutHints(ctx, &part, graph, fast.Stop)) {
+	if !early && (t.byPath(ctx, &part, fast, paths.All) || t.withoutHints(ctx, &part, fast)) {
 		return part, nil
 	}
 	if t.bySolver(ctx, &part, fast) {
 		return part, nil
 	}
-	if early && !cancelled.Load() && t.asRegister(ctx, &part, in, out, fast.Stop) {
+	if early && !cancelled.Load() && t.asRegister(ctx, &part, fast) {
 		return part, nil
 	}
 	g := graph()
@@ -121,7 +116,7 @@ func Decide(ctx context.Context, t Task) (spec.Part, error) {
 	case !done:
 		res = Search(ctx, p, t.Limits, t.Live)
 		res.States += part.States // of a short search that it did not go on with
-	case part.Engine != "": // a late path
+	case part.Engine != "": // the path for stale registers
 		return part, nil
 	}
 	t.searched(ctx, &part, p, res)
@@ -181,8 +176,8 @@ func (r *Result) stuck(v *history.View) int32 {
 
 // withoutHints asks the fast paths about the order without hints, which is an
 // interval order more often. What fewer edges forbid, all forbid; an order that
-// they allow counts if it happens to obey all of g.
-func (t Task) withoutHints(ctx context.Context, part *spec.Part, graph func() *order.Graph, stop func() bool) bool {
+// they allow counts if it happens to obey the whole order.
+func (t Task) withoutHints(ctx context.Context, part *spec.Part, whole *paths.Problem) bool {
 	plain := *t.Rules
 	plain.Hard = nil
 	for _, s := range t.Rules.Hard {
@@ -195,27 +190,12 @@ func (t Task) withoutHints(ctx context.Context, part *spec.Part, graph func() *o
 	}
 	found := *part
 	t.Rules = &plain
-	fast := &paths.Problem{Rules: &plain, Machine: t.Machine, Stop: stop}
-	if _, _, ok := fast.Intervals(); !ok || !t.byPath(ctx, &found, fast, paths.All) || found.Kind == spec.Consistent && !obeys(graph(), found.Witness) {
+	fast := &paths.Problem{Rules: &plain, Machine: t.Machine, Stop: whole.Stop}
+	if _, _, ok := fast.Intervals(); !ok || !t.byPath(ctx, &found, fast, paths.All) || found.Kind == spec.Consistent && whole.Check(found.Witness) != nil {
 		return false
 	}
 	*part = found
 	return true
-}
-
-// obeys reports whether an order of operations keeps all of g.
-func obeys(g *order.Graph, line []int32) bool {
-	if g == nil { // it was stopped
-		return false
-	}
-	f := g.NewFrontier()
-	for _, x := range line {
-		if !f.Ready(x) {
-			return false
-		}
-		f.Place(x)
-	}
-	return f.Left == 0
 }
 
 // findingPart is the violation that hints prove by themselves.

@@ -53,40 +53,21 @@ func (t Task) byPath(ctx context.Context, part *spec.Part, p *paths.Problem, lis
 	return false
 }
 
-// sweep decides by the sweep alone.
-func (t Task) sweep(ctx context.Context, part *spec.Part, p *paths.Problem) {
-	if t.byPath(ctx, part, p, paths.Late[:1]) {
-		return
-	}
-	part.Kind, part.Engine, part.Reason = spec.Unknown, "sweep", part.Tried
-	if part.Tried == "" {
-		part.Reason = "the sweep supports only registers and key-value stores"
-	}
-	part.Budget = timeOf(ctx)
-}
-
-// short is a search of so few states that most histories of registers are
-// decided by it if at all; the late paths are tried before it goes on for long.
+// short runs a short search of a stale register, and then the path for those.
 // It reports whether the part is decided; if not, begun is the search so far, if
 // it can go on.
 func (t Task) short(ctx context.Context, part *spec.Part, p Problem, fast *paths.Problem) (res Result, begun *search, done bool) {
 	limits := t.Limits
-	states := int64(2*t.Rules.View.N + 1000)
-	swept, _ := paths.Late[0].Applies(fast)
-	stale, _ := paths.Late[1].Applies(fast)
-	if stale {
-		states = staleStates
-	}
-	if t.NoPaths || !swept && !stale || limits.States > 0 && limits.States <= states {
+	if stale, _ := paths.Stale.Applies(fast); t.NoPaths || !stale || limits.States > 0 && limits.States <= staleStates {
 		return Result{}, nil, false
 	}
-	limits.States = states
+	limits.States = staleStates
 	begun = newSearch(ctx, p, limits, t.Live)
 	if res = begun.run(); res.Kind != spec.Unknown || res.Budget != "states" {
 		return res, nil, true
 	}
 	part.States = res.States
-	if t.byPath(ctx, part, fast, paths.Late) {
+	if t.byPath(ctx, part, fast, []paths.Path{paths.Stale}) {
 		return res, nil, true
 	}
 	if begun.watcher != nil { // the paths may have shown it something else

@@ -8,6 +8,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/paths"
 	"pinyon/engine/spec"
 )
 
@@ -49,6 +50,14 @@ func guessed(t *testing.T, rng *rand.Rand, kinds []string, n, width int) *inferr
 		t.Fatal("real time is no interval order")
 	}
 	return infer(s.View, s.Machine(context.Background(), s.View, false), in, out, never)
+}
+
+// stands is the check that the engine applies to the greedy's line.
+func (f *inferred) stands(line []int32, stop func() bool) bool {
+	v := &history.View{N: len(f.info), Info: f.info, Key: make([]int32, len(f.info))}
+	r := &order.Rules{View: v, Hard: []order.Source{{Relation: &order.Clock{In: f.in, Out: f.out}}}}
+	p := &paths.Problem{Rules: r, Machine: f.Machine, Stop: stop}
+	return p.Check(line, p.Steps) == nil
 }
 
 // follows is stands by the definition, without what it needs to be fast.

@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/paths"
 	"pinyon/engine/spec"
 )
 
@@ -13,7 +14,7 @@ import (
 // seems to be a register: each operation either leaves one state whatever it
 // finds, or looks at the state, or takes one state to another. That is guessed
 // from a few steps, and the guess is searched in place of the machine. Before an order
-// is believed the machine goes through it (stands); before a violation is, prove
+// is believed the machine goes through it; before a violation is, prove
 // looks at all steps that matter.
 //
 // Those are few. Let the hard order be one interval order, and let the updates be
@@ -259,24 +260,6 @@ func (f *inferred) prove(stop func() bool) bool {
 	return true
 }
 
-// stands reports whether line is an order: it holds every answered operation
-// once, obeys the hard order, and the machine can go through it.
-func (f *inferred) stands(line []int32, stop func() bool) bool {
-	placed, least := make([]bool, len(f.role)), int64(order.OutNever)
-	for _, x := range slices.Backward(line) {
-		if placed[x] || f.in[x] > least {
-			return false
-		}
-		placed[x], least = true, min(least, f.out[x])
-	}
-	for x, lost := range f.info {
-		if !lost && !placed[x] {
-			return false
-		}
-	}
-	return f.steps.Perform(f.initial, line, stop) == len(line)
-}
-
 // reads are the columns of a View that tell what is a read, and what is none
 // but not worth placing.
 func (f *inferred) reads() (read, idle []bool) {
@@ -352,10 +335,12 @@ func (f *inferred) Bytes() int64 { return f.size }
 // asRegister decides the part by a search of the register that its machine
 // seems to be, under one interval order. It reports whether that decided: where
 // the guess was wrong, nothing is said.
-func (t Task) asRegister(ctx context.Context, part *spec.Part, in, out []int64, stop func() bool) bool {
+func (t Task) asRegister(ctx context.Context, part *spec.Part, model *paths.Problem) bool {
 	if !t.Eager {
 		return false
 	}
+	in, out, _ := model.Intervals()
+	stop := model.Stop
 	f := infer(t.Rules.View, t.Machine, in, out, stop)
 	if f == nil {
 		return false
@@ -368,7 +353,7 @@ func (t Task) asRegister(ctx context.Context, part *spec.Part, in, out []int64, 
 		}
 		part.Engine, part.Kind, part.States, part.Proof = "search", spec.Violation, 1, &spec.Proof{Kind: spec.ProofExhausted}
 		return true
-	case !never && len(t.Rules.Soft) == 0 && t.ahead(part, f, stop):
+	case !never && len(t.Rules.Soft) == 0 && t.ahead(part, f, model):
 		return true
 	}
 	f.size = spec.BytesOf(t.Machine)
@@ -378,7 +363,7 @@ func (t Task) asRegister(ctx context.Context, part *spec.Part, in, out []int64, 
 	g := order.NewIntervalGraph(t.Rules.Hard, view.Info, view.Call, in, out)
 	p := Problem{View: &view, Graph: g, Soft: t.Rules.Soft, Machine: f, Eager: true}
 	res := Search(ctx, p, t.Limits, t.Live)
-	if res.Kind == spec.Violation && !f.prove(stop) || res.Kind == spec.Consistent && !f.stands(res.Witness, stop) {
+	if res.Kind == spec.Violation && !f.prove(stop) || res.Kind == spec.Consistent && model.Check(res.Witness, model.Steps) != nil {
 		return false
 	}
 	t.searched(ctx, part, p, res)
@@ -396,10 +381,10 @@ func (f *inferred) hopeless() bool {
 }
 
 // ahead decides the part where an order is found nearly without going back.
-func (t Task) ahead(part *spec.Part, f *inferred, stop func() bool) bool {
-	g := newGreedy(f, stop)
+func (t Task) ahead(part *spec.Part, f *inferred, model *paths.Problem) bool {
+	g := newGreedy(f, model.Stop)
 	line := g.run()
-	if line == nil || t.Limits.States > 0 && g.changes > t.Limits.States || !f.stands(line, stop) {
+	if line == nil || t.Limits.States > 0 && g.changes > t.Limits.States || model.Check(line, model.Steps) != nil {
 		return false
 	}
 	part.Engine, part.Kind, part.States, part.Witness = "search", spec.Consistent, g.changes, line

@@ -8,6 +8,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/paths"
 	"pinyon/engine/spec"
 )
 
@@ -110,15 +111,11 @@ func TestInferredRegisterEqualsSearch(t *testing.T) {
 			}
 			r := order.NewRules(s.View)
 			r.Hard = order.RealTime(s.View, order.Span{})
-			in, out, ok := order.Intervals(r)
-			if !ok {
-				t.Fatal("real time is no interval order")
-			}
 			g := order.NewGraph(s.View.N, r.Hard, s.View.Info, s.View.Call, nil)
 			want := Search(context.Background(), Problem{View: s.View, Graph: g, Machine: s.Machine(context.Background(), s.View, true)}, Limits{}, nil)
 			var got spec.Part
 			task := Task{Rules: r, Machine: s.Machine(context.Background(), s.View, rng.IntN(2) == 0), Eager: true, Focus: -1, Mute: rng.IntN(2) == 0}
-			if !task.asRegister(context.Background(), &got, in, out, never) {
+			if !task.asRegister(context.Background(), &got, &paths.Problem{Rules: r, Machine: task.Machine, Stop: never}) {
 				refused++
 				continue
 			}

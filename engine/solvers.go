@@ -32,7 +32,7 @@ func (t Task) bySolver(ctx context.Context, part *spec.Part, p *paths.Problem) b
 		if found.Engine == "" {
 			continue
 		}
-		if found.Kind == spec.Consistent && !t.linearizes(p, found.Witness) && ctx.Err() == nil {
+		if found.Kind == spec.Consistent && p.Check(found.Witness, p.Steps) != nil && ctx.Err() == nil {
 			found.Kind, found.Reason = spec.Unknown, "the order that it found does not hold"
 		}
 		if ctx.Err() != nil {
@@ -53,12 +53,6 @@ func (t Task) bySolver(ctx context.Context, part *spec.Part, p *paths.Problem) b
 		return true
 	}
 	return false
-}
-
-// linearizes checks an order of one object against hard order and the model.
-func (t Task) linearizes(p *paths.Problem, line []int32) bool {
-	m := t.Machine
-	return obeys(p.Graph(), line) && spec.Trying(m).Perform(m.Init(t.Rules.View.Key[0]), line, p.Stop) == len(line)
 }
 
 // narrow reports whether so few operations can be open at once that a short search

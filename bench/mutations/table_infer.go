@@ -14,10 +14,10 @@ var inferRules = []mutation{
 		`		f.add(f.initial)`, ``),
 	by("engine", "TestGreedyFindsOrders", "A guess is made anew where an operation may find more than was known.", inferGo,
 		`k == roleFind && f.finds[x] && !f.info[x]`, `k != roleOpen && k != roleNever`),
-	stands("An order by a guess is performed on the model.", `return f.steps.Perform(f.initial, line, stop) == len(line)`, `return true`),
-	stands("An order by a guess obeys the hard order.", ` || f.in[x] > least {`, ` {`),
-	stands("An order by a guess holds every answered operation.", `if !lost && !placed[x] {`, `if !lost && x < 0 {`),
-	stands("An order by a guess holds no operation twice.", `if placed[x] || f.in`, `if f.in`),
+	stands("A linearization is performed on the model.", `at < len(line)`, `at < 0`),
+	stands("A linearization obeys the hard order.", `!p.obeyed(line)`, `false`),
+	stands("A linearization holds every answered operation.", `!pending && !seen[x]`, `!pending && x < 0`),
+	stands("A linearization holds no operation twice.", `if seen[x] {`, `if false {`),
 	by("engine", "TestCountLess", "A count that is looked for near the last one is looked for below it, too.", "engine/near.go",
 		`low > 0 && sorted[low-1] >= t`, `false`),
 	by("engine/spec", "TestTryIsStep", "A step that is not remembered tells when it is illegal.", "engine/spec/try.go",
@@ -28,7 +28,7 @@ var inferRules = []mutation{
 
 // stands is a rule of what is asked of an order that was found by a guess.
 func stands(name, from, to string) mutation {
-	return by("engine", "TestOnlyOrdersStand", name, inferGo, from, to)
+	return by("engine", "TestOnlyOrdersStand", name, "engine/paths/witness.go", from, to)
 }
 
 // guess is a rule of the inference of registers.

@@ -147,7 +147,7 @@ var oracleRules = []mutation{
 		`epaxosHints.order("", false))`, `epaxosByPairs)`),
 	by("oracles", "TestSeveralOraclesTogether", "Soft order against hard order is counted.", "consistency/conflicts.go", `	if against > 0 {`, `	if against > 1 {`),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "An order that a path finds without hints must keep the hints.", "engine/decide.go",
-		`found.Kind == spec.Consistent && !obeys(graph(), found.Witness)`, `found.Kind == spec.Consistent && !obeys(graph(), found.Witness) && false`),
+		`found.Kind == spec.Consistent && whole.Check(found.Witness) != nil`, `found.Kind == spec.Consistent && whole.Check(found.Witness) != nil && false`),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "A finding is a violation.", "engine/decide.go", `if len(r.Findings) > 0 {`, `if len(r.Findings) > 1 {`),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "A finding across keys is looked for before the keys are decided apart.", "consistency/parts.go",
 		`if len(c.rules.Findings) > 0 {`, `if len(c.rules.Findings) > 9 {`),

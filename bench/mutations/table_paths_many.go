@@ -1,12 +1,10 @@
 package main
 
 const (
-	manyGo         = "engine/paths/many.go"
 	manyWritersGo  = "engine/paths/many_writers.go"
 	manyWebGo      = "engine/paths/many_web.go"
 	manySettleGo   = "engine/paths/many_settle.go"
 	manyScheduleGo = "engine/paths/many_schedule.go"
-	manyProofGo    = "engine/paths/many_proof.go"
 )
 
 // many is a rule that the comparison of the path over several keys guards.
@@ -46,15 +44,15 @@ var manyRules = []mutation{
 	by("engine/paths", "TestSeenWithoutAnswerBoundsWhatPrecedes", "An entry that was seen bounds what precedes it although it has no answer.", "engine/order/spread.go",
 		`if g.Optional[x] && must(x) {`, `if false {`),
 	logOrder("The append with the earliest deadline goes first.", "engine/paths/logorder.go",
-		`return h.Most[h.ops[i]] < h.Most[h.ops[j]]`, `return h.ops[i] < h.ops[j]`),
+		`h.push(l.Most[jobs[0]],`, `h.push(0,`),
 	logOrder("Appends without an answer fill what must be filled.", "engine/paths/logorder.go",
 		`case len(fillers) > 0 && l.Least[fillers[0]] <= k:`, `case false:`),
 	logOrder("An append that comes too late refutes.", "engine/paths/logorder.go",
-		`if h.Len() > 0 && l.Most[h.ops[0]] < k {`, `if false {`),
-	many("A write without an answer happened where it was read.", manyGo,
-		`k.live[from], k.because[from] = true, x`, `k.because[from] = x`),
-	many("A write without an answer that was read reads, too.", manyGo,
-		`if k.demand[from] >= 0 {`, `if false {`),
+		`if len(h) > 0 && l.Most[h[0].value] < k {`, `if false {`),
+	many("A write without an answer happened where it was read.", readsFromGo,
+		`r.live[from], r.because[from] = true, x`, `r.because[from] = x`),
+	many("A write without an answer that was read reads, too.", readsFromGo,
+		`x = from //`, `//`),
 	many("Of several writes of a value in a key, one that is meant must be the only one.", manyWritersGo,
 		`return from, true`, `return from, false`),
 	many("A write is out for a read only where another comes between on one clock.", manyWritersGo,
@@ -83,12 +81,24 @@ var manyRules = []mutation{
 		`s.current[key] = s.was[x]`, `_ = s.was[x]`),
 	by("engine/paths", "TestManyKeysDrift", "A read that is taken back is still to come.", manyScheduleGo,
 		`*s.pending(key)++`, `_ = s.pending(key)`),
-	many("A core of several keys holds what its operations read from.", manyProofGo,
-		`todo = append(todo, k.from[x], k.because[x])`, `todo = append(todo, k.from[x])`),
+	many("A core of several keys holds what its operations read from.", readsFromGo,
+		`append(todo, r.from[x])`, `append(todo, x)`),
 	many("A core may be of several registers.", coreGo,
 		`if !ok && registerLike(s) {`, `if false {`),
 	by("consistency", "TestManyKeysBeforeMerge", "A path over all keys comes before a merge of many operations.", partsGo,
 		`if c.view.N <= soonMerged {`, `if true {`),
+	by("consistency", "TestManyKeysBeforeMerge", "Keys that are interleaved by time must obey hard order.", "engine/paths/interleave.go",
+		`p.Check(whole) != nil`, `false`),
+	by("engine/paths", "TestInterleaveAtATie", "At a tie, what must return is interleaved first.", "engine/paths/interleave.go",
+		`slack := times[i] < due`, `slack := times[i] <= due`),
+	by("consistency", "TestManyKeysBeforeMerge", "A violation of real time says nothing about a weaker level.", "engine/realtime.go",
+		`part.Kind == spec.Consistent`, `part.Kind != spec.Unknown`),
+	by("consistency", "TestLinearizableKeysAreInterleaved", "Keys are tried in real time first.", partsGo,
+		`by = engine.DecidePreferringRealTime`, `_ = by`),
+	by("engine/paths", "TestCheckFollowsOrderThroughPending", "A linearization obeys order through a pending operation.", "engine/paths/witness.go",
+		`if !f.Ready(x) {
+			return false`, `if !f.Ready(x) {
+			return true`),
 }
 
 func init() { add(manyRules) }

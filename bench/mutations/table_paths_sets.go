@@ -4,7 +4,6 @@ const (
 	mutexPathGo   = "engine/paths/mutex.go"
 	membersPathGo = "engine/paths/members.go"
 	membersCoreGo = "engine/paths/members_core.go"
-	membersLineGo = "engine/paths/members_accept.go"
 	countPathGo   = "engine/paths/count.go"
 	coreEffectsGo = "engine/brute/core_effects.go"
 )
@@ -62,8 +61,8 @@ var setPathRules = []mutation{
 		`		if m.there {
 			now = &m.seen`, `		if !m.there {
 			now = &m.seen`),
-	effect("Of several changes the one that is over first comes next.", membersLineGo,
-		`return d.out[a] < d.out[b] || d.out[a] == d.out[b] && a < b`, `return d.out[a] > d.out[b]`),
+	effect("Of several changes the one that is over first comes next.", "engine/paths/heap.go",
+		`a.key < b.key`, `a.key > b.key`),
 	effect("What must come after an operation that is left waits.", membersPathGo,
 		`m.in[ops[next]] <= m.out[m.byOut[due]]; next++`, `true; next++`),
 	effect("What may come next may come at the same slot.", membersPathGo,

@@ -9,7 +9,6 @@ package paths
 
 import (
 	"cmp"
-	"container/heap"
 	"slices"
 	"sort"
 
@@ -115,19 +114,19 @@ func (a *aside) bySlots(line []int32, c *order.Clock, key, write []int32, initia
 	byIn := identity(int32(len(a.ops)))
 	slices.SortStableFunc(byIn, func(i, j int32) int { return cmp.Compare(c.In[a.ops[i]], c.In[a.ops[j]]) })
 	gaps := make([]int, len(a.ops))
-	var open byOut // those put back that may precede what comes
-	behind := 0    // the last gap of those that do
+	var open minHeap // by out: the gaps of those put back that may precede what comes
+	behind := 0      // the last gap of those that do
 	for _, i := range byIn {
 		x := a.ops[i]
-		for len(open) > 0 && open[0].out < c.In[x] {
-			behind = max(behind, heap.Pop(&open).(outAt).gap)
+		for len(open) > 0 && open[0].key < c.In[x] {
+			behind = max(behind, int(open.pop()))
 		}
 		gap, ok := w.first(key[x], max(behind, w.from(c.In[x])), a.avoid[i])
 		if !ok || gap > w.to(c.Out[x]) {
 			return nil, misplaced
 		}
 		gaps[i] = gap
-		heap.Push(&open, outAt{c.Out[x], gap})
+		open.push(c.Out[x], int32(gap))
 	}
 	slices.SortStableFunc(byIn, func(i, j int32) int { return cmp.Compare(gaps[i], gaps[j]) })
 	for p := 0; p <= len(line); p++ {
@@ -239,32 +238,4 @@ func (w *gaps) first(key int32, from int, avoid int32) (gap int, ok bool) {
 		}
 	}
 	return 0, false
-}
-
-// outAt is an operation that was put back.
-type outAt struct {
-	out int64
-	gap int
-}
-
-// byOut is a heap of them, the least out on top.
-type byOut []outAt
-
-// Len implements heap.Interface.
-func (h byOut) Len() int { return len(h) }
-
-// Less implements heap.Interface.
-func (h byOut) Less(i, j int) bool { return h[i].out < h[j].out }
-
-// Swap implements heap.Interface.
-func (h byOut) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
-
-// Push implements heap.Interface.
-func (h *byOut) Push(x any) { *h = append(*h, x.(outAt)) }
-
-// Pop implements heap.Interface.
-func (h *byOut) Pop() any {
-	x := (*h)[len(*h)-1]
-	*h = (*h)[:len(*h)-1]
-	return x
 }

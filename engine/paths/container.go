@@ -66,7 +66,7 @@ func (c *container) Decide(p *Problem) Answer {
 			return cannotTell("it was stopped")
 		case bad == nil:
 			if whole := b.fill(line); whole != nil {
-				return p.accept(b.translate(whole))
+				return p.acceptPlain(b.translate(whole), p.onShelf)
 			}
 			if b.by == nil {
 				b.share(line)

@@ -7,8 +7,8 @@ import (
 	"pinyon/engine/verify"
 )
 
-// all are the paths, the late ones last.
-var all = append(append([]paths.Path(nil), paths.All...), paths.Late...)
+// all are the paths, the late one last.
+var all = append(append([]paths.Path(nil), paths.All...), paths.Stale)
 
 // coreAt re-checks a core at a level by its name.
 func coreAt(s *spec.Subject, level string, ops []int32) error {

@@ -107,8 +107,7 @@ func (countPath) Decide(p *Problem) Answer {
 	case bad != nil:
 		return c.refute(bad)
 	}
-	r := &register{hard: *p.intervalOrder(), idle: c.idle}
-	return p.acceptLine(&r.hard, r.withIdle(line), c.replay)
+	return p.acceptPlain(p.withIdle(line, c.idle), c.replay)
 }
 
 // clash is a violation in words, of the operations at which it was seen.
@@ -238,7 +237,7 @@ func (c *count) bounds() {
 
 // line gives each value an add and puts the reads between.
 func (c *count) line() (line []int32, bad *clash) {
-	open := &deadlines{out: c.out}
+	var open minHeap
 	var spare []int32
 	line = append(line, c.reads[0]...)
 	next := 0
@@ -250,13 +249,13 @@ func (c *count) line() (line []int32, bad *clash) {
 			if x := c.adds[next]; c.info[x] {
 				spare = append(spare, x)
 			} else {
-				open.push(x)
+				open.push(c.out[x], x)
 			}
 		}
 		x := c.pinned[v]
 		switch {
 		case x >= 0: // from and to lie within its bounds, for it is a read, too
-		case len(open.ops) > 0:
+		case len(open) > 0:
 			if x = open.pop(); c.out[x] < c.from[v] {
 				return nil, &clash{"the add had completed, and too few other adds remained to follow it", []int32{x, c.lastRead[v]}}
 			}

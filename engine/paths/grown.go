@@ -88,7 +88,7 @@ func (w *ways) next() bool {
 func (r *register) grown(appends []int32) Answer {
 	ap, ok := r.p.Machine.(spec.Appends)
 	if !ok {
-		return cannotTell("the value that an update writes is unknown")
+		return cannotTell(reasonUnknownWrite)
 	}
 	first, w := Answer{}, &ways{}
 	for tried := 1; ; tried++ {

@@ -7,7 +7,6 @@ package paths
 // n). A log that was trimmed is left to the search.
 
 import (
-	"container/heap"
 	"fmt"
 	"slices"
 
@@ -45,7 +44,7 @@ func (logPath) Decide(p *Problem) Answer {
 	if l.bad != nil {
 		return l.violation()
 	}
-	return p.accept(l.line())
+	return p.acceptPlain(l.line(), p.onShelf)
 }
 
 // logged is the state of logPath. Operations are positions in the View.
@@ -243,13 +242,13 @@ type waiting struct {
 	*logged
 	byIn, byOut []int32 // those with an answer
 	in, out     int
-	placed      []bool // by operation
-	open        byReturn
+	placed      []bool  // by operation
+	open        minHeap // by out
 	lost        []int32 // those without an answer, by in
 }
 
 func (l *logged) waiting() *waiting {
-	w := &waiting{logged: l, placed: make([]bool, len(l.ops)), open: byReturn{out: l.slots.out}}
+	w := &waiting{logged: l, placed: make([]bool, len(l.ops))}
 	ins, outs := filled(len(l.ops), l.end), filled(len(l.ops), l.end)
 	lost := filled(len(l.ops), l.end)
 	answered, unanswered := 0, 0
@@ -283,10 +282,11 @@ func (w *waiting) first() int32 {
 // at slot; -1: there is none.
 func (w *waiting) next(slot int32) int32 {
 	for ; w.in < len(w.byIn) && w.slots.in[w.byIn[w.in]] <= slot; w.in++ {
-		heap.Push(&w.open, w.byIn[w.in])
+		x := w.byIn[w.in]
+		w.open.push(int64(w.slots.out[x]), x)
 	}
-	if len(w.open.ops) > 0 {
-		x := heap.Pop(&w.open).(int32)
+	if len(w.open) > 0 {
+		x := w.open.pop()
 		w.placed[x] = true
 		return x
 	}
@@ -296,31 +296,6 @@ func (w *waiting) next(slot int32) int32 {
 		return x
 	}
 	return -1
-}
-
-// byReturn is a heap of operations, the one that is over first on top.
-type byReturn struct {
-	out []int32
-	ops []int32
-}
-
-// Len implements heap.Interface.
-func (h byReturn) Len() int { return len(h.ops) }
-
-// Less implements heap.Interface.
-func (h byReturn) Less(i, j int) bool { return h.out[h.ops[i]] < h.out[h.ops[j]] }
-
-// Swap implements heap.Interface.
-func (h byReturn) Swap(i, j int) { h.ops[i], h.ops[j] = h.ops[j], h.ops[i] }
-
-// Push implements heap.Interface.
-func (h *byReturn) Push(x any) { h.ops = append(h.ops, x.(int32)) }
-
-// Pop implements heap.Interface.
-func (h *byReturn) Pop() any {
-	x := h.ops[len(h.ops)-1]
-	h.ops = h.ops[:len(h.ops)-1]
-	return x
 }
 
 // line puts each observation after as many appends as its bounds and its slot

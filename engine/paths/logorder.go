@@ -2,7 +2,6 @@ package paths
 
 import (
 	"cmp"
-	"container/heap"
 	"fmt"
 	"math"
 	"slices"
@@ -66,7 +65,7 @@ func (orderedLogPath) Decide(p *Problem) Answer {
 	if l.bad != nil {
 		return l.violation()
 	}
-	return p.acceptOrder(l.line())
+	return p.acceptPlain(l.line(), p.onShelf)
 }
 
 // orderedLog is the state of orderedLogPath.
@@ -122,31 +121,6 @@ func (l *orderedLog) seen(x int32) bool {
 	return a.Kind[x] == spec.AccessAdd && l.position[a.Value[x]] >= 0
 }
 
-// byMost is a heap of appends, the one with the earliest deadline on top.
-type byMost struct {
-	*orderedLog
-	ops []int32
-}
-
-// Len implements heap.Interface.
-func (h byMost) Len() int { return len(h.ops) }
-
-// Less implements heap.Interface.
-func (h byMost) Less(i, j int) bool { return h.Most[h.ops[i]] < h.Most[h.ops[j]] }
-
-// Swap implements heap.Interface.
-func (h byMost) Swap(i, j int) { h.ops[i], h.ops[j] = h.ops[j], h.ops[i] }
-
-// Push implements heap.Interface.
-func (h *byMost) Push(x any) { h.ops = append(h.ops, x.(int32)) }
-
-// Pop implements heap.Interface.
-func (h *byMost) Pop() any {
-	x := h.ops[len(h.ops)-1]
-	h.ops = h.ops[:len(h.ops)-1]
-	return x
-}
-
 // fill gives every position an append.
 func (l *orderedLog) fill() {
 	jobs, fillers := l.unseen()
@@ -157,22 +131,22 @@ func (l *orderedLog) fill() {
 	for _, v := range l.views {
 		last = max(last, v.least-1)
 	}
-	h := &byMost{orderedLog: l}
-	for k := int64(0); k <= last || len(jobs)+h.Len() > 0; k++ {
+	var h minHeap // released appends, by deadline
+	for k := int64(0); k <= last || len(jobs)+len(h) > 0; k++ {
 		for len(jobs) > 0 && l.Least[jobs[0]] <= k {
-			heap.Push(h, jobs[0])
+			h.push(l.Most[jobs[0]], jobs[0])
 			jobs = jobs[1:]
 		}
-		if h.Len() > 0 && l.Most[h.ops[0]] < k {
-			l.refute("too many appends belong before one position", l.crowd(h.ops[0])...)
+		if len(h) > 0 && l.Most[h[0].value] < k {
+			l.refute("too many appends belong before one position", l.crowd(h[0].value)...)
 			return
 		}
 		x := int32(-1)
 		switch {
 		case k < int64(len(l.owner)) && l.owner[k] >= 0:
 			x = l.owner[k]
-		case h.Len() > 0:
-			x = heap.Pop(h).(int32)
+		case len(h) > 0:
+			x = h.pop()
 		case len(fillers) > 0 && l.Least[fillers[0]] <= k:
 			x, fillers = fillers[0], fillers[1:]
 		default:

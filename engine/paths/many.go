@@ -16,12 +16,14 @@ package paths
 // open: it is put one way, then the other, up to a bound. All ways refuted refute the
 // whole; the bound reached, it cannot tell. An order that was found is checked against
 // all hard order, and replayed key by key. Up to 1000 operations the orders of the keys
-// are merged first (docs/ARCHITECTURE.md, section 9), beyond that this path comes
-// first. A core of several registers holds, for each value found, every write of it in
-// that key.
+// are merged first (docs/ARCHITECTURE.md, section 9), beyond that only Interleave
+// comes before this path. A core of several registers holds, for each value found,
+// every write of it in that key.
 
 import (
-	"pinyon/engine/history"
+	"cmp"
+	"slices"
+
 	"pinyon/engine/spec"
 )
 
@@ -44,51 +46,33 @@ func (manyPath) Name() string { return "many-keys" }
 
 // Applies implements Path.
 func (manyPath) Applies(p *Problem) (ok bool, reason string) {
-	_, named := p.Machine.(spec.Tokens)
-	_, watches := p.Machine.(spec.Watcher)
-	_, replays := p.Machine.(spec.Replayer)
-	v := p.Rules.View
-	if !named || watches || !replays || v.Read == nil || !severalKeys(v) {
+	if !p.registerLike() || !p.several() {
 		return false, ""
 	}
-	if _, reason = p.hard(); reason != "" {
-		return false, reason
-	}
-	return true, ""
-}
-
-func severalKeys(v *history.View) bool {
-	for _, k := range v.Key {
-		if k != v.Key[0] {
-			return true
-		}
-	}
-	return false
+	_, reason = p.hard()
+	return reason == "", reason
 }
 
 // keyed is a history of several register-like objects.
 type keyed struct {
-	p       *Problem
-	v       *history.View
-	hard    hardOrder
+	readsFrom
 	initial []int32 // by key
-	demand  []int32 // by operation: the value that it must find; -1: none
-	write   []int32 // by operation: the value that it leaves; -1: it leaves what was
-	from    []int32 // by live operation: the write it reads from, fromStart or fromNobody
-	live    []bool
-	because []int32 // by live operation without an answer: one that reads from it
-	aside   aside
 	writers *keyWriters
 }
 
 // Decide implements Path.
 func (manyPath) Decide(p *Problem) Answer {
-	h, _ := p.hard()
-	k := &keyed{p: p, v: p.Rules.View, hard: h}
-	if reason := k.read(); reason != "" {
-		return cannotTell(reason)
+	k := &keyed{readsFrom: newReadsFrom(p), initial: filled(len(p.Rules.View.KeyName), -1)}
+	for _, key := range k.v.Key {
+		if k.initial[key] < 0 {
+			k.initial[key] = k.initialOf(key)
+		}
 	}
-	if a, done := k.sources(); done {
+	if reason, appends := k.classify(func(int32) {}); reason != "" || appends != nil {
+		return cannotTell(cmp.Or(reason, reasonUnknownWrite))
+	}
+	k.writers = k.newKeyWriters()
+	if a, done := k.link(k.writers); done {
 		return a
 	}
 	var live []int32
@@ -113,86 +97,34 @@ func (manyPath) Decide(p *Problem) Answer {
 	return k.accept(order)
 }
 
-// read asks the model what each operation demands and leaves.
-func (k *keyed) read() (reason string) {
-	t := k.p.Machine.(spec.Tokens)
-	n := k.v.N
-	k.demand, k.write = spec.TokenColumns(t, k.v)
-	k.from = filled(n, fromNobody)
-	k.live, k.because = make([]bool, n), filled(n, -1)
-	k.initial = filled(len(k.v.KeyName), -1)
-	for x := range int32(n) {
-		if key := k.v.Key[x]; k.initial[key] < 0 {
-			k.initial[key] = t.Held(k.p.Machine.Init(key))
-		}
-		if k.v.Idle != nil && k.v.Idle[x] {
-			k.demand[x], k.write[x] = -1, -1
-			continue
-		}
-		k.live[x] = !k.v.Info[x]
-		if k.v.Read[x] {
-			switch avoid, known := avoided(t, x); {
-			case !known:
-				return "a result neither names nor excludes a value"
-			case avoid >= 0:
-				k.aside.add(x, avoid)
-				k.live[x] = false
-			}
-			continue
-		}
-		if k.write[x] < 0 {
-			return "the value that an update writes is unknown"
-		}
-		if k.live[x] && k.demand[x] >= 0 && t.Demand(x) < 0 {
-			return "the result of an update was not recorded"
-		}
-		if k.write[x] == k.demand[x] {
-			k.write[x] = -1 // it finds what it leaves
-		}
+// accept puts back what was set aside, and checks the line.
+func (k *keyed) accept(line []int32) Answer {
+	line, why := k.aside.putBack(line, &k.hard, k.v.Key, k.write, func(key int32) int32 { return k.initial[key] })
+	if why != "" {
+		return cannotTell(why)
 	}
-	return ""
+	return k.p.accept(line, k.replay)
 }
 
-// sources finds what each operation reads from, as register.source does for
-// one key.
-func (k *keyed) sources() (a Answer, done bool) {
-	k.writers = k.newKeyWriters()
-	var todo []int32
-	for x := range int32(k.v.N) {
-		if k.live[x] && k.demand[x] >= 0 {
-			todo = append(todo, x)
+// replay is the Replay on the model, key by key.
+func (k *keyed) replay(line []int32) int {
+	byKey := gather(len(k.initial), line, func(x int32) int32 { return k.v.Key[x] })
+	for key := range byKey.groups() {
+		ops := byKey.of(key)
+		if at := k.p.Machine.(spec.Replayer).Replay(ops); at < len(ops) {
+			return slices.Index(line, ops[at])
 		}
 	}
-	for i := 0; i < len(todo); i++ {
-		x := todo[i]
-		if i&0xfff == 0 && k.p.stopped() {
-			return cannotTell("it was stopped"), true
-		}
-		from, many := k.writers.of(x)
-		switch {
-		case many:
-			return cannotTell("a read matches several writes of the same value"), true
-		case from == fromNobody:
-			return k.unwritten(x), true
-		}
-		k.from[x] = from
-		if from >= 0 && !k.live[from] {
-			k.live[from], k.because[from] = true, x
-			if k.demand[from] >= 0 {
-				todo = append(todo, from)
-			}
-		}
-	}
-	return a, false
+	return len(line)
 }
 
-// unwritten is the answer where x can have read from nothing.
-func (k *keyed) unwritten(x int32) Answer {
+// refuse is the answer where x can have read from nothing.
+func (k *keyed) refuse(x int32) Answer {
 	core := []int32{x}
 	for y := k.writers.first(x); y >= 0; y = k.writers.next[y] {
 		core = append(core, y)
 	}
-	a := Answer{Kind: spec.Violation, Core: k.closed(core)}
+	a := Answer{Kind: spec.Violation, Core: k.withSources(core)}
 	if len(core) > 1 || k.initial[k.v.Key[x]] == k.demand[x] || len(a.Core) > maxCore {
 		a.Words = "no write of the value that was read can be the latest one before the read"
 	}

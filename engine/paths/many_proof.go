@@ -20,19 +20,19 @@ const circleWords = "each read must come before the next write to its key, which
 // refuted is the answer where the operations have no order: a circle of known
 // order, with what it rests on.
 func (k *keyed) refuted(w *web) Answer {
-	ops := k.closed(w.reasons())
+	ops := k.withSources(w.reasons())
 	effort := maxShrink
 	impossible := func(ops []int32) bool {
 		effort -= len(ops) + 10
-		return effort > 0 && k.impossible(k.closed(ops))
+		return effort > 0 && k.impossible(k.withSources(ops))
 	}
 	if !impossible(ops) {
 		// The reasons were too many: all operations, where they are few.
 		if ops = w.positions(identity(int32(len(w.op)))); len(ops) > maxReasonOps || !impossible(ops) {
-			return Answer{Kind: spec.Violation, Core: k.closed(w.positions(w.circle())), Words: circleWords}
+			return Answer{Kind: spec.Violation, Core: k.withSources(w.positions(w.circle())), Words: circleWords}
 		}
 	}
-	a := Answer{Kind: spec.Violation, Core: k.closed(fewest(ops, impossible))}
+	a := Answer{Kind: spec.Violation, Core: k.withSources(fewest(ops, impossible))}
 	if len(a.Core) > maxCore || !k.whole(a.Core) {
 		a.Words = circleWords
 	}
@@ -47,23 +47,6 @@ func (k *keyed) impossible(ops []int32) bool {
 	}
 	order, reason := w.decide()
 	return order == nil && reason == "" && !k.p.stopped()
-}
-
-// closed adds what the operations read from, and for those without an answer
-// one that reads from them, as they may otherwise never have happened.
-func (k *keyed) closed(ops []int32) (all []int32) {
-	member := map[int32]bool{}
-	for todo := slices.Clone(ops); len(todo) > 0; {
-		x := todo[len(todo)-1]
-		todo = todo[:len(todo)-1]
-		if x < 0 || member[x] {
-			continue
-		}
-		member[x] = true
-		all = append(all, x)
-		todo = append(todo, k.from[x], k.because[x])
-	}
-	return sortedSet(all)
 }
 
 // whole reports whether among ops alone each value that one of them finds can

@@ -8,7 +8,7 @@ type walk struct {
 	*web
 	placed  []int32   // by chain: how many of it
 	waiting [][]int32 // by chain: operations that wait for one of it
-	ready   []int32   // a heap: the least weight first
+	ready   minHeap   // by weight
 	weight  []int64
 }
 
@@ -71,33 +71,7 @@ func (k *walk) sooner(a, b int32) bool {
 	return s < t || s == t && a < b
 }
 
-func (k *walk) push(x int32) {
-	h := append(k.ready, x)
-	for i := len(h) - 1; i > 0 && k.sooner(h[i], h[(i-1)/2]); i = (i - 1) / 2 {
-		h[i], h[(i-1)/2] = h[(i-1)/2], h[i]
-	}
-	k.ready = h
-}
-
-func (k *walk) pop() int32 {
-	h := k.ready
-	top, last := h[0], len(h)-1
-	h[0] = h[last]
-	h = h[:last]
-	for i := 0; ; {
-		c := 2*i + 1
-		if c+1 < last && k.sooner(h[c+1], h[c]) {
-			c++
-		}
-		if c >= last || k.sooner(h[i], h[c]) {
-			break
-		}
-		h[i], h[c] = h[c], h[i]
-		i = c
-	}
-	k.ready = h
-	return top
-}
+func (k *walk) push(x int32) { k.ready.push(k.weight[x], x) }
 
 // arrange finds an order of the operations that the direct rows allow; false:
 // they have a circle.
@@ -109,7 +83,7 @@ func (w *web) arrange() bool {
 	k := w.newWalk(calls)
 	k.enter(k.push)
 	for len(k.ready) > 0 {
-		x := k.pop()
+		x := k.ready.pop()
 		w.order = append(w.order, x)
 		k.step(x, k.push)
 	}

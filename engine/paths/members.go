@@ -94,7 +94,8 @@ func (membersPath) Decide(p *Problem) Answer {
 			m.place(int32(x), m.in[x])
 		}
 	}
-	return p.acceptLine(p.intervalOrder(), mergedBySlot(m.line, m.slot), m.replay)
+	order.SortBy(m.line, m.slot) // merges the lines of the members
+	return p.acceptPlain(m.line, m.replay)
 }
 
 // membership is a history of members.
@@ -113,9 +114,9 @@ type membership struct {
 
 	byOut        []int32 // of one member: the answered ones by out
 	placed       []bool
-	there        bool      // the member is there now
-	seen, absent []int32   // what may come next: it sees that the member is there, is not there
-	enter, leave deadlines // answered ones that change it
+	there        bool    // the member is there now
+	seen, absent []int32 // what may come next: it sees that the member is there, is not there
+	enter, leave minHeap // answered ones that change it
 	spare        [2][]int32
 	left         []int32 // where solve got stuck: what may come next, the one that must be over first in front
 }
@@ -125,7 +126,6 @@ func newMembership(p *Problem) *membership {
 	m := &membership{p: p, info: p.Rules.View.Info, kind: a.Kind, member: a.Member, start: a.Start,
 		slot: make([]int64, n), placed: make([]bool, n), line: make([]int32, 0, n)}
 	m.in, m.out, _ = p.Intervals()
-	m.enter.out, m.leave.out = m.out, m.out
 	sorted := identity(int32(n))
 	order.SortBy(sorted, m.in)
 	m.from = make([]int32, len(m.start)+1)
@@ -243,7 +243,10 @@ func (m *membership) solve(ops []int32, there bool, puts plan) (stuck bool) {
 		}
 		put(x)
 		if m.there = !m.there; puts == putsEnter { // the puts that wait see it now
-			m.seen, m.enter.ops = append(m.seen, m.enter.ops...), m.enter.ops[:0]
+			for _, put := range m.enter {
+				m.seen = append(m.seen, put.value)
+			}
+			m.enter = m.enter[:0]
 		}
 	}
 }
@@ -257,7 +260,7 @@ func (m *membership) begin(ops []int32, there bool) {
 		}
 	}
 	order.SortBy(m.byOut, m.out)
-	m.seen, m.absent, m.enter.ops, m.leave.ops = m.seen[:0], m.absent[:0], m.enter.ops[:0], m.leave.ops[:0]
+	m.seen, m.absent, m.enter, m.leave = m.seen[:0], m.absent[:0], m.enter[:0], m.leave[:0]
 	m.spare[0], m.spare[1] = m.spare[0][:0], m.spare[1][:0]
 }
 
@@ -273,9 +276,9 @@ func (m *membership) open(x int32, puts plan) {
 	case m.info[x]:
 		m.spare[1] = append(m.spare[1], x)
 	case kind == spec.MemberEnter || kind == spec.MemberPut:
-		m.enter.push(x)
+		m.enter.push(m.out[x], x)
 	default:
-		m.leave.push(x)
+		m.leave.push(m.out[x], x)
 	}
 }
 
@@ -285,7 +288,7 @@ func (m *membership) change() int32 {
 	if m.there {
 		heap, spare = &m.leave, &m.spare[1]
 	}
-	if len(heap.ops) > 0 {
+	if len(*heap) > 0 {
 		return heap.pop()
 	}
 	if len(*spare) == 0 {

@@ -75,7 +75,7 @@ type holdings struct {
 func (mutexPath) Decide(p *Problem) Answer {
 	h, _ := p.hard()
 	v := p.Rules.View
-	m := &holdings{locks: p.locks, blocks: &blocks{register: &register{p: p, v: v, hard: h, rank: p.Line()},
+	m := &holdings{locks: p.locks, blocks: &blocks{register: &register{readsFrom: readsFrom{p: p, v: v, hard: h}, rank: p.Line()},
 		chain: filled(v.N, -1), place: make([]int32, v.N), from: []int32{0}}}
 	for _, ops := range m.byOwner() {
 		if a, done := m.owner(ops); done {
@@ -95,7 +95,7 @@ func (mutexPath) Decide(p *Problem) Answer {
 	case circle != nil:
 		return m.refuted(circle)
 	}
-	return p.acceptLine(&m.hard, append(line, m.last...), m.replay)
+	return p.acceptPlain(append(line, m.last...), m.replay)
 }
 
 // byOwner lists the operations of each owner by call.

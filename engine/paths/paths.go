@@ -24,7 +24,6 @@
 package paths
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -75,8 +74,15 @@ type Answer struct {
 	Broken bool   // Unknown: its evidence did not hold, which is a mistake of the path
 }
 
-// Late are the paths for what a short search left undecided.
-var Late = []Path{sweepPath{}, stalePath{}}
+// Common reasons why a path does not apply.
+const (
+	reasonKeys  = "there are several keys"
+	reasonOrder = "the hard order is not one interval order"
+	reasonOther = "an operation is not supported by this fast path"
+)
+
+// Stale is the path for stale registers. It runs after a short search.
+var Stale Path = stalePath{}
 
 // All are the paths that come before any search, in the order in which they are
 // tried.
@@ -87,7 +93,6 @@ var All = []Path{
 	logPath{},
 	orderedLogPath{},
 	registerPath{},
-	sweepPath{brief: true},
 	mutexPath{},
 	membersPath{},
 	countPath{},
@@ -196,7 +201,7 @@ func (p *Problem) readable(d spec.Discipline) (ok bool, reason string) {
 		return false, ""
 	}
 	if _, _, ok := p.Intervals(); !ok {
-		return false, "the hard order is not one interval order"
+		return false, reasonOrder
 	}
 	return p.unique()
 }
@@ -205,16 +210,14 @@ func (p *Problem) readable(d spec.Discipline) (ok bool, reason string) {
 // all differ and whose operations are all understood.
 func (p *Problem) unique() (ok bool, reason string) {
 	v := p.Rules.View
-	for _, k := range v.Key {
-		if k != v.Key[0] {
-			return false, "there are several keys"
-		}
+	if p.several() {
+		return false, reasonKeys
 	}
 	adds := make([]bool, p.accesses.Count)
 	for i, kind := range p.accesses.Kind {
 		switch {
 		case kind == spec.AccessOther:
-			return false, "an operation is not supported by this fast path"
+			return false, reasonOther
 		case kind == spec.AccessUnknown && !v.Info[i]:
 			return false, "the result of a removal was not recorded"
 		case kind != spec.AccessAdd:
@@ -230,73 +233,14 @@ func (p *Problem) unique() (ok bool, reason string) {
 // stopped asks Stop.
 func (p *Problem) stopped() bool { return p.Stop != nil && p.Stop() }
 
-// check reports why line is no witness; "" when it is one. It looks at the
-// times of each operation, at who is missing, and replays the line.
-func (p *Problem) check(line []int32) string {
-	in, out, _ := p.Intervals()
-	seen := make([]bool, p.Rules.View.N)
-	latest := int64(order.InNever)
-	for _, x := range line {
-		if seen[x] {
-			return fmt.Sprintf("operation %d appears twice", x)
-		}
-		seen[x] = true
-		if latest = max(latest, in[x]); out[x] < latest {
-			return fmt.Sprintf("operation %d is placed too late", x)
-		}
-	}
-	for x, info := range p.Rules.View.Info {
-		if !info && !seen[x] {
-			return fmt.Sprintf("operation %d is missing", x)
-		}
-	}
-	return p.replay(line)
+// effects is what the Machine knows of its object beyond its steps, or nil.
+func (p *Problem) effects() spec.Effects {
+	e, _ := p.Machine.(spec.Effects)
+	return e
 }
 
-// replay steps through line, on the plain container and on the model; "" where
-// every step is legal.
-func (p *Problem) replay(line []int32) string {
-	at := replayed(p.accesses, line)
-	if at == len(line) && at <= maxReplay {
-		at = p.Machine.(spec.Containers).Replay(line)
-	}
-	if at < len(line) {
-		return fmt.Sprintf("operation %d is not legal", line[at])
-	}
-	return ""
-}
-
-// maxReplay is the number of operations up to which an order is replayed on
-// the model, too: its immutable states cost several microseconds a step.
-const maxReplay = 50_000
-
-// acceptOrder is accept where the hard order is a Graph.
-func (p *Problem) acceptOrder(line []int32) Answer {
-	why := ""
-	f := p.Graph().NewFrontier()
-	for _, x := range line {
-		if !f.Ready(x) {
-			why = fmt.Sprintf("operation %d is placed too early or twice", x)
-			break
-		}
-		f.Place(x)
-	}
-	if why == "" && f.Left > 0 {
-		why = fmt.Sprintf("%d operations are missing", f.Left)
-	}
-	if why == "" {
-		why = p.replay(line)
-	}
-	if why != "" {
-		return Answer{Kind: spec.Unknown, Reason: "the order that it found does not hold: " + why, Broken: true}
-	}
-	return Answer{Kind: spec.Consistent, Witness: line}
-}
-
-// accept turns a line into an answer.
-func (p *Problem) accept(line []int32) Answer {
-	if why := p.check(line); why != "" {
-		return Answer{Kind: spec.Unknown, Reason: "the order that it found does not hold: " + why, Broken: true}
-	}
-	return Answer{Kind: spec.Consistent, Witness: line}
+// several reports whether the operations are of several keys.
+func (p *Problem) several() bool {
+	keys := p.Rules.View.Key
+	return slices.ContainsFunc(keys, func(k int32) bool { return k != keys[0] })
 }

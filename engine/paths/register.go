@@ -17,10 +17,8 @@ package paths
 // tries every order).
 
 import (
-	"cmp"
 	"slices"
 
-	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -42,22 +40,14 @@ func (registerPath) Name() string { return "register" }
 
 // Applies implements Path.
 func (registerPath) Applies(p *Problem) (ok bool, reason string) {
-	_, named := p.Machine.(spec.Tokens)
-	_, watches := p.Machine.(spec.Watcher)
-	_, replays := p.Machine.(spec.Replayer)
-	v := p.Rules.View
-	if !named || watches || !replays || v.Read == nil {
+	if !p.registerLike() {
 		return false, ""
 	}
-	for _, k := range v.Key {
-		if k != v.Key[0] {
-			return false, "there are several keys"
-		}
+	if p.several() {
+		return false, reasonKeys
 	}
-	if _, reason = p.hard(); reason != "" {
-		return false, reason
-	}
-	return true, ""
+	_, reason = p.hard()
+	return reason == "", reason
 }
 
 // hardOrder is hard order as clocks and explicit edges.
@@ -123,30 +113,14 @@ func (h *hardOrder) precedes(a, b int32) bool {
 	return false
 }
 
-// Whom an operation reads from.
-const (
-	fromNobody int32 = -2 // it reads nothing
-	fromStart  int32 = -1 // the initial value
-)
-
 // register is a history of a register-like object.
 type register struct {
-	p       *Problem
-	v       *history.View
-	hard    hardOrder
+	readsFrom
 	initial int32
-	demand  []int32 // by operation: the value that it must find; -1: none
-	write   []int32 // by operation: the value that it leaves; -1: it leaves what was
-	from    []int32 // by live operation: the write it reads from, fromStart or fromNobody
-	live    []bool
-	because []int32 // by live operation without an answer: one that reads from it; nil: all were answered
 	writers *writers
 	rank    []int32 // the operations in an order that hard order allows
 	idle    []int32 // required, neither read nor write: their value is not known
-	aside   aside
-	loose   bool // not all operations that may leave a value stand under it
-	opening bool // an operation reads the initial value
-	chained bool // an operation finds a value and leaves another
+	loose   bool    // not all operations that may leave a value stand under it
 }
 
 // Decide implements Path.
@@ -162,7 +136,7 @@ func (registerPath) Decide(p *Problem) Answer {
 
 // general decides any of the histories.
 func (r *register) general() Answer {
-	reason, appends := r.read()
+	reason, appends := r.classify(r.postpone)
 	if reason != "" {
 		return cannotTell(reason)
 	}
@@ -175,7 +149,8 @@ func (r *register) general() Answer {
 // decide decides, once it is known what each operation demands and leaves.
 func (r *register) decide() Answer {
 	p := r.p
-	if a, done := r.source(); done {
+	r.writers = r.newWriters()
+	if a, done := r.link(r.writers); done {
 		return a
 	}
 	if r.rank = r.byRank(); len(r.rank) < r.v.N {
@@ -211,71 +186,21 @@ func (r *register) tellAside() {
 	r.aside.demand, r.aside.rank, r.aside.stopped = r.demand, order.Places(r.rank, r.v.N), r.p.stopped
 }
 
-// newRegister asks the model what each operation demands and leaves.
 func newRegister(p *Problem) *register {
-	h, _ := p.hard()
-	r := &register{p: p, v: p.Rules.View, hard: h}
+	r := &register{readsFrom: newReadsFrom(p)}
 	if r.v.N > 0 {
-		t := p.Machine.(spec.Tokens)
-		r.demand, r.write = spec.TokenColumns(t, r.v)
-		r.initial = t.Held(p.Machine.Init(r.v.Key[0]))
-	}
-	for x, idle := range r.v.Idle { // a read without an answer may be left out
-		if idle {
-			r.demand[x], r.write[x] = -1, -1
-		}
+		r.initial = r.initialOf(r.v.Key[0])
 	}
 	return r
 }
 
-// read looks at what each operation demands and leaves; appends are the updates that
-// do not say it.
-func (r *register) read() (reason string, appends []int32) {
-	t := r.p.Machine.(spec.Tokens)
-	n := r.v.N
-	r.live, r.from = make([]bool, n), filled(n, fromNobody)
-	for x := range int32(n) {
-		if r.v.Idle != nil && r.v.Idle[x] {
-			continue
-		}
-		required := !r.v.Info[x]
-		r.live[x] = required
-		if r.v.Read[x] {
-			if r.demand[x] >= 0 {
-				continue
-			}
-			switch avoid, known := avoided(t, x); {
-			case !known:
-				return "a result neither names nor excludes a value", nil
-			case avoid >= 0 || r.demand[x] < 0 && r.hard.interval() == nil:
-				r.aside.add(x, avoid)
-				r.live[x] = false
-			case r.demand[x] < 0:
-				r.idle = append(r.idle, x)
-			}
-			continue
-		}
-		if r.write[x] < 0 {
-			if r.demand[x] >= 0 {
-				return "the value that an update writes is unknown", nil
-			}
-			appends = append(appends, x)
-			continue
-		}
-		if required && r.demand[x] >= 0 && t.Demand(x) < 0 {
-			return "the result of an update was not recorded", nil
-		}
-		if r.write[x] == r.demand[x] {
-			r.write[x] = -1 // it finds what it leaves
-		}
+// postpone leaves a read of unknown value out until the order is found.
+func (r *register) postpone(x int32) {
+	if r.live[x] = false; r.hard.interval() == nil {
+		r.aside.add(x, -1)
+	} else {
+		r.idle = append(r.idle, x)
 	}
-	for _, x := range r.idle {
-		r.live[x] = false // put back into the order at its end
-	}
-	if len(appends) > 0 || slices.Contains(r.v.Info, true) {
-		r.because = filled(n, -1)
-	}
-	return "", appends
 }
 
 // refuted is the answer that some operations are impossible by themselves.
@@ -306,33 +231,17 @@ func (r *register) whole(ops []int32) bool {
 	return true
 }
 
-// closed adds what the operations read from; for those without an answer one
-// that reads from them, as they may otherwise never have happened; and where
-// they hold another write of a value that one of them read, the write that
-// overwrote that other before.
+// closed is withSources, with the rivals of the operations.
 func (r *register) closed(core []int32) (ops []int32) {
-	member := map[int32]bool{}
-	for todo := slices.Clone(core); len(todo) > 0; todo = r.rivals(ops, member) {
-		for len(todo) > 0 {
-			x := todo[len(todo)-1]
-			todo = todo[:len(todo)-1]
-			if x < 0 || member[x] {
-				continue
-			}
-			member[x] = true
-			ops = append(ops, x)
-			todo = append(todo, r.from[x])
-			if r.because != nil {
-				todo = append(todo, r.because[x])
-			}
-		}
+	for more := core; len(more) > 0; more = r.rivals(ops) {
+		ops = r.withSources(append(ops, more...))
 	}
-	return sortedSet(ops)
+	return ops
 }
 
 // rivals are the writes that overwrote, before an operation of ops, another
 // write in ops (or the initial value) of what it read.
-func (r *register) rivals(ops []int32, member map[int32]bool) (more []int32) {
+func (r *register) rivals(ops []int32) (more []int32) {
 	for _, x := range ops {
 		if r.demand[x] < 0 {
 			continue
@@ -341,76 +250,38 @@ func (r *register) rivals(ops []int32, member map[int32]bool) (more []int32) {
 		for _, y := range ops {
 			rival = rival || y != x && y != r.from[x] && r.write[y] == r.demand[x]
 		}
-		if over := r.writers.over(x); rival && over >= 0 && !member[over] {
+		if over := r.writers.over(x); rival && over >= 0 && !slices.Contains(ops, over) {
 			more = append(more, over)
 		}
 	}
 	return more
 }
 
-// acceptRegister turns a line into an answer, after it was checked: every
-// required operation stands in it once, none before one that it must follow,
-// and it is legal.
+// acceptRegister puts back what was left out of a line, and checks it.
 func (p *Problem) acceptRegister(r *register, line []int32) Answer {
-	line = r.withIdle(line)
+	line = p.withIdle(line, r.idle)
 	line, why := r.aside.putBack(line, &r.hard, r.v.Key, r.write, func(int32) int32 { return r.initial })
 	if why != "" {
 		return cannotTell(why)
 	}
-	broken := func(reason string) Answer {
-		return Answer{Kind: spec.Unknown, Reason: "the order that it found does not hold: " + reason, Broken: true}
-	}
-	seen := make([]bool, r.v.N)
-	for _, x := range line {
-		if seen[x] {
-			return broken("an operation appears twice")
-		}
-		seen[x] = true
-	}
-	for x, info := range r.v.Info {
-		if !info && !seen[x] {
-			return broken("an operation is missing")
-		}
-	}
-	if !r.hard.obeyed(line) {
-		return broken("hard order is violated")
-	}
-	if at := p.Machine.(spec.Replayer).Replay(line); at < len(line) {
-		return broken("an operation is not legal")
-	}
-	return Answer{Kind: spec.Consistent, Witness: line}
-}
-
-// obeyed reports whether no operation of the line stands before one that
-// precedes it.
-func (h *hardOrder) obeyed(line []int32) bool {
-	for _, c := range h.clocks {
-		if !c.Obeyed(line) {
-			return false
-		}
-	}
-	if len(h.edges) == 0 {
-		return true
-	}
-	place := order.Places(line, len(h.edges[0].To))
-	return !slices.ContainsFunc(h.edges, func(e *order.Edges) bool { return !e.Obeyed(place) })
+	return p.accept(line, p.Machine.(spec.Replayer).Replay)
 }
 
 // withIdle puts the reads of unknown value into the line: where the order is
 // one interval order, what comes before such a read also comes before what
 // comes after it, so there is a place.
-func (r *register) withIdle(line []int32) []int32 {
-	if len(r.idle) == 0 {
+func (p *Problem) withIdle(line, idle []int32) []int32 {
+	if len(idle) == 0 {
 		return line
 	}
-	c := r.hard.interval()
-	idle := slices.Clone(r.idle)
-	slices.SortStableFunc(idle, func(a, b int32) int { return cmp.Compare(c.Out[a], c.Out[b]) })
+	in, out, _ := p.Intervals()
+	idle = slices.Clone(idle)
+	order.SortBy(idle, out)
 	whole := make([]int32, 0, len(line)+len(idle))
 	latest := int64(order.InNever)
 	for _, x := range line {
-		latest = max(latest, c.In[x])
-		for len(idle) > 0 && c.Out[idle[0]] < latest {
+		latest = max(latest, in[x])
+		for len(idle) > 0 && out[idle[0]] < latest {
 			whole = append(whole, idle[0])
 			idle = idle[1:]
 		}

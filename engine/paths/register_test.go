@@ -2,7 +2,6 @@ package paths_test
 
 import (
 	"context"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -279,60 +278,30 @@ func TestOutright(t *testing.T) {
 	}
 }
 
-// TestSweepEqualsSearch compares the sweep with the search, which decides what
-// it would be asked for in earnest.
-func TestSweepEqualsSearch(t *testing.T) {
+// TestPruningKeepsVerdicts compares the search with one that knows nothing of
+// registers, on histories too long for the reference implementation.
+func TestPruningKeepsVerdicts(t *testing.T) {
 	for k, repeated := range []bool{false, true} {
-		t.Run(fmt.Sprintf("repeated=%v", repeated), func(t *testing.T) {
-			t.Parallel()
-			r := rand.New(rand.NewPCG(4, uint64(k)))
-			c := &tally{}
-			for range *fuzzN {
-				s := registerCase(r, small(r), repeated)
-				rules := rules(s)
-				want, err := engine.Decide(context.Background(), engine.Task{Rules: rules, Machine: s.Machine(context.Background(), s.View, false),
-					Eager: true, Focus: -1, Mute: true, NoPaths: true})
+		r := rand.New(rand.NewPCG(4, uint64(k)))
+		verdicts := map[spec.Kind]int{}
+		for range *fuzzN {
+			s := registerCase(r, small(r), repeated)
+			search := func(m spec.Machine, eager bool) spec.Kind {
+				part, err := engine.Decide(t.Context(), engine.Task{Rules: rules(s), Machine: m, Eager: eager, Focus: -1, Mute: true, NoPaths: true})
 				if err != nil {
 					t.Fatal(err)
 				}
-				if want.Kind == spec.Vacuous {
-					continue
-				}
-				a, _ := paths.Try(&paths.Problem{Rules: rules, Machine: s.Machine(context.Background(), s.View, false)}, paths.Late)
-				switch {
-				case a.Broken || a.Kind != spec.Unknown && a.Kind != want.Kind:
-					t.Fatalf("the sweep says %v (%s), the search %v\n%s", a.Kind, a.Reason, want.Kind, show(s))
-				case a.Kind == spec.Unknown:
-					c.unknown++
-				case a.Kind == spec.Consistent:
-					c.yes++
-				default:
-					c.no++
-				}
+				return part.Kind
 			}
-			t.Logf("%d consistent, %d violations, %d for the order or an answer that is not known", c.yes, c.no, c.unknown)
-			if decided := c.yes + c.no; c.yes*100 < 15*decided || c.no*100 < 15*decided || c.unknown > decided/2 {
-				t.Error("lopsided")
+			m := s.Machine(t.Context(), s.View, false)
+			got, want := search(m, true), search(spec.Plain(m), false)
+			if got != want {
+				t.Fatalf("%v with pruning, %v without\n%s", got, want, show(s))
 			}
-		})
-	}
-}
-
-// TestBriefSweep: the sweep comes first where few operations overlap; where many
-// do, the search does, though the sweep could decide it as well.
-func TestBriefSweep(t *testing.T) {
-	for clients, by := range map[int]string{3: "sweep", 24: "search"} {
-		s := busyRegister(2000, clients, 5, 0.5, 0, false)
-		for _, task := range []engine.Task{{}, {Sweep: true}} {
-			task.Rules, task.Machine, task.Eager, task.Focus = rules(s), s.Machine(context.Background(), s.View, false), true, -1
-			got, err := engine.Decide(context.Background(), task)
-			want := by
-			if task.Sweep {
-				want = "sweep"
-			}
-			if err != nil || got.Kind != spec.Consistent || got.Engine != want {
-				t.Errorf("%d clients, sweep alone %v: %v by %s (%v), want consistent by %s", clients, task.Sweep, got.Kind, got.Engine, err, want)
-			}
+			verdicts[got]++
+		}
+		if min(verdicts[spec.Consistent], verdicts[spec.Violation])*100 < 15**fuzzN {
+			t.Errorf("lopsided: %v", verdicts)
 		}
 	}
 }

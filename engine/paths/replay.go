@@ -19,18 +19,18 @@ func replayed(a *spec.Accesses, line []int32) int {
 	return len(line)
 }
 
-// shelf is a container with its elements: by priority they are a heap,
-// otherwise they stand in the order in which they were added.
+// shelf is a container with its elements.
 type shelf struct {
 	discipline spec.Discipline
 	rank       []int32
-	elements   []int32
-	first      int // FIFO: those before it are gone
+	ranked     minHeap // ByPriority only
+	elements   []int32 // otherwise, in the order added
+	first      int     // FIFO: those before it are gone
 }
 
 // perform is one operation; false where it is not possible here.
 func (s *shelf) perform(a *spec.Accesses, op int32) bool {
-	length := int64(len(s.elements) - s.first)
+	length := int64(len(s.elements) - s.first + len(s.ranked))
 	switch a.Kind[op] {
 	case spec.AccessNothing:
 		return true
@@ -72,41 +72,25 @@ func (s *shelf) next() int32 {
 	case spec.LIFO:
 		return s.elements[len(s.elements)-1]
 	}
-	return s.elements[0]
+	return s.ranked[0].value
 }
 
 func (s *shelf) add(x int32) {
-	s.elements = append(s.elements, x)
-	if s.discipline != spec.ByPriority {
-		return
-	}
-	for k := len(s.elements) - 1; k > 0 && s.rank[s.elements[(k-1)/2]] < s.rank[s.elements[k]]; k = (k - 1) / 2 {
-		s.elements[k], s.elements[(k-1)/2] = s.elements[(k-1)/2], s.elements[k]
+	if s.discipline == spec.ByPriority {
+		s.ranked.push(-int64(s.rank[x]), x)
+	} else {
+		s.elements = append(s.elements, x)
 	}
 }
 
 // take takes the next element out, of one or more.
 func (s *shelf) take() {
-	last := len(s.elements) - 1
 	switch s.discipline {
 	case spec.FIFO:
 		s.first++
-		return
 	case spec.LIFO:
-		s.elements = s.elements[:last]
-		return
-	}
-	s.elements[0] = s.elements[last]
-	s.elements = s.elements[:last]
-	for k := 0; ; {
-		c := 2*k + 1
-		if c+1 < last && s.rank[s.elements[c+1]] > s.rank[s.elements[c]] {
-			c++
-		}
-		if c >= last || s.rank[s.elements[c]] <= s.rank[s.elements[k]] {
-			return
-		}
-		s.elements[k], s.elements[c] = s.elements[c], s.elements[k]
-		k = c
+		s.elements = s.elements[:len(s.elements)-1]
+	default:
+		s.ranked.pop()
 	}
 }

@@ -8,54 +8,6 @@ import (
 	"pinyon/engine/spec"
 )
 
-// source finds, for every operation that must find a value, the write that it
-// reads from. done says that the answer is known already: one of them can have
-// read nothing, or more than one write could be meant. An unanswered write is
-// live once an operation that is live reads from it.
-func (r *register) source() (a Answer, done bool) {
-	if r.p.stopped() {
-		return cannotTell("it was stopped"), true
-	}
-	r.writers = r.newWriters()
-	for x := range int32(r.v.N) {
-		if x&0xffff == 0 && r.p.stopped() {
-			return cannotTell("it was stopped"), true
-		}
-		if !r.live[x] || r.demand[x] < 0 || r.from[x] != fromNobody {
-			continue
-		}
-		for y := x; y >= 0; {
-			if y, a, done = r.sourceOf(y); done {
-				return a, true
-			}
-		}
-	}
-	return a, false
-}
-
-// sourceOf finds what x reads from. next is that where it was not live before, and
-// must find a value itself; -1 otherwise.
-func (r *register) sourceOf(x int32) (next int32, a Answer, done bool) {
-	from, many := r.writers.of(x)
-	switch {
-	case many:
-		return -1, cannotTell("a read matches several writes of the same value"), true
-	case from == fromNobody:
-		return -1, r.writers.refuse(x), true
-	}
-	r.from[x] = from
-	r.opening = r.opening || from == fromStart
-	r.chained = r.chained || r.write[x] >= 0
-	if from < 0 || r.live[from] {
-		return -1, a, false
-	}
-	r.live[from], r.because[from] = true, x
-	if r.demand[from] >= 0 {
-		return from, a, false
-	}
-	return -1, a, false
-}
-
 // writers are the writes by value.
 type writers struct {
 	*register

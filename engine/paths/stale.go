@@ -62,13 +62,11 @@ func (stalePath) Applies(p *Problem) (ok bool, reason string) {
 	if _, base := recent.Versions(); !isTokens(base) {
 		return false, ""
 	}
-	for _, k := range v.Key {
-		if k != v.Key[0] {
-			return false, "there are several keys"
-		}
+	if p.several() {
+		return false, reasonKeys
 	}
 	if _, _, ok := p.Intervals(); !ok {
-		return false, "the hard order is not one interval order"
+		return false, reasonOrder
 	}
 	return true, ""
 }

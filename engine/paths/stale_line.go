@@ -2,11 +2,7 @@ package paths
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-
-	"pinyon/engine/order"
-	"pinyon/engine/spec"
 )
 
 // accept fills an order of the writes up with the reads and checks it.
@@ -15,10 +11,7 @@ func (s *stale) accept(writes []int32) Answer {
 	if why != "" {
 		return cannotTell(why)
 	}
-	if why := s.check(line); why != "" {
-		return Answer{Kind: spec.Unknown, Reason: "the order that it found does not hold: " + why, Broken: true}
-	}
-	return Answer{Kind: spec.Consistent, Witness: line}
+	return s.p.accept(line, s.p.Steps)
 }
 
 // fill gives each write the earliest slot that the order allows, and each read
@@ -86,31 +79,4 @@ func (s *stale) value(w int32) int32 {
 		return s.tokens.Write(op)
 	}
 	return s.initial
-}
-
-// check reports why line is no witness; "" when it is one.
-func (s *stale) check(line []int32) string {
-	seen := make([]bool, s.v.N)
-	latest := int64(order.InNever)
-	state := s.p.Machine.Init(s.v.Key[0])
-	for _, x := range line {
-		if seen[x] {
-			return fmt.Sprintf("operation %d appears twice", x)
-		}
-		seen[x] = true
-		if latest = max(latest, s.in[x]); s.out[x] < latest {
-			return fmt.Sprintf("operation %d is placed too late", x)
-		}
-		next, ok := s.p.Machine.Step(state, x)
-		if !ok {
-			return fmt.Sprintf("operation %d is not legal", x)
-		}
-		state = next
-	}
-	for x, info := range s.v.Info {
-		if !info && !seen[x] {
-			return fmt.Sprintf("operation %d is missing", x)
-		}
-	}
-	return ""
 }
