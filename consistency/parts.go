@@ -51,9 +51,6 @@ func (c *checker) decide(ctx context.Context, t task, memory int64) (spec.Part, 
 	return c.decideBy(ctx, t, memory, engine.Decide)
 }
 
-// decider is engine.Decide or a variant of it.
-type decider func(context.Context, engine.Task) (spec.Part, error)
-
 // decideBy is decide, with what decides.
 func (c *checker) decideBy(ctx context.Context, t task, memory int64, by decider) (part spec.Part, err error) {
 	start := time.Now()

@@ -68,12 +68,12 @@ var setPathRules = []mutation{
 	effect("What may come next may come at the same slot.", membersPathGo,
 		`m.in[ops[next]] <= m.out[m.byOut[due]]; next++`, `m.in[ops[next]] < m.out[m.byOut[due]]; next++`),
 	effect("An answered change comes before one without an answer.", membersPathGo,
-		`	if len(heap.ops) > 0 {
+		`	if len(*heap) > 0 {
 		return heap.pop()
 	}
 	if len(*spare) == 0 {
 		return -1
-	}`, `	if len(*spare) == 0 && len(heap.ops) > 0 {
+	}`, `	if len(*spare) == 0 && len(*heap) > 0 {
 		return heap.pop()
 	}
 	if len(*spare) == 0 {
@@ -96,7 +96,7 @@ var setPathRules = []mutation{
 	effect("Puts that wait see what the first did.", membersPathGo,
 		`if m.there = !m.there; puts == putsEnter {`, `if m.there = !m.there; false {`),
 	effect("Members are merged by slot.", membersPathGo,
-		`mergedBySlot(m.line, m.slot)`, `m.line`),
+		`order.SortBy(m.line, m.slot)`, ``),
 	by("engine/paths", "TestEffectsNameTheCulprits", "A core keeps the state that what was left out made.", membersCoreGo,
 		`	if before != start {`, `	if before != start && false {`),
 	by("engine/paths", "TestEffectsNameTheCulprits", "A core begins where nothing is under way.", membersCoreGo,

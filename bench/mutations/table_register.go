@@ -7,7 +7,7 @@ const (
 	blocksGo    = "engine/paths/blocks.go"
 	arrangeGo   = "engine/paths/arrange.go"
 	queuesGo    = "engine/paths/queues.go"
-	readsFromGo = "engine/paths/readsfrom.go"
+	pathReadsGo = "engine/paths/readsfrom.go"
 	outrightGo  = "engine/paths/outright.go"
 )
 
@@ -51,6 +51,7 @@ var registerRules = []mutation{
 	outright("Of two blocks at one time the one whose operations all overlap comes first.", `cmp.Compare(z.last[a], z.last[b])`, `cmp.Compare(z.last[b], z.last[a])`),
 	{Name: "What was noted of all operations is not what is asked of some.", File: "engine/spec/tokens.go", Old: `k.view == k.whole && k.numbers.count == 0`, New: `k.numbers.count == 0`, Package: "./engine/spec", Test: "TestDecodedOnDemand"},
 	{Name: "What was noted has numbers of its own.", File: "engine/spec/tokens.go", Old: `k.view == k.whole && k.numbers.count == 0`, New: `k.view == k.whole`, Package: "./engine/spec", Test: "TestDecodedOnDemand"},
+	by("consistency", "TestManyKeysBeforeMerge", "Operations that are grouped by key are looked up by their row.", "engine/spec/erase.go", `t.rows[op] = e.row[i]`, `t.rows[op] = i`),
 
 	registered("Two cas of one write exclude each other.", blocksGo, `		case next[w+1] >= 0:
 			return nil, readers, []int32{next[w+1], x}
@@ -67,7 +68,7 @@ var registerRules = []mutation{
 `, ``),
 	registered("A write that returned at the slot at which the last one before the read was called may be read.", sourcesGo,
 		`w.hard.clocks[0].Out[y] >= w.hard.clocks[0].In[over]`, `w.hard.clocks[0].Out[y] > w.hard.clocks[0].In[over]`),
-	registered("An unanswered operation in a core has somebody who read from it.", readsFromGo, `if r.because != nil {`, `if false {`),
+	registered("An unanswered operation in a core has somebody who read from it.", pathReadsGo, `if r.because != nil {`, `if false {`),
 }
 
 func init() { add(registerRules) }

@@ -107,6 +107,7 @@ func EraseOperations[S, In, Out any](h *history.About, v *history.View, from Ope
 type erased[S, In, Out any] struct {
 	from    Operations[In, Out]
 	decoded atomic.Pointer[Decoded[In, Out]] // nil: as long as nobody needs all of them
+	row     []int32                          // position in the whole View -> row of decoded; nil: the same
 	lends   atomic.Int64                     // how many were decoded to look at them once
 	values  atomic.Pointer[valueColumns]     // for the first Machine of the whole View that asks; nil: none, or taken
 	model   Model[S, In, Out]
@@ -136,6 +137,12 @@ func (e *erased[S, In, Out]) text(i int32, withOutput bool) string {
 func (e *erased[S, In, Out]) machine(ctx context.Context, v *history.View, debug bool) Machine {
 	t := &typed[S, In, Out]{erased: e, ctx: ctx, view: v, debug: debug, memo: newTransitions()}
 	t.index = e.index(v)
+	if e.row != nil {
+		t.rows = make([]int32, v.N)
+		for op, i := range t.index {
+			t.rows[op] = e.row[i]
+		}
+	}
 	if e.model.States != nil {
 		t.states = e.model.States()
 	} else {
@@ -188,6 +195,7 @@ type typed[S, In, Out any] struct {
 	ctx    context.Context
 	view   *history.View
 	index  []int32 // position here -> position in the whole View
+	rows   []int32 // position here -> row of decoded; nil if row is
 	states States[S]
 	start  *S // replaces the initial state; see StartAt
 	debug  bool
@@ -343,7 +351,11 @@ func (b *branching[S, In, Out]) steps(state, op int32) []int32 {
 // call is the input of an operation, and its recorded output: nil where that is not
 // known here. Both are valid until the next call.
 func (t *typed[S, In, Out]) call(op int32) (in *In, out *Out) {
-	in, out = t.at(t.index[op], &t.lent)
+	if t.rows != nil {
+		in, out = t.decoded.Load().at(t.rows[op])
+	} else {
+		in, out = t.at(t.index[op], &t.lent)
+	}
 	if t.view.Info[op] {
 		return in, nil // also where a view was cut before the answer (Subject.Cut)
 	}

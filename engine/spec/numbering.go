@@ -6,7 +6,8 @@ import "pinyon/engine/history"
 // have a table of their own: their handles are hashed much faster. Integers that
 // are about as small as values are many, as they mostly are, have a list.
 type numbering struct {
-	small    []int32 // by integer: its number plus one, 0: it has none, or one in the table
+	small    []int32         // by integer: its number plus one, 0: it has none, or one in large
+	large    map[int64]int32 // other integers
 	recorded map[history.Value]int32
 	other    map[any]int32
 	count    int32
@@ -30,22 +31,35 @@ func (t *numbering) of(what any) (n int32, fresh bool) {
 
 // ofValue is of for a recorded value.
 func (t *numbering) ofValue(v history.Value) (n int32, fresh bool) {
-	i, integer := v.Int64()
-	if integer && uint64(i) < uint64(len(t.small)) && t.small[i] > 0 {
-		return t.small[i] - 1, false
+	if i, integer := v.Int64(); integer {
+		return t.ofInt(i)
 	}
 	if n, known := t.recorded[v]; known {
 		return n, false
-	}
-	if integer && t.list(i) {
-		t.small[i] = t.next() + 1
-		return t.count - 1, true
 	}
 	if t.recorded == nil {
 		t.recorded = map[history.Value]int32{}
 	}
 	t.recorded[v] = t.next()
 	return t.count - 1, true
+}
+
+func (t *numbering) ofInt(i int64) (n int32, fresh bool) {
+	if uint64(i) < uint64(len(t.small)) && t.small[i] > 0 {
+		return t.small[i] - 1, false
+	}
+	if n, known := t.large[i]; known {
+		return n, false
+	}
+	if n = t.next(); t.list(i) {
+		t.small[i] = n + 1
+		return n, true
+	}
+	if t.large == nil {
+		t.large = make(map[int64]int32, min(cap(t.small)/2, 1<<13)) // see expect
+	}
+	t.large[i] = n
+	return n, true
 }
 
 func (t *numbering) next() int32 {

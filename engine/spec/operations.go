@@ -23,13 +23,42 @@ func (d *Decoded[In, Out]) Decode(i int32, in *In, out *Out) (known bool, err er
 	return d.Known[i], nil
 }
 
+// at returns the input and the output in a row; the output is nil if it is not known.
+func (d *Decoded[In, Out]) at(row int32) (in *In, out *Out) {
+	if d.Known[row] {
+		out = &d.Out[row]
+	}
+	return &d.In[row], out
+}
+
+func newDecoded[In, Out any](n int) *Decoded[In, Out] {
+	return &Decoded[In, Out]{In: make([]In, n), Out: make([]Out, n), Known: make([]bool, n)}
+}
+
+// rowsByKey gives each operation a row, such that those of one key are adjacent.
+// Keys are checked one by one, and would otherwise miss the cache at every step.
+func rowsByKey(v *history.View) []int32 {
+	next := make([]int32, len(v.KeyName)+1)
+	for _, k := range v.Key {
+		next[k+1]++
+	}
+	for k := range v.KeyName {
+		next[k+1] += next[k]
+	}
+	row := make([]int32, v.N)
+	for i, k := range v.Key {
+		row[i] = next[k]
+		next[k]++
+	}
+	return row
+}
+
 // decode decodes all operations for good, if they are not.
 func (e *erased[S, In, Out]) decode() error {
 	if e.decoded.Load() != nil {
 		return nil
 	}
-	n := e.whole.N
-	d := &Decoded[In, Out]{In: make([]In, n), Out: make([]Out, n), Known: make([]bool, n)}
+	d := newDecoded[In, Out](e.whole.N)
 	for i := range d.In {
 		known, err := e.from.Decode(int32(i), &d.In[i], &d.Out[i])
 		if err != nil {
@@ -52,10 +81,10 @@ type lent[In, Out any] struct {
 // call with the same l.
 func (e *erased[S, In, Out]) at(i int32, l *lent[In, Out]) (in *In, out *Out) {
 	if d := e.decoded.Load(); d != nil {
-		if in = &d.In[i]; d.Known[i] {
-			out = &d.Out[i]
+		if e.row != nil {
+			i = e.row[i]
 		}
-		return in, out
+		return d.at(i)
 	}
 	if e.lends.Add(1) == int64(e.whole.N)+1 { // who looks at one again will look at others again
 		_ = e.decode() // they made sense in survey
@@ -69,7 +98,7 @@ func (e *erased[S, In, Out]) at(i int32, l *lent[In, Out]) (in *In, out *Out) {
 
 // survey looks at every operation once: it makes sense, may be a read, and may have
 // returned something. What each finds and leaves is noted in passing where that is
-// likely to decide.
+// likely to decide; with several keys, the operations themselves are kept.
 func (e *erased[S, In, Out]) survey(v *history.View) (constrained int, err error) {
 	cur := int32(0)
 	defer e.failed(&cur, &err)
@@ -81,9 +110,13 @@ func (e *erased[S, In, Out]) survey(v *history.View) (constrained int, err error
 		values = newValueColumns(v.N)
 	}
 	var l lent[In, Out]
+	var kept *Decoded[In, Out]
 	from := e.from
 	if d := e.decoded.Load(); d != nil { // and not from what it was made of again
 		from = d
+	} else if len(v.KeyName) > 1 {
+		e.row, kept = rowsByKey(v), newDecoded[In, Out](v.N)
+		defer e.decoded.Store(kept)
 	}
 	for i := range int32(v.N) {
 		cur = i
@@ -99,6 +132,10 @@ func (e *erased[S, In, Out]) survey(v *history.View) (constrained int, err error
 		if e.model.ReadOnly != nil {
 			readOnly := e.model.ReadOnly(l.in, out)
 			v.Read[i], v.Idle[i] = readOnly && !v.Info[i], readOnly && v.Info[i]
+		}
+		if kept != nil {
+			row := e.row[i]
+			kept.In[row], kept.Out[row], kept.Known[row] = l.in, l.out, known
 		}
 		if values != nil {
 			values.note(i, e.model.Values(l.in, out), v.Read != nil && v.Read[i], known)
