@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 
@@ -33,17 +34,19 @@ var guarantees = map[string]string{
 
 type store struct {
 	adapter.Config
-	password string // keeps other local users from becoming superuser
+	password string   // keeps other local users from becoming superuser
+	unset    []string // arguments of env(1)
 	sessions atomic.Int64
 }
 
 func main() {
-	for _, v := range os.Environ() { // the client would obey the user's PGOPTIONS, PGSERVICE, ...
+	s := &store{password: rand.Text()}
+	for _, v := range os.Environ() { // clients and servers would obey the user's PGOPTIONS, PGSERVICE, ...
 		if name, _, _ := strings.Cut(v, "="); strings.HasPrefix(name, "PG") {
 			os.Unsetenv(name)
+			s.unset = append(s.unset, "-u", name)
 		}
 	}
-	s := &store{password: rand.Text()}
 	adapter.Main(adapter.Store{Claim: catalog.Postgres.Claim, Configure: s.configure, Command: s.command,
 		Ping: ping, Bootstrap: s.bootstrap, Connect: s.connect,
 		Leader: func(context.Context, adapter.Cluster) (string, error) { return primary, nil }})
@@ -62,9 +65,23 @@ func (s *store) configure(c adapter.Config, claim *adapter.Claim) error {
 // for a synchronous standby.
 const settings = `--unix_socket_directories= --shared_buffers=32MB --dynamic_shared_memory_type=mmap
 	--max_connections=300 --max_wal_senders=100 --wal_keep_size=1GB --wal_retrieve_retry_interval=100ms
-	--wal_receiver_status_interval=1s --wal_receiver_timeout=3s --wal_sender_timeout=3s --hot_standby_feedback=on
+	--wal_receiver_status_interval=1s --wal_receiver_timeout=3s --hot_standby_feedback=on
 	--synchronous_standby_names=* --synchronous_commit=local --deadlock_timeout=10ms
 	--idle_in_transaction_session_timeout=3s --log_min_messages=log`
+
+// create makes the primary's database. Dropping the templates removes two thirds
+// of the files, all of which the server syncs after each crash.
+const create = `[ -x "$1/initdb" ] || { echo "user $(id -un) cannot run $1/initdb; install PostgreSQL where all users can read it"; exit 1; }
+umask 077
+echo "$PGPASSWORD" >"$2"
+"$1/initdb" --username=pinyon --auth=scram-sha-256 --pwfile="$2" --no-locale --encoding=UTF8 --no-sync
+"$1/postgres" --single -F -c exit_on_error=on postgres >/dev/null <<END
+CREATE TABLE kv (key text PRIMARY KEY, value text, lsn bigint DEFAULT pg_current_wal_insert_lsn() - '0/0')
+UPDATE pg_database SET datistemplate = false
+DROP DATABASE template0
+DROP DATABASE template1
+END
+"$1/initdb" --sync-only`
 
 // launch starts the server so that killing it leaves nothing behind: it marks the
 // System V segment on line 7 of the lock file for removal at the last detach.
@@ -77,31 +94,38 @@ func (s *store) command(n adapter.Node) (adapter.Command, error) {
 	if commit := s.Options["commit"]; len(n.Nodes) == 1 && (commit == "mixed" || commit == "remote_apply" || s.Options["reads"] == "standby") {
 		return adapter.Command{}, errors.New("these options need a standby; use --nodes 2 or more")
 	}
-	server, err := exec.LookPath(cmp.Or(s.Server, "postgres"))
-	if err == nil {
-		server, err = filepath.EvalSymlinks(server) // its tools are next to the real file
-	}
+	bin, err := s.tools()
 	if err != nil {
 		return adapter.Command{}, err
 	}
-	port := n.Ports[adapter.ClientPort]
+	port, data := n.Ports[adapter.ClientPort], filepath.Join(n.Dir, "postgres")
 	host, number, _ := net.SplitHostPort(port.Listen)
-	c := adapter.Command{Path: "sh",
-		Args: append([]string{"-c", launch, "sh", server, "-h", host, "-p", number}, strings.Fields(settings+" "+s.Options["flags"])...),
-		Env:  []string{"PGDATA=" + filepath.Join(n.Dir, "postgres"), "PGPASSWORD=" + s.password, "LC_ALL=C"}}
-	setup := adapter.Process{Env: c.Env}
-	if n.Name == primary {
-		setup.Path = "sh"
-		setup.Args = []string{"-c", `umask 077 && echo "$PGPASSWORD" >"$0" && exec "$@" --pwfile="$0"`, filepath.Join(n.Dir, "password"),
-			filepath.Join(filepath.Dir(server), "initdb"), "--username=pinyon", "--auth=scram-sha-256", "--no-locale", "--encoding=UTF8"}
-	} else {
+	env := slices.Concat(s.unset, []string{"PGDATA=" + data, "PGPASSWORD=" + s.password, "LC_ALL=C"})
+	server := []string{"sh", "-c", launch, "sh", filepath.Join(bin, "postgres"), "-h", host, "-p", number}
+	c := adapter.Command{Path: "env", Args: slices.Concat(env, server, strings.Fields(settings), strings.Fields(s.Options["flags"]))}
+	setup := []string{"sh", "-ec", create, "sh", bin, filepath.Join(n.Dir, "password")}
+	if n.Name != primary {
 		c.After = []string{primary}
-		setup.Path = filepath.Join(filepath.Dir(server), "pg_basebackup")
-		setup.Args = []string{"--pgdata", filepath.Join(n.Dir, "postgres"), "--write-recovery-conf", "--checkpoint=fast",
-			"--dbname", url(port.Peers[primary]) + "&gssencmode=disable&connect_timeout=5&hostaddr=" + host}
+		setup = []string{filepath.Join(bin, "pg_basebackup"), "--pgdata", data, "--write-recovery-conf", "--checkpoint=fast",
+			"--dbname", url(port.Peers[primary]) + "&gssencmode=disable"}
 	}
-	c.Setup = []adapter.Process{setup}
+	c.Setup = []adapter.Process{{Path: "env", Args: slices.Concat(env, setup)}}
 	return c, nil
+}
+
+// tools returns the directory of the server and its tools.
+func (s *store) tools() (string, error) {
+	server, err := exec.LookPath(cmp.Or(s.Server, "postgres"))
+	if err == nil {
+		server, err = filepath.EvalSymlinks(server)
+	}
+	if err != nil {
+		return "", err
+	}
+	if _, err := os.Stat(filepath.Join(filepath.Dir(server), "initdb")); err != nil || filepath.Base(server) != "postgres" {
+		return "", fmt.Errorf("invalid server %s: expected the program postgres, with initdb next to it", server)
+	}
+	return filepath.Dir(server), nil
 }
 
 func url(address string) string { return "postgres://pinyon@" + address + "/postgres?sslmode=disable" }
@@ -116,27 +140,21 @@ func (s *store) dial(ctx context.Context, address string, settings map[string]st
 	return pgx.ConnectConfig(ctx, config)
 }
 
-// bootstrap creates the table and waits until every node has it.
+// bootstrap waits until every standby is streaming.
 func (s *store) bootstrap(ctx context.Context, cluster adapter.Cluster) error {
-	for _, node := range cluster.Nodes {
-		sql := `SELECT FROM kv`
-		if node == primary {
-			sql = `CREATE TABLE IF NOT EXISTS kv (key text PRIMARY KEY, value text NOT NULL,
-				lsn bigint NOT NULL DEFAULT pg_current_wal_insert_lsn() - '0/0')`
-		}
-		if err := adapter.Retry(ctx, func(ctx context.Context) error {
-			conn, err := s.dial(ctx, cluster.Addr(node), nil)
-			if err != nil {
-				return err
-			}
-			defer hangUp(conn)
-			_, err = conn.Exec(ctx, sql)
+	return adapter.Retry(ctx, func(ctx context.Context) error {
+		conn, err := s.dial(ctx, cluster.Addr(primary), nil)
+		if err != nil {
 			return err
-		}); err != nil {
-			return fmt.Errorf("%s: %w", node, err)
 		}
-	}
-	return nil
+		defer hangUp(conn)
+		var n int
+		err = conn.QueryRow(ctx, `SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming'`).Scan(&n)
+		if want := len(cluster.Nodes) - 1; err == nil && n < want {
+			err = fmt.Errorf("only %d of %d standbys are streaming", n, want)
+		}
+		return err
+	})
 }
 
 // ping succeeds if the server asks for a password, as pg_isready does. Logging

@@ -3,6 +3,7 @@ package route
 
 import (
 	"context"
+	"time"
 
 	"pinyon/harness/adapter"
 )
@@ -22,13 +23,18 @@ func (c *Conns[C]) To(ctx context.Context, node string) (C, error) {
 		return conn, nil
 	}
 	conn, err := c.Dial(ctx, node, c.Addr(node))
-	if err == nil {
-		if c.open == nil {
-			c.open = map[string]C{}
+	if err != nil {
+		select { // a flood of connections would slow a recovering server
+		case <-ctx.Done():
+		case <-time.After(100 * time.Millisecond):
 		}
-		c.open[node] = conn
+		return conn, err
 	}
-	return conn, err
+	if c.open == nil {
+		c.open = map[string]C{}
+	}
+	c.open[node] = conn
+	return conn, nil
 }
 
 // Drop closes the connection to a node, so that To dials again.
