@@ -382,7 +382,7 @@ func TestSweepPartsAddUp(t *testing.T) {
 }
 
 // A real store: a Redis primary whose replicas answer reads, adapted by a
-// program in a module of its own. Held to linearizable it is convicted; in how
+// program that predates ports and options. Held to linearizable it is convicted; in how
 // far it is stale is measured, and that much staleness is allowed it.
 func labRedis(t *testing.T, program string) {
 	if _, err := exec.LookPath("redis-server"); err != nil {
@@ -390,7 +390,7 @@ func labRedis(t *testing.T, program string) {
 	}
 	adapter := filepath.Join(t.TempDir(), "redis")
 	build := exec.Command("go", "build", "-o", adapter, ".")
-	build.Dir = filepath.Join("..", "kvstores", "adapters", "redis")
+	build.Dir = filepath.Join("testdata", "redis")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("go build: %v\n%s", err, out)
 	}
