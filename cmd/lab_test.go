@@ -33,7 +33,7 @@ func TestLab(t *testing.T) {
 	}
 	for name, test := range map[string]func(*testing.T, string){
 		"interrupted": labInterrupted, "interrupted early": labInterruptedEarly, "interrupted twice": labInterruptedTwice, "killed": labKilled,
-		"no folder": labWithoutFolder, "bundle": labBundle, "redis": labRedis,
+		"no folder": labWithoutFolder, "bundle": labBundle, "redis": labRedis, "example": labExample, "data": labData,
 		"port of a node taken": labPortOfANodeTaken, "port taken while down": labPortTakenWhileDown, "no port for a proxy": labNoPortForAProxy,
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -17,6 +17,9 @@ const (
 	holdDelayed = 256 << 20
 )
 
+// maxRead is the size of the largest chunk.
+const maxRead = 32 << 10
+
 // ending is how a stream ends.
 type ending uint8
 
@@ -58,7 +61,7 @@ func (q *pipe) rule() Rule { return q.c.p.rules[q.side] }
 
 // read fills the queue until the stream ends.
 func (q *pipe) read() {
-	buf := make([]byte, 32<<10)
+	buf := make([]byte, 1<<10) // grows once filled: most connections carry little
 	for q.waitForRoom() {
 		n, err := q.c.socks[q.side].Read(buf)
 		end := notYet
@@ -80,6 +83,9 @@ func (q *pipe) read() {
 		q.c.p.mu.Unlock()
 		if end != notYet {
 			return
+		}
+		if n == len(buf) && n < maxRead {
+			buf = make([]byte, maxRead)
 		}
 	}
 }

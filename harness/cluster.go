@@ -254,13 +254,13 @@ func (c *cluster) resume(id string) error {
 	return n.process.resume()
 }
 
-// pids are the processes of the nodes, for people.
+// pids are the main processes of the nodes that are up.
 func (c *cluster) pids() map[string]int {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	m := map[string]int{}
 	for id, n := range c.nodes {
-		if n.process != nil {
+		if n.process != nil && n.process.alive() {
 			m[id] = n.process.pid()
 		}
 	}
@@ -280,7 +280,9 @@ func (c *cluster) freeze() (err error) {
 	c.frozen = true
 	c.mutex.Unlock()
 	for _, id := range c.topo.Nodes {
-		err = errors.Join(err, c.pause(id))
+		if failed := c.pause(id); c.process(id).alive() {
+			err = errors.Join(err, failed)
+		}
 	}
 	return err
 }

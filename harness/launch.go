@@ -34,7 +34,7 @@ func (c *cluster) spawn(n *node, d *disk.Disk, command Command) error {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if c.frozen {
-		return errors.New("the store is frozen")
+		return errors.New("not restarted, because the store is frozen")
 	}
 	if command.Path == "" {
 		return errors.New("its command has no path")

@@ -39,8 +39,10 @@ func (c *Config) watch(ctx context.Context, path string, cl *cluster, stop conte
 	var wg sync.WaitGroup
 	var found *Stop
 	wg.Go(func() {
-		for sleep(ctx, onlineEvery) {
+		for rest := onlineEvery; sleep(ctx, rest); {
+			began := time.Now()
 			bad, err := c.impossible(ctx, path)
+			rest = max(onlineEvery, time.Since(began)) // leave the store some processor time
 			if err != nil && ctx.Err() == nil {
 				c.Say("online: %v", err)
 			}

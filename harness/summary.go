@@ -27,7 +27,7 @@ func (s *Summary) Print(w io.Writer) {
 	}
 	for _, l := range s.Links {
 		if l.DroppedForward+l.DroppedBackward > 0 {
-			fmt.Fprintf(w, "link        %s: %d bytes forwarded, %d dropped\n", l.Link, l.Forward+l.Backward, l.DroppedForward+l.DroppedBackward)
+			fmt.Fprintf(w, "link        %s to %s: %d bytes forwarded, %d dropped\n", l.Link.From, l.Link.To, l.Forward+l.Backward, l.DroppedForward+l.DroppedBackward)
 		}
 	}
 	forward, dropped := int64(0), int64(0)

@@ -1,0 +1,53 @@
+package cmd
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"pinyon/harness/adapter"
+	"pinyon/kvstores/catalog"
+)
+
+func TestSplitCommand(t *testing.T) {
+	for line, want := range map[string][]string{
+		` a  b `:               {"a", "b"},
+		`'a b' --x="c 'd'" ""`: {"a b", "--x=c 'd'", ""},
+		`a\ b "\"" '\' \d`:     {"a b", `"`, `\`, `\d`},
+		`a x?y&z;#$(b)`:        {"a", "x?y&z;#$(b)"},
+		`a "b`:                 nil,
+	} {
+		if got, err := splitCommand(line); !slices.Equal(got, want) || (err != nil) != (want == nil) {
+			t.Errorf("%s: got %q, %v; want %q", line, got, err, want)
+		}
+	}
+}
+
+func TestLocate(t *testing.T) {
+	dir := t.TempDir()
+	t.Setenv("PATH", dir)
+	s := catalog.Store{Claim: adapter.Claim{Name: "toy"}, Servers: []string{"toyd", dir + "/*/bin/toyd"}, Install: []string{"get toyd"}}
+	var config adapter.Config
+	_, err := new(app).locate(t.Context(), s, &config)
+	if text := fmt.Sprint(err); !strings.Contains(text, "\n  get toyd\n") || !strings.Contains(text, "\n  go install ") {
+		t.Errorf("want both install commands, got %s", text)
+	}
+	for _, name := range []string{"9/bin/toyd", "15/bin/toyd", "pinyon-toy", "pinyon-toy.exe"} {
+		_ = os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o755)
+		if err := os.WriteFile(filepath.Join(dir, name), nil, 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if program, err := new(app).locate(t.Context(), s, &config); filepath.Dir(program) != dir || config.Server != filepath.Join(dir, "15/bin/toyd") {
+		t.Errorf("adapter %q, server %q, %v", program, config.Server, err)
+	}
+	if got, err := givenServer(filepath.Join(dir, "9"), s); got != filepath.Join(dir, "9/bin/toyd") {
+		t.Errorf("--server FOLDER: %q, %v", got, err)
+	}
+	if got := installAdapter("git.example/p/adapters", "v0.4.0", "pinyon-toy"); !strings.HasSuffix(got, "go install git.example/p/adapters/pinyon-toy@v0.4.0") {
+		t.Error(got)
+	}
+}
