@@ -146,7 +146,7 @@ func firstDifference(want, got string) string {
 // that a test loads.
 func TestCodeOfTheDocs(t *testing.T) {
 	sources := map[string][]string{
-		"go":   {"pinyon.go", "example_test.go", "models/example_test.go", "engine/internal/revisions/revisions_test.go", "record_manual_test.go", "cmd/example_test.go", "bench/rivals/jobqueue/pinyon_test.go"},
+		"go":   {"pinyon.go", "example_test.go", "models/example_test.go", "engine/internal/revisions/revisions_test.go", "record_manual_test.go", "harness/adapter/example/main.go", "cmd/example_test.go", "bench/rivals/jobqueue/pinyon_test.go"},
 		"yaml": append(append(glob(t, "testdata/oracles-docs/*.yaml"), glob(t, "testdata/levels/*.yaml")...), glob(t, "testdata/models/*.yaml")...),
 		"json": append(glob(t, "testdata/oracles-docs/*.jsonl"), glob(t, "testdata/models/*.jsonl")...),
 	}

@@ -34,8 +34,6 @@ func (a *app) resolveTarget(ctx context.Context, f targetFlags, nodes int) (open
 		return f.fixture(nodes)
 	case f.bug != "":
 		return nil, usagef("--bug applies only to fixture stores; other stores take --option")
-	case nodes < s.Nodes:
-		return nil, usagef("--nodes %d: %s needs at least %d", nodes, s.Name, s.Nodes)
 	}
 	var config adapter.Config
 	var err error

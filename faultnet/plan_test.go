@@ -46,7 +46,10 @@ func plans(t *testing.T, name string, f func(s Schedule)) {
 // each runs a test for every profile.
 func each(t *testing.T, f func(t *testing.T, name string)) {
 	for _, p := range Profiles() {
-		t.Run(p.Name, func(t *testing.T) { f(t, p.Name) })
+		t.Run(p.Name, func(t *testing.T) {
+			t.Parallel()
+			f(t, p.Name)
+		})
 	}
 }
 

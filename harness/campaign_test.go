@@ -28,7 +28,7 @@ func TestCampaignGoesOn(t *testing.T) {
 	var mutex sync.Mutex
 	var ran []string
 	campaign := func(dir string) *Campaign {
-		return &Campaign{Dir: dir, Program: self(t), Parallel: 2, Duration: 300 * time.Millisecond, Rate: 100, Done: func(r CaseResult) {
+		return &Campaign{Dir: dir, Program: nodeProgram(t), Parallel: 2, Duration: 300 * time.Millisecond, Rate: 100, Done: func(r CaseResult) {
 			mutex.Lock()
 			defer mutex.Unlock()
 			ran = append(ran, r.Name())
@@ -61,7 +61,7 @@ func TestCampaignGoesOn(t *testing.T) {
 // A run that did not pass keeps its folder, which says the same once more.
 func TestCampaignKeepsWhatDidNotPass(t *testing.T) {
 	t.Parallel()
-	c := &Campaign{Dir: t.TempDir(), Program: self(t), Duration: 1200 * time.Millisecond, Rate: 300, First: true, Budget: 20 * time.Second}
+	c := &Campaign{Dir: t.TempDir(), Program: nodeProgram(t), Duration: 1200 * time.Millisecond, Rate: 300, First: true, Budget: 20 * time.Second}
 	list, err := c.Run(t.Context(), []Case{{Store: "kvquorum", Faults: "halves", Keys: 1, Seed: 1}, {Store: "nobody", Faults: "none", Seed: 1}})
 	must(t, err)
 	if len(list) != 2 || list[0].Verdict != "violation" || list[1].Verdict != "error" || !strings.Contains(list[1].Why, "nobody") {
@@ -83,7 +83,7 @@ func TestCampaignKeepsWhatDidNotPass(t *testing.T) {
 func TestCampaignEndsWithItsContext(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
-	c := &Campaign{Program: self(t), Duration: 200 * time.Millisecond, Rate: 50, Done: func(CaseResult) { cancel() }}
+	c := &Campaign{Program: nodeProgram(t), Duration: 200 * time.Millisecond, Rate: 50, Done: func(CaseResult) { cancel() }}
 	list, err := c.Run(ctx, quickCases())
 	must(t, err)
 	if len(list) == 0 || len(list) == 3 {

@@ -7,12 +7,15 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -39,7 +42,33 @@ func TestMain(m *testing.M) {
 	case len(os.Args) > 3 && os.Args[1] == "panics":
 		exit(runPanicking(os.Args[2], os.Args[3]))
 	}
-	os.Exit(m.Run())
+	dir, err := os.MkdirTemp("", "harness")
+	if err != nil {
+		exit(err)
+	}
+	defer os.RemoveAll(dir)
+	plainPinyon = sync.OnceValues(func() (string, error) {
+		build := exec.Command("go", "build", "-race=false", "-o", dir, "../cmd/pinyon")
+		build.Stderr = os.Stderr
+		return filepath.Join(dir, "pinyon"), build.Run()
+	})
+	_ = os.Setenv("GORACE", os.Getenv("GORACE")+" atexit_sleep_ms=0") // or each child takes a second to exit
+	m.Run()
+}
+
+// plainPinyon builds the command without the race detector.
+var plainPinyon func() (string, error)
+
+// nodeProgram runs the nodes of fixture stores. The race detector would only slow
+// them down: no test here reads their reports, and package kvstores covers them.
+func nodeProgram(t testing.TB) string {
+	t.Helper()
+	if info, ok := debug.ReadBuildInfo(); !ok || !slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+		return self(t)
+	}
+	path, err := plainPinyon()
+	must(t, err)
+	return path
 }
 
 func exit(err error) {
@@ -101,14 +130,14 @@ func self(t testing.TB) string {
 	return path
 }
 
-// fixtureOf is a fixture store whose nodes this binary runs.
+// fixtureOf is a fixture store as a Target.
 func fixtureOf(t testing.TB, name, bug string) Target {
 	t.Helper()
 	s, err := kvstores.Lookup(name)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return Fixture(s, bug, nil, self(t))
+	return Fixture(s, bug, nil, nodeProgram(t))
 }
 
 // recorded runs c in a folder of its own; afterwards no process may be left.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -38,22 +39,29 @@ func TestMinoritiesMayDie(t *testing.T) {
 				}
 			}
 		}
-		for _, minorities := range [][][]string{{{"n1"}, {"n2"}, {"n3"}}, pairs} {
-			nodes := 2*len(minorities[0]) + 1
-			t.Run(s.Name+"/"+strings.Join(Topology(nodes, nodes).Nodes, "-"), func(t *testing.T) {
-				t.Parallel()
-				// A busy machine needs longer for an election. A store that cannot
-				// make progress stalls at any pace, and a violation is never retried.
-				var stalls []string
-				for _, slow := range []time.Duration{1, 4} {
-					if stalls = killed(t, s.Name, nodes, minorities, slow); len(stalls) == 0 {
-						return
-					}
-				}
-				t.Error(strings.Join(stalls, "\n"))
-			})
+		t.Run(s.Name, func(t *testing.T) {
+			t.Parallel()
+			var both sync.WaitGroup // they mostly wait
+			for nodes, minorities := range map[int][][]string{3: {{"n1"}, {"n2"}, {"n3"}}, 5: pairs} {
+				both.Go(func() {
+					t.Run(fmt.Sprint(nodes), func(t *testing.T) { survives(t, s.Name, nodes, minorities) })
+				})
+			}
+			both.Wait()
+		})
+	}
+}
+
+// survives allows for a busy machine, which needs longer for an election. A store
+// that cannot make progress stalls at any pace, and a violation is never retried.
+func survives(t *testing.T, store string, nodes int, minorities [][]string) {
+	var stalls []string
+	for _, slow := range []time.Duration{1, 4} {
+		if stalls = killed(t, store, nodes, minorities, slow); len(stalls) == 0 {
+			return
 		}
 	}
+	t.Error(strings.Join(stalls, "\n"))
 }
 
 // killed kills one minority after the other, with all times multiplied by slow,
@@ -67,7 +75,7 @@ func killed(t *testing.T, store string, nodes int, minorities [][]string, slow t
 		schedule.Duration += down
 	}
 	schedule.Duration += up
-	sum := recorded(t, Config{Target: fixtureOf(t, store, ""), Nodes: nodes, Clients: 2 * nodes, Duration: schedule.Duration, Rate: 200 / float64(slow), Seed: 1, Schedule: schedule})
+	sum := recorded(t, Config{Target: fixtureOf(t, store, ""), Nodes: nodes, Clients: 2 * nodes, Duration: schedule.Duration, Rate: 100 / float64(slow), Seed: 1, Schedule: schedule})
 	h := loaded(t, sum.History)
 	if len(sum.Evidence) != len(minorities) {
 		t.Fatalf("%d faults, want %d", len(sum.Evidence), len(minorities))

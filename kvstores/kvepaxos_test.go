@@ -32,6 +32,7 @@ func TestEpaxosKeepsItsClaim(t *testing.T) {
 			for answered := 0; answered < 10 && !t.Failed(); { // a busy machine needs more than one
 				r := newRing(t, c.store, c.n, "", true)
 				h := r.record(load{clients: 6, keys: 3, f: epaxosLoad, length: 1500 * time.Millisecond, roam: c.name == "cut", faults: c.faults})
+				r.stop()
 				level, oracle := r.store.Claims(nil)
 				if v := judge(t, h, level, oracle); v.Kind != spec.Consistent && v.Kind != spec.Vacuous {
 					holds(t, h, level, oracle, spec.Consistent)
@@ -330,6 +331,7 @@ func TestEpaxosBugsAreConvicted(t *testing.T) {
 					r := newRing(t, store, 3, bug, false)
 					r.slow3ms()
 					h := r.record(load{clients: 6, keys: 1, f: []string{"put", "get"}, length: 600 * time.Millisecond})
+					r.stop()
 					level, oracle := r.store.Claims(nil)
 					if judge(t, h, level, oracle).Kind == spec.Violation {
 						return

@@ -75,11 +75,7 @@ func newRingOf(t *testing.T, s Store, n int, bug string, kept bool) *ring {
 			r.dirs[id] = t.TempDir()
 		}
 	}
-	t.Cleanup(func() {
-		for _, id := range r.names {
-			r.kill(id)
-		}
-	})
+	t.Cleanup(r.stop)
 	for i, id := range r.names {
 		r.serve(id, listeners[i])
 	}
@@ -178,6 +174,14 @@ func (r *ring) kill(id string) {
 	<-n.ended
 	_ = n.node.Close()
 	n.peers.Close()
+}
+
+// stop kills every node. A test that tries again with a new ring must stop the
+// old one, or each attempt leaves the next less processor time.
+func (r *ring) stop() {
+	for _, id := range r.names {
+		r.kill(id)
+	}
 }
 
 // restart starts a killed node again, on its old address and what it kept.

@@ -16,7 +16,6 @@ type Store struct {
 
 	Doc     string   // the first sentence appears in listings
 	Hints   string   // the hints that its adapter returns
-	Nodes   int      // the minimum number of nodes
 	Servers []string // where to look for the server, in order: names on PATH or absolute glob patterns
 	Install []string // alternative shell commands that install the server
 }

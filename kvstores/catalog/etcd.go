@@ -17,7 +17,6 @@ var Etcd = Register(Store{
 	},
 	Doc:     "An etcd cluster, replicated with Raft. The election timeout is shortened to 300 ms.",
 	Hints:   "revision, raft_term, mod_revision",
-	Nodes:   1,
 	Servers: []string{"etcd"},
 	Install: []string{"sudo apt-get install etcd-server", "conda install -c conda-forge etcd"},
 })

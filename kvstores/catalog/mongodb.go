@@ -19,7 +19,6 @@ var MongoDB = Register(Store{
 	},
 	Doc:     "A MongoDB replica set. The election timeout is shortened to 700 ms.",
 	Hints:   "cluster_time",
-	Nodes:   1,
 	Servers: []string{"mongod"},
 	Install: []string{"conda install -c conda-forge mongodb"},
 })

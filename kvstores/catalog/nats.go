@@ -16,7 +16,6 @@ var NATS = Register(Store{
 	},
 	Doc:     "A NATS JetStream key-value bucket. It has a replica on each node, up to five.",
 	Hints:   "sequence",
-	Nodes:   1,
 	Servers: []string{"nats-server", "/usr/sbin/nats-server"},
 	Install: []string{"go install github.com/nats-io/nats-server/v2@v2.15.2", "sudo apt-get install nats-server"},
 })

@@ -27,7 +27,6 @@ func redisLike(name, title string, install ...string) Store {
 		},
 		Doc:     "A " + title + " primary with asynchronous replicas. The first primary is n1.",
 		Hints:   "replid, offset",
-		Nodes:   1,
 		Servers: []string{name + "-server"},
 		Install: install,
 	})

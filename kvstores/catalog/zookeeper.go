@@ -16,7 +16,6 @@ var ZooKeeper = Register(Store{
 	},
 	Doc:     "A ZooKeeper ensemble, whose servers read locally. --server names its jar file.",
 	Hints:   "zxid, mzxid",
-	Nodes:   1,
 	Servers: []string{"/usr/share/java/zookeeper.jar"},
 	Install: []string{"sudo apt-get install libzookeeper-java default-jre-headless"},
 })
