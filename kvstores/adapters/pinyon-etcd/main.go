@@ -31,10 +31,11 @@ func main() {
 		Ping: ping, Bootstrap: s.bootstrap, Leader: leader.ByTerm(leads), Connect: s.connect})
 }
 
-func (s *store) configure(c adapter.Config, _ *adapter.Claim) error {
+func (s *store) configure(c adapter.Config, claim *adapter.Claim) error {
 	*s = store{server: cmp.Or(c.Server, "etcd"), flags: strings.Fields(c.Options["flags"])}
 	if c.Options["reads"] == "serializable" {
 		s.reads = []etcd.OpOption{etcd.WithSerializable()}
+		claim.Mix = "get=50,put=50" // the weaker levels cannot interpret a failed cas
 	}
 	if c.Options["writes"] == "guarded" {
 		s.guard = []etcd.Cmp{etcd.Compare(etcd.Version(guardPrefix), ">", 0).WithPrefix()}
