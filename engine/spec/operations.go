@@ -86,7 +86,8 @@ func (e *erased[S, In, Out]) at(i int32, l *lent[In, Out]) (in *In, out *Out) {
 		}
 		return d.at(i)
 	}
-	if e.lends.Add(1) == int64(e.whole.N)+1 { // who looks at one again will look at others again
+	// A fast path takes one pass and a few more looks. Beyond that, many will follow.
+	if e.lends.Add(1) == int64(e.whole.N+e.whole.N/8)+1 {
 		_ = e.decode() // they made sense in survey
 	}
 	known, _ := e.from.Decode(i, &l.in, &l.out)

@@ -121,3 +121,28 @@ func alike(t *testing.T, got, want *Subject, r *rand.Rand) {
 		}
 	}
 }
+
+// countedDecodes are pending reads that count how often they are decoded.
+type countedDecodes int
+
+func (c *countedDecodes) Decode(int32, *swap, *int) (bool, error) { *c++; return false, nil }
+
+func TestOnePassKeepsNoOperations(t *testing.T) {
+	const n = 100
+	h := &history.Of[swap, int]{}
+	for p := range n {
+		h.Ops = append(h.Ops, history.Op[swap, int]{Process: p, F: "f", Outcome: history.Info})
+	}
+	var decodes countedDecodes
+	s, err := EraseOperations(&h.About, history.NewView(h), &decodes, heldCell())
+	if err != nil {
+		t.Fatal(err)
+	}
+	decodes = 0
+	for i := range int32(n + 3) {
+		s.Text(i % n)
+	}
+	if decodes != n+3 {
+		t.Errorf("%d decodes for %d looks", decodes, n+3)
+	}
+}
