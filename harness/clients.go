@@ -147,7 +147,8 @@ func (l *load) lastReadsAt(ctx context.Context, id, f string) Unread {
 	for k := range l.work.keysUsed() {
 		left = append(left, k)
 	}
-	pause, until := lastReadPause, time.Now().Add(quietWithin)
+	patience := max(quietWithin, l.cluster.target.Claim().Startup/3) // slow to start, slow to recover
+	pause, until := lastReadPause, time.Now().Add(patience)
 	for len(left) > 0 && time.Now().Before(until) {
 		if r := s.do(l.work.lastRead(f, left[0])); r.Outcome != history.OK {
 			left, u.Why = append(left[1:], left[0]), r.Error
@@ -157,7 +158,7 @@ func (l *load) lastReadsAt(ctx context.Context, id, f string) Unread {
 			pause = min(2*pause, 4*lastReadPause)
 			continue
 		}
-		left, pause, until = left[1:], lastReadPause, time.Now().Add(quietWithin)
+		left, pause, until = left[1:], lastReadPause, time.Now().Add(patience)
 	}
 	slices.Sort(left)
 	for _, k := range left {

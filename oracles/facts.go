@@ -97,9 +97,9 @@ type readsFrom struct {
 // writers are the writes of one key.
 type writers struct {
 	named map[int64][]int32         // acknowledged, by their hint
-	wrote map[history.Value][]int32 // plain, by what they wrote
+	wrote map[history.Value][]int32 // plain or cas, by what they wrote
 	least int64                     // hint
-	plain bool                      // all of them
+	plain bool                      // all of them are in wrote
 	some  bool
 }
 
@@ -161,14 +161,26 @@ func (f *readsFrom) writers(v *history.View) map[int32]*writers {
 				w.least, w.some = n, true
 			}
 		}
-		if plainWrite(v, i) {
-			value := v.In.At(int(i))
+		if value, known := written(v, i); known && !rewrites {
 			w.wrote[value] = append(w.wrote[value], i)
 		} else {
 			w.plain = false
 		}
 	}
 	return keys
+}
+
+// written returns the value that a plain write or a cas stores if it takes effect.
+func written(v *history.View, i int32) (_ history.Value, known bool) {
+	if plainWrite(v, i) {
+		return v.In.At(int(i)), true
+	}
+	if v.In != nil && v.FName[v.F[i]] == "cas" {
+		if pair, _ := v.In.At(int(i)).Elems(); len(pair) == 2 {
+			return pair[1], true
+		}
+	}
+	return history.Absent, false
 }
 
 func samePair(in history.Value) bool {

@@ -9,6 +9,7 @@ var etcdRules = []mutation{
 	by("oracles", "TestEtcdNoOpsKeepTheRevision", "etcd: a pending delete may have removed the key.", changesGo, `free && unsure[del.key]`, `free && unsure[-1]`),
 	by("oracles", "TestEtcdNoOpsKeepTheRevision", "etcd: a pending delete needs a free revision.", changesGo, `free := !shared ||`, `free := true ||`),
 	by("oracles", "TestEtcdAcceptsACorrectStore", "etcd: either of two tied deletes may be the write.", changesGo, `claims[del.revision] > 1`, `true`),
+	by("oracles", "TestEtcdNoOpsKeepTheRevision", "etcd: a cas does not hide a wrong mod_revision.", factsGo, `return pair[1], true`, `return pair[1], false`),
 	by("oracles", "TestEtcdNoOpsKeepTheRevision", "etcd: a read may name a cas that rewrote its value.", factsGo, `v.Read[i] && !rewrites ||`, `v.Read[i] ||`),
 }
 

@@ -26,12 +26,19 @@ func dial(ctx context.Context, address string) (jetstream.JetStream, error) {
 }
 
 type client struct {
-	*nats.Conn
-	kv jetstream.KeyValue
+	conn *nats.Conn
+	kv   jetstream.KeyValue
 }
 
-func connect(ctx context.Context, s adapter.Session) (adapter.Client, error) {
-	js, err := dial(ctx, s.Address)
+// connect reuses a client's connection after a timeout, as applications do. Opening
+// the bucket needs a quorum, so a partitioned server would otherwise get no requests.
+func (s *store) connect(ctx context.Context, session adapter.Session) (adapter.Client, error) {
+	if found, ok := s.clients.Load(session.Address); ok {
+		if c := found.(client); !c.conn.IsClosed() {
+			return c, c.conn.FlushWithContext(ctx)
+		}
+	}
+	js, err := dial(ctx, session.Address)
 	if err != nil {
 		return nil, err
 	}
@@ -40,8 +47,13 @@ func connect(ctx context.Context, s adapter.Session) (adapter.Client, error) {
 		js.Conn().Close()
 		return nil, err
 	}
-	return client{js.Conn(), kv}, nil
+	c := client{js.Conn(), kv}
+	s.clients.Store(session.Address, c)
+	return c, nil
 }
+
+// Close leaves the connection open for the client's next process.
+func (client) Close() {}
 
 func (c client) Do(ctx context.Context, op adapter.Op) adapter.Result {
 	switch op.F {
@@ -49,6 +61,8 @@ func (c client) Do(ctx context.Context, op adapter.Op) adapter.Result {
 		entry, err := c.kv.Get(ctx, op.Key)
 		if errors.Is(err, jetstream.ErrKeyNotFound) {
 			return adapter.OK(adapter.Value(""), adapter.Hints{"sequence": 0})
+		} else if err != nil && !c.conn.IsClosed() {
+			return adapter.Fail(err) // the session goes on, so reads that go back in time show
 		} else if err != nil {
 			return adapter.Info(err)
 		}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -21,12 +22,15 @@ const (
 	maxReplicas = 5 // JetStream's limit
 )
 
-type store struct{ adapter.Config }
+type store struct {
+	adapter.Config
+	clients sync.Map // by address
+}
 
 func main() {
 	s := new(store)
 	adapter.Main(adapter.Store{Claim: catalog.NATS.Claim, Configure: s.configure, Command: s.command,
-		Ping: ping, Bootstrap: s.bootstrap, Leader: leader, Connect: connect})
+		Ping: ping, Bootstrap: s.bootstrap, Leader: leader, Connect: s.connect})
 }
 
 func (s *store) configure(c adapter.Config, _ *adapter.Claim) error {
