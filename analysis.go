@@ -1,12 +1,14 @@
 package pinyon
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 
-	"pinyon/consistency/report"
+	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
@@ -20,26 +22,33 @@ const analysisShown = 20
 // what its findings mean.
 func (r *Result) analyse(a models.Analysis, o *Options) error {
 	in, d := &r.Report, &r.Definitions
-	if o.Level != "" || d.Level.Name != "" || len(d.Oracles) > 0 || o.Key != nil {
-		return usagef("--model %s is an analysis: it cannot be used with --level, --oracle or --key", a.Name)
+	if o.Level != "" || d.Level.Name != "" || len(d.Oracles) > 0 {
+		return usagef("--model %s is an analysis: it cannot be used with --level or --oracle", a.Name)
 	}
 	result, err := a.Run(in.Raw, modelOptions(in.Raw))
 	if err != nil {
 		return err
 	}
-	v := result.Verdict(a.Name)
-	v.Level = "valid by " + a.Name
-	in.Level, v.Notices = "none", nil
-	for i := range v.Parts {
-		p := &v.Parts[i]
-		if p.Kind == spec.Violation {
-			p.Proof = &spec.Proof{Kind: spec.ProofPattern, Words: findings(result, p.Key, true)}
+	if err := keepKey(result, o); err != nil {
+		return err
+	}
+	bad := map[string][]models.Finding{}
+	var notes []models.Finding
+	for _, f := range result.Findings {
+		if f.Bad {
+			bad[f.Key] = append(bad[f.Key], f)
+		} else {
+			notes = append(notes, f)
 		}
 	}
-	if others := findings(result, "", false); others != "" {
-		v.Notices = strings.Split(others, "\n")
+	v := result.Verdict(a.Name)
+	in.Level, v.Level, v.Notices = "none", "valid by "+a.Name, findings(notes)
+	for i := range v.Parts {
+		if p := &v.Parts[i]; p.Kind == spec.Violation {
+			p.Proof = &spec.Proof{Kind: spec.ProofPattern, Words: strings.Join(findings(bad[p.Key]), "\n")}
+		}
 	}
-	in.Subject, in.Verdict, in.Rules.Initial = plainSubject(in.Raw, a.Name), v, "the analysis'"
+	in.Subject, in.Verdict, in.Rules.Initial = plainSubject(in.Raw, a), v, "the analysis'"
 	in.Recording = analysisRecording(in.Raw, a, result, in.Subject, v)
 	return nil
 }
@@ -73,47 +82,73 @@ func (v *verifier) reanalyse(ctx context.Context) (verify.Result, error) {
 	return r, nil
 }
 
-// findings writes the findings that convict a key, or all that do not.
-func findings(r *models.Result, key string, bad bool) string {
-	var lines []string
-	more := 0
-	for _, f := range r.Findings {
-		switch {
-		case f.Bad != bad || bad && f.Key != key:
-		case len(lines) < analysisShown:
-			lines = append(lines, f.Name+": "+report.Clipped(f.Text))
-		default:
-			more++
-		}
+// keepKey applies Options.Key to the result of an analysis.
+func keepKey(r *models.Result, o *Options) error {
+	if o.Key == nil {
+		return nil
 	}
-	if more > 0 {
+	keys := names(r.Parts, func(p models.ResultPart) string { return p.Key })
+	chosen, err := o.engine(&history.View{KeyName: keys}, nil)
+	if err != nil {
+		return err
+	}
+	part := r.Parts[slices.Index(keys, chosen.OnlyKey)]
+	r.Kind, r.Parts = part.Kind, []models.ResultPart{part}
+	r.Findings = slices.DeleteFunc(r.Findings, func(f models.Finding) bool { return f.Key != part.Key })
+	return nil
+}
+
+// findings writes the first few findings, one a line.
+func findings(list []models.Finding) (lines []string) {
+	for _, f := range list[:min(len(list), analysisShown)] {
+		lines = append(lines, f.Name+": "+anomaly.Clip(f.Text, 1000))
+	}
+	if more := len(list) - analysisShown; more > 0 {
 		lines = append(lines, fmt.Sprintf("and %d more", more))
 	}
-	return strings.Join(lines, "\n")
+	return lines
 }
 
 // plainSubject is a history whose operations can be named and written, under
-// no model.
-func plainSubject(h *history.Raw, name string) *spec.Subject {
-	plain := &history.Of[string, string]{About: h.About}
-	for i := range h.Len() {
-		op := h.Op(i)
-		plain.Ops = append(plain.Ops, history.Op[string, string]{Process: op.Process, F: op.F, Key: op.Key, In: strings.TrimSpace(op.F + " " + op.In.Label()),
-			Out: op.Out.Label(), Invoke: op.Invoke, Return: op.Return, Outcome: op.Outcome, Node: op.Node, Error: op.Error})
+// no model. Their inputs are their indexes.
+func plainSubject(h *history.Raw, a models.Analysis) *spec.Subject {
+	v := history.NewView(h)
+	v.Hints = nil
+	ops := &spec.Decoded[int32, struct{}]{In: v.Ops, Out: make([]struct{}, v.N), Known: make([]bool, v.N)}
+	for x, pending := range v.Info {
+		ops.Known[x] = !pending
 	}
-	s, err := spec.Erase(plain, spec.Model[int, string, string]{
-		Name: name,
+	s, err := spec.EraseOperations(&h.About, v, ops, spec.Model[int, int32, struct{}]{
+		Name: a.Name,
 		Init: func() int { return 0 },
-		Step: func(s int, _ string, _ *string) (int, bool) { return s, true },
-		Text: func(in string, out *string) string {
-			if out == nil || *out == "" {
-				return in
+		Step: func(s int, _ int32, _ *struct{}) (int, bool) { return s, true },
+		Text: func(i int32, completed *struct{}) string {
+			op := h.Op(int(i))
+			if completed == nil {
+				op.Out = history.Absent
 			}
-			return in + " = " + *out
+			if a.Text != nil {
+				return a.Text(op.F, op.In.Literal(), op.Out.Literal())
+			}
+			return strings.TrimSuffix(strings.TrimSpace(op.F+" "+op.In.Label())+" = "+op.Out.Label(), " = ")
 		},
 	})
 	if err != nil {
 		panic(err) // the model above has all that Erase asks for
 	}
 	return s
+}
+
+// misnumberedLog returns an error in place of a violation of the model log that
+// only shows that the store's positions do not count from 0.
+func (r *Result) misnumberedLog() error {
+	v := r.Report.Verdict
+	if m := r.Definitions.Model; v.Kind != Violation || m.Name != "log" || m.Text != "" {
+		return nil
+	}
+	rejected := map[string]bool{}
+	for _, p := range v.Parts {
+		rejected[cmp.Or(p.Key, p.Culprit)] = p.Kind == Violation
+	}
+	return models.MisnumberedLog(r.Report.Raw, func(key string) bool { return rejected[key] || rejected[""] && !v.Split })
 }

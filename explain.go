@@ -66,9 +66,17 @@ func analysisRecording(h *history.Raw, a models.Analysis, whole *models.Result, 
 			}
 		}
 	}
-	return anomaly.Recording{About: &h.About, Finds: func(key string, ops []int32) bool {
+	c := rawRecording(h, models.Entry{Bind: func(all *history.Raw, _ models.Options) (*spec.Subject, error) { return plainSubject(all, a), nil }})
+	c.Involved = func(key string) (named, support []int) {
+		if named = first[key].Ops; whole.Support != nil {
+			support = whole.Support(named)
+		}
+		return named, support
+	}
+	c.Finds = func(key string, ops []int32) bool {
 		part, err := a.Run(excerpt(h, ops, nil), modelOptions(h))
 		return err == nil && slices.ContainsFunc(part.Findings, func(f models.Finding) bool { return f.Text == first[key].Text }) &&
 			!slices.ContainsFunc(part.Findings, func(f models.Finding) bool { return f.Bad && !known[f.Text] })
-	}}
+	}
+	return c
 }

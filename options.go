@@ -24,6 +24,9 @@ type Options struct {
 	Oracles []string // "none" turns off the header's oracles
 	// Definitions gives any of the three as Go values, which override the names.
 	Definitions Definitions
+	// Require lists what must have happened for a pass, such as "ok(put) > 100" or
+	// "ok during faults". A history that falls short is Vacuous.
+	Require []string
 
 	// How to parse a file.
 
@@ -85,6 +88,11 @@ func (o *Options) validate() error {
 	}
 	if o.MaxStates < 0 || o.MaxMemory < 0 || o.Workers < 0 || o.ClockError != nil && *o.ClockError < 0 {
 		return usagef("--max-states, --max-memory, --workers and --clock-error must not be negative")
+	}
+	for _, text := range o.Require {
+		if _, err := parseRequirement(text); err != nil {
+			return err
+		}
 	}
 	if o.Map != "" {
 		m, err := importers.ParseMapping(o.Map)

@@ -71,7 +71,10 @@ func CheckFile(ctx context.Context, path string, o Options) (*Result, error) {
 			return err
 		}
 		r.Report.Format, r.Report.Import, r.Report.Notices = l.report.Format, l.report.Lines(), l.notices()
-		return r.recorded(ctx, l, &o)
+		if err := r.recorded(ctx, l, &o); err != nil {
+			return err
+		}
+		return r.checkWatches(ctx, path, l, &o)
 	})
 }
 
@@ -123,6 +126,7 @@ func Check[S, In, Out any](ctx context.Context, h *history.Of[In, Out], m spec.M
 			return err
 		}
 		r.Report.Rules.Initial, r.Report.Recording = initialText(s, history.Absent), typedRecording(&own, view, m)
+		r.require(&o, typedCalls[In, Out]{h.Ops, m.Text}, &h.About)
 		return nil
 	})
 }
@@ -140,6 +144,9 @@ func check(path string, o *Options, fill func(*Result) error) (r *Result, err er
 	if err != nil {
 		r.Report.Subject, r.Report.Verdict, r.Report.Err = nil, nil, classify(err)
 		return r, r.Report.Err
+	}
+	if h := r.Report.Raw; h != nil {
+		r.require(o, h, &h.About)
 	}
 	r.Kind = r.Report.Verdict.Kind
 	return r, nil
@@ -160,7 +167,10 @@ func (r *Result) recorded(ctx context.Context, l *loaded, o *Options) (err error
 	}
 	r.Report.Rules.Initial = initialText(s, l.raw.Header.Initial)
 	r.Report.Recording = rawRecording(l.raw, r.Definitions.Model)
-	return r.decide(ctx, s, o)
+	if err := r.decide(ctx, s, o); err != nil {
+		return err
+	}
+	return r.misnumberedLog()
 }
 
 // decide runs the engine on a history that has its model.

@@ -29,7 +29,11 @@ func (r *Result) Proof() (*verify.File, error) {
 	if r.partial {
 		return nil, usagef("a proof covers every key; it cannot be made with --key or --fail-fast")
 	}
-	p := verify.NewFile(in.Subject, in.Level, in.Verdict)
+	v := *in.Verdict
+	for i := 0; v.Unmet != nil && i < len(v.Parts); i++ { // a proof is not about requirements
+		v.Kind = spec.Worse(v.Kind, v.Parts[i].Kind)
+	}
+	p := verify.NewFile(in.Subject, in.Level, &v)
 	if in.Raw != nil && in.Raw.Header.Initial != history.Absent {
 		p.Initial = json.RawMessage(in.Raw.Header.Initial.Text())
 	}

@@ -54,6 +54,7 @@ type loaded struct {
 // reading is blocked on a pipe.
 func load(ctx context.Context, path string, o *Options) (*loaded, error) {
 	how := importers.Options{Format: o.Format, Map: o.Map, Keyed: o.Keyed, Order: o.Order, Strict: o.Strict, Stdin: o.Stdin, Content: o.content, Context: ctx}
+	how.Watches = o.Definitions.Model.Name == watchModel
 	if how.Stdin == nil {
 		how.Stdin = os.Stdin
 	}

@@ -24,6 +24,7 @@ import (
 type checkFlags struct {
 	readFlags
 	level     string
+	require   []string
 	oracles   []string
 	split     *choice
 	engine    *choice
@@ -85,6 +86,8 @@ Flags override the file's header, which overrides the defaults of the format
 	return cmd
 }
 
+const requireHelp = "a pass is vacuous unless this `CONDITION` holds, e.g. 'ok(put) > 100' or 'ok during faults'; repeatable"
+
 // allLevels is the value of --level that asks every level.
 const allLevels = "all"
 
@@ -94,6 +97,7 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	f.readFlags.add(cmd)
 	fs.StringVar(&f.level, "level", "", "consistency level: a `NAME` from pinyon levels, a YAML file, or all (default: from the header, else linearizable)")
 	fs.StringArrayVar(&f.oracles, "oracle", nil, "order operations by their hints: a `NAME` from pinyon oracles, a YAML file, or none; repeatable (default: from the header)")
+	fs.StringArrayVar(&f.require, "require", nil, requireHelp)
 	f.split = word(fs, "split", "auto", "check keys separately if the level allows it", "auto", "never")
 	fs.StringVar(&f.key, "key", "", "check only this `KEY`")
 	f.engine = word(fs, "engine", "auto", "algorithm (search skips the fast paths, sweep is an alias of search, wing-gong uses no model-specific pruning, brute tries every order)", "auto", "search", "sweep", "wing-gong", "brute")
@@ -145,7 +149,7 @@ func (f *checkFlags) parse(cmd *cobra.Command) error {
 	}
 	o.Level, o.Oracles, o.Engine, o.NoSplit, o.FailFast = f.level, f.oracles, f.engine.value, f.split.value == "never", f.failFast
 	o.Budget, o.MaxStates, o.MaxMemory, o.Workers, o.Debug = timeLimit(f.budget), f.maxStates, f.memory, f.workers, f.debug
-	f.set = given(cmd)
+	o.Require, f.set = f.require, given(cmd)
 	o.Definitions, err = o.Resolve(nil) // once for all files
 	return err
 }

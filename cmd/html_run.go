@@ -81,6 +81,9 @@ func countFaults(dir string) (c harness.FaultCount) {
 func (a *app) sweepPage(f *sweepFlags, k harness.Case, r *pinyon.Result) {
 	in, dir := &r.Report, filepath.Dir(r.Report.Path)
 	in.Repeat = programName + " check " + report.ShellWord(dir)
+	for _, q := range f.require {
+		in.Repeat += " --require " + report.ShellWord(q)
+	}
 	if err := a.savePage(filepath.Join(dir, runPage), in, aboutRun(dir, f.runFlags(k)...)); err != nil {
 		a.say("%v", err) // the verdict stands without it
 	}

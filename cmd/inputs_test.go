@@ -11,7 +11,7 @@ import (
 )
 
 // unsupportedKinds are the kinds of testdata/inputs that Pinyon cannot handle yet.
-var unsupportedKinds = regexp.MustCompile(`^(init-unknown|together|key-of-many-kinds|log-positions)$`)
+var unsupportedKinds = regexp.MustCompile(`^(init-unknown|together|key-of-many-kinds)$`)
 
 // TestInputs runs pinyon check on each row of testdata/inputs/CASES.tsv. The exit
 // status "!N" means any other decided verdict, or a rejection. A line of the

@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -41,7 +42,7 @@ Use it with pinyon check FILE --model lease.yaml. See docs/MODELS.md for the lan
 			switch {
 			case len(names) == 1:
 				if an, err := models.LookupAnalysis(names[0]); err == nil {
-					a.print("%s (an analysis; takes no level)\n\n%s\n", an.Name, an.Doc)
+					a.print("%s", modelText(models.Entry{Name: an.Name + " (an analysis; takes no level)", Doc: an.Doc, Ops: an.Ops, Initial: cmp.Or(an.Initial, "none")}))
 					return nil
 				}
 				return a.model(names[0])

@@ -61,6 +61,14 @@ verdict (see pinyon help exit-codes).`,
 	return cmd
 }
 
+// requiredBy returns the --require flags with which a run was started.
+func requiredBy(dir string) []string {
+	f, cmd := &runFlags{}, &cobra.Command{}
+	f.add(cmd)
+	_ = again(cmd, dir) // older runs may have no recorded flags
+	return f.require
+}
+
 // ofCheck are flags of check that report has no use for.
 var ofCheck = []string{"json", "html", "junit", "proof"}
 
@@ -75,7 +83,11 @@ func (a *app) report(ctx context.Context, f *reportFlags, dirs []string) error {
 	var ins []report.Input
 	code := exitConsistent
 	for i, dir := range dirs {
-		in := a.checkFile(ctx, &f.checkFlags, dir)
+		check := f.checkFlags
+		if check.require == nil {
+			check.options.Require = requiredBy(dir)
+		}
+		in := a.checkFile(ctx, &check, dir)
 		ins = append(ins, in)
 		code = worse(code, f.code(&in))
 		switch {

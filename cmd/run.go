@@ -32,7 +32,7 @@ type runFlags struct {
 	duration, think, timeout          time.Duration
 	rate                              float64
 	mix, faults, schedule, level, out string
-	oracles                           []string
+	oracles, require                  []string
 	seed                              uint64
 	online, keepData, shrink          bool
 	budget                            time.Duration
@@ -99,6 +99,7 @@ func (f *runFlags) add(cmd *cobra.Command) {
 	fs.StringVar(&f.model, "model", "", "model `NAME` or YAML file (default: the store's claim)")
 	fs.StringVar(&f.level, "level", "", "level `NAME` or YAML file (default: the store's claim)")
 	fs.StringArrayVar(&f.oracles, "oracle", nil, "oracle `NAME`, YAML file or none; repeatable (default: the store's claim)")
+	fs.StringArrayVar(&f.require, "require", nil, requireHelp)
 	fs.BoolVar(&f.online, "online", false, "check during the run and freeze the nodes at the first violation")
 	fs.BoolVar(&f.shrink, "shrink", false, "after a violation, rerun with fewer and shorter faults while it still occurs")
 	fs.DurationVar(&f.budget, "budget", time.Minute, "`TIME` limit for the check")
@@ -133,7 +134,7 @@ func (f *runFlags) config() (c harness.Config, err error) {
 			return c, usagef("--mix: %v", err)
 		}
 	}
-	if f.definitions, err = resolveForRun(pinyon.Options{Model: f.model, Level: f.level, Oracles: f.oracles}); err != nil {
+	if f.definitions, err = resolveForRun(pinyon.Options{Model: f.model, Level: f.level, Oracles: f.oracles, Require: f.require}); err != nil {
 		return c, err
 	}
 	if f.schedule != "" {
@@ -257,9 +258,12 @@ func (a *app) judge(f *runFlags, c *harness.Config, sum *harness.Summary) (int, 
 	if f.budget != consistency.DefaultTimeout {
 		flags = []string{"--budget", f.budget.String()}
 	}
+	for _, q := range f.require {
+		flags = append(flags, "--require", report.ShellWord(q))
+	}
 	// An interrupt ended the load; what was recorded is checked all the same,
 	// unless a second one comes, which ends the program.
-	in := a.decide(context.WithoutCancel(a.ctx), pinyon.CheckFile, sum.History, pinyon.Options{Budget: timeLimit(f.budget)}, flags).Report
+	in := a.decide(context.WithoutCancel(a.ctx), pinyon.CheckFile, sum.History, pinyon.Options{Budget: timeLimit(f.budget), Require: f.require}, flags).Report
 	if in.Err != nil {
 		return exitFailure, in.Err
 	}

@@ -27,6 +27,7 @@ type sweepFlags struct {
 	clients, keys, parallel  int
 	rate                     float64
 	duration, budget         time.Duration
+	require                  []string
 	level, mix               string
 	target, server           string
 	nodes                    int
@@ -81,6 +82,7 @@ OUT/settings.json.`,
 	fs.StringVar(&f.level, "level", "", "check against this level `NAME` or YAML file, without oracles (default: each store's claim)")
 	fs.BoolVar(&f.online, "online", false, "check during each run and end it at the first violation")
 	fs.BoolVar(&f.shrink, "shrink", false, "reduce the faults of the first violation of each store and profile")
+	fs.StringArrayVar(&f.require, "require", nil, requireHelp)
 	fs.DurationVar(&f.budget, "budget", time.Minute, "`TIME` limit for each check")
 	fs.IntVar(&f.parallel, "parallel", runtime.GOMAXPROCS(0), "do `N` runs in parallel")
 	fs.StringVar(&f.shard, "shard", "", "run only shard `I/N`: every N-th run, starting with the I-th")
@@ -114,7 +116,7 @@ func (a *app) sweep(ctx context.Context, f *sweepFlags) error {
 	}
 	done := 0
 	c := &harness.Campaign{Dir: f.out, Parallel: f.parallel, Duration: f.duration, Budget: timeLimit(f.budget), Rate: cmp.Or(f.rate, math.Inf(1)), Mix: mix,
-		Nodes: f.nodes, Timeout: f.timeout, Online: f.online, KeepData: f.keepData,
+		Nodes: f.nodes, Timeout: f.timeout, Online: f.online, KeepData: f.keepData, Require: f.require,
 		Open: func(ctx context.Context, k harness.Case) (harness.Target, error) { return f.swept[k.Store].open(ctx) },
 		Kept: func(k harness.Case, r *pinyon.Result) { a.sweepPage(f, k, r) },
 		Done: func(r harness.CaseResult) {
@@ -260,7 +262,7 @@ func (f *sweepFlags) check() (map[string]string, error) {
 		}
 	}
 	var err error
-	if f.definitions, err = resolveForRun(pinyon.Options{Level: f.level}); err != nil {
+	if f.definitions, err = resolveForRun(pinyon.Options{Level: f.level, Require: f.require}); err != nil {
 		return nil, err
 	}
 	return pairs("--option", f.options)

@@ -25,6 +25,7 @@ type sweepSettings struct {
 	Server   string        `json:"server,omitempty"`
 	Nodes    int           `json:"nodes,omitempty"`
 	Timeout  time.Duration `json:"timeout_ns,omitempty"`
+	Require  string        `json:"require,omitempty"`
 }
 
 // settle makes the folder of a sweep, or refuses one that was made with other
@@ -36,7 +37,7 @@ func (a *app) settle(f *sweepFlags, mix harness.Mix, cases []harness.Case) (made
 	if err := f.pinLevel(cases); err != nil {
 		return 0, err
 	}
-	now := sweepSettings{f.duration.String(), f.rate, mix.String(), f.target, f.server, f.nodes, f.timeout}
+	now := sweepSettings{f.duration.String(), f.rate, mix.String(), f.target, f.server, f.nodes, f.timeout, strings.Join(f.require, "; ")}
 	earlier, err := harness.ReadResults(filepath.Join(f.out, "results.jsonl"))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return 0, err
@@ -112,6 +113,7 @@ func (s sweepSettings) differ(now sweepSettings) (list []string) {
 	add("duration", s.Duration, now.Duration)
 	add("rate", s.Rate, now.Rate)
 	add("mix", orUnset(s.Mix), orUnset(now.Mix))
+	add("require", orUnset(s.Require), orUnset(now.Require))
 	add("target", orUnset(s.Target), orUnset(now.Target))
 	add("server", orUnset(s.Server), orUnset(now.Server))
 	add("nodes", orUnset(s.Nodes), orUnset(now.Nodes))

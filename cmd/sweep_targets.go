@@ -95,6 +95,9 @@ func (f *sweepFlags) runFlags(k harness.Case) (flags []string) {
 	}
 	add("level", k.Level, k.Level != "")
 	add("oracle", "none", k.Level != "")
+	for _, q := range f.require {
+		add("require", q, true)
+	}
 	add("online", true, f.online)
 	add("budget", f.budget, f.budgetGiven)
 	return flags

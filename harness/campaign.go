@@ -90,6 +90,7 @@ type Campaign struct {
 	Rate      float64       // of cases that name none
 	Mix       Mix           // nil: that of each store
 	Timeout   time.Duration // of one operation
+	Require   []string      // of each run, see pinyon.Options
 	Strongest bool          // find which levels still hold, of a violation
 	First     bool          // find the first impossible return
 	Nodes     int           // 0: each store's default
@@ -319,7 +320,7 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 		return err
 	}
 	// An interrupted run is checked all the same.
-	checked, err := pinyon.CheckFile(context.WithoutCancel(ctx), sum.History, Checker{Budget: c.Budget, Workers: 1}.options())
+	checked, err := pinyon.CheckFile(context.WithoutCancel(ctx), sum.History, Checker{Require: c.Require, Budget: c.Budget, Workers: 1}.options())
 	if err != nil {
 		return err
 	}
@@ -364,6 +365,9 @@ func (c *Campaign) served(sum *Summary, nodes int) (ops, cuts int, err error) {
 
 // reasonOf is why a verdict is undecided, of the first key that is.
 func reasonOf(v *spec.Verdict) string {
+	if v.Kind == spec.Vacuous && v.Unmet != nil {
+		return v.Unmet[0]
+	}
 	for _, k := range v.Parts {
 		if k.Reason != "" {
 			return k.Reason

@@ -16,6 +16,7 @@ type Checker struct {
 	Oracles []string      // nil: what it claims; empty: none
 	Budget  time.Duration // 0: consistency.DefaultTimeout
 	Workers int
+	Require []string // see pinyon.Options
 	_       struct{}
 }
 
@@ -32,7 +33,7 @@ func (c Checker) check(ctx context.Context, h *history.Raw) (*spec.Verdict, *spe
 }
 
 func (c Checker) options() pinyon.Options {
-	o := pinyon.Options{Level: c.Level, Oracles: c.Oracles, Budget: c.Budget, Workers: max(0, c.Workers)}
+	o := pinyon.Options{Level: c.Level, Oracles: c.Oracles, Require: c.Require, Budget: c.Budget, Workers: max(0, c.Workers)}
 	if c.Oracles != nil && len(c.Oracles) == 0 {
 		o.Oracles = []string{"none"}
 	}

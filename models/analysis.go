@@ -23,6 +23,8 @@ type Analysis struct {
 	// Run judges each key of h as an object of its own. What does not decode is a
 	// *history.Error.
 	Run func(h *history.Raw, o Options) (*Result, error)
+	// Text writes an operation for people. It may be nil.
+	Text func(f string, in, out history.Literal) string
 
 	_ struct{}
 }
@@ -43,6 +45,9 @@ type Result struct {
 	Findings []Finding
 	Counts   spec.Counts
 	Parts    []ResultPart // by key, in the order of their first operations
+	// Support adds to the operations of a finding those that explain the rest of
+	// their results, such as the sends of what a poll returned. It may be nil.
+	Support func(ops []int) []int
 }
 
 // ResultPart is the answer for one key.
@@ -75,6 +80,7 @@ func (r *Result) Verdict(analysis string) *spec.Verdict {
 func Analyses() []Analysis {
 	all := []Analysis{
 		counterBounds(), totalQueue(), onceQueue(), setFinal(), setFull(), uniqueIDs(), longFork(),
+		stream(), watch(), atLeastOnceQueue(), monotonicIDs(), monotonicIDsPerClient(),
 	}
 	slices.SortFunc(all, func(a, b Analysis) int { return strings.Compare(a.Name, b.Name) })
 	return all
@@ -85,7 +91,7 @@ func Analyses() []Analysis {
 func LookupAnalysis(name string) (Analysis, error) {
 	var names []string
 	for _, a := range Analyses() {
-		if a.Name == name {
+		if a.Name == name || a.Name == "stream" && name == "kafka" {
 			return a, nil
 		}
 		names = append(names, a.Name)
@@ -100,21 +106,26 @@ type object[In, Out any] struct {
 	when
 	ops     []int // positions in Ops, in the order of the history
 	initial history.Value
-	key     string
-	found   []Finding
-	part    ResultPart
+	err     error // set by a judge that cannot interpret the operations
+	findings
+}
+
+// findings are those of one key, and the verdict that follows from them.
+type findings struct {
+	found []Finding
+	part  ResultPart
 }
 
 // report notes a finding about operations.
-func (b *object[In, Out]) report(bad bool, name string, ops []int, format string, args ...any) {
-	b.found = append(b.found, Finding{Name: name, Key: b.key, Bad: bad, Ops: ops, Text: fmt.Sprintf(format, args...)})
+func (b *findings) report(bad bool, name string, ops []int, format string, args ...any) {
+	b.found = append(b.found, Finding{Name: name, Key: b.part.Key, Bad: bad, Ops: ops, Text: fmt.Sprintf(format, args...)})
 	if bad {
 		b.part.Kind, b.part.Reason = spec.Violation, ""
 	}
 }
 
 // settle gives the verdict where nothing bad was found.
-func (b *object[In, Out]) settle(kind spec.Kind, reason string) {
+func (b *findings) settle(kind spec.Kind, reason string) {
 	if b.part.Kind != spec.Violation {
 		b.part.Kind, b.part.Reason = kind, reason
 	}
@@ -145,7 +156,10 @@ func analysis[In, Out any](a Analysis, ops []operation[In, Out], judge func(b *o
 		}
 		r := &Result{Kind: spec.Vacuous, Reason: "the history has no operations"}
 		for _, part := range objects(typed, newWhen(h), initial) {
-			judge(part)
+			if judge(part); part.err != nil {
+				return nil, part.err
+			}
+			slices.SortStableFunc(part.found, func(a, b Finding) int { return cmp.Compare(a.Ops[0], b.Ops[0]) })
 			r.add(part.part, part.found)
 		}
 		r.Counts = counts(typed, len(r.Parts))
@@ -161,7 +175,7 @@ func objects[In, Out any](h *history.Of[In, Out], w when, initial history.Value)
 		key := h.Ops[i].Key
 		b := byKey[key]
 		if b == nil {
-			b = &object[In, Out]{Of: h, when: w, initial: initial, key: key, part: ResultPart{Key: key}}
+			b = &object[In, Out]{Of: h, when: w, initial: initial, findings: findings{part: ResultPart{Key: key}}}
 			byKey[key] = b
 			all = append(all, b)
 		}
@@ -176,26 +190,29 @@ func (r *Result) add(p ResultPart, found []Finding) {
 		r.Kind, r.Reason = p.Kind, p.Reason
 	}
 	r.Parts = append(r.Parts, p)
-	slices.SortStableFunc(found, func(a, b Finding) int { return cmp.Compare(a.Ops[0], b.Ops[0]) })
 	r.Findings = append(r.Findings, found...)
 }
 
 func counts[In, Out any](h *history.Of[In, Out], keys int) (c spec.Counts) {
 	c.Keys = keys
 	for i := range h.Ops {
-		switch op := &h.Ops[i]; {
-		case op.Outcome == history.Fail:
-			c.Fail++
-		case op.Outcome == history.Info:
-			c.Info++
-		default:
-			c.OK++
-			if !op.NoOut {
-				c.Constrained++
-			}
-		}
+		countOp(&c, h.Ops[i].Outcome, h.Ops[i].NoOut)
 	}
 	return c
+}
+
+func countOp(c *spec.Counts, outcome history.Outcome, noOut bool) {
+	switch outcome {
+	case history.Fail:
+		c.Fail++
+	case history.Info:
+		c.Info++
+	default:
+		c.OK++
+		if !noOut {
+			c.Constrained++
+		}
+	}
 }
 
 // ignored is for operations that take nothing, where a recorder may have noted

@@ -196,8 +196,8 @@ func entriesOutput(r recorded) (out LogOut, known bool, want string) {
 	return LogOut{List: ListOf(elems...)}, true, ""
 }
 
-func logEntry() Entry {
-	ops := []operation[LogIn, LogOut]{{
+func logOps() []operation[LogIn, LogOut] {
+	return []operation[LogIn, LogOut]{{
 		OpDoc: OpDoc{F: "append", Aliases: []string{"add", "push", "produce", "publish"}, In: "an entry", Out: "its position; optional"},
 		in:    anyInput(LogAppend), out: appendOutput, completion: mayEcho,
 	}, {
@@ -210,11 +210,14 @@ func logEntry() Entry {
 		OpDoc: OpDoc{F: "trim", In: "a position; earlier entries are discarded"},
 		in:    indexInput(LogTrim), out: noOutput[LogOut],
 	}}
+}
+
+func logEntry() Entry {
 	return entry(Entry{
 		Name:    "log",
-		Doc:     "An append-only list; positions start at 0.",
+		Doc:     "An append-only list; positions start at 0. For offsets that start elsewhere or have gaps, use stream.",
 		Initial: "an array of entries; []",
-	}, ops, func(initial history.Value) (m spec.Model[LogState, LogIn, LogOut], err error) {
+	}, logOps(), func(initial history.Value) (m spec.Model[LogState, LogIn, LogOut], err error) {
 		elems, err := elementsOf(initial)
 		return Log(elems...), err
 	})

@@ -1,6 +1,11 @@
 package models
 
-import "pinyon/engine/history"
+import (
+	"cmp"
+	"strings"
+
+	"pinyon/engine/history"
+)
 
 // when tells which operations of a history surely came one after the other, by
 // the clock in force.
@@ -54,4 +59,59 @@ func (w when) ret(i int) int64 {
 // before reports whether a return at ret precedes a call at call.
 func (w when) before(ret, call int64) bool {
 	return ret < call-w.slack || w.tie && ret == call-w.slack
+}
+
+// byCall orders operations by call, and those of one process as it made them.
+func (w when) byCall(a, b int) int {
+	if c := cmp.Compare(w.call(a), w.call(b)); c != 0 {
+		return c
+	}
+	return cmp.Or(cmp.Compare(w.ret(a), w.ret(b)), cmp.Compare(a, b))
+}
+
+// precedes reports whether a certainly returned before b was called.
+func (w when) precedes(a, b int) bool {
+	if w.h.Process(a) == w.h.Process(b) {
+		return w.byCall(a, b) < 0
+	}
+	return w.before(w.ret(a), w.call(b)) && w.call(a) < w.ret(b)
+}
+
+// horizon finds, among the operations added so far, one that another precedes. It
+// only needs the last one called, of all and of each process.
+type horizon struct {
+	when
+	last      tagged
+	byProcess map[int]tagged
+}
+
+// tagged is an operation with a number of the caller's choice.
+type tagged struct{ op, tag int }
+
+func (z *horizon) add(op, tag int) {
+	if z.byProcess == nil {
+		z.last, z.byProcess = tagged{op, tag}, map[int]tagged{}
+	}
+	if z.byCall(z.last.op, op) < 0 {
+		z.last = tagged{op, tag}
+	}
+	if own, ok := z.byProcess[z.h.Process(op)]; !ok || z.byCall(own.op, op) < 0 {
+		z.byProcess[z.h.Process(op)] = tagged{op, tag}
+	}
+}
+
+// after returns the tag of an operation that op precedes.
+func (z *horizon) after(op int) (tag int, found bool) {
+	if z.byProcess == nil || z.call(z.last.op) < z.ret(op) {
+		return 0, false
+	}
+	if own, ok := z.byProcess[z.h.Process(op)]; ok && z.precedes(op, own.op) {
+		return own.tag, true
+	}
+	return z.last.tag, z.precedes(op, z.last.op)
+}
+
+// where names operation i without repeating the history's path: "op 7 (line 12)".
+func (w when) where(i int) string {
+	return strings.Replace(w.h.Where(i), "("+w.h.Path+":", "(line ", 1)
 }

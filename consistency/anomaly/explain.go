@@ -36,6 +36,9 @@ type Recording struct {
 	// operations (indexes into the history) show the first finding of the key,
 	// and nothing that the whole history does not show.
 	Finds func(key string, ops []int32) bool
+	// Involved lists the operations that this finding names, failed ones included,
+	// and others that it needs to stand alone. Both are indexes into the history.
+	Involved func(key string) (named, support []int)
 
 	_ struct{}
 }
@@ -64,6 +67,9 @@ type explainer struct {
 func (c *Case) newExplainer(ctx context.Context, p *spec.Part) *explainer {
 	e := &explainer{c: c, ctx: ctx, key: cmp.Or(p.Key, p.Culprit), engine: p.Engine, stuck: -1, work: maxWork}
 	e.pool = c.partOps(e.key, p.Ops)
+	if c.Finds != nil && slices.Contains(c.Subject.View.KeyName, "") {
+		e.pool = c.Subject.View.Positions() // an operation without a key may concern any
+	}
 	local := func(x int32) int32 { return x }
 	if ops := e.pool; len(ops) < c.Subject.View.N && len(c.Oracles) == 0 { // an oracle may need other keys
 		e.scope = c.newScope(subset(c.Subject, ops, nil))

@@ -20,6 +20,17 @@ func (e *explainer) failedWrite(x int32, value history.Value) *story {
 		return nil
 	}
 	s := e.newStory(FailedWrite, x, x)
+	op := s.showFailed(f)
+	s.conclusion = fmt.Sprintf("%s (op %d) was recorded as failed, but %s saw its effect.", quote(op.Text), op.ID, s.ref(x))
+	if value != history.Absent {
+		s.conclusion = fmt.Sprintf("Op %d wrote %s, but was recorded as failed; %s saw it anyway.", op.ID, valueText(value), s.ref(x))
+	}
+	return s
+}
+
+// showFailed adds the failed operation with index f, whose effect the culprit saw.
+func (s *story) showFailed(f int32) Op {
+	e, all := s.e, s.e.c.revived
 	op := describe(all, f, false)
 	op.Outcome, op.Return, op.To = "failed", new(op.Invoke), op.From
 	if e.c.Returned != nil {
@@ -31,11 +42,7 @@ func (e *explainer) failedWrite(x int32, value history.Value) *story {
 	}
 	s.failed = &op
 	s.advice = []string{"If that was a timeout, record it as info: fail means that it certainly had no effect."}
-	s.conclusion = fmt.Sprintf("%s (op %d) was recorded as failed, but %s saw its effect.", quote(op.Text), op.ID, s.ref(x))
-	if value != history.Absent {
-		s.conclusion = fmt.Sprintf("Op %d wrote %s, but was recorded as failed; %s saw it anyway.", op.ID, valueText(value), s.ref(x))
-	}
-	return s
+	return op
 }
 
 // revive returns the history with its failed operations pending, or nil. In its

@@ -54,16 +54,40 @@ var findingNames = map[string]Name{"lost": LostElement, "duplicated": DuplicateE
 func (e *explainer) finding() *story {
 	name, text, _ := strings.Cut(firstLine(e.proof.Words), ": ")
 	seeds := e.core.seeds
+	support, failed := e.involved()
 	e.grow(e.pool, func(more []int32) (core, bool) {
-		c := core{ops: union(seeds, more), seeds: seeds}
+		c := core{ops: union(seeds, support, more), seeds: seeds}
 		e.work -= checkWork + 20*len(c.ops) // its results are long lists
-		return c, e.c.Finds(e.key, e.indexes(c.ops))
+		return c, e.c.Finds(e.key, union(e.indexes(c.ops), failed))
 	})
 	s := e.tellWords(cmp.Or(findingNames[name], Name(name)), e.shown(seeds), text+".")
+	if name == "aborted read" && failed != nil && e.c.revive() != nil {
+		s.showFailed(failed[0])
+	}
 	if strings.Contains(e.proof.Words, "\n") {
 		s.context = []string{"This is the first of several findings (-v lists them)."}
 	}
 	return s
+}
+
+// involved returns the positions that support a finding, and the index of the
+// first failed operation that it names, if any.
+func (e *explainer) involved() (support, failed []int32) {
+	if e.c.Involved == nil {
+		return nil, nil
+	}
+	named, others := e.c.Involved(e.key)
+	for _, i := range others {
+		if x, ok := slices.BinarySearch(e.v.Ops, int32(i)); ok {
+			support = append(support, int32(x))
+		}
+	}
+	for _, i := range named {
+		if !has(e.v.Ops, int32(i)) {
+			return support, []int32{int32(i)}
+		}
+	}
+	return support, nil
 }
 
 // tellWords shows operations with a sentence that is given.

@@ -32,6 +32,7 @@ type fileReport struct {
 	Verdict  string        `json:"verdict,omitempty"` // absent: there is an error
 	Error    *errorReport  `json:"error,omitempty"`
 	Summary  string        `json:"summary,omitempty"`
+	Unmet    []string      `json:"unmet,omitempty"` // of --require
 	Holds    string        `json:"still_holds,omitempty"`
 	Engine   string        `json:"engine,omitempty"`
 	Split    bool          `json:"split"`
@@ -206,7 +207,7 @@ func (in *Input) document() fileReport {
 	f.Counts = &counts{c.OK + c.Fail + c.Info, c.OK, c.Fail, c.Info, r.Observed, c.Constrained, c.Keys}
 	f.Budget = &budget{in.Budget.Time.String(), in.Budget.States, in.Budget.Memory}
 	f.Stats = &stats{ElapsedNS: v.Elapsed.Nanoseconds(), KeysNS: []int64{}}
-	f.Repeat = in.repeat()
+	f.Repeat, f.Unmet = in.repeat(), v.Unmet
 	f.Ladder = ladderOf(in.Ladder)
 	f.Engine, f.Holds = engines(v), in.StillHolds()
 	anomalies := in.anomalies()

@@ -47,6 +47,8 @@ func Summary(v *spec.Verdict) string {
 		return s + ": " + reason
 	case v.Kind == spec.Unknown:
 		return fmt.Sprintf("%s: %s of %s undecided; %s", s, number(of[spec.Unknown]), counted(n, "key", "keys"), reason)
+	case v.Kind == spec.Vacuous && v.Unmet != nil:
+		return s + ": " + strings.Join(v.Unmet, "; ")
 	case v.Kind == spec.Vacuous:
 		return s + ": nothing was tested: " + cmp.Or(reason, "no operation completed")
 	case of[spec.Vacuous] > 0:

@@ -52,6 +52,7 @@ type Verdict struct {
 	Split   bool     // parts are keys
 	Counts  Counts
 	Notices []string // what a reader must know: hints missing, soft conflicts
+	Unmet   []string // requirements that the run did not meet; they make a pass Vacuous, whatever its Parts
 	Elapsed time.Duration
 }
 

@@ -62,6 +62,9 @@ func (b builder) document(o Options) (doc *document, err error) {
 		if o.Vacuous != "" && b.in.Verdict.Kind == spec.Consistent {
 			t.Kind, t.Headline, t.Title, t.Lead = spec.Vacuous, spec.Vacuous.String(), "The run tested nothing", l.long(capital(o.Vacuous))
 		}
+		if v := b.in.Verdict; v.Kind == spec.Vacuous && v.Unmet != nil {
+			t.Kind, t.Headline, t.Title, t.Lead = v.Kind, v.Kind.String(), "A requirement was not met", doc.Summary
+		}
 		doc.Articles = append(doc.Articles, t)
 	}
 	doc.Title = doc.Articles[0].Title + ": " + cmp.Or(doc.Source, doc.Articles[0].Headline)

@@ -42,7 +42,7 @@ import (
 // from one member's local state), and the hint mod_revision that of the one key
 // that a range found. A request that failed is Info: it may have taken effect.
 // One that etcd itself refused (a compacted or future revision) did nothing:
-// Fail. Watches are not operations.
+// Fail. For watches see etcdWatches.
 type etcdReader struct {
 	src *source
 	x   *intervals
@@ -71,9 +71,17 @@ func readEtcdReport(src *source, o *Options, rep *Report) (*history.Raw, error) 
 			return nil, err
 		}
 	}
+	model := "etcd"
+	if watches := clientFiles(src.path, "watch.json"); !o.Watches {
+		rep.UnreadWatches = len(watches)
+	} else if err := readEtcdWatches(r.x, watches, o); err != nil {
+		return nil, err
+	} else {
+		model = "watch"
+	}
 	h, err := r.x.finish(o, rep)
 	if err == nil {
-		h.Header.Model = "etcd"
+		h.Header.Model = model
 	}
 	return h, err
 }

@@ -28,6 +28,9 @@ func (b *builder) extraHints(op *rawOp, extra []history.Hint) {
 		if e.Value == history.Null {
 			continue // nil is how Clojure says that a field is absent
 		}
+		if e.Name == "seek-to-beginning?" && e.Value == history.True { // of an assign in Jepsen's kafka workload
+			e = history.Hint{Name: "seek-to-beginning", Value: history.Int(1)}
+		}
 		v, ok := hint(e.Value)
 		if !ok {
 			b.rep.Dropped[e.Name]++

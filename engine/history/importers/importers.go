@@ -40,6 +40,7 @@ type Options struct {
 	ClockError  int64           // how far a client's clock may step back in a table, in ns; not copied to the header
 	MaxUnpacked int64           // what a gzip file may unpack to, in bytes; 0: DefaultUnpacked
 	Context     context.Context // ends reading early, with its error; nil: nothing does
+	Watches     bool            // also read the watches of an etcd report, for the model watch
 	additions   *Mapping        // a Map without columns
 	batch       int32           // for tests; 0: batchSize
 	window      int             // for tests; 0: windowSize

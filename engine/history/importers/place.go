@@ -110,11 +110,7 @@ func etcdPlace(dir string, parts []string) place {
 		return n
 	}
 	slices.SortStableFunc(parts, func(a, b string) int { return cmp.Compare(number(a), number(b)) })
-	p := place{path: dir, why: fmt.Sprintf("%d client-*/operations.json files of an etcd robustness report", len(parts)), parts: parts}
-	if watches := clientFiles(dir, "watch.json"); len(watches) > 0 {
-		p.notices = append(p.notices, fmt.Sprintf("%d watch.json files are ignored: watches are not checked", len(watches)))
-	}
-	return p
+	return place{path: dir, why: fmt.Sprintf("%d client-*/operations.json files of an etcd robustness report", len(parts)), parts: parts}
 }
 
 // emptyFolder says why a folder has nothing to read.

@@ -26,6 +26,7 @@ type Report struct {
 	Dropped           map[string]int  // fields that no hint can hold, and how often
 	Results           string          // what results.edn beside a Jepsen history says; "": there is none
 	Warnings          []string        // what a person should know
+	UnreadWatches     int             // watch.json files of an etcd report, see Options.Watches
 	_                 struct{}
 }
 

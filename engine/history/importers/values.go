@@ -69,7 +69,7 @@ func settle(f string, called, done history.Literal) (out history.Literal, keepsC
 	case f == "txn" || f == "read" && microOps(called):
 		return done, called == history.NullLiteral
 	case getters[f]:
-		return orNil(done), f == "read" && called.Kind() == history.KindInt && done.Kind() == history.KindArray
+		return orNil(done), (f == "read" || f == "poll") && called.Kind() == history.KindInt && done.Kind() == history.KindArray
 	case f == "cas" || f == "transfer":
 		if done != "" && done != called {
 			return done, false

@@ -1,0 +1,154 @@
+package models
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"pinyon/engine/history"
+)
+
+// inTurn reads operations that run one after another, each "PROCESS F[/KEY] IN OUT".
+// A process with ! failed, one with ? is pending, and - is no value.
+func inTurn(text string) *history.Raw {
+	h := history.NewRaw(0)
+	for line := range strings.SplitSeq(text, ";") {
+		w := append(strings.Fields(line), "-", "-", "-", "-")
+		value := func(s string) history.Value { return history.ParseLabel(strings.TrimSuffix(s, "-")) }
+		op := rawOp{Process: int(w[0][0]), In: value(w[2]), Out: value(w[3]), Invoke: int64(2 * h.Len()), Return: int64(2*h.Len() + 1),
+			Outcome: map[string]history.Outcome{"!": history.Fail, "?": history.Info}[w[0][1:]]}
+		op.F, op.Key, _ = strings.Cut(w[1], "/")
+		h.Add(&op)
+	}
+	return h
+}
+
+const (
+	threeSends = "p send 1 5; p send 2 7; p send 3 8; "
+	threePuts  = "p put/k 1 2; p put/k 2 3; p delete/k - 4; "
+)
+
+// plantedScans are an analysis, the names of its findings or else the verdict, and a history.
+var plantedScans = [][3]string{
+	{"stream", "consistent", threeSends + `c poll - [[5,1]]; c poll - [{"offset":7,"value":2}]; c get 8 3`},
+	{"stream", "consistent", threeSends + "c poll 7 [[7,2],[8,3]]; c poll - []"},
+	{"stream", "consistent", threeSends + "c seek; c poll - [[8,3]]"},
+	{"stream", "consistent", threeSends + "c poll - [[5,1]]; c assign; c poll - [[5,1]]; c crash; c poll - [[5,1]]"},
+	{"stream", "consistent", "p? send 1; q send 1 6; c poll - [[5,1],[6,1]]"},
+	{"stream", "vacuous", "p send 1 5"},
+	{"stream", "lost record", threeSends + "c poll - [[5,1]]; c poll - [[8,3]]"},
+	{"stream", "lost record", threeSends + "c poll - [[7,2],[8,3]]; c poll - []"},
+	{"stream", "skipped record", threeSends + "c poll - [[5,1],[8,3]]; d get 7 2"},
+	{"stream", "skipped record", threeSends + "c subscribe g; d subscribe g; c poll - [[5,1]]; d poll - [[8,3]]; e get 7 2"},
+	{"stream", "duplicated record", threeSends + "c poll - [[5,1],[6,1],[7,2]]"},
+	{"stream", "duplicated record", threeSends + "c poll - [[5,1]]; c poll - [[5,1]]"},
+	{"stream", "reordered records", threeSends + "c poll - [[5,1],[8,3],[7,2]]"},
+	{"stream", "reordered records", "p send 1 5; q send 2 4"},
+	{"stream", "unseen record", threeSends + "c poll - [[5,1],[7,2]]; c poll - []"},
+	{"stream", "unseen record", `p send/a 1 0; c assign ["a"]; c poll - [["poll",{}]]`},
+	{"stream", "record seen before it was sent", "c poll - [[5,1]]; p send 1 5"},
+	{"stream", "aborted read", `p! txn [["send",0,1]]; c poll - {"0":[[5,1]]}`},
+	{"stream", "uncommitted read", `p txn [["send",0,1],["poll"]] [["send",0,[5,1]],["poll",{"0":[[5,1]]}]]`},
+	{"stream", "torn transaction", `p? txn [["send",0,1],["send",1,2]]; c poll/0 - [[5,1]]; c poll/1 - []`},
+	{"stream", "unexpected record", "c poll - [[5,1]]"},
+	{"stream", "inconsistent offsets", "p send 1 5; q send 2 5"},
+	{"stream", "lost commit", "c commit 5; c commit 7; d committed - 5"},
+	{"stream", "consistent", "c commit 7; e? commit 5; d committed - 5; d subscribe g; d committed - null"},
+	{"stream", "error", "c poll - [1,2]"},
+	{"stream", "error", "c poll - [[1,2,3]]"},
+	{"stream", "error", "p send 1 false"},
+	{"stream", "error", `p txn [["r",0,null]]`},
+
+	{"watch", "consistent", threePuts + `c watch/k 2; c events - {"revision":2,"value":1,"create":true}; c watch/k 4 [{"revision":4,"type":"delete","prev":{"revision":3,"value":2}},{"bookmark":9}]`},
+	{"watch", "consistent", `p put {"key":"k","value":1,"lease":7} 2; c watch 3 [{"key":"k","revision":3,"type":"delete"}]`},
+	{"watch", "consistent", `p put/j 1 2; p delete {"key":"k"} {"deleted":0,"revision":2}; c watch 1 [[{"key":"j","revision":2,"value":1}]]`},
+	{"watch", "consistent", `q? put/k 1; p put/k 2 3; c watch/k 3 [{"revision":3,"value":2,"create":false,"prev":{"revision":2,"value":1}}]`},
+	{"watch", "consistent", `p? txn {"compare":[{"key":"k","version":1}],"else":[{"op":"put","key":"k","value":1}]}; c watch/k 1 [{"revision":2,"value":1}]`},
+	{"watch", "vacuous", threePuts + "c watch/k 2"},
+	{"watch", "missing event", threePuts + `c watch/k - [{"revision":2,"value":1},{"revision":4,"type":"delete"}]`},
+	{"watch", "missing event on resume", threePuts + `c watch/k 2 [{"revision":3,"value":2}]`},
+	{"watch", "missing event before a bookmark", threePuts + `c watch/k 4 [{"bookmark":4}]`},
+	{"watch", "broken bookmark", threePuts + `c watch/k - [{"bookmark":2},{"revision":2,"value":1}]`},
+	{"watch", "duplicated event", threePuts + `c watch/k - [{"revision":2,"value":1},{"revision":2,"value":1}]`},
+	{"watch", "reordered events", threePuts + `c watch/k - [{"revision":3,"value":2},{"revision":2,"value":1}]`},
+	{"watch", "unrequested event", threePuts + `c watch/k 3 [{"revision":2,"value":1}]`},
+	{"watch", "unexpected event", `p put/k 1 2; c watch/k 3 [{"revision":3,"type":"delete"}]`},
+	{"watch", "wrong create flag", threePuts + `c watch/k 3 [{"revision":3,"value":2,"create":true}]`},
+	{"watch", "wrong previous value", threePuts + `c watch/k 3 [{"revision":3,"value":2,"prev":{"revision":2,"value":9}}]`},
+	{"watch", "split revision", `p put/j 1 2; p put/k 1 2; c watch - [[{"key":"j","revision":2,"value":1}],[{"key":"k","revision":2,"value":1}]]`},
+	{"watch", "error", "c events - []"},
+	{"watch", "error", `c watch {"from":3}`},
+	{"watch", "error", `c watch - [{"revision":2}]`},
+
+	{"monotonic-ids", "id went back", `p next - "10"; q next - "9"`},
+	{"client-monotonic-ids", "consistent", "p next - 10; q next - 9"},
+	{"client-monotonic-ids", "duplicated id", "p next - 9; q next - 9"},
+	{"monotonic-ids", "error", `p next - "1-9"; p next - "1-10"`},
+	{"monotonic-ids", "error", "p next - null"},
+
+	{"at-least-once-queue", "consistent", "p enqueue 1; c dequeue - 1; d dequeue - 1; d ack 1; d drain - []"},
+	{"at-least-once-queue", "lost", "p enqueue 1; c dequeue - 1; c! ack 1; d drain - []"},
+	{"at-least-once-queue", "unknown", "p enqueue 1; p enqueue 2; c dequeue - 1"},
+	{"at-least-once-queue", "error", "p enqueue 1; c dequeue - 1; c ack tag-7"},
+}
+
+func TestPlantedScans(t *testing.T) {
+	for _, c := range plantedScans {
+		a, _ := LookupAnalysis(c[0])
+		names := []string{"error"}
+		r, err := a.Run(inTurn(c[2]), Options{})
+		if err == nil {
+			names = nil
+			for _, f := range r.Findings {
+				if f.Bad {
+					names = append(names, f.Name)
+				}
+			}
+		}
+		if names == nil {
+			names = []string{r.Kind.String()}
+		}
+		if !slices.Equal(names, c[1:2]) {
+			t.Errorf("%s: got %q (%v), want %q", c[2], names, err, c[1])
+		}
+	}
+}
+
+func TestStreamThatWasNotEmpty(t *testing.T) {
+	for polled, want := range map[string]int{"[[3,9],[5,1]]": 0, "[[5,1],[6,9]]": 1} {
+		h := inTurn("p send 1 5; c poll - " + polled)
+		h.Header.InitialUnknown = true
+		if r, err := stream().Run(h, Options{}); err != nil || len(r.Findings) != want {
+			t.Errorf("%s: got %v, %v", polled, r, err)
+		}
+	}
+}
+
+func TestMisnumberedLog(t *testing.T) {
+	for text, want := range map[string]bool{
+		"p append a 1; p append b 2; c get 2 b":              true,
+		"p append a 1; q? append b":                          true,
+		"p append a 0; c get 0 null":                         false,
+		"p append a 2; p append b 1":                         false,
+		`p append a 0; p append b 2; c read 0 ["a","a","b"]`: false,
+	} {
+		if err := MisnumberedLog(inTurn(text), func(string) bool { return true }); (err != nil) != want {
+			t.Errorf("%s: got %v", text, err)
+		}
+	}
+}
+
+func FuzzScans(f *testing.F) {
+	for _, c := range plantedScans {
+		f.Add(c[2])
+	}
+	all := []Analysis{stream(), watch(), monotonicIDs(), atLeastOnceQueue()}
+	f.Fuzz(func(_ *testing.T, text string) {
+		h := inTurn(text)
+		for _, a := range all {
+			if _, err := a.Run(h, Options{}); err == nil && a.Text != nil {
+				a.Text("", h.InLiteral(h.Len()-1), h.OutLiteral(h.Len()-1))
+			}
+		}
+	})
+}

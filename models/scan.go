@@ -1,0 +1,159 @@
+package models
+
+import (
+	"slices"
+	"sync"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// Analyses whose operations span keys and return long lists read a history in one
+// pass, straight from its literals.
+
+// handler is one operation of such an analysis, whose state is an S.
+type handler[S any] struct {
+	OpDoc
+	take func(s S, i int) error
+}
+
+func docsOf[S any](handlers []handler[S]) (docs []OpDoc) {
+	for _, o := range handlers {
+		docs = append(docs, o.OpDoc)
+	}
+	return docs
+}
+
+// scanner walks a history in the order of its calls.
+type scanner struct {
+	when
+	model  string
+	counts spec.Counts
+	// prior: the history may show entries from before its start.
+	prior bool
+	// setup is, by operation, the earlier one that gives it its meaning.
+	setup map[int]int
+}
+
+func newScanner(h *history.Raw, model string) scanner {
+	return scanner{when: newWhen(h), model: model, prior: h.Header.InitialUnknown, setup: map[int]int{}}
+}
+
+// scan passes each operation to its handler.
+func scan[S any](sc *scanner, o Options, state S, handlers []handler[S]) error {
+	h := sc.h
+	if !isNil(o.Initial) || !isNil(h.Header.Initial) {
+		return &history.Error{Path: h.Path, Msg: "model " + sc.model + " takes no initial value; use --init unknown if the store was not empty"}
+	}
+	names := binder[int, int]{reading: reading{h: h}, model: sc.model}
+	for k, o := range handlers {
+		names.ops = append(names.ops, operation[int, int]{OpDoc: o.OpDoc, in: ignored(k)})
+	}
+	order := make([]int, h.Len())
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortFunc(order, sc.byCall)
+	for _, i := range order {
+		o := names.named(h.F(i))
+		if o == nil {
+			return names.unknownName(i)
+		}
+		k, _ := o.in(history.Absent)
+		if err := handlers[k].take(state, i); err != nil {
+			return err
+		}
+		countOp(&sc.counts, h.Outcome(i), h.NoOut(i))
+	}
+	return nil
+}
+
+// returned reports whether operation i completed with a recorded result.
+func (sc *scanner) returned(i int) bool { return sc.h.Outcome(i) == history.OK && !sc.h.NoOut(i) }
+
+func (sc *scanner) invalid(i int, want string, found history.Literal) error {
+	return sc.h.Errorf(i, "%s of model %s: want %s, got %s", sc.h.F(i), sc.model, want, got(found.Value()))
+}
+
+// position decodes the offset or revision that a write returned, alone or as one
+// of the named fields. It is noOffset for a mere acknowledgement.
+func (sc *scanner) position(i int, names ...string) (int64, error) {
+	out := sc.h.Out(i)
+	n, ok := out.Int64()
+	if !ok {
+		n, ok = offsetOf(fieldIn(out.Literal(), names...))
+	}
+	switch {
+	case ok && n >= 0 && n < endOffset:
+		return n, nil
+	case n == -1, recorded{in: sc.h.In(i), out: out}.acknowledges(): // Kafka returns -1 with acks=0
+		return noOffset, nil
+	}
+	return 0, sc.invalid(i, "a non-negative "+names[0]+" or nothing as output", out.Literal())
+}
+
+func offsetOf(l history.Literal) (int64, bool) {
+	c := l.Cursor()
+	n, ok := c.Int()
+	return n, ok && n >= 0 && n < endOffset
+}
+
+// fieldIn returns the field of an object or map that has one of the names, or "".
+func fieldIn(l history.Literal, names ...string) history.Literal {
+	for key, value := range l.Members() {
+		if slices.Contains(names, nameIn(key)) {
+			return value
+		}
+	}
+	return ""
+}
+
+// onlyFields reports whether l is an object or map with no fields but these.
+func onlyFields(l history.Literal, names ...string) bool {
+	for key := range l.Members() {
+		if !slices.Contains(names, nameIn(key)) {
+			return false
+		}
+	}
+	return hasFields(l)
+}
+
+func hasFields(l history.Literal) bool {
+	kind := l.Kind()
+	return kind == history.KindObject || kind == history.KindMap
+}
+
+// nameIn spells 1 and "1", or :a and "a", the same: JSON has only string keys.
+func nameIn(l history.Literal) string {
+	c := l.Cursor()
+	if name, ok := c.Name(); ok {
+		return name
+	}
+	return string(l)
+}
+
+func isBlank(l history.Literal) bool { return l == "" || l == history.NullLiteral }
+
+// support implements Result.Support for readers of ledgers.
+func (sc *scanner) support(ledgers []*ledger) func([]int) []int {
+	var sources map[int][]int
+	var once sync.Once
+	return func(ops []int) (all []int) {
+		once.Do(func() {
+			sources = map[int][]int{}
+			for i, from := range sc.setup {
+				sources[i] = []int{from}
+			}
+			for _, l := range ledgers {
+				l.sources(sources)
+			}
+		})
+		seen := map[int]bool{}
+		for todo := slices.Clone(ops); len(todo) > 0; todo = todo[1:] {
+			if i := todo[0]; !seen[i] {
+				seen[i], all, todo = true, append(all, i), append(todo, sources[i]...)
+			}
+		}
+		return all
+	}
+}

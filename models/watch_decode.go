@@ -1,0 +1,232 @@
+package models
+
+import (
+	"cmp"
+
+	"pinyon/engine/history"
+)
+
+const (
+	watchDoc = "{key, prefix, revision}, each optional, or the first revision to receive"
+	eventDoc = "an event {revision, key, value} or {revision, key, type: delete}, a {bookmark: revision}, or a list of these"
+)
+
+func watchOps() []handler[*watches] {
+	single := func(f string) func(*watches, int) error {
+		return func(w *watches, i int) error { return w.single(i, f) }
+	}
+	return []handler[*watches]{
+		{OpDoc{F: "put", Aliases: []string{"write", "set"}, In: "a value; {key, value, lease} if the operation has no key", Out: "its revision, or {revision}; optional"}, single("put")},
+		{OpDoc{F: "delete", In: "nothing; {key} if the operation has no key", Out: "its revision, or {revision, deleted}; optional"}, single("delete")},
+		{OpDoc{F: "txn", In: "{compare, then, else}, as in model etcd", Out: "{succeeded, results, revision}"}, (*watches).txn},
+		{OpDoc{F: "watch", Aliases: []string{"subscribe"}, In: watchDoc, Out: "a list of responses as for events; optional"}, (*watches).open},
+		{OpDoc{F: "events", Aliases: []string{"event", "receive", "poll"}, Out: "the next response of the client's latest watch: " + eventDoc}, (*watches).next},
+		{OpDoc{F: "get", Aliases: []string{"read", "range", "lease-grant", "lease-revoke", "compact", "defragment"}, In: "ignored"}, func(*watches, int) error { return nil }},
+	}
+}
+
+func (w *watches) ledger(key string) *ledger {
+	l := obtain(w.keys, key)
+	if l.scanner == nil {
+		l.scanner, l.findings = &w.scanner, &w.findings
+		l.terms = terms{"event", "revision", "written", func(value history.Literal) string {
+			if value == tombstone {
+				return "the deletion of " + history.String(key).Label()
+			}
+			return history.String(key).Label() + " = " + got(value.Value())
+		}}
+	}
+	return l
+}
+
+func (w *watches) keyOf(i int) string { return nameIn(history.ParseLabel(w.h.Key(i)).Literal()) }
+
+func (w *watches) single(i int, f string) error {
+	revision, err := w.position(i, "revision")
+	in, out := w.h.InLiteral(i), w.h.OutLiteral(i)
+	switch {
+	case err != nil:
+		return err
+	case w.h.Key(i) == "" && fieldIn(in, "key") != "":
+		return w.step(i, f, in, out, revision)
+	}
+	return w.change(w.ledger(w.keyOf(i)), f, mention{i, revision, in}, out)
+}
+
+// step adds a put or delete in the form of model etcd.
+func (w *watches) step(i int, f string, in, result history.Literal, revision int64) error {
+	l, lease := w.ledger(nameIn(fieldIn(in, "key"))), fieldIn(in, "lease")
+	l.expires = l.expires || !isBlank(lease) && lease != "0"
+	if f == "delete" && fieldIn(result, "deleted") == "" {
+		revision = noOffset // etcd returns a revision even if the key did not exist
+	}
+	return w.change(l, f, mention{i, revision, fieldIn(in, "value")}, result)
+}
+
+func (w *watches) change(l *ledger, f string, m mention, result history.Literal) error {
+	if f == "delete" {
+		m.value = tombstone
+	} else if m.value == "" {
+		return w.invalid(m.op, "a value to put", w.h.InLiteral(m.op))
+	}
+	if deleted := fieldIn(result, "deleted"); f == "put" || deleted != "0" && deleted != "false" {
+		l.writes = append(l.writes, m)
+	}
+	return nil
+}
+
+// txn adds the writes of the branch that ran, or of both as possible ones.
+func (w *watches) txn(i int) error {
+	in, out := w.h.InLiteral(i), w.h.OutLiteral(i)
+	txn, want := etcdTxnInput(w.h.In(i))
+	if want != "" {
+		return w.invalid(i, want+" as input", in)
+	}
+	revision, err := w.position(i, "revision")
+	branches := []string{"then", "else"}
+	switch succeeded := fieldIn(out, "succeeded"); {
+	case succeeded == "false":
+		branches = branches[1:]
+	case succeeded == "true" || txn.Compare.Len() == 0:
+		branches = branches[:1]
+	default:
+		revision = noOffset
+	}
+	for _, branch := range branches {
+		steps, results := fieldIn(in, branch).Cursor(), fieldIn(out, "results").Cursor()
+		results.Enter()
+		for ok := steps.Enter(); ok && err == nil && steps.More(); {
+			step, result := steps.Literal(), results.Literal()
+			if f := nameIn(fieldIn(step, "op")); f != "range" {
+				err = w.step(i, f, step, result, revision)
+			}
+		}
+	}
+	return err
+}
+
+// request decodes the input of a watch. Without any key it watches all.
+func (w *watches) request(i int) (x *watcher, ok bool) {
+	in := w.h.InLiteral(i)
+	x = &watcher{op: i, keyRange: keyRange{w.keyOf(i), w.h.Key(i) == ""}}
+	if key := fieldIn(in, "key"); key != "" {
+		x.keyRange = keyRange{key: nameIn(key)}
+	}
+	switch prefix := fieldIn(in, "prefix"); {
+	case prefix == "true":
+		x.prefix = true
+	case prefix.Kind() == history.KindString:
+		x.keyRange = keyRange{nameIn(prefix), true}
+	case prefix != "false" && !isBlank(prefix):
+		return nil, false
+	}
+	if onlyFields(in, "key", "prefix", "revision") {
+		in = fieldIn(in, "revision")
+	}
+	x.from, ok = offsetOf(in)
+	return x, ok || isBlank(in)
+}
+
+func (w *watches) open(i int) error {
+	x, ok := w.request(i)
+	if !ok {
+		return w.invalid(i, watchDoc+" as input", w.h.InLiteral(i))
+	}
+	if w.h.Outcome(i) == history.Fail {
+		return nil
+	}
+	w.start(i, x)
+	c := w.h.OutLiteral(i).Cursor()
+	if !c.Enter() {
+		if !(recorded{in: w.h.In(i), out: w.h.Out(i)}).acknowledges() {
+			return w.invalid(i, "a list of responses or nothing as output", w.h.OutLiteral(i))
+		}
+		return nil
+	}
+	for c.More() {
+		if err := w.response(i, x, c.Literal()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (w *watches) start(i int, x *watcher) {
+	w.watchers, w.current[w.h.ClientOf(w.h.Process(i))] = append(w.watchers, x), x
+}
+
+func (w *watches) next(i int) error {
+	x := w.current[w.h.ClientOf(w.h.Process(i))]
+	switch out := w.h.OutLiteral(i); {
+	case w.h.Outcome(i) == history.Fail:
+	case x == nil:
+		return w.h.Errorf(i, "process %s has no watch; record a watch operation before its events", w.h.ProcessName(i))
+	case w.h.Key(i) != "" && !x.prefix && w.keyOf(i) != x.key:
+		return w.h.Errorf(i, "the latest watch of process %s is for another key; give each watch its own process", w.h.ProcessName(i))
+	case !w.returned(i): // it may have taken any events
+		w.start(i, &watcher{keyRange: x.keyRange, op: x.op, partial: true})
+	case !isBlank(out):
+		w.setup[i] = x.op
+		return w.response(i, x, out)
+	}
+	return nil
+}
+
+func (w *watches) response(i int, x *watcher, l history.Literal) error {
+	c, batch := l.Cursor(), 0
+	if c.Enter() {
+		w.responses++
+		batch = w.responses
+	}
+	key := x.key
+	if i != x.op && w.h.Key(i) != "" {
+		key = w.keyOf(i)
+	}
+	for c.More() {
+		item := c.Literal()
+		e := event{mention: mention{op: i}, key: key, batch: batch}
+		if !e.decode(item) {
+			return w.invalid(i, eventDoc, item)
+		}
+		if x.events = append(doubled(x.events), e); !e.bookmark {
+			of := w.ledger(e.key)
+			of.reads = append(of.reads, e.mention)
+		}
+	}
+	return nil
+}
+
+func (e *event) decode(l history.Literal) (ok bool) {
+	kind := ""
+	for name, value := range l.Members() {
+		switch name := nameIn(name); {
+		case name == "value":
+			e.value = value
+		case isBlank(value):
+		case name == "bookmark":
+			kind = name
+			fallthrough
+		case name == "revision":
+			e.offset, ok = offsetOf(value)
+		case name == "key":
+			e.key = nameIn(value)
+		case name == "type":
+			kind = fold(nameIn(value))
+		case name == "create" && value.Kind() == history.KindBool:
+			e.create = value
+		case name == "prev" && fieldIn(value, "value") != "" && fieldIn(value, "revision").Kind() == history.KindInt:
+			e.prev = value
+		default:
+			return false
+		}
+	}
+	switch cmp.Or(kind, "put") {
+	case "put":
+		return ok && e.value != ""
+	case "delete":
+		e.value = tombstone
+		return ok
+	}
+	e.bookmark = true
+	return ok && kind == "bookmark" && e.create == "" && e.prev == ""
+}
