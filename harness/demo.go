@@ -51,10 +51,6 @@ var variants = map[string][]map[string]string{"kvfollower": {{"k": "3"}, {"t": "
 var surest = map[string]bool{"skip-uncommitted-dependency": true, "blind-write-no-conflict": true, "no-tie-break": true,
 	"read-backwards-after-reconnect": true, "unbounded-lag": true, "ack-before-commit": true, "no-read-index": true, "lose-buffered-log": true}
 
-// dense are the mistakes that need operations close to each other, and at which
-// rate they show.
-var dense = map[string]float64{"lose-causality": 3000, "no-write-back": 3000}
-
 // Rows are those of the detection matrix: every store, and every bug that this
 // machine can expose.
 func Rows(quick bool) []Row {
@@ -70,7 +66,7 @@ func Rows(quick bool) []Row {
 				if quick && !surest[b.Name] || b.Faults[0] == "power" && canCutPower() != nil {
 					continue
 				}
-				rows = append(rows, Row{Store: s.Name, Bug: b.Name, Options: options, Rate: dense[b.Name], Columns: b.Faults[:min(len(b.Faults), shown)]})
+				rows = append(rows, Row{Store: s.Name, Bug: b.Name, Options: options, Columns: b.Faults[:min(len(b.Faults), shown)]})
 			}
 		}
 	}

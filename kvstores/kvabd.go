@@ -16,7 +16,7 @@ func kvabd() Store {
 		Model: "kv", Claim: "linearizable",
 		Ops: []string{"put", "get"}, Options: []Option{hintsOption},
 		Bugs: []Bug{{Name: "no-write-back", Faults: []string{"none", "flaky", "hammer", "chaos"},
-			Doc: "a get skips the write-back. Of two gets during one put, the first may see the new value and the second the old one. Still regular."}},
+			Doc: "a get skips the write-back. Of two gets during one put, the first may see the new value and the second the old one. Still regular. Puts reach the other nodes 60 ms late, to widen that window."}},
 		New: func(c Config) (Node, error) {
 			g, err := openRegisters(c.Dir)
 			return &abd{newCircle(c), g}, err
@@ -47,6 +47,7 @@ func (a *abd) Do(ctx context.Context, r Request) Reply {
 	}
 	v, err = a.registers.write(r.Key, compact(r.In), v.Stamp, writerID(a.Config))
 	if err == nil {
+		a.linger()
 		err = a.spread(ctx, v)
 	}
 	if err != nil {

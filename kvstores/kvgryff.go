@@ -20,7 +20,7 @@ func kvgryff() Store {
 			"Burke, Cheng, Lloyd, \"Gryff: Unifying Consensus and Shared Registers\", NSDI 2020; Helt, Burke, Levy, Lloyd, \"Regular Sequential Serializability and Regular Sequential Consistency\", SOSP 2021.",
 		Model: "kv", Claim: "regular-sequential", Oracle: "gryff", Options: []Option{hintsOption},
 		Bugs: []Bug{{Name: "lose-causality", Faults: []string{"none", "flaky", "hammer", "chaos"},
-			Doc: "the version a client carries is dropped. After the client sees a new value, it or a reader of its writes may see the old one."}},
+			Doc: "the version a client carries is dropped. After the client sees a new value, it or a reader of its writes may see the old one. Puts reach the other nodes 60 ms late, to widen that window."}},
 		New: func(c Config) (Node, error) {
 			g, err := openRegisters(c.Dir)
 			if err != nil {
@@ -132,6 +132,7 @@ func (g *gryff) write(ctx context.Context, q gryffFind, value json.RawMessage) R
 	}
 	v, err = g.registers.write(q.Key, value, v.Stamp, writerID(g.Config))
 	if err == nil {
+		g.linger()
 		err = g.spread(ctx, v)
 	}
 	if err != nil {

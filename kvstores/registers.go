@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 )
 
 // stamp orders the versions of a register: a counter, then who wrote, then how
@@ -122,6 +123,15 @@ func (g *registers) compact() error {
 		records = append(records, v)
 	}
 	return g.journal.rewrite(records)
+}
+
+// linger is called between storing a put locally and sending it to the peers. The
+// bugs of kvabd and kvgryff show only in that window, which on loopback is too short
+// to hit reliably, so a node with a bug waits. The wait itself breaks no guarantee.
+func (c *circle) linger() {
+	if c.Bug != "" {
+		time.Sleep(60 * time.Millisecond)
+	}
 }
 
 // newest returns the newest of some versions, and whether they are all equal.

@@ -1,0 +1,19 @@
+package main
+
+// These rules cover power failures and shrinking. The tests
+// of power failures need /dev/fuse.
+func init() {
+	disk := func(name, file, from, to string) mutation {
+		return by("harness/internal/disk", "TestAgainstReference", name, "harness/internal/disk/"+file+"_linux.go", from, to)
+	}
+	add([]mutation{
+		disk("Power: an fsync makes contents durable.", "handle", `h.disk.forget(st.Ino)`, ``),
+		disk("Power: an fsync makes names durable.", "handle", `h.disk.commit()`, ``),
+		disk("Power: so does the fsync of a directory.", "node", `f.disk.commit()`, ``),
+		disk("Power: a page is saved before its first change only.", "dirty", `if f.pages[at] != nil {`, `if false {`),
+		disk("Power: truncated pages come back.", "node", `int64(size), math.MaxInt64)`, `int64(size), math.MinInt64)`),
+		disk("Power: names are restored newest first.", "disk", `slices.Backward(d.journal)`, `slices.All(d.journal)`),
+		lab("TestPowerLosesWhatKillKeeps", "Power: the startup counts as synced.", clusterGo, `c.disks.sync()`, ``),
+		lab("TestShrinkWithUnreliableRuns", "Shrink: one lucky run drops no fault.", "harness/shrink.go", `need--`, `need = 0`),
+	})
+}
