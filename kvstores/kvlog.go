@@ -362,7 +362,7 @@ func (n *logNode) answer(f string, at int64) Reply {
 	out := null
 	switch {
 	case f == "read":
-		out = marshal(n.final[min(at, end):])
+		out = marshal(append([]json.RawMessage{}, n.final[min(at, end):]...)) // never null
 	case at < end:
 		out = n.final[at]
 	}

@@ -224,3 +224,9 @@ func TestLogSequencerAfterAKill(t *testing.T) {
 		t.Errorf("a record of an earlier view was taken: %+v", a)
 	}
 }
+
+func TestEmptyLogReadsAsEmptyArray(t *testing.T) {
+	if got := new(logNode).answer("read", 0).Out; string(got) != "[]" {
+		t.Errorf("got %s, want []", got)
+	}
+}
