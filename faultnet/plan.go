@@ -245,11 +245,11 @@ func (p *planner) slayAll(at, length time.Duration) {
 // the shortest run has a failure that replication cannot hide.
 func (p *planner) power() {
 	p.fill(outage, func(at, length time.Duration) {
-		if len(p.steps)%2 == 0 {
-			p.nodes(at, length, Power, slices.Clone(p.t.Nodes)...)
-		} else {
-			p.nodes(at, length, Power, p.anyNode())
+		nodes := slices.Clone(p.t.Nodes)
+		if len(p.steps)%2 == 1 {
+			nodes = []string{p.anyNode()}
 		}
+		p.nodes(at, length, Power, nodes...)
 	})
 }
 
