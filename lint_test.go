@@ -48,7 +48,7 @@ var imports = []struct {
 	{"engine/views", []string{"engine", "engine/history", "engine/order", "engine/spec"}},
 	{"models", []string{"engine/history", "engine/history/strictyaml", "engine/history/suggest", "engine/spec", "oracles/rule"}},
 	{"oracles", []string{"engine/history", "engine/history/strictyaml", "engine/order", "oracles/rule"}},
-	{"consistency", []string{"engine", "engine/brute", "engine/history", "engine/history/strictyaml", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "engine/views", "oracles/rule"}},
+	{"consistency", []string{"engine", "engine/brute", "engine/history", "engine/history/strictyaml", "engine/history/suggest", "engine/order", "engine/spec", "engine/txn", "engine/verify", "engine/views", "oracles/rule"}},
 	{"consistency/anomaly", []string{"consistency", "engine/history", "engine/order", "engine/spec", "engine/txn"}},
 	{"consistency/report", []string{"consistency", "consistency/anomaly", "engine/history", "engine/history/importers", "engine/order", "engine/spec"}},
 	{"consistency/report/page", []string{"consistency", "consistency/anomaly", "consistency/report", "engine/history", "engine/order", "engine/spec"}},

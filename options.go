@@ -54,6 +54,7 @@ type Options struct {
 	Key       *string       // check only this key, e.g. new("k1")
 	Engine    string        // "auto", "search", "sweep", "wing-gong" or "brute"
 	NoSplit   bool          // never check keys separately
+	Anomalies bool          // for transactions, also count all anomalies (Report.Census)
 	FailFast  bool          // stop at the first violation in key order
 	Budget    time.Duration // default consistency.DefaultTimeout; negative: no limit
 	MaxStates int64         // per key; default: no limit

@@ -188,5 +188,8 @@ func (r *Result) decide(ctx context.Context, s *spec.Subject, o *Options) error 
 		opts.Progress = nil
 		in.Ladder, err = consistency.Climb(ctx, s, opts)
 	}
+	if err == nil && o.Anomalies {
+		in.Census, err = consistency.CountAnomalies(ctx, s, d.Level, opts)
+	}
 	return located(in.Path, err)
 }

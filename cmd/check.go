@@ -38,6 +38,7 @@ type checkFlags struct {
 	workers   int
 	failFast  bool
 	json      bool
+	anomalies bool
 	explain   bool
 	verbose   bool
 	debug     bool
@@ -110,6 +111,7 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	fs.StringVar(&f.html, "html", "", "write a page that explains the verdict to `FILE`; for several histories, a folder with an index")
 	fs.BoolVar(&f.json, "json", false, "print one JSON document")
 	fs.StringVar(&f.junit, "junit", "", "also write the verdicts to `FILE` as JUnit XML")
+	fs.BoolVar(&f.anomalies, "anomalies", false, "for transactions, also count all anomalies by kind (-v lists each)")
 	fs.BoolVar(&f.explain, "explain", false, "show why each candidate operation cannot come next")
 	fs.BoolVarP(&f.verbose, "verbose", "v", false, "also show counts, rules, every key and how the search went")
 	fs.BoolVarP(&f.quiet, "quiet", "q", false, "print only one line for each file that does not pass")
@@ -149,7 +151,7 @@ func (f *checkFlags) parse(cmd *cobra.Command) error {
 	}
 	o.Level, o.Oracles, o.Engine, o.NoSplit, o.FailFast = f.level, f.oracles, f.engine.value, f.split.value == "never", f.failFast
 	o.Budget, o.MaxStates, o.MaxMemory, o.Workers, o.Debug = timeLimit(f.budget), f.maxStates, f.memory, f.workers, f.debug
-	o.Require, f.set = f.require, given(cmd)
+	o.Require, o.Anomalies, f.set = f.require, f.anomalies, given(cmd)
 	o.Definitions, err = o.Resolve(nil) // once for all files
 	return err
 }

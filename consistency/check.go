@@ -47,6 +47,7 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level Level, o Options) 
 			v, err = nil, panicError(s, r)
 		}
 	}()
+	level = level.forSubject(s)
 	if s.Learns && (level.views != nil || level.Validity.OldStates) {
 		return checkGuessed(ctx, s, level, o)
 	}
@@ -54,13 +55,7 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level Level, o Options) 
 	if err != nil {
 		return nil, err
 	}
-	if c.opts.Timeout > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, c.opts.Timeout)
-		defer cancel()
-	}
-	c.ctx = ctx
-	defer context.AfterFunc(ctx, func() { c.cancelled.Store(true) })()
+	defer c.begin(ctx)()
 	c.heap = sync.OnceValue(func() int64 { return heapLimit(c.opts.MaxMemory) })
 	stop := c.watch()
 	defer stop()
@@ -70,12 +65,10 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level Level, o Options) 
 		err = c.everyLevel(verdict)
 	case level.views != nil:
 		err = c.byViews(verdict)
-	case o.Engine == "brute":
-		err = c.brute(verdict)
-	case c.split && !c.opts.NoSplit:
-		err = c.perKey(verdict)
+	case c.isolates():
+		err = c.byIsolation(verdict)
 	default:
-		err = c.together(verdict)
+		err = c.inOneOrder(verdict)
 	}
 	if err != nil {
 		return nil, err
@@ -90,6 +83,28 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level Level, o Options) 
 	}
 	verdict.Elapsed = time.Since(c.started)
 	return verdict, nil
+}
+
+// begin starts the time budget. The caller must call end.
+func (c *checker) begin(ctx context.Context) (end func()) {
+	cancel := func() {}
+	if c.opts.Timeout > 0 {
+		ctx, cancel = context.WithTimeout(ctx, c.opts.Timeout)
+	}
+	c.ctx = ctx
+	stop := context.AfterFunc(ctx, func() { c.cancelled.Store(true) })
+	return func() { stop(); cancel() }
+}
+
+// inOneOrder looks for a legal order that obeys the rules.
+func (c *checker) inOneOrder(v *spec.Verdict) error {
+	switch {
+	case c.opts.Engine == "brute":
+		return c.brute(v)
+	case c.split && !c.opts.NoSplit:
+		return c.perKey(v)
+	}
+	return c.together(v)
 }
 
 // onlyConvicts takes back what one key alone cannot show: at a level that is
@@ -216,6 +231,9 @@ func timesRunForwards(s *spec.Subject) error {
 
 func (c *checker) verdict() *spec.Verdict {
 	v := &spec.Verdict{Model: c.subject.Model, Level: c.level.Name, Notices: slices.Concat(c.subject.Notices, c.rules.Notices)}
+	if c.level.notice != "" {
+		v.Notices = append(v.Notices, c.level.notice)
+	}
 	for _, o := range c.opts.Oracles {
 		v.Oracles = append(v.Oracles, o.Name)
 	}

@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/engine/txn"
 )
 
 // Level is a named consistency guarantee: hard order, and what a legal
@@ -34,6 +35,9 @@ type Level struct {
 	// A level per operation: what each is promised, and the text of its file.
 	entitled func(v *history.View, i int32) Entitlement
 	text     string
+
+	isolation *txn.Level // what the level means for transactions, or nil
+	notice    string     // for every verdict
 
 	all    []Level // a level that is all of these, each with an order of its own
 	spans  bool    // the validity counts over all keys: orders of single keys do not merge

@@ -515,7 +515,7 @@ func TestEveryLevelHasAPlace(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, f := range consistency.Levels() {
-		if !slices.ContainsFunc(c.Nodes, func(n consistency.ChartNode) bool {
+		if !consistency.IsIsolation(f.Name) && !slices.ContainsFunc(c.Nodes, func(n consistency.ChartNode) bool {
 			return slices.ContainsFunc(n.Levels, func(l string) bool { return l == f.Name || strings.HasPrefix(l, f.Name+":") })
 		}) {
 			t.Errorf("%s has no place in the chart; say in the rows of the hierarchy what it implies", f.Name)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"pinyon/engine/spec"
+	"pinyon/engine/txn"
 	"pinyon/engine/views"
 )
 
@@ -51,6 +52,9 @@ func Implies(stronger, weaker string) bool {
 	if stronger == weaker {
 		return true
 	}
+	if IsIsolation(stronger) && IsIsolation(weaker) {
+		return txn.LevelNamed(stronger).Implies(*txn.LevelNamed(weaker))
+	}
 	for _, p := range implications {
 		if p[0] == stronger && Implies(p[1], weaker) {
 			return true
@@ -84,7 +88,7 @@ type Rung struct {
 	Level  string
 	Kind   spec.Kind
 	States int64
-	// By names the stronger level that settled it without a check.
+	// By names the level that settled it without a check.
 	By string
 	// Reason is why there is no verdict: a budget, a model that the level cannot
 	// judge, or why nothing was tested.
@@ -98,8 +102,16 @@ type Rung struct {
 // Climb asks every level without parameters, and the two forms of bounded
 // staleness for their smallest bounds, and measures how stale the reads were.
 // Options hold for each check, but the oracles go to the levels that take some.
-// Staleness is a matter of real time alone.
+// Staleness is a matter of real time alone. For transactions, the isolation levels
+// follow the others.
 func Climb(ctx context.Context, s *spec.Subject, o Options) (*Ladder, error) {
+	if s.Transactional {
+		return climbTransactions(ctx, s, o)
+	}
+	return climbSingle(ctx, s, o)
+}
+
+func climbSingle(ctx context.Context, s *spec.Subject, o Options) (*Ladder, error) {
 	l := &Ladder{SmallestT: -1, Oracles: oracleNames(o)}
 	for _, name := range ladderLevels() {
 		rung, err := l.ask(ctx, s, name, o)
@@ -135,7 +147,7 @@ func (l *Ladder) measure(ctx context.Context, s *spec.Subject, o Options) (err e
 
 // ladderLevels are the levels without parameters, stronger ones first.
 func ladderLevels() (names []string) {
-	for _, f := range families {
+	for _, f := range singleFamilies {
 		if f.params == "" {
 			names = append(names, f.name)
 		}
@@ -146,7 +158,7 @@ func ladderLevels() (names []string) {
 
 // reach counts the levels that a level implies.
 func reach(name string) (n int) {
-	for _, f := range families {
+	for _, f := range singleFamilies {
 		if Implies(name, f.name) {
 			n++
 		}

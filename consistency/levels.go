@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/history/suggest"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/engine/txn"
 	"pinyon/engine/views"
 )
 
@@ -31,7 +32,10 @@ type params struct {
 }
 
 // families are the levels, in the order in which lists show them.
-var families = []family{
+var families = slices.Concat(singleFamilies, isolationFamilies())
+
+// singleFamilies are the levels of single operations.
+var singleFamilies = []family{
 	{
 		name:   "linearizable",
 		doc:    "A single order of all operations that respects each process's order and real time: an operation that returned before another was invoked comes first. Every output matches the model in that order.",
@@ -256,7 +260,7 @@ func Levels() []Info {
 // osc and rsc are short for ordered-sequential and regular-sequential.
 func LookupLevel(name string) (Level, error) {
 	base, rest, hasParams := strings.Cut(name, ":")
-	if long, ok := map[string]string{"": "linearizable", "osc": "ordered-sequential", "rsc": "regular-sequential"}[base]; ok {
+	if long, ok := map[string]string{"": "linearizable", "osc": "ordered-sequential", "rsc": "regular-sequential", repeatableRead: "serializable", "strong-serializable": "strict-serializable"}[base]; ok {
 		base = long
 	}
 	i := slices.IndexFunc(families, func(f family) bool { return f.name == base })
@@ -277,6 +281,9 @@ func LookupLevel(name string) (Level, error) {
 	l, err := f.build(p)
 	if err != nil {
 		return Level{}, fmt.Errorf("level %q: %w", name, err)
+	}
+	if l.isolation = txn.LevelNamed(f.name); name == repeatableRead {
+		l.notice = repeatableReadNotice
 	}
 	l.prefix = l.prefix || f.name == "linearizable"
 	l.Name, l.Local, l.Doc, l.Source, l.WhyLocal = f.name+p.String(), f.local, f.doc, f.source, f.whyLocal

@@ -82,7 +82,7 @@ func TestRegularSequentialByKey(t *testing.T) {
 // TestOnlyLocalLevelsAreSplit: keys are decided apart at the levels that are
 // local, and nowhere else, whatever the history.
 func TestOnlyLocalLevelsAreSplit(t *testing.T) {
-	local := map[string]bool{"linearizable": true, "bounded-staleness": true, "per-key-sequential": true,
+	local := map[string]bool{"linearizable": true, "strict-serializable": true, "bounded-staleness": true, "per-key-sequential": true,
 		"regular": true, "k-linearizability": true, "safe": true, "timeline": true, "prefix-linearizable": true}
 	params := map[string]string{"bounded-staleness": ":k=2,t=1ns", "single-order": ":monotonic-reads", "k-linearizability": ":k=2",
 		"prefix-staleness": ":t=1ns", "cosmos-docs": ":k=1,t=1ns", "cosmos-tla2018": ":k=1", "cosmos-tla2022": ":k=1"}

@@ -96,12 +96,7 @@ func (c *checker) decideBy(ctx context.Context, t task, memory int64, by decider
 // slice returns the View and the rules of a part. Most histories have one key,
 // and then the part is the whole.
 func (c *checker) slice(t task) (*history.View, *order.Rules) {
-	other := func(s order.Source) bool {
-		_, clock := s.Relation.(*order.Clock)
-		_, edges := s.Relation.(*order.Edges)
-		return !clock && !edges
-	}
-	if len(t.keep) == c.view.N && !slices.ContainsFunc(c.rules.Hard, other) {
+	if len(t.keep) == c.view.N && !slices.ContainsFunc(c.rules.Hard, isGeneral) {
 		return c.view, c.rules
 	}
 	view := c.view.Slice(t.keep)

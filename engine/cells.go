@@ -25,7 +25,9 @@ func byCells(t Task, graph func() *order.Graph, stop func() bool) (part spec.Par
 	spent := func(states, bytes int64) bool {
 		return t.Limits.States > 0 && states > t.Limits.States || t.Limits.Memory > 0 && bytes > t.Limits.Memory || stop()
 	}
-	name, decide := "transactions", txn.Decide
+	name, decide := "transactions", func(uses *spec.CellUses, r *order.Rules, spent func(states, bytes int64) bool) spec.Part {
+		return txn.Problem{Uses: uses, Strength: txn.Serializable, Rules: r, Spent: spent}.Decide(!t.Mute)
+	}
 	if cells.Numbers {
 		name, decide = "sums", sums.Decide
 	}
@@ -36,6 +38,9 @@ func byCells(t Task, graph func() *order.Graph, stop func() bool) (part spec.Par
 	}
 	if part.Proof != nil && narrow(g) {
 		part.Proof.Words = "" // a search can tell more
+	}
+	if part.Kind == spec.Unknown && part.Reason == "" {
+		part.Reason = "the budget ran out"
 	}
 	part.Engine = name
 	return part

@@ -2,6 +2,7 @@ package models
 
 import (
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 
@@ -27,6 +28,9 @@ type operation[In, Out any] struct {
 	happened *Out
 	// completion says what the value of a Jepsen :ok is.
 	completion completion
+	// verbatim decodes operation i from its text, and reports whether it could. It is a
+	// shortcut for valid calls whose completion does not replace them. May be nil.
+	verbatim func(h *history.Raw, i int) (in In, out Out, known, ok bool)
 }
 
 // recorded is the call as the history holds it.
@@ -187,6 +191,20 @@ func (o *viewed[In, Out]) Decode(i int32, in *In, out *Out) (known bool, err err
 	return o.decodeOp(o.byF[o.v.F[i]], int(o.v.Ops[i]), in, out)
 }
 
+// Failed implements spec.Failures.
+func (b *binder[In, Out]) Failed() iter.Seq2[string, In] {
+	return func(yield func(string, In) bool) {
+		for i := range b.h.Len() {
+			if b.h.Outcome(i) != history.Fail {
+				continue
+			}
+			if in, want := b.named(b.h.F(i)).in(b.h.In(i)); want == "" && !yield(b.h.Key(i), in) {
+				return
+			}
+		}
+	}
+}
+
 // each decodes one operation after the other and hands it to take.
 func (b *binder[In, Out]) each(take func(i int, in In, out Out, known bool)) error {
 	for i := range b.h.Len() {
@@ -270,6 +288,12 @@ func (b *binder[In, Out]) unknownName(i int) error {
 // operation did not happen: what came back with it is ignored, and only its name and
 // input must make sense.
 func (b *binder[In, Out]) decodeOp(o *operation[In, Out], i int, in *In, out *Out) (known bool, err error) {
+	if ok := false; o.verbatim != nil {
+		if *in, *out, known, ok = o.verbatim(b.h, i); ok {
+			return known, nil
+		}
+		known = false
+	}
 	given, want := b.h.In(i), ""
 	if *in, want = o.in(given); want != "" {
 		if b.h.Header.Completions != "" && b.h.Outcome(i) == history.Fail && isNil(given) {

@@ -9,13 +9,10 @@ import (
 
 // This file describes the built-in models of transactions and numbers as cells.
 
-func initialCells(initial []history.Member) func(string, history.Value) history.Value {
-	return func(_ string, key history.Value) history.Value { return initialUnder(initial, key) }
-}
-
 func (t txns) cells() *spec.Cells[List[Micro], List[Micro]] {
 	return &spec.Cells[List[Micro], List[Micro]]{
-		Initial: initialCells(t.initial),
+		Transactions: true,
+		Initial:      func(_ string, key history.Value) history.Value { return t.first(key) },
 		Steps: func(steps []spec.CellStep, in List[Micro], out *List[Micro]) ([]spec.CellStep, bool) {
 			for _, m := range cmp.Or(out, &in).Slice() {
 				switch {
@@ -34,7 +31,8 @@ func (t txns) cells() *spec.Cells[List[Micro], List[Micro]] {
 
 func (l lists) cells() *spec.Cells[List[ListStep], List[ListStep]] {
 	return &spec.Cells[List[ListStep], List[ListStep]]{
-		Initial: initialCells(l.initial),
+		Transactions: true,
+		Initial:      func(_ string, key history.Value) history.Value { return initialUnder(l.initial, key) },
 		Steps: func(steps []spec.CellStep, in List[ListStep], out *List[ListStep]) ([]spec.CellStep, bool) {
 			for _, s := range cmp.Or(out, &in).Slice() {
 				if s.Append {

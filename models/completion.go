@@ -36,6 +36,11 @@ func (b *binder[In, Out]) complete() {
 		if o == nil {
 			return // decoding reports it
 		}
+		if o.verbatim != nil {
+			if _, _, _, ok := o.verbatim(b.h, i); ok {
+				continue
+			}
+		}
 		called, out := b.h.In(i), b.h.Out(i)
 		if called == history.Absent && !o.takes(called) && o.takes(history.Null) {
 			called = history.Null // only the model knows that this nil is a value

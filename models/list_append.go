@@ -116,61 +116,6 @@ func listAppendText(in List[ListStep], out *List[ListStep]) string {
 	return text
 }
 
-const listWant = `a list of ["append", key, value] and ["r", key, null]`
-
-// listSteps decodes steps; filled: reads hold what they saw, null for nothing.
-func listSteps(v history.Value, filled bool) (steps []ListStep, want string) {
-	elems, _ := v.Elems()
-	if v.Kind() != history.KindArray {
-		return steps, listWant
-	}
-	for i, e := range elems {
-		part, _ := e.Elems()
-		f := ""
-		if e.Kind() == history.KindArray && len(part) == 3 {
-			f, _ = part[0].Str()
-		}
-		switch {
-		case f == "append":
-			steps = append(steps, AppendTo(part[1], part[2]))
-		case (f == "r" || f == "read") && !filled:
-			steps = append(steps, ReadList(part[1]))
-		case (f == "r" || f == "read") && (part[2] == history.Null || part[2].Kind() == history.KindArray):
-			saw, _ := part[2].Elems()
-			steps = append(steps, SawList(part[1], saw...))
-		default:
-			return steps, fmt.Sprintf("%s (step %d is %s)", listWant, i, got(e))
-		}
-	}
-	return steps, ""
-}
-
-// listInput decodes the steps. The value of a read is usually null; a history
-// without invocations repeats the answer there.
-func listInput(v history.Value) (List[ListStep], string) {
-	steps, want := listSteps(v, false)
-	return ListOf(steps...), want
-}
-
-// listOutput decodes the same steps with the reads filled in. A transaction
-// that reads nothing may leave its output out.
-func listOutput(r recorded) (out List[ListStep], known bool, want string) {
-	in, _ := listSteps(r.in, false)
-	reads := false
-	for _, step := range in {
-		reads = reads || !step.Append
-	}
-	if _, _, want = noOutput[struct{}](r); want == "" && !reads {
-		return out, false, ""
-	}
-	filled, want := listSteps(r.out, true)
-	same := func(a, b ListStep) bool { return a.Append == b.Append && a.Key == b.Key && a.Elem == b.Elem }
-	if want != "" || !slices.EqualFunc(in, filled, same) {
-		return List[ListStep]{}, false, "the steps of the input with the reads filled in"
-	}
-	return ListOf(filled...), true, ""
-}
-
 func listAppendEntry() Entry {
 	type state = Tree[List[history.Value]]
 	return entry(Entry{
@@ -178,10 +123,7 @@ func listAppendEntry() Entry {
 		Doc:        "Atomic transactions that append to lists and read them. Linearizable here means strictly serializable.",
 		Initial:    "an object of arrays by key; {}",
 		NeverSplit: true,
-	}, []operation[List[ListStep], List[ListStep]]{{
-		OpDoc: OpDoc{F: "txn", Aliases: []string{"transaction", "tx", "read", "write", "append"}, In: listWant + ` (also "read", or keywords)`, Out: "the same with the reads filled in, null for an empty list"},
-		in:    listInput, out: listOutput, completion: isInput,
-	}}, func(initial history.Value) (m spec.Model[state, List[ListStep], List[ListStep]], err error) {
+	}, listSteps.operation(", null for an empty list", "append"), func(initial history.Value) (m spec.Model[state, history.Literal, history.Literal], err error) {
 		ms, ok := initial.Members()
 		if !ok && initial != history.Absent && initial != history.Null {
 			return m, fmt.Errorf("want an object of arrays by key, got %s", got(initial))
@@ -191,6 +133,8 @@ func listAppendEntry() Entry {
 				return m, fmt.Errorf("want an array under %s, got %s", list.Key.Label(), got(list.Value))
 			}
 		}
-		return ListAppend(initial), nil
+		return asRecorded(listSteps, ListAppend(initial), func(s spec.CellStep, _ bool) ListStep {
+			return ListStep{Append: s.Kind.Updates(), Key: s.Key, Elem: s.Value, List: ListOf(s.List...)}
+		}), nil
 	})
 }

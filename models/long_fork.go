@@ -16,10 +16,7 @@ func longFork() Analysis {
 		Name: "long-fork",
 		Doc: "Transactions that read several write-once keys. Of two that read the same keys, one must see everything the other sees. " +
 			"Unknown if a key has two values.",
-	}, []operation[List[Micro], List[Micro]]{{
-		OpDoc: OpDoc{F: "txn", Aliases: []string{"read", "write", "transaction", "tx"}, In: txnWant, Out: "the same with the reads filled in; null: not written yet"},
-		in:    txnInput, out: txnOutput, completion: isInput,
-	}}, judgeLongFork)
+	}, registerSteps.operation("; null: not written yet"), judgeLongFork)
 }
 
 // snapshot is what one transaction read: keys in order, and which of them it
@@ -31,7 +28,7 @@ type snapshot struct {
 	n    int // how many it saw
 }
 
-func judgeLongFork(b *object[List[Micro], List[Micro]]) {
+func judgeLongFork(b *object[history.Literal, history.Literal]) {
 	groups := map[string][]snapshot{}
 	var names []string // of groups, in the order of their first reads
 	value := map[history.Value]history.Value{}
@@ -63,12 +60,12 @@ func judgeLongFork(b *object[List[Micro], List[Micro]]) {
 
 // readSnapshot returns what a transaction read, and a key under which it saw
 // another value than an earlier one, else history.Absent.
-func readSnapshot(b *object[List[Micro], List[Micro]], i int, value map[history.Value]history.Value) (s snapshot, twice history.Value) {
+func readSnapshot(b *object[history.Literal, history.Literal], i int, value map[history.Value]history.Value) (s snapshot, twice history.Value) {
 	s.op = i
-	steps := b.Ops[i].Out.Slice()
-	slices.SortStableFunc(steps, func(x, y Micro) int { return history.Compare(x.Key, y.Key) })
+	steps := registerSteps.parse(nil, b.Ops[i].Out, true)
+	slices.SortStableFunc(steps, func(x, y spec.CellStep) int { return history.Compare(x.Key, y.Key) })
 	for k, m := range steps {
-		if m.Write || k > 0 && steps[k-1].Key == m.Key {
+		if m.Kind.Updates() || k > 0 && steps[k-1].Key == m.Key {
 			return snapshot{}, history.Absent // only pure reads of distinct keys compare
 		}
 		saw := m.Value != history.Null
@@ -87,7 +84,7 @@ func readSnapshot(b *object[List[Micro], List[Micro]], i int, value map[history.
 // forks reports reads of one group that do not see one another's past. What
 // they saw must be a chain of sets; sorted by size it is one exactly when each
 // holds the one before it.
-func forks(b *object[List[Micro], List[Micro]], group []snapshot) {
+func forks(b *object[history.Literal, history.Literal], group []snapshot) {
 	slices.SortStableFunc(group, func(x, y snapshot) int { return cmp.Compare(x.n, y.n) })
 	for k := 1; k < len(group); k++ {
 		x, y := group[k-1], group[k]

@@ -184,6 +184,8 @@ var stories = []story{
 	{"a read sees every record", "s2", "", []call{{"append", `{"num_records":1,"record_hashes":[1]}`, `{"tail":1}`}, {"read", "", `{"tail":1,"stream_hash":5560538435033744293}`}}, ""},
 	{"lists are appended to", "list-append", `{"x":[1]}`, []call{{"txn", `[["append","x",2],["r","x",null],["append","y",3]]`, `[["append","x",2],["r","x",[1,2]],["append","y",3]]`}, {"txn", `[["append","y",4]]`, ""}, {"txn", `[["r","y",null],["r","z",null]]`, `[["r","y",[3,4]],["r","z",null]]`}}, "{x: [1 2], y: [3 4]}"},
 	{"a list loses nothing", "list-append", "", []call{{"txn", `[["append","x",1]]`, ""}, {"txn", `[["append","x",2]]`, ""}, {"txn", `[["r","x",null]]`, `[["r","x",[2]]]`}}, ""},
+	{"sets in transactions", "txn-set", `{"x":[2]}`, []call{{"txn", `[["add","x",1]]`, ""}, {"txn", `[["r","x",null]]`, `[["r","x",[2,1]]]`}}, "{x: [1,2]}"},
+	{"counters in transactions", "txn-counter", `{"x":2}`, []call{{"txn", `[["inc","x",1]]`, ""}, {"txn", `[["r","x",null]]`, `[["r","x",3]]`}}, "{x: 3}"},
 	{"registers in transactions", "rw-register", "", []call{{"txn", `[["w","x",1]]`, ""}, {"txn", `[["r","x",null]]`, `[["r","x",1]]`}}, "{x: 1}"},
 	{"versions grow", "versioned-kv", "", []call{{"get", "", "null"}, {"put", `["a",1]`, `"no-key"`}, {"put", `["a",0]`, "1"}, {"put", `["b",0]`, `"ErrVersion"`}, {"put", `["b",1]`, `"ok"`}, {"get", "", `["b",2]`}, {"get", "", `{"value":"b","version":2}`}, {"put", `["c",2]`, `"maybe"`}, {"put", `["d",2]`, `"maybe"`}}, "c at version 3"},
 	{"a put of the version is not refused", "versioned-kv", "", []call{{"put", `["a",0]`, "1"}, {"put", `["b",1]`, `"version-error"`}}, ""},
@@ -371,7 +373,7 @@ func TestDecodeErrors(t *testing.T) {
 		{"semaphore", call{"acquire", "0", ""}, `h.jsonl:9: op 0: acquire of model semaphore: want a positive number of permits as input, got 0`},
 		{"bank", call{"transfer", `{"from":1,"to":2}`, ""}, `h.jsonl:9: op 0: transfer of model bank: want {from, to, amount} with an integer amount as input, got {"from":1,"to":2}`},
 		{"bank", call{"read", "", "7"}, `h.jsonl:9: op 0: read of model bank: want an object of balances by account as output, got 7`},
-		{"list-append", call{"txn", `[["w","x",1]]`, ""}, `h.jsonl:9: op 0: txn of model list-append: want a list of ["append", key, value] and ["r", key, null] (step 0 is ["w","x",1]) as input, got [["w","x",1]]`},
+		{"list-append", call{"txn", `[["w","x",1]]`, ""}, `h.jsonl:9: op 0: txn of model list-append: want a list of ["r", key, null] and ["append", key, value] (step 0 is ["w","x",1]) as input, got [["w","x",1]]`},
 		{"list-append", call{"txn", `[["r","x",null]]`, `[["r","y",[]]]`}, `h.jsonl:9: op 0: txn of model list-append: want the steps of the input with the reads filled in as output, got [["r","y",[]]]`},
 		{"versioned-kv", call{"put", `["a",-1]`, ""}, `h.jsonl:9: op 0: put of model versioned-kv: want [value, version] with a non-negative version as input, got ["a",-1]`},
 		{"versioned-kv", call{"get", "", `["a",0]`}, `h.jsonl:9: op 0: get of model versioned-kv: want [value, version] with a positive version, or null or "no-key" for an absent key as output, got ["a",0]`},
@@ -633,6 +635,14 @@ var worlds = map[string]pool{
 		in: []string{`[["r","x",null]]`, `[["append","x",1]]`, `[["append","x",0]]`, `[["r","x",null],["append","x",1]]`, `[["append","x",1],["r","x",null]]`},
 		out: []string{"null", `[["r","x",null]]`, `[["r","x",[1]]]`, `[["r","x",[1,0]]]`, `[["r","x",[]],["append","x",1]]`, `[["r","x",[0]],["append","x",1]]`,
 			`[["append","x",1],["r","x",[1]]]`, `[["append","x",1],["r","x",[0,1]]]`, `[["append","x",1],["r","x",[0]]]`},
+	},
+	"txn-set": {
+		in:  []string{`[["r","x",null]]`, `[["add","x",1]]`, `[["add","x",0],["r","x",null]]`},
+		out: []string{"null", `[["r","x",null]]`, `[["r","x",[1,0]]]`, `[["add","x",0],["r","x",[0]]]`},
+	},
+	"txn-counter": {
+		in:  []string{`[["r","x",null]]`, `[["add","x",1]]`, `[["add","x",2],["r","x",null]]`},
+		out: []string{"null", `[["r","x",null]]`, `[["r","x",1]]`, `[["add","x",2],["r","x",3]]`},
 	},
 	"bank": {
 		in:   []string{"", `{"from":0,"to":1,"amount":1}`, `{"from":"1","to":"0","amount":1}`, `{"from":0,"to":1,"amount":0}`, `{"from":1,"to":1,"amount":2}`, `{"from":0,"to":1,"amount":-1}`},

@@ -34,13 +34,17 @@ func Txn(steps ...Micro) List[Micro] { return ListOf(steps...) }
 func MultiRegister(initial history.Value) spec.Model[Map, List[Micro], List[Micro]] {
 	t := txns{}
 	t.initial, _ = initial.Members()
+	return t.model("multi-register")
+}
+
+func (t txns) model(name string) spec.Model[Map, List[Micro], List[Micro]] {
 	return spec.Model[Map, List[Micro], List[Micro]]{
-		Name:     "multi-register",
+		Name:     name,
 		Init:     func() Map { return Map{} },
 		Apply:    t.apply,
 		ReadOnly: txnReadOnly,
 		Cells:    t.cells(),
-		Text:     txnText,
+		Text:     t.text,
 		Describe: t.describe,
 
 		Refusable: func(in List[Micro], out *List[Micro]) bool {
@@ -50,18 +54,21 @@ func MultiRegister(initial history.Value) spec.Model[Map, List[Micro], List[Micr
 	}.Sealed()
 }
 
-type txns struct{ initial []history.Member }
+type txns struct {
+	initial []history.Member
+	adding  *adding // nil for registers
+}
 
 func (t txns) get(s Map, key history.Value) history.Value {
 	if v := s.Get(key); v != history.Absent {
 		return v
 	}
-	return initialUnder(t.initial, key)
+	return t.first(key)
 }
 
 // put keeps states canonical: a key that holds its initial value is not there.
 func (t txns) put(s Map, key, v history.Value) Map {
-	if v == initialUnder(t.initial, key) {
+	if v == t.first(key) {
 		return s.remove(key)
 	}
 	return s.put(key, v)
@@ -69,7 +76,9 @@ func (t txns) put(s Map, key, v history.Value) Map {
 
 func (t txns) apply(s Map, in List[Micro]) (next Map, out List[Micro], ok bool) {
 	for _, m := range in.Slice() {
-		if m.Write {
+		if m.Write && t.adding != nil {
+			s = t.put(s, m.Key, t.adding.add(t.get(s, m.Key), m.Value))
+		} else if m.Write {
 			s = t.put(s, m.Key, m.Value)
 		} else {
 			m.Value = t.get(s, m.Key)
@@ -82,27 +91,11 @@ func (t txns) apply(s Map, in List[Micro]) (next Map, out List[Micro], ok bool) 
 // txnReadOnly holds where nothing is written but what the transaction itself
 // had read there before.
 func txnReadOnly(in List[Micro], out *List[Micro]) bool {
-	steps := in
-	if out != nil {
-		steps = *out
-	}
-	was, now := map[history.Value]history.Value{}, map[history.Value]history.Value{}
-	for _, m := range steps.Slice() {
-		if _, written := now[m.Key]; m.Write {
-			now[m.Key] = m.Value
-		} else if !written && out != nil {
-			was[m.Key] = m.Value
-		}
-	}
-	for k, v := range now {
-		if w, known := was[k]; !known || w != v {
-			return false
-		}
-	}
-	return true
+	steps, ok := txns{}.cells().Steps(nil, in, out)
+	return ok && restores(steps)
 }
 
-func txnText(in List[Micro], out *List[Micro]) string {
+func (t txns) text(in List[Micro], out *List[Micro]) string {
 	steps, reads := in.Slice(), false
 	if out != nil {
 		steps = out.Slice()
@@ -110,6 +103,8 @@ func txnText(in List[Micro], out *List[Micro]) string {
 	words := make([]string, len(steps))
 	for i, m := range steps {
 		switch {
+		case m.Write && t.adding != nil:
+			words[i] = "add " + m.Value.Label() + " to " + m.Key.Label()
 		case m.Write:
 			words[i] = "write " + m.Key.Label() + " " + m.Value.Label()
 		case out != nil:
@@ -144,68 +139,6 @@ func (m Tree[V]) names(name history.Value) bool {
 	return false
 }
 
-const txnWant = `a list of ["r", key, null] and ["w", key, value]`
-
-// txnInput decodes the steps. The value of a read is kept: it is usually null,
-// and a history without invocations repeats the answer there.
-func txnInput(v history.Value) (in List[Micro], want string) {
-	elems, _ := v.Elems()
-	if v.Kind() != history.KindArray {
-		return in, txnWant
-	}
-	for i, e := range elems {
-		part, _ := e.Elems()
-		if e.Kind() != history.KindArray || len(part) != 3 {
-			return in, fmt.Sprintf("%s (step %d is %s)", txnWant, i, got(e))
-		}
-		switch f, _ := part[0].Str(); f {
-		case "r", "read":
-			in = in.push(R(part[1]))
-		case "w", "write":
-			in = in.push(W(part[1], part[2]))
-		default:
-			return in, fmt.Sprintf("%s (step %d is %s)", txnWant, i, got(e))
-		}
-	}
-	return in, ""
-}
-
-// txnOutput decodes the same steps with the reads filled in. A transaction
-// that reads nothing may leave its output out.
-func txnOutput(r recorded) (out List[Micro], known bool, want string) {
-	in, _ := txnInput(r.in)
-	reads := false
-	for _, m := range in.Slice() {
-		reads = reads || !m.Write
-	}
-	if _, _, want = noOutput[struct{}](r); want == "" && !reads {
-		return out, false, ""
-	}
-	const same = "the steps of the input with the reads filled in"
-	back, want := txnInput(r.out)
-	if want != "" || back.Len() != in.Len() {
-		return out, false, same
-	}
-	asked, _ := r.in.Elems()
-	filled, _ := r.out.Elems()
-	steps := back.Slice()
-	for i, m := range in.Slice() {
-		if m != steps[i] {
-			return out, false, same
-		}
-		if !m.Write {
-			was, _ := asked[i].Elems()
-			now, _ := filled[i].Elems()
-			if was[2] != history.Null && was[2] != now[2] {
-				return out, false, same
-			}
-			m.Value = now[2]
-		}
-		out = out.push(m)
-	}
-	return out, true, ""
-}
-
 func multiRegisterEntry() Entry {
 	return txnEntry("multi-register", "Registers that are read and written by atomic transactions.")
 }
@@ -221,14 +154,11 @@ func txnEntry(name, doc string) Entry {
 		Doc:        doc,
 		Initial:    "an object of values by key; {}",
 		NeverSplit: true,
-	}, []operation[List[Micro], List[Micro]]{{
-		OpDoc: OpDoc{F: "txn", Aliases: []string{"transaction", "tx", "read", "write"}, In: txnWant + ` (also "read" and "write", or keywords)`, Out: "the same with the reads filled in"},
-		in:    txnInput, out: txnOutput, completion: isInput,
-	}}, func(initial history.Value) (m spec.Model[Map, List[Micro], List[Micro]], err error) {
+	}, registerSteps.operation(""), func(initial history.Value) (m spec.Model[Map, history.Literal, history.Literal], err error) {
 		if _, ok := initial.Members(); !ok && initial != history.Absent && initial != history.Null {
 			return m, fmt.Errorf("want an object of values by key, got %s", got(initial))
 		}
-		m = MultiRegister(initial)
+		m = asRecorded(registerSteps, MultiRegister(initial), micro)
 		m.Name = name
 		return m, nil
 	})

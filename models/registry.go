@@ -89,6 +89,8 @@ var known = []struct {
 	{"semaphore", semaphoreEntry},
 	{"set", setEntry},
 	{"stack", stackEntry},
+	{"txn-counter", txnCounterEntry},
+	{"txn-set", txnSetEntry},
 	{"unordered-queue", unorderedQueueEntry},
 	{"versioned-kv", versionedKVEntry},
 }

@@ -75,7 +75,7 @@ func labelLines(n consistency.ChartNode) (lines []string) {
 }
 
 // chartSVG draws the hierarchy of levels, stronger ones higher.
-func chartSVG(c *consistency.Chart) string {
+func chartSVG(c *consistency.Chart, withLegend bool) string {
 	l := layOut(c)
 	top := make([]int, len(l.layers)+1) // y of each layer, and of the legend
 	tall := make([]int, len(l.layers))
@@ -101,7 +101,9 @@ func chartSVG(c *consistency.Chart) string {
 			drawBox(&b, &l.boxes[i], kindClass[c.Nodes[l.boxes[i].node].Kind][0], top[l.boxes[i].layer], tall[l.boxes[i].layer])
 		}
 	}
-	drawLegend(&b, legend-margin)
+	if withLegend {
+		drawLegend(&b, legend-margin)
+	}
 	b.WriteString("</g>\n</svg>\n")
 	return b.String()
 }

@@ -1,4 +1,4 @@
-// Levels generates docs/LEVELS.md and docs/levels.svg from the levels and their
+// Levels generates docs/LEVELS.md and its charts from the levels and their
 // hierarchy. Run it in the root of the repository:
 //
 //	go run ./bench/levels
@@ -40,8 +40,13 @@ func generate(root string) (map[string]string, error) {
 	if err := json.Unmarshal(text, &d.aliases); err != nil {
 		return nil, err
 	}
+	iso, err := newIsolation(root)
+	if err != nil {
+		return nil, err
+	}
 	return map[string]string{
-		filepath.Join(root, "docs", "LEVELS.md"):  d.markdown(),
-		filepath.Join(root, "docs", "levels.svg"): chartSVG(c),
+		filepath.Join(root, "docs", "LEVELS.md"):     d.markdown() + iso.markdown(),
+		filepath.Join(root, "docs", "isolation.svg"): chartSVG(iso.chart, false),
+		filepath.Join(root, "docs", "levels.svg"):    chartSVG(c, true),
 	}, nil
 }

@@ -13,6 +13,8 @@ const MaxOps = 12
 // Anomaly explains one violation.
 type Anomaly struct {
 	Name Name `json:"name"`
+	// Code is what Adya or Elle call an anomaly of transactions: "G2-item".
+	Code string `json:"code,omitempty"`
 	// Title is Name with its measure, if any: "stale read, 1 version behind".
 	Title string `json:"title"`
 	// Key is the key of the core; "" if it spans keys or has none.
@@ -27,7 +29,8 @@ type Anomaly struct {
 	// Advice points at a likely fault of the recording: "--numeric equal ...".
 	Advice []string `json:"advice,omitempty"`
 	// Size is the number of operations that the violation needs. If that is more
-	// than len(Ops), Omitted says what the others are and why they are needed.
+	// than len(Ops), Omitted says what the others are and why they are needed,
+	// unless they only supply values to transactions.
 	Size    int    `json:"size"`
 	Omitted string `json:"omitted,omitempty"`
 	// Faults were in force while the core ran.
@@ -95,7 +98,9 @@ type Link struct {
 	To     int    `json:"to"`
 	Source Source `json:"source"`
 	Why    string `json:"why"` // a label: "called 78 us after it returned"
-	Short  string `json:"-"`   // a label for where Why does not fit: "78 us later"
+	// Dependency is "wr", "ww" or "rw" for a link by value between transactions.
+	Dependency string `json:"dependency,omitempty"`
+	Short      string `json:"-"` // a label for where Why does not fit: "78 us later"
 	// Closes marks the link that leads back and makes the contradiction.
 	Closes bool `json:"closes,omitempty"`
 

@@ -62,8 +62,8 @@ func (e *explainer) findFailed(all *spec.Subject, x int32, value history.Value) 
 	v := all.View
 	failed := e.failedBefore(all, x)
 	switch {
-	case e.txns != nil && e.txns.Flaw != nil && e.txns.Flaw.Txn == x && value != history.Absent:
-		return e.failedSupplier(all, failed, e.txns.Flaw)
+	case e.txns != nil && e.txns.Flaws != nil && e.txns.Flaws[0].Txn == x && value != history.Absent:
+		return e.failedSupplier(all, failed, &e.txns.Flaws[0])
 	case e.registers != nil && e.registers.finds[x] >= 0 && len(filter(e.writers(x), func(w int32) bool { return !e.precedes(x, w) })) == 0:
 		if exact := e.failedWriters(all, failed, x); len(exact) > 0 {
 			return exact[len(exact)-1]
@@ -91,7 +91,7 @@ func (e *explainer) findFailed(all *spec.Subject, x int32, value history.Value) 
 func (e *explainer) failedBefore(all *spec.Subject, x int32) []int32 {
 	v, at := all.View, e.v.Ops[x]
 	return filter(v.Positions(), func(f int32) bool {
-		return v.Info[f] && v.Key[f] == v.Key[at] && v.Call[f] <= v.Ret[at] && (v.Idle == nil || !v.Idle[f]) && !has(e.v.Ops, f)
+		return v.Info[f] && v.Key[f] == v.Key[at] && (v.Call[f] <= v.Ret[at] || e.txns != nil) && (v.Idle == nil || !v.Idle[f]) && !has(e.v.Ops, f)
 	})
 }
 

@@ -1,6 +1,7 @@
 package anomaly
 
-// Name is the usual name of an anomaly. An analysis may add names of its own.
+// Name is the usual name of an anomaly. Analyses and transactions add names of
+// their own.
 type Name string
 
 // The anomalies; docs/GLOSSARY.md defines each.
@@ -31,6 +32,14 @@ const (
 	Impossible Name = "impossible result"
 )
 
+// Titled writes a name with its code, if any: "write skew (G2-item)".
+func Titled(name Name, code string) string {
+	if code == "" {
+		return string(name)
+	}
+	return string(name) + " (" + code + ")"
+}
+
 // family is what kind of object a model describes. It chooses words, and never
 // which operations are in a core.
 type family uint8
@@ -47,7 +56,7 @@ const (
 var families = map[string]family{
 	"register": cells, "cas-register": cells, "multi-register": cells, "rw-register": cells,
 	"kv": numbers, "counter": numbers, "bank": numbers, "versioned-kv": numbers, "etcd": numbers, "s2": numbers,
-	"set": collection, "list-append": collection, "log": collection,
+	"set": collection, "txn-set": collection, "list-append": collection, "log": collection,
 	"queue": container, "stack": container, "priority-queue": container, "deque": container, "unordered-queue": container,
 	"mutex": lock, "owner-mutex": lock, "reentrant-mutex": lock, "fenced-mutex": lock, "rw-mutex": lock, "semaphore": lock,
 }

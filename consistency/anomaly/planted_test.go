@@ -85,7 +85,7 @@ func TestPlantedAnomalies(t *testing.T) {
 			title = next
 		} else if line != "" && line[0] != '#' {
 			r, a := plant(t, line)
-			if a.Title != title {
+			if strings.Replace(a.Title, " ("+a.Code+")", "", 1) != title {
 				t.Errorf("%s: want %q, got\n%v", line, title, r)
 			}
 			if n, err := r.WriteCounterexample(t.Context(), filepath.Join(t.TempDir(), "c.jsonl")); err != nil || n != a.Size {

@@ -27,6 +27,8 @@ type scope struct {
 	registers *registers        // nil: the object is not like a register
 	elements  *elements         // nil: it has no independent elements
 	txns      *txn.History      // nil: its operations are not transactions
+	steps     [][]spec.CellUse  // of txns
+	counters  bool              // txns shows counters as registers
 }
 
 func (c *Case) newScope(s *spec.Subject) *scope {
@@ -44,7 +46,7 @@ func (c *Case) newScope(s *spec.Subject) *scope {
 	sc.registers, sc.elements = newRegisters(m, sc.v), newElements(m, sc.v)
 	over := c.Level.Validity.Over
 	sc.plain, sc.projects = sc.ordered && over == nil, over == nil
-	sc.txns = sc.newTransactions(m)
+	sc.txns = sc.newTransactions(c, m)
 	if over != nil && sc.registers != nil {
 		wrapped, _ := over(m, sc.v) // nil after an error
 		_, sc.projects = wrapped.(spec.Recent)

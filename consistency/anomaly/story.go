@@ -14,8 +14,10 @@ import (
 type story struct {
 	e          *explainer
 	name       Name
+	code       string
 	detail     string  // follows the name in the title
 	ops        []int32 // in the order of the reasons
+	cells      []int32 // of transactions: those that the reasons mention
 	culprit    int32   // -1: none stands out
 	failed     *Op     // a failed write to show before ops
 	links      []link
@@ -30,6 +32,7 @@ type link struct {
 	from, to   int32
 	source     Source
 	why, short string
+	dependency string
 	closes     bool
 	missed     bool // a value link from a reader to an update that it did not see
 }
@@ -85,7 +88,7 @@ func (s *story) linkInOrder() {
 
 // write makes the Anomaly of a story.
 func (e *explainer) write(s *story) *Anomaly {
-	a := &Anomaly{Name: s.name, Title: string(s.name), Key: e.key, Ops: []Op{}, Links: []Link{}, Faults: []Fault{},
+	a := &Anomaly{Name: s.name, Code: s.code, Title: Titled(s.name, s.code), Key: e.key, Ops: []Op{}, Links: []Link{}, Faults: []Fault{},
 		Context: append([]string{}, s.context...), Conclusion: s.conclusion, Advice: s.advice, Stale: s.stale,
 		Needs: e.indexes(e.core.ops), InFlight: e.indexes(e.core.inFlight)}
 	if s.detail != "" {
@@ -97,13 +100,16 @@ func (e *explainer) write(s *story) *Anomaly {
 	row := map[int32]int{}
 	for _, x := range last(s.ops, MaxOps-len(a.Ops)) {
 		op := describe(e.s, x, has(e.core.inFlight, x))
+		if s.cells != nil && e.s.Transactional && len(op.Text) > wholeTxn {
+			op.Text = s.briefText(x)
+		}
 		op.Culprit, row[x] = x == s.culprit, len(a.Ops)
 		a.Ops = append(a.Ops, op)
 	}
 	for _, l := range s.links {
 		from, okFrom := row[l.from]
 		if to, ok := row[l.to]; ok && okFrom {
-			a.Links = append(a.Links, Link{From: from, To: to, Source: l.source, Why: l.why, Short: l.short, Closes: l.closes})
+			a.Links = append(a.Links, Link{From: from, To: to, Source: l.source, Why: l.why, Dependency: l.dependency, Short: l.short, Closes: l.closes})
 		}
 	}
 	if s.failed != nil {
@@ -113,7 +119,12 @@ func (e *explainer) write(s *story) *Anomaly {
 		a.Key = a.Ops[0].Key
 	}
 	a.Size = len(a.Needs)
-	a.Omitted = e.omitted(a.Size, len(a.Ops))
+	switch {
+	case s.cells == nil:
+		a.Omitted = e.omitted(a.Size, len(a.Ops))
+	case len(s.ops) > len(a.Ops): // the rest of the core only supplies values
+		a.Omitted = fmt.Sprintf("Only %d of the %d transactions are drawn.", len(a.Ops), len(s.ops))
+	}
 	a.chooseAxis(e.v.Untimed)
 	if e.c.About != nil {
 		a.findFaults(Faults(e.c.About))

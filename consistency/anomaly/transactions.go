@@ -10,21 +10,33 @@ import (
 // A core of transactions is faithful if it has every write that one of its checked
 // reads may have seen. Leaving the rest out of a linearization changes no result.
 
-// newTransactions returns nil unless the scope is one object of registers and lists.
-func (sc *scope) newTransactions(m spec.Machine) *txn.History {
-	if !sc.plain || sc.registers != nil || sc.family == numbers || sc.v.N == 0 || slices.Min(sc.v.Key) != slices.Max(sc.v.Key) {
+// newTransactions returns nil unless the operations are transactions.
+func (sc *scope) newTransactions(c *Case, m spec.Machine) *txn.History {
+	strength, ok := txn.Serializable, sc.plain && sc.registers == nil && sc.family != numbers
+	if l := txn.LevelNamed(c.Level.Name); l != nil && sc.s.Transactional && c.Level.Text() == "" {
+		strength, ok = l.Strength, true
+	}
+	if !ok {
 		return nil
 	}
-	return txn.New(spec.CellsOf(m))
+	uses := spec.CellsOf(m)
+	if uses == nil {
+		return nil
+	}
+	if sc.steps = uses.Steps; uses.Numbers && sc.s.Transactional {
+		uses, _ = txn.AsRegisters(uses)
+		sc.counters = true
+	}
+	return txn.New(uses, strength)
 }
 
-func (sc *scope) txnOrder() txn.Order { return txn.Order{Precedes: sc.precedes, Call: sc.v.Call} }
+func (sc *scope) txnOrder() txn.Order { return sc.txns.Order(sc.v, sc.hard) }
 
 // suppliers lists the transactions whose writes x may have seen.
 func (e *explainer) suppliers(x int32) (ops []int32) {
 	for _, r := range e.txns.Reads[x] {
 		c := &e.txns.Cells[r.Cell]
-		if !c.IsList {
+		if !c.Grows {
 			sources, _ := e.txns.Sources(r, e.txnOrder(), c.Writers(r.Value))
 			ops = append(ops, without(sources, []int32{txn.Initial})...)
 		}
@@ -62,6 +74,10 @@ func (e *explainer) supplied(seeds []int32) core {
 
 // refutes makes the seeds the core if they are a violation.
 func (e *explainer) refutes(seeds []int32) bool {
+	if e.counters || e.txns.Strength == txn.ReadUncommitted { // a result may depend on any transaction
+		e.core = core{ops: e.pool, seeds: union(seeds), whole: true}
+		return true
+	}
 	c := e.supplied(seeds)
 	if len(c.ops) <= MaxOps/2 && len(e.withSuppliers(seeds)) == len(c.ops) {
 		c.inFlight = nil // so that all can be drawn as they are
@@ -78,20 +94,23 @@ func (e *explainer) transactions() *story {
 	if e.txns == nil {
 		return nil
 	}
-	if f := e.txns.Flaw; f != nil && e.refutes([]int32{f.Txn, f.Other}) {
-		return e.tellFlaw(f)
+	if f := e.txns.Flaws; f != nil && (e.refutes(last(e.txns.Involved(&f[0]), MaxOps)) || e.refutes([]int32{f[0].Txn, f[0].Other})) {
+		return e.tellFlaw(&f[0])
 	}
 	start := e.core
 	if s := e.txnCycle(); s != nil {
 		return s
+	}
+	if e.counters || e.txns.Strength == txn.ReadUncommitted {
+		return e.unnamed()
 	}
 	if e.widen(start.seeds, e.pool, func(more []int32) bool { return e.refutes(union(start.seeds, more)) }) {
 		e.shrink(e.core.seeds, e.refutes)
 		if s := e.txnCycle(); s != nil {
 			return s
 		}
-		if len(e.withSuppliers(e.core.seeds)) > maxGraph { // too many for the other patterns
-			return e.tellWords(Impossible, e.core.seeds, "No order of these transactions gives their results, whichever writes they saw.")
+		if len(e.withSuppliers(e.core.seeds)) > maxGraph || e.txns.Strength < txn.Serializable { // the other patterns do not apply
+			return e.tellWords(Impossible, e.core.seeds, "No order of these transactions that the level allows gives their results, whichever writes they saw.")
 		}
 	}
 	e.core = start
@@ -100,11 +119,11 @@ func (e *explainer) transactions() *story {
 
 // txnCycle looks for a cycle among the seeds and their neighbors.
 func (e *explainer) txnCycle() *story {
-	if len(e.core.seeds) > maxGraph {
+	if len(e.core.seeds) > txn.MaxCycle {
 		return nil
 	}
 	cycle := e.txns.Cycle(e.neighbors(e.core.seeds), e.txnOrder())
-	if ops := txn.Txns(cycle); cycle == nil || len(ops) > MaxOps || !e.refutes(ops) {
+	if ops := txn.Txns(cycle); cycle == nil || !e.refutes(ops) {
 		return nil
 	}
 	return e.tellTxnCycle(cycle)
@@ -120,7 +139,7 @@ func (e *explainer) neighbors(seeds []int32) []int32 {
 			for _, w := range e.txns.Cells[r.Cell].Writes {
 				writers = append(writers, w.Txn)
 			}
-			if source, ok := e.txns.Source(r); ok && source != txn.Initial {
+			if source, ok := r.Source(); ok && source != txn.Initial {
 				more = append(more, source)
 			}
 			more = append(more, last(filter(writers, func(w int32) bool { return e.readsSame(w, r) }), 2)...)
@@ -137,23 +156,13 @@ func (e *explainer) readsSame(x int32, r *txn.Access) bool {
 	})
 }
 
-// writeOf returns the write of x to a cell, or nil.
-func (e *explainer) writeOf(x, cell int32) *txn.Access {
-	for _, w := range e.txns.Writes[x] {
-		if w.Cell == cell {
-			return w
-		}
-	}
-	return nil
-}
-
 // failedSupplier returns the last of the failed transactions that wrote the flaw's
 // value to its cell, or -1.
 func (e *explainer) failedSupplier(all *spec.Subject, failed []int32, flaw *txn.Flaw) int32 {
-	uses := spec.CellsOf(all.Machine(e.ctx, all.View, false))
+	uses := spec.CellsOf(all.Machine(e.ctx, all.View.Slice(failed), false))
 	wrote := func(s spec.CellUse) bool { return s.Key == e.txns.Cells[flaw.Cell].Key && s.Value == flaw.Value }
-	for _, f := range slices.Backward(failed) {
-		if uses != nil && slices.ContainsFunc(uses.Steps[f], wrote) {
+	for i, f := range slices.Backward(failed) {
+		if uses != nil && slices.ContainsFunc(uses.Steps[i], wrote) {
 			return f
 		}
 	}

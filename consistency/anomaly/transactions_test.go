@@ -68,8 +68,8 @@ func TestPlantedTransactions(t *testing.T) {
 			}
 			c, part := checkTransactions(t, h, "linearizable")
 			a := c.Explain(t.Context(), part)
-			// The read of a lost update may be stale, too.
-			named := a.Name == StaleRead || s.Lost && a.Name == LostUpdate
+			// The read of a lost update may be stale, too, and a stale one part of a write skew.
+			named := a.Name == StaleRead || a.Name == "write skew" || s.Lost && a.Name == LostUpdate
 			if !named || len(a.Ops) > 4 || !slices.ContainsFunc(a.Links, func(l Link) bool { return l.Closes }) {
 				t.Errorf("%+v: %s, %d operations: %s %s", s, a.Name, len(a.Ops), a.Context, a.Conclusion)
 			}

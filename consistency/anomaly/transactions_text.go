@@ -8,11 +8,13 @@ import (
 )
 
 // newTxnStory is newStory, with the rest of the core if that is small.
-func (e *explainer) newTxnStory(name Name, culprit int32, ops ...int32) *story {
+func (e *explainer) newTxnStory(class txn.Class, culprit int32, ops ...int32) *story {
 	if len(e.core.ops) <= MaxOps/2 && len(e.core.inFlight) == 0 {
 		ops = append(without(e.shown(nil), union(ops)), ops...)
 	}
-	return e.newStory(name, culprit, ops...)
+	s := e.newStory(Name(class.Name), culprit, ops...)
+	s.code = class.Code
+	return s
 }
 
 // txnRef names a transaction by its client, as its text is too long to repeat.
@@ -33,86 +35,64 @@ func (e *explainer) cellName(cell int32) string {
 
 // tellFlaw tells a read that is impossible in any order.
 func (e *explainer) tellFlaw(f *txn.Flaw) *story {
-	s := e.newTxnStory(Impossible, f.Txn, f.Other, f.Txn)
+	s := e.newTxnStory(f.Class(false), f.Txn, f.Other, f.Txn)
+	s.cells = []int32{f.Cell}
 	s.linkInOrder()
 	who, other, key, value := s.txnRef(f.Txn), s.txnRef(f.Other), e.cellName(f.Cell), valueText(f.Value)
 	switch f.Kind {
 	case txn.Unwritten:
 		if failed := e.failedWrite(f.Txn, f.Value); failed != nil {
+			class := f.Class(true)
+			failed.name, failed.code, failed.cells = Name(class.Name), class.Code, s.cells
 			return failed
 		}
-		s.name, s.conclusion = NeverWritten, fmt.Sprintf("Nobody wrote %s to %s, but %s read it.", value, key, who)
+		s.conclusion = fmt.Sprintf("Nobody wrote %s to %s, but %s read it.", value, key, who)
 		s.advise(f.Value)
 		e.refutes(s.ops) // advice may add one
 	case txn.Internal:
-		s.conclusion = fmt.Sprintf("What %s read from %s contradicts the other steps of the same transaction.", who, key)
+		s.conclusion = fmt.Sprintf("What %s read from %s contradicts its own writes in the same transaction.", who, key)
 	case txn.Truncated:
-		s.conclusion = fmt.Sprintf("What %s read from %s does not start with the initial list.", who, key)
+		s.conclusion = fmt.Sprintf("What %s read from %s lacks the initial elements.", who, key)
 	case txn.Intermediate:
 		s.conclusion = fmt.Sprintf("%s read %s from %s, but not the final result of the transaction of %s that wrote it.", who, value, key, other)
 	case txn.Duplicate:
-		s.name, s.conclusion = DuplicateElement, fmt.Sprintf("%s found %s in %s more often than it was appended.", who, value, key)
+		s.conclusion = fmt.Sprintf("%s found %s in %s more often than it was added.", who, value, key)
+	case txn.Unrepeatable:
+		s.conclusion = fmt.Sprintf("%s read %s twice, and got different results although it did not cause the change.", who, key)
+	case txn.Interleaved:
+		s.conclusion = fmt.Sprintf("%s found %s right after %s in %s, in the middle of what %s appended in one transaction.", who, valueText(f.Rival), value, key, other)
 	case txn.Diverged:
-		list := func(x int32) *txn.Access {
-			return e.txns.Reads[x][slices.IndexFunc(e.txns.Reads[x], func(r *txn.Access) bool { return r.Cell == f.Cell })]
-		}
-		a, b := list(f.Other).List, list(f.Txn).List
-		for a[0] == b[0] {
-			a, b = a[1:], b[1:]
-		}
-		s.name = Disagreement
-		s.conclusion = fmt.Sprintf("%s found %s in %s where %s found %s, but a list only grows at its end.", who, valueText(b[0]), key, other, valueText(a[0]))
+		s.conclusion = fmt.Sprintf("%s found %s in %s where %s found %s, but each version extends the one before.", who, value, key, other, valueText(f.Rival))
 	}
 	return s
 }
 
 // tellTxnCycle tells a cycle edge by edge, each after the edges that it follows from.
 func (e *explainer) tellTxnCycle(cycle []*txn.Edge) *story {
-	// End with the edge that is likeliest to be the bug: the last read to miss a write.
-	rank := map[txn.EdgeKind]int{txn.Saw: 1, txn.Overwrote: 2, txn.Missed: 3}
-	final := slices.MaxFunc(cycle, func(a, b *txn.Edge) int {
-		if a.Kind != b.Kind {
-			return rank[a.Kind] - rank[b.Kind]
-		}
-		return e.byReturn(a.From, b.From)
-	})
-	if final.Read == nil {
-		return nil
+	final := cycle[len(cycle)-1]
+	culprit := final.From
+	if final.Read != nil {
+		culprit = final.Read.Txn
 	}
-	at := slices.Index(cycle, final) + 1
-	cycle = slices.Concat(cycle[at:], cycle[:at])
-	s := e.newTxnStory(OrderCycle, final.Read.Txn, txn.Txns(slices.Concat(final.Because, cycle))...)
+	s := e.newTxnStory(e.txns.Classify(cycle, e.hard), culprit, txn.Txns(slices.Concat(final.Because, cycle))...)
 	s.sayEdges(slices.Concat(final.Because, cycle[:len(cycle)-1]))
 	l, clause := s.txnLink(final)
 	l.closes, l.why = true, "but "+l.why
 	s.links, s.conclusion = append(s.links, l), clause+", which closes a cycle."
-	if len(cycle) == 2 {
-		s.nameTxnPair(cycle[0], final, clause)
+	switch {
+	case s.name == LostUpdate:
+		s.context = append(s.context, clause+".")
+		s.conclusion = fmt.Sprintf("%s and %s both changed %s, and the later one did not see the earlier.", s.txnRef(final.To), s.txnRef(culprit), e.cellName(final.Cell))
+	case len(cycle) != 2 || final.Kind != txn.Missed:
+	case s.name == SessionBroken:
+		s.detail, s.conclusion = "a client missed its own write", clause+"."
+	case s.name == StaleRead:
+		s.conclusion = clause + "."
+		s.measure(final.To, e.missedWrites(final))
+	case cycle[0].Kind == txn.Saw && cycle[0].Cell != final.Cell:
+		s.conclusion = clause + ": a fractured read, which saw only a part of that transaction."
 	}
 	return s
-}
-
-// nameTxnPair names a cycle of two edges, the second of which clause states.
-func (s *story) nameTxnPair(first, final *txn.Edge, clause string) {
-	e, r := s.e, final.Read
-	switch {
-	case final.Kind == txn.Missed && e.writeOf(r.Txn, r.Cell) != nil && e.readsSame(final.To, r):
-		s.name, s.context = LostUpdate, append(s.context, clause+".")
-		s.conclusion = fmt.Sprintf("%s and %s both read the same version of %s and then changed it, but one of them must come second.",
-			s.txnRef(final.To), s.txnRef(r.Txn), e.cellName(r.Cell))
-	case first.Kind != txn.Hard:
-	case final.Kind == txn.Saw:
-		s.name = FutureRead
-	case final.Kind == txn.Missed:
-		s.name, s.conclusion = StaleRead, clause+"."
-		if e.hardLink(first.From, first.To).source == Session {
-			s.name, s.detail = SessionBroken, "a client missed its own write"
-		} else if e.txns.Cells[r.Cell].IsList && e.writeOf(final.To, r.Cell).Version == txn.Unplaced {
-			s.name = LostElement
-		} else {
-			s.measure(final.To, e.missedWrites(final))
-		}
-	}
 }
 
 // missedWrites lists the writes that preceded the read of a Missed edge, and had
@@ -121,7 +101,7 @@ func (e *explainer) missedWrites(missed *txn.Edge) (ops []int32) {
 	r, c := missed.Read, &e.txns.Cells[missed.Read.Cell]
 	for _, w := range c.Writes {
 		newer := missed.Because == nil || e.precedes(missed.Because[0].From, w.Txn)
-		if c.IsList {
+		if c.Grows {
 			newer = w.Version == txn.Unplaced || w.Version > r.Version
 		}
 		if newer && e.precedes(w.Txn, r.Txn) {
@@ -147,24 +127,31 @@ func (s *story) txnLink(edge *txn.Edge) (l link, clause string) {
 		if l = e.hardLink(edge.From, edge.To); l.source == RealTime {
 			return l, fmt.Sprintf("%s finished %sbefore %s started", a, e.gap(edge.From, edge.To), b)
 		}
+		if l.source == Session {
+			return l, fmt.Sprintf("%s ran before %s in the same session", a, b)
+		}
 		return l, fmt.Sprintf("%s comes after %s (%s)", b, a, l.why)
 	}
-	r := edge.Read
-	key, isList := e.cellName(r.Cell), e.txns.Cells[r.Cell].IsList
+	r, key, cell := edge.Read, e.cellName(edge.Cell), &e.txns.Cells[edge.Cell]
+	s.cells = append(s.cells, edge.Cell)
 	written := func(x int32) string {
-		if isList {
-			return fmt.Sprintf("the %s that %s appended", valueText(e.writeOf(x, r.Cell).List[0]), s.txnRef(x))
+		switch w := cell.WriteBy(x); {
+		case cell.IsSet:
+			return fmt.Sprintf("the %s that %s added", valueText(w.List[0]), s.txnRef(x))
+		case cell.Grows:
+			return fmt.Sprintf("the %s that %s appended", valueText(w.List[0]), s.txnRef(x))
+		default:
+			return fmt.Sprintf("the %s that %s wrote", valueText(w.Value), s.txnRef(x))
 		}
-		return fmt.Sprintf("the %s that %s wrote", valueText(e.writeOf(x, r.Cell).Value), s.txnRef(x))
 	}
-	l = link{from: edge.From, to: edge.To, source: Value}
+	l = link{from: edge.From, to: edge.To, source: Value, dependency: [...]string{txn.Saw: "wr", txn.Missed: "rw", txn.Overwrote: "ww"}[edge.Kind]}
 	switch edge.Kind {
 	case txn.Saw:
 		l.why, l.short = "saw its write to "+key, "saw it"
 		return l, fmt.Sprintf("%s read %s to %s", b, written(edge.From), key)
 	case txn.Missed:
 		l.why, l.short, l.missed = key+" was read before it was changed", "must come first", true
-		if isList {
+		if cell.Grows {
 			return l, fmt.Sprintf("%s read %s without %s", a, key, written(edge.To))
 		}
 		if edge.Because == nil {
@@ -173,5 +160,8 @@ func (s *story) txnLink(edge *txn.Edge) (l link, clause string) {
 		return l, fmt.Sprintf("%s read %s to %s, which is older than %s", a, written(edge.Because[0].From), key, written(edge.To))
 	}
 	l.why, l.short = "wrote a later version of "+key, "wrote later"
+	if r == nil {
+		return l, fmt.Sprintf("%s and %s both wrote %s and so cannot overlap: %s committed before %s took its snapshot", a, b, key, a, b)
+	}
 	return l, fmt.Sprintf("What %s read from %s shows that %s came before %s", s.txnRef(r.Txn), key, written(edge.From), written(edge.To))
 }

@@ -26,18 +26,36 @@ func draw(a *anomaly.Anomaly, width int, color bool) (lines []string) {
 		return nil
 	}
 	width = min(width, maxWidth)
-	labels := labelsOf(a, width)
+	if !slices.ContainsFunc(a.Ops, func(op anomaly.Op) bool { return op.Timed || op.From != 0 || op.Return != nil && op.To != 0 }) {
+		return list(a, width, color)
+	}
+	labels := labelsOf(a, width*2/3)
 	left := max(length(labels[0]), len("fault  "))
 	x := newAxis(a, max(minAxis, width-left))
 	lines = append(lines, pad("", left)+x.heading(a.Ops[0].Timed))
 	for i, op := range a.Ops {
 		lines = append(lines, paint(pad(labels[i], left)+x.bar(&op), spec.Violation, color && op.Culprit))
+		if a.Code != "" && !strings.Contains(labels[i], printable(op.Text)) { // a transaction that did not fit
+			lines = append(lines, "    "+anomaly.Clip(printable(op.Text), width-4))
+		}
 		if hints := anomaly.Clip(hintsOf(&op), width); hints != "" {
 			lines = append(lines, pad("", min(left+x.of(op.From), left+x.width-length(hints)))+hints)
 		}
 	}
 	for _, f := range a.Faults {
 		lines = append(lines, paint(pad("fault", left)+x.band(a, f), spec.Unknown, color))
+	}
+	return lines
+}
+
+// list is draw for a history without any clock.
+func list(a *anomaly.Anomaly, width int, color bool) []string {
+	lines := labelsOf(a, width)
+	for i, op := range a.Ops {
+		if op.Outcome != "ok" {
+			lines[i] += op.Outcome
+		}
+		lines[i] = paint(strings.TrimSpace(lines[i]), spec.Violation, color && op.Culprit)
 	}
 	return lines
 }
@@ -62,7 +80,7 @@ func labelsOf(a *anomaly.Anomaly, width int) []string {
 			widths[c] = min(max(widths[c], length(cells[i][c])), width)
 		}
 	}
-	for rest := widths[1:]; widths[0]+rest[0]+rest[1]+rest[2]+rest[3]+8 > width*2/3 && slices.Max(rest) > 12; {
+	for rest := widths[1:]; widths[0]+rest[0]+rest[1]+rest[2]+rest[3]+8 > width && slices.Max(rest) > 12; {
 		rest[slices.Index(rest, slices.Max(rest))]--
 	}
 	labels := make([]string, len(cells))

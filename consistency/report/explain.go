@@ -102,7 +102,11 @@ func (in *Input) anomalies() map[*spec.Part]*anomaly.Anomaly {
 
 // Headline says what a violation breaks: "k0 is not linearizable".
 func (in *Input) Headline(p *spec.Part) string {
-	return anomaly.Clip(cmp.Or(p.Culprit, name(in.Verdict, p)), 80) + " is not " + in.Verdict.Level
+	level := in.Verdict.Level
+	if s := in.synonym(); s != "" {
+		level += " (" + s + ")"
+	}
+	return anomaly.Clip(cmp.Or(p.Culprit, name(in.Verdict, p)), 80) + " is not " + level
 }
 
 // StillHolds is a sentence about the strongest level that a history with a
@@ -115,6 +119,10 @@ func (in *Input) StillHolds() string {
 	x := in.explanations()
 	x.holding.Do(func() {
 		x.spend(10*time.Second, func(ctx context.Context) {
+			if in.transactional() {
+				x.holds = in.isolationHolds(ctx)
+				return
+			}
 			switch level, exact := x.of.Holds(ctx, a); {
 			case level == "":
 			case len(in.Oracles) > 0:

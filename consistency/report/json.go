@@ -44,7 +44,8 @@ type fileReport struct {
 	Budget   *budget       `json:"budget,omitempty"`
 	Repeat   string        `json:"repeat,omitempty"`
 	Stats    *stats        `json:"stats,omitempty"`
-	Ladder   *ladderReport `json:"ladder,omitempty"` // with --level all
+	Ladder   *ladderReport `json:"ladder,omitempty"`    // with --level all
+	Census   *censusReport `json:"anomalies,omitempty"` // with --anomalies
 }
 
 type errorReport struct {
@@ -208,7 +209,7 @@ func (in *Input) document() fileReport {
 	f.Budget = &budget{in.Budget.Time.String(), in.Budget.States, in.Budget.Memory}
 	f.Stats = &stats{ElapsedNS: v.Elapsed.Nanoseconds(), KeysNS: []int64{}}
 	f.Repeat, f.Unmet = in.repeat(), v.Unmet
-	f.Ladder = ladderOf(in.Ladder)
+	f.Ladder, f.Census = ladderOf(in.Ladder), in.censusReport()
 	f.Engine, f.Holds = engines(v), in.StillHolds()
 	anomalies := in.anomalies()
 	for i := range v.Parts {

@@ -15,6 +15,9 @@ func (t *text) ladder() {
 	if l == nil {
 		return
 	}
+	if t.in.transactional() {
+		l = isolationOnly(*l)
+	}
 	width := 0
 	for _, r := range l.Rungs {
 		width = max(width, len(rungName(r)))
@@ -22,6 +25,10 @@ func (t *text) ladder() {
 	t.line("every level:")
 	for _, r := range l.Rungs {
 		t.line("  %-*s  %s", width, rungName(r), rungWords(r))
+	}
+	if t.in.transactional() {
+		t.line("%s", ladderSummary(l)[0])
+		return
 	}
 	for _, s := range ladderSummary(l) {
 		t.line("%s", s)

@@ -30,6 +30,7 @@ type Input struct {
 	Import       []string            // what the importer said
 	Notices      []string            // what a reader must know, beside the verdict's own
 	Ladder       *consistency.Ladder // every level's verdict, where asked for
+	Census       *consistency.Census // all anomalies of transactions, where asked for
 	Repeat       string              // the command that repeats the check, without a key; "": none
 
 	// Raw is the history as it was checked, with its notes and failed operations.

@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -73,6 +74,9 @@ func Line(in *Input, o Options) string {
 	}
 	c := in.Verdict.Counts
 	facts := []string{counted(c.OK+c.Fail+c.Info, "operation", "operations")}
+	if s := in.synonym(); s != "" && in.Verdict.Kind == spec.Consistent && !in.Subject.View.NoRealTime() {
+		facts = slices.Insert(facts, 0, s+", so every isolation level holds")
+	}
 	if c.Info > 0 {
 		facts = append(facts, number(c.Info)+" pending")
 	}

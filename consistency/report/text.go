@@ -25,6 +25,7 @@ func Text(w io.Writer, in *Input, o Options) error {
 		t.wrapped("notice  ", n)
 	}
 	t.ladder()
+	t.census()
 	t.painted(Line(in, o))
 	t.violations()
 	return t.Flush()

@@ -1,12 +1,17 @@
 package spec
 
-import "pinyon/engine/history"
+import (
+	"iter"
+	"sync"
+
+	"pinyon/engine/history"
+)
 
 // CellKind is what one step of an operation does to a cell.
 type CellKind uint8
 
-// The steps. A cell is a register (read, write), a list (read list, append) or a
-// number (read, add).
+// The steps. A cell is a register (read, write), a list (read list, append), a
+// number (read, add) or a set (read set, insert).
 const (
 	CellRead     CellKind = iota // finds Value
 	CellWrite                    // stores Value
@@ -14,7 +19,14 @@ const (
 	CellAppend                   // appends the element Value
 	CellAdd                      // adds the integer Value
 	CellRestZero                 // finds 0 in every number that the operation has not read; no Key
+	CellReadSet                  // finds the elements List, sorted by history.Compare
+	CellInsert                   // inserts the element Value
 )
+
+// Updates reports whether the step changes its cell.
+func (k CellKind) Updates() bool {
+	return k == CellWrite || k == CellAppend || k == CellAdd || k == CellInsert
+}
 
 // CellStep is one step of an operation, on the cell named Key.
 type CellStep struct {
@@ -37,6 +49,9 @@ type Cells[In, Out any] struct {
 	// reads. It reports false if steps cannot express the operation, as for a
 	// conditional write whose outcome is unknown; the search then decides.
 	Steps func(steps []CellStep, in In, out *Out) ([]CellStep, bool)
+	// Transactions says that the steps are all there is to the model. The isolation
+	// levels then apply, and are decided without its step function.
+	Transactions bool
 
 	of *behavior // see Model.Sealed
 }
@@ -47,15 +62,18 @@ type CellUse struct {
 	Cell int32
 }
 
-// CellUses are the steps of all operations of a View of one object.
+// CellUses are the steps of all operations of a View. They must not be modified.
 type CellUses struct {
 	Steps        [][]CellUse     // by position
 	Key, Initial []history.Value // by cell
 	Numbers      bool            // some step applies to numbers only
+	Pending      []bool          // by position
+	// Aborted reports whether a failed operation wrote or added a value to a cell.
+	Aborted func(cell int32, v history.Value) bool
 }
 
-// CellsOf returns the steps of m's operations, which are of one object. It returns
-// nil unless the model describes them all.
+// CellsOf returns the steps of m's operations. Each object has its own cells. It
+// returns nil unless the model describes them all.
 func CellsOf(m Machine) *CellUses {
 	if c, ok := m.(interface{ cells() *CellUses }); ok {
 		return c.cells()
@@ -63,39 +81,107 @@ func CellsOf(m Machine) *CellUses {
 	return nil
 }
 
+// Failures is implemented by Operations that know the failed ones.
+type Failures[In any] interface {
+	// Failed yields the key and the input of each.
+	Failed() iter.Seq2[string, In]
+}
+
+// described reports whether the Cells of m can be trusted.
+func (m *Model[S, In, Out]) described() bool { return m.Cells != nil && !m.changedSince(m.Cells.of) }
+
 func (t *typed[S, In, Out]) cells() *CellUses {
-	d := t.model.Cells
-	if d == nil || t.model.changedSince(d.of) {
+	switch {
+	case !t.model.described():
 		return nil
+	case t.view != t.whole:
+		return t.findCells()
+	case t.uses.Load() == nil:
+		t.uses.Store(t.findCells())
 	}
-	c := &CellUses{Steps: make([][]CellUse, t.view.N)}
-	var keys numbering
+	return t.uses.Load()
+}
+
+// cellNumbers numbers the cells of one object among those of all.
+type cellNumbers struct {
+	keys  numbering
+	cells []int32
+}
+
+func (t *typed[S, In, Out]) findCells() *CellUses {
+	c := &CellUses{Steps: make([][]CellUse, t.view.N), Pending: t.view.Info}
+	number := t.cellNumberer(c)
 	var steps []CellStep
+	var room []CellUse
 	op, ok := int32(0), false
 	defer t.blameLast(&op)
 	for ; int(op) < t.view.N; op++ {
 		in, out := t.call(op)
-		if steps, ok = d.Steps(steps[:0], *in, out); !ok {
+		if steps, ok = t.model.Cells.Steps(steps[:0], *in, out); !ok {
 			return nil
 		}
-		c.Steps[op] = make([]CellUse, len(steps))
+		if len(room) < len(steps) {
+			room = make([]CellUse, len(steps)+min(4*t.view.N, 4096))
+		}
+		c.Steps[op], room = room[:len(steps):len(steps)], room[len(steps):]
 		for i, s := range steps {
-			if t.view.Info[op] && (s.Kind == CellRead || s.Kind == CellReadList || s.Kind == CellRestZero) {
+			if t.view.Info[op] && !s.Kind.Updates() {
 				return nil // a condition
 			}
-			cell, fresh := int32(-1), false
-			if s.Kind != CellRestZero {
-				cell, fresh = keys.ofValue(s.Key)
+			if c.Steps[op][i] = (CellUse{s, -1}); s.Kind != CellRestZero {
+				c.Steps[op][i].Cell = number(t.view.Key[op], s.Key)
 			}
-			if fresh {
-				c.Key, c.Initial = append(c.Key, s.Key), append(c.Initial, history.Null)
-				if d.Initial != nil {
-					c.Initial[cell] = d.Initial(t.view.KeyName[t.view.Key[op]], s.Key)
-				}
-			}
-			c.Steps[op][i] = CellUse{s, cell}
 			c.Numbers = c.Numbers || s.Kind == CellAdd || s.Kind == CellRestZero
 		}
 	}
 	return c
+}
+
+// cellNumberer returns a function that numbers cells, and adds new ones to c.
+func (t *typed[S, In, Out]) cellNumberer(c *CellUses) func(object int32, key history.Value) int32 {
+	numbers, objects := map[int32]*cellNumbers{}, []int32{}
+	c.Aborted = func(cell int32, v history.Value) bool {
+		return t.aborted()[abortedWrite{t.view.KeyName[objects[cell]], c.Key[cell], v}]
+	}
+	return func(object int32, key history.Value) int32 {
+		n := numbers[object]
+		if n == nil {
+			n = &cellNumbers{}
+			numbers[object] = n
+		}
+		i, fresh := n.keys.ofValue(key)
+		if fresh {
+			initial := history.Null
+			if t.model.Cells.Initial != nil {
+				initial = t.model.Cells.Initial(t.view.KeyName[object], key)
+			}
+			n.cells, objects = append(n.cells, int32(len(c.Key))), append(objects, object)
+			c.Key, c.Initial = append(c.Key, key), append(c.Initial, initial)
+		}
+		return n.cells[i]
+	}
+}
+
+// abortedWrite is an update by a failed operation.
+type abortedWrite struct {
+	object     string
+	key, value history.Value
+}
+
+// abortedWrites returns a function that collects the updates of failed, which may be
+// nil, when they are first needed.
+func abortedWrites[In, Out any](d *Cells[In, Out], failed iter.Seq2[string, In]) func() map[abortedWrite]bool {
+	return sync.OnceValue(func() map[abortedWrite]bool {
+		if failed == nil {
+			return nil
+		}
+		writes := map[abortedWrite]bool{}
+		for object, in := range failed {
+			steps, _ := d.Steps(nil, in, nil)
+			for _, s := range steps {
+				writes[abortedWrite{object, s.Key, s.Value}] = true
+			}
+		}
+		return writes
+	})
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"reflect"
 	"slices"
 	"strings"
@@ -42,12 +43,25 @@ func EraseView[S, In, Out any](h *history.Of[In, Out], v *history.View, m Model[
 			d.Out[j], d.Known[j] = op.Out, true
 		}
 	}
-	return EraseOperations(&h.About, v, d, m)
+	return erase(&h.About, v, d, m, func(yield func(string, In) bool) {
+		for _, op := range h.Ops {
+			if op.Outcome == history.Fail && !yield(op.Key, op.In) {
+				return
+			}
+		}
+	})
 }
 
 // EraseOperations is Erase for a history whose operations have other types: from gives
 // those of v, its View. Its first error is returned.
 func EraseOperations[S, In, Out any](h *history.About, v *history.View, from Operations[In, Out], m Model[S, In, Out]) (*Subject, error) {
+	if f, ok := from.(Failures[In]); ok {
+		return erase(h, v, from, m, f.Failed())
+	}
+	return erase(h, v, from, m, nil)
+}
+
+func erase[S, In, Out any](h *history.About, v *history.View, from Operations[In, Out], m Model[S, In, Out], failed iter.Seq2[string, In]) (*Subject, error) {
 	if m.Init == nil && m.InitFor == nil {
 		return nil, fmt.Errorf("%w %s: Init is missing", ErrModel, m.Name)
 	}
@@ -66,6 +80,9 @@ func EraseOperations[S, In, Out any](h *history.About, v *history.View, from Ope
 		}
 	}
 	s := &Subject{Model: m.Name, View: v, Machine: e.machine, Failed: v.Failed, Learns: m.Learns, File: h.FileOf}
+	if m.described() {
+		s.Transactional, e.aborted = m.Cells.Transactions, abortedWrites(m.Cells, failed)
+	}
 	for _, info := range v.Info {
 		if info {
 			s.Unanswered++
@@ -112,6 +129,8 @@ type erased[S, In, Out any] struct {
 	values  atomic.Pointer[valueColumns]     // for the first Machine of the whole View that asks; nil: none, or taken
 	model   Model[S, In, Out]
 	whole   *history.View
+	uses    atomic.Pointer[CellUses] // of the whole View
+	aborted func() map[abortedWrite]bool
 	classes classes
 	lent    lent[In, Out] // under the mutex of classes
 	indexed sync.Once     // makes place

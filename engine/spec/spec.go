@@ -215,6 +215,8 @@ type Subject struct {
 	Asks func(i int32) bool
 	// Refusable is Model.Refusable for the completed operation i; see Tests.
 	Refusable func(i int32) bool
+	// Transactional says that the operations are transactions (Cells.Transactions).
+	Transactional bool
 	// Notices say how the model read the history, where that is not obvious.
 	Notices []string
 	// CallText is Text without the output.

@@ -172,6 +172,9 @@ type Proof struct {
 	// HintsOnly: every edge of the cycle comes from hints ("hints contradict
 	// each other"); HintEdge: at least one does.
 	HintsOnly, HintEdge bool
+	// Transactions says that Ops are transactions that violate the level even if all
+	// that they read from others is ignored.
+	Transactions bool
 }
 
 // Translate puts other positions in place of all operations of p, as that of a

@@ -1,6 +1,6 @@
 package txn
 
-// The edges, each of which holds in every legal serial order:
+// The edges, each of which holds in every execution:
 //
 //   - A read comes after the write that it saw.
 //   - A read of a list comes before every write that is not part of its version, and
@@ -8,8 +8,16 @@ package txn
 //   - No write of a register lies between a read and its source. So one that comes
 //     after the source comes after the read, and one that comes before the read comes
 //     before the source.
+//   - At Snapshot, two writers of a cell do not overlap.
+//
+// At Prefix and Snapshot, edges join starts and commits, so that only the cycles which
+// these levels forbid are closed. Below Prefix a read may miss any write that is not
+// visible to it.
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // EdgeKind says why one transaction comes before another.
 type EdgeKind uint8
@@ -19,17 +27,18 @@ const (
 	Hard      EdgeKind = iota // hard order
 	Saw                       // Read, by To, saw the write of From
 	Missed                    // Read, by From, saw an older version than the write of To
-	Overwrote                 // Read shows that To wrote the later version
+	Overwrote                 // To wrote the later version, as Read or else Because shows
 )
 
 // Edge says that From comes before To.
 type Edge struct {
 	From, To int32
 	Kind     EdgeKind
-	Read     *Access // nil for Hard
+	Cell     int32   // not for Hard
+	Read     *Access // may be nil
 	// Because is the path that an edge on a register follows from: for Missed from
 	// the source of Read to To (none for the initial value), for Overwrote from From
-	// to Read.
+	// to Read, or to To.
 	Because []*Edge
 
 	weight int // roughly how many facts it takes to explain
@@ -57,40 +66,70 @@ type route struct {
 	weight int
 }
 
-// web holds the lightest known route between any two of a few transactions.
+// web holds the lightest known route between any two events of a few transactions.
 type web struct {
+	h      *History
+	hard   Order
 	txns   []int32
+	writes map[int32][]*Access // by cell
+	events int                 // per transaction: its start, then its commit, which may be the same
 	routes [][]route
 	grew   bool
+	best   route // the lightest cycle
 }
 
 // maxWeight keeps reasons that rest on reasons from growing without bound.
-const maxWeight = 64
+const maxWeight = 256
 
-// route returns nil unless both transactions are in the web.
-func (w *web) route(from, to int32) *route {
-	i, ok := slices.BinarySearch(w.txns, from)
-	if j, both := slices.BinarySearch(w.txns, to); ok && both {
-		return &w.routes[i][j]
+func (h *History) newWeb(txns []int32, o Order) *web {
+	w := &web{h: h, hard: o, txns: txns, writes: map[int32][]*Access{}, events: 1}
+	if h.Strength == Prefix || h.Strength == Snapshot {
+		w.events = 2
 	}
-	return nil
+	for range w.events * len(txns) {
+		w.routes = append(w.routes, make([]route, w.events*len(txns)))
+	}
+	for _, x := range txns {
+		for _, a := range h.Writes[x] {
+			w.writes[a.Cell] = append(w.writes[a.Cell], a)
+		}
+	}
+	return w
 }
+
+// start is negative for a transaction that is not in the web, and so is commit.
+func (w *web) start(x int32) int { return w.events * slices.Index(w.txns, x) }
+
+func (w *web) commit(x int32) int { return w.start(x) + w.events - 1 }
 
 func (r *route) exceeds(weight int) bool {
 	return weight <= maxWeight && (r.weight == 0 || r.weight > weight)
 }
 
 func (w *web) add(e Edge) {
-	e.weight++
-	if r := w.route(e.From, e.To); r != nil && e.From != e.To && r.exceeds(e.weight) {
-		*r, w.grew = route{[]*Edge{new(e)}, e.weight}, true
+	from, to := w.commit(e.From), w.start(e.To)
+	if e.weight += 2; from < 0 || to < 0 || e.From == e.To {
+		return
+	}
+	if e.Kind == Missed {
+		from = w.start(e.From)
+	}
+	if e.Kind == Missed || e.Kind == Overwrote && w.h.Strength == Prefix || e.Kind == Hard && !w.hard.Precedes(e.From, e.To) {
+		to = w.commit(e.To)
+	}
+	for _, routes := range w.routes[w.start(e.From) : from+1] {
+		for j := to; j <= w.commit(e.To); j++ {
+			if routes[j].exceeds(e.weight) {
+				routes[j], w.grew = route{[]*Edge{new(e)}, e.weight}, true
+			}
+		}
 	}
 }
 
-// derive adds e if there is a route from a to b.
-func (w *web) derive(e Edge, a, b int32) {
-	if r := w.route(a, b); r != nil && r.weight > 0 {
-		e.Because, e.weight = r.edges, e.weight+r.weight
+// derive adds e if there is a route between two events.
+func (w *web) derive(e Edge, from, to int) {
+	if from >= 0 && w.routes[from][to].weight > 0 {
+		e.Because, e.weight = w.routes[from][to].edges, e.weight+w.routes[from][to].weight
 		w.add(e)
 	}
 }
@@ -108,89 +147,147 @@ func (w *web) connect() {
 	}
 }
 
-// Cycle returns the cycle among txns, which are ascending, that takes the fewest
-// facts to explain, or nil. Each round of inference is cubic in len(txns).
+// Cycle returns the forbidden cycle among txns that takes the fewest facts to
+// explain, or nil. It ends with the edge that is likeliest to be the bug: the last
+// read to miss a write. Each round of inference is cubic in len(txns).
 func (h *History) Cycle(txns []int32, o Order) []*Edge {
-	w := &web{txns: txns}
-	for range txns {
-		w.routes = append(w.routes, make([]route, len(txns)))
-	}
-	var reads []*Access
-	for _, a := range txns {
-		for _, b := range txns {
-			if o.Precedes(a, b) {
-				w.add(Edge{From: a, To: b, Kind: Hard})
-			}
-		}
-		reads = append(reads, h.Reads[a]...)
-	}
-	writes := map[int32][]*Access{} // by cell
-	for _, x := range txns {
-		for _, a := range h.Writes[x] {
-			for _, b := range writes[a.Cell] {
-				w.linkVersions(&h.Cells[a.Cell], a, b)
-				w.linkVersions(&h.Cells[a.Cell], b, a)
-			}
-			writes[a.Cell] = append(writes[a.Cell], a)
-		}
-	}
+	w := h.newWeb(txns, o)
+	w.linkHard(o.Commits)
+	visible := w.visibility()
 	for w.grew = true; w.grew; w.connect() {
 		w.grew = false
-		for _, r := range reads {
-			if c := &h.Cells[r.Cell]; c.IsList {
-				w.linkList(r, writes[r.Cell])
-			} else if sources, _ := h.Sources(r, o, c.Writers(r.Value)); len(sources) == 1 {
-				w.linkRegister(r, sources[0], writes[r.Cell])
-			} else if source, ok := h.Source(r); ok { // it follows r
-				w.linkRegister(r, source, nil)
+		for _, x := range txns {
+			for _, a := range h.Writes[x] {
+				w.linkWrite(a)
+			}
+			for _, r := range h.Reads[x] {
+				w.linkRead(r, visible)
 			}
 		}
 	}
-	var best route
-	for i := range txns {
-		if r := w.routes[i][i]; r.weight > 0 && best.exceeds(r.weight) {
-			best = r
-		}
+	for i := range w.routes {
+		w.offer(w.routes[i][i])
 	}
-	return best.edges
+	cycle := w.best.edges
+	if cycle == nil {
+		return nil
+	}
+	rank := [...]int{Saw: 1, Overwrote: 2, Missed: 3}
+	at := 1 + slices.Index(cycle, slices.MaxFunc(cycle, func(a, b *Edge) int {
+		return cmp.Or(rank[a.Kind]-rank[b.Kind], cmp.Compare(o.Call[a.From], o.Call[b.From]), int(a.From-b.From))
+	}))
+	return slices.Concat(cycle[at:], cycle[:at])
 }
 
-// linkVersions puts a before b if a list shows that, by the shortest such read.
-func (w *web) linkVersions(c *Cell, a, b *Access) {
-	if a.Version == Unplaced || b.Version != Unplaced && b.Version < a.Version {
-		return
+func (w *web) offer(cycle route) {
+	if cycle.weight > 0 && w.best.exceeds(cycle.weight) {
+		w.best = cycle
 	}
-	shows := c.Longest
-	for _, r := range c.Reads {
-		if r.Version >= max(a.Version, b.Version) && len(r.List) < len(shows.List) {
-			shows = r
-		}
-	}
-	w.add(Edge{From: a.Txn, To: b.Txn, Kind: Overwrote, Read: shows, weight: 1})
 }
 
-func (w *web) linkList(r *Access, writes []*Access) {
-	for _, v := range writes {
+// linkHard weighs hard order above a read, as a cycle without it breaks more levels.
+func (w *web) linkHard(precedes func(a, b int32) bool) {
+	for _, a := range w.txns {
+		for _, b := range w.txns {
+			if precedes(a, b) {
+				w.add(Edge{From: a, To: b, Kind: Hard, weight: 1})
+			}
+		}
+	}
+}
+
+// linkWrite puts a before the later writes of its cell.
+func (w *web) linkWrite(a *Access) {
+	for _, b := range w.writes[a.Cell] {
+		e := Edge{From: a.Txn, To: b.Txn, Kind: Overwrote, Cell: a.Cell, Read: w.h.Cells[a.Cell].shows(a, b), weight: 2}
+		if e.Read != nil {
+			w.add(e)
+		} else if w.h.Strength == Snapshot {
+			w.derive(e, w.start(a.Txn), w.commit(b.Txn))
+		}
+	}
+}
+
+// source is Access.Source, with the help of hard order.
+func (w *web) source(r *Access) (txn int32, ok bool) {
+	if c := &w.h.Cells[r.Cell]; r.source == several && !c.Grows {
+		if sources, _ := w.h.Sources(r, w.hard, c.Writers(r.Value)); len(sources) == 1 {
+			return sources[0], true
+		}
+	}
+	return r.Source()
+}
+
+// linkRead orders r and the writes of its cell.
+func (w *web) linkRead(r *Access, visible func(int32, *Access) route) {
+	source, ok := w.source(r)
+	for _, v := range w.writes[r.Cell] {
+		missed := Edge{From: r.Txn, To: v.Txn, Kind: Missed, Cell: r.Cell, Read: r}
+		older := Edge{From: v.Txn, To: source, Kind: Overwrote, Cell: r.Cell, Read: r, weight: 2}
+		certain := source == Initial || r.Version != Unplaced
 		switch {
-		case r.Version == Unplaced:
-		case v.Version != Unplaced && v.Version <= r.Version:
-			w.add(Edge{From: v.Txn, To: r.Txn, Kind: Saw, Read: r})
-		default:
-			w.add(Edge{From: r.Txn, To: v.Txn, Kind: Missed, Read: r})
-		}
-	}
-}
-
-func (w *web) linkRegister(r *Access, source int32, writes []*Access) {
-	w.add(Edge{From: source, To: r.Txn, Kind: Saw, Read: r})
-	for _, v := range writes {
-		switch missed := (Edge{From: r.Txn, To: v.Txn, Kind: Missed, Read: r}); {
-		case v.Txn == source || v.Txn == r.Txn:
-		case source == Initial:
+		case !ok || v.Txn == r.Txn:
+		case v.Txn == source || r.holds(v):
+			w.add(saw(v.Txn, r))
+		case w.h.Strength < Prefix:
+			w.linkVisible(visible(v.Txn, r), missed, older, certain)
+		case certain:
 			w.add(missed)
 		default:
-			w.derive(missed, source, v.Txn)
-			w.derive(Edge{From: v.Txn, To: source, Kind: Overwrote, Read: r, weight: 1}, v.Txn, r.Txn)
+			w.derive(missed, w.commit(source), w.commit(v.Txn))
+			w.derive(older, w.commit(v.Txn), w.start(r.Txn))
 		}
 	}
+}
+
+func saw(writer int32, r *Access) Edge {
+	return Edge{From: writer, To: r.Txn, Kind: Saw, Cell: r.Cell, Read: r}
+}
+
+// linkVisible handles a write that a route makes visible to a read. It must be older
+// than what was read. If it is newer, that closes a cycle.
+func (w *web) linkVisible(visible route, missed, older Edge, certain bool) {
+	if visible.weight == 0 || !certain && w.commit(older.To) < 0 {
+		return
+	}
+	var newer route
+	if !certain {
+		older.Because, older.weight = visible.edges, older.weight+visible.weight
+		w.add(older)
+		newer = w.routes[w.commit(older.To)][w.commit(older.From)]
+	}
+	if missed.Because = newer.edges; certain || newer.weight > 0 {
+		w.offer(route{append(slices.Clip(visible.edges), &missed), visible.weight + newer.weight + 2})
+	}
+}
+
+// visibility returns why a writer is visible to a read, at a level below Prefix.
+func (w *web) visibility() func(writer int32, r *Access) route {
+	h := w.h
+	sees := func(r *Access, writer int32) bool {
+		source, _ := w.source(r)
+		v := h.Cells[r.Cell].WriteBy(writer)
+		return source == writer || h.Cells[r.Cell].IsSet && v != nil && r.holds(v)
+	}
+	direct := func(writer int32, reads []*Access) route {
+		if i := slices.IndexFunc(reads, func(r *Access) bool { return sees(r, writer) }); i >= 0 && h.Strength >= MonotonicView {
+			return route{[]*Edge{new(saw(writer, reads[i]))}, 2}
+		}
+		return route{}
+	}
+	if h.Strength != ReadAtomic && h.Strength != Causal {
+		return func(writer int32, r *Access) route {
+			return direct(writer, h.Reads[r.Txn][:slices.Index(h.Reads[r.Txn], r)])
+		}
+	}
+	past := h.newWeb(w.txns, w.hard)
+	for i, a := range w.txns {
+		for j, b := range w.txns {
+			past.routes[i][j] = direct(a, h.Reads[b])
+		}
+	}
+	if past.linkHard(w.hard.Precedes); h.Strength == Causal {
+		past.connect()
+	}
+	return func(writer int32, r *Access) route { return past.routes[past.commit(writer)][past.start(r.Txn)] }
 }

@@ -1,21 +1,19 @@
 package txn
 
 import (
-	"maps"
 	"slices"
-	"sort"
 
 	"pinyon/engine/order"
 )
 
 // graph is an acyclic graph with a topological order that is repaired as arcs are
 // added (Marchetti-Spaccamela, Nanni and Rohnert, 1996). Removing an arc leaves the
-// order as it is. The first nodes are transactions, the others instants on clocks.
+// order as it is.
 type graph struct {
 	into        [][]arc
 	line, place []int32 // the order, and its inverse
 	moved       int32   // the first place that changed since the caller set it
-	work        int64   // nodes visited
+	*budget
 
 	visit   []int64 // by node: the last search that reached it
 	via     []arc   // by node: the arc by which it did
@@ -23,6 +21,7 @@ type graph struct {
 	near    []arc // buffers
 	far     []arc
 	outside []int32
+	spare   []arc
 }
 
 // arc says that from comes before to, because of a literal or one of the constants.
@@ -32,72 +31,39 @@ type arc struct {
 }
 
 const (
+	byFact      literal = -3 // and below: see events.because
 	byHardOrder literal = -2
 	byValue     literal = -1
 )
 
+func newGraph(nodes int, b *budget) graph { return graph{into: make([][]arc, nodes), budget: b} }
+
+func (g *graph) newNode() int32 {
+	g.into = append(g.into, nil)
+	return int32(len(g.into) - 1)
+}
+
 func (g *graph) link(from, to int32, why literal) {
+	const usual = 6 // arcs into a node
+	if g.into[to] == nil {
+		if len(g.spare) == 0 {
+			g.spare = make([]arc, usual*min(len(g.into), 4096))
+		}
+		g.into[to], g.spare = g.spare[:0:usual], g.spare[usual:]
+	}
 	g.into[to] = append(g.into[to], arc{from, to, why})
 }
 
 // unlink removes the last arc into a node.
 func (g *graph) unlink(to int32) { g.into[to] = g.into[to][:len(g.into[to])-1] }
 
-// linkHard adds a source of hard order, and reports whether it could.
-func (g *graph) linkHard(r order.Relation) bool {
-	switch r := r.(type) {
-	case *order.Edges:
-		for a, to := range r.To {
-			for _, b := range to {
-				g.link(int32(a), b, byHardOrder)
-			}
-		}
-		return true
-	case *order.Clock:
-		groups := map[int32][]int32{}
-		for x := range r.In {
-			group := int32(0)
-			if r.Within != nil {
-				group = r.Within[x]
-			}
-			if r.Out[x] < r.In[x] { // the instants would put it before itself
-				return false
-			}
-			if group >= 0 {
-				groups[group] = append(groups[group], int32(x))
-			}
-		}
-		for _, group := range slices.Sorted(maps.Keys(groups)) {
-			g.linkClock(r, groups[group])
-		}
-		return true
-	}
-	return false
-}
-
-// linkClock orders ops through a chain of instants, one for each Out.
-func (g *graph) linkClock(c *order.Clock, ops []int32) {
-	order.SortBy(ops, c.Out)
-	first := int32(len(g.into))
-	for i, x := range ops {
-		if instant := first + int32(i); c.Out[x] != order.OutNever {
-			g.into = append(g.into, make([]arc, 0, 2))
-			if g.link(x, instant, byHardOrder); i > 0 {
-				g.link(instant-1, instant, byHardOrder)
-			}
-		}
-		if k := sort.Search(len(ops), func(k int) bool { return c.Out[ops[k]] >= c.In[x] }); k > 0 {
-			g.link(first+int32(k)-1, x, byHardOrder)
-		}
-	}
-}
-
-// arrange makes the first order: the roots in turn, each after its ancestors. It
-// returns a cycle if there is one.
-func (g *graph) arrange(roots []int32) []arc {
+// arrange makes a new order: the roots in turn, each after its ancestors. It returns
+// the arcs that point back in it. Each closes a cycle, and each cycle has one.
+func (g *graph) arrange(roots []int32) (back []arc) {
 	n := len(g.into)
-	g.place, g.visit, g.via = make([]int32, n), make([]int64, n), make([]arc, n)
 	next, open, done := make([]int32, n), make([]bool, n), make([]bool, n)
+	g.line, g.moved = make([]int32, 0, n), 0
+	g.work += int64(n)
 	stack := slices.Clone(roots)
 	slices.Reverse(stack)
 	for len(stack) > 0 {
@@ -105,10 +71,11 @@ func (g *graph) arrange(roots []int32) []arc {
 		if int(next[x]) < len(g.into[x]) {
 			a := g.into[x][next[x]]
 			if open[x] = true; open[a.from] {
-				return g.closes(a, byValue)
+				back = append(back, a)
+			} else if !done[a.from] {
+				stack = append(stack, a.from)
 			}
 			next[x]++
-			stack = append(stack, a.from)
 			continue
 		}
 		if stack = stack[:len(stack)-1]; !done[x] {
@@ -116,14 +83,66 @@ func (g *graph) arrange(roots []int32) []arc {
 		}
 	}
 	g.place = order.Places(g.line, n)
-	return nil
+	return back
 }
 
-// closes returns the cycle that a closes with the fewest arcs whose reason is at
-// least costly. If there is none, it has visited the ancestors of a.from that are
+// first returns the first n nodes, in the current order.
+func (g *graph) first(n int) []int32 {
+	return slices.DeleteFunc(slices.Clone(g.line), func(x int32) bool { return int(x) >= n })
+}
+
+// cycles returns the shortest of the cycles that the arcs back close. Its work is a
+// few passes over the graph.
+func (g *graph) cycles(back []arc, most int) (cycles [][]arc) {
+	span := func(a arc) int32 { return g.place[a.from] - g.place[a.to] }
+	slices.SortStableFunc(back, func(a, b arc) int { return int(span(a) - span(b)) })
+	for limit := g.work + 16*int64(len(g.into)) + 100_000; len(back) > 0 && g.work < limit; back = back[1:] {
+		cycles = append(cycles, g.closes(back[0], true))
+	}
+	length := func(cycle []arc) (n int) {
+		for _, a := range cycle {
+			if a.why <= byFact {
+				n += 2
+			} else if a.why != byHardOrder {
+				n++
+			}
+		}
+		return n
+	}
+	slices.SortStableFunc(cycles, func(a, b []arc) int { return length(a) - length(b) })
+	return cycles[:min(most, len(cycles))]
+}
+
+// newSearch forgets which nodes were visited.
+func (g *graph) newSearch() {
+	if g.search++; g.visit == nil {
+		g.visit, g.via = make([]int64, len(g.into)), make([]arc, len(g.into))
+	}
+}
+
+// path returns a shortest path of arcs that were known before the fact until.
+func (g *graph) path(from, to int32, until literal) (path []arc) {
+	g.newSearch()
+	g.visit[to] = g.search
+	for queue := []int32{to}; g.visit[from] != g.search; queue = queue[1:] {
+		g.work++
+		for _, a := range g.into[queue[0]] {
+			if until < a.why && a.why < 0 && g.visit[a.from] != g.search {
+				g.visit[a.from], g.via[a.from], queue = g.search, a, append(queue, a.from)
+			}
+		}
+	}
+	for x := from; x != to; x = g.via[x].to {
+		path = append(path, g.via[x])
+	}
+	return path
+}
+
+// closes returns the cycle that a closes with the fewest literals or, with all, the
+// fewest arcs that are not hard order. If there is none, it has visited the ancestors of a.from that are
 // placed after a.to.
-func (g *graph) closes(a arc, costly literal) (cycle []arc) {
-	g.search++
+func (g *graph) closes(a arc, all bool) (cycle []arc) {
+	g.newSearch()
 	for g.near = append(g.near[:0], a); len(g.near) > 0; g.near, g.far = g.far, g.near {
 		g.far = g.far[:0]
 		for i := 0; i < len(g.near); i++ {
@@ -141,7 +160,7 @@ func (g *graph) closes(a arc, costly literal) (cycle []arc) {
 			for _, b := range g.into[x] {
 				switch {
 				case g.place[b.from] < g.place[a.to]:
-				case b.why >= costly:
+				case b.why >= 0 || all && b.why != byHardOrder:
 					g.far = append(g.far, b)
 				default:
 					g.near = append(g.near, b)
@@ -155,7 +174,7 @@ func (g *graph) closes(a arc, costly literal) (cycle []arc) {
 // insert adds an arc, or returns the cycle that it would close.
 func (g *graph) insert(a arc) []arc {
 	if low, high := g.place[a.to], g.place[a.from]; low < high {
-		if cycle := g.closes(a, 0); cycle != nil {
+		if cycle := g.closes(a, false); cycle != nil {
 			return cycle
 		}
 		span := g.line[low : high+1]

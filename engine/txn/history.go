@@ -1,122 +1,177 @@
-// Package txn analyzes transactions on registers and lists: who wrote what was
-// read, the order of versions, and cycles with reasons.
+// Package txn decides the isolation levels of transactions on registers, lists and
+// sets, and explains violations by cycles with reasons.
 //
 // The contract:
 //
 //  1. Transactions are positions in a View, so failed ones are absent. Their steps
 //     come from the model (spec.Cells). Values may repeat.
 //  2. New looks at values only, never at times or sessions. What it finds holds in
-//     every execution in which a transaction sees its own writes and otherwise one
-//     committed version of each cell. If History.Flaw is set, there is none.
-//  3. An Edge holds in every legal serial order, so a cycle of edges is a violation.
-//     History.Cycle finds a short one among a few transactions. It may miss one
-//     that needs a case distinction.
-//  4. Decide is exact unless it runs out of budget: it finds a legal serial order
-//     that obeys hard order, or proves that there is none.
-//  5. A pending transaction reads nothing and precedes nothing. That it never
-//     happened is therefore the same as that it came last, and every order here
-//     includes all transactions. One that nobody saw stays last and costs nothing.
+//     every execution that the Strength allows. If there are Flaws, there is none.
+//  3. An Edge holds in every such execution, and History.Cycle finds a short cycle
+//     of them that the Strength forbids. It may miss one that needs a case
+//     distinction.
+//  4. Decide is exact unless it answers Unknown: it finds a commit order that obeys
+//     hard order and explains every read, or proves that there is none.
+//  5. A pending transaction reads nothing. If nobody can have seen it, it writes
+//     nothing either. Otherwise, that it never happened is the same as that it came
+//     last, so every order here includes all transactions.
 package txn
 
 import (
+	"cmp"
 	"slices"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
 
+// Strength says which versions a transaction may read. Each implies those before it.
+// docs/TRANSACTIONS.md has the definitions.
+type Strength uint8
+
+// The strengths.
+const (
+	ReadUncommitted Strength = iota
+	ReadCommitted
+	MonotonicView // read committed as Biswas and Enea define it
+	ReadAtomic
+	Causal
+	Prefix
+	Snapshot
+	Serializable
+)
+
 // Initial stands for the initial state where a transaction is expected.
 const Initial int32 = -1
 
-// Unplaced is the Version of an Access for which the lists show none.
+// Unplaced is the Version of an Access for which the reads show none.
 const Unplaced = -1
 
-// Access is what a transaction found in a cell before it changed it (a read), or
-// the net change that it made (a write).
+// Access is what a transaction found in a cell apart from its own changes (a read),
+// or the net change that it made (a write).
 type Access struct {
 	Txn, Cell int32
 	Value     history.Value   // of a register
-	List      []history.Value // the elements appended, or those read after the initial ones
-	// Version is the version of a list that was read or made. 0 is the initial list,
-	// and Cell.Versions[i] makes version i+1.
-	Version int
+	List      []history.Value // the elements added, or those read beyond the initial ones
+	// Version is the version of a list or set that was read, or the first one that is
+	// known to hold a write. Version i consists of Cell.Versions[:i].
+	Version int32
+
+	source int32 // of a read; see Source
 }
 
-// Cell is a register or a list.
+// Cell is a register, or a list or set, which Grows.
 type Cell struct {
 	Key, Initial  history.Value
-	IsList        bool
+	Grows, IsSet  bool
 	Reads, Writes []*Access // by position of the transaction
-	// Versions are the first writes of a list, in order, as the read Longest shows
+	// Versions are the first writes of a list or set, by Version, as Longest shows
 	// them. All other writes come later.
 	Versions []*Access
 	Longest  *Access
 
-	writers map[history.Value][]*Access // by value, or by each element
+	shown   []*Access                   // reads that only show the order of writes
+	writers map[history.Value][]*Access // by value, or by each element; made on demand
 }
 
 // History is what transactions read and wrote.
 type History struct {
+	Strength      Strength
 	Cells         []Cell
-	Reads, Writes [][]*Access // by transaction; at most one of each per cell
-	Flaw          *Flaw       // the first one found; Versions may then be cut short
+	Reads, Writes [][]*Access // by transaction; the reads in program order, one write per cell
+	Flaws         []Flaw      // Versions may then be cut short
+
+	ambiguous []*Access // the reads whose source the values do not determine
+	doubtful  []int32   // pending transactions that may or may not have been seen
+	spare     []Access
 }
 
-// FlawKind says why a read is impossible in any order.
-type FlawKind uint8
-
-// The flaws.
-const (
-	Internal     FlawKind = iota // it contradicts the other steps of its own transaction
-	Unwritten                    // nobody wrote Value
-	Intermediate                 // it shows only a part of what Other did to the cell
-	Duplicate                    // it shows Value, which Other appended, too often
-	Diverged                     // neither its list nor the one that Other read extends the other
-	Truncated                    // its list does not start with the initial one
-)
-
-// Flaw is an impossible read of Cell by Txn. Other is Txn if no other is involved.
-type Flaw struct {
-	Kind             FlawKind
-	Txn, Other, Cell int32
-	Value            history.Value
-}
-
-// New analyzes the steps. It returns nil unless each cell is either a register or
-// a list.
-func New(uses *spec.CellUses) *History {
+// New analyzes the steps. It returns nil unless each cell is used in one way only,
+// as a register, a list or a set that gets no element twice.
+func New(uses *spec.CellUses, strength Strength) *History {
 	if uses == nil || uses.Numbers {
 		return nil
 	}
-	n := len(uses.Steps)
-	h := &History{Cells: make([]Cell, len(uses.Key)), Reads: make([][]*Access, n), Writes: make([][]*Access, n)}
+	h := &History{Strength: strength}
+	if !h.layOut(uses) {
+		return nil
+	}
 	for x, steps := range uses.Steps {
-		for _, s := range steps {
-			c, isList := &h.Cells[s.Cell], s.Kind == spec.CellAppend || s.Kind == spec.CellReadList
-			if c.writers == nil {
-				*c = Cell{Key: s.Key, Initial: uses.Initial[s.Cell], IsList: isList, writers: map[history.Value][]*Access{}}
-			}
-			switch {
-			case c.IsList != isList:
-				return nil
-			case s.Kind == spec.CellWrite || s.Kind == spec.CellAppend:
+		for i := range steps {
+			if s := &steps[i]; s.Kind.Updates() {
 				h.write(int32(x), s)
-			default:
-				h.read(int32(x), s)
+			} else {
+				h.read(int32(x), s, steps[i:])
 			}
 		}
 	}
 	for i := range h.Cells {
-		if c := &h.Cells[i]; c.IsList {
+		if c := &h.Cells[i]; c.IsSet && c.repeats() {
+			return nil
+		}
+	}
+	if strength == ReadUncommitted {
+		h.allowDirtyReads(uses)
+	}
+	for i := range h.Cells {
+		switch c := &h.Cells[i]; {
+		case c.IsSet:
+			h.orderLayers(c)
+		case c.Grows:
 			h.orderVersions(c)
-		} else {
+		default:
 			h.findWriters(c, uses)
 		}
+	}
+	if h.Flaws == nil && slices.Contains(uses.Pending, true) {
+		h.dropUnseen(uses.Pending)
 	}
 	return h
 }
 
-// own returns the access of x, the transaction being analyzed, or nil.
+// layOut finds the kind of each cell, and makes room for all accesses at once.
+func (h *History) layOut(uses *spec.CellUses) bool {
+	n, total := len(uses.Steps), 0
+	for _, steps := range uses.Steps {
+		total += len(steps)
+	}
+	h.Cells, h.Reads, h.Writes = make([]Cell, len(uses.Key)), make([][]*Access, n), make([][]*Access, n)
+	h.spare = make([]Access, 0, total)
+	room := make([]*Access, 2*total)
+	take := func(n int) (list []*Access) {
+		list, room = room[:0:n], room[n:]
+		return list
+	}
+	counts := make([]struct{ all, writes int }, len(h.Cells))
+	for x, steps := range uses.Steps {
+		writes := 0
+		for i := range steps {
+			kind, c, count := steps[i].Kind, &h.Cells[steps[i].Cell], &counts[steps[i].Cell]
+			grows, isSet := kind != spec.CellRead && kind != spec.CellWrite, kind == spec.CellReadSet || kind == spec.CellInsert
+			if count.all > 0 && (c.Grows != grows || c.IsSet != isSet) {
+				return false
+			}
+			c.Grows, c.IsSet = grows, isSet
+			if count.all++; kind.Updates() {
+				writes++
+				count.writes++
+			}
+		}
+		h.Reads[x], h.Writes[x] = take(len(steps)-writes), take(writes)
+	}
+	for i, count := range counts {
+		c := &h.Cells[i]
+		c.Key, c.Initial, c.Reads, c.Writes = uses.Key[i], uses.Initial[i], take(count.all-count.writes), take(count.writes)
+	}
+	return true
+}
+
+func (h *History) newAccess(x, cell int32) *Access {
+	h.spare = append(h.spare, Access{Txn: x, Cell: cell, Version: Unplaced, source: several})
+	return &h.spare[len(h.spare)-1]
+}
+
+// own returns the latest access of x, the transaction being analyzed, or nil.
 func own(list []*Access, x int32) *Access {
 	if n := len(list); n > 0 && list[n-1].Txn == x {
 		return list[n-1]
@@ -124,29 +179,35 @@ func own(list []*Access, x int32) *Access {
 	return nil
 }
 
-func (h *History) write(x int32, s spec.CellUse) {
+func (h *History) write(x int32, s *spec.CellUse) {
 	c := &h.Cells[s.Cell]
 	w := own(c.Writes, x)
 	if w == nil {
-		w = &Access{Txn: x, Cell: s.Cell, Version: Unplaced}
+		w = h.newAccess(x, s.Cell)
 		c.Writes, h.Writes[x] = append(c.Writes, w), append(h.Writes[x], w)
 	}
-	if !c.IsList {
+	if c.Grows {
+		w.List = append(w.List, s.Value)
+	} else {
 		w.Value = s.Value
-		return
-	}
-	if w.List = append(w.List, s.Value); own(c.writers[s.Value], x) == nil {
-		c.writers[s.Value] = append(c.writers[s.Value], w)
 	}
 }
 
-func (h *History) read(x int32, s spec.CellUse) {
+// read records the step s, which the rest of its transaction follows.
+func (h *History) read(x int32, s *spec.CellUse, rest []spec.CellUse) {
 	c := &h.Cells[s.Cell]
-	r, w := &Access{Txn: x, Cell: s.Cell, Version: Unplaced}, own(c.Writes, x)
+	r, w := h.newAccess(x, s.Cell), own(c.Writes, x)
 	switch {
-	case c.IsList:
+	case c.IsSet:
+		if !h.subtract(r, s.List, w) {
+			return
+		}
+	case c.Grows:
 		if !h.trim(r, s.List, w) {
 			return
+		}
+		if w != nil {
+			c.showOwn(r, w, rest)
 		}
 	case w != nil:
 		if w.Value != s.Value {
@@ -156,48 +217,145 @@ func (h *History) read(x int32, s spec.CellUse) {
 	default:
 		r.Value = s.Value
 	}
-	if first := own(c.Reads, x); first == nil {
+	if first := own(c.Reads, x); first == nil || h.Strength < ReadAtomic {
 		c.Reads, h.Reads[x] = append(c.Reads, r), append(h.Reads[x], r)
 	} else if first.Value != r.Value || !slices.Equal(first.List, r.List) {
-		h.flaw(Internal, r, x, r.Value)
+		h.differ(Unrepeatable, r, first)
 	}
 }
 
-func (h *History) flaw(kind FlawKind, r *Access, other int32, v history.Value) {
-	if kind == Intermediate && other == r.Txn {
-		kind = Internal
-	}
-	if h.Flaw == nil {
-		h.Flaw = &Flaw{Kind: kind, Txn: r.Txn, Other: other, Cell: r.Cell, Value: v}
-	}
-}
-
-// findWriters indexes the writes of a register, and checks that each read has one.
+// findWriters checks that each read of a register has a write.
 func (h *History) findWriters(c *Cell, uses *spec.CellUses) {
-	for _, w := range c.Writes {
-		c.writers[w.Value] = append(c.writers[w.Value], w)
-	}
+	var replaced map[history.Value]int32
 	for _, r := range c.Reads {
-		if h.Flaw != nil || r.Value == c.Initial || slices.ContainsFunc(c.writers[r.Value], func(w *Access) bool { return w.Txn != r.Txn }) {
-			continue
-		}
-		wrote := func(s spec.CellUse) bool { return s.Kind == spec.CellWrite && s.Cell == r.Cell && s.Value == r.Value }
-		for _, w := range c.Writes {
-			if slices.ContainsFunc(uses.Steps[w.Txn], wrote) {
-				h.flaw(Intermediate, r, w.Txn, r.Value)
+		switch sources := c.countSources(r); {
+		case sources > 1:
+			h.ambiguous = append(h.ambiguous, r)
+		case sources == 0:
+			if replaced == nil {
+				replaced = c.everWritten(uses)
+			}
+			if x, ok := replaced[r.Value]; ok {
+				h.flaw(Intermediate, r, x, r.Value)
+			} else {
+				h.flaw(Unwritten, r, r.Txn, r.Value)
 			}
 		}
-		h.flaw(Unwritten, r, r.Txn, r.Value)
 	}
 }
 
-// Writers returns the writes that leave v in a register, or append v to a list.
-func (c *Cell) Writers(v history.Value) []*Access { return c.writers[v] }
+// several stands for more than one transaction.
+const several int32 = -2
 
-// Order is hard order, or a part of it.
-type Order struct {
-	Precedes func(a, b int32) bool // false for a == b
-	Call     []int64               // only guides choices
+// everWritten maps each value that a step wrote to c to a transaction of such a step.
+func (c *Cell) everWritten(uses *spec.CellUses) map[history.Value]int32 {
+	by := map[history.Value]int32{}
+	for _, w := range c.Writes {
+		for _, s := range uses.Steps[w.Txn] {
+			if s.Kind.Updates() && s.Cell == w.Cell {
+				by[s.Value] = w.Txn
+			}
+		}
+	}
+	return by
+}
+
+// countSources counts the versions of a register that r may have read, up to 2, and
+// notes the source if there is only one.
+func (c *Cell) countSources(r *Access) (n int) {
+	if r.Value == c.Initial {
+		r.source, n = Initial, 1
+	}
+	for _, w := range c.Writers(r.Value) {
+		if w.Txn == r.Txn {
+			continue
+		}
+		if r.source, n = w.Txn, n+1; n > 1 {
+			r.source = several
+			break
+		}
+	}
+	return n
+}
+
+// dropUnseen removes the writes of the pending transactions that no read can have seen.
+func (h *History) dropUnseen(pending []bool) {
+	seen, maybe := make([]bool, len(pending)), make([]bool, len(pending))
+	for i := range h.Cells {
+		for _, w := range h.Cells[i].Versions {
+			seen[w.Txn] = true
+		}
+		for _, r := range h.Cells[i].Reads {
+			if r.source >= 0 {
+				seen[r.source] = true
+			}
+		}
+	}
+	done := map[**Access]bool{} // lists of writers
+	for _, r := range h.ambiguous {
+		for _, v := range append([]history.Value{r.Value}, r.List...) {
+			if writers := h.Cells[r.Cell].Writers(v); len(writers) > 0 && !done[&writers[0]] {
+				done[&writers[0]] = true
+				for _, w := range writers {
+					maybe[w.Txn] = true
+				}
+			}
+		}
+	}
+	for x := range pending {
+		if pending[x] && !seen[x] && maybe[x] {
+			h.doubtful = append(h.doubtful, int32(x))
+		} else if pending[x] && !seen[x] {
+			h.Writes[x] = nil
+		}
+	}
+	for i := range h.Cells {
+		c := &h.Cells[i]
+		c.Writes, c.writers = slices.DeleteFunc(c.Writes, func(w *Access) bool { return h.Writes[w.Txn] == nil }), nil
+	}
+}
+
+// fewWrites is the number of writes up to which scanning them beats an index.
+const fewWrites = 32
+
+// Writers returns the writes that leave v in a register, or add v to a list or set.
+func (c *Cell) Writers(v history.Value) (writers []*Access) {
+	with := func(list []*Access, i int) []*Access {
+		if list == nil {
+			return c.Writes[i : i+1 : i+1]
+		}
+		return append(list, c.Writes[i])
+	}
+	if len(c.Writes) <= fewWrites && (c.Longest == nil || len(c.Longest.List) <= 2*fewWrites) {
+		for i, w := range c.Writes {
+			if !c.Grows && w.Value == v || slices.Contains(w.List, v) {
+				writers = with(writers, i)
+			}
+		}
+		return writers
+	}
+	if c.writers == nil {
+		c.writers = make(map[history.Value][]*Access, len(c.Writes))
+		for i, w := range c.Writes {
+			if !c.Grows {
+				c.writers[w.Value] = with(c.writers[w.Value], i)
+			}
+			for _, elem := range w.List {
+				if list := c.writers[elem]; own(list, w.Txn) == nil {
+					c.writers[elem] = with(list, i)
+				}
+			}
+		}
+	}
+	return c.writers[v]
+}
+
+// WriteBy returns the write of transaction x, or nil.
+func (c *Cell) WriteBy(x int32) *Access {
+	if i, ok := slices.BinarySearchFunc(c.Writes, x, func(w *Access, x int32) int { return cmp.Compare(w.Txn, x) }); ok {
+		return c.Writes[i]
+	}
+	return nil
 }
 
 // Sources lists the transactions, or Initial, whose write the register read r may
@@ -206,14 +364,14 @@ type Order struct {
 func (h *History) Sources(r *Access, o Order, writes []*Access) (sources []int32, cover int32) {
 	c, cover := &h.Cells[r.Cell], Initial
 	for _, w := range slices.Backward(writes) {
-		if (cover == Initial || o.Call[w.Txn] > o.Call[cover]) && o.Precedes(w.Txn, r.Txn) {
+		if h.Strength >= ReadAtomic && (cover == Initial || o.Call[w.Txn] > o.Call[cover]) && o.Precedes(w.Txn, r.Txn) {
 			cover = w.Txn
 		}
 	}
 	if cover == Initial && r.Value == c.Initial {
 		sources = append(sources, Initial)
 	}
-	for _, w := range c.writers[r.Value] {
+	for _, w := range c.Writers(r.Value) {
 		if w.Txn != r.Txn && !o.Precedes(r.Txn, w.Txn) && (cover == Initial || !o.Precedes(w.Txn, cover)) {
 			sources = append(sources, w.Txn)
 		}
@@ -222,18 +380,8 @@ func (h *History) Sources(r *Access, o Order, writes []*Access) (sources []int32
 }
 
 // Source returns the transaction, or Initial, that made the version which r read,
-// if values alone determine it.
-func (h *History) Source(r *Access) (txn int32, ok bool) {
-	c := &h.Cells[r.Cell]
-	switch writers := c.writers[r.Value]; {
-	case c.IsList && r.Version > 0:
-		return c.Versions[r.Version-1].Txn, true
-	case c.IsList:
-		return Initial, r.Version == 0
-	case r.Value == c.Initial:
-		return Initial, len(writers) == 0
-	case len(writers) == 1:
-		return writers[0].Txn, true
-	}
-	return Initial, false
-}
+// if values alone determine it. For a set it is one of the latest.
+func (r *Access) Source() (txn int32, ok bool) { return r.source, r.source != several }
+
+// holds reports whether the version that r read from a list or set has the write w.
+func (r *Access) holds(w *Access) bool { return w.Version != Unplaced && w.Version <= r.Version }

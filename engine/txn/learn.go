@@ -25,11 +25,12 @@ type variable struct {
 type clause struct {
 	literals []literal
 	txns     []int32   // the transactions that it rests on
+	arcs     []arc     // and the cycle
 	parents  []*clause // the clauses that it was resolved from
 }
 
 type learner struct {
-	graph
+	*graph
 	variables []variable
 	pairs     map[[2]int32]literal
 	holds     []bool      // by literal
@@ -37,11 +38,10 @@ type learner struct {
 	trail     []literal
 	decisions []int // where each level starts in the trail
 	applied   int   // how much of the trail is in the graph
-	bytes     int64
 }
 
 // Estimated sizes in bytes.
-const variableBytes, clauseBytes, entryBytes = 200, 200, 12
+const variableBytes, clauseBytes, entryBytes, factBytes = 200, 200, 12, 48
 
 func (s *learner) newVariable(a, b int32) literal {
 	s.variables = append(s.variables, variable{a: a, b: b})
@@ -134,7 +134,7 @@ func (s *learner) propagate() (conflict *clause) {
 		l := s.trail[s.applied]
 		if a, ok := s.arc(l); ok {
 			if cycle := s.insert(a); cycle != nil {
-				s.bytes += clauseBytes
+				s.bytes += clauseBytes + entryBytes*int64(len(cycle))
 				return forbid(cycle)
 			}
 		}
@@ -146,11 +146,8 @@ func (s *learner) propagate() (conflict *clause) {
 
 // forbid is the clause that rules out a cycle.
 func forbid(cycle []arc) *clause {
-	c := &clause{}
+	c := &clause{arcs: cycle}
 	for _, a := range cycle {
-		if a.why != byHardOrder {
-			c.txns = append(c.txns, a.from, a.to)
-		}
 		if a.why >= 0 {
 			c.literals = append(c.literals, a.why.not())
 		}
@@ -225,12 +222,13 @@ func (s *learner) learn(c *clause) bool {
 	return true
 }
 
-// blame lists the transactions that a final conflict rests on, ascending.
-func (s *learner) blame(conflict *clause) (txns []int32) {
+// blame lists the transactions, ascending, and the arcs that a final conflict rests on.
+func (s *learner) blame(conflict *clause) (txns []int32, arcs []arc) {
 	seen := map[*clause]bool{}
 	for queue := []*clause{conflict}; len(queue) > 0; queue = queue[1:] {
 		if c := queue[0]; !seen[c] {
 			seen[c], txns, queue = true, append(txns, c.txns...), append(queue, c.parents...)
+			arcs = append(arcs, c.arcs...)
 			for _, l := range c.literals {
 				if s.fails(l) {
 					queue = append(queue, s.variable(l).reason)
@@ -238,6 +236,5 @@ func (s *learner) blame(conflict *clause) (txns []int32) {
 			}
 		}
 	}
-	slices.Sort(txns)
-	return slices.DeleteFunc(slices.Compact(txns), func(x int32) bool { return x == Initial })
+	return ascending(txns), arcs
 }

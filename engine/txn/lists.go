@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/engine/spec"
 )
 
 func hasPrefix(list, prefix []history.Value) bool {
@@ -35,58 +36,91 @@ func (h *History) trim(r *Access, seen []history.Value, w *Access) bool {
 	return true
 }
 
+// common returns the length of the longest prefix of both lists.
+func common(a, b []history.Value) (n int) {
+	for n < len(a) && n < len(b) && a[n] == b[n] {
+		n++
+	}
+	return n
+}
+
+// showOwn notes that the appends w, with those among the remaining steps, directly
+// follow what r read.
+func (c *Cell) showOwn(r, w *Access, rest []spec.CellUse) {
+	list := slices.Concat(r.List, w.List)
+	for _, s := range rest {
+		if s.Cell == r.Cell && s.Kind == spec.CellAppend {
+			list = append(list, s.Value)
+		}
+	}
+	c.shown = append(c.shown, &Access{Txn: r.Txn, Cell: r.Cell, List: list})
+}
+
+// place notes the version that r read.
+func (c *Cell) place(r *Access, version int) {
+	if r.Version, r.source = int32(version), Initial; version > 0 {
+		r.source = c.Versions[version-1].Txn
+	}
+}
+
 // orderVersions finds the versions of a list, and the one that each read saw.
 func (h *History) orderVersions(c *Cell) {
-	if !h.findLongest(c) {
+	flaws := len(h.Flaws)
+	h.findLongest(c, c.Reads)
+	if h.findLongest(c, c.shown); c.Longest == nil || len(h.Flaws) > flaws {
 		return
 	}
-	ends := []int{0} // the length of each version
+	ends := make([]int, 1, len(c.Writes)+1) // the length of each version
+	c.Versions = make([]*Access, 0, len(c.Writes))
 	for at := 0; at < len(c.Longest.List); {
 		w := h.nextVersion(c, at)
 		if w == nil {
+			if len(h.Flaws) == flaws {
+				h.ambiguous = append(h.ambiguous, c.Longest)
+			}
 			break
 		}
 		at += len(w.List)
 		c.Versions, ends = append(c.Versions, w), append(ends, at)
-		w.Version = len(c.Versions)
+		w.Version = int32(len(c.Versions))
 	}
 	for _, r := range c.Reads {
 		switch version, whole := slices.BinarySearch(ends, len(r.List)); {
 		case version == len(ends): // in the open part
-		case !whole || version > 0 && c.Versions[version-1].Txn == r.Txn:
+		case !whole:
 			h.flaw(Intermediate, r, c.Versions[version-1].Txn, r.List[len(r.List)-1])
 		default:
-			r.Version = version
+			c.place(r, version)
+			if w := c.WriteBy(r.Txn); w != nil && r.holds(w) {
+				h.flaw(Internal, r, r.Txn, w.List[0])
+			}
 		}
 	}
 }
 
-// findLongest reports whether there is a read that extends all others.
-func (h *History) findLongest(c *Cell) bool {
-	var longest []history.Value
-	for _, r := range c.Reads {
-		if c.Longest != nil && hasPrefix(longest, r.List) {
-			continue
+// findLongest finds the read that extends all others.
+func (h *History) findLongest(c *Cell, reads []*Access) {
+	for _, r := range reads {
+		var longest []history.Value
+		if c.Longest != nil {
+			longest = c.Longest.List
 		}
-		for _, v := range r.List {
-			if c.writers[v] == nil {
-				h.flaw(Unwritten, r, r.Txn, v)
-				return false
-			}
+		n := common(longest, r.List)
+		switch i := slices.IndexFunc(r.List[n:], func(v history.Value) bool { return c.Writers(v) == nil }); {
+		case i >= 0:
+			h.flaw(Unwritten, r, r.Txn, r.List[n+i])
+		case n < len(longest) && n < len(r.List):
+			h.differ(Diverged, r, c.Longest)
+		case c.Longest == nil || n < len(r.List):
+			c.Longest = r
 		}
-		if !hasPrefix(r.List, longest) {
-			h.flaw(Diverged, r, c.Longest.Txn, history.Absent)
-			return false
-		}
-		c.Longest, longest = r, r.List
 	}
-	return c.Longest != nil
 }
 
 // nextVersion returns the only write that fits the longest read at a position, or nil.
 func (h *History) nextVersion(c *Cell, at int) (next *Access) {
 	rest := c.Longest.List[at:]
-	writers := c.writers[rest[0]]
+	writers := c.Writers(rest[0])
 	kind, other := Duplicate, writers[0]
 	for _, w := range writers {
 		switch {
@@ -99,8 +133,29 @@ func (h *History) nextVersion(c *Cell, at int) (next *Access) {
 			next = w
 		}
 	}
-	if next == nil {
-		h.flaw(kind, c.Longest, other.Txn, rest[0])
+	if next != nil {
+		return next
 	}
-	return next
+	f := h.flaw(kind, c.Longest, other.Txn, rest[0])
+	if n := common(rest, other.List); kind == Intermediate && n > 0 && n < len(rest) && !slices.Contains(other.List, rest[n]) {
+		f.Kind, f.Value, f.Rival = Interleaved, rest[n-1], rest[n]
+	}
+	return nil
+}
+
+// shows returns the shortest read that puts the write a before b, or nil.
+func (c *Cell) shows(a, b *Access) *Access {
+	if a.Version == Unplaced || b.Version != Unplaced && b.Version <= a.Version {
+		return nil
+	}
+	best, need := c.Longest, a.Version
+	if !c.IsSet { // a list with both is easier to read
+		need = max(need, b.Version)
+	}
+	for _, r := range c.Reads {
+		if r.Version >= need && len(r.List) < len(best.List) {
+			best = r
+		}
+	}
+	return best
 }

@@ -9,6 +9,7 @@ package txn
 //  3. List, known version: a write that is not part of that version comes after r.
 //  4. List, unknown version: the writes before r do not start as they do now. Two
 //     neighbors swap, or a write that r may have seen joins them.
+//  5. At Snapshot, one of two writers of a cell commits before the other starts.
 //
 // Literals that contradict hard order are left out.
 
@@ -23,7 +24,7 @@ type choice struct {
 	chosen literal
 }
 
-// lemma identifies a clause of rule 2 or 3.
+// lemma identifies a clause of rule 2, 3 or 5.
 type lemma struct {
 	read          *Access
 	source, other int32
@@ -34,8 +35,8 @@ const recent = 32
 
 // repair takes one step toward making r legal: it adds a clause or makes a decision.
 func (s *serializer) repair(r *Access) (conflict *clause) {
-	source, known := s.h.Source(r)
-	switch isList := s.h.Cells[r.Cell].IsList; {
+	source, known := r.Source()
+	switch isList := s.h.Cells[r.Cell].Grows; {
 	case isList && known:
 		return s.displace(r, Initial) // as for the initial value, the write cannot move ahead
 	case isList:
@@ -63,8 +64,8 @@ func (s *serializer) distance(r *Access, source int32) int64 {
 	if source == Initial {
 		return 0
 	}
-	d := int64(s.place[source] - s.place[r.Txn])
-	if s.v.Info[source] {
+	d := int64(s.place[source] - s.place[s.e.start[r.Txn]])
+	if s.e.v.Info[source] {
 		d = int64(source - r.Txn)
 		return int64(len(s.line)) + max(d, -d)
 	}
@@ -74,16 +75,16 @@ func (s *serializer) distance(r *Access, source int32) int64 {
 // offer adds the clauses of rule 1.
 func (s *serializer) offer(r *Access) (conflict *clause) {
 	written := s.written[r.Cell]
-	sources, cover := s.h.Sources(r, s.hard, written[max(0, len(written)-recent):])
+	sources, cover := s.h.Sources(r, s.e.hard, written[max(0, len(written)-recent):])
 	s.backjump(0) // so that adding one clause does not undo what another implies
 	some := &clause{txns: []int32{r.Txn, cover}}
 	for _, w := range sources {
 		chosen := s.newVariable(0, 0)
 		s.choices[r], some.literals = append(s.choices[r], choice{w, chosen}), append(some.literals, chosen)
-		if w == Initial || s.hard.Precedes(w, r.Txn) {
+		if w == Initial || s.e.hard.Precedes(w, r.Txn) {
 			continue
 		}
-		if first := s.before(w, r.Txn); !s.holds[first] {
+		if first := s.before(w, s.e.start[r.Txn]); !s.holds[first] {
 			s.add(&clause{literals: []literal{chosen.not(), first}, txns: []int32{w}})
 		}
 	}
@@ -92,23 +93,37 @@ func (s *serializer) offer(r *Access) (conflict *clause) {
 
 // allow adds "a comes before b" to c.
 func (s *serializer) allow(c *clause, a, b int32) {
-	if b != Initial && !s.hard.Precedes(b, a) {
+	if b != Initial && !s.e.hard.Precedes(s.e.owner[b], s.e.owner[a]) {
 		c.literals = append(c.literals, s.before(a, b))
 	}
 }
 
 // displace moves the last write before r out from between source and r (rules 2 and 3).
 func (s *serializer) displace(r *Access, source int32, unless ...literal) (conflict *clause) {
-	written := s.written[r.Cell]
-	other := written[len(written)-1].Txn
+	other := s.lastWriter(r.Cell)
 	if c := s.lemmas[lemma{r, source, other}]; c != nil {
 		s.satisfy(c)
 		return nil
 	}
 	c := &clause{literals: slices.Clone(unless), txns: []int32{r.Txn, source, other}}
-	s.allow(c, r.Txn, other)
+	s.allow(c, s.e.start[r.Txn], other)
 	s.allow(c, other, source)
 	s.lemmas[lemma{r, source, other}] = c
+	return s.add(c)
+}
+
+// separate keeps the transaction of w from overlapping the writer before it (rule 5).
+func (s *serializer) separate(w *Access) (conflict *clause) {
+	other := s.lastWriter(w.Cell)
+	pair := lemma{nil, min(w.Txn, other), max(w.Txn, other)}
+	if c := s.lemmas[pair]; c != nil {
+		s.satisfy(c)
+		return nil
+	}
+	c := &clause{txns: []int32{w.Txn, other}}
+	s.allow(c, other, s.e.start[w.Txn])
+	s.allow(c, w.Txn, s.e.start[other])
+	s.lemmas[pair] = c
 	return s.add(c)
 }
 

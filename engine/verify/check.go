@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
 
@@ -62,7 +61,12 @@ func (f *File) Check(s *spec.Subject, extra func(a, b int32) bool) (Result, erro
 	if r := f.belongs(s); r.Answer != Accepted {
 		return r, nil
 	}
-	if l, ok := weakLevels[f.Level]; ok {
+	iso, isolated := f.isolation()
+	if isolated && iso.sight == afterPast && !s.Transactional {
+		single := *f
+		single.Level, f, isolated = "causal-convergence", &single, false
+	}
+	if l, ok := weakLevels[f.Level]; ok && !isolated {
 		return f.checkWeak(s, l)
 	}
 	d, err := f.define()
@@ -87,9 +91,12 @@ func (f *File) Check(s *spec.Subject, extra func(a, b int32) bool) (Result, erro
 
 // define returns the definition of the file's level.
 func (f *File) define() (Definition, error) {
+	if l, ok := f.isolation(); ok {
+		return Define(l.order)
+	}
 	switch {
 	case f.LevelOrder != nil:
-		return PerOperation(f.Level, func(*history.View, int32) spec.Entitlement { return spec.Entitlement{Untimed: true, Sessionless: true} }), nil
+		return unordered(f.Level), nil
 	case f.LevelText == "" && f.Entitled == nil:
 		return Define(f.Level)
 	case f.Entitled == nil:
@@ -222,7 +229,7 @@ func (c *checker) part(p *FilePart, kind spec.Kind, members []int32) (Result, er
 	if kind != spec.Consistent && len(p.Order)+len(p.Orders) > 0 {
 		return refuse("part %q has an order but is not marked consistent", p.Key), nil
 	}
-	if kind != spec.Violation && (len(p.Cycle)+len(p.Core)+len(p.Hints) > 0 || p.Exhausted) {
+	if kind != spec.Violation && (len(p.Cycle)+len(p.Core)+len(p.Hints)+len(p.Transactions) > 0 || p.Exhausted) {
 		return refuse("part %q has evidence of a violation but is not marked as one", p.Key), nil
 	}
 	switch kind {
@@ -240,10 +247,16 @@ func (c *checker) part(p *FilePart, kind spec.Kind, members []int32) (Result, er
 		if c.contradicted(members) {
 			return refuse("part %q: hints contradict each other, so no order is possible", p.Key), nil
 		}
+		if r, done := c.transactions(p, kind, members); done {
+			return r, nil
+		}
 		if c.Parts != nil {
 			return c.ordersOf(p, members)
 		}
 		return c.order(p, members)
+	}
+	if r, done := c.transactions(p, kind, members); done {
+		return r, nil
 	}
 	if c.Parts == nil {
 		return c.violation(p, members), nil

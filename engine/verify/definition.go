@@ -46,6 +46,9 @@ var plainLevels = map[string]level{
 	"regular-sequential": regularSequential,
 	"per-key-sequential": perKeySequential,
 
+	"strict-serializable":         linearizable,
+	"strong-session-serializable": sequential,
+
 	"prefix-sequential":   prefixSequential,
 	"prefix-linearizable": prefixLinearizable,
 	"timeline":            timeline,
@@ -118,6 +121,9 @@ type Definition struct {
 // "linearizable" or "bounded-staleness:k=3,t=100ms".
 func Define(name string) (Definition, error) {
 	d := Definition{Name: name, session: allClasses}
+	if name == "serializable" {
+		return unordered(name), nil
+	}
 	if l, ok := plainLevels[name]; ok {
 		d.level = l
 		d.session = d.sessionClasses()
@@ -265,6 +271,11 @@ func (d *Definition) bounds(bounds string) error {
 		d.level, d.Timed, d.Bound = staleByTime, true, int64(span)
 	}
 	return nil
+}
+
+// unordered is a level that binds neither sessions nor real time.
+func unordered(name string) Definition {
+	return PerOperation(name, func(*history.View, int32) spec.Entitlement { return spec.Entitlement{Untimed: true, Sessionless: true} })
 }
 
 // sessionClasses is which pairs of a session a level without parameters orders.

@@ -95,6 +95,9 @@ type FilePart struct {
 	// Core are operations that are impossible by themselves, whatever the others
 	// do: a violation.
 	Core []int64 `json:"core,omitempty"`
+	// Transactions have no commit order even if all that they read from others is
+	// ignored: a violation.
+	Transactions []int64 `json:"transactions,omitempty"`
 	// Hints are operations whose hints contradict each other without any order: a
 	// violation.
 	Hints []int64 `json:"hints,omitempty"`
@@ -166,6 +169,9 @@ func NewFile(s *spec.Subject, level string, v *spec.Verdict) *File {
 		if p.Proof != nil {
 			if p.Proof.Kind == spec.ProofCore {
 				part.Core = ids(s, p.Proof.Ops)
+			}
+			if p.Proof.Transactions && s.Transactional {
+				part.Transactions = ids(s, p.Proof.Ops)
 			}
 			if p.Proof.Kind == spec.ProofHints {
 				part.Hints = ids(s, p.Proof.Ops)

@@ -1,0 +1,115 @@
+package report
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/consistency"
+	"pinyon/consistency/anomaly"
+	"pinyon/engine/spec"
+)
+
+func (in *Input) transactional() bool { return in.Subject != nil && in.Subject.Transactional }
+
+// synonym says what the default level is called for transactions; it is "" otherwise.
+func (in *Input) synonym() string {
+	if in.transactional() && in.Level == "linearizable" {
+		return "strict serializable"
+	}
+	return ""
+}
+
+// maxClimbed is the most transactions that are checked at other levels unasked.
+const maxClimbed = 200_000
+
+// isolationHolds is StillHolds for transactions.
+func (in *Input) isolationHolds(ctx context.Context) string {
+	n := in.Subject.View.N
+	if n > maxClimbed {
+		return "--level all shows which levels still hold."
+	}
+	o := consistency.Options{Oracles: in.CheckedOracles, MaxStates: 2000 + 40*int64(n), MaxMemory: in.Budget.Memory, Timeout: -1}
+	l, err := consistency.ClimbIsolation(ctx, in.Subject, o, consistency.Rung{Level: in.Level, Kind: spec.Violation})
+	switch {
+	case err != nil || l.Strongest == nil && l.Rungs[len(l.Rungs)-1].Kind != spec.Violation:
+		return ""
+	case l.Strongest == nil:
+		return "No isolation level holds."
+	case len(l.Strongest) == 1:
+		return "The strongest level that still holds is " + l.Strongest[0] + undecided(l) + "."
+	}
+	return "The strongest levels that still hold are " + strings.Join(l.Strongest, " and ") + undecided(l) + "."
+}
+
+// isolationOnly drops the levels of single operations from a ladder.
+func isolationOnly(l consistency.Ladder) *consistency.Ladder {
+	l.Rungs = slices.DeleteFunc(slices.Clone(l.Rungs), func(r consistency.Rung) bool { return !consistency.IsIsolation(r.Level) })
+	l.Strongest = slices.DeleteFunc(slices.Clone(l.Strongest), func(name string) bool { return !consistency.IsIsolation(name) })
+	return &l
+}
+
+// census lists the kinds of anomalies with their counts and first cases, or with
+// Verbose all cases.
+func (t *text) census() {
+	c := t.in.Census
+	if c == nil || c.Complete && c.Classes == nil {
+		return
+	}
+	if c.Complete {
+		t.line("anomalies:")
+	} else {
+		t.line("anomalies (there may be more):")
+	}
+	for _, k := range c.Classes {
+		t.line("  %6s  %s, first at %s", number(len(k.Cases)), anomaly.Titled(anomaly.Name(k.Name), k.Code), t.in.places(k.Cases[0]))
+		for i := 1; i < len(k.Cases) && t.o.Verbose; i++ {
+			t.line("          %s", t.in.places(k.Cases[i]))
+		}
+	}
+}
+
+// places says where to find some operations.
+func (in *Input) places(positions []int32) string {
+	var ops []anomaly.Op
+	for _, x := range positions[:min(len(positions), anomaly.MaxOps)] {
+		origin, _ := in.Subject.Origin(x)
+		ops = append(ops, anomaly.Op{ID: in.Subject.ID(x), Line: origin.Line})
+	}
+	text := strings.Join(anomaly.Places(ops), ", ")
+	if more := len(positions) - len(ops); more > 0 {
+		text += fmt.Sprintf(" and %d more", more)
+	}
+	return text
+}
+
+// censusReport is the census in JSON.
+type censusReport struct {
+	Complete bool          `json:"complete"`
+	Classes  []classReport `json:"classes"`
+}
+
+type classReport struct {
+	Name  string    `json:"name"`
+	Code  string    `json:"code,omitempty"`
+	Count int       `json:"count"`
+	Cases [][]int64 `json:"cases"` // the ids of the transactions of each
+}
+
+func (in *Input) censusReport() *censusReport {
+	if in.Census == nil {
+		return nil
+	}
+	r := &censusReport{Complete: in.Census.Complete, Classes: []classReport{}}
+	for _, k := range in.Census.Classes {
+		class := classReport{k.Name, k.Code, len(k.Cases), make([][]int64, len(k.Cases))}
+		for i, txns := range k.Cases {
+			for _, x := range txns {
+				class.Cases[i] = append(class.Cases[i], in.Subject.ID(x))
+			}
+		}
+		r.Classes = append(r.Classes, class)
+	}
+	return r
+}

@@ -1,0 +1,202 @@
+package txn
+
+import (
+	"cmp"
+	"math/bits"
+	"slices"
+
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+)
+
+// Anomaly is one violation: a Flaw, a Cycle, or neither if it takes a case distinction.
+type Anomaly struct {
+	Class
+	Flaw  *Flaw
+	Cycle []*Edge
+	Txns  []int32 // those that it rests on, ascending
+	// Alone says that Txns are a violation even if all that they read from other
+	// transactions is ignored.
+	Alone bool
+}
+
+// proof returns the evidence for a verifier, which knows nothing of the other
+// transactions.
+func (p Problem) proof(h *History, a *Anomaly) *spec.Proof {
+	proof := &spec.Proof{Kind: spec.ProofExhausted, Ops: a.Txns, Transactions: a.Alone}
+	hinted := slices.ContainsFunc(p.Rules.Hard, func(s order.Source) bool { return s.Hint })
+	for _, x := range a.Txns {
+		for _, w := range h.Writes[x] {
+			c := &h.Cells[w.Cell]
+			proof.Transactions = proof.Transactions && !(c.Grows && c.repeats())
+			if !hinted || !p.Uses.Pending[x] {
+				continue
+			}
+			// Hints bind a pending transaction only if it committed.
+			if i := slices.IndexFunc(c.Reads, func(r *Access) bool { return r.source == x || r.holds(w) }); i >= 0 {
+				proof.Ops = append(proof.Ops, c.Reads[i].Txn)
+			}
+		}
+	}
+	proof.Ops = ascending(proof.Ops)
+	return proof
+}
+
+// Bounds on the work of an explanation.
+const (
+	compared = 8         // violations from which the simplest is chosen
+	MaxCycle = 64        // transactions among which a cycle is sought
+	coreWork = 2_000_000 // to shrink one violation
+)
+
+// simplest explains the violation of h that takes the fewest transactions.
+func (p Problem) simplest(h *History, o outcome) (best *Anomaly) {
+	if h.Flaws != nil {
+		return p.ofFlaw(h, &h.Flaws[0])
+	}
+	size := func(a *Anomaly) int { return cmp.Or(len(Txns(a.Cycle)), 2*len(a.Txns)) }
+	for _, txns := range o.suspects(compared) {
+		if a := p.ofSuspects(h, txns); best == nil || size(a) < size(best) {
+			best = a
+		}
+	}
+	return best
+}
+
+func (p Problem) ofFlaw(h *History, f *Flaw) *Anomaly {
+	return &Anomaly{Class: f.Class(p.Uses.Aborted(f.Cell, f.Value)), Flaw: f, Txns: h.Involved(f), Alone: true}
+}
+
+// ofSuspects drops the transactions that a violation does not need, and finds its cycle.
+func (p Problem) ofSuspects(h *History, txns []int32) *Anomaly {
+	b := &budget{limit: coreWork, over: func(_, _ int64) bool { return p.Spent(0, 0) }}
+	violates := func(txns []int32) bool {
+		if len(txns) == 0 {
+			return false
+		}
+		v := p.Rules.View.Slice(txns)
+		b.work += 16 * int64(len(txns))
+		return h.restrict(txns).decide(p.Rules.Slice(txns, v), nil, b).kind == spec.Violation
+	}
+	a := &Anomaly{Txns: txns, Alone: violates(txns)}
+	if more := h.withSources(txns); !a.Alone && violates(more) {
+		a.Txns, a.Alone = more, true
+	}
+	for size := 1 << bits.Len(uint(len(a.Txns)/4)); size > 0 && a.Alone; size /= 2 {
+		for at := 0; at < len(a.Txns) && !b.spent(); {
+			if fewer := slices.Concat(a.Txns[:at], a.Txns[min(len(a.Txns), at+size):]); violates(fewer) {
+				a.Txns = fewer
+			} else {
+				at += size
+			}
+		}
+	}
+	if len(a.Txns) <= MaxCycle {
+		a.Cycle = h.Cycle(a.Txns, h.Order(p.Rules.View, p.Rules.Hard))
+	}
+	if a.Class = h.Classify(a.Cycle, p.Rules.Hard); a.Cycle == nil {
+		a.Txns = h.withLongestReads(a.Txns)
+	}
+	a.Txns = ascending(append(Txns(a.Cycle), a.Txns...))
+	return a
+}
+
+// withSources adds the transactions that txns may have read from, unless they are many.
+func (h *History) withSources(txns []int32) []int32 {
+	all := slices.Clone(txns)
+	for _, x := range txns {
+		for _, r := range h.Reads[x] {
+			all = append(all, r.source)
+			if writers := h.Cells[r.Cell].Writers(r.Value); len(writers) <= compared {
+				for _, w := range writers {
+					all = append(all, w.Txn)
+				}
+			}
+		}
+	}
+	return ascending(all)
+}
+
+// withLongestReads adds the transactions that show the order of the writes of txns.
+func (h *History) withLongestReads(txns []int32) []int32 {
+	all, writes := slices.Clone(txns), map[int32][]*Access{}
+	for _, x := range txns {
+		for _, a := range h.Writes[x] {
+			for _, b := range writes[a.Cell] {
+				if r := cmp.Or(h.Cells[a.Cell].shows(a, b), h.Cells[a.Cell].shows(b, a)); r != nil {
+					all = append(all, r.Txn)
+				}
+			}
+			writes[a.Cell] = append(writes[a.Cell], a)
+		}
+	}
+	return all
+}
+
+// restrict returns the history of txns, which are ascending, numbered from 0. It keeps
+// the order of versions, and drops the reads that depend on other transactions. A
+// level that allows h allows every such part.
+func (h *History) restrict(txns []int32) *History {
+	part := &History{Strength: h.Strength, Reads: make([][]*Access, len(txns)), Writes: make([][]*Access, len(txns))}
+	cells := map[int32]int32{}
+	for x, was := range txns {
+		for _, w := range h.Writes[was] {
+			if _, ok := cells[w.Cell]; !ok {
+				c := &h.Cells[w.Cell]
+				cells[w.Cell], part.Cells = int32(len(cells)), append(part.Cells, Cell{Initial: c.Initial, Grows: c.Grows, IsSet: c.IsSet})
+			}
+			own := &Access{Txn: int32(x), Cell: cells[w.Cell], Value: w.Value, Version: w.Version}
+			c := &part.Cells[own.Cell]
+			if c.Writes, part.Writes[x] = append(c.Writes, own), append(part.Writes[x], own); w.Version != Unplaced {
+				c.Versions = append(c.Versions, own)
+			}
+		}
+	}
+	renumber := make([]func(int32) int32, len(cells))
+	for i := range part.Cells {
+		renumber[i] = part.Cells[i].renumber()
+	}
+	for x, was := range txns {
+		for _, r := range h.Reads[was] {
+			cell, ok := cells[r.Cell]
+			if !ok || !h.within(r, txns) {
+				continue
+			}
+			c, own := &part.Cells[cell], &Access{Txn: int32(x), Cell: cell, Value: r.Value, Version: Unplaced}
+			if c.Grows {
+				c.place(own, int(renumber[cell](r.Version)))
+			} else if c.countSources(own) > 1 {
+				part.ambiguous = append(part.ambiguous, own)
+			}
+			c.Reads, part.Reads[x] = append(c.Reads, own), append(part.Reads[x], own)
+		}
+	}
+	return part
+}
+
+// renumber closes the gaps between the versions of c, and returns how it did.
+func (c *Cell) renumber() func(version int32) int32 {
+	slices.SortStableFunc(c.Versions, func(a, b *Access) int { return int(a.Version - b.Version) })
+	var old []int32
+	for _, w := range c.Versions {
+		old = append(old, w.Version)
+	}
+	now := func(version int32) int32 {
+		n, _ := slices.BinarySearch(old, version+1)
+		return int32(n)
+	}
+	for _, w := range c.Versions {
+		w.Version = now(w.Version)
+	}
+	return now
+}
+
+// within reports whether r keeps its meaning among txns alone.
+func (h *History) within(r *Access, txns []int32) bool {
+	outside := func(x int32) bool { _, ok := slices.BinarySearch(txns, x); return !ok && x != Initial }
+	c := &h.Cells[r.Cell]
+	if c.Grows {
+		return r.Version != Unplaced && (c.IsSet || h.Strength >= Prefix || h.Strength == ReadCommitted || !outside(r.source))
+	}
+	return !slices.ContainsFunc(c.Writers(r.Value), func(w *Access) bool { return outside(w.Txn) })
+}

@@ -1,0 +1,177 @@
+package txn
+
+import (
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+)
+
+// Problem is a history to check at one level.
+type Problem struct {
+	Uses     *spec.CellUses
+	Strength Strength
+	// Rules has hard order as clocks and explicit edges, without a cycle. A
+	// transaction starts after those that the level puts before it have committed.
+	// Hints order commits only. Below Prefix, the level's order is sessions or nothing.
+	Rules *order.Rules
+	// Spent reports whether the budget has run out.
+	Spent func(states, bytes int64) bool
+}
+
+// Order is hard order, or a part of it.
+type Order struct {
+	Precedes func(a, b int32) bool // a commits before b starts; false for a == b
+	Commits  func(a, b int32) bool // a commits before b does
+	Call     []int64               // only guides choices
+}
+
+// Order returns what the sources of hard order mean at the strength of h.
+func (h *History) Order(v *history.View, hard []order.Source) Order {
+	by := func(hints bool) func(a, b int32) bool {
+		return func(a, b int32) bool {
+			return a != b && slices.ContainsFunc(hard, func(s order.Source) bool { return (hints || !s.Hint) && s.Precedes(a, b) })
+		}
+	}
+	return Order{Precedes: by(h.Strength == Serializable), Commits: by(true), Call: v.Call}
+}
+
+// outcome is the result of one attempt.
+type outcome struct {
+	kind   spec.Kind
+	line   []int32 // the commit order, or the last one tried
+	reason string  // why it is unknown
+	placed int     // how many transactions the best order explained
+	// suspects returns, for at most so many violations, the transactions that each rests on.
+	suspects func(most int) [][]int32
+}
+
+// budget counts the work of all attempts at one Problem.
+type budget struct {
+	work, bytes int64
+	limit       int64 // of work, for the current attempt; 0: none
+	over        func(states, bytes int64) bool
+}
+
+// visitsPerState converts work to states of about the cost of a search's.
+const visitsPerState = 32
+
+func (b *budget) states() int64 { return 1 + b.work/visitsPerState }
+
+func (b *budget) spent() bool { return b.limit > 0 && b.work > b.limit || b.over(b.states(), b.bytes) }
+
+// Decide looks for a commit order. With explain, the Proof of a violation lists the
+// few transactions that show it.
+func (p Problem) Decide(explain bool) spec.Part {
+	h := New(p.Uses, p.Strength)
+	if h == nil {
+		return spec.Part{Kind: spec.Unknown, Reason: "a set gets an element twice, or a key is used in two ways"}
+	}
+	b := &budget{over: p.Spent}
+	o := p.attempts(h, b)
+	part := spec.Part{Kind: o.kind, States: b.states(), Reason: o.reason, Placed: o.placed}
+	switch o.kind {
+	case spec.Consistent:
+		pending := p.Uses.Pending
+		part.Witness = slices.DeleteFunc(o.line, func(x int32) bool { return pending[x] && len(h.Writes[x]) == 0 })
+		for n := len(part.Witness); n > 0 && pending[part.Witness[n-1]]; n-- {
+			part.Witness = part.Witness[:n-1]
+		}
+	case spec.Violation:
+		if part.Proof = (&spec.Proof{Kind: spec.ProofExhausted}); explain {
+			part.Proof = p.proof(h, p.simplest(h, o))
+		}
+	}
+	return part
+}
+
+// trialWork bounds the work per transaction of an attempt at a stronger level.
+const trialWork = 2000
+
+// attempts decides h. Where a search is likely, it first tries stronger levels: they
+// leave fewer choices, and stores often keep more than they are checked for.
+func (p Problem) attempts(h *History, b *budget) outcome {
+	if h.Flaws != nil {
+		return outcome{kind: spec.Violation}
+	}
+	var line []int32
+	for _, q := range p.stronger(h) {
+		strong := h
+		if q.Strength != h.Strength {
+			strong = New(p.Uses, q.Strength)
+		}
+		if strong.Flaws != nil {
+			continue
+		}
+		b.limit = b.work + trialWork*int64(p.Rules.View.N)
+		o := strong.decide(q.Rules, nil, b)
+		if line, b.limit, b.bytes = o.line, 0, 0; o.kind == spec.Consistent {
+			return o
+		}
+	}
+	return h.decide(p.Rules, line, b)
+}
+
+// stronger lists the levels that are worth trying before that of p.
+func (p Problem) stronger(h *History) (list []Problem) {
+	v, binding := p.Rules.View, Unbound
+	for _, s := range p.Rules.Hard {
+		binding = max(binding, map[string]Binding{order.SessionName: Sessions, order.RealTimeName: RealTime}[s.Name])
+	}
+	try := func(strength Strength, b Binding) {
+		if strength < max(p.Strength, Prefix) || b < binding || strength == p.Strength && b == binding {
+			return
+		}
+		hard := slices.Clip(p.Rules.Hard)
+		if b >= Sessions {
+			hard = append(hard, order.Session(v, nil, false))
+		}
+		if b == RealTime {
+			hard = append(hard, order.RealTime(v, order.Span{})...)
+		}
+		list = append(list, Problem{Strength: strength, Rules: &order.Rules{View: v, Hard: hard, Soft: p.Rules.Soft}})
+	}
+	if h.ambiguous != nil {
+		try(Serializable, RealTime)
+		try(Snapshot, RealTime)
+		try(Prefix, RealTime)
+	}
+	if h.unordered() {
+		try(Serializable, binding)
+	}
+	if h.ambiguous != nil || timeless(v) {
+		try(p.Strength, Sessions)
+	}
+	return list
+}
+
+// unordered reports whether repeated elements hide the versions of a list.
+func (h *History) unordered() bool {
+	return slices.ContainsFunc(h.ambiguous, func(r *Access) bool { return h.Cells[r.Cell].Grows })
+}
+
+// decide checks h, which has no flaws. It starts from the order line, if that is set.
+func (h *History) decide(r *order.Rules, line []int32, b *budget) (o outcome) {
+	if h.unordered() && h.Strength < Serializable {
+		return outcome{kind: spec.Unknown, reason: "weaker levels need unique elements in each list"}
+	}
+	e := h.newEvents(r, b)
+	if e == nil {
+		return outcome{kind: spec.Unknown, reason: "unsupported form of hard order"}
+	}
+	guessed := line == nil
+	if guessed {
+		line = firstGuess(r)
+	}
+	bridged := e.precedesAny(h.doubtful)
+	if h.Strength >= Prefix {
+		o = e.serialize(line, guessed && r.Soft == nil && timeless(r.View))
+	} else {
+		o = e.chooseSources(line)
+	}
+	if o.kind == spec.Violation && bridged {
+		return outcome{kind: spec.Unknown, reason: "hints order a pending transaction, and repeated values hide whether it committed"}
+	}
+	return o
+}

@@ -1,0 +1,55 @@
+package txn
+
+import "slices"
+
+// Binding is the order that a level adds to its Strength.
+type Binding uint8
+
+// The bindings. Each includes those before it.
+const (
+	Unbound Binding = iota
+	Sessions
+	RealTime
+)
+
+// Level is an isolation level.
+type Level struct {
+	Name     string
+	Strength Strength
+	Binding  Binding
+	Single   string // the same level for single operations, if there is one
+}
+
+// Levels lists the isolation levels. None implies one before it.
+var Levels = []Level{
+	{"strict-serializable", Serializable, RealTime, "linearizable"},
+	{"strong-session-serializable", Serializable, Sessions, "sequential"},
+	{"serializable", Serializable, Unbound, ""},
+	{"strong-snapshot-isolation", Snapshot, RealTime, ""},
+	{"strong-session-snapshot-isolation", Snapshot, Sessions, ""},
+	{"snapshot-isolation", Snapshot, Unbound, ""},
+	{"strong-session-transactional-prefix", Prefix, Sessions, ""},
+	{"transactional-prefix", Prefix, Unbound, ""},
+	{"transactional-causal", Causal, Sessions, "causal-convergence"},
+	{"strong-session-read-atomic", ReadAtomic, Sessions, ""},
+	{"read-atomic", ReadAtomic, Unbound, ""},
+	{"strong-session-read-committed", MonotonicView, Sessions, ""},
+	{"read-committed", ReadCommitted, Unbound, ""},
+	{"read-uncommitted", ReadUncommitted, Unbound, ""},
+}
+
+// LevelNamed returns the level with this Name or Single, or nil.
+func LevelNamed(name string) *Level {
+	if i := slices.IndexFunc(Levels, func(l Level) bool { return l.Name == name || l.Single == name }); i >= 0 && name != "" {
+		return &Levels[i]
+	}
+	return nil
+}
+
+// Implies reports whether weaker allows every history that l allows.
+func (l Level) Implies(weaker Level) bool {
+	return l.Strength >= weaker.Strength && l.Binding >= weaker.Binding
+}
+
+// Serial returns the serializable level with the binding of l.
+func (l Level) Serial() Level { return Levels[RealTime-l.Binding] }

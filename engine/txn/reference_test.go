@@ -1,0 +1,147 @@
+package txn_test
+
+import (
+	"flag"
+	"slices"
+	"strings"
+	"testing"
+
+	"pinyon"
+	"pinyon/consistency"
+	"pinyon/engine/brute"
+	"pinyon/engine/brute/isolation"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/engine/txn"
+	"pinyon/engine/verify"
+)
+
+var (
+	small     = flag.Int("isolation.n", 30_000, "random histories of up to 4 transactions")
+	large     = flag.Int("isolation.large", 2000, "random histories of up to 5 and 6")
+	long      = flag.Int("isolation.long", 600, "transactions of a long history")
+	explained = flag.Int("isolation.explained", 1000, "random histories whose evidence is checked")
+)
+
+var modelOf = [...]string{isolation.Register: "rw-register", isolation.List: "list-append", isolation.Set: "txn-set"}
+
+func check(t testing.TB, text string, o pinyon.Options) *pinyon.Result {
+	t.Helper()
+	o.Stdin = strings.NewReader(text)
+	r, err := pinyon.CheckFile(t.Context(), "-", o)
+	if err != nil {
+		t.Fatalf("%v\n%s", err, text)
+	}
+	return r
+}
+
+// bind reads a history for checks at many levels.
+func bind(t testing.TB, text, model string) *spec.Subject {
+	return check(t, text, pinyon.Options{Model: model, Level: "read-uncommitted"}).Report.Subject
+}
+
+func decide(t testing.TB, s *spec.Subject, name string, o consistency.Options) *spec.Verdict {
+	level, err := consistency.LookupLevel(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.Timeout, o.MaxMemory = -1, 1<<32
+	v, err := consistency.CheckSubject(t.Context(), s, level, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return v
+}
+
+// verified checks the proof of a verdict; hinted may be nil.
+func verified(t testing.TB, s *spec.Subject, level string, v *spec.Verdict, hinted order.Relation) verify.Result {
+	f := verify.NewFile(s, level, v)
+	f.TryOrders, f.TryCore, f.TryViews = brute.Allows, brute.Core, brute.DecideViews
+	var extra func(a, b int32) bool
+	if hinted != nil {
+		f.Oracles, extra = []verify.OracleText{{Name: "hints"}}, hinted.Precedes
+	}
+	r, err := f.Check(s, extra)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+func TestAgainstReference(t *testing.T) {
+	t.Run("large", func(t *testing.T) { compare(t, *large, func(seed int) int { return 5 + seed%2 }) })
+	t.Run("small", func(t *testing.T) { compare(t, *small, func(int) int { return 4 }) })
+}
+
+// compare checks n histories at every level, and that the levels imply each other.
+func compare(t *testing.T, n int, size func(seed int) int) {
+	allowed := make([]int, len(txn.Levels))
+	for seed := range n {
+		txns, kind := isolation.Random(uint64(seed), size(seed))
+		text := isolation.EDN(txns)
+		s := bind(t, text, modelOf[kind])
+		var holding []txn.Level
+		for i, l := range txn.Levels {
+			got, want := decide(t, s, l.Name, consistency.Options{Mute: true}).Kind, isolation.Allows(txns, l.Name)
+			switch {
+			case got == spec.Unknown || (got != spec.Violation) != want:
+				t.Fatalf("seed %d, %s: %v, but the reference allows it: %v\n%s", seed, l.Name, got, want, text)
+			case want:
+				holding = append(holding, l)
+				allowed[i]++
+			case slices.ContainsFunc(holding, func(k txn.Level) bool { return k.Implies(l) }):
+				t.Fatalf("seed %d: %s fails although %v hold\n%s", seed, l.Name, holding, text)
+			}
+		}
+	}
+	least, most := slices.Min(allowed), slices.Max(allowed)
+	if t.Logf("%d histories; the levels allow %d to %d", n, least, most); 100*least < 15*n || 100*most > 85*n {
+		t.Error("a verdict is rarer than 15 %")
+	}
+}
+
+// TestEvidence verifies each proof, and checks that the opposite claim is refused.
+func TestEvidence(t *testing.T) {
+	for seed := range *explained {
+		txns, kind := isolation.Random(uint64(seed), 3+seed%4)
+		text := isolation.EDN(txns)
+		s := bind(t, text, modelOf[kind])
+		witness := s.View.Positions()
+		for _, l := range slices.Backward(txn.Levels) {
+			v := decide(t, s, l.Name, consistency.Options{})
+			if r := verified(t, s, l.Name, v, nil); r.Answer != verify.Accepted {
+				t.Fatalf("seed %d, %s: %v, %+v: %s\n%s", seed, l.Name, v.Kind, v.Parts[0].Proof, r.Reason, text)
+			}
+			forged := spec.Part{Kind: spec.Consistent, Witness: witness} // that of a weaker level
+			if v.Kind == spec.Consistent {
+				witness = v.Parts[0].Witness
+				forged = spec.Part{Kind: spec.Violation, Proof: &spec.Proof{Transactions: true, Ops: s.View.Positions()[min(seed%3, s.View.N-1):]}}
+			}
+			if r := verified(t, s, l.Name, &spec.Verdict{Kind: forged.Kind, Parts: []spec.Part{forged}}, nil); r.Answer != verify.Refused && v.Kind != spec.Vacuous {
+				t.Fatalf("seed %d, %s: a forged proof of %v is %v\n%s", seed, l.Name, forged.Kind, r.Answer, text)
+			}
+		}
+	}
+}
+
+// TestExplanations checks that violations have a name, and that there are anomalies
+// to count exactly if there is one.
+func TestExplanations(t *testing.T) {
+	violations, unnamed := 0, 0
+	for seed := range 3 * *explained {
+		txns, kind := isolation.Random(uint64(seed), 6)
+		text, level := isolation.EDN(txns), txn.Levels[seed%len(txn.Levels)].Name
+		r := check(t, text, pinyon.Options{Model: modelOf[kind], Level: level, Anomalies: true})
+		if c := r.Report.Census; !c.Complete || (c.Classes != nil) != (r.Kind == pinyon.Violation) {
+			t.Fatalf("seed %d, %s: %v, %+v\n%s", seed, level, r.Kind, c, text)
+		}
+		if a := r.Report.Anomaly(r.Report.FirstViolation()); a != nil {
+			if violations++; a.Name == "impossible result" {
+				unnamed++
+			}
+		}
+	}
+	if t.Logf("%d of %d violations have no name", unnamed, violations); 20*unnamed > violations {
+		t.Error("that is more than 5 %")
+	}
+}

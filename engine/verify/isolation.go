@@ -1,0 +1,135 @@
+package verify
+
+import (
+	"context"
+	"slices"
+
+	"pinyon/engine/spec"
+)
+
+// sight is the rule for which versions a transaction may read.
+type sight uint8
+
+const (
+	anyWrite       sight = iota // even an uncommitted one
+	anyVersion                  // that an earlier transaction left
+	afterEarlier                // no older than the sources of its earlier reads
+	afterSources                // no older than any of its sources, or its session
+	afterPast                   // the same, transitively
+	onePrefix                   // all from one prefix of the commit order
+	prefixOfWrites              // which has all earlier writers of what it writes
+	latest                      // which has everything
+)
+
+// isolationLevel is a rule for reads, and the level whose order binds transactions.
+type isolationLevel struct {
+	sight sight
+	order string
+}
+
+var isolationLevels = map[string]isolationLevel{
+	"read-uncommitted":                    {anyWrite, "serializable"},
+	"read-committed":                      {anyVersion, "serializable"},
+	"strong-session-read-committed":       {afterEarlier, "sequential"},
+	"read-atomic":                         {afterSources, "serializable"},
+	"strong-session-read-atomic":          {afterSources, "sequential"},
+	"transactional-causal":                {afterPast, "sequential"},
+	"causal-convergence":                  {afterPast, "sequential"},
+	"transactional-prefix":                {onePrefix, "serializable"},
+	"strong-session-transactional-prefix": {onePrefix, "sequential"},
+	"snapshot-isolation":                  {prefixOfWrites, "serializable"},
+	"strong-session-snapshot-isolation":   {prefixOfWrites, "sequential"},
+	"strong-snapshot-isolation":           {prefixOfWrites, "linearizable"},
+	"serializable":                        {latest, "serializable"},
+	"strong-session-serializable":         {latest, "sequential"},
+	"sequential":                          {latest, "sequential"},
+	"strict-serializable":                 {latest, "linearizable"},
+	"linearizable":                        {latest, "linearizable"},
+}
+
+// isolation returns the isolation level of the file, if it has one.
+func (f *File) isolation() (l isolationLevel, ok bool) {
+	l, ok = isolationLevels[f.Level]
+	return l, ok && f.LevelOrder == nil && f.LevelText == "" && f.Entitled == nil
+}
+
+// maxCommits is the longest commit order that is checked, which takes quadratic time.
+const maxCommits = 100_000
+
+// transactions checks the evidence of a part at an isolation level. done is false if
+// the evidence is that of a single order.
+func (c *checker) transactions(p *FilePart, kind spec.Kind, members []int32) (r Result, done bool) {
+	l, ok := c.file.isolation()
+	if !ok || len(p.Cycle)+len(p.Hints) > 0 || l.sight == latest && p.Transactions == nil {
+		return r, false
+	}
+	s := c.subject
+	uses := spec.CellsOf(s.Machine(context.Background(), s.View, false))
+	if !s.Transactional || uses == nil { // a serial order satisfies every level
+		return cannot("part %q: model %s has no transactions to check at level %s", p.Key, s.Model, c.file.Level), kind == spec.Violation
+	}
+	named, seen := []int32{}, map[int32]bool{}
+	for _, id := range slices.Concat(p.Order, p.Transactions) {
+		x, ok := c.at[id]
+		if _, member := slices.BinarySearch(members, x); !ok || !member || seen[x] {
+			return refuse("part %q: transaction %d does not exist, or appears twice", p.Key, id), true
+		}
+		named, seen[x] = append(named, x), true
+	}
+	e := newExecution(uses, l.sight, func(a, b int32) bool { return c.Holds(s.View, a, b) }, c.extra)
+	switch {
+	case kind == spec.Violation && p.Transactions != nil && !uses.Numbers:
+		return e.refutes(p.Key, named), true
+	case kind == spec.Violation && len(members) <= maxTried:
+		return e.refutes(p.Key, members), true
+	case kind == spec.Violation:
+		return cannot("part %q relies on an exhaustive search", p.Key), true
+	case c.file.Split:
+		return refuse("level %s spans all keys, so the proof must have one part", c.file.Level), true
+	case slices.ContainsFunc(members, func(x int32) bool { return !seen[x] && !s.View.Info[x] }):
+		return refuse("part %q: the order lacks a completed transaction", p.Key), true
+	}
+	return e.confirms(p.Key, named), true
+}
+
+// confirms checks a commit order.
+func (e *execution) confirms(key string, order []int32) Result {
+	if len(order) > maxCommits {
+		return cannot("part %q: a commit order is checked only for up to %d transactions", key, maxCommits)
+	}
+	var next func() bool
+	next = func() bool {
+		if len(e.order) == len(order) {
+			return e.ends()
+		}
+		return e.commit(order[len(e.order)], true, next)
+	}
+	switch {
+	case e.load(order, nil) && next():
+		return Result{}
+	case e.tries > maxTries:
+		return cannot("part %q: repeated values leave too many choices of what was read", key)
+	}
+	return refuse("part %q: the level does not allow this commit order", key)
+}
+
+// refutes tries every commit order of txns, ignoring what they read from others.
+func (e *execution) refutes(key string, txns []int32) Result {
+	var next func() bool
+	next = func() bool {
+		if len(e.order) == len(txns) {
+			return e.ends()
+		}
+		return slices.ContainsFunc(txns, func(x int32) bool {
+			waits := func(a int32) bool { return a == x && e.place[a] >= 0 || e.place[a] < 0 && e.commitsFirst(a, x) }
+			return !slices.ContainsFunc(txns, waits) && (e.commit(x, true, next) || e.uses.Pending[x] && e.commit(x, false, next))
+		})
+	}
+	switch {
+	case e.load(txns, e.writtenOutside(txns)) && next():
+		return refuse("part %q: the level allows these transactions", key)
+	case e.tries > maxTries:
+		return cannot("part %q: its %d transactions have too many orders to try", key, len(txns))
+	}
+	return Result{}
+}

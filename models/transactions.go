@@ -1,0 +1,241 @@
+package models
+
+// Recorded transactions stay text (history.Literal), as interning a million different
+// ones takes longer than checking them. They are parsed into steps for the isolation
+// checker, and into a model's own types only if a search needs them.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// dialect describes the steps of one transactional model: ["r", key, result] and
+// [verb, key, value].
+type dialect struct {
+	read, update spec.CellKind
+	verbs        []string
+}
+
+var (
+	registerSteps = &dialect{spec.CellRead, spec.CellWrite, []string{"w", "write"}}
+	listSteps     = &dialect{spec.CellReadList, spec.CellAppend, []string{"append"}}
+	setSteps      = &dialect{spec.CellReadSet, spec.CellInsert, []string{"add"}}
+	counterSteps  = &dialect{spec.CellRead, spec.CellAdd, []string{"add", "inc"}}
+)
+
+func (d *dialect) want() string {
+	return `a list of ["r", key, null] and ["` + d.verbs[0] + `", key, value]`
+}
+
+// textStep is a step as it was recorded. A read may lack its value.
+type textStep struct {
+	update     bool
+	key, value history.Literal
+}
+
+// next reads a step, and reports whether it is valid.
+func (d *dialect) next(c *history.Cursor) (s textStep, ok bool) {
+	if !c.Enter() {
+		return s, false
+	}
+	verb, _ := c.Name()
+	s = textStep{verb != "r" && verb != "read", c.Literal(), c.Literal()}
+	ok = !s.update || s.value != "" && slices.Contains(d.verbs, verb) && (d.update != spec.CellAdd || isInt(s.value.Value()))
+	return s, ok && s.key != "" && !c.More()
+}
+
+// input checks the steps of a call. The value of a read is usually null; a history
+// without invocations has the result there.
+func (d *dialect) input(in history.Literal) (reads bool, want string) {
+	c := in.Cursor()
+	if !c.Enter() {
+		return false, d.want()
+	}
+	for i := 0; c.More(); i++ {
+		from := c
+		s, ok := d.next(&c)
+		if !ok {
+			return false, fmt.Sprintf("%s (step %d is %s)", d.want(), i, got(from.Value()))
+		}
+		reads = reads || !s.update
+	}
+	return reads, ""
+}
+
+// fills reports whether out has the valid steps of in, with the reads filled in.
+func (d *dialect) fills(in, out history.Literal) (reads, ok bool) {
+	a, b := in.Cursor(), out.Cursor()
+	if !a.Enter() || !b.Enter() {
+		return false, false
+	}
+	for a.More() {
+		asked, valid := d.next(&a)
+		done, ok := d.next(&b)
+		if !asked.update && (d.read != spec.CellRead || asked.value == history.NullLiteral || asked.value == "") {
+			asked.value = done.value
+		}
+		if !valid || !ok || asked != done || !done.update && !d.isResult(done.value) {
+			return false, false
+		}
+		reads = reads || !done.update
+	}
+	return reads, !b.More()
+}
+
+func (d *dialect) isResult(v history.Literal) bool {
+	switch {
+	case v == history.NullLiteral || d.update == spec.CellWrite:
+		return v != ""
+	case d.update == spec.CellAdd:
+		return isInt(v.Value())
+	}
+	return v.Kind() == history.KindArray || d.read == spec.CellReadSet && v.Kind() == history.KindSet
+}
+
+// operation is the one row in the table of a transactional model.
+func (d *dialect) operation(result string, aliases ...string) []operation[history.Literal, history.Literal] {
+	return []operation[history.Literal, history.Literal]{{
+		OpDoc: OpDoc{F: "txn", Aliases: append([]string{"transaction", "tx", "read", "write"}, aliases...),
+			In:  d.want() + ` (also "` + strings.Join(append([]string{"read"}, d.verbs[1:]...), `" and "`) + `", or keywords)`,
+			Out: "the same with the reads filled in" + result},
+		completion: isInput,
+		in: func(v history.Value) (history.Literal, string) {
+			_, want := d.input(v.Literal())
+			return v.Literal(), want
+		},
+		out: func(r recorded) (out history.Literal, known bool, want string) {
+			if reads, _ := d.input(r.in.Literal()); !reads && r.acknowledges() {
+				return "", false, ""
+			}
+			if _, ok := d.fills(r.in.Literal(), r.out.Literal()); !ok {
+				return "", false, "the steps of the input with the reads filled in"
+			}
+			return r.out.Literal(), true, ""
+		},
+		verbatim: func(h *history.Raw, i int) (in, out history.Literal, known, ok bool) {
+			in, out = h.InLiteral(i), h.OutLiteral(i)
+			if silent := h.Outcome(i) != history.OK || h.NoOut(i); silent || out == "" {
+				reads, want := d.input(in)
+				return in, "", false, want == "" && (silent || !reads)
+			}
+			reads, ok := d.fills(in, out)
+			return in, out, reads || in != out, ok
+		},
+	}}
+}
+
+// parse appends the steps of a valid transaction. Reads have a result if it is filled.
+func (d *dialect) parse(steps []spec.CellStep, txn history.Literal, filled bool) []spec.CellStep {
+	c := txn.Cursor()
+	for c.Enter(); c.More(); c.More() {
+		c.Enter()
+		verb, _ := c.Name()
+		s := spec.CellStep{Kind: d.read, Key: c.Value()}
+		switch {
+		case verb != "r" && verb != "read":
+			s.Kind, s.Value = d.update, c.Value()
+		case !filled:
+			c.Literal()
+		case d.read == spec.CellReadList:
+			s.List = elements(&c)
+		case d.read == spec.CellReadSet:
+			s.List, _ = c.Value().Elems()
+			slices.SortFunc(s.List, history.Compare)
+		default:
+			if s.Value = c.Value(); s.Value == history.Null && d.update == spec.CellAdd {
+				s.Value = history.Int(0)
+			}
+		}
+		steps = append(steps, s)
+	}
+	return steps
+}
+
+// elements reads an array or null.
+func elements(c *history.Cursor) []history.Value {
+	if !c.Enter() {
+		c.Literal()
+		return nil
+	}
+	list := make([]history.Value, 0, 48) // on the stack
+	for c.More() {
+		list = append(list, c.Value())
+	}
+	return append(make([]history.Value, 0, len(list)), list...)
+}
+
+// readOnly reports whether a transaction changes nothing.
+func (d *dialect) readOnly(in history.Literal, out *history.Literal) bool {
+	if d.update == spec.CellWrite && out != nil {
+		return restores(d.parse(make([]spec.CellStep, 0, 32), *out, true))
+	}
+	c := in.Cursor()
+	for c.Enter(); c.More(); {
+		if s, _ := d.next(&c); s.update {
+			return false
+		}
+	}
+	return true
+}
+
+// restores reports whether steps leave each register as they had read it.
+func restores(steps []spec.CellStep) bool {
+	done := map[history.Value]bool{}
+	for _, w := range slices.Backward(steps) {
+		if w.Kind != spec.CellWrite || done[w.Key] {
+			continue
+		}
+		was := history.Absent
+		for i := 0; steps[i].Key != w.Key || steps[i].Kind != spec.CellWrite; i++ {
+			if steps[i].Key == w.Key {
+				was = steps[i].Value
+			}
+		}
+		if was != w.Value || was == history.Absent {
+			return false
+		}
+		done[w.Key] = true
+	}
+	return true
+}
+
+// asRecorded adapts a transactional model, whose steps step makes, to recorded text.
+func asRecorded[S any, T comparable](d *dialect, m spec.Model[S, List[T], List[T]], step func(s spec.CellStep, filled bool) T) spec.Model[S, history.Literal, history.Literal] {
+	type text = history.Literal
+	typed := func(txn *text, filled bool) *List[T] {
+		if txn == nil {
+			return nil
+		}
+		var list List[T]
+		for _, s := range d.parse(nil, *txn, filled) {
+			list = list.push(step(s, filled))
+		}
+		return &list
+	}
+	return spec.Model[S, text, text]{
+		Name: m.Name, Init: m.Init, Describe: m.Describe, ReadOnly: d.readOnly,
+		Step: func(s S, in text, out *text) (S, bool) {
+			next, want, ok := m.Apply(s, *typed(&in, false))
+			return next, ok && (out == nil || want == *typed(out, true))
+		},
+		Text: func(in text, out *text) string { return m.Text(*typed(&in, false), typed(out, true)) },
+		Why:  func(s S, in text, out *text) string { return m.Why(s, *typed(&in, false), typed(out, true)) },
+		Refusable: func(in text, out *text) bool {
+			reads, _ := d.input(in)
+			return reads && out != nil
+		},
+		Cells: &spec.Cells[text, text]{Transactions: true, Initial: m.Cells.Initial,
+			Steps: func(steps []spec.CellStep, in text, out *text) ([]spec.CellStep, bool) {
+				n := len(steps)
+				if steps = d.parse(steps, *cmp.Or(out, &in), out != nil); out == nil {
+					steps = steps[:n+len(slices.DeleteFunc(steps[n:], func(s spec.CellStep) bool { return s.Kind == d.read }))]
+				}
+				return steps, true
+			}},
+	}.Sealed()
+}

@@ -1,0 +1,72 @@
+package models
+
+import (
+	"fmt"
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// adding describes transactions that add to sets or to counters.
+type adding struct {
+	*dialect
+	zero    history.Value
+	add     func(to, v history.Value) history.Value
+	initial func(v history.Value) (history.Value, bool)
+}
+
+// sorted is a set as an array, so that a result with a repeated element differs from it.
+func sorted(elems []history.Value) history.Value {
+	slices.SortFunc(elems, history.Compare)
+	return history.Array(slices.Compact(elems)...)
+}
+
+func txnSetEntry() Entry {
+	return adding{setSteps, history.Array(),
+		func(set, v history.Value) history.Value { elems, _ := set.Elems(); return sorted(append(elems, v)) },
+		func(v history.Value) (history.Value, bool) {
+			elems, _ := v.Elems()
+			return sorted(elems), v.Kind() == history.KindArray || v.Kind() == history.KindSet
+		},
+	}.entry("txn-set", "Transactions that add to sets and read them.", "arrays", ", null for an empty set")
+}
+
+func txnCounterEntry() Entry {
+	return adding{counterSteps, history.Int(0),
+		func(n, v history.Value) history.Value { n, _ = sum(n, v); return n },
+		func(v history.Value) (history.Value, bool) { return v, isInt(v) },
+	}.entry("txn-counter", "Transactions that add to counters and read them.", "integers", ", null for 0")
+}
+
+func (a adding) entry(name, doc, values, result string) Entry {
+	want := "an object of " + values + " by key"
+	return entry(Entry{Name: name, Doc: doc, Initial: want + "; {}", NeverSplit: true}, a.operation(result, a.verbs...),
+		func(initial history.Value) (m spec.Model[Map, history.Literal, history.Literal], err error) {
+			members, ok := initial.Members()
+			for i := 0; ok && i < len(members); i++ {
+				members[i].Value, ok = a.initial(members[i].Value)
+			}
+			if !ok && !isNil(initial) {
+				return m, fmt.Errorf("want %s, got %s", want, got(initial))
+			}
+			return asRecorded(a.dialect, txns{members, &a}.model(name), micro), nil
+		})
+}
+
+// first is what a key holds initially.
+func (t txns) first(key history.Value) history.Value {
+	v := initialUnder(t.initial, key)
+	if v == history.Null && t.adding != nil {
+		return t.adding.zero
+	}
+	return v
+}
+
+// micro converts a step on a register, set or counter.
+func micro(s spec.CellStep, filled bool) Micro {
+	if filled && s.Kind == spec.CellReadSet {
+		s.Value = history.Array(s.List...)
+	}
+	return Micro{Write: s.Kind.Updates(), Key: s.Key, Value: s.Value}
+}
