@@ -169,6 +169,8 @@ func (c *cluster) await(ctx context.Context, id string) error {
 			return c.ended(id)
 		case err == nil:
 			return nil
+		case c.stopped():
+			return fmt.Errorf("node %s was frozen while it restarted", id)
 		case last == nil || ctx.Err() == nil:
 			last = err
 		}
