@@ -142,16 +142,23 @@ const farthest = 200_000
 // are doomed. It may take as many states as the search that decided, and a few
 // for each operation; an order that it found by then counts if it is longer.
 func explainFarthest(ctx context.Context, p Problem, res Result, t Task) *spec.Explanation {
+	focus := t.Focus
+	if focus < 0 {
+		focus = res.Hopeless // an unfinished search may stop long before it
+	}
 	plain, limits := p, t.Limits
 	plain.NoPins = true
 	limits.States = res.States + 1_000 + min(2*int64(p.View.N), farthest)
 	if _, ok := p.Machine.(spec.Tokens); ok && res.States <= farthest {
 		far := Search(ctx, plain, limits, nil)
-		if far.Kind == spec.Violation || far.Kind == spec.Unknown && len(far.Deepest) > len(res.Deepest) {
+		if far.Kind == spec.Violation {
 			return Explain(plain, far, t.Focus)
 		}
+		if far.Kind == spec.Unknown && len(far.Deepest) > len(res.Deepest) {
+			return Explain(plain, far, focus)
+		}
 	}
-	return Explain(p, res, t.Focus)
+	return Explain(p, res, focus)
 }
 
 // stuck is where a search that found no order stopped: an operation that can

@@ -15,7 +15,7 @@ import (
 type relevance struct {
 	*spec.Footprints
 	touches [][]spec.Places // by slot
-	matters []bool        // by slot, in the current configuration
+	matters []bool          // by slot, in the current configuration
 	waiting []int32
 }
 

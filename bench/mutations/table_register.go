@@ -54,6 +54,8 @@ var registerRules = []mutation{
 	by("consistency", "TestManyKeysBeforeMerge", "Operations that are grouped by key are looked up by their row.", "engine/spec/erase.go", `t.rows[op] = e.row[i]`, `t.rows[op] = i`),
 	by("engine/spec", "TestOnePassKeepsNoOperations", "A few looks after a replay do not decode all operations.", "engine/spec/operations.go", `+e.whole.N/8`, ``),
 
+	registered("A long write may be read although later writes of its value were overwritten.", sourcesGo, `out = max(out, c.Out[x])`, `out = c.Out[x]`),
+	by("engine", "TestExplanationNamesTheHopelessRead", "A read that nothing can explain is the one to look at.", "engine/decide.go", `focus = res.Hopeless`, `focus = -1`),
 	registered("Two cas of one write exclude each other.", blocksGo, `		case next[w+1] >= 0:
 			return nil, readers, []int32{next[w+1], x}
 `, ``),

@@ -18,6 +18,10 @@ type writers struct {
 	// that precede a read was overwritten before the read.
 	outs   []int64
 	latest []int32
+	// Likewise: all with the writes of each value sorted by in, and the greatest out of
+	// each and those before it.
+	byIn    []int32
+	longest []int64
 }
 
 func (r *register) newWriters() *writers {
@@ -136,7 +140,7 @@ func (w *writers) of(x int32) (from int32, many bool) {
 	if w.initial == w.demand[x] && over < 0 {
 		from = fromStart
 	}
-	for _, y := range all {
+	for _, y := range w.near(x, over) {
 		if y == x || !w.possible(y, x, over) {
 			continue
 		}
@@ -146,6 +150,34 @@ func (w *writers) of(x int32) (from int32, many bool) {
 		from = y
 	}
 	return from, false
+}
+
+// near narrows the writes of x's value down to a range with all possible ones, so
+// that a value that is written often does not take quadratic time.
+func (w *writers) near(x, over int32) []int32 {
+	c, v := w.hard.interval(), w.demand[x]
+	if c == nil || w.begins == nil {
+		return w.written(v)
+	}
+	if w.byIn == nil {
+		w.sortByIn(c)
+	}
+	ops, longest := w.byIn[w.begins[v]:w.begins[v+1]], w.longest[w.begins[v]:]
+	to := sort.Search(len(ops), func(i int) bool { return c.In[ops[i]] > c.Out[x] })
+	from := sort.Search(to, func(i int) bool { return over < 0 || longest[i] >= c.In[over] })
+	return ops[from:to]
+}
+
+func (w *writers) sortByIn(c *order.Clock) {
+	w.byIn, w.longest = slices.Clone(w.all), make([]int64, 0, len(w.all))
+	for v, end := range w.begins[1:] {
+		ops, out := w.byIn[w.begins[v]:end], int64(order.InNever)
+		order.SortBy(ops, c.In)
+		for _, x := range ops {
+			out = max(out, c.Out[x])
+			w.longest = append(w.longest, out)
+		}
+	}
 }
 
 // possible reports whether x may have read from y: y does not come after x, and
