@@ -25,6 +25,7 @@ type rhythm struct{ fault, pause [2]int }
 var (
 	steady = rhythm{[2]int{80, 200}, [2]int{50, 100}}
 	brief  = rhythm{[2]int{20, 50}, [2]int{20, 50}}
+	rapid  = rhythm{[2]int{45, 60}, [2]int{30, 50}}
 	dense  = rhythm{[2]int{50, 160}, [2]int{20, 80}}
 	sparse = rhythm{[2]int{50, 160}, [2]int{60, 200}}
 	outage = rhythm{[2]int{20, 50}, [2]int{80, 200}} // what is lost must have been written between two
@@ -116,6 +117,7 @@ func (p *planner) victim() string {
 func (p *planner) halves()        { p.fill(steady, p.halve) }
 func (p *planner) isolateOne()    { p.fill(steady, p.isolate) }
 func (p *planner) isolateLeader() { p.fill(steady, p.dethrone) }
+func (p *planner) hammerLeader()  { p.fill(rapid, p.dethrone) }
 func (p *planner) majorityRing()  { p.fill(steady, p.ring) }
 func (p *planner) bridge()        { p.fill(steady, p.span) }
 func (p *planner) oneWay()        { p.fill(steady, p.deafen) }

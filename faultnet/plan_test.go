@@ -310,7 +310,7 @@ func TestKinds(t *testing.T) {
 	want := map[string][]Kind{
 		"none": nil, "halves": {Drop}, "isolate-one": {Drop}, "isolate-leader": {Drop}, "majority-ring": {Drop}, "bridge": {Drop}, "one-way": {Drop},
 		"flaky": {Delay, Drop, Reset, Stall}, "refuse": {Refuse}, "pause": {Pause}, "kill": {Kill}, "kill-all": {Kill}, "hammer": {Drop}, "clock": {Clock, Drop},
-		"power": {Power}, "slow-one": {Delay}, "leader-clock": {Clock, Drop},
+		"power": {Power}, "hammer-leader": {Drop}, "slow-one": {Delay}, "leader-clock": {Clock, Drop},
 		"chaos": {Clock, Delay, Drop, Kill, Pause, Refuse, Reset, Stall, Throttle},
 	}
 	each(t, func(t *testing.T, name string) {
@@ -326,7 +326,7 @@ func TestKinds(t *testing.T) {
 		if !slices.Equal(got, want[name]) {
 			t.Errorf("kinds %v, want %v", got, want[name])
 		}
-		if want := slices.Contains([]string{"isolate-leader", "pause", "kill", "clock", "leader-clock", "chaos"}, name); leads != want {
+		if want := slices.Contains([]string{"isolate-leader", "pause", "kill", "clock", "leader-clock", "hammer-leader", "chaos"}, name); leads != want {
 			t.Errorf("asks for the leader: %v, want %v", leads, want)
 		}
 	})

@@ -40,6 +40,7 @@ var profiles = []profile{
 	{Profile{"kill-all", "kill all nodes at once, then restart them from disk"}, 1, (*planner).killAll},
 	{Profile{"power", "kill all nodes or one, and discard the writes they have not synced"}, 1, (*planner).power},
 	{Profile{"hammer", "isolate the same node briefly and repeatedly"}, 2, (*planner).hammer},
+	{Profile{"hammer-leader", "isolate each new leader briefly, forcing many failovers"}, 2, (*planner).hammerLeader},
 	{Profile{"clock", "skew the clock of a node, often the leader; every other time also isolate it"}, 1, (*planner).clock},
 	{Profile{"leader-clock", "set the leader's clock back, then isolate it"}, 2, (*planner).leaderClock},
 	{Profile{"chaos", "mix node faults and link faults, overlapping in time"}, 1, (*planner).chaos},

@@ -30,7 +30,7 @@ position in the consensus log. A write retried from an earlier view has only vie
 		Ops:     []string{"get", "put", "delete"},
 		Keys:    2, // so that several of the few writes that a failover finds are of one key
 		Bugs: []Bug{{Name: "forget-durability-order", Doc: `a new view recovers the writes in the wrong order
-It reverses the order of the durability logs.`, Faults: []string{"isolate-leader", "pause", "kill", "chaos"}}},
+It reverses the order of the durability logs.`, Faults: []string{"hammer-leader", "isolate-leader", "pause", "kill", "chaos"}}},
 		New: func(c Config) (Node, error) { return newLogNode(c, true) },
 	}
 }
