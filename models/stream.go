@@ -23,7 +23,7 @@ func stream() Analysis {
 		Text:    streamText,
 		Run: func(h *history.Raw, o Options) (*Result, error) {
 			s := &streams{scanner: newScanner(h, "stream"), lastSend: nobody, byName: map[string]*partition{}, byKey: map[string]*partition{},
-				consumers: map[history.Value]*consumer{}, jumps: map[membership]bool{}, committed: map[int]int{}}
+				consumers: map[history.Value]*consumer{}, jumps: map[membership]bool{}, committed: map[int][]int{}}
 			if err := scan(&s.scanner, o, s, streamOps()); err != nil {
 				return nil, err
 			}
@@ -42,8 +42,8 @@ type streams struct {
 	// jumps: the group may have moved past records unobserved, by a seek or a
 	// pending poll. A nil partition stands for all.
 	jumps map[membership]bool
-	// committed has, for pending transactions, a poll that saw one of their sends.
-	committed map[int]int
+	// committed has, for pending transactions, polls that saw their sends.
+	committed map[int][]int
 }
 
 type membership struct {
@@ -118,7 +118,7 @@ func (s *streams) checkTransactions(p *partition) {
 			continue
 		}
 		if s.h.Outcome(w.op) == history.Info {
-			s.committed[w.op] = p.witness(at).op
+			s.committed[w.op] = append(s.committed[w.op], p.witness(at).op)
 		}
 		if w.op == lastOp && at < last {
 			a, b := p.witness(last), p.witness(at)
@@ -213,9 +213,9 @@ func (s *streams) checkGroups(p *partition, missed map[int]bool) {
 	}
 }
 
-// drained returns the pass that read the most of the log up to its end, after all
-// sends and deliveries, and the offset from which it did. It may return nil.
-func (s *streams) drained(p *partition) (best *pass, from int64) {
+// drained returns the passes that read the most of the log up to its end, after all
+// sends and deliveries, and the offset from which they did.
+func (s *streams) drained(p *partition) (best []*pass, from int64) {
 	last := s.lastSend
 	for _, m := range p.reads {
 		if last == nobody || s.ret(m.op) > s.ret(last) {
@@ -231,8 +231,11 @@ func (s *streams) drained(p *partition) (best *pass, from int64) {
 		case start == noOffset && len(pass.reads) > 0:
 			start = p.reads[pass.reads[0]].offset
 		}
-		if pass.empty != nobody && (last == nobody || s.precedes(last, pass.empty)) && start != noOffset && start < from {
-			best, from = pass, start
+		if pass.empty != nobody && (last == nobody || s.precedes(last, pass.empty)) && start != noOffset && start <= from {
+			if start < from {
+				best, from = nil, start
+			}
+			best = append(best, pass)
 		}
 	}
 	return best, from
@@ -241,25 +244,36 @@ func (s *streams) drained(p *partition) (best *pass, from int64) {
 // checkUnseen reports committed records that nobody received although the log was
 // drained, and returns those for which it was not.
 func (s *streams) checkUnseen(p *partition, missed map[int]bool) (unread []mention) {
-	pass, from := s.drained(p)
+	drains, from := s.drained(p)
 	for _, w := range p.writes {
-		evidence, torn := s.committed[w.op]
-		if !torn && s.h.Outcome(w.op) != history.OK || w.offset == noOffset && p.loose[w.value].seen {
+		if s.committed[w.op] == nil && s.h.Outcome(w.op) != history.OK || w.offset == noOffset && p.loose[w.value].seen {
 			continue
 		}
 		at := p.index(w.offset)
 		switch {
 		case w.offset != noOffset && (p.slots[at].read != nobody || missed[at]):
-		case max(w.offset, 0) < from || torn && !s.precedes(evidence, pass.empty):
+		case max(w.offset, 0) >= from && s.h.Outcome(w.op) == history.OK:
+			s.reportUnseen(p, missed, drains[0], w)
+		case from > 0 || !s.torn(p, drains, w):
 			unread = append(unread, w)
-		case torn:
-			p.report(true, "torn transaction", []int{pass.empty, w.op, evidence}, "%s received a record of %s, but nobody received its record %s, and %s found the end of the log",
-				s.where(evidence), s.where(w.op), p.show(w), s.where(pass.empty))
-		default:
-			s.reportUnseen(p, missed, pass, w)
 		}
 	}
 	return unread
+}
+
+// torn reports an unseen send of a pending transaction that had committed before
+// the log was drained.
+func (s *streams) torn(p *partition, drains []*pass, w mention) bool {
+	for _, poll := range s.committed[w.op] {
+		for _, pass := range drains {
+			if s.precedes(poll, pass.empty) {
+				p.report(true, "torn transaction", []int{pass.empty, w.op, poll}, "%s received a record of %s, but nobody received its record %s, and %s found the end of the log",
+					s.where(poll), s.where(w.op), p.show(w), s.where(pass.empty))
+				return true
+			}
+		}
+	}
+	return false
 }
 
 func (s *streams) reportUnseen(p *partition, missed map[int]bool, pass *pass, w mention) {

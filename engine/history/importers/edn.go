@@ -18,8 +18,9 @@ type edn struct {
 	at    int
 	names map[string]history.Value // keywords and symbols seen: interning is the cost of reading
 
-	es  []entry // reused by entries
-	buf []byte  // reused by plainLiteral
+	es    []entry // reused by entries
+	buf   []byte  // reused by plainLiteral
+	inMap bool    // see appendPlainMap
 }
 
 // maxDepth bounds nesting. Real histories nest four or five.

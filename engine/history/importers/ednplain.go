@@ -23,7 +23,7 @@ func (r *edn) literal() (history.Literal, error) {
 // them straight to canonical JSON. It returns "" if it gives up.
 func (r *edn) plainLiteral() (l history.Literal, end int) {
 	s, at, b := r.s, r.at, r.buf[:0]
-	for depth := 0; at < len(s) && depth < maxDepth; {
+	for depth := 0; at < len(s) && depth < maxDepth/4; {
 		switch c := s[at]; {
 		case isSpace(c):
 			at++
@@ -36,6 +36,10 @@ func (r *edn) plainLiteral() (l history.Literal, end int) {
 				b = b[:len(b)-1]
 			}
 			b, at, depth = append(b, c), at+1, depth-1
+		case c == '{' && depth == stepDepth && !r.inMap:
+			if b, at = appendPlainMap(b, s, at); b == nil {
+				return "", 0
+			}
 		case c == ':':
 			name := plainKeyword(s, at)
 			if name == "" {
