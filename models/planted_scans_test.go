@@ -124,6 +124,15 @@ func TestStreamThatWasNotEmpty(t *testing.T) {
 	}
 }
 
+// Within the clock error, a poll follows its own process's sends but no others.
+func TestDrainWithinClockError(t *testing.T) {
+	h := inTurn("p send/a 1 0; c send/b 2 0; c poll/a - []")
+	h.Header.ClockError.All = 10
+	if r, err := stream().Run(h, Options{}); err != nil || len(r.Findings) > 0 {
+		t.Errorf("got %v, %v", r, err)
+	}
+}
+
 func TestMisnumberedLog(t *testing.T) {
 	for text, want := range map[string]bool{
 		"p append a 1; p append b 2; c get 2 b":              true,

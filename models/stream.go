@@ -22,7 +22,7 @@ func stream() Analysis {
 		Ops:     docsOf(streamOps()),
 		Text:    streamText,
 		Run: func(h *history.Raw, o Options) (*Result, error) {
-			s := &streams{scanner: newScanner(h, "stream"), lastSend: nobody, byName: map[string]*partition{}, byKey: map[string]*partition{},
+			s := &streams{scanner: newScanner(h, "stream"), byName: map[string]*partition{}, byKey: map[string]*partition{},
 				consumers: map[history.Value]*consumer{}, jumps: map[membership]bool{}, committed: map[int][]int{}}
 			if err := scan(&s.scanner, o, s, streamOps()); err != nil {
 				return nil, err
@@ -38,7 +38,7 @@ type streams struct {
 	partitions    []*partition
 	byName, byKey map[string]*partition
 	consumers     map[history.Value]*consumer // by client
-	lastSend      int                         // the acknowledged one that returned last
+	sends         lastReturns                 // the acknowledged ones
 	// jumps: the group may have moved past records unobserved, by a seek or a
 	// pending poll. A nil partition stands for all.
 	jumps map[membership]bool
@@ -216,11 +216,9 @@ func (s *streams) checkGroups(p *partition, missed map[int]bool) {
 // drained returns the passes that read the most of the log up to its end, after all
 // sends and deliveries, and the offset from which they did.
 func (s *streams) drained(p *partition) (best []*pass, from int64) {
-	last := s.lastSend
+	last := s.sends
 	for _, m := range p.reads {
-		if last == nobody || s.ret(m.op) > s.ret(last) {
-			last = m.op
-		}
+		last.add(s.when, m.op)
 	}
 	from = endOffset
 	for _, pass := range p.passes {
@@ -231,7 +229,7 @@ func (s *streams) drained(p *partition) (best []*pass, from int64) {
 		case start == noOffset && len(pass.reads) > 0:
 			start = p.reads[pass.reads[0]].offset
 		}
-		if pass.empty != nobody && (last == nobody || s.precedes(last, pass.empty)) && start != noOffset && start <= from {
+		if pass.empty != nobody && last.precede(s.when, pass.empty) && start != noOffset && start <= from {
 			if start < from {
 				best, from = nil, start
 			}

@@ -119,8 +119,8 @@ func (s *streams) send(i int) error {
 func (s *streams) write(key string, m mention) {
 	p := s.partition(m.op, key)
 	p.writes = append(doubled(p.writes), m)
-	if s.h.Outcome(m.op) == history.OK && (s.lastSend == nobody || s.ret(m.op) >= s.ret(s.lastSend)) {
-		s.lastSend = m.op
+	if s.h.Outcome(m.op) == history.OK {
+		s.sends.add(s.when, m.op)
 	}
 }
 

@@ -2,6 +2,7 @@ package models
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -114,4 +115,30 @@ func (z *horizon) after(op int) (tag int, found bool) {
 // where names operation i without repeating the history's path: "op 7 (line 12)".
 func (w when) where(i int) string {
 	return strings.Replace(w.h.Where(i), "("+w.h.Path+":", "(line ", 1)
+}
+
+// lastReturns tells whether all operations added to it precede another. It keeps
+// the last to return, and the last of any other process.
+type lastReturns struct {
+	ops [2]int
+	n   int
+}
+
+func (l *lastReturns) add(w when, op int) {
+	for k := range l.n {
+		if kept := l.ops[k]; w.ret(kept) < w.ret(op) || w.ret(kept) == w.ret(op) && w.byCall(kept, op) < 0 {
+			l.ops[k], op = op, kept
+		}
+		if w.h.Process(op) == w.h.Process(l.ops[k]) {
+			return
+		}
+	}
+	if l.n < len(l.ops) {
+		l.ops[l.n] = op
+		l.n++
+	}
+}
+
+func (l *lastReturns) precede(w when, op int) bool {
+	return !slices.ContainsFunc(l.ops[:l.n], func(x int) bool { return !w.precedes(x, op) })
 }
