@@ -76,15 +76,15 @@ func TestPlansAreHealthyAtBothEnds(t *testing.T) {
 // TestStepsDoNotOverlap: one fault ends before the next begins, but for the
 // profiles that say otherwise, in the way that they say.
 func TestStepsDoNotOverlap(t *testing.T) {
-	overlaps := map[string]int{}
 	each(t, func(t *testing.T, name string) {
+		overlaps := 0
 		plans(t, name, func(s Schedule) {
 			for i, a := range s.Steps {
 				for _, b := range s.Steps[i+1:] {
 					if b.At >= a.End() {
 						continue
 					}
-					overlaps[name]++
+					overlaps++
 					switch {
 					case name == "chaos" && (a.Kind.OnNodes() != b.Kind.OnNodes() || a.At == b.At && a.Way == Forward && b.Way == Backward):
 					case name == "one-way" && a.At == b.At && a.For == b.For:
@@ -95,12 +95,10 @@ func TestStepsDoNotOverlap(t *testing.T) {
 				}
 			}
 		})
-	})
-	for _, name := range []string{"chaos", "one-way", "clock"} {
-		if overlaps[name] == 0 {
-			t.Errorf("%s: no overlap in any plan", name)
+		if overlaps == 0 && slices.Contains([]string{"chaos", "one-way", "clock", "leader-clock"}, name) {
+			t.Error("no overlap in any plan")
 		}
-	}
+	})
 }
 
 // TestOnlySomeProfilesTouchClients, and only for a moment.
