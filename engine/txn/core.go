@@ -23,12 +23,11 @@ type Anomaly struct {
 // proof returns the evidence for a verifier, which knows nothing of the other
 // transactions.
 func (p Problem) proof(h *History, a *Anomaly) *spec.Proof {
-	proof := &spec.Proof{Kind: spec.ProofExhausted, Ops: a.Txns, Transactions: a.Alone}
+	proof := &spec.Proof{Kind: spec.ProofExhausted, Ops: a.Txns, Transactions: a.Alone && !p.sharesElements(a.Txns)}
 	hinted := slices.ContainsFunc(p.Rules.Hard, func(s order.Source) bool { return s.Hint })
 	for _, x := range a.Txns {
 		for _, w := range h.Writes[x] {
 			c := &h.Cells[w.Cell]
-			proof.Transactions = proof.Transactions && !(c.Grows && c.repeats())
 			if !hinted || !p.Uses.Pending[x] {
 				continue
 			}
@@ -40,6 +39,26 @@ func (p Problem) proof(h *History, a *Anomaly) *spec.Proof {
 	}
 	proof.Ops = ascending(proof.Ops)
 	return proof
+}
+
+// sharesElements reports whether another step appends an element that one of txns does.
+func (p Problem) sharesElements(txns []int32) bool {
+	met := map[written]bool{}
+	for _, x := range txns {
+		for _, s := range p.Uses.Steps[x] {
+			met[written{s.Cell, s.Value}] = false
+		}
+	}
+	for _, steps := range p.Uses.Steps {
+		for _, s := range steps {
+			if again, theirs := met[written{s.Cell, s.Value}]; theirs && s.Kind == spec.CellAppend {
+				if met[written{s.Cell, s.Value}] = true; again {
+					return true
+				}
+			}
+		}
+	}
+	return false
 }
 
 // Bounds on the work of an explanation.

@@ -127,7 +127,7 @@ func TestLongHistories(t *testing.T) {
 				if s.values > 0 && !s.keeps().Implies(l) { // these can be too hard
 					continue
 				}
-				v := decide(t, subject, l.Name, consistency.Options{Mute: true, MaxStates: 50 * int64(s.txns)})
+				v := decide(t, subject, l.Name, consistency.Options{Mute: true, MaxStates: 200 * int64(s.txns)})
 				states += fmt.Sprintf(" %.1s%d", v.Kind, v.Parts[0].States/1000)
 				if v.Kind != spec.Consistent && s.keeps().Implies(l) || v.Kind == spec.Unknown {
 					t.Errorf("%+v: %s: %v", s, l.Name, v.Kind)
