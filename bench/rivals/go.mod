@@ -4,12 +4,11 @@ go 1.26.0
 
 require (
 	github.com/anishathalye/porcupine v1.3.1
+	github.com/bits-and-blooms/bitset v1.29.0
+	github.com/crillab/gophersat v1.4.0
 	pinyon v0.0.0
 )
 
-require (
-	github.com/bits-and-blooms/bitset v1.29.0 // indirect
-	gopkg.in/yaml.v3 v3.0.1 // indirect
-)
+require gopkg.in/yaml.v3 v3.0.1 // indirect
 
 replace pinyon => ../..
