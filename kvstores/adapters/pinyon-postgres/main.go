@@ -42,7 +42,7 @@ type store struct {
 func main() {
 	s := &store{password: rand.Text()}
 	for _, v := range os.Environ() { // clients and servers would obey the user's PGOPTIONS, PGSERVICE, ...
-		if name, _, _ := strings.Cut(v, "="); strings.HasPrefix(name, "PG") {
+		if name, _, _ := strings.Cut(v, "="); strings.HasPrefix(name, "PG") && name != "PGPASSWORD" {
 			os.Unsetenv(name)
 			s.unset = append(s.unset, "-u", name)
 		}
@@ -100,7 +100,7 @@ func (s *store) command(n adapter.Node) (adapter.Command, error) {
 	}
 	port, data := n.Ports[adapter.ClientPort], filepath.Join(n.Dir, "postgres")
 	host, number, _ := net.SplitHostPort(port.Listen)
-	env := slices.Concat(s.unset, []string{"PGDATA=" + data, "PGPASSWORD=" + s.password, "LC_ALL=C"})
+	env := slices.Concat(s.unset, []string{"PGDATA=" + data, "LC_ALL=C"})
 	server := []string{"sh", "-c", launch, "sh", filepath.Join(bin, "postgres"), "-h", host, "-p", number}
 	c := adapter.Command{Path: "env", Args: slices.Concat(env, server, strings.Fields(settings), strings.Fields(s.Options["flags"]))}
 	setup := []string{"sh", "-ec", create, "sh", bin, filepath.Join(n.Dir, "password")}
@@ -109,7 +109,7 @@ func (s *store) command(n adapter.Node) (adapter.Command, error) {
 		setup = []string{filepath.Join(bin, "pg_basebackup"), "--pgdata", data, "--write-recovery-conf", "--checkpoint=fast",
 			"--dbname", url(port.Peers[primary]) + "&gssencmode=disable"}
 	}
-	c.Setup = []adapter.Process{{Path: "env", Args: slices.Concat(env, setup)}}
+	c.Setup = []adapter.Process{{Path: "env", Args: slices.Concat(env, setup), Env: []string{"PGPASSWORD=" + s.password}}}
 	return c, nil
 }
 
