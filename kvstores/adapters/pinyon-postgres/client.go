@@ -28,14 +28,15 @@ type client struct {
 	route.Conns[*pgx.Conn]
 	reader string // the node that serves its reads
 	lists  bool
+	stalls bool // its commits wait for a standby that does not exist
 }
 
 func (s *store) connect(_ context.Context, session adapter.Session) (adapter.Client, error) {
 	commit := s.Options["commit"]
-	if commit == "mixed" {
-		commit = []string{"local", "remote_apply"}[s.sessions.Add(1)%2]
+	if commit == "stalled" {
+		commit = []string{"local", "on", "local"}[s.sessions.Add(1)%3]
 	}
-	c := &client{reader: primary, lists: s.Options["workload"] == "list-append"}
+	c := &client{reader: primary, lists: s.Options["workload"] == "list-append", stalls: commit == "on"}
 	if s.Options["reads"] == "standby" {
 		c.reader = session.Node
 	}
@@ -57,13 +58,16 @@ func hangUp(conn *pgx.Conn) {
 }
 
 func (c *client) Do(ctx context.Context, op adapter.Op) (r adapter.Result) {
-	node := primary
-	if op.F == "get" || op.F == "read" {
+	node, readOnly := primary, op.F == "get" || op.F == "read"
+	if readOnly {
 		node = c.reader
 	}
 	conn, err := c.To(ctx, node)
 	if err != nil {
 		return adapter.Fail(err)
+	}
+	if c.stalls && !readOnly {
+		defer interrupt(ctx, conn)()
 	}
 	switch op.F {
 	case "get":
@@ -80,6 +84,23 @@ func (c *client) Do(ctx context.Context, op adapter.Op) (r adapter.Result) {
 		c.Drop(node)
 	}
 	return r
+}
+
+// interrupt cancels the connection's statement every 50 ms until stop is called.
+// A commit that was waiting for a standby then becomes visible and succeeds.
+func interrupt(ctx context.Context, conn *pgx.Conn) (stop func()) {
+	done := make(chan struct{})
+	go func() {
+		for {
+			select {
+			case <-done:
+				return
+			case <-time.After(50 * time.Millisecond):
+				_ = conn.PgConn().CancelRequest(ctx)
+			}
+		}
+	}()
+	return func() { done <- struct{}{} }
 }
 
 // read returns "" and 0 if the key is absent.

@@ -91,7 +91,7 @@ rm -f "$lock"
 exec "$@"`
 
 func (s *store) command(n adapter.Node) (adapter.Command, error) {
-	if commit := s.Options["commit"]; len(n.Nodes) == 1 && (commit == "mixed" || commit == "remote_apply" || s.Options["reads"] == "standby") {
+	if len(n.Nodes) == 1 && (s.Options["commit"] == "remote_apply" || s.Options["reads"] == "standby") {
 		return adapter.Command{}, errors.New("these options need a standby; use --nodes 2 or more")
 	}
 	bin, err := s.tools()
@@ -101,8 +101,11 @@ func (s *store) command(n adapter.Node) (adapter.Command, error) {
 	port, data := n.Ports[adapter.ClientPort], filepath.Join(n.Dir, "postgres")
 	host, number, _ := net.SplitHostPort(port.Listen)
 	env := slices.Concat(s.unset, []string{"PGDATA=" + data, "LC_ALL=C"})
-	server := []string{"sh", "-c", launch, "sh", filepath.Join(bin, "postgres"), "-h", host, "-p", number}
-	c := adapter.Command{Path: "env", Args: slices.Concat(env, server, strings.Fields(settings), strings.Fields(s.Options["flags"]))}
+	server := append([]string{"sh", "-c", launch, "sh", filepath.Join(bin, "postgres"), "-h", host, "-p", number}, strings.Fields(settings)...)
+	if s.Options["commit"] == "stalled" {
+		server = append(server, "--synchronous_standby_names=missing")
+	}
+	c := adapter.Command{Path: "env", Args: slices.Concat(env, server, strings.Fields(s.Options["flags"]))}
 	setup := []string{"sh", "-ec", create, "sh", bin, filepath.Join(n.Dir, "password")}
 	if n.Name != primary {
 		c.After = []string{primary}
