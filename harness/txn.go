@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"math/rand/v2"
 	"sync"
 
 	"pinyon/engine/history"
@@ -30,11 +29,11 @@ func newKeyPool(size int) *keyPool {
 	return p
 }
 
-// pick returns a random active key to read or write.
-func (p *keyPool) pick(rng *rand.Rand, write bool) history.Value {
+// pick returns the key in a slot, to read or write.
+func (p *keyPool) pick(slot int, write bool) history.Value {
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	s := &p.slots[rng.IntN(len(p.slots))]
+	s := &p.slots[slot%len(p.slots)]
 	if write {
 		if s.writes == writesPerKey {
 			s.key, s.writes = p.used, 0
@@ -46,22 +45,26 @@ func (p *keyPool) pick(rng *rand.Rand, write bool) history.Value {
 }
 
 // transaction makes an operation whose input is a list of steps, as in
-// [["r","k0",null],["append","k1",7]]. A "read" has only reads, a "write" is a
+// [["r","k0",null],["append","k1",7]]. A "read" reads distinct keys, a "write" is a
 // single write, and any other f mixes both.
 func (g *generator) transaction(f string) Operation {
 	n := 1 + g.rng.IntN(maxSteps)
 	switch f {
 	case "read":
-		n = maxSteps
+		n = min(maxSteps, g.keys)
 	case "write":
 		n = 1
 	}
 	steps := make([]history.Value, n)
+	slot := 0
 	for i := range steps {
+		if slot++; i == 0 || f != "read" {
+			slot = g.rng.IntN(g.keys)
+		}
 		if f == "write" || f != "read" && g.rng.IntN(2) == 0 {
-			steps[i] = history.Array(history.String(g.writeStep), g.pool.pick(g.rng, true), g.value())
+			steps[i] = history.Array(history.String(g.writeStep), g.pool.pick(slot, true), g.value())
 		} else {
-			steps[i] = readStep(g.pool.pick(g.rng, false))
+			steps[i] = readStep(g.pool.pick(slot, false))
 		}
 	}
 	return Operation{F: f, In: history.Array(steps...)}
