@@ -113,7 +113,7 @@ func (c *client) Do(ctx context.Context, op adapter.Op) (r adapter.Result) {
 	if r.Error != "" && r.Error != errMismatch.Error() {
 		c.primary = ""
 	}
-	return r
+	return c.Served(r)
 }
 
 func (c *client) collection(conn *mongo.Client) *mongo.Collection {

@@ -83,7 +83,7 @@ func (c *client) Do(ctx context.Context, op adapter.Op) (r adapter.Result) {
 	if conn.IsClosed() || conn.PgConn().TxStatus() != 'I' {
 		c.Drop(node)
 	}
-	return r
+	return c.Served(r)
 }
 
 // interrupt cancels the connection's statement every 50 ms until stop is called.

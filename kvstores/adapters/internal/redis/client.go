@@ -95,7 +95,7 @@ func (c *client) Do(ctx context.Context, op adapter.Op) adapter.Result {
 		return adapter.Fail(err)
 	}
 	if op.F != "get" {
-		return c.write(ctx, conn, op)
+		return c.Served(c.write(ctx, conn, op))
 	}
 	fields, err := conn.HMGet(ctx, op.Key, "value", "replid", "offset").Result()
 	if err != nil {
@@ -103,7 +103,7 @@ func (c *client) Do(ctx context.Context, op adapter.Op) adapter.Result {
 		return adapter.Fail(err)
 	}
 	value, _ := fields[0].(string)
-	return adapter.OK(adapter.Value(value), hints(fields))
+	return c.Served(adapter.OK(adapter.Value(value), hints(fields)))
 }
 
 func (c *client) write(ctx context.Context, conn *goredis.Client, op adapter.Op) adapter.Result {

@@ -15,10 +15,12 @@ type Conns[C any] struct {
 	HangUp func(C)
 
 	open map[string]C
+	last string // the node of the last call of To
 }
 
 // To returns the connection to a node. After an error, nothing has been sent.
 func (c *Conns[C]) To(ctx context.Context, node string) (C, error) {
+	c.last = node
 	if conn, ok := c.open[node]; ok {
 		return conn, nil
 	}
@@ -35,6 +37,18 @@ func (c *Conns[C]) To(ctx context.Context, node string) (C, error) {
 	}
 	c.open[node] = conn
 	return conn, nil
+}
+
+// Served adds the hint "server" if the last connection used was to another node
+// than the session's, which is the one that the history records.
+func (c *Conns[C]) Served(r adapter.Result) adapter.Result {
+	if r.Error == "" && c.last != c.Node {
+		if r.Hints == nil {
+			r.Hints = adapter.Hints{}
+		}
+		r.Hints["server"] = c.last
+	}
+	return r
 }
 
 // Drop closes the connection to a node, so that To dials again.
