@@ -10,7 +10,7 @@ func scanned(test, name, file, from, to string) mutation {
 var streamRules = []mutation{
 	scanned("TestStreamReference", "Scan: a failed send explains no record.", "ledger", `l.h.Outcome(m.op) != history.Fail`, `true`),
 	scanned("TestStreamReference", "Scan: a pending send explains one record.", "ledger", `c.used+1, true`, `c.used, true`),
-	scanned("TestStreamReference", "Scan: offsets follow real time.", "when", `z.last.tag, z.precedes(op, z.last.op)`, `0, false`),
+	scanned("TestPlantedScans", "Scan: offsets follow real time.", "when", `z.last.tag, z.precedes(op, z.last.op)`, `0, false`),
 	scanned("TestStreamReference", "Scan: a poll from an offset skips nothing before its first record.", "stream", `(k > 0 || pass.from != noOffset)`, `k > 0`),
 	scanned("TestStreamReference", "Scan: a log is drained only after the last send.", "stream", `last.precede(s.when, pass.empty)`, `true`),
 	scanned("TestStreamReference", "Scan: a pending poll may move its group.", "stream", ` && !s.jumps[membership{pass.group, p}]`, ``),
