@@ -28,7 +28,7 @@ func cell() Model[int, swap, int] {
 	}
 }
 
-func erase(t *testing.T, ops ...history.Op[swap, int]) *Subject {
+func mustErase(t *testing.T, ops ...history.Op[swap, int]) *Subject {
 	t.Helper()
 	s, err := Erase(&history.Of[swap, int]{Ops: ops}, cell())
 	if err != nil {
@@ -40,7 +40,7 @@ func erase(t *testing.T, ops ...history.Op[swap, int]) *Subject {
 // TestEraseUnanswered: an operation without an answer is no read, constrains
 // nothing and may have any effect, whatever its output field holds.
 func TestEraseUnanswered(t *testing.T) {
-	s := erase(t,
+	s := mustErase(t,
 		history.Op[swap, int]{Process: 0, In: swap{0, 5}, Outcome: history.Info}, // its output is 0: not swapped
 		history.Op[swap, int]{Process: 1, Outcome: history.Info},
 		history.Op[swap, int]{Process: 2, Out: 5, Return: 1})
@@ -62,7 +62,7 @@ func TestEraseUnanswered(t *testing.T) {
 // TestCutForgetsAnswers: where a view ends before an answer, the operation may
 // return anything there, and steps like no operation that got its answer.
 func TestCutForgetsAnswers(t *testing.T) {
-	s := erase(t,
+	s := mustErase(t,
 		history.Op[swap, int]{Process: 0, In: swap{0, 5}, Out: 0, Return: 9},
 		history.Op[swap, int]{Process: 1, In: swap{0, 5}, Out: 0, Return: 9})
 	v := s.Cut([]int32{0, 1}, []bool{true, false})
