@@ -33,12 +33,11 @@ type hintSystem struct {
 	most    int   // clients with other shares of reads
 }
 
-// hintSystems are the fixture stores that have an oracle, but for those that
-// have the hints of another under a second name.
+// hintSystems are the fixture stores that have an oracle, apart from transactions.
 func hintSystems(only string) (list []hintSystem) {
 	for _, s := range kvstores.Stores() {
 		level, oracle := s.Claims(nil)
-		if oracle == "" || !strings.Contains(s.Name, only) {
+		if oracle == "" || s.Model == "list-append" || !strings.Contains(s.Name, only) {
 			continue
 		}
 		sys := hintSystem{store: s, level: level, many: s.Name == "kvholipaxos", clients: []int{8, 12, 16, 20}, most: 16}

@@ -44,7 +44,7 @@ func (f *fixture) Claim() Claim {
 		c.Ops = kvOps
 	}
 	c.Keys = f.store.Keys
-	if f.store.Model == "log" {
+	if slices.Contains(c.Ops, "read") {
 		c.Read = "read"
 	}
 	if f.bug != "" {

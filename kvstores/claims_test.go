@@ -18,6 +18,9 @@ func TestLeaderlessAndApartAreSo(t *testing.T) {
 			if s.Model == "log" {
 				q.F = "append"
 			}
+			if s.Model == "list-append" {
+				q.F, q.In = "txn", json.RawMessage(`[["append","k",1]]`)
+			}
 			led, sent := "", int64(0)
 			eventually(t, "an answer, and a leader and messages where they are promised", func() error {
 				answered := false

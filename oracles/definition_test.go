@@ -31,6 +31,9 @@ var defined = map[string]func(d *reader) definition{
 	"nats": func(d *reader) definition {
 		return definition{d.line("sequence", "sequence", true, false, nil), d.twice(false, "sequence")}
 	},
+	"commit-order": func(d *reader) definition {
+		return definition{hard: d.line("commit_ts", "commit_ts", true, true, nil)}
+	},
 	"holipaxos": func(d *reader) definition { return definition{hard: d.line("instance", "instance", false, false, nil)} },
 	"raft": func(d *reader) definition {
 		return definition{func(a, b int32) bool {

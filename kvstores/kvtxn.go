@@ -1,0 +1,165 @@
+package kvstores
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+)
+
+func kvtxn() Store {
+	always := []string{"none"}
+	return Store{
+		Name: "kvtxn",
+		Doc: "multi-version transactions on lists, validated by the first node\n" +
+			"A node catches up with the first one and runs the transaction on that snapshot. It commits unless a key that it wrote, or if serializable also one that it read, has changed since " +
+			"(Kung and Robinson, 1981). Hint: commit_ts, which for a read-only transaction is its snapshot.",
+		Model: "list-append", Claim: "strict-serializable", Oracle: "commit-order", Ops: []string{"txn", "read", "write"}, Keys: 6,
+		Options: []Option{{"isolation", "serializable", "serializable or snapshot"}},
+		Valid: func(o Options) error {
+			if v, ok := o["isolation"]; ok && v != "serializable" && v != "snapshot" {
+				return fmt.Errorf("invalid isolation %q; expected serializable or snapshot", v)
+			}
+			return nil
+		},
+		ClaimFor: func(o Options) (string, string) {
+			if o["isolation"] == "snapshot" {
+				return "strong-snapshot-isolation", "commit-order"
+			}
+			return "strict-serializable", "commit-order"
+		},
+		Bugs: []Bug{
+			{Name: "read-skew", Doc: "a read-only transaction takes a new snapshot for each key", Faults: always},
+			{Name: "lost-update", Doc: "an append is not validated unless the transaction reads it back", Faults: always},
+			{Name: "write-skew", Doc: "reads are not validated, even if serializable", Faults: always},
+			{Name: "long-fork", Doc: "read-only transactions see the commits of their own node before earlier ones of others", Faults: always},
+			{Name: "aborted-read", Doc: "read-only transactions see the appends of the last transaction that aborted on their node", Faults: always},
+		},
+		New: func(c Config) (Node, error) {
+			n, dir := &txnNode{Config: c}, ""
+			if c.ID == c.Nodes[0] {
+				dir = c.Dir
+			}
+			return n, n.log.open(dir)
+		},
+	}
+}
+
+// thinkTime is the pause before each step, so that transactions overlap.
+const thinkTime = 2 * time.Millisecond
+
+type txnNode struct {
+	Config
+	log commitLog
+}
+
+// txnStep is ["r", key, null] or ["append", key, element].
+type txnStep [3]json.RawMessage
+
+func (s txnStep) key() string   { return string(s[1]) }
+func (s txnStep) appends() bool { return string(s[0]) == `"append"` }
+
+func (n *txnNode) Do(ctx context.Context, r Request) Reply {
+	var steps []txnStep
+	valid, writes := json.Unmarshal(r.In, &steps) == nil, false
+	for _, s := range steps {
+		valid, writes = valid && s[2] != nil && (s.appends() || string(s[0]) == `"r"`), writes || s.appends()
+	}
+	if !valid {
+		return failed(`expected a list of ["r", key, null] and ["append", key, element]`)
+	}
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	t, err := n.execute(ctx, steps, writes)
+	if err != nil {
+		return failed("no snapshot: " + reason(err))
+	}
+	timestamp := t.Snapshot
+	if writes {
+		if err := n.ask(ctx, "commit", t, &timestamp); err != nil {
+			return unknown("no response to the commit: " + reason(err))
+		}
+		if timestamp == conflict {
+			n.log.abort(t)
+			return failed("conflict")
+		}
+	}
+	return Reply{Outcome: OK, Out: marshal(steps), Hints: map[string]any{"commit_ts": int64(timestamp)}}
+}
+
+// execute fills in the reads of steps, and returns what is to be committed.
+func (n *txnNode) execute(ctx context.Context, steps []txnStep, writes bool) (t commit, err error) {
+	t = commit{Node: n.ID, Appends: map[string][]json.RawMessage{}, Validate: map[string]bool{}}
+	validateReads := n.Option("isolation", "serializable") == "serializable" && n.Bug != "write-skew"
+	bug := n.Bug
+	if writes {
+		bug = "" // of reading
+	}
+	seen := map[string][]json.RawMessage{}
+	for i, s := range steps {
+		if i == 0 || bug == "read-skew" {
+			if t.Snapshot, err = n.catchUp(ctx); err != nil {
+				return t, err
+			}
+		}
+		time.Sleep(thinkTime)
+		key, written := s.key(), t.Appends[s.key()] != nil
+		if s.appends() {
+			t.Appends[key], t.Validate[key] = append(t.Appends[key], s[2]), n.Bug != "lost-update" || written && t.Validate[key]
+			continue
+		}
+		if seen[key] == nil {
+			seen[key] = n.log.read(key, t.Snapshot, n.ID, bug)
+		}
+		steps[i][2], t.Validate[key] = marshal(append(seen[key], t.Appends[key]...)), validateReads || written
+	}
+	return t, nil
+}
+
+// catchUp returns a snapshot with every commit so far.
+func (n *txnNode) catchUp(ctx context.Context) (snapshot int, err error) {
+	var commits []commit
+	from := n.log.length()
+	if err := n.ask(ctx, "since", from, &commits); err != nil {
+		return 0, err
+	}
+	n.log.extend(from, commits)
+	return from + len(commits), nil
+}
+
+// ask sends a message to the first node, which may be this one.
+func (n *txnNode) ask(ctx context.Context, kind string, in, out any) error {
+	if n.ID != n.Nodes[0] {
+		return n.Peers.Call(ctx, n.Nodes[0], kind, in, out)
+	}
+	text, err := n.Peer(ctx, n.ID, kind, marshal(in))
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(text, out)
+}
+
+// Peer responds once all that it reveals is on disk.
+func (n *txnNode) Peer(_ context.Context, _, kind string, body []byte) (response []byte, err error) {
+	var t commit
+	var at int
+	switch first := n.ID == n.Nodes[0]; {
+	case first && kind == "since" && json.Unmarshal(body, &at) == nil:
+		response = marshal(n.log.since(at))
+	case first && kind == "commit" && json.Unmarshal(body, &t) == nil:
+		at, err = n.log.commit(t)
+		response = marshal(at)
+	default:
+		err = fmt.Errorf("unexpected message %q", kind)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return response, n.log.journal.sync(n.log.journal.end())
+}
+
+func (n *txnNode) Status() Status {
+	return Status{Leader: n.Nodes[0], Applied: int64(n.log.length()), Ready: true}
+}
+
+func (n *txnNode) Close() error { return n.log.journal.close() }
