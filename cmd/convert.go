@@ -58,7 +58,9 @@ func (a *app) convert(ctx context.Context, f *readFlags, path, to, out string) e
 	if h.Len() == 0 {
 		h.Order = history.ByTime // there are no lines to keep in order
 	}
-	if h.Untimed {
+	if h.Untimed && h.Order == history.ByTime && h.Len() > 0 {
+		a.say("the file has no clock, so all operations are at time 0")
+	} else if h.Untimed {
 		a.say("the file has no timestamps; event positions are used instead, so time-bounded levels are meaningless on the new file")
 	}
 	if to == "edn" {
