@@ -186,6 +186,7 @@ func (a *app) check(ctx context.Context, f *checkFlags, files []string) error {
 		return err
 	}
 	defer limitMemory(f.memory)()
+	defer collectEarly(files)()
 	var ins []report.Input
 	code := exitConsistent
 	tally := &tally{}
