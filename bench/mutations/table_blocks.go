@@ -20,7 +20,7 @@ func init() {
 		blockRule("a line may start at the edge of a block.", "native_block.go", `max(from-1, 0)`, `from`),
 		blockRule("an early completion outlives its block.", "native_line.go", `c.strs[i] = strings.Clone(s)`, `c.strs[i] = s`),
 		batchRule("a later batch cannot change a decision.", "build.go", `b.base > 0 && b.decisions != before`, `false && b.decisions != before`),
-		batchRule("a bystander may turn out to be a client.", "batch.go", `b.bystanders[process] || `, ``),
+		fileRule("TestBystanderInvokesInALaterBatch", "batches: a bystander may turn out to be a client.", "importers/batch.go", `b.bystanders[process] || `, ``),
 		batchRule("an invented name may turn out to be taken.", "batch.go", `b.names[process] || `, ``),
 		batchRule("the whole file decides who is a nemesis.", "nemesis.go", `case b.partial &&`, `case false &&`),
 		txnInputRule("TestTransactionsInEveryFormat", "Plume's 0 is the initial state.", "plume.go", `s.value == "0"`, `false`),

@@ -117,3 +117,10 @@ func TestParallelCSVEqualsSequential(t *testing.T) {
 		}
 	}
 }
+
+func TestBystanderInvokesInALaterBatch(t *testing.T) {
+	text := lines("{:type :info :process 1 :f :write :value 1}", "{:type :invoke :process 1 :f :read}")
+	if _, _, err := load(text, Options{batch: 1}); err == nil {
+		t.Error("a completion without an invocation became a note")
+	}
+}

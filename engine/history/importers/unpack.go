@@ -76,7 +76,7 @@ func unpack(file, kind string, size int64, o *Options, open func() (io.Reader, e
 	}
 	for {
 		w := &fixedBuffer{}
-		w.text.Grow(int(min(size, most)))
+		w.text.Grow(int(min(size, most+1)))
 		z, err := open()
 		if err == nil {
 			size, err = io.Copy(w, io.LimitReader(stoppable{o.Context, z}, most+1))
