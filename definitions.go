@@ -57,7 +57,8 @@ func (o Options) Resolve(h *history.About) (Definitions, error) {
 // or from the options if it is nil.
 func (d *Definitions) fill(model, level string, oracles []string, from *history.About) (err error) {
 	if !d.hasModel() && model != "" {
-		if d.Model, err = modelKind.resolve(model, from, d.files); err != nil {
+		load := func(r modelRule) (models.Entry, error) { return modelKind.resolve(r.model, from, d.files) }
+		if d.Model, err = eachModel(model, load); err != nil {
 			return err
 		}
 	}
@@ -113,7 +114,7 @@ func lookupModel(name string) (models.Entry, error) {
 		return models.Entry{Name: a.Name}, nil
 	}
 	e, err := models.Lookup(name)
-	if err != nil {
+	if err != nil && !strings.Contains(name, ":ttl=") {
 		all := names(models.Analyses(), func(a models.Analysis) string { return a.Name })
 		err = fmt.Errorf("%w; analyses are %s; a file ends in .yaml", err, strings.Join(all, ", "))
 	}
@@ -190,7 +191,7 @@ func (d Definitions) Save(dir string, h *history.Header) error {
 		errs = append(errs, err)
 		return name
 	}
-	h.Model = cmp.Or(keep("model", d.Model.Name, d.Model.Text), h.Model)
+	h.Model = cmp.Or(savedModel(d.Model, keep), h.Model)
 	h.Level = cmp.Or(keep("level", d.Level.Name, d.Level.Text()), h.Level)
 	if d.Oracles != nil {
 		h.Oracles = names(d.Oracles, func(o order.Oracle) string { return keep("oracle", o.Name, oracleSource(o)) })

@@ -54,7 +54,8 @@ func classify(err error) error {
 	case errors.As(err, &done):
 	case errors.As(err, &malformed), errors.Is(err, oracles.ErrOwn), modelStopped(err):
 		return &classed{ErrMalformed, err}
-	case errors.Is(err, spec.ErrCannotTell), errors.Is(err, consistency.ErrOptions), errors.Is(err, views.ErrModel), errors.Is(err, consistency.ErrLearns):
+	case errors.Is(err, spec.ErrCannotTell), errors.Is(err, consistency.ErrOptions), errors.Is(err, views.ErrModel), errors.Is(err, consistency.ErrLearns),
+		errors.Is(err, models.ErrNeedsInitial):
 		return &classed{ErrOptions, err}
 	}
 	return err

@@ -131,7 +131,7 @@ func (r *Result) provisional() string {
 	switch {
 	case r.Report.Format != "native" || h.Header.Completions != "":
 		return "this format is interpreted as a whole"
-	case analysis, d.Model.Name == "bank" && h.Header.Initial == history.Absent:
+	case analysis, d.Model.Rules != nil, d.Model.Name == "extent", strings.HasPrefix(d.Model.Name, "rw-mutex:"), d.Model.Name == "bank" && h.Header.Initial == history.Absent:
 		return d.Model.Name + " needs the whole history"
 	case d.Level.Name != "linearizable" || d.Level.Text() != "":
 		return "a later operation may explain it at level " + d.Level.Name

@@ -19,7 +19,7 @@ import (
 type Options struct {
 	// What to check against. Each name is a built-in one or the path of a YAML file.
 
-	Model   string   // may also name an analysis
+	Model   string   // may also name an analysis, or several: "inode/*=extent, dir/*=namespace"; see models.Rule
 	Level   string   // default "linearizable"; "all" also reports every other level
 	Oracles []string // "none" turns off the header's oracles
 	// Definitions gives any of the three as Go values, which override the names.
@@ -37,12 +37,17 @@ type Options struct {
 	Strict bool      // reject a process that continues after a pending operation
 	Stdin  io.Reader // what the path "-" reads; default os.Stdin
 
+	// Together lists more files of the same run, which are merged by their times.
+	Together []string
+
 	// How to decode recorded values.
 
-	Init    history.Value // the initial value
-	NilRead string        // what a read of null means: "unknown" or "absent"
-	FailCas string        // what to do with a failed compare-and-set: "drop" or "observe"
-	Numeric string        // whether 1 and 1.0 are the same: "exact" or "equal"
+	Init        history.Value // the initial value
+	InitUnknown bool          // --init unknown: the objects may start in any state
+	Ignore      []string      // names of operations to leave out; * matches any string
+	NilRead     string        // what a read of null means: "unknown" or "absent"
+	FailCas     string        // what to do with a failed compare-and-set: "drop" or "observe"
+	Numeric     string        // whether 1 and 1.0 are the same: "exact" or "equal"
 
 	// How to compare times.
 
@@ -64,6 +69,7 @@ type Options struct {
 	// Progress is called periodically, by one goroutine at a time.
 	Progress func(consistency.Progress)
 
+	verifying   bool             // a proof has the level and oracles
 	clockByNode map[string]int64 // from a proof
 	content     io.Reader        // from Follow: the file so far
 }
@@ -95,6 +101,9 @@ func (o *Options) validate() error {
 			return err
 		}
 	}
+	if o.InitUnknown && o.Init != history.Absent {
+		return usagef("Options.Init and Options.InitUnknown cannot be used together")
+	}
 	if o.Map != "" {
 		m, err := importers.ParseMapping(o.Map)
 		if err != nil {
@@ -122,6 +131,7 @@ func (o *Options) parsing() []setting {
 	return []setting{
 		{"Options.Format", o.Format != ""}, {"Options.Map", o.Map != ""}, {"Options.Keyed", o.Keyed != "" && o.Keyed != "auto"},
 		{"Options.Order", o.Order != ""}, {"Options.Strict", o.Strict}, {"Options.Stdin", o.Stdin != nil},
+		{"Options.Together", len(o.Together) > 0},
 	}
 }
 
@@ -131,6 +141,7 @@ func (o *Options) decoding(h *history.Header) []setting {
 		{"Options.Model", o.Definitions.hasModel()}, {"Options.Init", o.Init != history.Absent}, {"Options.Numeric", o.Numeric == "equal"},
 		{"Options.NilRead", o.NilRead == "unknown"}, {"Header.NilRead", o.NilRead == "" && h.NilRead == "unknown"},
 		{"Options.FailCas", o.FailCas == "observe"}, {"Header.FailCas", o.FailCas == "" && h.FailCas == "observe"},
+		{"Options.InitUnknown", o.InitUnknown}, {"Header.InitialUnknown", h.InitialUnknown}, {"Options.Ignore", len(o.Ignore) > 0},
 	}
 }
 
@@ -154,11 +165,8 @@ func (o *Options) engine(v *history.View, oracles []order.Oracle) (consistency.O
 		return c, nil
 	}
 	key := *o.Key
-	for _, name := range []string{key, history.ParseLabel(key).Label(), history.String(key).Label()} {
-		if slices.Contains(v.KeyName, name) {
-			c.OnlyKey, c.HasOnlyKey = name, true
-			return c, nil
-		}
+	if c.OnlyKey, c.HasOnlyKey = findKey(key, v.KeyName); c.HasOnlyKey {
+		return c, nil
 	}
 	return c, usagef("--key: no operation has the key %q; %s", key, didYouMean(key, v.KeyName, "-v lists the keys"))
 }

@@ -44,7 +44,8 @@ type Result struct {
 	// Definitions are the model, level and oracles that were used.
 	Definitions Definitions
 
-	partial bool // some keys may not have been checked
+	ignored []string // Options.Ignore
+	partial bool     // some keys may not have been checked
 }
 
 // String explains the verdict as pinyon check does.
@@ -65,7 +66,7 @@ func (r *Result) String() string {
 // CheckFile checks the history at path: a file in any supported format, the
 // folder of a run, or "-" for standard input.
 func CheckFile(ctx context.Context, path string, o Options) (*Result, error) {
-	return check(path, &o, func(r *Result) error {
+	return check(o.title(path), &o, func(r *Result) error {
 		l, err := load(ctx, path, &o)
 		if err != nil {
 			return err
@@ -135,7 +136,7 @@ func nilHistory(*Result) error { return malformedf("the history is nil") }
 
 // check validates o, runs fill and turns what it leaves into a Result.
 func check(path string, o *Options, fill func(*Result) error) (r *Result, err error) {
-	r = &Result{Kind: Unknown, partial: o.Key != nil || o.FailFast}
+	r = &Result{Kind: Unknown, ignored: o.Ignore, partial: o.Key != nil || o.FailFast}
 	r.Report.Path = cmp.Or(path, "history")
 	r.Report.Budget = report.Budget{Time: max(0, cmp.Or(o.Budget, consistency.DefaultTimeout)), States: o.MaxStates, Memory: o.MaxMemory}
 	if o.Definitions, err = o.Resolve(nil); err == nil {
@@ -159,14 +160,20 @@ func (r *Result) recorded(ctx context.Context, l *loaded, o *Options) (err error
 		return err
 	}
 	if a, ok := r.Definitions.analysis(); ok {
+		if err := a.CanStart(l.raw); err != nil {
+			return err
+		}
 		return r.analyse(a, o)
 	}
-	s, err := l.bind(r.Definitions.Model, o)
+	s, model, err := l.bindKey(r.Definitions.Model, o)
 	if err != nil {
 		return err
 	}
 	r.Report.Rules.Initial = initialText(s, l.raw.Header.Initial)
-	r.Report.Recording = rawRecording(l.raw, r.Definitions.Model)
+	if l.raw.Header.InitialUnknown {
+		r.Report.Rules.Initial = "unknown"
+	}
+	r.Report.Recording = rawRecording(l.raw, model)
 	if err := r.decide(ctx, s, o); err != nil {
 		return err
 	}

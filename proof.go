@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/models"
 	"pinyon/oracles"
 )
 
@@ -38,6 +40,7 @@ func (r *Result) Proof() (*verify.File, error) {
 		p.Initial = json.RawMessage(in.Raw.Header.Initial.Text())
 	}
 	p.NilRead, p.Rules.FailCas, p.Rules.Numeric = in.Rules.NilRead, in.Rules.FailCas, in.Rules.Numeric
+	p.InitialUnknown, p.Ignore, p.ModelTexts = in.Raw != nil && in.Raw.Header.InitialUnknown, r.ignored, modelTexts(d.Model)
 	p.LevelText, p.ModelText = d.Level.Text(), d.Model.Text
 	for _, o := range d.Oracles {
 		p.Oracles = append(p.Oracles, verify.OracleText{Name: o.Name, Text: oracleSource(o)})
@@ -102,6 +105,11 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 	if err != nil {
 		return r, err
 	}
+	if level, err := levelKind.named(v.proof.Level); err == nil && s.Learns && level.NeedsKnownState() {
+		if s = s.Guessed(); s.Learns || v.proof.Verdict == Violation.String() {
+			return verify.Result{Answer: verify.NotCheckable, Reason: "level " + level.Name + ": " + consistency.ErrLearns.Error()}, nil
+		}
+	}
 	hinted, err := v.hinted(s)
 	if err != nil {
 		return r, err
@@ -156,11 +164,18 @@ func (k kind[T]) ofProof(path, name, text string) (T, error) {
 func (v *verifier) adopt() (err error) {
 	o, p := &v.options, v.proof
 	if !o.Definitions.hasModel() && (p.Model != noModel || p.ModelText != "") {
-		if o.Definitions.Model, err = modelKind.ofProof(v.proofPath, p.Model, p.ModelText); err != nil {
+		load := func(r modelRule) (models.Entry, error) {
+			return modelKind.ofProof(v.proofPath, r.model, cmp.Or(p.ModelTexts[r.pattern], p.ModelText))
+		}
+		if o.Definitions.Model, err = eachModel(p.Model, load); err != nil {
 			return err
 		}
 	}
-	if o.Init == history.Absent && p.Initial != nil {
+	if o.verifying = true; len(o.Ignore) == 0 {
+		o.Ignore = p.Ignore
+	}
+	o.InitUnknown = o.InitUnknown || o.Init == history.Absent && p.InitialUnknown
+	if o.Init == history.Absent && p.Initial != nil && !o.InitUnknown {
 		if o.Init, err = history.ParseValue(string(p.Initial)); err != nil {
 			return malformedf("%s: the initial value is not JSON: %w", v.proofPath, err)
 		}
@@ -241,9 +256,18 @@ func (v *verifier) differences() (list []string) {
 			list = append(list, fmt.Sprintf("the history's header says %s %s, the proof is for %s", what, header, proof))
 		}
 	}
-	say("model", v.claimed(h.Model, p.Model, p.ModelText), p.Model)
+	claim, _ := eachModel(h.Model, func(r modelRule) (models.Entry, error) {
+		e := v.options.Definitions.Model
+		if i := slices.IndexFunc(e.Rules, func(own models.Rule) bool { return own.Pattern == r.pattern }); i >= 0 {
+			return models.Entry{Name: v.claimed(r.model, e.Rules[i].Model.Name, p.ModelTexts[r.pattern])}, nil
+		}
+		return models.Entry{Name: v.claimed(r.model, p.Model, p.ModelText)}, nil
+	})
+	say("model", claim.Name, p.Model)
 	say("level", v.claimed(h.Level, p.Level, p.LevelText), p.Level)
-	if h.Initial != history.Absent {
+	if p.InitialUnknown {
+		say("initial", h.Initial.Text(), "unknown")
+	} else if h.Initial != history.Absent {
 		say("initial", h.Initial.Text(), string(p.Initial))
 	}
 	if h.HasTies {

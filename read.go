@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -29,13 +28,16 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 	if err != nil {
 		return nil, nil, classify(err)
 	}
-	switch name := l.raw.Header.Model; {
-	case name == "" || o.Model != "":
-	case IsFile(name): // it need not exist yet
-		_, err = beside(&l.raw.About, "model", name)
-	default:
-		_, err = modelKind.resolve(name, &l.raw.About, nil)
-	}
+	_, err = eachModel(l.raw.Header.Model, func(r modelRule) (e models.Entry, err error) {
+		switch name := r.model; {
+		case name == "" || o.Model != "":
+		case IsFile(name): // it need not exist yet
+			_, err = beside(&l.raw.About, "model", name)
+		default:
+			_, err = modelKind.resolve(name, &l.raw.About, nil)
+		}
+		return e, err
+	})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -44,10 +46,11 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 
 // loaded is a valid history with the reading rules applied.
 type loaded struct {
-	raw    *history.Raw
-	report *importers.Report
-	rules  report.Rules
-	claim  history.Header // as the file has it
+	raw        *history.Raw
+	report     *importers.Report
+	rules      report.Rules
+	claim      history.Header // as the file has it
+	unfiltered *history.Raw   // with the ignored operations; nil: there are none
 }
 
 // load reads the history at path. It returns as soon as ctx is done, even if
@@ -65,7 +68,7 @@ func load(ctx context.Context, path string, o *Options) (*loaded, error) {
 	done := make(chan error, 1)
 	go func() {
 		done <- guarded(func() error {
-			h, rep, err := importers.Load(path, how)
+			h, rep, err := o.read(path, how)
 			if err != nil {
 				return unreadable(err)
 			}
@@ -76,6 +79,9 @@ func load(ctx context.Context, path string, o *Options) (*loaded, error) {
 	}()
 	select {
 	case err := <-done:
+		if ctx.Err() == nil && len(o.Together) > 0 { // an error names its own file
+			return l, err
+		}
 		if ctx.Err() == nil {
 			return l, located(path, err)
 		}
@@ -84,13 +90,27 @@ func load(ctx context.Context, path string, o *Options) (*loaded, error) {
 	return nil, &classed{ctx.Err(), fmt.Errorf("%s: interrupted while reading", path)}
 }
 
+func (o *Options) read(path string, how importers.Options) (*history.Raw, *importers.Report, error) {
+	if len(o.Together) > 0 {
+		return loadTogether(append([]string{path}, o.Together...), how, o)
+	}
+	return importers.Load(path, how)
+}
+
 // prepare settles the reading rules of h, applies them and validates it.
 func prepare(h *history.Raw, rep *importers.Report, o *Options) (*loaded, error) {
 	l := &loaded{raw: h, report: rep, claim: h.Header}
 	l.rules = o.settle(&h.About, rep.Defaults)
 	h.Header.Model = cmp.Or(h.Header.Model, modelOfFormat[rep.Format])
 	if o.Model != "" {
-		h.Header.Model = filepath.Base(o.Model)
+		h.Header.Model = headerModel(o.Model)
+	}
+	if h.Header.InitialUnknown && h.Header.Initial != history.Absent {
+		return nil, &history.Error{Path: h.Path, Msg: `header: "initial" contradicts "initial_unknown"; remove one, or decide with --init`}
+	}
+	if len(o.Ignore) > 0 {
+		l.ignore(o.Ignore)
+		h = l.raw
 	}
 	if h.Header.FailCas == "observe" {
 		l.rules.Observed = history.ObserveRefusedCas(h)
@@ -108,7 +128,12 @@ func prepare(h *history.Raw, rep *importers.Report, o *Options) (*loaded, error)
 // which overrides the format's defaults.
 func (o *Options) settle(h *history.About, d importers.Defaults) report.Rules {
 	head := &h.Header
-	head.Initial = cmp.Or(o.Init, head.Initial, d.Initial)
+	if o.InitUnknown {
+		head.Initial, head.InitialUnknown = history.Absent, true
+	} else if o.Init != history.Absent || !head.InitialUnknown {
+		head.InitialUnknown = false
+		head.Initial = cmp.Or(o.Init, head.Initial, d.Initial)
+	}
 	head.NilRead = cmp.Or(o.NilRead, head.NilRead, d.NilRead, "absent")
 	head.FailCas = cmp.Or(o.FailCas, head.FailCas, d.FailCas, "drop")
 	switch {
@@ -169,7 +194,7 @@ const noModel = "none"
 // bind decodes the history for its model. An empty history is vacuous under any.
 func (l *loaded) bind(e models.Entry, o *Options) (*spec.Subject, error) {
 	if e.Bind == nil && l.raw.Len() == 0 {
-		s, err := models.All()[0].Bind(l.raw, models.Options{})
+		s, err := models.Mixed().Bind(l.raw, models.Options{})
 		if err == nil {
 			s.Model = noModel
 		}
@@ -179,11 +204,33 @@ func (l *loaded) bind(e models.Entry, o *Options) (*spec.Subject, error) {
 		all := names(append(RegisteredModels(), models.All()...), func(e models.Entry) string { return e.Name })
 		return nil, usagef("%s: the history names no model; choose one with --model: %s", l.raw.Path, strings.Join(all, ", "))
 	}
-	s, err := e.Bind(l.raw, modelOptions(l.raw))
+	how := modelOptions(l.raw)
+	how.Recording = l.unfiltered
+	s, err := e.Bind(l.raw, how)
 	if err != nil && o.Init != history.Absent && strings.Contains(err.Error(), "initial value") {
 		return nil, usagef("--init %q: %w", o.Init.Text(), err)
 	}
 	return s, err
+}
+
+// bindKey is bind for Options.Key, whose neighbors need not suit the model. It also
+// returns the model as it was applied.
+func (l *loaded) bindKey(e models.Entry, o *Options) (*spec.Subject, models.Entry, error) {
+	s, err := l.bind(e, o)
+	if o.Key == nil || e.Bind == nil {
+		return s, e, err
+	}
+	if err != nil {
+		key, ok := findKey(*o.Key, history.NewView(l.raw).KeyName)
+		if !ok { // it may name an object that the model makes of keys
+			key, _, _ = strings.Cut(strings.Replace(*o.Key, " (", "+", 1), "+")
+		}
+		e = e.OnlyFor(key)
+		if s, err = l.bind(e, o); err != nil {
+			return nil, e, err
+		}
+	}
+	return s, e, o.followKey(l.raw, s.View)
 }
 
 func modelOptions(h *history.Raw) models.Options {
@@ -197,7 +244,7 @@ func initialText(s *spec.Subject, given history.Value) string {
 		return given.Text()
 	case s.Model == noModel:
 		return "none"
-	case len(s.View.KeyName) == 0:
+	case len(s.View.KeyName) == 0 || s.ModelOf != nil:
 		return "the model's"
 	}
 	m := s.Machine(context.Background(), s.View, false)

@@ -73,11 +73,14 @@ func (r *registry[T]) all() (list []T) {
 	return list
 }
 
+// newerModels are built-in names that a program may have used first. Its own wins.
+var newerModels = strings.Fields("at-least-once-queue block client-monotonic-ids extent fenced-lease generation lease monotonic-ids namespace page-cache stream txn-counter txn-set watch kafka")
+
 func (k kind[T]) register(name string, def T) error {
 	if ok, _ := regexp.MatchString(`^\pL[\pL\d_ -]*$`, name); !ok {
 		return usagef("invalid %s name %q; expected a name such as my-%[1]s", k.flag, name)
 	}
-	if _, err := k.lookup(name); err != nil && name != allLevels && name != "none" {
+	if _, err := k.lookup(name); (err != nil || k.flag == "model" && slices.Contains(newerModels, name)) && name != allLevels && name != "none" {
 		if _, taken := k.own.byName.LoadOrStore(name, def); !taken {
 			return nil
 		}

@@ -25,6 +25,9 @@ func typedEntry[S, In, Out any](m Model[S, In, Out]) models.Entry {
 }
 
 func bindTyped[S, In, Out any](m Model[S, In, Out], h *history.Raw, o models.Options) (*spec.Subject, error) {
+	if h.Header.InitialUnknown && o.Initial == history.Absent && !m.Learns {
+		return nil, fmt.Errorf("model %s %w", m.Name, models.ErrNeedsInitial)
+	}
 	d := opDecoder[In, Out]{govalue.NewCodec(), cmp.Or(o.NilRead, h.Header.NilRead) == "unknown", map[string]string{}, map[string]bool{}}
 	if initial := cmp.Or(o.Initial, h.Header.Initial); initial != history.Absent {
 		state := govalue.Empty[S]()

@@ -60,6 +60,7 @@ func (a *app) checkCommand() *cobra.Command {
   pinyon check history.edn --model cas-register --init 0
   pinyon check run.jsonl --model kv --level sequential --oracle etcd
   pinyon check *.jsonl --expect consistent --json
+  pinyon check --together n1.jsonl n2.jsonl --model 'inode/*=extent' --model 'dir/*=namespace'
   zcat big.jsonl.gz | pinyon check - --model register --budget 10s --max-memory 512MiB`,
 		Long: `Checks each FILE ("-" for standard input) against a model and a consistency
 level. The exit status is the verdict (see pinyon help exit-codes).
@@ -71,11 +72,17 @@ Flags override the file's header, which overrides the defaults of the format
 			if err := f.parse(cmd); err != nil {
 				return err
 			}
-			if err := cmp.Or(placeFile("--proof", f.proof, files), placeFile("--counterexample", f.example, files)); err != nil {
-				return err
-			}
 			if f.follow && len(files) > 1 {
 				return usagef("--follow takes one history, got %d", len(files))
+			}
+			files = f.histories(files)
+			for _, out := range []string{f.proof, f.example, f.html, f.junit} {
+				if slices.ContainsFunc(f.options.Together, func(file string) bool { return sameFile(out, file) }) {
+					return usagef("writing %s would overwrite a history", out)
+				}
+			}
+			if err := cmp.Or(placeFile("--proof", f.proof, files), placeFile("--counterexample", f.example, files)); err != nil {
+				return err
 			}
 			return a.check(cmd.Context(), f, files)
 		},
@@ -314,7 +321,11 @@ func (a *app) decide(ctx context.Context, check checkFunc, path string, o pinyon
 	defer progress.clear()
 	o.Progress = progress.show
 	r, _ := check(ctx, path, o) // the error is in the report
-	r.Report.Repeat = strings.Join(append([]string{programName, "check", report.ShellWord(path)}, flags...), " ")
+	words := []string{programName, "check", report.ShellWord(path)}
+	for _, other := range o.Together {
+		words = append(words, report.ShellWord(other))
+	}
+	r.Report.Repeat = strings.Join(append(words, flags...), " ")
 	return r
 }
 

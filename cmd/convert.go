@@ -3,6 +3,7 @@ package cmd
 import (
 	"context"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -27,15 +28,15 @@ compare-and-sets, ties) go into the header, so the new file has the same verdict
 Conversion between the two output formats is lossless.
 
 The -o file is replaced only when it is complete. A name ending in .gz is gzipped.`,
-		Args: args(cobra.ExactArgs(1), "one file"),
+		Args: args(f.arity(1), "one file"),
 		RunE: func(cmd *cobra.Command, files []string) error {
 			if err := f.parse(cmd); err != nil {
 				return err
 			}
-			if out != "" && sameFile(out, files[0]) {
+			if out != "" && slices.ContainsFunc(files, func(file string) bool { return sameFile(out, file) }) {
 				return usagef("-o %s would overwrite the history", out)
 			}
-			return a.convert(cmd.Context(), f, files[0], to.value, out)
+			return a.convert(cmd.Context(), f, f.histories(files)[0], to.value, out)
 		},
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -19,23 +20,28 @@ import (
 // An empty string leaves a matter to the header, the format and the model, in
 // this order.
 type readFlags struct {
-	model, format, init string
-	mapping             string
-	keyed, numeric      *choice
-	nilRead, ties       *choice
-	order, failCas      *choice
-	clockError          string
-	strict              bool
-	options             pinyon.Options // the result of parse
+	format, init   string
+	model          modelFlag
+	ignore         []string
+	together       bool
+	mapping        string
+	keyed, numeric *choice
+	nilRead, ties  *choice
+	order, failCas *choice
+	clockError     string
+	strict         bool
+	options        pinyon.Options // the result of parse
 }
 
 func (f *readFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
-	fs.StringVar(&f.model, "model", "", "model: a `NAME` from pinyon models, or a YAML file (default: from the header)")
+	fs.Var(&f.model, "model", "model: a `NAME` from pinyon models, or a YAML file; repeat as 'KEYS=NAME' or 'op:OPERATIONS=NAME' for several (default: from the header)")
+	fs.BoolVar(&f.together, "together", false, "merge the files, which are the logs of one run, into one history")
+	fs.StringSliceVar(&f.ignore, "ignore", nil, "leave out the operations with these `NAMES`, separated by commas")
 	fs.StringVar(&f.format, "format", "", "file format: a `NAME` from pinyon help formats (default: detected)")
 	fs.StringVar(&f.mapping, "map", "", "columns of a table as `NAME=COLUMN,...`, or op.OLD=NEW in any format (see pinyon help formats)")
 	f.keyed = word(fs, "keyed", "auto", "whether imported values are [key value] pairs", "auto", "yes", "no")
-	fs.StringVar(&f.init, "init", "", "initial value as `JSON` (default: from the header, format or model)")
+	fs.StringVar(&f.init, "init", "", "initial value as `JSON`, or unknown (default: from the header, format or model)")
 	f.nilRead = word(fs, "nil-read", "", "whether a read of null means an unrecorded result or an absent value", "unknown", "absent")
 	f.ties = word(fs, "ties", "", "how to order a return and a call at the same instant", "concurrent", "precede")
 	f.order = word(fs, "order", "", "order events by line or by timestamp", "file", "time")
@@ -49,13 +55,14 @@ func (f *readFlags) add(cmd *cobra.Command) {
 func (f *readFlags) parse(cmd *cobra.Command) (err error) {
 	o := &f.options
 	*o = pinyon.Options{
-		Model: f.model, Format: f.format, Map: f.mapping, Keyed: f.keyed.value, Order: f.order.value, Strict: f.strict,
+		Model: f.model.String(), Ignore: f.ignore, InitUnknown: f.init == "unknown",
+		Format: f.format, Map: f.mapping, Keyed: f.keyed.value, Order: f.order.value, Strict: f.strict,
 		Stdin: cmd.InOrStdin(), NilRead: f.nilRead.value, FailCas: f.failCas.value, Ties: f.ties.value,
 	}
 	if f.numeric.value == "equal" { // the default must not override a proof's rule
 		o.Numeric = f.numeric.value
 	}
-	if cmd.Flags().Changed("init") {
+	if cmd.Flags().Changed("init") && !o.InitUnknown {
 		if o.Init, err = history.ParseValue(f.init); err != nil {
 			return usagef("--init %q is not JSON: %v (quote strings: --init '\"a\"')", f.init, err)
 		}
@@ -68,6 +75,42 @@ func (f *readFlags) parse(cmd *cobra.Command) (err error) {
 		o.ClockError = &d
 	}
 	return nil
+}
+
+// modelFlag joins repeated flags into one Options.Model. Of those without a pattern,
+// the last wins.
+type modelFlag struct{ rules, last []string }
+
+func (m *modelFlag) String() string { return strings.Join(slices.Concat(m.rules, m.last), ", ") }
+func (m *modelFlag) Type() string   { return "string" }
+
+func (m *modelFlag) Set(flag string) error {
+	if strings.Count(flag, "=") > strings.Count(flag, ":ttl=") {
+		m.rules = append(m.rules, flag)
+	} else {
+		m.last = []string{flag}
+	}
+	return nil
+}
+
+// histories returns the files that each start a history; --together adds the rest
+// to the first.
+func (f *readFlags) histories(files []string) []string {
+	if !f.together {
+		return files
+	}
+	f.options.Together = files[1:]
+	return files[:1]
+}
+
+// arity accepts n arguments, or more with --together.
+func (f *readFlags) arity(n int) cobra.PositionalArgs {
+	return func(cmd *cobra.Command, given []string) error {
+		if f.together {
+			return cobra.MinimumNArgs(n)(cmd, given)
+		}
+		return cobra.ExactArgs(n)(cmd, given)
+	}
 }
 
 // timeLimit converts --budget, where 0 means no limit, to Options.Budget.

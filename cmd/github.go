@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"html"
@@ -79,7 +80,7 @@ func annotationPlace(in *report.Input) string {
 		if a := in.Anomaly(in.FirstViolation()); a != nil {
 			for _, op := range a.Ops {
 				if op.Culprit || line == 0 {
-					line = int(op.Line)
+					path, line = cmp.Or(op.File, path), int(op.Line)
 				}
 			}
 		}

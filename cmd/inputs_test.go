@@ -10,9 +10,6 @@ import (
 	"testing"
 )
 
-// unsupportedKinds are the kinds of testdata/inputs that Pinyon cannot handle yet.
-var unsupportedKinds = regexp.MustCompile(`^(init-unknown|together|key-of-many-kinds)$`)
-
 // TestInputs runs pinyon check on each row of testdata/inputs/CASES.tsv. The exit
 // status "!N" means any other decided verdict, or a rejection. A line of the
 // output must match the pattern under "says"; after "!", none may.
@@ -22,9 +19,6 @@ func TestInputs(t *testing.T) {
 		f := strings.Split(line, "\t")
 		kind, exit, args, says, why := f[0], f[1], strings.Fields(strings.ReplaceAll(f[2], "'", "")), f[3], f[4]
 		t.Run(kind+"/"+args[0], func(t *testing.T) {
-			if unsupportedKinds.MatchString(kind) {
-				t.Skip("not supported yet")
-			}
 			var out bytes.Buffer
 			got := strconv.Itoa(run(append([]string{"check", "--budget", "20s"}, args...), strings.NewReader(""), &out, &out))
 			not, negated := strings.CutPrefix(exit, "!")

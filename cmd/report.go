@@ -70,7 +70,7 @@ func requiredBy(dir string) []string {
 }
 
 // ofCheck are flags of check that report has no use for.
-var ofCheck = []string{"json", "html", "junit", "proof"}
+var ofCheck = []string{"json", "html", "junit", "proof", "together"}
 
 // report checks the bundles one after the other; text tells of each at once.
 func (a *app) report(ctx context.Context, f *reportFlags, dirs []string) error {

@@ -25,16 +25,18 @@ An analysis has no independent check: it is run again and its verdicts compared.
 
 Exit status: 0 accepted, 1 refused, 2 not checkable (too large, or the verdict
 is unknown).`,
-		Args: args(cobra.ExactArgs(2), "a history and a proof"),
+		Args: args(f.arity(2), "a history and a proof"),
 		RunE: func(cmd *cobra.Command, files []string) error {
 			if err := f.parse(cmd); err != nil {
 				return err
 			}
-			r, p, err := pinyon.VerifyFile(cmd.Context(), files[0], files[1], f.options)
+			files, proof := files[:len(files)-1], files[len(files)-1]
+			path := f.histories(files)[0]
+			r, p, err := pinyon.VerifyFile(cmd.Context(), path, proof, f.options)
 			if err != nil {
 				return err
 			}
-			return a.answer(files[0], p, r)
+			return a.answer(strings.Join(files, " + "), p, r)
 		},
 		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveDefault),
 	}
@@ -73,7 +75,10 @@ func proofRules(p *verify.File) string {
 	if p.Initial != nil {
 		words = append(words, "initial "+string(p.Initial))
 	}
-	for _, w := range [][2]string{{"nil-read", p.NilRead}, {"fail-cas", p.Rules.FailCas}, {"numeric", p.Rules.Numeric}} {
+	if p.InitialUnknown {
+		words = append(words, "initial unknown")
+	}
+	for _, w := range [][2]string{{"ignore", strings.Join(p.Ignore, ",")}, {"nil-read", p.NilRead}, {"fail-cas", p.Rules.FailCas}, {"numeric", p.Rules.Numeric}} {
 		if w[1] != "" {
 			words = append(words, w[0]+" "+w[1])
 		}

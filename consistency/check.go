@@ -48,7 +48,7 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level Level, o Options) 
 		}
 	}()
 	level = level.forSubject(s)
-	if s.Learns && (level.views != nil || level.Validity.OldStates) {
+	if s.Learns && level.NeedsKnownState() {
 		return checkGuessed(ctx, s, level, o)
 	}
 	c, err := newChecker(s, level, o)

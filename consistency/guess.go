@@ -77,8 +77,11 @@ func otherInitials(m spec.Machine, r *order.Rules) []int32 {
 	return guesses
 }
 
-// checkGuessed checks a level at which reads cannot teach the model anything: they
-// see earlier states, or are not in one order. A guess can only show a pass.
+// NeedsKnownState reports whether reads cannot teach a model anything at this level,
+// because they see earlier states or are not in one order.
+func (l Level) NeedsKnownState() bool { return l.views != nil || l.Validity.OldStates }
+
+// checkGuessed checks such a level. A guess can only show a pass.
 func checkGuessed(ctx context.Context, s *spec.Subject, level Level, o Options) (*spec.Verdict, error) {
 	if s = s.Guessed(); s.Learns {
 		return nil, fmt.Errorf("level %s: %w", level.Name, ErrLearns)

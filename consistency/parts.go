@@ -70,7 +70,7 @@ func (c *checker) decideBy(ctx context.Context, t task, memory int64, by decider
 	var later engine.Later
 	job := engine.Task{Rules: rules, Machine: machine, Eager: c.eager(), Live: &c.live, Focus: -1, Mute: c.opts.Mute, Later: &later,
 		NoPaths: c.opts.Engine == "search" || c.opts.Engine == wingGong, Limits: engine.Limits{States: c.opts.MaxStates, Memory: memory, Heap: c.heap, Forget: memory >= c.opts.MaxMemory}}
-	part, err = engine.InTime(ctx, view.N, func() (spec.Part, error) { return c.guessing(by)(ctx, job) })
+	part, err = engine.InTime(ctx, view.N, func() (spec.Part, error) { return c.guessing(c.windowing(t, by))(ctx, job) })
 	if errors.Is(err, engine.ErrMalformed) {
 		return part, c.malformed(t, part.Proof, err)
 	}

@@ -82,6 +82,7 @@ func Analyses() []Analysis {
 		counterBounds(), totalQueue(), onceQueue(), setFinal(), setFull(), uniqueIDs(), longFork(),
 		stream(), watch(), atLeastOnceQueue(), monotonicIDs(), monotonicIDsPerClient(),
 	}
+	all = append(all, pageCache())
 	slices.SortFunc(all, func(a, b Analysis) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }

@@ -60,6 +60,9 @@ func entry[S, In, Out any](e Entry, ops []operation[In, Out], model func(initial
 		e.Ops = append(e.Ops, ops[i].OpDoc)
 	}
 	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
+		if o.unknown(h) && e.Text != "" {
+			return nil, fmt.Errorf("model %s %w", e.Name, ErrNeedsInitial)
+		}
 		initial := o.Initial
 		if initial == history.Absent {
 			initial = h.Header.Initial
@@ -78,7 +81,11 @@ func entry[S, In, Out any](e Entry, ops []operation[In, Out], model func(initial
 		if err != nil {
 			return nil, err
 		}
-		s, err := spec.EraseOperations(&h.About, v, from, m)
+		erase := spec.EraseOperations[S, In, Out]
+		if o.unknown(h) {
+			erase = eraseUnknown[S, In, Out]
+		}
+		s, err := erase(&h.About, v, from, m)
 		if err != nil {
 			return nil, err
 		}

@@ -745,7 +745,7 @@ func explore(m spec.Machine, ops int, r *rand.Rand) []int32 {
 // TestRefusableAndWhy: an operation that some states allow and others refuse is
 // Refusable, and no refusal makes Why fail.
 func TestRefusableAndWhy(t *testing.T) {
-	for _, e := range All() {
+	for _, e := range selfContained() {
 		s := bindTo(t, e.Name, everything(t, e), Options{Initial: worlds[e.Name].initial(t)})
 		m := s.Machine(context.Background(), s.View, false)
 		states := explore(m, s.View.N, rand.New(rand.NewPCG(3, 4)))
@@ -766,7 +766,7 @@ func TestRefusableAndWhy(t *testing.T) {
 // changed by it, over all reachable states of a small world.
 func TestReadOnlyIsExact(t *testing.T) {
 	reads, writes := 0, 0
-	for _, e := range All() {
+	for _, e := range selfContained() {
 		all := everything(t, e)
 		for _, initial := range []string{"", `""`, "0", "3", "[]", `[0,1,2,"a"]`, `{"":1}`, `{"x":1}`, `{"x":[1]}`, "{}"} {
 			s, err := e.Bind(history.Pack(all), Options{Initial: value(t, initial)})
@@ -805,7 +805,7 @@ func TestReadOnlyIsExact(t *testing.T) {
 // TestEqualOperationsStepAlike walks two machines, whose classes are stood for
 // by different operations, through the same states.
 func TestEqualOperationsStepAlike(t *testing.T) {
-	for _, e := range All() {
+	for _, e := range selfContained() {
 		all := everything(t, e)
 		back := &history.Records{About: history.About{Header: all.Header}, Ops: slices.Clone(all.Ops)}
 		slices.Reverse(back.Ops)
@@ -842,7 +842,7 @@ func TestEngineAgreesOnEveryModel(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, e := range All() {
+	for _, e := range selfContained() {
 		all, r := everything(t, e), rand.New(rand.NewPCG(17, 18))
 		o := Options{Initial: worlds[e.Name].initial(t)}
 		verdicts := map[bool]int{}
@@ -901,4 +901,12 @@ func randomHistory(all *history.Records, m spec.Machine, owners bool, r *rand.Ra
 		h.Ops = append(h.Ops, op)
 	}
 	return h
+}
+
+// selfContained leaves out the models whose steps depend on the rest of the history.
+// TestWorlds covers those.
+func selfContained() []Entry {
+	return slices.DeleteFunc(All(), func(e Entry) bool {
+		return slices.Contains([]string{"block", "extent", "fenced-lease", "generation", "lease", "namespace"}, e.Name)
+	})
 }

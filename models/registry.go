@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/suggest"
@@ -29,6 +30,8 @@ type Entry struct {
 	NeverSplit bool
 	// Text is the file that Load read the model from; "" where it is built in.
 	Text string
+	// Rules are the parts of a model that Mixed made.
+	Rules []Rule
 	// Bind decodes a recorded history into this model's types and erases it.
 	// What does not decode is a *history.Error.
 	Bind func(h *history.Raw, o Options) (*spec.Subject, error)
@@ -36,6 +39,9 @@ type Entry struct {
 	// prepare rewrites the history before it is decoded; name gives the model's
 	// name for an operation. May be nil.
 	prepare func(r *reading, name func(i int) string) error
+	// withTTL makes the model NAME:ttl=DURATION. May be nil.
+	withTTL   func(name string, ttl time.Duration) Entry
+	joinsKeys bool // a rename makes one object of two keys
 
 	_ struct{}
 }
@@ -57,6 +63,11 @@ type Options struct {
 	// "unknown", the answer was not recorded and any value fits. "": the
 	// header's, else absent.
 	NilRead string
+	// Recording is the whole history, if this one is only some of its operations.
+	// It shows how long each node was alive.
+	Recording *history.Raw
+
+	oneKey bool // set by OnlyFor
 
 	_ struct{}
 }
@@ -68,16 +79,22 @@ var known = []struct {
 	make func() Entry
 }{
 	{"bank", bankEntry},
+	{"block", blockEntry},
 	{"cas-register", casRegisterEntry},
 	{"counter", counterEntry},
 	{"deque", dequeEntry},
 	{"etcd", etcdEntry},
+	{"extent", extentEntry},
+	{"fenced-lease", fencedLeaseEntry},
 	{"fenced-mutex", fencedMutexEntry},
+	{"generation", generationEntry},
 	{"kv", kvEntry},
+	{"lease", leaseEntry},
 	{"list-append", listAppendEntry},
 	{"log", logEntry},
 	{"multi-register", multiRegisterEntry},
 	{"mutex", mutexEntry},
+	{"namespace", namespaceEntry},
 	{"owner-mutex", ownerMutexEntry},
 	{"priority-queue", priorityQueueEntry},
 	{"queue", queueEntry},
@@ -107,6 +124,13 @@ func All() []Entry {
 // Lookup returns the model with the given name, or an error that wraps
 // ErrUnknown and names the models there are.
 func Lookup(name string) (Entry, error) {
+	if base, text, ok := strings.Cut(name, ":ttl="); ok {
+		e, _ := Lookup(base)
+		if ttl, valid := parseTTL(text); valid && e.withTTL != nil {
+			return e.withTTL(name, ttl), nil
+		}
+		return Entry{}, fmt.Errorf("%w %q; expected lease, fenced-lease or rw-mutex with a positive duration, e.g. lease:ttl=5s", ErrUnknown, name)
+	}
 	var names []string
 	for _, k := range known {
 		if k.name == name {

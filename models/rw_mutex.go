@@ -90,18 +90,19 @@ func (s RWHold) read(who history.Value, by int64) RWHold {
 }
 
 func rwMutexEntry() Entry {
-	return entry(Entry{
-		Name:    "rw-mutex",
-		Doc:     "A lock that one client holds for writing, or any number for reading; only a holder may release it.",
-		Initial: `"free"`,
-		prepare: lockStyle{owners: true}.read,
-	}, []operation[OwnedIn, history.Value]{
+	ops := []operation[OwnedIn, history.Value]{
 		owned("acquire-read", []string{"read-lock", "rlock", "lock-shared"}, ""),
 		owned("acquire-write", []string{"write-lock", "acquire", "lock", "wlock"}, ""),
 		owned("try-acquire-read", []string{"try-read-lock", "try-rlock"}, attemptDoc),
 		owned("try-acquire-write", []string{"try-write-lock", "try-acquire", "try-lock"}, attemptDoc),
 		owned("release", []string{"unlock", "runlock", "wunlock", "read-unlock", "write-unlock", "release-read", "release-write", "unlock-shared"}, ""),
-	}, func(initial history.Value) (spec.Model[RWHold, OwnedIn, history.Value], error) {
+	}
+	return withSessions(entry(Entry{
+		Name:    "rw-mutex",
+		Doc:     "A lock that one client holds for writing, or any number for reading; only a holder may release it. With rw-mutex:ttl=5s, the locks of a dead node expire.",
+		Initial: `"free"`,
+		prepare: lockStyle{owners: true}.read,
+	}, ops, func(initial history.Value) (spec.Model[RWHold, OwnedIn, history.Value], error) {
 		return RWMutex(), free(initial)
-	})
+	}), ops)
 }

@@ -52,6 +52,7 @@ type Op struct {
 	At      int32  `json:"-"` // index into the history
 	ID      int64  `json:"id"`
 	Index   *int64 `json:"index,omitempty"` // what an imported file calls it
+	File    string `json:"file,omitempty"`  // if the history was merged from several
 	Line    int32  `json:"line,omitempty"`  // of its call
 	Process string `json:"process"`
 	Node    string `json:"node,omitempty"`

@@ -135,6 +135,10 @@ func (e *explainer) tell() (s *story) {
 		e.supportOracles()
 		return s
 	}
+	if s = e.namedAtStuck(); s != nil {
+		e.supportOracles()
+		return s
+	}
 	e.reduce()
 	for _, pattern := range []func() *story{e.unwritten, e.duplicate, e.sameVersion, e.overwritten, e.disagreement, e.cycle, e.replayed} {
 		if s = pattern(); s != nil {

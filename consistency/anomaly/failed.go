@@ -98,7 +98,10 @@ func (e *explainer) failedBefore(all *spec.Subject, x int32) []int32 {
 // failedWriters keeps those of failed that would have written what x finds in a register.
 func (e *explainer) failedWriters(all *spec.Subject, failed []int32, x int32) []int32 {
 	ops := union(failed, []int32{e.v.Ops[x]})
-	t := all.Machine(e.ctx, all.View.Slice(ops), false).(spec.Tokens)
+	t, ok := all.Likeliest(e.ctx, all.View.Slice(ops)).(spec.Tokens)
+	if !ok { // a failed append hides an unknown initial value
+		return nil
+	}
 	want := t.Want(position(ops, e.v.Ops[x]))
 	return filter(failed, func(f int32) bool { return t.Write(position(ops, f)) == want })
 }
@@ -113,7 +116,7 @@ func (s *story) mentionFailed(u int32) {
 	all := e.c.revived
 	since := filter(e.failedBefore(all, s.culprit), func(f int32) bool { return all.View.Call[f] >= e.v.Call[u] })
 	for _, f := range slices.Backward(e.failedWriters(all, since, s.culprit)) {
-		if all.Machine(e.ctx, all.View.Slice([]int32{f}), false).(spec.Tokens).Want(0) < 0 {
+		if all.Likeliest(e.ctx, all.View.Slice([]int32{f})).(spec.Tokens).Want(0) < 0 {
 			s.advice = append(s.advice, fmt.Sprintf("%s (op %d) would explain it, but was recorded as failed.", quote(textOf(all, f, true)), all.ID(f)))
 			return
 		}

@@ -20,6 +20,9 @@ func (e *explainer) replayed() *story {
 		if r == nil {
 			continue
 		}
+		if spec.NamesAnomalies(r.base) {
+			return r.named()
+		}
 		patterns := []func() *story{r.oldState, r.failed, r.skipped, r.repeated}
 		switch {
 		case e.registers != nil && every(e.core.ops, func(u int32) bool { return !e.isUpdate(u) || e.registers.leaves[u] >= 0 }):
@@ -243,7 +246,7 @@ func (r *replay) lock() *story {
 	if slices.ContainsFunc(s.ops, func(y int32) bool { return e.isUpdate(y) && !acquires(y) && !e.precedes(y, u) }) {
 		s.conclusion = fmt.Sprintf("%s and %s both got the lock, and there are too few releases to separate all the holders.", s.ref(u), s.ref(r.x))
 	}
-	if e.s.Model == "semaphore" && len(filter(s.ops, acquires)) > 2 {
+	if e.s.ModelFor(e.v) == "semaphore" && len(filter(s.ops, acquires)) > 2 {
 		s.name = TooManyHolders
 		r.sayRefusal(s)
 	}

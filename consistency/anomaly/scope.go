@@ -32,7 +32,7 @@ type scope struct {
 }
 
 func (c *Case) newScope(s *spec.Subject) *scope {
-	sc := &scope{s: s, v: s.View, family: families[s.Model], updates: map[int32][]int32{}}
+	sc := &scope{s: s, v: s.View, family: families[s.ModelFor(s.View)], updates: map[int32][]int32{}}
 	sc.findOrder(c)
 	for x := range int32(sc.v.N) {
 		if sc.isUpdate(x) {
@@ -42,7 +42,7 @@ func (c *Case) newScope(s *spec.Subject) *scope {
 	for _, ops := range sc.updates {
 		order.SortBy(ops, sc.v.Call)
 	}
-	m := s.Machine(context.Background(), sc.v, false)
+	m := s.Likeliest(context.Background(), sc.v)
 	sc.registers, sc.elements = newRegisters(m, sc.v), newElements(m, sc.v)
 	over := c.Level.Validity.Over
 	sc.plain, sc.projects = sc.ordered && over == nil, over == nil

@@ -163,6 +163,9 @@ func describe(s *spec.Subject, x int32, inFlight bool) Op {
 	if origin, ok := s.Origin(x); ok {
 		op.Line = origin.Line
 	}
+	if s.File != nil {
+		op.File = s.File(op.ID)
+	}
 	if index, ok := s.Index(x); ok && v.Order == history.ByLine {
 		op.Index = &index
 	}

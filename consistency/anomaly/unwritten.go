@@ -72,13 +72,13 @@ func (e *explainer) unsourced(x int32) (value history.Value, later []int32, ok b
 // elementsSeen lists the values in the result of x that an update must have put
 // there, for the models of which that is known.
 func (e *explainer) elementsSeen(x int32) []history.Value {
-	if e.v.In == nil || e.c.About == nil {
+	if e.v.In == nil || e.c.About == nil || e.c.About.Header.InitialUnknown {
 		return nil
 	}
 	in, out := e.v.In.At(int(x)), e.v.Out.At(int(x))
 	steps, isList := out.Elems()
 	switch {
-	case e.family == cells || e.s.Model == "list-append": // steps of [verb key value]
+	case e.family == cells || e.s.ModelFor(e.v) == "list-append": // steps of [verb key value]
 		for i, step := range steps {
 			parts, _ := step.Elems()
 			steps[i] = history.Array(parts[min(2, len(parts)):]...)
@@ -135,6 +135,9 @@ func (s *story) advise(value history.Value) {
 		}
 	}
 	s.advice = []string{"Is an initial value missing (--init)?"}
+	if r := e.registers; r != nil && e.c.About != nil && e.c.About.Header.InitialUnknown {
+		s.advice = []string{"An earlier result shows that the initial value was " + Clip(spec.DescribeState(r.machine, r.machine.Init(e.v.Key[x])), quoted) + "."}
+	}
 	if e.registers != nil && len(e.latestBefore(x)) > 0 {
 		s.advice = []string{"Is a write missing from the recording? An initial value (--init) would have been overwritten."}
 	}

@@ -2,6 +2,7 @@ package anomaly
 
 import (
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -80,9 +81,16 @@ func sentence(s string) string {
 // not tell them apart.
 func Places(ops []Op) []string {
 	byID, byLine := make([]string, len(ops)), make([]string, len(ops))
-	seen := map[int32]bool{0: true}
+	seen := map[string]bool{"line 0": true}
 	for i, op := range ops {
-		byID[i], byLine[i], seen[op.Line] = fmt.Sprintf("op %d", op.ID), fmt.Sprintf("line %d", op.Line), true
+		byID[i], byLine[i] = fmt.Sprintf("op %d", op.ID), fmt.Sprintf("line %d", op.Line)
+		if name := filepath.Base(op.File); op.File != "" && op.Line > 0 {
+			if !strings.Contains(name, op.Node) {
+				name = filepath.Join(filepath.Base(filepath.Dir(op.File)), name)
+			}
+			byLine[i] = fmt.Sprintf("%s:%d", name, op.Line)
+		}
+		seen[byLine[i]] = true
 	}
 	if len(seen) <= len(ops) {
 		return byID

@@ -142,6 +142,7 @@ type refusalReport struct {
 type operation struct {
 	ID      int64  `json:"id"`
 	Index   *int64 `json:"index,omitempty"` // of the completion, in an imported file
+	File    string `json:"file,omitempty"`
 	Line    int32  `json:"line,omitempty"`
 	Process string `json:"process"`
 	Key     string `json:"key"`
@@ -343,6 +344,9 @@ func (in *Input) operation(i int32) operation {
 	}
 	if origin, ok := in.Subject.Origin(i); ok {
 		o.Line = origin.Line
+	}
+	if in.Raw != nil {
+		o.File = in.Raw.FileOf(in.Subject.ID(i))
 	}
 	if !v.Info[i] {
 		o.Return = &v.Return[i]

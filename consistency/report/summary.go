@@ -102,7 +102,7 @@ func (in *Input) unusualRules() (list []string) {
 			d = f.Defaults
 		}
 	}
-	if in.Raw != nil && in.Raw.Header.Initial != history.Absent && in.Raw.Header.Initial != d.Initial {
+	if in.Raw != nil && (in.Raw.Header.InitialUnknown || in.Raw.Header.Initial != history.Absent && in.Raw.Header.Initial != d.Initial) {
 		list = append(list, "initial "+Clipped(r.Initial))
 	}
 	for _, rule := range [][3]string{

@@ -20,8 +20,18 @@ func (s *Subject) Guessed() *Subject {
 	}
 	known := *s
 	known.Learns, known.Guess = false, nil
-	known.Machine = func(ctx context.Context, v *history.View, _ bool) Machine { return s.Guess(ctx, v, GuessLikeliest) }
+	known.Machine = func(ctx context.Context, v *history.View, _ bool) Machine { return s.Likeliest(ctx, v) }
 	return &known
+}
+
+// Likeliest is Machine, with the likeliest initial values where Guess has them.
+func (s *Subject) Likeliest(ctx context.Context, v *history.View) Machine {
+	if s.Guess != nil {
+		if m := s.Guess(ctx, v, GuessLikeliest); m != nil {
+			return m
+		}
+	}
+	return s.Machine(ctx, v, false)
 }
 
 // StartAt makes every key of m start in state. m must be new from Subject.Machine,
@@ -29,6 +39,21 @@ func (s *Subject) Guessed() *Subject {
 func StartAt[S any](m Machine, state S) { m.(interface{ startAt(S) }).startAt(state) }
 
 func (t *typed[S, In, Out]) startAt(state S) { t.start = &state }
+
+// CanForget reports whether the model of m has an Unknown state.
+func CanForget(m Machine) bool {
+	t, ok := m.(interface{ canForget() bool })
+	return ok && t.canForget()
+}
+
+// Forget is StartAt the Unknown state.
+func Forget(m Machine) Machine {
+	m.(interface{ forget() }).forget()
+	return m
+}
+
+func (t *typed[S, In, Out]) canForget() bool { return t.model.Unknown != nil }
+func (t *typed[S, In, Out]) forget()         { t.start = t.model.Unknown }
 
 func (t *typed[S, In, Out]) initial(key int32) S {
 	switch {

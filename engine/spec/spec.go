@@ -56,6 +56,10 @@ type Model[S, In, Out any] struct {
 	// one forbade.
 	Learns bool
 
+	// Unknown, where set, is a state that allows whatever any other does. A late
+	// violation can then be found without searching all that came before it.
+	Unknown *S
+
 	// Footprint, where set, keeps pending operations cheap on an object that is made
 	// of independent places.
 	Footprint *Footprint[S, In, Out]
@@ -109,6 +113,9 @@ type Model[S, In, Out any] struct {
 	// "account 3 holds only 5"; "" if it has nothing to add. It is called only for
 	// steps that were refused. nil: what Apply returns is reported.
 	Why func(s S, in In, out *Out) string
+	// NamesAnomalies says that every Why starts with the name of the anomaly, as in
+	// "overdraft: account 3 holds only 5". It does not apply to Steps.
+	NamesAnomalies bool
 
 	_ struct{}
 }

@@ -29,6 +29,16 @@ func WhyRefused(m Machine, state, op int32) string {
 	return e.Why(state, op)
 }
 
+// NamesAnomalies is Model.NamesAnomalies for a Machine that Subject.Machine returned.
+func NamesAnomalies(m Machine) bool {
+	t, ok := m.(interface{ namesAnomalies() bool })
+	return ok && t.namesAnomalies()
+}
+
+func (t *typed[S, In, Out]) namesAnomalies() bool {
+	return t.model.NamesAnomalies && t.model.Steps == nil
+}
+
 func legal(m Machine, state, op int32) bool {
 	if nd, ok := m.(Nondeterministic); ok {
 		return len(nd.Steps(state, op)) > 0

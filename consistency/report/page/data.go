@@ -37,6 +37,7 @@ type scene struct {
 type op struct {
 	ID      int64    `json:"id,string"`
 	Index   *int64   `json:"index,omitempty,string"`
+	File    string   `json:"file,omitempty"`
 	Line    int32    `json:"line,omitempty"`
 	Process string   `json:"process"`
 	Node    string   `json:"node"`

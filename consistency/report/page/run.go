@@ -206,7 +206,7 @@ func (b builder) op(x int32, size int) op {
 		o.ID, o.Process, o.Node, o.Key = raw.ID(i), short(raw.ProcessName(i)), short(f.Node), short(f.Key)
 		o.Text, o.Error = clip(strings.TrimSpace(f.F+" "+f.In.Label()), size), short(f.Error)
 		if raw.Origins != nil {
-			o.Line = raw.Origins[i].Line
+			o.File, o.Line = short(raw.FileOf(o.ID)), raw.Origins[i].Line
 		}
 		return o
 	}
@@ -214,6 +214,9 @@ func (b builder) op(x int32, size int) op {
 	o.Process, o.Node, o.Key = short(v.ProcessName[v.Process[x]]), short(v.NodeName[v.Node[x]]), short(v.KeyName[v.Key[x]])
 	if origin, ok := s.Origin(x); ok {
 		o.Line = origin.Line
+	}
+	if raw != nil {
+		o.File = short(raw.FileOf(o.ID))
 	}
 	if index, ok := s.Index(x); ok && b.in.Format != "" && b.in.Format != "native" {
 		o.Index = &index

@@ -24,7 +24,7 @@ function detailsOf(o) {
     ["stale by", o.behind && `${count(o.behind)} version${o.behind > 1 ? "s" : ""}${o.late ? ", " + duration(o.late) : ""}`],
     ["faults", [...new Set(faults.map(f => f.text))].join("; ")],
     [step?.refused ? "state before" : "state after", step?.at === view.op && step.state],
-    ["op", o.id + (o.index ? ", index " + o.index : "") + (o.line ? ", line " + o.line : "")],
+    ["op", o.id + (o.index ? ", index " + o.index : "") + (o.line ? ", line " + o.line : "") + (o.file ? " of " + o.file : "")],
   ];
 }
 

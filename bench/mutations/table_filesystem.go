@@ -1,0 +1,36 @@
+package main
+
+func init() {
+	add([]mutation{
+		{Name: "A rename joins its two directories.", File: "models/namespace_decode.go",
+			Old: `cmp.Or(n.joined[in.dir], in.dir)`, New: `in.dir`, Package: "./models", Test: "TestObjectRules"},
+		{Name: "Nothing sorts before the page at offset 0.", File: "models/namespace.go",
+			Old: `in.offset <= 0`, New: `in.offset < 0`, Package: "./models", Test: "TestObjectRules"},
+		{Name: "An fsync covers only the writes of its own node.", File: "models/extent.go",
+			Old: `w.by.node == in.node && `, New: ``, Package: "./models", Test: "TestObjectRules"},
+		{Name: "Bytes that were read cannot be lost.", File: "models/extent.go",
+			Old: `base == nil || list.Len() > 0`, New: `base == nil && list.Len() == 0`, Package: "./models", Test: "TestObjectRules"},
+		{Name: "A dead node keeps its locks until its last event.", File: "models/rw_lease.go",
+			Old: `k.name, true, k.last`, New: `k.name, true, k.at`, Package: "./models", Test: "TestObjectRules"},
+		{Name: "Every block of a range is reserved.", File: "models/block.go",
+			Old: `s.with(in.Places, in.leaves)`, New: `s.with(place(in.From), in.leaves)`, Package: "./models", Test: "TestObjectRules"},
+		{Name: "A fence includes its own generation.", File: "models/generation.go",
+			Old: `highest) > 0`, New: `highest) >= 0`, Package: "./models", Test: "TestObjectRules"},
+		{Name: "An invalidation serves one yield.", File: "models/page_cache.go",
+			Old: `finished[len(old):]`, New: `finished`, Package: "./models", Test: "TestObjectRules"},
+		{Name: "A lease lasts for its time to live.", File: "models/lease.go",
+			Old: `if ret < s.at {`, New: `if false {`, Package: "./models", Test: "TestObjectRules"},
+		{Name: "A resource remembers the highest token.", File: "models/lease.go",
+			Old: `s.written = token`, New: ``, Package: "./models", Test: "TestObjectRules"},
+		{Name: "An initial value is certain only if nobody writes it.", File: "models/unknown_register.go",
+			Old: `v.Ret[i], !written`, New: `v.Ret[i], true`, Package: "./models", Test: "TestWorlds"},
+		{Name: "A violation needs every possible initial value.", File: "consistency/guess.go",
+			Old: `range otherInitials(try.Machine, job.Rules)`, New: `range otherInitials(try.Machine, job.Rules)[:1]`, Package: "./models", Test: "TestObjectRules"},
+		{Name: "A pending operation matters through another.", File: "engine/relevant.go",
+			Old: `r.mark(r.touches[slot])`, New: ``, Package: "./models", Test: "TestObjectRules"},
+		{Name: "A window starts in an unknown state.", File: "engine/spec/guess.go",
+			Old: `t.start = t.model.Unknown`, New: `t.start = nil`, Package: "./models", Test: "TestWorlds"},
+		{Name: "Merged files share one time origin.", File: "together.go",
+			Old: `t + l.Header.TimeOrigin - all.Header.TimeOrigin`, New: `t`, Package: "./cmd", Test: "TestScripts/together"},
+	})
+}

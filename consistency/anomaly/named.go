@@ -1,0 +1,78 @@
+package anomaly
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/engine/spec"
+)
+
+// namedAtStuck explains the operation at which the search stopped, if its model
+// names its own anomalies. That takes two checks, where reduce takes dozens.
+func (e *explainer) namedAtStuck() *story {
+	x := e.stuck
+	if x < 0 || !e.plain || !e.completed(x) || !spec.NamesAnomalies(e.s.Machine(e.ctx, e.v, false)) {
+		return nil
+	}
+	whole := e.core
+	e.work = max(e.work, 100*e.v.N)
+	e.core = e.cut(e.closure(filter(e.pool, func(y int32) bool { return e.byReturn(y, x) <= 0 })))
+	if r := e.newReplay(x); r != nil && !allowed(e.check(e.core)) {
+		return r.named()
+	}
+	e.core, e.work = whole, maxWork
+	return nil
+}
+
+// named tells the model's own reason, with only the operations that lead to it.
+func (r *replay) named() *story {
+	e, base := r.e, r.e.core
+	end := len(r.order)
+	for end > 0 && !e.precedes(r.order[end-1], r.x) && !r.fits(r.states[end-1]) {
+		end-- // it merely overlaps the culprit
+	}
+	line := r.order[:end]
+	why := r.whyAfter(line)
+	kept := []int32{r.x}
+	if r.whyAfter(nil) == why { // do not suggest that it was never possible
+		kept = union(kept, r.since()[:min(1, len(r.since()))])
+	}
+	e.core.seeds = []int32{r.x}
+	e.shrink(without(base.ops, kept), func(more []int32) bool {
+		c := core{ops: union(kept, more), seeds: []int32{r.x}, fixed: true}
+		in := func(y int32) bool { return has(c.ops, y) }
+		c.inFlight = filter(base.inFlight, in)
+		same := r.whyAfter(filter(line, in)) == why && e.violates(c) && allowed(e.check(core{ops: without(c.ops, c.seeds), inFlight: c.inFlight}))
+		if same {
+			e.core, line = c, filter(line, in)
+		}
+		return same
+	})
+	name, reason, _ := strings.Cut(why, ": ")
+	if reason == "" { // the budget ran out
+		return e.unnamed()
+	}
+	s := e.newStory(Name(name), r.x, e.shown(e.core.seeds)...)
+	s.linkInOrder()
+	s.sayHidden(slices.DeleteFunc(slices.Clone(s.links), func(l link) bool { return l.source == Session }))
+	after := ""
+	for _, u := range last(line, 1) {
+		if after = " after " + s.ref(u); !e.precedes(u, r.x) {
+			s.context = append(s.context, "No other order of these operations fits either.")
+		}
+	}
+	s.conclusion = fmt.Sprintf("%s is impossible%s: %s.", s.ref(r.x), after, Clip(reason, 8*quoted))
+	return s
+}
+
+// whyAfter is the reason to refuse the culprit after ops; "" if they are illegal.
+func (r *replay) whyAfter(ops []int32) string {
+	state, ok := r.states[0], false
+	for _, y := range ops {
+		if state, ok = r.step(state, y); !ok {
+			return ""
+		}
+	}
+	return spec.WhyRefused(r.base, state, position(r.ops, r.x))
+}

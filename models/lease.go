@@ -1,0 +1,285 @@
+package models
+
+import (
+	"cmp"
+	"fmt"
+	"hash/crc32"
+	"math"
+	"slices"
+	"time"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// A lease lasts at least its time to live from the call that obtained or renewed
+// it, and may end at any later time. The model ends one only when a result needs it.
+
+// expiry is the earliest time at which an owner can lose a lock.
+type expiry struct {
+	owner history.Value
+	at    int64
+}
+
+var noExpiry = expiry{at: math.MinInt64}
+
+// later returns the later of two expiries.
+func (e expiry) later(other expiry) expiry {
+	if other.at > e.at {
+		return other
+	}
+	return e
+}
+
+// refuse tells that an operation returned too early to follow e.
+func (e expiry) refuse(name string, ret int64) refusal {
+	return refuse("%s: the lease of %s had at least %v left", name, e.owner.Label(), time.Duration(e.at-ret))
+}
+
+type leaseState struct {
+	expiry                        // of the holder; no owner: the lock is free
+	passed          expiry        // the latest that the order relies on, so the time is past it
+	ttl             time.Duration // of the last grant or renewal
+	issued, written history.Value // the highest tokens
+	issuedTo        history.Value // who got issued, while that lease lasts
+}
+
+// anyOwner holds a lock from before the recording, or nobody does.
+var anyOwner = history.Keyword("unknown")
+
+type leaseIn struct {
+	f            string
+	owner, token history.Value
+	ttl          time.Duration
+	until, ret   int64
+}
+
+// leaseStep: the output is true, false, a token, or Absent for a release that does
+// not say whether its caller held the lease. A pending operation succeeds.
+func leaseStep(s leaseState, in leaseIn, out *history.Value) (leaseState, refusal) {
+	result := *cmp.Or(out, &history.True)
+	holds := s.owner == in.owner || s.owner == anyOwner
+	switch {
+	case in.ret < s.passed.at:
+		return s, s.passed.refuse("lease ended early", in.ret)
+	case in.f == "acquire" && result != history.False:
+		return s.grant(in, result)
+	case leaseReadOnly(in, out):
+		return s, nil
+	case in.f == "write" && in.token != history.Absent:
+		return s.write(in.token)
+	case result == history.False && s.owner == in.owner:
+		return s.expire("lease ended early", in.ret)
+	case result == history.False, result == history.Absent && s.owner != in.owner:
+		return s, nil
+	case !holds:
+		return s, refuse("lost lease: %s does not hold the lock, which is %s", in.owner.Label(), heldBy(s.owner))
+	case in.f == "release":
+		s.expiry, s.issuedTo = noExpiry, history.Absent
+	case in.f == "renew":
+		s = s.extend(in)
+	default:
+		s.owner = in.owner
+	}
+	return s, nil
+}
+
+func (s leaseState) expire(anomaly string, ret int64) (leaseState, refusal) {
+	if ret < s.at {
+		return s, s.refuse(anomaly, ret)
+	}
+	s.expiry, s.issuedTo, s.passed = noExpiry, history.Absent, s.passed.later(s.expiry)
+	return s, nil
+}
+
+// grant gives out the lease. Its holder may get it again, even with the same token.
+func (s leaseState) grant(in leaseIn, token history.Value) (next leaseState, why refusal) {
+	if next = s; s.owner != in.owner {
+		next, why = s.expire("two lock holders", in.ret)
+	}
+	if why == nil && isInt(token) {
+		if s.issued != history.Absent && compareNumbers(token, s.issued) <= 0 && (token != s.issued || in.owner != s.issuedTo) {
+			return s, refuse("token not increasing: token %s was already issued", s.issued.Label())
+		}
+		next.issued, next.issuedTo = token, in.owner
+	}
+	return next.extend(in), why
+}
+
+// extend starts the time to live anew. Only a smaller one can shorten a lease.
+func (s leaseState) extend(in leaseIn) leaseState {
+	if in.ttl >= s.ttl {
+		in.until = max(in.until, s.at)
+	}
+	s.expiry, s.ttl = expiry{in.owner, in.until}, in.ttl
+	return s
+}
+
+// leaseReadOnly holds for refusals, which are always safe, and pending writes.
+func leaseReadOnly(in leaseIn, out *history.Value) bool {
+	return in.f == "write" && out == nil || (in.f == "acquire" || in.f == "write") && out != nil && *out == history.False
+}
+
+// leaseFootprint gives each owner a place. A pending operation is of use only to
+// end the holder's lease early, or to give the lease to an owner who needs it.
+func leaseFootprint() *spec.Footprint[leaseState, leaseIn, history.Value] {
+	of := func(owner history.Value) spec.Places { return place(int64(crc32.ChecksumIEEE([]byte(owner.Text())))) }
+	return &spec.Footprint[leaseState, leaseIn, history.Value]{
+		Touches: func(in leaseIn) []spec.Places { return []spec.Places{of(in.owner)} },
+		Needs: func(s leaseState, in leaseIn, out *history.Value) []spec.Places {
+			if next, why := leaseStep(s, in, out); why == nil && next.passed == s.passed {
+				return nil
+			}
+			return []spec.Places{of(in.owner), of(s.owner)}
+		},
+	}
+}
+
+func (s leaseState) write(token history.Value) (leaseState, refusal) {
+	if s.written != history.Absent && compareNumbers(token, s.written) < 0 {
+		return s, refuse("stale token accepted: the resource had already accepted token %s", s.written.Label())
+	}
+	s.written = token
+	return s, nil
+}
+
+func leaseText(in leaseIn, out *history.Value) string {
+	text := in.f
+	if in.ttl > 0 {
+		text += " for " + in.ttl.String()
+	}
+	if in.token != history.Absent {
+		text += " with token " + in.token.Label()
+	}
+	if out != nil && *out != history.Absent && (*out != history.True || in.f == "release") {
+		text += " = " + out.Label()
+	}
+	return text
+}
+
+// parseTTL requires a unit, since stores count in seconds or milliseconds.
+func parseTTL(text string) (time.Duration, bool) {
+	ttl, err := time.ParseDuration(text)
+	return ttl, err == nil && ttl > 0 && ttl <= history.MaxTime
+}
+
+func leaseOp(f string, fenced bool, doc OpDoc) operation[leaseIn, history.Value] {
+	fields, want := []string{"ttl", "owner", "token"}, `nothing, or an object with "ttl" (a duration such as "5s") and "owner"`
+	if f == "write" || f == "release" {
+		fields, want = []string{"token", "owner", "value"}, `nothing, or an object with "owner" (for a token, use the model fenced-lease)`
+		if fenced {
+			want = `an integer token, or an object with "token" and "owner"`
+		}
+	}
+	doc.F = f
+	return operation[leaseIn, history.Value]{OpDoc: doc, out: leaseOutput(f, fenced), in: func(v history.Value) (leaseIn, string) {
+		a, ok := arguments(v, fields...)
+		in, valid := leaseIn{f: f, owner: a[1]}, a[0] == history.Absent
+		switch {
+		case fields[0] == "ttl" && !valid:
+			in.ttl, valid = parseTTL(bareName(a[0]))
+		case fenced && (f == "write" || !valid):
+			in.token, valid = a[0], isInt(a[0])
+		}
+		return in, unless(ok && valid, want)
+	}}
+}
+
+func leaseOutput(f string, fenced bool) func(recorded) (history.Value, bool, string) {
+	return func(r recorded) (history.Value, bool, string) {
+		switch {
+		case r.out == history.False || f == "acquire" && fenced && r.out == history.Null:
+			return history.False, true, ""
+		case f == "acquire" && fenced:
+			return r.out, true, unless(isInt(r.out), "an integer token, null or false")
+		case f == "acquire" && (r.out == history.Null || isInt(r.out)):
+			return r.out, false, "true or false (for a token, use the model fenced-lease)"
+		case f == "release" && r.out != history.True:
+			return history.Absent, true, unless(r.acknowledges(), "true, false or nothing")
+		}
+		return history.True, true, unless(r.acknowledges(), "true, false or nothing")
+	}
+}
+
+func leaseEntry() Entry       { return leaseWith("lease", false, 0) }
+func fencedLeaseEntry() Entry { return leaseWith("fenced-lease", true, 0) }
+
+// leaseWith is the entry for a default time to live; 0: none.
+func leaseWith(name string, fenced bool, ttl time.Duration) Entry {
+	e := Entry{Name: name, Initial: `"free"`, Doc: "A lock with a time to live (lease:ttl=5s sets a default). Only its holder may write to the resource."}
+	granted, write := "true or nothing; false if it was refused", ""
+	if fenced {
+		e.Doc = "A lease with increasing fencing tokens. The resource must reject a token below one it has accepted."
+		granted, write = "the token; null or false if it was refused", "the token"
+	}
+	e.withTTL = func(name string, ttl time.Duration) Entry { return leaseWith(name, fenced, ttl) }
+	const ttlDoc, heldDoc = `the time to live, such as "5s", or {ttl, owner}`, "true or nothing; false if the lease was lost"
+	return inSetting(e, []operation[leaseIn, history.Value]{
+		leaseOp("acquire", fenced, OpDoc{Aliases: []string{"lock", "try-acquire", "try-lock"}, In: ttlDoc, Out: granted}),
+		leaseOp("renew", fenced, OpDoc{Aliases: []string{"keep-alive", "extend", "refresh"}, In: ttlDoc, Out: heldDoc}),
+		leaseOp("release", fenced, OpDoc{Aliases: []string{"unlock"}, Out: "whether the caller still held it; optional"}),
+		leaseOp("write", fenced, OpDoc{Aliases: []string{"use"}, In: write, Out: "true or nothing; false if the resource rejected it"}),
+	}, func(s setting[leaseIn, history.Value]) (spec.Model[leaseState, leaseIn, history.Value], error) {
+		first := leaseState{expiry: noExpiry, passed: noExpiry}
+		if s.options.unknown(s.h) {
+			first.owner = anyOwner
+		}
+		return explained(spec.Model[leaseState, leaseIn, history.Value]{
+			Init:     func() leaseState { return first },
+			Unknown:  &leaseState{expiry: expiry{anyOwner, noExpiry.at}, passed: noExpiry},
+			ReadOnly: leaseReadOnly, Footprint: leaseFootprint(),
+			Refusable: func(in leaseIn, out *history.Value) bool {
+				return out != nil && *out != history.Absent && !leaseReadOnly(in, out)
+			},
+			Text:     leaseText,
+			Describe: func(s leaseState) string { return heldBy(s.owner) },
+		}, leaseStep), timeLeases(s, name, ttl)
+	})
+}
+
+// timeLeases gives each operation its owner and times. A renewal without a time to
+// live has that of its owner's last acquire.
+func timeLeases(s setting[leaseIn, history.Value], model string, ttl time.Duration) error {
+	type lease struct {
+		key string
+		who history.Value
+	}
+	slack, owners, ttls := newWhen(s.h).slack, map[lease]history.Value{}, map[lease]time.Duration{}
+	byCall := make([]int, len(s.Ops))
+	for i := range byCall {
+		byCall[i] = i
+	}
+	slices.SortStableFunc(byCall, func(a, b int) int { return cmp.Compare(s.Ops[a].Invoke, s.Ops[b].Invoke) })
+	for _, i := range byCall {
+		op, in := &s.Ops[i], &s.Ops[i].In
+		client := lease{op.Key, s.ClientOf(op.Process)}
+		in.owner = cmp.Or(in.owner, owners[client], client.who)
+		own := lease{op.Key, in.owner}
+		switch owners[client] = in.owner; in.f {
+		case "acquire":
+			in.ttl = cmp.Or(in.ttl, ttl)
+			ttls[own] = in.ttl
+		case "renew":
+			in.ttl = cmp.Or(in.ttl, ttls[own], ttl)
+		}
+		switch {
+		case op.Outcome == history.Fail:
+		case op.Outcome == history.OK && op.NoOut:
+			return s.Errorf(i, "the result of %s is not recorded, but model %s needs it", op.F, model)
+		case in.ttl == 0 && in.f == "acquire":
+			return s.Errorf(i, `%s has no time to live; record one as its input, such as "5s", or use --model %s:ttl=5s`, op.F, model)
+		}
+		if in.f != "release" { // so that pending releases are interchangeable
+			in.until = op.Invoke + int64(in.ttl)
+		}
+		_, in.ret = widened(s.h, i, slack)
+	}
+	return needsTimes(s.h, model)
+}
+
+func needsTimes(h *history.Raw, model string) error {
+	if h.Untimed && h.Len() > 0 {
+		return &history.Error{Path: h.Path, Msg: fmt.Sprintf("model %s needs times, but some events have none", model)}
+	}
+	return nil
+}

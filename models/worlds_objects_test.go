@@ -1,0 +1,342 @@
+package models_test
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"pinyon/models"
+)
+
+// digits lists all arrays whose first n elements are below base.
+func digits(n, base int) [][4]int {
+	all := [][4]int{{}}
+	for i := range n {
+		for _, w := range all {
+			for w[i] = 1; w[i] < base; w[i]++ {
+				all = append(all, w)
+			}
+		}
+	}
+	return all
+}
+
+// A namespace is the inodes (0: none) of d/a, d/b, d/c and e/a.
+func namespaceWorlds() worlds[[4]int] {
+	type W = [4]int
+	dirs, names := []string{"d", "d", "d", "e"}, []string{`"a"`, `"b"`, `"c"`, `"a"`}
+	return worlds[W]{model: objectModel("namespace"), starts: digits(4, 3), choose: func(r *worldRun[W], op *worldOp[W]) {
+		at, to := r.IntN(4), r.IntN(4)
+		op.key, op.in, op.f = dirs[at], names[at], anyOf(r.Rand, "create", "lookup", "unlink", "rename", "readdir")
+		switch op.f {
+		case "rename":
+			op.in = fmt.Sprintf(`{"from":%s,"to":%s,"dir":%q}`, names[at], names[to], dirs[to])
+		case "readdir":
+			op.in = anyOf(r.Rand, "", "0", "5")
+		}
+		op.run = func(w W, _ int, may func(W, string)) {
+			if dirs[at] != dirs[to] && op.f == "rename" {
+				may(w, `"ENOENT"`) // the other directory may be gone
+			}
+			switch inode := w[at]; {
+			case op.f == "readdir":
+				var list []string
+				for i := range w {
+					if w[i] > 0 && dirs[i] == op.key {
+						list = append(list, "["+names[i]+","+strconv.Itoa(w[i])+"]")
+					}
+				}
+				for i := range len(list) + 1 {
+					for j := i; j <= len(list); j++ {
+						if j-i == len(list) || op.in == "5" || op.in == "0" && i == 0 && j > 0 {
+							may(w, "["+strings.Join(list[i:j], ",")+"]")
+						}
+					}
+				}
+			case op.f == "create" && inode > 0:
+				may(w, `"EEXIST"`)
+			case op.f == "create":
+				for w[at] = 1; w[at] < 3; w[at]++ {
+					may(w, strconv.Itoa(w[at]))
+				}
+			case inode == 0:
+				may(w, `"ENOENT"`)
+			case op.f == "lookup":
+				may(w, strconv.Itoa(inode))
+			default:
+				if w[at] = 0; op.f == "rename" {
+					w[to] = inode
+				}
+				may(w, "")
+			}
+		}
+	}}
+}
+
+// doomedFile decides at each write which of its bytes the crash will undo. A state
+// in which such a byte is then synced or read is impossible.
+type doomedFile struct {
+	bytes  [4]int
+	doomed [3]bool
+}
+
+func (w doomedFile) write(from int, data []int, losable bool, may func(doomedFile, string)) {
+	if len(data) == 0 {
+		may(w, "")
+		return
+	}
+	if w.doomed[from] = true; losable {
+		w.write(from+1, data[1:], losable, may)
+	}
+	w.bytes[from], w.doomed[from] = data[0], false
+	w.write(from+1, data[1:], losable, may)
+}
+
+func extentWorlds() worlds[doomedFile] {
+	type W = doomedFile
+	var starts []W
+	for _, bytes := range digits(3, 3) {
+		starts = append(starts, W{bytes: bytes})
+	}
+	list := func(data []int) string { return strings.ReplaceAll(fmt.Sprint(data), " ", ",") }
+	return worlds[W]{model: objectModel("extent"), starts: starts, crashes: true, choose: func(r *worldRun[W], op *worldOp[W]) {
+		from := r.IntN(3)
+		data := []int{1 + r.IntN(2), 1 + r.IntN(2), 1 + r.IntN(2)}[:1+r.IntN(3-from)]
+		op.f = anyOf(r.Rand, "write", "write", "write", "read", "read", "read", "read", "fsync", "fsync", "truncate", "fallocate")
+		op.in = map[string]string{"write": fmt.Sprintf("[%d,%s]", from, list(data)), "read": list([]int{from, len(data)}),
+			"truncate": fmt.Sprint(from), "fallocate": list([]int{from, 1})}[op.f]
+		losable, alive := op.node == 0 && op.call <= r.crash, op.node == 0 && op.call < r.crash
+		op.run = func(w W, _ int, may func(W, string)) {
+			switch op.f {
+			case "write":
+				w.write(from, data, losable, may)
+			case "truncate":
+				w.write(from, make([]int, 3-from), losable, may)
+			case "fallocate":
+				for b := range 3 {
+					w.write(from, []int{b}, false, may)
+				}
+			case "fsync":
+				if may(w, `"EIO"`); !alive || w.doomed == [3]bool{} {
+					may(w, "")
+				}
+			default:
+				for pos := from; pos < 3; pos++ {
+					if w.doomed[pos] && (alive || op.pending || op.ret < r.crash) {
+						return
+					}
+					if w.doomed[pos] = false; pos+1 == from+len(data) {
+						may(w, list(w.bytes[from:pos+1]))
+					}
+				}
+				for end := 2; end >= from && w.bytes[end] == 0; end-- { // the file may end here
+					if end < from+len(data) {
+						may(w, list(w.bytes[from:end]))
+					}
+				}
+			}
+		}
+	}}
+}
+
+func blockWorlds() worlds[[4]int] {
+	type W = [4]int
+	return worlds[W]{model: objectModel("block"), starts: digits(4, 2), choose: func(r *worldRun[W], op *worldOp[W]) {
+		from, n, to := r.IntN(3), 1+r.IntN(2), r.IntN(2)
+		op.f, op.in = []string{"release", "reserve"}[to], fmt.Sprintf("[%d,%d]", from, n)
+		op.run = func(w W, _ int, may func(W, string)) {
+			if w[from] != to && w[from+n-1] != to {
+				w[from], w[from+n-1] = to, to
+				may(w, "")
+			}
+		}
+	}}
+}
+
+func generationWorlds() worlds[[3]int] {
+	type W = [3]int
+	return worlds[W]{model: objectModel("generation"), starts: []W{{}}, choose: func(r *worldRun[W], op *worldOp[W]) {
+		g, node := 1+r.IntN(3), r.IntN(4)
+		if op.f, op.in = anyOf(r.Rand, "commit", "commit", "fence"), fmt.Sprint(g); op.f == "fence" && node < 3 {
+			op.in = fmt.Sprintf(`[%d,"n%d"]`, g, node)
+		}
+		op.run = func(w W, _ int, may func(W, string)) {
+			if op.f == "commit" {
+				if g > w[op.node] {
+					may(w, "true")
+				}
+				w[op.node] = max(w[op.node], g) // by a fence that was not recorded
+				may(w, `"fenced"`)
+				return
+			}
+			for n := range w {
+				if n == node || node == 3 {
+					w[n] = max(w[n], g)
+				}
+			}
+			may(w, "")
+		}
+	}}
+}
+
+// sharedLock counts each node's holds: those of completed acquires, and of pending ones.
+type sharedLock struct {
+	holds     [3][2]int8
+	exclusive bool
+}
+
+func sessionWorlds() worlds[sharedLock] {
+	type W = sharedLock
+	const ttl = 4
+	return worlds[W]{model: objectModel("rw-mutex:ttl=4ns"), starts: []W{{}}, timed: true, crashes: true, choose: func(r *worldRun[W], op *worldOp[W]) {
+		op.f = anyOf(r.Rand, "try-acquire-read", "try-acquire-write", "release")
+		exclusive, kind := op.f == "try-acquire-write", map[bool]int{true: 1}[op.pending]
+		op.run = func(w W, t int, may func(W, string)) {
+			if r.crash > 0 && t > r.crash+ttl {
+				w.holds[0][0] = 0
+			}
+			for node, holds := range w.holds {
+				if lapsed := w; holds != [2]int8{} && (t >= r.lastEvent(node)+ttl || node == 0 && r.crash > 0 && t >= r.lastEvent(0)) {
+					lapsed.holds[node] = [2]int8{}
+					op.run(lapsed, t, may)
+				}
+			}
+			switch {
+			case op.f == "release":
+				for k, n := range w.holds[op.node] {
+					if next := w; n > 0 {
+						next.holds[op.node][k]--
+						may(next, "")
+					}
+				}
+			case w.holds != [3][2]int8{} && (w.exclusive || exclusive):
+				may(w, "false")
+			default:
+				w.holds[op.node][kind]++
+				w.exclusive = exclusive
+				may(w, "true")
+			}
+		}
+	}}
+}
+
+// timedLock has no owner while that is 0; token is the holder's, if it was recorded.
+type timedLock struct{ owner, until, ttl, token, issued, written int }
+
+func leaseWorlds(fenced bool) worlds[timedLock] {
+	type W = timedLock
+	return worlds[W]{model: objectModel(map[bool]string{true: "fenced-"}[fenced] + "lease"), starts: []W{{}}, timed: true, choose: func(r *worldRun[W], op *worldOp[W]) {
+		ttl, token, me := 3+r.IntN(12), 1+op.call/6+r.IntN(3), op.node+1
+		if op.f, op.in = anyOf(r.Rand, "acquire", "acquire", "acquire", "acquire", "renew", "release", "write"), ""; op.f == "acquire" || op.f == "renew" {
+			op.in = fmt.Sprintf(`"%dns"`, ttl)
+		} else if fenced {
+			op.in = fmt.Sprint(token)
+		}
+		op.run = func(w W, t int, may func(W, string)) {
+			free, mine := W{issued: w.issued, written: w.written}, w
+			if mine.owner, mine.until, mine.ttl = me, op.call+ttl, ttl; ttl >= w.ttl {
+				mine.until = max(mine.until, w.until)
+			}
+			if w.owner != 0 && t >= w.until {
+				op.run(free, t, may)
+			}
+			if op.f == "acquire" || op.f == "write" || w.owner != me {
+				may(w, "false")
+			}
+			switch available := op.f == "acquire" && (w.owner == 0 || w.owner == me); {
+			case available && (!fenced || op.pending):
+				may(mine, "true")
+			case available && (token > w.issued || token == w.token):
+				mine.token, mine.issued = token, token
+				may(mine, strconv.Itoa(token))
+			case op.f == "write" && fenced:
+				if token >= w.written {
+					w.written = token
+					may(w, "true")
+				}
+			case w.owner == me && op.f != "acquire":
+				may(map[string]W{"renew": mine, "release": free, "write": w}[op.f], "true")
+			}
+		}
+	}}
+}
+
+// valueWorlds are one register or key, as JSON.
+func valueWorlds(model string, fs ...string) worlds[string] {
+	o := worlds[string]{model: objectModel(model), starts: []string{"null", "0", "1", `""`, `"x"`}, rare: []string{`"y"`}}
+	for n := 1; n < 9; n++ {
+		o.rare = append(o.rare, strconv.Itoa(-n), strconv.Itoa(n+1), `"x`+strings.Repeat("x", n)+`"`)
+	}
+	o.choose = func(r *worldRun[string], op *worldOp[string]) {
+		from, to := anyOf(r.Rand, o.starts...), anyOf(r.Rand, o.starts...)
+		op.f = anyOf(r.Rand, fs...)
+		op.in = map[string]string{"write": to, "cas": "[" + from + "," + to + "]", "add": "1", "append": `"x"`}[op.f]
+		op.run = func(w string, _ int, may func(string, string)) {
+			switch n, err := strconv.Atoi(w); {
+			case op.f == "read":
+				may(w, w)
+			case op.f == "write", op.f == "cas" && w == from:
+				may(to, "true")
+			case op.f == "cas":
+				may(w, "false")
+			case op.f == "add" && (err == nil || w == "null"):
+				may(strconv.Itoa(n+1), strconv.Itoa(n+1))
+			case op.f == "append" && err != nil:
+				may(`"`+strings.Trim(w, `"nul`)+`x"`, "")
+			}
+		}
+	}
+	return o
+}
+
+// mixedWorlds are a set of at most one element, a lock and a register, all with one
+// key, and a counter.
+func mixedWorlds() worlds[[4]int] {
+	type W = [4]int
+	rule := func(pattern, name string) models.Rule { return models.Rule{Pattern: pattern, Model: objectModel(name)} }
+	o := worlds[W]{starts: digits(4, 2), model: models.Mixed(rule("*", "set"), rule("op:*lock", "owner-mutex"), rule("k op:r|w", "register"), rule("c*", "counter"))}
+	for _, w := range digits(3, 4) {
+		for w[3] = -7; w[3] < 9 && w[0] < 2 && w[2] < 2; w[3]++ {
+			o.rare = append(o.rare, w)
+		}
+	}
+	o.choose = func(r *worldRun[W], op *worldOp[W]) {
+		bit, me := r.IntN(2), op.node+1
+		op.key, op.f = "k", anyOf(r.Rand, "insert", "remove", "contains", "members", "try-lock", "try-lock", "unlock", "r", "r", "w", "inc", "value")
+		if op.in = map[string]string{"insert": "7", "remove": "7", "contains": "7", "w": fmt.Sprint(bit)}[op.f]; op.f == "inc" || op.f == "value" {
+			op.key = "count"
+		}
+		op.run = func(w W, _ int, may func(W, string)) {
+			out := ""
+			switch op.f {
+			case "insert":
+				w[0], out = 1, strconv.FormatBool(w[0] == 0)
+			case "remove":
+				w[0], out = 0, strconv.FormatBool(w[0] == 1)
+			case "contains":
+				out = strconv.FormatBool(w[0] == 1)
+			case "members":
+				out = []string{"[]", "[7]"}[w[0]]
+			case "try-lock":
+				if out = "false"; w[1] == 0 {
+					w[1], out = me, "true"
+				}
+			case "unlock":
+				if w[1] -= me; w[1] != 0 {
+					return
+				}
+			case "r":
+				out = strconv.Itoa(w[2])
+			case "w":
+				w[2] = bit
+			case "inc":
+				w[3]++
+				fallthrough
+			default:
+				out = strconv.Itoa(w[3])
+			}
+			may(w, out)
+		}
+	}
+	return o
+}
