@@ -84,6 +84,9 @@ func givenServer(given string, s catalog.Store) (string, error) {
 	if _, err := os.Stat(given); err != nil {
 		return "", usagef("--server %s: no such file, folder or program on PATH", given)
 	}
+	if !isFile(given) && len(s.Servers) > 0 {
+		return "", usagef("--server %s: this folder has no %s; name the file itself", given, path.Base(s.Servers[0]))
+	}
 	return filepath.Abs(given)
 }
 

@@ -67,7 +67,7 @@ func openAdapter(flag string, command []string, config adapter.Config) openTarge
 		t, err := harness.ProgramWith(ctx, command, config)
 		switch {
 		case errors.Is(err, harness.ErrOption):
-			return nil, usagef("%v", err)
+			return nil, usagef("--option%s", strings.TrimPrefix(err.Error(), harness.ErrOption.Error()))
 		case err != nil:
 			return nil, &status{exitFailure, fmt.Errorf("%s: %w", flag, err)}
 		}

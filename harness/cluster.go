@@ -133,8 +133,15 @@ func (c *cluster) ended(id string) error {
 func (n *node) lastWords() string {
 	text, _ := os.ReadFile(n.log.Name())
 	text = bytes.TrimSpace(text)
-	return fmt.Sprintf("%.400s; see %s", text[bytes.LastIndexByte(text, '\n')+1:], n.log.Name())
+	last := string(text[bytes.LastIndexByte(text, '\n')+1:])
+	if last == "" || last == n.banner() {
+		last = "no output"
+	}
+	return fmt.Sprintf("%.400s; see %s", last, n.log.Name())
 }
+
+// banner marks each start in the node's log.
+func (n *node) banner() string { return "-- " + n.spec.ID + " starts" }
 
 // probeAll has one exchange over every link: a probe that cannot succeed would
 // take every silence for a fault.

@@ -20,7 +20,7 @@ func (c *cluster) launch(ctx context.Context, id string) error {
 		err = c.setUp(ctx, n, command)
 	}
 	if err == nil {
-		fmt.Fprintf(n.log, "-- %s starts\n", id)
+		fmt.Fprintln(n.log, n.banner())
 		err = c.spawn(n, c.disks.of[id], command)
 	}
 	if err != nil {

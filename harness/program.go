@@ -152,11 +152,6 @@ func (p *program) call(ctx context.Context, q adapter.Request, reply any) error 
 func (p *program) ask(ctx context.Context, call adapter.Request) (answer, error) {
 	if until, ok := ctx.Deadline(); ok {
 		call.TimeoutMS = untilMilliseconds(until)
-		if call.Call != "ping" { // a late ping is a failed probe
-			var cancel func()
-			ctx, cancel = extend(ctx, until.Add(replyGrace))
-			defer cancel()
-		}
 	}
 	c := make(chan answer, 1)
 	p.mutex.Lock()
@@ -167,7 +162,7 @@ func (p *program) ask(ctx context.Context, call adapter.Request) (answer, error)
 	p.last++
 	call.ID = p.last
 	p.waiting[p.last] = c
-	line, err := json.Marshal(call)
+	line, err := json.Marshal(&call)
 	if err == nil {
 		err = p.write(ctx, append(line, '\n'))
 	}
@@ -178,13 +173,27 @@ func (p *program) ask(ctx context.Context, call adapter.Request) (answer, error)
 	if err != nil {
 		return answer{}, err
 	}
-	select {
-	case a, ok := <-c:
-		if !ok {
-			return a, p.ended
+	return p.await(ctx, &call, c)
+}
+
+// await waits for the reply to a call. Unless it is a ping, whose lateness is the
+// point, the adapter has replyGrace beyond the deadline.
+func (p *program) await(ctx context.Context, call *adapter.Request, c <-chan answer) (answer, error) {
+	var late <-chan time.Time
+	for done := ctx.Done(); ; done = nil {
+		select {
+		case a, ok := <-c:
+			if !ok {
+				return a, p.ended
+			}
+			return a, nil
+		case <-done:
+			if call.Call != "ping" && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+				late = time.After(replyGrace)
+				continue
+			}
+		case <-late:
 		}
-		return a, nil
-	case <-ctx.Done():
 		p.mutex.Lock()
 		delete(p.waiting, call.ID)
 		p.mutex.Unlock()
@@ -197,7 +206,7 @@ func (p *program) ask(ctx context.Context, call adapter.Request) (answer, error)
 // the lock.
 func (p *program) write(ctx context.Context, line []byte) error {
 	until, ok := ctx.Deadline()
-	if !ok {
+	if until = until.Add(replyGrace); !ok {
 		until = time.Now().Add(readWithin)
 	}
 	if in, ok := p.stdin.(*os.File); ok {
@@ -256,17 +265,6 @@ func (c *programClient) Close() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	_, _ = c.ask(ctx, adapter.Request{Call: "close", Client: c.name})
-}
-
-// extend returns ctx with a later deadline. Canceling ctx still cancels it.
-func extend(ctx context.Context, deadline time.Time) (context.Context, func()) {
-	later, cancel := context.WithDeadline(context.WithoutCancel(ctx), deadline)
-	stop := context.AfterFunc(ctx, func() {
-		if errors.Is(ctx.Err(), context.Canceled) {
-			cancel()
-		}
-	})
-	return later, func() { stop(); cancel() }
 }
 
 // Do never knows more than the program says: no answer in time, or one that

@@ -18,7 +18,7 @@ var labRules = []mutation{
 	lab("TestKill9LeavesNoDescendant", "A supervisor adopts orphans.", supervisorGo, `setChildSubreaper, 1, 0`, `setChildSubreaper, 0, 0`),
 	lab("TestKill9LeavesNoDescendant", "A supervisor survives a kill of the harness's group.", processGo, `Setpgid: true`, `Setpgid: false`),
 	lab("TestFaultsReachDetachedChildren", "A pause reaches detached children.", processGo, `group != p.id`, `group < 0`),
-	lab("TestProgramKeepsItsReason", "The harness waits longer than the adapter.", programGo, `until.Add(replyGrace)`, `until`),
+	lab("TestProgramKeepsItsReason", "The harness waits longer than the adapter.", programGo, `time.After(replyGrace)`, `time.After(0)`),
 	lab("TestProgramTakesNoClockFaults", "An unsupported fault is rejected before the run.", vainGo, `t.(Clocked); !ok`, `t.(Clocked); ok`),
 	lab("TestClientOutlivesItsProcesses", "The harness records each process's client.", clientsGo, `Client: s.owner, `, ``),
 	lab("TestNotesNameWhatWasHit", "A note omits the nodes a fault missed.", nemesisGo, `case missed[id] != nil:`, `case false:`),
