@@ -41,27 +41,34 @@ func TestMinoritiesMayDie(t *testing.T) {
 		}
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
-			var both sync.WaitGroup // they mostly wait
-			for nodes, minorities := range map[int][][]string{3: {{"n1"}, {"n2"}, {"n3"}}, 5: pairs} {
-				both.Go(func() {
-					t.Run(fmt.Sprint(nodes), func(t *testing.T) { survives(t, s.Name, nodes, minorities) })
-				})
-			}
-			both.Wait()
+			survives(t, s.Name, [][]string{{"n1"}, {"n2"}, {"n3"}}, pairs)
 		})
 	}
 }
 
-// survives allows for a busy machine, which needs longer for an election. A store
-// that cannot make progress stalls at any pace, and a violation is never retried.
-func survives(t *testing.T, store string, nodes int, minorities [][]string) {
-	var stalls []string
-	for _, slow := range []time.Duration{1, 4} {
-		if stalls = killed(t, store, nodes, minorities, slow); len(stalls) == 0 {
-			return
+// survives runs a cluster for each list of minorities, all at once, since they
+// mostly wait. On a busy machine, those that stall run again, slowly and one by
+// one. A store that cannot make progress stalls at any pace, and a violation is
+// never retried.
+func survives(t *testing.T, store string, lists ...[][]string) {
+	stalls := make([][]string, len(lists))
+	attempt := func(i int, slow time.Duration) {
+		nodes := 2*len(lists[i][0]) + 1
+		t.Run(fmt.Sprint(nodes), func(t *testing.T) { stalls[i] = killed(t, store, nodes, lists[i], slow) })
+	}
+	var all sync.WaitGroup
+	for i := range lists {
+		all.Go(func() { attempt(i, 1) })
+	}
+	all.Wait()
+	for i := range lists {
+		if stalls[i] != nil {
+			attempt(i, 4)
+		}
+		if stalls[i] != nil {
+			t.Error(strings.Join(stalls[i], "\n"))
 		}
 	}
-	t.Error(strings.Join(stalls, "\n"))
 }
 
 // killed kills one minority after the other, with all times multiplied by slow,
@@ -75,7 +82,11 @@ func killed(t *testing.T, store string, nodes int, minorities [][]string, slow t
 		schedule.Duration += down
 	}
 	schedule.Duration += up
-	sum := recorded(t, Config{Target: fixtureOf(t, store, ""), Nodes: nodes, Clients: 2 * nodes, Duration: schedule.Duration, Rate: 100 / float64(slow), Seed: 1, Schedule: schedule})
+	sum, err := try(t, Config{Target: fixtureOf(t, store, ""), Nodes: nodes, Clients: 2 * nodes, Duration: schedule.Duration, Rate: 100 / float64(slow), Seed: 1, Schedule: schedule})
+	if sum == nil { // it did not start in time
+		return []string{err.Error()}
+	}
+	must(t, err)
 	h := loaded(t, sum.History)
 	if len(sum.Evidence) != len(minorities) {
 		t.Fatalf("%d faults, want %d", len(sum.Evidence), len(minorities))

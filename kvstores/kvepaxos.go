@@ -74,15 +74,18 @@ type epaxos struct {
 	lock    sync.Mutex // guards all that follows
 	journal *journal
 	epaxosLog
-	run        epaxosExecution
-	waiting    map[epaxosID][]chan Reply
-	asked      map[operation]epaxosID // the instance of a request, as far as it is known here
-	leading    map[epaxosID]bool      // this node is deciding it
-	later      map[epaxosID]time.Time // when it will try to
-	stuck      []time.Time            // by replica: since when its next commit is missed
-	stuckAt    []int64
-	fetching   bool
-	fetchTurn  int
+	run       epaxosExecution
+	waiting   map[epaxosID][]chan Reply
+	asked     map[operation]epaxosID // the instance of a request, as far as it is known here
+	leading   map[epaxosID]bool      // this node is deciding it
+	later     map[epaxosID]time.Time // when it will try to
+	stuck     []time.Time            // by replica: since when its next commit is missed
+	stuckAt   []int64
+	fetching  bool
+	fetchTurn int
+
+	recovering int   // recoveries in progress
+	window     int   // how many may run besides the first
 	fastAgreed int64 // committed without an accept, for tests
 }
 

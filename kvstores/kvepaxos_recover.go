@@ -59,13 +59,32 @@ func (e *epaxos) revive(q int, last int64, now time.Time) {
 		if now.Sub(since) < patient || e.leading[id] || now.Before(e.later[id]) {
 			continue
 		}
+		if e.recovering > e.window {
+			return
+		}
 		e.leading[id] = true
+		e.recovering++
 		e.spawn(func() {
-			if err := e.recover(id); err != nil && !errors.Is(err, errPreempted) {
+			err := e.recover(id)
+			e.adapt(err)
+			if err != nil && !errors.Is(err, errPreempted) {
 				fmt.Fprintf(e.Log, "%s: recovery of instance %v: %v\n", e.ID, id, err)
 			}
 			e.rest(id)
 		})
+	}
+}
+
+// adapt ends a recovery and adjusts how many may run at once. Without this limit,
+// recoveries that time out on an overloaded machine keep it overloaded for good.
+func (e *epaxos) adapt(err error) {
+	e.lock.Lock()
+	defer e.lock.Unlock()
+	e.recovering--
+	if err != nil {
+		e.window /= 2
+	} else {
+		e.window = min(e.window+1, epaxosRecover)
 	}
 }
 
