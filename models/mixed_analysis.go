@@ -43,7 +43,7 @@ func analysisAsModel(name string) func(*history.Raw, Options) (*spec.Subject, er
 // CanStart returns ErrNeedsInitial if h starts in an unknown state, and a would
 // take what was there before for an anomaly.
 func (a Analysis) CanStart(h *history.Raw) error {
-	if h.Header.InitialUnknown && a.Name != "page-cache" && !strings.Contains(a.Name, "-ids") {
+	if h.Header.InitialUnknown && a.Name != "page-cache" && !strings.HasPrefix(a.Initial, "unknown") && !strings.Contains(a.Name, "-ids") {
 		return fmt.Errorf("analysis %s %w", a.Name, ErrNeedsInitial)
 	}
 	return nil
