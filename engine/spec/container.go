@@ -72,11 +72,8 @@ type Containers interface {
 	Accesses() *Accesses
 }
 
-// contained is typed for a model of a container.
-type contained[S, In, Out any] struct{ *typed[S, In, Out] }
-
 // Accesses implements Containers.
-func (c *contained[S, In, Out]) Accesses() *Accesses {
+func (c *typed[S, In, Out]) Accesses() *Accesses {
 	k, n := c.model.Container, c.view.N
 	a := &Accesses{Discipline: k.Discipline, Kind: make([]AccessKind, n), Value: make([]int32, n)}
 	if k.Discipline == ByIndex {
@@ -115,7 +112,7 @@ func (c *contained[S, In, Out]) Accesses() *Accesses {
 	return a
 }
 
-func (c *contained[S, In, Out]) access(op int32) Access {
+func (c *typed[S, In, Out]) access(op int32) Access {
 	defer c.blame(op)
 	in, out := c.call(op)
 	return c.model.Container.Access(*in, out)
@@ -137,6 +134,3 @@ func ranks(values []any, compare func(a, b any) int) []int32 {
 	}
 	return rank
 }
-
-// Replay implements Replayer.
-func (c *contained[S, In, Out]) Replay(order []int32) int { return c.replay(order) }

@@ -123,14 +123,8 @@ type Effects interface {
 	Tallies() *Tallies
 }
 
-// effective is typed for a model with such knowledge.
-type effective[S, In, Out any] struct{ *typed[S, In, Out] }
-
-// Replay implements Replayer.
-func (e *effective[S, In, Out]) Replay(order []int32) int { return e.replay(order) }
-
 // Locks implements Effects.
-func (e *effective[S, In, Out]) Locks() *Locks {
+func (e *typed[S, In, Out]) Locks() *Locks {
 	k, n := e.model.Lock, e.view.N
 	if k == nil {
 		return nil
@@ -138,7 +132,7 @@ func (e *effective[S, In, Out]) Locks() *Locks {
 	l := &Locks{Reentrant: k.Reentrant, Fenced: k.Fenced, Kind: make([]LockKind, n), Owner: make([]int32, n), Token: make([]int64, n)}
 	var owners numbering
 	for op := range int32(n) {
-		use := ask(e.typed, op, k.Use)
+		use := ask(e, op, k.Use)
 		if l.Kind[op], l.Owner[op], l.Token[op] = use.Kind, -1, use.Token; use.Owner != nil {
 			l.Owner[op], _ = owners.of(use.Owner)
 		}
@@ -148,7 +142,7 @@ func (e *effective[S, In, Out]) Locks() *Locks {
 }
 
 // Members implements Effects.
-func (e *effective[S, In, Out]) Members() *Memberships {
+func (e *typed[S, In, Out]) Members() *Memberships {
 	k, n := e.model.Members, e.view.N
 	if k == nil {
 		return nil
@@ -156,7 +150,7 @@ func (e *effective[S, In, Out]) Members() *Memberships {
 	m := &Memberships{Kind: make([]MemberKind, n), Member: make([]int32, n)}
 	var members numbering
 	for op := range int32(n) {
-		use := ask(e.typed, op, k.Use)
+		use := ask(e, op, k.Use)
 		if m.Kind[op], m.Member[op] = use.Kind, -1; use.Kind > MemberNothing {
 			x, fresh := members.of(use.Member)
 			if m.Member[op] = x; fresh {
@@ -168,13 +162,13 @@ func (e *effective[S, In, Out]) Members() *Memberships {
 }
 
 // Tallies implements Effects.
-func (e *effective[S, In, Out]) Tallies() *Tallies {
+func (e *typed[S, In, Out]) Tallies() *Tallies {
 	if e.model.Count == nil {
 		return nil
 	}
 	c := &Tallies{Initial: e.model.Count.Initial, Uses: make([]CountUse, e.view.N)}
 	for op := range c.Uses {
-		c.Uses[op] = ask(e.typed, int32(op), e.model.Count.Use)
+		c.Uses[op] = ask(e, int32(op), e.model.Count.Use)
 	}
 	return c
 }

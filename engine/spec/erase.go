@@ -169,21 +169,20 @@ func (e *erased[S, In, Out]) machine(ctx context.Context, v *history.View, debug
 	}
 	switch {
 	case e.model.Steps != nil:
-		return &branching[S, In, Out]{t}
+		return &branching{t}
 	case e.model.Container != nil:
-		return &contained[S, In, Out]{t}
+		return &contained{t}
 	case e.model.Lock != nil || e.model.Members != nil || e.model.Count != nil:
-		return &effective[S, In, Out]{t}
+		return &effective{t}
 	case e.model.Holds != nil && e.model.Demands != nil && e.model.Writes != nil:
-		k := &tokened[S, In, Out]{typed: t}
 		if e.model.Texts != nil {
-			return &appending[S, In, Out]{k}
+			return &appending{t}
 		}
-		return k
+		return &tokened{t}
 	case e.model.States == nil && e.model.StepContext == nil && !debug:
-		return trying[S, In, Out]{t}
+		return &trying{t}
 	}
-	return t
+	return &basic{t}
 }
 
 // index leads from positions in v, a slice of the whole View, to positions in
@@ -211,6 +210,7 @@ func (e *erased[S, In, Out]) index(v *history.View) []int32 {
 // class of the operation.
 type typed[S, In, Out any] struct {
 	*erased[S, In, Out]
+	tokenTable
 	ctx    context.Context
 	view   *history.View
 	index  []int32 // position here -> position in the whole View
@@ -335,10 +335,7 @@ func blamed(op int32, cause any) any {
 	return &StepError{Op: op, Cause: cause}
 }
 
-// branching is typed for a model with Steps.
-type branching[S, In, Out any] struct{ *typed[S, In, Out] }
-
-func (b *branching[S, In, Out]) Steps(state, op int32) []int32 {
+func (b *typed[S, In, Out]) Steps(state, op int32) []int32 {
 	key := uint64(uint32(state))<<32 | uint64(uint32(b.Class(op)))
 	if next, ok := b.many[key]; ok {
 		return next
@@ -351,7 +348,7 @@ func (b *branching[S, In, Out]) Steps(state, op int32) []int32 {
 	return next
 }
 
-func (b *branching[S, In, Out]) steps(state, op int32) []int32 {
+func (b *typed[S, In, Out]) steps(state, op int32) []int32 {
 	defer b.blame(op)
 	b.checkTime()
 	b.unchanged(state)

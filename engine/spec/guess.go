@@ -36,9 +36,12 @@ func (s *Subject) Likeliest(ctx context.Context, v *history.View) Machine {
 
 // StartAt makes every key of m start in state. m must be new from Subject.Machine,
 // and its model must state its initial value only in Init or InitFor.
-func StartAt[S any](m Machine, state S) { m.(interface{ startAt(S) }).startAt(state) }
+func StartAt[S any](m Machine, state S) { m.(common).startAt(state) }
 
-func (t *typed[S, In, Out]) startAt(state S) { t.start = &state }
+func (t *typed[S, In, Out]) startAt(state any) {
+	s, _ := state.(S) // nil if S is an interface
+	t.start = &s
+}
 
 // CanForget reports whether the model of m has an Unknown state.
 func CanForget(m Machine) bool {

@@ -10,9 +10,7 @@ type Replayer interface {
 }
 
 // Replay implements Replayer.
-func (k *tokened[S, In, Out]) Replay(order []int32) int { return k.replay(order) }
-
-func (t *typed[S, In, Out]) replay(order []int32) int {
+func (t *typed[S, In, Out]) Replay(order []int32) int {
 	if len(order) == 0 {
 		return 0
 	}

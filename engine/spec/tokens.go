@@ -21,9 +21,8 @@ type ValueUse struct {
 	Demanding, Writing bool // Demands, and Writes, is set
 }
 
-// tokened is typed for a register-like model.
-type tokened[S, In, Out any] struct {
-	*typed[S, In, Out]
+// tokenTable numbers the values of a register-like model.
+type tokenTable struct {
 	numbers numbering
 	held    []int32 // by state, plus one; 0: not asked yet
 	tokens  []any   // by number; only where the model has Texts
@@ -31,7 +30,7 @@ type tokened[S, In, Out any] struct {
 	writes  []int32 // the same
 }
 
-func (k *tokened[S, In, Out]) number(what any, ok bool) int32 {
+func (k *typed[S, In, Out]) number(what any, ok bool) int32 {
 	if !ok {
 		return -1
 	}
@@ -43,7 +42,7 @@ func (k *tokened[S, In, Out]) number(what any, ok bool) int32 {
 }
 
 // numberValue is number without a box around what has a number already.
-func (k *tokened[S, In, Out]) numberValue(v history.Value, ok bool) int32 {
+func (k *typed[S, In, Out]) numberValue(v history.Value, ok bool) int32 {
 	if !ok {
 		return -1
 	}
@@ -56,7 +55,7 @@ func (k *tokened[S, In, Out]) numberValue(v history.Value, ok bool) int32 {
 
 // Demand implements Tokens: an operation whose output is not known demands
 // nothing.
-func (k *tokened[S, In, Out]) Demand(op int32) int32 {
+func (k *typed[S, In, Out]) Demand(op int32) int32 {
 	in, out := k.call(op)
 	if out == nil {
 		return -1
@@ -65,12 +64,12 @@ func (k *tokened[S, In, Out]) Demand(op int32) int32 {
 }
 
 // Want implements Tokens.
-func (k *tokened[S, In, Out]) Want(op int32) int32 {
+func (k *typed[S, In, Out]) Want(op int32) int32 {
 	in, out := k.call(op)
 	return k.want(op, in, out)
 }
 
-func (k *tokened[S, In, Out]) want(op int32, in *In, out *Out) int32 {
+func (k *typed[S, In, Out]) want(op int32, in *In, out *Out) int32 {
 	if k.wants == nil {
 		k.wants = make([]int32, k.view.N)
 	}
@@ -81,7 +80,7 @@ func (k *tokened[S, In, Out]) want(op int32, in *In, out *Out) int32 {
 }
 
 // Write implements Tokens.
-func (k *tokened[S, In, Out]) Write(op int32) int32 {
+func (k *typed[S, In, Out]) Write(op int32) int32 {
 	if k.writes == nil {
 		k.writes = make([]int32, k.view.N)
 	}
@@ -113,7 +112,7 @@ func TokenColumns(t Tokens, v *history.View) (finds, leaves []int32) {
 
 // columns is TokenColumns in one pass, without a call through an interface or a
 // box for each operation.
-func (k *tokened[S, In, Out]) columns() (finds, leaves []int32) {
+func (k *typed[S, In, Out]) columns() (finds, leaves []int32) {
 	if k.view == k.whole && k.numbers.count == 0 {
 		if c := k.values.Swap(nil); c != nil {
 			k.numbers = c.numbers
@@ -164,13 +163,13 @@ func (c *valueColumns) note(op int32, use ValueUse, read, known bool) {
 }
 
 // Observes implements Tokens: it has a known output that names no demand.
-func (k *tokened[S, In, Out]) Observes(op int32) bool {
+func (k *typed[S, In, Out]) Observes(op int32) bool {
 	_, out := k.call(op)
 	return out != nil && k.Demand(op) < 0
 }
 
 // Avoid implements Avoider.
-func (k *tokened[S, In, Out]) Avoid(op int32) int32 {
+func (k *typed[S, In, Out]) Avoid(op int32) int32 {
 	in, out := k.call(op)
 	if k.model.Avoids == nil || out == nil {
 		return -1
@@ -179,7 +178,7 @@ func (k *tokened[S, In, Out]) Avoid(op int32) int32 {
 }
 
 // Held implements Tokens.
-func (k *tokened[S, In, Out]) Held(state int32) int32 {
+func (k *typed[S, In, Out]) Held(state int32) int32 {
 	for int(state) >= len(k.held) {
 		k.held = append(k.held, 0)
 	}
@@ -189,27 +188,24 @@ func (k *tokened[S, In, Out]) Held(state int32) int32 {
 	return k.held[state] - 1
 }
 
-// appending is tokened for a model with Texts.
-type appending[S, In, Out any] struct{ *tokened[S, In, Out] }
-
 // Piece implements Appends.
-func (a *appending[S, In, Out]) Piece(op int32) (string, bool) {
+func (a *typed[S, In, Out]) Piece(op int32) (string, bool) {
 	in, _ := a.call(op)
 	return a.model.Texts.Piece(*in)
 }
 
 // Text implements Appends.
-func (a *appending[S, In, Out]) Text(token int32) (string, bool) {
+func (a *typed[S, In, Out]) Text(token int32) (string, bool) {
 	return a.model.Texts.Text(a.tokens[token])
 }
 
 // Absent implements Appends.
-func (a *appending[S, In, Out]) Absent() (int32, bool) {
+func (a *typed[S, In, Out]) Absent() (int32, bool) {
 	nothing := a.model.Texts.Absent
 	return a.number(nothing, nothing != nil), nothing != nil
 }
 
 // Token implements Appends.
-func (a *appending[S, In, Out]) Token(text string) int32 {
+func (a *typed[S, In, Out]) Token(text string) int32 {
 	return a.number(a.model.Texts.Held(text), true)
 }

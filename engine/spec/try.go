@@ -34,12 +34,8 @@ func (m stepping) Perform(state int32, order []int32, stop func() bool) int {
 	return len(order)
 }
 
-// trying is typed for a model that says nothing but how it steps, on states that
-// are compared by ==.
-type trying[S, In, Out any] struct{ *typed[S, In, Out] }
-
 // Try implements Tryer. Most steps lead back to the state that they began in.
-func (t trying[S, In, Out]) Try(state, op int32) (int32, bool) {
+func (t *typed[S, In, Out]) Try(state, op int32) (int32, bool) {
 	defer t.blame(op)
 	s := t.states.State(state)
 	next, ok := t.stepFrom(s, op)
@@ -55,7 +51,7 @@ func (t trying[S, In, Out]) Try(state, op int32) (int32, bool) {
 }
 
 // Perform implements Tryer, and numbers no state.
-func (t trying[S, In, Out]) Perform(state int32, order []int32, stop func() bool) int {
+func (t *typed[S, In, Out]) Perform(state int32, order []int32, stop func() bool) int {
 	s, cur := t.states.State(state), int32(0)
 	defer t.blameLast(&cur)
 	for i, op := range order {
