@@ -193,7 +193,7 @@ func (a *app) check(ctx context.Context, f *checkFlags, files []string) error {
 		return err
 	}
 	defer limitMemory(f.memory)()
-	defer collectEarly(files)()
+	defer tuneCollector(files)()
 	var ins []report.Input
 	code := exitConsistent
 	tally := &tally{}

@@ -1,0 +1,35 @@
+package cmd
+
+import (
+	"os"
+	"runtime"
+	"runtime/debug"
+	"sync"
+)
+
+// hugeFile is the size, in bytes, from which a history takes gigabytes to check.
+const hugeFile = 384 << 20
+
+// tuneCollector keeps the heap from doubling between collections if one of the files
+// is huge. Most of a history has no pointers, so this costs little. GOGC overrides it.
+func tuneCollector(files []string) (restore func()) {
+	for _, path := range files {
+		if info, err := os.Stat(path); err == nil && info.Size() >= hugeFile && os.Getenv("GOGC") == "" {
+			old := debug.SetGCPercent(20)
+			return func() { debug.SetGCPercent(old) }
+		}
+	}
+	return collectLate()
+}
+
+// collectLate puts off the first collection until the heap has 256 MB, or reaches the
+// memory limit. Nearly all that a short check allocates stays in use. GOGC overrides it.
+func collectLate() (restore func()) {
+	if os.Getenv("GOGC") != "" {
+		return func() {}
+	}
+	old := debug.SetGCPercent(6400) // of the minimum heap, 4 MB
+	restore = sync.OnceFunc(func() { debug.SetGCPercent(old) })
+	runtime.AddCleanup(new([64]byte), func(f func()) { f() }, restore)
+	return restore
+}
