@@ -1,0 +1,137 @@
+package cmd
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"pinyon/consistency"
+	"pinyon/engine/history"
+	"pinyon/harness/simulate"
+)
+
+var protocols = simulate.Builtin()
+
+// WithProtocol adds a protocol to pinyon simulate, under its Name, or "custom" if
+// it has none.
+func WithProtocol[S any](p simulate.Protocol[S]) Option {
+	return Option{func() error {
+		if name, _ := p.About(); slices.Contains(protocolNames(), name) {
+			return fmt.Errorf("duplicate protocol %q", name)
+		}
+		if p.Doc == "" {
+			p.Doc = ownDoc
+		}
+		protocols = append(protocols, p)
+		return nil
+	}}
+}
+
+func protocolNames() (names []string) {
+	for _, p := range protocols {
+		name, _ := p.About()
+		names = append(names, name)
+	}
+	return names
+}
+
+type simulateFlags struct {
+	simulate.Options
+	budget  time.Duration
+	json    bool
+	example string
+}
+
+func (a *app) simulateCommand() *cobra.Command {
+	var f simulateFlags
+	c := &cobra.Command{
+		Use:   "simulate [PROTOCOL]",
+		Short: "Search a model of a protocol for a violation",
+		Long: `Checks every run up to --depth, shortest first, or samples runs with --walks.
+Without a protocol, lists them. To write your own in Go, see docs/PROTOCOLS.md.`,
+		Example: `  pinyon simulate redis-wait
+  pinyon simulate redis-wait --walks 400000 --depth 15 --seed 7
+  pinyon simulate redis-wait --level all`,
+		Args:              args(cobra.MaximumNArgs(1), "at most one protocol"),
+		ValidArgsFunction: completeOne(protocolNames),
+		RunE: func(c *cobra.Command, names []string) error {
+			switch given := c.Flags().Changed; {
+			case len(names) == 0 && c.Flags().NFlag() == 0:
+				a.listProtocols()
+				return nil
+			case len(names) == 0:
+				return usagef("missing protocol; pinyon simulate lists them")
+			case given("walks") && f.Walks < 1, given("depth") && f.Depth < 1, f.MaxStates < 1:
+				return usagef("--walks, --depth and --max-states must be positive")
+			case f.budget < 0:
+				return usagef("--budget must not be negative")
+			case given("seed") && !given("walks"):
+				return usagef("--seed requires --walks, e.g. --walks 100000")
+			case given("max-states") && given("walks"):
+				return usagef("--max-states does not apply to --walks")
+			}
+			return a.simulate(names[0], &f)
+		},
+	}
+	fs := c.Flags()
+	fs.SortFlags = false
+	fs.StringVar(&f.Level, "level", "", "consistency level: a `NAME` from pinyon levels, a YAML file, or all (default: the protocol's)")
+	fs.StringVar(&f.NilRead, "nil-read", "absent", "`MEANING` of a read of null: absent or unknown")
+	fs.IntVar(&f.Depth, "depth", 0, fmt.Sprintf("at most `N` steps per run (default %d, or %d with --walks)", simulate.DefaultDepth, simulate.DefaultWalkDepth))
+	fs.IntVar(&f.Walks, "walks", 0, "take `N` random walks instead of searching breadth first")
+	fs.Uint64Var(&f.Seed, "seed", 1, "random seed `N` of the walks")
+	fs.DurationVar(&f.budget, "budget", consistency.DefaultTimeout, "`TIME` limit; 0 for no limit")
+	fs.IntVar(&f.MaxStates, "max-states", simulate.DefaultMaxStates, "keep at most `N` pairs of state and history")
+	fs.IntVar(&f.Workers, "workers", 0, "use `N` goroutines (default: one per CPU)")
+	fs.BoolVar(&f.json, "json", false, "print one JSON document")
+	fs.StringVar(&f.example, "counterexample", "", "write the history of the violation to `FILE`, for pinyon check")
+	return c
+}
+
+func (a *app) listProtocols() {
+	var rows [][2]string
+	for _, p := range protocols {
+		name, doc := p.About()
+		rows = append(rows, [2]string{name, doc})
+	}
+	a.list(rows)
+}
+
+func (a *app) simulate(name string, f *simulateFlags) error {
+	i := slices.Index(protocolNames(), name)
+	if i < 0 {
+		return usagef("unknown protocol %q%s", name, didYouMean(name, protocolNames(), "pinyon simulate lists them; add your own with cmd.WithProtocol"))
+	}
+	ctx := a.ctx
+	if f.budget > 0 {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeoutCause(ctx, f.budget, fmt.Errorf("reached --budget %v", f.budget))
+		defer cancel()
+	}
+	r, err := protocols[i].Run(ctx, f.Options)
+	if err != nil {
+		return err
+	}
+	if f.json {
+		e := json.NewEncoder(a.stdout)
+		e.SetIndent("", "  ")
+		err = e.Encode(r)
+	} else {
+		_, err = fmt.Fprintln(a.stdout, r)
+	}
+	if err != nil {
+		return unwritten(err)
+	}
+	if x := r.Counterexample; x != nil && f.example != "" {
+		write := func(w io.Writer) error { return history.WriteNative(w, x.History) }
+		if err := a.writeTo(context.WithoutCancel(ctx), f.example, write); err != nil {
+			return err
+		}
+	}
+	return &status{code: verdictCode(r.Kind)}
+}
