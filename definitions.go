@@ -91,8 +91,11 @@ func (d *Definitions) hasModel() bool { return d.Model.Name != "" || d.Model.Bin
 
 // analysis returns the analysis that takes the model's place, if any.
 func (d *Definitions) analysis() (models.Analysis, bool) {
+	if d.Model.Bind != nil || d.Model.Name == "" { // the lookup costs more than a small check
+		return models.Analysis{}, false
+	}
 	a, err := models.LookupAnalysis(d.Model.Name)
-	return a, err == nil && d.Model.Bind == nil
+	return a, err == nil
 }
 
 // kind is one kind of definition.

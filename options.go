@@ -113,8 +113,11 @@ func (o *Options) validate() error {
 			return usagef("--map requires the format table, not %s", o.Format)
 		}
 	}
+	if o.Format == "" {
+		return nil
+	}
 	formats := names(importers.Formats(), func(f importers.FormatInfo) string { return f.Name })
-	if o.Format != "" && !slices.Contains(formats, o.Format) {
+	if !slices.Contains(formats, o.Format) {
 		return usagef("--format: unknown format %q; %s", o.Format, didYouMean(o.Format, formats, "expected one of "+strings.Join(formats, ", ")))
 	}
 	return nil

@@ -161,6 +161,9 @@ func (o *Options) settle(h *history.About, d importers.Defaults) report.Rules {
 var modelOfFormat = map[string]string{"etcd-log": "cas-register", "splitbrain": "cas-register", "porcupine-kv": "kv", "s2": "s2"}
 
 func formatDefaults(name string) importers.Defaults {
+	if name == "" { // built in memory
+		return importers.Defaults{}
+	}
 	for _, f := range importers.Formats() {
 		if f.Name == name {
 			return f.Defaults

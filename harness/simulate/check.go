@@ -46,8 +46,11 @@ func newChecker(name, model, claim string, initial any, o Options) (*checker, er
 	c.levels = []level{{Definitions: d}}
 	// The empty history shows whether the settings fit together, and which levels the model has.
 	empty, err := pinyon.CheckRaw(context.Background(), history.Pack(&history.Records{About: c.about}), pinyon.Options{Definitions: d, Level: o.Level})
-	if err != nil || empty.Report.Ladder == nil {
-		return c, err
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", pinyon.ErrOptions, err)
+	}
+	if empty.Report.Ladder == nil {
+		return c, nil
 	}
 	for _, rung := range empty.Report.Ladder.Rungs {
 		l := level{Definitions: d}

@@ -126,5 +126,7 @@ func TestRedisRepaired(t *testing.T) {
 }
 
 func BenchmarkWalks(b *testing.B) {
-	mustRun(b, redisWaitRepaired(), Options{Walks: b.N + 10}, pinyon.Consistent)
+	for b.Loop() {
+		mustRun(b, redisWait(), Options{Walks: 400_000}, pinyon.Violation)
+	}
 }

@@ -44,7 +44,7 @@ func Builtin() []Runner { return []Runner{redisWait(), redisWaitRepaired()} }
 
 // The defaults of Options.
 const (
-	DefaultDepth     = 12
+	DefaultDepth     = 11
 	DefaultWalkDepth = 15
 	DefaultMaxStates = 5_000_000
 )

@@ -2,6 +2,7 @@ package simulate
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -125,7 +126,10 @@ func TestAllLevels(t *testing.T) {
 			t.Errorf("want %s kept, got %v", kept, all)
 		}
 		for _, l := range all.Levels {
-			r, _ := p.Run(t.Context(), Options{Level: l.Level})
+			r, err := p.Run(t.Context(), Options{Level: l.Level})
+			if errors.Is(err, pinyon.ErrOptions) && l.Kind != pinyon.Violation {
+				continue // not a level for this model
+			}
 			if r.Kind != l.Kind || l.Kind == pinyon.Violation && len(r.Counterexample.Steps) != l.Steps {
 				t.Errorf("%+v, but on its own: %v", l, r)
 			}

@@ -39,9 +39,12 @@ func (s *Steps[S]) Add(actor, label string, next S, events ...Event) {
 	if !s.plain {
 		next = Clone(next) // or two steps could append to one array
 	}
-	from := len(s.events)
+	n, from := len(s.list), len(s.events)
 	s.events = append(s.events, events...)
-	s.list = append(s.list, successor[S]{Step{actor, label, s.events[from:]}, next})
+	s.list = slices.Grow(s.list, 1)[:n+1]
+	added := &s.list[n] // in place: walks spend most of their time here
+	added.Actor, added.Label, added.Events = actor, label, s.events[from:]
+	added.state = next
 }
 
 // Clone returns a copy of s that shares no slice or map with it. It does not

@@ -64,7 +64,9 @@ func (x *Counterexample) write(w io.Writer) {
 		fmt.Fprintln(w)
 	}
 	state := strings.ReplaceAll(strings.TrimRight(x.State, "\n"), "\n", "\n  ")
-	fmt.Fprintf(w, "\nfinal state:\n  %s\n\n%v\n", state, x.Check)
+	// The level that this one history keeps would read as a claim about the protocol.
+	why := strings.Replace(x.Check.String(), x.Check.Report.StillHolds(), "", 1)
+	fmt.Fprintf(w, "\nfinal state:\n  %s\n\n%s\n", state, strings.TrimSpace(why))
 }
 
 func (r *Result) writeLevels(w io.Writer) {

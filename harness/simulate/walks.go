@@ -13,6 +13,7 @@ import (
 // These bound the memory of any number of walks.
 const (
 	maxDistinct   = 1_000_000 // states or histories counted
+	maxCommon     = 10_000
 	maxCacheBytes = 128 << 20
 )
 
@@ -45,6 +46,7 @@ type walker[S any] struct {
 	cache             *cache
 	steps             *Steps[S]
 	states, histories distinct
+	common            map[any]bool // the first states counted
 
 	// The current walk.
 	path   path
@@ -58,7 +60,7 @@ func (p Protocol[S]) randomWalks(ctx context.Context, c *checker, o Options, t *
 	shared := &cache{checker: c, seed: maphash.MakeSeed()}
 	walkers := make([]*walker[S], min(o.Workers, o.Walks))
 	for i := range walkers {
-		walkers[i] = &walker[S]{tally: newTally(c), cache: shared, steps: p.steps(), states: distinct{}, histories: distinct{}}
+		walkers[i] = &walker[S]{tally: newTally(c), cache: shared, steps: p.steps(), states: distinct{}, histories: distinct{}, common: map[any]bool{}}
 	}
 	err := parallel(ctx, o.Walks, len(walkers), func(worker, i int) error {
 		w := walkers[worker]
@@ -80,7 +82,7 @@ func (p Protocol[S]) randomWalks(ctx context.Context, c *checker, o Options, t *
 func (w *walker[S]) walk(ctx context.Context, random *rand.Rand, depth int) error {
 	w.path, w.events, w.ends = w.path[:0], w.events[:0], w.ends[:0]
 	for state := w.steps.start(); ctx.Err() == nil; {
-		w.states.add(maphash.Comparable(w.cache.seed, w.steps.key(state)))
+		w.visit(state)
 		if len(w.path) == depth {
 			break
 		}
@@ -99,6 +101,18 @@ func (w *walker[S]) walk(ctx context.Context, random *rand.Rand, depth int) erro
 		w.path, w.ends = append(w.path, int32(choice)), append(w.ends, len(w.events))
 	}
 	return ctx.Err()
+}
+
+// visit counts a state. Hashing it allocates, which a lookup does not.
+func (w *walker[S]) visit(state S) {
+	if w.steps.plain && w.common[state] {
+		return
+	}
+	key := w.steps.key(state)
+	w.states.add(maphash.Comparable(w.cache.seed, key))
+	if w.steps.plain && len(w.common) < maxCommon {
+		w.common[key] = true
+	}
 }
 
 // check counts the walk, and offers its shortest violating prefix at each level.
