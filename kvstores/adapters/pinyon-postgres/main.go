@@ -57,6 +57,8 @@ func (s *store) configure(c adapter.Config, claim *adapter.Claim) error {
 	if workload := c.Options["workload"]; workload != "kv" {
 		claim.Model, claim.Level, claim.Oracles = workload, guarantees[c.Options["isolation"]], nil
 		claim.Ops, claim.Read, claim.Keys = []string{"txn", "read", "write"}, "read", 10
+	} else if c.Options["reads"] == "standby" {
+		claim.Mix = "get=50,put=50" // the causal levels cannot check a failed cas
 	}
 	return nil
 }

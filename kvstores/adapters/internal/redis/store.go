@@ -37,6 +37,9 @@ func (s *store) configure(c adapter.Config, claim *adapter.Claim) error {
 	if s.sentinels = c.Options["failover"] == "sentinel"; s.sentinels {
 		claim.Ports = []string{sentinelPort}
 	}
+	if c.Options["reads"] == "replica" {
+		claim.Mix = "get=50,put=50" // the causal levels cannot check a failed cas
+	}
 	return nil
 }
 
