@@ -2,7 +2,7 @@ package catalog
 
 import "pinyon/harness/adapter"
 
-// MongoDB is MongoDB 5 or later.
+// MongoDB is a MongoDB replica set.
 var MongoDB = Register(Store{
 	Claim: adapter.Claim{
 		Name: "mongodb", Model: "kv", Level: "linearizable", Oracles: []string{"mongodb"},

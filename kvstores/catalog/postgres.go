@@ -2,7 +2,7 @@ package catalog
 
 import "pinyon/harness/adapter"
 
-// Postgres is PostgreSQL 13 or later.
+// Postgres is a PostgreSQL primary with standbys.
 var Postgres = Register(Store{
 	Claim: adapter.Claim{
 		Name: "postgres", Model: "kv", Level: "linearizable", Oracles: []string{"postgres"},
