@@ -280,6 +280,7 @@ func TestRaftHintsCostNoMessage(t *testing.T) {
 			return inner(c)
 		}
 		r := newRingOf(t, s, 3, "", false)
+		defer r.stop()
 		leader, _ := r.leader(r.names...)
 		p := &person{r: r, name: "p"}
 		p.must(leader, "put", "x", "0", "")
