@@ -87,11 +87,12 @@ func TestRedisNilUnknown(t *testing.T) {
 	}
 }
 
+// The rates are the exact probabilities, summed over all walks of 15 steps.
 func TestRedisWalks(t *testing.T) {
-	for nilRead, rate := range map[string]float64{"absent": 0.009, "unknown": 0.00012} {
+	for nilRead, rate := range map[string]float64{"absent": 0.008862, "unknown": 0.0000717} {
 		r := mustRun(t, redisWait(), Options{Walks: *walks, Seed: 1, NilRead: nilRead}, pinyon.Violation)
 		want := rate * float64(*walks)
-		if math.Abs(float64(r.Violations)-want) > 3*math.Sqrt(want)+want/20 { // the rates are rounded
+		if math.Abs(float64(r.Violations)-want) > 3*math.Sqrt(want) {
 			t.Errorf("%s: want about %.0f violations, got %v", nilRead, want, r)
 		}
 	}
