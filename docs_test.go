@@ -22,7 +22,7 @@ var update = flag.Bool("update", false, "write what commands print into README.m
 
 // pages are the documents written by hand. What a console block shows is what
 // the command prints, and code stands in a file that is compiled or loaded.
-var pages = []string{"README.md", "docs/ARCHITECTURE.md", "docs/EXPLANATIONS.md", "docs/FILESYSTEMS.md", "docs/FORMATS.md", "docs/GO.md", "docs/LABORATORY.md", "docs/LADDER.md", "docs/LEVELS-PER-OPERATION.md", "docs/LIMITS.md", "docs/MODELS.md", "docs/ORACLES.md", "docs/PAPER.md", "docs/PROTOCOLS.md", "docs/INSTALL.md", "docs/RECORDING.md", "docs/START.md", "docs/STREAMS.md"}
+var pages = []string{"README.md", "docs/ARCHITECTURE.md", "docs/EXPLANATIONS.md", "docs/FILESYSTEMS.md", "docs/FORMATS.md", "docs/GO.md", "docs/LABORATORY.md", "docs/LADDER.md", "docs/LEVELS-PER-OPERATION.md", "docs/LIMITS.md", "docs/MODELS.md", "docs/ORACLES.md", "docs/PAPER.md", "docs/PROTOCOLS.md", "docs/INSTALL.md", "docs/RECORDING.md", "docs/START.md", "docs/STREAMS.md", "docs/TRANSACTIONS.md"}
 
 // elsewhere are commands that a console block may show and no test runs here.
 var elsewhere = []string{"go test ./...", "go install ./cmd/pinyon"}
@@ -148,7 +148,7 @@ func TestCodeOfTheDocs(t *testing.T) {
 	sources := map[string][]string{
 		"go":   {"pinyon.go", "example_test.go", "models/example_test.go", "engine/internal/revisions/revisions_test.go", "record_manual_test.go", "harness/adapter/example/main.go", "cmd/example_test.go", "harness/simulate/example_test.go", "bench/rivals/jobqueue/pinyon_test.go"},
 		"yaml": append(append(glob(t, "testdata/oracles-docs/*.yaml"), glob(t, "testdata/levels/*.yaml")...), glob(t, "testdata/models/*.yaml")...),
-		"json": append(glob(t, "testdata/oracles-docs/*.jsonl"), glob(t, "testdata/models/*.jsonl")...),
+		"json": glob(t, "testdata/*/*.jsonl"),
 	}
 	for _, page := range pages {
 		text := readFile(t, page)

@@ -100,7 +100,7 @@ var undocumented = []string{"String", "Error", "Unwrap"}
 var forbidden = []*regexp.Regexp{
 	regexp.MustCompile(`(^|[^A-Za-z0-9_.-])/(work|tmp|root|home)` + `/`),
 	regexp.MustCompile(`\b(TO` + `DO|FIX` + `ME|XX` + `X)\b`),
-	regexp.MustCompile(`\b(DESIGN|STYLE|STORES)` + `\.md`),
+	regexp.MustCompile(`\b(DESIGN|STYLE|OBJECTS)` + `\.md`),
 	regexp.MustCompile(`\bALGORITHMS` + `\.md`),
 	regexp.MustCompile(`\bshared/` + `([a-z]|$)`),
 	regexp.MustCompile(`proxy\.` + `golang`),

@@ -122,7 +122,8 @@ func TestOneVerdictInEveryForm(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, text := range [][]byte{c.Text(), edn.Bytes()} {
-			if got, _ := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Stdin: bytes.NewReader(text)}); got.Kind != want.Kind {
+			got, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Stdin: bytes.NewReader(text)})
+			if got.Kind != want.Kind && !(suggestsStream(err) && want.Kind == pinyon.Violation) {
 				t.Fatalf("in Go:\n%v\nfrom the file:\n%v\n%s", want, got, text)
 			}
 		}
@@ -131,4 +132,9 @@ func TestOneVerdictInEveryForm(t *testing.T) {
 	if kinds[pinyon.Consistent] < 100 || kinds[pinyon.Violation] < 100 {
 		t.Errorf("too few of one verdict: %v", kinds)
 	}
+}
+
+// suggestsStream reports whether a recorded log was refused for gaps in its positions.
+func suggestsStream(err error) bool {
+	return err != nil && strings.Contains(err.Error(), "--model stream")
 }

@@ -71,7 +71,7 @@ func wantAnswer(t *testing.T, dir, path string, p *verify.File, want verify.Answ
 func verifyBothWays(t *testing.T, dir, path string, o pinyon.Options) pinyon.Kind {
 	t.Helper()
 	r, err := pinyon.CheckFile(t.Context(), path, o)
-	if err != nil && !errors.Is(err, pinyon.ErrOptions) { // not every level takes every model
+	if err != nil && !errors.Is(err, pinyon.ErrOptions) && !suggestsStream(err) { // not every level takes every model
 		text, _ := os.ReadFile(path)
 		t.Fatalf("%v\n%s", err, text)
 	}

@@ -193,7 +193,7 @@ func (a *app) check(ctx context.Context, f *checkFlags, files []string) error {
 		return err
 	}
 	defer limitMemory(f.memory)()
-	defer tuneCollector(files)()
+	defer tuneCollector(files, cmp.Or(f.memory, consistency.DefaultMemory()))()
 	var ins []report.Input
 	code := exitConsistent
 	tally := &tally{}

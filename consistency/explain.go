@@ -26,7 +26,7 @@ func (c *checker) firstBadReturn(ctx context.Context, t task, view *history.View
 		return
 	}
 	budget := 2*part.States + 10_000 + int64(min(part.Ops, mostToHalve)) // a consistent cut takes about a state per write
-	low, high := 0, n // up to the first low returns possible, up to the first high not
+	low, high := 0, n                                                    // up to the first low returns possible, up to the first high not
 	guess, sure := k.shows(part.Proof, stuck)
 	if sure {
 		high = guess

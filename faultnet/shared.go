@@ -38,11 +38,11 @@ func (n *Network) Share(node, target string, identify Identify) (addr string, er
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.closed {
-		return "", fmt.Errorf("faultnet: share %s: %w", node, net.ErrClosed)
+		return "", fmt.Errorf("faultnet: shared proxy for %s: %w", node, net.ErrClosed)
 	}
 	port, err := reserve()
 	if err != nil {
-		return "", fmt.Errorf("faultnet: share %s: %w", node, err)
+		return "", fmt.Errorf("faultnet: shared proxy for %s: %w", node, err)
 	}
 	p := newProxy(Link{Every, node}, n.seed, port)
 	p.route = func(s *net.TCPConn) {
@@ -60,7 +60,7 @@ func (n *Network) Share(node, target string, identify Identify) (addr string, er
 		}
 	}
 	if err := p.aim(n.targets[node]); err != nil {
-		return "", errors.Join(fmt.Errorf("faultnet: share %s: %w", node, err), p.close())
+		return "", errors.Join(fmt.Errorf("faultnet: shared proxy for %s: %w", node, err), p.close())
 	}
 	n.shared = append(n.shared, p)
 	return port.addr, nil

@@ -20,7 +20,7 @@ var manifestLevels = []string{
 	"read-committed", "read-atomic", "transactional-causal", "transactional-prefix", "snapshot-isolation", "serializable", "strict-serializable",
 }
 
-var dir = cmp.Or(os.Getenv("PINYON_TRANSACTIONS"), "../../../shared/transactions")
+var dir = cmp.Or(os.Getenv("PINYON_TRANSACTIONS"), filepath.Join("..", "..", "..", "shared", "transactions"))
 
 // TestRecorded compares verdicts with those of other tools, and verifies the proofs of
 // violations.
