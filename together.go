@@ -58,6 +58,9 @@ func loadTogether(paths []string, how importers.Options, o *Options) (*history.R
 	for _, l := range logs {
 		l.addEvents(all, shared != history.Absent)
 	}
+	if shared != history.Absent {
+		qualifyNotes(all, logs)
+	}
 	rep.Keys = len(history.NewView(all).KeyName)
 	return all, rep, nil
 }
@@ -99,20 +102,32 @@ func logNames(paths []string) []string {
 	return numbered
 }
 
-// fits says why the operations of l cannot be merged with those of first.
+// fits says why the events of l cannot be merged with those of first.
 func (l nodeLog) fits(first nodeLog) error {
 	switch {
-	case l.Len() == 0:
-	case !l.report.Timed:
+	case l.Len()+len(l.Notes) == 0:
+	case l.Len() > 0 && !l.report.Timed:
 		return errors.New("some events have no time, so they cannot be merged with other files")
+	case l.wallClock() != first.wallClock():
+		return fmt.Errorf("of this file and %s, only one has wall-clock times; give the other a time_origin", first.Path)
+	case l.Len() == 0:
 	case l.Format != first.Format || l.Header.Completions != first.Header.Completions:
 		return fmt.Errorf("its format (%s) differs from that of %s (%s); all files of a run must be written alike", l.Format, first.Path, first.Format)
 	case l.report.Keyed != first.report.Keyed:
 		return fmt.Errorf("of this file and %s, only one seems to have [key value] pairs; use --keyed yes or --keyed no", first.Path)
-	case (l.Header.TimeOrigin > history.MaxTime) != (first.Header.TimeOrigin > history.MaxTime):
-		return fmt.Errorf("of this file and %s, only one has wall-clock times; give the other a time_origin", first.Path)
 	}
 	return nil
+}
+
+// wallClock reports whether the times of l look like Unix time, from 2001 on.
+func (l nodeLog) wallClock() bool {
+	t := l.Header.TimeOrigin
+	if l.Len() > 0 {
+		t += l.Invoke(0)
+	} else if len(l.Notes) > 0 {
+		t += l.Notes[0].From
+	}
+	return t >= 1e18
 }
 
 // agree sets *all to own. It reports whether they do not contradict each other.
@@ -226,7 +241,7 @@ func (l nodeLog) addEvents(all *history.Raw, qualify bool) {
 		if _, ok := numbers[op.Process]; !ok {
 			who := l.process(op.Process)
 			for k := 0; qualify && k < len(who); k++ {
-				who[k] = history.String(l.name + "/" + who[k].Label())
+				who[k] = l.qualified(who[k])
 			}
 			numbers[op.Process], all.Processes, all.Clients = len(all.Processes), append(all.Processes, who[0]), append(all.Clients, who[1])
 		}
@@ -244,6 +259,62 @@ func (l nodeLog) addEvents(all *history.Raw, qualify bool) {
 		}
 		all.Notes = append(all.Notes, note)
 	}
+}
+
+// qualified tells a process or client of l from those of other files.
+func (l nodeLog) qualified(name history.Value) history.Value {
+	return history.String(l.name + "/" + name.Label())
+}
+
+// qualifyNotes makes crash and restart notes follow their clients' new names. A name
+// means a node, or else the client of the note's file, or else the only one so named.
+func qualifyNotes(all *history.Raw, logs []nodeLog) {
+	clients := map[string]map[string]history.Value{} // by old name and file
+	for _, l := range logs {
+		seen := map[history.Value]bool{}
+		for i := range l.Len() {
+			seen[l.ClientOf(l.Process(i))] = true
+		}
+		for client := range seen {
+			for _, name := range models.NamesIn(client) {
+				if clients[name] == nil {
+					clients[name] = map[string]history.Value{}
+				}
+				clients[name][l.name] = l.qualified(client)
+			}
+		}
+	}
+	for i := range all.Len() {
+		delete(clients, all.Node(i))
+	}
+	notes := all.Notes
+	for _, l := range logs {
+		for i, note := range l.Notes {
+			if models.NamesNodes(note.Name) {
+				notes[i].Detail = l.renamed(notes[i].Detail, clients)
+			}
+		}
+		notes = notes[len(l.Notes):]
+	}
+}
+
+// renamed returns the detail of a note of l, with the new names of its clients.
+func (l nodeLog) renamed(detail history.Value, clients map[string]map[string]history.Value) history.Value {
+	var list []history.Value
+	changed := false
+	for _, name := range models.NamesIn(detail) {
+		who := history.String(name)
+		for file, client := range clients[name] {
+			if file == l.name || len(clients[name]) == 1 {
+				who, changed = client, true
+			}
+		}
+		list = append(list, who)
+	}
+	if !changed {
+		return detail
+	}
+	return history.Array(list...)
 }
 
 // title names the history at path, with the files of Options.Together.

@@ -50,7 +50,7 @@ func readCrashes(r *reading, o Options) *crashes {
 		}
 	}
 	for _, note := range slices.SortedStableFunc(slices.Values(h.Notes), func(a, b history.Note) int { return cmp.Compare(a.From, b.From) }) {
-		names := slices.DeleteFunc(namesIn(note.Detail), func(name string) bool { return events[name] == nil })
+		names := slices.DeleteFunc(NamesIn(note.Detail), func(name string) bool { return events[name] == nil })
 		if len(names) == 0 && isCrash(note.Name) && len(r.notices) < 3 {
 			r.notice(`the note %q with the detail %s names no node that has operations, so it excuses nothing; expected e.g. {"node": "n1"}`, note.Name, got(note.Detail))
 		}
@@ -87,11 +87,11 @@ func (c *crashes) add(name string, note history.Note) {
 	}
 }
 
-// namesIn lists what may be nodes in a note's detail: a name, several, a field
+// NamesIn lists what may be nodes in a note's detail: a name, several, a field
 // such as "node", or the keys of a map.
-func namesIn(v history.Value) (names []string) {
+func NamesIn(v history.Value) (names []string) {
 	if named := fieldOf(v, "node", "nodes", "client", "process", "victim", "target", "targets"); named != history.Absent {
-		return namesIn(named)
+		return NamesIn(named)
 	}
 	elems, isList := v.Elems()
 	members, isObject := v.Members()

@@ -1,10 +1,12 @@
 package models
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
 
@@ -25,23 +27,34 @@ func (c *content) at(pos int64) byte {
 
 func (c *content) end() int64 { return c.From + int64(len(c.data)) }
 
+// unsynced is a write that a crash may undo.
+type unsynced struct {
+	*content
+	lost bool // a read has missed it, so none may see it
+}
+
 // fileBytes is the state of extent.
 type fileBytes struct {
 	durable ranges[*content]       // nil: unknown
-	dirty   ranges[List[*content]] // writes over it that a crash may undo, oldest first
+	dirty   ranges[List[unsynced]] // writes over it, oldest first
+	losses  Tree[*crash]           // by node, the latest crash that a read has shown to undo a write
 }
 
-// commit makes c what p holds for good.
-func (s fileBytes) commit(p spec.Places, c *content) fileBytes {
-	return fileBytes{s.durable.with(p, c), s.dirty.with(p, List[*content]{})}
+// commit makes c what p holds for good, under the writes in dirty.
+func (s fileBytes) commit(p spec.Places, c *content, dirty ...unsynced) fileBytes {
+	return fileBytes{s.durable.with(p, c), s.dirty.with(p, ListOf(dirty...)), s.losses}
 }
 
 func extentStep(s fileBytes, in *extentIn, out *extentOut) (fileBytes, refusal) {
 	switch {
 	case in.f == "read" && out != nil:
-		return s.read(out.content)
+		next, wrong := s.read(out.content)
+		if wrong != nil {
+			return s, func() string { return s.why(out.content, wrong.run, wrong.at, wrong.want) }
+		}
+		return next, nil
 	case in.f == "fsync" && out != nil && out.errno == "":
-		return s.sync(in), nil
+		return s.sync(in)
 	case in.f == "fallocate":
 		return s.commit(in.Places, nil), nil
 	case in.f == "read" || in.f == "fsync":
@@ -50,23 +63,26 @@ func extentStep(s fileBytes, in *extentIn, out *extentOut) (fileBytes, refusal) 
 		return s.commit(in.Places, &in.content), nil
 	}
 	for p, writes := range s.dirty.within(in.Places) {
-		s.dirty = s.dirty.with(p, writes.push(&in.content))
+		s.dirty = s.dirty.with(p, writes.push(unsynced{content: &in.content}))
 	}
 	return s, nil
 }
 
 // sync makes durable what the node has written since it last started.
-func (s fileBytes) sync(in *extentIn) fileBytes {
+func (s fileBytes) sync(in *extentIn) (fileBytes, refusal) {
+	if k := s.losses.Get(history.String(in.node)); k != nil && in.latestCall < k.at {
+		return s, refuse("%s: a read missed a write that %s synced before it crashed", lostWrite, in.node)
+	}
 	for p, list := range s.dirty.within(everywhere) {
 		writes := list.Slice()
 		for i, w := range slices.Backward(writes) {
 			if w.by.node == in.node && in.latestCall < w.by.crash.at {
-				s = fileBytes{s.durable.with(p, w), s.dirty.with(p, ListOf(writes[i+1:]...))}
+				s = s.commit(p, w.content, writes[i+1:]...)
 				break
 			}
 		}
 	}
-	return s
+	return s, nil
 }
 
 // mayMiss reports whether the read may come after the crash that undid write.
@@ -77,25 +93,36 @@ func (in *extentIn) mayMiss(write *extentIn) bool {
 	return in.latestReturn >= write.crash.at
 }
 
-// wrongByte finds the first byte of a read that no version allows. It also returns
-// the run around it, and the version that the read cannot have missed.
-func (s fileBytes) wrongByte(read *content) (run spec.Places, at int64, want *content) {
-	for dirty, list := range s.dirty.within(read.Places) {
-		for run, base := range s.durable.within(dirty) {
-			versions := append([]*content{base}, list.Slice()...)
-			oldest := len(versions) - 1
-			for oldest > 0 && read.by.mayMiss(versions[oldest].by) {
-				oldest--
-			}
-			if versions[oldest] == nil {
-				continue
-			}
-			if at := firstOutside(read, run, versions[oldest:]...); at >= 0 {
-				return run, at, versions[oldest]
-			}
+// source returns the index of the newest write that explains the byte of a read at
+// pos, or -1 for base. If there is none, want is the version that it cannot have missed.
+func (c *content) source(pos int64, base *content, writes []unsynced) (index int, want *content) {
+	for i, w := range slices.Backward(writes) {
+		if !w.lost && w.at(pos) == c.at(pos) {
+			return i, nil
+		}
+		if !c.by.mayMiss(w.by) {
+			return i, w.content
 		}
 	}
-	return run, 0, nil
+	if base == nil || base.at(pos) == c.at(pos) {
+		return -1, nil
+	}
+	return -1, base
+}
+
+// sameSource returns the longest start of p in which all bytes of a read have one source.
+func (c *content) sameSource(p spec.Places, base *content, writes []unsynced) spec.Places {
+	zeros := max(c.end(), cmp.Or(base, c).end()) // from here on, nothing changes
+	for _, w := range writes {
+		zeros = max(zeros, w.end())
+	}
+	index, want := c.source(p.From, base, writes)
+	for pos := p.From + 1; pos < p.To && pos <= zeros; pos++ {
+		if i, w := c.source(pos, base, writes); i != index || w != want {
+			return spec.Places{From: p.From, To: pos}
+		}
+	}
+	return p
 }
 
 // firstOutside returns the first position in p at which read agrees with none of
@@ -111,20 +138,47 @@ func firstOutside(read *content, p spec.Places, versions ...*content) int64 {
 	return -1
 }
 
-// read checks a read, and makes what it saw durable.
-func (s fileBytes) read(read *content) (fileBytes, refusal) {
-	if run, at, want := s.wrongByte(read); want != nil {
-		return s, func() string { return s.why(read, run, at, want) }
-	}
+// wrongByte is the first byte of a read that no version allows.
+type wrongByte struct {
+	run  spec.Places // around it
+	at   int64
+	want *content // the version that the read cannot have missed
+}
+
+// read checks a read. What it saw becomes durable, and what it missed is lost.
+func (s fileBytes) read(read *content) (fileBytes, *wrongByte) {
 	next := s
 	for dirty, list := range s.dirty.within(read.Places) {
+		writes := list.Slice()
 		for run, base := range s.durable.within(dirty) {
-			if base == nil || list.Len() > 0 {
-				next = next.commit(run, read)
+			for rest := run; rest.From < rest.To; {
+				seen, want := read.source(rest.From, base, writes)
+				if want != nil {
+					return s, &wrongByte{run, rest.From, want}
+				}
+				p := read.sameSource(rest, base, writes)
+				if base == nil || len(writes) > 0 && !writes[len(writes)-1].lost {
+					next = next.settle(p, read, writes[seen+1:])
+				}
+				rest.From = p.To
 			}
 		}
 	}
 	return next, nil
+}
+
+// settle commits what a read saw at p. The writes that it missed stay on record,
+// because a read or fsync from before their crash cannot come next.
+func (s fileBytes) settle(p spec.Places, read *content, missed []unsynced) fileBytes {
+	var lost []unsynced
+	for _, w := range missed {
+		lost = append(lost, unsynced{w.content, true})
+		node := history.String(w.by.node)
+		if k := s.losses.Get(node); k == nil || k.at < w.by.crash.at {
+			s.losses = s.losses.put(node, w.by.crash)
+		}
+	}
+	return s.commit(p, read, lost...)
 }
 
 func (s fileBytes) why(read *content, run spec.Places, at int64, want *content) string {
@@ -135,6 +189,9 @@ func (s fileBytes) why(read *content, run spec.Places, at int64, want *content) 
 		return fmt.Sprintf("%q", c.data[at-c.From:min(at-c.From+8, min(run.To, c.end())-c.From)])
 	}
 	w, found := want.by, fmt.Sprintf("at offset %d it found %s", at, show(read))
+	if want.at(at) == read.at(at) {
+		return fmt.Sprintf("reads disagree: %s, but %s had already found that write lost", found, s.durable.at(at).by.node)
+	}
 	switch w.f {
 	case "":
 		return "wrong bytes: " + found + ", but nobody had written there"
@@ -206,7 +263,9 @@ func (s fileBytes) String() string {
 		return fmt.Sprintf("%s: %.16q", placesText(p), c.data[min(p.From, c.end())-c.From:min(p.To, c.end())-c.From])
 	}
 	return strings.TrimSuffix(s.durable.describe(word)+", unsynced "+
-		s.dirty.describe(func(p spec.Places, l List[*content]) string { return word(p, l.cell().last) }), ", unsynced unknown")
+		s.dirty.describe(func(p spec.Places, l List[unsynced]) string {
+			return unless(l.cell().last.lost, word(p, l.cell().last.content))
+		}), ", unsynced unknown")
 }
 
 // extentNeeds: a pending write matters to an overlapping one, and to a read. Ahead
@@ -215,8 +274,8 @@ func extentNeeds(s fileBytes, in *extentIn, out *extentOut) []spec.Places {
 	if in.f != "read" || out == nil {
 		return []spec.Places{in.Places}
 	}
-	if _, at, want := s.wrongByte(out.content); want != nil {
-		return []spec.Places{place(at)}
+	if _, wrong := s.read(out.content); wrong != nil {
+		return []spec.Places{place(wrong.at)}
 	}
 	return []spec.Places{out.Places}
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/consistency"
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -46,6 +47,15 @@ var objectRules = map[string][][3]string{
 		{"lost after a read", `n1 write [0,"ab"]; n2 read ="ab"; n1 crash; n2 read =""`, "reads disagree"},
 		{"a node misses its own write", `n1 write [0,"ab"]; n1 read ="" @20-30; n1 crash`, "lost write"},
 		{"lost before the crash", `n1 write [0,"ab"]; n2 read =""; n1 crash`, "lost write"},
+		{"missed before the crash, during a slow read", `n1 write [0,"ab"]; n3 read ="" @20-90; n2 read =""; n1 crash`, "lost write"},
+		{"missed by its node, during a slow read", `n1 write [0,"ab"]; n3 read ="" @20-90; n1 read ="" @30-45; n1 crash`, "lost write"},
+		{"seen before the crash, during a slow read", `n1 write [0,"ab"]; n3 read ="" @20-90; n2 read ="ab"; n1 crash`, "reads disagree"},
+		{"synced during a slow read", `n1 write [0,"ab"]; n3 read ="" @20-90; n1 fsync; n1 crash; n2 read =""`, "lost write"},
+		{"overwritten and synced during a slow read", `n1 write [0,"ab"]; n3 read ="" @20-90; n1 write [0,"cd"]; n1 fsync; n1 crash`, "lost write"},
+		{"a lost write comes back", `n1 write [0,"ab"]; n1 crash; n2 read =""; n2 read ="ab"`, "reads disagree"},
+		{"missed between two crashes", `n1 write [0,"a"]; n2 write [0,"b"]; n2 crash; n3 read ="" @40-90; n4 read =""; n1 crash`, "lost write"},
+		{"only the later of two writes is lost", `n1 write [0,"a"]; n2 write [0,"b"]; n2 crash; n3 read ="a"; n1 fsync; n1 read ="a"; n1 crash`, ""},
+		{"only the unread half is lost", `n1 write [0,"ab"]; n3 read ="a" @20-90; n2 read [0,1] ="a"; n1 crash; n1 fsync; n2 read ="a"`, ""},
 		{"lost with another node", `n1 write [0,"ab"]; n2 crash; n2 read =""`, "lost write"},
 		{"written after the restart", `n1 crash; n1 restart; n1 write [0,"ab"]; n2 read =""`, "lost write"},
 		{"lost with the crashed holder", `n1 write [0,"ab"]; n2 fsync; n1 crash; n2 read =""`, ""},
@@ -165,6 +175,31 @@ func TestObjectRules(t *testing.T) {
 	}
 }
 
+// Without real time, a read from after the crash can be ordered before the node's own.
+func TestNodeSeesItsOwnWriteWhenSequential(t *testing.T) {
+	h := objectHistory(`n1 write [0,"a"]; n1 read ="b"; n1 crash; n2 read ="b"`)
+	ordered := &history.Raw{About: h.About}
+	for i, process := range []int{0, 0, 2} {
+		op := h.Op(i)
+		op.Process = process
+		ordered.Add(&op)
+	}
+	if _, _, v := checkObject(t, objectModel("extent"), ordered, "sequential"); v.Kind != spec.Violation {
+		t.Errorf("got %v", v.Kind)
+	}
+}
+
+// A window must not assume that the file is still as it began.
+func TestWindowForgetsTheInitialState(t *testing.T) {
+	h := objectHistory(`n1 write [0,"a"]` + strings.Repeat(`; n1 write [1,"b"]; n2 read [0,1] ="a"`, 40))
+	h.Header.Initial = history.Null
+	s, level, _ := checkObject(t, objectModel("extent"), h, "linearizable")
+	v, err := consistency.CheckSubject(t.Context(), s, level, consistency.Options{Workers: 1, MaxMemory: 1 << 30, MaxStates: 20, Mute: true})
+	if err != nil || v.Kind != spec.Unknown {
+		t.Errorf("got %+v, %v; want it to run out of states", v, err)
+	}
+}
+
 func TestObjectsRejectBadInput(t *testing.T) {
 	for _, c := range [][3]string{
 		{"namespace", `n1 readdir 0 =["b","a"]`, "sorted"},
@@ -202,6 +237,14 @@ func TestLateViolationIsCheap(t *testing.T) {
 		text += fmt.Sprintf(`n1 write [%d,"a"] @%d-%d; n2 write [%[1]d,"b"];`, i, 20*i+10, 20*i+25)
 	}
 	if _, _, v := checkObject(t, objectModel("extent"), objectHistory(text+`n1 write [0,"c"]; n2 read [0,1] ="a"`), "linearizable"); v.Kind != spec.Violation {
+		t.Errorf("got %v", v.Kind)
+	}
+}
+
+// Without real time, the first read may have seen the later write.
+func TestFirstReadNeedNotBeInitial(t *testing.T) {
+	h := objectHistory(`n1 unknown; n1 read =1; n2 read =2; n3 write 1`)
+	if _, _, v := checkObject(t, objectModel("register"), h, "sequential"); v.Kind != spec.Consistent {
 		t.Errorf("got %v", v.Kind)
 	}
 }

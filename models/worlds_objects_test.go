@@ -74,10 +74,11 @@ func namespaceWorlds() worlds[[4]int] {
 }
 
 // doomedFile decides at each write which of its bytes the crash will undo. A state
-// in which such a byte is then synced or read is impossible.
+// in which such a byte is then synced, or read before the crash, is impossible.
 type doomedFile struct {
 	bytes  [4]int
 	doomed [3]bool
+	missed bool // by a read, even if the byte was overwritten since
 }
 
 func (w doomedFile) write(from int, data []int, losable bool, may func(doomedFile, string)) {
@@ -117,7 +118,7 @@ func extentWorlds() worlds[doomedFile] {
 					w.write(from, []int{b}, false, may)
 				}
 			case "fsync":
-				if may(w, `"EIO"`); !alive || w.doomed == [3]bool{} {
+				if may(w, `"EIO"`); !alive || w.doomed == [3]bool{} && !w.missed {
 					may(w, "")
 				}
 			default:
@@ -125,7 +126,7 @@ func extentWorlds() worlds[doomedFile] {
 					if w.doomed[pos] && (alive || op.pending || op.ret < r.crash) {
 						return
 					}
-					if w.doomed[pos] = false; pos+1 == from+len(data) {
+					if w.missed = w.missed || w.doomed[pos]; pos+1 == from+len(data) {
 						may(w, list(w.bytes[from:pos+1]))
 					}
 				}
