@@ -637,8 +637,8 @@ var worlds = map[string]pool{
 			`[["append","x",1],["r","x",[1]]]`, `[["append","x",1],["r","x",[0,1]]]`, `[["append","x",1],["r","x",[0]]]`},
 	},
 	"txn-set": {
-		in:  []string{`[["r","x",null]]`, `[["add","x",1]]`, `[["add","x",0],["r","x",null]]`},
-		out: []string{"null", `[["r","x",null]]`, `[["r","x",[1,0]]]`, `[["add","x",0],["r","x",[0]]]`},
+		in:  []string{`[["r","x",null]]`, `[["add","x",2]]`, `[["add","x",0],["r","x",null]]`},
+		out: []string{"null", `[["r","x",null]]`, `[["r","x",[2,0]]]`, `[["add","x",0],["r","x",[0]]]`},
 	},
 	"txn-counter": {
 		in:  []string{`[["r","x",null]]`, `[["add","x",1]]`, `[["add","x",2],["r","x",null]]`},

@@ -22,8 +22,7 @@ var manifestLevels = []string{
 
 var dir = cmp.Or(os.Getenv("PINYON_TRANSACTIONS"), filepath.Join("..", "..", "..", "shared", "transactions"))
 
-// TestRecorded compares verdicts with those of other tools, and verifies the proofs of
-// violations.
+// TestRecorded compares verdicts with those of other tools, and verifies most proofs.
 func TestRecorded(t *testing.T) {
 	manifest, err := os.ReadFile(filepath.Join(dir, "MANIFEST.tsv"))
 	if err != nil {
@@ -32,6 +31,7 @@ func TestRecorded(t *testing.T) {
 	for _, line := range strings.Split(strings.TrimSpace(string(manifest)), "\n")[1:] {
 		row := strings.Split(line, "\t")
 		t.Run(row[0], func(t *testing.T) {
+			t.Parallel()
 			path := filepath.Join(dir, row[0])
 			if _, err := os.Stat(path); err != nil {
 				t.Skip("it is generated on demand")
@@ -46,7 +46,7 @@ func TestRecorded(t *testing.T) {
 				if v.Kind == spec.Unknown || want != "-" && (want == "no") != (v.Kind == spec.Violation) {
 					t.Errorf("%s: %v %s, want %s", level, v.Kind, v.Parts[0].Reason, want)
 				}
-				if v.Kind == spec.Violation || r.Report.Subject.View.N < 500 {
+				if n := r.Report.Subject.View.N; n < 100 || v.Kind == spec.Violation && (n < 1000 || level == "serializable") {
 					if got := verified(t, r.Report.Subject, level, v, nil); got.Answer != verify.Accepted {
 						t.Errorf("%s: the proof is %v: %s", level, got.Answer, got.Reason)
 					}
