@@ -22,7 +22,7 @@ func (s *story) briefText(x int32) string {
 	if len(words) < len(s.e.steps[x]) {
 		words = append(words, "..")
 	}
-	return strings.Join(words, ", ")
+	return "txn " + strings.Join(words, ", ")
 }
 
 func stepText(s spec.CellStep) string {

@@ -34,10 +34,12 @@ func draw(a *anomaly.Anomaly, width int, color bool) (lines []string) {
 	x := newAxis(a, max(minAxis, width-left))
 	lines = append(lines, pad("", left)+x.heading(a.Ops[0].Timed))
 	for i, op := range a.Ops {
-		lines = append(lines, paint(pad(labels[i], left)+x.bar(&op), spec.Violation, color && op.Culprit))
-		if a.Code != "" && !strings.Contains(labels[i], printable(op.Text)) { // a transaction that did not fit
-			lines = append(lines, "    "+anomaly.Clip(printable(op.Text), width-4))
+		var steps []string
+		if a.Code != "" {
+			labels[i], steps = breakSteps(labels[i], printable(op.Text), width)
 		}
+		lines = append(lines, paint(pad(labels[i], left)+x.bar(&op), spec.Violation, color && op.Culprit))
+		lines = append(lines, steps...)
 		if hints := anomaly.Clip(hintsOf(&op), width); hints != "" {
 			lines = append(lines, pad("", min(left+x.of(op.From), left+x.width-length(hints)))+hints)
 		}
@@ -46,6 +48,21 @@ func draw(a *anomaly.Anomaly, width int, color bool) (lines []string) {
 		lines = append(lines, paint(pad("fault", left)+x.band(a, f), spec.Unknown, color))
 	}
 	return lines
+}
+
+// breakSteps gives each step of a transaction a line, if its label had to clip them.
+func breakSteps(label, text string, width int) (first string, rest []string) {
+	const most = 6 // lines
+	clipped := strings.TrimRight(label, " ")
+	if strings.HasSuffix(clipped, text) {
+		return label, nil
+	}
+	head := clipped[:strings.LastIndex(clipped, "  ")+2]
+	steps := strings.SplitAfterN(text, ", ", most)
+	for _, step := range steps[1:] {
+		rest = append(rest, pad("", length(head))+anomaly.Clip(strings.TrimSpace(step), width-length(head)))
+	}
+	return head + anomaly.Clip(strings.TrimSpace(steps[0]), length(clipped)-length(head)), rest
 }
 
 // list is draw for a history without any clock.
