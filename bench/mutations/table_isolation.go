@@ -3,7 +3,7 @@ package main
 func init() { add(isolationRules) }
 
 func isolated(name, file, from, to, test string) mutation {
-	return mutation{Name: "Isolation: " + name, File: file, Old: from, New: to, Package: "./engine/txn", Test: test, Args: []string{"-failfast"}}
+	return mutation{Name: "Isolation: " + name, File: file, Old: from, New: to, Package: "./engine/txn", Test: test, Args: []string{"-test.failfast"}}
 }
 
 // isolationRules are those of the isolation levels.
