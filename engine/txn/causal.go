@@ -82,7 +82,7 @@ type chainWrite struct{ cell, chain, place int32 }
 // linkBatch makes the last write that a read knows of each chain visible to it.
 func (c *causality) linkBatch(chains [][]int32) {
 	var writes []chainWrite
-	end := int32(0)
+	end := c.place[chains[0][0]]
 	for i, chain := range chains {
 		for _, x := range chain {
 			for _, w := range c.e.h.Writes[x] {
@@ -90,7 +90,6 @@ func (c *causality) linkBatch(chains [][]int32) {
 					writes, end = append(writes, chainWrite{w.Cell, int32(i), c.place[x]}), max(end, last+1)
 				}
 			}
-			end = max(end, c.place[x]+1)
 		}
 	}
 	c.findPasts(chains, end)
@@ -111,7 +110,9 @@ func (c *causality) findPasts(chains [][]int32, end int32) {
 	c.pasts = append(c.pasts[:0], make([]past, end-c.base)...)
 	for i, chain := range chains {
 		for _, x := range chain {
-			c.pasts[c.place[x]-c.base][i] = c.place[x] + 1
+			if c.place[x] < end {
+				c.pasts[c.place[x]-c.base][i] = c.place[x] + 1
+			}
 		}
 	}
 	for at, x := range c.line[c.base:end] {

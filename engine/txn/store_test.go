@@ -146,3 +146,14 @@ func TestCensus(t *testing.T) {
 		t.Errorf("%+v", c)
 	}
 }
+
+// Timeouts end sessions. The work at the causal level must not grow with their number.
+func TestManySessions(t *testing.T) {
+	states := func(txns int) int64 {
+		s := bind(t, store{model: "list-append", strength: txn.Serializable, txns: txns, keys: 10}.run(), "")
+		return decide(t, s, "transactional-causal", consistency.Options{}).Parts[0].States
+	}
+	if short, long := states(5000), states(40_000); long > 12*short {
+		t.Errorf("%d states, and %d for a history eight times as long", short, long)
+	}
+}
