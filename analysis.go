@@ -22,8 +22,8 @@ const analysisShown = 20
 // what its findings mean.
 func (r *Result) analyse(a models.Analysis, o *Options) error {
 	in, d := &r.Report, &r.Definitions
-	if o.Level != "" || d.Level.Name != "" || len(d.Oracles) > 0 {
-		return usagef("--model %s is an analysis: it cannot be used with --level or --oracle", a.Name)
+	if o.Level != "" || d.Level.Name != "" || len(d.Oracles) > 0 || o.Anomalies {
+		return usagef("--model %s is an analysis: it cannot be used with --level, --oracle or --anomalies", a.Name)
 	}
 	result, err := a.Run(in.Raw, modelOptions(in.Raw))
 	if err != nil {

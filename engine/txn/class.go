@@ -42,14 +42,16 @@ func (h *History) Classify(cycle []*Edge, hard []order.Source) Class {
 	}
 	variant := variantOf(cycle, hard)
 	switch {
+	case count[Missed] > 0 && h.losesUpdate(cycle):
+		return Class{"lost update", "G-single"}
+	case !adjacent && slices.ContainsFunc(cycle, restsOnMissed): // a narrower name might blame a level that holds
+		return Class{"cycle of dependencies", "G2-item" + variant}
 	case count[Missed]+count[Saw] == 0:
 		return Class{"write cycle", "G0" + variant}
 	case count[Missed] == 0 && len(cycle) == 2 && count[Hard] == 1:
 		return Class{"read from the future", "G1c" + variant}
 	case count[Missed] == 0:
 		return Class{"circular information flow", "G1c" + variant}
-	case h.losesUpdate(cycle):
-		return Class{"lost update", "G-single"}
 	case count[Missed] == 1:
 		return Class{h.nameSingle(cycle, count[Hard] > 0, count[Overwrote] > 0, variant), "G-single" + variant}
 	case adjacent:
@@ -60,11 +62,14 @@ func (h *History) Classify(cycle []*Edge, hard []order.Source) Class {
 	return Class{"cycle of dependencies", "G-nonadjacent" + variant}
 }
 
+// restsOnMissed reports whether the reasons for e include a read that missed a write.
+func restsOnMissed(e *Edge) bool {
+	return slices.ContainsFunc(e.Because, func(b *Edge) bool { return b.Kind == Missed || restsOnMissed(b) })
+}
+
 // nameSingle names a cycle in which one read missed a write.
 func (h *History) nameSingle(cycle []*Edge, hard, overwrote bool, variant string) string {
 	switch first, pair := cycle[0], len(cycle) == 2; {
-	case slices.ContainsFunc(cycle[len(cycle)-1].Because, func(e *Edge) bool { return e.Kind == Missed }):
-		return "cycle of dependencies" // the order of versions rests on another missed write
 	case hard && variant != byProcess:
 		return "stale read"
 	case hard && pair:

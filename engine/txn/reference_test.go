@@ -136,6 +136,9 @@ func TestExplanations(t *testing.T) {
 			t.Fatalf("seed %d, %s: %v, %+v\n%s", seed, level, r.Kind, c, text)
 		}
 		if a := r.Report.Anomaly(r.Report.FirstViolation()); a != nil {
+			if strings.HasPrefix(a.Code, "G-single") && isolation.Allows(txns, "strong-snapshot-isolation") {
+				t.Fatalf("seed %d: snapshot isolation forbids G-single, but holds:\n%v\n%s", seed, r, text)
+			}
 			if violations++; a.Name == "impossible result" {
 				unnamed++
 			}

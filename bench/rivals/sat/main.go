@@ -48,9 +48,9 @@ func main() {
 		for g.infer() {
 		}
 		start := time.Now()
-		kind, rounds := g.solve(start.Add(budget))
-		fmt.Printf("%s: pinyon %v in %.2f s; gophersat %v in %.2f s, %d variables, %d rounds\n",
-			path, r.Kind, r.Report.Verdict.Elapsed.Seconds(), kind, time.Since(start).Seconds(), len(g.choices), rounds)
+		kind, rounds, solving := g.solve(start.Add(budget))
+		fmt.Printf("%s: pinyon %v in %.2f s; gophersat %v in %.2f s (%.2f s without finding cycles), %d variables, %d rounds\n",
+			path, r.Kind, r.Report.Verdict.Elapsed.Seconds(), kind, time.Since(start).Seconds(), solving.Seconds(), len(g.choices), rounds)
 	}
 }
 
@@ -156,7 +156,7 @@ func (g *polygraph) infer() bool {
 	return cycles == nil && len(g.choices) < n
 }
 
-func (g *polygraph) solve(deadline time.Time) (kind spec.Kind, rounds int) {
+func (g *polygraph) solve(deadline time.Time) (kind spec.Kind, rounds int, solving time.Duration) {
 	var clauses [][]int
 	for model := []bool(nil); time.Now().Before(deadline); rounds++ {
 		edges := slices.Clone(g.known)
@@ -171,14 +171,16 @@ func (g *polygraph) solve(deadline time.Time) (kind spec.Kind, rounds int) {
 		}
 		_, more := g.walk(edges)
 		if more == nil {
-			return spec.Consistent, rounds
+			return spec.Consistent, rounds, solving
 		}
 		clauses = append(clauses, more...)
+		start := time.Now()
 		s := solver.New(solver.ParseSlice(clauses))
-		if s.Solve() != solver.Sat {
-			return spec.Violation, rounds
+		status := s.Solve()
+		if solving += time.Since(start); status != solver.Sat {
+			return spec.Violation, rounds, solving
 		}
 		model = s.Model()
 	}
-	return spec.Unknown, rounds
+	return spec.Unknown, rounds, solving
 }
