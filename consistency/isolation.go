@@ -42,15 +42,13 @@ func (c *checker) isolates() bool {
 	case iso.Strength < txn.Serializable:
 		return true
 	}
-	return c.subject.Transactional && c.automatic() && (IsIsolation(c.level.Name) || len(c.view.KeyName) == 1)
+	return c.subject.Transactional && c.auto() && (IsIsolation(c.level.Name) || len(c.view.KeyName) == 1)
 }
-
-func (c *checker) automatic() bool { return c.opts.Engine == "" || c.opts.Engine == "auto" }
 
 // byIsolation decides an isolation level.
 func (c *checker) byIsolation(v *spec.Verdict) error {
 	iso, start := c.level.isolation, time.Now()
-	if !c.automatic() {
+	if !c.auto() {
 		return fmt.Errorf("%w: level %s needs --engine auto", ErrOptions, c.level.Name)
 	}
 	if iso.Binding == txn.RealTime && c.view.NoRealTime() {

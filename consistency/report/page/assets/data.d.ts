@@ -4,7 +4,7 @@
 type Span = [number, number];
 
 interface Op {
-  id: string; index?: string; line?: number;
+  id: string; index?: string; file?: string; line?: number;
   process: string; node: string; key: string;
   text: string; outcome: "ok" | "failed" | "pending"; error?: string; hints?: string[];
   time: Span; order: Span;
