@@ -13,7 +13,7 @@ const (
 func init() {
 	add([]mutation{
 		explained(coresTest, "A core holds the sources of its sources.", "registers.go", `i < len(ops); i++`, `i < len(seeds); i++`),
-		explained(coresTest, "Under staleness a core keeps overwritten sources.", "registers.go", `if e.plain {`, `if true {`),
+		explained("TestOverwrittenSourceStays", "Under staleness a core keeps overwritten sources.", "registers.go", `if e.plain {`, `if true {`),
 		explained(coresTest, "A core holds the pending takes that may explain it.", "elements.go", `if n > 0 {`, `if n > 99 {`),
 		explained(coresTest, "A core with a read of a whole set holds every update.", "elements.go", `kind == spec.MemberOther`, `kind == 99`),
 		explained(coresTest, "What is in flight at the end of a core is pending.", "closure.go", `return e.completed(x) && (e.byReturn`, `return false && (e.byReturn`),
