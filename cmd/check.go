@@ -342,6 +342,6 @@ func limitMemory(budget int64) (restore func()) {
 	if budget <= 0 {
 		budget = consistency.DefaultMemory()
 	}
-	old := debug.SetMemoryLimit(budget + budget/10)
+	old := debug.SetMemoryLimit(budget)
 	return func() { debug.SetMemoryLimit(old) }
 }

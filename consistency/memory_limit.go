@@ -49,11 +49,12 @@ func memTotal() int64 {
 	return 0
 }
 
-// heapLimit is the live heap of the whole process at which a check stops: nine
-// tenths of the budget, so that the collector has room, but at least half of
-// the budget beyond what is there at the start, such as a large history.
+// heapLimit is the live heap of the whole process at which a check stops: three
+// quarters of the budget, but at least half of the budget beyond what is there at the
+// start, such as a large history. The last quarter is for gaps between objects, and for
+// what is allocated until the next collection measures the heap.
 func heapLimit(budget int64) int64 {
-	return max(1, budget/10*9, heapNow(budget/4)+budget/2)
+	return max(1, budget/4*3, heapNow(budget/4)+budget/2)
 }
 
 // heapNow is the heap in use; where it seems to exceed some, garbage is
