@@ -2,6 +2,7 @@ package consistency_test
 
 import (
 	"context"
+	"strconv"
 	"testing"
 
 	"pinyon/consistency"
@@ -58,12 +59,12 @@ func TestUnknownKeyIsNoPass(t *testing.T) {
 // the memory is decided with all of it, so the verdict does not depend on the
 // number of workers.
 func TestKeysOverTheirShareOfMemory(t *testing.T) {
-	for _, workers := range []int{1, 8} {
+	for _, workers := range []int{1, 64} {
 		var ops []history.Op[int, int]
-		for _, key := range []string{"a", "b", "c", "d", "e", "f", "g", "h"} {
-			ops = append(ops, history.Op[int, int]{Key: key, In: 1, Invoke: 10, Return: 99})
+		for key := range 64 {
+			ops = append(ops, history.Op[int, int]{Key: strconv.Itoa(key), In: 1, Invoke: 10, Return: 99})
 		}
-		v := checkAdds(t, "linearizable", append(ops, adds("hard", 14)...), consistency.Options{Workers: workers, MaxMemory: 8 << 20})
+		v := checkAdds(t, "linearizable", append(ops, adds("hard", 14)...), consistency.Options{Workers: workers, MaxMemory: 64 << 20})
 		if v.Kind != spec.Violation {
 			t.Errorf("%d workers: %v, want a violation", workers, v.Kind)
 		}
