@@ -242,9 +242,9 @@ func (n *nativeReader) add(rec *record, invoke int64) (int32, error) {
 	}
 	n.h.errors.set(int(i), n.h.n, n.h.room(), "")
 	rec.store(fIn, &n.h.in, int(i), n.h.n, n.h.room())
-	n.h.Origins = append(n.h.Origins, Origin{
-		Line: int32(rec.line), Seq: rec.seq(), DoneSeq: -1,
-	})
+	n.h.Origins = append(n.h.Origins, Origin{})
+	o := &n.h.Origins[i]
+	o.Line, o.Seq, o.DoneSeq = int32(rec.line), rec.seq(), -1
 	return i, nil
 }
 

@@ -72,7 +72,8 @@ func roughOps(file *io.SectionReader) int {
 func (b *nativeBlock) parse(text string) {
 	for raw := range strings.Lines(text) {
 		n := len(b.records)
-		b.records = append(b.records, record{})
+		b.records = slices.Grow(b.records, 1)[:n+1]
+		b.records[n] = record{}
 		line, err := lineText(raw)
 		if rec := &b.records[n]; err == nil && !rec.parsePlain(line) {
 			*rec = record{}

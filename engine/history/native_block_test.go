@@ -53,12 +53,12 @@ func TestParallelReadingEqualsSequential(t *testing.T) {
 }
 
 func TestPlainLinesEqualTheGeneralParser(t *testing.T) {
-	const line, edits = `{"process":1, "f": "w","in":[[1]],"invoke":1,"return":2,"outcome":"ok","id":3}`, ` "{}:,f1\`
+	const line, edits = `{"process":1, "f": "w","in":[[1]],"invoke":1,"return":2,"outcome":"ok","id":3}`, ` "{}:,f10-.e\`
 	if !new(record).parsePlain(line) {
 		t.Fatal("the shortcut rejects a plain line")
 	}
 	for i := range len(line) {
-		for _, c := range append(strings.Split(edits, ""), "", `"id":4,`) {
+		for _, c := range append(strings.Split(edits, ""), "", `"id":4,`, `"key":"k",`, `"hints":1,`, "9999999999999999999") {
 			for _, rest := range []string{"", line[i:], line[i+1:]} {
 				var got, want record
 				if text := line[:i] + c + rest; got.parsePlain(text) && (want.parse(text) != nil || !reflect.DeepEqual(got, want)) {

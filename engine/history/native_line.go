@@ -188,16 +188,8 @@ func (rec *record) member(s string, f field, at int) (next int, err error) {
 	case anInteger:
 		rec.nums[slot], next, err = readInt(s, at, name)
 	case aTime:
-		if t, next, ok := shortInt(s, at); ok && t >= 0 {
-			rec.nums[slot] = t
-			return next, nil
-		}
 		rec.nums[slot], next, err = readTime(s, at, name)
 	case aString:
-		if next = plainString(s, at); next > 0 {
-			rec.strs[slot] = s[at+1 : next-1]
-			break
-		}
 		rec.strs[slot], next, err = readString(s, at, name)
 	case hintObject:
 		rec.hints, next, err = readHints(s, at)

@@ -65,13 +65,15 @@ func (w *words) find(s string) int32 {
 // set gives operation i the text s. There are n operations, and there may be
 // room for more.
 func (w *words) set(i, n, room int, s string) {
-	if w.names == nil {
-		if s == "" {
-			return
-		}
-		if n > 1 {
-			w.names = append(w.names, "") // that of the others
-		}
+	if w.names != nil || s != "" {
+		w.store(i, n, room, s)
+	}
+}
+
+// store is apart from set, so that set is inlined: most columns stay empty.
+func (w *words) store(i, n, room int, s string) {
+	if w.names == nil && n > 1 {
+		w.names = append(w.names, "") // that of the others
 	}
 	k := w.number(s)
 	if w.code == nil && k == 0 {

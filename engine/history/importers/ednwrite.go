@@ -193,11 +193,11 @@ func (e *ednWriter) values(op *rawOp) (call, done history.Value) {
 	call, done = op.In, op.Out
 	switch {
 	case op.F == "txn" || op.F == "read" && microOps(op.In.Literal()):
-	case call == history.Absent && !setters[op.F]:
+	case call == history.Absent && !isSetter(op.F):
 		call = history.Null
 	}
 	switch {
-	case op.F == "txn" || getters[op.F]:
+	case op.F == "txn" || isGetter(op.F):
 	case op.F == "cas" || op.F == "transfer":
 		if done == history.True {
 			done = call

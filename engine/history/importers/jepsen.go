@@ -105,7 +105,10 @@ func (f *ednFile) forms(closing byte, atEnd error) (err error) {
 			}
 			return f.r.fail(f.r.at, "unexpected %s after the end of the history", f.r.near())
 		}
-		if ev, err = f.form(); err == nil && f.withKey {
+		if ev = (event{line: f.src.line(f.r.at)}); !f.r.plainEvent(&ev) {
+			ev, err = f.form()
+		}
+		if err == nil && f.withKey {
 			err = checkKV(f.src, &ev)
 		}
 		if err != nil {

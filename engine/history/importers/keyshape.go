@@ -48,11 +48,11 @@ func callShape(f string, v history.Literal) keyShape {
 	switch {
 	case !p.ok || p.key == history.NullLiteral:
 		return onlyPlain
-	case steps(p.value), f == "txn", p.value == history.NullLiteral && !setters[f], getters[f] && p.value == unread:
+	case steps(p.value), f == "txn", p.value == history.NullLiteral && !isSetter(f), isGetter(f) && p.value == unread:
 		return onlyKeyed
 	case history.IsCas(f) && !split(p.value).ok:
 		return onlyPlain
-	case history.IsCas(f) && p.key.Kind() != history.KindArray, !setters[f] && isMap(p.value):
+	case history.IsCas(f) && p.key.Kind() != history.KindArray, !isSetter(f) && isMap(p.value):
 		return onlyKeyed
 	}
 	return eitherWay

@@ -104,7 +104,7 @@ func (l *objectLog) scan(text string, line int32, _ int) error {
 		l.model, l.methods = logObjects[name].model, logObjects[name].methods
 		return nil
 	}
-	if row, ok := l.cutLogRow(text); ok && len(row.values) > 0 && violinEmpty[row.values[0]] && setters[l.methods[row.method]] {
+	if row, ok := l.cutLogRow(text); ok && len(row.values) > 0 && violinEmpty[row.values[0]] && isSetter(l.methods[row.method]) {
 		l.added[row.values[0]] = true
 	}
 	return nil
@@ -203,7 +203,7 @@ func (l *objectLog) values(op *rawOp, row *logRow) bool {
 			return false
 		}
 		op.In, op.Out = history.Array(violinValue(row.values[0]), violinValue(row.values[1])), history.True
-	case setters[op.F]:
+	case isSetter(op.F):
 		if n != 1 {
 			return false
 		}

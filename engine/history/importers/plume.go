@@ -177,8 +177,9 @@ func (r *plumeReader) flush() {
 	case r.h.InLiteral(i) != "":
 		r.later[i] = plumeRun{append(r.later[i].in, run.in...), append(r.later[i].out, run.out...)}
 	default:
-		r.h.SetIn(i, "["+history.Literal(run.in[1:])+"]")
-		r.h.SetOut(i, "["+history.Literal(run.out[1:])+"]")
+		run.in[0], run.out[0] = '[', '['
+		r.h.SetIn(i, history.Literal(append(run.in, ']')))
+		r.h.SetOut(i, history.Literal(append(run.out, ']')))
 	}
 	r.run = plumeRun{r.run.in[:0], r.run.out[:0]}
 }

@@ -16,7 +16,7 @@ func answering(f string) bool {
 	case "load", "fetch", "take", "receive", "consume", "remove-first", "remove-last":
 		return true
 	}
-	return getters[plainName(f)]
+	return isGetter(plainName(f))
 }
 
 // storing reports whether an operation only stores something, by its name, and
@@ -65,7 +65,7 @@ func (r *tableReader) input(f string, c cell) history.Value {
 // that a read found nothing.
 func (r *tableReader) result(row *tableRow, f string) (cell, error) {
 	out, err := r.get(row, "out")
-	if err != nil || r.m.columns["found"] == nil || storing(f) || setters[f] || history.IsCas(f) {
+	if err != nil || r.m.columns["found"] == nil || storing(f) || isSetter(f) || history.IsCas(f) {
 		return out, err
 	}
 	found, err := r.get(row, "found")

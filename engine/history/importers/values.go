@@ -30,11 +30,21 @@ import (
 // jepsenValues are the formats that have one value for input and output.
 var jepsenValues = map[string]bool{"jepsen-edn": true, "knossos": true, "jepsen-txt": true, "jepsen-log": true, "elle-json": true, "etcd-log": true}
 
-var getters = map[string]bool{"read": true, "get": true, "dequeue": true, "deq": true, "pop": true, "peek": true,
-	"poll": true, "pop-front": true, "pop-back": true, "peek-front": true, "peek-back": true}
+func isGetter(f string) bool {
+	switch f {
+	case "read", "get", "dequeue", "deq", "pop", "peek", "poll", "pop-front", "pop-back", "peek-front", "peek-back":
+		return true
+	}
+	return false
+}
 
-var setters = map[string]bool{"write": true, "put": true, "enqueue": true, "enq": true, "push": true, "insert": true,
-	"append": true, "add": true, "push-front": true, "push-back": true}
+func isSetter(f string) bool {
+	switch f {
+	case "write", "put", "enqueue", "enq", "push", "insert", "append", "add", "push-front", "push-back":
+		return true
+	}
+	return false
+}
 
 // microOps reports whether v is a non-empty list of lists, as in [[:r 1 nil]].
 func microOps(v history.Literal) bool {
@@ -53,9 +63,9 @@ func microOps(v history.Literal) bool {
 // input returns the input of an operation from its invocation's value.
 func input(f string, v history.Literal) history.Literal {
 	switch {
-	case v == history.NullLiteral && !setters[f]:
+	case v == history.NullLiteral && !isSetter(f):
 		return ""
-	case getters[f] && f != "get" && !(f == "read" && microOps(v)):
+	case isGetter(f) && f != "get" && !(f == "read" && microOps(v)):
 		return ""
 	}
 	return v
@@ -68,7 +78,7 @@ func settle(f string, called, done history.Literal) (out history.Literal, keepsC
 	switch {
 	case f == "txn" || f == "read" && microOps(called):
 		return done, called == history.NullLiteral
-	case getters[f]:
+	case isGetter(f):
 		return orNil(done), (f == "read" || f == "poll") && called.Kind() == history.KindInt && done.Kind() == history.KindArray
 	case f == "cas" || f == "transfer":
 		if done != "" && done != called {

@@ -53,10 +53,10 @@ func (b *builder) looksVersioned() bool {
 		switch {
 		case !p.ok || p.key != history.NullLiteral && !(isInt && ev.kind == evOK):
 			b.notVersioned = true
-		case ev.kind == evInvoke && (getters[ev.f] && p.value != history.NullLiteral || history.IsCas(ev.f) && !split(p.value).ok):
+		case ev.kind == evInvoke && (isGetter(ev.f) && p.value != history.NullLiteral || history.IsCas(ev.f) && !split(p.value).ok):
 			b.notVersioned = true
 		}
-		b.anyVersion = b.anyVersion || isInt || ev.kind == evInvoke && getters[ev.f]
+		b.anyVersion = b.anyVersion || isInt || ev.kind == evInvoke && isGetter(ev.f)
 	}
 	return b.anyVersion && !b.notVersioned
 }

@@ -124,7 +124,7 @@ func (v *violin) scan(text string, line int32, _ int) error {
 	}
 	if _, call, ok := strings.Cut(text, "] call "); ok {
 		name, arg, _, _ := cutCall(strings.TrimSpace(call))
-		if violinEmpty[arg] && (setters[violinOps["queue"][name]] || setters[violinOps["stack"][name]]) {
+		if violinEmpty[arg] && (isSetter(violinOps["queue"][name]) || isSetter(violinOps["stack"][name])) {
 			v.added[arg] = true
 		}
 	}
@@ -168,7 +168,7 @@ func (v *violin) call(ev *event, text string) error {
 	if f == "" {
 		return v.src.errorOn(ev.line, "%s: unknown operation %q of a %s", ev.who(), name, v.model)
 	}
-	if !ok || setters[f] && arg == "" {
+	if !ok || isSetter(f) && arg == "" {
 		return v.src.errorOn(ev.line, "%s: %q has the wrong arguments: an operation that adds takes one value", ev.who(), text)
 	}
 	ev.kind, ev.f = evInvoke, f
@@ -176,7 +176,7 @@ func (v *violin) call(ev *event, text string) error {
 		note(&v.seen.space, ev.line)
 	}
 	switch {
-	case setters[f]:
+	case isSetter(f):
 		ev.value = violinValue(arg).Literal()
 		note(&v.seen.add, ev.line)
 	case arg != "":
@@ -203,9 +203,9 @@ func (v *violin) ret(ev *event, text string) error {
 	taken := v.taken[ev.process]
 	delete(v.taken, ev.process)
 	switch {
-	case setters[ev.f] && (text == "" || text == "true" || text == "ok"):
+	case isSetter(ev.f) && (text == "" || text == "true" || text == "ok"):
 		ev.own = noOutput
-	case setters[ev.f]:
+	case isSetter(ev.f):
 		return v.src.errorOn(ev.line, "%s: %s returns nothing, got %q", ev.who(), ev.f, text)
 	case ev.f == "":
 		// build says that nothing was called
