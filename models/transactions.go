@@ -38,12 +38,32 @@ type textStep struct {
 	key, value history.Literal
 }
 
+// enterStep moves into a step and past its verb, which is "" if it is no name.
+func enterStep(c *history.Cursor) (verb string, ok bool) {
+	const read, write, keyword = `["r",`, `["w",`, `[{"$kw":"r"},`
+	switch rest := c.Rest(); { // shortcuts
+	case len(rest) > len(read) && rest[:len(read)] == read:
+		c.Skip(len(read))
+		return "r", true
+	case len(rest) > len(write) && rest[:len(write)] == write:
+		c.Skip(len(write))
+		return "w", true
+	case len(rest) > len(keyword) && rest[:len(keyword)] == keyword:
+		c.Skip(len(keyword))
+		return "r", true
+	}
+	if ok = c.Enter(); ok {
+		verb, _ = c.Name()
+	}
+	return verb, ok
+}
+
 // next reads a step, and reports whether it is valid.
 func (d *dialect) next(c *history.Cursor) (s textStep, ok bool) {
-	if !c.Enter() {
+	verb, ok := enterStep(c)
+	if !ok {
 		return s, false
 	}
-	verb, _ := c.Name()
 	s = textStep{verb != "r" && verb != "read", c.Literal(), c.Literal()}
 	ok = !s.update || s.value != "" && slices.Contains(d.verbs, verb) && (d.update != spec.CellAdd || isInt(s.value.Value()))
 	return s, ok && s.key != "" && !c.More()
@@ -69,6 +89,35 @@ func (d *dialect) input(in history.Literal) (reads bool, want string) {
 
 // fills reports whether out has the valid steps of in, with the reads filled in.
 func (d *dialect) fills(in, out history.Literal) (reads, ok bool) {
+	if reads, ok = d.fillsNulls(in, out); ok {
+		return reads, true
+	}
+	return d.fillsAnyhow(in, out)
+}
+
+// fillsNulls is a shortcut for an input that is the text of out with null for each result.
+func (d *dialect) fillsNulls(in, out history.Literal) (reads, ok bool) {
+	c, asked, done := out.Cursor(), string(in), string(out) // what is left to compare
+	for ok = c.Enter(); ok && c.More(); {
+		verb, _ := enterStep(&c)
+		c.Literal()
+		head, value := done[:len(done)-len(c.Rest())], c.Literal()
+		switch {
+		case value == "" || c.More():
+			ok = false
+		case verb != "r":
+			ok = verb == d.verbs[0] && d.update != spec.CellAdd
+		default:
+			if asked, ok = strings.CutPrefix(asked, head); ok {
+				asked, ok = strings.CutPrefix(asked, "null")
+			}
+			reads, ok, done = true, ok && d.isResult(value), done[len(head)+len(value):]
+		}
+	}
+	return reads, ok && asked == done
+}
+
+func (d *dialect) fillsAnyhow(in, out history.Literal) (reads, ok bool) {
 	a, b := in.Cursor(), out.Cursor()
 	if !a.Enter() || !b.Enter() {
 		return false, false
@@ -133,9 +182,10 @@ func (d *dialect) operation(result string, aliases ...string) []operation[histor
 func (d *dialect) parse(steps []spec.CellStep, txn history.Literal, filled bool) []spec.CellStep {
 	c := txn.Cursor()
 	for c.Enter(); c.More(); c.More() {
-		c.Enter()
-		verb, _ := c.Name()
-		s := spec.CellStep{Kind: d.read, Key: c.Value()}
+		verb, _ := enterStep(&c)
+		steps = append(steps, spec.CellStep{})
+		s := &steps[len(steps)-1]
+		s.Kind, s.Key = d.read, c.Value()
 		switch {
 		case verb != "r" && verb != "read":
 			s.Kind, s.Value = d.update, c.Value()
@@ -151,7 +201,6 @@ func (d *dialect) parse(steps []spec.CellStep, txn history.Literal, filled bool)
 				s.Value = history.Int(0)
 			}
 		}
-		steps = append(steps, s)
 	}
 	return steps
 }
@@ -172,7 +221,8 @@ func elements(c *history.Cursor) []history.Value {
 // readOnly reports whether a transaction changes nothing.
 func (d *dialect) readOnly(in history.Literal, out *history.Literal) bool {
 	if d.update == spec.CellWrite && out != nil {
-		return restores(d.parse(make([]spec.CellStep, 0, 32), *out, true))
+		return !strings.Contains(string(*out), "w") || // which each verb of a write has
+			!writesNewValue(*out) && restores(d.parse(make([]spec.CellStep, 0, 32), *out, true))
 	}
 	c := in.Cursor()
 	for c.Enter(); c.More(); {
@@ -181,6 +231,21 @@ func (d *dialect) readOnly(in history.Literal, out *history.Literal) bool {
 		}
 	}
 	return true
+}
+
+// writesNewValue is a shortcut that rules out restores: the first write is the last
+// mention of its key, and no earlier step has its key and value.
+func writesNewValue(txn history.Literal) bool {
+	c := txn.Cursor()
+	for c.Enter(); c.More(); c.More() {
+		verb, _ := enterStep(&c)
+		at := len(txn) - len(c.Rest()) - 1 // the comma before the key
+		if key, value := c.Literal(), c.Literal(); verb != "r" && verb != "read" {
+			pair := string(txn[at:][:len(key)+len(value)+len(",,]")])
+			return !strings.Contains(string(txn[:at]), pair) && !strings.Contains(c.Rest(), pair[:len(key)+len(",,")])
+		}
+	}
+	return false
 }
 
 // restores reports whether steps leave each register as they had read it.

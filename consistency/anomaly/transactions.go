@@ -160,7 +160,9 @@ func (e *explainer) readsSame(x int32, r *txn.Access) bool {
 // value to its cell, or -1.
 func (e *explainer) failedSupplier(all *spec.Subject, failed []int32, flaw *txn.Flaw) int32 {
 	uses := spec.CellsOf(all.Machine(e.ctx, all.View.Slice(failed), false))
-	wrote := func(s spec.CellUse) bool { return s.Key == e.txns.Cells[flaw.Cell].Key && s.Value == flaw.Value }
+	wrote := func(s spec.CellUse) bool {
+		return s.Kind.Updates() && uses.Key[s.Cell] == e.txns.Cells[flaw.Cell].Key && s.Value == flaw.Value
+	}
 	for i, f := range slices.Backward(failed) {
 		if uses != nil && slices.ContainsFunc(uses.Steps[i], wrote) {
 			return f

@@ -16,7 +16,7 @@ func (s *story) briefText(x int32) string {
 	var words []string
 	for _, step := range s.e.steps[x] {
 		if slices.Contains(s.cells, step.Cell) {
-			words = append(words, stepText(step.CellStep))
+			words = append(words, stepText(s.e.txns.Cells[step.Cell].Key.Label(), step))
 		}
 	}
 	if len(words) < len(s.e.steps[x]) {
@@ -25,9 +25,9 @@ func (s *story) briefText(x int32) string {
 	return "txn " + strings.Join(words, ", ")
 }
 
-func stepText(s spec.CellStep) string {
+func stepText(key string, s spec.CellUse) string {
 	const shown = 2 // elements at the end of a list
-	key, value := s.Key.Label(), s.Value.Label()
+	value := s.Value.Label()
 	switch s.Kind {
 	case spec.CellWrite:
 		return "write " + key + " " + value

@@ -73,6 +73,12 @@ func (c *Cursor) advance(end int) {
 	c.at = end
 }
 
+// Rest returns the text that has not been read.
+func (c *Cursor) Rest() string { return c.text[c.at:] }
+
+// Skip moves past n bytes of Rest, which must lead to the start of a value.
+func (c *Cursor) Skip(n int) { c.at += n }
+
 // Enter moves into an array.
 func (c *Cursor) Enter() bool {
 	if c.peek() != '[' {
@@ -94,7 +100,13 @@ func (c *Cursor) More() bool {
 
 // Literal reads any value. It returns "" at the end of an array.
 func (c *Cursor) Literal() Literal {
-	from, end := c.at, canonicalEnd(c.text, c.at)
+	text, from, end := c.text, c.at, c.at
+	for end < len(text) && text[end]-'0' <= 9 {
+		end++
+	}
+	if end == len(text) || text[end] != ',' && text[end] != ']' {
+		end = canonicalEnd(text, from)
+	}
 	c.advance(end)
 	return Literal(c.text[from:end])
 }

@@ -2,6 +2,7 @@ package spec
 
 import (
 	"iter"
+	"slices"
 	"sync"
 
 	"pinyon/engine/history"
@@ -56,10 +57,12 @@ type Cells[In, Out any] struct {
 	of *behavior // see Model.Sealed
 }
 
-// CellUse is a step with the number of its cell.
+// CellUse is a CellStep with the number of its cell in place of the key.
 type CellUse struct {
-	CellStep
-	Cell int32
+	Kind  CellKind
+	Cell  int32
+	Value history.Value
+	List  []history.Value
 }
 
 // CellUses are the steps of all operations of a View. They must not be modified.
@@ -104,8 +107,9 @@ func (t *typed[S, In, Out]) cells() *CellUses {
 
 // cellNumbers numbers the cells of one object among those of all.
 type cellNumbers struct {
-	keys  numbering
-	cells []int32
+	object int32
+	keys   numbering
+	cells  []int32
 }
 
 func (t *typed[S, In, Out]) findCells() *CellUses {
@@ -124,12 +128,13 @@ func (t *typed[S, In, Out]) findCells() *CellUses {
 			room = make([]CellUse, len(steps)+min(4*t.view.N, 4096))
 		}
 		c.Steps[op], room = room[:len(steps):len(steps)], room[len(steps):]
-		for i, s := range steps {
+		for i := range steps {
+			s, use := &steps[i], &c.Steps[op][i]
 			if t.view.Info[op] && !s.Kind.Updates() {
 				return nil // a condition
 			}
-			if c.Steps[op][i] = (CellUse{s, -1}); s.Kind != CellRestZero {
-				c.Steps[op][i].Cell = number(t.view.Key[op], s.Key)
+			if use.Kind, use.Cell, use.Value, use.List = s.Kind, -1, s.Value, s.List; s.Kind != CellRestZero {
+				use.Cell = number(t.view.Key[op], s.Key)
 			}
 			c.Numbers = c.Numbers || s.Kind == CellAdd || s.Kind == CellRestZero
 		}
@@ -143,11 +148,13 @@ func (t *typed[S, In, Out]) cellNumberer(c *CellUses) func(object int32, key his
 	c.Aborted = func(cell int32, v history.Value) bool {
 		return t.aborted()[abortedWrite{t.view.KeyName[objects[cell]], c.Key[cell], v}]
 	}
+	var n *cellNumbers // of the latest object
 	return func(object int32, key history.Value) int32 {
-		n := numbers[object]
-		if n == nil {
-			n = &cellNumbers{}
-			numbers[object] = n
+		if n == nil || n.object != object {
+			if n = numbers[object]; n == nil {
+				n = &cellNumbers{object: object}
+				numbers[object] = n
+			}
 		}
 		i, fresh := n.keys.ofValue(key)
 		if fresh {
@@ -155,11 +162,19 @@ func (t *typed[S, In, Out]) cellNumberer(c *CellUses) func(object int32, key his
 			if t.model.Cells.Initial != nil {
 				initial = t.model.Cells.Initial(t.view.KeyName[object], key)
 			}
-			n.cells, objects = append(n.cells, int32(len(c.Key))), append(objects, object)
-			c.Key, c.Initial = append(c.Key, key), append(c.Initial, initial)
+			n.cells, objects = push(n.cells, int32(len(c.Key))), push(objects, object)
+			c.Key, c.Initial = push(c.Key, key), push(c.Initial, initial)
 		}
 		return n.cells[i]
 	}
+}
+
+// push is append, but doubles a long list too, and so copies less than half as much.
+func push[T any](list []T, x T) []T {
+	if len(list) == cap(list) {
+		list = slices.Grow(list, len(list)+1)
+	}
+	return append(list, x)
 }
 
 // abortedWrite is an update by a failed operation.

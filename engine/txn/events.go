@@ -221,6 +221,9 @@ func (e *events) linkMissed(reads, writes []*Access) {
 
 // because records a fact, and returns the reason that names it in an arc.
 func (e *events) because(f fact) literal {
+	if n := len(e.facts); n == cap(e.facts) {
+		e.facts = slices.Grow(e.facts, n+1) // append grows long lists in small steps
+	}
 	e.facts = append(e.facts, f)
 	e.bytes += factBytes
 	return byFact - literal(len(e.facts)-1)

@@ -136,7 +136,7 @@ func (h *History) layOut(uses *spec.CellUses) bool {
 		total += len(steps)
 	}
 	h.Cells, h.Reads, h.Writes = make([]Cell, len(uses.Key)), make([][]*Access, n), make([][]*Access, n)
-	h.spare = make([]Access, 0, total)
+	h.spare = make([]Access, total)
 	room := make([]*Access, 2*total)
 	take := func(n int) (list []*Access) {
 		list, room = room[:0:n], room[n:]
@@ -167,8 +167,9 @@ func (h *History) layOut(uses *spec.CellUses) bool {
 }
 
 func (h *History) newAccess(x, cell int32) *Access {
-	h.spare = append(h.spare, Access{Txn: x, Cell: cell, Version: Unplaced, source: several})
-	return &h.spare[len(h.spare)-1]
+	a := &h.spare[0]
+	a.Txn, a.Cell, a.Version, a.source, h.spare = x, cell, Unplaced, several, h.spare[1:]
+	return a
 }
 
 // own returns the latest access of x, the transaction being analyzed, or nil.
