@@ -88,7 +88,12 @@ func (c *checker) decideBy(ctx context.Context, t task, memory int64, by decider
 		}
 	})
 	hintedCore(part.Proof, rules)
-	part.Translate(func(x int32) int32 { return c.whole[t.keep[x]] })
+	part.Translate(func(x int32) int32 {
+		if x = t.keep[x]; c.opts.HasOnlyKey {
+			x = c.whole[x]
+		}
+		return x
+	})
 	part.Elapsed = time.Since(start)
 	return part, err
 }

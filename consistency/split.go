@@ -1,6 +1,12 @@
 package consistency
 
-import "pinyon/engine/order"
+import (
+	"math"
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+)
 
 // splits reports whether the history may be split by key: the level is local,
 // and no hard order between operations of different keys goes beyond real
@@ -45,7 +51,7 @@ func (c *checker) sessionInRealTime(session order.Source) bool {
 // it with another key (-1: none). Earlier ones returned no later.
 func (c *checker) lastOfOtherKey(session *order.Clock) []int32 {
 	v := c.view
-	bySession := sortedBySession(v.N, session)
+	bySession := sortedBySession(v, session)
 	last := make([]int32, v.N)
 	type pair struct{ a, b int32 } // last operation, and last one of another key than a's
 	latest := make([]pair, len(v.ProcessName))
@@ -80,8 +86,8 @@ func (c *checker) lastOfOtherKey(session *order.Clock) []int32 {
 
 // inRealTime reports whether a source of real time orders a before b.
 func (c *checker) inRealTime(a, b int32) bool {
-	for _, s := range c.rules.Hard {
-		if s.Name == order.RealTimeName && s.Precedes(a, b) {
+	for i := range c.rules.Hard {
+		if s := &c.rules.Hard[i]; s.Name == order.RealTimeName && s.Precedes(a, b) {
 			return true
 		}
 	}
@@ -90,13 +96,29 @@ func (c *checker) inRealTime(a, b int32) bool {
 
 // sortedBySession lists the operations so that those of one session come in
 // its order.
-func sortedBySession(n int, session *order.Clock) []int32 {
-	ops, rank := positions(n), make([]int64, n)
+func sortedBySession(v *history.View, session *order.Clock) []int32 {
+	if inSessionOrder(v, session) {
+		return v.Positions()
+	}
+	ops, rank := positions(v.N), make([]int64, v.N)
 	for i := range rank {
 		rank[i] = rankOf(session, int32(i))
 	}
 	order.SortBy(ops, rank)
 	return ops
+}
+
+// inSessionOrder reports whether the positions are such a list already.
+func inSessionOrder(v *history.View, session *order.Clock) bool {
+	last := slices.Repeat([]int64{math.MinInt64}, len(v.ProcessName))
+	for x, p := range v.Process {
+		rank := rankOf(session, int32(x))
+		if rank < last[p] {
+			return false
+		}
+		last[p] = rank
+	}
+	return true
 }
 
 // rankOf is an operation's place in its session: In where it has one, else

@@ -4,14 +4,7 @@ package history
 // the column Ops where no operation of the history is missing in the View, as then
 // the two are the same.
 func (v *View) Positions() []int32 {
-	same := len(v.Ops) == v.N
-	for j, i := range v.Ops {
-		if int(i) != j {
-			same = false
-			break
-		}
-	}
-	if same {
+	if v.complete() {
 		return v.Ops
 	}
 	p := make([]int32, v.N)
@@ -19,4 +12,10 @@ func (v *View) Positions() []int32 {
 		p[j] = int32(j)
 	}
 	return p
+}
+
+// complete reports whether Ops is known to be the positions. A copy of the View may
+// have replaced the column.
+func (v *View) complete() bool {
+	return v.N > 0 && len(v.Ops) == v.N && len(v.counting) == v.N && &v.Ops[0] == &v.counting[0]
 }

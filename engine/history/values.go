@@ -10,6 +10,7 @@ type Values struct {
 	num    []int64 // the integer, the short string, or the position in other or nested
 	other  []Value
 	nested []Literal // arrays of arrays, which are only interned on demand
+	picked []int32   // by position: where it is in kind and num; nil: the same
 }
 
 // What an entry of Values.kind says.
@@ -32,7 +33,7 @@ func NewValues(vs ...Value) *Values {
 
 // At returns the value at position i.
 func (c *Values) At(i int) Value {
-	if i >= len(c.kind) {
+	if i = c.row(i); i >= len(c.kind) {
 		return Absent
 	}
 	switch c.kind[i] {
@@ -51,7 +52,7 @@ func (c *Values) At(i int) Value {
 // Literal returns the value at position i. For a transaction it is much faster
 // than At.
 func (c *Values) Literal(i int) Literal {
-	if i < len(c.kind) && c.kind[i] == aNested {
+	if i := c.row(i); i < len(c.kind) && c.kind[i] == aNested {
 		return c.nested[c.num[i]]
 	}
 	return c.At(i).Literal()
@@ -90,21 +91,26 @@ func (c *Values) set(i, n, room int, v Value) {
 	}
 }
 
-// pick returns the column of the positions keep.
+// pick returns the read-only column of the positions keep, which must not change.
+// It copies no values, since most checks never look at them.
 func (c *Values) pick(keep []int32) *Values {
-	if c == nil || c.kind == nil {
+	if c == nil || c.kind == nil || len(keep) == 0 {
 		return c
 	}
-	return &Values{kind: pickUpTo(c.kind, keep), num: pickUpTo(c.num, keep), other: c.other, nested: c.nested}
+	d := *c
+	if d.picked = keep; c.picked != nil {
+		d.picked = pick(c.picked, keep)
+	}
+	return &d
 }
 
-// pickUpTo is pick for a list that may end early: zeros follow.
-func pickUpTo[T any](s []T, keep []int32) []T {
-	t := make([]T, len(keep))
-	for j, i := range keep {
-		if int(i) < len(s) {
-			t[j] = s[i]
-		}
+// row returns where position i is in kind and num, which may end before it.
+func (c *Values) row(i int) int {
+	switch {
+	case c.picked == nil:
+		return i
+	case i < len(c.picked):
+		return int(c.picked[i])
 	}
-	return t
+	return len(c.kind)
 }

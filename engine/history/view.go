@@ -36,6 +36,8 @@ type View struct {
 	Order      OrderBy
 	Untimed    bool
 	TimeOrigin int64 // added to Invoke or Return, it gives the recorded time
+
+	counting []int32 // 0, 1, 2, ...; see complete
 }
 
 // NewView builds the View of h, which may share columns with it. Read is left nil:
@@ -66,7 +68,7 @@ func newView(about *About, c *calls) *View {
 	if v.Failed > 0 {
 		v.Invoke, v.Return = pick(c.invoke, v.Ops), pick(c.ret, v.Ops)
 	} else {
-		there = nil // all
+		there, v.counting = nil, v.Ops // all
 	}
 	v.Info = make([]bool, v.N)
 	for j, i := range v.Ops {
@@ -184,8 +186,12 @@ func renumber(codes, ops []int32, distinct int) (renumbered, old []int32) {
 func (v *View) Slice(keep []int32) *View {
 	w := *v
 	w.N = len(keep)
-	w.Ops = pick(v.Ops, keep)
-	w.Process, w.Node, w.F, w.Key = pick(v.Process, keep), pick(v.Node, keep), pick(v.F, keep), pick(v.Key, keep)
+	keep = append(make([]int32, 0, w.N), keep...)
+	if w.Ops = keep; !v.complete() {
+		w.Ops = pick(v.Ops, keep)
+	}
+	w.Process, w.Node = pickCodes(v.Process, v.ProcessName, keep), pickCodes(v.Node, v.NodeName, keep)
+	w.F, w.Key = pickCodes(v.F, v.FName, keep), pickCodes(v.Key, v.KeyName, keep)
 	w.Invoke, w.Return, w.Info = pick(v.Invoke, keep), pick(v.Return, keep), pick(v.Info, keep)
 	w.Call, w.Ret = w.Invoke, w.Return
 	if v.Order == ByLine {
@@ -198,6 +204,14 @@ func (v *View) Slice(keep []int32) *View {
 		w.Hints[name] = c.slice(keep)
 	}
 	return &w
+}
+
+// pickCodes is pick for codes of names. Each pick from a long column misses the cache.
+func pickCodes(codes []int32, names []string, keep []int32) []int32 {
+	if len(names) == 1 && codes != nil {
+		return make([]int32, len(keep))
+	}
+	return pick(codes, keep)
 }
 
 func pick[T any](s []T, keep []int32) []T {
@@ -214,7 +228,15 @@ func pick[T any](s []T, keep []int32) []T {
 // Keys returns the positions of each key's operations, by key code; a code
 // without operations (all failed) has none.
 func (v *View) Keys() [][]int32 {
-	byKey := make([][]int32, len(v.KeyName))
+	byKey, counts, room := make([][]int32, len(v.KeyName)), make([]int, len(v.KeyName)), make([]int32, len(v.Key))
+	for _, k := range v.Key {
+		counts[k]++
+	}
+	for k, n := range counts {
+		if n > 0 {
+			byKey[k], room = room[:0:n], room[n:]
+		}
+	}
 	for i, k := range v.Key {
 		byKey[k] = append(byKey[k], int32(i))
 	}

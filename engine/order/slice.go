@@ -44,18 +44,23 @@ func sliceAll(sources []Source, keep []int32) []Source {
 }
 
 func (c *Clock) slice(keep []int32) *Clock {
-	d := &Clock{Name: c.Name, Out: make([]int64, len(keep)), In: make([]int64, len(keep))}
-	for j, i := range keep {
-		d.Out[j], d.In[j] = c.Out[i], c.In[i]
+	d := &Clock{Name: c.Name, Out: pick(c.Out, keep)}
+	if d.In = d.Out; len(keep) > 0 && &c.In[0] != &c.Out[0] {
+		d.In = pick(c.In, keep)
 	}
 	if c.Within != nil {
-		d.Within = make([]int32, len(keep))
-		for j, i := range keep {
-			d.Within[j] = c.Within[i]
-		}
+		d.Within = pick(c.Within, keep)
 	}
 	d.Reason = func(a, b int32) string { return c.Why(keep[a], keep[b]) }
 	return d
+}
+
+func pick[T any](column []T, keep []int32) []T {
+	picked := make([]T, len(keep))
+	for j, i := range keep {
+		picked[j] = column[i]
+	}
+	return picked
 }
 
 // part is a relation seen through a choice of operations.

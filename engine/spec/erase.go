@@ -191,6 +191,9 @@ func (e *erased[S, In, Out]) index(v *history.View) []int32 {
 	if slices.Equal(v.Ops, e.whole.Ops) {
 		return v.Positions()
 	}
+	if n := e.whole.N; n > 0 && int(e.whole.Ops[n-1]) == n-1 { // they ascend, so none is missing
+		return v.Ops
+	}
 	index := make([]int32, v.N)
 	e.indexed.Do(func() {
 		if n := e.whole.N; n > 0 {

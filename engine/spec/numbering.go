@@ -6,8 +6,8 @@ import "pinyon/engine/history"
 // have a table of their own: their handles are hashed much faster. Integers that
 // are about as small as values are many, as they mostly are, have a list.
 type numbering struct {
-	small    []int32         // by integer: its number plus one, 0: it has none, or one in large
-	large    map[int64]int32 // other integers
+	small    []int32  // by integer: its number plus one, 0: it has none, or one in large
+	large    intTable // other integers, with their numbers plus one
 	recorded map[history.Value]int32
 	other    map[any]int32
 	count    int32
@@ -48,18 +48,37 @@ func (t *numbering) ofInt(i int64) (n int32, fresh bool) {
 	if uint64(i) < uint64(len(t.small)) && t.small[i] > 0 {
 		return t.small[i] - 1, false
 	}
-	if n, known := t.large[i]; known {
-		return n, false
+	if n := t.large.get(i); n > 0 {
+		return n - 1, false
 	}
 	if n = t.next(); t.list(i) {
 		t.small[i] = n + 1
 		return n, true
 	}
-	if t.large == nil {
-		t.large = make(map[int64]int32, min(cap(t.small)/2, 1<<13)) // see expect
-	}
-	t.large[i] = n
+	t.large.add(i, n+1, min(cap(t.small)/2, 1<<13)) // see expect
 	return n, true
+}
+
+// all returns the values by number.
+func (t *numbering) all() []any {
+	values := make([]any, t.count)
+	for i, n := range t.small {
+		if n > 0 {
+			values[n-1] = history.Int(int64(i))
+		}
+	}
+	for _, s := range t.large.slots {
+		if s.number > 0 {
+			values[s.number-1] = history.Int(s.key)
+		}
+	}
+	for v, n := range t.recorded {
+		values[n] = v
+	}
+	for v, n := range t.other {
+		values[n] = v
+	}
+	return values
 }
 
 func (t *numbering) next() int32 {

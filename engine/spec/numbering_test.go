@@ -37,5 +37,10 @@ func TestNumbering(t *testing.T) {
 				t.Fatalf("%v is %d, new: %v; want %d, new: %v", what, got, fresh, number, !known)
 			}
 		}
+		for number, what := range n.all() {
+			if got, known := want[what]; !known || int(got) != number {
+				t.Fatalf("number %d is listed as %v", number, what)
+			}
+		}
 	}
 }

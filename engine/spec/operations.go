@@ -1,6 +1,13 @@
 package spec
 
-import "pinyon/engine/history"
+import (
+	"cmp"
+	"runtime"
+	"sync"
+	"sync/atomic"
+
+	"pinyon/engine/history"
+)
 
 // Operations gives the operations of a View, by position, in the types of a model.
 type Operations[In, Out any] interface {
@@ -101,26 +108,32 @@ func (e *erased[S, In, Out]) at(i int32, l *lent[In, Out]) (in *In, out *Out) {
 // returned something. What each finds and leaves is noted in passing where that is
 // likely to decide; with several keys, the operations themselves are kept.
 func (e *erased[S, In, Out]) survey(v *history.View) (constrained int, err error) {
-	cur := int32(0)
-	defer e.failed(&cur, &err)
 	if e.model.ReadOnly != nil {
 		v.Read, v.Idle = make([]bool, v.N), make([]bool, v.N)
 	}
 	var values *valueColumns
 	if e.model.Values != nil && e.model.Texts == nil && len(v.KeyName) <= 1 {
 		values = newValueColumns(v.N)
+		e.values.Store(values)
 	}
-	var l lent[In, Out]
-	var kept *Decoded[In, Out]
-	from := e.from
 	if d := e.decoded.Load(); d != nil { // and not from what it was made of again
-		from = d
-	} else if len(v.KeyName) > 1 {
-		e.row, kept = rowsByKey(v), newDecoded[In, Out](v.N)
-		defer e.decoded.Store(kept)
+		return e.surveyRange(d, 0, v.N, nil, values)
 	}
-	for i := range int32(v.N) {
-		cur = i
+	if len(v.KeyName) <= 1 {
+		return e.surveyRange(e.from, 0, v.N, nil, values)
+	}
+	kept := newDecoded[In, Out](v.N)
+	e.row = rowsByKey(v)
+	defer e.decoded.Store(kept)
+	return sumInParallel(v.N, func(lo, hi int) (int, error) { return e.surveyRange(e.from, lo, hi, kept, nil) })
+}
+
+// surveyRange is survey for the positions in [lo, hi). kept and values may be nil.
+func (e *erased[S, In, Out]) surveyRange(from Operations[In, Out], lo, hi int, kept *Decoded[In, Out], values *valueColumns) (constrained int, err error) {
+	v, i := e.whole, int32(lo)
+	defer e.failed(&i, &err)
+	var l lent[In, Out]
+	for ; i < int32(hi); i++ {
 		known, err := from.Decode(i, &l.in, &l.out)
 		if err != nil {
 			return 0, err
@@ -142,6 +155,27 @@ func (e *erased[S, In, Out]) survey(v *history.View) (constrained int, err error
 			values.note(i, e.model.Values(l.in, out), v.Read != nil && v.Read[i], known)
 		}
 	}
-	e.values.Store(values)
 	return constrained, nil
+}
+
+// minShare is the least number of operations that is worth a goroutine.
+const minShare = 1 << 15
+
+// sumInParallel splits [0, n) among the cores. It returns the sum of the results, and
+// the error of the first range that has one.
+func sumInParallel(n int, count func(lo, hi int) (int, error)) (int, error) {
+	errs := make([]error, max(1, min(runtime.GOMAXPROCS(0), n/minShare)))
+	var sum atomic.Int64
+	work := func(k int) {
+		part, err := count(n*k/len(errs), n*(k+1)/len(errs))
+		sum.Add(int64(part))
+		errs[k] = err
+	}
+	var wg sync.WaitGroup
+	for k := 1; k < len(errs); k++ {
+		wg.Go(func() { work(k) })
+	}
+	work(0)
+	wg.Wait()
+	return int(sum.Load()), cmp.Or(errs...)
 }

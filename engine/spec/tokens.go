@@ -25,7 +25,7 @@ type ValueUse struct {
 type tokenTable struct {
 	numbers numbering
 	held    []int32 // by state, plus one; 0: not asked yet
-	tokens  []any   // by number; only where the model has Texts
+	tokens  []any   // by number; nil until Text is called
 	wants   []int32 // by operation, plus two; 0: not asked yet
 	writes  []int32 // the same
 }
@@ -35,7 +35,7 @@ func (k *typed[S, In, Out]) number(what any, ok bool) int32 {
 		return -1
 	}
 	n, fresh := k.numbers.of(what)
-	if fresh && k.model.Texts != nil {
+	if fresh && k.tokens != nil {
 		k.tokens = append(k.tokens, what)
 	}
 	return n
@@ -47,7 +47,7 @@ func (k *typed[S, In, Out]) numberValue(v history.Value, ok bool) int32 {
 		return -1
 	}
 	n, fresh := k.numbers.ofValue(v)
-	if fresh && k.model.Texts != nil {
+	if fresh && k.tokens != nil {
 		k.tokens = append(k.tokens, v)
 	}
 	return n
@@ -196,6 +196,9 @@ func (a *typed[S, In, Out]) Piece(op int32) (string, bool) {
 
 // Text implements Appends.
 func (a *typed[S, In, Out]) Text(token int32) (string, bool) {
+	if a.tokens == nil {
+		a.tokens = a.numbers.all()
+	}
 	return a.model.Texts.Text(a.tokens[token])
 }
 
