@@ -4,31 +4,49 @@ import (
 	"os"
 	"runtime"
 	"runtime/debug"
+	"strings"
 	"sync"
 )
 
 // hugeFile is the size, in bytes, from which a history takes gigabytes to check.
 const hugeFile = 384 << 20
 
-// tuneCollector keeps the heap from doubling between collections if one of the files
-// is huge. Most of a history has no pointers, so this costs little. GOGC overrides it.
+// tuneCollector adapts memory management to the files, unless GOGC is set. If one is
+// huge, the heap no longer doubles between collections. Most of a history has no
+// pointers, so this costs little.
 func tuneCollector(files []string, budget int64) (restore func()) {
-	for _, path := range files {
-		if info, err := os.Stat(path); err == nil && info.Size() >= hugeFile && os.Getenv("GOGC") == "" {
-			old := debug.SetGCPercent(20)
-			return func() { debug.SetGCPercent(old) }
-		}
+	size := largestFile(files)
+	switch {
+	case os.Getenv("GOGC") != "":
+	case size >= hugeFile:
+		old := debug.SetGCPercent(20)
+		return func() { debug.SetGCPercent(old) }
+	case budget >= 2<<30:
+		return collectLate(min(24*size, max(192<<20, 4*size), budget/4)) // Plume takes 24 times its size, others 4
 	}
-	return collectLate(budget)
+	return func() {}
 }
 
-// collectLate puts off the first collection until the heap has 256 MB, if the budget is
-// ample. Nearly all that a short check allocates stays in use. GOGC overrides it.
-func collectLate(budget int64) (restore func()) {
-	if os.Getenv("GOGC") != "" || budget < 2<<30 {
-		return func() {}
+// largestFile estimates the size of the largest file, unpacked.
+func largestFile(files []string) (size int64) {
+	for _, path := range files {
+		if info, err := os.Stat(path); err == nil && strings.HasSuffix(path, ".gz") {
+			size = max(size, 5*info.Size())
+		} else if err == nil {
+			size = max(size, info.Size())
+		}
 	}
-	old := debug.SetGCPercent(6400) // of the minimum heap, 4 MB
+	return size
+}
+
+// collectLate puts off the first collection until the heap has 256 MB. Nearly all that
+// a short check allocates stays in use. heap is about how many bytes that will be.
+func collectLate(heap int64) (restore func()) {
+	old := debug.SetGCPercent(-1)
+	if heap >= 16<<20 {
+		useHugePages(heap)
+	}
+	debug.SetGCPercent(6400) // of the minimum heap, 4 MB
 	restore = sync.OnceFunc(func() { debug.SetGCPercent(old) })
 	runtime.AddCleanup(new([64]byte), func(f func()) { f() }, restore)
 	return restore

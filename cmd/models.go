@@ -161,10 +161,10 @@ func modelsMarkdown() string {
 }
 
 func modelNames() (names []string) {
-	for _, x := range allModels() {
+	for _, x := range pinyon.RegisteredModels() {
 		names = append(names, x.Name)
 	}
-	return names
+	return append(names, models.Names()...)
 }
 
 func analysisNames() (names []string) {

@@ -121,6 +121,14 @@ func All() []Entry {
 	return all
 }
 
+// Names returns the names of All, without building the models.
+func Names() (names []string) {
+	for _, k := range known {
+		names = append(names, k.name)
+	}
+	return names
+}
+
 // Lookup returns the model with the given name, or an error that wraps
 // ErrUnknown and names the models there are.
 func Lookup(name string) (Entry, error) {
@@ -131,14 +139,12 @@ func Lookup(name string) (Entry, error) {
 		}
 		return Entry{}, fmt.Errorf("%w %q; expected lease, fenced-lease or rw-mutex with a positive duration, e.g. lease:ttl=5s", ErrUnknown, name)
 	}
-	var names []string
 	for _, k := range known {
 		if k.name == name {
 			return k.make(), nil
 		}
-		names = append(names, k.name)
 	}
-	return Entry{}, fmt.Errorf("%w %q; %s", ErrUnknown, name, expected(name, names))
+	return Entry{}, fmt.Errorf("%w %q; %s", ErrUnknown, name, expected(name, Names()))
 }
 
 // expected writes "did you mean" where a word is near, and what there is.
