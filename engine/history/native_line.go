@@ -259,6 +259,15 @@ func readString(s string, at int, name string) (string, int, error) {
 	return "", next, err
 }
 
+// ParseHints reads a JSON object of hints, in order. Names are substrings of text.
+func ParseHints(text string) ([]Hint, error) {
+	hints, next, err := readHints(text, skipSpace(text, 0))
+	if err == nil {
+		err = atEnd(text, next)
+	}
+	return hints, err
+}
+
 // readHints reads the object of hints, in order. Any value may stand there:
 // one that no hint can hold counts as missing later.
 func readHints(s string, at int) (hints []Hint, next int, err error) {

@@ -8,6 +8,7 @@ import (
 	"io"
 	"maps"
 	"os"
+	"runtime/debug"
 	"sync"
 	"time"
 )
@@ -50,6 +51,9 @@ func Main(s Store) {
 	if info, err := os.Stdin.Stat(); err == nil && info.Mode()&os.ModeCharDevice != 0 {
 		fmt.Fprintf(os.Stderr, "This is a Pinyon adapter. Use it with: pinyon run --target %s\n", os.Args[0])
 		os.Exit(2)
+	}
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(400) // the heap is tiny, and the store needs the processor
 	}
 	if err := Serve(s, os.Stdin, os.Stdout); err != nil {
 		fmt.Fprintf(os.Stderr, "%s adapter: %v\n", s.Claim.Name, err)
