@@ -172,7 +172,9 @@ func (l *Ladder) ask(ctx context.Context, s *spec.Subject, name string, o Option
 		r.Kind, r.Reason = spec.Vacuous, l.Rungs[0].Reason
 		return r, nil
 	}
-	if len(o.Oracles) == 0 && !o.HasOnlyKey { // what one key alone allows implies nothing
+	level, _ := LookupLevel(name)
+	plain := len(o.Oracles) == 0 || level.views != nil // such a level takes no oracle
+	if plain && !o.HasOnlyKey {                        // what one key alone allows implies nothing
 		for _, done := range l.Rungs {
 			if done.Kind == spec.Consistent && Implies(done.Level, name) {
 				r.Kind, r.By = spec.Consistent, done.Level

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"pinyon/consistency"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/models"
 )
@@ -35,5 +37,24 @@ func TestLadder(t *testing.T) {
 	}
 	if l.SmallestK != 2 || l.SmallestT != time.Nanosecond {
 		t.Errorf("smallest bounds k=%d, t=%v", l.SmallestK, l.SmallestT)
+	}
+}
+
+// An oracle only adds order, so what holds with it settles the levels that take none.
+func TestLadderWithAnOracle(t *testing.T) {
+	h := storeBuffering()
+	s, err := spec.Erase(h, models.KV(h.Header.Initial))
+	if err != nil {
+		t.Fatal(err)
+	}
+	silent := order.Oracle{Name: "silent", Order: func(*history.View, *order.Rules) error { return nil }}
+	l, err := consistency.Climb(t.Context(), s, consistency.Options{Oracles: []order.Oracle{silent}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, r := range l.Rungs {
+		if r.Level == "causal" && r.By == "" || r.Level == "prefix-linearizable" && r.By != "" {
+			t.Errorf("%s is settled by %q", r.Level, r.By)
+		}
 	}
 }
