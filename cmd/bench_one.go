@@ -12,6 +12,7 @@ import (
 
 	"pinyon"
 	"pinyon/bench/gen"
+	"pinyon/bench/usage"
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -83,11 +84,11 @@ func (a *app) benchOne(ctx context.Context, text string) error {
 	defer limitMemory(0)()
 	runtime.GC()
 	debug.FreeOSMemory()
-	m := measure{Ops: h.Len(), BaseMB: resetPeak()}
-	cpu, start := processTime(), time.Now()
+	m := measure{Ops: h.Len(), BaseMB: usage.ResetPeak()}
+	cpu, start := usage.CPU(), time.Now()
 	v, err := check(ctx, d.Level, opts)
-	m.CPU, m.Wall = (processTime() - cpu).Seconds(), time.Since(start).Seconds()
-	m.PeakMB = residentPeak()
+	m.CPU, m.Wall = (usage.CPU() - cpu).Seconds(), time.Since(start).Seconds()
+	m.PeakMB = usage.Peak()
 	if err != nil {
 		return err
 	}

@@ -19,6 +19,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"pinyon/bench/usage"
 	"pinyon/engine/history"
 )
 
@@ -91,11 +92,11 @@ func load(path, model string) (porcupine.Model, []porcupine.Operation, error) {
 func measure(m porcupine.Model, ops []porcupine.Operation, timeout time.Duration) result {
 	runtime.GC()
 	debug.FreeOSMemory()
-	r := result{Checker: "porcupine v1.3.1", BaseMB: resetPeak()}
-	cpu, start := processTime(), time.Now()
+	r := result{Checker: "porcupine v1.3.1", BaseMB: usage.ResetPeak()}
+	cpu, start := usage.CPU(), time.Now()
 	verdict := porcupine.CheckOperationsTimeout(m, ops, timeout)
-	r.CPU, r.Wall = (processTime() - cpu).Seconds(), time.Since(start).Seconds()
-	r.PeakMB = peak()
+	r.CPU, r.Wall = (usage.CPU() - cpu).Seconds(), time.Since(start).Seconds()
+	r.PeakMB = usage.Peak()
 	r.Verdict = map[porcupine.CheckResult]string{porcupine.Ok: "consistent", porcupine.Illegal: "violation", porcupine.Unknown: "unknown"}[verdict]
 	return r
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"testing"
 
+	"pinyon/bench/usage"
 	"pinyon/engine/history"
 	"pinyon/engine/paths"
 	"pinyon/engine/spec"
@@ -147,7 +148,7 @@ func BenchmarkPaths(b *testing.B) {
 				s := subject(name, ops, history.TiesConcurrent)
 				b.ReportAllocs()
 				runtime.GC()
-				before := processTime()
+				before := usage.CPU()
 				for b.Loop() {
 					p := &paths.Problem{Rules: rules(s), Machine: s.Machine(context.Background(), s.View, false)}
 					a, by := paths.Try(p, all)
@@ -155,7 +156,7 @@ func BenchmarkPaths(b *testing.B) {
 						b.Fatalf("%v by %q: %s", a.Kind, by, a.Reason)
 					}
 				}
-				b.ReportMetric((processTime()-before).Seconds()/float64(b.N), "cpu-s/op")
+				b.ReportMetric((usage.CPU()-before).Seconds()/float64(b.N), "cpu-s/op")
 			})
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"testing"
 
+	"pinyon/bench/usage"
 	"pinyon/engine/history"
 	"pinyon/engine/paths"
 	"pinyon/engine/spec"
@@ -168,7 +169,7 @@ func BenchmarkEffects(b *testing.B) {
 				s := c.make(*benchOps, spoiled)
 				b.ReportAllocs()
 				runtime.GC()
-				before := processTime()
+				before := usage.CPU()
 				for b.Loop() {
 					p := &paths.Problem{Rules: rules(s), Machine: s.Machine(context.Background(), s.View, false)}
 					a, by := paths.Try(p, all)
@@ -176,7 +177,7 @@ func BenchmarkEffects(b *testing.B) {
 						b.Fatalf("%v by %q: %s", a.Kind, by, a.Reason)
 					}
 				}
-				b.ReportMetric((processTime()-before).Seconds()/float64(b.N), "cpu-s/op")
+				b.ReportMetric((usage.CPU()-before).Seconds()/float64(b.N), "cpu-s/op")
 			})
 		}
 	}

@@ -18,7 +18,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"syscall"
 	"time"
 
 	"github.com/anishathalye/porcupine"
@@ -26,6 +25,7 @@ import (
 	"go.etcd.io/etcd/tests/v3/robustness/report"
 
 	"pinyon"
+	"pinyon/bench/usage"
 )
 
 var (
@@ -56,23 +56,15 @@ func measure(dir string, check func(dir string) (string, error)) (verdict string
 	var times []time.Duration
 	for len(times) < *runs && verdict != unknown {
 		runtime.GC()
-		start := processTime()
+		start := usage.CPU()
 		v, err := check(dir)
 		if err != nil {
 			log.Fatalf("%s: %v", dir, err)
 		}
-		verdict, times = v, append(times, processTime()-start)
+		verdict, times = v, append(times, usage.CPU()-start)
 	}
 	slices.Sort(times)
 	return verdict, times[len(times)/2]
-}
-
-func processTime() time.Duration {
-	var u syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
-		log.Fatal(err)
-	}
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
 func byPinyon(dir string) (string, error) {

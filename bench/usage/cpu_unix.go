@@ -1,14 +1,14 @@
 //go:build unix
 
-package paths_test
+package usage
 
 import (
 	"syscall"
 	"time"
 )
 
-// processTime is the processor time of the process so far, on all processors.
-func processTime() time.Duration {
+// CPU is the processor time of the process so far, on all cores.
+func CPU() time.Duration {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {
 		return 0
