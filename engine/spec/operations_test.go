@@ -2,8 +2,11 @@ package spec
 
 import (
 	"context"
+	"errors"
 	"math/rand/v2"
+	"runtime"
 	"slices"
+	"strconv"
 	"sync"
 	"testing"
 
@@ -144,5 +147,22 @@ func TestOnePassKeepsNoOperations(t *testing.T) {
 	}
 	if decodes != n+3 {
 		t.Errorf("%d decodes for %d looks", decodes, n+3)
+	}
+}
+
+func TestSumInParallel(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(3))
+	visits := make([]int, 4*minShare+1)
+	sum, err := sumInParallel(len(visits), func(lo, hi int) (int, error) {
+		for i := lo; i < hi; i++ {
+			visits[i]++
+		}
+		if lo > 0 {
+			return hi - lo, errors.New(strconv.Itoa(lo))
+		}
+		return hi - lo, nil
+	})
+	if sum != len(visits) || slices.Min(visits) != 1 || err == nil || err.Error() != strconv.Itoa(len(visits)/3) {
+		t.Errorf("visited %d of %d; the error is from %v", sum, len(visits), err)
 	}
 }
