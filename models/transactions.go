@@ -179,20 +179,21 @@ func (d *dialect) operation(result string, aliases ...string) []operation[histor
 }
 
 // parse appends the steps of a valid transaction. Reads have a result if it is filled.
+// It reuses the lists in the spare capacity of steps.
 func (d *dialect) parse(steps []spec.CellStep, txn history.Literal, filled bool) []spec.CellStep {
 	c := txn.Cursor()
 	for c.Enter(); c.More(); c.More() {
 		verb, _ := enterStep(&c)
-		steps = append(steps, spec.CellStep{})
+		steps = slices.Grow(steps, 1)[:len(steps)+1]
 		s := &steps[len(steps)-1]
-		s.Kind, s.Key = d.read, c.Value()
+		s.Kind, s.Key, s.Value, s.List = d.read, c.Value(), history.Absent, s.List[:0]
 		switch {
 		case verb != "r" && verb != "read":
 			s.Kind, s.Value = d.update, c.Value()
 		case !filled:
 			c.Literal()
 		case d.read == spec.CellReadList:
-			s.List = elements(&c)
+			s.List = appendElements(s.List, &c)
 		case d.read == spec.CellReadSet:
 			s.List, _ = c.Value().Elems()
 			slices.SortFunc(s.List, history.Compare)
@@ -205,17 +206,16 @@ func (d *dialect) parse(steps []spec.CellStep, txn history.Literal, filled bool)
 	return steps
 }
 
-// elements reads an array or null.
-func elements(c *history.Cursor) []history.Value {
+// appendElements reads an array or null.
+func appendElements(list []history.Value, c *history.Cursor) []history.Value {
 	if !c.Enter() {
 		c.Literal()
-		return nil
+		return list
 	}
-	list := make([]history.Value, 0, 48) // on the stack
 	for c.More() {
 		list = append(list, c.Value())
 	}
-	return append(make([]history.Value, 0, len(list)), list...)
+	return list
 }
 
 // readOnly reports whether a transaction changes nothing.

@@ -48,7 +48,8 @@ type Cells[In, Out any] struct {
 	Initial func(object string, key history.Value) history.Value
 	// Steps appends the steps of an operation to steps. If out is nil, there are no
 	// reads. It reports false if steps cannot express the operation, as for a
-	// conditional write whose outcome is unknown; the search then decides.
+	// conditional write whose outcome is unknown; the search then decides. It may
+	// overwrite the lists that it left in the spare capacity of steps.
 	Steps func(steps []CellStep, in In, out *Out) ([]CellStep, bool)
 	// Transactions says that the steps are all there is to the model. The isolation
 	// levels then apply, and are decided without its step function.
@@ -117,6 +118,7 @@ func (t *typed[S, In, Out]) findCells() *CellUses {
 	number := t.cellNumberer(c)
 	var steps []CellStep
 	var room []CellUse
+	var lists sharedLists
 	op, ok := int32(0), false
 	defer t.blameLast(&op)
 	for ; int(op) < t.view.N; op++ {
@@ -133,13 +135,35 @@ func (t *typed[S, In, Out]) findCells() *CellUses {
 			if t.view.Info[op] && !s.Kind.Updates() {
 				return nil // a condition
 			}
-			if use.Kind, use.Cell, use.Value, use.List = s.Kind, -1, s.Value, s.List; s.Kind != CellRestZero {
+			if use.Kind, use.Cell, use.Value = s.Kind, -1, s.Value; s.Kind != CellRestZero {
 				use.Cell = number(t.view.Key[op], s.Key)
+			}
+			if len(s.List) > 0 {
+				use.List = lists.keep(use.Cell, s.List)
 			}
 			c.Numbers = c.Numbers || s.Kind == CellAdd || s.Kind == CellRestZero
 		}
 	}
 	return c
+}
+
+// sharedLists holds a list that was read for each cell. Most reads of a cell are
+// prefixes of each other, and can share their memory.
+type sharedLists [][]history.Value
+
+// keep returns a read-only copy of list.
+func (s *sharedLists) keep(cell int32, list []history.Value) []history.Value {
+	for int(cell) >= len(*s) {
+		*s = append(*s, nil)
+	}
+	known := (*s)[cell]
+	n := min(len(known), len(list))
+	if !slices.Equal(known[:n], list[:n]) {
+		known, n = nil, 0
+	}
+	known = append(known, list[n:]...)
+	(*s)[cell] = known
+	return known[:len(list):len(list)]
 }
 
 // cellNumberer returns a function that numbers cells, and adds new ones to c.
