@@ -48,7 +48,7 @@ func ReadNativeAt(ctx context.Context, path string, r io.ReaderAt, size int64) (
 	if workers == 1 || size < 32*blockSize {
 		workers = 0
 	}
-	return readNative(ctx, path, io.NewSectionReader(r, 0, size), min(blockSize, 1024+size/32), workers)
+	return readNative(ctx, path, io.NewSectionReader(r, 0, withoutBlankEnd(r, size)), min(blockSize, 1024+size/32), workers)
 }
 
 func readNative(ctx context.Context, path string, file *io.SectionReader, block int64, workers int) (*Raw, error) {

@@ -56,6 +56,19 @@ func (b *nativeBlock) read(file io.ReaderAt, from, to int64) (string, error) {
 	}
 }
 
+// withoutBlankEnd returns the size of a file without the few blank lines that editors
+// leave at its end. Read errors are left for the blocks to find.
+func withoutBlankEnd(file io.ReaderAt, size int64) int64 {
+	tail := make([]byte, min(size, 1024))
+	from := size - int64(len(tail))
+	n, _ := file.ReadAt(tail, from)
+	end := len(bytes.TrimRight(tail, " \t\r\n"))
+	if feed := bytes.IndexByte(tail[end:], '\n'); n == len(tail) && end > 0 && feed >= 0 {
+		return from + int64(end+feed+1)
+	}
+	return size
+}
+
 // roughOps estimates the number of operations from samples, so that the columns
 // need not grow.
 func roughOps(file *io.SectionReader) int {

@@ -68,3 +68,13 @@ func TestPlainLinesEqualTheGeneralParser(t *testing.T) {
 		}
 	}
 }
+
+func TestBlankLinesAtTheEnd(t *testing.T) {
+	const text = `{"pinyon":"history","version":1}
+{"process":0,"f":"write","in":5,"invoke":10,"return":20,"outcome":"ok"}`
+	for _, end := range []string{"", "\n", "\n\n\n", "\r\n \t\r\n", "\n "} {
+		if h, err := ParseNative(t.Context(), "x", text+end); err != nil || h.Len() != 1 {
+			t.Errorf("ending in %q: %v, want one operation", end, err)
+		}
+	}
+}
