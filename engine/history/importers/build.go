@@ -30,6 +30,7 @@ type builder struct {
 	decisions
 	evidence
 
+	noClock bool             // the file shows no real time; see lacksCalls
 	partial bool             // the batch is not the whole file; see buildStream
 	base    int32            // the position of its first event in the file
 	carried map[int32]*event // open calls of earlier batches, by position
@@ -208,6 +209,10 @@ func (b *builder) checkIndexes() error {
 // they can serve. Where one client event has no time, none is used: a mixture
 // of nanoseconds and positions would mean nothing.
 func (b *builder) checkTimes() error {
+	if b.noClock {
+		b.stopClock()
+		return nil
+	}
 	if !b.anyTime {
 		b.lastTime = b.earliestNoteTime()
 	}

@@ -3,8 +3,7 @@ package importers
 import "pinyon/engine/history"
 
 // supplyCalls handles a file of transactions that has only completions, which Elle
-// accepts: each transaction is invoked just before it completes. In a file with any
-// invocation, a missing one remains an error.
+// accepts. In a file with any invocation, a missing one remains an error.
 func (b *builder) supplyCalls() {
 	isTxn := func(ev *event) bool {
 		client := ev.kind != evInfo || ev.f == "txn" || ev.process == history.Absent || ev.process.Kind() == history.KindInt
@@ -30,5 +29,28 @@ func (b *builder) supplyCalls() {
 		all.add(*ev)
 	}
 	b.events = all
-	b.rep.warn("the file has no invocations, so each transaction is assumed to start just before it completes; if they overlapped, ignore the real-time levels")
+	b.lacksCalls()
+}
+
+// lacksCalls says what real time is in a file whose calls were supplied. Nothing shows
+// which operations overlapped, so it has none, unless the user vouches for the order
+// of the lines.
+func (b *builder) lacksCalls() {
+	if b.opts.Order == "file" {
+		b.rep.warn("the file has no invocations; with --order file, each operation is assumed to start just before it completes")
+		return
+	}
+	b.noClock, b.rep.Order = true, history.ByTime
+	b.rep.warn("the file has no invocations, so it does not show real time; if no operations overlapped, use --order file")
+}
+
+// stopClock puts every operation at time 0; see history.View.NoRealTime. Notes come
+// later, in their order, so that no fault seems to overlap an operation.
+func (b *builder) stopClock() {
+	for i := range b.events.n {
+		ev := b.events.at(i)
+		if ev.time = 0; b.clients.get(ev.process) == nil {
+			ev.time = int64(i) + 1
+		}
+	}
 }

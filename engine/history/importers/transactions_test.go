@@ -22,9 +22,9 @@ func TestTransactionsInEveryFormat(t *testing.T) {
 	}{
 		{"plume", "", lines("w(1,5,1,8)", "w(2,6,2,-1)", "r(2,0,1,8)", "r(1,5,1,3)"), false},
 		{"completions", "", lines("{:process 1 :type :ok :value [[:w 1 5] [:r 2 nil]]}", "{:process :nemesis :type :info :f :cut :value [[:a :b]]}",
-			"{:process 2 :type :fail :value [[:w 2 6]]}", "{:process 1 :type :ok :value [[:r 1 5]]}"), true},
+			"{:process 2 :type :fail :value [[:w 2 6]]}", "{:process 1 :type :ok :value [[:r 1 5]]}"), false},
 		{"JSON completions", "", lines(`{"process":1,"type":"ok","value":[["w", 1, 5], ["r", 2, null]]}`, `{"process":2,"type":"fail","value":[["w",2,6]]}`,
-			`{"process":1,"type":"ok","value":[["r",1,5]]}`), true},
+			`{"process":1,"type":"ok","value":[["r",1,5]]}`), false},
 		{"JSON rows", "process=p,in=v,out=v,outcome=s", lines(`{"p":1,"v":[["w",1,5],["r",2,null]]}`, `{"p":2,"s":"fail","v":[["w",2,6]]}`, `{"p":1,"v":[["r",1,5]]}`), false},
 		{"CSV rows", "process=p,f=f,in=v,out=v,outcome=s,invoke=a,return=b", lines("p,f,v,s,a,b", "1,txn,[[:w 1 5] [:r 2 nil]],ok,1,2", `2,txn,"[[""w"",2,6]]",fail,3,4`, "1,read,[[:r 1 5]],ok,5,6"), true},
 		{"CSV events", "process=p,type=s,in=v,out=v", lines("p,s,v", "1,invoke,[[:w 1 5] [:r 2 nil]]", "2,invoke,[[:w 2 6]]", "2,fail,", "1,ok,[[:w 1 5] [:r 2 nil]]", "1,invoke,[[:r 1 nil]]", "1,ok,[[:r 1 5]]"), true},
@@ -65,6 +65,19 @@ func TestStatements(t *testing.T) {
 		h, _, err := load(statementHead+",a,b\n"+lines(strings.Fields(rows)...), Options{Map: statementMap + ",invoke=a,return=b"})
 		if err != nil && !strings.Contains(err.Error(), want) || err == nil && !strings.Contains(show(h), want) {
 			t.Errorf("%s: %v, want %s", rows, err, want)
+		}
+	}
+}
+
+func TestCompletionsShowNoRealTime(t *testing.T) {
+	text := lines("{:process 1 :type :ok :time 5 :value [[:w 1 5]]}", "{:process 2 :type :info :time 7 :value [[:w 1 6]]}", "{:process 2 :type :ok :time 9 :value [[:r 1 nil]]}")
+	for order, none := range map[string]bool{"": true, "time": true, "file": false} {
+		h, rep, err := load(text, Options{Order: order})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if v, err := history.ValidView(h); err != nil || v.NoRealTime() != none || rep.Timed == none {
+			t.Errorf("order %q: %v\n%s", order, err, show(h))
 		}
 	}
 }
