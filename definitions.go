@@ -13,6 +13,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/spec"
 	"pinyon/models"
 	"pinyon/oracles"
 )
@@ -24,7 +25,8 @@ type Definitions struct {
 	Level   consistency.Level
 	Oracles []order.Oracle
 
-	files map[string]string // base names of the YAML files, by content
+	files   map[string]string // base names of the YAML files, by content
+	unasked bool              // Level is the default
 }
 
 // IsFile reports whether the name of a model, level or oracle refers to a YAML
@@ -48,9 +50,24 @@ func (o Options) Resolve(h *history.About) (Definitions, error) {
 		err = d.fill(o.Model, o.Level, o.Oracles, nil)
 	}
 	if err == nil && h != nil {
+		d.unasked = d.Level.Name == "" && h.Header.Level == ""
 		err = d.fill(h.Header.Model, cmp.Or(h.Header.Level, "linearizable"), h.Header.Oracles, h)
 	}
 	return d, err
+}
+
+// fitDefaultLevel replaces the default level, if s has no real time, by what is left
+// of it. It returns the notices that say so.
+func (d *Definitions) fitDefaultLevel(s *spec.Subject) []string {
+	if !d.unasked || !s.View.NoRealTime() {
+		return nil
+	}
+	name := "sequential"
+	if s.Transactional {
+		name = "strong-session-serializable"
+	}
+	d.Level, _ = consistency.LookupLevel(name)
+	return []string{"the history has no times, so the level is " + name + " instead of the default, linearizable"}
 }
 
 // fill loads what is still unspecified. The names are from the header of from,

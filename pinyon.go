@@ -146,6 +146,7 @@ func check(path string, o *Options, fill func(*Result) error) (r *Result, err er
 		r.Report.Subject, r.Report.Verdict, r.Report.Err = nil, nil, classify(err)
 		return r, r.Report.Err
 	}
+	r.noteNoWrites()
 	if h := r.Report.Raw; h != nil {
 		r.require(o, h, &h.About)
 	}
@@ -183,6 +184,7 @@ func (r *Result) recorded(ctx context.Context, l *loaded, o *Options) (err error
 // decide runs the engine on a history that has its model.
 func (r *Result) decide(ctx context.Context, s *spec.Subject, o *Options) error {
 	in, d := &r.Report, &r.Definitions
+	in.Notices = append(in.Notices, d.fitDefaultLevel(s)...)
 	in.Subject, in.Level, in.CheckedLevel = s, d.Level.Name, d.Level
 	for _, oracle := range d.Oracles {
 		in.Oracles, in.CheckedOracles = append(in.Oracles, oracle.Name), append(in.CheckedOracles, oracle)

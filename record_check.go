@@ -138,6 +138,9 @@ func (l *opLog[In, Out]) finish(o Options) (result *Result) {
 	if err != nil {
 		return noVerdict(err)
 	}
+	if v := result.Report.Verdict; result.Kind == Consistent && v.NoWrites != "" {
+		result.Kind, v.Kind, v.Unmet = Vacuous, Vacuous, []string{v.NoWrites}
+	}
 	result.Report.Rules.Order = "" // "file" would only confuse
 	return result
 }

@@ -13,6 +13,13 @@ import (
 
 // Summary is the verdict in one line.
 func Summary(v *spec.Verdict) string {
+	if v.Kind == spec.Consistent && v.NoWrites != "" {
+		return summary(v) + ", but " + v.NoWrites
+	}
+	return summary(v)
+}
+
+func summary(v *spec.Verdict) string {
 	var of [spec.Vacuous + 1]int
 	var reason string
 	skipped := 0
@@ -50,6 +57,8 @@ func Summary(v *spec.Verdict) string {
 		return fmt.Sprintf("%s: %s of %s undecided; %s", s, number(of[spec.Unknown]), counted(n, "key", "keys"), reason)
 	case v.Kind == spec.Vacuous && v.Unmet != nil:
 		return s + ": " + strings.Join(v.Unmet, "; ")
+	case v.Kind == spec.Vacuous && strings.Contains(reason, " was not tested: "): // only a part of the claim
+		return s + ": " + reason
 	case v.Kind == spec.Vacuous:
 		return s + ": nothing was tested: " + cmp.Or(reason, "no operation completed")
 	case of[spec.Vacuous] > 0:
@@ -74,7 +83,7 @@ func Line(in *Input, o Options) string {
 	}
 	c := in.Verdict.Counts
 	facts := []string{counted(c.OK+c.Fail+c.Info, "operation", "operations")}
-	if s := in.synonym(); s != "" && in.Verdict.Kind == spec.Consistent && !in.Subject.View.NoRealTime() {
+	if s := in.synonym(); s != "" && in.Verdict.Kind == spec.Consistent {
 		facts = slices.Insert(facts, 0, s+", so every isolation level holds")
 	}
 	if c.Info > 0 {
