@@ -26,6 +26,10 @@ type Model[S, In, Out any] = spec.Model[S, In, Out]
 
 // byContent gives m the treatment of states and results that Model describes.
 func byContent[S, In, Out any](m Model[S, In, Out]) Model[S, In, Out] {
+	return spec.Wrap(m, comparingContent)
+}
+
+func comparingContent[S, In, Out any](m Model[S, In, Out]) Model[S, In, Out] {
 	if m.Equal == nil && govalue.PartsOf[Out]() != 0 {
 		m.Equal = govalue.Equal[Out]
 	}

@@ -9,6 +9,7 @@ import (
 
 	"pinyon/engine/govalue"
 	"pinyon/engine/history"
+	"pinyon/engine/spec"
 )
 
 // ownModel is a recordedModel that the user wrote.
@@ -18,7 +19,7 @@ type ownModel[S, In, Out any] struct {
 }
 
 func newOwnModel[S, In, Out any](m Model[S, In, Out]) recordedModel[In, Out] {
-	return ownModel[S, In, Out]{withDefaults(m), govalue.NewCodec()}
+	return ownModel[S, In, Out]{spec.Wrap(m, withDefaults), govalue.NewCodec()}
 }
 
 func (m ownModel[S, In, Out]) text(in In) string { return govalue.Call[In, Out](in, nil) }
@@ -29,13 +30,16 @@ func (m ownModel[S, In, Out]) check(h *history.Of[In, Out], o Options) (*Result,
 	}
 	model, types := m.model, resultTypes{byVerb: map[string][]reflect.Type{}}
 	if apply := model.Apply; apply != nil && model.Equal == nil && reflect.TypeFor[Out]() == reflect.TypeFor[any]() {
-		model.Apply = func(s S, in In) (S, Out, bool) {
-			next, out, ok := apply(s, in)
-			if ok {
-				types.add(govalue.Verb(in), reflect.TypeOf(out))
+		model = spec.Wrap(model, func(m Model[S, In, Out]) Model[S, In, Out] {
+			m.Apply = func(s S, in In) (S, Out, bool) {
+				next, out, ok := apply(s, in)
+				if ok {
+					types.add(govalue.Verb(in), reflect.TypeOf(out))
+				}
+				return next, out, ok
 			}
-			return next, out, ok
-		}
+			return m
+		})
 	}
 	r, err := Check(context.Background(), h, model, o)
 	if r.Kind != Violation || len(types.byVerb) == 0 {

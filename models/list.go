@@ -51,6 +51,14 @@ func (l List[T]) Slice() []T {
 	return s
 }
 
+// Plain passes edit a *[]T with the elements, and sets l to what edit leaves there.
+// A recorder saves and restores lists through it.
+func (l *List[T]) Plain(edit func(content any)) {
+	elems := l.Slice()
+	edit(&elems)
+	*l = ListOf(elems...)
+}
+
 func (l List[T]) push(v T) List[T] {
 	c := l.cell()
 	j := c.jump.cell()

@@ -74,6 +74,17 @@ func (m Tree[V]) All() iter.Seq2[history.Value, V] {
 	return func(yield func(k history.Value, v V) bool) { m.walk(yield) }
 }
 
+// Plain is [List.Plain] with a *map[history.Value]V.
+func (m *Tree[V]) Plain(edit func(content any)) {
+	content := map[history.Value]V{}
+	m.walk(func(key history.Value, value V) bool { content[key] = value; return true })
+	edit(&content)
+	*m = Tree[V]{}
+	for key, value := range content {
+		*m = m.put(key, value)
+	}
+}
+
 func (m Tree[V]) walk(yield func(k history.Value, v V) bool) bool {
 	if m.empty() {
 		return true

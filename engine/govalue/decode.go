@@ -32,6 +32,8 @@ func (c *Codec) decode(x history.Value, v reflect.Value) {
 	case x == history.Null:
 	case t == timeType:
 		v.Set(reflect.ValueOf(must(time.Parse(time.RFC3339Nano, decodeString(x)))))
+	case describe(t).persistent:
+		plain(v, func(content reflect.Value) { c.decode(x, content) })
 	case v.CanInt():
 		n, _ := x.Int64()
 		v.SetInt(n)

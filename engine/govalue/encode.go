@@ -57,6 +57,8 @@ func (c *Codec) encode(v reflect.Value, depth int) history.Value {
 		return v.Interface().(history.Value)
 	case t == timeType:
 		return history.String(v.Interface().(time.Time).UTC().Format(time.RFC3339Nano))
+	case describe(t).persistent:
+		return c.encode(contentOf(v), depth)
 	case v.CanInt():
 		return history.Int(v.Int())
 	case v.CanUint():

@@ -27,12 +27,36 @@ var (
 	valueType = reflect.TypeFor[history.Value]()
 )
 
+// A persistent collection, such as models.List, is immutable and interned, so ==
+// compares its content and its pointers do not count either. Plain passes edit a
+// pointer to that content as a slice or map, and stores what edit leaves there.
+type persistent interface{ Plain(edit func(content any)) }
+
+func isPersistent(t reflect.Type) bool {
+	return t.Kind() == reflect.Struct && t.NumField() == 1 && t.Field(0).Type.PkgPath() == "unique" &&
+		reflect.PointerTo(t).Implements(reflect.TypeFor[persistent]())
+}
+
+// plain calls edit with the content of the persistent collection in the variable v.
+func plain(v reflect.Value, edit func(content reflect.Value)) {
+	v.Addr().Interface().(persistent).Plain(func(content any) { edit(reflect.ValueOf(content).Elem()) })
+}
+
+// contentOf returns the content of the persistent collection v.
+func contentOf(v reflect.Value) (content reflect.Value) {
+	own := reflect.New(v.Type()).Elem()
+	own.Set(v)
+	plain(own, func(c reflect.Value) { content = c })
+	return content
+}
+
 // PartsOf returns the indirections in T, up to the first pointer.
 func PartsOf[T any]() Parts { return describe(reflect.TypeFor[T]()).parts }
 
 type typeInfo struct {
-	parts  Parts
-	fields []reflect.StructField // those of a struct that hold its content
+	parts      Parts
+	persistent bool
+	fields     []reflect.StructField // those of a struct that hold its content
 }
 
 var types sync.Map // reflect.Type to *typeInfo
@@ -41,7 +65,7 @@ func describe(t reflect.Type) *typeInfo {
 	if info, ok := types.Load(t); ok {
 		return info.(*typeInfo)
 	}
-	info := &typeInfo{parts: partsOf(t, map[reflect.Type]bool{})}
+	info := &typeInfo{parts: partsOf(t, map[reflect.Type]bool{}), persistent: isPersistent(t)}
 	if t.Kind() == reflect.Struct {
 		// The unexported fields of a protocol buffer are caches.
 		message := t.NumField() > 0 && t.Field(0).Type.Name() == "MessageState" && t.Field(0).Type.PkgPath() == "google.golang.org/protobuf/internal/impl"
@@ -59,7 +83,7 @@ func partsOf(t reflect.Type, seen map[reflect.Type]bool) (p Parts) {
 	if t == timeType {
 		return Times
 	}
-	if seen[t] || t == valueType {
+	if seen[t] || t == valueType || isPersistent(t) {
 		return 0
 	}
 	seen[t] = true

@@ -56,8 +56,9 @@ func (k keyer) append(b []byte, v reflect.Value, depth int) []byte {
 		if k.content && v.Type() == timeType {
 			return v.Interface().(time.Time).UTC().AppendFormat(b, time.RFC3339Nano)
 		}
-		v = variable(v)
-		for _, f := range describe(v.Type()).fields {
+		info := describe(v.Type())
+		v, k.content = variable(v), k.content && !info.persistent // its address stands for its content
+		for _, f := range info.fields {
 			b = k.append(b, field(v, f), depth)
 		}
 		return b

@@ -77,6 +77,9 @@ func text(v reflect.Value, depth int) string {
 	if s, ok := ownText(v); ok {
 		return s
 	}
+	if describe(v.Type()).persistent {
+		v = contentOf(v)
+	}
 	var parts []string
 	switch v.Kind() {
 	case reflect.Interface:
