@@ -117,6 +117,22 @@ func (f *freeReads) Step(state, op int32) (int32, bool) {
 	return f.Machine.Step(state, op)
 }
 
+// Describe implements spec.Describer.
+func (f *freeReads) Describe(state int32) string { return spec.DescribeState(f.Machine, state) }
+
+// freeReadSets is freeReads over a nondeterministic model.
+type freeReadSets struct {
+	*freeReads
+	nd spec.Nondeterministic
+}
+
+func (f *freeReadSets) Steps(state, op int32) []int32 {
+	if f.free[op] {
+		return []int32{state}
+	}
+	return f.nd.Steps(state, op)
+}
+
 // overlapping finds the reads that overlap a write of their key: those for
 // which some write is neither before nor after them in real time.
 func overlapping(v *history.View) []bool {

@@ -387,7 +387,11 @@ func buildGuarantees(p params) (Level, error) {
 func buildSafe(params) (Level, error) {
 	return Level{Order: orderRegularRegister, Validity: spec.Validity{Name: "safe", EagerReads: true,
 		Over: func(m spec.Machine, v *history.View) (spec.Machine, error) {
-			return &freeReads{m, overlapping(v)}, nil
+			f := &freeReads{m, overlapping(v)}
+			if nd, ok := m.(spec.Nondeterministic); ok {
+				return &freeReadSets{f, nd}, nil
+			}
+			return f, nil
 		}}}, nil
 }
 
