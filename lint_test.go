@@ -53,6 +53,8 @@ var imports = []struct {
 	{"consistency/report", []string{"consistency", "consistency/anomaly", "engine/history", "engine/history/importers", "engine/order", "engine/spec"}},
 	{"consistency/report/page", []string{"consistency", "consistency/anomaly", "consistency/report", "engine/history", "engine/order", "engine/spec"}},
 	{"engine/govalue", []string{"engine/history"}},
+	{"engine/brute/simulated", []string{"engine/govalue", "engine/history"}},
+	{"models/internal/laws", nil},
 	{"consistency/porcupine", []string{"consistency", "consistency/report", "consistency/report/page", "engine/history", "engine/spec", "engine/govalue"}},
 	{".", []string{"consistency", "consistency/anomaly", "consistency/report", "consistency/report/page", "engine/brute", "engine/history", "engine/history/importers", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "engine/views", "engine/govalue", "models", "oracles"}},
 	{"bench/usage", nil},

@@ -1,0 +1,218 @@
+package laws
+
+import (
+	"cmp"
+
+	"pinyon/engine/brute/simulated"
+	"pinyon/engine/history"
+	"pinyon/models"
+)
+
+type value = history.Value
+
+// recordedOp is an operation of a simulated store, with its values parsed.
+type recordedOp struct {
+	f, key         string
+	in, out, owner value
+}
+
+func parse(text string) value {
+	if text == "" {
+		return history.Absent
+	}
+	v, err := history.ParseValue(text)
+	if err != nil {
+		panic(err)
+	}
+	return v
+}
+
+func recorded(op simulated.Op) recordedOp {
+	if op.Outcome != history.OK {
+		op.Out = ""
+	}
+	return recordedOp{f: op.F, key: parse(op.Key).Label(), in: parse(op.In), out: parse(op.Out), owner: history.Int(int64(op.Client))}
+}
+
+func elems(v value) []value { list, _ := v.Elems(); return list }
+func integer(v value) int64 { n, _ := v.Int64(); return n }
+func str(v value) string    { s, _ := v.Str(); return s }
+
+// plain is the output of most models: the recorded value, or Absent if the operation has none.
+func plain(r recordedOp) (value, bool) { return r.out, true }
+
+// typedModels are the models that package models exports, as a user would call them.
+var typedModels = map[string]doors{
+	"register":     typed(models.Register(history.Null), registerIn, plain),
+	"cas-register": typed(models.CasRegister(history.Null), registerIn, plain),
+	"kv":           typed(models.KV(history.Absent), kvIn, plain),
+	"counter":      typed(models.Counter(history.Int(0)), func(r recordedOp) models.CounterIn { return models.CounterIn{F: r.f, N: r.in} }, plain),
+	"versioned-kv": typed(models.VersionedKV(history.Absent), versionedIn, versionedOut),
+	"etcd":         typed(models.Etcd(1), etcdIn, func(r recordedOp) (value, bool) { return r.out, r.out != history.Absent }),
+	"s2":           typed(models.S2(models.S2Stream{}), s2In, s2Out),
+
+	"queue":           typed(models.Queue(), queueIn, plain),
+	"unordered-queue": typed(models.UnorderedQueue(), queueIn, plain),
+	"stack":           typed(models.Stack(), func(r recordedOp) models.StackIn { return models.StackIn(queueIn(r)) }, plain),
+	"deque":           typed(models.Deque(), func(r recordedOp) models.DequeIn { return models.DequeIn(queueIn(r)) }, plain),
+	"priority-queue":  typed(models.PriorityQueue(), func(r recordedOp) models.PriorityIn { return models.PriorityIn(queueIn(r)) }, plain),
+	"set":             typed(models.Set(), func(r recordedOp) models.SetIn { return models.SetIn(queueIn(r)) }, setOut),
+	"log":             typed(models.Log(), logIn, logOut),
+
+	"mutex":           typed(models.Mutex(), func(r recordedOp) models.MutexIn { return models.MutexIn{F: r.f} }, plain),
+	"owner-mutex":     typed(models.OwnerMutex(), ownedIn, plain),
+	"reentrant-mutex": typed(models.ReentrantMutex(), ownedIn, plain),
+	"fenced-mutex":    typed(models.FencedMutex(history.Absent), ownedIn, token),
+	"rw-mutex":        typed(models.RWMutex(), rwIn, plain),
+	"semaphore": typed(models.Semaphore(2), func(r recordedOp) models.SemaphoreIn {
+		return models.SemaphoreIn{F: r.f, N: max(1, integer(r.in))}
+	}, plain),
+
+	"multi-register": typed(models.MultiRegister(history.Absent), steps(micro), answered(micro)),
+	"list-append":    typed(models.ListAppend(history.Absent), steps(listStep), answered(listStep)),
+	"bank":           typed(models.Bank(parse(`{"0":10,"1":10,"2":10}`)), bankIn, bankOut),
+
+	"rw-register": nil, "txn-set": nil, "txn-counter": nil, "lease": nil, "fenced-lease": nil,
+	"namespace": nil, "extent": nil, "block": nil, "generation": nil,
+}
+
+func registerIn(r recordedOp) models.RegisterIn {
+	if r.f == "cas" {
+		return models.Cas(elems(r.in)[0], elems(r.in)[1])
+	}
+	return models.RegisterIn{F: r.f, Value: r.in}
+}
+
+func kvIn(r recordedOp) models.KVIn {
+	r.f = cmp.Or(map[string]string{"write": "put", "read": "get"}[r.f], r.f)
+	return models.KVIn(registerIn(r))
+}
+
+func versionedIn(r recordedOp) models.VersionedIn {
+	if r.f == "get" {
+		return models.GetVersion()
+	}
+	return models.PutVersion(elems(r.in)[0], elems(r.in)[1])
+}
+
+func versionedOut(r recordedOp) (models.Versioned, bool) {
+	if r.f == "put" {
+		return models.Versioned{Answer: r.out}, true
+	}
+	pair := append(elems(r.out), history.Absent, history.Absent)
+	return models.Versioned{Value: pair[0], Version: pair[1]}, true
+}
+
+func etcdIn(r recordedOp) models.EtcdIn {
+	put := func(v value) models.EtcdOp { return models.EtcdPut(str(v.Get("key")), v.Get("value"), history.Absent) }
+	switch r.f {
+	case "put":
+		return models.EtcdDo(put(r.in))
+	case "delete":
+		return models.EtcdDo(models.EtcdDelete(str(r.in.Get("key"))))
+	case "range":
+		return models.EtcdDo(models.EtcdRange(str(r.in.Get("start")), str(r.in.Get("end")), 0))
+	}
+	c := elems(r.in.Get("compare"))[0]
+	compare := models.EtcdCompare{Key: c.Get("key"), Target: "mod_revision", Op: "=", Value: c.Get("mod_revision")}
+	return models.EtcdTxn([]models.EtcdCompare{compare}, []models.EtcdOp{put(elems(r.in.Get("then"))[0])}, nil)
+}
+
+func s2In(r recordedOp) models.S2In {
+	if r.f != "append" {
+		return models.S2In{F: r.f}
+	}
+	var hashes []uint64
+	for _, h := range elems(r.in.Get("record_hashes")) {
+		hashes = append(hashes, uint64(integer(h)))
+	}
+	in := models.S2Append(hashes...)
+	in.Match = integer(cmp.Or(r.in.Get("match_seq_num"), history.Int(-1)))
+	return in
+}
+
+func s2Out(r recordedOp) (models.S2Out, bool) {
+	return models.S2Out{Tail: integer(r.out.Get("tail"))}, true
+}
+
+func queueIn(r recordedOp) models.QueueIn { return models.QueueIn{F: r.f, Elem: r.in} }
+
+func setOut(r recordedOp) (models.SetOut, bool) {
+	if r.f == "read" {
+		return models.SetElements(elems(r.out)...), true
+	}
+	return models.SetAnswer(r.out == history.True), r.out != history.Absent
+}
+
+func logIn(r recordedOp) models.LogIn {
+	if r.f == "append" {
+		return models.LogAppend(r.in)
+	}
+	return models.LogIn{F: r.f, Index: integer(r.in)}
+}
+
+func logOut(r recordedOp) (models.LogOut, bool) {
+	if r.f == "read" {
+		return models.LogOut{List: models.ListOf(elems(r.out)...)}, true
+	}
+	return models.LogOut{Value: r.out}, true
+}
+
+func ownedIn(r recordedOp) models.OwnedIn { return models.OwnedIn{F: r.f, Owner: r.owner} }
+
+func token(r recordedOp) (value, bool) {
+	if r.out == history.False {
+		return history.Null, true
+	}
+	return r.out, true
+}
+
+func rwIn(r recordedOp) models.OwnedIn {
+	if r.f == "acquire" {
+		return models.AcquireWriteBy(r.owner)
+	}
+	return ownedIn(r)
+}
+
+// steps converts the input of a transaction step by step, and answered its output.
+func steps[T comparable](step func(f string, key, v value) T) func(recordedOp) models.List[T] {
+	return func(r recordedOp) models.List[T] {
+		var all []T
+		for _, s := range elems(r.in) {
+			all = append(all, step(str(elems(s)[0]), elems(s)[1], elems(s)[2]))
+		}
+		return models.ListOf(all...)
+	}
+}
+
+func answered[T comparable](step func(f string, key, v value) T) func(recordedOp) (models.List[T], bool) {
+	return func(r recordedOp) (models.List[T], bool) { return steps(step)(recordedOp{in: r.out}), true }
+}
+
+func micro(f string, key, v value) models.Micro {
+	if f == "w" {
+		return models.W(key, v)
+	}
+	return models.Saw(key, v)
+}
+
+func listStep(f string, key, v value) models.ListStep {
+	if f == "append" {
+		return models.AppendTo(key, v)
+	}
+	return models.SawList(key, elems(v)...)
+}
+
+func bankIn(r recordedOp) models.BankIn {
+	if r.f == "read" {
+		return models.BankRead()
+	}
+	return models.Transfer(r.in.Get("from"), r.in.Get("to"), r.in.Get("amount"))
+}
+
+func bankOut(r recordedOp) (models.BankOut, bool) {
+	if members, ok := r.out.Members(); ok {
+		return models.Balances(members...), true
+	}
+	return models.Moved(r.out == history.True), true
+}
