@@ -4,65 +4,137 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"pinyon/consistency"
 )
 
-// compatDir holds what an earlier release wrote; see its README.md.
-const compatDir = "../testdata/compat"
+var newBaseline = flag.String("compat.write", "", "write the lists of the baseline in this folder; for .ci/baseline")
 
-func TestCompatFlags(t *testing.T) {
-	now := flagFacts((&app{}).command())
-	for _, name := range formatNames() {
-		now = append(now, "format "+name)
+// eachBaseline runs a test on the folder of every earlier release that has this
+// file; see testdata/compat/README.md.
+func eachBaseline(t *testing.T, file string, test func(t *testing.T, dir string)) {
+	if *newBaseline != "" {
+		t.Run("new", func(t *testing.T) { test(t, *newBaseline) })
+		return
 	}
-	for _, fact := range linesOf(t, compatDir+"/flags.txt") {
-		if !slices.Contains(now, fact) {
+	root, _ := filepath.Abs("../testdata/compat")
+	names, _ := fs.Glob(os.DirFS(root), "*/"+file)
+	if names == nil {
+		t.Fatalf("no baseline has %s", file)
+	}
+	for _, name := range names {
+		commit, _, _ := strings.Cut(name, "/")
+		t.Run(commit, func(t *testing.T) { test(t, filepath.Join(root, commit)) })
+	}
+}
+
+// keepsFacts requires that each line of a file is among the facts of today, or
+// follows from one. For a new baseline it writes the file.
+func keepsFacts(t *testing.T, path string, now []string, implied ...string) {
+	t.Helper()
+	if *newBaseline != "" {
+		text := strings.Join(slices.Compact(slices.Sorted(slices.Values(now))), "\n") + "\n"
+		if err := os.WriteFile(path, []byte(text), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, fact := range linesOf(t, path) {
+		if !slices.Contains(now, fact) && !slices.Contains(implied, fact) {
 			t.Errorf("no longer supported: %s", fact)
 		}
 	}
 }
 
-func TestCompatRun(t *testing.T) { runScripts(t, "testdata/compat.txtar") }
-
-func TestCompatProofs(t *testing.T) {
-	t.Chdir(compatDir)
-	for _, line := range linesOf(t, "proofs.txt") {
-		f := strings.Fields(line)
-		var out bytes.Buffer
-		if code := run([]string{"verify", f[1], "proofs/" + f[0] + ".json"}, nil, &out, &out); code != 0 {
-			t.Errorf("%s: exit status %d\n%s", line, code, &out)
+func TestCompatFlags(t *testing.T) {
+	root := (&app{}).command()
+	root.InitDefaultHelpCmd()
+	now := flagFacts(root)
+	for kind, names := range map[string][]string{
+		"format": formatNames(), "model": append(modelNames(), analysisNames()...), "level": consistency.Names(),
+		"oracle": oracleNames(), "store": allStoreNames(), "faults": profileNames(), "protocol": protocolNames(),
+	} {
+		for _, name := range names {
+			name, _, _ = strings.Cut(name, ":") // without parameters
+			now = append(now, kind+" "+name)
 		}
 	}
+	eachBaseline(t, "flags.txt", func(t *testing.T, dir string) { keepsFacts(t, dir+"/flags.txt", now) })
+}
+
+// flagFacts lists the commands below cmd and their flags, with each flag's
+// type, shorthand and allowed words.
+func flagFacts(cmd *cobra.Command) []string {
+	facts := []string{cmd.CommandPath()}
+	for _, alias := range cmd.Aliases {
+		facts = append(facts, cmd.Parent().CommandPath()+" "+alias)
+	}
+	cmd.InitDefaultHelpFlag()
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		words := []string{f.Value.Type()}
+		if c, ok := f.Value.(*choice); ok {
+			words = c.of
+		}
+		for _, w := range words {
+			facts = append(facts, fmt.Sprintf("%s --%s %s", cmd.CommandPath(), f.Name, w))
+		}
+		if f.Shorthand != "" {
+			facts = append(facts, fmt.Sprintf("%s --%s -%s", cmd.CommandPath(), f.Name, f.Shorthand))
+		}
+	})
+	for _, sub := range cmd.Commands() {
+		facts = append(facts, flagFacts(sub)...)
+	}
+	return facts
+}
+
+func TestCompatProofs(t *testing.T) {
+	eachBaseline(t, "proofs.txt", func(t *testing.T, dir string) {
+		t.Chdir(dir)
+		for _, line := range linesOf(t, "proofs.txt") {
+			f := strings.Fields(line)
+			var out bytes.Buffer
+			if code := run([]string{"verify", f[1], "proofs/" + f[0] + ".json"}, nil, &out, &out); code != 0 {
+				t.Errorf("%s: exit status %d\n%s", line, code, &out)
+			}
+		}
+	})
 }
 
 func TestCompatJSON(t *testing.T) {
-	t.Chdir(compatDir)
-	for _, line := range linesOf(t, "json.txt") {
-		f := strings.Fields(line)
-		var out bytes.Buffer
-		run(f[1:], nil, &out, io.Discard)
-		var was, is any
-		text, err := os.ReadFile("json/" + f[0] + ".json")
-		if err := errors.Join(err, json.Unmarshal(text, &was), json.Unmarshal(out.Bytes(), &is)); err != nil {
-			t.Fatalf("%s: %v", line, err)
-		}
-		now := jsonFacts("", is)
-		for _, fact := range slices.Compact(slices.Sorted(slices.Values(jsonFacts("", was)))) {
-			if !slices.Contains(now, fact) {
-				t.Errorf("%s: missing %s", line, fact)
+	eachBaseline(t, "json.txt", func(t *testing.T, dir string) {
+		t.Chdir(dir)
+		for _, line := range linesOf(t, "json.txt") {
+			f := strings.Fields(line)
+			var out bytes.Buffer
+			run(f[1:], nil, &out, io.Discard)
+			var was, is any
+			text, err := os.ReadFile("json/" + f[0] + ".json")
+			if err := errors.Join(err, json.Unmarshal(text, &was), json.Unmarshal(out.Bytes(), &is)); err != nil {
+				t.Fatalf("%s: %v", line, err)
+			}
+			now := jsonFacts("", is)
+			for _, fact := range slices.Compact(slices.Sorted(slices.Values(jsonFacts("", was)))) {
+				if !slices.Contains(now, fact) {
+					t.Errorf("%s: missing %s", line, fact)
+				}
 			}
 		}
-	}
+	})
 }
 
 // enumerated are the JSON fields whose values programs compare.
@@ -87,41 +159,135 @@ func jsonFacts(path string, v any) (facts []string) {
 	return append(facts, fmt.Sprintf("%s %T", path, v))
 }
 
-// flagFacts lists the commands below cmd and their flags, with each flag's
-// type, shorthand and allowed words.
-func flagFacts(cmd *cobra.Command) []string {
-	facts := []string{cmd.CommandPath()}
-	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		words := []string{f.Value.Type()}
-		if c, ok := f.Value.(*choice); ok {
-			words = c.of
-		}
-		for _, w := range words {
-			facts = append(facts, fmt.Sprintf("%s --%s %s", cmd.CommandPath(), f.Name, w))
-		}
-		if f.Shorthand != "" {
-			facts = append(facts, fmt.Sprintf("%s --%s -%s", cmd.CommandPath(), f.Name, f.Shorthand))
-		}
-	})
-	for _, sub := range cmd.Commands() {
-		facts = append(facts, flagFacts(sub)...)
+// pinyonIn runs the command in a folder. It must end with one of these statuses.
+func pinyonIn(t *testing.T, dir string, want []int, args ...string) (code int, out string) {
+	t.Helper()
+	c := exec.Command("pinyon", args...) // TestMain has put it on PATH
+	c.Dir = dir
+	text, err := c.CombinedOutput()
+	if code = c.ProcessState.ExitCode(); !slices.Contains(want, code) {
+		t.Fatalf("pinyon %s: %v, want a status in %v\n%s", strings.Join(args, " "), err, want, text)
 	}
-	return facts
+	return code, string(text)
 }
 
-// Some fields are too rare to appear in the recorded output, so this looks for
-// their declarations.
-func TestCompatJSONFields(t *testing.T) {
-	files, _ := filepath.Glob("../consistency/report/*.go")
-	var source []string
-	for _, path := range files {
-		if !strings.HasSuffix(path, "_test.go") {
-			source = append(source, linesOf(t, path)...)
+var (
+	passes = []int{exitConsistent}
+	// On a busy machine the faults may miss a short run, which is then vacuous.
+	passesOrMisses = []int{exitConsistent, exitVacuous}
+)
+
+func skipWithoutLaboratory(t *testing.T) {
+	if runtime.GOOS != "linux" || testing.Short() {
+		t.Skip("the rest starts nodes, which takes Linux and some time")
+	}
+}
+
+func sameFiles(t *testing.T, a, b string) {
+	t.Helper()
+	if was, is := linesOf(t, a), linesOf(t, b); !slices.Equal(was, is) {
+		t.Errorf("%s differs from %s:\n%s", b, a, strings.Join(is, "\n"))
+	}
+}
+
+// A recorded run can be checked, summarized and repeated.
+func TestCompatRun(t *testing.T) {
+	t.Parallel()
+	eachBaseline(t, "run", func(t *testing.T, dir string) {
+		t.Parallel()
+		runs, _ := fs.Glob(os.DirFS(dir), "run*/run.yaml")
+		for i := range runs {
+			runs[i] = filepath.Join(dir, filepath.Dir(runs[i]))
+			pinyonIn(t, dir, passes, "check", runs[i])
+		}
+		if _, out := pinyonIn(t, dir, passes, "report", "run"); !regexp.MustCompile(`(?s)pinyon run .*--store kvraft.*\nfault `).MatchString(out) {
+			t.Errorf("the report lacks the command or the faults:\n%s", out)
+		}
+		skipWithoutLaboratory(t)
+		for _, old := range runs {
+			scratch := t.TempDir()
+			pinyonIn(t, scratch, passesOrMisses, "run", old)
+			sameFiles(t, old+"/schedule.jsonl", scratch+"/runs/latest/schedule.jsonl")
+		}
+	})
+}
+
+// A sweep can be merged and resumed, and the runs that it kept can be summarized.
+func TestCompatSweep(t *testing.T) {
+	t.Parallel()
+	eachBaseline(t, "sweep", func(t *testing.T, dir string) {
+		scratch := t.TempDir()
+		if err := os.CopyFS(scratch+"/sweep", os.DirFS(dir+"/sweep")); err != nil {
+			t.Fatal(err)
+		}
+		results := linesOf(t, dir+"/sweep/results.jsonl")
+		if _, out := pinyonIn(t, scratch, passes, "merge", "sweep"); !strings.Contains(out, many(len(results), "run")) {
+			t.Errorf("merge does not count %d runs:\n%s", len(results), out)
+		}
+		kept, _ := fs.Glob(os.DirFS(scratch), "sweep/*-seed*")
+		pinyonIn(t, scratch, passes, append([]string{"report"}, kept...)...)
+		skipWithoutLaboratory(t)
+		lines := linesOf(t, dir+"/runs.txt")
+		line := lines[slices.IndexFunc(lines, func(l string) bool { return strings.HasPrefix(l, "sweep ") })]
+		pinyonIn(t, scratch, passes, strings.Fields(line)[1:]...)
+		sameFiles(t, dir+"/sweep/results.jsonl", scratch+"/sweep/results.jsonl") // nothing ran again
+	})
+}
+
+// An adapter works as it was built then, and when it is built again.
+func TestCompatAdapter(t *testing.T) {
+	skipWithoutLaboratory(t)
+	t.Parallel()
+	eachBaseline(t, "adapter", func(t *testing.T, dir string) {
+		// The folder of the build decides which module "pinyon" is.
+		for name, module := range map[string]string{"released": dir + "/adapter", "rebuilt": ".."} {
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				scratch := t.TempDir()
+				build := exec.Command("go", "build", "-C", module, "-o", scratch+"/adapter", dir+"/adapter/main.go")
+				build.Env = append(os.Environ(), "GOWORK=off")
+				if out, err := build.CombinedOutput(); err != nil {
+					t.Fatalf("go build: %v\n%s", err, out)
+				}
+				driveAdapter(t, scratch, dir+"/schedule.jsonl")
+				if name == "released" {
+					keepsFacts(t, dir+"/requests.txt", requestFacts(t, scratch+"/requests"))
+				}
+			})
+		}
+	})
+}
+
+// driveAdapter runs ./adapter under a schedule, and keeps a copy of its requests.
+// A run is repeated for longer if a busy machine made it miss its faults.
+func driveAdapter(t *testing.T, scratch, schedule string) {
+	var code int
+	var out string
+	for _, duration := range []string{"1s", "3s", "10s"} {
+		code, out = pinyonIn(t, scratch, passesOrMisses, "run", "--target", "sh -c 'tee -a requests | ./adapter'",
+			"--option", "name=renamed", "--schedule", schedule, "--duration", duration)
+		if code == exitConsistent && slices.Contains(requestFacts(t, scratch+"/requests"), "leader.call string") {
+			break
 		}
 	}
-	for _, field := range linesOf(t, compatDir+"/fields.txt") {
-		if !slices.ContainsFunc(source, regexp.MustCompile(`json:"`+field+`[,"]`).MatchString) {
-			t.Errorf("the JSON field %q is gone", field)
+	if code != exitConsistent || !strings.Contains(out, "renamed") {
+		t.Errorf("exit status %d, want a pass of the store that the option names:\n%s", code, out)
+	}
+}
+
+// requestFacts lists the fields that each call of the adapter protocol has.
+// Adapters in other languages read some that package adapter does not.
+func requestFacts(t *testing.T, path string) (facts []string) {
+	for _, line := range linesOf(t, path) {
+		var q map[string]any
+		if err := json.Unmarshal([]byte(line), &q); err != nil {
+			t.Fatalf("%v: %s", err, line)
+		}
+		for field, v := range q {
+			if field != "in" { // its type depends on the load
+				facts = append(facts, fmt.Sprintf("%s.%s %T", q["call"], field, v))
+			}
 		}
 	}
+	return facts
 }
