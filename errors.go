@@ -22,10 +22,10 @@ var (
 	ErrUnreadable = errors.New("unreadable input") // exit status 66
 )
 
-// classed puts an error in a class without changing its message.
+// classed puts an error in a class without changing what its message says.
 type classed struct{ class, err error }
 
-func (c *classed) Error() string   { return c.err.Error() }
+func (c *classed) Error() string   { return history.Readable(c.err.Error()) }
 func (c *classed) Unwrap() []error { return []error{c.class, c.err} }
 
 func usagef(format string, args ...any) error {

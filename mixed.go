@@ -86,6 +86,9 @@ func findKey(key string, known []string) (string, bool) {
 			return name, true
 		}
 	}
+	if i := slices.IndexFunc(known, func(name string) bool { return history.Readable(name) == key }); i >= 0 {
+		return known[i], true
+	}
 	return "", false
 }
 

@@ -51,6 +51,19 @@ func (f *readFlags) add(cmd *cobra.Command) {
 	fs.BoolVar(&f.strict, "strict", false, "reject a process that continues after a pending operation")
 }
 
+// initialValue reads JSON, or a value that only EDN can write, such as :free. Symbols do
+// not count, since they are more likely strings that lost their quotes.
+func initialValue(text string) (history.Value, error) {
+	v, err := history.ParseValue(text)
+	if err == nil {
+		return v, nil
+	}
+	if v, other := importers.ParseEDN(text); other == nil && strings.Contains(v.Text(), `{"$`) && !strings.Contains(v.Text(), `{"$sym"`) {
+		return v, nil
+	}
+	return v, err
+}
+
 // parse turns the flags into options.
 func (f *readFlags) parse(cmd *cobra.Command) (err error) {
 	o := &f.options
@@ -63,7 +76,7 @@ func (f *readFlags) parse(cmd *cobra.Command) (err error) {
 		o.Numeric = f.numeric.value
 	}
 	if cmd.Flags().Changed("init") && !o.InitUnknown {
-		if o.Init, err = history.ParseValue(f.init); err != nil {
+		if o.Init, err = initialValue(f.init); err != nil {
 			return usagef("--init %q is not JSON: %v (quote strings: --init '\"a\"')", f.init, err)
 		}
 	}

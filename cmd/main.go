@@ -23,6 +23,7 @@ import (
 	"syscall"
 
 	"pinyon/consistency/report"
+	"pinyon/engine/history"
 )
 
 // Main runs the command and exits. The options add models, levels and oracles
@@ -88,5 +89,5 @@ type app struct {
 
 // say writes a line for people.
 func (a *app) say(format string, args ...any) {
-	fmt.Fprintf(a.stderr, "pinyon: "+format+"\n", args...)
+	fmt.Fprintln(a.stderr, "pinyon:", history.Readable(fmt.Sprintf(format, args...)))
 }

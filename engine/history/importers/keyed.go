@@ -161,6 +161,7 @@ func orNone(s string) string {
 	if s == "" {
 		return "no value"
 	}
+	s = history.Readable(s)
 	if text := []rune(s); len(text) > 60 {
 		return string(text[:57]) + "..."
 	}

@@ -1,0 +1,149 @@
+package history
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// EDN writes v in Clojure's notation, as if that could hold every name.
+func (v Value) EDN() string { return string(appendEDN(nil, v)) }
+
+// encoded begins the Text of every value that JSON has no notation for. It cannot
+// stand inside a string, whose quotes are escaped.
+const encoded = `{"$`
+
+// Readable rewrites as EDN each value in text that JSON can hold only in an encoding:
+// [{"$kw":"r"},1,null] becomes [:r 1 nil]. Labels keep the encoding, since keys and
+// the digests of proofs are made of them, so every text for people passes through here.
+func Readable(text string) string {
+	var out []byte
+	done := 0
+	for at, last := 0, strings.LastIndex(text, encoded); at <= last; {
+		if text[at] != '[' && text[at] != '{' {
+			at++
+			continue
+		}
+		v, end, err := parseValue(text, at, 0)
+		if err != nil {
+			at++
+			continue
+		}
+		if holdsEDN(v) {
+			out, done = appendEDN(append(out, text[done:at]...), v), end
+		}
+		at = end
+	}
+	if done == 0 {
+		return text
+	}
+	return string(out) + text[done:]
+}
+
+// holdsEDN reports whether any part of v is of a kind that only EDN has.
+func holdsEDN(v Value) bool {
+	if v.Kind() >= KindKeyword || !strings.Contains(v.Text(), encoded) {
+		return v.Kind() >= KindKeyword
+	}
+	parts, _ := v.Elems()
+	members, _ := v.Members()
+	for _, m := range members {
+		parts = append(parts, m.Value)
+	}
+	return slices.ContainsFunc(parts, holdsEDN)
+}
+
+// plainDigits is how many digits of a decimal survive as a floating-point
+// number in other tools; longer ones are written as exact decimals.
+const plainDigits = 15
+
+// appendEDN writes v as if EDN could hold every name.
+func appendEDN(b []byte, v Value) []byte {
+	elems, _ := v.Elems()
+	switch v.Kind() {
+	case KindAbsent, KindNull:
+		return append(b, "nil"...)
+	case KindBigInt:
+		return append(append(b, v.Text()...), 'N')
+	case KindDecimal:
+		b = append(b, v.Text()...)
+		if len(v.Text()) > plainDigits {
+			b = append(b, 'M')
+		}
+		return b
+	case KindString:
+		s, _ := v.Str()
+		return append(b, quoteEDN(s)...)
+	case KindKeyword:
+		s, _ := v.Str()
+		return append(append(b, ':'), s...)
+	case KindSymbol:
+		s, _ := v.Str()
+		return append(b, s...)
+	case KindChar:
+		s, _ := v.Str()
+		if len(s) == 1 && (s[0] <= ' ' || s[0] == 0x7f) {
+			return fmt.Appendf(b, `\u%04x`, s[0])
+		}
+		return append(append(b, '\\'), s...)
+	case KindRatio:
+		return append(append(append(b, elems[0].Text()...), '/'), elems[1].Text()...)
+	case KindTag:
+		name, _ := elems[0].Str()
+		return appendEDN(append(append(append(b, '#'), name...), ' '), elems[1])
+	case KindArray:
+		return append(appendElems(append(b, '['), elems), ']')
+	case KindSet:
+		return append(appendElems(append(b, "#{"...), elems), '}')
+	case KindObject, KindMap:
+		return appendMap(b, v)
+	}
+	return append(b, v.Text()...)
+}
+
+func appendElems(b []byte, elems []Value) []byte {
+	for i, e := range elems {
+		if i > 0 {
+			b = append(b, ' ')
+		}
+		b = appendEDN(b, e)
+	}
+	return b
+}
+
+func appendMap(b []byte, v Value) []byte {
+	members, _ := v.Members()
+	b = append(b, '{')
+	for i, m := range members {
+		if i > 0 {
+			b = append(b, ", "...)
+		}
+		b = appendEDN(append(appendEDN(b, m.Key), ' '), m.Value)
+	}
+	return append(b, '}')
+}
+
+// quoteEDN quotes s on one line.
+func quoteEDN(s string) string {
+	var b strings.Builder
+	b.WriteByte('"')
+	for _, r := range s {
+		switch {
+		case r == '"' || r == '\\':
+			b.WriteByte('\\')
+			b.WriteRune(r)
+		case r == '\n':
+			b.WriteString(`\n`)
+		case r == '\t':
+			b.WriteString(`\t`)
+		case r == '\r':
+			b.WriteString(`\r`)
+		case r < ' ' || r == 0x7f || r == '\u0085' || r == '\u2028' || r == '\u2029':
+			fmt.Fprintf(&b, `\u%04x`, r)
+		default:
+			b.WriteRune(r)
+		}
+	}
+	b.WriteByte('"')
+	return b.String()
+}
