@@ -1,10 +1,15 @@
 package pinyon
 
 import (
+	"cmp"
+	"context"
 	"slices"
+	"strings"
 
 	"pinyon/consistency/anomaly"
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
 	"pinyon/models"
 )
@@ -42,6 +47,35 @@ func typedRecording[S, In, Out any](h *history.Of[In, Out], v *history.View, m s
 	}}
 }
 
+// restart returns anomaly.Recording.Restart for a history that was checked with o.
+func (l *loaded) restart(o Options) func(context.Context, history.Value) (string, bool, bool) {
+	return func(ctx context.Context, initial history.Value) (flag string, passes, checked bool) {
+		if strings.Contains(initial.Text(), `{"$sym"`) { // --init takes no symbols
+			return "", false, false
+		}
+		h, other, o, again := *l.raw, *l, o, Result{}
+		h.Header.Initial, h.Header.InitialUnknown, other.raw = initial, initial == history.Absent, &h
+		if o.Level == allLevels {
+			o.Level = ""
+		}
+		o.MaxStates, o.FailFast, o.Anomalies, o.Progress = 20_000+4*int64(h.Len()), true, false, nil
+		if guarded(func() error { return again.recorded(ctx, &other, &o) }) != nil {
+			return "", false, false
+		}
+		return "--init " + report.ShellWord(cmp.Or(history.Readable(initial.Text()), "unknown")), again.Report.Verdict.Kind == Consistent, true
+	}
+}
+
+// compareResults adds a notice if the checker that ran with the recording disagrees.
+func (r *Result) compareResults(rep *importers.Report, o *Options) {
+	switch kind := r.Report.Verdict.Kind; {
+	case kind == Violation && rep.Disputes(false):
+		r.Report.Notices = append(r.Report.Notices, "the test's own checker disagrees, perhaps by a weaker rule: "+rep.Results)
+	case kind == Consistent && rep.Disputes(true) && o.Key == nil:
+		r.Report.Notices = append(r.Report.Notices, "the test's own checker disagrees, perhaps by a rule that was not checked here: "+rep.Results)
+	}
+}
+
 // revived makes a failed operation pending.
 func revived[In, Out any](op history.Op[In, Out]) *history.Op[In, Out] {
 	if op.Outcome == history.Fail {
@@ -66,6 +100,7 @@ func analysisRecording(h *history.Raw, a models.Analysis, whole *models.Result, 
 			}
 		}
 	}
+	s.View.In, s.View.Out = h.Recorded(s.View)
 	c := rawRecording(h, models.Entry{Bind: func(all *history.Raw, _ models.Options) (*spec.Subject, error) { return plainSubject(all, a), nil }})
 	c.Involved = func(key string) (named, support []int) {
 		if named = first[key].Ops; whole.Support != nil {

@@ -75,6 +75,7 @@ func CheckFile(ctx context.Context, path string, o Options) (*Result, error) {
 		if err := r.recorded(ctx, l, &o); err != nil {
 			return err
 		}
+		r.compareResults(l.report, &o)
 		return r.checkWatches(ctx, path, l, &o)
 	})
 }
@@ -157,6 +158,7 @@ func check(path string, o *Options, fill func(*Result) error) (r *Result, err er
 // recorded checks a history of recorded values.
 func (r *Result) recorded(ctx context.Context, l *loaded, o *Options) (err error) {
 	r.Report.Raw, r.Report.Rules = l.raw, l.rules
+	defer func() { r.Report.Recording.Restart = l.restart(*o) }()
 	if r.Definitions, err = o.Resolve(&l.raw.About); err != nil {
 		return err
 	}

@@ -118,7 +118,7 @@ func versionedWhy(s Versioned, _ VersionedIn, _ *Versioned) string {
 	return "the key holds " + s.Value.Label() + " at version " + s.Version.Label()
 }
 
-func logWhy(s LogState, in LogIn, _ *LogOut) string {
+func logWhy(s LogState, in LogIn, out *LogOut) string {
 	switch in.F {
 	case "append":
 		return fmt.Sprintf("the next position is %d", s.end())
@@ -126,7 +126,25 @@ func logWhy(s LogState, in LogIn, _ *LogOut) string {
 		return shouldReturn(s.get(in.Index).Label())
 	}
 	tail := s.trim(in.Index).entries
+	if tail.n > shown {
+		return parting(Run{out.List, out.List.Len()}, tail)
+	}
 	return shouldReturn(listed("[", tail.n, tail.words(), " ", "]"))
+}
+
+// parting says where a list that was read first differs from a long one.
+func parting(read, want Run) string {
+	i := 0
+	for i < read.n && i < want.n && read.At(i) == want.At(i) {
+		i++
+	}
+	switch i {
+	case read.n:
+		return fmt.Sprintf("it ends before %s, after %d of %d elements", want.At(i).Label(), i, want.n)
+	case want.n:
+		return fmt.Sprintf("it goes on with %s after all %d elements", read.At(i).Label(), i)
+	}
+	return fmt.Sprintf("it has %s in place of %s, after %d elements", read.At(i).Label(), want.At(i).Label(), i)
 }
 
 func unorderedWhy(_ Tree[Pile], _ QueueIn, out *history.Value) string {

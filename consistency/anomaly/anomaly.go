@@ -73,6 +73,8 @@ type Op struct {
 	Hints   []Hint `json:"hints,omitempty"`
 	Culprit bool   `json:"culprit,omitempty"` // its result is the impossible one
 
+	text excerpt
+
 	_ struct{}
 }
 

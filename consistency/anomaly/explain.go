@@ -22,6 +22,7 @@ type Case struct {
 	whole   *scope
 	keys    map[string][]int32 // positions in the Subject's View
 	revived *spec.Subject
+	start   string // see initialAdvice
 }
 
 // Recording is what a history holds beyond its Subject.
@@ -39,6 +40,10 @@ type Recording struct {
 	// Involved lists the operations that this finding names, failed ones included,
 	// and others that it needs to stand alone. Both are indexes into the history.
 	Involved func(key string) (named, support []int)
+	// Restart checks the whole history from another initial value, or from an unknown
+	// one if that is Absent, and returns the flag that says so. checked is false if the
+	// model does not take the value.
+	Restart func(ctx context.Context, initial history.Value) (flag string, passes, checked bool)
 
 	_ struct{}
 }
@@ -47,7 +52,11 @@ type Recording struct {
 // returns what it knows by then.
 func (c *Case) Explain(ctx context.Context, p *spec.Part) *Anomaly {
 	e := c.newExplainer(ctx, p)
-	return e.write(e.tell())
+	s := e.tell()
+	if advice := c.initialAdvice(ctx); advice != "" {
+		s.advice, s.doubt = append(s.advice, advice), ""
+	}
+	return e.write(s)
 }
 
 // explainer explains one part. Operations are positions in the scope.
@@ -133,7 +142,7 @@ func (e *explainer) tell() (s *story) {
 	}
 	if s = e.transactions(); s != nil {
 		e.supportOracles()
-		return s
+		return e.withLosses(s)
 	}
 	if s = e.namedAtStuck(); s != nil {
 		e.supportOracles()
@@ -151,6 +160,7 @@ func (e *explainer) tell() (s *story) {
 	if s == nil {
 		s = e.unnamed()
 	}
+	s = e.withLosses(s)
 	e.include(s.ops)
 	if len(e.core.ops) <= MaxOps/2 { // quicker to draw than to explain away
 		s.ops = append(without(e.shown(nil), union(s.ops)), s.ops...)

@@ -20,6 +20,7 @@ func (e *explainer) failedWrite(x int32, value history.Value) *story {
 		return nil
 	}
 	s := e.newStory(FailedWrite, x, x)
+	s.concerns(value)
 	op := s.showFailed(f)
 	s.conclusion = fmt.Sprintf("%s (op %d) was recorded as failed, but %s saw its effect.", quote(op.Text), op.ID, s.ref(x))
 	if value != history.Absent {

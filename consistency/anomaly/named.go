@@ -1,7 +1,6 @@
 package anomaly
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -28,11 +27,7 @@ func (e *explainer) namedAtStuck() *story {
 // named tells the model's own reason, with only the operations that lead to it.
 func (r *replay) named() *story {
 	e, base := r.e, r.e.core
-	end := len(r.order)
-	for end > 0 && !e.precedes(r.order[end-1], r.x) && !r.fits(r.states[end-1]) {
-		end-- // it merely overlaps the culprit
-	}
-	line := r.order[:end]
+	line := r.prefix()
 	why := r.whyAfter(line)
 	kept := []int32{r.x}
 	if r.whyAfter(nil) == why { // do not suggest that it was never possible
@@ -56,13 +51,8 @@ func (r *replay) named() *story {
 	s := e.newStory(Name(name), r.x, e.shown(e.core.seeds)...)
 	s.linkInOrder()
 	s.sayHidden(slices.DeleteFunc(slices.Clone(s.links), func(l link) bool { return l.source == Session }))
-	after := ""
-	for _, u := range last(line, 1) {
-		if after = " after " + s.ref(u); !e.precedes(u, r.x) {
-			s.context = append(s.context, "No other order of these operations fits either.")
-		}
-	}
-	s.conclusion = fmt.Sprintf("%s is impossible%s: %s.", s.ref(r.x), after, Clip(reason, 8*quoted))
+	s.about = reason
+	s.refuse(line, Clip(reason, 8*quoted))
 	return s
 }
 

@@ -10,6 +10,7 @@ const (
 	Inversion        Name = "new-old inversion"
 	Disagreement     Name = "reads disagree"
 	LostUpdate       Name = "lost update"
+	LostWrite        Name = "lost write"
 	AppliedTwice     Name = "update applied twice"
 	NeverWritten     Name = "value nobody wrote"
 	FailedWrite      Name = "read of a failed write"

@@ -141,7 +141,7 @@ func TestNearMisses(t *testing.T) {
 		`set: 0 add 5; 1 read =[5.0]`:                     "5 and 5.0 differ; --numeric equal",
 		`kv: 0 put 1; 0 cas [1,5] =true; 1 get =5.0`:      "5 and 5.0 differ; --numeric equal",
 		`register: 0 write 4; 1 read ={"value":4}`:        "more than the value",
-		`register: 1 read =7`:                             "initial value missing (--init)",
+		`register: 1 read =7`:                             "passes with --init 7",
 		`kv: 0 put@a 71 fail; 1 get@b =71`:                "Nobody wrote 71",
 		`kv: 0 put 1; 0 cas [1,71] fail; 1 get =71`:       "wrote 71, but was recorded as failed",
 		`kv: 0 put 1; 0 put 2; 0 put 1 fail; 1 get =1`:    "recorded as failed",

@@ -97,6 +97,6 @@ func (e *explainer) tellWords(name Name, ops []int32, words string) *story {
 		s.culprit = x
 	}
 	s.linkInOrder()
-	s.conclusion = words
+	s.conclusion, s.about = words, words
 	return s
 }

@@ -53,6 +53,9 @@ func (r *replay) story(name Name, missed []int32, key ...int32) *story {
 	}
 	s := e.newStory(name, r.x, e.shown(union(e.core.seeds, key, []int32{r.x}))...)
 	s.linkInOrder()
+	if s.reason = history.Readable(r.why()); len(s.reason) <= 2*quoted { // else it quotes a value
+		s.about = s.reason
+	}
 	if open := filter(without(before.ops, e.core.ops), func(y int32) bool { return !e.completed(y) }); len(open) > 0 {
 		s.context = append(s.context, fmt.Sprintf("No outcome of the %s left out here fits the rest of the history.", count(len(open), "pending operation")))
 	}
@@ -75,48 +78,16 @@ func (r *replay) tooLate() *story {
 	}
 	s := r.story(Impossible, missed, missed[0])
 	s.links = append(s.links, closing(r.x, missed[0], "but its result needs the state before that"))
-	if why := r.why(); why != "" {
-		s.context = append(s.context, fmt.Sprintf("The model refuses %s: %s.", s.ref(r.x), why))
-	}
+	r.sayWhy(s)
 	s.conclusion = fmt.Sprintf("%s was last possible before %s, and no order fits both.", s.ref(r.x), s.ref(missed[0]))
 	return s
-}
-
-func (r *replay) sayRefusal(s *story) {
-	e, state := r.e, r.states[len(r.order)]
-	s.sayHidden(slices.DeleteFunc(slices.Clone(s.links), func(l link) bool { return l.source == Session }))
-	when := "in the initial state"
-	for _, u := range last(filter(r.order, e.isUpdate), 1) {
-		when = "after " + s.ref(u)
-	}
-	why := r.why()
-	if why == "" {
-		why = "the state is " + Clip(spec.DescribeState(r.machine, state), 2*quoted)
-	}
-	s.conclusion = fmt.Sprintf("%s is impossible %s: %s.", s.ref(r.x), when, why)
-	line := append(slices.Clone(r.order), r.x)
-	single := len(line) == len(r.ops)
-	for i := range r.order {
-		single = single && e.precedes(line[i], line[i+1])
-	}
-	if !single {
-		s.conclusion = strings.TrimSuffix(s.conclusion, ".") + ", and no other order fits."
-	}
-}
-
-// why is the model's own reason to refuse the culprit, or "".
-func (r *replay) why() string {
-	if _, sets := r.base.(spec.Nondeterministic); sets {
-		return ""
-	}
-	return Clip(spec.WhyRefused(r.base, r.states[len(r.order)], position(r.ops, r.x)), 4*quoted)
 }
 
 // missing tells that the culprit came after u and does not show its effect.
 func (r *replay) missing(name Name, missed []int32, u int32, verdict string) *story {
 	s := r.story(name, missed, u)
-	if why := r.why(); why != "" && r.e.family == unknown {
-		s.context = append(s.context, fmt.Sprintf("The model refuses %s: %s.", s.ref(r.x), why))
+	if r.e.family == unknown {
+		r.sayWhy(s)
 	}
 	s.links = append(s.links, closing(r.x, u, "but its result needs the state before that"))
 	s.conclusion = s.clause(r.e.hardLink(u, r.x)) + ", yet the latter " + verdict + "."

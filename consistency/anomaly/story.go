@@ -24,7 +24,10 @@ type story struct {
 	context    []string
 	conclusion string
 	advice     []string
+	doubt      string // advice, unless there is a better suspicion
 	stale      *Stale
+	// What to keep of a long text: the words of about, or where it differs from reason.
+	about, reason string
 }
 
 // link is a Link between positions.
@@ -89,7 +92,7 @@ func (s *story) linkInOrder() {
 // write makes the Anomaly of a story.
 func (e *explainer) write(s *story) *Anomaly {
 	a := &Anomaly{Name: s.name, Code: s.code, Title: Titled(s.name, s.code), Key: e.key, Ops: []Op{}, Links: []Link{}, Faults: []Fault{},
-		Context: append([]string{}, s.context...), Conclusion: s.conclusion, Advice: s.advice, Stale: s.stale,
+		Context: readable(s.context), Conclusion: history.Readable(s.conclusion), Stale: s.stale,
 		Needs: e.indexes(e.core.ops), InFlight: e.indexes(e.core.inFlight)}
 	if s.detail != "" {
 		a.Title += ", " + s.detail
@@ -100,16 +103,19 @@ func (e *explainer) write(s *story) *Anomaly {
 	row := map[int32]int{}
 	for _, x := range last(s.ops, MaxOps-len(a.Ops)) {
 		op := describe(e.s, x, has(e.core.inFlight, x))
+		text := e.textOf(x)
 		if s.cells != nil && e.s.Transactional && len(op.Text) > wholeTxn {
-			op.Text = s.briefText(x)
+			op.Text = history.Readable(s.briefText(x))
+			text = op.Text
 		}
+		op.text = s.excerpt(text)
 		op.Culprit, row[x] = x == s.culprit, len(a.Ops)
 		a.Ops = append(a.Ops, op)
 	}
 	for _, l := range s.links {
 		from, okFrom := row[l.from]
 		if to, ok := row[l.to]; ok && okFrom {
-			a.Links = append(a.Links, Link{From: from, To: to, Source: l.source, Why: l.why, Dependency: l.dependency, Short: l.short, Closes: l.closes})
+			a.Links = append(a.Links, Link{From: from, To: to, Source: l.source, Why: history.Readable(l.why), Dependency: l.dependency, Short: l.short, Closes: l.closes})
 		}
 	}
 	if s.failed != nil {
@@ -125,11 +131,23 @@ func (e *explainer) write(s *story) *Anomaly {
 	case len(s.ops) > len(a.Ops): // the rest of the core only supplies values
 		a.Omitted = fmt.Sprintf("Only %d of the %d transactions are drawn.", len(a.Ops), len(s.ops))
 	}
+	a.Advice = readable(append(s.advice, cmp.Or(a.addressAdvice(), s.doubt)))
 	a.chooseAxis(e.v.Untimed)
 	if e.c.About != nil {
 		a.findFaults(Faults(e.c.About))
 	}
 	return a
+}
+
+// readable lists the sentences that are not empty, as people read them.
+func readable(sentences []string) []string {
+	list := []string{}
+	for _, s := range sentences {
+		if s != "" {
+			list = append(list, history.Readable(s))
+		}
+	}
+	return list
 }
 
 // indexes turns positions into indexes into the history.
@@ -156,7 +174,7 @@ func (e *explainer) omitted(size, shown int) string {
 func describe(s *spec.Subject, x int32, inFlight bool) Op {
 	v := s.View
 	op := Op{At: v.Ops[x], ID: s.ID(x), Process: v.ProcessName[v.Process[x]], Node: v.NodeName[v.Node[x]], Key: v.KeyName[v.Key[x]],
-		Text: textOf(s, x, inFlight), Outcome: "pending", InFlight: inFlight, Invoke: v.Invoke[x], From: v.Call[x], To: history.Never}
+		Text: history.Readable(textOf(s, x, inFlight)), Outcome: "pending", InFlight: inFlight, Invoke: v.Invoke[x], From: v.Call[x], To: history.Never}
 	if !v.Info[x] && !inFlight {
 		op.Outcome, op.Return, op.To = "ok", new(v.Return[x]), v.Ret[x]
 	}
@@ -171,7 +189,7 @@ func describe(s *spec.Subject, x int32, inFlight bool) Op {
 	}
 	for _, name := range v.Hints.Names() {
 		if text, ok := v.Hints[name].Text(x); ok && text != op.Node {
-			op.Hints = append(op.Hints, Hint{name, text})
+			op.Hints = append(op.Hints, Hint{name, history.Readable(text)})
 		}
 	}
 	return op
@@ -223,7 +241,7 @@ func (a *Anomaly) findFaults(all []Fault) {
 			}
 		}
 		if hit != nil {
-			a.Context = slices.Insert(a.Context, 0, fmt.Sprintf("Node %s served %s during a fault: %s.", op.Node, quote(op.Text), strings.Join(hit, "; ")))
+			a.Context = slices.Insert(a.Context, 0, fmt.Sprintf("Node %s served %s during a fault: %s.", op.Node, quote(op.Brief(quoted)), strings.Join(hit, "; ")))
 			return
 		}
 	}

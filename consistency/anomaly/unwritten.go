@@ -22,19 +22,33 @@ func (e *explainer) unwritten() *story {
 		}
 		if len(later) > 0 {
 			s := e.newStory(FutureRead, x, x, later[0])
+			s.concerns(value)
 			s.links = []link{e.hardLink(x, later[0]), closing(later[0], x, "but the earlier operation saw its value")}
 			s.conclusion = fmt.Sprintf("%s, and nobody wrote %s earlier.", s.clause(s.links[0]), valueText(value))
 			return s
 		}
 		s := e.newStory(NeverWritten, x, x)
-		s.conclusion = fmt.Sprintf("Nobody wrote %s, yet %s saw it.", valueText(value), s.ref(x))
+		s.concerns(value)
+		s.advise(value)
+		s.conclusion = fmt.Sprintf("Nobody wrote %s, yet %s saw it.", s.valueText(value), s.ref(x))
 		if value == history.Absent {
 			s.conclusion = fmt.Sprintf("Nobody wrote the value that %s saw.", s.ref(x))
 		}
-		s.advise(value)
 		return s
 	}
 	return nil
+}
+
+// concerns marks the value as the part to keep of a result, if it is only a part. For a
+// whole result, that is where it differs from the last write.
+func (s *story) concerns(value history.Value) {
+	if e := s.e; value != e.seen(s.culprit) {
+		s.about = value.Label()
+	} else if e.registers != nil {
+		for _, w := range last(e.returns(e.latestBefore(s.culprit)), 1) {
+			s.reason = e.textOf(w)
+		}
+	}
 }
 
 // unsourced reports whether x saw a value that only later operations write, if any.
@@ -121,12 +135,7 @@ func (s *story) advise(value history.Value) {
 	earlier := filter(e.updates[e.v.Key[x]], func(w int32) bool { return w != x && !e.precedes(x, w) })
 	near := nearMiss(value)
 	for _, w := range slices.Backward(last(earlier, reach)) {
-		in := e.v.In.At(int(w))
-		written := append(atoms(in), in)
-		if pair, _ := in.Elems(); e.registers != nil && e.registers.finds[w] >= 0 && len(pair) == 2 {
-			written = pair[1:]
-		}
-		for _, v := range written {
+		for _, v := range e.written(w) {
 			if advice := near(v); advice != "" {
 				s.ops, s.advice = []int32{w, x}, []string{advice}
 				s.linkInOrder()
@@ -134,13 +143,27 @@ func (s *story) advise(value history.Value) {
 			}
 		}
 	}
-	s.advice = []string{"Is an initial value missing (--init)?"}
-	if r := e.registers; r != nil && e.c.About != nil && e.c.About.Header.InitialUnknown {
-		s.advice = []string{"An earlier result shows that the initial value was " + Clip(spec.DescribeState(r.machine, r.machine.Init(e.v.Key[x])), quoted) + "."}
+	s.doubt = "Is a write missing from the recording?"
+	if r := e.registers; r != nil && e.c.About != nil && e.c.About.Header.InitialUnknown && len(e.latestBefore(x)) == 0 {
+		s.doubt = "An earlier result shows that the initial value was " + Clip(spec.DescribeState(r.machine, r.machine.Init(e.v.Key[x])), quoted) + "."
 	}
-	if e.registers != nil && len(e.latestBefore(x)) > 0 {
-		s.advice = []string{"Is a write missing from the recording? An initial value (--init) would have been overwritten."}
+}
+
+// written lists the values that the update w writes, as they were recorded.
+func (e *explainer) written(w int32) (values []history.Value) {
+	if e.steps != nil {
+		for _, step := range e.steps[w] {
+			if step.Kind.Updates() {
+				values = append(values, step.Value)
+			}
+		}
+		return values
 	}
+	in := e.v.In.At(int(w))
+	if pair, _ := in.Elems(); e.registers != nil && e.registers.finds[w] >= 0 && len(pair) == 2 {
+		return pair[1:]
+	}
+	return []history.Value{in}
 }
 
 // nearMiss returns a function that says how a written value resembles the one that

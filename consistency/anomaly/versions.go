@@ -64,7 +64,7 @@ func (e *explainer) sameVersion() *story {
 				s.links = append(s.links, valueLink(w, y))
 			}
 			s.links = append(s.links, closing(x, y, "but both replaced the same value"))
-			s.conclusion = fmt.Sprintf("%s and %s both succeeded, but only one of them can have found %s.", s.ref(y), s.ref(x), valueText(e.seen(x)))
+			s.conclusion = fmt.Sprintf("%s and %s both succeeded, but only one of them can have found %s.", s.ref(y), s.ref(x), s.valueText(e.seen(x)))
 			return s
 		}
 	}
@@ -121,7 +121,7 @@ func (e *explainer) around(g *versions, u, x int32) (before, after []link) {
 
 func (e *explainer) tellOverwritten(g *versions, before, after []link) *story {
 	u, final := after[0].from, after[len(after)-1]
-	x, value := final.to, valueText(e.seen(final.to))
+	x := final.to
 	var newer []int32 // the write that u saw
 	if !e.isUpdate(u) && len(g.from[u]) == 1 {
 		newer = g.from[u]
@@ -131,6 +131,7 @@ func (e *explainer) tellOverwritten(g *versions, before, after []link) *story {
 	if !e.plain && len(e.core.ops) <= MaxOps && len(s.ops) < len(e.core.ops) { // the others use up a bound
 		s.ops = e.shown(s.ops)
 	}
+	value := s.valueText(e.seen(x))
 	s.sayHidden(s.links[:len(s.links)-1])
 	for _, w := range newer {
 		s.links = append(s.links, valueLink(w, u))
@@ -162,6 +163,7 @@ func (e *explainer) tellOverwritten(g *versions, before, after []link) *story {
 		s.conclusion = s.clause(final) + ", yet the latter did not see it."
 	}
 	s.mentionFailed(u)
+	s.sayOverlooked(u)
 	if s.name == StaleRead {
 		s.measure(u, e.between(union(g.from[x], last(e.returns(writers), 1)), x))
 	}

@@ -39,10 +39,10 @@ func Client(process string) string {
 	return process
 }
 
-// Clip shortens s to n characters, at least 5. It keeps both ends, since long
-// values often differ only in their last element.
+// Clip makes s readable (see history.Readable) and shortens it to n characters, at
+// least 5. It keeps both ends, since long values often differ only in their last element.
 func Clip(s string, n int) string {
-	if n = max(n, 5); utf8.RuneCountInString(s) <= n {
+	if s, n = history.Readable(s), max(n, 5); utf8.RuneCountInString(s) <= n {
 		return s
 	}
 	r, tail := []rune(s), (n-3)/2
@@ -53,7 +53,7 @@ func Clip(s string, n int) string {
 const quoted = 60
 
 func quote(text string) string {
-	if text = Clip(text, quoted); strings.Contains(text, `"`) {
+	if text = Clip(text, 2*quoted); strings.Contains(text, `"`) {
 		return "'" + text + "'"
 	}
 	return `"` + text + `"`
@@ -101,9 +101,9 @@ func Places(ops []Op) []string {
 // ref names x so that no other operation of the story is meant.
 func (s *story) ref(x int32) string {
 	e, v := s.e, s.e.v
-	text := func(x int32) string { return quote(textOf(e.s, x, has(e.core.inFlight, x))) }
+	text := func(x int32) string { return quote(s.excerpt(e.textOf(x)).within(quoted * 3 / 2)) }
 	name := text(x)
-	alike := filter(s.ops, func(y int32) bool { return y != x && v.Key[y] == v.Key[x] && text(y) == name })
+	alike := filter(last(s.ops, MaxOps), func(y int32) bool { return y != x && v.Key[y] == v.Key[x] && text(y) == name })
 	if slices.ContainsFunc(s.ops, func(y int32) bool { return v.Key[y] != v.Key[x] }) {
 		name += " on " + Clip(v.KeyName[v.Key[x]], quoted)
 	}
@@ -142,6 +142,16 @@ func valueText(v history.Value) string {
 		return "that value"
 	}
 	return Clip(v.Text(), quoted)
+}
+
+// valueText is the function of that name, keeping the part of v that matters.
+func (s *story) valueText(v history.Value) string {
+	if v == history.Absent {
+		return valueText(v)
+	}
+	const verb = "= " // as if it were the result of an operation
+	t := s.excerpt(verb + v.Text())
+	return strings.TrimPrefix(t.within(len(verb)+quoted*3/2), verb)
 }
 
 // gap is the time from the return of a to the call of b, with a space after it;

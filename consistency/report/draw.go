@@ -88,7 +88,7 @@ func labelsOf(a *anomaly.Anomaly, width int) []string {
 	cells := make([][5]string, len(a.Ops))
 	places := anomaly.Places(a.Ops)
 	for i, op := range a.Ops {
-		cells[i] = [5]string{places[i], anomaly.Client(op.Process), op.Node, "", op.Text}
+		cells[i] = [5]string{places[i], anomaly.Client(op.Process), op.Node, "", op.Brief(width)}
 		if op.Key != a.Key {
 			cells[i][3] = op.Key
 		}
@@ -102,6 +102,7 @@ func labelsOf(a *anomaly.Anomaly, width int) []string {
 	}
 	labels := make([]string, len(cells))
 	for i := range cells {
+		cells[i][4] = printable(a.Ops[i].Brief(widths[4]))
 		for c, w := range widths {
 			if w > 0 {
 				labels[i] += pad(anomaly.Clip(cells[i][c], w), w+2)

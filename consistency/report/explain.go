@@ -10,6 +10,7 @@ import (
 
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly"
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
 
@@ -146,7 +147,7 @@ func sentences(a *anomaly.Anomaly) []string {
 // explain is the explanation of a part in lines; a is nil beyond maxExplained.
 func (in *Input) explain(p *spec.Part, a *anomaly.Anomaly) []string {
 	if a == nil {
-		return in.searchView(p, false)
+		return readable(in.searchView(p, false))
 	}
 	return append(draw(a, defaultWidth, false), sentences(a)...)
 }
@@ -154,7 +155,7 @@ func (in *Input) explain(p *spec.Part, a *anomaly.Anomaly) []string {
 // reason is what is wrong with a part, in a few words.
 func (in *Input) reason(p *spec.Part, a *anomaly.Anomaly) string {
 	if a == nil {
-		return in.sentence(p)
+		return history.Readable(in.sentence(p))
 	}
 	return a.Title
 }

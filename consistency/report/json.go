@@ -127,8 +127,9 @@ type explanationReport struct {
 	Previous  *operation      `json:"previous_ok"`
 	AtReturn  bool            `json:"at_return"`
 	State     string          `json:"state,omitempty"`
-	Prefix    []int64         `json:"prefix"` // ids, in the order found
-	Forced    []edgeReport    `json:"forced"` // hard order from its end to the operation, last step first
+	CoreOnly  bool            `json:"core_only,omitempty"` // the state and the prefix ignore all but the proof's operations
+	Prefix    []int64         `json:"prefix"`              // ids, in the order found
+	Forced    []edgeReport    `json:"forced"`              // hard order from its end to the operation, last step first
 	Refused   []refusalReport `json:"refused"`
 }
 
@@ -195,7 +196,7 @@ func JSON(w io.Writer, ins []Input) error {
 
 func (in *Input) document() fileReport {
 	f := fileReport{
-		Path: in.Path, Format: in.Format, Level: in.Level, Oracles: orEmpty(in.Oracles), Import: orEmpty(in.Import),
+		Path: in.Path, Format: in.Format, Level: in.Level, Oracles: orEmpty(in.Oracles), Import: orEmpty(readable(in.Import)),
 		Keys: []keyReport{}, Findings: []any{}, Notices: []string{},
 	}
 	if in.Err != nil || in.Verdict == nil {
@@ -204,7 +205,7 @@ func (in *Input) document() fileReport {
 		return f
 	}
 	v, c, r := in.Verdict, in.Verdict.Counts, in.Rules
-	f.Model, f.Verdict, f.Summary, f.Split, f.Notices = v.Model, v.Kind.String(), Summary(v), v.Split, orEmpty(in.notices())
+	f.Model, f.Verdict, f.Summary, f.Split, f.Notices = v.Model, v.Kind.String(), history.Readable(Summary(v)), v.Split, orEmpty(in.notices())
 	f.Rules = &rulesReport{r.Initial, r.NilRead, r.FailCas, r.Ties, r.ClockError, r.Order, r.Numeric}
 	f.Counts = &counts{c.OK + c.Fail + c.Info, c.OK, c.Fail, c.Info, r.Observed, c.Constrained, c.Keys}
 	f.Budget = &budget{in.Budget.Time.String(), in.Budget.States, in.Budget.Memory}
@@ -257,7 +258,7 @@ func errorOf(err error) *errorReport {
 func (in *Input) key(p *spec.Part, a *anomaly.Anomaly) keyReport {
 	k := keyReport{
 		Key: p.Key, Culprit: p.Culprit, Verdict: p.Kind.String(), Skipped: p.Skipped, Operations: p.Ops, States: p.States,
-		Engine: p.Engine, Tried: p.Tried, Reason: p.Reason, Budget: p.Budget, Placed: p.Placed,
+		Engine: p.Engine, Tried: p.Tried, Reason: history.Readable(p.Reason), Budget: p.Budget, Placed: p.Placed,
 	}
 	if p.Kind == spec.Violation {
 		k.Anomaly, k.Text, k.Reason = a, in.explain(p, a), in.reason(p, a)
@@ -266,7 +267,7 @@ func (in *Input) key(p *spec.Part, a *anomaly.Anomaly) keyReport {
 		k.Placed = 0
 	}
 	if p.Proof != nil {
-		k.Proof = &proofReport{Kind: string(p.Proof.Kind), Words: p.Proof.Words, HintsOnly: p.Proof.HintsOnly, HintEdge: p.Proof.HintEdge}
+		k.Proof = &proofReport{Kind: string(p.Proof.Kind), Words: history.Readable(p.Proof.Words), HintsOnly: p.Proof.HintsOnly, HintEdge: p.Proof.HintEdge}
 		if p.Proof.Kind != spec.ProofCycle {
 			k.Proof.HintsOnly, k.Proof.HintEdge = false, false
 		}
@@ -284,6 +285,7 @@ func (in *Input) key(p *spec.Part, a *anomaly.Anomaly) keyReport {
 	}
 	if p.Explain != nil {
 		k.Explanation = in.explanation(p.Explain)
+		k.Explanation.CoreOnly = CoreOnly(p)
 	}
 	return k
 }
@@ -291,7 +293,7 @@ func (in *Input) key(p *spec.Part, a *anomaly.Anomaly) keyReport {
 func (in *Input) edges(edges []spec.Edge) []edgeReport {
 	reports := []edgeReport{}
 	for _, e := range edges {
-		reports = append(reports, edgeReport{in.operation(e.From), in.operation(e.To), e.Source, e.Why})
+		reports = append(reports, edgeReport{in.operation(e.From), in.operation(e.To), e.Source, history.Readable(e.Why)})
 	}
 	return reports
 }
@@ -312,14 +314,14 @@ func (in *Input) steps(steps []spec.Step) (reports []stepReport) {
 
 func (in *Input) explanation(e *spec.Explanation) *explanationReport {
 	r := &explanationReport{
-		Operation: in.optional(e.Op), Previous: in.optional(e.Before), AtReturn: e.AtReturn, State: e.State,
+		Operation: in.optional(e.Op), Previous: in.optional(e.Before), AtReturn: e.AtReturn, State: history.Readable(e.State),
 		Prefix: []int64{}, Forced: in.edges(e.Forced), Refused: []refusalReport{},
 	}
 	for _, i := range e.Prefix {
 		r.Prefix = append(r.Prefix, in.Subject.ID(i))
 	}
 	for _, no := range e.Refused {
-		one := refusalReport{Operation: in.operation(no.Op), After: in.optional(no.After), Why: no.Why}
+		one := refusalReport{Operation: in.operation(no.Op), After: in.optional(no.After), Why: history.Readable(no.Why)}
 		if no.Demander != nil {
 			one.Demander = in.optional(*no.Demander)
 		}
@@ -338,7 +340,7 @@ func (in *Input) optional(i int32) *operation {
 
 func (in *Input) operation(i int32) operation {
 	v := in.Subject.View
-	o := operation{ID: in.Subject.ID(i), Process: in.process(i), Key: v.KeyName[v.Key[i]], Text: in.Subject.Text(i), Invoke: v.Invoke[i]}
+	o := operation{ID: in.Subject.ID(i), Process: in.process(i), Key: v.KeyName[v.Key[i]], Text: history.Readable(in.Subject.Text(i)), Invoke: v.Invoke[i]}
 	if n, ok := in.index(i); ok {
 		o.Index = &n
 	}

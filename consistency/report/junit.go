@@ -1,12 +1,14 @@
 package report
 
 import (
+	"cmp"
 	"encoding/xml"
 	"fmt"
 	"io"
 	"strings"
 
 	"pinyon/consistency/anomaly"
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
 
@@ -119,6 +121,9 @@ func (in *Input) failure(p *spec.Part, a *anomaly.Anomaly) *junitReason {
 
 func (s *junitSuite) add(c junitCase) {
 	s.Tests++
+	if r := cmp.Or(c.Failure, c.Error, c.Skipped); r != nil {
+		r.Message = history.Readable(r.Message)
+	}
 	switch {
 	case c.Failure != nil:
 		s.Failures++

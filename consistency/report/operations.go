@@ -52,6 +52,7 @@ func (in *Input) did(i int32, withKey bool) string {
 // Clipped shortens what would fill the screen; the JSON document has it whole.
 func Clipped(s string) string {
 	const most = 300
+	s = history.Readable(s)
 	r := []rune(s[:min(len(s), 4*most)])
 	if len(r) <= most && len(s) <= 4*most {
 		return s

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
 
@@ -22,7 +23,7 @@ func (in *Input) repeat() string {
 // RepeatOf is the command that repeats the check of one part.
 func (in *Input) RepeatOf(p *spec.Part) string {
 	if key := cmp.Or(p.Key, p.Culprit); key != "" && in.Repeat != "" {
-		return in.Repeat + " --key " + ShellWord(key)
+		return in.Repeat + " --key " + ShellWord(history.Readable(key))
 	}
 	return in.Repeat
 }

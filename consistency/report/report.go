@@ -55,7 +55,7 @@ func (in *Input) notices() []string {
 	if in.Verdict != nil {
 		list = append(list, in.Verdict.Notices...)
 	}
-	return list
+	return readable(list)
 }
 
 // Rules are the readings in force, whoever named them: a flag, the header, the

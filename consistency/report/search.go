@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
 
@@ -15,7 +16,7 @@ const prefixShown = 4
 func name(v *spec.Verdict, p *spec.Part) string {
 	switch {
 	case p.Key != "":
-		return p.Key
+		return history.Readable(p.Key)
 	case len(v.Parts) > 1:
 		return "the object without a key"
 	}
@@ -118,6 +119,13 @@ func (in *Input) explainCycle(p *spec.Part, withKey bool) []string {
 	return append(lines, in.sentence(p))
 }
 
+// CoreOnly reports whether p.Explain orders only the few operations of the proof.
+// Its states then lack what all other operations did.
+func CoreOnly(p *spec.Part) bool {
+	return p.Explain != nil && !p.Explain.AtReturn && p.Proof != nil && p.Proof.Kind == spec.ProofCore && len(p.Proof.Ops) < p.Ops &&
+		!slices.ContainsFunc(p.Explain.Prefix, func(x int32) bool { return !slices.Contains(p.Proof.Ops, x) })
+}
+
 // explainSearch tells how far an order gets, and why no further.
 func (in *Input) explainSearch(p *spec.Part, withKey, all bool) []string {
 	e := p.Explain
@@ -139,13 +147,17 @@ func (in *Input) explainSearch(p *spec.Part, withKey, all bool) []string {
 		}
 		lines = append(lines, text+in.full(e.Before, withKey))
 	}
+	among, state := "", "the state is then "
+	if CoreOnly(p) {
+		among, state = " among the "+counted(len(p.Proof.Ops), "operation", "operations")+" of the core", "the state of these operations alone is then "
+	}
 	if len(e.Prefix) > 0 {
 		last := e.Prefix[max(0, len(e.Prefix)-prefixShown):]
-		lines = append(lines, fmt.Sprintf("the longest order found places %s, ending with %s",
+		lines = append(lines, fmt.Sprintf("the longest order found%s places %s, ending with %s", among,
 			counted(len(e.Prefix), "operation", "operations"), in.placed(e, last, withKey)))
 	}
 	if e.State != "" {
-		lines = append(lines, "the state is then "+Clipped(e.State))
+		lines = append(lines, state+Clipped(e.State))
 	}
 	lines = append(lines, in.refusals(e, withKey, all)...)
 	switch {

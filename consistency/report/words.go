@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode"
 
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
 
@@ -29,10 +30,11 @@ func counted[T ~int | ~int32 | ~int64](n T, one, many string) string {
 	return number(n) + " " + many
 }
 
-// printable escapes what would act on a terminal: recorded text stays text.
+// printable makes s readable, and escapes what would act on a terminal: recorded text
+// stays text.
 func printable(s string) string {
 	var b strings.Builder
-	for _, r := range s {
+	for _, r := range history.Readable(s) {
 		if unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r) {
 			b.WriteString(strings.Trim(strconv.QuoteRuneToASCII(r), "'"))
 		} else {
@@ -40,6 +42,14 @@ func printable(s string) string {
 		}
 	}
 	return b.String()
+}
+
+// readable is history.Readable for each of lines.
+func readable(lines []string) (list []string) {
+	for _, l := range lines {
+		list = append(list, history.Readable(l))
+	}
+	return list
 }
 
 // Colours of a terminal, by what they stand for.

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"pinyon/engine/history"
 )
 
 // limits bound every list and every string in a page, and so its size.
@@ -49,7 +51,7 @@ func head[T any](list []T, n int) []T { return list[:min(n, len(list))] }
 // clip keeps both ends of a long string, since values often differ only at one. It
 // spells out characters that are invisible or would reorder the text around them.
 func clip(s string, most int) string {
-	if len(s) > most {
+	if s = history.Readable(s); len(s) > most {
 		s = strings.ToValidUTF8(s[:most*2/3], "") + "…" + strings.ToValidUTF8(s[len(s)-most/3:], "")
 	}
 	var b strings.Builder

@@ -112,7 +112,7 @@ func (b builder) coreOp(o anomaly.Op) coreOp {
 		times.to = *o.Return
 	}
 	c := coreOp{At: -1, Culprit: o.Culprit, op: op{ID: o.ID, File: short(o.File), Line: o.Line, Process: short(o.Process), Node: short(o.Node),
-		Key: short(o.Key), Text: short(o.Text), Outcome: o.Outcome, Time: times.since(b.origin), Order: span{o.From, o.To}}}
+		Key: short(o.Key), Text: short(o.Brief(b.limits.label)), Outcome: o.Outcome, Time: times.since(b.origin), Order: span{o.From, o.To}}}
 	for _, h := range head(o.Hints, b.limits.hints) {
 		c.Hints = append(c.Hints, short(h.Name+" "+h.Value))
 	}

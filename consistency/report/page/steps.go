@@ -2,8 +2,10 @@ package page
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -31,6 +33,8 @@ const maxReplay = 512 << 20
 // orderOf returns the order found for a part, if there is a single one.
 func orderOf(p *spec.Part) (title string, ops []int32) {
 	switch {
+	case report.CoreOnly(p):
+		return fmt.Sprintf("Longest order of %d conflicting operations alone", len(p.Proof.Ops)), p.Explain.Prefix
 	case p.Kind != spec.Consistent && p.Explain != nil:
 		return "Longest order found", p.Explain.Prefix
 	case len(p.Witness) > 0:
@@ -63,7 +67,11 @@ func (b builder) stepping(p *spec.Part, ops []int32, most int) *stepping {
 		return m.Init(b.v.Key[x])
 	}
 	add := func(x int32, pending, refused bool) {
-		s.Steps = append(s.Steps, step{x, b.limits.short(b.text(x, pending)), pending, b.limits.short(spec.DescribeState(m, stateOf(x))), refused})
+		state := b.limits.short(spec.DescribeState(m, stateOf(x)))
+		if report.CoreOnly(p) {
+			state += ", counting only these steps"
+		}
+		s.Steps = append(s.Steps, step{x, b.limits.short(b.text(x, pending)), pending, state, refused})
 	}
 	for i, x := range head(found, s.Skipped+most) {
 		j, known := slices.BinarySearch(ops, x)

@@ -45,7 +45,7 @@ func (b *builder) checkObjects() error {
 			ev.value = v.Literal()
 			continue
 		}
-		const advice = "is an object's identity, not its value; make the client log the value itself"
+		const advice = "is an object's address or identity, not its value; make the client log the value itself"
 		if !lockNames[ev.f] {
 			return b.src.errorOn(ev.line, "%s: in %s, %s %s", ev.who(), orOp(ev.f), b.src.written(identity.Literal()), advice)
 		}

@@ -44,7 +44,7 @@ func locate(path string) (place, error) {
 			return place{}, err
 		}
 		if !info.IsDir() {
-			return place{path: dir}, nil
+			return place{path: dir, results: resultsBeside(dir)}, nil
 		}
 		if p, ok := inFolder(dir); ok {
 			return p, nil
@@ -76,9 +76,7 @@ func inFolder(dir string) (place, bool) {
 			continue
 		}
 		p := place{path: filepath.Join(dir, name), why: name + " of a Jepsen store"}
-		if has(dir, "results.edn") {
-			p.results = filepath.Join(dir, "results.edn")
-		}
+		p.results = resultsBeside(p.path)
 		for _, other := range storeFiles[i+1:] {
 			if has(dir, other) {
 				p.notices = append(p.notices, other+" is ignored: "+name+" has more detail")

@@ -2,10 +2,24 @@ package importers
 
 import (
 	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 
 	"pinyon/engine/history"
 )
+
+const validPrefix = "results.edn: :valid? "
+
+// resultsBeside returns the results.edn of a Jepsen store's history, or "".
+func resultsBeside(path string) string {
+	dir, name := filepath.Split(path)
+	if !slices.Contains(storeFiles[:], name) || !has(dir, "results.edn") {
+		return ""
+	}
+	return filepath.Join(dir, "results.edn")
+}
 
 // readResults says in one line what a Jepsen checker found, for comparison:
 // the :valid? of results.edn, and the checkers inside that did not say true.
@@ -24,7 +38,7 @@ func readResults(path string) string {
 	if valid == history.Absent {
 		return "results.edn has no :valid?"
 	}
-	line := "results.edn: :valid? " + validText(valid)
+	line := validPrefix + validText(valid)
 	var parts []string
 	deepResults(v, "", &parts)
 	if more := len(parts) - 8; more > 0 {
@@ -34,6 +48,13 @@ func readResults(path string) string {
 		line += " (" + strings.Join(parts, ", ") + ")"
 	}
 	return line
+}
+
+// Disputes reports whether results.edn has the opposite of a verdict. If it does not
+// say true or false, it disputes nothing.
+func (r *Report) Disputes(valid bool) bool {
+	said, _, _ := strings.Cut(r.Results, " (")
+	return said == validPrefix+strconv.FormatBool(!valid)
 }
 
 // deepResults lists the maps inside v whose :valid? is not true, by the names

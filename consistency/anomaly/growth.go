@@ -1,0 +1,235 @@
+package anomaly
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// growth is a history as what was added to values that grow, and what results show
+// of them: the pieces of a string, the entries of a log or list, the members of a set.
+type growth struct {
+	adds    []addition
+	looks   []look
+	undoes  map[element][]int32 // what may remove an element; without a value, any of its cell
+	ordered bool                // each state of a cell extends the one before
+}
+
+// element is a value in a cell, which is a key or a part of a transactional model.
+type element struct {
+	cell  int32
+	value history.Value
+}
+
+// addition is an operation that adds an element.
+type addition struct {
+	op int32
+	element
+	slot history.Value // where a look finds it: a member, or a position; Absent: not known
+	at   int64         // it is at this position or beyond
+}
+
+// look is a completed operation whose result shows one slot of a cell or, if slot is
+// Absent, all from a position on.
+type look struct {
+	op, cell int32
+	slot     history.Value
+	from     int64
+	// shows lists every element that it may have seen; sure says that it saw them all.
+	shows func() (values []history.Value, sure bool)
+}
+
+func (l *look) covers(a *addition) bool {
+	return l.cell == a.cell && (l.slot == history.Absent && l.from <= a.at || l.slot != history.Absent && l.slot == a.slot)
+}
+
+func showing(values ...history.Value) func() ([]history.Value, bool) {
+	return func() ([]history.Value, bool) { return values, true }
+}
+
+// newGrowth returns nil if the model has no values that grow.
+func (e *explainer) newGrowth() *growth {
+	g := &growth{undoes: map[element][]int32{}}
+	switch {
+	case e.s.Transactional:
+		e.growingCells(g)
+	case e.registers != nil:
+		if a, ok := e.registers.Tokens.(spec.Appends); ok {
+			e.growingText(g, a)
+		}
+	case e.family == collection:
+		switch m := e.s.Machine(e.ctx, e.v, false).(type) {
+		case spec.Containers:
+			e.growingLog(g, m.Accesses())
+		case spec.Effects:
+			if members := m.Members(); members != nil && e.v.In != nil {
+				e.growingSet(g, members.Kind)
+			}
+		}
+	}
+	if len(g.adds) == 0 {
+		return nil
+	}
+	return g
+}
+
+func (g *growth) undo(x, cell int32, value history.Value) {
+	g.undoes[element{cell, value}] = append(g.undoes[element{cell, value}], x)
+}
+
+func (e *explainer) growingCells(g *growth) {
+	for x, steps := range e.steps {
+		for _, s := range steps {
+			switch s.Kind {
+			case spec.CellAppend, spec.CellInsert:
+				g.adds = append(g.adds, addition{op: int32(x), element: element{s.Cell, s.Value}})
+				g.ordered = s.Kind == spec.CellAppend
+			case spec.CellReadList, spec.CellReadSet:
+				g.looks = append(g.looks, look{op: int32(x), cell: s.Cell, shows: showing(s.List...)})
+			}
+		}
+	}
+}
+
+func (e *explainer) growingSet(g *growth, kinds []spec.MemberKind) {
+	for _, x := range e.pool {
+		kind, key, member := kinds[x], e.v.Key[x], e.v.In.At(int(x))
+		switch kind {
+		case spec.MemberEnter, spec.MemberPut:
+			g.adds = append(g.adds, addition{op: x, element: element{key, member}, slot: member})
+		case spec.MemberLeave, spec.MemberDrop:
+			g.undo(x, key, member)
+		}
+		switch {
+		case !e.completed(x):
+		case kind == spec.MemberIn || kind == spec.MemberLeave:
+			g.looks = append(g.looks, look{op: x, cell: key, slot: member, shows: showing(member)})
+		case kind == spec.MemberOut || kind == spec.MemberEnter:
+			g.looks = append(g.looks, look{op: x, cell: key, slot: member, shows: showing()})
+		case kind == spec.MemberOther:
+			g.looks = append(g.looks, look{op: x, cell: key, shows: func() ([]history.Value, bool) {
+				members, _ := e.v.Out.At(int(x)).Elems()
+				return members, true
+			}})
+		}
+	}
+}
+
+// growingLog names entries by their numbers in a.
+func (e *explainer) growingLog(g *growth, a *spec.Accesses) {
+	if g.ordered = true; a.Discipline != spec.ByIndex {
+		return
+	}
+	for _, x := range e.pool {
+		key, at, entry := e.v.Key[x], a.Index[x], history.Int(int64(a.Value[x]))
+		switch a.Kind[x] {
+		case spec.AccessAdd:
+			add := addition{op: x, element: element{key, entry}}
+			if at >= 0 { // the log ended there
+				add.slot, add.at = history.Int(at), at
+				g.looks = append(g.looks, look{op: x, cell: key, from: at, shows: showing(entry)})
+			}
+			g.adds = append(g.adds, add)
+		case spec.AccessPeek:
+			g.looks = append(g.looks, look{op: x, cell: key, slot: history.Int(at), shows: showing(entry)})
+		case spec.AccessEmpty, spec.AccessList:
+			g.looks = append(g.looks, look{op: x, cell: key, from: at, shows: func() (entries []history.Value, sure bool) {
+				for _, n := range a.List[x] {
+					entries = append(entries, history.Int(int64(n)))
+				}
+				return entries, true
+			}})
+		case spec.AccessOther:
+			g.undo(x, key, history.Absent)
+		}
+	}
+}
+
+func (e *explainer) growingText(g *growth, a spec.Appends) {
+	r, known := e.registers, pieces{values: map[string]history.Value{}}
+	var texts []string
+	var writes []int32
+	for _, x := range e.pool {
+		if piece, ok := a.Piece(x); ok && piece != "" {
+			known.values[piece] = history.String(piece)
+			g.adds = append(g.adds, addition{op: x, element: element{e.v.Key[x], known.values[piece]}})
+		} else if !ok && e.isUpdate(x) {
+			writes = append(writes, x)
+		}
+	}
+	if g.ordered = true; len(g.adds) == 0 {
+		return
+	}
+	textOf := func(token int32) (text string, ok bool) {
+		if token < 0 {
+			return "", false
+		}
+		return a.Text(token)
+	}
+	for _, x := range e.pool {
+		if text, ok := textOf(r.finds[x]); ok && e.completed(x) {
+			texts = append(texts, text)
+			g.looks = append(g.looks, look{op: x, cell: e.v.Key[x], shows: func() ([]history.Value, bool) { return known.split(text) }})
+		}
+	}
+	starts := []int32{r.Held(r.machine.Init(g.adds[0].cell))}
+	for _, x := range writes {
+		start, _ := textOf(r.leaves[x])
+		if e.completed(x) || slices.ContainsFunc(texts, func(t string) bool { return strings.HasPrefix(t, start) }) {
+			g.undo(x, e.v.Key[x], history.Absent)
+			starts = append(starts, r.leaves[x])
+		}
+	}
+	for _, token := range starts {
+		if start, _ := textOf(token); start != "" {
+			known.values[start] = history.String(start)
+		}
+	}
+	lengths := map[int]bool{}
+	for piece := range known.values {
+		lengths[len(piece)] = true
+	}
+	known.lengths = slices.Sorted(maps.Keys(lengths))
+}
+
+// pieces are what the strings of a history can be made of.
+type pieces struct {
+	values  map[string]history.Value
+	lengths []int // of the pieces, ascending
+}
+
+// split lists the pieces in any way of making text from them: "3 " is not in "13 ".
+// If there is no way, it lists all that occur. sure says that there is just one way.
+func (p *pieces) split(text string) (values []history.Value, sure bool) {
+	type span struct{ from, to int }
+	find := func(anywhere bool) (spans []span, complete bool) {
+		reached := make([]bool, len(text)+1)
+		reached[0] = true
+		for i := range len(text) {
+			for _, n := range p.lengths {
+				if !reached[i] && !anywhere || i+n > len(text) {
+					break
+				}
+				if _, ok := p.values[text[i:i+n]]; ok {
+					spans, reached[i+n] = append(spans, span{i, i + n}), true
+				}
+			}
+		}
+		return spans, reached[len(text)]
+	}
+	spans, complete := find(false)
+	if !complete {
+		spans, _ = find(true)
+	}
+	leads, size := make([]bool, len(text)+1), 0 // to the end
+	leads[len(text)] = true
+	for _, s := range slices.Backward(spans) {
+		if leads[s.to] || !complete {
+			leads[s.from], values, size = true, append(values, p.values[text[s.from:s.to]]), size+s.to-s.from
+		}
+	}
+	return values, complete && size == len(text)
+}
