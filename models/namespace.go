@@ -9,16 +9,6 @@ import (
 	"pinyon/engine/spec"
 )
 
-// directories is the state of namespace. Every name of the history has a position,
-// in sorted order, that holds its inode or one of the values below.
-type directories = ranges[history.Value]
-
-var (
-	nameUnknown = history.Absent
-	nameAbsent  = history.Null
-	nameExists  = history.True // with an unknown inode
-)
-
 // dirName is a name in a directory.
 type dirName struct{ dir, name string }
 
@@ -34,9 +24,8 @@ type namesSeen struct {
 
 // namespace is what the steps know about the whole history.
 type namespace struct {
-	names  []dirName              // sorted
-	joined map[string]string      // the shared key of directories that renames connect
-	linked map[history.Value]bool // inodes that were given a second name
+	names  []dirName         // sorted
+	joined map[string]string // the shared key of directories that renames connect
 }
 
 func (n *namespace) position(name dirName) int64 {
@@ -73,55 +62,26 @@ func (n *namespace) pageSightings(in *dirIn, out *dirOut) (saw []namesSeen) {
 	return saw
 }
 
-// contradiction finds the first name that is known to differ from what was seen.
-func contradiction(s directories, saw []namesSeen) (at int64, known, seen history.Value, found bool) {
-	for _, c := range saw {
-		for p, v := range s.within(c.Places) {
-			vague := v == nameExists || c.held == nameExists
-			if v != nameUnknown && v != c.held && (!vague || v == nameAbsent || c.held == nameAbsent) {
-				return p.From, v, c.held, true
-			}
-		}
-	}
-	return 0, known, seen, false
-}
-
 func (n *namespace) step(s directories, in *dirIn, out *dirOut) (directories, refusal) {
-	saw := in.sightings(out)
 	if out != nil && out.twice != "" {
 		return s, refuse("duplicate entry: %q is listed twice", out.twice)
 	}
-	if at, known, seen, found := contradiction(s, saw); found {
-		return s, func() string { return n.why(in.f, n.names[at], known, seen) }
+	for _, c := range in.sightings(out) {
+		next, at, ok := s.see(c)
+		if !ok {
+			return s, func() string { return n.why(s, in.f, at, c.held) }
+		}
+		s = next
 	}
 	switch {
 	case nameReadOnly(in, out) || in.f == "rename" && in.at == in.toAt:
-		for _, c := range saw {
-			if c.held != nameExists || s.at(c.From) == nameUnknown {
-				s = s.with(c.Places, c.held)
-			}
-		}
 		return s, nil
 	case in.f == "create":
-		return s.with(place(in.at), in.created(out)), nil
+		return s.with(place(in.at), nameState{inode: in.created(out), origin: in.origin}), nil
 	case in.f == "unlink":
-		return s.with(place(in.at), nameAbsent), nil
+		return s.with(place(in.at), noName), nil
 	}
-	inode := cmp.Or(s.at(in.at), nameExists)
-	return s.with(place(in.at), n.leftBehind(inode, s.at(in.toAt))).with(place(in.toAt), inode), nil
-}
-
-// leftBehind is what the old name holds after a rename. POSIX keeps it if the new
-// name was a hard link to the same inode.
-func (n *namespace) leftBehind(moved, replaced history.Value) history.Value {
-	replaced = cmp.Or(replaced, nameExists)
-	mayBeLinked := func(v history.Value) bool {
-		return n.linked[v] || n.linked[nameExists] || v == nameExists && len(n.linked) > 0
-	}
-	if replaced != nameAbsent && mayBeLinked(moved) && mayBeLinked(replaced) && (moved == replaced || moved == nameExists || replaced == nameExists) {
-		return nameUnknown
-	}
-	return nameAbsent
+	return s.rename(in.at, in.toAt, in.placeholder), nil
 }
 
 func (in *dirIn) created(out *dirOut) history.Value {
@@ -135,13 +95,15 @@ func nameReadOnly(in *dirIn, out *dirOut) bool {
 	return in.f == "lookup" || in.f == "readdir" || out != nil && out.errno != ""
 }
 
-func (n *namespace) why(f string, at dirName, known, seen history.Value) string {
-	name := n.nameText(at)
-	switch {
-	case known == nameAbsent:
+func (n *namespace) why(s directories, f string, at int64, seen history.Value) string {
+	name, held := n.nameText(n.names[at]), s.names.at(at)
+	switch _, inode, exists := s.existing(held); {
+	case !exists:
 		return fmt.Sprintf("phantom entry: %s does not exist", name)
+	case seen != nameAbsent && held.doubtful():
+		return fmt.Sprintf("wrong inode: %s was renamed, so it is gone or still inode %s, not %s", name, inode.Label(), seen.Label())
 	case seen != nameAbsent:
-		return fmt.Sprintf("wrong inode: %s is inode %s, not %s", name, known.Label(), seen.Label())
+		return fmt.Sprintf("wrong inode: %s is inode %s, not %s", name, inode.Label(), seen.Label())
 	case f == "create":
 		return fmt.Sprintf("name created twice: %s already exists", name)
 	case f == "readdir":
@@ -191,20 +153,13 @@ func (n *namespace) model(empty bool) spec.Model[directories, *dirIn, dirOut] {
 	return explained(spec.Model[directories, *dirIn, dirOut]{
 		Init: func() (s directories) {
 			if empty {
-				s = s.with(everywhere, nameAbsent)
+				return s.with(everywhere, noName)
 			}
-			return s
+			return s.with(everywhere, nameState{origin: originEarly})
 		},
 		Learns: true, Unknown: new(directories), ReadOnly: nameReadOnly, Text: n.text,
 		Refusable: func(in *dirIn, out *dirOut) bool { return len(in.sightings(out)) > 0 },
-		Describe: func(s directories) string {
-			return s.describe(func(p spec.Places, v history.Value) (words string) {
-				for at := p.From; at < p.To && v != nameUnknown && v != nameAbsent; at++ {
-					words += ", " + dirEntry{n.nameText(n.names[at]), v}.String()
-				}
-				return words[min(2, len(words)):]
-			})
-		},
+		Describe:  n.describe,
 		Footprint: &spec.Footprint[directories, *dirIn, dirOut]{Touches: touches, Needs: func(s directories, in *dirIn, out *dirOut) []spec.Places {
 			if in.f != "readdir" {
 				return touches(in)
@@ -214,18 +169,40 @@ func (n *namespace) model(empty bool) spec.Model[directories, *dirIn, dirOut] {
 	}, n.step)
 }
 
-// listingNeeds is the first name that a listing contradicts, or else those of
-// which it would teach something.
-func listingNeeds(s directories, saw []namesSeen) (needs []spec.Places) {
-	if at, _, _, found := contradiction(s, saw); found {
-		return []spec.Places{place(at)}
+func (n *namespace) describe(s directories) string {
+	if s == (directories{}).with(everywhere, nameState{origin: originEarly}) {
+		return "unknown"
 	}
+	return s.names.describe(func(p spec.Places, v nameState) (words string) {
+		_, inode, exists := s.existing(v)
+		if !isInode(inode) {
+			inode = nameExists
+		}
+		for at := p.From; at < p.To && exists && v.inode != nameUnknown; at++ {
+			words += ", " + unless(!v.doubtful(), "perhaps ") + dirEntry{n.nameText(n.names[at]), inode}.String()
+		}
+		return words[min(2, len(words)):]
+	})
+}
+
+// listingNeeds is the first name that a listing contradicts, with those that taught
+// it an inode. If it contradicts none, it is those of which it teaches something.
+func listingNeeds(s directories, saw []namesSeen) (needs []spec.Places) {
+	var taught []spec.Places
 	for _, c := range saw {
-		for p, v := range s.within(c.Places) {
-			if v != c.held {
+		next, at, ok := s.see(c)
+		if !ok {
+			return append(taught, place(at))
+		}
+		if next.inodes != s.inodes {
+			taught = append(taught, c.Places)
+		}
+		for p, v := range s.names.within(c.Places) {
+			if v.inode != c.held || v.doubtful() {
 				needs = append(needs, p)
 			}
 		}
+		s.inodes = next.inodes
 	}
 	return needs
 }

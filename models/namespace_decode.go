@@ -21,6 +21,9 @@ type dirIn struct {
 	at, toAt int64   // their positions
 	inode    history.Value
 	offset   int64
+
+	origin      nameOrigin    // of the name that it creates
+	placeholder history.Value // for the inode that it renames
 }
 
 type dirOut struct {
@@ -165,22 +168,26 @@ func namespaceEntry() Entry {
 }
 
 func bindNamespace(s setting[*dirIn, dirOut]) (spec.Model[directories, *dirIn, dirOut], error) {
-	n, names := &namespace{linked: map[history.Value]bool{}}, map[dirName]bool{}
+	n, names := &namespace{}, map[dirName]bool{}
+	numbered := false // some inode is recorded
 	for i := range s.Ops {
 		op, in := &s.Ops[i], s.Ops[i].In
 		in.verb, in.dir, in.to.dir = op.F, op.Key, cmp.Or(in.to.dir, op.Key)
 		names[in.dirName], names[in.to] = true, true
 		for _, e := range op.Out.entries {
-			names[dirName{in.dir, e.name}] = true
+			names[dirName{in.dir, e.name}], numbered = true, numbered || isInode(e.inode)
 		}
-		if fold(op.F) == "link" && op.Outcome != history.Fail && op.Out.errno == "" {
-			n.linked[in.created(&op.Out)] = true
+		if numbered = numbered || isInode(in.created(&op.Out)); squeeze(op.F) != "link" {
+			in.origin = originNew
 		}
 	}
 	n.names, n.joined = slices.SortedFunc(maps.Keys(names), compareNames), joinDirectories(s)
 	for i := range s.Ops {
 		op, in, out := &s.Ops[i], s.Ops[i].In, &s.Ops[i].Out
 		op.Key, in.at, in.toAt = cmp.Or(n.joined[in.dir], in.dir), n.position(in.dirName), n.position(in.to)
+		if in.placeholder = nameExists; numbered { // else it would only make states differ
+			in.placeholder = history.Int(int64(-1 - i))
+		}
 		switch {
 		case in.f == "readdir":
 			out.saw = n.pageSightings(in, out)
