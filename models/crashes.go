@@ -13,13 +13,13 @@ type crash struct {
 	name    string
 	at      int64
 	restart int64 // history.Never if no note has one
-	last    int64 // the last event before at or, without a restart, of the whole history
+	last    int64 // the last sign of life before at or, without a restart, of the whole history
 }
 
 // crashes are what the notes of a history say about dead nodes.
 type crashes struct {
 	byName map[string][]*crash // by time
-	last   map[string]int64    // the last event of each node and client
+	last   map[string]int64    // the last sign of life of each node and client
 	slack  int64               // of the clocks
 }
 
@@ -37,15 +37,19 @@ func isRestart(note string) bool {
 	return slices.Contains([]string{"restart", "restarted", "start", "started"}, fold(note))
 }
 
-// readCrashes reads the notes of the whole recording.
+// readCrashes reads the notes of the whole recording. Only an operation that was
+// answered is a sign of life: a node that is cut off goes on calling.
 func readCrashes(r *reading, o Options) *crashes {
 	h := cmp.Or(o.Recording, r.h)
 	c := &crashes{byName: map[string][]*crash{}, last: map[string]int64{}, slack: newWhen(h).slack}
 	events := map[string][]int64{}
 	for i := range h.Len() {
 		for _, name := range slices.Compact([]string{nodeOf(h, i), clientName(h, i)}) {
-			if events[name] = append(events[name], h.Invoke(i)); h.Outcome(i) != history.Info {
-				events[name] = append(events[name], h.Return(i))
+			if events[name] == nil {
+				events[name] = []int64{-history.MaxTime}
+			}
+			if h.Outcome(i) == history.OK {
+				events[name] = append(events[name], h.Invoke(i), h.Return(i))
 			}
 		}
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"hash/crc32"
 	"math"
-	"slices"
 	"time"
 
 	"pinyon/engine/history"
@@ -40,6 +39,8 @@ type leaseState struct {
 	expiry                        // of the holder; no owner: the lock is free
 	passed          expiry        // the latest that the order relies on, so the time is past it
 	ttl             time.Duration // of the last grant or renewal
+	grantTTL        time.Duration // of the last grant, for a renewal that names none; 0: not known
+	granted         Map           // the claims that were granted, by id
 	issued, written history.Value // the highest tokens
 	issuedTo        history.Value // who got issued, while that lease lasts
 }
@@ -50,13 +51,18 @@ var anyOwner = history.Keyword("unknown")
 type leaseIn struct {
 	f            string
 	owner, token history.Value
-	ttl          time.Duration
-	until, ret   int64
+	ttl          time.Duration // 0: a renewal has that of the grant
+	shownTTL     time.Duration // what that is, unless a pending acquire was granted
+	call, ret    int64
+	makes, heeds *leaseClaim // its own, and the last that may replace its owner
 }
 
 // leaseStep: the output is true, false, a token, or Absent for a release that does
 // not say whether its caller held the lease. A pending operation succeeds.
 func leaseStep(s leaseState, in leaseIn, out *history.Value) (leaseState, refusal) {
+	if in.owner = in.ownerGiven(s.granted); in.makes != nil && in.makes.heeded {
+		s.granted = s.granted.put(in.makes.id, history.True)
+	}
 	result := *cmp.Or(out, &history.True)
 	holds := s.owner == in.owner || s.owner == anyOwner
 	switch {
@@ -77,6 +83,7 @@ func leaseStep(s leaseState, in leaseIn, out *history.Value) (leaseState, refusa
 	case in.f == "release":
 		s.expiry, s.issuedTo = noExpiry, history.Absent
 	case in.f == "renew":
+		in.ttl = cmp.Or(in.ttl, s.grantTTL)
 		s = s.extend(in)
 	default:
 		s.owner = in.owner
@@ -103,15 +110,19 @@ func (s leaseState) grant(in leaseIn, token history.Value) (next leaseState, why
 		}
 		next.issued, next.issuedTo = token, in.owner
 	}
+	next.grantTTL = in.ttl
 	return next.extend(in), why
 }
 
 // extend starts the time to live anew. Only a smaller one can shorten a lease.
 func (s leaseState) extend(in leaseIn) leaseState {
-	if in.ttl >= s.ttl {
-		in.until = max(in.until, s.at)
+	until := in.call + int64(in.ttl)
+	if in.ttl == 0 {
+		until = noExpiry.at
+	} else if in.ttl >= s.ttl {
+		until = max(until, s.at)
 	}
-	s.expiry, s.ttl = expiry{in.owner, in.until}, in.ttl
+	s.expiry, s.ttl = expiry{in.owner, until}, in.ttl
 	return s
 }
 
@@ -124,13 +135,20 @@ func leaseReadOnly(in leaseIn, out *history.Value) bool {
 // end the holder's lease early, or to give the lease to an owner who needs it.
 func leaseFootprint() *spec.Footprint[leaseState, leaseIn, history.Value] {
 	of := func(owner history.Value) spec.Places { return place(int64(crc32.ChecksumIEEE([]byte(owner.Text())))) }
+	touches := func(in leaseIn) []spec.Places {
+		all := []spec.Places{of(in.owner)}
+		for c := in.heeds; c != nil; c = c.earlier {
+			all = append(all, of(c.owner))
+		}
+		return all
+	}
 	return &spec.Footprint[leaseState, leaseIn, history.Value]{
-		Touches: func(in leaseIn) []spec.Places { return []spec.Places{of(in.owner)} },
+		Touches: touches,
 		Needs: func(s leaseState, in leaseIn, out *history.Value) []spec.Places {
-			if next, why := leaseStep(s, in, out); why == nil && next.passed == s.passed {
+			if next, why := leaseStep(s, in, out); why == nil && next.passed == s.passed && in.heeds == nil {
 				return nil
 			}
-			return []spec.Places{of(in.owner), of(s.owner)}
+			return append(touches(in), of(s.owner))
 		},
 	}
 }
@@ -145,8 +163,8 @@ func (s leaseState) write(token history.Value) (leaseState, refusal) {
 
 func leaseText(in leaseIn, out *history.Value) string {
 	text := in.f
-	if in.ttl > 0 {
-		text += " for " + in.ttl.String()
+	if ttl := cmp.Or(in.ttl, in.shownTTL); ttl > 0 {
+		text += " for " + ttl.String()
 	}
 	if in.token != history.Absent {
 		text += " with token " + in.token.Label()
@@ -220,57 +238,52 @@ func leaseWith(name string, fenced bool, ttl time.Duration) Entry {
 		leaseOp("release", fenced, OpDoc{Aliases: []string{"unlock"}, Out: "whether the caller still held it; optional"}),
 		leaseOp("write", fenced, OpDoc{Aliases: []string{"use"}, In: write, Out: "true or nothing; false if the resource rejected it"}),
 	}, func(s setting[leaseIn, history.Value]) (spec.Model[leaseState, leaseIn, history.Value], error) {
-		first := leaseState{expiry: noExpiry, passed: noExpiry}
-		if s.options.unknown(s.h) {
-			first.owner = anyOwner
-		}
-		return explained(spec.Model[leaseState, leaseIn, history.Value]{
-			Init:     func() leaseState { return first },
-			Unknown:  &leaseState{expiry: expiry{anyOwner, noExpiry.at}, passed: noExpiry},
-			ReadOnly: leaseReadOnly, Footprint: leaseFootprint(),
-			Refusable: func(in leaseIn, out *history.Value) bool {
-				return out != nil && *out != history.Absent && !leaseReadOnly(in, out)
-			},
-			Text:     leaseText,
-			Describe: func(s leaseState) string { return heldBy(s.owner) },
-		}, leaseStep), timeLeases(s, name, ttl)
+		return bindLease(s, ttl), timeLeases(s, name, ttl)
 	})
 }
 
-// timeLeases gives each operation its owner and times. A renewal without a time to
-// live has that of its owner's last acquire.
+func bindLease(s setting[leaseIn, history.Value], ttl time.Duration) spec.Model[leaseState, leaseIn, history.Value] {
+	first := leaseState{expiry: noExpiry, passed: noExpiry, grantTTL: ttl}
+	if s.options.unknown(s.h) {
+		first.owner = anyOwner
+	}
+	m := explained(spec.Model[leaseState, leaseIn, history.Value]{
+		Init:     func() leaseState { return first },
+		ReadOnly: leaseReadOnly,
+		Refusable: func(in leaseIn, out *history.Value) bool {
+			return out != nil && *out != history.Absent && !leaseReadOnly(in, out)
+		},
+		Text:     leaseText,
+		Describe: func(s leaseState) string { return heldBy(s.owner) },
+	}, leaseStep)
+	doubt, shared := ownLeases(s)
+	if !doubt { // else no state stands for all others
+		m.Unknown = &leaseState{expiry: expiry{anyOwner, noExpiry.at}, passed: noExpiry}
+	}
+	if !doubt || !shared { // else a claim may matter before the operation that heeds it
+		m.Footprint = leaseFootprint()
+	}
+	return m
+}
+
+// timeLeases gives each operation its times, once it has its owner.
 func timeLeases(s setting[leaseIn, history.Value], model string, ttl time.Duration) error {
-	type lease struct {
-		key string
-		who history.Value
-	}
-	slack, owners, ttls := newWhen(s.h).slack, map[lease]history.Value{}, map[lease]time.Duration{}
-	byCall := make([]int, len(s.Ops))
-	for i := range byCall {
-		byCall[i] = i
-	}
-	slices.SortStableFunc(byCall, func(a, b int) int { return cmp.Compare(s.Ops[a].Invoke, s.Ops[b].Invoke) })
-	for _, i := range byCall {
+	slack, ttls := newWhen(s.h).slack, map[onLock]time.Duration{}
+	for _, i := range leasesByCall(s) {
 		op, in := &s.Ops[i], &s.Ops[i].In
-		client := lease{op.Key, s.ClientOf(op.Process)}
-		in.owner = cmp.Or(in.owner, owners[client], client.who)
-		own := lease{op.Key, in.owner}
-		switch owners[client] = in.owner; in.f {
+		switch own := (onLock{op.Key, in.owner}); in.f {
 		case "acquire":
-			in.ttl = cmp.Or(in.ttl, ttl)
-			ttls[own] = in.ttl
+			if in.call, in.ttl = op.Invoke, cmp.Or(in.ttl, ttl); leaseSucceeded(op) {
+				ttls[own] = in.ttl
+			}
 		case "renew":
-			in.ttl = cmp.Or(in.ttl, ttls[own], ttl)
+			in.call, in.shownTTL = op.Invoke, cmp.Or(ttls[own], ttl)
 		}
 		switch {
-		case op.Outcome == history.Fail:
 		case op.Outcome == history.OK && op.NoOut:
 			return s.Errorf(i, "the result of %s is not recorded, but model %s needs it", op.F, model)
-		case in.ttl == 0 && in.f == "acquire":
+		case in.ttl == 0 && in.f == "acquire" && op.Out != history.False:
 			return s.Errorf(i, `%s has no time to live; record one as its input, such as "5s", or use --model %s:ttl=5s`, op.F, model)
-		}
-		if in.f != "release" { // so that pending releases are interchangeable
-			in.until = op.Invoke + int64(in.ttl)
 		}
 		_, in.ret = widened(s.h, i, slack)
 	}

@@ -23,8 +23,11 @@ type lockCall struct {
 	f           string        // the model's name for it
 	client      history.Value // who made the call
 	name, owner history.Value
+	implied     history.Value // the owner that it is taken to have instead
 	arg         history.Value // an argument that does not say what it is
 	uid         bool          // arg is known not to be a name
+	pending     bool
+	refused     bool
 }
 
 // lockReader rewrites the values on a lock's operations (docs/MODELS.md, "Values
@@ -87,7 +90,8 @@ var uidPattern = sync.OnceValue(func() *regexp.Regexp {
 
 func (l *lockReader) call(i int, f string) lockCall {
 	in, out := l.h.In(i), l.h.Out(i)
-	c := lockCall{op: i, f: f, client: l.h.ClientOf(l.h.Process(i))}
+	c := lockCall{op: i, f: f, client: l.h.ClientOf(l.h.Process(i)), pending: l.h.Outcome(i) == history.Info}
+	c.refused = !c.pending && strings.HasPrefix(f, "try-") && (out == history.False || out == history.Null)
 	owner := func(v history.Value) history.Value {
 		return fieldOf(v, "owner", "client", "clientid", "holder", "session")
 	}
@@ -149,12 +153,16 @@ type argUsage struct {
 	shared    bool // two clients acquire the same, the first without having crashed
 }
 
+// usage lets a pending operation show what arguments are only if no completed one does.
 func (l *lockReader) usage() argUsage {
 	u := argUsage{clients: true, ownerOf: map[history.Value]history.Value{}}
+	shows := func(c lockCall) bool { return !c.pending && c.arg != history.Absent }
+	shown := slices.ContainsFunc(l.calls, shows)
+	released := slices.ContainsFunc(l.calls, func(c lockCall) bool { return shows(c) && c.f == "release" })
 	acquirer, crashed := map[history.Value]history.Value{}, map[history.Value]bool{}
 	for i := range l.calls {
 		c := &l.calls[i]
-		crashed[c.client] = l.h.Outcome(c.op) == history.Info
+		crashed[c.client] = c.pending
 		if c.arg == history.Absent {
 			u.partial = u.partial || c.name == history.Absent
 			continue
@@ -163,11 +171,14 @@ func (l *lockReader) usage() argUsage {
 			u.other = cmp.Or(u.other, c)
 		}
 		u.ownerOf[c.arg] = cmp.Or(u.ownerOf[c.arg], c.owner)
-		u.uids = u.uids || c.uid
-		u.clients = u.clients && c.arg.Kind() != history.KindInt && c.arg == c.client
+		if !c.pending || !shown {
+			u.uids = u.uids || c.uid
+			u.clients = u.clients && c.arg.Kind() != history.KindInt && c.arg == c.client
+		}
 		u.keyed = u.keyed || l.h.Key(c.op) != ""
 		last, acquired := acquirer[c.arg]
 		if c.f == "release" {
+			acquired = acquired && (!c.pending || !released)
 			u.paired, u.handed = u.paired || acquired, u.handed || acquired && last != c.client
 			continue
 		}
@@ -177,16 +188,14 @@ func (l *lockReader) usage() argUsage {
 	return u
 }
 
-// rewriteInputs moves names to the keys and leaves the owners as inputs. An
-// operation that names no owner, as a pending one may not, has its client's.
+// rewriteInputs moves names to the keys and leaves the owners as inputs.
 func (l *lockReader) rewriteInputs() error {
 	named := slices.IndexFunc(l.calls, func(c lockCall) bool { return c.name != history.Absent })
-	ownerOf := map[history.Value]history.Value{}
-	for _, c := range l.calls {
-		ownerOf[c.client] = cmp.Or(ownerOf[c.client], c.owner)
+	if l.owners {
+		l.fillOwners()
 	}
 	for _, c := range l.calls {
-		key, in, out := cmp.Or(l.h.Key(c.op), c.name.Label()), l.h.In(c.op), l.h.Out(c.op)
+		key, in, out := l.key(&c), l.h.In(c.op), l.h.Out(c.op)
 		switch {
 		case named >= 0 && key == "":
 			return l.h.Errorf(c.op, "%s names no lock, but %s does", l.h.F(c.op), l.h.Where(l.calls[named].op))
@@ -195,10 +204,9 @@ func (l *lockReader) rewriteInputs() error {
 		case out == in && !l.tokens:
 			out = history.Absent
 		}
-		ownerOf[c.client] = cmp.Or(c.owner, ownerOf[c.client])
 		switch {
 		case l.owners:
-			in = ownerOf[c.client]
+			in = cmp.Or(c.implied, c.owner)
 		case !l.permits:
 			in = history.Absent
 		case !isInt(in):
@@ -217,6 +225,8 @@ func (l *lockReader) rewriteInputs() error {
 	}
 	return nil
 }
+
+func (l *lockReader) key(c *lockCall) string { return cmp.Or(l.h.Key(c.op), c.name.Label()) }
 
 // rewriteOutputs drops what a lock returned beside success, such as a delivery tag.
 func (l *lockReader) rewriteOutputs() error {

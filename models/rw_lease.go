@@ -103,7 +103,7 @@ func (h sessionHold) blocks() string {
 }
 
 // lapse says when the hold of operation i may end by itself. A node that crashed
-// loses it between its last event and ttl after its death. One that fell silent
+// loses it between its last sign of life and ttl after its death. One that fell silent
 // for good may lose it after ttl.
 func (h *sessionHold) lapse(c *crashes, raw *history.Raw, i int, ttl int64) {
 	k := c.next(raw, i)

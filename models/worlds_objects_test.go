@@ -1,7 +1,9 @@
 package models_test
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -21,56 +23,88 @@ func digits(n, base int) [][4]int {
 	return all
 }
 
-// A namespace is the inodes (0: none) of d/a, d/b, d/c and e/a.
-func namespaceWorlds() worlds[[4]int] {
-	type W = [4]int
-	dirs, names := []string{"d", "d", "d", "e"}, []string{`"a"`, `"b"`, `"c"`, `"a"`}
-	return worlds[W]{model: objectModel("namespace"), starts: digits(4, 3), choose: func(r *worldRun[W], op *worldOp[W]) {
-		at, to := r.IntN(4), r.IntN(4)
-		op.key, op.in, op.f = dirs[at], names[at], anyOf(r.Rand, "create", "lookup", "unlink", "rename", "readdir")
+// fileNames are d/a, d/b, d/c and e/a: their inodes (0: none), and what made each
+// ("": it is from before the recording).
+type fileNames struct {
+	inode [4]int
+	by    [4]string
+}
+
+var worldDirs, worldNames = []string{"d", "d", "d", "e"}, []string{`"a"`, `"b"`, `"c"`, `"a"`}
+
+// namespaceWorlds use the first n names.
+func namespaceWorlds(n int, fs ...string) worlds[fileNames] {
+	type W = fileNames
+	o := worlds[W]{model: objectModel("namespace")}
+	for _, inodes := range digits(n, 3) {
+		o.starts = append(o.starts, W{inode: inodes})
+	}
+	o.choose = func(r *worldRun[W], op *worldOp[W]) {
+		at, to, told := r.IntN(n), r.IntN(n), r.IntN(4) > 0
+		op.key, op.in, op.f = worldDirs[at], worldNames[at], anyOf(r.Rand, fs...)
 		switch op.f {
 		case "rename":
-			op.in = fmt.Sprintf(`{"from":%s,"to":%s,"dir":%q}`, names[at], names[to], dirs[to])
+			op.in = fmt.Sprintf(`{"from":%s,"to":%s,"dir":%q}`, worldNames[at], worldNames[to], worldDirs[to])
 		case "readdir":
 			op.in = anyOf(r.Rand, "", "0", "5")
 		}
+		number := func(inode int) string { return map[bool]string{true: strconv.Itoa(inode), false: "true"}[told] }
 		op.run = func(w W, _ int, may func(W, string)) {
-			if dirs[at] != dirs[to] && op.f == "rename" {
+			if worldDirs[at] != worldDirs[to] && op.f == "rename" {
 				may(w, `"ENOENT"`) // the other directory may be gone
 			}
-			switch inode := w[at]; {
+			switch inode, creates := w.inode[at], op.f == "create" || op.f == "link"; {
 			case op.f == "readdir":
-				var list []string
-				for i := range w {
-					if w[i] > 0 && dirs[i] == op.key {
-						list = append(list, "["+names[i]+","+strconv.Itoa(w[i])+"]")
-					}
-				}
-				for i := range len(list) + 1 {
-					for j := i; j <= len(list); j++ {
-						if j-i == len(list) || op.in == "5" || op.in == "0" && i == 0 && j > 0 {
-							may(w, "["+strings.Join(list[i:j], ",")+"]")
-						}
-					}
-				}
-			case op.f == "create" && inode > 0:
+				w.list(op, may)
+			case creates && inode > 0:
 				may(w, `"EEXIST"`)
-			case op.f == "create":
-				for w[at] = 1; w[at] < 3; w[at]++ {
-					may(w, strconv.Itoa(w[at]))
+			case creates:
+				for w.inode[at], w.by[at] = 1, op.f; w.inode[at] < 3; w.inode[at]++ {
+					may(w, number(w.inode[at]))
 				}
 			case inode == 0:
 				may(w, `"ENOENT"`)
 			case op.f == "lookup":
-				may(w, strconv.Itoa(inode))
-			default:
-				if w[at] = 0; op.f == "rename" {
-					w[to] = inode
-				}
+				may(w, number(inode))
+			case op.f == "unlink":
+				w.inode[at], w.by[at] = 0, ""
 				may(w, "")
+			default:
+				w.rename(at, to, may)
 			}
 		}
-	}}
+	}
+	return o
+}
+
+func (w fileNames) list(op *worldOp[fileNames], may func(fileNames, string)) {
+	var list []string
+	for i, inode := range w.inode {
+		if inode > 0 && worldDirs[i] == op.key {
+			list = append(list, "["+worldNames[i]+","+strconv.Itoa(inode)+"]")
+		}
+	}
+	for i := range len(list) + 1 {
+		for j := i; j <= len(list); j++ {
+			if j-i == len(list) || op.in == "5" || op.in == "0" && i == 0 && j > 0 {
+				may(w, "["+strings.Join(list[i:j], ",")+"]")
+			}
+		}
+	}
+}
+
+func (w fileNames) rename(from, to int, may func(fileNames, string)) {
+	inode, by := w.inode[from], w.by[from]
+	link := by == "link" || w.by[to] == "link"
+	if kept := w; from != to && inode == w.inode[to] && (link || by == "" && w.by[to] == "") {
+		if kept.by[to] = by; link {
+			kept.by[from] = "link"
+		}
+		may(kept, "")
+	}
+	w.inode[from], w.by[from] = 0, ""
+	w.inode[to], w.by[to] = inode, by
+	may(w, "")
 }
 
 // doomedFile decides at each write which of its bytes the crash will undo. A state
@@ -197,7 +231,7 @@ func sessionWorlds() worlds[sharedLock] {
 				w.holds[0][0] = 0
 			}
 			for node, holds := range w.holds {
-				if lapsed := w; holds != [2]int8{} && (t >= r.lastEvent(node)+ttl || node == 0 && r.crash > 0 && t >= r.lastEvent(0)) {
+				if lapsed := w; holds != [2]int8{} && (t >= r.lastEvent(node, false)+ttl || node == 0 && r.crash > 0 && t >= r.lastEvent(0, false)) {
 					lapsed.holds[node] = [2]int8{}
 					op.run(lapsed, t, may)
 				}
@@ -222,44 +256,87 @@ func sessionWorlds() worlds[sharedLock] {
 }
 
 // timedLock has no owner while that is 0; token is the holder's, if it was recorded.
-type timedLock struct{ owner, until, ttl, token, issued, written int }
+// won has a bit for each operation that named an owner and succeeded.
+type timedLock struct{ owner, until, ttl, grantTTL, token, issued, written, won int }
 
-func leaseWorlds(fenced bool) worlds[timedLock] {
+// leaseCall is an input of a lease; 0 is what it does not name.
+type leaseCall struct{ ttl, owner, token int }
+
+// chooseLease picks an operation. With owners, each node has two to name, and
+// now and then names one of another node.
+func chooseLease(r *worldRun[timedLock], op *worldOp[timedLock], fenced, owners bool) (c leaseCall) {
+	op.f, c.token = anyOf(r.Rand, "acquire", "acquire", "acquire", "acquire", "renew", "renew", "release", "write"), 1+op.call/6+r.IntN(3)
+	var fields []string
+	if op.f == "acquire" || op.f == "renew" && r.IntN(2) == 0 {
+		c.ttl = 3 + r.IntN(12)
+		fields = append(fields, fmt.Sprintf(`"ttl":"%dns"`, c.ttl))
+	} else if fenced && op.f != "renew" {
+		fields = append(fields, fmt.Sprintf(`"token":%d`, c.token))
+	}
+	if owners && r.IntN(3) < map[bool]int{true: 2, false: 1}[op.f == "acquire"] {
+		c.owner = 10 + (2*op.node+anyOf(r.Rand, 0, 0, 0, 1, 1, 1, 2))%6
+		fields = append(fields, fmt.Sprintf(`"owner":%d`, c.owner))
+	}
+	op.in = "{" + strings.Join(fields, ",") + "}"
+	return c
+}
+
+func leaseWorlds(fenced, owners bool) worlds[timedLock] {
 	type W = timedLock
+	named := map[*worldOp[W]]int{}
 	return worlds[W]{model: objectModel(map[bool]string{true: "fenced-"}[fenced] + "lease"), starts: []W{{}}, timed: true, choose: func(r *worldRun[W], op *worldOp[W]) {
-		ttl, token, me := 3+r.IntN(12), 1+op.call/6+r.IntN(3), op.node+1
-		if op.f, op.in = anyOf(r.Rand, "acquire", "acquire", "acquire", "acquire", "renew", "release", "write"), ""; op.f == "acquire" || op.f == "renew" {
-			op.in = fmt.Sprintf(`"%dns"`, ttl)
-		} else if fenced {
-			op.in = fmt.Sprint(token)
-		}
+		c, self := chooseLease(r, op, fenced, owners), slices.Index(r.ops, op)
+		named[op] = c.owner
 		op.run = func(w W, t int, may func(W, string)) {
-			free, mine := W{issued: w.issued, written: w.written}, w
-			if mine.owner, mine.until, mine.ttl = me, op.call+ttl, ttl; ttl >= w.ttl {
-				mine.until = max(mine.until, w.until)
+			me := op.node + 1
+			for i, other := range r.ops[:self] {
+				answered := !other.pending && other.out != "false" && other.f != "release" && named[other] != 0
+				if other.node == op.node && (answered || w.won>>i&1 == 1) {
+					me = named[other]
+				}
 			}
 			if w.owner != 0 && t >= w.until {
-				op.run(free, t, may)
+				op.run(w.freed(), t, may)
 			}
-			if op.f == "acquire" || op.f == "write" || w.owner != me {
-				may(w, "false")
-			}
-			switch available := op.f == "acquire" && (w.owner == 0 || w.owner == me); {
-			case available && (!fenced || op.pending):
-				may(mine, "true")
-			case available && (token > w.issued || token == w.token):
-				mine.token, mine.issued = token, token
-				may(mine, strconv.Itoa(token))
-			case op.f == "write" && fenced:
-				if token >= w.written {
-					w.written = token
-					may(w, "true")
+			w.lease(op, c, cmp.Or(c.owner, me), fenced, func(next W, out string) {
+				if out != "false" && c.owner != 0 && op.pending && (op.f == "acquire" || op.f == "renew") {
+					next.won |= 1 << self
 				}
-			case w.owner == me && op.f != "acquire":
-				may(map[string]W{"renew": mine, "release": free, "write": w}[op.f], "true")
-			}
+				may(next, out)
+			})
 		}
 	}}
+}
+
+func (w timedLock) freed() timedLock {
+	return timedLock{issued: w.issued, written: w.written, won: w.won}
+}
+
+func (w timedLock) lease(op *worldOp[timedLock], c leaseCall, me int, fenced bool, may func(timedLock, string)) {
+	mine, ttl := w, cmp.Or(c.ttl, w.grantTTL)
+	if mine.owner, mine.until, mine.ttl = me, op.call+ttl, ttl; ttl >= w.ttl {
+		mine.until = max(mine.until, w.until)
+	}
+	if op.f == "acquire" {
+		mine.grantTTL = ttl
+	}
+	if op.f == "acquire" || op.f == "write" || w.owner != me {
+		may(w, "false")
+	}
+	switch available := op.f == "acquire" && (w.owner == 0 || w.owner == me); {
+	case available && (!fenced || op.pending):
+		may(mine, "true")
+	case available && (c.token > w.issued || c.token == w.token):
+		mine.token, mine.issued = c.token, c.token
+		may(mine, strconv.Itoa(c.token))
+	case op.f == "write" && fenced:
+		if c.token >= w.written {
+			w.written = c.token
+			may(w, "true")
+		}
+	case w.owner == me && op.f != "acquire":
+		may(map[string]timedLock{"renew": mine, "release": w.freed(), "write": w}[op.f], "true")
+	}
 }
 
 // valueWorlds are one register or key, as JSON.

@@ -57,17 +57,20 @@ func (r *worldRun[W]) schedule() {
 		if before := last[node]; before != nil && !before.pending {
 			before.ret = min(before.ret, t-1)
 			op.process, op.call = before.process, max(op.call, before.ret+1)
+		} else if before != nil {
+			op.call = max(op.call, before.call)
 		}
 		last[node], r.ops = op, append(r.ops, op)
 	}
 }
 
-func (r *worldRun[W]) lastEvent(node int) (t int) {
+// lastEvent is the last call or return on a node; without pending, its last answer.
+func (r *worldRun[W]) lastEvent(node int, pending bool) (t int) {
 	for _, op := range r.ops {
-		if op.node == node && op.pending {
-			t = max(t, op.call)
-		} else if op.node == node {
+		if op.node == node && !op.pending {
 			t = max(t, op.ret)
+		} else if op.node == node && pending {
+			t = max(t, op.call)
 		}
 	}
 	return t
@@ -78,7 +81,7 @@ func (o worlds[W]) random(seed int) *worldRun[W] {
 	r := &worldRun[W]{Rand: rand.New(rand.NewPCG(uint64(seed), 1))}
 	if r.schedule(); o.crashes && r.IntN(3) > 0 {
 		if r.crash = 5 + r.IntN(15); o.timed {
-			r.crash = r.lastEvent(0) + r.IntN(3)
+			r.crash = r.lastEvent(0, true) + r.IntN(3)
 		}
 	}
 	w := anyOf(r.Rand, o.starts...)
@@ -223,13 +226,15 @@ func objectModel(name string) models.Entry {
 }
 
 func TestWorlds(t *testing.T) {
-	t.Run("namespace", namespaceWorlds().test)
+	t.Run("namespace", namespaceWorlds(4, "create", "link", "lookup", "unlink", "rename", "readdir").test)
+	t.Run("hard-links", namespaceWorlds(3, "create", "link", "lookup", "lookup", "rename", "rename", "rename", "readdir").test)
 	t.Run("extent", extentWorlds().test)
 	t.Run("block", blockWorlds().test)
 	t.Run("generation", generationWorlds().test)
 	t.Run("rw-mutex", sessionWorlds().test)
-	t.Run("lease", leaseWorlds(false).test)
-	t.Run("fenced-lease", leaseWorlds(true).test)
+	t.Run("lease", leaseWorlds(false, false).test)
+	t.Run("fenced-lease", leaseWorlds(true, false).test)
+	t.Run("lease-owners", leaseWorlds(false, true).test)
 	t.Run("unknown-register", valueWorlds("cas-register", "read", "read", "write", "cas").test)
 	t.Run("unknown-kv", valueWorlds("kv", "read", "read", "write", "cas", "cas", "add", "append").test)
 	t.Run("unknown-mixed", mixedWorlds().test)
