@@ -695,7 +695,7 @@ func everything(t *testing.T, e Entry) *history.Records {
 		for _, in := range world.in {
 			for _, out := range world.out {
 				h := raw(t, []call{{o.F, in, out}}, overlapping)
-				if s, err := e.Bind(history.Pack(h), Options{Initial: world.initial(t)}); err != nil || s.Notices != nil {
+				if s, err := e.Bind(history.Pack(h), Options{Initial: world.initial(t)}); err != nil || s.Notices != nil && e.Name != "bank" {
 					continue
 				}
 				for process := range processes {

@@ -139,6 +139,11 @@ func Lookup(name string) (Entry, error) {
 		}
 		return Entry{}, fmt.Errorf("%w %q; expected lease, fenced-lease or rw-mutex with a positive duration, e.g. lease:ttl=5s", ErrUnknown, name)
 	}
+	if name == nonnegativeBank {
+		return bankNamed(name), nil
+	} else if strings.HasPrefix(name, "bank:") {
+		return Entry{}, fmt.Errorf("%w %q; expected bank or %s", ErrUnknown, name, nonnegativeBank)
+	}
 	for _, k := range known {
 		if k.name == name {
 			return k.make(), nil

@@ -56,7 +56,7 @@ const (
 
 var families = map[string]family{
 	"register": cells, "cas-register": cells, "multi-register": cells, "rw-register": cells,
-	"kv": numbers, "counter": numbers, "bank": numbers, "versioned-kv": numbers, "etcd": numbers, "s2": numbers,
+	"kv": numbers, "counter": numbers, "bank": numbers, "bank:nonnegative": numbers, "versioned-kv": numbers, "etcd": numbers, "s2": numbers,
 	"set": collection, "txn-set": collection, "list-append": collection, "log": collection,
 	"queue": container, "stack": container, "priority-queue": container, "deque": container, "unordered-queue": container,
 	"mutex": lock, "owner-mutex": lock, "reentrant-mutex": lock, "fenced-mutex": lock, "rw-mutex": lock, "semaphore": lock,

@@ -1,0 +1,76 @@
+package models
+
+import (
+	"fmt"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// nonnegativeBank is bank with Jepsen's :negative-balances? false.
+const nonnegativeBank = "bank:nonnegative"
+
+// overdrawn returns the first account with a negative balance, or Absent.
+func overdrawn(balances Map) (account, balance history.Value) {
+	for account, balance := range balances.All() {
+		if isInt(balance) && compareNumbers(balance, history.Int(0)) < 0 {
+			return account, balance
+		}
+	}
+	return history.Absent, history.Absent
+}
+
+// withoutOverdrafts makes a bank refuse every read of a negative balance.
+func withoutOverdrafts[S any](m spec.Model[S, BankIn, BankOut]) spec.Model[S, BankIn, BankOut] {
+	negative := func(out *BankOut) (account history.Value) {
+		if out != nil {
+			account, _ = overdrawn(out.Balances)
+		}
+		return account
+	}
+	step, why, cells := m.Step, m.Why, m.Cells
+	m.Name = nonnegativeBank
+	m.Step = func(s S, in BankIn, out *BankOut) (S, bool) {
+		next, ok := step(s, in, out)
+		return next, ok && negative(out) == history.Absent
+	}
+	m.Why = func(s S, in BankIn, out *BankOut) string {
+		if account := negative(out); account != history.Absent {
+			return "account " + account.Label() + " has a negative balance"
+		}
+		return why(s, in, out)
+	}
+	m.Cells = &spec.Cells[BankIn, BankOut]{Initial: cells.Initial, Steps: func(steps []spec.CellStep, in BankIn, out *BankOut) ([]spec.CellStep, bool) {
+		if account := negative(out); account != history.Absent { // no state fits two values
+			steps = append(steps, spec.CellStep{Kind: spec.CellRead, Key: account, Value: history.Int(0)})
+		}
+		return cells.Steps(steps, in, out)
+	}}
+	return m.Sealed()
+}
+
+// overdraftNotice tells of the first read that shows a negative balance, if any does.
+func overdraftNotice(h *history.Raw, isRead func(f string) bool) []string {
+	first, reads := "", 0
+	for i := range h.Len() {
+		if h.Outcome(i) != history.OK || !strings.Contains(string(h.OutLiteral(i)), "-") || !isRead(h.F(i)) {
+			continue
+		}
+		out, _, _ := balancesOutput(recorded{out: h.Out(i)})
+		account, balance := overdrawn(out.Balances)
+		if account == history.Absent {
+			continue
+		}
+		if reads++; reads == 1 {
+			first = fmt.Sprintf("negative balance: %s read %s in account %s", newWhen(h).where(i), balance.Label(), account.Label())
+		}
+	}
+	if reads == 0 {
+		return nil
+	}
+	if reads > 1 {
+		first += fmt.Sprintf(", the first of %d such reads", reads)
+	}
+	return []string{first + "; --model " + nonnegativeBank + " makes that a violation"}
+}
