@@ -40,6 +40,9 @@ func (r *Result) Proof() (*verify.File, error) {
 		p.Initial = json.RawMessage(in.Raw.Header.Initial.Text())
 	}
 	p.NilRead, p.Rules.FailCas, p.Rules.Numeric = in.Rules.NilRead, in.Rules.FailCas, in.Rules.Numeric
+	if in.Raw != nil && in.Raw.Header.NilReadAssumed { // a proof's rule would count as chosen
+		p.NilRead = ""
+	}
 	p.InitialUnknown, p.Ignore, p.ModelTexts = in.Raw != nil && in.Raw.Header.InitialUnknown, r.ignored, modelTexts(d.Model)
 	p.LevelText, p.ModelText = d.Level.Text(), d.Model.Text
 	for _, o := range d.Oracles {
@@ -273,7 +276,7 @@ func (v *verifier) differences() (list []string) {
 	if h.HasTies {
 		say("ties", h.Ties.String(), p.Rules.Ties)
 	}
-	say("nil_read", h.NilRead, p.NilRead)
+	say("nil_read", h.NilRead, cmp.Or(p.NilRead, h.NilRead))
 	if h.ClockError.ByNode == nil && h.ClockError.All != p.Rules.ClockError {
 		say("clock_error", time.Duration(h.ClockError.All).String(), time.Duration(p.Rules.ClockError).String())
 	}

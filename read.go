@@ -105,6 +105,7 @@ func prepare(h *history.Raw, rep *importers.Report, o *Options) (*loaded, error)
 	if o.Model != "" {
 		h.Header.Model = headerModel(o.Model)
 	}
+	h.Header.NilReadAssumed = o.NilRead == "" && l.nilMayBeEmptySet(cmp.Or(o.Definitions.Model.Name, h.Header.Model))
 	if h.Header.InitialUnknown && h.Header.Initial != history.Absent {
 		return nil, &history.Error{Path: h.Path, Msg: `header: "initial" contradicts "initial_unknown"; remove one, or decide with --init`}
 	}
@@ -237,6 +238,9 @@ func (l *loaded) bindKey(e models.Entry, o *Options) (*spec.Subject, models.Entr
 }
 
 func modelOptions(h *history.Raw) models.Options {
+	if h.Header.NilReadAssumed {
+		return models.Options{Initial: h.Header.Initial}
+	}
 	return models.Options{Initial: h.Header.Initial, NilRead: h.Header.NilRead}
 }
 

@@ -152,6 +152,7 @@ func (l nodeLog) addHeader(to *history.About, o *Options) error {
 		all.TimeOrigin, all.Started = own.TimeOrigin, own.Started
 	}
 	all.InitialUnknown, all.Completions = all.InitialUnknown || own.InitialUnknown, cmp.Or(all.Completions, own.Completions)
+	all.NilReadAssumed = all.NilReadAssumed || own.NilReadAssumed
 	all.Nodes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(all.Nodes, own.Nodes))))
 	for _, field := range []setting{
 		{"model", agree(&all.Model, own.Model) || d.hasModel()},

@@ -36,8 +36,23 @@ func analysisAsModel(name string) func(*history.Raw, Options) (*spec.Subject, er
 		for _, p := range r.Parts {
 			untested[p.Key] = p.Kind == spec.Vacuous
 		}
-		return bindJudged(name, h, refused, func(i int) bool { return r.Kind != spec.Vacuous && !untested[h.Key(i)] })
+		s, err := bindJudged(name, h, refused, func(i int) bool { return r.Kind != spec.Vacuous && !untested[h.Key(i)] })
+		if err == nil {
+			s.Notices = firstOfEach(r.Findings)
+		}
+		return s, err
 	}
+}
+
+// firstOfEach writes the first finding of each name that is only worth knowing.
+func firstOfEach(found []Finding) (notices []string) {
+	told := map[string]bool{}
+	for _, f := range found {
+		if !f.Bad && !told[f.Name] {
+			told[f.Name], notices = true, append(notices, f.Name+": "+f.Text)
+		}
+	}
+	return notices
 }
 
 // CanStart returns ErrNeedsInitial if h starts in an unknown state, and a would

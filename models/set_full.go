@@ -25,6 +25,20 @@ func fullReadOps() []operation[SetIn, taken] {
 	}}
 }
 
+// setAnalysis completes an analysis of such a set. As in Jepsen, a read of null is
+// the empty set, unless the user said otherwise.
+func setAnalysis(a Analysis, judge func(b *object[SetIn, taken])) Analysis {
+	a = analysis(a, fullReadOps(), judge)
+	run := a.Run
+	a.Run = func(h *history.Raw, o Options) (*Result, error) {
+		if h.Header.NilReadAssumed {
+			o.NilRead = cmp.Or(o.NilRead, "absent")
+		}
+		return run(h, o)
+	}
+	return a
+}
+
 // setHistory is what was added to a set and what the reads saw.
 type setHistory struct {
 	added, seen tally // operations by element
@@ -71,13 +85,24 @@ func (s setHistory) unexpected(b *object[SetIn, taken], v history.Value, reads [
 	}
 }
 
+// failedAdds reports the elements that were read when only a failed add explains them.
+func (s setHistory) failedAdds(b *object[SetIn, taken]) {
+	for _, v := range s.seen.values {
+		read := slices.MinFunc(s.seen.by[v], func(x, y int) int { return cmp.Compare(b.ret(x), b.ret(y)) })
+		adds := slices.DeleteFunc(slices.Clone(s.added.by[v]), func(a int) bool { return b.before(b.ret(read), b.call(a)) })
+		if len(adds) > 0 && b.among(adds, history.Fail) == len(adds) {
+			b.report(false, "recovered", append([]int{read}, adds...), "%s read %s, though its add, %s, had failed", b.Where(read), v.Label(), b.Where(adds[0]))
+		}
+	}
+}
+
 // setFull is Jepsen's set-full.
 func setFull() Analysis {
-	return analysis(Analysis{
+	return setAnalysis(Analysis{
 		Name: "set-full",
 		Doc: "A grow-only set that is read repeatedly. Once an element was acknowledged or read, reads may miss it for a while (stale) but not permanently (lost). " +
 			"Unknown if no element is stable.",
-	}, fullReadOps(), judgeSetFull)
+	}, judgeSetFull)
 }
 
 func judgeSetFull(b *object[SetIn, taken]) {
@@ -89,6 +114,7 @@ func judgeSetFull(b *object[SetIn, taken]) {
 	for _, v := range s.seen.values {
 		s.unexpected(b, v, s.seen.by[v])
 	}
+	s.failedAdds(b)
 	stable := 0
 	for _, v := range s.added.values {
 		if s.element(b, v) {
@@ -139,10 +165,10 @@ func (s setHistory) element(b *object[SetIn, taken], v history.Value) (stays boo
 
 // setFinal is Jepsen's set.
 func setFinal() Analysis {
-	return analysis(Analysis{
+	return setAnalysis(Analysis{
 		Name: "set-final",
 		Doc:  "A grow-only set that is read at the end. The last read must contain every acknowledged element, and none that was never added.",
-	}, fullReadOps(), judgeSetFinal)
+	}, judgeSetFinal)
 }
 
 func judgeSetFinal(b *object[SetIn, taken]) {
@@ -164,13 +190,12 @@ func judgeSetFinal(b *object[SetIn, taken]) {
 		}
 		in[v] = true
 		adds := s.added.by[v]
-		switch s.unexpected(b, v, []int{final}); {
-		case len(adds) > 0 && b.among(adds, history.Fail) == len(adds):
-			b.report(false, "recovered", append([]int{final}, adds...), "%s read %s, though its add, %s, had failed", b.Where(final), v.Label(), b.Where(adds[0]))
-		case len(adds) > 0 && b.among(adds, history.OK) == 0:
-			b.report(false, "recovered", append([]int{final}, adds...), "%s read %s, though its add, %s, was never acknowledged", b.Where(final), v.Label(), b.Where(adds[0]))
+		s.unexpected(b, v, []int{final})
+		if k := slices.IndexFunc(adds, func(a int) bool { return b.Ops[a].Outcome == history.Info }); k >= 0 && b.among(adds, history.OK) == 0 {
+			b.report(false, "recovered", append([]int{final}, adds...), "%s read %s, though its add, %s, was never acknowledged", b.Where(final), v.Label(), b.Where(adds[k]))
 		}
 	}
+	s.failedAdds(b)
 	for _, v := range s.added.values {
 		adds := s.added.by[v]
 		for _, a := range adds {

@@ -120,6 +120,9 @@ type Header struct {
 	Completions string
 	// InitialUnknown: the objects existed before the recording, in any state.
 	InitialUnknown bool
+	// NilReadAssumed: NilRead is only the default of a format, and does not apply to
+	// set-full and set-final, which take null for the empty set.
+	NilReadAssumed bool
 }
 
 // Note is something that happened around the operations, such as a fault.

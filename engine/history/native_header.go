@@ -31,19 +31,9 @@ var headerFields = []headerField{
 	}},
 	{"initial", func(h *Header, v Value) error { h.Initial = v; return nil },
 		func(h *Header) string { return h.Initial.Text() }},
-	{"initial_unknown", func(h *Header, v Value) error {
-		var ok bool
-		if h.InitialUnknown, ok = v.Bool(); !ok {
-			return fmt.Errorf("must be true or false, got %s", v.Kind())
-		}
-		return nil
-	}, func(h *Header) string {
-		if !h.InitialUnknown {
-			return ""
-		}
-		return "true"
-	}},
+	flagField("initial_unknown", func(h *Header) *bool { return &h.InitialUnknown }),
 	textField("nil_read", func(h *Header) *string { return &h.NilRead }, "unknown", "absent"),
+	flagField("nil_read_assumed", func(h *Header) *bool { return &h.NilReadAssumed }),
 	textField("fail_cas", func(h *Header) *string { return &h.FailCas }, "drop", "observe"),
 	textField("completions", func(h *Header) *string { return &h.Completions }, "jepsen"),
 	{"ties", readTies, func(h *Header) string {
@@ -78,6 +68,22 @@ var headerFields = []headerField{
 		}
 		return Int(h.TimeOrigin).Text()
 	}},
+}
+
+// flagField is a field that is written only if it is true.
+func flagField(name string, at func(*Header) *bool) headerField {
+	return headerField{name, func(h *Header, v Value) error {
+		var ok bool
+		if *at(h), ok = v.Bool(); !ok {
+			return fmt.Errorf("must be true or false, got %s", v.Kind())
+		}
+		return nil
+	}, func(h *Header) string {
+		if !*at(h) {
+			return ""
+		}
+		return "true"
+	}}
 }
 
 // textField is a field that holds a string, one of the choices if there are
