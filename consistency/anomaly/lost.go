@@ -179,7 +179,7 @@ func (l *ledger) lead(all []loss, s *story) (lead *loss, blamed bool) {
 // transactions keeps its cycle, and gains a sentence.
 func (e *explainer) withLosses(s *story) *story {
 	vague := slices.Contains([]Name{StaleRead, Inversion, LostUpdate, LostElement, Disagreement, OrderCycle, Impossible}, s.name)
-	if !vague && !e.s.Transactional || e.v.NoRealTime() {
+	if !vague && s.cells == nil || e.v.NoRealTime() {
 		return s
 	}
 	g := e.newGrowth()
@@ -193,7 +193,7 @@ func (e *explainer) withLosses(s *story) *story {
 		return s
 	}
 	all = slices.DeleteFunc(slices.Clone(all), func(o loss) bool { return o.cell != w.cell })
-	if !e.s.Transactional {
+	if s.cells == nil {
 		return cmp.Or(l.tell(w, all), s)
 	}
 	if blamed && s.name == StaleRead && l.caveat(w) == "" {
