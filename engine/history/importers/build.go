@@ -439,6 +439,9 @@ func (b *builder) complete(i int32, c *client) error {
 		var op rawOp
 		op.Node, op.Error, op.Hints = b.h.Details(at)
 		b.extras(&op, ev)
+		if ev.kind != evOK {
+			kafkaHints(&op, call.value, ev.value, ev.kind == evInfo)
+		}
 		if op.Error == "" && ev.kind != evOK && ev.value != call.value && ev.value.Kind() == history.KindKeyword {
 			op.Error = b.src.written(ev.value) // :timed-out in place of the value
 		}
