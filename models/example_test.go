@@ -140,5 +140,5 @@ func ExampleLookupAnalysis() {
 	for _, f := range r.Findings {
 		fmt.Println(r.Kind, f.Name, f.Ops, f.Text)
 	}
-	// Output: violation lost [0] 7, enqueued by op 0, was never dequeued
+	// Output: violation lost [0 2] 7, enqueued by op 0, was never dequeued
 }

@@ -16,23 +16,49 @@ type passage struct {
 	position int
 }
 
-// queueReordered finds elements that overtook an earlier one. Only elements
-// that went in and came out once have an order to speak of.
-func queueReordered(b *object[QueueIn, taken], f *flow, bad bool) {
-	position := map[history.Value]int{}
+// passages lists the elements that went in and came out once. Only those have an
+// order to speak of.
+func passages(b *object[QueueIn, dequeued], f *flow) (all []passage) {
 	for _, i := range b.ops {
-		if b.Ops[i].In.F != "enqueue" && b.known(i) {
-			for k, v := range b.Ops[i].Out.Slice() {
-				position[v] = k
+		for k, v := range b.Ops[i].Out.elems {
+			ins := without(b, history.Fail, f.in.by[v])
+			if len(ins) == 1 && len(f.out.by[v]) == 1 {
+				all = append(all, passage{v, ins[0], i, k})
 			}
 		}
 	}
-	var all []passage
-	for _, v := range f.out.values {
-		if ins, outs := f.in.by[v], f.out.by[v]; len(ins) == 1 && len(outs) == 1 && b.Ops[ins[0]].Outcome == history.OK {
-			all = append(all, passage{v, ins[0], outs[0], position[v]})
+	return all
+}
+
+// overtakers are passages in the order of the calls of their enqueues, each with the
+// first take to return of it and those after it.
+type overtakers struct {
+	when
+	all []passage
+}
+
+func newOvertakers(w when, all []passage) overtakers {
+	slices.SortFunc(all, func(x, y passage) int { return w.byCall(x.in, y.in) })
+	for k := len(all) - 2; k >= 0; k-- {
+		if w.ret(all[k+1].out) < w.ret(all[k].out) {
+			all[k].out = all[k+1].out
 		}
 	}
+	return overtakers{w, all}
+}
+
+// first returns the first take of an element that was enqueued after all of ins, or
+// nobody. In a queue that keeps its order, theirs were gone by then.
+func (o overtakers) first(ins []int) int {
+	last := o.ret(slices.MaxFunc(ins, o.byReturn))
+	if k := sort.Search(len(o.all), func(k int) bool { return o.before(last, o.call(o.all[k].in)) && o.call(o.all[k].in) > last }); k < len(o.all) {
+		return o.all[k].out
+	}
+	return nobody
+}
+
+// queueReordered finds elements that overtook an earlier one.
+func queueReordered(b *object[QueueIn, dequeued], all []passage, bad bool) {
 	slices.SortStableFunc(all, func(x, y passage) int { return cmp.Compare(b.ret(x.in), b.ret(y.in)) })
 	// latest[n] is the one of the first n that came out last.
 	latest := make([]passage, len(all)+1)
@@ -44,26 +70,29 @@ func queueReordered(b *object[QueueIn, taken], f *flow, bad bool) {
 	}
 	for _, p := range all {
 		n := sort.Search(len(all), func(i int) bool { return !b.before(b.ret(all[i].in), b.call(p.in)) })
-		if n > 0 && latest[n] != p && b.before(b.ret(p.out), b.call(latest[n].out)) {
+		if n > 0 && b.precedes(latest[n].in, p.in) && b.precedes(p.out, latest[n].out) {
 			overtook(b, p, latest[n], bad)
 		}
 	}
 	withinDrains(b, all, bad)
 }
 
-// withinDrains compares what one drain took, in its order.
-func withinDrains(b *object[QueueIn, taken], all []passage, bad bool) {
+// withinDrains compares what one drain or batch took, in its order.
+func withinDrains(b *object[QueueIn, dequeued], all []passage, bad bool) {
 	byDrain := map[int][]passage{}
 	for _, p := range all {
 		byDrain[p.out] = append(byDrain[p.out], p)
 	}
 	for _, i := range b.ops {
 		list := byDrain[i]
+		if len(list) < 2 || b.h.Out(i).Kind() == history.KindSet {
+			continue
+		}
 		slices.SortFunc(list, func(x, y passage) int { return cmp.Compare(x.position, y.position) })
 		var first passage // of those further back, the one that went in first
 		for k := len(list) - 1; k >= 0; k-- {
 			p := list[k]
-			if k < len(list)-1 && b.before(b.ret(first.in), b.call(p.in)) {
+			if k < len(list)-1 && b.precedes(first.in, p.in) {
 				overtook(b, p, first, bad)
 			}
 			if k == len(list)-1 || b.ret(p.in) < b.ret(first.in) {
@@ -73,7 +102,7 @@ func withinDrains(b *object[QueueIn, taken], all []passage, bad bool) {
 	}
 }
 
-func overtook(b *object[QueueIn, taken], p, earlier passage, bad bool) {
+func overtook(b *object[QueueIn, dequeued], p, earlier passage, bad bool) {
 	b.report(bad, "reordered", []int{p.out, earlier.out, p.in, earlier.in}, "%s dequeued %s before %s dequeued %s, which had been enqueued first (%s, then %s)",
 		b.Where(p.out), p.value.Label(), b.Where(earlier.out), earlier.value.Label(), b.Where(earlier.in), b.Where(p.in))
 }

@@ -84,12 +84,9 @@ func queueOps() []operation[QueueIn, history.Value] {
 }
 
 func queueEntry() Entry {
-	return entry(Entry{
+	return batchingEntry(Entry{
 		Name:    "queue",
-		Doc:     "First in, first out.",
+		Doc:     "First in, first out. A dequeue may return a batch: a list of the elements that it took in one step.",
 		Initial: "an array of elements, front first; []",
-	}, queueOps(), func(initial history.Value) (m spec.Model[Run, QueueIn, history.Value], err error) {
-		elems, err := containerElements(initial)
-		return Queue(elems...), err
-	})
+	}, Queue, greedyQueue)
 }

@@ -17,33 +17,32 @@ func atLeastOnceQueue() Analysis {
 		{F: "nack", Aliases: []string{"nak", "requeue"}, In: "the element to deliver again"},
 	} {
 		in := elementInput(func(v history.Value) QueueIn { return QueueIn{F: doc.F, Elem: v} })
-		ops = append(ops, operation[QueueIn, taken]{OpDoc: doc, in: in, out: noOutput[taken]})
+		ops = append(ops, operation[QueueIn, dequeued]{OpDoc: doc, in: in, out: noOutput[dequeued]})
 	}
 	return analysis(Analysis{
 		Name: "at-least-once-queue",
 		Doc: "A queue that redelivers an element, in any order, until it is acknowledged. " +
-			"The history must end with a drain or an empty dequeue. If it has no ack or nack, a dequeue counts as an ack.",
+			"The history must end with a drain or an empty dequeue. If it has no ack or nack, a dequeue counts as an ack. " +
+			"A dequeue may return a batch.",
 	}, ops, judgeRedelivery)
 }
 
 // redelivery is the history of such a queue, by element.
 type redelivery struct {
-	*object[QueueIn, taken]
+	*object[QueueIn, dequeued]
 	sent, received, acked, nacked tally
 	manual                        bool // consumers acknowledge
-	hidden                        int  // how many elements pending takes may hold
-	end                           int  // the last take if it left the queue empty, else nobody
-	swept                         bool // a drain is pending
 }
 
-func judgeRedelivery(b *object[QueueIn, taken]) {
-	q := redelivery{object: b, end: nobody}
+func judgeRedelivery(b *object[QueueIn, dequeued]) {
+	q := redelivery{object: b, sent: openBatches(b)}
 	for _, i := range slices.SortedFunc(slices.Values(b.ops), b.byCall) {
 		q.add(i)
 	}
 	for _, t := range []tally{q.acked, q.nacked} {
 		for _, v := range t.values {
-			if q.sent.by[v] == nil && q.received.by[v] == nil {
+			q.manual = q.manual || q.received.by[v] != nil || b.among(t.by[v], history.OK) > 0
+			if q.sent.by[v] == nil && q.received.by[v] == nil && b.among(t.by[v], history.Fail) < len(t.by[v]) {
 				b.err = b.Errorf(t.by[v][0], "%s is not an element of the queue; record the element itself, not a delivery tag", got(v))
 				return
 			}
@@ -59,36 +58,25 @@ func judgeRedelivery(b *object[QueueIn, taken]) {
 }
 
 func (q *redelivery) add(i int) {
-	op := &q.Ops[i]
-	f := op.In.F
-	q.manual = q.manual || f == "ack" || f == "nack"
-	switch {
-	case f == "enqueue":
-		q.sent.add(op.In.Elem, i)
-	case op.Outcome == history.Fail:
-	case f == "ack":
-		q.acked.add(op.In.Elem, i)
-	case f == "nack":
-		q.nacked.add(op.In.Elem, i)
-	case q.known(i):
-		if q.end = nobody; f == "drain" || op.Out.Len() == 0 {
-			q.end = i
+	switch op := &q.Ops[i]; op.In.F {
+	case "ack":
+		for _, v := range elementsIn(op.In.Elem, &q.sent).elems {
+			q.acked.add(v, i)
 		}
-		for _, v := range op.Out.Slice() {
-			if q.received.add(v, i); f == "drain" {
-				q.acked.add(v, i)
-			}
+	case "nack":
+		for _, v := range elementsIn(op.In.Elem, &q.sent).elems {
+			q.nacked.add(v, i)
 		}
-	case f == "drain":
-		q.hidden, q.swept = len(q.ops), true
 	default:
-		q.hidden++
+		for _, v := range op.Out.elems {
+			q.received.add(v, i)
+		}
 	}
 }
 
 func (q *redelivery) checkSource(v history.Value) {
 	ins, outs := q.sent.by[v], q.received.by[v]
-	live := slices.DeleteFunc(slices.Clone(ins), func(i int) bool { return q.Ops[i].Outcome == history.Fail })
+	live := without(q.object, history.Fail, ins)
 	early := slices.IndexFunc(outs, func(out int) bool {
 		return !slices.ContainsFunc(live, func(in int) bool { return !q.precedes(out, in) })
 	})
@@ -103,33 +91,67 @@ func (q *redelivery) checkSource(v history.Value) {
 	}
 }
 
+// owed returns the operations after which the queue still owed v, or nil. It only
+// looks at those that keep returns. If expired, what consumers hold is owed too.
+func (q *redelivery) owed(v history.Value, keep func([]int) []int, expired bool) []int {
+	outs, nacks := keep(q.received.by[v]), keep(acknowledged(q.object, q.nacked.by[v]))
+	drained := slices.ContainsFunc(outs, func(i int) bool { return q.Ops[i].In.F == "drain" })
+	if drained || len(keep(without(q.object, history.Fail, q.acked.by[v]))) > 0 || len(outs) > len(nacks) && !expired {
+		return nil
+	}
+	return slices.Concat(keep(acknowledged(q.object, q.sent.by[v])), outs, nacks)
+}
+
 // checkLost reports the elements that the queue still owed when it was empty. An
-// empty dequeue says nothing of elements that consumers hold, but a drain does.
+// empty dequeue says nothing of elements that consumers hold, but the drain does.
 func (q *redelivery) checkLost() {
-	expired := q.manual && !q.swept && q.end != nobody && q.Ops[q.end].In.F == "drain"
-	var lost findings
-	lost.part = q.part
+	t := newTakes(q.object)
+	atDrain := *t
+	if n := len(t.drains); q.manual && n > 0 {
+		// What a dequeue took before the drain was not acknowledged, and is due again.
+		atDrain.drains = t.drains[n-1:]
+		over := func(i int) bool { return q.Ops[i].In.F == "dequeue" && q.byCall(i, t.drains[n-1]) < 0 }
+		atDrain.single, atDrain.greedy = slices.DeleteFunc(slices.Clone(t.single), over), slices.DeleteFunc(slices.Clone(t.greedy), over)
+	}
+	var drained, others []debt
 	for _, v := range q.sent.values {
-		outs := q.received.by[v]
-		ops := slices.DeleteFunc(slices.Concat(q.sent.by[v], outs, q.nacked.by[v]), func(i int) bool { return q.Ops[i].Outcome != history.OK })
-		held := len(outs) > q.among(q.nacked.by[v], history.OK)
-		if len(ops) == 0 || q.acked.by[v] != nil || held && !expired {
-			continue
+		if ops := q.owed(v, t.inTime, q.manual && len(t.drains) > 0); len(ops) > 0 {
+			if end := t.firstAfter(atDrain.drains, ops...); end != nobody {
+				drained = append(drained, debt{v, 1, end, ops})
+				continue
+			}
 		}
-		if q.end == nobody || slices.ContainsFunc(ops, func(i int) bool { return !q.precedes(i, q.end) }) {
-			q.settle(spec.Unknown, "some elements may still be in the queue; end the test with a drain")
-			continue
+		every := func(ops []int) []int { return ops }
+		ops, end := q.owed(v, every, false), nobody
+		if len(ops) > 0 {
+			end = t.firstAfter(t.empties, ops...)
 		}
-		fate := "was never dequeued"
-		if len(outs) > 0 {
+		if end != nobody {
+			others = append(others, debt{v, 1, end, ops})
+		} else if len(q.owed(v, every, q.manual && len(t.drains) > 0)) > 0 {
+			q.settle(spec.Unknown, mayBeQueued)
+		}
+	}
+	if !q.reportLost(&atDrain, drained) {
+		others = append(others, drained...) // they need some of the same pending takes
+	}
+	q.reportLost(t, others)
+}
+
+func (q *redelivery) reportLost(t *takes, debts []debt) (some bool) {
+	lost, clause, excused := t.split(debts)
+	for _, d := range lost {
+		v, fate := d.value, "was never dequeued"
+		if slices.ContainsFunc(d.ops, func(i int) bool { return q.Ops[i].In.F == "dequeue" }) {
 			fate = "was neither acknowledged nor delivered again"
 		}
-		lost.report(true, "lost", append(ops, q.end), "%s, enqueued by %s, %s, and %s found the queue empty", got(v), q.where(q.sent.by[v][0]), fate, q.where(q.end))
+		if q.Ops[d.end].In.F == "drain" && slices.ContainsFunc(slices.Concat(q.received.by[v], q.acked.by[v]), t.late) {
+			fate = "was neither acknowledged before the drain nor drained"
+		}
+		q.report(true, "lost", append(d.ops, d.end), "%s, enqueued by %s, %s, and %s found the queue empty%s", got(v), q.where(q.sent.by[v][0]), fate, q.where(d.end), clause)
 	}
-	switch n := len(lost.found); {
-	case n > q.hidden, n > 0 && expired:
-		q.part, q.found = lost.part, append(q.found, lost.found...)
-	case n > 0:
-		q.settle(spec.Unknown, "some elements are missing, but a pending dequeue or drain may have taken them")
+	if len(excused) > 0 {
+		q.settle(spec.Unknown, mayBeTaken)
 	}
+	return len(lost) > 0
 }

@@ -1,20 +1,29 @@
 package models
 
 import (
+	"slices"
+
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
 
-// taken is what an operation of a queue that is read out took from it.
+// taken is the elements that an operation returned.
 type taken = List[history.Value]
+
+// dequeued is what a dequeue or drain took from a queue.
+type dequeued struct {
+	elems []history.Value
+	batch bool // a dequeue returned a list of them
+}
 
 // totalQueue is Jepsen's total-queue: what goes in comes out, at least once.
 func totalQueue() Analysis {
 	return analysis(Analysis{
 		Name: "total-queue",
 		Doc: "A queue that is drained at the end. Every acknowledged element must be dequeued, and none that was never enqueued. " +
-			"Duplicates and reordering are reported but allowed. An element that a pending dequeue may have taken is unknown, not lost.",
-	}, totalQueueOps(), func(b *object[QueueIn, taken]) { judgeQueue(b, false) })
+			"Duplicates and reordering are reported but allowed. An element that a pending dequeue may have taken is unknown, not lost. " +
+			"A dequeue may return a batch.",
+	}, totalQueueOps(), func(b *object[QueueIn, dequeued]) { judgeQueue(b, false) })
 }
 
 // onceQueue is totalQueue that allows neither duplicates nor another order.
@@ -23,112 +32,169 @@ func onceQueue() Analysis {
 		Name: "once-queue",
 		Doc: "Like total-queue, but each element must be dequeued exactly once and in order. " +
 			"Lost, duplicated, reordered and unexpected elements are reported.",
-	}, totalQueueOps(), func(b *object[QueueIn, taken]) { judgeQueue(b, true) })
+	}, totalQueueOps(), func(b *object[QueueIn, dequeued]) { judgeQueue(b, true) })
 }
 
-func totalQueueOps() []operation[QueueIn, taken] {
+func totalQueueOps() []operation[QueueIn, dequeued] {
 	queue := queueOps()
 	enqueue, dequeue := queue[0].OpDoc, queue[1].OpDoc
-	return []operation[QueueIn, taken]{
-		{OpDoc: enqueue, in: queue[0].in, out: noOutput[taken]},
-		{OpDoc: dequeue, in: ignored(Dequeue()), out: func(r recorded) (out taken, known bool, want string) {
+	return []operation[QueueIn, dequeued]{
+		{OpDoc: enqueue, in: queue[0].in, out: noOutput[dequeued]},
+		{OpDoc: dequeue, in: ignored(Dequeue()), out: func(r recorded) (out dequeued, known bool, want string) {
 			v, known, want := elementOutput(r)
 			if v != history.Null && known {
-				out = ListOf(v)
+				out.elems = []history.Value{v}
 			}
 			return out, known, want
 		}},
-		{OpDoc: OpDoc{F: "drain", Out: "the remaining elements, in order; null for none"}, in: ignored(QueueIn{F: "drain"}), out: func(r recorded) (out taken, known bool, want string) {
+		{OpDoc: OpDoc{F: "drain", Out: "the remaining elements, in order; null for none"}, in: ignored(QueueIn{F: "drain"}), out: func(r recorded) (out dequeued, known bool, want string) {
 			elems, _ := r.out.Elems()
 			if r.out != history.Null && r.out.Kind() != history.KindArray && r.out.Kind() != history.KindSet {
 				return out, false, "an array of the elements"
 			}
-			return ListOf(elems...), true, ""
+			return dequeued{elems: elems}, true, ""
 		}},
 	}
 }
 
-// flow is what went into a queue and what came out.
-type flow struct {
-	in, out  tally
-	hidden   int  // dequeues whose answer is not known: each may have taken one
-	drained  bool // a drain's answer is not known: it may have taken any number
-	answered bool // some operation said something
+// isList reports whether v is an array or a set.
+func isList(v history.Value) bool {
+	return v.Kind() == history.KindArray || v.Kind() == history.KindSet
 }
 
-func judgeQueue(b *object[QueueIn, taken], once bool) {
-	var f flow
+// elementsIn returns the elements that v stands for. A list is a batch of them,
+// unless such a list was sent.
+func elementsIn(v history.Value, sent *tally) dequeued {
+	if !isList(v) || sent.by[v] != nil {
+		return dequeued{elems: []history.Value{v}}
+	}
+	elems, _ := v.Elems()
+	return dequeued{elems, true}
+}
+
+// openBatches returns the enqueues by element, and replaces each batch that a dequeue
+// returned by its elements.
+func openBatches(b *object[QueueIn, dequeued]) (sent tally) {
 	for _, i := range b.ops {
-		op := &b.Ops[i]
-		f.answered = f.answered || op.Outcome == history.OK
-		switch {
-		case op.In.F == "enqueue":
-			f.in.add(op.In.Elem, i)
-		case op.Outcome == history.Fail:
-		case b.known(i):
-			for _, v := range op.Out.Slice() {
-				f.out.add(v, i)
-			}
-		case op.In.F == "drain":
-			f.drained = true
-		default:
-			f.hidden++
+		if in := b.Ops[i].In; in.F == "enqueue" {
+			sent.add(in.Elem, i)
 		}
 	}
-	if !f.answered {
+	for _, i := range b.ops {
+		if op := &b.Ops[i]; op.In.F == "dequeue" && len(op.Out.elems) == 1 && isList(op.Out.elems[0]) {
+			op.Out = elementsIn(op.Out.elems[0], &sent)
+		}
+	}
+	return sent
+}
+
+// without returns the ops that do not have the outcome.
+func without[In, Out any](b *object[In, Out], outcome history.Outcome, ops []int) []int {
+	if b.among(ops, outcome) == 0 {
+		return ops
+	}
+	return slices.DeleteFunc(slices.Clone(ops), func(i int) bool { return b.Ops[i].Outcome == outcome })
+}
+
+// acknowledged returns the ops that succeeded.
+func acknowledged[In, Out any](b *object[In, Out], ops []int) []int {
+	return without(b, history.Info, without(b, history.Fail, ops))
+}
+
+// flow is what went into a queue and what came out.
+type flow struct{ in, out tally }
+
+func judgeQueue(b *object[QueueIn, dequeued], once bool) {
+	if b.among(b.ops, history.OK) == 0 {
 		b.settle(spec.Vacuous, "no operation completed")
 		return
+	}
+	f := flow{in: openBatches(b)}
+	for _, i := range b.ops {
+		for _, v := range b.Ops[i].Out.elems {
+			f.out.add(v, i)
+		}
 	}
 	for _, v := range f.out.values {
 		queueOut(b, v, f.in.by[v], f.out.by[v], once)
 	}
-	queueLost(b, &f)
-	queueReordered(b, &f, once)
+	all := passages(b, &f)
+	if queueReordered(b, all, once); !once {
+		all = nil
+	}
+	queueLost(b, &f, newOvertakers(b.when, all))
 }
 
 // queueOut judges the dequeues outs of one element.
-func queueOut(b *object[QueueIn, taken], v history.Value, ins, outs []int, once bool) {
-	early := true // all enqueues were invoked after this dequeue had returned
-	for _, i := range ins {
-		early = early && b.before(b.ret(outs[0]), b.call(i))
+func queueOut(b *object[QueueIn, dequeued], v history.Value, ins, outs []int, once bool) {
+	live := without(b, history.Fail, ins)
+	slices.SortFunc(outs, b.byReturn)
+	slices.SortFunc(live, b.byCall)
+	// The first excess dequeues have an enqueue each that does not follow them.
+	excess := max(1, len(live))
+	for n := min(len(outs), len(live)) - 1; n > 0; n-- {
+		if b.before(b.ret(outs[n]), b.call(live[n])) {
+			excess = n
+		}
 	}
-	acked := b.among(ins, history.OK)
 	switch {
 	case len(ins) == 0:
 		b.report(true, "unexpected", outs, "%s dequeued %s, which was never enqueued", b.Where(outs[0]), v.Label())
-	case early:
+	case !slices.ContainsFunc(ins, func(i int) bool { return !b.precedes(outs[0], i) }):
 		b.report(true, "unexpected", append(outs[:1:1], ins...), "%s dequeued %s before it was enqueued by %s", b.Where(outs[0]), v.Label(), b.Where(ins[0]))
-	case len(outs) > len(ins):
-		b.report(once, "duplicated", append(outs[:len(outs):len(outs)], ins...), "%s was enqueued %d and dequeued %d times, last by %s", v.Label(), len(ins), len(outs), b.Where(outs[len(outs)-1]))
-	case len(outs) > acked && b.among(ins, history.Fail) == len(ins)-acked:
-		b.report(false, "recovered", append(outs[:len(outs):len(outs)], ins...), "%s was dequeued though its enqueue, %s, had failed", v.Label(), b.Where(ins[len(ins)-1]))
-	case len(outs) > acked:
-		b.report(false, "recovered", append(outs[:len(outs):len(outs)], ins...), "%s was dequeued though its enqueue was never acknowledged", v.Label())
+	case len(outs) > excess && excess < len(live):
+		b.report(once, "duplicated", slices.Concat(outs, ins), "%s had been dequeued %d times when %s returned, but enqueued at most %d", v.Label(), excess+1, b.Where(outs[excess]), excess)
+	case len(outs) > excess:
+		b.report(once, "duplicated", slices.Concat(outs, ins), "%s was enqueued %d and dequeued %d times, last by %s", v.Label(), len(live), len(outs), b.Where(outs[len(outs)-1]))
+	case len(live) == 0:
+		b.report(false, "recovered", slices.Concat(outs, ins), "%s was dequeued though its enqueue, %s, had failed", v.Label(), b.Where(ins[len(ins)-1]))
+	case len(outs) > b.among(ins, history.OK):
+		b.report(false, "recovered", slices.Concat(outs, ins), "%s was dequeued though its enqueue was never acknowledged", v.Label())
 	}
 }
 
-// queueLost finds the acknowledged elements that never came out. They are lost
-// only if there are more than unanswered dequeues may have taken.
-func queueLost(b *object[QueueIn, taken], f *flow) {
-	missing := 0
+// queueLost finds the acknowledged elements that did not come out in time. They are
+// lost only if there are more than pending takes may have taken.
+func queueLost(b *object[QueueIn, dequeued], f *flow, fifo overtakers) {
+	t := newTakes(b)
+	var debts []debt
 	for _, v := range f.in.values {
-		missing += max(0, b.among(f.in.by[v], history.OK)-len(f.out.by[v]))
-	}
-	if missing == 0 {
-		return
-	}
-	lost := !f.drained && missing > f.hidden
-	for _, v := range f.in.values {
-		ins := f.in.by[v]
-		n := b.among(ins, history.OK) - len(f.out.by[v])
-		if n <= 0 {
+		ins, outs := acknowledged(b, f.in.by[v]), f.out.by[v]
+		if len(ins) <= len(t.inTime(outs)) {
 			continue
 		}
-		if lost {
-			b.report(true, "lost", ins, "%s, enqueued by %s, was never dequeued", v.Label(), b.Where(ins[0]))
-		} else {
-			b.report(false, "possibly dequeued", ins, "%s, enqueued by %s, is missing, but a pending dequeue or drain may have taken it", v.Label(), b.Where(ins[0]))
+		due := slices.DeleteFunc(slices.Clone(ins), func(i int) bool { return t.firstAfter(t.drains, i) == nobody })
+		d := debt{v, len(due) - len(t.inTime(outs)), nobody, due}
+		if d.n > 0 {
+			d.end = t.firstAfter(t.drains, due...)
+		} else if d.n, d.ops = len(ins)-len(outs), ins; d.n > 0 {
+			d.end = t.firstAfter(t.empties, ins...)
+		}
+		if out := fifo.first(ins); len(outs) == 0 && out != nobody && (d.end == nobody || b.ret(out) < b.ret(d.end)) {
+			d.end = out
+		}
+		if d.n > 0 && d.end == nobody && len(t.drains) > 0 {
+			b.settle(spec.Unknown, mayBeQueued)
+		} else if d.n > 0 {
+			debts = append(debts, d)
 		}
 	}
-	b.settle(spec.Unknown, "some elements are missing, but a pending dequeue or drain may have taken them")
+	lost, clause, excused := t.split(debts)
+	for _, d := range lost {
+		outs, fate := f.out.by[d.value], "was never dequeued"
+		if len(outs) > 0 && t.late(outs[len(outs)-1]) && slices.Contains(t.drains, d.end) {
+			fate = "was missed by the drain, " + b.Where(d.end) + ", and came out only after it"
+		} else if len(outs) > 0 {
+			fate = "was dequeued less often than it was enqueued"
+		}
+		ops := slices.Concat(d.ops, outs)
+		if d.end != nobody {
+			ops = append(ops, d.end)
+		}
+		b.report(true, "lost", ops, "%s, enqueued by %s, %s%s", d.value.Label(), b.Where(d.ops[0]), fate, clause)
+	}
+	for _, d := range excused {
+		b.report(false, "possibly dequeued", d.ops, "%s, enqueued by %s, is missing, but a pending dequeue or drain may have taken it", d.value.Label(), b.Where(d.ops[0]))
+		b.settle(spec.Unknown, mayBeTaken)
+	}
 }

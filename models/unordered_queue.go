@@ -67,12 +67,9 @@ func unorderedSteps(s Tree[Pile], in QueueIn, out *history.Value) []Tree[Pile] {
 }
 
 func unorderedQueueEntry() Entry {
-	return entry(Entry{
+	return batchingEntry(Entry{
 		Name:    "unordered-queue",
-		Doc:     "A queue that returns its elements in any order. Many pending dequeues make the check slow.",
+		Doc:     "A queue that returns its elements in any order, also in batches. Many pending dequeues make the check slow.",
 		Initial: "an array of elements; []",
-	}, queueOps(), func(initial history.Value) (m spec.Model[Tree[Pile], QueueIn, history.Value], err error) {
-		elems, err := containerElements(initial)
-		return UnorderedQueue(elems...), err
-	})
+	}, UnorderedQueue, greedyUnorderedQueue)
 }

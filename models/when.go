@@ -70,6 +70,9 @@ func (w when) byCall(a, b int) int {
 	return cmp.Or(cmp.Compare(w.ret(a), w.ret(b)), cmp.Compare(a, b))
 }
 
+// byReturn orders operations by return, and then by call.
+func (w when) byReturn(a, b int) int { return cmp.Or(cmp.Compare(w.ret(a), w.ret(b)), w.byCall(a, b)) }
+
 // precedes reports whether a certainly returned before b was called.
 func (w when) precedes(a, b int) bool {
 	if w.h.Process(a) == w.h.Process(b) {
