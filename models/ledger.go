@@ -16,8 +16,8 @@ type ledger struct {
 	terms
 	writes []mention // in the order of their calls
 	reads  []mention
-	// expires: a tombstone needs no write.
-	expires bool
+	// lease is the first write after which a tombstone needs no write, or nil.
+	lease *int
 
 	offsets []int64 // all that are known, ascending
 	slots   []slot  // by index in offsets
@@ -163,7 +163,7 @@ func (l *ledger) matchLoose() (orphans []int) {
 	old := l.prior // the slots so far may predate the history
 	for at := range l.slots {
 		s, value := &l.slots[at], l.witness(at).value
-		if old = old && s.write == nobody; s.write != nobody || l.expires && value == tombstone {
+		if old = old && s.write == nobody; s.write != nobody || value == tombstone && l.mayExpire(l.witness(at).op) {
 			continue
 		}
 		switch c := l.loose[value]; {
@@ -171,7 +171,8 @@ func (l *ledger) matchLoose() (orphans []int) {
 			c.seen = true
 		case old:
 		case c != nil && c.used < len(c.writes):
-			s.write, s.guessed = c.writes[c.used], len(c.writes) > 1
+			s.guessed = c.used > 0 || len(c.writes) > 1 && !l.precedes(l.reads[s.read].op, l.writes[c.writes[1]].op)
+			s.write = c.writes[c.used]
 			c.used, c.seen = c.used+1, true
 		default:
 			orphans = append(orphans, at)
@@ -179,6 +180,9 @@ func (l *ledger) matchLoose() (orphans []int) {
 	}
 	return orphans
 }
+
+// mayExpire reports whether a lease may have ended before op returned.
+func (l *ledger) mayExpire(op int) bool { return l.lease != nil && !l.precedes(op, *l.lease) }
 
 func (l *ledger) reportOrphans(orphans []int) {
 	type origin struct{ failed, placed *mention }

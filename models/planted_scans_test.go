@@ -9,7 +9,8 @@ import (
 )
 
 // inTurn reads operations that run one after another, each "PROCESS F[/KEY] IN OUT".
-// A process with ! failed, one with ? is pending, and - is no value.
+// A process with ! failed, one with ? is pending, and - is no value. NAME=VALUE in
+// place of OUT is a hint.
 func inTurn(text string) *history.Raw {
 	h := history.NewRaw(0)
 	for line := range strings.SplitSeq(text, ";") {
@@ -17,6 +18,9 @@ func inTurn(text string) *history.Raw {
 		value := func(s string) history.Value { return history.ParseLabel(strings.TrimSuffix(s, "-")) }
 		op := rawOp{Process: int(w[0][0]), In: value(w[2]), Out: value(w[3]), Invoke: int64(2 * h.Len()), Return: int64(2*h.Len() + 1),
 			Outcome: map[string]history.Outcome{"!": history.Fail, "?": history.Info}[w[0][1:]]}
+		if name, v, ok := strings.Cut(w[3], "="); ok {
+			op.Out, op.Hints = history.Absent, []history.Hint{{Name: name, Value: value(v)}}
+		}
 		op.F, op.Key, _ = strings.Cut(w[1], "/")
 		h.Add(&op)
 	}
@@ -54,6 +58,47 @@ var plantedScans = [][3]string{
 	{"stream", "inconsistent offsets", "p send 1 5; q send 2 5"},
 	{"stream", "lost commit", "c commit 5; c commit 7; d committed - 5"},
 	{"stream", "consistent", "c commit 7; e? commit 5; d committed - 5; d subscribe g; d committed - null"},
+
+	// What a pending or failed operation excuses.
+	{"stream", "lost record", threeSends + "c subscribe g; c poll - [[5,1]]; c poll - [[8,3]]; c? poll"},
+	{"stream", "lost record", threeSends + "c subscribe g; c poll - [[5,1]]; c poll - [[8,3]]; c seek 9"},
+	{"stream", "consistent", threeSends + "c subscribe g; d subscribe g; d? poll; c poll - [[8,3]]"},
+	{"stream", "lost record", threeSends + "c subscribe g; d subscribe h; d? poll; c poll - [[8,3]]"},
+	{"stream", "lost record", threeSends + "d seek 6; c poll - [[8,3]]"},
+	{"stream", "lost record", threeSends + "d? seek 6; c poll - [[8,3]]"},
+	{"stream", "consistent", threeSends + "d? seek 8; c poll - [[8,3]]"},
+	{"stream", "consistent", threeSends + "d commit 8; c poll - [[8,3]]"},
+	{"stream", "lost record", "c seek; " + threeSends + "c poll - [[7,2],[8,3]]"},
+	{"stream", "lost record", `p send/a 1 0; p send/a 2 1; d assign ["b"]; d? poll; c poll/a - [[1,2]]`},
+	{"stream", "lost record", `p send/a 1 0; p send/a 2 1; d? poll {"b":0}; c poll/a - [[1,2]]`},
+	{"stream", "lost record", `p send/a 1 0; p send/a 2 1; p send/a 3 2; d? poll - polled={"a":0}; c poll/a - [[2,3]]`},
+	{"stream", "consistent", `p send/a 1 0; p send/a 2 1; p send/a 3 2; d? poll - polled={"a":1}; c poll/a - [[2,3]]`},
+	{"stream", "unseen record", threeSends + "c poll - [[5,1],[7,2]]; d? poll; c poll - []"},
+	{"stream", "duplicated record", threeSends + "c poll - [[5,1]]; c! poll 0; c! seek 0; c! assign; c! subscribe g; c! crash; c poll - [[5,1]]"},
+	{"stream", "consistent", `p send/a 1 0; c poll/a - [[0,1]]; c! poll - polled={"a":0}; c poll/a - [[0,1]]`},
+	{"stream", "consistent", threeSends + `c poll - [[5,1]]; c! txn [["poll"]]; c poll - [[5,1]]`},
+	{"stream", "consistent", threeSends + "c subscribe g; c poll - [[5,1]]; c? subscribe h; c poll - [[7,2]]; d subscribe g; d poll - [[8,3]]"},
+	{"stream", "lost commit", "c commit 5; c commit 7; d committed - 5; e? commit 5"},
+
+	// Sends without offsets.
+	{"stream", "lost record", "p send 1; q send 2; p send 3; c poll - [[5,1]]; c poll - [[9,3]]"},
+	{"stream", "lost record", "p send 1 5; p send 2; p send 3 6"},
+	{"stream", "lost record", "c seek; p send 1; p send 2; c poll - [[9,2]]"},
+	{"stream", "lost record", `p txn [["send",0,1],["send",0,2],["send",0,3]]; c poll/0 0 [[5,1],[9,3]]`},
+	{"stream", "lost record", "p send 1; p send 2; p send 3; c subscribe g; c poll - [[5,1]]; c poll - [[9,3]]"},
+	{"stream", "unseen record", "p send 1 5; p send 2; c poll 6 []"},
+	{"stream", "consistent", "p send 1; p send 2; c poll 3 [[9,2]]"},
+	{"stream", "consistent", "p send 1; q? send 2; p send 3; c poll 0 [[0,1],[1,3]]"},
+
+	// Transactions.
+	{"stream", "lost record", `p? txn [["send",0,1],["send",1,2]] offsets=[0,0]; q send/1 3 2; c poll - {"0":[[0,1]],"1":[[2,3]]}`},
+	{"stream", "consistent", `p? txn [["send",0,1],["send",1,2]] offsets=[0,0]; q send/1 3 2; c poll/1 0 [[2,3]]`},
+	{"stream", "lost record", `p? txn [["send",0,1],["send",1,2]]; c poll/0 - [[0,1]]; q send/1 3 2; c poll/1 0 [[2,3]]`},
+	{"stream", "cycle of transactions (G1c)", `p? txn [["send",0,1],["poll"]] polled={"1":0}; q txn [["send",1,2],["poll"]] [["send",1,[0,2]],["poll",{"0":[[0,1]]}]]`},
+	{"stream", "consistent", `p? txn [["send",0,[1,2]]]; c poll/0 - [[0,[1,2]]]`},
+	{"stream", "consistent", `p txn [["send",0,[1,2]]]; p txn [["send",0,[3,4]]] [["send",0,[3,4]]]; p txn [["send",0,[5,6]]] [["send",0,[9,[5,6]]]]; c poll/0 - [[0,[1,2]],[1,[3,4]],[9,[5,6]]]`},
+	{"stream", "aborted read", `p! txn [["send",0,[1,2]]]; c poll/0 - [[0,[1,2]]]`},
+
 	{"stream", "error", "c poll - [1,2]"},
 	{"stream", "error", "c poll - [[1,2,3]]"},
 	{"stream", "error", "p send 1 false"},
@@ -76,6 +121,18 @@ var plantedScans = [][3]string{
 	{"watch", "wrong create flag", threePuts + `c watch/k 3 [{"revision":3,"value":2,"create":true}]`},
 	{"watch", "wrong previous value", threePuts + `c watch/k 3 [{"revision":3,"value":2,"prev":{"revision":2,"value":9}}]`},
 	{"watch", "split revision", `p put/j 1 2; p put/k 1 2; c watch - [[{"key":"j","revision":2,"value":1}],[{"key":"k","revision":2,"value":1}]]`},
+	{"watch", "consistent", `p put/j 1 2; p delete/k - 2; p delete {"key":"k"} {"revision":2}; p delete/k - {"deleted":0}; c watch 1 [[{"key":"j","revision":2,"value":1}]]`},
+	{"watch", "missing event before a bookmark", `p put/k 1 2; p delete {"key":"k"} {"revision":3}; c watch/k 3 [{"bookmark":3}]`},
+	{"watch", "missing event before a bookmark", `p put/k 1 2; q? delete/k; p delete/k - 3; c watch/k 3 [{"bookmark":3}]`},
+	{"watch", "missing event", `p put/k 1; p put/k 2; p put/k 3; c watch/k - [{"revision":2,"value":1},{"revision":4,"value":3}]`},
+	{"watch", "missing event", `p put/k 1; p delete/k; p put/k 3; c watch/k - [{"revision":2,"value":1},{"revision":4,"value":3}]`},
+	{"watch", "consistent", `p put/k 1; p delete/j; p put/k 3; c watch - [{"key":"k","revision":2,"value":1},{"key":"k","revision":4,"value":3}]`},
+	{"watch", "consistent", `p put/k 1; p txn {"compare":[{"key":"k","version":1}],"else":[{"op":"put","key":"k","value":2}]}; p put/k 3; c watch/k - [{"revision":2,"value":1},{"revision":4,"value":3}]`},
+	{"watch", "unexpected event", `p put/k 1 2; p! put {"key":"k","value":2,"lease":7}; c watch/k 3 [{"revision":3,"type":"delete"}]; q? put {"key":"k","value":3,"lease":7}`},
+	{"watch", "wrong create flag", `p put/k 1 2; q? put/k 7; p put/k 2 5; c watch/k 5 [{"revision":5,"value":2,"create":true}]; r? delete/k`},
+	{"watch", "wrong previous value", `q? put/k 7; p put/k 2 5; c watch/k 5 [{"revision":5,"value":2,"prev":{"revision":3,"value":9}}]`},
+	{"watch", "consistent", threePuts + `c watch/k 2 [{"revision":2,"value":1}]; c? events; c events - {"revision":4,"type":"delete"}`},
+	{"watch", "duplicated event", threePuts + `c watch/k 2 [{"revision":2,"value":1}]; c? events; c events - {"revision":2,"value":1}`},
 	{"watch", "error", "c events - []"},
 	{"watch", "error", `c watch {"from":3}`},
 	{"watch", "error", `c watch - [{"revision":2}]`},
@@ -90,10 +147,41 @@ var plantedScans = [][3]string{
 	{"at-least-once-queue", "lost", "p enqueue 1; c dequeue - 1; c! ack 1; d drain - []"},
 	{"at-least-once-queue", "unknown", "p enqueue 1; p enqueue 2; c dequeue - 1"},
 	{"at-least-once-queue", "error", "p enqueue 1; c dequeue - 1; c ack tag-7"},
+	{"at-least-once-queue", "lost", "p enqueue 1; c dequeue - 1; d drain - []; c ack 1"},
+	{"at-least-once-queue", "lost", "p enqueue 1; p enqueue 2; c dequeue - 1; c ack 1; c dequeue - 2; d drain - []; c dequeue - null"},
+	{"at-least-once-queue", "consistent", "p enqueue 1; c dequeue - 1; c! ack 2; d drain - []"},
+	{"at-least-once-queue", "consistent", "p enqueue 1; p enqueue 2; c dequeue - [1,2]; c ack [2,1]; d drain - []"},
+	{"at-least-once-queue", "unknown", "p enqueue 1; d drain - [1]; p enqueue 2"},
+	{"once-queue", "reordered", "p enqueue 1; p! enqueue 1; p enqueue 2; c dequeue - [2,1]"},
+	{"once-queue", "reordered", "p enqueue 1; q? enqueue 2; c dequeue - 2; c dequeue - 1"},
+	{"once-queue", "duplicated", "p! enqueue 1; p enqueue 1; c dequeue - 1; c dequeue - 1"},
+	{"once-queue", "duplicated", "p enqueue 1; c dequeue - [1,1]; q? enqueue 1"},
+	{"once-queue", "lost", "p enqueue 1; p enqueue 2; c dequeue - 2; d? dequeue; c drain - []"},
+	{"total-queue", "unknown", "p enqueue 1; p enqueue 2; c dequeue - 2; d? dequeue; c drain - []"},
+}
+
+// plantedQueues hold for every analysis of a queue.
+var plantedQueues = [][2]string{
+	{"lost", "p enqueue 1; c drain - []; d? dequeue; e? drain; c drain - []"},
+	{"lost", "p enqueue 1; c drain - []; c dequeue - 1"},
+	{"lost", "p enqueue 1; c dequeue - null; d? dequeue; c dequeue - null"},
+	{"unknown", "p enqueue 1; c dequeue - null; d? dequeue; c drain - []"},
+	{"consistent", "p enqueue 1; c drain - []; d drain - [1]"},
+	{"consistent", "p enqueue 1; p enqueue 2; c dequeue - [1,2]; c dequeue - []"},
+	{"consistent", "p enqueue [1,2]; p enqueue [3]; c dequeue - [1,2]; c dequeue - [[3]]; c dequeue - []"},
+	{"lost", "p enqueue 1; p enqueue 2; c dequeue - [1]; c dequeue - []"},
+	{"unknown", "p enqueue 1; p enqueue 2; d? dequeue; c dequeue - []"},
+	{"unexpected", "p enqueue 1; c dequeue - [1,2]"},
 }
 
 func TestPlantedScans(t *testing.T) {
-	for _, c := range plantedScans {
+	all := slices.Clone(plantedScans)
+	for _, c := range plantedQueues {
+		for _, name := range []string{"total-queue", "once-queue", "at-least-once-queue"} {
+			all = append(all, [3]string{name, c[0], c[1]})
+		}
+	}
+	for _, c := range all {
 		a, _ := LookupAnalysis(c[0])
 		names := []string{"error"}
 		r, err := a.Run(inTurn(c[2]), Options{})
@@ -109,7 +197,7 @@ func TestPlantedScans(t *testing.T) {
 			names = []string{r.Kind.String()}
 		}
 		if !slices.Equal(names, c[1:2]) {
-			t.Errorf("%s: got %q (%v), want %q", c[2], names, err, c[1])
+			t.Errorf("%s: %s: got %q (%v), want %q", c[0], c[2], names, err, c[1])
 		}
 	}
 }
@@ -151,7 +239,7 @@ func FuzzScans(f *testing.F) {
 	for _, c := range plantedScans {
 		f.Add(c[2])
 	}
-	all := []Analysis{stream(), watch(), monotonicIDs(), atLeastOnceQueue()}
+	all := []Analysis{stream(), watch(), monotonicIDs(), atLeastOnceQueue(), onceQueue()}
 	f.Fuzz(func(_ *testing.T, text string) {
 		h := inTurn(text)
 		for _, a := range all {

@@ -2,6 +2,7 @@ package models
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -26,24 +27,25 @@ func streamOps() []handler[*streams] {
 		{OpDoc{F: "seek", In: "an offset, or offsets by partition; nothing for an unknown one, such as the end"}, (*streams).seek},
 		{OpDoc{F: "commit", Aliases: []string{"commit-offsets"}, In: "an offset, or offsets by partition"}, (*streams).commit},
 		{OpDoc{F: "committed", Aliases: []string{"list-committed-offsets"}, Out: "the group's committed offset or null, or offsets by partition"}, (*streams).query},
-		{OpDoc{F: "crash", Aliases: []string{"rebalance"}}, func(s *streams, i int) error { clear(s.consumer(i).open); return nil }},
+		{OpDoc{F: "crash", Aliases: []string{"rebalance"}}, (*streams).crash},
 		{OpDoc{F: "debug-topic-partitions", In: "ignored"}, func(*streams, int) error { return nil }},
 	}
 }
 
 // consumer is the state of a client between its polls.
 type consumer struct {
-	group   string
-	shared  bool // its partitions may be reassigned at any time
-	process int
-	setup   int // its last assign, subscribe or seek
-	open    map[*partition]*pass
+	groups   []string // one, unless a subscribe is pending
+	shared   bool     // its partitions may be reassigned at any time
+	process  int
+	setup    int // its last assign, subscribe or seek
+	open     map[*partition]*pass
+	assigned map[*partition]bool // all that it may poll; empty: not known
 }
 
 func (s *streams) consumer(i int) *consumer {
 	c := obtain(s.consumers, s.h.ClientOf(s.h.Process(i)))
 	if c.open == nil {
-		c.setup = nobody
+		c.setup, c.groups = nobody, []string{""}
 	}
 	if c.open == nil || c.process != s.h.Process(i) { // it may have reconnected
 		c.process, c.open = s.h.Process(i), map[*partition]*pass{}
@@ -52,7 +54,10 @@ func (s *streams) consumer(i int) *consumer {
 }
 
 func (c *consumer) begin(p *partition, i int, from int64) {
-	c.open[p] = &pass{group: c.group, op: i, from: from, empty: nobody}
+	if !c.assigned[p] {
+		c.assigned = nil
+	}
+	c.open[p] = &pass{groups: c.groups, op: i, from: from}
 	p.passes = append(p.passes, c.open[p])
 }
 
@@ -66,6 +71,7 @@ func (s *streams) partition(i int, key string) *partition {
 			p.ledger = ledger{scanner: &s.scanner, findings: &findings{part: ResultPart{Key: v.Label()}},
 				terms: terms{"record", "offset", "sent", func(l history.Literal) string { return got(l.Value()) }}}
 			p.lastOp, p.commits, s.partitions = nobody, map[string]*commits{}, append(s.partitions, p)
+			p.committed, p.missed = s.committed, map[int]bool{}
 		}
 		s.byKey[key] = p
 	}
@@ -116,49 +122,81 @@ func (s *streams) send(i int) error {
 	return err
 }
 
-func (s *streams) write(key string, m mention) {
+func (s *streams) write(key string, m mention) *partition {
 	p := s.partition(m.op, key)
 	p.writes = append(doubled(p.writes), m)
 	if s.h.Outcome(m.op) == history.OK {
 		s.sends.add(s.when, m.op)
 	}
+	return p
 }
 
 func (s *streams) txn(i int) error {
-	steps := s.h.OutLiteral(i)
-	completed := steps.Kind() == history.KindArray
-	if !completed {
+	steps, calls := s.h.OutLiteral(i), s.h.InLiteral(i).Cursor()
+	if steps.Kind() != history.KindArray {
 		if _, err := s.position(i, offsetFields...); err != nil {
 			return s.invalid(i, "the completed steps as output", steps)
 		}
 		steps = s.h.InLiteral(i)
 	}
-	c := steps.Cursor()
+	c, claims := steps.Cursor(), s.pendingHint(i, "offsets").Cursor()
+	calls.Enter()
+	claims.Enter()
+	sends, polls := false, false
 	for ok := c.Enter(); !ok || c.More(); {
 		ok = ok && c.Enter()
 		f, _ := c.Name()
-		first, second := c.Literal(), c.Literal()
+		first, second, call := c.Literal(), c.Literal(), calls.Literal()
 		switch ok = ok && !c.More(); {
 		case ok && f == "send" && second != "":
-			s.write(string(first), s.sentStep(i, second))
+			p := s.write(string(first), sentStep(i, call, second))
+			if offset, known := offsetOf(claims.Literal()); known {
+				p.claims = append(p.claims, pendingOffset{len(p.writes) - 1, offset})
+			}
+			sends = true
 		case ok && f == "poll" && second == "":
+			if s.h.Outcome(i) == history.Fail {
+				s.forget(i, nil) // after an abort, some clients rewind and some do not
+			}
 			if err := s.receive(i, first, s.returned(i) && first != ""); err != nil {
 				return err
 			}
+			polls = true
 		default:
 			return s.invalid(i, stepsDoc, steps)
 		}
 	}
+	if sends && polls {
+		s.mixed[i] = true
+	}
 	return nil
 }
 
-// sentStep decodes a value, or [offset, value] where the offset may be null.
-func (s *streams) sentStep(i int, l history.Literal) mention {
-	if c := l.Cursor(); c.Enter() {
+// hint returns a hint of operation i, or "".
+func (s *streams) hint(i int, name string) history.Literal {
+	_, _, hints := s.h.Details(i)
+	if k := slices.IndexFunc(hints, func(h history.Hint) bool { return h.Name == name }); k >= 0 {
+		return hints[k].Value.Literal()
+	}
+	return ""
+}
+
+// pendingHint is hint for what only matters if operation i is pending.
+func (s *streams) pendingHint(i int, name string) history.Literal {
+	if s.h.Outcome(i) != history.Info {
+		return ""
+	}
+	return s.hint(i, name)
+}
+
+// sentStep decodes what a send step ends with: the value of its call, whatever that
+// looks like, or else [offset, value], where the offset may be null.
+func sentStep(i int, call, l history.Literal) mention {
+	if c := l.Cursor(); c.Enter() && lastOf(call) != l {
 		first, value := c.Literal(), c.Literal()
 		offset, known := offsetOf(first)
-		if value != "" && !c.More() && (known || isBlank(first) || first == "-1") {
-			if !known || s.h.Outcome(i) != history.OK {
+		if value != "" && !c.More() && (known || isBlank(first) || isUnknownOffset(first)) {
+			if !known {
 				offset = noOffset
 			}
 			return mention{i, offset, value}
@@ -167,16 +205,27 @@ func (s *streams) sentStep(i int, l history.Literal) mention {
 	return mention{i, noOffset, l}
 }
 
+func lastOf(list history.Literal) (last history.Literal) {
+	if c := list.Cursor(); c.Enter() {
+		for c.More() {
+			last = c.Literal()
+		}
+	}
+	return last
+}
+
 func (s *streams) poll(i int) error {
 	in, out := s.h.InLiteral(i), s.h.OutLiteral(i)
 	if isStreamSteps(in) || isStreamSteps(out) {
 		return s.txn(i)
 	}
 	if !isBlank(in) {
-		if s.h.Key(i) == "" {
+		if s.h.Key(i) == "" && s.h.Outcome(i) != history.Fail {
 			clear(s.consumer(i).open) // it polls only the partitions that it names
 		}
-		if err := s.moveTo(i, in); err != nil {
+		named, err := s.moveTo(i, in)
+		if err != nil || !s.returned(i) {
+			s.losePosition(i, named)
 			return err
 		}
 	}
@@ -187,7 +236,7 @@ func (s *streams) poll(i int) error {
 func (s *streams) receive(i int, out history.Literal, known bool) error {
 	c := s.consumer(i)
 	if !known {
-		s.losePosition(i)
+		s.losePosition(i, nil)
 		return nil
 	}
 	if c.setup != nobody {
@@ -206,10 +255,10 @@ func (s *streams) receive(i int, out history.Literal, known bool) error {
 	case c.shared:
 		clear(c.open)
 	case empty && s.h.Key(i) != "":
-		c.open[own].empty = i
+		c.open[own].empties = append(c.open[own].empties, i)
 	case empty:
 		for _, pass := range c.open {
-			pass.empty = i
+			pass.empties = append(pass.empties, i)
 		}
 	}
 	return err
@@ -230,25 +279,60 @@ func (p *partition) deliver(i int, to *pass, records history.Literal) bool {
 			m.value = fieldIn(record, "value", "msg", "data")
 		}
 		ok = ok && m.value != ""
-		to.empty, to.reads, p.reads = nobody, append(to.reads, int32(len(p.reads))), append(doubled(p.reads), m)
+		to.empties, to.reads, p.reads = to.empties[:0], append(to.reads, int32(len(p.reads))), append(doubled(p.reads), m)
 	}
 	return ok
 }
 
-// losePosition ends the passes that operation i may have moved. Even an aborted
-// transaction does not rewind a Kafka consumer.
-func (s *streams) losePosition(i int) {
+// forget ends the passes of operation i's consumer in some partitions; nil stands for
+// all that the operation may concern. It returns them, where a nil one is every one.
+func (s *streams) forget(i int, partitions []*partition) []*partition {
 	c := s.consumer(i)
-	var p *partition
-	if key := s.h.Key(i); key != "" {
-		p = s.partition(i, key)
-		delete(c.open, p)
-	} else {
+	switch {
+	case partitions != nil:
+	case s.h.Key(i) != "":
+		partitions = []*partition{s.partition(i, s.h.Key(i))}
+	case len(c.assigned) > 0:
+		partitions = slices.Collect(maps.Keys(c.assigned))
+	default:
 		clear(c.open)
+		return []*partition{nil}
 	}
+	for _, p := range partitions {
+		delete(c.open, p)
+	}
+	return partitions
+}
+
+// losePosition is for a poll or seek that does not tell where it left its consumer.
+// One that failed did nothing, unless it is known to have received records.
+func (s *streams) losePosition(i int, partitions []*partition) {
+	polled := s.hint(i, "polled")
+	if s.h.Outcome(i) == history.Fail {
+		if hasFields(polled) {
+			s.forget(i, partitions)
+		}
+		return
+	}
+	if partitions = s.forget(i, partitions); !hasFields(polled) {
+		for _, p := range partitions {
+			s.jump(i, p, noOffset)
+		}
+	}
+	for key, last := range polled.Members() {
+		if offset, ok := offsetOf(last); ok {
+			p := s.partition(i, string(key))
+			p.lastPolled = append(p.lastPolled, mention{op: i, offset: offset})
+			s.jump(i, p, offset+1)
+		}
+	}
+}
+
+func (s *streams) crash(i int) error {
 	if s.h.Outcome(i) != history.Fail {
-		s.jumps[membership{c.group, p}] = true
+		clear(s.consumer(i).open)
 	}
+	return nil
 }
 
 func (s *streams) get(i int) error {
@@ -263,74 +347,108 @@ func (s *streams) get(i int) error {
 }
 
 func (s *streams) assign(i int) error {
-	c, op := s.consumer(i), s.h.Op(i)
-	if clear(c.open); op.Outcome != history.OK {
+	c, in := s.consumer(i), s.h.In(i)
+	if s.h.Outcome(i) == history.Fail {
+		return nil
+	}
+	clear(c.open)
+	if c.assigned = nil; s.h.Outcome(i) == history.Info {
 		return nil
 	}
 	c.shared, c.setup = false, i
 	from := int64(noOffset)
-	if slices.Contains(op.Hints, history.Hint{Name: "seek-to-beginning", Value: history.Int(1)}) {
+	if s.hint(i, "seek-to-beginning") == "1" {
 		from = 0
 	}
-	keys, ok := op.In.Elems()
-	if !ok && !isNil(op.In) {
-		return s.invalid(i, "a list of partitions as input", op.In.Literal())
+	keys, ok := in.Elems()
+	if !ok && !isNil(in) {
+		return s.invalid(i, "a list of partitions as input", in.Literal())
 	}
+	c.assigned = map[*partition]bool{}
 	for _, key := range keys {
-		c.begin(s.partition(i, key.Text()), i, from)
+		p := s.partition(i, key.Text())
+		c.assigned[p] = true
+		c.begin(p, i, from)
 	}
 	return nil
 }
 
 func (s *streams) subscribe(i int) error {
 	c, in := s.consumer(i), s.h.InLiteral(i)
-	if clear(c.open); s.h.Outcome(i) == history.Fail {
+	if s.h.Outcome(i) == history.Fail {
 		return nil
 	}
-	c.shared, c.setup = true, i
-	if _, list := in.Value().Elems(); !list && !isBlank(in) {
-		if hasFields(in) && fieldIn(in, "group") == "" {
-			return s.invalid(i, "a group's name, {group} or a list of partitions as input", in)
-		}
-		c.group = nameIn(cmp.Or(fieldIn(in, "group"), in))
+	clear(c.open)
+	c.shared, c.setup, c.assigned = true, i, nil
+	if _, list := in.Value().Elems(); list || isBlank(in) {
+		return nil
+	}
+	if hasFields(in) && fieldIn(in, "group") == "" {
+		return s.invalid(i, "a group's name, {group} or a list of partitions as input", in)
+	}
+	if group := nameIn(cmp.Or(fieldIn(in, "group"), in)); s.h.Outcome(i) == history.OK {
+		c.groups = []string{group}
+	} else if !slices.Contains(c.groups, group) {
+		c.groups = append(slices.Clip(c.groups), group)
 	}
 	return nil
 }
 
 func (s *streams) seek(i int) error {
-	s.consumer(i).setup = i
-	if in := s.h.InLiteral(i); !isBlank(in) && s.h.Outcome(i) == history.OK {
-		return s.moveTo(i, in)
+	in := s.h.InLiteral(i)
+	if s.h.Outcome(i) == history.Fail {
+		return nil
 	}
-	s.losePosition(i)
-	return nil
+	if s.consumer(i).setup = i; isBlank(in) {
+		s.losePosition(i, nil)
+		return nil
+	}
+	named, err := s.moveTo(i, in)
+	if s.h.Outcome(i) == history.Info {
+		s.forget(i, named)
+	}
+	return err
 }
 
 const offsetsWant = "a non-negative offset, or offsets by partition"
 
-func (s *streams) moveTo(i int, offsets history.Literal) error {
-	c := s.consumer(i)
-	return s.byPartition(i, offsets, offsetsWant, func(p *partition, l history.Literal) bool {
+// moveTo begins passes at the offsets, and returns their partitions.
+func (s *streams) moveTo(i int, offsets history.Literal) (named []*partition, err error) {
+	err = s.byPartition(i, offsets, offsetsWant, func(p *partition, l history.Literal) bool {
 		from, ok := offsetOf(l)
-		if c.begin(p, i, from); from > 0 {
-			s.jumps[membership{c.group, p}] = true
+		if named = append(named, p); ok && s.h.Outcome(i) != history.Fail {
+			s.consumer(i).begin(p, i, from)
+			s.jump(i, p, from)
 		}
 		return ok
 	})
+	return named, err
 }
 
 func (s *streams) commit(i int) error {
+	groups := s.consumer(i).groups
 	return s.byPartition(i, s.h.InLiteral(i), offsetsWant, func(p *partition, l history.Literal) bool {
 		offset, ok := offsetOf(l)
-		if c := obtain(p.commits, s.consumer(i).group); s.h.Outcome(i) != history.Fail {
-			c.stored = append(c.stored, mention{i, offset, l})
+		if !ok || s.h.Outcome(i) == history.Fail {
+			return ok
 		}
-		return ok
+		s.jump(i, p, offset)
+		for _, group := range groups {
+			c := obtain(p.commits, group)
+			if c.tried == nil {
+				c.tried = map[int64]*jumps{}
+			}
+			if obtain(c.tried, offset).add(s.when, i, noOffset); len(groups) == 1 {
+				c.stored = append(c.stored, mention{i, offset, l})
+			}
+		}
+		return true
 	})
 }
 
 func (s *streams) query(i int) error {
-	if !s.returned(i) {
+	groups := s.consumer(i).groups
+	if !s.returned(i) || len(groups) > 1 {
 		return nil
 	}
 	return s.byPartition(i, s.h.OutLiteral(i), offsetsWant, func(p *partition, l history.Literal) bool {
@@ -338,8 +456,11 @@ func (s *streams) query(i int) error {
 		if !ok {
 			offset = noOffset
 		}
-		c := obtain(p.commits, s.consumer(i).group)
+		c := obtain(p.commits, groups[0])
 		c.queried = append(c.queried, mention{i, offset, l})
-		return ok || isBlank(l) || l == "-1"
+		return ok || isBlank(l) || isUnknownOffset(l)
 	})
 }
+
+// isUnknownOffset reports whether l is Kafka's word for no offset.
+func isUnknownOffset(l history.Literal) bool { return nameIn(l) == "-1" }

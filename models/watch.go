@@ -1,7 +1,6 @@
 package models
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -23,7 +22,7 @@ func watch() Analysis {
 		Ops:     docsOf(watchOps()),
 		Text:    watchText,
 		Run: func(h *history.Raw, o Options) (*Result, error) {
-			w := &watches{scanner: newScanner(h, "watch"), keys: map[string]*ledger{}, current: map[history.Value]*watcher{}, selected: map[keyRange][]event{}}
+			w := &watches{scanner: newScanner(h, "watch"), keys: map[string]*watchedKey{}, current: map[history.Value]*watcher{}, selected: map[keyRange]*changes{}}
 			if err := scan(&w.scanner, o, w, watchOps()); err != nil {
 				return nil, err
 			}
@@ -36,12 +35,12 @@ func watch() Analysis {
 type watches struct {
 	scanner
 	findings
-	keys      map[string]*ledger
+	keys      map[string]*watchedKey
 	names     []string // of keys, sorted
 	watchers  []*watcher
 	current   map[history.Value]*watcher // by client
 	responses int
-	selected  map[keyRange][]event
+	selected  map[keyRange]*changes
 }
 
 // keyRange is one key, or all keys with a prefix.
@@ -56,10 +55,10 @@ func (r keyRange) has(key string) bool {
 
 type watcher struct {
 	keyRange
-	op      int
-	from    int64 // 0: wherever its first event or bookmark is
-	events  []event
-	partial bool // it follows a response that was not recorded
+	op     int
+	from   int64 // 0: wherever its first event or bookmark is
+	events []event
+	breaks []int // the events that follow a response that was not recorded
 }
 
 // event is a change of a key, or a bookmark.
@@ -80,16 +79,17 @@ func (w *watches) judge() *Result {
 	w.names = slices.Sorted(maps.Keys(w.keys))
 	var ledgers []*ledger
 	for _, key := range w.names {
+		w.keys[key].placeDeletes()
 		w.keys[key].reconcile()
-		ledgers = append(ledgers, w.keys[key])
+		ledgers = append(ledgers, &w.keys[key].ledger)
 	}
 	w.settle(spec.Vacuous, "no watch received an event")
 	for _, x := range w.watchers {
-		if len(x.events) == 0 {
-			continue
+		seen, ok := w.checkOrder(x)
+		for _, s := range x.stretches() {
+			ok = ok && w.checkComplete(s, seen) && w.checkUnseen(s) && w.checkPrevious(s)
 		}
-		if seen, ok := w.checkOrder(x); ok && w.checkComplete(x, seen) && len(seen) > 0 {
-			w.checkPrevious(x)
+		if len(seen) > 0 {
 			w.settle(spec.Consistent, "")
 		}
 	}
@@ -137,60 +137,62 @@ func (w *watches) checkOrder(x *watcher) (seen map[eventID]int, ok bool) {
 	return seen, true
 }
 
-// span returns the revisions of which the watcher must have every event.
-func (x *watcher) span() (from, to int64) {
-	first, last := x.events[0], x.events[len(x.events)-1]
-	from, to = first.offset, last.offset
-	if first.bookmark || x.partial {
-		from++
-	}
-	if !last.bookmark && last.batch == 0 {
-		to-- // the rest of this revision may be on its way
-	}
-	return cmp.Or(x.from, from), to
+// stretch is a part of a watch in which every response was recorded.
+type stretch struct {
+	keyRange
+	op       int
+	events   []event
+	from, to int64 // it must have every event of these revisions
 }
 
-// changes lists the known changes of a range by revision.
-func (w *watches) changes(r keyRange) []event {
-	list, ok := w.selected[r]
-	if ok {
-		return list
-	}
-	for k := sort.SearchStrings(w.names, r.key); k < len(w.names) && r.has(w.names[k]); k++ {
-		l := w.keys[w.names[k]]
-		for at := range l.slots {
-			list = append(doubled(list), event{mention: l.witness(at), key: w.names[k]})
-		}
-	}
-	slices.SortFunc(list, func(a, b event) int { return cmp.Compare(a.offset, b.offset) })
-	w.selected[r] = list
-	return list
-}
-
-// checkComplete reports the first change that an ordered watcher missed.
-func (w *watches) checkComplete(x *watcher, seen map[eventID]int) bool {
-	from, to := x.span()
-	all := w.changes(x.keyRange)
-	for k := firstFrom(all, from); k < len(all) && all[k].offset <= to; k++ {
-		c := all[k]
-		if _, ok := seen[eventID{c.key, c.offset}]; ok {
+func (x *watcher) stretches() (all []stretch) {
+	starts := slices.Concat([]int{0}, x.breaks, []int{len(x.events)})
+	for n, start := range starts[:len(starts)-1] {
+		events := x.events[start:starts[n+1]]
+		if len(events) == 0 {
 			continue
 		}
-		n := firstFrom(x.events, c.offset)
-		name, before, next := "missing event", x.op, x.events[n]
-		if n > 0 {
-			before = x.events[n-1].op
+		first, last := events[0], events[len(events)-1]
+		s := stretch{x.keyRange, x.op, events, first.offset, last.offset}
+		if n == 0 && x.from != 0 {
+			s.from = x.from
+		} else if n > 0 || first.bookmark {
+			s.from++
 		}
-		if next.bookmark {
-			name += " before a bookmark"
-		} else if n == 0 && next.offset > c.offset {
-			name += " on resume"
+		if !last.bookmark && last.batch == 0 {
+			s.to-- // the rest of this revision may be on its way
 		}
-		w.report(true, name, []int{next.op, before, c.op}, "%s received %s, but its watch never received %s, known from %s",
-			w.where(next.op), w.show(next), w.show(c), w.where(c.op))
-		return false
+		all = append(all, s)
+	}
+	return all
+}
+
+// checkComplete reports the first known change that an ordered watcher missed.
+func (w *watches) checkComplete(s stretch, seen map[eventID]int) bool {
+	all := w.changes(s.keyRange).known
+	for k := firstFrom(all, s.from); k < len(all) && all[k].offset <= s.to; k++ {
+		c := all[k]
+		if _, ok := seen[eventID{c.key, c.offset}]; !ok {
+			w.reportMissing(s, c.offset, w.show(c)+", known from "+w.where(c.op), c.op)
+			return false
+		}
 	}
 	return true
+}
+
+// reportMissing reports a change that was due by a revision, and that ops show.
+func (w *watches) reportMissing(s stretch, revision int64, what string, ops ...int) {
+	n := min(firstFrom(s.events, revision), len(s.events)-1)
+	name, before, next := "missing event", s.op, s.events[n]
+	if n > 0 {
+		before = s.events[n-1].op
+	}
+	if next.bookmark {
+		name += " before a bookmark"
+	} else if n == 0 && next.offset > revision {
+		name += " on resume"
+	}
+	w.report(true, name, append([]int{next.op, before}, ops...), "%s received %s, but its watch never received %s", w.where(next.op), w.show(next), what)
 }
 
 func firstFrom(events []event, revision int64) int {
@@ -198,9 +200,8 @@ func firstFrom(events []event, revision int64) int {
 }
 
 // checkPrevious checks what events say about the state that they replaced.
-func (w *watches) checkPrevious(x *watcher) {
-	from, _ := x.span()
-	for _, e := range x.events {
+func (w *watches) checkPrevious(s stretch) bool {
+	for _, e := range s.events {
 		if e.create == "" && e.prev == "" {
 			continue
 		}
@@ -210,15 +211,17 @@ func (w *watches) checkPrevious(x *watcher) {
 			before = l.witness(at - 1)
 		}
 		// Otherwise a change that nobody saw may lie between the two.
-		adjacent := before.offset+1 >= from || len(l.loose) == 0 && !l.expires && !w.prior
+		adjacent, by := before.offset+1 >= s.from, l.witness(at).op
 		revision, _ := offsetOf(fieldIn(e.prev, "revision"))
-		name, claim := "", ""
+		value, claim := fieldIn(e.prev, "value"), ""
+		name, existed := "", before.value != tombstone
 		switch {
-		case e.create != "" && adjacent && (e.create == "true") != (before.value == tombstone):
+		case e.create == "true" && existed && (adjacent || !w.prior && !l.mayBeDeleted(by)),
+			e.create == "false" && !existed && (adjacent || !w.prior && !l.mayBePut(by)):
 			name, claim = "wrong create flag", "create "+string(e.create)
-		case e.prev == "", !adjacent && before.offset < revision && revision < from:
+		case e.prev == "", before.offset < revision && revision < s.from && (w.prior || l.mayHold(value, by)):
 			continue
-		case revision != before.offset || fieldIn(e.prev, "value") != before.value:
+		case revision != before.offset || value != before.value:
 			name, claim = "wrong previous value", "prev "+got(e.prev.Value())
 		default:
 			continue
@@ -228,6 +231,7 @@ func (w *watches) checkPrevious(x *watcher) {
 			truth = "it follows " + l.show(before)
 		}
 		w.report(true, name, []int{e.op, before.op}, "%s received %s with %s, but %s", w.where(e.op), w.show(e), claim, truth)
-		return
+		return false
 	}
+	return true
 }

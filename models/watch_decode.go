@@ -25,10 +25,10 @@ func watchOps() []handler[*watches] {
 	}
 }
 
-func (w *watches) ledger(key string) *ledger {
+func (w *watches) ledger(key string) *watchedKey {
 	l := obtain(w.keys, key)
 	if l.scanner == nil {
-		l.scanner, l.findings = &w.scanner, &w.findings
+		l.scanner, l.findings, l.doubts = &w.scanner, &w.findings, map[int]doubt{}
 		l.terms = terms{"event", "revision", "written", func(value history.Literal) string {
 			if value == tombstone {
 				return "the deletion of " + history.String(key).Label()
@@ -42,36 +42,55 @@ func (w *watches) ledger(key string) *ledger {
 func (w *watches) keyOf(i int) string { return nameIn(history.ParseLabel(w.h.Key(i)).Literal()) }
 
 func (w *watches) single(i int, f string) error {
-	revision, err := w.position(i, "revision")
+	revision, err := w.revision(i)
 	in, out := w.h.InLiteral(i), w.h.OutLiteral(i)
 	switch {
 	case err != nil:
 		return err
 	case w.h.Key(i) == "" && fieldIn(in, "key") != "":
-		return w.step(i, f, in, out, revision)
+		return w.step(i, f, in, out, revision, true)
 	}
-	return w.change(w.ledger(w.keyOf(i)), f, mention{i, revision, in}, out)
+	return w.change(w.ledger(w.keyOf(i)), f, mention{i, revision, in}, out, true)
+}
+
+// revision decodes the revision that a write returned, or noOffset.
+func (w *watches) revision(i int) (int64, error) {
+	if onlyFields(w.h.OutLiteral(i), "deleted", "succeeded", "results") {
+		return noOffset, nil
+	}
+	return w.position(i, "revision")
 }
 
 // step adds a put or delete in the form of model etcd.
-func (w *watches) step(i int, f string, in, result history.Literal, revision int64) error {
+func (w *watches) step(i int, f string, in, result history.Literal, revision int64, ran bool) error {
 	l, lease := w.ledger(nameIn(fieldIn(in, "key"))), fieldIn(in, "lease")
-	l.expires = l.expires || !isBlank(lease) && lease != "0"
-	if f == "delete" && fieldIn(result, "deleted") == "" {
-		revision = noOffset // etcd returns a revision even if the key did not exist
+	if l.lease == nil && !isBlank(lease) && nameIn(lease) != "0" && w.h.Outcome(i) != history.Fail {
+		l.lease = new(i)
 	}
-	return w.change(l, f, mention{i, revision, fieldIn(in, "value")}, result)
+	return w.change(l, f, mention{i, revision, fieldIn(in, "value")}, result, ran)
 }
 
-func (w *watches) change(l *ledger, f string, m mention, result history.Literal) error {
-	if f == "delete" {
-		m.value = tombstone
-	} else if m.value == "" {
+// change adds a write. ran is false for one of a branch that may not have been taken.
+func (w *watches) change(l *watchedKey, f string, m mention, result history.Literal, ran bool) error {
+	deleted := nameIn(fieldIn(result, "deleted"))
+	switch {
+	case f == "put" && m.value == "":
 		return w.invalid(m.op, "a value to put", w.h.InLiteral(m.op))
+	case f == "put":
+		if l.loosePut == nil && m.offset == noOffset && w.h.Outcome(m.op) != history.Fail {
+			l.loosePut = new(m.op)
+		}
+	case deleted == "0" || deleted == "false":
+		return nil
+	default:
+		if m.value = tombstone; isBlank(history.Literal(deleted)) {
+			l.doubts[len(l.writes)] = doubt{idle: true, revision: m.offset}
+		}
 	}
-	if deleted := fieldIn(result, "deleted"); f == "put" || deleted != "0" && deleted != "false" {
-		l.writes = append(l.writes, m)
+	if !ran {
+		l.doubts[len(l.writes)] = doubt{skipped: true}
 	}
+	l.writes = append(l.writes, m)
 	return nil
 }
 
@@ -82,7 +101,7 @@ func (w *watches) txn(i int) error {
 	if want != "" {
 		return w.invalid(i, want+" as input", in)
 	}
-	revision, err := w.position(i, "revision")
+	revision, err := w.revision(i)
 	branches := []string{"then", "else"}
 	switch succeeded := fieldIn(out, "succeeded"); {
 	case succeeded == "false":
@@ -98,7 +117,7 @@ func (w *watches) txn(i int) error {
 		for ok := steps.Enter(); ok && err == nil && steps.More(); {
 			step, result := steps.Literal(), results.Literal()
 			if f := nameIn(fieldIn(step, "op")); f != "range" {
-				err = w.step(i, f, step, result, revision)
+				err = w.step(i, f, step, result, revision, len(branches) == 1)
 			}
 		}
 	}
@@ -135,7 +154,7 @@ func (w *watches) open(i int) error {
 	if w.h.Outcome(i) == history.Fail {
 		return nil
 	}
-	w.start(i, x)
+	w.watchers, w.current[w.h.ClientOf(w.h.Process(i))] = append(w.watchers, x), x
 	c := w.h.OutLiteral(i).Cursor()
 	if !c.Enter() {
 		if !(recorded{in: w.h.In(i), out: w.h.Out(i)}).acknowledges() {
@@ -151,10 +170,6 @@ func (w *watches) open(i int) error {
 	return nil
 }
 
-func (w *watches) start(i int, x *watcher) {
-	w.watchers, w.current[w.h.ClientOf(w.h.Process(i))] = append(w.watchers, x), x
-}
-
 func (w *watches) next(i int) error {
 	x := w.current[w.h.ClientOf(w.h.Process(i))]
 	switch out := w.h.OutLiteral(i); {
@@ -164,7 +179,7 @@ func (w *watches) next(i int) error {
 	case w.h.Key(i) != "" && !x.prefix && w.keyOf(i) != x.key:
 		return w.h.Errorf(i, "the latest watch of process %s is for another key; give each watch its own process", w.h.ProcessName(i))
 	case !w.returned(i): // it may have taken any events
-		w.start(i, &watcher{keyRange: x.keyRange, op: x.op, partial: true})
+		x.breaks = append(x.breaks, len(x.events))
 	case !isBlank(out):
 		w.setup[i] = x.op
 		return w.response(i, x, out)

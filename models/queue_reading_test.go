@@ -1,0 +1,57 @@
+package models_test
+
+import (
+	"bytes"
+	"io"
+	"testing"
+
+	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
+)
+
+func TestQueueBatches(t *testing.T) {
+	const three = "0 enqueue 1; 0 enqueue 2; 0 enqueue 3; "
+	expect(t, [][3]string{
+		{"queue", three + "1 dequeue nil > [1 2]; 1 dequeue nil > 3; 1 dequeue nil > []", "consistent"},
+		{"queue", three + "1 dequeue nil > [2 1]", "violation"},
+		{"queue", three + "1 dequeue nil > [1 3]", "violation"},
+		{"queue", three + "1 dequeue nil > []", "violation"},
+		{"queue", three + "1 dequeue nil > :info; 2 dequeue nil > [3]", "consistent"},
+		{"queue", three + "1 dequeue nil > :info; 2 dequeue nil > [3]; 2 dequeue nil > [1]", "violation"},
+		{"queue", "0 enqueue [1 2 3]; 0 enqueue []; 1 dequeue nil > [1 2 3]; 1 dequeue nil > []", "consistent"},
+		{"unordered-queue", three + "1 dequeue nil > [3 1]; 1 dequeue nil > [2]; 1 dequeue nil > []", "consistent"},
+		{"unordered-queue", three + "1 dequeue nil > [3 3]", "violation"},
+		{"unordered-queue", three + "1 dequeue nil > :info; 2 dequeue nil > [3]; 2 dequeue nil > []", "consistent"},
+		{"unordered-queue", three + "1 dequeue nil > :info; 2 dequeue nil > []; 2 dequeue nil > [3]", "violation"},
+		{"once-queue", "0 enqueue 2; 0 enqueue 1; 1 drain nil > #{1 2}", "consistent"},
+	})
+}
+
+// What Jepsen's kafka workload had done of a transaction that timed out is kept, also
+// through conversions.
+func TestPendingKafkaTransactions(t *testing.T) {
+	const call, later = `{:type :invoke :process 0 :f :txn :value [[:send 1 5] [:send 2 6] [:poll]]}`, `
+		{:type :invoke :process 1 :f :txn :value [[:send 2 7] [:poll]]}
+		{:type :ok :process 1 :f :txn :value [[:send 2 [1 7]] [:poll {1 [[0 5]]}]]}
+		{:type :invoke :process 2 :f :poll :value [[:poll]]}
+		{:type :ok :process 2 :f :poll :value [[:poll {2 [[1 7]]}]]}`
+	for done, want := range map[string]string{
+		"[[:send 1 5] [:send 2 6] [:poll]]":                     "consistent",
+		"[[:send 1 [0 5]] [:send 2 [2 6]] [:poll]]":             "consistent",
+		"[[:send 1 [0 5]] [:send 2 [nil 6]] [:poll {}]]":        "consistent",
+		"[[:send 1 [0 5]] [:send 2 [1 6]] [:poll]]":             "violation",
+		"[[:send 1 [0 5]] [:send 2 [2 6]] [:poll {2 [[1 7]]}]]": "violation",
+	} {
+		h := loadText(t, call+"\n{:type :info :process 0 :f :txn :value "+done+"}"+later)
+		for step := range 3 {
+			if got := outcome("stream", h, ""); got != want {
+				t.Errorf("%s, after %d conversions: %s, want %s", done, step, got, want)
+			}
+			var text bytes.Buffer
+			if err := []func(io.Writer, *history.Raw) error{history.WriteNative, importers.WriteEDN}[step%2](&text, h); err != nil {
+				t.Fatal(err)
+			}
+			h = loadText(t, text.String())
+		}
+	}
+}
