@@ -125,15 +125,20 @@ func (d *dialect) fillsAnyhow(in, out history.Literal) (reads, ok bool) {
 	for a.More() {
 		asked, valid := d.next(&a)
 		done, ok := d.next(&b)
-		if !asked.update && (d.read != spec.CellRead || asked.value == history.NullLiteral || asked.value == "") {
-			asked.value = done.value
-		}
-		if !valid || !ok || asked != done || !done.update && !d.isResult(done.value) {
+		if !valid || !ok || !d.answers(asked, done) {
 			return false, false
 		}
 		reads = reads || !done.update
 	}
 	return reads, !b.More()
+}
+
+// answers reports whether done is the step asked, with its result if it is a read.
+func (d *dialect) answers(asked, done textStep) bool {
+	if !asked.update && (d.read != spec.CellRead || asked.value == history.NullLiteral || asked.value == "") {
+		asked.value = done.value
+	}
+	return asked == done && (done.update || d.isResult(done.value))
 }
 
 func (d *dialect) isResult(v history.Literal) bool {
@@ -152,7 +157,7 @@ func (d *dialect) operation(result string, aliases ...string) []operation[histor
 		OpDoc: OpDoc{F: "txn", Aliases: append([]string{"transaction", "tx", "read", "write"}, aliases...),
 			In:  d.want() + ` (also "` + strings.Join(append([]string{"read"}, d.verbs[1:]...), `" and "`) + `", or keywords)`,
 			Out: "the same with the reads filled in" + result},
-		completion: isInput,
+		completion: isSteps,
 		in: func(v history.Value) (history.Literal, string) {
 			_, want := d.input(v.Literal())
 			return v.Literal(), want
@@ -162,7 +167,7 @@ func (d *dialect) operation(result string, aliases ...string) []operation[histor
 				return "", false, ""
 			}
 			if _, ok := d.fills(r.in.Literal(), r.out.Literal()); !ok {
-				return "", false, "the steps of the input with the reads filled in"
+				return "", false, cmp.Or(otherWrites(r.in, r.out, false), "the steps of the input with the reads filled in")
 			}
 			return r.out.Literal(), true, ""
 		},
@@ -173,6 +178,9 @@ func (d *dialect) operation(result string, aliases ...string) []operation[histor
 				return in, "", false, want == "" && (silent || !reads)
 			}
 			reads, ok := d.fills(in, out)
+			if !ok && d.reorders(in, out) {
+				return out, out, true, true
+			}
 			return in, out, reads || in != out, ok
 		},
 	}}
