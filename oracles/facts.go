@@ -115,7 +115,7 @@ func (f *readsFrom) order(allKeys bool) func(*history.View, *order.Rules) error 
 		var pairs [][2]int32
 		for i := range int32(v.N) {
 			m, ok := v.Hints[f.read].Int(i)
-			if !ok || !v.Read[i] {
+			if !ok || !v.Read[i] || v.Info[i] {
 				continue
 			}
 			w := keys[v.Key[i]]

@@ -95,7 +95,7 @@ func (s *staleness) latest(v *history.View, c *order.Clock, last []int32) {
 	}
 	for i := range int32(v.N) {
 		at := rows[within(i)]
-		if !v.Read[i] || at == nil {
+		if !v.Read[i] || v.Info[i] || at == nil {
 			continue
 		}
 		k := sort.Search(len(at.writes), func(k int) bool { return c.Out[at.writes[k]] >= c.In[i] })

@@ -153,10 +153,10 @@ type Oracle struct {
 }
 
 // Apply adds the order of o to r, named after the oracle and limited to pairs
-// of one key unless o.AllKeys.
+// of one key unless o.AllKeys. To o, a pending operation that cannot write is a read.
 func (o *Oracle) Apply(r *Rules) error {
-	sub := NewRules(r.View)
-	if err := o.Order(r.View, sub); err != nil {
+	sub := NewRules(withPendingReads(r.View))
+	if err := o.Order(sub.View, sub); err != nil {
 		return fmt.Errorf("oracle %s: %w", o.Name, err)
 	}
 	r.Hard = append(r.Hard, o.adopt(sub.Hard, r.View)...)
@@ -171,6 +171,19 @@ func (o *Oracle) Apply(r *Rules) error {
 		r.Notice("oracle %s: %s", o.Name, n)
 	}
 	return nil
+}
+
+// withPendingReads returns v with its idle operations among the reads.
+func withPendingReads(v *history.View) *history.View {
+	if v.Read == nil || !slices.Contains(v.Idle, true) {
+		return v
+	}
+	w := *v
+	w.Read = slices.Clone(v.Read)
+	for x, idle := range v.Idle {
+		w.Read[x] = w.Read[x] || idle
+	}
+	return &w
 }
 
 // oneKeyed reports whether all operations have one key.
