@@ -15,7 +15,7 @@ func longFork() Analysis {
 	return analysis(Analysis{
 		Name: "long-fork",
 		Doc: "Transactions that read several write-once keys. Of two that read the same keys, one must see everything the other sees. " +
-			"Unknown if a key has two values.",
+			"A key that has two values is left out, and a pass is then unknown.",
 	}, registerSteps.operation("; null: not written yet"), judgeLongFork)
 }
 
@@ -30,17 +30,15 @@ type snapshot struct {
 
 func judgeLongFork(b *object[history.Literal, history.Literal]) {
 	groups := map[string][]snapshot{}
-	var names []string // of groups, in the order of their first reads
-	value := map[history.Value]history.Value{}
+	twice := history.Absent
+	var names []string                         // of groups, in the order of their first reads
+	value := map[history.Value]history.Value{} // Absent for a key with several
 	for _, i := range b.ops {
 		if !b.known(i) {
 			continue
 		}
-		s, twice := readSnapshot(b, i, value)
-		if twice != history.Absent {
-			b.settle(spec.Unknown, "key "+twice.Label()+" has two values, but this analysis needs keys that are written once")
-			return
-		}
+		s, again := readSnapshot(b, i, value)
+		twice = cmp.Or(twice, again)
 		if len(s.keys) < 2 {
 			continue
 		}
@@ -53,8 +51,11 @@ func judgeLongFork(b *object[history.Literal, history.Literal]) {
 	if !slices.ContainsFunc(names, func(name string) bool { return len(groups[name]) > 1 }) {
 		b.settle(spec.Vacuous, "no two completed transactions read the same two or more keys")
 	}
+	if twice != history.Absent {
+		b.settle(spec.Unknown, "key "+twice.Label()+" has two values, but this analysis needs keys that are written once")
+	}
 	for _, name := range names {
-		forks(b, groups[name])
+		forks(b, groups[name], value)
 	}
 }
 
@@ -66,25 +67,32 @@ func readSnapshot(b *object[history.Literal, history.Literal], i int, value map[
 	slices.SortStableFunc(steps, func(x, y spec.CellStep) int { return history.Compare(x.Key, y.Key) })
 	for k, m := range steps {
 		if m.Kind.Updates() || k > 0 && steps[k-1].Key == m.Key {
-			return snapshot{}, history.Absent // only pure reads of distinct keys compare
+			return snapshot{}, twice // only pure reads of distinct keys compare
 		}
 		saw := m.Value != history.Null
 		if saw {
 			if v, known := value[m.Key]; known && v != m.Value {
-				return s, m.Key
+				twice, m.Value = cmp.Or(twice, m.Key), history.Absent
 			}
 			value[m.Key] = m.Value
-			s.n++
 		}
 		s.keys, s.saw = append(s.keys, m.Key), append(s.saw, saw)
 	}
-	return s, history.Absent
+	return s, twice
 }
 
 // forks reports reads of one group that do not see one another's past. What
 // they saw must be a chain of sets; sorted by size it is one exactly when each
 // holds the one before it.
-func forks(b *object[history.Literal, history.Literal], group []snapshot) {
+func forks(b *object[history.Literal, history.Literal], group []snapshot, value map[history.Value]history.Value) {
+	for k := range group {
+		s := &group[k]
+		for i, key := range s.keys {
+			if s.saw[i] = s.saw[i] && value[key] != history.Absent; s.saw[i] {
+				s.n++
+			}
+		}
+	}
 	slices.SortStableFunc(group, func(x, y snapshot) int { return cmp.Compare(x.n, y.n) })
 	for k := 1; k < len(group); k++ {
 		x, y := group[k-1], group[k]
