@@ -33,7 +33,7 @@ type AnomalyClass struct {
 // CountAnomalies finds the anomalies of s that an isolation level forbids. The error
 // wraps ErrOptions if the model or the level is not one of transactions.
 func CountAnomalies(ctx context.Context, s *spec.Subject, level Level, o Options) (*Census, error) {
-	if !s.Transactional || level.isolation == nil {
+	if !s.Transactional && s.Groups == nil || level.isolation == nil {
 		return nil, fmt.Errorf("%w: --anomalies needs a transactional model, such as list-append, and an isolation level", ErrOptions)
 	}
 	c, err := newChecker(s, level.forSubject(s), o)
@@ -41,12 +41,12 @@ func CountAnomalies(ctx context.Context, s *spec.Subject, level Level, o Options
 		return nil, err
 	}
 	defer c.begin(ctx)()
-	p, exact, err := c.problem()
-	if err != nil || !exact.fails || len(c.rules.Findings) > 0 {
+	p, err := c.problem(nil)
+	if err != nil || len(c.rules.Findings) > 0 {
 		return &Census{}, nil
 	}
 	list, complete := p.Anomalies()
-	census := &Census{Complete: complete && exact.passes}
+	census := &Census{Complete: complete && s.TransactionalFor(c.view)}
 	for _, a := range list {
 		i := slices.IndexFunc(census.Classes, func(k AnomalyClass) bool { return k.Name == a.Name && k.Code == a.Code })
 		if i < 0 {

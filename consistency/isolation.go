@@ -16,7 +16,7 @@ import (
 // transactions and one for single operations; the model decides which applies.
 func (l Level) forSubject(s *spec.Subject) Level {
 	switch iso := l.isolation; {
-	case iso == nil || iso.Single == "":
+	case iso == nil || iso.Single == "", s.Groups != nil && iso.Strength < txn.Serializable:
 		return l
 	case !s.Transactional && l.Name == iso.Name:
 		return l.as(iso.Single)
@@ -41,13 +41,15 @@ func (c *checker) isolates() bool {
 		return false
 	case iso.Strength < txn.Serializable:
 		return true
+	case c.subject.Groups != nil:
+		return c.auto() && IsIsolation(c.level.Name) && !c.split
 	}
 	return c.subject.Transactional && c.auto() && (IsIsolation(c.level.Name) || len(c.view.KeyName) == 1)
 }
 
 // byIsolation decides an isolation level.
 func (c *checker) byIsolation(v *spec.Verdict) error {
-	iso, start := c.level.isolation, time.Now()
+	iso := c.level.isolation
 	if !c.auto() {
 		return fmt.Errorf("%w: level %s needs --engine auto", ErrOptions, c.level.Name)
 	}
@@ -57,47 +59,51 @@ func (c *checker) byIsolation(v *spec.Verdict) error {
 	if part, err := c.circle(task{keep: c.all()}); part != nil || err != nil || c.answered() == 0 {
 		return c.inOneOrder(v)
 	}
-	part := spec.Part{Kind: spec.Unknown}
-	if p, exact, err := c.problem(); err != nil {
-		part.Reason = err.Error()
-	} else if part = p.Decide(!c.opts.Mute); part.Kind == spec.Unknown && part.Reason == "" {
-		part.Budget = c.spentBudget(part.States)
-	} else if !exact.passes && part.Kind == spec.Consistent || !exact.fails && part.Kind == spec.Violation {
-		part.Kind, part.Reason = spec.Unknown, "the order of additions to its counters cannot be inferred at this level"
-	} else if part.Proof != nil && exact.rewritten {
-		part.Proof.Transactions = false
+	if c.subject.Groups != nil {
+		return c.byGroups(v)
 	}
+	p, err := c.problem(nil)
+	if err != nil {
+		return c.asSerializable(v, err.Error())
+	}
+	part := c.solve(p, !c.opts.Mute)
 	if part.Kind == spec.Unknown && part.Budget == "" {
 		return c.asSerializable(v, part.Reason)
 	}
-	if part.Key = c.opts.OnlyKey; c.split && !c.opts.NoSplit && len(c.view.KeyName) == 1 {
-		v.Split, c.keys, part.Key = true, c.tasks(), c.view.KeyName[0]
-	}
-	part.Engine, part.Ops, part.Elapsed = "transactions", c.view.N, time.Since(start)
-	part.Translate(func(x int32) int32 { return c.whole[x] })
-	finishPart(&part)
-	v.Parts = []spec.Part{part}
+	c.conclude(v, part)
 	return nil
 }
 
-// exactness says which verdicts on a txn.Problem carry over to the history.
-type exactness struct{ passes, fails, rewritten bool }
+// solve runs the isolation checker.
+func (c *checker) solve(p txn.Problem, explain bool) spec.Part {
+	start := time.Now()
+	part := p.Decide(explain)
+	if part.Kind == spec.Unknown && part.Reason == "" {
+		part.Budget = c.spentBudget(part.States)
+	}
+	part.Engine, part.Elapsed = "transactions", time.Since(start)
+	return part
+}
 
-// problem prepares the isolation checker. The error says why it does not apply.
-func (c *checker) problem() (p txn.Problem, exact exactness, err error) {
+// conclude makes part, which has positions in the view, the only one of v.
+func (c *checker) conclude(v *spec.Verdict, part spec.Part) {
+	if part.Key, part.Ops = c.opts.OnlyKey, c.view.N; c.split && !c.opts.NoSplit && len(c.view.KeyName) == 1 {
+		v.Split, c.keys, part.Key = true, c.tasks(), c.view.KeyName[0]
+	}
+	part.Translate(func(x int32) int32 { return c.whole[x] })
+	finishPart(&part)
+	v.Parts = []spec.Part{part}
+}
+
+// problem prepares the isolation checker; for serial see spec.Subject.Transactions. The
+// error says why it does not apply.
+func (c *checker) problem(serial []int32) (p txn.Problem, err error) {
 	p = txn.Problem{Strength: c.level.isolation.Strength, Rules: c.rules, Spent: func(states, bytes int64) bool {
 		c.live.States.Store(states)
 		return c.opts.MaxStates > 0 && states > c.opts.MaxStates || bytes > c.opts.MaxMemory || c.ctx.Err() != nil
 	}}
-	if c.subject.Transactional {
-		p.Uses = spec.CellsOf(c.subject.Machine(c.ctx, c.view, false))
-	}
-	if exact = (exactness{passes: true, fails: true}); p.Uses != nil && p.Uses.Numbers {
-		p.Uses, exact.passes = txn.AsRegisters(p.Uses)
-		p.Strength, exact.fails, exact.rewritten = max(p.Strength, txn.Snapshot), p.Strength >= txn.Snapshot, true
-	}
-	if p.Uses == nil {
-		return p, exact, fmt.Errorf("model %s does not show which version each read saw", c.subject.Model)
+	if p.Uses = c.subject.Transactions(c.ctx, c.view, serial); p.Uses == nil {
+		return p, fmt.Errorf("model %s does not show which version each read saw", c.subject.Model)
 	}
 	if slices.ContainsFunc(c.rules.Hard, isGeneral) {
 		sparse, ok := *c.rules, false
@@ -105,10 +111,10 @@ func (c *checker) problem() (p txn.Problem, exact exactness, err error) {
 			sparse.Hard, ok = g.Sparse()
 		}
 		if p.Rules = &sparse; !ok {
-			return p, exact, errors.New("a pairwise oracle orders a pending transaction")
+			return p, errors.New("a pairwise oracle orders a pending transaction")
 		}
 	}
-	return p, exact, nil
+	return p, nil
 }
 
 // isGeneral reports whether a source is neither a clock nor explicit edges.
@@ -149,8 +155,12 @@ func (c *checker) asSerializable(v *spec.Verdict, why string) error {
 // needsSerialOrder reports whether the level equals serializability on this history.
 // From Prefix on, a transaction that only reads can move to its snapshot, and one that
 // only writes to its commit. At Snapshot, so can one that writes all that it reads.
+// If nothing writes, all see the same at any level.
 func (c *checker) needsSerialOrder() bool {
 	strength := c.level.isolation.Strength
+	if strength >= txn.ReadCommitted && c.view.Read != nil && !slices.ContainsFunc(c.all(), func(x int32) bool { return !c.view.Read[x] && !c.view.Idle[x] }) {
+		return true
+	}
 	if strength == txn.Serializable || strength < txn.Prefix || c.opts.Oracles != nil {
 		return strength == txn.Serializable
 	}

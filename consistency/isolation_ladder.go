@@ -86,3 +86,17 @@ func climbTransactions(ctx context.Context, s *spec.Subject, o Options) (*Ladder
 	l.Rungs, l.Strongest = append(l.Rungs, iso.Rungs...), append(l.Strongest, iso.Strongest...)
 	return l, nil
 }
+
+// climbMixed is Climb for transactions among the operations of other models.
+func climbMixed(ctx context.Context, s *spec.Subject, o Options) (*Ladder, error) {
+	l, err := climbSingle(ctx, s, o)
+	if err != nil {
+		return nil, err
+	}
+	iso, err := ClimbIsolation(ctx, s, o)
+	if err != nil {
+		return nil, err
+	}
+	l.Rungs, l.Strongest = append(l.Rungs, iso.Rungs...), append(l.Strongest, iso.Strongest...)
+	return l, nil
+}

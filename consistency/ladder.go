@@ -108,6 +108,9 @@ func Climb(ctx context.Context, s *spec.Subject, o Options) (*Ladder, error) {
 	if s.Transactional {
 		return climbTransactions(ctx, s, o)
 	}
+	if s.Groups != nil {
+		return climbMixed(ctx, s, o)
+	}
 	return climbSingle(ctx, s, o)
 }
 

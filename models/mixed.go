@@ -181,6 +181,16 @@ func (m *mixture) guess(ctx context.Context, v *history.View, x int32) spec.Mach
 	return nil
 }
 
+// byModel implements spec.Subject.Groups.
+func (m *mixture) byModel(v *history.View) []spec.Group {
+	groups := make([]spec.Group, len(m.groups))
+	for x, i := range v.Ops {
+		g := &groups[m.group[i]]
+		g.Ops, g.Transactional = append(g.Ops, int32(x)), m.groups[m.group[i]].Transactional
+	}
+	return slices.DeleteFunc(groups, func(g spec.Group) bool { return g.Ops == nil })
+}
+
 func (m *mixture) subject(name string) *spec.Subject {
 	all := &spec.Subject{
 		Model: name, View: m.view, Machine: m.machine, Guess: m.guess,
@@ -202,6 +212,9 @@ func (m *mixture) subject(name string) *spec.Subject {
 	for _, s := range m.groups {
 		if s == nil {
 			continue
+		}
+		if s.Transactional {
+			all.Groups = m.byModel
 		}
 		all.OK, all.Failed, all.Unanswered = all.OK+s.OK, all.Failed+s.Failed, all.Unanswered+s.Unanswered
 		all.Constrained, all.Learns, all.File = all.Constrained+s.Constrained, all.Learns || s.Learns, s.File

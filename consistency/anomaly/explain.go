@@ -75,7 +75,7 @@ type explainer struct {
 
 func (c *Case) newExplainer(ctx context.Context, p *spec.Part) *explainer {
 	e := &explainer{c: c, ctx: ctx, key: cmp.Or(p.Key, p.Culprit), engine: p.Engine, stuck: -1, work: maxWork}
-	e.pool = c.partOps(e.key, p.Ops)
+	e.pool = c.ofOneModel(c.partOps(e.key, p.Ops), p)
 	if c.Finds != nil && slices.Contains(c.Subject.View.KeyName, "") {
 		e.pool = c.Subject.View.Positions() // an operation without a key may concern any
 	}

@@ -28,6 +28,7 @@ type scope struct {
 	elements  *elements         // nil: it has no independent elements
 	txns      *txn.History      // nil: its operations are not transactions
 	steps     [][]spec.CellUse  // of txns
+	uses      *spec.CellUses    // that steps belongs to
 	counters  bool              // txns shows counters as registers
 }
 

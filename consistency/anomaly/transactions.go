@@ -1,6 +1,7 @@
 package anomaly
 
 import (
+	"context"
 	"slices"
 
 	"pinyon/engine/spec"
@@ -13,21 +14,52 @@ import (
 // newTransactions returns nil unless the operations are transactions.
 func (sc *scope) newTransactions(c *Case, m spec.Machine) *txn.History {
 	strength, ok := txn.Serializable, sc.plain && sc.registers == nil && sc.family != numbers
-	if l := txn.LevelNamed(c.Level.Name); l != nil && sc.s.Transactional && c.Level.Text() == "" {
+	transactional := sc.s.TransactionalFor(sc.v)
+	if l := txn.LevelNamed(c.Level.Name); l != nil && transactional && c.Level.Text() == "" {
 		strength, ok = l.Strength, true
 	}
 	if !ok {
 		return nil
 	}
 	uses := spec.CellsOf(m)
+	if uses == nil && transactional {
+		uses = sc.s.Transactions(context.Background(), sc.v, nil)
+	}
 	if uses == nil {
 		return nil
 	}
-	if sc.steps = uses.Steps; uses.Numbers && sc.s.Transactional {
+	if sc.steps, sc.uses = uses.Steps, uses; uses.Numbers && transactional {
 		uses, _ = txn.AsRegisters(uses)
 		sc.counters = true
 	}
 	return txn.New(uses, strength)
+}
+
+// ofOneModel narrows the operations of a part to those of one model, if that is all
+// that its transactions have.
+func (c *Case) ofOneModel(ops []int32, p *spec.Part) []int32 {
+	s := c.Subject
+	if s.Groups == nil || len(ops) < s.View.N || p.Engine != "transactions" || p.Proof == nil || len(p.Proof.Ops) == 0 {
+		return ops
+	}
+	for _, g := range s.Groups(s.View) {
+		if len(without(p.Proof.Ops, g.Ops)) == 0 {
+			return g.Ops
+		}
+	}
+	return ops
+}
+
+// withoutTransactions returns sc as if its operations had no steps.
+func (sc *scope) withoutTransactions() *scope {
+	plain := *sc
+	plain.txns = nil
+	return &plain
+}
+
+// untraced reports whether a result may depend on any transaction.
+func (sc *scope) untraced() bool {
+	return sc.counters || sc.txns.Partial || sc.txns.Strength == txn.ReadUncommitted
 }
 
 func (sc *scope) txnOrder() txn.Order { return sc.txns.Order(sc.v, sc.hard) }
@@ -74,7 +106,7 @@ func (e *explainer) supplied(seeds []int32) core {
 
 // refutes makes the seeds the core if they are a violation.
 func (e *explainer) refutes(seeds []int32) bool {
-	if e.counters || e.txns.Strength == txn.ReadUncommitted { // a result may depend on any transaction
+	if e.untraced() {
 		e.core = core{ops: e.pool, seeds: union(seeds), whole: true}
 		return true
 	}
@@ -94,6 +126,9 @@ func (e *explainer) transactions() *story {
 	if e.txns == nil {
 		return nil
 	}
+	if e.counters && e.txns.Strength < txn.Snapshot { // the registers say nothing here
+		return e.tellSums()
+	}
 	if f := e.txns.Flaws; f != nil && (e.refutes(last(e.txns.Involved(&f[0]), MaxOps)) || e.refutes([]int32{f[0].Txn, f[0].Other})) {
 		return e.tellFlaw(&f[0])
 	}
@@ -101,7 +136,14 @@ func (e *explainer) transactions() *story {
 	if s := e.txnCycle(); s != nil {
 		return s
 	}
-	if e.counters || e.txns.Strength == txn.ReadUncommitted {
+	if e.txns.Partial && e.txns.Strength == txn.Serializable && e.engine != "transactions" {
+		e.scope = e.scope.withoutTransactions() // a search decided, so the other patterns apply
+		return nil
+	}
+	if e.counters {
+		return e.tellSums()
+	}
+	if e.untraced() {
 		return e.unnamed()
 	}
 	if e.widen(start.seeds, e.pool, func(more []int32) bool { return e.refutes(union(start.seeds, more)) }) {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
 	"pinyon/engine/txn"
 )
 
@@ -35,17 +37,21 @@ func (e *explainer) cellName(cell int32) string {
 
 // tellFlaw tells a read that is impossible in any order.
 func (e *explainer) tellFlaw(f *txn.Flaw) *story {
+	if e.isCounter(f.Cell) && f.Kind != txn.Unrepeatable {
+		return e.tellUnreached(f)
+	}
+	retried := f.Kind == txn.Duplicate && !e.txns.Cells[f.Cell].IsSet && e.txns.Strength > txn.ReadUncommitted
+	if f.Kind == txn.Unwritten || retried {
+		if s := e.abortedRead(f.Txn, f.Cell, f.Value); s != nil {
+			return s
+		}
+	}
 	s := e.newTxnStory(f.Class(false), f.Txn, f.Other, f.Txn)
 	s.cells = []int32{f.Cell}
 	s.linkInOrder()
 	who, other, key, value := s.txnRef(f.Txn), s.txnRef(f.Other), e.cellName(f.Cell), valueText(f.Value)
 	switch f.Kind {
 	case txn.Unwritten:
-		if failed := e.failedWrite(f.Txn, f.Value); failed != nil {
-			class := f.Class(true)
-			failed.name, failed.code, failed.cells = Name(class.Name), class.Code, s.cells
-			return failed
-		}
 		s.conclusion = fmt.Sprintf("Nobody wrote %s to %s, but %s read it.", value, key, who)
 		s.advise(f.Value)
 		e.refutes(s.ops) // advice may add one
@@ -60,9 +66,30 @@ func (e *explainer) tellFlaw(f *txn.Flaw) *story {
 	case txn.Unrepeatable:
 		s.conclusion = fmt.Sprintf("%s read %s twice, and got different results although it did not cause the change.", who, key)
 	case txn.Interleaved:
-		s.conclusion = fmt.Sprintf("%s found %s right after %s in %s, in the middle of what %s appended in one transaction.", who, valueText(f.Rival), value, key, other)
+		s.conclusion = fmt.Sprintf("%s found %s after %s in %s, in the middle of what %s appended in one transaction.", who, valueText(f.Rival), value, key, other)
 	case txn.Diverged:
-		s.conclusion = fmt.Sprintf("%s found %s in %s where %s found %s, but each version extends the one before.", who, value, key, other, valueText(f.Rival))
+		s.conclusion = fmt.Sprintf("%s %s %s in %s where %s %s %s, but each version extends the one before.",
+			who, e.foundOrPut(f.Txn, f.Cell, f.Value), value, key, other, e.foundOrPut(f.Other, f.Cell, f.Rival), valueText(f.Rival))
+	}
+	return s
+}
+
+// foundOrPut says how x knows the place of v: a list that x read goes on with its appends.
+func (e *explainer) foundOrPut(x, cell int32, v history.Value) string {
+	if slices.ContainsFunc(e.steps[x], func(s spec.CellUse) bool { return s.Cell == cell && slices.Contains(s.List, v) }) {
+		return "found"
+	}
+	return "put"
+}
+
+// abortedRead is failedWrite for a transaction. The cell is -1 if it is not known.
+func (e *explainer) abortedRead(x, cell int32, value history.Value) *story {
+	s := e.failedWrite(x, value)
+	if s != nil {
+		class := (&txn.Flaw{Kind: txn.Unwritten}).Class(true)
+		if s.name, s.code = Name(class.Name), class.Code; cell >= 0 {
+			s.cells = []int32{cell}
+		}
 	}
 	return s
 }
@@ -74,8 +101,9 @@ func (e *explainer) tellTxnCycle(cycle []*txn.Edge) *story {
 	if final.Read != nil {
 		culprit = final.Read.Txn
 	}
-	s := e.newTxnStory(e.txns.Classify(cycle, e.hard), culprit, txn.Txns(slices.Concat(final.Because, cycle))...)
+	s := e.newTxnStory(e.txns.Classify(cycle), culprit, txn.Txns(slices.Concat(final.Because, cycle))...)
 	s.sayEdges(slices.Concat(final.Because, cycle[:len(cycle)-1]))
+	s.sayNarrowed(final)
 	l, clause := s.txnLink(final)
 	l.closes, l.why = true, "but "+l.why
 	s.links, s.conclusion = append(s.links, l), clause+", which closes a cycle."
@@ -115,8 +143,35 @@ func (s *story) sayEdges(edges []*txn.Edge) {
 	for _, edge := range edges {
 		if l, clause := s.txnLink(edge); !slices.Contains(s.links, l) {
 			s.sayEdges(edge.Because)
+			s.sayNarrowed(edge)
 			s.links, s.context = append(s.links, l), append(s.context, clause+".")
 		}
+	}
+}
+
+// sayNarrowed says why a read has one source although its value has several.
+func (s *story) sayNarrowed(edge *txn.Edge) {
+	if by := edge.NarrowedBy(); by != "" {
+		why := fmt.Sprintf("Several versions of %s have the value that %s found, but %s leaves only one that it can have read.", s.e.cellName(edge.Cell), s.txnRef(edge.Read.Txn), by)
+		if !slices.Contains(s.context, why) {
+			s.context = append(s.context, why)
+		}
+	}
+}
+
+// sayWrite names what x did to a cell.
+func (s *story) sayWrite(x, cell int32) string {
+	c := &s.e.txns.Cells[cell]
+	switch w := c.WriteBy(x); {
+	case s.e.isCounter(cell):
+		_, added := s.e.onCounter(x, cell)
+		return fmt.Sprintf("the %d that %s added", added, s.txnRef(x))
+	case c.IsSet:
+		return fmt.Sprintf("the %s that %s added", valueText(w.List[0]), s.txnRef(x))
+	case c.Grows:
+		return fmt.Sprintf("the %s that %s appended", valueText(w.List[0]), s.txnRef(x))
+	default:
+		return fmt.Sprintf("the %s that %s wrote", valueText(w.Value), s.txnRef(x))
 	}
 }
 
@@ -134,23 +189,20 @@ func (s *story) txnLink(edge *txn.Edge) (l link, clause string) {
 	}
 	r, key, cell := edge.Read, e.cellName(edge.Cell), &e.txns.Cells[edge.Cell]
 	s.cells = append(s.cells, edge.Cell)
-	written := func(x int32) string {
-		switch w := cell.WriteBy(x); {
-		case cell.IsSet:
-			return fmt.Sprintf("the %s that %s added", valueText(w.List[0]), s.txnRef(x))
-		case cell.Grows:
-			return fmt.Sprintf("the %s that %s appended", valueText(w.List[0]), s.txnRef(x))
-		default:
-			return fmt.Sprintf("the %s that %s wrote", valueText(w.Value), s.txnRef(x))
-		}
-	}
+	written := func(x int32) string { return s.sayWrite(x, edge.Cell) }
 	l = link{from: edge.From, to: edge.To, source: Value, dependency: [...]string{txn.Saw: "wr", txn.Missed: "rw", txn.Overwrote: "ww"}[edge.Kind]}
 	switch edge.Kind {
 	case txn.Saw:
 		l.why, l.short = "saw its write to "+key, "saw it"
+		if e.isCounter(edge.Cell) {
+			return l, s.counterClause(edge, written(edge.From))
+		}
 		return l, fmt.Sprintf("%s read %s to %s", b, written(edge.From), key)
 	case txn.Missed:
 		l.why, l.short, l.missed = key+" was read before it was changed", "must come first", true
+		if e.isCounter(edge.Cell) {
+			return l, s.counterClause(edge, written(edge.To))
+		}
 		if cell.Grows {
 			return l, fmt.Sprintf("%s read %s without %s", a, key, written(edge.To))
 		}
@@ -161,7 +213,8 @@ func (s *story) txnLink(edge *txn.Edge) (l link, clause string) {
 	}
 	l.why, l.short = "wrote a later version of "+key, "wrote later"
 	if r == nil {
-		return l, fmt.Sprintf("%s and %s both wrote %s and so cannot overlap: %s committed before %s took its snapshot", a, b, key, a, b)
+		l.why = "also changed " + key + ", and cannot have committed first"
+		return l, fmt.Sprintf("%s and %s both changed %s, so whichever committed first must be in the other's snapshot, and %s is not in that of %s", a, b, key, b, a)
 	}
 	return l, fmt.Sprintf("What %s read from %s shows that %s came before %s", s.txnRef(r.Txn), key, written(edge.From), written(edge.To))
 }

@@ -238,6 +238,9 @@ type Subject struct {
 
 	// ModelOf is set if the keys have different models; see ModelFor.
 	ModelOf func(v *history.View) string
+	// Groups is set if there are several models, and some are transactional. It lists
+	// the operations of v, a Slice of the View, by model.
+	Groups func(v *history.View) []Group
 	// Learns is Model.Learns, of any of the models.
 	Learns bool
 	// Guess is set if registers have unknown initial values. It is Machine for one

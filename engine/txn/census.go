@@ -10,6 +10,13 @@ import (
 // ignores the reads of the transaction that closed it, and goes on until the level
 // holds. complete is false if the budget ended first.
 func (p Problem) Anomalies() (list []*Anomaly, complete bool) {
+	if p.Uses.Numbers {
+		q, exact := p, false
+		if q.Uses, exact = AsRegisters(p.Uses); q.Uses != nil && p.Strength >= Snapshot {
+			list, complete = q.Anomalies()
+		}
+		return list, complete && exact || list == nil && p.Decide(false).Kind == spec.Consistent
+	}
 	uses := *p.Uses
 	uses.Steps = slices.Clone(uses.Steps)
 	p.Uses = &uses

@@ -1,10 +1,6 @@
 package txn
 
-import (
-	"slices"
-
-	"pinyon/engine/order"
-)
+import "slices"
 
 // Class is the kind of an anomaly.
 type Class struct {
@@ -29,8 +25,8 @@ func (f *Flaw) Class(aborted bool) Class {
 	}[f.Kind]
 }
 
-// Classify names a cycle that History.Cycle returned under the given hard order.
-func (h *History) Classify(cycle []*Edge, hard []order.Source) Class {
+// Classify names a cycle that History.Cycle returned.
+func (h *History) Classify(cycle []*Edge) Class {
 	if cycle == nil {
 		return Class{Name: "impossible result"}
 	}
@@ -40,10 +36,10 @@ func (h *History) Classify(cycle []*Edge, hard []order.Source) Class {
 		count[e.Kind]++
 		adjacent = adjacent || e.Kind == Missed && cycle[(i+1)%len(cycle)].Kind == Missed
 	}
-	variant := variantOf(cycle, hard)
+	variant := needs(cycle).suffix()
 	switch {
 	case count[Missed] > 0 && h.losesUpdate(cycle):
-		return Class{"lost update", "G-single"}
+		return Class{"lost update", "G-single" + variant}
 	case !adjacent && slices.ContainsFunc(cycle, restsOnMissed): // a narrower name might blame a level that holds
 		return Class{"cycle of dependencies", "G2-item" + variant}
 	case count[Missed]+count[Saw] == 0:
@@ -53,7 +49,7 @@ func (h *History) Classify(cycle []*Edge, hard []order.Source) Class {
 	case count[Missed] == 0:
 		return Class{"circular information flow", "G1c" + variant}
 	case count[Missed] == 1:
-		return Class{h.nameSingle(cycle, count[Hard] > 0, count[Overwrote] > 0, variant), "G-single" + variant}
+		return Class{h.nameSingle(cycle, count[Hard] > 0, count[Overwrote] > 0), "G-single" + variant}
 	case adjacent:
 		return Class{"write skew", "G2-item" + variant}
 	case count[Overwrote] == 0:
@@ -68,9 +64,9 @@ func restsOnMissed(e *Edge) bool {
 }
 
 // nameSingle names a cycle in which one read missed a write.
-func (h *History) nameSingle(cycle []*Edge, hard, overwrote bool, variant string) string {
+func (h *History) nameSingle(cycle []*Edge, hard, overwrote bool) string {
 	switch first, pair := cycle[0], len(cycle) == 2; {
-	case hard && variant != byProcess:
+	case hard && needs(cycle) != byProcess:
 		return "stale read"
 	case hard && pair:
 		return "session broken"
@@ -94,26 +90,4 @@ func (h *History) losesUpdate(cycle []*Edge) bool {
 	same := func(q *Access) bool { return q.Cell == r.Cell && q.Value == r.Value && q.Version == r.Version }
 	return h.Cells[r.Cell].WriteBy(r.Txn) != nil &&
 		(r.source != several && slices.ContainsFunc(h.Reads[cycle[1].To], same) || cycle[0].Kind == Overwrote && cycle[0].Cell == r.Cell)
-}
-
-// The variants of a Code, by the hard order that its cycle needs.
-const byProcess, byRealTime, byHints = "-process", "-realtime", "-hints"
-
-func variantOf(edges []*Edge, hard []order.Source) string {
-	variants, need := []string{"", byProcess, byRealTime, byHints}, 0
-	for _, e := range edges {
-		own := slices.Index(variants, variantOf(e.Because, hard))
-		if e.Kind == Hard {
-			own = 3
-			for _, s := range hard {
-				if !s.Hint && s.Precedes(e.From, e.To) {
-					if own = min(own, 2); s.Name == order.SessionName {
-						own = 1
-					}
-				}
-			}
-		}
-		need = max(need, own)
-	}
-	return variants[need]
 }

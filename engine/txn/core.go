@@ -23,7 +23,7 @@ type Anomaly struct {
 // proof returns the evidence for a verifier, which knows nothing of the other
 // transactions.
 func (p Problem) proof(h *History, a *Anomaly) *spec.Proof {
-	proof := &spec.Proof{Kind: spec.ProofExhausted, Ops: a.Txns, Transactions: a.Alone && !p.sharesElements(a.Txns)}
+	proof := &spec.Proof{Kind: spec.ProofExhausted, Ops: a.Txns, Transactions: a.Alone && !p.sharesElements(h, a.Txns)}
 	hinted := slices.ContainsFunc(p.Rules.Hard, func(s order.Source) bool { return s.Hint })
 	for _, x := range a.Txns {
 		for _, w := range h.Writes[x] {
@@ -41,17 +41,19 @@ func (p Problem) proof(h *History, a *Anomaly) *spec.Proof {
 	return proof
 }
 
-// sharesElements reports whether another step appends an element that one of txns does.
-func (p Problem) sharesElements(txns []int32) bool {
+// sharesElements reports whether another step adds an element that one of txns does.
+func (p Problem) sharesElements(h *History, txns []int32) bool {
 	met := map[written]bool{}
 	for _, x := range txns {
 		for _, s := range p.Uses.Steps[x] {
-			met[written{s.Cell, s.Value}] = false
+			if w := h.Cells[s.Cell].WriteBy(x); s.Kind == spec.CellAppend || w != nil && slices.Contains(w.List, s.Value) {
+				met[written{s.Cell, s.Value}] = false
+			}
 		}
 	}
 	for _, steps := range p.Uses.Steps {
 		for _, s := range steps {
-			if again, theirs := met[written{s.Cell, s.Value}]; theirs && s.Kind == spec.CellAppend {
+			if again, theirs := met[written{s.Cell, s.Value}]; theirs && s.Kind.Updates() {
 				if met[written{s.Cell, s.Value}] = true; again {
 					return true
 				}
@@ -113,7 +115,7 @@ func (p Problem) ofSuspects(h *History, txns []int32) *Anomaly {
 	if len(a.Txns) <= MaxCycle {
 		a.Cycle = h.Cycle(a.Txns, h.Order(p.Rules.View, p.Rules.Hard))
 	}
-	if a.Class = h.Classify(a.Cycle, p.Rules.Hard); a.Cycle == nil {
+	if a.Class = h.Classify(a.Cycle); a.Cycle == nil {
 		a.Txns = h.withLongestReads(a.Txns)
 	}
 	a.Txns = ascending(append(Txns(a.Cycle), a.Txns...))
@@ -166,6 +168,12 @@ func (h *History) restrict(txns []int32) *History {
 			}
 			own := &Access{Txn: int32(x), Cell: cells[w.Cell], Value: w.Value, Version: w.Version}
 			c := &part.Cells[own.Cell]
+			if f, ok := h.Cells[w.Cell].retried[was]; ok {
+				if c.retried == nil {
+					c.retried = map[int32]floor{}
+				}
+				c.retried[own.Txn] = f
+			}
 			if c.Writes, part.Writes[x] = append(c.Writes, own), append(part.Writes[x], own); w.Version != Unplaced {
 				c.Versions = append(c.Versions, own)
 			}
@@ -206,6 +214,9 @@ func (c *Cell) renumber() func(version int32) int32 {
 	}
 	for _, w := range c.Versions {
 		w.Version = now(w.Version)
+	}
+	for x, f := range c.retried {
+		c.retried[x] = floor{now(f.version), f.read}
 	}
 	return now
 }

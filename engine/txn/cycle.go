@@ -41,7 +41,17 @@ type Edge struct {
 	// to Read, or to To.
 	Because []*Edge
 
-	weight int // roughly how many facts it takes to explain
+	weight int  // roughly how many facts it takes to explain
+	need   need // apart from Because
+}
+
+// NarrowedBy names the order that tells which version Read saw, if several have its
+// value. Otherwise it is "".
+func (e *Edge) NarrowedBy() string {
+	if e.Kind == Hard {
+		return ""
+	}
+	return [...]string{"", "session order", "real time", "the order of the hints"}[e.need]
 }
 
 // Txns lists the transactions that the edges and their reasons mention, in that order.
@@ -76,13 +86,15 @@ type web struct {
 	routes [][]route
 	grew   bool
 	best   route // the lightest cycle
+
+	origins map[*Access]origin
 }
 
 // maxWeight keeps reasons that rest on reasons from growing without bound.
 const maxWeight = 256
 
 func (h *History) newWeb(txns []int32, o Order) *web {
-	w := &web{h: h, hard: o, txns: txns, writes: map[int32][]*Access{}, events: 1}
+	w := &web{h: h, hard: o, txns: txns, writes: map[int32][]*Access{}, events: 1, origins: map[*Access]origin{}}
 	if h.Strength == Prefix || h.Strength == Snapshot {
 		w.events = 2
 	}
@@ -149,7 +161,8 @@ func (w *web) connect() {
 
 // Cycle returns the forbidden cycle among txns that takes the fewest facts to
 // explain, or nil. It ends with the edge that is likeliest to be the bug: the last
-// read to miss a write. Each round of inference is cubic in len(txns).
+// read to miss a write. Its transactions have no cycle that needs less of hard order.
+// Each round of inference is cubic in len(txns).
 func (h *History) Cycle(txns []int32, o Order) []*Edge {
 	w := h.newWeb(txns, o)
 	w.linkHard(o.Commits)
@@ -172,6 +185,11 @@ func (h *History) Cycle(txns []int32, o Order) []*Edge {
 	if cycle == nil {
 		return nil
 	}
+	if n := needs(cycle); n != byValues {
+		if plainer := h.Cycle(Txns(cycle), o.upTo(n-1)); plainer != nil {
+			return plainer
+		}
+	}
 	rank := [...]int{Saw: 1, Overwrote: 2, Missed: 3}
 	at := 1 + slices.Index(cycle, slices.MaxFunc(cycle, func(a, b *Edge) int {
 		return cmp.Or(rank[a.Kind]-rank[b.Kind], cmp.Compare(o.Call[a.From], o.Call[b.From]), int(a.From-b.From))
@@ -190,7 +208,7 @@ func (w *web) linkHard(precedes func(a, b int32) bool) {
 	for _, a := range w.txns {
 		for _, b := range w.txns {
 			if precedes(a, b) {
-				w.add(Edge{From: a, To: b, Kind: Hard, weight: 1})
+				w.add(Edge{From: a, To: b, Kind: Hard, weight: 1, need: w.hard.need(a, b)})
 			}
 		}
 	}
@@ -208,27 +226,42 @@ func (w *web) linkWrite(a *Access) {
 	}
 }
 
-// source is Access.Source, with the help of hard order.
-func (w *web) source(r *Access) (txn int32, ok bool) {
-	if c := &w.h.Cells[r.Cell]; r.source == several && !c.Grows {
-		if sources, _ := w.h.Sources(r, w.hard, c.Writers(r.Value)); len(sources) == 1 {
-			return sources[0], true
-		}
+// origin is the source of a read, or several, and what it takes to know that.
+type origin struct {
+	txn  int32
+	need need
+}
+
+// origin is Access.Source, with the help of as little hard order as will do.
+func (w *web) origin(r *Access) origin {
+	c := &w.h.Cells[r.Cell]
+	if r.source != several || c.Grows {
+		return origin{txn: r.source}
 	}
-	return r.Source()
+	o, known := w.origins[r]
+	if !known {
+		o.txn = several
+		for n := byProcess; n <= byHints && o.txn == several; n++ {
+			if sources, _ := w.h.Sources(r, w.hard.upTo(n), c.Writers(r.Value)); len(sources) == 1 {
+				o = origin{sources[0], n}
+			}
+		}
+		w.origins[r] = o
+	}
+	return o
 }
 
 // linkRead orders r and the writes of its cell.
 func (w *web) linkRead(r *Access, visible func(int32, *Access) route) {
-	source, ok := w.source(r)
+	source := w.origin(r).txn
 	for _, v := range w.writes[r.Cell] {
-		missed := Edge{From: r.Txn, To: v.Txn, Kind: Missed, Cell: r.Cell, Read: r}
-		older := Edge{From: v.Txn, To: source, Kind: Overwrote, Cell: r.Cell, Read: r, weight: 2}
+		missed, older := w.edge(Missed, r.Txn, v.Txn, r), w.edge(Overwrote, v.Txn, source, r)
+		older.weight += 2
 		certain := source == Initial || r.Version != Unplaced
 		switch {
-		case !ok || v.Txn == r.Txn:
+		case source == several || v.Txn == r.Txn:
 		case v.Txn == source || r.holds(v):
-			w.add(saw(v.Txn, r))
+			w.add(w.edge(Saw, v.Txn, r.Txn, r))
 		case w.h.Strength < Prefix:
 			w.linkVisible(visible(v.Txn, r), missed, older, certain)
 		case certain:
@@ -240,8 +273,13 @@ func (w *web) linkRead(r *Access, visible func(int32, *Access) route) {
 	}
 }
 
-func saw(writer int32, r *Access) Edge {
-	return Edge{From: writer, To: r.Txn, Kind: Saw, Cell: r.Cell, Read: r}
+// edge returns an edge that follows from the source of r.
+func (w *web) edge(kind EdgeKind, from, to int32, r *Access) Edge {
+	e := Edge{From: from, To: to, Kind: kind, Cell: r.Cell, Read: r, need: w.origin(r).need}
+	if e.need != byValues {
+		e.weight = 3 // that of hard order
+	}
+	return e
 }
 
 // linkVisible handles a write that a route makes visible to a read. It must be older
@@ -265,13 +303,13 @@ func (w *web) linkVisible(visible route, missed, older Edge, certain bool) {
 func (w *web) visibility() func(writer int32, r *Access) route {
 	h := w.h
 	sees := func(r *Access, writer int32) bool {
-		source, _ := w.source(r)
+		source := w.origin(r).txn
 		v := h.Cells[r.Cell].WriteBy(writer)
 		return source == writer || h.Cells[r.Cell].IsSet && v != nil && r.holds(v)
 	}
 	direct := func(writer int32, reads []*Access) route {
 		if i := slices.IndexFunc(reads, func(r *Access) bool { return sees(r, writer) }); i >= 0 && h.Strength >= MonotonicView {
-			return route{[]*Edge{new(saw(writer, reads[i]))}, 2}
+			return route{[]*Edge{new(w.edge(Saw, writer, reads[i].Txn, reads[i]))}, 2}
 		}
 		return route{}
 	}

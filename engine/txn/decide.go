@@ -3,7 +3,6 @@ package txn
 import (
 	"slices"
 
-	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -18,23 +17,6 @@ type Problem struct {
 	Rules *order.Rules
 	// Spent reports whether the budget has run out.
 	Spent func(states, bytes int64) bool
-}
-
-// Order is hard order, or a part of it.
-type Order struct {
-	Precedes func(a, b int32) bool // a commits before b starts; false for a == b
-	Commits  func(a, b int32) bool // a commits before b does
-	Call     []int64               // only guides choices
-}
-
-// Order returns what the sources of hard order mean at the strength of h.
-func (h *History) Order(v *history.View, hard []order.Source) Order {
-	by := func(hints bool) func(a, b int32) bool {
-		return func(a, b int32) bool {
-			return a != b && slices.ContainsFunc(hard, func(s order.Source) bool { return (hints || !s.Hint) && s.Precedes(a, b) })
-		}
-	}
-	return Order{Precedes: by(h.Strength == Serializable), Commits: by(true), Call: v.Call}
 }
 
 // outcome is the result of one attempt.
@@ -64,13 +46,29 @@ func (b *budget) spent() bool { return b.limit > 0 && b.work > b.limit || b.over
 // Decide looks for a commit order. With explain, the Proof of a violation lists the
 // few transactions that show it.
 func (p Problem) Decide(explain bool) spec.Part {
-	h := New(p.Uses, p.Strength)
-	if h == nil {
-		return spec.Part{Kind: spec.Unknown, Reason: "a set gets an element twice, or a key is used in two ways"}
+	if p.Uses.Numbers {
+		return p.decideCounters(explain)
+	}
+	h, o, part := p.search()
+	switch {
+	case part.Kind == spec.Violation && explain:
+		part.Proof = p.proof(h, p.simplest(h, o))
+	case part.Reason == repeatedElements:
+		return p.withoutRetried(part)
+	}
+	return part
+}
+
+const repeatedElements = "a list or set gets an element twice, which hides what a read of it saw"
+
+// search is Decide for cells other than counters, without an explanation.
+func (p Problem) search() (h *History, o outcome, part spec.Part) {
+	if h = New(p.Uses, p.Strength); h == nil {
+		return nil, o, spec.Part{Kind: spec.Unknown, Reason: "a key is used in two ways"}
 	}
 	b := &budget{over: p.Spent}
-	o := p.attempts(h, b)
-	part := spec.Part{Kind: o.kind, States: b.states(), Reason: o.reason, Placed: o.placed}
+	o = p.attempts(h, b)
+	part = spec.Part{Kind: o.kind, States: b.states(), Reason: o.reason, Placed: o.placed}
 	switch o.kind {
 	case spec.Consistent:
 		pending := p.Uses.Pending
@@ -79,11 +77,9 @@ func (p Problem) Decide(explain bool) spec.Part {
 			part.Witness = part.Witness[:n-1]
 		}
 	case spec.Violation:
-		if part.Proof = (&spec.Proof{Kind: spec.ProofExhausted}); explain {
-			part.Proof = p.proof(h, p.simplest(h, o))
-		}
+		part.Proof = &spec.Proof{Kind: spec.ProofExhausted}
 	}
-	return part
+	return h, o, part
 }
 
 // trialWork bounds the work per transaction of an attempt at a stronger level.
@@ -153,8 +149,9 @@ func (h *History) unordered() bool {
 
 // decide checks h, which has no flaws. It starts from the order line, if that is set.
 func (h *History) decide(r *order.Rules, line []int32, b *budget) (o outcome) {
-	if h.unordered() && h.Strength < Serializable {
-		return outcome{kind: spec.Unknown, reason: "weaker levels need unique elements in each list"}
+	if h.unordered() && h.Strength < Serializable { // the reads of known versions may still convict
+		known := h.restrict(r.View.Positions())
+		known.Partial, known.doubtful, h = true, h.doubtful, known
 	}
 	e := h.newEvents(r, b)
 	if e == nil {
@@ -172,6 +169,9 @@ func (h *History) decide(r *order.Rules, line []int32, b *budget) (o outcome) {
 	}
 	if o.kind == spec.Violation && bridged {
 		return outcome{kind: spec.Unknown, reason: "hints order a pending transaction, and repeated values hide whether it committed"}
+	}
+	if o.kind == spec.Consistent && h.Partial {
+		return outcome{kind: spec.Unknown, reason: repeatedElements}
 	}
 	return o
 }

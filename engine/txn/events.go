@@ -149,6 +149,11 @@ func (e *events) overwrites(x int32) int32 {
 // linkVersions puts the writes of a list or set in order, and each read after its
 // version. From Prefix on, it also comes before the next.
 func (e *events) linkVersions(c *Cell) {
+	for _, w := range c.Writes {
+		if f := c.retried[w.Txn]; f.version > 0 {
+			e.link(c.Versions[f.version-1].Txn, w.Txn, byValue)
+		}
+	}
 	reads := slices.DeleteFunc(slices.Clone(c.Reads), func(r *Access) bool { return r.Version == Unplaced })
 	slices.SortFunc(reads, func(a, b *Access) int { return int(a.Version - b.Version) })
 	for version, made := int32(0), Initial; ; {
@@ -183,7 +188,7 @@ func (c *Cell) after(version int32) (layer []*Access) {
 		return c.Versions[version:c.Versions[version].Version]
 	}
 	for _, w := range c.Writes {
-		if w.Version == Unplaced {
+		if _, retried := c.retried[w.Txn]; w.Version == Unplaced && !retried {
 			layer = append(layer, w)
 		}
 	}

@@ -1,5 +1,5 @@
-// Package txn decides the isolation levels of transactions on registers, lists and
-// sets, and explains violations by cycles with reasons.
+// Package txn decides the isolation levels of transactions on registers, lists, sets
+// and counters, and explains violations by cycles with reasons.
 //
 // The contract:
 //
@@ -11,7 +11,8 @@
 //     of them that the Strength forbids. It may miss one that needs a case
 //     distinction.
 //  4. Decide is exact unless it answers Unknown: it finds a commit order that obeys
-//     hard order and explains every read, or proves that there is none.
+//     hard order and explains every read, or proves that there is none. What it cannot
+//     decide of one cell does not hide a violation in the others.
 //  5. A pending transaction reads nothing. If nobody can have seen it, it writes
 //     nothing either. Otherwise, that it never happened is the same as that it came
 //     last, so every order here includes all transactions.
@@ -70,6 +71,8 @@ type Cell struct {
 	Versions []*Access
 	Longest  *Access
 
+	sums    bool                        // its writes add to a number (counters.go)
+	retried map[int32]floor             // by transaction: writes that need not come later (dirty.go)
 	shown   []*Access                   // reads that only show the order of writes
 	writers map[history.Value][]*Access // by value, or by each element; made on demand
 }
@@ -80,6 +83,7 @@ type History struct {
 	Cells         []Cell
 	Reads, Writes [][]*Access // by transaction; the reads in program order, one write per cell
 	Flaws         []Flaw      // Versions may then be cut short
+	Partial       bool        // repeated elements are left out, so only a violation counts
 
 	ambiguous []*Access // the reads whose source the values do not determine
 	doubtful  []int32   // pending transactions that may or may not have been seen
@@ -87,7 +91,7 @@ type History struct {
 }
 
 // New analyzes the steps. It returns nil unless each cell is used in one way only,
-// as a register, a list or a set that gets no element twice.
+// as a register, a list or a set.
 func New(uses *spec.CellUses, strength Strength) *History {
 	if uses == nil || uses.Numbers {
 		return nil
@@ -96,6 +100,13 @@ func New(uses *spec.CellUses, strength Strength) *History {
 	if !h.layOut(uses) {
 		return nil
 	}
+	if strength > ReadUncommitted && slices.ContainsFunc(h.Cells, func(c Cell) bool { return c.IsSet }) {
+		if rest := withoutRepeats(uses); rest != nil {
+			h = New(rest, strength)
+			h.Partial = true
+			return h
+		}
+	}
 	for x, steps := range uses.Steps {
 		for i := range steps {
 			if s := &steps[i]; s.Kind.Updates() {
@@ -103,11 +114,6 @@ func New(uses *spec.CellUses, strength Strength) *History {
 			} else {
 				h.read(int32(x), s, steps[i:])
 			}
-		}
-	}
-	for i := range h.Cells {
-		if c := &h.Cells[i]; c.IsSet && c.repeats() {
-			return nil
 		}
 	}
 	if strength == ReadUncommitted {
@@ -119,6 +125,8 @@ func New(uses *spec.CellUses, strength Strength) *History {
 			h.orderLayers(c)
 		case c.Grows:
 			h.orderVersions(c)
+		case c.sums:
+			h.boundSums(c)
 		default:
 			h.findWriters(c, uses)
 		}
@@ -147,11 +155,12 @@ func (h *History) layOut(uses *spec.CellUses) bool {
 		writes := 0
 		for i := range steps {
 			kind, c, count := steps[i].Kind, &h.Cells[steps[i].Cell], &counts[steps[i].Cell]
-			grows, isSet := kind != spec.CellRead && kind != spec.CellWrite, kind == spec.CellReadSet || kind == spec.CellInsert
+			isSet := kind == spec.CellReadSet || kind == spec.CellInsert
+			grows := isSet || kind == spec.CellReadList || kind == spec.CellAppend
 			if count.all > 0 && (c.Grows != grows || c.IsSet != isSet) {
 				return false
 			}
-			c.Grows, c.IsSet = grows, isSet
+			c.Grows, c.IsSet, c.sums = grows, isSet, c.sums || kind == spec.CellAdd
 			if count.all++; kind.Updates() {
 				writes++
 				count.writes++
@@ -206,6 +215,9 @@ func (h *History) read(x int32, s *spec.CellUse, rest []spec.CellUse) {
 	case c.Grows:
 		if !h.trim(r, s.List, w) {
 			return
+		}
+		if h.Strength == ReadUncommitted {
+			rest = nil // see surePart
 		}
 		if w != nil {
 			c.showOwn(r, w, rest)
@@ -285,6 +297,9 @@ func (h *History) dropUnseen(pending []bool) {
 	for i := range h.Cells {
 		for _, w := range h.Cells[i].Versions {
 			seen[w.Txn] = true
+		}
+		for _, w := range h.Cells[i].Writes {
+			maybe[w.Txn] = maybe[w.Txn] || h.Cells[i].sums
 		}
 		for _, r := range h.Cells[i].Reads {
 			if r.source >= 0 {

@@ -148,6 +148,12 @@ func (c *Cell) shows(a, b *Access) *Access {
 	if a.Version == Unplaced || b.Version != Unplaced && b.Version <= a.Version {
 		return nil
 	}
+	if f, retried := c.retried[b.Txn]; retried {
+		if a.Version > f.version {
+			return nil
+		}
+		return f.read
+	}
 	best, need := c.Longest, a.Version
 	if !c.IsSet { // a list with both is easier to read
 		need = max(need, b.Version)

@@ -23,7 +23,7 @@ var (
 	explained = flag.Int("isolation.explained", 1000, "random histories whose evidence is checked")
 )
 
-var modelOf = [...]string{isolation.Register: "rw-register", isolation.List: "list-append", isolation.Set: "txn-set"}
+var modelOf = [...]string{isolation.Register: "rw-register", isolation.List: "list-append", isolation.Set: "txn-set", isolation.Counter: "txn-counter"}
 
 func check(t testing.TB, text string, o pinyon.Options) *pinyon.Result {
 	t.Helper()

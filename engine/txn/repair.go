@@ -10,6 +10,7 @@ package txn
 //  4. List, unknown version: the writes before r do not start as they do now. Two
 //     neighbors swap, or a write that r may have seen joins them.
 //  5. At Snapshot, one of two writers of a cell commits before the other starts.
+//  6. Sum: a write that brings it closer to what r read changes sides.
 //
 // Literals that contradict hard order are left out.
 
@@ -37,6 +38,8 @@ const recent = 32
 func (s *serializer) repair(r *Access) (conflict *clause) {
 	source, known := r.Source()
 	switch isList := s.h.Cells[r.Cell].Grows; {
+	case s.h.Cells[r.Cell].sums:
+		return s.balance(r)
 	case isList && known:
 		return s.displace(r, Initial) // as for the initial value, the write cannot move ahead
 	case isList:
@@ -156,6 +159,35 @@ func (s *serializer) reorder(r *Access) (conflict *clause) {
 	}
 	if conflict = s.add(c); conflict == nil && !s.holds[c.literals[0]] {
 		s.satisfy(c)
+	}
+	return conflict
+}
+
+// literalWork is the work of a literal of rule 6, which mostly takes a new variable.
+const literalWork = 128
+
+// balance applies rule 6. It first tries a write that fits, and was called near r.
+func (s *serializer) balance(r *Access) (conflict *clause) {
+	lack, start := r.amount()-s.totals[r.Cell], s.e.start[r.Txn]
+	c, cost := &clause{txns: []int32{r.Txn}}, map[literal]int64{}
+	for _, w := range s.h.Cells[r.Cell].Writes {
+		n, had := w.amount(), len(c.literals)
+		switch seen := s.place[w.Txn] < s.place[start]; {
+		case w.Txn == r.Txn || n == 0:
+		case seen && (n > 0) != (lack > 0):
+			s.allow(c, start, w.Txn)
+		case !seen && (n > 0) == (lack > 0):
+			s.allow(c, w.Txn, start)
+		}
+		if len(c.literals) > had {
+			misfit := [...]int64{4, 1, 64}[1+cmp.Compare(max(n, -n), max(lack, -lack))]
+			cost[c.literals[had]], c.txns = misfit*int64(max(w.Txn-r.Txn, r.Txn-w.Txn)), append(c.txns, w.Txn)
+		}
+	}
+	s.work += int64(len(s.h.Cells[r.Cell].Writes)/16 + literalWork*len(c.literals))
+	if conflict = s.add(c); conflict == nil && !s.holds[c.literals[0]] {
+		open := slices.DeleteFunc(slices.Clone(c.literals), s.fails)
+		s.decide(slices.MinFunc(open, func(a, b literal) int { return cmp.Compare(cost[a], cost[b]) }))
 	}
 	return conflict
 }

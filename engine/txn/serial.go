@@ -27,6 +27,7 @@ type serializer struct {
 	h *History
 
 	written [][]*Access // by cell: the writes replayed
+	totals  []int64     // by cell: their sum, if it has one
 	undo    []replayed
 
 	choices map[*Access][]choice
@@ -48,7 +49,8 @@ func (e *events) serialize(line []int32, center bool) outcome {
 		back = e.arrange(guess())
 	}
 	s := &serializer{learner: learner{graph: &e.graph, pairs: map[[2]int32]literal{}}, e: e, h: e.h,
-		written: make([][]*Access, len(e.h.Cells)), choices: map[*Access][]choice{}, lemmas: map[lemma]*clause{}}
+		written: make([][]*Access, len(e.h.Cells)), totals: make([]int64, len(e.h.Cells)),
+		choices: map[*Access][]choice{}, lemmas: map[lemma]*clause{}}
 	if back == nil && registers {
 		if wrong, _ := s.replay(); wrong != nil {
 			back = e.infer(guess)
@@ -119,6 +121,9 @@ func (s *serializer) violation(conflict *clause) outcome {
 func (s *serializer) replay() (wrong *Access, overlaps bool) {
 	for n := len(s.undo) - 1; n >= 0 && s.undo[n].place >= s.moved; n-- {
 		cell := s.undo[n].cell
+		if s.h.Cells[cell].sums {
+			s.totals[cell] -= s.written[cell][len(s.written[cell])-1].amount()
+		}
 		s.written[cell], s.undo = s.written[cell][:len(s.written[cell])-1], s.undo[:n]
 	}
 	for ; int(s.moved) < len(s.line); s.moved++ {
@@ -140,6 +145,9 @@ func (s *serializer) replay() (wrong *Access, overlaps bool) {
 			if len(s.written[w.Cell]) > 0 && s.place[s.lastWriter(w.Cell)] > s.place[s.e.overwrites(x)] {
 				return w, true
 			}
+			if s.h.Cells[w.Cell].sums {
+				s.totals[w.Cell] += w.amount()
+			}
 			s.written[w.Cell], s.undo = append(s.written[w.Cell], w), append(s.undo, replayed{s.moved, w.Cell})
 		}
 	}
@@ -152,6 +160,8 @@ func (s *serializer) legal(r *Access) bool {
 	switch c, written := &s.h.Cells[r.Cell], s.written[r.Cell]; {
 	case r.Version != Unplaced: // the graph keeps the versions in order
 		return int(r.Version) == len(written)
+	case c.sums:
+		return r.amount() == s.totals[r.Cell]
 	case c.Grows:
 		fit, rest := match(written, r.List)
 		return fit == len(written) && len(rest) == 0

@@ -25,15 +25,27 @@ func without(list, drop []history.Value) []history.Value {
 // subtract is trim for a set.
 func (h *History) subtract(r *Access, seen []history.Value, w *Access) bool {
 	initial, _ := h.Cells[r.Cell].Initial.Elems()
-	if r.List = without(seen, initial); len(r.List) != len(seen)-len(initial) {
-		h.flaw(Truncated, r, r.Txn, history.Absent)
-		return false
+	has := func(elems []history.Value) bool {
+		return !slices.ContainsFunc(elems, func(v history.Value) bool {
+			_, ok := slices.BinarySearchFunc(seen, v, history.Compare)
+			return !ok
+		})
 	}
-	if n := len(r.List); w != nil {
-		if r.List = without(r.List, w.List); len(r.List) != n-len(w.List) {
-			h.flaw(Internal, r, r.Txn, history.Absent)
+	for i := 1; i < len(seen); i++ {
+		if seen[i-1] == seen[i] {
+			h.flaw(Duplicate, r, r.Txn, seen[i])
 			return false
 		}
+	}
+	switch r.List = without(seen, initial); {
+	case !has(initial):
+		h.flaw(Truncated, r, r.Txn, history.Absent)
+		return false
+	case w != nil && !has(w.List):
+		h.flaw(Internal, r, r.Txn, history.Absent)
+		return false
+	case w != nil:
+		r.List = without(r.List, w.List)
 	}
 	return true
 }
@@ -56,14 +68,12 @@ func (h *History) orderLayers(c *Cell) {
 // newLayer returns the writes that r has and c.Longest lacks, unless r has a flaw.
 func (h *History) newLayer(c *Cell, r *Access) (layer []*Access, ok bool) {
 	old, found := 0, map[*Access][]history.Value{}
-	for i, v := range r.List {
+	for _, v := range r.List {
 		switch writers := c.Writers(v); {
 		case writers == nil:
 			h.flaw(Unwritten, r, r.Txn, v)
 		case writers[0].Txn == r.Txn:
 			h.flaw(Internal, r, r.Txn, v)
-		case i > 0 && r.List[i-1] == v:
-			h.flaw(Duplicate, r, writers[0].Txn, v)
 		case writers[0].Version != Unplaced:
 			old++
 			continue

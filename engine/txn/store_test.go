@@ -43,13 +43,17 @@ func (s store) run() string {
 		}
 		in, out := s.transact(rng, logs, begun-rng.IntN(s.lag+1), commit)
 		op := map[string]any{"process": client + len(idle)*crashes[client], "f": "txn", "in": in, "invoke": 2 * max(begun, 0), "outcome": "info"}
-		if idle[client] = commit + 1 + rng.IntN(4); rng.IntN(50) > 0 || s.model == "txn-counter" {
+		if idle[client] = commit + 1 + rng.IntN(4); rng.IntN(50) > 0 {
 			op["out"], op["return"], op["outcome"], op["hints"] = out, 2*idle[client]-1, "ok", map[string]int{"commit": commit}
 		} else {
 			crashes[client]++
 		}
 		line, _ := json.Marshal(op)
 		fmt.Fprintf(&text, "%s\n", line)
+		if s.model == "txn-counter" && commit%70 == 0 { // it timed out, and never happened
+			line, _ = json.Marshal(map[string]any{"process": fmt.Sprint("lost", commit), "f": "txn", "in": in, "invoke": 2 * commit, "outcome": "info"})
+			fmt.Fprintf(&text, "%s\n", line)
+		}
 	}
 	return text.String()
 }
@@ -134,6 +138,24 @@ func TestLongHistories(t *testing.T) {
 				}
 			}
 			t.Logf("%v: thousands of states:%s", s, states)
+		}
+	}
+}
+
+// Of the transactions that time out, some committed. The reads show how much they added.
+func TestCountersWithTimeouts(t *testing.T) {
+	for _, s := range []store{{keys: 10, values: 1}, {keys: 5, values: 5}, {keys: 10, values: 5, lag: 10}} {
+		for _, s.strength = range []txn.Strength{txn.Snapshot, txn.Serializable} {
+			s.model, s.txns, s.readFirst = "txn-counter", *long, true
+			subject := bind(t, s.run(), "")
+			for _, l := range txn.Levels {
+				if l.Strength < txn.Snapshot || !s.keeps().Implies(l) {
+					continue
+				}
+				if v := decide(t, subject, l.Name, consistency.Options{Mute: true, MaxStates: 1000 * int64(s.txns)}); v.Kind != spec.Consistent {
+					t.Errorf("%+v: %s: %v: %s", s, l.Name, v.Kind, v.Parts[0].Reason)
+				}
+			}
 		}
 	}
 }

@@ -1,7 +1,7 @@
 package txn_test
 
-// The reference knows neither hints nor counters nor repeated list elements. Here the
-// verifier stands in for it, as it tries every order of a small history.
+// The reference knows no hints. Here the verifier stands in for it, as it tries every
+// order of a small history.
 
 import (
 	"fmt"

@@ -62,7 +62,7 @@ func (f *File) Check(s *spec.Subject, extra func(a, b int32) bool) (Result, erro
 		return r, nil
 	}
 	iso, isolated := f.isolation()
-	if isolated && iso.sight == afterPast && !s.Transactional {
+	if isolated && iso.sight == afterPast && f.ofSingleOperations(s) {
 		single := *f
 		single.Level, f, isolated = "causal-convergence", &single, false
 	}

@@ -170,7 +170,7 @@ func NewFile(s *spec.Subject, level string, v *spec.Verdict) *File {
 			if p.Proof.Kind == spec.ProofCore {
 				part.Core = ids(s, p.Proof.Ops)
 			}
-			if p.Proof.Transactions && s.Transactional {
+			if p.Proof.Transactions && s.TransactionalFor(s.View.Slice(p.Proof.Ops)) {
 				part.Transactions = ids(s, p.Proof.Ops)
 			}
 			if p.Proof.Kind == spec.ProofHints {

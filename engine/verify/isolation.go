@@ -64,10 +64,6 @@ func (c *checker) transactions(p *FilePart, kind spec.Kind, members []int32) (r 
 		return r, false
 	}
 	s := c.subject
-	uses := spec.CellsOf(s.Machine(context.Background(), s.View, false))
-	if !s.Transactional || uses == nil { // a serial order satisfies every level
-		return cannot("part %q: model %s has no transactions to check at level %s", p.Key, s.Model, c.file.Level), kind == spec.Violation
-	}
 	named, seen := []int32{}, map[int32]bool{}
 	for _, id := range slices.Concat(p.Order, p.Transactions) {
 		x, ok := c.at[id]
@@ -76,20 +72,78 @@ func (c *checker) transactions(p *FilePart, kind spec.Kind, members []int32) (r 
 		}
 		named, seen[x] = append(named, x), true
 	}
-	e := newExecution(uses, l.sight, func(a, b int32) bool { return c.Holds(s.View, a, b) }, c.extra)
+	uses := s.Transactions(context.Background(), s.View, named[:len(p.Order)])
+	if uses == nil { // a serial order satisfies every level
+		return cannot("part %q: model %s has no transactions to check at level %s", p.Key, s.Model, c.file.Level), kind == spec.Violation
+	}
+	start := func() *execution {
+		return newExecution(uses, l.sight, func(a, b int32) bool { return c.Holds(s.View, a, b) }, c.extra)
+	}
 	switch {
-	case kind == spec.Violation && p.Transactions != nil && !uses.Numbers:
-		return e.refutes(p.Key, named), true
-	case kind == spec.Violation && len(members) <= maxTried:
-		return e.refutes(p.Key, members), true
+	case kind == spec.Violation && p.Transactions != nil && !touchCounters(uses, named):
+		return start().refutes(p.Key, named), true
 	case kind == spec.Violation:
-		return cannot("part %q relies on an exhaustive search", p.Key), true
+		return c.refutesAll(p.Key, members, start), true
 	case c.file.Split:
 		return refuse("level %s spans all keys, so the proof must have one part", c.file.Level), true
 	case slices.ContainsFunc(members, func(x int32) bool { return !seen[x] && !s.View.Info[x] }):
 		return refuse("part %q: the order lacks a completed transaction", p.Key), true
+	case s.Groups == nil:
+		return start().confirms(p.Key, named), true
 	}
-	return e.confirms(p.Key, named), true
+	if _, err := c.witness(s, c.extra, members, named); err == nil {
+		return r, false // a serial order, which may be too long for confirms
+	}
+	for _, g := range s.Groups(s.View) {
+		own := slices.DeleteFunc(slices.Clone(named), func(x int32) bool { _, ok := slices.BinarySearch(g.Ops, x); return !ok })
+		if g.Transactional {
+			continue
+		}
+		if _, err := c.witness(s, c.extra, g.Ops, own); err != nil {
+			return refuse("part %q: %v", p.Key, err), true
+		}
+	}
+	return start().confirms(p.Key, named), true
+}
+
+// ofSingleOperations reports whether the file is about causal-convergence, and not about
+// the same level for transactions.
+func (f *File) ofSingleOperations(s *spec.Subject) bool {
+	if s.Groups == nil || f.Level == "causal-convergence" {
+		return !s.Transactional
+	}
+	return slices.ContainsFunc(f.Parts, func(p FilePart) bool { return p.Pattern != nil || len(p.Saw)+len(p.Arbitration)+len(p.Views) > 0 })
+}
+
+// touchCounters reports whether txns have a step on a cell that some transaction adds to.
+func touchCounters(uses *spec.CellUses, txns []int32) bool {
+	counters := map[int32]bool{}
+	for _, steps := range uses.Steps {
+		for _, s := range steps {
+			if s.Kind == spec.CellAdd {
+				counters[s.Cell] = true
+			}
+		}
+	}
+	return slices.ContainsFunc(txns, func(x int32) bool {
+		return slices.ContainsFunc(uses.Steps[x], func(s spec.CellUse) bool { return counters[s.Cell] || s.Kind == spec.CellRestZero })
+	})
+}
+
+// refutesAll tries every order of the members, or of those of one model, if they are few.
+func (c *checker) refutesAll(key string, members []int32, start func() *execution) Result {
+	s := c.subject
+	if len(members) <= maxTried && s.TransactionalFor(s.View.Slice(members)) {
+		return start().refutes(key, members)
+	}
+	if s.Groups != nil && !c.file.Split {
+		for _, g := range s.Groups(s.View) {
+			if g.Transactional && len(g.Ops) <= maxTried && start().refutes(key, g.Ops).Answer == Accepted {
+				return Result{}
+			}
+		}
+	}
+	return cannot("part %q relies on an exhaustive search", key)
 }
 
 // confirms checks a commit order.

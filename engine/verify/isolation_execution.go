@@ -151,27 +151,53 @@ func (e *execution) misses(x, cell int32, i int) bool {
 	return slices.ContainsFunc(knowing, func(a int32) bool { return sees(x, a) })
 }
 
-// ends checks what is left of read uncommitted once the order is complete: without the
-// elements of failed and pending transactions, each list read starts the final list.
+// ends checks what is left of read uncommitted once the order is complete. An element is
+// dirty if a failed or pending transaction appended it, even if a completed one did too.
+// In a read, any other comes after all that completed transactions appended before it.
 func (e *execution) ends() bool {
 	if e.sight != anyWrite {
 		return true
 	}
-	unsure := map[cellValue]bool{}
+	unsure, final := map[cellValue]bool{}, map[int32][]history.Value{}
 	for x, steps := range e.uses.Steps {
 		for i := 0; e.uses.Pending[x] && i < len(steps); i++ {
 			unsure[cellValue{steps[i].Cell, steps[i].Value}] = true
 		}
 	}
 	for _, x := range e.order {
+		for _, s := range e.updates[x] {
+			if !e.uses.Pending[x] && s.Value != history.Absent {
+				final[s.Cell] = append(final[s.Cell], s.Value)
+			}
+		}
+	}
+	for _, x := range e.order {
 		for _, r := range e.reads[x] {
 			dirty := func(v history.Value) bool { return unsure[cellValue{r.Cell, v}] || e.uses.Aborted(r.Cell, v) }
-			seen := slices.DeleteFunc(slices.Clone(r.List), dirty)
-			all := slices.DeleteFunc(slices.Clone(e.versions[r.Cell][len(e.versions[r.Cell])-1].elems), dirty)
-			if r.Kind == spec.CellReadList && (len(seen) > len(all) || !slices.Equal(seen, all[:len(seen)])) {
+			if r.Kind == spec.CellReadList && !starts(r.List, slices.Concat(e.versions[r.Cell][0].elems, final[r.Cell]), dirty) {
 				return false
 			}
 		}
+	}
+	return true
+}
+
+// starts reports whether read is a prefix of list, except that it may have more dirty
+// elements, or have them earlier.
+func starts(read, list []history.Value, dirty func(history.Value) bool) bool {
+	shown := map[history.Value]int{}
+	for _, v := range read {
+		if dirty(v) {
+			shown[v]++
+			continue
+		}
+		for ; len(list) > 0 && shown[list[0]] > 0; list = list[1:] {
+			shown[list[0]]--
+		}
+		if len(list) == 0 || list[0] != v {
+			return false
+		}
+		list = list[1:]
 	}
 	return true
 }

@@ -153,13 +153,15 @@ func (e *execution) supplied(r txnRead, supply map[cellValue]int) bool {
 	}
 	need := map[history.Value]int{}
 	for _, v := range r.List {
-		need[v]++
+		if need[v]++; need[v] > 1 && r.Kind == spec.CellReadSet {
+			return false
+		}
 	}
 	for _, v := range known.elems {
 		need[v]--
 	}
 	for v, n := range need {
-		if lacking := n - supply[cellValue{r.Cell, v}]; n < 0 || lacking > 1 || lacking == 1 && !e.uses.Aborted(r.Cell, v) {
+		if lacking := n - supply[cellValue{r.Cell, v}]; n < 0 || lacking > 0 && lacking > e.uses.Failures(r.Cell, v) {
 			return false
 		}
 	}

@@ -197,8 +197,10 @@ func (s *search) returns(n, i, cut int) bool {
 		return read.Value == latest(values)
 	case List:
 		return slices.Equal(read.Elems, values)
+	case Counter:
+		return read.Value == sum(values)
 	}
-	return len(read.Elems) == len(values) && containsAll(read.Elems, values)
+	return len(distinct(read.Elems)) == len(read.Elems) && containsAll(read.Elems, values) && containsAll(values, read.Elems)
 }
 
 // version lists the updates of key by order[:cut]. It uses the scratch space.
@@ -229,6 +231,28 @@ func latest(values []int) int {
 		return Nil
 	}
 	return values[len(values)-1]
+}
+
+func sum(values []int) (n int) {
+	for _, v := range values {
+		n += v
+	}
+	return n
+}
+
+func distinct(values []int) []int { return slices.Compact(slices.Sorted(slices.Values(values))) }
+
+// within reports whether list has each of values, and at least as often.
+func within(values, list []int) bool {
+	list = slices.Clone(list)
+	for _, v := range values {
+		i := slices.Index(list, v)
+		if i < 0 {
+			return false
+		}
+		list = slices.Delete(list, i, i+1)
+	}
+	return true
 }
 
 func containsAll(list, values []int) bool {

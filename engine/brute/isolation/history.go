@@ -27,11 +27,12 @@ const (
 // Kind is the type of a key.
 type Kind uint8
 
-// A Register starts as Nil. A List or Set starts empty, and gets no element twice.
+// A Register starts as Nil. A List or Set starts empty, and a Counter at 0.
 const (
 	Register Kind = iota
 	List
 	Set
+	Counter
 )
 
 // Nil is the initial value of a register. It may also be written.
@@ -42,7 +43,7 @@ type Step struct {
 	Kind  Kind
 	Read  bool
 	Key   int
-	Value int   // what is written, appended or added, or read from a register
+	Value int   // what is written, appended or added, or read from a register or counter
 	Elems []int // what is read from a list or set
 }
 
@@ -92,7 +93,7 @@ func EDN(txns []Txn) string {
 func (s Step) edn(completed bool) string {
 	f, value := "r", "nil"
 	if !s.Read {
-		f = [...]string{"w", "append", "add"}[s.Kind]
+		f = [...]string{"w", "append", "add", "add"}[s.Kind]
 	}
 	switch {
 	case s.Read && !completed:

@@ -10,12 +10,27 @@ import (
 func Random(seed uint64, size int) ([]Txn, Kind) {
 	g := generator{Rand: rand.New(rand.NewPCG(seed, 18))}
 	g.level, g.kind = levels[g.IntN(len(levels))], [...]Kind{Register, Register, List, List, Set}[g.IntN(5)]
+	return g.history(size)
+}
+
+// Varied is Random with counters, elements that repeat, and many transactions that fail
+// or time out, some of which are retried.
+func Varied(seed uint64, size int) ([]Txn, Kind) {
+	g := generator{Rand: rand.New(rand.NewPCG(seed, 19)), varied: true}
+	g.level, g.kind = levels[max(0, g.IntN(len(levels)+3)-3)], [...]Kind{Register, List, List, Set, Counter, Counter}[g.IntN(6)]
+	return g.history(size)
+}
+
+func (g *generator) history(size int) ([]Txn, Kind) {
 	if g.oneIn(4) {
 		size = 2 + g.IntN(size-1)
 	}
 	g.txns = make([]Txn, size)
 	g.schedule()
 	g.plan()
+	if g.varied {
+		g.vary()
+	}
 	g.run()
 	if g.oneIn(3) {
 		g.corrupt()
@@ -27,6 +42,7 @@ type generator struct {
 	*rand.Rand
 	search
 	kind   Kind
+	varied bool
 	values int // the largest value written
 }
 
@@ -42,7 +58,7 @@ func (g *generator) schedule() {
 		switch t := running[c]; {
 		case t != nil:
 			t.Return, running[c] = now, nil
-			if g.oneIn(8) {
+			if g.oneIn(8) || g.varied && g.oneIn(5) {
 				t.Status = Fail + Status(g.IntN(2))
 			}
 			if t.Status == Pending {
@@ -92,6 +108,24 @@ func (g *generator) plan() {
 			}
 		}
 		g.txns[i].Steps = steps
+	}
+}
+
+// vary makes values repeat, and lets other transactions retry those that did not complete.
+func (g *generator) vary() {
+	few, least := g.kind == Counter || g.oneIn(4), 1
+	if g.kind == Counter && g.oneIn(4) {
+		least = -1
+	}
+	for _, t := range g.txns {
+		for i := 0; few && i < len(t.Steps); i++ {
+			t.Steps[i].Value = least + g.IntN(3)
+		}
+	}
+	for _, t := range g.txns {
+		if t.Status != OK && g.oneIn(2) {
+			g.txns[g.IntN(len(g.txns))].Steps = slices.Clone(t.Steps[:1+g.IntN(len(t.Steps))])
+		}
 	}
 }
 
@@ -157,9 +191,21 @@ func (g *generator) fillReads(n int) {
 		if g.sees == uncommitted && len(values) > 0 && g.oneIn(3) {
 			values = values[:len(values)-1] // possibly an intermediate state
 		}
-		if values = updates(values, steps[:i], read.Key); g.kind == Register {
+		for _, t := range g.txns {
+			for _, v := range updates(nil, t.Steps, read.Key) {
+				if k := slices.Index(values, v); g.varied && g.sees == uncommitted && t.Status == Fail && k >= 0 && g.oneIn(2) {
+					values = slices.Delete(values, k, k+1) // rolled back
+				}
+			}
+		}
+		switch values = updates(values, steps[:i], read.Key); {
+		case g.kind == Register:
 			read.Value = latest(values)
-		} else {
+		case g.kind == Counter:
+			read.Value = sum(values)
+		case g.kind == Set && g.varied:
+			read.Elems = distinct(values)
+		default:
 			read.Elems = slices.Clone(values)
 		}
 	}
@@ -182,7 +228,7 @@ func (g *generator) corrupt() {
 		return
 	}
 	switch n, e := len(read.Elems), 1+g.IntN(g.values+1); {
-	case g.kind == Register:
+	case g.kind == Register || g.kind == Counter:
 		read.Value = g.IntN(g.values + 2)
 	case n > 1 && g.kind == List && g.oneIn(3):
 		k := g.IntN(n - 1)

@@ -30,17 +30,18 @@ func (s *search) plausible(t, i int) bool {
 		return read.Value == latest(own)
 	case read.Kind == Register:
 		return read.Value == Nil || slices.Contains(others, read.Value)
+	case read.Kind == Counter: // some additions may be undone, or half done
+		return read.Value == 0 || len(own)+len(others) > 0
+	case read.Kind == Set:
+		return containsAll(read.Elems, own) && within(read.Elems, distinct(slices.Concat(own, others)))
 	}
-	for k, e := range read.Elems {
-		if slices.Contains(read.Elems[:k], e) || !slices.Contains(own, e) && !slices.Contains(others, e) {
-			return false
-		}
-	}
-	return containsAll(read.Elems, own) && (read.Kind == Set || slices.Equal(read.Elems[len(read.Elems)-len(own):], own))
+	n := len(read.Elems) - len(own)
+	return n >= 0 && slices.Equal(read.Elems[n:], own) && within(read.Elems[:n], others)
 }
 
-// listsAgree reports whether order[:n] extends to an order of the OK transactions
-// in which each list read, restricted to their elements, is a prefix of their appends.
+// listsAgree reports whether order[:n] extends to an order of the OK transactions in
+// which each element of a list read follows all their earlier appends. An element is
+// exempt if it may stem from another transaction.
 func (s *search) listsAgree(n int) bool {
 	for t := range s.txns {
 		if s.required.has(t) && !s.first[n].has(t) {
@@ -51,13 +52,18 @@ func (s *search) listsAgree(n int) bool {
 	}
 	return s.first[n] == s.required && s.everyRead(func(t, i int) bool {
 		read := &s.txns[t].Steps[i]
-		all, next := s.version(n, read.Key), 0
-		for _, e := range read.Elems {
-			if at := slices.Index(all, e); at >= 0 && read.Kind == List {
-				if at != next {
-					return false
-				}
-				next++
+		all := s.version(n, read.Key)
+		for k, e := range read.Elems {
+			attempted := func(u Txn) bool { return u.Status != OK && slices.Contains(updates(nil, u.Steps, read.Key), e) }
+			if read.Kind != List || slices.ContainsFunc(s.txns, attempted) {
+				continue
+			}
+			at := 0 // of this e in all: the first that the read has not shown yet
+			for at < len(all) && within(all[:at+1], read.Elems[:k]) {
+				at++
+			}
+			if at == len(all) || all[at] != e {
+				return false
 			}
 		}
 		return true

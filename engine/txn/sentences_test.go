@@ -1,0 +1,280 @@
+package txn_test
+
+// Every sentence of an explanation is checked against the history as it was recorded.
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"pinyon"
+	"pinyon/consistency/anomaly"
+	"pinyon/engine/brute/isolation"
+	"pinyon/engine/txn"
+)
+
+// told is a history with its explanation.
+type told struct {
+	txns []isolation.Txn
+	kind isolation.Kind
+	*anomaly.Anomaly
+}
+
+// said is what a sentence names, in its order.
+type said struct {
+	who    []isolation.Txn
+	values []int
+	key    int
+}
+
+// In the pattern of a sentence, P is a transaction, V a value and K a key.
+var (
+	placeholders = strings.NewReplacer("P", `(p\d+(?: \(line \d+\))?)`, "V", `(-?\d+|null|nil)`, "K", `(key \d+)`)
+	flourish     = regexp.MustCompile(`(, which closes a cycle|: a fractured read, which saw only a part of that transaction)?\.$`)
+)
+
+var claims = map[string]func(h told, s said) bool{
+	`P finished (?:.* )?before P started`: func(_ told, s said) bool { return follows(s.who[0], s.who[1]) },
+	`P ran before P in the same session`: func(_ told, s said) bool {
+		return follows(s.who[0], s.who[1]) && s.who[0].Process == s.who[1].Process
+	},
+	`P read the V that P (?:wrote|appended|added) to K`: func(h told, s said) bool {
+		return h.kind != isolation.Counter && s.found(0, 0) && h.wrote(s, 1, 0)
+	},
+	`P read K without the V that P (?:appended|added)`: func(h told, s said) bool {
+		return h.wrote(s, 1, 0) && s.reads(0, func(r isolation.Step, _ int) bool { return count(r.Elems, s.values[0]) < h.supply(s, 0) })
+	},
+	`P read the initial value of K, not the V that P wrote`: func(h told, s said) bool {
+		return h.wrote(s, 1, 0) && s.reads(0, func(r isolation.Step, _ int) bool { return r.Value == isolation.Nil })
+	},
+	`P read the V that P wrote to K, which is older than the V that P wrote`: func(h told, s said) bool {
+		return s.found(0, 0) && h.wrote(s, 1, 0) && h.wrote(s, 2, 1)
+	},
+	`What P read from K shows that the V that P (?:wrote|appended|added) came before the V that P (?:wrote|appended|added)`: func(h told, s said) bool {
+		return h.wrote(s, 1, 0) && h.wrote(s, 2, 1) && s.reads(0, func(r isolation.Step, _ int) bool {
+			first, second := slices.Index(r.Elems, s.values[0]), slices.Index(r.Elems, s.values[1])
+			return h.kind == isolation.Counter || h.kind == isolation.Register && r.Value == s.values[1] ||
+				first >= 0 && (second < 0 || h.kind == isolation.List && first < second || h.supply(s, 1) > 1 || s.who[0].Call == s.who[2].Call)
+		})
+	},
+	`P and P both changed K, (?:and the later one did not see the earlier|so whichever committed first must be in the other's snapshot, and P is not in that of P)`: func(_ told, s said) bool {
+		return s.updates(0) != nil && s.updates(1) != nil
+	},
+	`Several versions of K have the value that P found, but (?:real time|session order) leaves only one that it can have read`: func(h told, s said) bool {
+		return s.reads(0, func(r isolation.Step, _ int) bool {
+			s.values = []int{r.Value}
+			return h.kind == isolation.Counter || h.supply(s, 0) > 1 || h.supply(s, 0) == 1 && r.Value == isolation.Nil
+		})
+	},
+	`P read V from K, a value that (?:includes|lacks) the V that P added`: func(h told, s said) bool { return s.found(0, 0) && h.wrote(s, 1, 1) },
+	`P read V from K after adding V, a value that (?:includes|lacks) the V that P added`: func(h told, s said) bool {
+		return s.foundAfter() && h.wrote(s, 1, 2)
+	},
+	`P read V from K, but the counter started at 0 and no other transaction left it at V`: func(h told, s said) bool {
+		return s.found(0, 0) && s.values[1] == s.values[0] && !h.left(s, s.values[1])
+	},
+	`P read V from K after adding V, so it found V there, but the counter started at 0 and no other transaction left it at V`: func(h told, s said) bool {
+		return s.foundAfter() && s.values[2] == s.values[0]-s.values[1] && s.values[3] == s.values[2] && !h.left(s, s.values[2])
+	},
+	`The value had been out of date for V ns`: func(h told, s said) bool {
+		reader := h.at(h.Ops[slices.IndexFunc(h.Ops, func(op anomaly.Op) bool { return op.Culprit })].Line)
+		return slices.ContainsFunc(h.txns, func(w isolation.Txn) bool { return follows(w, reader) && reader.Call-w.Return == s.values[0] })
+	},
+	`Nobody wrote V to K, but P read it`: func(h told, s said) bool { return s.found(0, 0) && h.supply(s, 0) == 0 },
+	`What P read from K contradicts its own writes in the same transaction`: func(_ told, s said) bool {
+		return s.updates(0) != nil && s.reads(0, func(isolation.Step, int) bool { return true })
+	},
+	`P read V from K, but not the final result of the transaction of P that wrote it`: func(_ told, s said) bool {
+		return s.found(0, 0) && slices.Contains(s.updates(1), s.values[0]) && len(s.updates(1)) > 1
+	},
+	`P found V in K more often than it was added`: func(h told, s said) bool {
+		return s.reads(0, func(r isolation.Step, _ int) bool {
+			return count(r.Elems, s.values[0]) > h.supply(s, 0) || h.kind == isolation.Set && count(r.Elems, s.values[0]) > 1
+		})
+	},
+	`P read K twice, and got different results although it did not cause the change`: func(_ told, s said) bool {
+		n := 0
+		return s.reads(0, func(isolation.Step, int) bool { n++; return n == 2 })
+	},
+	`P found V after V in K, in the middle of what P appended in one transaction`: func(_ told, s said) bool {
+		return s.found(0, 0) && s.found(0, 1) && slices.Contains(s.updates(1), s.values[1]) && len(s.updates(1)) > 1
+	},
+	`P found V in K where P found V, but each version extends the one before`: func(_ told, s said) bool { return s.found(0, 0) && s.found(1, 1) },
+	`P put V in K where P found V, but each version extends the one before`:   func(h told, s said) bool { return h.wrote(s, 0, 0) && s.found(1, 1) },
+	`P found V in K where P put V, but each version extends the one before`:   func(h told, s said) bool { return s.found(0, 0) && h.wrote(s, 1, 1) },
+	`P put V in K where P put V, but each version extends the one before`:     func(h told, s said) bool { return h.wrote(s, 0, 0) && h.wrote(s, 1, 1) },
+	`Op \d+ wrote V, but was recorded as failed; .* saw it anyway`: func(h told, s said) bool {
+		failed := h.at(h.Ops[0].Line)
+		return h.kind != isolation.Counter && failed.Status == isolation.Fail &&
+			slices.ContainsFunc(failed.Steps, func(w isolation.Step) bool { return !w.Read && w.Value == s.values[0] })
+	},
+	`.* was recorded as failed, but .* saw its effect`: func(h told, _ said) bool { return h.at(h.Ops[0].Line).Status == isolation.Fail },
+}
+
+func follows(a, b isolation.Txn) bool { return a.Status == isolation.OK && a.Return < b.Call }
+
+func count(list []int, v int) int {
+	return len(list) - len(slices.DeleteFunc(slices.Clone(list), func(e int) bool { return e == v }))
+}
+
+// reads reports whether who has such a read of the key, after it added so much.
+func (s said) reads(who int, such func(r isolation.Step, added int) bool) bool {
+	added := 0
+	return s.who[who].Status == isolation.OK && slices.ContainsFunc(s.who[who].Steps, func(r isolation.Step) bool {
+		if r.Key == s.key && !r.Read {
+			added += r.Value
+		}
+		return r.Key == s.key && r.Read && such(r, added)
+	})
+}
+
+func (s said) found(who, value int) bool {
+	return s.reads(who, func(r isolation.Step, _ int) bool {
+		return slices.Contains(r.Elems, s.values[value]) || (r.Kind == isolation.Register || r.Kind == isolation.Counter) && r.Value == s.values[value]
+	})
+}
+
+func (s said) foundAfter() bool {
+	return s.reads(0, func(r isolation.Step, added int) bool { return r.Value == s.values[0] && added == s.values[1] })
+}
+
+func (s said) updates(who int) (values []int) {
+	for _, w := range s.who[who].Steps {
+		if !w.Read && w.Key == s.key {
+			values = append(values, w.Value)
+		}
+	}
+	return values
+}
+
+func total(values []int) (n int) {
+	for _, v := range values {
+		n += v
+	}
+	return n
+}
+
+func (h told) wrote(s said, who, value int) bool {
+	updates := s.updates(who)
+	if h.kind == isolation.Counter && updates != nil {
+		updates = []int{total(updates)}
+	}
+	return s.who[who].Status != isolation.Fail && slices.Contains(updates, s.values[value])
+}
+
+// supply counts the steps of any transaction that wrote the value to the key.
+func (h told) supply(s said, value int) (n int) {
+	s.who = h.txns
+	for who := range s.who {
+		n += count(s.updates(who), s.values[value])
+	}
+	return n
+}
+
+// left reports whether the counter started at n, or another transaction says it left n.
+func (h told) left(s said, n int) bool {
+	reader := s.who[0]
+	s.who = h.txns
+	for who, x := range s.who {
+		first := 0
+		if x.Call != reader.Call && s.updates(who) != nil && s.reads(who, func(r isolation.Step, added int) bool { first = r.Value - added; return true }) &&
+			first+total(s.updates(who)) == n {
+			return true
+		}
+	}
+	return n == 0
+}
+
+// at returns the transaction with an event on a line, which is also its time.
+func (h told) at(line int32) isolation.Txn {
+	return h.txns[slices.IndexFunc(h.txns, func(x isolation.Txn) bool { return x.Call == int(line) || x.Return == int(line) })]
+}
+
+func (h told) parse(words []string) (s said) {
+	for _, word := range words {
+		process, line, _ := strings.Cut(strings.TrimSuffix(word, ")"), " (line ")
+		n, _ := strconv.Atoi(strings.TrimPrefix(word, "key "))
+		switch {
+		case word == "":
+		case word[0] == 'k':
+			s.key = n
+		case word[0] != 'p':
+			s.values = append(s.values, n)
+		case line != "":
+			n, _ = strconv.Atoi(line)
+			s.who = append(s.who, h.at(int32(n)))
+		default:
+			s.who = append(s.who, h.at(h.Ops[slices.IndexFunc(h.Ops, func(op anomaly.Op) bool { return "p"+op.Process == process })].Line))
+		}
+	}
+	return s
+}
+
+// refuted lists the levels that must reject a history with this code.
+func (h told) refuted(l txn.Level) (levels []txn.Level) {
+	code, binding := h.Code, txn.Unbound
+	for suffix, b := range map[string]txn.Binding{"-process": txn.Sessions, "-realtime": txn.RealTime} {
+		if short, ok := strings.CutSuffix(code, suffix); ok {
+			code, binding = short, b
+		}
+	}
+	strength := l.Strength
+	switch {
+	case code == "G-single" || code == "G-nonadjacent":
+		strength = min(strength, txn.Snapshot)
+	case h.kind != isolation.Counter && (code == "G0" || strings.HasPrefix(code, "G1")):
+		strength = min(strength, txn.ReadCommitted)
+	}
+	return slices.DeleteFunc(slices.Clone(txn.Levels), func(k txn.Level) bool { return !k.Implies(txn.Level{Strength: strength, Binding: binding}) })
+}
+
+func TestSentencesAreTrue(t *testing.T) {
+	patterns, used := map[string]*regexp.Regexp{}, map[string]bool{}
+	for claim := range claims {
+		patterns[claim] = regexp.MustCompile("^" + placeholders.Replace(claim) + "$")
+	}
+	failures := 0
+	for seed := 0; seed < 2**varied && failures < 6; seed++ {
+		txns, kind := [...]func(uint64, int) ([]isolation.Txn, isolation.Kind){isolation.Varied, isolation.Random}[seed%3/2](uint64(seed), 6)
+		text, l := isolation.EDN(txns), txn.Levels[max(0, seed%17-3)]
+		r := check(t, text, pinyon.Options{Model: modelOf[kind], Level: l.Name})
+		h := told{txns, kind, r.Report.Anomaly(r.Report.FirstViolation())}
+		if h.Anomaly == nil {
+			continue
+		}
+		sentences := append(slices.Clone(h.Context), h.Conclusion)
+		fail := func(what string) {
+			failures++
+			t.Errorf("seed %d, %s: %s\n%s\n%s\n%s", seed, l.Name, what, h.Title, strings.Join(sentences, "\n"), text)
+		}
+		for _, sentence := range sentences {
+			known := false
+			for claim, pattern := range patterns {
+				if m := pattern.FindStringSubmatch(flourish.ReplaceAllString(sentence, "")); m != nil {
+					if known, used[claim] = true, true; !claims[claim](h, h.parse(m[1:])) {
+						fail("untrue: " + sentence)
+					}
+				}
+			}
+			searched := (kind == isolation.Set || kind == isolation.List) && h.Code == "" && repeats(txns, isolation.OK, isolation.Pending) // told as single operations are
+			if !known && h.Name != anomaly.Impossible && !searched {
+				fail("unchecked: " + sentence)
+			}
+		}
+		if h.Code == "" {
+			continue
+		}
+		if i := slices.IndexFunc(h.refuted(l), func(k txn.Level) bool { return isolation.Allows(txns, k.Name) }); i >= 0 {
+			fail(h.refuted(l)[i].Name + " holds")
+		}
+		ordered := regexp.MustCompile(`finished|session|real time`).MatchString(strings.Join(sentences, " "))
+		if ordered != (strings.HasSuffix(h.Code, "-realtime") || strings.HasSuffix(h.Code, "-process")) {
+			fail("the code and the reasons differ in the order that they need")
+		}
+	}
+	if len(used) < len(claims)-4 {
+		t.Errorf("only %d of %d kinds of sentences were seen", len(used), len(claims))
+	}
+}
