@@ -32,7 +32,7 @@ func (t txns) cells() *spec.Cells[List[Micro], List[Micro]] {
 func (l lists) cells() *spec.Cells[List[ListStep], List[ListStep]] {
 	return &spec.Cells[List[ListStep], List[ListStep]]{
 		Transactions: true,
-		Initial:      func(_ string, key history.Value) history.Value { return initialUnder(l.initial, key) },
+		Initial:      func(_ string, key history.Value) history.Value { return l.of(key) },
 		Steps: func(steps []spec.CellStep, in List[ListStep], out *List[ListStep]) ([]spec.CellStep, bool) {
 			for _, s := range cmp.Or(out, &in).Slice() {
 				if s.Append {

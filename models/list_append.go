@@ -32,11 +32,10 @@ func SawList(key history.Value, vs ...history.Value) ListStep {
 // ListAppend is a set of lists, appended to and read by transactions: all steps
 // of one, in order, are a single atomic step, so that linearizable means
 // strictly serializable. A read sees what the same transaction appended before
-// it. initial is an object or map of arrays by key; other lists are empty. The
-// input is List(AppendTo, ReadList), the output the same with SawList.
+// it. initial is an object or map of arrays by key; other lists are empty. An
+// array is the start of all lists. The input is List(AppendTo, ReadList), the output the same with SawList.
 func ListAppend(initial history.Value) spec.Model[Tree[List[history.Value]], List[ListStep], List[ListStep]] {
-	l := lists{}
-	l.initial, _ = initial.Members()
+	l := lists{initialsOf(initial)}
 	return spec.Model[Tree[List[history.Value]], List[ListStep], List[ListStep]]{
 		Name:  "list-append",
 		Init:  func() Tree[List[history.Value]] { return Tree[List[history.Value]]{} },
@@ -61,13 +60,13 @@ func ListAppend(initial history.Value) spec.Model[Tree[List[history.Value]], Lis
 }
 
 // lists holds the initial lists; a state holds those that were appended to.
-type lists struct{ initial []history.Member }
+type lists struct{ initials }
 
 func (l lists) get(s Tree[List[history.Value]], key history.Value) List[history.Value] {
 	if s.has(key) {
 		return s.Get(key)
 	}
-	elems, _ := initialUnder(l.initial, key).Elems()
+	elems, _ := l.of(key).Elems()
 	return ListOf(elems...)
 }
 
@@ -121,12 +120,12 @@ func listAppendEntry() Entry {
 	return entry(Entry{
 		Name:       "list-append",
 		Doc:        "Atomic transactions that append to lists and read them. Linearizable here means strictly serializable.",
-		Initial:    "an object of arrays by key; {}",
+		Initial:    "an object of arrays by key, or one array for all keys; {}",
 		NeverSplit: true,
 	}, listSteps.operation(", null for an empty list", "append"), func(initial history.Value) (m spec.Model[state, history.Literal, history.Literal], err error) {
 		ms, ok := initial.Members()
-		if !ok && initial != history.Absent && initial != history.Null {
-			return m, fmt.Errorf("want an object of arrays by key, got %s", got(initial))
+		if !ok && !isNil(initial) && initial.Kind() != history.KindArray {
+			return m, fmt.Errorf("want an object of arrays by key, or one array for all keys, got %s", got(initial))
 		}
 		for _, list := range ms {
 			if list.Value.Kind() != history.KindArray {

@@ -411,7 +411,7 @@ func TestInitialErrors(t *testing.T) {
 		{"versioned-kv", `{"a":1}`, `h.jsonl: initial value for model versioned-kv: want [value, version] with a positive version, or null or "no-key" for an absent key under a, got 1`},
 		{"s2", `{"tail":1}`, `h.jsonl: initial value for model s2: want {tail, stream_hash, fencing_token}, the token optional, got {"tail":1}`},
 		{"etcd", `"x"`, `h.jsonl: initial value for model etcd: want a non-negative revision, got "x"`},
-		{"multi-register", "0", `h.jsonl: initial value for model multi-register: want an object of values by key, got 0`},
+		{"list-append", "0", `h.jsonl: initial value for model list-append: want an object of arrays by key, or one array for all keys, got 0`},
 	} {
 		_, err := lookup(t, c.model).Bind(history.Pack(raw(t, nil, sequential)), Options{Initial: value(t, c.initial)})
 		if err == nil || err.Error() != c.want {
@@ -772,6 +772,9 @@ func TestReadOnlyIsExact(t *testing.T) {
 			s, err := e.Bind(history.Pack(all), Options{Initial: value(t, initial)})
 			if err != nil && strings.Contains(err.Error(), "initial value") {
 				continue // no initial value of this model
+			}
+			if e.Name == "txn-set" && strings.HasPrefix(initial, "[0") {
+				continue // adding an initial element is a write all the same, as it can conflict
 			}
 			if err != nil {
 				t.Fatal(err)

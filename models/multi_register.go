@@ -1,7 +1,7 @@
 package models
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -30,11 +30,10 @@ func Txn(steps ...Micro) List[Micro] { return ListOf(steps...) }
 // MultiRegister is a set of registers, read and written by transactions: all
 // steps of one, in order, are a single atomic step. A read sees what the same
 // transaction wrote before it. initial is an object or map of values by key;
-// other keys hold null. The state holds the keys that differ from that.
+// other keys hold null. Any other initial value is that of all keys. The state holds
+// the keys that differ from that.
 func MultiRegister(initial history.Value) spec.Model[Map, List[Micro], List[Micro]] {
-	t := txns{}
-	t.initial, _ = initial.Members()
-	return t.model("multi-register")
+	return txns{initials: initialsOf(initial)}.model("multi-register")
 }
 
 func (t txns) model(name string) spec.Model[Map, List[Micro], List[Micro]] {
@@ -55,8 +54,26 @@ func (t txns) model(name string) spec.Model[Map, List[Micro], List[Micro]] {
 }
 
 type txns struct {
+	initials
+	adding *adding // nil for registers
+}
+
+// initials is what the keys of a transactional model hold at first.
+type initials struct {
 	initial []history.Member
-	adding  *adding // nil for registers
+	all     history.Value // in place of initial; Absent if there is none
+}
+
+// initialsOf takes an object or map by key, or one value for all keys.
+func initialsOf(v history.Value) initials {
+	if members, byKey := v.Members(); byKey || isNil(v) {
+		return initials{initial: members}
+	}
+	return initials{all: v}
+}
+
+func (i initials) of(key history.Value) history.Value {
+	return cmp.Or(i.all, initialUnder(i.initial, key))
 }
 
 func (t txns) get(s Map, key history.Value) history.Value {
@@ -152,12 +169,9 @@ func txnEntry(name, doc string) Entry {
 	return entry(Entry{
 		Name:       name,
 		Doc:        doc,
-		Initial:    "an object of values by key; {}",
+		Initial:    "an object of values by key, or one value for all keys; {}",
 		NeverSplit: true,
 	}, registerSteps.operation(""), func(initial history.Value) (m spec.Model[Map, history.Literal, history.Literal], err error) {
-		if _, ok := initial.Members(); !ok && initial != history.Absent && initial != history.Null {
-			return m, fmt.Errorf("want an object of values by key, got %s", got(initial))
-		}
 		m = asRecorded(registerSteps, MultiRegister(initial), micro)
 		m.Name = name
 		return m, nil

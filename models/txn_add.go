@@ -40,23 +40,26 @@ func txnCounterEntry() Entry {
 }
 
 func (a adding) entry(name, doc, values, result string) Entry {
-	want := "an object of " + values + " by key"
+	want := "an object of " + values + " by key, or one for all keys"
 	return entry(Entry{Name: name, Doc: doc, Initial: want + "; {}", NeverSplit: true}, a.operation(result, a.verbs...),
 		func(initial history.Value) (m spec.Model[Map, history.Literal, history.Literal], err error) {
-			members, ok := initial.Members()
-			for i := 0; ok && i < len(members); i++ {
-				members[i].Value, ok = a.initial(members[i].Value)
+			first, ok := initialsOf(initial), true
+			if first.all != history.Absent {
+				first.all, ok = a.initial(first.all)
 			}
-			if !ok && !isNil(initial) {
+			for i := 0; ok && i < len(first.initial); i++ {
+				first.initial[i].Value, ok = a.initial(first.initial[i].Value)
+			}
+			if !ok {
 				return m, fmt.Errorf("want %s, got %s", want, got(initial))
 			}
-			return asRecorded(a.dialect, txns{members, &a}.model(name), micro), nil
+			return asRecorded(a.dialect, txns{first, &a}.model(name), micro), nil
 		})
 }
 
 // first is what a key holds initially.
 func (t txns) first(key history.Value) history.Value {
-	v := initialUnder(t.initial, key)
+	v := t.of(key)
 	if v == history.Null && t.adding != nil {
 		return t.adding.zero
 	}
