@@ -1,14 +1,12 @@
-//go:build unix
-
 package oracles
 
 import (
-	"context"
+	"flag"
 	"runtime"
-	"syscall"
 	"testing"
 	"time"
 
+	"pinyon/bench/usage"
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -16,15 +14,7 @@ import (
 	"pinyon/models"
 )
 
-// cpu is the processor time that this process has used.
-func cpu(t *testing.T) time.Duration {
-	t.Helper()
-	var u syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
-		t.Fatal(err)
-	}
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
-}
+var totalOps = flag.Int("oracles.total", 1_000_000, "operations of the history in BenchmarkTotalOrder")
 
 // totalOrder is a correct history of a store whose revision orders it.
 func totalOrder(n int) *history.Of[models.KVIn, history.Value] {
@@ -50,24 +40,37 @@ func totalOrder(n int) *history.Of[models.KVIn, history.Value] {
 	return h
 }
 
-// TestTotalOrder: a long history with a total order is checked in a few seconds
-// of processor time.
-func TestTotalOrder(t *testing.T) {
-	s, err := spec.Erase(totalOrder(*millionOps), models.KV(history.Int(0)))
+// checkTotalOrder requires that a history of n operations passes, and returns
+// the processor time of the check.
+func checkTotalOrder(t testing.TB, n int) time.Duration {
+	s, err := spec.Erase(totalOrder(n), models.KV(history.Int(0)))
 	if err != nil {
 		t.Fatal(err)
 	}
 	o, _ := Lookup("etcd")
 	level, _ := consistency.LookupLevel("linearizable")
 	runtime.GC()
-	before := cpu(t)
-	v, err := consistency.CheckSubject(context.Background(), s, level, consistency.Options{Oracles: []order.Oracle{o}, Timeout: -1})
-	took := cpu(t) - before
+	before := usage.CPU()
+	v, err := consistency.CheckSubject(t.Context(), s, level, consistency.Options{Oracles: []order.Oracle{o}, Timeout: -1})
 	if err != nil || v.Kind != spec.Consistent {
 		t.Fatalf("%v %+v", err, v)
 	}
-	t.Logf("%d operations: %v of processor time, by %s", *millionOps, took.Round(time.Millisecond), v.Parts[0].Engine)
-	if *millionOps == 1_000_000 && took > 3*time.Second {
-		t.Errorf("%v is more than 3 s", took)
+	return usage.CPU() - before
+}
+
+func TestTotalOrder(t *testing.T) { checkTotalOrder(t, 50_000) }
+
+// BenchmarkTotalOrder fails if up to a million operations take more than 3 s of
+// processor time.
+func BenchmarkTotalOrder(b *testing.B) {
+	var total time.Duration
+	for b.Loop() {
+		total += checkTotalOrder(b, *totalOps)
+	}
+	took := total / time.Duration(b.N)
+	b.ReportMetric(0, "ns/op") // it would include making the history
+	b.ReportMetric(took.Seconds(), "cpu-s/op")
+	if *totalOps <= 1_000_000 && took > 3*time.Second {
+		b.Errorf("%d operations took %v, more than 3 s", *totalOps, took)
 	}
 }

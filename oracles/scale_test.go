@@ -16,8 +16,6 @@ import (
 
 var scaleOps = flag.Int("oracles.scale", 4_000, "operations of the long histories")
 
-var millionOps = flag.Int("oracles.total", 50_000, "operations of the history in a total order; with 1000000 its CPU time is bounded")
-
 // longHistory makes n operations of 16 clients, half of them reads, on some
 // keys, with the hints of all oracles, as a correct store would.
 func longHistory(n, keys int) *history.Of[models.KVIn, history.Value] {
