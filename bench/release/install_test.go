@@ -4,6 +4,7 @@ package main
 
 import (
 	"crypto/sha256"
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,6 +12,8 @@ import (
 	"strings"
 	"testing"
 )
+
+var tryInstall = flag.Bool("install", false, "run TestInstall, which takes minutes")
 
 const lostWrite = `{"pinyon":"history","version":1,"model":"register"}
 {"process":0,"f":"write","in":1,"invoke":0,"return":10,"outcome":"ok"}
@@ -40,8 +43,8 @@ func TestLostUpdate(t *testing.T) { count(t, 1, 1) }
 // TestInstall releases a copy of this checkout and uses it in every way that
 // docs/INSTALL.md describes, without a network.
 func TestInstall(t *testing.T) {
-	if testing.Short() {
-		t.Skip("compiles Pinyon three times")
+	if !*tryInstall {
+		t.Skip("compiles Pinyon three times; run it with -install")
 	}
 	t.Setenv("GOPROXY", "off")
 	if _, err := run(".", nil, "go", "mod", "download"); err != nil {
