@@ -30,15 +30,17 @@ var elsewhere = []string{"go test ./...", "go install ./cmd/pinyon"}
 // Every command of a console block runs, and what it prints on stdout is what
 // the page shows. With -update the page is rewritten.
 func TestCommandsOfTheDocs(t *testing.T) {
+	t.Parallel()
 	if _, err := exec.LookPath("sh"); err != nil {
 		t.Skip("no sh:", err)
 	}
 	bin := t.TempDir()
-	if out, err := exec.Command("go", "build", "-o", bin, "./cmd/pinyon").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-ldflags=-s", "-o", bin, "./cmd/pinyon").CombinedOutput(); err != nil {
 		t.Fatalf("go build: %v\n%s", err, out)
 	}
 	for _, page := range pages {
 		t.Run(page, func(t *testing.T) {
+			t.Parallel()
 			text := readFile(t, page)
 			run := newShell(t, bin)
 			got := blocks("console").ReplaceAllStringFunc(text, func(block string) string {

@@ -58,6 +58,7 @@ var imports = []struct {
 	{"consistency/porcupine", []string{"consistency", "consistency/report", "consistency/report/page", "engine/history", "engine/spec", "engine/govalue"}},
 	{".", []string{"consistency", "consistency/anomaly", "consistency/report", "consistency/report/page", "engine/brute", "engine/history", "engine/history/importers", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "engine/views", "engine/govalue", "models", "oracles"}},
 	{"bench/usage", nil},
+	{"bench/effort", nil},
 	{"bench/gen", []string{"engine/history"}},
 	{"harness/internal/disk", nil},
 	{"kvstores", nil},

@@ -13,12 +13,13 @@ import (
 // The tests in testdata/record fail only with BUG set, which the printed command
 // runs without: it can fail only by checking the saved history.
 func TestRecordInGoTest(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("builds programs")
 	}
 	dir := t.TempDir()
 	binary := filepath.Join(dir, "user.test")
-	if out, err := exec.Command("go", "test", "-c", "-o", binary, "./testdata/record").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "test", "-c", "-ldflags=-s", "-o", binary, "./testdata/record").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	fails := func(in, script, want string) string {

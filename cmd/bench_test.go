@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/bench/gen"
 )
 
@@ -72,7 +73,7 @@ func TestSuites(t *testing.T) {
 			if small.Ops > 2000 {
 				small.Ops = 2000
 			}
-			for small.Seed = range 3 {
+			for small.Seed = range uint64(effort.Cases(1, 3)) {
 				if _, err := small.History(); err != nil {
 					t.Errorf("%s: %s, seed %d: %v", s.name, c.name, small.Seed, err)
 				}

@@ -262,7 +262,7 @@ func TestResidentMemory(t *testing.T) {
 	}
 	dir := t.TempDir()
 	bin, file := filepath.Join(dir, "pinyon"), filepath.Join(dir, "queue.jsonl")
-	if out, err := exec.Command("go", "build", "-o", bin, "./pinyon").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-ldflags=-s", "-o", bin, "./pinyon").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	var text strings.Builder

@@ -148,7 +148,9 @@ func (l *lab) listens() map[string]string {
 // A proxy that gets no port ends the run before any node starts.
 func labNoPortForAProxy(t *testing.T, program string) {
 	out := t.TempDir()
-	cmd := exec.CommandContext(t.Context(), "sh", "-c", `ulimit -n 16 && exec "$0" "$@"`, program, "run", "--out", out, "--store", "kvforward", "--duration", "5s")
+	// Files inherited from whatever runs the tests would move the limit to another socket.
+	const limited = `exec 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-; ulimit -n 16 && exec "$0" "$@"`
+	cmd := exec.CommandContext(t.Context(), "sh", "-c", limited, program, "run", "--out", out, "--store", "kvforward", "--duration", "5s")
 	stderr := new(strings.Builder)
 	cmd.Stdout, cmd.Stderr = io.Discard, stderr
 	err := cmd.Run()

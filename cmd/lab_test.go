@@ -24,11 +24,12 @@ import (
 // TestLab attacks the command as a program of its own, from which it also
 // starts the nodes of its stores.
 func TestLab(t *testing.T) {
+	t.Parallel()
 	if runtime.GOOS != "linux" {
 		t.Skip("the laboratory requires Linux")
 	}
 	program := filepath.Join(t.TempDir(), "pinyon")
-	if out, err := exec.Command("go", "build", "-o", program, "./pinyon").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "build", "-ldflags=-s", "-o", program, "./pinyon").CombinedOutput(); err != nil {
 		t.Fatalf("go build: %v\n%s", err, out)
 	}
 	for name, test := range map[string]func(*testing.T, string){

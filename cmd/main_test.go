@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"pinyon/bench/effort"
 )
 
 var update = flag.Bool("update", false, "rewrite what the scripts expect")
@@ -19,13 +21,17 @@ var update = flag.Bool("update", false, "rewrite what the scripts expect")
 func TestMain(m *testing.M) {
 	if strings.Contains(filepath.Base(os.Args[0]), ".test") { // not a command of a script
 		os.Unsetenv("GITHUB_ACTIONS")
+		effort.Overlap(4)
 	}
 	testscript.Main(m, map[string]func(){"pinyon": func() { Main() }, "jobcheck": jobcheck, "squatter": squatter})
 }
 
 // TestScripts runs the scripts of testdata/script against the real main. Each
 // pins the exit status, stdout and stderr; -update rewrites the latter two.
-func TestScripts(t *testing.T) { runScripts(t, "testdata/script/*.txtar") }
+func TestScripts(t *testing.T) {
+	t.Parallel()
+	runScripts(t, "testdata/script/*.txtar")
+}
 
 func TestRunKeepsItsFiles(t *testing.T) { runScripts(t, "testdata/run-files.txtar") }
 

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"pinyon/bench/effort"
 	"pinyon/engine/history"
 	"runtime"
 	"strings"
@@ -22,7 +23,7 @@ import (
 	"pinyon/models"
 )
 
-var breadthN = flag.Int("breadth.n", 3000, "histories for each of the differential tests of the levels beside the first ones")
+var breadthN = flag.Int("breadth.n", effort.Cases(750, 3000), "histories for each of the differential tests of the levels beside the first ones")
 
 // viewLevels have no single order.
 var viewLevels = []string{

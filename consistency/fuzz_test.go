@@ -13,6 +13,7 @@ import (
 	"sync"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/consistency"
 	"pinyon/engine/brute"
 	"pinyon/engine/brute/histgen"
@@ -24,7 +25,7 @@ import (
 )
 
 var (
-	fuzzN    = flag.Int("fuzz.n", 50_000, "histories for each of the two differential tests")
+	fuzzN    = flag.Int("fuzz.n", effort.Cases(6000, 50_000), "histories for each of the two differential tests")
 	fuzzSeed = flag.Uint64("fuzz.seed", 1, "where the differential tests start")
 	fuzzKeep = flag.String("fuzz.keep", "", "folder in which a failing history is kept")
 )

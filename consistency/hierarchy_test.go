@@ -12,6 +12,7 @@ import (
 	"sync"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/consistency"
 	"pinyon/engine/brute"
 	"pinyon/engine/brute/histgen"
@@ -22,8 +23,8 @@ import (
 )
 
 var (
-	hierarchyN      = flag.Int("hierarchy.n", 5000, "histories for the test of the hierarchy of levels, decided by the twin")
-	hierarchyEngine = flag.Int("hierarchy.engine", 600, "how many of them the engine decides too")
+	hierarchyN      = flag.Int("hierarchy.n", effort.Cases(1250, 5000), "histories for the test of the hierarchy of levels, decided by the twin")
+	hierarchyEngine = flag.Int("hierarchy.engine", effort.Cases(150, 600), "how many of them the engine decides too")
 	hierarchyWrite  = flag.Int("hierarchy.write", 0, "search as many histories for separating ones and write testdata/litmus/pairs")
 )
 

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"pinyon/bench/effort"
 	"pinyon/consistency"
 	"pinyon/engine/brute"
 	"pinyon/engine/brute/histgen"
@@ -17,7 +18,7 @@ import (
 	"pinyon/models"
 )
 
-var staleN = flag.Int("stale.n", 4000, "histories for each mode of the differential test of staleness")
+var staleN = flag.Int("stale.n", effort.Cases(1000, 4000), "histories for each mode of the differential test of staleness")
 
 // staleModes are the histories on which ages are compared. Whole keeps the
 // updates of kv that do not say what they leave, and refused cas.

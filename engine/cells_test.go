@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/bench/gen"
 	"pinyon/consistency"
 	"pinyon/engine/brute"
@@ -18,7 +19,7 @@ import (
 	"pinyon/models"
 )
 
-var cellsN = flag.Int("cells.n", 3600, "histories of each model in TestCellsAgainstReference")
+var cellsN = flag.Int("cells.n", effort.Cases(1800, 3600), "histories of each model in TestCellsAgainstReference")
 
 var cellsModel = flag.String("cells.model", "", "test only the models whose name contains this")
 

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -88,18 +89,10 @@ func edits(rng *rand.Rand) (ops []history.Op[edit, string]) {
 	return ops
 }
 
-// inShort is a quarter of n with -short.
-func inShort(n int) int {
-	if testing.Short() {
-		return n / 4
-	}
-	return n
-}
-
 // TestGrowingEqualsPlainSearch: what is left early because a value that is
 // demanded cannot come any more is left rightly.
 func TestGrowingEqualsPlainSearch(t *testing.T) {
-	histories := inShort(20_000)
+	histories := effort.Cases(5000, 20_000)
 	rng := rand.New(rand.NewPCG(3, 5))
 	count, fewer := map[spec.Kind]int{}, 0
 	for range histories {

@@ -6,13 +6,14 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/paths"
 	"pinyon/engine/spec"
 )
 
-var inferN = flag.Int("infer.n", 40_000, "histories on which inferred registers are compared with plain searches")
+var inferN = flag.Int("infer.n", effort.Cases(10_000, 40_000), "histories on which inferred registers are compared with plain searches")
 
 // deed is an operation of a model that tells nothing but how it steps.
 type deed struct {

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/engine/brute"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -97,7 +98,7 @@ func pinnedOps(rng *rand.Rand) (ops []step) {
 // TestPinsEqualTwin: the search that knows which values are still demanded and
 // wanted says what trying all orders says.
 func TestPinsEqualTwin(t *testing.T) {
-	histories := inShort(20_000)
+	histories := effort.Cases(5000, 20_000)
 	rng := rand.New(rand.NewPCG(11, 13))
 	count, fewer := map[bool]int{}, 0
 	for range histories {

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"pinyon/bench/effort"
 )
 
 // cluster is a topology of n nodes, each with a client.
@@ -31,7 +33,7 @@ func plans(t *testing.T, name string, f func(s Schedule)) {
 			continue
 		}
 		for _, d := range []time.Duration{shortest, 777 * time.Millisecond, 8 * time.Second, time.Minute} {
-			for seed := range uint64(30) {
+			for seed := range uint64(effort.Cases(8, 30)) {
 				s, err := Plan(name, seed, cluster(n), d)
 				must(t, err)
 				f(s)

@@ -20,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"pinyon/bench/effort"
 	"pinyon/engine/history"
 	"pinyon/kvstores"
 )
@@ -53,6 +54,7 @@ func TestMain(m *testing.M) {
 		return filepath.Join(dir, "pinyon"), build.Run()
 	})
 	_ = os.Setenv("GORACE", os.Getenv("GORACE")+" atexit_sleep_ms=0") // or each child takes a second to exit
+	effort.Overlap(4)
 	m.Run()
 }
 

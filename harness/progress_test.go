@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"pinyon/bench/effort"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
@@ -19,10 +20,12 @@ var everyMinority = flag.Bool("minorities.all", false, "TestMinoritiesMayDie kil
 
 // Whichever minority of the nodes of a store with hints is killed in mid-run, the
 // others acknowledge reads and writes before it is back, and the store keeps what
-// it claims: of three nodes each one, of five three pairs that hit every node.
+// it claims: of three nodes each one.
 //
-// With -minorities.all each pair of five.
+// A thorough run adds five nodes, and three pairs that hit them all; with
+// -minorities.all, each pair.
 func TestMinoritiesMayDie(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("runs of some seconds")
 	}
@@ -41,7 +44,11 @@ func TestMinoritiesMayDie(t *testing.T) {
 		}
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
-			survives(t, s.Name, [][]string{{"n1"}, {"n2"}, {"n3"}}, pairs)
+			clusters := [][][]string{{{"n1"}, {"n2"}, {"n3"}}}
+			if effort.Thorough() || *everyMinority {
+				clusters = append(clusters, pairs)
+			}
+			survives(t, s.Name, clusters...)
 		})
 	}
 }

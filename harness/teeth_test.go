@@ -17,6 +17,7 @@ import (
 // that comes back are each convicted at the level that the store claims, and
 // without its hints: the levels have teeth on what stores really do.
 func TestTeeth(t *testing.T) {
+	t.Parallel()
 	for _, s := range kvstores.Stores() {
 		if s.Wrong != "" || s.Model != "kv" {
 			continue
@@ -24,7 +25,7 @@ func TestTeeth(t *testing.T) {
 		t.Run(s.Name, func(t *testing.T) {
 			t.Parallel()
 			target := fixtureOf(t, s.Name, "")
-			c := Config{Target: target, Keys: 2, Ops: 300, Duration: 8 * time.Second, Timeout: 2 * time.Second, Seed: 3}
+			c := Config{Target: target, Keys: 2, Ops: 300, Duration: time.Minute, Timeout: 2 * time.Second, Seed: 3}
 			c.Mix = Mix{{"get", 50}, {"put", 30}}
 			if slices.Contains(target.Claim().Ops, "cas") {
 				c.Mix = append(c.Mix, Share{"cas", 20})

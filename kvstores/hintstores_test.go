@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"pinyon/engine/history"
-	"pinyon/engine/spec"
 )
 
 // The stores whose claim rests on hints keep it, healthy and under faults.
@@ -32,9 +31,7 @@ func TestHintStoresKeepTheirClaims(t *testing.T) {
 				t.Parallel()
 				r := newRing(t, store, c.n, "", true)
 				r.ready()
-				h := r.record(load{clients: 6, keys: 3, f: []string{"put", "get", "get", "cas"}, length: time.Second, roam: c.name == "cut", faults: c.faults})
-				level, oracle := r.store.Claims(nil)
-				holds(t, h, level, oracle, spec.Consistent)
+				h := r.keepsClaim(load{clients: 6, keys: 3, f: []string{"put", "get", "get", "cas"}, length: time.Second, roam: c.name == "cut", faults: c.faults})
 				hinted(t, h, map[string]string{"kvgryff": "carstamp", "kvzab": "zxid"}[store])
 			})
 		}

@@ -18,6 +18,7 @@ var epaxosLoad = []string{"put", "get", "get", "cas"}
 
 // Both stores keep their claim, healthy and under faults.
 func TestEpaxosKeepsItsClaim(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct {
 		store, name string
 		n           int
@@ -29,6 +30,7 @@ func TestEpaxosKeepsItsClaim(t *testing.T) {
 		{"kvepaxos-revisited", "healthy", 5, nil},
 	} {
 		t.Run(c.store+" "+c.name, func(t *testing.T) {
+			t.Parallel()
 			for answered := 0; answered < 10 && !t.Failed(); { // a busy machine needs more than one
 				r := newRing(t, c.store, c.n, "", true)
 				h := r.record(load{clients: 6, keys: 3, f: epaxosLoad, length: 1500 * time.Millisecond, roam: c.name == "cut", faults: c.faults})
@@ -233,6 +235,7 @@ func TestEpaxosServesTheMajority(t *testing.T) {
 
 // A node that is cut off learns what it missed.
 func TestEpaxosCatchesUp(t *testing.T) {
+	t.Parallel()
 	r := newRing(t, "kvepaxos", 3, "", false)
 	p := &person{r: r, name: "p"}
 	r.part([]string{"n3"}, []string{"n1", "n2"})

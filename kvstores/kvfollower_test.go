@@ -46,10 +46,12 @@ func without(list []string, id string) (rest []string) {
 }
 
 func TestFollowerKeepsItsPromiseAndNoMore(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct{ option, value, bug string }{
 		{"k", "3", ""}, {"k", "3", "unbounded-lag"}, {"t", "200ms", ""}, {"t", "200ms", "unbounded-lag"},
 	} {
 		t.Run(c.option+c.bug, func(t *testing.T) {
+			t.Parallel()
 			r := follower(t, c.bug, c.option, c.value)
 			l := load{clients: 6, keys: 1, f: strings.Fields("get get get get get get get put"), length: 1600 * time.Millisecond, faults: lonely}
 			if c.bug != "" {

@@ -125,6 +125,7 @@ func TestLogLateSequencer(t *testing.T) {
 // cut off and killed, and then looks at the log: everything acknowledged is
 // there once, and in the order of time.
 func TestLogServesThroughFailovers(t *testing.T) {
+	t.Parallel()
 	r := newRing(t, "kvlog", 3, "", true)
 	r.ready()
 	type done struct {

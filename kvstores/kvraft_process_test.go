@@ -202,6 +202,7 @@ func TestRaftKeepsWhatItAcknowledgedOverKill9(t *testing.T) {
 // TestRaftThatIsStoppedServesNothingStale stops the leader, writes elsewhere,
 // and lets it go on with reads in its hands.
 func TestRaftThatIsStoppedServesNothingStale(t *testing.T) {
+	t.Parallel()
 	list := processes(t, "kvraft", "")
 	p := personOf(t, list, "p")
 	for round := range 4 {

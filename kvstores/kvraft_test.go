@@ -11,8 +11,6 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
-
-	"pinyon/engine/spec"
 )
 
 var raftMix = []string{"get", "get", "put", "cas", "cas"}
@@ -106,12 +104,13 @@ func failover(r *ring) {
 }
 
 func TestRaftStoresKeepTheirClaims(t *testing.T) {
+	t.Parallel()
 	for _, name := range []string{"kvraft", "kvholipaxos", "kvredisraft"} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			r := newRing(t, name, 3, "", true)
 			r.ready()
-			h := r.record(load{clients: 6, keys: 2, f: raftMix, length: 2800 * time.Millisecond, roam: true, faults: failover})
-			holds(t, h, r.store.Claim, r.store.Oracle, spec.Consistent)
+			r.keepsClaim(load{clients: 6, keys: 2, f: raftMix, length: 2800 * time.Millisecond, roam: true, faults: failover})
 		})
 	}
 }

@@ -6,15 +6,13 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"pinyon/engine/spec"
 )
 
 func TestSkyrosKeepsItsClaim(t *testing.T) {
+	t.Parallel()
 	r := newRing(t, "kvskyros", 3, "", true)
 	r.ready()
-	h := r.record(load{clients: 6, keys: 2, f: []string{"get", "put", "put", "delete"}, length: 2800 * time.Millisecond, roam: true, faults: failover})
-	holds(t, h, r.store.Claim, r.store.Oracle, spec.Consistent)
+	r.keepsClaim(load{clients: 6, keys: 2, f: []string{"get", "put", "put", "delete"}, length: 2800 * time.Millisecond, roam: true, faults: failover})
 }
 
 // TestSkyrosFailover has two writes of a key, one after the other, that are

@@ -12,8 +12,6 @@ import (
 	"sync"
 	"testing"
 	"time"
-
-	"pinyon/engine/spec"
 )
 
 // What was forwarded may have been applied: only where nothing was sent, or
@@ -55,7 +53,11 @@ func TestForwarderNeverFailsWhatMayBeApplied(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				ctx, cancel := context.WithTimeout(context.Background(), 100*time.Millisecond)
+				patience := 10 * time.Second
+				if c.name == "the leader is silent" {
+					patience = 100 * time.Millisecond
+				}
+				ctx, cancel := context.WithTimeout(context.Background(), patience)
 				got := n.Do(ctx, Request{F: "put", Key: "x", In: json.RawMessage("1")})
 				cancel()
 				if got.Outcome != c.outcome {
@@ -327,9 +329,7 @@ func TestPlainStoresKeepTheirClaims(t *testing.T) {
 			t.Parallel()
 			r := newRing(t, c.store, c.n, "", true)
 			r.ready()
-			h := r.record(load{clients: 6, keys: 3, f: c.f, length: time.Second, roam: strings.HasSuffix(c.name, "cut"), faults: c.faults})
-			level, oracle := r.store.Claims(nil)
-			holds(t, h, level, oracle, spec.Consistent)
+			r.keepsClaim(load{clients: 6, keys: 3, f: c.f, length: time.Second, roam: strings.HasSuffix(c.name, "cut"), faults: c.faults})
 		})
 	}
 }

@@ -248,7 +248,7 @@ func (r *ring) must(id, f, key, in, out string) Reply {
 // eventually tries until it gives no error, for at most 8 s.
 func eventually(t *testing.T, what string, try func() error) {
 	t.Helper()
-	end := time.Now().Add(8 * time.Second)
+	end := time.Now().Add(30 * time.Second)
 	for {
 		err := try()
 		if err == nil {
@@ -268,7 +268,7 @@ type load struct {
 	length        time.Duration
 	roam          bool          // clients change nodes
 	own           bool          // client i alone changes key i
-	prefix        string        // of the keys
+	prefix        string        // of a round, in its keys and client names: a store would take a name and number that it knows for a retry
 	faults        func(r *ring) // runs beside them
 }
 
@@ -319,7 +319,7 @@ func (r *ring) client(i int, l load, log *recorder, stop time.Time) {
 		if l.roam {
 			at = random.IntN(len(clients))
 		}
-		q := Request{Client: fmt.Sprint(process), Seq: seq, F: l.f[random.IntN(len(l.f))], Key: fmt.Sprint(l.prefix, "k", random.IntN(l.keys)), Carried: carried}
+		q := Request{Client: fmt.Sprint(process, l.prefix), Seq: seq, F: l.f[random.IntN(len(l.f))], Key: fmt.Sprint(l.prefix, "k", random.IntN(l.keys)), Carried: carried}
 		if l.own && !isRead(q.F) {
 			if q.Key = fmt.Sprint(l.prefix, "k", i); i >= l.keys {
 				q.F = "get"
@@ -470,6 +470,21 @@ func (r *ring) convicted(l load, level, oracle string, milder ...string) {
 		}
 	}
 	r.t.Errorf("%s with %q is not convicted at %s", r.store.Name, r.bug, level)
+}
+
+// keepsClaim requires that a recording passes at the store's claim, and returns
+// it. On a busy machine a round may test nothing, and is repeated.
+func (r *ring) keepsClaim(l load) (h *history.Raw) {
+	r.t.Helper()
+	level, oracle := r.store.Claims(nil)
+	for round := range 10 {
+		l.prefix = fmt.Sprint("r", round)
+		if h = r.record(l); judge(r.t, h, level, oracle).Kind != spec.Vacuous {
+			break
+		}
+	}
+	holds(r.t, h, level, oracle, spec.Consistent)
+	return h
 }
 
 // answering is a server that answers every request as f does.

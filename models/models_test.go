@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -854,7 +855,7 @@ func TestEngineAgreesOnEveryModel(t *testing.T) {
 			t.Fatal(err)
 		}
 		m := spec.Deterministic(s.Machine(context.Background(), s.View, false))
-		for range 800 {
+		for range effort.Cases(400, 800) {
 			h := randomHistory(all, m, strings.HasSuffix(e.Name, "-mutex"), r)
 			s, err := e.Bind(history.Pack(h), o)
 			if err != nil {

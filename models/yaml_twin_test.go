@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/consistency"
 	"pinyon/engine/brute"
 	"pinyon/engine/brute/histgen"
@@ -40,10 +41,7 @@ func decided(s *spec.Subject, level string) (spec.Kind, error) {
 // TestModelFilesEqualGo: the files say of random histories what the models in
 // Go say.
 func TestModelFilesEqualGo(t *testing.T) {
-	n := 700
-	if testing.Short() {
-		n /= 4
-	}
+	n := effort.Cases(100, 700)
 	levels := []string{"linearizable", "ordered-sequential", "bounded-staleness:k=2", "causal"}
 	for _, m := range fileTwins {
 		data, err := os.ReadFile("../testdata/models/" + m.name + ".yaml")

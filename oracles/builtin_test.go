@@ -9,11 +9,12 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 )
 
-var builtinRuns = flag.Int("oracles.runs", 3_000, "random histories for each built-in oracle and its file")
+var builtinRuns = flag.Int("oracles.runs", effort.Cases(750, 3_000), "random histories for each built-in oracle and its file")
 
 // arrays are the hints that are arrays.
 var arrays = []string{"deps", "seqIdx", "DIdx", "carstamp", "cluster_time"}

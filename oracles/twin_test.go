@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 )
@@ -170,10 +171,7 @@ func compareAll(t *testing.T, text string, s sample, sources []order.Source, bef
 }
 
 func TestOrderByTwin(t *testing.T) {
-	r, loads, count, rounds := twinRand(2), onceEach(), map[bool]int{}, 100_000
-	if testing.Short() {
-		rounds = 5_000
-	}
+	r, loads, count, rounds := twinRand(2), onceEach(), map[bool]int{}, effort.Cases(10_000, 100_000)
 	for range rounds {
 		p, text := randomPreorder(r)
 		o, err := loads(text)
@@ -236,10 +234,7 @@ func both(a, b *op, f, g string, less func(x, y int64) bool) bool {
 }
 
 func TestRulesTwin(t *testing.T) {
-	r, loads, count, rounds := twinRand(3), onceEach(), map[bool]int{}, 100_000
-	if testing.Short() {
-		rounds = 5_000
-	}
+	r, loads, count, rounds := twinRand(3), onceEach(), map[bool]int{}, effort.Cases(10_000, 100_000)
 	own := 0
 	for range rounds {
 		rule := twinRules[r.IntN(len(twinRules))]

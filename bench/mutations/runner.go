@@ -185,7 +185,7 @@ func (r *runner) test(ctx context.Context, overlay, pkg, pattern string, args []
 	}
 	flags = append(append(flags, pkg, "-args"), args...)
 	cmd := exec.CommandContext(ctx, "go", flags...)
-	cmd.Dir = r.root
+	cmd.Dir, cmd.Env = r.root, append(os.Environ(), "PINYON_THOROUGH=1")
 	text, err := cmd.CombinedOutput()
 	return string(text), err
 }

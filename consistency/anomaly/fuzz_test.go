@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/consistency"
 	"pinyon/engine/brute"
 	"pinyon/engine/brute/histgen"
@@ -14,7 +15,7 @@ import (
 	"pinyon/models"
 )
 
-var fuzzN = flag.Int("fuzz.n", 12_000, "random histories for TestCoresAgainstBruteForce")
+var fuzzN = flag.Int("fuzz.n", effort.Cases(4000, 12_000), "random histories for TestCoresAgainstBruteForce")
 
 var (
 	orderLevels = []string{"linearizable", "linearizable", "linearizable", "linearizable", "sequential", "ordered-sequential", "regular-sequential",

@@ -4,9 +4,11 @@ import (
 	"flag"
 	"math/rand/v2"
 	"testing"
+
+	"pinyon/bench/effort"
 )
 
-var frontierRuns = flag.Int("frontier.runs", 100_000, "random problems for TestFrontierEqualsClosure")
+var frontierRuns = flag.Int("frontier.runs", effort.Cases(20_000, 100_000), "random problems for TestFrontierEqualsClosure")
 
 // twin is hard order by its definition: the closure, by Warshall's algorithm,
 // of the union of all relations over all operations.

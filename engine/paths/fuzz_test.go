@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/engine"
 	"pinyon/engine/brute"
 	"pinyon/engine/order"
@@ -16,7 +17,7 @@ import (
 // limitless is a search without a budget.
 var limitless engine.Limits
 
-var fuzzN = flag.Int("fuzz.n", 4000, "histories for each structure; a long run takes 300000")
+var fuzzN = flag.Int("fuzz.n", effort.Cases(1200, 4000), "histories for each structure; a long run takes 300000")
 
 // structures are those of names, in order.
 var structures = []string{"queue", "stack", "priority-queue", "log"}

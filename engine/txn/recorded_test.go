@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
 	"pinyon"
+	"pinyon/bench/effort"
 	"pinyon/consistency"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
@@ -36,6 +38,9 @@ func TestRecorded(t *testing.T) {
 			if _, err := os.Stat(path); err != nil {
 				t.Skip("it is generated on demand")
 			}
+			if n, _ := strconv.Atoi(row[2]); n > 2500 && !effort.Thorough() {
+				t.Skip("long; set PINYON_THOROUGH=1")
+			}
 			r, err := pinyon.CheckFile(t.Context(), path, pinyon.Options{Model: row[1], Level: "read-committed"})
 			if err != nil {
 				t.Fatal(err)
@@ -46,7 +51,7 @@ func TestRecorded(t *testing.T) {
 				if v.Kind == spec.Unknown || want != "-" && (want == "no") != (v.Kind == spec.Violation) {
 					t.Errorf("%s: %v %s, want %s", level, v.Kind, v.Parts[0].Reason, want)
 				}
-				if n := r.Report.Subject.View.N; n < 100 || v.Kind == spec.Violation && (n < 1000 || level == "serializable") {
+				if n := r.Report.Subject.View.N; n < 100 || v.Kind == spec.Violation && (n < effort.Cases(0, 1000) || level == "serializable") {
 					if got := verified(t, r.Report.Subject, level, v, nil); got.Answer != verify.Accepted {
 						t.Errorf("%s: the proof is %v: %s", level, got.Answer, got.Reason)
 					}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"pinyon"
+	"pinyon/bench/effort"
 	"pinyon/consistency"
 	"pinyon/engine/brute"
 	"pinyon/engine/brute/isolation"
@@ -17,10 +18,10 @@ import (
 )
 
 var (
-	small     = flag.Int("isolation.n", 30_000, "random histories of up to 4 transactions")
-	large     = flag.Int("isolation.large", 2000, "random histories of up to 5 and 6")
+	small     = flag.Int("isolation.n", effort.Cases(3000, 30_000), "random histories of up to 4 transactions")
+	large     = flag.Int("isolation.large", effort.Cases(400, 2000), "random histories of up to 5 and 6")
 	long      = flag.Int("isolation.long", 600, "transactions of a long history")
-	explained = flag.Int("isolation.explained", 1000, "random histories whose evidence is checked")
+	explained = flag.Int("isolation.explained", effort.Cases(300, 1000), "random histories whose evidence is checked")
 )
 
 var modelOf = [...]string{isolation.Register: "rw-register", isolation.List: "list-append", isolation.Set: "txn-set", isolation.Counter: "txn-counter"}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/engine/brute"
 	"pinyon/engine/brute/histgen"
 	"pinyon/engine/spec"
@@ -156,10 +157,7 @@ func TestJoinOfManyOperations(t *testing.T) {
 func TestTamperedFiles(t *testing.T) {
 	r := rand.New(rand.NewPCG(4, 4))
 	times := map[string]int{}
-	n := 3000
-	if testing.Short() {
-		n /= 4
-	}
+	n := effort.Cases(750, 3000)
 	each(t, n, func(c *histgen.Case, s *spec.Subject, level string) {
 		split := r.IntN(2) == 0
 		if f := file(t, c, s, level, split); f.Verdict != "consistent" || check(t, f, c, s).Answer != verify.Accepted {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/engine/brute"
 	"pinyon/engine/brute/histgen"
 	"pinyon/engine/history"
@@ -133,7 +134,7 @@ func tampered(r *rand.Rand, order []int32, n int) []int32 {
 func TestWitness(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	accepted, refused := 0, 0
-	each(t, 4000, func(c *histgen.Case, s *spec.Subject, level string) {
+	each(t, effort.Cases(2000, 4000), func(c *histgen.Case, s *spec.Subject, level string) {
 		extra := c.Extra(s.View)
 		ok, order, err := brute.Decide(s, level, extra)
 		if err != nil {
@@ -168,7 +169,7 @@ func TestWitness(t *testing.T) {
 func TestManyOperations(t *testing.T) {
 	r := rand.New(rand.NewPCG(2, 2))
 	accepted, refused := 0, 0
-	each(t, 6000, func(c *histgen.Case, s *spec.Subject, level string) {
+	each(t, effort.Cases(3000, 6000), func(c *histgen.Case, s *spec.Subject, level string) {
 		ok, order, err := brute.Decide(s, level, nil)
 		if err != nil {
 			t.Fatal(err)

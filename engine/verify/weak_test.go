@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/engine/brute"
 	"pinyon/engine/brute/histgen"
 	"pinyon/engine/spec"
@@ -47,10 +48,7 @@ func eachWeak(t *testing.T, count int, f func(c *histgen.Case, s *spec.Subject, 
 // only where the twin says that the history is a violation, and for most of
 // these it accepts one.
 func TestEveryProof(t *testing.T) {
-	counts, n := map[string]int{}, 600
-	if testing.Short() {
-		n /= 4
-	}
+	counts, n := map[string]int{}, effort.Cases(150, 600)
 	eachWeak(t, n, func(c *histgen.Case, s *spec.Subject, level string, consistent bool) {
 		proof, err := verify.Accepts(s, level)
 		if err != nil {

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/engine/brute"
 	"pinyon/engine/brute/histgen"
 	"pinyon/engine/history"
@@ -20,7 +21,7 @@ import (
 )
 
 var (
-	evidenceN    = flag.Int("evidence.n", 24_000, "histories for TestEvidence")
+	evidenceN    = flag.Int("evidence.n", effort.Cases(6000, 24_000), "histories for TestEvidence")
 	evidenceSeed = flag.Uint64("evidence.seed", 1, "seed of TestEvidence")
 )
 

@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/engine/history"
 )
 
@@ -159,10 +160,7 @@ func (g twinGen) ops(n int) ([]*twinOp, *history.View) {
 
 func TestTwin(t *testing.T) {
 	g := twinGen{rand.New(rand.NewPCG(7, 8))}
-	seen, halves, rounds := map[Tri]int{}, 0, 100_000
-	if testing.Short() {
-		rounds = 10_000
-	}
+	seen, halves, rounds := map[Tri]int{}, 0, effort.Cases(10_000, 100_000)
 	for range rounds {
 		text, meaning := g.condition(3)
 		ops, v := g.ops(3)
@@ -354,10 +352,7 @@ func (g twinGen) withVars(vars []string) (string, func(a, b *twinOp, env map[str
 // TestQuantifierTwin is TestTwin for rules with quantifiers.
 func TestQuantifierTwin(t *testing.T) {
 	g := twinGen{rand.New(rand.NewPCG(9, 8))}
-	seen, apart, rounds := map[Tri]int{}, 0, 30_000
-	if testing.Short() {
-		rounds = 10_000
-	}
+	seen, apart, rounds := map[Tri]int{}, 0, effort.Cases(10_000, 30_000)
 	for range rounds {
 		text, meaning := g.quantified(1+g.IntN(6)/5, nil)
 		ops, v := g.ops(3)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/engine/brute"
 	"pinyon/engine/brute/histgen"
 	"pinyon/engine/history"
@@ -27,7 +28,7 @@ var modes = map[string]histgen.Options{
 // TestBothVerdictsAreFrequent holds the generator to its purpose: a fuzz test
 // that meets one verdict only proves nothing.
 func TestBothVerdictsAreFrequent(t *testing.T) {
-	const cases = 600
+	cases := effort.Cases(250, 600)
 	for mode, o := range modes {
 		t.Run(mode, func(t *testing.T) {
 			var all [2]int
@@ -42,8 +43,8 @@ func TestBothVerdictsAreFrequent(t *testing.T) {
 					bad := violations(t, histgen.New(1, o), level, cases)
 					all[0] += cases - bad
 					all[1] += bad
-					table += fmt.Sprintf(" %27.1f%%", 100*float64(bad)/cases)
-					if share := float64(bad) / cases; share < 0.05 || share > 0.95 {
+					table += fmt.Sprintf(" %27.1f%%", 100*float64(bad)/float64(cases))
+					if share := float64(bad) / float64(cases); share < 0.05 || share > 0.95 {
 						t.Errorf("%s at %s: %d violations of %d", model, level, bad, cases)
 					}
 				}
@@ -126,7 +127,7 @@ func TestModelsAgree(t *testing.T) {
 			continue
 		}
 		g := histgen.New(21, histgen.Options{Models: []string{model}})
-		for range 1500 {
+		for range effort.Cases(400, 1500) {
 			c := g.Next()
 			own, err := c.Subject()
 			if err != nil {

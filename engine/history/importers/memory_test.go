@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"pinyon/bench/effort"
 )
 
 // megabytes are inputs as tools write them, with few processes and with values
@@ -130,7 +132,7 @@ func TestMemoryOfTheSmallestLines(t *testing.T) {
 		{"logs", "", "# queue\n", "enq %d 1 2\n"}, {"calls", "", "# @object atomic-queue\n", "[%d] call deq\n"},
 		{"calls and returns", "", "# @object atomic-queue\n", "[1] call deq\n[1] return 1\n"},
 	} {
-		for _, size := range []int{1 << 17, 1 << 20} {
+		for _, size := range []int{1 << 17, 1 << 20}[:effort.Cases(1, 2)] {
 			var b strings.Builder
 			b.WriteString(c.head)
 			for i := 0; b.Len() < size; i++ {

@@ -5,6 +5,8 @@ import (
 	"runtime/debug"
 	"strings"
 	"testing"
+
+	"pinyon/bench/effort"
 )
 
 // parts are what an operation of a hostile file is made of. The value is a text
@@ -104,8 +106,11 @@ func TestMemoryOfStrangeFiles(t *testing.T) {
 	}
 	defer debug.SetGCPercent(debug.SetGCPercent(50))
 	const size, constant = 1 << 17, 1 << 19
-	for _, shape := range shapes {
-		for _, w := range writers {
+	for i, shape := range shapes {
+		for j, w := range writers {
+			if (i+j)%effort.Cases(4, 1) != 0 { // a sample still has every shape and every format
+				continue
+			}
 			if w.atoms && (shape.name == "deep values" || shape.name == "long lists") || w.oneKey && shape.name == "many keys" {
 				continue
 			}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -15,7 +16,7 @@ import (
 	"pinyon/oracles"
 )
 
-var histories = flag.Int("histories", 12_000, "how many histories TestAgainstBruteForce checks")
+var histories = flag.Int("histories", effort.Cases(3000, 12_000), "how many histories TestAgainstBruteForce checks")
 
 func check(s *spec.Subject, level string, o consistency.Options) spec.Part {
 	o.Mute, o.Workers, o.MaxMemory = true, 1, 1<<30

@@ -1,0 +1,30 @@
+// Package effort says how hard the tests try.
+//
+// Plain go test ./... must be quick, so the slowest tests take a sample of their
+// cases. With PINYON_THOROUGH=1 they take all, as they do in CI and for mutations.
+// Go's test cache may not notice the variable, so add -count=1.
+package effort
+
+import (
+	"flag"
+	"os"
+	"runtime"
+	"strconv"
+)
+
+// Thorough reports whether the tests should take all their cases.
+func Thorough() bool { return os.Getenv("PINYON_THOROUGH") == "1" }
+
+// Cases returns the number of cases that a test should take.
+func Cases(usual, thorough int) int {
+	if Thorough() {
+		return thorough
+	}
+	return usual
+}
+
+// Overlap raises the default of -parallel to n. It is for the TestMain of a package
+// whose tests mostly wait.
+func Overlap(n int) {
+	_ = flag.Set("test.parallel", strconv.Itoa(max(n, runtime.GOMAXPROCS(0))))
+}
