@@ -21,6 +21,9 @@ func init() {
 		explained("TestCoresOfLongHistories", "A trimmed core is the same violation.", "replay.go", `repaired(missed) && `, ``),
 		explained("TestNearMisses", "A failed write of another key explains nothing.", "failed.go", `v.Key[f] == v.Key[at] && `, ``),
 		explained("TestTypedHistory", "A fault after the core is not shown.", "story.go", `f.From <= to && from <= f.To`, `from <= f.To && from <= to`),
+		explained(plantedTest, "A write that a later result shows is not lost.", "lost.go", `if added && l.seenBy[element{s.cell, v}] == nil {`, `if false {`),
+		explained(plantedTest, "A piece inside another piece was not seen.", "growth.go", `if !reached[i] && !anywhere || i+n > len(text) {`, `if i+n > len(text) {`),
+		explained("TestInitialValueIsNamed", "An initial value is named only if it passes.", "initial.go", `case passes:`, `case checked:`),
 		{Name: "A drawing keeps the order of close instants.", File: "consistency/report/draw.go", Old: `x.column[i-1]+1)`, New: `x.column[i-1])`,
 			Package: "./consistency/report", Test: "TestAxisKeepsOrder"},
 	})

@@ -33,7 +33,7 @@ func (r *replay) sayRefusal(s *story) {
 	if s.reason == "" {
 		s.reason = "the state is " + spec.DescribeState(r.machine, r.states[len(line)])
 	}
-	s.sayHidden(slices.DeleteFunc(slices.Clone(s.links), func(l link) bool { return l.source == Session }))
+	s.sayHidden(slices.DeleteFunc(slices.Clone(s.links), func(l link) bool { return l.source == Session || l.closes }))
 	s.refuse(line, r.countingOnly()+s.excerpt(s.reason).within(4*quoted))
 }
 
@@ -41,7 +41,11 @@ func (r *replay) sayRefusal(s *story) {
 func (s *story) refuse(line []int32, why string) {
 	e, x := s.e, s.culprit
 	when, where := " in the initial state", "first"
-	for _, u := range last(filter(line, func(y int32) bool { return e.isUpdate(y) || e.s.Learns }), 1) {
+	for _, u := range last(filter(line, e.changesState), 1) {
+		if !slices.Contains(s.ops, u) {
+			s.ops = union(last(s.ops, MaxOps-2), []int32{u, x})
+			slices.SortFunc(s.ops, e.byCall)
+		}
 		when, where = " after "+s.ref(u), "after "+s.ref(u)
 	}
 	s.conclusion = fmt.Sprintf("%s fits no order; in one that puts it %s, %s.", s.ref(x), where, why)
@@ -62,15 +66,18 @@ func (r *replay) sayWhy(s *story) {
 	s.context = append(s.context, fmt.Sprintf("%s model refuses %s: %s%s.", start, s.ref(r.x), r.countingOnly(), s.excerpt(s.reason).within(4*quoted)))
 }
 
+// changesState is isUpdate, or true for reads too if the model learns from them.
+func (sc *scope) changesState(x int32) bool { return sc.isUpdate(x) || sc.s.Learns }
+
 // onlyOrder reports whether the updates of the core must all run before x, as in line.
 func (e *explainer) onlyOrder(line []int32, x int32) bool {
-	line = append(filter(line, e.isUpdate), x)
+	line = append(filter(line, e.changesState), x)
 	for i, y := range line[:len(line)-1] {
 		if !e.certain(y) || !e.precedes(y, line[i+1]) {
 			return false
 		}
 	}
-	return every(without(e.core.ops, union(line)), func(y int32) bool { return !e.isUpdate(y) || e.precedes(x, y) || e.v.Key[y] != e.v.Key[x] })
+	return every(without(e.core.ops, union(line)), func(y int32) bool { return !e.changesState(y) || e.precedes(x, y) || e.v.Key[y] != e.v.Key[x] })
 }
 
 // countingOnly labels a state of the core, if updates outside it may have run before

@@ -214,58 +214,16 @@ func (r *replay) lock() *story {
 	s := r.story(TwoHolders, missed, u)
 	s.links = append(s.links, closing(r.x, u, "but the lock was still held"))
 	s.conclusion = fmt.Sprintf("%s and %s both got the lock, and no release fits between them.", s.ref(u), s.ref(r.x))
-	if slices.ContainsFunc(s.ops, func(y int32) bool { return e.isUpdate(y) && !acquires(y) && !e.precedes(y, u) }) {
+	switch {
+	case !e.completed(u):
+		r.sayRefusal(s)
+	case slices.ContainsFunc(e.updates[e.v.Key[u]], func(y int32) bool { return !e.precedes(y, u) && !e.precedes(r.x, y) && !acquires(y) }):
 		s.conclusion = fmt.Sprintf("%s and %s both got the lock, and there are too few releases to separate all the holders.", s.ref(u), s.ref(r.x))
 	}
 	if e.s.ModelFor(e.v) == "semaphore" && len(filter(s.ops, acquires)) > 2 {
-		s.name = TooManyHolders
-		r.sayRefusal(s)
+		if s.name = TooManyHolders; e.completed(u) {
+			r.sayRefusal(s)
+		}
 	}
 	return s
-}
-
-// container fits a take or a peek that finds the wrong element, or none.
-func (r *replay) container() *story {
-	e, missed := r.e, r.since()
-	empty := e.elements.does(r.x, spec.AccessEmpty) || e.elements == nil && !e.isUpdate(r.x) && e.seen(r.x) == history.Null
-	switch {
-	case len(missed) > 0 && empty:
-		return r.empty(missed)
-	case len(missed) > 0 && e.seen(r.x) != history.Absent && e.seen(missed[0]) == e.seen(r.x):
-		s := r.story(DuplicateElement, missed, missed[0])
-		r.sayRefusal(s)
-		if !e.isUpdate(r.x) {
-			s.name = StaleRead
-		}
-		return s
-	case empty:
-		return r.refused(FalseEmpty)
-	}
-	if u := r.miscounted(0); u >= 0 && e.vanished(u) {
-		s := r.story(LostElement, []int32{u}, u)
-		s.conclusion = fmt.Sprintf("%s skipped the element of %s, which never came out.", s.ref(r.x), s.ref(u))
-		return s
-	}
-	return r.refused(OutOfOrder)
-}
-
-// vanished reports whether u added an element that nobody took, though the
-// container was empty later.
-func (e *explainer) vanished(u int32) bool {
-	return e.elements.does(u, spec.AccessAdd) && len(e.sameElement(u, spec.AccessTake)) == 0 &&
-		slices.ContainsFunc(e.pool, func(y int32) bool {
-			return e.elements.does(y, spec.AccessEmpty) && e.v.Key[y] == e.v.Key[u] && e.precedes(u, y)
-		})
-}
-
-// empty tells of a container that was found empty after missed.
-func (r *replay) empty(missed []int32) *story {
-	e, u := r.e, r.miscounted(0)
-	if u < 0 || !e.certain(u) || !e.precedes(u, r.x) {
-		return r.refused(FalseEmpty)
-	}
-	if e.vanished(u) || e.elements == nil && e.neverSeenAgain(u, r.x) {
-		return r.missing(LostElement, missed, u, "found nothing. The element never came out")
-	}
-	return r.missing(FalseEmpty, missed, u, "found nothing. The element came out only later")
 }

@@ -56,7 +56,7 @@ func (e *explainer) unsourced(x int32) (value history.Value, later []int32, ok b
 	after := func(w int32) bool { return e.precedes(x, w) }
 	switch el := e.elements; {
 	case e.registers != nil:
-		if e.registers.finds[x] < 0 || e.acceptsInitial(x) {
+		if e.registers.finds[x] < 0 || e.acceptsInitial(x) || e.seenAtFirst(x) {
 			return value, nil, false
 		}
 		later = e.writers(x)
@@ -81,6 +81,17 @@ func (e *explainer) unsourced(x int32) (value history.Value, later []int32, ok b
 		}
 	}
 	return value, nil, false
+}
+
+// seenAtFirst reports whether the initial value is unknown, and the first result of the
+// register shows it to be what x found.
+func (e *explainer) seenAtFirst(x int32) bool {
+	if e.c.About == nil || !e.c.About.Header.InitialUnknown {
+		return false
+	}
+	r := e.registers
+	seers := e.returns(filter(e.pool, func(y int32) bool { return e.v.Key[y] == e.v.Key[x] && r.finds[y] >= 0 }))
+	return len(seers) > 0 && seers[0] != x && r.finds[seers[0]] == r.finds[x] && len(e.latestBefore(seers[0])) == 0
 }
 
 // elementsSeen lists the values in the result of x that an update must have put

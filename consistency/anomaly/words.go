@@ -103,7 +103,11 @@ func (s *story) ref(x int32) string {
 	e, v := s.e, s.e.v
 	text := func(x int32) string { return quote(s.excerpt(e.textOf(x)).within(quoted * 3 / 2)) }
 	name := text(x)
-	alike := filter(last(s.ops, MaxOps), func(y int32) bool { return y != x && v.Key[y] == v.Key[x] && text(y) == name })
+	others := last(s.ops, MaxOps)
+	if len(e.core.ops) <= MaxOps/2 { // it will be drawn whole
+		others = union(others, e.core.ops)
+	}
+	alike := filter(others, func(y int32) bool { return y != x && v.Key[y] == v.Key[x] && text(y) == name })
 	if slices.ContainsFunc(s.ops, func(y int32) bool { return v.Key[y] != v.Key[x] }) {
 		name += " on " + Clip(v.KeyName[v.Key[x]], quoted)
 	}
@@ -114,7 +118,7 @@ func (s *story) ref(x int32) string {
 		return name + " by " + e.client(x)
 	}
 	ops := []Op{describe(e.s, x, false)}
-	for _, y := range without(s.ops, []int32{x}) {
+	for _, y := range without(others, []int32{x}) {
 		ops = append(ops, describe(e.s, y, false))
 	}
 	return name + " (" + Places(ops)[0] + ")"
