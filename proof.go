@@ -128,7 +128,7 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 		}
 		p.Entitled = level.Entitled()
 	}
-	p.TryCore, p.TryOrders, p.TryViews = brute.Core, brute.Allows, brute.DecideViews
+	p.TryCore, p.TryOrders, p.TryViews, p.TrySession = brute.Core, brute.Allows, brute.DecideViews, brute.DecideSession
 	if level, ok := levelKind.own.snapshot()[p.Level]; ok && p.LevelText == "" {
 		if err := v.define(ctx, level, s); err != nil {
 			return r, located(path, err)

@@ -27,7 +27,7 @@ func RegisterLevel(l consistency.Level) error {
 	if l.Order == nil {
 		return usagef("level %q has no Order", l.Name)
 	}
-	if slices.ContainsFunc(consistency.Levels(), func(i consistency.Info) bool { return i.Name == l.Name }) {
+	if slices.ContainsFunc(consistency.Levels(), func(i consistency.Info) bool { return i.Name == l.Name }) && !levelKind.newer(l.Name) {
 		return usagef("level %q already exists", l.Name) // lookup misses one that needs parameters
 	}
 	return levelKind.register(l.Name, l)
@@ -76,11 +76,16 @@ func (r *registry[T]) all() (list []T) {
 // newerModels are built-in names that a program may have used first. Its own wins.
 var newerModels = strings.Fields("at-least-once-queue block client-monotonic-ids extent fenced-lease generation lease monotonic-ids namespace page-cache stream txn-counter txn-set watch kafka")
 
+// newer reports whether name is one of newerModels, or the one level of that sort.
+func (k kind[T]) newer(name string) bool {
+	return k.flag == "model" && slices.Contains(newerModels, name) || k.flag == "level" && name == "session"
+}
+
 func (k kind[T]) register(name string, def T) error {
 	if ok, _ := regexp.MatchString(`^\pL[\pL\d_ -]*$`, name); !ok {
 		return usagef("invalid %s name %q; expected a name such as my-%[1]s", k.flag, name)
 	}
-	if _, err := k.lookup(name); (err != nil || k.flag == "model" && slices.Contains(newerModels, name)) && name != allLevels && name != "none" {
+	if _, err := k.lookup(name); (err != nil || k.newer(name)) && name != allLevels && name != "none" {
 		if _, taken := k.own.byName.LoadOrStore(name, def); !taken {
 			return nil
 		}

@@ -22,6 +22,8 @@ func (a *app) levelsCommand() *cobra.Command {
   pinyon levels cached-reads.yaml  # check that a file loads`,
 		Long: `A level defines which orders of operations a store may appear to follow. Select
 one with pinyon check FILE --level NAME.
+Session guarantees joined by +, as in monotonic-reads+monotonic-writes, must hold
+under one order of the writes.
 
 pinyon levels NAME shows its parameters, definition and source, and whether keys
 can be checked separately. docs/LEVELS.md adds examples and a chart of the
@@ -79,6 +81,9 @@ func levelInfo(name string) (consistency.Info, error) {
 	level, err := consistency.LookupLevel(name) // the short names
 	if err != nil {
 		return consistency.Info{}, usagef("%v", err)
+	}
+	if strings.Contains(level.Name, "+") { // not every conjunction is listed
+		return consistency.Info{Name: level.Name, Doc: level.Doc, Source: level.Source, WhyLocal: level.WhyLocal}, nil
 	}
 	return levelInfo(level.Name)
 }

@@ -29,6 +29,7 @@ var breadthN = flag.Int("breadth.n", effort.Cases(750, 3000), "histories for eac
 var viewLevels = []string{
 	"pram", "causal", "causal-memory", "causal-convergence",
 	"read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads", "regular-weak",
+	"session", "read-your-writes+monotonic-writes",
 }
 
 // orderLevels are the later levels of one order, with some sets of guarantees.

@@ -91,7 +91,7 @@ var members = []Row{
 	// A guarantee under one order and without. Under one order a process may
 	// read what it writes only later unless writes follow reads.
 	{guaranteesName + "monotonic-writes+writes-follow-reads", "writes-follow-reads", Stronger},
-	{guaranteesName + "read-your-writes+monotonic-writes+writes-follow-reads", "read-your-writes", Stronger},
+	{guaranteesName + "read-your-writes+monotonic-writes+writes-follow-reads", "read-your-writes+monotonic-writes", Stronger},
 }
 
 // blindRows hold on blind histories only. There a read whose place in the order
@@ -101,7 +101,7 @@ var members = []Row{
 var blindRows = []Row{
 	{"causal-memory", "pram", BlindOnly},
 	{"regular-weak", "prefix-sequential", BlindOnly}, // not timeline: clock error by node makes circles of real time
-	{"causal-convergence", "per-key-sequential", BlindOnly},
+	{sessionName, "per-key-sequential", BlindOnly},
 	{"read-your-writes", "monotonic-writes", BlindOnly},
 	{"monotonic-reads", "monotonic-writes", BlindOnly},
 	{"monotonic-writes", "prefix-sequential", BlindOnly},

@@ -49,6 +49,7 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level Level, o Options) 
 	}()
 	level = level.forSubject(s)
 	if s.Learns && level.NeedsKnownState() {
+		o.Mute = true // what follows from a guess is not worth saying
 		return checkGuessed(ctx, s, level, o)
 	}
 	c, err := newChecker(s, level, o)
@@ -81,6 +82,7 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level Level, o Options) 
 			verdict.Kind = spec.Worse(verdict.Kind, p.Kind)
 		}
 	}
+	c.noteSwappedWrites(verdict)
 	verdict.Elapsed = time.Since(c.started)
 	return verdict, nil
 }
@@ -134,7 +136,7 @@ func newChecker(s *spec.Subject, level Level, o Options) (*checker, error) {
 			return nil, fmt.Errorf("no operation has the key %q", o.OnlyKey)
 		}
 	}
-	if level.needsTimes(s.View) {
+	if level.needsTimes(s.View) && !s.View.NoRealTime() { // without any, a pass is vacuous
 		if err := usableTimes(s, level); err != nil {
 			return nil, err
 		}

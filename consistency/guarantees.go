@@ -11,12 +11,14 @@ import (
 	"pinyon/engine/spec"
 )
 
-// guarantees are the session guarantees under a single order: each keeps one
-// class of session edges.
-var guarantees = []struct {
+// guarantee is a session guarantee. Under a single order it keeps one class of
+// session edges.
+type guarantee struct {
 	name             string
 	fromRead, toRead bool
-}{
+}
+
+var guarantees = []guarantee{
 	{"read-your-writes", false, true},
 	{"monotonic-reads", true, true},
 	{"monotonic-writes", false, false},

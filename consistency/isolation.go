@@ -49,12 +49,8 @@ func (c *checker) isolates() bool {
 
 // byIsolation decides an isolation level.
 func (c *checker) byIsolation(v *spec.Verdict) error {
-	iso := c.level.isolation
 	if !c.auto() {
 		return fmt.Errorf("%w: level %s needs --engine auto", ErrOptions, c.level.Name)
-	}
-	if iso.Binding == txn.RealTime && c.view.NoRealTime() {
-		v.Notices = append(v.Notices, "the history has no times, so the level that was checked amounts to "+txn.Levels[slices.Index(txn.Levels, *iso)+1].Name)
 	}
 	if part, err := c.circle(task{keep: c.all()}); part != nil || err != nil || c.answered() == 0 {
 		return c.inOneOrder(v)

@@ -34,8 +34,12 @@ func ClimbIsolation(ctx context.Context, s *spec.Subject, o Options, known ...Ru
 		l.settle(r)
 	}
 	for i, r := range l.Rungs {
-		if r.Level == "" {
-			l.Rungs[i] = Rung{Level: names[i], Kind: spec.Unknown, Reason: "the history has no times"}
+		if r.Level != "" {
+			continue
+		}
+		l.Rungs[i] = Rung{Level: names[i], Kind: spec.Vacuous, Reason: noTimesReason}
+		if l.Rungs[i+1].Kind == spec.Unknown { // the same level without real time
+			l.Rungs[i].Kind = spec.Unknown
 		}
 	}
 	l.strongest()

@@ -30,8 +30,12 @@ var implications = [][2]string{
 	{"causal-memory", "causal"},
 	{"sequential", "pram"}, // causal-memory allows two cas from one value, in two views
 	{"causal-convergence", "causal"},
-	{"causal-convergence", "read-your-writes"},
-	{"causal-convergence", "monotonic-reads"},
+	{"causal-convergence", sessionName},
+	{sessionName, "read-your-writes+monotonic-writes"},
+	{sessionName, "monotonic-reads"},
+	{sessionName, "writes-follow-reads"},
+	{"read-your-writes+monotonic-writes", "read-your-writes"},
+	{"read-your-writes+monotonic-writes", "monotonic-writes"},
 	{"causal", "writes-follow-reads"},
 	{"pram", "monotonic-writes"},
 	{"per-key-sequential", "read-your-writes"},
@@ -54,6 +58,11 @@ func Implies(stronger, weaker string) bool {
 	}
 	if IsIsolation(stronger) && IsIsolation(weaker) {
 		return txn.LevelNamed(stronger).Implies(*txn.LevelNamed(weaker))
+	}
+	if strings.Contains(stronger+weaker, "+") { // the list has only one conjunction of several
+		if more, fewer := promised(stronger), promised(weaker); fewer != 0 && fewer&^more == 0 {
+			return true
+		}
 	}
 	for _, p := range implications {
 		if p[0] == stronger && Implies(p[1], weaker) {
@@ -139,6 +148,10 @@ func oracleNames(o Options) (names []string) {
 
 // measure fills in the staleness, or why there is none.
 func (l *Ladder) measure(ctx context.Context, s *spec.Subject, o Options) (err error) {
+	if s.View.NoRealTime() {
+		l.NoStaleness = noTimesReason
+		return nil
+	}
 	l.Staleness, err = MeasureStaleness(ctx, s, o)
 	switch {
 	case err == nil:
@@ -171,13 +184,13 @@ func reach(name string) (n int) {
 
 func (l *Ladder) ask(ctx context.Context, s *spec.Subject, name string, o Options) (Rung, error) {
 	r := Rung{Level: name}
-	if l.kind("linearizable") == spec.Vacuous { // the first rung; no weaker one tests more
+	if l.kind("linearizable") == spec.Vacuous && !s.View.NoRealTime() { // the first rung; no weaker one tests more
 		r.Kind, r.Reason = spec.Vacuous, l.Rungs[0].Reason
 		return r, nil
 	}
 	level, _ := LookupLevel(name)
-	plain := len(o.Oracles) == 0 || level.views != nil // such a level takes no oracle
-	if plain && !o.HasOnlyKey {                        // what one key alone allows implies nothing
+	plain := len(o.Oracles) == 0 || !level.takesOracles()
+	if plain && !o.HasOnlyKey { // what one key alone allows implies nothing
 		for _, done := range l.Rungs {
 			if done.Kind == spec.Consistent && Implies(done.Level, name) {
 				r.Kind, r.By = spec.Consistent, done.Level
@@ -196,7 +209,7 @@ func askLevel(ctx context.Context, s *spec.Subject, name string, o Options) (Run
 	if err != nil {
 		return r, err
 	}
-	if level.views != nil {
+	if !level.takesOracles() {
 		o.Oracles = nil
 	}
 	r.Oracles = oracleNames(o)
@@ -224,7 +237,7 @@ func (l *Ladder) strongest() {
 			continue
 		}
 		if !slices.ContainsFunc(l.Rungs, func(o Rung) bool {
-			return o.Kind == spec.Consistent && o.Level != r.Level && Implies(o.Level, r.Level)
+			return o.Kind == spec.Consistent && o.Level != r.Level && len(o.Oracles) >= len(r.Oracles) && Implies(o.Level, r.Level)
 		}) {
 			l.Strongest = append(l.Strongest, r.Level)
 		}

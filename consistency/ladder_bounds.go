@@ -22,6 +22,10 @@ const maxLadderK = 1000
 // stay as they were, and with reads free to be as old as the run nothing must
 // come before a read. (An oracle may say otherwise.)
 func (l *Ladder) bounds(ctx context.Context, s *spec.Subject, o Options) error {
+	if s.View.NoRealTime() {
+		l.NoK, l.NoT = "not checked: "+noTimesReason, "not checked: "+noTimesReason
+		return nil
+	}
 	switch l.kind("linearizable") {
 	case spec.Consistent:
 		l.SmallestK, l.SmallestT = 1, 0

@@ -195,32 +195,47 @@ var singleFamilies = []family{
 		build:    causalLevel(views.Causal),
 	},
 	{
+		name: sessionName,
+		doc: "The four session guarantees, under one and the same order of all writes. Each of them alone may choose an order of its own. " +
+			"Any of them can be joined by +, as in monotonic-reads+monotonic-writes. An oracle adds to the order of the writes; it does not say what a read must have seen.",
+		source:   "Terry et al., 1994",
+		whyLocal: "the order of writes crosses keys",
+		build:    sessionLevel(allPromises),
+	},
+	{
+		name:     "read-your-writes+monotonic-writes",
+		doc:      "Both guarantees under one order of all writes, so that no read returns a write older than its own process's last write to that key.",
+		source:   "Terry et al., 1994",
+		whyLocal: "the order of writes crosses keys",
+		build:    sessionLevel(readYourWrites | monotonicWrites),
+	},
+	{
 		name:     "read-your-writes",
-		doc:      "A single last-writer-wins order of all writes, in which no read returns a write older than its own process's earlier writes to that key. No read sees a later write of its own process.",
+		doc:      "A single last-writer-wins order of all writes, in which no read returns a write older than its own process's earlier writes to that key. No read sees a later write of its own process. The order may swap the writes of one process.",
 		source:   "Terry et al., \"Session Guarantees for Weakly Consistent Replicated Data\", PDIS 1994, for a convergent store",
 		whyLocal: "it is checked as a whole, although no constraint crosses keys",
-		build:    sessionLevel(views.Guarantees{ReadYourWrites: true}),
+		build:    sessionLevel(readYourWrites),
 	},
 	{
 		name:     "monotonic-reads",
 		doc:      "Like read-your-writes, but a read must reflect what its process read earlier, rather than what it wrote.",
 		source:   "Terry et al., 1994",
 		whyLocal: "it is checked as a whole, although no constraint crosses keys",
-		build:    sessionLevel(views.Guarantees{MonotonicReads: true}),
+		build:    sessionLevel(monotonicReads),
 	},
 	{
 		name:     "monotonic-writes",
 		doc:      "A single order of all writes that keeps each process's writes in order. Reads may be arbitrarily stale.",
 		source:   "Terry et al., 1994",
 		whyLocal: "the order of writes crosses keys",
-		build:    sessionLevel(views.Guarantees{MonotonicWrites: true}),
+		build:    sessionLevel(monotonicWrites),
 	},
 	{
 		name:     "writes-follow-reads",
 		doc:      "A single order of all writes in which a write that a process read comes before that process's later writes. Reads may be arbitrarily stale.",
 		source:   "Terry et al., 1994",
 		whyLocal: "the order of writes crosses keys",
-		build:    sessionLevel(views.Guarantees{WritesFollowReads: true}),
+		build:    sessionLevel(writesFollowReads),
 	},
 	{
 		name:   "per-key-sequential",
@@ -257,17 +272,17 @@ func Levels() []Info {
 
 // LookupLevel returns the level with the given full name, such as
 // "linearizable" or "bounded-staleness:k=3". The empty name is linearizable;
-// osc and rsc are short for ordered-sequential and regular-sequential.
+// osc and rsc are short for ordered-sequential and regular-sequential. Session
+// guarantees may be joined by +.
 func LookupLevel(name string) (Level, error) {
 	base, rest, hasParams := strings.Cut(name, ":")
 	if long, ok := map[string]string{"": "linearizable", "osc": "ordered-sequential", "rsc": "regular-sequential", repeatableRead: "serializable", "strong-serializable": "strict-serializable"}[base]; ok {
 		base = long
 	}
-	i := slices.IndexFunc(families, func(f family) bool { return f.name == base })
-	if i < 0 {
-		return Level{}, unknownLevel(base)
+	f, err := familyNamed(base)
+	if err != nil {
+		return Level{}, err
 	}
-	f := families[i]
 	p, err := parseParams(rest)
 	if err == nil && hasParams && f.params == "" {
 		err = fmt.Errorf("it takes no parameters")
@@ -288,6 +303,16 @@ func LookupLevel(name string) (Level, error) {
 	l.prefix = l.prefix || f.name == "linearizable"
 	l.Name, l.Local, l.Doc, l.Source, l.WhyLocal = f.name+p.String(), f.local, f.doc, f.source, f.whyLocal
 	return l, nil
+}
+
+func familyNamed(name string) (family, error) {
+	if i := slices.IndexFunc(families, func(f family) bool { return f.name == name }); i >= 0 {
+		return families[i], nil
+	}
+	if strings.Contains(name, "+") {
+		return conjunction(name)
+	}
+	return family{}, unknownLevel(name)
 }
 
 func unknownLevel(name string) error {

@@ -8,9 +8,9 @@ import (
 )
 
 // vacuous is the one place that decides that a pass tested nothing: no result
-// could have been wrong, or an oracle had no hints to work with. It runs after
-// the check, so a violation stays one, and the part keeps the order that was
-// found.
+// could have been wrong, an oracle had no hints to work with, or a real-time level
+// had no times. It runs after the check, so a violation stays one, and the part
+// keeps the order that was found.
 func (c *checker) vacuous(v *spec.Verdict) {
 	idle := ""
 	for _, u := range c.uses {
@@ -26,6 +26,7 @@ func (c *checker) vacuous(v *spec.Verdict) {
 	if v.Split {
 		tasks = c.keys
 	}
+	timeless := c.lacksRealTime()
 	for i := range v.Parts {
 		p := &v.Parts[i]
 		if p.Kind != spec.Consistent {
@@ -35,6 +36,8 @@ func (c *checker) vacuous(v *spec.Verdict) {
 			p.Kind, p.Reason = spec.Vacuous, idle
 		} else if !c.tested(keep) {
 			p.Kind, p.Reason = spec.Vacuous, c.whyUntested(keep)
+		} else if timeless {
+			p.Kind, p.Reason = spec.Vacuous, c.whyNoRealTime()
 		}
 	}
 	if len(v.Parts) == 1 { // say it once

@@ -3,6 +3,7 @@ package consistency_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -90,8 +91,9 @@ func TestVacuousOracles(t *testing.T) {
 	}{
 		{raft, putA + first, putB + second, spec.Consistent, ""},
 		{raft, putA + second, putB + first, spec.Violation, ""},
-		{raft, putA + first, putB, spec.Vacuous, "only writes"},
-		{raft, putA + first, getA, spec.Consistent, ""},
+		{raft, putA + first, putB, spec.Vacuous, "undefined on every pair"},
+		{raft, putA + first, getA, spec.Vacuous, "undefined on every pair"},
+		{raft, putA + first, getA + first, spec.Consistent, ""},
 		{raft, putA, getA, spec.Vacuous, "it reads term, index; none were recorded"},
 		{pairs, putA, getA, spec.Vacuous, "none were recorded"},
 		{raft, putB, getA, spec.Violation, ""},
@@ -101,6 +103,78 @@ func TestVacuousOracles(t *testing.T) {
 		v := verdictAt(t, kvInTurn(t, c.a, c.b), "linearizable", consistency.Options{Oracles: []order.Oracle{c.oracle}})
 		if v.Kind != c.want || !strings.Contains(v.Parts[0].Reason, c.reason) {
 			t.Errorf("%s, %s: %v (%s), want %v (%s)", c.a, c.b, v.Kind, v.Parts[0].Reason, c.want, c.reason)
+		}
+	}
+}
+
+// TestUndefinedOracles gives each form of oracle hints on which it is undefined, and
+// hints on which it is defined and orders nothing.
+func TestUndefinedOracles(t *testing.T) {
+	const writes = `a.kind == "write" && b.kind == "write" && `
+	const instance = `"r":0,"n":1,"m":1,"v":`
+	for _, c := range []struct {
+		text               string
+		undefined, defined [3]string // the hints of put, put and get
+	}{
+		{`hard: [a.n < b.n]`, [3]string{`"n":1`, `"m":1`, `"m":1`}, [3]string{`"n":1`, `"n":1`}},
+		{`hard: [a.n < b.m]`, [3]string{`"n":1`, `"n":2`, `"n":3`}, [3]string{`"n":1`, `"m":1`}},
+		{`hard: [a.n == 7 && b.n == 7 && a.m < b.m]`, [3]string{`"n":7`, `"n":7`, `"n":7`}, [3]string{`"n":1`, `"n":2`, `"n":3`}},
+		{`hard: ['` + writes + `(a.n < b.n || a.m < b.m)']`, [3]string{`"n":"1"`, `"n":"2"`, `"n":3`}, [3]string{`"n":1,"m":1`, `"n":1,"m":1`}},
+		{`hard: ['` + writes + `a.n < b.n', 'a.f == "cas" && a.m < b.m']`, [3]string{`"m":1`, `"m":2`, `"n":3`}, [3]string{`"n":1`, `"n":1`}},
+		{`hard: ["all s in a.v: a.v[s] < b.v[s]"]`, [3]string{`"v":{"x":1}`, `"v":{"x":2}`, `"v":[]`}, [3]string{`"v":[1,2]`, `"v":[2,1]`}},
+		{`hard: ["a.v[5] < b.v[5]"]`, [3]string{`"v":[1]`, `"v":[2]`, `"v":[3]`}, [3]string{`"v":[0,0,0,0,0,1]`, `"v":[0,0,0,0,0,1]`}},
+		{"hard: [a.m < b.m]\nsoft: [a.n < b.n]", [3]string{`"n":1`, `"n":2`, `"n":3`}, [3]string{`"m":1`, `"m":1`}},
+		{`order_by: [n, m]`, [3]string{`"n":1,"m":1`, `"n":2`, `"m":3`}, [3]string{`"n":1,"m":1`, `"n":1,"m":1`}},
+		{`reads_from: {read: n, write: m}`, [3]string{`"m":"a"`, `"m":"b"`, `"n":"b"`}, [3]string{`"m":1`, `"m":2`, `"n":0`}},
+		{`staleness: {write: m, read: n, entries: 3, time: 1s}`, [3]string{`"m":1`, `"m":2`, `"m":2`}, [3]string{`"m":1`, `"m":2`, `"n":2`}},
+		{`deps: {replica: r, inst: n, deps: v, seq: m}`, [3]string{instance + `{}`, instance + `{}`}, [3]string{instance + `[1]`, instance + `[1]`}},
+	} {
+		o, err := oracles.Load("o.yaml", []byte("oracle: o\nversion: 1\nfields: {r: int, n: int, m: int, v: [int]}\n"+c.text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for want, hints := range map[spec.Kind][3]string{spec.Vacuous: c.undefined, spec.Consistent: c.defined} {
+			with := func(op string, i int) string { return op + `,"hints":{` + hints[i] + `}` }
+			s := kvInTurn(t, with(putA, 0), with(putA, 1), with(getA, 2))
+			if v := verdictAt(t, s, "linearizable", consistency.Options{Oracles: []order.Oracle{o}}); v.Kind != want {
+				t.Errorf("%s with %v: %v (%s), want %v", c.text, hints, v.Kind, v.Parts[0].Reason, want)
+			}
+		}
+	}
+}
+
+// TestOracleOnFewOfMany: a sample of all pairs would miss the only two with hints.
+func TestOracleOnFewOfMany(t *testing.T) {
+	o, err := oracles.Load("o.yaml", []byte("oracle: o\nversion: 1\nfields: {n: int}\norder_by: n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	ops := slices.Repeat([]string{getA}, 6000)
+	ops[0], ops[3001] = putA+`,"hints":{"n":1}`, getA+`,"hints":{"n":2}`
+	if v := verdictAt(t, kvInTurn(t, ops...), "linearizable", consistency.Options{Oracles: []order.Oracle{o}}); v.Kind != spec.Consistent {
+		t.Errorf("%v: %s", v.Kind, v.Parts[0].Reason)
+	}
+}
+
+// TestRealTimeLevelsNeedTimes: without times, exactly the levels that real time can
+// break are vacuous, and their proofs say so.
+func TestRealTimeLevelsNeedTimes(t *testing.T) {
+	s := kvInTurn(t, putA, getA)
+	clear(s.View.Call)
+	clear(s.View.Ret)
+	timeless := strings.Fields("sequential prefix-sequential per-key-sequential pram causal causal-memory causal-convergence " +
+		"session read-your-writes+monotonic-writes read-your-writes monotonic-reads monotonic-writes writes-follow-reads")
+	for _, name := range hierarchyLevels() {
+		if strings.HasPrefix(name, "cosmos-tla2018") { // it needs nodes
+			continue
+		}
+		want := spec.Vacuous
+		if slices.Contains(timeless, name) || strings.HasPrefix(name, "single-order:") {
+			want = spec.Consistent
+		}
+		v := verdictAt(t, s, name, consistency.Options{})
+		if res, err := verify.NewFile(s, name, v).Check(s, nil); v.Kind != want || err != nil || res.Answer != verify.Accepted {
+			t.Errorf("%s: %v, want %v; the proof: %+v, %v", name, v.Kind, want, res, err)
 		}
 	}
 }

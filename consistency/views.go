@@ -22,10 +22,6 @@ func causalLevel(s views.Strength) func(params) (Level, error) {
 	return viewLevel(func(ctx context.Context, p views.Problem) (spec.Part, error) { return views.CausalLevel(ctx, p, s) })
 }
 
-func sessionLevel(g views.Guarantees) func(params) (Level, error) {
-	return viewLevel(func(ctx context.Context, p views.Problem) (spec.Part, error) { return views.SessionLevel(ctx, p, g) })
-}
-
 // ErrOptions marks options that do not go together.
 var ErrOptions = errors.New("options")
 
@@ -37,17 +33,23 @@ func (c *checker) byViews(v *spec.Verdict) (err error) {
 			err = c.partPanic(whole, r)
 		}
 	}()
-	if c.opts.Oracles != nil {
+	if len(c.opts.Oracles) > 0 && !c.level.takesOracles() {
 		return fmt.Errorf("%w: level %s has no single order for an oracle to constrain; drop the oracle or choose another level", ErrOptions, c.level.Name)
 	}
 	if c.opts.Engine == "brute" {
 		return fmt.Errorf("%w: level %s is not supported by the brute engine", ErrOptions, c.level.Name)
 	}
+	if len(c.rules.Findings) > 0 {
+		return c.byHints(v, whole)
+	}
 	machine := func(view *history.View) (spec.Machine, error) { return c.machine(c.ctx, view) }
 	limits := engine.Limits{States: c.opts.MaxStates, Memory: c.opts.MaxMemory, Heap: c.heap, Forget: true}
 	part, err := engine.InTime(c.ctx, c.view.N, func() (spec.Part, error) {
-		return c.level.views(c.ctx, views.Problem{View: c.view, Machine: machine, Limits: limits, Live: &c.live})
+		return c.level.views(c.ctx, views.Problem{View: c.view, Machine: machine, Hints: c.rules.Hard, Limits: limits, Live: &c.live})
 	})
+	if errors.Is(err, views.ErrHintCycle) {
+		return c.byHints(v, whole)
+	}
 	if err != nil {
 		return fmt.Errorf("level %s: %w", c.level.Name, err)
 	}
@@ -58,4 +60,20 @@ func (c *checker) byViews(v *spec.Verdict) (err error) {
 	finishPart(&part)
 	v.Parts = []spec.Part{part}
 	return nil
+}
+
+// byHints decides a history whose hints contradict each other. That is a violation,
+// unless it takes only operations that may never have happened.
+func (c *checker) byHints(v *spec.Verdict, whole task) error {
+	part, err := c.circle(whole)
+	if part == nil {
+		part = &spec.Part{Kind: spec.Unknown, Ops: c.view.N, Engine: "views", Reason: "the hints of pending operations form a cycle"}
+		if c.ctx.Err() != nil {
+			part.Budget = c.spentBudget(0)
+			finishPart(part)
+		}
+	}
+	part.Key = c.opts.OnlyKey
+	v.Parts = []spec.Part{*part}
+	return err
 }

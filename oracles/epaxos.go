@@ -5,6 +5,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/oracles/rule"
 )
 
 var epaxosHints = depsNames{"replica", "inst", "deps", "seq"}
@@ -16,7 +17,7 @@ Hard, per key: b depends on a when a.inst <= b.deps[a.replica]. Components are
 ordered by their dependencies. Within one, lower seq comes first and equal seq is
 unordered. An operation that may depend on one without hints precedes only
 operations with a greater seq. Takes O(n log n).`
-	return native("epaxos", doc, false, []string{"replica", "inst", "deps", "seq"}, epaxosHints.order("", false))
+	return native("epaxos", doc, false, []string{"replica", "inst", "deps", "seq"}, epaxosHints.order("", false), epaxosHints.defined)
 }
 
 // epaxosRevisited is epaxos, with the time at which a replica first saw the
@@ -25,7 +26,7 @@ func epaxosRevisited() builtin {
 	const doc = `EPaxos revisited: like epaxos, with timestamps to guide the search
 Hard, per key: the same as epaxos. Soft: a.timestamp < b.timestamp.`
 	return native("epaxos-revisited", doc, false, []string{"replica", "inst", "deps", "seq", "timestamp"},
-		epaxosHints.order("deps", false), byTimestamp)
+		epaxosHints.order("deps", false), epaxosHints.defined, byTimestamp)
 }
 
 // byTimestamp is the soft order of epaxosRevisited.
@@ -85,5 +86,11 @@ func epaxosByPairs(v *history.View, r *order.Rules) error {
 	}}
 	r.AddHard("one-way", oneWay)
 	r.AddHard("both-ways", bothWays)
+	sayDefined(v, r, false, func(a, b int32) rule.Tri {
+		if _, known := depends(b, a); known {
+			return rule.True
+		}
+		return rule.Unknown
+	})
 	return nil
 }

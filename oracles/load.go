@@ -122,7 +122,11 @@ func (d *document) apply(v *history.View, r *order.Rules) error {
 		}
 		add(r, p.soft, name, rel)
 	}
-	return d.facts(v, r)
+	if err := d.facts(v, r); err != nil {
+		return err
+	}
+	sayDefined(v, r, d.allKeys, d.domains(v)...)
+	return nil
 }
 
 // facts adds what the oracle says that is no order, and the order that follows.

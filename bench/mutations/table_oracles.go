@@ -144,7 +144,7 @@ var oracleRules = []mutation{
 	by("oracles", "TestBuiltinsEqualTheirFiles", "The pair rule for EPaxos: one way only.", "oracles/epaxos.go",
 		`return known && on && knows && !back`, `return known && on && !back && (knows || !knows)`),
 	by("oracles", "TestPairRuleAccusesACorrectStore", "EPaxos goes by components, not by pairs.", "oracles/epaxos.go",
-		`epaxosHints.order("", false))`, `epaxosByPairs)`),
+		`epaxosHints.order("", false),`, `epaxosByPairs,`),
 	by("oracles", "TestSeveralOraclesTogether", "Soft order against hard order is counted.", "consistency/conflicts.go", `	if against > 0 {`, `	if against > 1 {`),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "An order that a path finds without hints must keep the hints.", "engine/decide.go",
 		`found.Kind == spec.Consistent && whole.Check(found.Witness) != nil`, `found.Kind == spec.Consistent && whole.Check(found.Witness) != nil && false`),

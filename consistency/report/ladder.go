@@ -111,12 +111,22 @@ func undecided(l *consistency.Ladder) string {
 	return fmt.Sprintf(" (%s undecided)", counted(n, "level is", "levels are"))
 }
 
-// sessionGuarantees says which of the session guarantees hold.
+// sessionGuarantees says which of the session guarantees hold. Each may do so under an
+// order of the writes of its own; only the level session says that all hold.
 func sessionGuarantees(l *consistency.Ladder) string {
-	hold, fail, open := []string{}, []string{}, []string{}
+	var hold, fail, open, broken []string
+	together := spec.Unknown
 	for _, r := range l.Rungs {
 		switch r.Level {
 		case "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads":
+		case "session", "read-your-writes+monotonic-writes":
+			if r.Level == "session" {
+				together = r.Kind
+			}
+			if r.Kind == spec.Violation {
+				broken = append(broken, r.Level)
+			}
+			continue
 		default:
 			continue
 		}
@@ -129,11 +139,19 @@ func sessionGuarantees(l *consistency.Ladder) string {
 			open = append(open, r.Level)
 		}
 	}
+	switch each := len(hold) > 0 && len(fail)+len(open) == 0; {
+	case together == spec.Consistent:
+		return "all hold"
+	case each && broken != nil:
+		return "each holds alone, but together they FAIL: no one order of the writes fits " + broken[len(broken)-1]
+	case each:
+		return "each holds alone; together they are not decided"
+	}
 	var parts []string
 	for _, g := range []struct {
 		names    []string
 		one, all string
-	}{{hold, "hold", "all hold"}, {fail, "FAIL", "all FAIL"}, {open, "not decided", "none is decided"}} {
+	}{{hold, "hold", ""}, {fail, "FAIL", "all FAIL"}, {open, "not decided", "none is decided"}} {
 		switch {
 		case len(g.names) == 0:
 		case len(g.names) == len(hold)+len(fail)+len(open):

@@ -99,7 +99,12 @@ func (in *Input) why(s spec.Step) string {
 		}
 		return fmt.Sprintf("%s saw %s and must have seen %s", in.op(s.Read), in.op(s.To), in.op(s.From))
 	case spec.StepFollows:
+		if !in.Subject.Tests(s.Read) {
+			return fmt.Sprintf("process %s must have seen it, or a later write, in %s and wrote later", in.process(s.To), in.op(s.Read))
+		}
 		return fmt.Sprintf("process %s saw it in %s and wrote later", in.process(s.To), in.op(s.Read))
+	case spec.StepHint:
+		return "by their hints"
 	case spec.StepOverwrites:
 		return fmt.Sprintf("it overwrites what %s saw", in.op(s.From))
 	}

@@ -206,19 +206,27 @@ func (c *choice) ownView(p int32, co *verify.Relation) (members []int32) {
 	return members
 }
 
-// arbitrated: there is an order of all writes, in which also precedes(a, b)
-// holds (nil: nothing), and a cas stands after what it saw, such that each read
-// and cas saw the last of what it must have seen: what it did see, and the
-// writes that more adds (nil: none). Who saw the initial value must have seen
-// nothing.
-func (c *choice) arbitrated(more func(x int32) []int32, precedes func(a, b int32) bool) bool {
-	if more == nil {
-		more = func(int32) []int32 { return nil }
-	}
+var guarantees = []string{"read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"}
+
+// arbitrated: there is an order of all writes that contains hinted and what the chosen
+// guarantees order, and has each cas after what it saw, such that each read and cas saw
+// the last of what it must have seen: what it did see, and the writes that the
+// guarantees add. Who saw the initial value must have seen nothing.
+func (c *choice) arbitrated(chosen []string, hinted *verify.Relation) bool {
+	has := func(name string) bool { return slices.Contains(chosen, name) }
 	return c.sawLast(func(a, b int32) bool {
 		w, looked := c.saw[b]
-		return precedes != nil && precedes(a, b) || looked && w == a
-	}, more)
+		return looked && w == a || hinted.Has(a, b) ||
+			has("monotonic-writes") && c.sessionWrites(a, b) || has("writes-follow-reads") && c.followsRead(a, b)
+	}, func(x int32) (writes []int32) {
+		if has("read-your-writes") {
+			writes = c.ownWrites(x)
+		}
+		if has("monotonic-reads") {
+			writes = append(writes, c.ownReads(x)...)
+		}
+		return writes
+	})
 }
 
 // ownWrites is what read-your-writes adds: the earlier writes of the process.

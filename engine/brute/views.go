@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -22,28 +23,50 @@ var ErrNotRegister = errors.New("the history is not register-like: an operation 
 // viewLevels are the levels that are not about one order, each with the
 // question that it asks.
 var viewLevels = map[string]func(r *registers) bool{
-	"regular-weak":        (*registers).weak,
-	"pram":                (*registers).pram,
-	"causal":              some(causal),
-	"causal-memory":       someWhole(causal, causalMemory),
-	"causal-convergence":  some(causalConvergence),
-	"read-your-writes":    some(func(c *choice) bool { return c.arbitrated(c.ownWrites, nil) }),
-	"monotonic-reads":     some(func(c *choice) bool { return c.arbitrated(c.ownReads, nil) }),
-	"monotonic-writes":    some(func(c *choice) bool { return c.arbitrated(nil, c.sessionWrites) }),
-	"writes-follow-reads": some(func(c *choice) bool { return c.arbitrated(nil, c.followsRead) }),
+	"regular-weak":       (*registers).weak,
+	"pram":               (*registers).pram,
+	"causal":             some(causal),
+	"causal-memory":      someWhole(causal, causalMemory),
+	"causal-convergence": some(causalConvergence),
 }
 
 // DecideViews reports whether s is consistent at a level without a single
-// order: pram, causal, causal-memory, causal-convergence, or one session
-// guarantee alone. Except at pram, the model must be register-like: a read
+// order: pram, causal, causal-memory, causal-convergence, or session
+// guarantees. Except at pram, the model must be register-like: a read
 // names the value that it saw, a write the value that it leaves, a cas both (it succeeded, or got no
 // answer). Every choice is tried: which of the unanswered updates happened,
 // which of the writes of its value each read and cas saw, and every order.
 func DecideViews(s *spec.Subject, level string) (consistent bool, err error) {
-	decide, ok := viewLevels[level]
-	switch {
-	case !ok:
+	if decide, ok := viewLevels[level]; ok {
+		return decideViews(s, level, decide)
+	}
+	return DecideSession(s, level, nil)
+}
+
+// DecideSession is DecideViews for session guarantees under one order of the writes:
+// one, several joined by +, or "session" for all. extra is the order of the oracles,
+// or nil.
+func DecideSession(s *spec.Subject, level string, extra func(a, b int32) bool) (consistent bool, err error) {
+	chosen := strings.Split(level, "+")
+	if level == "session" {
+		chosen = guarantees
+	}
+	if slices.ContainsFunc(chosen, func(name string) bool { return !slices.Contains(guarantees, name) }) {
 		return false, fmt.Errorf("level %q has no definition here", level)
+	}
+	return decideViews(s, level, func(r *registers) bool {
+		hinted := verify.NewRelation(int(r.n), func(a, b int32) bool { return extra != nil && a != b && extra(a, b) }).Close()
+		for x := range r.n {
+			if !r.view.Info[x] && hinted.Has(x, x) {
+				return false
+			}
+		}
+		return some(func(c *choice) bool { return c.arbitrated(chosen, hinted) })(r)
+	})
+}
+
+func decideViews(s *spec.Subject, level string, decide func(r *registers) bool) (consistent bool, err error) {
+	switch {
 	case s.View.N > MaxViewOps:
 		return false, fmt.Errorf("%w: %d, at most %d", ErrTooLarge, s.View.N, MaxViewOps)
 	case s.View.Read == nil:

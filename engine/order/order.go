@@ -93,6 +93,10 @@ type Rules struct {
 	// Findings are hints that contradict each other, or what they name, without
 	// any order: each is a violation by itself.
 	Findings []Finding
+	// Defined lets an oracle say whether its rules are defined on any pair of
+	// operations. If they are not, a pass is vacuous. Where it is nil, the check
+	// judges by which operations have the oracle's hints.
+	Defined *bool
 }
 
 // Finding is a contradiction between the hints of a few operations.
@@ -159,6 +163,7 @@ func (o *Oracle) Apply(r *Rules) error {
 	if err := o.Order(sub.View, sub); err != nil {
 		return fmt.Errorf("oracle %s: %w", o.Name, err)
 	}
+	r.Defined = sub.Defined
 	r.Hard = append(r.Hard, o.adopt(sub.Hard, r.View)...)
 	r.Soft = append(r.Soft, o.adopt(sub.Soft, r.View)...)
 	for _, f := range sub.Findings {

@@ -31,7 +31,8 @@ const (
 	StepSaw        StepKind = "saw"        // To saw what From wrote
 	StepConflict   StepKind = "conflict"   // Read saw To, and must have seen From: it comes before Read, or After had seen it
 	StepOverwrites StepKind = "overwrites" // To overwrites what From saw, and comes after that
-	StepFollows    StepKind = "follows"    // Read saw From, and its process wrote To later
+	StepFollows    StepKind = "follows"    // Read saw From, or must have, and its process wrote To later
+	StepHint       StepKind = "hint"       // an oracle puts From before To
 )
 
 // Step is one thing that must come before another, with its reason.

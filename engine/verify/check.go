@@ -66,8 +66,8 @@ func (f *File) Check(s *spec.Subject, extra func(a, b int32) bool) (Result, erro
 		single := *f
 		single.Level, f, isolated = "causal-convergence", &single, false
 	}
-	if l, ok := weakLevels[f.Level]; ok && !isolated {
-		return f.checkWeak(s, l)
+	if l, ok := f.weakLevel(); ok && !isolated {
+		return f.checkWeak(s, l, extra)
 	}
 	d, err := f.define()
 	if err != nil {
@@ -220,7 +220,7 @@ func (c *checker) part(p *FilePart, kind spec.Kind, members []int32) (Result, er
 	for _, i := range members {
 		answered = answered || !c.subject.View.Info[i]
 	}
-	if kind == spec.Vacuous && answered && (c.extra != nil || !slices.ContainsFunc(members, c.subject.Tests)) {
+	if kind == spec.Vacuous && answered && (c.extra != nil || c.subject.View.NoRealTime() || !slices.ContainsFunc(members, c.subject.Tests)) {
 		kind = spec.Consistent // it claims less than a pass, with the same evidence
 	}
 	if len(p.Saw)+len(p.Arbitration)+len(p.Views) > 0 || p.Pattern != nil {

@@ -54,11 +54,14 @@ func (c *checker) violation(p *FilePart, members []int32) Result {
 
 // exhaustWeak is exhaust for a level without a single order; r is what the
 // file's own evidence gave.
-func (f *File) exhaustWeak(s *spec.Subject, r Result) Result {
-	if r.Answer != NotCheckable || f.TryViews == nil || f.Verdict != spec.Violation.String() {
+func (f *File) exhaustWeak(s *spec.Subject, extra func(a, b int32) bool, r Result) Result {
+	if r.Answer != NotCheckable || f.TryViews == nil || extra != nil && f.TrySession == nil || f.Verdict != spec.Violation.String() {
 		return r
 	}
-	return exhaust(s, f.Parts[0].Key, s.View.Positions(), func(part *spec.Subject, _ []int32) (bool, error) {
+	return exhaust(s, f.Parts[0].Key, s.View.Positions(), func(part *spec.Subject, ops []int32) (bool, error) {
+		if extra != nil {
+			return f.TrySession(part, f.Level, func(a, b int32) bool { return extra(ops[a], ops[b]) })
+		}
 		return f.TryViews(part, f.Level)
 	}, r)
 }

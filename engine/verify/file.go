@@ -47,6 +47,8 @@ type File struct {
 	// without a single order. If nil, a violation found by a search is not checkable.
 	TryOrders func(s *spec.Subject, d Definition, extra func(a, b int32) bool) (bool, error) `json:"-"`
 	TryViews  func(s *spec.Subject, level string) (bool, error)                              `json:"-"`
+	// TrySession is TryViews for session guarantees with oracles (brute.DecideSession).
+	TrySession func(s *spec.Subject, level string, extra func(a, b int32) bool) (bool, error) `json:"-"`
 	// Contradictions lists the operations whose hints contradict each other by what
 	// the oracles say of single ones; nil: hints are not checkable.
 	Contradictions func() [][]int32 `json:"-"`

@@ -64,7 +64,7 @@ func (r *refuter) stepsFor(a, b int32, why spec.StepKind) []FileStep {
 		if why == spec.StepConflict || why == spec.StepFollows {
 			reads = append(reads, &id)
 		}
-		if why == spec.StepConflict && r.conflict == ownRead {
+		if why == spec.StepConflict && r.has(readRead) {
 			afters = append(afters, &id)
 		}
 	}

@@ -149,20 +149,26 @@ func (r *refuter) add(s FileStep) error {
 // holds reports whether a step follows.
 func (r *refuter) holds(s spec.Step) bool {
 	reads := s.Why == spec.StepConflict || s.Why == spec.StepFollows
-	if reads != (s.Read >= 0) || (s.After >= 0) != (s.Why == spec.StepConflict && r.conflict == ownRead) {
+	if reads != (s.Read >= 0) || s.After >= 0 && (s.Why != spec.StepConflict || !r.has(readRead)) {
+		return false
+	}
+	if r.promises != 0 && s.Why != spec.StepHint && !r.sure[s.To] { // a guarantee binds only what happened
 		return false
 	}
 	switch s.Why {
+	case spec.StepHint:
+		return r.extra != nil && s.From != s.To && r.extra(s.From, s.To)
 	case spec.StepSession:
 		writes := r.write[s.From] >= 0 && r.write[s.To] >= 0
-		return session(r.view, s.From, s.To) && (writes || r.level != "monotonic-writes")
+		return session(r.view, s.From, s.To) && (writes || r.promises == 0)
 	case spec.StepSaw:
 		// At pram only who stands in the order saw something; with an order of
 		// writes, a write stands after what it saw.
-		ofWrites := slices.Contains(r.patterns, spec.CyclicWrites)
+		ofWrites := r.promises != 0
 		return r.saw(s.To, s.From) && (!ofWrites || r.write[s.To] >= 0) && (r.level != "pram" || r.inOrder(s.To))
 	case spec.StepFollows:
-		return r.saw(s.Read, s.From) && r.write[s.To] >= 0 && session(r.view, s.Read, s.To)
+		own := r.has(writeRead) && r.view.Read[s.Read] && r.rival(s.From, s.Read) && session(r.view, s.From, s.Read) // it saw no less
+		return (own || r.saw(s.Read, s.From)) && r.write[s.To] >= 0 && session(r.view, s.Read, s.To)
 	case spec.StepConflict:
 		return r.saw(s.Read, s.To) && s.From != s.To && r.rival(s.From, s.Read) && r.mustHaveSeen(s)
 	case spec.StepOverwrites:
@@ -181,12 +187,11 @@ func (r *refuter) mustHaveSeen(s spec.Step) bool {
 		return path(r.causes, s.From, s.Read)
 	case inView:
 		return r.inOrder != nil && r.inOrder(s.From) && r.inOrder(s.Read) && path(r.next, s.From, s.Read)
-	case ownWrite:
-		return session(r.view, s.From, s.Read)
-	case ownRead:
+	}
+	if s.After >= 0 {
 		return session(r.view, s.After, s.Read) && r.saw(s.After, s.From)
 	}
-	return false
+	return r.has(writeRead) && session(r.view, s.From, s.Read)
 }
 
 // overwrites reports whether w overwrites what x saw, so that in the order of
@@ -259,8 +264,8 @@ func (r *refuter) pattern(name spec.Pattern, ops []int32) error {
 // earlier one of its process, or one that its process had seen before.
 func (r *refuter) forgotten(ops []int32) error {
 	w, x := ops[0], ops[len(ops)-1]
-	must := r.conflict == ownWrite && len(ops) == 2 && session(r.view, w, x) ||
-		r.conflict == ownRead && len(ops) == 3 && session(r.view, ops[1], x) && r.saw(ops[1], w)
+	must := r.has(writeRead) && len(ops) == 2 && session(r.view, w, x) ||
+		r.has(readRead) && len(ops) == 3 && session(r.view, ops[1], x) && r.saw(ops[1], w)
 	if !r.saw(x, initially) || !r.rival(w, x) || !must {
 		return fmt.Errorf("%s need not have seen %s, or may not have seen the initial value", r.name(x), r.name(w))
 	}
@@ -270,6 +275,9 @@ func (r *refuter) forgotten(ops []int32) error {
 // circle checks that a step leads from each operation to the next, and from
 // the last to the first.
 func (r *refuter) circle(ops []int32) error {
+	if r.extra != nil && !slices.ContainsFunc(ops, func(x int32) bool { return r.sure[x] }) {
+		return fmt.Errorf("none of its operations need have taken effect")
+	}
 	for k, x := range ops {
 		y := ops[(k+1)%len(ops)]
 		if !r.step[[2]int32{x, y}] {

@@ -14,6 +14,7 @@ type weakLevel struct {
 	conflict conflict
 	patterns []spec.Pattern // that refute it, with ThinAirRead
 	steps    []spec.StepKind
+	promises classes // of a sessionLevel
 }
 
 // evidence is what a consistent part must carry.
@@ -32,8 +33,6 @@ const (
 	noConflict conflict = iota
 	inPast              // one in its causal past
 	inView              // one before it in the order of its process
-	ownWrite            // an earlier one of its process (read-your-writes)
-	ownRead             // one that its process saw earlier (monotonic-reads)
 )
 
 var (
@@ -44,28 +43,35 @@ var (
 )
 
 var weakLevels = map[string]weakLevel{
-	"regular-weak":        {hasSaw, noConflict, []spec.Pattern{spec.StaleRead}, nil},
-	"pram":                {hasViews, inView, viewPatterns, viewSteps},
-	"causal":              {hasSaw, noConflict, causalPatterns, causalSteps},
-	"causal-memory":       {hasSaw | hasViews, inView, append(viewPatterns, causalPatterns...), viewSteps},
-	"causal-convergence":  {hasSaw | hasArbitration, inPast, append(causalPatterns, spec.CyclicCF), append(causalSteps, spec.StepConflict)},
-	"read-your-writes":    {hasSaw | hasArbitration, ownWrite, []spec.Pattern{spec.ForgottenWrite, spec.CyclicWrites}, []spec.StepKind{spec.StepSaw, spec.StepConflict}},
-	"monotonic-reads":     {hasSaw | hasArbitration, ownRead, []spec.Pattern{spec.ForgottenWrite, spec.CyclicWrites}, []spec.StepKind{spec.StepSaw, spec.StepConflict}},
-	"monotonic-writes":    {hasSaw | hasArbitration, noConflict, []spec.Pattern{spec.CyclicWrites}, []spec.StepKind{spec.StepSaw, spec.StepSession}},
-	"writes-follow-reads": {hasSaw | hasArbitration, noConflict, []spec.Pattern{spec.CyclicWrites}, []spec.StepKind{spec.StepSaw, spec.StepFollows}},
+	"regular-weak":       {hasSaw, noConflict, []spec.Pattern{spec.StaleRead}, nil, 0},
+	"pram":               {hasViews, inView, viewPatterns, viewSteps, 0},
+	"causal":             {hasSaw, noConflict, causalPatterns, causalSteps, 0},
+	"causal-memory":      {hasSaw | hasViews, inView, append(viewPatterns, causalPatterns...), viewSteps, 0},
+	"causal-convergence": {hasSaw | hasArbitration, inPast, append(causalPatterns, spec.CyclicCF), append(causalSteps, spec.StepConflict), 0},
+}
+
+// weakLevel returns the file's level if it has no single order. A level of the user's
+// own may bear the name of one.
+func (f *File) weakLevel() (l weakLevel, ok bool) {
+	if l, ok = weakLevels[f.Level]; !ok {
+		l, ok = sessionLevel(f.Level)
+	}
+	return l, ok && f.LevelOrder == nil && f.LevelText == "" && f.Entitled == nil
 }
 
 // checkWeak is Check for a level without a single order. Its files are not
 // split: causality crosses keys.
-func (f *File) checkWeak(s *spec.Subject, l weakLevel) (r Result, err error) {
+func (f *File) checkWeak(s *spec.Subject, l weakLevel, extra func(a, b int32) bool) (r Result, err error) {
 	defer func() {
 		if err = caught(recover(), err); err != nil {
 			r = Result{}
 		}
 	}()
 	switch {
-	case len(f.Oracles) > 0:
+	case len(f.Oracles) > 0 && l.promises == 0:
 		return refuse("level %s has no single order, so it cannot use an oracle", f.Level), nil
+	case (len(f.Oracles) > 0) != (extra != nil):
+		return cannot("the order of the oracles must be provided exactly if the proof uses some"), nil
 	case f.Split || len(f.Parts) != 1:
 		return refuse("level %s spans all keys, so the proof must have one part", f.Level), nil
 	case f.Parts[0].Key != "" && (len(s.View.KeyName) != 1 || f.Parts[0].Key != s.View.KeyName[0]):
@@ -75,12 +81,12 @@ func (f *File) checkWeak(s *spec.Subject, l weakLevel) (r Result, err error) {
 	case s.View.Read == nil:
 		return Result{}, spec.ErrCannotTell
 	}
-	c := &weak{weakLevel: l, level: f.Level, part: &f.Parts[0], subject: s, at: map[int64]int32{}}
+	c := &weak{weakLevel: l, level: f.Level, part: &f.Parts[0], file: f, subject: s, extra: extra, at: map[int64]int32{}}
 	for i := range int32(s.View.N) {
 		c.at[s.ID(i)] = i
 	}
 	r, err = c.verdict()
-	return f.exhaustWeak(s, r), err
+	return f.exhaustWeak(s, extra, r), err
 }
 
 // weak is one run of checkWeak.
@@ -88,8 +94,10 @@ type weak struct {
 	weakLevel
 	level   string
 	part    *FilePart
+	file    *File
 	subject *spec.Subject
-	at      map[int64]int32 // id -> position
+	extra   func(a, b int32) bool // the order of the oracles; nil: there are none
+	at      map[int64]int32       // id -> position
 }
 
 func (c *weak) verdict() (Result, error) {
@@ -99,10 +107,13 @@ func (c *weak) verdict() (Result, error) {
 		return refuse("%v", err), nil
 	}
 	answered := slices.Contains(c.subject.View.Info, false)
-	if kind == spec.Vacuous && answered && !slices.ContainsFunc(c.subject.View.Positions(), c.subject.Tests) {
+	timeless := c.level == "regular-weak" && c.subject.View.NoRealTime()
+	if kind == spec.Vacuous && answered && (c.extra != nil || timeless || !slices.ContainsFunc(c.subject.View.Positions(), c.subject.Tests)) {
 		kind = spec.Consistent // it claims less than a pass, with the same evidence
 	}
 	switch {
+	case kind == spec.Violation && c.extra != nil && len(p.Cycle)+len(p.Hints) > 0:
+		return c.byHints().cycle(p, c.subject.View.Positions()), nil
 	case len(p.Order) > 0 || len(p.Cycle) > 0:
 		return refuse("level %s has no single order, but the part has an order or a cycle", c.level), nil
 	case kind != spec.Consistent && len(p.Saw)+len(p.Arbitration)+len(p.Views) > 0:
@@ -133,7 +144,7 @@ func (c *weak) result(err error) Result {
 	switch err {
 	case nil:
 		return Result{}
-	case errNotRegisters:
+	case errNotRegisters, errManyHinted:
 		return cannot("%v", err)
 	}
 	if step, failed := err.(*spec.StepError); failed {

@@ -17,6 +17,7 @@ import (
 var weakNames = []string{
 	"pram", "causal", "causal-memory", "causal-convergence",
 	"read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads",
+	"session", "read-your-writes+monotonic-writes",
 }
 
 // eachWeak calls f with histories of registers, each at one level.

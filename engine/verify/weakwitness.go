@@ -1,11 +1,10 @@
 package verify
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
-
-	"pinyon/engine/spec"
 )
 
 // consistent checks the evidence of a consistent part:
@@ -19,7 +18,8 @@ import (
 //	causal-memory: besides, for each process an order (see views);
 //	causal-convergence: besides, one order of the writes that keeps causality,
 //	in which every operation saw the last write of its causal past;
-//	the session guarantees: one order of the writes (see arbitrated).
+//	the session guarantees: one order of the writes (see arbitrated), which
+//	obeys the oracles.
 func (c *weak) consistent() error {
 	p := c.part
 	switch {
@@ -44,8 +44,8 @@ func (c *weak) consistent() error {
 			return err
 		}
 	}
-	if slices.Contains(c.patterns, spec.CyclicWrites) {
-		return w.arbitrated()
+	if c.promises != 0 {
+		return cmp.Or(w.arbitrated(), w.obeysHints())
 	}
 	if err := w.causality(); err != nil {
 		return err
@@ -290,6 +290,9 @@ func (w *witness) convergent() error {
 // have seen.
 func (w *witness) arbitrated() error {
 	for _, ops := range w.session {
+		if err := w.afterOwnReads(ops); err != nil {
+			return err
+		}
 		for i, x := range ops {
 			if !w.there[x] {
 				continue
@@ -312,19 +315,26 @@ func (w *witness) guarantee(y, x int32) error {
 	if w.view.Info[y] {
 		return nil // it precedes nothing
 	}
-	must := nothing // have been seen by x
 	switch {
-	case w.level == "monotonic-writes" && w.write[y] >= 0 && w.write[x] >= 0 && w.place[y] > w.place[x]:
+	case w.has(writeWrite) && w.write[y] >= 0 && w.write[x] >= 0 && w.place[y] > w.place[x]:
 		return fmt.Errorf("the write order puts %s after %s, which its process wrote later", w.name(y), w.name(x))
-	case w.level == "writes-follow-reads" && w.saw[y] >= 0 && w.write[x] >= 0 && w.place[w.saw[y]] > w.place[x]:
+	case w.has(readWrite) && w.saw[y] >= 0 && w.write[x] >= 0 && w.place[w.saw[y]] > w.place[x]:
 		return fmt.Errorf("the write order puts %s before %s, which its process saw earlier", w.name(x), w.name(w.saw[y]))
-	case w.conflict == ownWrite && w.rival(y, x):
-		must = y
-	case w.conflict == ownRead && w.saw[y] >= 0 && w.view.Key[y] == w.view.Key[x]:
-		must = w.saw[y]
 	}
-	saw := w.saw[x]
-	if must >= 0 && saw != nothing && must != saw && (saw == initially || w.place[must] > w.place[saw]) {
+	if w.has(writeRead) && w.rival(y, x) {
+		if err := w.reflects(x, y); err != nil {
+			return err
+		}
+	}
+	if w.has(readRead) && w.saw[y] >= 0 && w.view.Key[y] == w.view.Key[x] {
+		return w.reflects(x, w.saw[y])
+	}
+	return nil
+}
+
+// reflects checks that x saw the write must, or a later one, if it saw anything.
+func (w *witness) reflects(x, must int32) error {
+	if saw := w.saw[x]; saw != nothing && must != saw && (saw == initially || w.place[must] > w.place[saw]) {
 		return fmt.Errorf("%s must have seen %s, but saw an earlier value", w.name(x), w.name(must))
 	}
 	return nil

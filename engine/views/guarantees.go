@@ -2,6 +2,7 @@ package views
 
 import (
 	"context"
+	"slices"
 
 	"pinyon/engine/spec"
 )
@@ -20,15 +21,22 @@ type Guarantees struct {
 //	monotonic-reads      and what the earlier reads of its process must have seen
 //	monotonic-writes     the writes of a process are ordered as it issued them
 //	writes-follow-reads  what a process saw is ordered before what it writes later
+//
+// The order also obeys p.Hints, directly and through other operations. A pending write
+// that nobody saw is left out of it.
 func SessionLevel(ctx context.Context, p Problem, g Guarantees) (spec.Part, error) {
 	r, part, err := begin(p)
 	if r == nil || err != nil {
 		return part, err
 	}
+	hints, err := hinted(ctx, r, p.Hints) // nil only if ctx is done, and then try asks nothing
+	if err != nil {
+		return part, err
+	}
 	var writes []int32
 	fits := func(bool) (bad *spec.Proof, err error) {
 		if bad = r.ghost(); bad == nil {
-			bad, writes = r.unordered(g)
+			bad, writes = r.unordered(g, hints.clone())
 		}
 		return bad, nil
 	}
@@ -50,13 +58,16 @@ func SessionLevel(ctx context.Context, p Problem, g Guarantees) (spec.Part, erro
 	return part, nil
 }
 
-// unordered collects the edges that the order of the writes must have and
+// unordered adds to t the edges that the order of the writes must have and
 // returns a proof when they form a circle, and an order when they do not.
-func (r *reader) unordered(g Guarantees) (bad *spec.Proof, writes []int32) {
-	t := newTrace(r)
+func (r *reader) unordered(g Guarantees, t *trace) (bad *spec.Proof, writes []int32) {
+	happened := r.happened()
 	for _, ops := range r.session {
-		s := &sessionWalk{r: r, g: g, t: t, must: map[int32]*gathered{}, seen: newGathered(t), lastWrite: -1}
+		s := &sessionWalk{r: r, g: g, t: t, must: map[int32]*gathered{}, seen: newGathered(t), own: map[int32][]int32{}, lastWrite: -1}
 		for _, x := range ops {
+			if !happened[x] {
+				continue
+			}
 			if bad := s.step(x); bad != nil {
 				return bad, nil
 			}
@@ -67,7 +78,20 @@ func (r *reader) unordered(g Guarantees) (bad *spec.Proof, writes []int32) {
 		plain, circle := t.solid(t.circle())
 		return plain.round(spec.CyclicWrites, "the writes have no order that all reads agree with", circle), nil
 	}
-	return nil, r.writesOf(line)
+	return nil, slices.DeleteFunc(r.writesOf(line), func(x int32) bool { return !happened[x] })
+}
+
+// happened marks the operations that took effect under the assignment so far: those
+// that completed, saw something, or were seen.
+func (r *reader) happened() []bool {
+	happened := make([]bool, r.v.N)
+	for x, w := range r.saw {
+		happened[x] = happened[x] || !r.v.Info[x] || w >= initially
+		if w >= 0 {
+			happened[w] = true
+		}
+	}
+	return happened
 }
 
 // sessionWalk goes through one session.
@@ -77,6 +101,7 @@ type sessionWalk struct {
 	t         *trace
 	must      map[int32]*gathered // by key: writes that a later read must have seen
 	seen      *gathered           // what the process saw so far
+	own       map[int32][]int32   // by key: its writes since its last read without a result
 	lastWrite int32
 }
 
@@ -84,9 +109,6 @@ type sessionWalk struct {
 func (s *sessionWalk) step(x int32) *spec.Proof {
 	r := s.r
 	w := r.saw[x]
-	if w == absent {
-		return nil
-	}
 	must := s.must[r.v.Key[x]]
 	if must == nil {
 		must = newGathered(s.t)
@@ -107,7 +129,24 @@ func (s *sessionWalk) step(x int32) *spec.Proof {
 	if w >= 0 && s.g.WritesFollowReads {
 		s.seen.add(seen{w, x}, false)
 	}
+	if s.g.ReadYourWrites && s.g.WritesFollowReads {
+		s.unrecorded(x)
+	}
 	return nil
+}
+
+// unrecorded handles reads whose result was not recorded. Such a read saw the earlier
+// writes of its process to its key, or a later write, so what follows it follows them.
+func (s *sessionWalk) unrecorded(x int32) {
+	switch key := s.r.v.Key[x]; {
+	case s.r.write[x] >= 0:
+		s.own[key] = append(s.own[key], x)
+	case s.r.v.Read[x] && s.r.demand[x] < 0:
+		for _, w := range s.own[key] {
+			s.seen.add(seen{w, x}, false)
+		}
+		delete(s.own, key)
+	}
 }
 
 // wrote adds what comes before the update x, which saw w.

@@ -304,6 +304,9 @@ func TestTamperedEvidence(t *testing.T) {
 		if r, err := f.Check(s, nil); err != nil || r.Answer != verify.Accepted || f.Verdict == "vacuous" {
 			return
 		}
+		if l.name == "regular-weak" && s.View.NoRealTime() { // a check calls it vacuous
+			return
+		}
 		at := map[int64]int32{}
 		for x := range int32(s.View.N) {
 			at[s.ID(x)] = x

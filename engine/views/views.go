@@ -29,6 +29,7 @@ import (
 type Problem struct {
 	View    *history.View
 	Machine func(v *history.View) (spec.Machine, error) // for the View or a Slice of it
+	Hints   []order.Source                              // the hard order of the oracles, for SessionLevel
 	Limits  engine.Limits
 	Live    *engine.Live
 }

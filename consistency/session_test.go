@@ -1,0 +1,176 @@
+package consistency_test
+
+import (
+	"cmp"
+	"context"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"pinyon/consistency"
+	"pinyon/engine/brute"
+	"pinyon/engine/brute/histgen"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/engine/verify"
+)
+
+var sessionN = flag.Int("session.n", 3000, "histories for TestSessionsEqualReference")
+
+// randomHints returns a relation of a random form, which mostly follows the positions
+// of the operations; nil for none.
+func randomHints(rng *rand.Rand, v *history.View) order.Relation {
+	place := make([]int64, v.N)
+	for x := range place {
+		place[x] = int64(x + rng.IntN(3))
+	}
+	switch rng.IntN(6) {
+	case 0, 1:
+		c := &order.Clock{Out: place, In: slices.Clone(place), Within: [][]int32{nil, v.Key}[rng.IntN(2)]}
+		for x := range place {
+			switch rng.IntN(12) {
+			case 0, 1, 2:
+				c.Out[x], c.In[x] = order.OutNever, order.InNever
+			case 3:
+				c.In[x] += 2
+			}
+		}
+		return c
+	case 2, 3:
+		var pairs [][2]int32
+		for range v.N {
+			if a, b := rng.Int32N(int32(v.N)), rng.Int32N(int32(v.N)); a != b && (place[a] < place[b] || rng.IntN(4) == 0) {
+				pairs = append(pairs, [2]int32{a, b})
+			}
+		}
+		edges, _ := order.NewEdges(v.N, pairs, nil)
+		if rng.IntN(2) == 0 {
+			return &order.Pair{Before: edges.Precedes}
+		}
+		return edges
+	}
+	return nil
+}
+
+// sessionCase is a history, some guarantees in any order, and perhaps hints.
+type sessionCase struct {
+	s     *spec.Subject
+	names []string
+	hints order.Relation
+}
+
+// compare checks the case against the reference and the verifier, and returns what it
+// was an example of.
+func (c sessionCase) compare() (sorts []string, err error) {
+	level, err := consistency.LookupLevel(strings.Join(c.names, "+"))
+	if err != nil {
+		return nil, err
+	}
+	o := consistency.Options{Timeout: -1, MaxMemory: 1 << 30}
+	var extra func(a, b int32) bool
+	if c.hints != nil {
+		extra = func(a, b int32) bool { return a != b && c.hints.Precedes(a, b) }
+		o.Oracles = []order.Oracle{{Name: "h", AllKeys: true, Order: func(_ *history.View, r *order.Rules) error { r.AddHard("", c.hints); return nil }}}
+	}
+	v, err := consistency.CheckSubject(context.Background(), c.s, level, o)
+	if err != nil || v.Kind == spec.Unknown && strings.Contains(v.Parts[0].Reason, "pending operations form a cycle") {
+		return []string{"unknown"}, err
+	}
+	allowed := func(extra func(a, b int32) bool, names ...string) bool {
+		ok, e := brute.DecideSession(c.s, strings.Join(names, "+"), extra)
+		err = cmp.Or(err, e)
+		return ok
+	}
+	passes := allowed(extra, c.names...)
+	if err != nil || v.Kind == spec.Unknown || passes == (v.Kind == spec.Violation) {
+		return nil, fmt.Errorf("%v, but the reference allows it: %v (%v)", v.Kind, passes, err)
+	}
+	sorts = []string{v.Kind.String()}
+	if !passes && extra != nil && allowed(nil, c.names...) {
+		sorts = append(sorts, "only with hints")
+	}
+	if !passes && !slices.ContainsFunc(c.names, func(name string) bool { return !allowed(extra, name) }) {
+		sorts = append(sorts, "only together")
+	}
+	warns := slices.ContainsFunc(v.Notices, func(n string) bool { return strings.Contains(n, "own writes are swapped") })
+	if needs := v.Kind == spec.Consistent && !allowed(extra, append(c.names, "monotonic-writes")...); warns != needs {
+		return nil, fmt.Errorf("needs swapped writes: %v, but the notices are %q", needs, v.Notices)
+	} else if needs {
+		sorts = append(sorts, "swapped")
+	}
+	return sorts, cmp.Or(err, c.verify(level.Name, v, extra))
+}
+
+// verify requires that the proof is accepted, and that the same history and level do
+// not also have a proof of the opposite: the pass that ignores hints, or one guarantee.
+func (c sessionCase) verify(level string, v *spec.Verdict, extra func(a, b int32) bool) error {
+	check := func(v *spec.Verdict) verify.Result {
+		f := verify.NewFile(c.s, level, v)
+		if f.TryViews, f.TrySession = brute.DecideViews, brute.DecideSession; extra != nil {
+			f.Oracles = []verify.OracleText{{Name: "h"}}
+		}
+		r, err := f.Check(c.s, extra)
+		if err != nil {
+			r.Answer, r.Reason = verify.NotCheckable, err.Error()
+		}
+		return r
+	}
+	if r := check(v); r.Answer != verify.Accepted {
+		return fmt.Errorf("the proof of %v is %v: %s", v.Kind, r.Answer, r.Reason)
+	}
+	other := level
+	if v.Kind != spec.Violation {
+		other = "session"
+	} else if extra == nil {
+		other = c.names[0]
+	}
+	l, _ := consistency.LookupLevel(other)
+	o := consistency.Options{Timeout: -1, MaxMemory: 1 << 30, Mute: true}
+	if v.Kind != spec.Violation { // hints that the proof does not have
+		o.Oracles = []order.Oracle{{Name: "h", AllKeys: true, Order: func(v *history.View, r *order.Rules) error {
+			r.AddHard("", &order.Clock{Out: v.Call, In: v.Call})
+			return nil
+		}}}
+	}
+	w, err := consistency.CheckSubject(context.Background(), c.s, l, o)
+	if err == nil && (w.Kind == spec.Violation) != (v.Kind == spec.Violation) && check(w).Answer == verify.Accepted {
+		return fmt.Errorf("a proof of %v at %s is accepted too", w.Kind, other)
+	}
+	return err
+}
+
+func TestSessionsEqualReference(t *testing.T) {
+	rng, met := rand.New(rand.NewPCG(*fuzzSeed, 0)), map[string]int{}
+	var generators []*histgen.Gen
+	for i, o := range []histgen.Options{{MaxOps: 8, MaxKeys: 1, Processes: 2}, {MaxOps: 9, MaxKeys: 2, Processes: 3, WriteHeavy: true}, {MaxOps: 7, ManyKeys: true}} {
+		o.Weak, o.Models = true, registerModels
+		generators = append(generators, histgen.New(*fuzzSeed+uint64(i), o))
+	}
+	for i := range *sessionN {
+		h := generators[i%len(generators)].Next()
+		s, err := h.Subject()
+		if err != nil {
+			t.Fatal(err)
+		}
+		names := []string{"read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"}
+		rng.Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
+		c := sessionCase{s, names[:1+rng.IntN(4)], randomHints(rng, s.View)}
+		sorts, err := c.compare()
+		if err != nil {
+			t.Fatalf("%v with hints %+v: %v\n%s", c.names, c.hints, err, h.Text())
+		}
+		for _, sort := range sorts {
+			met[sort]++
+		}
+	}
+	t.Log(met)
+	for sort, perThousand := range map[string]int{"consistent": 200, "violation": 200, "only with hints": 10, "only together": 2, "swapped": 2} {
+		if met[sort]*1000 < perThousand**sessionN {
+			t.Errorf("%s: only %d of %d histories", sort, met[sort], *sessionN)
+		}
+	}
+}
