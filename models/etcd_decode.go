@@ -3,6 +3,7 @@ package models
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -26,7 +27,7 @@ func count(v history.Value) (n int64, ok bool) {
 	if v == history.Absent {
 		return 0, true
 	}
-	n, ok = v.Int64()
+	n, ok = unquoted(v).Int64()
 	return n, ok && n >= 0
 }
 
@@ -136,7 +137,9 @@ func etcdCompare(v history.Value) (c EtcdCompare, ok bool) {
 	for _, target := range []string{"mod_revision", "create_revision", "version", "value"} {
 		if value, given := by[target]; given {
 			targets++
-			c.Target, c.Value = target, value
+			if c.Target, c.Value = target, value; target != "value" {
+				c.Value = unquoted(value)
+			}
 		}
 	}
 	return c, targets == 1 && slices.Contains([]string{"=", "!=", "<", ">"}, c.Op) && (c.Target == "value" || isInt(c.Value))
@@ -145,12 +148,38 @@ func etcdCompare(v history.Value) (c EtcdCompare, ok bool) {
 // etcdOutput takes an object; an answer without anything says nothing.
 func etcdOutput(r recorded) (out history.Value, known bool, want string) {
 	if _, ok := members(r.out, "revision", "kvs", "count", "deleted", "succeeded", "results"); ok {
-		return r.out, true, ""
+		return etcdNumbers(r.out), true, ""
 	}
 	if _, _, want = noOutput[history.Value](r); want != "" {
 		return out, false, "an object with any of the fields revision, kvs, count, deleted, succeeded, results"
 	}
 	return out, false, ""
+}
+
+// etcdNumbers unquotes the revisions and counts of an answer.
+func etcdNumbers(v history.Value) history.Value {
+	if !slices.ContainsFunc([]string{`sion":"`, `count":"`, `deleted":"`}, func(s string) bool { return strings.Contains(v.Text(), s) }) {
+		return v
+	}
+	if elems, ok := v.Elems(); ok && v.Kind() == history.KindArray {
+		for k, e := range elems {
+			elems[k] = etcdNumbers(e)
+		}
+		return history.Array(elems...)
+	}
+	fields, ok := v.Members()
+	for k, m := range fields {
+		switch name, _ := m.Key.Str(); name {
+		case "kvs", "results":
+			fields[k].Value = etcdNumbers(m.Value)
+		case "revision", "mod_revision", "create_revision", "version", "count", "deleted":
+			fields[k].Value = unquoted(m.Value)
+		}
+	}
+	if object, err := history.Object(fields...); ok && err == nil {
+		return object
+	}
+	return v
 }
 
 func leaseInput(grant bool) func(history.Value) (EtcdIn, string) {

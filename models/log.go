@@ -163,7 +163,7 @@ func logText(in LogIn, out *LogOut) string {
 // indexInput is for operations with a position.
 func indexInput(make func(index int64) LogIn) func(history.Value) (LogIn, string) {
 	return func(v history.Value) (in LogIn, want string) {
-		i, ok := v.Int64()
+		i, ok := unquoted(v).Int64()
 		if !ok || i < 0 || i == math.MaxInt64 {
 			return in, "a non-negative position"
 		}
@@ -172,6 +172,9 @@ func indexInput(make func(index int64) LogIn) func(history.Value) (LogIn, string
 }
 
 func appendOutput(r recorded) (out LogOut, known bool, want string) {
+	if r.out != r.in { // a string may just repeat the entry
+		r.out = unquoted(r.out)
+	}
 	_, isInt := r.out.Int64()
 	_, _, other := noOutput[struct{}](r)
 	switch {

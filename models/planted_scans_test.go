@@ -137,6 +137,13 @@ var plantedScans = [][3]string{
 	{"watch", "error", `c watch {"from":3}`},
 	{"watch", "error", `c watch - [{"revision":2}]`},
 
+	// Numbers as strings.
+	{"stream", "lost record", `p send 1 "9"; p send 2 {"offset":"10"}; p txn [["send",0,3]] [["send",0,["11",3]]]; p send 4 "12"; c poll "9" [["9",1],{"offset":"12","value":4}]`},
+	{"stream", "consistent", `p send "7" "7"; p send 2 "-1"; c poll - [["0","7"],["1",2]]; c commit "2"; c committed - "2"`},
+	{"stream", "error", `p send 1 "0x10"`},
+	{"watch", "missing event on resume", `p put/k 1 "9"; p put/k 2 {"header":{"revision":"10"}}; c watch/k {"revision":"9"} [{"revision":"10","value":2,"prev":{"revision":"9","value":1}}]`},
+	{"watch", "consistent", `p put/j 1 "9"; p delete/k - {"deleted":"0","revision":"9"}; c watch "9" [{"key":"j","revision":"9","value":1},{"bookmark":"9"}]`},
+
 	{"monotonic-ids", "id went back", `p next - "10"; q next - "9"`},
 	{"client-monotonic-ids", "consistent", "p next - 10; q next - 9"},
 	{"client-monotonic-ids", "duplicated id", "p next - 9; q next - 9"},

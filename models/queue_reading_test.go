@@ -55,3 +55,16 @@ func TestPendingKafkaTransactions(t *testing.T) {
 		}
 	}
 }
+
+func TestQuotedPositions(t *testing.T) {
+	const put = `0 put {"key" "a" "value" "7"} > {"revision" "2"}; `
+	expect(t, [][3]string{
+		{"log", `0 append :a > "0"; 0 append :b > "1"; 1 get "1" > :b; 1 read "1" > [:b]`, "consistent"},
+		{"log", `0 append :a > "0"; 0 append :b > "0"`, "violation"},
+		{"versioned-kv", `0 put [:a "0"] > "1"; 0 put [:b "1"]; 1 get nil > [:b "2"]`, "consistent"},
+		{"versioned-kv", `0 put [:a "0"] > "1"; 1 get nil > [:a "2"]`, "violation"},
+		{"etcd", put + `1 range {"start" "a"} > {"count" "1" "kvs" [{"key" "a" "value" "7" "mod_revision" "2"}]}`, "consistent"},
+		{"etcd", put + `1 range {"start" "a"} > {"kvs" [{"key" "a" "value" "7" "mod_revision" "3"}]}`, "violation"},
+		{"etcd", put + `1 txn {"compare" [{"key" "a" "mod_revision" "2"}]} > {"succeeded" true}`, "consistent"},
+	})
+}

@@ -122,10 +122,10 @@ func versionedPair(v history.Value) (s Versioned, want string) {
 	} else if v.Kind() != history.KindArray {
 		pair = nil
 	}
-	if len(pair) != 2 || !isCount(pair[1], 1) {
+	if len(pair) != 2 || !isCount(unquoted(pair[1]), 1) {
 		return s, versionedWant
 	}
-	return Versioned{Value: pair[0], Version: pair[1]}, ""
+	return Versioned{Value: pair[0], Version: unquoted(pair[1])}, ""
 }
 
 // isAnswer reports whether v is one of the words, as a string or keyword.
@@ -149,13 +149,13 @@ func putVersionOutput(r recorded) (out Versioned, known bool, want string) {
 		return PutRefused(), true, ""
 	case isAnswer(r.out, "no-key", "ErrNoKey"):
 		return PutNoKey(), true, ""
-	case isInt(r.out):
-		return PutDone(r.out), true, ""
+	case isInt(unquoted(r.out)):
+		return PutDone(unquoted(r.out)), true, ""
 	}
 	if _, _, want = noOutput[Versioned](r); want != "" {
 		return out, false, `the new version, "ok", "version-error", "no-key" or "maybe"`
 	}
-	version, _ := sum(pair[1], history.Int(1))
+	version, _ := sum(unquoted(pair[1]), history.Int(1))
 	return PutDone(version), true, ""
 }
 
@@ -169,10 +169,10 @@ func versionedKVEntry() Entry {
 		OpDoc: OpDoc{F: "put", Aliases: []string{"write", "set"}, In: "[value, version]", Out: `the new version or "ok"; "version-error" (also ErrVersion, false), "no-key" (ErrNoKey), or "maybe" (ErrMaybe)`},
 		in: func(v history.Value) (in VersionedIn, want string) {
 			pair, _ := v.Elems()
-			if v.Kind() != history.KindArray || len(pair) != 2 || !isCount(pair[1], 0) {
+			if v.Kind() != history.KindArray || len(pair) != 2 || !isCount(unquoted(pair[1]), 0) {
 				return in, "[value, version] with a non-negative version"
 			}
-			return PutVersion(pair[0], pair[1]), ""
+			return PutVersion(pair[0], unquoted(pair[1])), ""
 		}, out: putVersionOutput, completion: isInput,
 	}, {
 		OpDoc: OpDoc{F: "get", Aliases: []string{"read"}, Out: `[value, version] or {"value": v, "version": n}; null or "no-key" (ErrNoKey) for an absent key`},

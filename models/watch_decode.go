@@ -58,6 +58,9 @@ func (w *watches) revision(i int) (int64, error) {
 	if onlyFields(w.h.OutLiteral(i), "deleted", "succeeded", "results") {
 		return noOffset, nil
 	}
+	if revision, ok := offsetOf(fieldIn(fieldIn(w.h.OutLiteral(i), "header"), "revision")); ok {
+		return revision, nil
+	}
 	return w.position(i, "revision")
 }
 
@@ -229,7 +232,7 @@ func (e *event) decode(l history.Literal) (ok bool) {
 			kind = fold(nameIn(value))
 		case name == "create" && value.Kind() == history.KindBool:
 			e.create = value
-		case name == "prev" && fieldIn(value, "value") != "" && fieldIn(value, "revision").Kind() == history.KindInt:
+		case name == "prev" && fieldIn(value, "value") != "" && isInt(unquoted(fieldIn(value, "revision").Value())):
 			e.prev = value
 		default:
 			return false

@@ -1,6 +1,7 @@
 package importers
 
 import (
+	"strconv"
 	"strings"
 
 	"pinyon/engine/history"
@@ -50,7 +51,8 @@ func kafkaHints(op *rawOp, called, done history.Literal, pending bool) {
 // kafkaOffset returns the offset of [offset value].
 func kafkaOffset(record history.Value) (int64, bool) {
 	if pair, _ := record.Elems(); len(pair) == 2 {
-		return pair[0].Int64()
+		n, err := strconv.ParseInt(fName(pair[0]), 10, 64)
+		return n, err == nil
 	}
 	return 0, false
 }

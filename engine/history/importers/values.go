@@ -79,7 +79,7 @@ func settle(f string, called, done history.Literal) (out history.Literal, keepsC
 	case f == "txn" || f == "read" && microOps(called):
 		return done, called == history.NullLiteral
 	case isGetter(f):
-		return orNil(done), (f == "read" || f == "poll") && called.Kind() == history.KindInt && done.Kind() == history.KindArray
+		return orNil(done), (f == "read" || f == "poll") && isPosition(called) && done.Kind() == history.KindArray
 	case f == "cas" || f == "transfer":
 		if done != "" && done != called {
 			return done, false
@@ -91,6 +91,11 @@ func settle(f string, called, done history.Literal) (out history.Literal, keepsC
 		return "", false
 	}
 	return orNil(done), false
+}
+
+// isPosition reports whether v is an integer, or a string of digits.
+func isPosition(v history.Literal) bool {
+	return v.Kind() == history.KindInt || len(v) > 2 && v[0] == '"' && strings.Trim(string(v[1:len(v)-1]), "0123456789") == ""
 }
 
 // orNil is orNull for a Literal.
