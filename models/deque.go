@@ -183,6 +183,7 @@ func dequeEntry() Entry {
 		Name:    "deque",
 		Doc:     "A double-ended queue. enqueue adds at the back; dequeue and peek use the front.",
 		Initial: "an array of elements, front first; []",
+		prepare: ignoreMessageIDs("push-front", "push-back"),
 	}, []operation[DequeIn, history.Value]{
 		push("push-front", "add-first", "offer-first", "lpush", "append-left"),
 		push("push-back", "add-last", "enqueue", "offer-last", "offer", "add", "rpush", "append"),

@@ -144,6 +144,12 @@ var plantedScans = [][3]string{
 	{"watch", "missing event on resume", `p put/k 1 "9"; p put/k 2 {"header":{"revision":"10"}}; c watch/k {"revision":"9"} [{"revision":"10","value":2,"prev":{"revision":"9","value":1}}]`},
 	{"watch", "consistent", `p put/j 1 "9"; p delete/k - {"deleted":"0","revision":"9"}; c watch "9" [{"key":"j","revision":"9","value":1},{"bookmark":"9"}]`},
 
+	// Message ids.
+	{"at-least-once-queue", "consistent", `p send 1 id-7f3a; p send 2 {"seq":5,"duplicate":false}; c receive - [1,2]; c delete [1,2]; c receive - []`},
+	{"total-queue", "lost", `p send 1 2; p send 2 3; c drain - [2]`},
+	{"once-queue", "error", `p send m id-1; c dequeue - id-1`},
+	{"once-queue", "error", `p send 1 200; p send 2 200; p send 3 503; c drain - [1,2]`},
+
 	{"monotonic-ids", "id went back", `p next - "10"; q next - "9"`},
 	{"client-monotonic-ids", "consistent", "p next - 10; q next - 9"},
 	{"client-monotonic-ids", "duplicated id", "p next - 9; q next - 9"},
@@ -179,6 +185,10 @@ var plantedQueues = [][2]string{
 	{"lost", "p enqueue 1; p enqueue 2; c dequeue - [1]; c dequeue - []"},
 	{"unknown", "p enqueue 1; p enqueue 2; d? dequeue; c dequeue - []"},
 	{"unexpected", "p enqueue 1; c dequeue - [1,2]"},
+	{"error", "p enqueue 1 false"},
+	{"error", "p enqueue 1 -1"},
+	{"error", "p enqueue 1 QUEUE_FULL"},
+	{"error", `p enqueue 1 {"id":7,"error":"timeout"}`},
 }
 
 func TestPlantedScans(t *testing.T) {

@@ -141,6 +141,7 @@ func priorityQueueEntry() Entry {
 		Name:    "priority-queue",
 		Doc:     "Greatest element first: numbers by value, then strings, then arrays element by element, such as [priority, element].",
 		Initial: "an array of elements; []",
+		prepare: ignoreMessageIDs("insert"),
 	}, ops, func(initial history.Value) (m spec.Model[Tree[Pile], PriorityIn, history.Value], err error) {
 		elems, err := containerElements(initial)
 		return PriorityQueue(elems...), err

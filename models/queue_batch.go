@@ -13,6 +13,7 @@ type queueModel[S any] = spec.Model[S, QueueIn, history.Value]
 // same queue, with Steps and Why, in which a dequeue without an answer takes any number
 // of elements.
 func batchingEntry[S, T any](e Entry, plain func(...history.Value) queueModel[S], greedy func(...history.Value) queueModel[T]) Entry {
+	e.prepare = ignoreMessageIDs("enqueue")
 	both := entry(e, queueOps(), func(initial history.Value) (queueModel[S], error) {
 		elems, err := containerElements(initial)
 		return plain(elems...), err

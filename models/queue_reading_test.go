@@ -68,3 +68,17 @@ func TestQuotedPositions(t *testing.T) {
 		{"etcd", put + `1 txn {"compare" [{"key" "a" "mod_revision" "2"}]} > {"succeeded" true}`, "consistent"},
 	})
 }
+
+func TestMessageIDs(t *testing.T) {
+	var rows [][3]string
+	for _, model := range []string{"queue", "unordered-queue", "priority-queue", "deque", "total-queue", "once-queue", "at-least-once-queue"} {
+		for _, id := range []string{`"id-7f3a"`, "0", `"1700000000000-0"`, `"f-9ErrQ2mXwaitZ81b"`, `#uuid "1c9c6a1e-58f1-4c1b-9d55-7a2f0c3e9b22"`, `{:MessageId "m1"}`} {
+			rows = append(rows,
+				[3]string{model, "0 enqueue :a > " + id + "; 1 dequeue nil > :a; 1 dequeue nil", "consistent"},
+				[3]string{model, "0 enqueue :a > " + id + "; 1 dequeue nil", "violation"})
+		}
+		// As in Knossos, a completion may name the element.
+		rows = append(rows, [3]string{model, "0 enqueue 1 > 2; 1 dequeue nil > 2; 1 dequeue nil", "consistent"})
+	}
+	expect(t, rows)
+}

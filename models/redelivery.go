@@ -19,7 +19,7 @@ func atLeastOnceQueue() Analysis {
 		in := elementInput(func(v history.Value) QueueIn { return QueueIn{F: doc.F, Elem: v} })
 		ops = append(ops, operation[QueueIn, dequeued]{OpDoc: doc, in: in, out: noOutput[dequeued]})
 	}
-	return analysis(Analysis{
+	return queueAnalysis(Analysis{
 		Name: "at-least-once-queue",
 		Doc: "A queue that redelivers an element, in any order, until it is acknowledged. " +
 			"The history must end with a drain or an empty dequeue. If it has no ack or nack, a dequeue counts as an ack. " +

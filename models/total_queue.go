@@ -18,7 +18,7 @@ type dequeued struct {
 
 // totalQueue is Jepsen's total-queue: what goes in comes out, at least once.
 func totalQueue() Analysis {
-	return analysis(Analysis{
+	return queueAnalysis(Analysis{
 		Name: "total-queue",
 		Doc: "A queue that is drained at the end. Every acknowledged element must be dequeued, and none that was never enqueued. " +
 			"Duplicates and reordering are reported but allowed. An element that a pending dequeue may have taken is unknown, not lost. " +
@@ -28,7 +28,7 @@ func totalQueue() Analysis {
 
 // onceQueue is totalQueue that allows neither duplicates nor another order.
 func onceQueue() Analysis {
-	return analysis(Analysis{
+	return queueAnalysis(Analysis{
 		Name: "once-queue",
 		Doc: "Like total-queue, but each element must be dequeued exactly once and in order. " +
 			"Lost, duplicated, reordered and unexpected elements are reported.",

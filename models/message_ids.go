@@ -1,0 +1,96 @@
+package models
+
+import (
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+)
+
+// ignoreMessageIDs returns the prepare of a queue that adds elements with the named
+// operations. It drops what they returned beside success: a message id, or the length of
+// the queue. What may be a refusal is left for decoding to report.
+func ignoreMessageIDs(adds ...string) func(r *reading, name func(i int) string) error {
+	return func(r *reading, name func(i int) string) error {
+		var answered []int
+		ids := map[history.Value]int{}
+		for i := range r.h.Len() {
+			if out := r.h.Out(i); out != history.Absent && slices.Contains(adds, name(i)) && !(recorded{in: r.h.In(i), out: out}).acknowledges() {
+				answered = append(answered, i)
+				ids[out]++
+			}
+		}
+		if answered == nil || areElements(r.h, ids, func(i int) bool { return slices.Contains(adds, name(i)) }) {
+			return nil
+		}
+		statuses := ids[history.Int(200)] > 1 // of HTTP
+		for _, i := range answered {
+			out := r.h.Out(i)
+			if n, _ := out.Int64(); isNil(r.h.In(i)) || !isMessageID(out) || statuses && n >= 400 {
+				continue
+			}
+			if r.notices == nil {
+				r.notice("results of %s such as %s are ignored; only that it succeeded is checked", r.h.F(i), got(out))
+			}
+			r.set(i, r.h.Key(i), r.h.In(i), history.Absent)
+		}
+		return nil
+	}
+}
+
+// areElements reports whether one of ids came out of the queue without having been put
+// in. They are then no mere ids, as where a Jepsen completion names the element.
+func areElements(h *history.Raw, ids map[history.Value]int, adds func(i int) bool) bool {
+	sent := map[history.Value]bool{}
+	for i := range h.Len() {
+		if adds(i) {
+			sent[h.In(i)] = true
+		}
+	}
+	isID := func(v history.Value) bool { return ids[v] > 0 && !sent[v] }
+	for i := range h.Len() {
+		if out := h.Out(i); !adds(i) && !sent[out] {
+			if batch, _ := out.Elems(); isID(out) || isList(out) && slices.ContainsFunc(batch, isID) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// isMessageID reports whether the result of an enqueue cannot be a refusal. A long
+// random string may contain any word.
+func isMessageID(out history.Value) bool {
+	s, isName := out.Str()
+	switch {
+	case out.Kind() == history.KindBool:
+		return false
+	case isName && len(s) >= 16 && strings.ContainsAny(s, "0123456789") && !strings.ContainsAny(s, " \t\n_:"):
+		return true
+	case isName && (strings.Contains(fold(s), "full") || strings.Contains(fold(s), "drop") || strings.HasPrefix(s, "-") || s == ""):
+		return false
+	case fieldOf(out, "id", "messageid", "seq", "sequence", "offset") != history.Absent:
+		return fieldOf(out, "error", "err") == history.Absent && fieldOf(out, "ok", "success") != history.False
+	}
+	return !mayBeRefusal(out, true)
+}
+
+// queueAnalysis is analysis for a queue whose enqueues may return message ids.
+func queueAnalysis(a Analysis, ops []operation[QueueIn, dequeued], judge func(*object[QueueIn, dequeued])) Analysis {
+	a = analysis(a, ops, judge)
+	run := a.Run
+	a.Run = func(h *history.Raw, o Options) (*Result, error) {
+		r, names := reading{h: h}, binder[QueueIn, dequeued]{ops: ops}
+		err := ignoreMessageIDs("enqueue")(&r, func(i int) string {
+			if op := names.named(h.F(i)); op != nil {
+				return op.F
+			}
+			return ""
+		})
+		if err != nil {
+			return nil, err
+		}
+		return run(r.h, o)
+	}
+	return a
+}
