@@ -1,6 +1,7 @@
 package models
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -30,7 +31,13 @@ func inTurn(text string) *history.Raw {
 const (
 	threeSends = "p send 1 5; p send 2 7; p send 3 8; "
 	threePuts  = "p put/k 1 2; p put/k 2 3; p delete/k - 4; "
+	twoPods    = `p create/a 1 {"metadata":{"resourceVersion":"2"}}; p create/b 2 {"resourceVersion":"3"}; p update/a 3 "4"; p delete/b - "5"; `
 )
+
+// pod is an event of Kubernetes.
+func pod(kind, name string, revision int) string {
+	return fmt.Sprintf(`{"type":%q,"object":{"kind":"Pod","metadata":{"namespace":"n","name":%q,"resourceVersion":"%d"}}}`, kind, name, revision)
+}
 
 // plantedScans are an analysis, the names of its findings or else the verdict, and a history.
 var plantedScans = [][3]string{
@@ -149,6 +156,22 @@ var plantedScans = [][3]string{
 	{"total-queue", "lost", `p send 1 2; p send 2 3; c drain - [2]`},
 	{"once-queue", "error", `p send m id-1; c dequeue - id-1`},
 	{"once-queue", "error", `p send 1 200; p send 2 200; p send 3 503; c drain - [1,2]`},
+
+	// Kubernetes.
+	{"watch", "consistent", twoPods + `c watch {"resourceVersion":"2"} [` + pod("ADDED", "b", 3) + `,` + pod("MODIFIED", "a", 4) + `,` + pod("DELETED", "b", 5) + `,` + pod("BOOKMARK", "", 9) + `]`},
+	{"watch", "missing event", twoPods + `c watch {"resourceVersion":"2"} [` + pod("ADDED", "b", 3) + `,` + pod("DELETED", "b", 5) + `]`},
+	{"watch", "missing event before a bookmark", twoPods + `c watch {"resourceVersion":"4"} [` + pod("BOOKMARK", "", 9) + `]`},
+	{"watch", "unrequested event", twoPods + `c watch {"resourceVersion":"3"} [` + pod("ADDED", "b", 3) + `]`},
+	{"watch", "wrong create flag", twoPods + `c watch {"resourceVersion":"3"} [` + pod("ADDED", "a", 4) + `]`},
+	{"watch", "consistent", twoPods + `c watch {"resourceVersion":"0"} [` + pod("ADDED", "a", 4) + `,` + pod("ADDED", "b", 3) + `,` + pod("DELETED", "b", 5) + `]`},
+	{"watch", "consistent", twoPods + `c watch - [` + pod("ADDED", "a", 4) + `,` + pod("BOOKMARK", "", 9) + `]`},
+	{"watch", "missing event", twoPods + `c watch - [` + pod("ADDED", "a", 2) + `,` + pod("ADDED", "b", 3) + `,` + pod("DELETED", "b", 5) + `]`},
+	{"watch", "missing event before a bookmark", twoPods + `c watch - [` + pod("BOOKMARK", "", 3) + `,` + pod("BOOKMARK", "", 4) + `]`},
+	{"watch", "missing event on resume", twoPods + `c watch - [` + pod("ADDED", "a", 4) + `,` + pod("DELETED", "b", 5) + `]`},
+	{"watch", "missing event", `c watch; p put/a 1 2; p put/b 2 3; p put/d 3 4; c events - [` + pod("ADDED", "a", 2) + `,` + pod("ADDED", "d", 4) + `]`},
+	{"watch", "consistent", `p create {"metadata":{"namespace":"n","name":"a"}} {"metadata":{"resourceVersion":"2"}}; c watch {"prefix":"n/","revision":2} [` + pod("ADDED", "a", 2) + `]`},
+	{"watch", "inconsistent revisions", `p put/a 1 "2"; c watch 2 [{"type":"ADDED","key":"a","resourceVersion":"2","value":7}]`},
+	{"watch", "error", `c watch - [{"type":"ERROR","object":{"code":410}}]`},
 
 	{"monotonic-ids", "id went back", `p next - "10"; q next - "9"`},
 	{"client-monotonic-ids", "consistent", "p next - 10; q next - 9"},

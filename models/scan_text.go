@@ -1,6 +1,7 @@
 package models
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -81,11 +82,14 @@ func eventsText(l history.Literal) string {
 		return "[" + strings.Join(items, ", ") + "]"
 	}
 	var e event
-	switch {
-	case !e.decode(l):
+	id, ok := e.decode(l)
+	switch e.key = cmp.Or(e.key, id.name); {
+	case !ok:
 		return ""
 	case e.bookmark:
 		return fmt.Sprintf("bookmark %d", e.offset)
+	case e.value == opaque:
+		return strings.TrimSpace(fmt.Sprintf("%s %s@%d", e.key, e.kind, e.offset))
 	}
 	text := fmt.Sprintf("%s=%s@%d", e.key, plainText(e.value), e.offset)
 	if e.value == tombstone {

@@ -16,7 +16,7 @@ import (
 func watch() Analysis {
 	return Analysis{
 		Name: "watch",
-		Doc: "Subscribers to a store that numbers its writes, such as etcd. Events must match the writes and arrive in order, " +
+		Doc: "Subscribers to a store that numbers its writes, such as etcd or Kubernetes. Events must match the writes and arrive in order, " +
 			"none missing and none twice, from the requested revision up to the last event or bookmark. Reads are not checked.",
 		Initial: "unknown, if the store was not empty",
 		Ops:     docsOf(watchOps()),
@@ -40,6 +40,8 @@ type watches struct {
 	watchers  []*watcher
 	current   map[history.Value]*watcher // by client
 	responses int
+	plainKeys *bool // see objectKey; nil until it is needed
+	opaqueIn  *int  // the first operation to receive an opaque event, or nil
 	selected  map[keyRange]*changes
 }
 
@@ -59,6 +61,7 @@ type watcher struct {
 	from   int64 // 0: wherever its first event or bookmark is
 	events []event
 	breaks []int // the events that follow a response that was not recorded
+	listed int   // how many events only list what existed
 }
 
 // event is a change of a key, or a bookmark.
@@ -66,6 +69,7 @@ type event struct {
 	mention
 	key          string
 	bookmark     bool
+	kind         string          // ADDED or MODIFIED, if that is what it was called
 	batch        int             // the list that it came in; 0: it came alone
 	create, prev history.Literal // "": not reported
 }
@@ -77,6 +81,7 @@ type eventID struct {
 
 func (w *watches) judge() *Result {
 	w.names = slices.Sorted(maps.Keys(w.keys))
+	w.hideValues()
 	var ledgers []*ledger
 	for _, key := range w.names {
 		w.keys[key].placeDeletes()
@@ -85,9 +90,10 @@ func (w *watches) judge() *Result {
 	}
 	w.settle(spec.Vacuous, "no watch received an event")
 	for _, x := range w.watchers {
+		w.findListing(x)
 		seen, ok := w.checkOrder(x)
 		for _, s := range x.stretches() {
-			ok = ok && w.checkComplete(s, seen) && w.checkUnseen(s) && w.checkPrevious(s)
+			ok = ok && w.checkListing(s, seen) && w.checkComplete(s, seen) && w.checkUnseen(s) && w.checkPrevious(s)
 		}
 		if len(seen) > 0 {
 			w.settle(spec.Consistent, "")
@@ -143,6 +149,7 @@ type stretch struct {
 	op       int
 	events   []event
 	from, to int64 // it must have every event of these revisions
+	listed   int   // as in watcher
 }
 
 func (x *watcher) stretches() (all []stretch) {
@@ -152,15 +159,19 @@ func (x *watcher) stretches() (all []stretch) {
 		if len(events) == 0 {
 			continue
 		}
-		first, last := events[0], events[len(events)-1]
-		s := stretch{x.keyRange, x.op, events, first.offset, last.offset}
+		listed := min(max(x.listed-start, 0), len(events))
+		first, last := events[min(listed, len(events)-1)], events[len(events)-1]
+		s := stretch{x.keyRange, x.op, events, first.offset, last.offset, listed}
 		if n == 0 && x.from != 0 {
 			s.from = x.from
-		} else if n > 0 || first.bookmark {
+		} else if n > 0 || first.bookmark || listed == len(events) {
 			s.from++
 		}
 		if !last.bookmark && last.batch == 0 {
 			s.to-- // the rest of this revision may be on its way
+		}
+		if n > 0 {
+			s.listed = 0 // the rest of the listing may have been missed
 		}
 		all = append(all, s)
 	}
@@ -219,7 +230,10 @@ func (w *watches) checkPrevious(s stretch) bool {
 		case e.create == "true" && existed && (adjacent || !w.prior && !l.mayBeDeleted(by)),
 			e.create == "false" && !existed && (adjacent || !w.prior && !l.mayBePut(by)):
 			name, claim = "wrong create flag", "create "+string(e.create)
-		case e.prev == "", before.offset < revision && revision < s.from && (w.prior || l.mayHold(value, by)):
+			if e.kind != "" {
+				claim = "type " + e.kind
+			}
+		case e.prev == "" || w.opaqueIn != nil, before.offset < revision && revision < s.from && (w.prior || l.mayHold(value, by)):
 			continue
 		case revision != before.offset || value != before.value:
 			name, claim = "wrong previous value", "prev "+got(e.prev.Value())

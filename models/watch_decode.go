@@ -2,13 +2,16 @@ package models
 
 import (
 	"cmp"
+	"slices"
+	"strconv"
+	"strings"
 
 	"pinyon/engine/history"
 )
 
 const (
-	watchDoc = "{key, prefix, revision}, each optional, or the first revision to receive"
-	eventDoc = "an event {revision, key, value} or {revision, key, type: delete}, a {bookmark: revision}, or a list of these"
+	watchDoc = "{key, prefix, revision or resourceVersion}, each optional, or the first revision to receive"
+	eventDoc = "an event {revision, key, value} or {revision, key, type: delete}, a {bookmark: revision}, Kubernetes' {type, object}, or a list of these"
 )
 
 func watchOps() []handler[*watches] {
@@ -16,12 +19,12 @@ func watchOps() []handler[*watches] {
 		return func(w *watches, i int) error { return w.single(i, f) }
 	}
 	return []handler[*watches]{
-		{OpDoc{F: "put", Aliases: []string{"write", "set"}, In: "a value; {key, value, lease} if the operation has no key", Out: "its revision, or {revision}; optional"}, single("put")},
+		{OpDoc{F: "put", Aliases: []string{"write", "set", "create", "update", "patch"}, In: "a value; {key, value, lease} if the operation has no key", Out: "its revision, or {revision}; optional"}, single("put")},
 		{OpDoc{F: "delete", In: "nothing; {key} if the operation has no key", Out: "its revision, or {revision, deleted}; optional"}, single("delete")},
 		{OpDoc{F: "txn", In: "{compare, then, else}, as in model etcd", Out: "{succeeded, results, revision}"}, (*watches).txn},
 		{OpDoc{F: "watch", Aliases: []string{"subscribe"}, In: watchDoc, Out: "a list of responses as for events; optional"}, (*watches).open},
 		{OpDoc{F: "events", Aliases: []string{"event", "receive", "poll"}, Out: "the next response of the client's latest watch: " + eventDoc}, (*watches).next},
-		{OpDoc{F: "get", Aliases: []string{"read", "range", "lease-grant", "lease-revoke", "compact", "defragment"}, In: "ignored"}, func(*watches, int) error { return nil }},
+		{OpDoc{F: "get", Aliases: []string{"read", "range", "list", "lease-grant", "lease-revoke", "compact", "defragment"}, In: "ignored"}, func(*watches, int) error { return nil }},
 	}
 }
 
@@ -32,6 +35,9 @@ func (w *watches) ledger(key string) *watchedKey {
 		l.terms = terms{"event", "revision", "written", func(value history.Literal) string {
 			if value == tombstone {
 				return "the deletion of " + history.String(key).Label()
+			}
+			if value == opaque {
+				return "a change of " + history.String(key).Label()
 			}
 			return history.String(key).Label() + " = " + got(value.Value())
 		}}
@@ -44,21 +50,27 @@ func (w *watches) keyOf(i int) string { return nameIn(history.ParseLabel(w.h.Key
 func (w *watches) single(i int, f string) error {
 	revision, err := w.revision(i)
 	in, out := w.h.InLiteral(i), w.h.OutLiteral(i)
+	if f == "delete" && fieldIn(out, "metadata") != "" {
+		revision = noOffset // it may be that of the object as it was
+	}
 	switch {
 	case err != nil:
 		return err
 	case w.h.Key(i) == "" && fieldIn(in, "key") != "":
 		return w.step(i, f, in, out, revision, true)
+	case w.h.Key(i) == "" && nameOfObject(in).name != "":
+		return w.change(w.ledger(w.objectKey(nameOfObject(in))), f, mention{i, revision, in}, out, true)
 	}
 	return w.change(w.ledger(w.keyOf(i)), f, mention{i, revision, in}, out, true)
 }
 
 // revision decodes the revision that a write returned, or noOffset.
 func (w *watches) revision(i int) (int64, error) {
-	if onlyFields(w.h.OutLiteral(i), "deleted", "succeeded", "results") {
+	out := w.h.OutLiteral(i)
+	if onlyFields(out, "deleted", "succeeded", "results") || nameIn(fieldIn(out, "kind")) == "Status" && nameIn(fieldIn(out, "status")) == "Success" {
 		return noOffset, nil
 	}
-	if revision, ok := offsetOf(fieldIn(fieldIn(w.h.OutLiteral(i), "header"), "revision")); ok {
+	if revision, ok := offsetOf(cmp.Or(fieldIn(fieldIn(out, "header"), "revision"), fieldIn(metadata(out), resourceVersion...))); ok {
 		return revision, nil
 	}
 	return w.position(i, "revision")
@@ -142,6 +154,12 @@ func (w *watches) request(i int) (x *watcher, ok bool) {
 	case prefix != "false" && !isBlank(prefix):
 		return nil, false
 	}
+	if after := fieldIn(in, resourceVersion...); after != "" && onlyFields(in, append([]string{"key", "prefix"}, resourceVersion...)...) {
+		if x.from, ok = offsetOf(after); x.from > 0 {
+			x.from++ // it receives what is newer
+		}
+		return x, ok || isBlank(after) || after == `""`
+	}
 	if onlyFields(in, "key", "prefix", "revision") {
 		in = fieldIn(in, "revision")
 	}
@@ -202,9 +220,13 @@ func (w *watches) response(i int, x *watcher, l history.Literal) error {
 	}
 	for c.More() {
 		item := c.Literal()
-		e := event{mention: mention{op: i}, key: key, batch: batch}
-		if !e.decode(item) {
+		e := event{mention: mention{op: i}, batch: batch}
+		id, ok := e.decode(item)
+		if !ok {
 			return w.invalid(i, eventDoc, item)
+		}
+		if e.key = cmp.Or(e.key, w.objectKey(id), key); e.value == opaque && w.opaqueIn == nil {
+			w.opaqueIn = new(i)
 		}
 		if x.events = append(doubled(x.events), e); !e.bookmark {
 			of := w.ledger(e.key)
@@ -214,8 +236,10 @@ func (w *watches) response(i int, x *watcher, l history.Literal) error {
 	return nil
 }
 
-func (e *event) decode(l history.Literal) (ok bool) {
+// decode returns the name of the event's object, if it has one.
+func (e *event) decode(l history.Literal) (id objectName, ok bool) {
 	kind := ""
+	e.offset = noOffset
 	for name, value := range l.Members() {
 		switch name := nameIn(name); {
 		case name == "value":
@@ -224,8 +248,16 @@ func (e *event) decode(l history.Literal) (ok bool) {
 		case name == "bookmark":
 			kind = name
 			fallthrough
-		case name == "revision":
-			e.offset, ok = offsetOf(value)
+		case name == "revision" || slices.Contains(resourceVersion, name):
+			if e.offset, ok = offsetOf(value); !ok {
+				return id, false
+			}
+		case name == "object" && hasFields(value):
+			id = e.decodeObject(value)
+		case name == "name":
+			id.name = nameIn(value)
+		case name == "namespace":
+			id.namespace = nameIn(value)
 		case name == "key":
 			e.key = nameIn(value)
 		case name == "type":
@@ -235,16 +267,20 @@ func (e *event) decode(l history.Literal) (ok bool) {
 		case name == "prev" && fieldIn(value, "value") != "" && isInt(unquoted(fieldIn(value, "revision").Value())):
 			e.prev = value
 		default:
-			return false
+			return id, false
 		}
 	}
+	ok = e.offset != noOffset
 	switch cmp.Or(kind, "put") {
+	case "added", "modified":
+		e.kind, e.create, e.value = strings.ToUpper(kind), history.Literal(strconv.FormatBool(kind == "added")), cmp.Or(e.value, opaque)
+		return id, ok
 	case "put":
-		return ok && e.value != ""
-	case "delete":
+		return id, ok && e.value != ""
+	case "delete", "deleted":
 		e.value = tombstone
-		return ok
+		return id, ok
 	}
-	e.bookmark = true
-	return ok && kind == "bookmark" && e.create == "" && e.prev == ""
+	e.value, e.bookmark = "", true
+	return id, ok && kind == "bookmark" && e.create == "" && e.prev == ""
 }

@@ -27,6 +27,7 @@ var streamRules = []mutation{
 	scanned("TestWatchReference", "Scan: a write without a revision owes an event.", "watch", ` && w.checkUnseen(s)`, ``),
 	scanned("TestWatchWithDeletes", "Scan: deleting an absent key owes no event.", "watch_changes", `last.value == tombstone && last.offset < m.offset`, `false`),
 	scanned("TestPlantedScans", "Scan: a lease may delete a watched key.", "ledger", ` || value == tombstone && l.mayExpire(l.witness(at).op)`, ``),
+	scanned("TestPlantedScans", "Scan: a watch from a resourceVersion starts after it.", "watch_decode", `x.from++`, `x.from += 0`),
 	scanned("TestMonotonicReference", "Scan: snowflake ids grow only per client.", "monotonic", `if perClient {`, `if false {`),
 	scanned("TestMonotonicReference", "Scan: reading a growing number may repeat it.", "monotonic", `if op.In {`, `if true {`),
 	scanned("TestRedeliveryReference", "Scan: an unacknowledged element must be redelivered.", "redelivery", `len(outs) > len(nacks) && !expired`, `len(outs) > len(nacks)`),
