@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"pinyon/engine/history"
@@ -131,8 +130,10 @@ func (r *Result) provisional() string {
 	switch {
 	case r.Report.Format != "native" || h.Header.Completions != "":
 		return "this format is interpreted as a whole"
-	case analysis, d.Model.Rules != nil, d.Model.Name == "extent", strings.HasPrefix(d.Model.Name, "rw-mutex:"), d.Model.Name == "bank" && h.Header.Initial == history.Absent:
+	case analysis, d.Model.Rules != nil:
 		return d.Model.Name + " needs the whole history"
+	case r.Report.Subject.Provisional != "":
+		return r.Report.Subject.Provisional
 	case d.Level.Name != "linearizable" || d.Level.Text() != "":
 		return "a later operation may explain it at level " + d.Level.Name
 	case len(d.Oracles) > 0:
@@ -140,13 +141,9 @@ func (r *Result) provisional() string {
 	case h.Header.ClockError.All != 0 || h.Header.ClockError.ByNode != nil:
 		return "a later operation may explain it within the clock error"
 	}
-	lock := strings.HasSuffix(d.Model.Name, "mutex") || d.Model.Name == "semaphore"
 	for i, at := range h.Origins {
 		if at.DoneLine <= at.Line && (at.DoneLine > 0 || h.Outcome(i) != history.Info) {
 			return "operations in flight may be missing (record invoke and complete events)"
-		}
-		if lock && h.In(i) != history.Absent && h.In(i) != history.Null {
-			return "the arguments of a lock are interpreted over the whole history"
 		}
 	}
 	return ""

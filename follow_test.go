@@ -79,3 +79,37 @@ func TestFollowRewrittenFile(t *testing.T) {
 		}
 	})
 }
+
+// Each history is consistent, and a violation without its last line.
+func TestFollowWaitsForWhatChangesTheReading(t *testing.T) {
+	open := func(id int, call string) string {
+		return fmt.Sprintf(`{"event":"invoke","id":%d,"process":%[1]d,%s,"time":%d}`+"\n", id, call, 10*id)
+	}
+	done := func(id int, call, result string) string { return followEvents(id, call, result, 10*id, 10*id+1) }
+	answer := func(id int, out string) string {
+		return fmt.Sprintf(`{"event":"complete","id":%d,"outcome":"ok","out":%s,"time":99}`+"\n", id, out)
+	}
+	for model, lines := range map[string][2]string{
+		"owner-mutex": {done(1, `"f":"acquire"`, `,"out":{"owner":"a"}`) + open(2, `"f":"release"`) + done(3, `"f":"acquire"`, `,"out":{"owner":"b"}`), answer(2, `{"owner":"a"}`)},
+		"queue":       {done(1, `"f":"enqueue","in":1`, "") + done(2, `"f":"enqueue","in":2`, "") + open(3, `"f":"dequeue"`) + done(4, `"f":"dequeue"`, `,"out":null`), answer(3, "[1,2]")},
+		"extent": {done(1, `"f":"write","node":"n1","in":{"offset":0,"data":"a"}`, "") + done(2, `"f":"read","node":"n2"`, `,"out":""`),
+			`{"note":"crash","from":15,"to":16,"detail":{"node":"n1"}}` + "\n"},
+	} {
+		for n, want := range []pinyon.Kind{pinyon.Violation, pinyon.Consistent} {
+			synctest.Test(t, func(t *testing.T) {
+				stdin, w := io.Pipe()
+				go func() {
+					io.WriteString(w, followHeader+lines[0])
+					time.Sleep(time.Minute)
+					io.WriteString(w, lines[1][:n*len(lines[1])])
+					w.Close()
+				}()
+				start := time.Now()
+				if r, _ := pinyon.Follow(t.Context(), "-", pinyon.Options{Model: model, Stdin: stdin}, nil); r.Kind != want || time.Since(start) < time.Minute {
+					t.Errorf("%s, after %v: %v", model, time.Since(start), r)
+				}
+				time.Sleep(time.Minute)
+			})
+		}
+	}
+}

@@ -41,6 +41,7 @@ func isRestart(note string) bool {
 // answered is a sign of life: a node that is cut off goes on calling.
 func readCrashes(r *reading, o Options) *crashes {
 	h := cmp.Or(o.Recording, r.h)
+	r.provisional = "a crash that is yet to be noted may explain it"
 	c := &crashes{byName: map[string][]*crash{}, last: map[string]int64{}, slack: newWhen(h).slack}
 	events := map[string][]int64{}
 	for i := range h.Len() {

@@ -2,6 +2,7 @@ package models
 
 import (
 	"cmp"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -41,8 +42,12 @@ type lockReader struct {
 // read is an Entry's prepare.
 func (s lockStyle) read(r *reading, name func(i int) string) error {
 	if s.plain(r.h, name) {
+		if s.owners && awaitsFirstAnswer(r.h, name) {
+			r.provisional = "an answer that is yet to come may name the lock's owner"
+		}
 		return nil
 	}
+	r.provisional = "the values on a lock are interpreted over the whole history"
 	l := &lockReader{reading: r, lockStyle: s}
 	for i := range r.h.Len() {
 		if r.h.Outcome(i) != history.Fail {
@@ -69,6 +74,18 @@ func (s lockStyle) plain(h *history.Raw, name func(i int) string) bool {
 		}
 	}
 	return true
+}
+
+// awaitsFirstAnswer reports whether some kind of operation is pending and has never
+// succeeded, so that nothing shows what its answers look like.
+func awaitsFirstAnswer(h *history.Raw, name func(i int) string) bool {
+	waiting := map[string]bool{}
+	for i := range h.Len() {
+		if _, met := waiting[name(i)]; h.Outcome(i) == history.OK || h.Outcome(i) == history.Info && !met {
+			waiting[name(i)] = h.Outcome(i) == history.Info
+		}
+	}
+	return slices.Contains(slices.Collect(maps.Values(waiting)), true)
 }
 
 // fieldOf returns the first of the named fields that the object v has.

@@ -1,6 +1,8 @@
 package models
 
 import (
+	"slices"
+
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -22,7 +24,11 @@ func batchingEntry[S, T any](e Entry, plain func(...history.Value) queueModel[S]
 	both.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
 		batches := findBatches(h, o)
 		if len(batches) == 0 {
-			return bind(h, o)
+			s, err := bind(h, o)
+			if err == nil && mayYetBatch(s) {
+				s.Provisional = "a pending dequeue may have taken a batch"
+			}
+			return s, err
 		}
 		return entry(e, queueOps(), func(initial history.Value) (queueModel[T], error) {
 			elems, err := containerElements(initial)
@@ -30,6 +36,25 @@ func batchingEntry[S, T any](e Entry, plain func(...history.Value) queueModel[S]
 		}).Bind(h, o)
 	}
 	return both
+}
+
+// mayYetBatch reports whether a pending dequeue differs from all that returned an
+// element, by its input or because there are none. s has no batches so far.
+func mayYetBatch(s *spec.Subject) bool {
+	v, ops := s.View, queueOps()
+	dequeues := make([]bool, len(v.FName))
+	for code, f := range v.FName {
+		dequeues[code] = find(ops, f).F == "dequeue"
+	}
+	single, pending := map[history.Value]bool{}, []history.Value{}
+	for x := range v.N {
+		if in := v.In.At(x); dequeues[v.F[x]] && v.Info[x] {
+			pending = append(pending, in)
+		} else if dequeues[v.F[x]] && !v.Read[x] {
+			single[in] = true
+		}
+	}
+	return slices.ContainsFunc(pending, func(in history.Value) bool { return !single[in] })
 }
 
 // findBatches returns the lists that dequeues returned and that were never in the

@@ -14,6 +14,9 @@ type reading struct {
 	h       *history.Raw
 	copied  bool
 	notices []string
+	// provisional is spec.Subject.Provisional. Whatever interprets one operation by
+	// later ones must set it.
+	provisional string
 }
 
 type rawOp = history.Op[history.Value, history.Value]

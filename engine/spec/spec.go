@@ -226,6 +226,9 @@ type Subject struct {
 	Transactional bool
 	// Notices say how the model read the history, where that is not obvious.
 	Notices []string
+	// Provisional says why the model might read these operations differently if the
+	// history went on, so that a violation could disappear; "" if it cannot.
+	Provisional string
 	// CallText is Text without the output.
 	CallText func(i int32) string
 	// Text writes operation i of the View (its input and output).

@@ -15,6 +15,8 @@ func containers() []*Store {
 	anyOne := func(list []int, c *client) int { return c.IntN(len(list)) }
 	return []*Store{
 		perKey(Store{Model: "queue", fault: twice("enqueue", "dequeue")}, container(front, "enqueue", "dequeue", "peek")),
+		perKey(Store{Model: "queue", Variant: "batches", Inferred: true, reliable: true, fault: twice("enqueue", "dequeue")}, batching),
+		perKey(Store{Model: "total-queue", Variant: "batches", last: onBothKeys("drain"), fault: lost}, batching),
 		perKey(Store{Model: "stack", fault: twice("push", "pop")}, container(back, "push", "pop", "peek")),
 		perKey(Store{Model: "priority-queue", fault: twice("insert", "poll")}, container(greatest, "insert", "poll", "peek")),
 		perKey(Store{Model: "unordered-queue", fault: twice("enqueue", "dequeue")}, container(anyOne, "enqueue", "dequeue", "peek")),
@@ -59,6 +61,23 @@ func container(next func([]int, *client) int, put, take string, look ...string) 
 			}}
 		}
 	}
+}
+
+// batching is a queue whose dequeues return up to three elements.
+func batching(list *[]int, c *client) call {
+	f, v, most := c.oneOf("enqueue", "enqueue", "dequeue"), c.value(), 1+c.IntN(3)
+	if f == "enqueue" {
+		return call{f: f, in: text(v), do: func() string { *list = append(*list, v); return "" }}
+	}
+	return call{f: f, do: func() string {
+		n := min(most, len(*list))
+		if f == "drain" {
+			n = len(*list)
+		}
+		batch := listOf((*list)[:n])
+		*list = (*list)[n:]
+		return batch
+	}}
 }
 
 // redelivering keeps an element until it is acknowledged, and may deliver it at any time.

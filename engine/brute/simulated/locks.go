@@ -14,9 +14,9 @@ func locks() []*Store {
 	return []*Store{
 		perKey(Store{Model: "mutex", Midlife: true, fault: both}, lock{anyone: true}.next),
 		perKey(Store{Model: "owner-mutex", Midlife: true, fault: both}, lock{}.next),
-		perKey(Store{Model: "owner-mutex", Variant: "sessions", reliable: true, fault: both}, lock{sessions: true}.next),
+		perKey(Store{Model: "owner-mutex", Variant: "sessions", Inferred: true, reliable: true, fault: both}, lock{sessions: true}.next),
 		perKey(Store{Model: "reentrant-mutex", fault: both}, lock{reentrant: true}.next),
-		perKey(Store{Model: "reentrant-mutex", Variant: "sessions", reliable: true, fault: both}, lock{reentrant: true, sessions: true}.next),
+		perKey(Store{Model: "reentrant-mutex", Variant: "sessions", Inferred: true, reliable: true, fault: both}, lock{reentrant: true, sessions: true}.next),
 		perKey(Store{Model: "fenced-mutex", Midlife: true,
 			fault: script(keyZ, row{"acquire", "", "7"}, row{"release"}, row{"+acquire", "", "7"})}, lock{fenced: true}.next),
 		perKey(Store{Model: "rw-mutex", Midlife: true, fault: both}, rwLock),

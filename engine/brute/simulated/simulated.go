@@ -24,6 +24,9 @@ type Store struct {
 	// Midlife says that the model can start from an unknown state, so a recording
 	// may begin after the first calls.
 	Midlife bool
+	// Inferred says that the model works out from the whole file how to read its
+	// values, which a history in Go must say outright.
+	Inferred bool
 	// Telling lists the operations whose failure is itself an observation.
 	Telling []string
 

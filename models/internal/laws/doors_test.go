@@ -105,7 +105,7 @@ func (x *trial) agree(h *simulated.History, level string) {
 	}
 	x.count[want.Kind.String()]++
 	open := typedModels[x.store.Model]
-	if open == nil || h.Midlife || x.store.Variant == "sessions" { // only a file can leave that to be inferred
+	if open == nil || h.Midlife || x.store.Inferred {
 		return
 	}
 	got := open(x, h, level)
