@@ -139,6 +139,15 @@ func (c *checker) asSerializable(v *spec.Verdict, why string) error {
 	if err := c.inOneOrder(v); err != nil || c.needsSerialOrder() {
 		return err
 	}
+	if slices.ContainsFunc(v.Parts, func(p spec.Part) bool { return p.Kind == spec.Violation }) {
+		switch part, err := c.decidableKey(); {
+		case err != nil:
+			return err
+		case part != nil:
+			c.conclude(v, *part)
+			return nil
+		}
+	}
 	for i, p := range v.Parts {
 		if p.Kind == spec.Violation {
 			v.Parts[i] = spec.Part{Key: p.Key, Ops: p.Ops, Kind: spec.Unknown, Engine: p.Engine, States: p.States,
@@ -146,6 +155,29 @@ func (c *checker) asSerializable(v *spec.Verdict, why string) error {
 		}
 	}
 	return nil
+}
+
+// decidableKey returns the violation of a key that needs a serial order and has none, or nil.
+func (c *checker) decidableKey() (*spec.Part, error) {
+	if !c.severalKeys() {
+		return nil, nil
+	}
+	for _, t := range c.tasks() {
+		if len(t.keep) == 0 || c.ctx.Err() != nil {
+			continue
+		}
+		k := c.of(spec.Group{Ops: t.keep})
+		if !k.needsSerialOrder() {
+			continue
+		}
+		part, err := k.decide(c.ctx, task{keep: k.all()}, c.opts.MaxMemory)
+		if err != nil || part.Kind == spec.Violation {
+			part.Translate(func(x int32) int32 { return t.keep[x] })
+			part.Culprit = t.key
+			return &part, err
+		}
+	}
+	return nil, nil
 }
 
 // needsSerialOrder reports whether the level equals serializability on this history.

@@ -60,7 +60,7 @@ func (c *checker) eachGroup(groups []spec.Group) ([]spec.Part, error) {
 	return parts, nil
 }
 
-// of returns a checker for the operations of one model.
+// of returns a checker for the operations of one model, or a part of them.
 func (c *checker) of(g spec.Group) *checker {
 	s := *c.subject
 	s.View, s.Groups, s.Transactional = c.view.Slice(g.Ops), nil, g.Transactional

@@ -75,12 +75,14 @@ func (e *explainer) tellUnreached(f *txn.Flaw) *story {
 	return s
 }
 
-// tellSums tells a violation on counters that has no cycle.
+// tellSums tells a violation on counters that has no cycle. An amount does not show whose
+// it is, so a failed addition is only a suspect.
 func (e *explainer) tellSums() *story {
+	s := e.unnamed()
 	if ops := e.returns(e.proof.Ops); len(ops) == 1 {
-		if s := e.abortedRead(ops[0], -1, history.Absent); s != nil {
-			return s
+		if failed := e.failedWrite(ops[0], history.Absent); failed != nil {
+			s.advice = []string{fmt.Sprintf("%s (op %d) would explain it, but was recorded as failed.", quote(failed.failed.Text), failed.failed.ID)}
 		}
 	}
-	return e.unnamed()
+	return s
 }

@@ -82,14 +82,12 @@ func (e *explainer) foundOrPut(x, cell int32, v history.Value) string {
 	return "put"
 }
 
-// abortedRead is failedWrite for a transaction. The cell is -1 if it is not known.
+// abortedRead is failedWrite for a transaction.
 func (e *explainer) abortedRead(x, cell int32, value history.Value) *story {
 	s := e.failedWrite(x, value)
 	if s != nil {
 		class := (&txn.Flaw{Kind: txn.Unwritten}).Class(true)
-		if s.name, s.code = Name(class.Name), class.Code; cell >= 0 {
-			s.cells = []int32{cell}
-		}
+		s.name, s.code, s.cells = Name(class.Name), class.Code, []int32{cell}
 	}
 	return s
 }

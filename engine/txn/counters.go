@@ -186,9 +186,11 @@ func AsRegisters(uses *spec.CellUses) (registers *spec.CellUses, exact bool) {
 	return newCounters(uses, false).rewrite(uses, false)
 }
 
+const unorderedAdditions = "the order of additions to its counters cannot be inferred at this level"
+
 // decideCounters is Decide for a history with counters.
 func (p Problem) decideCounters(explain bool) spec.Part {
-	undecided := spec.Part{Kind: spec.Unknown, Reason: "the order of additions to its counters cannot be inferred at this level"}
+	undecided := spec.Part{Kind: spec.Unknown, Reason: unorderedAdditions}
 	q, exact := p, false
 	if q.Uses, exact = AsRegisters(p.Uses); q.Uses == nil {
 		return undecided
@@ -202,11 +204,8 @@ func (p Problem) decideCounters(explain bool) spec.Part {
 	case part.Kind == spec.Consistent && exact, part.Kind == spec.Unknown && part.Reason == "":
 		return part
 	case part.Kind == spec.Consistent:
-		q.Uses, exact = AsRegisters(withoutPending(p.Uses, func(spec.CellUse) bool { return true }))
-		if exact {
-			if part = q.Decide(false); part.Kind == spec.Consistent {
-				return part
-			}
+		if part, exact = p.withoutTimeouts(q.Strength); part.Kind == spec.Consistent {
+			return part
 		}
 		if exact || p.Strength < Serializable { // the solver for sums is better at many blind additions
 			if part = p.addUp(q.Strength); part.Kind != spec.Unknown {
@@ -219,7 +218,22 @@ func (p Problem) decideCounters(explain bool) spec.Part {
 			return part
 		}
 	}
+	if p.Strength == ReadUncommitted { // a read may see what any other transaction left
+		if part, _ = p.withoutTimeouts(p.Strength); part.Kind == spec.Consistent {
+			return part
+		}
+	}
 	return undecided
+}
+
+// withoutTimeouts decides the counters as registers, as if no pending transaction had
+// happened. It is unknown unless that is exact.
+func (p Problem) withoutTimeouts(strength Strength) (part spec.Part, exact bool) {
+	if p.Uses, exact = AsRegisters(withoutPending(p.Uses, func(spec.CellUse) bool { return true })); !exact {
+		return spec.Part{Kind: spec.Unknown}, false
+	}
+	p.Strength = strength
+	return p.Decide(false), true
 }
 
 // The states that a search for sums may take, at all and per transaction.

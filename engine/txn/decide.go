@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"cmp"
 	"slices"
 
 	"pinyon/engine/order"
@@ -171,7 +172,7 @@ func (h *History) decide(r *order.Rules, line []int32, b *budget) (o outcome) {
 		return outcome{kind: spec.Unknown, reason: "hints order a pending transaction, and repeated values hide whether it committed"}
 	}
 	if o.kind == spec.Consistent && h.Partial {
-		return outcome{kind: spec.Unknown, reason: repeatedElements}
+		return outcome{kind: spec.Unknown, reason: cmp.Or(h.undecided, repeatedElements)}
 	}
 	return o
 }

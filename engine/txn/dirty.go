@@ -37,6 +37,8 @@ func (h *History) allowDirtyReads(uses *spec.CellUses) {
 			}
 			switch w, ok := by[written{r.Cell, r.Value}]; {
 			case ok && w != r.Txn, uses.Aborted(r.Cell, r.Value):
+			case uses.Aborted(r.Cell, history.Absent): // a counter to which only failed transactions added
+				h.Partial, h.undecided = true, unorderedAdditions
 			case ok:
 				h.flaw(Internal, r, r.Txn, r.Value)
 			default:

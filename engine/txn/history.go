@@ -83,10 +83,11 @@ type History struct {
 	Cells         []Cell
 	Reads, Writes [][]*Access // by transaction; the reads in program order, one write per cell
 	Flaws         []Flaw      // Versions may then be cut short
-	Partial       bool        // repeated elements are left out, so only a violation counts
+	Partial       bool        // some reads or elements are left out, so only a violation counts
 
 	ambiguous []*Access // the reads whose source the values do not determine
 	doubtful  []int32   // pending transactions that may or may not have been seen
+	undecided string    // why it is Partial, if not for repeated elements
 	spare     []Access
 }
 

@@ -17,6 +17,7 @@ package txn
 import (
 	"cmp"
 	"slices"
+	"sort"
 )
 
 // choice is the variable "source made the version that a read saw".
@@ -181,6 +182,9 @@ func (s *serializer) balance(r *Access) (conflict *clause) {
 		}
 		if len(c.literals) > had {
 			misfit := [...]int64{4, 1, 64}[1+cmp.Compare(max(n, -n), max(lack, -lack))]
+			if lack > 0 && !s.fitsLater(w.Txn, r.Txn) {
+				misfit *= 1024
+			}
 			cost[c.literals[had]], c.txns = misfit*int64(max(w.Txn-r.Txn, r.Txn-w.Txn)), append(c.txns, w.Txn)
 		}
 	}
@@ -190,4 +194,13 @@ func (s *serializer) balance(r *Access) (conflict *clause) {
 		s.decide(slices.MinFunc(open, func(a, b literal) int { return cmp.Compare(cost[a], cost[b]) }))
 	}
 	return conflict
+}
+
+// fitsLater guesses whether the sums that x adds to have room for it once reader is done.
+func (s *serializer) fitsLater(x, reader int32) bool {
+	return !slices.ContainsFunc(s.h.Writes[x], func(w *Access) bool {
+		c := &s.h.Cells[w.Cell]
+		next := sort.Search(len(c.Reads), func(i int) bool { return s.e.v.Call[c.Reads[i].Txn] > s.e.v.Ret[reader] })
+		return c.sums && next < len(c.Reads) && w.amount() > max(0, c.Reads[next].amount()-s.totals[w.Cell])
+	})
 }

@@ -152,7 +152,8 @@ func TestCountersWithTimeouts(t *testing.T) {
 				if l.Strength < txn.Snapshot || !s.keeps().Implies(l) {
 					continue
 				}
-				if v := decide(t, subject, l.Name, consistency.Options{Mute: true, MaxStates: 1000 * int64(s.txns)}); v.Kind != spec.Consistent {
+				v := decide(t, subject, l.Name, consistency.Options{Mute: true, MaxStates: 1000 * int64(s.txns)})
+				if t.Logf("%v, %s: %d states by %s", s, l.Name, v.Parts[0].States, v.Parts[0].Engine); v.Kind != spec.Consistent {
 					t.Errorf("%+v: %s: %v: %s", s, l.Name, v.Kind, v.Parts[0].Reason)
 				}
 			}
