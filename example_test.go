@@ -172,7 +172,7 @@ func Example_hints() {
 
 func ExampleCheckFile() {
 	ctx := context.Background()
-	r, err := pinyon.CheckFile(ctx, "testdata/compat/histories/jepsen-stale.edn", pinyon.Options{Model: "cas-register"})
+	r, err := pinyon.CheckFile(ctx, "testdata/compat/b13883e/histories/jepsen-stale.edn", pinyon.Options{Model: "cas-register"})
 	fmt.Println(r.Kind, err)
 	// Output: violation <nil>
 }

@@ -212,7 +212,7 @@ func (l *loaded) bind(e models.Entry, o *Options) (*spec.Subject, error) {
 	how.Recording = l.unfiltered
 	s, err := e.Bind(l.raw, how)
 	if err != nil && o.Init != history.Absent && strings.Contains(err.Error(), "initial value") {
-		return nil, usagef("--init %q: %w", o.Init.Text(), err)
+		return nil, usagef("--init %q: %w", history.Readable(o.Init.Text()), err)
 	}
 	return s, err
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"pinyon"
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
 )
@@ -61,7 +62,7 @@ func (a *app) answer(path string, p *verify.File, r verify.Result) error {
 		a.print("accepted: the evidence shows that %s is %s at level %s%s\n", path, verdictWords(p.Verdict), p.Level, oracleWords(p))
 		return nil
 	case verify.Refused:
-		a.print("refused: %s\n", r.Reason)
+		a.print("refused: %s\n", history.Readable(r.Reason))
 		return &status{code: exitViolation}
 	}
 	a.print("not checkable: %s\n", r.Reason)

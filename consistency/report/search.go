@@ -133,8 +133,12 @@ func CoreOnly(p *spec.Part) bool {
 
 // explainSearch tells how far an order gets, and why no further.
 func (in *Input) explainSearch(p *spec.Part, withKey, all bool) []string {
-	e := p.Explain
+	e, state := p.Explain, "the state is then "
 	var lines []string
+	if CoreOnly(p) {
+		lines = append(lines, "what follows counts only the core, "+counted(len(p.Proof.Ops), "operation", "operations")+" of "+number(p.Ops))
+		state = "the state of the core alone is then "
+	}
 	if e.Op >= 0 {
 		lines = append(append(lines, in.withHints(e.Op, withKey)...), "  "+in.op(e.Op)+" cannot be placed"+in.mainReason(e, withKey))
 		for _, f := range e.Forced[:min(len(e.Forced), forcedShown(all))] {
@@ -152,13 +156,9 @@ func (in *Input) explainSearch(p *spec.Part, withKey, all bool) []string {
 		}
 		lines = append(lines, text+in.full(e.Before, withKey))
 	}
-	among, state := "", "the state is then "
-	if CoreOnly(p) {
-		among, state = " among the "+counted(len(p.Proof.Ops), "operation", "operations")+" of the core", "the state of these operations alone is then "
-	}
 	if len(e.Prefix) > 0 {
 		last := e.Prefix[max(0, len(e.Prefix)-prefixShown):]
-		lines = append(lines, fmt.Sprintf("the longest order found%s places %s, ending with %s", among,
+		lines = append(lines, fmt.Sprintf("the longest order found places %s, ending with %s",
 			counted(len(e.Prefix), "operation", "operations"), in.placed(e, last, withKey)))
 	}
 	if e.State != "" {

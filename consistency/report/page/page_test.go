@@ -58,6 +58,35 @@ func written(t *testing.T, in *report.Input, o page.Options) string {
 	return b.String()
 }
 
+// A long history is explained by a search of its core, whose queue is not the real one.
+func TestStateOfTheCoreIsLabeled(t *testing.T) {
+	for n, alone := range map[int]bool{20: false, 26_000: true} {
+		var ops []string
+		add := func(format string, v int) {
+			ops = append(ops, fmt.Sprintf(format+" %d %d", v, 2*len(ops)+1, 2*len(ops)+2))
+		}
+		for i := range n {
+			add("0 enqueue %d _", i)
+		}
+		for i := range n {
+			add("1 dequeue _ %d", i^1)
+		}
+		in := checked(t, pinyon.Options{Model: "queue"}, ops...)
+		var text strings.Builder
+		if err := report.Text(&text, in, report.Options{Verbose: true}); err != nil {
+			t.Fatal(err)
+		}
+		order := page.DataOf(in).Scenes[0].Order
+		state := order.Steps[len(order.Steps)-1].State
+		if strings.HasPrefix(state, "[0 1]") != alone || strings.Contains(state, "only") != alone || strings.Contains(order.Title, "alone") != alone {
+			t.Errorf("%d elements: %s ends in the state %s", n, order.Title, state)
+		}
+		if strings.Contains(text.String(), "core alone") != alone || !strings.Contains(text.String(), "counting only the operations shown") {
+			t.Errorf("%d elements:\n%s", n, &text)
+		}
+	}
+}
+
 func TestEdges(t *testing.T) {
 	register := pinyon.Options{Model: "register"}
 	ops := []string{"0 write 1 _ 1 2", "0 write 2 _ 3 4", "1 read _ 2 5 6"}
