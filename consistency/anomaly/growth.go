@@ -1,6 +1,7 @@
 package anomaly
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -50,6 +51,13 @@ func showing(values ...history.Value) func() ([]history.Value, bool) {
 	return func() ([]history.Value, bool) { return values, true }
 }
 
+func elementsOf(list history.Value) func() ([]history.Value, bool) {
+	return func() ([]history.Value, bool) {
+		values, _ := list.Elems()
+		return values, true
+	}
+}
+
 // newGrowth returns nil if the model has no values that grow.
 func (e *explainer) newGrowth() *growth {
 	g := &growth{undoes: map[element][]int32{}}
@@ -60,14 +68,12 @@ func (e *explainer) newGrowth() *growth {
 		if a, ok := e.registers.Tokens.(spec.Appends); ok {
 			e.growingText(g, a)
 		}
+	case e.v.In == nil:
+	case e.s.ModelFor(e.v) == "log":
+		e.growingLog(g)
 	case e.family == collection:
-		switch m := e.s.Machine(e.ctx, e.v, false).(type) {
-		case spec.Containers:
-			e.growingLog(g, m.Accesses())
-		case spec.Effects:
-			if members := m.Members(); members != nil && e.v.In != nil {
-				e.growingSet(g, members.Kind)
-			}
+		if m, ok := e.s.Machine(e.ctx, e.v, false).(spec.Effects); ok && m.Members() != nil {
+			e.growingSet(g, m.Members().Kind)
 		}
 	}
 	if len(g.adds) == 0 {
@@ -110,40 +116,32 @@ func (e *explainer) growingSet(g *growth, kinds []spec.MemberKind) {
 		case kind == spec.MemberOut || kind == spec.MemberEnter:
 			g.looks = append(g.looks, look{op: x, cell: key, slot: member, shows: showing()})
 		case kind == spec.MemberOther:
-			g.looks = append(g.looks, look{op: x, cell: key, shows: func() ([]history.Value, bool) {
-				members, _ := e.v.Out.At(int(x)).Elems()
-				return members, true
-			}})
+			g.looks = append(g.looks, look{op: x, cell: key, shows: elementsOf(e.v.Out.At(int(x)))})
 		}
 	}
 }
 
-// growingLog names entries by their numbers in a.
-func (e *explainer) growingLog(g *growth, a *spec.Accesses) {
-	if g.ordered = true; a.Discipline != spec.ByIndex {
-		return
-	}
+func (e *explainer) growingLog(g *growth) {
+	g.ordered = true
 	for _, x := range e.pool {
-		key, at, entry := e.v.Key[x], a.Index[x], history.Int(int64(a.Value[x]))
-		switch a.Kind[x] {
-		case spec.AccessAdd:
-			add := addition{op: x, element: element{key, entry}}
-			if at >= 0 { // the log ended there
-				add.slot, add.at = history.Int(at), at
-				g.looks = append(g.looks, look{op: x, cell: key, from: at, shows: showing(entry)})
+		key, in, out := e.v.Key[x], e.v.In.At(int(x)), e.v.Out.At(int(x))
+		verb, _, _ := strings.Cut(textOf(e.s, x, true), " ")
+		from, _ := in.Int64()
+		switch answered := e.s.Tests(x); {
+		case verb == "append":
+			add := addition{op: x, element: element{key, in}}
+			if at, ok := out.Int64(); ok && answered { // the log ended there
+				add.slot, add.at = out, at
+				g.looks = append(g.looks, look{op: x, cell: key, from: at, shows: showing(in)})
 			}
 			g.adds = append(g.adds, add)
-		case spec.AccessPeek:
-			g.looks = append(g.looks, look{op: x, cell: key, slot: history.Int(at), shows: showing(entry)})
-		case spec.AccessEmpty, spec.AccessList:
-			g.looks = append(g.looks, look{op: x, cell: key, from: at, shows: func() (entries []history.Value, sure bool) {
-				for _, n := range a.List[x] {
-					entries = append(entries, history.Int(int64(n)))
-				}
-				return entries, true
-			}})
-		case spec.AccessOther:
+		case verb == "trim":
 			g.undo(x, key, history.Absent)
+		case !answered:
+		case verb == "get":
+			g.looks = append(g.looks, look{op: x, cell: key, slot: in, shows: showing(cmp.Or(out, history.Null))})
+		default:
+			g.looks = append(g.looks, look{op: x, cell: key, from: from, shows: elementsOf(out)})
 		}
 	}
 }

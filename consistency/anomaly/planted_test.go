@@ -134,6 +134,18 @@ func TestCoresOfLongHistories(t *testing.T) {
 	}
 }
 
+// A log that did not start empty has no fast path, and loses writes all the same.
+func TestLostWritesOfALogThatStartsAtOne(t *testing.T) {
+	text := `{"pinyon":"history","version":1,"model":"log","initial":[null]}` + "\n"
+	for n, op := range []string{"0 append 7 =1", "0 append 8 =2", "0 append 9 =3", "1 read 1 =[7]", "1 read 1 =[7]"} {
+		text += native(n, op)
+	}
+	r, _ := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(text)})
+	if !strings.Contains(r.String(), "2 acknowledged writes were lost") {
+		t.Error(r)
+	}
+}
+
 func TestNearMisses(t *testing.T) {
 	for line, want := range map[string]string{
 		`register: 0 write 3; 1 read ="3"`:                `3 was written, "3" was read`,
