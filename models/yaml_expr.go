@@ -240,6 +240,9 @@ func (c *exprCompiler) name(e *ast.Ident) (*expr, error) {
 		c.used[i] = true
 		return &expr{op: opPart, part: i, text: e.Name}, nil
 	}
+	if slices.Contains([]string{"True", "TRUE", "False", "FALSE"}, e.Name) { // as YAML spells them
+		return word(history.Bool(e.Name[0] == 'T'), boolKind)
+	}
 	known := append([]string{"state", "true", "false", "null"}, c.parts...)
 	if c.next != nil {
 		known = append(known, "next")

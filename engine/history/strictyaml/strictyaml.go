@@ -46,7 +46,7 @@ const (
 type Node struct {
 	Form      Form
 	Tag       string // of a scalar: "!!str", "!!int", "!!null", ...
-	Text      string // of a scalar
+	Text      string // of a scalar; True is true, and ~ is null
 	Quoting   Quoting
 	Comment   bool // a comment stands behind a scalar on its line
 	Line, Col int
@@ -118,6 +118,10 @@ func (f *File) convert(n *yaml.Node) (*Node, error) {
 			out.Quoting = DoubleQuoted
 		case n.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0:
 			out.Quoting = Block
+		case out.Tag == "!!bool":
+			out.Text = strings.ToLower(n.Value)
+		case out.Tag == "!!null" && n.Value != "":
+			out.Text = "null"
 		}
 		return out, nil
 	case yaml.SequenceNode:
