@@ -20,7 +20,12 @@ func counterBounds() Analysis {
 		Name:    "counter-bounds",
 		Doc:     "A counter whose reads must lie between the sum of acknowledged adds and the sum of attempted adds.",
 		Initial: "an integer; 0",
-	}, append(counterOps()[:2], increments(func(n history.Value) CounterIn { return CounterIn{"add", n} })...), judgeCounter)
+	}, boundedOps(), judgeCounter)
+}
+
+// boundedOps are the operations of a counter whose adds return nothing that is checked.
+func boundedOps() []operation[CounterIn, history.Value] {
+	return append(counterOps()[:2], increments(func(n history.Value) CounterIn { return CounterIn{"add", n} })...)
 }
 
 // steps is a sum that grows at certain times.

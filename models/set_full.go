@@ -11,7 +11,7 @@ import (
 // fullReadOps are the operations of sets that grow and are read whole.
 func fullReadOps() []operation[SetIn, taken] {
 	return []operation[SetIn, taken]{{
-		OpDoc: OpDoc{F: "add", Aliases: []string{"insert", "put", "sadd"}, In: "an element"},
+		OpDoc: OpDoc{F: "add", Aliases: []string{"insert", "put", "sadd", "broadcast"}, In: "an element"},
 		in:    anyInput(SetAdd), out: noOutput[taken],
 	}, {
 		OpDoc: OpDoc{F: "read", Aliases: []string{"get", "members", "elements", "smembers", "final-read"}, Out: "all elements, in any order"},
@@ -22,6 +22,9 @@ func fullReadOps() []operation[SetIn, taken] {
 			}
 			return ListOf(elems...), true, ""
 		},
+	}, {
+		OpDoc: OpDoc{F: "topology", In: "anything; Maelstrom's setup, which is ignored"},
+		in:    ignored(SetIn{F: "topology"}), out: func(recorded) (none taken, known bool, want string) { return none, false, "" },
 	}}
 }
 

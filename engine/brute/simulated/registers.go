@@ -22,6 +22,8 @@ func registers() []*Store {
 			fault: script(keyZ, row{"put", "[901,0]", "1"}, row{"+put", "[902,0]", "1"})}, versioned),
 		perKey(Store{Model: "counter", Midlife: true, fault: short}, counter("read", "add", "add-and-get")),
 		perKey(Store{Model: "counter-bounds", fault: short}, counter("read", "add")),
+		perKey(Store{Model: "counter-final", last: onBothKeys("final-read"),
+			fault: script(keyZ, row{"add", "2"}, row{"add", "3"}, row{"+final-read", "", "2"})}, counter("read", "add", "add", "final-read")),
 		perKey(Store{Model: "unique-ids", fault: script(keyX, row{"generate", "", "901"}, row{"+generate", "", "901"})}, ids("generate")),
 		perKey(Store{Model: "monotonic-ids", fault: back}, ids("generate", "read")),
 		perKey(Store{Model: "client-monotonic-ids", fault: back}, cachedIDs),

@@ -31,6 +31,13 @@ func (b *builder) extraHints(op *rawOp, extra []history.Hint) {
 		if e.Name == "seek-to-beginning?" && e.Value == history.True { // of an assign in Jepsen's kafka workload
 			e = history.Hint{Name: "seek-to-beginning", Value: history.Int(1)}
 		}
+		if e.Name == "final?" || e.Name == "final" { // of Maelstrom's last reads
+			if e.Value == history.False {
+				continue
+			} else if e.Value == history.True {
+				e = history.Hint{Name: "final", Value: history.Int(1)}
+			}
+		}
 		v, ok := hint(e.Value)
 		if !ok {
 			b.rep.Dropped[e.Name]++

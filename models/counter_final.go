@@ -1,0 +1,156 @@
+package models
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sort"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// counterFinal is Maelstrom's checker of g-counter and pn-counter.
+func counterFinal() Analysis {
+	final := operation[CounterIn, history.Value]{
+		OpDoc: OpDoc{F: "final-read", Out: "the count"},
+		in:    noInput(CounterIn{F: "final-read"}), out: intOutput, nilRead: true,
+	}
+	return analysis(Analysis{
+		Name: "counter-final",
+		Doc: "An eventually consistent counter. A final read (:final? true, the hint final, or final-read) must return " +
+			"the sum of the acknowledged adds and of some pending ones. Other reads may return anything.",
+		Initial: "an integer; 0",
+	}, append(boundedOps(), final), judgeCounterFinal)
+}
+
+func isFinalRead(op *history.Op[CounterIn, history.Value]) bool {
+	return op.In.F == "final-read" || op.In.F == "read" && slices.ContainsFunc(op.Hints, func(h history.Hint) bool {
+		return squeeze(h.Name) == "final" && !slices.Contains([]string{"0", "false"}, bareName(h.Value))
+	})
+}
+
+func judgeCounterFinal(b *object[CounterIn, history.Value]) {
+	var adds, reads []int
+	for _, i := range b.ops {
+		if op := &b.Ops[i]; op.In.F == "add" && op.Outcome != history.Fail {
+			adds = append(adds, i)
+		} else if b.known(i) && isFinalRead(op) {
+			reads = append(reads, i)
+		}
+	}
+	if len(reads) == 0 {
+		b.settle(spec.Vacuous, "no read that is marked as final returned a result")
+		return
+	}
+	slices.SortStableFunc(reads, b.byCall)
+	sweep := newAddSweep(b, adds)
+	for _, r := range reads {
+		sure, open := sweep.at(r)
+		switch out := b.Ops[r].Out; {
+		case open.has(difference(out, sure)):
+		case open.ranges == nil:
+			b.settle(spec.Unknown, "the pending adds have too many different sums")
+		case open.adds == 0:
+			b.report(true, "wrong final count", []int{r}, "the final read %s returned %s, but the adds come to %s", b.Where(r), out.Label(), sure.Label())
+		default:
+			b.report(true, "wrong final count", []int{r}, "the final read %s returned %s, but the adds acknowledged before it come to %s, and no choice of the pending or concurrent ones makes up the difference",
+				b.Where(r), out.Label(), sure.Label())
+		}
+	}
+}
+
+// addSweep divides the adds for one read after another, in the order of their calls.
+type addSweep struct {
+	b        *object[CounterIn, history.Value]
+	returned steps
+	waiting  []int // by call: those that no read so far may have seen
+	open     []int // the others, unless they returned before the last read
+	last     []int // the adds whose sums are known
+	sums     subsetSums
+}
+
+func newAddSweep(b *object[CounterIn, history.Value], adds []int) *addSweep {
+	slices.SortStableFunc(adds, b.byCall)
+	returned := stepsOf(adds, b.ret, func(i int) history.Value { return b.Ops[i].In.N })
+	return &addSweep{b: b, returned: returned, waiting: adds, sums: sumsOf(nil)}
+}
+
+// at returns the count that read r must have found, and the sums that it may have
+// found on top of that.
+func (s *addSweep) at(r int) (sure history.Value, open subsetSums) {
+	b := s.b
+	earlier := func(ret int64) bool { return ret != history.Never && b.before(ret, b.call(r)) }
+	later := func(i int) bool { return b.before(b.ret(r), b.call(i)) }
+	for ; len(s.waiting) > 0 && !later(s.waiting[0]); s.waiting = s.waiting[1:] {
+		s.open = append(s.open, s.waiting[0])
+	}
+	s.open = slices.DeleteFunc(s.open, func(i int) bool { return earlier(b.ret(i)) })
+	if adds := slices.DeleteFunc(slices.Clone(s.open), later); !slices.Equal(adds, s.last) {
+		var amounts []history.Value
+		for _, i := range adds {
+			amounts = append(amounts, b.Ops[i].In.N)
+		}
+		s.last, s.sums = adds, sumsOf(amounts)
+	}
+	if sure = s.returned.until(earlier); isInt(b.initial) {
+		sure, _ = sum(sure, b.initial)
+	}
+	return sure, s.sums
+}
+
+// subsetSums are the sums of all subsets of some adds.
+type subsetSums struct {
+	adds   int
+	ranges [][2]int64 // sorted, with both ends; nil: there are too many, or too large ones
+}
+
+const (
+	maxSumRanges = 1 << 20
+	maxSumVolume = 1 << 62
+)
+
+func sumsOf(amounts []history.Value) subsetSums {
+	s, count, volume := subsetSums{adds: len(amounts)}, map[int64]int64{}, int64(0)
+	for _, v := range amounts {
+		n, small := v.Int64()
+		if !small || n < volume-maxSumVolume || n > maxSumVolume-volume {
+			return s
+		}
+		count[n], volume = count[n]+1, volume+max(n, -n)
+	}
+	ranges := [][2]int64{{0, 0}}
+	for _, n := range slices.Sorted(maps.Keys(count)) {
+		// Bundles of 1, 2, 4, ... equal amounts reach every multiple.
+		for k, left := int64(1), count[n]; left > 0; k, left = 2*k, left-k {
+			if ranges = withShifted(ranges, n*min(k, left)); len(ranges) > maxSumRanges {
+				return s
+			}
+		}
+	}
+	s.ranges = ranges
+	return s
+}
+
+// withShifted returns the union of the ranges and the same ranges moved by n.
+func withShifted(ranges [][2]int64, n int64) (union [][2]int64) {
+	all := slices.Clone(ranges)
+	for _, r := range ranges {
+		all = append(all, [2]int64{r[0] + n, r[1] + n})
+	}
+	slices.SortFunc(all, func(a, b [2]int64) int { return cmp.Compare(a[0], b[0]) })
+	for _, r := range all {
+		if last := len(union) - 1; last >= 0 && r[0] <= union[last][1]+1 {
+			union[last][1] = max(union[last][1], r[1])
+		} else {
+			union = append(union, r)
+		}
+	}
+	return union
+}
+
+func (s subsetSums) has(v history.Value) bool {
+	n, small := v.Int64()
+	i := sort.Search(len(s.ranges), func(i int) bool { return s.ranges[i][1] >= n })
+	return small && (n == 0 || i < len(s.ranges) && s.ranges[i][0] <= n)
+}

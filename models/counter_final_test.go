@@ -1,0 +1,64 @@
+package models
+
+import (
+	"math/rand/v2"
+	"testing"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// TestCounterFinalAgainstDefinition tries every set of adds for each final read.
+func TestCounterFinalAgainstDefinition(t *testing.T) {
+	rng, verdicts := rand.New(rand.NewPCG(21, 22)), map[spec.Kind]int{}
+	for range 2000 {
+		h, reads := &history.Records{}, 1+rng.IntN(2)
+		h.Header.Initial, h.Header.ClockError.All = history.Int(1), rng.Int64N(2)
+		for i := range reads + 1 + rng.IntN(7) {
+			from := rng.Int64N(12)
+			op := rawOp{Process: i, F: "add", In: history.Int(rng.Int64N(7) - 2), Outcome: history.Outcome(rng.IntN(3)), Invoke: from, Return: from + 1 + rng.Int64N(4)}
+			if i <= reads {
+				op.F, op.In, op.Out, op.Outcome = "read", history.Absent, history.Int(rng.Int64N(5)), history.OK
+				op.Hints = []history.Hint{{Name: "final", Value: history.Int(int64(min(1, reads-i)))}}
+			}
+			h.Ops = append(h.Ops, op)
+		}
+		before := func(a, b rawOp) bool { return a.Outcome != history.Info && a.Return+h.Header.ClockError.All < b.Invoke }
+		want, adds := spec.Consistent, h.Ops[reads+1:]
+		for _, read := range h.Ops[:reads] {
+			explained := false
+			for set := range 1 << len(adds) {
+				total, possible := int64(1), true
+				for k, add := range adds {
+					if n, _ := add.In.Int64(); set>>k&1 == 1 {
+						total, possible = total+n, possible && add.Outcome != history.Fail && !before(read, add)
+					} else {
+						possible = possible && (add.Outcome == history.Fail || !before(add, read))
+					}
+				}
+				explained = explained || possible && history.Int(total) == read.Out
+			}
+			if !explained {
+				want = spec.Violation
+			}
+		}
+		if r, err := counterFinal().Run(history.Pack(h), Options{}); err != nil || r.Kind != want {
+			t.Fatalf("got %+v, %v; want %v for %+v", r, err, want, h.Ops)
+		}
+		verdicts[want]++
+	}
+	if min(verdicts[spec.Consistent], verdicts[spec.Violation]) < 200 {
+		t.Errorf("one-sided: %v", verdicts)
+	}
+}
+
+func TestCounterFinalDoesNotOverflow(t *testing.T) {
+	const most = "9223372036854775807"
+	h := raw(t, []call{{"add", most, ""}, {"add", most, ""}, {"final-read", "", "-2"}}, sequential)
+	for outcome, want := range map[history.Outcome]spec.Kind{history.OK: spec.Violation, history.Info: spec.Unknown} {
+		h.Ops[0].Outcome, h.Ops[1].Outcome = outcome, outcome
+		if r, err := counterFinal().Run(history.Pack(h), Options{}); err != nil || r.Kind != want {
+			t.Errorf("got %+v, %v; want %v", r, err, want)
+		}
+	}
+}
