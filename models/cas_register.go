@@ -79,7 +79,7 @@ func casRegisterEntry() Entry {
 		Name:    "cas-register",
 		Doc:     "A single value with read, write and compare-and-set.",
 		Initial: "any value; null",
-	}, ops, func(initial history.Value) (spec.Model[history.Value, RegisterIn, history.Value], error) {
+	}, append(ops, putIfAbsent(Cas)...), func(initial history.Value) (spec.Model[history.Value, RegisterIn, history.Value], error) {
 		return CasRegister(initial), nil
 	})
 }

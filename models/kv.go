@@ -1,6 +1,8 @@
 package models
 
 import (
+	"slices"
+
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -240,7 +242,7 @@ func appendInput(v history.Value) (in KVIn, want string) {
 
 func kvOps() []operation[KVIn, history.Value] {
 	add := func(n history.Value) KVIn { return KVIn{F: "add", Value: n} }
-	return append([]operation[KVIn, history.Value]{{
+	return slices.Concat([]operation[KVIn, history.Value]{{
 		OpDoc: OpDoc{F: "put", Aliases: []string{"write", "set", "store"}, In: "the value; null deletes the key"},
 		in:    anyInput(Put), out: noOutput[history.Value],
 	}, {
@@ -258,7 +260,7 @@ func kvOps() []operation[KVIn, history.Value] {
 	}, {
 		OpDoc: OpDoc{F: "add", Aliases: []string{"add-and-get"}, In: "an integer", Out: "the sum; an absent key counts as 0"},
 		in:    intInput(add), out: intOutput, completion: mayEcho,
-	}}, increments(add)...)
+	}}, increments(add), putIfAbsent(CasKey))
 }
 
 func kvEntry() Entry {

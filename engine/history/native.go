@@ -330,7 +330,7 @@ func (n *nativeReader) settle(i int32, rec *record, when field) error {
 	from.DoneLine, from.DoneSeq = int32(rec.line), rec.seq()
 	// A native completion repeats nothing, so an error is all that tells a
 	// refused compare from a request that never arrived.
-	from.Refused = outcome == Fail && IsCas(h.F(int(i))) && rec.str(fError) == ""
+	from.Refused = outcome == Fail && IsConditional(h.F(int(i))) && rec.str(fError) == ""
 	return nil
 }
 

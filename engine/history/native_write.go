@@ -165,7 +165,7 @@ func nameText(v Value) string {
 // would read back as refused by the store, so where the origin says otherwise
 // it gets one.
 func (nw *nativeWriter) errorText(i int32, op *Op[Value, Value]) string {
-	if op.Outcome == Fail && IsCas(op.F) && op.Error == "" && nw.h.Origins != nil && !nw.h.Origins[i].Refused {
+	if op.Outcome == Fail && IsConditional(op.F) && op.Error == "" && nw.h.Origins != nil && !nw.h.Origins[i].Refused {
 		return "no refusal was recorded"
 	}
 	return op.Error

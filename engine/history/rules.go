@@ -17,7 +17,19 @@ func IsCas(f string) bool {
 	return false
 }
 
-// ObserveRefusedCas turns every failed compare-and-set that the store refused
+// IsConditional reports whether f is a name for compare-and-set, or for put-if-absent,
+// which is one from nothing.
+func IsConditional(f string) bool {
+	name := strings.ToLower(dropSeparators.Replace(f))
+	for _, verb := range [...]string{"put", "set", "write", "insert", "create"} {
+		if rest, ok := strings.CutPrefix(name, verb); ok {
+			return rest == "nx" || rest == "ifabsent" || rest == "ifnotexists" || rest == "ifnonematch"
+		}
+	}
+	return IsCas(f)
+}
+
+// ObserveRefusedCas turns every failed conditional write that the store refused
 // (Origin.Refused) into an ok one that returned false: the state was not what
 // it was compared with. It returns how many there were. It is the meaning of
 // --fail-cas observe.
@@ -27,7 +39,7 @@ func ObserveRefusedCas(h *Raw) int {
 	}
 	n := 0
 	for i, outcome := range h.outcome {
-		if outcome == Fail && h.Origins[i].Refused && IsCas(h.F(i)) {
+		if outcome == Fail && h.Origins[i].Refused && IsConditional(h.F(i)) {
 			op := h.Op(i)
 			op.Outcome, op.Out, op.NoOut = OK, False, false
 			h.Set(i, &op)

@@ -325,7 +325,7 @@ func (e *ednWriter) completion(k, i int, call, done history.Value) {
 			e.own("out", op.Out)
 		}
 	}
-	if op.Outcome == history.Fail && history.IsCas(op.F) {
+	if op.Outcome == history.Fail && history.IsConditional(op.F) {
 		want := op.Error == ""
 		if e.h.Origins != nil {
 			want = e.h.Origins[i].Refused

@@ -27,7 +27,7 @@ func (s *source) renameOps(h *history.Raw) {
 			op := h.Op(i)
 			op.F = to
 			h.Set(i, &op)
-			h.Origins[i].Refused = op.Outcome == history.Fail && op.Error == "" && history.IsCas(to)
+			h.Origins[i].Refused = op.Outcome == history.Fail && op.Error == "" && history.IsConditional(to)
 		}
 	}
 }

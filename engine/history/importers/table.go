@@ -339,6 +339,8 @@ func (r *tableReader) operation(row *tableRow) error {
 			return err
 		}
 		op.Out = r.output(f, c)
+	} else if k == evFail && r.foundPresent(row, f) {
+		op.Outcome, op.Out = history.OK, history.False
 	}
 	if err := r.extras(row, &op); err != nil {
 		return err
@@ -347,7 +349,7 @@ func (r *tableReader) operation(row *tableRow) error {
 		note(&r.okWithError, row.line)
 	}
 	r.x.add(process, op, row.line)
-	r.x.h.Origins[len(r.x.h.Origins)-1].Refused = k == evFail && history.IsCas(f) && op.Error == ""
+	r.x.h.Origins[len(r.x.h.Origins)-1].Refused = k == evFail && history.IsConditional(f) && op.Error == ""
 	if r.txns != nil {
 		return r.statement(row, process, f)
 	}

@@ -62,6 +62,9 @@ func (r *tableReader) event(row *tableRow) error {
 		return err
 	}
 	own.out = r.output(f, out)
+	if ev.kind == evFail && r.foundPresent(row, f) {
+		ev.kind, own.out = evOK, history.False
+	}
 	own.noOut = own.out == history.Absent
 	ev.share()
 	r.events.add(ev)
@@ -206,7 +209,7 @@ func (r *tableReader) settleOutput(call, done *event) {
 	out := done.own.out
 	echo := r.m.oneColumn() && out != history.Absent && out == call.own.in
 	switch {
-	case echo && (history.IsCas(call.f) || call.f == "transfer"):
+	case echo && (history.IsConditional(call.f) || call.f == "transfer"):
 		done.exact().out = history.True
 	case storing(call.f) && out == history.String(""):
 		own := done.exact()

@@ -65,7 +65,7 @@ func (r *tableReader) input(f string, c cell) history.Value {
 // that a read found nothing.
 func (r *tableReader) result(row *tableRow, f string) (cell, error) {
 	out, err := r.get(row, "out")
-	if err != nil || r.m.columns["found"] == nil || storing(f) || isSetter(f) || history.IsCas(f) {
+	if err != nil || r.m.columns["found"] == nil || storing(f) || isSetter(f) || history.IsConditional(f) {
 		return out, err
 	}
 	found, err := r.get(row, "found")
@@ -78,6 +78,13 @@ func (r *tableReader) result(row *tableRow, f string) (cell, error) {
 		out.v = history.Null
 	}
 	return out, nil
+}
+
+// foundPresent reports whether a row is a put-if-absent with the status 412,
+// Precondition Failed. That is its answer, and not just a failure.
+func (r *tableReader) foundPresent(row *tableRow, f string) bool {
+	status, _ := r.get(row, "outcome") // its error was reported with the outcome
+	return status.text == "412" && history.IsConditional(f) && !history.IsCas(f)
 }
 
 // output is what a row says that an operation returned, in the same way.
