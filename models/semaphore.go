@@ -111,19 +111,32 @@ func semaphoreEntry() Entry {
 		OpDoc: OpDoc{F: "release", Aliases: []string{"unlock", "up", "signal", "post"}, In: permits},
 		in:    permitsInput(ReleasePermits), out: noOutput[history.Value],
 	}}
-	return entry(Entry{
+	e := entry(Entry{
 		Name:    "semaphore",
 		Doc:     "Permits that anyone may acquire and release. Releasing more than were acquired is a violation.",
 		Initial: "the number of permits; 1",
 		prepare: lockStyle{permits: true}.read,
 	}, ops, func(initial history.Value) (m spec.Model[int64, SemaphoreIn, history.Value], err error) {
-		if initial == history.Absent || initial == history.Null {
-			return Semaphore(1), nil
-		}
-		n, ok := initial.Int64()
-		if !ok || n < 0 || n == math.MaxInt64 {
-			return m, fmt.Errorf("want a non-negative number of permits, got %s", got(initial))
-		}
-		return Semaphore(n), nil
+		n, err := initialPermits(initial, 1)
+		return Semaphore(n), err
 	})
+	bounded := e.Bind
+	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
+		if h.Len() > 0 && find(unboundedOps(), h.F(0)) != nil {
+			return entry(Entry{Name: e.Name}, unboundedOps(), unboundedSemaphore).Bind(h, o)
+		}
+		return bounded(h, o)
+	}
+	return e
+}
+
+func initialPermits(initial history.Value, usual int64) (int64, error) {
+	if isNil(initial) {
+		return usual, nil
+	}
+	n, ok := initial.Int64()
+	if !ok || n < 0 || n == math.MaxInt64 {
+		return 0, fmt.Errorf("want a non-negative number of permits, got %s", got(initial))
+	}
+	return n, nil
 }
