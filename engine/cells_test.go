@@ -100,6 +100,27 @@ func TestCellsAgainstReference(t *testing.T) {
 	})
 }
 
+// A bank that starts unknown passes exactly if the reference, which steps the model, says so.
+func TestCellsFromUnknownBalances(t *testing.T) {
+	levels, solved := []string{"linearizable", "linearizable", "sequential"}, map[spec.Kind]int{}
+	for seed := range *cellsN {
+		h, level := cellgen.History(rand.New(rand.NewPCG(uint64(seed), 3)), "bank", 9), levels[seed%len(levels)]
+		h.Header.Initial, h.Header.InitialUnknown = history.Absent, true
+		s := bindCells(t, h)
+		want, _, err := brute.Decide(s, level, nil)
+		got := checkCells(t, s, level, consistency.Options{})
+		if err != nil || (got.Kind == spec.Violation) == want || strings.Contains(got.Tried, "sums:") {
+			t.Fatalf("seed %d, %s: %v by %s (%s), want consistent = %v (%v)", seed, level, got.Kind, got.Engine, got.Tried, want, err)
+		}
+		if byCellSolver(got) {
+			solved[got.Kind]++
+		}
+	}
+	if t.Log(solved); 10*min(solved[spec.Consistent], solved[spec.Violation]) < *cellsN {
+		t.Errorf("the solver must give each verdict for 10 %% of %d histories", *cellsN)
+	}
+}
+
 // Learning and the tables of sums need larger histories than the reference can take.
 func TestCellsAgainstSearch(t *testing.T) {
 	compareCells(t, *cellsN/24, 22, func(s *spec.Subject, level string) spec.Kind {

@@ -218,16 +218,3 @@ func TestAnalysesSplitByKey(t *testing.T) {
 		t.Error(err)
 	}
 }
-
-// TestBankNeedsItsBalances: what the accounts held at first must be given where
-// the first read does not show it.
-func TestBankNeedsItsBalances(t *testing.T) {
-	h := raw(t, []call{{"transfer", `{"from":0,"to":1,"amount":4}`, "true"}, {"read", "", `{"0":6,"1":4}`}}, sequential)
-	if _, err := lookup(t, "bank").Bind(history.Pack(h), Options{}); err == nil || !strings.Contains(err.Error(), "give the initial balances") {
-		t.Error(err)
-	}
-	h.Ops[0].Outcome = history.Fail // then it changed nothing
-	if !possible(bindTo(t, "bank", h, Options{})) {
-		t.Error("the read is what there was")
-	}
-}

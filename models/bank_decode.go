@@ -1,8 +1,9 @@
 package models
 
 import (
+	"cmp"
 	"fmt"
-	"math"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -36,97 +37,108 @@ func transferOutput(r recorded) (out BankOut, known bool, want string) {
 // balancesOutput takes balances of any kind: one that is no integer is a wrong
 // answer, not a malformed one.
 func balancesOutput(r recorded) (out BankOut, known bool, want string) {
-	ms, ok := r.out.Members()
-	if !ok {
-		return out, false, "an object of balances by account"
-	}
-	return Balances(ms...), true, ""
+	ms, ok := balancesIn(r.out)
+	return Balances(ms...), ok, unless(ok, balancesWant)
 }
 
-// initialRead finds the read that shows the initial balances: the first to
-// return, if no transfer that may have moved anything was invoked before. It
-// returns -1 if nothing was read.
-func initialRead(h *history.Raw, isRead func(f string) bool) (int, error) {
-	w := newWhen(h)
-	first, earliest, change := -1, int64(math.MaxInt64), int64(math.MaxInt64)
-	for i := range h.Len() {
-		op := h.Op(i)
-		call, ret := w.call(i), w.ret(i)
-		_, isObject := op.Out.Members()
-		switch {
-		case !isRead(op.F):
-			if op.Outcome != history.Fail && op.Out != history.False {
-				change = min(change, call)
+const balancesWant = "an object of balances by account, or a list of them"
+
+// balancesIn decodes an object of balances, or a list: of [account, balance], of
+// {id, balance}, or of the balances of the accounts 0, 1, 2 and so on.
+func balancesIn(v history.Value) (ms []history.Member, ok bool) {
+	if v.Kind() != history.KindArray {
+		return v.Members()
+	}
+	rows, _ := v.Elems()
+	for i, row := range rows {
+		m := history.Member{Key: history.Int(int64(i)), Value: row}
+		if pair, isList := row.Elems(); isList {
+			if len(pair) != 2 {
+				return nil, false
 			}
-		case op.Outcome == history.OK && !op.NoOut && isObject && ret < earliest:
-			first, earliest = i, ret
+			m = history.Member{Key: pair[0], Value: pair[1]}
+		} else if _, isObject := row.Members(); isObject {
+			if m.Key, m.Value = fieldOf(row, "id", "account"), fieldOf(row, "balance"); m.Key == history.Absent || m.Value == history.Absent {
+				return nil, false
+			}
+		}
+		ms = append(ms, m)
+	}
+	return ms, true
+}
+
+// misnumbered returns an error if reads list balances by position, but money moved
+// to or from an account that has none. Such a history would fail for no fault of the store.
+func misnumbered(h *history.Raw, isRead func(i int) bool) error {
+	accounts := int64(0)
+	for i := range h.Len() {
+		if out := h.OutLiteral(i); out.Kind() == history.KindArray && isRead(i) && !strings.ContainsAny(string(out[1:]), "[{") {
+			rows, _ := h.Out(i).Elems()
+			accounts = max(accounts, int64(len(rows)))
 		}
 	}
-	if first >= 0 && change <= earliest+w.slack {
-		return 0, h.Errorf(first, "initial value for model bank: a transfer was invoked before this first read returned; give the initial balances with --init")
+	for i := 0; accounts > 0 && i < h.Len(); i++ {
+		in, want := transferInput(h.In(i))
+		for _, a := range []history.Value{in.From, in.To} {
+			if n, isNumber := a.Int64(); want == "" && h.Outcome(i) == history.OK && h.Out(i) != history.False && (!isNumber || n < 0 || n >= accounts) {
+				return h.Errorf(i, "%s names the account %s, but reads list the accounts 0 to %d; record balances as an object by account", h.F(i), got(a), accounts-1)
+			}
+		}
 	}
-	return first, nil
+	return nil
+}
+
+func bankOps() []operation[BankIn, BankOut] {
+	return []operation[BankIn, BankOut]{{
+		OpDoc: OpDoc{F: "transfer", Aliases: []string{"move"}, In: "{from, to, amount}", Out: "true, or false if refused; an ok with no output, or with the input repeated, means true"},
+		in:    transferInput, out: transferOutput, completion: isSuccess,
+	}, {
+		OpDoc: OpDoc{F: "read", Aliases: []string{"get", "balances", "read-all"}, Out: "an object of balances by account, or a list from account 0 on; a missing account counts as 0"},
+		in:    noInput(BankRead()), out: balancesOutput, nilRead: true,
+	}}
 }
 
 func bankEntry() Entry { return bankNamed("bank") }
 
 // bankNamed is the entry of bank or of nonnegativeBank.
 func bankNamed(name string) Entry {
-	ops := []operation[BankIn, BankOut]{{
-		OpDoc: OpDoc{F: "transfer", Aliases: []string{"move"}, In: "{from, to, amount}", Out: "true, or false if refused; an ok with no output, or with the input repeated, means true"},
-		in:    transferInput, out: transferOutput, completion: isSuccess,
-	}, {
-		OpDoc: OpDoc{F: "read", Aliases: []string{"get", "balances", "read-all"}, Out: "an object of balances by account; a missing account counts as 0"},
-		in:    noInput(BankRead()), out: balancesOutput, nilRead: true,
-	}}
-	e := entry(Entry{
+	e := Entry{
 		Name:       name,
 		Doc:        "Accounts with atomic transfers. A negative balance that is read is a notice; with bank:nonnegative, a violation.",
-		Initial:    "an object of balances by account; the result of the first read, if it returned before any transfer was invoked",
+		Initial:    "an object or list of balances; whatever explains the first read",
 		NeverSplit: true,
-	}, ops, func(initial history.Value) (m spec.Model[Map, BankIn, BankOut], err error) {
-		ms, ok := initial.Members()
-		if !ok && initial != history.Absent && initial != history.Null {
-			return m, fmt.Errorf("want an object of balances by account, got %s", got(initial))
+	}
+	unknown := entry(e, bankOps(), func(history.Value) (spec.Model[unreadBank, BankIn, BankOut], error) {
+		return bankAs(name, bankFromUnknown()), nil
+	}).Bind
+	e = entry(e, bankOps(), func(initial history.Value) (m spec.Model[Map, BankIn, BankOut], err error) {
+		if ms, ok := balancesIn(initial); !ok && !isNil(initial) {
+			return m, fmt.Errorf("want %s, got %s", balancesWant, got(initial))
+		} else if !allIntegers(Balances(ms...).Balances) {
+			return m, fmt.Errorf("want integer balances, got %s", got(initial))
 		}
-		for _, b := range ms {
-			if !isInt(b.Value) {
-				return m, fmt.Errorf("want integer balances, got %s", got(initial))
+		return bankAs(name, Bank(initial)), nil
+	})
+	known := e.Bind
+	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
+		names := binder[BankIn, BankOut]{ops: bankOps()}
+		isRead := func(i int) bool { op := names.named(h.F(i)); return op != nil && op.F == "read" }
+		bind, given := known, map[int]bool(nil)
+		if cmp.Or(o.Initial, h.Header.Initial) == history.Absent {
+			wanted := o.unknown(h)
+			if given, o.Initial = firstReads(h, isRead); wanted || o.Initial == history.Absent {
+				bind, o.Initial = unknown, history.Null
 			}
 		}
-		if name == nonnegativeBank {
-			return withoutOverdrafts(Bank(initial)), nil
-		}
-		return Bank(initial), nil
-	})
-	bind := e.Bind
-	isRead := func(f string) bool { return find(ops, f).F == "read" }
-	start := func(h *history.Raw, o Options) (*spec.Subject, error) {
-		s, err := bind(h, o) // first, so that an invalid operation is what is reported
-		if err != nil || o.Initial != history.Absent || h.Header.Initial != history.Absent {
-			return s, err
-		}
-		first, err := initialRead(h, isRead)
-		switch {
-		case err != nil:
-			return nil, err
-		case first < 0:
-			return s, nil // nothing was seen: any balances fit
-		}
-		o.Initial = h.Out(first)
-		if s, err = bind(h, o); err != nil {
+		s, err := bind(h, o)
+		if err != nil {
 			return nil, err
 		}
-		refusable := s.Refusable // the read that defines the balances cannot be wrong
-		s.Refusable = func(i int32) bool { return (int(s.View.Ops[i]) != first || name == nonnegativeBank) && refusable(i) }
-		return s, nil
-	}
-	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
-		s, err := start(h, o)
-		if err == nil && name != nonnegativeBank {
+		if refusable := s.Refusable; name != nonnegativeBank { // the read that shows the balances cannot be wrong
+			s.Refusable = func(i int32) bool { return !given[int(s.View.Ops[i])] && refusable(i) }
 			s.Notices = append(s.Notices, overdraftNotice(h, isRead)...)
 		}
-		return s, err
+		return s, misnumbered(h, isRead)
 	}
 	return e
 }

@@ -21,8 +21,11 @@ func overdrawn(balances Map) (account, balance history.Value) {
 	return history.Absent, history.Absent
 }
 
-// withoutOverdrafts makes a bank refuse every read of a negative balance.
-func withoutOverdrafts[S any](m spec.Model[S, BankIn, BankOut]) spec.Model[S, BankIn, BankOut] {
+// bankAs returns m, which as nonnegativeBank also refuses every read of a negative balance.
+func bankAs[S any](name string, m spec.Model[S, BankIn, BankOut]) spec.Model[S, BankIn, BankOut] {
+	if name != nonnegativeBank {
+		return m
+	}
 	negative := func(out *BankOut) (account history.Value) {
 		if out != nil {
 			account, _ = overdrawn(out.Balances)
@@ -37,7 +40,7 @@ func withoutOverdrafts[S any](m spec.Model[S, BankIn, BankOut]) spec.Model[S, Ba
 	}
 	m.Why = func(s S, in BankIn, out *BankOut) string {
 		if account := negative(out); account != history.Absent {
-			return "account " + account.Label() + " has a negative balance"
+			return unless(!m.NamesAnomalies, "negative balance: ") + "account " + account.Label() + " has a negative balance"
 		}
 		return why(s, in, out)
 	}
@@ -51,10 +54,10 @@ func withoutOverdrafts[S any](m spec.Model[S, BankIn, BankOut]) spec.Model[S, Ba
 }
 
 // overdraftNotice tells of the first read that shows a negative balance, if any does.
-func overdraftNotice(h *history.Raw, isRead func(f string) bool) []string {
+func overdraftNotice(h *history.Raw, isRead func(i int) bool) []string {
 	first, reads := "", 0
 	for i := range h.Len() {
-		if h.Outcome(i) != history.OK || !strings.Contains(string(h.OutLiteral(i)), "-") || !isRead(h.F(i)) {
+		if h.Outcome(i) != history.OK || !strings.Contains(string(h.OutLiteral(i)), "-") || !isRead(i) {
 			continue
 		}
 		out, _, _ := balancesOutput(recorded{out: h.Out(i)})

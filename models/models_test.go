@@ -373,7 +373,7 @@ func TestDecodeErrors(t *testing.T) {
 		{"fenced-mutex", call{"acquire", "", ""}, `h.jsonl:9: op 0: acquire of model fenced-mutex: want an integer token as output, got nothing`},
 		{"semaphore", call{"acquire", "0", ""}, `h.jsonl:9: op 0: acquire of model semaphore: want a positive number of permits as input, got 0`},
 		{"bank", call{"transfer", `{"from":1,"to":2}`, ""}, `h.jsonl:9: op 0: transfer of model bank: want {from, to, amount} with an integer amount as input, got {"from":1,"to":2}`},
-		{"bank", call{"read", "", "7"}, `h.jsonl:9: op 0: read of model bank: want an object of balances by account as output, got 7`},
+		{"bank", call{"read", "", "7"}, `h.jsonl:9: op 0: read of model bank: want an object of balances by account, or a list of them as output, got 7`},
 		{"list-append", call{"txn", `[["w","x",1]]`, ""}, `h.jsonl:9: op 0: txn of model list-append: want a list of ["r", key, null] and ["append", key, value] (step 0 is ["w","x",1]) as input, got [["w","x",1]]`},
 		{"list-append", call{"txn", `[["r","x",null]]`, `[["r","y",[]]]`}, `h.jsonl:9: op 0: txn of model list-append: want the steps of the input with the reads filled in as output, got [["r","y",[]]]`},
 		{"versioned-kv", call{"put", `["a",-1]`, ""}, `h.jsonl:9: op 0: put of model versioned-kv: want [value, version] with a non-negative version as input, got ["a",-1]`},

@@ -34,3 +34,21 @@ func TestConditionalNames(t *testing.T) {
 		}
 	}
 }
+
+func TestBankBalances(t *testing.T) {
+	const move = "1 transfer {:from 0 :to 1 :amount 3}"
+	expect(t, [][3]string{
+		{"bank", move + "; 0 read nil > {0 7, 1 3}; " + move + "; 0 read nil > {0 4, 1 6}", "consistent"},
+		{"bank", move + "; 0 read nil > {0 7, 1 3}; " + move + "; 0 read nil > {0 7, 1 3}", "violation"},
+		{"bank", move + "; 0 read nil > {0 7, 1 3}", "vacuous"},
+		{"bank", move + " > :info; 0 read nil > {0 7, 1 3}; 0 read nil > {0 4, 1 6}", "consistent"},
+		{"bank", move + " > :fail; 0 read nil > {0 7, 1 3}; 0 read nil > {0 4, 1 6}", "violation"},
+		{"bank", "0 read nil > {0 nil, 1 3}", "violation"},
+		{"bank:nonnegative", move + "; 0 read nil > {0 -1, 1 3}", "violation"},
+		{"bank", "0 read nil > [10 10]; " + move + "; 0 read nil > (7 13)", "consistent"},
+		{"bank", "0 read nil > [10 10]; " + move + "; 0 read nil > [13 7]", "violation"},
+		{"bank", "0 read nil > [[1 10] [0 9]]; " + move + "; 0 read nil > [{:id 0 :balance 6} {:id 1 :balance 13}]", "consistent"},
+		{"bank", "0 read nil > [10 10]; 1 transfer {:from 1 :to 2 :amount 3}; 0 read nil > [7 13]", "list the accounts 0 to 1"},
+		{"bank", "0 read [1 nil] > [1 {0 5}]; 0 read [2 nil] > [2 {0 6}]; 0 read [2 nil] > [2 {0 6}]", "consistent"},
+	})
+}

@@ -55,14 +55,7 @@ func bankWhy(s Map, in BankIn, out *BankOut) string {
 	if in.F != "read" {
 		return "the amount is not an integer"
 	}
-	total := func(m Map) history.Value {
-		n := history.Int(0)
-		for _, balance := range m.All() {
-			n, _ = sum(n, balance)
-		}
-		return n
-	}
-	if want, got := total(s), total(out.Balances); got != want && isInt(got) {
+	if want, got := totalOf(s), totalOf(out.Balances); got != want && isInt(got) {
 		return fmt.Sprintf("the balances add up to %s, not %s", got.Label(), want.Label())
 	}
 	k := differing(s, out.Balances)

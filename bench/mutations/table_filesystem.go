@@ -16,8 +16,6 @@ func init() {
 			Old: `case !c.pending && !c.refused:`, New: `case !c.pending:`, Package: "./models", Test: "TestObjectRules"},
 		{Name: "Only an answer shows that a node is alive.", File: "models/crashes.go",
 			Old: `h.Outcome(i) == history.OK`, New: `h.Outcome(i) != history.Info`, Package: "./models", Test: "TestObjectRules"},
-		{Name: "A set that reads as nil is empty by default.", File: "models/set_full.go",
-			Old: `if h.Header.NilReadAssumed {`, New: `if false {`, Package: "./cmd", Test: "TestScripts/sets-and-banks"},
 		{Name: "Nothing sorts before the page at offset 0.", File: "models/namespace.go",
 			Old: `in.offset <= 0`, New: `in.offset < 0`, Package: "./models", Test: "TestObjectRules"},
 		{Name: "An fsync covers only the writes of its own node.", File: "models/extent.go",

@@ -22,7 +22,7 @@ func transactions() []*Store {
 			cells{"add", add, func(list []int) any { return slices.Compact(slices.Sorted(slices.Values(list))) }}.next),
 		with(Store{Model: "txn-counter", fault: fractured("add", "0", "901")}, cells{"add", add, sumOf}.next),
 		with(Store{Model: "long-fork", fault: fork}, writeOnce),
-		with(Store{Model: "bank", Initial: `{"0":10,"1":10,"2":10}`,
+		with(Store{Model: "bank", Midlife: true, Initial: `{"0":10,"1":10,"2":10}`,
 			fault: script("", row{"read", "", `{"0":10,"1":10,"2":10}`}, row{"+read", "", `{"0":10,"1":10,"2":9}`})}, bank),
 	}
 }

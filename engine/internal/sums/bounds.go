@@ -29,6 +29,12 @@ func (p *problem) wrongTotal() *spec.Proof {
 	for _, n := range p.initial {
 		want += n
 	}
+	first := -1 // the read that stands for the initial numbers
+	for x, e := range p.ops {
+		if p.blind && len(e.sees) > 0 && (first < 0 || p.v.Ret[x] < p.v.Ret[first]) {
+			first, want = x, total(e.sees)
+		}
+	}
 	for x, e := range p.ops {
 		if len(e.sees) == len(p.initial) && total(e.sees) != want {
 			return proof(fmt.Sprintf("the values read add up to %d, but no update changes the total of %d", total(e.sees), want), int32(x))
@@ -39,7 +45,7 @@ func (p *problem) wrongTotal() *spec.Proof {
 
 // outOfBounds refutes a read that is too large or too small. At most it
 // finds the increases that do not follow it and the decreases that precede it; at
-// least, the reverse.
+// least, the reverse. Unknown initial numbers have the bounds that the first read gives.
 func (p *problem) outOfBounds() *spec.Proof {
 	if slices.ContainsFunc(p.ops, func(e effect) bool { return e.resets }) {
 		return nil
@@ -47,28 +53,15 @@ func (p *problem) outOfBounds() *spec.Proof {
 	byOut := order.Places(p.rank, p.v.N)
 	var first *spec.Proof
 	for _, sign := range []int64{1, -1} {
-		room := make([][]int64, p.v.N) // by read and term
-		// sweep gives each read the amounts of one sign that count for it.
-		sweep := func(reads, adds []int32, up bool, counts func(u, r int32) bool) {
-			sum := make([]int64, len(p.initial))
-			for _, r := range reads {
-				for ; len(adds) > 0 && counts(adds[0], r); adds = adds[1:] {
-					for _, t := range p.ops[adds[0]].adds {
-						if (sign*t.n > 0) == up {
-							sum[t.cell] += sign * t.n
-						}
-					}
-				}
-				for i, t := range p.ops[r].sees {
-					if up {
-						room[r] = append(room[r], sign*(p.initial[t.cell]-t.n))
-					}
-					room[r][i] += sum[t.cell]
+		room := p.room(byOut, sign)
+		if k := slices.IndexFunc(byOut, func(r int32) bool { return len(p.ops[r].sees) > 0 }); p.blind && k >= 0 {
+			initial := p.room(byOut, -sign)[byOut[k]]
+			for _, terms := range room {
+				for i := range terms {
+					terms[i] += initial[i]
 				}
 			}
 		}
-		sweep(byOut, p.byIn, true, func(u, r int32) bool { return p.in[u] <= p.out[r] })
-		sweep(p.byIn, byOut, false, func(u, r int32) bool { return p.out[u] < p.in[r] })
 		for _, r := range byOut {
 			i := slices.IndexFunc(room[r], func(n int64) bool { return n < 0 })
 			if i >= 0 && (first == nil || p.rank[r] < p.rank[first.Ops[0]]) {
@@ -77,6 +70,33 @@ func (p *problem) outOfBounds() *spec.Proof {
 		}
 	}
 	return first
+}
+
+// room says, by read and term, how much more it could have found; with sign -1, less.
+func (p *problem) room(byOut []int32, sign int64) [][]int64 {
+	room := make([][]int64, p.v.N)
+	// sweep gives each read the amounts of one sign that count for it.
+	sweep := func(reads, adds []int32, up bool, counts func(u, r int32) bool) {
+		sum := make([]int64, len(p.initial))
+		for _, r := range reads {
+			for ; len(adds) > 0 && counts(adds[0], r); adds = adds[1:] {
+				for _, t := range p.ops[adds[0]].adds {
+					if (sign*t.n > 0) == up {
+						sum[t.cell] += sign * t.n
+					}
+				}
+			}
+			for i, t := range p.ops[r].sees {
+				if up {
+					room[r] = append(room[r], sign*(p.initial[t.cell]-t.n))
+				}
+				room[r][i] += sum[t.cell]
+			}
+		}
+	}
+	sweep(byOut, p.byIn, true, func(u, r int32) bool { return p.in[u] <= p.out[r] })
+	sweep(p.byIn, byOut, false, func(u, r int32) bool { return p.out[u] < p.in[r] })
+	return room
 }
 
 // beyond refutes r, which found t where the bound is t.n+off.

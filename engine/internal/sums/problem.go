@@ -9,6 +9,9 @@
 // A pending operation reads nothing and precedes nothing, so that it never happened
 // is the same as that it came last. It is placed only if a read needs its amount.
 //
+// If the initial numbers are unknown (Absent) and every anchor reads them all, the first
+// anchor says what they are, whichever additions precede it.
+//
 // Ignoring what an operation read only allows more orders. If a few reads are
 // impossible with all others ignored, the history is therefore a violation.
 package sums
@@ -41,6 +44,7 @@ type problem struct {
 	ops     []effect
 	keys    []history.Value
 	initial []int64
+	blind   bool  // the initial numbers are unknown
 	width   int   // the most cells that one operation adds to
 	volume  int64 // the sum of the magnitudes of all amounts
 	absurd  int32 // an operation whose reads no state fits, or -1
@@ -77,8 +81,9 @@ func (p *problem) amount(v history.Value) (int64, bool) {
 // describe computes the effects, and reports whether all steps are supported.
 func (p *problem) describe(uses *spec.CellUses) (ok bool) {
 	p.initial, p.ops = make([]int64, len(uses.Initial)), make([]effect, p.v.N)
+	p.blind = len(uses.Initial) > 0 && !slices.ContainsFunc(uses.Initial, func(v history.Value) bool { return v != history.Absent })
 	for cell, v := range uses.Initial {
-		if v == history.Null {
+		if v == history.Null || p.blind {
 			continue
 		}
 		if p.initial[cell], ok = p.amount(v); !ok {
@@ -93,6 +98,9 @@ func (p *problem) describe(uses *spec.CellUses) (ok bool) {
 			}
 		}
 		e := &p.ops[x]
+		if p.blind && (e.resets || len(e.sees) > 0 && len(e.sees) < len(p.initial)) {
+			return false
+		}
 		e.adds, key = slices.DeleteFunc(e.adds, func(t term) bool { return t.n == 0 }), key[:0]
 		for _, t := range e.adds {
 			key = binary.AppendVarint(binary.AppendVarint(key, int64(t.cell)), t.n)
@@ -134,6 +142,9 @@ func (p *problem) step(x int32, s spec.CellUse, only bool) bool {
 		return ok && (!e.resets || only && len(p.initial) == 1)
 	case spec.CellRead:
 		n, ok := small(s.Value)
+		if p.blind && !ok && s.Value.Kind() != history.KindNull { // it may have been there from the start
+			return false
+		}
 		n -= e.added(s.Cell)
 		seen, again := entry(&e.sees, s.Cell)
 		if p.absurd < 0 && (!ok || again && *seen != n) {

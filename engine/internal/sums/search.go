@@ -140,18 +140,24 @@ func (s *search) anchors(n *node) (list []int32) {
 	return list
 }
 
+// unread reports whether the numbers are still unknown at n.
+func (s *search) unread(n *node) bool { return s.blind && n.parent == nil }
+
 // expand queues more children of n, and reports whether there are no others.
 func (s *search) expand(n *node) (done bool) {
-	anchors, e := s.anchors(n), s.subsets
+	anchors, e, each := s.anchors(n), s.subsets, s.subsets.each
+	if s.unread(n) {
+		each = e.every
+	}
 	for _, r := range anchors {
 		op := &s.ops[r]
-		fits := !slices.ContainsFunc(op.sees, func(t term) bool { return n.state[t.cell] != t.n })
+		fits := !s.unread(n) && !slices.ContainsFunc(op.sees, func(t term) bool { return n.state[t.cell] != t.n })
 		if fits && len(op.adds) == 0 && !op.resets && e.start(n.state, n.open, r, s.isAnchor) && len(e.taken()) == 0 {
 			s.branch(n, nil, r)
 			return true
 		}
 	}
-	if s.dead(n, anchors) {
+	if !s.unread(n) && s.dead(n, anchors) {
 		return true
 	}
 	within := n.limits
@@ -162,7 +168,7 @@ func (s *search) expand(n *node) (done bool) {
 		if !e.start(n.state, n.open, r, s.isAnchor) {
 			continue
 		}
-		hit |= e.each(within, func() bool {
+		hit |= each(within, func() bool {
 			s.branch(n, e.taken(), r)
 			return n.children < enough
 		})
@@ -249,6 +255,11 @@ func (s *search) branch(n *node, adds []int32, r int32) {
 			adds = adds[1:]
 		} else if x != r {
 			child.open = append(child.open, x)
+		}
+	}
+	if s.unread(n) {
+		for _, t := range s.ops[r].sees {
+			child.state[t.cell] = t.n
 		}
 	}
 	if perform(r); s.enqueue(child) {

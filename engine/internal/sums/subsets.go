@@ -151,6 +151,42 @@ func (e *subsets) each(l limits, yield func() bool) limitsHit {
 	return e.hit
 }
 
+// every is each for a read that any set fits, since the numbers were unknown. A pending
+// addition before it would leave no trace, so none is taken.
+func (e *subsets) every(l limits, yield func() bool) limitsHit {
+	e.limits, e.hit, e.yield = l, 0, yield
+	e.limits.work += e.work
+	e.extend(e.pool)
+	return e.hit
+}
+
+// extend yields the current set, and then with each choice of the rest added.
+func (e *subsets) extend(rest []int32) {
+	switch {
+	case e.paid > e.limits.cost:
+		e.hit |= hitCost
+		return
+	case !e.yield():
+		e.hit |= hitEnough
+	}
+	start := e.progress
+	for i, x := range rest {
+		if e.status[x] != free || e.v.Info[x] || len(e.ops[x].adds) == 0 {
+			continue
+		}
+		if e.halted() {
+			break
+		}
+		before := e.progress
+		if e.take(x) {
+			e.extend(rest[i+1:])
+		}
+		e.undo(before)
+		e.settle(x, barred)
+	}
+	e.undo(start)
+}
+
 // taken lists the current set by rank.
 func (e *subsets) taken() (set []int32) {
 	for _, x := range e.pool {
