@@ -782,6 +782,9 @@ func TestReadOnlyIsExact(t *testing.T) {
 			}
 			m := s.Machine(context.Background(), s.View, true)
 			states := explore(m, s.View.N, rand.New(rand.NewPCG(1, 2)))
+			if s.Learns { // a read may narrow what is unknown at first
+				states = slices.DeleteFunc(states, func(st int32) bool { return st == m.Init(0) })
+			}
 			for i := range int32(s.View.N) {
 				fits, changes := false, false
 				for _, st := range states {
