@@ -23,7 +23,7 @@ const exitCodesText = `All commands use the same exit statuses:
    0  consistent (or the verdict matches --expect)
    1  violation
    2  unknown: a budget ran out, or the check was interrupted
-   3  vacuous: no result could have been wrong, or an oracle found no hints
+   3  vacuous: no result could have been wrong, or hints or times were missing
   64  usage error
   65  malformed history, oracle, level, model or proof
   66  unreadable file

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/consistency"
 	"pinyon/engine/brute"
 	"pinyon/engine/brute/histgen"
@@ -19,7 +20,7 @@ import (
 	"pinyon/engine/verify"
 )
 
-var sessionN = flag.Int("session.n", 3000, "histories for TestSessionsEqualReference")
+var sessionN = flag.Int("session.n", effort.Cases(3000, 12_000), "histories for TestSessionsEqualReference")
 
 // randomHints returns a relation of a random form, which mostly follows the positions
 // of the operations; nil for none.
