@@ -112,7 +112,7 @@ func (e *explainer) elementsSeen(x int32) []history.Value {
 	case e.family == collection && isList:
 	case e.family == collection && out == history.True && !e.isUpdate(x): // contains
 		out = in
-	case e.family == container && e.isUpdate(x) && len(atoms(in)) == 0:
+	case e.family == container && len(atoms(in)) == 0:
 	default:
 		return nil
 	}
