@@ -258,7 +258,7 @@ func TestSentencesAreTrue(t *testing.T) {
 					}
 				}
 			}
-			searched := h.Code == "" && l.Strength == txn.Serializable && sentence[0] == '"' // no cycle, so it is told as single operations are
+			searched := h.Code == "" && l.Strength == txn.Serializable && strings.Contains(sentence, `"`) // no cycle, so it is told as single operations are
 			if !known && h.Name != anomaly.Impossible && !searched {
 				fail("unchecked: " + sentence)
 			}
