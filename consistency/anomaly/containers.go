@@ -37,6 +37,15 @@ func (r *replay) container() *story {
 		s.conclusion = fmt.Sprintf("%s skipped the element of %s, which never came out.", s.ref(r.x), s.ref(u))
 		return s
 	}
+	if batch, isList := e.seen(r.x).Elems(); isList {
+		switch adds, _ := e.traffic(r.x); {
+		case adds != nil: // the list is one element
+		case len(batch) == 0:
+			return r.refused(FalseEmpty)
+		default: // any of its elements may be the wrong one
+			return r.refused(Impossible)
+		}
+	}
 	return r.refused(OutOfOrder)
 }
 

@@ -168,7 +168,7 @@ func (r *reading) checkName() {
 	case anomaly.OutOfOrder:
 		r.must(adds() > r.onKey(x, func(o op) bool { return isTake(o) && o.result() == x.Out && o.before(x) }) || r.level != "")
 	case anomaly.FalseEmpty:
-		r.must(x.Out == "null")
+		r.must(x.Out == "null" || x.Out == "[]")
 	case anomaly.WrongRefusal:
 		r.must(x.F == "cas" && x.Out == "false")
 	case anomaly.TwoHolders, anomaly.TooManyHolders:
