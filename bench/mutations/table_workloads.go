@@ -2,7 +2,7 @@ package main
 
 func init() {
 	add([]mutation{
-		by("cmd", "TestScripts/sets-and-banks", "A set that reads as nil is empty by default.", "models/set_full.go", `if h.Header.NilReadAssumed {`, `if false {`),
+		by("cmd", "TestScripts", "A set that reads as nil is empty by default.", "models/set_full.go", `if h.Header.NilReadAssumed {`, `if false {`),
 		by("models", "TestCounterFinalAgainstDefinition", "An add called after a final read does not explain it.", "models/counter_final.go",
 			`slices.DeleteFunc(slices.Clone(s.open), later)`, `slices.Clone(s.open)`),
 		by("models", "TestPutIfAbsent", "A SETNX that returned 0 was refused.", "models/put_if_absent.go",
