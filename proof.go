@@ -113,6 +113,9 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 			return verify.Result{Answer: verify.NotCheckable, Reason: "level " + level.Name + ": " + consistency.ErrLearns.Error()}, nil
 		}
 	}
+	if s.Doubt != nil && v.proof.Verdict == Consistent.String() {
+		return verify.Result{Answer: verify.Refused, Reason: "an analysis leaves a part of the history undecided"}, nil
+	}
 	hinted, err := v.hinted(s)
 	if err != nil {
 		return r, err

@@ -74,6 +74,7 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level Level, o Options) 
 	if err != nil {
 		return nil, err
 	}
+	c.doubt(verdict)
 	c.vacuous(verdict)
 	c.onlyConvicts(verdict)
 	verdict.Kind = spec.Vacuous
@@ -107,6 +108,21 @@ func (c *checker) inOneOrder(v *spec.Verdict) error {
 		return c.perKey(v)
 	}
 	return c.together(v)
+}
+
+// doubt takes back the passes of objects that their analysis left undecided.
+func (c *checker) doubt(v *spec.Verdict) {
+	for i := 0; c.subject.Doubt != nil && i < len(v.Parts); i++ {
+		p, keep := &v.Parts[i], c.all()
+		if v.Split {
+			keep = c.keys[i].keep
+		}
+		for _, x := range keep {
+			if why := c.subject.Doubt(c.whole[x]); why != "" && (p.Kind == spec.Consistent || p.Kind == spec.Vacuous) {
+				*p = spec.Part{Key: p.Key, Ops: p.Ops, Kind: spec.Unknown, Engine: p.Engine, Reason: why, Skipped: p.Skipped}
+			}
+		}
+	}
 }
 
 // onlyConvicts takes back what one key alone cannot show: at a level that is

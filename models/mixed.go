@@ -181,6 +181,14 @@ func (m *mixture) guess(ctx context.Context, v *history.View, x int32) spec.Mach
 	return nil
 }
 
+// doubt implements spec.Subject.Doubt.
+func (m *mixture) doubt(x int32) string {
+	if s, at := m.find(x); s.Doubt != nil {
+		return s.Doubt(at)
+	}
+	return ""
+}
+
 // byModel implements spec.Subject.Groups.
 func (m *mixture) byModel(v *history.View) []spec.Group {
 	groups := make([]spec.Group, len(m.groups))
@@ -212,6 +220,9 @@ func (m *mixture) subject(name string) *spec.Subject {
 	for _, s := range m.groups {
 		if s == nil {
 			continue
+		}
+		if s.Doubt != nil {
+			all.Doubt = m.doubt
 		}
 		if s.Transactional {
 			all.Groups = m.byModel

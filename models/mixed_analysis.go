@@ -1,6 +1,7 @@
 package models
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -24,23 +25,31 @@ func analysisAsModel(name string) func(*history.Raw, Options) (*spec.Subject, er
 		if err != nil {
 			return nil, err
 		}
-		refused, untested := map[int]string{}, map[string]bool{}
+		refused, parts := map[int]string{}, map[string]ResultPart{}
+		for _, p := range r.Parts {
+			parts[p.Key] = p
+		}
 		for _, f := range slices.Backward(r.Findings) {
 			if done := slices.DeleteFunc(slices.Clone(f.Ops), func(i int) bool { return h.Outcome(i) != history.OK }); f.Bad && len(done) > 0 {
 				refused[done[len(done)-1]] = f.Name + ": " + f.Text
 			}
 		}
-		if r.Kind == spec.Unknown || r.Kind == spec.Violation && len(refused) == 0 {
+		if r.Kind == spec.Violation && len(refused) == 0 {
 			return nil, &history.Error{Path: h.Path, Msg: fmt.Sprintf("the verdict of %s (%s) cannot be combined with other models; check it alone, using --ignore", name, strings.TrimSuffix(r.Kind.String()+": "+r.Reason, ": "))}
 		}
-		for _, p := range r.Parts {
-			untested[p.Key] = p.Kind == spec.Vacuous
+		partOf := func(i int) ResultPart { return cmp.Or(parts[h.Key(i)], ResultPart{Kind: r.Kind, Reason: r.Reason}) }
+		s, err := bindJudged(name, h, refused, func(i int) bool { return r.Kind != spec.Vacuous && partOf(i).Kind != spec.Vacuous })
+		if err != nil {
+			return nil, err
 		}
-		s, err := bindJudged(name, h, refused, func(i int) bool { return r.Kind != spec.Vacuous && !untested[h.Key(i)] })
-		if err == nil {
-			s.Notices = firstOfEach(r.Findings)
+		s.Notices = firstOfEach(r.Findings)
+		if r.Kind == spec.Unknown || slices.ContainsFunc(r.Parts, func(p ResultPart) bool { return p.Kind == spec.Unknown }) {
+			s.Doubt = func(x int32) string {
+				p := partOf(int(s.View.Ops[x]))
+				return unless(p.Kind != spec.Unknown, name+": "+p.Reason)
+			}
 		}
-		return s, err
+		return s, nil
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"pinyon/engine/history"
@@ -38,13 +39,26 @@ func (t excerpt) within(n int) string {
 	head := n / 4
 	middle := n - head - 2*len("...")
 	from := at - middle/2
+	for head > 0 && unicode.IsLetter(r[head-1]) && unicode.IsLetter(r[head]) && slices.Contains(r[:head], ' ') {
+		head-- // not in the middle of a name
+	}
 	switch {
-	case from <= head+3:
+	case from <= n/4+3:
 		return string(r[:n-3]) + "..."
 	case from+middle >= len(r)-3:
-		return string(r[:head]) + "..." + string(r[len(r)-middle-3:])
+		return string(r[:head]) + "..." + string(r[wordStart(r, len(r)-middle-3, at):])
 	}
 	return string(r[:head]) + "..." + string(r[from:from+middle]) + "..."
+}
+
+// wordStart moves a cut at i past the rest of a name, unless that takes it beyond keep.
+func wordStart(r []rune, i, keep int) int {
+	for j := i; j <= keep && j < len(r); j++ {
+		if !unicode.IsLetter(r[j-1]) || !unicode.IsLetter(r[j]) {
+			return j
+		}
+	}
+	return i
 }
 
 // excerpt compares a text with the other texts of the story.

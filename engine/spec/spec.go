@@ -222,6 +222,9 @@ type Subject struct {
 	Asks func(i int32) bool
 	// Refusable is Model.Refusable for the completed operation i; see Tests.
 	Refusable func(i int32) bool
+	// Doubt says why the object of operation i is undecided even if the Machine accepts
+	// it, or is "". An analysis among other models sets it; otherwise it is nil.
+	Doubt func(i int32) string
 	// Transactional says that the operations are transactions (Cells.Transactions).
 	Transactional bool
 	// Notices say how the model read the history, where that is not obvious.
