@@ -98,7 +98,7 @@ func TestVacuousOracles(t *testing.T) {
 		{pairs, putA, getA, spec.Vacuous, "none were recorded"},
 		{raft, putB, getA, spec.Violation, ""},
 		{raft, putA + `,"hints":{"term":1,"Index":1}`, getA, spec.Vacuous, `"Index" instead of "index"`},
-		{raft, putA + `,"hints":{"term":1,"index":"1"}`, getA, spec.Vacuous, `index="1"`},
+		{raft, putA + `,"hints":{"term":1,"index":"0x1"}`, getA, spec.Vacuous, `index="0x1"`},
 	} {
 		v := verdictAt(t, kvInTurn(t, c.a, c.b), "linearizable", consistency.Options{Oracles: []order.Oracle{c.oracle}})
 		if v.Kind != c.want || !strings.Contains(v.Parts[0].Reason, c.reason) {

@@ -29,14 +29,13 @@ func AbsorbClockSteps(h *Raw) (notice string) {
 
 // stepper is one run of AbsorbClockSteps.
 type stepper struct {
-	validator
+	siblings
 	slack                      int64
 	changed, detached, example int
-	taken                      map[Value]bool // process names; nil until a new one is needed
 }
 
 func absorbClockSteps(about *About, c *calls) *stepper {
-	s := &stepper{validator: validator{about, c}, slack: about.Header.ClockError.All}
+	s := &stepper{siblings: siblings{validator: validator{about, c}}, slack: about.Header.ClockError.All}
 	if s.slack <= 0 || s.slack > MaxTime || about.Header.ClockError.ByNode != nil || about.Order != ByTime ||
 		s.inTurn() && s.intervals() == nil || s.lengths() != nil || s.ranges() != nil {
 		return s
@@ -115,22 +114,32 @@ func (s *stepper) repair(ops []int32, listed bool) {
 
 // detach gives operation i a new process of the same client.
 func (s *stepper) detach(i int32) {
+	s.detached++
+	s.process.code[i] = s.sibling(s.process.code[i], "~"+strconv.Itoa(s.detached))
+}
+
+// siblings adds processes to a history.
+type siblings struct {
+	validator
+	taken map[Value]bool // process names; nil until a new one is needed
+}
+
+// sibling returns the code of a new process of the same client as old, named after it.
+func (s *siblings) sibling(old int32, suffix string) int32 {
 	if s.taken == nil {
 		s.ownNames()
 	}
-	old := s.process.code[i]
-	s.detached++
-	label := s.Processes[old].Label() + "~" + strconv.Itoa(s.detached)
+	label := s.Processes[old].Label() + suffix
 	for s.taken[String(label)] {
 		label += "'"
 	}
-	s.process.code[i] = s.process.codeOf(len(s.Processes))
 	s.Processes, s.Clients = append(s.Processes, String(label)), append(s.Clients, s.Clients[old])
+	return s.process.codeOf(len(s.Processes) - 1)
 }
 
 // ownNames numbers the processes by their codes and lists their names and
 // clients in new slices, which can then grow.
-func (s *stepper) ownNames() {
+func (s *siblings) ownNames() {
 	s.taken = map[Value]bool{}
 	names, clients := make([]Value, s.process.count), make([]Value, s.process.count)
 	for _, code := range s.process.code {

@@ -66,12 +66,22 @@ func (c *Column) set(i int, v Value) {
 	c.kind[i] = k
 }
 
-// Int returns the integer that operation i holds.
+// Int returns the integer that operation i holds. It may be a string of digits, as
+// JavaScript and protobuf write it.
 func (c *Column) Int(i int32) (int64, bool) {
-	if c == nil || c.kind[i] != KindInt {
-		return 0, false
+	if c != nil && c.kind[i] == KindInt {
+		return c.num[i], true
 	}
-	return c.num[i], true
+	return c.quotedInt(i)
+}
+
+func (c *Column) quotedInt(i int32) (int64, bool) {
+	if s, ok := c.Str(i); ok {
+		if n, err := strconv.ParseInt(s, 10, 64); err == nil {
+			return n, true
+		}
+	}
+	return 0, false
 }
 
 // Str returns the string that operation i holds.

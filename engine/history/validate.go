@@ -222,8 +222,8 @@ func (c *validator) sessions() error {
 		call, _ := c.interval(b)
 		switch {
 		case c.outcome[a] == Info:
-			return c.Errorf(b, "process %s continues at %s while its %s is pending; use a new process after a timeout, and set client to link the two",
-				c.processOf(b), c.at(call), c.Where(a))
+			return c.Errorf(b, "process %s continues at %s while its %s is pending; use a new process after a timeout, and set client to link the two%s",
+				c.processOf(b), c.at(call), c.Where(a), c.inFile("; if the client is asynchronous, use --async", ""))
 		case ret > call:
 			return c.Errorf(b, "process %s invokes it at %s, while its %s is in flight until %s; %s%s",
 				c.processOf(b), c.at(call), c.Where(a), c.at(ret), c.asyncAdvice(), c.stepAdvice(ret-call))
@@ -234,10 +234,15 @@ func (c *validator) sessions() error {
 
 // asyncAdvice says how to record a client with several calls in flight.
 func (c *validator) asyncAdvice() string {
-	if c.Format == "table" {
-		return "if the client is asynchronous, omit process from --map"
+	return "if the client is asynchronous, " + c.inFile("use --async", "give each concurrent call its own process")
+}
+
+// inFile chooses between advice for a file, where flags apply, and for a history built in Go.
+func (c *validator) inFile(file, inGo string) string {
+	if c.Format == "" || c.Path == "" {
+		return inGo
 	}
-	return "if the client is asynchronous, give each concurrent call its own process"
+	return file
 }
 
 // stepAdvice says how to accept a clock that stepped back by ns.

@@ -101,7 +101,7 @@ func (b *builder) batch() error {
 		return err
 	}
 	b.src.renameEvents(b.events)
-	for _, pass := range [...]func() error{b.findClients, b.checkIndexes, b.checkTimes, b.decideKeyed} {
+	for _, pass := range [...]func() error{b.pairAsync, b.findClients, b.checkIndexes, b.checkTimes, b.decideKeyed} {
 		if err := pass(); err != nil {
 			return err
 		}
@@ -296,7 +296,7 @@ func (b *builder) invoke(i int32, c *client) error {
 	ev := b.events.at(i)
 	if c.open >= 0 {
 		first := b.takeCall(c)
-		return b.src.errorOn(ev.line, "%s invokes %s while its %s of line %d is still in flight; an asynchronous client needs a process for each concurrent call", ev.who(), orOp(ev.f), orOp(first.f), first.line)
+		return b.src.errorOn(ev.line, "%s invokes %s while its %s of line %d is still in flight; %s", ev.who(), orOp(ev.f), orOp(first.f), first.line, b.src.asyncAdvice())
 	}
 	if err := b.name(ev, c); err != nil {
 		return err

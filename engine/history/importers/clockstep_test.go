@@ -76,7 +76,7 @@ func TestClockStepsKeepSessions(t *testing.T) {
 		{"0,w,,1000,1010\n0,w,,965,975", "0 w() ok @1000..1010\n\"0~1\" w() ok @965..975"},
 		{"0,w,,1000,950", "0 w() ok @1000..1000"},
 		{"0,w,,1000,949", "returns at 949"},
-		{"0,w,,1000,2000\n0,w,,1949,3000", "omit process from --map; if the clock stepped back, set --clock-error to at least 51ns"},
+		{"0,w,,1000,2000\n0,w,,1949,3000", "use --async; if the clock stepped back, set --clock-error to at least 51ns"},
 	} {
 		h, err := stepped(c.rows, stepRows)
 		got := fmt.Sprint(err)

@@ -1,6 +1,8 @@
 package importers
 
 import (
+	"slices"
+
 	"pinyon/engine/history"
 )
 
@@ -39,6 +41,9 @@ func (b *builder) extraHints(op *rawOp, extra []history.Hint) {
 			}
 		}
 		v, ok := hint(e.Value)
+		if !ok && nestsHints(e) {
+			v, ok = e.Value, true
+		}
 		if !ok {
 			b.rep.Dropped[e.Name]++
 			continue
@@ -48,6 +53,13 @@ func (b *builder) extraHints(op *rawOp, extra []history.Hint) {
 		}
 		op.Hints = setHint(op.Hints, e.Name, v)
 	}
+}
+
+// nestsHints reports whether a field is a map in which an oracle may look for its
+// hints; see history.AdoptHints.
+func nestsHints(field history.Hint) bool {
+	k := field.Value.Kind()
+	return (k == history.KindObject || k == history.KindMap) && !slices.Contains([]string{"exception", "node", "host"}, field.Name)
 }
 
 func nodeName(v history.Value) string {

@@ -33,6 +33,7 @@ type Options struct {
 	Order  string    // "file" or "time": which clock decides; "": the format's default
 	Map    string    // the columns of a table, or op.NAME for any format; see MappingText
 	Strict bool      // refuse a process that goes on after an operation without an answer
+	Async  bool      // pair the events of a process with several calls in flight; see also history.SplitAsync
 	Stdin  io.Reader // what the path "-" reads
 	// Content, if set, is read in place of the file at the path.
 	Content io.Reader

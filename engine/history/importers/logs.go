@@ -114,7 +114,9 @@ func readLog(src *source, o *Options, rep *Report) (*history.Raw, error) {
 	if err != nil {
 		return nil, err
 	}
-	return build(src, &events, o, rep)
+	b := newBuilder(src, &events, o, rep)
+	b.supplyCalls()
+	return b.finish()
 }
 
 // event reads the columns of an operation.

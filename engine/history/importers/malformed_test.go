@@ -24,7 +24,7 @@ var malformed = map[string]string{
 	"map-with-a-key-twice.edn":             `1:47: duplicate key :a in the map that starts here`,
 	"no-history-at-all.txt":                `1: unknown history format; formats tried: native, jepsen-edn, knossos, jepsen-txt, jepsen-log, elle-json, plume, etcd-log, porcupine-kv, splitbrain, violin, object-log, etcd-report, chaos, s2, turnpike, turnpike-events, table; to read a CSV table or JSON Lines, name the columns with --map (pinyon help formats)`,
 	"ok-read-without-observed.jsonl":       `1:1: a read with the outcome ok needs the field "observed"`,
-	"process-with-two-operations-open.edn": `3: process 0 invokes write while its write of line 2 is still in flight; an asynchronous client needs a process for each concurrent call`,
+	"process-with-two-operations-open.edn": `3: process 0 invokes write while its write of line 2 is still in flight; if the client is asynchronous, use --async`,
 	"stack-operation-of-a-queue.log":       `4: process 2: unknown operation "pop" of a queue`,
 	"s2-end-of-another-operation.jsonl":    `2:2: process 1 finishes append (op_id 1), but what it started is read (op_id 1)`,
 	"chaos-time-that-is-none.jsonl":        `1:29: "time" must be a time such as 2020-05-13T10:57:38.07Z, got "yesterday"`,

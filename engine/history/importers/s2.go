@@ -24,14 +24,12 @@ import (
 // indefinite one is Info.
 type s2Reader struct {
 	src    *source
+	async  bool
 	events eventList
-	calls  map[history.Value]s2Call // by client
+	calls  map[s2Call]string // the names of those in flight
 }
 
-type s2Call struct {
-	f  string
-	id history.Value
-}
+type s2Call struct{ client, id history.Value }
 
 // s2Finish says what a finish event answers, and with what outcome.
 var s2Finish = map[string]struct {
@@ -48,7 +46,7 @@ var s2Start = map[string]string{"Append": "append", "Read": "read", "CheckTail":
 var s2Hints = map[string]bool{"tail": true, "match_seq_num": true, "fencing_token": true, "set_fencing_token": true}
 
 func readS2(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	r := &s2Reader{src: src, calls: map[history.Value]s2Call{}}
+	r := &s2Reader{src: src, async: o.Async, calls: map[s2Call]string{}}
 	if err := src.objects(r.line); err != nil {
 		return nil, err
 	}
@@ -73,6 +71,9 @@ func (r *s2Reader) line(es []entry, at int) error {
 	}
 	if k := ev.process.Kind(); k != history.KindInt && k != history.KindString {
 		return r.src.errorAt(at, `the event needs "client_id", a number or a name`)
+	}
+	if r.async {
+		ev.also("op_id", id) // which pairs the events
 	}
 	start, finish := what.value.Get("Start"), what.value.Get("Finish")
 	var err error
@@ -106,10 +107,7 @@ func (r *s2Reader) call(ev *event, start, id history.Value, at int) error {
 	if ev.f == "" {
 		return r.src.errorAt(at, "unknown start %s; expected Append, Read or CheckTail", orNone(name))
 	}
-	if before, open := r.calls[ev.process]; open {
-		return r.src.errorAt(at, "%s starts %s while its %s (op_id %s) is still in flight", ev.who(), ev.f, before.f, before.id.Text())
-	}
-	r.calls[ev.process] = s2Call{ev.f, id}
+	r.calls[s2Call{ev.process, id}] = ev.f
 	own := ev.exact()
 	own.in = ev.take(fields)
 	own.noIn = own.in == history.Absent
@@ -119,17 +117,17 @@ func (r *s2Reader) call(ev *event, start, id history.Value, at int) error {
 func (r *s2Reader) answer(ev *event, finish, id history.Value, at int) error {
 	name, fields := variant(finish)
 	how, known := s2Finish[name]
-	call, open := r.calls[ev.process]
+	f, open := r.calls[s2Call{ev.process, id}]
 	switch {
 	case !known:
 		return r.src.errorAt(at, "unknown finish %s; expected AppendSuccess, AppendDefiniteFailure, AppendIndefiniteFailure, "+
 			"ReadSuccess, ReadFailure, CheckTailSuccess or CheckTailFailure", orNone(name))
 	case !open:
-		return r.src.errorAt(at, "%s finishes %s without having started it", ev.who(), how.f)
-	case call.f != how.f || call.id != id:
-		return r.src.errorAt(at, "%s finishes %s (op_id %s), but what it started is %s (op_id %s)", ev.who(), how.f, id.Text(), call.f, call.id.Text())
+		return r.src.errorAt(at, "%s finishes %s (op_id %s) without having started it", ev.who(), how.f, id.Text())
+	case f != how.f:
+		return r.src.errorAt(at, "%s finishes %s (op_id %s), but what it started is %s (op_id %[3]s)", ev.who(), how.f, id.Text(), f)
 	}
-	delete(r.calls, ev.process)
+	delete(r.calls, s2Call{ev.process, id})
 	ev.kind, ev.f = how.kind, how.f
 	if how.kind != evOK {
 		ev.say().err = name

@@ -24,6 +24,7 @@ type tableReader struct {
 	nulls       map[string]cell   // answers that may mean null, by their text
 	written     map[string]bool   // inputs of the same texts
 	clockError  int64
+	async       bool
 	okWithError int32             // a line that has an error but is taken as ok; 0: none
 	opNames     map[string]string // by the text of their cells
 }
@@ -50,7 +51,7 @@ func readMapped(src *source, mapping string, o *Options, rep *Report) (*history.
 		return nil, err
 	}
 	r := &tableReader{src: src, m: m, rep: rep, seen: map[string]bool{}, nulls: map[string]cell{}, written: map[string]bool{}, opNames: map[string]string{}}
-	r.took.unix, r.clockError = notUnix, o.ClockError
+	r.took.unix, r.clockError, r.async = notUnix, o.ClockError, o.Async
 	if more := o.additions; more != nil {
 		m.ops, m.units, src.ops = more.ops, more.units, nil
 		maps.Copy(m.words, more.words)
@@ -454,6 +455,8 @@ func (r *tableReader) extras(row *tableRow, op *rawOp) error {
 		}
 		if v, ok := hint(c.v); ok {
 			op.Hints = setHint(op.Hints, name, v)
+		} else if nestsHints(history.Hint{Name: name, Value: c.v}) {
+			op.Hints = setHint(op.Hints, name, c.v)
 		} else {
 			r.rep.Dropped[name]++
 		}

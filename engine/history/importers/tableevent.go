@@ -66,9 +66,23 @@ func (r *tableReader) event(row *tableRow) error {
 		ev.kind, own.out = evOK, history.False
 	}
 	own.noOut = own.out == history.Absent
+	if r.async {
+		err = r.namesCall(row, &ev, f)
+	}
 	ev.share()
 	r.events.add(ev)
-	return nil
+	return err
+}
+
+// namesCall keeps what a completion repeats of its call, by which the two are paired.
+func (r *tableReader) namesCall(row *tableRow, ev *event, f string) error {
+	key, err := r.get(row, "key")
+	if err != nil {
+		return err
+	}
+	in, err := r.get(row, "in")
+	ev.f, ev.own.key, ev.own.in = f, key.v, r.input(f, in)
+	return err
 }
 
 // completion is the outcome of a row that ends an operation: its type's, or
@@ -109,13 +123,20 @@ func (r *tableReader) orderEvents() error {
 				slices.SortStableFunc(order, times)
 			}
 		}
-		r.takeTurns(order)
+		if !r.async {
+			r.takeTurns(order)
+		}
 		if !slices.IsSorted(order) {
 			sorted := eventList{}
 			for _, i := range order {
 				sorted.add(*r.events.at(i))
 			}
 			r.events = sorted
+		}
+	}
+	if r.async {
+		if err := separateCalls(r.src, &r.events, r.rep); err != nil {
+			return err
 		}
 	}
 	return r.pairEvents()
