@@ -87,7 +87,7 @@ func (f *follower) step(ctx context.Context) *Result {
 	f.checked, f.due, f.suspect = len(text), time.Now().Add(followRest*time.Since(start)), nil
 	switch {
 	case ctx.Err() != nil:
-	case errors.Is(r.Report.Err, ErrOptions) && f.options.Key == nil, errors.Is(r.Report.Err, ErrUnreadable):
+	case errors.Is(r.Report.Err, ErrOptions) && f.options.Key == nil && !errors.Is(r.Report.Err, errNoModel), errors.Is(r.Report.Err, ErrUnreadable):
 		return r
 	case r.Report.Err != nil: // such as a completion whose call is yet to come
 		f.say("no verdict so far: " + r.Report.Err.Error())
@@ -128,6 +128,8 @@ func (r *Result) provisional() string {
 	h, d := r.Report.Raw, &r.Definitions
 	_, analysis := d.analysis()
 	switch {
+	case r.inferred:
+		return "later operations may call for another model than " + d.Model.Name + " (try --model)"
 	case r.Report.Format != "native" || h.Header.Completions != "":
 		return "this format is interpreted as a whole"
 	case analysis, d.Model.Rules != nil:

@@ -45,6 +45,7 @@ type Options struct {
 	Init        history.Value // the initial value
 	InitUnknown bool          // --init unknown: the objects may start in any state
 	Ignore      []string      // names of operations to leave out; * matches any string
+	Async       bool          // accept a process with several calls in flight
 	NilRead     string        // what a read of null means: "unknown" or "absent"
 	FailCas     string        // what to do with a failed compare-and-set: "drop" or "observe"
 	Numeric     string        // whether 1 and 1.0 are the same: "exact" or "equal"
@@ -145,6 +146,7 @@ func (o *Options) decoding(h *history.Header) []setting {
 		{"Options.NilRead", o.NilRead == "unknown"}, {"Header.NilRead", o.NilRead == "" && h.NilRead == "unknown"},
 		{"Options.FailCas", o.FailCas == "observe"}, {"Header.FailCas", o.FailCas == "" && h.FailCas == "observe"},
 		{"Options.InitUnknown", o.InitUnknown}, {"Header.InitialUnknown", h.InitialUnknown}, {"Options.Ignore", len(o.Ignore) > 0},
+		{"Options.Async", o.Async},
 	}
 }
 

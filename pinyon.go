@@ -6,7 +6,8 @@
 //	if r.Kind != pinyon.Consistent { t.Error(r) } // prints the explanation
 //
 // Each setting comes from the first of these that has it: the [Options], the
-// history's header, the file format's defaults, the model's defaults.
+// history's header, the file format's defaults, the model's defaults. If none has
+// a model, it is inferred from the operations, with a notice.
 //
 // An error means that there is no verdict. The [Result] is then Unknown, never
 // nil, so a forgotten error check cannot pass a test.
@@ -15,6 +16,7 @@ package pinyon
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 
 	"pinyon/consistency"
@@ -46,6 +48,8 @@ type Result struct {
 
 	ignored []string // Options.Ignore
 	partial bool     // some keys may not have been checked
+
+	inferred, async bool // nobody named the model; Options.Async
 }
 
 // String explains the verdict as pinyon check does.
@@ -137,7 +141,7 @@ func nilHistory(*Result) error { return malformedf("the history is nil") }
 
 // check validates o, runs fill and turns what it leaves into a Result.
 func check(path string, o *Options, fill func(*Result) error) (r *Result, err error) {
-	r = &Result{Kind: Unknown, ignored: o.Ignore, partial: o.Key != nil || o.FailFast}
+	r = &Result{Kind: Unknown, ignored: o.Ignore, async: o.Async, partial: o.Key != nil || o.FailFast}
 	r.Report.Path = cmp.Or(path, "history")
 	r.Report.Budget = report.Budget{Time: max(0, cmp.Or(o.Budget, consistency.DefaultTimeout)), States: o.MaxStates, Memory: o.MaxMemory}
 	if o.Definitions, err = o.Resolve(nil); err == nil {
@@ -159,9 +163,14 @@ func check(path string, o *Options, fill func(*Result) error) (r *Result, err er
 func (r *Result) recorded(ctx context.Context, l *loaded, o *Options) (err error) {
 	r.Report.Raw, r.Report.Rules = l.raw, l.rules
 	defer func() { r.Report.Recording.Restart = l.restart(*o) }()
+	inferred, err := l.infer(o)
+	if err != nil {
+		return err
+	}
 	if r.Definitions, err = o.Resolve(&l.raw.About); err != nil {
 		return err
 	}
+	r.Report.Notices, r.inferred = slices.Concat(r.Report.Notices, inferred, l.adoptHints(r.Definitions.Oracles)), l.inferred
 	if a, ok := r.Definitions.analysis(); ok {
 		if err := a.CanStart(l.raw); err != nil {
 			return err

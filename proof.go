@@ -45,6 +45,7 @@ func (r *Result) Proof() (*verify.File, error) {
 	}
 	p.InitialUnknown, p.Ignore, p.ModelTexts = in.Raw != nil && in.Raw.Header.InitialUnknown, r.ignored, modelTexts(d.Model)
 	p.LevelText, p.ModelText = d.Level.Text(), d.Model.Text
+	p.Async = r.async
 	for _, o := range d.Oracles {
 		p.Oracles = append(p.Oracles, verify.OracleText{Name: o.Name, Text: oracleSource(o)})
 	}
@@ -104,6 +105,10 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 	if _, ok := d.analysis(); ok {
 		return v.reanalyse(ctx)
 	}
+	if d.Oracles, err = v.oracles(); err != nil {
+		return r, err
+	}
+	v.adoptHints(d.Oracles)
 	s, err := v.bind(d.Model, o)
 	if err != nil {
 		return r, err
@@ -180,6 +185,7 @@ func (v *verifier) adopt() (err error) {
 	if o.verifying = true; len(o.Ignore) == 0 {
 		o.Ignore = p.Ignore
 	}
+	o.Async = o.Async || p.Async
 	o.InitUnknown = o.InitUnknown || o.Init == history.Absent && p.InitialUnknown
 	if o.Init == history.Absent && p.Initial != nil && !o.InitUnknown {
 		if o.Init, err = history.ParseValue(string(p.Initial)); err != nil {
@@ -197,13 +203,8 @@ func (v *verifier) adopt() (err error) {
 	return nil
 }
 
-// hinted rebuilds the order of the proof's oracles; nil if it has none.
-func (v *verifier) hinted(s *spec.Subject) (func(a, b int32) bool, error) {
-	if len(v.proof.Oracles) == 0 {
-		return nil, nil
-	}
-	rules := order.NewRules(s.View)
-	v.proof.Contradictions = rules.Contradictions
+// oracles returns those of the proof.
+func (v *verifier) oracles() (list []order.Oracle, err error) {
 	lenient := oracleKind
 	lenient.lookup = oracles.Lookup // old proofs may omit a bound
 	for _, t := range v.proof.Oracles {
@@ -211,6 +212,19 @@ func (v *verifier) hinted(s *spec.Subject) (func(a, b int32) bool, error) {
 		if err != nil {
 			return nil, err
 		}
+		list = append(list, o)
+	}
+	return list, nil
+}
+
+// hinted rebuilds the order of the proof's oracles; nil if it has none.
+func (v *verifier) hinted(s *spec.Subject) (func(a, b int32) bool, error) {
+	if len(v.proof.Oracles) == 0 {
+		return nil, nil
+	}
+	rules := order.NewRules(s.View)
+	v.proof.Contradictions = rules.Contradictions
+	for _, o := range v.options.Definitions.Oracles {
 		if err := o.Apply(rules); err != nil {
 			return nil, err
 		}

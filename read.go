@@ -12,13 +12,15 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/models"
 )
 
 // ReadFile reads a history as CheckFile does, without checking it. The model
 // and the reading rules go into its header, so it keeps its verdict when it is
-// written in another format. A YAML model is named as a file next to it.
+// written in another format. A YAML model is named as a file next to it. The
+// history of a Jepsen store also gets the model and the level that CheckFile infers.
 func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *importers.Report, error) {
 	var err error
 	if o.Definitions, err = o.Resolve(nil); err != nil {
@@ -41,6 +43,12 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 	if err != nil {
 		return nil, nil, err
 	}
+	if storeOf(l.report.Path).name == "" { // whatever can be inferred now, can be later
+		return l.raw, l.report, nil
+	}
+	if notices, err := l.infer(&o); err == nil { // else a check will ask for the model or the level
+		l.report.Warnings = append(l.report.Warnings, notices...)
+	}
 	return l.raw, l.report, nil
 }
 
@@ -51,12 +59,13 @@ type loaded struct {
 	rules      report.Rules
 	claim      history.Header // as the file has it
 	unfiltered *history.Raw   // with the ignored operations; nil: there are none
+	inferred   bool           // nobody named the model
 }
 
 // load reads the history at path. It returns as soon as ctx is done, even if
 // reading is blocked on a pipe.
 func load(ctx context.Context, path string, o *Options) (*loaded, error) {
-	how := importers.Options{Format: o.Format, Map: o.Map, Keyed: o.Keyed, Order: o.Order, Strict: o.Strict, Stdin: o.Stdin, Content: o.content, Context: ctx}
+	how := importers.Options{Format: o.Format, Map: o.Map, Keyed: o.Keyed, Order: o.Order, Strict: o.Strict, Async: o.Async, Stdin: o.Stdin, Content: o.content, Context: ctx}
 	how.Watches = o.Definitions.Model.Name == watchModel
 	if how.Stdin == nil {
 		how.Stdin = os.Stdin
@@ -118,6 +127,9 @@ func prepare(h *history.Raw, rep *importers.Report, o *Options) (*loaded, error)
 	}
 	if o.Numeric == "equal" {
 		history.FoldNumbers(h)
+	}
+	if o.Async {
+		rep.Warnings = append(rep.Warnings, history.SplitAsync(h)...)
 	}
 	if notice := history.AbsorbClockSteps(h); notice != "" {
 		rep.Warnings = append(rep.Warnings, notice)
@@ -192,6 +204,15 @@ func (l *loaded) notices() []string {
 	return list
 }
 
+// adoptHints gives the hints of the history the names that the oracles read.
+func (l *loaded) adoptHints(oracles []order.Oracle) (notices []string) {
+	var wanted []string
+	for _, o := range oracles {
+		wanted = append(wanted, o.Hints...)
+	}
+	return history.AdoptHints(l.raw, wanted)
+}
+
 // noModel is the model of an empty history that names none.
 const noModel = "none"
 
@@ -205,8 +226,7 @@ func (l *loaded) bind(e models.Entry, o *Options) (*spec.Subject, error) {
 		return s, err
 	}
 	if e.Bind == nil {
-		all := names(append(RegisteredModels(), models.All()...), func(e models.Entry) string { return e.Name })
-		return nil, usagef("%s: the history names no model; choose one with --model: %s", l.raw.Path, strings.Join(all, ", "))
+		return nil, usagef("%s: %w; choose one with --model", l.raw.Path, errNoModel)
 	}
 	how := modelOptions(l.raw)
 	how.Recording = l.unfiltered

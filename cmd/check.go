@@ -57,6 +57,7 @@ func (a *app) checkCommand() *cobra.Command {
 		Use:   "check FILE...",
 		Short: "Check histories against a consistency level",
 		Example: `  pinyon check history.jsonl                      # model and level from the file's header
+  pinyon check store/latest                       # a Jepsen or Maelstrom run
   pinyon check history.edn --model cas-register --init 0
   pinyon check run.jsonl --model kv --level sequential --oracle etcd
   pinyon check *.jsonl --expect consistent --json
@@ -66,7 +67,8 @@ func (a *app) checkCommand() *cobra.Command {
 level. The exit status is the verdict (see pinyon help exit-codes).
 
 Flags override the file's header, which overrides the defaults of the format
-(see pinyon help formats) and of the model.`,
+(see pinyon help formats) and of the model. If neither names a model, it is
+inferred from the operations and from the folder of a Jepsen or Maelstrom run.`,
 		Args: args(cobra.MinimumNArgs(1), "at least one file"),
 		RunE: func(cmd *cobra.Command, files []string) error {
 			if err := f.parse(cmd); err != nil {
@@ -103,7 +105,7 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.SortFlags = false
 	f.readFlags.add(cmd)
-	fs.StringVar(&f.level, "level", "", "consistency level: a `NAME` from pinyon levels, a YAML file, or all (default: from the header, else linearizable)")
+	fs.StringVar(&f.level, "level", "", "consistency level: a `NAME` from pinyon levels, a YAML file, or all (default: from the header or a Jepsen folder, else linearizable)")
 	fs.StringArrayVar(&f.oracles, "oracle", nil, "order operations by their hints: a `NAME` from pinyon oracles, a YAML file, or none; repeatable (default: from the header)")
 	fs.StringArrayVar(&f.require, "require", nil, requireHelp)
 	f.split = word(fs, "split", "auto", "check keys separately if the level allows it", "auto", "never")

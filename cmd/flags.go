@@ -29,13 +29,13 @@ type readFlags struct {
 	nilRead, ties  *choice
 	order, failCas *choice
 	clockError     string
-	strict         bool
+	strict, async  bool
 	options        pinyon.Options // the result of parse
 }
 
 func (f *readFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
-	fs.Var(&f.model, "model", "model: a `NAME` from pinyon models, or a YAML file; repeat as 'KEYS=NAME' or 'op:OPERATIONS=NAME' for several (default: from the header)")
+	fs.Var(&f.model, "model", "model: a `NAME` from pinyon models, or a YAML file; repeat as 'KEYS=NAME' or 'op:OPERATIONS=NAME' for several (default: from the header, else inferred)")
 	fs.BoolVar(&f.together, "together", false, "merge the files, which are the logs of one run, into one history")
 	fs.StringSliceVar(&f.ignore, "ignore", nil, "leave out the operations with these `NAMES`, separated by commas")
 	fs.StringVar(&f.format, "format", "", "file format: a `NAME` from pinyon help formats (default: detected)")
@@ -48,6 +48,7 @@ func (f *readFlags) add(cmd *cobra.Command) {
 	f.failCas = word(fs, "fail-cas", "", "whether to drop a failed compare-and-set or check it as a read", "drop", "observe")
 	f.numeric = word(fs, "numeric", "exact", "whether 1 and 1.0 are different or equal", "exact", "equal")
 	fs.StringVar(&f.clockError, "clock-error", "", "maximum difference between two clocks, or step back of one: a `DURATION` such as 5ms")
+	fs.BoolVar(&f.async, "async", false, "accept a client with several calls in flight")
 	fs.BoolVar(&f.strict, "strict", false, "reject a process that continues after a pending operation")
 }
 
@@ -69,7 +70,7 @@ func (f *readFlags) parse(cmd *cobra.Command) (err error) {
 	o := &f.options
 	*o = pinyon.Options{
 		Model: f.model.String(), Ignore: f.ignore, InitUnknown: f.init == "unknown",
-		Format: f.format, Map: f.mapping, Keyed: f.keyed.value, Order: f.order.value, Strict: f.strict,
+		Format: f.format, Map: f.mapping, Keyed: f.keyed.value, Order: f.order.value, Strict: f.strict, Async: f.async,
 		Stdin: cmd.InOrStdin(), NilRead: f.nilRead.value, FailCas: f.failCas.value, Ties: f.ties.value,
 	}
 	if f.numeric.value == "equal" { // the default must not override a proof's rule
