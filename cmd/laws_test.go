@@ -27,7 +27,7 @@ var (
 	meaningFlags = map[string][]string{
 		"level": nil, "init": {"unknown", "unknown", "0", "null", "{}"}, "nil-read": {"unknown", "absent"}, "ties": {"precede"}, "order": {"time"},
 		"fail-cas": {"observe"}, "numeric": {"equal"}, "clock-error": {"3ms"}, "strict": {""}, "key": {"x", "y"}, "ignore": {"read,get", "*"},
-		"oracle": {"none", "etcd"}, "require": {"ok > 3", "ok during faults"}, "max-states": {"1", "4"}, "keyed": {"yes"}, "together": {""},
+		"oracle": {"none", "etcd"}, "require": {"ok > 3", "ok during faults"}, "max-states": {"1", "4"}, "keyed": {"yes"}, "together": {""}, "async": {""},
 		"model": {"register", "kv", "queue", "x=kv"}, "map": {"op.read=get"}, "expect": {"violation"},
 	}
 	// methodFlags only choose how to work, and what to write.

@@ -77,8 +77,7 @@ func isMessageID(out history.Value) bool {
 
 // queueAnalysis is analysis for a queue whose enqueues may return message ids.
 func queueAnalysis(a Analysis, ops []operation[QueueIn, dequeued], judge func(*object[QueueIn, dequeued])) Analysis {
-	a = analysis(a, ops, judge)
-	run := a.Run
+	a = analysis(a, ops, nil)
 	a.Run = func(h *history.Raw, o Options) (*Result, error) {
 		r, names := reading{h: h}, binder[QueueIn, dequeued]{ops: ops}
 		err := ignoreMessageIDs("enqueue")(&r, func(i int) string {
@@ -90,7 +89,13 @@ func queueAnalysis(a Analysis, ops []operation[QueueIn, dequeued], judge func(*o
 		if err != nil {
 			return nil, err
 		}
-		return run(r.h, o)
+		batches := len(findBatches(r.h, o)) > 0 // on one key shows what a dequeue can do on all
+		return analysis(Analysis{Name: a.Name}, ops, func(b *object[QueueIn, dequeued]) {
+			for _, i := range b.ops {
+				b.Ops[i].Out.batch = batches && !b.known(i)
+			}
+			judge(b)
+		}).Run(r.h, o)
 	}
 	return a
 }

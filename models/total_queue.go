@@ -13,7 +13,7 @@ type taken = List[history.Value]
 // dequeued is what a dequeue or drain took from a queue.
 type dequeued struct {
 	elems []history.Value
-	batch bool // a dequeue returned a list of them
+	batch bool // a dequeue returned a list of them, or may have
 }
 
 // totalQueue is Jepsen's total-queue: what goes in comes out, at least once.

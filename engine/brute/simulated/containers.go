@@ -16,7 +16,7 @@ func containers() []*Store {
 	return []*Store{
 		perKey(Store{Model: "queue", fault: twice("enqueue", "dequeue")}, container(front, "enqueue", "dequeue", "peek")),
 		perKey(Store{Model: "queue", Variant: "batches", Inferred: true, reliable: true, fault: twice("enqueue", "dequeue")}, batching),
-		perKey(Store{Model: "total-queue", Variant: "batches", last: onBothKeys("drain"), fault: lost}, batching),
+		perKey(Store{Model: "total-queue", Variant: "batches", last: append([]step{{"dequeue", keyX}}, onBothKeys("drain")...), fault: lost}, batching),
 		perKey(Store{Model: "stack", fault: twice("push", "pop")}, container(back, "push", "pop", "peek")),
 		perKey(Store{Model: "priority-queue", fault: twice("insert", "poll")}, container(greatest, "insert", "poll", "peek")),
 		perKey(Store{Model: "unordered-queue", fault: twice("enqueue", "dequeue")}, container(anyOne, "enqueue", "dequeue", "peek")),

@@ -133,7 +133,8 @@ type leaseState struct {
 
 func (l lease) next(s *leaseState, c *client) call {
 	holds := func() bool { return s.holder == c.id+1 && c.now() <= s.expiry }
-	k := call{f: c.oneOf("acquire", "acquire", "renew", "release", "write")}
+	// A call from before its client had a name must not act on a later, named lease.
+	k := call{f: c.oneOf("acquire", "acquire", "renew", "release", "write"), local: c.style%2 == 0 && s.tokens[c.id] == 0}
 	switch token := s.tokens[c.id]; {
 	case k.f == "renew":
 		k.do = func() string {
