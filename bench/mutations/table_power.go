@@ -8,8 +8,8 @@ func init() {
 	}
 	add([]mutation{
 		disk("Power: an fsync makes contents durable.", "handle", `h.disk.forget(st.Ino)`, ``),
-		disk("Power: an fsync makes names durable.", "handle", `h.disk.commit()`, ``),
-		disk("Power: so does the fsync of a directory.", "node", `f.disk.commit()`, ``),
+		disk("Power: an fsync makes names durable.", "handle", `h.disk.syncNames(st.Ino)`, ``),
+		disk("Power: so does the fsync of a directory.", "handle", `h.disk.syncNames(h.inode)`, ``),
 		disk("Power: a page is saved before its first change only.", "dirty", `if f.pages[at] != nil {`, `if false {`),
 		disk("Power: truncated pages come back.", "node", `int64(size), math.MaxInt64)`, `int64(size), math.MinInt64)`),
 		disk("Power: names are restored newest first.", "disk", `slices.Backward(d.journal)`, `slices.All(d.journal)`),

@@ -26,6 +26,7 @@ func (d *Disk) touch(fd int, from, to int64) (*dirtyFile, error) {
 	if err := syscall.Fstat(fd, &st); err != nil {
 		return nil, err
 	}
+	d.writes++
 	f := d.files[st.Ino]
 	if f == nil {
 		own, err := unix.FcntlInt(uintptr(fd), unix.F_DUPFD_CLOEXEC, 0)

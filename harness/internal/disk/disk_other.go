@@ -5,13 +5,16 @@ package disk
 import "errors"
 
 // Disk is not available on this system.
-type Disk struct{}
+type Disk struct{ Strict bool }
 
 // New always fails.
 func New(string) (*Disk, error) { return nil, errors.New("power failures require Linux") }
 
 // Sync does nothing.
 func (*Disk) Sync() {}
+
+// Writes is always 0.
+func (*Disk) Writes() int64 { return 0 }
 
 // PowerOff always fails.
 func (*Disk) PowerOff() (int64, error) { return 0, errors.ErrUnsupported }

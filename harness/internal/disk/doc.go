@@ -9,6 +9,10 @@
 //     file or directory, because each sync commits the whole journal.
 //   - Owners, modes and times are not rolled back.
 //
+// A strict disk promises only what fsync(2) does: the names in a directory are as they
+// were at the last sync of that directory. A rename between two directories stays
+// atomic, so a sync of either makes it durable, with all changes of names before it.
+//
 // The mount exists only in the mount namespace of a child process and disappears
 // with it. The parent serves the mount but never sees it, so it cannot deadlock on
 // its own file system, and unsynced writes stay unsynced from one child to the next.

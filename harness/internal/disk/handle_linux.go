@@ -76,7 +76,29 @@ func (h *handle) Fsync(context.Context, uint32) syscall.Errno {
 	}
 	h.disk.mutex.Lock()
 	h.disk.forget(st.Ino)
-	h.disk.commit()
+	h.disk.syncNames(st.Ino)
 	h.disk.mutex.Unlock()
 	return fs.ToErrno(syscall.Fdatasync(h.fd))
+}
+
+// listing is what the loopback file system does with an open directory.
+type listing interface {
+	fs.FileReaddirenter
+	fs.FileSeekdirer
+	fs.FileReleasedirer
+}
+
+// dirHandle is an open directory.
+type dirHandle struct {
+	listing
+	disk  *Disk
+	inode uint64
+}
+
+// Fsyncdir implements fs.FileFsyncdirer.
+func (h *dirHandle) Fsyncdir(context.Context, uint32) syscall.Errno {
+	h.disk.mutex.Lock()
+	defer h.disk.mutex.Unlock()
+	h.disk.syncNames(h.inode)
+	return 0
 }

@@ -91,7 +91,7 @@ func (d *Disk) serve(device int) error {
 	cached := 100 * time.Millisecond // how long a change made outside the mount may go unseen
 	options := &fs.Options{EntryTimeout: &cached, AttrTimeout: &cached, NullPermissions: true, MountOptions: fuse.MountOptions{
 		MaxWrite: maxTransfer, DisableXAttrs: true, DisableSplice: true, Logger: log.New(io.Discard, "", 0)}}
-	files := fileSystem{fs.NewNodeFS(&node{root.(*fs.LoopbackNode), d}, options), d}
+	files := fs.NewNodeFS(&node{root.(*fs.LoopbackNode), d}, options)
 	server, err := fuse.NewServer(files, fmt.Sprint("/dev/fd/", device), &options.MountOptions)
 	if err != nil {
 		return err

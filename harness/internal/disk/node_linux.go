@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"path/filepath"
+	"slices"
 	"syscall"
 
 	"github.com/hanwen/go-fuse/v2/fs"
@@ -25,26 +26,29 @@ func (n *node) WrapChild(_ context.Context, child fs.InodeEmbedder) fs.InodeEmbe
 
 func (n *node) path(name string) string { return filepath.Join(n.disk.dir, n.Path(n.Root()), name) }
 
-// change journals an operation that creates, replaces or removes a name in n.
-// When it is undone, first runs before the name's old file is put back.
-func (n *node) change(name string, do func() syscall.Errno, first ...func() error) syscall.Errno {
+// change journals an operation that creates, replaces or removes a name in n. A
+// rename also gives the directory that it takes a name from.
+func (n *node) change(name string, do func(*change) syscall.Errno, from ...string) syscall.Errno {
 	d := n.disk
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
-	putBack, err := d.preserve(n.path(name))
-	if err != nil {
-		return fs.ToErrno(err)
-	}
-	errno := do()
+	c, err := d.begin(name, append([]string{n.path("")}, from...)...)
+	errno := fs.ToErrno(err)
 	if errno == 0 {
-		d.journal = append(append(d.journal, putBack), first...)
+		errno = do(c)
 	}
-	return errno
+	if errno != 0 {
+		d.settle(c)
+		return errno
+	}
+	d.journal = append(d.journal, c)
+	d.writes++
+	return 0
 }
 
 // add is change for an operation that returns a new child.
 func (n *node) add(name string, do func() (*fs.Inode, syscall.Errno)) (child *fs.Inode, errno syscall.Errno) {
-	errno = n.change(name, func() syscall.Errno {
+	errno = n.change(name, func(*change) syscall.Errno {
 		child, errno = do()
 		return errno
 	})
@@ -53,7 +57,7 @@ func (n *node) add(name string, do func() (*fs.Inode, syscall.Errno)) (child *fs
 
 // Create implements fs.NodeCreater.
 func (n *node) Create(ctx context.Context, name string, flags, mode uint32, out *fuse.EntryOut) (child *fs.Inode, file fs.FileHandle, _ uint32, errno syscall.Errno) {
-	errno = n.change(name, func() syscall.Errno {
+	errno = n.change(name, func(*change) syscall.Errno {
 		child, file, _, errno = n.LoopbackNode.Create(ctx, name, underlyingFlags(flags), mode, out)
 		return errno
 	})
@@ -93,25 +97,39 @@ func (n *node) Link(ctx context.Context, target fs.InodeEmbedder, name string, o
 
 // Unlink implements fs.NodeUnlinker.
 func (n *node) Unlink(ctx context.Context, name string) syscall.Errno {
-	return n.change(name, func() syscall.Errno { return n.LoopbackNode.Unlink(ctx, name) })
+	return n.change(name, func(*change) syscall.Errno { return n.LoopbackNode.Unlink(ctx, name) })
 }
 
 // Rmdir implements fs.NodeRmdirer.
 func (n *node) Rmdir(ctx context.Context, name string) syscall.Errno {
-	return n.change(name, func() syscall.Errno { return n.LoopbackNode.Rmdir(ctx, name) })
+	return n.change(name, func(*change) syscall.Errno { return n.LoopbackNode.Rmdir(ctx, name) })
 }
 
 // Rename implements fs.NodeRenamer. Undoing an exchange is another exchange, after
 // which putting the target back changes nothing.
 func (n *node) Rename(_ context.Context, name string, newParent fs.InodeEmbedder, newName string, flags uint32) syscall.Errno {
 	parent := newParent.(*node)
-	from, to := n.path(name), parent.path(newName)
 	rename := func(from, to string, flags uint32) error {
 		return unix.Renameat2(unix.AT_FDCWD, from, unix.AT_FDCWD, to, uint(flags))
 	}
-	return parent.change(newName,
-		func() syscall.Errno { return fs.ToErrno(rename(from, to, flags)) },
-		func() error { return rename(to, from, flags&unix.RENAME_EXCHANGE) })
+	return parent.change(newName, func(c *change) syscall.Errno {
+		to, from := c.folders[0], c.folders[1]
+		c.undo = slices.Insert(c.undo, 0, func() error { return rename(to.path(newName), from.path(name), flags&unix.RENAME_EXCHANGE) })
+		return fs.ToErrno(rename(from.path(name), to.path(newName), flags))
+	}, n.path(""))
+}
+
+// OpendirHandle implements fs.NodeOpendirHandler.
+func (n *node) OpendirHandle(ctx context.Context, flags uint32) (fs.FileHandle, uint32, syscall.Errno) {
+	var st syscall.Stat_t
+	if err := syscall.Stat(n.path(""), &st); err != nil {
+		return nil, 0, fs.ToErrno(err)
+	}
+	dir, _, errno := n.LoopbackNode.OpendirHandle(ctx, flags)
+	if errno != 0 {
+		return nil, 0, errno
+	}
+	return &dirHandle{dir.(listing), n.disk, st.Ino}, 0, 0
 }
 
 // Setattr implements fs.NodeSetattrer.
@@ -132,18 +150,4 @@ func (n *node) Setattr(ctx context.Context, file fs.FileHandle, in *fuse.SetAttr
 		return fs.ToErrno(err)
 	}
 	return n.LoopbackNode.Setattr(ctx, file, in, out)
-}
-
-// fileSystem adds the one operation that go-fuse does not route through a node.
-type fileSystem struct {
-	fuse.RawFileSystem
-	disk *Disk
-}
-
-// FsyncDir commits the journal.
-func (f fileSystem) FsyncDir(<-chan struct{}, *fuse.FsyncIn) fuse.Status {
-	f.disk.mutex.Lock()
-	defer f.disk.mutex.Unlock()
-	f.disk.commit()
-	return fuse.OK
 }
