@@ -10,40 +10,46 @@ const ms = time.Millisecond
 
 // planner collects the steps of a schedule.
 type planner struct {
-	t     Topology
-	dice  *dice
-	begin time.Duration // faults may begin
-	end   time.Duration // faults have ended
-	unit  time.Duration
-	steps []Step
+	t        Topology
+	dice     *dice
+	begin    time.Duration // faults may begin
+	end      time.Duration // faults have ended
+	unit     time.Duration
+	failover time.Duration // of the store
+	steps    []Step
 }
 
 // rhythm is how long faults and the pauses between them last, in hundredths of
 // a unit, from and to.
-type rhythm struct{ fault, pause [2]int }
+type rhythm struct {
+	fault, pause [2]int
+	failovers    [2]int // added to each fault and each pause, in hundredths of a failover
+}
 
 var (
-	steady = rhythm{[2]int{80, 200}, [2]int{50, 100}}
-	brief  = rhythm{[2]int{20, 50}, [2]int{20, 50}}
-	rapid  = rhythm{[2]int{45, 60}, [2]int{30, 50}}
-	dense  = rhythm{[2]int{50, 160}, [2]int{20, 80}}
-	sparse = rhythm{[2]int{50, 160}, [2]int{60, 200}}
-	outage = rhythm{[2]int{20, 50}, [2]int{80, 200}} // what is lost must have been written between two
+	steady = rhythm{[2]int{80, 200}, [2]int{50, 100}, [2]int{100, 50}}
+	brief  = rhythm{[2]int{20, 50}, [2]int{20, 50}, [2]int{}}
+	rapid  = rhythm{[2]int{45, 60}, [2]int{30, 50}, [2]int{100, 0}}
+	dense  = rhythm{[2]int{50, 160}, [2]int{20, 80}, [2]int{100, 50}}
+	sparse = rhythm{[2]int{50, 160}, [2]int{60, 200}, [2]int{100, 100}}
+	outage = rhythm{[2]int{20, 50}, [2]int{80, 200}, [2]int{0, 150}} // what is lost must have been written between two
 )
 
 // newPlanner lays out the time of a run: the unit is an eighth of it up to 8
-// seconds, and grows slowly from there, up to 4 seconds.
-func newPlanner(s Schedule) *planner {
-	unit := s.Duration / 8
-	if s.Duration > 8*time.Second {
-		unit = min(4*time.Second, time.Second+(s.Duration-8*time.Second)/32)
+// seconds, and grows slowly from there, up to 4 seconds. Time that was added for
+// failovers does not make it grow.
+func newPlanner(s Schedule, failover time.Duration) *planner {
+	unit := min(s.Duration/8, time.Second)
+	if spare := s.Duration - Failovers*failover - 8*time.Second; spare > 0 {
+		unit = min(4*time.Second, time.Second+spare/32)
 	}
 	return &planner{
-		t:     s.Topology,
-		dice:  newDice(s.Seed, "plan "+s.Profile),
-		begin: (s.Duration/10 + ms - 1).Truncate(ms),
-		end:   (s.Duration - s.Duration/10).Truncate(ms),
-		unit:  unit,
+		t:        s.Topology,
+		dice:     newDice(s.Seed, "plan "+s.Profile),
+		begin:    (s.Duration/10 + ms - 1).Truncate(ms),
+		end:      (s.Duration - s.Duration/10).Truncate(ms),
+		unit:     unit,
+		failover: failover.Truncate(ms),
 	}
 }
 
@@ -58,16 +64,18 @@ func (p *planner) draw(r [2]int) time.Duration {
 }
 
 // fill lays faults one after the other over the time there is. A last one that
-// would end too late is shortened, or left out when it would get too short.
+// would end too late is shortened, or left out when it would get too short. If the
+// run has no room for a failover, its only fault lasts as long as it can.
 func (p *planner) fill(r rhythm, fault func(at, length time.Duration)) {
 	at := p.begin + p.dice.between(0, p.share(r.pause[0]), ms)
-	for {
-		length := min(p.draw(r.fault), p.end-at)
-		if length < p.share(r.fault[0]) {
+	longer := func(i int) time.Duration { return (p.failover * time.Duration(r.failovers[i]) / 100).Truncate(ms) }
+	for least := p.share(r.fault[0]); ; least = p.share(r.fault[0]) + longer(0) {
+		length := min(p.draw(r.fault)+longer(0), p.end-at)
+		if length < least {
 			return
 		}
 		fault(at, length)
-		at += length + p.draw(r.pause)
+		at += length + p.draw(r.pause) + longer(1)
 	}
 }
 
@@ -286,7 +294,8 @@ func (p *planner) clock() {
 	p.fill(steady, func(at, length time.Duration) {
 		node := p.skew(at, length)
 		if turn++; turn%2 == 0 && len(p.t.Nodes) > 1 {
-			p.links(at+(length/5).Truncate(ms), (length * 3 / 5).Truncate(ms), Drop, Both, around(node))
+			spare := max(length-p.failover, min(length, p.share(50)))
+			p.links(at+(spare/5).Truncate(ms), length-spare+(spare*3/5).Truncate(ms), Drop, Both, around(node))
 		}
 	})
 }

@@ -111,7 +111,7 @@ func TestOnlySomeProfilesTouchClients(t *testing.T) {
 			for _, step := range s.Steps {
 				if slices.ContainsFunc(step.Links, func(l Link) bool { return strings.HasPrefix(l.From, "c") }) {
 					touched++
-					longest = max(longest, float64(step.For)/float64(newPlanner(s).unit))
+					longest = max(longest, float64(step.For)/float64(newPlanner(s, 0).unit))
 				}
 			}
 		})

@@ -74,6 +74,18 @@ const shortest = 100 * time.Millisecond
 // It is an error when there is no such profile, the topology is malformed or too
 // small for the profile, or d is too short.
 func Plan(name string, seed uint64, t Topology, d time.Duration) (Schedule, error) {
+	return PlanFailover(name, seed, t, d, 0)
+}
+
+// Failovers is how many times its failover a run must be lengthened, to keep about as
+// many faults as it would have had.
+const Failovers = 6
+
+// PlanFailover is Plan for a store that needs so long to replace a lost leader. Faults
+// last that much longer, and so leave time to test what follows. The exceptions are
+// those that are meant to be brief (flaky, hammer), and those of kill-all and power,
+// after which the store is given time to recover instead.
+func PlanFailover(name string, seed uint64, t Topology, d, failover time.Duration) (Schedule, error) {
 	s := Schedule{Version: version, Profile: name, Seed: seed, Topology: t, Duration: d}
 	i := slices.IndexFunc(profiles, func(p profile) bool { return p.Name == name })
 	switch {
@@ -92,7 +104,7 @@ func Plan(name string, seed uint64, t Topology, d time.Duration) (Schedule, erro
 	if len(t.Nodes) < profiles[i].nodes {
 		return s, fmt.Errorf("faultnet: plan %s: %d node; expected at least %d", name, len(t.Nodes), profiles[i].nodes)
 	}
-	p := newPlanner(s)
+	p := newPlanner(s, max(0, failover))
 	profiles[i].plan(p)
 	if len(p.steps) == 0 && name != "none" {
 		return s, fmt.Errorf("faultnet: plan %s: nothing to break; expected more nodes, or a client", name)
