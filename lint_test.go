@@ -65,7 +65,7 @@ var imports = []struct {
 	{"harness/adapter", nil},
 	{"harness/adapter/example", []string{"harness/adapter"}},
 	{"kvstores/catalog", []string{"harness/adapter"}},
-	{"harness", []string{".", "consistency", "engine/history", "engine/spec", "faultnet", "harness/adapter", "harness/internal/disk", "kvstores"}},
+	{"harness", []string{".", "consistency", "consistency/report", "engine/history", "engine/spec", "faultnet", "harness/adapter", "harness/internal/disk", "kvstores", "models"}},
 	{"harness/simulate", []string{".", "consistency", "engine/govalue", "engine/history"}},
 	{"docs", nil},
 	{"cmd", []string{".", "docs", "bench/gen", "bench/usage", "consistency", "consistency/report", "consistency/report/page", "engine/history", "engine/history/importers", "engine/history/strictyaml", "engine/history/suggest", "engine/order", "engine/spec", "engine/verify", "faultnet", "harness", "harness/adapter", "harness/simulate", "kvstores", "kvstores/catalog", "models", "oracles"}},

@@ -17,7 +17,6 @@ import (
 	"pinyon"
 	"pinyon/consistency"
 	"pinyon/consistency/report"
-	"pinyon/engine/spec"
 )
 
 // checkFlags are the flags of check beside those of reading.
@@ -201,6 +200,7 @@ func (a *app) check(ctx context.Context, f *checkFlags, files []string) error {
 	tally := &tally{}
 	for i, path := range files {
 		in := a.checkFile(ctx, f, path)
+		noteRunVerdict(&in)
 		ins = append(ins, in)
 		own := f.code(&in)
 		code = worse(code, own)
@@ -254,16 +254,7 @@ func writeJUnit(path string, ins []report.Input) error {
 }
 
 // code is the exit status of one file.
-func (f *checkFlags) code(in *report.Input) int {
-	if in.Err != nil {
-		return codeOf(in.Err)
-	}
-	if f.expect.value == "" {
-		return verdictCode(in.Verdict.Kind)
-	}
-	expected, _ := spec.ParseKind(f.expect.value) // Set let no other word in
-	return expectedCode(in.Verdict.Kind, expected)
-}
+func (f *checkFlags) code(in *report.Input) int { return inputCode(in, f.expect.value) }
 
 // text reports on one file. One of several gets a line, if it does not pass,
 // unless the flags ask for more.

@@ -21,7 +21,7 @@ func topics() []*cobra.Command {
 const exitCodesText = `All commands use the same exit statuses:
 
    0  consistent (or the verdict matches --expect)
-   1  violation
+   1  violation, or a node of a run exited by itself
    2  unknown: a budget ran out, or the check was interrupted
    3  vacuous: no result could have been wrong, or hints or times were missing
   64  usage error
@@ -38,7 +38,8 @@ nothing was. Interrupting sweep or bench skips the remaining cases and turns a
 status of 0 or 3 into 2.
 
 With --expect VERDICT, the status is 0 if every file has that verdict. Otherwise
-it is 2 for unknown, 3 for vacuous and 1 for the others. Errors keep their status.`
+it is 2 for unknown, 3 for vacuous and 1 for the others. Errors and crashes keep
+their status.`
 
 func formatsText() string {
 	var b strings.Builder

@@ -1,11 +1,8 @@
 package cmd
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -23,10 +20,7 @@ const runPage = "report.html"
 // aboutRun returns what a run's folder adds to its history; nothing for other paths.
 // flags, each NAME=VALUE, stand in for a missing run.yaml.
 func aboutRun(dir string, flags ...string) (o page.Options) {
-	if filepath.Base(dir) == "history.jsonl" {
-		dir = filepath.Dir(dir)
-	}
-	if !isFolder(dir) {
+	if dir = runFolder(dir); dir == "" {
 		return o
 	}
 	f, cmd := &runFlags{}, &cobra.Command{}
@@ -40,9 +34,13 @@ func aboutRun(dir string, flags ...string) (o page.Options) {
 		o.Store, o.Record = cmp.Or(f.store, f.target), strings.Join(append([]string{programName, "run"}, given(cmd)...), " ")
 		o.Facts = []page.Fact{{Name: "bug", Value: f.bug}, {Name: "load", Value: f.load()}}
 	}
-	if c := countFaults(dir); c.Planned > 0 {
-		o.Facts = append(o.Facts, page.Fact{Name: "faults", Value: fmt.Sprintf("%d planned, %d verified", c.Planned, c.Verified)})
-		o.Vacuous = (&harness.Summary{Faults: []harness.FaultCount{c}}).Vacuous()
+	if faults, _ := harness.ReadFaults(dir); faults != nil { // the verdict needs no page
+		o.Facts = append(o.Facts, faultFacts(faults)...)
+	}
+	if run, err := harness.ReadRun(dir); err == nil {
+		for _, c := range run.Crashes {
+			o.Facts = append(o.Facts, page.Fact{Name: "crash", Value: c.String()})
+		}
 	}
 	return o
 }
@@ -62,29 +60,30 @@ func (f *runFlags) load() string {
 	return text
 }
 
-// countFaults counts the faults of a run; none if their record is missing or damaged.
-func countFaults(dir string) (c harness.FaultCount) {
-	text, _ := os.ReadFile(filepath.Join(dir, "faults.jsonl"))
-	for line := range bytes.Lines(text) {
-		var e harness.Evidence
-		if json.Unmarshal(line, &e) != nil {
-			return harness.FaultCount{}
+// faultFacts count the faults of a run, and the operations that succeeded inside them.
+func faultFacts(faults []harness.Evidence) []page.Fact {
+	var verified int
+	var inside []string
+	for _, e := range faults {
+		if e.Verified {
+			verified++
 		}
-		if c.Planned++; e.Verified {
-			c.Verified++
+		if e.Inside != nil {
+			inside = append(inside, e.Inside.String())
 		}
 	}
-	return c
+	return []page.Fact{{Name: "faults", Value: fmt.Sprintf("%d planned, %d verified", len(faults), verified)},
+		{Name: "succeeded inside each", Value: strings.Join(inside, ", ")}}
 }
 
-// sweepPage writes the page of a run that a sweep keeps.
+// sweepPage writes the page and the verdict of a run that a sweep keeps.
 func (a *app) sweepPage(f *sweepFlags, k harness.Case, r *pinyon.Result) {
 	in, dir := &r.Report, filepath.Dir(r.Report.Path)
 	in.Repeat = programName + " check " + report.ShellWord(dir)
 	for _, q := range f.require {
 		in.Repeat += " --require " + report.ShellWord(q)
 	}
-	if err := a.savePage(filepath.Join(dir, runPage), in, aboutRun(dir, f.runFlags(k)...)); err != nil {
-		a.say("%v", err) // the verdict stands without it
+	if err := a.keepVerdict(in, dir, f.runFlags(k)...); err != nil {
+		a.say("%v", err) // the sweep has the verdict too
 	}
 }

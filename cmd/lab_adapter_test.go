@@ -19,7 +19,7 @@ func labExample(t *testing.T, program string) {
 	}
 	l := laboratory(t, program, "--target", "'"+adapter+"'", "--option", "reads=quorum", "--faults", "halves", "--duration", "4s", "--rate", "50")
 	code := l.status(time.Minute) // vacuous if a busy machine makes every probe late
-	if code != exitConsistent && code != exitVacuous || !regexp.MustCompile(`(?s)link +n\d to n\d.*: consistent`).MatchString(l.stdout.String()) {
+	if code != exitConsistent && code != exitVacuous || !regexp.MustCompile(`(?s)link +n\d to n\d.* consistent`).MatchString(l.stdout.String()) {
 		t.Errorf("exit status %d\n%s", code, &l.stdout)
 	}
 }

@@ -1,13 +1,11 @@
 package cmd
 
 import (
-	"bufio"
-	"bytes"
 	"context"
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -34,8 +32,8 @@ func (a *app) reportCommand() *cobra.Command {
   pinyon report runs/latest --as html > run.html
   pinyon report sweep/kvsplit-halves-seed1 --explain`,
 		Long: `Shows how the run in FOLDER (from pinyon run or sweep) was started and which
-faults took effect, then checks its history again. The exit status is the
-verdict (see pinyon help exit-codes).`,
+faults took effect, then checks its history again. The exit status is the run's
+verdict, which also depends on its crashes and faults (see pinyon help exit-codes).`,
 		Args: args(cobra.MinimumNArgs(1), "at least one run folder"),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			if err := f.parse(cmd); err != nil {
@@ -61,12 +59,20 @@ verdict (see pinyon help exit-codes).`,
 	return cmd
 }
 
-// requiredBy returns the --require flags with which a run was started.
-func requiredBy(dir string) []string {
-	f, cmd := &runFlags{}, &cobra.Command{}
-	f.add(cmd)
+// judgedAs returns flags that check the run in dir with its own --require and --budget,
+// unless others were given.
+func (f *reportFlags) judgedAs(dir string) *checkFlags {
+	run, cmd := &runFlags{}, &cobra.Command{}
+	run.add(cmd)
 	_ = again(cmd, dir) // older runs may have no recorded flags
-	return f.require
+	check := f.checkFlags
+	if check.require == nil {
+		check.options.Require = run.require
+	}
+	if cmd.Flags().Changed("budget") && !slices.Contains(f.set, "--budget") {
+		check.options.Budget = timeLimit(run.budget)
+	}
+	return &check
 }
 
 // ofCheck are flags of check that report has no use for.
@@ -83,18 +89,15 @@ func (a *app) report(ctx context.Context, f *reportFlags, dirs []string) error {
 	var ins []report.Input
 	code := exitConsistent
 	for i, dir := range dirs {
-		check := f.checkFlags
-		if check.require == nil {
-			check.options.Require = requiredBy(dir)
-		}
-		in := a.checkFile(ctx, &check, dir)
+		in := a.checkFile(ctx, f.judgedAs(dir), dir)
+		addRun(&in, dir)
 		ins = append(ins, in)
 		code = worse(code, f.code(&in))
 		switch {
 		case in.Err != nil:
 			a.exit(in.Err)
 		case f.as.value == "text":
-			if err := a.tellRun(dir, i > 0); err != nil {
+			if err := a.tellRun(dir, in.Run, i > 0); err != nil {
 				return err
 			}
 			if err := a.text(&f.checkFlags, &in, false); err != nil {
@@ -133,8 +136,8 @@ func isBundle(dir string) error {
 	return usagef("%s: not a run folder (no history.jsonl); use pinyon check for other histories", dir)
 }
 
-// tellRun says how the run was made, and what became of its faults.
-func (a *app) tellRun(dir string, gap bool) error {
+// tellRun says how the run was made, and what became of its faults and nodes.
+func (a *app) tellRun(dir string, facts *report.Run, gap bool) error {
 	if gap {
 		a.print("\n")
 	}
@@ -146,21 +149,14 @@ func (a *app) tellRun(dir string, gap bool) error {
 		}
 		a.print("run     %s\n", strings.Join(append([]string{programName, "run"}, given(run)...), " "))
 	}
-	path := filepath.Join(dir, "faults.jsonl")
-	text, err := os.ReadFile(path)
-	if err != nil { // a run without faults may lack it
-		return nil
-	}
-	lines := bufio.NewScanner(bytes.NewReader(text))
-	lines.Buffer(nil, len(text)+1)
-	for n := 1; lines.Scan(); n++ {
-		var e harness.Evidence
-		if err := json.Unmarshal(lines.Bytes(), &e); err != nil {
-			return malformedf("%s:%d: %v", path, n, err)
-		}
+	faults, err := harness.ReadFaults(dir)
+	for _, e := range faults {
 		a.print("fault   %s\n", faultWords(&e))
 	}
-	return nil
+	for _, c := range facts.Crashes {
+		a.print("%-8s%s; see %s\n", map[bool]string{false: "crash", true: "notice"}[c.Allowed], c, filepath.Join(dir, c.Log))
+	}
+	return err
 }
 
 // faultWords says of one fault what it hit, when, and whether it worked.
@@ -176,6 +172,9 @@ func faultWords(e *harness.Evidence) string {
 	}
 	if e.Error != "" {
 		text += ": " + e.Error
+	}
+	if e.Inside != nil {
+		text += "; succeeded inside it: " + e.Inside.String()
 	}
 	return text
 }

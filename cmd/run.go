@@ -35,6 +35,8 @@ type runFlags struct {
 	oracles, require                  []string
 	seed                              uint64
 	online, keepData, shrink          bool
+	allowCrashes, strictFsync         bool
+	repeats                           string // the folder of the run to repeat on the same store
 	budget                            time.Duration
 	expect                            *choice
 	set                               []string           // as they were given, for run.yaml
@@ -56,12 +58,16 @@ func (a *app) runCommand() *cobra.Command {
 		Long: `Starts a store's nodes with a proxy on every link, applies load and faults,
 records what the clients see, and checks the history against the store's claim.
 Each run gets its own folder under --out, with copies of its YAML files. A run
-is vacuous if faults were requested but none was verified.
+fails if a node exits by itself, and is vacuous if faults were requested but none
+was verified.
 
 To repeat an earlier run with the same flags, pass its folder as RUN.`,
 		Args: args(cobra.MaximumNArgs(1), "at most one earlier run"),
 		RunE: func(cmd *cobra.Command, runs []string) error {
 			if len(runs) == 1 {
+				if !cmd.Flags().Changed("store") && !cmd.Flags().Changed("target") {
+					f.repeats = runs[0]
+				}
 				if err := again(cmd, runs[0]); err != nil {
 					return err
 				}
@@ -75,6 +81,11 @@ To repeat an earlier run with the same flags, pass its folder as RUN.`,
 	return cmd
 }
 
+const (
+	strictFsyncHelp  = "in a power failure, lose file names unless their directory was synced, as fsync(2) allows"
+	allowCrashesHelp = "do not fail a run in which a node exits by itself"
+)
+
 func (f *runFlags) add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.SortFlags = false
@@ -87,7 +98,7 @@ func (f *runFlags) add(cmd *cobra.Command) {
 	fs.IntVar(&f.clients, "clients", 0, "use `N` clients, at least one per node (default: two per node)")
 	fs.IntVar(&f.keys, "keys", 0, "use `N` keys (default: 4, or the store's choice)")
 	fs.IntVar(&f.values, "values", 0, "write `N` distinct values (default: every value is unique)")
-	fs.DurationVar(&f.duration, "duration", 8*time.Second, "apply load for this `TIME`")
+	fs.DurationVar(&f.duration, "duration", 8*time.Second, "apply load for this `TIME`; a store that is slow to fail over, or a long --schedule, raises the default")
 	fs.IntVar(&f.ops, "ops", 0, "stop after `N` operations; 0 for no limit")
 	fs.Float64Var(&f.rate, "rate", 0, "`N` operations per second in total; 0 for no limit")
 	fs.DurationVar(&f.think, "think", 0, "`TIME` a client waits between operations")
@@ -95,6 +106,8 @@ func (f *runFlags) add(cmd *cobra.Command) {
 	fs.StringVar(&f.mix, "mix", "", "relative frequency of operations, e.g. `get=50,put=50`")
 	fs.StringVar(&f.faults, "faults", "none", "fault `PROFILE` (pinyon schedule lists them)")
 	fs.StringVar(&f.schedule, "schedule", "", "replay the faults in this schedule `FILE` or run folder")
+	fs.BoolVar(&f.strictFsync, "strict-fsync", false, strictFsyncHelp)
+	fs.BoolVar(&f.allowCrashes, "allow-crashes", false, allowCrashesHelp)
 	fs.Uint64Var(&f.seed, "seed", 1, "random seed `N` for load and faults")
 	fs.StringVar(&f.model, "model", "", "model `NAME` or YAML file (default: the store's claim)")
 	fs.StringVar(&f.level, "level", "", "level `NAME` or YAML file (default: the store's claim)")
@@ -128,7 +141,8 @@ func recorded(cmd *cobra.Command) (list []string) {
 // config makes the harness' configuration.
 func (f *runFlags) config() (c harness.Config, err error) {
 	c = harness.Config{Nodes: f.nodes, Clients: f.clients, Keys: f.keys, Values: f.values, Duration: f.duration, Ops: f.ops, Rate: f.rate,
-		Think: f.think, Timeout: f.timeout, Seed: f.seed, Faults: f.faults, Model: f.model, Level: f.level, Oracles: f.oracles, Online: f.online}
+		Think: f.think, Timeout: f.timeout, Seed: f.seed, Faults: f.faults, Model: f.model, Level: f.level, Oracles: f.oracles, Online: f.online,
+		StrictFsync: f.strictFsync, AllowCrashes: f.allowCrashes}
 	if f.mix != "" {
 		if c.Mix, err = harness.ParseMix(f.mix); err != nil {
 			return c, usagef("--mix: %v", err)
@@ -228,8 +242,8 @@ func (a *app) run(ctx context.Context, f *runFlags) (err error) {
 		f.keepData = true
 	}
 	code, bad := a.judge(f, &c, sum)
-	if err = errors.Join(err, bad); err != nil {
-		return &status{exitFailure, err}
+	if bad != nil || err != nil {
+		return &status{exitFailure, bad}
 	}
 	if code != exitConsistent {
 		return &status{code: code}
@@ -264,13 +278,11 @@ func (a *app) judge(f *runFlags, c *harness.Config, sum *harness.Summary) (int, 
 	// An interrupt ended the load; what was recorded is checked all the same,
 	// unless a second one comes, which ends the program.
 	in := a.decide(context.WithoutCancel(a.ctx), pinyon.CheckFile, sum.History, pinyon.Options{Budget: timeLimit(f.budget), Require: f.require}, flags).Report
-	if in.Err != nil {
-		return exitFailure, in.Err
+	if addRun(&in, c.Dir); in.Err != nil {
+		in.ErrCode = exitFailure
+		a.github([]report.Input{in}, func(*report.Input) int { return exitFailure })
 	}
-	if err := a.savePage(filepath.Join(c.Dir, runPage), &in, aboutRun(c.Dir)); err != nil {
-		a.say("%v", err) // the verdict stands without it
-	}
-	if err := writeVerdict(filepath.Join(c.Dir, "verdict.json"), in); err != nil {
+	if err := errors.Join(in.Err, a.keepVerdict(&in, c.Dir)); err != nil {
 		return exitFailure, err
 	}
 	sum.Print(a.stdout)
@@ -280,32 +292,15 @@ func (a *app) judge(f *runFlags, c *harness.Config, sum *harness.Summary) (int, 
 	if err := unwritten(report.Text(a.stdout, &in, textOptions("auto", a.stdout))); err != nil {
 		return exitFailure, err
 	}
-	kind := in.Verdict.Kind
-	f.violated = kind == spec.Violation
-	if why := sum.Vacuous(); why != "" && kind == spec.Consistent {
-		kind = spec.Vacuous
-		a.print("vacuous: %s\n", why)
-	}
-	if kind == spec.Consistent && !f.keepData {
+	f.violated = in.Verdict.Kind == spec.Violation
+	if inputCode(&in, "") == exitConsistent && !f.keepData && sum.Crashes == nil {
 		if err := harness.DropData(c.Dir); err != nil {
 			a.say("%v", err)
 		}
 	}
 	a.print("kept in     %s\n", c.Dir)
 	a.print("again       %s run %s\n", programName, report.ShellWord(c.Dir))
-	code := verdictCode(kind)
-	if f.expect.value != "" {
-		expected, _ := spec.ParseKind(f.expect.value)
-		code = expectedCode(kind, expected)
-	}
+	code := inputCode(&in, f.expect.value)
 	a.github([]report.Input{in}, func(*report.Input) int { return code })
 	return code, nil
-}
-
-func writeVerdict(path string, in report.Input) error {
-	file, err := os.Create(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(report.JSON(file, []report.Input{in}), file.Close())
 }

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"pinyon"
+	"pinyon/faultnet"
 	"pinyon/harness"
 	"pinyon/kvstores"
 )
@@ -56,6 +58,7 @@ func (f *runFlags) fits(c *harness.Config) error {
 	if err != nil {
 		return fmt.Errorf("the claim of %s: %w", claim.Name, err)
 	}
+	f.fitDuration(c)
 	err = c.Vain()
 	switch {
 	case err == nil:
@@ -66,6 +69,30 @@ func (f *runFlags) fits(c *harness.Config) error {
 		return usagef("--schedule %s: %v", f.schedule, err)
 	}
 	return usagef("--faults %s: %s", f.faults, strings.TrimPrefix(err.Error(), "faultnet: plan "+f.faults+": "))
+}
+
+// fitDuration settles the duration, now that the store is known. A run that is repeated
+// keeps its schedule, even if its store declares another failover by now.
+func (f *runFlags) fitDuration(c *harness.Config) {
+	if f.repeats != "" && c.Schedule == nil {
+		c.Schedule = f.savedSchedule(c)
+	}
+	if d := c.FitDuration(f.duration); !f.given("duration") && d != f.duration {
+		f.duration, c.Duration, f.set = d, d, append(f.set, "duration="+d.String())
+	}
+}
+
+// savedSchedule returns the schedule of the run to repeat, if the flags ask for that one
+// and planning it again might give another.
+func (f *runFlags) savedSchedule(c *harness.Config) *faultnet.Schedule {
+	claim := c.Target.Claim()
+	s, err := loadSchedule(filepath.Join(cmp.Or(runFolder(f.repeats), filepath.Dir(f.repeats)), "schedule.jsonl"))
+	nodes := cmp.Or(c.Nodes, claim.Nodes, 3)
+	if err != nil || claim.Failover == 0 || s.Profile != f.faults || s.Seed != f.seed || s.Duration != f.duration ||
+		len(s.Topology.Nodes) != nodes || len(s.Topology.Clients) != cmp.Or(c.Clients, 2*nodes) {
+		return nil
+	}
+	return s
 }
 
 // resolveForRun loads what a run will be checked against.

@@ -11,7 +11,7 @@ import (
 
 func (a *app) scheduleCommand() *cobra.Command {
 	var nodes, clients int
-	var duration time.Duration
+	var duration, failover time.Duration
 	var seed uint64
 	var faults string
 	c := &cobra.Command{
@@ -22,7 +22,7 @@ func (a *app) scheduleCommand() *cobra.Command {
   pinyon run --store kvraft --schedule cuts.jsonl`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one profile"),
 		ValidArgsFunction: completeOne(profileNames),
-		RunE: func(_ *cobra.Command, names []string) error {
+		RunE: func(cmd *cobra.Command, names []string) error {
 			if faults != "" {
 				if len(names) > 0 && names[0] != faults {
 					return usagef("two profiles, %s and --faults %s; specify one", names[0], faults)
@@ -46,7 +46,13 @@ func (a *app) scheduleCommand() *cobra.Command {
 			if nodes < 1 || clients < nodes {
 				return usagef("%d clients for %d nodes: every node needs at least one", clients, nodes)
 			}
-			s, err := faultnet.Plan(names[0], seed, harness.Topology(nodes, clients), duration)
+			if failover < 0 || failover > time.Hour {
+				return usagef("--failover %v: expected up to an hour", failover)
+			}
+			if !cmd.Flags().Changed("duration") && names[0] != "none" {
+				duration += faultnet.Failovers * failover
+			}
+			s, err := faultnet.PlanFailover(names[0], seed, harness.Topology(nodes, clients), duration, failover)
 			if err != nil {
 				return usagef("%v%s", err, didYouMean(names[0], profileNames(), "pinyon schedule lists them"))
 			}
@@ -57,6 +63,7 @@ func (a *app) scheduleCommand() *cobra.Command {
 	c.Flags().IntVar(&nodes, "nodes", 3, "use `N` nodes")
 	c.Flags().IntVar(&clients, "clients", 0, "use `N` clients (default: two per node)")
 	c.Flags().DurationVar(&duration, "duration", 8*time.Second, "`TIME` the run lasts")
+	c.Flags().DurationVar(&failover, "failover", 0, "lengthen the faults and the default duration for a store that needs this `TIME` to fail over")
 	c.Flags().Uint64Var(&seed, "seed", 1, "random seed `N`")
 	return c
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -94,12 +95,19 @@ func (a *app) describeTarget(ctx context.Context, target string) error {
 	}
 	c := t.Claim()
 	a.print("%s\n\n", c.Name)
-	a.claim(adapter.Claim{Model: c.Model, Level: c.Level, Oracles: c.Oracles, Ops: c.Ops, Options: c.Options})
+	a.claim(adapter.Claim{Model: c.Model, Level: c.Level, Oracles: c.Oracles, Ops: c.Ops, Options: c.Options,
+		FailoverMS: c.Failover.Milliseconds(), AllowCrashes: c.AllowCrashes})
 	return t.(harness.Closer).Close()
 }
 
 // claim prints an adapter's claim, any further rows, and its options.
 func (a *app) claim(c adapter.Claim, more ...[2]string) {
+	if c.FailoverMS > 0 {
+		more = append(more, [2]string{"failover", (time.Duration(c.FailoverMS) * time.Millisecond).String()})
+	}
+	if c.AllowCrashes {
+		more = append(more, [2]string{"crashes", "allowed"})
+	}
 	a.list(append([][2]string{{"model", c.Model}, {"claim", claimText(cmp.Or(c.Level, "the model's default"), c.Oracles...)},
 		{"operations", strings.Join(c.Ops, ", ")}}, more...))
 	var rows [][2]string

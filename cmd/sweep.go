@@ -22,22 +22,23 @@ import (
 
 // sweepFlags are those of `pinyon sweep`.
 type sweepFlags struct {
-	stores, faults, options  []string
-	bug, seeds, shard, out   string
-	clients, keys, parallel  int
-	rate                     float64
-	duration, budget         time.Duration
-	require                  []string
-	level, mix               string
-	target, server           string
-	nodes                    int
-	timeout                  time.Duration
-	online, shrink, keepData bool
-	expect                   *choice
+	stores, faults, options   []string
+	bug, seeds, shard, out    string
+	clients, keys, parallel   int
+	rate                      float64
+	duration, budget          time.Duration
+	require                   []string
+	level, mix                string
+	target, server            string
+	nodes                     int
+	timeout                   time.Duration
+	online, shrink, keepData  bool
+	allowCrashes, strictFsync bool
+	expect                    *choice
 
-	rateGiven, budgetGiven bool
-	swept                  map[string]sweptStore // by name
-	definitions            pinyon.Definitions    // of level
+	rateGiven, budgetGiven, durationGiven bool
+	swept                                 map[string]sweptStore // by name
+	definitions                           pinyon.Definitions    // of level
 }
 
 func (a *app) sweepCommand() *cobra.Command {
@@ -53,13 +54,14 @@ func (a *app) sweepCommand() *cobra.Command {
 		Long: `Runs every combination of store, profile and seed, in parallel, and appends each
 result to OUT/results.jsonl. Runs that did not pass keep their folder in OUT, for
 pinyon check and pinyon run. The verdict of a sweep is violation if any run finds
-one, and consistent only if every run passes.
+one, and consistent only if every run passes. A run fails if a node exits by itself.
 
 To resume an interrupted sweep, use the same --out and the settings recorded in
 OUT/settings.json.`,
 		Args: args(cobra.NoArgs, "no arguments"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			f.rateGiven, f.budgetGiven = cmd.Flags().Changed("rate"), cmd.Flags().Changed("budget")
+			f.durationGiven = cmd.Flags().Changed("duration")
 			return a.sweep(cmd.Context(), f)
 		},
 	}
@@ -71,13 +73,15 @@ OUT/settings.json.`,
 	fs.StringVar(&f.server, "server", "", "`PATH` of a real store's server (default: search for it)")
 	fs.StringVar(&f.target, "target", "", "adapter `PROGRAM` for any other store, with its arguments; started once per run")
 	fs.StringSliceVar(&f.faults, "faults", []string{"none"}, "fault `PROFILES`, or all")
+	fs.BoolVar(&f.strictFsync, "strict-fsync", false, strictFsyncHelp)
+	fs.BoolVar(&f.allowCrashes, "allow-crashes", false, allowCrashesHelp)
 	fs.StringVar(&f.seeds, "seeds", "1-10", "range of seeds, `FROM-TO`")
 	fs.IntVar(&f.nodes, "nodes", 0, "use `N` nodes (default: 3, or the store's choice)")
 	fs.IntVar(&f.clients, "clients", 0, "use `N` clients (default: two per node)")
 	fs.IntVar(&f.keys, "keys", 0, "use `N` keys (default: 4, or the store's choice)")
 	fs.Float64Var(&f.rate, "rate", 500, "`N` operations per second in each run; 0 for no limit")
 	fs.StringVar(&f.mix, "mix", "", "relative frequency of operations, e.g. `get=50,put=50`")
-	fs.DurationVar(&f.duration, "duration", 4*time.Second, "`TIME` per run")
+	fs.DurationVar(&f.duration, "duration", 4*time.Second, "`TIME` per run; a store that is slow to fail over raises the default")
 	fs.DurationVar(&f.timeout, "timeout", 0, "`TIME` after which an operation's outcome is unknown (default: 1s, or the store's choice)")
 	fs.StringVar(&f.level, "level", "", "check against this level `NAME` or YAML file, without oracles (default: each store's claim)")
 	fs.BoolVar(&f.online, "online", false, "check during each run and end it at the first violation")
@@ -117,13 +121,14 @@ func (a *app) sweep(ctx context.Context, f *sweepFlags) error {
 	done := 0
 	c := &harness.Campaign{Dir: f.out, Parallel: f.parallel, Duration: f.duration, Budget: timeLimit(f.budget), Rate: cmp.Or(f.rate, math.Inf(1)), Mix: mix,
 		Nodes: f.nodes, Timeout: f.timeout, Online: f.online, KeepData: f.keepData, Require: f.require,
+		StrictFsync: f.strictFsync, AllowCrashes: f.allowCrashes,
 		Open: func(ctx context.Context, k harness.Case) (harness.Target, error) { return f.swept[k.Store].open(ctx) },
 		Kept: func(k harness.Case, r *pinyon.Result) { a.sweepPage(f, k, r) },
 		Done: func(r harness.CaseResult) {
 			if done++; r.Bundle != "" {
 				a.saveFlags(f, r)
 			}
-			a.say("%d/%d %s: %s", done, len(cases), r.Name(), strings.TrimSpace(r.Verdict+" "+r.Why))
+			a.say("%d/%d %s: %s", done, len(cases), r.Name(), resultWords(r))
 		}}
 	if cases, err = a.worthwhile(f, c, cases); err != nil {
 		return err
@@ -137,6 +142,14 @@ func (a *app) sweep(ctx context.Context, f *sweepFlags) error {
 		a.shrinkFirsts(ctx, f, list)
 	}
 	return err
+}
+
+// resultWords are the verdict of a run, with its reason or caveat.
+func resultWords(r harness.CaseResult) string {
+	if r.Caveat != "" {
+		return r.Verdict + ", but " + r.Caveat
+	}
+	return strings.TrimSpace(r.Verdict + " " + r.Why)
 }
 
 // worthwhile leaves out the runs whose faults cannot hit their store, and says
@@ -172,6 +185,9 @@ func (a *app) worthwhile(f *sweepFlags, c *harness.Campaign, cases []harness.Cas
 func (a *app) results(list []harness.CaseResult, of int, expect string) error {
 	for _, r := range list {
 		if r.Passed() {
+			for _, c := range r.Crashes {
+				a.print("%-10s %s  %s  %s\n", "notice", r.Name(), c, r.Bundle)
+			}
 			continue
 		}
 		a.print("%-10s %s", r.Verdict, r.Name())
@@ -194,7 +210,8 @@ func (a *app) results(list []harness.CaseResult, of int, expect string) error {
 	return nil
 }
 
-// sweepCode is the exit status of a sweep. A failed run never meets an expectation.
+// sweepCode is the exit status of a sweep. A failed run never meets an expectation,
+// and a crash outranks all but a violation.
 func sweepCode(t harness.Tally, complete bool, expect string) int {
 	kind := spec.Consistent
 	switch {
@@ -208,6 +225,9 @@ func sweepCode(t harness.Tally, complete bool, expect string) int {
 	expected, _ := spec.ParseKind(cmp.Or(expect, "consistent"))
 	if t.Errors > 0 && (kind != spec.Violation || expected == spec.Violation) {
 		return exitFailure
+	}
+	if t.Crashed > 0 && kind != spec.Violation {
+		return exitViolation
 	}
 	return expectedCode(kind, expected)
 }
@@ -239,11 +259,21 @@ func (f *sweepFlags) cases() ([]harness.Case, error) {
 	for _, s := range f.stores {
 		for _, p := range f.profiles() {
 			for seed := from; seed <= to; seed++ {
-				cases = append(cases, harness.Case{Store: s, Bug: f.bug, Options: options, Faults: p, Seed: seed, Clients: f.clients, Keys: f.keys, Level: f.level, Rate: f.swept[s].rate})
+				cases = append(cases, harness.Case{Store: s, Bug: f.bug, Options: options, Faults: p, Seed: seed, Clients: f.clients, Keys: f.keys, Level: f.level, Rate: f.swept[s].rate,
+					Duration: f.fitted(s, p)})
 			}
 		}
 	}
 	return f.part(cases)
+}
+
+// fitted is the duration of a store's runs under a profile; 0 if it is the sweep's.
+func (f *sweepFlags) fitted(store, profile string) time.Duration {
+	c := harness.Config{Target: f.swept[store].sample, Faults: profile}
+	if f.durationGiven || c.Target == nil || c.FitDuration(f.duration) == f.duration {
+		return 0
+	}
+	return c.FitDuration(f.duration)
 }
 
 // check refuses names that nobody has before anything starts, and gives the

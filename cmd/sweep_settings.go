@@ -26,6 +26,9 @@ type sweepSettings struct {
 	Nodes    int           `json:"nodes,omitempty"`
 	Timeout  time.Duration `json:"timeout_ns,omitempty"`
 	Require  string        `json:"require,omitempty"`
+
+	StrictFsync  bool `json:"strict_fsync,omitempty"`
+	AllowCrashes bool `json:"allow_crashes,omitempty"`
 }
 
 // settle makes the folder of a sweep, or refuses one that was made with other
@@ -37,7 +40,7 @@ func (a *app) settle(f *sweepFlags, mix harness.Mix, cases []harness.Case) (made
 	if err := f.pinLevel(cases); err != nil {
 		return 0, err
 	}
-	now := sweepSettings{f.duration.String(), f.rate, mix.String(), f.target, f.server, f.nodes, f.timeout, strings.Join(f.require, "; ")}
+	now := sweepSettings{f.duration.String(), f.rate, mix.String(), f.target, f.server, f.nodes, f.timeout, strings.Join(f.require, "; "), f.strictFsync, f.allowCrashes}
 	earlier, err := harness.ReadResults(filepath.Join(f.out, "results.jsonl"))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return 0, err
@@ -118,6 +121,8 @@ func (s sweepSettings) differ(now sweepSettings) (list []string) {
 	add("server", orUnset(s.Server), orUnset(now.Server))
 	add("nodes", orUnset(s.Nodes), orUnset(now.Nodes))
 	add("timeout", orUnset(s.Timeout), orUnset(now.Timeout))
+	add("strict-fsync", orUnset(s.StrictFsync), orUnset(now.StrictFsync))
+	add("allow-crashes", orUnset(s.AllowCrashes), orUnset(now.AllowCrashes))
 	return list
 }
 

@@ -87,7 +87,7 @@ func (f *sweepFlags) runFlags(k harness.Case) (flags []string) {
 	add("clients", k.Clients, k.Clients != 0)
 	add("keys", k.Keys, k.Keys != 0)
 	add("rate", cmp.Or(k.Rate, f.rate), true)
-	add("duration", f.duration, true)
+	add("duration", cmp.Or(k.Duration, f.duration), true)
 	add("timeout", f.timeout, f.timeout != 0)
 	add("mix", f.mix, f.mix != "")
 	for _, name := range slices.Sorted(maps.Keys(k.Options)) {
@@ -98,6 +98,8 @@ func (f *sweepFlags) runFlags(k harness.Case) (flags []string) {
 	for _, q := range f.require {
 		add("require", q, true)
 	}
+	add("strict-fsync", true, f.strictFsync)
+	add("allow-crashes", true, f.allowCrashes)
 	add("online", true, f.online)
 	add("budget", f.budget, f.budgetGiven)
 	return flags

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"pinyon"
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/kvstores"
@@ -33,6 +34,8 @@ type Case struct {
 	Keys    int               `json:"keys,omitempty"`
 	Rate    float64           `json:"rate,omitempty"`
 	Seed    uint64            `json:"seed"`
+
+	Duration time.Duration `json:"duration_ns,omitempty"` // 0: the campaign's
 }
 
 // Name names a case, and its folder.
@@ -62,7 +65,7 @@ func (c Case) Name() string {
 // CaseResult is what came of it.
 type CaseResult struct {
 	Case
-	Verdict   string       `json:"verdict"` // of spec.Kind; "error" where there is none
+	Verdict   string       `json:"verdict"` // of report.Run.Verdict
 	Against   string       `json:"against"` // the level, with its oracles
 	Why       string       `json:"why,omitempty"`
 	Ops       int64        `json:"ops"`
@@ -75,6 +78,9 @@ type CaseResult struct {
 	FirstOps  int64        `json:"first_ops,omitempty"` // of a violation: operations until the first impossible return
 	FirstTime float64      `json:"first_seconds,omitempty"`
 	Bundle    string       `json:"bundle,omitempty"` // where the run is kept
+
+	Crashes []report.Crash `json:"crashes,omitempty"`
+	Caveat  string         `json:"caveat,omitempty"` // of a pass: see report.Run
 }
 
 // Passed reports whether the run found nothing.
@@ -96,6 +102,8 @@ type Campaign struct {
 	Nodes     int           // 0: each store's default
 	Online    bool          // end each run at its first violation
 	KeepData  bool          // also keep the folders of runs that pass
+	// These are documented at Config.
+	StrictFsync, AllowCrashes bool
 	// Open returns a new target for one run, which closes it if it is a Closer.
 	// If Open is nil, cases name fixture stores.
 	Open func(context.Context, Case) (Target, error)
@@ -128,7 +136,7 @@ func (c *Campaign) Run(ctx context.Context, cases []Case) ([]CaseResult, error) 
 			for i := range todo {
 				r := c.one(ctx, cases[i])
 				mutex.Lock()
-				if ctx.Err() == nil || r.Verdict == spec.Violation.String() {
+				if ctx.Err() == nil || r.Verdict == spec.Violation.String() || r.Verdict == report.Crashed {
 					results[i] = &r
 					failure = errors.Join(failure, c.keep(r))
 					if c.Done != nil {
@@ -259,7 +267,9 @@ func (c *Campaign) one(ctx context.Context, k Case) (r CaseResult) {
 	return r
 }
 
-func (c *Campaign) keeps(r CaseResult) bool { return c.Dir != "" && (c.KeepData || !r.Passed()) }
+func (c *Campaign) keeps(r CaseResult) bool {
+	return c.Dir != "" && (c.KeepData || !r.Passed() || r.Crashes != nil)
+}
 
 func (c *Campaign) folder(k Case) (string, error) {
 	if c.Dir == "" {
@@ -294,7 +304,8 @@ func (c *Campaign) withTarget(ctx context.Context, k Case, f func(Target) error)
 // config is that of one case, recorded in dir.
 func (c *Campaign) config(t Target, k Case, dir string) Config {
 	cfg := Config{Target: t, Dir: dir, Nodes: c.Nodes, Clients: k.Clients, Keys: k.Keys, Online: c.Online,
-		Rate: cmp.Or(k.Rate, c.Rate), Mix: c.Mix, Duration: c.Duration, Timeout: c.Timeout, Seed: k.Seed, Faults: k.Faults, Level: k.Level, disarm: c.disarm}
+		Rate: cmp.Or(k.Rate, c.Rate), Mix: c.Mix, Duration: cmp.Or(k.Duration, c.Duration), Timeout: c.Timeout, Seed: k.Seed, Faults: k.Faults, Level: k.Level,
+		StrictFsync: c.StrictFsync, AllowCrashes: c.AllowCrashes, disarm: c.disarm}
 	if k.Level != "" {
 		cfg.Oracles = []string{}
 	}
@@ -316,7 +327,7 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 		return err
 	}
 	r.Ops, r.Answered, r.Unknown, r.Effects = sum.OK+sum.Failed+sum.Unknown, sum.OK, sum.Unknown, sum.Faults
-	if err != nil {
+	if r.Crashes = sum.Crashes; err != nil {
 		return err
 	}
 	// An interrupted run is checked all the same.
@@ -329,9 +340,12 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 		return err
 	}
 	r.Against = strings.Join(append([]string{cmp.Or(k.Level, claim.Level)}, cfg.oracles(claim)...), "+")
-	r.Verdict, r.Why = v.Kind.String(), reasonOf(v)
-	if why := sum.Vacuous(); why != "" && v.Kind == spec.Consistent {
-		r.Verdict, r.Why = spec.Vacuous.String(), why
+	run := sum.run(nil)
+	if r.Verdict, r.Why = run.Verdict(v.Kind); r.Why == "" {
+		r.Why = reasonOf(v)
+	}
+	if checked.Report.Run = run; r.Passed() {
+		r.Caveat = run.Caveat
 	}
 	if c.Kept != nil && c.keeps(*r) {
 		c.Kept(k, checked)
@@ -388,6 +402,9 @@ func (c *Config) oracles(claim Claim) []string {
 type Tally struct {
 	Runs, Passed, Violations, Unknown, Vacuous, Errors int
 	Verified                                           int // faults that were seen to work
+	Crashed                                            int // runs whose verdict is a crash
+	AlsoCrashed                                        int // other runs in which a node exited by itself
+	Caveats                                            int // passes in which no write succeeded inside a fault
 }
 
 // TallyOf counts.
@@ -403,8 +420,16 @@ func TallyOf(list []CaseResult) (t Tally) {
 			t.Unknown++
 		case spec.Vacuous.String():
 			t.Vacuous++
+		case report.Crashed:
+			t.Crashed++
 		default:
 			t.Errors++
+		}
+		if r.Crashes != nil && r.Verdict != report.Crashed {
+			t.AlsoCrashed++
+		}
+		if r.Caveat != "" {
+			t.Caveats++
 		}
 		for _, f := range r.Effects {
 			t.Verified += f.Verified
@@ -419,6 +444,15 @@ func TallyOf(list []CaseResult) (t Tally) {
 func (t Tally) String() string {
 	s := fmt.Sprintf("%s, %s verified: %d passed, %s, %d unknown, %d vacuous, %d failed to run",
 		many(t.Runs, "run"), many(t.Verified, "fault"), t.Passed, many(t.Violations, "violation"), t.Unknown, t.Vacuous, t.Errors)
+	if t.Crashed > 0 {
+		s += fmt.Sprintf(", %d crashed", t.Crashed)
+	}
+	if t.AlsoCrashed > 0 {
+		s += "; a node exited by itself in " + many(t.AlsoCrashed, "run") + " with another verdict"
+	}
+	if t.Caveats > 0 {
+		s += fmt.Sprintf("; in %s that passed, no write succeeded inside any fault", many(t.Caveats, "run"))
+	}
 	if t.Passed > 3 && t.Violations == 0 {
 		s += fmt.Sprintf("; the violation rate is below %.2g (95%% confidence)", 3/float64(t.Passed))
 	}

@@ -14,13 +14,15 @@ import (
 func claimOf(a adapter.Claim) (c Claim, err error) {
 	c = Claim{Name: a.Name, Model: a.Model, Level: a.Level, Oracles: a.Oracles, Ops: a.Ops, Read: a.Read, Keys: a.Keys,
 		Leaderless: a.Leaderless, Direct: a.Links != nil && !*a.Links, Ports: a.Ports, Unprivileged: a.Unprivileged,
-		Options: a.Options, Nodes: a.Nodes, Rate: a.Rate,
+		Options: a.Options, Nodes: a.Nodes, Rate: a.Rate, AllowCrashes: a.AllowCrashes, Failover: time.Duration(a.FailoverMS) * time.Millisecond,
 		Timeout: time.Duration(a.TimeoutMS) * time.Millisecond, Startup: time.Duration(a.StartMS) * time.Millisecond}
 	switch {
 	case c.Name == "" || c.Model == "" || len(c.Ops) == 0:
 		return c, errors.New("its claim needs name, model and ops")
 	case c.Keys < 0 || c.Nodes < 0 || c.Rate < 0 || c.Timeout < 0 || c.Startup < 0:
 		return c, errors.New("claim: keys, nodes, rate, timeout_ms and start_ms must not be negative")
+	case a.FailoverMS < 0 || a.FailoverMS > time.Hour.Milliseconds():
+		return c, fmt.Errorf("claim: failover_ms is %d; expected milliseconds, up to an hour", a.FailoverMS)
 	}
 	if a.Initial != nil {
 		if c.Initial, err = history.ParseValue(string(a.Initial)); err != nil {

@@ -102,10 +102,14 @@ func (s *session) do(op Operation) Result {
 	id := s.ids.Add(1) - 1
 	ctx, cancel := context.WithTimeout(context.Background(), s.config.Timeout)
 	defer cancel()
-	s.recorder.Call(history.Called{ID: id, Process: s.process, Client: s.owner, F: op.F, Key: op.Key, In: op.In, Node: s.link.To, Time: s.clock.now()})
+	called := s.clock.now()
+	s.recorder.Call(history.Called{ID: id, Process: s.process, Client: s.owner, F: op.F, Key: op.Key, In: op.In, Node: s.link.To, Time: called})
 	r := s.client.Do(ctx, op)
 	s.recorder.End(history.Ended{ID: id, Time: s.clock.now(), Outcome: r.Outcome, Out: r.Out, Error: r.Error, Hints: r.Hints})
 	s.counts[r.Outcome].Add(1)
+	if r.Outcome == history.OK {
+		s.cluster.windows.succeeded(called, s.work.wrote(op, r))
+	}
 	if r.Outcome == history.Info {
 		s.close() // the process retires: whether its operation happens later, nobody knows
 	}
@@ -138,7 +142,7 @@ func (l *load) lastReads(ctx context.Context, f string) []Unread {
 
 // lastReadsAt is lastReads at one node. A read that fails is tried again after
 // the other keys, less and less often, until the node has answered none for
-// quietWithin, or says that it never will.
+// quietWithin, says that it never will, or has crashed. A queue is read until it is empty.
 func (l *load) lastReadsAt(ctx context.Context, id, f string) Unread {
 	s := &session{load: l, name: admin, link: faultnet.Link{From: admin, To: id}}
 	defer s.close()
@@ -150,15 +154,18 @@ func (l *load) lastReadsAt(ctx context.Context, id, f string) Unread {
 	patience := max(quietWithin, l.cluster.target.Claim().Startup/3) // slow to start, slow to recover
 	pause, until := lastReadPause, time.Now().Add(patience)
 	for len(left) > 0 && time.Now().Before(until) {
-		if r := s.do(l.work.lastRead(f, left[0])); r.Outcome != history.OK {
+		r := s.do(l.work.lastRead(f, left[0]))
+		if r.Outcome != history.OK {
 			left, u.Why = append(left[1:], left[0]), r.Error
-			if r.Never || !sleep(ctx, pause) {
+			if r.Never || l.cluster.crashed(id) || !sleep(ctx, pause) {
 				break
 			}
 			pause = min(2*pause, 4*lastReadPause)
 			continue
 		}
-		left, pause, until = left[1:], lastReadPause, time.Now().Add(patience)
+		if pause, until = lastReadPause, time.Now().Add(patience); !l.work.mayHoldMore(f, r) {
+			left = left[1:]
+		}
 	}
 	slices.Sort(left)
 	for _, k := range left {

@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -34,6 +33,7 @@ type cluster struct {
 	routes  map[faultnet.Link]map[string]string // each link's addresses, by port
 
 	disks      disks
+	windows    windows
 	lastLeader atomic.Value // a string
 
 	mutex  sync.Mutex
@@ -46,6 +46,7 @@ type cluster struct {
 type node struct {
 	spec    NodeSpec
 	process *process
+	lives   []life // all its processes so far; the last is process
 	log     *os.File
 	paused  bool
 }
@@ -121,23 +122,6 @@ func (c *cluster) start(ctx context.Context) error {
 		}
 	}
 	return nil
-}
-
-// ended is the error that the process of a node has ended by itself, with what
-// it said last.
-func (c *cluster) ended(id string) error {
-	return fmt.Errorf("node %s exited: %v: %s", id, c.process(id).err, c.nodes[id].lastWords())
-}
-
-// lastWords quotes the last line of the node's log and says where the rest is.
-func (n *node) lastWords() string {
-	text, _ := os.ReadFile(n.log.Name())
-	text = bytes.TrimSpace(text)
-	last := string(text[bytes.LastIndexByte(text, '\n')+1:])
-	if last == "" || last == n.banner() {
-		last = "no output"
-	}
-	return fmt.Sprintf("%.400s; see %s", last, n.log.Name())
 }
 
 // banner marks each start in the node's log.
@@ -234,6 +218,7 @@ func (c *cluster) process(id string) *process {
 
 // restart starts a node that was killed and waits until it answers.
 func (c *cluster) restart(ctx context.Context, id string) error {
+	defer c.disks.starting(id)()
 	if err := c.launch(ctx, id); err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"pinyon/consistency/report"
 	"pinyon/engine/spec"
 	"pinyon/kvstores"
 )
@@ -107,6 +108,7 @@ type Cell struct {
 	Runs, Caught, Unknown, Vacuous, Errors int
 	Why                                    string // of the first that is unknown, vacuous or an error
 	Mute                                   int    // runs with cuts in which nobody on the majority side got an answer
+	Crashed                                int    // runs with a crash but no violation
 }
 
 func (c Cell) String() string {
@@ -114,7 +116,7 @@ func (c Cell) String() string {
 	for _, n := range []struct {
 		n    int
 		mark string
-	}{{c.Unknown, "?"}, {c.Vacuous, "-"}, {c.Errors, "!"}} {
+	}{{c.Unknown, "?"}, {c.Vacuous, "-"}, {c.Errors, "!"}, {c.Crashed, "x"}} {
 		s += strings.Repeat(n.mark, min(n.n, 1))
 	}
 	return s
@@ -193,6 +195,8 @@ func (m *Matrix) add(row int, r CaseResult) {
 		c.Unknown++
 	case spec.Vacuous.String():
 		c.Vacuous++
+	case report.Crashed:
+		c.Crashed++
 	default:
 		c.Errors++
 	}
@@ -223,6 +227,8 @@ func (m *Matrix) Broken() (broken []string, vacuous bool) {
 				say("%s under %s: %d of %d runs failed: %s", r.name(), p, c.Errors, c.Runs, c.Why)
 			case c.Unknown > 0:
 				say("%s under %s: %d of %d runs undecided: %s", r.name(), p, c.Unknown, c.Runs, c.Why)
+			case c.Crashed > 0 && r.Bug == "":
+				say("%s under %s: %d of %d runs crashed: %s", r.name(), p, c.Crashed, c.Runs, c.Why)
 			case c.Caught > 0 && (r.Correct || slices.Contains(r.Clean, p)):
 				say("%s under %s: unexpected violation in %d of %d runs", r.name(), p, c.Caught, c.Runs)
 			case c.Caught < c.Runs && slices.Contains(r.Always, p):

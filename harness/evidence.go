@@ -24,7 +24,10 @@ type Evidence struct {
 	Probes   []Probe       `json:"probes,omitempty"`
 	Error    string        `json:"error,omitempty"` // why it was not applied, or not taken back
 
-	LeaderAssumed bool `json:"leader_assumed,omitempty"` // the store named no leader, so the last known one was hit
+	LeaderAssumed bool    `json:"leader_assumed,omitempty"` // the store named no leader, so the last known one was hit
+	Inside        *Inside `json:"inside,omitempty"`         // nil if it was not applied
+
+	crashed bool // Error says only that nodes crashed when they restarted
 }
 
 // Probe is the evidence of one link or node.
@@ -34,16 +37,23 @@ type Probe struct {
 	Before bool   `json:"before"` // an exchange passed before the fault
 	During bool   `json:"during"` // none passed, or only with the delay, during it
 	After  bool   `json:"after"`  // one passed after it
+
+	Crashed bool `json:"crashed,omitempty"` // none could, because the node had exited by itself
 }
 
 func (p Probe) holds() bool { return p.Before && p.During && p.After }
 
 // judge says whether the fault worked: every probe tells so, and at least one
-// link or node that the store used was hit.
+// link or node that the store used was hit. A link to a node that has crashed tells
+// nothing either way, but a kill has worked even if the node crashes on restart.
 func (e *Evidence) judge() {
-	e.Verified = e.Applied && e.Error == "" && len(e.Probes) > 0
+	e.Verified = e.Applied && (e.Error == "" || e.crashed) && len(e.Probes) > 0
 	busy := false
 	for _, p := range e.Probes {
+		if p.Crashed {
+			busy = busy || (e.Kind == faultnet.Kill || e.Kind == faultnet.Power) && p.Before && p.During
+			continue
+		}
 		e.Verified = e.Verified && p.holds()
 		busy = busy || p.Busy
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 
@@ -21,7 +22,7 @@ func (c *cluster) launch(ctx context.Context, id string) error {
 	}
 	if err == nil {
 		fmt.Fprintln(n.log, n.banner())
-		err = c.spawn(n, c.disks.of[id], command)
+		err = c.spawn(n, c.disks.of[id], command, life{portTaken: spec.Restart && n.portTaken()})
 	}
 	if err != nil {
 		return fmt.Errorf("node %s: %w", id, err)
@@ -30,7 +31,7 @@ func (c *cluster) launch(ctx context.Context, id string) error {
 }
 
 // spawn makes command the node's process. On failure the node keeps its old one.
-func (c *cluster) spawn(n *node, d *disk.Disk, command Command) error {
+func (c *cluster) spawn(n *node, d *disk.Disk, command Command, l life) error {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if c.frozen {
@@ -42,11 +43,24 @@ func (c *cluster) spawn(n *node, d *disk.Disk, command Command) error {
 	if c.dropsRoot() {
 		command.User, command.Dir = nobody, n.spec.Dir // the working directory may be closed to it
 	}
-	fresh, err := startOnDisk(d, command, n.log, n.log)
+	var err error
+	if l.logged, err = n.log.Seek(0, io.SeekEnd); err == nil {
+		l.process, err = startOnDisk(d, command, n.log, n.log)
+	}
 	if err == nil {
-		n.process, n.paused = fresh, false
+		n.process, n.paused, n.lives = l.process, false, append(n.lives, l)
 	}
 	return err
+}
+
+// portTaken reports whether another program listens on a port of n, which is down.
+func (n *node) portTaken() bool {
+	for _, port := range n.spec.Ports {
+		if taken(port.Listen) {
+			return true
+		}
+	}
+	return false
 }
 
 // setUp does what a command requires before a node's first start.
@@ -73,11 +87,11 @@ func (c *cluster) setUp(ctx context.Context, n *node, command Command) error {
 		}
 	}
 	for _, step := range command.Setup {
-		if err := c.spawn(n, nil, Command{Path: step.Path, Args: step.Args, Env: step.Env}); err != nil {
+		if err := c.spawn(n, nil, Command{Path: step.Path, Args: step.Args, Env: step.Env}, life{setup: true}); err != nil {
 			return err
 		}
 		if err := c.process(n.spec.ID).wait(ctx); err != nil {
-			return fmt.Errorf("setup step %s: %w: %s", step.Path, err, n.lastWords())
+			return fmt.Errorf("setup step %s: %w: %s", step.Path, err, c.lastWords(n.spec.ID))
 		}
 	}
 	return nil

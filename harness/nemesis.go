@@ -100,8 +100,10 @@ func (n *nemesis) step(ctx context.Context, e *Evidence) {
 	if err == nil {
 		n.say("%s for %s", narrate(step), step.For)
 		began := time.Now()
+		e.Inside = n.cluster.windows.open(n.clock.now())
 		n.during(ctx, &step, places, e.Probes)
 		sleep(ctx, step.For-time.Since(began))
+		n.cluster.windows.close(e.Inside)
 	}
 	// Everything is taken back, also after an error and when ctx has ended.
 	undo, cancel := context.WithTimeout(context.WithoutCancel(ctx), max(healWithin, n.cluster.target.Claim().Startup))
@@ -114,6 +116,7 @@ func (n *nemesis) step(ctx context.Context, e *Evidence) {
 		e.Error = err.Error()
 		n.say("%s: %v", narrate(step), err)
 	}
+	e.crashed = e.Applied && onlyCrashes(err)
 	e.judge()
 }
 
@@ -222,6 +225,9 @@ func (n *nemesis) after(ctx context.Context, s faultnet.Step, places []place, pr
 	defer cancel()
 	each(places, func(i int, p place) {
 		for ctx.Err() == nil && !probes[i].After && !n.cluster.stopped() {
+			if probes[i].Crashed = n.cluster.crashed(p.link.To); probes[i].Crashed {
+				return
+			}
 			if probes[i].After = n.passes(ctx, s, p); !probes[i].After {
 				sleep(ctx, 20*time.Millisecond)
 			}

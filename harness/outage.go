@@ -14,11 +14,15 @@ import (
 
 // disks are the simulated disks of a run with power failures. Other runs have none.
 type disks struct {
-	of map[string]*disk.Disk // by node
+	of     map[string]*disk.Disk // by node
+	strict bool
 
-	mutex sync.Mutex
-	lost  int64 // bytes
-	err   error // a failed rollback fails the run: the damage is not the store's fault
+	mutex   sync.Mutex
+	startup map[string]int64 // by node, the writes that it made while it started
+	cut     bool             // a node has lost power
+	used    bool             // one that had written more than that
+	lost    int64            // bytes
+	err     error            // a failed rollback fails the run: the damage is not the store's fault
 }
 
 func cutsPower(s faultnet.Step) bool { return s.Kind == faultnet.Power }
@@ -50,21 +54,37 @@ func (ds *disks) attach(nodes map[string]*node, s *faultnet.Schedule) error {
 	if !slices.ContainsFunc(s.Steps, cutsPower) {
 		return nil
 	}
-	ds.of = map[string]*disk.Disk{}
+	ds.of, ds.startup = map[string]*disk.Disk{}, map[string]int64{}
 	for id, n := range nodes {
 		d, err := disk.New(n.spec.Dir)
 		if err != nil {
 			return err
 		}
-		ds.of[id] = d
+		ds.of[id], d.Strict = d, ds.strict
 	}
 	return nil
 }
 
-// sync makes everything written so far durable.
+// sync makes what the nodes wrote during their first start durable.
 func (ds *disks) sync() {
-	for _, d := range ds.of {
+	for id, d := range ds.of {
 		d.Sync()
+		ds.startup[id] = d.Writes()
+	}
+}
+
+// starting sets aside what a node writes until done is called: a store that keeps its
+// data elsewhere may still leave a lock file in its folder.
+func (ds *disks) starting(id string) (done func()) {
+	d := ds.of[id]
+	if d == nil {
+		return func() {}
+	}
+	before := d.Writes()
+	return func() {
+		ds.mutex.Lock()
+		defer ds.mutex.Unlock()
+		ds.startup[id] += d.Writes() - before
 	}
 }
 
@@ -81,6 +101,7 @@ func (c *cluster) cutPower(id string) error {
 	ds.mutex.Lock()
 	defer ds.mutex.Unlock()
 	ds.lost, ds.err = ds.lost+lost, errors.Join(ds.err, err)
+	ds.cut, ds.used = true, ds.used || ds.of[id].Writes() > ds.startup[id]
 	return err
 }
 

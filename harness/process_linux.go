@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -22,8 +23,8 @@ type process struct {
 	stdin          *os.File
 	lifeline       io.WriteCloser // closing it makes the supervisor kill everything
 	ended          chan struct{}  // the command has exited
-	err            error          // how it exited
 	gone           chan struct{}  // so have its descendants and the supervisor
+	ending
 }
 
 // startProcess runs c with the given standard output and standard error.
@@ -53,7 +54,7 @@ func startOnDisk(d *disk.Disk, c Command, out, log *os.File) (*process, error) {
 	go func() {
 		exited := event{Error: "its supervisor was killed"}
 		_ = events.Decode(&exited)
-		p.err = errors.New(exited.Error)
+		p.err, p.at, p.polite, p.own = errors.New(exited.Error), time.Now(), exited.Polite, exited.Own && !p.doomed.Load()
 		closeAll(pipe)
 		close(p.ended)
 	}()
@@ -197,8 +198,24 @@ func (p *process) unstopped() (states string) {
 
 func (p *process) resume() error { return p.signal(syscall.SIGCONT) }
 
+// doom notes that if the process exits from now on, that is the harness's doing. If it
+// has just exited, its supervisor first gets time to report that.
+func (p *process) doom() {
+	if !p.alive() || p.doomed.Load() {
+		return
+	}
+	if state, _ := readStat(fmt.Sprintf("/proc/%d/stat", p.id)); state == "Z" || syscall.Kill(p.id, 0) == syscall.ESRCH {
+		select {
+		case <-p.ended:
+		case <-time.After(stopWithin): // only its first thread has ended
+		}
+	}
+	p.doomed.Store(true)
+}
+
 // kill kills all members and waits until they are gone.
 func (p *process) kill() error {
+	p.doom()
 	if p.alive() {
 		_ = syscall.Kill(-p.id, syscall.SIGKILL) // at once; the supervisor kills the rest
 	}
@@ -215,6 +232,7 @@ func (p *process) kill() error {
 
 // stop asks the process to exit, then kills whatever is left.
 func (p *process) stop() error {
+	p.doom()
 	members := p.members(readProcessTree())
 	signalAll(members, syscall.SIGCONT)
 	signalAll(members, syscall.SIGTERM)
@@ -229,7 +247,19 @@ func (p *process) stop() error {
 // reserve takes a loopback port for a node that starts later, and starts again
 // after a kill: a socket that is bound and never listens keeps everybody else
 // away, but for one that sets SO_REUSEADDR and names the port, as servers do.
-func reserve() (io.Closer, string, error) {
+func reserve() (io.Closer, string, error) { return bind(0) }
+
+// taken reports whether anybody listens on a reserved address.
+func taken(address string) bool {
+	at, _ := netip.ParseAddrPort(address)
+	held, _, err := bind(int(at.Port()))
+	if err == nil {
+		closeAll(held)
+	}
+	return errors.Is(err, syscall.EADDRINUSE)
+}
+
+func bind(port int) (io.Closer, string, error) {
 	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
 	if err != nil {
 		return nil, "", os.NewSyscallError("socket", err)
@@ -237,7 +267,7 @@ func reserve() (io.Closer, string, error) {
 	held := os.NewFile(uintptr(fd), "reserved port")
 	err = syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1)
 	if err == nil {
-		err = syscall.Bind(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}})
+		err = syscall.Bind(fd, &syscall.SockaddrInet4{Port: port, Addr: [4]byte{127, 0, 0, 1}})
 	}
 	var name syscall.Sockaddr
 	if err == nil {

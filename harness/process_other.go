@@ -16,7 +16,7 @@ import (
 var errLinux = errors.New("the laboratory requires Linux")
 
 type process struct {
-	err   error
+	ending
 	stdin io.WriteCloser
 }
 
@@ -34,3 +34,5 @@ func (*process) stop() error                                     { return errLin
 func (*process) wait(context.Context) error                      { return errLinux }
 func reserve() (io.Closer, string, error)                        { return nil, "", errLinux }
 func socketInode(connection) string                              { return "" }
+func taken(string) bool                                          { return false }
+func (*process) doom()                                           {}

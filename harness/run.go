@@ -12,6 +12,7 @@
 //  4. A fault counts only when it was seen to work. A run that asked for faults
 //     and shows none has tested nothing: it is vacuous.
 //  5. Processes, links and ports are let go of on every way out.
+//  6. A node that exits by itself has crashed. One that the harness ended has not.
 //
 // Each node and adapter runs under a supervisor, which is the importing program
 // executed again. This package's init takes it over before main starts, but the
@@ -26,8 +27,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"time"
 
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 )
@@ -42,7 +45,7 @@ type Config struct {
 	Clients  int           // 0: twice the nodes; at least one for each node
 	Keys     int           // 0: as the target claims, or 4; at most 10,000
 	Values   int           // how many values are written; 0: every one is new
-	Duration time.Duration // 0: 8 s
+	Duration time.Duration // 0: FitDuration of 8 s
 	Ops      int           // at most so many operations; 0: no limit
 	Rate     float64       // operations a second of all clients together; 0: as claimed, or no limit; +Inf: no limit
 	Think    time.Duration // between two operations of a client
@@ -52,6 +55,9 @@ type Config struct {
 
 	Faults   string             // a profile of faultnet; "": none
 	Schedule *faultnet.Schedule // what to replay instead
+
+	StrictFsync  bool // in a power failure, only the fsync of a directory has made its names durable
+	AllowCrashes bool // a node that exits by itself does not fail the run
 
 	Model   string   // a name or a YAML file, which is copied into Dir; "": the claimed one
 	Level   string   // the level to hold it to; "": the claimed one
@@ -80,7 +86,7 @@ func (c *Config) defaults() error {
 		c.Keys = 1
 	}
 	if c.Duration == 0 {
-		c.Duration = 8 * time.Second
+		c.Duration = c.FitDuration(8 * time.Second)
 	}
 	c.Timeout, c.Rate = cmp.Or(c.Timeout, claim.Timeout, time.Second), cmp.Or(c.Rate, claim.Rate)
 	if c.Faults == "" {
@@ -107,6 +113,18 @@ func (c *Config) defaults() error {
 	return c.Mix.fits(claim)
 }
 
+// FitDuration lengthens a default duration, so that it holds the whole of c.Schedule, or
+// several faults that outlast the failover of c.Target.
+func (c Config) FitDuration(d time.Duration) time.Duration {
+	switch {
+	case c.Schedule != nil:
+		return max(d, c.Schedule.Duration)
+	case c.Faults == "" || c.Faults == "none":
+		return d
+	}
+	return d + faultnet.Failovers*c.Target.Claim().Failover
+}
+
 // Topology names nodes n1, n2, ... and clients c1, c2, ..., which go round the
 // nodes.
 func Topology(nodes, clients int) faultnet.Topology {
@@ -123,7 +141,7 @@ func Topology(nodes, clients int) faultnet.Topology {
 // schedule is the one to replay, which must be of this topology, or a new one.
 func (c *Config) schedule(t faultnet.Topology) (*faultnet.Schedule, error) {
 	if c.Schedule == nil {
-		s, err := faultnet.Plan(c.Faults, c.Seed, t, c.Duration)
+		s, err := faultnet.PlanFailover(c.Faults, c.Seed, t, c.Duration, c.Target.Claim().Failover)
 		if err != nil {
 			return nil, err
 		}
@@ -152,12 +170,16 @@ type Summary struct {
 	Links       []faultnet.Counter
 	Granularity int64 // of the clock, ns
 	Elapsed     time.Duration
-	Unread      []Unread      // keys without a last read, by node
-	Asked       time.Duration // how long clients were to work
-	Interrupted time.Duration // after how long an interrupt ended that; 0: none did
-	Stopped     *Stop         // not nil: a run with Online found an impossible return
-	Unsynced    int64         // bytes that power failures discarded
-	Notices     []string      // problems that do not affect the verdict
+	Unread      []Unread       // keys without a last read, by node
+	Asked       time.Duration  // how long clients were to work
+	Interrupted time.Duration  // after how long an interrupt ended that; 0: none did
+	Stopped     *Stop          // not nil: a run with Online found an impossible return
+	Unsynced    int64          // bytes that power failures discarded
+	Notices     []string       // problems that do not affect the verdict
+	Crashes     []report.Crash // the nodes that exited by themselves
+
+	strict    bool // Config.StrictFsync
+	unwritten bool // no node that lost power had used its data folder
 }
 
 // Vacuous says why the run tested nothing, or "".
@@ -173,6 +195,9 @@ func (s *Summary) Vacuous() string {
 		}
 		return fmt.Sprintf("%d faults were planned but none was verified", planned)
 	}
+	if s.unwritten {
+		return "no node wrote to its data folder between starting up and losing power"
+	}
 	return ""
 }
 
@@ -180,9 +205,9 @@ func (s *Summary) Vacuous() string {
 var ErrBypass = errors.New("a connection bypasses the proxies")
 
 // Record runs the store under the schedule and records history.jsonl,
-// schedule.jsonl, faults.jsonl and node-*.log in c.Dir. When ctx ends the load
-// stops, the network heals, and what was recorded stays. Whatever happens, no
-// process and no port is left.
+// schedule.jsonl, faults.jsonl, summary.json and node-*.log in c.Dir. When ctx ends
+// the load stops, the network heals, and what was recorded stays. Whatever happens,
+// no process and no port is left. A crash is no error; ReadRun leads to the verdict.
 func Record(ctx context.Context, c Config) (sum *Summary, err error) {
 	if err := c.defaults(); err != nil {
 		return nil, err
@@ -190,6 +215,11 @@ func Record(ctx context.Context, c Config) (sum *Summary, err error) {
 	if err := c.keepFiles(); err != nil {
 		return nil, err
 	}
+	defer func() {
+		if sum != nil {
+			err = errors.Join(err, sum.keep(c.Dir, err))
+		}
+	}()
 	topo := Topology(c.Nodes, c.Clients)
 	plan, err := c.schedule(topo)
 	if err != nil {
@@ -201,6 +231,7 @@ func Record(ctx context.Context, c Config) (sum *Summary, err error) {
 	cl, err := newCluster(c.Target, topo, c.Dir, c.Seed)
 	defer func() { err = errors.Join(err, cl.close()) }() // also while a panic passes
 	if err == nil {
+		cl.disks.strict = c.StrictFsync
 		err = cl.disks.attach(cl.nodes, plan)
 	}
 	if err != nil {
@@ -244,6 +275,8 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	defer stop(nil)
 	bypass := guardLinks(cl.bypasses, plan, stop)
 	online := c.watch(working, sum.History, cl, stop)
+	start, interrupt := time.Now().Add(-time.Duration(clk.now())), new(atomic.Pointer[time.Time])
+	defer context.AfterFunc(ctx, func() { interrupt.Store(new(time.Now())) })()
 
 	evidence := make(chan []Evidence, 1)
 	n := &nemesis{cluster: cl, clock: clk, note: rec.Note, say: c.Say, disarm: c.disarm}
@@ -255,33 +288,43 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	stop(errDone) // a fault without load shows nothing
 	sum.Evidence = <-evidence
 	sum.Stopped = online()
-	if sum.Stopped != nil && c.Hold != nil {
-		c.Hold(sum.Stopped)
-	}
 	if sum.Stopped == nil && !errors.Is(context.Cause(working), ErrBypass) {
 		err = cl.network.HealAll()
 		if f := c.Target.Claim().Read; f != "" && err == nil {
 			sum.Unread = l.lastReads(context.WithoutCancel(ctx), f)
 		}
 	}
+	sum.Crashes, sum.Notices = cl.crashes(start, interrupt.Load())
+	for i := range sum.Crashes {
+		sum.Crashes[i].Allowed = c.AllowCrashes || c.Target.Claim().AllowCrashes
+	}
+	if sum.Stopped != nil && c.Hold != nil { // whoever inspects the nodes may end them
+		c.Hold(sum.Stopped)
+	}
 	sum.Faults, sum.Links = countFaults(sum.Evidence), cl.network.Counters()
 	sum.OK, sum.Failed, sum.Unknown = l.counts[history.OK].Load(), l.counts[history.Fail].Load(), l.counts[history.Info].Load()
 	sum.Elapsed, sum.Unsynced = time.Duration(clk.now()), cl.disks.lost
+	sum.strict, sum.unwritten = c.StrictFsync, cl.disks.cut && !cl.disks.used
 	if t, ok := c.Target.(interface{ Err() error }); ok { // a program that died
 		err = errors.Join(err, t.Err())
 	}
-	for _, g := range c.omitted() {
-		sum.Notices = append(sum.Notices, fmt.Sprintf("chaos ran without %s faults: %s", g.name, g.why))
-	}
-	for _, id := range cl.topo.Nodes {
-		if !cl.process(id).alive() && sum.Stopped == nil {
-			sum.Notices = append(sum.Notices, cl.ended(id).Error())
-		}
-	}
+	sum.Notices = append(sum.Notices, c.shortfalls(plan)...)
 	if n := l.unsent.Load(); n > 0 {
 		sum.Notices = append(sum.Notices, fmt.Sprintf("%s failed; last error: %s", many(int(n), "connection attempt"), l.whyUnsent.Load()))
 	}
 	return sum, errors.Join(err, bypass(sum), rec.Err(), file.Sync(), writeFaults(filepath.Join(c.Dir, "faults.jsonl"), sum.Evidence))
+}
+
+// shortfalls say what a plan lacks.
+func (c *Config) shortfalls(plan *faultnet.Schedule) (list []string) {
+	for _, g := range c.omitted() {
+		list = append(list, fmt.Sprintf("chaos ran without %s faults: %s", g.name, g.why))
+	}
+	claim := c.Target.Claim()
+	if c.Schedule == nil && len(plan.Steps) > 0 && lastEnd(plan.Steps)-plan.Steps[0].At <= claim.Failover && c.Duration < c.FitDuration(0) {
+		list = append(list, fmt.Sprintf("a run of %v has no room for a fault that outlasts the failover of %s, which takes %v", c.Duration, claim.Name, claim.Failover))
+	}
+	return list
 }
 
 // errDone ends the faults of a run whose load is done.

@@ -3,11 +3,18 @@ package harness
 import (
 	"fmt"
 	"io"
+	"path/filepath"
 	"strings"
 	"time"
 
 	"pinyon/faultnet"
 )
+
+// fsyncRules name the rule of a power failure, by whether it was strict.
+var fsyncRules = map[bool]string{
+	false: "journal rule: any fsync made all file names durable (see --strict-fsync)",
+	true:  "strict rule: only an fsync of its directory made a file name durable",
+}
 
 // Print prints the summary for people: operations by outcome, faults by kind,
 // bytes by link, keys without a last read, the clock's granularity.
@@ -19,8 +26,17 @@ func (s *Summary) Print(w io.Writer) {
 	for _, f := range s.Faults {
 		fmt.Fprintf(w, "faults      %s: %d planned, %d applied, %d verified\n", f.Kind, f.Planned, f.Applied, f.Verified)
 		if f.Kind == faultnet.Power {
-			fmt.Fprintf(w, "disks       %s discarded\n", many(int(s.Unsynced), "unsynced byte"))
+			fmt.Fprintf(w, "disks       %s discarded; %s\n", many(int(s.Unsynced), "unsynced byte"), fsyncRules[s.strict])
 		}
+	}
+	var inside []string
+	for _, e := range s.Evidence {
+		if e.Inside != nil {
+			inside = append(inside, e.Inside.String())
+		}
+	}
+	if inside != nil {
+		fmt.Fprintf(w, "succeeded   inside each fault: %s\n", some(inside))
 	}
 	if len(s.Faults) == 0 {
 		fmt.Fprintf(w, "faults      none requested\n")
@@ -38,6 +54,13 @@ func (s *Summary) Print(w io.Writer) {
 	fmt.Fprintf(w, "network     %d links, %d bytes forwarded, %d dropped\n", len(s.Links), forward, dropped)
 	for _, u := range s.Unread {
 		fmt.Fprintf(w, "final reads failed for %s at %s: %s\n", some(u.Keys), u.Node, u.Why)
+	}
+	for _, c := range s.Crashes {
+		label := "crash"
+		if c.Allowed {
+			label = "notice"
+		}
+		fmt.Fprintf(w, "%-12s%s; see %s\n", label, c, filepath.Join(filepath.Dir(s.History), c.Log))
 	}
 	for _, n := range s.Notices {
 		fmt.Fprintf(w, "notice      %s\n", n)

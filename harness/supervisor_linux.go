@@ -10,6 +10,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -45,6 +46,9 @@ const (
 type event struct {
 	Pid   int
 	Error string
+
+	Own    bool // it exited before the supervisor was told to end it
+	Polite bool // see ending
 }
 
 func init() {
@@ -60,7 +64,8 @@ func supervise() {
 	quit := make(chan os.Signal, 1)
 	signal.Notify(quit, syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP)
 	events := gob.NewEncoder(inherited(eventsFD))
-	pids, err := startSupervised()
+	var quitting atomic.Bool
+	pids, sidecars, err := startSupervised()
 	if err != nil {
 		_ = events.Encode(event{Error: err.Error()}) // the harness then hangs up
 	} else {
@@ -72,12 +77,16 @@ func supervise() {
 	}()
 	go func() {
 		<-quit
+		quitting.Store(true)
 		for pause := time.Millisecond; ; pause = min(2*pause, time.Second) { // a process may fork while it is listed
 			signalAll(readProcessTree().descendants(os.Getpid()), syscall.SIGKILL)
 			time.Sleep(pause)
 		}
 	}()
-	reap(pids, events)
+	if pid, status, ok := reap(pids); ok {
+		_ = events.Encode(event{Error: exitText(status) + sidecars[pid], Own: !quitting.Load(), Polite: polite(status)})
+		reap(nil)
+	}
 }
 
 func inherited(fd int) *os.File {
@@ -85,16 +94,18 @@ func inherited(fd int) *os.File {
 	return os.NewFile(uintptr(fd), "inherited")
 }
 
-// startSupervised starts the command and its sidecars in a new process group.
-func startSupervised() (pids []int, err error) {
+// startSupervised starts the command and its sidecars in a new process group. It
+// also returns the words that name each sidecar after its exit status.
+func startSupervised() (pids []int, sidecars map[int]string, err error) {
 	const setChildSubreaper = 36 // PR_SET_CHILD_SUBREAPER
 	if _, _, errno := syscall.RawSyscall(syscall.SYS_PRCTL, setChildSubreaper, 1, 0); errno != 0 {
-		return nil, os.NewSyscallError("prctl", errno)
+		return nil, nil, os.NewSyscallError("prctl", errno)
 	}
 	var c Command
 	if err := gob.NewDecoder(os.Stdin).Decode(&c); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
+	sidecars = map[int]string{}
 	in, out := inherited(stdinFD), inherited(stdoutFD)
 	defer closeAll(in, out)
 	for _, p := range append([]adapter.Process{{Path: c.Path, Args: c.Args, Env: c.Env}}, c.Sidecars...) {
@@ -113,28 +124,35 @@ func startSupervised() (pids []int, err error) {
 			cmd.SysProcAttr.Credential = &syscall.Credential{Uid: c.User, Gid: c.User}
 		}
 		if err := cmd.Start(); c.User != 0 && errors.Is(err, os.ErrPermission) {
-			return pids, fmt.Errorf("%w; it runs as user %d, so install it where all users can read it", err, c.User)
+			return pids, nil, fmt.Errorf("%w; it runs as user %d, so install it where all users can read it", err, c.User)
 		} else if err != nil {
-			return pids, err
+			return pids, nil, err
 		}
-		pids = append(pids, cmd.Process.Pid)
+		if pids = append(pids, cmd.Process.Pid); len(pids) > 1 {
+			sidecars[cmd.Process.Pid] = " in its sidecar " + filepath.Base(p.Path)
+		}
 	}
-	return pids, nil
+	return pids, sidecars, nil
 }
 
-// reap waits until no descendant is left, and reports the first of pids to exit.
-func reap(pids []int, events *gob.Encoder) {
+// reap reaps descendants until one of pids has exited, or none is left.
+func reap(pids []int) (pid int, status syscall.WaitStatus, ok bool) {
 	for {
-		var status syscall.WaitStatus
 		pid, err := syscall.Wait4(-1, &status, 0, nil)
-		if errors.Is(err, syscall.ECHILD) {
-			return
-		}
-		if slices.Contains(pids, pid) {
-			_ = events.Encode(event{Error: exitText(status)})
-			pids = nil
+		if errors.Is(err, syscall.ECHILD) || slices.Contains(pids, pid) {
+			return pid, status, err == nil
 		}
 	}
+}
+
+// polite reports whether a process ended as one does that is asked to. Shells and Java
+// report a signal as 128 plus its number.
+func polite(status syscall.WaitStatus) bool {
+	by := status.Signal()
+	if status.Exited() {
+		by = syscall.Signal(status.ExitStatus() - 128)
+	}
+	return status == 0 || by == syscall.SIGINT || by == syscall.SIGTERM || by == syscall.SIGHUP
 }
 
 func exitText(status syscall.WaitStatus) string {

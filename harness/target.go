@@ -62,6 +62,8 @@ type Claim struct {
 	Ports        []string         // each node's ports besides the client port
 	Unprivileged bool             // under root, run the nodes as the user nobody
 	Startup      time.Duration    // the time limit for startup and for a restart; 0: 20 s and 5 s
+	Failover     time.Duration    // how long the store needs to replace a lost leader; faults last that much longer
+	AllowCrashes bool             // its nodes may exit by themselves
 	Options      []adapter.Option // those an adapter accepts
 
 	// Defaults for the Config fields of the same names.

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,13 +11,13 @@ import (
 )
 
 // ErrVain: none of the faults that were asked for can be seen to work on this
-// store, so that the run would be vacuous.
+// store, or the workload cannot test the model, so that the run would be vacuous.
 var ErrVain = errors.New("the run would test nothing")
 
 // Vain says, before anything starts, whether no fault of the run can be seen to
-// work on its store. The error is ErrVain where that is so, errors.ErrUnsupported
-// where the store or machine cannot take a fault, another where the
-// configuration is wrong, nil where faults may work or none are asked for.
+// work on its store, or its workload cannot test its model. The error is ErrVain
+// where that is so, errors.ErrUnsupported where the store or machine cannot take a
+// fault, another where the configuration is wrong, and otherwise nil.
 func (c Config) Vain() error {
 	if err := c.defaults(); err != nil {
 		return err
@@ -25,7 +26,7 @@ func (c Config) Vain() error {
 	if err != nil {
 		return err
 	}
-	return vain(c.Target.Claim(), plan)
+	return cmp.Or(c.testsNothing(), vain(c.Target.Claim(), plan))
 }
 
 // vain is Vain, of a schedule.
@@ -82,7 +83,7 @@ func (unsupported) Is(target error) bool { return target == errors.ErrUnsupporte
 // omitted lists what is left out of the plan: chaos means every fault that the
 // target can take.
 func (c *Config) omitted() []gap {
-	if c.Schedule == nil && c.Faults == "chaos" {
+	if c.Faults == "chaos" && (c.Schedule == nil || c.Schedule.Profile == "chaos") {
 		return gapsOf(c.Target)
 	}
 	return nil

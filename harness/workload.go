@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -74,10 +75,22 @@ func DefaultMix(c Claim) Mix {
 		return Mix{{"txn", 75}, {"read", 25}}
 	case writeSteps[c.Model] != "":
 		return Mix{{"txn", 100}}
+	case len(c.Ops) > 0 && !(slices.Contains(c.Ops, "get") && slices.Contains(c.Ops, "put")):
+		return evenMix(c.Ops)
 	case slices.Contains(c.Ops, "cas"):
 		return Mix{{"get", 50}, {"put", 35}, {"cas", 15}}
 	}
 	return Mix{{"get", 50}, {"put", 50}}
+}
+
+// evenMix has equal parts of all operations but those that are meant for the end.
+func evenMix(ops []string) (m Mix) {
+	for _, f := range ops {
+		if f != "drain" && f != "final-read" || len(ops) == 1 {
+			m = append(m, Share{f, 1})
+		}
+	}
+	return m
 }
 
 // workload makes the operations of all clients: each client's from a source of
@@ -90,6 +103,12 @@ type workload struct {
 	log    bool         // the object is a log: values are appended, positions asked for
 	next   atomic.Int64 // the last new value
 	length atomic.Int64 // of a log, as far as anybody knows
+	taken  atomic.Int64 // elements that final reads have taken from queues
+	added  atomic.Int64 // operations that were given a value
+	vocabulary
+	// sums: add adds a number, not an element. All are 1, since to find out which pending
+	// adds of distinct numbers took effect is a subset-sum problem.
+	sums bool
 
 	writeStep string   // how a transaction writes
 	pool      *keyPool // nil unless operations are transactions
@@ -97,6 +116,8 @@ type workload struct {
 
 func newWorkload(model string, c *Config) *workload {
 	w := &workload{mix: c.Mix, keys: c.Keys, values: c.Values, log: model == "log", writeStep: writeSteps[model]}
+	w.vocabulary = vocabularyOf(model)
+	_, w.sums = vocabularyOf(cmp.Or(c.Model, model))["increment"]
 	if w.writeStep != "" {
 		w.pool = newKeyPool(c.Keys)
 	}
@@ -122,6 +143,35 @@ func (w *workload) lastRead(f string, key int) Operation {
 	return Operation{F: f, Key: keyName(key)}
 }
 
+// mayHoldMore reports whether a final read took one element, and should be repeated. A
+// broken queue may never be empty.
+func (w *workload) mayHoldMore(f string, r Result) bool {
+	return w.role(f) == takes && isElement(r.Out) && w.taken.Add(1) <= 10*w.added.Load()
+}
+
+// isElement tells an element from the answers of an empty queue, and from a log's batch.
+func isElement(v history.Value) bool {
+	if text, ok := v.Str(); ok {
+		return !strings.EqualFold(text, "empty")
+	}
+	_, ok := v.Int64()
+	return ok
+}
+
+// wrote reports whether an operation that succeeded asked for a change, and was not
+// turned down.
+func (w *workload) wrote(op Operation, r Result) bool {
+	if w.pool != nil {
+		steps, _ := op.In.Elems()
+		return slices.ContainsFunc(steps, func(step history.Value) bool {
+			parts, _ := step.Elems()
+			return parts[0] != history.String("r")
+		})
+	}
+	role := w.role(op.F)
+	return role != reads && role != looksUp && r.Out != history.False && (role != takes || isElement(r.Out))
+}
+
 // generator makes the operations of one client.
 type generator struct {
 	*workload
@@ -137,42 +187,56 @@ func (w *workload) generator(seed, client uint64) *generator {
 func keyName(i int) history.Value { return history.String("k" + strconv.Itoa(i)) }
 
 func (g *generator) value() history.Value {
+	g.added.Add(1)
 	if g.values > 0 {
 		return history.Int(g.rng.Int64N(int64(g.values)))
 	}
 	return history.Int(g.next.Add(1))
 }
 
-// operation makes the next one. A compare-and-set names the value that the
-// client last saw under the key.
-func (g *generator) operation() Operation {
-	if g.pool != nil {
-		return g.transaction(g.pick())
+// element returns one of the values that were written last.
+func (g *generator) element() history.Value {
+	if g.values > 0 {
+		return g.value()
 	}
-	op := Operation{F: g.pick(), Key: keyName(g.rng.IntN(g.keys))}
+	return history.Int(max(1, g.next.Load()-g.rng.Int64N(int64(4*g.keys))))
+}
+
+// operation makes the next one.
+func (g *generator) operation() Operation { return g.operationOf(g.pick()) }
+
+// operationOf makes a call of f. A compare-and-set names the value that the client
+// last saw under the key.
+func (g *generator) operationOf(f string) Operation {
+	if g.pool != nil {
+		return g.transaction(f)
+	}
+	op := Operation{F: f, Key: keyName(g.rng.IntN(g.keys))}
 	if g.log {
 		return g.logOperation(op)
 	}
-	switch op.F {
-	case "put", "write":
-		op.In = g.value()
-	case "cas":
+	switch name, role := g.name(f), g.role(f); {
+	case name == "cas" || f == "cas":
 		from := g.seen[op.Key.Label()]
 		if from == history.Absent { // never read, or read without an output
 			from = history.Null
 		}
 		op.In = history.Array(from, g.value())
-	case "append":
+	case name == "append" || f == "append":
 		op.In = history.String(g.value().Text() + " ")
-	case "add":
+	case g.sums && (name == "add" || name == "add-and-get"):
 		op.In = history.Int(1)
+	case role == writes:
+		op.In = g.value()
+	case (role == looksUp || role == removes) && g.vocabulary[f].In != "":
+		op.In = g.element()
 	}
 	return op
 }
 
 // logOperation asks near the end of the log, where order is still open.
 func (g *generator) logOperation(op Operation) Operation {
-	switch op.F {
+	switch g.name(op.F) {
 	case "append":
 		op.In = g.value()
 	case "get", "read":
@@ -198,18 +262,18 @@ func (g *generator) saw(op Operation, r Result) {
 		return
 	}
 	if g.log {
-		if op.F == "append" {
+		if g.name(op.F) == "append" {
 			g.length.Add(1)
 		}
 		return
 	}
 	key := op.Key.Label()
-	switch op.F {
-	case "get", "read", "add":
+	switch name := g.name(op.F); {
+	case g.role(op.F) == reads || name == "add":
 		g.seen[key] = r.Out
-	case "put", "write":
+	case g.role(op.F) == writes && name != "append":
 		g.seen[key] = op.In
-	case "cas":
+	case name == "cas" || op.F == "cas":
 		if pair, ok := op.In.Elems(); ok && r.Out == history.True {
 			g.seen[key] = pair[1]
 		}

@@ -56,7 +56,7 @@ var harnessRules = []mutation{
 	lab("TestSavedScheduleIsReplayed", "A schedule of another topology is refused.", harnessGo,
 		`fmt.Sprint(c.Schedule.Topology) != fmt.Sprint(t)`, `false`),
 	lab("TestEvidence", "A run in which no fault was seen to work is vacuous.", harnessGo, `planned > 0 && verified == 0`, `false`),
-	lab("TestDisarmedRunIsVacuous", "A campaign calls such a run vacuous.", campaignGo, `why != "" && v.Kind == spec.Consistent`, `false`),
+	lab("TestDisarmedRunIsVacuous", "A campaign calls such a run vacuous.", "consistency/report/run.go", `r.Vacuous != "" && k == spec.Consistent`, `false`),
 	lab("TestProgramThatDiesInARun", "A program that died is no quiet store.", harnessGo, `err = errors.Join(err, t.Err())`, `_ = t`),
 
 	lab("TestFaultOnIdleLinkIsNotVerified", "A fault on links that nobody uses shows nothing.", evidenceGo,
@@ -69,7 +69,7 @@ var harnessRules = []mutation{
 		`p.Before && p.During && p.After`, `p.Before && p.During`),
 	lab("TestEvidence", "A link must have worked before a fault.", evidenceGo,
 		`p.Before && p.During && p.After`, `p.During && p.After`),
-	lab("TestEvidence", "A fault that could not be taken back is not verified.", evidenceGo, `e.Applied && e.Error == "" &&`, `e.Applied &&`),
+	lab("TestEvidence", "A fault that could not be taken back is not verified.", evidenceGo, `e.Applied && (e.Error == "" || e.crashed) &&`, `e.Applied &&`),
 	lab("TestEveryLinkIsProbedBefore", "Every link passes a probe before the load begins.", clusterGo,
 		`errs[i] = fmt.Errorf("ping failed on healthy link %s: %w", l, errs[i])`, `errs[i] = nil`),
 	lab("TestFaultThatHitsNothingIsAnError", "A fault that hits nothing is an error.", nemesisGo, `if len(places) == 0 {`, `if false {`),

@@ -46,6 +46,7 @@ type fileReport struct {
 	Stats    *stats        `json:"stats,omitempty"`
 	Ladder   *ladderReport `json:"ladder,omitempty"`    // with --level all
 	Census   *censusReport `json:"anomalies,omitempty"` // with --anomalies
+	runReport
 }
 
 type errorReport struct {
@@ -218,6 +219,7 @@ func (in *Input) document() fileReport {
 		f.Keys = append(f.Keys, in.key(&v.Parts[i], anomalies[&v.Parts[i]]))
 		f.Stats.KeysNS = append(f.Stats.KeysNS, v.Parts[i].Elapsed.Nanoseconds())
 	}
+	in.addRun(&f)
 	return f
 }
 

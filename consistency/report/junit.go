@@ -90,6 +90,7 @@ func (in *Input) suite() junitSuite {
 		whole.Error = &junitReason{Message: summary}
 	}
 	s.add(whole)
+	in.addRunCase(&s)
 	return s
 }
 

@@ -42,6 +42,10 @@ type Input struct {
 	CheckedOracles []order.Oracle
 	Recording      anomaly.Recording // lets an explanation name failed writes and faults
 
+	// Run is what the laboratory adds to the history. If it is set, reports give the
+	// run's verdict; see Outcome.
+	Run *Run
+
 	// Err is why there is no verdict; Subject and Verdict are then nil.
 	Err     error
 	ErrCode int // the exit status for Err, for the JSON document

@@ -90,7 +90,7 @@ func Line(in *Input, o Options) string {
 		facts = append(facts, number(c.Info)+" pending")
 	}
 	facts = append(facts, in.unusualRules()...)
-	return path + paint(printable(Summary(in.Verdict)), in.Verdict.Kind, o.Color) + " (" + printable(strings.Join(facts, ", ")) + ")"
+	return path + in.outcome(o.Color) + " (" + printable(strings.Join(facts, ", ")) + ")"
 }
 
 // title is the headline of a violation with the name of its anomaly.

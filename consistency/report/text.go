@@ -28,6 +28,9 @@ func Text(w io.Writer, in *Input, o Options) error {
 	t.census()
 	t.painted(Line(in, o))
 	t.violations()
+	if in.overruled() && in.FirstViolation() != nil {
+		t.painted(in.outcome(o.Color))
+	}
 	return t.Flush()
 }
 

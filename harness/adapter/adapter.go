@@ -45,11 +45,13 @@ type Claim struct {
 	TimeoutMS int64           `json:"timeout_ms,omitempty"` // the default for --timeout
 	Options   []Option        `json:"options,omitempty"`
 
-	Ports        []string `json:"ports,omitempty"`        // each node's ports besides ClientPort
-	Links        *bool    `json:"links,omitempty"`        // false: nodes connect directly, so only node faults apply
-	Leaderless   bool     `json:"leaderless,omitempty"`   // implied by a nil Store.Leader
-	Unprivileged bool     `json:"unprivileged,omitempty"` // under root, run the nodes as the user nobody
-	StartMS      int64    `json:"start_ms,omitempty"`     // time limit for startup, and for a restart
+	Ports        []string `json:"ports,omitempty"`         // each node's ports besides ClientPort
+	Links        *bool    `json:"links,omitempty"`         // false: nodes connect directly, so only node faults apply
+	Leaderless   bool     `json:"leaderless,omitempty"`    // implied by a nil Store.Leader
+	Unprivileged bool     `json:"unprivileged,omitempty"`  // under root, run the nodes as the user nobody
+	StartMS      int64    `json:"start_ms,omitempty"`      // time limit for startup, and for a restart
+	FailoverMS   int64    `json:"failover_ms,omitempty"`   // how long it needs to replace a lost leader; faults last that much longer
+	AllowCrashes bool     `json:"allow_crashes,omitempty"` // a node that exits by itself does not fail the run
 }
 
 // Config holds the user's choices.

@@ -65,7 +65,7 @@ func (b builder) document(o Options) (doc *document, err error) {
 		if v := b.in.Verdict; v.Kind == spec.Vacuous && v.Unmet != nil {
 			t.Kind, t.Headline, t.Title, t.Lead = v.Kind, v.Kind.String(), "A requirement was not met", doc.Summary
 		}
-		doc.Articles = append(doc.Articles, t)
+		doc.Articles = append(doc.Articles, b.ofRun(t, doc))
 	}
 	doc.Title = doc.Articles[0].Title + ": " + cmp.Or(doc.Source, doc.Articles[0].Headline)
 	doc.Keys, doc.MoreKeys = b.keyRows(parts)

@@ -1,0 +1,82 @@
+package harness
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"pinyon/consistency/report"
+	"pinyon/engine/history"
+	"pinyon/faultnet"
+)
+
+// summaryFile keeps a report.Run in the run's folder.
+const summaryFile = "summary.json"
+
+// run is what the run's verdict depends on beside its history. failure is the error of
+// Record.
+func (s *Summary) run(failure error) *report.Run {
+	run := &report.Run{Crashes: s.Crashes, Vacuous: s.Vacuous(), Caveat: caveat(s.Evidence)}
+	if failure != nil {
+		run.Error = oneLine(failure.Error())
+	}
+	return run
+}
+
+// keep writes that into the run's folder.
+func (s *Summary) keep(dir string, failure error) error {
+	text, err := json.MarshalIndent(s.run(failure), "", "  ")
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(dir, summaryFile), append(text, '\n'), 0o644)
+}
+
+// ReadRun reads what the folder of a run adds to the verdict on its history. A damaged
+// file is a *history.Error.
+func ReadRun(dir string) (*report.Run, error) {
+	path, run := filepath.Join(dir, summaryFile), &report.Run{}
+	text, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) { // an earlier release made the run, or it was cut off
+		list, err := ReadFaults(dir)
+		run.Vacuous = (&Summary{Faults: countFaults(list)}).Vacuous()
+		return run, err
+	}
+	if err != nil {
+		return nil, err
+	}
+	if err := json.Unmarshal(text, run); err != nil {
+		return nil, &history.Error{Path: path, Msg: err.Error()}
+	}
+	return run, nil
+}
+
+// ReadFaults reads the evidence in the folder of a run. If the run was cut off before it
+// wrote any, the faults of its schedule are listed without evidence.
+func ReadFaults(dir string) (list []Evidence, err error) {
+	path := filepath.Join(dir, "faults.jsonl")
+	text, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return plannedFaults(filepath.Join(dir, "schedule.jsonl")), nil
+	}
+	for line := range bytes.Lines(text) {
+		var e Evidence
+		if err := json.Unmarshal(line, &e); err != nil {
+			return nil, &history.Error{Path: path, Line: len(list) + 1, Msg: err.Error()}
+		}
+		list = append(list, e)
+	}
+	return list, err
+}
+
+func plannedFaults(path string) (list []Evidence) {
+	text, _ := os.ReadFile(path) // a folder made by hand has none
+	s, _ := faultnet.Decode(bytes.NewReader(text), path)
+	for _, step := range s.Steps {
+		list = append(list, Evidence{Kind: step.Kind, Hits: describe(step), Error: "the run was cut off before it recorded its faults"})
+	}
+	return list
+}

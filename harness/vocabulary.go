@@ -1,0 +1,147 @@
+package harness
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon"
+	"pinyon/engine/history"
+	"pinyon/models"
+)
+
+// role is what the workload knows of an operation.
+type role uint8
+
+const (
+	unknown  role = iota // it gets no input, and may change the object
+	reads                // it changes nothing
+	looksUp              // it asks for an element
+	writes               // it gets a new value
+	removes              // it takes away a key, or the element that it is given
+	takes                // it takes away some element and returns it
+	takesAll             // it takes away all elements and returns them
+)
+
+// roles are by the name that the model gives an operation.
+var roles = map[string]role{
+	"get": reads, "read": reads, "peek": reads, "peek-front": reads, "peek-back": reads, "poll": takes, "contains": looksUp,
+	"put": writes, "write": writes, "append": writes, "add": writes, "add-and-get": writes, "insert": writes, "send": writes,
+	"enqueue": writes, "push": writes, "push-front": writes, "push-back": writes, "delete": removes, "remove": removes,
+	"dequeue": takes, "pop": takes, "pop-front": takes, "pop-back": takes, "drain": takesAll,
+}
+
+// vocabulary is the operations of a model, by each of their names. It is empty if they
+// are not known.
+type vocabulary map[string]models.OpDoc
+
+func vocabularyOf(model string) vocabulary {
+	d, _ := pinyon.Options{Model: model}.Resolve(nil) // the check reports a bad model
+	ops := d.Model.Ops
+	if a, err := models.LookupAnalysis(model); err == nil {
+		ops = a.Ops
+	}
+	v := vocabulary{}
+	for _, op := range ops {
+		for _, name := range append([]string{op.F}, op.Aliases...) {
+			v[name] = op
+		}
+	}
+	return v
+}
+
+// name is the model's own name for f.
+func (v vocabulary) name(f string) string { return cmp.Or(v[f].F, f) }
+
+// role goes by the model's name for f. A model from a file may have its own names for a
+// read and a write, and the usual ones as aliases.
+func (v vocabulary) role(f string) role {
+	if r := roles[f]; roles[v.name(f)] == unknown && (r == reads || r == writes) {
+		return r
+	}
+	return roles[v.name(f)]
+}
+
+// testsNothing says why the workload cannot test the run's model, or returns nil.
+func (c *Config) testsNothing() error {
+	claim := c.Target.Claim()
+	model := cmp.Or(c.Model, claim.Model)
+	var used []string
+	for _, s := range c.Mix {
+		if s.Parts > 0 {
+			used = append(used, s.F)
+		}
+	}
+	why := c.rehearse(model, used)
+	if why == "" && !pinyon.IsFile(model) { // in a file, a name may mean anything
+		why = c.blindSpot(model, used)
+	}
+	if why != "" {
+		return fmt.Errorf("%w: %s", ErrVain, why)
+	}
+	return nil
+}
+
+// rehearse has the model read a call of each operation, and says which it cannot.
+func (c *Config) rehearse(model string, used []string) (why string) {
+	claim := c.Target.Claim()
+	var calls []Operation
+	w := newWorkload(claim.Model, c)
+	for _, f := range used {
+		calls = append(calls, w.generator(c.Seed, 0).operationOf(f))
+	}
+	if claim.Read != "" {
+		calls = append(calls, w.lastRead(claim.Read, 0))
+	}
+	for _, op := range calls {
+		h := &history.Records{Ops: []history.Op[history.Value, history.Value]{{F: op.F, In: op.In, Outcome: history.Info, Return: history.Never}}}
+		if op.Key != history.Absent {
+			h.Ops[0].Key = op.Key.Label()
+		}
+		h.Header.Initial = claim.Initial
+		_, err := pinyon.CheckRaw(context.Background(), history.Pack(h), pinyon.Options{Model: model, Workers: 1})
+		if bad, ok := errors.AsType[*history.Error](err); ok {
+			return fmt.Sprintf("the laboratory cannot generate %q for the model %s (%s); choose other operations with --mix", op.F, model, bad.Msg)
+		}
+	}
+	return ""
+}
+
+// These analyses follow each element from its arrival, and all but set-full judge
+// by what is left at the end.
+var (
+	finalAnalyses   = []string{"set-final", "total-queue", "once-queue", "at-least-once-queue"}
+	elementAnalyses = append([]string{"set-full", "stream", "kafka"}, finalAnalyses...)
+)
+
+// blindSpot says why no result of the operations could contradict a built-in model.
+func (c *Config) blindSpot(model string, used []string) (why string) {
+	claim, v := c.Target.Claim(), vocabularyOf(model)
+	passive := func(f string) bool {
+		r := v.role(f)
+		return r == reads || r == looksUp || r > writes && claim.Initial == history.Absent
+	}
+	silent := func(f string) bool { return (v.role(f) == writes || v.role(f) == removes) && v[f].Out == "" }
+	if writeSteps[model] != "" {
+		passive, silent = func(f string) bool { return f == "read" }, func(f string) bool { return f == "write" }
+	}
+	switch last := v.role(claim.Read); {
+	case len(v) == 0:
+	case all(used, passive):
+		return fmt.Sprintf("the mix %s never writes; add a write to it (%s supports %s)", c.Mix, claim.Name, strings.Join(claim.Ops, ", "))
+	case all(used, silent) && (claim.Read == "" || silent(claim.Read)):
+		return fmt.Sprintf(`the mix %s never reads, and the claim of %s names no final "read"`, c.Mix, claim.Name)
+	case c.Values > 0 && slices.Contains(elementAnalyses, model):
+		return fmt.Sprintf("%s needs unique elements, or one would stand in for another that was lost; leave out --values", model)
+	case slices.Contains(finalAnalyses, model) && last != reads && last != takes && last != takesAll:
+		return fmt.Sprintf(`%s judges what is left at the end, but the claim of %s names no final "read" that returns it`, model, claim.Name)
+	}
+	return ""
+}
+
+func all[T any](list []T, is func(T) bool) bool {
+	return !slices.ContainsFunc(list, func(x T) bool { return !is(x) })
+}
