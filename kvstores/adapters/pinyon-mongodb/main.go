@@ -29,8 +29,16 @@ type store struct {
 func main() {
 	s := new(store)
 	adapter.Main(adapter.Store{Claim: catalog.MongoDB.Claim, Command: s.command,
-		Configure: func(c adapter.Config, _ *adapter.Claim) error { s.Config = c; return nil },
-		Ping:      ping, Bootstrap: s.bootstrap, Leader: leader.ByTerm(leads), Connect: s.connect})
+		Configure: s.configure, Ping: ping, Bootstrap: s.bootstrap, Leader: leader.ByTerm(leads), Connect: s.connect})
+}
+
+func (s *store) configure(c adapter.Config, claim *adapter.Claim) error {
+	// A client that writes to an isolated primary has to wait. Another must read that key
+	// before it writes too, or nobody sees the value that will be rolled back.
+	if s.Config = c; c.Options["read-concern"] == "local" {
+		claim.Mix, claim.Keys = "get=90,put=10", 2
+	}
+	return nil
 }
 
 func (s *store) command(n adapter.Node) (adapter.Command, error) {
