@@ -195,6 +195,9 @@ func TestToyVerdicts(t *testing.T) {
 			must(os.Remove(filepath.Join(r.dir, "runs", "latest", "faults.jsonl"))) // nor does a run that is killed
 			r.pinyon("report", "runs/latest").want(exitVacuous, "none was verified")
 		},
+		"no writes": func(t *testing.T) {
+			toy(t, "run --ops 20 --option is=read-only").everywhere(exitVacuous, "vacuous", "writes was acknowledged or seen", "error")
+		},
 		"failed": func(t *testing.T) {
 			toy(t, "run --ops 20 --option is=bad-adapter").everywhere(exitFailure, "error", "expected one JSON object", "error")
 		},
@@ -239,7 +242,7 @@ func TestToyFailover(t *testing.T) {
 		},
 		"does not fit": func(t *testing.T) {
 			r := toy(t, "run --nodes 2 --faults halves --ops 4 --duration 500ms --option is=declared")
-			r.want(r.code, "^notice +a run of 500ms has no room for a fault that outlasts the failover of toy")
+			r.want(r.code, "^notice +toy needs 800ms to fail over, so faults test little in a run of 500ms; the default is 12.8s")
 		},
 		"nothing succeeds": func(t *testing.T) {
 			const line = `: consistent: .*, but no operation succeeded inside any fault`

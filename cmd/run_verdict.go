@@ -25,7 +25,7 @@ func inputCode(in *report.Input, expect string) int {
 	if in.Err != nil {
 		return codeOf(in.Err)
 	}
-	verdict, _ := in.Run.Verdict(in.Verdict.Kind)
+	verdict, _ := in.Run.Verdict(in.Verdict)
 	switch verdict {
 	case report.Failed:
 		return exitFailure
@@ -80,7 +80,7 @@ func noteRunVerdict(in *report.Input) {
 	if err != nil {
 		return // a history can be checked without the rest of its folder
 	}
-	verdict, why := run.Verdict(keptKind(dir, in.Verdict.Kind))
+	verdict, why := run.Verdict(&spec.Verdict{Kind: keptKind(dir, in.Verdict.Kind), NoWrites: in.Verdict.NoWrites})
 	if verdict == in.Verdict.Kind.String() {
 		return
 	}

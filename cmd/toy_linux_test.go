@@ -74,6 +74,9 @@ func toyAdapter() adapter.Store {
 			if config.is("bad-adapter") && strings.HasPrefix(s.Name, "admin") {
 				fmt.Println("not JSON")
 			}
+			if config.is("read-only") {
+				return readOnly{toyClient(s.Address)}, nil
+			}
 			return toyClient(s.Address), nil
 		},
 	}
@@ -100,6 +103,15 @@ func (address toyClient) Do(ctx context.Context, op adapter.Op) (r adapter.Resul
 		return adapter.OK(nil, nil)
 	}
 	return adapter.OK(out, nil)
+}
+
+type readOnly struct{ toyClient }
+
+func (c readOnly) Do(ctx context.Context, op adapter.Op) adapter.Result {
+	if op.F == "put" {
+		return adapter.Fail(errors.New("read-only"))
+	}
+	return c.toyClient.Do(ctx, op)
 }
 
 // toyNode keeps a list for each key, which serves as a register, a set or a queue.

@@ -341,7 +341,7 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	}
 	r.Against = strings.Join(append([]string{cmp.Or(k.Level, claim.Level)}, cfg.oracles(claim)...), "+")
 	run := sum.run(nil)
-	if r.Verdict, r.Why = run.Verdict(v.Kind); r.Why == "" {
+	if r.Verdict, r.Why = run.Verdict(v); r.Why == "" {
 		r.Why = reasonOf(v)
 	}
 	if checked.Report.Run = run; r.Passed() {

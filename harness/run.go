@@ -71,6 +71,8 @@ type Config struct {
 	_      struct{}
 }
 
+const defaultDuration = 8 * time.Second
+
 // defaults fills in what was left out, and refuses what makes no sense.
 func (c *Config) defaults() error {
 	claim := c.Target.Claim()
@@ -86,7 +88,7 @@ func (c *Config) defaults() error {
 		c.Keys = 1
 	}
 	if c.Duration == 0 {
-		c.Duration = c.FitDuration(8 * time.Second)
+		c.Duration = c.FitDuration(defaultDuration)
 	}
 	c.Timeout, c.Rate = cmp.Or(c.Timeout, claim.Timeout, time.Second), cmp.Or(c.Rate, claim.Rate)
 	if c.Faults == "" {
@@ -321,8 +323,8 @@ func (c *Config) shortfalls(plan *faultnet.Schedule) (list []string) {
 		list = append(list, fmt.Sprintf("chaos ran without %s faults: %s", g.name, g.why))
 	}
 	claim := c.Target.Claim()
-	if c.Schedule == nil && len(plan.Steps) > 0 && lastEnd(plan.Steps)-plan.Steps[0].At <= claim.Failover && c.Duration < c.FitDuration(0) {
-		list = append(list, fmt.Sprintf("a run of %v has no room for a fault that outlasts the failover of %s, which takes %v", c.Duration, claim.Name, claim.Failover))
+	if c.Schedule == nil && len(plan.Steps) > 0 && c.Duration < 2*claim.Failover {
+		list = append(list, fmt.Sprintf("%s needs %v to fail over, so faults test little in a run of %v; the default is %v", claim.Name, claim.Failover, c.Duration, c.FitDuration(defaultDuration)))
 	}
 	return list
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
 
@@ -40,10 +41,11 @@ const (
 	Failed  = "error" // the laboratory or the adapter failed
 )
 
-// Verdict returns the verdict of a run whose history has the verdict k: the first
+// Verdict returns the verdict of a run whose history has the verdict v: the first
 // that applies of Failed, violation, Crashed, unknown, vacuous and consistent. If that
-// is not k, it also says why. A nil Run adds nothing to its history.
-func (r *Run) Verdict(k spec.Kind) (verdict, why string) {
+// is not v's, it also says why. A nil Run adds nothing to its history.
+func (r *Run) Verdict(v *spec.Verdict) (verdict, why string) {
+	k := v.Kind
 	if r == nil {
 		return k.String(), ""
 	}
@@ -55,6 +57,8 @@ func (r *Run) Verdict(k spec.Kind) (verdict, why string) {
 		return Crashed, r.Crashes[crash].String()
 	case r.Vacuous != "" && k == spec.Consistent:
 		return spec.Vacuous.String(), r.Vacuous
+	case v.NoWrites != "" && k == spec.Consistent:
+		return spec.Vacuous.String(), v.NoWrites
 	}
 	return k.String(), ""
 }
@@ -63,16 +67,16 @@ func (r *Run) Verdict(k spec.Kind) (verdict, why string) {
 // It requires a Verdict.
 func (in *Input) Outcome() (verdict, summary string) {
 	v := in.Verdict
-	verdict, why := in.Run.Verdict(v.Kind)
+	verdict, why := in.Run.Verdict(v)
 	switch {
 	case why != "" && v.Kind == spec.Violation:
 		return verdict, fmt.Sprintf("%s: %s; the history alone has a violation", verdict, why)
 	case why != "":
 		return verdict, fmt.Sprintf("%s: %s; the history alone is %s", verdict, why, v.Kind)
-	case v.Kind == spec.Consistent && in.Run != nil && in.Run.Caveat != "":
-		return verdict, Summary(v) + ", but " + in.Run.Caveat
+	case v.Kind != spec.Consistent || in.Run == nil || in.Run.Caveat == "":
+		return verdict, Summary(v)
 	}
-	return verdict, Summary(v)
+	return verdict, Summary(v) + ", but " + in.Run.Caveat
 }
 
 // overruled reports whether the run's verdict is not that of its history.
@@ -81,7 +85,7 @@ func (in *Input) overruled() bool {
 }
 
 func (in *Input) verdict() string {
-	verdict, _ := in.Run.Verdict(in.Verdict.Kind)
+	verdict, _ := in.Run.Verdict(in.Verdict)
 	return verdict
 }
 
@@ -109,7 +113,8 @@ func (in *Input) addRun(f *fileReport) {
 	if f.Crashes = in.Run.Crashes; in.overruled() {
 		f.History = f.Verdict
 	}
-	if f.Verdict, f.Summary = in.Outcome(); f.Verdict == Failed {
+	verdict, summary := in.Outcome()
+	if f.Verdict, f.Summary = verdict, history.Readable(summary); verdict == Failed {
 		f.Verdict, f.Error = "", &errorReport{Code: in.ErrCode, Message: in.Run.Error}
 	}
 }
