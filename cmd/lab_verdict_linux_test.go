@@ -172,10 +172,10 @@ func TestToyCrashes(t *testing.T) {
 			toy(t, "run --option is=panics-at-once", fault{"kill", 500}).want(exitViolation, "crash: "+panicked)
 		},
 		"not when killed": func(t *testing.T) {
-			toy(t, "run", fault{"kill", 500}).want(0, "!exited|crash")
+			toy(t, "run", fault{"kill", 500}).want(0, "!exited|crash|^notice +node")
 		},
 		"not when slow": func(t *testing.T) { // its only fault is not verified
-			toy(t, "run --option is=slow", fault{"kill", 500}).want(exitVacuous, "is not responding", "!exited|crash")
+			toy(t, "run --option is=slow", fault{"kill", 500}).want(exitVacuous, "is not responding", "!exited|crash|^notice +node")
 		},
 		"in a sweep": func(t *testing.T) {
 			r := toy(t, "sweep --seeds 1-2 --duration 1s --option is=panics-at-once --expect violation --shrink")
