@@ -127,7 +127,9 @@ func (x *trial) agree(h *simulated.History, level string) {
 // gives the right verdict on small histories, and none on large ones.
 func deciders(v *spec.Verdict) (names []string) {
 	for _, p := range v.Parts {
-		names = append(names, p.Engine)
+		if p.Engine != "" { // else it had nothing to decide
+			names = append(names, p.Engine)
+		}
 	}
 	return names
 }
