@@ -51,6 +51,7 @@ func (s *store) command(n adapter.Node) (adapter.Command, error) {
 	return adapter.Command{Path: cmp.Or(s.Server, "mongod"), Args: append([]string{
 		"--replSet=pinyon", "--dbpath", n.Dir, "--bind_ip", host, "--port", number, "--nounixsocket", "--quiet",
 		"--wiredTigerCacheSizeGB=0.25", "--oplogSize=256", "--setParameter=diagnosticDataCollectionEnabled=false",
+		"--setParameter=oplogFetcherSteadyStateMaxFetcherRestarts=0", // or a secondary redials a silent primary, and waits again
 	}, strings.Fields(s.Options["flags"])...)}, nil
 }
 
