@@ -132,7 +132,7 @@ func (s *streams) write(key string, m mention) *partition {
 }
 
 func (s *streams) txn(i int) error {
-	steps, calls := s.h.OutLiteral(i), s.h.InLiteral(i).Cursor()
+	steps, owed := s.h.OutLiteral(i), sendsOf(s.h.InLiteral(i))
 	if steps.Kind() != history.KindArray {
 		if _, err := s.position(i, offsetFields...); err != nil {
 			return s.invalid(i, "the completed steps as output", steps)
@@ -140,16 +140,19 @@ func (s *streams) txn(i int) error {
 		steps = s.h.InLiteral(i)
 	}
 	c, claims := steps.Cursor(), s.pendingHint(i, "offsets").Cursor()
-	calls.Enter()
 	claims.Enter()
 	sends, polls := false, false
 	for ok := c.Enter(); !ok || c.More(); {
 		ok = ok && c.Enter()
 		f, _ := c.Name()
-		first, second, call := c.Literal(), c.Literal(), calls.Literal()
+		first, second := c.Literal(), c.Literal()
 		switch ok = ok && !c.More(); {
 		case ok && f == "send" && second != "":
-			p := s.write(string(first), sentStep(i, call, second))
+			m, called := owed.take(i, first, second)
+			if !called {
+				return s.invalid(i, "only the sends of the call in its answer", steps)
+			}
+			p := s.write(string(first), m)
 			if offset, known := offsetOf(claims.Literal()); known {
 				p.claims = append(p.claims, pendingOffset{len(p.writes) - 1, offset})
 			}
@@ -165,6 +168,9 @@ func (s *streams) txn(i int) error {
 		default:
 			return s.invalid(i, stepsDoc, steps)
 		}
+	}
+	if len(owed.left) > 0 {
+		return s.invalid(i, "every send of the call in its answer", steps)
 	}
 	if sends && polls {
 		s.mixed[i] = true
@@ -187,31 +193,6 @@ func (s *streams) pendingHint(i int, name string) history.Literal {
 		return ""
 	}
 	return s.hint(i, name)
-}
-
-// sentStep decodes what a send step ends with: the value of its call, whatever that
-// looks like, or else [offset, value], where the offset may be null.
-func sentStep(i int, call, l history.Literal) mention {
-	if c := l.Cursor(); c.Enter() && lastOf(call) != l {
-		first, value := c.Literal(), c.Literal()
-		offset, known := offsetOf(first)
-		if value != "" && !c.More() && (known || isBlank(first) || isUnknownOffset(first)) {
-			if !known {
-				offset = noOffset
-			}
-			return mention{i, offset, value}
-		}
-	}
-	return mention{i, noOffset, l}
-}
-
-func lastOf(list history.Literal) (last history.Literal) {
-	if c := list.Cursor(); c.Enter() {
-		for c.More() {
-			last = c.Literal()
-		}
-	}
-	return last
 }
 
 func (s *streams) poll(i int) error {
