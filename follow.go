@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"pinyon/engine/history"
+	"pinyon/engine/spec"
 )
 
 const (
@@ -148,7 +149,30 @@ func (r *Result) provisional() string {
 			return "operations in flight may be missing (record invoke and complete events)"
 		}
 	}
+	if mayReorderWrites(r.Report.Subject) {
+		return "the answer of a pending transaction may reorder its writes"
+	}
 	return ""
+}
+
+// mayReorderWrites reports whether a pending transaction of s updates one cell twice.
+func mayReorderWrites(s *spec.Subject) bool {
+	if !s.Transactional || s.Unanswered == 0 {
+		return false
+	}
+	uses := spec.CellsOf(s.Machine(context.Background(), s.View, false))
+	for x := 0; uses != nil && x < len(uses.Steps); x++ {
+		updated := map[int32]bool{}
+		for _, step := range uses.Steps[x] {
+			if uses.Pending[x] && step.Kind.Updates() {
+				if updated[step.Cell] {
+					return true
+				}
+				updated[step.Cell] = true
+			}
+		}
+	}
+	return false
 }
 
 // overtakenBy reports whether the longer history has a new operation that was

@@ -92,6 +92,7 @@ func TestFollowWaitsForWhatChangesTheReading(t *testing.T) {
 	for model, lines := range map[string][2]string{
 		"owner-mutex": {done(1, `"f":"acquire"`, `,"out":{"owner":"a"}`) + open(2, `"f":"release"`) + done(3, `"f":"acquire"`, `,"out":{"owner":"b"}`), answer(2, `{"owner":"a"}`)},
 		"queue":       {done(1, `"f":"enqueue","in":1`, "") + done(2, `"f":"enqueue","in":2`, "") + open(3, `"f":"dequeue"`) + done(4, `"f":"dequeue"`, `,"out":null`), answer(3, "[1,2]")},
+		"rw-register": {open(1, `"f":"txn","in":[["w",0,1],["w",0,2]]`) + done(2, `"f":"txn","in":[["r",0,null]]`, `,"out":[["r",0,1]]`), answer(1, `[["w",0,2],["w",0,1]]`)},
 		"extent": {done(1, `"f":"write","node":"n1","in":{"offset":0,"data":"a"}`, "") + done(2, `"f":"read","node":"n2"`, `,"out":""`),
 			`{"note":"crash","from":15,"to":16,"detail":{"node":"n1"}}` + "\n"},
 	} {

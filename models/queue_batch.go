@@ -1,8 +1,6 @@
 package models
 
 import (
-	"slices"
-
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -25,7 +23,7 @@ func batchingEntry[S, T any](e Entry, plain func(...history.Value) queueModel[S]
 		batches := findBatches(h, o)
 		if len(batches) == 0 {
 			s, err := bind(h, o)
-			if err == nil && mayYetBatch(s) {
+			if err == nil && hasPendingDequeue(s) {
 				s.Provisional = "a pending dequeue may have taken a batch"
 			}
 			return s, err
@@ -38,23 +36,19 @@ func batchingEntry[S, T any](e Entry, plain func(...history.Value) queueModel[S]
 	return both
 }
 
-// mayYetBatch reports whether a pending dequeue differs from all that returned an
-// element, by its input or because there are none. s has no batches so far.
-func mayYetBatch(s *spec.Subject) bool {
+// hasPendingDequeue reports whether a later batch would change what s allows.
+func hasPendingDequeue(s *spec.Subject) bool {
 	v, ops := s.View, queueOps()
 	dequeues := make([]bool, len(v.FName))
 	for code, f := range v.FName {
 		dequeues[code] = find(ops, f).F == "dequeue"
 	}
-	single, pending := map[history.Value]bool{}, []history.Value{}
-	for x := range v.N {
-		if in := v.In.At(x); dequeues[v.F[x]] && v.Info[x] {
-			pending = append(pending, in)
-		} else if dequeues[v.F[x]] && !v.Read[x] {
-			single[in] = true
+	for x, pending := range v.Info {
+		if pending && dequeues[v.F[x]] {
+			return true
 		}
 	}
-	return slices.ContainsFunc(pending, func(in history.Value) bool { return !single[in] })
+	return false
 }
 
 // findBatches returns the lists that dequeues returned and that were never in the
