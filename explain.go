@@ -48,9 +48,12 @@ func typedRecording[S, In, Out any](h *history.Of[In, Out], v *history.View, m s
 }
 
 // restart returns anomaly.Recording.Restart for a history that was checked with o.
-func (l *loaded) restart(o Options) func(context.Context, history.Value) (string, bool, bool) {
+func (r *Result) restart(l *loaded, o Options) func(context.Context, history.Value) (string, bool, bool) {
 	return func(ctx context.Context, initial history.Value) (flag string, passes, checked bool) {
 		if strings.Contains(initial.Text(), `{"$sym"`) { // --init takes no symbols
+			return "", false, false
+		}
+		if initial == history.Absent && !r.mayShowOldData() {
 			return "", false, false
 		}
 		h, other, o, again := *l.raw, *l, o, Result{}
@@ -64,6 +67,14 @@ func (l *loaded) restart(o Options) func(context.Context, history.Value) (string
 		}
 		return "--init " + report.ShellWord(cmp.Or(history.Readable(initial.Text()), "unknown")), again.Report.Verdict.Kind == Consistent, true
 	}
+}
+
+// mayShowOldData reports whether an unknown start is worth suggesting. It makes a stream
+// or a watch more lenient in many ways, but explains only entries that nobody wrote.
+func (r *Result) mayShowOldData() bool {
+	return r.findings == nil || slices.ContainsFunc(r.findings, func(f models.Finding) bool {
+		return f.Bad && (strings.HasPrefix(f.Name, "unexpected") || f.Name == "missing invalidation")
+	})
 }
 
 // compareResults adds a notice if the checker that ran with the recording disagrees.

@@ -24,6 +24,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
+	"pinyon/models"
 )
 
 // Kind is a verdict. Only Consistent is a pass.
@@ -48,6 +49,8 @@ type Result struct {
 
 	ignored []string // Options.Ignore
 	partial bool     // some keys may not have been checked
+
+	findings []models.Finding // of an analysis
 
 	inferred, async bool // nobody named the model; Options.Async
 }
@@ -162,7 +165,7 @@ func check(path string, o *Options, fill func(*Result) error) (r *Result, err er
 // recorded checks a history of recorded values.
 func (r *Result) recorded(ctx context.Context, l *loaded, o *Options) (err error) {
 	r.Report.Raw, r.Report.Rules = l.raw, l.rules
-	defer func() { r.Report.Recording.Restart = l.restart(*o) }()
+	defer func() { r.Report.Recording.Restart = r.restart(l, *o) }()
 	inferred, err := l.infer(o)
 	if err != nil {
 		return err

@@ -107,8 +107,8 @@ func (s Fence) take(who history.Value, token *history.Value) (next Fence, ok boo
 func tokenOutput(orHeld bool) func(r recorded) (history.Value, bool, string) {
 	return func(r recorded) (out history.Value, known bool, want string) {
 		switch {
-		case isInt(r.out):
-			return r.out, true, ""
+		case isInt(unquoted(r.out)):
+			return unquoted(r.out), true, ""
 		case !orHeld:
 			return out, false, "an integer token"
 		case r.out == history.Null || r.out == history.False:

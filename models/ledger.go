@@ -18,6 +18,8 @@ type ledger struct {
 	reads  []mention
 	// lease is the first write after which a tombstone needs no write, or nil.
 	lease *int
+	// firstOwn is an offset of the recording, above which nothing predates it; 0: none is known.
+	firstOwn int64
 
 	offsets []int64 // all that are known, ascending
 	slots   []slot  // by index in offsets
@@ -163,7 +165,7 @@ func (l *ledger) matchLoose() (orphans []int) {
 	old := l.prior // the slots so far may predate the history
 	for at := range l.slots {
 		s, value := &l.slots[at], l.witness(at).value
-		if old = old && s.write == nobody; s.write != nobody || value == tombstone && l.mayExpire(l.witness(at).op) {
+		if old = old && s.write == nobody && (l.firstOwn == 0 || l.offsets[at] <= l.firstOwn); s.write != nobody || value == tombstone && l.mayExpire(l.witness(at).op) {
 			continue
 		}
 		switch c := l.loose[value]; {

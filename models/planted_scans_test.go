@@ -171,7 +171,7 @@ var plantedScans = [][3]string{
 	{"watch", "missing event", `c watch; p put/a 1 2; p put/b 2 3; p put/d 3 4; c events - [` + pod("ADDED", "a", 2) + `,` + pod("ADDED", "d", 4) + `]`},
 	{"watch", "consistent", `p create {"metadata":{"namespace":"n","name":"a"}} {"metadata":{"resourceVersion":"2"}}; c watch {"prefix":"n/","revision":2} [` + pod("ADDED", "a", 2) + `]`},
 	{"watch", "inconsistent revisions", `p put/a 1 "2"; c watch 2 [{"type":"ADDED","key":"a","resourceVersion":"2","value":7}]`},
-	{"watch", "error", `c watch - [{"type":"ERROR","object":{"code":410}}]`},
+	{"watch", "vacuous", `c watch - [{"type":"ERROR","object":{"code":410}}]`},
 
 	{"monotonic-ids", "id went back", `p next - "10"; q next - "9"`},
 	{"client-monotonic-ids", "consistent", "p next - 10; q next - 9"},

@@ -79,11 +79,26 @@ type eventID struct {
 	revision int64
 }
 
+// firstOwn returns the least revision that a write returned, or 0. All keys share one
+// sequence, so a later change of any key is no leftover from before the recording.
+func (w *watches) firstOwn() (least int64) {
+	for _, l := range w.keys {
+		for _, m := range l.writes {
+			if m.offset != noOffset && (least == 0 || m.offset < least) {
+				least = m.offset
+			}
+		}
+	}
+	return least
+}
+
 func (w *watches) judge() *Result {
 	w.names = slices.Sorted(maps.Keys(w.keys))
 	w.hideValues()
 	var ledgers []*ledger
+	firstOwn := w.firstOwn()
 	for _, key := range w.names {
+		w.keys[key].firstOwn = firstOwn
 		w.keys[key].placeDeletes()
 		w.keys[key].reconcile()
 		ledgers = append(ledgers, &w.keys[key].ledger)

@@ -220,6 +220,9 @@ func (w *watches) response(i int, x *watcher, l history.Literal) error {
 	}
 	for c.More() {
 		item := c.Literal()
+		if nameIn(fieldIn(item, "type")) == "ERROR" { // Kubernetes ends a watch with it
+			continue
+		}
 		e := event{mention: mention{op: i}, batch: batch}
 		id, ok := e.decode(item)
 		if !ok {
