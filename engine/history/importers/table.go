@@ -340,7 +340,8 @@ func (r *tableReader) operation(row *tableRow) error {
 			return err
 		}
 		op.Out = r.output(f, c)
-	} else if k == evFail && r.foundPresent(row, f) {
+	}
+	if (k == evOK || k == evFail) && r.foundPresent(row, f, k == evOK) {
 		op.Outcome, op.Out = history.OK, history.False
 	}
 	if err := r.extras(row, &op); err != nil {

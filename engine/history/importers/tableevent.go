@@ -62,7 +62,7 @@ func (r *tableReader) event(row *tableRow) error {
 		return err
 	}
 	own.out = r.output(f, out)
-	if ev.kind == evFail && r.foundPresent(row, f) {
+	if (ev.kind == evOK || ev.kind == evFail) && r.foundPresent(row, f, ev.kind == evOK) {
 		ev.kind, own.out = evOK, history.False
 	}
 	own.noOut = own.out == history.Absent

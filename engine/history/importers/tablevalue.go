@@ -80,11 +80,15 @@ func (r *tableReader) result(row *tableRow, f string) (cell, error) {
 	return out, nil
 }
 
-// foundPresent reports whether a row is a put-if-absent with the status 412,
-// Precondition Failed. That is its answer, and not just a failure.
-func (r *tableReader) foundPresent(row *tableRow, f string) bool {
+// foundPresent reports whether a row is a put-if-absent whose status says that it found
+// a value. 412, Precondition Failed, is that answer even as a failure. 409, Conflict, may
+// also mean that writes collided, so it counts only if it is mapped to ok.
+func (r *tableReader) foundPresent(row *tableRow, f string, ok bool) bool {
+	if r.m.columns["outcome"] == nil {
+		return false
+	}
 	status, _ := r.get(row, "outcome") // its error was reported with the outcome
-	return status.text == "412" && history.IsConditional(f) && !history.IsCas(f)
+	return (status.text == "412" || status.text == "409" && ok) && history.IsConditional(f) && !history.IsCas(f)
 }
 
 // output is what a row says that an operation returned, in the same way.
