@@ -136,6 +136,8 @@ func (c *Config) blindSpot(model string, used []string) (why string) {
 		return fmt.Sprintf(`the mix %s never reads, and the claim of %s names no final "read"`, c.Mix, claim.Name)
 	case c.Values > 0 && slices.Contains(elementAnalyses, model):
 		return fmt.Sprintf("%s needs unique elements, or one would stand in for another that was lost; leave out --values", model)
+	case model == "counter-final" && claim.Read != "final-read":
+		return fmt.Sprintf(`counter-final judges only final reads; in the claim of %s, set "read" to "final-read", and answer it once the replicas agree`, claim.Name)
 	case slices.Contains(finalAnalyses, model) && last != reads && last != takes && last != takesAll:
 		return fmt.Sprintf(`%s judges what is left at the end, but the claim of %s names no final "read" that returns it`, model, claim.Name)
 	}
