@@ -13,13 +13,14 @@ import (
 	"github.com/spf13/pflag"
 
 	"pinyon"
+	"pinyon/bench/effort"
 	"pinyon/consistency"
 	"pinyon/engine/brute/simulated"
 )
 
 // These are the laws of package models/internal/laws that need the command.
 
-var lawHistories = flag.Int("laws.n", 12, "random histories for each store in TestLawsOfFlags")
+var lawHistories = flag.Int("laws.n", effort.Cases(6, 24), "random histories for each store in TestLawsOfFlags")
 
 // The flags of check with some values each; "" is none, and OUT a file to write.
 var (

@@ -119,7 +119,7 @@ func TestUndefinedOracles(t *testing.T) {
 		{`hard: [a.n < b.n]`, [3]string{`"n":1`, `"m":1`, `"m":1`}, [3]string{`"n":1`, `"n":1`}},
 		{`hard: [a.n < b.m]`, [3]string{`"n":1`, `"n":2`, `"n":3`}, [3]string{`"n":1`, `"m":1`}},
 		{`hard: [a.n == 7 && b.n == 7 && a.m < b.m]`, [3]string{`"n":7`, `"n":7`, `"n":7`}, [3]string{`"n":1`, `"n":2`, `"n":3`}},
-		{`hard: ['` + writes + `(a.n < b.n || a.m < b.m)']`, [3]string{`"n":"1"`, `"n":"2"`, `"n":3`}, [3]string{`"n":1,"m":1`, `"n":1,"m":1`}},
+		{`hard: ['` + writes + `(a.n < b.n || a.m < b.m)']`, [3]string{`"n":"a"`, `"n":"b"`, `"n":3`}, [3]string{`"n":1,"m":1`, `"n":1,"m":1`}},
 		{`hard: ['` + writes + `a.n < b.n', 'a.f == "cas" && a.m < b.m']`, [3]string{`"m":1`, `"m":2`, `"n":3`}, [3]string{`"n":1`, `"n":1`}},
 		{`hard: ["all s in a.v: a.v[s] < b.v[s]"]`, [3]string{`"v":{"x":1}`, `"v":{"x":2}`, `"v":[]`}, [3]string{`"v":[1,2]`, `"v":[2,1]`}},
 		{`hard: ["a.v[5] < b.v[5]"]`, [3]string{`"v":[1]`, `"v":[2]`, `"v":[3]`}, [3]string{`"v":[0,0,0,0,0,1]`, `"v":[0,0,0,0,0,1]`}},

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"pinyon"
+	"pinyon/bench/effort"
 	"pinyon/consistency"
 	"pinyon/engine/brute/simulated"
 	"pinyon/engine/history"
@@ -17,7 +18,7 @@ import (
 )
 
 var (
-	histories = flag.Int("laws.n", 120, "random histories for each law and store")
+	histories = flag.Int("laws.n", effort.Cases(40, 120), "random histories for each law and store")
 	firstSeed = flag.Uint64("laws.seed", 0, "the seed of the first history")
 )
 
@@ -60,10 +61,11 @@ func (x *trial) fail(h fmt.Stringer, format string, args ...any) {
 	x.Fatalf("seed %d: %s\n%v", x.seed, fmt.Sprintf(format, args...), h)
 }
 
-// often fails a law that had too few histories of some kind to mean anything.
+// often fails a law that had too few histories of some kind to mean anything. A quick
+// sample is too small to tell.
 func (x *trial) often(what string, percent int) {
 	x.Helper()
-	if x.count[what]*100 < *histories*percent {
+	if *histories >= 100 && x.count[what]*100 < *histories*percent {
 		x.Errorf("only %d of %d histories are %s", x.count[what], *histories, what)
 	}
 }
