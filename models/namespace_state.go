@@ -93,8 +93,9 @@ func (s directories) existing(v nameState) (_ directories, inode history.Value, 
 // name that is known to differ.
 func (s directories) see(c namesSeen) (next directories, at int64, ok bool) {
 	if c.held != nameAbsent { // of a single name
-		v, inode := s.names.at(c.From), history.Absent
-		if next, inode, ok = s.existing(v); ok {
+		v := s.names.at(c.From)
+		next, inode, ok := s.existing(v)
+		if ok {
 			next, inode, ok = next.equate(inode, c.held)
 		}
 		if seen := (nameState{inode: inode, origin: v.origin}); ok && seen != v {
