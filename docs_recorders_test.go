@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"pinyon"
+	"pinyon/bench/effort"
 	"pinyon/engine/history"
 )
 
@@ -20,6 +21,7 @@ type language struct{ fence, recorder, main, command string }
 // four clients use a correct store at once, one write of each takes effect but
 // times out, and the program exits during a last call without flushing anything.
 func TestRecordersOfTheDocs(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("runs compilers")

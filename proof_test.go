@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"pinyon"
+	"pinyon/bench/effort"
 	"pinyon/consistency"
 	"pinyon/engine/brute/histgen"
 	"pinyon/engine/history"
@@ -109,6 +110,7 @@ func everyLevel(t *testing.T) []string {
 }
 
 func TestSmallViolationsAreVerified(t *testing.T) {
+	effort.Slow(t)
 	dir := t.TempDir()
 	for seed, level := range everyLevel(t) {
 		kinds := map[pinyon.Kind]int{}
@@ -148,6 +150,7 @@ const (
 // Eleven concurrent operations have more orders than the verifier's limit on
 // states, so this passes only if it remembers states.
 func TestTwelveConcurrentOperationsAreVerified(t *testing.T) {
+	effort.Slow(t)
 	dir := t.TempDir()
 	for _, ops := range []string{
 		concurrent(0, 11, `"key":"a","f":"write","in":#`),

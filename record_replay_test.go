@@ -8,11 +8,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"pinyon/bench/effort"
 )
 
 // The tests in testdata/record fail only with BUG set, which the printed command
 // runs without: it can fail only by checking the saved history.
 func TestRecordInGoTest(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("builds programs")

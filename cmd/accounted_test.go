@@ -4,6 +4,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"pinyon/bench/effort"
 )
 
 // unsettled are the rows of the manifest that name a model and no verdict, as
@@ -35,6 +37,7 @@ var tooLarge = "violin/my-unsafe-stack/"
 // TestUnsettledHistories: of a history whose verdict nobody published, the
 // engine says what trying every order says.
 func TestUnsettledHistories(t *testing.T) {
+	effort.Slow(t)
 	dir := historiesDir(t)
 	verdicts := map[int]int{}
 	for _, r := range unsettled(t, dir) {

@@ -59,6 +59,7 @@ func TestQuickTable(t *testing.T) {
 
 // Names of cases are different within a suite, and every shape can be made.
 func TestSuites(t *testing.T) {
+	effort.Slow(t)
 	for _, s := range append(suites, struct {
 		name  string
 		cases func() []benchCase

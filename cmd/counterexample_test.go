@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/bench/effort"
 	"pinyon/consistency/anomaly"
 )
 
@@ -46,6 +47,7 @@ func explainedAndProved(t *testing.T, args ...string) *anomaly.Anomaly {
 }
 
 func TestCounterexamplesOfRecordedHistories(t *testing.T) {
+	effort.Slow(t)
 	dir := historiesDir(t)
 	sizes, names := map[int]int{}, map[anomaly.Name]int{}
 	for _, f := range manifestLines(t, dir) {

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"pinyon"
+	"pinyon/bench/effort"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/models"
@@ -257,6 +258,7 @@ func TestFailureIsPinned(t *testing.T) {
 // TestResidentMemory: under --max-memory the whole process stays within 25 %
 // of the budget, for a model whose states lie behind pointers.
 func TestResidentMemory(t *testing.T) {
+	effort.Slow(t)
 	if testing.Short() {
 		t.Skip("builds the command")
 	}

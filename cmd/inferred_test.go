@@ -11,11 +11,13 @@ import (
 	"testing"
 
 	"pinyon"
+	"pinyon/bench/effort"
 )
 
 // TestRecordedHistoriesWithoutModel checks the recorded histories without --model. An
 // inferred model must be the manifest's, or give the verdict that the manifest's gives.
 func TestRecordedHistoriesWithoutModel(t *testing.T) {
+	effort.Slow(t)
 	histories := historiesDir(t)
 	flagOfModel := regexp.MustCompile(`--model \S+|'`)
 	type recorded struct {

@@ -19,11 +19,14 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"pinyon/bench/effort"
 )
 
 // TestLab attacks the command as a program of its own, from which it also
 // starts the nodes of its stores.
 func TestLab(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	if runtime.GOOS != "linux" {
 		t.Skip("the laboratory requires Linux")

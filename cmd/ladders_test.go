@@ -13,6 +13,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"pinyon/bench/effort"
 )
 
 // The ladders of recorded histories, under a budget of states that gives the
@@ -29,6 +31,7 @@ const (
 // the file; a level that held and now fails, or the other way round, is an
 // error even then.
 func TestLaddersOfRecordedHistories(t *testing.T) {
+	effort.Slow(t)
 	dir := historiesDir(t)
 	rows := ladderRows(t, dir)
 	texts := make([]string, len(rows))

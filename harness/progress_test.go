@@ -25,6 +25,7 @@ var everyMinority = flag.Bool("minorities.all", false, "TestMinoritiesMayDie kil
 // A thorough run adds five nodes, and three pairs that hit them all; with
 // -minorities.all, each pair.
 func TestMinoritiesMayDie(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("runs of some seconds")

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"pinyon/bench/effort"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/kvstores"
@@ -17,6 +18,7 @@ import (
 // that comes back are each convicted at the level that the store claims, and
 // without its hints: the levels have teeth on what stores really do.
 func TestTeeth(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, s := range kvstores.Stores() {
 		if s.Wrong != "" || s.Model != "kv" {

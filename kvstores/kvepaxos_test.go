@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"pinyon/bench/effort"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -18,6 +19,7 @@ var epaxosLoad = []string{"put", "get", "get", "cas"}
 
 // Both stores keep their claim, healthy and under faults.
 func TestEpaxosKeepsItsClaim(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for _, c := range []struct {
 		store, name string

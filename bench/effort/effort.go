@@ -1,7 +1,7 @@
 // Package effort says how hard the tests try.
 //
 // Plain go test ./... must be quick, so the slowest tests take a sample of their
-// cases. With PINYON_THOROUGH=1 they take all, as they do in CI and for mutations.
+// cases, or are skipped. With PINYON_THOROUGH=1 all run in full, as they do for mutations.
 // Go's test cache may not notice the variable, so add -count=1.
 package effort
 
@@ -21,6 +21,14 @@ func Cases(usual, thorough int) int {
 		return thorough
 	}
 	return usual
+}
+
+// Slow skips a test that cannot take a sample, unless the tests are thorough or were
+// chosen with -run.
+func Slow(t interface{ Skip(...any) }) {
+	if !Thorough() && flag.Lookup("test.run").Value.String() == "" {
+		t.Skip("slow; it runs with PINYON_THOROUGH=1 or -run")
+	}
 }
 
 // Overlap raises the default of -parallel to n. It is for the TestMain of a package

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"pinyon"
+	"pinyon/bench/effort"
 	"pinyon/consistency"
 	"pinyon/engine/spec"
 	"pinyon/engine/txn"
@@ -172,6 +173,7 @@ func TestCensus(t *testing.T) {
 
 // Timeouts end sessions. The work at the causal level must not grow with their number.
 func TestManySessions(t *testing.T) {
+	effort.Slow(t)
 	states := func(txns int) int64 {
 		s := bind(t, store{model: "list-append", strength: txn.Serializable, txns: txns, keys: 10}.run(), "")
 		return decide(t, s, "transactional-causal", consistency.Options{}).Parts[0].States

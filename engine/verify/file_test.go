@@ -125,6 +125,7 @@ func TestCheck(t *testing.T) {
 // TestJoinOfManyOperations: the theory by which the parts of large histories
 // join never accepts what is no consistent whole.
 func TestJoinOfManyOperations(t *testing.T) {
+	effort.Slow(t)
 	accepted, refused := 0, 0
 	defer verify.SetClosureLimit(0)()
 	each(t, 6000, func(c *histgen.Case, s *spec.Subject, level string) {

@@ -418,6 +418,7 @@ func long(t testing.TB, n int) (*spec.Subject, []int32) {
 
 // TestManyOperationsAreFast checks witnesses of 10^5 operations.
 func TestManyOperationsAreFast(t *testing.T) {
+	effort.Slow(t)
 	s, order := long(t, 100_000)
 	for _, level := range levels {
 		if err := verify.Witness(s, level, nil, nil, order); err != nil {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"pinyon"
+	"pinyon/bench/effort"
 )
 
 var walks = flag.Int("walks", 20_000, "random walks for the rates of violations")
@@ -82,6 +83,7 @@ func TestRedisBreadthFirst(t *testing.T) {
 }
 
 func TestRedisNilUnknown(t *testing.T) {
+	effort.Slow(t)
 	if r := mustRun(t, redisWait(), Options{NilRead: "unknown"}, pinyon.Violation); len(r.Counterexample.Steps) != 11 {
 		t.Error(r)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"pinyon/bench/effort"
 	"pinyon/engine/history"
 )
 
@@ -233,6 +234,7 @@ func precedence(h *history.Raw) []int {
 }
 
 func TestEDNToNativeToEDNLosesNothing(t *testing.T) {
+	effort.Slow(t)
 	dir, _ := corpus(t)
 	checked, positions := 0, 0
 	err := filepath.WalkDir(dir, func(path string, d os.DirEntry, err error) error {

@@ -83,6 +83,7 @@ func half(i int) string { return [...]string{"invoke", "ok"}[i%2] }
 // TestMemoryIsBoundedByTheInput: reading a megabyte never holds more than
 // twenty times as much.
 func TestMemoryIsBoundedByTheInput(t *testing.T) {
+	effort.Slow(t)
 	if testing.Short() {
 		t.Skip("takes a while")
 	}
@@ -118,6 +119,7 @@ func TestMemoryIsBoundedByTheInput(t *testing.T) {
 // TestMemoryOfTheSmallestLines: nor does a file of nothing but the smallest lines
 // that a format knows, each of a process of its own, or a few that take turns.
 func TestMemoryOfTheSmallestLines(t *testing.T) {
+	effort.Slow(t)
 	if testing.Short() {
 		t.Skip("takes a while")
 	}
