@@ -20,7 +20,7 @@ func (c *checker) brute(v *spec.Verdict) error {
 	s := *c.subject
 	s.View = c.view
 	s.Machine = func(_ context.Context, v *history.View, _ bool) spec.Machine {
-		return spec.Interruptible(c.subject.Machine(c.ctx, v, c.opts.Debug))
+		return spec.Interruptible(c.subject.Machine(c.budget.Context(), v, c.opts.Debug))
 	}
 	if len(c.rules.Findings) > 0 && c.answered() > 0 {
 		f := c.rules.Findings[0]

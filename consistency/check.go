@@ -7,11 +7,10 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
-	"pinyon/engine"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -22,22 +21,19 @@ const DefaultTimeout = 60 * time.Second
 
 // checker is one check on its way.
 type checker struct {
-	ctx       context.Context
-	subject   *spec.Subject
-	level     Level
-	opts      Options
-	view      *history.View // what is checked; a slice of the subject's with OnlyKey
-	whole     []int32       // position in view -> position in the subject's View
-	rules     *order.Rules
-	uses      []oracleUse
-	keys      []task // of the parts, once the history was split
-	live      engine.Live
-	parts     atomic.Int64 // to decide, and decided, for progress
-	done      atomic.Int64
-	started   time.Time
-	cancelled atomic.Bool  // ctx is done
-	split     bool         // keys may be decided apart
-	heap      func() int64 // live heap of the process at which searches stop
+	budget  budget.Budget
+	subject *spec.Subject
+	level   Level
+	opts    Options
+	view    *history.View // what is checked; a slice of the subject's with OnlyKey
+	whole   []int32       // position in view -> position in the subject's View
+	rules   *order.Rules
+	uses    []oracleUse
+	keys    []task       // of the parts, once the history was split
+	parts   atomic.Int64 // to decide, and decided, for progress
+	done    atomic.Int64
+	started time.Time
+	split   bool // keys may be decided apart
 }
 
 // CheckSubject is Check for an erased history, as the model registry binds it.
@@ -57,7 +53,6 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level Level, o Options) 
 		return nil, err
 	}
 	defer c.begin(ctx)()
-	c.heap = sync.OnceValue(func() int64 { return heapLimit(c.opts.MaxMemory) })
 	stop := c.watch()
 	defer stop()
 	verdict := c.verdict()
@@ -88,15 +83,10 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level Level, o Options) 
 	return verdict, nil
 }
 
-// begin starts the time budget. The caller must call end.
+// begin starts the budget. The caller must call end.
 func (c *checker) begin(ctx context.Context) (end func()) {
-	cancel := func() {}
-	if c.opts.Timeout > 0 {
-		ctx, cancel = context.WithTimeout(ctx, c.opts.Timeout)
-	}
-	c.ctx = ctx
-	stop := context.AfterFunc(ctx, func() { c.cancelled.Store(true) })
-	return func() { stop(); cancel() }
+	c.budget, end = budget.Start(ctx, c.opts.Timeout, c.opts.MaxStates, c.opts.MaxMemory)
+	return end
 }
 
 // inOneOrder looks for a legal order that obeys the rules.
@@ -287,8 +277,9 @@ func (c *checker) watch() (stop func()) {
 			case <-done:
 				return
 			case <-tick.C:
+				states, bytes := c.budget.Progress()
 				c.opts.Progress(Progress{PartsDone: int(c.done.Load()), Parts: int(c.parts.Load()),
-					States: c.live.States.Load(), Memory: c.live.Bytes.Load(), Elapsed: time.Since(c.started)})
+					States: states, Memory: bytes, Elapsed: time.Since(c.started)})
 			}
 		}
 	}()

@@ -14,7 +14,7 @@ func (c *checker) everyLevel(v *spec.Verdict) error {
 	for _, l := range c.level.all {
 		o := c.opts
 		o.Timeout, o.Progress = -1, nil // the context and the watch of the whole are over it
-		one, err := CheckSubject(c.ctx, c.subject, l, o)
+		one, err := CheckSubject(c.budget.Context(), c.subject, l, o)
 		if err != nil {
 			return err
 		}

@@ -1,11 +1,11 @@
 package consistency
 
 import (
-	"context"
 	"math"
 
 	"pinyon/engine"
 	"pinyon/engine/brute"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -18,14 +18,14 @@ import (
 // so the first bad return is found by halving, from where the violation shows:
 // that is most often the return itself, or near it. It gives up quietly when a
 // cut cannot be decided; the explanation of the whole part then stands.
-func (c *checker) firstBadReturn(ctx context.Context, t task, view *history.View, part *spec.Part, stuck int32) {
-	k := c.newCutter(ctx, t, view)
+func (c *checker) firstBadReturn(b budget.Budget, t task, view *history.View, part *spec.Part, stuck int32) {
+	k := c.newCutter(b, t, view)
 	n := len(k.returns)
 	if n == 0 || part.States > mostToHalve || part.Proof.Kind != spec.ProofExhausted && part.Ops > mostToHalve ||
 		part.Engine == "stale-register" && part.Ops > mostStale || part.Engine == "revisions" {
 		return
 	}
-	budget := 2*part.States + 10_000 + int64(min(part.Ops, mostToHalve)) // a consistent cut takes about a state per write
+	states := 2*part.States + 10_000 + int64(min(part.Ops, mostToHalve)) // a consistent cut takes about a state per write
 	low, high := 0, n                                                    // up to the first low returns possible, up to the first high not
 	guess, sure := k.shows(part.Proof, stuck)
 	if sure {
@@ -43,7 +43,7 @@ func (c *checker) firstBadReturn(ctx context.Context, t task, view *history.View
 		case low >= guess:
 			mid, step = min(mid, low+step), 4*step
 		}
-		at := k.decide(mid, budget, false)
+		at := k.decide(mid, states, false)
 		switch {
 		case !at.ok:
 			return
@@ -61,7 +61,7 @@ func (c *checker) firstBadReturn(ctx context.Context, t task, view *history.View
 		}
 	}
 	if best == nil || best.Engine != "search" {
-		best = k.decide(high, max(budget, 20_000), true)
+		best = k.decide(high, max(states, 20_000), true)
 	}
 	if best.ok && best.later.Explain != nil {
 		best.Explain = best.later.Explain()
@@ -86,15 +86,15 @@ const mostStale = 1000
 // cutter cuts a part at its returns.
 type cutter struct {
 	*checker
-	ctx     context.Context
+	share   budget.Budget // of the part
 	task    task
 	view    *history.View
 	returns []int32 // positions in the part, by return
 	place   []int32 // by operation: its place among the returns; those without an answer come last
 }
 
-func (c *checker) newCutter(ctx context.Context, t task, view *history.View) *cutter {
-	k := &cutter{checker: c, ctx: ctx, task: t, view: view, place: make([]int32, view.N)}
+func (c *checker) newCutter(b budget.Budget, t task, view *history.View) *cutter {
+	k := &cutter{checker: c, share: b, task: t, view: view, place: make([]int32, view.N)}
 	for i := range int32(view.N) {
 		if !view.Info[i] {
 			k.returns = append(k.returns, i)
@@ -155,7 +155,7 @@ type cut struct {
 // decide decides the part as it stood at the instant of the last of its first
 // returned returns: what was invoked later is not there, and what returned later
 // has no answer. Operations in the proof are positions in the part.
-func (k *cutter) decide(returned int, budget int64, search bool) *cut {
+func (k *cutter) decide(returned int, states int64, search bool) *cut {
 	t, view, last := k.task, k.view, k.returns[returned-1]
 	d := &cut{returned: returned}
 	d.later.Stuck = -1
@@ -175,12 +175,14 @@ func (k *cutter) decide(returned int, budget int64, search bool) *cut {
 	if k.level.Order != nil && k.level.Order(view, rules) != nil {
 		return d
 	}
-	m, err := k.machine(k.ctx, view)
+	m, err := k.machine(view)
 	if err != nil {
 		return d
 	}
-	d.Part, err = engine.Decide(k.ctx, engine.Task{Rules: rules, Machine: m, Eager: k.eager(), Focus: focus, Later: &d.later,
-		NoPaths: k.opts.Engine == "search" || search, Limits: engine.Limits{States: budget, Memory: k.opts.MaxMemory / 4}})
+	b := k.share
+	b.States, b.Memory, b.Forget = states, k.opts.MaxMemory/4, false
+	d.Part, err = engine.Decide(engine.Task{Rules: rules, Machine: m, Eager: k.eager(), Focus: focus, Later: &d.later,
+		NoPaths: k.opts.Engine == "search" || search, Budget: b})
 	if d.Proof != nil {
 		d.Proof.Translate(func(x int32) int32 { return d.keep[x] })
 	}

@@ -19,7 +19,7 @@ import (
 var ErrLearns = errors.New("it needs a fully known state, but the model learns its state from reads")
 
 // decider is engine.Decide or a part of it.
-type decider = func(context.Context, engine.Task) (spec.Part, error)
+type decider = func(engine.Task) (spec.Part, error)
 
 // guessing returns by, preceded by attempts with known initial values. One pass is
 // enough. A violation needs every value that the register can have started with.
@@ -27,23 +27,23 @@ func (c *checker) guessing(by decider) decider {
 	if c.subject.Guess == nil || c.level.Validity.Over != nil || c.opts.Engine == wingGong {
 		return by
 	}
-	return func(ctx context.Context, job engine.Task) (spec.Part, error) {
+	return func(job engine.Task) (spec.Part, error) {
 		v, try := job.Rules.View, job
-		try.Machine = spec.Interruptible(c.subject.Guess(ctx, v, spec.GuessLikeliest))
+		try.Machine = spec.Interruptible(c.subject.Guess(job.Budget.Context(), v, spec.GuessLikeliest))
 		if _, known := job.Machine.(spec.Tokens); known || try.Machine == nil {
-			return by(ctx, job)
+			return by(job)
 		}
 		try.Mute = true
-		first, err := by(ctx, try)
+		first, err := by(try)
 		if err != nil || first.Kind != spec.Violation || first.Proof.Kind == spec.ProofCycle || first.Proof.Kind == spec.ProofHints {
 			return first, err
 		}
 		if slices.Min(v.Key) != slices.Max(v.Key) {
-			return by(ctx, job)
+			return by(job)
 		}
 		for _, x := range otherInitials(try.Machine, job.Rules) {
-			try.Machine = spec.Interruptible(c.subject.Guess(ctx, v, x))
-			if part, err := by(ctx, try); err != nil || part.Kind != spec.Violation {
+			try.Machine = spec.Interruptible(c.subject.Guess(job.Budget.Context(), v, x))
+			if part, err := by(try); err != nil || part.Kind != spec.Violation {
 				return part, err
 			}
 		}

@@ -1,7 +1,6 @@
 package consistency
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -75,7 +74,7 @@ func (c *checker) solve(p txn.Problem, explain bool) spec.Part {
 	start := time.Now()
 	part := p.Decide(explain)
 	if part.Kind == spec.Unknown && part.Reason == "" {
-		part.Budget = c.spentBudget(part.States)
+		part.Budget = c.budget.Why(part.States)
 	}
 	part.Engine, part.Elapsed = "transactions", time.Since(start)
 	return part
@@ -94,16 +93,13 @@ func (c *checker) conclude(v *spec.Verdict, part spec.Part) {
 // problem prepares the isolation checker; for serial see spec.Subject.Transactions. The
 // error says why it does not apply.
 func (c *checker) problem(serial []int32) (p txn.Problem, err error) {
-	p = txn.Problem{Strength: c.level.isolation.Strength, Rules: c.rules, Spent: func(states, bytes int64) bool {
-		c.live.States.Store(states)
-		return c.opts.MaxStates > 0 && states > c.opts.MaxStates || bytes > c.opts.MaxMemory || c.ctx.Err() != nil
-	}}
-	if p.Uses = c.subject.Transactions(c.ctx, c.view, serial); p.Uses == nil {
+	p = txn.Problem{Strength: c.level.isolation.Strength, Rules: c.rules, Budget: c.budget}
+	if p.Uses = c.subject.Transactions(c.budget.Context(), c.view, serial); p.Uses == nil {
 		return p, fmt.Errorf("model %s does not show which version each read saw", c.subject.Model)
 	}
 	if slices.ContainsFunc(c.rules.Hard, isGeneral) {
 		sparse, ok := *c.rules, false
-		if g := order.NewGraph(c.view.N, c.rules.Hard, c.view.Info, c.view.Call, c.cancelled.Load); g != nil {
+		if g := order.NewGraph(c.view.N, c.rules.Hard, c.view.Info, c.view.Call, c.budget.Stopped); g != nil {
 			sparse.Hard, ok = g.Sparse()
 		}
 		if p.Rules = &sparse; !ok {
@@ -118,19 +114,6 @@ func isGeneral(s order.Source) bool {
 	_, clock := s.Relation.(*order.Clock)
 	_, edges := s.Relation.(*order.Edges)
 	return !clock && !edges
-}
-
-// spentBudget names the budget that stopped the isolation checker.
-func (c *checker) spentBudget(states int64) string {
-	switch err := c.ctx.Err(); {
-	case errors.Is(err, context.DeadlineExceeded):
-		return "time"
-	case err != nil:
-		return "cancelled"
-	case c.opts.MaxStates > 0 && states > c.opts.MaxStates:
-		return "states"
-	}
-	return "memory"
 }
 
 // asSerializable looks for a serial order, which every isolation level allows. If there
@@ -163,14 +146,14 @@ func (c *checker) decidableKey() (*spec.Part, error) {
 		return nil, nil
 	}
 	for _, t := range c.tasks() {
-		if len(t.keep) == 0 || c.ctx.Err() != nil {
+		if len(t.keep) == 0 || c.budget.Context().Err() != nil {
 			continue
 		}
 		k := c.of(spec.Group{Ops: t.keep})
 		if !k.needsSerialOrder() {
 			continue
 		}
-		part, err := k.decide(c.ctx, task{keep: k.all()}, c.opts.MaxMemory)
+		part, err := k.decide(c.budget, task{keep: k.all()})
 		if err != nil || part.Kind == spec.Violation {
 			part.Translate(func(x int32) int32 { return t.keep[x] })
 			part.Culprit = t.key
@@ -192,7 +175,7 @@ func (c *checker) needsSerialOrder() bool {
 	if strength == txn.Serializable || strength < txn.Prefix || c.opts.Oracles != nil {
 		return strength == txn.Serializable
 	}
-	m := c.subject.Machine(c.ctx, c.view, false)
+	m := c.subject.Machine(c.budget.Context(), c.view, false)
 	if t, ok := m.(spec.Tokens); ok {
 		return strength == txn.Snapshot || c.view.Read != nil && !slices.ContainsFunc(c.all(), func(x int32) bool {
 			return !c.view.Read[x] && !c.view.Idle[x] && (t.Want(x) >= 0 || t.Write(x) < 0)

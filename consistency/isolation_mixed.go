@@ -66,7 +66,7 @@ func (c *checker) of(g spec.Group) *checker {
 	s.View, s.Groups, s.Transactional = c.view.Slice(g.Ops), nil, g.Transactional
 	s.Where = func(x int32) string { return c.subject.Where(c.whole[g.Ops[x]]) }
 	s.Model = s.ModelFor(s.View)
-	k := &checker{ctx: c.ctx, subject: &s, level: c.level, opts: c.opts, heap: c.heap,
+	k := &checker{budget: c.budget.Renew(), subject: &s, level: c.level, opts: c.opts,
 		view: s.View, whole: s.View.Positions(), rules: c.rules.Slice(g.Ops, s.View)}
 	k.opts.HasOnlyKey, k.opts.OnlyKey = false, ""
 	return k
@@ -75,7 +75,7 @@ func (c *checker) of(g spec.Group) *checker {
 // oneGroup decides a group. The part has positions in the view of c.
 func (c *checker) oneGroup(g spec.Group, states int64) (spec.Part, error) {
 	k, v := c.of(g), &spec.Verdict{}
-	k.opts.MaxStates = states
+	k.budget.States = states
 	if err := k.byIsolation(v); err != nil {
 		return spec.Part{}, err
 	}

@@ -2,8 +2,6 @@ package consistency
 
 import (
 	"os"
-	"runtime"
-	"runtime/metrics"
 	"strconv"
 	"strings"
 	"sync"
@@ -47,29 +45,4 @@ func memTotal() int64 {
 		}
 	}
 	return 0
-}
-
-// heapLimit is the live heap of the whole process at which a check stops: three
-// quarters of the budget, but at least half of the budget beyond what is there at the
-// start, such as a large history. The last quarter is for gaps between objects, and for
-// what is allocated until the next collection measures the heap.
-func heapLimit(budget int64) int64 {
-	return max(1, budget/4*3, heapNow(budget/4)+budget/2)
-}
-
-// heapNow is the heap in use; where it seems to exceed some, garbage is
-// collected before it is believed.
-func heapNow(some int64) int64 {
-	sample := [1]metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}
-	for range 2 {
-		metrics.Read(sample[:])
-		if sample[0].Value.Kind() != metrics.KindUint64 {
-			return 0
-		}
-		if n := int64(sample[0].Value.Uint64()); n <= some {
-			return n
-		}
-		runtime.GC()
-	}
-	return int64(sample[0].Value.Uint64())
 }

@@ -1,7 +1,6 @@
 package consistency
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -9,6 +8,7 @@ import (
 	"time"
 
 	"pinyon/engine"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -47,20 +47,21 @@ func (c *checker) all() []int32 {
 
 // decide decides one part with the rules of the level, and translates what it
 // finds to positions in the subject's View.
-func (c *checker) decide(ctx context.Context, t task, memory int64) (spec.Part, error) {
-	return c.decideBy(ctx, t, memory, engine.Decide)
+func (c *checker) decide(b budget.Budget, t task) (spec.Part, error) {
+	return c.decideBy(b, t, engine.Decide)
 }
 
 // decideBy is decide, with what decides.
-func (c *checker) decideBy(ctx context.Context, t task, memory int64, by decider) (part spec.Part, err error) {
+func (c *checker) decideBy(b budget.Budget, t task, by decider) (part spec.Part, err error) {
 	start := time.Now()
 	defer func() {
 		if r := recover(); r != nil {
 			err = c.partPanic(t, r)
 		}
 	}()
+	b = b.Renew()
 	view, rules := c.slice(t)
-	machine, err := c.machine(ctx, view)
+	machine, err := c.machine(view)
 	if err != nil {
 		return part, err
 	}
@@ -68,9 +69,9 @@ func (c *checker) decideBy(ctx context.Context, t task, memory int64, by decider
 		machine = spec.Plain(machine)
 	}
 	var later engine.Later
-	job := engine.Task{Rules: rules, Machine: machine, Eager: c.eager(), Live: &c.live, Focus: -1, Mute: c.opts.Mute, Later: &later,
-		NoPaths: c.opts.Engine == "search" || c.opts.Engine == wingGong, Limits: engine.Limits{States: c.opts.MaxStates, Memory: memory, Heap: c.heap, Forget: memory >= c.opts.MaxMemory}}
-	part, err = engine.InTime(ctx, view.N, func() (spec.Part, error) { return c.guessing(c.windowing(t, by))(ctx, job) })
+	job := engine.Task{Rules: rules, Machine: machine, Eager: c.eager(), Focus: -1, Mute: c.opts.Mute, Later: &later,
+		NoPaths: c.opts.Engine == "search" || c.opts.Engine == wingGong, Budget: b}
+	part, err = engine.Within(b, view.N, func() (spec.Part, error) { return c.guessing(c.windowing(t, by))(job) })
 	if errors.Is(err, engine.ErrMalformed) {
 		return part, c.malformed(t, part.Proof, err)
 	}
@@ -78,10 +79,10 @@ func (c *checker) decideBy(ctx context.Context, t task, memory int64, by decider
 		part.Engine = wingGong
 	}
 	part.Key = t.key
-	spec.Interrupted(func() { // the verdict stands without its explanation
+	b.Run(func() { // the verdict stands without its explanation
 		told := later.Explain != nil || part.Proof != nil && part.Proof.Kind == spec.ProofPattern
 		if part.Kind == spec.Violation && told && c.level.prefix && c.opts.Oracles == nil && !c.opts.Mute {
-			c.firstBadReturn(ctx, t, view, &part, later.Stuck)
+			c.firstBadReturn(b, t, view, &part, later.Stuck)
 		}
 		if part.Explain == nil && later.Explain != nil {
 			part.Explain = later.Explain()
@@ -130,8 +131,8 @@ func hintedCore(p *spec.Proof, r *order.Rules) {
 }
 
 // machine builds the machine of a view under the level's validity.
-func (c *checker) machine(ctx context.Context, view *history.View) (spec.Machine, error) {
-	m := spec.Interruptible(c.subject.Machine(ctx, view, c.opts.Debug))
+func (c *checker) machine(view *history.View) (spec.Machine, error) {
+	m := spec.Interruptible(c.subject.Machine(c.budget.Context(), view, c.opts.Debug))
 	if c.level.Validity.Over != nil {
 		var err error
 		if m, err = c.level.Validity.Over(m, view); err != nil {
@@ -198,15 +199,13 @@ func (c *checker) perKey(v *spec.Verdict) error {
 // pool runs decide over the tasks.
 func (c *checker) pool(ts []task, by decider) ([]spec.Part, []error, error) {
 	workers := max(1, min(c.opts.Workers, len(ts)))
-	share := max(1, c.opts.MaxMemory/int64(workers))
+	share := c.budget.Divide(workers)
 	parts, errs := make([]spec.Part, len(ts)), make([]error, len(ts))
-	ctx, cancel := context.WithCancel(c.ctx)
-	defer cancel()
 	q := &queue{n: len(ts), stopAt: len(ts)}
 	c.parts.Store(int64(len(ts)))
 	work := func() {
 		for i := q.next(); i >= 0; i = q.next() {
-			parts[i], errs[i] = c.decideBy(ctx, ts[i], share, by)
+			parts[i], errs[i] = c.decideBy(share, ts[i], by)
 			c.done.Add(1)
 			if errs[i] != nil || c.opts.FailFast && parts[i].Kind == spec.Violation {
 				q.stop(i)
@@ -221,7 +220,7 @@ func (c *checker) pool(ts []task, by decider) ([]spec.Part, []error, error) {
 	wg.Wait()
 	for i := range parts {
 		if workers > 1 && parts[i].Budget == "memory" && i < q.stopAt {
-			parts[i], errs[i] = c.decideBy(ctx, ts[i], c.opts.MaxMemory, by)
+			parts[i], errs[i] = c.decideBy(c.budget, ts[i], by)
 		}
 	}
 	for i := range parts {
@@ -291,7 +290,7 @@ func (c *checker) together(v *spec.Verdict) error {
 			return nil
 		}
 	}
-	part, err := c.decide(c.ctx, whole, c.opts.MaxMemory)
+	part, err := c.decide(c.budget, whole)
 	if err != nil {
 		return err
 	}
@@ -374,7 +373,7 @@ func (c *checker) fast(whole task, states int64) (*spec.Part, error) {
 	if c.view.N <= soonMerged {
 		return nil, nil
 	}
-	part, err := c.decideBy(c.ctx, whole, c.opts.MaxMemory, engine.Fast)
+	part, err := c.decideBy(c.budget, whole, engine.Fast)
 	if err != nil || part.Kind == spec.Unknown {
 		return nil, err
 	}
@@ -386,17 +385,17 @@ func (c *checker) fast(whole task, states int64) (*spec.Part, error) {
 // before any search.
 func (c *checker) circle(whole task) (*spec.Part, error) {
 	if len(c.rules.Findings) > 0 {
-		part, err := c.decide(c.ctx, whole, c.opts.MaxMemory)
+		part, err := c.decide(c.budget, whole)
 		return &part, err
 	}
 	if order.Line(c.rules) != nil {
 		return nil, nil
 	}
-	g := order.NewGraph(c.view.N, c.rules.Hard, c.view.Info, c.view.Call, c.cancelled.Load)
+	g := order.NewGraph(c.view.N, c.rules.Hard, c.view.Info, c.view.Call, c.budget.Stopped)
 	if g == nil || g.Cycle() == nil {
 		return nil, nil
 	}
-	part, err := c.decide(c.ctx, whole, c.opts.MaxMemory)
+	part, err := c.decide(c.budget, whole)
 	return &part, err
 }
 
@@ -427,7 +426,7 @@ func (c *checker) merge(parts []spec.Part, states int64) (*spec.Part, error) {
 		return nil, err
 	}
 	sources := append(append([]order.Source(nil), rules.Hard...), order.Source{Relation: edges, Name: "merge"})
-	g := order.NewGraph(view.N, sources, optional, view.Call, c.cancelled.Load)
+	g := order.NewGraph(view.N, sources, optional, view.Call, c.budget.Renew().Stopped)
 	if g == nil {
 		return nil, nil
 	}

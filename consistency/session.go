@@ -1,7 +1,6 @@
 package consistency
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -52,7 +51,7 @@ func (set promises) name() string {
 func sessionLevel(set promises) func(params) (Level, error) {
 	g := views.Guarantees{ReadYourWrites: set&readYourWrites != 0, MonotonicReads: set&monotonicReads != 0,
 		MonotonicWrites: set&monotonicWrites != 0, WritesFollowReads: set&writesFollowReads != 0}
-	return viewLevel(func(ctx context.Context, p views.Problem) (spec.Part, error) { return views.SessionLevel(ctx, p, g) })
+	return viewLevel(func(p views.Problem) (spec.Part, error) { return views.SessionLevel(p, g) })
 }
 
 // conjunction is the family of several guarantees, in whatever order they are named.
@@ -107,7 +106,7 @@ func (c *checker) noteSwappedWrites(v *spec.Verdict) {
 	o := c.opts
 	o.Timeout, o.Progress, o.Mute, o.MaxStates = -1, nil, true, 200+4*p.States+20*int64(len(p.Witness))
 	level, _ := LookupLevel(name)
-	stricter, err := CheckSubject(c.ctx, c.subject, level, o)
+	stricter, err := CheckSubject(c.budget.Context(), c.subject, level, o)
 	if err != nil || stricter.Kind != spec.Violation {
 		return
 	}

@@ -1,25 +1,23 @@
 package consistency
 
 import (
-	"context"
 	"errors"
 	"fmt"
 
 	"pinyon/engine"
-	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/views"
 )
 
 // decideViews decides a level that has no single order of all operations.
-type decideViews func(ctx context.Context, p views.Problem) (spec.Part, error)
+type decideViews func(p views.Problem) (spec.Part, error)
 
 func viewLevel(d decideViews) func(params) (Level, error) {
 	return func(params) (Level, error) { return Level{views: d}, nil }
 }
 
 func causalLevel(s views.Strength) func(params) (Level, error) {
-	return viewLevel(func(ctx context.Context, p views.Problem) (spec.Part, error) { return views.CausalLevel(ctx, p, s) })
+	return viewLevel(func(p views.Problem) (spec.Part, error) { return views.CausalLevel(p, s) })
 }
 
 // ErrOptions marks options that do not go together.
@@ -42,10 +40,8 @@ func (c *checker) byViews(v *spec.Verdict) (err error) {
 	if len(c.rules.Findings) > 0 {
 		return c.byHints(v, whole)
 	}
-	machine := func(view *history.View) (spec.Machine, error) { return c.machine(c.ctx, view) }
-	limits := engine.Limits{States: c.opts.MaxStates, Memory: c.opts.MaxMemory, Heap: c.heap, Forget: true}
-	part, err := engine.InTime(c.ctx, c.view.N, func() (spec.Part, error) {
-		return c.level.views(c.ctx, views.Problem{View: c.view, Machine: machine, Hints: c.rules.Hard, Limits: limits, Live: &c.live})
+	part, err := engine.Within(c.budget, c.view.N, func() (spec.Part, error) {
+		return c.level.views(views.Problem{View: c.view, Machine: c.machine, Hints: c.rules.Hard, Budget: c.budget})
 	})
 	if errors.Is(err, views.ErrHintCycle) {
 		return c.byHints(v, whole)
@@ -68,8 +64,8 @@ func (c *checker) byHints(v *spec.Verdict, whole task) error {
 	part, err := c.circle(whole)
 	if part == nil {
 		part = &spec.Part{Kind: spec.Unknown, Ops: c.view.N, Engine: "views", Reason: "the hints of pending operations form a cycle"}
-		if c.ctx.Err() != nil {
-			part.Budget = c.spentBudget(0)
+		if c.budget.Stopped() {
+			part.Budget = c.budget.Why(0)
 			finishPart(part)
 		}
 	}

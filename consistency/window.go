@@ -2,7 +2,6 @@ package consistency
 
 import (
 	"cmp"
-	"context"
 	"slices"
 
 	"pinyon/engine"
@@ -27,36 +26,36 @@ func (c *checker) windowing(t task, by decider) decider {
 	if !c.level.prefix || c.level.Validity.Over != nil || len(c.opts.Oracles) > 0 || c.view.Ties == history.TiesPrecede {
 		return by
 	}
-	return func(ctx context.Context, job engine.Task) (spec.Part, error) {
+	return func(job engine.Task) (spec.Part, error) {
 		if !spec.CanForget(job.Machine) {
-			return by(ctx, job)
+			return by(job)
 		}
 		short := job
-		short.Limits.States = searchEffort(job.Rules.View.N, job.Limits.States)
-		part, err := by(ctx, short)
+		short.Budget.States = searchEffort(job.Rules.View.N, job.Budget.States)
+		part, err := by(short)
 		if err != nil || part.Budget != "states" {
 			return part, err
 		}
-		returns := c.newCutter(ctx, t, job.Rules.View).returns
-		for reach := 1; reach < part.Placed && ctx.Err() == nil; reach *= 2 {
+		returns := c.newCutter(job.Budget, t, job.Rules.View).returns
+		for reach := 1; reach < part.Placed && !job.Budget.Stopped(); reach *= 2 {
 			from, to := min(part.Placed-reach, len(returns)-1), int32(-1)
 			if end := part.Placed + reach; end < len(returns) {
 				to = returns[end]
 			}
-			if found := c.between(ctx, t, job, returns[from], to); found.Kind == spec.Violation {
+			if found := c.between(t, job, returns[from], to); found.Kind == spec.Violation {
 				found.Ops, found.States = part.Ops, part.States+found.States
 				return found, nil
 			}
 		}
-		if short.Limits.States == job.Limits.States {
+		if short.Budget.States == job.Budget.States {
 			return part, nil
 		}
-		return by(ctx, job)
+		return by(job)
 	}
 }
 
 // between searches from the operation first, in an unknown state, up to last (-1: the end).
-func (c *checker) between(ctx context.Context, t task, job engine.Task, first, last int32) spec.Part {
+func (c *checker) between(t task, job engine.Task, first, last int32) spec.Part {
 	precedes := func(a, b int32) bool {
 		return a != b && slices.ContainsFunc(job.Rules.Hard, func(s order.Source) bool { return s.Precedes(a, b) })
 	}
@@ -69,12 +68,12 @@ func (c *checker) between(ctx context.Context, t task, job engine.Task, first, l
 		}
 	}
 	view := c.subject.Cut(inSubject, overlaps)
-	job.Rules, job.Later, job.Limits.States = order.NewRules(view), nil, searchEffort(4*view.N, job.Limits.States)
+	job.Rules, job.Later, job.Budget.States = order.NewRules(view), nil, searchEffort(4*view.N, job.Budget.States)
 	if view.N == 0 || c.level.Order(view, job.Rules) != nil {
 		return spec.Part{Kind: spec.Unknown}
 	}
-	job.Machine = spec.Forget(spec.Interruptible(c.subject.Machine(ctx, view, false)))
-	part, err := engine.Decide(ctx, job)
+	job.Machine = spec.Forget(spec.Interruptible(c.subject.Machine(job.Budget.Context(), view, false)))
+	part, err := engine.Decide(job)
 	if err != nil || part.Kind != spec.Violation || part.Proof.Kind != spec.ProofExhausted {
 		return spec.Part{Kind: spec.Unknown}
 	}

@@ -3,6 +3,7 @@ package engine
 import (
 	"slices"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/internal/sums"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -10,7 +11,7 @@ import (
 )
 
 // byCells is the solver for models with spec.Cells.
-func byCells(t Task, graph func() *order.Graph, stop func() bool) (part spec.Part) {
+func byCells(t Task, graph func() *order.Graph) (part spec.Part) {
 	if t.plainRegister() {
 		return part
 	}
@@ -22,17 +23,14 @@ func byCells(t Task, graph func() *order.Graph, stop func() bool) (part spec.Par
 	if g == nil {
 		return part
 	}
-	spent := func(states, bytes int64) bool {
-		return t.Limits.States > 0 && states > t.Limits.States || t.Limits.Memory > 0 && bytes > t.Limits.Memory || stop()
-	}
-	name, decide := "transactions", func(uses *spec.CellUses, r *order.Rules, spent func(states, bytes int64) bool) spec.Part {
-		return txn.Problem{Uses: uses, Strength: txn.Serializable, Rules: r, Spent: spent}.Decide(!t.Mute)
+	name, decide := "transactions", func(uses *spec.CellUses, r *order.Rules, b budget.Budget) spec.Part {
+		return txn.Problem{Uses: uses, Strength: txn.Serializable, Rules: r, Budget: b}.Decide(!t.Mute)
 	}
 	if cells.Numbers {
 		name, decide = "sums", sums.Decide
 	}
 	if hard, ok := g.Sparse(); ok {
-		part = decide(cells, &order.Rules{View: t.Rules.View, Hard: hard}, spent)
+		part = decide(cells, &order.Rules{View: t.Rules.View, Hard: hard}, t.Budget)
 	} else {
 		part.Kind, part.Reason = spec.Unknown, "a pending operation precedes another"
 	}

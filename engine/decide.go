@@ -1,12 +1,11 @@
 package engine
 
 import (
-	"context"
 	"errors"
 	"slices"
 	"sync"
-	"sync/atomic"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/paths"
@@ -22,8 +21,7 @@ type Task struct {
 	Rules   *order.Rules
 	Machine spec.Machine // deterministic; see spec.Deterministic
 	Eager   bool         // see Problem
-	Limits  Limits
-	Live    *Live  // may be nil
+	Budget  budget.Budget
 	Focus   int32  // the operation to explain, or -1; see Explain
 	Mute    bool   // leave the explanation of a violation out
 	Later   *Later // where set, the explanation of a violation is left to it; may be nil
@@ -53,7 +51,7 @@ func (t Task) explain(part *spec.Part, stuck int32, how func() *spec.Explanation
 // known that obeys it, it has no circle, and the paths come first: few need a graph.
 // Operations of the proof, the witness and the explanation are positions in
 // the View of the Rules.
-func Decide(ctx context.Context, t Task) (spec.Part, error) {
+func Decide(t Task) (spec.Part, error) {
 	r := t.Rules
 	part := spec.Part{Ops: r.View.N}
 	answered := false
@@ -67,26 +65,24 @@ func Decide(ctx context.Context, t Task) (spec.Part, error) {
 	if len(r.Findings) > 0 {
 		return findingPart(part, r.Findings[0]), nil
 	}
-	var cancelled atomic.Bool
-	defer context.AfterFunc(ctx, func() { cancelled.Store(true) })()
-	fast := &paths.Problem{Rules: r, Machine: t.Machine, Stop: cancelled.Load}
+	fast := &paths.Problem{Rules: r, Machine: t.Machine, Budget: t.Budget}
 	in, out, early := fast.Intervals()
-	if early && t.byPath(ctx, &part, fast, paths.All) {
+	if early && t.byPath(&part, fast, paths.All) {
 		return part, nil
 	}
 	graph := sync.OnceValue(func() *order.Graph {
-		if cancelled.Load() {
+		if t.Budget.Stopped() {
 			return nil
 		}
 		if early {
 			return order.NewIntervalGraph(r.Hard, r.View.Info, r.View.Call, in, out)
 		}
-		return order.NewGraph(r.View.N, r.Hard, r.View.Info, r.View.Call, cancelled.Load)
+		return order.NewGraph(r.View.N, r.Hard, r.View.Info, r.View.Call, t.Budget.Stopped)
 	})
 	if !early && fast.Line() == nil { // there may be a circle
 		g := graph()
 		if g == nil {
-			part.Kind, part.Budget = spec.Unknown, timeOf(ctx)
+			part.Kind, part.Budget = spec.Unknown, t.Budget.Why(0)
 			return part, nil
 		}
 		if links := g.Cycle(); links != nil {
@@ -94,42 +90,42 @@ func Decide(ctx context.Context, t Task) (spec.Part, error) {
 		}
 	}
 	fast.Graph = graph
-	if !early && (t.byPath(ctx, &part, fast, paths.All) || t.withoutHints(ctx, &part, fast)) {
+	if !early && (t.byPath(&part, fast, paths.All) || t.withoutHints(&part, fast)) {
 		return part, nil
 	}
-	if t.bySolver(ctx, &part, fast) {
+	if t.bySolver(&part, fast) {
 		return part, nil
 	}
-	if early && !cancelled.Load() && t.asRegister(ctx, &part, fast) {
+	if early && !t.Budget.Stopped() && t.asRegister(&part, fast) {
 		return part, nil
 	}
 	g := graph()
 	if g == nil {
-		part.Kind, part.Budget = spec.Unknown, timeOf(ctx)
+		part.Kind, part.Budget = spec.Unknown, t.Budget.Why(0)
 		return part, nil
 	}
 	p := Problem{View: r.View, Graph: g, Soft: r.Soft, Machine: t.Machine, Eager: t.Eager}
-	res, begun, done := t.short(ctx, &part, p, fast)
+	res, begun, done := t.short(&part, p, fast)
 	switch {
 	case begun != nil:
-		res = begun.resume(t.Limits)
+		res = begun.resume(t.Budget)
 	case !done:
-		res = Search(ctx, p, t.Limits, t.Live)
+		res = Search(p, t.Budget)
 		res.States += part.States // of a short search that it did not go on with
 	case part.Engine != "": // the path for stale registers
 		return part, nil
 	}
-	t.searched(ctx, &part, p, res)
+	t.searched(&part, p, res)
 	return part, nil
 }
 
 // searched takes the outcome of a search into the part.
-func (t Task) searched(ctx context.Context, part *spec.Part, p Problem, res Result) {
+func (t Task) searched(part *spec.Part, p Problem, res Result) {
 	part.Engine, part.Kind, part.States, part.Budget, part.Witness = "search", res.Kind, res.States, res.Budget, res.Witness
 	part.Placed = len(res.Deepest)
 	if res.Kind == spec.Violation {
 		part.Proof = &spec.Proof{Kind: spec.ProofExhausted}
-		t.explain(part, res.stuck(p.View), func() *spec.Explanation { return explainFarthest(ctx, p, res, t) })
+		t.explain(part, res.stuck(p.View), func() *spec.Explanation { return explainFarthest(p, res, t) })
 	}
 }
 
@@ -141,16 +137,16 @@ const farthest = 200_000
 // values, which stops where the outputs stop fitting rather than where they
 // are doomed. It may take as many states as the search that decided, and a few
 // for each operation; an order that it found by then counts if it is longer.
-func explainFarthest(ctx context.Context, p Problem, res Result, t Task) *spec.Explanation {
+func explainFarthest(p Problem, res Result, t Task) *spec.Explanation {
 	focus := t.Focus
 	if focus < 0 {
 		focus = res.Hopeless // an unfinished search may stop long before it
 	}
-	plain, limits := p, t.Limits
+	plain, b := p, t.Budget
 	plain.NoPins = true
-	limits.States = res.States + 1_000 + min(2*int64(p.View.N), farthest)
+	b.States = res.States + 1_000 + min(2*int64(p.View.N), farthest)
 	if _, ok := p.Machine.(spec.Tokens); ok && res.States <= farthest {
-		far := Search(ctx, plain, limits, nil)
+		far := Search(plain, b)
 		if far.Kind == spec.Violation {
 			return Explain(plain, far, t.Focus)
 		}
@@ -184,7 +180,7 @@ func (r *Result) stuck(v *history.View) int32 {
 // withoutHints asks the fast paths about the order without hints, which is an
 // interval order more often. What fewer edges forbid, all forbid; an order that
 // they allow counts if it happens to obey the whole order.
-func (t Task) withoutHints(ctx context.Context, part *spec.Part, whole *paths.Problem) bool {
+func (t Task) withoutHints(part *spec.Part, whole *paths.Problem) bool {
 	plain := *t.Rules
 	plain.Hard = nil
 	for _, s := range t.Rules.Hard {
@@ -197,8 +193,8 @@ func (t Task) withoutHints(ctx context.Context, part *spec.Part, whole *paths.Pr
 	}
 	found := *part
 	t.Rules = &plain
-	fast := &paths.Problem{Rules: &plain, Machine: t.Machine, Stop: whole.Stop}
-	if _, _, ok := fast.Intervals(); !ok || !t.byPath(ctx, &found, fast, paths.All) || found.Kind == spec.Consistent && whole.Check(found.Witness) != nil {
+	fast := &paths.Problem{Rules: &plain, Machine: t.Machine, Budget: t.Budget}
+	if _, _, ok := fast.Intervals(); !ok || !t.byPath(&found, fast, paths.All) || found.Kind == spec.Consistent && whole.Check(found.Witness) != nil {
 		return false
 	}
 	*part = found

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -62,10 +63,10 @@ func problem(t testing.TB, ops []op, m spec.Model[int, call, int]) (*order.Rules
 	return r, func(ctx context.Context) spec.Machine { return s.Machine(ctx, s.View, false) }
 }
 
-func decide(t testing.TB, ops []op, limits Limits) spec.Part {
+func decide(t testing.TB, ops []op, limits budget.Budget) spec.Part {
 	t.Helper()
 	r, machine := problem(t, ops, register())
-	part, err := Decide(context.Background(), Task{Rules: r, Machine: machine(context.Background()), Eager: true, Limits: limits, Focus: -1})
+	part, err := Decide(Task{Rules: r, Machine: machine(context.Background()), Eager: true, Budget: limits, Focus: -1})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,7 +81,7 @@ func TestManyConcurrentWrites(t *testing.T) {
 		ops = append(ops, write(i, i+1, int64(i), int64(1000+i)))
 	}
 	ops = append(ops, read(0, 252, 2000, 2001))
-	part := decide(t, ops, Limits{})
+	part := decide(t, ops, budget.Budget{})
 	t.Logf("%d states", part.States)
 	if part.Kind != spec.Consistent || part.States > 10_000 {
 		t.Errorf("%v after %d states, want consistent within 10,000", part.Kind, part.States)
@@ -117,7 +118,7 @@ func unanswered(seed uint64, bad bool) []op {
 func TestTenUnansweredAtTheEnd(t *testing.T) {
 	for seed := range uint64(5) {
 		for _, bad := range []bool{false, true} {
-			part := decide(t, unanswered(seed, bad), Limits{})
+			part := decide(t, unanswered(seed, bad), budget.Budget{})
 			t.Logf("seed %d, bad %v: %v, %d states", seed, bad, part.Kind, part.States)
 			if (part.Kind == spec.Violation) != bad || part.Kind == spec.Unknown || part.States > 10_000 {
 				t.Errorf("seed %d, bad %v: %v after %d states, want it decided within 10,000", seed, bad, part.Kind, part.States)
@@ -139,20 +140,23 @@ func hard(n int) []op {
 func TestEachBudgetStopsAlone(t *testing.T) {
 	cases := []struct {
 		name    string
-		limits  Limits
+		limits  budget.Budget
 		timeout time.Duration
 		budget  string
 	}{
-		{"states", Limits{States: 5000}, time.Hour, "states"},
-		{"memory", Limits{Memory: 4 << 20}, time.Hour, "memory"},
-		{"time", Limits{}, 50 * time.Millisecond, "time"},
+		{"states", budget.Budget{States: 5000}, time.Hour, "states"},
+		{"memory", budget.Budget{Memory: 4 << 20}, time.Hour, "memory"},
+		{"time", budget.Budget{}, 50 * time.Millisecond, "time"},
 	}
 	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			r, machine := problem(t, hard(60), register())
 			ctx, cancel := context.WithTimeout(context.Background(), c.timeout)
 			defer cancel()
-			part, err := Decide(ctx, Task{Rules: r, Machine: machine(ctx), Eager: true, Limits: c.limits, Focus: -1})
+			b, end := budget.Start(ctx, 0, c.limits.States, 0)
+			defer end()
+			b.Memory, b.Forget = c.limits.Memory, false
+			part, err := Decide(Task{Rules: r, Machine: machine(ctx), Eager: true, Budget: b, Focus: -1})
 			if err != nil || part.Kind != spec.Unknown || part.Budget != c.budget || part.Placed == 0 {
 				t.Errorf("%v, budget %q, %d placed, error %v; want unknown by %s", part.Kind, part.Budget, part.Placed, err, c.budget)
 			}
@@ -181,7 +185,8 @@ func TestCancelEndsSearch(t *testing.T) {
 		r, machine := problem(t, hard(60), m)
 		ctx, cancel := context.WithCancel(context.Background())
 		time.AfterFunc(30*time.Millisecond, cancel)
-		part, err := Decide(ctx, Task{Rules: r, Machine: machine(ctx), Eager: true, Limits: Limits{}, Focus: -1})
+		b, _ := budget.Start(ctx, 0, 0, 0)
+		part, err := Decide(Task{Rules: r, Machine: machine(ctx), Eager: true, Budget: b, Focus: -1})
 		if err != nil || part.Kind != spec.Unknown || part.Budget != "cancelled" {
 			t.Errorf("%v %q, error %v", part.Kind, part.Budget, err)
 		}
@@ -197,8 +202,8 @@ func TestConstantHashSameVerdicts(t *testing.T) {
 		ops := randomOps(rng)
 		r, machine := problem(t, ops, register())
 		g := order.NewGraph(r.View.N, r.Hard, r.View.Info, r.View.Call, nil)
-		plain := Search(context.Background(), Problem{View: r.View, Graph: g, Machine: machine(context.Background()), Eager: true}, Limits{}, nil)
-		s := newSearch(context.Background(), Problem{View: r.View, Graph: g, Machine: machine(context.Background()), Eager: true}, Limits{}, nil)
+		plain := Search(Problem{View: r.View, Graph: g, Machine: machine(context.Background()), Eager: true}, budget.Budget{})
+		s := newSearch(Problem{View: r.View, Graph: g, Machine: machine(context.Background()), Eager: true}, budget.Budget{})
 		s.memo.hash = func([]byte) uint64 { return 42 }
 		constant := s.run()
 		if plain.Kind != constant.Kind || plain.States != constant.States {
@@ -241,16 +246,17 @@ func TestResumedSearchGoesOn(t *testing.T) {
 	for range 3000 {
 		r, machine := problem(t, randomOps(rng), register())
 		p := Problem{View: r.View, Graph: order.NewGraph(r.View.N, r.Hard, r.View.Info, r.View.Call, nil), Machine: machine(ctx), Eager: true}
-		whole := Search(ctx, p, Limits{}, nil)
-		live := &Live{}
-		s := newSearch(ctx, p, Limits{States: 1}, live)
+		whole := Search(p, budget.Budget{})
+		b, _ := budget.Start(ctx, 0, 0, 0)
+		s := newSearch(p, b.Share(1))
 		part := s.run()
 		for limit := int64(2); part.Kind == spec.Unknown; limit += 1 + rng.Int64N(5) {
 			stopped++
-			part = s.resume(Limits{States: limit})
+			part = s.resume(b.Share(limit))
 		}
-		if part.Kind != whole.Kind || part.States != whole.States || !slices.Equal(part.Witness, whole.Witness) || live.States.Load() != whole.States || live.Bytes.Load() != 0 {
-			t.Fatalf("resumed %+v (live %d states, %d bytes), whole %+v", part, live.States.Load(), live.Bytes.Load(), whole)
+		states, bytes := b.Progress()
+		if part.Kind != whole.Kind || part.States != whole.States || !slices.Equal(part.Witness, whole.Witness) || states != whole.States || bytes != 0 {
+			t.Fatalf("resumed %+v (live %d states, %d bytes), whole %+v", part, states, bytes, whole)
 		}
 	}
 	if stopped < 3000 {
@@ -266,9 +272,9 @@ func TestForgettingChangesNoVerdict(t *testing.T) {
 	for range 3000 {
 		r, machine := problem(t, randomOps(rng), register())
 		p := Problem{View: r.View, Graph: order.NewGraph(r.View.N, r.Hard, r.View.Info, r.View.Call, nil), Machine: machine(ctx), NoPins: true}
-		whole := Search(ctx, p, Limits{}, nil)
+		whole := Search(p, budget.Budget{})
 		tables := spec.BytesOf(p.Machine) // which the machine has filled by now
-		got := Search(ctx, p, Limits{Memory: 2*tables + 2, Forget: true}, nil)
+		got := Search(p, budget.Budget{Memory: 2*tables + 2, Forget: true})
 		if got.Kind != whole.Kind || got.States < whole.States || !slices.Equal(got.Witness, whole.Witness) {
 			t.Fatalf("%v in %d states, forgetting %v in %d", whole.Kind, whole.States, got.Kind, got.States)
 		}
@@ -299,7 +305,7 @@ func TestPanicNamesTheOperation(t *testing.T) {
 			t.Errorf("recovered %v, want a StepError of operation 1", e)
 		}
 	}()
-	_, _ = Decide(context.Background(), Task{Rules: r, Machine: machine(context.Background()), Eager: true, Limits: Limits{}, Focus: -1})
+	_, _ = Decide(Task{Rules: r, Machine: machine(context.Background()), Eager: true, Focus: -1})
 	t.Error("no panic")
 }
 
@@ -362,7 +368,7 @@ func TestMalformedCircle(t *testing.T) {
 	r, machine := problem(t, []op{write(0, 1, 0, 1), write(0, 2, 2, 3)}, register())
 	back := &order.Clock{Name: order.RealTimeName, Out: []int64{order.OutNever, 0}, In: []int64{1, order.InNever}}
 	r.AddHard(order.RealTimeName, back)
-	part, err := Decide(context.Background(), Task{Rules: r, Machine: machine(context.Background()), Eager: true, Limits: Limits{}, Focus: -1})
+	part, err := Decide(Task{Rules: r, Machine: machine(context.Background()), Eager: true, Focus: -1})
 	if !errors.Is(err, ErrMalformed) || len(part.Proof.Cycle) != 2 {
 		t.Errorf("%v, %+v", err, part)
 	}

@@ -26,7 +26,7 @@ func TestExplanationNamesTheHopelessRead(t *testing.T) {
 	}
 	r := order.NewRules(s.View)
 	r.Hard = order.RealTime(s.View, order.Span{})
-	part, err := engine.Decide(t.Context(), engine.Task{Rules: r, Machine: s.Machine(t.Context(), s.View, false), Eager: true, Focus: -1})
+	part, err := engine.Decide(engine.Task{Rules: r, Machine: s.Machine(t.Context(), s.View, false), Eager: true, Focus: -1})
 	if err != nil || part.Explain == nil {
 		t.Fatalf("%v, %v", part.Kind, err)
 	}

@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"context"
-
 	"pinyon/engine/order"
 	"pinyon/engine/paths"
 	"pinyon/engine/spec"
@@ -26,7 +24,7 @@ const staleStates = 2000
 
 // byPath tries the fast paths. It reports whether one of them decided the part;
 // otherwise part.Tried says what was tried.
-func (t Task) byPath(ctx context.Context, part *spec.Part, p *paths.Problem, list []paths.Path) bool {
+func (t Task) byPath(part *spec.Part, p *paths.Problem, list []paths.Path) bool {
 	if t.NoPaths {
 		return false
 	}
@@ -39,7 +37,7 @@ func (t Task) byPath(ctx context.Context, part *spec.Part, p *paths.Problem, lis
 		part.Engine, part.Kind, part.Witness = name, spec.Consistent, a.Witness
 		return true
 	case spec.Violation:
-		if why := t.convict(ctx, part, a); why != "" {
+		if why := t.convict(part, a); why != "" {
 			part.Tried = name + ": " + why
 			return false
 		}
@@ -56,18 +54,16 @@ func (t Task) byPath(ctx context.Context, part *spec.Part, p *paths.Problem, lis
 // short runs a short search of a stale register, and then the path for those.
 // It reports whether the part is decided; if not, begun is the search so far, if
 // it can go on.
-func (t Task) short(ctx context.Context, part *spec.Part, p Problem, fast *paths.Problem) (res Result, begun *search, done bool) {
-	limits := t.Limits
-	if stale, _ := paths.Stale.Applies(fast); t.NoPaths || !stale || limits.States > 0 && limits.States <= staleStates {
+func (t Task) short(part *spec.Part, p Problem, fast *paths.Problem) (res Result, begun *search, done bool) {
+	if stale, _ := paths.Stale.Applies(fast); t.NoPaths || !stale || t.Budget.States > 0 && t.Budget.States <= staleStates {
 		return Result{}, nil, false
 	}
-	limits.States = staleStates
-	begun = newSearch(ctx, p, limits, t.Live)
+	begun = newSearch(p, t.Budget.Share(staleStates))
 	if res = begun.run(); res.Kind != spec.Unknown || res.Budget != "states" {
 		return res, nil, true
 	}
 	part.States = res.States
-	if t.byPath(ctx, part, fast, []paths.Path{paths.Stale}) {
+	if t.byPath(part, fast, []paths.Path{paths.Stale}) {
 		return res, nil, true
 	}
 	if begun.watcher != nil { // the paths may have shown it something else
@@ -78,18 +74,18 @@ func (t Task) short(ctx context.Context, part *spec.Part, p Problem, fast *paths
 
 // convict makes the proof of a violation that a path found, and its
 // explanation. A small core is searched first: it must be impossible by itself.
-func (t Task) convict(ctx context.Context, part *spec.Part, a paths.Answer) (why string) {
+func (t Task) convict(part *spec.Part, a paths.Answer) (why string) {
 	if a.Words != "" {
 		part.Proof = &spec.Proof{Kind: spec.ProofPattern, Ops: a.Core, Words: a.Words}
 		return ""
 	}
-	p, res := t.searchCore(ctx, a.Core)
+	p, res := t.searchCore(a.Core)
 	if res.Kind != spec.Violation {
 		return "the operations it reported are consistent on their own"
 	}
 	part.Proof = &spec.Proof{Kind: spec.ProofCore, Ops: a.Core}
 	t.explain(part, -1, func() *spec.Explanation {
-		if e := t.retell(ctx); e != nil {
+		if e := t.retell(); e != nil {
 			return e
 		}
 		e := Explain(p, res, -1)
@@ -106,25 +102,26 @@ func (t Task) convict(ctx context.Context, part *spec.Part, a paths.Answer) (why
 
 // retell explains a violation of a small history as the search would; nil
 // where that takes too long.
-func (t Task) retell(ctx context.Context) *spec.Explanation {
+func (t Task) retell() *spec.Explanation {
 	if t.Rules.View.N > retold {
 		return nil
 	}
 	t.NoPaths = true
-	t.Limits.States, t.Live, t.Later = retoldStates, nil, nil
-	if part, err := Decide(ctx, t); err == nil && part.Kind == spec.Violation {
+	t.Budget.States, t.Later = retoldStates, nil
+	if part, err := Decide(t); err == nil && part.Kind == spec.Violation {
 		return part.Explain
 	}
 	return nil
 }
 
 // searchCore searches some operations of the task alone.
-func (t Task) searchCore(ctx context.Context, core []int32) (Problem, Result) {
+func (t Task) searchCore(core []int32) (Problem, Result) {
 	view := t.Rules.View.Slice(core)
 	rules := t.Rules.Slice(core, view)
 	g := order.NewGraph(view.N, rules.Hard, view.Info, view.Call, nil)
 	p := Problem{View: view, Graph: g, Machine: &renamed{t.Machine, core}, Eager: t.Eager}
-	return p, Search(ctx, p, Limits{States: coreStates}, nil)
+	t.Budget.States, t.Budget.Memory = coreStates, 0
+	return p, Search(p, t.Budget)
 }
 
 // renamed is a machine for some of its operations.

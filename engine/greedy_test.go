@@ -53,10 +53,10 @@ func guessed(t *testing.T, rng *rand.Rand, kinds []string, n, width int) *inferr
 }
 
 // stands is the check that the engine applies to the greedy's line.
-func (f *inferred) stands(line []int32, stop func() bool) bool {
+func (f *inferred) stands(line []int32) bool {
 	v := &history.View{N: len(f.info), Info: f.info, Key: make([]int32, len(f.info))}
 	r := &order.Rules{View: v, Hard: []order.Source{{Relation: &order.Clock{In: f.in, Out: f.out}}}}
-	p := &paths.Problem{Rules: r, Machine: f.Machine, Stop: stop}
+	p := &paths.Problem{Rules: r, Machine: f.Machine}
 	return p.Check(line, p.Steps) == nil
 }
 
@@ -111,10 +111,10 @@ func TestGreedyFindsOrders(t *testing.T) {
 			if line == nil {
 				continue
 			}
-			if f.stands(line, never) != follows(f, line) {
-				t.Fatalf("%s: %v stands: %v", c.name, line, f.stands(line, never))
+			if f.stands(line) != follows(f, line) {
+				t.Fatalf("%s: %v stands: %v", c.name, line, f.stands(line))
 			}
-			if !f.stands(line, never) {
+			if !f.stands(line) {
 				wrong++ // guesses
 				continue
 			}
@@ -150,13 +150,13 @@ func TestOnlyOrdersStand(t *testing.T) {
 		other[i], other[j] = other[j], other[i]
 		want := follows(f, other)
 		count[want]++
-		if f.stands(other, never) != want {
+		if f.stands(other) != want {
 			t.Fatalf("%v stands: %v", other, !want)
 		}
-		if short := slices.Delete(slices.Clone(line), i, i+1); f.stands(short, never) != follows(f, short) {
+		if short := slices.Delete(slices.Clone(line), i, i+1); f.stands(short) != follows(f, short) {
 			t.Fatalf("%v stands without operation %d", line, line[i])
 		}
-		if twice := slices.Insert(slices.Clone(line), i, line[i]); f.stands(twice, never) {
+		if twice := slices.Insert(slices.Clone(line), i, line[i]); f.stands(twice) {
 			t.Fatalf("%v stands with operation %d twice", line, line[i])
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pinyon/bench/effort"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -104,7 +105,7 @@ func TestGrowingEqualsPlainSearch(t *testing.T) {
 		g := order.NewGraph(s.View.N, order.RealTime(s.View, order.Span{}), s.View.Info, s.View.Call, nil)
 		search := func(plain bool) Result {
 			p := Problem{View: s.View, Graph: g, Machine: s.Machine(context.Background(), s.View, true), Eager: !plain, NoPins: plain}
-			return Search(context.Background(), p, Limits{}, nil)
+			return Search(p, budget.Budget{})
 		}
 		got, want := search(false), search(true)
 		if got.Kind != want.Kind {

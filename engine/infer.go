@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"context"
 	"slices"
 
 	"pinyon/engine/history"
@@ -335,12 +334,12 @@ func (f *inferred) Bytes() int64 { return f.size }
 // asRegister decides the part by a search of the register that its machine
 // seems to be, under one interval order. It reports whether that decided: where
 // the guess was wrong, nothing is said.
-func (t Task) asRegister(ctx context.Context, part *spec.Part, model *paths.Problem) bool {
+func (t Task) asRegister(part *spec.Part, model *paths.Problem) bool {
 	if !t.Eager {
 		return false
 	}
 	in, out, _ := model.Intervals()
-	stop := model.Stop
+	stop := t.Budget.Stopped
 	f := infer(t.Rules.View, t.Machine, in, out, stop)
 	if f == nil {
 		return false
@@ -357,16 +356,15 @@ func (t Task) asRegister(ctx context.Context, part *spec.Part, model *paths.Prob
 		return true
 	}
 	f.size = spec.BytesOf(t.Machine)
-	t.Limits.Heap = nil // no state of the model is made from here on
 	view := *t.Rules.View
 	view.Read, view.Idle = f.reads()
 	g := order.NewIntervalGraph(t.Rules.Hard, view.Info, view.Call, in, out)
 	p := Problem{View: &view, Graph: g, Soft: t.Rules.Soft, Machine: f, Eager: true}
-	res := Search(ctx, p, t.Limits, t.Live)
+	res := Search(p, t.Budget)
 	if res.Kind == spec.Violation && !f.prove(stop) || res.Kind == spec.Consistent && model.Check(res.Witness, model.Steps) != nil {
 		return false
 	}
-	t.searched(ctx, part, p, res)
+	t.searched(part, p, res)
 	return true
 }
 
@@ -382,9 +380,9 @@ func (f *inferred) hopeless() bool {
 
 // ahead decides the part where an order is found nearly without going back.
 func (t Task) ahead(part *spec.Part, f *inferred, model *paths.Problem) bool {
-	g := newGreedy(f, model.Stop)
+	g := newGreedy(f, t.Budget.Stopped)
 	line := g.run()
-	if line == nil || t.Limits.States > 0 && g.changes > t.Limits.States || model.Check(line, model.Steps) != nil {
+	if line == nil || t.Budget.States > 0 && g.changes > t.Budget.States || model.Check(line, model.Steps) != nil {
 		return false
 	}
 	part.Engine, part.Kind, part.States, part.Witness = "search", spec.Consistent, g.changes, line

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"pinyon/bench/effort"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/paths"
@@ -113,10 +114,10 @@ func TestInferredRegisterEqualsSearch(t *testing.T) {
 			r := order.NewRules(s.View)
 			r.Hard = order.RealTime(s.View, order.Span{})
 			g := order.NewGraph(s.View.N, r.Hard, s.View.Info, s.View.Call, nil)
-			want := Search(context.Background(), Problem{View: s.View, Graph: g, Machine: s.Machine(context.Background(), s.View, true)}, Limits{}, nil)
+			want := Search(Problem{View: s.View, Graph: g, Machine: s.Machine(context.Background(), s.View, true)}, budget.Budget{})
 			var got spec.Part
 			task := Task{Rules: r, Machine: s.Machine(context.Background(), s.View, rng.IntN(2) == 0), Eager: true, Focus: -1, Mute: rng.IntN(2) == 0}
-			if !task.asRegister(context.Background(), &got, &paths.Problem{Rules: r, Machine: task.Machine, Stop: never}) {
+			if !task.asRegister(&got, &paths.Problem{Rules: r, Machine: task.Machine}) {
 				refused++
 				continue
 			}
@@ -153,7 +154,7 @@ func TestDeepestIsAnOrder(t *testing.T) {
 		}
 		machine := s.Machine(context.Background(), s.View, true)
 		g := order.NewGraph(s.View.N, order.RealTime(s.View, order.Span{}), s.View.Info, s.View.Call, nil)
-		res := Search(context.Background(), Problem{View: s.View, Graph: g, Machine: machine}, Limits{}, nil)
+		res := Search(Problem{View: s.View, Graph: g, Machine: machine}, budget.Budget{})
 		if res.Kind != spec.Violation {
 			continue
 		}

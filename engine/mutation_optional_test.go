@@ -139,7 +139,7 @@ func TestUnansweredWhereTheyAreNeeded(t *testing.T) {
 				r.AddHard("edge", edge(s.View.N, e[0], e[1]))
 			}
 			ctx := context.Background()
-			part, err := Decide(ctx, Task{Rules: r, Machine: s.Machine(ctx, s.View, false), Eager: true, Focus: -1})
+			part, err := Decide(Task{Rules: r, Machine: s.Machine(ctx, s.View, false), Eager: true, Focus: -1})
 			if err != nil || part.Kind != c.want {
 				t.Errorf("%v, want %v (%v)", part.Kind, c.want, err)
 			}
@@ -168,7 +168,7 @@ func (latch) Step(state, op int32) (int32, bool) {
 // early, even where it changes nothing yet.
 func TestReadsThatMoveTheState(t *testing.T) {
 	r, _ := problem(t, []op{read(0, 0, 0, 9), write(1, 1, 0, 9), write(2, 2, 0, 9)}, register())
-	part, err := Decide(context.Background(), Task{Rules: r, Machine: latch{}, Focus: -1})
+	part, err := Decide(Task{Rules: r, Machine: latch{}, Focus: -1})
 	if err != nil || part.Kind != spec.Consistent {
 		t.Errorf("%v, %v; want write, read, write", part.Kind, err)
 	}

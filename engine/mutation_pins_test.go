@@ -7,6 +7,7 @@ import (
 
 	"pinyon/bench/effort"
 	"pinyon/engine/brute"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -115,7 +116,7 @@ func TestPinsEqualTwin(t *testing.T) {
 		search := func(noPins bool) Result {
 			g := order.NewGraph(s.View.N, hard, s.View.Info, s.View.Call, nil)
 			p := Problem{View: s.View, Graph: g, Machine: s.Machine(context.Background(), s.View, false), Eager: true, NoPins: noPins}
-			return Search(context.Background(), p, Limits{}, nil)
+			return Search(p, budget.Budget{})
 		}
 		got, plain := search(false), search(true)
 		if (got.Kind == spec.Consistent) != want || plain.Kind != got.Kind {

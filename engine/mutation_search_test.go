@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -29,7 +30,7 @@ func TestUnansweredThatChangeNothing(t *testing.T) {
 	// Where steps may depend on what was placed, the memory of configurations knows
 	// nothing of those with fewer unanswered operations.
 	for _, m := range []spec.Machine{plain, &patient{Machine: plain, read: r.View.Read}} {
-		part, err := Decide(context.Background(), Task{Rules: r, Machine: m, Eager: true, Limits: Limits{States: 1000}, Focus: -1})
+		part, err := Decide(Task{Rules: r, Machine: m, Eager: true, Budget: budget.Budget{States: 1000}, Focus: -1})
 		if err != nil || part.Kind != spec.Violation || part.States > 10 {
 			t.Errorf("%v after %d states, %v; want a violation within 10", part.Kind, part.States, err)
 		}
@@ -43,7 +44,7 @@ func TestChainsBeyond16Bits(t *testing.T) {
 	for i := range int64(1<<16 + 10) {
 		ops = append(ops, write(0, 1, 2*i, 2*i+1))
 	}
-	if part := decide(t, ops, Limits{}); part.Kind != spec.Consistent {
+	if part := decide(t, ops, budget.Budget{}); part.Kind != spec.Consistent {
 		t.Errorf("%v after %d states", part.Kind, part.States)
 	}
 }
@@ -64,7 +65,7 @@ func (c *counted) Step(state, op int32) (int32, bool) {
 func TestConfigurationsAreSearchedOnce(t *testing.T) {
 	r, machine := problem(t, hard(7), register())
 	m := &counted{Machine: machine(context.Background())}
-	part, err := Decide(context.Background(), Task{Rules: r, Machine: m, Eager: true, Focus: -1})
+	part, err := Decide(Task{Rules: r, Machine: m, Eager: true, Focus: -1})
 	if err != nil || part.Kind != spec.Violation || m.steps > 25*int(part.States) {
 		t.Errorf("%v, %d steps for %d states, %v", part.Kind, m.steps, part.States, err)
 	}
@@ -85,7 +86,7 @@ func TestChildrenInOrder(t *testing.T) {
 		if c.soft != nil {
 			r.AddSoft(c.soft.Name, c.soft)
 		}
-		part, err := Decide(context.Background(), Task{Rules: r, Machine: machine(context.Background()), Eager: true, Limits: Limits{}, Focus: -1})
+		part, err := Decide(Task{Rules: r, Machine: machine(context.Background()), Eager: true, Focus: -1})
 		if err != nil || !slices.Equal(part.Witness, c.want) {
 			t.Errorf("soft %v: %v, want %v (%v)", c.soft, part.Witness, c.want, err)
 		}
@@ -125,7 +126,7 @@ func TestMoreUnansweredMayHelp(t *testing.T) {
 	r, machine := problem(t, []op{read(0, 0, 10, 20), lost(write(1, 1, 0, 0)), lost(write(2, 0, 0, 0))}, register())
 	for want, kind := range map[int]spec.Kind{0: spec.Consistent, 2: spec.Consistent, 3: spec.Violation} {
 		m := &patient{Machine: machine(context.Background()), read: r.View.Read, want: want}
-		part, err := Decide(context.Background(), Task{Rules: r, Machine: m, Focus: -1})
+		part, err := Decide(Task{Rules: r, Machine: m, Focus: -1})
 		if err != nil || part.Kind != kind {
 			t.Errorf("after %d updates: %v, %v; want %v", want, part.Kind, err, kind)
 		}

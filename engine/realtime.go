@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"context"
-
 	"pinyon/engine/order"
 	"pinyon/engine/paths"
 	"pinyon/engine/spec"
@@ -11,17 +9,15 @@ import (
 // DecidePreferringRealTime is Decide, but first looks briefly for a linearization
 // that also obeys real time. Stores that promise less often deliver that much, it
 // is easier to find, and Interleave can merge it with those of other keys.
-func DecidePreferringRealTime(ctx context.Context, t Task) (spec.Part, error) {
+func DecidePreferringRealTime(t Task) (spec.Part, error) {
 	strict, rules := t, *t.Rules
 	rules.Hard = append(order.RealTime(rules.View, order.Span{}), rules.Hard...)
 	strict.Rules, strict.Mute = &rules, true
-	if brief := int64(2*rules.View.N + 100); t.Limits.States <= 0 || brief < t.Limits.States {
-		strict.Limits.States = brief
-	}
-	if part, err := Decide(ctx, strict); err == nil && part.Kind == spec.Consistent {
+	strict.Budget = t.Budget.Share(int64(2*rules.View.N + 100))
+	if part, err := Decide(strict); err == nil && part.Kind == spec.Consistent {
 		return part, nil
 	}
-	return Decide(ctx, t)
+	return Decide(t)
 }
 
 // Interleave merges the linearizations of all keys by time. It returns nil if the

@@ -33,13 +33,10 @@ package engine
 
 import (
 	"cmp"
-	"context"
 	"encoding/binary"
-	"runtime"
-	"runtime/metrics"
 	"slices"
-	"sync/atomic"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -55,18 +52,6 @@ type Problem struct {
 	NoPins  bool         // leave rule 5 out, to get as far as an order can
 }
 
-// Limits bound a search; zero fields do not.
-type Limits struct {
-	States int64 // configurations
-	Memory int64 // bytes of configurations and the machine's tables, as they count themselves
-	// Forget makes a search forget configurations in place of ending where they
-	// would take more memory: the longer ago they were met, the sooner.
-	Forget bool
-	// Heap is asked for a limit to the bytes of the whole process' live heap, which
-	// is what a user's states really cost; nil: there is none.
-	Heap func() int64
-}
-
 // Result is the outcome of a Search.
 type Result struct {
 	Kind    spec.Kind
@@ -80,9 +65,6 @@ type Result struct {
 	DeepestState map[int32]int32
 	Hopeless     int32 // an operation that can have read from nothing; -1: none is known
 }
-
-// Live counts for progress displays, shared by parallel searches.
-type Live struct{ States, Bytes atomic.Int64 }
 
 // placed is one step of the trail: the state before it, and the update that was
 // current then.
@@ -115,8 +97,7 @@ func roomFor[T any](list []T, more int) []T {
 
 type search struct {
 	Problem
-	limits                  Limits
-	ctx                     context.Context
+	budget                  budget.Budget
 	f                       *order.Frontier
 	object                  []int32 // by operation: index into state
 	codes                   []int32 // by object: key code
@@ -136,22 +117,18 @@ type search struct {
 	childs                  []child // of all frames, one after the other
 	result                  Result
 	steps                   int64
-	live                    *Live
 	reported, reportedBytes int64
 }
 
-// Search decides p. It stops early with Kind Unknown when a limit is reached,
-// when ctx's deadline passes (budget "time") or when ctx is cancelled. A panic
-// of a user's function passes through it.
-func Search(ctx context.Context, p Problem, limits Limits, live *Live) Result {
-	return newSearch(ctx, p, limits, live).run()
+// Search decides p. It stops early with Kind Unknown when the budget runs out:
+// its states are configurations, and its memory is theirs and that of the machine's
+// tables. A panic of a user's function passes through it.
+func Search(p Problem, b budget.Budget) Result {
+	return newSearch(p, b).run()
 }
 
-func newSearch(ctx context.Context, p Problem, limits Limits, live *Live) *search {
-	if live == nil {
-		live = &Live{}
-	}
-	s := &search{Problem: p, limits: limits, ctx: ctx, live: live, f: p.Graph.NewFrontier(), current: -1}
+func newSearch(p Problem, b budget.Budget) *search {
+	s := &search{Problem: p, budget: b, f: p.Graph.NewFrontier(), current: -1}
 	s.objects()
 	s.watcher = watch(p.Machine)
 	if !p.NoPins {
@@ -202,8 +179,8 @@ func (s *search) run() Result { return s.inTime(s.begin) }
 
 // inTime runs a part of the search, which a step may interrupt.
 func (s *search) inTime(part func() Result) (r Result) {
-	if spec.Interrupted(func() { r = part() }) {
-		return s.finish(spec.Unknown, timeOf(s.ctx))
+	if ranOut := s.budget.Run(func() { r = part() }); ranOut != "" {
+		return s.finish(spec.Unknown, ranOut)
 	}
 	return r
 }
@@ -220,11 +197,11 @@ func (s *search) begin() Result {
 	return s.walk()
 }
 
-// resume goes on where a limit stopped the search, under other limits. That a
+// resume goes on where a limit stopped the search, with another budget. That a
 // machine that watches saw nothing else meanwhile is for the caller to know.
-func (s *search) resume(limits Limits) Result {
-	s.limits = limits
-	s.live.Bytes.Add(s.memo.held()) // finish gave it back
+func (s *search) resume(b budget.Budget) Result {
+	s.budget = b
+	b.Report(0, s.memo.held()) // finish gave it back
 	return s.inTime(s.walk)
 }
 
@@ -233,8 +210,8 @@ func (s *search) walk() Result {
 		if s.f.Left == 0 {
 			return s.finish(spec.Consistent, "")
 		}
-		if budget := s.over(); budget != "" {
-			return s.finish(spec.Unknown, budget)
+		if ranOut := s.over(); ranOut != "" {
+			return s.finish(spec.Unknown, ranOut)
 		}
 		if s.memo.insert(s.pack()) {
 			first := int32(len(s.childs))
@@ -365,7 +342,7 @@ func (s *search) commit() {
 			for x := s.f.Head(j); x >= 0 && s.committable(x); x = s.f.Head(j) {
 				s.place(x, s.state[s.object[x]])
 				progress = true
-				if s.steps++; s.steps&0xfff == 0 && s.ctx.Err() != nil {
+				if s.steps++; s.steps&0xfff == 0 && s.budget.Stopped() {
 					return
 				}
 			}
@@ -501,22 +478,11 @@ func (s *search) pack() []byte {
 	return k
 }
 
-// timeOf is the budget that ran out with ctx, or "".
-func timeOf(ctx context.Context) string {
-	switch ctx.Err() {
-	case nil:
-		return ""
-	case context.DeadlineExceeded:
-		return "time"
-	}
-	return "cancelled"
-}
-
-// InTime returns what decide finds about so many operations, or an unknown part
-// if ctx interrupts a step (spec.Interruptible).
-func InTime(ctx context.Context, ops int, decide func() (spec.Part, error)) (part spec.Part, err error) {
-	if spec.Interrupted(func() { part, err = decide() }) {
-		return spec.Part{Kind: spec.Unknown, Ops: ops, Budget: timeOf(ctx)}, nil
+// Within returns what decide finds about so many operations, or an unknown part
+// if the budget interrupts it (see budget.Budget.Run).
+func Within(b budget.Budget, ops int, decide func() (spec.Part, error)) (part spec.Part, err error) {
+	if ranOut := b.Run(func() { part, err = decide() }); ranOut != "" {
+		return spec.Part{Kind: spec.Unknown, Ops: ops, Budget: ranOut}, nil
 	}
 	return part, err
 }
@@ -525,18 +491,15 @@ func InTime(ctx context.Context, ops int, decide func() (spec.Part, error)) (par
 func (s *search) over() string {
 	n := s.memo.seen
 	switch {
-	case s.limits.States > 0 && n >= s.limits.States:
-		return "states"
-	case s.crowded():
-		return "memory"
-	case s.ctx.Err() != nil:
-		return timeOf(s.ctx)
+	case s.budget.States > 0 && n >= s.budget.States:
+		return budget.States
+	case s.budget.Stopped():
+		return s.budget.Why(0)
+	case s.crowded(), s.budget.Crowded() && !s.relieved():
+		return budget.Memory
 	}
 	if n&0x3f == 0x3f {
 		s.report()
-		if s.limits.Heap != nil && liveHeap() > s.limits.Heap() && !s.relieved() {
-			return "memory"
-		}
 	}
 	return ""
 }
@@ -544,45 +507,33 @@ func (s *search) over() string {
 // crowded reports whether the configurations, with the machine's tables, take more
 // memory than they may. It makes room first, if it may.
 func (s *search) crowded() bool {
-	if s.limits.Memory <= 0 {
+	if s.budget.Memory <= 0 {
 		return s.memo.full()
 	}
 	tables := spec.BytesOf(s.Machine)
-	if !s.limits.Forget {
-		return s.memo.held()+tables > s.limits.Memory || s.memo.full()
+	if !s.budget.Forget {
+		return s.memo.held()+tables > s.budget.Memory || s.memo.full()
 	}
-	if tables > s.limits.Memory/8*7 {
+	if tables > s.budget.Memory/8*7 {
 		return true
 	}
-	s.memo.fit(s.limits.Memory - tables)
+	s.memo.fit(s.budget.Memory - tables)
 	return false
 }
 
-// relieved forgets all configurations, and reports whether that left half of the
-// heap's limit.
+// relieved forgets all configurations, and reports whether that made enough room
+// in the heap.
 func (s *search) relieved() bool {
-	if !s.limits.Forget {
+	if !s.budget.Forget {
 		return false
 	}
 	s.memo.forget()
-	runtime.GC()
-	return liveHeap() < s.limits.Heap()/2
+	return s.budget.Relieved()
 }
 
-// liveHeap is what the last garbage collection found in use, in bytes.
-func liveHeap() int64 {
-	sample := [1]metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	metrics.Read(sample[:])
-	if sample[0].Value.Kind() != metrics.KindUint64 {
-		return 0
-	}
-	return int64(sample[0].Value.Uint64())
-}
-
-// report adds what is new to the live counts.
+// report adds what is new to the display of progress.
 func (s *search) report() {
-	s.live.States.Add(s.memo.seen - s.reported)
-	s.live.Bytes.Add(s.memo.held() - s.reportedBytes)
+	s.budget.Report(s.memo.seen-s.reported, s.memo.held()-s.reportedBytes)
 	s.reported, s.reportedBytes = s.memo.seen, s.memo.held()
 }
 
@@ -608,14 +559,14 @@ func (s *search) order(into []int32) []int32 {
 	return into
 }
 
-func (s *search) finish(kind spec.Kind, budget string) Result {
+func (s *search) finish(kind spec.Kind, ranOut string) Result {
 	if kind == spec.Unknown {
 		s.deepest()
 	}
 	s.report()
-	s.live.Bytes.Add(-s.memo.held()) // it is given back
+	s.budget.Report(0, -s.memo.held()) // it is given back
 	r := s.result
-	r.Kind, r.Budget, r.States, r.Bytes = kind, budget, s.memo.seen, s.memo.held()+spec.BytesOf(s.Machine)
+	r.Kind, r.Budget, r.States, r.Bytes = kind, ranOut, s.memo.seen, s.memo.held()+spec.BytesOf(s.Machine)
 	if kind == spec.Consistent {
 		r.Witness, r.Deepest, r.DeepestState = s.order(nil), nil, nil
 	}

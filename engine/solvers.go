@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"context"
 	"slices"
 
 	"pinyon/engine/order"
@@ -12,30 +11,30 @@ import (
 // A solver decides one object from what its model says about the operations,
 // such as which write a result names. Unlike a fast path, it may search.
 //
-// g is the hard order, which has no cycle; g returns nil once stop reports true.
+// g is the hard order, which has no cycle; g returns nil once the budget is stopped.
 // The result names the solver in Engine, or leaves it empty if the model has no
 // such description. It sets Kind and States, and with them Witness, Proof, or for
 // Unknown the Reason. The witness is checked here.
-type solver func(t Task, g func() *order.Graph, stop func() bool) spec.Part
+type solver func(t Task, g func() *order.Graph) spec.Part
 
 // solvers are tried in order, after the fast paths and before the search.
 var solvers = []solver{byRevisions, byCells}
 
 // bySolver reports whether a solver decided the part; otherwise part.Tried says
 // what was tried.
-func (t Task) bySolver(ctx context.Context, part *spec.Part, p *paths.Problem) bool {
+func (t Task) bySolver(part *spec.Part, p *paths.Problem) bool {
 	if keys := t.Rules.View.Key; t.NoPaths || slices.Min(keys) != slices.Max(keys) {
 		return false
 	}
 	for _, solve := range solvers {
-		found := solve(t, p.Graph, p.Stop)
+		found := solve(t, p.Graph)
 		if found.Engine == "" {
 			continue
 		}
-		if found.Kind == spec.Consistent && p.Check(found.Witness, p.Steps) != nil && ctx.Err() == nil {
+		if found.Kind == spec.Consistent && p.Check(found.Witness, p.Steps) != nil && !t.Budget.Stopped() {
 			found.Kind, found.Reason = spec.Unknown, "the order that it found does not hold"
 		}
-		if ctx.Err() != nil {
+		if t.Budget.Stopped() {
 			return false
 		}
 		if found.Kind == spec.Unknown {
@@ -48,7 +47,7 @@ func (t Task) bySolver(ctx context.Context, part *spec.Part, p *paths.Problem) b
 		part.Engine, part.Kind, part.States = found.Engine, found.Kind, found.States
 		part.Witness, part.Proof = found.Witness, found.Proof
 		if found.Kind == spec.Violation && found.Proof.Words == "" && narrow(p.Graph()) {
-			t.explain(part, -1, func() *spec.Explanation { return t.retell(ctx) })
+			t.explain(part, -1, func() *spec.Explanation { return t.retell() })
 		}
 		return true
 	}

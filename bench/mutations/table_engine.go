@@ -57,13 +57,13 @@ var searchRules = []mutation{
 	twin("A lane begins with the first that is not placed.", optGo, `		l.first = at
 `, ``),
 	by("engine", "TestDeepestIsAnOrder", "The longest order that led nowhere is copied from where the search turned back.", searchGo, `s.kept = min(s.kept, length)`, `_ = length`),
-	by("engine", "TestForgettingChangesNoVerdict", "Where there is no room, configurations are forgotten.", searchGo, `	if !s.limits.Forget {
+	by("engine", "TestForgettingChangesNoVerdict", "Where there is no room, configurations are forgotten.", searchGo, `	if !s.budget.Forget {
 		return s.memo`, `	if true {
 		return s.memo`),
 	by("engine", "TestForgettingChangesNoVerdict", "Of what is old, what fewer unanswered operations could not do stays known, not what more could not.", "engine/memo.go",
 		`if within(m.set(m.key(n-1)), m.set(key)) {`, `if within(m.set(key), m.set(m.key(n-1))) {`),
 	by("engine", "TestResumedSearchGoesOn", "A search that goes on holds its memory again.", searchGo,
-		`	s.live.Bytes.Add(s.memo.held()) // finish gave it back
+		`	b.Report(0, s.memo.held()) // finish gave it back
 `, ``),
 	twin("The memory of configurations knows the states.", searchGo,
 		`AppendUint32(k, uint32(n))`, `AppendUint32(k, uint32(n&0))`),
@@ -90,7 +90,7 @@ var searchRules = []mutation{
 	by("engine", "TestChildrenInOrder", "What returned first is tried first.", searchGo,
 		`cmp.Compare(s.View.Ret[a.op], s.View.Ret[b.op])`, `0`),
 	by("engine", "TestEachBudgetStopsAlone", "The budget of states is exact.", searchGo,
-		`n >= s.limits.States:`, `n > s.limits.States:`),
+		`n >= s.budget.States:`, `n > s.budget.States:`),
 	by("engine", "TestPinsEqualTwin", "Going back takes the values back that operations demand and write.", searchGo,
 		`s.pins.count(last.op, 1)`, `s.pins.count(last.op, 0)`),
 	by("engine", "TestPinsEqualTwin", "A value that somebody can still write may be overwritten.", pinsGo,

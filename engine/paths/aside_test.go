@@ -49,7 +49,7 @@ func TestRefusedCompareAndSets(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			part, err := engine.Decide(context.Background(), engine.Task{Rules: rules(s), Machine: s.Machine(context.Background(), s.View, false), Eager: true, Focus: -1})
+			part, err := engine.Decide(engine.Task{Rules: rules(s), Machine: s.Machine(context.Background(), s.View, false), Eager: true, Focus: -1})
 			if err != nil || part.Kind != c.want || c.want == spec.Consistent && part.Engine != "register" {
 				t.Errorf("%v by %s, tried %q, %v", part.Kind, part.Engine, part.Tried, err)
 			}

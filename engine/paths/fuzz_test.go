@@ -10,12 +10,13 @@ import (
 	"pinyon/bench/effort"
 	"pinyon/engine"
 	"pinyon/engine/brute"
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
 
 // limitless is a search without a budget.
-var limitless engine.Limits
+var limitless budget.Budget
 
 var fuzzN = flag.Int("fuzz.n", effort.Cases(1200, 4000), "histories for each structure; a long run takes 300000")
 
@@ -23,10 +24,10 @@ var fuzzN = flag.Int("fuzz.n", effort.Cases(1200, 4000), "histories for each str
 var structures = []string{"queue", "stack", "priority-queue", "log"}
 
 // decide decides a subject with and without the paths.
-func decide(t testing.TB, s *spec.Subject, noPaths bool, limits engine.Limits) spec.Part {
+func decide(t testing.TB, s *spec.Subject, noPaths bool, limits budget.Budget) spec.Part {
 	t.Helper()
-	part, err := engine.Decide(context.Background(), engine.Task{Rules: rules(s), Machine: s.Machine(context.Background(), s.View, false),
-		Eager: true, Focus: -1, Mute: true, NoPaths: noPaths, Limits: limits})
+	part, err := engine.Decide(engine.Task{Rules: rules(s), Machine: s.Machine(context.Background(), s.View, false),
+		Eager: true, Focus: -1, Mute: true, NoPaths: noPaths, Budget: limits})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,11 +37,11 @@ func decide(t testing.TB, s *spec.Subject, noPaths bool, limits engine.Limits) s
 // tally counts verdicts by what decided.
 type tally struct {
 	yes, no, unknown, otherOrder, lostTakes int
-	limits                                  engine.Limits // of the search
+	limits                                  budget.Budget // of the search
 }
 
 // compare holds the path to the verdict of a search.
-func (c *tally) compare(t testing.TB, name string, s *spec.Subject, limits engine.Limits) {
+func (c *tally) compare(t testing.TB, name string, s *spec.Subject, limits budget.Budget) {
 	t.Helper()
 	want, got := decide(t, s, true, limits), decide(t, s, false, limits)
 	_, _, interval := order.Intervals(rules(s))
@@ -77,7 +78,7 @@ func TestPathsEqualSearch(t *testing.T) {
 			for i := range *fuzzN {
 				ops, ties := generate(r, name, small(r))
 				s := subject(name, ops, ties)
-				c.compare(t, name, s, engine.Limits{})
+				c.compare(t, name, s, budget.Budget{})
 				if i%50 == 0 {
 					againstTwin(t, s)
 				}
@@ -101,7 +102,7 @@ func (c *tally) judge(t *testing.T) {
 // againstTwin compares the decision with the twin that tries every order.
 func againstTwin(t *testing.T, s *spec.Subject) {
 	t.Helper()
-	part := decide(t, s, false, engine.Limits{})
+	part := decide(t, s, false, budget.Budget{})
 	if part.Kind == spec.Vacuous {
 		return
 	}
@@ -132,7 +133,7 @@ func TestPathsEqualSearchOnLonger(t *testing.T) {
 				s.ops, s.processes, s.squeezed = 30+r.IntN(31), 2+r.IntN(4), false
 				s.lostAdds, s.lostTakes = s.lostAdds/4, s.lostTakes/8
 				ops, ties := generate(r, name, s)
-				c.compare(t, name, subject(name, ops, ties), engine.Limits{States: 5000})
+				c.compare(t, name, subject(name, ops, ties), budget.Budget{States: 5000})
 			}
 			c.judge(t)
 		})

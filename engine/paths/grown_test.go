@@ -145,7 +145,7 @@ func TestGrownTexts(t *testing.T) {
 			step(0, app("F;"), "", 8, history.OK), step(0, get, "x;z;F;", 10, history.OK), step(0, app("z;"), "", 12, history.OK)), spec.Violation},
 	} {
 		t.Run(name, func(t *testing.T) {
-			part, err := engine.Decide(context.Background(), engine.Task{Rules: rules(c.s), Machine: c.s.Machine(context.Background(), c.s.View, false), Eager: true, Focus: -1})
+			part, err := engine.Decide(engine.Task{Rules: rules(c.s), Machine: c.s.Machine(context.Background(), c.s.View, false), Eager: true, Focus: -1})
 			if err != nil || part.Kind != c.want || strings.Contains(part.Tried, "consistent on their own") {
 				t.Errorf("%v by %s, tried %q, %v", part.Kind, part.Engine, part.Tried, err)
 			}

@@ -61,7 +61,7 @@ func TestLogUnderAnyOrderEqualsSearch(t *testing.T) {
 		s := subject("log", ops, ties)
 		hard := hinted(r, s)
 		decide := func(noPaths bool) (spec.Part, error) {
-			return engine.Decide(context.Background(), engine.Task{Rules: hard, Machine: s.Machine(context.Background(), s.View, false),
+			return engine.Decide(engine.Task{Rules: hard, Machine: s.Machine(context.Background(), s.View, false),
 				Eager: true, Focus: -1, Mute: true, NoPaths: noPaths})
 		}
 		want, err := decide(true)
@@ -111,7 +111,7 @@ func TestSeenWithoutAnswerBoundsWhatPrecedes(t *testing.T) {
 		hard := rules(s)
 		hard.AddHard("edges", e)
 		for _, noPaths := range []bool{false, true} {
-			part, err := engine.Decide(context.Background(), engine.Task{Rules: hard, Machine: s.Machine(context.Background(), s.View, false),
+			part, err := engine.Decide(engine.Task{Rules: hard, Machine: s.Machine(context.Background(), s.View, false),
 				Eager: true, Focus: -1, Mute: true, NoPaths: noPaths})
 			if err != nil || part.Kind != want || (part.Engine == "log") == noPaths {
 				t.Errorf("operation %d first: %v by %s (tried %q), %v; want %v", before, part.Kind, part.Engine, part.Tried, err, want)

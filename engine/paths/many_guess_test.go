@@ -6,7 +6,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"pinyon/engine"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/paths"
@@ -53,7 +53,7 @@ func TestManyKeysGuess(t *testing.T) {
 		rules := order.NewRules(s.View)
 		rules.Hard = append(rules.Hard, order.Session(s.View, nil, false), order.Source{Relation: edges, Name: "edges", Hint: true})
 		c := &manyTally{}
-		_, got := c.compare(t, s, "sequential", rules, engine.Limits{})
+		_, got := c.compare(t, s, "sequential", rules, budget.Budget{})
 		manyAgainstTwin(t, s, "sequential", rules, got)
 		if want := forbidden == 15; got.Engine != "many-keys" || want != (got.Kind == spec.Violation) {
 			t.Errorf("%04b: %v by %s (%s)", forbidden, got.Kind, got.Engine, got.Tried)

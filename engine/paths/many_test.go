@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine"
 	"pinyon/engine/brute"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -151,11 +152,11 @@ type manyTally struct {
 }
 
 // compare holds the path to the search.
-func (c *manyTally) compare(t *testing.T, s *spec.Subject, level string, rules *order.Rules, limits engine.Limits) (decided bool, got spec.Part) {
+func (c *manyTally) compare(t *testing.T, s *spec.Subject, level string, rules *order.Rules, limits budget.Budget) (decided bool, got spec.Part) {
 	t.Helper()
 	decide := func(noPaths bool) spec.Part {
-		part, err := engine.Decide(context.Background(), engine.Task{Rules: rules, Machine: s.Machine(context.Background(), s.View, false),
-			Eager: true, Focus: -1, Mute: true, NoPaths: noPaths, Limits: limits})
+		part, err := engine.Decide(engine.Task{Rules: rules, Machine: s.Machine(context.Background(), s.View, false),
+			Eager: true, Focus: -1, Mute: true, NoPaths: noPaths, Budget: limits})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -237,7 +238,7 @@ func TestManyKeysEqualSearch(t *testing.T) {
 				s := manyKeys(r, smallMany(r))
 				level := manyLevels[r.IntN(len(manyLevels))]
 				rules := leveled(t, s, level, r)
-				if _, got := c.compare(t, s, level, rules, engine.Limits{}); i%50 == 0 && got.Kind != spec.Vacuous {
+				if _, got := c.compare(t, s, level, rules, budget.Budget{}); i%50 == 0 && got.Kind != spec.Vacuous {
 					manyAgainstTwin(t, s, level, rules, got)
 				}
 			}
@@ -284,7 +285,7 @@ func TestManyKeysEqualSearchOnLonger(t *testing.T) {
 		s.lostAdds, s.lostTakes, s.repeated = s.lostAdds/4, s.lostTakes/8, false
 		subject := manyKeys(r, s)
 		level := manyLevels[r.IntN(len(manyLevels))]
-		c.compare(t, subject, level, leveled(t, subject, level, r), engine.Limits{States: 5000})
+		c.compare(t, subject, level, leveled(t, subject, level, r), budget.Budget{States: 5000})
 	}
 	c.judge(t)
 }

@@ -276,7 +276,7 @@ var effectLevels = []string{"linearizable", "sequential", "ordered-sequential", 
 func (c *tally) effects(t *testing.T, path string, s *spec.Subject, level string, rules *order.Rules, reasons map[string]int) {
 	t.Helper()
 	decide := func(noPaths bool) spec.Part {
-		part, err := engine.Decide(context.Background(), engine.Task{Rules: rules, Machine: s.Machine(context.Background(), s.View, false),
+		part, err := engine.Decide(engine.Task{Rules: rules, Machine: s.Machine(context.Background(), s.View, false),
 			Eager: true, Focus: -1, Mute: true, NoPaths: noPaths})
 		if err != nil {
 			t.Fatal(err)

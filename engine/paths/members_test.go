@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"pinyon/engine"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/paths"
@@ -76,7 +76,7 @@ func TestEffectsStandBack(t *testing.T) {
 		if a.Kind != spec.Unknown || name != "" || a.Reason != c.reason {
 			t.Errorf("%s: %v by %q: %q, want %q", c.name, a.Kind, name, a.Reason, c.reason)
 		}
-		if part := decide(t, c.s, false, engine.Limits{}); part.Kind != spec.Consistent {
+		if part := decide(t, c.s, false, budget.Budget{}); part.Kind != spec.Consistent {
 			t.Errorf("%s: %v", c.name, part.Kind)
 		}
 	}
@@ -128,7 +128,7 @@ func TestEffectsNameTheCulprits(t *testing.T) {
 		{"a lock", lockOf(models.OwnerMutex(), holds...), []int32{98, 99, 100, 101}},
 		{"a lock that is given back by another", lockOf(models.OwnerMutex(), append(slices.Clone(holds[:99]), owning(7, "release", history.Absent, 5000, 5001))...), []int32{99}},
 	} {
-		part := decide(t, c.s, false, engine.Limits{})
+		part := decide(t, c.s, false, budget.Budget{})
 		if part.Kind != spec.Violation || part.Proof.Kind != spec.ProofCore || !slices.Equal(part.Proof.Ops, c.want) {
 			t.Errorf("%s: %v by %s: %+v, want the core %v", c.name, part.Kind, part.Engine, part.Proof, c.want)
 			continue
@@ -203,7 +203,7 @@ func TestCoresOfEffects(t *testing.T) {
 func TestSumBetweenAdds(t *testing.T) {
 	s := lockOf(models.Counter(history.Absent), counting(1, models.CounterAdd(2), history.Absent, 0, 9), counting(2, models.CounterAdd(2), history.Absent, 0, 9),
 		counting(3, models.CounterRead(), value(1), 1, 2))
-	if part := decide(t, s, false, engine.Limits{}); part.Kind != spec.Violation || part.Engine != "counter" {
+	if part := decide(t, s, false, budget.Budget{}); part.Kind != spec.Violation || part.Engine != "counter" {
 		t.Errorf("%v by %s", part.Kind, part.Engine)
 	}
 }

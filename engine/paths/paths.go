@@ -27,6 +27,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -48,7 +49,7 @@ type Problem struct {
 	Rules   *order.Rules
 	Machine spec.Machine
 	Graph   func() *order.Graph // makes the hard order ready, or has; nil: there may be a circle in it
-	Stop    func() bool         // asked now and then; nil: never
+	Budget  budget.Budget
 
 	timed    int8 // 1: in and out are known, -1: there are none
 	in, out  []int64
@@ -170,7 +171,7 @@ func (p *Problem) thinSources() (hard []order.Source, ok bool) {
 	}
 	g, v := p.graph(), p.Rules.View
 	if g == nil && !p.stopped() {
-		g = order.NewGraph(v.N, p.Rules.Hard, v.Info, v.Call, p.Stop)
+		g = order.NewGraph(v.N, p.Rules.Hard, v.Info, v.Call, p.stopped)
 	}
 	if g == nil {
 		return nil, false
@@ -230,8 +231,7 @@ func (p *Problem) unique() (ok bool, reason string) {
 	return true, ""
 }
 
-// stopped asks Stop.
-func (p *Problem) stopped() bool { return p.Stop != nil && p.Stop() }
+func (p *Problem) stopped() bool { return p.Budget.Stopped() }
 
 // effects is what the Machine knows of its object beyond its steps, or nil.
 func (p *Problem) effects() spec.Effects {

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"pinyon/engine"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/paths"
@@ -68,7 +68,7 @@ func TestPathsStandBack(t *testing.T) {
 		if want := "queue: " + c.reason; a.Kind != spec.Unknown || name != "" || c.reason != "" && a.Reason != want || c.reason == "" && a.Reason != "" {
 			t.Errorf("%s: %v by %q: %q, want %q", c.name, a.Kind, name, a.Reason, want)
 		}
-		if part := decide(t, c.s, false, engine.Limits{}); part.Kind != spec.Consistent {
+		if part := decide(t, c.s, false, budget.Budget{}); part.Kind != spec.Consistent {
 			t.Errorf("%s: %v", c.name, part.Kind)
 		}
 	}
@@ -109,10 +109,10 @@ func TestEqualPriorities(t *testing.T) {
 // TestEngineSearchTakesNoPath: a search that was asked for is one.
 func TestEngineSearchTakesNoPath(t *testing.T) {
 	s := queueOf(t, models.Queue(), enqueue(1, 1, 0, 1), dequeue(2, 1, 2, 3))
-	if part := decide(t, s, true, engine.Limits{}); part.Engine != "search" || part.Kind != spec.Consistent {
+	if part := decide(t, s, true, budget.Budget{}); part.Engine != "search" || part.Kind != spec.Consistent {
 		t.Errorf("%v by %s", part.Kind, part.Engine)
 	}
-	if part := decide(t, s, false, engine.Limits{}); part.Engine != "queue" || part.Kind != spec.Consistent {
+	if part := decide(t, s, false, budget.Budget{}); part.Engine != "queue" || part.Kind != spec.Consistent {
 		t.Errorf("%v by %s", part.Kind, part.Engine)
 	}
 }
@@ -132,7 +132,7 @@ func TestCoreIsLeast(t *testing.T) {
 		ops = append(ops, dequeue(2, v, int64(20_000+10*i), int64(20_001+10*i)))
 	}
 	s := queueOf(t, models.Queue(), ops...)
-	part := decide(t, s, false, engine.Limits{})
+	part := decide(t, s, false, budget.Budget{})
 	if part.Engine != "queue" || part.Proof == nil || part.Proof.Kind != spec.ProofCore {
 		t.Fatalf("%+v", part)
 	}
@@ -164,7 +164,7 @@ func TestCoreIsLeast(t *testing.T) {
 func TestLostTakesInCores(t *testing.T) {
 	// 1 is in the queue when it is seen empty, and the lost take comes too late.
 	late := queueOf(t, models.Queue(), enqueue(1, 1, 0, 1), dequeue(2, 0, 2, 3), lost(dequeue(3, 0, 4, 5)), lost(dequeue(4, 0, 6, 7)))
-	part := decide(t, late, false, engine.Limits{})
+	part := decide(t, late, false, budget.Budget{})
 	if part.Kind != spec.Violation || part.Engine != "queue" {
 		t.Fatalf("%+v", part)
 	}
@@ -178,14 +178,14 @@ func TestLostTakesInCores(t *testing.T) {
 	}
 	// Two elements must be gone, and there is one take to do it.
 	two := queueOf(t, models.Queue(), enqueue(1, 1, 0, 1), enqueue(1, 2, 2, 3), enqueue(1, 3, 4, 5), lost(dequeue(3, 0, 0, 5)), dequeue(2, 3, 6, 7))
-	if part := decide(t, two, false, engine.Limits{}); part.Kind != spec.Violation || part.Engine != "queue" {
+	if part := decide(t, two, false, budget.Budget{}); part.Kind != spec.Violation || part.Engine != "queue" {
 		t.Errorf("%+v", part)
 	} else if err := coreAt(two, "linearizable", part.Proof.Ops); err != nil {
 		t.Errorf("core %v: %v", part.Proof.Ops, err)
 	}
 	// Here it comes in time.
 	early := queueOf(t, models.Queue(), enqueue(1, 1, 0, 1), dequeue(2, 0, 2, 3), lost(dequeue(3, 0, 1, 5)))
-	if part := decide(t, early, false, engine.Limits{}); part.Kind != spec.Consistent || part.Engine != "queue" {
+	if part := decide(t, early, false, budget.Budget{}); part.Kind != spec.Consistent || part.Engine != "queue" {
 		t.Errorf("%+v", part)
 	}
 }
@@ -199,7 +199,7 @@ func TestLargeCore(t *testing.T) {
 		ops = append(ops, enqueue(1+i, i+1, at, at+1), dequeue(101+i, i+1, at+15, at+16))
 	}
 	ops = append(ops, dequeue(300, 0, 5, 195))
-	part := decide(t, queueOf(t, models.Queue(), ops...), false, engine.Limits{})
+	part := decide(t, queueOf(t, models.Queue(), ops...), false, budget.Budget{})
 	if part.Kind != spec.Violation || part.Engine != "queue" || part.Proof.Kind != spec.ProofPattern || len(part.Proof.Ops) != 41 {
 		t.Errorf("%v by %s: %+v", part.Kind, part.Engine, part.Proof)
 	}
@@ -226,11 +226,14 @@ func TestDeepStack(t *testing.T) {
 
 // TestPathsStop: a path that is told to stop cannot tell.
 func TestPathsStop(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	stopped, _ := budget.Start(ctx, 0, 0, 0)
 	r := rand.New(rand.NewPCG(4, 4))
 	for _, name := range structures[:3] {
 		ops, ties := generate(r, name, shape{ops: 20, processes: 3})
 		s := subject(name, ops, ties)
-		p := &paths.Problem{Rules: rules(s), Machine: s.Machine(context.Background(), s.View, false), Stop: func() bool { return true }}
+		p := &paths.Problem{Rules: rules(s), Machine: s.Machine(context.Background(), s.View, false), Budget: stopped}
 		if a, _ := paths.Try(p, all); a.Kind != spec.Unknown || !strings.Contains(a.Reason, "stopped") {
 			t.Errorf("%s: %v, %q", name, a.Kind, a.Reason)
 		}

@@ -101,7 +101,7 @@ func BenchmarkRegister(b *testing.B) {
 				by, states := "", int64(0)
 				for b.Loop() {
 					ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
-					part, err := engine.Decide(ctx, engine.Task{Rules: rules(s), Machine: s.Machine(ctx, s.View, false), Eager: true, Focus: -1, Mute: true})
+					part, err := engine.Decide(engine.Task{Rules: rules(s), Machine: s.Machine(ctx, s.View, false), Eager: true, Focus: -1, Mute: true})
 					cancel()
 					if by = part.Engine; err != nil || part.Kind == spec.Unknown || stale != (part.Kind == spec.Violation) {
 						b.Fatalf("%v by %s (%s): %v", part.Kind, by, part.Tried, err)

@@ -9,6 +9,7 @@ import (
 
 	"pinyon/consistency"
 	"pinyon/engine"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/paths"
@@ -183,7 +184,7 @@ func TestRegisterPathEqualsSearch(t *testing.T) {
 // operations of a few processes, which wait for each other in longer circles.
 func TestRegisterPathEqualsSearchOnLonger(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 7))
-	c := &tally{limits: engine.Limits{States: 20_000}}
+	c := &tally{limits: budget.Budget{States: 20_000}}
 	for range *fuzzN / 4 {
 		shape := small(r)
 		shape.ops, shape.processes, shape.squeezed = 30+r.IntN(31), 2+r.IntN(4), false
@@ -201,8 +202,8 @@ func TestRegisterPathEqualsSearchOnLonger(t *testing.T) {
 func (c *tally) register(t *testing.T, s *spec.Subject, level string, rules *order.Rules) {
 	t.Helper()
 	decide := func(noPaths bool) spec.Part {
-		part, err := engine.Decide(context.Background(), engine.Task{Rules: rules, Machine: s.Machine(context.Background(), s.View, false),
-			Eager: true, Focus: -1, Mute: true, NoPaths: noPaths, Limits: c.limits})
+		part, err := engine.Decide(engine.Task{Rules: rules, Machine: s.Machine(context.Background(), s.View, false),
+			Eager: true, Focus: -1, Mute: true, NoPaths: noPaths, Budget: c.limits})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -259,7 +260,7 @@ func TestOutright(t *testing.T) {
 		if line == nil {
 			continue
 		}
-		want, err := engine.Decide(context.Background(), engine.Task{Rules: p.Rules, Machine: p.Machine, Eager: true, Focus: -1, Mute: true, NoPaths: true})
+		want, err := engine.Decide(engine.Task{Rules: p.Rules, Machine: p.Machine, Eager: true, Focus: -1, Mute: true, NoPaths: true})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -287,7 +288,7 @@ func TestPruningKeepsVerdicts(t *testing.T) {
 		for range *fuzzN {
 			s := registerCase(r, small(r), repeated)
 			search := func(m spec.Machine, eager bool) spec.Kind {
-				part, err := engine.Decide(t.Context(), engine.Task{Rules: rules(s), Machine: m, Eager: eager, Focus: -1, Mute: true, NoPaths: true})
+				part, err := engine.Decide(engine.Task{Rules: rules(s), Machine: m, Eager: eager, Focus: -1, Mute: true, NoPaths: true})
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -26,7 +26,7 @@ type causality struct {
 }
 
 func (e *events) linkCausalPast(line []int32) {
-	c := &causality{graph: newGraph(e.v.N, e.budget), e: e, lastRead: make([]int32, len(e.h.Cells))}
+	c := &causality{graph: newGraph(e.v.N, e.meter), e: e, lastRead: make([]int32, len(e.h.Cells))}
 	e.paths = &c.graph
 	chains := c.linkSessions()
 	for x, reads := range e.h.Reads {

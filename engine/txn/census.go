@@ -20,7 +20,7 @@ func (p Problem) Anomalies() (list []*Anomaly, complete bool) {
 	uses := *p.Uses
 	uses.Steps = slices.Clone(uses.Steps)
 	p.Uses = &uses
-	for b, before := (&budget{over: p.Spent}), -1; before < len(list) && !b.spent(); b.bytes = 0 {
+	for b, before := (&meter{budget: p.Budget}), -1; before < len(list) && !b.spent(); b.bytes = 0 {
 		before = len(list)
 		h := New(p.Uses, p.Strength)
 		if h == nil {

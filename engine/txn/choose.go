@@ -71,7 +71,7 @@ func (e *events) checkVisible(line []int32) (o outcome, back []arc) {
 // withSources returns a copy of e with the arcs of the current choices.
 func (e *events) withSources() *events {
 	try := *e
-	try.graph, try.paths = newGraph(len(e.into), e.budget), &try.graph
+	try.graph, try.paths = newGraph(len(e.into), e.meter), &try.graph
 	for x, arcs := range e.into {
 		try.into[x] = slices.Clip(arcs)
 	}

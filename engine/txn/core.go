@@ -90,7 +90,8 @@ func (p Problem) ofFlaw(h *History, f *Flaw) *Anomaly {
 
 // ofSuspects drops the transactions that a violation does not need, and finds its cycle.
 func (p Problem) ofSuspects(h *History, txns []int32) *Anomaly {
-	b := &budget{limit: coreWork, over: func(_, _ int64) bool { return p.Spent(0, 0) }}
+	b := &meter{limit: coreWork, budget: p.Budget}
+	b.budget.States, b.budget.Memory = 0, 0 // those of the verdict; coreWork bounds this
 	violates := func(txns []int32) bool {
 		if len(txns) == 0 {
 			return false

@@ -244,9 +244,7 @@ const sumStates, sumStatesEach = 50_000, 500
 func (p Problem) addUp(strength Strength) spec.Part {
 	q, exact := p, false
 	q.Uses, exact = newCounters(p.Uses, strength < Snapshot).rewrite(p.Uses, true)
-	q.Strength, q.Spent = strength, func(states, bytes int64) bool {
-		return states > sumStates+sumStatesEach*int64(len(p.Uses.Steps)) || p.Spent(states, bytes)
-	}
+	q.Strength, q.Budget = strength, p.Budget.Share(sumStates+sumStatesEach*int64(len(p.Uses.Steps)))
 	h, o, part := q.search()
 	if part.Kind != spec.Violation {
 		if !exact {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -15,9 +16,8 @@ type Problem struct {
 	// Rules has hard order as clocks and explicit edges, without a cycle. A
 	// transaction starts after those that the level puts before it have committed.
 	// Hints order commits only. Below Prefix, the level's order is sessions or nothing.
-	Rules *order.Rules
-	// Spent reports whether the budget has run out.
-	Spent func(states, bytes int64) bool
+	Rules  *order.Rules
+	Budget budget.Budget
 }
 
 // outcome is the result of one attempt.
@@ -30,19 +30,26 @@ type outcome struct {
 	suspects func(most int) [][]int32
 }
 
-// budget counts the work of all attempts at one Problem.
-type budget struct {
+// meter counts the work of all attempts at one Problem.
+type meter struct {
 	work, bytes int64
 	limit       int64 // of work, for the current attempt; 0: none
-	over        func(states, bytes int64) bool
+	reported    int64 // states
+	budget      budget.Budget
 }
 
 // visitsPerState converts work to states of about the cost of a search's.
 const visitsPerState = 32
 
-func (b *budget) states() int64 { return 1 + b.work/visitsPerState }
+func (b *meter) states() int64 { return 1 + b.work/visitsPerState }
 
-func (b *budget) spent() bool { return b.limit > 0 && b.work > b.limit || b.over(b.states(), b.bytes) }
+func (b *meter) spent() bool {
+	if more := b.states() - b.reported; more >= 256 {
+		b.budget.Report(more, 0)
+		b.reported += more
+	}
+	return b.limit > 0 && b.work > b.limit || b.budget.Spent(b.states(), b.bytes)
+}
 
 // Decide looks for a commit order. With explain, the Proof of a violation lists the
 // few transactions that show it.
@@ -67,7 +74,7 @@ func (p Problem) search() (h *History, o outcome, part spec.Part) {
 	if h = New(p.Uses, p.Strength); h == nil {
 		return nil, o, spec.Part{Kind: spec.Unknown, Reason: "a key is used in two ways"}
 	}
-	b := &budget{over: p.Spent}
+	b := &meter{budget: p.Budget}
 	o = p.attempts(h, b)
 	part = spec.Part{Kind: o.kind, States: b.states(), Reason: o.reason, Placed: o.placed}
 	switch o.kind {
@@ -88,7 +95,7 @@ const trialWork = 2000
 
 // attempts decides h. Where a search is likely, it first tries stronger levels: they
 // leave fewer choices, and stores often keep more than they are checked for.
-func (p Problem) attempts(h *History, b *budget) outcome {
+func (p Problem) attempts(h *History, b *meter) outcome {
 	if h.Flaws != nil {
 		return outcome{kind: spec.Violation}
 	}
@@ -149,7 +156,7 @@ func (h *History) unordered() bool {
 }
 
 // decide checks h, which has no flaws. It starts from the order line, if that is set.
-func (h *History) decide(r *order.Rules, line []int32, b *budget) (o outcome) {
+func (h *History) decide(r *order.Rules, line []int32, b *meter) (o outcome) {
 	if h.unordered() && h.Strength < Serializable { // the reads of known versions may still convict
 		known := h.restrict(r.View.Positions())
 		known.Partial, known.doubtful, h = true, h.doubtful, known

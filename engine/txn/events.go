@@ -35,7 +35,7 @@ type fact struct {
 }
 
 // newEvents links hard order. It returns nil if it cannot.
-func (h *History) newEvents(r *order.Rules, b *budget) *events {
+func (h *History) newEvents(r *order.Rules, b *meter) *events {
 	v := r.View
 	e := &events{h: h, v: v, hard: h.Order(v, r.Hard), start: slices.Clone(v.Positions()), owner: slices.Clone(v.Positions())}
 	e.graph, e.paths = newGraph(v.N, b), &e.graph

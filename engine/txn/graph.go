@@ -13,7 +13,7 @@ type graph struct {
 	into        [][]arc
 	line, place []int32 // the order, and its inverse
 	moved       int32   // the first place that changed since the caller set it
-	*budget
+	*meter
 
 	visit   []int64 // by node: the last search that reached it
 	via     []arc   // by node: the arc by which it did
@@ -36,7 +36,7 @@ const (
 	byValue     literal = -1
 )
 
-func newGraph(nodes int, b *budget) graph { return graph{into: make([][]arc, nodes), budget: b} }
+func newGraph(nodes int, b *meter) graph { return graph{into: make([][]arc, nodes), meter: b} }
 
 func (g *graph) newNode() int32 {
 	g.into = append(g.into, nil)

@@ -20,7 +20,7 @@ func firstGuess(r *order.Rules) []int32 {
 	if order.SortBy(line, v.Ret); r.Soft == nil {
 		return line
 	}
-	g := newGraph(v.N, &budget{})
+	g := newGraph(v.N, &meter{})
 	for _, s := range r.Soft {
 		g.linkHard(s.Relation, v.Positions()) // other forms give no guidance
 	}

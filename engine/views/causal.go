@@ -1,8 +1,6 @@
 package views
 
 import (
-	"context"
-
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -27,17 +25,17 @@ const (
 // and convergence the order of all writes. The causal pasts take memory, four
 // bytes for each operation and process (causal memory: forty more);
 // where that exceeds the budget the answer is unknown.
-func CausalLevel(ctx context.Context, p Problem, s Strength) (spec.Part, error) {
+func CausalLevel(p Problem, s Strength) (spec.Part, error) {
 	r, part, err := begin(p)
 	if r == nil || err != nil {
 		return part, err
 	}
-	if budget := p.Limits.Memory; budget > 0 && r.pastBytes(s) > budget {
+	if p.Budget.Memory > 0 && r.pastBytes(s) > p.Budget.Memory {
 		part.Kind, part.Budget = spec.Unknown, "memory"
 		return part, nil
 	}
 	c := &causal{Problem: p, reader: r, strength: s, asked: make([]bool, len(r.session))}
-	found, proof, states, budget, err := r.try(ctx, p.Limits.States, func(complete bool) (*spec.Proof, error) { return c.fits(ctx, complete) })
+	found, proof, states, budget, err := r.try(c.fits)
 	part.States = states + c.inner.States
 	switch {
 	case err != nil:
@@ -72,7 +70,7 @@ type causal struct {
 }
 
 // fits says what is wrong with the assignment, nil for nothing.
-func (c *causal) fits(ctx context.Context, complete bool) (*spec.Proof, error) {
+func (c *causal) fits(complete bool) (*spec.Proof, error) {
 	c.inner.Kind, c.inner.Process, c.inner.Explain = spec.Consistent, "", nil
 	r := c.reader
 	if bad := r.ghost(); bad != nil {
@@ -94,7 +92,7 @@ func (c *causal) fits(ctx context.Context, complete bool) (*spec.Proof, error) {
 		return nil, nil
 	}
 	states := c.inner.States
-	inner, err := c.memory(ctx, past)
+	inner, err := c.memory(past)
 	c.inner = inner
 	c.inner.States += states
 	if inner.Kind == spec.Violation {
@@ -242,7 +240,7 @@ func (r *reader) writesOf(line []int32) (writes []int32) {
 // memory decides the per-process part of causal memory: the updates in the
 // causal past of the process' answered operations and its own reads, under
 // causality.
-func (c *causal) memory(ctx context.Context, k past) (spec.Part, error) {
+func (c *causal) memory(k past) (spec.Part, error) {
 	r := c.reader
 	seq, known := make([]int64, r.v.N), make([][]int64, r.v.N)
 	for x := range int32(r.v.N) {
@@ -260,7 +258,7 @@ func (c *causal) memory(ctx context.Context, k past) (spec.Part, error) {
 		final := r.final(process)
 		return final >= 0 && (v.Process[x] == process && !v.Info[x] || !v.Read[x] && k.includes(r, x, final))
 	}
-	return eachProcess(ctx, c.Problem, sources, view{
+	return eachProcess(c.Problem, sources, view{
 		member: member,
 		knows:  true,
 		causes: func(x int32) bool { return r.demand[x] >= 0 && v.Info[x] },
@@ -269,7 +267,7 @@ func (c *causal) memory(ctx context.Context, k past) (spec.Part, error) {
 				return tried(nil) // what is sure is the same under every assignment
 			}
 			c.asked[process] = true
-			return r.memoryProof(ctx, process)
+			return r.memoryProof(process)
 		},
 	})
 }
@@ -277,7 +275,7 @@ func (c *causal) memory(ctx context.Context, k past) (spec.Part, error) {
 // memoryProof shows why the process cannot have the order that causal memory
 // asks for, as far as that follows from operations that can have seen one thing
 // only, whatever the assignment.
-func (r *reader) memoryProof(ctx context.Context, process int32) *spec.Proof {
+func (r *reader) memoryProof(process int32) *spec.Proof {
 	surely := *r
 	surely.saw = make([]int32, r.v.N)
 	for x := range int32(r.v.N) {
@@ -289,7 +287,7 @@ func (r *reader) memoryProof(ctx context.Context, process int32) *spec.Proof {
 	t.causality()
 	final := r.final(process)
 	past := t.reach(final, func(s spec.Step) (at, on int32) { return s.To, s.From })
-	return t.impossible(ctx, func(x int32) bool {
+	return t.impossible(func(x int32) bool {
 		return x == final || past[x] && (!r.v.Read[x] || r.v.Process[x] == process)
 	})
 }

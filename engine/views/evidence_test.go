@@ -28,15 +28,15 @@ var (
 // level is one of those without a single order.
 type level struct {
 	name   string
-	decide func(ctx context.Context, p views.Problem) (spec.Part, error)
+	decide func(p views.Problem) (spec.Part, error)
 }
 
 func causal(name string, s views.Strength) level {
-	return level{name, func(ctx context.Context, p views.Problem) (spec.Part, error) { return views.CausalLevel(ctx, p, s) }}
+	return level{name, func(p views.Problem) (spec.Part, error) { return views.CausalLevel(p, s) }}
 }
 
 func guarantee(name string, g views.Guarantees) level {
-	return level{name, func(ctx context.Context, p views.Problem) (spec.Part, error) { return views.SessionLevel(ctx, p, g) }}
+	return level{name, func(p views.Problem) (spec.Part, error) { return views.SessionLevel(p, g) }}
 }
 
 var levels = []level{
@@ -96,7 +96,7 @@ func (n *tally) evidence(c *histgen.Case, l level) error {
 	if err != nil {
 		return err
 	}
-	part, err := l.decide(context.Background(), problem(s))
+	part, err := l.decide(problem(s))
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,6 @@
 package views
 
 import (
-	"context"
 	"slices"
 
 	"pinyon/engine/spec"
@@ -24,12 +23,12 @@ type Guarantees struct {
 //
 // The order also obeys p.Hints, directly and through other operations. A pending write
 // that nobody saw is left out of it.
-func SessionLevel(ctx context.Context, p Problem, g Guarantees) (spec.Part, error) {
+func SessionLevel(p Problem, g Guarantees) (spec.Part, error) {
 	r, part, err := begin(p)
 	if r == nil || err != nil {
 		return part, err
 	}
-	hints, err := hinted(ctx, r, p.Hints) // nil only if ctx is done, and then try asks nothing
+	hints, err := hinted(r, p.Hints) // nil only if the budget is stopped, and then try asks nothing
 	if err != nil {
 		return part, err
 	}
@@ -40,7 +39,7 @@ func SessionLevel(ctx context.Context, p Problem, g Guarantees) (spec.Part, erro
 		}
 		return bad, nil
 	}
-	found, proof, states, budget, err := r.try(ctx, p.Limits.States, fits)
+	found, proof, states, budget, err := r.try(fits)
 	part.States = states
 	switch {
 	case err != nil:

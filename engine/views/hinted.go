@@ -2,7 +2,6 @@ package views
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"slices"
 	"sort"
@@ -15,8 +14,8 @@ import (
 var ErrHintCycle = errors.New("the hints form a cycle")
 
 // hinted returns the order of the hints as a trace with few steps. It keeps reads and
-// pending writes, since order passes through them. It returns nil if ctx ends first.
-func hinted(ctx context.Context, r *reader, sources []order.Source) (*trace, error) {
+// pending writes, since order passes through them. It returns nil if the budget is stopped.
+func hinted(r *reader, sources []order.Source) (*trace, error) {
 	sources, general := slices.Clone(sources), false
 	for i, s := range sources {
 		switch rel := s.Relation.(type) {
@@ -30,7 +29,7 @@ func hinted(ctx context.Context, r *reader, sources []order.Source) (*trace, err
 		}
 	}
 	if general {
-		g := order.NewGraph(r.v.N, sources, make([]bool, r.v.N), r.v.Call, func() bool { return ctx.Err() != nil })
+		g := order.NewGraph(r.v.N, sources, make([]bool, r.v.N), r.v.Call, r.budget.Stopped)
 		if g == nil {
 			return nil, nil
 		}

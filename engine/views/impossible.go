@@ -1,8 +1,6 @@
 package views
 
 import (
-	"context"
-
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -12,7 +10,7 @@ const mostSteps = 200_000_000
 
 // pramProof shows why the process cannot have the order that PRAM asks for, as
 // far as that follows from operations that can have seen one thing only.
-func pramProof(ctx context.Context, p Problem, process int32) *spec.Proof {
+func pramProof(p Problem, process int32) *spec.Proof {
 	counts := func(v *history.View, x int32) bool { return !v.Read[x] || v.Process[x] == process }
 	r, err := newReaderOf(p, counts)
 	if err != nil {
@@ -23,7 +21,7 @@ func pramProof(ctx context.Context, p Problem, process int32) *spec.Proof {
 	}
 	t := newTrace(r)
 	t.causality() // only what counts has seen anything
-	bad := t.impossible(ctx, func(x int32) bool { return counts(r.v, x) && r.sure[x] })
+	bad := t.impossible(func(x int32) bool { return counts(r.v, x) && r.sure[x] })
 	if bad == nil || !r.certain(bad) {
 		return tried(bad)
 	}
@@ -38,7 +36,7 @@ func pramProof(ctx context.Context, p Problem, process int32) *spec.Proof {
 // Wei et al., "Verifying PRAM consistency over read/write traces of data
 // replicas", 2013). nil: none was found, which shows nothing where an update saw
 // something itself, and the search's word must do.
-func (t *trace) impossible(ctx context.Context, member func(x int32) bool) *spec.Proof {
+func (t *trace) impossible(member func(x int32) bool) *spec.Proof {
 	r := t.r
 	t.whole = true
 	var readers []int32
@@ -53,7 +51,7 @@ func (t *trace) impossible(ctx context.Context, member func(x int32) bool) *spec
 	for old := -1; ; {
 		before := len(t.steps)
 		for _, x := range readers {
-			if ctx.Err() != nil || len(readers)*len(t.steps) > mostSteps {
+			if r.budget.Stopped() || len(readers)*len(t.steps) > mostSteps {
 				return tried(nil)
 			}
 			if bad := rule(x, member); bad != nil {

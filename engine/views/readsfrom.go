@@ -2,10 +2,10 @@ package views
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -20,6 +20,7 @@ const (
 
 // reader is a history with the question which write each demand saw.
 type reader struct {
+	budget  budget.Budget
 	v       *history.View
 	object  []int32   // by operation: its key code
 	demand  []int32   // by operation: cell that it saw, or -1
@@ -56,7 +57,7 @@ func newReaderOf(p Problem, counts func(v *history.View, x int32) bool) (*reader
 	if !ok || v.Read == nil {
 		return nil, ErrModel
 	}
-	r := &reader{v: v, object: v.Key, demand: make([]int32, v.N), write: make([]int32, v.N), rank: order.SessionRank(v),
+	r := &reader{budget: p.Budget, v: v, object: v.Key, demand: make([]int32, v.N), write: make([]int32, v.N), rank: order.SessionRank(v),
 		writers: map[int32][]int32{}, choices: map[int32][]int32{}, saw: make([]int32, v.N)}
 	cells := map[[2]int32]int32{}
 	cell := func(key, token int32) int32 {
@@ -216,20 +217,13 @@ func (r *reader) settle(counts func(x int32) bool) {
 // whole. It returns true when found, the budget that ran out, or what was wrong:
 // with every assignment, where one thing is (see certain), or else with the last
 // of those that went farthest.
-func (r *reader) try(ctx context.Context, limit int64, fits func(complete bool) (*spec.Proof, error)) (found bool, proof *spec.Proof, states int64, budget string, err error) {
+func (r *reader) try(fits func(complete bool) (*spec.Proof, error)) (found bool, proof *spec.Proof, states int64, budget string, err error) {
 	far, done := -1, false
 	var walk func(depth int) bool
 	walk = func(depth int) bool {
 		states++
-		switch {
-		case ctx.Err() == context.DeadlineExceeded:
-			budget = "time"
-		case ctx.Err() != nil:
-			budget = "cancelled"
-		case limit > 0 && states > limit:
-			budget = "states"
-		}
-		if budget != "" {
+		if r.budget.Spent(states, 0) {
+			budget = r.budget.Why(states)
 			return false
 		}
 		bad, e := fits(depth == len(r.open))

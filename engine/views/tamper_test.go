@@ -287,7 +287,7 @@ func eachEvidence(t *testing.T, count int, f func(c *histgen.Case, s *spec.Subje
 			if err != nil {
 				t.Fatal(err)
 			}
-			part, err := l.decide(context.Background(), problem(s))
+			part, err := l.decide(problem(s))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -15,11 +15,11 @@
 package views
 
 import (
-	"context"
 	"errors"
 	"fmt"
 
 	"pinyon/engine"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -30,8 +30,7 @@ type Problem struct {
 	View    *history.View
 	Machine func(v *history.View) (spec.Machine, error) // for the View or a Slice of it
 	Hints   []order.Source                              // the hard order of the oracles, for SessionLevel
-	Limits  engine.Limits
-	Live    *engine.Live
+	Budget  budget.Budget
 }
 
 // ErrModel is returned, wrapped, where a level needs to know which write a
@@ -55,7 +54,7 @@ func vacuous(v *history.View) spec.Part {
 // Pram decides PRAM (Lipton and Sandberg, 1988): for each process there is an
 // order of all updates and its own reads that keeps the order of every process
 // and is legal.
-func Pram(ctx context.Context, p Problem) (spec.Part, error) {
+func Pram(p Problem) (spec.Part, error) {
 	v := p.View
 	if v.Read == nil {
 		return spec.Part{}, spec.ErrCannotTell
@@ -64,9 +63,9 @@ func Pram(ctx context.Context, p Problem) (spec.Part, error) {
 		return vacuous(v), nil
 	}
 	session := order.Session(v, nil, false)
-	return eachProcess(ctx, p, []order.Source{session}, view{
+	return eachProcess(p, []order.Source{session}, view{
 		member:     func(process, x int32) bool { return !v.Read[x] || v.Process[x] == process },
-		impossible: func(process int32) *spec.Proof { return pramProof(ctx, p, process) },
+		impossible: func(process int32) *spec.Proof { return pramProof(p, process) },
 	})
 }
 
@@ -83,7 +82,7 @@ type view struct {
 
 // eachProcess decides, process by process, whether the members of its view have
 // a legal order under the hard order sources.
-func eachProcess(ctx context.Context, p Problem, sources []order.Source, w view) (spec.Part, error) {
+func eachProcess(p Problem, sources []order.Source, w view) (spec.Part, error) {
 	v := p.View
 	whole := spec.Part{Kind: spec.Consistent, Ops: v.N, Engine: "views"}
 	for process := range int32(len(v.ProcessName)) {
@@ -91,7 +90,7 @@ func eachProcess(ctx context.Context, p Problem, sources []order.Source, w view)
 		if len(keep) == 0 || !own && !w.knows && process > 0 {
 			continue // it read nothing: its view is the updates alone, which every view holds
 		}
-		part, err := w.decide(ctx, p, sources, keep, process)
+		part, err := w.decide(p, sources, keep, process)
 		if err != nil {
 			return whole, err
 		}
@@ -115,20 +114,20 @@ var patience = 20
 
 // decide decides the view of one process: by a search, and where that takes
 // long, by a proof that it is in vain.
-func (w view) decide(ctx context.Context, p Problem, sources []order.Source, keep []int32, process int32) (spec.Part, error) {
+func (w view) decide(p Problem, sources []order.Source, keep []int32, process int32) (spec.Part, error) {
 	short := p
-	short.Limits.States = int64(max(1, patience*len(keep)))
-	if p.Limits.States > 0 && p.Limits.States <= short.Limits.States {
-		return decideView(ctx, p, sources, keep, w)
+	short.Budget.States = int64(max(1, patience*len(keep)))
+	if p.Budget.States > 0 && p.Budget.States <= short.Budget.States {
+		return decideView(p, sources, keep, w)
 	}
-	part, err := decideView(ctx, short, sources, keep, w)
+	part, err := decideView(short, sources, keep, w)
 	if err != nil || part.Kind != spec.Unknown || part.Budget != "states" {
 		return part, err
 	}
 	if proof := w.impossible(process); isPattern(proof) {
 		return spec.Part{Kind: spec.Violation, Proof: proof, States: part.States}, nil
 	}
-	return decideView(ctx, p, sources, keep, w)
+	return decideView(p, sources, keep, w)
 }
 
 // better is the proof by steps where there is one, and otherwise what the search
@@ -158,7 +157,7 @@ func (w view) of(v *history.View, process int32) (keep []int32, own bool) {
 	return keep, own
 }
 
-func decideView(ctx context.Context, p Problem, sources []order.Source, keep []int32, w view) (spec.Part, error) {
+func decideView(p Problem, sources []order.Source, keep []int32, w view) (spec.Part, error) {
 	sub := p.View.Slice(keep)
 	m, err := p.Machine(sub)
 	if err != nil {
@@ -169,7 +168,7 @@ func decideView(ctx context.Context, p Problem, sources []order.Source, keep []i
 		m, asked = w.required(m, sub, keep)
 	}
 	rules := (&order.Rules{View: p.View, Hard: sources}).Slice(keep, asked)
-	part, err := engine.Decide(ctx, engine.Task{Rules: rules, Machine: m, Eager: true, Limits: p.Limits, Live: p.Live, Focus: -1})
+	part, err := engine.Decide(engine.Task{Rules: rules, Machine: m, Eager: true, Budget: p.Budget, Focus: -1})
 	if err != nil {
 		return part, fmt.Errorf("the view of one process: %w", err)
 	}

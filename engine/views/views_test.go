@@ -1,16 +1,15 @@
 package views_test
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
-	"pinyon/engine"
 	"pinyon/engine/brute"
 	"pinyon/engine/brute/histgen"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
@@ -81,7 +80,7 @@ func decideAt(t *testing.T, s *spec.Subject, name string) spec.Part {
 	t.Helper()
 	for _, l := range levels {
 		if l.name == name {
-			part, err := l.decide(context.Background(), problem(s))
+			part, err := l.decide(problem(s))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -226,13 +225,13 @@ func TestMemoryBudget(t *testing.T) {
 		bytes    int64
 	}{{views.Causal, 120 * 40 * 4}, {views.Convergence, 120 * 40 * 4}, {views.Memory, 120 * 40 * 44}} {
 		for _, short := range []int64{0, 1} {
-			p.Limits = engine.Limits{Memory: c.bytes - short}
-			part, err := views.CausalLevel(context.Background(), p, c.strength)
+			p.Budget = budget.Budget{Memory: c.bytes - short}
+			part, err := views.CausalLevel(p, c.strength)
 			if err != nil {
 				t.Fatal(err)
 			}
 			if unknown := part.Kind == spec.Unknown && part.Budget == "memory"; unknown != (short > 0) && c.strength != views.Memory || short > 0 && !unknown {
-				t.Errorf("strength %d with %d bytes: %v, budget %q", c.strength, p.Limits.Memory, part.Kind, part.Budget)
+				t.Errorf("strength %d with %d bytes: %v, budget %q", c.strength, p.Budget.Memory, part.Kind, part.Budget)
 			}
 		}
 	}
@@ -245,7 +244,7 @@ func TestUnusableModels(t *testing.T) {
 		"a cas that failed":                   "p: f x 1 2; r x -",
 		"a cas whose answer was not recorded": "p: n x - 2; r x -",
 	} {
-		if _, err := views.CausalLevel(context.Background(), problem(drawn(t, text)), views.Causal); !errors.Is(err, views.ErrModel) {
+		if _, err := views.CausalLevel(problem(drawn(t, text)), views.Causal); !errors.Is(err, views.ErrModel) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -253,7 +252,7 @@ func TestUnusableModels(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := views.SessionLevel(context.Background(), problem(s), views.Guarantees{}); !errors.Is(err, views.ErrModel) {
+	if _, err := views.SessionLevel(problem(s), views.Guarantees{}); !errors.Is(err, views.ErrModel) {
 		t.Errorf("a queue: %v", err)
 	}
 }

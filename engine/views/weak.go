@@ -2,7 +2,6 @@ package views
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"sort"
 
@@ -16,7 +15,7 @@ import (
 // that was invoked only after it returned, and no other write of the key came
 // wholly between the two in real time. The initial value is older than every
 // write.
-func WeakRegular(ctx context.Context, p Problem) (spec.Part, error) {
+func WeakRegular(p Problem) (spec.Part, error) {
 	v := p.View
 	if !answered(v) {
 		return vacuous(v), nil
@@ -32,11 +31,8 @@ func WeakRegular(ctx context.Context, p Problem) (spec.Part, error) {
 			continue
 		}
 		part.States++
-		if ctx.Err() != nil {
-			part.Kind, part.Budget = spec.Unknown, "time"
-			if ctx.Err() != context.DeadlineExceeded {
-				part.Budget = "cancelled"
-			}
+		if p.Budget.Stopped() {
+			part.Kind, part.Budget = spec.Unknown, p.Budget.Why(0)
 			return part, nil
 		}
 		saw, over, ok := w.source(x)

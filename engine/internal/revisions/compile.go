@@ -48,7 +48,7 @@ func compile(p Problem, d *spec.Revised) (*store, string) {
 			s.ops[x].ways = append(s.ops[x].ways, c.way(one, x))
 			rest[x] = append(rest[x], spec.Case{Spans: one.Spans, Expires: one.Expires})
 		}
-		if c.invalid || rest[x] == nil || p.Stop() {
+		if c.invalid || rest[x] == nil || p.Budget.Stopped() {
 			return nil, "the model does not describe every operation"
 		}
 	}

@@ -20,7 +20,7 @@ func (s *store) derive() *spec.Proof {
 		s.lifetimes,
 		s.supply,
 	} {
-		if p := rule(); p != nil || s.Stop() {
+		if p := rule(); p != nil || s.Budget.Stopped() {
 			return p
 		}
 	}

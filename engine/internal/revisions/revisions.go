@@ -19,18 +19,17 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
 
 // Problem is the history of one object.
 type Problem struct {
-	Rules    *order.Rules
-	Machine  spec.Machine
-	Graph    func() *order.Graph // the hard order, without a cycle; nil once stopped
-	Stop     func() bool
-	States   int64                  // the most to visit; 0 means no limit
-	TooLarge func(bytes int64) bool // whether a search of this size must end
+	Rules   *order.Rules
+	Machine spec.Machine
+	Graph   func() *order.Graph // the hard order, without a cycle; nil once stopped
+	Budget  budget.Budget
 }
 
 // Decide decides p. The result has no Engine if the model has no description or

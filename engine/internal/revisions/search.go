@@ -26,7 +26,6 @@ import (
 	"cmp"
 	"encoding/binary"
 	"iter"
-	"math"
 	"slices"
 	"sort"
 
@@ -205,9 +204,9 @@ func (s *search) spent(n node) bool {
 	s.bytes += 12 * int64(len(n.open))
 	switch {
 	case s.work > baseWork+workPerOp*int64(len(s.ops)), s.opaque > baseOpaque+opaquePerOp*len(s.ops),
-		s.states > cmp.Or(s.States, math.MaxInt64), s.Stop():
+		s.Budget.Spent(s.states, 0):
 		s.gaveUp = "the results leave too many choices open"
-	case s.states%64 == 0 && s.TooLarge(s.bytes+levelBytes*int64(s.depth)+spec.BytesOf(s.Machine)):
+	case s.states%64 == 0 && s.Budget.Spent(0, s.bytes+levelBytes*int64(s.depth)+spec.BytesOf(s.Machine)):
 		s.gaveUp = "out of memory"
 	}
 	return s.gaveUp != ""

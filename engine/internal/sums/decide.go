@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -16,10 +17,10 @@ const (
 )
 
 // Decide looks for a linearization that obeys r.Hard, which has no cycle and in
-// which no pending operation precedes another. It stops once spent reports true.
+// which no pending operation precedes another.
 // The Proof of a violation lists the reads near which it shows.
-func Decide(uses *spec.CellUses, r *order.Rules, spent func(states, bytes int64) bool) (part spec.Part) {
-	p := &problem{v: r.View, keys: uses.Key, spent: spent, absurd: -1, width: 1}
+func Decide(uses *spec.CellUses, r *order.Rules, b budget.Budget) (part spec.Part) {
+	p := &problem{v: r.View, keys: uses.Key, budget: b, absurd: -1, width: 1}
 	if !p.describe(uses) {
 		return unknown("an update is not an addition of a small enough integer")
 	}

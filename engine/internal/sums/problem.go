@@ -21,6 +21,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -55,8 +56,8 @@ type problem struct {
 	byIn       []int32
 	rank, line []int32 // by operation: its place by out, and in an order that obeys all
 
-	work  int64
-	spent func(states, bytes int64) bool
+	work   int64
+	budget budget.Budget
 }
 
 // maxVolume keeps all sums and differences within an int64.

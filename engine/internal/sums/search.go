@@ -104,7 +104,7 @@ func (p *problem) newSearch(reads []int32) *search {
 	return s
 }
 
-func (s *search) exhausted() bool { return s.spent(s.states(), s.bytes+s.subsets.bytes) }
+func (s *search) exhausted() bool { return s.budget.Spent(s.states(), s.bytes+s.subsets.bytes) }
 
 // run searches until it has a verdict, or has done so much work without getting deeper.
 func (s *search) run(patience int64) spec.Kind {
