@@ -2,15 +2,12 @@ package pinyon
 
 import (
 	"io"
-	"slices"
-	"strings"
 	"time"
 
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
-	"pinyon/engine/history/suggest"
-	"pinyon/engine/order"
+	"pinyon/harness/pipeline"
 )
 
 // Options say how to read and check a history. They mirror the flags of pinyon
@@ -69,123 +66,34 @@ type Options struct {
 	Debug     bool          // verify that the model's steps do not modify their argument
 	// Progress is called periodically, by one goroutine at a time.
 	Progress func(consistency.Progress)
-
-	verifying   bool             // a proof has the level and oracles
-	clockByNode map[string]int64 // from a proof
-	content     io.Reader        // from Follow: the file so far
 }
 
-// allLevels is the Level that reports every level. The verdict is that of the
-// level the history claims.
-const allLevels = "all"
-
-// validate checks everything but the names of definitions.
-func (o *Options) validate() error {
-	for _, c := range []struct{ flag, value, allowed string }{
-		{"keyed", o.Keyed, "auto, yes, no"},
-		{"order", o.Order, "file, time"},
-		{"nil-read", o.NilRead, "unknown, absent"},
-		{"fail-cas", o.FailCas, "drop, observe"},
-		{"numeric", o.Numeric, "exact, equal"},
-		{"ties", o.Ties, "concurrent, precede"},
-		{"engine", o.Engine, "auto, search, sweep, wing-gong, brute"},
-	} {
-		if c.value != "" && !slices.Contains(strings.Split(c.allowed, ", "), c.value) {
-			return usagef("--%s: invalid value %q; expected one of %s", c.flag, c.value, c.allowed)
-		}
-	}
-	if o.MaxStates < 0 || o.MaxMemory < 0 || o.Workers < 0 || o.ClockError != nil && *o.ClockError < 0 {
-		return usagef("--max-states, --max-memory, --workers and --clock-error must not be negative")
-	}
-	for _, text := range o.Require {
-		if _, err := parseRequirement(text); err != nil {
-			return err
-		}
-	}
-	if o.InitUnknown && o.Init != history.Absent {
-		return usagef("Options.Init and Options.InitUnknown cannot be used together")
-	}
-	if o.Map != "" {
-		m, err := importers.ParseMapping(o.Map)
-		if err != nil {
-			return usagef("--map: %v", err)
-		}
-		if m.HasColumns() && o.Format != "" && o.Format != "table" {
-			return usagef("--map requires the format table, not %s", o.Format)
-		}
-	}
-	if o.Format == "" {
-		return nil
-	}
-	formats := names(importers.Formats(), func(f importers.FormatInfo) string { return f.Name })
-	if !slices.Contains(formats, o.Format) {
-		return usagef("--format: unknown format %q; %s", o.Format, didYouMean(o.Format, formats, "expected one of "+strings.Join(formats, ", ")))
-	}
-	return nil
+// Resolve validates the options and loads the definitions they name. Unless h is
+// nil, it takes the rest from h's header, whose YAML files must be next to
+// h.Path. Checks call it themselves; use it to fail before expensive work.
+func (o Options) Resolve(h *history.About) (Definitions, error) {
+	d, err := o.internal().Resolve(h)
+	return publicDefinitions(d), err
 }
 
-// setting is an option and whether it is in use.
-type setting struct {
-	name string
-	set  bool
-}
-
-// parsing lists the settings that need a file.
-func (o *Options) parsing() []setting {
-	return []setting{
-		{"Options.Format", o.Format != ""}, {"Options.Map", o.Map != ""}, {"Options.Keyed", o.Keyed != "" && o.Keyed != "auto"},
-		{"Options.Order", o.Order != ""}, {"Options.Strict", o.Strict}, {"Options.Stdin", o.Stdin != nil},
-		{"Options.Together", len(o.Together) > 0},
+// internal sorts the options by who reads them.
+func (o Options) internal() pipeline.Options {
+	return pipeline.Options{
+		Model: o.Model, Level: o.Level, Oracles: o.Oracles, Definitions: o.Definitions.internal(), Require: o.Require,
+		Parse:    importers.Options{Format: o.Format, Map: o.Map, Keyed: o.Keyed, Order: o.Order, Strict: o.Strict, Async: o.Async, Stdin: o.Stdin},
+		Together: o.Together, Init: o.Init, InitUnknown: o.InitUnknown, Ignore: o.Ignore,
+		NilRead: o.NilRead, FailCas: o.FailCas, Numeric: o.Numeric, Ties: o.Ties, ClockError: o.ClockError,
+		Key: o.Key, Anomalies: o.Anomalies,
+		Engine: consistency.Options{
+			Engine: o.Engine, NoSplit: o.NoSplit, FailFast: o.FailFast, Workers: o.Workers, Debug: o.Debug, Progress: o.Progress,
+			Timeout: o.Budget, MaxStates: o.MaxStates, MaxMemory: o.MaxMemory,
+		},
 	}
 }
 
-// decoding lists the settings that need recorded values.
-func (o *Options) decoding(h *history.Header) []setting {
-	return []setting{
-		{"Options.Model", o.Definitions.hasModel()}, {"Options.Init", o.Init != history.Absent}, {"Options.Numeric", o.Numeric == "equal"},
-		{"Options.NilRead", o.NilRead == "unknown"}, {"Header.NilRead", o.NilRead == "" && h.NilRead == "unknown"},
-		{"Options.FailCas", o.FailCas == "observe"}, {"Header.FailCas", o.FailCas == "" && h.FailCas == "observe"},
-		{"Options.InitUnknown", o.InitUnknown}, {"Header.InitialUnknown", h.InitialUnknown}, {"Options.Ignore", len(o.Ignore) > 0},
-		{"Options.Async", o.Async},
-	}
-}
-
-// unsupported rejects a setting that would otherwise be silently ignored.
-func unsupported(what string, settings []setting) error {
-	for _, s := range settings {
-		if s.set {
-			return usagef("%s does not apply to %s; remove it or use CheckFile", s.name, what)
-		}
-	}
-	return nil
-}
-
-// engine returns the engine's options for checking v.
-func (o *Options) engine(v *history.View, oracles []order.Oracle) (consistency.Options, error) {
-	c := consistency.Options{
-		Oracles: oracles, Engine: o.Engine, MaxStates: o.MaxStates, MaxMemory: o.MaxMemory, Timeout: o.Budget,
-		Workers: o.Workers, NoSplit: o.NoSplit, FailFast: o.FailFast, Debug: o.Debug, Progress: o.Progress,
-	}
-	if o.Key == nil {
-		return c, nil
-	}
-	key := *o.Key
-	if c.OnlyKey, c.HasOnlyKey = findKey(key, v.KeyName); c.HasOnlyKey {
-		return c, nil
-	}
-	return c, usagef("--key: no operation has the key %q; %s", key, didYouMean(key, v.KeyName, "-v lists the keys"))
-}
-
-func didYouMean(word string, known []string, otherwise string) string {
-	if near := suggest.Closest(word, known); near != "" {
-		return "did you mean " + near + "?"
-	}
-	return otherwise
-}
-
-func names[T any](list []T, name func(T) string) (all []string) {
-	for _, x := range list {
-		all = append(all, name(x))
+func internalOptions(list []Options) (all []pipeline.Options) {
+	for _, o := range list {
+		all = append(all, o.internal())
 	}
 	return all
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"reflect"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	"pinyon/engine/brute/histgen"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/engine/order"
 	"pinyon/models"
 )
 
@@ -137,4 +139,53 @@ func TestOneVerdictInEveryForm(t *testing.T) {
 // suggestsStream reports whether a recorded log was refused for gaps in its positions.
 func suggestsStream(err error) bool {
 	return err != nil && strings.Contains(err.Error(), "--model stream")
+}
+
+func writeFile(t *testing.T, dir, name, text string) string {
+	t.Helper()
+	path := filepath.Join(dir, name)
+	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(text), 0o644)); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// The oracle of docs/ORACLES.md in Go orders the pairs that its file orders.
+func TestOracleOfTheDocsIsTheSameInGo(t *testing.T) {
+	r, err := pinyon.CheckFile(t.Context(), "testdata/oracles-docs/tally.jsonl", pinyon.Options{Oracles: []string{"testdata/oracles-docs/tally.yaml"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	v, file := r.Report.Subject.View, r.Definitions.Oracles[0]
+	inFile, inGo := order.NewRules(v), order.NewRules(v)
+	if err := file.Apply(inFile); err != nil {
+		t.Fatal(err)
+	}
+	if err := tally.Apply(inGo); err != nil {
+		t.Fatal(err)
+	}
+	ordered := 0
+	for a := range int32(v.N) {
+		for b := range int32(v.N) {
+			x, y := inFile.Hard[0].Precedes(a, b), inGo.Hard[0].Precedes(a, b)
+			if a != b && x != y {
+				t.Errorf("operation %d before %d: %v in the file, %v in Go", a, b, x, y)
+			}
+			if a != b && x {
+				ordered++
+			}
+		}
+	}
+	if ordered != 3 {
+		t.Errorf("%d pairs are ordered, want 3", ordered)
+	}
+}
+
+// writable returns the next history that the native format can express.
+func writable(g *histgen.Gen) *histgen.Case {
+	for {
+		if c := g.Next(); history.WriteNative(io.Discard, history.Pack(c.Raw)) == nil {
+			return c
+		}
+	}
 }

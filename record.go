@@ -1,10 +1,6 @@
 package pinyon
 
-import (
-	"errors"
-
-	"pinyon/engine/history"
-)
+import "pinyon/harness/recorder"
 
 // TB is the part of testing.TB that a recorder needs.
 type TB interface {
@@ -31,35 +27,33 @@ type TB interface {
 // At most one Options may be given. [RecordKV] and the like have ready-made models.
 func Record[S, In, Out any](t TB, m Model[S, In, Out], o ...Options) *Recorder[Client[In, Out]] {
 	t.Helper()
-	return startRecorder(t, newOwnModel(m), o, func(c Client[In, Out]) Client[In, Out] { return c })
+	test, log := recorder.Own(t, m, internalOptions(o))
+	return &Recorder[Client[In, Out]]{test, func(at recorder.Site) Client[In, Out] { return Client[In, Out]{log: log(at)} }}
 }
 
 // A Recorder records what its clients, of type C, do. It is safe for concurrent use.
 type Recorder[C any] struct {
-	test   *recordedTest
-	client func(created site) C
+	test   *recorder.Test
+	client func(created recorder.Site) C
 }
 
 // Client returns a new client. A client makes one call at a time, so each
 // goroutine needs its own.
-func (r *Recorder[C]) Client() C { return r.client(callerSite()) }
+func (r *Recorder[C]) Client() C { return r.client(recorder.CallerSite()) }
 
 // Fault notes that a fault, such as "partition n1", lasts from now until end is
 // called. It appears in explanations and does not affect the verdict.
-func (r *Recorder[C]) Fault(name string) (end func()) { return r.test.fault(name) }
+func (r *Recorder[C]) Fault(name string) (end func()) { return r.test.Fault(name) }
 
 // Result ends the recording and checks it now, for a test that expects a
 // violation. The verdict is then the caller's to judge: only an error, such as
 // misuse of the recorder, still fails the test.
-func (r *Recorder[C]) Result() *Result {
-	r.test.claimed.Store(true)
-	return r.test.result()
-}
+func (r *Recorder[C]) Result() *Result { return publicResult(r.test.Result()) }
 
 // A Client is one sequential caller of an object whose model takes In and
 // returns Out. Its copies are the same client.
 type Client[In, Out any] struct {
-	log *clientLog[In, Out]
+	log *recorder.Client[In, Out]
 	key string
 }
 
@@ -70,7 +64,7 @@ type Client[In, Out any] struct {
 // Slices and maps in the input and the result are copied. What they point to is
 // not, and must not change afterwards.
 func (c Client[In, Out]) Do(in In, call func() (Out, error)) (Out, error) {
-	return c.log.do(c.key, in, funcSite(call), call)
+	return c.log.Do(c.key, in, recorder.FuncSite(call), call)
 }
 
 // Key returns the same client, working on the object with this key. Each key has
@@ -79,9 +73,7 @@ func (c Client[In, Out]) Key(key string) Client[In, Out] { return Client[In, Out
 
 // Hint attaches a number that the store returned, such as a revision, to the
 // client's current or latest operation. [Options.Oracles] derive order from hints.
-func (c Client[In, Out]) Hint(name string, value int64) {
-	c.log.hint(history.Hint{Name: name, Value: history.Int(value)})
-}
+func (c Client[In, Out]) Hint(name string, value int64) { c.log.Hint(name, value) }
 
 // Failed marks the error of an operation that certainly had no effect, such as a
 // refused connection. A timeout is not one. Failed(nil) is nil.
@@ -89,23 +81,5 @@ func Failed(err error) error {
 	if err == nil {
 		return nil
 	}
-	return noEffect{err}
-}
-
-type noEffect struct{ error }
-
-func (e noEffect) Unwrap() error { return e.error }
-
-// outcomeOf ignores marks inside joined errors, as those of a retry loop: that one
-// attempt had no effect says nothing about the others.
-func outcomeOf(err error) history.Outcome {
-	if err == nil {
-		return history.OK
-	}
-	for ; err != nil; err = errors.Unwrap(err) {
-		if _, ok := err.(noEffect); ok {
-			return history.Fail
-		}
-	}
-	return history.Info
+	return recorder.NoEffect(err)
 }

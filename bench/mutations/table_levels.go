@@ -54,7 +54,7 @@ var levelRules = []mutation{
 	by("consistency", "TestOnlyLocalLevelsAreSplit", "Real-time-writes is not local.", levelsGo, `"Pine, arXiv 2608.17388, 2026",`, `"Pine, arXiv 2608.17388, 2026", local: true,`),
 	by("consistency", "TestOnlyLocalLevelsAreSplit", "Regular-sequential is not local.", levelsGo, `SOSP 2021 (not checked against the text)",`, `SOSP 2021 (not checked against the text)", local: true,`),
 
-	by(".", "TestReasons", "Sessions that go beyond real time forbid splitting by key.", splitGo, `!s.PerKey && !c.sessionInRealTime(s)`, `!s.PerKey && false`),
+	by("docs", "TestReasons", "Sessions that go beyond real time forbid splitting by key.", splitGo, `!s.PerKey && !c.sessionInRealTime(s)`, `!s.PerKey && false`),
 	twin("A key that is vacuous alone convicts nobody.", partsGo, `		if parts[i].Kind == spec.Violation {
 			p := parts[i]`, `		if parts[i].Kind != spec.Consistent {
 			p := parts[i]`),

@@ -1,0 +1,66 @@
+package pinyon
+
+import (
+	"context"
+
+	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
+	"pinyon/engine/spec"
+	"pinyon/engine/verify"
+	"pinyon/harness/pipeline"
+	"pinyon/harness/pipeline/errs"
+	"pinyon/harness/pipeline/follow"
+	"pinyon/harness/pipeline/proof"
+)
+
+// CheckFile checks the history at path: a file in any supported format, the
+// folder of a run, or "-" for standard input.
+func CheckFile(ctx context.Context, path string, o Options) (*Result, error) {
+	return outcome(pipeline.File(ctx, path, o.internal()))
+}
+
+// CheckRaw is CheckFile for a history that is already in memory. It applies the
+// options to h in place. Options for parsing a file are an error.
+func CheckRaw(ctx context.Context, h *history.Raw, o Options) (*Result, error) {
+	return outcome(pipeline.Raw(ctx, h, o.internal()))
+}
+
+// Check checks a typed history against a Go model, which replaces the header's
+// model and initial value. It does not modify h. Options for parsing a file or
+// for decoding its values are an error.
+func Check[S, In, Out any](ctx context.Context, h *history.Of[In, Out], m spec.Model[S, In, Out], o Options) (*Result, error) {
+	return outcome(pipeline.Typed(ctx, h, m, o.internal()))
+}
+
+// Follow is CheckFile for a history that is still being written. It returns at
+// the first violation that later lines cannot undo, at the end of a pipe, or, with
+// the verdict so far, when ctx is done. A violation that later lines could undo is
+// then an error. Remarks for the user go to notice, which may be nil.
+//
+// A writer of events must write each invoke line before it makes the call.
+func Follow(ctx context.Context, path string, o Options, notice func(string)) (*Result, error) {
+	return outcome(follow.File(ctx, path, o.internal(), notice))
+}
+
+// ReadFile reads a history as CheckFile does, without checking it. The model
+// and the reading rules go into its header, so it keeps its verdict when it is
+// written in another format. A YAML model is named as a file next to it. The
+// history of a Jepsen store also gets the model and the level that CheckFile infers.
+func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *importers.Report, error) {
+	return pipeline.ReadFile(ctx, path, o.internal())
+}
+
+// VerifyFile checks the proof at proofPath against the history at path, without
+// the engine, and returns the outcome and the proof. The options override the
+// proof's model and reading rules; its level and oracles cannot be changed.
+func VerifyFile(ctx context.Context, path, proofPath string, o Options) (verify.Result, *verify.File, error) {
+	return proof.Verify(ctx, path, proofPath, o.internal())
+}
+
+// The classes of errors, for [errors.Is]. An error in none of them is an
+// interrupt, or a failure of a Go model, level or oracle, or of Pinyon itself.
+var (
+	ErrOptions    = errs.ErrOptions    // exit status 64
+	ErrMalformed  = errs.ErrMalformed  // exit status 65
+	ErrUnreadable = errs.ErrUnreadable // exit status 66
+)

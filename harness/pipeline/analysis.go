@@ -1,0 +1,114 @@
+package pipeline
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/consistency/anomaly"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/harness/pipeline/errs"
+	"pinyon/models"
+)
+
+// analysisShown is how many findings of an analysis stand in a report.
+const analysisShown = 20
+
+// analyse decides a history by an analysis, which needs no level: it knows
+// what its findings mean.
+func (r *Result) analyse(a models.Analysis, o *Options) error {
+	in, d := &r.Report, &r.Definitions
+	if o.Level != "" || d.Level.Name != "" || len(d.Oracles) > 0 || o.Anomalies {
+		return errs.Usagef("--model %s is an analysis: it cannot be used with --level, --oracle or --anomalies", a.Name)
+	}
+	result, err := a.Run(in.Raw, modelOptions(in.Raw))
+	if err != nil {
+		return err
+	}
+	if err := keepKey(result, o); err != nil {
+		return err
+	}
+	if in.Raw.Header.NilReadAssumed && slices.Contains(setAnalyses, a.Name) {
+		in.Rules.NilRead = "absent"
+	}
+	r.findings = result.Findings
+	bad := map[string][]models.Finding{}
+	var notes []models.Finding
+	for _, f := range result.Findings {
+		if f.Bad {
+			bad[f.Key] = append(bad[f.Key], f)
+		} else {
+			notes = append(notes, f)
+		}
+	}
+	v := result.Verdict(a.Name)
+	in.Level, v.Level, v.Notices = "none", "valid by "+a.Name, findings(notes)
+	for i := range v.Parts {
+		if p := &v.Parts[i]; p.Kind == spec.Violation {
+			p.Proof = &spec.Proof{Kind: spec.ProofPattern, Words: strings.Join(findings(bad[p.Key]), "\n")}
+		}
+	}
+	in.Subject, in.Verdict, in.Rules.Initial = plainSubject(in.Raw, a), v, "the analysis'"
+	if in.Raw.Header.InitialUnknown {
+		in.Rules.Initial = "unknown"
+	}
+	in.Recording = analysisRecording(in.Raw, a, result, in.Subject, v)
+	return nil
+}
+
+// findings writes the first few findings, one a line.
+func findings(list []models.Finding) (lines []string) {
+	for _, f := range list[:min(len(list), analysisShown)] {
+		lines = append(lines, f.Name+": "+anomaly.Clip(f.Text, 1000))
+	}
+	if more := len(list) - analysisShown; more > 0 {
+		lines = append(lines, fmt.Sprintf("and %d more", more))
+	}
+	return lines
+}
+
+// plainSubject is a history whose operations can be named and written, under
+// no model. Their inputs are their indexes.
+func plainSubject(h *history.Raw, a models.Analysis) *spec.Subject {
+	v := history.NewView(h)
+	v.Hints = nil
+	ops := &spec.Decoded[int32, struct{}]{In: v.Ops, Out: make([]struct{}, v.N), Known: make([]bool, v.N)}
+	for x, pending := range v.Info {
+		ops.Known[x] = !pending
+	}
+	s, err := spec.EraseOperations(&h.About, v, ops, spec.Model[int, int32, struct{}]{
+		Name: a.Name,
+		Init: func() int { return 0 },
+		Step: func(s int, _ int32, _ *struct{}) (int, bool) { return s, true },
+		Text: func(i int32, completed *struct{}) string {
+			op := h.Op(int(i))
+			if completed == nil {
+				op.Out = history.Absent
+			}
+			if a.Text != nil {
+				return a.Text(op.F, op.In.Literal(), op.Out.Literal())
+			}
+			return strings.TrimSuffix(strings.TrimSpace(op.F+" "+op.In.Label())+" = "+op.Out.Label(), " = ")
+		},
+	})
+	if err != nil {
+		panic(err) // the model above has all that Erase asks for
+	}
+	return s
+}
+
+// misnumberedLog returns an error in place of a violation of the model log that
+// only shows that the store's positions do not count from 0.
+func (r *Result) misnumberedLog() error {
+	v := r.Report.Verdict
+	if m := r.Definitions.Model; v.Kind != spec.Violation || m.Name != "log" || m.Text != "" {
+		return nil
+	}
+	rejected := map[string]bool{}
+	for _, p := range v.Parts {
+		rejected[cmp.Or(p.Key, p.Culprit)] = p.Kind == spec.Violation
+	}
+	return models.MisnumberedLog(r.Report.Raw, func(key string) bool { return rejected[key] || rejected[""] && !v.Split })
+}

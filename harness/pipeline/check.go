@@ -1,0 +1,181 @@
+// Package pipeline takes a history from a file to a verdict. It reads the file and
+// settles the reading rules ([Load]), resolves or infers the model, level and oracles,
+// runs the engine or an analysis ([Result.Decide]), and withdraws a pass that misses
+// a requirement. [File], [Raw] and [Typed] run these steps.
+//
+// It is not public: use package pinyon.
+package pipeline
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"pinyon/consistency"
+	"pinyon/consistency/report"
+	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
+	"pinyon/engine/spec"
+	"pinyon/harness/pipeline/definitions"
+	"pinyon/harness/pipeline/errs"
+	"pinyon/harness/pipeline/internal/effects"
+	"pinyon/harness/pipeline/internal/require"
+	"pinyon/models"
+)
+
+// Result is the outcome of a check.
+type Result struct {
+	Kind        spec.Kind
+	Report      report.Input
+	Definitions definitions.Set
+	Details
+}
+
+// Details are what a Result holds beyond the fields of pinyon.Result.
+type Details struct {
+	Ignore   []string // Options.Ignore
+	Async    bool     // Options.Parse.Async
+	Partial  bool     // some keys may not have been checked
+	Inferred bool     // nobody named the model
+
+	findings []models.Finding // of an analysis
+}
+
+// Explain explains a verdict as pinyon check does.
+func Explain(in *report.Input) string {
+	if in.Err != nil {
+		return "no verdict: " + in.Err.Error()
+	}
+	if in.Verdict == nil {
+		return "no verdict"
+	}
+	var b strings.Builder
+	if err := report.Text(&b, in, report.Options{}); err != nil {
+		return in.Verdict.Kind.String() + ": " + err.Error()
+	}
+	return strings.TrimSuffix(b.String(), "\n")
+}
+
+// File checks the history at path; see pinyon.CheckFile.
+func File(ctx context.Context, path string, o Options) (*Result, error) {
+	return check(o.title(path), &o, func(r *Result) error {
+		l, err := Load(ctx, path, &o)
+		if err != nil {
+			return err
+		}
+		r.Report.Format, r.Report.Import, r.Report.Notices = l.report.Format, l.report.Lines(), l.notices()
+		if err := r.Decide(ctx, l, &o); err != nil {
+			return err
+		}
+		r.compareResults(l.report, &o)
+		return r.checkWatches(ctx, path, l, &o)
+	})
+}
+
+// Raw checks a history in memory, to which it applies the options in place.
+func Raw(ctx context.Context, h *history.Raw, o Options) (*Result, error) {
+	if h == nil {
+		return check("", &o, nilHistory)
+	}
+	return check(h.Path, &o, func(r *Result) error {
+		if err := Unsupported("a history in memory", o.Parsing()); err != nil {
+			return err
+		}
+		l, err := prepare(h, &importers.Report{Format: h.Format, Defaults: formatDefaults(h.Format)}, &o)
+		if err != nil {
+			return err
+		}
+		r.Report.Format = h.Format
+		return r.Decide(ctx, l, &o)
+	})
+}
+
+func nilHistory(*Result) error { return errs.Malformedf("the history is nil") }
+
+// Failed returns the Result of a check of path that ended in err.
+func Failed(path string, err error) (*Result, error) {
+	return check(path, &Options{}, func(*Result) error { return err })
+}
+
+// check validates o, runs fill and turns what it leaves into a Result.
+func check(path string, o *Options, fill func(*Result) error) (r *Result, err error) {
+	r = &Result{Kind: spec.Unknown, Details: Details{Ignore: o.Ignore, Async: o.Parse.Async, Partial: o.Key != nil || o.Engine.FailFast}}
+	r.Report.Path = cmp.Or(path, "history")
+	r.Report.Budget = report.Budget{Time: max(0, cmp.Or(o.Engine.Timeout, consistency.DefaultTimeout)), States: o.Engine.MaxStates, Memory: o.Engine.MaxMemory}
+	if o.Definitions, err = o.Resolve(nil); err == nil {
+		err = errs.Guarded(func() error { return fill(r) })
+	}
+	if err != nil {
+		r.Report.Subject, r.Report.Verdict, r.Report.Err = nil, nil, errs.Classify(err)
+		return r, r.Report.Err
+	}
+	effects.NoteNoWrites(&r.Report)
+	if h := r.Report.Raw; h != nil {
+		require.Apply(o.Require, r.Report.Verdict, h, &h.About)
+	}
+	r.Kind = r.Report.Verdict.Kind
+	return r, nil
+}
+
+// Decide checks a history that has been read, and fills in r but for its Kind.
+func (r *Result) Decide(ctx context.Context, l *Input, o *Options) (err error) {
+	r.Report.Raw, r.Report.Rules = l.Raw, l.rules
+	defer func() { r.Report.Recording.Restart = r.restart(l, *o) }()
+	inferred, err := l.infer(o)
+	if err != nil {
+		return err
+	}
+	if r.Definitions, err = o.Resolve(&l.Raw.About); err != nil {
+		return err
+	}
+	r.Report.Notices, r.Inferred = slices.Concat(r.Report.Notices, inferred, l.AdoptHints(r.Definitions.Oracles)), l.inferred
+	if a, ok := r.Definitions.Analysis(); ok {
+		if err := a.CanStart(l.Raw); err != nil {
+			return err
+		}
+		return r.analyse(a, o)
+	}
+	s, model, err := l.bindKey(r.Definitions.Model, o)
+	if err != nil {
+		return err
+	}
+	r.Report.Rules.Initial = initialText(s, l.Raw.Header.Initial)
+	if l.Raw.Header.InitialUnknown {
+		r.Report.Rules.Initial = "unknown"
+	}
+	r.Report.Recording = rawRecording(l.Raw, model)
+	if err := r.runEngine(ctx, s, &l.Raw.Header, o); err != nil {
+		return err
+	}
+	return r.misnumberedLog()
+}
+
+// runEngine runs the engine on a history that has its model.
+func (r *Result) runEngine(ctx context.Context, s *spec.Subject, h *history.Header, o *Options) error {
+	in, d := &r.Report, &r.Definitions
+	if o.Definitions.Level.Name == "" && h.Level == "" && s.View.NoRealTime() { // use what is left of the default level
+		name := "sequential"
+		if s.Transactional {
+			name = "strong-session-serializable"
+		}
+		d.Level, _ = consistency.LookupLevel(name)
+		in.Notices = append(in.Notices, "the history has no times, so the level is "+name+" instead of the default, linearizable")
+	}
+	in.Subject, in.Level, in.CheckedLevel = s, d.Level.Name, d.Level
+	for _, oracle := range d.Oracles {
+		in.Oracles, in.CheckedOracles = append(in.Oracles, oracle.Name), append(in.CheckedOracles, oracle)
+	}
+	opts, err := o.engine(s.View, in.CheckedOracles)
+	if err != nil {
+		return err
+	}
+	if in.Verdict, err = consistency.CheckSubject(ctx, s, d.Level, opts); err == nil && o.Level == definitions.AllLevels {
+		opts.Progress = nil
+		in.Ladder, err = consistency.Climb(ctx, s, opts)
+	}
+	if err == nil && o.Anomalies {
+		in.Census, err = consistency.CountAnomalies(ctx, s, d.Level, opts)
+	}
+	return errs.Located(in.Path, err)
+}

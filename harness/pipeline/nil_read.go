@@ -1,0 +1,36 @@
+package pipeline
+
+import (
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/models"
+)
+
+// In Jepsen's formats a read of nil is by default a result that was not recorded, but
+// Jepsen's own checkers of sets take it for the empty set. So a history remembers that
+// nobody chose the rule (Header.NilReadAssumed), wherever that can make a difference.
+
+var setAnalyses = []string{"set-full", "set-final"}
+
+// nilMayBeEmptySet reports whether nil reads are unknown only by default, and the
+// history has one that set-full could be asked about. model may be "".
+func (l *Input) nilMayBeEmptySet(model string) bool {
+	h := l.Raw
+	if h.Header.NilRead != "unknown" || l.Claim.NilRead != "" && !l.Claim.NilReadAssumed || model != "" && !strings.Contains(model, "set") {
+		return false
+	}
+	set, _ := models.LookupAnalysis(setAnalyses[0])
+	adds, names := false, map[string]bool{}
+	readsNil := false
+	for i := 0; i < h.Len() && !(adds && readsNil); i++ {
+		if f := h.F(i); !names[f] {
+			names[f], f = true, strings.ToLower(f)
+			adds = adds || f == set.Ops[0].F || slices.Contains(set.Ops[0].Aliases, f)
+		}
+		out := h.OutLiteral(i)
+		readsNil = readsNil || h.Outcome(i) == history.OK && (out == history.NullLiteral || out == "" && h.InLiteral(i) == "")
+	}
+	return adds && readsNil
+}

@@ -1,0 +1,203 @@
+package recorder
+
+import (
+	"context"
+	"reflect"
+
+	"pinyon/engine/govalue"
+	"pinyon/engine/history"
+	"pinyon/harness/pipeline"
+	"pinyon/harness/pipeline/gomodel"
+)
+
+// request and response are an operation of a ready-made model with keys K and
+// values V. They become recorded values only when the test ends.
+type (
+	request[K, V any] struct {
+		key  K
+		args [2]V
+		n    uint8 // of args
+		f    OpCode
+	}
+	response[V any] struct {
+		value V
+		kind  responseKind
+	}
+)
+
+// OpCode names an operation without a pointer; see entry.
+type OpCode uint8
+
+// The operations of the built-in models.
+const (
+	Put OpCode = iota
+	Get
+	Delete
+	Cas
+	Write
+	Read
+	Add
+	AddAndGet
+	Remove
+	Contains
+	Enqueue
+	Dequeue
+	Push
+	Pop
+	Acquire
+	TryAcquire
+	Release
+)
+
+var opNames = [...]string{
+	Put: "put", Get: "get", Delete: "delete", Cas: "cas", Write: "write", Read: "read",
+	Add: "add", AddAndGet: "add-and-get", Remove: "remove", Contains: "contains", Enqueue: "enqueue", Dequeue: "dequeue",
+	Push: "push", Pop: "pop", Acquire: "acquire", TryAcquire: "try-acquire", Release: "release",
+}
+
+// responseKind says whether a response has a value, or else which constant it is.
+type responseKind uint8
+
+const (
+	isVoid responseKind = iota
+	isFalse
+	isTrue
+	isNull
+	isValue
+)
+
+func either(cond bool, yes, no responseKind) responseKind {
+	if cond {
+		return yes
+	}
+	return no
+}
+
+// NoKey is the key of a model that has one object.
+type NoKey struct{}
+
+// builtinModel is a recordedModel from package models. Going through recorded
+// values gives a test that model's fast paths and explanations, and a file that
+// pinyon check reads.
+type builtinModel[K, V any] struct {
+	name    string
+	initial *V
+}
+
+// Builtin is Own for the built-in model with this name. initial may be nil.
+func Builtin[K, V any](t TB, name string, initial *V, o []pipeline.Options) (*Test, func(created Site) BuiltinClient[K, V]) {
+	t.Helper()
+	l := start(t, builtinModel[K, V]{name, initial}, o)
+	const indirect = "the ready-made %s model cannot compare a %v, which holds a pointer or interface; record an ID or a string in its place"
+	if govalue.PartsOf[K]()&govalue.Pointers != 0 {
+		l.misused(indirect, name, reflect.TypeFor[K]())
+	}
+	if govalue.PartsOf[V]()&govalue.Pointers != 0 {
+		l.misused(indirect, name, reflect.TypeFor[V]())
+	}
+	return l.Test, func(created Site) BuiltinClient[K, V] { return BuiltinClient[K, V]{l.newClient(created)} }
+}
+
+func (m builtinModel[K, V]) keyed() bool { return reflect.TypeFor[K]() != reflect.TypeFor[NoKey]() }
+
+func (m builtinModel[K, V]) text(in request[K, V]) string {
+	s := opNames[in.f]
+	if m.keyed() {
+		s += " " + govalue.Text(in.key)
+	}
+	for _, arg := range in.args[:in.n] {
+		s += " " + govalue.Text(arg)
+	}
+	return s
+}
+
+func (m builtinModel[K, V]) encode(h *history.Of[request[K, V], response[V]]) (*history.Raw, error) {
+	var failure error
+	constants := [isValue + 1]history.Value{isFalse: history.False, isTrue: history.True, isNull: history.Null}
+	codec := govalue.NewCodec()
+	value := func(p any) (v history.Value) {
+		if failure == nil {
+			v, failure = codec.Encode(p)
+		}
+		return v
+	}
+	records, err := gomodel.ConvertOps(h, func(from *history.Op[request[K, V], response[V]], to *gomodel.RecordedOp) error {
+		to.F, to.Out = opNames[from.In.f], constants[from.Out.kind]
+		if m.keyed() {
+			to.Key = value(&from.In.key).Label()
+		}
+		switch from.In.n {
+		case 1:
+			to.In = value(&from.In.args[0])
+		case 2:
+			to.In = value(&from.In.args)
+		}
+		if from.Out.kind == isValue {
+			to.Out = value(&from.Out.value)
+		}
+		return failure
+	})
+	if err != nil {
+		return nil, err
+	}
+	if records.Header.Model = m.name; m.initial != nil {
+		records.Header.Initial = value(m.initial)
+	}
+	return history.Pack(records), failure
+}
+
+func (m builtinModel[K, V]) check(h *history.Of[request[K, V], response[V]], o pipeline.Options) (*pipeline.Result, error) {
+	raw, err := m.encode(h)
+	if err != nil {
+		return nil, err
+	}
+	return m.recheck(raw, o)
+}
+
+func (m builtinModel[K, V]) recheck(h *history.Raw, o pipeline.Options) (*pipeline.Result, error) {
+	return pipeline.Raw(context.Background(), h, o)
+}
+
+// BuiltinClient records the four shapes of call that ready-made models have.
+type BuiltinClient[K, V any] struct {
+	*Client[request[K, V], response[V]]
+}
+
+func (c BuiltinClient[K, V]) do(f OpCode, key K, args []V, at Site, call func() (response[V], error)) (response[V], error) {
+	in := request[K, V]{f: f, key: key, n: uint8(len(args))}
+	copy(in.args[:], args)
+	return c.Do("", in, at, call)
+}
+
+// Void records a call without a result.
+func (c BuiltinClient[K, V]) Void(call func() error, f OpCode, key K, args ...V) error {
+	_, err := c.do(f, key, args, FuncSite(call), func() (response[V], error) { return response[V]{}, call() })
+	return err
+}
+
+// Bool records a call that answers yes or no.
+func (c BuiltinClient[K, V]) Bool(call func() (bool, error), f OpCode, key K, args ...V) (bool, error) {
+	r, err := c.do(f, key, args, FuncSite(call), func() (response[V], error) {
+		ok, err := call()
+		return response[V]{kind: either(ok, isTrue, isFalse)}, err
+	})
+	return r.kind == isTrue, err
+}
+
+// Value records a call that returns a value.
+func (c BuiltinClient[K, V]) Value(call func() (V, error), f OpCode, key K, args ...V) (V, error) {
+	r, err := c.do(f, key, args, FuncSite(call), func() (response[V], error) {
+		v, err := call()
+		return response[V]{v, isValue}, err
+	})
+	return r.value, err
+}
+
+// Optional records a call that returns a value, or that there is none.
+func (c BuiltinClient[K, V]) Optional(call func() (V, bool, error), f OpCode, key K) (V, bool, error) {
+	r, err := c.do(f, key, nil, FuncSite(call), func() (response[V], error) {
+		v, found, err := call()
+		return response[V]{v, either(found, isValue, isNull)}, err
+	})
+	return r.value, r.kind == isValue, err
+}

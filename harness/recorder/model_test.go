@@ -1,0 +1,60 @@
+package recorder_test
+
+import (
+	"strings"
+	"testing"
+
+	"pinyon"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/models"
+)
+
+// The lists of a built-in model are compared, saved and replayed by their content.
+func TestRecordBuiltInModelWithLists(t *testing.T) {
+	type txn = models.List[models.ListStep]
+	test := func(t pinyon.TB) {
+		c, key := pinyon.Record(t, models.ListAppend(history.Absent)).Client(), history.Int(0)
+		var list []history.Value
+		for i := range int64(400) {
+			write := models.ListOf(models.AppendTo(key, history.Int(i)))
+			if c.Do(write, returns(write)); i != 390 {
+				list = append(list, history.Int(i))
+			}
+			c.Do(models.ListOf(models.ReadList(key)), returns[txn](models.ListOf(models.SawList(key, list...))))
+		}
+	}
+	first := failureOf(t, test)
+	t.Setenv("PINYON_REPLAY", printed(t, first, "history"))
+	again := failureOf(t, test)
+	if want := "without the 390"; !strings.Contains(first, want) || !strings.Contains(again, want) {
+		t.Errorf("%s\nand then\n%s", first, again)
+	}
+}
+
+// Lending a copy of the state to each step must not cost a model its sealed description.
+func TestSealedModelKeepsItsCells(t *testing.T) {
+	asked := false
+	m := pinyon.Model[[]int, int, struct{}]{
+		Init:  func() []int { return nil },
+		Apply: func(s []int, v int) ([]int, struct{}, bool) { return append(s, v), struct{}{}, true },
+		Cells: &spec.Cells[int, struct{}]{Transactions: true, Steps: func(steps []spec.CellStep, v int, _ *struct{}) ([]spec.CellStep, bool) {
+			asked = true
+			return append(steps, spec.CellStep{Kind: spec.CellAppend, Key: history.Int(0), Value: history.Int(int64(v))}), true
+		}},
+	}.Sealed()
+	check := func() bool {
+		asked = false
+		r := pinyon.Record(t, m)
+		r.Client().Do(1, returns(struct{}{}))
+		wantKind(t, r.Result(), pinyon.Consistent)
+		return asked
+	}
+	if !check() {
+		t.Error("the cells were ignored")
+	}
+	m.Init = func() []int { return []int{7} }
+	if check() {
+		t.Error("the cells of a changed model were used")
+	}
+}
