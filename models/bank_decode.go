@@ -121,8 +121,8 @@ func bankNamed(name string) Entry {
 	})
 	known := e.Bind
 	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
-		names := binder[BankIn, BankOut]{ops: bankOps()}
-		isRead := func(i int) bool { op := names.named(h.F(i)); return op != nil && op.F == "read" }
+		nameOf := namer(bankOps())
+		isRead := func(i int) bool { return nameOf(h.F(i)) == "read" }
 		bind, given := known, map[int]bool(nil)
 		if cmp.Or(o.Initial, h.Header.Initial) == history.Absent {
 			wanted := o.unknown(h)

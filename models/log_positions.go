@@ -13,11 +13,11 @@ import (
 // of how the store numbers its entries: in each, the positions have a gap, but they
 // agree with each other and nothing was read that would fill it.
 func MisnumberedLog(h *history.Raw, rejected func(key string) bool) (advice error) {
-	binder, err := newBinder(h, Entry{Name: "log"}, logOps(), Options{})
+	binder, err := newBinder(h, Entry{Name: "log"}, decoders(logOps()), Options{})
 	if err != nil {
 		return nil
 	}
-	typed, err := binder.decode()
+	typed, err := decode[LogIn, LogOut](binder)
 	if err != nil {
 		return nil // it is some other model of that name
 	}

@@ -79,13 +79,8 @@ func isMessageID(out history.Value) bool {
 func queueAnalysis(a Analysis, ops []operation[QueueIn, dequeued], judge func(*object[QueueIn, dequeued])) Analysis {
 	a = analysis(a, ops, nil)
 	a.Run = func(h *history.Raw, o Options) (*Result, error) {
-		r, names := reading{h: h}, binder[QueueIn, dequeued]{ops: ops}
-		err := ignoreMessageIDs("enqueue")(&r, func(i int) string {
-			if op := names.named(h.F(i)); op != nil {
-				return op.F
-			}
-			return ""
-		})
+		r, nameOf := reading{h: h}, namer(ops)
+		err := ignoreMessageIDs("enqueue")(&r, func(i int) string { return nameOf(h.F(i)) })
 		if err != nil {
 			return nil, err
 		}

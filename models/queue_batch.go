@@ -38,10 +38,10 @@ func batchingEntry[S, T any](e Entry, plain func(...history.Value) queueModel[S]
 
 // hasPendingDequeue reports whether a later batch would change what s allows.
 func hasPendingDequeue(s *spec.Subject) bool {
-	v, ops := s.View, queueOps()
+	v, nameOf := s.View, namer(queueOps())
 	dequeues := make([]bool, len(v.FName))
 	for code, f := range v.FName {
-		dequeues[code] = find(ops, f).F == "dequeue"
+		dequeues[code] = nameOf(f) == "dequeue"
 	}
 	for x, pending := range v.Info {
 		if pending && dequeues[v.F[x]] {
@@ -54,8 +54,8 @@ func hasPendingDequeue(s *spec.Subject) bool {
 // findBatches returns the lists that dequeues returned and that were never in the
 // queue as elements.
 func findBatches(h *history.Raw, o Options) map[history.Value]bool {
-	names := binder[QueueIn, history.Value]{ops: queueOps()}
-	is := func(i int, f string) bool { op := names.named(h.F(i)); return op != nil && op.F == f }
+	nameOf := namer(queueOps())
+	is := func(i int, f string) bool { return nameOf(h.F(i)) == f }
 	batches := map[history.Value]bool{}
 	for i := range h.Len() {
 		if out := h.Out(i); isList(out) && is(i, "dequeue") {

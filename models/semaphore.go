@@ -122,7 +122,7 @@ func semaphoreEntry() Entry {
 	})
 	bounded := e.Bind
 	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
-		if h.Len() > 0 && find(unboundedOps(), h.F(0)) != nil {
+		if h.Len() > 0 && namer(unboundedOps())(h.F(0)) != "" {
 			return entry(Entry{Name: e.Name}, unboundedOps(), unboundedSemaphore).Bind(h, o)
 		}
 		return bounded(h, o)

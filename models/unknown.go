@@ -19,9 +19,9 @@ func (o Options) unknown(h *history.Raw) bool {
 }
 
 // eraseUnknown is spec.EraseOperations for an unknown initial state.
-func eraseUnknown[S, In, Out any](h *history.About, v *history.View, from spec.Operations[In, Out], m spec.Model[S, In, Out]) (*spec.Subject, error) {
+func eraseUnknown(name string, h *history.About, v *history.View, from, m any) (*spec.Subject, error) {
 	type value = history.Value
-	switch m.Name {
+	switch name {
 	case "register", "cas-register":
 		return eraseRegisters(h, v, from, m, func(in RegisterIn) KVIn { return KVIn(in) })
 	case "kv":
@@ -37,7 +37,7 @@ func eraseUnknown[S, In, Out any](h *history.About, v *history.View, from spec.O
 	case "fenced-mutex":
 		return eraseLearning(h, v, from, m, learnOwner(func(owner value) Fence { return Fence{Owner: owner} }))
 	}
-	return nil, fmt.Errorf("model %s %w", m.Name, ErrNeedsInitial)
+	return nil, fmt.Errorf("model %s %w", name, ErrNeedsInitial)
 }
 
 // partly is a state S or, until some result reveals it, the clues C to it.

@@ -21,9 +21,7 @@ var inferRules = []mutation{
 	by("engine", "TestCountLess", "A count that is looked for near the last one is looked for below it, too.", "engine/near.go",
 		`low > 0 && sorted[low-1] >= t`, `false`),
 	by("engine/spec", "TestTryIsStep", "A step that is not remembered tells when it is illegal.", "engine/spec/try.go",
-		`		return -1, false
-`, `		return state, true
-`),
+		`return next, next >= 0`, `return max(next, state), true`),
 }
 
 // stands is a rule of what is asked of an order that was found by a guess.

@@ -2,6 +2,7 @@ package main
 
 const (
 	eraseGo      = "engine/spec/erase.go"
+	machineGo    = "engine/spec/machine.go"
 	validityGo   = "engine/spec/validity.go"
 	operationsGo = "engine/spec/operations.go"
 	bindGo       = "models/bind.go"
@@ -35,9 +36,9 @@ var modelRules = []mutation{
 		return true, nil`),
 	by("engine/spec", "TestEraseUnanswered", "An operation without an answer is never a read.", operationsGo,
 		`readOnly && !v.Info[i], readOnly && v.Info[i]`, `readOnly, readOnly && v.Info[i]`),
-	by("engine/spec", "TestCutForgetsAnswers", "A cut forgets answers that came after it.", eraseGo,
-		`		return in, nil // also where`, `		return in, out // also where`),
-	by("engine/spec", "TestCutForgetsAnswers", "An operation whose answer is cut off steps like no other.", eraseGo,
+	by("engine/spec", "TestCutForgetsAnswers", "A cut forgets answers that came after it.", machineGo,
+		`c.out = nil // also where`, `// also where`),
+	by("engine/spec", "TestCutForgetsAnswers", "An operation whose answer is cut off steps like no other.", machineGo,
 		`if t.view.Info[op] && !t.whole.Info[i] {`, `if false {`),
 	by("models", "TestNilReads", "A read of nil is unknown where the rule says so.", bindGo, `if o.nilRead && null && b.nilUnknown {`, `if false {`),
 	by("models", "TestNilReads", "A read of nil means that nothing is there where the rule says so.", bindGo, `if o.nilRead && null && b.nilUnknown {`, `if o.nilRead && null {`),

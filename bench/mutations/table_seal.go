@@ -1,6 +1,6 @@
 package main
 
 func init() {
-	add([]mutation{{Name: "The cells of a model whose step was replaced are ignored.", File: "engine/spec/cells.go",
-		Old: ` && !m.changedSince(m.Cells.of)`, New: ``, Package: "./models", Test: "TestChangedModelIsSearched"}})
+	add([]mutation{{Name: "The cells of a model whose step was replaced are ignored.", File: "engine/spec/untyped.go",
+		Old: `m.Cells; d != nil && d.of.holdsFor(m)`, New: `m.Cells; d != nil`, Package: "./models", Test: "TestChangedModelIsSearched"}})
 }

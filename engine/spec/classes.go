@@ -9,9 +9,9 @@ import (
 
 // failed is deferred around calls of a user's functions: it turns a panic into
 // an error about operation *cur.
-func (e *erased[S, In, Out]) failed(cur *int32, err *error) {
+func (e *erased) failed(cur *int32, err *error) {
 	if r := recover(); r != nil {
-		*err = fmt.Errorf("%w %s: op %d: %v", ErrModel, e.model.Name, e.whole.Ops[*cur], r)
+		*err = fmt.Errorf("%w %s: op %d: %v", ErrModel, e.model.name, e.whole.Ops[*cur], r)
 	}
 }
 
@@ -36,21 +36,21 @@ func mayPanic(t reflect.Type) bool {
 // classes are the operations that step alike, found out one by one as somebody asks.
 type classes struct {
 	once  sync.Once
-	of    []atomic.Int32 // by position in the whole View: the first of the class that was asked for, plus one; 0: not asked yet
-	mutex sync.Mutex     // guards what follows
-	first map[call]int32 // nil: calls cannot be compared, and each is a class of its own
+	of    []atomic.Int32  // by position in the whole View: the first of the class that was asked for, plus one; 0: not asked yet
+	mutex sync.Mutex      // guards what follows
+	first map[class]int32 // nil: calls cannot be compared, and each is a class of its own
 
 	dynamic bool // an interface in a call may hold a slice or map
 }
 
-// call is all that a step may depend on beside the state.
-type call struct {
+// class is all that a step may depend on beside the state.
+type class struct {
 	in, out   any
 	has, read bool
 }
 
 // firstOf returns the first operation with the same call as i.
-func (k *classes) firstOf(what call, i int32) int32 {
+func (k *classes) firstOf(what class, i int32) int32 {
 	if k.dynamic && !reflect.ValueOf(what).Comparable() {
 		return i
 	}
@@ -61,14 +61,14 @@ func (k *classes) firstOf(what call, i int32) int32 {
 	return i
 }
 
-// classOf is the class of operation i of the whole View.
-func (e *erased[S, In, Out]) classOf(i int32) int32 {
+// classOf is the class of operation i of the whole View. lent is as for at.
+func (e *erased) classOf(i int32, lent *call) int32 {
 	k := &e.classes
 	k.once.Do(func() {
 		k.of = make([]atomic.Int32, e.whole.N)
-		if reflect.TypeFor[In]().Comparable() && reflect.TypeFor[Out]().Comparable() {
-			k.first = map[call]int32{}
-			k.dynamic = mayPanic(reflect.TypeFor[In]()) || mayPanic(reflect.TypeFor[Out]())
+		if e.from.in.Comparable() && e.from.out.Comparable() {
+			k.first = map[class]int32{}
+			k.dynamic = mayPanic(e.from.in) || mayPanic(e.from.out)
 		}
 	})
 	if c := k.of[i].Load(); c > 0 {
@@ -78,11 +78,9 @@ func (e *erased[S, In, Out]) classOf(i int32) int32 {
 	defer k.mutex.Unlock()
 	c := i
 	if k.first != nil {
-		in, out := e.at(i, &e.lent)
-		what := call{in: *in, has: out != nil, read: e.whole.Read != nil && e.whole.Read[i]}
-		if out != nil {
-			what.out = *out
-		}
+		op := e.at(i, lent)
+		what := class{has: op.out != nil, read: e.whole.Read != nil && e.whole.Read[i]}
+		what.in, what.out = e.from.copies(op)
 		c = k.firstOf(what, i)
 	}
 	k.of[i].Store(c + 1)

@@ -72,9 +72,12 @@ type Containers interface {
 	Accesses() *Accesses
 }
 
+// contained is the Machine of a model with a Container.
+type contained struct{ replaying }
+
 // Accesses implements Containers.
-func (c *typed[S, In, Out]) Accesses() *Accesses {
-	k, n := c.model.Container, c.view.N
+func (c contained) Accesses() *Accesses {
+	k, n := &c.model.container, c.view.N
 	a := &Accesses{Discipline: k.Discipline, Kind: make([]AccessKind, n), Value: make([]int32, n)}
 	if k.Discipline == ByIndex {
 		a.Index, a.List = make([]int64, n), map[int32][]int32{}
@@ -89,7 +92,7 @@ func (c *typed[S, In, Out]) Accesses() *Accesses {
 		return x
 	}
 	for op := range int32(n) {
-		what := c.access(op)
+		what := ask(c.machine, op, c.model.access)
 		a.Kind[op], a.Value[op] = what.Kind, -1
 		switch what.Kind {
 		case AccessAdd, AccessTake, AccessPeek:
@@ -110,12 +113,6 @@ func (c *typed[S, In, Out]) Accesses() *Accesses {
 		a.Rank = ranks(values, k.Compare)
 	}
 	return a
-}
-
-func (c *typed[S, In, Out]) access(op int32) Access {
-	defer c.blame(op)
-	in, out := c.call(op)
-	return c.model.Container.Access(*in, out)
 }
 
 // ranks numbers values by priority; equal ones have equal numbers.

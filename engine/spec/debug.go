@@ -9,22 +9,26 @@ import (
 
 const mutated = "the step changed the state that it was given; states must be immutable values"
 
-// sameAs is the debug check that s still has the fingerprint taken before a step.
-func sameAs(before uint64, s any) {
-	if fingerprint(s) != before {
-		panic(mutated)
+// checkStep is the debug check of a step from state to next, which is -1 if op was illegal.
+func (t *machine) checkStep(state, op, next int32) {
+	if t.unchanged(state); next < 0 {
+		return
+	}
+	t.unchanged(next)
+	if next != state && t.view.Read != nil && t.view.Read[op] && !t.model.learns {
+		panic("ReadOnly is true for this operation, but its step changed the state")
 	}
 }
 
 // unchanged is the debug check that a numbered state is what it was when first
 // seen. Two steps that append to one slice overwrite each other's results
 // without changing their argument.
-func (t *typed[S, In, Out]) unchanged(state int32) {
+func (t *machine) unchanged(state int32) {
 	if !t.debug {
 		return
 	}
-	s := t.states.State(state)
-	if t.states.Number(s) != state {
+	s := deref(t.load(state))
+	if t.cursor.number() != state {
 		panic(mutated)
 	}
 	if t.prints == nil {

@@ -123,16 +123,19 @@ type Effects interface {
 	Tallies() *Tallies
 }
 
+// effective is the Machine of a model with a Lock, Members or a Count.
+type effective struct{ replaying }
+
 // Locks implements Effects.
-func (e *typed[S, In, Out]) Locks() *Locks {
-	k, n := e.model.Lock, e.view.N
-	if k == nil {
+func (e effective) Locks() *Locks {
+	k, n := &e.model.lock, e.view.N
+	if e.model.lockUse == nil {
 		return nil
 	}
 	l := &Locks{Reentrant: k.Reentrant, Fenced: k.Fenced, Kind: make([]LockKind, n), Owner: make([]int32, n), Token: make([]int64, n)}
 	var owners numbering
 	for op := range int32(n) {
-		use := ask(e, op, k.Use)
+		use := ask(e.machine, op, e.model.lockUse)
 		if l.Kind[op], l.Owner[op], l.Token[op] = use.Kind, -1, use.Token; use.Owner != nil {
 			l.Owner[op], _ = owners.of(use.Owner)
 		}
@@ -142,15 +145,15 @@ func (e *typed[S, In, Out]) Locks() *Locks {
 }
 
 // Members implements Effects.
-func (e *typed[S, In, Out]) Members() *Memberships {
-	k, n := e.model.Members, e.view.N
-	if k == nil {
+func (e effective) Members() *Memberships {
+	k, n := &e.model.members, e.view.N
+	if e.model.memberUse == nil {
 		return nil
 	}
 	m := &Memberships{Kind: make([]MemberKind, n), Member: make([]int32, n)}
 	var members numbering
 	for op := range int32(n) {
-		use := ask(e, op, k.Use)
+		use := ask(e.machine, op, e.model.memberUse)
 		if m.Kind[op], m.Member[op] = use.Kind, -1; use.Kind > MemberNothing {
 			x, fresh := members.of(use.Member)
 			if m.Member[op] = x; fresh {
@@ -162,20 +165,19 @@ func (e *typed[S, In, Out]) Members() *Memberships {
 }
 
 // Tallies implements Effects.
-func (e *typed[S, In, Out]) Tallies() *Tallies {
-	if e.model.Count == nil {
+func (e effective) Tallies() *Tallies {
+	if e.model.countUse == nil {
 		return nil
 	}
-	c := &Tallies{Initial: e.model.Count.Initial, Uses: make([]CountUse, e.view.N)}
+	c := &Tallies{Initial: e.model.count.Initial, Uses: make([]CountUse, e.view.N)}
 	for op := range c.Uses {
-		c.Uses[op] = ask(e, int32(op), e.model.Count.Use)
+		c.Uses[op] = ask(e.machine, int32(op), e.model.countUse)
 	}
 	return c
 }
 
 // ask asks the model about one operation.
-func ask[S, In, Out, Use any](t *typed[S, In, Out], op int32, use func(in In, out *Out) Use) Use {
+func ask[Use any](t *machine, op int32, use func(call) Use) Use {
 	defer t.blame(op)
-	in, out := t.call(op)
-	return use(*in, out)
+	return use(t.call(op))
 }

@@ -31,19 +31,12 @@ func FootprintsOf(m Machine) *Footprints {
 	return nil
 }
 
-func (t *typed[S, In, Out]) footprints() *Footprints {
-	f := t.model.Footprint
-	if f == nil {
+func (t *machine) footprints() *Footprints {
+	if t.model.touches == nil {
 		return nil
 	}
 	return &Footprints{
-		Touches: func(op int32) []Places {
-			in, _ := t.call(op)
-			return f.Touches(*in)
-		},
-		Needs: func(state, op int32) []Places {
-			in, out := t.call(op)
-			return f.Needs(t.states.State(state), *in, out)
-		},
+		Touches: func(op int32) []Places { return t.model.touches(t.call(op)) },
+		Needs:   func(state, op int32) []Places { return t.model.needs(t.load(state), t.call(op)) },
 	}
 }

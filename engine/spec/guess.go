@@ -36,12 +36,9 @@ func (s *Subject) Likeliest(ctx context.Context, v *history.View) Machine {
 
 // StartAt makes every key of m start in state. m must be new from Subject.Machine,
 // and its model must state its initial value only in Init or InitFor.
-func StartAt[S any](m Machine, state S) { m.(common).startAt(state) }
+func StartAt[S any](m Machine, state S) { m.(interface{ startAt(any) }).startAt(state) }
 
-func (t *typed[S, In, Out]) startAt(state any) {
-	s, _ := state.(S) // nil if S is an interface
-	t.start = &s
-}
+func (t *machine) startAt(state any) { t.start = &state }
 
 // CanForget reports whether the model of m has an Unknown state.
 func CanForget(m Machine) bool {
@@ -55,15 +52,5 @@ func Forget(m Machine) Machine {
 	return m
 }
 
-func (t *typed[S, In, Out]) canForget() bool { return t.model.Unknown != nil }
-func (t *typed[S, In, Out]) forget()         { t.start = t.model.Unknown }
-
-func (t *typed[S, In, Out]) initial(key int32) S {
-	switch {
-	case t.start != nil:
-		return *t.start
-	case t.model.InitFor != nil:
-		return t.model.InitFor(t.view.KeyName[key])
-	}
-	return t.model.Init()
-}
+func (t *machine) canForget() bool { return t.model.unknown != nil }
+func (t *machine) forget()         { t.startAt(deref(t.model.unknown)) }

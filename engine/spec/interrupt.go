@@ -28,9 +28,9 @@ func Interrupted(f func()) (yes bool) {
 	return false
 }
 
-func (t *typed[S, In, Out]) allowInterrupts() { t.interruptible = true }
+func (t *machine) allowInterrupts() { t.interruptible = true }
 
-func (t *typed[S, In, Out]) checkTime() {
+func (t *machine) checkTime() {
 	if t.interruptible && t.ctx.Err() != nil {
 		panic(ErrInterrupted)
 	}

@@ -104,26 +104,3 @@ func (t *numbering) list(i int64) bool {
 	}
 	return true
 }
-
-// byEquality numbers comparable states.
-type byEquality[S any] struct {
-	numbers numbering
-	states  []S
-}
-
-func (b *byEquality[S]) Number(s S) int32 {
-	n, fresh := b.number(s)
-	if fresh {
-		b.states = append(b.states, s)
-	}
-	return n
-}
-
-func (b *byEquality[S]) number(s S) (n int32, fresh bool) {
-	if v, ok := any(&s).(*history.Value); ok { // &s: no copy on the heap
-		return b.numbers.ofValue(*v)
-	}
-	return b.numbers.of(s)
-}
-
-func (b *byEquality[S]) State(n int32) S { return b.states[n] }

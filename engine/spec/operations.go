@@ -2,6 +2,7 @@ package spec
 
 import (
 	"cmp"
+	"reflect"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -30,16 +31,21 @@ func (d *Decoded[In, Out]) Decode(i int32, in *In, out *Out) (known bool, err er
 	return d.Known[i], nil
 }
 
-// at returns the input and the output in a row; the output is nil if it is not known.
-func (d *Decoded[In, Out]) at(row int32) (in *In, out *Out) {
-	if d.Known[row] {
-		out = &d.Out[row]
-	}
-	return &d.In[row], out
+// rows hold decoded operations.
+type rows struct {
+	known []bool
+	slots func(row int32) call // the variables of a row, the output too
 }
 
-func newDecoded[In, Out any](n int) *Decoded[In, Out] {
-	return &Decoded[In, Out]{In: make([]In, n), Out: make([]Out, n), Known: make([]bool, n)}
+// at returns the operation in a row.
+func (r *rows) at(row int32) call { return r.slots(row).answered(r.known[row]) }
+
+// answered returns c, without its output unless that is known.
+func (c call) answered(known bool) call {
+	if !known {
+		c.out = nil
+	}
+	return c
 }
 
 // rowsByKey gives each operation a row, such that those of one key are adjacent.
@@ -61,32 +67,24 @@ func rowsByKey(v *history.View) []int32 {
 }
 
 // decode decodes all operations for good, if they are not.
-func (e *erased[S, In, Out]) decode() error {
+func (e *erased) decode() error {
 	if e.decoded.Load() != nil {
 		return nil
 	}
-	d := newDecoded[In, Out](e.whole.N)
-	for i := range d.In {
-		known, err := e.from.Decode(int32(i), &d.In[i], &d.Out[i])
-		if err != nil {
+	d := e.from.newRows(e.whole.N)
+	for i := range int32(e.whole.N) {
+		var err error
+		if d.known[i], err = e.from.decode(i, d.slots(i)); err != nil {
 			return err
 		}
-		d.Known[i] = known
 	}
 	e.decoded.Store(d)
 	return nil
 }
 
-// lent is one operation that was decoded to look at it once.
-type lent[In, Out any] struct {
-	in  In
-	out Out
-}
-
-// at returns the input of operation i of the whole View and what it returned; nil: not
-// known. Where the operations were not decoded for good, both are valid until the next
-// call with the same l.
-func (e *erased[S, In, Out]) at(i int32, l *lent[In, Out]) (in *In, out *Out) {
+// at returns operation i of the whole View. Where the operations were not decoded for
+// good, it is decoded into lent, and valid until the next call with that.
+func (e *erased) at(i int32, lent *call) call {
 	if d := e.decoded.Load(); d != nil {
 		if e.row != nil {
 			i = e.row[i]
@@ -97,62 +95,71 @@ func (e *erased[S, In, Out]) at(i int32, l *lent[In, Out]) (in *In, out *Out) {
 	if e.lends.Add(1) == int64(e.whole.N+e.whole.N/8)+1 {
 		_ = e.decode() // they made sense in survey
 	}
-	known, _ := e.from.Decode(i, &l.in, &l.out)
-	if known {
-		out = &l.out
+	if lent.in == nil {
+		*lent = e.from.newVariables()
 	}
-	return &l.in, out
+	known, _ := e.from.decode(i, *lent)
+	return lent.answered(known)
+}
+
+// newVariables returns room for one operation.
+func (s *source) newVariables() call {
+	return call{reflect.New(s.in).Interface(), reflect.New(s.out).Interface()}
 }
 
 // survey looks at every operation once: it makes sense, may be a read, and may have
 // returned something. What each finds and leaves is noted in passing where that is
 // likely to decide; with several keys, the operations themselves are kept.
-func (e *erased[S, In, Out]) survey(v *history.View) (constrained int, err error) {
-	if e.model.ReadOnly != nil {
+func (e *erased) survey(v *history.View) (constrained int, err error) {
+	if e.model.readOnly != nil {
 		v.Read, v.Idle = make([]bool, v.N), make([]bool, v.N)
 	}
 	var values *valueColumns
-	if e.model.Values != nil && e.model.Texts == nil && len(v.KeyName) <= 1 {
+	if e.model.values != nil && e.model.texts.Piece == nil && len(v.KeyName) <= 1 {
 		values = newValueColumns(v.N)
 		e.values.Store(values)
 	}
 	if d := e.decoded.Load(); d != nil { // and not from what it was made of again
-		return e.surveyRange(d, 0, v.N, nil, values)
+		return e.surveyRange(0, v.N, values, func(i int32) (call, error) { return d.at(i), nil })
 	}
 	if len(v.KeyName) <= 1 {
-		return e.surveyRange(e.from, 0, v.N, nil, values)
+		lent := e.from.newVariables()
+		return e.surveyRange(0, v.N, values, func(i int32) (call, error) {
+			known, err := e.from.decode(i, lent)
+			return lent.answered(known), err
+		})
 	}
-	kept := newDecoded[In, Out](v.N)
+	kept := e.from.newRows(v.N)
 	e.row = rowsByKey(v)
 	defer e.decoded.Store(kept)
-	return sumInParallel(v.N, func(lo, hi int) (int, error) { return e.surveyRange(e.from, lo, hi, kept, nil) })
+	keep := func(i int32) (c call, err error) {
+		row := e.row[i]
+		c = kept.slots(row)
+		kept.known[row], err = e.from.decode(i, c)
+		return c.answered(kept.known[row]), err
+	}
+	return sumInParallel(v.N, func(lo, hi int) (int, error) { return e.surveyRange(lo, hi, nil, keep) })
 }
 
-// surveyRange is survey for the positions in [lo, hi). kept and values may be nil.
-func (e *erased[S, In, Out]) surveyRange(from Operations[In, Out], lo, hi int, kept *Decoded[In, Out], values *valueColumns) (constrained int, err error) {
+// surveyRange is survey for the positions in [lo, hi), which it gets from get. values
+// may be nil.
+func (e *erased) surveyRange(lo, hi int, values *valueColumns, get func(i int32) (call, error)) (constrained int, err error) {
 	v, i := e.whole, int32(lo)
 	defer e.failed(&i, &err)
-	var l lent[In, Out]
 	for ; i < int32(hi); i++ {
-		known, err := from.Decode(i, &l.in, &l.out)
+		c, err := get(i)
 		if err != nil {
 			return 0, err
 		}
-		var out *Out
-		if known {
+		if c.out != nil {
 			constrained++
-			out = &l.out
 		}
-		if e.model.ReadOnly != nil {
-			readOnly := e.model.ReadOnly(l.in, out)
+		if e.model.readOnly != nil {
+			readOnly := e.model.readOnly(c)
 			v.Read[i], v.Idle[i] = readOnly && !v.Info[i], readOnly && v.Info[i]
 		}
-		if kept != nil {
-			row := e.row[i]
-			kept.In[row], kept.Out[row], kept.Known[row] = l.in, l.out, known
-		}
 		if values != nil {
-			values.note(i, e.model.Values(l.in, out), v.Read != nil && v.Read[i], known)
+			values.note(i, e.model.values(c), v.Read != nil && v.Read[i], c.out != nil)
 		}
 	}
 	return constrained, nil

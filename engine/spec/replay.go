@@ -9,29 +9,27 @@ type Replayer interface {
 	Replay(order []int32) int
 }
 
+// replaying is the Machine of a model that has a fast path.
+type replaying struct{ *machine }
+
 // Replay implements Replayer.
-func (t *typed[S, In, Out]) Replay(order []int32) int {
+func (t replaying) Replay(order []int32) int {
 	if len(order) == 0 {
 		return 0
 	}
-	s := t.initial(t.view.Key[order[0]])
-	cur := order[0]
-	defer t.blameLast(&cur)
-	for i, op := range order {
-		cur = op
-		next, ok := t.stepFrom(s, op)
-		if !ok {
-			return i
-		}
-		s = next
-	}
-	return len(order)
+	t.restart(t.view.Key[order[0]])
+	return t.perform(order, func() bool { return false })
 }
 
-// blameLast is blame for many operations, of which cur is the last that was
-// performed.
-func (t *typed[S, In, Out]) blameLast(cur *int32) {
-	if r := recover(); r != nil {
-		panic(blamed(*cur, r))
+// perform goes through an order from the state of the cursor, and returns how many
+// operations were legal until stop said so.
+func (t *machine) perform(order []int32, stop func() bool) int {
+	var cur int32
+	defer t.blameLast(&cur)
+	for i, op := range order {
+		if cur = op; !t.advance(op) || i&0x3f == 0x3f && stop() {
+			return i
+		}
 	}
+	return len(order)
 }

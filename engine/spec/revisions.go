@@ -98,16 +98,11 @@ func RevisionsOf(m Machine, key int32) *Revised {
 	return nil
 }
 
-func (t *typed[S, In, Out]) revised(key int32) *Revised {
-	d := t.model.Revisions
-	if d == nil || t.model.changedSince(d.of) || d.Start == nil || d.Cases == nil {
+func (t *machine) revised(key int32) *Revised {
+	if t.model.cases == nil {
 		return nil
 	}
-	r := &Revised{Name: d.Name, Cases: func(op int32) []Case {
-		defer t.blame(op)
-		in, out := t.call(op)
-		return d.Cases(*in, out)
-	}}
-	r.Start, r.Keys = d.Start(t.states.State(t.Init(key)))
+	r := &Revised{Name: t.model.revisions.Name, Cases: func(op int32) []Case { return ask(t, op, t.model.cases) }}
+	r.Start, r.Keys = t.model.revisions.Start(t.load(t.Init(key)))
 	return r
 }

@@ -21,8 +21,9 @@ type ValueUse struct {
 	Demanding, Writing bool // Demands, and Writes, is set
 }
 
-// tokenTable numbers the values of a register-like model.
-type tokenTable struct {
+// tokened is the Machine of a register-like model, and numbers its values.
+type tokened struct {
+	replaying
 	numbers numbering
 	held    []int32 // by state, plus one; 0: not asked yet
 	tokens  []any   // by number; nil until Text is called
@@ -30,7 +31,7 @@ type tokenTable struct {
 	writes  []int32 // the same
 }
 
-func (k *typed[S, In, Out]) number(what any, ok bool) int32 {
+func (k *tokened) number(what any, ok bool) int32 {
 	if !ok {
 		return -1
 	}
@@ -42,7 +43,7 @@ func (k *typed[S, In, Out]) number(what any, ok bool) int32 {
 }
 
 // numberValue is number without a box around what has a number already.
-func (k *typed[S, In, Out]) numberValue(v history.Value, ok bool) int32 {
+func (k *tokened) numberValue(v history.Value, ok bool) int32 {
 	if !ok {
 		return -1
 	}
@@ -55,38 +56,34 @@ func (k *typed[S, In, Out]) numberValue(v history.Value, ok bool) int32 {
 
 // Demand implements Tokens: an operation whose output is not known demands
 // nothing.
-func (k *typed[S, In, Out]) Demand(op int32) int32 {
-	in, out := k.call(op)
-	if out == nil {
+func (k *tokened) Demand(op int32) int32 {
+	c := k.call(op)
+	if c.out == nil {
 		return -1
 	}
-	return k.want(op, in, out)
+	return k.want(op, c)
 }
 
 // Want implements Tokens.
-func (k *typed[S, In, Out]) Want(op int32) int32 {
-	in, out := k.call(op)
-	return k.want(op, in, out)
-}
+func (k *tokened) Want(op int32) int32 { return k.want(op, k.call(op)) }
 
-func (k *typed[S, In, Out]) want(op int32, in *In, out *Out) int32 {
+func (k *tokened) want(op int32, c call) int32 {
 	if k.wants == nil {
 		k.wants = make([]int32, k.view.N)
 	}
 	if k.wants[op] == 0 {
-		k.wants[op] = k.number(k.model.Demands(*in, out)) + 2
+		k.wants[op] = k.number(k.model.demands(c)) + 2
 	}
 	return k.wants[op] - 2
 }
 
 // Write implements Tokens.
-func (k *typed[S, In, Out]) Write(op int32) int32 {
+func (k *tokened) Write(op int32) int32 {
 	if k.writes == nil {
 		k.writes = make([]int32, k.view.N)
 	}
 	if k.writes[op] == 0 {
-		in, out := k.call(op)
-		k.writes[op] = k.number(k.model.Writes(*in, out)) + 2
+		k.writes[op] = k.number(k.model.writes(k.call(op))) + 2
 	}
 	return k.writes[op] - 2
 }
@@ -112,7 +109,7 @@ func TokenColumns(t Tokens, v *history.View) (finds, leaves []int32) {
 
 // columns is TokenColumns in one pass, without a call through an interface or a
 // box for each operation.
-func (k *typed[S, In, Out]) columns() (finds, leaves []int32) {
+func (k *tokened) columns() (finds, leaves []int32) {
 	if k.view == k.whole && k.numbers.count == 0 {
 		if c := k.values.Swap(nil); c != nil {
 			k.numbers = c.numbers
@@ -122,15 +119,15 @@ func (k *typed[S, In, Out]) columns() (finds, leaves []int32) {
 	finds, leaves = make([]int32, k.view.N), make([]int32, k.view.N)
 	k.numbers.expect(k.view.N)
 	for op := range int32(k.view.N) {
-		in, out := k.call(op)
-		if k.model.Values != nil {
-			use := k.model.Values(*in, out)
+		c := k.call(op)
+		if k.model.values != nil {
+			use := k.model.values(c)
 			finds[op], leaves[op] = k.numberValue(use.Demands, use.Demanding), k.numberValue(use.Writes, use.Writing)
 		} else {
-			finds[op], leaves[op] = k.number(k.model.Demands(*in, out)), k.number(k.model.Writes(*in, out))
+			finds[op], leaves[op] = k.number(k.model.demands(c)), k.number(k.model.writes(c))
 		}
 		if k.view.Read[op] {
-			if leaves[op] = -1; out == nil {
+			if leaves[op] = -1; c.out == nil {
 				finds[op] = -1
 			}
 		}
@@ -163,52 +160,51 @@ func (c *valueColumns) note(op int32, use ValueUse, read, known bool) {
 }
 
 // Observes implements Tokens: it has a known output that names no demand.
-func (k *typed[S, In, Out]) Observes(op int32) bool {
-	_, out := k.call(op)
-	return out != nil && k.Demand(op) < 0
+func (k *tokened) Observes(op int32) bool {
+	return k.call(op).out != nil && k.Demand(op) < 0
 }
 
 // Avoid implements Avoider.
-func (k *typed[S, In, Out]) Avoid(op int32) int32 {
-	in, out := k.call(op)
-	if k.model.Avoids == nil || out == nil {
+func (k *tokened) Avoid(op int32) int32 {
+	c := k.call(op)
+	if k.model.avoids == nil || c.out == nil {
 		return -1
 	}
-	return k.number(k.model.Avoids(*in, out))
+	return k.number(k.model.avoids(c))
 }
 
 // Held implements Tokens.
-func (k *typed[S, In, Out]) Held(state int32) int32 {
+func (k *tokened) Held(state int32) int32 {
 	for int(state) >= len(k.held) {
 		k.held = append(k.held, 0)
 	}
 	if k.held[state] == 0 {
-		k.held[state] = k.number(k.model.Holds(k.states.State(state)), true) + 1
+		k.held[state] = k.number(k.model.holds(k.load(state)), true) + 1
 	}
 	return k.held[state] - 1
 }
 
+// appending is the Machine of a register-like model with Texts.
+type appending struct{ *tokened }
+
 // Piece implements Appends.
-func (a *typed[S, In, Out]) Piece(op int32) (string, bool) {
-	in, _ := a.call(op)
-	return a.model.Texts.Piece(*in)
-}
+func (a appending) Piece(op int32) (string, bool) { return a.model.texts.Piece(a.call(op).in) }
 
 // Text implements Appends.
-func (a *typed[S, In, Out]) Text(token int32) (string, bool) {
+func (a appending) Text(token int32) (string, bool) {
 	if a.tokens == nil {
 		a.tokens = a.numbers.all()
 	}
-	return a.model.Texts.Text(a.tokens[token])
+	return a.model.texts.Text(a.tokens[token])
 }
 
 // Absent implements Appends.
-func (a *typed[S, In, Out]) Absent() (int32, bool) {
-	nothing := a.model.Texts.Absent
+func (a appending) Absent() (int32, bool) {
+	nothing := a.model.texts.Absent
 	return a.number(nothing, nothing != nil), nothing != nil
 }
 
 // Token implements Appends.
-func (a *typed[S, In, Out]) Token(text string) int32 {
-	return a.number(a.model.Texts.Held(text), true)
+func (a appending) Token(text string) int32 {
+	return a.number(a.model.texts.Held(text), true)
 }

@@ -34,33 +34,17 @@ func (m stepping) Perform(state int32, order []int32, stop func() bool) int {
 	return len(order)
 }
 
-// Try implements Tryer. Most steps lead back to the state that they began in.
-func (t *typed[S, In, Out]) Try(state, op int32) (int32, bool) {
-	defer t.blame(op)
-	s := t.states.State(state)
-	next, ok := t.stepFrom(s, op)
-	switch {
-	case !ok:
-		return -1, false
-	case any(next) == any(s):
-		return state, true
-	}
-	n := t.states.Number(next)
-	t.count = max(t.count, n+1)
-	return n, true
+// trying is the Machine of a model with nothing but a step, on states compared by ==.
+type trying struct{ *machine }
+
+// Try implements Tryer.
+func (t trying) Try(state, op int32) (int32, bool) {
+	next := t.step(state, op)
+	return next, next >= 0
 }
 
 // Perform implements Tryer, and numbers no state.
-func (t *typed[S, In, Out]) Perform(state int32, order []int32, stop func() bool) int {
-	s, cur := t.states.State(state), int32(0)
-	defer t.blameLast(&cur)
-	for i, op := range order {
-		cur = op
-		next, ok := t.stepFrom(s, op)
-		if !ok || i&0x3f == 0x3f && stop() {
-			return i
-		}
-		s = next
-	}
-	return len(order)
+func (t trying) Perform(state int32, order []int32, stop func() bool) int {
+	t.cursor.load(state)
+	return t.perform(order, stop)
 }

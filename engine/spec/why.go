@@ -35,9 +35,7 @@ func NamesAnomalies(m Machine) bool {
 	return ok && t.namesAnomalies()
 }
 
-func (t *typed[S, In, Out]) namesAnomalies() bool {
-	return t.model.NamesAnomalies && t.model.Steps == nil
-}
+func (t *machine) namesAnomalies() bool { return t.model.namesAnomalies && t.model.steps == nil }
 
 func legal(m Machine, state, op int32) bool {
 	if nd, ok := m.(Nondeterministic); ok {
@@ -48,18 +46,17 @@ func legal(m Machine, state, op int32) bool {
 }
 
 // Why implements Explainer.
-func (t *typed[S, In, Out]) Why(state, op int32) string {
+func (t *machine) Why(state, op int32) string {
 	defer t.blame(op)
-	s := t.states.State(state)
-	in, out := t.call(op)
-	if t.model.Why != nil {
-		return t.model.Why(s, *in, out)
+	s, c := t.load(state), t.call(op)
+	if t.model.why != nil {
+		return t.model.why(s, c)
 	}
-	if t.model.Apply == nil || out == nil {
+	if t.model.apply == nil || c.out == nil {
 		return ""
 	}
-	_, want, ok := t.model.Apply(s, *in)
-	v, recorded := any(want).(history.Value)
+	want, ok := t.model.apply(s, c)
+	v, recorded := want.(history.Value)
 	switch {
 	case !ok, recorded && v == history.Absent:
 		return ""
