@@ -37,7 +37,7 @@ func (c *checker) vacuous(v *spec.Verdict) {
 		} else if !c.tested(keep) {
 			p.Kind, p.Reason = spec.Vacuous, c.whyUntested(keep)
 		} else if timeless {
-			p.Kind, p.Reason = spec.Vacuous, c.whyNoRealTime()
+			p.Kind, p.Reason, p.Partly = spec.Vacuous, c.whyNoRealTime(), true
 		}
 	}
 	if len(v.Parts) == 1 { // say it once

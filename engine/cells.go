@@ -35,7 +35,7 @@ func byCells(t Task, graph func() *order.Graph) (part spec.Part) {
 		part.Kind, part.Reason = spec.Unknown, "a pending operation precedes another"
 	}
 	if part.Proof != nil && narrow(g) {
-		part.Proof.Words = "" // a search can tell more
+		part.Proof.Words, part.Proof.Arithmetic = "", false // a search can tell more
 	}
 	if part.Kind == spec.Unknown && part.Reason == "" {
 		part.Reason = "the budget ran out"

@@ -62,19 +62,18 @@ func (c *Case) Explain(ctx context.Context, p *spec.Part) *Anomaly {
 // explainer explains one part. Operations are positions in the scope.
 type explainer struct {
 	*scope
-	c      *Case
-	ctx    context.Context
-	key    string
-	engine string // what decided
-	proof  spec.Proof
-	stuck  int32   // where the search stopped; -1: not known
-	pool   []int32 // the operations of the part
-	work   int     // what is left of maxWork
-	core   core
+	c     *Case
+	ctx   context.Context
+	key   string
+	proof spec.Proof
+	stuck int32   // where the search stopped; -1: not known
+	pool  []int32 // the operations of the part
+	work  int     // what is left of maxWork
+	core  core
 }
 
 func (c *Case) newExplainer(ctx context.Context, p *spec.Part) *explainer {
-	e := &explainer{c: c, ctx: ctx, key: cmp.Or(p.Key, p.Culprit), engine: p.Engine, stuck: -1, work: maxWork}
+	e := &explainer{c: c, ctx: ctx, key: cmp.Or(p.Key, p.Culprit), stuck: -1, work: maxWork}
 	e.pool = c.ofOneModel(c.partOps(e.key, p.Ops), p)
 	if c.Finds != nil && slices.Contains(c.Subject.View.KeyName, "") {
 		e.pool = c.Subject.View.Positions() // an operation without a key may concern any
@@ -133,11 +132,11 @@ func (e *explainer) tell() (s *story) {
 		}
 	}()
 	switch {
-	case e.c.Finds != nil:
+	case e.c.Finds != nil && e.proof.Finding != nil:
 		return e.finding()
 	case e.proof.Kind == spec.ProofHints || e.proof.Kind == spec.ProofCycle:
 		return e.contradiction()
-	case e.engine == "revisions" && e.proof.Words != "":
+	case e.proof.Finding != nil:
 		return e.misnumbered()
 	}
 	if s = e.transactions(); s != nil {

@@ -44,8 +44,8 @@ func (r *replay) named() *story {
 		}
 		return same
 	})
-	name, reason, _ := strings.Cut(why, ": ")
-	if reason == "" { // the budget ran out
+	name, reason, _ := strings.Cut(why, ": ") // the form that Model.NamesAnomalies promises
+	if reason == "" {                         // the budget ran out
 		return e.unnamed()
 	}
 	s := e.newStory(Name(name), r.x, e.shown(e.core.seeds)...)

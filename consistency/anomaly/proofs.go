@@ -3,7 +3,6 @@ package anomaly
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"pinyon/engine/spec"
 )
@@ -49,22 +48,23 @@ func (e *explainer) contradiction() (s *story) {
 // findingNames are the anomalies that analyses have shorter names for.
 var findingNames = map[string]Name{"lost": LostElement, "duplicated": DuplicateElement, "unexpected": "unexpected element"}
 
-// finding tells the first finding of an analysis, whose Words are lines of
-// "name: text".
+// maxFinding is the length at which the text of a finding is cut.
+const maxFinding = 1000
+
+// finding tells the first finding of an analysis.
 func (e *explainer) finding() *story {
-	name, text, _ := strings.Cut(firstLine(e.proof.Words), ": ")
-	seeds := e.core.seeds
+	f, seeds := e.proof.Finding, e.core.seeds
 	support, failed := e.involved()
 	e.grow(e.pool, func(more []int32) (core, bool) {
 		c := core{ops: union(seeds, support, more), seeds: seeds}
 		e.work -= checkWork + 20*len(c.ops) // its results are long lists
 		return c, e.c.Finds(e.key, union(e.indexes(c.ops), failed))
 	})
-	s := e.tellWords(cmp.Or(findingNames[name], Name(name)), e.shown(seeds), text+".")
-	if name == "aborted read" && failed != nil && e.c.revive() != nil {
+	s := e.tellWords(cmp.Or(findingNames[f.Name], Name(f.Name)), e.shown(seeds), firstLine(Clip(f.Text, maxFinding))+".")
+	if f.Name == "aborted read" && failed != nil && e.c.revive() != nil {
 		s.showFailed(failed[0])
 	}
-	if strings.Contains(e.proof.Words, "\n") {
+	if f.Others > 0 {
 		s.context = []string{"This is the first of several findings (-v lists them)."}
 	}
 	return s

@@ -1,16 +1,12 @@
 package anomaly
 
-import (
-	"slices"
-	"strings"
-)
+import "slices"
 
-// misnumbered tells a violation that the engine derived from revisions, whose
-// Words are "name: text". A revision counts every write before it, so no search
-// would make the core small; the story shows the operations that the engine named.
+// misnumbered tells a violation that the engine derived from revisions. A revision counts
+// every write before it, so no search would make the core small; the story shows the
+// operations that the engine named.
 func (e *explainer) misnumbered() *story {
-	name, text, _ := strings.Cut(e.proof.Words, ": ")
-	named := union(e.proof.Ops)
+	f, named := e.proof.Finding, union(e.proof.Ops)
 	e.widen(named, e.pool, func(more []int32) bool {
 		c := e.cut(e.closure(union(named, more)))
 		if !e.violates(c) {
@@ -21,5 +17,5 @@ func (e *explainer) misnumbered() *story {
 	})
 	e.supportOracles()
 	e.core.seeds = named
-	return e.tellWords(Name(name), slices.SortedFunc(slices.Values(named), e.byCall), sentence(text))
+	return e.tellWords(Name(f.Name), slices.SortedFunc(slices.Values(named), e.byCall), sentence(f.Text))
 }

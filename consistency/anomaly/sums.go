@@ -10,7 +10,7 @@ import (
 // sums fits reads of numbers that the engine refuted by arithmetic. They depend on
 // all earlier updates, so it gives the engine's sentence in place of those.
 func (e *explainer) sums() *story {
-	if e.proof.Kind != spec.ProofExhausted || e.proof.Words == "" || len(e.core.ops) <= MaxOps {
+	if !e.proof.Arithmetic || len(e.core.ops) <= MaxOps {
 		return nil
 	}
 	ops := e.returns(e.proof.Ops)

@@ -39,7 +39,7 @@ func (sc *scope) newTransactions(c *Case, m spec.Machine) *txn.History {
 // that its transactions have.
 func (c *Case) ofOneModel(ops []int32, p *spec.Part) []int32 {
 	s := c.Subject
-	if s.Groups == nil || len(ops) < s.View.N || p.Engine != "transactions" || p.Proof == nil || len(p.Proof.Ops) == 0 {
+	if s.Groups == nil || len(ops) < s.View.N || p.Proof == nil || !p.Proof.Dependencies || len(p.Proof.Ops) == 0 {
 		return ops
 	}
 	for _, g := range s.Groups(s.View) {
@@ -136,7 +136,7 @@ func (e *explainer) transactions() *story {
 	if s := e.txnCycle(); s != nil {
 		return s
 	}
-	if e.txns.Partial && e.txns.Strength == txn.Serializable && e.engine != "transactions" {
+	if e.txns.Partial && e.txns.Strength == txn.Serializable && !e.proof.Dependencies {
 		e.scope = e.scope.withoutTransactions() // a search decided, so the other patterns apply
 		return nil
 	}

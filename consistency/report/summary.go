@@ -22,7 +22,7 @@ func Summary(v *spec.Verdict) string {
 func summary(v *spec.Verdict) string {
 	var of [spec.Vacuous + 1]int
 	var reason string
-	skipped := 0
+	skipped, partly := 0, false
 	for i := range v.Parts {
 		p := &v.Parts[i]
 		if p.Skipped {
@@ -31,7 +31,7 @@ func summary(v *spec.Verdict) string {
 		}
 		of[p.Kind]++
 		if p.Kind == v.Kind && reason == "" {
-			reason = p.Reason
+			reason, partly = p.Reason, p.Partly
 			if len(v.Parts) > 1 {
 				reason = fmt.Sprintf("%s: %s", name(v, p), reason)
 				if v.Kind == spec.Vacuous && p.Key != "" {
@@ -57,7 +57,7 @@ func summary(v *spec.Verdict) string {
 		return fmt.Sprintf("%s: %s of %s undecided; %s", s, number(of[spec.Unknown]), counted(n, "key", "keys"), reason)
 	case v.Kind == spec.Vacuous && v.Unmet != nil:
 		return s + ": " + strings.Join(v.Unmet, "; ")
-	case v.Kind == spec.Vacuous && strings.Contains(reason, " was not tested: "): // only a part of the claim
+	case v.Kind == spec.Vacuous && partly:
 		return s + ": " + reason
 	case v.Kind == spec.Vacuous:
 		return s + ": nothing was tested: " + cmp.Or(reason, "no operation completed")

@@ -11,15 +11,15 @@ type Pattern string
 // before in the order of one process.
 const (
 	ThinAirRead     Pattern = "ThinAirRead"     // x: nothing can have written what it saw
-	CyclicCO        Pattern = "CyclicCO"        // a circle of sessions and of what was seen
+	CyclicCO        Pattern = "CyclicCO"        // a cycle of sessions and of what was seen
 	WriteCOInitRead Pattern = "WriteCOInitRead" // w, x: w is before x, which saw the initial value
 	WriteCORead     Pattern = "WriteCORead"     // w1, w2, x: x saw w1, which is before w2, which is before x
-	CyclicCF        Pattern = "CyclicCF"        // a circle of causality and of conflicts of writes
+	CyclicCF        Pattern = "CyclicCF"        // a cycle of causality and of conflicts of writes
 	WriteHBInitRead Pattern = "WriteHBInitRead" // w, x, as WriteCOInitRead in the order of one process
-	CyclicHB        Pattern = "CyclicHB"        // a circle of what must come before in the order of one process
+	CyclicHB        Pattern = "CyclicHB"        // a cycle of what must come before in the order of one process
 	ForgottenWrite  Pattern = "ForgottenWrite"  // w, x or w, y, x: x saw the initial value and must have seen w (as y did)
 	StaleRead       Pattern = "StaleRead"       // w, x: no write that x may have seen is left by real time; w overwrote the last
-	CyclicWrites    Pattern = "CyclicWrites"    // a circle in what the order of all writes must keep
+	CyclicWrites    Pattern = "CyclicWrites"    // a cycle in what the order of all writes must keep
 )
 
 // StepKind says why one operation must come before another.

@@ -77,6 +77,7 @@ type Part struct {
 	Tried   string // a fast path that did not decide, and why; "" where none knows the object
 	States  int64  // configurations visited
 	Reason  string // why unknown or vacuous; "" otherwise
+	Partly  bool   // vacuous: the rest of the level holds, and Reason says what was not tested
 	Budget  string // unknown: "states", "time", "memory", or "cancelled"
 	Placed  int    // unknown: most operations placed
 	Culprit string // violation of the whole that one key's operations show alone: the key
@@ -154,7 +155,7 @@ type ProofKind string
 // The kinds of proof. A cycle needs no model; Exhausted is a search's word, at
 // levels without a single order together with how one of its tries failed.
 const (
-	ProofCycle     ProofKind = "cycle"     // hard edges that form a circle
+	ProofCycle     ProofKind = "cycle"     // hard edges that form a cycle
 	ProofExhausted ProofKind = "exhausted" // every order was tried
 	ProofCore      ProofKind = "core"      // a few operations that are impossible by themselves
 	ProofPattern   ProofKind = "pattern"   // operations in a relation that the level forbids; see Words
@@ -166,7 +167,7 @@ type Proof struct {
 	Kind  ProofKind
 	Cycle []Edge
 	Ops   []int32 // of a pattern, a core or contradicting hints
-	Words string  // what the pattern is, of its operations in order; what contradicts what
+	Words string  // for people only: what the pattern is, of its operations in order; what contradicts what
 	// Name is the pattern, and Steps are what it rests on, each one on those
 	// before it; empty for the findings of an analysis.
 	Name  Pattern
@@ -179,6 +180,20 @@ type Proof struct {
 	// Transactions says that Ops are transactions that violate the level even if all
 	// that they read from others is ignored.
 	Transactions bool
+	// Dependencies says that the violation lies in the dependencies between
+	// transactions, and Arithmetic that Ops read numbers which do not add up.
+	Dependencies, Arithmetic bool
+	// Finding is set if the decider has named the violation itself.
+	Finding *Finding
+}
+
+// Finding is a violation that a decider names and describes, without an order to show.
+type Finding struct {
+	Name   string // of the anomaly: "stale read"
+	Text   string // a clause about the operations of the proof
+	Others int    // further findings in the same part
+
+	_ struct{}
 }
 
 // Translate puts other positions in place of all operations of p, as that of a

@@ -23,7 +23,7 @@ type Anomaly struct {
 // proof returns the evidence for a verifier, which knows nothing of the other
 // transactions.
 func (p Problem) proof(h *History, a *Anomaly) *spec.Proof {
-	proof := &spec.Proof{Kind: spec.ProofExhausted, Ops: a.Txns, Transactions: a.Alone && !p.sharesElements(h, a.Txns)}
+	proof := &spec.Proof{Kind: spec.ProofExhausted, Ops: a.Txns, Dependencies: true, Transactions: a.Alone && !p.sharesElements(h, a.Txns)}
 	hinted := slices.ContainsFunc(p.Rules.Hard, func(s order.Source) bool { return s.Hint })
 	for _, x := range a.Txns {
 		for _, w := range h.Writes[x] {

@@ -255,14 +255,14 @@ func (p Problem) addUp(strength Strength) spec.Part {
 	i := slices.IndexFunc(h.Flaws, func(f Flaw) bool { return f.Kind == Unwritten })
 	switch {
 	case i >= 0 && p.Strength >= ReadCommitted:
-		part.Proof.Ops = []int32{h.Flaws[i].Txn}
+		part.Proof.Ops, part.Proof.Arithmetic = []int32{h.Flaws[i].Txn}, true
 		part.Proof.Words = "a read of key " + h.Cells[h.Flaws[i].Cell].Key.Label() + " has a value that the transactions which may have committed do not add up to"
 	case p.Strength < strength:
 		part.Kind = spec.Unknown
 	case h.Flaws != nil:
 		part.Proof.Ops = []int32{h.Flaws[0].Txn}
 	default:
-		part.Proof.Ops = slices.Concat(o.suspects(1)...)
+		part.Proof.Ops, part.Proof.Arithmetic = slices.Concat(o.suspects(1)...), true
 		part.Proof.Words = "whichever additions each read saw, no order that the level allows gives these values"
 	}
 	return part

@@ -85,7 +85,7 @@ func (p Problem) search() (h *History, o outcome, part spec.Part) {
 			part.Witness = part.Witness[:n-1]
 		}
 	case spec.Violation:
-		part.Proof = &spec.Proof{Kind: spec.ProofExhausted}
+		part.Proof = &spec.Proof{Kind: spec.ProofExhausted, Dependencies: true}
 	}
 	return h, o, part
 }

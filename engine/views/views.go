@@ -133,7 +133,7 @@ func (w view) decide(p Problem, sources []order.Source, keep []int32, process in
 // better is the proof by steps where there is one, and otherwise what the search
 // says.
 func better(steps, search *spec.Proof) *spec.Proof {
-	if isPattern(steps) || search == nil || search.Words == "" {
+	if isPattern(steps) || search == nil || search.Kind != spec.ProofPattern {
 		return steps
 	}
 	search.Kind = spec.ProofExhausted

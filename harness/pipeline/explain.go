@@ -79,16 +79,21 @@ func revived[In, Out any](op history.Op[In, Out]) *history.Op[In, Out] {
 }
 
 // analysisRecording lets an explanation run the analysis on parts of h. It gives
-// the violations of v the operations of their first finding.
+// the violations of v their first finding, with its operations.
 func analysisRecording(h *history.Raw, a models.Analysis, whole *models.Result, s *spec.Subject, v *spec.Verdict) anomaly.Recording {
-	first, known := map[string]models.Finding{}, map[string]bool{}
+	first, known, bad := map[string]models.Finding{}, map[string]bool{}, map[string]int{}
 	for _, f := range slices.Backward(whole.Findings) {
 		if f.Bad {
 			first[f.Key], known[f.Text] = f, true
+			bad[f.Key]++
 		}
 	}
 	for _, p := range v.Parts {
-		for _, i := range first[p.Key].Ops {
+		f := first[p.Key]
+		if p.Proof != nil {
+			p.Proof.Finding = &spec.Finding{Name: f.Name, Text: f.Text, Others: bad[p.Key] - 1}
+		}
+		for _, i := range f.Ops {
 			if x, ok := slices.BinarySearch(s.View.Ops, int32(i)); ok {
 				p.Proof.Ops = append(p.Proof.Ops, int32(x))
 			}

@@ -67,7 +67,8 @@ const (
 func refute(name string, ops []int32, format string, args ...any) *spec.Proof {
 	ops = slices.Compact(slices.Sorted(slices.Values(ops)))
 	ops = slices.DeleteFunc(ops, func(x int32) bool { return x == none })
-	return &spec.Proof{Kind: spec.ProofPattern, Ops: ops, Words: name + ": " + fmt.Sprintf(format, args...)}
+	text := fmt.Sprintf(format, args...)
+	return &spec.Proof{Kind: spec.ProofPattern, Ops: ops, Words: name + ": " + text, Finding: &spec.Finding{Name: name, Text: text}}
 }
 
 // at writes a revision.

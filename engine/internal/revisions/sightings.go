@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"sort"
-	"strings"
 
 	"pinyon/engine/spec"
 )
@@ -50,7 +49,7 @@ func (s *store) sight() *spec.Proof {
 	var unnamed *spec.Proof // another key may show more clearly what went wrong
 	for k := range s.keys {
 		p := s.merge(&s.keys[k])
-		if p != nil && !strings.HasPrefix(p.Words, impossible) {
+		if p != nil && p.Finding.Name != impossible {
 			return p
 		}
 		unnamed = cmp.Or(unnamed, p)
