@@ -6,6 +6,7 @@ import (
 	"sort"
 	"time"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -113,12 +114,12 @@ func (g *missingSets) Steps(state, op int32) []int32 {
 
 // byClock counts on one clock: of the writes of a group, sorted by their Out,
 // a prefix precedes a read, and a tree of sums knows how many of a prefix are
-// placed (Fenwick, 1994).
+// placed.
 type byClock struct {
-	group  []int32   // by operation
-	place  []int32   // by write: its place among those of its group, from 1; 0: no write
-	prefix []int32   // by read: how many writes of its group precede it
-	sums   [][]int32 // by group
+	group  []int32     // by operation
+	place  []int32     // by write: its place among those of its group, from 1; 0: no write
+	prefix []int32     // by read: how many writes of its group precede it
+	sums   []algo.Sums // by group
 }
 
 func clockCounter(v *history.View, c *order.Clock) *byClock {
@@ -134,12 +135,12 @@ func clockCounter(v *history.View, c *order.Clock) *byClock {
 			lists[b.group[x]] = append(lists[b.group[x]], x)
 		}
 	}
-	for g, list := range lists {
+	for _, list := range lists {
 		slices.SortStableFunc(list, func(x, y int32) int { return cmp.Compare(c.Out[x], c.Out[y]) })
 		for i, x := range list {
 			b.place[x] = int32(i + 1)
 		}
-		b.sums = append(b.sums, make([]int32, len(lists[g])+1))
+		b.sums = append(b.sums, make(algo.Sums, len(list)))
 	}
 	for x := range int32(v.N) {
 		list := lists[b.group[x]]
@@ -160,18 +161,14 @@ func (b *byClock) Placed(op int32)   { b.add(op, 1) }
 func (b *byClock) Unplaced(op int32) { b.add(op, -1) }
 
 func (b *byClock) add(op, n int32) {
-	s := b.sums[b.group[op]]
-	for i := b.place[op]; i > 0 && int(i) < len(s); i += i & -i {
-		s[i] += n
+	if i := b.place[op]; i > 0 {
+		b.sums[b.group[op]].Add(int(i)-1, n)
 	}
 }
 
 func (b *byClock) missed(read int32) int {
-	placed, s := int32(0), b.sums[b.group[read]]
-	for i := b.prefix[read]; i > 0; i -= i & -i {
-		placed += s[i]
-	}
-	return int(b.prefix[read] - placed)
+	n := b.prefix[read]
+	return int(n - b.sums[b.group[read]].Below(int(n)))
 }
 
 // byPairs counts where real time is more than one clock: it keeps for each read

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -265,46 +266,22 @@ type question struct {
 }
 
 // count answers questions by a sweep: updates enter in the order of their ends,
-// and a tree of sums by begin (Fenwick, "A New Data Structure for Cumulative
-// Frequency Tables", 1994) tells how many of those entered begin late enough.
+// and a tree of sums by begin tells how many of those entered begin late enough.
 func (k *keyUpdates) count(questions []question) []int32 {
 	if len(questions) == 0 {
 		return nil
 	}
-	asked, entering := make([]int, len(questions)), make([]int, len(k.sure))
-	for i := range asked {
-		asked[i] = i
-	}
-	for i := range entering {
-		entering[i] = i
-	}
-	slices.SortFunc(asked, func(a, b int) int { return cmp.Compare(questions[a].before, questions[b].before) })
-	slices.SortFunc(entering, func(a, b int) int { return cmp.Compare(k.sure[a].end, k.sure[b].end) })
-	sums := make(fenwick, len(k.sure)+1)
+	asked, entering := algo.Identity(len(questions)), algo.Identity(len(k.sure))
+	slices.SortFunc(asked, func(a, b int32) int { return cmp.Compare(questions[a].before, questions[b].before) })
+	slices.SortFunc(entering, func(a, b int32) int { return cmp.Compare(k.sure[a].end, k.sure[b].end) })
+	sums := make(algo.Sums, len(k.sure))
 	counts, entered := make([]int32, len(questions)), 0
 	for _, i := range asked {
 		q := questions[i]
 		for ; entered < len(entering) && k.sure[entering[entered]].end < q.before; entered++ {
-			sums.add(entering[entered])
+			sums.Add(int(entering[entered]), 1)
 		}
-		counts[i] = int32(entered) - sums.below(k.late(q.after))
+		counts[i] = int32(entered) - sums.Below(k.late(q.after))
 	}
 	return counts
-}
-
-// fenwick is a tree of sums over 0..len-2.
-type fenwick []int32
-
-func (f fenwick) add(i int) {
-	for i++; i < len(f); i += i & -i {
-		f[i]++
-	}
-}
-
-// below is the sum over 0..n-1.
-func (f fenwick) below(n int) (sum int32) {
-	for ; n > 0; n -= n & -n {
-		sum += f[n]
-	}
-	return sum
 }

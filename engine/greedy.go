@@ -3,6 +3,7 @@ package engine
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 )
 
@@ -21,16 +22,16 @@ type greedy struct {
 	placed  []bool
 	state   int32
 	steps   []choice
-	byIn    []int32 // answered operations
-	byOut   []int32 // the same
-	from    int     // the first so many of byIn are placed
-	called  int     // and so many were called by now
-	gone    int     // the first so many of byOut are placed
-	seekers lists   // by state: answered operations that must find it, by in
-	sought  []int32 // by state: so many of them were called by now
-	givers  lists   // by state: answered updates that leave it, by in
-	given   []int32 // by state: the first so many of them are placed
-	until   []int64 // by answered update: the least out of what is called after its return
+	byIn    []int32    // answered operations
+	byOut   []int32    // the same
+	from    int        // the first so many of byIn are placed
+	called  int        // and so many were called by now
+	gone    int        // the first so many of byOut are placed
+	seekers algo.Lists // by state: answered operations that must find it, by in
+	sought  []int32    // by state: so many of them were called by now
+	givers  algo.Lists // by state: answered updates that leave it, by in
+	given   []int32    // by state: the first so many of them are placed
+	until   []int64    // by answered update: the least out of what is called after its return
 	changes int64
 	looks   int // that are left
 	backs   int // that are left
@@ -64,13 +65,13 @@ func newGreedy(f *inferred, stop func() bool) *greedy {
 	order.SortBy(g.byIn, f.in)
 	order.SortBy(g.byOut, f.out)
 	g.sought, g.given = make([]int32, states+1), make([]int32, states+1)
-	g.seekers = listed(g.byIn, int(states)+1, func(x int32) int32 {
+	g.seekers = algo.Group(int(states)+1, g.byIn, func(x int32) int32 {
 		if f.seeks(x) {
 			return f.role[x].from
 		}
 		return -1
 	})
-	g.givers = listed(f.known, int(states)+1, func(x int32) int32 { return f.role[x].to })
+	g.givers = algo.Group(int(states)+1, f.known, func(x int32) int32 { return f.role[x].to })
 	g.overwritten()
 	return g
 }
@@ -171,7 +172,7 @@ func (g *greedy) unplace(x int32) {
 	}
 	if g.updates(x) {
 		to := g.role[x].to
-		for list := g.givers.of(to); g.given[to] > 0 && g.in[list[g.given[to]-1]] >= g.in[x]; {
+		for list := g.givers.Of(to); g.given[to] > 0 && g.in[list[g.given[to]-1]] >= g.in[x]; {
 			g.given[to]--
 		}
 	}
@@ -286,7 +287,7 @@ func (g *greedy) leaving(wanted func(to int32) bool) int32 {
 // where next comes next.
 func (g *greedy) spare(x, next int32) bool {
 	to := g.role[x].to
-	for _, r := range g.seekers.of(to)[g.sought[to]:] {
+	for _, r := range g.seekers.Of(to)[g.sought[to]:] {
 		if g.looks--; g.in[r] > g.until[x] {
 			break
 		}
@@ -300,7 +301,7 @@ func (g *greedy) spare(x, next int32) bool {
 // another reports whether r may find what another update leaves that is left.
 func (g *greedy) another(r, x, next int32) bool {
 	to := g.role[x].to
-	list := g.givers.of(to)
+	list := g.givers.Of(to)
 	for int(g.given[to]) < len(list) && g.placed[list[g.given[to]]] {
 		g.given[to]++
 	}

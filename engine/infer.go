@@ -3,6 +3,7 @@ package engine
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/paths"
@@ -165,14 +166,14 @@ func (f *inferred) found(x int32) []int32 {
 	f.states = f.states[:0]
 	f.lists++
 	since := int64(order.InNever)
-	if f.over = countLess(f.outs, f.over, f.in[x]); f.over > 0 {
+	if f.over = algo.CountLess(f.outs, f.over, f.in[x]); f.over > 0 {
 		since = f.latest[f.over-1]
 	} else {
 		f.add(f.initial)
 	}
 	called := len(f.ins)
 	if f.out[x] != order.OutNever {
-		f.called = countLess(f.ins, f.called, f.out[x]+1)
+		f.called = algo.CountLess(f.ins, f.called, f.out[x]+1)
 		called = f.called
 	}
 	for i := called - 1; i >= 0 && f.longest[i] >= since; i-- {

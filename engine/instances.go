@@ -1,9 +1,9 @@
 package engine
 
 import (
-	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -18,46 +18,15 @@ type instances struct {
 	*pins
 	in, out  []int64
 	optional []bool
-	sources  lists     // by operation that must find a value: answered updates that it may have read from
-	readers  lists     // by answered update: the operations that may have read from it
-	start    []int32   // operations that may have read the initial value
-	lost     lists     // by cell: updates without an answer that write it, by call
-	avail    []int32   // by operation: sources that are not placed
-	left     []int32   // by update: readers that are not placed
-	may      []int32   // by cell: operations without an answer, not placed, that want it
-	shy      *shyReads // reads that say only which value they did not find
-	hopeless int32     // the first to return of the answered operations that can have read from nothing; -1: none
-}
-
-// lists are lists of operations by number, one after the other.
-type lists struct {
-	all  []int32
-	from []int32 // where each begins, and the last one ends
-}
-
-func (l *lists) of(n int32) []int32 {
-	if l.from == nil {
-		return nil // all are empty
-	}
-	return l.all[l.from[n]:l.from[n+1]]
-}
-
-// listed puts operations, in their order, on the lists that number names;
-// negative: on none.
-func listed(ops []int32, n int, number func(x int32) int32) lists {
-	l := lists{from: make([]int32, n+1)}
-	for _, x := range ops {
-		if k := number(x); k >= 0 {
-			l.from[k]++
-		}
-	}
-	l.open()
-	for _, x := range slices.Backward(ops) {
-		if k := number(x); k >= 0 {
-			l.put(k, x)
-		}
-	}
-	return l
+	sources  algo.Lists // by operation that must find a value: answered updates that it may have read from
+	readers  algo.Lists // by answered update: the operations that may have read from it
+	start    []int32    // operations that may have read the initial value
+	lost     algo.Lists // by cell: updates without an answer that write it, by call
+	avail    []int32    // by operation: sources that are not placed
+	left     []int32    // by update: readers that are not placed
+	may      []int32    // by cell: operations without an answer, not placed, that want it
+	shy      *shyReads  // reads that say only which value they did not find
+	hopeless int32      // the first to return of the answered operations that can have read from nothing; -1: none
 }
 
 // maxSources bounds the lists, for each operation on average.
@@ -97,16 +66,16 @@ func newInstances(p *pins, v *history.View, g *order.Graph, state []int32) *inst
 // take effect. Those for which there is none are reads of no value and stand in
 // no list.
 type shyReads struct {
-	unknown bool    // some do not even say which
-	place   []int32 // by operation: its place in that order, from 1; 0: none; nil: there are none
-	since   []int64 // in that order
-	left    []int32 // sums of those that are not placed (Fenwick, 1994)
+	unknown bool      // some do not even say which
+	place   []int32   // by operation: its place in that order, from 1; 0: none; nil: there are none
+	since   []int64   // in that order
+	left    algo.Sums // in that order: 1 for those that are not placed
 }
 
 // addShy fills shy. overwritten tells, for an operation, since when an update
 // must have been called not to be overwritten before it, and whether the initial
 // value may be there.
-func (k *instances) addShy(v *history.View, byCell *lists, initial int32, overwritten func(x int32) (since int64, atStart bool)) {
+func (k *instances) addShy(v *history.View, byCell *algo.Lists, initial int32, overwritten func(x int32) (since int64, atStart bool)) {
 	k.shy = &shyReads{}
 	avoider, knows := k.tokens.(spec.Avoider)
 	var found []int32
@@ -136,7 +105,7 @@ func (k *instances) addShy(v *history.View, byCell *lists, initial int32, overwr
 		if atStart && c == initial {
 			from[x] = order.InNever
 		}
-		for _, list := range [][]int32{byCell.of(c), k.lost.of(c)} {
+		for _, list := range [][]int32{byCell.Of(c), k.lost.Of(c)} {
 			for _, w := range list {
 				if k.in[w] <= k.out[x] && k.out[w] >= since {
 					from[x] = min(from[x], k.in[w])
@@ -152,7 +121,7 @@ func (k *instances) addShy(v *history.View, byCell *lists, initial int32, overwr
 		return
 	}
 	order.SortBy(found, from)
-	k.shy.place, k.shy.left = make([]int32, v.N), make([]int32, len(found)+1)
+	k.shy.place, k.shy.left = make([]int32, v.N), make(algo.Sums, len(found))
 	for i, x := range found {
 		k.shy.place[x] = int32(i + 1)
 		k.shy.since = append(k.shy.since, from[x])
@@ -161,24 +130,15 @@ func (k *instances) addShy(v *history.View, byCell *lists, initial int32, overwr
 }
 
 func (s *shyReads) add(x, n int32) {
-	if s.place == nil {
-		return
-	}
-	for i := s.place[x]; i > 0 && int(i) < len(s.left); i += i & -i {
-		s.left[i] += n
+	if s.place != nil && s.place[x] > 0 {
+		s.left.Add(int(s.place[x])-1, n)
 	}
 }
 
 // before counts those not placed for which an update called up to t may be the
 // one whose value they did not find.
-func (s *shyReads) before(t int64) (n int32) {
-	if s.place == nil {
-		return 0
-	}
-	for i := sort.Search(len(s.since), func(i int) bool { return s.since[i] > t }); i > 0; i -= i & -i {
-		n += s.left[i]
-	}
-	return n
+func (s *shyReads) before(t int64) int32 {
+	return s.left.Below(sort.Search(len(s.since), func(i int) bool { return s.since[i] > t }))
 }
 
 // link fills the lists. initial is the cell that is held at first.
@@ -208,16 +168,16 @@ func (k *instances) link(v *history.View, initial int32) bool {
 	}
 	over := 0
 	overwritten := func(x int32) (since int64, atStart bool) {
-		if over = countLess(outs, over, k.in[x]); over > 0 {
+		if over = algo.CountLess(outs, over, k.in[x]); over > 0 {
 			return latest[over-1], false
 		}
 		return order.InNever, true
 	}
 	k.addShy(v, &byCell, initial, overwritten)
 	longest := k.longest(&byCell)
-	k.sources = lists{make([]int32, 0, v.N), make([]int32, v.N+1)}
+	k.sources = algo.Lists{All: make([]int32, 0, v.N), From: make([]int32, v.N+1)}
 	for x := range int32(v.N) {
-		k.sources.from[x+1] = int32(len(k.sources.all))
+		k.sources.From[x+1] = int32(len(k.sources.All))
 		c := k.demand[x]
 		if c < 0 {
 			continue
@@ -226,13 +186,13 @@ func (k *instances) link(v *history.View, initial int32) bool {
 		if atStart = atStart && c == initial; atStart {
 			k.start = append(k.start, x)
 		}
-		k.sources.all = k.candidates(k.sources.all, x, byCell.of(c), longest, since)
-		k.sources.from[x+1] = int32(len(k.sources.all))
-		for _, w := range k.sources.of(x) {
+		k.sources.All = k.candidates(k.sources.All, x, byCell.Of(c), longest, since)
+		k.sources.From[x+1] = int32(len(k.sources.All))
+		for _, w := range k.sources.Of(x) {
 			k.left[w]++
 		}
-		k.avail[x] = int32(len(k.sources.of(x)))
-		if len(k.sources.all) > maxSources*v.N+100_000 {
+		k.avail[x] = int32(len(k.sources.Of(x)))
+		if len(k.sources.All) > maxSources*v.N+100_000 {
 			return false
 		}
 		if k.avail[x] == 0 && !atStart && !k.mayBeLost(x, nil) {
@@ -246,48 +206,32 @@ func (k *instances) link(v *history.View, initial int32) bool {
 }
 
 // byCell lists updates by the cell that they write, each list by call.
-func (k *instances) byCell(updates []int32) (l lists) {
-	if len(updates) == 0 {
-		return l
-	}
+func (k *instances) byCell(updates []int32) algo.Lists {
 	order.SortBy(updates, k.in)
-	return listed(updates, len(k.needs), func(x int32) int32 { return k.write[x] })
+	return algo.Group(len(k.needs), updates, func(x int32) int32 { return k.write[x] })
 }
 
 // turnRound fills readers from sources.
 func (k *instances) turnRound() {
-	k.readers.from = make([]int32, len(k.left)+1)
-	copy(k.readers.from, k.left)
-	k.readers.open()
-	for x := int32(len(k.left)) - 1; x >= 0; x-- {
-		for _, w := range k.sources.of(x) {
-			k.readers.put(w, x)
+	readers := algo.NewBuilder(len(k.left))
+	for _, w := range k.sources.All {
+		readers.Count(w)
+	}
+	readers.Allocate()
+	for x := range k.sources.Len() {
+		for _, w := range k.sources.Of(x) {
+			readers.Add(w, x)
 		}
 	}
-}
-
-// open makes room for lists as long as from says; put fills them from the last
-// operation on.
-func (l *lists) open() {
-	end := int32(0)
-	for n, length := range l.from {
-		end += length
-		l.from[n] = end
-	}
-	l.all = make([]int32, end)
-}
-
-func (l *lists) put(n, x int32) {
-	l.from[n]--
-	l.all[l.from[n]] = x
+	k.readers = readers.Lists()
 }
 
 // longest is, by update, the greatest out among those of its cell that were
 // called no later.
-func (k *instances) longest(byCell *lists) []int64 {
+func (k *instances) longest(byCell *algo.Lists) []int64 {
 	most := make([]int64, len(k.out))
 	for c := range int32(len(k.needs)) {
-		list := byCell.of(c)
+		list := byCell.Of(c)
 		for i, w := range list {
 			most[w] = k.out[w]
 			if i > 0 {
@@ -312,7 +256,7 @@ func (k *instances) candidates(found []int32, x int32, list []int32, longest []i
 // mayBeLost reports whether an update without an answer that is not placed may
 // give x its value.
 func (k *instances) mayBeLost(x int32, placed []bool) bool {
-	for _, y := range k.lost.of(k.demand[x]) {
+	for _, y := range k.lost.Of(k.demand[x]) {
 		if k.in[y] > k.out[x] {
 			break
 		}
@@ -325,10 +269,10 @@ func (k *instances) mayBeLost(x int32, placed []bool) bool {
 
 // move tells that x was placed (n = -1) or taken back (n = 1).
 func (k *instances) move(x, n int32) {
-	for _, w := range k.sources.of(x) {
+	for _, w := range k.sources.Of(x) {
 		k.left[w] += n
 	}
-	for _, r := range k.readers.of(x) {
+	for _, r := range k.readers.Of(x) {
 		k.avail[r] += n
 	}
 	if k.optional[x] && k.want[x] >= 0 {
@@ -343,7 +287,7 @@ func (k *instances) move(x, n int32) {
 func (k *instances) overwrites(x, current int32, placed []bool) bool {
 	waiting := k.start
 	if current >= 0 {
-		waiting = k.readers.of(current)
+		waiting = k.readers.Of(current)
 	}
 	for _, r := range waiting {
 		if r != x && !placed[r] && k.avail[r] == 0 && !k.mayBeLost(r, placed) {

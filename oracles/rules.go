@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/oracles/rule"
@@ -348,10 +349,7 @@ func groups(v *history.View, allKeys bool) [][]int32 {
 	if !allKeys {
 		return v.Keys()
 	}
-	all := make([]int32, v.N)
-	for i := range all {
-		all[i] = int32(i)
-	}
+	all := algo.Identity(v.N)
 	return [][]int32{all}
 }
 

@@ -1,8 +1,7 @@
 package gen
 
 import (
-	"container/heap"
-
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -117,38 +116,26 @@ func (s *stack) look(_ *maker, op *call) {
 	}
 }
 
-type priority struct{ held greatest }
+type priority struct{ held algo.Heap } // by the negated element
 
 func (p *priority) change(m *maker, i int32, op *call, happens bool) {
 	v := int64(uint32(i+1) * 2654435761) // each its own, in no order
 	switch {
 	case container(m, op, "insert", "poll", history.Int(v)):
 		if happens {
-			heap.Push(&p.held, v)
+			p.held.Push(-v, 0)
 		}
 	case happens && len(p.held) > 0:
-		op.Out = history.Int(heap.Pop(&p.held).(int64))
+		op.Out = history.Int(-p.held[0].Key)
+		p.held.Pop()
 	}
 }
 
 func (p *priority) look(_ *maker, op *call) {
 	op.F, op.Out = "peek", history.Null
 	if len(p.held) > 0 {
-		op.Out = history.Int(p.held[0])
+		op.Out = history.Int(-p.held[0].Key)
 	}
-}
-
-// greatest is a heap with the greatest element first.
-type greatest []int64
-
-func (g greatest) Len() int           { return len(g) }
-func (g greatest) Less(i, j int) bool { return g[i] > g[j] }
-func (g greatest) Swap(i, j int)      { g[i], g[j] = g[j], g[i] }
-func (g *greatest) Push(x any)        { *g = append(*g, x.(int64)) }
-func (g *greatest) Pop() any {
-	last := (*g)[len(*g)-1]
-	*g = (*g)[:len(*g)-1]
-	return last
 }
 
 // set adds elements and removes and looks for recent ones.

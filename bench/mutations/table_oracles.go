@@ -45,9 +45,7 @@ var oracleRules = []mutation{
 	by("engine/order", "TestIndexes", "Nothing is looked for only where all that follows is too late on a clock that must agree.", indexGo,
 		`if floor >= end || least[floor] >= in[k] {`, `if floor >= end || least[floor]+1 >= in[k] {`),
 	by("engine/order", "TestIndexes", "The bound on a clock is behind the last Out that is low enough.", indexGo,
-		`		end = high
-	}`, `		end = low
-	}`),
+		`int(floor)+1, in[k]))`, `int(floor)+1, in[k])) - 1`),
 	by("engine/order", "TestIndexes", "Clocks that may disagree bound nothing.", formsGo,
 		`newSuffixes(list, clocks[:must])`, `newSuffixes(list, clocks)`),
 	by("engine/order", "TestIndexes", "What stands before the floor is not found.", indexGo,

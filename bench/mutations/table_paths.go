@@ -156,7 +156,7 @@ var pathRules = []mutation{
 	path("Entries of a log at one slot come in any order.", logGo,
 		`if due >= 0 && l.slots.out[due] < l.slots.in[last] {`, `if due >= 0 && l.slots.out[due] <= l.slots.in[last] {`),
 	path("Appends that nobody saw go by their returns.", logGo,
-		`w.open.push(int64(`, `w.open.push(-int64(`),
+		`w.open.Push(int64(`, `w.open.Push(-int64(`),
 	path("An append waits for what must precede it.", logGo,
 		`w.slots.in[w.byIn[w.in]] <= slot; w.in++`, `true; w.in++`),
 	path("An append without an answer fills a position that must be filled.", logGo,

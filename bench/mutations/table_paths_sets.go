@@ -61,20 +61,20 @@ var setPathRules = []mutation{
 		`		if m.there {
 			now = &m.seen`, `		if !m.there {
 			now = &m.seen`),
-	effect("Of several changes the one that is over first comes next.", "engine/paths/heap.go",
-		`a.key < b.key`, `a.key > b.key`),
+	effect("Of several changes the one that is over first comes next.", "engine/algo/heap.go",
+		`a.Key < b.Key`, `a.Key > b.Key`),
 	effect("What must come after an operation that is left waits.", membersPathGo,
 		`m.in[ops[next]] <= m.out[m.byOut[due]]; next++`, `true; next++`),
 	effect("What may come next may come at the same slot.", membersPathGo,
 		`m.in[ops[next]] <= m.out[m.byOut[due]]; next++`, `m.in[ops[next]] < m.out[m.byOut[due]]; next++`),
 	effect("An answered change comes before one without an answer.", membersPathGo,
 		`	if len(*heap) > 0 {
-		return heap.pop()
+		return heap.Pop()
 	}
 	if len(*spare) == 0 {
 		return -1
 	}`, `	if len(*spare) == 0 && len(*heap) > 0 {
-		return heap.pop()
+		return heap.Pop()
 	}
 	if len(*spare) == 0 {
 		return -1
@@ -107,7 +107,7 @@ var setPathRules = []mutation{
 	effect("A counter is read between the adds that it tells of.", countPathGo,
 		`if v <= c.highest && c.from[v] > c.to[v] {`, `if false {`),
 	effect("An add is counted before its return.", countPathGo,
-		`if x = open.pop(); c.out[x] < c.from[v] {`, `if x = open.pop(); false {`),
+		`if x = open.Pop(); c.out[x] < c.from[v] {`, `if x = open.Pop(); false {`),
 	effect("An add is counted after its call.", countPathGo,
 		`c.in[c.adds[next]] <= c.to[v]; next++`, `true; next++`),
 	effect("An add may be counted at the slot of a read.", countPathGo,

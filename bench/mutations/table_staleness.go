@@ -22,7 +22,7 @@ var stalenessRules = []mutation{
 	ages("A read that may have seen an update of unknown effect is not measured.", `case k.unnamed <= r.end[x]:`, `case false:`),
 	ages("An update of unknown effect that comes after the read does not count.", `case k.unnamed <= r.end[x]:`, `case k.unnamed < math.MaxInt64:`),
 	ages("An age in versions counts what ended before the read began.", `k.sure[entering[entered]].end < q.before`, `k.sure[entering[entered]].end <= q.before`),
-	ages("An age in versions counts what began late enough only.", `int32(entered) - sums.below(k.late(q.after))`, `int32(entered)`),
+	ages("An age in versions counts what began late enough only.", `int32(entered) - sums.Below(k.late(q.after))`, `int32(entered)`),
 	ages("A read without an answer is not measured.", `	case r.v.Idle != nil && r.v.Idle[x]:
 		r.ages[x].Sight = Unanswered
 `, ``),

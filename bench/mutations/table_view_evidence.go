@@ -105,7 +105,7 @@ var viewEvidenceRules = []mutation{
 	weakly("TestEvidence", "A proof by choice is no proof.", "engine/views/trace.go",
 		`case s.Why == spec.StepSaw && !r.forced(s.To),`, `case false,`),
 	weakly("TestEvidence", "A step is older than those that rest on it.", "engine/views/trace.go",
-		`		if _, seen := next[from]; seen || i >= limit {`, `		if _, seen := next[from]; seen {`),
+		`if i < limit {`, `if true {`),
 	weakly("TestUnneededUpdates", "An unanswered compare-and-set that nobody needs is left out.", readsFromGo,
 		`case r.v.Info[x] && !wanted[x]:`, `case false:`),
 	weakly("TestEvidence", "An unanswered compare-and-set that somebody needs happened.", readsFromGo,

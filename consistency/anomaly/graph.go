@@ -1,6 +1,10 @@
 package anomaly
 
-import "slices"
+import (
+	"slices"
+
+	"pinyon/engine/algo"
+)
 
 // graph holds what must come before what among a few operations, by tail.
 type graph map[int32][]link
@@ -22,19 +26,17 @@ func (e *explainer) hardGraph(ops []int32) graph {
 }
 
 // path returns a shortest path of at least one link from a to b, or nil.
-func (g graph) path(a, b int32) []link {
-	paths := map[int32][]link{}
-	for queue := []int32{a}; len(queue) > 0; queue = queue[1:] {
-		for _, l := range g[queue[0]] {
-			if l.to == b {
-				return append(paths[l.from], l)
-			}
-			if paths[l.to] == nil && l.to != a {
-				paths[l.to], queue = append(slices.Clip(paths[l.from]), l), append(queue, l.to)
-			}
-		}
+func (g graph) path(a, b int32) (path []link) {
+	for _, arc := range algo.ShortestPath(a, b, g.arcs) {
+		path = append(path, g[arc.From][arc.Label])
 	}
-	return nil
+	return path
+}
+
+func (g graph) arcs(x int32, visit func(y, label int32)) {
+	for i := range g[x] {
+		visit(g[x][i].to, int32(i))
+	}
 }
 
 // shortestCycle returns a shortest cycle that begins at one of ops, or nil.

@@ -6,6 +6,7 @@ import (
 	"sort"
 
 	"pinyon/consistency"
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -139,22 +140,10 @@ func (e *explainer) widen(near, pool []int32, try func(more []int32) bool) bool 
 	return false
 }
 
-// shrink drops runs of ops, long and early ones first, as long as enough reports
-// true (after Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing
-// Input", 2002). Pairs are tried at every offset: an acquire goes with its release.
+// shrink drops runs of ops as long as enough reports true. Pairs are tried at every
+// offset: an acquire goes with its release.
 func (e *explainer) shrink(ops []int32, enough func(ops []int32) bool) {
-	for size := 1 << bits.Len(uint(len(ops))); size > 0; size /= 2 {
-		for at := 0; at < len(ops) && !e.spent(); {
-			switch fewer := slices.Concat(ops[:at], ops[min(len(ops), at+size):]); {
-			case enough(fewer):
-				ops = fewer
-			case size > 2:
-				at += size
-			default:
-				at++
-			}
-		}
-	}
+	algo.Shrinker{Run: 1 << bits.Len(uint(len(ops))), Pairs: true, Stop: e.spent}.Shrink(ops, enough)
 }
 
 // include makes the core hold the operations that a story names.

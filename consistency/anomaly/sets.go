@@ -1,14 +1,14 @@
 package anomaly
 
-import "slices"
+import (
+	"slices"
+
+	"pinyon/engine/algo"
+)
 
 // A set of operations is an ascending slice.
 
-func union(sets ...[]int32) []int32 {
-	all := slices.Concat(sets...)
-	slices.Sort(all)
-	return slices.Compact(all)
-}
+func union(sets ...[]int32) []int32 { return algo.SortedSet(slices.Concat(sets...)) }
 
 // position returns where x is in the set, or -1.
 func position(set []int32, x int32) int32 {

@@ -6,6 +6,8 @@ import (
 	"io"
 	"slices"
 	"strconv"
+
+	"pinyon/engine/algo"
 )
 
 // WriteNative writes h in the native format: the header, then operations in
@@ -72,10 +74,7 @@ func newNativeWriter(h *Raw) (*nativeWriter, error) {
 	if err := nw.unrecorded(); err != nil {
 		return nil, err
 	}
-	nw.order = make([]int32, h.n)
-	for i := range nw.order {
-		nw.order[i] = int32(i)
-	}
+	nw.order = algo.Identity(h.n)
 	slices.SortStableFunc(nw.order, func(a, b int32) int {
 		return cmp.Or(cmp.Compare(nw.clock.invoke(a), nw.clock.invoke(b)), cmp.Compare(h.ID(int(a)), h.ID(int(b))))
 	})

@@ -1,5 +1,7 @@
 package history
 
+import "pinyon/engine/algo"
+
 // Positions are the positions in the View, from 0 on. It must not be changed: it is
 // the column Ops where no operation of the history is missing in the View, as then
 // the two are the same.
@@ -7,11 +9,7 @@ func (v *View) Positions() []int32 {
 	if v.complete() {
 		return v.Ops
 	}
-	p := make([]int32, v.N)
-	for j := range p {
-		p[j] = int32(j)
-	}
-	return p
+	return algo.Identity(v.N)
 }
 
 // complete reports whether Ops is known to be the positions. A copy of the View may

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"pinyon/engine/algo"
 )
 
 // Validate reports the first thing that makes h no history of sequential
@@ -200,10 +202,7 @@ func (c *validator) sessions() error {
 	if c.inTurn() {
 		return nil
 	}
-	order := make([]int32, c.n)
-	for i := range order {
-		order[i] = int32(i)
-	}
+	order := algo.Identity(c.n)
 	slices.SortFunc(order, func(a, b int32) int {
 		p, q := c.process.numberOf(c.process.code[a]), c.process.numberOf(c.process.code[b])
 		if p != q {

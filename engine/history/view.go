@@ -4,6 +4,8 @@ import (
 	"errors"
 	"slices"
 	"strconv"
+
+	"pinyon/engine/algo"
 )
 
 // ErrCannotTell is returned where a level or an oracle asks what a read is and
@@ -246,10 +248,7 @@ func (v *View) Keys() [][]int32 {
 // KeyOrder returns the key codes in the order in which reports name keys: by
 // length and then text for numbers, by text otherwise.
 func (v *View) KeyOrder() []int32 {
-	order := make([]int32, len(v.KeyName))
-	for i := range order {
-		order[i] = int32(i)
-	}
+	order := algo.Identity(len(v.KeyName))
 	slices.SortFunc(order, func(a, b int32) int { return compareKeys(v.KeyName[a], v.KeyName[b]) })
 	return order
 }

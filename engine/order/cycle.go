@@ -1,6 +1,10 @@
 package order
 
-import "slices"
+import (
+	"slices"
+
+	"pinyon/engine/algo"
+)
 
 // Link is one edge of a cycle with the source that says so.
 type Link struct {
@@ -8,14 +12,14 @@ type Link struct {
 	Source   Source
 }
 
-// Cycle looks for a circle of hard edges through a required operation, which
-// no order can obey. It returns nil where there is none, and otherwise a circle
+// Cycle looks for a cycle of hard edges through a required operation, which
+// no order can obey. It returns nil where there is none, and otherwise a cycle
 // that has no shortcut among its own operations. Cycles of optional operations
 // alone only keep those from ever being placed.
 //
 // It places whatever is ready until nothing is (Kahn, 1962, with implicit
 // clocks): what is then left has a predecessor that is left, so walking back
-// must close a circle.
+// must close a cycle.
 func (g *Graph) Cycle() []Link {
 	f := g.NewFrontier()
 	f.placeReady(nil)
@@ -51,23 +55,14 @@ func (f *Frontier) placeReady(each func(x int32)) {
 // walk steps from x to predecessors that are left until one repeats; optional
 // operations count, as order is closed over them.
 func (g *Graph) walk(f *Frontier, x int32) []int32 {
-	seen := map[int32]int{}
-	var path []int32
-	for {
-		if at, ok := seen[x]; ok {
-			circle := slices.Clone(path[at:])
-			slices.Reverse(circle)
-			return circle
-		}
-		seen[x] = len(path)
-		path = append(path, x)
-		x = g.leftBefore(f, x)
-	}
+	cycle := algo.WalkToCycle(x, func(x int32) int32 { return g.leftBefore(f, x) })
+	slices.Reverse(cycle)
+	return cycle
 }
 
 // leftBefore returns an operation that is left and precedes x directly. A
 // required one is preferred; an optional one must itself be held back by a
-// required one, so the walk ends in a circle with a required operation.
+// required one, so the walk ends in a cycle with a required operation.
 func (g *Graph) leftBefore(f *Frontier, x int32) int32 {
 	if a, _, ok := f.Blocker(x); ok {
 		return a
@@ -99,55 +94,40 @@ func (g *Graph) leftBefore(f *Frontier, x int32) int32 {
 	return x
 }
 
-// shorten cuts shortcuts out of a circle: it is the shortest circle among the
+// shorten cuts shortcuts out of a cycle: it is the shortest cycle among the
 // operations of the first that goes through a required one.
-func (g *Graph) shorten(circle []int32) []int32 {
-	best := circle
-	for _, start := range circle {
+func (g *Graph) shorten(cycle []int32) []int32 {
+	best := cycle
+	for _, start := range cycle {
 		if g.Optional[start] {
 			continue
 		}
-		if c := g.shortest(circle, start); c != nil && len(c) < len(best) {
+		if c := g.shortest(cycle, start); c != nil && len(c) < len(best) {
 			best = c
 		}
 	}
 	return best
 }
 
-// shortest finds by breadth-first search the shortest circle through start
-// among ops.
-func (g *Graph) shortest(ops []int32, start int32) []int32 {
-	from := map[int32]int32{}
-	queue := []int32{start}
-	for len(queue) > 0 {
-		a := queue[0]
-		queue = queue[1:]
+// shortest returns a shortest cycle through start among ops, or nil.
+func (g *Graph) shortest(ops []int32, start int32) (cycle []int32) {
+	arcs := func(a int32, visit func(b, label int32)) {
 		for _, b := range ops {
-			if a == b || !g.Precedes(a, b) {
-				continue
-			}
-			if b == start {
-				circle := []int32{a}
-				for a != start {
-					a = from[a]
-					circle = append(circle, a)
-				}
-				slices.Reverse(circle)
-				return circle
-			}
-			if _, ok := from[b]; !ok {
-				from[b] = a
-				queue = append(queue, b)
+			if a != b && g.Precedes(a, b) {
+				visit(b, 0)
 			}
 		}
 	}
-	return nil
+	for _, arc := range algo.ShortestPath(start, start, arcs) {
+		cycle = append(cycle, arc.From)
+	}
+	return cycle
 }
 
-func (g *Graph) links(circle []int32) []Link {
-	links := make([]Link, len(circle))
-	for i, a := range circle {
-		b := circle[(i+1)%len(circle)]
+func (g *Graph) links(cycle []int32) []Link {
+	links := make([]Link, len(cycle))
+	for i, a := range cycle {
+		b := cycle[(i+1)%len(cycle)]
 		s, _ := g.Edge(a, b)
 		links[i] = Link{a, b, s}
 	}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+
+	"pinyon/engine/algo"
 )
 
 // Edges is a relation of explicit edges: To[a] are the operations that a
@@ -24,25 +26,16 @@ const short = 16
 // operations. Pairs of an operation with itself are refused.
 func NewEdges(n int, pairs [][2]int32, reason func(a, b int32) string) (*Edges, error) {
 	e := &Edges{To: make([][]int32, n), Reason: reason, sorted: map[int32][]int32{}}
-	ends := make([]int32, n+1) // of the stretch of each operation
 	for _, p := range pairs {
 		if p[0] == p[1] {
 			return nil, fmt.Errorf("an edge orders operation %d before itself", p[0])
 		}
-		ends[p[0]+1]++
 	}
-	for a := range n {
-		ends[a+1] += ends[a]
-	}
-	all, next := make([]int32, len(pairs)), slices.Clone(ends)
-	for _, p := range pairs {
-		all[next[p[0]]] = p[1]
-		next[p[0]]++
-	}
+	lists := algo.GroupPairs(n, pairs)
 	seen := make([]int32, n) // the last operation, from 1 on, that was found to precede it
 	for a := range int32(n) {
-		to := all[ends[a]:ends[a]:ends[a+1]]
-		for _, b := range all[ends[a]:ends[a+1]] {
+		to := slices.Clip(lists.Of(a))[:0]
+		for _, b := range lists.Of(a) {
 			if seen[b] != a+1 {
 				seen[b] = a + 1
 				to = append(to, b)
@@ -247,10 +240,7 @@ func (c *Components) Why(a, b int32) string {
 // lists (Tarjan, 1972, without recursion).
 func scc(succ [][]int32) (comp []int32, count int) {
 	n := len(succ)
-	t := &tarjan{succ: succ, index: make([]int32, n), low: make([]int32, n), next: make([]int32, n), comp: make([]int32, n)}
-	for i := range t.comp {
-		t.comp[i] = -1
-	}
+	t := &tarjan{succ: succ, index: make([]int32, n), low: make([]int32, n), next: make([]int32, n), comp: slices.Repeat([]int32{-1}, n)}
 	for v := range succ {
 		if t.index[v] == 0 {
 			t.visit(int32(v))

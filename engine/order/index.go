@@ -1,6 +1,11 @@
 package order
 
-import "math"
+import (
+	"math"
+	"slices"
+
+	"pinyon/engine/algo"
+)
 
 // Indexed is a relation that can find the last of a list that precedes an
 // operation without asking each.
@@ -86,28 +91,12 @@ func (o *oneKey) Index(list []int32) func(x, floor int32) int32 {
 		if c == nil {
 			return -1
 		}
-		low := int32(0)
-		if floor > 0 {
-			low = int32(lowerBound(c.at, floor))
-		}
-		if m := c.find(x, low); m >= 0 {
+		low, _ := slices.BinarySearch(c.at, floor)
+		if m := c.find(x, int32(low)); m >= 0 {
 			return c.at[m]
 		}
 		return -1
 	}
-}
-
-// lowerBound is the first position whose element is at least x.
-func lowerBound(sorted []int32, x int32) int {
-	low, high := 0, len(sorted)
-	for low < high {
-		if mid := (low + high) / 2; sorted[mid] < x {
-			low = mid + 1
-		} else {
-			high = mid
-		}
-	}
-	return low
 }
 
 // Index implements Indexed.
@@ -134,10 +123,7 @@ func newMinTree(n, dims int, get func(m, d int) int64) *minTree {
 	for t.size < n {
 		t.size *= 2
 	}
-	t.least = make([]int64, 2*t.size*dims)
-	for i := range t.least {
-		t.least[i] = math.MaxInt64
-	}
+	t.least = slices.Repeat([]int64{math.MaxInt64}, 2*t.size*dims)
 	for m := range n {
 		for d := range dims {
 			t.least[(t.size+m)*dims+d] = get(m, d)
@@ -205,19 +191,7 @@ func (s suffixes) bound(floor int32, in []int64) int32 {
 		if floor >= end || least[floor] >= in[k] {
 			return floor
 		}
-		low, step := floor, int32(1)
-		for low+step < end && least[low+step] < in[k] {
-			low, step = low+step, 2*step
-		}
-		high := min(low+step, end)
-		for high-low > 1 { // least[low] is below in, and least[high] is not
-			if mid := (low + high) / 2; least[mid] < in[k] {
-				low = mid
-			} else {
-				high = mid
-			}
-		}
-		end = high
+		end = int32(algo.CountLess(least[:end], int(floor)+1, in[k]))
 	}
 	return end
 }

@@ -1,6 +1,10 @@
 package order
 
-import "slices"
+import (
+	"slices"
+
+	"pinyon/engine/algo"
+)
 
 // Intervals decides whether all hard order of r is one interval order, and
 // returns it: a comes before b exactly when out[a] < in[b], with in[a] <=
@@ -112,32 +116,13 @@ func (c *Clock) coversQueues(d *Clock) (covers, known bool) {
 // members lists the operations of each group of the clock.
 func (c *Clock) members() (groups [][]int32) {
 	if c.Within == nil {
-		all := make([]int32, len(c.Out))
-		for i := range all {
-			all[i] = int32(i)
-		}
-		return [][]int32{all}
+		return [][]int32{algo.Identity(len(c.Out))}
 	}
 	within, n := dense(c.Within)
-	from := make([]int32, n+1) // where each group begins
-	for _, w := range within {
-		if w >= 0 {
-			from[w+1]++
-		}
-	}
+	lists := algo.GroupIndexes(int(n), within)
 	for w := range n {
-		from[w+1] += from[w]
-	}
-	all, end := make([]int32, from[n]), slices.Clone(from)
-	for i, w := range within {
-		if w >= 0 {
-			all[end[w]] = int32(i)
-			end[w]++
-		}
-	}
-	for w := range n {
-		if from[w] < from[w+1] {
-			groups = append(groups, all[from[w]:from[w+1]])
+		if group := lists.Of(w); len(group) > 0 {
+			groups = append(groups, group)
 		}
 	}
 	return groups

@@ -3,6 +3,7 @@ package order
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -40,10 +41,7 @@ func Line(r *Rules) []int32 {
 // the operations of a process follow each other. Most histories have them so
 // already, but for a few that are called at one instant.
 func byCall(v *history.View) []int32 {
-	ops := make([]int32, v.N)
-	for i := range ops {
-		ops[i] = int32(i)
-	}
+	ops := algo.Identity(v.N)
 	moves := len(ops)
 	for i := 1; i < len(ops) && moves >= 0; i++ {
 		at := i

@@ -2,6 +2,8 @@ package paths
 
 import (
 	"slices"
+
+	"pinyon/engine/algo"
 )
 
 // arranger puts chains into an order, each taken as one: Kahn's algorithm in
@@ -154,22 +156,12 @@ func (a *arranger) release(k int32) {
 // operations at the ends of the edges. It begins with the chain that has the
 // least Out on some clock: on one clock, that and the next hold each other back.
 func (a *arranger) circle() (ops []int32) {
-	at := a.foremost()
-	type step struct{ from, to int32 }
-	seen := map[int32]int{}
-	var steps []step
-	for {
-		if i, ok := seen[at]; ok {
-			for _, s := range steps[i:] {
-				ops = append(ops, s.from, s.to)
-			}
-			return sortedSet(ops)
-		}
-		seen[at] = len(steps)
-		from, to := a.holding(at)
-		steps = append(steps, step{from, to})
-		at = a.chain[from]
+	holder := func(k int32) int32 { from, _ := a.holding(k); return a.chain[from] }
+	for _, k := range algo.WalkToCycle(a.foremost(), holder) {
+		from, to := a.holding(k)
+		ops = append(ops, from, to)
 	}
+	return algo.SortedSet(ops)
 }
 
 // foremost is a chain that is left, the first on some clock.
@@ -213,9 +205,4 @@ func (a *arranger) holding(k int32) (from, to int32) {
 		}
 	}
 	panic("an unblocked chain was not scheduled")
-}
-
-func sortedSet(ops []int32) []int32 {
-	slices.Sort(ops)
-	return slices.Compact(ops)
 }

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -111,22 +112,22 @@ func avoided(t spec.Tokens, x int32) (avoid int32, known bool) {
 // The first gap is best for whatever must come after it.
 func (a *aside) bySlots(line []int32, c *order.Clock, key, write []int32, initial func(key int32) int32) (whole []int32, why string) {
 	w := newGaps(line, c, key, write, initial)
-	byIn := identity(int32(len(a.ops)))
+	byIn := algo.Identity(len(a.ops))
 	slices.SortStableFunc(byIn, func(i, j int32) int { return cmp.Compare(c.In[a.ops[i]], c.In[a.ops[j]]) })
 	gaps := make([]int, len(a.ops))
-	var open minHeap // by out: the gaps of those put back that may precede what comes
-	behind := 0      // the last gap of those that do
+	var open algo.Heap // by out: the gaps of those put back that may precede what comes
+	behind := 0        // the last gap of those that do
 	for _, i := range byIn {
 		x := a.ops[i]
-		for len(open) > 0 && open[0].key < c.In[x] {
-			behind = max(behind, int(open.pop()))
+		for len(open) > 0 && open[0].Key < c.In[x] {
+			behind = max(behind, int(open.Pop()))
 		}
 		gap, ok := w.first(key[x], max(behind, w.from(c.In[x])), a.avoid[i])
 		if !ok || gap > w.to(c.Out[x]) {
 			return nil, misplaced
 		}
 		gaps[i] = gap
-		open.push(c.Out[x], int32(gap))
+		open.Push(c.Out[x], int32(gap))
 	}
 	slices.SortStableFunc(byIn, func(i, j int32) int { return cmp.Compare(gaps[i], gaps[j]) })
 	for p := 0; p <= len(line); p++ {

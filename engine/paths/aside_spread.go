@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 )
 
@@ -122,8 +123,8 @@ type spreading struct {
 // spanned is one group of a clock: the line's operations, and those put back.
 type spanned struct {
 	gaps
-	back []int64 // the outs of the operations to put back, ascending
-	most []int   // a tree of the greatest gaps, by place in back
+	back []int64     // the outs of the operations to put back, ascending
+	most algo.Maxima // their gaps, by place in back
 }
 
 func newSpread(a *aside, line []int32, h *hardOrder) *spreading {
@@ -155,13 +156,6 @@ func newSpread(a *aside, line []int32, h *hardOrder) *spreading {
 	return s
 }
 
-func within(c *order.Clock, x int32) int32 {
-	if c.Within == nil {
-		return 0
-	}
-	return c.Within[x]
-}
-
 // span sorts the operations of a clock into its groups.
 func (s *spreading) span(c *order.Clock) []*spanned {
 	groups := int32(1)
@@ -170,7 +164,7 @@ func (s *spreading) span(c *order.Clock) []*spanned {
 	}
 	at := make([][]int, groups) // places in the line
 	for p, y := range s.line {
-		if g := within(c, y); g >= 0 {
+		if g := groupOf(c, y); g >= 0 {
 			at[g] = append(at[g], p)
 		}
 	}
@@ -180,13 +174,13 @@ func (s *spreading) span(c *order.Clock) []*spanned {
 		list[g].bounds(c, at[g])
 	}
 	for _, x := range s.a.ops {
-		if g := within(c, x); g >= 0 {
+		if g := groupOf(c, x); g >= 0 {
 			list[g].back = append(list[g].back, c.Out[x])
 		}
 	}
 	for _, b := range list {
 		slices.Sort(b.back)
-		b.most = make([]int, len(b.back)+1)
+		b.most = algo.NewMaxima(len(b.back))
 	}
 	return list
 }
@@ -195,7 +189,7 @@ func (s *spreading) span(c *order.Clock) []*spanned {
 // precedes x.
 func (s *spreading) from(x int32) (gap int) {
 	for i, c := range s.h.clocks {
-		if g := within(c, x); g >= 0 {
+		if g := groupOf(c, x); g >= 0 {
 			b := s.clocks[i][g]
 			gap = max(gap, b.from(c.In[x]), b.behind(c.In[x]))
 		}
@@ -210,7 +204,7 @@ func (s *spreading) from(x int32) (gap int) {
 func (s *spreading) to(x int32) int {
 	gap := len(s.line)
 	for i, c := range s.h.clocks {
-		if g := within(c, x); g >= 0 {
+		if g := groupOf(c, x); g >= 0 {
 			gap = min(gap, s.clocks[i][g].to(c.Out[x]))
 		}
 	}
@@ -227,7 +221,7 @@ func (s *spreading) to(x int32) int {
 // put notes that x was put into a gap.
 func (s *spreading) put(x int32, gap int) {
 	for i, c := range s.h.clocks {
-		if g := within(c, x); g >= 0 {
+		if g := groupOf(c, x); g >= 0 {
 			s.clocks[i][g].put(c.Out[x], gap)
 		}
 	}
@@ -235,7 +229,7 @@ func (s *spreading) put(x int32, gap int) {
 
 // inOrder lists the operations to put back as hard order allows.
 func (s *spreading) inOrder() []int32 {
-	list := identity(int32(len(s.a.ops)))
+	list := algo.Identity(len(s.a.ops))
 	slices.SortFunc(list, func(i, j int32) int { return cmp.Compare(s.a.rank[s.a.ops[i]], s.a.rank[s.a.ops[j]]) })
 	return list
 }
@@ -302,14 +296,11 @@ func (s *spreading) mayMove(q, p int) bool {
 
 // behind is the first gap behind those put back whose out is less.
 func (b *spanned) behind(in int64) (gap int) {
-	for k := sort.Search(len(b.back), func(i int) bool { return b.back[i] >= in }); k > 0; k -= k & -k {
-		gap = max(gap, b.most[k])
-	}
-	return gap
+	n, _ := slices.BinarySearch(b.back, in)
+	return int(max(0, b.most.Below(n).Key))
 }
 
 func (b *spanned) put(out int64, gap int) {
-	for k := sort.Search(len(b.back), func(i int) bool { return b.back[i] >= out }) + 1; k < len(b.most); k += k & -k {
-		b.most[k] = max(b.most[k], gap)
-	}
+	i, _ := slices.BinarySearch(b.back, out)
+	b.most.Raise(i, algo.Entry{Key: int64(gap)})
 }

@@ -3,6 +3,7 @@ package paths
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 )
 
@@ -34,7 +35,7 @@ func (r *register) blocks() (b *blocks, bad []int32) {
 			if w >= 0 {
 				b.put(w, 2*k)
 			}
-			for _, x := range readers.of(w) {
+			for _, x := range readers.Of(w + 1) {
 				b.put(x, 2*k+1)
 			}
 			if w = next[w+1]; w < 0 {
@@ -65,30 +66,24 @@ func (b *blocks) put(x, place int32) {
 	b.members = append(b.members, x)
 }
 
-// consumers finds the compare-and-set that read each write (at w+1, -1: none),
-// and the reads of each write, each list in an order that hard order allows.
-func (r *register) consumers() (next []int32, readers lists, bad []int32) {
+// consumers finds, at w+1 for write w, the compare-and-set that read it (-1: none),
+// and its reads in an order that hard order allows.
+func (r *register) consumers() (next []int32, readers algo.Lists, bad []int32) {
 	next = filled(r.v.N+1, -1)
-	ops := r.rank
-	for _, x := range ops {
+	var reads []int32
+	for _, x := range r.rank {
 		w := r.from[x]
 		switch {
 		case !r.live[x] || r.demand[x] < 0:
 		case r.write[x] < 0:
-			readers.count(r.v.N, w+1)
+			reads = append(reads, x)
 		case next[w+1] >= 0:
 			return nil, readers, []int32{next[w+1], x}
 		default:
 			next[w+1] = x
 		}
 	}
-	readers.begin()
-	for _, x := range ops {
-		if r.live[x] && r.demand[x] >= 0 && r.write[x] < 0 {
-			readers.add(r.from[x]+1, x)
-		}
-	}
-	return next, readers, nil
+	return next, algo.Group(r.v.N+1, reads, func(x int32) int32 { return r.from[x] + 1 }), nil
 }
 
 // byRank lists the operations so that none stands before one that precedes it.
@@ -97,57 +92,13 @@ func (r *register) byRank() []int32 {
 		return line
 	}
 	if c := r.hard.interval(); c != nil {
-		ops := make([]int32, r.v.N)
-		for i := range ops {
-			ops[i] = int32(i)
-		}
+		ops := algo.Identity(r.v.N)
 		order.SortBy(ops, c.In)
 		return ops
 	}
-	each := &blocks{register: r, chain: make([]int32, r.v.N), members: make([]int32, r.v.N), from: []int32{0}}
-	for i := range each.members {
-		each.chain[i], each.members[i] = int32(i), int32(i)
-		each.from = append(each.from, int32(i+1))
-	}
+	each := &blocks{register: r, chain: algo.Identity(r.v.N), members: algo.Identity(r.v.N), from: algo.Identity(r.v.N + 1)}
 	line, _ := each.arrange() // the caller has seen that hard order has no circle
 	return line
-}
-
-// lists are lists of operations, one behind the other.
-type lists struct {
-	from []int32 // list w is all[from[w]:from[w+1]] once all are added
-	at   []int32
-	all  []int32
-}
-
-func (l *lists) count(n int, w int32) {
-	if l.from == nil {
-		l.from = make([]int32, n+2)
-	}
-	l.from[w+1]++
-}
-
-func (l *lists) begin() {
-	for w := 1; w < len(l.from); w++ {
-		l.from[w] += l.from[w-1]
-	}
-	l.at = slices.Clone(l.from)
-	if len(l.from) > 0 {
-		l.all = make([]int32, l.from[len(l.from)-1])
-	}
-}
-
-func (l *lists) add(w, x int32) {
-	l.all[l.at[w]] = x
-	l.at[w]++
-}
-
-// of is the list of the reads of w (fromStart: of the initial value).
-func (l *lists) of(w int32) []int32 {
-	if l.from == nil {
-		return nil
-	}
-	return l.all[l.from[w+1]:l.from[w+2]]
 }
 
 // backwards looks for a hard edge that leads back within a chain, from a later

@@ -20,6 +20,7 @@ import (
 	"math"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -124,7 +125,7 @@ func newCount(p *Problem) *count {
 			c.by = use.By
 		}
 	}
-	c.all = identity(int32(len(c.uses)))
+	c.all = algo.Identity(len(c.uses))
 	order.SortBy(c.all, c.in)
 	return c
 }
@@ -237,7 +238,7 @@ func (c *count) bounds() {
 
 // line gives each value an add and puts the reads between.
 func (c *count) line() (line []int32, bad *clash) {
-	var open minHeap
+	var open algo.Heap
 	var spare []int32
 	line = append(line, c.reads[0]...)
 	next := 0
@@ -249,14 +250,14 @@ func (c *count) line() (line []int32, bad *clash) {
 			if x := c.adds[next]; c.info[x] {
 				spare = append(spare, x)
 			} else {
-				open.push(c.out[x], x)
+				open.Push(c.out[x], x)
 			}
 		}
 		x := c.pinned[v]
 		switch {
 		case x >= 0: // from and to lie within its bounds, for it is a read, too
 		case len(open) > 0:
-			if x = open.pop(); c.out[x] < c.from[v] {
+			if x = open.Pop(); c.out[x] < c.from[v] {
 				return nil, &clash{"the add had completed, and too few other adds remained to follow it", []int32{x, c.lastRead[v]}}
 			}
 		case v > c.highest:
@@ -290,7 +291,7 @@ func (c *count) refute(bad *clash) Answer {
 			a.Core = append(a.Core, x)
 		}
 	}
-	a.Core = sortedSet(a.Core)
+	a.Core = algo.SortedSet(a.Core)
 	if len(adds) > maxCore || len(reads) > maxCoreReads {
 		return a
 	}
@@ -301,7 +302,7 @@ func (c *count) refute(bad *clash) Answer {
 		return bad != nil
 	})
 	if core := slices.Concat(adds, reads); len(core) <= maxCore {
-		return Answer{Kind: spec.Violation, Core: sortedSet(core)}
+		return Answer{Kind: spec.Violation, Core: algo.SortedSet(core)}
 	}
 	return a
 }

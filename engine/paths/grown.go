@@ -16,6 +16,7 @@ import (
 	"maps"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/spec"
 )
 
@@ -219,7 +220,7 @@ func (g *grown) look(w wanted) (a Answer, done bool) {
 	case len(all) == 1 && g.demand[all[0]] < 0:
 		possible = all // where it cannot have been, that is found out later, with its reason
 	case len(possible) == 0:
-		return Answer{Kind: spec.Violation, Core: sortedSet([]int32{all[0], g.reader(all[0]), g.reader(w.by)}),
+		return Answer{Kind: spec.Violation, Core: algo.SortedSet([]int32{all[0], g.reader(all[0]), g.reader(w.by)}),
 			Words: "the reads place an append in two positions, or before it was invoked"}, true
 	}
 	for _, y := range others {

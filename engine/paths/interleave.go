@@ -3,6 +3,7 @@ package paths
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 )
 
@@ -14,19 +15,19 @@ func (p *Problem) Interleave(lines [][]int32) []int32 {
 	if slices.ContainsFunc(p.Rules.Hard, otherForm) {
 		return nil // the check would take a graph
 	}
-	var heads minHeap
+	var heads algo.Heap
 	times, next := make([][]int64, len(lines)), make([]int, len(lines))
 	for k, line := range lines {
 		if times[k] = p.effectTimes(line); len(line) > 0 {
-			heads.push(times[k][0], int32(k))
+			heads.Push(times[k][0], int32(k))
 		}
 	}
 	whole := make([]int32, 0, p.Rules.View.N)
 	for len(heads) > 0 {
-		k := heads.pop()
+		k := heads.Pop()
 		whole = append(whole, lines[k][next[k]])
 		if next[k]++; next[k] < len(lines[k]) {
-			heads.push(times[k][next[k]], k)
+			heads.Push(times[k][next[k]], k)
 		}
 	}
 	if p.Check(whole) != nil {

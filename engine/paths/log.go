@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/spec"
 )
 
@@ -80,7 +81,7 @@ const unbounded = 1 << 62
 
 func newLog(p *Problem) *logged {
 	in, out, _ := p.Intervals()
-	b := &bag{in: in, out: out, ops: identity(int32(len(in))), discipline: spec.ByIndex}
+	b := &bag{in: in, out: out, ops: algo.Identity(len(in)), discipline: spec.ByIndex}
 	return &logged{field: &field{bag: b, slots: b.scale()}, entries: newEntries(p)}
 }
 
@@ -242,9 +243,9 @@ type waiting struct {
 	*logged
 	byIn, byOut []int32 // those with an answer
 	in, out     int
-	placed      []bool  // by operation
-	open        minHeap // by out
-	lost        []int32 // those without an answer, by in
+	placed      []bool    // by operation
+	open        algo.Heap // by out
+	lost        []int32   // those without an answer, by in
 }
 
 func (l *logged) waiting() *waiting {
@@ -283,10 +284,10 @@ func (w *waiting) first() int32 {
 func (w *waiting) next(slot int32) int32 {
 	for ; w.in < len(w.byIn) && w.slots.in[w.byIn[w.in]] <= slot; w.in++ {
 		x := w.byIn[w.in]
-		w.open.push(int64(w.slots.out[x]), x)
+		w.open.Push(int64(w.slots.out[x]), x)
 	}
 	if len(w.open) > 0 {
-		x := w.open.pop()
+		x := w.open.Pop()
 		w.placed[x] = true
 		return x
 	}

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -131,14 +132,14 @@ func (l *orderedLog) fill() {
 	for _, v := range l.views {
 		last = max(last, v.least-1)
 	}
-	var h minHeap // released appends, by deadline
+	var h algo.Heap // released appends, by deadline
 	for k := int64(0); k <= last || len(jobs)+len(h) > 0; k++ {
 		for len(jobs) > 0 && l.Least[jobs[0]] <= k {
-			h.push(l.Most[jobs[0]], jobs[0])
+			h.Push(l.Most[jobs[0]], jobs[0])
 			jobs = jobs[1:]
 		}
-		if len(h) > 0 && l.Most[h[0].value] < k {
-			l.refute("too many appends belong before one position", l.crowd(h[0].value)...)
+		if len(h) > 0 && l.Most[h[0].Value] < k {
+			l.refute("too many appends belong before one position", l.crowd(h[0].Value)...)
 			return
 		}
 		x := int32(-1)
@@ -146,7 +147,7 @@ func (l *orderedLog) fill() {
 		case k < int64(len(l.owner)) && l.owner[k] >= 0:
 			x = l.owner[k]
 		case len(h) > 0:
-			x = h.pop()
+			x = h.Pop()
 		case len(fillers) > 0 && l.Least[fillers[0]] <= k:
 			x, fillers = fillers[0], fillers[1:]
 		default:

@@ -24,6 +24,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/spec"
 )
 
@@ -108,9 +109,9 @@ func (k *keyed) accept(line []int32) Answer {
 
 // replay is the Replay on the model, key by key.
 func (k *keyed) replay(line []int32) int {
-	byKey := gather(len(k.initial), line, func(x int32) int32 { return k.v.Key[x] })
-	for key := range byKey.groups() {
-		ops := byKey.of(key)
+	byKey := algo.Group(len(k.initial), line, func(x int32) int32 { return k.v.Key[x] })
+	for key := range byKey.Len() {
+		ops := byKey.Of(key)
 		if at := k.p.Machine.(spec.Replayer).Replay(ops); at < len(ops) {
 			return slices.Index(line, ops[at])
 		}

@@ -3,6 +3,7 @@ package paths
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/spec"
 )
 
@@ -28,7 +29,7 @@ func (k *keyed) refuted(w *web) Answer {
 	}
 	if !impossible(ops) {
 		// The reasons were too many: all operations, where they are few.
-		if ops = w.positions(identity(int32(len(w.op)))); len(ops) > maxReasonOps || !impossible(ops) {
+		if ops = w.positions(algo.Identity(len(w.op))); len(ops) > maxReasonOps || !impossible(ops) {
 			return Answer{Kind: spec.Violation, Core: k.withSources(w.positions(w.circle())), Words: circleWords}
 		}
 	}
@@ -66,67 +67,43 @@ func (k *keyed) whole(ops []int32) bool {
 	return true
 }
 
-// trace finds paths through the web.
-type trace struct {
-	*web
-	from  map[int32]int32 // by operation: the one before it
-	found map[int32]int32 // by operation: the link to it; -1: it is hard order, or a read
-}
-
-// path is a way from a to b by links before limit; used are the links on it.
-// Where close is set it leads only through what is known to come before b.
+// path is a shortest path from a to b by links before limit; used are the links on
+// it, the last first. Where close is set it leads only through what is known to come before b.
 func (w *web) path(a, b int32, limit int, close bool) (ops, used []int32) {
-	t := trace{w, map[int32]int32{}, map[int32]int32{}}
-	for queue := []int32{a}; len(queue) > 0; queue = queue[1:] {
-		x := queue[0]
-		visit := func(y, link int32) {
-			if _, seen := t.from[y]; seen || close && y != b && !w.before(y, b) {
-				return
+	arcs := algo.ShortestPath(a, b, func(x int32, visit func(y, link int32)) {
+		try := func(y, link int32) { // link -1: hard order, or a read
+			if int(link) < limit && (!close || y == b || w.before(y, b)) {
+				visit(y, link)
 			}
-			t.from[y], t.found[y] = x, link
-			queue = append(queue, y)
 		}
 		if chain := w.chains[w.chain[x]]; int(w.pos[x])+1 < len(chain) {
-			visit(chain[w.pos[x]+1], -1)
+			try(chain[w.pos[x]+1], -1)
 		}
-		for _, y := range w.after[w.afterAt[x]:w.afterAt[x+1]] {
-			visit(y, -1)
+		for _, y := range w.after.Of(x) {
+			try(y, -1)
 		}
 		for e := w.first[x]; e >= 0; e = w.extra[e].next {
-			if int(e) < limit {
-				visit(w.extra[e].to, e)
-			}
+			try(w.extra[e].to, e)
 		}
-		if _, done := t.from[b]; done {
-			return t.back(a, b)
+	})
+	if arcs == nil {
+		return nil, nil
+	}
+	for _, arc := range arcs {
+		if ops = append(ops, arc.From); arc.Label >= 0 {
+			used = append(used, arc.Label)
 		}
 	}
-	return nil, nil
-}
-
-// back follows the way from b back to a.
-func (t *trace) back(a, b int32) (ops, used []int32) {
-	ops = []int32{b}
-	for x := b; ; {
-		if t.found[x] >= 0 {
-			used = append(used, t.found[x])
-		}
-		x = t.from[x]
-		ops = append(ops, x)
-		if x == a {
-			break
-		}
-	}
-	slices.Reverse(ops)
-	return t.hardRuns(ops), used
+	slices.Reverse(used)
+	return w.hardRuns(append(ops, b)), used
 }
 
 // hardRuns leaves out the middle of what hard order leads through.
-func (t *trace) hardRuns(ops []int32) (short []int32) {
+func (w *web) hardRuns(ops []int32) (short []int32) {
 	for i := 0; i < len(ops); {
 		short = append(short, ops[i])
 		j := i + 1
-		for j+1 < len(ops) && t.precedes(ops[i], ops[j+1]) && ops[i] != ops[j+1] {
+		for j+1 < len(ops) && w.precedes(ops[i], ops[j+1]) && ops[i] != ops[j+1] {
 			j++
 		}
 		i = j
@@ -141,7 +118,7 @@ func (w *web) circle() []int32 {
 }
 
 func (w *web) circleLinks() (ops, used []int32) {
-	if w.after == nil && w.afterAt == nil {
+	if w.after.From == nil {
 		return w.directCircle(), nil
 	}
 	return w.path(w.knot, w.knot, len(w.extra), false)
@@ -154,21 +131,14 @@ func (w *web) directCircle() []int32 {
 	for _, x := range w.order {
 		placed[x] = true
 	}
-	seen := map[int32]int{}
-	var way []int32
-	for x := w.knot; ; {
-		if i, ok := seen[x]; ok {
-			return way[i:]
-		}
-		seen[x] = len(way)
-		way = append(way, x)
+	return algo.WalkToCycle(w.knot, func(x int32) int32 {
 		for j, count := range w.rowOf(x) {
 			if count > 0 && !placed[w.chains[j][count-1]] {
-				x = w.chains[j][count-1]
-				break
+				return w.chains[j][count-1]
 			}
 		}
-	}
+		return x
+	})
 }
 
 // reasons are the operations of a circle, and those from which its links
@@ -192,5 +162,5 @@ func (w *web) reasons() []int32 {
 			ops, used = append(ops, more...), append(used, links...)
 		}
 	}
-	return w.positions(sortedSet(ops))
+	return w.positions(algo.SortedSet(ops))
 }

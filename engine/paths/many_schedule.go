@@ -164,7 +164,7 @@ func (s *scheduler) schedule() (a, b int32) {
 		if len(s.ready) == 0 {
 			break
 		}
-		if x := s.ready.pop(); s.open(x) {
+		if x := s.ready.Pop(); s.open(x) {
 			s.put(x)
 		} else {
 			s.locked[s.key[x]] = append(s.locked[s.key[x]], x)

@@ -28,7 +28,7 @@ func (w *web) refresh() {
 		w.mark(x)
 	}
 	for k := range w.keys {
-		for _, r := range w.opening.of(k) {
+		for _, r := range w.opening.Of(int32(k)) {
 			w.beforeWrites(int32(k), r)
 		}
 	}
@@ -38,7 +38,7 @@ func (w *web) refresh() {
 // before the first of each chain, unless it is that itself.
 func (w *web) beforeWrites(key, r int32) {
 	for j := range w.chains {
-		if ops := w.cells.of(int(key)*w.cells.chains + j); len(ops) > 0 && ops[0] != r && !w.before(r, ops[0]) {
+		if ops := w.cells.Of(w.cell(key, int32(j))); len(ops) > 0 && ops[0] != r && !w.before(r, ops[0]) {
 			w.link(r, ops[0], r)
 		}
 	}
@@ -77,7 +77,7 @@ func (w *web) look(x int32) {
 	if chain := w.chains[w.chain[x]]; int(w.pos[x])+1 < len(chain) {
 		w.pass(x, chain[w.pos[x]+1], news)
 	}
-	for _, y := range w.after[w.afterAt[x]:w.afterAt[x+1]] {
+	for _, y := range w.after.Of(x) {
 		w.pass(x, y, news)
 	}
 	for e := w.first[x]; e >= 0; e = w.extra[e].next {
@@ -150,7 +150,7 @@ func (w *web) overwrites(x int32, news uint64) {
 		if y < 0 || y == x {
 			continue
 		}
-		for _, r := range w.readers.of(int(y)) {
+		for _, r := range w.readers.Of(y) {
 			if r != x && !w.before(r, x) {
 				w.link(r, x, r)
 			}

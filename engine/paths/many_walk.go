@@ -1,6 +1,10 @@
 package paths
 
-import "slices"
+import (
+	"slices"
+
+	"pinyon/engine/algo"
+)
 
 // walk goes through a web along its chains, each operation after all that its
 // row demands.
@@ -8,7 +12,7 @@ type walk struct {
 	*web
 	placed  []int32   // by chain: how many of it
 	waiting [][]int32 // by chain: operations that wait for one of it
-	ready   minHeap   // by weight
+	ready   algo.Heap // by weight
 	weight  []int64
 }
 
@@ -71,7 +75,7 @@ func (k *walk) sooner(a, b int32) bool {
 	return s < t || s == t && a < b
 }
 
-func (k *walk) push(x int32) { k.ready.push(k.weight[x], x) }
+func (k *walk) push(x int32) { k.ready.Push(k.weight[x], x) }
 
 // arrange finds an order of the operations that the direct rows allow; false:
 // they have a circle.
@@ -83,7 +87,7 @@ func (w *web) arrange() bool {
 	k := w.newWalk(calls)
 	k.enter(k.push)
 	for len(k.ready) > 0 {
-		x := k.ready.pop()
+		x := k.ready.Pop()
 		w.order = append(w.order, x)
 		k.step(x, k.push)
 	}
@@ -125,22 +129,5 @@ func (w *web) closeRows() {
 		}
 		copy(row, sum)
 	}
-	w.keep(pairs)
-}
-
-// keep stores the direct order between chains.
-func (w *web) keep(pairs [][2]int32) {
-	w.afterAt = make([]int32, len(w.op)+1)
-	for _, p := range pairs {
-		w.afterAt[p[0]+1]++
-	}
-	for i := range w.op {
-		w.afterAt[i+1] += w.afterAt[i]
-	}
-	next := slices.Clone(w.afterAt)
-	w.after = make([]int32, len(pairs))
-	for _, p := range pairs {
-		w.after[next[p[0]]] = p[1]
-		next[p[0]]++
-	}
+	w.after = algo.GroupPairs(len(w.op), pairs)
 }

@@ -3,7 +3,9 @@ package paths
 import (
 	"cmp"
 	"slices"
+	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 )
 
@@ -27,13 +29,12 @@ type web struct {
 
 	order []int32 // an order of the operations that the web allowed at first
 	place []int32 // by operation: its place there
-	// The direct order between operations of different chains that no other
-	// implies: what x precedes is after[afterAt[x]:afterAt[x+1]].
-	after, afterAt []int32
+	// By operation: what it precedes directly in other chains, where no other order implies that.
+	after algo.Lists
 
-	cells   cells   // the writes by key and chain
-	readers lists32 // by write: the last operation of each chain that reads from it
-	opening lists32 // by key: the last operation of each chain that reads its start
+	cells   algo.Lists // by cell: the writes of one key in one chain, in the chain's order
+	readers algo.Lists // by write: the last operation of each chain that reads from it
+	opening algo.Lists // by key: the last operation of each chain that reads its start
 
 	extra []link // order that was found, or decided
 	first []int32
@@ -175,9 +176,9 @@ func (w *web) raw(a, b int32) {
 func (w *web) onClock(c *order.Clock) {
 	in, out := w.grouped(c, c.In), w.grouped(c, c.Out)
 	last, touched := make([]int32, len(w.chains)), []int32(nil)
-	for g := range in.groups() {
-		next, ends := 0, out.of(g)
-		for _, x := range in.of(g) {
+	for g := range in.Len() {
+		next, ends := 0, out.Of(g)
+		for _, x := range in.Of(g) {
 			for ; next < len(ends) && c.Out[w.op[ends[next]]] < c.In[w.op[x]]; next++ {
 				y := ends[next]
 				j := w.chain[y]
@@ -201,84 +202,45 @@ func (w *web) onClock(c *order.Clock) {
 }
 
 // grouped lists the operations of each group of a clock by a time.
-func (w *web) grouped(c *order.Clock, time []int64) lists32 {
+func (w *web) grouped(c *order.Clock, time []int64) algo.Lists {
 	key := make([]int64, len(w.op))
 	groups := 0
 	for x, op := range w.op {
 		key[x] = time[op]
 		groups = max(groups, int(groupOf(c, op))+1)
 	}
-	sorted := identity(int32(len(w.op)))
+	sorted := algo.Identity(len(w.op))
 	order.SortBy(sorted, key)
-	return gather(groups, sorted, func(x int32) int32 { return groupOf(c, w.op[x]) })
+	return algo.Group(groups, sorted, func(x int32) int32 { return groupOf(c, w.op[x]) })
 }
 
-// lists32 are lists, one behind the other.
-type lists32 struct{ at, all []int32 }
+// cell numbers a key and a chain.
+func (w *web) cell(key, chain int32) int32 { return key*int32(len(w.chains)) + chain }
 
-func (l *lists32) of(i int) []int32 { return l.all[l.at[i]:l.at[i+1]] }
-func (l *lists32) groups() int      { return len(l.at) - 1 }
-
-// gather distributes items over n lists, in their order; negative: on none.
-func gather(n int, items []int32, list func(x int32) int32) lists32 {
-	l := lists32{at: make([]int32, n+1)}
-	for _, x := range items {
-		if g := list(x); g >= 0 {
-			l.at[g+1]++
-		}
-	}
-	for i := range n {
-		l.at[i+1] += l.at[i]
-	}
-	next := slices.Clone(l.at)
-	l.all = make([]int32, l.at[n])
-	for _, x := range items {
-		if g := list(x); g >= 0 {
-			l.all[next[g]] = x
-			next[g]++
-		}
-	}
-	return l
-}
-
-// cells are the writes of each key in each chain, in the chain's order.
-type cells struct {
-	lists32
-	chains int
-}
-
-func (w *web) newCells() cells {
-	c := len(w.chains)
-	ops := identity(int32(len(w.op))) // chains keep this order
-	return cells{gather(w.keys*c, ops, func(x int32) int32 {
+func (w *web) newCells() algo.Lists {
+	ops := algo.Identity(len(w.op)) // chains keep this order
+	return algo.Group(w.keys*len(w.chains), ops, func(x int32) int32 {
 		if !w.writes(x) {
 			return -1
 		}
-		return w.key[x]*int32(c) + w.chain[x]
-	}), c}
+		return w.cell(w.key[x], w.chain[x])
+	})
 }
 
 // lastWrite is the last write of a key among the first count operations of a
 // chain; -1: there is none.
 func (w *web) lastWrite(key, chain, count int32) int32 {
-	ops := w.cells.of(int(key)*w.cells.chains + int(chain))
-	lo, hi := 0, len(ops)
-	for lo < hi {
-		if mid := (lo + hi) / 2; w.pos[ops[mid]] < count {
-			lo = mid + 1
-		} else {
-			hi = mid
-		}
-	}
-	if lo == 0 {
+	ops := w.cells.Of(w.cell(key, chain))
+	n := sort.Search(len(ops), func(i int) bool { return w.pos[ops[i]] >= count })
+	if n == 0 {
 		return -1
 	}
-	return ops[lo-1]
+	return ops[n-1]
 }
 
 // lastReaders lists, by write and by key for its start, the last operation of
 // each chain that reads from it.
-func (w *web) lastReaders() (of, opening lists32) {
+func (w *web) lastReaders() (of, opening algo.Lists) {
 	byChain := make([]int32, 0, len(w.op)) // from the end of each chain
 	for _, chain := range w.chains {
 		for i := len(chain) - 1; i >= 0; i-- {
@@ -302,6 +264,6 @@ func (w *web) lastReaders() (of, opening lists32) {
 			*list = append(*list, x)
 		}
 	}
-	of = gather(len(w.op), ends, func(x int32) int32 { return w.source[x] })
-	return of, gather(w.keys, starts, func(x int32) int32 { return w.key[x] })
+	of = algo.Group(len(w.op), ends, func(x int32) int32 { return w.source[x] })
+	return of, algo.Group(w.keys, starts, func(x int32) int32 { return w.key[x] })
 }

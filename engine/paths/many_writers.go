@@ -3,6 +3,7 @@ package paths
 import (
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 )
 
@@ -114,7 +115,7 @@ func (w *keyWriters) sortPast() {
 		return
 	}
 	w.past = make([]map[uint64]*pastWrites, len(w.hard.clocks))
-	ops := identity(int32(w.v.N))
+	ops := algo.Identity(w.v.N)
 	for i, c := range w.hard.clocks {
 		w.past[i] = map[uint64]*pastWrites{}
 		order.SortBy(ops, c.Out)

@@ -18,6 +18,7 @@ package paths
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -76,7 +77,7 @@ func (membersPath) Decide(p *Problem) Answer {
 		if k&0xfff == 0 && p.stopped() {
 			return cannotTell("it was stopped")
 		}
-		ops := m.of(int32(k))
+		ops := m.ops.Of(int32(k))
 		plan, known := m.plan(ops)
 		if !known {
 			blind = true
@@ -106,17 +107,16 @@ type membership struct {
 	kind    []spec.MemberKind
 	member  []int32
 	start   []bool
-	ops     []int32 // member by member, each by in
-	from    []int32 // member k has ops[from[k]:from[k+1]]
+	ops     algo.Lists // by member, each by in
 
 	line []int32 // member by member
 	slot []int64 // by operation in the line
 
 	byOut        []int32 // of one member: the answered ones by out
 	placed       []bool
-	there        bool    // the member is there now
-	seen, absent []int32 // what may come next: it sees that the member is there, is not there
-	enter, leave minHeap // answered ones that change it
+	there        bool      // the member is there now
+	seen, absent []int32   // what may come next: it sees that the member is there, is not there
+	enter, leave algo.Heap // answered ones that change it
 	spare        [2][]int32
 	left         []int32 // where solve got stuck: what may come next, the one that must be over first in front
 }
@@ -126,25 +126,14 @@ func newMembership(p *Problem) *membership {
 	m := &membership{p: p, info: p.Rules.View.Info, kind: a.Kind, member: a.Member, start: a.Start,
 		slot: make([]int64, n), placed: make([]bool, n), line: make([]int32, 0, n)}
 	m.in, m.out, _ = p.Intervals()
-	sorted := identity(int32(n))
+	sorted := algo.Identity(n)
 	order.SortBy(sorted, m.in)
-	m.from = make([]int32, len(m.start)+1)
-	for x, k := range m.member {
-		if k >= 0 && m.counts(int32(x)) {
-			m.from[k+1]++
+	m.ops = algo.Group(len(m.start), sorted, func(x int32) int32 {
+		if !m.counts(x) {
+			return -1
 		}
-	}
-	for k := range m.start {
-		m.from[k+1] += m.from[k]
-	}
-	at := slices.Clone(m.from)
-	m.ops = make([]int32, m.from[len(m.start)])
-	for _, x := range sorted {
-		if k := m.member[x]; k >= 0 && m.counts(x) {
-			m.ops[at[k]] = x
-			at[k]++
-		}
-	}
+		return m.member[x]
+	})
 	return m
 }
 
@@ -154,8 +143,6 @@ func (m *membership) counts(x int32) bool { return !m.info[x] || m.changes(x) }
 func (m *membership) changes(x int32) bool {
 	return m.kind[x] != spec.MemberIn && m.kind[x] != spec.MemberOut
 }
-
-func (m *membership) of(k int32) []int32 { return m.ops[m.from[k]:m.from[k+1]] }
 
 func (m *membership) place(x int32, slot int64) {
 	m.line = append(m.line, x)
@@ -244,7 +231,7 @@ func (m *membership) solve(ops []int32, there bool, puts plan) (stuck bool) {
 		put(x)
 		if m.there = !m.there; puts == putsEnter { // the puts that wait see it now
 			for _, put := range m.enter {
-				m.seen = append(m.seen, put.value)
+				m.seen = append(m.seen, put.Value)
 			}
 			m.enter = m.enter[:0]
 		}
@@ -276,9 +263,9 @@ func (m *membership) open(x int32, puts plan) {
 	case m.info[x]:
 		m.spare[1] = append(m.spare[1], x)
 	case kind == spec.MemberEnter || kind == spec.MemberPut:
-		m.enter.push(m.out[x], x)
+		m.enter.Push(m.out[x], x)
 	default:
-		m.leave.push(m.out[x], x)
+		m.leave.Push(m.out[x], x)
 	}
 }
 
@@ -289,7 +276,7 @@ func (m *membership) change() int32 {
 		heap, spare = &m.leave, &m.spare[1]
 	}
 	if len(*heap) > 0 {
-		return heap.pop()
+		return heap.Pop()
 	}
 	if len(*spare) == 0 {
 		return -1

@@ -9,6 +9,7 @@ package paths
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -45,13 +46,13 @@ func (m *membership) refute(ops []int32, start bool, puts plan) Answer {
 	if len(changes) < maxCore && len(reads) <= maxCoreReads && stuck(reads) {
 		reads = fewest(reads, stuck)
 		if len(changes)+len(reads) <= maxCore {
-			return Answer{Kind: spec.Violation, Core: sortedSet(slices.Concat(changes, reads))}
+			return Answer{Kind: spec.Violation, Core: algo.SortedSet(slices.Concat(changes, reads))}
 		}
 	}
 	if len(left) > maxCore {
 		left = left[:maxCore]
 	}
-	return Answer{Kind: spec.Violation, Core: sortedSet(left), Words: "one of these operations must come next, but none can"}
+	return Answer{Kind: spec.Violation, Core: algo.SortedSet(left), Words: "one of these operations must come next, but none can"}
 }
 
 // between returns the operations between the cuts around overdue, with one of

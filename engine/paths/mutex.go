@@ -19,6 +19,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -100,7 +101,7 @@ func (mutexPath) Decide(p *Problem) Answer {
 
 // byOwner lists the operations of each owner by call.
 func (m *holdings) byOwner() [][]int32 {
-	sorted := identity(int32(m.v.N))
+	sorted := algo.Identity(m.v.N)
 	order.SortBy(sorted, m.v.Call)
 	ops := make([][]int32, m.locks.Owners)
 	for _, x := range sorted {
@@ -133,7 +134,7 @@ func (m *holdings) owner(ops []int32) (a Answer, done bool) {
 				m.put(ops[begin : i+1])
 			}
 		case depth > 0 && !m.locks.Reentrant:
-			return Answer{Kind: spec.Violation, Core: sortedSet([]int32{ops[i-1], x})}, true
+			return Answer{Kind: spec.Violation, Core: algo.SortedSet([]int32{ops[i-1], x})}, true
 		default:
 			if depth == 0 {
 				begin = i
@@ -226,7 +227,7 @@ func (m *holdings) refuted(ops []int32) Answer {
 }
 
 func (m *holdings) impossible(core []int32) Answer {
-	a := Answer{Kind: spec.Violation, Core: sortedSet(core)}
+	a := Answer{Kind: spec.Violation, Core: algo.SortedSet(core)}
 	if len(a.Core) > maxCore {
 		a.Words = "these critical sections cannot be ordered without overlapping"
 	}

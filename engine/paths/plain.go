@@ -1,6 +1,9 @@
 package paths
 
-import "pinyon/engine/order"
+import (
+	"pinyon/engine/algo"
+	"pinyon/engine/order"
+)
 
 // Where no operation both finds a value and leaves another, a chain is one block: a
 // write, or the start, with its reads. Such blocks need no places and fewer passes.
@@ -19,28 +22,20 @@ func (r *register) plainBlocks() *blocks {
 			count++
 		}
 	}
-	end := make([]int32, count+2) // of chain k, at k+1; at first where it begins
+	members := algo.NewBuilder(int(count))
 	for _, x := range r.rank {
 		if r.reads(x) {
 			if b.chain[x] = 0; r.from[x] >= 0 {
 				b.chain[x] = b.chain[r.from[x]]
 			}
 		}
-		if k := b.chain[x]; k >= 0 {
-			end[k+2]++
-		}
+		members.Count(b.chain[x])
 	}
-	for k := int32(1); k < count+2; k++ {
-		end[k] += end[k-1]
-	}
-	b.members = make([]int32, end[count+1])
+	members.Allocate()
 	for _, x := range r.rank {
-		if k := b.chain[x]; k >= 0 {
-			b.members[end[k+1]] = x
-			end[k+1]++
-		}
+		members.Add(b.chain[x], x)
 	}
-	b.from = end[:count+1]
+	b.members, b.from = members.Lists().All, members.Lists().From
 	b.writesFirst()
 	return b
 }

@@ -5,6 +5,8 @@ package paths
 // element must be anyway is chosen, so that the element stays longer only where greater
 // ones hide it. O(n log n). Elements of one priority are left to the search.
 
+import "pinyon/engine/algo"
+
 // solvePriority lays out the operations of a priority queue, from the greatest
 // item to the least. An operation that sees or takes an item must be at a slot
 // where no greater item must be; where greater items leave none, they and the
@@ -13,7 +15,7 @@ package paths
 // to hi only where greater ones are there too, which hides it from the lesser.
 func solvePriority(f *field) (line []int32, bad *conflict) {
 	byRank := ordered(f.rank, maxOf(f.rank))
-	p := &prioritized{field: f, after: identity(f.end + 2), before: identity(f.end + 2)}
+	p := &prioritized{field: f, after: algo.Identity(int(f.end + 2)), before: algo.Identity(int(f.end + 2))}
 	at := make([]int32, len(f.peeks)) // the slot of each peek
 	stays := make([]stay, len(f.span))
 	for k := len(byRank) - 1; k >= 0; k-- {
@@ -47,14 +49,6 @@ type stay struct{ in, out int32 }
 type prioritized struct {
 	*field
 	after, before []int32
-}
-
-func identity(n int32) []int32 {
-	s := make([]int32, n)
-	for i := range s {
-		s[i] = int32(i)
-	}
-	return s
 }
 
 // find follows links to the end, halving the way.

@@ -9,6 +9,8 @@ package paths
 import (
 	"cmp"
 	"slices"
+
+	"pinyon/engine/algo"
 )
 
 // fronts are the first and last slot that matter of the operations on an item
@@ -118,10 +120,7 @@ func (q *queueOrder) turns() (turns []int32, bad *conflict) {
 }
 
 // circle is the conflict of up to three items.
-func circle(items ...int32) *conflict {
-	slices.Sort(items)
-	return &conflict{items: slices.Compact(items)}
-}
+func circle(items ...int32) *conflict { return &conflict{items: algo.SortedSet(items)} }
 
 // line lays the operations out. Observations of emptiness cut it into parts:
 // an item belongs to the first part that ends at or after its hi. In a part,

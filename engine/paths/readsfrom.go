@@ -3,6 +3,7 @@ package paths
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -146,5 +147,5 @@ func (r *readsFrom) withSources(ops []int32) (all []int32) {
 			todo = append(todo, r.because[x])
 		}
 	}
-	return sortedSet(all)
+	return algo.SortedSet(all)
 }

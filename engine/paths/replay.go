@@ -3,6 +3,7 @@ package paths
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/spec"
 )
 
@@ -23,9 +24,9 @@ func replayed(a *spec.Accesses, line []int32) int {
 type shelf struct {
 	discipline spec.Discipline
 	rank       []int32
-	ranked     minHeap // ByPriority only
-	elements   []int32 // otherwise, in the order added
-	first      int     // FIFO: those before it are gone
+	ranked     algo.Heap // ByPriority only
+	elements   []int32   // otherwise, in the order added
+	first      int       // FIFO: those before it are gone
 }
 
 // perform is one operation; false where it is not possible here.
@@ -72,12 +73,12 @@ func (s *shelf) next() int32 {
 	case spec.LIFO:
 		return s.elements[len(s.elements)-1]
 	}
-	return s.ranked[0].value
+	return s.ranked[0].Value
 }
 
 func (s *shelf) add(x int32) {
 	if s.discipline == spec.ByPriority {
-		s.ranked.push(-int64(s.rank[x]), x)
+		s.ranked.Push(-int64(s.rank[x]), x)
 	} else {
 		s.elements = append(s.elements, x)
 	}
@@ -91,6 +92,6 @@ func (s *shelf) take() {
 	case spec.LIFO:
 		s.elements = s.elements[:len(s.elements)-1]
 	default:
-		s.ranked.pop()
+		s.ranked.Pop()
 	}
 }

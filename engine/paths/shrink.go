@@ -13,6 +13,7 @@ package paths
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/spec"
 )
 
@@ -33,11 +34,11 @@ func (c *container) shrink(b *bag, bad *conflict) *bag {
 		_, bad := c.try(b)
 		return bad != nil && !(b.stop != nil && b.stop())
 	}
-	items := fewest(identity(int32(b.items())), func(items []int32) bool {
+	items := fewest(algo.Identity(b.items()), func(items []int32) bool {
 		return effort > 0 && impossible(b.choose(items, b.empties, nil))
 	})
 	b = b.choose(items, b.empties, nil)
-	items = identity(int32(b.items()))
+	items = algo.Identity(b.items())
 	seen := fewest(slices.Concat(b.peeks, b.empties), func(seen []int32) bool {
 		return effort > 0 && impossible(b.sees(items, seen))
 	})
@@ -59,29 +60,14 @@ func (b *bag) sees(items, seen []int32) *bag {
 	return b.choose(items, empties, func(p int32) bool { return kept[p] })
 }
 
-// fewest leaves out of list what it can while bad holds, in pieces that are
-// halved (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing
-// Input", 2002). What could not be left out of more cannot be left out of
-// less, so one pass for each size is enough.
+// fewest leaves out of list what it can while bad holds, halves first.
 func fewest(list []int32, bad func([]int32) bool) []int32 {
-	for piece := (len(list) + 1) / 2; piece > 0 && len(list) > 0; piece /= 2 {
-		for at := 0; at < len(list); {
-			without := slices.Concat(list[:at], list[min(len(list), at+piece):])
-			if bad(without) {
-				list = without
-			} else {
-				at += piece
-			}
-		}
-	}
-	return list
+	return algo.Shrinker{Run: (len(list) + 1) / 2}.Shrink(list, bad)
 }
 
 // refutes is the violation that operations of the View prove.
 func refutes(ops []int32) Answer {
-	core := slices.Clone(ops)
-	slices.Sort(core)
-	a := Answer{Kind: spec.Violation, Core: slices.Compact(core)}
+	a := Answer{Kind: spec.Violation, Core: algo.SortedSet(slices.Clone(ops))}
 	if len(a.Core) > maxCore {
 		a.Words = "these operations have no valid order"
 	}

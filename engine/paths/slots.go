@@ -10,7 +10,11 @@ package paths
 // slot. The ends of in and out are enough: what is free between two slots is free at
 // both.
 
-import "slices"
+import (
+	"slices"
+
+	"pinyon/engine/algo"
+)
 
 // slots are the clock values that occur, numbered in order. An operation may
 // take effect at any slot from its in to its out, both included; those at one
@@ -41,16 +45,7 @@ func rankIn(sorted, values []int64) []int32 {
 	ranks := make([]int32, len(values))
 	at := 0
 	for i, v := range values {
-		low, step := at, 1
-		for low > 0 && sorted[low] > v {
-			low, step = max(0, low-step), 2*step
-		}
-		high := low
-		for step = 1; high < len(sorted) && sorted[high] < v; step *= 2 {
-			low, high = high, min(len(sorted), high+step)
-		}
-		k, _ := slices.BinarySearch(sorted[low:min(len(sorted), high+1)], v)
-		at = low + k
+		at = algo.CountLess(sorted, at, v)
 		ranks[i] = int32(at)
 	}
 	return ranks
@@ -134,17 +129,5 @@ func (f *field) peekSpan(peek, item int32) (in, out int32) {
 // ordered lists the indexes of keys by key, equal ones in their order. Keys
 // lie from 0 to limit.
 func ordered(keys []int32, limit int32) []int32 {
-	from := make([]int32, limit+2)
-	for _, k := range keys {
-		from[k+1]++
-	}
-	for k := range limit + 1 {
-		from[k+1] += from[k]
-	}
-	list := make([]int32, len(keys))
-	for i, k := range keys {
-		list[from[k]] = int32(i)
-		from[k]++
-	}
-	return list
+	return algo.GroupIndexes(int(limit)+1, keys).All
 }

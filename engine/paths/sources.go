@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -33,23 +34,8 @@ func (r *register) newWriters() *writers {
 	if w.all = r.onlyWrites(values); w.all != nil {
 		return w
 	}
-	w.begins = make([]int32, values+1)
-	for _, v := range r.write {
-		if v >= 0 {
-			w.begins[v+1]++
-		}
-	}
-	for v := range values {
-		w.begins[v+1] += w.begins[v]
-	}
-	w.all = make([]int32, w.begins[values])
-	end := slices.Clone(w.begins)
-	for x, v := range r.write {
-		if v >= 0 {
-			w.all[end[v]] = int32(x)
-			end[v]++
-		}
-	}
+	byValue := algo.GroupIndexes(int(values), r.write)
+	w.all, w.begins = byValue.All, byValue.From
 	return w
 }
 

@@ -5,6 +5,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -104,14 +105,8 @@ func (p Problem) ofSuspects(h *History, txns []int32) *Anomaly {
 	if more := h.withSources(txns); !a.Alone && violates(more) {
 		a.Txns, a.Alone = more, true
 	}
-	for size := 1 << bits.Len(uint(len(a.Txns)/4)); size > 0 && a.Alone; size /= 2 {
-		for at := 0; at < len(a.Txns) && !b.spent(); {
-			if fewer := slices.Concat(a.Txns[:at], a.Txns[min(len(a.Txns), at+size):]); violates(fewer) {
-				a.Txns = fewer
-			} else {
-				at += size
-			}
-		}
+	if a.Alone {
+		a.Txns = algo.Shrinker{Run: 1 << bits.Len(uint(len(a.Txns)/4)), Stop: b.spent}.Shrink(a.Txns, violates)
 	}
 	if len(a.Txns) <= MaxCycle {
 		a.Cycle = h.Cycle(a.Txns, h.Order(p.Rules.View, p.Rules.Hard))

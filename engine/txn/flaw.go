@@ -3,6 +3,7 @@ package txn
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -66,6 +67,5 @@ func (h *History) Involved(f *Flaw) []int32 {
 
 // ascending sorts transactions in place, and drops repeats and Initial.
 func ascending(txns []int32) []int32 {
-	slices.Sort(txns)
-	return slices.DeleteFunc(slices.Compact(txns), func(x int32) bool { return x < 0 })
+	return slices.DeleteFunc(algo.SortedSet(txns), func(x int32) bool { return x < 0 })
 }

@@ -3,6 +3,7 @@ package txn
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 )
 
@@ -113,27 +114,21 @@ func (g *graph) cycles(back []arc, most int) (cycles [][]arc) {
 	return cycles[:min(most, len(cycles))]
 }
 
-// newSearch forgets which nodes were visited.
-func (g *graph) newSearch() {
-	if g.search++; g.visit == nil {
-		g.visit, g.via = make([]int64, len(g.into)), make([]arc, len(g.into))
-	}
-}
-
 // path returns a shortest path of arcs that were known before the fact until.
 func (g *graph) path(from, to int32, until literal) (path []arc) {
-	g.newSearch()
-	g.visit[to] = g.search
-	for queue := []int32{to}; g.visit[from] != g.search; queue = queue[1:] {
+	if from == to {
+		return nil
+	}
+	back := algo.ShortestPath(to, from, func(x int32, visit func(y, label int32)) {
 		g.work++
-		for _, a := range g.into[queue[0]] {
-			if until < a.why && a.why < 0 && g.visit[a.from] != g.search {
-				g.visit[a.from], g.via[a.from], queue = g.search, a, append(queue, a.from)
+		for i, a := range g.into[x] {
+			if until < a.why && a.why < 0 {
+				visit(a.from, int32(i))
 			}
 		}
-	}
-	for x := from; x != to; x = g.via[x].to {
-		path = append(path, g.via[x])
+	})
+	for _, a := range slices.Backward(back) {
+		path = append(path, g.into[a.From][a.Label])
 	}
 	return path
 }
@@ -142,7 +137,9 @@ func (g *graph) path(from, to int32, until literal) (path []arc) {
 // fewest arcs that are not hard order. If there is none, it has visited the ancestors of a.from that are
 // placed after a.to.
 func (g *graph) closes(a arc, all bool) (cycle []arc) {
-	g.newSearch()
+	if g.search++; g.visit == nil {
+		g.visit, g.via = make([]int64, len(g.into)), make([]arc, len(g.into))
+	}
 	for g.near = append(g.near[:0], a); len(g.near) > 0; g.near, g.far = g.far, g.near {
 		g.far = g.far[:0]
 		for i := 0; i < len(g.near); i++ {

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/spec"
 )
 
@@ -66,31 +67,23 @@ func (t *trace) pairs() [][2]int32 {
 	return pairs
 }
 
-// path returns the steps of a shortest way from a to b among the oldest
-// limit; nil: there is none.
-func (t *trace) path(a, b, limit int32) []int32 {
-	next := map[int32]int32{b: -1} // by operation: the step that leads on to b
-	for queue := []int32{b}; len(queue) > 0; queue = queue[1:] {
-		for _, i := range t.into[queue[0]] {
-			from := t.steps[i].From
-			if _, seen := next[from]; seen || i >= limit {
-				continue
+// path returns the steps of a shortest path from a to b among the oldest
+// limit; nil: there is none, or a is b.
+func (t *trace) path(a, b, limit int32) (steps []int32) {
+	if a == b {
+		return nil
+	}
+	back := algo.ShortestPath(b, a, func(x int32, visit func(y, label int32)) {
+		for _, i := range t.into[x] {
+			if i < limit {
+				visit(t.steps[i].From, i)
 			}
-			next[from] = i
-			if from == a {
-				return t.follow(a, b, next)
-			}
-			queue = append(queue, from)
 		}
+	})
+	for _, arc := range slices.Backward(back) {
+		steps = append(steps, arc.Label)
 	}
-	return nil
-}
-
-func (t *trace) follow(a, b int32, next map[int32]int32) (way []int32) {
-	for x := a; x != b; x = t.steps[next[x]].To {
-		way = append(way, next[x])
-	}
-	return way
+	return steps
 }
 
 // circle returns steps that form a circle, nil where there is none.

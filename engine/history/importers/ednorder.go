@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -67,10 +68,7 @@ func ednLines(h *history.Records) []ednLine {
 
 // setLevels numbers the events of each process that share a time.
 func setLevels(h *history.Records, events []ednLine) {
-	order := make([]int32, len(events))
-	for i := range order {
-		order[i] = int32(i)
-	}
+	order := algo.Identity(len(events))
 	slices.SortStableFunc(order, func(a, b int32) int {
 		x, y := events[a], events[b]
 		p, q := &h.Ops[x.index], &h.Ops[y.index]

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -111,10 +112,7 @@ func (r *tableReader) byTime() bool {
 // calls and returns of one process keep their turns.
 func (r *tableReader) orderEvents() error {
 	if r.byTime() && (r.clockError == 0 || !r.rowsInTurn()) {
-		order := make([]int32, r.events.n)
-		for i := range order {
-			order[i] = int32(i)
-		}
+		order := algo.Identity(int(r.events.n))
 		times := func(a, b int32) int { return cmp.Compare(r.events.at(a).time, r.events.at(b).time) }
 		if !slices.IsSortedFunc(order, times) {
 			slices.Reverse(order) // the latest first is what many logs are
