@@ -1,13 +1,17 @@
 // Command mutations proves the tests: it switches off one rule of the checker
 // at a time and requires that the test which guards the rule fails.
 //
-//	go run ./bench/mutations [-only REGEXP] [-part I/N] [-list]
+//	go run ./bench/mutations [-only REGEXP] [-changed REV] [-part I/N] [-for DURATION] [-list]
 //
 // A mutation replaces one fragment of one source file, through go test's
-// -overlay flag, so the working tree is never touched. It counts as killed when
-// the mutated package compiles and its one named test fails; a mutation that
+// -overlay flag, so the working tree is never touched. Mutations in functions and
+// tables share one build of each test package; any other gets its own. A mutation
+// is killed when its one named test fails with it and passes without. One that
 // does not compile, or whose fragment no longer stands exactly once in the
-// file, is a failure of the table. Each named test must pass unmutated first.
+// file, is a failure of the table.
+//
+// With -for, the mutations that get no turn are counted and are no failure. Nor are
+// those whose tests are skipped or depend on timing: they are printed as undecided.
 //
 // What it shows: that somebody looks at every rule of the table. What it does
 // not: that the table holds every rule.
@@ -20,50 +24,54 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"os"
+	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"regexp"
 	"strings"
-	"time"
+	"syscall"
 )
 
 func main() {
+	r := &runner{out: os.Stdout}
 	only := flag.String("only", "", "run only the mutations whose rule, file or test this regular expression matches")
+	since := flag.String("changed", "", "run only the mutations that are new since this `commit`, or whose files differ from it")
 	part := flag.String("part", "1/1", "run every Nth mutation only, from the I-th on: `I/N`")
 	list := flag.Bool("list", false, "print the table and run nothing")
-	workers := flag.Int("workers", 2, "mutations at a time")
+	flag.DurationVar(&r.limit, "for", 0, "stop after this time, builds included")
+	flag.IntVar(&r.workers, "workers", 2, "mutations at a time")
 	flag.Parse()
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-	defer stop()
-	root, err := moduleRoot()
-	ms, badOnly := chosen(*only)
-	ms, badPart := share(ms, *part)
-	if err = errors.Join(err, badOnly, badPart); err == nil {
-		err = standing(root, mutations)
-	}
-	if err == nil {
-		r := &runner{root: root, out: os.Stdout, workers: max(1, *workers), timeout: 100 * time.Second}
-		err = run(ctx, r, ms, *list)
-	}
-	if err != nil {
+	if err := run(r, *only, *since, *part, *list); err != nil {
 		fmt.Fprintln(os.Stderr, "mutations:", err)
 		os.Exit(1)
 	}
 }
 
-// run lists the mutations or runs them.
-func run(ctx context.Context, r *runner, ms []mutation, list bool) error {
+// run selects mutations, and lists them or runs them.
+func run(r *runner, only, since, part string, list bool) (err error) {
+	if r.root, err = moduleRoot(); err != nil {
+		return err
+	}
+	ms, err := chosen(only)
+	if err == nil && since != "" {
+		ms, err = changed(r.root, since, ms)
+	}
+	ms, badPart := share(ms, part)
+	if err = errors.Join(err, badPart, standing(r.root, mutations)); err != nil {
+		return err
+	}
 	if list {
 		for _, m := range ms {
 			fmt.Fprintf(r.out, "%s\n\t%s, %s in %s\n", m.Name, m.File, m.Test, m.Package)
 		}
 		return nil
 	}
-	if len(ms) == 0 {
+	if len(ms) == 0 && since == "" {
 		return errors.New("no mutation matches")
 	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+	defer stop()
 	return r.all(ctx, ms)
 }
 
@@ -114,23 +122,8 @@ func standing(root string, ms []mutation) (err error) {
 	return err
 }
 
-// moduleRoot finds go.mod in the working directory or above it.
+// moduleRoot returns the folder of the module that holds the working directory.
 func moduleRoot() (string, error) {
-	dir, err := os.Getwd()
-	if err != nil {
-		return "", err
-	}
-	for {
-		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
-			return dir, nil
-		}
-		up := filepath.Dir(dir)
-		if up == dir {
-			return "", errors.New("no go.mod here or above; run it in the module")
-		}
-		dir = up
-	}
+	out, err := exec.Command("go", "env", "GOMOD").Output()
+	return filepath.Dir(strings.TrimSpace(string(out))), err
 }
-
-// seconds writes a duration for a line of the run.
-func seconds(w io.Writer, d time.Duration) { fmt.Fprintf(w, "%.1f s", d.Seconds()) }

@@ -1,7 +1,7 @@
 package main
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,7 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -36,156 +36,247 @@ func add(tables ...[]mutation) {
 	}
 }
 
+// timed matches the package and name of the tests whose outcome depends on timing.
+var timed = regexp.MustCompile(`^\./((faultnet|kvstores|harness|harness/internal/disk) |cmd TestToy)`)
+
+// testTimeout ends a test that hangs.
+const testTimeout = 100 * time.Second
+
 // runner runs mutations.
 type runner struct {
-	root    string
-	out     io.Writer
-	workers int
-	timeout time.Duration // of one test
-	mu      sync.Mutex    // guards out
+	root, tmp string
+	out       io.Writer
+	workers   int
+	limit     time.Duration // of the whole run; 0 for none
+	baselines sync.Map      // a *baseline for each test and its arguments
+
+	mu             sync.Mutex // guards out and the counts
+	killed, failed int
 }
 
-// all runs the named tests unmutated and then every mutation. The error says
-// that something is wrong with the tests or with the table.
-func (r *runner) all(ctx context.Context, ms []mutation) error {
-	start := time.Now()
-	if err := r.baseline(ctx, ms); err != nil {
+// baseline is what is known of a test without a mutation.
+type baseline struct {
+	sync.Mutex
+	lasted time.Duration // it does not fail within this time
+	err    error
+}
+
+// errUndecided marks the errors that blame neither the test nor the table.
+var errUndecided = errors.New("undecided")
+
+// suite is the test binary of one package, which its mutants share.
+type suite struct {
+	mutants []*mutant
+	once    sync.Once // builds it
+	binary  string
+	err     error
+}
+
+// all runs the mutations in their order. The error says that something is wrong
+// with the tests or with the table; running out of time is none.
+func (r *runner) all(ctx context.Context, ms []mutation) (err error) {
+	if r.tmp, err = os.MkdirTemp("", "mut"); err != nil {
 		return err
 	}
-	tmp, err := os.MkdirTemp("", "mutations")
+	defer os.RemoveAll(r.tmp)
+	start, inTime := time.Now(), ctx
+	if r.limit > 0 {
+		var cancel func()
+		inTime, cancel = context.WithTimeout(ctx, r.limit)
+		defer cancel()
+	}
+	queue, err := r.queue(ms)
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(tmp)
-	next := make(chan int)
-	failed := 0
 	var wg sync.WaitGroup
-	for range r.workers {
+	for range max(1, r.workers) {
 		wg.Go(func() {
-			for i := range next {
-				dir := filepath.Join(tmp, fmt.Sprint(i))
+			for m := range queue {
+				m.suite.once.Do(func() { r.buildSuite(inTime, m.suite) })
 				began := time.Now()
-				outcome, ok := r.mutate(ctx, dir, ms[i])
-				r.mu.Lock()
-				if !ok {
-					failed++
-				}
-				fmt.Fprintf(r.out, "%-72s %s in ", ms[i].Name, outcome)
-				seconds(r.out, time.Since(began))
-				fmt.Fprintln(r.out)
-				r.mu.Unlock()
+				r.report(inTime, m, began, r.kill(inTime, m))
 			}
 		})
 	}
-	for i := range ms {
-		next <- i
-	}
-	close(next)
 	wg.Wait()
-	fmt.Fprintf(r.out, "%d passed, %d failed, in ", len(ms)-failed, failed)
-	seconds(r.out, time.Since(start))
-	fmt.Fprintln(r.out)
-	if failed > 0 {
-		return fmt.Errorf("%d of %d mutations were not killed", failed, len(ms))
+	left := len(ms) - r.killed - r.failed
+	fmt.Fprintf(r.out, "%d selected: %d killed, %d failed, %d not run or undecided, in %.1f s\n", len(ms), r.killed, r.failed, left, time.Since(start).Seconds())
+	if r.failed > 0 || left > 0 && r.limit == 0 {
+		return fmt.Errorf("%d of %d mutations were not killed", r.failed+left, len(ms))
 	}
-	return nil
+	return ctx.Err()
 }
 
-// baseline requires that every named test passes as the code is: tests of one
-// package with the same arguments run together.
-func (r *runner) baseline(ctx context.Context, ms []mutation) error {
-	type group struct{ pkg, args string }
-	tests := map[group][]string{}
-	var order []group
-	for _, m := range ms {
-		g := group{m.Package, strings.Join(m.Args, " ")}
-		if tests[g] == nil {
-			order = append(order, g)
+// queue gives each mutation its suite. A mutant has its package compiled anew, and those between
+// it and the test. So under a time limit, the first suites hold only as many as may get a turn.
+func (r *runner) queue(ms []mutation) (<-chan *mutant, error) {
+	queue, suites := make(chan *mutant, len(ms)), map[string]*suite{}
+	defer close(queue)
+	for i, m := range ms {
+		source, err := os.ReadFile(filepath.Join(r.root, m.File))
+		if err != nil {
+			return nil, err
 		}
-		if !slices.Contains(tests[g], m.Test) {
-			tests[g] = append(tests[g], m.Test)
+		key := filepath.Clean(m.Package)
+		if r.limit > 0 {
+			key += fmt.Sprint(" ", time.Duration(i)*time.Second/r.limit)
 		}
+		s := cmp.Or(suites[key], new(suite))
+		next := &mutant{mutation: m, id: i + 1, source: string(source), suite: s}
+		next.inserts = next.insertions()
+		suites[key], s.mutants = s, append(s.mutants, next)
+		queue <- next
 	}
-	var bad []error
-	for _, g := range order {
-		text, err := r.test(ctx, "", g.pkg, strings.Join(tests[g], "|"), strings.Fields(g.args))
-		for _, name := range tests[g] {
-			if err == nil && !strings.Contains(text, "--- PASS: "+name+" ") {
-				err = errors.New("it was skipped or does not exist")
-			}
-			if err != nil {
-				bad = append(bad, fmt.Errorf("%s in %s does not pass unmutated: %w\n%s", name, g.pkg, err, text))
-			}
-		}
-	}
-	return errors.Join(bad...)
+	return queue, nil
 }
 
-// mutate applies one mutation and says what came of it.
-func (r *runner) mutate(ctx context.Context, dir string, m mutation) (outcome string, killed bool) {
-	overlay, err := r.overlay(dir, m)
-	if err != nil {
-		return "STALE: " + err.Error(), false
+// buildSuite leaves the mutants in which the compiler finds an error to builds of their own.
+func (r *runner) buildSuite(ctx context.Context, s *suite) {
+	for again := true; again; {
+		s.binary, s.err = r.build(ctx, schemata(s.mutants), s.mutants[0].Package, 0)
+		again = false
+		for _, m := range s.mutants {
+			if s.err != nil && m.inserts != nil && strings.Contains(s.err.Error(), fmt.Sprintf("mutant%d.go:", m.id)) {
+				m.inserts, again = nil, true
+			}
+		}
 	}
-	text, err := r.test(ctx, overlay, m.Package, m.Test, m.Args)
-	if err == nil && ctx.Err() == nil {
-		// A test of processes and sockets depends on timing: a mistake that got
-		// away once is tried once more.
-		text, err = r.test(ctx, overlay, m.Package, m.Test, m.Args)
-	}
+}
+
+// report prints the outcome of a mutant and counts it, unless time ran out first.
+func (r *runner) report(ctx context.Context, m *mutant, start time.Time, err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	outcome := "killed by " + m.Test
 	switch {
 	case ctx.Err() != nil:
-		return "interrupted", false
+		return
 	case err == nil:
-		return "SURVIVED " + m.Test, false
-	case strings.Contains(text, "[build failed]") || strings.Contains(text, "[setup failed]"):
-		return "DOES NOT COMPILE: " + text, false
-	case strings.Contains(text, "panic: test timed out"):
-		if m.Hang {
-			return "killed by " + m.Test + ", which hung,", true
+		r.killed++
+	case errors.Is(err, errUndecided):
+		outcome = err.Error()
+	default:
+		outcome = err.Error()
+		r.failed++
+	}
+	fmt.Fprintf(r.out, "%5.1f s  %-72s %s\n", time.Since(start).Seconds(), m.Name, outcome)
+}
+
+// kill returns nil if the test fails with the mutant and not without.
+func (r *runner) kill(ctx context.Context, m *mutant) (err error) {
+	if err = cmp.Or(ctx.Err(), m.suite.err); err != nil {
+		return err
+	}
+	var text string
+	var took time.Duration
+	files := map[string]string{m.File: m.mutated()}
+	if m.inserts != nil {
+		files = schemata(m.suite.mutants)
+	}
+	// A survivor gets a second try, with its number linked in: a test may depend
+	// on timing, or start its own binary without the environment.
+	for try := 0; try < 2 && err == nil; try++ {
+		binary := m.suite.binary
+		if m.inserts == nil || try > 0 {
+			if binary, err = r.build(ctx, files, m.Package, m.id); err != nil {
+				return err
+			}
 		}
-		return "TIMED OUT " + m.Test, false
+		start := time.Now()
+		text, err = r.test(ctx, binary, m.mutation, m.id)
+		took = time.Since(start)
+	}
+	switch {
+	case err == nil && strings.Contains(text, "--- SKIP: "+m.Test+" "):
+		return fmt.Errorf("%w: %s was skipped", errUndecided, m.Test)
+	case err == nil && !strings.Contains(text, "--- PASS: "+m.Test+" "):
+		return fmt.Errorf("NO TEST %s in %s", m.Test, m.Package)
+	case err == nil:
+		err = errors.New("SURVIVED " + m.Test)
+	case strings.Contains(text, "panic: test timed out") && !m.Hang:
+		err = errors.New("TIMED OUT " + m.Test)
 	case strings.Contains(text, "--- FAIL: "+m.Test) || strings.Contains(text, "panic: ") || strings.Contains(text, "fatal error: "):
-		return "killed by " + m.Test, true
+		err = r.passes(ctx, m.suite.binary, m.mutation, took)
+	default:
+		err = fmt.Errorf("FAILED OTHERWISE: %w", err)
 	}
-	return "FAILED OTHERWISE: " + text, false
+	if err != nil && r.limit > 0 && timed.MatchString(m.Package+" "+m.Test) {
+		return fmt.Errorf("%w, as the test depends on timing: %w", errUndecided, err)
+	}
+	return err
 }
 
-// overlay writes the mutated file and the overlay that puts it in place.
-func (r *runner) overlay(dir string, m mutation) (path string, err error) {
-	file := filepath.Join(r.root, filepath.FromSlash(m.File))
-	text, err := os.ReadFile(file)
+// passes checks that the test passes unmutated. Under a time limit it is enough
+// that the test runs well past the moment at which the mutant died.
+func (r *runner) passes(ctx context.Context, binary string, m mutation, died time.Duration) error {
+	entry, _ := r.baselines.LoadOrStore(fmt.Sprint(m.Package, " ", m.Test, m.Args), new(baseline))
+	b := entry.(*baseline)
+	b.Lock()
+	defer b.Unlock()
+	patience := 3 * testTimeout
+	if r.limit > 0 {
+		patience = 2*died + time.Second
+	}
+	if b.err == nil && b.lasted < 2*died {
+		ctx, cancel := context.WithTimeout(ctx, patience)
+		defer cancel()
+		b.lasted = patience
+		if _, err := r.test(ctx, binary, m, 0); err == nil {
+			b.lasted = 3 * testTimeout
+		} else if ctx.Err() == nil {
+			b.err = fmt.Errorf("%s FAILS UNMUTATED: %w", m.Test, err)
+		}
+	}
+	return b.err
+}
+
+// build compiles the tests of a package with files in the place of the tree's own.
+// The mutant of the given id is always active in the binary; 0 is none.
+func (r *runner) build(ctx context.Context, files map[string]string, pkg string, id int) (binary string, err error) {
+	dir, err := os.MkdirTemp(r.tmp, "")
 	if err != nil {
 		return "", err
 	}
-	if n := bytes.Count(text, []byte(m.Old)); n != 1 {
-		return "", fmt.Errorf("%q stands %d times in %s", m.Old, n, m.File)
+	replace := map[string]string{}
+	for file, text := range files {
+		replace[file] = filepath.Join(dir, strings.ReplaceAll(file, "/", "-"))
+		err = cmp.Or(err, os.WriteFile(replace[file], []byte(text), 0o644))
 	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
+	list, _ := json.Marshal(map[string]any{"Replace": replace})
+	overlay, binary, link := filepath.Join(dir, "overlay.json"), filepath.Join(dir, "mutant.test"), "-ldflags=-s -w"
+	if err = cmp.Or(err, os.WriteFile(overlay, list, 0o644)); err != nil {
 		return "", err
 	}
-	mutated := filepath.Join(dir, filepath.Base(m.File))
-	if err := os.WriteFile(mutated, bytes.Replace(text, []byte(m.Old), []byte(m.New), 1), 0o644); err != nil {
-		return "", err
+	if id > 0 {
+		link += fmt.Sprintf(" -X pinyon/%s.linked=%d", selector, id)
 	}
-	list, err := json.Marshal(map[string]any{"Replace": map[string]string{file: mutated}})
-	if err != nil {
-		return "", err
+	if _, err = execute(ctx, r.root, []string{"TMPDIR=" + dir}, "go", "test", "-c", "-vet=off", link, "-overlay", overlay, "-o", binary, pkg); err != nil {
+		return "", fmt.Errorf("DOES NOT COMPILE: %w", err)
 	}
-	path = filepath.Join(dir, "overlay.json")
-	return path, os.WriteFile(path, list, 0o644)
+	return binary, nil
 }
 
-// test runs the tests of one package whose names the pattern lists, and
-// returns what they print.
-func (r *runner) test(ctx context.Context, overlay, pkg, pattern string, args []string) (string, error) {
-	flags := []string{"test", "-count=1", "-vet=off", "-v", "-ldflags=-s -w", "-timeout", r.timeout.String(), "-run", "^(" + pattern + ")$"}
-	if overlay != "" {
-		flags = append(flags, "-overlay", overlay)
+// test runs the test of m, as far as its first failure, with the mutant of the given id.
+func (r *runner) test(ctx context.Context, binary string, m mutation, id int) (string, error) {
+	env := []string{fmt.Sprint("PINYON_MUTANT=", id), "PINYON_THOROUGH=1", "TMPDIR=" + r.tmp, "RAPID_NOFAILFILE=1", "RAPID_SHRINKTIME=0s"}
+	args := []string{"-test.v", "-test.failfast", "-test.timeout=" + testTimeout.String(), "-test.run=^" + m.Test + "$"}
+	return execute(ctx, filepath.Join(r.root, m.Package), env, binary, append(args, m.Args...)...)
+}
+
+// execute runs a program in dir, with env added to the environment, and ends what it leaves
+// running. It returns what the program printed, which an error holds too.
+func execute(ctx context.Context, dir string, env []string, program string, args ...string) (string, error) {
+	cmd := exec.CommandContext(ctx, program, args...)
+	cmd.Dir, cmd.WaitDelay = dir, time.Second
+	cmd.Env = append(cmd.Environ(), env...)
+	ownGroup(cmd)
+	out, err := cmd.CombinedOutput()
+	if cmd.Process != nil {
+		_ = cmd.Cancel() // fails if nothing is left
 	}
-	flags = append(append(flags, pkg, "-args"), args...)
-	cmd := exec.CommandContext(ctx, "go", flags...)
-	cmd.Dir, cmd.Env = r.root, append(os.Environ(), "PINYON_THOROUGH=1")
-	text, err := cmd.CombinedOutput()
-	return string(text), err
+	if err != nil && !errors.Is(err, exec.ErrWaitDelay) {
+		return string(out), fmt.Errorf("%w\n%s", err, out)
+	}
+	return string(out), nil
 }

@@ -1,0 +1,138 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pinyon/bench/effort"
+)
+
+const subject = "bench/mutations/testdata/subject"
+
+func subjectRow(name, old, new, test string) mutation {
+	return mutation{Name: name, File: subject + "/subject.go", Old: old, New: new, Package: "./" + subject, Test: test}
+}
+
+func runRows(t *testing.T, limit time.Duration, ms ...mutation) (string, error) {
+	root, err := moduleRoot()
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	err = (&runner{root: root, out: &out, workers: 2, limit: limit}).all(t.Context(), ms)
+	return out.String(), err
+}
+
+func TestOutcomes(t *testing.T) {
+	effort.Slow(t)
+	var ms []mutation
+	cases := []struct{ name, old, new, test, want string }{
+		{"initialization", "== x", "!= x", "TestAll", "killed"},
+		{"no result", "*= 2", "*= 3", "TestAll", "killed"},
+		{"table", "3, 5}", "3, 7}", "TestAll", "killed"},
+		{"constant", "limit = 3", "limit = 4", "TestAll", "killed"},
+		{"no environment", "*= 2", "*= 3", "TestChild", "killed"},
+		{"equivalent", "min(n, limit)", "min(limit, n)", "TestAll", "SURVIVED"},
+		{"type error", "*= 2", `*= "2"`, "TestAll", "DOES NOT COMPILE"},
+		{"syntax error", "*= 2", "*= (", "TestAll", "DOES NOT COMPILE"},
+		{"broken test", "*= 2", "*= 3", "TestBroken", "TestBroken FAILS UNMUTATED"},
+		{"missing test", "*= 2", "*= 3", "TestGone", "NO TEST"},
+	}
+	for _, c := range cases {
+		ms = append(ms, subjectRow(c.name, c.old, c.new, c.test))
+	}
+	out, err := runRows(t, time.Hour, ms...)
+	for _, c := range cases {
+		if !regexp.MustCompile(c.name + " +" + c.want).MatchString(out) {
+			t.Errorf("%s: want %s", c.name, c.want)
+		}
+	}
+	if t.Failed() || err == nil || !strings.Contains(out, "5 killed, 5 failed, 0 not run") {
+		t.Errorf("error %v after\n%s", err, out)
+	}
+}
+
+func TestMutantsShareABuild(t *testing.T) {
+	var ms []mutation
+	for _, old := range []string{"== x", "*= 2", "3, 5}", "2, 3,", "min(n, limit)"} {
+		ms = append(ms, subjectRow(old, old, " "+old, "TestAll"))
+	}
+	r := &runner{root: "../..", tmp: t.TempDir()}
+	queue, err := r.queue(ms)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := (<-queue).suite
+	if r.buildSuite(t.Context(), s); s.err != nil || len(s.mutants) != len(ms) {
+		t.Fatalf("%d of %d mutants are in the suite: %v", len(s.mutants), len(ms), s.err)
+	}
+	for _, m := range s.mutants {
+		if m.inserts == nil {
+			t.Errorf("%s needs a build of its own", m.Name)
+		}
+	}
+}
+
+func TestRunningOutOfTimeIsNoFailure(t *testing.T) {
+	out, err := runRows(t, time.Second, subjectRow("endless", "*= 2", "*= 3", "TestEndless"))
+	if err != nil || !strings.HasPrefix(out, "1 selected: 0 killed, 0 failed, 1 not run") {
+		t.Errorf("error %v after\n%s", err, out)
+	}
+}
+
+func TestChanged(t *testing.T) {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip(err)
+	}
+	root := t.TempDir()
+	git := func(args ...string) {
+		if _, err := execute(t.Context(), root, []string{"GIT_CONFIG_GLOBAL=" + os.DevNull}, "git", append([]string{"-c", "user.name=a", "-c", "user.email=a@example.com"}, args...)...); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write := func(file, text string) {
+		path := filepath.Join(root, file)
+		_ = os.MkdirAll(filepath.Dir(path), 0o755)
+		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	code := func(name, last string) string {
+		return "func f() {\n\t" + name + "1()\n}\n\nfunc g() {\n\t" + name + "2()\n\t" + last + "\n}\n"
+	}
+	git("init")
+	for _, name := range []string{"same", "old", "committed", "edited"} {
+		write(name+".go", code(name, "return"))
+	}
+	git("add", ".")
+	git("commit", "-m", "base")
+	git("mv", "old.go", "renamed.go")
+	write("committed.go", code("committed", "more()"))
+	write("bench/mutations/table.go", `{"same2"}`)
+	git("add", ".")
+	git("commit", "-m", "next")
+	write("edited.go", code("edited", "more()"))
+	write("untracked.go", code("untracked", ""))
+	var ms []mutation
+	for _, row := range []string{"same same1", "same same2", "renamed old1", "committed committed1", "committed committed2", "edited edited1", "edited edited2", "untracked untracked1"} {
+		file, name, _ := strings.Cut(row, " ")
+		ms = append(ms, mutation{Name: name, File: file + ".go", Old: name + "()"})
+	}
+	if _, err := changed(root, "nowhere", ms); err == nil {
+		t.Error("an unknown commit is accepted")
+	}
+	ms, err := changed(root, "HEAD~", ms)
+	var got []string
+	for _, m := range ms {
+		got = append(got, m.Name)
+	}
+	if want := strings.Fields("same2 untracked1 edited2 committed2 edited1 committed1 old1"); err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %v, %v; want %v", got, err, want)
+	}
+}
