@@ -169,7 +169,7 @@ func (c MutexClient) Unlock(call func() error) error {
 type builtinClient[K, V any] struct{ log recorder.BuiltinClient[K, V] }
 
 // Hint is [Client.Hint].
-func (c builtinClient[K, V]) Hint(name string, value int64) { c.log.Hint(name, value) }
+func (c builtinClient[K, V]) Hint(name string, value int64) { c.log.Client.Hint(name, value) }
 
 type noKey = recorder.NoKey
 

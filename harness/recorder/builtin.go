@@ -160,13 +160,13 @@ func (m builtinModel[K, V]) recheck(h *history.Raw, o pipeline.Options) (*pipeli
 
 // BuiltinClient records the four shapes of call that ready-made models have.
 type BuiltinClient[K, V any] struct {
-	*Client[request[K, V], response[V]]
+	Client *Client[request[K, V], response[V]]
 }
 
 func (c BuiltinClient[K, V]) do(f OpCode, key K, args []V, at Site, call func() (response[V], error)) (response[V], error) {
 	in := request[K, V]{f: f, key: key, n: uint8(len(args))}
 	copy(in.args[:], args)
-	return c.Do("", in, at, call)
+	return c.Client.Do("", in, at, call)
 }
 
 // Void records a call without a result.

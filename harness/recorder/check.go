@@ -1,5 +1,6 @@
 // Package recorder logs the operations of a Go test, checks them when it ends, and
-// saves a failure so that it can be checked again.
+// saves a failure so that it can be checked again. [Own] starts a recording for the
+// user's model, and [Builtin] for a ready-made one.
 //
 // It is not public: use package pinyon.
 package recorder
@@ -15,6 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"pinyon/consistency/report"
 	"pinyon/engine/govalue"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -171,9 +173,7 @@ func (l *opLog[In, Out]) finish(o pipeline.Options) (result *pipeline.Result) {
 }
 
 func noVerdict(err error) *pipeline.Result {
-	r := &pipeline.Result{Kind: spec.Unknown}
-	r.Report.Err = err
-	return r
+	return &pipeline.Result{Kind: spec.Unknown, Report: report.Input{Err: err}}
 }
 
 var opInError = regexp.MustCompile(`\bop (\d+)`)
@@ -193,7 +193,7 @@ func (r *Test) report() {
 	r.t.Helper()
 	result := r.result()
 	if err := r.firstMisuse(true); err != nil {
-		r.t.Errorf("%s", pipeline.Explain(&noVerdict(err).Report))
+		r.t.Errorf("no verdict: %v", err)
 		return
 	}
 	switch {

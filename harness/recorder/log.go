@@ -1,7 +1,6 @@
 package recorder
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -208,8 +207,8 @@ func (l *opLog[In, Out]) unfinished() (calls []string) {
 }
 
 // byCall lists the operations of a closed log that has no unfinished ones.
-func (l *opLog[In, Out]) byCall() (ops []logged[In, Out]) {
-	none := &extra{}
+func (l *opLog[In, Out]) byCall() []logged[In, Out] {
+	bySeq, none := make([]logged[In, Out], l.clock.events.Load()), &extra{} // with gaps for the returns
 	for _, c := range l.allClients() {
 		extras := slices.Concat(c.extras...)
 		for _, chunk := range c.entries {
@@ -218,12 +217,11 @@ func (l *opLog[In, Out]) byCall() (ops []logged[In, Out]) {
 				if len(extras) > 0 && extras[0].of == op.callSeq {
 					op.extra, extras = &extras[0], extras[1:]
 				}
-				ops = append(ops, op)
+				bySeq[op.callSeq] = op
 			}
 		}
 	}
-	slices.SortFunc(ops, func(a, b logged[In, Out]) int { return cmp.Compare(a.callSeq, b.callSeq) })
-	return ops
+	return slices.DeleteFunc(bySeq, func(op logged[In, Out]) bool { return op.entry == nil })
 }
 
 // history makes a history of ops. Nothing is ordered after a pending operation,
