@@ -122,6 +122,7 @@ func check(path string, o *Options, fill func(*Result) error) (r *Result, err er
 func (r *Result) Decide(ctx context.Context, l *Input, o *Options) (err error) {
 	r.Report.Raw, r.Report.Rules = l.Raw, l.rules
 	defer func() { r.Report.Recording.Restart = r.restart(l, *o) }()
+	named := l.Raw.Header.Model
 	inferred, err := l.infer(o)
 	if err != nil {
 		return err
@@ -129,7 +130,7 @@ func (r *Result) Decide(ctx context.Context, l *Input, o *Options) (err error) {
 	if r.Definitions, err = o.Resolve(&l.Raw.About); err != nil {
 		return err
 	}
-	r.Report.Notices, r.Inferred = slices.Concat(r.Report.Notices, inferred, l.AdoptHints(r.Definitions.Oracles)), l.inferred
+	r.Report.Notices, r.Inferred = slices.Concat(r.Report.Notices, inferred, l.AdoptHints(r.Definitions.Oracles)), l.Raw.Header.Model != named
 	if a, ok := r.Definitions.Analysis(); ok {
 		if err := a.CanStart(l.Raw); err != nil {
 			return err

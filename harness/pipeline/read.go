@@ -61,7 +61,6 @@ type Input struct {
 	rules      report.Rules
 	Claim      history.Header // as the file has it
 	unfiltered *history.Raw   // with the ignored operations; nil: there are none
-	inferred   bool           // nobody named the model
 }
 
 // Load reads the history at path. It returns as soon as ctx is done, even if
@@ -116,7 +115,6 @@ func (o *Options) read(path string, how importers.Options) (*history.Raw, *impor
 // infer completes the header with what neither it nor the options say, and returns
 // the notices that tell the user.
 func (l *Input) infer(o *Options) ([]string, error) {
-	l.inferred = l.Raw.Len() > 0 && !o.Definitions.HasModel() && l.Raw.Header.Model == ""
 	return infer.Complete(l.Raw, l.report.Path, infer.Given{
 		Set: o.Definitions, AllLevels: o.Level == definitions.AllLevels, NeedsModel: o.Level != "" || o.Anomalies, Decoding: l.decoding(),
 	})

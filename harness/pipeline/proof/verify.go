@@ -210,12 +210,7 @@ func (v *verifier) define(ctx context.Context, level consistency.Level, s *spec.
 
 func hardOrder(rules *order.Rules) func(a, b int32) bool {
 	return func(a, b int32) bool {
-		for _, r := range rules.Hard {
-			if r.Precedes(a, b) {
-				return true
-			}
-		}
-		return false
+		return slices.ContainsFunc(rules.Hard, func(s order.Source) bool { return s.Precedes(a, b) })
 	}
 }
 

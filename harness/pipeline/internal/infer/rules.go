@@ -216,7 +216,7 @@ func holdersRelease(h *history.Raw) bool {
 	return true
 }
 
-// readOnceAtTheEnd reports whether a set has one answered read, after all else has returned.
+// readOnceAtTheEnd reports whether a set has one completed read, after all else has returned.
 func readOnceAtTheEnd(h *history.Raw) bool {
 	v, read := history.NewView(h), -1
 	for x, i := range v.Ops {
