@@ -1,5 +1,24 @@
-// Package pinyon checks a recorded history against a model and a consistency
-// level. The pinyon command is built on it, so both give the same verdict.
+// Package pinyon checks that a concurrent or distributed object keeps its promises:
+// that a history of its operations fits a model at a consistency level, which is
+// linearizability by default.
+//
+// # In a test
+//
+// Wrap each call to the code under test. When the test ends, it fails with an
+// explanation unless the calls were consistent.
+//
+//	h := pinyon.RecordKV[string, int](t) // checks when the test ends
+//	c := h.Client()                      // one for each goroutine
+//	c.Put("k", i, func() error { return cache.Put("k", i) })
+//	c.Get("k", func() (int, bool, error) { return cache.Get("k") })
+//
+// There are also [RecordRegister], [RecordCounter], [RecordSet], [RecordQueue],
+// [RecordStack] and [RecordMutex]. [Record] takes a [Model] of your own.
+//
+// # A recorded history
+//
+// [CheckFile] checks a file, and [Check] a history of Go values. The pinyon command
+// is built on them, so it gives the same verdict.
 //
 //	r, err := pinyon.CheckFile(ctx, "history.edn", pinyon.Options{Model: "cas-register"})
 //	r, err := pinyon.Check(ctx, h, models.Register(history.Int(0)), pinyon.Options{})
@@ -11,4 +30,10 @@
 //
 // An error means that there is no verdict. The [Result] is then Unknown, never
 // nil, so a forgotten error check cannot pass a test.
+//
+// # More
+//
+// [Follow] checks a file as it grows. [Result.Proof] returns evidence for a verdict,
+// which [VerifyFile] checks without the engine. [RegisterModel], [RegisterLevel] and
+// [RegisterOracle] make your own definitions available by name.
 package pinyon

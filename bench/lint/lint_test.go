@@ -110,6 +110,13 @@ var external = map[string][]string{
 // maxLines is the length of the longest function allowed.
 const maxLines = 80
 
+// The top level shows the design: these folders, and a root package that is only
+// the API and its documentation.
+var topFolders = []string{".ci", "bench", "cmd", "consistency", "docs", "engine", "faultnet", "harness", "kvstores", "models", "oracles", "testdata"}
+
+// maxRootFiles is how many Go files the root package may have, with its tests.
+const maxRootFiles = 12
+
 // undocumented are the methods that fmt and errors call; their names say all.
 var undocumented = []string{"String", "Error", "Unwrap"}
 
@@ -149,6 +156,7 @@ func TestLint(t *testing.T) {
 	t.Run("length", func(t *testing.T) { lintLength(t, fset, files) })
 	t.Run("gofmt", func(t *testing.T) { lintFormat(t, files) })
 	t.Run("words", lintWords)
+	t.Run("top", lintTop)
 }
 
 // goFiles parses every Go file of the module.
@@ -352,12 +360,28 @@ func lintFormat(t *testing.T, files []source) {
 	}
 }
 
-func lintWords(t *testing.T) {
-	out, err := exec.Command("git", "ls-files", "-z", "--cached", "--others", "--exclude-standard").Output()
+// gitFiles lists the tracked files, and those that the flags add.
+func gitFiles(t *testing.T, flags ...string) []string {
+	out, err := exec.Command("git", append([]string{"ls-files", "-z", "--cached"}, flags...)...).Output()
 	if err != nil {
 		t.Skip("git does not list the files here:", err)
 	}
-	for _, path := range strings.Split(strings.TrimSuffix(string(out), "\x00"), "\x00") {
+	return strings.Split(strings.TrimSuffix(string(out), "\x00"), "\x00")
+}
+
+func lintTop(t *testing.T) {
+	if root, _ := filepath.Glob("*.go"); len(root) > maxRootFiles {
+		t.Errorf("the root package has %d files, at most %d; its machinery belongs in harness/pipeline", len(root), maxRootFiles)
+	}
+	for _, path := range gitFiles(t) {
+		if folder, _, nested := strings.Cut(path, "/"); nested && !slices.Contains(topFolders, folder) {
+			t.Errorf("%s: a new top-level folder; use one of %v", path, topFolders)
+		}
+	}
+}
+
+func lintWords(t *testing.T) {
+	for _, path := range gitFiles(t, "--others", "--exclude-standard") {
 		text, err := os.ReadFile(path)
 		if errors.Is(err, fs.ErrNotExist) || err == nil && bytes.IndexByte(text, 0) >= 0 {
 			continue // deleted but still tracked, or not a text
