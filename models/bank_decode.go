@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 const transferWant = "{from, to, amount} with an integer amount"
@@ -107,6 +108,7 @@ func bankNamed(name string) Entry {
 		Doc:        "Accounts with atomic transfers. A negative balance that is read is a notice; with bank:nonnegative, a violation.",
 		Initial:    "an object or list of balances; whatever explains the first read",
 		NeverSplit: true,
+		Traits:     traits.Of{Family: traits.Computed},
 	}
 	unknown := entry(e, bankOps(), func(history.Value) (spec.Model[unreadBank, BankIn, BankOut], error) {
 		return bankAs(name, bankFromUnknown()), nil

@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // CounterBounds checks every read of a counter against bounds: at least the sum
@@ -20,6 +21,7 @@ func counterBounds() Analysis {
 		Name:    "counter-bounds",
 		Doc:     "A counter whose reads must lie between the sum of acknowledged adds and the sum of attempted adds.",
 		Initial: "an integer; 0",
+		Traits:  traits.Of{Family: traits.Counter},
 	}, boundedOps(), judgeCounter)
 }
 

@@ -3,6 +3,7 @@ package models
 import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // Cas replaces the value from by to, if from is what the register holds.
@@ -15,7 +16,7 @@ func CasRegister(initial history.Value) spec.Model[history.Value, RegisterIn, hi
 		initial = history.Null
 	}
 	return spec.Model[history.Value, RegisterIn, history.Value]{
-		Name:  "cas-register",
+		Name: "cas-register", Family: traits.Register,
 		Init:  func() history.Value { return initial },
 		Apply: registerApply,
 		ReadOnly: func(in RegisterIn, out *history.Value) bool {
@@ -79,6 +80,7 @@ func casRegisterEntry() Entry {
 		Name:    "cas-register",
 		Doc:     "A single value with read, write and compare-and-set.",
 		Initial: "any value; null",
+		Traits:  traits.Of{Family: traits.Register},
 	}, append(ops, putIfAbsent(Cas)...), func(initial history.Value) (spec.Model[history.Value, RegisterIn, history.Value], error) {
 		return CasRegister(initial), nil
 	})

@@ -5,6 +5,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // CounterIn is an input of counter; CounterAdd, CounterRead and AddAndGet make
@@ -71,7 +72,7 @@ func Counter(initial history.Value) spec.Model[Count, CounterIn, history.Value] 
 		initial = history.Int(0)
 	}
 	m := spec.Model[Count, CounterIn, history.Value]{
-		Name: "counter",
+		Name: "counter", Family: traits.Counter,
 		Init: func() Count { return countOf(initial) },
 		Step: counterStep,
 		ReadOnly: func(in CounterIn, _ *history.Value) bool {
@@ -146,6 +147,7 @@ func counterEntry() Entry {
 		Name:    "counter",
 		Doc:     "An integer with add and read.",
 		Initial: "an integer; 0",
+		Traits:  traits.Of{Family: traits.Counter},
 	}, counterOps(), func(initial history.Value) (m spec.Model[Count, CounterIn, history.Value], err error) {
 		if initial != history.Absent && initial != history.Null && !isInt(initial) {
 			return m, fmt.Errorf("want an integer, got %s", got(initial))

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // DequeIn is an input of deque; PushFront, PushBack, PopFront, PopBack,
@@ -117,7 +118,7 @@ func Deque(initial ...history.Value) spec.Model[Line, DequeIn, history.Value] {
 		first = first.pushBack(v)
 	}
 	return spec.Model[Line, DequeIn, history.Value]{
-		Name:  "deque",
+		Name: "deque", Family: traits.Container,
 		Init:  func() Line { return first },
 		Apply: dequeApply,
 		States: func() spec.States[Line] {
@@ -183,6 +184,7 @@ func dequeEntry() Entry {
 		Name:    "deque",
 		Doc:     "A double-ended queue. enqueue adds at the back; dequeue and peek use the front.",
 		Initial: "an array of elements, front first; []",
+		Traits:  traits.Of{Family: traits.Container, FromBack: []string{"pop-back", "peek-back"}},
 		prepare: ignoreMessageIDs("push-front", "push-back"),
 	}, []operation[DequeIn, history.Value]{
 		push("push-front", "add-first", "offer-first", "lpush", "append-left"),

@@ -8,6 +8,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // EtcdIn is a request to etcd; EtcdTxn, and for what needs no comparison
@@ -105,7 +106,7 @@ type EtcdState struct {
 // that is not there is impossible.
 func Etcd(revision int64) spec.Model[EtcdState, EtcdIn, history.Value] {
 	return spec.Model[EtcdState, EtcdIn, history.Value]{
-		Name:      "etcd",
+		Name: "etcd", Family: traits.Computed,
 		Init:      func() EtcdState { return EtcdState{Revision: revision} },
 		Step:      etcdStep,
 		Revisions: etcdRevisions(),

@@ -1,12 +1,14 @@
 package models
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // members returns the members of an object by name; ok is false when v is none
@@ -223,6 +225,7 @@ func etcdEntry() Entry {
 		Doc: "A whole etcd store: ranges, puts, deletes and transactions over many keys, under one revision that grows with each request that changes a key. " +
 			"Leases do not expire; ranges as of an earlier revision are compared by their revision only.",
 		Initial:    "the revision of the empty store; 1",
+		Traits:     traits.Of{Family: traits.Computed, Found: revisionsFound},
 		NeverSplit: true,
 	}, etcdOps(), func(initial history.Value) (m spec.Model[EtcdState, EtcdIn, history.Value], err error) {
 		if initial == history.Absent || initial == history.Null {
@@ -234,4 +237,12 @@ func etcdEntry() Entry {
 		}
 		return Etcd(n), nil
 	})
+}
+
+// revisionsFound suggests the revision before an operation, which may have been a write.
+func revisionsFound(_, out history.Value) []history.Value {
+	if n, ok := cmp.Or(out.Get("revision"), out).Int64(); ok {
+		return []history.Value{history.Int(n), history.Int(n - 1)}
+	}
+	return nil
 }

@@ -5,6 +5,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // Fence is the state of a fenced mutex: its holder (history.Absent: free) and
@@ -25,7 +26,7 @@ func FencedMutex(initial history.Value) spec.Model[Fence, OwnedIn, history.Value
 		first.Last = initial
 	}
 	return spec.Model[Fence, OwnedIn, history.Value]{
-		Name: "fenced-mutex",
+		Name: "fenced-mutex", Family: traits.Lock,
 		Init: func() Fence { return first },
 		Step: fencedStep,
 		ReadOnly: func(in OwnedIn, out *history.Value) bool {
@@ -126,6 +127,7 @@ func fencedMutexEntry() Entry {
 		Name:    "fenced-mutex",
 		Doc:     "A lock that only its holder may release. Each acquire returns a greater fencing token.",
 		Initial: "an integer that every token must exceed; none",
+		Traits:  traits.Of{Family: traits.Lock},
 		prepare: lockStyle{owners: true, tokens: true}.read,
 	}, ops, func(initial history.Value) (m spec.Model[Fence, OwnedIn, history.Value], err error) {
 		if initial != history.Absent && initial != history.Null && !isInt(initial) {

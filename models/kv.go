@@ -5,6 +5,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // KVIn is an input of kv: what is done to one key. Put, Get, Append, Delete,
@@ -49,7 +50,7 @@ func KV(initial history.Value) spec.Model[history.Value, KVIn, history.Value] {
 		gone = history.Null
 	}
 	return spec.Model[history.Value, KVIn, history.Value]{
-		Name: "kv",
+		Name: "kv", Family: traits.Computed,
 		InitFor: func(key string) history.Value {
 			return kvHeld(initialUnder(members, history.ParseLabel(key)), gone)
 		},
@@ -268,6 +269,7 @@ func kvEntry() Entry {
 		Name:    "kv",
 		Doc:     "A key-value store; each key is a separate object.",
 		Initial: "an object of values by key, or one value that every absent key reads as; {}",
+		Traits:  traits.Of{Family: traits.Computed},
 		Keyed:   true,
 	}, kvOps(), func(initial history.Value) (spec.Model[history.Value, KVIn, history.Value], error) {
 		return KV(initial), nil

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // ListStep is one step of a list-append transaction: AppendTo or ReadList makes
@@ -37,7 +38,7 @@ func SawList(key history.Value, vs ...history.Value) ListStep {
 func ListAppend(initial history.Value) spec.Model[Tree[List[history.Value]], List[ListStep], List[ListStep]] {
 	l := lists{initialsOf(initial)}
 	return spec.Model[Tree[List[history.Value]], List[ListStep], List[ListStep]]{
-		Name:  "list-append",
+		Name: "list-append", Family: traits.List,
 		Init:  func() Tree[List[history.Value]] { return Tree[List[history.Value]]{} },
 		Apply: l.apply,
 		ReadOnly: func(in List[ListStep], _ *List[ListStep]) bool {
@@ -121,6 +122,7 @@ func listAppendEntry() Entry {
 		Name:       "list-append",
 		Doc:        "Atomic transactions that append to lists and read them. Linearizable here means strictly serializable.",
 		Initial:    "an object of arrays by key, or one array for all keys; {}",
+		Traits:     traits.Of{Family: traits.List},
 		NeverSplit: true,
 	}, listSteps.operation(", null for an empty list", "append"), func(initial history.Value) (m spec.Model[state, history.Literal, history.Literal], err error) {
 		ms, ok := initial.Members()

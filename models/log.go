@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // LogIn is an input of log; LogAppend, LogGet, LogRead and LogTrim make one.
@@ -48,7 +49,7 @@ type LogState struct {
 func Log(initial ...history.Value) spec.Model[LogState, LogIn, LogOut] {
 	first := LogState{entries: RunOf(initial...)}
 	return spec.Model[LogState, LogIn, LogOut]{
-		Name:      "log",
+		Name: "log", Family: traits.List,
 		Init:      func() LogState { return first },
 		Step:      logStep,
 		Container: containerOf(spec.ByIndex, len(initial), logAccess),
@@ -220,6 +221,7 @@ func logEntry() Entry {
 		Name:    "log",
 		Doc:     "An append-only list; positions start at 0. For offsets that start elsewhere or have gaps, use stream.",
 		Initial: "an array of entries; []",
+		Traits:  traits.Of{Family: traits.List},
 	}, logOps(), func(initial history.Value) (m spec.Model[LogState, LogIn, LogOut], err error) {
 		elems, err := elementsOf(initial)
 		return Log(elems...), err

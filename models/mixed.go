@@ -9,6 +9,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // Mixed is the model of a history with several kinds of objects. Each operation
@@ -208,6 +209,13 @@ func (m *mixture) subject(name string) *spec.Subject {
 			}
 			return name
 		},
+		TraitsOf: func(v *history.View) traits.Of {
+			if s, own := m.sole(v); s != nil {
+				return s.TraitsFor(own)
+			}
+			return traits.Of{}
+		},
+		Verb:      func(x int32) string { s, at := m.find(x); return s.Verb(at) },
 		Asks:      func(x int32) bool { s, at := m.find(x); return s.Asks != nil && s.Asks(at) },
 		Refusable: func(x int32) bool { s, at := m.find(x); return s.Tests(at) },
 		Text:      func(x int32) string { s, at := m.find(x); return s.Text(at) },

@@ -42,7 +42,7 @@ func analysisAsModel(name string) func(*history.Raw, Options) (*spec.Subject, er
 		if err != nil {
 			return nil, err
 		}
-		s.Notices = firstOfEach(r.Findings)
+		s.Notices, s.Traits = firstOfEach(r.Findings), a.Traits
 		if r.Kind == spec.Unknown || slices.ContainsFunc(r.Parts, func(p ResultPart) bool { return p.Kind == spec.Unknown }) {
 			s.Doubt = func(x int32) string {
 				p := partOf(int(s.View.Ops[x]))

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // Micro is one step of a transaction: R or W makes one.
@@ -33,12 +34,12 @@ func Txn(steps ...Micro) List[Micro] { return ListOf(steps...) }
 // other keys hold null. Any other initial value is that of all keys. The state holds
 // the keys that differ from that.
 func MultiRegister(initial history.Value) spec.Model[Map, List[Micro], List[Micro]] {
-	return txns{initials: initialsOf(initial)}.model("multi-register")
+	return txns{initials: initialsOf(initial)}.model("multi-register", traits.Register)
 }
 
-func (t txns) model(name string) spec.Model[Map, List[Micro], List[Micro]] {
+func (t txns) model(name string, family traits.Family) spec.Model[Map, List[Micro], List[Micro]] {
 	return spec.Model[Map, List[Micro], List[Micro]]{
-		Name:     name,
+		Name: name, Family: family,
 		Init:     func() Map { return Map{} },
 		Apply:    t.apply,
 		ReadOnly: txnReadOnly,
@@ -171,6 +172,7 @@ func txnEntry(name, doc string) Entry {
 		Doc:        doc,
 		Initial:    "an object of values by key, or one value for all keys; {}",
 		NeverSplit: true,
+		Traits:     traits.Of{Family: traits.Register},
 	}, registerSteps.operation(""), func(initial history.Value) (m spec.Model[Map, history.Literal, history.Literal], err error) {
 		m = asRecorded(registerSteps, MultiRegister(initial), micro)
 		m.Name = name

@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // MutexIn is an input of mutex; Acquire, TryAcquire and Release make one.
@@ -25,7 +26,7 @@ func Release() MutexIn { return MutexIn{"release"} }
 // others history.Absent.
 func Mutex() spec.Model[bool, MutexIn, history.Value] {
 	return spec.Model[bool, MutexIn, history.Value]{
-		Name:  "mutex",
+		Name: "mutex", Family: traits.Lock,
 		Init:  func() bool { return false },
 		Apply: mutexApply,
 		ReadOnly: func(in MutexIn, out *history.Value) bool {
@@ -101,6 +102,7 @@ func mutexEntry() Entry {
 		Name:    "mutex",
 		Doc:     "A lock that anyone may release. Releasing a free lock is a violation.",
 		Initial: `"free"`,
+		Traits:  traits.Of{Family: traits.Lock},
 		prepare: lockStyle{}.read,
 	}, ops, func(initial history.Value) (m spec.Model[bool, MutexIn, history.Value], err error) {
 		return Mutex(), free(initial)

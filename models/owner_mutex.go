@@ -3,6 +3,7 @@ package models
 import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // OwnedIn is an input of the locks that know who holds them: AcquireBy,
@@ -39,7 +40,7 @@ func (in OwnedIn) holder() history.Value {
 // others history.Absent.
 func OwnerMutex() spec.Model[history.Value, OwnedIn, history.Value] {
 	return spec.Model[history.Value, OwnedIn, history.Value]{
-		Name:     "owner-mutex",
+		Name: "owner-mutex", Family: traits.Lock,
 		Init:     func() history.Value { return history.Absent },
 		Apply:    ownerMutexApply,
 		ReadOnly: attemptFailed,
@@ -129,6 +130,7 @@ func ownerMutexEntry() Entry {
 		Name:    "owner-mutex",
 		Doc:     "A non-reentrant lock that only its holder may release.",
 		Initial: `"free"`,
+		Traits:  traits.Of{Family: traits.Lock},
 		prepare: lockStyle{owners: true}.read,
 	}, ownedOps(), func(initial history.Value) (spec.Model[history.Value, OwnedIn, history.Value], error) {
 		return OwnerMutex(), free(initial)

@@ -5,6 +5,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // PriorityIn is an input of priority-queue; PriorityInsert, PriorityPoll and
@@ -45,7 +46,7 @@ func PriorityQueue(initial ...history.Value) spec.Model[Tree[Pile], PriorityIn, 
 		elements.Compare = func(a, b any) int { return comparePriorities(a.(history.Value), b.(history.Value)) }
 	}
 	return spec.Model[Tree[Pile], PriorityIn, history.Value]{
-		Name:  "priority-queue",
+		Name: "priority-queue", Family: traits.Container,
 		Init:  func() Tree[Pile] { return first },
 		Apply: priorityApply,
 		ReadOnly: func(in PriorityIn, out *history.Value) bool {
@@ -141,6 +142,7 @@ func priorityQueueEntry() Entry {
 		Name:    "priority-queue",
 		Doc:     "Greatest element first: numbers by value, then strings, then arrays element by element, such as [priority, element].",
 		Initial: "an array of elements; []",
+		Traits:  traits.Of{Family: traits.Container},
 		prepare: ignoreMessageIDs("insert"),
 	}, ops, func(initial history.Value) (m spec.Model[Tree[Pile], PriorityIn, history.Value], err error) {
 		elems, err := containerElements(initial)

@@ -3,6 +3,7 @@ package models
 import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // QueueIn is an input of queue; Enqueue, Dequeue and Peek make one.
@@ -26,7 +27,7 @@ func Peek() QueueIn { return QueueIn{F: "peek"} }
 func Queue(initial ...history.Value) spec.Model[Run, QueueIn, history.Value] {
 	first := RunOf(initial...)
 	return spec.Model[Run, QueueIn, history.Value]{
-		Name:   "queue",
+		Name: "queue", Family: traits.Container,
 		Init:   func() Run { return first },
 		Apply:  queueApply,
 		States: func() spec.States[Run] { return newByHash(Run.hash, sameRun) },
@@ -88,5 +89,6 @@ func queueEntry() Entry {
 		Name:    "queue",
 		Doc:     "First in, first out. A dequeue may return a batch: a list of the elements that it took in one step.",
 		Initial: "an array of elements, front first; []",
+		Traits:  traits.Of{Family: traits.Container},
 	}, Queue, greedyQueue)
 }

@@ -5,6 +5,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // Hold is the state of a reentrant mutex: its holder (history.Absent: free) and
@@ -19,7 +20,7 @@ type Hold struct {
 // history.True or history.False, of the others history.Absent.
 func ReentrantMutex() spec.Model[Hold, OwnedIn, history.Value] {
 	return spec.Model[Hold, OwnedIn, history.Value]{
-		Name:     "reentrant-mutex",
+		Name: "reentrant-mutex", Family: traits.Lock,
 		Init:     func() Hold { return Hold{} },
 		Apply:    reentrantApply,
 		ReadOnly: attemptFailed,
@@ -62,6 +63,7 @@ func reentrantMutexEntry() Entry {
 		Name:    "reentrant-mutex",
 		Doc:     "A lock that its holder may acquire again. It is free after as many releases as acquires.",
 		Initial: `"free"`,
+		Traits:  traits.Of{Family: traits.Lock},
 		prepare: lockStyle{owners: true}.read,
 	}, ownedOps(), func(initial history.Value) (spec.Model[Hold, OwnedIn, history.Value], error) {
 		return ReentrantMutex(), free(initial)

@@ -3,6 +3,7 @@ package models
 import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // RegisterIn is the input of register and cas-register; Write, Read and Cas
@@ -72,6 +73,7 @@ func registerEntry() Entry {
 		Name:    "register",
 		Doc:     "A single value with read and write.",
 		Initial: "any value; null",
+		Traits:  traits.Of{Family: traits.Register},
 	}, registerOps(), func(initial history.Value) (spec.Model[history.Value, RegisterIn, history.Value], error) {
 		return Register(initial), nil
 	})

@@ -9,6 +9,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/suggest"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // ErrUnknown marks a model name that the registry does not hold.
@@ -28,6 +29,9 @@ type Entry struct {
 	// NeverSplit: one operation may touch several parts of the object, so the
 	// history must not be split by those.
 	NeverSplit bool
+	// Traits say what else the checker, its explanations and the laboratory know of
+	// the model. They may be left out; their type is not public, and may change.
+	Traits traits.Of
 	// Text is the file that Load read the model from; "" where it is built in.
 	Text string
 	// Rules are the parts of a model that Mixed made.
@@ -116,7 +120,7 @@ var known = []struct {
 func All() []Entry {
 	all := make([]Entry, len(known))
 	for i, k := range known {
-		all[i] = k.make()
+		all[i] = k.make().declared()
 	}
 	return all
 }
@@ -135,21 +139,34 @@ func Lookup(name string) (Entry, error) {
 	if base, text, ok := strings.Cut(name, ":ttl="); ok {
 		e, _ := Lookup(base)
 		if ttl, valid := parseTTL(text); valid && e.withTTL != nil {
-			return e.withTTL(name, ttl), nil
+			return e.withTTL(name, ttl).declared(), nil
 		}
 		return Entry{}, fmt.Errorf("%w %q; expected lease, fenced-lease or rw-mutex with a positive duration, e.g. lease:ttl=5s", ErrUnknown, name)
 	}
 	if name == nonnegativeBank {
-		return bankNamed(name), nil
+		return bankNamed(name).declared(), nil
 	} else if strings.HasPrefix(name, "bank:") {
 		return Entry{}, fmt.Errorf("%w %q; expected bank or %s", ErrUnknown, name, nonnegativeBank)
 	}
 	for _, k := range known {
 		if k.name == name {
-			return k.make(), nil
+			return k.make().declared(), nil
 		}
 	}
 	return Entry{}, fmt.Errorf("%w %q; %s", ErrUnknown, name, expected(name, Names()))
+}
+
+// declared returns e with a Bind that passes its traits on.
+func (e Entry) declared() Entry {
+	bind := e.Bind
+	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
+		s, err := bind(h, o)
+		if err == nil {
+			s.Traits = e.Traits
+		}
+		return s, err
+	}
+	return e
 }
 
 // expected writes "did you mean" where a word is near, and what there is.

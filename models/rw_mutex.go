@@ -3,6 +3,7 @@ package models
 import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // AcquireReadBy takes an rw-mutex for reading; others may read meanwhile.
@@ -33,7 +34,7 @@ type RWHold struct {
 // the others history.Absent.
 func RWMutex() spec.Model[RWHold, OwnedIn, history.Value] {
 	return spec.Model[RWHold, OwnedIn, history.Value]{
-		Name:     "rw-mutex",
+		Name: "rw-mutex", Family: traits.Lock,
 		Init:     func() RWHold { return RWHold{} },
 		Apply:    rwApply,
 		ReadOnly: attemptFailed,
@@ -101,6 +102,7 @@ func rwMutexEntry() Entry {
 		Name:    "rw-mutex",
 		Doc:     "A lock that one client holds for writing, or any number for reading; only a holder may release it. With rw-mutex:ttl=5s, the locks of a dead node expire.",
 		Initial: `"free"`,
+		Traits:  traits.Of{Family: traits.Lock},
 		prepare: lockStyle{owners: true}.read,
 	}, ops, func(initial history.Value) (spec.Model[RWHold, OwnedIn, history.Value], error) {
 		return RWMutex(), free(initial)

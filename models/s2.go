@@ -1,6 +1,7 @@
 package models
 
 import (
+	"cmp"
 	"encoding/binary"
 	"fmt"
 	"math"
@@ -10,6 +11,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // S2In is an input of s2: a request to one stream. S2Append, S2Read and
@@ -65,7 +67,7 @@ func S2CheckTail() S2In { return S2In{F: "check-tail"} }
 // small and yet stands for all that was written.
 func S2(initial S2Stream) spec.Model[S2Stream, S2In, S2Out] {
 	return spec.Model[S2Stream, S2In, S2Out]{
-		Name:      "s2",
+		Name: "s2", Family: traits.Computed,
 		Init:      func() S2Stream { return initial },
 		Step:      s2Step,
 		Revisions: s2Revisions(),
@@ -244,6 +246,7 @@ func s2Entry() Entry {
 		Name:    "s2",
 		Doc:     "An S2 stream: conditional appends, reads that return a hash of the stream, and tail checks.",
 		Initial: "an object {tail, stream_hash, fencing_token}; an empty stream without a token",
+		Traits:  traits.Of{Family: traits.Computed, Found: s2Found},
 	}, []operation[S2In, S2Out]{{
 		OpDoc: OpDoc{F: "append", In: "{num_records, record_hashes, match_seq_num, fencing_token, set_fencing_token}; the last three are optional", Out: tail},
 		in:    s2AppendInput, out: s2Output(false),
@@ -266,4 +269,16 @@ func s2Entry() Entry {
 		}
 		return S2(S2Stream{Tail: tail, Hash: hash, Token: token}), nil
 	})
+}
+
+// s2Found suggests the stream before an operation.
+func s2Found(in, out history.Value) []history.Value {
+	tail, ok := cmp.Or(out.Get("tail"), out).Int64()
+	if !ok {
+		return nil
+	}
+	added, _ := in.Get("num_records").Int64()
+	stream, _ := history.Object(history.Member{Key: history.String("tail"), Value: history.Int(tail - added)},
+		history.Member{Key: history.String("stream_hash"), Value: cmp.Or(out.Get("stream_hash"), history.Int(0))})
+	return []history.Value{stream}
 }

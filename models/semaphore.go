@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // SemaphoreIn is an input of semaphore; AcquirePermits, TryAcquirePermits and
@@ -32,7 +33,7 @@ func ReleasePermits(n int64) SemaphoreIn { return SemaphoreIn{"release", n} }
 // history.False, of the others history.Absent.
 func Semaphore(permits int64) spec.Model[int64, SemaphoreIn, history.Value] {
 	m := spec.Model[int64, SemaphoreIn, history.Value]{
-		Name: "semaphore",
+		Name: "semaphore", Family: traits.Semaphore,
 		Init: func() int64 { return permits },
 		Apply: func(s int64, in SemaphoreIn) (int64, history.Value, bool) {
 			return semaphoreApply(s, permits, in)
@@ -115,6 +116,7 @@ func semaphoreEntry() Entry {
 		Name:    "semaphore",
 		Doc:     "Permits that anyone may acquire and release. Releasing more than were acquired is a violation.",
 		Initial: "the number of permits; 1",
+		Traits:  traits.Of{Family: traits.Semaphore},
 		prepare: lockStyle{permits: true}.read,
 	}, ops, func(initial history.Value) (m spec.Model[int64, SemaphoreIn, history.Value], err error) {
 		n, err := initialPermits(initial, 1)

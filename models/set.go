@@ -3,6 +3,7 @@ package models
 import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // SetIn is an input of set; SetAdd, SetRemove, SetContains and SetRead make
@@ -54,7 +55,7 @@ func mapOf(vs []history.Value) (m Map) {
 func Set(initial ...history.Value) spec.Model[Map, SetIn, SetOut] {
 	first := mapOf(initial)
 	return spec.Model[Map, SetIn, SetOut]{
-		Name:  "set",
+		Name: "set", Family: traits.Set,
 		Init:  func() Map { return first },
 		Apply: setApply,
 		ReadOnly: func(in SetIn, out *SetOut) bool {
@@ -184,6 +185,7 @@ func setEntry() Entry {
 		Name:    "set",
 		Doc:     "A set of values.",
 		Initial: "an array of elements; []",
+		Traits:  traits.Of{Family: traits.Set},
 	}, ops, func(initial history.Value) (m spec.Model[Map, SetIn, SetOut], err error) {
 		elems, err := elementsOf(initial)
 		return Set(elems...), err

@@ -3,6 +3,7 @@ package models
 import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // StackIn is an input of stack; Push, Pop and StackPeek make one.
@@ -26,7 +27,7 @@ func StackPeek() StackIn { return StackIn{F: "peek"} }
 func Stack(initial ...history.Value) spec.Model[List[history.Value], StackIn, history.Value] {
 	first := ListOf(initial...)
 	return spec.Model[List[history.Value], StackIn, history.Value]{
-		Name:  "stack",
+		Name: "stack", Family: traits.Container,
 		Init:  func() List[history.Value] { return first },
 		Apply: stackApply,
 		ReadOnly: func(in StackIn, out *history.Value) bool {
@@ -86,6 +87,7 @@ func stackEntry() Entry {
 		Name:    "stack",
 		Doc:     "Last in, first out.",
 		Initial: "an array of elements, top last; []",
+		Traits:  traits.Of{Family: traits.Container, FromBack: []string{"pop", "peek"}},
 	}, ops, func(initial history.Value) (m spec.Model[List[history.Value], StackIn, history.Value], err error) {
 		elems, err := containerElements(initial)
 		return Stack(elems...), err

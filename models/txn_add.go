@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // adding describes transactions that add to sets or to counters.
@@ -29,19 +30,19 @@ func txnSetEntry() Entry {
 			elems, _ := v.Elems()
 			return sorted(elems), v.Kind() == history.KindArray || v.Kind() == history.KindSet
 		},
-	}.entry("txn-set", "Transactions that add to sets and read them.", "arrays", ", null for an empty set")
+	}.entry("txn-set", traits.Set, "Transactions that add to sets and read them.", "arrays", ", null for an empty set")
 }
 
 func txnCounterEntry() Entry {
 	return adding{counterSteps, history.Int(0),
 		func(n, v history.Value) history.Value { n, _ = sum(n, v); return n },
 		func(v history.Value) (history.Value, bool) { return v, isInt(v) },
-	}.entry("txn-counter", "Transactions that add to counters and read them.", "integers", ", null for 0")
+	}.entry("txn-counter", traits.Counter, "Transactions that add to counters and read them.", "integers", ", null for 0")
 }
 
-func (a adding) entry(name, doc, values, result string) Entry {
+func (a adding) entry(name string, family traits.Family, doc, values, result string) Entry {
 	want := "an object of " + values + " by key, or one for all keys"
-	return entry(Entry{Name: name, Doc: doc, Initial: want + "; {}", NeverSplit: true}, a.operation(result, a.verbs...),
+	return entry(Entry{Name: name, Doc: doc, Initial: want + "; {}", NeverSplit: true, Traits: traits.Of{Family: family}}, a.operation(result, a.verbs...),
 		func(initial history.Value) (m spec.Model[Map, history.Literal, history.Literal], err error) {
 			first, ok := initialsOf(initial), true
 			if first.all != history.Absent {
@@ -53,7 +54,7 @@ func (a adding) entry(name, doc, values, result string) Entry {
 			if !ok {
 				return m, fmt.Errorf("want %s, got %s", want, got(initial))
 			}
-			return asRecorded(a.dialect, txns{first, &a}.model(name), micro), nil
+			return asRecorded(a.dialect, txns{first, &a}.model(name, family), micro), nil
 		})
 }
 

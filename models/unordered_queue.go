@@ -3,6 +3,7 @@ package models
 import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // UnorderedQueue hands out its elements in any order, and starts with the given
@@ -16,7 +17,7 @@ func UnorderedQueue(initial ...history.Value) spec.Model[Tree[Pile], QueueIn, hi
 		first = pile(first, v, v, 1)
 	}
 	return spec.Model[Tree[Pile], QueueIn, history.Value]{
-		Name:  "unordered-queue",
+		Name: "unordered-queue", Family: traits.Container,
 		Init:  func() Tree[Pile] { return first },
 		Steps: unorderedSteps,
 		ReadOnly: func(in QueueIn, out *history.Value) bool {
@@ -71,5 +72,6 @@ func unorderedQueueEntry() Entry {
 		Name:    "unordered-queue",
 		Doc:     "A queue that returns its elements in any order, also in batches. Many pending dequeues make the check slow.",
 		Initial: "an array of elements; []",
+		Traits:  traits.Of{Family: traits.Container},
 	}, UnorderedQueue, greedyUnorderedQueue)
 }

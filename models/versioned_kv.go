@@ -5,6 +5,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // VersionedIn is an input of versioned-kv: what is done to one key. PutVersion
@@ -47,7 +48,7 @@ func PutNoKey() Versioned { return Versioned{Answer: noKey} }
 func VersionedKV(initial history.Value) spec.Model[Versioned, VersionedIn, Versioned] {
 	members, _ := initial.Members()
 	return spec.Model[Versioned, VersionedIn, Versioned]{
-		Name: "versioned-kv",
+		Name: "versioned-kv", Family: traits.Computed,
 		InitFor: func(key string) Versioned {
 			s, _ := versionedPair(initialUnder(members, history.ParseLabel(key)))
 			return s
@@ -164,6 +165,7 @@ func versionedKVEntry() Entry {
 		Name:    "versioned-kv",
 		Doc:     "A key-value store in which a put names the version it replaces (0 for an absent key). Each key is a separate object.",
 		Initial: "an object of [value, version] by key; {}",
+		Traits:  traits.Of{Family: traits.Computed, Found: versionFound},
 		Keyed:   true,
 	}, []operation[VersionedIn, Versioned]{{
 		OpDoc: OpDoc{F: "put", Aliases: []string{"write", "set"}, In: "[value, version]", Out: `the new version or "ok"; "version-error" (also ErrVersion, false), "no-key" (ErrNoKey), or "maybe" (ErrMaybe)`},
@@ -192,4 +194,12 @@ func versionedKVEntry() Entry {
 		}
 		return VersionedKV(initial), nil
 	})
+}
+
+// versionFound suggests a key at the version that a put names.
+func versionFound(in, _ history.Value) []history.Value {
+	if pair, _ := in.Elems(); len(pair) == 2 && pair[1] != history.Int(0) {
+		return []history.Value{history.Array(history.String(""), pair[1])}
+	}
+	return nil
 }

@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // failedWrite fits a result that an operation recorded as failed would explain.
@@ -71,7 +72,7 @@ func (e *explainer) findFailed(all *spec.Subject, x int32, value history.Value) 
 		}
 	case value != history.Absent:
 		for _, f := range slices.Backward(failed) {
-			if in := v.In.At(int(f)); in == value || e.family != cells && slices.Contains(atoms(in), value) {
+			if in := v.In.At(int(f)); in == value || e.family != traits.Register && slices.Contains(atoms(in), value) {
 				return f
 			}
 		}

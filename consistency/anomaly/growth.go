@@ -8,6 +8,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // growth is a history as what was added to values that grow, and what results show
@@ -69,9 +70,9 @@ func (e *explainer) newGrowth() *growth {
 			e.growingText(g, a)
 		}
 	case e.v.In == nil:
-	case e.s.ModelFor(e.v) == "log":
+	case e.family == traits.List:
 		e.growingLog(g)
-	case e.family == collection:
+	case e.family == traits.Set:
 		if m, ok := e.s.Machine(e.ctx, e.v, false).(spec.Effects); ok && m.Members() != nil {
 			e.growingSet(g, m.Members().Kind)
 		}
@@ -125,9 +126,8 @@ func (e *explainer) growingLog(g *growth) {
 	g.ordered = true
 	for _, x := range e.pool {
 		key, in, out := e.v.Key[x], e.v.In.At(int(x)), e.v.Out.At(int(x))
-		verb, _, _ := strings.Cut(textOf(e.s, x, true), " ")
 		from, _ := in.Int64()
-		switch answered := e.s.Tests(x); {
+		switch verb, answered := e.s.Verb(x), e.s.Tests(x); {
 		case verb == "append":
 			add := addition{op: x, element: element{key, in}}
 			if at, ok := out.Int64(); ok && answered { // the log ended there

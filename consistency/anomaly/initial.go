@@ -8,6 +8,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // A history often fails only because the store did not start where its model does.
@@ -54,7 +55,7 @@ func (c *Case) initialAdvice(ctx context.Context) string {
 
 // guesses lists initial values, the likeliest first. Some may not suit the model.
 func (c *Case) guesses(ctx context.Context) (all []history.Value) {
-	sc := &scope{s: c.Subject, v: c.Subject.View}
+	sc := &scope{s: c.Subject, v: c.Subject.View, family: c.Subject.Traits.Family}
 	if sc.v.In == nil || sc.s.ModelOf != nil {
 		return nil
 	}
@@ -149,43 +150,50 @@ func (sc *scope) cellUses(m spec.Machine) (cells []usedCell) {
 
 // recordedUses says roughly what x does. r is nil unless the object is like a register.
 func (sc *scope) recordedUses(x int32, r *registers) []spec.CellUse {
-	in, out, model := sc.v.In.At(int(x)), sc.v.Out.At(int(x)), sc.s.Model
+	in, out, found := sc.v.In.At(int(x)), sc.v.Out.At(int(x)), sc.found(x)
 	asks := in == history.Absent || in == history.Null
 	parts, _ := in.Elems()
 	list, isList := out.Elems()
 	one := func(kind spec.CellKind, v history.Value) []spec.CellUse {
 		return []spec.CellUse{{Kind: kind, Value: v, List: []history.Value{v}}}
 	}
-	says := func(verb string) bool { return strings.HasPrefix(sc.s.Text(x), verb) }
-	switch family := families[model]; {
+	switch family := sc.family; {
 	case r != nil && r.finds[x] >= 0 && len(parts) == 2:
 		return append(one(spec.CellRead, parts[0]), one(spec.CellWrite, parts[1])...)
 	case r != nil && r.leaves[x] >= 0:
 		return one(spec.CellWrite, cmp.Or(in, history.Null))
 	case r != nil && sc.isUpdate(x):
 		return one(spec.CellAppend, in)
-	case model == "versioned-kv" && len(parts) == 2 && parts[1] != history.Int(0):
-		return append(one(spec.CellRead, history.Array(history.String(""), parts[1])), one(spec.CellWrite, in)...)
-	case model == "counter-bounds" && !asks:
+	case found != nil:
+		return append(one(spec.CellRead, found[0]), one(spec.CellWrite, in)...)
+	case family == traits.Counter && !asks:
 		return one(spec.CellAdd, in)
-	case model == "set" && !asks && (out == history.True && !says("add") || out == history.False && says("add")):
+	case family == traits.Set && !asks && out == history.Bool(sc.s.Verb(x) != "add"):
 		return one(spec.CellReadSet, in)
-	case model == "set" && isList && asks:
+	case family == traits.Set && isList && asks:
 		return []spec.CellUse{{Kind: spec.CellReadSet, List: list}}
-	case model == "log" && isList && in == history.Int(0):
+	case family == traits.List && isList && in == history.Int(0):
 		return []spec.CellUse{{Kind: spec.CellReadList, List: list}}
-	case (family == container || family == collection) && !asks && sc.isUpdate(x):
+	case (family == traits.Container || family.Collects()) && !asks && sc.isUpdate(x):
 		return one(spec.CellInsert, in)
 	case !asks && sc.isUpdate(x):
 		return one(spec.CellWrite, in)
 	case !asks || out == history.Absent || !sc.completed(x) || r != nil && r.finds[x] < 0:
 		return nil
-	case family == container && out != history.Null:
+	case family == traits.Container && out != history.Null:
 		return one(spec.CellReadSet, out)
-	case family == container:
+	case family == traits.Container:
 		return nil
 	}
 	return one(spec.CellRead, out)
+}
+
+// found lists the initial values that x suggests to its model.
+func (sc *scope) found(x int32) []history.Value {
+	if sc.s.Traits.Found == nil {
+		return nil
+	}
+	return sc.s.Traits.Found(sc.v.In.At(int(x)), sc.v.Out.At(int(x)))
 }
 
 // guessCell returns what a cell may have held at first, or Absent. Later rounds
@@ -275,12 +283,12 @@ func (sc *scope) guessElements(reads []use, explained func(int32, history.Value)
 			case explained(x, v):
 				continue
 			case left[v]:
-			case sc.s.Model == "stack" || sc.s.Model == "deque" && strings.Contains(strings.Fields(sc.s.Text(x))[0], "back"):
+			case slices.Contains(sc.s.Traits.FromBack, sc.s.Verb(x)):
 				back = append(back, v)
 			default:
 				front = append(front, v)
 			}
-			left[v] = families[sc.s.Model] != container || !sc.isUpdate(x)
+			left[v] = sc.family != traits.Container || !sc.isUpdate(x)
 		}
 	}
 	slices.Reverse(back)
@@ -323,19 +331,13 @@ func (sc *scope) guessSum(uses []use, round int) history.Value {
 func (sc *scope) guessNumbers() (all []history.Value) {
 	first := sc.returns(sc.v.Positions())
 	for _, x := range first[:min(len(first), 2)] {
-		in, out := sc.v.In.At(int(x)), sc.v.Out.At(int(x))
-		switch n, isInt := cmp.Or(out.Get("revision"), out.Get("tail"), out).Int64(); {
-		case !isInt:
-		case sc.s.Model == "s2":
-			added, _ := in.Get("num_records").Int64()
-			hash := cmp.Or(out.Get("stream_hash"), history.Int(0))
-			all = append(all, byKey([]history.Member{{Key: history.String("tail"), Value: history.Int(n - added)}, {Key: history.String("stream_hash"), Value: hash}}))
-		case families[sc.s.Model] == unknown && !strings.HasPrefix(sc.s.Model, "txn-") || sc.s.Model == "etcd":
-			added, _ := in.Int64()
+		all = append(all, sc.found(x)...)
+		if n, isInt := sc.v.Out.At(int(x)).Int64(); isInt && (sc.family == traits.Other || sc.family == traits.Counter) {
+			added, _ := sc.v.In.At(int(x)).Int64()
 			all = append(all, history.Int(n), history.Int(n-1), history.Int(n-added))
 		}
 	}
-	if sc.s.Model == "semaphore" {
+	if sc.family == traits.Semaphore {
 		for permits := range int64(min(len(sc.v.ProcessName), 32) + 2) {
 			all = append(all, history.Int(permits))
 		}

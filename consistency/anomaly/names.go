@@ -40,24 +40,3 @@ func Titled(name Name, code string) string {
 	}
 	return string(name) + " (" + code + ")"
 }
-
-// family is what kind of object a model describes. It chooses words, and never
-// which operations are in a core.
-type family uint8
-
-const (
-	unknown    family = iota // a user's model: no guess
-	cells                    // results are values that were written
-	numbers                  // results are computed from the updates
-	collection               // results list or test the elements that were added
-	container                // elements are taken out one by one
-	lock
-)
-
-var families = map[string]family{
-	"register": cells, "cas-register": cells, "multi-register": cells, "rw-register": cells,
-	"kv": numbers, "counter": numbers, "bank": numbers, "bank:nonnegative": numbers, "versioned-kv": numbers, "etcd": numbers, "s2": numbers,
-	"set": collection, "txn-set": collection, "list-append": collection, "log": collection,
-	"queue": container, "stack": container, "priority-queue": container, "deque": container, "unordered-queue": container,
-	"mutex": lock, "owner-mutex": lock, "reentrant-mutex": lock, "fenced-mutex": lock, "rw-mutex": lock, "semaphore": lock,
-}

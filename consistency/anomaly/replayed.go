@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // replayed fits any core in which one operation is the impossible one.
@@ -27,9 +28,9 @@ func (e *explainer) replayed() *story {
 		switch {
 		case e.registers != nil && every(e.core.ops, func(u int32) bool { return !e.isUpdate(u) || e.registers.leaves[u] >= 0 }):
 			patterns = []func() *story{r.unreachable} // what the values prove has been tried
-		case e.family == lock:
+		case e.family == traits.Lock || e.family == traits.Semaphore:
 			patterns = []func() *story{r.lock}
-		case e.family == container:
+		case e.family == traits.Container:
 			patterns = []func() *story{r.container}
 		}
 		for _, pattern := range patterns {
@@ -86,7 +87,7 @@ func (r *replay) tooLate() *story {
 // missing tells that the culprit came after u and does not show its effect.
 func (r *replay) missing(name Name, missed []int32, u int32, verdict string) *story {
 	s := r.story(name, missed, u)
-	if r.e.family == unknown {
+	if r.e.family == traits.Other {
 		r.sayWhy(s)
 	}
 	s.links = append(s.links, closing(r.x, u, "but its result needs the state before that"))
@@ -100,7 +101,7 @@ func (r *replay) oldState() *story {
 	before := filter(missed, func(y int32) bool { return e.certain(y) && e.precedes(y, r.x) })
 	newer := filter(before, e.isUpdate)
 	switch {
-	case len(missed) == 0 || e.family == unknown && e.isUpdate(r.x):
+	case len(missed) == 0 || e.family == traits.Other && e.isUpdate(r.x):
 		return nil
 	case len(before) == 0 && e.isUpdate(r.x) && e.certain(missed[0]):
 		s := r.story(LostUpdate, missed, missed[0])
@@ -114,7 +115,7 @@ func (r *replay) oldState() *story {
 	s := r.missing(StaleRead, missed, u, "fits only an earlier state")
 	switch s.nameOldRead([]link{e.hardLink(u, r.x)}); {
 	case s.name != StaleRead:
-	case e.family == collection && e.neverSeenAgain(u, r.x):
+	case e.family.Collects() && e.neverSeenAgain(u, r.x):
 		s.name = LostElement
 	default:
 		s.measure(u, newer)
@@ -168,11 +169,11 @@ func (r *replay) unreachable() *story {
 // skipped fits a result that is right if one completed update never happened.
 func (r *replay) skipped() *story {
 	u := r.miscounted(0)
-	if u < 0 || !r.e.certain(u) || !r.e.precedes(u, r.x) || r.e.family == unknown && r.e.isUpdate(r.x) {
+	if u < 0 || !r.e.certain(u) || !r.e.precedes(u, r.x) || r.e.family == traits.Other && r.e.isUpdate(r.x) {
 		return nil
 	}
 	name := LostUpdate
-	if r.e.family == collection {
+	if r.e.family.Collects() {
 		name = LostElement
 	}
 	return r.missing(name, []int32{u}, u, "lacks its effect")
@@ -180,7 +181,7 @@ func (r *replay) skipped() *story {
 
 // repeated fits a result that is right if one update happened twice.
 func (r *replay) repeated() *story {
-	if r.e.family == unknown && r.e.isUpdate(r.x) {
+	if r.e.family == traits.Other && r.e.isUpdate(r.x) {
 		return nil
 	}
 	u := r.miscounted(2)
@@ -188,7 +189,7 @@ func (r *replay) repeated() *story {
 		return nil
 	}
 	s := r.story(AppliedTwice, nil, u)
-	if r.e.family == collection {
+	if r.e.family.Collects() {
 		s.name = DuplicateElement
 	}
 	s.conclusion = fmt.Sprintf("%s fits no order of the updates, but it would if %s had been applied twice.", s.ref(r.x), s.ref(u))
@@ -198,7 +199,7 @@ func (r *replay) repeated() *story {
 // lock fits a lock that was granted while it was held, or released while it was not.
 func (r *replay) lock() *story {
 	e, missed := r.e, r.since()
-	acquires := func(y int32) bool { return e.isUpdate(y) && strings.Contains(e.s.Text(y), "acquire") }
+	acquires := func(y int32) bool { return e.isUpdate(y) && e.s.Verb(y) != "release" }
 	holders := filter(missed, acquires)
 	switch {
 	case e.isUpdate(r.x) && !acquires(r.x):
@@ -220,7 +221,7 @@ func (r *replay) lock() *story {
 	case slices.ContainsFunc(e.updates[e.v.Key[u]], func(y int32) bool { return !e.precedes(y, u) && !e.precedes(r.x, y) && !acquires(y) }):
 		s.conclusion = fmt.Sprintf("%s and %s both got the lock, and there are too few releases to separate all the holders.", s.ref(u), s.ref(r.x))
 	}
-	if e.s.ModelFor(e.v) == "semaphore" && len(filter(s.ops, acquires)) > 2 {
+	if e.family == traits.Semaphore && len(filter(s.ops, acquires)) > 2 {
 		if s.name = TooManyHolders; e.completed(u) {
 			r.sayRefusal(s)
 		}

@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 	"pinyon/engine/txn"
 )
 
@@ -16,7 +17,7 @@ import (
 type scope struct {
 	s      *spec.Subject
 	v      *history.View
-	family family
+	family traits.Family  // chooses words, and never which operations are in a core
 	hard   []order.Source // real time first, then sessions, then hints
 	hints  *order.Rules   // of the oracles alone
 	// ordered: the level asks for one order of all operations. plain: in that order
@@ -33,7 +34,7 @@ type scope struct {
 }
 
 func (c *Case) newScope(s *spec.Subject) *scope {
-	sc := &scope{s: s, v: s.View, family: families[s.ModelFor(s.View)], updates: map[int32][]int32{}}
+	sc := &scope{s: s, v: s.View, family: s.TraitsFor(s.View).Family, updates: map[int32][]int32{}}
 	sc.findOrder(c)
 	for x := range int32(sc.v.N) {
 		if sc.isUpdate(x) {
@@ -136,7 +137,7 @@ func subset(s *spec.Subject, ops, inFlight []int32) *spec.Subject {
 	}
 	sub.Asks, sub.ID, sub.Where = through(s.Asks, ops), through(s.ID, ops), through(s.Where, ops)
 	sub.Text, sub.CallText = through(s.Text, ops), through(s.CallText, ops)
-	sub.Refusable = through(s.Refusable, ops)
+	sub.Refusable, sub.Verb = through(s.Refusable, ops), through(s.Verb, ops)
 	sub.Origin = func(i int32) (history.Origin, bool) { return s.Origin(ops[i]) }
 	sub.Index = func(i int32) (int64, bool) { return s.Index(ops[i]) }
 	return &sub

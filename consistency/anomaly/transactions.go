@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 	"pinyon/engine/txn"
 )
 
@@ -13,7 +14,7 @@ import (
 
 // newTransactions returns nil unless the operations are transactions.
 func (sc *scope) newTransactions(c *Case, m spec.Machine) *txn.History {
-	strength, ok := txn.Serializable, sc.plain && sc.registers == nil && sc.family != numbers
+	strength, ok := txn.Serializable, sc.plain && sc.registers == nil && sc.family != traits.Computed && sc.family != traits.Counter
 	transactional := sc.s.TransactionalFor(sc.v)
 	if l := txn.LevelNamed(c.Level.Name); l != nil && transactional && c.Level.Text() == "" {
 		strength, ok = l.Strength, true

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // unwritten fits a value that nobody had written when it was seen. That is more
@@ -103,16 +104,16 @@ func (e *explainer) elementsSeen(x int32) []history.Value {
 	in, out := e.v.In.At(int(x)), e.v.Out.At(int(x))
 	steps, isList := out.Elems()
 	switch {
-	case e.family == cells || e.s.ModelFor(e.v) == "list-append": // steps of [verb key value]
+	case e.family == traits.Register || e.family.Collects() && e.s.TransactionalFor(e.v): // steps of [verb key value]
 		for i, step := range steps {
 			parts, _ := step.Elems()
 			steps[i] = history.Array(parts[min(2, len(parts)):]...)
 		}
 		out = history.Array(steps...)
-	case e.family == collection && isList:
-	case e.family == collection && out == history.True && !e.isUpdate(x): // contains
+	case e.family.Collects() && isList:
+	case e.family.Collects() && out == history.True && !e.isUpdate(x): // contains
 		out = in
-	case e.family == container && len(atoms(in)) == 0:
+	case e.family == traits.Container && len(atoms(in)) == 0:
 	default:
 		return nil
 	}

@@ -1,6 +1,9 @@
 package spec
 
-import "pinyon/engine/history"
+import (
+	"pinyon/engine/history"
+	"pinyon/engine/traits"
+)
 
 // Product returns a Machine for v whose keys follow different models. model
 // numbers the model of an operation, and machine makes that model's Machine for a
@@ -106,4 +109,12 @@ func (s *Subject) ModelFor(v *history.View) string {
 		return s.ModelOf(v)
 	}
 	return s.Model
+}
+
+// TraitsFor returns the traits of that model; none if v has several.
+func (s *Subject) TraitsFor(v *history.View) traits.Of {
+	if s.TraitsOf != nil {
+		return s.TraitsOf(v)
+	}
+	return s.Traits
 }

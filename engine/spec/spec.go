@@ -11,6 +11,7 @@ import (
 	"context"
 
 	"pinyon/engine/history"
+	"pinyon/engine/traits"
 )
 
 // Model is a sequential specification of ONE object; the key is a column of
@@ -19,6 +20,9 @@ import (
 // is required.
 type Model[S, In, Out any] struct {
 	Name string
+	// Family chooses the words of explanations. The built-in models set it; its type
+	// is not public, and may change.
+	Family traits.Family
 
 	// Init is the object's state before any operation. InitFor, where set,
 	// wins: it knows the key.
@@ -211,8 +215,9 @@ type Validity struct {
 
 // Subject is an erased history under an erased model.
 type Subject struct {
-	Model string
-	View  *history.View // with Read set, where the model can tell
+	Model  string
+	Traits traits.Of     // of the model; see TraitsFor
+	View   *history.View // with Read set, where the model can tell
 	// Machine makes a fresh machine for v, the View of the Subject or a Slice
 	// of it. ctx reaches slow steps. With debug, every step is checked for
 	// changing its argument.
@@ -232,6 +237,9 @@ type Subject struct {
 	// Provisional says why the model might read these operations differently if the
 	// history went on, so that a violation could disappear; "" if it cannot.
 	Provisional string
+	// Verb is the model's own name for operation i, as its input gives it in a field
+	// such as F or Op.
+	Verb func(i int32) string
 	// CallText is Text without the output.
 	CallText func(i int32) string
 	// Text writes operation i of the View (its input and output).
@@ -242,8 +250,10 @@ type Subject struct {
 	Index  func(i int32) (int64, bool) // what the file calls it, see history.Of.Index
 	File   func(id int64) string       // see history.About.FileOf; may be nil
 
-	// ModelOf is set if the keys have different models; see ModelFor.
-	ModelOf func(v *history.View) string
+	// ModelOf and TraitsOf are set if the keys have different models; see ModelFor
+	// and TraitsFor.
+	ModelOf  func(v *history.View) string
+	TraitsOf func(v *history.View) traits.Of
 	// Groups is set if there are several models, and some are transactional. It lists
 	// the operations of v, a Slice of the View, by model.
 	Groups func(v *history.View) []Group

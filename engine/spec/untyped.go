@@ -6,6 +6,7 @@ import (
 	"reflect"
 
 	"pinyon/engine/history"
+	"pinyon/engine/traits"
 )
 
 // The compiler generates the generic functions of this file, and each function literal
@@ -28,6 +29,7 @@ func deref(p any) any { return reflect.ValueOf(p).Elem().Interface() }
 // lacks the field of that name.
 type untyped struct {
 	name                   string
+	family                 traits.Family
 	learns, namesAnomalies bool
 	state                  reflect.Type
 	ownStates              bool // it has States
@@ -91,7 +93,7 @@ func provided[F any](has bool, f F) (none F) {
 
 func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 	u := &untyped{
-		name: m.Name, learns: m.Learns, namesAnomalies: m.NamesAnomalies,
+		name: m.Name, family: m.Family, learns: m.Learns, namesAnomalies: m.NamesAnomalies,
 		state: reflect.TypeOf(m.Unknown).Elem(), ownStates: m.States != nil, slow: m.StepContext != nil,
 	}
 	if m.Unknown != nil {

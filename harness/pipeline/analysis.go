@@ -96,6 +96,7 @@ func plainSubject(h *history.Raw, a models.Analysis) *spec.Subject {
 	if err != nil {
 		panic(err) // the model above has all that Erase asks for
 	}
+	s.Traits = a.Traits
 	return s
 }
 
