@@ -173,13 +173,13 @@ func Beside(h *history.About, flag, name string) (string, error) {
 // Save names the specified definitions in h and copies their YAML files into dir,
 // overwriting nothing.
 func (d Set) Save(dir string, h *history.Header) error {
-	var errs []error
+	var failures []error
 	keep := func(flag, name, text string) string {
 		if text == "" {
 			return name
 		}
 		name, err := saveAs(dir, cmp.Or(d.Files[text], flag), text)
-		errs = append(errs, err)
+		failures = append(failures, err)
 		return name
 	}
 	h.Model = cmp.Or(savedModel(d.Model, keep), h.Model)
@@ -187,7 +187,7 @@ func (d Set) Save(dir string, h *history.Header) error {
 	if d.Oracles != nil {
 		h.Oracles = names(d.Oracles, func(o order.Oracle) string { return keep("oracle", o.Name, OracleSource(o)) })
 	}
-	return errors.Join(errs...)
+	return errors.Join(failures...)
 }
 
 // OracleSource is the YAML of an oracle, or "" if it is built in.
