@@ -74,18 +74,14 @@ type keyInstances struct {
 func openAcceptors(dir string) (*acceptors, error) {
 	a := &acceptors{keys: map[string]*keyInstances{}}
 	var err error
-	a.journal, err = openJournal(dir, "acceptors", func(record []byte) error {
-		var i instance
-		if err := json.Unmarshal(record, &i); err != nil {
-			return err
-		}
+	a.journal, err = openJournal(dir, "acceptors", decoding(func(i instance) error {
 		if k := a.of(i.Key); i.Floor {
 			k.floor = i.Stamp
 		} else {
 			k.put(i)
 		}
 		return nil
-	})
+	}))
 	return a, err
 }
 

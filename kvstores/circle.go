@@ -92,9 +92,22 @@ func (c *circle) call(to, kind string, in, out any, timeout time.Duration) error
 
 // answers collects what nodes said.
 type answers[A any] struct {
-	node string
 	said A
 	err  error
+}
+
+// send gives a message to a node, or calls local if that is this one, and later puts
+// the answer into heard.
+func send[A any](c *circle, node, kind string, in any, local func() (A, error), heard chan<- answers[A]) {
+	c.spawn(func() {
+		var a answers[A]
+		if node == c.ID {
+			a.said, a.err = local()
+		} else {
+			a.err = c.call(node, kind, in, &a.said, callTimeout)
+		}
+		heard <- a
+	})
 }
 
 // ask gives a message to the nodes and returns what the first need of them
@@ -111,16 +124,7 @@ func ask[A any](ctx context.Context, c *circle, kind string, in any, local func(
 	asked := 0
 	more := func(count int) {
 		for ; asked < min(count, n); asked++ {
-			node := c.Nodes[(first+asked)%n]
-			c.spawn(func() {
-				a := answers[A]{node: node}
-				if node == c.ID {
-					a.said, a.err = local()
-				} else {
-					a.err = c.call(node, kind, in, &a.said, callTimeout)
-				}
-				heard <- a
-			})
+			send(c, c.Nodes[(first+asked)%n], kind, in, local, heard)
 		}
 	}
 	if all {

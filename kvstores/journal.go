@@ -4,18 +4,14 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"errors"
-	"fmt"
-	"hash/crc32"
-	"io"
 	"os"
 	"path/filepath"
 	"sync"
 )
 
-// journal is an append-only file of records, each with its length and a
-// checksum: what a node must still know after a kill. A record counts once sync
-// has returned for its end; a torn last record is cut off when the file is
-// opened again, and any other damage is an error. A nil journal keeps nothing.
+// journal is an append-only file of JSON records (see framing): what a node must
+// still know after a kill. A record counts once sync has returned for its end.
+// A nil journal keeps nothing.
 type journal struct {
 	path    string
 	spare   int        // records beyond what is needed before it is worth writing anew
@@ -31,11 +27,7 @@ type journal struct {
 // spareRecords is how much a journal may hold that is not needed any more.
 const spareRecords = 8192
 
-// frame is the length and the checksum before a record, in bytes.
-const frame = 8
-
-// castagnoli is the table of the checksum (CRC-32C).
-var castagnoli = crc32.MakeTable(crc32.Castagnoli)
+var journalFraming = framing{binary.LittleEndian}
 
 // openJournal opens the journal dir/name, giving what it holds to replay,
 // record by record. An empty dir gives nil.
@@ -43,75 +35,27 @@ func openJournal(dir, name string, replay func([]byte) error) (*journal, error) 
 	if dir == "" {
 		return nil, nil
 	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return nil, err
-	}
-	file, err := os.OpenFile(filepath.Join(dir, name), os.O_RDWR|os.O_CREATE, 0o644)
-	if err != nil {
-		return nil, err
-	}
-	records := 0
-	end, err := replayAll(file, func(record []byte) error {
-		records++
+	j := &journal{path: filepath.Join(dir, name), spare: spareRecords}
+	file, end, err := journalFraming.open(j.path, func(record []byte) error {
+		j.records++
 		return replay(record)
 	})
-	if err == nil {
-		err = file.Truncate(end)
-	}
-	if err == nil {
-		_, err = file.Seek(end, io.SeekStart)
-	}
-	if err = errors.Join(err, file.Sync(), syncFolder(dir)); err != nil {
-		return nil, errors.Join(fmt.Errorf("%s: %w", file.Name(), err), file.Close())
-	}
-	return &journal{path: file.Name(), spare: spareRecords, file: file, records: records, written: end, synced: end}, nil
-}
-
-// syncFolder makes the names in dir survive.
-func syncFolder(dir string) error {
-	folder, err := os.Open(dir)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return errors.Join(folder.Sync(), folder.Close())
+	j.file, j.written, j.synced = file, end, end
+	return j, nil
 }
 
-// replayAll reads the records and returns where the last whole one ends.
-func replayAll(file *os.File, replay func([]byte) error) (end int64, err error) {
-	data, err := io.ReadAll(file)
-	if err != nil {
-		return 0, err
-	}
-	for at := 0; ; {
-		rest := data[at:]
-		if len(rest) < frame {
-			return int64(at), nil
+// decoding is a replay for records of one type.
+func decoding[T any](replay func(T) error) func([]byte) error {
+	return func(text []byte) error {
+		var record T
+		if err := json.Unmarshal(text, &record); err != nil {
+			return err
 		}
-		length, sum, payload := int(binary.LittleEndian.Uint32(rest)), binary.LittleEndian.Uint32(rest[4:]), rest[frame:]
-		whole := length <= len(payload)
-		switch {
-		case whole && crc32.Checksum(payload[:length], castagnoli) == sum:
-			if err := replay(payload[:length]); err != nil {
-				return 0, fmt.Errorf("the record at byte %d: %w", at, err)
-			}
-			at += frame + length
-			continue
-		case wrongLength(payload, sum, startsFrame):
-			return 0, fmt.Errorf("the length of the record at byte %d is damaged", at)
-		case whole && length < len(payload):
-			return 0, fmt.Errorf("the record at byte %d is damaged: its checksum does not match, and it is not the last", at)
-		}
-		return int64(at), nil // torn
+		return replay(record)
 	}
-}
-
-// startsFrame reports whether data begins with a whole record.
-func startsFrame(data []byte) bool {
-	if len(data) < frame {
-		return false
-	}
-	length, record := int(binary.LittleEndian.Uint32(data)), data[frame:]
-	return length <= len(record) && crc32.Checksum(record[:length], castagnoli) == binary.LittleEndian.Uint32(data[4:])
 }
 
 // append adds a record, as JSON, and returns its end, for sync. Records are in
@@ -140,9 +84,7 @@ func framed(b []byte, record any) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	b = binary.LittleEndian.AppendUint32(b, uint32(len(text)))
-	b = binary.LittleEndian.AppendUint32(b, crc32.Checksum(text, castagnoli))
-	return append(b, text...), nil
+	return journalFraming.append(b, text), nil
 }
 
 // full reports whether the file holds many more records than the needed ones.
@@ -179,22 +121,6 @@ func (j *journal) rewrite(records []any) (err error) {
 	_ = j.file.Close() // all that counts is in the new one
 	j.file, j.records, j.synced = file, len(records), j.written
 	return nil
-}
-
-// replaced writes a file beside path and gives it that name.
-func replaced(path string, text []byte) (*os.File, error) {
-	file, err := os.Create(path + ".new")
-	if err != nil {
-		return nil, err
-	}
-	_, err = file.Write(text)
-	if err = errors.Join(err, file.Sync()); err == nil {
-		err = os.Rename(path+".new", path)
-	}
-	if err = errors.Join(err, syncFolder(filepath.Dir(path))); err != nil {
-		return nil, errors.Join(err, file.Close())
-	}
-	return file, nil
 }
 
 // end is where the last record ends.

@@ -2,9 +2,7 @@ package kvstores
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"slices"
 )
 
 func kvabd() Store {
@@ -19,15 +17,12 @@ func kvabd() Store {
 			Doc: "a get skips the write-back. Of two gets during one put, the first may see the new value and the second the old one. Still regular. Puts reach the other nodes 60 ms late, to widen that window."}},
 		New: func(c Config) (Node, error) {
 			g, err := openRegisters(c.Dir)
-			return &abd{newCircle(c), g}, err
+			return &abd{replica{newCircle(c), g}}, err
 		},
 	}
 }
 
-type abd struct {
-	*circle
-	registers *registers
-}
+type abd struct{ replica }
 
 func (a *abd) Do(ctx context.Context, r Request) Reply {
 	if why := Check(r); why != "" {
@@ -45,12 +40,7 @@ func (a *abd) Do(ctx context.Context, r Request) Reply {
 	if r.F == "get" {
 		return a.get(ctx, v)
 	}
-	v, err = a.registers.write(r.Key, compact(r.In), v.Stamp, writerID(a.Config))
-	if err == nil {
-		a.linger()
-		err = a.spread(ctx, v)
-	}
-	if err != nil {
+	if v, err = a.put(ctx, r.Key, compact(r.In), v); err != nil {
 		return unknown(err.Error())
 	}
 	return a.tagged(okay(nil), v)
@@ -68,9 +58,6 @@ func (a *abd) get(ctx context.Context, v version) Reply {
 // tagged adds the hint of a register: the stamp of the version.
 func (a *abd) tagged(r Reply, v version) Reply { return a.hint(r, "tag", v.Stamp[:2]) }
 
-// writerID numbers the nodes from 1.
-func writerID(c Config) int64 { return int64(slices.Index(c.Nodes, c.ID)) + 1 }
-
 // find asks a majority for the newest version of key.
 func (a *abd) find(ctx context.Context, key string) (version, error) {
 	local := func() (version, error) { return a.registers.read(key), nil }
@@ -82,23 +69,12 @@ func (a *abd) find(ctx context.Context, key string) (version, error) {
 	return v, nil
 }
 
-// spread stores v at a majority.
-func (a *abd) spread(ctx context.Context, v version) error {
-	local := func() (bool, error) { return true, a.registers.store(v) }
-	_, err := ask(ctx, a.circle, "store", v, local, a.Majority(), true)
-	return err
-}
-
 func (a *abd) Peer(_ context.Context, _, kind string, body []byte) ([]byte, error) {
 	switch kind {
 	case "read":
 		return served(body, func(key string) (version, error) { return a.registers.read(key), nil })
 	case "store":
-		return served(body, func(v version) (bool, error) { return true, a.registers.store(v) })
+		return served(body, a.store)
 	}
 	return nil, fmt.Errorf("unexpected message %q", kind)
 }
-
-func (a *abd) Status() Status { return Status{Ready: true} }
-
-func (a *abd) Close() error { return errors.Join(a.circle.Close(), a.registers.journal.close()) }

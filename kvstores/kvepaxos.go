@@ -113,7 +113,7 @@ func makeEpaxos(c Config, queued bool) (*epaxos, error) {
 		waiting: map[epaxosID][]chan Reply{}, asked: map[operation]epaxosID{},
 		leading: map[epaxosID]bool{}, later: map[epaxosID]time.Time{}, stuck: make([]time.Time, n), stuckAt: make([]int64, n)}
 	var err error
-	e.journal, err = openJournal(c.Dir, "epaxos", e.replay)
+	e.journal, err = openJournal(c.Dir, "epaxos", decoding(e.replay))
 	return e, err
 }
 

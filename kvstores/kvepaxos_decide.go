@@ -137,18 +137,9 @@ func (e *epaxos) decided(m epaxosMessage) (bool, error) {
 func (e *epaxos) poll(kind string, m epaxosMessage, self func(epaxosMessage) (epaxosVote, error)) <-chan answers[epaxosVote] {
 	heard := make(chan answers[epaxosVote], len(e.Nodes))
 	for _, node := range e.Nodes {
-		if node == e.ID && self == nil {
-			continue
+		if node != e.ID || self != nil {
+			send(e.circle, node, kind, m, func() (epaxosVote, error) { return self(m) }, heard)
 		}
-		e.spawn(func() {
-			a := answers[epaxosVote]{node: node}
-			if node == e.ID {
-				a.said, a.err = self(m)
-			} else {
-				a.err = e.call(node, kind, m, &a.said, callTimeout)
-			}
-			heard <- a
-		})
 	}
 	return heard
 }
@@ -217,12 +208,7 @@ func (e *epaxos) fast(list []*epaxosEntry) bool {
 
 // agreed reports whether all name the same seq and dependencies.
 func agreed(list []*epaxosEntry) bool {
-	for _, x := range list[1:] {
-		if x.Seq != list[0].Seq || !slices.Equal(x.Deps, list[0].Deps) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(list, func(x *epaxosEntry) bool { return x.Seq != list[0].Seq || !slices.Equal(x.Deps, list[0].Deps) })
 }
 
 // union joins what replicas know of one request.

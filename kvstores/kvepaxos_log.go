@@ -1,7 +1,6 @@
 package kvstores
 
 import (
-	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
@@ -180,11 +179,7 @@ func (e *epaxos) keep(x *epaxosEntry) (end int64, err error) {
 }
 
 // replay takes a record of the journal in.
-func (e *epaxos) replay(record []byte) error {
-	var r epaxosEntry
-	if err := json.Unmarshal(record, &r); err != nil {
-		return err
-	}
+func (e *epaxos) replay(r epaxosEntry) error {
 	if err := e.check(r.ID, r.epaxosValue); err != nil {
 		return err
 	}

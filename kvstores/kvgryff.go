@@ -30,15 +30,14 @@ func kvgryff() Store {
 			if err != nil {
 				return nil, errors.Join(err, g.journal.close())
 			}
-			return &gryff{circle: newCircle(c), registers: g, acceptors: a, queue: map[string]*gryffQueue{},
+			return &gryff{replica: replica{newCircle(c), g}, acceptors: a, queue: map[string]*gryffQueue{},
 				began: strconv.FormatInt(time.Now().UnixNano(), 36)}, nil
 		},
 	}
 }
 
 type gryff struct {
-	*circle
-	registers *registers
+	replica
 	acceptors *acceptors
 	began     string // tells this life of the node from others
 	count     atomic.Int64
@@ -130,22 +129,10 @@ func (g *gryff) write(ctx context.Context, q gryffFind, value json.RawMessage) R
 	if err != nil {
 		return failed(err.Error()) // nothing new was stored anywhere
 	}
-	v, err = g.registers.write(q.Key, value, v.Stamp, writerID(g.Config))
-	if err == nil {
-		g.linger()
-		err = g.spread(ctx, v)
-	}
-	if err != nil {
+	if v, err = g.put(ctx, q.Key, value, v); err != nil {
 		return unknown(err.Error())
 	}
 	return g.stamped(okay(nil), v.Stamp)
-}
-
-// spread stores v at a majority.
-func (g *gryff) spread(ctx context.Context, v version) error {
-	local := func() (bool, error) { return true, g.registers.store(v) }
-	_, err := ask(ctx, g.circle, "store", v, local, g.Majority(), true)
-	return err
 }
 
 func (g *gryff) Peer(_ context.Context, _, kind string, body []byte) ([]byte, error) {
@@ -153,7 +140,7 @@ func (g *gryff) Peer(_ context.Context, _, kind string, body []byte) ([]byte, er
 	case "find":
 		return served(body, g.found)
 	case "store":
-		return served(body, func(v version) (bool, error) { return true, g.registers.store(v) })
+		return served(body, g.store)
 	case "prepare":
 		return served(body, g.acceptors.prepare)
 	case "accept":
@@ -162,21 +149,6 @@ func (g *gryff) Peer(_ context.Context, _, kind string, body []byte) ([]byte, er
 	return nil, fmt.Errorf("unexpected message %q", kind)
 }
 
-// served answers a message of a peer by f.
-func served[In, Out any](body []byte, f func(In) (Out, error)) ([]byte, error) {
-	var in In
-	if err := json.Unmarshal(body, &in); err != nil {
-		return nil, err
-	}
-	out, err := f(in)
-	if err != nil {
-		return nil, err
-	}
-	return marshal(out), nil
-}
-
-func (g *gryff) Status() Status { return Status{Ready: true} }
-
 func (g *gryff) Close() error {
-	return errors.Join(g.circle.Close(), g.registers.journal.close(), g.acceptors.journal.close())
+	return errors.Join(g.replica.Close(), g.acceptors.journal.close())
 }

@@ -86,13 +86,7 @@ func (s *sequencer) shorten() error {
 
 // forget drops what has become final.
 func (s *sequencer) forget(final map[string]placing) {
-	var left []logRecord
-	for _, r := range s.tail {
-		if _, known := final[r.ID]; !known {
-			left = append(left, r)
-		}
-	}
-	s.tail = left
+	s.tail = slices.DeleteFunc(s.tail, func(r logRecord) bool { _, known := final[r.ID]; return known })
 }
 
 // take puts a record at the end, if the node sequences in its view. A record
@@ -151,23 +145,11 @@ func (n *logNode) seal(view int64) sealAnswer {
 func (n *logNode) Peer(ctx context.Context, from, kind string, body []byte) ([]byte, error) {
 	switch kind {
 	case "append":
-		var q appendQuestion
-		if err := json.Unmarshal(body, &q); err != nil {
-			return nil, err
-		}
-		return marshal(n.take(q)), nil
+		return served(body, func(q appendQuestion) (appendAnswer, error) { return n.take(q), nil })
 	case "seal":
-		var view int64
-		if err := json.Unmarshal(body, &view); err != nil {
-			return nil, err
-		}
-		return marshal(n.seal(view)), nil
+		return served(body, func(view int64) (sealAnswer, error) { return n.seal(view), nil })
 	case "flush":
-		var q flushQuestion
-		if err := json.Unmarshal(body, &q); err != nil {
-			return nil, err
-		}
-		return marshal(n.flushHere(ctx, q)), nil
+		return served(body, func(q flushQuestion) (bool, error) { return n.flushHere(ctx, q), nil })
 	case "here":
 		return marshal(n.config.ID), nil
 	case "raft":

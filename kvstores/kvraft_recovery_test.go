@@ -50,7 +50,7 @@ func (s crashSite) edit(change func(log []byte) []byte) {
 	path := filepath.Join(s.Dir, "wal")
 	text, err := os.ReadFile(path)
 	if err == nil {
-		_, end, _ := readWAL(text)
+		end, _ := walFraming.read(text, func([]byte) error { return nil })
 		err = os.WriteFile(path, change(text[:end]), 0o644)
 	}
 	if err != nil {

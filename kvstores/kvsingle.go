@@ -2,7 +2,6 @@ package kvstores
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"sync"
 )
@@ -60,14 +59,10 @@ type book struct {
 func openBook(dir string) (*book, error) {
 	b := &book{state: Machine{}}
 	var err error
-	b.journal, err = openJournal(dir, "book", func(record []byte) error {
-		var r Request
-		if err := json.Unmarshal(record, &r); err != nil {
-			return err
-		}
+	b.journal, err = openJournal(dir, "book", decoding(func(r Request) error {
 		b.state.Apply(r)
 		return nil
-	})
+	}))
 	return b, err
 }
 

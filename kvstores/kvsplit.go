@@ -2,7 +2,6 @@ package kvstores
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -125,21 +124,13 @@ func (s *split) lead(r Request) Reply {
 func (s *split) Peer(_ context.Context, _, kind string, body []byte) ([]byte, error) {
 	switch kind {
 	case "do":
-		var r Request
-		if err := json.Unmarshal(body, &r); err != nil {
-			return nil, err
-		}
-		return marshal(s.lead(r)), nil
+		return served(body, func(r Request) (Reply, error) { return s.lead(r), nil })
 	case "alive": // needs no lock: a slow disk is no lost leader
 		return null, nil
 	case "hears":
 		return served(body, s.hears)
 	case "look":
-		var q splitLook
-		if err := json.Unmarshal(body, &q); err != nil {
-			return nil, err
-		}
-		return marshal(s.news(q)), nil
+		return served(body, func(q splitLook) (splitNews, error) { return s.news(q), nil })
 	}
 	return nil, fmt.Errorf("unexpected message %q", kind)
 }

@@ -27,12 +27,10 @@ type commitLog struct {
 
 func (l *commitLog) open(dir string) (err error) {
 	l.byKey = map[string][]int{}
-	l.journal, err = openJournal(dir, "commits", func(record []byte) error {
-		var t commit
-		err := json.Unmarshal(record, &t)
+	l.journal, err = openJournal(dir, "commits", decoding(func(t commit) error {
 		l.add(t)
-		return err
-	})
+		return nil
+	}))
 	return err
 }
 

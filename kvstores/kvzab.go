@@ -23,7 +23,7 @@ func kvzab() Store {
 		New: func(c Config) (Node, error) {
 			z := &zab{circle: newCircle(c), state: Machine{}, keep: zabKeep, moved: make(chan struct{})}
 			var err error
-			if z.journal, err = openJournal(c.Dir, "zab", z.replay); err != nil {
+			if z.journal, err = openJournal(c.Dir, "zab", decoding(z.replay)); err != nil {
 				return nil, err
 			}
 			if err = z.settle(); err != nil {
@@ -97,11 +97,7 @@ type zabWhole struct {
 	Base  int64   `json:"base"` // where the kept log begins; no later
 }
 
-func (z *zab) replay(record []byte) error {
-	var r zabRecord
-	if err := json.Unmarshal(record, &r); err != nil {
-		return err
-	}
+func (z *zab) replay(r zabRecord) error {
 	switch {
 	case r.Entry != nil:
 		z.log = append(z.log, *r.Entry)

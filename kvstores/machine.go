@@ -3,6 +3,7 @@ package kvstores
 import (
 	"bytes"
 	"encoding/json"
+	"maps"
 	"math/big"
 )
 
@@ -96,9 +97,7 @@ func (m Machine) add(r Request, now json.RawMessage) Reply {
 // Clone returns a copy that shares no map.
 func (m Machine) Clone() Machine {
 	c := make(Machine, len(m))
-	for k, v := range m {
-		c[k] = v
-	}
+	maps.Copy(c, m)
 	return c
 }
 

@@ -85,3 +85,16 @@ func (p *Peers) Send(ctx context.Context, to, kind string, body []byte) ([]byte,
 	}
 	return answer, nil
 }
+
+// served answers a message of a peer by f.
+func served[In, Out any](body []byte, f func(In) (Out, error)) ([]byte, error) {
+	var in In
+	if err := json.Unmarshal(body, &in); err != nil {
+		return nil, err
+	}
+	out, err := f(in)
+	if err != nil {
+		return nil, err
+	}
+	return marshal(out), nil
+}

@@ -1,6 +1,7 @@
 package kvstores
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"slices"
@@ -53,15 +54,11 @@ func (m registerMap) put(v version) version {
 func openRegisters(dir string) (*registers, error) {
 	g := &registers{held: registerMap{}, shown: registerMap{}}
 	var err error
-	g.journal, err = openJournal(dir, "registers", func(record []byte) error {
-		var v version
-		if err := json.Unmarshal(record, &v); err != nil {
-			return err
-		}
+	g.journal, err = openJournal(dir, "registers", decoding(func(v version) error {
 		g.held.put(v)
 		g.shown.put(v)
 		return nil
-	})
+	}))
 	return g, err
 }
 
@@ -125,14 +122,39 @@ func (g *registers) compact() error {
 	return g.journal.rewrite(records)
 }
 
-// linger is called between storing a put locally and sending it to the peers. The
-// bugs of kvabd and kvgryff show only in that window, which on loopback is too short
-// to hit reliably, so a node with a bug waits. The wait itself breaks no guarantee.
-func (c *circle) linger() {
-	if c.Bug != "" {
+// replica is a node of a store of quorum registers.
+type replica struct {
+	*circle
+	registers *registers
+}
+
+// put stores value at a majority, under a new stamp above that of seen.
+//
+// The bugs of kvabd and kvgryff show only between storing it here and sending it to
+// the peers. On loopback that window is too short to hit reliably, so a node with a
+// bug waits. The wait itself breaks no guarantee.
+func (r replica) put(ctx context.Context, key string, value json.RawMessage, seen version) (version, error) {
+	v, err := r.registers.write(key, value, seen.Stamp, int64(slices.Index(r.Nodes, r.ID))+1)
+	if err != nil {
+		return v, err
+	}
+	if r.Bug != "" {
 		time.Sleep(60 * time.Millisecond)
 	}
+	return v, r.spread(ctx, v)
 }
+
+// spread stores v at a majority.
+func (r replica) spread(ctx context.Context, v version) error {
+	_, err := ask(ctx, r.circle, "store", v, func() (bool, error) { return r.store(v) }, r.Majority(), true)
+	return err
+}
+
+// store answers the message of that name.
+func (r replica) store(v version) (bool, error) { return true, r.registers.store(v) }
+
+func (r replica) Status() Status { return Status{Ready: true} }
+func (r replica) Close() error   { return errors.Join(r.circle.Close(), r.registers.journal.close()) }
 
 // newest returns the newest of some versions, and whether they are all equal.
 func newest(list []version) (v version, agreed bool) {

@@ -6,7 +6,7 @@ const (
 	raftReadsGo    = "kvstores/kvraft_reads.go"
 	raftStateGo    = "kvstores/kvraft_state.go"
 	raftFollowerGo = "kvstores/kvfollower.go"
-	raftWALGo      = "kvstores/wal.go"
+	framesGo       = "kvstores/frames.go"
 	logViewsGo     = "kvstores/kvlog_views.go"
 	logSequencerGo = "kvstores/kvlog_sequencer.go"
 	skyrosGo       = "kvstores/kvskyros.go"
@@ -46,14 +46,14 @@ var raftStoreRules = []mutation{
 		` || n.backlog[len(n.backlog)-1].index < index {`, ` {`),
 	logged("TestFollowerThatIsCutOff", "A follower's state may be used no longer than t.", raftFollowerGo,
 		`s.age > 0 && ago <= s.age-s.age/1000`, `s.age > 0 && ago <= 100*s.age`),
-	logged("TestWALDropsATornRecord", "A broken record at the end is dropped.", raftWALGo,
-		`case fits && !onlyZeros(payload[size:]):`, `case fits:`),
-	logged("TestWALRefusesDamageInTheMiddle", "A broken record with others behind it is an error.", raftWALGo,
-		`case fits && !onlyZeros(payload[size:]):`, `case false:`),
-	logged("TestLogsRefuseADamagedLength", "A damaged length is no end of the log.", raftWALGo,
+	logged("TestWALDropsATornRecord", "A broken record at the end is dropped.", framesGo,
+		`case size <= len(rest) && !onlyZeros(rest[size:]):`, `case size <= len(rest):`),
+	logged("TestWALRefusesDamageInTheMiddle", "A broken record with others behind it is an error.", framesGo,
+		`case size <= len(rest) && !onlyZeros(rest[size:]):`, `case false:`),
+	logged("TestLogsRefuseADamagedLength", "A damaged length is no end of the log.", framesGo,
 		`if ^crc == sum && (`, `if false && (`),
-	logged("TestWALKeepsAHugeRecord", "A snapshot may be larger than a request.", raftWALGo,
-		`fits := size >= 1 &&`, `fits := size >= 1 && size <= maxBody &&`),
+	logged("TestWALKeepsAHugeRecord", "A snapshot may be larger than a request.", framesGo,
+		`if size < 1 ||`, `if size < 1 || size > maxBody ||`),
 	logged("TestRaftOpensWhereASnapshotWasCutOff", "A snapshot needs no hard state behind it.", raftGo,
 		`errors.Join(err, n.catchUp())`, `err`),
 	logged("TestLogFailover", "A new view makes final what the one before left.", logViewsGo,

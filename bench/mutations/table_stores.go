@@ -40,25 +40,17 @@ var storeRules = []mutation{
 	by("kvstores", "TestAcknowledgedWritesSurviveAKill", "A register is read back from its journal.", registersGo, `		g.shown.put(v)
 		return nil`, `		return nil`),
 	by("kvstores", "TestAcknowledgedWritesSurviveAKill", "The log of kvzab is read back from its journal.", zabGo, `z.log = append(z.log, *r.Entry)`, `_ = r.Entry`),
-	by("kvstores", "TestJournalToleratesATornTail", "A record that is torn at the end is dropped.", journalGo, `		return int64(at), nil // torn`, `		return 0, io.ErrUnexpectedEOF`),
-	by("kvstores", "TestJournalToleratesATornTail", "What is written next stands where the torn record began.", journalGo, `	if err == nil {
-		err = file.Truncate(end)
-	}
-	if err == nil {
-		_, err = file.Seek(end, io.SeekStart)
-	}`, ``),
-	by("kvstores", "TestJournalToleratesATornTail", "A record with a wrong checksum is no record.", journalGo, `case whole && crc32.Checksum(payload[:length], castagnoli) == sum:`, `case whole:`),
+	by("kvstores", "TestJournalToleratesATornTail", "A record that is torn at the end is dropped.", framesGo, `if broken := text[end:]; len(broken) >= frame {`, `if broken := text[end:]; len(broken) > 0 {
+		return 0, io.ErrUnexpectedEOF`),
+	by("kvstores", "TestJournalToleratesATornTail", "What is written next stands where the torn record began.", framesGo, `file.Seek(int64(good), io.SeekStart)`, `file.Seek(int64(good-good), io.SeekEnd)`),
+	by("kvstores", "TestJournalToleratesATornTail", "A record with a wrong checksum is no record.", framesGo, ` || crc32.Checksum(rest[:size], castagnoli) != f.order.Uint32(text[4:]) {`, ` {`),
 	by("kvstores", "TestJournalServesManyAtOnce", "A journal that failed acknowledges nothing.", journalGo, `	return j.synced >= end, j.broken`, `	return j.synced >= end, nil`),
 
 	by("kvstores", "TestJournalsAreWrittenAnew", "A journal that is written anew holds what counts.", registersGo, `		records = append(records, v)`, `		_ = v`),
 	by("kvstores", "TestJournalsAreWrittenAnew", "A journal that is written anew knows what was forgotten.", acceptorsGo, `		records = append(records, instance{Key: key, Stamp: k.floor, Floor: true})`, `		_ = key`),
 
 	by("kvstores", "TestABDWritesBack", "A get of kvabd writes back what it answers.", abdGo, `if a.Bug != "no-write-back" {`, `if false {`),
-	by("kvstores", "TestABDDoesNotFailWhatMayBeSeen", "A put that was stored somewhere does not fail.", abdGo, `	if err != nil {
-		return unknown(err.Error())
-	}`, `	if err != nil {
-		return failed(err.Error())
-	}`),
+	by("kvstores", "TestABDDoesNotFailWhatMayBeSeen", "A put that was stored somewhere does not fail.", abdGo, `return unknown(err.Error())`, `return failed(err.Error())`),
 	by("kvstores", "TestStampsAreNeverUsedTwice", "A stamp is above all that its writer has used.", registersGo, `max(seen[0], g.held.get(key).Stamp[0]) + 1`, `seen[0] + 1`),
 	by("kvstores", "TestStampsAreNeverUsedTwice", "A stamp is above all that was seen.", registersGo, `max(seen[0], g.held.get(key).Stamp[0]) + 1`, `g.held.get(key).Stamp[0] + 1`),
 	by("kvstores", "TestRegistersShowWhatSurvives", "An older version takes no newer one's place.", registersGo, `if old := m.get(v.Key); v.Stamp.compare(old.Stamp) <= 0 {`, `if old := m.get(v.Key); v.Stamp == old.Stamp {`),
