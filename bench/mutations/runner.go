@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -78,7 +79,7 @@ func (r *runner) all(ctx context.Context, ms []mutation) (err error) {
 	if r.tmp, err = os.MkdirTemp("", "mut"); err != nil {
 		return err
 	}
-	defer os.RemoveAll(r.tmp)
+	defer r.clean()
 	start, inTime := time.Now(), ctx
 	if r.limit > 0 {
 		var cancel func()
@@ -106,6 +107,21 @@ func (r *runner) all(ctx context.Context, ms []mutation) (err error) {
 		return fmt.Errorf("%d of %d mutations were not killed", r.failed+left, len(ms))
 	}
 	return ctx.Err()
+}
+
+// clean removes the run's folder, and on Linux ends the programs that still run from it:
+// a mutant of the harness may leave nodes behind, in process groups of their own.
+func (r *runner) clean() {
+	links, _ := filepath.Glob("/proc/[0-9]*/exe")
+	for _, link := range links {
+		if program, _ := os.Readlink(link); strings.HasPrefix(program, r.tmp+"/") {
+			pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(link)))
+			if p, err := os.FindProcess(pid); err == nil {
+				_ = p.Kill() // it may have ended meanwhile
+			}
+		}
+	}
+	_ = os.RemoveAll(r.tmp)
 }
 
 // queue gives each mutation its suite. A mutant has its package compiled anew, and those between
