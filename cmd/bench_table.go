@@ -6,6 +6,8 @@ import (
 	"math"
 	"runtime"
 	"strings"
+
+	"pinyon/engine/phrase"
 )
 
 // benchMarkdown is the table of a suite.
@@ -148,7 +150,7 @@ func summary(rows []benchRow) string {
 			worst, slowest = t, r.name
 		}
 	}
-	fmt.Fprintf(&b, "- %s, %d undecided; the slowest takes %s ms (%s)\n", many(len(rows), "case"), undecided, milliseconds(worst), slowest)
+	fmt.Fprintf(&b, "- %s, %d undecided; the slowest takes %s ms (%s)\n", phrase.Count(len(rows), "case"), undecided, milliseconds(worst), slowest)
 	b.WriteString(rivalSummary(rows))
 	return b.String()
 }
@@ -187,18 +189,18 @@ func rivalSummary(rows []benchRow) string {
 	if ended+beyond == 0 {
 		return ""
 	}
-	text := fmt.Sprintf("- the rival finished %s and timed out on %d (those after the first of a kind were skipped)\n", many(ended, "case"), beyond)
+	text := fmt.Sprintf("- the rival finished %s and timed out on %d (those after the first of a kind were skipped)\n", phrase.Count(ended, "case"), beyond)
 	if ended > 0 {
 		text += fmt.Sprintf("- where it finished: it took %s ms in total, Pinyon %s ms\n", milliseconds(total), milliseconds(totalOurs))
 	}
 	if counted > 0 {
-		text += fmt.Sprintf("- where it needed 10 ms or more (%s): %.3g times faster in the geometric mean\n", many(counted, "case"), math.Exp(logs/float64(counted)))
+		text += fmt.Sprintf("- where it needed 10 ms or more (%s): %.3g times faster in the geometric mean\n", phrase.Count(counted, "case"), math.Exp(logs/float64(counted)))
 	}
 	if leastName != "" {
-		text += fmt.Sprintf("- where it needed 1 ms or more: slower in %s, at worst %.2f times as fast (%s)\n", many(slower, "case"), least, leastName)
+		text += fmt.Sprintf("- where it needed 1 ms or more: slower in %s, at worst %.2f times as fast (%s)\n", phrase.Count(slower, "case"), least, leastName)
 	}
 	if large > 0 {
-		text += fmt.Sprintf("- where it finished and used more than 100 MB (%s): at most %.3f of its memory\n", many(large, "case"), memory)
+		text += fmt.Sprintf("- where it finished and used more than 100 MB (%s): at most %.3f of its memory\n", phrase.Count(large, "case"), memory)
 	}
 	return text
 }

@@ -17,6 +17,7 @@ import (
 	"pinyon"
 	"pinyon/consistency"
 	"pinyon/consistency/report"
+	"pinyon/engine/phrase"
 )
 
 // checkFlags are the flags of check beside those of reading.
@@ -271,7 +272,7 @@ func (a *app) text(f *checkFlags, in *report.Input, several bool) (err error) {
 		a.say("%s: %s", in.Path, in.Notices[i]) // another verdict must not hide behind a count
 	}
 	if n := len(in.Notices) + len(in.Verdict.Notices); n > 0 && !f.quiet {
-		a.say("%s: %s (-v shows more)", in.Path, many(n, "notice"))
+		a.say("%s: %s (-v shows more)", in.Path, phrase.Count(n, "notice"))
 	}
 	if f.code(in) != exitConsistent {
 		_, err = fmt.Fprintln(a.stdout, report.Line(in, o))

@@ -21,6 +21,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"pinyon/consistency"
+	"pinyon/engine/phrase"
 )
 
 var newBaseline = flag.String("compat.write", "", "write the lists of the baseline in this folder; for .ci/baseline")
@@ -221,7 +222,7 @@ func TestCompatSweep(t *testing.T) {
 			t.Fatal(err)
 		}
 		results := linesOf(t, dir+"/sweep/results.jsonl")
-		if _, out := pinyonIn(t, scratch, passes, "merge", "sweep"); !strings.Contains(out, many(len(results), "run")) {
+		if _, out := pinyonIn(t, scratch, passes, "merge", "sweep"); !strings.Contains(out, phrase.Count(len(results), "run")) {
 			t.Errorf("merge does not count %d runs:\n%s", len(results), out)
 		}
 		kept, _ := fs.Glob(os.DirFS(scratch), "sweep/*-seed*")

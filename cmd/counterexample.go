@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"pinyon"
+	"pinyon/engine/phrase"
 )
 
 // writeCounterexample writes the file of --counterexample, or says why there is none.
@@ -17,6 +18,6 @@ func (a *app) writeCounterexample(ctx context.Context, path string, r *pinyon.Re
 	if err != nil {
 		return &status{exitFailure, fmt.Errorf("--counterexample: %w", err)}
 	}
-	a.say("wrote a counterexample of %s to %s", many(n, "operation"), path)
+	a.say("wrote a counterexample of %s to %s", phrase.Count(n, "operation"), path)
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pinyon/engine/phrase"
 	"pinyon/harness"
 )
 
@@ -98,7 +99,7 @@ func (a *app) asserted(m *harness.Matrix) error {
 		a.print("vacuous: faults were requested, but none was verified\n")
 		return &status{code: exitVacuous}
 	case len(broken) > 0:
-		a.print("demo failed: %s\n", many(len(broken), "finding"))
+		a.print("demo failed: %s\n", phrase.Count(len(broken), "finding"))
 		return &status{code: exitViolation}
 	}
 	a.print("demo passed: no correct store was rejected or undecided, and every bug was caught\n")

@@ -14,6 +14,7 @@ import (
 	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/engine/phrase"
 )
 
 // readFlags say how to read a history; check, verify and convert share them.
@@ -131,11 +132,7 @@ func (f *readFlags) arity(n int) cobra.PositionalArgs {
 func timeLimit(budget time.Duration) time.Duration { return cmp.Or(budget, -1) }
 
 func formatNames() []string {
-	var names []string
-	for _, i := range importers.Formats() {
-		names = append(names, i.Name)
-	}
-	return names
+	return phrase.Each(importers.Formats(), func(i importers.FormatInfo) string { return i.Name })
 }
 
 // parseSize reads a number of bytes: 512MiB, 2GiB, 64KiB, 100MB, 1024B. Whoever

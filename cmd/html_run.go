@@ -11,6 +11,7 @@ import (
 	"pinyon"
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
+	"pinyon/engine/phrase"
 	"pinyon/harness"
 )
 
@@ -49,7 +50,7 @@ func aboutRun(dir string, flags ...string) (o page.Options) {
 func (f *runFlags) load() string {
 	text := fmt.Sprintf("up to %v", f.duration)
 	if f.clients > 0 {
-		text = many(f.clients, "client") + " for " + text
+		text = phrase.Count(f.clients, "client") + " for " + text
 	}
 	if f.rate > 0 {
 		text += fmt.Sprintf(", %g operations per second", f.rate)

@@ -10,6 +10,7 @@ import (
 	"pinyon"
 	"pinyon/consistency"
 	"pinyon/docs"
+	"pinyon/engine/phrase"
 )
 
 func (a *app) levelsCommand() *cobra.Command {
@@ -63,10 +64,8 @@ func levelInfos() (own []consistency.Info) {
 	return append(own, consistency.Levels()...)
 }
 
-func levelNames() (own []string) {
-	for _, l := range pinyon.RegisteredLevels() {
-		own = append(own, l.Name)
-	}
+func levelNames() []string {
+	own := phrase.Each(pinyon.RegisteredLevels(), func(l consistency.Level) string { return l.Name })
 	return append(own, consistency.Names()...)
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"pinyon"
+	"pinyon/engine/phrase"
 	"pinyon/models"
 )
 
@@ -160,16 +161,11 @@ func modelsMarkdown() string {
 	return b.String()
 }
 
-func modelNames() (names []string) {
-	for _, x := range pinyon.RegisteredModels() {
-		names = append(names, x.Name)
-	}
+func modelNames() []string {
+	names := phrase.Each(pinyon.RegisteredModels(), func(x models.Entry) string { return x.Name })
 	return append(names, models.Names()...)
 }
 
-func analysisNames() (names []string) {
-	for _, x := range models.Analyses() {
-		names = append(names, x.Name)
-	}
-	return names
+func analysisNames() []string {
+	return phrase.Each(models.Analyses(), func(x models.Analysis) string { return x.Name })
 }

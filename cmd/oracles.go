@@ -7,6 +7,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"pinyon"
+	"pinyon/engine/order"
+	"pinyon/engine/phrase"
 	"pinyon/oracles"
 )
 
@@ -147,9 +149,6 @@ func keysOrdered(all bool) string {
 	return "operations of one key"
 }
 
-func oracleNames() (names []string) {
-	for _, x := range append(pinyon.RegisteredOracles(), oracles.Builtin()...) {
-		names = append(names, x.Name)
-	}
-	return names
+func oracleNames() []string {
+	return phrase.Each(append(pinyon.RegisteredOracles(), oracles.Builtin()...), func(x order.Oracle) string { return x.Name })
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"pinyon"
+	"pinyon/engine/phrase"
 	"pinyon/faultnet"
 	"pinyon/harness"
 	"pinyon/kvstores"
@@ -127,10 +128,7 @@ func storeOptions(list []string, stores ...kvstores.Store) (map[string]string, e
 		return nil, &status{exitUsage, err}
 	}
 	for _, s := range stores {
-		var names []string
-		for _, o := range s.Options {
-			names = append(names, o.Name)
-		}
+		names := phrase.Each(s.Options, func(o kvstores.Option) string { return o.Name })
 		for _, text := range list {
 			if name, _, _ := strings.Cut(text, "="); !slices.Contains(names, name) {
 				has := "it has " + cmp.Or(strings.Join(names, ", "), "none")

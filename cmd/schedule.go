@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pinyon/engine/phrase"
 	"pinyon/faultnet"
 	"pinyon/harness"
 )
@@ -68,9 +69,6 @@ func (a *app) scheduleCommand() *cobra.Command {
 	return c
 }
 
-func profileNames() (names []string) {
-	for _, p := range faultnet.Profiles() {
-		names = append(names, p.Name)
-	}
-	return names
+func profileNames() []string {
+	return phrase.Each(faultnet.Profiles(), func(p faultnet.Profile) string { return p.Name })
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 
@@ -60,10 +61,7 @@ func (f *storeFlags) run(ctx context.Context, s kvstores.Store, in io.Reader, ou
 	if err != nil {
 		return &status{exitUsage, err}
 	}
-	nodes := []string{f.id}
-	for id := range peers {
-		nodes = append(nodes, id)
-	}
+	nodes := slices.AppendSeq([]string{f.id}, maps.Keys(peers))
 	slices.Sort(nodes)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"pinyon/engine/phrase"
 	"pinyon/harness"
 	"pinyon/harness/adapter"
 	"pinyon/kvstores"
@@ -58,10 +59,7 @@ func (a *app) listStores() {
 	}
 	for _, name := range catalog.Names() {
 		s, _ := catalog.Lookup(name)
-		var options []string
-		for _, o := range s.Options {
-			options = append(options, o.Name)
-		}
+		options := phrase.Each(s.Options, func(o adapter.Option) string { return o.Name })
 		servers = append(servers, [2]string{name, firstSentence(s.Doc)}, [2]string{"", "claim: " + claimText(s.Level, s.Oracles...)},
 			[2]string{"", "hints: " + s.Hints}, [2]string{"", "options: " + cmp.Or(strings.Join(options, ", "), "none")})
 	}
@@ -137,11 +135,8 @@ func findStore(name string) (kvstores.Store, error) {
 
 func allStoreNames() []string { return append(storeNames(), catalog.Names()...) }
 
-func storeNames() (names []string) {
-	for _, s := range kvstores.Stores() {
-		names = append(names, s.Name)
-	}
-	return names
+func storeNames() []string {
+	return phrase.Each(kvstores.Stores(), func(s kvstores.Store) string { return s.Name })
 }
 
 // store describes one store.

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"pinyon"
+	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 	"pinyon/harness"
 )
@@ -176,7 +177,7 @@ func (a *app) worthwhile(f *sweepFlags, c *harness.Campaign, cases []harness.Cas
 		return nil, usagef("%s", strings.Join(why, "\n"))
 	}
 	for _, of := range why {
-		a.say("skipping %s of %s", many(count[of], "run"), of)
+		a.say("skipping %s of %s", phrase.Count(count[of], "run"), of)
 	}
 	return list, nil
 }

@@ -12,6 +12,7 @@ import (
 
 	"pinyon"
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 	"pinyon/harness"
 )
 
@@ -99,9 +100,9 @@ func (a *app) made(out string, earlier []harness.CaseResult, cases []harness.Cas
 	}
 	switch {
 	case n == 1:
-		a.say("1 of %s is already done; reusing its result in %s", many(len(cases), "run"), out)
+		a.say("1 of %s is already done; reusing its result in %s", phrase.Count(len(cases), "run"), out)
 	case n > 1:
-		a.say("%d of %s are already done; reusing their results in %s", n, many(len(cases), "run"), out)
+		a.say("%d of %s are already done; reusing their results in %s", n, phrase.Count(len(cases), "run"), out)
 	}
 	return n
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"pinyon/consistency/report"
+	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 )
 
@@ -51,19 +52,11 @@ func (t *tally) String() string {
 	return text
 }
 
-// many is a number of things: "1 run", "2 runs".
-func many(n int, one string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %ss", n, one)
-}
-
 // were is a number of things of which something was said: "1 run was", "2 runs
 // were".
 func were(n int, one string) string {
 	if n == 1 {
 		return "1 " + one + " was"
 	}
-	return many(n, one) + " were"
+	return phrase.Count(n, one) + " were"
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode"
 
+	"pinyon/engine/phrase"
 	"pinyon/harness"
 	"pinyon/harness/adapter"
 	"pinyon/kvstores"
@@ -95,11 +96,8 @@ func (f targetFlags) fixture(nodes int) (openTarget, error) {
 	return func(context.Context) (harness.Target, error) { return harness.Fixture(s, f.bug, options, program), nil }, err
 }
 
-func bugNames(s kvstores.Store) (names []string) {
-	for _, b := range s.Bugs {
-		names = append(names, b.Name)
-	}
-	return names
+func bugNames(s kvstores.Store) []string {
+	return phrase.Each(s.Bugs, func(b kvstores.Bug) string { return b.Name })
 }
 
 // splitCommand splits a command line at unquoted spaces. Outside single quotes, a

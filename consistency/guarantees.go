@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/suggest"
 	"pinyon/engine/order"
+	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 )
 
@@ -27,10 +28,7 @@ var guarantees = []guarantee{
 
 // parseGuarantees reads "a+b" into the places of guarantees, ascending.
 func parseGuarantees(text string) (chosen []int, err error) {
-	var names []string
-	for _, g := range guarantees {
-		names = append(names, g.name)
-	}
+	names := phrase.Each(guarantees, func(g guarantee) string { return g.name })
 	for _, word := range strings.Split(text, "+") {
 		i := slices.Index(names, word)
 		switch {

@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/suggest"
 	"pinyon/engine/order"
+	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 	"pinyon/engine/txn"
 	"pinyon/engine/views"
@@ -248,11 +249,7 @@ var singleFamilies = []family{
 
 // Names lists the levels for help and completion.
 func Names() []string {
-	names := make([]string, len(families))
-	for i, f := range families {
-		names[i] = f.name
-	}
-	return names
+	return phrase.Each(families, func(f family) string { return f.name })
 }
 
 // Info describes a level for lists and documents.

@@ -3,9 +3,9 @@ package consistency
 import (
 	"encoding/binary"
 	"fmt"
-	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 )
 
@@ -107,11 +107,7 @@ func (w *window) Bytes() int64 { return spec.BytesOf(w.base) + int64(len(w.lists
 
 // Describe implements spec.Describer.
 func (w *window) Describe(state int32) string {
-	var words []string
-	for _, v := range w.lists[state] {
-		words = append(words, spec.DescribeState(w.base, v.state))
-	}
-	return strings.Join(words, ", then ")
+	return phrase.Join(w.lists[state], ", then ", func(v version) string { return spec.DescribeState(w.base, v.state) })
 }
 
 // windowSets is window over a nondeterministic base.

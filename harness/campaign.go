@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -19,6 +20,7 @@ import (
 	"pinyon"
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 	"pinyon/kvstores"
 )
@@ -44,7 +46,7 @@ func (c Case) Name() string {
 	if c.Bug != "" {
 		parts = append(parts, c.Bug)
 	}
-	for _, name := range slices.Sorted(keysOf(c.Options)) {
+	for _, name := range slices.Sorted(maps.Keys(c.Options)) {
 		parts = append(parts, name+c.Options[name])
 	}
 	parts = append(parts, c.Faults)
@@ -443,15 +445,15 @@ func TallyOf(list []CaseResult) (t Tally) {
 // Hanley and Lippman-Hand, 1983). Of three runs or fewer that is nothing.
 func (t Tally) String() string {
 	s := fmt.Sprintf("%s, %s verified: %d passed, %s, %d unknown, %d vacuous, %d failed to run",
-		many(t.Runs, "run"), many(t.Verified, "fault"), t.Passed, many(t.Violations, "violation"), t.Unknown, t.Vacuous, t.Errors)
+		phrase.Count(t.Runs, "run"), phrase.Count(t.Verified, "fault"), t.Passed, phrase.Count(t.Violations, "violation"), t.Unknown, t.Vacuous, t.Errors)
 	if t.Crashed > 0 {
 		s += fmt.Sprintf(", %d crashed", t.Crashed)
 	}
 	if t.AlsoCrashed > 0 {
-		s += "; a node exited by itself in " + many(t.AlsoCrashed, "run") + " with another verdict"
+		s += "; a node exited by itself in " + phrase.Count(t.AlsoCrashed, "run") + " with another verdict"
 	}
 	if t.Caveats > 0 {
-		s += fmt.Sprintf("; in %s that passed, no write succeeded inside any fault", many(t.Caveats, "run"))
+		s += fmt.Sprintf("; in %s that passed, no write succeeded inside any fault", phrase.Count(t.Caveats, "run"))
 	}
 	if t.Passed > 3 && t.Violations == 0 {
 		s += fmt.Sprintf("; the violation rate is below %.2g (95%% confidence)", 3/float64(t.Passed))

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -63,12 +64,7 @@ func (f *fixture) Command(n NodeSpec) (Command, error) {
 			args = append(args, "--peer", p+"="+n.Peers[p])
 		}
 	}
-	var names []string
-	for name := range f.options {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	for _, name := range names {
+	for _, name := range slices.Sorted(maps.Keys(f.options)) {
 		args = append(args, "--option", name+"="+f.options[name])
 	}
 	return Command{Path: f.program, Args: args, Env: []string{"PINYON_NODE=1"}}, nil
@@ -84,7 +80,7 @@ func (f *fixture) Ping(ctx context.Context, address string) error {
 func (f *fixture) Bootstrap(ctx context.Context, nodes map[string]string) error {
 	for {
 		late := ""
-		for _, id := range slices.Sorted(keysOf(nodes)) {
+		for _, id := range slices.Sorted(maps.Keys(nodes)) {
 			if s, err := f.status(ctx, nodes[id]); err != nil || !s.Ready {
 				late = id
 			}
@@ -105,7 +101,7 @@ func (f *fixture) Bootstrap(ctx context.Context, nodes map[string]string) error 
 func (f *fixture) Leader(ctx context.Context, nodes map[string]string) (string, error) {
 	votes, term := map[string]int{}, map[string]int64{}
 	var last error
-	for _, id := range slices.Sorted(keysOf(nodes)) {
+	for _, id := range slices.Sorted(maps.Keys(nodes)) {
 		s, err := f.status(ctx, nodes[id])
 		if err != nil {
 			last = err
@@ -117,7 +113,7 @@ func (f *fixture) Leader(ctx context.Context, nodes map[string]string) (string, 
 		}
 	}
 	best := ""
-	for _, id := range slices.Sorted(keysOf(votes)) {
+	for _, id := range slices.Sorted(maps.Keys(votes)) {
 		if best == "" || votes[id] > votes[best] || votes[id] == votes[best] && term[id] > term[best] {
 			best = id
 		}

@@ -3,6 +3,8 @@ package harness
 import (
 	"fmt"
 	"sync"
+
+	"pinyon/engine/phrase"
 )
 
 // Inside counts the operations that succeeded inside a fault: they were called after it
@@ -12,7 +14,9 @@ type Inside struct {
 	Writes int64 `json:"writes"` // among them
 }
 
-func (n Inside) String() string { return fmt.Sprintf("%d (%s)", n.OK, many(int(n.Writes), "write")) }
+func (n Inside) String() string {
+	return fmt.Sprintf("%d (%s)", n.OK, phrase.Count(int(n.Writes), "write"))
+}
 
 // windows are the faults that are in place. The zero value has none.
 type windows struct {

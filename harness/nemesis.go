@@ -4,12 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 	"pinyon/faultnet"
 )
 
@@ -316,11 +317,7 @@ func together(nodes []string, do func(id string) error) error {
 type nodeErrors map[string]error
 
 func (e nodeErrors) Error() string {
-	var lines []string
-	for _, id := range slices.Sorted(keysOf(e)) {
-		lines = append(lines, e[id].Error())
-	}
-	return strings.Join(lines, "\n")
+	return phrase.Join(slices.Sorted(maps.Keys(e)), "\n", func(id string) string { return e[id].Error() })
 }
 
 // undo takes it back: at every link and node, whatever fails.
@@ -391,12 +388,5 @@ func describe(s faultnet.Step) string {
 }
 
 func linkNames(links []faultnet.Link) string {
-	text := ""
-	for i, l := range links {
-		if i > 0 {
-			text += " "
-		}
-		text += l.String()
-	}
-	return text
+	return phrase.Join(links, " ", faultnet.Link.String)
 }

@@ -32,6 +32,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 	"pinyon/faultnet"
 )
 
@@ -312,7 +313,7 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	}
 	sum.Notices = append(sum.Notices, c.shortfalls(plan)...)
 	if n := l.unsent.Load(); n > 0 {
-		sum.Notices = append(sum.Notices, fmt.Sprintf("%s failed; last error: %s", many(int(n), "connection attempt"), l.whyUnsent.Load()))
+		sum.Notices = append(sum.Notices, fmt.Sprintf("%s failed; last error: %s", phrase.Count(int(n), "connection attempt"), l.whyUnsent.Load()))
 	}
 	return sum, errors.Join(err, bypass(sum), rec.Err(), file.Sync(), writeFaults(filepath.Join(c.Dir, "faults.jsonl"), sum.Evidence))
 }

@@ -2,9 +2,11 @@ package harness
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
+	"pinyon/engine/phrase"
 	"pinyon/faultnet"
 )
 
@@ -24,7 +26,7 @@ func (s Shrunk) String() string {
 	if s.Runs == 0 {
 		return DescribeFaults(s.Schedule) + ", not measured"
 	}
-	return fmt.Sprintf("%s, %d of %s", DescribeFaults(s.Schedule), s.Violations, many(s.Runs, "run"))
+	return fmt.Sprintf("%s, %d of %s", DescribeFaults(s.Schedule), s.Violations, phrase.Count(s.Runs, "run"))
 }
 
 // Shrink reduces a schedule that caused a violation. violates does one run, and
@@ -158,8 +160,8 @@ func DescribeFaults(s faultnet.Schedule) string {
 		lengths[noun] = append(lengths[noun], fault[0].For)
 	}
 	var parts []string
-	for _, noun := range slices.Sorted(keysOf(lengths)) {
-		text := many(len(lengths[noun]), noun)
+	for _, noun := range slices.Sorted(maps.Keys(lengths)) {
+		text := phrase.Count(len(lengths[noun]), noun)
 		if len(lengths[noun]) == 1 {
 			text += " of " + lengths[noun][0].String()
 		}
@@ -168,5 +170,5 @@ func DescribeFaults(s faultnet.Schedule) string {
 	if parts == nil {
 		return "no faults"
 	}
-	return and(parts)
+	return phrase.And(parts)
 }

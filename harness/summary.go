@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"pinyon/engine/phrase"
 	"pinyon/faultnet"
 )
 
@@ -26,7 +27,7 @@ func (s *Summary) Print(w io.Writer) {
 	for _, f := range s.Faults {
 		fmt.Fprintf(w, "faults      %s: %d planned, %d applied, %d verified\n", f.Kind, f.Planned, f.Applied, f.Verified)
 		if f.Kind == faultnet.Power {
-			fmt.Fprintf(w, "disks       %s discarded; %s\n", many(int(s.Unsynced), "unsynced byte"), fsyncRules[s.strict])
+			fmt.Fprintf(w, "disks       %s discarded; %s\n", phrase.Count(int(s.Unsynced), "unsynced byte"), fsyncRules[s.strict])
 		}
 	}
 	var inside []string

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 )
 
 // Mix says how often each operation is asked for, in parts of their sum.
@@ -40,11 +41,7 @@ func ParseMix(text string) (Mix, error) {
 
 // String is the text that ParseMix reads.
 func (m Mix) String() string {
-	var parts []string
-	for _, s := range m {
-		parts = append(parts, fmt.Sprintf("%s=%d", s.F, s.Parts))
-	}
-	return strings.Join(parts, ",")
+	return phrase.Join(m, ",", func(s Share) string { return fmt.Sprintf("%s=%d", s.F, s.Parts) })
 }
 
 func (m Mix) sum() (n int) {

@@ -9,6 +9,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/strictyaml"
 	"pinyon/engine/order"
+	"pinyon/engine/phrase"
 	"pinyon/oracles/rule"
 )
 
@@ -132,10 +133,7 @@ func (d *document) apply(v *history.View, r *order.Rules) error {
 // facts adds what the oracle says that is no order, and the order that follows.
 func (d *document) facts(v *history.View, r *order.Rules) error {
 	if d.unique != nil {
-		var names []string
-		for _, p := range d.unique {
-			names = append(names, p.name)
-		}
+		names := phrase.Each(d.unique, func(p part) string { return p.name })
 		if err := uniqueBut(d.allKeys, d.except, names...)(v, r); err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package oracles
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -86,10 +87,7 @@ func (l *loader) field(n *strictyaml.Node, what string, types ...rule.Type) (str
 	}
 	typ, ok := l.doc.fields[name]
 	if !ok {
-		var known []string
-		for k := range l.doc.fields {
-			known = append(known, k)
-		}
+		known := slices.Collect(maps.Keys(l.doc.fields))
 		return "", 0, l.At(n, "undeclared field %s%s; declare it under fields, e.g. {%s: int}", name, rule.DidYouMean(name, known), name)
 	}
 	if len(types) > 0 && !slices.Contains(types, typ) {

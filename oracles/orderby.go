@@ -3,12 +3,14 @@ package oracles
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/strictyaml"
 	"pinyon/engine/order"
+	"pinyon/engine/phrase"
 	"pinyon/oracles/rule"
 )
 
@@ -110,10 +112,7 @@ func (l *loader) parts(n *strictyaml.Node) ([]part, error) {
 		}
 		typ, ok := l.doc.fields[name]
 		if !ok {
-			var known []string
-			for k := range l.doc.fields {
-				known = append(known, k)
-			}
+			known := slices.Collect(maps.Keys(l.doc.fields))
 			return nil, l.At(f, "undeclared field %s%s; declare it under fields, e.g. {%s: int}", name, rule.DidYouMean(name, known), name)
 		}
 		if typ == rule.Str {
@@ -273,11 +272,7 @@ func (o *orderBy) clock(v *history.View, r *order.Rules) (*order.Clock, error) {
 // names names the hints for people.
 func (o *orderBy) names() string {
 	join := func(parts []part) string {
-		var names []string
-		for _, q := range parts {
-			names = append(names, q.name)
-		}
-		return strings.Join(names, " or ")
+		return phrase.Join(parts, " or ", func(q part) string { return q.name })
 	}
 	return either(join(o.write), join(o.read))
 }

@@ -2,8 +2,8 @@ package oracles
 
 import (
 	"fmt"
-	"strings"
 
+	"pinyon/engine/phrase"
 	"pinyon/oracles/rule"
 )
 
@@ -43,11 +43,8 @@ func (d *document) plan() (lines []PlanLine) {
 		lines = append(lines, PlanLine{p.label(), class.String(), why, class == rule.Pairs, strength[p.soft]})
 	}
 	if d.unique != nil {
-		var names []string
-		for _, p := range d.unique {
-			names = append(names, p.name)
-		}
-		lines = append(lines, PlanLine{"unique", "findings", "a table of " + strings.Join(names, " and "), false, ""})
+		names := phrase.Join(d.unique, " and ", func(p part) string { return p.name })
+		lines = append(lines, PlanLine{"unique", "findings", "a table of " + names, false, ""})
 	}
 	if f := d.readsFrom; f != nil {
 		lines = append(lines, PlanLine{"reads_from", "edges", fmt.Sprintf("from the write whose %s matches a read's %s; also checks values", f.write, f.read), false, "hard"})

@@ -21,8 +21,8 @@ var modelRules = []mutation{
 	twin("Lists of versions share no array.", validityGo, `	fresh := make([]int32, 0, len(list)+1)
 	return s.number(append(append(fresh, list...), next))`, `	return s.number(append(list, next))`),
 	by("consistency", "TestNondeterministicEqualsTwin", "A step over a set of states follows every one.", validityGo,
-		`	for _, n := range s.members[state] {
-		all`, `	for _, n := range s.members[state][:1] {
+		`	for _, n := range s.lists[state] {
+		all`, `	for _, n := range s.lists[state][:1] {
 		all`),
 	by("consistency", "TestNondeterministicEqualsTwin", "Every past of a nondeterministic model has its own versions.", validityGo,
 		`		for _, n := range list {

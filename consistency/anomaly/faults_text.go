@@ -3,11 +3,10 @@ package anomaly
 import (
 	"cmp"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 )
 
 // fault describes the note as a fault that ends at to.
@@ -59,7 +58,12 @@ func (n *faultNote) linksText() (string, []string) {
 	for _, w := range n.words {
 		verb = cmp.Or(linkVerbs[w], verb)
 	}
-	groups, mutual := groupLinks(n.links)
+	var ends []string
+	targets := map[string][]string{}
+	for _, l := range n.links {
+		ends, targets[l.from] = append(ends, l.from, l.to), append(targets[l.from], l.to)
+	}
+	groups, mutual := phrase.GroupLinks(targets)
 	var clauses []string
 	for _, g := range groups {
 		format := "from %s to %s"
@@ -68,13 +72,9 @@ func (n *faultNote) linksText() (string, []string) {
 		} else if mutual {
 			format = "between %s and %s"
 		}
-		clauses = append(clauses, fmt.Sprintf(format, nodeList(g.from), nodeList(g.to)))
+		clauses = append(clauses, fmt.Sprintf(format, nodeList(g.From), nodeList(g.To)))
 	}
-	var ends []string
-	for _, l := range n.links {
-		ends = append(ends, l.from, l.to)
-	}
-	ends = sortedNodes(ends)
+	ends = phrase.SortedNodes(ends)
 	switch all := len(ends) > 2 && len(n.links) == len(ends)*(len(ends)-1); {
 	case all && verb == "blocked":
 		return nodeList(ends) + " cut off from each other", nil
@@ -85,61 +85,23 @@ func (n *faultNote) linksText() (string, []string) {
 	}
 	var singled []string
 	if g := groups[0]; len(groups) == 1 {
-		if singled = g.from; len(g.to) < len(g.from) {
-			singled = g.to
+		if singled = g.From; len(g.To) < len(g.From) {
+			singled = g.To
 		}
 	}
 	if mutual && verb == "blocked" {
 		return strings.Join(clauses, "; "), singled
 	}
-	if g := groups[0]; mutual && len(groups) == 1 && len(g.to) > 1 {
-		clauses[0] = fmt.Sprintf("of %s with %s", nodeList(g.from), nodeList(g.to))
+	if g := groups[0]; mutual && len(groups) == 1 && len(g.To) > 1 {
+		clauses[0] = fmt.Sprintf("of %s with %s", nodeList(g.From), nodeList(g.To))
 	}
 	return "connections " + strings.Join(clauses, ", ") + " " + verb, singled
 }
 
-// linkGroup is all links from some ends to some others.
-type linkGroup struct{ from, to []string }
-
-// groupLinks gathers the ends that have the same targets, smallest group first. If
-// the links are mutual, each pair appears in one direction only.
-func groupLinks(links []faultLink) (groups []linkGroup, mutual bool) {
-	has, targets := map[faultLink]bool{}, map[string][]string{}
-	for _, l := range links {
-		has[l], targets[l.from] = true, append(targets[l.from], l.to)
-	}
-	mutual = !slices.ContainsFunc(links, func(l faultLink) bool { return !has[faultLink{l.to, l.from}] })
-	for _, from := range sortedNodes(slices.Collect(maps.Keys(targets))) {
-		to := sortedNodes(targets[from])
-		if i := slices.IndexFunc(groups, func(g linkGroup) bool { return slices.Equal(g.to, to) }); i >= 0 {
-			groups[i].from = append(groups[i].from, from)
-		} else {
-			groups = append(groups, linkGroup{[]string{from}, to})
-		}
-	}
-	slices.SortStableFunc(groups, func(a, b linkGroup) int { return len(a.from) - len(b.from) })
-	var named []string
-	for i := 0; mutual && i < len(groups); i++ {
-		groups[i].to = slices.DeleteFunc(groups[i].to, func(s string) bool { return slices.Contains(named, s) })
-		named = append(named, groups[i].from...)
-	}
-	return slices.DeleteFunc(groups, func(g linkGroup) bool { return len(g.to) == 0 }), mutual
-}
-
-// sortedNodes sorts names in place, n2 before n10, and drops duplicates.
-func sortedNodes(names []string) []string {
-	slices.SortFunc(names, func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) })
-	return slices.Compact(names)
-}
-
 // nodeList writes "n1, n2 and n3".
 func nodeList(names []string) string {
-	switch n := len(names); {
-	case n < 2:
-		return strings.Join(names, "")
-	case n > 5:
+	if n := len(names); n > 5 {
 		return fmt.Sprintf("%s and %d others", strings.Join(names[:3], ", "), n-3)
-	default:
-		return strings.Join(names[:n-1], ", ") + " and " + names[n-1]
 	}
+	return phrase.And(names)
 }

@@ -4,9 +4,9 @@ import (
 	"context"
 	"reflect"
 	"slices"
-	"strings"
 
 	"pinyon/engine/govalue"
+	"pinyon/engine/phrase"
 )
 
 // A Model is a sequential specification. Init and one of Step and StepContext are
@@ -151,9 +151,5 @@ func (p *powerSet) hash(set any) (sum uint64) {
 }
 
 func (p *powerSet) describe(set any) string {
-	var texts []string
-	for _, s := range set.([]any) {
-		texts = append(texts, p.DescribeState(s))
-	}
-	return "{" + strings.Join(texts, ", ") + "}"
+	return "{" + phrase.Join(set.([]any), ", ", p.DescribeState) + "}"
 }

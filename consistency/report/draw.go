@@ -9,6 +9,7 @@ import (
 
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 )
 
@@ -113,11 +114,7 @@ func labelsOf(a *anomaly.Anomaly, width int) []string {
 }
 
 func hintsOf(op *anomaly.Op) string {
-	var words []string
-	for _, h := range op.Hints {
-		words = append(words, h.Name+" "+h.Value)
-	}
-	return printable(strings.Join(words, ", "))
+	return printable(phrase.Join(op.Hints, ", ", func(h anomaly.Hint) string { return h.Name + " " + h.Value }))
 }
 
 // axis maps the instants of a core to columns. It is to scale, except that distinct

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 )
 
@@ -176,11 +177,7 @@ func (in *Input) explainSearch(p *spec.Part, withKey, all bool) []string {
 
 // core names the operations that are impossible by themselves.
 func (in *Input) core(p *spec.Part) string {
-	var ops []string
-	for _, x := range p.Proof.Ops {
-		ops = append(ops, in.op(x))
-	}
-	return "impossible by themselves: " + strings.Join(ops, ", ") + " (found by the fast path " + p.Engine + ")"
+	return "impossible by themselves: " + phrase.Join(p.Proof.Ops, ", ", in.op) + " (found by the fast path " + p.Engine + ")"
 }
 
 // rest tells of a core what was not told yet: its operations, and where hints

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"pinyon/consistency"
+	"pinyon/engine/phrase"
 )
 
 // shownStale is how many keys and nodes Text lists; the others are counted.
@@ -149,10 +150,7 @@ func groupName(c consistency.StaleCount) string {
 
 // staleSlices lists the stale reads of each part of the run.
 func staleSlices(m *consistency.Staleness) string {
-	words := make([]string, len(m.Slices))
-	for i, s := range m.Slices {
-		words[i] = number(s.Stale)
-	}
+	words := phrase.Each(m.Slices, func(s consistency.StaleSlice) string { return number(s.Stale) })
 	part := m.Slices[0].To - m.Slices[0].From
 	size := counted(part, "event", "events")
 	if m.Timed {

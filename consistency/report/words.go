@@ -6,21 +6,12 @@ import (
 	"unicode"
 
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 )
 
 // number writes n with a comma between thousands.
-func number[T ~int | ~int32 | ~int64](n T) string {
-	s := strconv.FormatInt(int64(n), 10)
-	sign := ""
-	if s[0] == '-' {
-		sign, s = "-", s[1:]
-	}
-	for i := len(s) - 3; i > 0; i -= 3 {
-		s = s[:i] + "," + s[i:]
-	}
-	return sign + s
-}
+func number[T ~int | ~int32 | ~int64](n T) string { return phrase.Number(n) }
 
 // counted writes "1 key" or "8 keys".
 func counted[T ~int | ~int32 | ~int64](n T, one, many string) string {
@@ -45,11 +36,8 @@ func printable(s string) string {
 }
 
 // readable is history.Readable for each of lines.
-func readable(lines []string) (list []string) {
-	for _, l := range lines {
-		list = append(list, history.Readable(l))
-	}
-	return list
+func readable(lines []string) []string {
+	return phrase.Each(lines, history.Readable)
 }
 
 // Colours of a terminal, by what they stand for.

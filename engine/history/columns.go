@@ -155,11 +155,4 @@ func (c *Column) slice(keep []int32) *Column {
 type Columns map[string]*Column
 
 // Names returns the names of the hints, sorted.
-func (c Columns) Names() []string {
-	names := make([]string, 0, len(c))
-	for n := range c {
-		names = append(names, n)
-	}
-	slices.Sort(names)
-	return names
-}
+func (c Columns) Names() []string { return slices.Sorted(maps.Keys(c)) }

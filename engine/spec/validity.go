@@ -1,10 +1,13 @@
 package spec
 
 import (
+	"encoding/binary"
 	"fmt"
-	"strings"
+	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 )
 
 // RVal is the usual validity: each output is what the model's step gives in
@@ -30,7 +33,7 @@ func KStale(k int) Validity {
 		if k == 1 {
 			return m, nil
 		}
-		s := &kStale{base: m, view: v, k: k, numbers: map[string]int32{}}
+		s := &kStale{base: m, view: v, k: k}
 		if nd, ok := m.(Nondeterministic); ok {
 			return &kStaleSets{s, nd}, nil
 		}
@@ -38,24 +41,40 @@ func KStale(k int) Validity {
 	}}
 }
 
-// kStale's states are lists of the last k states of base, newest last.
-type kStale struct {
-	base    Machine
-	view    *history.View
-	k       int
+// stateLists numbers lists of states by their content.
+type stateLists struct {
 	numbers map[string]int32
 	lists   [][]int32
+	held    int64 // states in all lists
 }
 
-func (s *kStale) number(list []int32) int32 {
-	key := packInts(list)
-	n, ok := s.numbers[key]
+// number returns the number of a list, which it may keep.
+func (s *stateLists) number(list []int32) int32 {
+	key := make([]byte, 0, 64)
+	for _, n := range list {
+		key = binary.LittleEndian.AppendUint32(key, uint32(n))
+	}
+	n, ok := s.numbers[string(key)]
 	if !ok {
+		if s.numbers == nil {
+			s.numbers = map[string]int32{}
+		}
 		n = int32(len(s.lists))
-		s.numbers[key] = n
-		s.lists = append(s.lists, list)
+		s.numbers[string(key)], s.lists, s.held = n, append(s.lists, list), s.held+int64(len(list))
 	}
 	return n
+}
+
+func (s *stateLists) describe(base Machine, list int32, sep string) string {
+	return phrase.Join(s.lists[list], sep, func(n int32) string { return DescribeState(base, n) })
+}
+
+// kStale's states are lists of the last k states of base, newest last.
+type kStale struct {
+	base Machine
+	view *history.View
+	k    int
+	stateLists
 }
 
 func (s *kStale) Init(key int32) int32 { return s.number([]int32{s.base.Init(key)}) }
@@ -96,13 +115,7 @@ func (s *kStale) Bytes() int64 {
 
 func (s *kStale) Class(op int32) int32 { return classOf(s.base, op) }
 
-func (s *kStale) Describe(state int32) string {
-	words := make([]string, len(s.lists[state]))
-	for i, n := range s.lists[state] {
-		words[i] = DescribeState(s.base, n)
-	}
-	return strings.Join(words, ", then ")
-}
+func (s *kStale) Describe(state int32) string { return s.describe(s.base, state, ", then ") }
 
 // kStaleSets is kStale over a nondeterministic base: the set of states is
 // taken outside the list of versions, since each possible past has its own.
@@ -132,57 +145,36 @@ func (s *kStaleSets) Steps(state, op int32) (next []int32) {
 // may have led to, and an operation is legal when it is in one of them.
 func Deterministic(m Machine) Machine {
 	if nd, ok := m.(Nondeterministic); ok {
-		return &sets{base: nd, numbers: map[string]int32{}}
+		return &sets{base: nd}
 	}
 	return m
 }
 
 // sets is the subset construction (Rabin and Scott, 1959), built as needed.
 type sets struct {
-	base    Nondeterministic
-	numbers map[string]int32
-	members [][]int32
-	size    int64 // bytes, about
-}
-
-func (s *sets) number(members []int32) int32 {
-	members = sortedUnique(members)
-	key := packInts(members)
-	n, ok := s.numbers[key]
-	if !ok {
-		n = int32(len(s.members))
-		s.numbers[key] = n
-		s.members = append(s.members, members)
-		s.size += int64(stateBytes + 24 + 8*len(members))
-	}
-	return n
+	base Nondeterministic
+	stateLists
 }
 
 func (s *sets) Init(key int32) int32 { return s.number([]int32{s.base.Init(key)}) }
 
 func (s *sets) Step(state, op int32) (int32, bool) {
 	var all []int32
-	for _, n := range s.members[state] {
+	for _, n := range s.lists[state] {
 		all = append(all, s.base.Steps(n, op)...)
 	}
 	if len(all) == 0 {
 		return 0, false
 	}
-	return s.number(all), true
+	return s.number(slices.Clone(algo.SortedSet(all))), true
 }
 
 // Bytes implements Sizer.
-func (s *sets) Bytes() int64 { return BytesOf(s.base) + s.size }
+func (s *sets) Bytes() int64 { return BytesOf(s.base) + int64(len(s.lists))*(stateBytes+24) + 8*s.held }
 
 func (s *sets) Class(op int32) int32 { return classOf(s.base, op) }
 
-func (s *sets) Describe(state int32) string {
-	words := make([]string, len(s.members[state]))
-	for i, n := range s.members[state] {
-		words[i] = DescribeState(s.base, n)
-	}
-	return strings.Join(words, " or ")
-}
+func (s *sets) Describe(state int32) string { return s.describe(s.base, state, " or ") }
 
 // classOf passes a Machine's classes on; without them every operation is a
 // class of its own.

@@ -71,7 +71,7 @@ func (t *machine) Why(state, op int32) string {
 
 // Why implements Explainer where all possible states give the same reason.
 func (s *sets) Why(state, op int32) (why string) {
-	for i, n := range s.members[state] {
+	for i, n := range s.lists[state] {
 		w := WhyRefused(s.base, n, op)
 		if i > 0 && w != why {
 			return ""

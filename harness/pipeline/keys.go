@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 	"pinyon/harness/pipeline/errs"
 	"pinyon/models"
@@ -67,10 +68,7 @@ func keepKey(r *models.Result, o *Options) error {
 	if o.Key == nil {
 		return nil
 	}
-	var keys []string
-	for _, p := range r.Parts {
-		keys = append(keys, p.Key)
-	}
+	keys := phrase.Each(r.Parts, func(p models.ResultPart) string { return p.Key })
 	chosen, err := o.engine(&history.View{KeyName: keys}, nil)
 	if err != nil {
 		return err

@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/history/importers"
 	"pinyon/engine/history/suggest"
 	"pinyon/engine/order"
+	"pinyon/engine/phrase"
 	"pinyon/harness/pipeline/definitions"
 	"pinyon/harness/pipeline/errs"
 	"pinyon/harness/pipeline/internal/require"
@@ -79,10 +80,7 @@ func (o *Options) Validate() error {
 	if o.Parse.Format == "" {
 		return nil
 	}
-	var formats []string
-	for _, f := range importers.Formats() {
-		formats = append(formats, f.Name)
-	}
+	formats := phrase.Each(importers.Formats(), func(f importers.FormatInfo) string { return f.Name })
 	if !slices.Contains(formats, o.Parse.Format) {
 		return errs.Usagef("--format: unknown format %q; %s", o.Parse.Format, didYouMean(o.Parse.Format, formats, "expected one of "+strings.Join(formats, ", ")))
 	}

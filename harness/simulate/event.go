@@ -8,6 +8,7 @@ import (
 
 	"pinyon/engine/govalue"
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 )
 
 // Event is the start or end of a client's operation. A client has one operation
@@ -62,11 +63,7 @@ func (e Event) String() string {
 func (e Event) MarshalText() ([]byte, error) { return []byte(e.String()), nil }
 
 func eventsText(events []Event) string {
-	texts := make([]string, len(events))
-	for i, e := range events {
-		texts[i] = e.String()
-	}
-	return strings.Join(texts, ", ")
+	return phrase.Join(events, ", ", func(e Event) string { return e.String() })
 }
 
 // appendKey appends bytes that only equal lists of events share.

@@ -9,6 +9,7 @@ import (
 	"text/tabwriter"
 
 	"pinyon"
+	"pinyon/engine/phrase"
 )
 
 // String returns the report of pinyon simulate.
@@ -36,7 +37,7 @@ func (r *Result) String() string {
 func (r *Result) headline() string {
 	switch {
 	case r.Counterexample != nil:
-		return fmt.Sprintf("violates %s in %s", r.Level, count(len(r.Counterexample.Steps), "step"))
+		return fmt.Sprintf("violates %s in %s", r.Level, phrase.Count(len(r.Counterexample.Steps), "step"))
 	case r.Kind == pinyon.Consistent:
 		return fmt.Sprintf("%s in %s", r.Level, r.scope())
 	}
@@ -47,11 +48,11 @@ func (r *Result) headline() string {
 func (r *Result) scope() string {
 	switch c := &r.Coverage; {
 	case r.Random:
-		return fmt.Sprintf("%s of up to %s (seed %d)", count(c.Runs, "random walk"), count(c.Depth, "step"), r.Seed)
+		return fmt.Sprintf("%s of up to %s (seed %d)", phrase.Count(c.Runs, "random walk"), phrase.Count(c.Depth, "step"), r.Seed)
 	case c.Exhaustive:
 		return "every run, of any length"
 	default:
-		return "every run of up to " + count(c.Depth, "step")
+		return "every run of up to " + phrase.Count(c.Depth, "step")
 	}
 }
 
@@ -74,7 +75,7 @@ func (r *Result) writeLevels(w io.Writer) {
 	for _, l := range r.Levels {
 		switch l.Kind {
 		case pinyon.Violation:
-			fmt.Fprintf(w, "  %s\tVIOLATION in %s\n", l.Level, count(l.Steps, "step"))
+			fmt.Fprintf(w, "  %s\tVIOLATION in %s\n", l.Level, phrase.Count(l.Steps, "step"))
 		case pinyon.Consistent:
 			fmt.Fprintf(w, "  %s\tno violation\n", l.Level)
 		default:
@@ -116,11 +117,4 @@ func (r *Result) capped(n int) string {
 		return fmt.Sprint("at least ", n)
 	}
 	return fmt.Sprint(n)
-}
-
-func count(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprint(n, " ", noun)
 }

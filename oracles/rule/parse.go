@@ -6,6 +6,7 @@ import (
 	"go/parser"
 	"go/scanner"
 	"go/token"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -340,12 +341,7 @@ func (c *compiler) field(e *ast.SelectorExpr) (*operand, error) {
 	if o.typ, ok = c.fields[name]; ok {
 		return o, nil
 	}
-	known := make([]string, 0, len(c.fields)+len(builtins))
-	for _, fields := range []Fields{c.fields, builtins} {
-		for n := range fields {
-			known = append(known, n)
-		}
-	}
+	known := slices.AppendSeq(slices.Collect(maps.Keys(c.fields)), maps.Keys(builtins))
 	return nil, c.errorf(c.at(e.Sel.Pos()), "undeclared field %s%s", name, DidYouMean(name, known))
 }
 

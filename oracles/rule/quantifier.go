@@ -1,6 +1,7 @@
 package rule
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -118,10 +119,7 @@ func (c *compiler) domain(q *quantifier, text string, at int) error {
 			q.list = list
 			return nil
 		}
-		var known []string
-		for name := range c.lists {
-			known = append(known, name)
-		}
+		known := slices.Collect(maps.Keys(c.lists))
 		hint := DidYouMean(text, known)
 		if typ, declared := c.fields[text]; declared && typ == Ints {
 			hint = " (did you mean a." + text + "?)"
@@ -133,10 +131,7 @@ func (c *compiler) domain(q *quantifier, text string, at int) error {
 	}
 	typ, ok := c.fields[field]
 	if !ok {
-		var known []string
-		for name := range c.fields {
-			known = append(known, name)
-		}
+		known := slices.Collect(maps.Keys(c.fields))
 		return c.errorf(at+len(of)+1, "undeclared field %s%s", field, DidYouMean(field, known))
 	}
 	if typ != Ints {

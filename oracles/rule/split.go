@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"go/token"
 	"slices"
-	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 )
 
 // Compare is one comparison between a and b, in numbers that are compared as
@@ -291,28 +291,17 @@ func (r *Rule) Plan() (Class, string) {
 	}
 	within := ""
 	if len(s.same) > 0 {
-		var names []string
-		for _, o := range s.same {
-			names = append(names, o.name)
-		}
-		within = ", among operations with the same " + strings.Join(names, " and ")
+		within = ", among operations with the same " + phrase.Join(s.same, " and ", func(o *operand) string { return o.name })
 	}
 	switch {
 	case len(s.each) > 0:
-		return Dominance, fmt.Sprintf("%s for each %s%s", counted(len(s.each), "comparison"), r.quants[0].name, within)
+		return Dominance, fmt.Sprintf("%s for each %s%s", phrase.Count(len(s.each), "comparison"), r.quants[0].name, within)
 	case len(s.must) > 1 || len(s.must) == 1 && s.must[0].op == token.EQL:
-		return Dominance, counted(len(s.must), "comparison") + " at once" + within
+		return Dominance, phrase.Count(len(s.must), "comparison") + " at once" + within
 	case len(s.must) == 0:
 		return Clock, "tests each operation separately" + within
 	}
 	return Clock, "one comparison" + within
-}
-
-func counted(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprint(n, " ", noun)
 }
 
 // whyPairs says what keeps the rule from coming apart.

@@ -10,6 +10,7 @@ import (
 	"pinyon/consistency/anomaly"
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 )
 
@@ -211,7 +212,7 @@ func named(facts ...Fact) string {
 
 func (r *run) counts() string {
 	c := r.in.Verdict.Counts
-	return fmt.Sprintf("%s ok, %s failed, %s pending", number(c.OK), number(c.Fail), number(c.Info))
+	return fmt.Sprintf("%s ok, %s failed, %s pending", phrase.Number(c.OK), phrase.Number(c.Fail), phrase.Number(c.Info))
 }
 
 func (b builder) facts(o Options) (list []Fact) {
@@ -227,7 +228,7 @@ func (b builder) facts(o Options) (list []Fact) {
 		all = append(all, Fact{"times", fmt.Sprintf("counted from the first call, at %d ns", b.origin)})
 	}
 	if n := len(b.faults); n > b.limits.faults {
-		all = append(all, Fact{"faults drawn", number(b.limits.faults) + " of " + number(n)})
+		all = append(all, Fact{"faults drawn", phrase.Number(b.limits.faults) + " of " + phrase.Number(n)})
 	}
 	for _, f := range all {
 		if f.Value != "" {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"pinyon/consistency/report"
+	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 )
 
@@ -53,9 +54,9 @@ func (x *Index) Write(w io.Writer) error {
 			failed++
 		}
 	}
-	title := fmt.Sprintf("%s of %s histories did not pass", number(failed), number(len(all)))
+	title := fmt.Sprintf("%s of %s histories did not pass", phrase.Number(failed), phrase.Number(len(all)))
 	if failed == 0 {
-		title = fmt.Sprintf("%s of %[1]s histories passed", number(len(all)))
+		title = fmt.Sprintf("%s of %[1]s histories passed", phrase.Number(len(all)))
 	}
 	return render(w, "index.html", func(l limits) (any, error) {
 		rows := slices.Clone(head(all, l.ops))

@@ -2,12 +2,12 @@ package page
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 )
 
 // limits bound every list and every string in a page, and so its size.
@@ -41,7 +41,7 @@ func (l limits) sentences(all ...string) (list []string) {
 		}
 	}
 	if n := len(all) - l.rows; n > 0 {
-		list = append(list, "And "+number(n)+" more.")
+		list = append(list, "And "+phrase.Number(n)+" more.")
 	}
 	return list
 }
@@ -63,15 +63,6 @@ func clip(s string, most int) string {
 		}
 	}
 	return b.String()
-}
-
-// number writes a count with commas between thousands.
-func number(n int) string {
-	s := strconv.Itoa(n)
-	for i := len(s) - 3; i > 0; i -= 3 {
-		s = s[:i] + "," + s[i:]
-	}
-	return s
 }
 
 func capital(s string) string {

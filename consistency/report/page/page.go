@@ -21,6 +21,7 @@ import (
 	"sync"
 
 	"pinyon/consistency/report"
+	"pinyon/engine/phrase"
 )
 
 // MaxSize is the size in bytes that no page or index exceeds.
@@ -79,7 +80,7 @@ var templates = sync.OnceValue(func() *template.Template {
 		"style":  func() template.CSS { return template.CSS(style) },
 		"script": func() template.JS { return template.JS(script) },
 		"policy": func() string { return policy },
-		"number": number,
+		"number": phrase.Number[int],
 	}).ParseFS(assets, "assets/*.html"))
 })
 

@@ -1,6 +1,7 @@
 package importers
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"strconv"
@@ -342,12 +343,7 @@ func (b *builder) takeID(ev *event) {
 	}
 }
 
-func orOp(f string) string {
-	if f == "" {
-		return "an operation"
-	}
-	return f
-}
+func orOp(f string) string { return cmp.Or(f, "an operation") }
 
 // name gives the client the process number for its next operation.
 func (b *builder) name(ev *event, c *client) error {

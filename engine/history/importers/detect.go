@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 )
 
 // detect tells the format of a file by its first byte that is not white space,
@@ -119,11 +120,8 @@ func (s *source) only(fit []guess) (name, why string, err error) {
 	case 1:
 		return fit[0].name, fit[0].why, nil
 	}
-	var both []string
-	for _, g := range fit {
-		both = append(both, g.name+" ("+g.why+")")
-	}
-	return "", "", s.errorOn(1, "ambiguous format: %s; choose one with --format", strings.Join(both, ", "))
+	both := phrase.Join(fit, ", ", func(g guess) string { return g.name + " (" + g.why + ")" })
+	return "", "", s.errorOn(1, "ambiguous format: %s; choose one with --format", both)
 }
 
 // chaosAfterState reports whether the object behind the first is an event of
@@ -133,12 +131,7 @@ func chaosAfterState(r *jsonRows) bool {
 		return false
 	}
 	es, err := r.object()
-	for _, e := range es {
-		if err == nil && e.key == "action" {
-			return true
-		}
-	}
-	return false
+	return err == nil && slices.ContainsFunc(es, func(e entry) bool { return e.key == "action" })
 }
 
 // kvMap says whether the first EDN map is one of Porcupine's key-value logs or

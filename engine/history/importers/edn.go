@@ -40,8 +40,8 @@ func newEDN(text string) *edn {
 	return &edn{s: text, names: map[string]history.Value{}}
 }
 
-// parseEDN reads the one EDN value that text holds.
-func parseEDN(text string) (history.Value, error) {
+// ParseEDN reads the one EDN value that text holds.
+func ParseEDN(text string) (history.Value, error) {
 	r := newEDN(text)
 	v, err := r.value(0)
 	if err != nil {

@@ -25,7 +25,7 @@ var ednValues = []struct{ edn, json string }{
 
 func TestEDNValues(t *testing.T) {
 	for _, c := range ednValues {
-		v, err := parseEDN(c.edn)
+		v, err := ParseEDN(c.edn)
 		if err != nil || v.Text() != c.json {
 			t.Errorf("%s: got %s %v, want %s", c.edn, v.Text(), err, c.json)
 		}
@@ -47,7 +47,7 @@ var ednMistakes = []struct {
 
 func TestEDNMistakes(t *testing.T) {
 	for _, c := range ednMistakes {
-		_, err := parseEDN(c.edn)
+		_, err := ParseEDN(c.edn)
 		var syntax *history.SyntaxError
 		if !errors.As(err, &syntax) || syntax.Offset != c.at || !strings.Contains(syntax.Msg, c.msg) {
 			t.Errorf("%.20q: got %v (%+v), want %q at %d", c.edn, err, syntax, c.msg, c.at)
@@ -61,7 +61,7 @@ func TestEDNDepthFitsCanonicalText(t *testing.T) {
 	for _, nest := range [][2]string{{"{:a ", "}"}, {"#{", "}"}, {"#t [", "]"}, {"[", "]"}} {
 		deepest := ""
 		for n := 1; n < 80; n++ {
-			v, err := parseEDN(strings.Repeat(nest[0], n) + ":x" + strings.Repeat(nest[1], n))
+			v, err := ParseEDN(strings.Repeat(nest[0], n) + ":x" + strings.Repeat(nest[1], n))
 			if err != nil {
 				break
 			}
@@ -95,7 +95,7 @@ func FuzzEDN(f *testing.F) {
 				t.Errorf("%q: the shortcut reads %s, want %s, %v", text, l, v.Text(), err)
 			}
 		}
-		v, err := parseEDN(text)
+		v, err := ParseEDN(text)
 		if err != nil {
 			return
 		}

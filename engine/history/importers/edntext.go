@@ -17,7 +17,7 @@ func ednText(v history.Value) string {
 	case history.KindAbsent, history.KindNull, history.KindBool, history.KindInt, history.KindString:
 		return text
 	}
-	if back, err := parseEDN(text); err != nil || back != v {
+	if back, err := ParseEDN(text); err != nil || back != v {
 		return "#" + jsonTag + " " + ednString(v.Text())
 	}
 	return text
@@ -26,12 +26,9 @@ func ednText(v history.Value) string {
 // ednString quotes s on one line.
 func ednString(s string) string { return history.String(s).EDN() }
 
-// ParseEDN reads the one EDN value that text holds.
-func ParseEDN(text string) (history.Value, error) { return parseEDN(text) }
-
 // isKeyword reports whether :name reads back as the keyword name.
 func isKeyword(name string) bool {
-	v, err := parseEDN(":" + name)
+	v, err := ParseEDN(":" + name)
 	return err == nil && v == history.Keyword(name)
 }
 

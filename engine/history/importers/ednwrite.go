@@ -3,6 +3,7 @@ package importers
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"io"
 	"strconv"
 	"strings"
@@ -215,12 +216,7 @@ func (e *ednWriter) values(op *rawOp) (call, done history.Value) {
 	return call, done
 }
 
-func orNull(v history.Value) history.Value {
-	if v == history.Absent {
-		return history.Null
-	}
-	return v
-}
+func orNull(v history.Value) history.Value { return cmp.Or(v, history.Null) }
 
 // untuple is what a reader takes off a tuple.
 func (e *ednWriter) untuple(v history.Value) history.Literal {

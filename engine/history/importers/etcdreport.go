@@ -121,8 +121,8 @@ func (r *etcdReader) operation(es []entry, at int) error {
 	}
 	op := rawOp{}
 	var okCall, okReturn bool
-	op.Invoke, okCall = call.int64()
-	op.Return, okReturn = ret.int64()
+	op.Invoke, okCall = call.value.Int64()
+	op.Return, okReturn = ret.value.Int64()
 	if !okCall || !okReturn {
 		return r.src.errorAt(at, "Call and Return must be integers")
 	}
@@ -214,13 +214,7 @@ func etcdTxn(txn history.Value) (f string, v history.Value, why string) {
 func alone(step history.Value) (f string, v history.Value) {
 	f, _ = step.Get("op").Str()
 	members, _ := step.Members()
-	rest := members[:0]
-	for _, m := range members {
-		if m.Key != history.String("op") {
-			rest = append(rest, m)
-		}
-	}
-	v, _ = history.Object(rest...)
+	v, _ = history.Object(slices.DeleteFunc(members, func(m history.Member) bool { return m.Key == history.String("op") })...)
 	if f == "range" {
 		v = with(v, "revision", history.Int(0))
 	}

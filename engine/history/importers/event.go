@@ -160,15 +160,10 @@ func ordinal(src *source, e *entry) (int64, bool, error) {
 	return n, n != -1 || src.exact, nil
 }
 
-// int64 returns the integer that the entry holds.
-func (e *entry) int64() (int64, bool) {
-	return e.value.Int64()
-}
-
 // whole returns the integer that the entry holds, however it was written: tools
 // that know only floating-point numbers print 1200300.0 or "1200300".
 func (e *entry) whole() (int64, bool) {
-	n, ok := e.int64()
+	n, ok := e.value.Int64()
 	if k := e.value.Kind(); ok || k != history.KindDecimal && k != history.KindString {
 		return n, ok
 	}

@@ -24,6 +24,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 )
 
 // Options says how to read a file; the zero value detects everything.
@@ -117,11 +118,7 @@ func Formats() []FormatInfo {
 }
 
 func formatNames() string {
-	var names []string
-	for _, f := range formats() {
-		names = append(names, f.Name)
-	}
-	return strings.Join(names, ", ")
+	return phrase.Join(formats(), ", ", func(f format) string { return f.Name })
 }
 
 func findFormat(name string) (format, bool) {

@@ -126,10 +126,10 @@ func (l *logLine) event(src *source, line int32) (event, error) {
 		return ev, src.errorOn(line, "an operation needs the columns process, type, f and value")
 	}
 	var err error
-	if ev.process, err = parseEDN(l.process); err != nil || !processName(l.process) {
+	if ev.process, err = ParseEDN(l.process); err != nil || !processName(l.process) {
 		return ev, src.errorOn(line, "%q is not a process: expected a number or a keyword before :%s", l.process, l.kind)
 	}
-	f, err := parseEDN(l.f)
+	f, err := ParseEDN(l.f)
 	if k := f.Kind(); err != nil || k != history.KindKeyword && k != history.KindString && k != history.KindArray && f != history.Null {
 		return ev, src.errorOn(line, "%q is not an operation name: expected a keyword after :%s", l.f, l.kind)
 	}
@@ -148,7 +148,7 @@ func (l *logLine) value(src *source, ev *event) {
 	if l.columns {
 		text, errText, _ = strings.Cut(rest, "\t")
 		if text = strings.TrimSpace(text); text != "" {
-			v, err = parseEDN(text)
+			v, err = ParseEDN(text)
 		}
 	} else if rest != "" {
 		r := newEDN(rest)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history/suggest"
+	"pinyon/engine/phrase"
 )
 
 // MappingText describes the grammar of mappings, for help and documents.
@@ -232,11 +233,7 @@ func (m *Mapping) oneColumn() bool {
 
 // assignment is how the mapping wrote a name, for messages.
 func (m *Mapping) assignment(name string) string {
-	var texts []string
-	for _, c := range m.columns[name] {
-		texts = append(texts, c.text)
-	}
-	return name + "=" + strings.Join(texts, "+")
+	return name + "=" + phrase.Join(m.columns[name], "+", func(c column) string { return c.text })
 }
 
 // likely ends a message about an unknown word.

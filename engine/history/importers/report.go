@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 )
 
 // Report says what an import found, decided, skipped and dropped.
@@ -47,15 +48,8 @@ func (r *Report) skip(line int32, text string) {
 
 func (r *Report) warnRenamed() {
 	if n := len(r.Renamed); n > 0 {
-		r.warn("%s a process continued after a pending operation and was renamed (%s)", times(n), first(r.Renamed))
+		r.warn("%s a process continued after a pending operation and was renamed (%s)", phrase.Count(int(n), "time"), first(r.Renamed))
 	}
-}
-
-func times[N int | int64](n N) string {
-	if n == 1 {
-		return "1 time"
-	}
-	return fmt.Sprintf("%d times", n)
 }
 
 // first lists at most three names.
@@ -88,7 +82,7 @@ func (r *Report) count(h *history.Raw) {
 		r.warn("times are counted from the first invocation, which is at %d", origin)
 	}
 	if r.Inversions > 0 {
-		r.warn("times run backwards %s, first at line %d; using the order of %s", times(r.Inversions), r.FirstInversion, trusted(r.Order))
+		r.warn("times run backwards %s, first at line %d; using the order of %s", phrase.Count(int(r.Inversions), "time"), r.FirstInversion, trusted(r.Order))
 	}
 }
 
@@ -120,7 +114,7 @@ func (r *Report) Lines() []string {
 	if len(r.Dropped) > 0 {
 		var fields []string
 		for name, n := range r.Dropped {
-			fields = append(fields, fmt.Sprintf("%s (%s)", name, times(n)))
+			fields = append(fields, fmt.Sprintf("%s (%s)", name, phrase.Count(int(n), "time")))
 		}
 		slices.Sort(fields)
 		lines = append(lines, "dropped fields (not usable as hints): "+strings.Join(fields, ", "))

@@ -77,8 +77,8 @@ func readSplitbrainRow(src *source, line int32, at, end int) (splitbrainRow, err
 		}
 	}
 	process, invoke := row.fields["process"], row.fields["invoke_ns"]
-	row.process, _ = process.int64()
-	row.invoke, _ = invoke.int64()
+	row.process, _ = process.value.Int64()
+	row.invoke, _ = invoke.value.Int64()
 	return row, row.readOutcome(src)
 }
 
@@ -97,7 +97,7 @@ func (row *splitbrainRow) readOutcome(src *source) error {
 	}
 	row.done = history.Never
 	if has {
-		row.done, _ = done.int64()
+		row.done, _ = done.value.Int64()
 	}
 	return nil
 }

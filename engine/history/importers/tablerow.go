@@ -259,7 +259,7 @@ func cellValue(text string) history.Value {
 		return v
 	}
 	if strings.HasPrefix(text, "[[:") {
-		if v, err := parseEDN(text); err == nil {
+		if v, err := ParseEDN(text); err == nil {
 			return v
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/phrase"
 	"pinyon/harness/pipeline/errs"
 	"pinyon/models"
 	"pinyon/oracles"
@@ -107,7 +108,7 @@ func lookupModel(name string) (models.Entry, error) {
 	}
 	e, err := models.Lookup(name)
 	if err != nil && !strings.Contains(name, ":ttl=") {
-		all := names(models.Analyses(), func(a models.Analysis) string { return a.Name })
+		all := phrase.Each(models.Analyses(), func(a models.Analysis) string { return a.Name })
 		err = fmt.Errorf("%w; analyses are %s; a file ends in .yaml", err, strings.Join(all, ", "))
 	}
 	return e, err
@@ -119,7 +120,7 @@ func lookupOracle(name string) (order.Oracle, error) {
 	}
 	o, err := oracles.Lookup(name)
 	if err != nil {
-		all := names(oracles.Builtin(), func(o order.Oracle) string { return o.Name })
+		all := phrase.Each(oracles.Builtin(), func(o order.Oracle) string { return o.Name })
 		err = fmt.Errorf("%w; expected one of %s, none, or a YAML file", err, strings.Join(all, ", "))
 	}
 	return o, err
@@ -185,7 +186,7 @@ func (d Set) Save(dir string, h *history.Header) error {
 	h.Model = cmp.Or(savedModel(d.Model, keep), h.Model)
 	h.Level = cmp.Or(keep("level", d.Level.Name, d.Level.Text()), h.Level)
 	if d.Oracles != nil {
-		h.Oracles = names(d.Oracles, func(o order.Oracle) string { return keep("oracle", o.Name, OracleSource(o)) })
+		h.Oracles = phrase.Each(d.Oracles, func(o order.Oracle) string { return keep("oracle", o.Name, OracleSource(o)) })
 	}
 	return errors.Join(failures...)
 }
@@ -221,13 +222,6 @@ func saveAs(dir, name, text string) (string, error) {
 		}
 		name = fmt.Sprintf("%s-%d%s", stem, n, ext)
 	}
-}
-
-func names[T any](list []T, name func(T) string) (all []string) {
-	for _, x := range list {
-		all = append(all, name(x))
-	}
-	return all
 }
 
 // Stored returns a definition of the proof at path: its text, if it has one.

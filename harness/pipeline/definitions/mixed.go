@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"pinyon/engine/phrase"
 	"pinyon/models"
 )
 
@@ -57,6 +58,6 @@ func HeaderModel(text string) string {
 
 // savedModel names e after keep has stored its files.
 func savedModel(e models.Entry, keep func(flag, name, text string) string) string {
-	rules := names(e.Rules, func(r models.Rule) string { return r.Pattern + "=" + savedModel(r.Model, keep) })
+	rules := phrase.Each(e.Rules, func(r models.Rule) string { return r.Pattern + "=" + savedModel(r.Model, keep) })
 	return cmp.Or(strings.Join(rules, ", "), keep("model", e.Name, e.Text))
 }

@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 	"pinyon/harness/pipeline/definitions"
 	"pinyon/harness/pipeline/errs"
 	"pinyon/models"
@@ -159,11 +160,8 @@ func (g *guess) operations() string {
 	return "all of the operations " + strings.Join(g.names, ", ")
 }
 
-func (g *guess) leftNames() (names []string) {
-	for _, e := range g.left {
-		names = append(names, e.Name)
-	}
-	return names
+func (g *guess) leftNames() []string {
+	return phrase.Each(g.left, func(e models.Entry) string { return e.Name })
 }
 
 // decode leaves the models that accept the values of h. If there is none, it returns

@@ -13,6 +13,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/engine/phrase"
 	"pinyon/harness/pipeline/errs"
 	"pinyon/models"
 )
@@ -87,22 +88,14 @@ func absolute(path string) string {
 	return cmp.Or(abs, path)
 }
 
-// each returns f of every text.
-func each(texts []string, f func(string) string) (all []string) {
-	for _, text := range texts {
-		all = append(all, f(text))
-	}
-	return all
-}
-
 // logNames names each file by the last element in which all paths differ, without
 // its extension: n1 for run/n1.jsonl, or for run/n1/history.jsonl.
 func logNames(paths []string) []string {
-	for rest := each(paths, func(p string) string {
+	for rest := phrase.Each(paths, func(p string) string {
 		p = strings.TrimSuffix(absolute(p), ".gz")
 		return strings.TrimSuffix(p, filepath.Ext(p))
-	}); rest[0] != filepath.Dir(rest[0]); rest = each(rest, filepath.Dir) {
-		if last := each(rest, filepath.Base); len(slices.Compact(slices.Sorted(slices.Values(last)))) == len(paths) {
+	}); rest[0] != filepath.Dir(rest[0]); rest = phrase.Each(rest, filepath.Dir) {
+		if last := phrase.Each(rest, filepath.Base); len(slices.Compact(slices.Sorted(slices.Values(last)))) == len(paths) {
 			return last
 		}
 	}
@@ -201,7 +194,7 @@ func (l nodeLog) addReport(all *importers.Report, first nodeLog) {
 	own.Warnings = slices.DeleteFunc(own.Warnings, func(w string) bool { return strings.HasPrefix(w, "times are counted from") }) // not after merging
 	all.OK, all.Fail, all.Info = all.OK+own.OK, all.Fail+own.Fail, all.Info+own.Info
 	all.Processes, all.Notes, all.Skipped = all.Processes+own.Processes, all.Notes+own.Notes, all.Skipped+own.Skipped
-	all.Warnings, all.SkippedFirst = append(all.Warnings, each(own.Warnings, named)...), append(all.SkippedFirst, each(own.SkippedFirst, named)...)
+	all.Warnings, all.SkippedFirst = append(all.Warnings, phrase.Each(own.Warnings, named)...), append(all.SkippedFirst, phrase.Each(own.SkippedFirst, named)...)
 	for field, n := range own.Dropped {
 		all.Dropped[field] += n
 	}

@@ -1,0 +1,46 @@
+// Package phrase writes the counts and lists that messages are made of. It is not public.
+package phrase
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+// Count writes "1 run" or "2 runs".
+func Count(n int, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return fmt.Sprint(n, " ", noun)
+}
+
+// Number writes n with commas between thousands.
+func Number[T ~int | ~int32 | ~int64](n T) string {
+	s := strconv.FormatInt(int64(n), 10)
+	for i := len(s) - 3; i > 0 && s[i-1] != '-'; i -= 3 {
+		s = s[:i] + "," + s[i:]
+	}
+	return s
+}
+
+// And writes "a, b and c".
+func And(names []string) string {
+	if last := len(names) - 1; last > 0 {
+		return strings.Join(names[:last], ", ") + " and " + names[last]
+	}
+	return strings.Join(names, "")
+}
+
+// Each returns the text of each element.
+func Each[T any](list []T, text func(T) string) (texts []string) {
+	for _, x := range list {
+		texts = append(texts, text(x))
+	}
+	return texts
+}
+
+// Join writes the text of each element, with sep between them.
+func Join[T any](list []T, sep string, text func(T) string) string {
+	return strings.Join(Each(list, text), sep)
+}
