@@ -103,7 +103,7 @@ func judgeCounter(b *object[CounterIn, history.Value]) {
 		high, _ = sum(start, high)
 		if out := b.Ops[i].Out; compareNumbers(out, low) < 0 || compareNumbers(out, high) > 0 {
 			b.report(true, "out of bounds", []int{i}, "%s read %s, which is not between %s and %s, the least and the most that the adds allow",
-				b.Where(i), out.Label(), low.Label(), high.Label())
+				b.h.Where(i), out.Label(), low.Label(), high.Label())
 		}
 	}
 }

@@ -52,10 +52,10 @@ func judgeCounterFinal(b *object[CounterIn, history.Value]) {
 		case open.ranges == nil:
 			b.settle(spec.Unknown, "the pending adds have too many different sums")
 		case open.adds == 0:
-			b.report(true, "wrong final count", []int{r}, "the final read %s returned %s, but the adds come to %s", b.Where(r), out.Label(), sure.Label())
+			b.report(true, "wrong final count", []int{r}, "the final read %s returned %s, but the adds come to %s", b.h.Where(r), out.Label(), sure.Label())
 		default:
 			b.report(true, "wrong final count", []int{r}, "the final read %s returned %s, but the adds acknowledged before it come to %s, and no choice of the pending or concurrent ones makes up the difference",
-				b.Where(r), out.Label(), sure.Label())
+				b.h.Where(r), out.Label(), sure.Label())
 		}
 	}
 }

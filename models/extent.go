@@ -264,7 +264,8 @@ func (s fileBytes) String() string {
 	}
 	return strings.TrimSuffix(s.durable.describe(word)+", unsynced "+
 		s.dirty.describe(func(p spec.Places, l List[unsynced]) string {
-			return unless(l.cell().last.lost, word(p, l.cell().last.content))
+			_, last := l.pop()
+			return unless(last.lost, word(p, last.content))
 		}), ", unsynced unknown")
 }
 

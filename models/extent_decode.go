@@ -129,7 +129,7 @@ func bindExtent(s setting[*extentIn, extentOut]) (m spec.Model[fileBytes, *exten
 			*in.versions = append(*in.versions, &in.content)
 		}
 		if op.Outcome == history.OK && !op.NoOut && !in.fit(&op.Out) {
-			return m, s.Errorf(i, "%s of model extent returned more bytes than requested", op.F)
+			return m, s.h.Errorf(i, "%s of model extent returned more bytes than requested", op.F)
 		}
 	}
 	var first fileBytes

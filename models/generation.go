@@ -73,7 +73,7 @@ func nameCommitters(s setting[generationIn, bool]) {
 		commits[in.node] = commits[in.node] || in.f == "commit"
 	}
 	if i := slices.IndexFunc(s.Ops, func(op history.Op[generationIn, bool]) bool { return !commits[op.In.node] }); i >= 0 {
-		s.notice("%s fences %s, but no commit has that node", s.Where(i), bareName(s.Ops[i].In.node))
+		s.notice("%s fences %s, but no commit has that node", s.h.Where(i), bareName(s.Ops[i].In.node))
 	}
 }
 

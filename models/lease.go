@@ -281,9 +281,9 @@ func timeLeases(s setting[leaseIn, history.Value], model string, ttl time.Durati
 		}
 		switch {
 		case op.Outcome == history.OK && op.NoOut:
-			return s.Errorf(i, "the result of %s is not recorded, but model %s needs it", op.F, model)
+			return s.h.Errorf(i, "the result of %s is not recorded, but model %s needs it", op.F, model)
 		case in.ttl == 0 && in.f == "acquire" && op.Out != history.False:
-			return s.Errorf(i, `%s has no time to live; record one as its input, such as "5s", or use --model %s:ttl=5s`, op.F, model)
+			return s.h.Errorf(i, `%s has no time to live; record one as its input, such as "5s", or use --model %s:ttl=5s`, op.F, model)
 		}
 		_, in.ret = widened(s.h, i, slack)
 	}

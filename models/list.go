@@ -10,18 +10,7 @@ import (
 
 // List is an immutable list that grows and shrinks at its end. Lists share
 // their beginnings, and equal lists are ==. The zero List is empty.
-type List[T comparable] struct{ h unique.Handle[cell[T]] }
-
-// cell is the last element of a list, with what stands before it. jump leads
-// further back, so that a position is found in O(log n) steps (Myers, "An
-// applicative random-access stack", 1983). sum is a polynomial hash of the
-// whole list, from which that of any run in it follows.
-type cell[T comparable] struct {
-	last       T
-	rest, jump List[T]
-	n          int
-	sum        uint64
-}
+type List[T comparable] list
 
 // ListOf returns the list of vs.
 func ListOf[T comparable](vs ...T) (l List[T]) {
@@ -31,22 +20,14 @@ func ListOf[T comparable](vs ...T) (l List[T]) {
 	return l
 }
 
-func (l List[T]) cell() cell[T] {
-	if l == (List[T]{}) {
-		return cell[T]{}
-	}
-	return l.h.Value()
-}
-
 // Len returns the number of elements.
-func (l List[T]) Len() int { return l.cell().n }
+func (l List[T]) Len() int { return list(l).cell().n }
 
 // Slice returns the elements in order.
 func (l List[T]) Slice() []T {
 	s := make([]T, l.Len())
 	for i := len(s) - 1; i >= 0; i-- {
-		c := l.cell()
-		s[i], l = c.last, c.rest
+		l, s[i] = l.pop()
 	}
 	return s
 }
@@ -59,21 +40,51 @@ func (l *List[T]) Plain(edit func(content any)) {
 	*l = ListOf(elems...)
 }
 
-func (l List[T]) push(v T) List[T] {
+func (l List[T]) push(v T) List[T] { return List[T](list(l).push(v, maphash.Comparable(seed, v))) }
+
+// pop returns the last element and what stands before it; zero values if l is empty.
+func (l List[T]) pop() (rest List[T], last T) {
+	c := list(l).cell()
+	last, _ = c.last.(T)
+	return List[T](c.rest), last
+}
+
+// list is a List of any elements. All Lists share it, as all Trees share tree.
+type list struct{ h unique.Handle[cell] }
+
+// cell is the last element of a list, with what stands before it. jump leads
+// further back, so that a position is found in O(log n) steps (Myers, "An
+// applicative random-access stack", 1983). sum is a polynomial hash of the
+// whole list, from which that of any run in it follows.
+type cell struct {
+	last       any
+	rest, jump list
+	n          int
+	sum        uint64
+}
+
+func (l list) cell() cell {
+	if l == (list{}) {
+		return cell{}
+	}
+	return l.h.Value()
+}
+
+func (l list) push(v any, hash uint64) list {
 	c := l.cell()
 	j := c.jump.cell()
-	up := cell[T]{last: v, rest: l, jump: l, n: c.n + 1, sum: c.sum*base + maphash.Comparable(seed, v)}
+	up := cell{last: v, rest: l, jump: l, n: c.n + 1, sum: c.sum*base + hash}
 	// Two jumps of equal length in a row become one of twice the length.
-	if c.n-j.n == j.n-j.jump.Len() {
+	if c.n-j.n == j.n-j.jump.cell().n {
 		up.jump = j.jump
 	}
-	return List[T]{unique.Make(up)}
+	return list{unique.Make(up)}
 }
 
 // prefix returns the list of the first n elements.
-func (l List[T]) prefix(n int) List[T] {
+func (l list) prefix(n int) list {
 	for c := l.cell(); c.n > n; c = l.cell() {
-		if c.jump.Len() >= n {
+		if c.jump.cell().n >= n {
 			l = c.jump
 		} else {
 			l = c.rest
@@ -115,7 +126,7 @@ func (r Run) Len() int { return r.n }
 
 // At returns element i, counted from the beginning.
 func (r Run) At(i int) history.Value {
-	return r.all.prefix(r.all.Len() - r.n + i + 1).cell().last
+	return list(r.all).prefix(r.all.Len() - r.n + i + 1).cell().last.(history.Value)
 }
 
 func (r Run) push(v history.Value) Run { return Run{r.all.push(v), r.n + 1} }
@@ -129,8 +140,8 @@ func (r Run) drop(k int) Run {
 }
 
 func (r Run) hash() uint64 {
-	before := r.all.prefix(r.all.Len() - r.n)
-	return r.all.cell().sum - before.cell().sum*power(r.n)
+	before := list(r.all).prefix(r.all.Len() - r.n)
+	return list(r.all).cell().sum - before.cell().sum*power(r.n)
 }
 
 // sameRun reports whether two runs have the same elements. It walks back from
@@ -139,7 +150,7 @@ func sameRun(a, b Run) bool {
 	if a.n != b.n {
 		return false
 	}
-	p, q := a.all, b.all
+	p, q := list(a.all), list(b.all)
 	for range a.n {
 		if p == q {
 			return true

@@ -51,7 +51,7 @@ func firstGap(b *object[LogIn, LogOut]) error {
 	for k, i := range placed {
 		most := len(initial) + k + sort.Search(len(loose), func(n int) bool { return b.precedes(i, loose[n]) })
 		if at, _ := b.Ops[i].Out.Value.Int64(); at > int64(most) {
-			return b.Errorf(i, "%s returned position %d, but in model log positions begin at 0 and have no gaps, so it can be at most %d; "+
+			return b.h.Errorf(i, "%s returned position %d, but in model log positions begin at 0 and have no gaps, so it can be at most %d; "+
 				"use --model stream, which takes any increasing offsets", b.Ops[i].F, at, most)
 		}
 	}

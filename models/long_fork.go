@@ -107,7 +107,7 @@ func forks(b *object[history.Literal, history.Literal], group []snapshot, value 
 		}
 		if len(onlyX) > 0 {
 			b.report(true, "long fork", []int{x.op, y.op}, "%s saw the write of %s but not of %s, and %s saw the opposite",
-				b.Where(x.op), strings.Join(onlyX, ", "), strings.Join(onlyY, ", "), b.Where(y.op))
+				b.h.Where(x.op), strings.Join(onlyX, ", "), strings.Join(onlyY, ", "), b.h.Where(y.op))
 		}
 	}
 }

@@ -66,7 +66,7 @@ func judgeMonotonic(b *generator, perClient bool) {
 			issued = s
 		}
 		if perClient {
-			client = b.ClientOf(op.Process)
+			client = b.h.ClientOf(op.Process)
 		}
 		lower := obtain(horizons, client)
 		lower.when = b.when
@@ -101,11 +101,11 @@ func stampsOf(b *generator) (stamps []stamp) {
 		}
 		stamps = append(doubled(stamps), s)
 		if slices.ContainsFunc(s.numbers, func(n history.Value) bool { return !isNumber(n) }) {
-			b.err = b.Errorf(i, "want %s as output, got %s", stampDoc, got(v))
+			b.err = b.h.Errorf(i, "want %s as output, got %s", stampDoc, got(v))
 			return nil
 		}
 		if len(s.text) != len(stamps[0].text) || len(s.numbers) != len(stamps[0].numbers) {
-			b.err = b.Errorf(i, "cannot order %s and %s; record each id as %s", got(b.Ops[ops[0]].Out), got(v), stampDoc)
+			b.err = b.h.Errorf(i, "cannot order %s and %s; record each id as %s", got(b.Ops[ops[0]].Out), got(v), stampDoc)
 			return nil
 		}
 	}

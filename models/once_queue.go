@@ -104,5 +104,5 @@ func withinDrains(b *object[QueueIn, dequeued], all []passage, bad bool) {
 
 func overtook(b *object[QueueIn, dequeued], p, earlier passage, bad bool) {
 	b.report(bad, "reordered", []int{p.out, earlier.out, p.in, earlier.in}, "%s dequeued %s before %s dequeued %s, which had been enqueued first (%s, then %s)",
-		b.Where(p.out), p.value.Label(), b.Where(earlier.out), earlier.value.Label(), b.Where(earlier.in), b.Where(p.in))
+		b.h.Where(p.out), p.value.Label(), b.h.Where(earlier.out), earlier.value.Label(), b.h.Where(earlier.in), b.h.Where(p.in))
 }

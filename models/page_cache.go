@@ -82,12 +82,12 @@ func (b cachedInode) judgeYield(node string, y int, earlier, tries []int) {
 	}
 	switch running := slices.IndexFunc(later, func(i int) bool { return since <= b.call(i) && b.call(i) <= b.call(y) }); {
 	case running >= 0:
-		b.report(true, "unfinished invalidation", []int{later[running], y}, "node %s yielded the inode in %s while its invalidation, %s, was still running", node, b.Where(y), b.Where(later[running]))
+		b.report(true, "unfinished invalidation", []int{later[running], y}, "node %s yielded the inode in %s while its invalidation, %s, was still running", node, b.h.Where(y), b.h.Where(later[running]))
 	case len(fresh) > 0:
-		b.report(true, "failed invalidation", []int{fresh[0], y}, "node %s yielded the inode in %s although its invalidation, %s, had failed", node, b.Where(y), b.Where(fresh[0]))
+		b.report(true, "failed invalidation", []int{fresh[0], y}, "node %s yielded the inode in %s although its invalidation, %s, had failed", node, b.h.Where(y), b.h.Where(fresh[0]))
 	case len(old) > 0:
-		b.report(true, "reused invalidation", []int{old[len(old)-1], earlier[len(earlier)-1], y}, "node %s yielded the inode in %s, but had not invalidated it since its previous yield", node, b.Where(y))
+		b.report(true, "reused invalidation", []int{old[len(old)-1], earlier[len(earlier)-1], y}, "node %s yielded the inode in %s, but had not invalidated it since its previous yield", node, b.h.Where(y))
 	case len(earlier) > 0 || !b.midLife:
-		b.report(true, "missing invalidation", []int{y}, "node %s yielded the inode in %s without invalidating its cached pages", node, b.Where(y))
+		b.report(true, "missing invalidation", []int{y}, "node %s yielded the inode in %s without invalidating its cached pages", node, b.h.Where(y))
 	}
 }

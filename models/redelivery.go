@@ -43,7 +43,7 @@ func judgeRedelivery(b *object[QueueIn, dequeued]) {
 		for _, v := range t.values {
 			q.manual = q.manual || q.received.by[v] != nil || b.among(t.by[v], history.OK) > 0
 			if q.sent.by[v] == nil && q.received.by[v] == nil && b.among(t.by[v], history.Fail) < len(t.by[v]) {
-				b.err = b.Errorf(t.by[v][0], "%s is not an element of the queue; record the element itself, not a delivery tag", got(v))
+				b.err = b.h.Errorf(t.by[v][0], "%s is not an element of the queue; record the element itself, not a delivery tag", got(v))
 				return
 			}
 		}

@@ -146,10 +146,10 @@ func timeSessions(s setting[sessionIn, history.Value], model string, ttl int64) 
 	for i := range s.Ops {
 		op := &s.Ops[i]
 		if op.Outcome == history.OK && op.NoOut && strings.HasPrefix(op.In.f, "try-") {
-			return s.Errorf(i, "the result of %s is not recorded, but model %s needs it", op.F, model)
+			return s.h.Errorf(i, "the result of %s is not recorded, but model %s needs it", op.F, model)
 		}
 		if isNil(op.In.owner) {
-			op.In.owner = s.ClientOf(op.Process)
+			op.In.owner = s.h.ClientOf(op.Process)
 		}
 	}
 	if ttl == 0 {

@@ -59,7 +59,7 @@ func collect(b *object[SetIn, taken]) (s setHistory) {
 			s.reads = append(s.reads, i)
 			for _, v := range op.Out.Slice() {
 				if by := s.seen.by[v]; len(by) > 0 && by[len(by)-1] == i {
-					b.report(true, "duplicated", []int{i}, "%s read %s twice", b.Where(i), v.Label())
+					b.report(true, "duplicated", []int{i}, "%s read %s twice", b.h.Where(i), v.Label())
 				} else {
 					s.seen.add(v, i)
 				}
@@ -73,7 +73,7 @@ func collect(b *object[SetIn, taken]) (s setHistory) {
 // unexpected reports an element that reads saw though nobody had tried to add it.
 func (s setHistory) unexpected(b *object[SetIn, taken], v history.Value, reads []int) {
 	if len(s.added.by[v]) == 0 {
-		b.report(true, "unexpected", reads, "%s read %s, which was never added", b.Where(reads[0]), v.Label())
+		b.report(true, "unexpected", reads, "%s read %s, which was never added", b.h.Where(reads[0]), v.Label())
 		return
 	}
 	for _, r := range reads {
@@ -82,7 +82,7 @@ func (s setHistory) unexpected(b *object[SetIn, taken], v history.Value, reads [
 			early = early && b.before(b.ret(r), b.call(a))
 		}
 		if early {
-			b.report(true, "unexpected", []int{r, s.added.by[v][0]}, "%s read %s before %s added it", b.Where(r), v.Label(), b.Where(s.added.by[v][0]))
+			b.report(true, "unexpected", []int{r, s.added.by[v][0]}, "%s read %s before %s added it", b.h.Where(r), v.Label(), b.h.Where(s.added.by[v][0]))
 			return
 		}
 	}
@@ -94,7 +94,7 @@ func (s setHistory) failedAdds(b *object[SetIn, taken]) {
 		read := slices.MinFunc(s.seen.by[v], func(x, y int) int { return cmp.Compare(b.ret(x), b.ret(y)) })
 		adds := slices.DeleteFunc(slices.Clone(s.added.by[v]), func(a int) bool { return b.before(b.ret(read), b.call(a)) })
 		if len(adds) > 0 && b.among(adds, history.Fail) == len(adds) {
-			b.report(false, "recovered", append([]int{read}, adds...), "%s read %s, though its add, %s, had failed", b.Where(read), v.Label(), b.Where(adds[0]))
+			b.report(false, "recovered", append([]int{read}, adds...), "%s read %s, though its add, %s, had failed", b.h.Where(read), v.Label(), b.h.Where(adds[0]))
 		}
 	}
 }
@@ -159,9 +159,9 @@ func (s setHistory) element(b *object[SetIn, taken], v history.Value) (stays boo
 	switch {
 	case known < 0 || absent < 0 || !b.before(b.ret(known), b.call(absent)):
 	case stays:
-		b.report(false, "stale", []int{absent, known}, "%s missed %s, which was known since %s; later reads saw it", b.Where(absent), v.Label(), b.Where(known))
+		b.report(false, "stale", []int{absent, known}, "%s missed %s, which was known since %s; later reads saw it", b.h.Where(absent), v.Label(), b.h.Where(known))
 	default:
-		b.report(true, "lost", []int{absent, known}, "%s missed %s, which was known since %s, and no later read saw it", b.Where(absent), v.Label(), b.Where(known))
+		b.report(true, "lost", []int{absent, known}, "%s missed %s, which was known since %s, and no later read saw it", b.h.Where(absent), v.Label(), b.h.Where(known))
 	}
 	return stays
 }
@@ -195,7 +195,7 @@ func judgeSetFinal(b *object[SetIn, taken]) {
 		adds := s.added.by[v]
 		s.unexpected(b, v, []int{final})
 		if k := slices.IndexFunc(adds, func(a int) bool { return b.Ops[a].Outcome == history.Info }); k >= 0 && b.among(adds, history.OK) == 0 {
-			b.report(false, "recovered", append([]int{final}, adds...), "%s read %s, though its add, %s, was never acknowledged", b.Where(final), v.Label(), b.Where(adds[k]))
+			b.report(false, "recovered", append([]int{final}, adds...), "%s read %s, though its add, %s, was never acknowledged", b.h.Where(final), v.Label(), b.h.Where(adds[k]))
 		}
 	}
 	s.failedAdds(b)
@@ -203,7 +203,7 @@ func judgeSetFinal(b *object[SetIn, taken]) {
 		adds := s.added.by[v]
 		for _, a := range adds {
 			if !in[v] && b.Ops[a].Outcome == history.OK && b.before(b.ret(a), b.call(final)) {
-				b.report(true, "lost", append([]int{final}, adds...), "%s missed %s, whose add, %s, was acknowledged", b.Where(final), v.Label(), b.Where(a))
+				b.report(true, "lost", append([]int{final}, adds...), "%s missed %s, whose add, %s, was acknowledged", b.h.Where(final), v.Label(), b.h.Where(a))
 				break
 			}
 		}

@@ -59,15 +59,15 @@ func stackApply(s List[history.Value], in StackIn) (next List[history.Value], ou
 		}
 		return s.push(in.Elem), history.Absent, true
 	}
-	c, top := s.cell(), history.Null
-	if c.n > 0 {
-		top = c.last
+	rest, top := s.pop()
+	if s.Len() == 0 {
+		top = history.Null
 	}
 	switch in.F {
 	case "peek":
 		return s, top, true
 	case "pop":
-		return c.rest, top, true
+		return rest, top, true
 	}
 	panic(noSuch("stack", in.F))
 }

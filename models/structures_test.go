@@ -21,7 +21,8 @@ func TestListAgainstSlice(t *testing.T) {
 		var want []int
 		for range r.IntN(200) {
 			if len(want) > 0 && r.IntN(3) == 0 {
-				l, want = l.cell().rest, want[:len(want)-1]
+				l, _ = l.pop()
+				want = want[:len(want)-1]
 			} else {
 				v := r.IntN(4)
 				l, want = l.push(v), append(want, v)
@@ -31,7 +32,7 @@ func TestListAgainstSlice(t *testing.T) {
 			t.Fatalf("got %v, want %v", l.Slice(), want)
 		}
 		for n := range len(want) + 1 {
-			if p := l.prefix(n); p != ListOf(want[:n]...) {
+			if p := List[int](list(l).prefix(n)); p != ListOf(want[:n]...) {
 				t.Fatalf("the first %d of %v are %v", n, want, p.Slice())
 			}
 		}

@@ -139,15 +139,15 @@ func queueOut(b *object[QueueIn, dequeued], v history.Value, ins, outs []int, on
 	}
 	switch {
 	case len(ins) == 0:
-		b.report(true, "unexpected", outs, "%s dequeued %s, which was never enqueued", b.Where(outs[0]), v.Label())
+		b.report(true, "unexpected", outs, "%s dequeued %s, which was never enqueued", b.h.Where(outs[0]), v.Label())
 	case !slices.ContainsFunc(ins, func(i int) bool { return !b.precedes(outs[0], i) }):
-		b.report(true, "unexpected", append(outs[:1:1], ins...), "%s dequeued %s before it was enqueued by %s", b.Where(outs[0]), v.Label(), b.Where(ins[0]))
+		b.report(true, "unexpected", append(outs[:1:1], ins...), "%s dequeued %s before it was enqueued by %s", b.h.Where(outs[0]), v.Label(), b.h.Where(ins[0]))
 	case len(outs) > excess && excess < len(live):
-		b.report(once, "duplicated", slices.Concat(outs, ins), "%s had been dequeued %d times when %s returned, but enqueued at most %d", v.Label(), excess+1, b.Where(outs[excess]), excess)
+		b.report(once, "duplicated", slices.Concat(outs, ins), "%s had been dequeued %d times when %s returned, but enqueued at most %d", v.Label(), excess+1, b.h.Where(outs[excess]), excess)
 	case len(outs) > excess:
-		b.report(once, "duplicated", slices.Concat(outs, ins), "%s was enqueued %d and dequeued %d times, last by %s", v.Label(), len(live), len(outs), b.Where(outs[len(outs)-1]))
+		b.report(once, "duplicated", slices.Concat(outs, ins), "%s was enqueued %d and dequeued %d times, last by %s", v.Label(), len(live), len(outs), b.h.Where(outs[len(outs)-1]))
 	case len(live) == 0:
-		b.report(false, "recovered", slices.Concat(outs, ins), "%s was dequeued though its enqueue, %s, had failed", v.Label(), b.Where(ins[len(ins)-1]))
+		b.report(false, "recovered", slices.Concat(outs, ins), "%s was dequeued though its enqueue, %s, had failed", v.Label(), b.h.Where(ins[len(ins)-1]))
 	case len(outs) > b.among(ins, history.OK):
 		b.report(false, "recovered", slices.Concat(outs, ins), "%s was dequeued though its enqueue was never acknowledged", v.Label())
 	}
@@ -183,7 +183,7 @@ func queueLost(b *object[QueueIn, dequeued], f *flow, fifo overtakers) {
 	for _, d := range lost {
 		outs, fate := f.out.by[d.value], "was never dequeued"
 		if len(outs) > 0 && t.late(outs[len(outs)-1]) && slices.Contains(t.drains, d.end) {
-			fate = "was missed by the drain, " + b.Where(d.end) + ", and came out only after it"
+			fate = "was missed by the drain, " + b.h.Where(d.end) + ", and came out only after it"
 		} else if len(outs) > 0 {
 			fate = "was dequeued less often than it was enqueued"
 		}
@@ -191,10 +191,10 @@ func queueLost(b *object[QueueIn, dequeued], f *flow, fifo overtakers) {
 		if d.end != nobody {
 			ops = append(ops, d.end)
 		}
-		b.report(true, "lost", ops, "%s, enqueued by %s, %s%s", d.value.Label(), b.Where(d.ops[0]), fate, clause)
+		b.report(true, "lost", ops, "%s, enqueued by %s, %s%s", d.value.Label(), b.h.Where(d.ops[0]), fate, clause)
 	}
 	for _, d := range excused {
-		b.report(false, "possibly dequeued", d.ops, "%s, enqueued by %s, is missing, but a pending dequeue or drain may have taken it", d.value.Label(), b.Where(d.ops[0]))
+		b.report(false, "possibly dequeued", d.ops, "%s, enqueued by %s, is missing, but a pending dequeue or drain may have taken it", d.value.Label(), b.h.Where(d.ops[0]))
 		b.settle(spec.Unknown, mayBeTaken)
 	}
 }

@@ -18,28 +18,76 @@ type Map = Tree[history.Value]
 // It is a treap (Aragon and Seidel, 1989) whose priorities are hashes of the
 // keys: the shape depends only on the content, so equal content is one tree,
 // whatever the order of the changes.
-type Tree[V comparable] struct{ h unique.Handle[node[V]] }
+type Tree[V comparable] tree
 
-type node[V comparable] struct {
+func (m Tree[V]) empty() bool { return tree(m).empty() }
+
+// Len returns the number of keys.
+func (m Tree[V]) Len() int { return tree(m).len() }
+
+// Get returns the value under key, or the zero V (Absent in a Map).
+func (m Tree[V]) Get(key history.Value) V {
+	v, _ := tree(m).get(key).(V)
+	return v
+}
+
+func (m Tree[V]) has(key history.Value) bool { return tree(m).get(key) != nil }
+
+// last returns the greatest key and what is under it; zero values when m is
+// empty.
+func (m Tree[V]) last() (history.Value, V) {
+	key, value := tree(m).last()
+	v, _ := value.(V)
+	return key, v
+}
+
+// put returns m with value under key.
+func (m Tree[V]) put(key history.Value, value V) Tree[V] { return Tree[V](tree(m).put(key, value)) }
+
+// remove returns m without key.
+func (m Tree[V]) remove(key history.Value) Tree[V] { return Tree[V](tree(m).remove(key)) }
+
+// All yields keys and values in the order of the keys.
+func (m Tree[V]) All() iter.Seq2[history.Value, V] {
+	return func(yield func(history.Value, V) bool) {
+		tree(m).walk(func(key history.Value, value any) bool { return yield(key, value.(V)) })
+	}
+}
+
+// Plain is [List.Plain] with a *map[history.Value]V.
+func (m *Tree[V]) Plain(edit func(content any)) {
+	content := map[history.Value]V{}
+	tree(*m).walk(func(key history.Value, value any) bool { content[key] = value.(V); return true })
+	edit(&content)
+	*m = Tree[V]{}
+	for key, value := range content {
+		*m = m.put(key, value)
+	}
+}
+
+// tree is a Tree of any values. Package unique is compiled anew for every type that it
+// interns, at great cost, so all Trees share one.
+type tree struct{ h unique.Handle[node] }
+
+type node struct {
 	key         history.Value
-	value       V
+	value       any
 	priority    uint64
-	left, right Tree[V]
+	left, right tree
 	n           int
 }
 
-func (m Tree[V]) empty() bool { return m == Tree[V]{} }
+func (m tree) empty() bool { return m == tree{} }
 
-// Len returns the number of keys.
-func (m Tree[V]) Len() int {
+func (m tree) len() int {
 	if m.empty() {
 		return 0
 	}
 	return m.h.Value().n
 }
 
-// Get returns the value under key, or the zero V (Absent in a Map).
-func (m Tree[V]) Get(key history.Value) (none V) {
+// get returns the value under key, or nil.
+func (m tree) get(key history.Value) any {
 	for !m.empty() {
 		n := m.h.Value()
 		switch c := history.Compare(key, n.key); {
@@ -51,17 +99,10 @@ func (m Tree[V]) Get(key history.Value) (none V) {
 			return n.value
 		}
 	}
-	return none
+	return nil
 }
 
-func (m Tree[V]) has(key history.Value) bool {
-	var none V
-	return m.Get(key) != none
-}
-
-// last returns the greatest key and what is under it; zero values when m is
-// empty.
-func (m Tree[V]) last() (key history.Value, value V) {
+func (m tree) last() (key history.Value, value any) {
 	for !m.empty() {
 		n := m.h.Value()
 		key, value, m = n.key, n.value, n.right
@@ -69,23 +110,7 @@ func (m Tree[V]) last() (key history.Value, value V) {
 	return key, value
 }
 
-// All yields keys and values in the order of the keys.
-func (m Tree[V]) All() iter.Seq2[history.Value, V] {
-	return func(yield func(k history.Value, v V) bool) { m.walk(yield) }
-}
-
-// Plain is [List.Plain] with a *map[history.Value]V.
-func (m *Tree[V]) Plain(edit func(content any)) {
-	content := map[history.Value]V{}
-	m.walk(func(key history.Value, value V) bool { content[key] = value; return true })
-	edit(&content)
-	*m = Tree[V]{}
-	for key, value := range content {
-		*m = m.put(key, value)
-	}
-}
-
-func (m Tree[V]) walk(yield func(k history.Value, v V) bool) bool {
+func (m tree) walk(yield func(k history.Value, v any) bool) bool {
 	if m.empty() {
 		return true
 	}
@@ -96,7 +121,7 @@ func (m Tree[V]) walk(yield func(k history.Value, v V) bool) bool {
 func priorityOf(key history.Value) uint64 { return maphash.String(seed, key.Text()) }
 
 // above reports whether a stands above b; equal hashes are told apart by key.
-func above[V comparable](a, b *node[V]) bool {
+func above(a, b *node) bool {
 	if a.priority != b.priority {
 		return a.priority > b.priority
 	}
@@ -104,19 +129,18 @@ func above[V comparable](a, b *node[V]) bool {
 }
 
 // with returns the tree of root n over the given halves.
-func (n node[V]) with(left, right Tree[V]) Tree[V] {
-	n.left, n.right, n.n = left, right, 1+left.Len()+right.Len()
-	return Tree[V]{unique.Make(n)}
+func (n node) with(left, right tree) tree {
+	n.left, n.right, n.n = left, right, 1+left.len()+right.len()
+	return tree{unique.Make(n)}
 }
 
-// put returns m with value under key.
-func (m Tree[V]) put(key history.Value, value V) Tree[V] {
-	return m.insert(&node[V]{key: key, value: value, priority: priorityOf(key)})
+func (m tree) put(key history.Value, value any) tree {
+	return m.insert(&node{key: key, value: value, priority: priorityOf(key)})
 }
 
-func (m Tree[V]) insert(x *node[V]) Tree[V] {
+func (m tree) insert(x *node) tree {
 	if m.empty() {
-		return x.with(Tree[V]{}, Tree[V]{})
+		return x.with(tree{}, tree{})
 	}
 	n := m.h.Value()
 	switch c := history.Compare(x.key, n.key); {
@@ -133,7 +157,7 @@ func (m Tree[V]) insert(x *node[V]) Tree[V] {
 }
 
 // split returns the parts below and above a key that m does not hold.
-func (m Tree[V]) split(key history.Value) (left, right Tree[V]) {
+func (m tree) split(key history.Value) (left, right tree) {
 	if m.empty() {
 		return m, m
 	}
@@ -146,9 +170,8 @@ func (m Tree[V]) split(key history.Value) (left, right Tree[V]) {
 	return n.with(n.left, a), b
 }
 
-// remove returns m without key.
-func (m Tree[V]) remove(key history.Value) Tree[V] {
-	if !m.has(key) {
+func (m tree) remove(key history.Value) tree {
+	if m.get(key) == nil {
 		return m
 	}
 	n := m.h.Value()
@@ -162,7 +185,7 @@ func (m Tree[V]) remove(key history.Value) Tree[V] {
 }
 
 // join returns the union of two trees, all keys of left below those of right.
-func join[V comparable](left, right Tree[V]) Tree[V] {
+func join(left, right tree) tree {
 	if left.empty() {
 		return right
 	}

@@ -25,7 +25,7 @@ func uniqueIDs() Analysis {
 		}
 		for _, v := range ids.values {
 			if by := ids.by[v]; len(by) > 1 {
-				b.report(true, "duplicated", by, "%s was returned %d times, first by %s and then by %s", v.Label(), len(by), b.Where(by[0]), b.Where(by[1]))
+				b.report(true, "duplicated", by, "%s was returned %d times, first by %s and then by %s", v.Label(), len(by), b.h.Where(by[0]), b.h.Where(by[1]))
 			}
 		}
 	})

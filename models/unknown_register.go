@@ -19,7 +19,7 @@ func couldBe(v history.Value, clues valueClues) bool {
 	if clues.Len() == 0 {
 		return true
 	}
-	in, earlier := clues.cell().last, clues.cell().rest
+	earlier, in := clues.pop()
 	if in.F == "cas" {
 		return v != in.Value && couldBe(v, earlier)
 	}
@@ -59,8 +59,8 @@ func excluding(clues valueClues, v history.Value) valueClues {
 	if !couldBe(v, clues) {
 		return clues
 	}
-	if c := clues.cell(); c.last.F == "cas" && history.Compare(c.last.Value, v) > 0 {
-		return excluding(c.rest, v).push(c.last)
+	if earlier, last := clues.pop(); last.F == "cas" && history.Compare(last.Value, v) > 0 {
+		return excluding(earlier, v).push(last)
 	}
 	return clues.push(KVIn{F: "cas", Value: v})
 }
