@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -138,7 +139,7 @@ func withShifted(ranges [][2]int64, n int64) (union [][2]int64) {
 	for _, r := range ranges {
 		all = append(all, [2]int64{r[0] + n, r[1] + n})
 	}
-	slices.SortFunc(all, func(a, b [2]int64) int { return cmp.Compare(a[0], b[0]) })
+	algo.SortFunc(all, func(a, b [2]int64) int { return cmp.Compare(a[0], b[0]) })
 	for _, r := range all {
 		if last := len(union) - 1; last >= 0 && r[0] <= union[last][1]+1 {
 			union[last][1] = max(union[last][1], r[1])

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -54,7 +55,9 @@ func readCrashes(r *reading, o Options) *crashes {
 			}
 		}
 	}
-	for _, note := range slices.SortedStableFunc(slices.Values(h.Notes), func(a, b history.Note) int { return cmp.Compare(a.From, b.From) }) {
+	notes := slices.Clone(h.Notes)
+	algo.SortStableFunc(notes, func(a, b history.Note) int { return cmp.Compare(a.From, b.From) })
+	for _, note := range notes {
 		names := slices.DeleteFunc(NamesIn(note.Detail), func(name string) bool { return events[name] == nil })
 		if len(names) == 0 && isCrash(note.Name) && len(r.notices) < 3 {
 			r.notice(`the note %q with the detail %s names no node that has operations, so it excuses nothing; expected e.g. {"node": "n1"}`, note.Name, got(note.Detail))
@@ -125,7 +128,7 @@ func (c *crashes) next(h *history.Raw, i int) *crash {
 		}
 		return h.Invoke(i)-c.slack > k.at
 	})
-	slices.SortStableFunc(all, func(a, b *crash) int { return cmp.Compare(a.at, b.at) })
+	algo.SortStableFunc(all, func(a, b *crash) int { return cmp.Compare(a.at, b.at) })
 	return cmp.Or(all...)
 }
 

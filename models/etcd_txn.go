@@ -3,9 +3,9 @@ package models
 import (
 	"cmp"
 	"iter"
-	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -132,7 +132,7 @@ func (t *etcdTxn) look(op EtcdOp) []history.Member {
 		kv, _ := history.Object(members...) // the names differ
 		list = append(list, found{name, kv})
 	}
-	slices.SortFunc(list, func(a, b found) int { return cmp.Compare(a.name, b.name) })
+	algo.SortFunc(list, func(a, b found) int { return cmp.Compare(a.name, b.name) })
 	count := len(list)
 	if op.CountOnly {
 		return []history.Member{field("count", history.Int(int64(count)))}

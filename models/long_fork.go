@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -64,7 +65,7 @@ func judgeLongFork(b *object[history.Literal, history.Literal]) {
 func readSnapshot(b *object[history.Literal, history.Literal], i int, value map[history.Value]history.Value) (s snapshot, twice history.Value) {
 	s.op = i
 	steps := registerSteps.parse(nil, b.Ops[i].Out, true)
-	slices.SortStableFunc(steps, func(x, y spec.CellStep) int { return history.Compare(x.Key, y.Key) })
+	algo.SortStableFunc(steps, func(x, y spec.CellStep) int { return history.Compare(x.Key, y.Key) })
 	for k, m := range steps {
 		if m.Kind.Updates() || k > 0 && steps[k-1].Key == m.Key {
 			return snapshot{}, twice // only pure reads of distinct keys compare
@@ -93,7 +94,7 @@ func forks(b *object[history.Literal, history.Literal], group []snapshot, value 
 			}
 		}
 	}
-	slices.SortStableFunc(group, func(x, y snapshot) int { return cmp.Compare(x.n, y.n) })
+	algo.SortStableFunc(group, func(x, y snapshot) int { return cmp.Compare(x.n, y.n) })
 	for k := 1; k < len(group); k++ {
 		x, y := group[k-1], group[k]
 		var onlyX, onlyY []string

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/traits"
@@ -16,7 +17,8 @@ import (
 // follows the most specific rule that matches it. A key that has several models is
 // one object for each, named "KEY (MODEL)".
 func Mixed(rules ...Rule) Entry {
-	e := Entry{Keyed: true, Rules: slices.SortedStableFunc(slices.Values(rules), func(a, b Rule) int { return cmp.Compare(a.Pattern, b.Pattern) })}
+	e := Entry{Keyed: true, Rules: slices.Clone(rules)}
+	algo.SortStableFunc(e.Rules, func(a, b Rule) int { return cmp.Compare(a.Pattern, b.Pattern) })
 	var words []string
 	var entries []Entry
 	for _, r := range e.Rules {

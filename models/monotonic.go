@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -55,7 +56,7 @@ func judgeMonotonic(b *generator, perClient bool) {
 	if len(stamps) < 2 {
 		b.settle(spec.Vacuous, "fewer than two numbers were returned")
 	}
-	slices.SortFunc(stamps, func(x, y stamp) int { return cmp.Or(x.compare(y), b.byCall(x.op, y.op)) })
+	algo.SortFunc(stamps, func(x, y stamp) int { return cmp.Or(x.compare(y), b.byCall(x.op, y.op)) })
 	horizons, issued := map[history.Value]*horizon{}, stamp{op: nobody}
 	for _, s := range stamps {
 		op, client := &b.Ops[s.op], history.Absent

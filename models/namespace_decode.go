@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -134,7 +135,7 @@ func readdirOutput(r recorded) (out dirOut, known bool, want string) {
 	if valid && !isNil(r.in) && r.out.Kind() == history.KindArray && !slices.IsSortedFunc(out.entries, byName) {
 		return out, false, "a page sorted by name (a whole listing, which has no offset, may be in any order)"
 	}
-	slices.SortStableFunc(out.entries, byName)
+	algo.SortStableFunc(out.entries, byName)
 	for i := 1; i < len(out.entries); i++ {
 		if out.entries[i].name == out.entries[i-1].name {
 			out.twice = out.entries[i].name
@@ -181,7 +182,8 @@ func bindNamespace(s setting[*dirIn, dirOut]) (spec.Model[directories, *dirIn, d
 			in.origin = originNew
 		}
 	}
-	n.names, n.joined = slices.SortedFunc(maps.Keys(names), compareNames), joinDirectories(s)
+	n.names, n.joined = slices.Collect(maps.Keys(names)), joinDirectories(s)
+	algo.SortFunc(n.names, compareNames)
 	for i := range s.Ops {
 		op, in, out := &s.Ops[i], s.Ops[i].In, &s.Ops[i].Out
 		op.Key, in.at, in.toAt = cmp.Or(n.joined[in.dir], in.dir), n.position(in.dirName), n.position(in.to)

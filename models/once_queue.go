@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -38,7 +39,7 @@ type overtakers struct {
 }
 
 func newOvertakers(w when, all []passage) overtakers {
-	slices.SortFunc(all, func(x, y passage) int { return w.byCall(x.in, y.in) })
+	algo.SortFunc(all, func(x, y passage) int { return w.byCall(x.in, y.in) })
 	for k := len(all) - 2; k >= 0; k-- {
 		if w.ret(all[k+1].out) < w.ret(all[k].out) {
 			all[k].out = all[k+1].out
@@ -59,7 +60,7 @@ func (o overtakers) first(ins []int) int {
 
 // queueReordered finds elements that overtook an earlier one.
 func queueReordered(b *object[QueueIn, dequeued], all []passage, bad bool) {
-	slices.SortStableFunc(all, func(x, y passage) int { return cmp.Compare(b.ret(x.in), b.ret(y.in)) })
+	algo.SortStableFunc(all, func(x, y passage) int { return cmp.Compare(b.ret(x.in), b.ret(y.in)) })
 	// latest[n] is the one of the first n that came out last.
 	latest := make([]passage, len(all)+1)
 	for n, p := range all {
@@ -88,7 +89,7 @@ func withinDrains(b *object[QueueIn, dequeued], all []passage, bad bool) {
 		if len(list) < 2 || b.h.Out(i).Kind() == history.KindSet {
 			continue
 		}
-		slices.SortFunc(list, func(x, y passage) int { return cmp.Compare(x.position, y.position) })
+		algo.SortFunc(list, func(x, y passage) int { return cmp.Compare(x.position, y.position) })
 		var first passage // of those further back, the one that went in first
 		for k := len(list) - 1; k >= 0; k-- {
 			p := list[k]

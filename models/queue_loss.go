@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -106,7 +107,7 @@ type debt struct {
 // split returns the debts that are more than the pending takes can explain, with a
 // clause that says so if they explain some, and the others.
 func (t *takes) split(debts []debt) (lost []debt, clause string, excused []debt) {
-	slices.SortStableFunc(debts, func(a, b debt) int {
+	algo.SortStableFunc(debts, func(a, b debt) int {
 		if a.end == nobody || b.end == nobody {
 			return b.end - a.end
 		}

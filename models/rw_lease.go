@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -73,7 +74,7 @@ func sessionStep(s sessionLock, in sessionIn, out *history.Value) (sessionLock, 
 			s.passed = s.passed.later(h.expiry)
 		}
 		holds = append(slices.DeleteFunc(holds, conflicts), in.sessionHold)
-		slices.SortFunc(holds, func(a, b sessionHold) int { // a release takes the newest of its owner
+		algo.SortFunc(holds, func(a, b sessionHold) int { // a release takes the newest of its owner
 			return cmp.Or(history.Compare(a.owner, b.owner), cmp.Compare(b.at, a.at), cmp.Compare(a.latest, b.latest))
 		})
 		if s.early = min(s.early, earlyReaders); in.exclusive {

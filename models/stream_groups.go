@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"sort"
+
+	"pinyon/engine/algo"
 )
 
 // jumps are the operations that may have moved a group past records that it did not
@@ -118,7 +120,7 @@ func (s *streams) checkGroup(p *partition, group string, passes []*pass, below m
 			starts = append(starts, p.reads[pass.reads[0]])
 		}
 	}
-	slices.SortStableFunc(starts, func(a, b mention) int { return cmp.Compare(b.offset, a.offset) })
+	algo.SortStableFunc(starts, func(a, b mention) int { return cmp.Compare(b.offset, a.offset) })
 	var jumped reach
 	beyond, lowest, past := mention{op: nobody}, nobody, mention{}
 	for at := len(p.slots) - 1; at >= 0; at-- {
@@ -158,7 +160,7 @@ func (p *partition) checkCommits() (tested bool) {
 	for _, group := range slices.Sorted(maps.Keys(p.commits)) {
 		c := p.commits[group]
 		stored := c.stored
-		slices.SortStableFunc(stored, func(a, b mention) int { return cmp.Compare(p.ret(a.op), p.ret(b.op)) })
+		algo.SortStableFunc(stored, func(a, b mention) int { return cmp.Compare(p.ret(a.op), p.ret(b.op)) })
 		var last *mention
 		for _, q := range c.queried {
 			for ; len(stored) > 0 && p.precedes(stored[0].op, q.op); stored = stored[1:] {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -166,7 +167,7 @@ func (s *streams) drains(p *partition) (all []drainingPass) {
 			index[d], all = len(all), append(all, drainingPass{d, pass})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b drainingPass) int { return cmp.Compare(a.drain.from, b.drain.from) })
+	algo.SortStableFunc(all, func(a, b drainingPass) int { return cmp.Compare(a.drain.from, b.drain.from) })
 	return all
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -49,7 +50,7 @@ func (l *watchedKey) placeDeletes() {
 			rival = m.op
 		}
 	}
-	slices.SortStableFunc(known, func(a, b mention) int { return cmp.Compare(a.offset, b.offset) })
+	algo.SortStableFunc(known, func(a, b mention) int { return cmp.Compare(a.offset, b.offset) })
 	last, idle := mention{offset: noOffset, value: tombstone}, map[int]bool{}
 	for _, k := range deletes {
 		m := &l.writes[k]
@@ -132,7 +133,7 @@ func (w *watches) changes(r keyRange) *changes {
 			c.known = append(doubled(c.known), event{mention: l.witness(at), key: key})
 		}
 	}
-	slices.SortFunc(c.known, func(a, b event) int { return cmp.Compare(a.offset, b.offset) })
+	algo.SortFunc(c.known, func(a, b event) int { return cmp.Compare(a.offset, b.offset) })
 	c.unseen = w.unseenChanges(keys, c.known)
 	w.selected[r] = c
 	return c
@@ -185,7 +186,7 @@ func (w *watches) unseenChanges(keys []string, known []event) (unseen []unseenCh
 			unseen = append(unseen, u)
 		}
 	}
-	slices.SortStableFunc(unseen, func(a, b unseenChange) int { return cmp.Compare(a.from, b.from) })
+	algo.SortStableFunc(unseen, func(a, b unseenChange) int { return cmp.Compare(a.from, b.from) })
 	return unseen
 }
 

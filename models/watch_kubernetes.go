@@ -2,9 +2,9 @@ package models
 
 import (
 	"cmp"
-	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -86,7 +86,7 @@ func (w *watches) findListing(x *watcher) {
 		}
 		e.create = ""
 	}
-	slices.SortStableFunc(x.events[:x.listed], func(a, b event) int { return cmp.Compare(a.offset, b.offset) })
+	algo.SortStableFunc(x.events[:x.listed], func(a, b event) int { return cmp.Compare(a.offset, b.offset) })
 }
 
 // checkListing reports a change before a stretch that its listing should have shown, or

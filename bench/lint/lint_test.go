@@ -53,7 +53,7 @@ var imports = []struct {
 	{"engine/txn", []string{"engine/algo", "engine/budget", "engine/history", "engine/order", "engine/spec"}},
 	{"engine", []string{"engine/algo", "engine/budget", "engine/history", "engine/internal/revisions", "engine/internal/sums", "engine/order", "engine/paths", "engine/spec", "engine/txn"}},
 	{"engine/views", []string{"engine", "engine/algo", "engine/budget", "engine/history", "engine/order", "engine/spec"}},
-	{"models", []string{"engine/budget", "engine/history", "engine/history/strictyaml", "engine/history/suggest", "engine/spec", "engine/traits", "oracles/rule"}},
+	{"models", []string{"engine/algo", "engine/budget", "engine/history", "engine/history/strictyaml", "engine/history/suggest", "engine/spec", "engine/traits", "oracles/rule"}},
 	{"oracles", []string{"engine/algo", "engine/history", "engine/history/strictyaml", "engine/order", "engine/phrase", "oracles/rule"}},
 	{"consistency", []string{"engine", "engine/algo", "engine/brute", "engine/budget", "engine/history", "engine/history/strictyaml", "engine/history/suggest", "engine/order", "engine/phrase", "engine/spec", "engine/txn", "engine/verify", "engine/views", "oracles/rule"}},
 	{"consistency/anomaly", []string{"consistency", "engine/algo", "engine/budget", "engine/history", "engine/order", "engine/phrase", "engine/spec", "engine/traits", "engine/txn"}},

@@ -1,6 +1,6 @@
 // Package algo holds the small algorithms and data structures that the checker needs
 // in more than one place. Operations, nodes and keys are numbers from 0, so nothing
-// here knows of histories, and nothing is generic. It is not public.
+// here knows of histories, and next to nothing is generic. It is not public.
 //
 // The reference implementation and the verifier do not use it, so that they share no
 // bugs with the engine.

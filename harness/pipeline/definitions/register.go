@@ -37,7 +37,7 @@ func RegisterOracle(o order.Oracle) error {
 }
 
 // Registered returns the program's own definitions, by name.
-func (k Kind[T]) Registered() map[string]T {
+func (k kind[T]) Registered() map[string]T {
 	defs := map[string]T{}
 	for name, def := range k.own.Range {
 		defs[name.(string)] = def.(T)
@@ -46,7 +46,7 @@ func (k Kind[T]) Registered() map[string]T {
 }
 
 // List returns the program's own definitions, sorted by name.
-func (k Kind[T]) List() (list []T) {
+func (k kind[T]) List() (list []T) {
 	defs := k.Registered()
 	for _, name := range slices.Sorted(maps.Keys(defs)) {
 		list = append(list, defs[name])
@@ -58,12 +58,12 @@ func (k Kind[T]) List() (list []T) {
 var newerModels = strings.Fields("at-least-once-queue block client-monotonic-ids extent fenced-lease generation lease monotonic-ids namespace page-cache stream txn-counter txn-set watch kafka")
 
 // newer reports whether name is one of newerModels, or the one level of that sort.
-func (k Kind[T]) newer(name string) bool {
+func (k kind[T]) newer(name string) bool {
 	return k.flag == "model" && slices.Contains(newerModels, name) || k.flag == "level" && name == "session"
 }
 
 // Register adds def for the rest of the program. The name must not be taken.
-func (k Kind[T]) Register(name string, def T) error {
+func (k kind[T]) Register(name string, def T) error {
 	if ok, _ := regexp.MatchString(`^\pL[\pL\d_ -]*$`, name); !ok {
 		return errs.Usagef("invalid %s name %q; expected a name such as my-%[1]s", k.flag, name)
 	}
@@ -76,7 +76,7 @@ func (k Kind[T]) Register(name string, def T) error {
 }
 
 // Named returns a registered or built-in definition.
-func (k Kind[T]) Named(name string) (T, error) {
+func (k kind[T]) Named(name string) (T, error) {
 	own := k.Registered()
 	if def, ok := own[name]; ok {
 		return def, nil
