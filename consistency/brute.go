@@ -3,62 +3,46 @@ package consistency
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"pinyon/engine/brute"
 	"pinyon/engine/history"
+	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
 )
 
-// brute decides with the twin, which tries every order: for small histories
-// and for doubt.
-func (c *checker) brute(v *spec.Verdict) error {
-	part := spec.Part{Ops: c.view.N, Engine: "brute"}
-	if c.opts.HasOnlyKey {
-		part.Key = c.opts.OnlyKey
+// byBruteForce decides with the reference implementation, which tries every order: for
+// small histories and for doubt. It is the level's definition, so nothing checks it.
+func (c *checker) byBruteForce() (o plan.Outcome, err error) {
+	completed := slices.Contains(c.view.Info, false)
+	if len(c.rules.Findings) > 0 && completed {
+		o, err = c.byOrder()
+		o.Engine = "brute"
+		return o, err
 	}
 	s := *c.subject
 	s.View = c.view
 	s.Machine = func(_ context.Context, v *history.View, _ bool) spec.Machine {
 		return spec.Interruptible(c.subject.Machine(c.budget.Context(), v, c.opts.Debug))
 	}
-	if len(c.rules.Findings) > 0 && c.answered() > 0 {
-		f := c.rules.Findings[0]
-		part.Kind, part.Proof = spec.Violation, &spec.Proof{Kind: spec.ProofHints, Words: "oracle " + f.Name + ": " + f.Words}
-		for _, x := range f.Ops {
-			part.Proof.Ops = append(part.Proof.Ops, c.whole[x])
-		}
-		v.Parts = []spec.Part{part}
-		return nil
-	}
-	var (
-		consistent bool
-		line       []int32
-		err        error
-	)
-	late := spec.Interrupted(func() { consistent, line, err = c.bruteDecide(&s) })
-	switch {
-	case late:
-		part.Kind, part.Reason = spec.Unknown, "stopped before every order was tried"
+	consistent, line, err := c.bruteDecide(&s)
+	switch o.Engine, o.Confirm = "brute", plan.Confirmed; {
 	case errors.Is(err, brute.ErrTooLarge):
-		part.Kind, part.Reason = spec.Unknown, err.Error()
+		o.Kind, o.Reason = spec.Unknown, err.Error()
 	case err != nil:
-		return c.partPanic(task{keep: positions(c.view.N)}, err)
-	case c.answered() == 0:
-		part.Kind, part.Reason = spec.Vacuous, "no operation completed"
+		return o, c.failure(c.all(), err)
+	case !completed:
+		o.Kind, o.Reason = spec.Vacuous, "no operation completed"
 	case consistent:
-		part.Kind = spec.Consistent
-		for _, x := range line {
-			part.Witness = append(part.Witness, c.whole[x])
-		}
+		o.Kind, o.Witness = spec.Consistent, line
 	default:
-		part.Kind, part.Proof = spec.Violation, &spec.Proof{Kind: spec.ProofExhausted}
+		o.Kind, o.Proof = spec.Violation, &spec.Proof{Kind: spec.ProofExhausted}
 	}
-	v.Parts = []spec.Part{part}
-	return nil
+	return o, nil
 }
 
-// bruteDecide asks the twin by the level's name, so that it builds the order
+// bruteDecide asks the reference by the level's name, so that it builds the order
 // from its own definition; a user's level has none and is taken as it is.
 func (c *checker) bruteDecide(s *spec.Subject) (bool, []int32, error) {
 	if c.level.entitled != nil {
@@ -86,13 +70,4 @@ func (c *checker) hinted(a, b int32) bool {
 		}
 	}
 	return false
-}
-
-func (c *checker) answered() (n int) {
-	for _, info := range c.view.Info {
-		if !info {
-			n++
-		}
-	}
-	return n
 }

@@ -10,31 +10,45 @@ import (
 	"sync/atomic"
 	"time"
 
+	"pinyon/engine"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 )
 
 // DefaultTimeout is the budget of time when Options name none.
 const DefaultTimeout = 60 * time.Second
 
-// checker is one check on its way.
+// checker is one check on its way, and the problem that the table of deciders decides.
+// All its outcomes have positions in view.
 type checker struct {
-	budget  budget.Budget
-	subject *spec.Subject
-	level   Level
-	opts    Options
-	view    *history.View // what is checked; a slice of the subject's with OnlyKey
-	whole   []int32       // position in view -> position in the subject's View
-	rules   *order.Rules
-	uses    []oracleUse
-	keys    []task       // of the parts, once the history was split
-	parts   atomic.Int64 // to decide, and decided, for progress
-	done    atomic.Int64
-	started time.Time
-	split   bool // keys may be decided apart
+	budget   budget.Budget // of the row that runs
+	subject  *spec.Subject
+	level    Level
+	opts     Options
+	engine   plan.Engine
+	view     *history.View // what is checked; a slice of the subject's with OnlyKey
+	whole    []int32       // position in view -> position in the subject's View
+	rules    *order.Rules
+	uses     []oracleUse
+	split    bool   // keys may be decided apart
+	keys     []task // see tasks
+	serial   bool   // look for a serial order, whatever the isolation level
+	progress *progress
+	started  time.Time
+
+	// What rows leave for later ones.
+	acyclic   bool        // hard order has no cycle, and hints do not contradict each other
+	undecided string      // why the isolation checker cannot tell
+	unserial  bool        // the history has no serial order
+	passed    []spec.Part // the keys, if each passes alone
+	keyStates int64       // what it took to decide them
 }
+
+// progress counts the parts to decide, and those decided.
+type progress struct{ parts, done atomic.Int64 }
 
 // CheckSubject is Check for an erased history, as the model registry binds it.
 func CheckSubject(ctx context.Context, s *spec.Subject, level Level, o Options) (v *spec.Verdict, err error) {
@@ -43,44 +57,115 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level Level, o Options) 
 			v, err = nil, panicError(s, r)
 		}
 	}()
-	level = level.forSubject(s)
-	if s.Learns && level.NeedsKnownState() {
-		o.Mute = true // what follows from a guess is not worth saying
-		return checkGuessed(ctx, s, level, o)
-	}
-	c, err := newChecker(s, level, o)
+	c, err := newChecker(s, level.forSubject(s), o)
 	if err != nil {
 		return nil, err
 	}
 	defer c.begin(ctx)()
-	stop := c.watch()
-	defer stop()
-	verdict := c.verdict()
-	switch {
-	case level.all != nil:
-		err = c.everyLevel(verdict)
-	case level.views != nil:
-		err = c.byViews(verdict)
-	case c.isolates():
-		err = c.byIsolation(verdict)
-	default:
-		err = c.inOneOrder(verdict)
+	defer c.watch()()
+	if v, err = c.check(); err != nil {
+		return nil, err
 	}
+	for i := 0; o.HasOnlyKey && i < len(v.Parts); i++ {
+		v.Parts[i].Translate(func(x int32) int32 { return c.whole[x] })
+	}
+	c.noteSwappedWrites(v)
+	v.Elapsed = time.Since(c.started)
+	return v, nil
+}
+
+// check decides the history, and takes back the passes that mean less than they say.
+func (c *checker) check() (*spec.Verdict, error) {
+	if len(c.opts.Oracles) > 0 && c.level.views != nil && !c.level.takesOracles() {
+		return nil, fmt.Errorf("%w: level %s has no single order for an oracle to constrain; drop the oracle or choose another level", ErrOptions, c.level.Name)
+	}
+	o, err := c.run()
 	if err != nil {
 		return nil, err
 	}
-	c.doubt(verdict)
-	c.vacuous(verdict)
-	c.onlyConvicts(verdict)
-	verdict.Kind = spec.Vacuous
-	for _, p := range verdict.Parts {
-		if !p.Skipped {
-			verdict.Kind = spec.Worse(verdict.Kind, p.Kind)
+	v := c.verdict()
+	if v.Plan, v.Parts, v.Split = o.Plan, o.Keys, o.Keys != nil; !v.Split {
+		o.Key, o.Ops, o.Plan, o.Elapsed = c.opts.OnlyKey, c.view.N, nil, time.Since(c.started)
+		if v.Split = c.isolates() && c.split && !c.opts.NoSplit && len(c.view.KeyName) == 1; v.Split {
+			o.Key = c.view.KeyName[0]
+		}
+		v.Parts = []spec.Part{o.Part}
+	}
+	for i := range v.Parts {
+		finishPart(&v.Parts[i])
+	}
+	c.doubt(v)
+	c.vacuous(v)
+	c.onlyConvicts(v)
+	v.Kind = combined(v.Parts)
+	return v, nil
+}
+
+// run runs the table of deciders.
+func (c *checker) run() (plan.Outcome, error) {
+	o, err := plan.Run(deciders, c.engine, c, c.budget)
+	if errors.Is(err, plan.ErrEngine) {
+		err = fmt.Errorf("%w: level %s is not supported by the %s engine; it needs --engine auto", ErrOptions, c.level.Name, c.engine)
+	}
+	return o, err
+}
+
+// Allow implements plan.Problem.
+func (c *checker) Allow(b budget.Budget) { c.budget = b }
+
+// Confirm implements plan.Problem.
+func (c *checker) Confirm(witness []int32) (err error) {
+	job, err := c.job(c.budget, c.rules)
+	if err != nil {
+		return err
+	}
+	return engine.Confirm(job, witness)
+}
+
+// oneOrder reports whether the check looks for one legal order of all operations.
+func (c *checker) oneOrder() bool { return c.level.views == nil && !c.isolates() }
+
+// mayContradict is false where each part will look for a cycle of its own.
+func (c *checker) mayContradict() bool {
+	if c.level.views != nil {
+		return len(c.rules.Findings) > 0 && slices.Contains(c.view.Info, false)
+	}
+	return !c.acyclic && (c.isolates() || c.filters()) && slices.Contains(c.view.Info, false)
+}
+
+func (c *checker) byOrder() (plan.Outcome, error) {
+	o, err := engine.Contradiction(c.rules, c.budget)
+	c.acyclic = o.Kind == spec.Unknown
+	return o, c.malformed(c.all(), o.Proof, err)
+}
+
+// withoutViolations turns the violations of o into unknown parts, for a reason.
+func withoutViolations(o plan.Outcome, reason string) plan.Outcome {
+	excuse := func(p *spec.Part) {
+		if p.Kind == spec.Violation {
+			*p = spec.Part{Key: p.Key, Ops: p.Ops, Kind: spec.Unknown, Engine: p.Engine, States: p.States, Reason: reason, Plan: p.Plan}
 		}
 	}
-	c.noteSwappedWrites(verdict)
-	verdict.Elapsed = time.Since(c.started)
-	return verdict, nil
+	excuse(&o.Part)
+	for i := range o.Keys {
+		excuse(&o.Keys[i])
+	}
+	return o
+}
+
+// finishPart words the reason of an unknown part.
+func finishPart(p *spec.Part) {
+	if p.Kind != spec.Unknown || p.Reason != "" {
+		return
+	}
+	states := fmt.Sprintf("%d states", p.States)
+	if p.States == 1 {
+		states = "1 state"
+	}
+	p.Reason = fmt.Sprintf("the %s budget ran out after %s; at most %d of %d operations were ordered", p.Budget, states, p.Placed, p.Ops)
+	if p.Budget == budget.Cancelled {
+		p.Reason = "cancelled after " + states
+	}
 }
 
 // begin starts the budget. The caller must call end.
@@ -89,23 +174,12 @@ func (c *checker) begin(ctx context.Context) (end func()) {
 	return end
 }
 
-// inOneOrder looks for a legal order that obeys the rules.
-func (c *checker) inOneOrder(v *spec.Verdict) error {
-	switch {
-	case c.opts.Engine == "brute":
-		return c.brute(v)
-	case c.split && !c.opts.NoSplit:
-		return c.perKey(v)
-	}
-	return c.together(v)
-}
-
 // doubt takes back the passes of objects that their analysis left undecided.
 func (c *checker) doubt(v *spec.Verdict) {
 	for i := 0; c.subject.Doubt != nil && i < len(v.Parts); i++ {
 		p, keep := &v.Parts[i], c.all()
 		if v.Split {
-			keep = c.keys[i].keep
+			keep = c.tasks()[i].keep
 		}
 		for _, x := range keep {
 			if why := c.subject.Doubt(c.whole[x]); why != "" && (p.Kind == spec.Consistent || p.Kind == spec.Vacuous) {
@@ -131,7 +205,7 @@ func newChecker(s *spec.Subject, level Level, o Options) (*checker, error) {
 	if level.Name == "" || level.Order == nil && level.views == nil && level.all == nil {
 		return nil, errors.New("the level has no name or no order; use LookupLevel (and check its error), or set Name and Order")
 	}
-	c := &checker{subject: s, level: level, opts: o, started: time.Now(), view: s.View}
+	c := &checker{subject: s, level: level, opts: o, started: time.Now(), view: s.View, progress: &progress{}}
 	if err := c.defaults(); err != nil {
 		return nil, err
 	}
@@ -172,14 +246,13 @@ func newChecker(s *spec.Subject, level Level, o Options) (*checker, error) {
 	return c, nil
 }
 
-func (c *checker) defaults() error {
+func (c *checker) defaults() (err error) {
 	o := &c.opts
-	switch o.Engine {
-	case "", "auto", "search", "brute", wingGong:
-	case "sweep": // a former engine
-		o.Engine = "search"
-	default:
-		return fmt.Errorf("unknown engine %q; expected auto, search, sweep, wing-gong or brute", o.Engine)
+	if c.engine, err = plan.ParseEngine(o.Engine); err != nil {
+		return err
+	}
+	if !o.HasOnlyKey {
+		o.OnlyKey = ""
 	}
 	if o.Workers <= 0 {
 		o.Workers = runtime.GOMAXPROCS(0)
@@ -267,7 +340,7 @@ func (c *checker) watch() (stop func()) {
 	if c.opts.Progress == nil {
 		return func() {}
 	}
-	done, ended := make(chan struct{}), make(chan struct{})
+	done, ended, b := make(chan struct{}), make(chan struct{}), c.budget
 	go func() {
 		defer close(ended)
 		tick := time.NewTicker(200 * time.Millisecond)
@@ -277,8 +350,8 @@ func (c *checker) watch() (stop func()) {
 			case <-done:
 				return
 			case <-tick.C:
-				states, bytes := c.budget.Progress()
-				c.opts.Progress(Progress{PartsDone: int(c.done.Load()), Parts: int(c.parts.Load()),
+				states, bytes := b.Progress()
+				c.opts.Progress(Progress{PartsDone: int(c.progress.done.Load()), Parts: int(c.progress.parts.Load()),
 					States: states, Memory: bytes, Elapsed: time.Since(c.started)})
 			}
 		}

@@ -2,12 +2,14 @@ package consistency
 
 import (
 	"math"
+	"slices"
 
 	"pinyon/engine"
 	"pinyon/engine/brute"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
 )
@@ -18,11 +20,10 @@ import (
 // so the first bad return is found by halving, from where the violation shows:
 // that is most often the return itself, or near it. It gives up quietly when a
 // cut cannot be decided; the explanation of the whole part then stands.
-func (c *checker) firstBadReturn(b budget.Budget, t task, view *history.View, part *spec.Part, stuck int32) {
+func (c *checker) firstBadReturn(b budget.Budget, t task, view *history.View, part *spec.Part, stuck []int32) {
 	k := c.newCutter(b, t, view)
 	n := len(k.returns)
-	if n == 0 || part.States > mostToHalve || part.Proof.Kind != spec.ProofExhausted && part.Ops > mostToHalve ||
-		part.Engine == "stale-register" && part.Ops > mostStale || part.Engine == "revisions" {
+	if n == 0 || part.States > mostToHalve || part.Proof.Kind != spec.ProofExhausted && part.Ops > mostToHalve {
 		return
 	}
 	states := 2*part.States + 10_000 + int64(min(part.Ops, mostToHalve)) // a consistent cut takes about a state per write
@@ -52,7 +53,7 @@ func (c *checker) firstBadReturn(b budget.Budget, t task, view *history.View, pa
 			continue
 		}
 		high, best = mid, at
-		sooner, sure := k.shows(at.Proof, at.later.Stuck)
+		sooner, sure := k.shows(at.Proof, at.Later.Stuck)
 		if sure {
 			core = at.Proof
 		}
@@ -60,14 +61,14 @@ func (c *checker) firstBadReturn(b budget.Budget, t task, view *history.View, pa
 			high, best = sooner, nil
 		}
 	}
-	if best == nil || best.Engine != "search" {
+	if best == nil || !best.Later.Searched {
 		best = k.decide(high, max(states, 20_000), true)
 	}
-	if best.ok && best.later.Explain != nil {
-		best.Explain = best.later.Explain()
+	if best.ok && best.Later.Explain != nil {
+		best.Explain = best.Later.Explain()
 		k.adopt(part, best)
 		if core != nil && part.Proof.Kind == spec.ProofCore {
-			if until, _ := k.shows(core, -1); until == high && k.stands(core.Ops) { // what is explained is one of them
+			if until, _ := k.shows(core, nil); until == high && k.stands(core.Ops) { // what is explained is one of them
 				part.Proof = core
 			}
 		}
@@ -78,10 +79,6 @@ func (c *checker) firstBadReturn(b budget.Budget, t task, view *history.View, pa
 // fast path found it) up to which its first bad return is looked for, as that
 // takes a check for every halving.
 const mostToHalve = 50_000
-
-// mostStale is that number for the path for stale registers, which explains
-// nothing but in words: an explanation is found where a search decides the cut.
-const mostStale = 1000
 
 // cutter cuts a part at its returns.
 type cutter struct {
@@ -94,14 +91,7 @@ type cutter struct {
 }
 
 func (c *checker) newCutter(b budget.Budget, t task, view *history.View) *cutter {
-	k := &cutter{checker: c, share: b, task: t, view: view, place: make([]int32, view.N)}
-	for i := range int32(view.N) {
-		if !view.Info[i] {
-			k.returns = append(k.returns, i)
-		}
-		k.place[i] = math.MaxInt32
-	}
-	order.SortBy(k.returns, view.Ret)
+	k := &cutter{checker: c, share: b, task: t, view: view, returns: order.ByReturn(view), place: slices.Repeat([]int32{math.MaxInt32}, view.N)}
 	for at, x := range k.returns {
 		k.place[x] = int32(at)
 	}
@@ -109,13 +99,13 @@ func (c *checker) newCutter(b budget.Budget, t task, view *history.View) *cutter
 }
 
 // shows guesses how many returns it takes to see a violation: those up to the
-// last one of its proof, or up to where a search was stuck (-1: it says
-// nothing). sure says that so many are enough: these operations are impossible
+// last one of its proof, or up to where a search was stuck (if it
+// says so). sure says that so many are enough: these operations are impossible
 // by themselves, and each of them is among those that returned.
-func (k *cutter) shows(p *spec.Proof, stuck int32) (guess int, sure bool) {
+func (k *cutter) shows(p *spec.Proof, stuck []int32) (guess int, sure bool) {
 	ops := p.Ops
-	if len(ops) == 0 && stuck >= 0 {
-		ops = []int32{stuck}
+	if len(ops) == 0 {
+		ops = stuck
 	}
 	sure = p.Kind == spec.ProofCore
 	for _, x := range ops {
@@ -129,7 +119,7 @@ func (k *cutter) shows(p *spec.Proof, stuck int32) (guess int, sure bool) {
 }
 
 // stands reports whether the core of a cut is one of the whole history too, in
-// which others may write what it reads. It is asked of the twin, which looks at
+// which others may write what it reads. It is asked of the reference, which looks at
 // no more than the core and who writes what.
 func (k *cutter) stands(core []int32) bool {
 	d, err := verify.Define(k.level.Name)
@@ -145,9 +135,8 @@ func (k *cutter) stands(core []int32) bool {
 
 // cut is the decision of a part as it stood at one of its returns.
 type cut struct {
-	spec.Part
+	plan.Outcome
 	returned int
-	later    engine.Later
 	keep     []int32 // its operations: positions in the part
 	ok       bool    // it could be decided
 }
@@ -156,38 +145,39 @@ type cut struct {
 // returned returns: what was invoked later is not there, and what returned later
 // has no answer. Operations in the proof are positions in the part.
 func (k *cutter) decide(returned int, states int64, search bool) *cut {
-	t, view, last := k.task, k.view, k.returns[returned-1]
+	view, last := k.view, k.returns[returned-1]
 	d := &cut{returned: returned}
-	d.later.Stuck = -1
-	var keep []int32 // positions in the subject's View
 	var lost []bool
 	focus := int32(-1)
 	for i := range int32(view.N) {
 		if view.Call[i] <= view.Ret[last] || k.place[i] < int32(returned) {
 			if i == last {
-				focus = int32(len(keep))
+				focus = int32(len(d.keep))
 			}
-			keep, d.keep, lost = append(keep, k.whole[t.keep[i]]), append(d.keep, i), append(lost, k.place[i] >= int32(returned))
+			d.keep, lost = append(d.keep, i), append(lost, k.place[i] >= int32(returned))
 		}
 	}
-	view = k.subject.Cut(keep, lost)
-	rules := order.NewRules(view)
-	if k.level.Order != nil && k.level.Order(view, rules) != nil {
-		return d
-	}
-	m, err := k.machine(view)
-	if err != nil {
+	rules := k.cut(k.task, d.keep, lost)
+	if rules == nil {
 		return d
 	}
 	b := k.share
 	b.States, b.Memory, b.Forget = states, k.opts.MaxMemory/4, false
-	d.Part, err = engine.Decide(engine.Task{Rules: rules, Machine: m, Eager: k.eager(), Focus: focus, Later: &d.later,
-		NoPaths: k.opts.Engine == "search" || search, Budget: b})
+	job, err := k.job(b, rules)
+	if err != nil {
+		return d
+	}
+	if job.Focus = focus; search {
+		job.Engine = plan.Search
+	} else if job.Engine == plan.WingGong { // which is only to measure the verdict by
+		job.Engine = plan.Auto
+	}
+	d.Outcome, err = engine.Run(job)
 	if d.Proof != nil {
 		d.Proof.Translate(func(x int32) int32 { return d.keep[x] })
 	}
-	if d.later.Stuck >= 0 {
-		d.later.Stuck = d.keep[d.later.Stuck]
+	for i, x := range d.Later.Stuck {
+		d.Later.Stuck[i] = d.keep[x]
 	}
 	d.ok = err == nil && (d.Kind == spec.Violation || d.Kind == spec.Consistent || d.Kind == spec.Vacuous)
 	return d

@@ -89,6 +89,9 @@ func compare(t *testing.T, c *histgen.Case, rng *rand.Rand, tallies []tally) boo
 	n := rng.IntN(len(fuzzLevels))
 	oracles, extra := hintOracle(c, rng)
 	want, got, v, err := bothVerdicts(c, fuzzLevels[n], oracles, extra, rng)
+	if err == nil {
+		err = mistake(v)
+	}
 	if err == nil && want == got {
 		if want {
 			tallies[n].consistent++

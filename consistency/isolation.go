@@ -4,9 +4,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
+	"pinyon/engine"
 	"pinyon/engine/order"
+	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 	"pinyon/engine/txn"
 )
@@ -32,62 +33,55 @@ func (l Level) as(name string) Level {
 	return other
 }
 
-// isolates reports whether the check goes to byIsolation.
+// isolates reports whether the check looks for a commit order.
 func (c *checker) isolates() bool {
-	iso := c.level.isolation
+	iso, auto := c.level.isolation, c.engine == plan.Auto
 	switch {
-	case iso == nil || c.level.views != nil || c.level.Validity.Over != nil:
+	case iso == nil || c.serial || c.level.views != nil || c.level.Validity.Over != nil || !slices.Contains(c.view.Info, false):
 		return false
 	case iso.Strength < txn.Serializable:
 		return true
 	case c.subject.Groups != nil:
-		return c.auto() && IsIsolation(c.level.Name) && !c.split
+		return auto && IsIsolation(c.level.Name) && !c.split
 	}
-	return c.subject.Transactional && c.auto() && (IsIsolation(c.level.Name) || len(c.view.KeyName) == 1)
+	return c.subject.Transactional && auto && (IsIsolation(c.level.Name) || len(c.view.KeyName) == 1)
 }
 
-// byIsolation decides an isolation level.
-func (c *checker) byIsolation(v *spec.Verdict) error {
-	if !c.auto() {
-		return fmt.Errorf("%w: level %s needs --engine auto", ErrOptions, c.level.Name)
-	}
-	if part, err := c.circle(task{keep: c.all()}); part != nil || err != nil || c.answered() == 0 {
-		return c.inOneOrder(v)
-	}
-	if c.subject.Groups != nil {
-		return c.byGroups(v)
-	}
+func (c *checker) hasOneModel() bool        { return c.isolates() && c.acyclic && c.subject.Groups == nil }
+func (c *checker) isolationUndecided() bool { return c.undecided != "" }
+func (c *checker) onlySerialWillDo() bool   { return c.isolationUndecided() && c.needsSerialOrder() }
+func (c *checker) mayHaveSerialKey() bool   { return c.unserial && c.severalKeys() }
+
+func (c *checker) byTransactions() (plan.Outcome, error) {
 	p, err := c.problem(nil)
 	if err != nil {
-		return c.asSerializable(v, err.Error())
+		return c.cannotTell(err.Error()), nil
 	}
-	part := c.solve(p, !c.opts.Mute)
-	if part.Kind == spec.Unknown && part.Budget == "" {
-		return c.asSerializable(v, part.Reason)
-	}
-	c.conclude(v, part)
-	return nil
+	return c.solve(p, !c.opts.Mute), nil
+}
+
+// cannotTell leaves the history to the rows that look for a serial order.
+func (c *checker) cannotTell(why string) plan.Outcome {
+	c.undecided = why
+	return plan.CannotTell(why)
 }
 
 // solve runs the isolation checker.
-func (c *checker) solve(p txn.Problem, explain bool) spec.Part {
-	start := time.Now()
+func (c *checker) solve(p txn.Problem, explain bool) plan.Outcome {
 	part := p.Decide(explain)
-	if part.Kind == spec.Unknown && part.Reason == "" {
+	switch part.Engine = "transactions"; {
+	case part.Kind != spec.Unknown:
+	case part.Reason != "":
+		return c.cannotTell(part.Reason)
+	default:
 		part.Budget = c.budget.Why(part.States)
 	}
-	part.Engine, part.Elapsed = "transactions", time.Since(start)
-	return part
-}
-
-// conclude makes part, which has positions in the view, the only one of v.
-func (c *checker) conclude(v *spec.Verdict, part spec.Part) {
-	if part.Key, part.Ops = c.opts.OnlyKey, c.view.N; c.split && !c.opts.NoSplit && len(c.view.KeyName) == 1 {
-		v.Split, c.keys, part.Key = true, c.tasks(), c.view.KeyName[0]
-	}
-	part.Translate(func(x int32) int32 { return c.whole[x] })
-	finishPart(&part)
-	v.Parts = []spec.Part{part}
+	return plan.Outcome{Part: part, Confirm: func(commits []int32) error {
+		if err := engine.Confirm(engine.Task{Rules: p.Rules, Budget: p.Budget}, commits); err != nil {
+			return err
+		}
+		return p.Confirm(commits)
+	}}
 }
 
 // problem prepares the isolation checker; for serial see spec.Subject.Transactions. The
@@ -116,51 +110,37 @@ func isGeneral(s order.Source) bool {
 	return !clock && !edges
 }
 
-// asSerializable looks for a serial order, which every isolation level allows. If there
-// is none, a weaker level stays undecided for the reason why.
-func (c *checker) asSerializable(v *spec.Verdict, why string) error {
-	if err := c.inOneOrder(v); err != nil || c.needsSerialOrder() {
-		return err
-	}
-	if slices.ContainsFunc(v.Parts, func(p spec.Part) bool { return p.Kind == spec.Violation }) {
-		switch part, err := c.decidableKey(); {
-		case err != nil:
-			return err
-		case part != nil:
-			c.conclude(v, *part)
-			return nil
-		}
-	}
-	for i, p := range v.Parts {
-		if p.Kind == spec.Violation {
-			v.Parts[i] = spec.Part{Key: p.Key, Ops: p.Ops, Kind: spec.Unknown, Engine: p.Engine, States: p.States,
-				Reason: "the history is not " + c.level.isolation.Serial().Name + ", and " + why}
-		}
-	}
-	return nil
+// bySerialOrder looks for one legal order under the rules of the level.
+func (c *checker) bySerialOrder() (plan.Outcome, error) {
+	k := *c
+	k.serial, k.undecided = true, ""
+	return k.run()
 }
 
-// decidableKey returns the violation of a key that needs a serial order and has none, or nil.
-func (c *checker) decidableKey() (*spec.Part, error) {
-	if !c.severalKeys() {
-		return nil, nil
-	}
+// asSerializable decides a stronger level: a serial order is a commit order at every one.
+func (c *checker) asSerializable() (plan.Outcome, error) {
+	o, err := c.bySerialOrder()
+	c.unserial = o.Kind == spec.Violation
+	return withoutViolations(o, "the history is not "+c.level.isolation.Serial().Name+", and "+c.undecided), err
+}
+
+// bySerialKey looks for a key that needs a serial order and has none.
+func (c *checker) bySerialKey() (plan.Outcome, error) {
 	for _, t := range c.tasks() {
-		if len(t.keep) == 0 || c.budget.Context().Err() != nil {
+		if c.budget.Check(); len(t.keep) == 0 {
 			continue
 		}
 		k := c.of(spec.Group{Ops: t.keep})
 		if !k.needsSerialOrder() {
 			continue
 		}
-		part, err := k.decide(c.budget, task{keep: k.all()})
-		if err != nil || part.Kind == spec.Violation {
-			part.Translate(func(x int32) int32 { return t.keep[x] })
-			part.Culprit = t.key
-			return &part, err
+		if o, err := k.byWhole(); err != nil || o.Kind == spec.Violation {
+			o.Translate(func(x int32) int32 { return t.keep[x] })
+			o.Culprit = t.key
+			return o, err
 		}
 	}
-	return nil, nil
+	return plan.CannotTell(""), nil
 }
 
 // needsSerialOrder reports whether the level equals serializability on this history.

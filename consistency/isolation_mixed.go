@@ -7,52 +7,52 @@ package consistency
 // serial orders that were found.
 
 import (
-	"cmp"
 	"slices"
 
+	"pinyon/engine/budget"
+	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 	"pinyon/engine/txn"
 )
 
+func (c *checker) hasGroups() bool { return c.isolates() && c.acyclic && c.subject.Groups != nil }
+
 // byGroups decides an isolation level for a history with several models.
-func (c *checker) byGroups(v *spec.Verdict) error {
+func (c *checker) byGroups() (plan.Outcome, error) {
 	groups := c.subject.Groups(c.view)
 	parts, err := c.eachGroup(groups)
 	if err != nil {
-		return err
+		return plan.Outcome{}, err
 	}
 	part := parts[0]
 	for _, p := range parts[1:] {
-		states, witness := part.States+p.States, append(part.Witness, p.Witness...)
+		states, witness, attempts := part.States+p.States, append(part.Witness, p.Witness...), append(part.Plan, p.Plan...)
 		if spec.Worse(part.Kind, p.Kind) != part.Kind {
 			part = p
 		}
-		if part.States = states; part.Kind == spec.Consistent {
+		if part.States, part.Plan = states, attempts; part.Kind == spec.Consistent {
 			part.Witness = witness
 		}
 	}
-	if part.Kind == spec.Consistent && len(groups) > 1 && len(c.rules.Hard) > 0 {
-		part = c.jointly(part.Witness)
-		if part.Kind == spec.Unknown && part.Budget == "" {
-			return c.asSerializable(v, part.Reason)
-		}
+	if part.Kind != spec.Consistent || len(groups) == 1 || len(c.rules.Hard) == 0 {
+		return plan.Outcome{Part: part, Confirm: plan.Confirmed}, nil
 	}
-	c.conclude(v, part)
-	return nil
+	o := c.jointly(part.Witness)
+	o.Plan = part.Plan
+	return o, nil
 }
 
 // eachGroup decides the groups alone, up to the first violation. All get a little work
 // first, so that a hard one does not use up the time of an easy one.
 func (c *checker) eachGroup(groups []spec.Group) ([]spec.Part, error) {
-	parts := slices.Repeat([]spec.Part{{Kind: spec.Unknown, Budget: "states"}}, len(groups))
-	little := 20_000 + 40*int64(c.view.N)
-	for _, states := range []int64{min(little, cmp.Or(c.opts.MaxStates, little)), c.opts.MaxStates} {
+	parts := slices.Repeat([]spec.Part{{Kind: spec.Unknown, Budget: budget.States}}, len(groups))
+	for _, b := range []budget.Budget{c.budget.Share(20_000 + 40*int64(c.view.N)), c.budget} {
 		for i, g := range groups {
-			if parts[i].Kind != spec.Unknown || parts[i].Budget != "states" {
+			if parts[i].Kind != spec.Unknown || parts[i].Budget != budget.States {
 				continue
 			}
 			var err error
-			if parts[i], err = c.oneGroup(g, states); err != nil || parts[i].Kind == spec.Violation {
+			if parts[i], err = c.oneGroup(g, b); err != nil || parts[i].Kind == spec.Violation {
 				return parts[i : i+1], err
 			}
 		}
@@ -65,45 +65,46 @@ func (c *checker) of(g spec.Group) *checker {
 	s := *c.subject
 	s.View, s.Groups, s.Transactional = c.view.Slice(g.Ops), nil, g.Transactional
 	s.Where = func(x int32) string { return c.subject.Where(c.whole[g.Ops[x]]) }
+	s.Asks = func(x int32) bool { return c.subject.Asks(c.whole[g.Ops[x]]) }
 	s.Model = s.ModelFor(s.View)
-	k := &checker{budget: c.budget.Renew(), subject: &s, level: c.level, opts: c.opts,
-		view: s.View, whole: s.View.Positions(), rules: c.rules.Slice(g.Ops, s.View)}
+	k := &checker{budget: c.budget.Renew(), subject: &s, level: c.level, opts: c.opts, engine: c.engine, progress: c.progress,
+		view: s.View, whole: s.View.Positions(), rules: c.rules.Slice(g.Ops, s.View), acyclic: c.acyclic}
 	k.opts.HasOnlyKey, k.opts.OnlyKey = false, ""
 	return k
 }
 
 // oneGroup decides a group. The part has positions in the view of c.
-func (c *checker) oneGroup(g spec.Group, states int64) (spec.Part, error) {
-	k, v := c.of(g), &spec.Verdict{}
-	k.budget.States = states
-	if err := k.byIsolation(v); err != nil {
-		return spec.Part{}, err
+func (c *checker) oneGroup(g spec.Group, b budget.Budget) (spec.Part, error) {
+	k := c.of(g)
+	k.budget = b.Renew()
+	o, err := k.run()
+	if err != nil {
+		return o.Part, err
 	}
-	part := v.Parts[0]
-	if k.level = k.level.forSubject(k.subject); part.Kind == spec.Unknown && k.level.views != nil && c.opts.Oracles == nil {
+	if k.level = k.level.forSubject(k.subject); o.Kind == spec.Unknown && k.level.views != nil && c.opts.Oracles == nil {
 		// The same level for single operations can convict, but its pass has no commit order.
-		if v = (&spec.Verdict{}); k.byViews(v) == nil && v.Parts[0].Kind == spec.Violation {
-			part = v.Parts[0]
+		if single, err := k.run(); err == nil && single.Kind == spec.Violation {
+			o = single
 		}
 	}
-	if part.Kind == spec.Violation && !k.severalKeys() {
-		part.Culprit = k.view.KeyName[k.view.Key[0]]
+	if o.Kind == spec.Violation && !k.severalKeys() {
+		o.Culprit = k.view.KeyName[k.view.Key[0]]
 	}
-	part.Translate(func(x int32) int32 { return g.Ops[x] })
-	return part, nil
+	o.Translate(func(x int32) int32 { return g.Ops[x] })
+	return o.Part, nil
 }
 
 // jointly decides all groups as one history. serial has a commit order for each.
-func (c *checker) jointly(serial []int32) spec.Part {
+func (c *checker) jointly(serial []int32) plan.Outcome {
 	p, err := c.problem(serial)
 	if err != nil {
-		return spec.Part{Kind: spec.Unknown, Reason: err.Error()}
+		return c.cannotTell(err.Error())
 	}
 	p.Strength = max(p.Strength, txn.ReadCommitted) // below that, reads do not keep the serial orders
 	exact := p.Strength == c.level.isolation.Strength && c.subject.TransactionalFor(c.view)
-	part := c.solve(p, exact && !c.opts.Mute)
-	if part.Kind == spec.Violation && !exact {
-		return spec.Part{Kind: spec.Unknown, Reason: "each of its models passes alone, but no order was found for all together"}
+	o := c.solve(p, exact && !c.opts.Mute)
+	if o.Kind == spec.Violation && !exact {
+		return c.cannotTell("each of its models passes alone, but no order was found for all together")
 	}
-	return part
+	return o
 }

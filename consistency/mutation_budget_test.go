@@ -50,8 +50,8 @@ func checkAdds(t *testing.T, level string, ops []history.Op[int, int], o consist
 // out leaves the whole unknown, whatever the other keys say.
 func TestUnknownKeyIsNoPass(t *testing.T) {
 	ops := append(adds("hard", 14), history.Op[int, int]{Key: "easy", In: 1, Invoke: 10, Return: 99})
-	if v := checkAdds(t, "sequential", ops, consistency.Options{MaxStates: 500}); v.Kind != spec.Unknown {
-		t.Errorf("%v, want unknown", v.Kind)
+	if v := checkAdds(t, "sequential", ops, consistency.Options{MaxStates: 500}); v.Kind != spec.Unknown || mistake(v) != nil {
+		t.Errorf("%v (%v), want unknown", v.Kind, mistake(v))
 	}
 }
 

@@ -24,7 +24,7 @@ func (c *checker) vacuous(v *spec.Verdict) {
 	}
 	tasks := []task{{keep: c.all()}}
 	if v.Split {
-		tasks = c.keys
+		tasks = c.tasks()
 	}
 	timeless := c.lacksRealTime()
 	for i := range v.Parts {

@@ -1,8 +1,13 @@
 package engine
 
+// The fast paths as rows of the plan, and how their violations are checked and explained.
+
 import (
+	"slices"
+
 	"pinyon/engine/order"
 	"pinyon/engine/paths"
+	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 )
 
@@ -18,73 +23,67 @@ const (
 	retoldStates = 20_000
 )
 
-// staleStates is the number of states after which the path for stale registers is
-// asked: it knows more of them than the search.
-const staleStates = 2000
-
-// byPath tries the fast paths. It reports whether one of them decided the part;
-// otherwise part.Tried says what was tried.
-func (t Task) byPath(part *spec.Part, p *paths.Problem, list []paths.Path) bool {
-	if t.NoPaths {
-		return false
-	}
-	a, name := paths.Try(p, list)
-	if a.Kind != spec.Unknown {
-		part.Tried = a.Reason
-	}
-	switch a.Kind {
-	case spec.Consistent:
-		part.Engine, part.Kind, part.Witness = name, spec.Consistent, a.Witness
-		return true
-	case spec.Violation:
-		if why := t.convict(part, a); why != "" {
-			part.Tried = name + ": " + why
-			return false
-		}
-		part.Engine, part.Kind = name, spec.Violation
-		return true
-	}
-	if part.Tried != "" && a.Reason != "" {
-		part.Tried += "; "
-	}
-	part.Tried += a.Reason
-	return false
+// fastPath makes the row of a path.
+func fastPath(name string, p paths.Path, doc string) row {
+	return row{Name: name, Doc: doc, Proves: plan.Both, Engines: plan.Auto | plan.Fast,
+		Applies: func(j *job) (bool, string) { return p.Applies(&j.fast) },
+		Run:     func(j *job) (plan.Outcome, error) { return j.byPath(p), nil }}
 }
 
-// short runs a short search of a stale register, and then the path for those.
-// It reports whether the part is decided; if not, begun is the search so far, if
-// it can go on.
-func (t Task) short(part *spec.Part, p Problem, fast *paths.Problem) (res Result, begun *search, done bool) {
-	if stale, _ := paths.Stale.Applies(fast); t.NoPaths || !stale || t.Budget.States > 0 && t.Budget.States <= staleStates {
-		return Result{}, nil, false
+// guess marks a path that only proposes an order.
+func guess(r row) row {
+	r.Proves, r.Guesses = plan.Pass, true
+	return r
+}
+
+// mostStale is the number of operations up to which the prefixes of a stale register
+// are searched for an explanation. Its path explains only in words.
+const mostStale = 1000
+
+// afterSearch keeps a path for the histories at which the search has paused.
+func afterSearch(path row) row {
+	r := path
+	r.Engines = plan.Auto
+	r.Applies = func(j *job) (bool, string) {
+		ok, _ := path.Applies(j)
+		return ok && j.paused != nil, ""
 	}
-	begun = newSearch(p, t.Budget.Share(staleStates))
-	if res = begun.run(); res.Kind != spec.Unknown || res.Budget != "states" {
-		return res, nil, true
+	r.Run = func(j *job) (plan.Outcome, error) {
+		o, err := path.Run(j)
+		if o.Kind != spec.Unknown {
+			o.States, o.Later.Costly = j.paused.memo.seen, j.Rules.View.N > mostStale
+		}
+		return o, err
 	}
-	part.States = res.States
-	if t.byPath(part, fast, []paths.Path{paths.Stale}) {
-		return res, nil, true
+	return r
+}
+
+func (j *job) byPath(p paths.Path) (o plan.Outcome) {
+	switch a := p.Decide(&j.fast); a.Kind {
+	case spec.Consistent:
+		o.Witness, o.Confirm = a.Witness, func(line []int32) error { return j.fast.Check(line, a.Replays...) }
+	case spec.Violation:
+		o = j.convict(a)
+	default:
+		o = plan.CannotTell(a.Reason)
 	}
-	if begun.watcher != nil { // the paths may have shown it something else
-		begun = nil
-	}
-	return res, begun, false
+	o.Engine = p.Name()
+	return o
 }
 
 // convict makes the proof of a violation that a path found, and its
 // explanation. A small core is searched first: it must be impossible by itself.
-func (t Task) convict(part *spec.Part, a paths.Answer) (why string) {
-	if a.Words != "" {
-		part.Proof = &spec.Proof{Kind: spec.ProofPattern, Ops: a.Core, Words: a.Words}
-		return ""
+func (t Task) convict(a paths.Answer) (o plan.Outcome) {
+	if o.Kind = spec.Violation; a.Words != "" {
+		o.Proof = &spec.Proof{Kind: spec.ProofPattern, Ops: a.Core, Words: a.Words}
+		return o
 	}
 	p, res := t.searchCore(a.Core)
 	if res.Kind != spec.Violation {
-		return "the operations it reported are consistent on their own"
+		return plan.CannotTell("the operations it reported are consistent on their own")
 	}
-	part.Proof = &spec.Proof{Kind: spec.ProofCore, Ops: a.Core}
-	t.explain(part, -1, func() *spec.Explanation {
+	o.Proof = &spec.Proof{Kind: spec.ProofCore, Ops: a.Core}
+	o.Later.Explain = func() *spec.Explanation {
 		if e := t.retell(); e != nil {
 			return e
 		}
@@ -96,8 +95,8 @@ func (t Task) convict(part *spec.Part, a paths.Answer) (why string) {
 			return a.Core[x]
 		})
 		return e
-	})
-	return ""
+	}
+	return o
 }
 
 // retell explains a violation of a small history as the search would; nil
@@ -106,12 +105,36 @@ func (t Task) retell() *spec.Explanation {
 	if t.Rules.View.N > retold {
 		return nil
 	}
-	t.NoPaths = true
-	t.Budget.States, t.Later = retoldStates, nil
+	t.Engine, t.Budget.States, t.Guess, t.Window = plan.Search, retoldStates, nil, nil
 	if part, err := Decide(t); err == nil && part.Kind == spec.Violation {
 		return part.Explain
 	}
 	return nil
+}
+
+func isHint(s order.Source) bool { return s.Hint }
+
+func (j *job) hintsBreakIntervals() bool {
+	if !slices.ContainsFunc(j.Rules.Hard, isHint) {
+		return false
+	}
+	_, _, intervals := j.fast.Intervals()
+	return !intervals
+}
+
+// withoutHints asks the fast paths about the order without hints, if that is an interval
+// order. What fewer edges forbid, all forbid. An order that they allow counts if it
+// happens to obey the hints too.
+func (j *job) withoutHints() (plan.Outcome, error) {
+	t, plain := j.Task, *j.Rules
+	plain.Hard = slices.DeleteFunc(slices.Clone(plain.Hard), isHint)
+	if _, _, ok := order.Intervals(&plain); !ok {
+		return plan.CannotTell(""), nil
+	}
+	t.Rules, t.Engine, t.Guess = &plain, plan.Fast, nil
+	o, err := Run(t)
+	o.Reason, o.Confirm = "", func(line []int32) error { return j.fast.Check(line) }
+	return o, err
 }
 
 // searchCore searches some operations of the task alone.

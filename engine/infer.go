@@ -6,7 +6,6 @@ import (
 	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
-	"pinyon/engine/paths"
 	"pinyon/engine/spec"
 )
 
@@ -332,43 +331,6 @@ func (f *inferred) Describe(state int32) string { return spec.DescribeState(f.Ma
 // Bytes implements spec.Sizer. A search numbers no more states.
 func (f *inferred) Bytes() int64 { return f.size }
 
-// asRegister decides the part by a search of the register that its machine
-// seems to be, under one interval order. It reports whether that decided: where
-// the guess was wrong, nothing is said.
-func (t Task) asRegister(part *spec.Part, model *paths.Problem) bool {
-	if !t.Eager {
-		return false
-	}
-	in, out, _ := model.Intervals()
-	stop := t.Budget.Stopped
-	f := infer(t.Rules.View, t.Machine, in, out, stop)
-	if f == nil {
-		return false
-	}
-	never := f.hopeless()
-	switch {
-	case never && t.Mute: // a search would only find out where to look
-		if !f.prove(stop) {
-			return false
-		}
-		part.Engine, part.Kind, part.States, part.Proof = "search", spec.Violation, 1, &spec.Proof{Kind: spec.ProofExhausted}
-		return true
-	case !never && len(t.Rules.Soft) == 0 && t.ahead(part, f, model):
-		return true
-	}
-	f.size = spec.BytesOf(t.Machine)
-	view := *t.Rules.View
-	view.Read, view.Idle = f.reads()
-	g := order.NewIntervalGraph(t.Rules.Hard, view.Info, view.Call, in, out)
-	p := Problem{View: &view, Graph: g, Soft: t.Rules.Soft, Machine: f, Eager: true}
-	res := Search(p, t.Budget)
-	if res.Kind == spec.Violation && !f.prove(stop) || res.Kind == spec.Consistent && model.Check(res.Witness, model.Steps) != nil {
-		return false
-	}
-	t.searched(part, p, res)
-	return true
-}
-
 // hopeless reports whether nothing that an answered operation may find is legal.
 func (f *inferred) hopeless() bool {
 	for x, r := range f.role {
@@ -377,17 +339,6 @@ func (f *inferred) hopeless() bool {
 		}
 	}
 	return false
-}
-
-// ahead decides the part where an order is found nearly without going back.
-func (t Task) ahead(part *spec.Part, f *inferred, model *paths.Problem) bool {
-	g := newGreedy(f, t.Budget.Stopped)
-	line := g.run()
-	if line == nil || t.Budget.States > 0 && g.changes > t.Budget.States || model.Check(line, model.Steps) != nil {
-		return false
-	}
-	part.Engine, part.Kind, part.States, part.Witness = "search", spec.Consistent, g.changes, line
-	return true
 }
 
 // step is what an operation of this role does, which has no answer if lost.

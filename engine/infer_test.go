@@ -2,15 +2,17 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"pinyon/bench/effort"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
-	"pinyon/engine/paths"
+	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 )
 
@@ -101,6 +103,7 @@ func TestInferredRegisterEqualsSearch(t *testing.T) {
 		{"odd", odd, []string{"write", "write", "read", "cas"}, [2]float64{.1, .8}},
 		{"counter", plainly, []string{"add", "read", "write"}, [2]float64{.3, .9}},
 	}
+	rows := slices.DeleteFunc(slices.Clone(Deciders), func(r row) bool { return r.Name != "greedy" && r.Name != "inferred-register" })
 	for _, c := range cases {
 		rng := rand.New(rand.NewPCG(11, uint64(len(c.kinds))))
 		m := spec.Model[int, deed, int]{Name: c.name, Init: func() int { return 0 }, Step: func(s int, in deed, _ *int) (int, bool) { return c.step(s, in) }}
@@ -115,9 +118,12 @@ func TestInferredRegisterEqualsSearch(t *testing.T) {
 			r.Hard = order.RealTime(s.View, order.Span{})
 			g := order.NewGraph(s.View.N, r.Hard, s.View.Info, s.View.Call, nil)
 			want := Search(Problem{View: s.View, Graph: g, Machine: s.Machine(context.Background(), s.View, true)}, budget.Budget{})
-			var got spec.Part
 			task := Task{Rules: r, Machine: s.Machine(context.Background(), s.View, rng.IntN(2) == 0), Eager: true, Focus: -1, Mute: rng.IntN(2) == 0}
-			if !task.asRegister(&got, &paths.Problem{Rules: r, Machine: task.Machine}) {
+			got, err := plan.Run(rows, plan.Auto, newJob(task), budget.Budget{})
+			if err != nil && !errors.Is(err, plan.ErrEngine) {
+				t.Fatal(err)
+			}
+			if got.Kind == spec.Unknown {
 				refused++
 				continue
 			}

@@ -1,27 +1,29 @@
 package engine
 
+// Stores that promise less than linearizability often deliver it. A linearization that
+// obeys real time is easier to find than any other, and to merge with those of other keys.
+
 import (
 	"pinyon/engine/order"
 	"pinyon/engine/paths"
+	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 )
 
-// DecidePreferringRealTime is Decide, but first looks briefly for a linearization
-// that also obeys real time. Stores that promise less often deliver that much, it
-// is easier to find, and Interleave can merge it with those of other keys.
-func DecidePreferringRealTime(t Task) (spec.Part, error) {
-	strict, rules := t, *t.Rules
+// briefly is the number of states that an easy history takes.
+func (j *job) briefly() int64 { return int64(2*j.Rules.View.N + 100) }
+
+// inRealTime decides a stronger level: the same, with real time added.
+func (j *job) inRealTime() (plan.Outcome, error) {
+	strict, rules := j.Task, *j.Rules
 	rules.Hard = append(order.RealTime(rules.View, order.Span{}), rules.Hard...)
-	strict.Rules, strict.Mute = &rules, true
-	strict.Budget = t.Budget.Share(int64(2*rules.View.N + 100))
-	if part, err := Decide(strict); err == nil && part.Kind == spec.Consistent {
-		return part, nil
-	}
-	return Decide(t)
+	strict.Rules, strict.Mute, strict.PreferRealTime, strict.Acyclic, strict.Guess, strict.Window = &rules, true, false, false, nil, nil
+	o, _ := Run(strict) // a cycle with real time is no fault of the history
+	return o, nil
 }
 
-// Interleave merges the linearizations of all keys by time. It returns nil if the
-// result does not obey the rules.
+// Interleave merges the linearizations of all keys by time. Each key keeps its order, so
+// the result is legal, but it may not obey the rules.
 func Interleave(r *order.Rules, keys []spec.Part) []int32 {
 	lines := make([][]int32, len(keys))
 	for i := range keys {

@@ -478,15 +478,6 @@ func (s *search) pack() []byte {
 	return k
 }
 
-// Within returns what decide finds about so many operations, or an unknown part
-// if the budget interrupts it (see budget.Budget.Run).
-func Within(b budget.Budget, ops int, decide func() (spec.Part, error)) (part spec.Part, err error) {
-	if ranOut := b.Run(func() { part, err = decide() }); ranOut != "" {
-		return spec.Part{Kind: spec.Unknown, Ops: ops, Budget: ranOut}, nil
-	}
-	return part, err
-}
-
 // over returns the budget that ran out, or "".
 func (s *search) over() string {
 	n := s.memo.seen

@@ -1,66 +1,98 @@
 package engine
 
+// A solver decides one object from what its model says about the operations, such as
+// which write a result names. Unlike a fast path, it may search.
+
 import (
 	"slices"
 
+	"pinyon/engine/internal/revisions"
+	"pinyon/engine/internal/sums"
 	"pinyon/engine/order"
-	"pinyon/engine/paths"
+	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/engine/txn"
 )
 
-// A solver decides one object from what its model says about the operations,
-// such as which write a result names. Unlike a fast path, it may search.
-//
-// g is the hard order, which has no cycle; g returns nil once the budget is stopped.
-// The result names the solver in Engine, or leaves it empty if the model has no
-// such description. It sets Kind and States, and with them Witness, Proof, or for
-// Unknown the Reason. The witness is checked here.
-type solver func(t Task, g func() *order.Graph) spec.Part
-
-// solvers are tried in order, after the fast paths and before the search.
-var solvers = []solver{byRevisions, byCells}
-
-// bySolver reports whether a solver decided the part; otherwise part.Tried says
-// what was tried.
-func (t Task) bySolver(part *spec.Part, p *paths.Problem) bool {
-	if keys := t.Rules.View.Key; t.NoPaths || slices.Min(keys) != slices.Max(keys) {
-		return false
-	}
-	for _, solve := range solvers {
-		found := solve(t, p.Graph)
-		if found.Engine == "" {
-			continue
-		}
-		if found.Kind == spec.Consistent && p.Check(found.Witness, p.Steps) != nil && !t.Budget.Stopped() {
-			found.Kind, found.Reason = spec.Unknown, "the order that it found does not hold"
-		}
-		if t.Budget.Stopped() {
-			return false
-		}
-		if found.Kind == spec.Unknown {
-			if part.Tried != "" {
-				part.Tried += "; "
-			}
-			part.Tried += found.Engine + ": " + found.Reason
-			continue
-		}
-		part.Engine, part.Kind, part.States = found.Engine, found.Kind, found.States
-		part.Witness, part.Proof = found.Witness, found.Proof
-		if found.Kind == spec.Violation && found.Proof.Words == "" && narrow(p.Graph()) {
-			t.explain(part, -1, func() *spec.Explanation { return t.retell() })
-		}
-		return true
-	}
-	return false
+// hasRevisions is false without a pending update: the revisions then leave the search
+// no choice.
+func (j *job) hasRevisions() bool {
+	v := j.Rules.View
+	return spec.RevisionsOf(j.Machine, v.Key[0]) != nil && j.oneKey() &&
+		slices.ContainsFunc(v.Positions(), func(x int32) bool { return v.Info[x] && (v.Idle == nil || !v.Idle[x]) })
 }
+
+func (j *job) byRevisions() (plan.Outcome, error) {
+	part := revisions.Decide(revisions.Problem{Rules: j.Rules, Machine: j.Machine, Graph: j.graph, Budget: j.Budget})
+	o := j.solved(part, part.Kind == spec.Violation && part.Proof.Finding == nil)
+	o.Later.Costly = true
+	return o, nil
+}
+
+func (j *job) hasTransactions() bool { return j.uses() != nil && !j.uses().Numbers }
+func (j *job) hasSums() bool         { return j.uses() != nil && j.uses().Numbers }
+
+// uses returns the steps on cells, or nil if no solver is to see them.
+func (j *job) uses() *spec.CellUses {
+	return j.cells.get(func() *spec.CellUses {
+		if !j.oneKey() || j.plainRegister() {
+			return nil
+		}
+		return spec.CellsOf(j.Machine)
+	})
+}
+
+// plainRegister reports whether the object is one register whose updates all write
+// known values. The search has better rules for that.
+func (t Task) plainRegister() bool {
+	v := t.Rules.View
+	tokens, ok := t.Machine.(spec.Tokens)
+	return ok && v.Read != nil && v.Idle != nil && !slices.ContainsFunc(v.Positions(), func(x int32) bool {
+		return !v.Read[x] && !v.Idle[x] && tokens.Write(x) < 0
+	})
+}
+
+func (j *job) byTransactions() (plan.Outcome, error) {
+	return j.byCells(func(r *order.Rules) spec.Part {
+		return txn.Problem{Uses: j.uses(), Strength: txn.Serializable, Rules: r, Budget: j.Budget}.Decide(!j.Mute)
+	}), nil
+}
+
+func (j *job) bySums() (plan.Outcome, error) {
+	return j.byCells(func(r *order.Rules) spec.Part { return sums.Decide(j.uses(), r, j.Budget) }), nil
+}
+
+// byCells runs a solver that takes hard order as clocks and explicit edges.
+func (j *job) byCells(solve func(r *order.Rules) spec.Part) plan.Outcome {
+	hard, ok := j.graph().Sparse()
+	if !ok {
+		return plan.CannotTell("a pending operation precedes another")
+	}
+	part := solve(&order.Rules{View: j.Rules.View, Hard: hard})
+	if part.Kind == spec.Unknown && part.Reason == "" {
+		part.Budget = j.Budget.Why(part.States)
+	}
+	return j.solved(part, part.Kind == spec.Violation)
+}
+
+// solved turns what a solver found into an outcome. With retell, a search explains the
+// violation in its place, if it has a chance to.
+func (j *job) solved(part spec.Part, retell bool) plan.Outcome {
+	o := plan.Outcome{Part: part, Confirm: j.confirmOnce}
+	if o.Placed = 0; retell && narrow(j.graph()) {
+		o.Proof.Words, o.Proof.Arithmetic, o.Later.Explain = "", false, j.Task.retell
+	}
+	return o
+}
+
+// confirmOnce is Confirm for one key whose steps nobody has taken yet. It leaves no
+// states behind if the machine can avoid that.
+func (j *job) confirmOnce(witness []int32) error { return j.fast.Check(witness, j.fast.Steps) }
 
 // narrow reports whether so few operations can be open at once that a short search
 // has a chance to retell a violation.
 func narrow(g *order.Graph) bool {
 	const most = 12
-	if g == nil {
-		return false
-	}
 	open := len(g.Chains)
 	for _, pending := range g.Optional {
 		if pending {

@@ -13,7 +13,7 @@ func celled(name, file, from, to, test string) mutation {
 // cellRules are those of the solvers for transactions and sums, and of their explanations.
 var cellRules = []mutation{
 	celled("The order that a solver finds is replayed on the model.", "engine/solvers.go",
-		`found.Witness, p.Steps)`, `found.Witness)`, "TestCellsOfOwnModel"),
+		`Check(witness, j.fast.Steps)`, `Check(witness)`, "TestCellsOfOwnModel"),
 	celled("A transaction reads its own write.", "engine/txn/history.go",
 		`w.Value != s.Value`, `false`, "TestCellsAgainstReference/multi-register"),
 	celled("Two reads of one transaction agree.", "engine/txn/history.go",

@@ -18,6 +18,12 @@ func by(pkg, test, name, file, from, to string) mutation {
 	return mutation{Name: name, File: file, Old: from, New: to, Package: "./" + pkg, Test: test}
 }
 
+// in is m in another file.
+func in(file string, m mutation) mutation {
+	m.File = file
+	return m
+}
+
 const (
 	searchGo = "engine/search.go"
 	pinsGo   = "engine/pins.go"
@@ -101,8 +107,8 @@ var searchRules = []mutation{
 		`!p.exact[object] || !p.silent[object] {`, `!p.exact[object] {`),
 	by("engine", "TestPinsEqualTwin", "An operation that overwrites a value has seen it itself.", pinsGo,
 		`if p.demand[x] == held {`, `if false {`),
-	squeezed("A part without an answer is vacuous.", "engine/decide.go", `if !answered {`, `if false {`),
-	by("engine", "TestMalformedCircle", "A circle of session and real time is an error.", "engine/decide.go", `	if plain {`, `	if false {`),
+	squeezed("A part without an answer is vacuous.", "engine/decide.go", `if !slices.Contains(v.Info, false) {`, `if false {`),
+	by("engine", "TestMalformedCircle", "A cycle of session and real time is an error.", "engine/contradiction.go", `p; plain {`, `p; plain && false {`),
 }
 
 func init() { add(searchRules) }

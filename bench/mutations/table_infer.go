@@ -4,8 +4,8 @@ const inferGo = "engine/infer.go"
 
 // inferRules are what a search may infer of a model that tells nothing.
 var inferRules = []mutation{
-	guess("What a guessed register forbids is proved before it is believed.", `res.Kind == spec.Violation && !f.prove(stop)`, `false`),
-	guess("That an operation may find nothing legal is proved before it is believed.", `		if !f.prove(stop) {`, `		if false {`),
+	in("engine/inferred.go", guess("What a guessed register forbids is proved before it is believed.", `&& !f.prove(j.Budget.Stopped)`, `&& f.hopeless() && j.Mute && !f.prove(j.Budget.Stopped)`)),
+	in("engine/inferred.go", guess("That an operation may find nothing legal is proved before it is believed.", `&& !f.prove(j.Budget.Stopped)`, `&& !(f.hopeless() && j.Mute) && !f.prove(j.Budget.Stopped)`)),
 	guess("An operation may find what was left by updates that were invoked before it returned.",
 		`algo.CountLess(f.ins, f.called, f.out[x]+1)`, `algo.CountLess(f.ins, f.called, f.in[x]+1)`),
 	guess("An operation may find what an unanswered update left.",
@@ -67,7 +67,7 @@ var returnRules = []mutation{
 		`part.Proof = core
 `, `_ = core
 `),
-	by("consistency", "TestLongExplanation", "The order of an explanation has states for each operation.", "engine/decide.go",
+	by("consistency", "TestLongExplanation", "The order of an explanation has states for each operation.", "engine/searched.go",
 		`+ 1_000 + min(2*int64(p.View.N), farthest)`, `+ 1_000`),
 	by("consistency", "TestFirstBadReturnIsTheFirst", "A cut knows no answer that came after it.", explainGo,
 		`append(lost, k.place[i] >= int32(returned))`, `append(lost, k.view.Info[i])`),

@@ -60,7 +60,7 @@ var laggingRules = []mutation{
 	lagging("The window of a log counts writes of all keys.", windowGo, `version{next, w.length + 1}), w.length+1)`, `version{next, int32(len(list))}), int32(len(list)))`),
 	lagging("The window of a log has k prefixes.", windowGo, `list[1].since-1 < length-w.k+1`, `list[1].since-1 < length-w.k`),
 	lagging("A version that left the window is gone.", windowGo, `	for len(list) > 1 && list[1]`, `	for false && list[1]`),
-	lagging("Where entries are counted over all keys, orders of keys do not merge.", partsGo, `if !merge || c.level.spans ||`, `if !merge ||`),
+	lagging("Where entries are counted over all keys, orders of keys do not merge.", togetherGo, `c.passed != nil && !c.level.spans`, `c.passed != nil`),
 
 	classed("Real time does not bind what is untimed.", perOpGo, `return !list[i].Untimed }`, `return true }`),
 	classed("Session order does not bind what is sessionless.", perOpGo, `return !list[i].Sessionless }`, `return true }`),

@@ -1,10 +1,10 @@
 package main
 
 const (
-	ordersGo = "consistency/orders.go"
-	splitGo  = "consistency/split.go"
-	partsGo  = "consistency/parts.go"
-	levelsGo = "consistency/levels.go"
+	ordersGo   = "consistency/orders.go"
+	splitGo    = "consistency/split.go"
+	togetherGo = "consistency/together.go"
+	levelsGo   = "consistency/levels.go"
 )
 
 // levelRules are the definitions of the levels and what may be decided key by
@@ -44,7 +44,7 @@ var levelRules = []mutation{
 	by("consistency", "TestBoundInTimeNeedsTimes", "A bound in time refuses a history without times.", "consistency/check.go",
 		`case s.View.Untimed:`, `case false:`),
 	by("consistency", "TestOneKeyMayOnlyConvict", "One key alone may only convict at a level that is not local.", "consistency/check.go",
-		`	c.onlyConvicts(verdict)
+		`	c.onlyConvicts(v)
 `, ``),
 	by("consistency", "TestNoLevelIsNoPass", "A level without a name or an order is refused.", "consistency/check.go",
 		`if level.Name == "" || level.Order == nil && level.views == nil && level.all == nil {`, `if false {`),
@@ -55,15 +55,12 @@ var levelRules = []mutation{
 	by("consistency", "TestOnlyLocalLevelsAreSplit", "Regular-sequential is not local.", levelsGo, `SOSP 2021 (not checked against the text)",`, `SOSP 2021 (not checked against the text)", local: true,`),
 
 	by("docs", "TestReasons", "Sessions that go beyond real time forbid splitting by key.", splitGo, `!s.PerKey && !c.sessionInRealTime(s)`, `!s.PerKey && false`),
-	twin("A key that is vacuous alone convicts nobody.", partsGo, `		if parts[i].Kind == spec.Violation {
-			p := parts[i]`, `		if parts[i].Kind != spec.Consistent {
-			p := parts[i]`),
-	twin("The orders of the keys are merged under all hard order.", partsGo,
-		`append(append([]order.Source(nil), rules.Hard...), order.Source{Relation: edges, Name: "merge"})`, `append(append([]order.Source(nil), rules.Hard[:0]...), order.Source{Relation: edges, Name: "merge"})`),
-	twin("The merged order keeps the orders of the keys.", partsGo, `pairs = append(pairs, [2]int32{at[p.Witness[i-1]], at[x]})`, `_, _ = i, x`),
-	by("consistency", "TestUnknownKeyIsNoPass", "Orders are merged only when every key has one.", partsGo, `if !merge || c.level.spans || c.answered() == 0 {`, `if c.level.spans || c.answered() == 0 {`),
-	by("consistency", "TestKeysOverTheirShareOfMemory", "A key over its share of the memory is decided again with all of it.", partsGo,
-		`if workers > 1 && parts[i].Budget == "memory" && i < q.stopAt {`, `if false {`),
+	twin("A key that is vacuous alone convicts nobody.", togetherGo, `return p.Kind == spec.Violation })]`, `return p.Kind != spec.Consistent })]`),
+	twin("The orders of the keys are merged under all hard order.", togetherGo, `slices.Clip(rules.Hard)`, `slices.Clip(rules.Hard[:0])`),
+	twin("The merged order keeps the orders of the keys.", togetherGo, `pairs = append(pairs, [2]int32{at[p.Witness[i-1]], at[p.Witness[i]]})`, `_ = at`),
+	by("consistency", "TestUnknownKeyIsNoPass", "Orders are merged only when every key has one.", togetherGo, `case spec.Consistent:`, `case spec.Consistent, spec.Unknown:`),
+	by("consistency", "TestKeysOverTheirShareOfMemory", "A key over its share of the memory is decided again with all of it.", "consistency/keys.go",
+		`if workers > 1 && parts[i].Budget == budget.Memory {`, `if false {`),
 	by("engine/spec", "TestWorse", "A violation outranks what is unknown.", "engine/spec/verdict.go", `Violation: 3, Unknown: 2`, `Violation: 2, Unknown: 3`),
 	by("engine/spec", "TestWorse", "What is unknown outranks a pass.", "engine/spec/verdict.go", `Consistent: 1, Violation: 3, Unknown: 2`, `Consistent: 2, Violation: 3, Unknown: 1`),
 	by("engine/spec", "TestWorse", "A pass outranks what is vacuous.", "engine/spec/verdict.go", `Vacuous: 0}`, `Vacuous: 2}`),

@@ -45,8 +45,7 @@ var registerRules = []mutation{
 	pruned("What an operation that is taken back could have read is free again.", searchGo, `			s.inst.move(last.op, 1)
 `, ``),
 
-	registered("The order that is tried first is checked.", registerGo, `if a := p.acceptRegister(r, line); a.Kind == spec.Consistent {`,
-		`if a := (Answer{Kind: spec.Consistent, Witness: line}); line != nil {`),
+	registered("The order that is tried first is checked.", "engine/fastpath.go", `return j.fast.Check(line, a.Replays...)`, `return nil`),
 	outright("Blocks follow each other by their first return or their last call.", `z.first[v] = min(z.last[v], z.first[v])`, `_ = v`),
 	outright("Of two blocks at one time the one whose operations all overlap comes first.", `cmp.Compare(z.last[a], z.last[b])`, `cmp.Compare(z.last[b], z.last[a])`),
 	{Name: "What was noted of all operations is not what is asked of some.", File: "engine/spec/tokens.go", Old: `k.view == k.whole && k.numbers.count == 0`, New: `k.numbers.count == 0`, Package: "./engine/spec", Test: "TestDecodedOnDemand"},
@@ -55,7 +54,7 @@ var registerRules = []mutation{
 	by("engine/spec", "TestOnePassKeepsNoOperations", "A few looks after a replay do not decode all operations.", "engine/spec/operations.go", `+e.whole.N/8`, ``),
 
 	registered("A long write may be read although later writes of its value were overwritten.", sourcesGo, `out = max(out, c.Out[x])`, `out = c.Out[x]`),
-	by("engine", "TestExplanationNamesTheHopelessRead", "A read that nothing can explain is the one to look at.", "engine/decide.go", `focus = res.Hopeless`, `focus = -1`),
+	by("engine", "TestExplanationNamesTheHopelessRead", "A read that nothing can explain is the one to look at.", "engine/searched.go", `focus = res.Hopeless`, `focus = -1`),
 	registered("Two cas of one write exclude each other.", blocksGo, `		case next[w+1] >= 0:
 			return nil, readers, []int32{next[w+1], x}
 `, ``),

@@ -26,7 +26,7 @@ var streamRules = []mutation{
 	scanned("TestWatchReference", "Scan: a watch resumes at the requested revision.", "watch", `if n == 0 && x.from != 0 {`, `if false {`),
 	scanned("TestWatchReference", "Scan: a bookmark covers its own revision.", "watch", `all[k].offset <= s.to`, `all[k].offset < s.to`),
 	scanned("TestWatchReference", "Scan: a write without a revision owes an event.", "watch", ` && w.checkUnseen(s)`, ``),
-	scanned("TestWatchWithDeletes", "Scan: deleting an absent key owes no event.", "watch_changes", `last.value == tombstone && last.offset < m.offset`, `false`),
+	scanned("TestWatchWithDeletes", "Scan: deleting an absent key owes no event.", "watch_changes", `last.value == tombstone && last.offset < m.offset`, `false && last.offset < m.offset`),
 	scanned("TestPlantedScans", "Scan: a lease may delete a watched key.", "ledger", ` || value == tombstone && l.mayExpire(l.witness(at).op)`, ``),
 	scanned("TestPlantedScans", "Scan: a watch from a resourceVersion starts after it.", "watch_decode", `x.from++`, `x.from += 0`),
 	scanned("TestMonotonicReference", "Scan: snowflake ids grow only per client.", "monotonic", `if perClient {`, `if false {`),

@@ -29,6 +29,7 @@ func (t *text) details() {
 		rows[i] = &v.Parts[i]
 	}
 	t.table(rows)
+	t.plan()
 	t.line("  elapsed %s", v.Elapsed.Round(time.Millisecond))
 }
 
@@ -60,9 +61,6 @@ func (t *text) table(rows []*spec.Part) {
 		s := fmt.Sprintf("  %-*s  %*s  %s  %*s", key, t.key(p), ops, counted(p.Ops, "op", "ops"), word,
 			states, counted(p.States, "state", "states"))
 		s += fmt.Sprintf("  %s by %s", p.Elapsed.Round(time.Millisecond), cmp.Or(p.Engine, "nothing"))
-		if p.Tried != "" {
-			s += " (not by " + printable(p.Tried) + ")"
-		}
 		if p.Reason != "" {
 			s += "  " + printable(p.Reason)
 		}

@@ -104,6 +104,13 @@ func obeyed(hard []Source, line []int32) bool {
 	return true
 }
 
+// ByReturn lists the completed operations by their return.
+func ByReturn(v *history.View) []int32 {
+	returns := slices.DeleteFunc(slices.Clone(v.Positions()), func(x int32) bool { return v.Info[x] })
+	SortBy(returns, v.Ret)
+	return returns
+}
+
 // Places are the places of n operations in a line; -1: it does not hold them.
 func Places(line []int32, n int) []int32 {
 	place := slices.Repeat([]int32{-1}, n)

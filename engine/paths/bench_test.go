@@ -151,7 +151,7 @@ func BenchmarkPaths(b *testing.B) {
 				before := usage.CPU()
 				for b.Loop() {
 					p := &paths.Problem{Rules: rules(s), Machine: s.Machine(context.Background(), s.View, false)}
-					a, by := paths.Try(p, all)
+					a, by := ask(p, all)
 					if a.Kind != want || by != name {
 						b.Fatalf("%v by %q: %s", a.Kind, by, a.Reason)
 					}

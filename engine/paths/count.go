@@ -39,6 +39,9 @@ import (
 // saw the sum can be one only, and is a read of that and of one less, too.
 type countPath struct{}
 
+// Counter is the path for counters.
+var Counter Path = countPath{}
+
 // Name implements Path.
 func (countPath) Name() string { return "counter" }
 

@@ -27,7 +27,7 @@ var structures = []string{"queue", "stack", "priority-queue", "log"}
 func decide(t testing.TB, s *spec.Subject, noPaths bool, limits budget.Budget) spec.Part {
 	t.Helper()
 	part, err := engine.Decide(engine.Task{Rules: rules(s), Machine: s.Machine(context.Background(), s.View, false),
-		Eager: true, Focus: -1, Mute: true, NoPaths: noPaths, Budget: limits})
+		Eager: true, Focus: -1, Mute: true, Engine: engineFor(noPaths), Budget: limits})
 	if err != nil {
 		t.Fatal(err)
 	}

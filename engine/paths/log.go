@@ -26,6 +26,9 @@ import (
 // positions that must be filled.
 type logPath struct{}
 
+// Log is the path for logs under one interval order.
+var Log Path = logPath{}
+
 // Name implements Path.
 func (logPath) Name() string { return "log" }
 

@@ -25,6 +25,9 @@ import (
 // fill what must be filled.
 type orderedLogPath struct{}
 
+// OrderedLog is the path for logs under any hard order.
+var OrderedLog Path = orderedLogPath{}
+
 // Name implements Path.
 func (orderedLogPath) Name() string { return "log" }
 

@@ -62,7 +62,7 @@ func TestLogUnderAnyOrderEqualsSearch(t *testing.T) {
 		hard := hinted(r, s)
 		decide := func(noPaths bool) (spec.Part, error) {
 			return engine.Decide(engine.Task{Rules: hard, Machine: s.Machine(context.Background(), s.View, false),
-				Eager: true, Focus: -1, Mute: true, NoPaths: noPaths})
+				Eager: true, Focus: -1, Mute: true, Engine: engineFor(noPaths)})
 		}
 		want, err := decide(true)
 		got, errPath := decide(false)
@@ -112,7 +112,7 @@ func TestSeenWithoutAnswerBoundsWhatPrecedes(t *testing.T) {
 		hard.AddHard("edges", e)
 		for _, noPaths := range []bool{false, true} {
 			part, err := engine.Decide(engine.Task{Rules: hard, Machine: s.Machine(context.Background(), s.View, false),
-				Eager: true, Focus: -1, Mute: true, NoPaths: noPaths})
+				Eager: true, Focus: -1, Mute: true, Engine: engineFor(noPaths)})
 			if err != nil || part.Kind != want || (part.Engine == "log") == noPaths {
 				t.Errorf("operation %d first: %v by %s (tried %q), %v; want %v", before, part.Kind, part.Engine, part.Tried, err, want)
 			}

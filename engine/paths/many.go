@@ -42,6 +42,9 @@ import (
 // writes of a key whose order is open are put in one order and then the other.
 type manyPath struct{}
 
+// ManyKeys is the path for registers of several keys.
+var ManyKeys Path = manyPath{}
+
 // Name implements Path.
 func (manyPath) Name() string { return "many-keys" }
 
@@ -98,7 +101,7 @@ func (manyPath) Decide(p *Problem) Answer {
 	return k.accept(order)
 }
 
-// accept puts back what was set aside, and checks the line.
+// accept puts back what was set aside.
 func (k *keyed) accept(line []int32) Answer {
 	line, why := k.aside.putBack(line, &k.hard, k.v.Key, k.write, func(key int32) int32 { return k.initial[key] })
 	if why != "" {

@@ -156,7 +156,7 @@ func (c *manyTally) compare(t *testing.T, s *spec.Subject, level string, rules *
 	t.Helper()
 	decide := func(noPaths bool) spec.Part {
 		part, err := engine.Decide(engine.Task{Rules: rules, Machine: s.Machine(context.Background(), s.View, false),
-			Eager: true, Focus: -1, Mute: true, NoPaths: noPaths, Budget: limits})
+			Eager: true, Focus: -1, Mute: true, Engine: engineFor(noPaths), Budget: limits})
 		if err != nil {
 			t.Fatal(err)
 		}

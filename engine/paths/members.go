@@ -42,6 +42,9 @@ import (
 // So where nothing can come next, there is no order.
 type membersPath struct{}
 
+// Members is the path for sets and flags.
+var Members Path = membersPath{}
+
 // Name implements Path.
 func (membersPath) Name() string { return "members" }
 

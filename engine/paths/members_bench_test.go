@@ -172,7 +172,7 @@ func BenchmarkEffects(b *testing.B) {
 				before := usage.CPU()
 				for b.Loop() {
 					p := &paths.Problem{Rules: rules(s), Machine: s.Machine(context.Background(), s.View, false)}
-					a, by := paths.Try(p, all)
+					a, by := ask(p, all)
 					if spoiled != (a.Kind == spec.Violation) || by != c.path {
 						b.Fatalf("%v by %q: %s", a.Kind, by, a.Reason)
 					}

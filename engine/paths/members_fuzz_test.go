@@ -277,7 +277,7 @@ func (c *tally) effects(t *testing.T, path string, s *spec.Subject, level string
 	t.Helper()
 	decide := func(noPaths bool) spec.Part {
 		part, err := engine.Decide(engine.Task{Rules: rules, Machine: s.Machine(context.Background(), s.View, false),
-			Eager: true, Focus: -1, Mute: true, NoPaths: noPaths})
+			Eager: true, Focus: -1, Mute: true, Engine: engineFor(noPaths)})
 		if err != nil {
 			t.Fatal(err)
 		}

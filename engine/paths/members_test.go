@@ -94,7 +94,7 @@ func TestEffectsKnowOnlyPlainValidity(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if a, name := paths.Try(&paths.Problem{Rules: rules(s), Machine: m}, all); a.Kind != spec.Unknown || name != "" || a.Reason != "" {
+		if a, name := ask(&paths.Problem{Rules: rules(s), Machine: m}, all); a.Kind != spec.Unknown || name != "" || a.Reason != "" {
 			t.Errorf("%v by %q: %q", a.Kind, name, a.Reason)
 		}
 	}

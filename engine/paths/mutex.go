@@ -32,6 +32,9 @@ import (
 // block that is never given back comes last.
 type mutexPath struct{}
 
+// Mutex is the path for locks with owners.
+var Mutex Path = mutexPath{}
+
 // Name implements Path.
 func (mutexPath) Name() string { return "mutex" }
 

@@ -11,7 +11,24 @@ import (
 	"slices"
 
 	"pinyon/engine/order"
+	"pinyon/engine/spec"
 )
+
+// Zones proposes that order.
+var Zones Path = zonesPath{}
+
+type zonesPath struct{ registerPath }
+
+// Decide implements Path.
+func (zonesPath) Decide(p *Problem) Answer {
+	r := p.asRegister()
+	if line := r.outright(); line != nil {
+		if a := p.acceptRegister(r, line); a.Kind == spec.Consistent {
+			return a
+		}
+	}
+	return cannotTell("")
+}
 
 // outright is an order of all operations that must stand in one, where each value was
 // written once and no operation both finds a value and leaves another: a write and the

@@ -1,6 +1,6 @@
 // Package paths decides, in polynomial time, histories that a search may take
 // forever on. A path knows one kind of object and answers with evidence that
-// is checked before it leaves this package, or leaves the history to the
+// the plan checks (package plan), or leaves the history to the
 // search.
 //
 // The containers (queue, stack, priority queue) follow Bouajjani, Emmi, Enea,
@@ -15,8 +15,8 @@
 //  1. Hard order is one interval order (order.Intervals): every operation takes
 //     effect at a slot from in to out, ends included, and operations at one slot
 //     in any order. All comparisons are of slots; nothing looks at times.
-//  2. Consistent comes with an order of all required operations that was checked
-//     against the hard order and replayed on a plain container and, up to
+//  2. Consistent comes with an order of all required operations. The plan checks it
+//     against the hard order, and replays it on a plain container and, up to
 //     maxReplay operations, on the model.
 //  3. A violation names operations that are impossible by themselves. The
 //     caller checks that, too, where they are few.
@@ -25,7 +25,6 @@ package paths
 
 import (
 	"slices"
-	"strings"
 
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
@@ -57,6 +56,7 @@ type Problem struct {
 	line     []int32
 	thinned  int8 // 1: thin is known, -1: there is none
 	thin     []order.Source
+	register *register
 	accesses *spec.Accesses
 	locks    *spec.Locks
 	members  *spec.Memberships
@@ -67,12 +67,12 @@ type Problem struct {
 type Answer struct {
 	Kind    spec.Kind // Consistent, Violation, or Unknown: it cannot tell
 	Witness []int32   // Consistent
+	Replays []Replay  // Consistent: what the witness must be legal in; see Problem.Check
 	Core    []int32   // Violation: operations that are impossible by themselves, ascending
 	// Words say what is wrong with the core where it is too large, or not closed
 	// enough, to be looked at alone.
 	Words  string
 	Reason string // Unknown: why
-	Broken bool   // Unknown: its evidence did not hold, which is a mistake of the path
 }
 
 // Common reasons why a path does not apply.
@@ -82,49 +82,12 @@ const (
 	reasonOther = "an operation is not supported by this fast path"
 )
 
-// Stale is the path for stale registers. It runs after a short search.
-var Stale Path = stalePath{}
-
-// All are the paths that come before any search, in the order in which they are
-// tried.
-var All = []Path{
-	&container{name: "queue", discipline: spec.FIFO, solve: solveQueue},
-	&container{name: "stack", discipline: spec.LIFO, solve: solveStack},
-	&container{name: "priority-queue", discipline: spec.ByPriority, solve: solvePriority},
-	logPath{},
-	orderedLogPath{},
-	registerPath{},
-	mutexPath{},
-	membersPath{},
-	countPath{},
-	manyPath{},
-}
-
-// Try asks some paths in turn. Where none decides, the answer is Unknown and
-// its Reason tells what was tried; it is empty when no path knows the object.
-func Try(p *Problem, list []Path) (a Answer, name string) {
-	var reasons []string
-	broken := false
-	for _, path := range list {
-		ok, reason := path.Applies(p)
-		if ok {
-			if a = path.Decide(p); a.Kind != spec.Unknown {
-				if broken { // a mistake of one path is not hidden by another
-					a.Reason = strings.Join(reasons, "; ")
-				}
-				return a, path.Name()
-			}
-			reason, broken = a.Reason, broken || a.Broken
-		}
-		if reason != "" {
-			reasons = append(reasons, path.Name()+": "+reason)
-		}
-		if ok && p.stopped() {
-			break
-		}
-	}
-	return Answer{Kind: spec.Unknown, Reason: strings.Join(reasons, "; "), Broken: broken}, ""
-}
+// The paths for containers. The others stand in their own files.
+var (
+	Queue         Path = &container{name: "queue", discipline: spec.FIFO, solve: solveQueue}
+	Stack         Path = &container{name: "stack", discipline: spec.LIFO, solve: solveStack}
+	PriorityQueue Path = &container{name: "priority-queue", discipline: spec.ByPriority, solve: solvePriority}
+)
 
 // Intervals is order.Intervals of the Rules, asked once.
 func (p *Problem) Intervals() (in, out []int64, ok bool) {

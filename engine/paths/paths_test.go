@@ -41,7 +41,7 @@ func queueOf(t *testing.T, m spec.Model[models.Run, models.QueueIn, history.Valu
 }
 
 func try(s *spec.Subject, r *order.Rules) (paths.Answer, string) {
-	return paths.Try(&paths.Problem{Rules: r, Machine: s.Machine(context.Background(), s.View, false)}, all)
+	return ask(&paths.Problem{Rules: r, Machine: s.Machine(context.Background(), s.View, false)}, all)
 }
 
 // TestPathsStandBack: what a path does not know it leaves alone, and says why;
@@ -82,7 +82,7 @@ func TestPathsKnowOnlyPlainValidity(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if a, name := paths.Try(&paths.Problem{Rules: rules(s), Machine: m}, all); a.Kind != spec.Unknown || name != "" || a.Reason != "" {
+	if a, name := ask(&paths.Problem{Rules: rules(s), Machine: m}, all); a.Kind != spec.Unknown || name != "" || a.Reason != "" {
 		t.Errorf("%v by %q: %q", a.Kind, name, a.Reason)
 	}
 }
@@ -234,7 +234,7 @@ func TestPathsStop(t *testing.T) {
 		ops, ties := generate(r, name, shape{ops: 20, processes: 3})
 		s := subject(name, ops, ties)
 		p := &paths.Problem{Rules: rules(s), Machine: s.Machine(context.Background(), s.View, false), Budget: stopped}
-		if a, _ := paths.Try(p, all); a.Kind != spec.Unknown || !strings.Contains(a.Reason, "stopped") {
+		if a, _ := ask(p, all); a.Kind != spec.Unknown || !strings.Contains(a.Reason, "stopped") {
 			t.Errorf("%s: %v, %q", name, a.Kind, a.Reason)
 		}
 	}

@@ -35,6 +35,9 @@ import (
 // chains, each taken as one, have an order under the hard edges between them.
 type registerPath struct{}
 
+// Register is the path for one register.
+var Register Path = registerPath{}
+
 // Name implements Path.
 func (registerPath) Name() string { return "register" }
 
@@ -124,14 +127,14 @@ type register struct {
 }
 
 // Decide implements Path.
-func (registerPath) Decide(p *Problem) Answer {
-	r := newRegister(p)
-	if line := r.outright(); line != nil {
-		if a := p.acceptRegister(r, line); a.Kind == spec.Consistent {
-			return a
-		}
+func (registerPath) Decide(p *Problem) Answer { return p.asRegister().general() }
+
+// asRegister is newRegister, made once.
+func (p *Problem) asRegister() *register {
+	if p.register == nil {
+		p.register = newRegister(p)
 	}
-	return r.general()
+	return p.register
 }
 
 // general decides any of the histories.
@@ -257,7 +260,7 @@ func (r *register) rivals(ops []int32) (more []int32) {
 	return more
 }
 
-// acceptRegister puts back what was left out of a line, and checks it.
+// acceptRegister puts back what was left out of a line.
 func (p *Problem) acceptRegister(r *register, line []int32) Answer {
 	line = p.withIdle(line, r.idle)
 	line, why := r.aside.putBack(line, &r.hard, r.v.Key, r.write, func(int32) int32 { return r.initial })

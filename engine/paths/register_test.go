@@ -203,7 +203,7 @@ func (c *tally) register(t *testing.T, s *spec.Subject, level string, rules *ord
 	t.Helper()
 	decide := func(noPaths bool) spec.Part {
 		part, err := engine.Decide(engine.Task{Rules: rules, Machine: s.Machine(context.Background(), s.View, false),
-			Eager: true, Focus: -1, Mute: true, NoPaths: noPaths, Budget: c.limits})
+			Eager: true, Focus: -1, Mute: true, Engine: engineFor(noPaths), Budget: c.limits})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -238,11 +238,11 @@ func possible(k spec.Kind) spec.Kind {
 
 // general is what the path says of histories of any kind.
 func general(s *spec.Subject, rules *order.Rules) spec.Kind {
-	a := paths.General(&paths.Problem{Rules: rules, Machine: s.Machine(context.Background(), s.View, false)})
-	if a.Broken {
-		return spec.Vacuous // equal to nothing
+	p := &paths.Problem{Rules: rules, Machine: s.Machine(context.Background(), s.View, false)}
+	if ok, _ := paths.Register.Applies(p); !ok {
+		return spec.Unknown
 	}
-	return a.Kind
+	return checked(p, paths.Register.Decide(p)).Kind
 }
 
 // TestOutright: under an interval order the order that is tried first holds exactly
@@ -256,11 +256,12 @@ func TestOutright(t *testing.T) {
 		if _, _, ok := p.Intervals(); !ok { // operations of one process at one time
 			continue
 		}
-		line, got := paths.Outright(p)
+		line := paths.Outright(p)
 		if line == nil {
 			continue
 		}
-		want, err := engine.Decide(engine.Task{Rules: p.Rules, Machine: p.Machine, Eager: true, Focus: -1, Mute: true, NoPaths: true})
+		got := checked(p, paths.Zones.Decide(p))
+		want, err := engine.Decide(engine.Task{Rules: p.Rules, Machine: p.Machine, Eager: true, Focus: -1, Mute: true, Engine: engineFor(true)})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -288,7 +289,7 @@ func TestPruningKeepsVerdicts(t *testing.T) {
 		for range *fuzzN {
 			s := registerCase(r, small(r), repeated)
 			search := func(m spec.Machine, eager bool) spec.Kind {
-				part, err := engine.Decide(engine.Task{Rules: rules(s), Machine: m, Eager: eager, Focus: -1, Mute: true, NoPaths: true})
+				part, err := engine.Decide(engine.Task{Rules: rules(s), Machine: m, Eager: eager, Focus: -1, Mute: true, Engine: engineFor(true)})
 				if err != nil {
 					t.Fatal(err)
 				}

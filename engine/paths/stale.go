@@ -49,6 +49,9 @@ import (
 // to find such an order (staleSearch); the proof is at the top of this file.
 type stalePath struct{}
 
+// Stale is the path for stale registers.
+var Stale Path = stalePath{}
+
 // Name implements Path.
 func (stalePath) Name() string { return "stale-register" }
 

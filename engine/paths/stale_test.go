@@ -155,7 +155,7 @@ func (c *tally) stale(t *testing.T, r *rand.Rand, k int, level string) {
 	t.Helper()
 	s := staleCase(r, 1+r.IntN(k+1))
 	rules := leveled(t, s, level, rand.New(zero{}))
-	a, _ := paths.Try(&paths.Problem{Rules: rules, Machine: staleMachine(t, s, k)}, []paths.Path{paths.Stale})
+	a, _ := ask(&paths.Problem{Rules: rules, Machine: staleMachine(t, s, k)}, []paths.Path{paths.Stale})
 	if _, _, ok := order.Intervals(rules); !ok {
 		c.otherOrder++
 		return
@@ -164,7 +164,7 @@ func (c *tally) stale(t *testing.T, r *rand.Rand, k int, level string) {
 	switch {
 	case err != nil:
 		t.Fatal(err)
-	case a.Broken || a.Kind != spec.Unknown && (a.Kind == spec.Consistent) != want:
+	case a.Kind == broken || a.Kind != spec.Unknown && (a.Kind == spec.Consistent) != want:
 		t.Fatalf("%s: the path says %v (%s%s %v), the twin consistent: %v\n%s", level, a.Kind, a.Reason, a.Words, a.Core, want, show(s))
 	case a.Kind == spec.Unknown:
 		c.unknown++

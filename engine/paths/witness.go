@@ -40,10 +40,13 @@ func (p *Problem) Check(line []int32, replays ...Replay) error {
 }
 
 // obeyed reports whether line is known to obey hard order. Order that leads
-// through a pending operation takes the graph.
+// through a pending operation takes the graph. So do other forms than clocks and
+// edges, unless a path has already made edges of them.
 func (p *Problem) obeyed(line []int32) bool {
-	if h, reason := p.hard(); reason == "" {
-		return h.obeyed(line)
+	if p.thinned != 0 || !slices.ContainsFunc(p.Rules.Hard, otherForm) {
+		if h, reason := p.hard(); reason == "" {
+			return h.obeyed(line)
+		}
 	}
 	g := p.graph()
 	if g == nil {
@@ -73,15 +76,9 @@ func (h *hardOrder) obeyed(line []int32) bool {
 	return !slices.ContainsFunc(h.edges, func(e *order.Edges) bool { return !e.Obeyed(place) })
 }
 
-// accept checks a line and turns it into an answer.
+// accept turns a line into an answer. The plan checks it.
 func (p *Problem) accept(line []int32, replays ...Replay) Answer {
-	if err := p.Check(line, replays...); err != nil {
-		if p.stopped() {
-			return cannotTell("it was stopped")
-		}
-		return Answer{Kind: spec.Unknown, Reason: "the order that it found does not hold: " + err.Error(), Broken: true}
-	}
-	return Answer{Kind: spec.Consistent, Witness: line}
+	return Answer{Kind: spec.Consistent, Witness: line, Replays: replays}
 }
 
 // maxReplay is the number of operations up to which acceptPlain uses the model,

@@ -55,9 +55,23 @@ type Verdict struct {
 	Unmet   []string // requirements that the run did not meet; they make a pass Vacuous, whatever its Parts
 	Elapsed time.Duration
 	// NoWrites says of a pass that writes were tried, and none was acknowledged or
-	// seen; otherwise it is "". The root package sets it. A run or a recorder treats
+	// seen; otherwise it is "". Package pipeline sets it. A run or a recorder treats
 	// it as an unmet requirement.
 	NoWrites string
+	// Plan is how the history was decided. If it was split, each Part has the rest.
+	Plan []Attempt
+}
+
+// Attempt is one run of a decider. The names of deciders may change.
+type Attempt struct {
+	Decider string
+	Depth   int // 1 more than that of the decider that called on it, which is listed before it
+	Kind    Kind
+	States  int64
+	Budget  string // unknown: what ran out, if only its share of the states
+	Reason  string // unknown: why it could not tell, or does not apply; may be ""
+
+	_ struct{}
 }
 
 // Counts are operations of the whole history.
@@ -74,7 +88,7 @@ type Part struct {
 	Kind    Kind
 	Ops     int
 	Engine  string // what decided: "search", "order", "brute", "merge", or the name of a fast path
-	Tried   string // a fast path that did not decide, and why; "" where none knows the object
+	Tried   string // the deciders that could not tell, and why; "" if none knows the object
 	States  int64  // configurations visited
 	Reason  string // why unknown or vacuous; "" otherwise
 	Partly  bool   // vacuous: the rest of the level holds, and Reason says what was not tested
@@ -82,6 +96,8 @@ type Part struct {
 	Placed  int    // unknown: most operations placed
 	Culprit string // violation of the whole that one key's operations show alone: the key
 	Skipped bool   // not checked: --fail-fast stopped before it
+
+	Plan []Attempt // of a key; see Verdict.Plan
 
 	Witness []int32 // consistent: the order found; optional operations that never happened are left out
 	// Views are the orders of the processes, at levels where each has its own;

@@ -28,29 +28,23 @@ import (
 type Problem struct {
 	Rules   *order.Rules
 	Machine spec.Machine
-	Graph   func() *order.Graph // the hard order, without a cycle; nil once stopped
+	Graph   func() *order.Graph // the hard order, without a cycle
 	Budget  budget.Budget
 }
 
-// Decide decides p. The result has no Engine if the model has no description or
-// no update is pending: the revisions then leave the general search no choice.
+// Decide decides p, whose model must describe its revisions.
 //
 // The Words of a proof have the form "name of the anomaly: what is wrong".
 func Decide(p Problem) spec.Part {
-	v := p.Rules.View
-	d := spec.RevisionsOf(p.Machine, v.Key[0])
-	if d == nil || !slices.ContainsFunc(v.Positions(), func(x int32) bool { return v.Info[x] && (v.Idle == nil || !v.Idle[x]) }) {
-		return spec.Part{}
-	}
+	d := spec.RevisionsOf(p.Machine, p.Rules.View.Key[0])
 	part := spec.Part{Kind: spec.Unknown}
 	if s, reason := compile(p, d); s == nil {
 		part.Reason = reason
 	} else if part.Proof = s.derive(); part.Proof != nil {
 		part.Kind = spec.Violation
-	} else if g := p.Graph(); g != nil {
-		part = newSearch(s, g).run()
+	} else {
+		part = newSearch(s, p.Graph()).run()
 	}
-	part.Engine = "revisions"
 	return part
 }
 

@@ -1,0 +1,24 @@
+package main
+
+const (
+	loopGo    = "engine/plan/plan.go"
+	confirmGo = "engine/txn/confirm.go"
+)
+
+// The rules of the loop that runs the deciders, and the check of a commit order.
+func init() {
+	loop := func(name, from, to string) mutation { return by("engine/plan", "TestLoop", name, loopGo, from, to) }
+	commits := func(name, from, to string) mutation {
+		return by("engine/txn", "TestConfirmEqualsReference", name, confirmGo, from, to)
+	}
+	add([]mutation{
+		loop("A violation counts only if its row can prove one.", `&& row.Proves&Violation != 0`, ``),
+		loop("A pass counts only if its row can prove one.", ` || row.Proves&Pass == 0`, ``),
+		loop("A pass counts only if its witness holds.", `err = l.problem.Confirm(o.Witness)`, `err = nil`),
+		loop("No row is asked after a final one.", `; row.Final {`, `; false {`),
+		commits("A snapshot holds the earlier writers of what its transaction writes.", `max(oldest, replaced+1)`, `max(oldest, min(replaced, 0))`),
+		commits("The reads of a transaction fit one snapshot.", `fits < place && together`, `fits < place && together && false`),
+		commits("A snapshot holds what precedes its transaction.", `if c.Precedes(soonest`, `if false && c.Precedes(soonest`),
+		commits("A serializable transaction sees every earlier commit.", `oldest = place`, `oldest = 0`),
+	})
+}

@@ -1,0 +1,53 @@
+package consistency
+
+import (
+	"pinyon/engine/plan"
+)
+
+// deciders are the rows that decide a history, in the order in which they are asked. Most
+// hand parts of it to engine.Deciders. The list in docs/ARCHITECTURE.md is generated from them.
+var deciders []plan.Row[*checker]
+
+// Some rows run the table again, so it cannot be the variable's initializer.
+func init() {
+	const (
+		searching = plan.Auto | plan.Search | plan.WingGong
+		all       = searching | plan.Brute
+	)
+	deciders = []plan.Row[*checker]{
+		{Name: "likeliest-start", Proves: plan.Pass, Engines: all, Final: true, Applies: plan.If((*checker).mustGuess), Run: (*checker).byLikeliestStart,
+			Doc: "an unknown start, at a level that needs a known one: runs this table with the likeliest values"},
+		{Name: "every-level", Proves: plan.Both, Engines: all, Final: true, Applies: plan.If(func(c *checker) bool { return c.level.all != nil }), Run: (*checker).byEveryLevel,
+			Doc: "a level that is several at once: runs this table for each"},
+		{Name: "order", Proves: plan.Violation, Engines: searching, Applies: plan.If((*checker).mayContradict), Run: (*checker).byOrder,
+			Doc: "the history is not split: looks for contradictory hints, and for a cycle"},
+		{Name: "views", Proves: plan.Both, Engines: searching, Final: true, Applies: plan.If(func(c *checker) bool { return c.level.views != nil }), Run: (*checker).byViews,
+			Doc: "a level without a single order (section 15)"},
+
+		{Name: "each-model", Proves: plan.Both, Applies: plan.If((*checker).hasGroups), Run: (*checker).byGroups,
+			Doc: "an isolation level and several models: runs this table for each, then decides them together"},
+		{Name: "transactions", Proves: plan.Both, Applies: plan.If((*checker).hasOneModel), Run: (*checker).byTransactions,
+			Doc: "an isolation level: looks for a commit order (section 21)"},
+		{Name: "serial-order", Proves: plan.Both, Final: true, Applies: plan.If((*checker).onlySerialWillDo), Run: (*checker).bySerialOrder,
+			Doc: "they cannot tell, and the level needs a serial order here: runs this table for one"},
+		{Name: "serializable", Proves: plan.Pass, Applies: plan.If((*checker).isolationUndecided), Run: (*checker).asSerializable,
+			Doc: "they cannot tell: the same, as a stronger level"},
+		{Name: "serial-key", Proves: plan.Violation, Applies: plan.If((*checker).mayHaveSerialKey), Run: (*checker).bySerialKey,
+			Doc: "there is no serial order: looks for a key that needs one"},
+
+		{Name: "brute", Proves: plan.Both, Engines: plan.Brute, Applies: plan.If((*checker).oneOrder), Run: (*checker).byBruteForce,
+			Doc: "a single order: tries every one, by the level's definition"},
+		{Name: "keys", Proves: plan.Both, Engines: searching, Final: true, Applies: plan.If((*checker).apart), Run: (*checker).byKeys,
+			Doc: "the history can be split (section 8): each key is a part"},
+		{Name: "each-key", Proves: plan.Violation, Engines: searching, Applies: plan.If((*checker).filters), Run: (*checker).byEachKey,
+			Doc: "several keys in one order: each must pass alone (section 9)"},
+		{Name: "interleave", Proves: plan.Pass, Guesses: true, Applies: plan.If((*checker).mayInterleave), Run: (*checker).byInterleaving,
+			Doc: "they do, with over 1,000 operations and no hints: merges their orders by time"},
+		{Name: "all-keys", Proves: plan.Both, Applies: plan.If((*checker).tooLongToMerge), Run: (*checker).byFastPaths,
+			Doc: "they do, with over 1,000 operations: asks the fast paths about the whole"},
+		{Name: "merge", Proves: plan.Pass, Engines: searching, Applies: plan.If((*checker).mayMerge), Run: (*checker).byMerging,
+			Doc: "they do: joins their orders with hard order"},
+		{Name: "whole", Proves: plan.Both, Engines: searching, Applies: plan.If((*checker).oneOrder), Run: (*checker).byWhole,
+			Doc: "a single order: the whole history is one part"},
+	}
+}

@@ -1,0 +1,55 @@
+package engine
+
+import (
+	"pinyon/engine/paths"
+	"pinyon/engine/plan"
+)
+
+type row = plan.Row[*job]
+
+// Deciders are the rows that decide a part, in the order in which they are asked. The
+// list in docs/ARCHITECTURE.md is generated from them.
+var Deciders []row
+
+// Some rows run the table again, so it cannot be the variable's initializer.
+func init() {
+	const searching = plan.Auto | plan.Search
+	Deciders = []row{
+		{Name: "order", Proves: plan.Violation, Engines: searching | plan.WingGong, Applies: plan.If((*job).mayContradict), Run: (*job).byOrder,
+			Doc: "hints contradict each other, or no quick order rules out a cycle: looks for one"},
+		{Name: "initial-values", Proves: plan.Both, Engines: searching | plan.Fast, Applies: plan.If((*job).canGuess), Run: (*job).byInitialValues,
+			Doc: "a register with an unknown start: runs this table for each value that it can have had"},
+		{Name: "real-time", Proves: plan.Pass, Applies: plan.If(func(j *job) bool { return j.PreferRealTime }), Share: (*job).briefly, Run: (*job).inRealTime,
+			Doc: "a key that is to be merged with others: runs this table briefly with real time added"},
+		fastPath("queue", paths.Queue, "a queue of unique elements"),
+		fastPath("stack", paths.Stack, "a stack of unique elements"),
+		fastPath("priority-queue", paths.PriorityQueue, "a priority queue with distinct priorities"),
+		fastPath("log", paths.Log, "a log of unique entries that is never trimmed"),
+		fastPath("ordered-log", paths.OrderedLog, "such a log, under any hard order"),
+		guess(fastPath("zones", paths.Zones, "a register with unique values and no compare-and-set: tries one order")),
+		fastPath("register", paths.Register, "a register whose results each name one write; a string with appends"),
+		fastPath("mutex", paths.Mutex, "a lock with owners, and no refused attempts"),
+		fastPath("members", paths.Members, "a set that is never read whole; a lock that anyone may release"),
+		fastPath("counter", paths.Counter, "a counter with equal amounts"),
+		fastPath("many-keys", paths.ManyKeys, "registers of several keys, whose results each name one write"),
+		{Name: "without-hints", Proves: plan.Both, Guesses: true, Applies: plan.If((*job).hintsBreakIntervals), Run: (*job).withoutHints,
+			Doc: "hints break the interval order: asks the fast paths without them"},
+		{Name: "revisions", Proves: plan.Both, Applies: plan.If((*job).hasRevisions), Run: (*job).byRevisions,
+			Doc: "the store numbers its writes, and some are pending"},
+		{Name: "transactions", Proves: plan.Both, Applies: plan.If((*job).hasTransactions), Run: (*job).byTransactions,
+			Doc: "operations on cells that hold values, lists or sets"},
+		{Name: "sums", Proves: plan.Both, Applies: plan.If((*job).hasSums), Run: (*job).bySums,
+			Doc: "operations on counters and accounts"},
+		{Name: "greedy", Proves: plan.Pass, Engines: searching, Guesses: true, Applies: plan.If((*job).mayBeEasy), Run: (*job).greedily,
+			Doc: "a plain step function that acts like a register: looks for an order without a memo"},
+		{Name: "inferred-register", Proves: plan.Both, Engines: searching, Guesses: true, Applies: plan.If((*job).seemsRegister), Run: (*job).asRegister,
+			Doc: "the same: searches that register"},
+		{Name: "search", Proves: plan.Both, Engines: searching, Share: (*job).searchShare, Run: (*job).bySearch,
+			Doc: "always; it pauses if one of the next two can help"},
+		afterSearch(fastPath("stale-register", paths.Stale, "a register under `bounded-staleness:k`, with unique values")),
+		{Name: "window", Proves: plan.Violation, Engines: searching, Applies: plan.If((*job).stuckInWindow), Run: (*job).byWindows,
+			Doc: "a model with an unknown state: searches around the place where the search is stuck"},
+		{Name: "wing-gong", Proves: plan.Both, Engines: plan.WingGong, Run: (*job).bySearch,
+			Doc: "always: the search without any rule about reads, values or equal steps"},
+	}
+}

@@ -1,0 +1,55 @@
+package engine
+
+// The inferred register (infer.go) as rows of the plan. Where the guess was wrong, they
+// cannot tell. Both count as the search in a verdict.
+
+import (
+	"pinyon/engine/order"
+	"pinyon/engine/plan"
+	"pinyon/engine/spec"
+)
+
+// seemsRegister reports whether the machine acts like a register, under one interval order.
+func (j *job) seemsRegister() bool {
+	return j.register.get(func() *inferred {
+		in, out, ok := j.fast.Intervals()
+		if !ok || !j.Eager {
+			return nil
+		}
+		return infer(j.Rules.View, j.Machine, in, out, j.Budget.Stopped)
+	}) != nil
+}
+
+func (j *job) mayBeEasy() bool {
+	return len(j.Rules.Soft) == 0 && j.seemsRegister() && !j.register.value.hopeless()
+}
+
+// greedily looks for an order nearly without going back.
+func (j *job) greedily() (plan.Outcome, error) {
+	g := newGreedy(j.register.value, j.Budget.Stopped)
+	line := g.run()
+	if line == nil || j.Budget.Spent(g.changes, 0) {
+		return plan.CannotTell(""), nil
+	}
+	return plan.Outcome{Part: spec.Part{Engine: "search", States: g.changes, Witness: line}, Confirm: j.confirmOnce}, nil
+}
+
+// asRegister searches the register in place of the machine.
+func (j *job) asRegister() (o plan.Outcome, err error) {
+	f := j.register.value
+	if f.hopeless() && j.Mute { // a search would only find out where to look
+		o.Kind, o.States, o.Proof = spec.Violation, 1, &spec.Proof{Kind: spec.ProofExhausted}
+	} else {
+		f.size = spec.BytesOf(j.Machine)
+		view := *j.Rules.View
+		view.Read, view.Idle = f.reads()
+		g := order.NewIntervalGraph(j.Rules.Hard, view.Info, view.Call, f.in, f.out)
+		p := Problem{View: &view, Graph: g, Soft: j.Rules.Soft, Machine: f, Eager: true}
+		o = j.searched(p, Search(p, j.Budget))
+	}
+	if o.Kind == spec.Violation && !f.prove(j.Budget.Stopped) {
+		return plan.CannotTell(""), nil
+	}
+	o.Engine, o.Confirm = "search", j.confirmOnce
+	return o, nil
+}

@@ -1,4 +1,0 @@
-package paths
-
-// ManyKeys is for the tests outside.
-var ManyKeys Path = manyPath{}

@@ -1,0 +1,252 @@
+// Package plan is the one loop that chooses who decides. It runs an ordered table of
+// deciders on a problem until one has a verdict. There are two tables: that of package
+// consistency for a history, and that of package engine for one part of it.
+//
+// The loop keeps these rules, so that no decider has to:
+//
+//  1. A verdict counts only if its row can prove that kind of verdict.
+//  2. A pass counts only if its witness holds. Otherwise the next row is asked.
+//  3. A row with a Share stops after that many states, and the later rows get their turn.
+//     It is then asked again with four times as many, or with the whole budget if no other
+//     row waits. Only states are shared out, so the outcome is deterministic.
+//  4. A row that exhausts the budget is unknown. If time is up, so is the problem.
+//  5. Every attempt is recorded.
+package plan
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+
+	"pinyon/engine/budget"
+	"pinyon/engine/spec"
+)
+
+// Row is one decider of problems of type P.
+type Row[P Problem] struct {
+	Name    string
+	Doc     string // when it applies and what it does, for the manual
+	Proves  Proves
+	Engines Engine // those that ask it
+	// Guesses says that its witness may well be wrong. That of any other row is wrong only
+	// by mistake, which is reported.
+	Guesses bool
+	Final   bool // if it applies, no later row does
+	// Applies reports whether to run the row; nil: always. If not, reason says what stands
+	// against it, or is "" if the problem is of another kind.
+	Applies func(p P) (ok bool, reason string)
+	// Share is the number of states for the first attempt; nil or 0: all.
+	Share func(p P) int64
+	// Run decides p, unless its budget interrupts it. An error ends the whole check.
+	Run func(p P) (Outcome, error)
+}
+
+// If makes a Row.Applies that gives no reason.
+func If[P Problem](applies func(p P) bool) func(P) (bool, string) {
+	return func(p P) (bool, string) { return applies(p), "" }
+}
+
+// Problem is what the rows of a table decide.
+type Problem interface {
+	// Allow sets the budget of the next attempt.
+	Allow(b budget.Budget)
+	// Confirm returns nil if witness obeys hard order and is legal in the model.
+	Confirm(witness []int32) error
+}
+
+// Proves says which verdicts of a row count.
+type Proves uint8
+
+// A row for a stronger level proves only a pass, one for a weaker level only a violation.
+const (
+	Pass Proves = 1 << iota
+	Violation
+	Both = Pass | Violation
+)
+
+func (p Proves) String() string { return [...]string{"nothing", "a pass", "a violation", "both"}[p] }
+
+// Outcome is what a row, or a whole table, found. An unknown Part has the Budget that
+// ran out, or else a Reason if one is worth telling. An empty Engine is the row's name.
+// Its Plan has the attempts of a table that the row ran.
+type Outcome struct {
+	spec.Part
+	// Keys are the verdicts of a history that was split. Its Part then only combines them.
+	Keys []spec.Part
+	// Confirm checks the witness in place of the Problem: more cheaply, or by the rules of
+	// another kind of level.
+	Confirm func(witness []int32) error
+	Later   Later
+}
+
+// Confirmed is the Outcome.Confirm of a witness that a table has already checked.
+func Confirmed([]int32) error { return nil }
+
+// Later is what it takes to explain a violation. That is left to the caller, who may know
+// a better explanation, or want none.
+type Later struct {
+	Explain  func() *spec.Explanation // nil: there is none; it may also return nil
+	Searched bool                     // Explain shows the longest order of a search
+	Stuck    []int32                  // the operation at which that search stopped, if one stands out
+	Costly   bool                     // deciding prefixes of the history would take too long
+}
+
+// CannotTell is the outcome of a row that has no verdict. The reason may be "".
+func CannotTell(reason string) Outcome {
+	return Outcome{Part: spec.Part{Kind: spec.Unknown, Reason: reason}}
+}
+
+// ErrEngine says that the engine has no row that could show a pass.
+var ErrEngine = errors.New("the engine has no decider for it")
+
+// growth is the factor by which a share grows from one attempt to the next.
+const growth = 4
+
+// Run decides p by the rows of an engine. Without a verdict, the outcome is that of the
+// last exact row that ran out of budget, or else of the last row that had a reason.
+func Run[P Problem](rows []Row[P], engine Engine, p P, b budget.Budget) (Outcome, error) {
+	l := loop[P]{problem: p, budget: b, result: CannotTell("")}
+	couldPass := engine == Fast
+	for i := 0; i < len(rows) && !l.over; i++ {
+		row := &rows[i]
+		if !row.Engines.Has(engine) || !l.applies(row) {
+			continue
+		}
+		t := turn[P]{row: row}
+		if row.Share != nil {
+			t.share = row.Share(p)
+		}
+		l.try(t)
+		if couldPass = couldPass || row.Proves&Pass != 0; row.Final {
+			break
+		}
+	}
+	for len(l.waiting) > 0 && !l.over {
+		t := l.waiting[0]
+		if l.waiting = l.waiting[1:]; len(l.waiting) == 0 {
+			t.share = 0
+		}
+		l.try(t)
+	}
+	if !l.over && !couldPass {
+		l.err = ErrEngine
+	}
+	p.Allow(l.budget)
+	l.result.Plan, l.result.Confirm = l.attempts, Confirmed
+	return l.result, l.err
+}
+
+// loop is one run of a table.
+type loop[P Problem] struct {
+	problem  P
+	budget   budget.Budget
+	waiting  []turn[P]
+	attempts []spec.Attempt
+	result   Outcome
+	err      error
+	over     bool // nothing more is to be tried
+}
+
+// turn is an attempt that is due.
+type turn[P Problem] struct {
+	row   *Row[P]
+	share int64 // states; 0: all
+}
+
+// applies asks the row, and records its reason if it declines.
+func (l *loop[P]) applies(row *Row[P]) bool {
+	l.problem.Allow(l.budget)
+	ok, reason := true, ""
+	if row.Applies != nil {
+		if ranOut := l.budget.Run(func() { ok, reason = row.Applies(l.problem) }); ranOut != "" {
+			l.settle(turn[P]{row: row}, Outcome{Part: spec.Part{Kind: spec.Unknown, Budget: ranOut}})
+			return false
+		}
+	}
+	if !ok && reason != "" && !row.Guesses {
+		l.attempts = append(l.attempts, spec.Attempt{Decider: row.Name, Kind: spec.Unknown, Reason: reason})
+	}
+	return ok
+}
+
+// try makes one attempt.
+func (l *loop[P]) try(t turn[P]) {
+	b := l.budget
+	if t.share > 0 {
+		b = b.Share(t.share)
+	}
+	if b.States == l.budget.States {
+		t.share = 0
+	}
+	l.problem.Allow(b)
+	var o Outcome
+	if ranOut := b.Run(func() { o, l.err = l.judged(t.row) }); ranOut != "" {
+		o = Outcome{Part: spec.Part{Kind: spec.Unknown, Budget: ranOut}}
+	}
+	l.settle(t, o)
+}
+
+// judged runs a row, and takes back a verdict that does not count.
+func (l *loop[P]) judged(row *Row[P]) (Outcome, error) {
+	o, err := row.Run(l.problem)
+	taken := CannotTell("")
+	taken.States, taken.Plan = o.States, o.Plan
+	switch {
+	case err != nil || o.Kind == spec.Unknown || o.Kind == spec.Violation && row.Proves&Violation != 0:
+		return o, err
+	case o.Kind == spec.Violation || row.Proves&Pass == 0:
+		return taken, nil
+	case o.Kind == spec.Vacuous:
+		return o, nil
+	case o.Confirm != nil:
+		err = o.Confirm(o.Witness)
+	default:
+		err = l.problem.Confirm(o.Witness)
+	}
+	if err == nil {
+		return o, nil
+	}
+	if !row.Guesses {
+		taken.Reason = "the order that it found does not hold: " + err.Error()
+	}
+	return taken, nil
+}
+
+// settle records the outcome of an attempt, and decides how to go on.
+func (l *loop[P]) settle(t turn[P], o Outcome) {
+	if l.budget.Stopped() {
+		if o.Kind == spec.Unknown && o.Keys == nil {
+			o.Budget, o.Reason = l.budget.Why(0), ""
+		}
+		l.budget = l.budget.Renew() // the next row may need less memory
+	}
+	if o.Kind != spec.Vacuous {
+		o.Engine = cmp.Or(o.Engine, t.row.Name)
+	}
+	l.attempts = append(l.attempts, spec.Attempt{Decider: t.row.Name, Kind: o.Kind, States: o.States, Budget: o.Budget, Reason: o.Reason})
+	for _, inner := range o.Plan {
+		inner.Depth++
+		l.attempts = append(l.attempts, inner)
+	}
+	alone := o.Budget == budget.Memory && !l.budget.Forget // it will be tried again, with more
+	switch {
+	case l.err != nil || o.Kind != spec.Unknown || l.budget.Context().Err() != nil || alone:
+		l.result, l.over = o, true
+	case o.Budget == budget.States && t.share > 0:
+		l.waiting = append(l.waiting, turn[P]{t.row, t.share * growth})
+	case o.Budget != "" && t.row.Proves == Both, l.result.Budget == "" && (o.Reason != "" || o.Budget != "" || o.Keys != nil):
+		l.result = o
+	}
+}
+
+// Tried says which rows could not tell, and why.
+func Tried(attempts []spec.Attempt) string {
+	var reasons []string
+	for _, a := range attempts {
+		if a.Kind == spec.Unknown && a.Reason != "" && !slices.Contains(reasons, a.Decider+": "+a.Reason) {
+			reasons = append(reasons, a.Decider+": "+a.Reason)
+		}
+	}
+	return strings.Join(reasons, "; ")
+}

@@ -1,0 +1,107 @@
+package engine
+
+// The search as a row of the plan, and how its violations are explained.
+
+import (
+	"pinyon/engine/budget"
+	"pinyon/engine/history"
+	"pinyon/engine/paths"
+	"pinyon/engine/plan"
+	"pinyon/engine/spec"
+)
+
+// staleStates is the number of states after which the path for stale registers is
+// asked: it knows more of them than the search.
+const staleStates = 2000
+
+// searchShare is when the search pauses for the rows after it.
+func (j *job) searchShare() int64 {
+	if stale, _ := paths.Stale.Applies(&j.fast); stale && j.Engine.Has(plan.Auto) {
+		return staleStates
+	}
+	if j.hasWindows() {
+		return searchEffort(j.Rules.View.N)
+	}
+	return 0
+}
+
+// bySearch starts the search, or goes on where it paused.
+func (j *job) bySearch() (plan.Outcome, error) {
+	s, res := j.paused, Result{}
+	if j.paused = nil; s != nil && s.watcher == nil {
+		res = s.resume(j.Budget)
+	} else {
+		if s != nil { // other rows may have shown the watcher something else
+			j.wasted += s.memo.seen
+		}
+		s = newSearch(Problem{View: j.Rules.View, Graph: j.graph(), Soft: j.Rules.Soft, Machine: j.Machine, Eager: j.Eager}, j.Budget)
+		res = s.run()
+	}
+	if res.Budget == budget.States {
+		j.paused = s
+	}
+	o := j.searched(s.Problem, res)
+	o.States += j.wasted
+	return o, nil
+}
+
+// searched turns the result of a search into an outcome.
+func (t Task) searched(p Problem, res Result) plan.Outcome {
+	o := plan.Outcome{Part: spec.Part{Kind: res.Kind, States: res.States, Budget: res.Budget, Witness: res.Witness, Placed: len(res.Deepest)}}
+	if res.Kind == spec.Violation {
+		o.Proof = &spec.Proof{Kind: spec.ProofExhausted}
+		o.Later = plan.Later{Explain: func() *spec.Explanation { return explainFarthest(p, res, t) }, Searched: true}
+		if x := res.stuck(p.View); x >= 0 {
+			o.Later.Stuck = []int32{x}
+		}
+	}
+	return o
+}
+
+// farthest is the number of states up to which a violation is searched again
+// for the sake of its explanation.
+const farthest = 200_000
+
+// explainFarthest explains from the longest order of a search without pinned
+// values, which stops where the outputs stop fitting rather than where they
+// are doomed. It may take as many states as the search that decided, and a few
+// for each operation; an order that it found by then counts if it is longer.
+func explainFarthest(p Problem, res Result, t Task) *spec.Explanation {
+	focus := t.Focus
+	if focus < 0 {
+		focus = res.Hopeless // an unfinished search may stop long before it
+	}
+	plain, b := p, t.Budget
+	plain.NoPins = true
+	b.States = res.States + 1_000 + min(2*int64(p.View.N), farthest)
+	if _, ok := p.Machine.(spec.Tokens); ok && res.States <= farthest {
+		far := Search(plain, b)
+		if far.Kind == spec.Violation {
+			return Explain(plain, far, t.Focus)
+		}
+		if far.Kind == spec.Unknown && len(far.Deepest) > len(res.Deepest) {
+			return Explain(plain, far, focus)
+		}
+	}
+	return Explain(p, res, focus)
+}
+
+// stuck is where a search that found no order stopped: an operation that can
+// have read from nothing, or the first to return of those that its longest
+// order does not hold.
+func (r *Result) stuck(v *history.View) int32 {
+	if r.Hopeless >= 0 {
+		return r.Hopeless
+	}
+	placed := make([]bool, v.N)
+	for _, x := range r.Deepest {
+		placed[x] = true
+	}
+	stuck := int32(-1)
+	for x := range int32(v.N) {
+		if !placed[x] && !v.Info[x] && (stuck < 0 || v.Ret[x] < v.Ret[stuck]) {
+			stuck = x
+		}
+	}
+	return stuck
+}
