@@ -75,6 +75,8 @@ func result(a spec.Attempt) string {
 		text = a.Budget
 	case a.Budget != "":
 		text = "ran out of " + a.Budget
+	case a.Kind == spec.Unknown && a.Filter:
+		text = "found no violation"
 	case a.Kind == spec.Unknown:
 		text = "cannot tell"
 	}

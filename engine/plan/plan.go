@@ -224,7 +224,7 @@ func (l *loop[P]) settle(t turn[P], o Outcome) {
 	if o.Kind != spec.Vacuous {
 		o.Engine = cmp.Or(o.Engine, t.row.Name)
 	}
-	l.attempts = append(l.attempts, spec.Attempt{Decider: t.row.Name, Kind: o.Kind, States: o.States, Budget: o.Budget, Reason: o.Reason})
+	l.attempts = append(l.attempts, spec.Attempt{Decider: t.row.Name, Kind: o.Kind, States: o.States, Budget: o.Budget, Reason: o.Reason, Filter: t.row.Proves == Violation})
 	for _, inner := range o.Plan {
 		inner.Depth++
 		l.attempts = append(l.attempts, inner)

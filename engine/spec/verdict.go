@@ -70,6 +70,7 @@ type Attempt struct {
 	States  int64
 	Budget  string // unknown: what ran out, if only its share of the states
 	Reason  string // unknown: why it could not tell, or does not apply; may be ""
+	Filter  bool   // the decider looks only for violations
 
 	_ struct{}
 }
