@@ -11,6 +11,7 @@ import (
 	"errors"
 	"sync/atomic"
 	"time"
+	"unsafe"
 
 	"pinyon/engine/spec"
 )
@@ -34,22 +35,41 @@ type Budget struct {
 	alarms int64  // of the heap, before this piece of work began
 }
 
-// meter is what all the work of one check shares.
+// meter is what all the work of one check shares. As a context it leads to itself, so the
+// budget reaches through functions that take nothing else.
 type meter struct {
-	ctx           context.Context
-	heap          heap
+	context.Context
+	heap          *heap
 	states, bytes atomic.Int64 // see Report
 }
 
-// Start starts the clock, and watches the heap until end is called. memory is in bytes.
-// A limit that is not positive does not apply.
-func Start(ctx context.Context, timeout time.Duration, states, memory int64) (b Budget, end func()) {
-	m, cancel := &meter{ctx: ctx}, func() {}
-	if timeout > 0 {
-		m.ctx, cancel = context.WithTimeout(ctx, timeout)
+type heapKey struct{}
+
+// Value implements context.Context.
+func (m *meter) Value(key any) any {
+	if key == (heapKey{}) {
+		return m.heap
 	}
-	m.heap.watch(memory)
-	return Budget{States: states, Memory: memory, Forget: true, meter: m}, func() { m.heap.unwatch(); cancel() }
+	return m.Context.Value(key)
+}
+
+// Start starts the clock, and watches the heap until end is called. memory is in bytes.
+// A limit that is not positive does not apply. If ctx comes from another Budget, the time
+// and memory of that one hold too.
+func Start(ctx context.Context, timeout time.Duration, states, memory int64) (b Budget, end func()) {
+	m, cancel := &meter{Context: ctx}, func() {}
+	if timeout > 0 {
+		m.Context, cancel = context.WithTimeout(ctx, timeout)
+	}
+	b = Budget{States: states, Memory: memory, Forget: true, meter: m}
+	if outer, ok := ctx.Value(heapKey{}).(*heap); ok && outer.budget > 0 {
+		if m.heap = outer; memory <= 0 || memory > outer.budget {
+			b.Memory = outer.budget
+		}
+		return b.Renew(), cancel
+	}
+	m.heap = watch(memory)
+	return b, func() { m.heap.unwatch(); cancel() }
 }
 
 // Context is done when time is up or the check is cancelled.
@@ -57,7 +77,7 @@ func (b Budget) Context() context.Context {
 	if b.meter == nil {
 		return context.Background()
 	}
-	return b.meter.ctx
+	return b.meter
 }
 
 // Share returns b with at most so many states, which must be positive.
@@ -89,7 +109,7 @@ func (b Budget) Renew() Budget {
 // Stopped reports whether time is up, the check is cancelled, or the heap has been full
 // since Start or Renew. Once true, it stays true. It takes a few nanoseconds.
 func (b Budget) Stopped() bool {
-	return b.meter != nil && (b.meter.ctx.Err() != nil || b.meter.heap.alarms.Load() != b.alarms)
+	return b.meter != nil && (b.meter.Err() != nil || b.meter.heap.alarms.Load() != b.alarms)
 }
 
 // Spent reports whether work that has taken so many states and holds so many bytes must end.
@@ -110,6 +130,14 @@ func (b Budget) Why(states int64) string {
 	return Memory
 }
 
+// Reason says in words that something ran out.
+func Reason(ranOut string) string {
+	if ranOut == Cancelled {
+		return ranOut
+	}
+	return "the " + ranOut + " budget ran out"
+}
+
 // Run runs f. It returns "", or what ran out if Check, Reserve or the step of a
 // spec.Interruptible machine ended f.
 func (b Budget) Run(f func()) (ranOut string) {
@@ -119,6 +147,14 @@ func (b Budget) Run(f func()) (ranOut string) {
 	return ""
 }
 
+// Catch, when deferred, makes a function its own Run: it returns the results that it has
+// set so far.
+func Catch() {
+	if r := recover(); r != nil && r != any(spec.ErrInterrupted) {
+		panic(r)
+	}
+}
+
 // Check ends the enclosing Run if b is stopped.
 func (b Budget) Check() {
 	if b.Stopped() {
@@ -126,12 +162,25 @@ func (b Budget) Check() {
 	}
 }
 
-// Reserve ends the enclosing Run unless so many more bytes fit. Call it before an
-// allocation that can be much larger than the history: the watcher would be too late.
+// Fits reports whether so many more bytes can be allocated. Ask before an allocation that
+// can be much larger than the history: the watcher of the heap would be too late.
+func (b Budget) Fits(bytes int64) bool {
+	return !b.Spent(0, bytes) && (b.meter == nil || b.meter.heap.fits(bytes))
+}
+
+// Reserve ends the enclosing Run unless so many more bytes fit.
 func (b Budget) Reserve(bytes int64) {
-	if b.Spent(0, bytes) || b.meter != nil && !b.meter.heap.fits(bytes) {
+	if !b.Fits(bytes) {
 		panic(spec.ErrInterrupted)
 	}
+}
+
+// Append is append for a list that can outgrow the budget. It reserves what it allocates.
+func Append[T any](b Budget, list []T, x T) []T {
+	if n := len(list); n == cap(list) {
+		b.Reserve(int64(n+n/4) * int64(unsafe.Sizeof(x)))
+	}
+	return append(list, x)
 }
 
 // Crowded reports whether the heap is nearly full. Work that can free memory should do

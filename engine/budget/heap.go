@@ -32,12 +32,14 @@ type heap struct {
 	unsettled bool        // no garbage was collected since the work that an alarm stopped
 }
 
-func (h *heap) watch(budget int64) {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	if h.budget = budget; budget > 0 {
+func watch(budget int64) *heap {
+	h := &heap{budget: budget}
+	if budget > 0 {
+		h.mu.Lock()
+		defer h.mu.Unlock()
 		h.timer = time.AfterFunc(tick, h.look)
 	}
+	return h
 }
 
 func (h *heap) unwatch() {
@@ -65,14 +67,19 @@ func (h *heap) setLimits() {
 	h.hard = h.soft + room/8
 }
 
-// look raises an alarm if the heap is full, but only after a tick in which it was
-// crowded: a search may make room.
+// look runs at every tick.
 func (h *heap) look() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.timer == nil {
-		return
+	if h.timer != nil {
+		h.measure()
+		h.timer.Reset(tick)
 	}
+}
+
+// measure raises an alarm if the heap is full, but only after a tick in which it was
+// crowded: a search may make room.
+func (h *heap) measure() {
 	h.setLimits()
 	n, warned := live(), h.crowded.Load()
 	if warned && n > h.hard || allocated() > h.hard+h.hard/8 {
@@ -83,7 +90,6 @@ func (h *heap) look() {
 		h.unsettled = true
 	}
 	h.crowded.Store(n > h.soft)
-	h.timer.Reset(tick)
 }
 
 // settle frees what stopped work has left behind, and returns the number of alarms.

@@ -137,6 +137,7 @@ func (c *causality) knows(x, chain int32) int32 {
 
 // linkChain handles the writes of one cell by one chain.
 func (c *causality) linkChain(writes []chainWrite) {
+	c.budget.Check()
 	chain := writes[0].chain
 	for _, r := range c.e.h.Cells[writes[0].cell].Reads {
 		known := min(c.knows(r.Txn, chain), c.place[r.Txn])

@@ -3,6 +3,7 @@ package txn
 import (
 	"slices"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/spec"
 )
 
@@ -10,6 +11,7 @@ import (
 // ignores the reads of the transaction that closed it, and goes on until the level
 // holds. complete is false if the budget ended first.
 func (p Problem) Anomalies() (list []*Anomaly, complete bool) {
+	defer budget.Catch()
 	if p.Uses.Numbers {
 		q, exact := p, false
 		if q.Uses, exact = AsRegisters(p.Uses); q.Uses != nil && p.Strength >= Snapshot {
@@ -22,7 +24,7 @@ func (p Problem) Anomalies() (list []*Anomaly, complete bool) {
 	p.Uses = &uses
 	for b, before := (&meter{budget: p.Budget}), -1; before < len(list) && !b.spent(); b.bytes = 0 {
 		before = len(list)
-		h := New(p.Uses, p.Strength)
+		h := newHistory(p.Uses, p.Strength, p.Budget)
 		if h == nil {
 			break
 		}

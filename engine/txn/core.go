@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"pinyon/engine/algo"
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -94,6 +95,7 @@ func (p Problem) ofSuspects(h *History, txns []int32) *Anomaly {
 	b := &meter{limit: coreWork, budget: p.Budget}
 	b.budget.States, b.budget.Memory = 0, 0 // those of the verdict; coreWork bounds this
 	violates := func(txns []int32) bool {
+		defer budget.Catch()
 		if len(txns) == 0 {
 			return false
 		}

@@ -229,6 +229,7 @@ func (p Problem) decideCounters(explain bool) spec.Part {
 // withoutTimeouts decides the counters as registers, as if no pending transaction had
 // happened. It is unknown unless that is exact.
 func (p Problem) withoutTimeouts(strength Strength) (part spec.Part, exact bool) {
+	p.Budget.Check()
 	if p.Uses, exact = AsRegisters(withoutPending(p.Uses, func(spec.CellUse) bool { return true })); !exact {
 		return spec.Part{Kind: spec.Unknown}, false
 	}
@@ -242,6 +243,7 @@ const sumStates, sumStatesEach = 50_000, 500
 // addUp searches for the blind additions that each read saw, at a strength no less than
 // that of p. The result is unknown unless it holds for p.
 func (p Problem) addUp(strength Strength) spec.Part {
+	p.Budget.Check()
 	q, exact := p, false
 	q.Uses, exact = newCounters(p.Uses, strength < Snapshot).rewrite(p.Uses, true)
 	q.Strength, q.Budget = strength, p.Budget.Share(sumStates+sumStatesEach*int64(len(p.Uses.Steps)))

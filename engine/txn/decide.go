@@ -52,8 +52,10 @@ func (b *meter) spent() bool {
 }
 
 // Decide looks for a commit order. With explain, the Proof of a violation lists the
-// few transactions that show it.
-func (p Problem) Decide(explain bool) spec.Part {
+// few transactions that show it, if the budget lasts.
+func (p Problem) Decide(explain bool) (part spec.Part) {
+	part.Kind = spec.Unknown
+	defer budget.Catch()
 	if p.Uses.Numbers {
 		return p.decideCounters(explain)
 	}
@@ -71,11 +73,12 @@ const repeatedElements = "a list or set gets an element twice, which hides what 
 
 // search is Decide for cells other than counters, without an explanation.
 func (p Problem) search() (h *History, o outcome, part spec.Part) {
-	if h = New(p.Uses, p.Strength); h == nil {
+	if h = newHistory(p.Uses, p.Strength, p.Budget); h == nil {
 		return nil, o, spec.Part{Kind: spec.Unknown, Reason: "a key is used in two ways"}
 	}
 	b := &meter{budget: p.Budget}
-	o = p.attempts(h, b)
+	o.kind = spec.Unknown
+	p.Budget.Run(func() { o = p.attempts(h, b) })
 	part = spec.Part{Kind: o.kind, States: b.states(), Reason: o.reason, Placed: o.placed}
 	switch o.kind {
 	case spec.Consistent:
@@ -103,7 +106,7 @@ func (p Problem) attempts(h *History, b *meter) outcome {
 	for _, q := range p.stronger(h) {
 		strong := h
 		if q.Strength != h.Strength {
-			strong = New(p.Uses, q.Strength)
+			strong = newHistory(p.Uses, q.Strength, p.Budget)
 		}
 		if strong.Flaws != nil {
 			continue

@@ -152,6 +152,7 @@ func (h *History) cleanLists(c *Cell, s *supply) {
 
 // supplied reports whether enough steps added each element of r.
 func (h *History) supplied(r *Access, s *supply) bool {
+	h.budget.Check()
 	seen := make(map[history.Value]int, len(r.List))
 	for _, v := range r.List {
 		switch seen[v]++; {
@@ -170,6 +171,7 @@ func (h *History) supplied(r *Access, s *supply) bool {
 // surePart keeps the sure elements of r, with those that the last of their writers had
 // yet to append. Each retried write follows those that r does not show after it.
 func (h *History) surePart(c *Cell, r *Access, s *supply, retried []*Access) {
+	h.budget.Check()
 	part, first := &Access{Txn: r.Txn, Cell: r.Cell}, map[history.Value]int{}
 	unseen := func(v history.Value) bool { _, ok := first[v]; return !ok }
 	var last *Access

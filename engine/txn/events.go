@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"sort"
+	"unsafe"
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -227,6 +228,7 @@ func (e *events) linkMissed(reads, writes []*Access) {
 // because records a fact, and returns the reason that names it in an arc.
 func (e *events) because(f fact) literal {
 	if n := len(e.facts); n == cap(e.facts) {
+		e.budget.Reserve(2 * int64(n) * int64(unsafe.Sizeof(f)))
 		e.facts = slices.Grow(e.facts, n+1) // append grows long lists in small steps
 	}
 	e.facts = append(e.facts, f)
@@ -247,6 +249,7 @@ func (e *events) grounds(arcs []arc) (txns []int32, reads []*Access) {
 		if a.why > byFact || seen[a.why] {
 			continue
 		}
+		e.budget.Check()
 		seen[a.why] = true
 		f := e.facts[byFact-a.why]
 		for _, r := range []*Access{f.read, f.via} {

@@ -46,6 +46,7 @@ func (g *graph) newNode() int32 {
 
 func (g *graph) link(from, to int32, why literal) {
 	const usual = 6 // arcs into a node
+	g.budget.Check()
 	if g.into[to] == nil {
 		if len(g.spare) == 0 {
 			g.spare = make([]arc, usual*min(len(g.into), 4096))

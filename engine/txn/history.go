@@ -22,6 +22,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -89,26 +90,33 @@ type History struct {
 	doubtful  []int32   // pending transactions that may or may not have been seen
 	undecided string    // why it is Partial, if not for repeated elements
 	spare     []Access
+	budget    budget.Budget
 }
 
 // New analyzes the steps. It returns nil unless each cell is used in one way only,
 // as a register, a list or a set.
 func New(uses *spec.CellUses, strength Strength) *History {
+	return newHistory(uses, strength, budget.Budget{})
+}
+
+func newHistory(uses *spec.CellUses, strength Strength, b budget.Budget) *History {
 	if uses == nil || uses.Numbers {
 		return nil
 	}
-	h := &History{Strength: strength}
+	b.Check()
+	h := &History{Strength: strength, budget: b}
 	if !h.layOut(uses) {
 		return nil
 	}
 	if strength > ReadUncommitted && slices.ContainsFunc(h.Cells, func(c Cell) bool { return c.IsSet }) {
 		if rest := withoutRepeats(uses); rest != nil {
-			h = New(rest, strength)
+			h = newHistory(rest, strength, b)
 			h.Partial = true
 			return h
 		}
 	}
 	for x, steps := range uses.Steps {
+		b.Check()
 		for i := range steps {
 			if s := &steps[i]; s.Kind.Updates() {
 				h.write(int32(x), s)
@@ -121,6 +129,7 @@ func New(uses *spec.CellUses, strength Strength) *History {
 		h.allowDirtyReads(uses)
 	}
 	for i := range h.Cells {
+		b.Check()
 		switch c := &h.Cells[i]; {
 		case c.IsSet:
 			h.orderLayers(c)

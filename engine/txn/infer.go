@@ -32,6 +32,7 @@ type reach struct {
 
 func newReach(g *graph) *reach {
 	width := max(4, min(len(g.line)/64+1, reachWords/len(g.line)))
+	g.budget.Reserve(8 * int64(width*len(g.line)))
 	return &reach{g, width, make([]uint64, width*len(g.line))}
 }
 
@@ -44,6 +45,7 @@ func (r *reach) row(place int32) (words []uint64, first int) {
 
 func (r *reach) update() {
 	for _, x := range r.line {
+		r.budget.Check()
 		words, first := r.row(r.place[x])
 		clear(words)
 		words[len(words)-1] = 1 << (r.place[x] % 64)

@@ -67,6 +67,7 @@ func (h *History) orderLayers(c *Cell) {
 
 // newLayer returns the writes that r has and c.Longest lacks, unless r has a flaw.
 func (h *History) newLayer(c *Cell, r *Access) (layer []*Access, ok bool) {
+	h.budget.Check()
 	old, found := 0, map[*Access][]history.Value{}
 	for _, v := range r.List {
 		switch writers := c.Writers(v); {

@@ -30,8 +30,8 @@ func CausalLevel(p Problem, s Strength) (spec.Part, error) {
 	if r == nil || err != nil {
 		return part, err
 	}
-	if p.Budget.Memory > 0 && r.pastBytes(s) > p.Budget.Memory {
-		part.Kind, part.Budget = spec.Unknown, "memory"
+	if !p.Budget.Fits(r.pastBytes(s)) {
+		part.Kind, part.Budget = spec.Unknown, p.Budget.Why(0)
 		return part, nil
 	}
 	c := &causal{Problem: p, reader: r, strength: s, asked: make([]bool, len(r.session))}
@@ -155,6 +155,7 @@ func (r *reader) causality() (past, *spec.Proof) {
 	}
 	r.line = line
 	for _, x := range line {
+		r.budget.Check()
 		if i := k.place[x]; i > 1 {
 			join(k.count(x), k.count(r.session[r.v.Process[x]][i-2]))
 		}
@@ -175,6 +176,7 @@ func join(into, from []int32) {
 // lastWrites calls visit with the last write to x's key, other than x, of each
 // process in x's causal past.
 func (r *reader) lastWrites(k past, x int32, visit func(w int32)) {
+	r.budget.Check()
 	for process, n := range k.count(x) {
 		ops := r.session[process]
 		for i := n - 1; i >= 0; i-- {
@@ -244,6 +246,7 @@ func (c *causal) memory(k past) (spec.Part, error) {
 	r := c.reader
 	seq, known := make([]int64, r.v.N), make([][]int64, r.v.N)
 	for x := range int32(r.v.N) {
+		r.budget.Check()
 		seq[x], known[x] = int64(k.place[x]), make([]int64, len(r.session))
 		for q, n := range k.count(x) {
 			known[x][q] = int64(n)

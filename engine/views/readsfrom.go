@@ -74,6 +74,7 @@ func newReaderOf(p Problem, counts func(v *history.View, x int32) bool) (*reader
 		r.initial = append(r.initial, cell(int32(key), tokens.Held(m.Init(int32(key)))))
 	}
 	for x := range int32(v.N) {
+		p.Budget.Check()
 		r.demand[x], r.write[x] = cell(v.Key[x], sees(tokens, v, x)), -1
 		switch idle := v.Idle != nil && v.Idle[x]; {
 		case !v.Read[x] && !idle:
@@ -146,6 +147,7 @@ func (r *reader) candidates() {
 		if r.demand[x] < 0 {
 			continue
 		}
+		r.budget.Check()
 		var cs []int32
 		if r.initial[r.v.Key[x]] == r.demand[x] {
 			cs = append(cs, initially)
@@ -187,6 +189,7 @@ func (r *reader) settle(counts func(x int32) bool) {
 		}
 	}
 	for ; len(queue) > 0; queue = queue[1:] {
+		r.budget.Check()
 		for _, w := range r.choices[queue[0]] {
 			if w >= 0 && !wanted[w] {
 				wanted[w] = true
@@ -226,9 +229,8 @@ func (r *reader) try(fits func(complete bool) (*spec.Proof, error)) (found bool,
 			budget = r.budget.Why(states)
 			return false
 		}
-		bad, e := fits(depth == len(r.open))
-		if e != nil {
-			err = e
+		var bad *spec.Proof
+		if budget = r.budget.Run(func() { bad, err = fits(depth == len(r.open)) }); budget != "" || err != nil {
 			return false
 		}
 		if bad != nil {

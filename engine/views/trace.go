@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"pinyon/engine/algo"
+	"pinyon/engine/budget"
 	"pinyon/engine/spec"
 )
 
@@ -28,8 +29,9 @@ func (t *trace) before(a, b int32, why spec.StepKind) {
 }
 
 func (t *trace) add(s spec.Step) {
+	t.r.budget.Check()
 	t.into[s.To] = append(t.into[s.To], int32(len(t.steps)))
-	t.steps = append(t.steps, s)
+	t.steps = budget.Append(t.r.budget, t.steps, s)
 }
 
 // node adds a node that is no operation.
@@ -60,6 +62,7 @@ func (t *trace) causality() {
 
 // pairs are the steps without their reasons.
 func (t *trace) pairs() [][2]int32 {
+	t.r.budget.Reserve(12 * int64(len(t.steps))) // with what it takes to sort them
 	pairs := make([][2]int32, len(t.steps))
 	for i, s := range t.steps {
 		pairs[i] = [2]int32{s.From, s.To}
@@ -151,6 +154,7 @@ func (t *trace) proof(name spec.Pattern, words string, ops []int32, ways ...[]in
 
 // reasons is the way that step i rests on, among older ones.
 func (t *trace) reasons(i int32) []int32 {
+	t.r.budget.Check()
 	s := t.steps[i]
 	limit := t.base
 	if t.whole {

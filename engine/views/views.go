@@ -86,6 +86,7 @@ func eachProcess(p Problem, sources []order.Source, w view) (spec.Part, error) {
 	v := p.View
 	whole := spec.Part{Kind: spec.Consistent, Ops: v.N, Engine: "views"}
 	for process := range int32(len(v.ProcessName)) {
+		p.Budget.Check()
 		keep, own := w.of(v, process)
 		if len(keep) == 0 || !own && !w.knows && process > 0 {
 			continue // it read nothing: its view is the updates alone, which every view holds
@@ -99,7 +100,7 @@ func eachProcess(p Problem, sources []order.Source, w view) (spec.Part, error) {
 			part.States, part.Ops, part.Engine = whole.States, v.N, "views"
 			part.Process = v.ProcessName[process]
 			if part.Kind == spec.Violation && !isPattern(part.Proof) {
-				part.Proof = better(w.impossible(process), part.Proof)
+				part.Proof = better(w.proof(p, process), part.Proof)
 			}
 			return part, nil
 		}
@@ -124,10 +125,17 @@ func (w view) decide(p Problem, sources []order.Source, keep []int32, process in
 	if err != nil || part.Kind != spec.Unknown || part.Budget != "states" {
 		return part, err
 	}
-	if proof := w.impossible(process); isPattern(proof) {
+	if proof := w.proof(p, process); isPattern(proof) {
 		return spec.Part{Kind: spec.Violation, Proof: proof, States: part.States}, nil
 	}
 	return decideView(p, sources, keep, w)
+}
+
+// proof is impossible, as far as the budget goes.
+func (w view) proof(p Problem, process int32) *spec.Proof {
+	proof := tried(nil)
+	p.Budget.Run(func() { proof = w.impossible(process) })
+	return proof
 }
 
 // better is the proof by steps where there is one, and otherwise what the search

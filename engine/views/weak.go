@@ -82,6 +82,7 @@ func (w *weak) source(x int32) (saw, over int32, ok bool) {
 		if y == x || w.before(x, y) {
 			continue
 		}
+		w.r.budget.Check()
 		between := w.between(y, x)
 		if between < 0 {
 			return y, -1, true

@@ -79,6 +79,7 @@ func (p *problem) room(byOut []int32, sign int64) [][]int64 {
 	sweep := func(reads, adds []int32, up bool, counts func(u, r int32) bool) {
 		sum := make([]int64, len(p.initial))
 		for _, r := range reads {
+			p.budget.Check()
 			for ; len(adds) > 0 && counts(adds[0], r); adds = adds[1:] {
 				for _, t := range p.ops[adds[0]].adds {
 					if (sign*t.n > 0) == up {

@@ -21,6 +21,8 @@ const (
 // The Proof of a violation lists the reads near which it shows.
 func Decide(uses *spec.CellUses, r *order.Rules, b budget.Budget) (part spec.Part) {
 	p := &problem{v: r.View, keys: uses.Key, budget: b, absurd: -1, width: 1}
+	part.Kind = spec.Unknown
+	defer budget.Catch()
 	if !p.describe(uses) {
 		return unknown("an update is not an addition of a small enough integer")
 	}

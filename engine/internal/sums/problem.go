@@ -93,6 +93,7 @@ func (p *problem) describe(uses *spec.CellUses) (ok bool) {
 	}
 	classes, key := map[string]int{}, []byte(nil)
 	for x, steps := range uses.Steps {
+		p.budget.Check()
 		for _, s := range steps {
 			if !p.step(int32(x), s, len(steps) == 1) {
 				return false

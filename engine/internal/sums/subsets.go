@@ -113,6 +113,7 @@ func newSubsets(p *problem, stop func() bool) *subsets {
 // start prepares the sets of the pool that may come just before r and have no
 // excluded member. It reports false if hard order allows none.
 func (e *subsets) start(state []int64, pool []int32, r int32, excluded []bool) bool {
+	e.budget.Check()
 	e.pool, e.read, e.sees = pool, r, e.ops[r].sees
 	e.trail, e.progress, e.bytes = e.trail[:0], progress{}, 0
 	for _, t := range e.sees {
