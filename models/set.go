@@ -44,11 +44,12 @@ func SetElements(vs ...history.Value) SetOut {
 	return SetOut{Elems: m}
 }
 
-func mapOf(vs []history.Value) (m Map) {
-	for _, v := range vs {
-		m = m.put(v, history.True)
+func mapOf(vs []history.Value) Map {
+	ms := make([]history.Member, len(vs))
+	for i, v := range vs {
+		ms[i] = history.Member{Key: v, Value: history.True}
 	}
-	return m
+	return mapFrom(ms)
 }
 
 // Set is a set of values that starts with the given ones.

@@ -3,6 +3,7 @@ package models
 import (
 	"hash/maphash"
 	"iter"
+	"slices"
 	"unique"
 
 	"pinyon/engine/history"
@@ -132,6 +133,32 @@ func above(a, b *node) bool {
 func (n node) with(left, right tree) tree {
 	n.left, n.right, n.n = left, right, 1+left.len()+right.len()
 	return tree{unique.Make(n)}
+}
+
+// mapFrom is the Map that putting the members in turn makes, without the trees in between.
+// It reorders them.
+func mapFrom(ms []history.Member) Map {
+	slices.Reverse(ms) // the last of a key counts
+	slices.SortStableFunc(ms, func(a, b history.Member) int { return history.Compare(a.Key, b.Key) })
+	nodes := make([]node, 0, len(ms))
+	for _, m := range slices.CompactFunc(ms, func(a, b history.Member) bool { return a.Key == b.Key }) {
+		nodes = append(nodes, node{key: m.Key, value: m.Value, priority: priorityOf(m.Key)})
+	}
+	return Map(treeOf(nodes))
+}
+
+// treeOf links nodes, which are in the order of their keys.
+func treeOf(nodes []node) tree {
+	if len(nodes) == 0 {
+		return tree{}
+	}
+	root := 0
+	for i := 1; i < len(nodes); i++ {
+		if above(&nodes[i], &nodes[root]) {
+			root = i
+		}
+	}
+	return nodes[root].with(treeOf(nodes[:root]), treeOf(nodes[root+1:]))
 }
 
 func (m tree) put(key history.Value, value any) tree {
