@@ -14,7 +14,9 @@ import (
 // all that may have been added before it returned (for negative additions the
 // other way round). It holds of every linearizable counter, and of many that
 // are not: reads need not agree on an order. Each read is decided in O(log n).
-func CounterBounds(h *history.Raw, o Options) (*Result, error) { return counterBounds().Run(h, o) }
+func CounterBounds(h *history.Raw, o Options) (*Result, error) {
+	return counterBounds().budgeted().Run(h, o)
+}
 
 func counterBounds() Analysis {
 	return analysis(Analysis{
@@ -95,6 +97,7 @@ func judgeCounter(b *object[CounterIn, history.Value]) {
 		start = zero
 	}
 	for _, i := range reads {
+		b.budget.Check()
 		sure := func(ret int64) bool { return b.before(ret, b.call(i)) }
 		maybe := func(call int64) bool { return !b.before(b.ret(i), call) }
 		low, _ := sum(surelyUp.until(sure), maybeDown.until(maybe))

@@ -7,6 +7,7 @@ import (
 	"sort"
 
 	"pinyon/engine/algo"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -47,6 +48,7 @@ func judgeCounterFinal(b *object[CounterIn, history.Value]) {
 	slices.SortStableFunc(reads, b.byCall)
 	sweep := newAddSweep(b, adds)
 	for _, r := range reads {
+		b.budget.Check()
 		sure, open := sweep.at(r)
 		switch out := b.Ops[r].Out; {
 		case open.has(difference(out, sure)):
@@ -74,7 +76,7 @@ type addSweep struct {
 func newAddSweep(b *object[CounterIn, history.Value], adds []int) *addSweep {
 	slices.SortStableFunc(adds, b.byCall)
 	returned := stepsOf(adds, b.ret, func(i int) history.Value { return b.Ops[i].In.N })
-	return &addSweep{b: b, returned: returned, waiting: adds, sums: sumsOf(nil)}
+	return &addSweep{b: b, returned: returned, waiting: adds, sums: sumsOf(nil, b.budget)}
 }
 
 // at returns the count that read r must have found, and the sums that it may have
@@ -92,7 +94,7 @@ func (s *addSweep) at(r int) (sure history.Value, open subsetSums) {
 		for _, i := range adds {
 			amounts = append(amounts, b.Ops[i].In.N)
 		}
-		s.last, s.sums = adds, sumsOf(amounts)
+		s.last, s.sums = adds, sumsOf(amounts, b.budget)
 	}
 	if sure = s.returned.until(earlier); isInt(b.initial) {
 		sure, _ = sum(sure, b.initial)
@@ -111,7 +113,7 @@ const (
 	maxSumVolume = 1 << 62
 )
 
-func sumsOf(amounts []history.Value) subsetSums {
+func sumsOf(amounts []history.Value, b budget.Budget) subsetSums {
 	s, count, volume := subsetSums{adds: len(amounts)}, map[int64]int64{}, int64(0)
 	for _, v := range amounts {
 		n, small := v.Int64()
@@ -124,6 +126,7 @@ func sumsOf(amounts []history.Value) subsetSums {
 	for _, n := range slices.Sorted(maps.Keys(count)) {
 		// Bundles of 1, 2, 4, ... equal amounts reach every multiple.
 		for k, left := int64(1), count[n]; left > 0; k, left = 2*k, left-k {
+			b.Check()
 			if ranges = withShifted(ranges, n*min(k, left)); len(ranges) > maxSumRanges {
 				return s
 			}

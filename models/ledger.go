@@ -101,6 +101,7 @@ func doubled[T any](s []T) []T {
 
 // index returns the index of the first known offset that is not below offset.
 func (l *ledger) index(offset int64) int {
+	l.budget.Check()
 	if l.near++; l.near >= len(l.offsets) || l.offsets[l.near] != offset {
 		l.near, _ = slices.BinarySearch(l.offsets, offset)
 	}

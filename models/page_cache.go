@@ -71,6 +71,7 @@ func (b cachedInode) returnedBy(ops []int, t int64) []int {
 }
 
 func (b cachedInode) judgeYield(node string, y int, earlier, tries []int) {
+	b.budget.Check()
 	since := int64(math.MinInt64 + 1)
 	if len(earlier) > 0 {
 		since = b.ret(earlier[len(earlier)-1])

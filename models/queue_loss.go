@@ -64,6 +64,7 @@ func (t *takes) inTime(ops []int) []int {
 // firstAfter returns the first of ends to return among those that follow all ops, or
 // nobody.
 func (t *takes) firstAfter(ends []int, ops ...int) int {
+	t.budget.Check()
 	var all lastReturns
 	for _, op := range ops {
 		all.add(t.when, op)

@@ -1,11 +1,13 @@
 package models
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strings"
 	"time"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/history/suggest"
 	"pinyon/engine/spec"
@@ -71,7 +73,14 @@ type Options struct {
 	// It shows how long each node was alive.
 	Recording *history.Raw
 
-	oneKey bool // set by OnlyFor
+	// Context, Timeout and MaxMemory (in bytes) limit an analysis, whose result is
+	// unknown if one runs out. Zero values set no limit.
+	Context   context.Context
+	Timeout   time.Duration
+	MaxMemory int64
+
+	oneKey bool          // set by OnlyFor
+	budget budget.Budget // set for the Run of an analysis
 
 	_ struct{}
 }

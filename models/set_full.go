@@ -77,6 +77,7 @@ func (s setHistory) unexpected(b *object[SetIn, taken], v history.Value, reads [
 		return
 	}
 	for _, r := range reads {
+		b.budget.Check()
 		early := true
 		for _, a := range s.added.by[v] {
 			early = early && b.before(b.ret(r), b.call(a))
@@ -132,6 +133,7 @@ func judgeSetFull(b *object[SetIn, taken]) {
 // element judges one element and reports whether it stays: no read that was
 // invoked after the last that saw it missed it.
 func (s setHistory) element(b *object[SetIn, taken], v history.Value) (stays bool) {
+	b.budget.Check()
 	saw := map[int]bool{}
 	known := -1 // the operation that was the first to show that v is there
 	show := func(i int) {

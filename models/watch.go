@@ -108,6 +108,7 @@ func (w *watches) judge() *Result {
 		w.findListing(x)
 		seen, ok := w.checkOrder(x)
 		for _, s := range x.stretches() {
+			w.budget.Check()
 			ok = ok && w.checkListing(s, seen) && w.checkComplete(s, seen) && w.checkUnseen(s) && w.checkPrevious(s)
 		}
 		if len(seen) > 0 {

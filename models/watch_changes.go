@@ -126,6 +126,7 @@ func (w *watches) changes(r keyRange) *changes {
 	first := sort.SearchStrings(w.names, r.key)
 	keys := w.names[first:]
 	keys = keys[:sort.Search(len(keys), func(k int) bool { return !r.has(keys[k]) })]
+	w.budget.Check()
 	c = new(changes)
 	for _, key := range keys {
 		l := w.keys[key]

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 )
 
@@ -17,7 +18,8 @@ type when struct {
 	// operations of better clocks unordered, but orders none wrongly.
 	slack int64
 	// tie: a return at the instant of a call precedes it.
-	tie bool
+	tie    bool
+	budget budget.Budget // of the analysis that asks
 }
 
 func newWhen(h *history.Raw) when {
@@ -75,6 +77,7 @@ func (w when) byReturn(a, b int) int { return cmp.Or(cmp.Compare(w.ret(a), w.ret
 
 // precedes reports whether a certainly returned before b was called.
 func (w when) precedes(a, b int) bool {
+	w.budget.Check()
 	if w.h.Process(a) == w.h.Process(b) {
 		return w.byCall(a, b) < 0
 	}
@@ -117,6 +120,7 @@ func (z *horizon) after(op int) (tag int, found bool) {
 
 // where names operation i without repeating the history's path: "op 7 (line 12)".
 func (w when) where(i int) string {
+	w.budget.Check()
 	return strings.Replace(w.h.Where(i), "("+w.h.Path+":", "(line ", 1)
 }
 

@@ -23,7 +23,7 @@ const (
 // initialAdvice names an initial value with which the history passes, or is "".
 func (c *Case) initialAdvice(ctx context.Context) string {
 	n := c.Subject.View.N
-	if c.Restart == nil || c.About == nil || c.About.Header.InitialUnknown || n > guessOps {
+	if c.Restart == nil || c.About == nil || c.About.Header.InitialUnknown || n > guessOps || ctx.Err() != nil {
 		return c.start
 	}
 	restart, given := c.Restart, c.About.Header.Initial

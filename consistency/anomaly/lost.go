@@ -179,7 +179,7 @@ func (l *ledger) lead(all []loss, s *story) (lead *loss, blamed bool) {
 // transactions keeps its cycle, and gains a sentence.
 func (e *explainer) withLosses(s *story) *story {
 	vague := slices.Contains([]Name{StaleRead, Inversion, LostUpdate, LostElement, Disagreement, OrderCycle, Impossible}, s.name)
-	if !vague && s.cells == nil || e.v.NoRealTime() {
+	if !vague && s.cells == nil || e.v.NoRealTime() || e.ctx.Err() != nil {
 		return s
 	}
 	g := e.newGrowth()

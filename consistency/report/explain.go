@@ -10,6 +10,7 @@ import (
 
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -23,7 +24,8 @@ type explanations struct {
 	sync.Mutex
 	of      *anomaly.Case
 	byPart  map[*spec.Part]*anomaly.Anomaly
-	left    time.Duration // together they may take as long as the check
+	left    time.Duration // for all of them together
+	memory  int64
 	holds   string
 	holding sync.Once
 }
@@ -42,19 +44,30 @@ func (in *Input) explanations() *explanations {
 		if c.About == nil && in.Raw != nil {
 			c.About = &in.Raw.About
 		}
-		in.explained = &explanations{of: &c, byPart: map[*spec.Part]*anomaly.Anomaly{}, left: cmp.Or(max(in.Budget.Time, 0), consistency.DefaultTimeout)}
+		in.explained = &explanations{of: &c, byPart: map[*spec.Part]*anomaly.Anomaly{},
+			left: in.timeToExplain(), memory: cmp.Or(in.Budget.Memory, consistency.DefaultMemory())}
 	}
 	return in.explained
+}
+
+// timeToExplain is what the check left of its time, and a little more, so that a late
+// verdict is explained too. Among all levels, the explanations count as one more.
+func (in *Input) timeToExplain() time.Duration {
+	whole := in.Budget.Time
+	if whole <= 0 || in.Ladder != nil {
+		return cmp.Or(max(whole, 0), consistency.DefaultTimeout)
+	}
+	return max(whole-max(in.Budget.Spent, in.Verdict.Elapsed), 0) + whole/20 + 200*time.Millisecond
 }
 
 // spend runs f alone, for at most the time that is left.
 func (x *explanations) spend(most time.Duration, f func(ctx context.Context)) {
 	x.Lock()
 	defer x.Unlock()
-	ctx, cancel := context.WithTimeout(context.Background(), min(most, x.left))
-	defer cancel()
+	b, end := budget.Start(context.Background(), max(min(most, x.left), time.Nanosecond), 0, x.memory)
+	defer end()
 	start := time.Now()
-	f(ctx)
+	f(b.Context())
 	x.left -= time.Since(start)
 }
 

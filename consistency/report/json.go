@@ -41,7 +41,7 @@ type fileReport struct {
 	Findings []any         `json:"findings"`
 	Notices  []string      `json:"notices"`
 	Import   []string      `json:"import"`
-	Budget   *budget       `json:"budget,omitempty"`
+	Budget   *limits       `json:"budget,omitempty"`
 	Repeat   string        `json:"repeat,omitempty"`
 	Stats    *stats        `json:"stats,omitempty"`
 	Ladder   *ladderReport `json:"ladder,omitempty"`    // with --level all
@@ -155,7 +155,7 @@ type operation struct {
 	Hints map[string]any `json:"hints,omitempty"`
 }
 
-type budget struct {
+type limits struct {
 	Time   string `json:"time"`
 	States int64  `json:"states"`
 	Memory int64  `json:"memory"`
@@ -209,7 +209,7 @@ func (in *Input) document() fileReport {
 	f.Model, f.Verdict, f.Summary, f.Split, f.Notices = v.Model, v.Kind.String(), history.Readable(Summary(v)), v.Split, orEmpty(in.notices())
 	f.Rules = &rulesReport{r.Initial, r.NilRead, r.FailCas, r.Ties, r.ClockError, r.Order, r.Numeric}
 	f.Counts = &counts{c.OK + c.Fail + c.Info, c.OK, c.Fail, c.Info, r.Observed, c.Constrained, c.Keys}
-	f.Budget = &budget{in.Budget.Time.String(), in.Budget.States, in.Budget.Memory}
+	f.Budget = &limits{in.Budget.Time.String(), in.Budget.States, in.Budget.Memory}
 	f.Stats = &stats{ElapsedNS: v.Elapsed.Nanoseconds(), KeysNS: []int64{}}
 	f.Repeat, f.Unmet = in.repeat(), v.Unmet
 	f.Ladder, f.Census = ladderOf(in.Ladder), in.censusReport()

@@ -99,7 +99,8 @@ func (r Rules) line() string {
 type Budget struct {
 	Time   time.Duration
 	States int64
-	Memory int64 // bytes; 0: the default
+	Memory int64         // bytes; 0: the default
+	Spent  time.Duration // of Time, by the check; explanations get the rest
 
 	_ struct{}
 }

@@ -30,7 +30,7 @@ func (in *Input) isolationHolds(ctx context.Context) string {
 	if n > maxClimbed {
 		return "--level all shows which levels still hold."
 	}
-	o := consistency.Options{Oracles: in.CheckedOracles, MaxStates: 2000 + 40*int64(n), MaxMemory: in.Budget.Memory, Timeout: -1}
+	o := consistency.Options{Oracles: in.CheckedOracles, MaxStates: 2000 + 40*int64(n), Timeout: -1}
 	l, err := consistency.ClimbIsolation(ctx, in.Subject, o, consistency.Rung{Level: in.Level, Kind: spec.Violation})
 	switch {
 	case err != nil || l.Strongest == nil && l.Rungs[len(l.Rungs)-1].Kind != spec.Violation:

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
@@ -23,7 +24,7 @@ func (r *Result) analyse(a models.Analysis, o *Options) error {
 	if o.Level != "" || d.Level.Name != "" || len(d.Oracles) > 0 || o.Anomalies {
 		return errs.Usagef("--model %s is an analysis: it cannot be used with --level, --oracle or --anomalies", a.Name)
 	}
-	result, err := a.Run(in.Raw, modelOptions(in.Raw))
+	result, err := a.Run(in.Raw, o.limit(modelOptions(in.Raw)))
 	if err != nil {
 		return err
 	}
@@ -33,7 +34,7 @@ func (r *Result) analyse(a models.Analysis, o *Options) error {
 	if in.Raw.Header.NilReadAssumed && slices.Contains(setAnalyses, a.Name) {
 		in.Rules.NilRead = "absent"
 	}
-	r.findings = result.Findings
+	r.findings, in.Budget.Spent = result.Findings, time.Since(o.started)
 	bad := map[string][]models.Finding{}
 	var notes []models.Finding
 	for _, f := range result.Findings {

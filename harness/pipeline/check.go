@@ -11,6 +11,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"pinyon/consistency"
 	"pinyon/consistency/report"
@@ -40,6 +41,7 @@ type Details struct {
 	Inferred bool     // nobody named the model
 
 	findings []models.Finding // of an analysis
+	decoding time.Duration    // how long it took to bind the history to its model
 }
 
 // Explain explains a verdict as pinyon check does.
@@ -121,6 +123,7 @@ func check(path string, o *Options, fill func(*Result) error) (r *Result, err er
 // Decide checks a history that has been read, and fills in r but for its Kind.
 func (r *Result) Decide(ctx context.Context, l *Input, o *Options) (err error) {
 	r.Report.Raw, r.Report.Rules = l.Raw, l.rules
+	o.Parse.Context, o.started = ctx, time.Now()
 	defer func() { r.Report.Recording.Restart = r.restart(l, *o) }()
 	named := l.Raw.Header.Model
 	inferred, err := l.infer(o)
@@ -171,12 +174,17 @@ func (r *Result) runEngine(ctx context.Context, s *spec.Subject, h *history.Head
 	if err != nil {
 		return err
 	}
+	r.decoding, opts.Timeout = time.Since(o.started), o.timeLeft()
 	if in.Verdict, err = consistency.CheckSubject(ctx, s, d.Level, opts); err == nil && o.Level == definitions.AllLevels {
-		opts.Progress = nil
+		opts.Progress, opts.Timeout = nil, o.Engine.Timeout // for each level
 		in.Ladder, err = consistency.Climb(ctx, s, opts)
 	}
 	if err == nil && o.Anomalies {
+		if in.Ladder == nil {
+			opts.Timeout = o.timeToCount()
+		}
 		in.Census, err = consistency.CountAnomalies(ctx, s, d.Level, opts)
 	}
+	in.Budget.Spent = time.Since(o.started)
 	return errs.Located(in.Path, err)
 }

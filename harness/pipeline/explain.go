@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"pinyon/consistency/anomaly"
 	"pinyon/consistency/report"
@@ -37,6 +38,9 @@ func (r *Result) restart(l *Input, o Options) func(context.Context, history.Valu
 			return "", false, false
 		}
 		if initial == history.Absent && !r.mayShowOldData() {
+			return "", false, false
+		}
+		if end, ok := ctx.Deadline(); ok && time.Until(end) < r.decoding { // which cannot be stopped
 			return "", false, false
 		}
 		h, other, o, again := *l.Raw, *l, o, Result{}

@@ -65,7 +65,7 @@ func (l *Input) bindKey(e models.Entry, o *Options) (*spec.Subject, models.Entry
 
 // keepKey applies Options.Key to the result of an analysis.
 func keepKey(r *models.Result, o *Options) error {
-	if o.Key == nil {
+	if o.Key == nil || r.Budget != "" {
 		return nil
 	}
 	keys := phrase.Each(r.Parts, func(p models.ResultPart) string { return p.Key })

@@ -40,6 +40,8 @@ type Options struct {
 
 	Verifying   bool             // a proof has the level and oracles
 	ClockByNode map[string]int64 // from a proof
+
+	started time.Time // when the history had been read
 }
 
 // Validate checks everything but the names of definitions.

@@ -116,7 +116,7 @@ func (o *Options) read(path string, how importers.Options) (*history.Raw, *impor
 // the notices that tell the user.
 func (l *Input) infer(o *Options) ([]string, error) {
 	return infer.Complete(l.Raw, l.report.Path, infer.Given{
-		Set: o.Definitions, AllLevels: o.Level == definitions.AllLevels, NeedsModel: o.Level != "" || o.Anomalies, Decoding: l.decoding(),
+		Set: o.Definitions, AllLevels: o.Level == definitions.AllLevels, NeedsModel: o.Level != "" || o.Anomalies, Decoding: o.limit(l.decoding()),
 	})
 }
 
@@ -249,7 +249,7 @@ func (l *Input) Bind(e models.Entry, o *Options) (*spec.Subject, error) {
 	if e.Bind == nil {
 		return nil, errs.Usagef("%s: %w; choose one with --model", l.Raw.Path, infer.ErrNoModel)
 	}
-	s, err := e.Bind(l.Raw, l.decoding())
+	s, err := e.Bind(l.Raw, o.limit(l.decoding()))
 	if err != nil && o.Init != history.Absent && strings.Contains(err.Error(), "initial value") {
 		return nil, errs.Usagef("--init %q: %w", history.Readable(o.Init.Text()), err)
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
@@ -22,6 +23,7 @@ func Typed[S, In, Out any](ctx context.Context, h *history.Of[In, Out], m spec.M
 		if err := Unsupported("a typed history", append(o.Parsing(), o.Decoding(&h.Header)...)); err != nil {
 			return err
 		}
+		o.started = time.Now()
 		own, m := *h, gomodel.ByContent(m)
 		own.Header.Model, own.Header.Initial = "", history.Absent
 		r.Report.Rules = o.settle(&own.About, importers.Defaults{})

@@ -279,6 +279,8 @@ func (v *verifier) reanalyse(ctx context.Context) (verify.Result, error) {
 	switch {
 	case p.Digest != want.Digest:
 		r.Reason = "the proof is for a different history, or for different reading rules"
+	case slices.ContainsFunc(again.Report.Verdict.Parts, func(p spec.Part) bool { return p.Budget != "" }):
+		r.Answer, r.Reason = verify.NotCheckable, again.Report.Verdict.Parts[0].Reason
 	case p.Verdict != want.Verdict:
 		r.Reason = fmt.Sprintf("the verdict of %s is %s, but the proof says %s", want.Model, want.Verdict, p.Verdict)
 	case !reflect.DeepEqual(p, want):
