@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 )
 
 // benchRow is what a case cost, by seed.
@@ -262,9 +263,5 @@ func verdictOf(ms []measure) string {
 }
 
 func engineOf(ms []measure) string {
-	var all []string
-	for i := range ms {
-		all = append(all, ms[i].Engine)
-	}
-	return distinct(all, ", ")
+	return distinct(phrase.Each(ms, func(m measure) string { return m.Engine }), ", ")
 }

@@ -120,13 +120,7 @@ func firstSentence(doc string) string {
 // opCall writes the names and the input of an operation.
 func opCall(o models.OpDoc) (names, in, out string) {
 	names = strings.Join(append([]string{o.F}, o.Aliases...), ", ")
-	none := func(s string) string {
-		if s == "" {
-			return "-"
-		}
-		return s
-	}
-	return names, none(o.In), none(o.Out)
+	return names, cmp.Or(o.In, "-"), cmp.Or(o.Out, "-")
 }
 
 func modelText(e models.Entry) string {

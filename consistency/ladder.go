@@ -64,12 +64,7 @@ func Implies(stronger, weaker string) bool {
 			return true
 		}
 	}
-	for _, p := range implications {
-		if p[0] == stronger && Implies(p[1], weaker) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(implications, func(p [2]string) bool { return p[0] == stronger && Implies(p[1], weaker) })
 }
 
 // Ladder is what every level says of one history.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/phrase"
 	"pinyon/faultnet"
 )
@@ -85,15 +86,15 @@ func (k *shrinker) drop() {
 	if len(faults) == 0 || k.try(nil, k.best.Duration, 2) {
 		return
 	}
-	for size := len(faults); size > 1; {
-		size = (size + 1) / 2
-		for end := len(faults); end > 0; end -= size {
-			rest := slices.Concat(faults[:max(0, end-size)], faults[end:])
-			if len(rest) > 0 && k.try(slices.Concat(rest...), k.best.Duration, 2) {
-				faults = rest
-			}
+	lastFirst := algo.Identity(len(faults))
+	slices.Reverse(lastFirst)
+	algo.Shrinker{Run: (len(faults) + 1) / 2}.Shrink(lastFirst, func(rest []int32) bool {
+		var steps []faultnet.Step
+		for _, i := range slices.Backward(rest) {
+			steps = append(steps, faults[i]...)
 		}
-	}
+		return len(rest) > 0 && k.try(steps, k.best.Duration, 2)
+	})
 }
 
 // trim cuts the time before the first fault and after the last to what it was in

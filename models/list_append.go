@@ -42,12 +42,7 @@ func ListAppend(initial history.Value) spec.Model[Tree[List[history.Value]], Lis
 		Init:  func() Tree[List[history.Value]] { return Tree[List[history.Value]]{} },
 		Apply: l.apply,
 		ReadOnly: func(in List[ListStep], _ *List[ListStep]) bool {
-			for _, step := range in.Slice() {
-				if step.Append {
-					return false
-				}
-			}
-			return true
+			return !slices.ContainsFunc(in.Slice(), func(s ListStep) bool { return s.Append })
 		},
 		Cells:    l.cells(),
 		Text:     listAppendText,

@@ -2,6 +2,7 @@ package models
 
 import (
 	"fmt"
+	"slices"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -132,12 +133,7 @@ func versionedPair(v history.Value) (s Versioned, want string) {
 // isAnswer reports whether v is one of the words, as a string or keyword.
 func isAnswer(v history.Value, words ...string) bool {
 	s, ok := v.Str()
-	for _, w := range words {
-		if ok && s == w {
-			return true
-		}
-	}
-	return false
+	return ok && slices.Contains(words, s)
 }
 
 // putVersionOutput: a put that is acknowledged without a version has stored.

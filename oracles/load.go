@@ -1,6 +1,7 @@
 package oracles
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -117,11 +118,7 @@ func (d *document) apply(v *history.View, r *order.Rules) error {
 		if err != nil {
 			return err
 		}
-		name := p.name
-		if name == "" {
-			name = label(p.place)
-		}
-		add(r, p.soft, name, rel)
+		add(r, p.soft, cmp.Or(p.name, label(p.place)), rel)
 	}
 	if err := d.facts(v, r); err != nil {
 		return err

@@ -1,9 +1,6 @@
 package oracles
 
 import (
-	"cmp"
-	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -106,14 +103,9 @@ func (l *loader) parts(n *strictyaml.Node) ([]part, error) {
 	}
 	var parts []part
 	for _, f := range fields {
-		name, err := l.Word(f, "a field of order_by")
+		name, typ, err := l.field(f, "order_by")
 		if err != nil {
 			return nil, err
-		}
-		typ, ok := l.doc.fields[name]
-		if !ok {
-			known := slices.Collect(maps.Keys(l.doc.fields))
-			return nil, l.At(f, "undeclared field %s%s; declare it under fields, e.g. {%s: int}", name, rule.DidYouMean(name, known), name)
 		}
 		if typ == rule.Str {
 			return nil, l.At(f, "order_by needs integers or arrays of integers, but %s is a string", name)
@@ -176,11 +168,9 @@ func (p *places) at(i int32) ([]part, []*history.Column) {
 func (p *places) has(i int32) bool {
 	parts, columns := p.at(i)
 	for k, c := range columns {
-		_, ok := c.Int(i)
-		if parts[k].typ == rule.Ints {
-			_, ok = c.List(i)
-		}
-		if !ok {
+		_, isInt := c.Int(i)
+		_, isList := c.List(i)
+		if typ := parts[k].typ; !(isInt && typ != rule.Ints || isList && typ != rule.Int) {
 			return false
 		}
 	}
@@ -189,24 +179,38 @@ func (p *places) has(i int32) bool {
 
 // compare compares the places of two operations that have one.
 func (p *places) compare(i, j int32) int {
-	parts, of := p.at(i)
+	_, of := p.at(i)
 	_, than := p.at(j)
+	var x, y [1]int64
 	for k, c := range of {
-		var sign int
-		if parts[k].typ == rule.Ints {
-			x, _ := c.List(i)
-			y, _ := than[k].List(j)
-			sign = slices.Compare(x, y)
-		} else {
-			x, _ := c.Int(i)
-			y, _ := than[k].Int(j)
-			sign = cmp.Compare(x, y)
-		}
-		if sign != 0 {
+		if sign := slices.Compare(numbers(c, i, &x), numbers(than[k], j, &y)); sign != 0 {
 			return sign
 		}
 	}
 	return 0
+}
+
+// numbers returns the array that an operation holds, or else its integer, in one.
+func numbers(c *history.Column, i int32, one *[1]int64) []int64 {
+	if list, ok := c.List(i); ok {
+		return list
+	}
+	one[0], _ = c.Int(i)
+	return one[:]
+}
+
+// sort sorts operations that have a place. One integer, the usual case, is a sort key.
+func (p *places) sort(ops []int32) {
+	key := make([]int64, p.v.N)
+	for _, i := range ops {
+		_, columns := p.at(i)
+		n, isInt := columns[0].Int(i)
+		if key[i] = n; !isInt || len(columns) > 1 {
+			slices.SortFunc(ops, p.compare)
+			return
+		}
+	}
+	order.SortBy(ops, key)
 }
 
 // text names the hints and the values of operation i's place.
@@ -214,12 +218,8 @@ func (p *places) text(i int32) (names, values string) {
 	var ns, vs []string
 	parts, columns := p.at(i)
 	for k, c := range columns {
-		ns = append(ns, parts[k].name)
-		if list, ok := c.List(i); ok {
-			vs = append(vs, fmt.Sprint(list))
-		} else if n, ok := c.Int(i); ok {
-			vs = append(vs, fmt.Sprint(n))
-		}
+		value, _ := c.Text(i)
+		ns, vs = append(ns, parts[k].name), append(vs, value)
 	}
 	if len(ns) == 1 {
 		return ns[0], vs[0]
@@ -254,7 +254,7 @@ func (o *orderBy) clock(v *history.View, r *order.Rules) (*order.Clock, error) {
 	if carriers == 0 && v.N > 0 {
 		r.Notice("no operation is named %s, so order_by orders nothing", strings.Join(o.only, " or "))
 	}
-	slices.SortFunc(placed, p.compare)
+	p.sort(placed)
 	rank := int64(0)
 	for k, i := range placed {
 		if k > 0 && p.compare(placed[k-1], i) != 0 {

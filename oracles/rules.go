@@ -1,6 +1,7 @@
 package oracles
 
 import (
+	"cmp"
 	"fmt"
 	"go/token"
 	"math"
@@ -22,12 +23,7 @@ type pairRule struct {
 }
 
 // label names the rule in messages.
-func (p *pairRule) label() string {
-	if p.name != "" {
-		return p.name
-	}
-	return p.place
-}
+func (p *pairRule) label() string { return cmp.Or(p.name, p.place) }
 
 // relation plans the rule: what comes apart into comparisons of a with b
 // becomes a clock or a dominance, and the rest is asked pair by pair.
@@ -96,10 +92,12 @@ func newSplitter(v *history.View, parts rule.Parts, why func(a, b int32) string)
 		s.a[i], s.b[i] = parts.A(i), parts.B(i)
 	}
 	if len(parts.Within) > 0 {
-		s.within = make([]int32, v.N)
+		s.within = numbered(v, parts.Within...)
 	}
-	for _, get := range parts.Within {
-		s.narrow(get)
+	for i, group := range s.within {
+		if group < 0 {
+			s.a[i], s.b[i] = min(s.a[i], rule.Unknown), min(s.b[i], rule.Unknown)
+		}
 	}
 	if parts.Size != nil {
 		for i := range int32(v.N) {
@@ -123,30 +121,6 @@ func (s *splitter) ask(i int32, c rule.Compare) {
 	}
 	if _, ok := c.In(i); !ok {
 		s.b[i] = min(s.b[i], rule.Unknown)
-	}
-}
-
-// narrow limits pairs to operations with the same number.
-func (s *splitter) narrow(get func(op int32) (int64, bool)) {
-	type pair struct {
-		group  int32
-		number int64
-	}
-	numbers := map[pair]int32{}
-	for i := range int32(s.v.N) {
-		n, ok := get(i)
-		if !ok || s.within[i] < 0 {
-			s.within[i] = -1
-			s.a[i], s.b[i] = min(s.a[i], rule.Unknown), min(s.b[i], rule.Unknown)
-			continue
-		}
-		at := pair{s.within[i], n}
-		code, known := numbers[at]
-		if !known {
-			code = int32(len(numbers))
-			numbers[at] = code
-		}
-		s.within[i] = code
 	}
 }
 
@@ -349,8 +323,7 @@ func groups(v *history.View, allKeys bool) [][]int32 {
 	if !allKeys {
 		return v.Keys()
 	}
-	all := algo.Identity(v.N)
-	return [][]int32{all}
+	return [][]int32{algo.Identity(v.N)}
 }
 
 // pairsOf counts the pairs within groups, each once.

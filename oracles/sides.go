@@ -49,28 +49,24 @@ func ranked(v *history.View, out, in side, equal int64) *order.Clock {
 	return c
 }
 
-// numbered groups operations by some numbers; one that lacks any stands alone.
+// numbered groups operations by some numbers; one that lacks any stands alone, in group -1.
 func numbered(v *history.View, gets ...func(i int32) (int64, bool)) []int32 {
-	type numbers [2]int64
-	codes := map[numbers]int32{}
-	out := make([]int32, v.N)
-	for i := range int32(v.N) {
-		var n numbers
-		has := true
-		for k, get := range gets {
-			x, ok := get(i)
-			n[k], has = x, has && ok
-		}
-		code, known := codes[n]
-		if !known && has {
-			code = int32(len(codes))
-			codes[n] = code
-		}
-		if out[i] = code; !has {
-			out[i] = -1
+	groups := make([]int32, v.N)
+	for _, get := range gets {
+		codes := map[[2]int64]int32{} // by group so far and number
+		for i, group := range groups {
+			n, ok := get(int32(i))
+			if !ok || group < 0 {
+				groups[i] = -1
+				continue
+			}
+			at := [2]int64{int64(group), n}
+			if groups[i], ok = codes[at]; !ok {
+				groups[i], codes[at] = int32(len(codes)), int32(len(codes))
+			}
 		}
 	}
-	return out
+	return groups
 }
 
 // longest is the length of the longest array of a column.

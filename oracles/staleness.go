@@ -1,7 +1,6 @@
 package oracles
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"sort"
@@ -46,10 +45,7 @@ func (s *staleness) order(allKeys bool) func(*history.View, *order.Rules) error 
 		for _, source := range order.RealTime(v, into) {
 			r.AddHard(order.RealTimeName, source.Relation)
 		}
-		last := make([]int32, v.N) // the write of the greatest entry that a read must know, -1: none
-		for i := range last {
-			last[i] = -1
-		}
+		last := slices.Repeat([]int32{-1}, v.N) // the write of the greatest entry that a read must know, -1: none
 		for _, source := range order.RealTime(v, seen) {
 			s.latest(v, source.Relation.(*order.Clock), last)
 		}
@@ -85,7 +81,7 @@ func (s *staleness) latest(v *history.View, c *order.Clock, last []int32) {
 		at.writes = append(at.writes, i)
 	}
 	for _, at := range rows {
-		slices.SortStableFunc(at.writes, func(a, b int32) int { return cmp.Compare(c.Out[a], c.Out[b]) })
+		order.SortBy(at.writes, c.Out)
 		for k, w := range at.writes {
 			if k > 0 && entry(at.best[k-1]) >= entry(w) {
 				w = at.best[k-1]

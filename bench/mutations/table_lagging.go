@@ -1,15 +1,12 @@
 package main
 
 const (
-	missingGo  = "consistency/missing.go"
-	cosmosGo   = "consistency/cosmos.go"
-	windowGo   = "consistency/logwindow.go"
-	perOpGo    = "consistency/peroperation.go"
-	levelFile  = "consistency/levelfile.go"
-	everyGo    = "consistency/every.go"
-	weakGo     = "engine/views/weak.go"
-	lagGo      = "engine/verify/lag.go"
-	definition = "engine/verify/definition.go"
+	missingGo = "consistency/missing.go"
+	cosmosGo  = "consistency/cosmos.go"
+	windowGo  = "consistency/logwindow.go"
+	perOpGo   = "consistency/peroperation.go"
+	levelFile = "consistency/levelfile.go"
+	weakGo    = "engine/views/weak.go"
 )
 
 // lagging is a rule of the levels whose reads may miss writes, guarded by the

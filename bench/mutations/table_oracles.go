@@ -119,11 +119,9 @@ var oracleRules = []mutation{
 	by("oracles", "TestVerdictsEqualTheDefinitions", "Nothing sees the future under bounded staleness by the log.", "oracles/staleness.go",
 		`r.AddHard(order.RealTimeName, source.Relation)`, `_ = source`),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "Of a number line, a write comes before a read at the same place.", "oracles/numberline.go",
-		`			if v.Read[i] {
-					t++`, `			if !v.Read[i] {
-					t++`),
-	by("oracles", "TestVerdictsEqualTheDefinitions", "Carstamps and terms: a write comes before a read at the same place.", "oracles/consensus.go",
-		`if ties && v.Read[i] {`, `if ties && !v.Read[i] {`),
+		`ties: tiesWriteFirst}`, `ties: tiesReadFirst}`),
+	by("oracles", "TestVerdictsEqualTheDefinitions", "Carstamps and terms: a write comes before a read at the same place.", "oracles/numberline.go",
+		`o.ties = tiesWriteFirst`, `o.ties = tiesReadFirst`),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "Erwin: indexes count in one view.", "oracles/erwin.go",
 		`	sameView.Within = numbered(v, view)
 `, ``),

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"pinyon/engine/algo"
+	"pinyon/engine/phrase"
 )
 
 // Edges is a relation of explicit edges: To[a] are the operations that a
@@ -130,17 +131,8 @@ func (d *Dominance) Why(a, b int32) string {
 	if d.Reason != nil {
 		return d.Reason(a, b)
 	}
-	s := ""
-	for _, c := range slices.Concat(d.Must, d.Clocks) {
-		if !c.Precedes(a, b) {
-			continue
-		}
-		if s != "" {
-			s += ", "
-		}
-		s += c.Why(a, b)
-	}
-	return s
+	agreeing := slices.DeleteFunc(slices.Concat(d.Must, d.Clocks), func(c *Clock) bool { return !c.Precedes(a, b) })
+	return phrase.Join(agreeing, ", ", func(c *Clock) string { return c.Why(a, b) })
 }
 
 // Index implements Indexed: what comes before x on a clock has an Out below

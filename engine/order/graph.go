@@ -329,10 +329,7 @@ type clockIndex struct {
 
 func newClockIndex(c *Clock, optional []bool) *clockIndex {
 	n := len(c.Out)
-	ix := &clockIndex{Clock: c, rank: make([]int32, n), group: make([]int32, n)}
-	for i := range n {
-		ix.rank[i], ix.group[i] = -1, -1
-	}
+	ix := &clockIndex{Clock: c, rank: slices.Repeat([]int32{-1}, n), group: slices.Repeat([]int32{-1}, n)}
 	for g, ops := range c.members() {
 		kept := ops[:0]
 		for _, op := range ops {

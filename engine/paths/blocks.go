@@ -166,10 +166,10 @@ func (b *blocks) backOn(c *order.Clock) (bad []int32) {
 
 // byGroup keeps an operation for each group of a clock, and forgets all at once.
 type byGroup struct {
-	within []int32 // nil: one group
-	op     []int32
-	round  []int32
-	now    int32
+	clock *order.Clock
+	op    []int32
+	round []int32
+	now   int32
 }
 
 func newByGroup(c *order.Clock) *byGroup {
@@ -177,21 +177,14 @@ func newByGroup(c *order.Clock) *byGroup {
 	if len(c.Within) > 0 {
 		groups = slices.Max(c.Within) + 1
 	}
-	return &byGroup{within: c.Within, op: make([]int32, max(groups, 1)), round: make([]int32, max(groups, 1)), now: 1}
+	return &byGroup{clock: c, op: make([]int32, max(groups, 1)), round: make([]int32, max(groups, 1)), now: 1}
 }
 
 func (g *byGroup) forget() { g.now++ }
 
-func (g *byGroup) group(x int32) int32 {
-	if g.within == nil {
-		return 0
-	}
-	return g.within[x]
-}
-
 // get is the operation kept for x's group; -1: none.
 func (g *byGroup) get(x int32) int32 {
-	k := g.group(x)
+	k := groupOf(g.clock, x)
 	if k < 0 || g.round[k] != g.now {
 		return -1
 	}
@@ -199,7 +192,7 @@ func (g *byGroup) get(x int32) int32 {
 }
 
 func (g *byGroup) set(x, op int32) {
-	if k := g.group(x); k >= 0 {
+	if k := groupOf(g.clock, x); k >= 0 {
 		g.op[k], g.round[k] = op, g.now
 	}
 }

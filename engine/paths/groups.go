@@ -3,6 +3,7 @@ package paths
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 )
 
@@ -72,14 +73,9 @@ func (a *arranger) addGroups(c *order.Clock) {
 
 func (g *group) sort() {
 	n := len(g.out)
-	g.open, g.byOut, g.byIn, g.skip = make([]bool, n), make([]int32, n), make([]int32, n), make([]int32, n)
-	for e := range n {
-		g.byOut[e], g.byIn[e], g.skip[e] = int32(e), int32(e), int32(e)+1
-	}
-	if n > 0 {
-		order.SortBy(g.byOut, g.out)
-		order.SortBy(g.byIn, g.in)
-	}
+	g.open, g.byOut, g.byIn, g.skip = make([]bool, n), algo.Identity(n), algo.Identity(n), algo.Identity(n + 1)[1:]
+	order.SortBy(g.byOut, g.out)
+	order.SortBy(g.byIn, g.in)
 }
 
 // passed reports whether the chain at a place in byOut was taken.

@@ -148,10 +148,7 @@ func (w *web) direct() {
 	if len(w.hard.edges) == 0 {
 		return
 	}
-	here := filled(w.v.N, -1)
-	for x, op := range w.op {
-		here[op] = int32(x)
-	}
+	here := order.Places(w.op, w.v.N)
 	for _, e := range w.hard.edges {
 		for a, to := range e.To {
 			for _, b := range to {

@@ -27,6 +27,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -325,10 +326,7 @@ func (s *stale) sort() {
 			}
 		}
 	}
-	by := make([]int32, last)
-	for i := range by {
-		by[i] = int32(i)
-	}
+	by := algo.Identity(last)
 	slices.SortFunc(by, func(a, b int32) int {
 		x, y := &s.writes[a], &s.writes[b]
 		return cmp.Or(cmp.Compare(x.due, y.due), cmp.Compare(depth[a], depth[b]), cmp.Compare(x.in, y.in), cmp.Compare(x.op, y.op))

@@ -1,6 +1,10 @@
 package spec
 
-import "slices"
+import (
+	"slices"
+
+	"pinyon/engine/algo"
+)
 
 // Discipline says which element of a container comes out next.
 type Discipline uint8
@@ -117,10 +121,7 @@ func (c contained) Accesses() *Accesses {
 
 // ranks numbers values by priority; equal ones have equal numbers.
 func ranks(values []any, compare func(a, b any) int) []int32 {
-	order := make([]int32, len(values))
-	for i := range order {
-		order[i] = int32(i)
-	}
+	order := algo.Identity(len(values))
 	slices.SortFunc(order, func(a, b int32) int { return compare(values[a], values[b]) })
 	rank := make([]int32, len(values))
 	for i := 1; i < len(order); i++ {

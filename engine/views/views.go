@@ -17,6 +17,7 @@ package views
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"pinyon/engine"
 	"pinyon/engine/budget"
@@ -38,14 +39,7 @@ type Problem struct {
 var ErrModel = errors.New("the level needs a register-like model, in which each read names the value it saw and each update the value it writes")
 
 // answered reports whether any operation has an answer.
-func answered(v *history.View) bool {
-	for _, info := range v.Info {
-		if !info {
-			return true
-		}
-	}
-	return false
-}
+func answered(v *history.View) bool { return slices.Contains(v.Info, false) }
 
 func vacuous(v *history.View) spec.Part {
 	return spec.Part{Kind: spec.Vacuous, Ops: v.N, Reason: "no operation completed"}

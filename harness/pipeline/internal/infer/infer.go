@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/phrase"
 	"pinyon/harness/pipeline/definitions"
@@ -130,10 +131,7 @@ func (g *guess) choose() (models.Entry, error) {
 			ErrNoModel, g.operations())
 	}
 	if g.raw.Len() > inferenceSample {
-		first := make([]int32, inferenceSample)
-		for i := range first {
-			first[i] = int32(i)
-		}
+		first := algo.Identity(inferenceSample)
 		trial := *g
 		if trial.decode(g.raw.Select(first)) == nil && trial.narrow() {
 			*g = trial
