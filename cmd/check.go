@@ -268,8 +268,8 @@ func (a *app) text(f *checkFlags, in *report.Input, several bool) (err error) {
 		}
 		return unwritten(err)
 	}
-	if i := slices.IndexFunc(in.Notices, func(n string) bool { return strings.Contains(n, "results.edn") }); i >= 0 && !f.quiet {
-		a.say("%s: %s", in.Path, in.Notices[i]) // another verdict must not hide behind a count
+	if in.Dispute != "" && !f.quiet {
+		a.say("%s: %s", in.Path, in.Dispute) // another verdict must not hide behind a count
 	}
 	if n := len(in.Notices) + len(in.Verdict.Notices); n > 0 && !f.quiet {
 		a.say("%s: %s (-v shows more)", in.Path, phrase.Count(n, "notice"))

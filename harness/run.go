@@ -85,7 +85,7 @@ func (c *Config) defaults() error {
 	def(&c.Nodes, cmp.Or(claim.Nodes, 3))
 	def(&c.Clients, 2*c.Nodes)
 	def(&c.Keys, cmp.Or(claim.Keys, 4))
-	if claim.Model == "log" {
+	if entryOf(claim.Model).Traits.Workload.Positions {
 		c.Keys = 1
 	}
 	if c.Duration == 0 {

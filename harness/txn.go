@@ -6,9 +6,6 @@ import (
 	"pinyon/engine/history"
 )
 
-// writeSteps names the step that writes, for each model of transactions.
-var writeSteps = map[string]string{"list-append": "append", "rw-register": "w", "multi-register": "w"}
-
 const (
 	maxSteps     = 4  // in one transaction
 	writesPerKey = 32 // then the key is retired, so that lists stay short

@@ -38,14 +38,15 @@ var roles = map[string]role{
 // are not known.
 type vocabulary map[string]models.OpDoc
 
-func vocabularyOf(model string) vocabulary {
+// entryOf returns the model or analysis with a name.
+func entryOf(model string) models.Entry {
 	d, _ := pinyon.Options{Model: model}.Resolve(nil) // the check reports a bad model
-	ops := d.Model.Ops
-	if a, err := models.LookupAnalysis(model); err == nil {
-		ops = a.Ops
-	}
+	return d.Model
+}
+
+func vocabularyOf(e models.Entry) vocabulary {
 	v := vocabulary{}
-	for _, op := range ops {
+	for _, op := range e.Ops {
 		for _, name := range append([]string{op.F}, op.Aliases...) {
 			v[name] = op
 		}
@@ -110,22 +111,16 @@ func (c *Config) rehearse(model string, used []string) (why string) {
 	return ""
 }
 
-// These analyses follow each element from its arrival, and all but set-full judge
-// by what is left at the end.
-var (
-	finalAnalyses   = []string{"set-final", "total-queue", "once-queue", "at-least-once-queue"}
-	elementAnalyses = append([]string{"set-full", "stream", "kafka"}, finalAnalyses...)
-)
-
 // blindSpot says why no result of the operations could contradict a built-in model.
 func (c *Config) blindSpot(model string, used []string) (why string) {
-	claim, v := c.Target.Claim(), vocabularyOf(model)
+	claim, e := c.Target.Claim(), entryOf(model)
+	v, needs := vocabularyOf(e), e.Traits.Workload
 	passive := func(f string) bool {
 		r := v.role(f)
 		return r == reads || r == looksUp || r > writes && claim.Initial == history.Absent
 	}
 	silent := func(f string) bool { return (v.role(f) == writes || v.role(f) == removes) && v[f].Out == "" }
-	if writeSteps[model] != "" {
+	if needs.WriteStep != "" {
 		passive, silent = func(f string) bool { return f == "read" }, func(f string) bool { return f == "write" }
 	}
 	switch last := v.role(claim.Read); {
@@ -134,11 +129,11 @@ func (c *Config) blindSpot(model string, used []string) (why string) {
 		return fmt.Sprintf("the mix %s never writes; add a write to it (%s supports %s)", c.Mix, claim.Name, strings.Join(claim.Ops, ", "))
 	case all(used, silent) && (claim.Read == "" || silent(claim.Read)):
 		return fmt.Sprintf(`the mix %s never reads, and the claim of %s names no final "read"`, c.Mix, claim.Name)
-	case c.Values > 0 && slices.Contains(elementAnalyses, model):
+	case c.Values > 0 && needs.Unique:
 		return fmt.Sprintf("%s needs unique elements, or one would stand in for another that was lost; leave out --values", model)
-	case model == "counter-final" && claim.Read != "final-read":
-		return fmt.Sprintf(`counter-final judges only final reads; in the claim of %s, set "read" to "final-read", and answer it once the replicas agree`, claim.Name)
-	case slices.Contains(finalAnalyses, model) && last != reads && last != takes && last != takesAll:
+	case needs.Converging && claim.Read != "final-read":
+		return fmt.Sprintf(`%s judges only final reads; in the claim of %s, set "read" to "final-read", and answer it once the replicas agree`, model, claim.Name)
+	case needs.Remains && last != reads && last != takes && last != takesAll:
 		return fmt.Sprintf(`%s judges what is left at the end, but the claim of %s names no final "read" that returns it`, model, claim.Name)
 	}
 	return ""

@@ -63,14 +63,14 @@ func (m Mix) fits(c Claim) error {
 
 // DefaultMix suits the claim's model and operations.
 func DefaultMix(c Claim) Mix {
-	switch {
+	switch w := entryOf(c.Model).Traits.Workload; {
 	case c.Mix != nil:
 		return c.Mix
-	case c.Model == "log":
+	case w.Positions:
 		return Mix{{"append", 50}, {"get", 50}}
-	case writeSteps[c.Model] != "" && slices.Contains(c.Ops, "read"):
+	case w.WriteStep != "" && slices.Contains(c.Ops, "read"):
 		return Mix{{"txn", 75}, {"read", 25}}
-	case writeSteps[c.Model] != "":
+	case w.WriteStep != "":
 		return Mix{{"txn", 100}}
 	case len(c.Ops) > 0 && !(slices.Contains(c.Ops, "get") && slices.Contains(c.Ops, "put")):
 		return evenMix(c.Ops)
@@ -112,9 +112,10 @@ type workload struct {
 }
 
 func newWorkload(model string, c *Config) *workload {
-	w := &workload{mix: c.Mix, keys: c.Keys, values: c.Values, log: model == "log", writeStep: writeSteps[model]}
-	w.vocabulary = vocabularyOf(model)
-	_, w.sums = vocabularyOf(cmp.Or(c.Model, model))["increment"]
+	e := entryOf(model)
+	w := &workload{mix: c.Mix, keys: c.Keys, values: c.Values, log: e.Traits.Workload.Positions, writeStep: e.Traits.Workload.WriteStep}
+	w.vocabulary = vocabularyOf(e)
+	_, w.sums = vocabularyOf(entryOf(cmp.Or(c.Model, model)))["increment"]
 	if w.writeStep != "" {
 		w.pool = newKeyPool(c.Keys)
 	}

@@ -99,10 +99,13 @@ func bankOps() []operation[BankIn, BankOut] {
 	}}
 }
 
-func bankEntry() Entry { return bankNamed("bank") }
+func bankEntry() Entry {
+	e := bankWith("bank", false)
+	e.variant = func() Entry { return bankWith(nonnegativeBank, true) }
+	return e
+}
 
-// bankNamed is the entry of bank or of nonnegativeBank.
-func bankNamed(name string) Entry {
+func bankWith(name string, nonnegative bool) Entry {
 	e := Entry{
 		Name:       name,
 		Doc:        "Accounts with atomic transfers. A negative balance that is read is a notice; with bank:nonnegative, a violation.",
@@ -111,7 +114,7 @@ func bankNamed(name string) Entry {
 		Traits:     traits.Of{Family: traits.Computed},
 	}
 	unknown := entry(e, bankOps(), func(history.Value) (spec.Model[unreadBank, BankIn, BankOut], error) {
-		return bankAs(name, bankFromUnknown()), nil
+		return bankAs(nonnegative, bankFromUnknown()), nil
 	}).Bind
 	e = entry(e, bankOps(), func(initial history.Value) (m spec.Model[Map, BankIn, BankOut], err error) {
 		if ms, ok := balancesIn(initial); !ok && !isNil(initial) {
@@ -119,7 +122,7 @@ func bankNamed(name string) Entry {
 		} else if !allIntegers(Balances(ms...).Balances) {
 			return m, fmt.Errorf("want integer balances, got %s", got(initial))
 		}
-		return bankAs(name, Bank(initial)), nil
+		return bankAs(nonnegative, Bank(initial)), nil
 	})
 	known := e.Bind
 	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
@@ -136,7 +139,7 @@ func bankNamed(name string) Entry {
 		if err != nil {
 			return nil, err
 		}
-		if refusable := s.Refusable; name != nonnegativeBank { // the read that shows the balances cannot be wrong
+		if refusable := s.Refusable; !nonnegative { // the read that shows the balances cannot be wrong
 			s.Refusable = func(i int32) bool { return !given[int(s.View.Ops[i])] && refusable(i) }
 			s.Notices = append(s.Notices, overdraftNotice(h, isRead)...)
 		}

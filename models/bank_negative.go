@@ -21,9 +21,9 @@ func overdrawn(balances Map) (account, balance history.Value) {
 	return history.Absent, history.Absent
 }
 
-// bankAs returns m, which as nonnegativeBank also refuses every read of a negative balance.
-func bankAs[S any](name string, m spec.Model[S, BankIn, BankOut]) spec.Model[S, BankIn, BankOut] {
-	if name != nonnegativeBank {
+// bankAs returns m, which if nonnegative also refuses every read of a negative balance.
+func bankAs[S any](nonnegative bool, m spec.Model[S, BankIn, BankOut]) spec.Model[S, BankIn, BankOut] {
+	if !nonnegative {
 		return m
 	}
 	negative := func(out *BankOut) (account history.Value) {

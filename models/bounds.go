@@ -23,9 +23,11 @@ func counterBounds() Analysis {
 		Name:    "counter-bounds",
 		Doc:     "A counter whose reads must lie between the sum of acknowledged adds and the sum of attempted adds.",
 		Initial: "an integer; 0",
-		Traits:  traits.Of{Family: traits.Counter},
+		Traits:  traits.Of{Family: traits.Counter, Updates: counterUpdates, Inference: traits.Inference{Checker: ":reads"}},
 	}, boundedOps(), judgeCounter)
 }
+
+var counterUpdates = []string{"add", "increment", "decrement"}
 
 // boundedOps are the operations of a counter whose adds return nothing that is checked.
 func boundedOps() []operation[CounterIn, history.Value] {

@@ -77,10 +77,14 @@ func casRegisterEntry() Entry {
 		in:    pairInput(Cas), out: casOutput, completion: isSuccess,
 	})
 	return entry(Entry{
-		Name:    "cas-register",
-		Doc:     "A single value with read, write and compare-and-set.",
-		Initial: "any value; null",
-		Traits:  traits.Of{Family: traits.Register},
+		Name:        "cas-register",
+		Doc:         "A single value with read, write and compare-and-set.",
+		Initial:     "any value; null",
+		fromUnknown: learningRegisters(RegisterIn.asKV),
+		Traits: traits.Of{
+			Family:    traits.Register,
+			Inference: traits.Inference{AnyValue: true, Tests: []string{"lin-kv"}, Ties: []traits.Tie{{YieldsTo: "register"}}},
+		},
 	}, append(ops, putIfAbsent(Cas)...), func(initial history.Value) (spec.Model[history.Value, RegisterIn, history.Value], error) {
 		return CasRegister(initial), nil
 	})

@@ -144,10 +144,11 @@ func counterOps() []operation[CounterIn, history.Value] {
 
 func counterEntry() Entry {
 	return entry(Entry{
-		Name:    "counter",
-		Doc:     "An integer with add and read.",
-		Initial: "an integer; 0",
-		Traits:  traits.Of{Family: traits.Counter},
+		Name:        "counter",
+		Doc:         "An integer with add and read.",
+		Initial:     "an integer; 0",
+		fromUnknown: learning(learnCount),
+		Traits:      traits.Of{Family: traits.Counter},
 	}, counterOps(), func(initial history.Value) (m spec.Model[Count, CounterIn, history.Value], err error) {
 		if initial != history.Absent && initial != history.Null && !isInt(initial) {
 			return m, fmt.Errorf("want an integer, got %s", got(initial))

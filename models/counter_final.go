@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // counterFinal is Maelstrom's checker of g-counter and pn-counter.
@@ -23,6 +24,13 @@ func counterFinal() Analysis {
 		Doc: "An eventually consistent counter. A final read (:final? true, the hint final, or final-read) must return " +
 			"the sum of the acknowledged adds and of some pending ones. Other reads may return anything.",
 		Initial: "an integer; 0",
+		Traits: traits.Of{
+			Family: traits.Counter, Updates: counterUpdates, Workload: traits.Workload{Converging: true},
+			Inference: traits.Inference{Checker: ":final-reads", Tests: []string{"g-counter", "pn-counter"}, Ties: []traits.Tie{
+				{Stage: traits.ByConvention, YieldsTo: traits.AnyOther, If: func(h *history.Raw) bool { return !hasFinalReads(h) }},
+				{Stage: traits.ByConvention, Wins: true},
+			}},
+		},
 	}, append(boundedOps(), final), judgeCounterFinal)
 }
 
@@ -157,4 +165,17 @@ func (s subsetSums) has(v history.Value) bool {
 	n, small := v.Int64()
 	i := sort.Search(len(s.ranges), func(i int) bool { return s.ranges[i][1] >= n })
 	return small && (n == 0 || i < len(s.ranges) && s.ranges[i][0] <= n)
+}
+
+// hasFinalReads reports whether some operation is marked as Maelstrom's last reads are.
+func hasFinalReads(h *history.Raw) bool {
+	for i := h.Len() - 1; i >= 0; i-- {
+		_, _, hints := h.Details(i)
+		if slices.ContainsFunc(hints, func(hint history.Hint) bool {
+			return squeeze(hint.Name) == "final" && !slices.Contains([]string{"0", "false"}, fold(bareName(hint.Value)))
+		}) {
+			return true
+		}
+	}
+	return false
 }

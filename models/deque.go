@@ -184,7 +184,10 @@ func dequeEntry() Entry {
 		Name:    "deque",
 		Doc:     "A double-ended queue. enqueue adds at the back; dequeue and peek use the front.",
 		Initial: "an array of elements, front first; []",
-		Traits:  traits.Of{Family: traits.Container, FromBack: []string{"pop-back", "peek-back"}},
+		Traits: traits.Of{
+			Family: traits.Container, FromBack: []string{"pop-back", "peek-back"},
+			Inference: traits.Inference{Ties: []traits.Tie{{YieldsTo: "queue"}}},
+		},
 		prepare: ignoreMessageIDs("push-front", "push-back"),
 	}, []operation[DequeIn, history.Value]{
 		push("push-front", "add-first", "offer-first", "lpush", "append-left"),

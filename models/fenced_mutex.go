@@ -124,11 +124,12 @@ func fencedMutexEntry() Entry {
 	ops[0].Out, ops[0].out = "the token, an integer greater than all earlier ones", tokenOutput(false)
 	ops[1].Out, ops[1].out = "the token, or null (also false) when the lock was held", tokenOutput(true)
 	return entry(Entry{
-		Name:    "fenced-mutex",
-		Doc:     "A lock that only its holder may release. Each acquire returns a greater fencing token.",
-		Initial: "an integer that every token must exceed; none",
-		Traits:  traits.Of{Family: traits.Lock},
-		prepare: lockStyle{owners: true, tokens: true}.read,
+		Name:        "fenced-mutex",
+		Doc:         "A lock that only its holder may release. Each acquire returns a greater fencing token.",
+		Initial:     "an integer that every token must exceed; none",
+		fromUnknown: learning(learnOwner(func(owner history.Value) Fence { return Fence{Owner: owner} })),
+		Traits:      traits.Of{Family: traits.Lock},
+		prepare:     lockStyle{owners: true, tokens: true}.read,
 	}, ops, func(initial history.Value) (m spec.Model[Fence, OwnedIn, history.Value], err error) {
 		if initial != history.Absent && initial != history.Null && !isInt(initial) {
 			return m, fmt.Errorf("want an integer, got %s", got(initial))

@@ -266,11 +266,15 @@ func kvOps() []operation[KVIn, history.Value] {
 
 func kvEntry() Entry {
 	return entry(Entry{
-		Name:    "kv",
-		Doc:     "A key-value store; each key is a separate object.",
-		Initial: "an object of values by key, or one value that every absent key reads as; {}",
-		Traits:  traits.Of{Family: traits.Computed},
-		Keyed:   true,
+		Name:        "kv",
+		Doc:         "A key-value store; each key is a separate object.",
+		Initial:     "an object of values by key, or one value that every absent key reads as; {}",
+		fromUnknown: learningRegisters(func(in KVIn) KVIn { return in }),
+		Traits: traits.Of{Family: traits.Computed, Inference: traits.Inference{AnyValue: true, Ties: []traits.Tie{
+			{Stage: traits.ByValues, YieldsTo: "counter"}, // an absent key reads as null, a new counter as 0
+			{YieldsTo: "register"}, {YieldsTo: "cas-register"},
+		}}},
+		Keyed: true,
 	}, kvOps(), func(initial history.Value) (spec.Model[history.Value, KVIn, history.Value], error) {
 		return KV(initial), nil
 	})

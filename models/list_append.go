@@ -117,7 +117,7 @@ func listAppendEntry() Entry {
 		Name:       "list-append",
 		Doc:        "Atomic transactions that append to lists and read them. Linearizable here means strictly serializable.",
 		Initial:    "an object of arrays by key, or one array for all keys; {}",
-		Traits:     traits.Of{Family: traits.List},
+		Traits:     traits.Of{Family: traits.List, Workload: traits.Workload{WriteStep: "append"}},
 		NeverSplit: true,
 	}, listSteps.operation(", null for an empty list", "append"), func(initial history.Value) (m spec.Model[state, history.Literal, history.Literal], err error) {
 		ms, ok := initial.Members()

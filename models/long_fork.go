@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // longFork is Jepsen's long-fork: an anomaly of parallel snapshot isolation,
@@ -17,6 +18,9 @@ func longFork() Analysis {
 		Name: "long-fork",
 		Doc: "Transactions that read several write-once keys. Of two that read the same keys, one must see everything the other sees. " +
 			"A key that has two values is left out, and a pass is then unknown.",
+		Traits: traits.Of{Inference: traits.Inference{Checker: ":early-read", Ties: []traits.Tie{
+			{Stage: traits.ByConvention, YieldsTo: traits.AnyOther, If: func(h *history.Raw) bool { return uses(h, "txn") }}, // its workload calls them read and write
+		}}},
 	}, registerSteps.operation("; null: not written yet"), judgeLongFork)
 }
 

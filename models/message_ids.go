@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/traits"
 )
 
 // ignoreMessageIDs returns the prepare of a queue that adds elements with the named
@@ -78,6 +79,7 @@ func isMessageID(out history.Value) bool {
 // queueAnalysis is analysis for a queue whose enqueues may return message ids.
 func queueAnalysis(a Analysis, ops []operation[QueueIn, dequeued], judge func(*object[QueueIn, dequeued])) Analysis {
 	a = analysis(a, ops, nil)
+	a.Traits.Updates, a.Traits.Workload = []string{"enqueue"}, traits.Workload{Unique: true, Remains: true}
 	a.Run = func(h *history.Raw, o Options) (*Result, error) {
 		r, nameOf := reading{h: h}, namer(ops)
 		err := ignoreMessageIDs("enqueue")(&r, func(i int) string { return nameOf(h.F(i)) })

@@ -17,7 +17,7 @@ import (
 // follows the most specific rule that matches it. A key that has several models is
 // one object for each, named "KEY (MODEL)".
 func Mixed(rules ...Rule) Entry {
-	e := Entry{Keyed: true, Rules: slices.Clone(rules)}
+	e := Entry{Keyed: true, Rules: slices.Clone(rules), Traits: traits.Of{NeedsWhole: true}}
 	algo.SortStableFunc(e.Rules, func(a, b Rule) int { return cmp.Compare(a.Pattern, b.Pattern) })
 	var words []string
 	var entries []Entry
@@ -88,7 +88,7 @@ func bindMixed(name string, h *history.Raw, o Options, entries []Entry, entryOf 
 	}
 	for g, e := range entries {
 		if e.Bind == nil {
-			e.Bind = analysisAsModel(e.Name)
+			e.Bind = analysisAsModel(e)
 		}
 		var err error
 		if members[g] != nil {
@@ -239,6 +239,7 @@ func (m *mixture) subject(name string) *spec.Subject {
 		}
 		all.OK, all.Failed, all.Unanswered = all.OK+s.OK, all.Failed+s.Failed, all.Unanswered+s.Unanswered
 		all.Constrained, all.Learns, all.File = all.Constrained+s.Constrained, all.Learns || s.Learns, s.File
+		all.Provisional = cmp.Or(all.Provisional, s.Provisional)
 		for _, notice := range s.Notices {
 			if !slices.Contains(all.Notices, notice) {
 				all.Notices = append(all.Notices, notice)

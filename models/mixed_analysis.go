@@ -12,13 +12,14 @@ import (
 
 // analysisAsModel lets an analysis stand among the models of Mixed. It runs first,
 // and the model then refuses the last operation of each finding.
-func analysisAsModel(name string) func(*history.Raw, Options) (*spec.Subject, error) {
+func analysisAsModel(e Entry) func(*history.Raw, Options) (*spec.Subject, error) {
 	return func(h *history.Raw, o Options) (*spec.Subject, error) {
-		a, err := LookupAnalysis(name)
-		if err == nil {
-			err = a.CanStart(h)
+		name := e.Name
+		a, ok := e.Analysis()
+		if !ok {
+			return nil, fmt.Errorf("%w %q", ErrUnknown, name)
 		}
-		if err != nil {
+		if err := a.CanStart(h); err != nil {
 			return nil, err
 		}
 		r, err := a.Run(h, o)
@@ -62,15 +63,6 @@ func firstOfEach(found []Finding) (notices []string) {
 		}
 	}
 	return notices
-}
-
-// CanStart returns ErrNeedsInitial if h starts in an unknown state, and a would
-// take what was there before for an anomaly.
-func (a Analysis) CanStart(h *history.Raw) error {
-	if h.Header.InitialUnknown && a.Name != "page-cache" && !strings.HasPrefix(a.Initial, "unknown") && !strings.Contains(a.Name, "-ids") {
-		return fmt.Errorf("analysis %s %w", a.Name, ErrNeedsInitial)
-	}
-	return nil
 }
 
 func bindAnything(h *history.Raw, _ Options) (*spec.Subject, error) {

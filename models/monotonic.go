@@ -41,6 +41,7 @@ func (a stamp) compare(b stamp) int {
 }
 
 func monotonic(perClient bool, a Analysis) Analysis {
+	a.fromUnknown = true
 	return analysis(a, []operation[bool, history.Value]{{
 		OpDoc: OpDoc{F: "generate", Aliases: []string{"generate-id", "next", "next-id", "new-id", "nextval", "timestamp", "get-timestamp"}, Out: stampDoc},
 		in:    ignored(true), out: anyOutput,

@@ -158,7 +158,7 @@ func (m Tree[V]) names(name history.Value) bool {
 }
 
 func multiRegisterEntry() Entry {
-	return txnEntry("multi-register", "Registers that are read and written by atomic transactions.")
+	return txnEntry("multi-register", "Registers that are read and written by atomic transactions.", traits.Tie{YieldsTo: "rw-register"})
 }
 
 // rwRegisterEntry is the same under the name that transactional tests give it.
@@ -166,13 +166,13 @@ func rwRegisterEntry() Entry {
 	return txnEntry("rw-register", "Atomic transactions that read and write registers. Linearizable here means strictly serializable.")
 }
 
-func txnEntry(name, doc string) Entry {
+func txnEntry(name, doc string, ties ...traits.Tie) Entry {
 	return entry(Entry{
 		Name:       name,
 		Doc:        doc,
 		Initial:    "an object of values by key, or one value for all keys; {}",
 		NeverSplit: true,
-		Traits:     traits.Of{Family: traits.Register},
+		Traits:     traits.Of{Family: traits.Register, Workload: traits.Workload{WriteStep: "w"}, Inference: traits.Inference{Ties: ties}},
 	}, registerSteps.operation(""), func(initial history.Value) (m spec.Model[Map, history.Literal, history.Literal], err error) {
 		m = asRecorded(registerSteps, MultiRegister(initial), micro)
 		m.Name = name

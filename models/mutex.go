@@ -99,11 +99,12 @@ func mutexEntry() Entry {
 		in:    noInput(Release()), out: noOutput[history.Value],
 	}}
 	return entry(Entry{
-		Name:    "mutex",
-		Doc:     "A lock that anyone may release. Releasing a free lock is a violation.",
-		Initial: `"free"`,
-		Traits:  traits.Of{Family: traits.Lock},
-		prepare: lockStyle{}.read,
+		Name:        "mutex",
+		Doc:         "A lock that anyone may release. Releasing a free lock is a violation.",
+		Initial:     `"free"`,
+		fromUnknown: learning(learnMutex),
+		Traits:      traits.Of{Family: traits.Lock, Inference: traits.Inference{Checker: ":locked?"}},
+		prepare:     lockStyle{}.read,
 	}, ops, func(initial history.Value) (m spec.Model[bool, MutexIn, history.Value], err error) {
 		return Mutex(), free(initial)
 	})
@@ -123,4 +124,37 @@ func heldBy(owner history.Value) string {
 		return "free"
 	}
 	return "held by " + owner.Label()
+}
+
+// likeMutex lets mutex stand for another lock, where a history cannot tell them apart.
+var likeMutex = traits.Inference{Ties: []traits.Tie{{YieldsTo: "mutex", If: holdersRelease}}}
+
+// holdersRelease reports whether each client acquires and releases each lock in turn,
+// and stops at a timeout. No lock is then taken twice or released by another.
+func holdersRelease(h *history.Raw) bool {
+	type hold struct {
+		client history.Value
+		key    string
+	}
+	type state struct {
+		held, stopped bool
+		since         int64
+	}
+	states := map[hold]state{}
+	for i := range h.Len() {
+		f := squeeze(h.F(i))
+		if h.Outcome(i) == history.Fail || strings.HasPrefix(f, "try") && h.Out(i) == history.False {
+			continue
+		}
+		who := hold{h.ClientOf(h.Process(i)), h.Key(i)}
+		s, known := states[who]
+		if !isNil(h.In(i)) { // an owner, or permits
+			return false
+		}
+		if s.stopped || s.held != (f == "release" || f == "unlock") || known && h.Order == history.ByTime && h.Invoke(i) < s.since {
+			return false
+		}
+		states[who] = state{!s.held, h.Outcome(i) == history.Info, h.Return(i)}
+	}
+	return true
 }

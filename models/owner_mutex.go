@@ -127,11 +127,12 @@ func ownedOps() []operation[OwnedIn, history.Value] {
 
 func ownerMutexEntry() Entry {
 	return entry(Entry{
-		Name:    "owner-mutex",
-		Doc:     "A non-reentrant lock that only its holder may release.",
-		Initial: `"free"`,
-		Traits:  traits.Of{Family: traits.Lock},
-		prepare: lockStyle{owners: true}.read,
+		Name:        "owner-mutex",
+		Doc:         "A non-reentrant lock that only its holder may release.",
+		Initial:     `"free"`,
+		fromUnknown: learning(learnOwner(func(owner history.Value) history.Value { return owner })),
+		Traits:      traits.Of{Family: traits.Lock, Inference: likeMutex},
+		prepare:     lockStyle{owners: true}.read,
 	}, ownedOps(), func(initial history.Value) (spec.Model[history.Value, OwnedIn, history.Value], error) {
 		return OwnerMutex(), free(initial)
 	})

@@ -9,6 +9,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // cachedInode is one key of page-cache. An input is true for a yield, an output
@@ -32,7 +33,12 @@ var pageCacheOps = []operation[bool, bool]{{
 
 // pageCache checks that a node drops its cached pages before it gives up an inode.
 func pageCache() Analysis {
-	about := Analysis{Name: "page-cache", Doc: "A node that caches pages invalidates an inode (the key) each time before it yields its lock."}
+	about := Analysis{
+		Name:        "page-cache",
+		Doc:         "A node that caches pages invalidates an inode (the key) each time before it yields its lock.",
+		fromUnknown: true,
+		Traits:      traits.Of{OldData: []string{"missing invalidation"}},
+	}
 	a := analysis(about, pageCacheOps, nil)
 	a.Run = func(h *history.Raw, o Options) (*Result, error) {
 		caches := map[string]bool{}

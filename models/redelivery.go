@@ -5,6 +5,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // atLeastOnceQueue is a queue that delivers an element until it is acknowledged.
@@ -24,6 +25,8 @@ func atLeastOnceQueue() Analysis {
 		Doc: "A queue that redelivers an element, in any order, until it is acknowledged. " +
 			"The history must end with a drain or an empty dequeue. If it has no ack or nack, a dequeue counts as an ack. " +
 			"A dequeue may return a batch.",
+		// Without an ack, it is total-queue.
+		Traits: traits.Of{Inference: traits.Inference{Ties: []traits.Tie{{Stage: traits.ByConvention, YieldsTo: "total-queue"}}}},
 	}, ops, judgeRedelivery)
 }
 

@@ -63,7 +63,7 @@ func reentrantMutexEntry() Entry {
 		Name:    "reentrant-mutex",
 		Doc:     "A lock that its holder may acquire again. It is free after as many releases as acquires.",
 		Initial: `"free"`,
-		Traits:  traits.Of{Family: traits.Lock},
+		Traits:  traits.Of{Family: traits.Lock, Inference: likeMutex},
 		prepare: lockStyle{owners: true}.read,
 	}, ownedOps(), func(initial history.Value) (spec.Model[Hold, OwnedIn, history.Value], error) {
 		return ReentrantMutex(), free(initial)

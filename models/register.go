@@ -70,11 +70,26 @@ func registerOps() []operation[RegisterIn, history.Value] {
 
 func registerEntry() Entry {
 	return entry(Entry{
-		Name:    "register",
-		Doc:     "A single value with read and write.",
-		Initial: "any value; null",
-		Traits:  traits.Of{Family: traits.Register},
+		Name:        "register",
+		Doc:         "A single value with read and write.",
+		Initial:     "any value; null",
+		fromUnknown: learningRegisters(RegisterIn.asKV),
+		Traits: traits.Of{
+			Family: traits.Register,
+			// Reads that found nothing fit every model.
+			Inference: traits.Inference{AnyValue: true, Ties: []traits.Tie{{Stage: traits.ByValues, Wins: true, If: hasNoValues}}},
+		},
 	}, registerOps(), func(initial history.Value) (spec.Model[history.Value, RegisterIn, history.Value], error) {
 		return Register(initial), nil
 	})
+}
+
+// hasNoValues reports whether no operation has an input or a result.
+func hasNoValues(h *history.Raw) bool {
+	for i := range h.Len() {
+		if !isNil(h.In(i)) || !isNil(h.Out(i)) {
+			return false
+		}
+	}
+	return true
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,7 +18,7 @@ import (
 // ErrUnknown marks a model name that the registry does not hold.
 var ErrUnknown = errors.New("unknown model")
 
-// Entry is one model of the registry.
+// Entry is one model of the registry. Without Bind, it stands for an Analysis.
 type Entry struct {
 	Name string
 	Doc  string
@@ -45,9 +46,15 @@ type Entry struct {
 	// prepare rewrites the history before it is decoded; name gives the model's
 	// name for an operation. May be nil.
 	prepare func(r *reading, name func(i int) string) error
+	// fromUnknown binds a history with an unknown initial state; nil: the model cannot
+	// start from one. A model made by inSetting sees to that itself.
+	fromUnknown unknownStart
+	// variant makes the model NAME:WORD. May be nil.
+	variant func() Entry
 	// withTTL makes the model NAME:ttl=DURATION. May be nil.
 	withTTL   func(name string, ttl time.Duration) Entry
-	joinsKeys bool // a rename makes one object of two keys
+	joinsKeys bool      // a rename makes one object of two keys
+	analysis  *Analysis // that the entry stands for, if any
 
 	_ struct{}
 }
@@ -152,14 +159,16 @@ func Lookup(name string) (Entry, error) {
 		}
 		return Entry{}, fmt.Errorf("%w %q; expected lease, fenced-lease or rw-mutex with a positive duration, e.g. lease:ttl=5s", ErrUnknown, name)
 	}
-	if name == nonnegativeBank {
-		return bankNamed(name).declared(), nil
-	} else if strings.HasPrefix(name, "bank:") {
-		return Entry{}, fmt.Errorf("%w %q; expected bank or %s", ErrUnknown, name, nonnegativeBank)
-	}
-	for _, k := range known {
-		if k.name == name {
-			return k.make().declared(), nil
+	base, _, varies := strings.Cut(name, ":")
+	if i := slices.Index(Names(), base); i >= 0 {
+		switch e := known[i].make(); {
+		case !varies:
+			return e.declared(), nil
+		case e.variant != nil:
+			if e = e.variant(); e.Name == name {
+				return e.declared(), nil
+			}
+			return Entry{}, fmt.Errorf("%w %q; expected %s or %s", ErrUnknown, name, base, e.Name)
 		}
 	}
 	return Entry{}, fmt.Errorf("%w %q; %s", ErrUnknown, name, expected(name, Names()))

@@ -102,7 +102,7 @@ func rwMutexEntry() Entry {
 		Name:    "rw-mutex",
 		Doc:     "A lock that one client holds for writing, or any number for reading; only a holder may release it. With rw-mutex:ttl=5s, the locks of a dead node expire.",
 		Initial: `"free"`,
-		Traits:  traits.Of{Family: traits.Lock},
+		Traits:  traits.Of{Family: traits.Lock, Inference: likeMutex},
 		prepare: lockStyle{owners: true}.read,
 	}, ops, func(initial history.Value) (spec.Model[RWHold, OwnedIn, history.Value], error) {
 		return RWMutex(), free(initial)

@@ -183,10 +183,11 @@ func setEntry() Entry {
 		in:    noInput(SetRead()), out: setElementsOutput, nilRead: true,
 	}}
 	return entry(Entry{
-		Name:    "set",
-		Doc:     "A set of values.",
-		Initial: "an array of elements; []",
-		Traits:  traits.Of{Family: traits.Set},
+		Name:        "set",
+		Doc:         "A set of values.",
+		Initial:     "an array of elements; []",
+		fromUnknown: learning(learnSet),
+		Traits:      traits.Of{Family: traits.Set, Inference: traits.Inference{Ties: []traits.Tie{likeSetFinal}}},
 	}, ops, func(initial history.Value) (m spec.Model[Map, SetIn, SetOut], err error) {
 		elems, err := elementsOf(initial)
 		return Set(elems...), err

@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // fullReadOps are the operations of sets that grow and are read whole.
@@ -32,6 +33,7 @@ func fullReadOps() []operation[SetIn, taken] {
 // the empty set, unless the user said otherwise.
 func setAnalysis(a Analysis, judge func(b *object[SetIn, taken])) Analysis {
 	a = analysis(a, fullReadOps(), judge)
+	a.Traits.NilIsEmpty, a.Traits.Updates = true, []string{"add"}
 	run := a.Run
 	a.Run = func(h *history.Raw, o Options) (*Result, error) {
 		if h.Header.NilReadAssumed {
@@ -106,6 +108,13 @@ func setFull() Analysis {
 		Name: "set-full",
 		Doc: "A grow-only set that is read repeatedly. Once an element was acknowledged or read, reads may miss it for a while (stale) but not permanently (lost). " +
 			"Unknown if no element is stable.",
+		Traits: traits.Of{
+			Workload: traits.Workload{Unique: true},
+			Inference: traits.Inference{Checker: ":stable", Tests: []string{"g-set", "broadcast"}, Ties: []traits.Tie{
+				{Stage: traits.ByConvention, Wins: true, If: func(h *history.Raw) bool { return hasFinalReads(h) || uses(h, "broadcast") }},
+				likeSetFinal,
+			}},
+		},
 	}, judgeSetFull)
 }
 
@@ -171,8 +180,9 @@ func (s setHistory) element(b *object[SetIn, taken], v history.Value) (stays boo
 // setFinal is Jepsen's set.
 func setFinal() Analysis {
 	return setAnalysis(Analysis{
-		Name: "set-final",
-		Doc:  "A grow-only set that is read at the end. The last read must contain every acknowledged element, and none that was never added.",
+		Name:   "set-final",
+		Doc:    "A grow-only set that is read at the end. The last read must contain every acknowledged element, and none that was never added.",
+		Traits: traits.Of{Workload: traits.Workload{Unique: true, Remains: true}, Inference: traits.Inference{Checker: ":recovered"}},
 	}, judgeSetFinal)
 }
 
@@ -210,4 +220,26 @@ func judgeSetFinal(b *object[SetIn, taken]) {
 			}
 		}
 	}
+}
+
+// likeSetFinal lets set-final stand for another set, where a history cannot tell them apart.
+var likeSetFinal = traits.Tie{YieldsTo: "set-final", If: readOnceAtTheEnd}
+
+// readOnceAtTheEnd reports whether a set has one completed read, after all else has returned.
+func readOnceAtTheEnd(h *history.Raw) bool {
+	v, read := history.NewView(h), -1
+	for x, i := range v.Ops {
+		if k := h.Out(int(i)).Kind(); k == history.KindArray || k == history.KindSet {
+			if read >= 0 {
+				return false
+			}
+			read = x
+		}
+	}
+	for x := 0; read >= 0 && x < v.N; x++ {
+		if x != read && (v.Call[x] >= v.Call[read] || !v.Info[x] && v.Ret[x] >= v.Call[read]) {
+			return false
+		}
+	}
+	return read >= 0
 }

@@ -87,7 +87,10 @@ func stackEntry() Entry {
 		Name:    "stack",
 		Doc:     "Last in, first out.",
 		Initial: "an array of elements, top last; []",
-		Traits:  traits.Of{Family: traits.Container, FromBack: []string{"pop", "peek"}},
+		Traits: traits.Of{
+			Family: traits.Container, FromBack: []string{"pop", "peek"},
+			Inference: traits.Inference{Rival: "queue"}, // which has push and pop in some languages
+		},
 	}, ops, func(initial history.Value) (m spec.Model[List[history.Value], StackIn, history.Value], err error) {
 		elems, err := containerElements(initial)
 		return Stack(elems...), err

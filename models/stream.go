@@ -3,6 +3,7 @@ package models
 import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // stream checks partitioned logs such as Kafka's. Offsets reveal the order, so
@@ -14,8 +15,10 @@ func stream() Analysis {
 			"Finds lost, duplicated, reordered, skipped and unseen records, aborted reads, records seen before they were sent, and cycles of transactions. " +
 			"Reads Jepsen's and Maelstrom's kafka histories.",
 		Initial: "unknown, if the log was not empty",
-		Ops:     docsOf(streamOps()),
-		Text:    streamText,
+		alias:   "kafka", fromUnknown: true,
+		Traits: traits.Of{OldData: []string{"unexpected record"}, Updates: []string{"send"}, Workload: traits.Workload{Unique: true}},
+		Ops:    docsOf(streamOps()),
+		Text:   streamText,
 		Run: func(h *history.Raw, o Options) (*Result, error) {
 			s := &streams{scanner: newScanner(h, "stream"), byName: map[string]*partition{}, byKey: map[string]*partition{},
 				consumers: map[history.Value]*consumer{}, jumps: map[membership]*jumps{}, committed: map[int][]int{}, mixed: map[int]bool{}}

@@ -5,6 +5,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // taken is the elements that an operation returned.
@@ -23,6 +24,7 @@ func totalQueue() Analysis {
 		Doc: "A queue that is drained at the end. Every acknowledged element must be dequeued, and none that was never enqueued. " +
 			"Duplicates and reordering are reported but allowed. An element that a pending dequeue may have taken is unknown, not lost. " +
 			"A dequeue may return a batch.",
+		Traits: traits.Of{Inference: traits.Inference{Checker: ":recovered", Ties: []traits.Tie{usualInJepsen("drain")}}},
 	}, totalQueueOps(), func(b *object[QueueIn, dequeued]) { judgeQueue(b, false) })
 }
 

@@ -3,13 +3,16 @@ package models
 import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // uniqueIDs checks that no id was given out twice.
 func uniqueIDs() Analysis {
 	return analysis(Analysis{
-		Name: "unique-ids",
-		Doc:  "A generator that never returns an id twice. Each key is a separate generator.",
+		Name:        "unique-ids",
+		Doc:         "A generator that never returns an id twice. Each key is a separate generator.",
+		fromUnknown: true,
+		Traits:      traits.Of{Inference: traits.Inference{Checker: ":attempted", Ties: []traits.Tie{usualInJepsen("generate")}}},
 	}, []operation[struct{}, history.Value]{{
 		OpDoc: OpDoc{F: "generate", Aliases: []string{"generate-id", "next", "next-id", "new-id"}, Out: "the id, any value"},
 		in:    ignored(struct{}{}), out: anyOutput,

@@ -3,7 +3,6 @@ package models
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"slices"
 
 	"pinyon/engine/history"
@@ -18,26 +17,15 @@ func (o Options) unknown(h *history.Raw) bool {
 	return h.Header.InitialUnknown && o.Initial == history.Absent
 }
 
-// eraseUnknown is spec.EraseOperations for an unknown initial state.
-func eraseUnknown(name string, h *history.About, v *history.View, from, m any) (*spec.Subject, error) {
-	type value = history.Value
-	switch name {
-	case "register", "cas-register":
-		return eraseRegisters(h, v, from, m, func(in RegisterIn) KVIn { return KVIn(in) })
-	case "kv":
-		return eraseRegisters(h, v, from, m, func(in KVIn) KVIn { return in })
-	case "counter":
-		return eraseLearning(h, v, from, m, learnCount)
-	case "set":
-		return eraseLearning(h, v, from, m, learnSet)
-	case "mutex":
-		return eraseLearning(h, v, from, m, func(struct{}, MutexIn, *value) ([]bool, []struct{}) { return []bool{false, true}, nil })
-	case "owner-mutex":
-		return eraseLearning(h, v, from, m, learnOwner(func(owner value) value { return owner }))
-	case "fenced-mutex":
-		return eraseLearning(h, v, from, m, learnOwner(func(owner value) Fence { return Fence{Owner: owner} }))
+// unknownStart is spec.EraseOperations for an unknown initial state. from and model
+// have the types of the entry that names it.
+type unknownStart func(h *history.About, v *history.View, from, model any) (*spec.Subject, error)
+
+// learning is the unknownStart of a model whose state is learned from the results.
+func learning[S, C comparable, In any, Out comparable](learn learner[S, C, In, Out]) unknownStart {
+	return func(h *history.About, v *history.View, from, model any) (*spec.Subject, error) {
+		return eraseLearning(h, v, from, model, learn)
 	}
-	return nil, fmt.Errorf("model %s %w", name, ErrNeedsInitial)
 }
 
 // partly is a state S or, until some result reveals it, the clues C to it.
@@ -122,6 +110,10 @@ func learnSet(members Map, in SetIn, out *SetOut) ([]Map, []Map) {
 		return nil, []Map{members.put(in.Elem, out.Answer)}
 	}
 	return nil, []Map{members.put(in.Elem, history.Bool(in.F == "add"))}
+}
+
+func learnMutex(struct{}, MutexIn, *history.Value) ([]bool, []struct{}) {
+	return []bool{false, true}, nil
 }
 
 // learnOwner: the clue is that somebody holds the lock.

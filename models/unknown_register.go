@@ -76,6 +76,15 @@ type initialGuess struct {
 	derived bool // appends or adds hide it
 }
 
+func (in RegisterIn) asKV() KVIn { return KVIn(in) }
+
+// learningRegisters is the unknownStart of a model whose inputs are like those of kv.
+func learningRegisters[In any](asKV func(In) KVIn) unknownStart {
+	return func(h *history.About, v *history.View, from, model any) (*spec.Subject, error) {
+		return eraseRegisters(h, v, from, model, asKV)
+	}
+}
+
 // eraseRegisters gives a key its initial value where only one is possible, which
 // keeps every level and fast path. The other keys learn it, helped by Subject.Guess.
 func eraseRegisters[In any](h *history.About, v *history.View, from, model any, asKV func(In) KVIn) (*spec.Subject, error) {

@@ -9,6 +9,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 )
 
 // watch checks subscribers' events against the writes. The changes of each key are
@@ -18,9 +19,15 @@ func watch() Analysis {
 		Name: "watch",
 		Doc: "Subscribers to a store that numbers its writes, such as etcd or Kubernetes. Events must match the writes and arrive in order, " +
 			"none missing and none twice, from the requested revision up to the last event or bookmark. Reads are not checked.",
-		Initial: "unknown, if the store was not empty",
-		Ops:     docsOf(watchOps()),
-		Text:    watchText,
+		Initial:     "unknown, if the store was not empty",
+		fromUnknown: true,
+		Traits: traits.Of{
+			Watches: true, OldData: []string{"unexpected event"}, Updates: []string{"put", "delete"},
+			// If those have all the operations, nobody watches, and watch would ignore the reads.
+			Inference: traits.Inference{Ties: []traits.Tie{{Stage: traits.ByNames, YieldsTo: "kv"}, {Stage: traits.ByNames, YieldsTo: "etcd"}}},
+		},
+		Ops:  docsOf(watchOps()),
+		Text: watchText,
 		Run: func(h *history.Raw, o Options) (*Result, error) {
 			w := &watches{scanner: newScanner(h, "watch"), keys: map[string]*watchedKey{}, current: map[history.Value]*watcher{}, selected: map[keyRange]*changes{}}
 			if err := scan(&w.scanner, o, w, watchOps()); err != nil {

@@ -29,6 +29,7 @@ type Input struct {
 	Budget       Budget
 	Import       []string            // what the importer said
 	Notices      []string            // what a reader must know, beside the verdict's own
+	Dispute      string              // the one of Notices that says that the recording test found otherwise, or ""
 	Ladder       *consistency.Ladder // every level's verdict, where asked for
 	Census       *consistency.Census // all anomalies of transactions, where asked for
 	Repeat       string              // the command that repeats the check, without a key; "": none

@@ -160,6 +160,7 @@ type Error struct {
 	Path      string
 	Line, Col int // 1-based; 0: not known
 	Msg       string
+	Initial   bool // the fault is in the initial value
 }
 
 func (e *Error) Error() string {

@@ -11,6 +11,19 @@ import "pinyon/engine/history"
 // Of holds the traits of one model or analysis.
 type Of struct {
 	Family Family
+	// NeedsWhole says that a violation in a prefix of a history may disappear when the
+	// history goes on. All analyses have it. If only some histories are like that, the
+	// model sets spec.Subject.Provisional for those.
+	NeedsWhole bool
+
+	// How a history is read.
+
+	// NilIsEmpty says that a read of nil is the empty set, unless a nil-read rule was chosen.
+	NilIsEmpty bool
+	// Watches says that it judges the watches of an etcd report, not its operations.
+	Watches bool
+
+	// How a verdict is explained.
 
 	// Found lists the initial values that one of the first operations suggests, for a
 	// model whose results are not simply its state. Each is checked before it is
@@ -19,6 +32,20 @@ type Of struct {
 	// FromBack lists the operations of a Container that see the last element of its
 	// initial value first.
 	FromBack []string
+	// Unsuited returns an error if the keys that the model rejected show only that it is
+	// the wrong model for h. The error replaces the violation. It may be nil.
+	Unsuited func(h *history.Raw, rejected func(key string) bool) error
+	// OldData lists the findings of an analysis that data from before the recording may explain.
+	OldData []string
+	// Updates lists the operations by which the store of an analysis gains data. A model
+	// shows that by its steps.
+	Updates []string
+	// Verb returns the name that an analysis has for a recorded operation, or "". The
+	// registry sets it; it is nil for a model.
+	Verb func(f string) string
+
+	Workload  Workload
+	Inference Inference
 }
 
 // Family is the kind of object that a model describes. It chooses the words of an
@@ -40,3 +67,45 @@ const (
 
 // Collects reports whether elements that were added stay to be read.
 func (f Family) Collects() bool { return f == Set || f == List }
+
+// Workload is what the laboratory needs to know beyond the names of the operations.
+type Workload struct {
+	WriteStep  string // operations are transactions, and a step with this verb writes
+	Positions  bool   // the object is one log, which is read by position
+	Unique     bool   // values must not repeat
+	Remains    bool   // a final read must return all that is left
+	Converging bool   // only the operation "final-read" is judged
+}
+
+// Inference is the evidence for a model, where a history names none and several
+// built-in ones decode it.
+type Inference struct {
+	AnyValue bool     // it is like a register, so that decoding says little for it
+	Checker  string   // a key in results.edn that tells its Jepsen checker from its rivals'
+	Tests    []string // the workloads of Maelstrom that mean it, and are not named after it
+	Ties     []Tie
+	Rival    string // a model to mention if only the spelling of the operations ruled it out
+}
+
+// Tie is a rule that breaks a tie between the model and others. It may drop a model
+// only on evidence, or if that means the same as another for the history.
+type Tie struct {
+	Stage    Stage
+	If       func(h *history.Raw) bool // nil: always
+	Wins     bool                      // over the models without such a rule
+	YieldsTo string                    // the name of a model, or AnyOther
+}
+
+// AnyOther stands for every other model that is still in question.
+const AnyOther = "*"
+
+// Stage says when a Tie applies.
+type Stage uint8
+
+// The stages, the last first.
+const (
+	Alike        Stage = iota // the models mean the same for this history
+	ByConvention              // what Jepsen and Maelstrom usually mean
+	ByValues                  // before the records of the test are read
+	ByNames                   // before anything is decoded
+)

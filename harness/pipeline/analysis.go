@@ -3,7 +3,6 @@ package pipeline
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -31,7 +30,7 @@ func (r *Result) analyse(a models.Analysis, o *Options) error {
 	if err := keepKey(result, o); err != nil {
 		return err
 	}
-	if in.Raw.Header.NilReadAssumed && slices.Contains(setAnalyses, a.Name) {
+	if in.Raw.Header.NilReadAssumed && a.Traits.NilIsEmpty {
 		in.Rules.NilRead = "absent"
 	}
 	r.findings, in.Budget.Spent = result.Findings, time.Since(o.started)
@@ -101,16 +100,16 @@ func plainSubject(h *history.Raw, a models.Analysis) *spec.Subject {
 	return s
 }
 
-// misnumberedLog returns an error in place of a violation of the model log that
-// only shows that the store's positions do not count from 0.
-func (r *Result) misnumberedLog() error {
-	v := r.Report.Verdict
-	if m := r.Definitions.Model; v.Kind != spec.Violation || m.Name != "log" || m.Text != "" {
+// unsuited returns an error in place of a violation that only shows that the model
+// is the wrong one.
+func (r *Result) unsuited() error {
+	v, unsuited := r.Report.Verdict, r.Definitions.Model.Traits.Unsuited
+	if v.Kind != spec.Violation || unsuited == nil {
 		return nil
 	}
 	rejected := map[string]bool{}
 	for _, p := range v.Parts {
 		rejected[cmp.Or(p.Key, p.Culprit)] = p.Kind == spec.Violation
 	}
-	return models.MisnumberedLog(r.Report.Raw, func(key string) bool { return rejected[key] || rejected[""] && !v.Split })
+	return unsuited(r.Report.Raw, func(key string) bool { return rejected[key] || rejected[""] && !v.Split })
 }

@@ -134,7 +134,7 @@ func (r *Result) Decide(ctx context.Context, l *Input, o *Options) (err error) {
 		return err
 	}
 	r.Report.Notices, r.Inferred = slices.Concat(r.Report.Notices, inferred, l.AdoptHints(r.Definitions.Oracles)), l.Raw.Header.Model != named
-	if a, ok := r.Definitions.Analysis(); ok {
+	if a, ok := r.Definitions.Model.Analysis(); ok {
 		if err := a.CanStart(l.Raw); err != nil {
 			return err
 		}
@@ -147,12 +147,14 @@ func (r *Result) Decide(ctx context.Context, l *Input, o *Options) (err error) {
 	r.Report.Rules.Initial = initialText(s, l.Raw.Header.Initial)
 	if l.Raw.Header.InitialUnknown {
 		r.Report.Rules.Initial = "unknown"
+	} else if model.Bind == nil && l.Raw.Header.Initial == history.Absent { // an empty history
+		r.Report.Rules.Initial = "none"
 	}
 	r.Report.Recording = rawRecording(l.Raw, model)
 	if err := r.runEngine(ctx, s, &l.Raw.Header, o); err != nil {
 		return err
 	}
-	return r.misnumberedLog()
+	return r.unsuited()
 }
 
 // runEngine runs the engine on a history that has its model.

@@ -60,7 +60,7 @@ func (r *Result) restart(l *Input, o Options) func(context.Context, history.Valu
 // or a watch more lenient in many ways, but explains only entries that nobody wrote.
 func (r *Result) mayShowOldData() bool {
 	return r.findings == nil || slices.ContainsFunc(r.findings, func(f models.Finding) bool {
-		return f.Bad && (strings.HasPrefix(f.Name, "unexpected") || f.Name == "missing invalidation")
+		return f.Bad && slices.Contains(r.Definitions.Model.Traits.OldData, f.Name)
 	})
 }
 
@@ -68,10 +68,13 @@ func (r *Result) mayShowOldData() bool {
 func (r *Result) compareResults(rep *importers.Report, o *Options) {
 	switch kind := r.Report.Verdict.Kind; {
 	case kind == spec.Violation && rep.Disputes(false):
-		r.Report.Notices = append(r.Report.Notices, "the test's own checker disagrees, perhaps by a weaker rule: "+rep.Results)
+		r.Report.Dispute = "the test's own checker disagrees, perhaps by a weaker rule: " + rep.Results
 	case kind == spec.Consistent && rep.Disputes(true) && o.Key == nil:
-		r.Report.Notices = append(r.Report.Notices, "the test's own checker disagrees, perhaps by a rule that was not checked here: "+rep.Results)
+		r.Report.Dispute = "the test's own checker disagrees, perhaps by a rule that was not checked here: " + rep.Results
+	default:
+		return
 	}
+	r.Report.Notices = append(r.Report.Notices, r.Report.Dispute)
 }
 
 // revived makes a failed operation pending.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/engine/traits"
 	"pinyon/models"
 )
 
@@ -12,16 +13,17 @@ import (
 // Jepsen's own checkers of sets take it for the empty set. So a history remembers that
 // nobody chose the rule (Header.NilReadAssumed), wherever that can make a difference.
 
-var setAnalyses = []string{"set-full", "set-final"}
-
 // nilMayBeEmptySet reports whether nil reads are unknown only by default, and the
-// history has one that set-full could be asked about. model may be "".
-func (l *Input) nilMayBeEmptySet(model string) bool {
+// history has one that set-full could be asked about.
+func (l *Input) nilMayBeEmptySet(o *Options) bool {
 	h := l.Raw
-	if h.Header.NilRead != "unknown" || l.Claim.NilRead != "" && !l.Claim.NilReadAssumed || model != "" && !strings.Contains(model, "set") {
+	if h.Header.NilRead != "unknown" || l.Claim.NilRead != "" && !l.Claim.NilReadAssumed {
 		return false
 	}
-	set, _ := models.LookupAnalysis(setAnalyses[0])
+	if d, _ := o.Resolve(&h.About); d.HasModel() && !hasSets(d.Model) { // the check reports an error
+		return false
+	}
+	set, _ := models.LookupAnalysis("set-full")
 	adds, names := false, map[string]bool{}
 	readsNil := false
 	for i := 0; i < h.Len() && !(adds && readsNil); i++ {
@@ -33,4 +35,9 @@ func (l *Input) nilMayBeEmptySet(model string) bool {
 		readsNil = readsNil || h.Outcome(i) == history.OK && (out == history.NullLiteral || out == "" && h.InLiteral(i) == "")
 	}
 	return adds && readsNil
+}
+
+func hasSets(e models.Entry) bool {
+	a, _ := e.Analysis()
+	return e.Traits.Family == traits.Set || a.Traits.NilIsEmpty || slices.ContainsFunc(e.Rules, func(r models.Rule) bool { return hasSets(r.Model) })
 }

@@ -3,6 +3,7 @@ package pipeline
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -67,7 +68,7 @@ type Input struct {
 // reading is blocked on a pipe.
 func Load(ctx context.Context, path string, o *Options) (*Input, error) {
 	how := o.Parse
-	how.Context, how.Watches = ctx, o.Definitions.Model.Name == watchModel
+	how.Context, how.Watches = ctx, o.Definitions.Model.Traits.Watches
 	if how.Stdin == nil {
 		how.Stdin = os.Stdin
 	}
@@ -135,7 +136,7 @@ func prepare(h *history.Raw, rep *importers.Report, o *Options) (*Input, error) 
 	if o.Model != "" {
 		h.Header.Model = definitions.HeaderModel(o.Model)
 	}
-	h.Header.NilReadAssumed = o.NilRead == "" && l.nilMayBeEmptySet(cmp.Or(o.Definitions.Model.Name, h.Header.Model))
+	h.Header.NilReadAssumed = o.NilRead == "" && l.nilMayBeEmptySet(o)
 	if h.Header.InitialUnknown && h.Header.Initial != history.Absent {
 		return nil, &history.Error{Path: h.Path, Msg: `header: "initial" contradicts "initial_unknown"; remove one, or decide with --init`}
 	}
@@ -250,7 +251,7 @@ func (l *Input) Bind(e models.Entry, o *Options) (*spec.Subject, error) {
 		return nil, errs.Usagef("%s: %w; choose one with --model", l.Raw.Path, infer.ErrNoModel)
 	}
 	s, err := e.Bind(l.Raw, o.limit(l.decoding()))
-	if err != nil && o.Init != history.Absent && strings.Contains(err.Error(), "initial value") {
+	if bad, ok := errors.AsType[*history.Error](err); ok && bad.Initial && o.Init != history.Absent {
 		return nil, errs.Usagef("--init %q: %w", history.Readable(o.Init.Text()), err)
 	}
 	return s, err
@@ -268,8 +269,6 @@ func initialText(s *spec.Subject, given history.Value) string {
 	switch {
 	case given != history.Absent:
 		return given.Text()
-	case s.Model == NoModel:
-		return "none"
 	case len(s.View.KeyName) == 0 || s.ModelOf != nil:
 		return "the model's"
 	}

@@ -8,9 +8,6 @@ import (
 	"pinyon/harness/pipeline/definitions"
 )
 
-// watchModel is the analysis for which an etcd report's watches are read.
-const watchModel = "watch"
-
 // checkWatches follows the check of an etcd report's operations with that of its
 // watches, unless the user chose a model. A violation there becomes the result.
 func (r *Result) checkWatches(ctx context.Context, path string, l *Input, o *Options) error {
@@ -20,7 +17,7 @@ func (r *Result) checkWatches(ctx context.Context, path string, l *Input, o *Opt
 	notice := "the watches were not checked; use --model watch"
 	if !o.Definitions.HasModel() && r.Report.Verdict.Kind != spec.Violation {
 		own := *o
-		own.Model, own.Level, own.Oracles, own.Definitions, own.Key, own.Require = watchModel, "", nil, definitions.Set{}, nil, nil
+		own.Model, own.Level, own.Oracles, own.Definitions, own.Key, own.Require = "watch", "", nil, definitions.Set{}, nil, nil
 		w, err := File(ctx, path, own)
 		if err != nil {
 			return err

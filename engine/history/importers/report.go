@@ -31,6 +31,9 @@ type Report struct {
 	_                 struct{}
 }
 
+// OriginWarning starts the one of Report.Warnings that gives Header.TimeOrigin.
+const OriginWarning = "times are counted from the first invocation, which is at "
+
 func (r *Report) warn(format string, args ...any) {
 	r.Warnings = append(r.Warnings, fmt.Sprintf(format, args...))
 }
@@ -79,7 +82,7 @@ func (r *Report) count(h *history.Raw) {
 	}
 	r.Keys, r.Notes = h.KeyCount(), len(h.Notes)
 	if origin := h.Header.TimeOrigin; origin != 0 {
-		r.warn("times are counted from the first invocation, which is at %d", origin)
+		r.warn("%s%d", OriginWarning, origin)
 	}
 	if r.Inversions > 0 {
 		r.warn("times run backwards %s, first at line %d; using the order of %s", phrase.Count(int(r.Inversions), "time"), r.FirstInversion, trusted(r.Order))

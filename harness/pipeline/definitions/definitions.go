@@ -26,7 +26,7 @@ import (
 // Set is pinyon.Definitions: a model, a level and oracles. A zero field is
 // unspecified; Oracles that are empty but not nil mean none.
 type Set struct {
-	Model   models.Entry // an analysis has only a Name
+	Model   models.Entry // or an analysis; see Entry.Analysis
 	Level   consistency.Level
 	Oracles []order.Oracle
 	Files   map[string]string // base names of the YAML files, by content
@@ -50,8 +50,10 @@ func (d *Set) Fill(model, level string, oracles []string, from *history.About) (
 			return err
 		}
 	}
-	if _, ok := d.Analysis(); ok && from != nil {
-		return nil // an analysis ignores the header's level and oracles
+	if a, ok := d.Model.Analysis(); ok {
+		if d.Model = a.Entry(); from != nil { // it may have had only a name
+			return nil // an analysis ignores the header's level and oracles
+		}
 	}
 	if d.Level.Name == "" && d.Level.Order == nil && level != "" {
 		if d.Level, err = Levels.Resolve(level, from, d.Files); err != nil {
@@ -77,15 +79,6 @@ func (d *Set) Fill(model, level string, oracles []string, from *history.About) (
 
 // HasModel reports whether a model or an analysis is specified.
 func (d *Set) HasModel() bool { return d.Model.Name != "" || d.Model.Bind != nil }
-
-// Analysis returns the analysis that takes the model's place, if any.
-func (d *Set) Analysis() (models.Analysis, bool) {
-	if d.Model.Bind != nil || d.Model.Name == "" { // the lookup costs more than a small check
-		return models.Analysis{}, false
-	}
-	a, err := models.LookupAnalysis(d.Model.Name)
-	return a, err == nil
-}
 
 // Kind finds the definitions of one kind: built in, registered, or in a file.
 // It is an interface so that importers do not compile the methods again.
@@ -115,7 +108,7 @@ var (
 
 func lookupModel(name string) (models.Entry, error) {
 	if a, err := models.LookupAnalysis(name); err == nil {
-		return models.Entry{Name: a.Name}, nil
+		return a.Entry(), nil
 	}
 	e, err := models.Lookup(name)
 	if err != nil && !strings.Contains(name, ":ttl=") {

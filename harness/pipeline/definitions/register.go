@@ -54,12 +54,15 @@ func (k kind[T]) List() (list []T) {
 	return list
 }
 
-// newerModels are built-in names that a program may have used first. Its own wins.
-var newerModels = strings.Fields("at-least-once-queue block client-monotonic-ids extent fenced-lease generation lease monotonic-ids namespace page-cache stream txn-counter txn-set watch kafka")
+// reservedModels are the built-in names of the first release, and never change. A
+// program may have used any newer one first, and then its own wins.
+var reservedModels = strings.Fields(`bank cas-register counter counter-bounds counter-final deque etcd fenced-mutex kv list-append log
+	long-fork multi-register mutex once-queue owner-mutex priority-queue queue reentrant-mutex register rw-mutex rw-register s2
+	semaphore set set-final set-full stack total-queue unique-ids unordered-queue versioned-kv`)
 
-// newer reports whether name is one of newerModels, or the one level of that sort.
+// newer reports whether name is of such a newer model, or of the one level of that sort.
 func (k kind[T]) newer(name string) bool {
-	return k.flag == "model" && slices.Contains(newerModels, name) || k.flag == "level" && name == "session"
+	return k.flag == "model" && !slices.Contains(reservedModels, name) || k.flag == "level" && name == "session"
 }
 
 // Register adds def for the rest of the program. The name must not be taken.

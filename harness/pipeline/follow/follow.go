@@ -124,13 +124,12 @@ func (f *follower) finish(ctx context.Context) (*pipeline.Result, error) {
 // provisional says why later lines could undo the violation r; "" if they cannot.
 func provisional(r *pipeline.Result) string {
 	h, d := r.Report.Raw, &r.Definitions
-	_, analysis := d.Analysis()
 	switch {
 	case r.Inferred:
 		return "later operations may call for another model than " + d.Model.Name + " (try --model)"
 	case r.Report.Format != "native" || h.Header.Completions != "":
 		return "this format is interpreted as a whole"
-	case analysis, d.Model.Rules != nil:
+	case d.Model.Traits.NeedsWhole:
 		return d.Model.Name + " needs the whole history"
 	case r.Report.Subject.Provisional != "":
 		return r.Report.Subject.Provisional

@@ -32,7 +32,7 @@ func bindTyped[S, In, Out any](m spec.Model[S, In, Out], h *history.Raw, o model
 	if initial := cmp.Or(o.Initial, h.Header.Initial); initial != history.Absent {
 		state := govalue.Empty[S]()
 		if err := d.codec.Read(initial, &state); err != nil {
-			return nil, &history.Error{Path: h.Path, Msg: fmt.Sprintf("initial value for model %s: %v", m.Name, err)}
+			return nil, &history.Error{Path: h.Path, Initial: true, Msg: fmt.Sprintf("initial value for model %s: %v", m.Name, err)}
 		}
 		m.Init, m.InitFor = func() S { return govalue.Clone(state) }, nil
 		m.Container, m.Lock, m.Members, m.Count, m.Cells, m.Revisions = nil, nil, nil, nil, nil, nil // they assume the model's own

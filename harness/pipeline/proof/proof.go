@@ -45,7 +45,7 @@ func Of(r *pipeline.Result) (*verify.File, error) {
 	for _, o := range d.Oracles {
 		p.Oracles = append(p.Oracles, verify.OracleText{Name: o.Name, Text: definitions.OracleSource(o)})
 	}
-	if _, ok := d.Analysis(); ok {
+	if _, ok := d.Model.Analysis(); ok {
 		for i, part := range p.Parts { // an analysis has no evidence but its verdicts
 			p.Parts[i] = verify.FilePart{Key: part.Key, Verdict: part.Verdict}
 		}

@@ -67,7 +67,7 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 	if err := d.Fill(v.Raw.Header.Model, "", nil, &v.Raw.About); err != nil {
 		return r, err
 	}
-	if _, ok := d.Analysis(); ok {
+	if _, ok := d.Model.Analysis(); ok {
 		return v.reanalyse(ctx)
 	}
 	if d.Oracles, err = v.oracles(); err != nil {

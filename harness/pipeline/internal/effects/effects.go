@@ -11,8 +11,8 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/traits"
 	"pinyon/harness/pipeline/errs"
-	"pinyon/models"
 )
 
 // NoteNoWrites sets Verdict.NoWrites. A store that refuses every write passes at any
@@ -48,15 +48,14 @@ func NoteNoWrites(in *report.Input) {
 // says so, except for the keys of an analysis, which has no states.
 type effects struct {
 	*spec.Subject
-	raw      *history.Raw // nil for a typed history
-	machine  func() spec.Machine
-	models   map[int32]string           // by key
-	analyses map[string]models.Analysis // by model; without a Name if it is none
+	raw     *history.Raw // nil for a typed history
+	machine func() spec.Machine
+	traits  map[int32]traits.Of // by key
 }
 
 func newEffects(s *spec.Subject, raw *history.Raw) *effects {
 	machine := sync.OnceValue(func() spec.Machine { return s.Machine(context.Background(), s.View, false) })
-	return &effects{s, raw, machine, map[int32]string{}, map[string]models.Analysis{}}
+	return &effects{s, raw, machine, map[int32]traits.Of{}}
 }
 
 // someShown reports whether a write was acknowledged, or a result is not that of the
@@ -120,44 +119,23 @@ func (e *effects) fromStart(x int32) (legal, changes bool) {
 	return legal, legal && next != start
 }
 
-// analysisWrites are the operations by which the analyses' stores gain data.
-var analysisWrites = []string{"add", "increment", "decrement", "send", "put", "delete", "enqueue"}
-
 // byName reports whether x is a write, if its key is judged by an analysis. known is
 // false if that does not list its name.
 func (e *effects) byName(x int32) (writes, known, analysed bool) {
-	a := e.analysisOf(x)
-	if a.Name == "" {
+	t, ok := e.traits[e.View.Key[x]]
+	if !ok && e.raw != nil {
+		t = e.TraitsFor(e.View.Slice([]int32{x}))
+		e.traits[e.View.Key[x]] = t
+	}
+	if t.Verb == nil {
 		return false, false, false
 	}
 	i := int(e.View.Ops[x])
-	f := strings.ToLower(e.raw.F(i))
-	for _, op := range a.Ops {
-		if op.F != f && !slices.Contains(op.Aliases, f) {
-			continue
-		}
-		if op.F != "txn" {
-			return slices.Contains(analysisWrites, op.F), true, true
-		}
-		steps, ok := e.raw.In(i).Elems()
-		return !ok || slices.ContainsFunc(steps, func(step history.Value) bool { return !isReadStep(step) }), true, true
+	if verb := t.Verb(e.raw.F(i)); verb != "txn" {
+		return slices.Contains(t.Updates, verb), verb != "", true
 	}
-	return false, false, true
-}
-
-func (e *effects) analysisOf(x int32) models.Analysis {
-	if e.raw == nil {
-		return models.Analysis{}
-	}
-	key := e.View.Key[x]
-	if _, ok := e.models[key]; !ok {
-		e.models[key] = e.ModelFor(e.View.Slice([]int32{x}))
-	}
-	name := e.models[key]
-	if _, ok := e.analyses[name]; !ok {
-		e.analyses[name], _ = models.LookupAnalysis(name)
-	}
-	return e.analyses[name]
+	steps, ok := e.raw.In(i).Elems()
+	return !ok || slices.ContainsFunc(steps, func(step history.Value) bool { return !isReadStep(step) }), true, true
 }
 
 // isReadStep reports whether v is a step of a transaction that reads or polls.

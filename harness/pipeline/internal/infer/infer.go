@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/phrase"
+	"pinyon/engine/traits"
 	"pinyon/harness/pipeline/definitions"
 	"pinyon/harness/pipeline/errs"
 	"pinyon/models"
@@ -89,19 +90,18 @@ func newGuess(h *history.Raw, o Given, run *jepsenStore) *guess {
 			seen[f], g.names = true, append(g.names, f)
 		}
 	}
-	g.known = models.All()
+	g.left = models.All()
 	if !o.NeedsModel && o.Level.Name == "" && h.Header.Level == "" && len(o.Oracles) == 0 {
 		for _, a := range models.Analyses() {
 			if a.Initial != "" || h.Header.Initial == history.Absent {
-				g.known = append(g.known, models.Entry{Name: a.Name, Ops: a.Ops})
+				g.left = append(g.left, a.Entry())
 			}
 		}
 	}
 	own := definitions.Models.Registered() // such a name would no longer mean the built-in model
-	g.known = slices.DeleteFunc(g.known, func(e models.Entry) bool { return own[e.Name].Bind != nil || !g.spokenBy(e, true) })
-	if slices.ContainsFunc(g.known, oneOf("kv", "etcd")) { // then nobody watches, and watch ignores reads
-		g.known = slices.DeleteFunc(g.known, oneOf("watch"))
-	}
+	g.left = slices.DeleteFunc(g.left, func(e models.Entry) bool { return own[e.Name].Bind != nil || !g.spokenBy(e, true) })
+	g.breakTies(traits.ByNames)
+	g.known, g.left = g.left, nil
 	return g
 }
 
@@ -190,16 +190,14 @@ func (g *guess) decode(h *history.Raw) (nearest error) {
 }
 
 func (g *guess) decodes(e models.Entry, h *history.Raw) error {
-	if e.Bind != nil {
-		if _, err := e.Bind(h, g.how); err != nil || !slices.Contains(registerModels, e.Name) {
+	a, ok := e.Analysis()
+	if !ok {
+		if _, err := e.Bind(h, g.how); err != nil || !e.Traits.Inference.AnyValue {
 			return err
 		}
 		return likeRegister(h)
 	}
-	a, err := models.LookupAnalysis(e.Name)
-	if err == nil {
-		err = a.CanStart(h)
-	}
+	err := a.CanStart(h)
 	if err == nil {
 		_, err = a.Run(h, g.how)
 	}

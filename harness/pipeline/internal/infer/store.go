@@ -85,18 +85,6 @@ func (s *jepsenStore) testNames() []sourced {
 	}
 }
 
-// checkerKeys tell Jepsen's checkers by a key that only their results have, of those
-// that take the same operations.
-var checkerKeys = map[string]string{
-	"counter-final":  ":final-reads",
-	"counter-bounds": ":reads",
-	"long-fork":      ":early-read",
-	"set-final":      ":recovered",
-	"set-full":       ":stable",
-	"total-queue":    ":recovered",
-	"unique-ids":     ":attempted",
-}
-
 // resultsHave reports whether results.edn has a key, or a count of it.
 func (s *jepsenStore) resultsHave(key string) bool {
 	return slices.ContainsFunc([]string{" ", "\n", "\r", "-count ", "-frac "}, func(end string) bool { return strings.Contains(s.results(), key+end) })
@@ -109,15 +97,13 @@ func (s *jepsenStore) byKnossos() bool {
 
 // checkedBy reports whether results.edn is from the checker that corresponds to e.
 func (s *jepsenStore) checkedBy(e models.Entry) bool {
-	if s.resultsHave(":locked?") { // the state of Knossos's mutex
-		return e.Name == "mutex"
-	}
-	return checkerKeys[e.Name] != "" && s.resultsHave(checkerKeys[e.Name]) || e.Bind != nil && s.byKnossos()
+	key := e.Traits.Inference.Checker
+	return key != "" && s.resultsHave(key)
 }
 
 // initial returns the value at which the test's register starts, or Absent.
 func (s *jepsenStore) initial(e models.Entry) history.Value {
-	if !slices.Contains(registerModels, e.Name) {
+	if !e.Traits.Inference.AnyValue {
 		return history.Absent
 	}
 	v, _ := history.ParseValue(after(s.log(), "\n :model", `\s+(?:#[\w.]+)?\{:value (-?\d+)\}`))

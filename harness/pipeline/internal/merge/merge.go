@@ -191,7 +191,7 @@ func widenClockError(all *history.ClockError, own history.ClockError) bool {
 
 func (l nodeLog) addReport(all *importers.Report, first nodeLog) {
 	own, named := l.report, func(text string) string { return l.Path + ": " + text }
-	own.Warnings = slices.DeleteFunc(own.Warnings, func(w string) bool { return strings.HasPrefix(w, "times are counted from") }) // not after merging
+	own.Warnings = slices.DeleteFunc(own.Warnings, func(w string) bool { return strings.HasPrefix(w, importers.OriginWarning) }) // not after merging
 	all.OK, all.Fail, all.Info = all.OK+own.OK, all.Fail+own.Fail, all.Info+own.Info
 	all.Processes, all.Notes, all.Skipped = all.Processes+own.Processes, all.Notes+own.Notes, all.Skipped+own.Skipped
 	all.Warnings, all.SkippedFirst = append(all.Warnings, phrase.Each(own.Warnings, named)...), append(all.SkippedFirst, phrase.Each(own.SkippedFirst, named)...)
