@@ -27,6 +27,7 @@ const hintNodes = 5
 type hintSystem struct {
 	store kvstores.Store
 	level string
+	write string // the operation
 	// many: three recordings of each setting and twice the time.
 	many    bool
 	clients []int // with half reads
@@ -37,12 +38,13 @@ type hintSystem struct {
 func hintSystems(only string) (list []hintSystem) {
 	for _, s := range kvstores.Stores() {
 		level, oracle := s.Claims(nil)
-		if oracle == "" || s.Model == "list-append" || !strings.Contains(s.Name, only) {
+		model, _ := models.Lookup(s.Model) // a fixture's is built in
+		if oracle == "" || model.Traits.Workload.WriteStep != "" || !strings.Contains(s.Name, only) {
 			continue
 		}
-		sys := hintSystem{store: s, level: level, many: s.Name == "kvholipaxos", clients: []int{8, 12, 16, 20}, most: 16}
-		if s.Model == "log" {
-			sys.many, sys.clients, sys.most = true, []int{4, 6, 8, 10}, 8
+		sys := hintSystem{store: s, level: level, write: "put", many: s.Name == "kvholipaxos", clients: []int{8, 12, 16, 20}, most: 16}
+		if model.Traits.Workload.Positions {
+			sys.write, sys.many, sys.clients, sys.most = "append", true, []int{4, 6, 8, 10}, 8
 		}
 		list = append(list, sys)
 	}
@@ -163,14 +165,10 @@ func (a *app) recordHints(ctx context.Context, s hintSystem, set hintSetting, du
 	}
 	defer os.RemoveAll(dir)
 	a.say("recording %s", filepath.Base(path))
-	write := "put"
-	if s.store.Model == "log" {
-		write = "append"
-	}
 	reads := int(100*set.reads + .5)
 	sum, err := harness.Record(ctx, harness.Config{Target: harness.Fixture(s.store, "", nil, program), Dir: dir, Nodes: hintNodes,
 		Clients: max(set.clients, hintNodes), Keys: 1, Duration: duration, Timeout: 5 * time.Second, Seed: seed,
-		Mix: harness.Mix{{F: "get", Parts: reads}, {F: write, Parts: 100 - reads}}})
+		Mix: harness.Mix{{F: "get", Parts: reads}, {F: s.write, Parts: 100 - reads}}})
 	if err == nil && sum.Interrupted > 0 { // it would be taken for a whole one
 		err = context.Canceled
 	}

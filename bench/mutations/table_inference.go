@@ -3,10 +3,14 @@ package main
 // inferenceRules are those of reading files as they come: the model, the names of
 // hints, and asynchronous clients.
 var inferenceRules = []mutation{
-	by("harness/pipeline", "TestInferredModels", "Locks mean the same only if their holders release them.", "harness/pipeline/internal/infer/rules.go",
-		`if g.has("mutex") && holdersRelease(g.raw) {`, `if g.has("mutex") {`),
-	by("harness/pipeline", "TestInferredModels", "Sets mean the same only if they are read once, at the end.", "harness/pipeline/internal/infer/rules.go",
-		`if g.has("set-final") && readOnceAtTheEnd(g.raw) {`, `if g.has("set-final") {`),
+	by("models/internal/laws", "TestOwnModelsAreNot", "A model's family does not come from its name.", "engine/spec/erase.go",
+		`traits.Of{Family: m.family}`, `traits.Of{Family: max(m.family, map[string]traits.Family{"queue": traits.Container}[m.name])}`),
+	by("models", "TestOneKeyStaysProvisional", "What is provisional stays so when one key is checked.", "models/mixed.go",
+		`all.Provisional = cmp.Or(all.Provisional, s.Provisional)`, ``),
+	by("harness/pipeline", "TestInferredModels", "Locks mean the same only if their holders release them.", "models/mutex.go",
+		`, If: holdersRelease}`, `}`),
+	by("harness/pipeline", "TestInferredModels", "Sets mean the same only if they are read once, at the end.", "models/set_full.go",
+		`, If: readOnceAtTheEnd}`, `}`),
 	by("harness/pipeline", "TestInferredModels", "A test called set or queue names a family of models.", "harness/pipeline/internal/infer/rules.go",
 		`return mentions(model, name) })`, `return model == name })`),
 	by("harness/pipeline", "TestInferredModels", "Only transactions have Elle's consistency models.", "harness/pipeline/internal/infer/store.go",

@@ -24,6 +24,9 @@ type doors func(x *trial, h *simulated.History, level string) map[string]*spec.V
 // An output that is not known is Absent; out then returns false.
 func typed[S, In, Out any](m spec.Model[S, In, Out], in func(recordedOp) In, out func(recordedOp) (Out, bool)) doors {
 	return func(x *trial, h *simulated.History, name string) map[string]*spec.Verdict {
+		if e, _ := models.Lookup(x.store.Model); e.Traits.Family != m.Family {
+			x.Fatalf("the model has family %d, but its entry %d", m.Family, e.Traits.Family)
+		}
 		ops := &history.Of[In, Out]{}
 		for _, op := range h.Ops {
 			r := recorded(op)

@@ -12,14 +12,15 @@ import (
 )
 
 // follow returns what Follow makes of a pipe that stays open after text.
-func follow(t *testing.T, text string) (r *pinyon.Result) {
+func follow(t *testing.T, text string, o pinyon.Options) (r *pinyon.Result) {
 	synctest.Test(t, func(t *testing.T) {
 		out, in := io.Pipe()
 		defer in.Close()
 		go io.WriteString(in, text)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		r, _ = pinyon.Follow(ctx, "-", pinyon.Options{Stdin: out, Workers: 1, Budget: -1}, nil)
+		o.Stdin, o.Workers, o.Budget = out, 1, -1
+		r, _ = pinyon.Follow(ctx, "-", o, nil)
 	})
 	return r
 }
@@ -38,7 +39,7 @@ func TestFollowStopsOnlyForWhatTheWholeConfirms(t *testing.T) {
 				continue
 			}
 			x.count["violations undone by later lines"]++
-			if r := follow(x.T, prefix); r.Kind == pinyon.Violation {
+			if r := follow(x.T, prefix, pinyon.Options{}); r.Kind == pinyon.Violation {
 				x.fail(h, "after %d lines: %v", n, r)
 			}
 		}

@@ -56,7 +56,7 @@ func (g *guess) breakTies(stage traits.Stage) (losers []string) {
 
 func isTransactional(e models.Entry) bool { return len(e.Ops) == 1 && e.Ops[0].F == "txn" }
 
-func (g *guess) has(model string) bool { return slices.Contains(g.leftNames(), model) }
+func (g *guess) has(name string) bool { return slices.Contains(g.leftNames(), name) }
 
 // prefer leaves the models that have some evidence for them, if there are any.
 func (g *guess) prefer(source string, evident func(models.Entry) bool) {
