@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"pinyon/engine/history"
-	"pinyon/models"
 )
 
 type (
@@ -92,29 +91,5 @@ func TestText(t *testing.T) {
 		if got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
-	}
-}
-
-// The pointers of a list skip ahead, so following them all takes exponential time.
-func TestPersistentCollections(t *testing.T) {
-	type result struct {
-		List models.List[int]
-		Set  models.SetOut
-	}
-	long := make([]int, 5000)
-	x := result{models.ListOf(long...), models.SetElements(history.Int(1), history.String("a"))}
-	if PartsOf[result]() != 0 || !Equal([]result{x}, []result{x}) || Equal([]result{x}, []result{{List: x.List}}) {
-		t.Error("they are not compared as by ==")
-	}
-	var again result
-	saved, err := NewCodec().Encode(&x)
-	if err == nil {
-		err = NewCodec().Decode(saved, &again)
-	}
-	if err != nil || again != x {
-		t.Errorf("not restored: %v", err)
-	}
-	if got := Text(models.ListOf(1, 2)); got != "[1 2]" {
-		t.Error(got)
 	}
 }
