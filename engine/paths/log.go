@@ -95,8 +95,7 @@ func newEntries(p *Problem) entries {
 
 // violation is what refute noted.
 func (l *entries) violation() Answer {
-	slices.Sort(l.bad.Core)
-	l.bad.Core = slices.Compact(l.bad.Core)
+	l.bad.Core = algo.SortedSet(l.bad.Core)
 	return *l.bad
 }
 

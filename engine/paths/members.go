@@ -104,7 +104,6 @@ func (membersPath) Decide(p *Problem) Answer {
 
 // membership is a history of members.
 type membership struct {
-	p       *Problem
 	in, out []int64
 	info    []bool
 	kind    []spec.MemberKind
@@ -126,7 +125,7 @@ type membership struct {
 
 func newMembership(p *Problem) *membership {
 	n, a := p.Rules.View.N, p.members
-	m := &membership{p: p, info: p.Rules.View.Info, kind: a.Kind, member: a.Member, start: a.Start,
+	m := &membership{info: p.Rules.View.Info, kind: a.Kind, member: a.Member, start: a.Start,
 		slot: make([]int64, n), placed: make([]bool, n), line: make([]int32, 0, n)}
 	m.in, m.out, _ = p.Intervals()
 	sorted := algo.Identity(n)
