@@ -79,7 +79,7 @@ func decide(s *spec.Subject, d verify.Definition, extra func(a, b int32) bool, l
 	if free := d.Free(s.View); free != nil {
 		o = lenient{o, free}
 	}
-	by := &searcher{object: o, judge: judgeFor(d, s), limit: limit}
+	by := &searcher{object: o, level: d, limit: limit}
 	if d.LogVersions > 0 {
 		by.age = o.(*pasts).age
 	}
@@ -115,13 +115,13 @@ func DecideFunc(s *spec.Subject, hard func(a, b int32) bool, validity spec.Valid
 
 // searcher is one search. Sets of operations are bit masks.
 type searcher struct {
-	n             int
 	required      uint32
 	before, after []uint32 // by operation: what precedes it, what it precedes
 	key           []int32  // by operation: index into states
 	states        []int32  // by key with operations: the state now
 	object        object
-	judge         judge                       // nil: everything that the object allows
+	level         verify.Definition // bounds the writes that a read misses; zero: no bound
+	view          *history.View
 	age           func(state, op int32) int32 // what op does to the other keys; nil: nothing
 	limit         int                         // on the size of seen; 0: none
 	seen          map[uint64]struct{}
@@ -132,16 +132,8 @@ type searcher struct {
 // search tries every order of v's operations that hard, a closed relation,
 // allows.
 func search(v *history.View, hard *verify.Relation, s *searcher) (ok bool, order []int32, err error) {
-	defer func() {
-		if r := recover(); r != nil {
-			step, mine := r.(*spec.StepError)
-			if !mine {
-				panic(r)
-			}
-			ok, order, err = false, nil, step
-		}
-	}()
-	s.n, s.seen = v.N, map[uint64]struct{}{}
+	defer catch(&err)
+	s.view, s.seen, s.pairs = v, map[uint64]struct{}{}, map[uint64]int32{}
 	s.before, s.after, s.key = make([]uint32, v.N), make([]uint32, v.N), make([]int32, v.N)
 	s.order = make([]int32, 0, v.N)
 	for a := range int32(v.N) {
@@ -174,6 +166,17 @@ func search(v *history.View, hard *verify.Relation, s *searcher) (ok bool, order
 	return false, nil, nil
 }
 
+// catch is deferred to turn the panic of a model's step into an error.
+func catch(err *error) {
+	switch r := recover().(type) {
+	case nil:
+	case *spec.StepError:
+		*err = r
+	default:
+		panic(r)
+	}
+}
+
 func (s *searcher) spent() bool { return s.limit > 0 && len(s.seen) >= s.limit }
 
 // place reports whether the operations of placed can be followed by others
@@ -189,7 +192,7 @@ func (s *searcher) place(placed uint32) bool {
 	s.seen[here] = struct{}{}
 	var now [MaxOps]int32
 	copy(now[:], s.states)
-	for x := range int32(s.n) {
+	for x := range int32(s.view.N) {
 		bit := uint32(1) << x
 		switch {
 		case placed&bit != 0:
@@ -198,7 +201,7 @@ func (s *searcher) place(placed uint32) bool {
 			continue
 		case s.after[x]&(placed|bit) != 0: // also an optional x that precedes itself
 			continue
-		case s.judge != nil && !s.judge(s.order, x):
+		case s.level.Missing > 0 && s.level.Misses(s.view, x, func(w int32) bool { return placed&(1<<w) == 0 }):
 			continue
 		}
 		k := s.key[x]
@@ -225,14 +228,8 @@ func (s *searcher) place(placed uint32) bool {
 // config numbers the pair of placed and the states of all keys, exactly: the
 // states are folded into one number, two at a time, by a table.
 func (s *searcher) config(placed uint32) uint64 {
-	if len(s.states) == 0 {
-		return uint64(placed)
-	}
-	all := s.states[0]
+	all := s.states[0] // some operation is left, so there is a key
 	for _, state := range s.states[1:] {
-		if s.pairs == nil {
-			s.pairs = map[uint64]int32{}
-		}
 		pair := uint64(uint32(all))<<32 | uint64(uint32(state))
 		n, ok := s.pairs[pair]
 		if !ok {

@@ -220,23 +220,13 @@ func (c *choice) arbitrated(chosen []string, hinted *verify.Relation) bool {
 			has("monotonic-writes") && c.sessionWrites(a, b) || has("writes-follow-reads") && c.followsRead(a, b)
 	}, func(x int32) (writes []int32) {
 		if has("read-your-writes") {
-			writes = c.ownWrites(x)
+			writes = c.past(x, c.session) // the earlier writes of the process
 		}
 		if has("monotonic-reads") {
 			writes = append(writes, c.ownReads(x)...)
 		}
 		return writes
 	})
-}
-
-// ownWrites is what read-your-writes adds: the earlier writes of the process.
-func (c *choice) ownWrites(x int32) (writes []int32) {
-	for _, w := range c.happened {
-		if c.view.Key[w] == c.view.Key[x] && c.session.Has(w, x) {
-			writes = append(writes, w)
-		}
-	}
-	return writes
 }
 
 // ownReads is what monotonic-reads adds: what the process saw earlier.

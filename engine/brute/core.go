@@ -25,7 +25,7 @@ var ErrCore = errors.New("not a core")
 //     register-like objects, and for each operation of ops that finds a value all
 //     that leaves it in its key is in ops: what stands between it and the one that
 //     it read from is then of no value to it, and can be left out. Or s is a
-//     history of a lock, of members or of a number; see closedEffects.
+//     history of a lock, of members or of a number; see closure.effects.
 //  2. No order of ops is legal: every one is tried.
 //
 // A take without an answer may have taken an element of ops that no answered
@@ -41,12 +41,7 @@ func Core(s *spec.Subject, d verify.Definition, extra func(a, b int32) bool, ops
 	}
 	whole, within, err := oneKey(s, ops)
 	if err == nil {
-		if e, ok := whole.Machine(context.Background(), whole.View, false).(spec.Effects); ok {
-			err = closedEffects(e, whole.View, within, precedes(s, whole, d, extra))
-		} else {
-			err = closed(whole, within, d.Name == "linearizable")
-		}
-		if err != nil {
+		if err = closed(whole, within, d.Name == "linearizable", precedes(s, whole, d, extra)); err != nil {
 			err = fmt.Errorf("%w: %w", verify.ErrUnclear, err)
 		}
 	}
@@ -103,10 +98,20 @@ func oneKey(s *spec.Subject, ops []int32) (whole *spec.Subject, within []int32, 
 type element struct{ adds, takes int }
 
 // closed checks the first condition.
-func closed(s *spec.Subject, ops []int32, realTime bool) error {
+func closed(s *spec.Subject, ops []int32, realTime bool, before func(a, b int32) bool) error {
+	in := make(map[int32]bool, len(ops))
+	for _, x := range ops {
+		if in[x] {
+			return fmt.Errorf("operation %d appears twice", x)
+		}
+		in[x] = true
+	}
 	machine := s.Machine(context.Background(), s.View, false)
+	if e, ok := machine.(spec.Effects); ok {
+		return (&closure{s.View, before, ops, in}).effects(e)
+	}
 	if t, ok := machine.(spec.Tokens); ok && s.View.Read != nil {
-		return closedRegister(s.View, t, ops)
+		return closedRegister(s.View, t, ops, in)
 	}
 	m, ok := machine.(spec.Containers)
 	if !ok {
@@ -116,12 +121,8 @@ func closed(s *spec.Subject, ops []int32, realTime bool) error {
 	if a.Discipline == spec.ByIndex {
 		return errors.New("the entries of a log have positions, so none can be left out")
 	}
-	in, of := make(map[int32]bool, len(ops)), map[int32]*element{}
+	of := map[int32]*element{}
 	for _, x := range ops {
-		if in[x] {
-			return fmt.Errorf("operation %d appears twice", x)
-		}
-		in[x] = true
 		if v := a.Value[x]; v >= 0 {
 			if of[v] == nil {
 				of[v] = &element{}

@@ -14,29 +14,19 @@ import (
 // precedes is the level's order with that of the oracles, pair by pair, on the
 // operations of one key.
 func precedes(s, whole *spec.Subject, d verify.Definition, extra func(a, b int32) bool) func(a, b int32) bool {
-	if extra == nil {
-		return func(a, b int32) bool { return d.Holds(whole.View, a, b) }
-	}
-	at := make(map[int32]int32, s.View.N) // by index in the history
-	for x, i := range s.View.Ops {
-		at[i] = int32(x)
+	at := func(x int32) int32 { // in s, whose operations are ascending
+		i, _ := slices.BinarySearch(s.View.Ops, whole.View.Ops[x])
+		return int32(i)
 	}
 	return func(a, b int32) bool {
-		return d.Holds(whole.View, a, b) || extra(at[whole.View.Ops[a]], at[whole.View.Ops[b]])
+		return d.Holds(whole.View, a, b) || extra != nil && extra(at(a), at(b))
 	}
 }
 
-// closedEffects checks the first condition of Core for a lock, for members and
+// effects checks the first condition of Core for a lock, for members and
 // for a number: a legal order of all, with what is not in ops left out, is a
 // legal order of ops.
-func closedEffects(e spec.Effects, v *history.View, ops []int32, before func(a, b int32) bool) error {
-	c := &closure{v: v, before: before, in: make(map[int32]bool, len(ops)), ops: ops}
-	for _, x := range ops {
-		if c.in[x] {
-			return fmt.Errorf("operation %d appears twice", x)
-		}
-		c.in[x] = true
-	}
+func (c *closure) effects(e spec.Effects) error {
 	if l := e.Locks(); l != nil {
 		return c.lock(l)
 	}
@@ -49,7 +39,7 @@ func closedEffects(e spec.Effects, v *history.View, ops []int32, before func(a, 
 	return errors.New("the model does not describe the effects of its operations")
 }
 
-// closure is what closedEffects looks at.
+// closure is a history of one key, with the operations ops of a core.
 type closure struct {
 	v      *history.View
 	before func(a, b int32) bool

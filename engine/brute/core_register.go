@@ -13,13 +13,10 @@ import (
 // one or more: for each operation of ops that finds a value, all that leaves
 // that value in its key is in ops. What stands between it and the one that it
 // read from is then of no value to it, and can be left out.
-func closedRegister(v *history.View, t spec.Tokens, ops []int32) error {
-	in, found := make(map[int32]bool, len(ops)), map[held]bool{} // operations, and the values that they find
+func closedRegister(v *history.View, t spec.Tokens, ops []int32, in map[int32]bool) error {
+	found := map[held]bool{} // the values that ops find
 	for _, x := range ops {
-		if in[x] {
-			return fmt.Errorf("operation %d appears twice", x)
-		}
-		if in[x] = true; v.Read[x] && t.Observes(x) {
+		if v.Read[x] && t.Observes(x) {
 			return fmt.Errorf("operation %d says only which value was not there", x)
 		}
 		if want := t.Want(x); want >= 0 {

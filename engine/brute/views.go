@@ -72,21 +72,12 @@ func decideViews(s *spec.Subject, level string, decide func(r *registers) bool) 
 	case s.View.Read == nil:
 		return false, spec.ErrCannotTell
 	}
-	defer func() {
-		if r := recover(); r != nil {
-			step, mine := r.(*spec.StepError)
-			if !mine {
-				panic(r)
-			}
-			consistent, err = false, step
+	defer catch(&err)
+	r := newRegisters(s)
+	if level != "pram" {
+		if err := r.nameValues(); err != nil {
+			return false, err
 		}
-	}()
-	r, err := newRegisters(s)
-	if err == nil && level != "pram" {
-		err = r.nameValues()
-	}
-	if err != nil {
-		return false, err
 	}
 	if consistent = decide(r); r.work > maxWork {
 		return false, errWork
@@ -110,16 +101,10 @@ type registers struct {
 	looks   []bool  // whether it saw something: answered reads, and cas
 }
 
-func newRegisters(s *spec.Subject) (*registers, error) {
+func newRegisters(s *spec.Subject) *registers {
 	v := s.View
-	sessions, err := verify.Define("sequential") // its order is the session order
-	if err != nil {
-		return nil, err
-	}
-	order, err := sessions.Order(v, nil)
-	if err != nil {
-		return nil, err
-	}
+	sessions, _ := verify.Define("sequential") // its order is the session order
+	order := verify.NewRelation(v.N, func(a, b int32) bool { return sessions.Holds(v, a, b) })
 	r := &registers{n: int32(v.N), view: v, machine: s.Machine(context.Background(), v, false), session: order}
 	r.object = objectFor(r.machine, v, 0)
 	for x := range r.n {
@@ -127,7 +112,7 @@ func newRegisters(s *spec.Subject) (*registers, error) {
 			r.updates = append(r.updates, x)
 		}
 	}
-	return r, nil
+	return r
 }
 
 // nameValues finds out which operations see a value, or fails with ErrNotRegister.

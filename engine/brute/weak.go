@@ -7,10 +7,7 @@ import "pinyon/engine/verify"
 // write of the key between the two in real time; or the initial value, with no
 // answered write before it.
 func (r *registers) weak() bool {
-	times, err := verify.Define("linearizable")
-	if err != nil {
-		return false
-	}
+	times, _ := verify.Define("linearizable") // a level without parameters
 	v := r.view
 	before := func(a, b int32) bool { return times.Timely(v, a, b) }
 	for x := range r.n {

@@ -82,7 +82,7 @@ func (f *File) Check(s *spec.Subject, extra func(a, b int32) bool) (Result, erro
 	if len(f.Oracles) == 0 && extra != nil {
 		return cannot("an oracle order was provided, but the proof uses no oracle"), nil
 	}
-	c := &checker{Definition: d, file: f, subject: s, extra: extra}
+	c := &checker{Definition: d, file: f, subject: s, extra: extra, at: indexOf(s)}
 	if f.LevelOrder != nil {
 		c.extra = func(a, b int32) bool { return a != b && f.LevelOrder(a, b) || extra != nil && extra(a, b) }
 	}
@@ -129,16 +129,12 @@ type checker struct {
 	file    *File
 	subject *spec.Subject
 	extra   func(a, b int32) bool
-	at      map[int64]int32 // id -> position
-	orders  [][]int32       // the witnesses of the parts
+	at      index
+	orders  [][]int32 // the witnesses of the parts
 	notes   []string
 }
 
 func (c *checker) parts() (Result, error) {
-	c.at = make(map[int64]int32, c.subject.View.N)
-	for i := range int32(c.subject.View.N) {
-		c.at[c.subject.ID(i)] = i
-	}
 	members, r := c.members()
 	if r.Answer != Accepted {
 		return r, nil
@@ -176,7 +172,7 @@ func (c *checker) parts() (Result, error) {
 	return open, nil
 }
 
-// members returns the operations of each part; nil stands for all.
+// members returns the operations of each part, ascending.
 func (c *checker) members() ([][]int32, Result) {
 	v, parts := c.subject.View, c.file.Parts
 	if !c.file.Split {
@@ -186,11 +182,7 @@ func (c *checker) members() ([][]int32, Result) {
 		if key := parts[0].Key; key != "" && (len(v.KeyName) != 1 || key != v.KeyName[0]) {
 			return nil, refuse("the only part is named %q, which is not the only key", key)
 		}
-		all := make([]int32, v.N)
-		for i := range all {
-			all[i] = int32(i)
-		}
-		return [][]int32{all}, Result{}
+		return [][]int32{v.Positions()}, Result{}
 	}
 	code := make(map[string]int, len(v.KeyName))
 	for k, name := range v.KeyName {
@@ -216,10 +208,7 @@ func (c *checker) members() ([][]int32, Result) {
 
 // part checks one part's evidence for its own verdict.
 func (c *checker) part(p *FilePart, kind spec.Kind, members []int32) (Result, error) {
-	answered := false
-	for _, i := range members {
-		answered = answered || !c.subject.View.Info[i]
-	}
+	answered := slices.ContainsFunc(members, func(i int32) bool { return !c.subject.View.Info[i] })
 	if kind == spec.Vacuous && answered && (c.extra != nil || c.subject.View.NoRealTime() || !slices.ContainsFunc(members, c.subject.Tests)) {
 		kind = spec.Consistent // it claims less than a pass, with the same evidence
 	}
@@ -291,13 +280,9 @@ func (c *checker) ordersOf(p *FilePart, members []int32) (Result, error) {
 }
 
 func (c *checker) order(p *FilePart, members []int32) (Result, error) {
-	order := make([]int32, len(p.Order))
-	for k, id := range p.Order {
-		x, ok := c.at[id]
-		if !ok {
-			return refuse("part %q: there is no operation %d", p.Key, id), nil
-		}
-		order[k] = x
+	order, err := c.at.positions(p.Order)
+	if err != nil {
+		return refuse("part %q: %v", p.Key, err), nil
 	}
 	sampled, err := c.witness(c.subject, c.extra, members, order)
 	if failed, ok := err.(*spec.StepError); ok {
@@ -322,15 +307,11 @@ func (c *checker) core(p *FilePart, members []int32) Result {
 	if c.file.TryCore == nil {
 		return cannot("part %q relies on a core, but File.TryCore is not set", p.Key)
 	}
-	core := make([]int32, len(p.Core))
-	for k, id := range p.Core {
-		x, ok := c.at[id]
-		if !ok || !slices.Contains(members, x) {
-			return refuse("part %q: there is no operation %d", p.Key, id)
-		}
-		core[k] = x
+	core, err := c.at.among(p.Core, members)
+	if err == nil {
+		err = c.file.TryCore(c.subject, c.Definition, c.extra, core)
 	}
-	switch err := c.file.TryCore(c.subject, c.Definition, c.extra, core); {
+	switch {
 	case errors.Is(err, ErrUnclear):
 		return cannot("part %q: %v", p.Key, err)
 	case err != nil:
@@ -344,13 +325,9 @@ func (c *checker) hints(p *FilePart, members []int32) Result {
 	if c.file.Contradictions == nil {
 		return cannot("part %q relies on contradictory hints, but File.Contradictions is not set", p.Key)
 	}
-	ops := make([]int32, len(p.Hints))
-	for k, id := range p.Hints {
-		x, ok := c.at[id]
-		if !ok || !slices.Contains(members, x) {
-			return refuse("part %q: there is no operation %d", p.Key, id)
-		}
-		ops[k] = x
+	ops, err := c.at.among(p.Hints, members)
+	if err != nil {
+		return refuse("part %q: %v", p.Key, err)
 	}
 	if !slices.ContainsFunc(c.file.Contradictions(), func(of []int32) bool { return slices.Equal(of, ops) }) {
 		return refuse("part %q: the hints of these operations do not contradict each other", p.Key)
@@ -360,16 +337,15 @@ func (c *checker) hints(p *FilePart, members []int32) Result {
 
 // contradicted reports whether hints of some members contradict each other.
 func (c *checker) contradicted(members []int32) bool {
-	if c.file.Contradictions == nil {
-		return false
-	}
-	in := make(map[int32]bool, len(members))
-	for _, i := range members {
-		in[i] = true
-	}
-	return slices.ContainsFunc(c.file.Contradictions(), func(ops []int32) bool {
-		return !slices.ContainsFunc(ops, func(x int32) bool { return !in[x] })
+	return c.file.Contradictions != nil && slices.ContainsFunc(c.file.Contradictions(), func(ops []int32) bool {
+		return !slices.ContainsFunc(ops, func(x int32) bool { return !isMember(members, x) })
 	})
+}
+
+// isMember reports whether x is one of the members, which are ascending.
+func isMember(members []int32, x int32) bool {
+	_, ok := slices.BinarySearch(members, x)
+	return ok
 }
 
 func (c *checker) cycle(p *FilePart, members []int32) Result {
@@ -383,15 +359,11 @@ func (c *checker) cycle(p *FilePart, members []int32) Result {
 	case p.Exhausted:
 		return cannot("part %q relies on an exhaustive search", p.Key)
 	}
-	in := make(map[int32]bool, len(members))
-	for _, i := range members {
-		in[i] = true
-	}
 	edges := make([]spec.Edge, len(p.Cycle))
 	for k, e := range p.Cycle {
 		from, ok := c.at[e.From]
 		to, also := c.at[e.To]
-		if !ok || !also || !in[from] || !in[to] {
+		if !ok || !also || !isMember(members, from) || !isMember(members, to) {
 			return refuse("part %q: edge %d of the cycle leaves the part", p.Key, k)
 		}
 		edges[k] = spec.Edge{From: from, To: to, Source: e.Source, Why: e.Why}

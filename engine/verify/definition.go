@@ -3,6 +3,7 @@ package verify
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -125,8 +126,7 @@ func Define(name string) (Definition, error) {
 		return unordered(name), nil
 	}
 	if l, ok := plainLevels[name]; ok {
-		d.level = l
-		d.session = d.sessionClasses()
+		d.level, d.session = l, l.sessionClasses()
 		return d, nil
 	}
 	if list, ok := strings.CutPrefix(name, "single-order:"); ok {
@@ -210,15 +210,19 @@ func (d *Definition) exactly(l level, timed bool) error {
 	return nil
 }
 
-// misses counts the writes that x, a read, misses where behind says which
-// operations do not stand before it.
-func (d Definition) misses(v *history.View, x int32, behind func(w int32) bool) (n int) {
+// Misses reports whether x may not stand where behind says which operations
+// come later or never: it is a read and would miss more than the level allows.
+func (d Definition) Misses(v *history.View, x int32, behind func(w int32) bool) bool {
+	if d.Missing == 0 || !v.Read[x] {
+		return false
+	}
+	n := 0
 	for w := range int32(v.N) {
 		if !v.Read[w] && behind(w) && (d.MissingAll || v.Key[w] == v.Key[x]) && d.old(v, w, x) {
 			n++
 		}
 	}
-	return n
+	return n >= d.Missing
 }
 
 // old reports whether w returned before x, a read, was invoked; with a bound in
@@ -228,12 +232,6 @@ func (d Definition) old(v *history.View, w, x int32) bool {
 		return d.beforeBound(v, w, x)
 	}
 	return before(v, w, x)
-}
-
-// Misses reports whether x may not stand where behind says which operations
-// come later or never: it is a read and would miss more than the level allows.
-func (d Definition) Misses(v *history.View, x int32, behind func(w int32) bool) bool {
-	return d.Missing > 0 && v.Read[x] && d.misses(v, x, behind) >= d.Missing
 }
 
 // guarantee reads the parameters of single-order.
@@ -279,8 +277,8 @@ func unordered(name string) Definition {
 }
 
 // sessionClasses is which pairs of a session a level without parameters orders.
-func (d Definition) sessionClasses() classes {
-	switch d.level {
+func (l level) sessionClasses() classes {
+	switch l {
 	case prefixSequential:
 		return writeWrite
 	case prefixLinearizable, timeline, regular, safe:
@@ -347,11 +345,8 @@ func (d Definition) inSession(v *history.View, a, b int32) bool {
 		return false
 	case d.level == perOperation && (d.entitled(v, a).Sessionless || d.entitled(v, b).Sessionless):
 		return false
-	case d.session == allClasses:
-	default:
-		if d.session&classOf(v.Read[a], v.Read[b]) == 0 {
-			return false
-		}
+	case d.session != allClasses && d.session&classOf(v.Read[a], v.Read[b]) == 0:
+		return false
 	}
 	return session(v, a, b) && (d.level != perKeySequential || v.Key[a] == v.Key[b])
 }
@@ -415,6 +410,7 @@ func session(v *history.View, a, b int32) bool {
 	return v.Process[a] == v.Process[b] && !v.Info[a] && first(v, a, b)
 }
 
+// first reports whether a comes before b by call, then return, then position.
 func first(v *history.View, a, b int32) bool {
 	if v.Call[a] != v.Call[b] {
 		return v.Call[a] < v.Call[b]
@@ -423,6 +419,16 @@ func first(v *history.View, a, b int32) bool {
 		return v.Ret[a] < v.Ret[b]
 	}
 	return a < b
+}
+
+// sortByCall sorts different operations as first says.
+func sortByCall(v *history.View, ops []int32) {
+	slices.SortFunc(ops, func(a, b int32) int {
+		if first(v, a, b) {
+			return -1
+		}
+		return 1
+	})
 }
 
 // before: a returned before b was invoked.

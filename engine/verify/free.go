@@ -2,6 +2,7 @@ package verify
 
 import (
 	"slices"
+	"sort"
 
 	"pinyon/engine/history"
 )
@@ -23,12 +24,7 @@ func (d Definition) Free(v *history.View) []bool {
 				writes = append(writes, x)
 			}
 		}
-		slices.SortFunc(writes, func(a, b int32) int {
-			if first(v, a, b) {
-				return -1
-			}
-			return 1
-		})
+		sortByCall(v, writes)
 		latest := make([]int64, len(writes)) // the latest return of this write and of those called before it
 		for i, w := range writes {
 			latest[i] = v.Ret[w]
@@ -47,12 +43,7 @@ func (d Definition) Free(v *history.View) []bool {
 // order of their calls. Those that are called long after it returned, and those
 // that returned long before it was called, are not asked.
 func overlapsOne(v *history.View, r int32, writes []int32, latest []int64, widest int64) bool {
-	until, _ := slices.BinarySearchFunc(writes, plus(v.Ret[r], widest), func(w int32, end int64) int {
-		if v.Call[w] > end {
-			return 1
-		}
-		return -1
-	})
+	until := sort.Search(len(writes), func(i int) bool { return v.Call[writes[i]] > plus(v.Ret[r], widest) })
 	for i, w := range slices.Backward(writes[:until]) {
 		if plus(latest[i], widest) < v.Call[r] {
 			return false

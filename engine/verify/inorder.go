@@ -84,12 +84,7 @@ func (p *piece) sessions(placed []int32) error {
 		bySession[s] = append(bySession[s], x)
 	}
 	for _, list := range bySession {
-		slices.SortFunc(list, func(a, b int32) int {
-			if first(v, a, b) {
-				return -1
-			}
-			return 1
-		})
+		sortByCall(v, list)
 		lasts := [2]int32{-1, -1} // writes, reads: the one placed last among those with an answer
 		for _, x := range list {
 			read := v.Read != nil && v.Read[x]
@@ -199,16 +194,8 @@ func (p *piece) times(placed []int32) error {
 
 // forwards reports whether invocation times never fall along the lines.
 func forwards(v *history.View) bool {
-	byCall := make([]int32, v.N)
-	for i := range byCall {
-		byCall[i] = int32(i)
-	}
-	slices.SortFunc(byCall, func(a, b int32) int {
-		if first(v, a, b) {
-			return -1
-		}
-		return 1
-	})
+	byCall := slices.Clone(v.Positions())
+	sortByCall(v, byCall)
 	return slices.IsSortedFunc(byCall, func(a, b int32) int { return int(min(max(v.Invoke[a]-v.Invoke[b], -1), 1)) })
 }
 
@@ -233,10 +220,7 @@ func (p *piece) sample(placed []int32) error {
 		if p.extra(late, late) {
 			return p.misplaced(late, late)
 		}
-		for n := range samples {
-			if i == 0 {
-				break
-			}
+		for n := 0; n < samples && i > 0; n++ {
 			j := i - 1
 			if n > 0 {
 				j = r.IntN(i)

@@ -67,7 +67,7 @@ func (c *checker) transactions(p *FilePart, kind spec.Kind, members []int32) (r 
 	named, seen := []int32{}, map[int32]bool{}
 	for _, id := range slices.Concat(p.Order, p.Transactions) {
 		x, ok := c.at[id]
-		if _, member := slices.BinarySearch(members, x); !ok || !member || seen[x] {
+		if !ok || !isMember(members, x) || seen[x] {
 			return refuse("part %q: transaction %d does not exist, or appears twice", p.Key, id), true
 		}
 		named, seen[x] = append(named, x), true
@@ -95,7 +95,7 @@ func (c *checker) transactions(p *FilePart, kind spec.Kind, members []int32) (r 
 		return r, false // a serial order, which may be too long for confirms
 	}
 	for _, g := range s.Groups(s.View) {
-		own := slices.DeleteFunc(slices.Clone(named), func(x int32) bool { _, ok := slices.BinarySearch(g.Ops, x); return !ok })
+		own := slices.DeleteFunc(slices.Clone(named), func(x int32) bool { return !isMember(g.Ops, x) })
 		if g.Transactional {
 			continue
 		}

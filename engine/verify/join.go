@@ -74,21 +74,9 @@ func (c *checker) joinIntervals() Result {
 	case (c.level == staleByTime || c.level == perOperation) && v.Order == history.ByLine && !forwards(v):
 		return cannot("times run backwards along the lines, and too many operations to join the orders of the keys")
 	}
-	byProcess := map[int32][]int32{}
-	for i, p := range v.Process {
-		if c.level == perOperation && c.entitled(v, int32(i)).Sessionless {
-			continue
-		}
-		if c.level != staleByTime || !v.Read[i] {
-			byProcess[p] = append(byProcess[p], int32(i))
-		}
-	}
-	for _, list := range byProcess {
-		slices.SortFunc(list, func(a, b int32) int {
-			if first(v, a, b) {
-				return -1
-			}
-			return 1
+	for _, list := range sessions(v) {
+		list = slices.DeleteFunc(list, func(x int32) bool { // the level takes these out of their sessions
+			return c.level == perOperation && c.entitled(v, x).Sessionless || c.level == staleByTime && v.Read[x]
 		})
 		for i := 1; i < len(list); i++ {
 			if a, b := list[i-1], list[i]; session(v, a, b) && v.Key[a] != v.Key[b] && !c.inTime(v, a, b) {

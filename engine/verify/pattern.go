@@ -16,7 +16,7 @@ func (c *weak) refuted(p *FilePattern) error {
 		return err
 	}
 	r := &refuter{weak: c, sights: t, causes: map[int32][]int32{}, next: map[int32][]int32{}, step: map[[2]int32]bool{}}
-	ops, err := c.positions(p.Operations)
+	ops, err := c.at.positions(p.Operations)
 	if err != nil {
 		return err
 	}
@@ -86,24 +86,12 @@ func (r *refuter) ofProcess(name string, pattern spec.Pattern) error {
 // and by what was surely seen.
 func (r *refuter) surePast(process int32) []bool {
 	past := make([]bool, r.view.N)
-	before := make([]int32, r.view.N)
-	var queue []int32
-	for p, ops := range r.session {
-		last := int32(-1)
-		for _, x := range ops {
-			before[x] = last
-			if r.view.Info[x] {
-				continue
-			}
-			last = x
-			if int32(p) == process {
-				past[x] = true
-				queue = append(queue, x)
-			}
-		}
+	queue := slices.DeleteFunc(slices.Clone(r.session[process]), func(x int32) bool { return r.view.Info[x] })
+	for _, x := range queue {
+		past[x] = true
 	}
 	for ; len(queue) > 0; queue = queue[1:] {
-		for _, y := range [...]int32{before[queue[0]], r.only(queue[0])} {
+		for _, y := range [...]int32{r.previous[queue[0]], r.only(queue[0])} {
 			if y >= 0 && !past[y] {
 				past[y] = true
 				queue = append(queue, y)
@@ -121,7 +109,7 @@ func (r *refuter) add(s FileStep) error {
 			ids = append(ids, *id)
 		}
 	}
-	ops, err := r.positions(ids)
+	ops, err := r.at.positions(ids)
 	if err != nil {
 		return err
 	}

@@ -3,7 +3,6 @@ package verify
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -18,15 +17,16 @@ const (
 // sights is a history of register-like objects with the question what each
 // operation may have seen.
 type sights struct {
-	subject *spec.Subject
-	view    *history.View
-	machine spec.Machine
-	tokens  spec.Tokens
-	want    []int32              // by operation: the value that it saw, -1: none is named
-	write   []int32              // by operation: the value that it leaves, -1: it is no update
-	initial []int32              // by key: the value that it holds at first
-	writers map[[2]int32][]int32 // by key and value
-	session [][]int32            // by process, in its own order
+	subject  *spec.Subject
+	view     *history.View
+	machine  spec.Machine
+	tokens   spec.Tokens
+	want     []int32              // by operation: the value that it saw, -1: none is named
+	write    []int32              // by operation: the value that it leaves, -1: it is no update
+	initial  []int32              // by key: the value that it holds at first
+	writers  map[[2]int32][]int32 // by key and value
+	session  [][]int32            // by process, in its own order
+	previous []int32              // by operation: the completed one before it in its session, or -1
 }
 
 var errNotRegisters = errors.New("an operation does not name the value it read or wrote")
@@ -64,7 +64,15 @@ func newSights(s *spec.Subject) (*sights, error) {
 		of := [2]int32{v.Key[x], t.write[x]}
 		t.writers[of] = append(t.writers[of], x)
 	}
-	t.session = sessions(v)
+	t.session, t.previous = sessions(v), make([]int32, v.N)
+	for _, ops := range t.session {
+		last := int32(-1)
+		for _, x := range ops {
+			if t.previous[x] = last; !v.Info[x] {
+				last = x
+			}
+		}
+	}
 	return t, nil
 }
 
@@ -75,12 +83,7 @@ func sessions(v *history.View) [][]int32 {
 		lists[v.Process[x]] = append(lists[v.Process[x]], x)
 	}
 	for _, list := range lists {
-		slices.SortFunc(list, func(a, b int32) int {
-			if first(v, a, b) {
-				return -1
-			}
-			return 1
-		})
+		sortByCall(v, list)
 	}
 	return lists
 }

@@ -1,6 +1,7 @@
 package verify
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -81,10 +82,7 @@ func (f *File) checkWeak(s *spec.Subject, l weakLevel, extra func(a, b int32) bo
 	case s.View.Read == nil:
 		return Result{}, spec.ErrCannotTell
 	}
-	c := &weak{weakLevel: l, level: f.Level, part: &f.Parts[0], file: f, subject: s, extra: extra, at: map[int64]int32{}}
-	for i := range int32(s.View.N) {
-		c.at[s.ID(i)] = i
-	}
+	c := &weak{weakLevel: l, level: f.Level, part: &f.Parts[0], file: f, subject: s, extra: extra, at: indexOf(s)}
 	r, err = c.verdict()
 	return f.exhaustWeak(s, extra, r), err
 }
@@ -97,7 +95,7 @@ type weak struct {
 	file    *File
 	subject *spec.Subject
 	extra   func(a, b int32) bool // the order of the oracles; nil: there are none
-	at      map[int64]int32       // id -> position
+	at      index
 }
 
 func (c *weak) verdict() (Result, error) {
@@ -153,15 +151,41 @@ func (c *weak) result(err error) Result {
 	return refuse("%v", err)
 }
 
+// index has the position of each operation by its id.
+type index map[int64]int32
+
+func indexOf(s *spec.Subject) index {
+	at := make(index, s.View.N)
+	for i := range int32(s.View.N) {
+		at[s.ID(i)] = i
+	}
+	return at
+}
+
 // positions turns ids into positions.
-func (c *weak) positions(ids []int64) ([]int32, error) {
+func (at index) positions(ids []int64) ([]int32, error) { return at.among(ids, nil) }
+
+// among is positions for operations that must be members; nil stands for all.
+func (at index) among(ids []int64, members []int32) ([]int32, error) {
 	list := make([]int32, len(ids))
 	for k, id := range ids {
-		x, ok := c.at[id]
-		if !ok {
+		x, ok := at[id]
+		if !ok || members != nil && !slices.Contains(members, x) {
 			return nil, fmt.Errorf("there is no operation %d", id)
 		}
 		list[k] = x
 	}
 	return list, nil
+}
+
+// saw returns the operation of e, and the write that it saw or initially.
+func (at index) saw(e FileSaw) (x, w int32, err error) {
+	ops, err := at.positions([]int64{e.Op, *cmp.Or(e.Write, &e.Op)})
+	switch {
+	case err != nil:
+		return 0, 0, err
+	case e.Write == nil:
+		return ops[0], initially, nil
+	}
+	return ops[0], ops[1], nil
 }

@@ -31,16 +31,14 @@ func (t *sights) looks(x int32) bool { return t.want[x] >= 0 && !t.view.Info[x] 
 func (c *weak) everyRead(t *sights) error {
 	saw := map[int32]int32{}
 	for _, e := range c.part.Saw {
-		x, ok := c.at[e.Op]
-		if _, twice := saw[x]; !ok || twice {
-			return fmt.Errorf("operation %d does not exist or is named twice", e.Op)
+		x, w, err := c.at.saw(e)
+		if err != nil {
+			return err
 		}
-		saw[x] = initially
-		if e.Write != nil {
-			if saw[x], ok = c.at[*e.Write]; !ok {
-				return fmt.Errorf("there is no operation %d", *e.Write)
-			}
+		if _, twice := saw[x]; twice {
+			return fmt.Errorf("operation %d is named twice", e.Op)
 		}
+		saw[x] = w
 	}
 	for x := range int32(t.view.N) {
 		w, ok := saw[x]

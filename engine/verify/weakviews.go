@@ -15,7 +15,7 @@ func (c *weak) orders() (map[string][]int32, error) {
 		if _, twice := orders[p.Process]; twice {
 			return nil, fmt.Errorf("duplicate order for process %s", p.Process)
 		}
-		list, err := c.positions(p.Order)
+		list, err := c.at.positions(p.Order)
 		if err != nil {
 			return nil, fmt.Errorf("the order of process %s: %w", p.Process, err)
 		}
@@ -35,10 +35,7 @@ func (c *weak) pramViews() error {
 		return fmt.Errorf("the orders of the processes are missing")
 	}
 	v := c.subject.View
-	sequential, err := Define("sequential")
-	if err != nil {
-		return err
-	}
+	sequential, _ := Define("sequential") // a level without parameters
 	for process, name := range v.ProcessName {
 		var part []int32
 		reads := false
@@ -70,7 +67,6 @@ func (w *witness) views() error {
 		return err
 	}
 	v := w.view
-	previous := w.previous()
 	for process, ops := range w.session {
 		name := v.ProcessName[process]
 		order, ok := orders[name]
@@ -84,7 +80,7 @@ func (w *witness) views() error {
 		if !ok {
 			continue
 		}
-		if err := w.oneView(int32(process), ops[last-1], order, previous); err != nil {
+		if err := w.oneView(int32(process), ops[last-1], order); err != nil {
 			return fmt.Errorf("the order of process %s: %w", name, err)
 		}
 	}
@@ -93,12 +89,12 @@ func (w *witness) views() error {
 
 // oneView checks the order of one process, whose last answered operation is
 // given.
-func (w *witness) oneView(process, last int32, order, previous []int32) error {
+func (w *witness) oneView(process, last int32, order []int32) error {
 	v := w.view
 	past := make([]bool, v.N)
 	past[last] = true
 	for _, x := range slices.Backward(w.line) {
-		for _, y := range w.causes(x, previous) {
+		for _, y := range w.causes(x) {
 			past[y] = past[y] || past[x]
 		}
 	}
@@ -115,7 +111,7 @@ func (w *witness) oneView(process, last int32, order, previous []int32) error {
 		if member != (place[x] > 0) {
 			return fmt.Errorf("%s (included: %v, required: %v)", w.name(x), place[x] > 0, member)
 		}
-		for _, y := range w.causes(x, previous) {
+		for _, y := range w.causes(x) {
 			latest[x] = max(latest[x], latest[y], place[y])
 		}
 		if member && place[x] < latest[x] {

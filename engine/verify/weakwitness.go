@@ -85,17 +85,10 @@ func (w *witness) readSaw(edges []FileSaw) error {
 		w.saw[x], w.there[x] = nothing, !v.Info[x]
 	}
 	for _, e := range edges {
-		x, ok := w.at[e.Op]
-		if !ok {
-			return fmt.Errorf("there is no operation %d", e.Op)
-		}
-		saw := initially
-		if e.Write != nil {
-			if saw, ok = w.at[*e.Write]; !ok {
-				return fmt.Errorf("there is no operation %d", *e.Write)
-			}
-		}
+		x, saw, err := w.at.saw(e)
 		switch {
+		case err != nil:
+			return err
 		case w.saw[x] != nothing:
 			return fmt.Errorf("duplicate entry for what %s saw", w.name(x))
 		case !slices.Contains(w.maySee(x), saw):
@@ -120,7 +113,7 @@ func (w *witness) readSaw(edges []FileSaw) error {
 // readArbitration checks that the order holds every write that happened once,
 // and others without an answer at most once, if they name nothing that they saw.
 func (w *witness) readArbitration(ids []int64) error {
-	list, err := w.positions(ids)
+	list, err := w.at.positions(ids)
 	if err != nil {
 		return err
 	}
@@ -146,8 +139,8 @@ func (w *witness) readArbitration(ids []int64) error {
 
 // causes are the operations right before x in causality: the one before it in
 // its session, and what it saw.
-func (w *witness) causes(x int32, previous []int32) (list []int32) {
-	if y := previous[x]; y >= 0 {
+func (w *witness) causes(x int32) (list []int32) {
+	if y := w.previous[x]; y >= 0 {
 		list = append(list, y)
 	}
 	if y := w.saw[x]; y >= 0 {
@@ -156,33 +149,15 @@ func (w *witness) causes(x int32, previous []int32) (list []int32) {
 	return list
 }
 
-// previous is, by operation, the answered one before it in its session, or -1.
-func (w *witness) previous() []int32 {
-	previous := make([]int32, w.view.N)
-	for _, ops := range w.session {
-		last := int32(-1)
-		for _, x := range ops {
-			previous[x] = last
-			if !w.view.Info[x] {
-				last = x
-			}
-		}
-	}
-	return previous
-}
-
 // causality puts all operations in an order that keeps causality, or fails.
 func (w *witness) causality() error {
 	n := w.view.N
-	previous := w.previous()
 	left, next := make([]int, n), make([][]int32, n)
 	for x := range int32(n) {
-		for _, y := range w.causes(x, previous) {
+		for _, y := range w.causes(x) {
 			left[x]++
 			next[y] = append(next[y], x)
 		}
-	}
-	for x := range int32(n) {
 		if left[x] == 0 {
 			w.line = append(w.line, x)
 		}
@@ -204,15 +179,7 @@ func (w *witness) causality() error {
 // overwritten checks, for 64 of the writes that were seen at a time, that none
 // who saw one has another write of the key between the two in causality.
 func (w *witness) overwritten() error {
-	previous := w.previous()
-	var seen []int32
-	for _, y := range w.saw {
-		if y >= 0 {
-			seen = append(seen, y)
-		}
-	}
-	slices.Sort(seen)
-	seen = slices.Compact(seen)
+	seen := slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(w.saw))), func(y int32) bool { return y < 0 })
 	for block := range slices.Chunk(seen, 64) {
 		bit, ofKey := map[int32]uint64{}, map[int32]uint64{}
 		for i, y := range block {
@@ -221,7 +188,7 @@ func (w *witness) overwritten() error {
 		}
 		after, over := make([]uint64, w.view.N), make([]uint64, w.view.N) // what comes before an operation, and what of it is overwritten before it
 		for _, x := range w.line {
-			for _, y := range w.causes(x, previous) {
+			for _, y := range w.causes(x) {
 				after[x] |= after[y] | bit[y]
 				over[x] |= over[y]
 				if w.write[y] >= 0 {
@@ -239,11 +206,10 @@ func (w *witness) overwritten() error {
 // fromTheStart checks, for one key at a time, that who saw the initial value has
 // no write of the key in its causal past.
 func (w *witness) fromTheStart() error {
-	previous := w.previous()
 	for key := range int32(len(w.view.KeyName)) {
 		written := make([]bool, w.view.N) // before an operation
 		for _, x := range w.line {
-			for _, y := range w.causes(x, previous) {
+			for _, y := range w.causes(x) {
 				written[x] = written[x] || written[y] || w.write[y] >= 0 && w.view.Key[y] == key
 			}
 			if w.saw[x] == initially && w.view.Key[x] == key && written[x] {
@@ -257,10 +223,9 @@ func (w *witness) fromTheStart() error {
 // convergent checks that the order of the writes keeps causality, and that
 // every operation saw the last write of its key in its causal past.
 func (w *witness) convergent() error {
-	previous := w.previous()
 	latest := make([]int, w.view.N) // place of the last write before an operation
 	for _, x := range w.line {
-		for _, y := range w.causes(x, previous) {
+		for _, y := range w.causes(x) {
 			latest[x] = max(latest[x], latest[y], w.place[y])
 		}
 		if w.place[x] > 0 && w.place[x] < latest[x] {
@@ -270,7 +235,7 @@ func (w *witness) convergent() error {
 	for key := range int32(len(w.view.KeyName)) {
 		clear(latest)
 		for _, x := range w.line {
-			for _, y := range w.causes(x, previous) {
+			for _, y := range w.causes(x) {
 				latest[x] = max(latest[x], latest[y])
 				if w.view.Key[y] == key {
 					latest[x] = max(latest[x], w.place[y])

@@ -42,10 +42,7 @@ func Witness(s *spec.Subject, level string, extra func(a, b int32) bool, part, o
 func (d Definition) witness(s *spec.Subject, extra func(a, b int32) bool, part, order []int32) (sampled bool, err error) {
 	defer func() { err = caught(recover(), err) }()
 	if part == nil {
-		part = make([]int32, s.View.N)
-		for i := range part {
-			part[i] = int32(i)
-		}
+		part = s.View.Positions()
 	}
 	p := &piece{Definition: d, subject: s, part: part, view: s.View.Slice(part)}
 	if err := d.usable(p.view); err != nil {

@@ -20,7 +20,9 @@
 package histgen
 
 import (
+	"cmp"
 	"math/rand/v2"
+	"slices"
 
 	"pinyon/engine/history"
 )
@@ -73,12 +75,7 @@ func (c *Case) Extra(v *history.View) func(a, b int32) bool {
 		return nil
 	}
 	return func(a, b int32) bool {
-		for _, e := range c.Edges {
-			if int(v.Ops[a]) == e[0] && int(v.Ops[b]) == e[1] {
-				return true
-			}
-		}
-		return false
+		return slices.Contains(c.Edges, [2]int{int(v.Ops[a]), int(v.Ops[b])})
 	}
 }
 
@@ -95,15 +92,8 @@ func New(seed uint64, o Options) *Gen {
 	if o.Models == nil {
 		o.Models = Models
 	}
-	set := func(p *int, byDefault int) {
-		if *p <= 0 {
-			*p = byDefault
-		}
-	}
 	o.RegisterLike = o.RegisterLike || o.Weak
-	set(&o.MaxOps, 9)
-	set(&o.Processes, 4)
-	set(&o.MaxKeys, 3)
+	o.MaxOps, o.Processes, o.MaxKeys = cmp.Or(o.MaxOps, 9), cmp.Or(o.Processes, 4), cmp.Or(o.MaxKeys, 3)
 	return &Gen{o: o, r: rand.New(rand.NewPCG(seed, 0x70696e796f6e)), seed: seed}
 }
 

@@ -1,9 +1,9 @@
 package histgen
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 
 	"pinyon/engine/history"
 )
@@ -25,15 +25,7 @@ func (o *object) clone() *object {
 
 // text writes the state so that equal states have equal texts.
 func (o *object) text() string {
-	var b strings.Builder
-	b.WriteString(o.val.Text())
-	b.WriteByte(byte('0' + o.num%64))
-	b.WriteString(history.Int(o.num).Text())
-	for _, v := range o.list {
-		b.WriteByte(' ')
-		b.WriteString(v.Text())
-	}
-	return b.String()
+	return fmt.Sprint(o.val.Text(), " ", o.num, " ", history.Array(o.list...).Text())
 }
 
 // newObject returns the object of a model before any operation.
@@ -41,9 +33,7 @@ func newObject(model string, initial history.Value) *object {
 	o := &object{}
 	switch model {
 	case "register", "cas-register":
-		if o.val = initial; initial == history.Absent {
-			o.val = history.Null
-		}
+		o.val = orNull(initial)
 	case "counter":
 		o.num, _ = initial.Int64()
 	}
@@ -54,9 +44,7 @@ func newObject(model string, initial history.Value) *object {
 // returns none; ok is false where the operation is impossible.
 func (o *object) apply(model, f string, in history.Value) (out history.Value, ok bool) {
 	switch model {
-	case "register", "cas-register":
-		return o.register(f, in), true
-	case "kv":
+	case "register", "cas-register", "kv":
 		return o.kv(f, in)
 	case "counter":
 		return o.counter(f, in), true
@@ -72,25 +60,10 @@ func (o *object) apply(model, f string, in history.Value) (out history.Value, ok
 	return o.mutex(f)
 }
 
-func (o *object) register(f string, in history.Value) history.Value {
-	switch f {
-	case "write":
-		o.val = in
-		return history.Absent
-	case "cas":
-		pair, _ := in.Elems()
-		if o.val != pair[0] {
-			return history.False
-		}
-		o.val = pair[1]
-		return history.True
-	}
-	return o.val
-}
-
+// kv is one key of a store, or a register.
 func (o *object) kv(f string, in history.Value) (history.Value, bool) {
 	switch f {
-	case "put":
+	case "put", "write":
 		o.val = in
 	case "delete":
 		o.val = history.Absent

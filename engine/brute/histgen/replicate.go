@@ -51,13 +51,7 @@ func (g *Gen) replicate(c *Case) (order []int) {
 	s.initial = newObject(c.Model, raw.Header.Initial).val
 	timely, roaming := g.chance(1, 3), g.chance(1, 4)
 	delay := 1 + g.r.IntN(4) // of 5 messages, how many wait
-	var pending []int
-	for i := range raw.Ops {
-		if o := raw.Ops[i].Outcome; o == history.OK || o == history.Info && g.chance(1, 2) {
-			pending = append(pending, i)
-		}
-	}
-	for len(pending) > 0 {
+	for pending := g.happening(raw); len(pending) > 0; {
 		at := g.ready(raw, pending, timely, func(int) bool { return true })
 		op := &raw.Ops[pending[at]]
 		order = append(order, pending[at])

@@ -13,12 +13,7 @@ func (g *Gen) simulate(c *Case) (order []int) {
 	raw := c.Raw
 	timely := !g.chance(1, 4) // real time decides, not only sessions
 	stale := g.chance(1, 6)   // some reads see older versions
-	var pending []int
-	for i := range raw.Ops {
-		if o := raw.Ops[i].Outcome; o == history.OK || o == history.Info && g.chance(1, 2) {
-			pending = append(pending, i)
-		}
-	}
+	pending := g.happening(raw)
 	versions := map[string][]*object{}
 	for len(pending) > 0 {
 		at := g.ready(raw, pending, timely, func(i int) bool {
@@ -48,6 +43,17 @@ func (g *Gen) simulate(c *Case) (order []int) {
 		}
 	}
 	return order
+}
+
+// happening lists the operations that take effect: the completed ones, and about half
+// of the pending ones.
+func (g *Gen) happening(raw *history.Records) (ops []int) {
+	for i := range raw.Ops {
+		if o := raw.Ops[i].Outcome; o == history.OK || o == history.Info && g.chance(1, 2) {
+			ops = append(ops, i)
+		}
+	}
+	return ops
 }
 
 func latest(versions map[string][]*object, c *Case, key string) *object {

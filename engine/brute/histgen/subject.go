@@ -131,11 +131,7 @@ func readOnly(in Call, out *history.Value) bool {
 		return false
 	}
 	switch in.F {
-	case "cas":
-		return *out == history.False
-	case "remove", "try-acquire":
-		return *out == history.False
-	case "add": // a set's
+	case "cas", "remove", "try-acquire", "add": // only a set's add returns false
 		return *out == history.False
 	case "dequeue", "pop":
 		return *out == history.Null
