@@ -70,8 +70,7 @@ func (s hintSystem) settings() (list []hintSetting) {
 // variant is one way to check a recording.
 type variant struct {
 	name string
-	with func(j *benchJob)
-	soft bool // only for oracles that have a soft order
+	job  benchJob // without its level
 }
 
 // hintVariants are the comparisons of the Pine paper (2026), figures 7 to 9,
@@ -80,14 +79,14 @@ type variant struct {
 func hintVariants(oracle string) []variant {
 	hints := []string{oracle}
 	return []variant{
-		{name: "wing-gong, no hints", with: func(j *benchJob) { j.Engine = "wing-gong" }},
-		{name: "wing-gong, hints", with: func(j *benchJob) { j.Engine, j.Oracles = "wing-gong", hints }},
-		{name: "wing-gong, hints, no soft order", with: func(j *benchJob) { j.Engine, j.Oracles, j.NoSoft = "wing-gong", hints, true }, soft: true},
-		{name: "wing-gong, times modified by hints", with: func(j *benchJob) { j.Engine, j.Oracles, j.Modified = "wing-gong", hints, true }},
-		{name: "search, no hints", with: func(j *benchJob) { j.Engine = "search" }},
-		{name: "search, hints", with: func(j *benchJob) { j.Engine, j.Oracles = "search", hints }},
-		{name: "all, no hints", with: func(*benchJob) {}},
-		{name: "all, hints", with: func(j *benchJob) { j.Oracles = hints }},
+		{"wing-gong, no hints", benchJob{Engine: "wing-gong"}},
+		{"wing-gong, hints", benchJob{Engine: "wing-gong", Oracles: hints}},
+		{"wing-gong, hints, no soft order", benchJob{Engine: "wing-gong", Oracles: hints, NoSoft: true}},
+		{"wing-gong, times modified by hints", benchJob{Engine: "wing-gong", Oracles: hints, Modified: true}},
+		{"search, no hints", benchJob{Engine: "search"}},
+		{"search, hints", benchJob{Engine: "search", Oracles: hints}},
+		{"all, no hints", benchJob{}},
+		{"all, hints", benchJob{Oracles: hints}},
 	}
 }
 
@@ -101,13 +100,13 @@ func (a *app) hintCases(ctx context.Context, f *benchFlags) (cases []benchCase, 
 				return nil, err
 			}
 			for _, v := range hintVariants(oracle) {
-				if v.soft && !slices.Contains(softOracles, oracle) {
+				if v.job.NoSoft && !slices.Contains(softOracles, oracle) {
 					continue
 				}
 				setting := fmt.Sprintf("%s, %d clients, reads %.2f", s.store.Name, set.clients, set.reads)
 				c := benchCase{suite: hintsSuite, name: setting + ", " + v.name, setting: setting, variant: v.name,
-					files: files, clients: set.clients, job: benchJob{Level: s.level}, ladder: s.store.Name + v.name}
-				v.with(&c.job)
+					files: files, clients: set.clients, job: v.job, ladder: s.store.Name + v.name}
+				c.job.Level = s.level
 				c.rival = v.name == "all, no hints" && s.level == "linearizable"
 				if set.reads == .5 {
 					c.line = s.store.Name + ", " + v.name
@@ -191,22 +190,7 @@ func exactCopy(to, from string) error {
 		return err
 	}
 	h.Header.ClockError = history.ClockError{}
-	out, err := os.Create(to)
-	if err != nil {
-		return unwritten(err)
-	}
-	return errors.Join(history.WriteNative(out, h), out.Close())
-}
-
-// oracles returns the job's oracles as it measures them.
-func (j *benchJob) oracles(resolved []order.Oracle) (list []order.Oracle) {
-	for _, o := range resolved {
-		if j.NoSoft {
-			o = withoutSoft(o)
-		}
-		list = append(list, o)
-	}
-	return list
+	return writeNative(to, h)
 }
 
 // withoutSoft is an oracle whose soft order is left out.

@@ -67,18 +67,21 @@ func (a *app) benchOne(ctx context.Context, text string) error {
 	if d.Model.Bind == nil {
 		return usagef("%s: the history names no model", job.File)
 	}
-	opts := consistency.Options{Oracles: job.oracles(d.Oracles), Engine: job.Engine, Timeout: job.Budget, MaxStates: job.MaxStates, Mute: !job.Explain}
+	opts := consistency.Options{Oracles: d.Oracles, Engine: job.Engine, Timeout: job.Budget, MaxStates: job.MaxStates, Mute: !job.Explain}
+	for i := 0; job.NoSoft && i < len(opts.Oracles); i++ {
+		opts.Oracles[i] = withoutSoft(opts.Oracles[i])
+	}
 	if job.Modified {
 		if err := modify(h, d.Model, opts.Oracles); err != nil {
 			return err
 		}
 		opts.Oracles = nil
 	}
-	check := benchCheck(h, d.Model)
+	check := func() (*spec.Verdict, error) { return benchCheck(ctx, h, d.Model, d.Level, opts) }
 	if job.Opaque {
 		typed := opaqueHistory(h)
-		check = func(ctx context.Context, level consistency.Level, o consistency.Options) (*spec.Verdict, error) {
-			return consistency.Check(ctx, typed, opaqueModel(typed.Header.Initial), level, o)
+		check = func() (*spec.Verdict, error) {
+			return consistency.Check(ctx, typed, opaqueModel(typed.Header.Initial), d.Level, opts)
 		}
 	}
 	defer limitMemory(0)()
@@ -86,7 +89,7 @@ func (a *app) benchOne(ctx context.Context, text string) error {
 	debug.FreeOSMemory()
 	m := measure{Ops: h.Len(), BaseMB: usage.ResetPeak()}
 	cpu, start := usage.CPU(), time.Now()
-	v, err := check(ctx, d.Level, opts)
+	v, err := check()
 	m.CPU, m.Wall = (usage.CPU() - cpu).Seconds(), time.Since(start).Seconds()
 	m.PeakMB = usage.Peak()
 	if err != nil {
@@ -121,17 +124,15 @@ func (a *app) benchHistory(job *benchJob) (*history.Raw, error) {
 // benchCheck decides from operations in memory, which for a model of Pinyon's own
 // are recorded values: validation and decoding into the model's types are part
 // of it.
-func benchCheck(h *history.Raw, e models.Entry) func(context.Context, consistency.Level, consistency.Options) (*spec.Verdict, error) {
-	return func(ctx context.Context, level consistency.Level, o consistency.Options) (*spec.Verdict, error) {
-		if err := history.Validate(h); err != nil {
-			return nil, err
-		}
-		s, err := e.Bind(h, models.Options{Initial: h.Header.Initial, NilRead: h.Header.NilRead})
-		if err != nil {
-			return nil, err
-		}
-		return consistency.CheckSubject(ctx, s, level, o)
+func benchCheck(ctx context.Context, h *history.Raw, e models.Entry, level consistency.Level, o consistency.Options) (*spec.Verdict, error) {
+	if err := history.Validate(h); err != nil {
+		return nil, err
 	}
+	s, err := e.Bind(h, models.Options{Initial: h.Header.Initial, NilRead: h.Header.NilRead})
+	if err != nil {
+		return nil, err
+	}
+	return consistency.CheckSubject(ctx, s, level, o)
 }
 
 // opaqueIn is the input of a register of which nothing is known.

@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"encoding/csv"
 	"fmt"
@@ -101,36 +102,26 @@ func runQuick(ctx context.Context, cases []benchCase) ([]quickRow, error) {
 		return nil, err
 	}
 	rows, errs := make([]quickRow, len(cases)), make([]error, len(cases))
-	next := make(chan int)
+	turns := make(chan struct{}, runtime.NumCPU())
 	var wg sync.WaitGroup
-	for range runtime.NumCPU() {
+	for i, c := range cases {
+		turns <- struct{}{}
 		wg.Go(func() {
-			for i := range next {
-				job := cases[i].job
-				job.Budget, job.MaxStates = quickTime, quickStates
-				m, err := runOne(ctx, self, &job)
-				if err != nil {
-					errs[i] = fmt.Errorf("%s: %w", cases[i].name, err)
-					continue
-				}
-				rows[i] = quickRow{cases[i].name, m.Verdict, m.Engine, m.States}
-				if want := impliedVerdict(&job); m.Verdict != "unknown" && m.Verdict != want && want != "" {
-					errs[i] = fmt.Errorf("%s: %s, but expected %s", cases[i].name, m.Verdict, want)
-				}
+			defer func() { <-turns }()
+			c.job.Budget, c.job.MaxStates = quickTime, quickStates
+			m, err := runOne(ctx, self, &c.job)
+			if err != nil {
+				errs[i] = fmt.Errorf("%s: %w", c.name, err)
+				return
+			}
+			rows[i] = quickRow{c.name, m.Verdict, m.Engine, m.States}
+			if want := impliedVerdict(&c.job); m.Verdict != "unknown" && m.Verdict != want && want != "" {
+				errs[i] = fmt.Errorf("%s: %s, but expected %s", c.name, m.Verdict, want)
 			}
 		})
 	}
-	for i := range cases {
-		next <- i
-	}
-	close(next)
 	wg.Wait()
-	for _, err := range errs {
-		if err != nil {
-			return nil, err
-		}
-	}
-	return rows, nil
+	return rows, cmp.Or(errs...)
 }
 
 // compareQuick lists what is worse than it was, and what is merely different.

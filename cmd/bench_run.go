@@ -139,9 +139,13 @@ func (r *runner) write(job *benchJob) error {
 		return err
 	}
 	job.File = filepath.Join(r.folder, "history.jsonl")
-	file, err := os.Create(job.File)
+	return writeNative(job.File, h)
+}
+
+func writeNative(path string, h *history.Raw) error {
+	file, err := os.Create(path)
 	if err != nil {
-		return err
+		return unwritten(err)
 	}
 	return errors.Join(history.WriteNative(file, h), file.Close())
 }
@@ -238,26 +242,19 @@ func median(ms []measure, field func(m *measure) float64) float64 {
 		all = append(all, field(&ms[i]))
 	}
 	slices.SortFunc(all, cmp.Compare)
-	switch n := len(all); {
-	case n == 0:
+	if len(all) == 0 {
 		return 0
-	case n%2 == 1:
-		return all[n/2]
-	default:
-		return (all[n/2-1] + all[n/2]) / 2
 	}
+	return (all[(len(all)-1)/2] + all[len(all)/2]) / 2
 }
 
 func cpuOf(m *measure) float64 { return m.CPU }
 
 // verdictOf is the verdict of all seeds; "unknown" if any is.
 func verdictOf(ms []measure) string {
-	var all []string
-	for i := range ms {
-		if ms[i].Verdict == "unknown" {
-			return "unknown"
-		}
-		all = append(all, ms[i].Verdict)
+	all := phrase.Each(ms, func(m measure) string { return m.Verdict })
+	if slices.Contains(all, "unknown") {
+		return "unknown"
 	}
 	return distinct(all, " or ")
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"runtime"
+	"slices"
 	"strings"
 
 	"pinyon/engine/phrase"
@@ -28,10 +29,7 @@ func benchMarkdown(name string, rows []benchRow) string {
 
 // rowsMarkdown has a line for each case.
 func rowsMarkdown(b *strings.Builder, rows []benchRow) {
-	withRival := false
-	for i := range rows {
-		withRival = withRival || len(rows[i].theirs) > 0
-	}
+	withRival := slices.ContainsFunc(rows, func(r benchRow) bool { return len(r.theirs) > 0 })
 	head := "| case | verdict | decided by | CPU ms | MB | states |"
 	if withRival {
 		head += " rival CPU ms | rival MB | times faster |"

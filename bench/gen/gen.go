@@ -14,6 +14,7 @@ import (
 	"math/rand/v2"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -59,9 +60,10 @@ type maker struct {
 	Shape
 	rng    *rand.Rand
 	h      *history.Records
-	effect []int64 // the instant of each operation
-	happen []int32 // the operations that took effect
-	change []bool  // by operation: it changes the object
+	effect []int64           // the instant of each operation
+	happen []int32           // the operations that took effect
+	change []bool            // by operation: it changes the object
+	at     map[string]object // by key
 }
 
 // History makes the history of s. An error says what is wrong with s.
@@ -104,15 +106,11 @@ func (s Shape) History() (*history.Raw, error) {
 func (m *maker) intervals() {
 	n := len(m.h.Ops)
 	m.effect, m.happen, m.change = make([]int64, n), make([]int32, 0, n), make([]bool, n)
-	free, process := make([]int64, m.Clients), make([]int, m.Clients)
-	for c := range process {
-		process[c] = c
-	}
-	next := m.Clients
+	free, process, next := make([]int64, m.Clients), algo.Identity(m.Clients), int32(m.Clients)
 	for i := range m.h.Ops {
 		c := earliest(free)
 		op := &m.h.Ops[i]
-		op.Process = process[c]
+		op.Process = int(process[c])
 		op.Invoke = free[c] + m.pause()
 		op.Return = op.Invoke + m.duration()
 		free[c] = op.Return
@@ -137,14 +135,7 @@ func (m *maker) intervals() {
 }
 
 // earliest is the position of the smallest of times.
-func earliest(times []int64) (at int) {
-	for k, t := range times {
-		if t < times[at] {
-			at = k
-		}
-	}
-	return at
-}
+func earliest(times []int64) int { return slices.Index(times, slices.Min(times)) }
 
 // pause is the time from one answer to the next call of a client. It is never
 // zero: what the order of one client says, its times say too.
@@ -169,30 +160,26 @@ func (m *maker) duration() int64 {
 // perform performs what happened, each on the object of its key, and then
 // names what never did.
 func (m *maker) perform() {
-	at := map[string]object{}
+	m.at = map[string]object{}
 	did := make([]bool, len(m.h.Ops))
-	of := func(i int32) object {
-		key := m.h.Ops[i].Key
-		if at[key] == nil {
-			at[key] = objects[m.Model]()
-		}
-		return at[key]
-	}
 	for _, i := range m.happen {
-		m.step(of(i), i, true)
+		m.step(i, true)
 		did[i] = true
 	}
 	for i := range m.h.Ops {
 		if !did[i] {
-			m.step(of(int32(i)), int32(i), false)
+			m.step(int32(i), false)
 		}
 	}
 }
 
 // step lets operation i take effect, or only names it.
-func (m *maker) step(o object, i int32, happens bool) {
+func (m *maker) step(i int32, happens bool) {
 	op := &m.h.Ops[i]
-	if m.change[i] {
+	if m.at[op.Key] == nil {
+		m.at[op.Key] = objects[m.Model]()
+	}
+	if o := m.at[op.Key]; m.change[i] {
 		o.change(m, i, op, happens)
 	} else {
 		o.look(m, op)

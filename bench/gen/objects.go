@@ -22,8 +22,8 @@ var objects = map[string]func() object{
 	"register":       func() object { return &register{value: history.Int(0), names: [2]string{"write", "read"}} },
 	"cas-register":   func() object { return &register{value: history.Int(0), names: [2]string{"write", "read"}} },
 	"kv":             func() object { return &register{value: history.Null, names: [2]string{"put", "get"}} },
-	"queue":          func() object { return &queue{} },
-	"stack":          func() object { return &stack{} },
+	"queue":          func() object { return &line{names: [2]string{"enqueue", "dequeue"}} },
+	"stack":          func() object { return &line{names: [2]string{"push", "pop"}, lifo: true} },
 	"priority-queue": func() object { return &priority{} },
 	"set":            func() object { return &set{in: map[int64]bool{}} },
 	"counter":        func() object { return &counter{} },
@@ -70,49 +70,34 @@ func container(m *maker, op *call, add, take string, v history.Value) (adds bool
 	return false
 }
 
-type queue struct {
+// line is a queue or a stack.
+type line struct {
 	held  []history.Value
-	first int
+	names [2]string // of adding and of taking
+	lifo  bool
 }
 
-func (q *queue) change(m *maker, i int32, op *call, happens bool) {
+func (l *line) change(m *maker, i int32, op *call, happens bool) {
 	v := m.value(i)
-	switch {
-	case container(m, op, "enqueue", "dequeue", v):
+	switch top := len(l.held) - 1; {
+	case container(m, op, l.names[0], l.names[1], v):
 		if happens {
-			q.held = append(q.held, v)
+			l.held = append(l.held, v)
 		}
-	case happens && q.first < len(q.held):
-		op.Out = q.held[q.first]
-		q.first++
+	case !happens || top < 0:
+	case l.lifo:
+		op.Out, l.held = l.held[top], l.held[:top]
+	default:
+		op.Out, l.held = l.held[0], l.held[1:]
 	}
 }
 
-func (q *queue) look(_ *maker, op *call) {
+func (l *line) look(_ *maker, op *call) {
 	op.F, op.Out = "peek", history.Null
-	if q.first < len(q.held) {
-		op.Out = q.held[q.first]
-	}
-}
-
-type stack struct{ held []history.Value }
-
-func (s *stack) change(m *maker, i int32, op *call, happens bool) {
-	v := m.value(i)
-	switch top := len(s.held) - 1; {
-	case container(m, op, "push", "pop", v):
-		if happens {
-			s.held = append(s.held, v)
-		}
-	case happens && top >= 0:
-		op.Out, s.held = s.held[top], s.held[:top]
-	}
-}
-
-func (s *stack) look(_ *maker, op *call) {
-	op.F, op.Out = "peek", history.Null
-	if top := len(s.held) - 1; top >= 0 {
-		op.Out = s.held[top]
+	if top := len(l.held) - 1; top >= 0 && l.lifo {
+		op.Out = l.held[top]
+	} else if top >= 0 {
+		op.Out = l.held[0]
 	}
 }
 

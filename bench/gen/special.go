@@ -3,6 +3,7 @@ package gen
 import (
 	"fmt"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -10,17 +11,14 @@ import (
 // calls when it is ready and waits until the lock is free. Of the calls without
 // an answer, an acquire never happened and a release did.
 func (m *maker) locks() {
-	ready, process := make([]int64, m.Clients), make([]int, m.Clients)
-	for c := range process {
-		process[c] = c
-	}
-	next, free := m.Clients, int64(0)
+	ready, process := make([]int64, m.Clients), algo.Identity(m.Clients)
+	next, free := int32(m.Clients), int64(0)
 	some := func() int64 { return 1 + m.rng.Int64N(200) }
 	for i := 0; i < len(m.h.Ops); i++ {
 		c := earliest(ready)
 		lost := m.rng.Float64() < m.Crash
 		take := &m.h.Ops[i]
-		take.F, take.Process, take.Invoke = "acquire", process[c], ready[c]+some()
+		take.F, take.Process, take.Invoke = "acquire", int(process[c]), ready[c]+some()
 		if i+1 == len(m.h.Ops) || lost && m.rng.IntN(2) == 0 {
 			take.Outcome, process[c] = history.Info, next
 			next++
@@ -31,7 +29,7 @@ func (m *maker) locks() {
 		take.Return = took + some()
 		i++
 		give := &m.h.Ops[i]
-		give.F, give.Process, give.Invoke = "release", process[c], take.Return+some()
+		give.F, give.Process, give.Invoke = "release", int(process[c]), take.Return+some()
 		free = give.Invoke + some()
 		give.Return = free + some()
 		ready[c] = give.Return
@@ -68,7 +66,7 @@ func (m *maker) burst() error {
 	}
 	look, ok := looks[m.Look]
 	isLog := m.Model == "log"
-	if !ok || isLog != (m.Look == "full") || isLog != (look.reads == nil) {
+	if !ok || isLog != (look.reads == nil) {
 		return fmt.Errorf("gen: a burst of %s with the look %q is not made", m.Model, m.Look)
 	}
 	k := m.Burst

@@ -55,20 +55,13 @@ func labelLines(n consistency.ChartNode) (lines []string) {
 			prefix = "= "
 		}
 		name = strings.ReplaceAll(name, "T+", "T′")
-		base, params, _ := strings.Cut(name, ":")
-		if params == "" {
-			lines = append(lines, prefix+base)
-			continue
-		}
-		if !strings.Contains(params, "=") { // words, one on each line
-			lines = append(lines, prefix+base+":")
-			lines = append(lines, strings.Split(params, "+")...)
-			continue
-		}
-		if len(base) > 18 {
+		switch base, params, _ := strings.Cut(name, ":"); {
+		case params != "" && !strings.Contains(params, "="): // words, one on each line
+			lines = append(append(lines, prefix+base+":"), strings.Split(params, "+")...)
+		case params != "" && len(base) > 18:
 			lines = append(lines, prefix+base+":", params)
-		} else {
-			lines = append(lines, prefix+base+":"+params)
+		default:
+			lines = append(lines, prefix+name)
 		}
 	}
 	return lines

@@ -91,11 +91,7 @@ func depths(c *consistency.Chart) []int {
 func (l *layout) order() {
 	best, fewest := l.copyLayers(), l.crossings()
 	for sweep := range sweeps {
-		for i := range l.layers {
-			layer := l.layers[i]
-			if sweep%2 == 1 {
-				layer = l.layers[len(l.layers)-1-i]
-			}
+		for _, layer := range l.sweep(sweep) {
 			l.sortLayer(layer, sweep%2 == 0)
 		}
 		if n := l.crossings(); n < fewest {
@@ -103,6 +99,15 @@ func (l *layout) order() {
 		}
 	}
 	l.layers = best
+}
+
+// sweep returns the layers from the top down, or in an odd sweep from the bottom up.
+func (l *layout) sweep(n int) [][]int {
+	layers := slices.Clone(l.layers)
+	if n%2 == 1 {
+		slices.Reverse(layers)
+	}
+	return layers
 }
 
 func (l *layout) copyLayers() (layers [][]int) {
@@ -114,22 +119,15 @@ func (l *layout) copyLayers() (layers [][]int) {
 
 func (l *layout) sortLayer(layer []int, byUpper bool) {
 	place := l.places()
-	mean := map[int]int{}
+	at := map[int]int{}
 	for i, b := range layer {
 		neighbours := l.boxes[b].down
 		if byUpper {
 			neighbours = l.boxes[b].up
 		}
-		mean[b] = i * 1000
-		if len(neighbours) > 0 {
-			sum := 0
-			for _, n := range neighbours {
-				sum += place[n] * 1000
-			}
-			mean[b] = sum / len(neighbours)
-		}
+		at[b] = mean(neighbours, func(n int) int { return place[n] * 1000 }, i*1000)
 	}
-	slices.SortStableFunc(layer, func(a, b int) int { return mean[a] - mean[b] })
+	slices.SortStableFunc(layer, func(a, b int) int { return at[a] - at[b] })
 }
 
 // places are the positions of all boxes in their layers.
@@ -170,11 +168,7 @@ func (l *layout) place() {
 		l.pack(layer, func(int) int { return 0 })
 	}
 	for sweep := range sweeps {
-		for i := range l.layers {
-			layer := l.layers[i]
-			if sweep%2 == 1 {
-				layer = l.layers[len(l.layers)-1-i]
-			}
+		for _, layer := range l.sweep(sweep) {
 			l.pack(layer, l.wanted)
 		}
 	}
@@ -189,18 +183,19 @@ func (l *layout) place() {
 
 // wanted is the mean of a box's neighbours.
 func (l *layout) wanted(b int) int {
-	box := &l.boxes[b]
-	sum, n := 0, 0
-	for _, list := range [][]int{box.up, box.down} {
-		for _, other := range list {
-			sum += l.boxes[other].x
-			n++
-		}
+	return mean(slices.Concat(l.boxes[b].up, l.boxes[b].down), func(n int) int { return l.boxes[n].x }, l.boxes[b].x)
+}
+
+// mean is that of a number over some boxes, or otherwise if there are none.
+func mean(boxes []int, of func(b int) int, otherwise int) int {
+	if len(boxes) == 0 {
+		return otherwise
 	}
-	if n == 0 {
-		return box.x
+	sum := 0
+	for _, b := range boxes {
+		sum += of(b)
 	}
-	return sum / n
+	return sum / len(boxes)
 }
 
 // pack puts the boxes of a layer where they want to be, as far as those beside
@@ -223,8 +218,6 @@ func (l *layout) pack(layer []int, wanted func(b int) int) {
 		l.boxes[b].x = (right[i] + left[i]) / 2
 	}
 	for i := 1; i < n; i++ { // halving may lose a pixel
-		if at := l.boxes[layer[i-1]].x + apart(i-1); l.boxes[layer[i]].x < at {
-			l.boxes[layer[i]].x = at
-		}
+		l.boxes[layer[i]].x = max(l.boxes[layer[i]].x, l.boxes[layer[i-1]].x+apart(i-1))
 	}
 }
