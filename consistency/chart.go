@@ -3,6 +3,8 @@ package consistency
 import (
 	"slices"
 	"strings"
+
+	"pinyon/engine/algo"
 )
 
 // Relation is what a row of the hierarchy says of two levels.
@@ -213,7 +215,7 @@ func chartOf(rows []Row) (*Chart, error) {
 	c := &Chart{}
 	for _, r := range rows {
 		for _, name := range []string{r.Stronger, r.Weaker} {
-			if err := c.add(name, r, rows); err != nil {
+			if err := c.add(name, rows); err != nil {
 				return nil, err
 			}
 		}
@@ -231,7 +233,7 @@ func chartOf(rows []Row) (*Chart, error) {
 }
 
 // add makes a node for a level, or puts it beside one that is the same.
-func (c *Chart) add(name string, r Row, rows []Row) error {
+func (c *Chart) add(name string, rows []Row) error {
 	if c.Place(name) >= 0 {
 		return nil
 	}
@@ -269,34 +271,19 @@ func (c *Chart) Place(name string) int {
 func (c *Chart) reduce() {
 	for i := 0; i < len(c.Edges); {
 		e := c.Edges[i]
-		rest := slices.Delete(slices.Clone(c.Edges), i, i+1)
-		if leads(rest, e.From, e.To, e.Blind, len(c.Nodes)) {
-			c.Edges = rest
+		others := func(x int32, visit func(y, label int32)) {
+			for k, f := range c.Edges {
+				if k != i && f.From == int(x) && (e.Blind || !f.Blind) {
+					visit(int32(f.To), 0)
+				}
+			}
+		}
+		if algo.ShortestPath(int32(e.From), int32(e.To), others) != nil {
+			c.Edges = slices.Delete(c.Edges, i, i+1)
 		} else {
 			i++
 		}
 	}
-}
-
-// leads reports whether edges lead from one node to another.
-func leads(edges []ChartEdge, from, to int, blind bool, nodes int) bool {
-	seen := make([]bool, nodes)
-	stack := []int{from}
-	for len(stack) > 0 {
-		at := stack[len(stack)-1]
-		stack = stack[:len(stack)-1]
-		for _, e := range edges {
-			if e.From != at || e.Blind && !blind || seen[e.To] {
-				continue
-			}
-			if e.To == to {
-				return true
-			}
-			seen[e.To] = true
-			stack = append(stack, e.To)
-		}
-	}
-	return false
 }
 
 // PairFiles names the two litmus histories, in testdata/litmus/pairs, that one

@@ -18,7 +18,7 @@ func buildKLinearizability(p params) (Level, error) {
 
 func buildPrefixStaleness(p params) (Level, error) {
 	if p.words != "" {
-		return Level{}, p.only(p.k > 0, p.hasT)
+		return Level{}, unknownParameter(p.words)
 	}
 	if p.k == 0 {
 		return Level{Order: orderPrefixWithin(p.t), timed: true}, nil
@@ -30,12 +30,7 @@ func buildPrefixStaleness(p params) (Level, error) {
 // that were invoked more than t after it returned.
 func orderPrefixWithin(t time.Duration) func(v *history.View, r *order.Rules) error {
 	return func(v *history.View, r *order.Rules) error {
-		if err := orderUpdates(v, r); err != nil {
-			return err
-		}
-		early := func(i int32) (int64, bool) { return int64(t), v.Read[i] }
-		addAll(r, order.RealTime(v, order.Span{From: writes(v), To: reads(v), Early: early})...)
-		return nil
+		return inSessionsAndTime(v, r, order.Span{To: writes(v)}, order.Span{From: writes(v), To: reads(v), Early: readsEarlier(v, t)})
 	}
 }
 
@@ -50,10 +45,7 @@ func buildCosmosDocs(p params) (Level, error) {
 	}
 	var l Level
 	for _, bound := range []params{{k: p.k + 1}, {t: p.t, hasT: true}} {
-		part, err := buildPrefixStaleness(bound)
-		if err != nil {
-			return l, err
-		}
+		part, _ := buildPrefixStaleness(bound) // it fails only on words
 		part.Name = "prefix-staleness" + bound.String()
 		l.all = append(l.all, part)
 	}
@@ -67,17 +59,12 @@ func buildCosmos2018(p params) (Level, error) {
 // orderRegions keeps real time towards writes, and between the reads of a
 // region.
 func orderRegions(v *history.View, r *order.Rules) error {
-	if err := asks(v); err != nil {
-		return err
-	}
-	for i := range int32(v.N) {
-		if v.Read[i] && v.NodeName[v.Node[i]] == "" {
+	for i, read := range v.Read {
+		if read && v.NodeName[v.Node[i]] == "" {
 			return &history.Error{Msg: "the level uses each read's node as its region, but some completed reads have no node"}
 		}
 	}
-	addAll(r, order.RealTime(v, order.Span{To: writes(v)})...)
-	addAll(r, order.RealTime(v, order.Span{From: reads(v), To: reads(v), Within: v.Node})...)
-	return nil
+	return inTime(v, r, order.Span{To: writes(v)}, order.Span{From: reads(v), To: reads(v), Within: v.Node})
 }
 
 func buildCosmos2022(p params) (Level, error) {

@@ -26,35 +26,36 @@ var guarantees = []guarantee{
 	{"writes-follow-reads", true, false},
 }
 
-// parseGuarantees reads "a+b" into the places of guarantees, ascending.
-func parseGuarantees(text string) (chosen []int, err error) {
+// parseGuarantees reads "a+b".
+func parseGuarantees(text string) (set promises, err error) {
 	names := phrase.Each(guarantees, func(g guarantee) string { return g.name })
 	for _, word := range strings.Split(text, "+") {
 		i := slices.Index(names, word)
 		switch {
 		case i < 0 && suggest.Closest(word, names) != "":
-			return nil, fmt.Errorf("unknown guarantee %q; did you mean %q?", word, suggest.Closest(word, names))
+			return 0, fmt.Errorf("unknown guarantee %q; did you mean %q?", word, suggest.Closest(word, names))
 		case i < 0:
-			return nil, fmt.Errorf("unknown guarantee %q; expected one of %s", word, strings.Join(names, ", "))
-		case slices.Contains(chosen, i):
-			return nil, fmt.Errorf("duplicate %s", word)
+			return 0, fmt.Errorf("unknown guarantee %q; expected one of %s", word, strings.Join(names, ", "))
+		case set&(1<<i) != 0:
+			return 0, fmt.Errorf("duplicate %s", word)
 		}
-		chosen = append(chosen, i)
+		set |= 1 << i
 	}
-	slices.Sort(chosen)
-	return chosen, nil
+	return set, nil
 }
 
 // orderGuarantees keeps the session edges of the chosen classes. A session is
 // one clock only as a whole; a class of its edges is a clock that hides the
 // other kind's In or Out.
-func orderGuarantees(chosen []int) func(v *history.View, r *order.Rules) error {
+func orderGuarantees(chosen promises) func(v *history.View, r *order.Rules) error {
 	return func(v *history.View, r *order.Rules) error {
-		if err := asks(v); err != nil {
-			return err
+		if v.Read == nil {
+			return spec.ErrCannotTell
 		}
-		for _, g := range chosen {
-			addAll(r, sessionClass(v, guarantees[g].fromRead, guarantees[g].toRead))
+		for i, g := range guarantees {
+			if chosen&(1<<i) != 0 {
+				addAll(r, sessionClass(v, g.fromRead, g.toRead))
+			}
 		}
 		return nil
 	}
@@ -75,33 +76,17 @@ func sessionClass(v *history.View, fromRead, toRead bool) order.Source {
 	return s
 }
 
-func orderSessionWrites(v *history.View, r *order.Rules) error {
-	return orderGuarantees([]int{2})(v, r)
-}
-
 func orderPrefix(v *history.View, r *order.Rules) error {
-	if err := asks(v); err != nil {
-		return err
-	}
-	addAll(r, order.RealTime(v, order.Span{From: writes(v), To: writes(v), Within: v.Key, PerKey: true})...)
-	return nil
+	return inTime(v, r, order.Span{From: writes(v), To: writes(v), Within: v.Key, PerKey: true})
 }
 
 func orderTimeline(v *history.View, r *order.Rules) error {
-	if err := asks(v); err != nil {
-		return err
-	}
-	addAll(r, order.RealTime(v, order.Span{To: writes(v), Within: v.Key, PerKey: true})...)
-	return nil
+	return inTime(v, r, order.Span{To: writes(v), Within: v.Key, PerKey: true})
 }
 
 func orderRegularRegister(v *history.View, r *order.Rules) error {
-	if err := asks(v); err != nil {
-		return err
-	}
-	addAll(r, order.RealTime(v, order.Span{From: writes(v), Within: v.Key, PerKey: true})...)
-	addAll(r, order.RealTime(v, order.Span{From: reads(v), To: writes(v), Within: v.Key, PerKey: true})...)
-	return nil
+	return inTime(v, r, order.Span{From: writes(v), Within: v.Key, PerKey: true},
+		order.Span{From: reads(v), To: writes(v), Within: v.Key, PerKey: true})
 }
 
 // freeReads lets the reads that overlap a write return anything.

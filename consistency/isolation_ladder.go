@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 	"pinyon/engine/txn"
 )
@@ -18,10 +19,7 @@ func ClimbIsolation(ctx context.Context, s *spec.Subject, o Options, known ...Ru
 	for _, r := range known {
 		l.settle(r)
 	}
-	names := make([]string, len(txn.Levels))
-	for i := range names {
-		names[i] = txn.Levels[i].Name
-	}
+	names := phrase.Each(txn.Levels, func(l txn.Level) string { return l.Name })
 	o.Mute, o.Engine = true, ""
 	for _, name := range slices.Concat(firstAsked, names) {
 		if i := slices.Index(names, name); l.Rungs[i].Level != "" || txn.Levels[i].Binding == txn.RealTime && s.View.NoRealTime() {
@@ -86,20 +84,6 @@ func climbTransactions(ctx context.Context, s *spec.Subject, o Options) (*Ladder
 			l.Rungs = append(l.Rungs, r)
 		}
 		l.strongest()
-	}
-	l.Rungs, l.Strongest = append(l.Rungs, iso.Rungs...), append(l.Strongest, iso.Strongest...)
-	return l, nil
-}
-
-// climbMixed is Climb for transactions among the operations of other models.
-func climbMixed(ctx context.Context, s *spec.Subject, o Options) (*Ladder, error) {
-	l, err := climbSingle(ctx, s, o)
-	if err != nil {
-		return nil, err
-	}
-	iso, err := ClimbIsolation(ctx, s, o)
-	if err != nil {
-		return nil, err
 	}
 	l.Rungs, l.Strongest = append(l.Rungs, iso.Rungs...), append(l.Strongest, iso.Strongest...)
 	return l, nil

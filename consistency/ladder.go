@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"pinyon/engine/order"
+	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 	"pinyon/engine/txn"
 	"pinyon/engine/views"
@@ -112,10 +114,16 @@ func Climb(ctx context.Context, s *spec.Subject, o Options) (*Ladder, error) {
 	if s.Transactional {
 		return climbTransactions(ctx, s, o)
 	}
-	if s.Groups != nil {
-		return climbMixed(ctx, s, o)
+	l, err := climbSingle(ctx, s, o)
+	if err != nil || s.Groups == nil {
+		return l, err
 	}
-	return climbSingle(ctx, s, o)
+	iso, err := ClimbIsolation(ctx, s, o) // for the transactions among the other operations
+	if err != nil {
+		return nil, err
+	}
+	l.Rungs, l.Strongest = append(l.Rungs, iso.Rungs...), append(l.Strongest, iso.Strongest...)
+	return l, nil
 }
 
 func climbSingle(ctx context.Context, s *spec.Subject, o Options) (*Ladder, error) {
@@ -134,11 +142,8 @@ func climbSingle(ctx context.Context, s *spec.Subject, o Options) (*Ladder, erro
 	return l, l.bounds(ctx, s, o)
 }
 
-func oracleNames(o Options) (names []string) {
-	for i := range o.Oracles {
-		names = append(names, o.Oracles[i].Name)
-	}
-	return names
+func oracleNames(o Options) []string {
+	return phrase.Each(o.Oracles, func(o order.Oracle) string { return o.Name })
 }
 
 // measure fills in the staleness, or why there is none.
@@ -148,9 +153,7 @@ func (l *Ladder) measure(ctx context.Context, s *spec.Subject, o Options) (err e
 		return nil
 	}
 	l.Staleness, err = MeasureStaleness(ctx, s, o)
-	switch {
-	case err == nil:
-	case errors.Is(err, ErrNoSight), errors.Is(err, spec.ErrCannotTell), ctx.Err() != nil:
+	if errors.Is(err, ErrNoSight) || errors.Is(err, spec.ErrCannotTell) || err != nil && ctx.Err() != nil {
 		l.NoStaleness, err = err.Error(), nil
 	}
 	return err

@@ -1,6 +1,7 @@
 package consistency
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -64,8 +65,9 @@ func (l *Ladder) bounds(ctx context.Context, s *spec.Subject, o Options) error {
 
 // start is between which bounds the smallest are looked for.
 func (l *Ladder) start(s *spec.Subject) (k, t *search) {
+	first, last := extent(s.View, s.View.Invoke, s.View.Return) // a read that may be older may be as old as any
 	k = &search{low: 0, high: greatestK(s.View), name: func(k int64) string { return fmt.Sprintf("k=%d", k) }}
-	t = &search{low: -1, high: runLength(s), leap: true, name: func(t int64) string { return "t=" + time.Duration(t).String() }}
+	t = &search{low: -1, high: last - first + 1, leap: true, name: func(t int64) string { return "t=" + time.Duration(t).String() }}
 	if l.kind("linearizable") == spec.Violation {
 		k.low = 1
 	}
@@ -112,7 +114,7 @@ func (b *search) run(ask func(n int64) (Rung, error)) error {
 			if b.found {
 				b.why += b.name(b.high) + " holds, "
 			}
-			b.found, b.why = false, b.why+b.name(n)+": "+undecidedWords(r)
+			b.found, b.why = false, b.why+b.name(n)+": "+cmp.Or(r.Reason, r.Kind.String())
 			return nil
 		case n == b.high:
 			b.none, b.why = true, "none holds, not even "+b.name(n)
@@ -122,13 +124,6 @@ func (b *search) run(ask func(n int64) (Rung, error)) error {
 		}
 	}
 	return nil
-}
-
-func undecidedWords(r Rung) string {
-	if r.Reason != "" {
-		return r.Reason
-	}
-	return r.Kind.String()
 }
 
 // greatestK is a bound in versions beyond which more allow nothing more, or the
@@ -143,21 +138,4 @@ func greatestK(v *history.View) int64 {
 		}
 	}
 	return min(int64(most)+1, maxLadderK)
-}
-
-// runLength is the time from the first call to the last event, in ns: a read
-// that may be that old may be as old as any.
-func runLength(s *spec.Subject) int64 {
-	v := s.View
-	if v.N == 0 {
-		return 0
-	}
-	first, last := v.Invoke[0], v.Invoke[0]
-	for i := range v.N {
-		first, last = min(first, v.Invoke[i]), max(last, v.Invoke[i])
-		if !v.Info[i] {
-			last = max(last, v.Return[i])
-		}
-	}
-	return last - first + 1
 }

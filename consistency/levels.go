@@ -1,6 +1,7 @@
 package consistency
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -92,7 +93,7 @@ var singleFamilies = []family{
 		doc:      "A single order of all operations that keeps each process's writes in order. A read may see any prefix of the writes.",
 		source:   "Viotti and Vukolic, \"Consistency in Non-Transactional Distributed Storage Systems\", 2016 (single order and monotonic writes)",
 		whyLocal: "the writes of a session cross keys, and compare-and-sets order those of a key",
-		build:    fixed(orderSessionWrites),
+		build:    fixed(orderGuarantees(monotonicWrites)),
 	},
 	{
 		name:   "prefix-linearizable",
@@ -287,10 +288,10 @@ func LookupLevel(name string) (Level, error) {
 	if err == nil && (!hasParams || rest == "") && f.params != "" {
 		err = fmt.Errorf("it needs parameters: %s%s", f.name, f.params)
 	}
-	if err != nil {
-		return Level{}, fmt.Errorf("level %q: %w", name, err)
+	var l Level
+	if err == nil {
+		l, err = f.build(p)
 	}
-	l, err := f.build(p)
 	if err != nil {
 		return Level{}, fmt.Errorf("level %q: %w", name, err)
 	}
@@ -328,26 +329,21 @@ func parseParams(text string) (p params, err error) {
 	}
 	for _, part := range strings.Split(text, ",") {
 		name, value, _ := strings.Cut(part, "=")
-		switch name {
-		case "k", "t":
-			if p.k > 0 && name == "k" || p.hasT && name == "t" {
-				return p, fmt.Errorf("duplicate %s", name)
-			}
-		}
-		switch name {
-		case "k":
+		switch {
+		case name == "k" && p.k > 0, name == "t" && p.hasT:
+			return p, fmt.Errorf("duplicate %s", name)
+		case name == "k":
 			if p.k, err = strconv.Atoi(value); err != nil || p.k < 1 || p.k > maxK {
 				return p, fmt.Errorf("k=%s: must be an integer from 1 to %d", value, maxK)
 			}
-		case "t":
+		case name == "t":
 			if p.t, err = time.ParseDuration(value); err != nil || p.t < 0 {
 				return p, fmt.Errorf("t=%s: expected a duration such as 100ms", value)
 			}
 			p.hasT = true
+		case strings.Contains(part, "=") || p.words != "":
+			return p, unknownParameter(part)
 		default:
-			if strings.Contains(part, "=") || p.words != "" {
-				return p, fmt.Errorf("unknown parameter %q; expected k=K or t=DURATION", part)
-			}
 			p.words = part
 		}
 	}
@@ -377,23 +373,19 @@ func (p params) String() string {
 func (p params) only(k, t bool) error {
 	switch {
 	case p.words != "":
-		return fmt.Errorf("unknown parameter %q; expected k=K or t=DURATION", p.words)
-	case p.k > 0 && !k, k && p.k == 0:
-		return fmt.Errorf("it takes %s", wanted(k, t))
-	case p.hasT != t:
-		return fmt.Errorf("it takes %s", wanted(k, t))
+		return unknownParameter(p.words)
+	case p.k > 0 == k && p.hasT == t:
+		return nil
+	case k && t:
+		return errors.New("it takes both k=K and t=DURATION")
+	case k:
+		return errors.New("it takes k=K alone")
 	}
-	return nil
+	return errors.New("it takes t=DURATION alone")
 }
 
-func wanted(k, t bool) string {
-	switch {
-	case k && t:
-		return "both k=K and t=DURATION"
-	case k:
-		return "k=K alone"
-	}
-	return "t=DURATION alone"
+func unknownParameter(text string) error {
+	return fmt.Errorf("unknown parameter %q; expected k=K or t=DURATION", text)
 }
 
 // fixed builds a level without parameters.
@@ -419,7 +411,7 @@ func buildSafe(params) (Level, error) {
 
 func buildStaleness(p params) (Level, error) {
 	if p.words != "" {
-		return Level{}, fmt.Errorf("unknown parameter %q; expected k=K or t=DURATION", p.words)
+		return Level{}, unknownParameter(p.words)
 	}
 	l := Level{Order: orderAll, prefix: true}
 	if p.hasT {

@@ -1,6 +1,8 @@
 package consistency
 
 import (
+	"cmp"
+	"fmt"
 	"os"
 	"strconv"
 	"strings"
@@ -14,15 +16,9 @@ func DefaultMemory() int64 { return defaultMemory() }
 var defaultMemory = sync.OnceValue(readMemory)
 
 func readMemory() int64 {
-	limit := int64(2 << 30)
-	if total := memTotal(); total > 0 {
-		limit = total
-	}
+	limit := cmp.Or(memTotal(), 2<<30)
 	for _, path := range []string{"/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"} {
-		text, err := os.ReadFile(path)
-		if err != nil {
-			continue
-		}
+		text, _ := os.ReadFile(path) // empty where there is no such file
 		if n, err := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64); err == nil && n > 0 && n < limit {
 			limit = n
 		}
@@ -32,17 +28,9 @@ func readMemory() int64 {
 
 // memTotal reads the machine's memory in bytes from /proc/meminfo, or 0.
 func memTotal() int64 {
-	text, err := os.ReadFile("/proc/meminfo")
-	if err != nil {
-		return 0
-	}
-	for line := range strings.Lines(string(text)) {
-		if rest, ok := strings.CutPrefix(line, "MemTotal:"); ok {
-			kb, err := strconv.ParseInt(strings.TrimSpace(strings.TrimSuffix(strings.TrimSpace(rest), "kB")), 10, 64)
-			if err == nil {
-				return kb << 10
-			}
-		}
-	}
-	return 0
+	text, _ := os.ReadFile("/proc/meminfo")
+	_, rest, _ := strings.Cut(string(text), "MemTotal:")
+	var kb int64
+	_, _ = fmt.Sscan(rest, &kb)
+	return kb << 10
 }

@@ -1,6 +1,7 @@
 package consistency
 
 import (
+	"cmp"
 	"time"
 
 	"pinyon/engine/history"
@@ -15,12 +16,32 @@ import (
 func reads(v *history.View) order.Filter  { return func(i int32) bool { return v.Read[i] } }
 func writes(v *history.View) order.Filter { return func(i int32) bool { return !v.Read[i] } }
 
-// asks refuses a model that cannot tell reads from writes.
-func asks(v *history.View) error {
+// inTime adds real time over each span. It refuses a model that cannot tell reads
+// from writes.
+func inTime(v *history.View, r *order.Rules, spans ...order.Span) error {
 	if v.Read == nil {
 		return spec.ErrCannotTell
 	}
+	for _, span := range spans {
+		addAll(r, order.RealTime(v, span)...)
+	}
 	return nil
+}
+
+// inSessionsAndTime is inTime for a level that keeps every session.
+func inSessionsAndTime(v *history.View, r *order.Rules, spans ...order.Span) error {
+	addAll(r, order.Session(v, nil, false))
+	return inTime(v, r, spans...)
+}
+
+// readsEarlier moves the calls of reads back by t; see order.Span.
+func readsEarlier(v *history.View, t time.Duration) func(i int32) (int64, bool) {
+	return func(i int32) (int64, bool) {
+		if v.Read[i] {
+			return int64(t), true
+		}
+		return 0, false
+	}
 }
 
 func addAll(r *order.Rules, sources ...order.Source) { r.Hard = append(r.Hard, sources...) }
@@ -42,51 +63,28 @@ func orderSessionPerKey(v *history.View, r *order.Rules) error {
 }
 
 func orderUpdates(v *history.View, r *order.Rules) error {
-	if err := asks(v); err != nil {
-		return err
-	}
-	addAll(r, order.Session(v, nil, false))
-	addAll(r, order.RealTime(v, order.Span{To: writes(v)})...)
-	return nil
+	return inSessionsAndTime(v, r, order.Span{To: writes(v)})
 }
 
 func orderWrites(v *history.View, r *order.Rules) error {
-	if err := asks(v); err != nil {
-		return err
-	}
-	addAll(r, order.Session(v, nil, false))
-	addAll(r, order.RealTime(v, order.Span{From: writes(v), To: writes(v)})...)
-	return nil
+	return inSessionsAndTime(v, r, order.Span{From: writes(v), To: writes(v)})
 }
 
 func orderRegular(v *history.View, r *order.Rules) error {
-	if len(v.KeyName) == 1 && v.Read != nil { // every read is one of the same key: one clock says it all
-		addAll(r, order.Session(v, nil, false))
-		addAll(r, order.RealTime(v, order.Span{From: writes(v)})...)
-		return nil
+	if len(v.KeyName) == 1 { // every read is one of the same key: one clock says it all
+		return inSessionsAndTime(v, r, order.Span{From: writes(v)})
 	}
-	if err := orderWrites(v, r); err != nil {
-		return err
-	}
-	addAll(r, order.RealTime(v, order.Span{From: writes(v), To: reads(v), Within: v.Key})...)
-	return nil
+	return cmp.Or(orderWrites(v, r), inTime(v, r, order.Span{From: writes(v), To: reads(v), Within: v.Key}))
 }
 
 // orderEarlyReads moves the calls of reads back by t. Reads leave their
 // session: one that is ordered early may come before what its process did.
 func orderEarlyReads(t time.Duration) func(v *history.View, r *order.Rules) error {
 	return func(v *history.View, r *order.Rules) error {
-		if err := asks(v); err != nil {
-			return err
-		}
-		early := func(i int32) (int64, bool) {
-			if v.Read[i] {
-				return int64(t), true
-			}
-			return 0, false
+		if v.Read == nil {
+			return spec.ErrCannotTell
 		}
 		addAll(r, order.Session(v, writes(v), false))
-		addAll(r, order.RealTime(v, order.Span{Early: early})...)
-		return nil
+		return inTime(v, r, order.Span{Early: readsEarlier(v, t)})
 	}
 }

@@ -1,6 +1,8 @@
 package consistency
 
 import (
+	"slices"
+
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -25,26 +27,20 @@ type Entitlement = spec.Entitlement
 // Untimed, sequential; where only reads are, real-time-writes; where reads are
 // Early and Sessionless, bounded-staleness:t.
 func PerOperation(name string, of func(v *history.View, i int32) Entitlement) Level {
-	classify := func(v *history.View) []Entitlement {
-		list := make([]Entitlement, v.N)
-		for i := range list {
-			list[i] = of(v, int32(i))
-		}
-		return list
-	}
 	return Level{
 		Name: name, Local: true, entitled: of,
 		Doc:      "A single order of all operations. Each operation's class says whether real time and session order constrain it.",
 		Source:   "linearizable, sequential and bounded-staleness:t, each for its own operations",
 		WhyLocal: "the remaining real-time order is an interval order; if session order adds to it, the history is not split",
-		Order:    func(v *history.View, r *order.Rules) error { return orderEntitled(v, r, classify(v)) },
+		Order:    func(v *history.View, r *order.Rules) error { return orderEntitled(v, r, of) },
 	}
 }
 
-func orderEntitled(v *history.View, r *order.Rules, list []Entitlement) error {
-	early := false
-	for _, e := range list {
-		early = early || e.Early > 0
+func orderEntitled(v *history.View, r *order.Rules, of func(v *history.View, i int32) Entitlement) error {
+	list, early := make([]Entitlement, v.N), false
+	for i := range list {
+		list[i] = of(v, int32(i))
+		early = early || list[i].Early > 0
 	}
 	if early && v.Read == nil {
 		return spec.ErrCannotTell
@@ -68,13 +64,5 @@ func orderEntitled(v *history.View, r *order.Rules, list []Entitlement) error {
 // needsTimes reports whether a level has a bound in time for some operation of
 // v.
 func (l Level) needsTimes(v *history.View) bool {
-	if l.timed || l.entitled == nil {
-		return l.timed
-	}
-	for i := range int32(v.N) {
-		if l.entitled(v, i).Early > 0 {
-			return true
-		}
-	}
-	return false
+	return l.timed || l.entitled != nil && slices.ContainsFunc(v.Positions(), func(i int32) bool { return l.entitled(v, i).Early > 0 })
 }

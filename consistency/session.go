@@ -56,10 +56,10 @@ func sessionLevel(set promises) func(params) (Level, error) {
 
 // conjunction is the family of several guarantees, in whatever order they are named.
 func conjunction(text string) (family, error) {
-	if _, err := parseGuarantees(text); err != nil {
+	set, err := parseGuarantees(text)
+	if err != nil {
 		return family{}, fmt.Errorf("level %q: %w", text, err)
 	}
-	set := promised(text)
 	if i := slices.IndexFunc(families, func(f family) bool { return f.name == set.name() }); i >= 0 {
 		return families[i], nil
 	}

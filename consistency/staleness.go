@@ -71,7 +71,8 @@ func MeasureStaleness(ctx context.Context, s *spec.Subject, o Options) (m *Stale
 	}
 	v := s.View
 	m = &Staleness{Timed: timed(v), NoTimes: noTimes(v)}
-	first, width := tenths(v)
+	first, last := extent(v, v.Call, v.Ret)
+	width := (last-first)/staleSlices + 1 // so the parts reach beyond the last event
 	for n := range int64(staleSlices) {
 		m.Slices = append(m.Slices, StaleSlice{From: first + n*width, To: first + (n+1)*width})
 	}
@@ -125,20 +126,19 @@ func (c *StaleCount) add(a Age) {
 	}
 }
 
-// tenths returns where the run begins and how long each of its parts is, on the
-// clock that orders events; the parts reach beyond its last event.
-func tenths(v *history.View) (first, width int64) {
+// extent returns the first call and the last event of the run, on the clock of these
+// columns.
+func extent(v *history.View, call, ret []int64) (first, last int64) {
 	if v.N == 0 {
-		return 0, 1
+		return 0, 0
 	}
-	first, last := v.Call[0], v.Call[0]
-	for x := range v.N {
-		first, last = min(first, v.Call[x]), max(last, v.Call[x])
-		if !v.Info[x] {
-			last = max(last, v.Ret[x])
+	first, last = slices.Min(call), slices.Max(call)
+	for x, pending := range v.Info {
+		if !pending {
+			last = max(last, ret[x])
 		}
 	}
-	return first, (last-first)/staleSlices + 1
+	return first, last
 }
 
 // versionBuckets are the ages 1, 2, 3 and then from each power of two to the

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sort"
 
 	"pinyon/engine/algo"
 	"pinyon/engine/history"
@@ -226,11 +227,8 @@ func (r *readAges) updates(ops []int32) *keyUpdates {
 // and ended at end: what begins after the latest end of all candidates begins
 // after each, so that one has the least age in time and in versions at once.
 func (k *keyUpdates) latest(token int32, end int64, initially bool) (after int64, found bool) {
-	i, _ := slices.BinarySearchFunc(k.writers, end, func(w span, end int64) int {
-		if w.token < token || w.token == token && w.begin <= end {
-			return -1
-		}
-		return 1
+	i := sort.Search(len(k.writers), func(i int) bool {
+		return k.writers[i].token > token || k.writers[i].token == token && k.writers[i].begin > end
 	})
 	if i > 0 && k.writers[i-1].token == token {
 		return k.ends[i-1], true
@@ -249,13 +247,7 @@ func (k *keyUpdates) overwritten(after int64) int64 {
 
 // late is the first of sure that begins after the given instant.
 func (k *keyUpdates) late(after int64) int {
-	i, _ := slices.BinarySearchFunc(k.sure, after, func(w span, after int64) int {
-		if w.begin <= after {
-			return -1
-		}
-		return 1
-	})
-	return i
+	return sort.Search(len(k.sure), func(i int) bool { return k.sure[i].begin > after })
 }
 
 // question asks how many updates lie between two instants: begin after the

@@ -17,7 +17,7 @@ var hierarchyRules = []mutation{
 	onRandom("Prefix-linearizable is prefix-sequential only without compare-and-sets.", chartGo, `{"prefix-sequential", "prefix-linearizable", BlindSame},`, `{"prefix-sequential", "prefix-linearizable", Same},`),
 	onRandom("A greater bound in time allows more, not less.", chartGo, `{"bounded-staleness:t=T", "bounded-staleness:t=T+", Stronger},`, `{"bounded-staleness:t=T+", "bounded-staleness:t=T", Stronger},`),
 	onRandom("Sequential is all four guarantees under one order, not three.", chartGo, `{"sequential", allGuarantees, Same},`, `{"sequential", guaranteesName + "read-your-writes+monotonic-reads+monotonic-writes", Same},`),
-	by("consistency", "TestHierarchyIsNeighbours", "The chart leaves out what follows from other rows.", chartGo, `if leads(rest, e.From, e.To, e.Blind, len(c.Nodes)) {`, `if e.Blind && leads(rest, e.From, e.To, e.Blind, len(c.Nodes)) {`),
+	by("consistency", "TestHierarchyIsNeighbours", "The chart leaves out what follows from other rows.", chartGo, `if algo.ShortestPath(`, `if e.Blind && algo.ShortestPath(`),
 	by("consistency", "TestEveryLevelHasAPlace", "Every level has a place in the chart.", ladderGo, `	{"regular", "safe"},
 `, ``),
 	onKeys("TestLocality", "Sequential allows keys apart that it does not allow together.", levelsGo,

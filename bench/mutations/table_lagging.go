@@ -45,8 +45,8 @@ var laggingRules = []mutation{
 		return pairCounter`, `	if false {
 		return pairCounter`),
 	separated("Young writes may be missed.", missingGo, `	if b.aged {`, `	if false {`),
-	lagging("Prefix-staleness by time grants the bound and not more.", cosmosGo, `return int64(t), v.Read[i] }`, `return int64(t) + 1, v.Read[i] }`),
-	lagging("Prefix-staleness by time counts writes of every key.", cosmosGo, `order.Span{From: writes(v), To: reads(v), Early: early}`, `order.Span{From: writes(v), To: reads(v), Early: early, Within: v.Key}`),
+	lagging("Prefix-staleness by time grants the bound and not more.", cosmosGo, `readsEarlier(v, t)`, `readsEarlier(v, t+1)`),
+	lagging("Prefix-staleness by time counts writes of every key.", cosmosGo, `Early: readsEarlier(v, t)}`, `Early: readsEarlier(v, t), Within: v.Key}`),
 	lagging("Cosmos-docs forgives neither bound.", cosmosGo, `[]params{{k: p.k + 1}, {t: p.t, hasT: true}}`, `[]params{{k: p.k + 1}}`),
 	lagging("A search tells the level what it places.", searchGo, `	if s.watcher != nil {
 		s.watcher.Placed(op)

@@ -29,9 +29,7 @@ var levelRules = []mutation{
 	twin("Bounded staleness by time keeps sessions of writes.", ordersGo, `order.Session(v, writes(v), false)`, `order.Session(v, func(int32) bool { return false }, false)`),
 	twin("Bounded staleness by time frees reads from their session.", ordersGo, `order.Session(v, writes(v), false)`, `order.Session(v, nil, false)`),
 	twin("Bounded staleness by time grants the bound and not more.", ordersGo, `return int64(t), true`, `return int64(t) + 1, true`),
-	twin("Bounded staleness by time moves reads only.", ordersGo, `			if v.Read[i] {
-				return int64(t), true`, `			if v.Read[i] || true {
-				return int64(t), true`),
+	twin("Bounded staleness by time moves reads only.", ordersGo, `if v.Read[i] {`, `if v.Read[i] || true {`),
 	twin("Bounded staleness by time and versions has both.", levelsGo, `	if p.k > 0 {
 		l.Validity`, `	if p.k > 0 && !p.hasT {
 		l.Validity`),

@@ -31,7 +31,7 @@ var oracleRules = []mutation{
 	by("engine/order", "TestDependencies", "An operation that was invoked later is no dependency.", dependenciesGo,
 		`v.ClockError.ByNode == nil && call > add(`, `v.ClockError.ByNode != nil && call > add(`),
 	by("engine/order", "TestDependencies", "An operation depends on what its dependencies reach, not beyond.", dependenciesGo,
-		`g.succ[i] = append(g.succ[i], r.first+int32(k)-1)`, `g.succ[i] = append(g.succ[i], r.first+min(int32(k), int32(len(r.insts))-1))`),
+		`succ[i] = append(succ[i], r.first+int32(k)-1)`, `succ[i] = append(succ[i], r.first+min(int32(k), int32(len(r.insts))-1))`),
 	by("engine/order", "TestDependencies", "Groups of operations do not depend on each other.", dependenciesGo,
 		`!d.h.Has[b] || d.group(a) != d.group(b) {`, `!d.h.Has[b] {`),
 	by("engine/order", "TestIndexes", "The last predecessor is looked for from the end.", indexGo,

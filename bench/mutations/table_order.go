@@ -67,7 +67,7 @@ var orderRules = []mutation{
 	closure("A circle is found through optional operations.", cycleGo,
 		`a != x || f.Placed[a] || a == y`, `a != x || f.Placed[a] || g.Optional[a] || a == y`),
 	by("engine/order", "TestCircleHasNoShortcut", "A circle has no shortcut.", cycleGo,
-		`g.shorten(g.walk(f, start))`, `g.walk(f, start)`),
+		`g.shorten(cycle)`, `cycle`),
 
 	squeezed("At one instant two operations without width are not ordered.", clocksGo,
 		`		return scale(t) + 1

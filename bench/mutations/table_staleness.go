@@ -10,12 +10,12 @@ const (
 // that are found from it. Equivalent, so not here: beginning the search for a
 // bound lower than the ages allow, which only takes longer.
 var stalenessRules = []mutation{
-	ages("What overwrites begins after what was seen has ended.", `if w.begin <= after {`, `if w.begin < after {`),
+	ages("What overwrites begins after what was seen has ended.", `k.sure[i].begin > after`, `k.sure[i].begin >= after`),
 	ages("What overwrites ends before the read begins.", `found && first >= r.begin[x]`, `found && first > r.begin[x]`),
 	ages("The earliest of what overwrites gives the age in time.", `k.earliest[i] = min(k.earliest[i], k.earliest[i+1])`, `k.earliest[i] = k.earliest[i+1]`),
 	ages("An update that may have been refused overwrites nothing.", `if !refusable {`, `if !refusable || true {`),
 	ages("Of several candidates the one that ends last counts.", `k.ends[i] = max(w.end, k.ends[i-1])`, `k.ends[i] = w.end`),
-	ages("An update that comes after the read is no candidate.", `w.token == token && w.begin <= end`, `w.token == token`),
+	ages("An update that comes after the read is no candidate.", ` || k.writers[i].token == token && k.writers[i].begin > end`, ``),
 	ages("An update of another value is no candidate.", `if i > 0 && k.writers[i-1].token == token {`, `if i > 0 {`),
 	ages("The initial value is a candidate.", `return math.MinInt64, initially`, `return math.MinInt64, false`),
 	ages("What nobody had written is not measured.", `return math.MinInt64, initially`, `return math.MinInt64, true`),

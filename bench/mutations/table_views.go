@@ -10,9 +10,9 @@ const (
 // of single order that came with them.
 var viewRules = []mutation{
 	by("consistency", "TestViewsEqualTwin", "A read of what was overwritten in its causal past convicts.", causalGo,
-		`if r.saw[x] == initially || w != r.saw[x] && k.includes(r, r.saw[x], w) {`, `if r.saw[x] == initially {`),
+		`(r.saw[x] == initially || w != r.saw[x] && k.includes(r, r.saw[x], w))`, `r.saw[x] == initially`),
 	by("consistency", "TestViewsEqualTwin", "A read of the initial value has no write of its key in its past.", causalGo,
-		`if r.saw[x] == initially || w != r.saw[x] && k.includes(r, r.saw[x], w) {`, `if r.saw[x] >= 0 && w != r.saw[x] && k.includes(r, r.saw[x], w) {`),
+		`(r.saw[x] == initially || w != r.saw[x]`, `(r.saw[x] >= 0 && w != r.saw[x]`),
 	by("consistency", "TestViewsEqualTwin", "Causality goes through what was read.", causalGo,
 		`			join(k.count(x), k.count(w))
 `, `			_ = w
@@ -53,8 +53,7 @@ var viewRules = []mutation{
 	by("consistency", "TestLitmus", "An unanswered read frees no other.", "consistency/guarantees.go",
 		`if !v.Read[x] && (v.Idle == nil || !v.Idle[x]) { // an unanswered read writes nothing`, `if !v.Read[x] {`),
 	by("consistency", "TestOrdersEqualTwin", "Regular keeps a read before a later write.", "consistency/guarantees.go",
-		`	addAll(r, order.RealTime(v, order.Span{From: reads(v), To: writes(v), Within: v.Key, PerKey: true})...)
-`, ``),
+		`order.Span{From: reads(v), To: writes(v), Within: v.Key, PerKey: true}`, ``),
 	by("consistency", "TestOrdersEqualTwin", "A guarantee under one order keeps its own class of session edges.", "consistency/guarantees.go",
 		`		if v.Read[i] != toRead {`, `		if false {`),
 	by("cmd", "TestUntimedFiles", "A file without times stays one under its model.", "engine/history/view.go",

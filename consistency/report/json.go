@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
+	"strings"
 
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
@@ -232,21 +234,12 @@ func orEmpty(list []string) []string {
 
 // engines names what decided, once each.
 func engines(v *spec.Verdict) string {
-	var names []string
+	names := map[string]bool{}
 	for i := range v.Parts {
-		if e := v.Parts[i].Engine; e != "" && !slices.Contains(names, e) {
-			names = append(names, e)
-		}
+		names[v.Parts[i].Engine] = true
 	}
-	slices.Sort(names)
-	s := ""
-	for i, n := range names {
-		if i > 0 {
-			s += "+"
-		}
-		s += n
-	}
-	return s
+	delete(names, "")
+	return strings.Join(slices.Sorted(maps.Keys(names)), "+")
 }
 
 func errorOf(err error) *errorReport {
@@ -269,17 +262,13 @@ func (in *Input) key(p *spec.Part, a *anomaly.Anomaly) keyReport {
 		k.Placed = 0
 	}
 	if p.Proof != nil {
-		k.Proof = &proofReport{Kind: string(p.Proof.Kind), Words: history.Readable(p.Proof.Words), HintsOnly: p.Proof.HintsOnly, HintEdge: p.Proof.HintEdge}
-		if p.Proof.Kind != spec.ProofCycle {
-			k.Proof.HintsOnly, k.Proof.HintEdge = false, false
+		k.Proof = &proofReport{Kind: string(p.Proof.Kind), Words: history.Readable(p.Proof.Words), Name: string(p.Proof.Name),
+			Steps: in.steps(p.Proof.Steps), Cycle: in.edges(p.Proof.Cycle), Hinted: in.edges(p.Proof.Hinted)}
+		if p.Proof.Kind == spec.ProofCycle {
+			k.Proof.HintsOnly, k.Proof.HintEdge = p.Proof.HintsOnly, p.Proof.HintEdge
 		}
-		k.Proof.Name, k.Proof.Steps = string(p.Proof.Name), in.steps(p.Proof.Steps)
 		if p.Proof.Name != "" {
 			k.Proof.Process = p.Process
-		}
-		k.Proof.Cycle = append(k.Proof.Cycle, in.edges(p.Proof.Cycle)...)
-		if len(p.Proof.Hinted) > 0 {
-			k.Proof.Hinted = in.edges(p.Proof.Hinted)
 		}
 		for _, x := range p.Proof.Ops {
 			k.Proof.Pattern = append(k.Proof.Pattern, in.operation(x))

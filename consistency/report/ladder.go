@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"pinyon/consistency"
@@ -66,10 +67,8 @@ func ladderSummary(l *consistency.Ladder) (lines []string) {
 	if len(l.Strongest) > 0 {
 		var names []string
 		for _, r := range l.Rungs {
-			for _, s := range l.Strongest {
-				if r.Level == s {
-					names = append(names, rungName(r))
-				}
+			if slices.Contains(l.Strongest, r.Level) {
+				names = append(names, rungName(r))
 			}
 		}
 		strongest = strings.Join(names, ", ")

@@ -26,19 +26,13 @@ func name(v *spec.Verdict, p *spec.Part) string {
 
 // sentence is the one line that says what is wrong with a part.
 func (in *Input) sentence(p *spec.Part) string {
-	if p.Proof != nil && p.Proof.Kind == spec.ProofHints {
+	switch e, cycle := p.Explain, p.Proof != nil && p.Proof.Kind == spec.ProofCycle; {
+	case p.Proof != nil && p.Proof.Kind == spec.ProofHints, cycle && p.Proof.HintsOnly:
 		return "its hints contradict each other"
-	}
-	if p.Proof != nil && p.Proof.Kind == spec.ProofCycle {
-		switch {
-		case p.Proof.HintsOnly:
-			return "its hints contradict each other"
-		case p.Proof.HintEdge:
-			return "what the store said about its order contradicts what the clients saw"
-		}
+	case cycle && p.Proof.HintEdge:
+		return "what the store said about its order contradicts what the clients saw"
+	case cycle:
 		return "the required order has a cycle"
-	}
-	switch e := p.Explain; {
 	case p.Proof != nil && p.Proof.Words != "" && !retold(p):
 		first, _, _ := strings.Cut(p.Proof.Words, "\n")
 		return first
@@ -140,9 +134,13 @@ func (in *Input) explainSearch(p *spec.Part, withKey, all bool) []string {
 		lines = append(lines, "what follows counts only the core, "+counted(len(p.Proof.Ops), "operation", "operations")+" of "+number(p.Ops))
 		state = "the state of the core alone is then "
 	}
+	shown := 2 // steps of forced order
+	if all {
+		shown = 3
+	}
 	if e.Op >= 0 {
 		lines = append(append(lines, in.withHints(e.Op, withKey)...), "  "+in.op(e.Op)+" cannot be placed"+in.mainReason(e, withKey))
-		for _, f := range e.Forced[:min(len(e.Forced), forcedShown(all))] {
+		for _, f := range e.Forced[:min(len(e.Forced), shown)] {
 			lines = append(lines, fmt.Sprintf("  %s must follow %s (%s: %s)", in.op(f.To), in.placed(e, []int32{f.From}, withKey), f.Source, f.Why))
 			below := p.Proof != nil && len(p.Proof.Hinted) > 0 // with the core
 			if hints := in.hints(f.From); hints != "" && !below {
@@ -215,14 +213,6 @@ func (in *Input) hinted(p *spec.Part, withKey bool) (lines []string) {
 
 // hintedShown is how many edges between the operations of a core are named.
 const hintedShown = 6
-
-// forcedShown is how many steps of forced order are named.
-func forcedShown(all bool) int {
-	if all {
-		return 3
-	}
-	return 2
-}
 
 // mainReason is why the operation that stands out is refused.
 func (in *Input) mainReason(e *spec.Explanation, withKey bool) string {

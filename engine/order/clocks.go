@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -27,14 +28,11 @@ func (f Filter) Not() Filter { return func(op int32) bool { return !f(op) } }
 // return, then position in the View.
 func SessionRank(v *history.View) []int64 {
 	rank, next := make([]int64, v.N), make([]int64, len(v.ProcessName))
-	if inSessionOrder(v) {
-		for i, p := range v.Process {
-			rank[i] = next[p]
-			next[p]++
-		}
-		return rank
+	line := v.Positions()
+	if !inSessionOrder(v) {
+		line = byCall(v)
 	}
-	for _, i := range byCall(v) {
+	for _, i := range line {
 		rank[i] = next[v.Process[i]]
 		next[v.Process[i]]++
 	}
@@ -180,13 +178,8 @@ func scale(t int64) int64 {
 // of lines is the clock: the step after the last return whose time lies before
 // the moved call. Times run forwards there, or the level is refused.
 func (s Span) earlyLines(v *history.View) []int64 {
-	byReturn := make([]int32, 0, v.N)
-	for i := range int32(v.N) {
-		if !v.Info[i] {
-			byReturn = append(byReturn, i)
-		}
-	}
-	slices.SortStableFunc(byReturn, func(a, b int32) int { return cmp.Compare(v.Return[a], v.Return[b]) })
+	byReturn := slices.DeleteFunc(algo.Identity(v.N), func(x int32) bool { return v.Info[x] })
+	SortBy(byReturn, v.Return)
 	last := make([]int64, len(byReturn)) // greatest line among the first k returns
 	for k, i := range byReturn {
 		last[k] = v.Ret[i]

@@ -26,14 +26,14 @@ func (g *Graph) Cycle() []Link {
 	if f.Left == 0 {
 		return nil
 	}
-	start := int32(-1)
-	for j := range g.Chains {
-		if x := f.Head(j); x >= 0 {
-			start = x
-			break
-		}
+	chain := 0
+	for f.Head(chain) < 0 {
+		chain++
 	}
-	return g.links(g.shorten(g.walk(f, start)))
+	// Optional operations count, as order is closed over them.
+	cycle := algo.WalkToCycle(f.Head(chain), func(x int32) int32 { return g.leftBefore(f, x) })
+	slices.Reverse(cycle)
+	return g.links(g.shorten(cycle))
 }
 
 // placeReady places required operations until none is ready.
@@ -50,14 +50,6 @@ func (f *Frontier) placeReady(each func(x int32)) {
 			}
 		}
 	}
-}
-
-// walk steps from x to predecessors that are left until one repeats; optional
-// operations count, as order is closed over them.
-func (g *Graph) walk(f *Frontier, x int32) []int32 {
-	cycle := algo.WalkToCycle(x, func(x int32) int32 { return g.leftBefore(f, x) })
-	slices.Reverse(cycle)
-	return cycle
 }
 
 // leftBefore returns an operation that is left and precedes x directly. A

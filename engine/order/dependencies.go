@@ -1,9 +1,11 @@
 package order
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -51,8 +53,8 @@ func NewDependencies(v *history.View, h DependencyHints) *Dependencies {
 			d.replicas = max(d.replicas, min(len(h.Known[i]), MaxReplicas), int(h.Replica[i])+1)
 		}
 	}
-	g := d.graph()
-	comp, count := scc(g.succ)
+	succ := d.graph()
+	comp, count := scc(succ)
 	d.comp = comp[:len(h.Has)]
 	d.low, d.known = slices.Repeat([]int64{OutNever}, count*d.replicas), slices.Repeat([]int64{InNever}, count*d.replicas)
 	for i, has := range h.Has {
@@ -65,15 +67,8 @@ func NewDependencies(v *history.View, h DependencyHints) *Dependencies {
 			d.known[at+q] = max(d.known[at+q], n)
 		}
 	}
-	d.open = d.reach(g.succ, comp, count, d.directlyOpen(v))
+	d.open = d.reach(succ, comp, count, d.directlyOpen(v))
 	return d
-}
-
-// dependencyGraph is the dependency graph, with nodes behind those of the operations so
-// that it has few edges: node k of a replica and group depends on node k-1 and
-// on the operations of the k-th instance there.
-type dependencyGraph struct {
-	succ [][]int32
 }
 
 // replicaGroup is a replica and a group of operations.
@@ -86,9 +81,12 @@ func (d *Dependencies) group(i int32) int32 {
 	return d.h.Within[i]
 }
 
-func (d *Dependencies) graph() *dependencyGraph {
+// graph returns the successors in the dependency graph. It has nodes behind those of the
+// operations so that it has few edges: node k of a replica and group depends on node k-1
+// and on the operations of the k-th instance there.
+func (d *Dependencies) graph() [][]int32 {
 	h := &d.h
-	g := &dependencyGraph{succ: make([][]int32, len(h.Has))}
+	succ := make([][]int32, len(h.Has))
 	at := map[replicaGroup][]int32{} // operations
 	var places []replicaGroup
 	for i, has := range h.Has {
@@ -108,18 +106,18 @@ func (d *Dependencies) graph() *dependencyGraph {
 	rows := map[replicaGroup]row{}
 	for _, p := range places {
 		ops := at[p]
-		slices.SortStableFunc(ops, func(a, b int32) int { return compareInts(h.Inst[a], h.Inst[b]) })
-		r := row{first: int32(len(g.succ))}
+		slices.SortStableFunc(ops, func(a, b int32) int { return cmp.Compare(h.Inst[a], h.Inst[b]) })
+		r := row{first: int32(len(succ))}
 		for k, op := range ops {
 			if k == 0 || h.Inst[ops[k-1]] != h.Inst[op] {
 				r.insts = append(r.insts, h.Inst[op])
-				g.succ = append(g.succ, nil)
-				if node := len(g.succ) - 1; node > int(r.first) {
-					g.succ[node] = append(g.succ[node], int32(node-1))
+				succ = append(succ, nil)
+				if node := len(succ) - 1; node > int(r.first) {
+					succ[node] = append(succ[node], int32(node-1))
 				}
 			}
-			node := len(g.succ) - 1
-			g.succ[node] = append(g.succ[node], op)
+			node := len(succ) - 1
+			succ[node] = append(succ[node], op)
 		}
 		rows[p] = r
 	}
@@ -130,23 +128,13 @@ func (d *Dependencies) graph() *dependencyGraph {
 		for q, known := range h.Known[i][:min(len(h.Known[i]), d.replicas)] {
 			r := rows[replicaGroup{int32(q), d.group(int32(i))}]
 			if k, same := slices.BinarySearch(r.insts, known); same {
-				g.succ[i] = append(g.succ[i], r.first+int32(k))
+				succ[i] = append(succ[i], r.first+int32(k))
 			} else if k > 0 {
-				g.succ[i] = append(g.succ[i], r.first+int32(k)-1)
+				succ[i] = append(succ[i], r.first+int32(k)-1)
 			}
 		}
 	}
-	return g
-}
-
-func compareInts(a, b int64) int {
-	switch {
-	case a < b:
-		return -1
-	case a > b:
-		return 1
-	}
-	return 0
+	return succ
 }
 
 // directlyOpen says which operations may depend on one without hints.
@@ -201,17 +189,12 @@ func (d *Dependencies) hole(taken [][]int64, q int, known int64) bool {
 // reach carries what is true of some operations to all components that depend
 // on them. Components are numbered behind what they depend on.
 func (d *Dependencies) reach(succ [][]int32, comp []int32, count int, of []bool) []bool {
-	members := make([][]int32, count)
-	for node := range succ {
-		members[comp[node]] = append(members[comp[node]], int32(node))
-	}
 	out := make([]bool, count)
-	for c, nodes := range members {
-		for _, node := range nodes {
-			out[c] = out[c] || int(node) < len(of) && of[node]
-			for _, s := range succ[node] {
-				out[c] = out[c] || out[comp[s]]
-			}
+	for _, node := range algo.GroupIndexes(count, comp).All { // component by component
+		c := comp[node]
+		out[c] = out[c] || int(node) < len(of) && of[node]
+		for _, s := range succ[node] {
+			out[c] = out[c] || out[comp[s]]
 		}
 	}
 	return out

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/bits-and-blooms/bitset"
+
+	"pinyon/engine/algo"
 )
 
 // Graph is hard order made ready for a search over placed sets. Operations are
@@ -249,14 +251,7 @@ func (b *starter) bridge() {
 func (b *starter) bridging() (ys []int32) {
 	general := b.optionalPrecede()
 	for y := range int32(b.N) {
-		if !b.Optional[y] {
-			continue
-		}
-		some := general
-		for _, c := range b.clocks {
-			some = some || c.Out[y] != OutNever
-		}
-		if some {
+		if b.Optional[y] && (general || slices.ContainsFunc(b.clocks, func(c *clockIndex) bool { return c.Out[y] != OutNever })) {
 			ys = append(ys, y)
 		}
 	}
@@ -266,12 +261,7 @@ func (b *starter) bridging() (ys []int32) {
 // optionalPrecede reports whether some optional operation precedes another by a
 // source that is no clock.
 func (b *starter) optionalPrecede() bool {
-	var list []int32
-	for i, lost := range b.Optional {
-		if lost {
-			list = append(list, int32(i))
-		}
-	}
+	list := slices.DeleteFunc(algo.Identity(b.N), func(x int32) bool { return !b.Optional[x] })
 	if len(list) == 0 {
 		return false
 	}

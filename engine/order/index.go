@@ -101,11 +101,7 @@ func (o *oneKey) Index(list []int32) func(x, floor int32) int32 {
 
 // Index implements Indexed.
 func (p *part) Index(list []int32) func(x, floor int32) int32 {
-	whole := make([]int32, len(list))
-	for m, op := range list {
-		whole[m] = p.keep[op]
-	}
-	find := index(p.whole, whole)
+	find := index(p.whole, pick(p.keep, list))
 	return func(x, floor int32) int32 { return find(p.keep[x], floor) }
 }
 

@@ -28,8 +28,7 @@ func Intervals(r *Rules) (in, out []int64, ok bool) {
 		clocks[i] = c
 	}
 	if len(clocks) == 0 {
-		in, out = slices.Repeat([]int64{InNever}, n), slices.Repeat([]int64{OutNever}, n)
-		return in, out, true
+		return slices.Repeat([]int64{InNever}, n), slices.Repeat([]int64{OutNever}, n), true
 	}
 	for _, c := range clocks {
 		if c.interval(r.View.Info) && !slices.ContainsFunc(clocks, func(d *Clock) bool { return d != c && !c.covers(d) }) {

@@ -1,6 +1,8 @@
 package views
 
 import (
+	"cmp"
+
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -41,10 +43,7 @@ func CausalLevel(p Problem, s Strength) (spec.Part, error) {
 	case err != nil:
 		return part, err
 	case budget != "" || c.inner.Kind == spec.Unknown:
-		part.Kind, part.Budget, part.Placed = spec.Unknown, budget, c.inner.Placed
-		if budget == "" {
-			part.Budget = c.inner.Budget
-		}
+		part.Kind, part.Budget, part.Placed = spec.Unknown, cmp.Or(budget, c.inner.Budget), c.inner.Placed
 	case found:
 		part.Kind, part.Views, part.Saw, part.Arbitration = spec.Consistent, c.inner.Views, r.sawEdges(), c.writes
 	default:
@@ -196,10 +195,8 @@ func (r *reader) overwritten(k past) (bad *spec.Proof) {
 			continue
 		}
 		r.lastWrites(k, x, func(w int32) {
-			if r.saw[x] == initially || w != r.saw[x] && k.includes(r, r.saw[x], w) {
-				if bad == nil {
-					bad = r.stale(x, w)
-				}
+			if bad == nil && (r.saw[x] == initially || w != r.saw[x] && k.includes(r, r.saw[x], w)) {
+				bad = r.stale(x, w)
 			}
 		})
 	}

@@ -1,9 +1,6 @@
 package views
 
-import (
-	"pinyon/engine/history"
-	"pinyon/engine/spec"
-)
+import "pinyon/engine/spec"
 
 // mostSteps bounds the work of one round of impossible: readers times steps.
 const mostSteps = 200_000_000
@@ -11,8 +8,8 @@ const mostSteps = 200_000_000
 // pramProof shows why the process cannot have the order that PRAM asks for, as
 // far as that follows from operations that can have seen one thing only.
 func pramProof(p Problem, process int32) *spec.Proof {
-	counts := func(v *history.View, x int32) bool { return !v.Read[x] || v.Process[x] == process }
-	r, err := newReaderOf(p, counts)
+	counts := func(x int32) bool { return !p.View.Read[x] || p.View.Process[x] == process }
+	r, err := newReader(p, counts)
 	if err != nil {
 		return tried(nil) // no register-like history: nobody knows what was seen
 	}
@@ -21,7 +18,7 @@ func pramProof(p Problem, process int32) *spec.Proof {
 	}
 	t := newTrace(r)
 	t.causality() // only what counts has seen anything
-	bad := t.impossible(func(x int32) bool { return counts(r.v, x) && r.sure[x] })
+	bad := t.impossible(func(x int32) bool { return counts(x) && r.sure[x] })
 	if bad == nil || !r.certain(bad) {
 		return tried(bad)
 	}

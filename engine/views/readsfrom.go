@@ -22,7 +22,6 @@ const (
 type reader struct {
 	budget  budget.Budget
 	v       *history.View
-	object  []int32   // by operation: its key code
 	demand  []int32   // by operation: cell that it saw, or -1
 	write   []int32   // by operation: cell that it writes, or -1
 	initial []int32   // by key code: cell that holds at first
@@ -40,14 +39,9 @@ type reader struct {
 
 // newReader reads the tokens of the model. It fails with ErrModel where an
 // update does not say what it leaves, or what it saw, or a failed
-// compare-and-set only says what it did not see.
-func newReader(p Problem) (*reader, error) {
-	return newReaderOf(p, func(*history.View, int32) bool { return true })
-}
-
-// newReaderOf is newReader where what an operation saw matters only if counts
-// says so.
-func newReaderOf(p Problem, counts func(v *history.View, x int32) bool) (*reader, error) {
+// compare-and-set only says what it did not see. What an operation saw matters
+// only if counts says so.
+func newReader(p Problem, counts func(x int32) bool) (*reader, error) {
 	v := p.View
 	m, err := p.Machine(v)
 	if err != nil {
@@ -57,7 +51,7 @@ func newReaderOf(p Problem, counts func(v *history.View, x int32) bool) (*reader
 	if !ok || v.Read == nil {
 		return nil, ErrModel
 	}
-	r := &reader{budget: p.Budget, v: v, object: v.Key, demand: make([]int32, v.N), write: make([]int32, v.N), rank: order.SessionRank(v),
+	r := &reader{budget: p.Budget, v: v, demand: make([]int32, v.N), write: make([]int32, v.N), rank: order.SessionRank(v),
 		writers: map[int32][]int32{}, choices: map[int32][]int32{}, saw: make([]int32, v.N)}
 	cells := map[[2]int32]int32{}
 	cell := func(key, token int32) int32 {
@@ -92,9 +86,11 @@ func newReaderOf(p Problem, counts func(v *history.View, x int32) bool) (*reader
 	}
 	r.sessions()
 	r.candidates()
-	r.settle(func(x int32) bool { return counts(v, x) })
+	r.settle(counts)
 	return r, nil
 }
+
+func always(int32) bool { return true }
 
 // sees is the value that x saw: what it names, and for an answered read only
 // what it says that it found.
@@ -122,11 +118,11 @@ func (r *reader) sawEdges() (edges []spec.SawEdge) {
 
 func (r *reader) sessions() {
 	r.session = make([][]int32, len(r.v.ProcessName))
-	for x := range int32(r.v.N) {
-		r.session[r.v.Process[x]] = append(r.session[r.v.Process[x]], x)
+	for _, p := range r.v.Process {
+		r.session[p] = append(r.session[p], 0)
 	}
-	for _, ops := range r.session {
-		slices.SortFunc(ops, func(a, b int32) int { return cmp.Compare(r.rank[a], r.rank[b]) })
+	for x, p := range r.v.Process {
+		r.session[p][r.rank[x]] = int32(x)
 	}
 }
 
@@ -255,8 +251,7 @@ func (r *reader) try(fits func(complete bool) (*spec.Proof, error)) (found bool,
 		r.saw[x] = undecided
 		return false
 	}
-	found = walk(0)
-	if found {
+	if found = walk(0); found {
 		proof = nil
 	}
 	return found, proof, states, budget, err
@@ -280,7 +275,7 @@ func begin(p Problem) (*reader, spec.Part, error) {
 	if !answered(p.View) {
 		return nil, vacuous(p.View), nil
 	}
-	r, err := newReader(p)
+	r, err := newReader(p, always)
 	if err != nil {
 		return nil, spec.Part{}, err
 	}

@@ -1,10 +1,10 @@
 package views
 
 import (
-	"cmp"
 	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -20,7 +20,7 @@ func WeakRegular(p Problem) (spec.Part, error) {
 	if !answered(v) {
 		return vacuous(v), nil
 	}
-	r, err := newReader(p)
+	r, err := newReader(p, always)
 	if err != nil {
 		return spec.Part{}, err
 	}
@@ -54,13 +54,12 @@ type weak struct {
 
 func newWeak(r *reader) *weak {
 	w := &weak{r: r, sources: order.RealTime(r.v, order.Span{}), writes: map[int32][]int32{}}
-	for x := range int32(r.v.N) {
+	byCall := algo.Identity(r.v.N)
+	order.SortBy(byCall, r.v.Call)
+	for _, x := range byCall {
 		if r.write[x] >= 0 && !r.v.Info[x] {
 			w.writes[r.v.Key[x]] = append(w.writes[r.v.Key[x]], x)
 		}
-	}
-	for _, ops := range w.writes {
-		slices.SortStableFunc(ops, func(a, b int32) int { return cmp.Compare(r.v.Call[a], r.v.Call[b]) })
 	}
 	return w
 }

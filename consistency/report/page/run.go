@@ -62,7 +62,7 @@ func newRun(in *report.Input) *run {
 	r.faults = anomaly.Faults(r.about)
 	r.rankKeys()
 	n := r.v.N + len(r.failed)
-	r.byCall, r.place = make([]int32, n), make([]int32, n)
+	r.byCall = make([]int32, n)
 	calls := make([]int64, n)
 	for x := range int32(n) {
 		t := r.times(x)
@@ -76,9 +76,7 @@ func newRun(in *report.Input) *run {
 		r.origin = r.first
 	}
 	order.SortBy(r.byCall, calls)
-	for i, x := range r.byCall {
-		r.place[x] = int32(i)
-	}
+	r.place = order.Places(r.byCall, n)
 	optional(func() { r.hard = hardOrder(in) })
 	optional(func() { r.writer = writers(in.Subject) })
 	return r
@@ -215,14 +213,11 @@ func (b builder) op(x int32, size int) op {
 	if origin, ok := s.Origin(x); ok {
 		o.Line = origin.Line
 	}
-	if raw != nil {
-		o.File = short(raw.FileOf(o.ID))
-	}
 	if index, ok := s.Index(x); ok && b.in.Format != "" && b.in.Format != "native" {
 		o.Index = &index
 	}
 	if raw != nil {
-		o.Error = short(raw.Op(int(v.Ops[x])).Error)
+		o.File, o.Error = short(raw.FileOf(o.ID)), short(raw.Op(int(v.Ops[x])).Error)
 	}
 	for _, name := range v.Hints.Names() {
 		if text, ok := v.Hints[name].Text(x); ok && len(o.Hints) < b.limits.hints {
