@@ -1,12 +1,10 @@
 package consistency
 
 import (
-	"context"
 	"errors"
 	"slices"
 
 	"pinyon/engine/brute"
-	"pinyon/engine/history"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
@@ -21,12 +19,9 @@ func (c *checker) byBruteForce() (o plan.Outcome, err error) {
 		o.Engine = "brute"
 		return o, err
 	}
-	s := *c.subject
+	s := c.interruptible()
 	s.View = c.view
-	s.Machine = func(_ context.Context, v *history.View, _ bool) spec.Machine {
-		return spec.Interruptible(c.subject.Machine(c.budget.Context(), v, c.opts.Debug))
-	}
-	consistent, line, err := c.bruteDecide(&s)
+	consistent, line, err := c.bruteDecide(s)
 	switch o.Engine, o.Confirm = "brute", plan.Confirmed; {
 	case errors.Is(err, brute.ErrTooLarge):
 		o.Kind, o.Reason = spec.Unknown, err.Error()

@@ -1,15 +1,22 @@
 package consistency_test
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"pinyon/bench/gen"
+	"pinyon/consistency"
+	"pinyon/engine"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 	"pinyon/models"
 )
@@ -45,7 +52,7 @@ func (w *tripwire) Err() error {
 }
 
 // tripped runs f until a budget runs out at a poll, and returns the number of polls.
-func tripped(t *testing.T, ranOut string, at int64, f func(ctx context.Context)) int64 {
+func tripped(t *testing.T, ranOut string, at int64, f func(w *tripwire)) int64 {
 	memory := int64(0)
 	if ranOut == budget.Memory {
 		memory = tripMemory
@@ -58,15 +65,20 @@ func tripped(t *testing.T, ranOut string, at int64, f func(ctx context.Context))
 	return w.polls.Load()
 }
 
-// rounds makes a history in which one client repeats some operations, each "F IN OUT" with
-// - for no value. # stands for the number of the round, from 1. last follows once.
-func rounds(t *testing.T, n int, ops []string, last ...string) *history.Raw {
+// rounds makes a history in which one client repeats some operations, each "[KEY.]F IN OUT" with
+// - for no value. # stands for the number of the round, from 1, and @ for the one before.
+func rounds(t *testing.T, n int, ops []string) *history.Raw {
 	var text strings.Builder
 	text.WriteString(`{"pinyon":"history","version":1}` + "\n")
 	now := 0
 	write := func(op string) {
 		words := strings.Fields(op)
-		fmt.Fprintf(&text, `{"process":0,"outcome":"ok","invoke":%d,"return":%d,"f":%q`, now, now+1, words[0])
+		fmt.Fprintf(&text, `{"process":0,"outcome":"ok","invoke":%d,"return":%d`, now, now+1)
+		if key, f, keyed := strings.Cut(words[0], "."); keyed {
+			words[0] = f
+			fmt.Fprintf(&text, `,"key":%q`, key)
+		}
+		fmt.Fprintf(&text, `,"f":%q`, words[0])
 		for i, field := range []string{"in", "out"} {
 			if words[i+1] != "-" {
 				fmt.Fprintf(&text, ",%q:%s", field, words[i+1])
@@ -77,11 +89,8 @@ func rounds(t *testing.T, n int, ops []string, last ...string) *history.Raw {
 	}
 	for i := 1; i <= n; i++ {
 		for _, op := range ops {
-			write(strings.ReplaceAll(op, "#", fmt.Sprint(i)))
+			write(strings.NewReplacer("#", fmt.Sprint(i), "@", fmt.Sprint(i-1)).Replace(op))
 		}
-	}
-	for _, op := range last {
-		write(op)
 	}
 	h, err := history.ParseNative(t.Context(), "rounds", text.String())
 	if err != nil {
@@ -118,8 +127,8 @@ func TestEveryAnalysisStops(t *testing.T) {
 		}
 		h := rounds(t, n, inputs[a.Name])
 		var v *spec.Verdict
-		run := func(ctx context.Context) {
-			r, err := a.Run(h, models.Options{Context: ctx})
+		run := func(w *tripwire) {
+			r, err := a.Run(h, models.Options{Context: w})
 			if err != nil {
 				t.Fatalf("%s: %v", a.Name, err)
 			}
@@ -134,6 +143,227 @@ func TestEveryAnalysisStops(t *testing.T) {
 			if p := v.Parts[0]; v.Kind != spec.Unknown || p.Budget != ranOut || !strings.Contains(p.Reason, ranOut) || after > 1 {
 				t.Errorf("%s, %s: %v (%s, %q) after %d more polls", a.Name, ranOut, v.Kind, p.Budget, p.Reason, after)
 			}
+		}
+	}
+}
+
+// input is a check that keeps some deciders busy.
+type input struct {
+	name    string
+	subject *spec.Subject
+	level   string
+	options consistency.Options
+}
+
+// check runs the check, and returns all its attempts.
+func (in input) check(t *testing.T, ctx context.Context, states int64) (*spec.Verdict, []spec.Attempt) {
+	level, err := consistency.LookupLevel(in.level)
+	if err != nil {
+		t.Fatal(err)
+	}
+	o := in.options
+	o.Timeout, o.Workers, o.Mute, o.MaxStates = -1, 1, true, states
+	v, err := consistency.CheckSubject(ctx, in.subject, level, o)
+	if err != nil {
+		t.Fatalf("%s: %v", in.name, err)
+	}
+	attempts := slices.Clone(v.Plan)
+	for _, p := range v.Parts {
+		attempts = append(attempts, p.Plan...)
+	}
+	return v, attempts
+}
+
+// busyInputs has an input for every decider.
+func busyInputs(t *testing.T) []input {
+	made := func(s gen.Shape, edits ...func(*history.Raw)) *history.Raw {
+		s.Clients, s.Ops, s.Reads = cmp.Or(s.Clients, 4), cmp.Or(s.Ops, 300), cmp.Or(s.Reads, 0.4)
+		h, err := s.History()
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, edit := range edits {
+			edit(h)
+		}
+		return h
+	}
+	bind := func(e models.Entry, h *history.Raw) *spec.Subject {
+		s, err := e.Bind(h, models.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return s
+	}
+	entry := func(name string) models.Entry {
+		e, err := models.Lookup(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return e
+	}
+	of := func(s gen.Shape, edits ...func(*history.Raw)) *spec.Subject {
+		return bind(entry(s.Model), made(s, edits...))
+	}
+	unknownStart := func(h *history.Raw) { h.Header.Initial, h.Header.InitialUnknown = history.Absent, true }
+	skewed := func(h *history.Raw) { // still sequential, but not linearizable
+		for i := range h.Len() {
+			skew := 50_000 * int64(h.Process(i))
+			h.SetTimes(i, h.Invoke(i)+skew, h.Return(i)+skew)
+		}
+	}
+	versions := rounds(t, 150, []string{"put [#,@] #"})
+	versions.Complete(versions.Len()-1, history.Info, history.Never)
+	pairwise := order.Oracle{Name: "pairwise", Order: func(v *history.View, r *order.Rules) error {
+		r.AddHard("call order", &order.Pair{Before: func(a, b int32) bool { return v.Ret[a] < v.Call[b] }})
+		return nil
+	}}
+	register, keys := gen.Shape{Model: "register"}, gen.Shape{Model: "register", Keys: 3, Ops: 1100}
+	return []input{
+		{name: "queue", subject: of(gen.Shape{Model: "queue"}), level: "linearizable"},
+		{name: "stack", subject: of(gen.Shape{Model: "stack"}), level: "linearizable"},
+		{name: "priorities", subject: of(gen.Shape{Model: "priority-queue"}), level: "linearizable"},
+		{name: "log", subject: of(gen.Shape{Model: "log"}), level: "linearizable"},
+		{name: "sequential log", subject: of(gen.Shape{Model: "log"}), level: "sequential"},
+		{name: "register", subject: of(register), level: "linearizable"},
+		{name: "cas", subject: of(gen.Shape{Model: "cas-register", Cas: 0.5}), level: "linearizable"},
+		{name: "lock", subject: of(gen.Shape{Model: "owner-mutex"}), level: "linearizable"},
+		{name: "set", subject: of(gen.Shape{Model: "set"}), level: "linearizable"},
+		{name: "counter", subject: of(gen.Shape{Model: "counter", Values: 1}), level: "linearizable"},
+		{name: "bank", subject: of(gen.Shape{Model: "bank", Keys: 4}), level: "linearizable"},
+		{name: "transactions", subject: of(gen.Shape{Model: "rw-register", Keys: 9}), level: "snapshot-isolation"},
+		{name: "cells", subject: of(gen.Shape{Model: "rw-register", Keys: 9}), level: "real-time-writes"},
+		{name: "versions", subject: bind(entry("versioned-kv"), versions), level: "linearizable"},
+		{name: "few values", subject: of(gen.Shape{Model: "register", Values: 3}), level: "linearizable"},
+		{name: "own model", subject: ownRegister(t, made(gen.Shape{Model: "register", Values: 3}), false), level: "linearizable"},
+		{name: "own model, stale", subject: ownRegister(t, made(gen.Shape{Model: "register", Values: 30, Stale: true}), false), level: "linearizable"},
+		{name: "forgetting", subject: ownRegister(t, made(gen.Shape{Model: "register", Stale: true}), true), level: "linearizable"},
+		{name: "staleness", subject: of(gen.Shape{Model: "register", Clients: 12, Ops: 3000}), level: "bounded-staleness:k=2"},
+		{name: "keys", subject: of(keys), level: "sequential"},
+		{name: "skewed keys", subject: of(keys, skewed), level: "sequential"},
+		{name: "few keys", subject: of(gen.Shape{Model: "register", Keys: 3}), level: "sequential"},
+		{name: "hints", subject: of(gen.Shape{Model: "queue"}), level: "linearizable", options: consistency.Options{Oracles: []order.Oracle{pairwise}}},
+		{name: "hints, keys", subject: of(gen.Shape{Model: "register", Keys: 3}), level: "sequential", options: consistency.Options{Oracles: []order.Oracle{pairwise}}},
+		{name: "unknown start", subject: of(register, unknownStart), level: "linearizable"},
+		{name: "causal", subject: of(register, unknownStart), level: "causal"},
+		{name: "cosmos", subject: of(register), level: "cosmos-docs:k=2,t=1ms"},
+		{name: "two models", level: "snapshot-isolation", subject: bind(models.Mixed(models.Rule{Pattern: "op:txn", Model: entry("rw-register")},
+			models.Rule{Pattern: "*", Model: entry("register")}), rounds(t, 50, []string{`txn [["w",1,#]] [["w",1,#]]`, "write # -", "read - #"}))},
+		{name: "isolated register", subject: of(register), level: "snapshot-isolation"},
+		{name: "isolated keys", subject: bind(entry("cas-register"), rounds(t, 50, []string{"a.write # -", "a.cas [#,0] true", "b.write # -", "b.read - @"})),
+			level: "strong-session-transactional-prefix"},
+		{name: "brute", subject: of(gen.Shape{Model: "register", Ops: 20}), level: "linearizable", options: consistency.Options{Engine: "brute"}},
+		{name: "wing-gong", subject: of(register), level: "linearizable", options: consistency.Options{Engine: "wing-gong"}},
+	}
+}
+
+// ownRegister binds the history of a register to a model that has only a step function,
+// or with forgets one that counts its writes too, and has an unknown state.
+func ownRegister(t *testing.T, h *history.Raw, forgets bool) *spec.Subject {
+	type state struct {
+		value  history.Value
+		writes string
+	}
+	m := spec.Model[state, history.Value, history.Value]{
+		Name: "own",
+		Init: func() state { return state{value: history.Int(0)} },
+		Step: func(s state, in history.Value, out *history.Value) (state, bool) {
+			switch {
+			case in == history.Absent:
+				return s, s.value == history.Absent || out == nil || *out == s.value
+			case forgets:
+				return state{in, s.writes + in.Text()}, true
+			}
+			return state{value: in}, true
+		},
+	}
+	if forgets {
+		m.Learns, m.Unknown = true, &state{}
+	}
+	s, err := spec.Erase(h.Records(), m)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+// span is the stretch of polls during one attempt of a row.
+type span struct {
+	from, to int64
+	states   int64
+}
+
+// observe wraps the rows of a table until the test ends, and returns their names. saw is
+// told of every attempt that ends by itself.
+func observe[P plan.Problem](t *testing.T, of string, rows []plan.Row[P], polls func() int64, saw func(row string, s span)) (names []string) {
+	for i, row := range rows {
+		names = append(names, row.Name+of)
+		rows[i].Run = func(p P) (plan.Outcome, error) {
+			from := polls()
+			o, err := row.Run(p)
+			saw(row.Name+of, span{from, polls(), o.States})
+			return o, err
+		}
+		t.Cleanup(func() { rows[i] = row })
+	}
+	return names
+}
+
+// TestEveryDeciderStops: each row of both tables asks its budget. If time, memory or the
+// caller's patience runs out in the middle of it, it ends within a few polls, and the
+// plan says why. The same goes for states, if it counts any.
+func TestEveryDeciderStops(t *testing.T) {
+	type busiest struct {
+		input
+		span
+		kind spec.Kind
+	}
+	var w *tripwire
+	longest := map[string]span{}
+	polls := func() int64 { return w.polls.Load() }
+	saw := func(row string, s span) {
+		if old := longest[row]; s.to-s.from > old.to-old.from {
+			longest[row] = s
+		}
+	}
+	rows := append(observe(t, " of a history", consistency.Deciders(), polls, saw), observe(t, " of a part", engine.Deciders, polls, saw)...)
+	const manyStates = 10_000
+	inputOf := map[string]busiest{}
+	for _, in := range busyInputs(t) {
+		clear(longest)
+		tripped(t, "", 0, func(own *tripwire) {
+			w = own
+			v, _ := in.check(t, w, manyStates)
+			for row, s := range longest {
+				if _, has := inputOf[row]; !has && s.to-s.from >= 10 {
+					inputOf[row] = busiest{in, s, v.Kind}
+				}
+			}
+		})
+	}
+	for _, row := range rows {
+		in, has := inputOf[row]
+		if !has {
+			t.Errorf("%s: no input here makes it ask its budget", row)
+			continue
+		}
+		for _, ranOut := range []string{budget.Time, budget.Cancelled, budget.Memory, budget.States} {
+			at, states := (in.from+in.to)/2, int64(manyStates)
+			if ranOut == budget.States {
+				if at, states = 0, 1; in.states < 10 {
+					continue
+				}
+			}
+			tripped(t, ranOut, at, func(own *tripwire) {
+				w = own
+				v, attempts := in.check(t, w, states)
+				if !slices.ContainsFunc(attempts, func(a spec.Attempt) bool { return a.Budget == ranOut }) {
+					t.Errorf("%s, on %q: no attempt ran out of %s: %+v", row, in.name, ranOut, attempts)
+				}
+				late := ranOut == budget.Time || ranOut == budget.Cancelled // otherwise a later row may decide
+				if v.Kind != spec.Unknown && (late || v.Kind != in.kind) || late && polls()-at > 100 {
+					t.Errorf("%s, on %q, %s: %v after %d more polls", row, in.name, ranOut, v.Kind, polls()-at)
+				}
+			})
 		}
 	}
 }

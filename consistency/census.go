@@ -41,8 +41,8 @@ func CountAnomalies(ctx context.Context, s *spec.Subject, level Level, o Options
 		return nil, err
 	}
 	defer c.begin(ctx)()
-	p, err := c.problem(nil)
-	if err != nil || len(c.rules.Findings) > 0 {
+	var p txn.Problem
+	if c.budget.Run(func() { p, err = c.problem(nil) }) != "" || err != nil || len(c.rules.Findings) > 0 {
 		return &Census{}, nil
 	}
 	list, complete := p.Anomalies()

@@ -170,7 +170,11 @@ func finishPart(p *spec.Part) {
 
 // begin starts the budget. The caller must call end.
 func (c *checker) begin(ctx context.Context) (end func()) {
-	c.budget, end = budget.Start(ctx, c.opts.Timeout, c.opts.MaxStates, c.opts.MaxMemory)
+	left := c.opts.Timeout
+	if left > 0 { // the level and the oracles have taken some
+		left = max(left-time.Since(c.started), time.Nanosecond)
+	}
+	c.budget, end = budget.Start(ctx, left, c.opts.MaxStates, c.opts.MaxMemory)
 	return end
 }
 

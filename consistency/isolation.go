@@ -88,7 +88,7 @@ func (c *checker) solve(p txn.Problem, explain bool) plan.Outcome {
 // error says why it does not apply.
 func (c *checker) problem(serial []int32) (p txn.Problem, err error) {
 	p = txn.Problem{Strength: c.level.isolation.Strength, Rules: c.rules, Budget: c.budget}
-	if p.Uses = c.subject.Transactions(c.budget.Context(), c.view, serial); p.Uses == nil {
+	if p.Uses = c.interruptible().Transactions(c.budget.Context(), c.view, serial); p.Uses == nil {
 		return p, fmt.Errorf("model %s does not show which version each read saw", c.subject.Model)
 	}
 	if slices.ContainsFunc(c.rules.Hard, isGeneral) {
@@ -155,7 +155,7 @@ func (c *checker) needsSerialOrder() bool {
 	if strength == txn.Serializable || strength < txn.Prefix || c.opts.Oracles != nil {
 		return strength == txn.Serializable
 	}
-	m := c.subject.Machine(c.budget.Context(), c.view, false)
+	m := spec.Interruptible(c.subject.Machine(c.budget.Context(), c.view, false))
 	if t, ok := m.(spec.Tokens); ok {
 		return strength == txn.Snapshot || c.view.Read != nil && !slices.ContainsFunc(c.all(), func(x int32) bool {
 			return !c.view.Read[x] && !c.view.Idle[x] && (t.Want(x) >= 0 || t.Write(x) < 0)

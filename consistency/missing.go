@@ -57,7 +57,7 @@ func (b staleBy) counter(v *history.View) counter {
 	}
 	sources := order.RealTime(v, span)
 	if len(sources) > 1 {
-		return pairCounter(v, sources)
+		return &byPairs{make([]bool, v.N), sources, map[int32][]int32{}}
 	}
 	return clockCounter(v, sources[0].Relation.(*order.Clock))
 }
@@ -171,23 +171,11 @@ func (b *byClock) missed(read int32) int {
 	return int(n - b.sums[b.group[read]].Below(int(n)))
 }
 
-// byPairs counts where real time is more than one clock: it keeps for each read
-// the writes that precede it.
+// byPairs counts where real time is more than one clock: it asks every pair.
 type byPairs struct {
-	placed []bool
-	old    [][]int32
-}
-
-func pairCounter(v *history.View, sources []order.Source) *byPairs {
-	p := &byPairs{placed: make([]bool, v.N), old: make([][]int32, v.N)}
-	for r := range int32(v.N) {
-		for w := range int32(v.N) {
-			if v.Read[r] && slices.ContainsFunc(sources, func(s order.Source) bool { return s.Precedes(w, r) }) {
-				p.old[r] = append(p.old[r], w)
-			}
-		}
-	}
-	return p
+	placed  []bool
+	sources []order.Source
+	old     map[int32][]int32 // by read, once it is asked about: the writes that precede it
 }
 
 func (p *byPairs) Restart()          { clear(p.placed) }
@@ -195,7 +183,14 @@ func (p *byPairs) Placed(op int32)   { p.placed[op] = true }
 func (p *byPairs) Unplaced(op int32) { p.placed[op] = false }
 
 func (p *byPairs) missed(read int32) (n int) {
-	for _, w := range p.old[read] {
+	old, known := p.old[read]
+	for w := int32(0); !known && int(w) < len(p.placed); w++ {
+		if _, precedes := edge(p.sources, w, read); precedes {
+			old = append(old, w)
+		}
+	}
+	p.old[read] = old
+	for _, w := range old {
 		if !p.placed[w] {
 			n++
 		}

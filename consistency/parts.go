@@ -3,6 +3,7 @@ package consistency
 // How a part of a history is handed to the engine.
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -108,6 +109,15 @@ func (c *checker) machine(view *history.View) (spec.Machine, error) {
 		}
 	}
 	return spec.Deterministic(m), nil
+}
+
+// interruptible returns a copy of the subject whose machines stop when time is up.
+func (c *checker) interruptible() *spec.Subject {
+	s := *c.subject
+	s.Machine = func(_ context.Context, v *history.View, _ bool) spec.Machine {
+		return spec.Interruptible(c.subject.Machine(c.budget.Context(), v, c.opts.Debug))
+	}
+	return &s
 }
 
 // slice returns the View and the rules of a part. Most histories have one key,

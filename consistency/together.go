@@ -60,7 +60,7 @@ func (c *checker) mayInterleave() bool {
 }
 
 func (c *checker) byInterleaving() (plan.Outcome, error) {
-	return c.merged(engine.Interleave(c.rules, c.passed)), nil
+	return c.merged(engine.Interleave(c.rules, c.passed, c.budget)), nil
 }
 
 // merged is the outcome for a line in which each key keeps its order. Those orders are

@@ -4,6 +4,7 @@ package engine
 // obeys real time is easier to find than any other, and to merge with those of other keys.
 
 import (
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/paths"
 	"pinyon/engine/plan"
@@ -24,10 +25,10 @@ func (j *job) inRealTime() (plan.Outcome, error) {
 
 // Interleave merges the linearizations of all keys by time. Each key keeps its order, so
 // the result is legal, but it may not obey the rules.
-func Interleave(r *order.Rules, keys []spec.Part) []int32 {
+func Interleave(r *order.Rules, keys []spec.Part, b budget.Budget) []int32 {
 	lines := make([][]int32, len(keys))
 	for i := range keys {
 		lines[i] = keys[i].Witness
 	}
-	return (&paths.Problem{Rules: r}).Interleave(lines)
+	return (&paths.Problem{Rules: r, Budget: b}).Interleave(lines)
 }

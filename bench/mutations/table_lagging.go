@@ -42,8 +42,8 @@ var laggingRules = []mutation{
 	lagging("At cosmos-tla2018 the reads of two regions are not ordered.", cosmosGo, `To: reads(v), Within: v.Node}`, `To: reads(v)}`),
 	lagging("A write that was taken back is missed again.", missingGo, `func (b *byClock) Unplaced(op int32) { b.add(op, -1) }`, `func (b *byClock) Unplaced(op int32) {}`),
 	lagging("Under clock errors by node every pair is asked.", missingGo, `	if len(sources) > 1 {
-		return pairCounter`, `	if false {
-		return pairCounter`),
+		return &byPairs`, `	if false {
+		return &byPairs`),
 	separated("Young writes may be missed.", missingGo, `	if b.aged {`, `	if false {`),
 	lagging("Prefix-staleness by time grants the bound and not more.", cosmosGo, `readsEarlier(v, t)`, `readsEarlier(v, t+1)`),
 	lagging("Prefix-staleness by time counts writes of every key.", cosmosGo, `Early: readsEarlier(v, t)}`, `Early: readsEarlier(v, t), Within: v.Key}`),

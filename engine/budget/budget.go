@@ -53,6 +53,9 @@ func (m *meter) Value(key any) any {
 	return m.Context.Value(key)
 }
 
+// Stopped is what a spec.Interruptible machine asks. It may serve several pieces of work.
+func (m *meter) Stopped() bool { return m.Err() != nil || m.heap.full.Load() }
+
 // Start starts the clock, and watches the heap until end is called. memory is in bytes.
 // A limit that is not positive does not apply. If ctx comes from another Budget, the time
 // and memory of that one hold too.

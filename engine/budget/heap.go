@@ -22,14 +22,14 @@ const (
 type heap struct {
 	alarms  atomic.Int64 // how often it was found full
 	crowded atomic.Bool
+	full    atomic.Bool // there was an alarm, and no work has begun since
 
-	mu        sync.Mutex
-	budget    int64       // bytes
-	timer     *time.Timer // nil: not watched
-	base      int64       // bytes in use at the first look
-	soft      int64       // above this it is crowded; 0 before the first look
-	hard      int64       // above this it is full
-	unsettled bool        // no garbage was collected since the work that an alarm stopped
+	mu     sync.Mutex
+	budget int64       // bytes
+	timer  *time.Timer // nil: not watched
+	base   int64       // bytes in use at the first look
+	soft   int64       // above this it is crowded; 0 before the first look
+	hard   int64       // above this it is full
 }
 
 func watch(budget int64) *heap {
@@ -86,8 +86,8 @@ func (h *heap) measure() {
 		n = collect()
 	}
 	if warned && n > h.hard {
+		h.full.Store(true)
 		h.alarms.Add(1)
-		h.unsettled = true
 	}
 	h.crowded.Store(n > h.soft)
 }
@@ -96,8 +96,7 @@ func (h *heap) measure() {
 func (h *heap) settle() int64 {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.unsettled {
-		h.unsettled = false
+	if h.full.Swap(false) {
 		h.crowded.Store(collect() > h.soft)
 	}
 	return h.alarms.Load()

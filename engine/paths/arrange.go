@@ -42,9 +42,7 @@ func (b *blocks) arrange() (line, circle []int32) {
 		} else {
 			a.addGroups(c)
 		}
-		if b.p.stopped() {
-			return nil, nil
-		}
+		b.p.Budget.Check()
 	}
 	a.index()
 	a.explicit()
@@ -112,9 +110,7 @@ func (a *arranger) run() (line, circle []int32) {
 	}
 	line = make([]int32, 0, len(a.members))
 	for i := 0; i < len(a.ready); i++ {
-		if i&0xffff == 0 && a.p.stopped() {
-			return nil, nil
-		}
+		a.p.Budget.Check()
 		k := a.ready[i]
 		line = append(line, a.members[a.from[k]:a.from[k+1]]...)
 		a.remove(k)

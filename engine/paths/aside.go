@@ -13,6 +13,7 @@ import (
 	"sort"
 
 	"pinyon/engine/algo"
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -28,7 +29,7 @@ type aside struct {
 	// Where the path knows them: writes without an answer that nobody read, what
 	// each operation must find, and its place in an order that hard order allows.
 	spare, demand, rank []int32
-	stopped             func() bool // asked now and then; nil: never
+	budget              budget.Budget
 }
 
 // maxAside bounds the operations that are put back times those in the order.
@@ -63,9 +64,7 @@ func (a *aside) putBack(line []int32, h *hardOrder, key, write []int32, initial 
 // oneByOne is putBack for few operations.
 func (a *aside) oneByOne(line []int32, h *hardOrder, key, write []int32, initial func(key int32) int32) (whole []int32, why string) {
 	for i, x := range a.ops {
-		if a.stopped != nil && a.stopped() {
-			return nil, "it was stopped"
-		}
+		a.budget.Check()
 		from, to := 0, len(line)
 		for p, y := range line {
 			if h.precedes(y, x) {

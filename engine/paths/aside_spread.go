@@ -17,9 +17,7 @@ import (
 // all begins anew. The result is checked.
 func (a *aside) spread(line []int32, h *hardOrder, key, write []int32, initial func(key int32) int32) (whole []int32, why string) {
 	for range mostMoved {
-		if a.stopped != nil && a.stopped() {
-			return nil, "it was stopped"
-		}
+		a.budget.Check()
 		next := line
 		if whole, next = a.spreadOn(line, h, key, write, initial); whole != nil {
 			return whole, ""

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/spec"
 )
 
@@ -23,7 +24,7 @@ type bag struct {
 	loose      []bool  // by item: one of the spares may have taken it
 	by         []int32 // by item: which of them, as a guess; nil: any
 	slots      *slots  // made when first needed
-	stop       func() bool
+	budget     budget.Budget
 	discipline spec.Discipline
 }
 
@@ -45,7 +46,7 @@ func (b *bag) gone(item int32) bool { return b.take[item] >= 0 || b.loose[item] 
 func newBag(p *Problem) (b *bag, twice []int32) {
 	a, v := p.access(), p.Rules.View
 	in, out, _ := p.Intervals()
-	b = &bag{in: in, out: out, ops: make([]int32, v.N), stop: p.stopped, discipline: a.Discipline}
+	b = &bag{in: in, out: out, ops: make([]int32, v.N), budget: p.Budget, discipline: a.Discipline}
 	add, take, peeks := filled(a.Count, -1), filled(a.Count, -1), make([]int32, a.Count)
 	for i := range int32(v.N) {
 		b.ops[i] = i
@@ -115,7 +116,7 @@ func (b *bag) number(p *Problem, add, take, peeks []int32) {
 // (keep nil: all of the items'). Of the spares come as many as there are loose
 // items, the earliest: more could do no more.
 func (b *bag) choose(items, empties []int32, keep func(peek int32) bool) *bag {
-	c := &bag{discipline: b.discipline, stop: b.stop, peekFrom: []int32{0}}
+	c := &bag{discipline: b.discipline, budget: b.budget, peekFrom: []int32{0}}
 	take := func(op int32) int32 {
 		if op < 0 {
 			return -1

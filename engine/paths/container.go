@@ -62,8 +62,6 @@ func (c *container) Decide(p *Problem) Answer {
 	for rounds := 0; ; rounds++ {
 		line, bad := c.try(b)
 		switch {
-		case p.stopped():
-			return cannotTell("it was stopped")
 		case bad == nil:
 			if whole := b.fill(line); whole != nil {
 				return p.acceptPlain(b.translate(whole), p.onShelf)
@@ -103,6 +101,7 @@ func cannotTell(reason string) Answer { return Answer{Kind: spec.Unknown, Reason
 
 // try solves a bag.
 func (c *container) try(b *bag) (line []int32, bad *conflict) {
+	b.budget.Check()
 	f, bad := newField(b)
 	if bad != nil {
 		return nil, bad

@@ -21,6 +21,7 @@ import (
 	"slices"
 
 	"pinyon/engine/algo"
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -85,6 +86,7 @@ func (countPath) Applies(p *Problem) (ok bool, reason string) {
 // count is a history of a number. Values are counted in addends from the
 // initial one.
 type count struct {
+	budget   budget.Budget
 	in, out  []int64
 	info     []bool
 	uses     []spec.CountUse
@@ -105,10 +107,7 @@ type count struct {
 func (countPath) Decide(p *Problem) Answer {
 	c := newCount(p)
 	line, bad := c.solve(c.all)
-	switch {
-	case p.stopped():
-		return cannotTell("it was stopped")
-	case bad != nil:
+	if bad != nil {
 		return c.refute(bad)
 	}
 	return p.acceptPlain(p.withIdle(line, c.idle), c.replay)
@@ -121,7 +120,7 @@ type clash struct {
 }
 
 func newCount(p *Problem) *count {
-	c := &count{info: p.Rules.View.Info, uses: p.tallies.Uses, initial: p.tallies.Initial}
+	c := &count{budget: p.Budget, info: p.Rules.View.Info, uses: p.tallies.Uses, initial: p.tallies.Initial}
 	c.in, c.out, _ = p.Intervals()
 	for _, use := range c.uses {
 		if use.By != 0 && use.Kind != spec.CountRead {
@@ -246,6 +245,7 @@ func (c *count) line() (line []int32, bad *clash) {
 	line = append(line, c.reads[0]...)
 	next := 0
 	for v := 1; v < len(c.pinned); v++ {
+		c.budget.Check()
 		if v <= c.highest && c.from[v] > c.to[v] {
 			return nil, &clash{"a later operation saw fewer adds than an earlier one", []int32{c.lastRead[v], c.nextRead[v]}}
 		}

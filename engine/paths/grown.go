@@ -109,7 +109,7 @@ func (r *register) grown(appends []int32) Answer {
 			return a
 		case !more:
 			return Answer{Kind: spec.Violation, Core: first.Core, Words: fmt.Sprintf("the strings that were read could have been built in %d ways, all impossible; these operations rule out one", tried)}
-		case tried == maxWays || r.p.stopped():
+		case tried == maxWays:
 			return cannotTell("the strings that were read could have been built in too many ways")
 		}
 	}
@@ -332,7 +332,10 @@ func (g *grown) last(text string) (all []int32) {
 }
 
 // weary reports whether the path gives up. What was found since is not used.
-func (g *grown) weary() bool { return g.ways.effort > maxEffort || g.p.stopped() }
+func (g *grown) weary() bool {
+	g.p.Budget.Check()
+	return g.ways.effort > maxEffort
+}
 
 // reader is the read that tells of an operation, or the operation itself.
 func (g *grown) reader(x int32) int32 {

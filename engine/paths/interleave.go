@@ -20,6 +20,7 @@ func (p *Problem) Interleave(lines [][]int32) []int32 {
 	}
 	whole := make([]int32, 0, p.Rules.View.N)
 	for len(heads) > 0 {
+		p.Budget.Check()
 		k := heads.Pop()
 		whole = append(whole, lines[k][next[k]])
 		if next[k]++; next[k] < len(lines[k]) {

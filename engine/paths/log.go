@@ -84,7 +84,7 @@ const unbounded = 1 << 62
 
 func newLog(p *Problem) *logged {
 	in, out, _ := p.Intervals()
-	b := &bag{in: in, out: out, ops: algo.Identity(len(in)), discipline: spec.ByIndex}
+	b := &bag{in: in, out: out, ops: algo.Identity(len(in)), budget: p.Budget, discipline: spec.ByIndex}
 	return &logged{field: &field{bag: b, slots: b.scale()}, entries: newEntries(p)}
 }
 
@@ -212,6 +212,7 @@ func (l *logged) fillAll() {
 	w := l.waiting()
 	last := int32(-1) // the operation so far that forces the greatest slot
 	for k := 0; ; k++ {
+		l.budget.Check()
 		if r := l.release[min(k, l.adds)]; r >= 0 && (last < 0 || l.slots.in[r] > l.slots.in[last]) {
 			last = r
 		}

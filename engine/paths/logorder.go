@@ -137,6 +137,7 @@ func (l *orderedLog) fill() {
 	}
 	var h algo.Heap // released appends, by deadline
 	for k := int64(0); k <= last || len(jobs)+len(h) > 0; k++ {
+		l.p.Budget.Check()
 		for len(jobs) > 0 && l.Least[jobs[0]] <= k {
 			h.Push(l.Most[jobs[0]], jobs[0])
 			jobs = jobs[1:]

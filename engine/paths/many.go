@@ -91,8 +91,6 @@ func (manyPath) Decide(p *Problem) Answer {
 	}
 	order, reason := w.decide()
 	switch {
-	case p.stopped():
-		return cannotTell("it was stopped")
 	case reason != "":
 		return cannotTell(reason)
 	case order == nil:

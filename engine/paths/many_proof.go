@@ -47,7 +47,7 @@ func (k *keyed) impossible(ops []int32) bool {
 		return false
 	}
 	order, reason := w.decide()
-	return order == nil && reason == "" && !k.p.stopped()
+	return order == nil && reason == ""
 }
 
 // whole reports whether among ops alone each value that one of them finds can

@@ -27,9 +27,7 @@ func (w *web) decide() (order []int32, reason string) {
 	var guesses []guess
 	var s *scheduler
 	for count := 0; ; {
-		if w.p.stopped() {
-			return nil, "it was stopped"
-		}
+		w.p.Budget.Check()
 		if w.knot >= 0 {
 			if guesses = w.turn(guesses); guesses == nil {
 				return nil, ""

@@ -59,11 +59,9 @@ func (w *web) settle() bool {
 				x := w.order[i<<6+bits.TrailingZeros64(w.dirty[i])]
 				w.dirty[i] &= w.dirty[i] - 1
 				again = true
+				w.p.Budget.Check()
 				w.look(x)
 			}
-		}
-		if w.p.stopped() {
-			break
 		}
 	}
 	return w.knot < 0

@@ -62,6 +62,7 @@ func newWeb(k *keyed, ops []int32) (w *web, reason string) {
 	if !w.cut() {
 		return nil, "there are too many sessions for so many operations"
 	}
+	k.p.Budget.Reserve(4 * int64(n*len(w.chains)))
 	w.row = make([]int32, n*len(w.chains))
 	w.name()
 	w.direct()

@@ -77,9 +77,6 @@ func (membersPath) Decide(p *Problem) Answer {
 	m := newMembership(p)
 	blind := false
 	for k := range m.start {
-		if k&0xfff == 0 && p.stopped() {
-			return cannotTell("it was stopped")
-		}
 		ops := m.ops.Of(int32(k))
 		plan, known := m.plan(ops)
 		if !known {
@@ -200,6 +197,7 @@ func (m *membership) solve(ops []int32, there bool, puts plan) (stuck bool) {
 		m.place(x, slot)
 	}
 	for due := 0; ; {
+		m.p.Budget.Check()
 		for due < len(m.byOut) && m.placed[m.byOut[due]] {
 			due++
 		}

@@ -93,10 +93,7 @@ func (mutexPath) Decide(p *Problem) Answer {
 		return m.refuted(bad)
 	}
 	line, circle := m.arrange()
-	switch {
-	case p.stopped():
-		return cannotTell("it was stopped")
-	case circle != nil:
+	if circle != nil {
 		return m.refuted(circle)
 	}
 	return p.acceptPlain(append(line, m.last...), m.replay)

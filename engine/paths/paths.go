@@ -133,11 +133,9 @@ func (p *Problem) thinSources() (hard []order.Source, ok bool) {
 		return p.Rules.Hard, true
 	}
 	g, v := p.graph(), p.Rules.View
-	if g == nil && !p.stopped() {
-		g = order.NewGraph(v.N, p.Rules.Hard, v.Info, v.Call, p.stopped)
-	}
 	if g == nil {
-		return nil, false
+		g = order.NewGraph(v.N, p.Rules.Hard, v.Info, v.Call, p.Budget.Stopped)
+		p.Budget.Check()
 	}
 	return g.Sparse()
 }
@@ -193,8 +191,6 @@ func (p *Problem) unique() (ok bool, reason string) {
 	}
 	return true, ""
 }
-
-func (p *Problem) stopped() bool { return p.Budget.Stopped() }
 
 // effects is what the Machine knows of its object beyond its steps, or nil.
 func (p *Problem) effects() spec.Effects {

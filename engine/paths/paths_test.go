@@ -224,7 +224,7 @@ func TestDeepStack(t *testing.T) {
 	}
 }
 
-// TestPathsStop: a path that is told to stop cannot tell.
+// TestPathsStop: a path that is told to stop does not return.
 func TestPathsStop(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -234,8 +234,8 @@ func TestPathsStop(t *testing.T) {
 		ops, ties := generate(r, name, shape{ops: 20, processes: 3})
 		s := subject(name, ops, ties)
 		p := &paths.Problem{Rules: rules(s), Machine: s.Machine(context.Background(), s.View, false), Budget: stopped}
-		if a, _ := ask(p, all); a.Kind != spec.Unknown || !strings.Contains(a.Reason, "stopped") {
-			t.Errorf("%s: %v, %q", name, a.Kind, a.Reason)
+		if ranOut := stopped.Run(func() { ask(p, all) }); ranOut != budget.Cancelled {
+			t.Errorf("%s: ran out of %q", name, ranOut)
 		}
 	}
 }

@@ -19,6 +19,7 @@ func solvePriority(f *field) (line []int32, bad *conflict) {
 	at := make([]int32, len(f.peeks)) // the slot of each peek
 	stays := make([]stay, len(f.span))
 	for k := len(byRank) - 1; k >= 0; k-- {
+		f.budget.Check()
 		i := byRank[k]
 		s := f.span[i]
 		pivot := min(s.lo, s.hi)

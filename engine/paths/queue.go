@@ -84,6 +84,7 @@ func (q *queueOrder) turns() (turns []int32, bad *conflict) {
 	}
 	add, see, lo, out := 0, 0, 0, 0
 	for len(turns) < n {
+		q.budget.Check()
 		for done[q.byLo[lo]] {
 			lo++
 		}

@@ -108,9 +108,7 @@ type writeIndex interface {
 // from it. done reports that an operation has no source or several, which ends the path.
 func (r *readsFrom) link(writes writeIndex) (a Answer, done bool) {
 	for first := range int32(r.v.N) {
-		if first&0xfff == 0 && r.p.stopped() {
-			return cannotTell("it was stopped"), true
-		}
+		r.p.Budget.Check()
 		for x := first; r.live[x] && r.demand[x] >= 0 && r.from[x] == fromNobody; {
 			from, many := writes.of(x)
 			switch {

@@ -157,7 +157,7 @@ func (r *register) decide() Answer {
 		return a
 	}
 	if r.rank = r.byRank(); len(r.rank) < r.v.N {
-		return cannotTell("hard order has a cycle, or the check was stopped")
+		return cannotTell("hard order has a cycle")
 	}
 	b, bad := r.blocks()
 	if bad != nil {
@@ -167,10 +167,7 @@ func (r *register) decide() Answer {
 		return r.refuted(bad)
 	}
 	line, circle := b.arrange()
-	switch {
-	case p.stopped():
-		return cannotTell("it was stopped")
-	case circle != nil:
+	if circle != nil {
 		return r.refuted(circle)
 	}
 	if len(r.aside.ops) > 0 {
@@ -186,7 +183,7 @@ func (r *register) tellAside() {
 			r.aside.spare = append(r.aside.spare, x)
 		}
 	}
-	r.aside.demand, r.aside.rank, r.aside.stopped = r.demand, order.Places(r.rank, r.v.N), r.p.stopped
+	r.aside.demand, r.aside.rank, r.aside.budget = r.demand, order.Places(r.rank, r.v.N), r.p.Budget
 }
 
 func newRegister(p *Problem) *register {

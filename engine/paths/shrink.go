@@ -32,7 +32,7 @@ func (c *container) shrink(b *bag, bad *conflict) *bag {
 	impossible := func(b *bag) bool {
 		effort -= len(b.ops) + 10
 		_, bad := c.try(b)
-		return bad != nil && !(b.stop != nil && b.stop())
+		return bad != nil
 	}
 	items := fewest(algo.Identity(b.items()), func(items []int32) bool {
 		return effort > 0 && impossible(b.choose(items, b.empties, nil))

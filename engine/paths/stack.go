@@ -37,9 +37,7 @@ func solveStack(f *field) (line []int32, bad *conflict) {
 	slices.SortStableFunc(s.seen, bySlot)
 	s.levels = append(s.levels, root)
 	for len(s.levels) > 0 {
-		if s.stop != nil && len(line)&0xfff == 0 && s.stop() {
-			return nil, &conflict{}
-		}
+		f.budget.Check()
 		top := &s.levels[len(s.levels)-1]
 		next := s.next(top)
 		lo := f.end + 1

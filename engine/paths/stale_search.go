@@ -73,7 +73,6 @@ type staleSearch struct {
 	memo   map[string]struct{}
 	best   int   // the most places that were given out
 	at     int32 // the write that is due next there
-	steps  int
 }
 
 // staleFrame is a configuration with the candidates left to try.
@@ -103,11 +102,11 @@ func newStaleSearch(s *stale) *staleSearch {
 	return f
 }
 
-// run returns Unknown where it was stopped or tried too much.
+// run returns Unknown where it tried too much.
 func (f *staleSearch) run() spec.Kind {
 	n := int32(len(f.placed))
 	for !f.left.empty() {
-		if f.steps++; f.steps&0xff == 0 && f.p.stopped() || len(f.memo) > maxStale {
+		if f.p.Budget.Check(); len(f.memo) > maxStale {
 			return spec.Unknown
 		}
 		if len(f.line) > f.best {

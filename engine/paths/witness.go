@@ -98,5 +98,5 @@ func (p *Problem) onShelf(line []int32) int { return replayed(p.accesses, line) 
 
 // Steps is the Replay on the Machine, for one key. It fails once stopped.
 func (p *Problem) Steps(line []int32) int {
-	return spec.Trying(p.Machine).Perform(p.Machine.Init(p.Rules.View.Key[0]), line, p.stopped)
+	return spec.Trying(p.Machine).Perform(p.Machine.Init(p.Rules.View.Key[0]), line, p.Budget.Stopped)
 }

@@ -6,9 +6,9 @@ import "errors"
 var ErrInterrupted = errors.New("interrupted")
 
 // Interruptible makes m, a Machine that Subject.Machine returned, stop calling
-// the model once its context is done. A step then panics with ErrInterrupted,
-// so no loop over steps needs a check of its own, and no result of a step that
-// was cut short is ever used. Use m only inside Interrupted.
+// the model once its context is done. A step, or a question about an operation, then
+// panics with ErrInterrupted, so no loop over them needs a check of its own, and no
+// result of a step that was cut short is ever used. Use m only inside Interrupted.
 func Interruptible(m Machine) Machine {
 	if t, ok := m.(interface{ allowInterrupts() }); ok {
 		t.allowInterrupts()
@@ -28,10 +28,16 @@ func Interrupted(f func()) (yes bool) {
 	return false
 }
 
-func (t *machine) allowInterrupts() { t.interruptible = true }
+func (t *machine) allowInterrupts() {
+	if check, ok := t.ctx.(interface{ Stopped() bool }); ok { // it knows of memory too
+		t.stopped = check.Stopped
+	} else {
+		t.stopped = func() bool { return t.ctx.Err() != nil }
+	}
+}
 
 func (t *machine) checkTime() {
-	if t.interruptible && t.ctx.Err() != nil {
+	if t.stopped != nil && t.stopped() {
 		panic(ErrInterrupted)
 	}
 }

@@ -51,8 +51,8 @@ type machine struct {
 	memo   *transitions // (state, class) -> next, or -1
 	lent   call
 
-	interruptible bool
-	prints        map[int32]uint64 // with debug: fingerprints by state
+	stopped func() bool      // nil: it is not Interruptible
+	prints  map[int32]uint64 // with debug: fingerprints by state
 }
 
 func (t *machine) Init(key int32) int32 {
@@ -72,6 +72,7 @@ func (t *machine) load(state int32) any {
 // call returns an operation, which is valid until the next call. Its output is nil where
 // that is not known here.
 func (t *machine) call(op int32) (c call) {
+	t.checkTime()
 	if t.rows != nil {
 		c = t.decoded.Load().at(t.rows[op])
 	} else {
@@ -143,7 +144,6 @@ func (t *machine) step(state, op int32) (next int32) {
 // advance performs one operation on the state of the cursor, which is undefined
 // afterwards if the operation is illegal.
 func (t *machine) advance(op int32) bool {
-	t.checkTime()
 	var given any
 	var before uint64
 	if t.debug {
@@ -182,7 +182,6 @@ func (b *branching) Steps(state, op int32) []int32 {
 
 func (b *branching) steps(state, op int32) []int32 {
 	defer b.blame(op)
-	b.checkTime()
 	b.unchanged(state)
 	b.cursor.load(state)
 	numbers := b.model.steps(&b.cursor, b.call(op))
