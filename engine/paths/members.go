@@ -19,6 +19,7 @@ import (
 	"slices"
 
 	"pinyon/engine/algo"
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -101,6 +102,7 @@ func (membersPath) Decide(p *Problem) Answer {
 
 // membership is a history of members.
 type membership struct {
+	budget  budget.Budget
 	in, out []int64
 	info    []bool
 	kind    []spec.MemberKind
@@ -122,7 +124,7 @@ type membership struct {
 
 func newMembership(p *Problem) *membership {
 	n, a := p.Rules.View.N, p.members
-	m := &membership{info: p.Rules.View.Info, kind: a.Kind, member: a.Member, start: a.Start,
+	m := &membership{budget: p.Budget, info: p.Rules.View.Info, kind: a.Kind, member: a.Member, start: a.Start,
 		slot: make([]int64, n), placed: make([]bool, n), line: make([]int32, 0, n)}
 	m.in, m.out, _ = p.Intervals()
 	sorted := algo.Identity(n)
@@ -197,7 +199,7 @@ func (m *membership) solve(ops []int32, there bool, puts plan) (stuck bool) {
 		m.place(x, slot)
 	}
 	for due := 0; ; {
-		m.p.Budget.Check()
+		m.budget.Check()
 		for due < len(m.byOut) && m.placed[m.byOut[due]] {
 			due++
 		}
