@@ -270,14 +270,6 @@ func (c *checker) defaults() (err error) {
 	return nil
 }
 
-func positions(n int) []int32 {
-	p := make([]int32, n)
-	for i := range p {
-		p[i] = int32(i)
-	}
-	return p
-}
-
 // usableTimes refuses a bound in time where there are no times to bound.
 func usableTimes(s *spec.Subject, level Level) error {
 	switch {

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine"
 	"pinyon/engine/order"
+	"pinyon/engine/paths"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 	"pinyon/engine/txn"
@@ -91,7 +92,7 @@ func (c *checker) problem(serial []int32) (p txn.Problem, err error) {
 	if p.Uses = c.interruptible().Transactions(c.budget.Context(), c.view, serial); p.Uses == nil {
 		return p, fmt.Errorf("model %s does not show which version each read saw", c.subject.Model)
 	}
-	if slices.ContainsFunc(c.rules.Hard, isGeneral) {
+	if slices.ContainsFunc(c.rules.Hard, paths.General) {
 		sparse, ok := *c.rules, false
 		if g := order.NewGraph(c.view.N, c.rules.Hard, c.view.Info, c.view.Call, c.budget.Stopped); g != nil {
 			sparse.Hard, ok = g.Sparse()
@@ -101,13 +102,6 @@ func (c *checker) problem(serial []int32) (p txn.Problem, err error) {
 		}
 	}
 	return p, nil
-}
-
-// isGeneral reports whether a source is neither a clock nor explicit edges.
-func isGeneral(s order.Source) bool {
-	_, clock := s.Relation.(*order.Clock)
-	_, edges := s.Relation.(*order.Edges)
-	return !clock && !edges
 }
 
 // bySerialOrder looks for one legal order under the rules of the level.

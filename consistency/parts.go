@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/paths"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 )
@@ -123,7 +124,7 @@ func (c *checker) interruptible() *spec.Subject {
 // slice returns the View and the rules of a part. Most histories have one key,
 // and then the part is the whole.
 func (c *checker) slice(t task) (*history.View, *order.Rules) {
-	if len(t.keep) == c.view.N && !slices.ContainsFunc(c.rules.Hard, isGeneral) {
+	if len(t.keep) == c.view.N && !slices.ContainsFunc(c.rules.Hard, paths.General) {
 		return c.view, c.rules
 	}
 	view := c.view.Slice(t.keep)

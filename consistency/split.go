@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 )
@@ -100,7 +101,7 @@ func sortedBySession(v *history.View, session *order.Clock) []int32 {
 	if inSessionOrder(v, session) {
 		return v.Positions()
 	}
-	ops, rank := positions(v.N), make([]int64, v.N)
+	ops, rank := algo.Identity(v.N), make([]int64, v.N)
 	for i := range rank {
 		rank[i] = rankOf(session, int32(i))
 	}

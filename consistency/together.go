@@ -10,6 +10,7 @@ import (
 	"pinyon/engine"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/paths"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 )
@@ -56,7 +57,7 @@ func (c *checker) tooLongToMerge() bool { return c.mayMerge() && c.view.N > soon
 
 // mayInterleave leaves out the forms of order whose check would take a graph.
 func (c *checker) mayInterleave() bool {
-	return c.mayMerge() && c.triesRealTime() && !slices.ContainsFunc(c.rules.Hard, isGeneral)
+	return c.mayMerge() && c.triesRealTime() && !slices.ContainsFunc(c.rules.Hard, paths.General)
 }
 
 func (c *checker) byInterleaving() (plan.Outcome, error) {

@@ -129,7 +129,7 @@ func (p *Problem) sparse() (hard []order.Source, ok bool) {
 }
 
 func (p *Problem) thinSources() (hard []order.Source, ok bool) {
-	if !slices.ContainsFunc(p.Rules.Hard, otherForm) {
+	if !slices.ContainsFunc(p.Rules.Hard, General) {
 		return p.Rules.Hard, true
 	}
 	g, v := p.graph(), p.Rules.View
@@ -140,8 +140,8 @@ func (p *Problem) thinSources() (hard []order.Source, ok bool) {
 	return g.Sparse()
 }
 
-// otherForm reports whether a source is neither a clock nor explicit edges.
-func otherForm(s order.Source) bool {
+// General reports whether a source is neither a clock nor explicit edges.
+func General(s order.Source) bool {
 	switch s.Relation.(type) {
 	case *order.Clock, *order.Edges:
 		return false

@@ -43,7 +43,7 @@ func (p *Problem) Check(line []int32, replays ...Replay) error {
 // through a pending operation takes the graph. So do other forms than clocks and
 // edges, unless a path has already made edges of them.
 func (p *Problem) obeyed(line []int32) bool {
-	if p.thinned != 0 || !slices.ContainsFunc(p.Rules.Hard, otherForm) {
+	if p.thinned != 0 || !slices.ContainsFunc(p.Rules.Hard, General) {
 		if h, reason := p.hard(); reason == "" {
 			return h.obeyed(line)
 		}
