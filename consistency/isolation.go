@@ -150,7 +150,7 @@ func (c *checker) needsSerialOrder() bool {
 		return strength == txn.Serializable
 	}
 	m := spec.Interruptible(c.subject.Machine(c.budget.Context(), c.view, false))
-	if t, ok := m.(spec.Tokens); ok {
+	if t := spec.CapabilitiesOf(m).Tokens; t != nil {
 		return strength == txn.Snapshot || c.view.Read != nil && !slices.ContainsFunc(c.all(), func(x int32) bool {
 			return !c.view.Read[x] && !c.view.Idle[x] && (t.Want(x) >= 0 || t.Write(x) < 0)
 		})

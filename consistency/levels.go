@@ -402,7 +402,7 @@ func buildSafe(params) (Level, error) {
 	return Level{Order: orderRegularRegister, Validity: spec.Validity{Name: "safe", EagerReads: true,
 		Over: func(m spec.Machine, v *history.View) (spec.Machine, error) {
 			f := &freeReads{m, overlapping(v)}
-			if nd, ok := m.(spec.Nondeterministic); ok {
+			if nd := spec.CapabilitiesOf(m).Nondeterministic; nd != nil {
 				return &freeReadSets{f, nd}, nil
 			}
 			return f, nil

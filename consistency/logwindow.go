@@ -19,7 +19,7 @@ func logWindow(k int) spec.Validity {
 			return nil, spec.ErrCannotTell
 		}
 		w := &window{base: m, view: v, k: int32(k), numbers: map[string]int32{}}
-		if nd, ok := m.(spec.Nondeterministic); ok {
+		if nd := spec.CapabilitiesOf(m).Nondeterministic; nd != nil {
 			return &windowSets{w, nd}, nil
 		}
 		return w, nil

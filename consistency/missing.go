@@ -31,11 +31,11 @@ func (b staleBy) validity(name string) spec.Validity {
 			return nil, spec.ErrCannotTell
 		}
 		g := &missing{Machine: m, counter: b.counter(v), view: v, may: b.writes}
-		if nd, ok := m.(spec.Nondeterministic); ok {
-			return &missingSets{g, nd}, nil
-		}
-		if t, ok := m.(spec.Tokens); ok {
-			return &missingTokens{g, t}, nil
+		switch can := spec.CapabilitiesOf(m); {
+		case can.Nondeterministic != nil:
+			return &missingSets{g, can.Nondeterministic}, nil
+		case can.Tokens != nil:
+			return &missingTokens{g, can.Tokens}, nil
 		}
 		return g, nil
 	}}

@@ -83,8 +83,8 @@ func ReadAges(ctx context.Context, s *spec.Subject, o Options) (ages []Age, err 
 		return nil, spec.ErrCannotTell
 	}
 	m := s.Machine(ctx, v, false)
-	tokens, ok := m.(spec.Tokens)
-	if !ok {
+	tokens := spec.CapabilitiesOf(m).Tokens
+	if tokens == nil {
 		return nil, ErrNoSight
 	}
 	clock := order.RealTime(v, order.Span{})[0].Relation.(*order.Clock) // the first holds for all pairs

@@ -60,7 +60,8 @@ func Confirm(t Task, witness []int32) error { return newJob(t).Confirm(witness) 
 // job is a Task with what its deciders have found out, so that none repeats the work.
 type job struct {
 	Task
-	fast     paths.Problem // also knows the forms of hard order
+	can      spec.Capabilities // of the Machine
+	fast     paths.Problem     // also knows the forms of hard order
 	built    *order.Graph
 	guessed  spec.Machine // with the likeliest initial values
 	cells    lazy[*spec.CellUses]
@@ -70,7 +71,7 @@ type job struct {
 }
 
 func newJob(t Task) *job {
-	j := &job{Task: t}
+	j := &job{Task: t, can: spec.CapabilitiesOf(t.Machine)}
 	j.fast = paths.Problem{Rules: t.Rules, Machine: t.Machine, Budget: t.Budget, Graph: j.graph}
 	return j
 }
@@ -101,7 +102,7 @@ func (j *job) Confirm(witness []int32) error {
 
 // replay is the paths.Replay for any machine and any number of keys.
 func (j *job) replay(line []int32) int {
-	v, watcher := j.Rules.View, watch(j.Machine)
+	v, watcher := j.Rules.View, restarted(j.can.Watcher)
 	states, key, state := map[int32]int32{}, int32(-1), int32(0)
 	for i, x := range line {
 		ok := true

@@ -61,10 +61,11 @@ func newExplainer(p Problem, res Result) *explainer {
 	s := &search{Problem: p}
 	s.objects()
 	x.object = s.object
+	can := spec.CapabilitiesOf(p.Machine)
 	if !p.NoPins {
-		x.pins = newPins(p.Machine, p.View, p.Graph, s.object, len(s.state))
+		x.pins = newPins(can, p.View, p.Graph, s.object, len(s.state))
 	}
-	watcher := watch(p.Machine)
+	watcher := restarted(can.Watcher)
 	for _, op := range res.Deepest {
 		x.f.Place(op)
 		if watcher != nil {

@@ -157,12 +157,7 @@ type renamed struct {
 func (r *renamed) Step(state, op int32) (int32, bool) { return r.Machine.Step(state, r.ops[op]) }
 
 // Class implements spec.Classer.
-func (r *renamed) Class(op int32) int32 {
-	if c, ok := r.Machine.(spec.Classer); ok {
-		return c.Class(r.ops[op])
-	}
-	return op
-}
+func (r *renamed) Class(op int32) int32 { return spec.ClassOf(r.Machine, r.ops[op]) }
 
 // Describe implements spec.Describer.
 func (r *renamed) Describe(state int32) string { return spec.DescribeState(r.Machine, state) }

@@ -73,9 +73,7 @@ const (
 
 // infer guesses; nil where the machine is no register.
 func infer(v *history.View, m spec.Machine, in, out []int64, stop func() bool) *inferred {
-	_, tokens := m.(spec.Tokens)
-	_, watches := m.(spec.Watcher)
-	if tokens || watches || v.Read != nil || slices.ContainsFunc(v.Key, func(k int32) bool { return k != v.Key[0] }) {
+	if can := spec.CapabilitiesOf(m); can.Tokens != nil || can.Watcher != nil || v.Read != nil || slices.ContainsFunc(v.Key, func(k int32) bool { return k != v.Key[0] }) {
 		return nil
 	}
 	f := &inferred{Machine: m, steps: spec.Trying(m), in: in, out: out, info: v.Info, initial: m.Init(v.Key[0]), role: make([]role, v.N), effort: inferEffort * v.N}

@@ -12,7 +12,7 @@ import (
 )
 
 func (j *job) canGuess() bool {
-	if _, known := j.Machine.(spec.Tokens); known || j.Guess == nil {
+	if j.can.Tokens != nil || j.Guess == nil {
 		return false
 	}
 	j.guessed = j.Guess(spec.GuessLikeliest)
@@ -44,7 +44,7 @@ func (j *job) byInitialValues() (plan.Outcome, error) {
 // otherInitials lists guesses for all initial values of one register but that of m:
 // those found by an operation that need not follow a write, and any other.
 func otherInitials(m spec.Machine, r *order.Rules) []int32 {
-	v, tokens := r.View, m.(spec.Tokens)
+	v, tokens := r.View, spec.CapabilitiesOf(m).Tokens
 	finds, leaves := spec.TokenColumns(tokens, v)
 	first, firstOf := int32(-1), slices.Repeat([]int32{-1}, len(v.ProcessName)) // writes, by return
 	for x := range int32(v.N) {

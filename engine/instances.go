@@ -6,7 +6,6 @@ import (
 	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
-	"pinyon/engine/spec"
 )
 
 // instances is what a search knows of single writes where values repeat: which
@@ -77,7 +76,6 @@ type shyReads struct {
 // value may be there.
 func (k *instances) addShy(v *history.View, byCell *algo.Lists, initial int32, overwritten func(x int32) (since int64, atStart bool)) {
 	k.shy = &shyReads{}
-	avoider, knows := k.tokens.(spec.Avoider)
 	var found []int32
 	var from []int64
 	for x := range int32(v.N) {
@@ -88,8 +86,8 @@ func (k *instances) addShy(v *history.View, byCell *algo.Lists, initial int32, o
 			from = make([]int64, v.N)
 		}
 		c := int32(-1)
-		if knows {
-			if t := avoider.Avoid(x); t >= 0 {
+		if k.avoider != nil {
+			if t := k.avoider.Avoid(x); t >= 0 {
 				c = k.known(0, t)
 				if c < 0 {
 					continue // nobody writes it, and it is not there at first

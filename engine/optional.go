@@ -140,9 +140,8 @@ func (s *search) stoodFor(y int32, cs []child) bool {
 }
 
 // classes are those of the operations; nil where the machine does not tell.
-func classes(m spec.Machine, n int) []int32 {
-	c, ok := m.(spec.Classer)
-	if !ok {
+func classes(c spec.Classer, n int) []int32 {
+	if c == nil {
 		return nil
 	}
 	class := make([]int32, n)

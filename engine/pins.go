@@ -28,6 +28,7 @@ import (
 // off for that object.
 type pins struct {
 	tokens  spec.Tokens
+	avoider spec.Avoider       // may be nil
 	demand  []int32            // by operation: cell that a required operation demands, or -1
 	want    []int32            // by operation: cell that any operation wants, or -1
 	write   []int32            // by operation: cell that it writes, or -1
@@ -46,12 +47,12 @@ type pins struct {
 }
 
 // newPins returns nil where the machine tells nothing.
-func newPins(m spec.Machine, v *history.View, g *order.Graph, object []int32, objects int) *pins {
-	tokens, ok := m.(spec.Tokens)
-	if !ok || v.Read == nil {
+func newPins(can spec.Capabilities, v *history.View, g *order.Graph, object []int32, objects int) *pins {
+	tokens := can.Tokens
+	if tokens == nil || v.Read == nil {
 		return nil
 	}
-	p := &pins{tokens: tokens, exact: make([]bool, objects), silent: make([]bool, objects)}
+	p := &pins{tokens: tokens, avoider: can.Avoider, exact: make([]bool, objects), silent: make([]bool, objects)}
 	p.demand, p.want, p.write = make([]int32, v.N), make([]int32, v.N), make([]int32, v.N)
 	for o := range objects {
 		p.exact[o], p.silent[o] = true, true
@@ -72,15 +73,14 @@ func newPins(m spec.Machine, v *history.View, g *order.Graph, object []int32, ob
 		}
 		p.count(x, 1)
 	}
-	p.grow(m, v)
+	p.grow(can.Appends, v)
 	return p
 }
 
 // grow finds out whether all that happens to the one object there is extends
 // what it holds, or leaves what is known.
-func (p *pins) grow(m spec.Machine, v *history.View) {
-	g, ok := m.(spec.Appends)
-	if !ok || len(p.exact) != 1 || p.exact[0] {
+func (p *pins) grow(g spec.Appends, v *history.View) {
+	if g == nil || len(p.exact) != 1 || p.exact[0] {
 		return
 	}
 	var fixed []int32

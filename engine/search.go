@@ -130,14 +130,15 @@ func Search(p Problem, b budget.Budget) Result {
 func newSearch(p Problem, b budget.Budget) *search {
 	s := &search{Problem: p, budget: b, f: p.Graph.NewFrontier(), current: -1}
 	s.objects()
-	s.watcher = watch(p.Machine)
+	can := spec.CapabilitiesOf(p.Machine)
+	s.watcher = restarted(can.Watcher)
 	if !p.NoPins {
-		s.pins = newPins(p.Machine, p.View, p.Graph, s.object, len(s.state))
+		s.pins = newPins(can, p.View, p.Graph, s.object, len(s.state))
 		if p.Eager {
 			s.inst = newInstances(s.pins, p.View, p.Graph, s.state)
 		}
 	}
-	s.class = classes(p.Machine, p.View.N)
+	s.class = classes(can.Classer, p.View.N)
 	s.optional = newOptionals(p, s.class, s.object)
 	for _, ch := range p.Graph.Chains {
 		s.wide = s.wide || len(ch) > 0xffff
@@ -300,13 +301,11 @@ func (s *search) place(op, next int32) {
 	}
 }
 
-// watch returns the machine as a fresh Watcher, nil where it is none.
-func watch(m spec.Machine) spec.Watcher {
-	w, ok := m.(spec.Watcher)
-	if !ok {
-		return nil
+// restarted restarts w, which may be nil.
+func restarted(w spec.Watcher) spec.Watcher {
+	if w != nil {
+		w.Restart()
 	}
-	w.Restart()
 	return w
 }
 

@@ -74,7 +74,7 @@ func explainFarthest(p Problem, res Result, t Task) *spec.Explanation {
 	plain, b := p, t.Budget
 	plain.NoPins = true
 	b.States = res.States + 1_000 + min(2*int64(p.View.N), farthest)
-	if _, ok := p.Machine.(spec.Tokens); ok && res.States <= farthest {
+	if spec.CapabilitiesOf(p.Machine).Tokens != nil && res.States <= farthest {
 		far := Search(plain, b)
 		if far.Kind == spec.Violation {
 			return Explain(plain, far, t.Focus)

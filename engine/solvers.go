@@ -44,10 +44,9 @@ func (j *job) uses() *spec.CellUses {
 
 // plainRegister reports whether the object is one register whose updates all write
 // known values. The search has better rules for that.
-func (t Task) plainRegister() bool {
-	v := t.Rules.View
-	tokens, ok := t.Machine.(spec.Tokens)
-	return ok && v.Read != nil && v.Idle != nil && !slices.ContainsFunc(v.Positions(), func(x int32) bool {
+func (j *job) plainRegister() bool {
+	v, tokens := j.Rules.View, j.can.Tokens
+	return tokens != nil && v.Read != nil && v.Idle != nil && !slices.ContainsFunc(v.Positions(), func(x int32) bool {
 		return !v.Read[x] && !v.Idle[x] && tokens.Write(x) < 0
 	})
 }

@@ -158,6 +158,7 @@ func TestLint(t *testing.T) {
 	t.Run("docs", func(t *testing.T) { lintDocs(t, fset, files) })
 	t.Run("length", func(t *testing.T) { lintLength(t, fset, files) })
 	t.Run("models", func(t *testing.T) { lintModelNames(t, fset, files) })
+	t.Run("capabilities", func(t *testing.T) { lintCapabilities(t, fset, files) })
 	t.Run("gofmt", func(t *testing.T) { lintFormat(t, files) })
 	t.Run("words", lintWords)
 	t.Run("top", lintTop)

@@ -43,7 +43,7 @@ func init() {
 		{Name: "A pending operation matters through another.", File: "engine/relevant.go",
 			Old: `r.mark(r.touches[slot])`, New: ``, Package: "./models", Test: "TestObjectRules"},
 		{Name: "A window starts in an unknown state.", File: "engine/spec/guess.go",
-			Old: `t.startAt(deref(t.model.unknown))`, New: `t.start = nil`, Package: "./models", Test: "TestWindowForgetsTheInitialState"},
+			Old: `StartAt(m, deref(t.model.unknown))`, New: ``, Package: "./models", Test: "TestWindowForgetsTheInitialState"},
 		{Name: "Merged files share one time origin.", File: "harness/pipeline/internal/merge/merge.go",
 			Old: `t + l.Header.TimeOrigin - all.Header.TimeOrigin`, New: `t`, Package: "./harness/pipeline/internal/merge", Test: "TestTogetherCrashNotes"},
 	})

@@ -17,16 +17,16 @@ type elements struct {
 }
 
 func newElements(m spec.Machine, v *history.View) *elements {
-	switch m := m.(type) {
-	case spec.Containers:
-		a := m.Accesses()
+	switch can := spec.CapabilitiesOf(m); {
+	case can.Containers != nil:
+		a := can.Containers.Accesses()
 		el := &elements{of: a.Value, access: a.Kind, opaque: make([]bool, v.N)}
 		for x, kind := range a.Kind {
 			el.opaque[x] = a.Discipline == spec.ByIndex || kind == spec.AccessOther || kind == spec.AccessUnknown && !v.Info[x]
 		}
 		return el
-	case spec.Effects:
-		if members := m.Members(); members != nil {
+	case can.Effects != nil:
+		if members := can.Effects.Members(); members != nil {
 			el := &elements{of: members.Member, opaque: make([]bool, v.N)}
 			for x, kind := range members.Kind {
 				el.opaque[x] = kind == spec.MemberOther

@@ -100,8 +100,8 @@ func (e *explainer) failedBefore(all *spec.Subject, x int32) []int32 {
 // failedWriters keeps those of failed that would have written what x finds in a register.
 func (e *explainer) failedWriters(all *spec.Subject, failed []int32, x int32) []int32 {
 	ops := union(failed, []int32{e.v.Ops[x]})
-	t, ok := all.Likeliest(e.ctx, all.View.Slice(ops)).(spec.Tokens)
-	if !ok { // a failed append hides an unknown initial value
+	t := spec.CapabilitiesOf(all.Likeliest(e.ctx, all.View.Slice(ops))).Tokens
+	if t == nil { // a failed append hides an unknown initial value
 		return nil
 	}
 	want := t.Want(position(ops, e.v.Ops[x]))
@@ -118,7 +118,7 @@ func (s *story) mentionFailed(u int32) {
 	all := e.c.revived
 	since := filter(e.failedBefore(all, s.culprit), func(f int32) bool { return all.View.Call[f] >= e.v.Call[u] })
 	for _, f := range slices.Backward(e.failedWriters(all, since, s.culprit)) {
-		if all.Likeliest(e.ctx, all.View.Slice([]int32{f})).(spec.Tokens).Want(0) < 0 {
+		if spec.CapabilitiesOf(all.Likeliest(e.ctx, all.View.Slice([]int32{f}))).Tokens.Want(0) < 0 {
 			s.advice = append(s.advice, fmt.Sprintf("%s (op %d) would explain it, but was recorded as failed.", quote(textOf(all, f, true)), all.ID(f)))
 			return
 		}

@@ -66,14 +66,14 @@ func (e *explainer) newGrowth() *growth {
 	case e.s.Transactional:
 		e.growingCells(g)
 	case e.registers != nil:
-		if a, ok := e.registers.Tokens.(spec.Appends); ok {
+		if a := e.registers.appends; a != nil {
 			e.growingText(g, a)
 		}
 	case e.v.In == nil:
 	case e.family == traits.List:
 		e.growingLog(g)
 	case e.family == traits.Set:
-		if m, ok := e.s.Machine(e.ctx, e.v, false).(spec.Effects); ok && m.Members() != nil {
+		if m := spec.CapabilitiesOf(e.s.Machine(e.ctx, e.v, false)).Effects; m != nil && m.Members() != nil {
 			e.growingSet(g, m.Members().Kind)
 		}
 	}

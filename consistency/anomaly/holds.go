@@ -20,7 +20,7 @@ func (c *Case) Holds(ctx context.Context, a *Anomaly) (level string, exact bool)
 	if c.Level.Name == "" || v.N > quick || a.Name == NeverWritten || a.Name == FailedWrite {
 		return "", false
 	}
-	if _, ok := c.Subject.Machine(ctx, v, false).(spec.Tokens); !ok && v.N > quickSearch {
+	if spec.CapabilitiesOf(c.Subject.Machine(ctx, v, false)).Tokens == nil && v.N > quickSearch {
 		return "", false
 	}
 	kind := func(l consistency.Level) spec.Kind {

@@ -21,7 +21,7 @@ func (r *replay) prefix() []int32 {
 
 // why is the model's own reason to refuse the culprit after the prefix, or "".
 func (r *replay) why() string {
-	if _, sets := r.base.(spec.Nondeterministic); sets {
+	if spec.CapabilitiesOf(r.base).Nondeterministic != nil {
 		return ""
 	}
 	return spec.WhyRefused(r.base, r.states[len(r.prefix())], position(r.ops, r.x))

@@ -13,6 +13,8 @@ import (
 // Values are the model's tokens; -1 is none, or one that the model cannot name.
 type registers struct {
 	spec.Tokens
+	avoider       spec.Avoider // may be nil
+	appends       spec.Appends // may be nil
 	machine       spec.Machine
 	finds, leaves []int32
 	needs         map[int32][]int32    // of sources, by operation
@@ -21,12 +23,12 @@ type registers struct {
 }
 
 func newRegisters(m spec.Machine, v *history.View) *registers {
-	t, ok := m.(spec.Tokens)
-	if !ok || v.Read == nil {
+	can := spec.CapabilitiesOf(m)
+	if can.Tokens == nil || v.Read == nil {
 		return nil
 	}
-	r := &registers{Tokens: t, machine: m, needs: map[int32][]int32{}}
-	r.finds, r.leaves = spec.TokenColumns(t, v)
+	r := &registers{Tokens: can.Tokens, avoider: can.Avoider, appends: can.Appends, machine: m, needs: map[int32][]int32{}}
+	r.finds, r.leaves = spec.TokenColumns(can.Tokens, v)
 	return r
 }
 
@@ -35,8 +37,7 @@ func (r *registers) accepts(x, value int32) bool {
 	if r.finds[x] >= 0 {
 		return r.finds[x] == value
 	}
-	a, ok := r.Tokens.(spec.Avoider)
-	return !ok || a.Avoid(x) != value
+	return r.avoider == nil || r.avoider.Avoid(x) != value
 }
 
 // supplies reports whether x may run right after the update w.
@@ -44,7 +45,7 @@ func (r *registers) supplies(w, x int32) bool {
 	if r.leaves[w] >= 0 {
 		return r.accepts(x, r.leaves[w])
 	}
-	if a, ok := r.Tokens.(spec.Appends); ok && r.finds[x] >= 0 {
+	if a := r.appends; a != nil && r.finds[x] >= 0 {
 		if piece, ok := a.Piece(w); ok {
 			text, _ := a.Text(r.finds[x])
 			return strings.HasSuffix(text, piece)

@@ -51,7 +51,7 @@ func (c *Case) newScope(s *spec.Subject) *scope {
 	sc.txns = sc.newTransactions(c, m)
 	if over != nil && sc.registers != nil {
 		wrapped, _ := over(m, sc.v) // nil after an error
-		_, sc.projects = wrapped.(spec.Recent)
+		sc.projects = spec.CapabilitiesOf(wrapped).Recent != nil
 	}
 	return sc
 }

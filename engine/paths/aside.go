@@ -93,15 +93,14 @@ func (a *aside) oneByOne(line []int32, h *hardOrder, key, write []int32, initial
 
 // avoided is the value that a read must not find; -1 where it may find any, and
 // known is false where its answer says something else.
-func avoided(t spec.Tokens, x int32) (avoid int32, known bool) {
-	if !t.Observes(x) || t.Demand(x) >= 0 {
+func avoided(can *spec.Capabilities, x int32) (avoid int32, known bool) {
+	if !can.Tokens.Observes(x) || can.Tokens.Demand(x) >= 0 {
 		return -1, true
 	}
-	a, ok := t.(spec.Avoider)
-	if !ok {
+	if can.Avoider == nil {
 		return -1, false
 	}
-	avoid = a.Avoid(x)
+	avoid = can.Avoider.Avoid(x)
 	return avoid, avoid >= 0
 }
 

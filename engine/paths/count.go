@@ -48,7 +48,7 @@ func (countPath) Name() string { return "counter" }
 
 // Applies implements Path.
 func (countPath) Applies(p *Problem) (ok bool, reason string) {
-	e := p.effects()
+	e := p.can().Effects
 	if e == nil {
 		return false, ""
 	}

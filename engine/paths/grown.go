@@ -87,8 +87,8 @@ func (w *ways) next() bool {
 // grown decides a history with appends: every way in which the texts that were
 // read can have come about.
 func (r *register) grown(appends []int32) Answer {
-	ap, ok := r.p.Machine.(spec.Appends)
-	if !ok {
+	ap := r.p.can().Appends
+	if ap == nil {
 		return cannotTell(reasonUnknownWrite)
 	}
 	first, w := Answer{}, &ways{}

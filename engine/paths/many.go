@@ -113,7 +113,7 @@ func (k *keyed) replay(line []int32) int {
 	byKey := algo.Group(len(k.initial), line, func(x int32) int32 { return k.v.Key[x] })
 	for key := range byKey.Len() {
 		ops := byKey.Of(key)
-		if at := k.p.Machine.(spec.Replayer).Replay(ops); at < len(ops) {
+		if at := k.p.can().Replayer.Replay(ops); at < len(ops) {
 			return slices.Index(line, ops[at])
 		}
 	}

@@ -51,7 +51,7 @@ func (membersPath) Name() string { return "members" }
 
 // Applies implements Path.
 func (membersPath) Applies(p *Problem) (ok bool, reason string) {
-	e := p.effects()
+	e := p.can().Effects
 	if e == nil {
 		return false, ""
 	}

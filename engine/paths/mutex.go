@@ -40,7 +40,7 @@ func (mutexPath) Name() string { return "mutex" }
 
 // Applies implements Path.
 func (mutexPath) Applies(p *Problem) (ok bool, reason string) {
-	e := p.effects()
+	e := p.can().Effects
 	if e == nil {
 		return false, ""
 	}

@@ -56,6 +56,7 @@ type Problem struct {
 	line     []int32
 	thinned  int8 // 1: thin is known, -1: there is none
 	thin     []order.Source
+	resolved *spec.Capabilities
 	register *register
 	accesses *spec.Accesses
 	locks    *spec.Locks
@@ -151,7 +152,7 @@ func General(s order.Source) bool {
 
 // access is what the operations do, where the Machine knows; nil otherwise.
 func (p *Problem) access() *spec.Accesses {
-	if c, ok := p.Machine.(spec.Containers); ok && p.accesses == nil {
+	if c := p.can().Containers; c != nil && p.accesses == nil {
 		p.accesses = c.Accesses()
 	}
 	return p.accesses
@@ -192,10 +193,12 @@ func (p *Problem) unique() (ok bool, reason string) {
 	return true, ""
 }
 
-// effects is what the Machine knows of its object beyond its steps, or nil.
-func (p *Problem) effects() spec.Effects {
-	e, _ := p.Machine.(spec.Effects)
-	return e
+// can returns the capabilities of the Machine.
+func (p *Problem) can() *spec.Capabilities {
+	if p.resolved == nil {
+		p.resolved = new(spec.CapabilitiesOf(p.Machine))
+	}
+	return p.resolved
 }
 
 // several reports whether the operations are of several keys.

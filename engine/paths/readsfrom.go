@@ -32,16 +32,15 @@ type readsFrom struct {
 
 // registerLike reports whether the model says what each operation finds and leaves.
 func (p *Problem) registerLike() bool {
-	_, watches := p.Machine.(spec.Watcher)
-	_, replays := p.Machine.(spec.Replayer)
-	return isTokens(p.Machine) && !watches && replays && p.Rules.View.Read != nil
+	can := p.can()
+	return can.Tokens != nil && can.Watcher == nil && can.Replayer != nil && p.Rules.View.Read != nil
 }
 
 // newReadsFrom asks the model what each operation finds and leaves.
 func newReadsFrom(p *Problem) readsFrom {
 	r := readsFrom{p: p, v: p.Rules.View}
 	r.hard, _ = p.hard()
-	r.demand, r.write = spec.TokenColumns(p.Machine.(spec.Tokens), r.v)
+	r.demand, r.write = spec.TokenColumns(p.can().Tokens, r.v)
 	for x, idle := range r.v.Idle { // a pending read may be left out
 		if idle {
 			r.demand[x], r.write[x] = -1, -1
@@ -52,7 +51,7 @@ func newReadsFrom(p *Problem) readsFrom {
 
 // initialOf returns the initial value of a key.
 func (r *readsFrom) initialOf(key int32) int32 {
-	return r.p.Machine.(spec.Tokens).Held(r.p.Machine.Init(key))
+	return r.p.can().Tokens.Held(r.p.Machine.Init(key))
 }
 
 const reasonUnknownWrite = "the value that an update writes is unknown"
@@ -61,7 +60,7 @@ const reasonUnknownWrite = "the value that an update writes is unknown"
 // It calls unrecorded for each read whose result is unknown. appends are the
 // updates that do not say what they leave.
 func (r *readsFrom) classify(unrecorded func(x int32)) (reason string, appends []int32) {
-	t, n := r.p.Machine.(spec.Tokens), r.v.N
+	t, n := r.p.can().Tokens, r.v.N
 	r.live, r.from = make([]bool, n), filled(n, fromNobody)
 	for x := range int32(n) {
 		if r.v.Idle != nil && r.v.Idle[x] {
@@ -71,7 +70,7 @@ func (r *readsFrom) classify(unrecorded func(x int32)) (reason string, appends [
 		switch finds := r.demand[x] >= 0; {
 		case r.v.Read[x] && finds:
 		case r.v.Read[x]:
-			switch avoid, known := avoided(t, x); {
+			switch avoid, known := avoided(r.p.can(), x); {
 			case !known:
 				return "a result neither names nor excludes a value", nil
 			case avoid >= 0:

@@ -58,12 +58,11 @@ func (stalePath) Name() string { return "stale-register" }
 
 // Applies implements Path.
 func (stalePath) Applies(p *Problem) (ok bool, reason string) {
-	recent, ok := p.Machine.(spec.Recent)
-	v := p.Rules.View
-	if !ok || v.Read == nil || v.N == 0 {
+	recent, v := p.can().Recent, p.Rules.View
+	if recent == nil || v.Read == nil || v.N == 0 {
 		return false, ""
 	}
-	if _, base := recent.Versions(); !isTokens(base) {
+	if _, base := recent.Versions(); spec.CapabilitiesOf(base).Tokens == nil {
 		return false, ""
 	}
 	if p.several() {
@@ -74,8 +73,6 @@ func (stalePath) Applies(p *Problem) (ok bool, reason string) {
 	}
 	return true, ""
 }
-
-func isTokens(m spec.Machine) bool { _, ok := m.(spec.Tokens); return ok }
 
 // staleWrite is a write with all that read it.
 type staleWrite struct {
@@ -90,8 +87,8 @@ type stale struct {
 	p       *Problem
 	v       *history.View
 	k       int
-	tokens  spec.Tokens
-	initial int32 // the value at first
+	can     spec.Capabilities // of the machine beneath the staleness
+	initial int32             // the value at first
 	in, out []int64
 	writer  map[int32]int32 // by value that was seen: the operation that wrote it, fromStart for the initial one
 	want    []int32         // by update: the value that it must find; -1: any
@@ -101,13 +98,13 @@ type stale struct {
 
 // Decide implements Path.
 func (stalePath) Decide(p *Problem) Answer {
-	k, base := p.Machine.(spec.Recent).Versions()
-	s := &stale{p: p, v: p.Rules.View, k: k, tokens: base.(spec.Tokens)}
+	k, base := p.can().Recent.Versions()
+	s := &stale{p: p, v: p.Rules.View, k: k, can: spec.CapabilitiesOf(base)}
 	if k < 2 {
 		return cannotTell("a bound of one version allows no staleness")
 	}
 	s.in, s.out, _ = p.Intervals()
-	s.initial = s.tokens.Held(base.Init(s.v.Key[0]))
+	s.initial = s.can.Tokens.Held(base.Init(s.v.Key[0]))
 	seen, reason := s.read()
 	if reason != "" {
 		return cannotTell(reason)
@@ -138,21 +135,21 @@ func (s *stale) read() (seen map[int32][]int32, reason string) {
 	for x := range int32(s.v.N) {
 		switch {
 		case s.v.Idle != nil && s.v.Idle[x]:
-		case s.v.Read[x] && s.tokens.Demand(x) >= 0:
-			seen[s.tokens.Demand(x)] = append(seen[s.tokens.Demand(x)], x)
+		case s.v.Read[x] && s.can.Tokens.Demand(x) >= 0:
+			seen[s.can.Tokens.Demand(x)] = append(seen[s.can.Tokens.Demand(x)], x)
 		case s.v.Read[x]:
-			avoid, known := avoided(s.tokens, x)
+			avoid, known := avoided(&s.can, x)
 			if !known {
 				return nil, "a result is not supported by this fast path"
 			}
 			s.aside.add(x, avoid)
 		default:
-			s.want[x] = s.tokens.Want(x)
-			value := s.tokens.Write(x)
+			s.want[x] = s.can.Tokens.Want(x)
+			value := s.can.Tokens.Write(x)
 			if value < 0 {
 				return nil, "the value that an update writes is unknown"
 			}
-			if !s.v.Info[x] && s.want[x] >= 0 && s.tokens.Demand(x) < 0 {
+			if !s.v.Info[x] && s.want[x] >= 0 && s.can.Tokens.Demand(x) < 0 {
 				return nil, "the result of an update was not recorded"
 			}
 			if _, ok := s.writer[value]; ok {
@@ -205,12 +202,12 @@ func (s *stale) link(seen map[int32][]int32) (a Answer, bad bool) {
 		if update && !s.v.Info[x] {
 			need(x)
 		}
-		if s.v.Info[x] || s.v.Read[x] && s.tokens.Demand(x) < 0 {
+		if s.v.Info[x] || s.v.Read[x] && s.can.Tokens.Demand(x) < 0 {
 			continue
 		}
 		value := s.want[x]
 		if !update {
-			value = s.tokens.Demand(x)
+			value = s.can.Tokens.Demand(x)
 		}
 		if w, ok := s.writer[value]; ok {
 			need(w)
@@ -241,7 +238,7 @@ func (s *stale) link(seen map[int32][]int32) (a Answer, bad bool) {
 // write is an update with its readers.
 func (s *stale) write(x int32, seen map[int32][]int32) staleWrite {
 	w := staleWrite{op: x, in: s.in[x], due: s.out[x], hold: s.in[x], source: -1, next: -1}
-	value := s.tokens.Write(x)
+	value := s.can.Tokens.Write(x)
 	if s.writer[value] != x {
 		return w // nobody saw it
 	}

@@ -76,7 +76,7 @@ func (s *stale) lacks(line []int32, p int, value int32) bool {
 // value is what a write leaves.
 func (s *stale) value(w int32) int32 {
 	if op := s.writes[w].op; op >= 0 {
-		return s.tokens.Write(op)
+		return s.can.Tokens.Write(op)
 	}
 	return s.initial
 }

@@ -90,7 +90,7 @@ func (p *Problem) acceptPlain(line []int32, plain Replay) Answer {
 	if len(line) > maxReplay {
 		return p.accept(line, plain)
 	}
-	return p.accept(line, plain, p.Machine.(spec.Replayer).Replay)
+	return p.accept(line, plain, p.can().Replayer.Replay)
 }
 
 // onShelf is the Replay on a plain container.

@@ -25,14 +25,8 @@ type Footprints struct {
 
 // FootprintsOf returns nil if the model of m has no Footprint.
 func FootprintsOf(m Machine) *Footprints {
-	if t, ok := m.(interface{ footprints() *Footprints }); ok {
-		return t.footprints()
-	}
-	return nil
-}
-
-func (t *machine) footprints() *Footprints {
-	if t.model.touches == nil {
+	t := own(m)
+	if t == nil || t.model.touches == nil {
 		return nil
 	}
 	return &Footprints{

@@ -36,21 +36,18 @@ func (s *Subject) Likeliest(ctx context.Context, v *history.View) Machine {
 
 // StartAt makes every key of m start in state. m must be new from Subject.Machine,
 // and its model must state its initial value only in Init or InitFor.
-func StartAt[S any](m Machine, state S) { m.(interface{ startAt(any) }).startAt(state) }
-
-func (t *machine) startAt(state any) { t.start = &state }
+func StartAt[S any](m Machine, state S) { own(m).start = new(any(state)) }
 
 // CanForget reports whether the model of m has an Unknown state.
 func CanForget(m Machine) bool {
-	t, ok := m.(interface{ canForget() bool })
-	return ok && t.canForget()
+	t := own(m)
+	return t != nil && t.model.unknown != nil
 }
 
 // Forget is StartAt the Unknown state.
 func Forget(m Machine) Machine {
-	m.(interface{ forget() }).forget()
+	if t := own(m); t.model.unknown != nil {
+		StartAt(m, deref(t.model.unknown))
+	}
 	return m
 }
-
-func (t *machine) canForget() bool { return t.model.unknown != nil }
-func (t *machine) forget()         { t.startAt(deref(t.model.unknown)) }

@@ -4,7 +4,7 @@ package spec
 // does is what Wing and Gong's does on any object, with Lowe's memory of
 // configurations. It is what published speed-ups are measured against.
 func Plain(m Machine) Machine {
-	if w, ok := m.(Watcher); ok {
+	if w := CapabilitiesOf(m).Watcher; w != nil {
 		return watchedPlain{plain{m}, w}
 	}
 	return plain{m}

@@ -24,8 +24,8 @@ func Product(v *history.View, model func(op int32) int, machine func(model int, 
 	branches := false
 	for _, ops := range members {
 		m := machine(model(ops[0]), v.Slice(ops))
-		_, many := m.(Nondeterministic)
-		p.factors, branches = append(p.factors, m), branches || many
+		many := CapabilitiesOf(m).Nondeterministic
+		p.factors, p.branching, branches = append(p.factors, m), append(p.branching, many), branches || many != nil
 	}
 	if p.n = int32(len(p.factors)); branches {
 		return branchingProduct{p}
@@ -35,11 +35,12 @@ func Product(v *history.View, model func(op int32) int, machine func(model int, 
 
 // product numbers state s of factor f as s*n + f, and classes likewise.
 type product struct {
-	view    *history.View
-	factors []Machine
-	n       int32
-	byKey   []int32 // the factor
-	at      []int32 // by operation: its position in its factor's View
+	view      *history.View
+	factors   []Machine
+	branching []Nondeterministic // by factor, or nil
+	n         int32
+	byKey     []int32 // the factor
+	at        []int32 // by operation: its position in its factor's View
 }
 
 func (p *product) Init(key int32) int32 {
@@ -55,7 +56,7 @@ func (p *product) Step(state, op int32) (int32, bool) {
 
 func (p *product) Class(op int32) int32 {
 	f := p.byKey[p.view.Key[op]]
-	return classOf(p.factors[f], p.at[op])*p.n + f
+	return ClassOf(p.factors[f], p.at[op])*p.n + f
 }
 
 func (p *product) Describe(state int32) string { return DescribeState(p.factors[state%p.n], state/p.n) }
@@ -93,7 +94,7 @@ type branchingProduct struct{ *product }
 
 func (p branchingProduct) Steps(state, op int32) (all []int32) {
 	defer reblame(op)
-	if m, ok := p.factors[state%p.n].(Nondeterministic); ok {
+	if m := p.branching[state%p.n]; m != nil {
 		for _, next := range m.Steps(state/p.n, p.at[op]) {
 			all = append(all, next*p.n+state%p.n)
 		}

@@ -92,14 +92,8 @@ type Revised struct {
 // RevisionsOf describes the object with this key code, or returns nil if the
 // model of m has no Revisions.
 func RevisionsOf(m Machine, key int32) *Revised {
-	if r, ok := m.(interface{ revised(key int32) *Revised }); ok {
-		return r.revised(key)
-	}
-	return nil
-}
-
-func (t *machine) revised(key int32) *Revised {
-	if t.model.cases == nil {
+	t := own(m)
+	if t == nil || t.model.cases == nil {
 		return nil
 	}
 	r := &Revised{Name: t.model.revisions.Name, Cases: func(op int32) []Case { return ask(t, op, t.model.cases) }}

@@ -12,7 +12,7 @@ type Tryer interface {
 
 // Trying is m as a Tryer.
 func Trying(m Machine) Tryer {
-	if t, ok := m.(Tryer); ok {
+	if t := CapabilitiesOf(m).Tryer; t != nil {
 		return t
 	}
 	return stepping{m}

@@ -34,7 +34,7 @@ func KStale(k int) Validity {
 			return m, nil
 		}
 		s := &kStale{base: m, view: v, k: k}
-		if nd, ok := m.(Nondeterministic); ok {
+		if nd := CapabilitiesOf(m).Nondeterministic; nd != nil {
 			return &kStaleSets{s, nd}, nil
 		}
 		return s, nil
@@ -113,7 +113,7 @@ func (s *kStale) Bytes() int64 {
 	return BytesOf(s.base) + int64(len(s.lists))*int64(stateBytes+24+8*s.k)
 }
 
-func (s *kStale) Class(op int32) int32 { return classOf(s.base, op) }
+func (s *kStale) Class(op int32) int32 { return ClassOf(s.base, op) }
 
 func (s *kStale) Describe(state int32) string { return s.describe(s.base, state, ", then ") }
 
@@ -144,15 +144,16 @@ func (s *kStaleSets) Steps(state, op int32) (next []int32) {
 // Nondeterministic: a set holds every state that the operations placed so far
 // may have led to, and an operation is legal when it is in one of them.
 func Deterministic(m Machine) Machine {
-	if nd, ok := m.(Nondeterministic); ok {
-		return &sets{base: nd}
+	if can := CapabilitiesOf(m); can.Nondeterministic != nil {
+		return &sets{base: can.Nondeterministic, watcher: can.Watcher}
 	}
 	return m
 }
 
 // sets is the subset construction (Rabin and Scott, 1959), built as needed.
 type sets struct {
-	base Nondeterministic
+	base    Nondeterministic
+	watcher Watcher // base, or nil
 	stateLists
 }
 
@@ -172,23 +173,6 @@ func (s *sets) Step(state, op int32) (int32, bool) {
 // Bytes implements Sizer.
 func (s *sets) Bytes() int64 { return BytesOf(s.base) + int64(len(s.lists))*(stateBytes+24) + 8*s.held }
 
-func (s *sets) Class(op int32) int32 { return classOf(s.base, op) }
+func (s *sets) Class(op int32) int32 { return ClassOf(s.base, op) }
 
 func (s *sets) Describe(state int32) string { return s.describe(s.base, state, " or ") }
-
-// classOf passes a Machine's classes on; without them every operation is a
-// class of its own.
-func classOf(m Machine, op int32) int32 {
-	if c, ok := m.(Classer); ok {
-		return c.Class(op)
-	}
-	return op
-}
-
-// DescribeState writes a state of m for people.
-func DescribeState(m Machine, state int32) string {
-	if d, ok := m.(Describer); ok {
-		return d.Describe(state)
-	}
-	return fmt.Sprintf("state %d", state)
-}

@@ -13,21 +13,17 @@ type Watcher interface {
 	Unplaced(op int32)
 }
 
-// ClassOf is m's Class, or op itself where m has none.
-func ClassOf(m Machine, op int32) int32 { return classOf(m, op) }
-
-// watching passes a Machine's interest on to what it wraps.
-func watching(m Machine, tell func(w Watcher)) {
-	if w, ok := m.(Watcher); ok {
-		tell(w)
-	}
-}
-
 // Restart implements Watcher.
-func (s *sets) Restart() { watching(s.base, func(w Watcher) { w.Restart() }) }
+func (s *sets) Restart() { s.tell(func(w Watcher) { w.Restart() }) }
 
 // Placed implements Watcher.
-func (s *sets) Placed(op int32) { watching(s.base, func(w Watcher) { w.Placed(op) }) }
+func (s *sets) Placed(op int32) { s.tell(func(w Watcher) { w.Placed(op) }) }
 
 // Unplaced implements Watcher.
-func (s *sets) Unplaced(op int32) { watching(s.base, func(w Watcher) { w.Unplaced(op) }) }
+func (s *sets) Unplaced(op int32) { s.tell(func(w Watcher) { w.Unplaced(op) }) }
+
+func (s *sets) tell(event func(Watcher)) {
+	if s.watcher != nil {
+		event(s.watcher)
+	}
+}

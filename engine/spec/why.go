@@ -22,27 +22,26 @@ type Explainer interface {
 // have returned 3". It returns "" if op is legal there or m cannot say. m is a
 // Machine that Subject.Machine returned, or Deterministic of one.
 func WhyRefused(m Machine, state, op int32) string {
-	e, ok := m.(Explainer)
-	if !ok || legal(m, state, op) {
+	can := CapabilitiesOf(m)
+	if can.Explainer == nil {
 		return ""
 	}
-	return e.Why(state, op)
+	legal := false
+	if can.Nondeterministic != nil {
+		legal = len(can.Nondeterministic.Steps(state, op)) > 0
+	} else {
+		_, legal = m.Step(state, op)
+	}
+	if legal {
+		return ""
+	}
+	return can.Explainer.Why(state, op)
 }
 
 // NamesAnomalies is Model.NamesAnomalies for a Machine that Subject.Machine returned.
 func NamesAnomalies(m Machine) bool {
-	t, ok := m.(interface{ namesAnomalies() bool })
-	return ok && t.namesAnomalies()
-}
-
-func (t *machine) namesAnomalies() bool { return t.model.namesAnomalies && t.model.steps == nil }
-
-func legal(m Machine, state, op int32) bool {
-	if nd, ok := m.(Nondeterministic); ok {
-		return len(nd.Steps(state, op)) > 0
-	}
-	_, ok := m.Step(state, op)
-	return ok
+	t := own(m)
+	return t != nil && t.model.namesAnomalies && t.model.steps == nil
 }
 
 // Why implements Explainer.

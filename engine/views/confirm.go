@@ -18,7 +18,7 @@ func (p Problem) Confirm(saw []spec.SawEdge) error {
 	if err != nil {
 		return err
 	}
-	tokens := m.(spec.Tokens)
+	tokens := spec.CapabilitiesOf(m).Tokens
 	for _, e := range saw {
 		left := tokens.Held(m.Init(v.Key[e.Op]))
 		if e.Write != initially {

@@ -47,8 +47,8 @@ func newReader(p Problem, counts func(x int32) bool) (*reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	tokens, ok := m.(spec.Tokens)
-	if !ok || v.Read == nil {
+	tokens := spec.CapabilitiesOf(m).Tokens
+	if tokens == nil || v.Read == nil {
 		return nil, ErrModel
 	}
 	r := &reader{budget: p.Budget, v: v, demand: make([]int32, v.N), write: make([]int32, v.N), rank: order.SessionRank(v),

@@ -185,7 +185,7 @@ func (w view) required(m spec.Machine, sub *history.View, keep []int32) (spec.Ma
 	asked := *sub
 	asked.Info = make([]bool, sub.N)
 	unanswered := false
-	tokens, _ := m.(spec.Tokens)
+	tokens := spec.CapabilitiesOf(m).Tokens
 	for i, x := range keep {
 		unanswered = unanswered || sub.Info[i]
 		if w.causes(x) {

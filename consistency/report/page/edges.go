@@ -39,7 +39,7 @@ func writers(s *spec.Subject) []int32 {
 			continue
 		}
 		by := map[int32]int32{-1: several}
-		if t, ok := m.(spec.Tokens); ok {
+		if t := spec.CapabilitiesOf(m).Tokens; t != nil {
 			by[t.Held(m.Init(int32(key)))] = several
 		}
 		for _, x := range ops {
@@ -61,13 +61,14 @@ func writers(s *spec.Subject) []int32 {
 // valueUses tells which value an operation saw and which it produced (-1: none), and
 // whether it may have produced one without saying which.
 func valueUses(m spec.Machine, v *history.View) (sees, makes func(int32) int32, opaque func(int32) bool) {
-	if t, ok := m.(spec.Tokens); ok && v.Read != nil {
+	can := spec.CapabilitiesOf(m)
+	if t := can.Tokens; t != nil && v.Read != nil {
 		_, leaves := spec.TokenColumns(t, v)
 		return t.Demand, func(x int32) int32 { return leaves[x] },
 			func(x int32) bool { return leaves[x] < 0 && !v.Read[x] && (v.Idle == nil || !v.Idle[x]) }
 	}
-	c, ok := m.(spec.Containers)
-	if !ok {
+	c := can.Containers
+	if c == nil {
 		return nil, nil, nil
 	}
 	a := c.Accesses()

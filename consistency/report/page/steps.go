@@ -59,7 +59,10 @@ func (b builder) stepping(p *spec.Part, ops []int32, most int) *stepping {
 	if err != nil {
 		return nil
 	}
-	states := map[int32]int32{}
+	watcher, states := spec.CapabilitiesOf(m).Watcher, map[int32]int32{}
+	if watcher != nil {
+		watcher.Restart()
+	}
 	stateOf := func(x int32) int32 {
 		if state, ok := states[b.v.Key[x]]; ok {
 			return state
@@ -83,8 +86,8 @@ func (b builder) stepping(p *spec.Part, ops []int32, most int) *stepping {
 			return nil
 		}
 		states[b.v.Key[x]] = next
-		if w, ok := m.(spec.Watcher); ok {
-			w.Placed(int32(j))
+		if watcher != nil {
+			watcher.Placed(int32(j))
 		}
 		if i >= s.Skipped {
 			add(x, view.Info[j], false)
@@ -116,7 +119,7 @@ func (r *run) seenBy(p *spec.Part, ops []int32) ([]int32, *history.View) {
 	return keep, r.in.Subject.Cut(keep, lost)
 }
 
-// machine returns the model under the level that was checked, ready for a replay.
+// machine returns the model under the level that was checked.
 func (r *run) machine(view *history.View) (m spec.Machine, err error) {
 	m = r.in.Subject.Machine(context.Background(), view, false)
 	if over := r.in.CheckedLevel.Validity.Over; over != nil {
@@ -124,9 +127,5 @@ func (r *run) machine(view *history.View) (m spec.Machine, err error) {
 			return nil, err
 		}
 	}
-	m = spec.Deterministic(m)
-	if w, ok := m.(spec.Watcher); ok {
-		w.Restart()
-	}
-	return m, nil
+	return spec.Deterministic(m), nil
 }

@@ -111,7 +111,7 @@ func (e *effects) tried() (n int) {
 func (e *effects) fromStart(x int32) (legal, changes bool) {
 	m := e.machine()
 	start := m.Init(e.View.Key[x])
-	if many, ok := m.(spec.Nondeterministic); ok {
+	if many := spec.CapabilitiesOf(m).Nondeterministic; many != nil {
 		next := many.Steps(start, x)
 		return len(next) > 0, slices.ContainsFunc(next, func(s int32) bool { return s != start })
 	}
