@@ -156,17 +156,13 @@ func newSpread(a *aside, line []int32, h *hardOrder) *spreading {
 
 // span sorts the operations of a clock into its groups.
 func (s *spreading) span(c *order.Clock) []*spanned {
-	groups := int32(1)
-	for _, g := range c.Within {
-		groups = max(groups, g+1)
-	}
-	at := make([][]int, groups) // places in the line
+	at := make([][]int, groupsOf(c)) // places in the line
 	for p, y := range s.line {
 		if g := groupOf(c, y); g >= 0 {
 			at[g] = append(at[g], p)
 		}
 	}
-	list := make([]*spanned, groups)
+	list := make([]*spanned, len(at))
 	for g := range list {
 		list[g] = &spanned{gaps: gaps{line: s.line}}
 		list[g].bounds(c, at[g])
@@ -279,17 +275,11 @@ func (s *spreading) move(x int32, from, to int, key, write []int32, avoid int32)
 // mayMove reports whether hard order lets what stands at q stand before what stands
 // at p.
 func (s *spreading) mayMove(q, p int) bool {
-	for k := q + 1; k < p; k++ {
-		if s.h.precedes(s.line[q], s.line[k]) {
-			return false
-		}
+	x := s.line[q]
+	if q < p {
+		return !slices.ContainsFunc(s.line[q+1:p], func(y int32) bool { return s.h.precedes(x, y) })
 	}
-	for k := p; k < q; k++ {
-		if s.h.precedes(s.line[k], s.line[q]) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(s.line[p:q], func(y int32) bool { return s.h.precedes(y, x) })
 }
 
 // behind is the first gap behind those put back whose out is less.

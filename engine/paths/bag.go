@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"
 )
@@ -41,15 +42,22 @@ func (b *bag) peeksOf(item int32) []int32 { return b.peeks[b.peekFrom[item]:b.pe
 // gone reports whether item is taken, or may have been.
 func (b *bag) gone(item int32) bool { return b.take[item] >= 0 || b.loose[item] }
 
+// exit is what stands in a line where item leaves: its take, or else -1-item.
+func (b *bag) exit(item int32) int32 {
+	if b.take[item] >= 0 {
+		return b.take[item]
+	}
+	return -1 - item
+}
+
 // newBag sorts the operations by element. twice lists, where an element was
 // taken twice, an add and two takes that exclude each other.
 func newBag(p *Problem) (b *bag, twice []int32) {
 	a, v := p.access(), p.Rules.View
 	in, out, _ := p.Intervals()
-	b = &bag{in: in, out: out, ops: make([]int32, v.N), budget: p.Budget, discipline: a.Discipline}
-	add, take, peeks := filled(a.Count, -1), filled(a.Count, -1), make([]int32, a.Count)
+	b = &bag{in: in, out: out, ops: algo.Identity(v.N), budget: p.Budget, discipline: a.Discipline}
+	add, take, peeks := filled(a.Count, -1), filled(a.Count, -1), []int32(nil)
 	for i := range int32(v.N) {
-		b.ops[i] = i
 		switch x := a.Value[i]; a.Kind[i] {
 		case spec.AccessAdd:
 			add[x] = i
@@ -59,7 +67,7 @@ func newBag(p *Problem) (b *bag, twice []int32) {
 			}
 			take[x] = i
 		case spec.AccessPeek:
-			peeks[x]++
+			peeks = append(peeks, i)
 		case spec.AccessEmpty:
 			b.empties = append(b.empties, i)
 		case spec.AccessUnknown:
@@ -78,38 +86,26 @@ func newBag(p *Problem) (b *bag, twice []int32) {
 		return b, twice
 	}
 	slices.SortStableFunc(b.spares, func(x, y int32) int { return cmp.Compare(in[x], in[y]) })
-	b.number(p, add, take, peeks)
+	b.number(p, add, take, algo.Group(a.Count, peeks, func(i int32) int32 { return a.Value[i] }))
 	return b, nil
 }
 
 // number makes items of the elements: those that somebody saw, and those whose
 // add was answered. An unanswered add that nobody saw need not have happened,
 // and without it the rest is as legal.
-func (b *bag) number(p *Problem, add, take, peeks []int32) {
+func (b *bag) number(p *Problem, add, take []int32, peeks algo.Lists) {
 	a, v := p.access(), p.Rules.View
-	item := filled(len(add), -1)
-	b.peekFrom = append(b.peekFrom, 0)
-	for x := range add {
-		if take[x] < 0 && peeks[x] == 0 && (add[x] < 0 || v.Info[add[x]]) {
+	b.peeks, b.peekFrom = peeks.All, []int32{0}
+	for x := range peeks.Len() {
+		if take[x] < 0 && len(peeks.Of(x)) == 0 && (add[x] < 0 || v.Info[add[x]]) {
 			continue
 		}
-		item[x] = int32(b.items())
-		b.add, b.take = append(b.add, add[x]), append(b.take, take[x])
-		b.peekFrom = append(b.peekFrom, b.peekFrom[len(b.peekFrom)-1]+peeks[x])
+		b.add, b.take, b.peekFrom = append(b.add, add[x]), append(b.take, take[x]), append(b.peekFrom, peeks.From[x+1])
 		if a.Rank != nil {
 			b.rank = append(b.rank, a.Rank[x])
 		}
 	}
 	b.loose = make([]bool, b.items())
-	b.peeks = make([]int32, b.peekFrom[b.items()])
-	next := slices.Clone(b.peekFrom)
-	for i := range int32(v.N) {
-		if a.Kind[i] == spec.AccessPeek {
-			x := item[a.Value[i]]
-			b.peeks[next[x]] = i
-			next[x]++
-		}
-	}
 }
 
 // choose is the bag of some items, observations of emptiness and peeks

@@ -1,8 +1,6 @@
 package paths
 
 import (
-	"slices"
-
 	"pinyon/engine/algo"
 	"pinyon/engine/order"
 )
@@ -173,11 +171,8 @@ type byGroup struct {
 }
 
 func newByGroup(c *order.Clock) *byGroup {
-	groups := int32(1)
-	if len(c.Within) > 0 {
-		groups = slices.Max(c.Within) + 1
-	}
-	return &byGroup{clock: c, op: make([]int32, max(groups, 1)), round: make([]int32, max(groups, 1)), now: 1}
+	n := groupsOf(c)
+	return &byGroup{clock: c, op: make([]int32, n), round: make([]int32, n), now: 1}
 }
 
 func (g *byGroup) forget() { g.now++ }

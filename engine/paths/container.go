@@ -15,6 +15,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
 
@@ -149,14 +150,10 @@ func (b *bag) fill(line []int32) []int32 {
 	if !slices.ContainsFunc(line, func(x int32) bool { return x < 0 }) {
 		return line
 	}
-	least := make([]int64, len(line)) // least out of the operations from here on
-	for k := len(line) - 1; k >= 0; k-- {
-		least[k] = 1<<63 - 1
-		if k+1 < len(line) {
-			least[k] = least[k+1]
-		}
-		if line[k] >= 0 {
-			least[k] = min(least[k], b.out[line[k]])
+	least := slices.Repeat([]int64{order.OutNever}, len(line)+1) // least out of the operations from here on
+	for k, x := range slices.Backward(line) {
+		if least[k] = least[k+1]; x >= 0 {
+			least[k] = min(least[k], b.out[x])
 		}
 	}
 	used := 0
@@ -236,10 +233,7 @@ func (f *field) unpack(line []int32, b block) []int32 {
 	}
 	line = append(line, f.add[b.item])
 	line = append(line, f.peeksOf(b.item)...)
-	if t := f.take[b.item]; t >= 0 {
-		return append(line, t)
-	}
-	return append(line, -1-b.item)
+	return append(line, f.exit(b.item))
 }
 
 // translate leads back to positions in the View.

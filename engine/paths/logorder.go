@@ -40,11 +40,8 @@ func (orderedLogPath) Applies(p *Problem) (ok bool, reason string) {
 	if _, _, timed := p.Intervals(); timed || p.graph() == nil {
 		return false, ""
 	}
-	g := p.Graph()
-	for x, optional := range g.Optional {
-		if optional && g.Bridge(int32(x)) {
-			return false, "a pending operation precedes another"
-		}
+	if slices.ContainsFunc(p.Rules.View.Positions(), p.Graph().Bridge) {
+		return false, "a pending operation precedes another"
 	}
 	return p.unique()
 }
@@ -61,7 +58,7 @@ func (orderedLogPath) Decide(p *Problem) Answer {
 	var ok bool
 	own, grows := l.bounds()
 	if l.Lengths, ok = p.Graph().Lengths(own, grows, l.seen); !ok {
-		return Answer{Kind: spec.Unknown, Reason: "the hard order has a cycle"}
+		return cannotTell("the hard order has a cycle")
 	}
 	if l.meet(); l.bad == nil {
 		l.fill()
@@ -234,14 +231,11 @@ func (l *orderedLog) line() []int32 {
 	slices.SortStableFunc(line, func(a, b int32) int { return cmp.Compare(at.Least[a], at.Least[b]) })
 	var woven []int32
 	next := 0
-	for k := int64(0); k <= int64(len(l.order)); k++ {
-		for next < len(line) && at.Least[line[next]] <= k {
+	for k, x := range l.order {
+		for ; next < len(line) && at.Least[line[next]] <= int64(k); next++ {
 			woven = append(woven, line[next])
-			next++
 		}
-		if k < int64(len(l.order)) {
-			woven = append(woven, l.order[k])
-		}
+		woven = append(woven, x)
 	}
 	return append(woven, line[next:]...)
 }

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"pinyon/engine/algo"
-	"pinyon/engine/spec"
 )
 
 // Bounds of the effort that goes into the reasons of a circle: steps of its
@@ -30,14 +29,12 @@ func (k *keyed) refuted(w *web) Answer {
 	if !impossible(ops) {
 		// The reasons were too many: all operations, where they are few.
 		if ops = w.positions(algo.Identity(len(w.op))); len(ops) > maxReasonOps || !impossible(ops) {
-			return Answer{Kind: spec.Violation, Core: k.withSources(w.positions(w.circle())), Words: circleWords}
+			cycle, _ := w.circle()
+			return convicts(k.withSources(w.positions(cycle)), false, circleWords)
 		}
 	}
-	a := Answer{Kind: spec.Violation, Core: k.withSources(fewest(ops, impossible))}
-	if len(a.Core) > maxCore || !k.whole(a.Core) {
-		a.Words = circleWords
-	}
-	return a
+	core := k.withSources(fewest(ops, impossible))
+	return convicts(core, k.whole(core), circleWords)
 }
 
 // impossible decides some operations alone, closed under what they read.
@@ -111,13 +108,8 @@ func (w *web) hardRuns(ops []int32) (short []int32) {
 	return short
 }
 
-// circle are the operations of a circle through the knot.
-func (w *web) circle() []int32 {
-	ops, _ := w.circleLinks()
-	return ops
-}
-
-func (w *web) circleLinks() (ops, used []int32) {
+// circle returns the operations of a cycle through the knot, and the links on it.
+func (w *web) circle() (ops, used []int32) {
 	if w.after.From == nil {
 		return w.directCircle(), nil
 	}
@@ -127,13 +119,9 @@ func (w *web) circleLinks() (ops, used []int32) {
 // directCircle walks back along the direct rows, among operations that have no
 // place in the order, until it comes round.
 func (w *web) directCircle() []int32 {
-	placed := make([]bool, len(w.op))
-	for _, x := range w.order {
-		placed[x] = true
-	}
 	return algo.WalkToCycle(w.knot, func(x int32) int32 {
 		for j, count := range w.rowOf(x) {
-			if count > 0 && !placed[w.chains[j][count-1]] {
+			if count > 0 && w.place[w.chains[j][count-1]] < 0 {
 				return w.chains[j][count-1]
 			}
 		}
@@ -144,7 +132,7 @@ func (w *web) directCircle() []int32 {
 // reasons are the operations of a circle, and those from which its links
 // follow, as far as they are few.
 func (w *web) reasons() []int32 {
-	ops, used := w.circleLinks()
+	ops, used := w.circle()
 	seen := map[int32]bool{}
 	for i := 0; i < len(used) && i < maxReasons && len(ops) < maxReasonOps; i++ {
 		e := w.extra[used[i]]

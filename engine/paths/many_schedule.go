@@ -1,5 +1,7 @@
 package paths
 
+import "slices"
+
 // Bounds on how often two writes are put in an order, and on how many
 // operations are looked at for it, before the path cannot tell.
 const (
@@ -18,7 +20,7 @@ type guess struct {
 // there is none and no reason, they have none.
 func (w *web) decide() (order []int32, reason string) {
 	if !w.arrange() {
-		w.knot = w.left()
+		w.knot = int32(slices.Index(w.place, -1))
 		return nil, ""
 	}
 	w.closeRows()
@@ -70,20 +72,6 @@ func (w *web) turn(guesses []guess) []guess {
 		guesses = guesses[:len(guesses)-1]
 	}
 	return nil
-}
-
-// left is an operation that the order does not hold.
-func (w *web) left() int32 {
-	held := make([]bool, len(w.op))
-	for _, x := range w.order {
-		held[x] = true
-	}
-	for x, ok := range held {
-		if !ok {
-			return int32(x)
-		}
-	}
-	return -1
 }
 
 func (w *web) positions(line []int32) []int32 {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"pinyon/engine/algo"
+	"pinyon/engine/order"
 )
 
 // walk goes through a web along its chains, each operation after all that its
@@ -91,10 +92,7 @@ func (w *web) arrange() bool {
 		w.order = append(w.order, x)
 		k.step(x, k.push)
 	}
-	w.place = make([]int32, len(w.op))
-	for i, x := range w.order {
-		w.place[x] = int32(i)
-	}
+	w.place = order.Places(w.order, len(w.op))
 	return len(w.order) == len(w.op)
 }
 

@@ -1,6 +1,7 @@
 package paths
 
 import (
+	"slices"
 	"sort"
 
 	"pinyon/engine/algo"
@@ -144,4 +145,12 @@ func groupOf(c *order.Clock, x int32) int32 {
 		return 0
 	}
 	return c.Within[x]
+}
+
+// groupsOf is the number of groups of a clock, at least 1.
+func groupsOf(c *order.Clock) int {
+	if len(c.Within) == 0 {
+		return 1
+	}
+	return int(max(0, slices.Max(c.Within))) + 1
 }

@@ -49,10 +49,7 @@ func (m *membership) refute(ops []int32, start bool, puts plan) Answer {
 			return Answer{Kind: spec.Violation, Core: algo.SortedSet(slices.Concat(changes, reads))}
 		}
 	}
-	if len(left) > maxCore {
-		left = left[:maxCore]
-	}
-	return Answer{Kind: spec.Violation, Core: algo.SortedSet(left), Words: "one of these operations must come next, but none can"}
+	return Answer{Kind: spec.Violation, Core: algo.SortedSet(left[:min(len(left), maxCore)]), Words: "one of these operations must come next, but none can"}
 }
 
 // between returns the operations between the cuts around overdue, with one of
@@ -61,7 +58,6 @@ func (m *membership) between(ops []int32, overdue int32, start bool) []int32 {
 	at := slices.Index(ops, overdue)
 	from, last := 0, m.out[ops[0]]
 	there, before := start, start
-	anchor := int32(-1)
 	for i, x := range ops {
 		if last < m.in[x] {
 			if i > at {
@@ -76,7 +72,7 @@ func (m *membership) between(ops []int32, overdue int32, start bool) []int32 {
 		}
 	}
 	if before != start {
-		anchor = ops[slices.IndexFunc(ops, func(x int32) bool { return m.kind[x] == spec.MemberEnter == before && m.changes(x) })]
+		anchor := ops[slices.IndexFunc(ops, func(x int32) bool { return m.kind[x] == spec.MemberEnter == before && m.changes(x) })]
 		return append([]int32{anchor}, ops[from:]...)
 	}
 	return ops[from:]

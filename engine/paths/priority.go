@@ -5,7 +5,11 @@ package paths
 // element must be anyway is chosen, so that the element stays longer only where greater
 // ones hide it. O(n log n). Elements of one priority are left to the search.
 
-import "pinyon/engine/algo"
+import (
+	"slices"
+
+	"pinyon/engine/algo"
+)
 
 // solvePriority lays out the operations of a priority queue, from the greatest
 // item to the least. An operation that sees or takes an item must be at a slot
@@ -14,7 +18,7 @@ import "pinyon/engine/algo"
 // where the item must be anyway, so that the item is there longer than from lo
 // to hi only where greater ones are there too, which hides it from the lesser.
 func solvePriority(f *field) (line []int32, bad *conflict) {
-	byRank := ordered(f.rank, maxOf(f.rank))
+	byRank := ordered(f.rank, slices.Max(append([]int32{0}, f.rank...)))
 	p := &prioritized{field: f, after: algo.Identity(int(f.end + 2)), before: algo.Identity(int(f.end + 2))}
 	at := make([]int32, len(f.peeks)) // the slot of each peek
 	stays := make([]stay, len(f.span))
@@ -122,11 +126,7 @@ func (p *prioritized) line(byRank []int32, stays []stay, at []int32) []int32 {
 			}
 		}
 		if ph := phase(s, s.out); (ph == ending) == end {
-			if p.take[i] >= 0 {
-				put(p.take[i], s.out, ph)
-			} else {
-				put(-1-i, s.out, ph)
-			}
+			put(p.exit(i), s.out, ph)
 		}
 	}
 	for k := len(byRank) - 1; k >= 0; k-- {
@@ -143,11 +143,4 @@ func (p *prioritized) line(byRank []int32, stays []stay, at []int32) []int32 {
 		line[k] = ops[x]
 	}
 	return line
-}
-
-func maxOf(keys []int32) (most int32) {
-	for _, k := range keys {
-		most = max(most, k)
-	}
-	return most
 }

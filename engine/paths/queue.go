@@ -110,7 +110,7 @@ func (q *queueOrder) turns() (turns []int32, bad *conflict) {
 			k = 1
 		}
 		if len(ready[k]) == 0 {
-			return nil, circle(q.byLo[lo], first, q.byOut[second])
+			return nil, &conflict{items: algo.SortedSet([]int32{q.byLo[lo], first, q.byOut[second]})}
 		}
 		x := ready[k][0]
 		ready[k] = ready[k][1:]
@@ -120,16 +120,11 @@ func (q *queueOrder) turns() (turns []int32, bad *conflict) {
 	return turns, nil
 }
 
-// circle is the conflict of up to three items.
-func circle(items ...int32) *conflict { return &conflict{items: algo.SortedSet(items)} }
-
 // line lays the operations out. Observations of emptiness cut it into parts:
 // an item belongs to the first part that ends at or after its hi. In a part,
 // adds and operations at the front are two rows, merged by slot, adds first.
 func (q *queueOrder) line(turns []int32) (line []int32) {
-	cuts := slices.Clone(q.free)
-	slices.Sort(cuts)
-	cuts = slices.Compact(cuts)
+	cuts := algo.SortedSet(slices.Clone(q.free))
 	part := make([]int32, len(turns))
 	for k, i := range turns {
 		c, _ := slices.BinarySearch(cuts, q.span[i].hi)
@@ -183,11 +178,7 @@ func (q *queueOrder) merge(line, turns, members []int32, start int32) []int32 {
 		}
 		front = max(front, q.span[i].takeIn)
 		addUpTo(front, 0)
-		if q.take[i] >= 0 {
-			line = append(line, q.take[i])
-		} else {
-			line = append(line, -1-i)
-		}
+		line = append(line, q.exit(i))
 	}
 	return line
 }

@@ -19,10 +19,7 @@ func newQueues(c *order.Clock, line, chain []int32) *queues {
 	if c.Within == nil || line == nil {
 		return nil
 	}
-	groups := 0
-	for _, g := range c.Within {
-		groups = max(groups, int(g)+1)
-	}
+	groups := groupsOf(c)
 	q := &queues{clock: c, next: filled(len(chain), -1), first: filled(groups, -1)}
 	last, latest := filled(groups, -1), make([]int64, groups)
 	for _, x := range line {

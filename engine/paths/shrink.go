@@ -51,12 +51,7 @@ func (b *bag) sees(items, seen []int32) *bag {
 	for _, op := range seen {
 		kept[op] = true
 	}
-	var empties []int32
-	for _, e := range b.empties {
-		if kept[e] {
-			empties = append(empties, e)
-		}
-	}
+	empties := slices.DeleteFunc(slices.Clone(b.empties), func(e int32) bool { return !kept[e] })
 	return b.choose(items, empties, func(p int32) bool { return kept[p] })
 }
 
@@ -67,9 +62,14 @@ func fewest(list []int32, bad func([]int32) bool) []int32 {
 
 // refutes is the violation that operations of the View prove.
 func refutes(ops []int32) Answer {
-	a := Answer{Kind: spec.Violation, Core: algo.SortedSet(slices.Clone(ops))}
-	if len(a.Core) > maxCore {
-		a.Words = "these operations have no valid order"
+	return convicts(algo.SortedSet(slices.Clone(ops)), true, "these operations have no valid order")
+}
+
+// convicts is the violation with this core, which is ascending. It is told in words
+// unless the core is small, and closed: anybody can see that the others do not matter.
+func convicts(core []int32, closed bool, words string) Answer {
+	if closed && len(core) <= maxCore {
+		words = ""
 	}
-	return a
+	return Answer{Kind: spec.Violation, Core: core, Words: words}
 }

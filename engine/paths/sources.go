@@ -6,7 +6,6 @@ import (
 
 	"pinyon/engine/algo"
 	"pinyon/engine/order"
-	"pinyon/engine/spec"
 )
 
 // writers are the writes by value.
@@ -175,22 +174,17 @@ func (w *writers) possible(y, x, over int32) bool {
 	return over < 0 || y == over || w.hard.clocks[0].Out[y] >= w.hard.clocks[0].In[over]
 }
 
+const noSourceWords = "no write of the value that was read can be the latest one before the read"
+
 // refuse is the answer where x can have read from nothing. The writes of its
 // value, and one that came between them and x, are impossible together with x
 // alone only where none of them must find a value itself.
 func (w *writers) refuse(x int32) Answer {
-	a := Answer{Kind: spec.Violation}
 	core := append([]int32{x}, w.written(w.demand[x])...)
 	if over := w.over(x); over >= 0 && (len(core) > 1 || w.initial == w.demand[x]) {
 		core = append(core, over)
 	}
-	closed := true
-	for _, y := range core[1:] {
-		closed = closed && w.demand[y] < 0
-	}
-	a.Core = w.closed(core)
-	if len(a.Core) > maxCore || w.loose || !closed || !w.whole(a.Core) {
-		a.Words = "no write of the value that was read can be the latest one before the read"
-	}
-	return a
+	closed := !w.loose && !slices.ContainsFunc(core[1:], func(y int32) bool { return w.demand[y] >= 0 })
+	core = w.closed(core)
+	return convicts(core, closed && len(core) <= maxCore && w.whole(core), noSourceWords)
 }

@@ -192,12 +192,8 @@ func (s *stacked) enter(v, first, beyond int) {
 func (s *stacked) leave(line []int32) []int32 {
 	top := s.levels[len(s.levels)-1]
 	s.levels, s.seen = s.levels[:len(s.levels)-1], s.seen[:top.base]
-	switch {
-	case top.item < 0:
-	case s.take[top.item] >= 0:
-		line = append(line, s.take[top.item])
-	default:
-		line = append(line, -1-top.item)
+	if top.item >= 0 {
+		line = append(line, s.exit(top.item))
 	}
 	return line
 }
@@ -216,11 +212,9 @@ func (s *stacked) conflict(first, beyond int) *conflict {
 // blocks are the items whose operations fit on one slot.
 func (s *stacked) blocks() (blocks []block) {
 	for i, sp := range s.span {
-		if sp.lo < sp.hi {
-			continue
+		if sp.lo >= sp.hi {
+			blocks = append(blocks, block{slot: sp.hi, item: int32(i)})
 		}
-		b := block{slot: sp.hi, item: int32(i)}
-		blocks = append(blocks, b)
 	}
 	return blocks
 }

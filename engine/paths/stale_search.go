@@ -36,6 +36,7 @@ import (
 	"math"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -87,14 +88,11 @@ const maxStale = 500_000
 
 func newStaleSearch(s *stale) *staleSearch {
 	n := len(s.writes) - 1
-	f := &staleSearch{stale: s, placed: make([]bool, n), left: newRing(n), open: newRing(n), byIn: make([]int32, n),
+	f := &staleSearch{stale: s, placed: make([]bool, n), left: newRing(n), open: newRing(n), byIn: algo.Identity(n),
 		first: make([]int64, s.k+1), memo: map[string]struct{}{}, best: -1}
-	for i := range f.byIn {
-		f.byIn[i] = int32(i)
-		f.left.append(int32(i))
-	}
 	in := make([]int64, n)
-	for i := range in {
+	for i := range int32(n) {
+		f.left.append(i)
 		in[i] = s.writes[i].in
 	}
 	order.SortBy(f.byIn, in)
@@ -129,8 +127,7 @@ func (f *staleSearch) stuck() []int32 {
 		core = append(core, slices.MinFunc(w.readers, func(a, b int32) int { return cmp.Compare(f.out[a], f.out[b]) }),
 			slices.MaxFunc(w.readers, func(a, b int32) int { return cmp.Compare(f.in[a], f.in[b]) }))
 	}
-	slices.Sort(core)
-	return slices.Compact(core)
+	return algo.SortedSet(core)
 }
 
 // enter pushes the configuration with its candidates; none if it is known.
