@@ -30,18 +30,8 @@ type quickRow struct {
 }
 
 // quickCases are small cases of every suite, and of what makes histories hard.
-func quickCases() (cases []benchCase) {
-	for _, values := range matrixValues {
-		for _, stale := range []bool{false, true} {
-			for _, reads := range []float64{.01, .5, .99} {
-				for _, clients := range []int{4, 16, 32} {
-					cases = append(cases, shaped("quick", fmt.Sprintf("register, %s, %s, reads %.2f, clients %d", valuesText(values), staleText(stale), reads, clients),
-						gen.Shape{Model: "register", Clients: clients, Ops: 2000, Reads: reads, Values: values, Stale: stale}))
-				}
-			}
-		}
-	}
-	cases = append(cases, burstCases()...)
+func quickCases() []benchCase {
+	cases := append(registerGrid("quick", "register, ", matrixValues, []float64{.01, .5, .99}, []int{4, 16, 32}), burstCases()...)
 	hard := gen.Shape{Model: "cas-register", Clients: 8, Ops: 2000, Reads: .5, Values: 5, Cas: .3, FailedCas: .5, Ties: true, Crash: .01, Law: "heavy"}
 	for _, model := range []string{"register", "cas-register", "queue", "stack", "priority-queue", "set", "counter", "mutex", "log"} {
 		for _, stale := range []bool{false, true} {

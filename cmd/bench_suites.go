@@ -73,22 +73,31 @@ func staleText(stale bool) string {
 	return "consistent"
 }
 
-// matrixCases: one register under every number of clients and share of reads.
-func matrixCases() (cases []benchCase) {
-	for _, values := range matrixValues {
+// registerGrid has a case for each combination, consistent and with a stale read. Those
+// that differ only in their clients form a ladder. prefix begins each name.
+func registerGrid(suite, prefix string, values []int, reads []float64, clients []int) (cases []benchCase) {
+	for _, v := range values {
 		for _, stale := range []bool{false, true} {
-			for _, reads := range matrixReads {
-				kind := fmt.Sprintf("%s, %s, reads %.2f", valuesText(values), staleText(stale), reads)
-				for _, clients := range matrixClients {
-					c := shaped("matrix", fmt.Sprintf("%s, clients %d", kind, clients),
-						gen.Shape{Model: "register", Clients: clients, Ops: 2000, Reads: reads, Values: values, Stale: stale})
+			for _, share := range reads {
+				kind := fmt.Sprintf("%s%s, %s, reads %.2f", prefix, valuesText(v), staleText(stale), share)
+				for _, n := range clients {
+					c := shaped(suite, fmt.Sprintf("%s, clients %d", kind, n),
+						gen.Shape{Model: "register", Clients: n, Ops: 2000, Reads: share, Values: v, Stale: stale})
 					c.rival, c.ladder = true, kind
-					if reads == .5 {
-						c.line = valuesText(values) + ", " + staleText(stale)
-					}
 					cases = append(cases, c)
 				}
 			}
+		}
+	}
+	return cases
+}
+
+// matrixCases: one register under every number of clients and share of reads.
+func matrixCases() []benchCase {
+	cases := registerGrid("matrix", "", matrixValues, matrixReads, matrixClients)
+	for i, c := range cases {
+		if s := c.job.Shape; s.Reads == .5 {
+			cases[i].line = valuesText(s.Values) + ", " + staleText(s.Stale)
 		}
 	}
 	return cases
@@ -200,19 +209,10 @@ func keyCases() (cases []benchCase) {
 }
 
 // opaqueCases: a register of which nothing is known but how it steps.
-func opaqueCases() (cases []benchCase) {
-	for _, values := range []int{0, 5} {
-		for _, stale := range []bool{false, true} {
-			for _, reads := range []float64{.33, .66, .99} {
-				for _, clients := range []int{4, 8, 12} {
-					kind := fmt.Sprintf("%s, %s, reads %.2f", valuesText(values), staleText(stale), reads)
-					c := shaped("opaque", fmt.Sprintf("%s, clients %d", kind, clients),
-						gen.Shape{Model: "register", Clients: clients, Ops: 2000, Reads: reads, Values: values, Stale: stale})
-					c.job.Opaque, c.job.Engine, c.rival, c.ladder = true, "search", true, kind
-					cases = append(cases, c)
-				}
-			}
-		}
+func opaqueCases() []benchCase {
+	cases := registerGrid("opaque", "", []int{0, 5}, []float64{.33, .66, .99}, []int{4, 8, 12})
+	for i := range cases {
+		cases[i].job.Opaque, cases[i].job.Engine = true, "search"
 	}
 	return cases
 }
