@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pinyon/engine/brute"
+	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
@@ -46,23 +47,11 @@ func (c *checker) bruteDecide(s *spec.Subject) (bool, []int32, error) {
 	if _, err := LookupLevel(c.level.Name); err == nil {
 		return brute.Decide(s, c.level.Name, c.hinted)
 	}
-	hard := func(a, b int32) bool {
-		for _, r := range c.rules.Hard {
-			if r.Precedes(a, b) {
-				return true
-			}
-		}
-		return false
-	}
+	hard := func(a, b int32) bool { _, ok := edge(c.rules.Hard, a, b); return ok }
 	return brute.DecideFunc(s, hard, c.level.Validity)
 }
 
 // hinted is the hard order of the oracles alone.
 func (c *checker) hinted(a, b int32) bool {
-	for _, r := range c.rules.Hard {
-		if r.Hint && r.Precedes(a, b) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(c.rules.Hard, func(s order.Source) bool { return s.Hint && s.Precedes(a, b) })
 }
