@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"time"
@@ -331,14 +330,4 @@ func sameFile(a, b string) bool {
 	x, errX := os.Stat(a)
 	y, errY := os.Stat(b)
 	return errX == nil && errY == nil && os.SameFile(x, y)
-}
-
-// limitMemory makes the collector work harder when memory nears the budget:
-// what the searches hold is counted by themselves, what they dropped is not.
-func limitMemory(budget int64) (restore func()) {
-	if budget <= 0 {
-		budget = consistency.DefaultMemory()
-	}
-	old := debug.SetMemoryLimit(budget)
-	return func() { debug.SetMemoryLimit(old) }
 }

@@ -1,12 +1,24 @@
 package cmd
 
 import (
+	"cmp"
 	"os"
 	"runtime"
 	"runtime/debug"
 	"strings"
 	"sync"
+
+	"pinyon/consistency"
 )
+
+// limitMemory makes the collector work harder as the process nears a budget of memory
+// (0: the default), and tells checks that the whole heap counts. It leaves room for the
+// program's code.
+func limitMemory(budget int64) (restore func()) {
+	budget = cmp.Or(budget, consistency.DefaultMemory())
+	old := debug.SetMemoryLimit(budget - min(budget/8, 16<<20))
+	return func() { debug.SetMemoryLimit(old) }
+}
 
 // hugeFile is the size, in bytes, from which a history takes gigabytes to check.
 const hugeFile = 384 << 20

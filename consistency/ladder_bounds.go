@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -40,7 +41,9 @@ func (l *Ladder) bounds(ctx context.Context, s *spec.Subject, o Options) error {
 	}
 	k, t := l.start(s)
 	ask := func(b *search) error {
-		return b.run(func(n int64) (Rung, error) { return askLevel(ctx, s, "bounded-staleness:"+b.name(n), o) })
+		level, end := budget.Start(ctx, cmp.Or(o.Timeout, DefaultTimeout), 0, 0) // all its bounds are one level
+		defer end()
+		return b.run(func(n int64) (Rung, error) { return askLevel(level.Context(), s, "bounded-staleness:"+b.name(n), o) })
 	}
 	if !timed(s.View) {
 		l.NoT = "not checked: " + noTimes(s.View)

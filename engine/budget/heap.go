@@ -62,8 +62,9 @@ func (h *heap) setLimits() {
 	if h.base = allocated(); h.base > h.budget/4 && h.base > leastRoom {
 		h.base = collect()
 	}
-	room := max(2*leastRoom, min(h.budget, debug.SetMemoryLimit(-1)-h.base))
-	h.soft = max(h.budget/4*3, h.base+room/2)
+	process := debug.SetMemoryLimit(-1)
+	room := max(2*leastRoom, min(h.budget, process-h.base))
+	h.soft = max(min(h.budget, process)/4*3, h.base+room/2)
 	h.hard = h.soft + room/8
 }
 

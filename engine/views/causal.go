@@ -133,7 +133,6 @@ func (r *reader) causality() (past, *spec.Proof) {
 		r.past = past{len(r.session), make([]int32, n*len(r.session)), make([]int32, n)}
 	}
 	k := r.past
-	clear(k.counts)
 	var pairs [][2]int32
 	for _, ops := range r.session {
 		for i, x := range ops {
@@ -155,6 +154,7 @@ func (r *reader) causality() (past, *spec.Proof) {
 	r.line = line
 	for _, x := range line {
 		r.budget.Check()
+		clear(k.count(x))
 		if i := k.place[x]; i > 1 {
 			join(k.count(x), k.count(r.session[r.v.Process[x]][i-2]))
 		}
