@@ -162,9 +162,9 @@ func finishPart(p *spec.Part) {
 	if p.States == 1 {
 		states = "1 state"
 	}
-	p.Reason = fmt.Sprintf("the %s budget ran out after %s; at most %d of %d operations were ordered", p.Budget, states, p.Placed, p.Ops)
-	if p.Budget == budget.Cancelled {
-		p.Reason = "cancelled after " + states
+	p.Reason = budget.Reason(p.Budget) + " after " + states
+	if p.Budget != budget.Cancelled {
+		p.Reason += fmt.Sprintf("; at most %d of %d operations were ordered", p.Placed, p.Ops)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"pinyon/engine/algo"
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
 )
 
@@ -35,7 +36,7 @@ type greedy struct {
 	changes int64
 	looks   int // that are left
 	backs   int // that are left
-	stop    func() bool
+	budget  budget.Budget
 }
 
 // choice is what was placed behind an order of this length, by its number among
@@ -52,9 +53,9 @@ const (
 	greedyBacks = 4
 )
 
-func newGreedy(f *inferred, stop func() bool) *greedy {
+func newGreedy(f *inferred, b budget.Budget) *greedy {
 	n := len(f.role)
-	g := &greedy{inferred: f, state: f.initial, line: make([]int32, 0, n), placed: make([]bool, n), byIn: make([]int32, 0, n), looks: greedyLooks * n, backs: 64 + n/greedyBacks, stop: stop}
+	g := &greedy{inferred: f, state: f.initial, line: make([]int32, 0, n), placed: make([]bool, n), byIn: make([]int32, 0, n), looks: greedyLooks * n, backs: 64 + n/greedyBacks, budget: b}
 	states := f.initial
 	for x, r := range f.role {
 		if states = max(states, r.from, r.to); !f.info[x] {
@@ -109,7 +110,7 @@ func (g *greedy) run() []int32 {
 	return nil
 }
 
-func (g *greedy) over() bool { return g.looks < 0 || g.backs < 0 || g.stop() }
+func (g *greedy) over() bool { return g.looks < 0 || g.backs < 0 || g.budget.Stopped() }
 
 // due is the first to return of what is left; -1: nothing is. It opens what was
 // called by then.
@@ -243,9 +244,7 @@ func (g *greedy) next(due int32) int32 {
 // its readers.
 func (g *greedy) spares(next int32) {
 	for _, x := range g.byIn[g.from:g.called] {
-		if g.stop() {
-			return
-		}
+		g.budget.Check()
 		if x != next && !g.placed[x] && g.role[x].kind == roleWrite && g.spare(x, next) {
 			g.place(x)
 			g.look()

@@ -6,13 +6,12 @@ import (
 	"slices"
 	"testing"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/paths"
 	"pinyon/engine/spec"
 )
-
-func never() bool { return false }
 
 // guessed is a possible history of a register with few values, as a machine that
 // tells nothing is guessed to be.
@@ -49,7 +48,7 @@ func guessed(t *testing.T, rng *rand.Rand, kinds []string, n, width int) *inferr
 	if !ok {
 		t.Fatal("real time is no interval order")
 	}
-	return infer(s.View, s.Machine(context.Background(), s.View, false), in, out, never)
+	return infer(s.View, s.Machine(context.Background(), s.View, false), in, out, budget.Budget{})
 }
 
 // stands is the check that the engine applies to the greedy's line.
@@ -105,7 +104,7 @@ func TestGreedyFindsOrders(t *testing.T) {
 				continue
 			}
 			guesses++
-			g := newGreedy(f, never)
+			g := newGreedy(f, budget.Budget{})
 			before := g.backs
 			line := g.run()
 			if line == nil {
@@ -141,7 +140,7 @@ func TestOnlyOrdersStand(t *testing.T) {
 		if f == nil {
 			continue
 		}
-		line := newGreedy(f, never).run()
+		line := newGreedy(f, budget.Budget{}).run()
 		if len(line) < 3 {
 			continue
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"pinyon/engine/algo"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -72,12 +73,12 @@ const (
 )
 
 // infer guesses; nil where the machine is no register.
-func infer(v *history.View, m spec.Machine, in, out []int64, stop func() bool) *inferred {
+func infer(v *history.View, m spec.Machine, in, out []int64, b budget.Budget) *inferred {
 	if can := spec.CapabilitiesOf(m); can.Tokens != nil || can.Watcher != nil || v.Read != nil || slices.ContainsFunc(v.Key, func(k int32) bool { return k != v.Key[0] }) {
 		return nil
 	}
 	f := &inferred{Machine: m, steps: spec.Trying(m), in: in, out: out, info: v.Info, initial: m.Init(v.Key[0]), role: make([]role, v.N), effort: inferEffort * v.N}
-	if !f.writes(stop) {
+	if !f.writes(b) {
 		return nil
 	}
 	for more := true; more; {
@@ -89,7 +90,7 @@ func infer(v *history.View, m spec.Machine, in, out []int64, stop func() bool) *
 			if f.settled(int32(x)) {
 				continue
 			}
-			if x&0x1f == 0 && stop() || !f.look(int32(x)) {
+			if b.Check(); !f.look(int32(x)) {
 				return nil
 			}
 			more = more || f.role[x].kind == roleCas // which others may find
@@ -107,7 +108,7 @@ func (f *inferred) settled(x int32) bool {
 
 // writes finds the operations that leave one state whatever they find: the
 // initial one, and the first one found that is another.
-func (f *inferred) writes(stop func() bool) bool {
+func (f *inferred) writes(b budget.Budget) bool {
 	other := int32(-1)
 	for x := 0; x < len(f.role) && other < 0; x++ {
 		if next, ok := f.steps.Try(f.initial, int32(x)); ok && next != f.initial {
@@ -119,9 +120,7 @@ func (f *inferred) writes(stop func() bool) bool {
 	}
 	f.finds = make([]bool, len(f.role))
 	for x := range f.role {
-		if x&0x1f == 0 && stop() {
-			return false
-		}
+		b.Check()
 		a, legal := f.steps.Try(f.initial, int32(x))
 		b, also := f.steps.Try(other, int32(x))
 		if legal && also && a == b {
@@ -241,9 +240,9 @@ func (f *inferred) look(x int32) bool {
 
 // prove reports whether every operation steps as guessed on all that it may
 // find.
-func (f *inferred) prove(stop func() bool) bool {
+func (f *inferred) prove(b budget.Budget) bool {
 	for x := range int32(len(f.role)) {
-		if f.effort < 0 || x&0xff == 0 && stop() {
+		if b.Check(); f.effort < 0 {
 			return false
 		}
 		for _, s := range f.found(x) {

@@ -16,7 +16,7 @@ func (j *job) seemsRegister() bool {
 		if !ok || !j.Eager {
 			return nil
 		}
-		return infer(j.Rules.View, j.Machine, in, out, j.Budget.Stopped)
+		return infer(j.Rules.View, j.Machine, in, out, j.Budget)
 	}) != nil
 }
 
@@ -26,7 +26,7 @@ func (j *job) mayBeEasy() bool {
 
 // greedily looks for an order nearly without going back.
 func (j *job) greedily() (plan.Outcome, error) {
-	g := newGreedy(j.register.value, j.Budget.Stopped)
+	g := newGreedy(j.register.value, j.Budget)
 	line := g.run()
 	if line == nil || j.Budget.Spent(g.changes, 0) {
 		return plan.CannotTell(""), nil
@@ -47,7 +47,7 @@ func (j *job) asRegister() (o plan.Outcome, err error) {
 		p := Problem{View: &view, Graph: g, Soft: j.Rules.Soft, Machine: f, Eager: true}
 		o = j.searched(p, Search(p, j.Budget))
 	}
-	if o.Kind == spec.Violation && !f.prove(j.Budget.Stopped) {
+	if o.Kind == spec.Violation && !f.prove(j.Budget) {
 		return plan.CannotTell(""), nil
 	}
 	o.Engine, o.Confirm = "search", j.confirmOnce

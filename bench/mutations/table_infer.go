@@ -4,8 +4,8 @@ const inferGo = "engine/infer.go"
 
 // inferRules are what a search may infer of a model that tells nothing.
 var inferRules = []mutation{
-	in("engine/inferred.go", guess("What a guessed register forbids is proved before it is believed.", `&& !f.prove(j.Budget.Stopped)`, `&& f.hopeless() && j.Mute && !f.prove(j.Budget.Stopped)`)),
-	in("engine/inferred.go", guess("That an operation may find nothing legal is proved before it is believed.", `&& !f.prove(j.Budget.Stopped)`, `&& !(f.hopeless() && j.Mute) && !f.prove(j.Budget.Stopped)`)),
+	in("engine/inferred.go", guess("What a guessed register forbids is proved before it is believed.", `&& !f.prove(j.Budget)`, `&& f.hopeless() && j.Mute && !f.prove(j.Budget)`)),
+	in("engine/inferred.go", guess("That an operation may find nothing legal is proved before it is believed.", `&& !f.prove(j.Budget)`, `&& !(f.hopeless() && j.Mute) && !f.prove(j.Budget)`)),
 	guess("An operation may find what was left by updates that were invoked before it returned.",
 		`algo.CountLess(f.ins, f.called, f.out[x]+1)`, `algo.CountLess(f.ins, f.called, f.in[x]+1)`),
 	guess("An operation may find what an unanswered update left.",

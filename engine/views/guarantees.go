@@ -28,7 +28,7 @@ func SessionLevel(p Problem, g Guarantees) (spec.Part, error) {
 	if r == nil || err != nil {
 		return part, err
 	}
-	hints, err := hinted(r, p.Hints) // nil only if the budget is stopped, and then try asks nothing
+	hints, err := hinted(r, p.Hints)
 	if err != nil {
 		return part, err
 	}

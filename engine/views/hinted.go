@@ -14,7 +14,7 @@ import (
 var ErrHintCycle = errors.New("the hints form a cycle")
 
 // hinted returns the order of the hints as a trace with few steps. It keeps reads and
-// pending writes, since order passes through them. It returns nil if the budget is stopped.
+// pending writes, since order passes through them.
 func hinted(r *reader, sources []order.Source) (*trace, error) {
 	sources, general := slices.Clone(sources), false
 	for i, s := range sources {
@@ -30,9 +30,7 @@ func hinted(r *reader, sources []order.Source) (*trace, error) {
 	}
 	if general {
 		g := order.NewGraph(r.v.N, sources, make([]bool, r.v.N), r.v.Call, r.budget.Stopped)
-		if g == nil {
-			return nil, nil
-		}
+		r.budget.Check()
 		if g.Cycle() != nil {
 			return nil, ErrHintCycle
 		}

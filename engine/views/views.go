@@ -116,7 +116,7 @@ func (w view) decide(p Problem, sources []order.Source, keep []int32, process in
 		return decideView(p, sources, keep, w)
 	}
 	part, err := decideView(short, sources, keep, w)
-	if err != nil || part.Kind != spec.Unknown || part.Budget != "states" {
+	if err != nil || part.Kind != spec.Unknown || part.Budget != budget.States {
 		return part, err
 	}
 	if proof := w.proof(p, process); isPattern(proof) {
