@@ -24,7 +24,7 @@ const (
 )
 
 // fastPath makes the row of a path.
-func fastPath(name string, p paths.Path, doc string) row {
+func fastPath(name string, p *paths.Path, doc string) row {
 	return row{Name: name, Doc: doc, Proves: plan.Both, Engines: plan.Auto | plan.Fast,
 		Applies: func(j *job) (bool, string) { return p.Applies(&j.fast) },
 		Run:     func(j *job) (plan.Outcome, error) { return j.byPath(p), nil }}
@@ -58,7 +58,7 @@ func afterSearch(path row) row {
 	return r
 }
 
-func (j *job) byPath(p paths.Path) (o plan.Outcome) {
+func (j *job) byPath(p *paths.Path) (o plan.Outcome) {
 	switch a := p.Decide(&j.fast); a.Kind {
 	case spec.Consistent:
 		o.Witness, o.Confirm = a.Witness, func(line []int32) error { return j.fast.Check(line, a.Replays...) }
@@ -67,7 +67,7 @@ func (j *job) byPath(p paths.Path) (o plan.Outcome) {
 	default:
 		o = plan.CannotTell(a.Reason)
 	}
-	o.Engine = p.Name()
+	o.Engine = p.Name
 	return o
 }
 

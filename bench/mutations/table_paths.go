@@ -174,7 +174,9 @@ var pathRules = []mutation{
 	by("engine/paths", "TestPathsStandBack", "A path leaves elements that occur twice to the search.", pathsGo,
 		`case adds[p.accesses.Value[i]]:`, `case false:`),
 	by("engine/paths", "TestPathsStandBack", "A path decides one key.", pathsGo,
-		`if p.several() {`, `if false {`),
+		`if p.several() {
+		return false, reasonKeys`, `if false {
+		return false, reasonKeys`),
 	by("engine/paths", "TestPathsStandBack", "A path needs one interval order.", "engine/order/intervals.go",
 		`		if c.interval(r.View.Info) && !slices.ContainsFunc(clocks, func(d *Clock) bool { return d != c && !c.covers(d) }) {`, `		if c.interval(r.View.Info) {`),
 	by("engine/paths", "TestPathsStandBack", "A take whose answer was not recorded may have taken anything.", pathsGo,

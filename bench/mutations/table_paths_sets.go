@@ -122,7 +122,7 @@ var setPathRules = []mutation{
 `, `		case false:
 `),
 	by("engine/paths", "TestSumBetweenAdds", "A sum that no number of adds gives is impossible.", countPathGo,
-		`if !within || (seen-c.initial)%c.by != 0 {`, `if !within {`),
+		` || (seen-c.initial)%c.by != 0 {`, ` {`),
 	effect("Adds that differ are left to the search.", countPathGo,
 		`case adds && by != 0 && use.By != by:`, `case false:`),
 	effect("What was read earlier bounds later sums.", countPathGo,

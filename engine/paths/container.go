@@ -22,18 +22,16 @@ import (
 // container is the path of one discipline: what takes, peeks and observations
 // of emptiness have in common is done once, and solve does the rest.
 type container struct {
-	name       string
 	discipline spec.Discipline
 	// solve returns a line of operations (-1-i: item i leaves, though nobody took
 	// it), or items that exclude each other.
 	solve func(f *field) (line []int32, bad *conflict)
 }
 
-// Name implements Path.
-func (c *container) Name() string { return c.name }
+// path returns c under a name.
+func (c container) path(name string) *Path { return &Path{name, c.applies, c.decide} }
 
-// Applies implements Path.
-func (c *container) Applies(p *Problem) (ok bool, reason string) {
+func (c *container) applies(p *Problem) (ok bool, reason string) {
 	if ok, reason = p.readable(c.discipline); !ok || c.discipline != spec.ByPriority {
 		return ok, reason
 	}
@@ -47,13 +45,13 @@ func (c *container) Applies(p *Problem) (ok bool, reason string) {
 	return true, ""
 }
 
-// Decide implements Path. It begins without the takes that have no answer.
+// decide begins without the takes that have no answer.
 // While items that nobody took are part of a conflict, and there are such
 // takes, one such item counts as perhaps taken by one of them, from the call of
 // the first on; a conflict of other items is one whatever those takes did. An
 // item that was alone in its conflict must have been taken, and when there are
 // more of these than takes, they refute.
-func (c *container) Decide(p *Problem) Answer {
+func (c *container) decide(p *Problem) Answer {
 	b, twice := newBag(p)
 	if twice != nil {
 		return Answer{Kind: spec.Violation, Core: twice}

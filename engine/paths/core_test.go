@@ -11,7 +11,7 @@ import (
 )
 
 // all are the paths, the late one last.
-var all = []paths.Path{paths.Queue, paths.Stack, paths.PriorityQueue, paths.Log, paths.OrderedLog, paths.Zones, paths.Register,
+var all = []*paths.Path{paths.Queue, paths.Stack, paths.PriorityQueue, paths.Log, paths.OrderedLog, paths.Zones, paths.Register,
 	paths.Mutex, paths.Members, paths.Counter, paths.ManyKeys, paths.Stale}
 
 func engineFor(noPaths bool) plan.Engine {
@@ -35,18 +35,18 @@ func checked(p *paths.Problem, a paths.Answer) paths.Answer {
 }
 
 // ask returns the first answer of some paths, or else their reasons.
-func ask(p *paths.Problem, list []paths.Path) (a paths.Answer, name string) {
+func ask(p *paths.Problem, list []*paths.Path) (a paths.Answer, name string) {
 	var reasons []string
 	for _, path := range list {
 		ok, reason := path.Applies(p)
 		if ok {
 			a = checked(p, path.Decide(p))
 			if reason = a.Reason; a.Kind != spec.Unknown && (a.Kind != broken || path != paths.Zones) {
-				return a, path.Name()
+				return a, path.Name
 			}
 		}
 		if reason != "" && path != paths.Zones {
-			reasons = append(reasons, path.Name()+": "+reason)
+			reasons = append(reasons, path.Name+": "+reason)
 		}
 	}
 	return paths.Answer{Kind: spec.Unknown, Reason: strings.Join(reasons, "; ")}, ""

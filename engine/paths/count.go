@@ -26,7 +26,7 @@ import (
 	"pinyon/engine/spec"
 )
 
-// countPath decides numbers to which everybody adds the same, such as 1, and
+// Counter decides numbers to which everybody adds the same, such as 1, and
 // whose reads are exact, under one interval order.
 //
 // Say that the number goes from v-1 times the addend to v times at slot T(v). A
@@ -38,16 +38,9 @@ import (
 // one that must be over first (Glover, "Maximum matching in a convex bipartite
 // graph", 1967), and one without an answer where there is no other. An add that
 // saw the sum can be one only, and is a read of that and of one less, too.
-type countPath struct{}
+var Counter = &Path{"counter", counterApplies, decideCounter}
 
-// Counter is the path for counters.
-var Counter Path = countPath{}
-
-// Name implements Path.
-func (countPath) Name() string { return "counter" }
-
-// Applies implements Path.
-func (countPath) Applies(p *Problem) (ok bool, reason string) {
+func counterApplies(p *Problem) (ok bool, reason string) {
 	e := p.can().Effects
 	if e == nil {
 		return false, ""
@@ -55,14 +48,11 @@ func (countPath) Applies(p *Problem) (ok bool, reason string) {
 	if p.tallies == nil {
 		p.tallies = e.Tallies()
 	}
-	_, _, timed := p.Intervals()
-	switch {
-	case p.tallies == nil:
+	if p.tallies == nil {
 		return false, ""
-	case p.several():
-		return false, reasonKeys
-	case !timed:
-		return false, reasonOrder
+	}
+	if reason = p.notOneInterval(); reason != "" {
+		return false, reason
 	}
 	by := int64(0)
 	for _, use := range p.tallies.Uses {
@@ -103,8 +93,7 @@ type count struct {
 	highest  int       // the greatest value that was seen
 }
 
-// Decide implements Path.
-func (countPath) Decide(p *Problem) Answer {
+func decideCounter(p *Problem) Answer {
 	c := newCount(p)
 	line, bad := c.solve(c.all)
 	if bad != nil {
@@ -154,13 +143,8 @@ func (c *count) value(x int32, adds int) (v int, ok bool) {
 	if c.by == 0 {
 		return 0, seen == c.initial
 	}
-	for _, bound := range []int64{c.initial, c.initial + int64(adds)*c.by} {
-		if seen == bound {
-			return int((seen - c.initial) / c.by), true
-		}
-	}
-	within := seen > c.initial && seen < c.initial+int64(adds)*c.by || seen < c.initial && seen > c.initial+int64(adds)*c.by
-	if !within || (seen-c.initial)%c.by != 0 {
+	end := c.initial + int64(adds)*c.by
+	if seen < min(c.initial, end) || seen > max(c.initial, end) || (seen-c.initial)%c.by != 0 {
 		return 0, false
 	}
 	return int((seen - c.initial) / c.by), true
@@ -288,13 +272,7 @@ func (c *count) refute(bad *clash) Answer {
 			reads = append(reads, x)
 		}
 	}
-	a := Answer{Kind: spec.Violation, Words: bad.words}
-	for _, x := range bad.ops {
-		if x >= 0 {
-			a.Core = append(a.Core, x)
-		}
-	}
-	a.Core = algo.SortedSet(a.Core)
+	a := convicts(algo.SortedSet(slices.DeleteFunc(bad.ops, func(x int32) bool { return x < 0 })), false, bad.words)
 	if len(adds) > maxCore || len(reads) > maxCoreReads {
 		return a
 	}

@@ -4,4 +4,4 @@ package paths
 var Replayed = replayed
 
 // Outright is the order that Zones starts from, or nil.
-func Outright(p *Problem) []int32 { return newRegister(p).outright() }
+func Outright(p *Problem) []int32 { return p.asRegister().outright() }

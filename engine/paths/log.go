@@ -14,7 +14,7 @@ import (
 	"pinyon/engine/spec"
 )
 
-// logPath decides logs of unique entries: append, get, and read of all entries
+// Log decides logs of unique entries: append, get, and read of all entries
 // from a position on.
 //
 // Of a log only its length matters. An append whose position somebody saw must
@@ -24,19 +24,11 @@ import (
 // that nothing left must precede: an exchange with whatever another order puts
 // there loses nothing. Appends without an answer that nobody saw only fill
 // positions that must be filled.
-type logPath struct{}
+var Log = &Path{"log", logApplies, decideLog}
 
-// Log is the path for logs under one interval order.
-var Log Path = logPath{}
+func logApplies(p *Problem) (ok bool, reason string) { return p.readable(spec.ByIndex) }
 
-// Name implements Path.
-func (logPath) Name() string { return "log" }
-
-// Applies implements Path.
-func (logPath) Applies(p *Problem) (ok bool, reason string) { return p.readable(spec.ByIndex) }
-
-// Decide implements Path.
-func (logPath) Decide(p *Problem) Answer {
+func decideLog(p *Problem) Answer {
 	l := newLog(p)
 	if l.gather(p.access()); l.bad == nil {
 		l.field.idle = l.entries.idle
@@ -51,7 +43,7 @@ func (logPath) Decide(p *Problem) Answer {
 	return p.acceptPlain(l.line(), p.onShelf)
 }
 
-// logged is the state of logPath. Operations are positions in the View.
+// logged is the state of Log. Operations are positions in the View.
 type logged struct {
 	*field
 	entries

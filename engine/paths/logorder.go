@@ -11,7 +11,7 @@ import (
 	"pinyon/engine/spec"
 )
 
-// orderedLogPath decides logs of unique entries under any hard order, such as
+// OrderedLog decides logs of unique entries under any hard order, such as
 // that of a store's hints.
 //
 // An operation needs a length of the log within bounds: those that it saw, and
@@ -23,21 +23,13 @@ import (
 // deadline finds an order if there is one (Jackson, 1955; with precedence,
 // Lawler, 1973). Appends without an answer that nobody saw have no deadline and
 // fill what must be filled.
-type orderedLogPath struct{}
+var OrderedLog = &Path{"log", orderedLogApplies, decideOrderedLog}
 
-// OrderedLog is the path for logs under any hard order.
-var OrderedLog Path = orderedLogPath{}
-
-// Name implements Path.
-func (orderedLogPath) Name() string { return "log" }
-
-// Applies implements Path. Where the order is one interval order, logPath has
-// decided already.
-func (orderedLogPath) Applies(p *Problem) (ok bool, reason string) {
+func orderedLogApplies(p *Problem) (ok bool, reason string) {
 	if a := p.access(); a == nil || a.Discipline != spec.ByIndex {
 		return false, ""
 	}
-	if _, _, timed := p.Intervals(); timed || p.graph() == nil {
+	if _, _, timed := p.Intervals(); timed || p.graph() == nil { // Log has decided an interval order already
 		return false, ""
 	}
 	if slices.ContainsFunc(p.Rules.View.Positions(), p.Graph().Bridge) {
@@ -46,8 +38,7 @@ func (orderedLogPath) Applies(p *Problem) (ok bool, reason string) {
 	return p.unique()
 }
 
-// Decide implements Path.
-func (orderedLogPath) Decide(p *Problem) Answer {
+func decideOrderedLog(p *Problem) Answer {
 	l := &orderedLog{entries: newEntries(p), p: p}
 	if l.gather(p.access()); l.bad == nil {
 		l.own()
@@ -69,7 +60,7 @@ func (orderedLogPath) Decide(p *Problem) Answer {
 	return p.acceptPlain(l.line(), p.onShelf)
 }
 
-// orderedLog is the state of orderedLogPath.
+// orderedLog is the state of OrderedLog.
 type orderedLog struct {
 	entries
 	*order.Lengths

@@ -25,10 +25,9 @@ import (
 	"slices"
 
 	"pinyon/engine/algo"
-	"pinyon/engine/spec"
 )
 
-// manyPath decides several register-like objects together, where each answer
+// ManyKeys decides several register-like objects together, where each answer
 // names one write. In general that is hard (Gibbons and Korach, "Testing shared
 // memories", 1997); what recorded histories show is decided by what follows
 // from which write each operation read (their saturation), or by few guesses.
@@ -40,16 +39,9 @@ import (
 // A circle refutes. Otherwise an order is tried in which a write waits until
 // the value that it overwrites has been read by all. Where that gets stuck, two
 // writes of a key whose order is open are put in one order and then the other.
-type manyPath struct{}
+var ManyKeys = &Path{"many-keys", manyKeysApplies, decideManyKeys}
 
-// ManyKeys is the path for registers of several keys.
-var ManyKeys Path = manyPath{}
-
-// Name implements Path.
-func (manyPath) Name() string { return "many-keys" }
-
-// Applies implements Path.
-func (manyPath) Applies(p *Problem) (ok bool, reason string) {
+func manyKeysApplies(p *Problem) (ok bool, reason string) {
 	if !p.registerLike() || !p.several() {
 		return false, ""
 	}
@@ -64,8 +56,7 @@ type keyed struct {
 	writers *keyWriters
 }
 
-// Decide implements Path.
-func (manyPath) Decide(p *Problem) Answer {
+func decideManyKeys(p *Problem) Answer {
 	k := &keyed{readsFrom: newReadsFrom(p), initial: filled(len(p.Rules.View.KeyName), -1)}
 	for _, key := range k.v.Key {
 		if k.initial[key] < 0 {
@@ -79,13 +70,7 @@ func (manyPath) Decide(p *Problem) Answer {
 	if a, done := k.link(k.writers); done {
 		return a
 	}
-	var live []int32
-	for x := range int32(k.v.N) {
-		if k.live[x] {
-			live = append(live, x)
-		}
-	}
-	w, reason := newWeb(k, live)
+	w, reason := newWeb(k, slices.DeleteFunc(algo.Identity(k.v.N), func(x int32) bool { return !k.live[x] }))
 	if reason != "" {
 		return cannotTell(reason)
 	}
@@ -126,9 +111,5 @@ func (k *keyed) refuse(x int32) Answer {
 	for y := k.writers.first(x); y >= 0; y = k.writers.next[y] {
 		core = append(core, y)
 	}
-	a := Answer{Kind: spec.Violation, Core: k.withSources(core)}
-	if len(core) > 1 || k.initial[k.v.Key[x]] == k.demand[x] || len(a.Core) > maxCore {
-		a.Words = "no write of the value that was read can be the latest one before the read"
-	}
-	return a
+	return convicts(k.withSources(core), len(core) == 1 && k.initial[k.v.Key[x]] != k.demand[x], noSourceWords)
 }

@@ -83,7 +83,7 @@ func BenchmarkManyKeys(b *testing.B) {
 						}
 						begin := time.Now()
 						p := &paths.Problem{Rules: rules, Machine: s.Machine(context.Background(), s.View, false)}
-						a, _ := ask(p, []paths.Path{paths.ManyKeys})
+						a, _ := ask(p, []*paths.Path{paths.ManyKeys})
 						if a.Kind == spec.Unknown || stale != (a.Kind == spec.Violation) {
 							b.Fatalf("%v: %s", a.Kind, a.Reason)
 						}

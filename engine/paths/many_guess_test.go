@@ -70,7 +70,7 @@ func TestManyKeysDrift(t *testing.T) {
 		rules := order.NewRules(s.View)
 		rules.Hard = append(rules.Hard, order.Session(s.View, nil, false))
 		p := &paths.Problem{Rules: rules, Machine: s.Machine(context.Background(), s.View, false)}
-		if a, _ := ask(p, []paths.Path{paths.ManyKeys}); a.Kind != spec.Consistent {
+		if a, _ := ask(p, []*paths.Path{paths.ManyKeys}); a.Kind != spec.Consistent {
 			t.Fatalf("%v (%s)\n%s", a.Kind, fmt.Sprint(a.Reason, a.Words), show(s))
 		}
 	}

@@ -24,7 +24,7 @@ import (
 	"pinyon/engine/spec"
 )
 
-// membersPath decides sets whose elements are added, removed and asked for, and
+// Members decides sets whose elements are added, removed and asked for, and
 // locks that anyone may release, under one interval order. Members do not see
 // each other, so each is decided alone and the lines are merged by slot
 // (Herlihy and Wing, "Linearizability", 1990: it is local).
@@ -41,16 +41,9 @@ import (
 //     to.
 //
 // So where nothing can come next, there is no order.
-type membersPath struct{}
+var Members = &Path{"members", membersApplies, decideMembers}
 
-// Members is the path for sets and flags.
-var Members Path = membersPath{}
-
-// Name implements Path.
-func (membersPath) Name() string { return "members" }
-
-// Applies implements Path.
-func (membersPath) Applies(p *Problem) (ok bool, reason string) {
+func membersApplies(p *Problem) (ok bool, reason string) {
 	e := p.can().Effects
 	if e == nil {
 		return false, ""
@@ -58,25 +51,18 @@ func (membersPath) Applies(p *Problem) (ok bool, reason string) {
 	if p.members == nil {
 		p.members = e.Members()
 	}
-	_, _, timed := p.Intervals()
-	switch {
-	case p.members == nil:
+	if p.members == nil {
 		return false, ""
-	case p.several():
-		return false, reasonKeys
-	case !timed:
-		return false, reasonOrder
-	case slices.Contains(p.members.Kind, spec.MemberOther):
-		return false, reasonOther
 	}
-	return true, ""
+	if reason = p.notOneInterval(); reason == "" && slices.Contains(p.members.Kind, spec.MemberOther) {
+		reason = reasonOther
+	}
+	return reason == "", reason
 }
 
-// Decide implements Path. A member that it cannot tell about does not hide a
-// violation of another.
-func (membersPath) Decide(p *Problem) Answer {
+func decideMembers(p *Problem) Answer {
 	m := newMembership(p)
-	blind := false
+	blind := false // a member that it cannot tell about does not hide a violation of another
 	for k := range m.start {
 		ops := m.ops.Of(int32(k))
 		plan, known := m.plan(ops)

@@ -24,22 +24,15 @@ import (
 	"pinyon/engine/spec"
 )
 
-// mutexPath decides locks whose holder is known, under any order of clocks and
+// Mutex decides locks whose holder is known, under any order of clocks and
 // explicit edges. What an owner does with the lock, from where it takes it to
 // where it has given it back, is a block: in a legal order nothing else comes
 // between. The operations of an owner have one order, so its blocks are known,
 // and an order exists exactly when the blocks, each taken as one, have one. A
 // block that is never given back comes last.
-type mutexPath struct{}
+var Mutex = &Path{"mutex", mutexApplies, decideMutex}
 
-// Mutex is the path for locks with owners.
-var Mutex Path = mutexPath{}
-
-// Name implements Path.
-func (mutexPath) Name() string { return "mutex" }
-
-// Applies implements Path.
-func (mutexPath) Applies(p *Problem) (ok bool, reason string) {
+func mutexApplies(p *Problem) (ok bool, reason string) {
 	e := p.can().Effects
 	if e == nil {
 		return false, ""
@@ -75,8 +68,7 @@ type holdings struct {
 	last  []int32 // the block that is never given back
 }
 
-// Decide implements Path.
-func (mutexPath) Decide(p *Problem) Answer {
+func decideMutex(p *Problem) Answer {
 	h, _ := p.hard()
 	v := p.Rules.View
 	m := &holdings{locks: p.locks, blocks: &blocks{register: &register{readsFrom: readsFrom{p: p, v: v, hard: h}, rank: p.Line()},
@@ -227,11 +219,7 @@ func (m *holdings) refuted(ops []int32) Answer {
 }
 
 func (m *holdings) impossible(core []int32) Answer {
-	a := Answer{Kind: spec.Violation, Core: algo.SortedSet(core)}
-	if len(a.Core) > maxCore {
-		a.Words = "these critical sections cannot be ordered without overlapping"
-	}
-	return a
+	return convicts(algo.SortedSet(core), true, "these critical sections cannot be ordered without overlapping")
 }
 
 // replay performs a line on a plain lock and returns how many operations were

@@ -15,12 +15,9 @@ import (
 )
 
 // Zones proposes that order.
-var Zones Path = zonesPath{}
+var Zones = &Path{"register", registerApplies, decideZones}
 
-type zonesPath struct{ registerPath }
-
-// Decide implements Path.
-func (zonesPath) Decide(p *Problem) Answer {
+func decideZones(p *Problem) Answer {
 	r := p.asRegister()
 	if line := r.outright(); line != nil {
 		if a := p.acceptRegister(r, line); a.Kind == spec.Consistent {

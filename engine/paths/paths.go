@@ -32,15 +32,14 @@ import (
 )
 
 // Path decides the histories of one kind of object.
-type Path interface {
-	// Name is what a verdict calls it.
-	Name() string
+type Path struct {
+	Name string // what a verdict calls it
 	// Applies reports whether the path can be tried on p. Without a reason the
 	// object is of another kind; otherwise the reason says what stands against
 	// it.
-	Applies(p *Problem) (ok bool, reason string)
+	Applies func(p *Problem) (ok bool, reason string)
 	// Decide decides p, to which the path applies.
-	Decide(p *Problem) Answer
+	Decide func(p *Problem) Answer
 }
 
 // Problem is one history of one object under an order.
@@ -85,9 +84,9 @@ const (
 
 // The paths for containers. The others stand in their own files.
 var (
-	Queue         Path = &container{name: "queue", discipline: spec.FIFO, solve: solveQueue}
-	Stack         Path = &container{name: "stack", discipline: spec.LIFO, solve: solveStack}
-	PriorityQueue Path = &container{name: "priority-queue", discipline: spec.ByPriority, solve: solvePriority}
+	Queue         = container{spec.FIFO, solveQueue}.path("queue")
+	Stack         = container{spec.LIFO, solveStack}.path("stack")
+	PriorityQueue = container{spec.ByPriority, solvePriority}.path("priority-queue")
 )
 
 // Intervals is order.Intervals of the Rules, asked once.
@@ -205,4 +204,15 @@ func (p *Problem) can() *spec.Capabilities {
 func (p *Problem) several() bool {
 	keys := p.Rules.View.Key
 	return slices.ContainsFunc(keys, func(k int32) bool { return k != keys[0] })
+}
+
+// notOneInterval says why a path for one key under one interval order does not apply, or is "".
+func (p *Problem) notOneInterval() string {
+	if p.several() {
+		return reasonKeys
+	}
+	if _, _, ok := p.Intervals(); !ok {
+		return reasonOrder
+	}
+	return ""
 }

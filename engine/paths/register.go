@@ -20,10 +20,9 @@ import (
 	"slices"
 
 	"pinyon/engine/order"
-	"pinyon/engine/spec"
 )
 
-// registerPath decides register-like objects in which each answer names one
+// Register decides register-like objects in which each answer names one
 // write: that of its value, or the only one of several that can have been
 // current. Gibbons and Korach ("Testing shared memories", 1997) do it for real
 // time; here the hard order may be any number of clocks and explicit edges.
@@ -33,16 +32,9 @@ import (
 // the block of what it read and begins its own. So the blocks form chains, and
 // an order exists exactly when no hard edge leads back within a chain and the
 // chains, each taken as one, have an order under the hard edges between them.
-type registerPath struct{}
+var Register = &Path{"register", registerApplies, decideRegister}
 
-// Register is the path for one register.
-var Register Path = registerPath{}
-
-// Name implements Path.
-func (registerPath) Name() string { return "register" }
-
-// Applies implements Path.
-func (registerPath) Applies(p *Problem) (ok bool, reason string) {
+func registerApplies(p *Problem) (ok bool, reason string) {
 	if !p.registerLike() {
 		return false, ""
 	}
@@ -126,19 +118,19 @@ type register struct {
 	loose   bool    // not all operations that may leave a value stand under it
 }
 
-// Decide implements Path.
-func (registerPath) Decide(p *Problem) Answer { return p.asRegister().general() }
-
-// asRegister is newRegister, made once.
+// asRegister returns the history as that of one register, made once.
 func (p *Problem) asRegister() *register {
 	if p.register == nil {
-		p.register = newRegister(p)
+		r := &register{readsFrom: newReadsFrom(p)}
+		if p.register = r; r.v.N > 0 {
+			r.initial = r.initialOf(r.v.Key[0])
+		}
 	}
 	return p.register
 }
 
-// general decides any of the histories.
-func (r *register) general() Answer {
+func decideRegister(p *Problem) Answer {
+	r := p.asRegister()
 	reason, appends := r.classify(r.postpone)
 	if reason != "" {
 		return cannotTell(reason)
@@ -160,10 +152,10 @@ func (r *register) decide() Answer {
 		return cannotTell("hard order has a cycle")
 	}
 	b, bad := r.blocks()
-	if bad != nil {
-		return r.refuted(bad)
+	if bad == nil {
+		bad = b.backwards()
 	}
-	if bad := b.backwards(); bad != nil {
+	if bad != nil {
 		return r.refuted(bad)
 	}
 	line, circle := b.arrange()
@@ -186,14 +178,6 @@ func (r *register) tellAside() {
 	r.aside.demand, r.aside.rank, r.aside.budget = r.demand, order.Places(r.rank, r.v.N), r.p.Budget
 }
 
-func newRegister(p *Problem) *register {
-	r := &register{readsFrom: newReadsFrom(p)}
-	if r.v.N > 0 {
-		r.initial = r.initialOf(r.v.Key[0])
-	}
-	return r
-}
-
 // postpone leaves a read of unknown value out until the order is found.
 func (r *register) postpone(x int32) {
 	if r.live[x] = false; r.hard.interval() == nil {
@@ -205,30 +189,17 @@ func (r *register) postpone(x int32) {
 
 // refuted is the answer that some operations are impossible by themselves.
 func (r *register) refuted(core []int32) Answer {
-	a := Answer{Kind: spec.Violation, Core: r.closed(core)}
-	if len(a.Core) > maxCore || r.loose || !r.whole(a.Core) {
-		a.Words = "no order keeps each of these writes together with its reads"
-	}
-	return a
+	core = r.closed(core)
+	return convicts(core, !r.loose && len(core) <= maxCore && r.whole(core), "no order keeps each of these writes together with its reads")
 }
 
 // whole reports whether the operations hold every write of each value that one
 // of them finds: then anybody can see that the others do not matter.
 func (r *register) whole(ops []int32) bool {
-	member := map[int32]bool{}
-	for _, x := range ops {
-		member[x] = true
-	}
-	for _, x := range ops {
-		if d := r.demand[x]; d >= 0 {
-			for _, w := range r.writers.written(d) {
-				if !member[w] && w != x {
-					return false
-				}
-			}
-		}
-	}
-	return true
+	outside := func(w int32) bool { return !slices.Contains(ops, w) }
+	return !slices.ContainsFunc(ops, func(x int32) bool {
+		return r.demand[x] >= 0 && slices.ContainsFunc(r.writers.written(r.demand[x]), outside)
+	})
 }
 
 // closed is withSources, with the rivals of the operations.

@@ -33,7 +33,7 @@ import (
 	"pinyon/engine/spec"
 )
 
-// stalePath decides one register-like object whose reads may see any of the
+// Stale decides one register-like object whose reads may see any of the
 // last k versions (k-atomicity: Aiyer, Alvisi, Bazzi, "On the Availability of
 // Non-strict Quorum Systems", 2005), under one interval order, where each value
 // that was seen was written once.
@@ -48,16 +48,9 @@ import (
 //
 // and a compare-and-set stands next to the write that it found. What is left is
 // to find such an order (staleSearch); the proof is at the top of this file.
-type stalePath struct{}
+var Stale = &Path{"stale-register", staleApplies, decideStale}
 
-// Stale is the path for stale registers.
-var Stale Path = stalePath{}
-
-// Name implements Path.
-func (stalePath) Name() string { return "stale-register" }
-
-// Applies implements Path.
-func (stalePath) Applies(p *Problem) (ok bool, reason string) {
+func staleApplies(p *Problem) (ok bool, reason string) {
 	recent, v := p.can().Recent, p.Rules.View
 	if recent == nil || v.Read == nil || v.N == 0 {
 		return false, ""
@@ -65,13 +58,8 @@ func (stalePath) Applies(p *Problem) (ok bool, reason string) {
 	if _, base := recent.Versions(); spec.CapabilitiesOf(base).Tokens == nil {
 		return false, ""
 	}
-	if p.several() {
-		return false, reasonKeys
-	}
-	if _, _, ok := p.Intervals(); !ok {
-		return false, reasonOrder
-	}
-	return true, ""
+	reason = p.notOneInterval()
+	return reason == "", reason
 }
 
 // staleWrite is a write with all that read it.
@@ -96,8 +84,7 @@ type stale struct {
 	aside   aside           // answers that say which value was not there, or nothing
 }
 
-// Decide implements Path.
-func (stalePath) Decide(p *Problem) Answer {
+func decideStale(p *Problem) Answer {
 	k, base := p.can().Recent.Versions()
 	s := &stale{p: p, v: p.Rules.View, k: k, can: spec.CapabilitiesOf(base)}
 	if k < 2 {
@@ -147,7 +134,7 @@ func (s *stale) read() (seen map[int32][]int32, reason string) {
 			s.want[x] = s.can.Tokens.Want(x)
 			value := s.can.Tokens.Write(x)
 			if value < 0 {
-				return nil, "the value that an update writes is unknown"
+				return nil, reasonUnknownWrite
 			}
 			if !s.v.Info[x] && s.want[x] >= 0 && s.can.Tokens.Demand(x) < 0 {
 				return nil, "the result of an update was not recorded"

@@ -155,7 +155,7 @@ func (c *tally) stale(t *testing.T, r *rand.Rand, k int, level string) {
 	t.Helper()
 	s := staleCase(r, 1+r.IntN(k+1))
 	rules := leveled(t, s, level, rand.New(zero{}))
-	a, _ := ask(&paths.Problem{Rules: rules, Machine: staleMachine(t, s, k)}, []paths.Path{paths.Stale})
+	a, _ := ask(&paths.Problem{Rules: rules, Machine: staleMachine(t, s, k)}, []*paths.Path{paths.Stale})
 	if _, _, ok := order.Intervals(rules); !ok {
 		c.otherOrder++
 		return
