@@ -7,11 +7,12 @@ import (
 	"slices"
 
 	"pinyon/engine/spec"
+	"pinyon/engine/taxonomy"
 	"pinyon/engine/txn"
 )
 
-// Census lists the anomalies of a history of transactions. They are independent: once
-// one is counted, the reads of the transaction that closed it are ignored.
+// Census lists the anomalies of a history of transactions. Those of one kind are
+// independent: each is completed by another transaction.
 type Census struct {
 	Classes []AnomalyClass // the most frequent first
 	// Complete says that the level holds apart from them. Otherwise there may be more.
@@ -45,28 +46,54 @@ func CountAnomalies(ctx context.Context, s *spec.Subject, level Level, o Options
 	if c.budget.Run(func() { p, err = c.problem(nil) }) != "" || err != nil || len(c.rules.Findings) > 0 {
 		return &Census{}, nil
 	}
-	list, complete := p.Anomalies()
-	census := &Census{Complete: complete && s.TransactionalFor(c.view)}
+	found := p.Anomalies()
+	classes := c.classify(found.Independent)
+	for _, k := range c.classify(slices.DeleteFunc(found.Overlapping, c.allows)) {
+		if !slices.ContainsFunc(classes, k.sameKind) {
+			classes = append(classes, k)
+		}
+	}
+	slices.SortFunc(classes, func(a, b AnomalyClass) int {
+		return cmp.Or(len(b.Cases)-len(a.Cases), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Code, b.Code))
+	})
+	return &Census{Classes: classes, Complete: found.Complete && s.TransactionalFor(c.view)}, nil
+}
+
+// allows reports whether a is a cycle of a kind that the level may allow.
+func (c *checker) allows(a *txn.Anomaly) bool {
+	return a.Flaw == nil && !c.level.isolation.Implies(*txn.LevelNamed(taxonomy.Of(a.Shape, c.level.isolation.Strength).Breaks))
+}
+
+func (k AnomalyClass) sameKind(other AnomalyClass) bool {
+	return k.Name == other.Name && k.Code == other.Code
+}
+
+// classify groups anomalies by kind. A class has one case for each culprit.
+func (c *checker) classify(list []*txn.Anomaly) (classes []AnomalyClass) {
+	counted := map[[2]int]bool{} // by class and culprit
 	for _, a := range list {
-		i := slices.IndexFunc(census.Classes, func(k AnomalyClass) bool { return k.Name == a.Name && k.Code == a.Code })
+		kind := taxonomy.Of(a.Shape, c.level.isolation.Strength)
+		class := AnomalyClass{Name: kind.Name, Code: kind.Code}
+		i := slices.IndexFunc(classes, class.sameKind)
 		if i < 0 {
-			i, census.Classes = len(census.Classes), append(census.Classes, AnomalyClass{Name: a.Name, Code: a.Code})
+			i, classes = len(classes), append(classes, class)
+		}
+		if counted[[2]int{i, int(a.Culprit)}] {
+			continue
 		}
 		txns := a.Txns
-		if a.Cycle != nil {
+		if counted[[2]int{i, int(a.Culprit)}] = true; a.Cycle != nil {
 			txns = txn.Txns(a.Cycle)
 		}
 		for k, x := range txns {
 			txns[k] = c.whole[x]
 		}
 		slices.Sort(txns)
-		census.Classes[i].Cases = append(census.Classes[i].Cases, txns)
+		classes[i].Cases = append(classes[i].Cases, txns)
 	}
-	for _, k := range census.Classes {
+	for i, k := range classes {
 		slices.SortFunc(k.Cases, slices.Compare)
+		classes[i].Cases = slices.CompactFunc(k.Cases, slices.Equal)
 	}
-	slices.SortFunc(census.Classes, func(a, b AnomalyClass) int {
-		return cmp.Or(len(b.Cases)-len(a.Cases), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Code, b.Code))
-	})
-	return census, nil
+	return classes
 }

@@ -9,6 +9,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/engine/txn"
 )
 
 // Case is a checked history. Only Subject is required; every other field makes
@@ -70,6 +71,7 @@ type explainer struct {
 	pool  []int32 // the operations of the part
 	work  int     // what is left of maxWork
 	core  core
+	flaw  *txn.Flaw // of transactions: the one that is being told
 }
 
 func (c *Case) newExplainer(ctx context.Context, p *spec.Part) *explainer {
@@ -139,9 +141,16 @@ func (e *explainer) tell() (s *story) {
 	case e.proof.Finding != nil:
 		return e.misnumbered()
 	}
-	if s = e.transactions(); s != nil {
+	complete := func(s *story) *story {
+		if s == nil {
+			return nil
+		}
 		e.supportOracles()
 		return e.withLosses(s)
+	}
+	s = complete(e.transactions())
+	if s = cmp.Or(complete(e.graver(s)), s); s != nil {
+		return s
 	}
 	if s = e.namedAtStuck(); s != nil {
 		e.supportOracles()

@@ -64,8 +64,8 @@ func (e *explainer) findFailed(all *spec.Subject, x int32, value history.Value) 
 	v := all.View
 	failed := e.failedBefore(all, x)
 	switch {
-	case e.txns != nil && e.txns.Flaws != nil && e.txns.Flaws[0].Txn == x && value != history.Absent:
-		return e.failedSupplier(all, failed, &e.txns.Flaws[0])
+	case e.flaw != nil && e.flaw.Txn == x && (value != history.Absent || e.readsTwice(x)): // then no core passes with it
+		return e.failedSupplier(all, failed, e.flaw)
 	case e.registers != nil && e.registers.finds[x] >= 0 && len(filter(e.writers(x), func(w int32) bool { return !e.precedes(x, w) })) == 0:
 		if exact := e.failedWriters(all, failed, x); len(exact) > 0 {
 			return exact[len(exact)-1]

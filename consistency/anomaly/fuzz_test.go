@@ -4,6 +4,7 @@ import (
 	"flag"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"pinyon/bench/effort"
@@ -12,6 +13,7 @@ import (
 	"pinyon/engine/brute/histgen"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/taxonomy"
 	"pinyon/models"
 )
 
@@ -32,7 +34,7 @@ func TestCoresAgainstBruteForce(t *testing.T) {
 		histgen.New(3, histgen.Options{Models: []string{"cas-register", "kv", "queue", "stack"}, MaxKeys: 1, MaxOps: 10}),
 		histgen.New(4, histgen.Options{Models: []string{"register", "kv"}, Weak: true, MaxOps: 7}),
 	}
-	rng, names, closures := rand.New(rand.NewPCG(1, 1)), map[Name]int{}, 0
+	rng, names, closures, unusual := rand.New(rand.NewPCG(1, 1)), map[Name]int{}, 0, 0
 	for n := 0; n < *fuzzN && !t.Failed(); n++ {
 		h, levels := gens[n%4].Next(), orderLevels
 		if n%4 == 3 {
@@ -44,6 +46,9 @@ func TestCoresAgainstBruteForce(t *testing.T) {
 			names[a.Name]++
 			if c.possible(t, c.positions(a.Needs), c.positions(a.InFlight)) || len(a.Ops) == 0 || a.Conclusion == "" {
 				t.Errorf("%s: this explains nothing: %+v\n%s", c.Level.Name, a, h.Text())
+			}
+			if c.keepsWhatBreaks(t, a) {
+				unusual++
 			}
 			continue
 		}
@@ -58,6 +63,24 @@ func TestCoresAgainstBruteForce(t *testing.T) {
 	if t.Log(closures, "closures;", names); !t.Failed() && (closures < *fuzzN/2 || len(names) < 12) {
 		t.Error("too few closures or kinds of anomalies")
 	}
+	if unusual > 1+*fuzzN/1000 {
+		t.Errorf("%d histories keep the level that their anomaly usually breaks", unusual)
+	}
+}
+
+// keepsWhatBreaks reports whether the history keeps the level that the table gives for a.
+func (c *Case) keepsWhatBreaks(t *testing.T, a *Anomaly) bool {
+	i := slices.IndexFunc(taxonomy.Table, func(k taxonomy.Kind) bool { return k.Name == string(a.Name) })
+	if i < 0 {
+		t.Fatalf("the table lacks %q", a.Name)
+	}
+	name := strings.Replace(taxonomy.Table[i].Breaks, taxonomy.AnyLevel, "sequential", 1)
+	if slices.ContainsFunc(a.Links, func(l Link) bool { return l.Source == RealTime }) && consistency.Implies("sequential", name) {
+		name = "linearizable"
+	}
+	level, _ := consistency.LookupLevel(name)
+	v, err := consistency.CheckSubject(t.Context(), c.Subject, level, consistency.Options{Workers: 1, Mute: true})
+	return err == nil && v.Kind == spec.Consistent
 }
 
 func checkCase(t *testing.T, h *histgen.Case, level string) (*Case, *spec.Verdict) {

@@ -1,36 +1,38 @@
 package anomaly
 
+import "pinyon/engine/taxonomy"
+
 // Name is the usual name of an anomaly. Analyses and transactions add names of
 // their own.
 type Name string
 
-// The anomalies; docs/GLOSSARY.md defines each.
+// The anomalies of single operations; docs/GLOSSARY.md defines each.
 const (
-	StaleRead        Name = "stale read"
-	Inversion        Name = "new-old inversion"
-	Disagreement     Name = "reads disagree"
-	LostUpdate       Name = "lost update"
-	LostWrite        Name = "lost write"
-	AppliedTwice     Name = "update applied twice"
-	NeverWritten     Name = "value nobody wrote"
-	FailedWrite      Name = "read of a failed write"
-	FutureRead       Name = "read from the future"
-	WrongRefusal     Name = "compare-and-set wrongly refused"
-	SessionBroken    Name = "session broken"
-	CausalityBroken  Name = "causality broken"
-	OrderCycle       Name = "cycle of dependencies"
-	DuplicateElement Name = "duplicate element"
-	LostElement      Name = "lost element"
-	FalseEmpty       Name = "wrongly empty"
-	OutOfOrder       Name = "element out of order"
-	TwoHolders       Name = "two lock holders"
-	TooManyHolders   Name = "more holders than permits"
-	NotHolder        Name = "release without the lock"
-	HintsConflict    Name = "hints contradict each other"
-	HintsAgainstTime Name = "hints contradict real time"
-	HintsAgainstOwn  Name = "hints contradict session order"
+	StaleRead        Name = taxonomy.StaleRead
+	Inversion        Name = taxonomy.Inversion
+	Disagreement     Name = taxonomy.Disagreement
+	LostUpdate       Name = taxonomy.LostUpdate
+	LostWrite        Name = taxonomy.LostWrite
+	AppliedTwice     Name = taxonomy.AppliedTwice
+	NeverWritten     Name = taxonomy.NeverWritten
+	FailedWrite      Name = taxonomy.FailedWrite
+	FutureRead       Name = taxonomy.FutureRead
+	WrongRefusal     Name = taxonomy.WrongRefusal
+	SessionBroken    Name = taxonomy.SessionBroken
+	CausalityBroken  Name = taxonomy.CausalityBroken
+	OrderCycle       Name = taxonomy.OrderCycle
+	DuplicateElement Name = taxonomy.DuplicateElement
+	LostElement      Name = taxonomy.LostElement
+	FalseEmpty       Name = taxonomy.FalseEmpty
+	OutOfOrder       Name = taxonomy.OutOfOrder
+	TwoHolders       Name = taxonomy.TwoHolders
+	TooManyHolders   Name = taxonomy.TooManyHolders
+	NotHolder        Name = taxonomy.NotHolder
+	HintsConflict    Name = taxonomy.HintsConflict
+	HintsAgainstTime Name = taxonomy.HintsAgainstTime
+	HintsAgainstOwn  Name = taxonomy.HintsAgainstOwn
 	// Impossible is a violation that fits none of the patterns above.
-	Impossible Name = "impossible result"
+	Impossible Name = taxonomy.Impossible
 )
 
 // Titled writes a name with its code, if any: "write skew (G2-item)".

@@ -1,10 +1,10 @@
 package anomaly
 
 import (
-	"cmp"
 	"slices"
 
 	"pinyon/engine/spec"
+	"pinyon/engine/taxonomy"
 )
 
 // These violations come with their operations: there is nothing to search for but
@@ -45,9 +45,6 @@ func (e *explainer) contradiction() (s *story) {
 	return s
 }
 
-// findingNames are the anomalies that analyses have shorter names for.
-var findingNames = map[string]Name{"lost": LostElement, "duplicated": DuplicateElement, "unexpected": "unexpected element"}
-
 // maxFinding is the length at which the text of a finding is cut.
 const maxFinding = 1000
 
@@ -60,8 +57,8 @@ func (e *explainer) finding() *story {
 		e.work -= checkWork + 20*len(c.ops) // its results are long lists
 		return c, e.c.Finds(e.key, union(e.indexes(c.ops), failed))
 	})
-	s := e.tellWords(cmp.Or(findingNames[f.Name], Name(f.Name)), e.shown(seeds), firstLine(Clip(f.Text, maxFinding))+".")
-	if f.Name == "aborted read" && failed != nil && e.c.revive() != nil {
+	s := e.tellWords(Name(taxonomy.OfFinding(f.Name)), e.shown(seeds), firstLine(Clip(f.Text, maxFinding))+".")
+	if f.Name == taxonomy.AbortedRead && failed != nil && e.c.revive() != nil {
 		s.showFailed(failed[0])
 	}
 	if f.Others > 0 {

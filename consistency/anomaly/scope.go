@@ -30,6 +30,7 @@ type scope struct {
 	txns      *txn.History      // nil: its operations are not transactions
 	steps     [][]spec.CellUse  // of txns
 	uses      *spec.CellUses    // that steps belongs to
+	isolation *txn.Problem      // what txns is made of; nil unless the level is one of isolation
 	counters  bool              // txns shows counters as registers
 }
 

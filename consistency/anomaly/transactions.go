@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"pinyon/engine/history"
+	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/engine/traits"
 	"pinyon/engine/txn"
@@ -16,8 +18,10 @@ import (
 func (sc *scope) newTransactions(c *Case, m spec.Machine) *txn.History {
 	strength, ok := txn.Serializable, sc.plain && sc.registers == nil && sc.family != traits.Computed && sc.family != traits.Counter
 	transactional := sc.s.TransactionalFor(sc.v)
-	if l := txn.LevelNamed(c.Level.Name); l != nil && transactional && c.Level.Text() == "" {
-		strength, ok = l.Strength, true
+	level := txn.LevelNamed(c.Level.Name)
+	isolated := level != nil && transactional && c.Level.Text() == ""
+	if isolated {
+		strength, ok = level.Strength, true
 	}
 	if !ok {
 		return nil
@@ -29,11 +33,17 @@ func (sc *scope) newTransactions(c *Case, m spec.Machine) *txn.History {
 	if uses == nil {
 		return nil
 	}
+	exact := true
 	if sc.steps, sc.uses = uses.Steps, uses; uses.Numbers && transactional {
-		uses, _ = txn.AsRegisters(uses)
+		uses, exact = txn.AsRegisters(uses)
 		sc.counters = true
 	}
-	return txn.New(uses, strength)
+	h := txn.New(uses, strength)
+	// Registers stand for counters from Snapshot on, and for their repeated reads only if exact.
+	if h != nil && isolated && (!sc.counters || strength >= txn.Snapshot && (exact || h.Flaws == nil)) {
+		sc.isolation = &txn.Problem{Uses: uses, Strength: strength, Rules: &order.Rules{View: sc.v, Hard: sc.hard, Soft: sc.hints.Soft}}
+	}
+	return h
 }
 
 // ofOneModel narrows the operations of a part to those of one model, if that is all
@@ -122,6 +132,11 @@ func (e *explainer) refutes(seeds []int32) bool {
 	return true
 }
 
+// refutesBy is refutes for the transactions that show a flaw.
+func (e *explainer) refutesBy(f *txn.Flaw) bool {
+	return e.refutes(last(e.txns.Involved(f), MaxOps)) || e.refutes([]int32{f.Txn, f.Other})
+}
+
 // transactions fits an impossible read, or a cycle of transactions.
 func (e *explainer) transactions() *story {
 	if e.txns == nil {
@@ -130,7 +145,7 @@ func (e *explainer) transactions() *story {
 	if e.counters && e.txns.Strength < txn.Snapshot { // the registers say nothing here
 		return e.tellSums()
 	}
-	if f := e.txns.Flaws; f != nil && (e.refutes(last(e.txns.Involved(&f[0]), MaxOps)) || e.refutes([]int32{f[0].Txn, f[0].Other})) {
+	if f := e.txns.Flaws; f != nil && e.refutesBy(&f[0]) {
 		return e.tellFlaw(&f[0])
 	}
 	start := e.core
@@ -169,7 +184,7 @@ func (e *explainer) txnCycle() *story {
 	if ops := txn.Txns(cycle); cycle == nil || !e.refutes(ops) {
 		return nil
 	}
-	return e.tellTxnCycle(cycle)
+	return e.tellTxnCycle(cycle, e.txns.Shape(cycle))
 }
 
 // neighbors adds transactions that may make a cycle shorter: for each read its
@@ -200,11 +215,20 @@ func (e *explainer) readsSame(x int32, r *txn.Access) bool {
 }
 
 // failedSupplier returns the last of the failed transactions that wrote the flaw's
-// value to its cell, or -1.
+// value to its cell, or added what it takes to reach that value; or -1.
 func (e *explainer) failedSupplier(all *spec.Subject, failed []int32, flaw *txn.Flaw) int32 {
 	uses := spec.CellsOf(all.Machine(e.ctx, all.View.Slice(failed), false))
+	c := &e.txns.Cells[flaw.Cell]
 	wrote := func(s spec.CellUse) bool {
-		return s.Kind.Updates() && uses.Key[s.Cell] == e.txns.Cells[flaw.Cell].Key && s.Value == flaw.Value
+		switch {
+		case !s.Kind.Updates() || uses.Key[s.Cell] != c.Key:
+			return false
+		case s.Kind != spec.CellAdd:
+			return s.Value == flaw.Value
+		}
+		found, _ := flaw.Value.Int64()
+		added, _ := s.Value.Int64()
+		return c.Initial == history.Int(found-added) || c.Writers(history.Int(found-added)) != nil
 	}
 	for i, f := range slices.Backward(failed) {
 		if uses != nil && slices.ContainsFunc(uses.Steps[i], wrote) {

@@ -55,12 +55,17 @@ func (s *story) counterClause(edge *txn.Edge, addition string) string {
 	return fmt.Sprintf("%s, a value that %s %s", s.sayCounterRead(edge.Read.Txn, edge.Cell, reads[0]), how, addition)
 }
 
+// readsTwice reports whether x got two results for one cell.
+func (sc *scope) readsTwice(x int32) bool {
+	return slices.ContainsFunc(sc.txns.Flaws, func(f txn.Flaw) bool { return f.Txn == x && f.Kind == txn.Unrepeatable })
+}
+
 // tellUnreached tells a value of a counter that no transaction left.
 func (e *explainer) tellUnreached(f *txn.Flaw) *story {
 	if s := e.abortedRead(f.Txn, f.Cell, history.Absent); s != nil {
 		return s
 	}
-	s := e.newTxnStory(txn.Class{Name: string(NeverWritten)}, f.Txn, f.Txn)
+	s := e.newTxnStory(txn.Shape{Flaw: txn.Unwritten}, f.Txn, f.Txn)
 	s.cells = []int32{f.Cell}
 	s.linkInOrder()
 	found, _ := f.Value.Int64()

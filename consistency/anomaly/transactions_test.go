@@ -70,7 +70,11 @@ func TestPlantedTransactions(t *testing.T) {
 			a := c.Explain(t.Context(), part)
 			// The read of a lost update may be stale, too, and a stale one part of a write skew.
 			named := a.Name == StaleRead || a.Name == "write skew" || s.Lost && a.Name == LostUpdate
-			if !named || len(a.Ops) > 4 || !slices.ContainsFunc(a.Links, func(l Link) bool { return l.Closes }) {
+			most := 4
+			if _, weaker := checkTransactions(t, h, "strong-session-snapshot-isolation"); weaker.Kind == spec.Violation && !named {
+				named, most = a.Code != "" && !strings.HasSuffix(a.Code, "-realtime"), MaxOps-1 // a graver anomaly is told instead
+			}
+			if !named || len(a.Ops) > most || !slices.ContainsFunc(a.Links, func(l Link) bool { return l.Closes }) {
 				t.Errorf("%+v: %s, %d operations: %s %s", s, a.Name, len(a.Ops), a.Context, a.Conclusion)
 			}
 		}

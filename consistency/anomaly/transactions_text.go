@@ -6,17 +6,23 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/taxonomy"
 	"pinyon/engine/txn"
 )
 
 // newTxnStory is newStory, with the rest of the core if that is small.
-func (e *explainer) newTxnStory(class txn.Class, culprit int32, ops ...int32) *story {
+func (e *explainer) newTxnStory(shape txn.Shape, culprit int32, ops ...int32) *story {
 	if len(e.core.ops) <= MaxOps/2 && len(e.core.inFlight) == 0 {
 		ops = append(without(e.shown(nil), union(ops)), ops...)
 	}
-	s := e.newStory(Name(class.Name), culprit, ops...)
-	s.code = class.Code
+	s := e.newStory("", culprit, ops...)
+	s.name, s.code = e.nameOf(shape)
 	return s
+}
+
+func (sc *scope) nameOf(shape txn.Shape) (name Name, code string) {
+	kind := taxonomy.Of(shape, sc.txns.Strength)
+	return Name(kind.Name), kind.Code
 }
 
 // txnRef names a transaction by its client, as its text is too long to repeat.
@@ -37,7 +43,7 @@ func (e *explainer) cellName(cell int32) string {
 
 // tellFlaw tells a read that is impossible in any order.
 func (e *explainer) tellFlaw(f *txn.Flaw) *story {
-	if e.isCounter(f.Cell) && f.Kind != txn.Unrepeatable {
+	if e.flaw = f; e.isCounter(f.Cell) && f.Kind != txn.Unrepeatable {
 		return e.tellUnreached(f)
 	}
 	retried := f.Kind == txn.Duplicate && !e.txns.Cells[f.Cell].IsSet && e.txns.Strength > txn.ReadUncommitted
@@ -46,7 +52,7 @@ func (e *explainer) tellFlaw(f *txn.Flaw) *story {
 			return s
 		}
 	}
-	s := e.newTxnStory(f.Class(false), f.Txn, f.Other, f.Txn)
+	s := e.newTxnStory(txn.Shape{Flaw: f.Kind}, f.Txn, f.Other, f.Txn)
 	s.cells = []int32{f.Cell}
 	s.linkInOrder()
 	who, other, key, value := s.txnRef(f.Txn), s.txnRef(f.Other), e.cellName(f.Cell), valueText(f.Value)
@@ -86,20 +92,20 @@ func (e *explainer) foundOrPut(x, cell int32, v history.Value) string {
 func (e *explainer) abortedRead(x, cell int32, value history.Value) *story {
 	s := e.failedWrite(x, value)
 	if s != nil {
-		class := (&txn.Flaw{Kind: txn.Unwritten}).Class(true)
-		s.name, s.code, s.cells = Name(class.Name), class.Code, []int32{cell}
+		s.name, s.code = e.nameOf(txn.Shape{Flaw: txn.Unwritten, Aborted: true})
+		s.cells = []int32{cell}
 	}
 	return s
 }
 
 // tellTxnCycle tells a cycle edge by edge, each after the edges that it follows from.
-func (e *explainer) tellTxnCycle(cycle []*txn.Edge) *story {
+func (e *explainer) tellTxnCycle(cycle []*txn.Edge, shape txn.Shape) *story {
 	final := cycle[len(cycle)-1]
 	culprit := final.From
 	if final.Read != nil {
 		culprit = final.Read.Txn
 	}
-	s := e.newTxnStory(e.txns.Classify(cycle), culprit, txn.Txns(slices.Concat(final.Because, cycle))...)
+	s := e.newTxnStory(shape, culprit, txn.Txns(slices.Concat(final.Because, cycle))...)
 	s.sayEdges(slices.Concat(final.Because, cycle[:len(cycle)-1]))
 	s.sayNarrowed(final)
 	l, clause := s.txnLink(final)

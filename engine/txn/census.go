@@ -7,37 +7,105 @@ import (
 	"pinyon/engine/spec"
 )
 
-// Anomalies lists violations that do not depend on each other. After each, it
-// ignores the reads of the transaction that closed it, and goes on until the level
-// holds. complete is false if the budget ended first.
-func (p Problem) Anomalies() (list []*Anomaly, complete bool) {
+// Census is what Problem.Anomalies finds.
+type Census struct {
+	// Independent are anomalies of which each has a read of its own, the gravest first.
+	// Complete says that the level holds without these reads.
+	Independent []*Anomaly
+	Complete    bool
+	// Overlapping are anomalies that may share those reads. The level may allow some.
+	Overlapping []*Anomaly
+}
+
+// Anomalies finds the anomalies of every kind. From the weakest level up, it ignores
+// the read that closed each violation until the level holds. As a read may close cycles
+// of several kinds, it then lists the short cycles of the whole history.
+func (p Problem) Anomalies() (c Census) {
 	defer budget.Catch()
 	if p.Uses.Numbers {
 		q, exact := p, false
 		if q.Uses, exact = AsRegisters(p.Uses); q.Uses != nil && p.Strength >= Snapshot {
-			list, complete = q.Anomalies()
+			c = q.Anomalies()
 		}
-		return list, complete && exact || list == nil && p.Decide(false).Kind == spec.Consistent
+		c.Complete = c.Complete && exact || c.Independent == nil && p.Decide(false).Kind == spec.Consistent
+		return c
 	}
-	uses := *p.Uses
-	uses.Steps = slices.Clone(uses.Steps)
-	p.Uses = &uses
-	for b, before := (&meter{budget: p.Budget}), -1; before < len(list) && !b.spent(); b.bytes = 0 {
-		before = len(list)
-		h := newHistory(p.Uses, p.Strength, p.Budget)
-		if h == nil {
+	h, first, part := p.search()
+	if part.Kind != spec.Violation {
+		return Census{Complete: part.Kind == spec.Consistent}
+	}
+	last := c.peelUpward(p.editable(), h, first)
+	if last.kind != spec.Consistent {
+		last.line = firstGuess(p.Rules)
+	}
+	c.Overlapping = append(p.editable().cycles(last.line), p.beyondValues(h, first)...)
+	c.Complete = last.kind == spec.Consistent
+	return c
+}
+
+// peelUpward peels the weakest violated level, and so on, up to that of p. h and o are
+// what a check of p found.
+func (c *Census) peelUpward(p Problem, h *History, o outcome) outcome {
+	for range Levels {
+		q, weak, _ := p.weakest(h, p.simplest(h, o).Txns)
+		if weak == h {
 			break
 		}
+		c.peel(q.briefly())
+		h = newHistory(p.Uses, p.Strength, p.Budget)
+		if o = p.attempts(h, &meter{budget: p.Budget}); o.kind != spec.Violation {
+			return o
+		}
+	}
+	return c.peel(p)
+}
+
+// beyondValues lists what cycles cannot see: the flaws of h, or else a few of the cycles
+// behind o that rest on an inferred order of writes.
+func (p Problem) beyondValues(h *History, o outcome) (list []*Anomaly) {
+	for i := range h.Flaws {
+		list = append(list, p.ofFlaw(h, &h.Flaws[i]))
+	}
+	if h.Flaws != nil {
+		return list
+	}
+	for _, txns := range o.suspects(MaxCycle) {
+		if a := p.ofSuspects(h, txns); slices.ContainsFunc(a.Cycle, func(e *Edge) bool { return e.Because != nil }) {
+			a.Culprit, _ = h.culprit(a)
+			list = append(list, a)
+		}
+	}
+	return list
+}
+
+// editable returns p with steps of its own, for ignore.
+func (p Problem) editable() Problem {
+	p.Uses = new(*p.Uses)
+	p.Uses.Steps = slices.Clone(p.Uses.Steps)
+	return p
+}
+
+// ignore removes the reads of a cell by x.
+func (p Problem) ignore(x, cell int32) {
+	p.Uses.Steps[x] = slices.DeleteFunc(slices.Clone(p.Uses.Steps[x]), func(s spec.CellUse) bool { return s.Cell == cell && !s.Kind.Updates() })
+}
+
+// peel lists violations, and ignores the read that closes each, until the level holds or
+// the budget ends. It returns the outcome of its last check.
+func (c *Census) peel(p Problem) outcome {
+	for b, before := (&meter{budget: p.Budget}), -1; before < len(c.Independent) && !b.spent(); b.bytes = 0 {
+		before = len(c.Independent)
+		h := newHistory(p.Uses, p.Strength, p.Budget)
 		o := p.attempts(h, b)
 		if o.kind != spec.Violation {
-			return list, o.kind == spec.Consistent
+			return o
 		}
-		ignored := map[int32]bool{}
-		stale := func(txns []int32) bool { return slices.ContainsFunc(txns, func(x int32) bool { return ignored[x] }) }
+		changed := map[int32]bool{} // since h was made
+		stale := func(txns []int32) bool { return slices.ContainsFunc(txns, func(x int32) bool { return changed[x] }) }
 		count := func(a *Anomaly) {
-			if x := h.culprit(a); x != Initial && !stale(a.Txns) {
-				list, ignored[x] = append(list, a), true
-				uses.Steps[x] = slices.DeleteFunc(slices.Clone(uses.Steps[x]), func(s spec.CellUse) bool { return !s.Kind.Updates() })
+			if x, cell := h.culprit(a); x != Initial && !stale(a.Txns) {
+				c.Independent, changed[x], a.Culprit = append(c.Independent, a), true, x
+				p.ignore(x, cell)
 			}
 		}
 		for i := range h.Flaws {
@@ -51,21 +119,27 @@ func (p Problem) Anomalies() (list []*Anomaly, complete bool) {
 			}
 		}
 	}
-	return list, false
+	return outcome{kind: spec.Unknown}
 }
 
-// culprit returns the transaction whose reads complete an anomaly, or Initial.
-func (h *History) culprit(a *Anomaly) int32 {
+// culprit returns the transaction, or Initial, whose read of a cell completes an anomaly.
+func (h *History) culprit(a *Anomaly) (x, cell int32) {
 	if a.Flaw != nil {
-		return a.Flaw.Txn
+		return a.Flaw.Txn, a.Flaw.Cell
 	}
-	if n := len(a.Cycle); n > 0 && a.Cycle[n-1].Read != nil {
-		return a.Cycle[n-1].Read.Txn
-	}
-	for _, x := range slices.Backward(a.Txns) {
-		if len(h.Reads[x]) > 0 {
-			return x
+	var r *Access
+	for _, e := range a.Cycle { // one that shows the order of writes may show other cycles too
+		if e.Read != nil && (r == nil || e.Kind != Overwrote) {
+			r = e.Read
 		}
 	}
-	return Initial
+	if r != nil {
+		return r.Txn, r.Cell
+	}
+	for _, x := range slices.Backward(a.Txns) {
+		if n := len(h.Reads[x]); n > 0 {
+			return x, h.Reads[x][n-1].Cell
+		}
+	}
+	return Initial, 0
 }

@@ -13,13 +13,15 @@ import (
 
 // Anomaly is one violation: a Flaw, a Cycle, or neither if it takes a case distinction.
 type Anomaly struct {
-	Class
+	Shape Shape
 	Flaw  *Flaw
 	Cycle []*Edge
 	Txns  []int32 // those that it rests on, ascending
 	// Alone says that Txns are a violation even if all that they read from other
 	// transactions is ignored.
 	Alone bool
+	// Culprit is the transaction that completes it. Anomalies sets it for all.
+	Culprit int32
 }
 
 // proof returns the evidence for a verifier, which knows nothing of the other
@@ -87,7 +89,12 @@ func (p Problem) simplest(h *History, o outcome) (best *Anomaly) {
 }
 
 func (p Problem) ofFlaw(h *History, f *Flaw) *Anomaly {
-	return &Anomaly{Class: f.Class(p.Uses.Aborted(f.Cell, f.Value)), Flaw: f, Txns: h.Involved(f), Alone: true}
+	shape := Shape{Flaw: f.Kind, Aborted: p.Uses.Aborted(f.Cell, f.Value)}
+	return &Anomaly{Shape: shape, Flaw: f, Txns: h.Involved(f), Alone: true, Culprit: f.Txn}
+}
+
+func (h *History) ofCycle(cycle []*Edge) *Anomaly {
+	return &Anomaly{Shape: h.Shape(cycle), Cycle: cycle, Txns: ascending(Txns(cycle))}
 }
 
 // ofSuspects drops the transactions that a violation does not need, and finds its cycle.
@@ -113,7 +120,7 @@ func (p Problem) ofSuspects(h *History, txns []int32) *Anomaly {
 	if len(a.Txns) <= MaxCycle {
 		a.Cycle = h.Cycle(a.Txns, h.Order(p.Rules.View, p.Rules.Hard))
 	}
-	if a.Class = h.Classify(a.Cycle); a.Cycle == nil {
+	if a.Shape = h.Shape(a.Cycle); a.Cycle == nil {
 		a.Txns = h.withLongestReads(a.Txns)
 	}
 	a.Txns = ascending(append(Txns(a.Cycle), a.Txns...))

@@ -42,7 +42,7 @@ type Edge struct {
 	Because []*Edge
 
 	weight int  // roughly how many facts it takes to explain
-	need   need // apart from Because
+	need   Need // apart from Because
 }
 
 // NarrowedBy names the order that tells which version Read saw, if several have its
@@ -185,7 +185,7 @@ func (h *History) Cycle(txns []int32, o Order) []*Edge {
 	if cycle == nil {
 		return nil
 	}
-	if n := needs(cycle); n != byValues {
+	if n := needs(cycle); n != ByValues {
 		if plainer := h.Cycle(Txns(cycle), o.upTo(n-1)); plainer != nil {
 			return plainer
 		}
@@ -229,7 +229,7 @@ func (w *web) linkWrite(a *Access) {
 // origin is the source of a read, or several, and what it takes to know that.
 type origin struct {
 	txn  int32
-	need need
+	need Need
 }
 
 // origin is Access.Source, with the help of as little hard order as will do.
@@ -241,7 +241,7 @@ func (w *web) origin(r *Access) origin {
 	o, known := w.origins[r]
 	if !known {
 		o.txn = several
-		for n := byProcess; n <= byHints && o.txn == several; n++ {
+		for n := ByProcess; n <= ByHints && o.txn == several; n++ {
 			if sources, _ := w.h.Sources(r, w.hard.upTo(n), c.Writers(r.Value)); len(sources) == 1 {
 				o = origin{sources[0], n}
 			}
@@ -276,7 +276,7 @@ func (w *web) linkRead(r *Access, visible func(int32, *Access) route) {
 // edge returns an edge that follows from the source of r.
 func (w *web) edge(kind EdgeKind, from, to int32, r *Access) Edge {
 	e := Edge{From: from, To: to, Kind: kind, Cell: r.Cell, Read: r, need: w.origin(r).need}
-	if e.need != byValues {
+	if e.need != ByValues {
 		e.weight = 3 // that of hard order
 	}
 	return e

@@ -122,10 +122,7 @@ func (p Problem) attempts(h *History, b *meter) outcome {
 
 // stronger lists the levels that are worth trying before that of p.
 func (p Problem) stronger(h *History) (list []Problem) {
-	v, binding := p.Rules.View, Unbound
-	for _, s := range p.Rules.Hard {
-		binding = max(binding, map[string]Binding{order.SessionName: Sessions, order.RealTimeName: RealTime}[s.Name])
-	}
+	v, binding := p.Rules.View, p.level().Binding
 	try := func(strength Strength, b Binding) {
 		if strength < max(p.Strength, Prefix) || b < binding || strength == p.Strength && b == binding {
 			return

@@ -12,14 +12,14 @@ type FlawKind uint8
 
 // The flaws.
 const (
-	Internal     FlawKind = iota // it contradicts the writes of its own transaction
-	Unrepeatable                 // it has Value where an earlier read of its transaction had Rival
-	Unwritten                    // no transaction that may have committed wrote Value
-	Intermediate                 // it shows Value, but not all that Other did to the cell
-	Interleaved                  // it shows Rival between Value and the next append of Other
-	Duplicate                    // it shows Value, which Other added, too often
-	Diverged                     // it has Value where the read of Other has Rival
-	Truncated                    // it lacks initial elements
+	Internal     FlawKind = iota + 1 // it contradicts the writes of its own transaction
+	Unrepeatable                     // it has Value where an earlier read of its transaction had Rival
+	Unwritten                        // no transaction that may have committed wrote Value
+	Intermediate                     // it shows Value, but not all that Other did to the cell
+	Interleaved                      // it shows Rival between Value and the next append of Other
+	Duplicate                        // it shows Value, which Other added, too often
+	Diverged                         // it has Value where the read of Other has Rival
+	Truncated                        // it lacks initial elements
 )
 
 // Flaw is an impossible read of Cell by Txn. Other is Txn if no other is involved.

@@ -51,5 +51,10 @@ func (l Level) Implies(weaker Level) bool {
 	return l.Strength >= weaker.Strength && l.Binding >= weaker.Binding
 }
 
+// below lists the levels that are weaker than l, in the order of Levels.
+func (l Level) below() []Level {
+	return slices.DeleteFunc(slices.Clone(Levels), func(k Level) bool { return !l.Implies(k) || k.Implies(l) })
+}
+
 // Serial returns the serializable level with the binding of l.
 func (l Level) Serial() Level { return Levels[RealTime-l.Binding] }

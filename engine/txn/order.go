@@ -19,34 +19,32 @@ type Order struct {
 
 // Order returns what the sources of hard order mean at the strength of h.
 func (h *History) Order(v *history.View, hard []order.Source) Order {
-	return Order{Call: v.Call, hard: hard, serial: h.Strength == Serializable}.upTo(byHints)
+	return Order{Call: v.Call, hard: hard, serial: h.Strength == Serializable}.upTo(ByHints)
 }
 
-// need says how much of hard order a fact rests on. Each includes those before it.
-type need uint8
+// Need says how much of hard order a fact rests on.
+type Need uint8
 
+// The needs. Each includes those before it.
 const (
-	byValues need = iota
-	byProcess
-	byRealTime
-	byHints
+	ByValues Need = iota
+	ByProcess
+	ByRealTime
+	ByHints
 )
 
-// suffix ends the Code of a cycle with this need.
-func (n need) suffix() string { return [...]string{"", "-process", "-realtime", "-hints"}[n] }
-
-func needOf(s order.Source) need {
+func needOf(s order.Source) Need {
 	switch {
 	case s.Hint:
-		return byHints
+		return ByHints
 	case s.Name == order.SessionName:
-		return byProcess
+		return ByProcess
 	}
-	return byRealTime
+	return ByRealTime
 }
 
 // upTo returns the part of o that has no greater need than n.
-func (o Order) upTo(n need) Order {
+func (o Order) upTo(n Need) Order {
 	hard := slices.DeleteFunc(slices.Clone(o.hard), func(s order.Source) bool { return needOf(s) > n })
 	by := func(hints bool) func(a, b int32) bool {
 		return func(a, b int32) bool {
@@ -58,8 +56,8 @@ func (o Order) upTo(n need) Order {
 }
 
 // need returns the least that puts a before b.
-func (o Order) need(a, b int32) need {
-	least := byHints
+func (o Order) need(a, b int32) Need {
+	least := ByHints
 	for _, s := range o.hard {
 		if s.Precedes(a, b) {
 			least = min(least, needOf(s))
@@ -69,7 +67,7 @@ func (o Order) need(a, b int32) need {
 }
 
 // needs returns the most that the edges and their reasons rest on.
-func needs(edges []*Edge) (most need) {
+func needs(edges []*Edge) (most Need) {
 	for _, e := range edges {
 		most = max(most, e.need, needs(e.Because))
 	}

@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/engine/taxonomy"
 )
 
 // derive narrows the revisions at which each operation can have run, and returns
@@ -38,7 +39,7 @@ func (s *store) ownNumbers() *spec.Proof {
 				}
 			}
 		}) {
-			return refute(impossible, []int32{x}, "no %s from %d on fits this request and its result", s.name, s.start)
+			return refute(taxonomy.Impossible, []int32{x}, "no %s from %d on fits this request and its result", s.name, s.start)
 		}
 	}
 	return nil
@@ -92,7 +93,7 @@ func (s *store) raise(c *order.Clock, byIn, byOut []int32) *spec.Proof {
 			continue
 		}
 		if reads {
-			return refute(staleRead, s.reasons(x, by), "the store had reached %s, but a later operation saw %s", s.at(floor), s.at(hi))
+			return refute(taxonomy.StaleRead, s.reasons(x, by), "the store had reached %s, but a later operation saw %s", s.at(floor), s.at(hi))
 		}
 		return refute(s.name+" goes back", s.reasons(x, by), "the store had reached %s, but a later write started from %s", s.at(floor), s.at(hi))
 	}
@@ -126,7 +127,7 @@ func (s *store) reasons(ops ...int32) []int32 {
 }
 
 func (s *store) noRevision(x int32) *spec.Proof {
-	return refute(impossible, s.reasons(x), "these results leave no %s at which one of the operations can have run", s.name)
+	return refute(taxonomy.Impossible, s.reasons(x), "these results leave no %s at which one of the operations can have run", s.name)
 }
 
 // distinct: only one write leads away from each revision.
@@ -135,7 +136,7 @@ func (s *store) distinct() *spec.Proof {
 	for x := range int32(len(s.ops)) {
 		if w := s.ops[x].pinned(); w != nil && w.adds > 0 {
 			if y, taken := from[w.lo]; taken {
-				return refute(lostUpdate, s.reasons(x, y), "two writes started from %s, but one of them must come second", s.at(w.lo))
+				return refute(taxonomy.LostUpdate, s.reasons(x, y), "two writes started from %s, but one of them must come second", s.at(w.lo))
 			}
 			from[w.lo] = x
 		}

@@ -48,15 +48,6 @@ func Decide(p Problem) spec.Part {
 	return part
 }
 
-// The names of anomalies that do not depend on the name of the counter.
-const (
-	staleRead    = "stale read"
-	lostUpdate   = "lost update"
-	neverWritten = "value nobody wrote"
-	futureRead   = "read from the future"
-	impossible   = "impossible result"
-)
-
 // refute makes a proof. ops may repeat and include none.
 func refute(name string, ops []int32, format string, args ...any) *spec.Proof {
 	ops = slices.Compact(slices.Sorted(slices.Values(ops)))

@@ -31,6 +31,7 @@ import (
 
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/engine/taxonomy"
 )
 
 // The search gives up after baseWork and workPerOp for each operation. A unit is
@@ -141,7 +142,7 @@ func (s *search) run() spec.Part {
 		case end == nil:
 			return spec.Part{Kind: spec.Consistent, States: s.states, Witness: s.line}
 		case !end.opaque || !s.truncated:
-			p := refute(impossible, end.blame, "whichever pending writes took effect, the results cannot be explained beyond %s", s.at(s.furthest))
+			p := refute(taxonomy.Impossible, end.blame, "whichever pending writes took effect, the results cannot be explained beyond %s", s.at(s.furthest))
 			p.Kind = spec.ProofExhausted
 			return spec.Part{Kind: spec.Violation, States: s.states, Proof: p}
 		}

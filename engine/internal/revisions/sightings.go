@@ -7,6 +7,7 @@ import (
 	"sort"
 
 	"pinyon/engine/spec"
+	"pinyon/engine/taxonomy"
 )
 
 // A sighting says that the store was at revision from, and that a key stayed the
@@ -49,7 +50,7 @@ func (s *store) sight() *spec.Proof {
 	var unnamed *spec.Proof // another key may show more clearly what went wrong
 	for k := range s.keys {
 		p := s.merge(&s.keys[k])
-		if p != nil && p.Finding.Name != impossible {
+		if p != nil && p.Finding.Name != taxonomy.Impossible {
 			return p
 		}
 		unnamed = cmp.Or(unnamed, p)
@@ -144,16 +145,16 @@ func (s *store) merge(k *key) *spec.Proof {
 // disagree explains two sightings that overlap and differ in field f.
 func (s *store) disagree(g, h *sighting, f int) *spec.Proof {
 	if g.from == h.from || f > exists {
-		return refute(impossible, s.reasons(g.by[f], g.last, h.by[f]), "at %s, %s cannot both %s and %s",
+		return refute(taxonomy.Impossible, s.reasons(g.by[f], g.last, h.by[f]), "at %s, %s cannot both %s and %s",
 			s.at(h.from), s.keyText(g.key), s.shows(g, f, "one"), s.shows(h, f, "another"))
 	}
-	name, what, by := staleRead, "rewritten", s.writerOf(h)
+	name, what, by := taxonomy.StaleRead, "rewritten", s.writerOf(h)
 	if !s.ops[g.last].reads() {
-		name = lostUpdate
+		name = taxonomy.LostUpdate
 	}
 	if !h.written() {
 		if what = "absent"; s.ops[by].reads() { // either result may be the wrong one
-			name = impossible
+			name = taxonomy.Impossible
 		}
 	}
 	return refute(name, s.reasons(g.last, by), "%s was %s at %s, but an operation at %s found it unchanged since %s",
@@ -203,7 +204,7 @@ func (s *store) nameWriters() *spec.Proof {
 func (s *store) nameWriter(g, prev *sighting) *spec.Proof {
 	writers, reader := s.writers[g.cell[value]], g.by[value]
 	if len(writers) == 0 {
-		return refute(neverWritten, []int32{reader}, "no operation writes the value that %s had at %s", s.keyText(g.key), s.at(g.from))
+		return refute(taxonomy.NeverWritten, []int32{reader}, "no operation writes the value that %s had at %s", s.keyText(g.key), s.at(g.from))
 	}
 	if len(writers) > 1 || writers[0] == none {
 		return nil
@@ -227,11 +228,11 @@ func (s *store) nameWriter(g, prev *sighting) *spec.Proof {
 	}) {
 		return nil
 	}
-	name, why := impossible, "cannot have run then"
+	name, why := taxonomy.Impossible, "cannot have run then"
 	if after > g.from && after < infinity {
-		name, why = futureRead, "came later"
+		name, why = taxonomy.FutureRead, "came later"
 	} else if !g.written() && after < first {
-		name, why = staleRead, "had been replaced"
+		name, why = taxonomy.StaleRead, "had been replaced"
 	}
 	return refute(name, ops, "at %s, %s had a value whose only write %s", s.at(g.from), s.keyText(g.key), why)
 }

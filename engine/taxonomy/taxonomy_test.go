@@ -1,0 +1,58 @@
+package taxonomy_test
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"pinyon/consistency"
+	"pinyon/engine/taxonomy"
+	"pinyon/engine/txn"
+)
+
+var update = flag.Bool("update", false, "rewrite the tables of anomalies in docs/GLOSSARY.md")
+
+func TestRowsAreWellFormed(t *testing.T) {
+	seen := map[string]bool{}
+	for _, k := range taxonomy.Table {
+		id := fmt.Sprint(k.Name, k.Code, k.Is != nil)
+		_, err := consistency.LookupLevel(k.Breaks)
+		switch {
+		case seen[id]:
+			t.Errorf("%s has two rows", k.Name)
+		case (k.Is != nil) == (k.By != ""):
+			t.Errorf("%s needs either Is or By", k.Name)
+		case k.Is != nil && txn.LevelNamed(k.Breaks) == nil, err != nil && k.Breaks != taxonomy.AnyLevel:
+			t.Errorf("%s breaks %q, which is no level for it", k.Name, k.Breaks)
+		case !strings.HasSuffix(k.Meaning, ".") || strings.Contains(k.Meaning, ". "):
+			t.Errorf("the meaning of %s is not one sentence", k.Name)
+		}
+		seen[id] = true
+	}
+}
+
+func TestGlossary(t *testing.T) {
+	const path, marker = "../../docs/GLOSSARY.md", "<!-- The rest is generated: go test ./engine/taxonomy -update -->\n"
+	single := "\n### Of single operations\n\n| name | breaks | found by | what the clients saw |\n|---|---|---|---|\n"
+	transactions := "\n### Of transactions\n\n| name | code | breaks | what the clients saw |\n|---|---|---|---|\n"
+	for _, k := range taxonomy.Table {
+		if k.Is == nil {
+			single += fmt.Sprintf("| %s | %s | %s | %s |\n", k.Name, k.Breaks, k.By, k.Meaning)
+		} else {
+			transactions += fmt.Sprintf("| %s | %s | %s | %s |\n", k.Name, cmp.Or(k.Code, "-"), k.Breaks, k.Meaning)
+		}
+	}
+	text, err := os.ReadFile(path)
+	head, got, _ := strings.Cut(string(text), marker)
+	if want := single + transactions; err == nil && *update {
+		err = os.WriteFile(path, []byte(head+marker+want), 0o666)
+	} else if got != want {
+		t.Error("the glossary differs from the table (-update rewrites it)")
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,112 @@
+package txn_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"pinyon"
+	"pinyon/consistency/anomaly"
+	"pinyon/engine/brute/isolation"
+	"pinyon/engine/taxonomy"
+	"pinyon/engine/txn"
+)
+
+// weakestViolated asks the reference for the violated levels, up to top, that imply no other.
+func weakestViolated(txns []isolation.Txn, top txn.Level) (weakest []txn.Level) {
+	for _, l := range slices.Backward(txn.Levels) {
+		if top.Implies(l) && !slices.ContainsFunc(weakest, l.Implies) && !isolation.Allows(txns, l.Name) {
+			weakest = append(weakest, l)
+		}
+	}
+	return weakest
+}
+
+// readsShown drops the reads of the transactions that a does not show.
+func readsShown(txns []isolation.Txn, a *anomaly.Anomaly) []isolation.Txn {
+	txns = slices.Clone(txns)
+	for i := range txns {
+		if !slices.ContainsFunc(a.Ops, func(op anomaly.Op) bool { return int(op.At) == i }) {
+			txns[i].Steps = slices.DeleteFunc(slices.Clone(txns[i].Steps), func(s isolation.Step) bool { return s.Read })
+		}
+	}
+	return txns
+}
+
+// breaks returns the level that the table gives for a, with the order that its code names.
+func breaks(a *anomaly.Anomaly) txn.Level {
+	code, binding := a.Code, txn.Unbound
+	for suffix, b := range map[string]txn.Binding{"-process": txn.Sessions, "-realtime": txn.RealTime} {
+		if rest, ok := strings.CutSuffix(code, suffix); ok {
+			code, binding = rest, b
+		}
+	}
+	i := slices.IndexFunc(taxonomy.Table, func(k taxonomy.Kind) bool { return k.Is != nil && k.Name == string(a.Name) && k.Code == code })
+	if i < 0 { // told as single operations are
+		return txn.Levels[0]
+	}
+	l := *txn.LevelNamed(taxonomy.Table[i].Breaks)
+	l.Binding = max(l.Binding, binding)
+	return l
+}
+
+// The transactions shown violate a level below which the whole history violates none.
+// The level that the table gives for their name is indeed violated.
+func TestGravestIsShown(t *testing.T) {
+	graver := 0
+	for seed := range 5 * *explained {
+		txns, kind := isolation.Random(uint64(seed), 5+seed%2)
+		text, level := isolation.EDN(txns), txn.Levels[seed%len(txn.Levels)/(1+seed%3)]
+		r := check(t, text, pinyon.Options{Model: modelOf[kind], Level: level.Name})
+		a := r.Report.Anomaly(r.Report.FirstViolation())
+		if a == nil || a.Name == anomaly.Impossible {
+			continue
+		}
+		weakest, shown, blamed := weakestViolated(txns, level), readsShown(txns, a), breaks(a)
+		if weakest[0] != level {
+			graver++
+		}
+		if !slices.ContainsFunc(weakest, func(l txn.Level) bool { return !isolation.Allows(shown, l.Name) }) {
+			t.Errorf("seed %d: what is shown violates none of %v\n%v\n%s", seed, weakest, r, text)
+		}
+		if weakest[0].Strength <= txn.ReadCommitted && blamed.Strength > txn.ReadCommitted {
+			t.Errorf("seed %d: %s is violated, but allows what is named\n%v\n%s", seed, weakest[0].Name, r, text)
+		}
+		onRegisters := kind == isolation.Register && strings.HasPrefix(a.Code, "G0")
+		if !onRegisters && slices.ContainsFunc(txn.Levels, func(l txn.Level) bool { return l.Implies(blamed) && isolation.Allows(txns, l.Name) }) {
+			t.Errorf("seed %d: the name blames %+v, which holds\n%v\n%s", seed, blamed, r, text)
+		}
+	}
+	if t.Logf("%d histories violate a weaker level too", graver); graver < *explained {
+		t.Error("those are too few")
+	}
+}
+
+func TestGravestOfSeveral(t *testing.T) {
+	const writeSkew = `0 ok [[:r :y nil] [:w :x 1]]; 1 ok [[:r :x nil] [:w :y 1]]; `
+	for _, c := range []struct{ model, txns, want string }{
+		{"rw-register", `0 fail [[:w :x 101]]; 1 ok [[:r :x nil] [:r :x 101]]`, "aborted read"},
+		{"rw-register", `0 ok [[:w :x 101] [:w :x 11]]; 1 ok [[:r :x 101] [:r :x 11]]`, "intermediate read"},
+		{"rw-register", `0 ok [[:w :x 1] [:r :z nil] [:r :z 1] [:r :y 1]]; 1 ok [[:w :y 1] [:r :x 1]]; 2 ok [[:w :z 1]]`, "circular information flow"},
+		{"rw-register", writeSkew + `2 ok [[:r :z nil] [:w :z 1]]; 3 ok [[:r :z nil] [:w :z 2]]`, "lost update"},
+		{"rw-register", writeSkew + `2 ok [[:w :a 1]]; 3 ok [[:w :b 1]]; 4 ok [[:r :a 1] [:r :b nil]]; 5 ok [[:r :a nil] [:r :b 1]]`, "long fork"},
+		{"list-append", `0 fail [[:append :z 1]]; 1 ok [[:r :z [1]]]; 2 ok [[:append :x 1] [:append :y 1]]; 3 ok [[:append :x 2] [:append :y 2]]; 4 ok [[:r :x [1 2]] [:r :y [2 1]]]`, "write cycle"},
+		{"txn-set", `0 fail [[:add :x 1]]; 1 ok [[:r :x #{}] [:r :x #{1}]]`, "aborted read"},
+		{"txn-counter", `0 fail [[:add :x 5]]; 1 ok [[:r :x 0] [:r :x 5]]`, "aborted read"},
+		{"txn-counter", `0 ok [[:r :x 0] [:r :y 0] [:add :x 1]]; 1 ok [[:r :x 0] [:r :y 0] [:add :y 1]]; ` +
+			`2 ok [[:r :a 0] [:add :a 1] [:r :b 0] [:add :b 1]]; 3 ok [[:r :a 1] [:r :b 0]]`, "read skew"},
+	} {
+		var calls, answers string // all overlap
+		for line := range strings.SplitSeq(c.txns, "; ") {
+			f := strings.SplitN(line, " ", 3)
+			calls += "{:type :invoke, :f :txn, :process " + f[0] + ", :value " + f[2] + "}\n"
+			answers += "{:type :" + f[1] + ", :f :txn, :process " + f[0] + ", :value " + f[2] + "}\n"
+		}
+		for _, level := range []string{"linearizable", "serializable", "strong-session-snapshot-isolation"} {
+			r := check(t, calls+answers, pinyon.Options{Model: c.model, Level: level})
+			if a := r.Report.Anomaly(r.Report.FirstViolation()); a == nil || string(a.Name) != c.want {
+				t.Errorf("%s, %s: want %s, got %v", c.txns, level, c.want, r)
+			}
+		}
+	}
+}
