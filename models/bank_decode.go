@@ -1,7 +1,6 @@
 package models
 
 import (
-	"cmp"
 	"fmt"
 	"strings"
 
@@ -129,7 +128,7 @@ func bankWith(name string, nonnegative bool) Entry {
 		nameOf := namer(bankOps())
 		isRead := func(i int) bool { return nameOf(h.F(i)) == "read" }
 		bind, given := known, map[int]bool(nil)
-		if cmp.Or(o.Initial, h.Header.Initial) == history.Absent {
+		if o.initial(h) == history.Absent {
 			wanted := o.unknown(h)
 			if given, o.Initial = firstReads(h, isRead); wanted || o.Initial == history.Absent {
 				bind, o.Initial = unknown, history.Null

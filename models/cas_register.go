@@ -80,7 +80,7 @@ func casRegisterEntry() Entry {
 		Name:        "cas-register",
 		Doc:         "A single value with read, write and compare-and-set.",
 		Initial:     "any value; null",
-		fromUnknown: learningRegisters(RegisterIn.asKV),
+		fromUnknown: eraseRegisters[RegisterIn],
 		Traits: traits.Of{
 			Family:    traits.Register,
 			Inference: traits.Inference{AnyValue: true, Tests: []string{"lin-kv"}, Ties: []traits.Tie{{YieldsTo: "register"}}},

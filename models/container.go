@@ -14,22 +14,37 @@ func containerOf[In, Out any](d spec.Discipline, initial int, access func(in In,
 	return &spec.Container[In, Out]{Discipline: d, Access: access}
 }
 
-// elementAccess is what the operations of queue, stack and priority-queue do:
-// add adds elem, peek sees the next element, anything else takes it out. An
-// answer of null says that there was none.
-func elementAccess(f, add, peek string, elem history.Value, out *history.Value) spec.Access {
-	switch {
-	case f == add && (elem == history.Null || out != nil && *out != history.Absent):
+// elementOps names the operations of a queue, stack or priority queue: add adds an
+// element, take takes out the next one, and "peek" sees it. An answer of null says
+// that there was none.
+type elementOps[In QueueIn | StackIn | PriorityIn] struct{ add, take string }
+
+func (o elementOps[In]) readOnly(in In, out *history.Value) bool {
+	f := QueueIn(in).F
+	return f == "peek" || f == o.take && out != nil && *out == history.Null
+}
+
+func (o elementOps[In]) text(in In, out *history.Value) string {
+	op := QueueIn(in)
+	if op.F == o.add {
+		return op.F + " " + op.Elem.Label()
+	}
+	return answered(op.F, out, "empty")
+}
+
+func (o elementOps[In]) access(in In, out *history.Value) spec.Access {
+	switch f, elem := QueueIn(in).F, QueueIn(in).Elem; {
+	case f == o.add && (elem == history.Null || out != nil && *out != history.Absent):
 		return spec.Access{} // the step refuses it
-	case f == add:
+	case f == o.add:
 		return spec.Access{Kind: spec.AccessAdd, Value: elem}
-	case out == nil && f == peek:
+	case out == nil && f == "peek":
 		return spec.Access{Kind: spec.AccessNothing}
 	case out == nil:
 		return spec.Access{Kind: spec.AccessUnknown}
 	case *out == history.Null:
 		return spec.Access{Kind: spec.AccessEmpty}
-	case f == peek:
+	case f == "peek":
 		return spec.Access{Kind: spec.AccessPeek, Value: *out}
 	}
 	return spec.Access{Kind: spec.AccessTake, Value: *out}

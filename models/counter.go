@@ -68,7 +68,7 @@ func (c Count) plus(n history.Value) (total Count, ok bool) {
 // output of read and add-and-get is the count, of add history.Absent. An absent
 // initial value is 0; one that is no integer makes every add impossible.
 func Counter(initial history.Value) spec.Model[Count, CounterIn, history.Value] {
-	if initial == history.Absent || initial == history.Null {
+	if isNil(initial) {
 		initial = history.Int(0)
 	}
 	m := spec.Model[Count, CounterIn, history.Value]{
@@ -150,7 +150,7 @@ func counterEntry() Entry {
 		fromUnknown: learning(learnCount),
 		Traits:      traits.Of{Family: traits.Counter},
 	}, counterOps(), func(initial history.Value) (m spec.Model[Count, CounterIn, history.Value], err error) {
-		if initial != history.Absent && initial != history.Null && !isInt(initial) {
+		if !isNil(initial) && !isInt(initial) {
 			return m, fmt.Errorf("want an integer, got %s", got(initial))
 		}
 		return Counter(initial), nil

@@ -12,7 +12,7 @@ import (
 // noInput is for operations without an argument.
 func noInput[In any](in In) func(history.Value) (In, string) {
 	return func(v history.Value) (In, string) {
-		if v != history.Absent && v != history.Null {
+		if !isNil(v) {
 			return in, "nothing"
 		}
 		return in, ""
@@ -127,7 +127,7 @@ const elementDoc = `the element, or null when empty (also "empty", "EMPTY", :emp
 
 // elementsOf returns the elements of an initial list: none for null.
 func elementsOf(initial history.Value) ([]history.Value, error) {
-	if initial == history.Absent || initial == history.Null {
+	if isNil(initial) {
 		return nil, nil
 	}
 	if k := initial.Kind(); k != history.KindArray && k != history.KindSet {

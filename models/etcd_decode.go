@@ -228,7 +228,7 @@ func etcdEntry() Entry {
 		Traits:     traits.Of{Family: traits.Computed, Found: revisionsFound},
 		NeverSplit: true,
 	}, etcdOps(), func(initial history.Value) (m spec.Model[EtcdState, EtcdIn, history.Value], err error) {
-		if initial == history.Absent || initial == history.Null {
+		if isNil(initial) {
 			return Etcd(1), nil
 		}
 		n, ok := initial.Int64()

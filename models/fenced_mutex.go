@@ -131,7 +131,7 @@ func fencedMutexEntry() Entry {
 		Traits:      traits.Of{Family: traits.Lock},
 		prepare:     lockStyle{owners: true, tokens: true}.read,
 	}, ops, func(initial history.Value) (m spec.Model[Fence, OwnedIn, history.Value], err error) {
-		if initial != history.Absent && initial != history.Null && !isInt(initial) {
+		if !isNil(initial) && !isInt(initial) {
 			return m, fmt.Errorf("want an integer, got %s", got(initial))
 		}
 		return FencedMutex(initial), nil

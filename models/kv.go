@@ -269,7 +269,7 @@ func kvEntry() Entry {
 		Name:        "kv",
 		Doc:         "A key-value store; each key is a separate object.",
 		Initial:     "an object of values by key, or one value that every absent key reads as; {}",
-		fromUnknown: learningRegisters(func(in KVIn) KVIn { return in }),
+		fromUnknown: eraseRegisters[KVIn],
 		Traits: traits.Of{Family: traits.Computed, Inference: traits.Inference{AnyValue: true, Ties: []traits.Tie{
 			{Stage: traits.ByValues, YieldsTo: "counter"}, // an absent key reads as null, a new counter as 0
 			{YieldsTo: "register"}, {YieldsTo: "cas-register"},

@@ -112,7 +112,7 @@ func mutexEntry() Entry {
 
 // free refuses any initial value of a lock but free.
 func free(initial history.Value) error {
-	if initial != history.Absent && initial != history.Null && initial != history.String("free") {
+	if !isNil(initial) && initial != history.String("free") {
 		return fmt.Errorf("want \"free\", got %s", got(initial))
 	}
 	return nil

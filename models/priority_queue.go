@@ -37,36 +37,26 @@ type Pile struct {
 // numbers of one value the decimal is the greater: 1.0 is above 1. The state
 // holds each element with how often it is there, under a key that sorts.
 func PriorityQueue(initial ...history.Value) spec.Model[Tree[Pile], PriorityIn, history.Value] {
+	ops := elementOps[PriorityIn]{"insert", "poll"}
 	var first Tree[Pile]
 	for _, v := range initial {
 		first = pile(first, priorityKey(v), v, 1)
 	}
-	elements := containerOf(spec.ByPriority, len(initial), priorityAccess)
+	elements := containerOf(spec.ByPriority, len(initial), ops.access)
 	if elements != nil {
 		elements.Compare = func(a, b any) int { return comparePriorities(a.(history.Value), b.(history.Value)) }
 	}
 	return spec.Model[Tree[Pile], PriorityIn, history.Value]{
 		Name: "priority-queue", Family: traits.Container,
-		Init:  func() Tree[Pile] { return first },
-		Apply: priorityApply,
-		ReadOnly: func(in PriorityIn, out *history.Value) bool {
-			return in.F == "peek" || in.F == "poll" && out != nil && *out == history.Null
-		},
-		Text: func(in PriorityIn, out *history.Value) string {
-			if in.F == "insert" {
-				return "insert " + in.Elem.Label()
-			}
-			return answered(in.F, out, "empty")
-		},
+		Init:      func() Tree[Pile] { return first },
+		Apply:     priorityApply,
+		ReadOnly:  ops.readOnly,
+		Text:      ops.text,
 		Describe:  describePiles,
 		Container: elements,
 
 		Refusable: returnsValue[PriorityIn],
 	}
-}
-
-func priorityAccess(in PriorityIn, out *history.Value) spec.Access {
-	return elementAccess(in.F, "insert", "peek", in.Elem, out)
 }
 
 // comparePriorities orders two elements as their keys do.

@@ -25,30 +25,20 @@ func Peek() QueueIn { return QueueIn{F: "peek"} }
 // Queue is first in, first out, and starts with the given elements, first one
 // first.
 func Queue(initial ...history.Value) spec.Model[Run, QueueIn, history.Value] {
+	ops := elementOps[QueueIn]{"enqueue", "dequeue"}
 	first := RunOf(initial...)
 	return spec.Model[Run, QueueIn, history.Value]{
 		Name: "queue", Family: traits.Container,
-		Init:   func() Run { return first },
-		Apply:  queueApply,
-		States: func() spec.States[Run] { return newByHash(Run.hash, sameRun) },
-		ReadOnly: func(in QueueIn, out *history.Value) bool {
-			return in.F == "peek" || in.F == "dequeue" && out != nil && *out == history.Null
-		},
-		Text: func(in QueueIn, out *history.Value) string {
-			if in.F == "enqueue" {
-				return "enqueue " + in.Elem.Label()
-			}
-			return answered(in.F, out, "empty")
-		},
+		Init:      func() Run { return first },
+		Apply:     queueApply,
+		States:    func() spec.States[Run] { return newByHash(Run.hash, sameRun) },
+		ReadOnly:  ops.readOnly,
+		Text:      ops.text,
 		Describe:  func(s Run) string { return listed("[", s.n, s.words(), " ", "]") },
-		Container: containerOf(spec.FIFO, len(initial), queueAccess),
+		Container: containerOf(spec.FIFO, len(initial), ops.access),
 
 		Refusable: returnsValue[QueueIn],
 	}
-}
-
-func queueAccess(in QueueIn, out *history.Value) spec.Access {
-	return elementAccess(in.F, "enqueue", "peek", in.Elem, out)
 }
 
 func queueApply(s Run, in QueueIn) (next Run, out history.Value, ok bool) {

@@ -73,7 +73,7 @@ func registerEntry() Entry {
 		Name:        "register",
 		Doc:         "A single value with read and write.",
 		Initial:     "any value; null",
-		fromUnknown: learningRegisters(RegisterIn.asKV),
+		fromUnknown: eraseRegisters[RegisterIn],
 		Traits: traits.Of{
 			Family: traits.Register,
 			// Reads that found nothing fit every model.

@@ -136,7 +136,7 @@ var known = []struct {
 func All() []Entry {
 	all := make([]Entry, len(known))
 	for i, k := range known {
-		all[i] = k.make().declared()
+		all[i] = k.make()
 	}
 	return all
 }
@@ -155,7 +155,7 @@ func Lookup(name string) (Entry, error) {
 	if base, text, ok := strings.Cut(name, ":ttl="); ok {
 		e, _ := Lookup(base)
 		if ttl, valid := parseTTL(text); valid && e.withTTL != nil {
-			return e.withTTL(name, ttl).declared(), nil
+			return e.withTTL(name, ttl), nil
 		}
 		return Entry{}, fmt.Errorf("%w %q; expected lease, fenced-lease or rw-mutex with a positive duration, e.g. lease:ttl=5s", ErrUnknown, name)
 	}
@@ -163,28 +163,15 @@ func Lookup(name string) (Entry, error) {
 	if i := slices.Index(Names(), base); i >= 0 {
 		switch e := known[i].make(); {
 		case !varies:
-			return e.declared(), nil
+			return e, nil
 		case e.variant != nil:
 			if e = e.variant(); e.Name == name {
-				return e.declared(), nil
+				return e, nil
 			}
 			return Entry{}, fmt.Errorf("%w %q; expected %s or %s", ErrUnknown, name, base, e.Name)
 		}
 	}
 	return Entry{}, fmt.Errorf("%w %q; %s", ErrUnknown, name, expected(name, Names()))
-}
-
-// declared returns e with a Bind that passes its traits on.
-func (e Entry) declared() Entry {
-	bind := e.Bind
-	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
-		s, err := bind(h, o)
-		if err == nil {
-			s.Traits = e.Traits
-		}
-		return s, err
-	}
-	return e
 }
 
 // expected writes "did you mean" where a word is near, and what there is.

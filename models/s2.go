@@ -257,7 +257,7 @@ func s2Entry() Entry {
 		OpDoc: OpDoc{F: "check-tail", Out: tail},
 		in:    noInput(S2CheckTail()), out: s2Output(false),
 	}}, func(initial history.Value) (m spec.Model[S2Stream, S2In, S2Out], err error) {
-		if initial == history.Absent || initial == history.Null {
+		if isNil(initial) {
 			return S2(S2Stream{}), nil
 		}
 		ms, ok := s2Members(initial, "tail", "stream_hash", "fencing_token")

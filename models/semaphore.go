@@ -89,7 +89,7 @@ func semaphoreApply(s, permits int64, in SemaphoreIn) (next int64, out history.V
 // permitsInput is for a number of permits, one where nothing was recorded.
 func permitsInput(make func(n int64) SemaphoreIn) func(history.Value) (SemaphoreIn, string) {
 	return func(v history.Value) (in SemaphoreIn, want string) {
-		if v == history.Absent || v == history.Null {
+		if isNil(v) {
 			return make(1), ""
 		}
 		n, ok := v.Int64()
@@ -125,7 +125,7 @@ func semaphoreEntry() Entry {
 	bounded := e.Bind
 	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
 		if h.Len() > 0 && namer(unboundedOps())(h.F(0)) != "" {
-			return entry(Entry{Name: e.Name}, unboundedOps(), unboundedSemaphore).Bind(h, o)
+			return entry(Entry{Name: e.Name, Traits: e.Traits}, unboundedOps(), unboundedSemaphore).Bind(h, o)
 		}
 		return bounded(h, o)
 	}

@@ -25,31 +25,21 @@ func StackPeek() StackIn { return StackIn{F: "peek"} }
 // Stack is last in, first out, and starts with the given elements, the top one
 // last.
 func Stack(initial ...history.Value) spec.Model[List[history.Value], StackIn, history.Value] {
+	ops := elementOps[StackIn]{"push", "pop"}
 	first := ListOf(initial...)
 	return spec.Model[List[history.Value], StackIn, history.Value]{
 		Name: "stack", Family: traits.Container,
-		Init:  func() List[history.Value] { return first },
-		Apply: stackApply,
-		ReadOnly: func(in StackIn, out *history.Value) bool {
-			return in.F == "peek" || in.F == "pop" && out != nil && *out == history.Null
-		},
-		Text: func(in StackIn, out *history.Value) string {
-			if in.F == "push" {
-				return "push " + in.Elem.Label()
-			}
-			return answered(in.F, out, "empty")
-		},
+		Init:     func() List[history.Value] { return first },
+		Apply:    stackApply,
+		ReadOnly: ops.readOnly,
+		Text:     ops.text,
 		Describe: func(s List[history.Value]) string {
 			return listed("[", s.Len(), Run{s, s.Len()}.words(), " ", "]")
 		},
-		Container: containerOf(spec.LIFO, len(initial), stackAccess),
+		Container: containerOf(spec.LIFO, len(initial), ops.access),
 
 		Refusable: returnsValue[StackIn],
 	}
-}
-
-func stackAccess(in StackIn, out *history.Value) spec.Access {
-	return elementAccess(in.F, "push", "peek", in.Elem, out)
 }
 
 func stackApply(s List[history.Value], in StackIn) (next List[history.Value], out history.Value, ok bool) {

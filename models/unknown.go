@@ -12,6 +12,9 @@ import (
 // ErrNeedsInitial marks a model that cannot start from an unknown state.
 var ErrNeedsInitial = errors.New("cannot start from an unknown state; remove --init unknown or initial_unknown, or give the state with --init")
 
+// initial is the value at which the objects of h start, or Absent.
+func (o Options) initial(h *history.Raw) history.Value { return cmp.Or(o.Initial, h.Header.Initial) }
+
 // unknown reports whether the objects of h start in an unknown state.
 func (o Options) unknown(h *history.Raw) bool {
 	return h.Header.InitialUnknown && o.Initial == history.Absent
@@ -20,13 +23,6 @@ func (o Options) unknown(h *history.Raw) bool {
 // unknownStart is spec.EraseOperations for an unknown initial state. from and model
 // have the types of the entry that names it.
 type unknownStart func(h *history.About, v *history.View, from, model any) (*spec.Subject, error)
-
-// learning is the unknownStart of a model whose state is learned from the results.
-func learning[S, C comparable, In any, Out comparable](learn learner[S, C, In, Out]) unknownStart {
-	return func(h *history.About, v *history.View, from, model any) (*spec.Subject, error) {
-		return eraseLearning(h, v, from, model, learn)
-	}
-}
 
 // partly is a state S or, until some result reveals it, the clues C to it.
 type partly[S, C comparable] struct {
@@ -38,11 +34,14 @@ type partly[S, C comparable] struct {
 // learner steps a state that is not known yet. It returns the states that the
 // operation may have found, which the model then steps, and the clues that remain
 // if it revealed none.
-type learner[S, C comparable, In, Out any] = func(clues C, in In, out *Out) (found []S, rest []C)
+type learner[S, C comparable, In any, Out comparable] func(clues C, in In, out *Out) (found []S, rest []C)
 
-// eraseLearning erases a model that starts without clues. from and model must have
-// the types of learn.
-func eraseLearning[S, C comparable, In any, Out comparable](h *history.About, v *history.View, from, model any, learn learner[S, C, In, Out]) (*spec.Subject, error) {
+// learning is the unknownStart of a model that starts without clues.
+func learning[S, C comparable, In any, Out comparable](learn learner[S, C, In, Out]) unknownStart {
+	return learn.erase
+}
+
+func (learn learner[S, C, In, Out]) erase(h *history.About, v *history.View, from, model any) (*spec.Subject, error) {
 	m := model.(spec.Model[S, In, Out])
 	step := m.Step
 	if step == nil {

@@ -76,21 +76,13 @@ type initialGuess struct {
 	derived bool // appends or adds hide it
 }
 
-func (in RegisterIn) asKV() KVIn { return KVIn(in) }
-
-// learningRegisters is the unknownStart of a model whose inputs are like those of kv.
-func learningRegisters[In any](asKV func(In) KVIn) unknownStart {
-	return func(h *history.About, v *history.View, from, model any) (*spec.Subject, error) {
-		return eraseRegisters(h, v, from, model, asKV)
-	}
-}
-
-// eraseRegisters gives a key its initial value where only one is possible, which
-// keeps every level and fast path. The other keys learn it, helped by Subject.Guess.
-func eraseRegisters[In any](h *history.About, v *history.View, from, model any, asKV func(In) KVIn) (*spec.Subject, error) {
-	s, err := eraseLearning(h, v, from, model, func(c valueClues, in In, out *history.Value) ([]history.Value, []valueClues) {
-		return learnValue(c, asKV(in), out)
-	})
+// eraseRegisters is the unknownStart of registers, whose inputs are like those of kv. It
+// gives a key its initial value where only one is possible, which keeps every level and
+// fast path. The other keys learn it, helped by Subject.Guess.
+func eraseRegisters[In RegisterIn | KVIn](h *history.About, v *history.View, from, model any) (*spec.Subject, error) {
+	s, err := learning(func(c valueClues, in In, out *history.Value) ([]history.Value, []valueClues) {
+		return learnValue(c, KVIn(in), out)
+	})(h, v, from, model)
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +92,7 @@ func eraseRegisters[In any](h *history.About, v *history.View, from, model any, 
 		if known, _ = ops.Decode(i, in, out); !known || pending { // it was decoded above
 			out = nil
 		}
-		return m.Values(*in, out), asKV(*in).F, known
+		return m.Values(*in, out), KVIn(*in).F, known
 	}
 	guesses := guessInitials(v, use)
 	m.Cells, m.InitFor = nil, func(key string) history.Value {

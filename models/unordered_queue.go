@@ -12,23 +12,17 @@ import (
 // dequeue whose answer is not known may have taken any, so its step yields a
 // state for each.
 func UnorderedQueue(initial ...history.Value) spec.Model[Tree[Pile], QueueIn, history.Value] {
+	ops := elementOps[QueueIn]{"enqueue", "dequeue"}
 	var first Tree[Pile]
 	for _, v := range initial {
 		first = pile(first, v, v, 1)
 	}
 	return spec.Model[Tree[Pile], QueueIn, history.Value]{
 		Name: "unordered-queue", Family: traits.Container,
-		Init:  func() Tree[Pile] { return first },
-		Steps: unorderedSteps,
-		ReadOnly: func(in QueueIn, out *history.Value) bool {
-			return in.F == "peek" || in.F == "dequeue" && out != nil && *out == history.Null
-		},
-		Text: func(in QueueIn, out *history.Value) string {
-			if in.F == "enqueue" {
-				return "enqueue " + in.Elem.Label()
-			}
-			return answered(in.F, out, "empty")
-		},
+		Init:     func() Tree[Pile] { return first },
+		Steps:    unorderedSteps,
+		ReadOnly: ops.readOnly,
+		Text:     ops.text,
 		Describe: describePiles,
 
 		Refusable: func(in QueueIn, out *history.Value) bool { return out != nil && in.F != "enqueue" },

@@ -180,7 +180,7 @@ func versionedKVEntry() Entry {
 		},
 	}}, func(initial history.Value) (m spec.Model[Versioned, VersionedIn, Versioned], err error) {
 		ms, ok := initial.Members()
-		if !ok && initial != history.Absent && initial != history.Null {
+		if !ok && !isNil(initial) {
 			return m, fmt.Errorf("want an object of [value, version] by key, got %s", got(initial))
 		}
 		for _, one := range ms {

@@ -111,7 +111,7 @@ func (o *fileOp) decodeIn(v history.Value) (in fileIn, want string) {
 	ok := true
 	switch o.shape {
 	case noParts:
-		if v != history.Absent && v != history.Null {
+		if !isNil(v) {
 			return in, "nothing"
 		}
 		in.whole = history.Absent

@@ -3,7 +3,7 @@ package main
 // inferenceRules are those of reading files as they come: the model, the names of
 // hints, and asynchronous clients.
 var inferenceRules = []mutation{
-	by("models/internal/laws", "TestOwnModelsAreNot", "A model's family does not come from its name.", "engine/spec/erase.go",
+	by("models/internal/laws", "TestOwnModelsAreNotWhatTheyAreCalled", "A model's family does not come from its name.", "engine/spec/erase.go",
 		`traits.Of{Family: m.family}`, `traits.Of{Family: max(m.family, map[string]traits.Family{"queue": traits.Container}[m.name])}`),
 	by("models", "TestOneKeyStaysProvisional", "What is provisional stays so when one key is checked.", "models/mixed.go",
 		`all.Provisional = cmp.Or(all.Provisional, s.Provisional)`, ``),

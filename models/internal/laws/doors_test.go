@@ -5,6 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -150,9 +153,23 @@ func TestEveryDoorGivesTheSameVerdict(t *testing.T) {
 }
 
 func TestEveryModelInGoHasItsDoors(t *testing.T) {
-	for _, name := range models.Names() {
-		if _, ok := typedModels[name]; !ok {
-			t.Errorf("add %s to typedModels; nil says that package models exports no constructor for it", name)
+	read := func(path string) string {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
 		}
+		return string(text)
+	}
+	files, _ := filepath.Glob("../../*.go")
+	constructor, table, n := regexp.MustCompile(`(?m)^func ([A-Z]\w*)\(.*\) spec\.Model\[`), read("typed_test.go"), 0
+	for _, file := range files {
+		for _, m := range constructor.FindAllStringSubmatch(read(file), -1) {
+			if n++; !strings.Contains(table, "typed(models."+m[1]+"(") {
+				t.Errorf("add models.%s to typedModels", m[1])
+			}
+		}
+	}
+	if n != len(typedModels) {
+		t.Errorf("found %d constructors, but typedModels has %d", n, len(typedModels))
 	}
 }

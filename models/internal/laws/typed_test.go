@@ -71,9 +71,6 @@ var typedModels = map[string]doors{
 	"multi-register": typed(models.MultiRegister(history.Absent), steps(micro), answered(micro)),
 	"list-append":    typed(models.ListAppend(history.Absent), steps(listStep), answered(listStep)),
 	"bank":           typed(models.Bank(parse(`{"0":10,"1":10,"2":10}`)), bankIn, bankOut),
-
-	"rw-register": nil, "txn-set": nil, "txn-counter": nil, "lease": nil, "fenced-lease": nil,
-	"namespace": nil, "extent": nil, "block": nil, "generation": nil,
 }
 
 func registerIn(r recordedOp) models.RegisterIn {
