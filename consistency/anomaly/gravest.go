@@ -35,7 +35,7 @@ func (e *explainer) graver(s *story) *story {
 // covers reports whether s already tells a, or the loss of a write that puts it out of order.
 func (s *story) covers(a *txn.Anomaly) bool {
 	if s.name == LostWrite {
-		return a.Shape.Needs != txn.ByValues && slices.Contains(a.Txns, s.culprit)
+		return a.Shape.Hard > 0 && a.Shape.Saw == 0 && slices.Contains(a.Txns, s.culprit)
 	}
 	name, code := s.e.nameOf(a.Shape)
 	return name == s.name && code == s.code && (without(a.Txns, union(s.ops)) == nil || without(s.ops, a.Txns) == nil)

@@ -80,7 +80,7 @@ var Table = []Kind{
 		Meaning: "Of two reads of a list or set, neither extends the other."},
 	{Name: LostElement, Breaks: "read-uncommitted", Is: flaw(txn.Truncated),
 		Meaning: "A read lacks an element that was there from the start."},
-	{Name: LostUpdate, Code: "G-single", Breaks: "snapshot-isolation", Is: func(s txn.Shape) bool { return s.LosesUpdate },
+	{Name: LostUpdate, Code: "G-single", Breaks: "snapshot-isolation", Is: func(s txn.Shape) bool { return s.LosesUpdate && s.Saw == 0 },
 		Meaning: "Two transactions changed a key, and the later had read it without the change of the earlier."},
 	{Name: OrderCycle, Code: "G2-item", Breaks: "serializable",
 		Is:      func(s txn.Shape) bool { return s.RestsOnMissed && !s.Adjacent && s.Found == txn.Serializable },

@@ -129,3 +129,22 @@ func TestEveryKindIsListed(t *testing.T) {
 		t.Error("those are too few")
 	}
 }
+
+func TestKindsThatShareATransaction(t *testing.T) {
+	for _, c := range []struct{ model, txns, want string }{
+		{"list-append", `0 ok [[:append :x 1] [:r :y [1]]]; 1 ok [[:append :x 2] [:append :y 1]]; 2 ok [[:r :x [1 2 1]]]`, "circular information flow, duplicate element"},
+		{"rw-register", `0 fail [[:w :x 101]]; 1 ok [[:r :x 101] [:r :x nil]]`, "aborted read, non-repeatable read"},
+		{"rw-register", `0 ok [[:r :y nil] [:w :x 1] [:w :z 1]]; 1 ok [[:r :x nil] [:r :z 1] [:w :y 1]]`, "read skew, write skew"},
+		{"rw-register", `0 ok [[:r :x nil] [:w :x 1] [:w :y 1]]; 1 ok [[:r :x nil] [:r :y 1] [:w :x 2]]`, "lost update, read skew"},
+		{"txn-set", `0 ok [[:r :y #{}] [:add :x 1] [:add :z 1]]; 1 ok [[:r :x #{}] [:r :z #{1}] [:add :y 1]]`, "read skew, write skew"},
+		{"txn-counter", `0 ok [[:r :y 0] [:r :x 0] [:add :x 1] [:r :z 0] [:add :z 1]]; 1 ok [[:r :x 0] [:r :z 1] [:r :y 0] [:add :y 1]]`, "read skew, write skew"},
+	} {
+		var names []string
+		for _, k := range check(t, concurrent(c.txns), pinyon.Options{Model: c.model, Anomalies: true}).Report.Census.Classes {
+			names = append(names, k.Name)
+		}
+		if slices.Sort(names); strings.Join(names, ", ") != c.want {
+			t.Errorf("%s: got %v, want %s", c.txns, names, c.want)
+		}
+	}
+}

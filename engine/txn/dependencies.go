@@ -31,9 +31,12 @@ type dependencies struct {
 // an order of all transactions. The fewer do, the further it looks. p must be editable.
 func (p Problem) cycles(line []int32) []*Anomaly {
 	h := newHistory(p.Uses, min(p.Strength, ReadCommitted), p.Budget)
-	for ; h.Flaws != nil; h = newHistory(p.Uses, h.Strength, p.Budget) {
-		for _, f := range h.Flaws { // they hide the versions of their cell
-			p.ignore(f.Txn, f.Cell)
+	hides := func(f Flaw) bool { return f.Kind != Duplicate } // the versions of its cell
+	for ; slices.ContainsFunc(h.Flaws, hides); h = newHistory(p.Uses, h.Strength, p.Budget) {
+		for _, f := range h.Flaws {
+			if hides(f) {
+				p.ignore(f.Txn, f.Cell)
+			}
 		}
 	}
 	d := &dependencies{h: h, out: make([][]Edge, len(line))}
