@@ -66,7 +66,7 @@ func TestStepsAllocateNothing(t *testing.T) {
 	type wide struct{ a, b, c int }
 	h := &history.Of[wide, wide]{Ops: []history.Op[wide, wide]{{In: wide{a: 1000}, Return: 1}, {Process: 1, Return: 1}}}
 	s, err := Erase(h, Model[wide, wide, wide]{
-		Init:  func() wide { return wide{c: 1000} },
+		Init:  func() wide { return wide{b: 1000, c: 1000} },
 		Apply: func(s, in wide) (next, out wide, ok bool) { s.a += in.a; return s, out, true },
 	})
 	if err != nil {
