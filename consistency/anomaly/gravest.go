@@ -33,10 +33,9 @@ func (e *explainer) graver(s *story) *story {
 }
 
 // covers reports whether s already tells a, or the loss of a write that puts it out of order.
-// Any later read shows that cycle, so it need not have the read of s.
 func (s *story) covers(a *txn.Anomaly) bool {
-	if s.missesLost && a.Shape.Hard > 0 && a.Shape.Saw == 0 && slices.ContainsFunc(a.Txns, func(x int32) bool { return slices.Contains(s.ops, x) }) {
-		return true
+	if s.name == LostWrite {
+		return a.Shape.Hard > 0 && a.Shape.Saw == 0 && slices.Contains(a.Txns, s.culprit)
 	}
 	name, code := s.e.nameOf(a.Shape)
 	return name == s.name && code == s.code && (without(a.Txns, union(s.ops)) == nil || without(s.ops, a.Txns) == nil)

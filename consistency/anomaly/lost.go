@@ -196,7 +196,7 @@ func (e *explainer) withLosses(s *story) *story {
 	if s.cells == nil {
 		return cmp.Or(l.tell(w, all), s)
 	}
-	if s.missesLost = blamed; blamed && s.name == StaleRead && l.caveat(w) == "" {
+	if blamed && s.name == StaleRead && l.caveat(w) == "" {
 		s.name, s.detail, s.stale = LostWrite, "", nil
 	}
 	if l.builtOn(w, w.lacks) || e.precedes(w.op, w.lacks.op) {

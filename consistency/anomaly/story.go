@@ -28,8 +28,6 @@ type story struct {
 	stale      *Stale
 	// What to keep of a long text: the words of about, or where it differs from reason.
 	about, reason string
-
-	missesLost bool // of transactions: what the culprit misses is a lost write
 }
 
 // link is a Link between positions.

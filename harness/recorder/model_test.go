@@ -27,7 +27,7 @@ func TestRecordBuiltInModelWithLists(t *testing.T) {
 	first := failureOf(t, test)
 	t.Setenv("PINYON_REPLAY", printed(t, first, "history"))
 	again := failureOf(t, test)
-	if want := "without the 390"; !strings.Contains(first, want) || !strings.Contains(again, want) {
+	if want := "no read has the 390"; !strings.Contains(first, want) || !strings.Contains(again, want) {
 		t.Errorf("%s\nand then\n%s", first, again)
 	}
 }
