@@ -278,3 +278,17 @@ func TestSentencesAreTrue(t *testing.T) {
 		t.Errorf("only %d of %d kinds of sentences were seen", len(used), len(claims))
 	}
 }
+
+// Only real time rules out the second writer of 1, so the read skew needs it.
+func TestSourceByRealTime(t *testing.T) {
+	r := check(t, `{:process 0, :type :invoke, :f :txn, :value [[:w 0 1] [:w 1 1]]}
+{:process 1, :type :invoke, :f :txn, :value [[:r 0 nil] [:r 1 nil]]}
+{:process 0, :type :ok, :f :txn, :value [[:w 0 1] [:w 1 1]]}
+{:process 1, :type :ok, :f :txn, :value [[:r 0 1] [:r 1 nil]]}
+{:process 2, :type :invoke, :f :txn, :value [[:w 0 1]]}
+{:process 2, :type :ok, :f :txn, :value [[:w 0 1]]}
+`, pinyon.Options{Model: "rw-register", Level: "strong-snapshot-isolation"})
+	if a := r.Report.Anomaly(r.Report.FirstViolation()); a == nil || a.Code != "G-single-realtime" {
+		t.Errorf("want G-single-realtime:\n%v", r)
+	}
+}
