@@ -129,7 +129,7 @@ func Run[P Problem](rows []Row[P], engine Engine, p P, b budget.Budget) (Outcome
 		}
 		l.try(t)
 	}
-	if !l.over && !couldPass {
+	if !l.over && !couldPass && l.result.Budget == "" {
 		l.err = ErrEngine
 	}
 	p.Allow(l.budget)

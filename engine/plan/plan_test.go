@@ -99,6 +99,8 @@ func TestLoop(t *testing.T) {
 			want: "violation by b: b violation 2"},
 		"an engine without a row": {rows: []row{passes("a", 1)}, engine: plan.Search,
 			want: plan.ErrEngine.Error()},
+		"a spent budget is not the engine's fault": {rows: []row{refutes("a", 1000, proves(plan.Violation))}, states: 10,
+			want: "unknown by a: a unknown 10 states"},
 		"an error ends all": {rows: []row{passes("a", 1, runs(func(*problem) (plan.Outcome, error) { return plan.Outcome{}, errors.New("broken") })), passes("b", 1)},
 			want: "broken"},
 		"so does cancelling": {rows: []row{passes("a", 1, runs(func(p *problem) (plan.Outcome, error) { p.cancel(); p.budget.Check(); panic("not reached") })), passes("b", 1)},
