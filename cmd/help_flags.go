@@ -1,0 +1,75 @@
+package cmd
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// flagGroup is a heading of --help with the names of its flags, in order.
+type flagGroup struct{ title, names string }
+
+// commonFlags are the first group of each command that has too many flags for one list.
+var commonFlags = map[string]string{
+	"check":  "model level oracle max-staleness staleness init key html json verbose",
+	"report": "as level oracle max-staleness staleness verbose",
+	"run":    "store target faults duration seed expect out",
+	"sweep":  "store target faults seeds duration parallel expect out",
+}
+
+// flagGroups hold the other flags of those commands.
+var flagGroups = []flagGroup{
+	{"The store", "bug option server nodes"},
+	{"Load", "clients keys values mix rate ops think timeout"},
+	{"Faults", "schedule strict-fsync allow-crashes"},
+	{"Reading the history", "format map together follow ignore keyed async strict"},
+	{"What the history means", "init nil-read fail-cas numeric order ties clock-error"},
+	{"Checking", "model level oracle max-staleness key require expect online shrink fail-fast"},
+	{"Output", "quiet explain anomalies staleness junit counterexample proof color keep-data"},
+	{"Limits and method", "budget max-memory max-states workers shard engine split debug"},
+}
+
+// helpWidth is the column at which the help of a flag is wrapped.
+const helpWidth = 100
+
+func init() { cobra.AddTemplateFunc("flagHelp", flagHelp) }
+
+// groupsOf returns the groups of cmd. A flag belongs to the first that names it.
+func groupsOf(cmd *cobra.Command) []flagGroup {
+	common, ok := commonFlags[cmd.Name()]
+	if !ok {
+		return nil
+	}
+	return slices.Concat([]flagGroup{{"Common flags", common}}, flagGroups)
+}
+
+// flagHelp lists the flags of cmd under their headings, and last those that have none.
+func flagHelp(cmd *cobra.Command) string {
+	var sections []string
+	listed := map[string]bool{}
+	section := func(title string, names []string) {
+		set := pflag.NewFlagSet(title, pflag.ContinueOnError)
+		set.SortFlags = false
+		for _, name := range names {
+			if f := cmd.Flags().Lookup(name); f != nil && !listed[name] {
+				listed[name] = true
+				set.AddFlag(f)
+			}
+		}
+		if set.HasAvailableFlags() {
+			sections = append(sections, fmt.Sprintf("%s:\n%s", title, set.FlagUsagesWrapped(helpWidth)))
+		}
+	}
+	last := "Flags"
+	for _, g := range groupsOf(cmd) {
+		section(g.title, strings.Fields(g.names))
+		last = "Other flags"
+	}
+	var all []string
+	cmd.Flags().VisitAll(func(f *pflag.Flag) { all = append(all, f.Name) })
+	section(last, all)
+	return strings.TrimRight(strings.Join(sections, "\n"), "\n")
+}
