@@ -47,6 +47,9 @@ func squatter() {
 				args = append(args, "--peer", id+"="+address)
 			}
 			answer["path"], answer["args"] = os.Args[2], args
+			if q.Node == "n2" { // it is slow, so that every ping is answered before it fails
+				answer["path"], answer["args"] = "/bin/sh", append([]string{"-c", `sleep 1; exec "$0" "$@"`, os.Args[2]}, args...)
+			}
 		case "ping":
 			client := http.Client{Timeout: time.Second}
 			r, err := client.Get("http://" + q.Address + "/ping")

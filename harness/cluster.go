@@ -49,6 +49,8 @@ type node struct {
 	lives   []life // all its processes so far; the last is process
 	log     *os.File
 	paused  bool
+	// foundTaken says that another program listened on one of its ports at its first start.
+	foundTaken bool
 }
 
 // newCluster opens every proxy, so that addresses are known before anything
@@ -115,9 +117,23 @@ func (c *cluster) start(ctx context.Context) error {
 		return err
 	}
 	c.disks.sync() // a real store is set up long before the power fails
-	// Whoever had taken the port of a node that could not start may have answered for it.
+	return c.allStarted(ctx)
+}
+
+// bindTime is how long a node may take to find that its port is taken.
+const bindTime = 10 * time.Second
+
+// allStarted returns an error for a node that has ended. Whoever had taken the port of a
+// node may have answered for it, so such a node gets the time to fail.
+func (c *cluster) allStarted(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, bindTime)
+	defer cancel()
 	for _, id := range c.topo.Nodes {
-		if !c.process(id).alive() {
+		p := c.process(id)
+		if c.nodes[id].foundTaken {
+			_ = p.wait(ctx) // ended tells how
+		}
+		if !p.alive() {
 			return c.ended(id)
 		}
 	}

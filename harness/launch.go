@@ -22,7 +22,11 @@ func (c *cluster) launch(ctx context.Context, id string) error {
 	}
 	if err == nil {
 		fmt.Fprintln(n.log, n.banner())
-		err = c.spawn(n, c.disks.of[id], command, life{portTaken: spec.Restart && n.portTaken()})
+		taken := n.portTaken()
+		if !spec.Restart {
+			n.foundTaken = taken
+		}
+		err = c.spawn(n, c.disks.of[id], command, life{portTaken: spec.Restart && taken})
 	}
 	if err != nil {
 		return fmt.Errorf("node %s: %w", id, err)
