@@ -50,11 +50,14 @@ func pairInput[In any](make func(from, to history.Value) In) func(history.Value)
 	}
 }
 
+// The words with which stores acknowledge.
+var lowerOK, upperOK, keywordOK = history.String("ok"), history.String("OK"), history.Keyword("ok")
+
 // noOutput is for operations that return nothing. Formats differ in what they
 // record then: nothing, null, true, "ok", or the input once more.
 func noOutput[Out any](r recorded) (out Out, known bool, want string) {
 	switch r.out {
-	case history.Absent, history.Null, history.True, r.in, history.String("ok"), history.String("OK"), history.Keyword("ok"):
+	case history.Absent, history.Null, history.True, r.in, lowerOK, upperOK, keywordOK:
 		return out, false, ""
 	}
 	return out, false, "nothing, null, true, \"ok\", or the input repeated"

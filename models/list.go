@@ -3,6 +3,7 @@ package models
 import (
 	"hash/maphash"
 	"iter"
+	"sync"
 	"unique"
 
 	"pinyon/engine/history"
@@ -17,6 +18,32 @@ func ListOf[T comparable](vs ...T) (l List[T]) {
 	for _, v := range vs {
 		l = l.push(v)
 	}
+	return l
+}
+
+// readList is a list that a read returned, with its elements.
+type readList struct {
+	list  List[history.Value]
+	elems []history.Value
+}
+
+// lastRead holds the *readList that listOfRead made last.
+var lastRead = sync.Pool{New: func() any { return new(readList) }}
+
+// listOfRead is ListOf for the result of a read, and keeps elems. Such a list mostly begins
+// as the one before it did, and comparing an element costs far less than finding its cell.
+func listOfRead(elems []history.Value) List[history.Value] {
+	last := lastRead.Get().(*readList)
+	defer lastRead.Put(last)
+	n := 0
+	for n < min(len(elems), len(last.elems)) && elems[n] == last.elems[n] {
+		n++
+	}
+	l := List[history.Value](list(last.list).prefix(n))
+	for _, v := range elems[n:] {
+		l = l.push(v)
+	}
+	*last = readList{l, elems}
 	return l
 }
 
@@ -79,6 +106,15 @@ func (l list) push(v any, hash uint64) list {
 		up.jump = j.jump
 	}
 	return list{unique.Make(up)}
+}
+
+// elems returns the elements in order.
+func (l list) elems() []any {
+	s := make([]any, l.cell().n)
+	for c := l.cell(); c.n > 0; c = c.rest.cell() {
+		s[c.n-1] = c.last
+	}
+	return s
 }
 
 // prefix returns the list of the first n elements.

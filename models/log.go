@@ -130,10 +130,7 @@ func logAccess(in LogIn, out *LogOut) spec.Access {
 		at.Kind = spec.AccessOther
 	case in.F == "trim" || out == nil:
 	case in.F == "read":
-		at.Kind = spec.AccessList
-		for _, v := range out.List.Slice() {
-			at.List = append(at.List, v)
-		}
+		at.Kind, at.List = spec.AccessList, list(out.List).elems()
 	case in.F == "get" && in.Index < 0:
 		at.Kind = spec.AccessOther
 	case in.F == "get" && out.Value == history.Null:
@@ -197,7 +194,7 @@ func entriesOutput(r recorded) (out LogOut, known bool, want string) {
 	if r.out.Kind() != history.KindArray {
 		return out, false, "an array of the entries"
 	}
-	return LogOut{List: ListOf(elems...)}, true, ""
+	return LogOut{List: listOfRead(elems)}, true, ""
 }
 
 func logOps() []operation[LogIn, LogOut] {

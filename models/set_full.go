@@ -21,7 +21,7 @@ func fullReadOps() []operation[SetIn, taken] {
 			if k := r.out.Kind(); k != history.KindArray && k != history.KindSet && r.out != history.Null {
 				return out, false, "an array or set of the elements"
 			}
-			return ListOf(elems...), true, ""
+			return listOfRead(elems), true, ""
 		},
 	}, {
 		OpDoc: OpDoc{F: "topology", In: "anything; Maelstrom's setup, which is ignored"},
