@@ -25,10 +25,40 @@ type ValueUse struct {
 type tokened struct {
 	replaying
 	numbers numbering
-	held    []int32 // by state, plus one; 0: not asked yet
-	tokens  []any   // by number; nil until Text is called
-	wants   []int32 // by operation, plus two; 0: not asked yet
-	writes  []int32 // the same
+	held    []int32    // by state, plus one; 0: not asked yet
+	tokens  []any      // by number; nil until Text is called
+	uses    []tokenUse // by operation; nil until one is asked for
+}
+
+// tokenUse is what an operation demands and writes, as numbers; -1: nothing.
+type tokenUse struct {
+	wants, writes int32
+	known         bool // it has an output
+	filled        bool
+}
+
+// ask asks the model about an operation.
+func (k *tokened) ask(op int32) tokenUse {
+	c := k.call(op)
+	u := tokenUse{known: c.out != nil, filled: true}
+	if k.model.values != nil {
+		use := k.model.values(c)
+		u.wants, u.writes = k.numberValue(use.Demands, use.Demanding), k.numberValue(use.Writes, use.Writing)
+	} else {
+		u.wants, u.writes = k.number(k.model.demands(c)), k.number(k.model.writes(c))
+	}
+	return u
+}
+
+// use is ask, once for each operation.
+func (k *tokened) use(op int32) tokenUse {
+	if k.uses == nil {
+		k.uses = make([]tokenUse, k.view.N)
+	}
+	if !k.uses[op].filled {
+		k.uses[op] = k.ask(op)
+	}
+	return k.uses[op]
 }
 
 func (k *tokened) number(what any, ok bool) int32 {
@@ -57,36 +87,17 @@ func (k *tokened) numberValue(v history.Value, ok bool) int32 {
 // Demand implements Tokens: an operation whose output is not known demands
 // nothing.
 func (k *tokened) Demand(op int32) int32 {
-	c := k.call(op)
-	if c.out == nil {
-		return -1
+	if u := k.use(op); u.known {
+		return u.wants
 	}
-	return k.want(op, c)
+	return -1
 }
 
 // Want implements Tokens.
-func (k *tokened) Want(op int32) int32 { return k.want(op, k.call(op)) }
-
-func (k *tokened) want(op int32, c call) int32 {
-	if k.wants == nil {
-		k.wants = make([]int32, k.view.N)
-	}
-	if k.wants[op] == 0 {
-		k.wants[op] = k.number(k.model.demands(c)) + 2
-	}
-	return k.wants[op] - 2
-}
+func (k *tokened) Want(op int32) int32 { return k.use(op).wants }
 
 // Write implements Tokens.
-func (k *tokened) Write(op int32) int32 {
-	if k.writes == nil {
-		k.writes = make([]int32, k.view.N)
-	}
-	if k.writes[op] == 0 {
-		k.writes[op] = k.number(k.model.writes(k.call(op))) + 2
-	}
-	return k.writes[op] - 2
-}
+func (k *tokened) Write(op int32) int32 { return k.use(op).writes }
 
 // TokenColumns are, by operation of v, what it finds (Demand of a read, Want of any
 // other) and what it leaves (Write, and -1 of a read). t is a Machine for v.
@@ -119,15 +130,9 @@ func (k *tokened) columns() (finds, leaves []int32) {
 	finds, leaves = make([]int32, k.view.N), make([]int32, k.view.N)
 	k.numbers.expect(k.view.N)
 	for op := range int32(k.view.N) {
-		c := k.call(op)
-		if k.model.values != nil {
-			use := k.model.values(c)
-			finds[op], leaves[op] = k.numberValue(use.Demands, use.Demanding), k.numberValue(use.Writes, use.Writing)
-		} else {
-			finds[op], leaves[op] = k.number(k.model.demands(c)), k.number(k.model.writes(c))
-		}
-		if k.view.Read[op] {
-			if leaves[op] = -1; c.out == nil {
+		u := k.ask(op)
+		if finds[op], leaves[op] = u.wants, u.writes; k.view.Read[op] {
+			if leaves[op] = -1; !u.known {
 				finds[op] = -1
 			}
 		}
@@ -161,7 +166,8 @@ func (c *valueColumns) note(op int32, use ValueUse, read, known bool) {
 
 // Observes implements Tokens: it has a known output that names no demand.
 func (k *tokened) Observes(op int32) bool {
-	return k.call(op).out != nil && k.Demand(op) < 0
+	u := k.use(op)
+	return u.known && u.wants < 0
 }
 
 // Avoid implements Avoider.
