@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -155,10 +156,23 @@ func (a *app) store(s kvstores.Store) {
 		rows = append(rows, [2]string{"--option " + o.Name + "=" + o.Default, o.Doc})
 	}
 	for _, b := range s.Bugs {
-		rows = append(rows, [2]string{"--bug " + b.Name, fmt.Sprintf("%s (exposed by %s)", b.Doc, strings.Join(b.Faults, ", "))})
+		rows = append(rows, [2]string{"--bug " + b.Name, b.Doc + " (" + exposure(b.Faults) + ")"})
 	}
 	if rows != nil {
 		a.print("\n")
 		a.list(rows)
 	}
+}
+
+// exposure says under which fault profiles a bug shows.
+func exposure(profiles []string) string {
+	faulty := slices.DeleteFunc(slices.Clone(profiles), func(p string) bool { return p == "none" })
+	under := "with --faults " + strings.Join(faulty, " or ")
+	switch {
+	case len(faulty) == 0:
+		return "shows without faults"
+	case len(faulty) < len(profiles):
+		return "shows without faults, and " + under
+	}
+	return "shows " + under
 }

@@ -85,10 +85,10 @@ func proofRules(p *verify.File) string {
 		}
 	}
 	if p.Rules.ClockError != 0 {
-		words = append(words, "clock error "+time.Duration(p.Rules.ClockError).String())
+		words = append(words, "times may be off by "+time.Duration(p.Rules.ClockError).String())
 	}
 	if p.Rules.ByNode != nil {
-		words = append(words, "clock error by node")
+		words = append(words, "times may be off by each node's clock error")
 	}
 	return strings.Join(words, ", ")
 }

@@ -163,8 +163,8 @@ func finishPart(p *spec.Part) {
 		states = "1 state"
 	}
 	p.Reason = budget.Reason(p.Budget) + " after " + states
-	if p.Budget != budget.Cancelled {
-		p.Reason += fmt.Sprintf("; at most %d of %d operations were ordered", p.Placed, p.Ops)
+	if p.Budget != budget.Cancelled && p.Placed > 0 {
+		p.Reason += fmt.Sprintf("; the longest order found has %d of %d operations", p.Placed, p.Ops)
 	}
 }
 

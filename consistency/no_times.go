@@ -32,7 +32,7 @@ func (c *checker) whyNoRealTime() string {
 	}
 	rest := txn.Levels[slices.Index(txn.Levels, *iso)+1] // the same, bound by sessions
 	if rest.Single != "" && !c.subject.Transactional {
-		return why + "; it is " + rest.Single
+		return why + "; it passes at level " + rest.Single
 	}
-	return why + "; it is " + rest.Name
+	return why + "; it passes at level " + rest.Name
 }

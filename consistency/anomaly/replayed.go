@@ -80,7 +80,7 @@ func (r *replay) tooLate() *story {
 	s := r.story(Impossible, missed, missed[0])
 	s.links = append(s.links, closing(r.x, missed[0], "but its result needs the state before that"))
 	r.sayWhy(s)
-	s.conclusion = fmt.Sprintf("%s was last possible before %s, and no order fits both.", s.ref(r.x), s.ref(missed[0]))
+	s.conclusion = fmt.Sprintf("%s needs a state from before %s took effect, and no order explains both.", s.ref(r.x), s.ref(missed[0]))
 	return s
 }
 

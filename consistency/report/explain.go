@@ -114,13 +114,13 @@ func (in *Input) anomalies() map[*spec.Part]*anomaly.Anomaly {
 	return all
 }
 
-// Headline says what a violation breaks: "k0 is not linearizable".
+// Headline says what a violation breaks: "key k0 is not linearizable".
 func (in *Input) Headline(p *spec.Part) string {
-	level := in.Verdict.Level
-	if s := in.synonym(); s != "" {
-		level += " (" + s + ")"
+	c, subject := claimOf(in.Verdict), name(in.Verdict, p)
+	if c.synonym = in.synonym(); p.Culprit != "" {
+		subject = "key " + history.Readable(p.Culprit)
 	}
-	return anomaly.Clip(cmp.Or(p.Culprit, name(in.Verdict, p)), 80) + " is not " + level
+	return anomaly.Clip(subject, 84) + " " + c.broken()
 }
 
 // StillHolds is a sentence about the strongest level that a history with a
@@ -140,11 +140,11 @@ func (in *Input) StillHolds() string {
 			switch level, exact := x.of.Holds(ctx, a); {
 			case level == "":
 			case len(in.Oracles) > 0:
-				x.holds = fmt.Sprintf("Without its hints, the history passes as %s.", level)
+				x.holds = fmt.Sprintf("Without its hints, the history passes at level %s.", glossed(level))
 			case exact:
-				x.holds = fmt.Sprintf("The strongest level that still holds is %s.", level)
+				x.holds = fmt.Sprintf("The strongest level that still holds is %s.", glossed(level))
 			default:
-				x.holds = fmt.Sprintf("The weaker level %s still holds.", level)
+				x.holds = fmt.Sprintf("A weaker level still holds: %s.", glossed(level))
 			}
 		})
 	})

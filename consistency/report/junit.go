@@ -79,7 +79,7 @@ func (in *Input) suite() junitSuite {
 			s.add(in.part(&v.Parts[i], anomalies[&v.Parts[i]]))
 		}
 	}
-	whole := junitCase{Class: in.Path, Name: v.Level}
+	whole := junitCase{Class: in.Path, Name: claimOf(v).String()}
 	switch summary := Summary(v); v.Kind {
 	case spec.Violation:
 		whole.Failure = &junitReason{Message: summary}
@@ -97,7 +97,7 @@ func (in *Input) suite() junitSuite {
 // part is one key.
 func (in *Input) part(p *spec.Part, a *anomaly.Anomaly) junitCase {
 	v := in.Verdict
-	c := junitCase{Class: in.Path, Name: v.Level + ", " + name(v, p)}
+	c := junitCase{Class: in.Path, Name: claimOf(v).String() + ", " + name(v, p)}
 	switch {
 	case p.Skipped:
 		c.Skipped = &junitReason{Message: "not checked: stopped at the first violation"}

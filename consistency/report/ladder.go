@@ -68,7 +68,7 @@ func ladderSummary(l *consistency.Ladder) (lines []string) {
 		var names []string
 		for _, r := range l.Rungs {
 			if slices.Contains(l.Strongest, r.Level) {
-				names = append(names, rungName(r))
+				names = append(names, strengthened(r.Oracles, glossed(r.Level)))
 			}
 		}
 		strongest = strings.Join(names, ", ")

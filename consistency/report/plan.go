@@ -17,18 +17,23 @@ func (t *text) plan() {
 			label = ""
 		}
 	}
-	write(v.Plan, 0)
 	if len(v.Plan) == 0 || !v.Split {
+		write(v.Plan, 0)
 		return
 	}
 	// The keys belong to the last decider that split the history, which is also the deepest.
-	indent := slices.MaxFunc(v.Plan, func(a, b spec.Attempt) int { return a.Depth - b.Depth }).Depth + 1
-	for _, way := range ways(v.Parts) {
-		if len(v.Parts) == 1 {
-			write(way.attempts, indent)
-			continue
+	depth := slices.MaxFunc(v.Plan, func(a, b spec.Attempt) int { return a.Depth - b.Depth }).Depth
+	if len(v.Parts) <= 1 { // there was nothing to split, so its attempts stand in for that decider
+		write(slices.DeleteFunc(slices.Clone(v.Plan), func(a spec.Attempt) bool { return a.Depth == depth && a.Decider == "keys" }), 0)
+		for _, p := range v.Parts {
+			write(p.Plan, depth)
 		}
-		keys := t.key(way.first)
+		return
+	}
+	write(v.Plan, 0)
+	indent := depth + 1
+	for _, way := range ways(v.Parts) {
+		keys := printable(name(v, way.first))
 		if way.others > 0 {
 			keys += " and " + counted(way.others, "other key", "other keys")
 		}

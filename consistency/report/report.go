@@ -96,6 +96,45 @@ func (r Rules) line() string {
 	return s
 }
 
+// Meanings says in words what the rules mean.
+func (r Rules) Meanings() []string {
+	var list []string
+	if r.Initial != "" {
+		list = append(list, "the initial value is "+r.Initial)
+	}
+	for _, rule := range [][2]string{{"nil-read", r.NilRead}, {"fail-cas", r.FailCas}, {"numeric", r.Numeric}, {"order", r.Order}, {"ties", r.Ties}, {"clock-error", r.ClockError}} {
+		if rule[1] != "" && rule[1] != "0s" && (rule[0] != "ties" || r.Order != "file") {
+			list = append(list, meaning(rule[0], rule[1]))
+		}
+	}
+	return list
+}
+
+// meaning says what the value of a rule's flag means.
+func meaning(flag, value string) string {
+	if words, ok := meanings[flag+" "+value]; ok {
+		return words
+	}
+	if flag == "clock-error" {
+		return "times may be off by " + value
+	}
+	return flag + " " + value
+}
+
+var meanings = map[string]string{
+	"nil-read absent":     "a read of nil means absent",
+	"nil-read unknown":    "a read of nil matches any value",
+	"fail-cas drop":       "a failed cas is ignored",
+	"fail-cas observe":    "a failed cas counts as a read",
+	"numeric exact":       "1 differs from 1.0",
+	"numeric equal":       "1 equals 1.0",
+	"order time":          "events are ordered by time",
+	"order file":          "events are ordered by line",
+	"ties concurrent":     "events at one instant are concurrent",
+	"ties precede":        "a return precedes a call at the same instant",
+	"clock-error by node": "times may be off by each node's clock error",
+}
+
 // Budget is what a check may spend. Zero values have no limit of their own.
 type Budget struct {
 	Time   time.Duration

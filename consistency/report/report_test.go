@@ -161,11 +161,11 @@ func TestSummaryOfKeys(t *testing.T) {
 		{spec.Consistent, []spec.Part{c}, "consistent: linearizable"},
 		{spec.Consistent, []spec.Part{c, c}, "consistent: 2 keys, each linearizable"},
 		{spec.Consistent, []spec.Part{c, none}, "consistent: 1 key linearizable, 1 vacuous"},
-		{spec.Violation, []spec.Part{bad}, "violation: k is not linearizable"},
+		{spec.Violation, []spec.Part{bad}, "violation: key k is not linearizable"},
 		{spec.Violation, []spec.Part{c, bad, open}, "violation: 1 of 3 keys"},
 		{spec.Violation, []spec.Part{bad, skipped}, "violation: 1 of 2 keys, 1 not checked"},
 		{spec.Unknown, []spec.Part{open}, "unknown: no time"},
-		{spec.Unknown, []spec.Part{c, open}, "unknown: 1 of 2 keys undecided; k: no time"},
+		{spec.Unknown, []spec.Part{c, open}, "unknown: 1 of 2 keys undecided; key k: no time"},
 		{spec.Vacuous, []spec.Part{none, none}, "vacuous: nothing was tested: key k: no read"},
 		{spec.Vacuous, nil, "vacuous: nothing was tested: no operation completed"},
 	} {

@@ -17,7 +17,7 @@ const prefixShown = 4
 func name(v *spec.Verdict, p *spec.Part) string {
 	switch {
 	case p.Key != "":
-		return history.Readable(p.Key)
+		return "key " + history.Readable(p.Key)
 	case len(v.Parts) > 1:
 		return "the object without a key"
 	}

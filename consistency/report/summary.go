@@ -34,17 +34,14 @@ func summary(v *spec.Verdict) string {
 			reason, partly = p.Reason, p.Partly
 			if len(v.Parts) > 1 {
 				reason = fmt.Sprintf("%s: %s", name(v, p), reason)
-				if v.Kind == spec.Vacuous && p.Key != "" {
-					reason = "key " + reason
-				}
 			}
 		}
 	}
 	n := len(v.Parts)
-	s := v.Kind.String()
+	s, c := v.Kind.String(), claimOf(v)
 	switch {
 	case v.Kind == spec.Violation && n == 1:
-		return fmt.Sprintf("%s: %s is not %s", s, name(v, &v.Parts[0]), v.Level)
+		return fmt.Sprintf("%s: %s %s", s, name(v, &v.Parts[0]), c.broken())
 	case v.Kind == spec.Violation:
 		s = fmt.Sprintf("%s: %s of %s", s, number(of[spec.Violation]), counted(n, "key", "keys"))
 		if skipped > 0 {
@@ -62,11 +59,11 @@ func summary(v *spec.Verdict) string {
 	case v.Kind == spec.Vacuous:
 		return s + ": nothing was tested: " + cmp.Or(reason, "no operation completed")
 	case of[spec.Vacuous] > 0:
-		return fmt.Sprintf("%s: %s %s, %s vacuous", s, counted(of[spec.Consistent], "key", "keys"), v.Level, number(of[spec.Vacuous]))
+		return fmt.Sprintf("%s: %s, %s vacuous", s, c.kept(of[spec.Consistent]), number(of[spec.Vacuous]))
 	case n > 1:
-		return fmt.Sprintf("%s: %s, each %s", s, counted(n, "key", "keys"), v.Level)
+		return s + ": " + c.kept(n)
 	}
-	return s + ": " + v.Level
+	return s + ": " + c.kept(0)
 }
 
 // Line is the verdict on one history in one line, its path first.
@@ -102,7 +99,7 @@ func (in *Input) title(p *spec.Part) string {
 	return headline + ": " + a.Title
 }
 
-// unusualRules lists the rules in force that are not the defaults of the format.
+// unusualRules says in words which rules in force are not the defaults of the format.
 func (in *Input) unusualRules() (list []string) {
 	formats, r := importers.Formats(), in.Rules
 	d := formats[0].Defaults
@@ -112,14 +109,14 @@ func (in *Input) unusualRules() (list []string) {
 		}
 	}
 	if in.Raw != nil && (in.Raw.Header.InitialUnknown || in.Raw.Header.Initial != history.Absent && in.Raw.Header.Initial != d.Initial) {
-		list = append(list, "initial "+Clipped(r.Initial))
+		list = append(list, "initial value "+Clipped(r.Initial))
 	}
 	for _, rule := range [][3]string{
 		{"nil-read", r.NilRead, d.NilRead}, {"fail-cas", r.FailCas, d.FailCas}, {"order", r.Order, d.Order.String()},
 		{"ties", r.Ties, d.Ties.String()}, {"clock-error", r.ClockError, "0s"}, {"numeric", r.Numeric, "exact"},
 	} {
 		if rule[1] != "" && rule[1] != rule[2] {
-			list = append(list, rule[0]+" "+rule[1])
+			list = append(list, meaning(rule[0], rule[1]))
 		}
 	}
 	return list

@@ -8,6 +8,7 @@ import (
 
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly"
+	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 )
 
@@ -38,9 +39,9 @@ func (in *Input) isolationHolds(ctx context.Context) string {
 	case l.Strongest == nil:
 		return "No isolation level holds."
 	case len(l.Strongest) == 1:
-		return "The strongest level that still holds is " + l.Strongest[0] + undecided(l) + "."
+		return "The strongest level that still holds is " + glossed(l.Strongest[0]) + undecided(l) + "."
 	}
-	return "The strongest levels that still hold are " + strings.Join(l.Strongest, " and ") + undecided(l) + "."
+	return "The strongest levels that still hold are " + phrase.And(phrase.Each(l.Strongest, glossed)) + undecided(l) + "."
 }
 
 // isolationOnly drops the levels of single operations from a ladder.

@@ -24,6 +24,9 @@ func (t *text) details() {
 		oracles = ", oracle " + strings.Join(t.in.Oracles, ", ")
 	}
 	t.line("  rules   model %s, level %s%s, %s", v.Model, t.in.Level, oracles, t.in.Rules.line())
+	if rules := t.in.unusualRules(); rules != nil {
+		t.line("          not the default: %s", strings.Join(rules, ", "))
+	}
 	rows := make([]*spec.Part, len(v.Parts))
 	for i := range rows {
 		rows[i] = &v.Parts[i]

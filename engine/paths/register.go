@@ -39,7 +39,7 @@ func registerApplies(p *Problem) (ok bool, reason string) {
 		return false, ""
 	}
 	if p.several() {
-		return false, reasonKeys
+		return false, "" // they are for ManyKeys
 	}
 	_, reason = p.hard()
 	return reason == "", reason

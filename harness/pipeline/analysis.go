@@ -44,7 +44,7 @@ func (r *Result) analyse(a models.Analysis, o *Options) error {
 		}
 	}
 	v := result.Verdict(a.Name)
-	in.Level, v.Level, v.Notices = "none", "valid by "+a.Name, findings(notes)
+	in.Level, v.Level, v.Notices = "none", a.Name+" analysis", findings(notes)
 	for i := range v.Parts {
 		if p := &v.Parts[i]; p.Kind == spec.Violation {
 			p.Proof = &spec.Proof{Kind: spec.ProofPattern, Words: strings.Join(findings(bad[p.Key]), "\n")}

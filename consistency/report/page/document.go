@@ -86,9 +86,9 @@ func (b builder) article(p *spec.Part, s *scene) article {
 	t := article{Kind: p.Kind, Headline: p.Kind.String(), Repeat: l.long(b.in.Repeat)}
 	a := b.in.Anomaly(p)
 	if a == nil {
-		t.Title, t.Lead = l.short(capital(b.verdict(p))), l.long(capital(report.Summary(v)))
+		t.Title, t.Lead = l.short(capital(b.in.Finding(p))), l.long(capital(report.Summary(v)))
 		if p.Kind != v.Kind { // a reader must not take this key for the whole
-			t.Title, t.Lead = l.short(p.Key)+": "+l.short(b.verdict(p)), l.long("The whole history: "+report.Summary(v))
+			t.Title, t.Lead = "Key "+l.short(p.Key)+": "+l.short(b.in.Finding(p)), l.long("The whole history: "+report.Summary(v))
 		}
 		if !strings.Contains(t.Lead, p.Reason) {
 			t.Context = l.sentences(p.Reason)
@@ -138,15 +138,6 @@ func coreRows(s *scene) (rows []coreRow) {
 	return rows
 }
 
-// verdict is that of a part in a word or two.
-func (r *run) verdict(p *spec.Part) string {
-	if p.Skipped {
-		return "not checked"
-	}
-	level := r.in.Verdict.Level
-	return [...]string{spec.Consistent: level, spec.Violation: "not " + level, spec.Unknown: "undecided", spec.Vacuous: "nothing was tested"}[p.Kind]
-}
-
 // keyRows lists the worst keys, and counts the rest.
 func (b builder) keyRows(shown []*spec.Part) (rows []keyRow, more int) {
 	add := func(key, verdict string, scene int) {
@@ -173,7 +164,7 @@ func (b builder) keyRows(shown []*spec.Part) (rows []keyRow, more int) {
 		if len(b.keys) == 1 {
 			key = b.v.KeyName[0]
 		}
-		add(key, b.verdict(p), slices.Index(shown, p))
+		add(key, b.in.Finding(p), slices.Index(shown, p))
 	}
 	return rows, len(b.parts) - len(rows)
 }
@@ -216,12 +207,11 @@ func (r *run) counts() string {
 }
 
 func (b builder) facts(o Options) (list []Fact) {
-	in, h, rules := b.in, b.about.Header, b.in.Rules
+	in, h := b.in, b.about.Header
 	all := slices.Concat([]Fact{{"file", in.Path}, {"store", o.Store}, {"nodes", strings.Join(h.Nodes, ", ")}}, head(o.Facts, b.limits.rows), []Fact{
 		{"operations", b.counts()},
 		{"checked", named(Fact{"model", in.Verdict.Model}, Fact{"level", in.Level}, Fact{"oracle", strings.Join(in.Oracles, " and ")})},
-		{"rules", named(Fact{"initial", rules.Initial}, Fact{"nil-read", rules.NilRead}, Fact{"fail-cas", rules.FailCas},
-			Fact{"order", rules.Order}, Fact{"ties", rules.Ties}, Fact{"clock-error", rules.ClockError}, Fact{"numeric", rules.Numeric})},
+		{"rules", strings.Join(in.Rules.Meanings(), "; ")},
 		{"source", h.Source}, {"started", h.Started},
 	})
 	if b.origin != 0 {

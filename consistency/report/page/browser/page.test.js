@@ -102,7 +102,7 @@ test("the keyboard reaches the culprit, its reasons, the steps and other keys", 
   await tabTo(page, "[data-scene='1'] button");
   await press(page, "Enter");
   assert.equal(await selected(page), "get = -3");
-  assert.match(await text(page, ".verdict"), /^y /);
+  assert.match(await text(page, ".verdict"), /^key y /);
   assert.match(await text(page, ".repeat"), /--key y$/);
 });
 
