@@ -123,7 +123,7 @@ func (d *Dominance) Precedes(a, b int32) bool {
 			}
 		}
 	}
-	return len(d.Must)+len(d.Clocks) > 0
+	return lacking >= 0 && len(d.Must)+len(d.Clocks) > 0
 }
 
 // Why implements Relation.
