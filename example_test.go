@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/models"
+	"pinyon/oracles"
 )
 
 type call struct {
@@ -125,28 +126,11 @@ func Example_levelPerOperation() {
 }
 
 // tally is testdata/oracles-docs/tally.yaml in Go.
-var tally = order.Oracle{Name: "tally", Order: func(v *history.View, r *order.Rules) error {
-	if v.Read == nil {
-		return spec.ErrCannotTell
-	}
-	c := &order.Clock{Name: "slot", Out: make([]int64, v.N), In: make([]int64, v.N)}
-	for i := range int32(v.N) {
-		c.Out[i], c.In[i] = order.OutNever, order.InNever // without hints: unordered
-		epoch, ok := v.Hints["epoch"].Int(i)
-		slot, written := v.Hints["slot"].Int(i)
-		applied, seen := v.Hints["applied"].Int(i)
-		switch {
-		case ok && written && !v.Read[i]:
-			c.Out[i] = epoch<<40 + 2*slot
-			c.In[i] = c.Out[i]
-		case ok && seen && v.Read[i]:
-			c.Out[i] = epoch<<40 + 2*applied + 1 // after the write in that slot
-			c.In[i] = c.Out[i]
-		}
-	}
-	r.AddHard("", c)
-	return nil
-}}
+var tally = oracles.OrderBy("tally", oracles.Tuple{
+	Writes: []string{"epoch", "slot"},
+	Reads:  []string{"epoch", "applied"},
+	Ties:   oracles.WriteBeforeRead,
+})
 
 // inTally are the hints of an answer: a write's slot, or what a read's replica
 // had applied.
@@ -160,14 +144,10 @@ func Example_hints() {
 		{Process: 1, F: "write", In: call{true, 2}, Invoke: 10, Return: 80, Hints: inTally(2, "slot", 1)},
 		{Process: 2, F: "read", In: call{}, Out: 1, Invoke: 20, Return: 60, Hints: inTally(2, "applied", 1)},
 	}}
-	level, _ := consistency.LookupLevel("linearizable")
-	v, err := consistency.Check(context.Background(), h, register, level, consistency.Options{Oracles: []order.Oracle{tally}})
-	if err != nil {
-		fmt.Println(err)
-		return
-	}
-	fmt.Println(v.Kind)
-	// Output: violation
+	with := pinyon.Definitions{Oracles: []order.Oracle{tally}}
+	r, err := pinyon.Check(context.Background(), h, register, pinyon.Options{Definitions: with})
+	fmt.Println(r.Kind, err)
+	// Output: violation <nil>
 }
 
 func ExampleCheckFile() {

@@ -71,9 +71,8 @@ func sayDefined(v *history.View, r *order.Rules, allKeys bool, parts ...domain) 
 func (d *document) domains(v *history.View) []domain {
 	bySoft := map[bool][]domain{}
 	if o := d.orderBy; o != nil {
-		named := func(i int32) bool { return o.only == nil || slices.Contains(o.only, v.FName[v.F[i]]) }
-		placed := newPlaces(o, v).has
-		bySoft[o.soft] = append(bySoft[o.soft], needing(named, named, placed, placed))
+		p := newPlaces(o, v)
+		bySoft[o.soft] = append(bySoft[o.soft], needing(p.about, p.about, p.has, p.has))
 	}
 	for _, p := range d.rules {
 		bySoft[p.soft] = append(bySoft[p.soft], p.domain(v))
@@ -119,7 +118,10 @@ func (p *pairRule) domain(v *history.View) domain {
 	bare.Hints, bare.In, bare.Out = nil, nil, nil
 	bare.Info, bare.NodeName = slices.Repeat([]bool{true}, v.N), make([]string, len(v.NodeName))
 	recorded, _ := p.rule.Bind(v)
-	blind, _ := p.rule.Bind(&bare)
+	blind, err := p.rule.Bind(&bare)
+	if err != nil { // a hint guarded arithmetic
+		return recorded.Eval
+	}
 	return func(a, b int32) rule.Tri {
 		t := recorded.Eval(a, b)
 		if t == rule.False && blind.Eval(a, b) == rule.Unknown {

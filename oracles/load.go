@@ -39,12 +39,13 @@ type document struct {
 //
 //	oracle: name            the name that stands in every reason
 //	version: 1
-//	fields: {f: int, g: string, h: [int]}   the hints that are used
+//	fields: {f: int, g: string, h: [int], v: {string: int}}   the hints that are used
 //	lists: {xs: [0, 1, 2]}  what quantifiers range over
 //	scope: key | all        which pairs are ordered (default key)
 //	hard: [rule, ...]       a comes before b where a rule is true
 //	soft: [rule, ...]       what to try first; never decides a verdict
-//	order_by: f             or [f, g], lexicographic, or {write: f, read: g}
+//	order_by: f             or [f, g], lexicographic, or {write: f, read: g},
+//	                        or {write: f} to leave reads unordered
 //	strength: hard | soft   of order_by (default hard)
 //	ties: concurrent | write_before_read | read_before_write   of order_by
 //	only: [append, put]     the operations that order_by orders, by name

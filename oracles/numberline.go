@@ -12,26 +12,30 @@ import (
 // and reads by the hint read; of equal numbers, a write comes before a read,
 // and nothing else is ordered.
 func numberLine(write, read string) func(*history.View, *order.Rules) error {
-	return (&orderBy{write: []part{{write, rule.Int}}, read: []part{{read, rule.Int}}, byKind: true, ties: tiesWriteFirst}).line
+	return (&orderBy{write: []part{{write, rule.Int}}, read: []part{{read, rule.Int}}, byKind: true, ties: WriteBeforeRead}).line
 }
 
 // tupleLine orders operations by several integers, lexicographically; a hint may
 // be an array of them. Of equal ones a write comes before a read where ties.
 func tupleLine(ties bool, names ...string) func(*history.View, *order.Rules) error {
-	o := &orderBy{}
-	for _, name := range names {
-		o.write = append(o.write, part{name, intOrInts})
-	}
+	o := &orderBy{write: anyParts(names)}
 	if o.read = o.write; ties {
-		o.ties = tiesWriteFirst
+		o.ties = WriteBeforeRead
 	}
 	return o.line
 }
 
-// intOrInts is the type of a hint that may be either. Only built-in oracles have it.
+// intOrInts is the type of a hint that may be either. Only oracles in Go have it.
 const intOrInts = ^rule.Type(0)
 
-// line adds the order as the hard order of a built-in oracle, named after its first hint.
+func anyParts(names []string) (parts []part) {
+	for _, name := range names {
+		parts = append(parts, part{name, intOrInts})
+	}
+	return parts
+}
+
+// line adds the order as the hard order of an oracle in Go, named after its first hint.
 func (o *orderBy) line(v *history.View, r *order.Rules) error {
 	c, err := o.clock(v, r)
 	if err == nil {

@@ -11,15 +11,6 @@ import (
 	"pinyon/oracles/rule"
 )
 
-// ties says what equal places mean.
-type ties int
-
-const (
-	tiesConcurrent ties = iota
-	tiesWriteFirst
-	tiesReadFirst
-)
-
 // part is one hint of a place: an integer or an array of integers.
 type part struct {
 	name string
@@ -29,9 +20,9 @@ type part struct {
 // orderBy is a total preorder: every operation has a place, one hint or
 // several, and lower places come first.
 type orderBy struct {
-	write, read []part // by kind; the same slice where kinds do not differ
+	write, read []part // by kind; the same slice where kinds do not differ; no read: reads have no place
 	byKind      bool
-	ties        ties
+	ties        Ties
 	soft        bool
 	only        []string // nil: all operations
 }
@@ -66,7 +57,7 @@ func (l *loader) ordering(root *strictyaml.Node) error {
 	if err != nil {
 		return err
 	}
-	o.soft, o.ties = strength == 1, ties(t)
+	o.soft, o.ties = strength == 1, Ties(t)
 	l.doc.orderBy = o
 	return l.only(root, o)
 }
@@ -76,10 +67,10 @@ func (l *loader) orderByKind(n *strictyaml.Node, o *orderBy) (err error) {
 		return err
 	}
 	write, read := n.Get("write"), n.Get("read")
-	if write == nil || read == nil {
-		return l.At(n, "order_by needs both write and read")
+	if write == nil {
+		return l.At(n, "order_by needs write, and read too if it orders reads")
 	}
-	if o.write, err = l.parts(write); err != nil {
+	if o.write, err = l.parts(write); err != nil || read == nil {
 		return err
 	}
 	if o.read, err = l.parts(read); err != nil {
@@ -109,6 +100,9 @@ func (l *loader) parts(n *strictyaml.Node) ([]part, error) {
 		}
 		if typ == rule.Str {
 			return nil, l.At(f, "order_by needs integers or arrays of integers, but %s is a string", name)
+		}
+		if typ == rule.Object {
+			return nil, l.At(f, "order_by needs integers or arrays of integers, but %s is an object; for a vector clock, write the rule a.%[1]s < b.%[1]s", name)
 		}
 		parts = append(parts, part{name, typ})
 	}
@@ -177,6 +171,12 @@ func (p *places) has(i int32) bool {
 	return true
 }
 
+// about reports whether the order is meant for operation i, whatever hints it has.
+func (p *places) about(i int32) bool {
+	parts, _ := p.at(i)
+	return parts != nil && (p.o.only == nil || slices.Contains(p.o.only, p.v.FName[p.v.F[i]]))
+}
+
 // compare compares the places of two operations that have one.
 func (p *places) compare(i, j int32) int {
 	_, of := p.at(i)
@@ -231,7 +231,7 @@ func (p *places) text(i int32) (names, values string) {
 // can overflow; at one rank n the kind that ties puts first reads 2n and the
 // other 2n+1. Out and In agree, so nothing precedes itself.
 func (o *orderBy) clock(v *history.View, r *order.Rules) (*order.Clock, error) {
-	if v.Read == nil && (o.byKind || o.ties != tiesConcurrent) {
+	if v.Read == nil && (o.byKind || o.ties != Concurrent) {
 		return nil, ErrCannotTell
 	}
 	p := newPlaces(o, v)
@@ -240,7 +240,7 @@ func (o *orderBy) clock(v *history.View, r *order.Rules) (*order.Clock, error) {
 	carriers := 0
 	for i := range int32(v.N) {
 		c.Out[i], c.In[i] = order.OutNever, order.InNever
-		if o.only != nil && !slices.Contains(o.only, v.FName[v.F[i]]) {
+		if !p.about(i) {
 			continue
 		}
 		carriers++
@@ -251,7 +251,7 @@ func (o *orderBy) clock(v *history.View, r *order.Rules) (*order.Clock, error) {
 	if missing := carriers - len(placed); missing > 0 {
 		r.Notice("%d of %d operations lack %s and are unordered", missing, carriers, o.names())
 	}
-	if carriers == 0 && v.N > 0 {
+	if carriers == 0 && v.N > 0 && o.only != nil {
 		r.Notice("no operation is named %s, so order_by orders nothing", strings.Join(o.only, " or "))
 	}
 	p.sort(placed)
@@ -261,7 +261,7 @@ func (o *orderBy) clock(v *history.View, r *order.Rules) (*order.Clock, error) {
 			rank++
 		}
 		t := 2 * rank
-		if o.ties != tiesConcurrent && v.Read[i] == (o.ties == tiesWriteFirst) {
+		if o.ties != Concurrent && v.Read[i] == (o.ties == WriteBeforeRead) {
 			t++
 		}
 		c.Out[i], c.In[i] = t, t
@@ -274,12 +274,15 @@ func (o *orderBy) names() string {
 	join := func(parts []part) string {
 		return phrase.Join(parts, " or ", func(q part) string { return q.name })
 	}
+	if o.read == nil {
+		return join(o.write) + " (writes)"
+	}
 	return either(join(o.write), join(o.read))
 }
 
 func (p *places) why(a, b int32) string {
 	tie := "write before read"
-	if p.o.ties == tiesReadFirst {
+	if p.o.ties == ReadBeforeWrite {
 		tie = "read before write"
 	}
 	namesA, valuesA := p.text(a)

@@ -46,7 +46,7 @@ func (p *pairRule) apart(v *history.View, b *rule.Bound, parts rule.Parts, allKe
 	}
 	for k, each := range parts.Each {
 		for _, c := range each {
-			s.each = append(s.each, s.clocks(c, parts.Size, k)...)
+			s.each = append(s.each, s.clocks(c, parts.Counts, k)...)
 		}
 	}
 	if len(s.must)+len(s.each) == 0 { // as 0 <= 0
@@ -124,14 +124,14 @@ func (s *splitter) ask(i int32, c rule.Compare) {
 	}
 }
 
-// clocks makes a clock of a comparison; == is two, <= and >=. With size it is
-// that of the k-th element of a's array: where there is none, an instance of
+// clocks makes a clock of a comparison; == is two, <= and >=. With has it is
+// that of the k-th element of a's array or object: where there is none, an instance of
 // all holds by itself, and any other does not hold.
-func (s *splitter) clocks(c rule.Compare, size func(op int32) (int, bool), k int) []*order.Clock {
+func (s *splitter) clocks(c rule.Compare, has func(op int32, k int) bool, k int) []*order.Clock {
 	if c.Op == token.EQL {
 		up, down := c, c
 		up.Op, down.Op = token.LEQ, token.GEQ
-		return append(s.clocks(up, size, k), s.clocks(down, size, k)...)
+		return append(s.clocks(up, has, k), s.clocks(down, has, k)...)
 	}
 	clock := &order.Clock{Out: make([]int64, s.v.N), In: make([]int64, s.v.N), Within: s.within, Reason: s.why}
 	rank, step := ranks(s.v.N, c), int64(2)
@@ -142,15 +142,12 @@ func (s *splitter) clocks(c rule.Compare, size func(op int32) (int, bool), k int
 		out, okOut := c.Out(i)
 		in, okIn := c.In(i)
 		clock.Out[i], clock.In[i] = order.OutNever, order.InNever
-		n, counts := 0, s.a[i] == rule.True
-		if size != nil {
-			n, _ = size(i)
-		}
+		absent := has != nil && !has(i, k)
 		switch {
-		case !counts:
-		case size != nil && k >= n && s.parts.All:
+		case s.a[i] != rule.True:
+		case absent && s.parts.All:
 			clock.Out[i] = math.MinInt64
-		case size != nil && k >= n:
+		case absent:
 		case okOut:
 			clock.Out[i] = step * rank(out)
 		}
@@ -161,7 +158,7 @@ func (s *splitter) clocks(c rule.Compare, size func(op int32) (int, bool), k int
 			if c.Op == token.LEQ || c.Op == token.GEQ {
 				clock.In[i]++
 			}
-		case size != nil && s.parts.All:
+		case has != nil && s.parts.All:
 			clock.In[i] = math.MinInt64 + 1 // after what holds by itself, and nothing else
 		}
 	}

@@ -109,12 +109,18 @@ func (c *Column) At(i int32, k int64) (int64, bool) {
 	return list[k], true
 }
 
+// Object returns the object that operation i holds; it must not be changed.
+func (c *Column) Object(i int32) (map[string]int64, bool) {
+	if c == nil || c.kind[i] != KindObject {
+		return nil, false
+	}
+	return c.objects[c.num[i]], true
+}
+
 // Field returns the member name of the object that operation i holds.
 func (c *Column) Field(i int32, name string) (int64, bool) {
-	if c == nil || c.kind[i] != KindObject {
-		return 0, false
-	}
-	n, ok := c.objects[c.num[i]][name]
+	members, _ := c.Object(i)
+	n, ok := members[name]
 	return n, ok
 }
 

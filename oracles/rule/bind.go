@@ -86,6 +86,8 @@ func (c *comparison) bind(v *history.View) func(a, b int32) Tri {
 		return bindKind(v, c.r, c.l, mask)
 	case c.l.typ == valueType || c.r.typ == valueType:
 		return bindValues(c.l.values(v), c.r.values(v), mask)
+	case c.l.typ == Object:
+		return bindVectors(v, c)
 	case c.l.typ == Str:
 		l, r := c.l.strings(v), c.r.strings(v)
 		return func(a, b int32) Tri {
@@ -118,7 +120,7 @@ func bindInts(l, r intOf, mask uint8) func(a, b int32) Tri {
 
 // plain reports whether o is a hint that holds an integer itself.
 func (o *operand) plain() bool {
-	return !o.konst && !o.loop && !o.built && o.index == nil && o.typ == Int
+	return !o.konst && !o.loop && !o.built && o.index == nil && o.l == nil && o.typ == Int
 }
 
 // bindColumns is bindInts for the commonest case, a hint of a against a hint of
@@ -191,8 +193,13 @@ func pick[T any](o *operand, get func(i int32) (T, bool)) func(a, b int32) (T, b
 }
 
 // ints returns the getter of an integer operand.
-func (o *operand) ints(v *history.View) intOf {
+func (o *operand) ints(v *history.View) intOf { return o.checked(v, nil) }
+
+// checked is ints, and tells failed, unless it is nil, of arithmetic that fails.
+func (o *operand) checked(v *history.View, failed onFault) intOf {
 	switch {
+	case o.l != nil:
+		return o.computed(v, failed)
 	case o.konst:
 		n := o.num
 		return func(_, _ int32) (int64, bool) { return n, true }
@@ -202,8 +209,10 @@ func (o *operand) ints(v *history.View) intOf {
 		return pick(o, func(i int32) (int64, bool) { return v.TimeOrigin + v.Return[i], !v.Info[i] })
 	case o.index == nil:
 		return pick(o, v.Hints[o.name].Int)
+	case o.declared == Object:
+		return o.entry(v, failed)
 	}
-	c, index, ofB := v.Hints[o.name], o.index.ints(v), o.b
+	c, index, ofB := v.Hints[o.name], o.index.checked(v, failed), o.b
 	return func(a, b int32) (int64, bool) {
 		k, ok := index(a, b)
 		if !ok {

@@ -43,11 +43,14 @@ func (b *Bound) instance(qs []quantifier, c *cond, x, y int32, parts *[]string) 
 		return
 	}
 	q := &qs[0]
-	for k := range min(q.size(b.view), triedParts) {
+	for k, e := range q.elements[:min(len(q.elements), triedParts)] {
 		if len(*parts) > maxParts {
 			return
 		}
-		at := c.with(q.name, q.value(k))
+		if q.over != nil && !q.counts([...]int32{x, y}[q.over.own()-1], k) {
+			continue
+		}
+		at := c.with(q.name, e)
 		if bindQuantified(qs[1:], at, b.view)(x, y) == True {
 			b.instance(qs[1:], at, x, y, parts)
 		}
@@ -79,6 +82,9 @@ func (b *Bound) values(c *comparison, want bool, x, y int32, parts *[]string) {
 		return
 	}
 	part := fmt.Sprintf("%s %s %s", b.text(c.l, x, y), op, b.text(c.r, x, y))
+	if !want && c.l.typ == Object { // they may be concurrent
+		part = fmt.Sprintf("not %s %s %s", b.text(c.l, x, y), c.op, b.text(c.r, x, y))
+	}
 	for _, p := range *parts {
 		if p == part {
 			return
@@ -89,7 +95,20 @@ func (b *Bound) values(c *comparison, want bool, x, y int32, parts *[]string) {
 
 // text returns an operand's value as people read it.
 func (b *Bound) text(o *operand, x, y int32) string {
+	if o.l != nil {
+		inner := func(p *operand) string {
+			if p.l != nil {
+				return "(" + b.text(p, x, y) + ")"
+			}
+			return b.text(p, x, y)
+		}
+		return fmt.Sprintf("%s %s %s", inner(o.l), o.op, inner(o.r))
+	}
 	switch o.typ {
+	case Object:
+		if s, ok := pick(o, b.view.Hints[o.name].Text)(x, y); ok {
+			return s
+		}
 	case Int:
 		if n, ok := o.ints(b.view)(x, y); ok {
 			return strconv.FormatInt(n, 10)

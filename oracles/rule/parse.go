@@ -33,18 +33,21 @@ const (
 	sideBoth side = sideA | sideB
 )
 
-// operand is a constant or a field of a or b.
+// operand is a constant, a field of a or b, or arithmetic on two operands.
 type operand struct {
-	typ   Type
-	konst bool
-	num   int64  // a constant integer
-	str   string // a constant string
-	b     bool   // of b, else of a
-	name  string
-	built bool     // a field that every operation has
-	index *operand // of an element of an array
-	loop  bool     // the variable name of a quantifier
-	at    int      // byte offset in the text
+	typ      Type
+	konst    bool
+	num      int64       // a constant integer
+	str      string      // a constant string
+	b        bool        // of b, else of a
+	name     string      // of a field or variable; the text of arithmetic
+	built    bool        // a field that every operation has
+	declared Type        // of a hint; typ is that of its element where there is an index
+	index    *operand    // of an element of an array or object
+	op       token.Token // of arithmetic: l op r
+	l, r     *operand
+	loop     bool // the variable name of a quantifier
+	at       int  // byte offset in the text
 }
 
 // sides says which operations o mentions, its index included.
@@ -52,6 +55,8 @@ func (o *operand) sides() side {
 	switch {
 	case o.konst, o.loop:
 		return 0
+	case o.l != nil:
+		return o.l.sides() | o.r.sides()
 	case o.index != nil:
 		return o.own() | o.index.sides()
 	}
@@ -238,7 +243,7 @@ func (c *compiler) cond(e ast.Expr) (*cond, error) {
 
 func (c *compiler) source(e ast.Expr) string { return c.text[c.at(e.Pos()):c.at(e.End())] }
 
-// operand types an expression that must be a field or a constant.
+// operand types an expression that must be a value.
 func (c *compiler) operand(e ast.Expr) (*operand, error) {
 	at := c.at(e.Pos())
 	switch e := e.(type) {
@@ -251,7 +256,7 @@ func (c *compiler) operand(e ast.Expr) (*operand, error) {
 			return c.constant(lit, at, "-")
 		}
 		if e.Op == token.SUB {
-			return nil, c.errorf(at, "a minus is allowed only before an integer")
+			return c.arithmetic(e, e.Op, &operand{typ: Int, konst: true}, e.X)
 		}
 		if e.Op == token.NOT {
 			return nil, c.errorf(at, "! binds more tightly than a comparison; write !(a.x < b.x)")
@@ -262,8 +267,8 @@ func (c *compiler) operand(e ast.Expr) (*operand, error) {
 	case *ast.IndexExpr:
 		return c.element(e)
 	case *ast.Ident:
-		if slices.ContainsFunc(c.quants, func(q quantifier) bool { return q.name == e.Name }) {
-			return &operand{typ: Int, loop: true, name: e.Name, at: at}, nil
+		if i := slices.IndexFunc(c.quants, func(q quantifier) bool { return q.name == e.Name }); i >= 0 {
+			return &operand{typ: c.quants[i].variable(), loop: true, name: e.Name, at: at}, nil
 		}
 		return nil, c.errorf(at, "unknown name %s: an operand is a field of a or b (e.g. a.%s), an integer or a quoted string", e.Name, e.Name)
 	case *ast.BinaryExpr:
@@ -273,7 +278,14 @@ func (c *compiler) operand(e ast.Expr) (*operand, error) {
 		case token.LAND.Precedence(), token.LOR.Precedence():
 			return nil, c.errorf(c.at(e.OpPos), "a condition cannot be compared; parenthesize the comparison")
 		}
-		return nil, c.errorf(c.at(e.OpPos), "arithmetic (%s) is not allowed in a condition; %s", e.Op, supported)
+		if !slices.Contains(arithmeticOps, e.Op) {
+			return nil, c.errorf(c.at(e.OpPos), "%s is not allowed in a condition; the arithmetic operators are + - * / %%", e.Op)
+		}
+		l, err := c.operand(e.X)
+		if err != nil {
+			return nil, err
+		}
+		return c.arithmetic(e, e.Op, l, e.Y)
 	}
 	return nil, c.errorf(at, "%s is not allowed in a condition; %s", construct(e), supported)
 }
@@ -328,6 +340,9 @@ func (c *compiler) constant(lit *ast.BasicLit, at int, sign string) (*operand, e
 func (c *compiler) field(e *ast.SelectorExpr) (*operand, error) {
 	of, ok := e.X.(*ast.Ident)
 	if !ok {
+		if o, err := c.operand(e.X); err == nil && o.typ == Object {
+			return nil, c.errorf(c.at(e.Sel.Pos()), "write an entry of an object as %s[%q]", c.source(e.X), c.source(e.Sel))
+		}
 		return nil, c.errorf(c.at(e.X.Pos()), "only a.field and b.field can be selected")
 	}
 	if of.Name != "a" && of.Name != "b" {
@@ -339,29 +354,33 @@ func (c *compiler) field(e *ast.SelectorExpr) (*operand, error) {
 		return o, nil
 	}
 	if o.typ, ok = c.fields[name]; ok {
+		o.declared = o.typ
 		return o, nil
 	}
 	known := slices.AppendSeq(slices.Collect(maps.Keys(c.fields)), maps.Keys(builtins))
 	return nil, c.errorf(c.at(e.Sel.Pos()), "undeclared field %s%s", name, DidYouMean(name, known))
 }
 
-// element types a.array[index].
+// element types a.array[index] or a.object[name].
 func (c *compiler) element(e *ast.IndexExpr) (*operand, error) {
 	o, err := c.operand(e.X)
 	if err != nil {
 		return nil, err
 	}
-	if o.typ != Ints || o.index != nil {
+	if o.typ != Ints && o.typ != Object {
 		return nil, c.errorf(c.at(e.Lbrack), "%s is %s and has no elements", c.source(e.X), o.typ)
 	}
 	index, err := c.operand(e.Index)
 	if err != nil {
 		return nil, err
 	}
-	if index.typ != Int {
+	if o.typ == Object && index.typ != Int && index.typ != Str {
+		return nil, c.errorf(index.at, "the name of an entry must be a string or an integer, but %s is %s", c.source(e.Index), index.typ)
+	}
+	if o.typ == Ints && index.typ != Int {
 		return nil, c.errorf(index.at, "an index must be an integer, but %s is %s", c.source(e.Index), index.typ)
 	}
-	if index.konst && index.num < 0 {
+	if o.typ == Ints && index.konst && index.num < 0 {
 		return nil, c.errorf(index.at, "index %d must not be negative", index.num)
 	}
 	o.typ, o.index = Int, index
@@ -399,7 +418,7 @@ func (c *compiler) comparison(e *ast.BinaryExpr) (*comparison, error) {
 		}
 	case l.typ != r.typ:
 		hint := ""
-		if l.konst && l.typ == Int || r.konst && r.typ == Int {
+		if l.konst && l.typ == Int && r.typ == Str || r.konst && r.typ == Int && l.typ == Str {
 			hint = "; strings need double quotes"
 		}
 		return nil, c.errorf(at, "%s is %s and %s is %s%s", ls, l.typ, rs, r.typ, hint)

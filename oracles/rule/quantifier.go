@@ -12,12 +12,24 @@ import (
 
 // quantifier is one "all s in xs:" in front of a condition.
 type quantifier struct {
-	mode  mode
-	n     int    // of at least and at most; majority or supermajority
-	name  string // the variable
-	list  []int64
-	array *operand // of a domain that is the indexes of an array
-	at    int
+	mode mode
+	n    int    // of at least and at most; majority or supermajority
+	name string // the variable
+	list []int64
+	over *operand // of a domain that is the indexes of an array, or the names in an object
+	at   int
+
+	// What bind adds.
+	elements []*operand      // constants: every value that the variable has for some operation
+	column   *history.Column // of over
+}
+
+// variable is the type of the variable.
+func (q *quantifier) variable() Type {
+	if q.over != nil && q.over.typ == Object {
+		return Str
+	}
+	return Int
 }
 
 type mode uint8
@@ -121,7 +133,7 @@ func (c *compiler) domain(q *quantifier, text string, at int) error {
 		}
 		known := slices.Collect(maps.Keys(c.lists))
 		hint := DidYouMean(text, known)
-		if typ, declared := c.fields[text]; declared && typ == Ints {
+		if typ, declared := c.fields[text]; declared && (typ == Ints || typ == Object) {
 			hint = " (did you mean a." + text + "?)"
 		}
 		return c.errorf(at, "unknown list %s%s; declare it under lists, e.g. {%s: [0, 1, 2]}", text, hint, text)
@@ -134,10 +146,10 @@ func (c *compiler) domain(q *quantifier, text string, at int) error {
 		known := slices.Collect(maps.Keys(c.fields))
 		return c.errorf(at+len(of)+1, "undeclared field %s%s", field, DidYouMean(field, known))
 	}
-	if typ != Ints {
+	if typ != Ints && typ != Object {
 		return c.errorf(at, "%s is %s and has no elements", text, typ)
 	}
-	q.array = &operand{typ: Ints, b: of == "b", name: field, at: at}
+	q.over = &operand{typ: typ, declared: typ, b: of == "b", name: field, at: at}
 	return nil
 }
 
@@ -162,41 +174,56 @@ func (c *compiler) count(q *quantifier, text string, at int) error {
 	return nil
 }
 
-// size is the greatest number of instances that q has over v.
-func (q *quantifier) size(v *history.View) int {
-	if q.array == nil {
-		return len(q.list)
+// bind finds the elements of the domain in v.
+func (q *quantifier) bind(v *history.View) {
+	for _, n := range q.list {
+		q.elements = append(q.elements, &operand{typ: Int, konst: true, num: n})
 	}
-	n, column := 0, v.Hints[q.array.name]
+	if q.over == nil {
+		return
+	}
+	q.column = v.Hints[q.over.name]
+	if q.over.typ == Object {
+		for _, name := range entryNames(v, q.over) {
+			q.elements = append(q.elements, &operand{typ: Str, konst: true, str: name})
+		}
+		return
+	}
 	for i := range int32(v.N) {
-		if list, ok := column.List(i); ok {
-			n = max(n, len(list))
+		for n, _ := q.size(i); len(q.elements) < n; {
+			q.elements = append(q.elements, &operand{typ: Int, konst: true, num: int64(len(q.elements))})
 		}
 	}
-	return n
 }
 
-// value is the k-th element of the domain.
-func (q *quantifier) value(k int) int64 {
-	if q.array != nil {
-		return int64(k)
+// size is the number of elements that the domain has for an operation; ok is false
+// where it has none.
+func (q *quantifier) size(op int32) (n int, ok bool) {
+	switch {
+	case q.over == nil:
+		n = len(q.list)
+	case q.over.typ == Object:
+		entries, _ := q.column.Object(op)
+		n = len(entries)
+	default:
+		list, _ := q.column.List(op)
+		n = len(list)
 	}
-	return q.list[k]
+	return n, n > 0
 }
 
-// instances is how many conditions r becomes over v.
-func (r *Rule) instances(v *history.View) int {
-	n := 1
-	for i := range r.quants {
-		if n = n * max(1, r.quants[i].size(v)); n > maxInstances {
-			return n
-		}
+// counts reports whether element k is in the domain for an operation.
+func (q *quantifier) counts(op int32, k int) bool {
+	if q.variable() == Str {
+		_, ok := q.column.Field(op, q.elements[k].str)
+		return ok
 	}
-	return n
+	n, _ := q.size(op)
+	return k < n
 }
 
-// with is the condition with a number in place of the variable name.
-func (c *cond) with(name string, n int64) *cond {
+// with is the condition with a constant in place of the variable name.
+func (c *cond) with(name string, n *operand) *cond {
 	if c == nil {
 		return nil
 	}
@@ -207,15 +234,15 @@ func (c *cond) with(name string, n int64) *cond {
 	return d
 }
 
-func (o *operand) with(name string, n int64) *operand {
+func (o *operand) with(name string, n *operand) *operand {
 	switch {
-	case o.loop && o.name == name:
-		return &operand{typ: Int, konst: true, num: n, at: o.at}
-	case o.index == nil:
+	case o == nil || !o.loops():
 		return o
+	case o.loop && o.name == name:
+		return n
 	}
 	p := *o
-	p.index = o.index.with(name, n)
+	p.index, p.l, p.r = o.index.with(name, n), o.l.with(name, n), o.r.with(name, n)
 	return &p
 }
 
@@ -225,56 +252,65 @@ func bindQuantified(qs []quantifier, root *cond, v *history.View) func(a, b int3
 	if len(qs) == 0 {
 		return root.bind(v)
 	}
-	q := qs[0]
-	each := make([]func(a, b int32) Tri, q.size(v))
-	for k := range each {
-		each[k] = bindQuantified(qs[1:], root.with(q.name, q.value(k)), v)
+	q := &qs[0]
+	owner := func(a, b int32) int32 {
+		if q.over != nil && q.over.b {
+			return b
+		}
+		return a
 	}
-	size := func(_, _ int32) (int, bool) { return len(each), len(each) > 0 }
-	if q.array != nil {
-		column, ofB := v.Hints[q.array.name], q.array.b
-		size = func(a, b int32) (int, bool) {
-			if ofB {
-				a = b
+	each := make([]func(a, b int32) Tri, len(q.elements))
+	for k, e := range q.elements {
+		instance := bindQuantified(qs[1:], root.with(q.name, e), v)
+		if each[k] = instance; q.variable() == Str {
+			each[k] = func(a, b int32) Tri {
+				if !q.counts(owner(a, b), k) {
+					return tri(q.mode == forAll) // changes nothing
+				}
+				return instance(a, b)
 			}
-			list, ok := column.List(a)
-			return len(list), ok && len(list) > 0
 		}
 	}
-	return q.over(each, size)
+	return q.combine(func(a, b int32) ([]func(a, b int32) Tri, int) {
+		n, _ := q.size(owner(a, b))
+		if q.variable() == Str {
+			return each, n
+		}
+		return each[:n], n
+	})
 }
 
-// over is the quantifier over the first size(a, b) of some conditions.
-func (q *quantifier) over(each []func(a, b int32) Tri, size func(a, b int32) (int, bool)) func(a, b int32) Tri {
+// combine is the quantifier over the instances that a pair has, of which size count.
+func (q *quantifier) combine(instances func(a, b int32) (each []func(a, b int32) Tri, size int)) func(a, b int32) Tri {
 	switch q.mode {
 	case forAll:
 		return func(a, b int32) Tri {
-			n, ok := size(a, b)
+			each, n := instances(a, b)
 			t := True
-			for k := 0; k < n && t != False; k++ {
+			for k := 0; k < len(each) && t != False; k++ {
 				t = min(t, each[k](a, b))
 			}
-			return unlessMissing(t, ok)
+			return unlessEmpty(t, n)
 		}
 	case forSome:
 		return func(a, b int32) Tri {
-			n, ok := size(a, b)
+			each, n := instances(a, b)
 			t := False
-			for k := 0; k < n && t != True; k++ {
+			for k := 0; k < len(each) && t != True; k++ {
 				t = max(t, each[k](a, b))
 			}
-			return unlessMissing(t, ok)
+			return unlessEmpty(t, n)
 		}
 	}
-	least, counted := q.mode == atLeast, *q
+	least := q.mode == atLeast
 	return func(a, b int32) Tri {
-		n, ok := size(a, b)
-		want := counted.threshold(n)
+		each, n := instances(a, b)
+		want := q.threshold(n)
 		if !least {
 			want++ // at most n: not at least n+1
 		}
 		is, may := 0, 0
-		for k := range n {
+		for k := range each {
 			switch each[k](a, b) {
 			case True:
 				is++
@@ -292,12 +328,12 @@ func (q *quantifier) over(each []func(a, b int32) Tri, size func(a, b int32) (in
 		if !least {
 			t = True - t
 		}
-		return unlessMissing(t, ok)
+		return unlessEmpty(t, n)
 	}
 }
 
-func unlessMissing(t Tri, ok bool) Tri {
-	if !ok {
+func unlessEmpty(t Tri, size int) Tri {
+	if size == 0 {
 		return Unknown
 	}
 	return t

@@ -6,19 +6,18 @@
 //	rule       = quantifier: rule | condition
 //	quantifier = all s in domain | some s in domain | at least n of s in domain
 //	           | at most n of s in domain
-//	domain     = the name of a list | a.array | b.array (the indexes of its elements)
+//	domain     = the name of a list | a.array (its indexes) | a.object (its names), or b's
 //	n          = a whole number from 1 | majority | supermajority
 //	condition  = comparison | condition && condition | condition || condition
 //	           | !condition | (condition)
 //	comparison = operand (< <= > >= == !=) operand
-//	operand    = a.field | b.field | a.array[index] | s | integer | -integer | "text"
-//	index      = a whole number from 0 | an integer operand
+//	operand    = a.field | b.field | a.field[operand] | b.field[operand] | s | integer | "text"
+//	           | operand (+ - * / %) operand | -operand | (operand)
 //
 // where s is the variable of a quantifier. A supermajority of 2f+1 is
 // f + ceil(f/2) + 1 (Ge, Sahu and Ganesan, "Exploiting nil-externality for fast
 // replicated storage", 2021). There are
-//
-// no calls and no arithmetic, so that a condition always ends and never
+// no calls, so that a condition always ends and never
 // depends on anything but the two operations. Beside the declared fields every
 // operation has f, kind ("read" or "write"), key, process, node, invoke and
 // return (nanoseconds), in and out (recorded values).
@@ -34,11 +33,15 @@
 //     All is the least of the truth values of its instances, some the greatest;
 //     at least n is True where n are, False where n can no longer be. A quantifier
 //     over a missing array, or over nothing, is Unknown.
-//  4. Evaluating allocates nothing.
+//  4. Arithmetic is Go's, on 64-bit integers. Where it would overflow or divide by
+//     zero, Bind fails.
+//  5. Objects are vector clocks: an entry that one lacks is 0, and a.v < b.v holds
+//     if no entry of a's is greater and some entry is less.
 package rule
 
 import (
 	"fmt"
+	"slices"
 
 	"pinyon/engine/history"
 )
@@ -61,9 +64,10 @@ type Type uint8
 
 // The types that a field may be declared with.
 const (
-	Int  Type = iota // an integer
-	Str              // a string
-	Ints             // an array of integers
+	Int    Type = iota // an integer
+	Str                // a string
+	Ints               // an array of integers
+	Object             // an object of integers, such as a vector clock
 
 	// What only built-in fields have.
 	kindType  // read or write
@@ -71,7 +75,7 @@ const (
 )
 
 func (t Type) String() string {
-	return [...]string{"an integer", "a string", "an array of integers", "a kind", "a recorded value"}[t]
+	return [...]string{"an integer", "a string", "an array of integers", "an object", "a kind", "a recorded value"}[t]
 }
 
 // Fields are the declared hints by name.
@@ -125,7 +129,7 @@ func (r *Rule) UsesKind() bool {
 // says something about one operation.
 func (r *Rule) OnlyA() bool {
 	for _, q := range r.quants {
-		if q.array != nil && q.array.b {
+		if q.over != nil && q.over.b {
 			return false
 		}
 	}
@@ -136,19 +140,70 @@ func (r *Rule) OnlyA() bool {
 type Bound struct {
 	*Rule
 	// Eval says whether a comes before b: only True does.
-	Eval func(a, b int32) Tri
-	view *history.View
+	Eval   func(a, b int32) Tri
+	view   *history.View
+	quants []quantifier // the Rule's, with their elements
 }
 
-// Bind prepares r for the operations of v. It fails with ErrCannotTell, and
-// where quantifiers would have too many instances. A hint that v does not have
-// at all is missing for every operation.
+// Bind prepares r for the operations of v. It fails with ErrCannotTell, where
+// quantifiers would have too many instances, and with a *history.Error where
+// arithmetic fails on an operation that no conjunct about it alone rules out. A hint
+// that v does not have at all is missing for every operation.
 func (r *Rule) Bind(v *history.View) (*Bound, error) {
 	if v.Read == nil && r.UsesKind() {
 		return nil, ErrCannotTell
 	}
-	if n := r.instances(v); n > maxInstances {
-		return nil, fmt.Errorf("the quantifiers have more than %d instances", maxInstances)
+	quants, instances := slices.Clone(r.quants), 1
+	for i := range quants {
+		quants[i].bind(v)
+		if instances *= max(1, len(quants[i].elements)); instances > maxInstances {
+			return nil, fmt.Errorf("the quantifiers have more than %d instances", maxInstances)
+		}
 	}
-	return &Bound{r, bindQuantified(r.quants, r.root, v), v}, nil
+	if s := (safety{v: v}); r.root.any((*operand).computes) {
+		if s.check(quants, r.root); s.err != nil {
+			return nil, s.err
+		}
+	}
+	return &Bound{r, bindQuantified(quants, r.root, v), v, quants}, nil
+}
+
+// Hinted returns whether an operation has every hint that the rule reads of a, or
+// every one that it reads of b, with the declared type.
+func (b *Bound) Hinted() func(op int32) bool {
+	var hints [2][]*operand
+	var collect func(o *operand) bool
+	collect = func(o *operand) bool {
+		if o == nil {
+			return false
+		}
+		if o.l == nil && !o.konst && !o.loop && !o.built {
+			hints[o.own()-1] = append(hints[o.own()-1], o)
+		}
+		return collect(o.index) || collect(o.l) || collect(o.r)
+	}
+	b.root.any(collect)
+	for _, q := range b.quants {
+		collect(q.over)
+	}
+	return func(op int32) bool {
+		lacks := func(o *operand) bool { return !o.declared.heldBy(b.view.Hints[o.name], op) }
+		has := func(side []*operand) bool { return side != nil && !slices.ContainsFunc(side, lacks) }
+		return has(hints[0]) || has(hints[1]) || hints[0] == nil && hints[1] == nil
+	}
+}
+
+// heldBy reports whether an operation has a hint of type t.
+func (t Type) heldBy(c *history.Column, op int32) (ok bool) {
+	switch t {
+	case Int:
+		_, ok = c.Int(op)
+	case Str:
+		_, ok = c.Str(op)
+	case Ints:
+		_, ok = c.List(op)
+	case Object:
+		_, ok = c.Object(op)
+	}
+	return ok
 }

@@ -7,7 +7,7 @@ import (
 	"pinyon/engine/history"
 )
 
-var testFields = Fields{"revision": Int, "index": Int, "type": Int, "leader": Str, "seq": Ints, "deps": Ints, "replica": Int}
+var testFields = Fields{"revision": Int, "index": Int, "type": Int, "leader": Str, "seq": Ints, "deps": Ints, "replica": Int, "vc": Object}
 
 var testLists = map[string][]int64{"xs": {0, 1}, "replicas": {0, 1, 2}}
 
@@ -57,7 +57,12 @@ func TestPlans(t *testing.T) {
 		"a.revision < b.revision || a.index < b.index":                                   "pairs: it is a disjunction (||); two separate rules would be faster",
 		"!(a.revision < b.revision)":                                                     "pairs: it is a negation",
 		"a.deps[b.replica] < b.index":                                                    "pairs: it is not a conjunction of comparisons with a on one side and b on the other",
-		"a.revision != b.revision":                                                       "pairs: it is not a conjunction of comparisons with a on one side and b on the other",
+		"a.revision + a.index < b.revision - 2 * b.index":                                "clock: one comparison",
+		"a.revision / 8 == b.revision / 8 && a.index < b.index":                          "clock: one comparison, among operations with the same a.revision / 8",
+		"a.vc < b.vc":                          "dominance: a comparison for each entry",
+		"all s in a.vc: a.vc[s] < b.vc[s] + 1": "dominance: 1 comparison for each s",
+		"b.revision - a.revision > 5":          "pairs: its arithmetic mixes a and b; with a on one side and b on the other it would be faster",
+		"a.revision != b.revision":             "pairs: it is not a conjunction of comparisons with a on one side and b on the other",
 	} {
 		r, err := CompileRule(text, testFields, testLists)
 		if err != nil {
@@ -80,14 +85,18 @@ var errorCases = []struct{ text, want string }{
 	{"revision < b.revision", "1:1: unknown name revision: an operand is a field of a or b (e.g. a.revision), an integer or a quoted string\n  revision < b.revision\n  ^"},
 	{"a.revision", "1:1: a.revision is not a condition: it is an integer; compare it with something\n  a.revision\n  ^"},
 	{"1 < 2", "1:1: 1 < 2 compares two constants\n  1 < 2\n  ^"},
-	{"a.revision + 1 < b.revision", "1:12: arithmetic (+) is not allowed in a condition; " + supported + "\n  a.revision + 1 < b.revision\n             ^"},
+	{"a.leader + 1 < b.revision", "1:1: + needs integers, but this is a string\n  a.leader + 1 < b.revision\n  ^"},
+	{"a.revision / (2 - 2) < 1", "1:1: a.revision / (2 - 2) divides by zero\n  a.revision / (2 - 2) < 1\n  ^"},
+	{"a.index < 4294967296 * 4294967296", "1:11: 4294967296 * 4294967296 overflows 64 bits\n  a.index < 4294967296 * 4294967296\n            ^"},
+	{"a.vc.n1 < 1", "1:6: write an entry of an object as a.vc[\"n1\"]\n  a.vc.n1 < 1\n       ^"},
+	{"a.vc < 1", "1:6: a.vc is an object and 1 is an integer\n  a.vc < 1\n       ^"},
+	{"a.vc[a.seq] < 1", "1:6: the name of an entry must be a string or an integer, but a.seq is an array of integers\n  a.vc[a.seq] < 1\n       ^"},
 	{"len(a.seq) < 2", "1:1: a call is not allowed in a condition; " + supported + "\n  len(a.seq) < 2\n  ^"},
 	{"*a.seq < 2", "1:1: a * is not allowed in a condition; " + supported + "\n  *a.seq < 2\n  ^"},
 	{"a.seq[1:2] < 2", "1:1: a slice is not allowed in a condition; " + supported + "\n  a.seq[1:2] < 2\n  ^"},
 	{"func(){} == 2", "1:1: a function is not allowed in a condition; " + supported + "\n  func(){} == 2\n  ^"},
 	{"x{1} == 2", "1:1: a composite literal is not allowed in a condition; " + supported + "\n  x{1} == 2\n  ^"},
 	{"a.(int) == 2", "1:1: a type assertion is not allowed in a condition; " + supported + "\n  a.(int) == 2\n  ^"},
-	{"-a.revision < 2", "1:1: a minus is allowed only before an integer\n  -a.revision < 2\n  ^"},
 	{"+1 < a.revision", "1:1: + is not allowed before an operand; " + supported + "\n  +1 < a.revision\n  ^"},
 	{"!a.revision < 2", "1:1: ! binds more tightly than a comparison; write !(a.x < b.x)\n  !a.revision < 2\n  ^"},
 	{"a.revision < b.revision < 3", "1:12: the result of a comparison cannot be compared; join comparisons with &&\n  a.revision < b.revision < 3\n             ^"},
@@ -115,7 +124,7 @@ var errorCases = []struct{ text, want string }{
 	{"a.revision < 1 and b.revision < 1", "1:16: expected the end of the condition, found and (did you mean &&?)\n  a.revision < 1 and b.revision < 1\n                 ^"},
 	{"a.revision <", "1:13: expected operand, found the end of the condition\n  a.revision <\n              ^"},
 	{"a.leader == `x\ny`", "1:13: a string cannot contain a line break\n  a.leader == `x\n              ^"},
-	{"a.revision < b.revision &&\n\ta.index << b.index", "2:10: arithmetic (<<) is not allowed in a condition; " + supported + "\n  \ta.index << b.index\n  \t        ^"},
+	{"a.revision < b.revision &&\n\ta.index << b.index", "2:10: << is not allowed in a condition; the arithmetic operators are + - * / %\n  \ta.index << b.index\n  \t        ^"},
 	{"a.leader == \"é\" && a.indx < 1", "1:22: undeclared field indx (did you mean index?)\n  a.leader == \"é\" && a.indx < 1\n                       ^"},
 	{"all s in xs: a.seq[s] < b.seq[s]", "1:1: quantifiers (all s in xs: ..., at least n of s in xs: ...) are not allowed here; " + supported + "\n  all s in xs: a.seq[s] < b.seq[s]\n  ^"},
 	{" at least 2 of s in xs: a.seq[s] < b.seq[s]", "1:2: quantifiers (all s in xs: ..., at least n of s in xs: ...) are not allowed here; " + supported + "\n   at least 2 of s in xs: a.seq[s] < b.seq[s]\n   ^"},

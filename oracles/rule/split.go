@@ -25,13 +25,14 @@ type Parts struct {
 	Within []func(op int32) (int64, bool)
 	Must   []Compare
 	// Each are the instances of a quantifier, AtLeast how many must hold (0:
-	// there is no quantifier). Where it ranges over an array, Size is the number
-	// of its elements: instances beyond it do not count, or hold by themselves
-	// where All.
+	// there is no quantifier). Where it ranges over an array or object, Size is the
+	// number of its elements, and Counts says whether instance k is among them: the
+	// others do not count, or hold by themselves where All.
 	Each    [][]Compare
 	AtLeast int
 	All     bool
 	Size    func(op int32) (int, bool)
+	Counts  func(op int32, k int) bool
 }
 
 // shape is a condition taken apart before there is a View.
@@ -44,7 +45,7 @@ type shape struct {
 // shape takes the condition apart; ok is false where it does not come apart.
 // As a conjunction is True only where every part is, nothing is lost.
 func (r *Rule) shape() (s shape, ok bool) {
-	if len(r.quants) > 1 || len(r.quants) == 1 && (r.quants[0].mode == atMost || r.quants[0].array != nil && r.quants[0].array.b) {
+	if len(r.quants) > 1 || len(r.quants) == 1 && (r.quants[0].mode == atMost || r.quants[0].over != nil && r.quants[0].over.b) {
 		return s, false
 	}
 	for _, c := range conjuncts(r.root, nil) {
@@ -77,15 +78,20 @@ func (r *Rule) shape() (s shape, ok bool) {
 }
 
 // loops reports whether o mentions the variable of a quantifier.
-func (o *operand) loops() bool { return o.loop || o.index != nil && o.index.loops() }
+func (o *operand) loops() bool {
+	return o != nil && (o.loop || o.index.loops() || o.l.loops() || o.r.loops())
+}
 
-// like reports whether o and p are the same field of the two operations.
+// like reports whether o and p are the same expression of the two operations.
 func (o *operand) like(p *operand) bool {
 	if o == nil || p == nil {
 		return o == p
 	}
 	if o.konst || p.konst {
 		return o.konst && p.konst && o.num == p.num && o.str == p.str
+	}
+	if o.l != nil || p.l != nil {
+		return o.op == p.op && o.l.like(p.l) && o.r.like(p.r)
 	}
 	return o.typ == p.typ && o.name == p.name && o.built == p.built && o.b != p.b && o.index.like(p.index)
 }
@@ -118,46 +124,47 @@ func (c *cond) across() *comparison {
 }
 
 // Parts takes the condition apart over its View. ok is false where it does not
-// come apart, or where a threshold depends on the operation.
+// come apart, where a threshold depends on the operation, or where objects have too
+// many names.
 func (b *Bound) Parts() (p Parts, ok bool) {
 	s, ok := b.shape()
 	if !ok {
 		return p, false
 	}
 	v := b.view
+	if b.root.any(func(o *operand) bool {
+		return o.declared == Object && len(entryNames(v, o))*v.N > maxEntries && (o.index == nil || o.loops())
+	}) {
+		return p, false
+	}
 	p.A, p.B = allOf(s.asks[0], v), allOf(s.asks[1], v)
 	for _, o := range s.same {
 		get, _ := numbers(o, o, v)
 		p.Within = append(p.Within, get)
 	}
 	for _, c := range s.must {
-		p.Must = append(p.Must, c.numbered(v))
+		p.Must = append(append(p.Must, c.numbered(v)), c.entrywise(v)...)
 	}
 	if len(b.quants) == 0 {
 		return p, true
 	}
 	q := &b.quants[0]
-	n := q.size(v)
-	if p.AtLeast, ok = q.fixed(n, v); !ok {
+	if p.AtLeast, ok = q.fixed(v); !ok {
 		return p, false
 	}
 	p.All = q.mode == forAll
-	for k := range n {
-		p.Each = append(p.Each, s.instance(q.name, q.value(k), v))
+	for _, e := range q.elements {
+		p.Each = append(p.Each, s.instance(q.name, e, v))
 	}
-	if q.array != nil {
-		column := v.Hints[q.array.name]
-		p.Size = func(op int32) (int, bool) {
-			list, ok := column.List(op)
-			return len(list), ok && len(list) > 0
-		}
+	if q.over != nil {
+		p.Size, p.Counts = q.size, q.counts
 	}
 	return p, true
 }
 
 // instance gives the comparisons of one instance. What it asks of a or of b
 // alone is asked before either has a number.
-func (s *shape) instance(name string, value int64, v *history.View) (each []Compare) {
+func (s *shape) instance(name string, value *operand, v *history.View) (each []Compare) {
 	var asks [2]func(op int32) Tri
 	for side, conds := range s.eachAsks {
 		var at []*cond
@@ -182,9 +189,10 @@ func (s *shape) instance(name string, value int64, v *history.View) (each []Comp
 	return each
 }
 
-// fixed is how many of n instances must hold, if that is one number for all
+// fixed is how many instances must hold, if that is one number for all
 // operations of v.
-func (q *quantifier) fixed(n int, v *history.View) (int, bool) {
+func (q *quantifier) fixed(v *history.View) (int, bool) {
+	n := len(q.elements)
 	switch {
 	case n == 0:
 		return 0, false
@@ -192,10 +200,9 @@ func (q *quantifier) fixed(n int, v *history.View) (int, bool) {
 		return n, true
 	case q.mode == forSome:
 		return 1, true
-	case q.n < 0 && q.array != nil:
-		column := v.Hints[q.array.name]
+	case q.n < 0 && q.over != nil:
 		for i := range int32(v.N) {
-			if list, ok := column.List(i); ok && len(list) != n && len(list) > 0 {
+			if size, ok := q.size(i); ok && size != n {
 				return 0, false
 			}
 		}
@@ -210,11 +217,13 @@ func (c *comparison) numbered(v *history.View) Compare {
 }
 
 // numbers returns getters of two operands of one type, each about one
-// operation: integers are themselves, texts their rank, values any number.
+// operation: integers are themselves, texts and objects their rank, values any number.
 func numbers(l, r *operand, v *history.View) (out, in func(op int32) (int64, bool)) {
 	switch l.typ {
 	case Str:
 		return ranked(one(l.strings(v)), one(r.strings(v)), v.N, cmp.Compare[string])
+	case Object:
+		return vectorRanks(l, r, v)
 	case valueType:
 		value := func(o *operand) func(op int32) (history.Value, bool) {
 			get := o.values(v)
@@ -296,6 +305,8 @@ func (r *Rule) Plan() (Class, string) {
 	switch {
 	case len(s.each) > 0:
 		return Dominance, fmt.Sprintf("%s for each %s%s", phrase.Count(len(s.each), "comparison"), r.quants[0].name, within)
+	case slices.ContainsFunc(s.must, func(c *comparison) bool { return c.l.typ == Object }):
+		return Dominance, "a comparison for each entry" + within
 	case len(s.must) > 1 || len(s.must) == 1 && s.must[0].op == token.EQL:
 		return Dominance, phrase.Count(len(s.must), "comparison") + " at once" + within
 	case len(s.must) == 0:
@@ -315,6 +326,8 @@ func (r *Rule) whyPairs() string {
 		return "it is a disjunction (||); two separate rules would be faster"
 	case r.root.op == token.NOT:
 		return "it is a negation"
+	case r.root.any(func(o *operand) bool { return o.l != nil && o.sides() == sideBoth }):
+		return "its arithmetic mixes a and b; with a on one side and b on the other it would be faster"
 	}
 	return "it is not a conjunction of comparisons with a on one side and b on the other"
 }

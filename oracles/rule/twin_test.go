@@ -226,17 +226,14 @@ func byParts(p Parts, a, b int32) bool {
 	if !holds(p.Must) || p.AtLeast == 0 {
 		return p.AtLeast == 0 && holds(p.Must)
 	}
-	size := len(p.Each)
 	if p.Size != nil {
-		n, ok := p.Size(a)
-		if !ok {
+		if _, ok := p.Size(a); !ok {
 			return false
 		}
-		size = n
 	}
 	n := 0
 	for k, each := range p.Each {
-		if k < size && holds(each) || k >= size && p.All {
+		if counts := p.Counts == nil || p.Counts(a, k); counts && holds(each) || !counts && p.All {
 			n++
 		}
 	}

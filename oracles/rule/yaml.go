@@ -30,7 +30,10 @@ func ReadFields(f *strictyaml.File, n *strictyaml.Node) (Fields, error) {
 }
 
 func fieldType(f *strictyaml.File, n *strictyaml.Node) (Type, error) {
-	const types = "a type must be int, string or [int]"
+	const types = "a type must be int, string, [int] or {string: int}"
+	if entry := n.Get("string"); n.Form == strictyaml.Table && len(n.Keys) == 1 && entry != nil && entry.Text == "int" {
+		return Object, nil
+	}
 	inner := n
 	if n.Form == strictyaml.List && len(n.Items) == 1 {
 		inner = n.Items[0]

@@ -1,0 +1,44 @@
+package oracles
+
+import (
+	"errors"
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+)
+
+// Ties says how operations with equal hints are ordered.
+type Ties int
+
+// The ways in which ties fall. Two writes, or two reads, always stay unordered.
+const (
+	Concurrent      Ties = iota // not at all
+	WriteBeforeRead             // a read at 7 saw the write at 7
+	ReadBeforeWrite             // a read at 7 saw what came before the write at 7
+)
+
+// Tuple names the hints that give an operation its place in an order. Each is an
+// integer or an array of integers, and the first is the most significant.
+type Tuple struct {
+	Writes  []string
+	Reads   []string // as many as Writes, often the same; nil: reads are unordered
+	Ties    Ties
+	AllKeys bool // also order operations on different keys
+
+	_ struct{}
+}
+
+// OrderBy returns the oracle that sorts operations by a tuple of hints, as order_by
+// does in YAML. Hints may have any size. An operation that lacks one is unordered.
+// To combine it with rules of your own, call its Order from yours.
+func OrderBy(name string, t Tuple) order.Oracle {
+	o := &orderBy{write: anyParts(t.Writes), read: anyParts(t.Reads), byKind: !slices.Equal(t.Writes, t.Reads), ties: t.Ties}
+	hints := slices.Compact(slices.Sorted(slices.Values(slices.Concat(t.Writes, t.Reads))))
+	return order.Oracle{Name: name, AllKeys: t.AllKeys, Hints: hints, Order: func(v *history.View, r *order.Rules) error {
+		if o.write == nil || o.read != nil && len(o.read) != len(o.write) {
+			return errors.New("a Tuple needs hints in Writes, and as many in Reads, or none")
+		}
+		return o.line(v, r)
+	}}
+}
