@@ -14,10 +14,11 @@ type flagGroup struct{ title, names string }
 
 // commonFlags are the first group of each command that has too many flags for one list.
 var commonFlags = map[string]string{
-	"check":  "model level oracle max-staleness staleness init key html json verbose",
-	"report": "as level oracle max-staleness staleness verbose",
-	"run":    "store target faults duration seed expect out",
-	"sweep":  "store target faults seeds duration parallel expect out",
+	"check":   "model level oracle max-staleness staleness init key html json verbose",
+	"oracles": "suggest try explain-plan model level",
+	"report":  "as level oracle max-staleness staleness verbose",
+	"run":     "store target faults duration seed expect out",
+	"sweep":   "store target faults seeds duration parallel expect out",
 }
 
 // flagGroups hold the other flags of those commands.

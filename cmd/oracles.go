@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,27 +13,20 @@ import (
 	"pinyon/oracles"
 )
 
-func (a *app) oraclesCommand() *cobra.Command {
-	plan := false
-	cmd := &cobra.Command{
-		Use:   "oracles [NAME|FILE]",
-		Short: "List the oracles, which order operations by a store's hints",
-		Example: `  pinyon oracles
-  pinyon oracles etcd
-  pinyon oracles my-store.yaml     # check that a file loads
-  pinyon oracles my-store.yaml --explain-plan`,
-		Long: `An oracle reads hints that a store returned with its responses (a log index, a
+const oraclesHelp = `An oracle reads hints that a store returned with its responses (a log index, a
 revision, a zxid) and derives an order of operations. Besides the built-in
 oracles, you can define one in YAML:
 
   oracle: my-store            # shown in explanations
   version: 1
-  fields: {index: int}        # the hints it reads
+  fields: {index: int}        # the hints it reads: int, string, [int] or {string: int}
   order_by: index             # or {write: index, read: applied}, or [term, index]
   ties: write_before_read     # concurrent | write_before_read | read_before_write
   scope: key                  # key | all
   hard:                       # rules over two operations a and b
     - a.kind == "write" && b.kind == "read" && a.index <= b.index
+    - a.ts + a.err < b.ts - b.err
+    - a.clock < b.clock                             # objects compare as vector clocks
     - "all s in a.seqs: a.seqs[s] < b.seqs[s]"      # or some, at least 2 of, at most 2 of
   soft: []                    # what to try first; never changes the verdict
   unique: index               # no two acknowledged writes may share this hint
@@ -40,15 +34,44 @@ oracles, you can define one in YAML:
   deps: {replica: replica, inst: inst, deps: deps, seq: seq}   # a dependency graph
   staleness: {write: index, read: applied, entries: 3, time: 100ms}
 
+--suggest prints the strongest oracle that a correct history obeys. It is a guess,
+to confirm against the store's documentation. With nothing to suggest it exits 3,
+or 1 if the history is a violation even without hints.
+
+--try counts, for each rule, the operations that have its hints and the concurrent
+pairs that it orders. It ends with the verdict, and exits 0 whatever that is.
+
 --explain-plan shows how each rule is evaluated. Rules that compare every pair
 scale to thousands of operations, the others to millions.
 
 Use it with pinyon check FILE --oracle my-store.yaml; --oracle none turns off
-the header's oracles. See docs/ORACLES.md for a tutorial.`,
-		Args:              args(cobra.MaximumNArgs(1), "at most one name"),
+the header's oracles. See docs/ORACLES.md for a tutorial.`
+
+func (a *app) oraclesCommand() *cobra.Command {
+	plan, f := false, &draftFlags{}
+	cmd := &cobra.Command{
+		Use:   "oracles [NAME|FILE]",
+		Short: "List, draft and try oracles, which order operations by hints",
+		Example: `  pinyon oracles
+  pinyon oracles etcd
+  pinyon oracles --suggest runs/latest > my-store.yaml
+  pinyon oracles my-store.yaml --try runs/latest
+  pinyon oracles my-store.yaml     # check that a file loads
+  pinyon oracles my-store.yaml --explain-plan`,
+		Long: oraclesHelp,
+		Args: args(func(cmd *cobra.Command, names []string) error {
+			if f.suggest != "" || f.try != "" {
+				return nil // draft counts them
+			}
+			return cobra.MaximumNArgs(1)(cmd, names)
+		}, "at most one name"),
 		ValidArgsFunction: completeOne(oracleNames),
-		RunE: func(_ *cobra.Command, names []string) error {
+		RunE: func(cmd *cobra.Command, names []string) error {
 			switch {
+			case plan && (f.suggest != "" || f.try != ""):
+				return usagef("--explain-plan reads no history; it cannot be used with --suggest or --try")
+			case !plan && slices.ContainsFunc(given(cmd), func(word string) bool { return word != "--explain-plan" }):
+				return a.draft(cmd, f, names)
 			case plan && (len(names) == 0 || !pinyon.IsFile(names[0])):
 				return usagef("--explain-plan takes a YAML file, such as pinyon oracles my-store.yaml --explain-plan")
 			case plan:
@@ -61,6 +84,9 @@ the header's oracles. See docs/ORACLES.md for a tutorial.`,
 		},
 	}
 	cmd.Flags().BoolVar(&plan, "explain-plan", false, "show how each rule of a YAML oracle is evaluated")
+	cmd.Flags().SortFlags = false
+	f.add(cmd)
+	a.completeFlags(cmd)
 	return cmd
 }
 

@@ -6,6 +6,7 @@ const (
 	sparseGo       = "engine/order/sparse.go"
 	ruleSplitGo    = "oracles/rule/split.go"
 	quantifierGo   = "oracles/rule/quantifier.go"
+	arithmeticGo   = "oracles/rule/arithmetic.go"
 	oracleRulesGo  = "oracles/rules.go"
 	factsGo        = "oracles/facts.go"
 )
@@ -81,15 +82,27 @@ var oracleRules = []mutation{
 		`	general := b.optionalPrecede()`, `	general := false`),
 	by("oracles", "TestRulesTwin", "Numbers too great to be doubled go by their order.", "oracles/rules.go",
 		`if least >= -great && most <= great {`, `if most <= math.MaxInt64 {`),
+	by("oracles/rule", "TestArithmeticTwin", "A sum that overflows is an error.", arithmeticGo, `(x+y > x) == (y > 0)`, `true`),
+	by("oracles/rule", "TestArithmeticTwin", "Arithmetic that mixes a and b is bounded by both ends of its operands.", arithmeticGo,
+		`range []int64{l.least, l.most} {`, `range []int64{l.least} {`),
+	by("oracles/rule", "TestArithmeticTwin", "Only a false conjunct excuses arithmetic.", arithmeticGo, `holds(op, op) != False`, `holds(op, op) == True`),
+	by("oracles/rule", "TestArithmeticTwin", "A vector clock is less only if no entry is greater.", ruleSplitGo, `c.entrywise(v)...)`, `c.entrywise(v)[:0]...)`),
+	by("oracles/rule", "TestArithmeticTwin", "Entries that only the second clock has are compared too.", "oracles/rule/vector.go",
+		`seen |= order(x[name], n)`, `seen |= order(x[name], n) & equal`),
+	by("oracles", "TestPlannedEqualsPairs", "A name that a's object lacks does not count.", oracleRulesGo, `		case absent:
+`, ``),
+	by("oracles", "TestPlannedEqualsPairs", "At least n of fewer than n never holds.", "engine/order/forms.go", `lacking >= 0 && `, ``),
+	by("cmd/internal/draft", "TestObeyedByChance", "An order that no result tests is not suggested.", "cmd/internal/draft/chance.go",
+		`== spec.Violation {`, `!= spec.Unknown {`),
 	by("oracles/rule", "TestQuantifierTwin", "A supermajority is f + ceil(f/2) + 1.", quantifierGo, `return f + (f+1)/2 + 1`, `return f + f/2 + 1`),
-	by("oracles/rule", "TestQuantifierTwin", "A quantifier over nothing is unknown.", quantifierGo, `return len(list), ok && len(list) > 0`, `return len(list), ok`),
+	by("oracles/rule", "TestQuantifierTwin", "A quantifier over nothing is unknown.", quantifierGo, `if size == 0 {`, `if size < 0 {`),
 	by("oracles/rule", "TestQuantifierTwin", "At least n is false only once n can no longer be.", quantifierGo, `case Unknown:
 				may++`, `case Unknown:
 				may += 0`),
 	by("oracles/rule", "TestQuantifierTwin", "At most n is not at least n+1.", quantifierGo, `want++ // at most n`, `want += 0 // at most n`),
 	by("oracles/rule", "TestQuantifierTwin", "What an instance asks of one operation is asked.", ruleSplitGo, `if asks(op) != True {`, `if asks(op) == False {`),
 	by("oracles/rule", "TestQuantifierTwin", "A threshold that differs by operation does not come apart.", ruleSplitGo,
-		`len(list) != n && len(list) > 0 {`, `len(list) != n && len(list) > 9 {`),
+		`ok && size != n {`, `ok && size > n {`),
 	by("oracles", "TestOwnErrorsOfDominance", "Two halves of the clocks may order a pair both ways.", oracleRulesGo,
 		`2*s.parts.AtLeast > len(s.each)`, `2*s.parts.AtLeast >= len(s.each)`),
 	by("oracles", "TestBuiltinsEqualTheirFiles", "Beyond the end of a's array all holds by itself.", oracleRulesGo,
@@ -119,9 +132,9 @@ var oracleRules = []mutation{
 	by("oracles", "TestVerdictsEqualTheDefinitions", "Nothing sees the future under bounded staleness by the log.", "oracles/staleness.go",
 		`r.AddHard(order.RealTimeName, source.Relation)`, `_ = source`),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "Of a number line, a write comes before a read at the same place.", "oracles/numberline.go",
-		`ties: tiesWriteFirst}`, `ties: tiesReadFirst}`),
+		`ties: WriteBeforeRead}`, `ties: ReadBeforeWrite}`),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "Carstamps and terms: a write comes before a read at the same place.", "oracles/numberline.go",
-		`o.ties = tiesWriteFirst`, `o.ties = tiesReadFirst`),
+		`o.ties = WriteBeforeRead`, `o.ties = ReadBeforeWrite`),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "Erwin: indexes count in one view.", "oracles/erwin.go",
 		`	sameView.Within = numbered(v, view)
 `, ``),

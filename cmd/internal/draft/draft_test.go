@@ -1,0 +1,258 @@
+package draft
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"pinyon"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/oracles"
+)
+
+// state is what a simulated store knows when an operation takes effect.
+type state struct {
+	write       bool
+	at          int // the time
+	revision    int // writes so far
+	epoch, slot int // the same, counted anew after every 40
+	version     int // writes of the key so far
+	modified    int // the revision of the key's last write
+	value       any
+}
+
+type hints = map[string]any
+
+type line struct {
+	Process int    `json:"process"`
+	F       string `json:"f"`
+	Key     string `json:"key"`
+	In      any    `json:"in,omitempty"`
+	Out     any    `json:"out"`
+	Invoke  int    `json:"invoke"`
+	Return  int    `json:"return"`
+	Outcome string `json:"outcome"`
+	Hints   hints  `json:"hints"`
+	at      int
+}
+
+// load describes a run of a linearizable store on three keys.
+type load struct {
+	ops, clients, values int
+	lag                  bool // a read comes from an older state, if its value is the same there
+}
+
+var usual = load{ops: 240, clients: 6, values: 3}
+
+func (l load) run(seed uint64, hint func(state) hints) (lines []line) {
+	rng, free := rand.New(rand.NewPCG(seed, 1)), make([]int, l.clients)
+	for i := range l.ops {
+		p := i % l.clients
+		o := line{Process: p, F: []string{"put", "get"}[rng.IntN(2)], Key: fmt.Sprint("k", rng.IntN(3)), Invoke: free[p] + 1, Outcome: "ok"}
+		o.Return = o.Invoke + 500 + rng.IntN(1000)
+		o.at, free[p] = o.Invoke+rng.IntN(o.Return-o.Invoke), o.Return
+		lines = append(lines, o)
+	}
+	slices.SortStableFunc(lines, func(a, b line) int { return cmp.Compare(a.at, b.at) })
+	past, revision := map[string][]state{}, 0
+	for i := range lines {
+		o := &lines[i]
+		if past[o.Key] == nil {
+			past[o.Key] = []state{{}}
+		}
+		versions := past[o.Key]
+		s := versions[len(versions)-1]
+		if s.write, s.revision = o.F == "put", revision; s.write {
+			revision++
+			s.revision, s.modified, s.version, s.value = revision, revision, s.version+1, 1+rng.IntN(l.values)
+			o.In, past[o.Key] = s.value, append(versions, s)
+		} else if o.Out = s.value; l.lag && len(versions) > 2 && versions[len(versions)-3].value == s.value {
+			s = versions[len(versions)-3]
+			s.write = false
+		}
+		s.at, s.epoch, s.slot = o.at, s.revision/40, s.revision%40
+		o.Hints = hint(s)
+	}
+	return lines
+}
+
+func options(lines []line) pinyon.Options {
+	text := []byte(`{"pinyon":"history","version":1,"model":"kv"}` + "\n")
+	for _, o := range lines {
+		one, _ := json.Marshal(o)
+		if o.F == "put" {
+			one = []byte(strings.Replace(string(one), `"out":null,`, "", 1))
+		}
+		text = append(append(text, one...), '\n')
+	}
+	return pinyon.Options{Stdin: strings.NewReader(string(text))}
+}
+
+func suggest(t *testing.T, lines []line) Suggestion {
+	t.Helper()
+	s, err := Suggest(context.Background(), "-", options(lines))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func check(t *testing.T, lines []line, with ...order.Oracle) *pinyon.Result {
+	t.Helper()
+	o := options(lines)
+	o.Definitions.Oracles = with
+	r, err := pinyon.CheckFile(context.Background(), "-", o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+func byKind(s state, write, read hints) hints {
+	return map[bool]hints{true: write, false: read}[s.write]
+}
+
+var stores = []struct {
+	hint func(state) hints
+	want string
+}{
+	{func(s state) hints {
+		return byKind(s, hints{"revision": s.revision, "term": s.epoch, "cluster": 5}, hints{"revision": s.revision, "term": s.epoch, "modified": s.modified})
+	}, "scope: all; order_by: revision; ties: write_before_read; unique: revision; reads_from: {read: modified, write: revision}"},
+	{func(s state) hints {
+		return byKind(s, hints{"epoch": s.epoch, "slot": s.slot}, hints{"epoch": s.epoch, "applied": s.slot})
+	}, "scope: all; order_by: {write: [epoch, slot], read: [epoch, applied]}; ties: write_before_read; unique: [epoch, slot]"},
+	{func(s state) hints { return hints{"tag": []int{s.version / 8, s.version % 8}, "noise": s.at % 7} },
+		"scope: key; order_by: tag; ties: write_before_read; unique: tag"},
+	{func(s state) hints {
+		return byKind(s, hints{"true": s.revision}, hints{"next: #\n\"é\u2028": s.revision + 1})
+	},
+		`scope: all; order_by: {write: "true", read: "next: #\n\"é\u2028"}; ties: read_before_write; unique: "true"`},
+	{func(s state) hints { return hints{"header": hints{"index": fmt.Sprint(s.revision), "leader": "n1"}} },
+		"scope: all; order_by: header_index; ties: write_before_read; unique: header_index"},
+}
+
+// rulesOf is an oracle from its scope on, without comments, on one line.
+func rulesOf(yaml string) string {
+	_, rules, _ := strings.Cut(yaml, "\nscope")
+	rules = regexp.MustCompile(`(?m)(^| {2,})# .*\n`).ReplaceAllString("scope"+rules, "; ")
+	return strings.TrimRight(rules, "; ")
+}
+
+// The suggestion from one healthy run loads as it is and accepts ten others. It convicts a
+// store whose reads lag where values do not show it.
+func TestSuggestions(t *testing.T) {
+	for _, store := range stores {
+		s := suggest(t, usual.run(0, store.hint))
+		if got := rulesOf(s.YAML); got != store.want {
+			t.Fatalf("got  %s\nwant %s\n%s", got, store.want, s.Why)
+		}
+		o, err := oracles.Load("o.yaml", []byte(s.YAML))
+		if err != nil {
+			t.Fatal(err)
+		}
+		short := load{ops: 100, clients: 6, values: 3}
+		for seed := range uint64(10) {
+			if r := check(t, short.run(1+seed, store.hint), o); r.Kind != pinyon.Consistent {
+				t.Errorf("%s%s", s.YAML, r)
+			}
+		}
+		short.lag = true
+		if lagging := short.run(1, store.hint); check(t, lagging).Kind != pinyon.Consistent || check(t, lagging, o).Kind != pinyon.Violation {
+			t.Errorf("%sshould convict a lagging store that passes without it", s.YAML)
+		}
+	}
+}
+
+// Claims that the history cannot support are left out.
+func TestModestSuggestions(t *testing.T) {
+	for want, hint := range map[string]func(state) hints{
+		"scope: all; order_by: time": func(s state) hints {
+			return hints{"time": 1000*s.at + 2*s.revision + len(byKind(s, nil, hints{"": 0}))}
+		},
+		"scope: all; order_by: {write: index}; unique: index": func(s state) hints { return hints{"index": byKind(s, hints{"": s.revision}, hints{"": s.at % 97})[""]} },
+		"scope: key; reads_from: {read: from, write: id}": func(s state) hints {
+			return byKind(s, hints{"id": s.modified * 7919 % 1009}, hints{"from": s.modified * 7919 % 1009})
+		},
+	} {
+		if s := suggest(t, usual.run(0, hint)); rulesOf(s.YAML) != want {
+			t.Errorf("got  %s\nwant %s\n%s", rulesOf(s.YAML), want, s.Why)
+		}
+	}
+}
+
+func TestNothingToSuggest(t *testing.T) {
+	for k, store := range stores[:3] {
+		rng := rand.New(rand.NewPCG(uint64(k), 2))
+		shuffled := func(window int) []line {
+			lines := usual.run(0, store.hint)
+			for part := range slices.Chunk(lines, window) {
+				rng.Shuffle(len(part), func(i, j int) { part[i].Hints, part[j].Hints = part[j].Hints, part[i].Hints })
+			}
+			return lines
+		}
+		for name, lines := range map[string][]line{
+			"shuffled": shuffled(usual.ops), "shuffled among neighbors": shuffled(12),
+			"small":      load{ops: 16, clients: 6, values: 3}.run(0, store.hint),
+			"sequential": load{ops: 240, clients: 1, values: 3}.run(0, store.hint),
+		} {
+			if s := suggest(t, lines); s.Kind != pinyon.Vacuous || s.YAML != "" {
+				t.Errorf("store %d, %s: %v\n%s", k, name, s.Kind, s.YAML)
+			}
+		}
+	}
+}
+
+// A hint that only follows time is obeyed as long as no result depends on the order.
+func TestObeyedByChance(t *testing.T) {
+	lines := load{ops: 240, clients: 6, values: 1}.run(0, func(state) hints { return nil })
+	for i := range lines {
+		o := &lines[i]
+		if o.Hints = (hints{"time": (o.Invoke + o.Return) / 2}); o.Invoke < 10_000 {
+			o.F, o.In, o.Out = "put", 1, nil
+		}
+	}
+	if s := suggest(t, lines); s.Kind != pinyon.Vacuous || !strings.Contains(s.Why, "obeys order_by: time, but that may be chance") {
+		t.Errorf("%v: %s%s", s.Kind, s.Why, s.YAML)
+	}
+}
+
+// The count of concurrent pairs is that of looking at every pair, and a sample is fair.
+func TestConcurrentPairs(t *testing.T) {
+	rng := rand.New(rand.NewPCG(1, 3))
+	for round := range 40 {
+		h := &history.Of[int, int]{}
+		h.Header.Ties = history.Ties(round % 2)
+		for i := range 120 {
+			at := int64(1 + rng.IntN(12))
+			h.Ops = append(h.Ops, history.Op[int, int]{Process: i, Key: fmt.Sprint(i % 2), Invoke: at, Return: at + int64(rng.IntN(4)),
+				Outcome: []history.Outcome{history.OK, history.Info}[rng.IntN(8)/7]})
+		}
+		v, allKeys := history.NewView(h), round%4 < 2
+		time, want := realTime(v), 0
+		overlap := func(a, b int32) bool {
+			return a != b && !v.Info[a] && !v.Info[b] && (allKeys || v.Key[a] == v.Key[b]) && !time.Precedes(a, b) && !time.Precedes(b, a)
+		}
+		for k := range int32(v.N * v.N) {
+			if a, b := k/int32(v.N), k%int32(v.N); a < b && overlap(a, b) {
+				want++
+			}
+		}
+		all, some := concurrent(v, allKeys, maxPairs), concurrent(v, allKeys, 200)
+		if all.total != int64(want) || all.sampled() || slices.ContainsFunc(all.pairs, func(p pair) bool { return !overlap(p.a, p.b) }) {
+			t.Fatalf("got %d pairs, %d of them listed; want %d", all.total, len(all.pairs), want)
+		}
+		early := []order.Source{{Relation: &order.Pair{Before: func(a, _ int32) bool { return a < 40 }}}}
+		exact, estimate := 100*all.ordered(early)/want, 100*some.ordered(early)/len(some.pairs)
+		if some.total != all.total || !some.sampled() || len(some.pairs) > 240 || max(exact-estimate, estimate-exact) > 12 {
+			t.Fatalf("a sample of %d pairs estimates %d%% for %d%%", len(some.pairs), estimate, exact)
+		}
+	}
+}
