@@ -194,13 +194,7 @@ func busyInputs(t *testing.T) []input {
 		}
 		return s
 	}
-	entry := func(name string) models.Entry {
-		e, err := models.Lookup(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return e
-	}
+	entry := func(name string) models.Entry { return lookUpModel(t, name) }
 	of := func(s gen.Shape, edits ...func(*history.Raw)) *spec.Subject {
 		return bind(entry(s.Model), made(s, edits...))
 	}
@@ -228,6 +222,7 @@ func busyInputs(t *testing.T) []input {
 		{name: "cas", subject: of(gen.Shape{Model: "cas-register", Cas: 0.5}), level: "linearizable"},
 		{name: "lock", subject: of(gen.Shape{Model: "owner-mutex"}), level: "linearizable"},
 		{name: "set", subject: of(gen.Shape{Model: "set"}), level: "linearizable"},
+		{name: "listed set", subject: bind(entry("set"), rounds(t, 100, []string{"add 1 -", "read - [1]"})), level: "linearizable"},
 		{name: "counter", subject: of(gen.Shape{Model: "counter", Values: 1}), level: "linearizable"},
 		{name: "bank", subject: of(gen.Shape{Model: "bank", Keys: 4}), level: "linearizable"},
 		{name: "transactions", subject: of(gen.Shape{Model: "rw-register", Keys: 9}), level: "snapshot-isolation"},
@@ -254,6 +249,14 @@ func busyInputs(t *testing.T) []input {
 		{name: "brute", subject: of(gen.Shape{Model: "register", Ops: 20}), level: "linearizable", options: consistency.Options{Engine: "brute"}},
 		{name: "wing-gong", subject: of(register), level: "linearizable", options: consistency.Options{Engine: "wing-gong"}},
 	}
+}
+
+func lookUpModel(t *testing.T, name string) models.Entry {
+	e, err := models.Lookup(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return e
 }
 
 // ownRegister binds the history of a register to a model that has only a step function,

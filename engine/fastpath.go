@@ -36,6 +36,19 @@ func guess(r row) row {
 	return r
 }
 
+// growingSet adapts the row of the path for sets that only grow. Its order may be illegal,
+// and the search that would retell its violations is slow on large sets.
+func growingSet(path row) row {
+	r := path
+	r.Guesses = true
+	r.Run = func(j *job) (plan.Outcome, error) {
+		o, err := path.Run(j)
+		o.Later.Costly = j.Rules.View.N > retold
+		return o, err
+	}
+	return r
+}
+
 // mostStale is the number of operations up to which the prefixes of a stale register
 // are searched for an explanation. Its path explains only in words.
 const mostStale = 1000
@@ -64,11 +77,25 @@ func (j *job) byPath(p *paths.Path) (o plan.Outcome) {
 		o.Witness, o.Confirm = a.Witness, func(line []int32) error { return j.fast.Check(line, a.Replays...) }
 	case spec.Violation:
 		o = j.convict(a)
+		o.Later.Costly = a.Words != "" && j.pendingSteps() > mostPendingSteps
 	default:
 		o = plan.CannotTell(a.Reason)
 	}
 	o.Engine = p.Name
 	return o
+}
+
+// mostPendingSteps is the pendingSteps up to which a search retells a pattern.
+const mostPendingSteps = 1_000_000
+
+// pendingSteps estimates how often a search tries a pending operation: each in every state.
+func (j *job) pendingSteps() (steps int64) {
+	for _, pending := range j.Rules.View.Info {
+		if pending {
+			steps += int64(j.Rules.View.N)
+		}
+	}
+	return steps
 }
 
 // convict makes the proof of a violation that a path found, and its

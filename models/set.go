@@ -1,6 +1,8 @@
 package models
 
 import (
+	"iter"
+
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/traits"
@@ -66,7 +68,7 @@ func Set(initial ...history.Value) spec.Model[Map, SetIn, SetOut] {
 		Describe: func(s Map) string {
 			return listed("{", s.Len(), s.words, " ", "}")
 		},
-		Members: &spec.Members[SetIn, SetOut]{Use: setUse, Initial: func(member any) bool {
+		Members: &spec.Members[SetIn, SetOut]{Use: setUse, List: setList, Initial: func(member any) bool {
 			return first.Get(member.(history.Value)) != history.Absent
 		}},
 
@@ -99,6 +101,20 @@ func setUse(in SetIn, out *SetOut) spec.MemberUse {
 		use.Kind = spec.MemberIn
 	}
 	return use
+}
+
+// setList yields the elements that a read returned.
+func setList(in SetIn, out *SetOut) iter.Seq[any] {
+	if in.F != "read" || out == nil || out.Answer != history.Absent {
+		return nil
+	}
+	return func(yield func(any) bool) {
+		for v := range out.Elems.All() {
+			if !yield(v) {
+				return
+			}
+		}
+	}
 }
 
 func setApply(s Map, in SetIn) (next Map, out SetOut, ok bool) {

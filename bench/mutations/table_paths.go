@@ -171,8 +171,8 @@ var pathRules = []mutation{
 	path("A take without an answer comes after its call.", containerGo,
 		`if used == len(b.spares) || b.in[b.spares[used]] > least[k] {`, `if used == len(b.spares) {`),
 
-	by("engine/paths", "TestPathsStandBack", "A path leaves elements that occur twice to the search.", pathsGo,
-		`case adds[p.accesses.Value[i]]:`, `case false:`),
+	by("engine/paths", "TestCopiesEqualReference", "A path tells the copies of an element apart.", pathsGo,
+		`if added[p.accesses.Value[i]] {`, `if false {`),
 	by("engine/paths", "TestPathsStandBack", "A path decides one key.", pathsGo,
 		`if p.several() {
 		return false, reasonKeys`, `if false {
@@ -180,7 +180,7 @@ var pathRules = []mutation{
 	by("engine/paths", "TestPathsStandBack", "A path needs one interval order.", "engine/order/intervals.go",
 		`		if c.interval(r.View.Info) && !slices.ContainsFunc(clocks, func(d *Clock) bool { return d != c && !c.covers(d) }) {`, `		if c.interval(r.View.Info) {`),
 	by("engine/paths", "TestPathsStandBack", "A take whose answer was not recorded may have taken anything.", pathsGo,
-		`case kind == spec.AccessUnknown && !v.Info[i]:`, `case false && v.Info[i]:`),
+		`case kind == spec.AccessUnknown && !p.Rules.View.Info[i]:`, `case false && p.Rules.View.Info[i]:`),
 	by("engine/paths", "TestPathsStandBack", "A path knows containers that start empty.", "models/container.go",
 		`if initial > 0 {`, `if initial < 0 {`),
 	by("engine/paths", "TestEqualPriorities", "A path leaves equal priorities to the search.", containerGo,

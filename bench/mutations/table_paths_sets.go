@@ -20,6 +20,16 @@ func effect(name, file, from, to string) mutation {
 	return m
 }
 
+// growing is a rule of the path for sets that only grow.
+func growing(name, from, to string) mutation {
+	return by("engine/paths", "TestGrowingSetEqualsReference", name, "engine/paths/growing.go", from, to)
+}
+
+// copied is a rule of containers with repeated elements.
+func copied(name, from, to string) mutation {
+	return by("engine/paths", "TestCopiesEqualReference", name, "engine/paths/copies.go", from, to)
+}
+
 // coreOf is a rule about what the core of such a path may leave out.
 func coreOf(name, from, to string) mutation {
 	return by("engine/paths", "TestCoresOfEffects", name, coreEffectsGo, from, to)
@@ -56,6 +66,18 @@ var setPathRules = []mutation{
 		`core = append(core, m.members[m.from[c]:m.from[c+1]]...)`, `core = append(core, x)`),
 	effect("An attempt that failed is left to the search.", mutexPathGo,
 		`case kind == spec.LockFail && !lost:`, `case false:`),
+
+	growing("An element waits for the listings that lack it.", `case enters && g.listed < g.omitted[k]:`, `case false:`),
+	growing("An element waits for whatever finds it absent.", `enters && g.missed[k] > own,`, `false,`),
+	growing("An add does not wait for itself.", `g.missed[k] > own,`, `g.missed[k] > 0,`),
+	growing("A listing comes once the set has its size.", `g.wake(condition{ofSize, g.size})`, ``),
+	growing("A pending add may make its element enter.", `!g.info[x] || g.adds(x) {`, `!g.info[x] {`),
+	growing("A set with removals is not one that grows.", `kind == spec.MemberLeave || kind == spec.MemberDrop`, `false`),
+
+	copied("Every matching of the copies is tried.", `s.tried < len(s.matchings)`, `s.tried < len(s.matchings)-1`),
+	copied("A copy may be seen while it is taken.", `(takes || p.out[before] < p.in[x])`, `true`),
+	copied("A core has every add of a repeated element.", `slices.Concat(ops, r.adds, takes)`, `slices.Concat(ops, takes)`),
+	copied("A core refutes all matchings.", `core, blamed = s.cores, s.blamed`, `blamed = s.blamed`),
 
 	effect("What sees a member comes only where it is so.", membersPathGo,
 		`		if m.there {

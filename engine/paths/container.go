@@ -45,13 +45,13 @@ func (c *container) applies(p *Problem) (ok bool, reason string) {
 	return true, ""
 }
 
-// decide begins without the takes that have no answer.
+// decideUnique begins without the takes that have no answer.
 // While items that nobody took are part of a conflict, and there are such
 // takes, one such item counts as perhaps taken by one of them, from the call of
 // the first on; a conflict of other items is one whatever those takes did. An
 // item that was alone in its conflict must have been taken, and when there are
 // more of these than takes, they refute.
-func (c *container) decide(p *Problem) Answer {
+func (c *container) decideUnique(p *Problem) Answer {
 	b, twice := newBag(p)
 	if twice != nil {
 		return Answer{Kind: spec.Violation, Core: twice}

@@ -35,7 +35,7 @@ func orderedLogApplies(p *Problem) (ok bool, reason string) {
 	if slices.ContainsFunc(p.Rules.View.Positions(), p.Graph().Bridge) {
 		return false, "a pending operation precedes another"
 	}
-	return p.unique()
+	return p.understood()
 }
 
 func decideOrderedLog(p *Problem) Answer {

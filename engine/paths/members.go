@@ -44,14 +44,7 @@ import (
 var Members = &Path{"members", membersApplies, decideMembers}
 
 func membersApplies(p *Problem) (ok bool, reason string) {
-	e := p.can().Effects
-	if e == nil {
-		return false, ""
-	}
-	if p.members == nil {
-		p.members = e.Members()
-	}
-	if p.members == nil {
+	if p.memberships() == nil {
 		return false, ""
 	}
 	if reason = p.notOneInterval(); reason == "" && slices.Contains(p.members.Kind, spec.MemberOther) {

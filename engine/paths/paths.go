@@ -165,31 +165,49 @@ func (p *Problem) readable(d spec.Discipline) (ok bool, reason string) {
 	if _, _, ok := p.Intervals(); !ok {
 		return false, reasonOrder
 	}
-	return p.unique()
+	return p.understood()
 }
 
-// unique reports whether the container holds one object only, whose elements
-// all differ and whose operations are all understood.
-func (p *Problem) unique() (ok bool, reason string) {
-	v := p.Rules.View
+// understood reports whether there is one container, and a path can use all its
+// operations. Only a log must not hold an element twice.
+func (p *Problem) understood() (ok bool, reason string) {
 	if p.several() {
 		return false, reasonKeys
 	}
-	adds := make([]bool, p.accesses.Count)
 	for i, kind := range p.accesses.Kind {
 		switch {
 		case kind == spec.AccessOther:
 			return false, reasonOther
-		case kind == spec.AccessUnknown && !v.Info[i]:
+		case kind == spec.AccessUnknown && !p.Rules.View.Info[i]:
 			return false, "the result of a removal was not recorded"
-		case kind != spec.AccessAdd:
-		case adds[p.accesses.Value[i]]:
-			return false, "two operations add the same element"
-		default:
-			adds[p.accesses.Value[i]] = true
 		}
 	}
+	if p.accesses.Discipline == spec.ByIndex && p.repeats() {
+		return false, "two operations add the same element"
+	}
 	return true, ""
+}
+
+// repeats reports whether two operations add the same element.
+func (p *Problem) repeats() bool {
+	added := make([]bool, p.accesses.Count)
+	for i, kind := range p.accesses.Kind {
+		if kind == spec.AccessAdd {
+			if added[p.accesses.Value[i]] {
+				return true
+			}
+			added[p.accesses.Value[i]] = true
+		}
+	}
+	return false
+}
+
+// memberships is what the operations do to members, where the Machine knows; nil otherwise.
+func (p *Problem) memberships() *spec.Memberships {
+	if e := p.can().Effects; e != nil && p.members == nil {
+		p.members = e.Members()
+	}
+	return p.members
 }
 
 // can returns the capabilities of the Machine.

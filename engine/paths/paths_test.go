@@ -55,8 +55,6 @@ func TestPathsStandBack(t *testing.T) {
 		name, reason string
 		s            *spec.Subject
 	}{
-		{"the same element twice", "two operations add the same element", queueOf(t, models.Queue(),
-			enqueue(1, 1, 0, 1), dequeue(1, 1, 2, 3), enqueue(1, 1, 4, 5), dequeue(1, 1, 6, 7))},
 		{"several keys", "there are several keys", queueOf(t, models.Queue(), enqueue(1, 1, 0, 1), keyed)},
 		{"a take whose answer was not recorded", "the result of a removal was not recorded",
 			queueOf(t, models.Queue(), enqueue(1, 1, 0, 1), blind, dequeue(1, 0, 4, 5))},

@@ -1,5 +1,7 @@
 package spec
 
+import "iter"
+
 // LockKind is what one operation does to a lock with owners.
 type LockKind uint8
 
@@ -60,6 +62,9 @@ type MemberUse struct {
 type Members[In, Out any] struct {
 	Initial func(member any) bool // there at first; nil: none is
 	Use     func(in In, out *Out) MemberUse
+	// List is asked about a completed operation of the kind MemberOther, and may be nil. It
+	// returns all members, each once, if the operation sees them and changes nothing; else nil.
+	List func(in In, out *Out) iter.Seq[any]
 
 	_ struct{}
 }
@@ -103,8 +108,9 @@ type Locks struct {
 // Memberships are what the operations of a View do to members, by position.
 type Memberships struct {
 	Kind   []MemberKind
-	Member []int32 // -1: none
-	Start  []bool  // by member
+	Member []int32           // -1: none
+	Start  []bool            // by member
+	List   map[int32][]int32 // of the operations that see all members
 }
 
 // Tallies are what the operations of a View do to a number, by position.
@@ -150,14 +156,26 @@ func (e effective) Members() *Memberships {
 	if e.model.memberUse == nil {
 		return nil
 	}
-	m := &Memberships{Kind: make([]MemberKind, n), Member: make([]int32, n)}
+	m := &Memberships{Kind: make([]MemberKind, n), Member: make([]int32, n), List: map[int32][]int32{}}
 	var members numbering
+	number := func(member any) int32 {
+		x, fresh := members.of(member)
+		if fresh {
+			m.Start = append(m.Start, k.Initial != nil && k.Initial(member))
+		}
+		return x
+	}
 	for op := range int32(n) {
 		use := ask(e.machine, op, e.model.memberUse)
 		if m.Kind[op], m.Member[op] = use.Kind, -1; use.Kind > MemberNothing {
-			x, fresh := members.of(use.Member)
-			if m.Member[op] = x; fresh {
-				m.Start = append(m.Start, k.Initial != nil && k.Initial(use.Member))
+			m.Member[op] = number(use.Member)
+		} else if use.Kind == MemberOther && e.model.memberList != nil && !e.view.Info[op] {
+			if all := ask(e.machine, op, e.model.memberList); all != nil {
+				var list []int32
+				for member := range all {
+					list = append(list, number(member))
+				}
+				m.List[op] = list
 			}
 		}
 	}

@@ -59,21 +59,22 @@ type untyped struct {
 // descriptions are what a model tells the fast paths. Of each struct only the fields
 // without types are set; the others are the functions that follow it.
 type descriptions struct {
-	texts     Texts[any]
-	container Container[any, any]
-	access    func(call) Access
-	lock      Lock[any, any]
-	lockUse   func(call) LockUse
-	members   Members[any, any]
-	memberUse func(call) MemberUse
-	count     Count[any, any]
-	countUse  func(call) CountUse
-	cells     Cells[any, any]
-	cellSteps func(steps []CellStep, c call) ([]CellStep, bool)
-	revisions Revisions[any, any, any]
-	cases     func(call) []Case
-	touches   func(call) []Places
-	needs     func(s any, c call) []Places
+	texts      Texts[any]
+	container  Container[any, any]
+	access     func(call) Access
+	lock       Lock[any, any]
+	lockUse    func(call) LockUse
+	members    Members[any, any]
+	memberUse  func(call) MemberUse
+	memberList func(call) iter.Seq[any]
+	count      Count[any, any]
+	countUse   func(call) CountUse
+	cells      Cells[any, any]
+	cellSteps  func(steps []CellStep, c call) ([]CellStep, bool)
+	revisions  Revisions[any, any, any]
+	cases      func(call) []Case
+	touches    func(call) []Places
+	needs      func(s any, c call) []Places
 }
 
 // cursor holds one state of a Machine, and numbers the states that it held.
@@ -173,6 +174,9 @@ func eraseDescriptions[S, In, Out any](m *Model[S, In, Out], to *descriptions) {
 	if d := m.Members; d != nil {
 		to.members.Initial = d.Initial
 		to.memberUse = func(c call) MemberUse { return d.Use(unpack[In, Out](c)) }
+		if d.List != nil {
+			to.memberList = func(c call) iter.Seq[any] { return d.List(unpack[In, Out](c)) }
+		}
 	}
 	if d := m.Count; d != nil {
 		to.count.Initial = d.Initial
