@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"strings"
-
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -37,11 +35,7 @@ type pins struct {
 	gives   []int32            // by cell: operations left that write it
 	exact   []bool             // by object: every update says what it writes
 	silent  []bool             // by object: besides, nothing observes that a value is not there
-	grower  spec.Appends       // nil: growing values are not looked at
-	asked   []asked            // what is demanded of an object that grows
-	origins []int32            // by place in asked: writes left that it may be an extension of
-	leads   [][]int32          // by operation: places in asked that its write may be extended to
-	reach   map[[2]int32]bool  // by tokens: see reaches
+	growth  *growth            // nil: growing values are not looked at
 	single  []int32            // the first object's cells by token, plus one; 0: none
 	cells   map[[2]int32]int32 // those of the others
 }
@@ -73,82 +67,9 @@ func newPins(can spec.Capabilities, v *history.View, g *order.Graph, object []in
 		}
 		p.count(x, 1)
 	}
-	p.grow(can.Appends, v)
+	p.growth = p.newGrowth(can.Appends, v)
 	return p
 }
-
-// grow finds out whether all that happens to the one object there is extends
-// what it holds, or leaves what is known.
-func (p *pins) grow(g spec.Appends, v *history.View) {
-	if g == nil || len(p.exact) != 1 || p.exact[0] {
-		return
-	}
-	var fixed []int32
-	for x := range int32(v.N) {
-		_, appends := g.Piece(x)
-		switch {
-		case v.Read[x] || v.Idle != nil && v.Idle[x] || appends:
-		case p.write[x] < 0:
-			return
-		default:
-			fixed = append(fixed, x)
-		}
-	}
-	listed := make([]bool, len(p.needs))
-	for x, c := range p.demand {
-		if c >= 0 && !listed[c] {
-			listed[c] = true
-			p.asked = append(p.asked, asked{c, p.tokens.Demand(int32(x))})
-		}
-	}
-	p.grower, p.reach = g, map[[2]int32]bool{}
-	p.origins, p.leads = make([]int32, len(p.asked)), make([][]int32, v.N)
-	for _, x := range fixed {
-		from := p.tokens.Write(x)
-		for i, a := range p.asked {
-			if p.reaches(from, a.token) {
-				p.leads[x] = append(p.leads[x], int32(i))
-				p.origins[i]++
-			}
-		}
-	}
-}
-
-// reaches reports whether appends may lead from one value to another.
-func (p *pins) reaches(from, to int32) bool {
-	key := [2]int32{from, to}
-	yes, known := p.reach[key]
-	if !known {
-		head, isText := p.grower.Text(from)
-		text, _ := p.grower.Text(to)
-		yes = from == to || isText && strings.HasPrefix(text, head)
-		p.reach[key] = yes
-	}
-	return yes
-}
-
-// outgrows reports whether placing x, which leaves the state, is the end of
-// something that is still demanded: it is no extension of what is held then,
-// nor of what any operation that is left writes.
-func (p *pins) outgrows(x, state int32) bool {
-	if p.grower == nil {
-		return false
-	}
-	held := p.tokens.Held(state)
-	for i, a := range p.asked {
-		needs := p.needs[a.cell]
-		if p.demand[x] == a.cell {
-			needs-- // x itself has its value now
-		}
-		if needs > 0 && p.origins[i] == 0 && !p.reaches(held, a.token) {
-			return true
-		}
-	}
-	return false
-}
-
-// asked is something that is demanded.
-type asked struct{ cell, token int32 }
 
 // cell numbers the pair of an object and a token.
 func (p *pins) cell(object, token int32) int32 {
@@ -199,17 +120,15 @@ func (p *pins) count(x, n int32) {
 	if c := p.write[x]; c >= 0 {
 		p.gives[c] += n
 	}
-	if p.leads != nil {
-		for _, i := range p.leads[x] {
-			p.origins[i] += n
-		}
+	if p.growth != nil {
+		p.growth.count(x, n)
 	}
 }
 
 // strands reports whether placing x, which takes the object from state now to
 // next, overwrites a value that is still demanded for good.
 func (p *pins) strands(x, object, now, next int32) bool {
-	if now != next && p.outgrows(x, next) {
+	if now != next && p.growth != nil && p.growth.strands(x, next) {
 		return true
 	}
 	if now == next || !p.exact[object] {

@@ -42,19 +42,19 @@ func guess(name, from, to string) mutation {
 	return by("engine", "TestInferredRegisterEqualsSearch", name, inferGo, from, to)
 }
 
+const growthGo = "engine/growth.go"
+
 // growRules are what a search knows of texts that are appended to.
 var growRules = []mutation{
-	grows("What is written later may be extended to a value that is demanded.", pinsGo,
-		`if needs > 0 && p.origins[i] == 0 && !p`, `if needs > 0 && p.origins[i] < 99 && !p`),
-	grows("An operation that has its value now does not wait for it.", pinsGo,
-		`		if p.demand[x] == a.cell {
-			needs-- // x itself has its value now
-		}
-		if needs > 0 && p.o`, `		if needs > 0 && p.o`),
-	grows("Only what is left demands.", pinsGo, `if needs > 0 && p.origins[i]`, `if p.origins[i]`),
-	grows("Going back counts writes again that a value may be an extension of.", pinsGo,
-		`			p.origins[i] += n`, `			p.origins[i] += min(n, 0)`),
-	grows("An operation that neither grows nor says what it leaves ends the rule.", pinsGo,
+	grows("What is written later may be extended to a value that is demanded.", growthGo,
+		`> 0 && a.origins == 0;`, `> 0;`),
+	grows("An operation that has its value now does not wait for it.", growthGo,
+		`stranded-- // x itself has its value now`, ``),
+	grows("Only what is left demands.", growthGo, `g.needs[a.cell] > 0 && a.origins`, `a.origins`),
+	grows("Going back counts writes again that a value may be an extension of.", growthGo,
+		`g.asked[i].origins += n`, `g.asked[i].origins = max(0, g.asked[i].origins-1)`),
+	grows("A text can grow into itself.", growthGo, `g.asked[i].text >= head`, `g.asked[i].text > head`),
+	grows("An operation that neither grows nor says what it leaves ends the rule.", growthGo,
 		`		case v.Read[x] || v.Idle != nil && v.Idle[x] || appends:
 		case`, `		case v.Read[x] || v.Idle != nil && v.Idle[x] || appends || true:
 		case`),

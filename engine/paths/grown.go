@@ -31,7 +31,7 @@ import (
 // way, as two appends have one piece, each way is tried.
 type grown struct {
 	*register
-	ap      spec.Appends
+	ap      *lexicon
 	appends []int32
 	piece   map[string][]int32 // the appends that have it
 	sizes   []int              // of pieces, ascending
@@ -87,11 +87,10 @@ func (w *ways) next() bool {
 // grown decides a history with appends: every way in which the texts that were
 // read can have come about.
 func (r *register) grown(appends []int32) Answer {
-	ap := r.p.can().Appends
-	if ap == nil {
+	if r.p.can().Appends == nil {
 		return cannotTell(reasonUnknownWrite)
 	}
-	first, w := Answer{}, &ways{}
+	first, w, ap := Answer{}, &ways{}, newLexicon(r.p.can().Appends)
 	for tried := 1; ; tried++ {
 		way := *r
 		way.demand, way.write, way.from = slices.Clone(r.demand), slices.Clone(r.write), slices.Clone(r.from)
@@ -180,13 +179,13 @@ func (g *grown) values() (reason string) {
 			g.left[v] = append(g.left[v], x)
 		}
 		if v := g.demand[x]; v >= 0 {
-			if _, ok := g.ap.Text(v); !ok {
+			if _, ok := g.ap.textOf(v); !ok {
 				return "non-string values are mixed with appends"
 			}
 		}
 	}
 	for _, v := range slices.Sorted(maps.Keys(g.left)) {
-		switch text, ok := g.ap.Text(v); {
+		switch text, ok := g.ap.textOf(v); {
 		case !ok:
 			return "non-string values are mixed with appends"
 		case text == "":
@@ -202,7 +201,7 @@ func (g *grown) look(w wanted) (a Answer, done bool) {
 		return a, false
 	}
 	g.done[w.value] = true
-	text, _ := g.ap.Text(w.value)
+	text, _ := g.ap.textOf(w.value)
 	others, also := g.left[w.value]
 	all := g.inTime(g.last(text), text, also)
 	if len(all) > 1 && g.twice(text, all) || g.guess(w.value, len(all)) {
@@ -238,7 +237,7 @@ func (g *grown) look(w wanted) (a Answer, done bool) {
 func (g *grown) appended(x int32, text string, w wanted) {
 	piece, _ := g.ap.Piece(x)
 	rest := text[:len(text)-len(piece)]
-	value := g.ap.Token(rest)
+	value := g.ap.valueOf(rest)
 	if rest == "" && len(g.empty) > 0 {
 		value = g.empty[g.ways.pick(len(g.empty))]
 	}
@@ -269,7 +268,7 @@ func (g *grown) twice(text string, all []int32) bool {
 	for !g.weary() {
 		text = text[:len(text)-len(piece)]
 		ways := 0
-		values := []int32{g.ap.Token(text)}
+		values := []int32{g.ap.valueOf(text)}
 		if text == "" {
 			values = g.empty
 		}
@@ -343,4 +342,43 @@ func (g *grown) reader(x int32) int32 {
 		x = g.because[x]
 	}
 	return x
+}
+
+// lexicon spares the machine from converting long texts again and again. A text that no
+// operation names gets a number of the lexicon's own, so textOf must first be asked about
+// every value that one does.
+type lexicon struct {
+	spec.Appends
+	texts  map[int32]string
+	values map[string]int32
+	next   int32 // above all values so far
+}
+
+func newLexicon(a spec.Appends) *lexicon {
+	empty := a.Token("")
+	return &lexicon{Appends: a, texts: map[int32]string{empty: ""}, values: map[string]int32{"": empty}, next: empty + 1}
+}
+
+// textOf is Text.
+func (l *lexicon) textOf(value int32) (text string, ok bool) {
+	if text, ok = l.texts[value]; ok {
+		return text, true
+	}
+	if text, ok = l.Text(value); ok {
+		l.texts[value], l.next = text, max(l.next, value+1)
+	}
+	if ok && text != "" { // an absent value has that text too
+		l.values[text] = value
+	}
+	return text, ok
+}
+
+// valueOf is Token.
+func (l *lexicon) valueOf(text string) int32 {
+	value, ok := l.values[text]
+	if !ok {
+		value = l.next
+		l.texts[value], l.values[text], l.next = text, value, value+1
+	}
+	return value
 }
