@@ -3,7 +3,7 @@
 // The terminal, JSON, JUnit and the page are all written from one Anomaly.
 //
 // An explanation never changes a verdict. Its work is bounded by counts, so the
-// same history gives the same explanation unless the context ends first.
+// same history gives the same explanation unless time or memory runs out.
 // docs/ARCHITECTURE.md, section 18, has the method.
 package anomaly
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"pinyon/consistency"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -20,6 +21,7 @@ type Case struct {
 	Oracles []order.Oracle
 	Recording
 
+	budget  budget.Budget // of the current explanation
 	whole   *scope
 	keys    map[string][]int32 // positions in the Subject's View
 	revived *spec.Subject
@@ -49,12 +51,17 @@ type Recording struct {
 	_ struct{}
 }
 
-// Explain explains a part of the verdict that is a violation. If ctx ends, it
-// returns what it knows by then.
+// Explain explains a part of the verdict that is a violation. If ctx ends, or the
+// memory of the check that it comes from runs out, it returns what it knows by then.
 func (c *Case) Explain(ctx context.Context, p *spec.Part) *Anomaly {
-	e := c.newExplainer(ctx, p)
+	b, end := budget.Start(ctx, 0, 0, 0)
+	defer end()
+	e := c.newExplainer(b, p)
 	s := e.tell()
-	if advice := c.initialAdvice(ctx); advice != "" {
+	if s.missesWrite() {
+		c.Restart = nil // it would be in vain
+	}
+	if advice := c.initialAdvice(); advice != "" {
 		s.advice, s.doubt = append(s.advice, advice), ""
 	}
 	return e.write(s)
@@ -74,8 +81,9 @@ type explainer struct {
 	flaw  *txn.Flaw // of transactions: the one that is being told
 }
 
-func (c *Case) newExplainer(ctx context.Context, p *spec.Part) *explainer {
-	e := &explainer{c: c, ctx: ctx, key: cmp.Or(p.Key, p.Culprit), stuck: -1, work: maxWork}
+func (c *Case) newExplainer(b budget.Budget, p *spec.Part) *explainer {
+	c.budget = b
+	e := &explainer{c: c, ctx: b.Context(), key: cmp.Or(p.Key, p.Culprit), stuck: -1, work: maxWork}
 	e.pool = c.ofOneModel(c.partOps(e.key, p.Ops), p)
 	if c.Finds != nil && slices.Contains(c.Subject.View.KeyName, "") {
 		e.pool = c.Subject.View.Positions() // an operation without a key may concern any
@@ -86,10 +94,10 @@ func (c *Case) newExplainer(ctx context.Context, p *spec.Part) *explainer {
 		e.pool = e.v.Positions()
 		local = func(x int32) int32 { return position(ops, x) }
 	} else {
-		if c.whole == nil {
+		if c.whole == nil || c.whole.bare {
 			c.whole = c.newScope(c.Subject)
 		}
-		e.scope = c.whole
+		e.scope, c.whole.pace = c.whole, c.pace(c.whole.v.N)
 	}
 	if p.Proof != nil {
 		e.proof = *p.Proof
@@ -140,6 +148,8 @@ func (e *explainer) tell() (s *story) {
 		return e.contradiction()
 	case e.proof.Finding != nil:
 		return e.misnumbered()
+	case e.bare:
+		return e.unnamed()
 	}
 	complete := func(s *story) *story {
 		if s == nil {
@@ -158,6 +168,9 @@ func (e *explainer) tell() (s *story) {
 	}
 	e.reduce()
 	for _, pattern := range []func() *story{e.unwritten, e.duplicate, e.sameVersion, e.overwritten, e.disagreement, e.cycle, e.replayed} {
+		if e.pace.Stopped() && len(e.core.ops) > ownCore {
+			return e.unnamed()
+		}
 		if s = pattern(); s != nil {
 			break
 		}

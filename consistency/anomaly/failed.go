@@ -50,7 +50,7 @@ func (s *story) showFailed(f int32) Op {
 // revive returns the history with its failed operations pending, or nil. In its
 // View a position is an index into the history.
 func (c *Case) revive() *spec.Subject {
-	if c.Revive != nil && c.Subject.Failed > 0 {
+	if c.Revive != nil && c.Subject.Failed > 0 && c.mayCopy() {
 		c.revived, _ = c.Revive() // nil if the model refuses them: then they explain nothing
 		c.Revive = nil
 	}

@@ -11,6 +11,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/brute"
 	"pinyon/engine/brute/histgen"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/taxonomy"
@@ -52,7 +53,7 @@ func TestCoresAgainstBruteForce(t *testing.T) {
 			}
 			continue
 		}
-		e := c.newExplainer(t.Context(), &spec.Part{Ops: c.Subject.View.N})
+		e := c.newExplainer(budget.Budget{}, &spec.Part{Ops: c.Subject.View.N})
 		for range 2 {
 			part := e.cut(e.closure(filter(e.pool, func(int32) bool { return rng.IntN(3) == 0 })))
 			if closures++; !c.possible(t, part.ops, part.inFlight) {

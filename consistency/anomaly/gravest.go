@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"pinyon/engine/budget"
 	"pinyon/engine/txn"
 )
 
@@ -15,10 +14,8 @@ func (e *explainer) graver(s *story) *story {
 		return nil
 	}
 	s, before := cmp.Or(s, &story{e: e}), e.core
-	b, end := budget.Start(e.ctx, 0, 0, 0)
-	defer end()
 	p := *e.isolation
-	p.Budget = b
+	p.Budget = e.c.budget
 	switch a := p.Gravest(e.txns, s.ops); {
 	case a == nil || s.covers(a):
 	case a.Flaw != nil && e.refutesBy(a.Flaw):

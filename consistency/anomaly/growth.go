@@ -2,7 +2,6 @@ package anomaly
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
@@ -89,6 +88,7 @@ func (g *growth) undo(x, cell int32, value history.Value) {
 
 func (e *explainer) growingCells(g *growth) {
 	for x, steps := range e.steps {
+		e.pace.Check()
 		for _, s := range steps {
 			switch s.Kind {
 			case spec.CellAppend, spec.CellInsert:
@@ -103,6 +103,7 @@ func (e *explainer) growingCells(g *growth) {
 
 func (e *explainer) growingSet(g *growth, kinds []spec.MemberKind) {
 	for _, x := range e.pool {
+		e.pace.Check()
 		kind, key, member := kinds[x], e.v.Key[x], e.v.In.At(int(x))
 		switch kind {
 		case spec.MemberEnter, spec.MemberPut:
@@ -125,6 +126,7 @@ func (e *explainer) growingSet(g *growth, kinds []spec.MemberKind) {
 func (e *explainer) growingLog(g *growth) {
 	g.ordered = true
 	for _, x := range e.pool {
+		e.pace.Check()
 		key, in, out := e.v.Key[x], e.v.In.At(int(x)), e.v.Out.At(int(x))
 		from, _ := in.Int64()
 		switch verb, answered := e.s.Verb(x), e.s.Tests(x); {
@@ -147,13 +149,13 @@ func (e *explainer) growingLog(g *growth) {
 }
 
 func (e *explainer) growingText(g *growth, a spec.Appends) {
-	r, known := e.registers, pieces{values: map[string]history.Value{}}
+	r, known := e.registers, new(pieces)
 	var texts []string
 	var writes []int32
 	for _, x := range e.pool {
+		e.pace.Check()
 		if piece, ok := a.Piece(x); ok && piece != "" {
-			known.values[piece] = history.String(piece)
-			g.adds = append(g.adds, addition{op: x, element: element{e.v.Key[x], known.values[piece]}})
+			g.adds = append(g.adds, addition{op: x, element: element{e.v.Key[x], known.add(piece)}})
 		} else if !ok && e.isUpdate(x) {
 			writes = append(writes, x)
 		}
@@ -168,6 +170,7 @@ func (e *explainer) growingText(g *growth, a spec.Appends) {
 		return a.Text(token)
 	}
 	for _, x := range e.pool {
+		e.pace.Check()
 		if text, ok := textOf(r.finds[x]); ok && e.completed(x) {
 			texts = append(texts, text)
 			g.looks = append(g.looks, look{op: x, cell: e.v.Key[x], shows: func() ([]history.Value, bool) { return known.split(text) }})
@@ -182,52 +185,7 @@ func (e *explainer) growingText(g *growth, a spec.Appends) {
 		}
 	}
 	for _, token := range starts {
-		if start, _ := textOf(token); start != "" {
-			known.values[start] = history.String(start)
-		}
+		start, _ := textOf(token)
+		known.add(start)
 	}
-	lengths := map[int]bool{}
-	for piece := range known.values {
-		lengths[len(piece)] = true
-	}
-	known.lengths = slices.Sorted(maps.Keys(lengths))
-}
-
-// pieces are what the strings of a history can be made of.
-type pieces struct {
-	values  map[string]history.Value
-	lengths []int // of the pieces, ascending
-}
-
-// split lists the pieces in any way of making text from them: "3 " is not in "13 ".
-// If there is no way, it lists all that occur. sure says that there is just one way.
-func (p *pieces) split(text string) (values []history.Value, sure bool) {
-	type span struct{ from, to int }
-	find := func(anywhere bool) (spans []span, complete bool) {
-		reached := make([]bool, len(text)+1)
-		reached[0] = true
-		for i := range len(text) {
-			for _, n := range p.lengths {
-				if !reached[i] && !anywhere || i+n > len(text) {
-					break
-				}
-				if _, ok := p.values[text[i:i+n]]; ok {
-					spans, reached[i+n] = append(spans, span{i, i + n}), true
-				}
-			}
-		}
-		return spans, reached[len(text)]
-	}
-	spans, complete := find(false)
-	if !complete {
-		spans, _ = find(true)
-	}
-	leads, size := make([]bool, len(text)+1), 0 // to the end
-	leads[len(text)] = true
-	for _, s := range slices.Backward(spans) {
-		if leads[s.to] || !complete {
-			leads[s.from], values, size = true, append(values, p.values[text[s.from:s.to]]), size+s.to-s.from
-		}
-	}
-	return values, complete && size == len(text)
 }

@@ -2,7 +2,6 @@ package anomaly
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"strings"
 
@@ -20,25 +19,34 @@ const (
 	firstFew  = 50      // results of a cell that guesses come from
 )
 
+// missesWrite reports whether s is about a result that lacks a completed write, whatever
+// the others saw. A number may have started lower, but no start of another object makes up for that.
+func (s *story) missesWrite() bool {
+	return (s.e.registers != nil || s.e.family.Collects()) && slices.Contains([]Name{StaleRead, LostWrite, LostElement}, s.name) &&
+		!slices.ContainsFunc(s.links, func(l link) bool { return l.source == Value && !l.closes })
+}
+
 // initialAdvice names an initial value with which the history passes, or is "".
-func (c *Case) initialAdvice(ctx context.Context) string {
+func (c *Case) initialAdvice() string {
 	n := c.Subject.View.N
-	if c.Restart == nil || c.About == nil || c.About.Header.InitialUnknown || n > guessOps || ctx.Err() != nil {
+	if c.Restart == nil || c.About == nil || c.About.Header.InitialUnknown || n > guessOps || c.budget.Stopped() || !c.mayCopy() {
 		return c.start
 	}
 	restart, given := c.Restart, c.About.Header.Initial
 	c.Restart = nil
-	guesses := slices.DeleteFunc(c.guesses(ctx), func(v history.Value) bool {
+	var guesses []history.Value
+	c.budget.Run(func() { guesses = c.guesses() })
+	guesses = slices.DeleteFunc(guesses, func(v history.Value) bool {
 		return v == history.Absent || v == cmp.Or(given, history.Null) || len(v.Text()) > 2000
 	})
 	if n <= quick {
 		guesses = append(guesses, history.Absent)
 	}
-	for i, work := 0, 0; i < len(guesses) && work < guessWork && ctx.Err() == nil; i++ {
+	for i, work := 0, 0; i < len(guesses) && work < guessWork && !c.budget.Stopped(); i++ {
 		if slices.Contains(guesses[:i], guesses[i]) {
 			continue
 		}
-		flag, passes, checked := restart(ctx, guesses[i])
+		flag, passes, checked := restart(c.budget.Context(), guesses[i])
 		switch {
 		case passes && guesses[i] == history.Absent:
 			c.start = "The history passes with " + flag + ". Was the store in use before the recording?"
@@ -54,13 +62,13 @@ func (c *Case) initialAdvice(ctx context.Context) string {
 }
 
 // guesses lists initial values, the likeliest first. Some may not suit the model.
-func (c *Case) guesses(ctx context.Context) (all []history.Value) {
-	sc := &scope{s: c.Subject, v: c.Subject.View, family: c.Subject.Traits.Family}
+func (c *Case) guesses() (all []history.Value) {
+	sc := &scope{s: c.Subject, v: c.Subject.View, family: c.Subject.Traits.Family, pace: c.budget}
 	if sc.v.In == nil || sc.s.ModelOf != nil {
 		return nil
 	}
 	given := c.About.Header.Initial
-	cells := sc.cellUses(sc.s.Machine(ctx, sc.v, false))
+	cells := sc.cellUses(sc.s.Machine(c.budget.Context(), sc.v, false))
 	rounds := 3
 	if sc.v.N > quick {
 		rounds = 1
@@ -68,6 +76,7 @@ func (c *Case) guesses(ctx context.Context) (all []history.Value) {
 	for round := range rounds {
 		one, members := history.Absent, []history.Member(nil)
 		for _, cell := range cells {
+			sc.pace.Check()
 			if v := sc.guessCell(cell.uses, round); v != history.Absent && (given != history.Absent || !isEmpty(v, cell.uses)) {
 				one, members = cmp.Or(one, v), append(members, history.Member{Key: cell.name, Value: v})
 			}
@@ -122,6 +131,7 @@ func (sc *scope) cellUses(m spec.Machine) (cells []usedCell) {
 	slices.SortFunc(ops, sc.byReturn)
 	at := map[int32]int{}
 	for _, x := range ops {
+		sc.pace.Check()
 		var steps []spec.CellUse
 		if described != nil {
 			steps = described.Steps[x]

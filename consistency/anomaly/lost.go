@@ -63,13 +63,14 @@ func (e *explainer) newLedger(g *growth) *ledger {
 func (l *ledger) sight() {
 	adder := map[element]int32{} // -1: several
 	for _, a := range l.adds {
+		l.pace.Check()
 		if _, twice := adder[a.element]; twice {
 			a.op = -1
 		}
 		adder[a.element] = a.op
 	}
 	slices.SortStableFunc(l.looks, func(a, b look) int { return l.byReturn(b.op, a.op) })
-	for i, work := 0, maxWork; i < len(l.looks) && work > 0 && l.ctx.Err() == nil; i++ {
+	for i, work := 0, maxWork; i < len(l.looks) && work > 0 && !l.c.budget.Stopped(); i++ {
 		s := &sighting{look: &l.looks[i], newest: -1, lowest: l.looks[i].from}
 		var values []history.Value
 		values, s.sure = s.shows()
@@ -130,6 +131,7 @@ func (l *ledger) missing(w *loss, most int) (found []*sighting) {
 // losses lists the lost additions by return.
 func (l *ledger) losses() (all []loss) {
 	for _, a := range l.adds {
+		l.pace.Check()
 		if w := (loss{addition: a, seenBy: l.seenBy[a.element]}); l.completed(a.op) {
 			if found := l.missing(&w, 1); found != nil {
 				w.lacks = found[0]
@@ -179,15 +181,20 @@ func (l *ledger) lead(all []loss, s *story) (lead *loss, blamed bool) {
 // transactions keeps its cycle, and gains a sentence.
 func (e *explainer) withLosses(s *story) *story {
 	vague := slices.Contains([]Name{StaleRead, Inversion, LostUpdate, LostElement, Disagreement, OrderCycle, Impossible}, s.name)
-	if !vague && s.cells == nil || e.v.NoRealTime() || e.ctx.Err() != nil {
+	if !vague && s.cells == nil || e.v.NoRealTime() || e.c.budget.Stopped() {
 		return s
 	}
-	g := e.newGrowth()
-	if g == nil {
+	var l *ledger
+	var all []loss
+	e.pace.Run(func() {
+		if g := e.newGrowth(); g != nil {
+			l = e.newLedger(g)
+			all = l.losses()
+		}
+	})
+	if all == nil {
 		return s
 	}
-	l := e.newLedger(g)
-	all := l.losses()
 	w, blamed := l.lead(all, s)
 	if w == nil {
 		return s
@@ -281,11 +288,8 @@ func (l *ledger) caveat(w *loss) string {
 // settleOn makes the closure of the seeds the core, if that is a violation.
 func (e *explainer) settleOn(seeds []int32) bool {
 	e.work = max(e.work, maxWork)
-	c := core{ops: e.withUpdates(seeds), seeds: seeds}
-	if e.registers == nil || len(c.ops) <= ownCore { // a string depends on all of them, and finding that out is slow
-		c = e.closure(seeds)
-	}
-	if c = e.cut(c); !e.violates(c) {
+	c := e.cut(e.closure(seeds))
+	if !e.violates(c) {
 		return false
 	}
 	e.core = c

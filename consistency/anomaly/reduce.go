@@ -7,6 +7,7 @@ import (
 
 	"pinyon/consistency"
 	"pinyon/engine/algo"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -25,7 +26,29 @@ const (
 	ownCore = 200
 )
 
-func (e *explainer) spent() bool { return e.work <= 0 || e.ctx.Err() != nil }
+const (
+	// briefPass is the number of operations up to which a pass over them is finished
+	// whatever the budget says. That takes milliseconds, and gives a late violation its name.
+	briefPass = 5000
+	copyBytes = 300 // for each operation, to copy and decode a history
+)
+
+// pace returns the budget that interrupts a pass over n operations.
+func (c *Case) pace(n int) budget.Budget {
+	if n <= briefPass {
+		return budget.Budget{}
+	}
+	return c.budget
+}
+
+// mayCopy reports whether there are time and memory for another copy of the history.
+func (c *Case) mayCopy() bool {
+	n := c.Subject.View.N + c.Subject.Failed
+	return c.pace(n).Fits(copyBytes * int64(n))
+}
+
+// spent reports whether the search for a smaller core must end.
+func (e *explainer) spent() bool { return e.work <= 0 || e.bare || e.c.budget.Stopped() }
 
 // run checks a history at the level of the case. An error counts as unknown.
 func (e *explainer) run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
@@ -47,6 +70,9 @@ func (e *explainer) run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
 // check checks a core under the order that the oracles found in the whole history.
 // Asked about the core alone, they might say something else.
 func (e *explainer) check(c core) *spec.Verdict {
+	if e.spent() {
+		return &spec.Verdict{Kind: spec.Unknown}
+	}
 	var known []order.Oracle
 	if len(e.hints.Hard) > 0 {
 		known = []order.Oracle{{Name: "hints", AllKeys: true, Order: func(v *history.View, r *order.Rules) error {
@@ -72,6 +98,9 @@ func (e *explainer) reduce() {
 		}
 	}
 	suffice := func(seeds []int32) bool {
+		if e.spent() {
+			return false
+		}
 		c := e.cut(e.closure(seeds))
 		if !e.violates(c) {
 			return false

@@ -94,7 +94,10 @@ func (e *explainer) writers(x int32) []int32 {
 // so on. In a linearization of the history, restricted to the result, whatever
 // looks at the state still follows the same update.
 func (e *explainer) withSources(seeds []int32) []int32 {
-	ops, in := slices.Clone(seeds), map[int32]bool{}
+	ops, in, sources := slices.Clone(seeds), map[int32]bool{}, e.sources
+	if e.makers != nil {
+		sources = e.madeBy
+	}
 	for _, x := range ops {
 		in[x] = true
 	}
@@ -102,7 +105,7 @@ func (e *explainer) withSources(seeds []int32) []int32 {
 		if e.spent() {
 			return e.withUpdates(seeds)
 		}
-		for _, w := range e.sources(ops[i]) {
+		for _, w := range sources(ops[i]) {
 			if !in[w] {
 				in[w], ops = true, append(ops, w)
 			}
@@ -122,10 +125,7 @@ func (e *explainer) sources(x int32) []int32 {
 	ops := e.writers(x)
 	if e.plain {
 		earlier := filter(ops, func(w int32) bool { return !e.precedes(x, w) })
-		walls := e.latestBefore(x)
-		ops = filter(earlier, func(w int32) bool {
-			return every(walls, func(u int32) bool { return !e.precedes(w, u) })
-		})
+		ops = e.notBefore(earlier, e.latestBefore(x, e.isUpdate))
 		if len(ops) == 0 && e.completed(x) && (len(earlier) > 0 || e.acceptsInitial(x)) {
 			ops = e.lastVersion(last(e.returns(earlier), 1), x)
 		}
@@ -134,13 +134,18 @@ func (e *explainer) sources(x int32) []int32 {
 	return ops
 }
 
-// latestBefore lists a few of the last completed updates that precede x.
-func (sc *scope) latestBefore(x int32) (ops []int32) {
+// notBefore keeps those of ops that precede none of the walls.
+func (sc *scope) notBefore(ops, walls []int32) []int32 {
+	return filter(ops, func(w int32) bool { return every(walls, func(u int32) bool { return !sc.precedes(w, u) }) })
+}
+
+// latestBefore lists a few of the last completed updates that precede x and fit.
+func (sc *scope) latestBefore(x int32, fits func(u int32) bool) (ops []int32) {
 	const few, reach = 3, 500
 	all := sc.updates[sc.v.Key[x]]
 	end := sort.Search(len(all), func(i int) bool { return sc.v.Call[all[i]] > sc.v.Call[x] })
 	for _, u := range slices.Backward(last(all[:end], reach)) {
-		if sc.completed(u) && sc.precedes(u, x) {
+		if sc.completed(u) && fits(u) && sc.precedes(u, x) {
 			if ops = append(ops, u); len(ops) == few {
 				break
 			}

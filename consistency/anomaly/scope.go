@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -20,12 +21,15 @@ type scope struct {
 	family traits.Family  // chooses words, and never which operations are in a core
 	hard   []order.Source // real time first, then sessions, then hints
 	hints  *order.Rules   // of the oracles alone
+	pace   budget.Budget  // see Case.pace
+	bare   bool           // the budget ran out before the level and the model were asked
 	// ordered: the level asks for one order of all operations. plain: in that order
 	// each sees the latest state. projects: updates that nobody saw can be left out.
 	ordered, plain, projects bool
 
 	updates   map[int32][]int32 // by key, in the order of their calls
 	registers *registers        // nil: the object is not like a register
+	makers    *makers           // nil: it is no string that is appended to
 	elements  *elements         // nil: it has no independent elements
 	txns      *txn.History      // nil: its operations are not transactions
 	steps     [][]spec.CellUse  // of txns
@@ -35,8 +39,20 @@ type scope struct {
 }
 
 func (c *Case) newScope(s *spec.Subject) *scope {
-	sc := &scope{s: s, v: s.View, family: s.TraitsFor(s.View).Family, updates: map[int32][]int32{}}
+	sc := scope{s: s, v: s.View, family: s.TraitsFor(s.View).Family, hints: order.NewRules(s.View), pace: c.pace(s.View.N)}
+	full := sc
+	if sc.pace.Run(func() { full.learn(c) }) == "" {
+		return &full
+	}
+	sc.bare = true
+	return &sc
+}
+
+// learn asks the level and the model.
+func (sc *scope) learn(c *Case) {
+	sc.pace.Check()
 	sc.findOrder(c)
+	sc.updates = map[int32][]int32{}
 	for x := range int32(sc.v.N) {
 		if sc.isUpdate(x) {
 			sc.updates[sc.v.Key[x]] = append(sc.updates[sc.v.Key[x]], x)
@@ -45,16 +61,16 @@ func (c *Case) newScope(s *spec.Subject) *scope {
 	for _, ops := range sc.updates {
 		order.SortBy(ops, sc.v.Call)
 	}
-	m := s.Likeliest(context.Background(), sc.v)
+	sc.pace.Check()
+	m := sc.s.Likeliest(context.Background(), sc.v)
 	sc.registers, sc.elements = newRegisters(m, sc.v), newElements(m, sc.v)
 	over := c.Level.Validity.Over
 	sc.plain, sc.projects = sc.ordered && over == nil, over == nil
-	sc.txns = sc.newTransactions(c, m)
+	sc.txns, sc.makers = sc.newTransactions(c, m), sc.newMakers()
 	if over != nil && sc.registers != nil {
 		wrapped, _ := over(m, sc.v) // nil after an error
 		sc.projects = spec.CapabilitiesOf(wrapped).Recent != nil
 	}
-	return sc
 }
 
 // findOrder collects the hard order. The check has applied the same functions
@@ -71,6 +87,7 @@ func (sc *scope) findOrder(c *Case) {
 	}
 	sc.hints = order.NewRules(sc.v)
 	for i := range c.Oracles {
+		sc.pace.Check()
 		_ = c.Oracles[i].Apply(sc.hints)
 	}
 	sc.hints.Findings = nil

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"pinyon/engine/brute/histgen"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -21,7 +22,7 @@ func TestOverwrittenSourceStays(t *testing.T) {
 		t.Fatal(err)
 	}
 	c, v := checkCase(t, &histgen.Case{Model: "cas-register", Raw: h.Records()}, "bounded-staleness:k=2")
-	part := c.newExplainer(t.Context(), &spec.Part{Ops: 4}).closure([]int32{3})
+	part := c.newExplainer(budget.Budget{}, &spec.Part{Ops: 4}).closure([]int32{3})
 	if v.Kind != spec.Consistent || !c.possible(t, part.ops, nil) {
 		t.Errorf("the history is %v, and the closure of its read is %v", v.Kind, part.ops)
 	}

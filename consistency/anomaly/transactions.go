@@ -26,6 +26,7 @@ func (sc *scope) newTransactions(c *Case, m spec.Machine) *txn.History {
 	if !ok {
 		return nil
 	}
+	sc.pace.Check()
 	uses := spec.CellsOf(m)
 	if uses == nil && transactional {
 		uses = sc.s.Transactions(context.Background(), sc.v, nil)
@@ -38,7 +39,7 @@ func (sc *scope) newTransactions(c *Case, m spec.Machine) *txn.History {
 		uses, exact = txn.AsRegisters(uses)
 		sc.counters = true
 	}
-	h := txn.New(uses, strength)
+	h := txn.New(uses, strength, sc.pace)
 	// Registers stand for counters from Snapshot on, and for their repeated reads only if exact.
 	if h != nil && isolated && (!sc.counters || strength >= txn.Snapshot && (exact || h.Flaws == nil)) {
 		sc.isolation = &txn.Problem{Uses: uses, Strength: strength, Rules: &order.Rules{View: sc.v, Hard: sc.hard, Soft: sc.hints.Soft}}

@@ -9,6 +9,7 @@ import (
 	"pinyon/bench/gen"
 	"pinyon/consistency"
 	"pinyon/engine/brute/cellgen"
+	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/models"
@@ -42,7 +43,7 @@ func TestTransactionCores(t *testing.T) {
 			}
 			continue
 		}
-		e := c.newExplainer(t.Context(), part)
+		e := c.newExplainer(budget.Budget{}, part)
 		if e.txns.Cycle(e.pool, e.txnOrder()) != nil {
 			t.Fatalf("history %d is consistent, but has a cycle", n)
 		}

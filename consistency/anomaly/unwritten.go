@@ -46,7 +46,7 @@ func (s *story) concerns(value history.Value) {
 	if e := s.e; value != e.seen(s.culprit) {
 		s.about = value.Label()
 	} else if e.registers != nil {
-		for _, w := range last(e.returns(e.latestBefore(s.culprit)), 1) {
+		for _, w := range last(e.returns(e.latestBefore(s.culprit, e.isUpdate)), 1) {
 			s.reason = e.textOf(w)
 		}
 	}
@@ -92,7 +92,7 @@ func (e *explainer) seenAtFirst(x int32) bool {
 	}
 	r := e.registers
 	seers := e.returns(filter(e.pool, func(y int32) bool { return e.v.Key[y] == e.v.Key[x] && r.finds[y] >= 0 }))
-	return len(seers) > 0 && seers[0] != x && r.finds[seers[0]] == r.finds[x] && len(e.latestBefore(seers[0])) == 0
+	return len(seers) > 0 && seers[0] != x && r.finds[seers[0]] == r.finds[x] && len(e.latestBefore(seers[0], e.isUpdate)) == 0
 }
 
 // elementsSeen lists the values in the result of x that an update must have put
@@ -156,7 +156,7 @@ func (s *story) advise(value history.Value) {
 		}
 	}
 	s.doubt = "Is a write missing from the recording?"
-	if r := e.registers; r != nil && e.c.About != nil && e.c.About.Header.InitialUnknown && len(e.latestBefore(x)) == 0 {
+	if r := e.registers; r != nil && e.c.About != nil && e.c.About.Header.InitialUnknown && len(e.latestBefore(x, e.isUpdate)) == 0 {
 		s.doubt = "An earlier result shows that the initial value was " + Clip(spec.DescribeState(r.machine, r.machine.Init(e.v.Key[x])), quoted) + "."
 	}
 }

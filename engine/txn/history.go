@@ -94,9 +94,13 @@ type History struct {
 }
 
 // New analyzes the steps. It returns nil unless each cell is used in one way only,
-// as a register, a list or a set.
-func New(uses *spec.CellUses, strength Strength) *History {
-	return newHistory(uses, strength, budget.Budget{})
+// as a register, a list or a set. b can interrupt the analysis, but not its later use.
+func New(uses *spec.CellUses, strength Strength, b budget.Budget) *History {
+	h := newHistory(uses, strength, b)
+	if h != nil {
+		h.budget = budget.Budget{}
+	}
+	return h
 }
 
 func newHistory(uses *spec.CellUses, strength Strength, b budget.Budget) *History {
