@@ -215,6 +215,7 @@ func (l *loop[P]) judged(row *Row[P]) (Outcome, error) {
 
 // settle records the outcome of an attempt, and decides how to go on.
 func (l *loop[P]) settle(t turn[P], o Outcome) {
+	late := l.budget.Context().Err() != nil // asked first, so that the outcome then says so
 	if l.budget.Stopped() {
 		if o.Kind == spec.Unknown && o.Keys == nil {
 			o.Budget, o.Reason = l.budget.Why(0), ""
@@ -231,7 +232,7 @@ func (l *loop[P]) settle(t turn[P], o Outcome) {
 	}
 	alone := o.Budget == budget.Memory && !l.budget.Forget // it will be tried again, with more
 	switch {
-	case l.err != nil || o.Kind != spec.Unknown || l.budget.Context().Err() != nil || alone:
+	case l.err != nil || o.Kind != spec.Unknown || late || alone:
 		l.result, l.over = o, true
 	case o.Budget == budget.States && t.share > 0:
 		l.waiting = append(l.waiting, turn[P]{t.row, t.share * growth})
