@@ -3,17 +3,13 @@ package consistency
 import (
 	"fmt"
 	"math/rand/v2"
-	"slices"
 
 	"pinyon/engine/order"
 )
 
-// Soft order is compared with hard order pair by pair: all pairs of so many
-// operations, and of more a sample of fixed seed.
-const (
-	conflictOps   = 1000
-	conflictPairs = 200_000
-)
+// conflictOps is the number of operations up to which soft order is compared with hard
+// order on all pairs. Of more, each operation is paired with the next and with a random one.
+const conflictOps = 50
 
 // softConflicts counts the pairs that soft order orders one way and hard order
 // the other. Hard order wins; that the two differ is what a failover looks like.
@@ -51,10 +47,9 @@ func (c *checker) softConflicts() {
 	} else {
 		of = "sampled pairs"
 		rng := rand.New(rand.NewPCG(3, 4))
-		for range conflictPairs {
-			if a, b := rng.Int32N(n), rng.Int32N(n); a != b {
-				look(a, b)
-			}
+		for a := range n - 1 {
+			look(a+1, a)
+			look(a, (a+1+rng.Int32N(n-1))%n)
 		}
 	}
 	if against > 0 {
@@ -63,10 +58,11 @@ func (c *checker) softConflicts() {
 }
 
 // edge returns the first source that orders a before b.
-func edge(sources []order.Source, a, b int32) (order.Source, bool) {
-	i := slices.IndexFunc(sources, func(s order.Source) bool { return s.Precedes(a, b) })
-	if i < 0 {
-		return order.Source{}, false
+func edge(sources []order.Source, a, b int32) (*order.Source, bool) {
+	for i := range sources {
+		if sources[i].Precedes(a, b) {
+			return &sources[i], true
+		}
 	}
-	return sources[i], true
+	return nil, false
 }

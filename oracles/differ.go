@@ -4,23 +4,30 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/engine/order"
 )
 
-// allDiffer reports whether a hint is an integer of its own for every acknowledged
-// write that has it, as it is in nearly every history: then no two can contradict
+// allDiffer reports whether some hints are integers, or arrays of them, that no two
+// acknowledged writes share, as in nearly every history: then no two can contradict
 // each other, and no table of them is needed.
-func allDiffer(v *history.View, hint *history.Column) bool {
-	var numbers []int64
+func allDiffer(v *history.View, names []string) bool {
+	p, writes := newPlaces(&orderBy{write: anyParts(names)}, v), make([]int32, 0, v.N)
 	for i := range int32(v.N) {
-		if v.Read[i] || v.Info[i] || !hint.Has(i) {
-			continue
-		}
-		n, integer := hint.Int(i)
-		if !integer {
+		switch {
+		case v.Read[i] || v.Info[i]:
+		case p.has(i):
+			writes = append(writes, i)
+		case !slices.ContainsFunc(p.columns[0], func(c *history.Column) bool { return !c.Has(i) }):
 			return false
 		}
-		numbers = append(numbers, n)
 	}
-	slices.Sort(numbers)
-	return len(slices.Compact(numbers)) == len(numbers)
+	at := make([]int64, v.N)
+	p.number(writes, at)
+	order.SortBy(writes, at)
+	for k := 1; k < len(writes); k++ {
+		if at[writes[k-1]] == at[writes[k]] {
+			return false
+		}
+	}
+	return true
 }

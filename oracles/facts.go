@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 )
@@ -23,7 +24,7 @@ func uniqueBut(allKeys bool, except []string, names ...string) func(*history.Vie
 		if v.Read == nil {
 			return ErrCannotTell
 		}
-		if len(names) == 1 && allDiffer(v, v.Hints[names[0]]) {
+		if allDiffer(v, names) {
 			return nil
 		}
 		type value struct {
@@ -96,11 +97,13 @@ type readsFrom struct {
 
 // writers are the writes of one key.
 type writers struct {
-	named map[int64][]int32         // acknowledged, by their hint
-	wrote map[history.Value][]int32 // plain or cas, by what they wrote
-	least int64                     // hint
+	all   []int32
+	named []int32                   // the acknowledged ones that have the hint, by it
+	hints []int64                   // theirs
+	near  int                       // where the last read found its write
+	loose map[history.Value]bool    // what the others write
+	wrote map[history.Value][]int32 // plain or cas, by what they wrote; see byValue
 	plain bool                      // all of them are in wrote
-	some  bool
 }
 
 func (f *readsFrom) order(allKeys bool) func(*history.View, *order.Rules) error {
@@ -108,28 +111,25 @@ func (f *readsFrom) order(allKeys bool) func(*history.View, *order.Rules) error 
 		if v.Read == nil {
 			return ErrCannotTell
 		}
-		if v.Hints[f.read] == nil {
+		hint := v.Hints[f.read]
+		if hint == nil {
 			return nil // no read names a write
 		}
-		keys := f.writers(v)
-		var pairs [][2]int32
+		keys, pairs := f.writers(v), make([][2]int32, 0, v.N/2)
 		for i := range int32(v.N) {
-			m, ok := v.Hints[f.read].Int(i)
+			m, ok := hint.Int(i)
 			if !ok || !v.Read[i] || v.Info[i] {
 				continue
 			}
-			w := keys[v.Key[i]]
-			if w == nil {
-				continue
-			}
-			named := w.named[m]
+			w := &keys[v.Key[i]]
+			named := w.with(m)
 			if len(named) == 1 {
 				pairs = append(pairs, [2]int32{named[0], i})
 			}
-			f.contradiction(v, r, i, m, w)
+			f.contradiction(v, r, i, m, w, named)
 		}
 		edges, err := order.NewEdges(v.N, pairs, func(a, b int32) string {
-			n, _ := v.Hints[f.read].Int(b)
+			n, _ := hint.Int(b)
 			return fmt.Sprintf("%s %d names the write with that %s", f.read, n, f.write)
 		})
 		if err != nil {
@@ -142,32 +142,64 @@ func (f *readsFrom) order(allKeys bool) func(*history.View, *order.Rules) error 
 	}
 }
 
-func (f *readsFrom) writers(v *history.View) map[int32]*writers {
-	keys := map[int32]*writers{}
-	for i := range int32(v.N) {
-		// A successful cas from a value to itself is read-only, yet a read may name it.
-		rewrites := v.Read[i] && v.In != nil && v.Out != nil && v.Out.At(int(i)) != history.False && samePair(v.In.At(int(i)))
-		if v.Read[i] && !rewrites || slices.Contains(readNames, v.FName[v.F[i]]) { // a read without an answer is no write
-			continue
-		}
-		w := keys[v.Key[i]]
-		if w == nil {
-			w = &writers{named: map[int64][]int32{}, wrote: map[history.Value][]int32{}, plain: true}
-			keys[v.Key[i]] = w
-		}
-		if n, ok := v.Hints[f.write].Int(i); ok && !v.Info[i] && !rewrites {
-			w.named[n] = append(w.named[n], i)
-			if !w.some || n < w.least {
-				w.least, w.some = n, true
+// writers returns the writes by key.
+func (f *readsFrom) writers(v *history.View) []writers {
+	keys, hint, at := make([]writers, len(v.KeyName)), v.Hints[f.write], make([]int64, v.N)
+	for k, ops := range v.Keys() {
+		w := &keys[k]
+		w.all, w.named = ops[:0], make([]int32, 0, len(ops)/2)
+		for _, i := range ops {
+			// A successful cas from a value to itself is read-only, yet a read may name it.
+			rewrites := v.Read[i] && v.In != nil && v.Out != nil && v.Out.At(int(i)) != history.False && samePair(v.In.At(int(i)))
+			if v.Read[i] && !rewrites || slices.Contains(readNames, v.FName[v.F[i]]) { // a read without an answer is no write
+				continue
+			}
+			w.all = append(w.all, i)
+			if n, ok := hint.Int(i); ok && !v.Info[i] && !rewrites {
+				w.named, at[i] = append(w.named, i), n
+			} else if value, known := written(v, i); known {
+				if w.loose == nil {
+					w.loose = map[history.Value]bool{}
+				}
+				w.loose[value] = true
 			}
 		}
-		if value, known := written(v, i); known && !rewrites {
-			w.wrote[value] = append(w.wrote[value], i)
-		} else {
-			w.plain = false
+		order.SortBy(w.named, at)
+		w.hints = make([]int64, len(w.named))
+		for j, i := range w.named {
+			w.hints[j] = at[i]
 		}
 	}
 	return keys
+}
+
+// with returns the acknowledged writes whose hint is m.
+func (w *writers) with(m int64) []int32 {
+	w.near = algo.CountLess(w.hints, w.near, m)
+	end := w.near
+	for end < len(w.hints) && w.hints[end] == m {
+		end++
+	}
+	return w.named[w.near:end]
+}
+
+// byValue returns the writes of a value, unless it is unknown what some write stores. Few
+// histories need that table.
+func (w *writers) byValue(v *history.View, value history.Value) []int32 {
+	if w.wrote == nil {
+		w.wrote, w.plain = map[history.Value][]int32{}, true
+		for _, i := range w.all {
+			if stored, known := written(v, i); known && !v.Read[i] {
+				w.wrote[stored] = append(w.wrote[stored], i)
+			} else {
+				w.plain = false
+			}
+		}
+	}
+	if !w.plain {
+		return nil
+	}
+	return w.wrote[value]
 }
 
 // written returns the value that a plain write or a cas stores if it takes effect.
@@ -202,12 +234,12 @@ func plainRead(v *history.View, i int32) bool {
 	return v.Out != nil && v.Out.At(int(i)) != history.Absent && slices.Contains(readNames, v.FName[v.F[i]])
 }
 
-// contradiction looks for a finding about read i, whose hint is m.
-func (f *readsFrom) contradiction(v *history.View, r *order.Rules, i int32, m int64, w *writers) {
+// contradiction looks for a finding about read i, whose hint m names some of the writes w.
+func (f *readsFrom) contradiction(v *history.View, r *order.Rules, i int32, m int64, w *writers, named []int32) {
 	if !plainRead(v, i) {
 		return
 	}
-	named, saw := w.named[m], v.Out.At(int(i))
+	saw := v.Out.At(int(i))
 	if len(named) > 0 {
 		right := func(x int32) bool { return !plainWrite(v, x) || v.In.At(int(x)) == saw }
 		if !slices.ContainsFunc(named, right) {
@@ -215,14 +247,12 @@ func (f *readsFrom) contradiction(v *history.View, r *order.Rules, i int32, m in
 		}
 		return
 	}
-	wrote := w.wrote[saw]
-	if !f.grows || !w.plain || !w.some || m < w.least || len(wrote) == 0 {
+	if !f.grows || len(w.hints) == 0 || m < w.hints[0] || w.loose[saw] {
 		return
 	}
-	for _, x := range wrote {
-		if _, ok := v.Hints[f.write].Int(x); !ok || v.Info[x] {
-			return
-		}
+	wrote := w.byValue(v, saw)
+	if len(wrote) == 0 {
+		return
 	}
 	n, _ := v.Hints[f.write].Int(wrote[0])
 	r.AddFinding(fmt.Sprintf("the read returned the value written with %s %d, but its %s is %d", f.write, n, f.read, m), wrote[0], i)

@@ -162,9 +162,10 @@ func (p *places) at(i int32) ([]part, []*history.Column) {
 func (p *places) has(i int32) bool {
 	parts, columns := p.at(i)
 	for k, c := range columns {
-		_, isInt := c.Int(i)
-		_, isList := c.List(i)
-		if typ := parts[k].typ; !(isInt && typ != rule.Ints || isList && typ != rule.Int) {
+		if _, isList := c.List(i); isList && parts[k].typ != rule.Int {
+			continue
+		}
+		if _, isInt := c.Int(i); !isInt || parts[k].typ == rule.Ints {
 			return false
 		}
 	}
@@ -199,18 +200,57 @@ func numbers(c *history.Column, i int32, one *[1]int64) []int64 {
 	return one[:]
 }
 
-// sort sorts operations that have a place. One integer, the usual case, is a sort key.
-func (p *places) sort(ops []int32) {
-	key := make([]int64, p.v.N)
+// number sets at[i], for each of some operations that have a place, to an integer from 0
+// to great that compares as the place does.
+func (p *places) number(ops []int32, at []int64) {
+	if p.pack(ops, at) {
+		return
+	}
+	ops = slices.Clone(ops)
+	slices.SortFunc(ops, p.compare)
+	rank := int64(0)
+	for k, i := range ops {
+		if k > 0 && p.compare(ops[k-1], i) != 0 {
+			rank++
+		}
+		at[i] = rank
+	}
+}
+
+// pack is number without a sort: the integers of a place become the digits of one. It
+// fails if arrays differ in length, or the result would be too great.
+func (p *places) pack(ops []int32, at []int64) bool {
 	for _, i := range ops {
-		_, columns := p.at(i)
-		n, isInt := columns[0].Int(i)
-		if key[i] = n; !isInt || len(columns) > 1 {
-			slices.SortFunc(ops, p.compare)
-			return
+		at[i] = 0
+	}
+	var one [1]int64
+	of := func(i int32, hint int) []int64 { _, columns := p.at(i); return numbers(columns[hint], i, &one) }
+	room := uint64(great)
+	for hint := 0; hint < len(p.o.write) && len(ops) > 0; hint++ {
+		least := slices.Clone(of(ops[0], hint))
+		most := slices.Clone(least)
+		for _, i := range ops {
+			digits := of(i, hint)
+			if len(digits) != len(least) {
+				return false
+			}
+			for d, n := range digits {
+				least[d], most[d] = min(least[d], n), max(most[d], n)
+			}
+		}
+		for d := range least {
+			if uint64(most[d]-least[d]) >= room {
+				return false
+			}
+			room /= uint64(most[d]-least[d]) + 1
+		}
+		for _, i := range ops {
+			for d, n := range of(i, hint) {
+				at[i] = at[i]*(most[d]-least[d]+1) + n - least[d]
+			}
 		}
 	}
-	order.SortBy(ops, key)
+	return true
 }
 
 // text names the hints and the values of operation i's place.
@@ -227,19 +267,18 @@ func (p *places) text(i int32) (names, values string) {
 	return "(" + strings.Join(ns, ", ") + ")", "(" + strings.Join(vs, ", ") + ")"
 }
 
-// clock turns the preorder into a clock. Places are ranked, so that nothing
-// can overflow; at one rank n the kind that ties puts first reads 2n and the
+// clock turns the preorder into a clock. Places are numbered, so that nothing
+// can overflow; at number n the kind that ties puts first reads 2n and the
 // other 2n+1. Out and In agree, so nothing precedes itself.
 func (o *orderBy) clock(v *history.View, r *order.Rules) (*order.Clock, error) {
 	if v.Read == nil && (o.byKind || o.ties != Concurrent) {
 		return nil, ErrCannotTell
 	}
 	p := newPlaces(o, v)
-	c := &order.Clock{Name: "order_by", Out: make([]int64, v.N), In: make([]int64, v.N), Reason: p.why}
-	var placed []int32
+	at, placed := make([]int64, v.N), make([]int32, 0, v.N)
 	carriers := 0
 	for i := range int32(v.N) {
-		c.Out[i], c.In[i] = order.OutNever, order.InNever
+		at[i] = order.InNever
 		if !p.about(i) {
 			continue
 		}
@@ -254,17 +293,20 @@ func (o *orderBy) clock(v *history.View, r *order.Rules) (*order.Clock, error) {
 	if carriers == 0 && v.N > 0 && o.only != nil {
 		r.Notice("no operation is named %s, so order_by orders nothing", strings.Join(o.only, " or "))
 	}
-	p.sort(placed)
-	rank := int64(0)
-	for k, i := range placed {
-		if k > 0 && p.compare(placed[k-1], i) != 0 {
-			rank++
+	p.number(placed, at)
+	for _, i := range placed {
+		if at[i] *= 2; o.ties != Concurrent && v.Read[i] == (o.ties == WriteBeforeRead) {
+			at[i]++
 		}
-		t := 2 * rank
-		if o.ties != Concurrent && v.Read[i] == (o.ties == WriteBeforeRead) {
-			t++
+	}
+	c := &order.Clock{Name: "order_by", Out: at, In: at, Reason: p.why}
+	if len(placed) < v.N { // otherwise one column serves as both
+		c.Out = slices.Clone(at)
+		for i, t := range at {
+			if t == order.InNever {
+				c.Out[i] = order.OutNever
+			}
 		}
-		c.Out[i], c.In[i] = t, t
 	}
 	return c, nil
 }

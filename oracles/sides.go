@@ -31,15 +31,13 @@ func atMost(v *history.View, out, in side) *order.Clock { return ranked(v, out, 
 // ranked compares the ranks of the numbers, so that none is too great or too
 // small; equal ones precede where equal is 1.
 func ranked(v *history.View, out, in side, equal int64) *order.Clock {
-	rank := ranks(v.N, rule.Compare{Out: out, In: in})
-	c := &order.Clock{Out: slices.Repeat([]int64{order.OutNever}, v.N), In: slices.Repeat([]int64{order.InNever}, v.N)}
-	for i := range int32(v.N) {
-		if n, ok := out(i); ok {
-			c.Out[i] = 2 * rank(n)
+	c := &order.Clock{Out: make([]int64, v.N), In: make([]int64, v.N)}
+	if !fill(c, out, in, equal) {
+		rank := ranks(v.N, rule.Compare{Out: out, In: in})
+		of := func(s side) side {
+			return func(i int32) (int64, bool) { n, ok := s(i); return rank(n), ok }
 		}
-		if n, ok := in(i); ok {
-			c.In[i] = 2*rank(n) + equal
-		}
+		fill(c, of(out), of(in), equal)
 	}
 	c.Reason = func(a, b int32) string {
 		x, _ := out(a)
@@ -49,21 +47,40 @@ func ranked(v *history.View, out, in side, equal int64) *order.Clock {
 	return c
 }
 
+// fill puts the numbers into a clock, unless one is too great.
+func fill(c *order.Clock, out, in side, equal int64) bool {
+	least, most := int64(0), int64(0)
+	for i := range int32(len(c.Out)) {
+		c.Out[i], c.In[i] = order.OutNever, order.InNever
+		if n, ok := out(i); ok {
+			c.Out[i], least, most = 2*n, min(least, n), max(most, n)
+		}
+		if n, ok := in(i); ok {
+			c.In[i], least, most = 2*n+equal, min(least, n), max(most, n)
+		}
+	}
+	return least >= -great && most <= great
+}
+
 // numbered groups operations by some numbers; one that lacks any stands alone, in group -1.
 func numbered(v *history.View, gets ...func(i int32) (int64, bool)) []int32 {
 	groups := make([]int32, v.N)
 	for _, get := range gets {
 		codes := map[[2]int64]int32{} // by group so far and number
+		last, code := [2]int64{-1}, int32(0)
 		for i, group := range groups {
 			n, ok := get(int32(i))
 			if !ok || group < 0 {
 				groups[i] = -1
 				continue
 			}
-			at := [2]int64{int64(group), n}
-			if groups[i], ok = codes[at]; !ok {
-				groups[i], codes[at] = int32(len(codes)), int32(len(codes))
+			if at := [2]int64{int64(group), n}; at != last {
+				if code, ok = codes[at]; !ok {
+					code, codes[at] = int32(len(codes)), int32(len(codes))
+				}
+				last = at
 			}
+			groups[i] = code
 		}
 	}
 	return groups

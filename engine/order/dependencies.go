@@ -43,6 +43,7 @@ type Dependencies struct {
 	comp       []int32
 	low, known []int64 // component*replicas + replica: least instance of a member, greatest dependency
 	open       []bool  // by component
+	few        int32   // see Dominance
 }
 
 // NewDependencies builds the relation in O(n*replicas*log n). v gives the times.
@@ -67,12 +68,11 @@ func NewDependencies(v *history.View, h DependencyHints) *Dependencies {
 			d.known[at+q] = max(d.known[at+q], n)
 		}
 	}
-	d.open = d.reach(succ, comp, count, d.directlyOpen(v))
+	if d.open = make([]bool, count); slices.Contains(h.Has, false) {
+		d.open = d.reach(succ, comp, count, d.directlyOpen(v))
+	}
 	return d
 }
-
-// replicaGroup is a replica and a group of operations.
-type replicaGroup struct{ replica, group int32 }
 
 func (d *Dependencies) group(i int32) int32 {
 	if d.h.Within == nil {
@@ -85,54 +85,58 @@ func (d *Dependencies) group(i int32) int32 {
 // operations so that it has few edges: node k of a replica and group depends on node k-1
 // and on the operations of the k-th instance there.
 func (d *Dependencies) graph() [][]int32 {
-	h := &d.h
-	succ := make([][]int32, len(h.Has))
-	at := map[replicaGroup][]int32{} // operations
-	var places []replicaGroup
-	for i, has := range h.Has {
-		if !has {
-			continue
-		}
-		p := replicaGroup{h.Replica[i], d.group(int32(i))}
-		if at[p] == nil {
-			places = append(places, p)
-		}
-		at[p] = append(at[p], int32(i))
-	}
+	h, n := &d.h, len(d.h.Has)
 	type row struct {
+		ops   []int32
 		insts []int64
 		first int32 // node of insts[0]
+		near  int   // where the last dependency was found
 	}
-	rows := map[replicaGroup]row{}
-	for _, p := range places {
-		ops := at[p]
-		slices.SortStableFunc(ops, func(a, b int32) int { return cmp.Compare(h.Inst[a], h.Inst[b]) })
-		r := row{first: int32(len(succ))}
-		for k, op := range ops {
-			if k == 0 || h.Inst[ops[k-1]] != h.Inst[op] {
-				r.insts = append(r.insts, h.Inst[op])
-				succ = append(succ, nil)
-				if node := len(succ) - 1; node > int(r.first) {
-					succ[node] = append(succ[node], int32(node-1))
-				}
+	rows, edges := map[int32][]row{}, 0 // by group and replica
+	var groups []int32
+	for i, has := range h.Has {
+		if g := d.group(int32(i)); has {
+			if rows[g] == nil {
+				rows[g], groups = make([]row, d.replicas), append(groups, g)
 			}
-			node := len(succ) - 1
-			succ[node] = append(succ[node], op)
+			r := &rows[g][h.Replica[i]]
+			r.ops, edges = append(r.ops, int32(i)), edges+2+min(len(h.Known[i]), d.replicas)
 		}
-		rows[p] = r
+	}
+	succ, room := make([][]int32, n, 2*n), make([]int32, 0, edges) // each list grows at the end of room
+	for _, g := range groups {
+		for q := range rows[g] {
+			r := &rows[g][q]
+			SortBy(r.ops, h.Inst)
+			r.first, r.insts = int32(len(succ)), make([]int64, 0, len(r.ops))
+			for k, op := range r.ops {
+				if k == 0 || h.Inst[r.ops[k-1]] != h.Inst[op] {
+					r.insts, succ, room = append(r.insts, h.Inst[op]), append(succ, nil), room[len(room):]
+					if k > 0 {
+						room = append(room, int32(len(succ))-2)
+					}
+				}
+				room = append(room, op)
+				succ[len(succ)-1] = room
+			}
+		}
 	}
 	for i, has := range h.Has {
 		if !has {
 			continue
 		}
+		room = room[len(room):]
+		own := rows[d.group(int32(i))]
 		for q, known := range h.Known[i][:min(len(h.Known[i]), d.replicas)] {
-			r := rows[replicaGroup{int32(q), d.group(int32(i))}]
-			if k, same := slices.BinarySearch(r.insts, known); same {
-				succ[i] = append(succ[i], r.first+int32(k))
+			r := &own[q]
+			k := algo.CountLess(r.insts, r.near, known)
+			if r.near = k; k < len(r.insts) && r.insts[k] == known {
+				room = append(room, r.first+int32(k))
 			} else if k > 0 {
-				succ[i] = append(succ[i], r.first+int32(k)-1)
+				room = append(room, r.first+int32(k)-1)
 			}
 		}
+		succ[i] = room
 	}
 	return succ
 }
@@ -249,25 +253,38 @@ func (d *Dependencies) Index(list []int32) func(x, floor int32) int32 {
 	if d.replicas == 0 {
 		return func(_, _ int32) int32 { return -1 }
 	}
-	t := newMinTree(len(list), d.replicas, func(m, q int) int64 {
+	low := func(m, q int) int64 {
 		if !d.h.Has[list[m]] {
 			return OutNever
 		}
 		return d.row(d.low, list[m])[q]
-	})
+	}
+	ends := newSuffixes(len(list), d.replicas, low)
+	var t *minTree
 	return func(x, floor int32) int32 {
 		if !d.h.Has[x] {
 			return -1
 		}
-		known := d.row(d.known, x)
-		may := func(least []int64) bool {
+		known, end := d.row(d.known, x), max(floor, 0)
+		for q, least := range ends.least {
+			if beyond := add(known[q], 1); end < ends.n && least[end] < beyond {
+				end = int32(algo.CountLess(least, int(end)+1, beyond))
+			}
+		}
+		exact := func(m int32) bool { return list[m] != x && d.Precedes(list[m], x) }
+		if end-floor <= cmp.Or(d.few, 64) {
+			return lastOf(floor, end, exact)
+		}
+		if t == nil {
+			t = newMinTree(len(list), d.replicas, low)
+		}
+		return t.last(floor, end, func(least []int64) bool {
 			for q, n := range least {
 				if n != OutNever && n <= known[q] {
 					return true
 				}
 			}
 			return false
-		}
-		return t.last(floor, int32(len(list)), may, func(m int32) bool { return list[m] != x && d.Precedes(list[m], x) })
+		}, exact)
 	}
 }

@@ -167,7 +167,9 @@ func TestIndexes(t *testing.T) {
 		if rng.IntN(2) == 0 {
 			dominance.Must = []*Clock{clock()}
 		}
-		rels := []Relation{NewDependencies(v, h), edges, dominance}
+		dependencies := NewDependencies(v, h)
+		dependencies.few = dominance.few
+		rels := []Relation{dependencies, edges, dominance}
 		rel := rels[rng.IntN(len(rels))]
 		if rng.IntN(2) == 0 {
 			key := make([]int32, n)

@@ -149,7 +149,8 @@ func (d *Dominance) Index(list []int32) func(x, floor int32) int32 {
 	if d.AtLeast == 0 || spare == 0 { // all must agree
 		must, spare = len(clocks), 0
 	}
-	ends, few := newSuffixes(list, clocks[:must]), cmp.Or(d.few, 64)
+	out := func(m, k int) int64 { return clocks[k].Out[list[m]] }
+	ends, few := newSuffixes(len(list), must, out), cmp.Or(d.few, 64)
 	var t *minTree
 	in := make([]int64, len(clocks))
 	may := func(least []int64) bool {
@@ -172,16 +173,11 @@ func (d *Dominance) Index(list []int32) func(x, floor int32) int32 {
 		end := ends.bound(max(floor, 0), in)
 		if end-floor > few {
 			if t == nil {
-				t = newMinTree(len(list), len(clocks), func(m, k int) int64 { return clocks[k].Out[list[m]] })
+				t = newMinTree(len(list), len(clocks), out)
 			}
 			return t.last(floor, end, may, exact)
 		}
-		for m := end - 1; m >= floor && m >= 0; m-- {
-			if exact(m) {
-				return m
-			}
-		}
-		return -1
+		return lastOf(floor, end, exact)
 	}
 }
 

@@ -160,19 +160,30 @@ func (t *minTree) search(node int, here, wanted stretch, may func([]int64) bool,
 	return t.search(2*node, stretch{here.from, mid}, wanted, may, exact)
 }
 
-// suffixes are, clock by clock, the least Out of a list from each position on.
+// lastOf is last without a tree.
+func lastOf(floor, end int32, exact func(m int32) bool) int32 {
+	for m := end - 1; m >= floor && m >= 0; m-- {
+		if exact(m) {
+			return m
+		}
+	}
+	return -1
+}
+
+// suffixes are, for each of several numbers, the least of a list from each position on.
 type suffixes struct {
 	n     int32
 	least [][]int64
 }
 
-func newSuffixes(list []int32, clocks []*Clock) suffixes {
-	s := suffixes{n: int32(len(list)), least: make([][]int64, len(clocks))}
-	for k, c := range clocks {
-		s.least[k] = make([]int64, len(list))
+// newSuffixes takes its numbers as newMinTree does.
+func newSuffixes(n, dims int, get func(m, d int) int64) suffixes {
+	s := suffixes{n: int32(n), least: make([][]int64, dims)}
+	for k := range dims {
+		s.least[k] = make([]int64, n)
 		least := int64(math.MaxInt64)
-		for m := len(list) - 1; m >= 0; m-- {
-			least = min(least, c.Out[list[m]])
+		for m := n - 1; m >= 0; m-- {
+			least = min(least, get(m, k))
 			s.least[k][m] = least
 		}
 	}

@@ -2,6 +2,7 @@ package order
 
 import (
 	"cmp"
+	"math/bits"
 	"slices"
 )
 
@@ -10,7 +11,7 @@ import (
 func SortBy(ops []int32, key []int64) {
 	switch {
 	case insertion(ops, key):
-	case len(ops) < 4096: // radix clears a table for each pass
+	case len(ops) < 256: // radix clears a table for each pass
 		slices.SortStableFunc(ops, func(a, b int32) int { return cmp.Compare(key[a], key[b]) })
 	default:
 		radix(ops, key)
@@ -35,7 +36,7 @@ func insertion(ops []int32, key []int64) bool {
 	return true
 }
 
-// radix sorts by counting, sixteen bits at a time, from the low ones up (a
+// radix sorts by counting, up to sixteen bits at a time, from the low ones up (a
 // stable sort). The ends of the scale, which stand for never, are drawn in so
 // that they do not cost passes.
 func radix(ops []int32, key []int64) {
@@ -59,18 +60,19 @@ func radix(ops []int32, key []int64) {
 		}
 	}
 	other := make([]int32, len(ops))
-	count := make([]int32, 1<<16+1)
+	width := min(bits.Len(uint(len(ops))), 16)
+	count, mask := make([]int32, 1<<width+1), uint64(1)<<width-1
 	from, to := ops, other
-	for shift := 0; shift < 64 && (uint64(high-low)+2)>>shift > 0; shift += 16 {
+	for shift := 0; shift < 64 && (uint64(high-low)+2)>>shift > 0; shift += width {
 		clear(count)
 		for _, x := range from {
-			count[digits(x)>>shift&0xffff+1]++
+			count[digits(x)>>shift&mask+1]++
 		}
-		for i := range 1 << 16 {
+		for i := range 1 << width {
 			count[i+1] += count[i]
 		}
 		for _, x := range from {
-			d := digits(x) >> shift & 0xffff
+			d := digits(x) >> shift & mask
 			to[count[d]] = x
 			count[d]++
 		}
