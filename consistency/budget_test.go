@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 	"pinyon/models"
+	"pinyon/oracles"
 )
 
 // tripwire is a context that counts how often a budget is asked, and makes one run out
@@ -174,6 +175,12 @@ func (in input) check(t *testing.T, ctx context.Context, states int64) (*spec.Ve
 	return v, attempts
 }
 
+// pairwise repeats real time as a function of pairs.
+var pairwise = order.Oracle{Name: "pairwise", Order: func(v *history.View, r *order.Rules) error {
+	r.AddHard("call order", &order.Pair{Before: func(a, b int32) bool { return v.Ret[a] < v.Call[b] }})
+	return nil
+}}
+
 // busyInputs has an input for every decider.
 func busyInputs(t *testing.T) []input {
 	made := func(s gen.Shape, edits ...func(*history.Raw)) *history.Raw {
@@ -207,10 +214,7 @@ func busyInputs(t *testing.T) []input {
 	}
 	versions := rounds(t, 150, []string{"put [#,@] #"})
 	versions.Complete(versions.Len()-1, history.Info, history.Never)
-	pairwise := order.Oracle{Name: "pairwise", Order: func(v *history.View, r *order.Rules) error {
-		r.AddHard("call order", &order.Pair{Before: func(a, b int32) bool { return v.Ret[a] < v.Call[b] }})
-		return nil
-	}}
+	zxid, _ := oracles.Lookup("zookeeper")
 	register, keys := gen.Shape{Model: "register"}, gen.Shape{Model: "register", Keys: 3, Ops: 1100}
 	return []input{
 		{name: "queue", subject: of(gen.Shape{Model: "queue"}), level: "linearizable"},
@@ -238,6 +242,7 @@ func busyInputs(t *testing.T) []input {
 		{name: "few keys", subject: of(gen.Shape{Model: "register", Keys: 3}), level: "sequential"},
 		{name: "hints", subject: of(gen.Shape{Model: "queue"}), level: "linearizable", options: consistency.Options{Oracles: []order.Oracle{pairwise}}},
 		{name: "hints, keys", subject: of(gen.Shape{Model: "register", Keys: 3}), level: "sequential", options: consistency.Options{Oracles: []order.Oracle{pairwise}}},
+		{name: "total order, keys", subject: of(gen.Shape{Model: "register", Keys: 3, Crash: 0.1, Hint: "zxid"}), level: "sequential", options: consistency.Options{Oracles: []order.Oracle{zxid}}},
 		{name: "unknown start", subject: of(register, unknownStart), level: "linearizable"},
 		{name: "causal", subject: of(register, unknownStart), level: "causal"},
 		{name: "cosmos", subject: of(register), level: "cosmos-docs:k=2,t=1ms"},

@@ -19,6 +19,8 @@ func init() {
 			Doc: "an unknown start, at a level that needs a known one: runs this table with the likeliest values"},
 		{Name: "every-level", Proves: plan.Both, Engines: all, Final: true, Applies: plan.If(func(c *checker) bool { return c.level.all != nil }), Run: (*checker).byEveryLevel,
 			Doc: "a level that is several at once: runs this table for each"},
+		{Name: "hints", Proves: plan.Pass, Applies: plan.If((*checker).mayFollowHints), Run: (*checker).byHints,
+			Doc: "several keys in one order, with hints: asks the two rows that follow hints about the whole"},
 		{Name: "order", Proves: plan.Violation, Engines: searching, Applies: plan.If((*checker).mayContradict), Run: (*checker).byOrder,
 			Doc: "the history is not split: looks for contradictory hints, and for a cycle"},
 		{Name: "views", Proves: plan.Both, Engines: searching, Final: true, Applies: plan.If(func(c *checker) bool { return c.level.views != nil }), Run: (*checker).byViews,

@@ -6,14 +6,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"pinyon/engine"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
-	"pinyon/engine/paths"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 )
@@ -124,7 +122,7 @@ func (c *checker) interruptible() *spec.Subject {
 // slice returns the View and the rules of a part. Most histories have one key,
 // and then the part is the whole.
 func (c *checker) slice(t task) (*history.View, *order.Rules) {
-	if len(t.keep) == c.view.N && !slices.ContainsFunc(c.rules.Hard, paths.General) {
+	if len(t.keep) == c.view.N {
 		return c.view, c.rules
 	}
 	view := c.view.Slice(t.keep)

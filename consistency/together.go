@@ -24,6 +24,19 @@ func (c *checker) filters() bool {
 	return c.oneOrder() && !c.apart() && (c.engine == plan.Auto || !c.opts.NoSplit) && c.severalKeys()
 }
 
+func (c *checker) mayFollowHints() bool {
+	return len(c.opts.Oracles) > 0 && c.view.N > engine.FewOps && c.filters() && slices.Contains(c.view.Info, false)
+}
+
+func (c *checker) byHints() (o plan.Outcome, err error) {
+	defer c.blame(c.all(), &err)
+	job, err := c.job(c.budget, c.rules)
+	if err != nil {
+		return o, err
+	}
+	return engine.ByHints(job)
+}
+
 // triesRealTime reports whether to try first if the history happens to be
 // linearizable, which is much cheaper to find out. Hints order keys their own way.
 func (c *checker) triesRealTime() bool {

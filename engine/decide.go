@@ -63,7 +63,8 @@ type job struct {
 	can      spec.Capabilities // of the Machine
 	fast     paths.Problem     // also knows the forms of hard order
 	built    *order.Graph
-	guessed  spec.Machine // with the likeliest initial values
+	hinted   lazy[[]int32] // see hintedLine
+	guessed  spec.Machine  // with the likeliest initial values
 	cells    lazy[*spec.CellUses]
 	register lazy[*inferred]
 	paused   *search // it ran out of states

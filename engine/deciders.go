@@ -15,6 +15,10 @@ var Deciders []row
 func init() {
 	const searching = plan.Auto | plan.Search
 	Deciders = []row{
+		{Name: "hints", Proves: plan.Pass, Engines: plan.Auto | plan.Hints, Guesses: true, Applies: plan.If((*job).mayFollowHints), Run: (*job).inHintedOrder,
+			Doc: "hints, and over 50 operations: replays the order that they suggest (section 4)"},
+		{Name: "near-hints", Proves: plan.Pass, Engines: plan.Auto | plan.Hints, Guesses: true, Applies: plan.If((*job).mayMendHints), Run: (*job).nearHintedOrder,
+			Doc: "the same: mends that order at ties, and with pending operations"},
 		{Name: "order", Proves: plan.Violation, Engines: searching | plan.WingGong, Applies: plan.If((*job).mayContradict), Run: (*job).byOrder,
 			Doc: "hints contradict each other, or no quick order rules out a cycle: looks for one"},
 		{Name: "initial-values", Proves: plan.Both, Engines: searching | plan.Fast, Applies: plan.If((*job).canGuess), Run: (*job).byInitialValues,

@@ -45,6 +45,8 @@ type Shape struct {
 	Stale bool `json:"stale,omitempty"`
 	// Lost plants a lost update instead, where one object holds all keys.
 	Lost bool `json:"lost,omitempty"`
+	// Hint names a hint for the completed operations: their place in the order of execution.
+	Hint string `json:"hint,omitempty"`
 	// Burst, if positive, makes another history: so many writes (or appends) at
 	// once, then what Look says; see burst.
 	Burst int    `json:"burst,omitempty"`
@@ -162,9 +164,12 @@ func (m *maker) duration() int64 {
 func (m *maker) perform() {
 	m.at = map[string]object{}
 	did := make([]bool, len(m.h.Ops))
-	for _, i := range m.happen {
+	for place, i := range m.happen {
 		m.step(i, true)
 		did[i] = true
+		if op := &m.h.Ops[i]; m.Hint != "" && op.Outcome != history.Info {
+			op.Hints = []history.Hint{{Name: m.Hint, Value: history.Int(int64(place))}}
+		}
 	}
 	for i := range m.h.Ops {
 		if !did[i] {

@@ -115,7 +115,7 @@ var oracleRules = []mutation{
 		`				clock.In[i]++
 `, ``),
 	by("oracles", "TestManyPairsAreSaid", "A rule that tries too many pairs says so.", oracleRulesGo, `n > manyPairs {`, `n > 2*manyPairs {`),
-	by("oracles", "TestVerdictsEqualTheDefinitions", "Unique is about writes.", factsGo, `if v.Read[i] || v.Info[i] || slices`, `if v.Info[i] || slices`),
+	by("oracles", "TestUniqueByKey", "Unique is about writes.", factsGo, `if v.Read[i] || v.Info[i] || slices`, `if v.Info[i] || slices`),
 	by("oracles", "TestUniqueByKey", "Unique is per key, unless of all.", factsGo, `			if !allKeys {
 				at.key`, `			if false {
 				at.key`),

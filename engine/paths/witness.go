@@ -16,17 +16,8 @@ type Replay func(line []int32) int
 // Check returns nil if line is a linearization: it has every completed operation,
 // none appears twice, it obeys hard order, and it is legal in each replay.
 func (p *Problem) Check(line []int32, replays ...Replay) error {
-	seen := make([]bool, p.Rules.View.N)
-	for _, x := range line {
-		if seen[x] {
-			return fmt.Errorf("operation %d appears twice", x)
-		}
-		seen[x] = true
-	}
-	for x, pending := range p.Rules.View.Info {
-		if !pending && !seen[x] {
-			return fmt.Errorf("operation %d is missing", x)
-		}
+	if _, err := p.complete(line); err != nil {
+		return err
 	}
 	if !p.obeyed(line) {
 		return errors.New("hard order is violated")
@@ -37,6 +28,23 @@ func (p *Problem) Check(line []int32, replays ...Replay) error {
 		}
 	}
 	return nil
+}
+
+// complete returns which operations line has, if it has every completed one and none twice.
+func (p *Problem) complete(line []int32) (seen []bool, err error) {
+	seen = make([]bool, p.Rules.View.N)
+	for _, x := range line {
+		if seen[x] {
+			return nil, fmt.Errorf("operation %d appears twice", x)
+		}
+		seen[x] = true
+	}
+	for x, pending := range p.Rules.View.Info {
+		if !pending && !seen[x] {
+			return nil, fmt.Errorf("operation %d is missing", x)
+		}
+	}
+	return seen, nil
 }
 
 // obeyed reports whether line is known to obey hard order. Order that leads

@@ -16,6 +16,7 @@ const (
 	WingGong                    // the search of the literature, to measure against
 	Brute                       // the reference implementation
 	Fast                        // the fast paths alone; no value of --engine
+	Hints                       // the rows that follow hints alone; likewise
 )
 
 // engineNames has the values of --engine, by bit.

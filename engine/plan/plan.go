@@ -107,7 +107,7 @@ const growth = 4
 // last exact row that ran out of budget, or else of the last row that had a reason.
 func Run[P Problem](rows []Row[P], engine Engine, p P, b budget.Budget) (Outcome, error) {
 	l := loop[P]{problem: p, budget: b, result: CannotTell("")}
-	couldPass := engine == Fast
+	couldPass := engine == Fast || engine == Hints
 	for i := 0; i < len(rows) && !l.over; i++ {
 		row := &rows[i]
 		if !row.Engines.Has(engine) || !l.applies(row) {
