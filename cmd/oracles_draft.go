@@ -79,7 +79,7 @@ func (a *app) tryOracle(ctx context.Context, path string, o pinyon.Options) erro
 		return in.Err
 	}
 	if in.CheckedOracles == nil {
-		return draft.ErrAnalysis
+		return usagef("%s: the model is an analysis, which takes no oracle; choose another with --model", path)
 	}
 	for _, notice := range in.Notices {
 		a.say("%s", notice)

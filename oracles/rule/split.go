@@ -149,6 +149,10 @@ func (b *Bound) Parts() (p Parts, ok bool) {
 		return p, true
 	}
 	q := &b.quants[0]
+	if asks := p.A; len(q.elements) == 0 { // no operation has the hint
+		p.A = func(op int32) Tri { return min(asks(op), Unknown) }
+		return p, true
+	}
 	if p.AtLeast, ok = q.fixed(v); !ok {
 		return p, false
 	}
@@ -194,8 +198,6 @@ func (s *shape) instance(name string, value *operand, v *history.View) (each []C
 func (q *quantifier) fixed(v *history.View) (int, bool) {
 	n := len(q.elements)
 	switch {
-	case n == 0:
-		return 0, false
 	case q.mode == forAll:
 		return n, true
 	case q.mode == forSome:

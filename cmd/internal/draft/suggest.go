@@ -5,7 +5,6 @@ package draft
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -32,9 +31,6 @@ type Suggestion struct {
 	Notices []string // about reading the history
 }
 
-// ErrAnalysis is returned for a model that is an analysis.
-var ErrAnalysis = fmt.Errorf("%w: the model is an analysis, which takes no oracle; choose another with --model", pinyon.ErrOptions)
-
 // Suggest guesses an oracle from the history at path, which is believed to be correct.
 //
 //  1. Tuples of hints that reverse a pair which the level orders are dropped.
@@ -50,8 +46,8 @@ func Suggest(ctx context.Context, path string, o pinyon.Options) (Suggestion, er
 		return Suggestion{}, err
 	}
 	notices, level := r.Report.Notices, r.Report.CheckedLevel
-	if r.Report.Subject == nil || level.Name == "" {
-		return Suggestion{}, ErrAnalysis
+	if level.Name == "" {
+		return Suggestion{Kind: spec.Vacuous, Why: "the model is an analysis, which takes no oracle; choose another with --model", Notices: notices}, nil
 	}
 	if r.Kind == spec.Violation {
 		why := "the history violates " + level.Name + " even without hints; use a correct one, or give the level that it keeps with --level"
