@@ -25,6 +25,8 @@ var jsonDocuments = map[string][2]string{
 	"fault":    {"harness", "Evidence"},
 	"result":   {"harness", "CaseResult"},
 	"settings": {"cmd", "sweepSettings"},
+	"planned":  {"cmd", "sweepPlan"},
+	"sweep":    {"consistency/report", "sweepDocument"}, // of report --as json
 	"request":  {"harness/adapter", "Request"},
 	"reply":    {"harness/adapter", "reply"},
 }

@@ -225,6 +225,11 @@ func TestCompatSweep(t *testing.T) {
 		if _, out := pinyonIn(t, scratch, passes, "merge", "sweep"); !strings.Contains(out, phrase.Count(len(results), "run")) {
 			t.Errorf("merge does not count %d runs:\n%s", len(results), out)
 		}
+		for _, as := range []string{"text", "json", "junit", "html"} {
+			if _, out := pinyonIn(t, scratch, passes, "report", "sweep", "--as", as); !regexp.MustCompile(fmt.Sprintf(`\b%d runs, |tests="%[1]d"`, len(results))).MatchString(out) {
+				t.Errorf("report --as %s does not count %d runs:\n%s", as, len(results), out)
+			}
+		}
 		kept, _ := fs.Glob(os.DirFS(scratch), "sweep/*-seed*")
 		pinyonIn(t, scratch, passes, append([]string{"report"}, kept...)...)
 		skipWithoutLaboratory(t)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
@@ -26,15 +27,21 @@ func (a *app) reportCommand() *cobra.Command {
 	f := &reportFlags{}
 	cmd := &cobra.Command{
 		Use:   "report FOLDER...",
-		Short: "Summarize a recorded run",
+		Short: "Summarize a recorded run or sweep",
 		Example: `  pinyon report runs/latest
   pinyon report runs/latest --as junit > run.xml
   pinyon report runs/latest --as html > run.html
-  pinyon report sweep/kvsplit-halves-seed1 --explain`,
+  pinyon report sweep/kvsplit-halves-seed1 --explain
+  pinyon report sweep --as html > sweep.html
+  pinyon report sweeps/* --as junit > sweep.xml`,
 		Long: `Shows how the run in FOLDER (from pinyon run or sweep) was started and which
 faults took effect, then checks its history again. The exit status is the run's
-verdict, which also depends on its crashes and faults (see pinyon help exit-codes).`,
-		Args: args(cobra.MinimumNArgs(1), "at least one run folder"),
+verdict, which also depends on its crashes and faults (see pinyon help exit-codes).
+
+For the FOLDER of a sweep, or those of its shards, it shows the verdicts that were
+recorded, with the anomalies grouped by name. The page sets stores against faults
+and links to the pages of the runs; it writes those that are missing.`,
+		Args: args(cobra.MinimumNArgs(1), "at least one folder of a run or sweep"),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			if err := f.parse(cmd); err != nil {
 				return err
@@ -43,6 +50,12 @@ verdict, which also depends on its crashes and faults (see pinyon help exit-code
 				if cmd.Flags().Changed(other) {
 					return usagef("--%s is a flag of pinyon check; use --as text, json, junit or html", other)
 				}
+			}
+			if slices.ContainsFunc(dirs, isSweep) {
+				if err := onlySweeps(cmd, dirs); err != nil {
+					return err
+				}
+				return a.reportSweeps(cmd.Context(), f, dirs)
 			}
 			if f.as.value == "html" && len(dirs) > 1 {
 				return usagef("--as html takes one run; for several, use pinyon check FOLDER... --html pages")
@@ -57,6 +70,23 @@ verdict, which also depends on its crashes and faults (see pinyon help exit-code
 	}
 	a.completeFlags(cmd)
 	return cmd
+}
+
+// onlySweeps refuses other folders beside those of sweeps, and flags that ask for another check.
+func onlySweeps(cmd *cobra.Command, dirs []string) (err error) {
+	for _, dir := range dirs {
+		if _, err := os.Stat(dir); err != nil {
+			return missingFile(err)
+		} else if !isSweep(dir) {
+			return usagef("%s: not the folder of a sweep (no %s); report runs and sweeps separately", dir, resultsFile)
+		}
+	}
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		if !slices.Contains([]string{"as", "expect", "budget", "color"}, f.Name) {
+			err = usagef("--%s does not apply to a sweep, whose report gives the verdicts that it recorded; name the folders of its runs instead", f.Name)
+		}
+	})
+	return err
 }
 
 // judgedAs returns flags that check the run in dir with its own --require and --budget,
@@ -133,7 +163,7 @@ func isBundle(dir string) error {
 			return nil
 		}
 	}
-	return usagef("%s: not a run folder (no history.jsonl); use pinyon check for other histories", dir)
+	return usagef("%s: not a run folder (no history.jsonl) or a sweep (no results.jsonl); use pinyon check for other histories", dir)
 }
 
 // tellRun says how the run was made, and what became of its faults and nodes.

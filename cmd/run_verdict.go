@@ -2,11 +2,11 @@ package cmd
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
@@ -93,17 +93,38 @@ func noteRunVerdict(in *report.Input) {
 // keptKind is the verdict that the run in dir gave its history, under its own level and
 // requirements; otherwise, if it kept none.
 func keptKind(dir string, otherwise spec.Kind) spec.Kind {
-	var kept struct {
-		Files []struct {
-			Verdict string `json:"verdict"`
-			History string `json:"history_verdict"`
-		} `json:"files"`
-	}
-	text, _ := os.ReadFile(filepath.Join(dir, runVerdict))
-	if json.Unmarshal(text, &kept) == nil && len(kept.Files) == 1 {
+	var kept keptVerdict
+	if readJSON(filepath.Join(dir, runVerdict), &kept) == nil && len(kept.Files) == 1 {
 		if kind, err := spec.ParseKind(cmp.Or(kept.Files[0].History, kept.Files[0].Verdict)); err == nil {
 			return kind
 		}
 	}
 	return otherwise
+}
+
+// keptVerdict is what is read back of a verdict.json.
+type keptVerdict struct {
+	Files []struct {
+		Verdict string `json:"verdict"`
+		History string `json:"history_verdict"`
+		Keys    []struct {
+			Anomaly *report.SweepAnomaly `json:"anomaly"`
+			Text    []string             `json:"text"`
+		} `json:"keys"`
+	} `json:"files"`
+}
+
+func (v *keptVerdict) is(verdict string) bool {
+	return len(v.Files) == 1 && v.Files[0].Verdict == verdict
+}
+
+// anomalies returns the first of each name.
+func (v *keptVerdict) anomalies() (list []report.SweepAnomaly) {
+	for _, k := range v.Files[0].Keys {
+		if a := k.Anomaly; a != nil && !slices.ContainsFunc(list, func(b report.SweepAnomaly) bool { return b.Name == a.Name }) {
+			a.Text = k.Text
+			list = append(list, *a)
+		}
+	}
+	return list
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"path/filepath"
 	"runtime"
 	"slices"
 	"strconv"
@@ -54,8 +53,9 @@ func (a *app) sweepCommand() *cobra.Command {
   pinyon sweep --store all --faults chaos --seeds 1-100 --shard 2/4 --out sweeps/2   # then: pinyon merge sweeps/*`,
 		Long: `Runs every combination of store, profile and seed, in parallel, and appends each
 result to OUT/results.jsonl. Runs that did not pass keep their folder in OUT, for
-pinyon check and pinyon run. The verdict of a sweep is violation if any run finds
-one, and consistent only if every run passes. A run fails if a node exits by itself.
+pinyon check and pinyon run, and OUT/report.html shows them all. The verdict of a
+sweep is violation if any run finds one, and consistent only if every run passes.
+A run fails if a node exits by itself.
 
 To resume an interrupted sweep, use the same --out and the settings recorded in
 OUT/settings.json.`,
@@ -137,7 +137,11 @@ func (a *app) sweep(ctx context.Context, f *sweepFlags) error {
 	if done, err = a.settle(f, mix, cases); err != nil {
 		return err
 	}
+	if err := (sweepPlan{f.shard, cases}).save(f.out); err != nil {
+		return err
+	}
 	list, err := c.Run(ctx, cases)
+	a.saveSweepPage(ctx, f.out)
 	err = errors.Join(err, a.results(list, len(cases), f.expect.value))
 	if f.shrink {
 		a.shrinkFirsts(ctx, f, list)
@@ -320,27 +324,20 @@ func (f *sweepFlags) part(cases []harness.Case) ([]harness.Case, error) {
 func (a *app) mergeCommand() *cobra.Command {
 	var expect *choice
 	cmd := &cobra.Command{
-		Use:     "merge SWEEP...",
-		Short:   "Merge the results of sweeps or shards",
-		Example: `  pinyon merge sweeps/1 sweeps/2`,
-		Args:    args(cobra.MinimumNArgs(1), "at least one sweep folder"),
+		Use:   "merge SWEEP...",
+		Short: "Merge the results of sweeps or shards",
+		Example: `  pinyon merge sweeps/1 sweeps/2
+  pinyon report sweeps/1 sweeps/2 --as html > sweep.html   # the same as a page`,
+		Args: args(cobra.MinimumNArgs(1), "at least one sweep folder"),
 		RunE: func(_ *cobra.Command, dirs []string) error {
-			var list []harness.CaseResult
-			seen := map[string]string{}
-			for _, dir := range dirs {
-				part, err := harness.ReadResults(filepath.Join(dir, "results.jsonl"))
-				if err != nil {
-					return missingFile(err)
-				}
-				for _, r := range part {
-					if other, twice := seen[r.Name()]; twice {
-						return malformedf("%s: duplicate run %s, also in %s", dir, r.Name(), other)
-					}
-					seen[r.Name()] = dir
-					list = append(list, r)
-				}
+			s, err := readSweeps(dirs)
+			if err != nil {
+				return err
 			}
-			return a.results(list, len(list), expect.value)
+			for _, n := range s.notices {
+				a.say("%s", n)
+			}
+			return a.results(s.results, s.expected(), expect.value)
 		},
 	}
 	expect = expectSweep(cmd)

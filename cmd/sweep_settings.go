@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"pinyon"
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/phrase"
 	"pinyon/harness"
@@ -42,11 +43,11 @@ func (a *app) settle(f *sweepFlags, mix harness.Mix, cases []harness.Case) (made
 		return 0, err
 	}
 	now := sweepSettings{f.duration.String(), f.rate, mix.String(), f.target, f.server, f.nodes, f.timeout, strings.Join(f.require, "; "), f.strictFsync, f.allowCrashes}
-	earlier, err := harness.ReadResults(filepath.Join(f.out, "results.jsonl"))
+	earlier, err := harness.ReadResults(filepath.Join(f.out, resultsFile))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return 0, err
 	}
-	path := filepath.Join(f.out, "settings.json")
+	path := filepath.Join(f.out, settingsFile)
 	if len(earlier) == 0 {
 		text, err := json.Marshal(now)
 		if err == nil {
@@ -54,16 +55,12 @@ func (a *app) settle(f *sweepFlags, mix harness.Mix, cases []harness.Case) (made
 		}
 		return 0, err
 	}
-	text, err := os.ReadFile(path)
-	switch {
+	var then sweepSettings
+	switch err := readJSON(path, &then); {
 	case errors.Is(err, fs.ErrNotExist):
 		return 0, usagef("%s has results from an older version that did not record --duration, --rate and --mix; choose another --out", f.out)
 	case err != nil:
 		return 0, err
-	}
-	var then sweepSettings
-	if err := json.Unmarshal(text, &then); err != nil {
-		return 0, malformedf("%s: %v", path, err)
 	}
 	if others := then.differ(now); others != nil {
 		return 0, usagef("%s was made with %s; choose another --out", f.out, strings.Join(others, " and "))
@@ -107,23 +104,35 @@ func (a *app) made(out string, earlier []harness.CaseResult, cases []harness.Cas
 	return n
 }
 
+// setting is one of the settings, under the name of its flag.
+type setting struct {
+	flag  string
+	value any
+}
+
+func (s sweepSettings) list() []setting {
+	return []setting{{"duration", s.Duration}, {"rate", s.Rate}, {"mix", orUnset(s.Mix)}, {"require", orUnset(s.Require)},
+		{"target", orUnset(s.Target)}, {"server", orUnset(s.Server)}, {"nodes", orUnset(s.Nodes)}, {"timeout", orUnset(s.Timeout)},
+		{"strict-fsync", orUnset(s.StrictFsync)}, {"allow-crashes", orUnset(s.AllowCrashes)}}
+}
+
 // differ says what is not the same.
 func (s sweepSettings) differ(now sweepSettings) (list []string) {
-	add := func(flag string, then, now any) {
-		if then != now {
-			list = append(list, fmt.Sprintf("--%s %v, not %v", flag, then, now))
+	for i, then := range s.list() {
+		if now := now.list()[i]; then != now {
+			list = append(list, fmt.Sprintf("--%s %v, not %v", then.flag, then.value, now.value))
 		}
 	}
-	add("duration", s.Duration, now.Duration)
-	add("rate", s.Rate, now.Rate)
-	add("mix", orUnset(s.Mix), orUnset(now.Mix))
-	add("require", orUnset(s.Require), orUnset(now.Require))
-	add("target", orUnset(s.Target), orUnset(now.Target))
-	add("server", orUnset(s.Server), orUnset(now.Server))
-	add("nodes", orUnset(s.Nodes), orUnset(now.Nodes))
-	add("timeout", orUnset(s.Timeout), orUnset(now.Timeout))
-	add("strict-fsync", orUnset(s.StrictFsync), orUnset(now.StrictFsync))
-	add("allow-crashes", orUnset(s.AllowCrashes), orUnset(now.AllowCrashes))
+	return list
+}
+
+// flags writes the settings that were set.
+func (s sweepSettings) flags() (list []string) {
+	for _, x := range s.list() {
+		if x.value != "unset" {
+			list = append(list, strings.TrimSuffix("--"+x.flag+" "+report.ShellWord(fmt.Sprint(x.value)), " true"))
+		}
+	}
 	return list
 }
 

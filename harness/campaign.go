@@ -223,11 +223,14 @@ func ReadResults(path string) ([]CaseResult, error) {
 	lines.Buffer(nil, 16<<20)
 	var bad error
 	for n := 1; lines.Scan(); n++ {
+		if len(bytes.TrimSpace(lines.Bytes())) == 0 {
+			continue
+		}
 		if bad != nil {
 			return nil, bad
 		}
 		var r CaseResult
-		if err := json.Unmarshal(lines.Bytes(), &r); err != nil {
+		if err := json.Unmarshal(bytes.TrimPrefix(lines.Bytes(), []byte("\ufeff")), &r); err != nil {
 			bad = fmt.Errorf("%s:%d: %w", path, n, err)
 			continue
 		}

@@ -59,7 +59,7 @@ var imports = []struct {
 	{"oracles", []string{"engine/algo", "engine/history", "engine/history/strictyaml", "engine/order", "engine/phrase", "oracles/rule"}},
 	{"consistency", []string{"engine", "engine/algo", "engine/brute", "engine/budget", "engine/history", "engine/history/strictyaml", "engine/history/suggest", "engine/order", "engine/paths", "engine/phrase", "engine/plan", "engine/spec", "engine/taxonomy", "engine/txn", "engine/verify", "engine/views", "oracles/rule"}},
 	{"consistency/anomaly", []string{"consistency", "engine/algo", "engine/budget", "engine/history", "engine/order", "engine/phrase", "engine/spec", "engine/taxonomy", "engine/traits", "engine/txn"}},
-	{"consistency/report", []string{"consistency", "consistency/anomaly", "engine/budget", "engine/history", "engine/history/importers", "engine/order", "engine/phrase", "engine/spec"}},
+	{"consistency/report", []string{"consistency", "consistency/anomaly", "engine/budget", "engine/history", "engine/history/importers", "engine/order", "engine/phrase", "engine/spec", "engine/taxonomy"}},
 	{"consistency/report/page", []string{"consistency", "consistency/anomaly", "consistency/report", "engine/history", "engine/order", "engine/phrase", "engine/spec"}},
 	{"engine/brute/simulated", []string{"engine/govalue", "engine/history"}},
 	{"models/internal/laws", nil},

@@ -191,6 +191,10 @@ func JSON(w io.Writer, ins []Input) error {
 	for i := range ins {
 		d.Files = append(d.Files, ins[i].document())
 	}
+	return writeJSON(w, d)
+}
+
+func writeJSON(w io.Writer, d any) error {
 	e := json.NewEncoder(w)
 	e.SetEscapeHTML(false)
 	e.SetIndent("", "  ")

@@ -48,11 +48,17 @@ type (
 // what is unknown, and a whole in which nothing was tested, are errors, as
 // nothing but "consistent" passes.
 func JUnit(w io.Writer, ins []Input) error {
-	var d junitSuites
+	var suites []junitSuite
 	for i := range ins {
-		s := ins[i].suite()
+		suites = append(suites, ins[i].suite())
+	}
+	return writeJUnit(w, suites)
+}
+
+func writeJUnit(w io.Writer, suites []junitSuite) error {
+	d := junitSuites{Suites: suites}
+	for _, s := range suites {
 		d.Tests, d.Failures, d.Errors = d.Tests+s.Tests, d.Failures+s.Failures, d.Errors+s.Errors
-		d.Suites = append(d.Suites, s)
 	}
 	if _, err := io.WriteString(w, xml.Header); err != nil {
 		return err

@@ -15,6 +15,7 @@ import (
 // data is what the script draws. assets/data.d.ts declares the same types.
 type data struct {
 	Timed  bool     `json:"timed"` // otherwise times are positions of events
+	Split  bool     `json:"split"` // each key has an order of its own
 	Total  int      `json:"total"` // operations in the history
 	Ops    []op     `json:"ops"`   // those in the page, in the order of their calls
 	Edges  []edge   `json:"edges,omitempty"`
@@ -51,6 +52,14 @@ type op struct {
 	Behind  int32    `json:"behind,omitempty"`  // a stale read's age in versions,
 	Late    int64    `json:"late,omitempty"`    // and in nanoseconds
 	Skipped int32    `json:"skipped,omitempty"` // calls just before it that are not in the page
+	Place   int      `json:"place,omitempty"`   // in the order found for its part, from 1; 0: it has none
+	Point   *point   `json:"point,omitempty"`   // at a level that has linearization points
+}
+
+// point is a linearization point on both scales; nil where the recorded times leave no room.
+type point struct {
+	Time  *float64 `json:"time,omitempty"`
+	Order *float64 `json:"order,omitempty"`
 }
 
 type coreOp struct {
@@ -102,9 +111,8 @@ func (s span) MarshalJSON() ([]byte, error) {
 	return fmt.Appendf(nil, "[%d,%d]", s.from, s.to), nil
 }
 
-// rank replaces the ends of n spans by their ranks.
-func rank(n int, at func(i int) *span) {
-	var events []int64
+// rank replaces the ends of n spans by their ranks, and returns the ends in that order.
+func rank(n int, at func(i int) *span) (events []int64) {
 	for i := range n {
 		events = append(events, at(i).from, at(i).end())
 	}
@@ -116,6 +124,7 @@ func rank(n int, at func(i int) *span) {
 			return int64(k)
 		})
 	}
+	return events
 }
 
 func (d *data) packed() ([]byte, error) {

@@ -94,6 +94,7 @@ func (b builder) article(p *spec.Part, s *scene) article {
 			t.Context = l.sentences(p.Reason)
 		}
 		t.Context = append(t.Context, "Operations: "+b.counts()+".")
+		t.Notes = l.sentences(b.marksOf(p))
 		return t
 	}
 	t.Headline, t.Title, t.Lead = l.long(b.in.Headline(p)), l.short(capital(a.Title)), l.long(a.Conclusion)

@@ -6,6 +6,11 @@ import "pinyon/consistency/report"
 
 type Step = step
 
+// Spans returns the ends of an operation, first in time and then in the order of events.
+func (o op) Spans() [2][2]int64 {
+	return [2][2]int64{{o.Time.from, o.Time.to}, {o.Order.from, o.Order.to}}
+}
+
 func DataOf(in *report.Input) *data {
 	b := builder{newRun(in), budgets[0]}
 	return b.data(b.shown())

@@ -27,7 +27,7 @@ func (b builder) shown() []*spec.Part {
 
 // data makes a scene for each part, and gathers the operations that they need.
 func (b builder) data(parts []*spec.Part) *data {
-	d := &data{Timed: b.timed(), Total: len(b.byCall), Ops: []op{}}
+	d := &data{Timed: b.timed(), Split: b.in.Verdict.Split, Total: len(b.byCall), Ops: []op{}}
 	pool, share := pool{}, b.limits.ops/len(parts)
 	steps := share / 3
 	if d.Total <= b.limits.ops {
@@ -51,7 +51,7 @@ func (b builder) data(parts []*spec.Part) *data {
 		o.Skipped, next = b.place[x]-next, b.place[x]+1
 		d.Ops, at[x] = append(d.Ops, o), int32(i)
 	}
-	rank(len(ops), func(i int) *span { return &d.Ops[i].Order })
+	b.markOrder(d.Ops, at, rank(len(ops), func(i int) *span { return &d.Ops[i].Order }))
 	optional(func() { d.Edges = b.edges(ops, at) })
 	for i := range d.Scenes {
 		for _, x := range d.Scenes[i].references() {

@@ -9,6 +9,7 @@ interface Op {
   text: string; outcome: "ok" | "failed" | "pending"; error?: string; hints?: string[];
   time: Span; order: Span;
   behind?: number; late?: number; skipped?: number;
+  place?: number; point?: { time?: number; order?: number };
 }
 interface CoreOp extends Op { at: number; culprit: boolean }
 interface Edge { from: number; to: number; source: string; why: string; short?: string; closes?: boolean }
@@ -20,7 +21,7 @@ interface Scene {
   order?: { title: string; skipped: number; total: number; steps: Step[] };
 }
 interface Overview { time: Span; calls: number[][]; cells?: number[][]; violations?: number[]; stale?: number[] }
-interface Data { timed: boolean; total: number; ops: Op[]; edges?: Edge[]; faults?: Fault[]; scenes: Scene[]; run: Overview }
+interface Data { timed: boolean; split: boolean; total: number; ops: Op[]; edges?: Edge[]; faults?: Fault[]; scenes: Scene[]; run: Overview }
 
 // What the scripts share.
 

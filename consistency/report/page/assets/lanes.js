@@ -14,8 +14,8 @@ function roleOf(i) {
   return c ? (c.culprit ? "culprit" : "core") : key === data.ops[focus]?.key || core?.some(o => o.key === key) ? "near" : "quiet";
 }
 
-/** Where a bar ends. A pending operation fades out. @param {number} i */
-const barEnd = i => spanOf(i)[1] < Infinity ? Math.max(...spanOf(i)) : spanOf(i)[0] + view.span / 4;
+/** Where a bar ends. A pending operation fades out, past its point. @param {number} i */
+const barEnd = i => spanOf(i)[1] < Infinity ? Math.max(...spanOf(i)) : Math.max(spanOf(i)[0] + view.span / 4, (pointOf(i) ?? -Infinity) + view.span / 8);
 
 const inWindow = () => [...data.ops.keys()].filter(i => spanOf(i)[0] <= view.at + view.span / 2 && barEnd(i) >= view.at - view.span / 2);
 
@@ -72,8 +72,9 @@ function drawLanes() {
   });
   for (const [i, bar] of bars) drawBar(s, i, bar);
   edgesOf(view.op).forEach((e, n) => drawEdge(s, e, bars.get(e.from), bars.get(e.to), n));
+  drawPoints(s, bars, x, [left, w]);
   labelBars(s, bars, left, w);
-  $("undrawn").textContent = undrawn(ops.filter(i => !bars.has(i)).length);
+  $("undrawn").textContent = pointless([...bars.keys()]) + undrawn(ops.filter(i => !bars.has(i)).length);
 }
 
 /**
@@ -123,7 +124,8 @@ function labelBars(s, bars, left, right) {
   for (const [i, { a, b, y }] of [...bars].sort(([i], [j]) => +strong(j) - +strong(i))) {
     const o = data.ops[i], font = strong(i) ? "650 12px" : "12px", room = b - a - 10;
     if (!strong(i) && (room < 16 || covered.some(c => c.y === y && c.a < b && a < c.b))) continue;
-    const text = [[o.text, ...o.hints ?? []].join(" · "), o.text].find(t => width(t, font) <= room) ?? (room > 90 ? fit(o.text, room, font) : "");
+    const own = numberOf(o) + o.text, whole = [[own, ...o.hints ?? []].join(" · "), own].find(t => width(t, font) <= room);
+    const text = whole ?? (room > 90 ? fit(own, room, font) : width(numberOf(o), font) <= room + 8 ? numberOf(o) : "");
     if (text && (!strong(i) || o.outcome === "ok")) {
       label(s, a + 5, y + 4, text, `in ${roleOf(i)} ${o.outcome}${strong(i) ? " strong" : ""}`);
     } else if (strong(i)) {

@@ -22,6 +22,7 @@ function detailsOf(o) {
     ["outcome", { ok: "ok", failed: "failed, without effect", pending: "pending: it may take effect at any later time, or never" }[o.outcome]],
     ["error", o.error], ["hints", o.hints?.join(", ")],
     ["stale by", o.behind && `${count(o.behind)} version${o.behind > 1 ? "s" : ""}${o.late ? ", " + duration(o.late) : ""}`],
+    ["in the order found", placeOf(o)],
     ["faults", [...new Set(faults.map(f => f.text))].join("; ")],
     [step?.refused ? "state before" : "state after", step?.at === view.op && step.state],
     ["op", o.id + (o.index ? ", index " + o.index : "") + (o.line ? ", line " + o.line : "") + (o.file ? " of " + o.file : "")],

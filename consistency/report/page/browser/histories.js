@@ -39,6 +39,7 @@ export const histories = {
   backwards: [1, jepsen([10, 20, 25, 30, 60, 61, 62, 50, 70]), "--model", "register"],
   crowded: [1, [header("kv"), ...traffic(9000, 3000, 2000), ...staleRead("x", 5000)]],
   consistent: [0, [header("kv"), ...traffic(300)]],
+  allowed: [0, [header("kv", { level: "sequential" }), ...staleRead("x", 0)]],
   unknown: [2, [header("kv"), ...traffic(300)], "--engine", "search", "--max-states", "1"],
   vacuous: [3, [header("register"), op(0, "write", 0, 1, { in: 1, outcome: "info", return: undefined })]],
   empty: [3, [header("register")]],

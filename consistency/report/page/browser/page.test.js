@@ -4,7 +4,7 @@ import fs from "node:fs";
 import { after, test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { header, histories, longValue, markup, note, staleRead, traffic } from "./histories.js";
-import { launch, load, pinyon } from "./tools.js";
+import { launch, load, pinyon, pinyonTo } from "./tools.js";
 
 const browser = await launch();
 after(() => browser.close());
@@ -179,4 +179,51 @@ test("the index leads to the worst history first", async t => {
   await page.goto(pathToFileURL("pages/index.html").href);
   await press(page, "Tab Enter");
   assert.equal(await selected(page), "get = -1");
+});
+
+test("a pass has a point on each bar, in the order found, on both scales", async t => {
+  const page = await open(t, "consistent");
+  for (const scale of ["time", "order"]) {
+    await page.click(`[value=${scale}]`);
+    const bars = await boxes(page, "#lanes rect.op"), dots = await boxes(page, "#lanes .point circle");
+    assert.ok(dots.length > 10 && dots.length > bars.length / 2, `${dots.length} points on ${bars.length} bars`);
+    for (const d of dots) {
+      const x = d.x + d.width / 2, y = d.y + d.height / 2;
+      assert.ok(bars.some(b => b.left - .5 <= x && x <= b.right + .5 && Math.abs(b.top - y) < 1), `a point at ${x}, ${y} is on no bar`);
+    }
+    const thread = (await page.getAttribute("#lanes .thread", "d")).slice(1).split("L").map(parseFloat);
+    assert.ok(thread.length > 2 && thread.every((x, i) => i === 0 || x > thread[i - 1] - 2), `${thread}`);
+  }
+  assert.match(await text(page, "#pane dl"), /step 1 of its key, at /);
+});
+
+test("an order that is no linearization is numbered, and a violation has neither", async t => {
+  const page = await open(t, "allowed");
+  assert.deepEqual(await page.locator("#lanes text.in").allTextContents().then(list => list.filter(s => s.includes("-1")).map(s => s.slice(0, 1))), ["#", "#"]);
+  assert.equal(await page.locator("#lanes .point").count(), 0);
+  await load(page, check("stale").file);
+  assert.equal(await page.locator("#lanes .point, #point-legend:visible, #place-legend:visible").count(), 0);
+});
+
+test("a sweep's page fits its window, and leads to a run's page from wherever it is written", async t => {
+  const results = ["a", markup].flatMap(store => ["none", "halves", "kill"].flatMap(faults => Array.from({ length: 12 }, (_, i) =>
+    ({ store, faults, seed: i + 1, verdict: store === "a" && faults === "halves" && i === 6 ? "violation" : "consistent" }))));
+  for (const folder of ["my sweep/a-halves-seed7", "elsewhere"]) fs.mkdirSync(folder, { recursive: true });
+  fs.writeFileSync("my sweep/results.jsonl", results.map(r => JSON.stringify(r) + "\n").join(""));
+  check("stale");
+  fs.copyFileSync("stale", "my sweep/a-halves-seed7/history.jsonl");
+  pinyonTo("elsewhere/sweep.html", "report", "my sweep", "--as", "html");
+  fs.writeFileSync("elsewhere/piped.html", pinyon("report", "my sweep", "--as", "html").stdout);
+  for (const [file, width, colorScheme] of [["sweep", 1400, "light"], ["sweep", 400, "dark"], ["piped", 1400, "dark"]]) {
+    const page = await tab(t, { viewport: { width, height: 900 }, colorScheme });
+    await page.goto(pathToFileURL(`elsewhere/${file}.html`).href);
+    assert.equal(await text(page, "h1"), "1 of 72 runs found a violation");
+    assert.ok((await text(page, "#grid")).includes(markup));
+    assert.deepEqual(await page.evaluate(() => [document.documentElement.scrollWidth, document.scripts.length]), [width, 0]);
+    const marks = await boxes(page, "#grid td .run");
+    assert.equal(marks.filter(m => m.right <= width).length, 72);
+    assert.match(await text(page, ".finding"), /Stale read[^]*1 run of a under halves/);
+    await page.click(width > 600 ? "#grid a" : ".finding a");
+    assert.equal(await selected(page), "get = -1");
+  }
 });

@@ -17,14 +17,18 @@ function splitBrain() {
 
 fs.copyFileSync(path.join(root, "testdata/examples/hidden-by-time.jsonl"), "hidden-by-time.jsonl");
 pinyon("check", "hidden-by-time.jsonl", "--html", "hint.html");
-const pictures = [["split-brain", splitBrain(), ".split"], ["hint", "hint.html", "article"]];
+pinyon("run", "--store", "kvabd", "--faults", "halves", "--duration", "2s", "--keys", "2", "--out", "passes");
+pinyon("sweep", "--store", "kvabd,kvquorum,kvsplit", "--faults", "none,halves,isolate-one", "--seeds", "1-4", "--duration", "2s", "--rate", "50");
+// The name, the page, the element at which the picture ends, and that at which it starts if not the top.
+const pictures = [["split-brain", splitBrain(), ".split"], ["hint", "hint.html", "article"],
+  ["points", "passes/latest/report.html", ".split", "#h-around"], ["sweep", "sweep/report.html", ".finding"]];
 
 const browser = await launch();
-for (const [name, file, downTo] of pictures) {
+for (const [name, file, downTo, from] of pictures) {
   const page = await browser.newPage({ viewport: { width: 1100, height: 900 } });
   await load(page, file);
-  const { y, height } = await page.locator(downTo).first().boundingBox();
-  await page.screenshot({ path: path.join(root, "docs/images", name + ".png"), fullPage: true, clip: { x: 0, y: 0, width: 1100, height: y + height + 20 } });
+  const { y, height } = await page.locator(downTo).first().boundingBox(), top = from ? (await page.locator(from).boundingBox()).y - 20 : 0;
+  await page.screenshot({ path: path.join(root, "docs/images", name + ".png"), fullPage: true, clip: { x: 0, y: top, width: 1100, height: y + height + 12 - top } });
   for (const width of review ? [1400, 400] : []) {
     for (const colorScheme of ["light", "dark"]) {
       const whole = await browser.newPage({ viewport: { width, height: 900 }, colorScheme });

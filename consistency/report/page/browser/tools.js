@@ -23,6 +23,13 @@ export function pinyon(...args) {
   return run;
 }
 
+/** Runs pinyon with its standard output in a file. */
+export function pinyonTo(file, ...args) {
+  const out = fs.openSync(file, "w");
+  spawnSync(command, args, { stdio: ["ignore", out, "inherit"] });
+  fs.closeSync(out);
+}
+
 export function launch() {
   const executablePath = process.env.CHROMIUM ?? process.env.PATH.split(path.delimiter).map(d => path.join(d, "chromium")).find(fs.existsSync);
   if (!executablePath) throw new Error("chromium is not on PATH; install it or set CHROMIUM");
@@ -33,6 +40,7 @@ export function launch() {
 export async function load(page, file, fragment = "") {
   await page.goto(pathToFileURL(file) + fragment);
   return page.evaluate(() => new Promise((resolve, reject) => {
+    if (!document.scripts.length) resolve(0);
     new PerformanceObserver(list => resolve(list.getEntries()[0].startTime)).observe({ type: "mark", buffered: true });
     setTimeout(() => reject(new Error("the page was never ready")), 20000);
   }));

@@ -1,0 +1,207 @@
+package cmd
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"pinyon/consistency/report"
+	"pinyon/engine/phrase"
+	"pinyon/engine/spec"
+	"pinyon/harness"
+)
+
+// The files of a sweep's folder, beside the folders of its runs and its page.
+const (
+	resultsFile  = "results.jsonl"
+	settingsFile = "settings.json"
+	plannedFile  = "planned.json" // earlier releases wrote none
+)
+
+// sweepPlan is what the latest command asked of a sweep, so that a reader of its folder
+// can tell whether it came to an end.
+type sweepPlan struct {
+	Shard string         `json:"shard,omitempty"` // I/N
+	Cases []harness.Case `json:"cases"`
+}
+
+func (p sweepPlan) save(dir string) error {
+	text, err := json.Marshal(p)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(dir, plannedFile), append(text, '\n'), 0o644)
+}
+
+// isSweep reports whether pinyon sweep wrote to dir.
+func isSweep(dir string) bool {
+	has := func(name string) bool { return isFile(filepath.Join(dir, name)) }
+	return !has("history.jsonl") && (has(resultsFile) || has(plannedFile) || has(settingsFile))
+}
+
+// sweeps is what the folders of sweeps hold.
+type sweeps struct {
+	dirs     []string
+	results  []harness.CaseResult // with Bundle where the folder is now, or "" if it is gone
+	missing  []harness.Case       // planned, and without a result
+	cutOff   int                  // runs that left a folder and no result, where there is no plan
+	settings *sweepSettings       // of the first folder; nil: not known, or not the same for all
+	notices  []string
+
+	holder map[string]string // the folder that has a result, by the name of its run
+	shards map[int][]int     // I, by N
+}
+
+// readSweeps reads the folders of sweeps, which may have been moved since they were made.
+func readSweeps(dirs []string) (*sweeps, error) {
+	s := &sweeps{dirs: dirs, holder: map[string]string{}, shards: map[int][]int{}}
+	var planned []harness.Case
+	for _, dir := range dirs {
+		plan, err := s.read(dir)
+		if err != nil {
+			return nil, err
+		}
+		planned = append(planned, plan...)
+	}
+	for _, k := range planned {
+		if _, done := s.holder[k.Name()]; !done {
+			s.missing, s.holder[k.Name()] = append(s.missing, k), ""
+		}
+	}
+	for _, n := range slices.Sorted(maps.Keys(s.shards)) {
+		if have := slices.Compact(slices.Sorted(slices.Values(s.shards[n]))); len(have) < n {
+			s.notice("this is only part of a sweep: %s of %d (%s)", phrase.Count(len(have), "shard"), n, phrase.And(phrase.Each(have, func(i int) string { return fmt.Sprintf("%d/%d", i, n) })))
+		}
+	}
+	slices.SortStableFunc(s.results, inOrder)
+	s.compareSettings()
+	return s, nil
+}
+
+func (s *sweeps) notice(format string, args ...any) {
+	s.notices = append(s.notices, fmt.Sprintf(format, args...))
+}
+
+// expected is the number of runs that the sweeps should have.
+func (s *sweeps) expected() int { return len(s.results) + len(s.missing) + s.cutOff }
+
+var runVerdicts = []string{spec.Consistent.String(), spec.Violation.String(), spec.Unknown.String(), spec.Vacuous.String(), report.Crashed, report.Failed}
+
+// read adds the results of one folder, and returns the runs that were planned there.
+func (s *sweeps) read(dir string) ([]harness.Case, error) {
+	var plan sweepPlan
+	err := readJSON(filepath.Join(dir, plannedFile), &plan)
+	hasPlan := err == nil
+	if !hasPlan && !errors.Is(err, fs.ErrNotExist) {
+		return nil, fmt.Errorf("%w; remove the file to see the results without it", err)
+	}
+	var i, n int
+	if _, err := fmt.Sscanf(plan.Shard, "%d/%d", &i, &n); err == nil {
+		s.shards[n] = append(s.shards[n], i)
+	}
+	path := filepath.Join(dir, resultsFile)
+	results, err := harness.ReadResults(path)
+	if _, unreadable := errors.AsType[*fs.PathError](err); unreadable && (!hasPlan || !errors.Is(err, fs.ErrNotExist)) {
+		return nil, missingFile(err)
+	} else if err != nil && !unreadable {
+		return nil, malformedf("%v; remove that line, and resume the sweep to repeat its run", err)
+	}
+	for k, r := range results {
+		if r.Store == "" || !slices.Contains(runVerdicts, r.Verdict) {
+			return nil, malformedf("%s: result %d is not that of a run: it needs a store, and a verdict that is one of %s", path, k+1, strings.Join(runVerdicts, ", "))
+		}
+		if other, twice := s.holder[r.Name()]; twice {
+			return nil, malformedf("%s: duplicate run %s, also in %s", dir, r.Name(), other)
+		}
+		if r.Bundle = filepath.Join(dir, r.Name()); !isFolder(r.Bundle) {
+			r.Bundle = ""
+		}
+		s.holder[r.Name()], s.results = dir, append(s.results, r)
+	}
+	if !hasPlan {
+		s.countCutOff(dir)
+	}
+	return plan.Cases, nil
+}
+
+var runFolderName = regexp.MustCompile(`-seed\d+$`)
+
+// countCutOff looks for the traces of an interruption: the folder of a run without a result,
+// and half a line.
+func (s *sweeps) countCutOff(dir string) {
+	var names []string
+	entries, _ := os.ReadDir(dir) // its results could be read
+	for _, e := range entries {
+		if _, done := s.holder[e.Name()]; !done && e.IsDir() && runFolderName.MatchString(e.Name()) {
+			names = append(names, e.Name())
+		}
+	}
+	text, _ := os.ReadFile(filepath.Join(dir, resultsFile))
+	last := strings.TrimSpace(string(text))
+	last = last[strings.LastIndexByte(last, '\n')+1:]
+	switch {
+	case names != nil:
+		s.cutOff += len(names)
+		s.notice("%s was interrupted: %s left a folder and no result, such as %s", dir, phrase.Count(len(names), "run"), names[0])
+	case last != "" && !json.Valid([]byte(last)):
+		s.cutOff++
+		s.notice("%s was interrupted: the last line of its %s is cut off", dir, resultsFile)
+	}
+}
+
+// compareSettings keeps the settings if they are the same in all folders.
+func (s *sweeps) compareSettings() {
+	var first sweepSettings
+	for i, dir := range s.dirs {
+		var own sweepSettings
+		if err := readJSON(filepath.Join(dir, settingsFile), &own); err != nil {
+			if !errors.Is(err, fs.ErrNotExist) {
+				s.notice("the settings are not known: %v", err)
+			}
+			return
+		}
+		if i == 0 {
+			first = own
+		} else if others := own.differ(first); others != nil {
+			s.notice("%s was made with other settings than %s: %s", dir, s.dirs[0], strings.Join(others, "; "))
+			return
+		}
+	}
+	s.settings = &first
+}
+
+// readJSON decodes a file into v.
+func readJSON(path string, v any) error {
+	text, err := os.ReadFile(path)
+	if err == nil {
+		if err = json.Unmarshal(text, v); err != nil {
+			return malformedf("%s: %v", path, err)
+		}
+	}
+	return err
+}
+
+// all returns the results with the runs that have none, in order.
+func (s *sweeps) all() []harness.CaseResult {
+	list := slices.Clone(s.results)
+	for _, k := range s.missing {
+		list = append(list, harness.CaseResult{Case: k, Verdict: report.NotCompleted})
+	}
+	slices.SortStableFunc(list, inOrder)
+	return list
+}
+
+// inOrder sorts by store, then by faults with none first, then by seed. Results are written
+// as the runs happen to end.
+func inOrder(a, b harness.CaseResult) int {
+	return cmp.Or(cmp.Compare(a.Store, b.Store), cmp.Compare(a.Bug, b.Bug),
+		cmp.Compare(strings.TrimPrefix(a.Faults, "none"), strings.TrimPrefix(b.Faults, "none")), cmp.Compare(a.Seed, b.Seed))
+}
