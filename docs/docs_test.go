@@ -93,19 +93,19 @@ func newShell(t *testing.T, bin string) *shell {
 }
 
 // console returns the block with the output of its commands in place of the
-// lines shown.
+// lines shown. Output with a line "..." is an excerpt of what varies from run to run:
+// its command runs, and it stays.
 func (s *shell) console(block string) string {
-	var b strings.Builder
-	for line := range strings.Lines(block) {
-		switch command, ok := strings.CutPrefix(line, "$ "); {
-		case ok:
-			b.WriteString(line)
-			b.WriteString(s.run(strings.TrimSuffix(command, "\n")))
-		case strings.HasPrefix(line, "```"):
-			b.WriteString(line)
+	pieces := strings.Split(strings.TrimSuffix(block, "\n```"), "\n$ ")
+	text := pieces[0] + "\n"
+	for _, piece := range pieces[1:] {
+		command, shown, _ := strings.Cut(piece+"\n", "\n")
+		if out := s.run(command); !strings.Contains("\n"+shown, "\n...\n") {
+			shown = out
 		}
+		text += "$ " + command + "\n" + shown
 	}
-	return b.String()
+	return text + "```"
 }
 
 func (s *shell) run(command string) string {
