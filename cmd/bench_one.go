@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"os"
 	"runtime"
 	"runtime/debug"
 	"slices"
@@ -12,6 +13,7 @@ import (
 
 	"pinyon"
 	"pinyon/bench/gen"
+	"pinyon/bench/own"
 	"pinyon/bench/usage"
 	"pinyon/consistency"
 	"pinyon/engine/history"
@@ -32,6 +34,13 @@ type benchJob struct {
 	Opaque    bool          `json:"opaque,omitempty"`  // the model says nothing but how to step
 	Budget    time.Duration `json:"budget,omitempty"`
 	MaxStates int64         `json:"max_states,omitempty"`
+	DropIn    bool          `json:"drop_in,omitempty"` // a model of package own goes through Porcupine's API
+	// Whole times the check command on a file, with Flags and the model in YAML, if any. want
+	// is the verdict that it must have, or "".
+	Whole bool     `json:"whole,omitempty"`
+	Flags []string `json:"flags,omitempty"`
+	YAML  string   `json:"yaml,omitempty"`
+	want  string
 }
 
 // measure is what a check cost. The rival prints the fields that both have.
@@ -60,34 +69,27 @@ func (a *app) benchOne(ctx context.Context, text string) error {
 	if err != nil {
 		return err
 	}
-	d, err := pinyon.Options{Level: job.Level, Oracles: append([]string{"none"}, job.Oracles...)}.Resolve(&h.About)
+	var check benchedCheck
+	switch _, users := own.Named[h.Header.Model]; {
+	case job.Whole:
+		var folder string
+		if folder, err = os.MkdirTemp("", "pinyon-bench"); err == nil {
+			defer os.RemoveAll(folder)
+			check, err = commandCheck(h, &job, folder)
+		}
+	case users:
+		check, err = ownCheck(ctx, h, &job)
+	default:
+		check, err = builtinCheck(ctx, h, &job)
+	}
 	if err != nil {
 		return err
 	}
-	if d.Model.Bind == nil {
-		return usagef("%s: the history names no model", job.File)
-	}
-	opts := consistency.Options{Oracles: d.Oracles, Engine: job.Engine, Timeout: job.Budget, MaxStates: job.MaxStates, Mute: !job.Explain}
-	for i := 0; job.NoSoft && i < len(opts.Oracles); i++ {
-		opts.Oracles[i] = withoutSoft(opts.Oracles[i])
-	}
-	if job.Modified {
-		if err := modify(h, d.Model, opts.Oracles); err != nil {
-			return err
-		}
-		opts.Oracles = nil
-	}
-	check := func() (*spec.Verdict, error) { return benchCheck(ctx, h, d.Model, d.Level, opts) }
-	if job.Opaque {
-		typed := opaqueHistory(h)
-		check = func() (*spec.Verdict, error) {
-			return consistency.Check(ctx, typed, opaqueModel(typed.Header.Initial), d.Level, opts)
-		}
-	}
 	defer limitMemory(0)()
+	m := measure{Ops: h.Len()}
 	runtime.GC()
 	debug.FreeOSMemory()
-	m := measure{Ops: h.Len(), BaseMB: usage.ResetPeak()}
+	m.BaseMB = usage.ResetPeak()
 	cpu, start := usage.CPU(), time.Now()
 	v, err := check()
 	m.CPU, m.Wall = (usage.CPU() - cpu).Seconds(), time.Since(start).Seconds()
@@ -103,6 +105,37 @@ func (a *app) benchOne(ctx context.Context, text string) error {
 	}
 	m.Engine, m.Tried = distinct(engines, "+"), distinct(tried, "; ")
 	return unwritten(json.NewEncoder(a.stdout).Encode(&m))
+}
+
+// benchedCheck is a check whose history is ready.
+type benchedCheck = func() (*spec.Verdict, error)
+
+// builtinCheck prepares the check of a history whose header names its model.
+func builtinCheck(ctx context.Context, h *history.Raw, job *benchJob) (benchedCheck, error) {
+	d, err := pinyon.Options{Level: job.Level, Oracles: append([]string{"none"}, job.Oracles...)}.Resolve(&h.About)
+	if err != nil {
+		return nil, err
+	}
+	if d.Model.Bind == nil {
+		return nil, usagef("%s: the history names no model", job.File)
+	}
+	opts := consistency.Options{Oracles: d.Oracles, Engine: job.Engine, Timeout: job.Budget, MaxStates: job.MaxStates, Mute: !job.Explain}
+	for i := 0; job.NoSoft && i < len(opts.Oracles); i++ {
+		opts.Oracles[i] = withoutSoft(opts.Oracles[i])
+	}
+	if job.Modified {
+		if err := modify(h, d.Model, opts.Oracles); err != nil {
+			return nil, err
+		}
+		opts.Oracles = nil
+	}
+	if job.Opaque {
+		typed := opaqueHistory(h)
+		return func() (*spec.Verdict, error) {
+			return consistency.Check(ctx, typed, opaqueModel(typed.Header.Initial), d.Level, opts)
+		}, nil
+	}
+	return func() (*spec.Verdict, error) { return benchCheck(ctx, h, d.Model, d.Level, opts) }, nil
 }
 
 // distinct joins the different words of a list, sorted.

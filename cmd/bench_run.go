@@ -225,8 +225,8 @@ func copyFile(to, from string) error {
 // it implies none: a level that is weaker may allow what is not linearizable.
 func impliedVerdict(job *benchJob) string {
 	switch {
-	case job.Shape == nil:
-		return ""
+	case job.Shape == nil || job.Whole:
+		return job.want
 	case !job.Shape.Impossible():
 		return "consistent"
 	case job.Level == "" || job.Level == "linearizable":

@@ -38,6 +38,8 @@ var suites = []struct {
 	{"keys", keyCases},
 	{"transactions", transactionCases},
 	{"opaque", opaqueCases},
+	{"own", ownCases},
+	{"cliffs", cliffCases},
 }
 
 func suiteNames() (names []string) {

@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"encoding/csv"
 	"encoding/json"
@@ -10,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"pinyon/bench/effort"
 	"pinyon/bench/gen"
@@ -79,6 +81,31 @@ func TestSuites(t *testing.T) {
 					t.Errorf("%s: %s, seed %d: %v", s.name, c.name, small.Seed, err)
 				}
 			}
+		}
+	}
+}
+
+// Small versions of the cases with users' models and whole commands get the verdict that
+// their making implies.
+func TestOwnModelsAndCliffs(t *testing.T) {
+	for _, c := range append(ownCases(), cliffCases()...) {
+		job, s := c.job, *c.job.Shape
+		s.Ops, s.Clients, s.Keys, job.Shape, job.Budget = 40, min(s.Clients, 2), min(s.Keys, 2), &s, 20*time.Second
+		if s.Isolation != "" || s.Slip != "" {
+			s.Ops, s.Clients = 200, 4 // enough for something to go wrong
+		}
+		text, err := json.Marshal(&job)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var out strings.Builder
+		a := &app{ctx: t.Context(), stdout: &out, stderr: io.Discard}
+		var m measure
+		if err := cmp.Or(a.benchOne(a.ctx, string(text)), json.Unmarshal([]byte(out.String()), &m)); err != nil {
+			t.Fatalf("%s: %v", c.name, err)
+		}
+		if want := impliedVerdict(&job); m.Verdict == "unknown" || want != "" && m.Verdict != want {
+			t.Errorf("%s: %s, want %q", c.name, m.Verdict, want)
 		}
 	}
 }

@@ -23,7 +23,7 @@ import (
 type Shape struct {
 	// Model is register, cas-register, kv, queue, stack, priority-queue, set,
 	// counter, mutex, owner-mutex or log; or multi-register, rw-register, list-append
-	// or bank, where one object holds all Keys.
+	// or bank, where one object holds all Keys; or a name of own.Named.
 	Model   string `json:"model"`
 	Clients int    `json:"clients,omitempty"` // each issues an operation when its last returned
 	Ops     int    `json:"ops,omitempty"`
@@ -37,9 +37,11 @@ type Shape struct {
 	// them that is refused.
 	Cas       float64 `json:"cas,omitempty"`
 	FailedCas float64 `json:"failed_cas,omitempty"`
-	Full      float64 `json:"full,omitempty"` // of a log: the share of looks that read all of it
-	Ties      bool    `json:"ties,omitempty"` // times on a coarse grid, so that many are equal
-	Law       string  `json:"law,omitempty"`  // of durations: "" uniform, or "heavy": most short, a few very long
+	Full      float64 `json:"full,omitempty"`    // of a log, or a set that then only grows: the share of looks that read all of it
+	Appends   float64 `json:"appends,omitempty"` // of kv: the share of writes that append; values are then strings
+	Repeats   float64 `json:"repeats,omitempty"` // of a queue or stack: the share of adds that repeat the last element
+	Ties      bool    `json:"ties,omitempty"`    // times on a coarse grid, so that many are equal
+	Law       string  `json:"law,omitempty"`     // of durations: "" uniform, or "heavy": most short, a few very long
 	// Stale spoils one answer in the second half: it was right once, and no
 	// longer is. The history is then impossible.
 	Stale bool `json:"stale,omitempty"`
@@ -47,6 +49,15 @@ type Shape struct {
 	Lost bool `json:"lost,omitempty"`
 	// Hint names a hint for the completed operations: their place in the order of execution.
 	Hint string `json:"hint,omitempty"`
+	// Slip makes the object err once, after nine tenths: "lost" drops an acknowledged update,
+	// and "stale" repeats an old answer. Pending operations may happen to explain that.
+	Slip string `json:"slip,omitempty"`
+	// Isolation is "snapshot" or "read-committed" for an rw-register that is not serial. Its
+	// keys may be Skewed, about as by Zipf's law.
+	Isolation string `json:"isolation,omitempty"`
+	Skewed    bool   `json:"skewed,omitempty"`
+	// Lag is how many updates a register's read, or a snapshot, may be behind. No client goes back.
+	Lag int `json:"lag,omitempty"`
 	// Burst, if positive, makes another history: so many writes (or appends) at
 	// once, then what Look says; see burst.
 	Burst int    `json:"burst,omitempty"`
@@ -66,6 +77,7 @@ type maker struct {
 	happen []int32           // the operations that took effect
 	change []bool            // by operation: it changes the object
 	at     map[string]object // by key
+	named  int               // how many unique values the objects have asked for
 }
 
 // History makes the history of s. An error says what is wrong with s.
@@ -74,6 +86,9 @@ func (s Shape) History() (*history.Raw, error) {
 	m.h.Header.Model = s.Model
 	if _, ok := objects[s.Model]; !ok {
 		return nil, fmt.Errorf("gen: no histories of the model %q are made", s.Model)
+	}
+	if !slices.Contains([]string{"", "lost", "stale"}, s.Slip) || !slices.Contains([]string{"", "snapshot", "read-committed"}, s.Isolation) || s.Lag < 0 {
+		return nil, fmt.Errorf("gen: slip must be lost or stale, isolation snapshot or read-committed, and lag not negative")
 	}
 	if s.Model == "register" || s.Model == "cas-register" {
 		m.h.Header.Initial = history.Int(0)
@@ -97,7 +112,7 @@ func (s Shape) History() (*history.Raw, error) {
 		m.intervals()
 		m.perform()
 	}
-	if (s.Stale || s.Lost) && !m.spoil() {
+	if (s.Stale || s.Lost) && !m.spoil() || s.Slip == "stale" && !m.repeatAnswer() {
 		return nil, fmt.Errorf("gen: no answer of this %s history can be made stale; take more operations", s.Model)
 	}
 	slices.SortStableFunc(m.h.Ops, func(a, b call) int { return cmp.Compare(a.Invoke, b.Invoke) })
@@ -164,9 +179,11 @@ func (m *maker) duration() int64 {
 func (m *maker) perform() {
 	m.at = map[string]object{}
 	did := make([]bool, len(m.h.Ops))
+	loses := m.Slip == "lost"
 	for place, i := range m.happen {
-		m.step(i, true)
-		did[i] = true
+		lost := loses && m.late(i) && m.change[i] && m.h.Ops[i].Outcome == history.OK
+		m.step(i, !lost)
+		did[i], loses = true, loses && !lost
 		if op := &m.h.Ops[i]; m.Hint != "" && op.Outcome != history.Info {
 			op.Hints = []history.Hint{{Name: m.Hint, Value: history.Int(int64(place))}}
 		}
@@ -178,10 +195,17 @@ func (m *maker) perform() {
 	}
 }
 
+// late reports whether operation i is in the last tenth.
+func (m *maker) late(i int32) bool { return int(i) >= len(m.h.Ops)/10*9 }
+
 // step lets operation i take effect, or only names it.
 func (m *maker) step(i int32, happens bool) {
 	op := &m.h.Ops[i]
-	if m.at[op.Key] == nil {
+	switch {
+	case m.at[op.Key] != nil:
+	case m.Isolation != "" && m.Model == "rw-register":
+		m.at[op.Key] = &snapshots{versions: map[int][]version{}, seen: map[int]int{}}
+	default:
 		m.at[op.Key] = objects[m.Model]()
 	}
 	if o := m.at[op.Key]; m.change[i] {

@@ -1,6 +1,10 @@
 package gen
 
 import (
+	"fmt"
+	"maps"
+	"slices"
+
 	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
@@ -39,12 +43,22 @@ var objects = map[string]func() object{
 // register is also one key of a key-value store.
 type register struct {
 	value history.Value
-	names [2]string // of writing and of reading
+	names [2]string       // of writing and of reading
+	past  []history.Value // with Lag: the values that were replaced
+	seen  map[int]int     // with Lag, by process: how many of them it is beyond
 }
 
 func (g *register) change(m *maker, i int32, op *call, happens bool) {
 	to := m.value(i)
 	op.F, op.In = g.names[0], to
+	if m.Appends > 0 && m.Model == "kv" {
+		piece := fmt.Sprintf("x %d y", i)
+		to = history.String(piece)
+		if op.In = to; m.rng.Float64() < m.Appends {
+			held, _ := g.value.Str()
+			op.F, to = "append", history.String(held+piece)
+		}
+	}
 	if m.Model != "register" && m.rng.Float64() < m.Cas {
 		from := g.value
 		if m.rng.Float64() < m.FailedCas {
@@ -53,12 +67,32 @@ func (g *register) change(m *maker, i int32, op *call, happens bool) {
 		op.F, op.In, op.Out = "cas", history.Array(from, to), history.Bool(from == g.value)
 		happens = happens && from == g.value
 	}
+	if happens && m.Lag > 0 {
+		g.past = append(g.past, g.value)
+		g.advance(op.Process, len(g.past))
+	}
 	if happens {
 		g.value = to
 	}
 }
 
-func (g *register) look(_ *maker, op *call) { op.F, op.Out = g.names[1], g.value }
+func (g *register) look(m *maker, op *call) {
+	op.F, op.Out = g.names[1], g.value
+	if m.Lag > 0 {
+		if at := g.advance(op.Process, len(g.past)-m.rng.IntN(m.Lag+1)); at < len(g.past) {
+			op.Out = g.past[at]
+		}
+	}
+}
+
+// advance moves a process on to a version, unless it has seen a later one, and returns where it is.
+func (g *register) advance(process, version int) int {
+	if g.seen == nil {
+		g.seen = map[int]int{}
+	}
+	g.seen[process] = max(g.seen[process], version)
+	return g.seen[process]
+}
 
 // container fills in an add, or else a take, of a container; it reports which.
 func container(m *maker, op *call, add, take string, v history.Value) (adds bool) {
@@ -73,15 +107,19 @@ func container(m *maker, op *call, add, take string, v history.Value) (adds bool
 // line is a queue or a stack.
 type line struct {
 	held  []history.Value
-	names [2]string // of adding and of taking
+	added history.Value // last
+	names [2]string     // of adding and of taking
 	lifo  bool
 }
 
 func (l *line) change(m *maker, i int32, op *call, happens bool) {
 	v := m.value(i)
+	if m.Repeats > 0 && l.added != history.Absent && m.rng.Float64() < m.Repeats {
+		v = l.added
+	}
 	switch top := len(l.held) - 1; {
 	case container(m, op, l.names[0], l.names[1], v):
-		if happens {
+		if l.added = v; happens {
 			l.held = append(l.held, v)
 		}
 	case !happens || top < 0:
@@ -131,13 +169,17 @@ type set struct {
 
 func (s *set) change(m *maker, i int32, op *call, happens bool) {
 	v, _ := m.value(i).Int64()
-	if !container(m, op, "add", "remove", history.Int(v)) {
+	if m.Full > 0 {
+		op.F, op.In = "add", history.Int(v)
+	} else if !container(m, op, "add", "remove", history.Int(v)) {
 		v = s.recent(m)
 		op.In, op.Out = history.Int(v), history.Bool(s.in[v])
 		delete(s.in, v)
 		return
 	}
-	op.Out = history.Bool(!s.in[v])
+	if m.Full == 0 {
+		op.Out = history.Bool(!s.in[v])
+	}
 	if happens {
 		s.in[v] = true
 		s.added = append(s.added, v)
@@ -145,6 +187,14 @@ func (s *set) change(m *maker, i int32, op *call, happens bool) {
 }
 
 func (s *set) look(m *maker, op *call) {
+	if m.Full > 0 && m.rng.Float64() < m.Full {
+		var all []history.Value
+		for _, v := range slices.Sorted(maps.Keys(s.in)) {
+			all = append(all, history.Int(v))
+		}
+		op.F, op.Out = "read", history.Array(all...)
+		return
+	}
 	v := s.recent(m)
 	op.F, op.In, op.Out = "contains", history.Int(v), history.Bool(s.in[v])
 }

@@ -3,6 +3,7 @@ package gen
 import (
 	"slices"
 
+	"pinyon/bench/own"
 	"pinyon/engine/history"
 )
 
@@ -28,8 +29,29 @@ func (m *maker) spoil() bool {
 	return false
 }
 
+// repeatAnswer gives a late read the answer of one that came many operations before, and
+// reports whether it found two that differ.
+func (m *maker) repeatAnswer() bool {
+	for i := range int32(len(m.h.Ops)) {
+		if !m.late(i) || m.change[i] {
+			continue
+		}
+		op := &m.h.Ops[i]
+		for j := int(i) - 8*m.Clients; j >= 0; j-- {
+			if old := &m.h.Ops[j]; !m.change[j] && old.F == op.F && old.Key == op.Key && old.In == op.In && old.Out != op.Out {
+				op.Out = old.Out
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // stale finds an answer that op cannot have, and that was right before.
 func (m *maker) stale(op *call) (history.Value, bool) {
+	if _, ok := own.Named[m.Model]; ok { // no answer is known to be too old, but this one never was right
+		return own.Out{N: -1}.Value(), op.F == "get" || op.F == "lease"
+	}
 	switch op.F {
 	case "read", "get", "contains":
 		switch m.Model {

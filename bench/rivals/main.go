@@ -19,6 +19,7 @@ import (
 
 	"github.com/anishathalye/porcupine"
 
+	"pinyon/bench/own"
 	"pinyon/bench/usage"
 	"pinyon/engine/history"
 )
@@ -85,7 +86,26 @@ func load(path, model string) (porcupine.Model, []porcupine.Operation, error) {
 	if model == "" {
 		model = h.Header.Model
 	}
+	if m, ok := own.Named[model]; ok {
+		return ownModel(h, m)
+	}
 	return translate(h, model)
+}
+
+// ownModel is translate for a model of package own, whose functions Pinyon gets too.
+func ownModel(raw *history.Raw, m own.Untyped) (porcupine.Model, []porcupine.Operation, error) {
+	model := porcupine.Model{Init: m.Init, Step: m.Step, Equal: m.Equal}
+	if m.Steps != nil {
+		model = (&porcupine.NondeterministicModel{Init: func() []any { return []any{m.Init()} }, Step: m.Steps, Equal: m.Equal}).ToModel()
+	}
+	model.Partition = own.ByKey(func(o porcupine.Operation) any { return o.Input })
+	h, err := own.Decode(raw)
+	if err != nil {
+		return model, nil, err
+	}
+	return model, own.Operations(h, func(o own.Operation) porcupine.Operation {
+		return porcupine.Operation{ClientId: o.Client, Input: o.Input, Output: o.Output, Call: o.Call, Return: o.Return}
+	}), nil
 }
 
 // measure checks with everything else out of the way.

@@ -33,12 +33,15 @@ func file(t *testing.T, s gen.Shape) string {
 
 // Histories whose verdict is known by their making get it.
 func TestVerdicts(t *testing.T) {
-	for _, model := range []string{"register", "cas-register", "kv", "queue", "stack", "counter", "log"} {
+	for _, model := range []string{"register", "cas-register", "kv", "queue", "stack", "counter", "log",
+		"own-appends", "own-versioned", "own-cas", "own-bank", "own-jobs", "own-scans", "own-cache"} {
 		for _, stale := range []bool{false, true} {
 			for seed := range uint64(10) {
 				s := gen.Shape{Model: model, Clients: 4, Ops: 80, Reads: .4, Crash: .02, Cas: .4, FailedCas: .4, Full: .1, Ties: seed%2 == 0, Stale: stale, Seed: seed}
 				if model == "kv" {
 					s.Keys, s.Values = 3, 4
+				} else if model == "own-appends" || model == "own-jobs" { // Porcupine tries every order of what nobody saw
+					s.Clients, s.Ops, s.Crash, s.Reads = 2, 40, 0, .6
 				}
 				var out bytes.Buffer
 				code, err := run([]string{file(t, s), "--model", model, "--timeout", "20s"}, &out)
