@@ -3,6 +3,7 @@ package consistency_test
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 
 	"pinyon/consistency"
@@ -47,6 +48,33 @@ func TestManyKeysBeforeMerge(t *testing.T) {
 		}
 		if crossed && len(p.Proof.Ops) != 5 {
 			t.Errorf("the core is %v", p.Proof.Ops)
+		}
+	}
+}
+
+// The key that is blamed is the impossible one, not one in which nothing completed. The
+// history is decoded from recorded values, which groups its operations by key.
+func TestCulpritAmongKeys(t *testing.T) {
+	for read, want := range map[string]spec.Kind{"2": spec.Consistent, "1": spec.Violation} {
+		h, err := history.ReadNative("keys", strings.NewReader(`{"pinyon":"history","version":1}
+{"process":0,"f":"write","key":"a","in":7,"invoke":0,"outcome":"info"}
+{"process":1,"f":"write","key":"b","in":1,"invoke":1,"return":2,"outcome":"ok"}
+{"process":2,"f":"write","key":"c","in":8,"invoke":1,"return":2,"outcome":"ok"}
+{"process":1,"f":"write","key":"b","in":2,"invoke":3,"return":4,"outcome":"ok"}
+{"process":2,"f":"read","key":"c","out":8,"invoke":3,"return":4,"outcome":"ok"}
+{"process":1,"f":"read","key":"b","out":`+read+`,"invoke":5,"return":6,"outcome":"ok"}
+`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		register, _ := models.Lookup("register")
+		s, err := register.Bind(h, models.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		v, err := consistency.CheckSubject(t.Context(), s, must("sequential"), consistency.Options{})
+		if err != nil || v.Kind != want || want == spec.Violation && v.Parts[0].Culprit != "b" {
+			t.Errorf("read %s: %+v, %v; want %v, and for a violation key b", read, v, err, want)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 // TestCounterFinalAgainstDefinition tries every set of adds for each final read.
 func TestCounterFinalAgainstDefinition(t *testing.T) {
 	rng, verdicts := rand.New(rand.NewPCG(21, 22)), map[spec.Kind]int{}
-	for range 2000 {
+	for range 10_000 {
 		h, reads := &history.Records{}, 1+rng.IntN(2)
 		h.Header.Initial, h.Header.ClockError.All = history.Int(1), rng.Int64N(2)
 		for i := range reads + 1 + rng.IntN(7) {
@@ -47,7 +47,7 @@ func TestCounterFinalAgainstDefinition(t *testing.T) {
 		}
 		verdicts[want]++
 	}
-	if min(verdicts[spec.Consistent], verdicts[spec.Violation]) < 200 {
+	if min(verdicts[spec.Consistent], verdicts[spec.Violation]) < 1000 {
 		t.Errorf("one-sided: %v", verdicts)
 	}
 }

@@ -53,7 +53,7 @@ var levelRules = []mutation{
 	by("consistency", "TestOnlyLocalLevelsAreSplit", "Regular-sequential is not local.", levelsGo, `SOSP 2021 (not checked against the text)",`, `SOSP 2021 (not checked against the text)", local: true,`),
 
 	by("docs", "TestReasons", "Sessions that go beyond real time forbid splitting by key.", splitGo, `!s.PerKey && !c.sessionInRealTime(s)`, `!s.PerKey && false`),
-	twin("A key that is vacuous alone convicts nobody.", togetherGo, `return p.Kind == spec.Violation })]`, `return p.Kind != spec.Consistent })]`),
+	by("consistency", "TestCulpritAmongKeys", "A key that is vacuous alone convicts nobody.", togetherGo, `return p.Kind == spec.Violation })]`, `return p.Kind != spec.Consistent })]`),
 	twin("The orders of the keys are merged under all hard order.", togetherGo, `slices.Clip(rules.Hard)`, `slices.Clip(rules.Hard[:0])`),
 	twin("The merged order keeps the orders of the keys.", togetherGo, `pairs = append(pairs, [2]int32{at[p.Witness[i-1]], at[p.Witness[i]]})`, `_ = at`),
 	by("consistency", "TestUnknownKeyIsNoPass", "Orders are merged only when every key has one.", togetherGo, `case spec.Consistent:`, `case spec.Consistent, spec.Unknown:`),

@@ -50,7 +50,7 @@ var registerRules = []mutation{
 	outright("Of two blocks at one time the one whose operations all overlap comes first.", `cmp.Compare(z.last[a], z.last[b])`, `cmp.Compare(z.last[b], z.last[a])`),
 	{Name: "What was noted of all operations is not what is asked of some.", File: "engine/spec/tokens.go", Old: `k.view == k.whole && k.numbers.count == 0`, New: `k.numbers.count == 0`, Package: "./engine/spec", Test: "TestDecodedOnDemand"},
 	{Name: "What was noted has numbers of its own.", File: "engine/spec/tokens.go", Old: `k.view == k.whole && k.numbers.count == 0`, New: `k.view == k.whole`, Package: "./engine/spec", Test: "TestDecodedOnDemand"},
-	by("consistency", "TestManyKeysBeforeMerge", "Operations that are grouped by key are looked up by their row.", machineGo, `t.rows[op] = e.row[i]`, `t.rows[op] = i`),
+	by("consistency", "TestCulpritAmongKeys", "Operations that are grouped by key are looked up by their row.", machineGo, `t.rows[op] = e.row[i]`, `t.rows[op] = i`),
 	by("engine/spec", "TestOnePassKeepsNoOperations", "A few looks after a replay do not decode all operations.", "engine/spec/operations.go", `+e.whole.N/8`, ``),
 
 	registered("A long write may be read although later writes of its value were overwritten.", sourcesGo, `out = max(out, c.Out[x])`, `out = c.Out[x]`),

@@ -73,7 +73,7 @@ var viewEvidenceRules = []mutation{
 		`if w.saw[x] == initially && w.view.Key[x] == key && written[x] {`, `if false {`),
 	weakly("TestTamperedEvidence", "The order of the writes keeps causality.", weakWitnessGo,
 		`if w.place[x] > 0 && w.place[x] < latest[x] {`, `if false {`),
-	verifying("TestForgedWitnesses", "What was seen is the last write of the causal past.", weakWitnessGo,
+	verifying("TestDivergenceHasNoWitness", "What was seen is the last write of the causal past.", weakWitnessGo,
 		`y >= 0 && latest[x] != w.place[y]) {`, `false) {`),
 	weakly("TestTamperedEvidence", "The order of the writes holds a write once.", weakWitnessGo,
 		`case w.place[x] > 0:`, `case false:`),

@@ -4,13 +4,16 @@ import (
 	"context"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"pinyon/bench/effort"
 	"pinyon/engine/brute"
 	"pinyon/engine/brute/histgen"
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/models"
 )
 
 // weakNames are the levels without a single order.
@@ -103,6 +106,36 @@ func TestForgedWitnesses(t *testing.T) {
 	for _, level := range weakNames {
 		if accepted[level] < 100 || refused[level] < 100 {
 			t.Errorf("%s: one-sided: %d accepted, %d refused", level, accepted[level], refused[level])
+		}
+	}
+}
+
+// Two processes that end with each other's write are causal, but no order of the writes
+// makes them converge.
+func TestDivergenceHasNoWitness(t *testing.T) {
+	h, err := history.ReadNative("diverged", strings.NewReader(`{"pinyon":"history","version":1}
+{"process":0,"f":"write","in":1,"invoke":0,"return":1,"outcome":"ok"}
+{"process":1,"f":"write","in":2,"invoke":0,"return":1,"outcome":"ok"}
+{"process":0,"f":"read","out":2,"invoke":2,"return":3,"outcome":"ok"}
+{"process":1,"f":"read","out":1,"invoke":2,"return":3,"outcome":"ok"}
+`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	register, _ := models.Lookup("register")
+	s, err := register.Bind(h, models.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	rng := rand.New(rand.NewPCG(9, 9))
+	for level, want := range map[string]bool{"causal": true, "causal-convergence": false} {
+		accepted := false
+		for range 50 {
+			r, err := verify.NewFile(s, level, &spec.Verdict{Kind: spec.Consistent, Parts: []spec.Part{forged(rng, s, level)}}).Check(s, nil)
+			accepted = accepted || err == nil && r.Answer == verify.Accepted
+		}
+		if accepted != want {
+			t.Errorf("%s: a witness was accepted: %v", level, accepted)
 		}
 	}
 }
