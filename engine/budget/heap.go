@@ -83,7 +83,8 @@ func (h *heap) look() {
 func (h *heap) measure() {
 	h.setLimits()
 	n, warned := live(), h.crowded.Load()
-	if warned && n > h.hard || allocated() > h.hard+h.hard/8 {
+	// What is live is known only as of the last collection, and workers allocate during the next.
+	if warned && n > h.hard || allocated() > min(h.hard+h.hard/8, max(h.soft, n+h.hard/8)) {
 		n = collect()
 	}
 	if warned && n > h.hard {
