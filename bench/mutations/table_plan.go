@@ -15,6 +15,8 @@ func init() {
 		loop("A violation counts only if its row can prove one.", `&& row.Proves&Violation != 0`, ``),
 		loop("A pass counts only if its row can prove one.", ` || row.Proves&Pass == 0`, ``),
 		loop("A pass counts only if its witness holds.", `err = l.problem.Confirm(o.Witness)`, `err = nil`),
+		by("consistency", "TestWitnessOfANewRowIsChecked", "A history's witness is checked.", "consistency/check.go", `return engine.Confirm(job, witness)`, `_ = job; return nil`),
+		by("consistency", "TestWitnessOfANewRowIsChecked", "A witness is replayed on the model.", "engine/decide.go", `return j.fast.Check(witness, j.replay)`, `return j.fast.Check(witness)`),
 		loop("No row is asked after a final one.", `; row.Final {`, `; false {`),
 		commits("A snapshot holds the earlier writers of what its transaction writes.", `max(oldest, replaced+1)`, `max(oldest, min(replaced, 0))`),
 		commits("The reads of a transaction fit one snapshot.", `fits < place && together`, `fits < place && together && false`),

@@ -1,0 +1,37 @@
+package consistency
+
+import (
+	"slices"
+	"testing"
+
+	"pinyon/engine/history"
+	"pinyon/engine/plan"
+	"pinyon/engine/spec"
+)
+
+// A row that brings no check of its own has its witness checked on hard order and the model.
+func TestWitnessOfANewRowIsChecked(t *testing.T) {
+	defer func(rows []plan.Row[*checker]) { deciders = rows }(deciders)
+	var witness []int32
+	deciders = slices.Insert(slices.Clone(deciders), 0, plan.Row[*checker]{Name: "new", Proves: plan.Pass, Guesses: true,
+		Run: func(*checker) (plan.Outcome, error) { return plan.Outcome{Part: spec.Part{Witness: witness}}, nil }})
+	sum := spec.Model[int, int, int]{Name: "sum", Init: func() int { return 0 },
+		Apply: func(s, in int) (int, int, bool) { return s + in, s + in, true }}
+	h := &history.Of[int, int]{Ops: []history.Op[int, int]{
+		{Process: 0, In: 1, Out: 1, Invoke: 0, Return: 3},
+		{Process: 1, In: 2, Out: 3, Invoke: 1, Return: 4},
+		{Process: 2, In: 0, Out: 3, Invoke: 5, Return: 6},
+		{Process: 3, In: 0, Out: 3, Invoke: 7, Return: 8},
+	}}
+	level, _ := LookupLevel("linearizable")
+	for _, c := range []struct {
+		witness []int32
+		holds   bool
+	}{{[]int32{0, 1, 2, 3}, true}, {[]int32{1, 0, 2, 3}, false}, {[]int32{0, 1, 3, 2}, false}, {[]int32{0, 1, 2}, false}} {
+		witness = c.witness
+		v, err := Check(t.Context(), h, sum, level, Options{})
+		if err != nil || v.Kind != spec.Consistent || (v.Parts[0].Engine == "new") != c.holds {
+			t.Errorf("%v: %+v, %v", witness, v, err)
+		}
+	}
+}
