@@ -80,6 +80,7 @@ func (a *app) demo(ctx context.Context, f *demoFlags) error {
 	if err != nil {
 		return err
 	}
+	a.say("the last column has the strongest levels that the violations kept; %s levels NAME defines each", programName)
 	if f.power && !f.quick {
 		if err := a.power(ctx, c, rows); err != nil {
 			return err
