@@ -118,6 +118,34 @@ func (f *freeReadSets) Steps(state, op int32) []int32 {
 	return f.nd.Steps(state, op)
 }
 
+// freeRegister is freeReads over a register. To its fast paths and to the rules of the
+// search, a free read is one whose result was not recorded.
+type freeRegister struct {
+	*freeReads
+	spec.Tokens
+	base spec.Replayer
+}
+
+func (f *freeRegister) unlessFree(op, token int32) int32 {
+	if f.free[op] {
+		return -1
+	}
+	return token
+}
+
+func (f *freeRegister) Demand(op int32) int32  { return f.unlessFree(op, f.Tokens.Demand(op)) }
+func (f *freeRegister) Want(op int32) int32    { return f.unlessFree(op, f.Tokens.Want(op)) }
+func (f *freeRegister) Write(op int32) int32   { return f.unlessFree(op, f.Tokens.Write(op)) }
+func (f *freeRegister) Observes(op int32) bool { return !f.free[op] && f.Tokens.Observes(op) }
+
+func (f *freeRegister) Replay(line []int32) int {
+	bound := slices.DeleteFunc(slices.Clone(line), func(x int32) bool { return f.free[x] })
+	if at := f.base.Replay(bound); at < len(bound) {
+		return slices.Index(line, bound[at])
+	}
+	return len(line)
+}
+
 // overlapping finds the reads that overlap a write of their key: those for
 // which some write is neither before nor after them in real time.
 func overlapping(v *history.View) []bool {

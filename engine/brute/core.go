@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -36,8 +37,11 @@ var ErrCore = errors.New("not a core")
 // are looked at: order that leads through other keys would only forbid more.
 // extra, where not nil, is the order of the oracles.
 func Core(s *spec.Subject, d verify.Definition, extra func(a, b int32) bool, ops []int32) error {
-	if d.Versions > 1 || d.Missing != 0 || d.LogVersions != 0 || d.Parts != nil || d.Free(s.View) != nil {
+	if d.Versions > 1 || d.Missing != 0 || d.LogVersions != 0 || d.Parts != nil {
 		return fmt.Errorf("%w: level %s lets reads see old versions", ErrCore, d.Name)
+	}
+	if free := d.Free(s.View); free != nil && slices.ContainsFunc(ops, func(x int32) bool { return free[x] }) {
+		return fmt.Errorf("%w: %w: a read among them may return anything", ErrCore, verify.ErrUnclear)
 	}
 	whole, within, err := oneKey(s, ops)
 	if err == nil {
