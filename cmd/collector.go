@@ -16,7 +16,7 @@ import (
 // program's code.
 func limitMemory(budget int64) (restore func()) {
 	budget = cmp.Or(budget, consistency.DefaultMemory())
-	old := debug.SetMemoryLimit(budget - min(budget/8, 16<<20))
+	old := debug.SetMemoryLimit(max(budget-min(budget/8, 16<<20), 32<<20)) // with less, it would do nothing but collect
 	return func() { debug.SetMemoryLimit(old) }
 }
 
