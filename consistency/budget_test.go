@@ -244,7 +244,7 @@ func busyInputs(t *testing.T) []input {
 		{name: "hints, keys", subject: of(gen.Shape{Model: "register", Keys: 3}), level: "sequential", options: consistency.Options{Oracles: []order.Oracle{pairwise}}},
 		{name: "total order, keys", subject: of(gen.Shape{Model: "register", Keys: 3, Crash: 0.1, Hint: "zxid"}), level: "sequential", options: consistency.Options{Oracles: []order.Oracle{zxid}}},
 		{name: "unknown start", subject: of(register, unknownStart), level: "linearizable"},
-		{name: "causal", subject: of(register, unknownStart), level: "causal"},
+		{name: "causal", subject: of(gen.Shape{Model: "register", Stale: true}, unknownStart), level: "causal"},
 		{name: "cosmos", subject: of(register), level: "cosmos-docs:k=2,t=1ms"},
 		{name: "two models", level: "snapshot-isolation", subject: bind(models.Mixed(models.Rule{Pattern: "op:txn", Model: entry("rw-register")},
 			models.Rule{Pattern: "*", Model: entry("register")}), rounds(t, 50, []string{`txn [["w",1,#]] [["w",1,#]]`, "write # -", "read - #"}))},

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/spec"
 	"pinyon/engine/taxonomy"
 	"pinyon/engine/txn"
@@ -15,8 +16,10 @@ import (
 // independent: each is completed by another transaction.
 type Census struct {
 	Classes []AnomalyClass // the most frequent first
-	// Complete says that the level holds apart from them. Otherwise there may be more.
+	// Complete says that the level holds apart from them. Otherwise there may be more,
+	// and Reason may say why, such as which budget ran out.
 	Complete bool
+	Reason   string
 
 	_ struct{}
 }
@@ -37,18 +40,27 @@ func CountAnomalies(ctx context.Context, s *spec.Subject, level Level, o Options
 	if !s.Transactional && s.Groups == nil || level.isolation == nil {
 		return nil, fmt.Errorf("%w: --anomalies needs a transactional model, such as list-append, and an isolation level", ErrOptions)
 	}
+	if v := o.verdictOf(level.Name); v != nil && v.Kind != spec.Violation {
+		return &Census{Complete: v.Kind != spec.Unknown}, nil
+	}
 	c, err := newChecker(s, level.forSubject(s), o)
 	if err != nil {
 		return nil, err
 	}
 	defer c.begin(ctx)()
 	var p txn.Problem
-	if c.budget.Run(func() { p, err = c.problem(nil) }) != "" || err != nil || len(c.rules.Findings) > 0 {
+	if ranOut := c.budget.Run(func() { p, err = c.problem(nil) }); ranOut != "" {
+		return &Census{Reason: budget.Reason(ranOut)}, nil
+	} else if err != nil || len(c.rules.Findings) > 0 {
 		return &Census{}, nil
 	}
 	found := p.Anomalies()
 	classes := c.classify(found.Independent)
-	for _, k := range c.classify(slices.DeleteFunc(found.Overlapping, c.allows)) {
+	others := c.classify(slices.DeleteFunc(found.Overlapping, c.allows))
+	if found.Gravest != nil {
+		others = append(others, c.classify([]*txn.Anomaly{found.Gravest})...)
+	}
+	for _, k := range others {
 		if !slices.ContainsFunc(classes, k.sameKind) {
 			classes = append(classes, k)
 		}
@@ -56,7 +68,7 @@ func CountAnomalies(ctx context.Context, s *spec.Subject, level Level, o Options
 	slices.SortFunc(classes, func(a, b AnomalyClass) int {
 		return cmp.Or(len(b.Cases)-len(a.Cases), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Code, b.Code))
 	})
-	return &Census{Classes: classes, Complete: found.Complete && s.TransactionalFor(c.view)}, nil
+	return &Census{Classes: classes, Complete: found.Complete && s.TransactionalFor(c.view), Reason: found.Reason}, nil
 }
 
 // allows reports whether a is a cycle of a kind that the level may allow.

@@ -42,6 +42,7 @@ type checker struct {
 	// What rows leave for later ones.
 	acyclic   bool        // hard order has no cycle, and hints do not contradict each other
 	undecided string      // why the isolation checker cannot tell
+	stalled   bool        // the search for a linearization ran out of states
 	unserial  bool        // the history has no serial order
 	passed    []spec.Part // the keys, if each passes alone
 	keyStates int64       // what it took to decide them

@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/engine/txn"
+	"pinyon/engine/views"
 )
 
 // Level is a named consistency guarantee: hard order, and what a legal
@@ -30,8 +31,9 @@ type Level struct {
 	Source   string // paper, section
 	WhyLocal string // the reason for Local
 
-	timed bool        // a bound in time: times must run forwards even where lines are the clock
-	views decideViews // a level without a single order
+	timed    bool           // a bound in time: times must run forwards even where lines are the clock
+	views    decideViews    // a level without a single order
+	evidence views.Evidence // what a linearization turns into at such a level
 	// A level per operation: what each is promised, and the text of its file.
 	entitled func(v *history.View, i int32) Entitlement
 	text     string
@@ -62,6 +64,11 @@ type Options struct {
 	Mute       bool // verdicts and proofs alone, no explanations, which can take longer than the verdict
 	// Progress, where set, is called now and then from one goroutine.
 	Progress func(Progress)
+	// Known, where set, is a verdict of CheckSubject for the same history and options, at a
+	// built-in level. Climb and CountAnomalies do not repeat that check.
+	Known *spec.Verdict
+
+	ladder *Ladder // the check is for a rung of it, and needs no evidence
 
 	_ struct{}
 }

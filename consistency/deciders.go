@@ -23,7 +23,9 @@ func init() {
 			Doc: "several keys in one order, with hints: asks the two rows that follow hints about the whole"},
 		{Name: "order", Proves: plan.Violation, Engines: searching, Applies: plan.If((*checker).mayContradict), Run: (*checker).byOrder,
 			Doc: "the history is not split: looks for contradictory hints, and for a cycle"},
-		{Name: "views", Proves: plan.Both, Engines: searching, Final: true, Applies: plan.If(func(c *checker) bool { return c.level.views != nil }), Run: (*checker).byViews,
+		{Name: "linearizable", Proves: plan.Pass, Applies: plan.If((*checker).mayBeLinearizable), Share: (*checker).easyLinearization, Run: (*checker).asLinearizable,
+			Doc: "a level without a single order, and over 30 operations: runs this table for a linearization, and converts it"},
+		{Name: "views", Proves: plan.Both, Engines: searching, Final: true, Applies: plan.If(func(c *checker) bool { return c.level.views != nil }), Share: (*checker).fewAssignments, Run: (*checker).byViews,
 			Doc: "a level without a single order (section 15)"},
 
 		{Name: "each-model", Proves: plan.Both, Applies: plan.If((*checker).hasGroups), Run: (*checker).byGroups,

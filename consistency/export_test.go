@@ -4,3 +4,10 @@ import "pinyon/engine/plan"
 
 // Deciders is the table for a history, for the tests outside.
 func Deciders() []plan.Row[*checker] { return deciders }
+
+// SetTiny lets a test try a stronger level first on a small history.
+func SetTiny(n int) (restore func()) {
+	old := tiny
+	tiny = n
+	return func() { tiny = old }
+}

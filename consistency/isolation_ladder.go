@@ -10,7 +10,7 @@ import (
 )
 
 // firstAsked are the isolation levels whose verdicts tend to settle the most others.
-var firstAsked = []string{"strong-session-serializable", "strict-serializable", "read-atomic", "strong-session-snapshot-isolation", "transactional-prefix"}
+var firstAsked = []string{"strong-session-serializable", "strict-serializable", "strong-snapshot-isolation", "read-atomic", "strong-session-snapshot-isolation", "transactional-prefix"}
 
 // ClimbIsolation is Climb for the isolation levels alone. It fills in Rungs, stronger
 // ones first, and Strongest. known are verdicts that need no check.
@@ -65,7 +65,12 @@ const fewTransactions = 30
 
 // climbTransactions is Climb for a transactional model.
 func climbTransactions(ctx context.Context, s *spec.Subject, o Options) (*Ladder, error) {
-	iso, err := ClimbIsolation(ctx, s, o)
+	var known []Rung
+	if o.verdictOf("linearizable") != nil && !s.View.NoRealTime() { // the default level is strict-serializable by another name
+		r, _ := askLevel(ctx, s, "linearizable", o)
+		known = append(known, r)
+	}
+	iso, err := ClimbIsolation(ctx, s, o, known...)
 	if err != nil {
 		return nil, err
 	}

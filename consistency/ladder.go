@@ -196,6 +196,7 @@ func (l *Ladder) ask(ctx context.Context, s *spec.Subject, name string, o Option
 			}
 		}
 	}
+	o.Mute, o.ladder = true, l
 	return askLevel(ctx, s, name, o)
 }
 
@@ -211,7 +212,10 @@ func askLevel(ctx context.Context, s *spec.Subject, name string, o Options) (Run
 		o.Oracles = nil
 	}
 	r.Oracles = oracleNames(o)
-	v, err := CheckSubject(ctx, s, level, o)
+	v := o.verdictOf(name)
+	if v == nil {
+		v, err = CheckSubject(ctx, s, level, o)
+	}
 	switch {
 	case errors.Is(err, views.ErrModel), errors.Is(err, spec.ErrCannotTell), errors.Is(err, ErrLearns):
 		r.Reason = strings.TrimPrefix(err.Error(), "level "+name+": ")
@@ -227,6 +231,14 @@ func askLevel(ctx context.Context, s *spec.Subject, name string, o Options) (Run
 		}
 	}
 	return r, nil
+}
+
+// verdictOf returns Known if it is of this level.
+func (o Options) verdictOf(level string) *spec.Verdict {
+	if o.Known == nil || o.Known.Level != strings.Join(append(oracleNames(o), level), "-") {
+		return nil
+	}
+	return o.Known
 }
 
 func (l *Ladder) strongest() {

@@ -122,7 +122,7 @@ var singleFamilies = []family{
 		source:   "Shao, Welch, Pierce, Lee, \"Multiwriter Consistency Conditions for Shared Memory Registers\", 2011 (weak); Lamport, \"On Interprocess Communication\", 1986, for one writer",
 		local:    true,
 		whyLocal: "each read is checked against the writes of its key only",
-		build:    viewLevel(views.WeakRegular),
+		build:    viewLevel(0, views.WeakRegular),
 	},
 	{
 		name: "k-linearizability", params: ":k=K", example: "k-linearizability:k=2",
@@ -173,28 +173,28 @@ var singleFamilies = []family{
 		doc:      "For each process, an order of all updates and its own reads that respects every process's order. Two processes may see the writes of different processes in different orders.",
 		source:   "Lipton and Sandberg, \"PRAM: A Scalable Shared Memory\", 1988; with all four session guarantees, as usual (the Pine paper counts three)",
 		whyLocal: "sessions cross keys",
-		build:    viewLevel(views.Pram),
+		build:    viewLevel(views.Views, views.Pram),
 	},
 	{
 		name:     "causal-memory",
 		doc:      "For each process, an order of its own reads and the updates in its causal past that respects causality (session order plus reads-from).",
 		source:   "Ahamad, Neiger, Burns, Kohli, Hutto, \"Causal memory\", 1995; as CM in Bouajjani, Enea, Guerraoui, Hamza, POPL 2017",
 		whyLocal: "causality crosses keys",
-		build:    causalLevel(views.Memory),
+		build:    causalLevel(views.Memory, views.Views),
 	},
 	{
 		name:     "causal-convergence",
 		doc:      "Causal, with a single order of all writes that respects causality. Each read returns the last write to its key in its causal past. Also called causal+.",
 		source:   "CCv in Bouajjani, Enea, Guerraoui, Hamza, POPL 2017",
 		whyLocal: "causality crosses keys",
-		build:    causalLevel(views.Convergence),
+		build:    causalLevel(views.Convergence, views.Arbitration),
 	},
 	{
 		name:     "causal",
 		doc:      "No read returns a value that was overwritten in its causal past. Causality is session order plus reads-from, and must have no cycle.",
 		source:   "CC in Bouajjani, Enea, Guerraoui, Hamza, \"On verifying causal consistency\", POPL 2017",
 		whyLocal: "causality crosses keys",
-		build:    causalLevel(views.Causal),
+		build:    causalLevel(views.Causal, 0),
 	},
 	{
 		name: sessionName,
@@ -402,8 +402,11 @@ func buildSafe(params) (Level, error) {
 	return Level{Order: orderRegularRegister, Validity: spec.Validity{Name: "safe", EagerReads: true,
 		Over: func(m spec.Machine, v *history.View) (spec.Machine, error) {
 			f := &freeReads{m, overlapping(v)}
-			if nd := spec.CapabilitiesOf(m).Nondeterministic; nd != nil {
-				return &freeReadSets{f, nd}, nil
+			switch can := spec.CapabilitiesOf(m); {
+			case can.Nondeterministic != nil:
+				return &freeReadSets{f, can.Nondeterministic}, nil
+			case can.Tokens != nil && can.Replayer != nil:
+				return &freeRegister{f, can.Tokens, can.Replayer}, nil
 			}
 			return f, nil
 		}}}, nil

@@ -51,7 +51,7 @@ func (set promises) name() string {
 func sessionLevel(set promises) func(params) (Level, error) {
 	g := views.Guarantees{ReadYourWrites: set&readYourWrites != 0, MonotonicReads: set&monotonicReads != 0,
 		MonotonicWrites: set&monotonicWrites != 0, WritesFollowReads: set&writesFollowReads != 0}
-	return viewLevel(func(p views.Problem) (spec.Part, error) { return views.SessionLevel(p, g) })
+	return viewLevel(views.Saw|views.Arbitration, func(p views.Problem) (spec.Part, error) { return views.SessionLevel(p, g) })
 }
 
 // conjunction is the family of several guarantees, in whatever order they are named.

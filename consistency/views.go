@@ -12,21 +12,27 @@ import (
 // decideViews decides a level that has no single order of all operations.
 type decideViews func(p views.Problem) (spec.Part, error)
 
-func viewLevel(d decideViews) func(params) (Level, error) {
-	return func(params) (Level, error) { return Level{views: d}, nil }
+// viewLevel builds a level whose passes have the evidence e; 0 if a linearization is not
+// worth turning into it.
+func viewLevel(e views.Evidence, d decideViews) func(params) (Level, error) {
+	return func(params) (Level, error) { return Level{views: d, evidence: e}, nil }
 }
 
-func causalLevel(s views.Strength) func(params) (Level, error) {
-	return viewLevel(func(p views.Problem) (spec.Part, error) { return views.CausalLevel(p, s) })
+func causalLevel(s views.Strength, e views.Evidence) func(params) (Level, error) {
+	return viewLevel(views.Saw|e, func(p views.Problem) (spec.Part, error) { return views.CausalLevel(p, s) })
 }
 
 // ErrOptions marks options that do not go together.
 var ErrOptions = errors.New("options")
 
+func (c *checker) views() views.Problem {
+	return views.Problem{View: c.view, Machine: c.machine, Hints: c.rules.Hard, Budget: c.budget, Mute: c.opts.Mute, NoOrders: c.opts.ladder != nil}
+}
+
 // byViews decides a level without a single order, all keys together.
 func (c *checker) byViews() (o plan.Outcome, err error) {
 	defer c.blame(c.all(), &err)
-	p := views.Problem{View: c.view, Machine: c.machine, Hints: c.rules.Hard, Budget: c.budget}
+	p := c.views()
 	part, err := c.level.views(p)
 	switch {
 	case errors.Is(err, views.ErrHintCycle): // a violation, unless it takes only operations that may never have happened

@@ -8,6 +8,12 @@ func isolated(name, file, from, to, test string) mutation {
 
 // isolationRules are those of the isolation levels.
 var isolationRules = []mutation{
+	isolated("A violation of a stronger level is none.", "engine/txn/stronger.go",
+		` && t.rules == p.Rules:`, `:`, "TestTrialsChangeNoVerdict"),
+	isolated("A trial keeps the order of the level.", "engine/txn/stronger.go",
+		`slices.Concat(p.Rules.Hard, more)`, `more`, "TestTrialsChangeNoVerdict"),
+	by("consistency", "TestWrongEvidenceIsNoPass", "Isolation: A commit order is confirmed.", "consistency/isolation.go",
+		`return p.Confirm(commits)`, `return nil`),
 	isolated("Read committed may read a key twice with different results.", "engine/txn/history.go",
 		` || h.Strength < ReadAtomic`, ``, "TestAgainstReference"),
 	isolated("A pending write that may have been seen stays.", "engine/txn/history.go",

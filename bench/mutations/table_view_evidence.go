@@ -122,8 +122,8 @@ var viewEvidenceRules = []mutation{
 `, ``),
 	weakly("TestPatterns", "An unanswered compare-and-set in the order of a process had its effect.", "engine/views/views.go",
 		`if want, ok := e.wants[op]; ok && e.Tokens.Held(state) != want {`, `if false {`),
-	weakly("TestMemoryBudget", "The causal pasts count towards the budget of memory.", causalGo,
-		`!p.Budget.Fits(r.pastBytes(s)) {`, `false {`),
+	weakly("TestMemoryBudget", "The causal pasts count towards the budget of memory.", pastGo,
+		`r.budget.Reserve(4 * int64(size))`, ``),
 	weakly("TestUnusableModels", "A compare-and-set whose answer was not recorded is no register's.", readsFromGo,
 		`if !v.Info[x] && r.demand[x] >= 0 && tokens.Demand(x) < 0 {`, `if false {`),
 }

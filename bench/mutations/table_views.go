@@ -2,6 +2,7 @@ package main
 
 const (
 	causalGo     = "engine/views/causal.go"
+	pastGo       = "engine/views/past.go"
 	gatheredGo   = "engine/views/gathered.go"
 	guaranteesGo = "engine/views/guarantees.go"
 )
@@ -10,20 +11,31 @@ const (
 // of single order that came with them.
 var viewRules = []mutation{
 	by("consistency", "TestViewsEqualTwin", "A read of what was overwritten in its causal past convicts.", causalGo,
-		`(r.saw[x] == initially || w != r.saw[x] && k.includes(r, r.saw[x], w))`, `r.saw[x] == initially`),
+		`(r.saw[x] == initially || k.includes(r.saw[x], w))`, `r.saw[x] == initially`),
 	by("consistency", "TestViewsEqualTwin", "A read of the initial value has no write of its key in its past.", causalGo,
-		`(r.saw[x] == initially || w != r.saw[x]`, `(r.saw[x] >= 0 && w != r.saw[x]`),
-	by("consistency", "TestViewsEqualTwin", "Causality goes through what was read.", causalGo,
-		`			join(k.count(x), k.count(w))
-`, `			_ = w
-`),
+		`(r.saw[x] == initially || k.includes`, `(r.saw[x] >= 0 && k.includes`),
+	by("consistency", "TestViewsEqualTwin", "Causality goes through what was read.", pastGo,
+		`if w := r.saw[x]; w >= 0 {`, `if w := r.saw[x]; w >= 0 && false {`),
+	by("engine/views", "TestManySessions", "A session keeps its slot while a read can be wrong about its writes.", pastGo,
+		`horizon[source+1] = int32(at)`, `_ = source`),
+	by("engine/views", "TestManySessions", "A view keeps the order that others' reads give to its writes.", causalGo,
+		`if next >= 0 && r.saw[x] >= 0 {`, `if at[x] >= 0 && r.saw[x] >= 0 {`),
+	by("consistency", "TestLinearizationsAreConverted", "In a linearization, a read saw the last write before it.", "engine/views/convert.go",
+		`last[key], holds[key] = x, r.write[x]`, `holds[key] = r.write[x]`),
+	by("consistency", "TestLinearizationsAreConverted", "A history that is not linearizable may keep a weaker level.", "consistency/deciders.go",
+		`{Name: "linearizable", Proves: plan.Pass,`, `{Name: "linearizable", Proves: plan.Both,`),
+	by("consistency", "TestWrongEvidenceIsNoPass", "The sources of reads are confirmed.", "consistency/views.go",
+		`return p.Confirm(part.Saw)`, `return nil`),
+	by("engine/views", "TestConfirmRefusesAWrongSource", "A read found the value of the write that it saw.", "engine/views/confirm.go",
+		`left != sees(tokens, v, e.Op) || `, `left < 0 || `),
+	by("consistency", "TestOrdersEqualTwin", "At safe, a read that overlaps a write demands no value.", "consistency/guarantees.go",
+		`return f.unlessFree(op, f.Tokens.Demand(op))`, `return f.Tokens.Demand(op)`),
 	by("consistency", "TestLitmus", "Reads agree on one order of the writes in their past.", causalGo,
-		`				t.add(spec.Step{From: w, To: r.saw[x], Why: spec.StepConflict, Read: x, After: -1})
-`, ``),
+		`if !wrong {`, `if !wrong || true {`),
 	by("consistency", "TestLitmus", "Causal memory judges every process' view.", "engine/views/views.go",
-		`!own && !w.knows && process > 0 {`, `!own && process > 0 {`),
+		`if members == nil {`, `if members == nil || w.causes != nil && first > 0 {`),
 	by("consistency", "TestViewsEqualTwin", "PRAM keeps the order of every process.", "engine/views/views.go",
-		`session := order.Session(v, nil, false)`, `session := order.Session(v, func(int32) bool { return false }, false)`),
+		`order.Session(sub, nil, false)`, `order.Session(sub, func(int32) bool { return false }, false)`),
 	by("consistency", "TestViewsEqualTwin", "Every way in which reads may have seen writes is tried.", "engine/views/readsfrom.go",
 		`		for _, w := range r.choices[x] {
 			r.saw[x] = w`, `		for _, w := range r.choices[x][:min(1, len(r.choices[x]))] {

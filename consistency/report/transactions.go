@@ -58,9 +58,12 @@ func (t *text) census() {
 	if c == nil || c.Complete && c.Classes == nil {
 		return
 	}
-	if c.Complete {
+	switch {
+	case c.Complete:
 		t.line("anomalies:")
-	} else {
+	case c.Reason != "":
+		t.line("anomalies (there may be more, because %s):", c.Reason)
+	default:
 		t.line("anomalies (there may be more):")
 	}
 	for _, k := range c.Classes {
@@ -88,6 +91,7 @@ func (in *Input) places(positions []int32) string {
 // censusReport is the census in JSON.
 type censusReport struct {
 	Complete bool          `json:"complete"`
+	Reason   string        `json:"reason,omitempty"` // why it is not
 	Classes  []classReport `json:"classes"`
 }
 
@@ -102,7 +106,7 @@ func (in *Input) censusReport() *censusReport {
 	if in.Census == nil {
 		return nil
 	}
-	r := &censusReport{Complete: in.Census.Complete, Classes: []classReport{}}
+	r := &censusReport{Complete: in.Census.Complete, Reason: in.Census.Reason, Classes: []classReport{}}
 	for _, k := range in.Census.Classes {
 		class := classReport{k.Name, k.Code, len(k.Cases), make([][]int64, len(k.Cases))}
 		for i, txns := range k.Cases {

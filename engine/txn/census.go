@@ -1,6 +1,8 @@
 package txn
 
 import (
+	"cmp"
+	"fmt"
 	"slices"
 
 	"pinyon/engine/budget"
@@ -10,54 +12,98 @@ import (
 // Census is what Problem.Anomalies finds.
 type Census struct {
 	// Independent are anomalies of which each has a read of its own, the gravest first.
-	// Complete says that the level holds without these reads.
+	// Complete says that the level holds without these reads. If not, Reason may say why.
 	Independent []*Anomaly
 	Complete    bool
+	Reason      string
 	// Overlapping are anomalies that may share those reads. The level may allow some.
 	Overlapping []*Anomaly
+	// Gravest is the one that an explanation tells, or nil.
+	Gravest *Anomaly
 }
+
+// The states that a check may take once some reads are ignored, at all and per transaction,
+// unless the budget has a limit. A history in which the level only just holds or fails is the hardest.
+const peeledStates, peeledStatesEach = 100_000, 10
 
 // Anomalies finds the anomalies of every kind. From the weakest level up, it ignores
 // the read that closed each violation until the level holds. As a read may close cycles
 // of several kinds, it then lists the short cycles of the whole history.
 func (p Problem) Anomalies() (c Census) {
-	defer budget.Catch()
+	if ranOut := p.Budget.Run(func() { c.take(p) }); ranOut != "" {
+		c.Reason = budget.Reason(ranOut)
+	}
+	return c
+}
+
+func (c *Census) take(p Problem) {
 	if p.Uses.Numbers {
 		q, exact := p, false
 		if q.Uses, exact = AsRegisters(p.Uses); q.Uses != nil && p.Strength >= Snapshot {
-			c = q.Anomalies()
+			c.take(q)
 		}
 		c.Complete = c.Complete && exact || c.Independent == nil && p.Decide(false).Kind == spec.Consistent
-		return c
+		return
 	}
 	h, first, part := p.search()
 	if part.Kind != spec.Violation {
-		return Census{Complete: part.Kind == spec.Consistent}
+		c.Complete, c.Reason = part.Kind == spec.Consistent, p.whyUnknown(first, part.States)
+		return
 	}
-	last := c.peelUpward(p.editable(), h, first)
+	limited := p.editable()
+	if p.Budget.States <= 0 {
+		limited.Budget.States = peeledStates + peeledStatesEach*int64(len(p.Uses.Steps))
+	}
+	last := c.peelUpward(limited, h, first)
+	if c.Reason = last.reason; p.Budget.States <= 0 && c.Reason == budget.Reason(budget.States) {
+		c.Reason = fmt.Sprintf("a search took over %d states, and --max-states can allow more", limited.Budget.States)
+	}
 	if last.kind != spec.Consistent {
 		last.line = firstGuess(p.Rules)
 	}
 	c.Overlapping = append(p.editable().cycles(last.line), p.beyondValues(h, first)...)
 	c.Complete = last.kind == spec.Consistent
-	return c
+}
+
+// whyUnknown says why o is unknown after so many states; it is "" if o is not.
+func (p Problem) whyUnknown(o outcome, states int64) string {
+	if o.kind != spec.Unknown {
+		return ""
+	}
+	return cmp.Or(o.reason, budget.Reason(p.Budget.Why(states)))
+}
+
+// recheck decides p with the reads that are left.
+func (p Problem) recheck() (*History, outcome) {
+	h, b := newHistory(p.Uses, p.Strength, p.Budget), &meter{budget: p.Budget}
+	o := p.attempts(h, b)
+	o.reason = p.whyUnknown(o, b.states())
+	return h, o
 }
 
 // peelUpward peels the weakest violated level, and so on, up to that of p. h and o are
-// what a check of p found.
+// what a check of p found. It returns the outcome of its last check.
 func (c *Census) peelUpward(p Problem, h *History, o outcome) outcome {
 	for range Levels {
-		q, weak, _ := p.weakest(h, p.simplest(h, o).Txns)
+		a := p.simplest(h, o)
+		q, weak, found := p.weakest(h, a.Txns)
+		if c.Gravest == nil {
+			if weak != h {
+				a = q.preferring(a.Txns, weak, found)
+			}
+			c.Gravest = a
+		}
 		if weak == h {
 			break
 		}
-		c.peel(q.briefly())
-		h = newHistory(p.Uses, p.Strength, p.Budget)
-		if o = p.attempts(h, &meter{budget: p.Budget}); o.kind != spec.Violation {
+		q = q.briefly()
+		weak, found = q.recheck()
+		c.peel(q, weak, found)
+		if h, o = p.recheck(); o.kind != spec.Violation {
 			return o
 		}
 	}
-	return c.peel(p)
+	return c.peel(p, h, o)
 }
 
 // beyondValues lists what cycles cannot see: the flaws of h, or else a few of the cycles
@@ -91,15 +137,9 @@ func (p Problem) ignore(x, cell int32) {
 }
 
 // peel lists violations, and ignores the read that closes each, until the level holds or
-// the budget ends. It returns the outcome of its last check.
-func (c *Census) peel(p Problem) outcome {
-	for b, before := (&meter{budget: p.Budget}), -1; before < len(c.Independent) && !b.spent(); b.bytes = 0 {
-		before = len(c.Independent)
-		h := newHistory(p.Uses, p.Strength, p.Budget)
-		o := p.attempts(h, b)
-		if o.kind != spec.Violation {
-			return o
-		}
+// the budget ends. h and o are what a check of p found. It returns the outcome of its last check.
+func (c *Census) peel(p Problem, h *History, o outcome) outcome {
+	for ; o.kind == spec.Violation; h, o = p.recheck() {
 		changed := map[int32]bool{} // since h was made
 		stale := func(txns []int32) bool { return slices.ContainsFunc(txns, func(x int32) bool { return changed[x] }) }
 		count := func(a *Anomaly) {
@@ -113,13 +153,16 @@ func (c *Census) peel(p Problem) outcome {
 		}
 		if h.Flaws == nil {
 			for _, txns := range o.suspects(len(h.Reads)) {
-				if !stale(txns) && !b.spent() {
+				if p.Budget.Check(); !stale(txns) {
 					count(p.ofSuspects(h, txns))
 				}
 			}
 		}
+		if len(changed) == 0 {
+			return outcome{kind: spec.Unknown}
+		}
 	}
-	return outcome{kind: spec.Unknown}
+	return o
 }
 
 // culprit returns the transaction, or Initial, whose read of a cell completes an anomaly.

@@ -93,63 +93,6 @@ func (p Problem) search() (h *History, o outcome, part spec.Part) {
 	return h, o, part
 }
 
-// trialWork bounds the work per transaction of an attempt at a stronger level.
-const trialWork = 2000
-
-// attempts decides h. Where a search is likely, it first tries stronger levels: they
-// leave fewer choices, and stores often keep more than they are checked for.
-func (p Problem) attempts(h *History, b *meter) outcome {
-	if h.Flaws != nil {
-		return outcome{kind: spec.Violation}
-	}
-	var line []int32
-	for _, q := range p.stronger(h) {
-		strong := h
-		if q.Strength != h.Strength {
-			strong = newHistory(p.Uses, q.Strength, p.Budget)
-		}
-		if strong.Flaws != nil {
-			continue
-		}
-		b.limit = b.work + trialWork*int64(p.Rules.View.N)
-		o := strong.decide(q.Rules, nil, b)
-		if line, b.limit, b.bytes = o.line, 0, 0; o.kind == spec.Consistent {
-			return o
-		}
-	}
-	return h.decide(p.Rules, line, b)
-}
-
-// stronger lists the levels that are worth trying before that of p.
-func (p Problem) stronger(h *History) (list []Problem) {
-	v, binding := p.Rules.View, p.level().Binding
-	try := func(strength Strength, b Binding) {
-		if strength < max(p.Strength, Prefix) || b < binding || strength == p.Strength && b == binding {
-			return
-		}
-		hard := slices.Clip(p.Rules.Hard)
-		if b >= Sessions {
-			hard = append(hard, order.Session(v, nil, false))
-		}
-		if b == RealTime {
-			hard = append(hard, order.RealTime(v, order.Span{})...)
-		}
-		list = append(list, Problem{Strength: strength, Rules: &order.Rules{View: v, Hard: hard, Soft: p.Rules.Soft}})
-	}
-	if h.ambiguous != nil {
-		try(Serializable, RealTime)
-		try(Snapshot, RealTime)
-		try(Prefix, RealTime)
-	}
-	if h.unordered() {
-		try(Serializable, binding)
-	}
-	if h.ambiguous != nil || timeless(v) {
-		try(p.Strength, Sessions)
-	}
-	return list
-}
-
 // unordered reports whether repeated elements hide the versions of a list.
 func (h *History) unordered() bool {
 	return slices.ContainsFunc(h.ambiguous, func(r *Access) bool { return h.Cells[r.Cell].Grows })

@@ -140,6 +140,9 @@ func TestExplanations(t *testing.T) {
 			if strings.HasPrefix(a.Code, "G-single") && isolation.Allows(txns, "strong-snapshot-isolation") {
 				t.Fatalf("seed %d: snapshot isolation forbids G-single, but holds:\n%v\n%s", seed, r, text)
 			}
+			if !slices.ContainsFunc(r.Report.Census.Classes, func(k consistency.AnomalyClass) bool { return k.Name == string(a.Name) }) {
+				t.Errorf("seed %d, %s: %s is not among %+v\n%s", seed, level, a.Name, r.Report.Census.Classes, text)
+			}
 			if violations++; a.Name == "impossible result" {
 				unnamed++
 			}

@@ -2,7 +2,9 @@ package views
 
 import (
 	"cmp"
+	"slices"
 
+	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -25,16 +27,13 @@ const (
 // Causality is session order together with what each read saw. A consistent
 // part says what each read saw, causal memory the order of each process too,
 // and convergence the order of all writes. The causal pasts take memory, four
-// bytes for each operation and process (causal memory: forty more);
-// where that exceeds the budget the answer is unknown.
+// bytes for each operation and slot (past.go), and the orders of causal memory
+// as much for each update and process. Where that exceeds the budget the answer
+// is unknown.
 func CausalLevel(p Problem, s Strength) (spec.Part, error) {
 	r, part, err := begin(p)
 	if r == nil || err != nil {
 		return part, err
-	}
-	if !p.Budget.Fits(r.pastBytes(s)) {
-		part.Kind, part.Budget = spec.Unknown, p.Budget.Why(0)
-		return part, nil
 	}
 	c := &causal{Problem: p, reader: r, strength: s, asked: make([]bool, len(r.session))}
 	found, proof, states, budget, err := r.try(c.fits)
@@ -75,10 +74,11 @@ func (c *causal) fits(complete bool) (*spec.Proof, error) {
 	if bad := r.ghost(); bad != nil {
 		return bad, nil
 	}
-	past, circle := r.causality()
-	if circle != nil {
-		return circle, nil
+	line, cycle := r.causalOrder()
+	if cycle != nil {
+		return cycle, nil
 	}
+	past := r.pasts(line)
 	if bad := r.overwritten(past); bad != nil {
 		return bad, nil
 	}
@@ -91,7 +91,7 @@ func (c *causal) fits(complete bool) (*spec.Proof, error) {
 		return nil, nil
 	}
 	states := c.inner.States
-	inner, err := c.memory(past)
+	inner, err := c.memory()
 	c.inner = inner
 	c.inner.States += states
 	if inner.Kind == spec.Violation {
@@ -100,43 +100,63 @@ func (c *causal) fits(complete bool) (*spec.Proof, error) {
 	return nil, err
 }
 
-// pastBytes is what the causal pasts take.
-func (r *reader) pastBytes(s Strength) int64 {
-	cells := int64(r.v.N) * int64(len(r.session))
-	if s == Memory {
-		return cells * (4 + 5*8) // what is known, the clocks of order.Vector, and a slice of these
+// overwritten looks for a read that saw what was overwritten in its causal
+// past (WriteCORead, WriteCOInitRead). The last write of each process tells.
+func (r *reader) overwritten(k *past) (bad *spec.Proof) {
+	for x := int32(0); int(x) < r.v.N && bad == nil; x++ {
+		if r.saw[x] < initially {
+			continue
+		}
+		k.rivals(x, func(w int32) {
+			if bad == nil && (r.saw[x] == initially || k.includes(r.saw[x], w)) {
+				bad = r.stale(x, w)
+			}
+		})
 	}
-	return cells * 4
+	return bad
 }
 
-// past is causality: by operation, how many operations of each process' session
-// are in its causal past (itself included, in its own process).
-type past struct {
-	processes int
-	counts    []int32 // by operation and process
-	place     []int32 // by operation: its place in its session, from 1
-}
-
-// count is the row of x.
-func (k past) count(x int32) []int32 { return k.counts[int(x)*k.processes : int(x+1)*k.processes] }
-
-// includes reports whether a causally precedes b.
-func (k past) includes(r *reader, a, b int32) bool {
-	return a != b && k.count(b)[r.v.Process[a]] >= k.place[a]
-}
-
-// causality computes the causal pasts in one pass over a topological order, or
-// finds a circle.
-func (r *reader) causality() (past, *spec.Proof) {
-	n := r.v.N
-	if r.past.place == nil {
-		r.past = past{len(r.session), make([]int32, n*len(r.session)), make([]int32, n)}
+// diverging looks for a cycle of causality and conflict: of two writes in the
+// causal past of a read, the one that it saw is the later (CyclicCF). Where
+// there is none it returns an order of the writes that agrees with all that.
+// Shared slots show only the conflicts that the order so far may get wrong, so it
+// sorts again until there is none.
+func (r *reader) diverging(k *past) (bad *spec.Proof, writes []int32) {
+	t, added := newTrace(r), map[[2]int32]bool{}
+	t.causality()
+	for {
+		wrong := false
+		for _, x := range k.line {
+			if r.saw[x] < 0 {
+				continue
+			}
+			k.rivals(x, func(w int32) {
+				if pair := [2]int32{w, r.saw[x]}; !added[pair] {
+					t.add(spec.Step{From: w, To: r.saw[x], Why: spec.StepConflict, Read: x, After: -1})
+					added[pair], wrong = true, wrong || k.place[w] > k.source(x)
+				}
+			})
+		}
+		if !wrong {
+			return nil, r.writesOf(k.line)
+		}
+		line, _ := sorted(r.v.N, t.pairs(), r.v.Call)
+		switch {
+		case line == nil:
+			return t.round(spec.CyclicCF, "the reads force opposite orders of the same writes", t.circle()), nil
+		case k.width == len(r.session):
+			return nil, r.writesOf(line)
+		}
+		k = r.pasts(line)
 	}
-	k := r.past
-	var pairs [][2]int32
+}
+
+// causalOrder returns an order that obeys causality and is close to that of the calls,
+// or the proof that there is none.
+func (r *reader) causalOrder() ([]int32, *spec.Proof) {
+	pairs := make([][2]int32, 0, 2*r.v.N)
 	for _, ops := range r.session {
 		for i, x := range ops {
-			k.place[x] = int32(i + 1)
 			if i > 0 {
 				pairs = append(pairs, [2]int32{ops[i-1], x})
 			}
@@ -145,85 +165,12 @@ func (r *reader) causality() (past, *spec.Proof) {
 			}
 		}
 	}
-	line, circle := sorted(n, pairs)
-	if circle != nil {
-		t := newTrace(r)
-		t.causality()
-		return k, t.round(spec.CyclicCO, "reads-from and session order form a cycle", t.circle())
+	if line, _ := sorted(r.v.N, pairs, r.v.Call); line != nil {
+		return line, nil
 	}
-	r.line = line
-	for _, x := range line {
-		r.budget.Check()
-		clear(k.count(x))
-		if i := k.place[x]; i > 1 {
-			join(k.count(x), k.count(r.session[r.v.Process[x]][i-2]))
-		}
-		if w := r.saw[x]; w >= 0 {
-			join(k.count(x), k.count(w))
-		}
-		k.count(x)[r.v.Process[x]] = k.place[x]
-	}
-	return k, nil
-}
-
-func join(into, from []int32) {
-	for i, n := range from {
-		into[i] = max(into[i], n)
-	}
-}
-
-// lastWrites calls visit with the last write to x's key, other than x, of each
-// process in x's causal past.
-func (r *reader) lastWrites(k past, x int32, visit func(w int32)) {
-	r.budget.Check()
-	for process, n := range k.count(x) {
-		ops := r.session[process]
-		for i := n - 1; i >= 0; i-- {
-			if w := ops[i]; w != x && r.write[w] >= 0 && r.v.Key[w] == r.v.Key[x] {
-				visit(w)
-				break
-			}
-		}
-	}
-}
-
-// overwritten looks for a read that saw what was overwritten in its causal
-// past (WriteCORead, WriteCOInitRead). The last write of each process tells.
-func (r *reader) overwritten(k past) (bad *spec.Proof) {
-	for x := range int32(r.v.N) {
-		if r.saw[x] < initially || bad != nil {
-			continue
-		}
-		r.lastWrites(k, x, func(w int32) {
-			if bad == nil && (r.saw[x] == initially || w != r.saw[x] && k.includes(r, r.saw[x], w)) {
-				bad = r.stale(x, w)
-			}
-		})
-	}
-	return bad
-}
-
-// diverging looks for a circle of causality and conflict: of two writes in the
-// causal past of a read, the one that it saw is the later (CyclicCF). Where
-// there is none it returns an order of the writes that agrees with all that.
-func (r *reader) diverging(k past) (bad *spec.Proof, writes []int32) {
 	t := newTrace(r)
 	t.causality()
-	for _, x := range r.line {
-		if r.saw[x] < 0 {
-			continue
-		}
-		r.lastWrites(k, x, func(w int32) {
-			if w != r.saw[x] {
-				t.add(spec.Step{From: w, To: r.saw[x], Why: spec.StepConflict, Read: x, After: -1})
-			}
-		})
-	}
-	line, _ := sorted(r.v.N, t.pairs())
-	if line == nil {
-		return t.round(spec.CyclicCF, "the reads force opposite orders of the same writes", t.circle()), nil
-	}
-	return nil, r.writesOf(line)
+	return nil, t.round(spec.CyclicCO, "reads-from and session order form a cycle", t.circle())
 }
 
 // writesOf leaves of an order the writes that happened.
@@ -236,40 +183,78 @@ func (r *reader) writesOf(line []int32) (writes []int32) {
 	return writes
 }
 
-// memory decides the per-process part of causal memory: the updates in the
-// causal past of the process' answered operations and its own reads, under
-// causality.
-func (c *causal) memory(k past) (spec.Part, error) {
-	r := c.reader
-	seq, known := make([]int64, r.v.N), make([][]int64, r.v.N)
-	for x := range int32(r.v.N) {
-		r.budget.Check()
-		seq[x], known[x] = int64(k.place[x]), make([]int64, len(r.session))
-		for q, n := range k.count(x) {
-			known[x][q] = int64(n)
+// memory decides the per-process part of causal memory.
+func (c *causal) memory() (spec.Part, error) {
+	w := c.reader.memoryView(c.Problem)
+	w.impossible = func(process int32) *spec.Proof {
+		if c.asked[process] {
+			return tried(nil) // what is sure is the same under every assignment
+		}
+		c.asked[process] = true
+		return c.memoryProof(process)
+	}
+	return w.eachProcess()
+}
+
+// memoryView is the view of causal memory under the assignment: the completed operations
+// of a process and the updates in their causal past, under causality.
+func (r *reader) memoryView(p Problem) view {
+	at := make([]int, r.v.N) // by operation: its index in its session
+	for _, ops := range r.session {
+		for i, x := range ops {
+			at[x] = i
 		}
 	}
-	var sources []order.Source
-	for _, c := range order.Vector("causality", len(r.session), r.v.Process, seq, known) {
-		sources = append(sources, order.Source{Relation: c, Name: "causality"})
-	}
-	v := r.v
-	member := func(process, x int32) bool {
-		final := r.final(process)
-		return final >= 0 && (v.Process[x] == process && !v.Info[x] || !v.Read[x] && k.includes(r, x, final))
-	}
-	return eachProcess(c.Problem, sources, view{
-		member: member,
-		knows:  true,
-		causes: func(x int32) bool { return r.demand[x] >= 0 && v.Info[x] },
-		impossible: func(process int32) *spec.Proof {
-			if c.asked[process] {
-				return tried(nil) // what is sure is the same under every assignment
+	return view{
+		Problem: p,
+		members: func(first, end int32) []bool {
+			var queue []int32
+			for process := first; process < end; process++ {
+				if final := r.final(process); final >= 0 {
+					queue = append(queue, final)
+				}
 			}
-			c.asked[process] = true
-			return r.memoryProof(process)
+			if queue == nil {
+				return nil
+			}
+			members, reached := make([]bool, r.v.N), make([]int, len(r.session)) // how much of each session is in the past
+			for ; len(queue) > 0; queue = queue[1:] {
+				process := r.v.Process[queue[0]]
+				for ; reached[process] <= at[queue[0]]; reached[process]++ {
+					x := r.session[process][reached[process]]
+					if members[x] = !r.v.Read[x] || first <= process && process < end; r.saw[x] >= 0 {
+						queue = append(queue, r.saw[x])
+					}
+				}
+			}
+			return members
 		},
+		edges:  r.seenAmong,
+		causes: func(x int32) bool { return r.demand[x] >= 0 && r.v.Info[x] },
+		alone:  len(r.open) > 0, // a read might get its value from a write that only another process knows
+	}
+}
+
+// seenAmong returns the edges from writes to the members of a view that saw them. A read
+// that is left out passes its edge on to the next member of its session.
+func (r *reader) seenAmong(keep []int32, sub *history.View) order.Source {
+	at := order.Places(keep, r.v.N)
+	var pairs [][2]int32
+	for _, ops := range r.session {
+		next := int32(-1)
+		for _, x := range slices.Backward(ops) {
+			if at[x] >= 0 {
+				next = at[x]
+			}
+			if next >= 0 && r.saw[x] >= 0 {
+				pairs = append(pairs, [2]int32{at[r.saw[x]], next})
+			}
+		}
+	}
+	edges, _ := order.NewEdges(sub.N, pairs, func(_, b int32) string { // causality has no cycle
+		return "process " + sub.ProcessName[sub.Process[b]] + " had seen it"
 	})
+	return order.Source{Relation: edges, Name: "causality"}
 }
 
 // memoryProof shows why the process cannot have the order that causal memory

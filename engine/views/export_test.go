@@ -6,3 +6,10 @@ func SetPatience(n int) (restore func()) {
 	patience = n
 	return func() { patience = old }
 }
+
+// SetFewSessions lets a test share slots, and serve processes together, in a small history.
+func SetFewSessions(n int) (restore func()) {
+	old := fewSessions
+	fewSessions = n
+	return func() { fewSessions = old }
+}

@@ -48,7 +48,7 @@ func hinted(r *reader, sources []order.Source) (*trace, error) {
 			}
 		}
 	}
-	if _, circle := sorted(len(t.into), t.pairs()); circle != nil {
+	if _, circle := sorted(len(t.into), t.pairs(), nil); circle != nil {
 		return nil, ErrHintCycle
 	}
 	return t, nil

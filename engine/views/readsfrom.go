@@ -33,8 +33,7 @@ type reader struct {
 	sure    []bool            // operations that happened for sure
 	saw     []int32           // the assignment: by operation, writer, initially or undecided
 
-	line []int32 // a topological order of causality under the assignment
-	past past    // the room of the causal pasts
+	vectors []int32 // room for the causal pasts
 }
 
 // newReader reads the tokens of the model. It fails with ErrModel where an
@@ -42,6 +41,17 @@ type reader struct {
 // compare-and-set only says what it did not see. What an operation saw matters
 // only if counts says so.
 func newReader(p Problem, counts func(x int32) bool) (*reader, error) {
+	r, err := readTokens(p)
+	if err == nil {
+		r.candidates()
+		r.settle(counts)
+	}
+	return r, err
+}
+
+// readTokens returns a reader that knows only the sessions, and what each operation
+// demands and writes.
+func readTokens(p Problem) (*reader, error) {
 	v := p.View
 	m, err := p.Machine(v)
 	if err != nil {
@@ -85,8 +95,6 @@ func newReader(p Problem, counts func(x int32) bool) (*reader, error) {
 		}
 	}
 	r.sessions()
-	r.candidates()
-	r.settle(counts)
 	return r, nil
 }
 

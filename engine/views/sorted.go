@@ -1,27 +1,38 @@
 package views
 
 import (
+	"math"
 	"slices"
 
 	"pinyon/engine/algo"
 )
 
 // sorted returns a topological order of 0..n-1 under pairs (Kahn, 1962), or a
-// cycle of them: each before the next, the last before the first.
-func sorted(n int, pairs [][2]int32) (line, cycle []int32) {
+// cycle of them: each before the next, the last before the first. Of the nodes that are
+// free, it takes the one with the least time; those beyond times come first.
+func sorted(n int, pairs [][2]int32, times []int64) (line, cycle []int32) {
 	next, left := algo.GroupPairs(n, pairs), make([]int32, n)
 	for _, p := range pairs {
 		left[p[1]]++
 	}
-	for x := range int32(n) {
-		if left[x] == 0 {
-			line = append(line, x)
+	var free algo.Heap
+	release := func(x int32) {
+		if int(x) < len(times) {
+			free.Push(times[x], x)
+		} else {
+			free.Push(math.MinInt64, x)
 		}
 	}
-	for i := 0; i < len(line); i++ {
-		for _, y := range next.Of(line[i]) {
+	for x := range int32(n) {
+		if left[x] == 0 {
+			release(x)
+		}
+	}
+	for line = make([]int32, 0, n); len(free) > 0; {
+		line = append(line, free.Pop())
+		for _, y := range next.Of(line[len(line)-1]) {
 			if left[y]--; left[y] == 0 {
-				line = append(line, y)
+				release(y)
 			}
 		}
 	}

@@ -91,7 +91,7 @@ func (t *trace) path(a, b, limit int32) (steps []int32) {
 
 // circle returns steps that form a circle, nil where there is none.
 func (t *trace) circle() []int32 {
-	_, ops := sorted(len(t.into), t.pairs())
+	_, ops := sorted(len(t.into), t.pairs(), nil)
 	if ops == nil {
 		return nil
 	}

@@ -32,6 +32,9 @@ type Problem struct {
 	Machine func(v *history.View) (spec.Machine, error) // for the View or a Slice of it
 	Hints   []order.Source                              // the hard order of the oracles, for SessionLevel
 	Budget  budget.Budget
+	Mute    bool // leave the explanation of a violation out
+	// NoOrders leaves the orders of the processes out of a pass. Each can be as long as the history.
+	NoOrders bool
 }
 
 // ErrModel is returned, wrapped, where a level needs to know which write a
@@ -56,79 +59,115 @@ func Pram(p Problem) (spec.Part, error) {
 	if !answered(v) {
 		return vacuous(v), nil
 	}
-	session := order.Session(v, nil, false)
-	return eachProcess(p, []order.Source{session}, view{
-		member:     func(process, x int32) bool { return !v.Read[x] || v.Process[x] == process },
+	return pramView(p).eachProcess()
+}
+
+func pramView(p Problem) view {
+	v := p.View
+	return view{
+		Problem: p,
+		members: func(first, end int32) []bool {
+			members, needed := make([]bool, v.N), first == 0 // if they read nothing, any other view holds theirs
+			for x, process := range v.Process {
+				members[x] = !v.Read[x] || first <= process && process < end
+				needed = needed || members[x] && v.Read[x]
+			}
+			if !needed {
+				return nil
+			}
+			return members
+		},
 		impossible: func(process int32) *spec.Proof { return pramProof(p, process) },
-	})
+	}
 }
 
 // view says what the order of a process is about.
 type view struct {
-	member func(process, x int32) bool
-	// knows: its members happened even where they got no answer, and each
-	// process has members of its own. Otherwise all updates are members of all
-	// views, and one that got no answer may be left out.
-	knows      bool
-	causes     func(x int32) bool // with knows: x happened only where it saw what it demands
+	Problem
+	// members marks the operations in the views of the processes from first to before
+	// end. It returns nil if they need no order.
+	members func(first, end int32) []bool
+	// edges, if set, adds hard order to the sessions of sub, the Slice of the members keep.
+	edges func(keep []int32, sub *history.View) order.Source
+	// causes is set if all members happened, even pending ones. It reports whether x
+	// happened only where it saw what it demands. Otherwise a pending one may be left out.
+	causes     func(x int32) bool
 	impossible func(process int32) *spec.Proof
+	alone      bool // a legal order for several processes may hold none for each of them
 }
 
-// eachProcess decides, process by process, whether the members of its view have
-// a legal order under the hard order sources.
-func eachProcess(p Problem, sources []order.Source, w view) (spec.Part, error) {
-	v := p.View
-	whole := spec.Part{Kind: spec.Consistent, Ops: v.N, Engine: "views"}
-	for process := range int32(len(v.ProcessName)) {
-		p.Budget.Check()
-		keep, own := w.of(v, process)
-		if len(keep) == 0 || !own && !w.knows && process > 0 {
-			continue // it read nothing: its view is the updates alone, which every view holds
-		}
-		part, err := w.decide(p, sources, keep, process)
-		if err != nil {
+// eachProcess decides, process by process, whether the members of its view have a legal
+// order. If there are many, it gallops over those that one order can serve together.
+func (w view) eachProcess() (spec.Part, error) {
+	v := w.View
+	whole, processes := spec.Part{Kind: spec.Consistent, Ops: v.N, Engine: "views"}, int32(len(v.ProcessName))
+	for first, many := int32(0), int32(1); first < processes; {
+		w.Budget.Check()
+		end := min(first+many, processes)
+		part, err := w.decide(first, end)
+		switch whole.States += part.States; {
+		case err == nil && (part.Kind == spec.Consistent || part.Kind == spec.Vacuous):
+			whole.Views, first = append(whole.Views, w.project(part.Witness, first, end)...), end
+			if int(processes) > fewSessions && !w.alone {
+				many *= 2
+			}
+		case end-first > 1:
+			many = max(1, (end-first)/4)
+		case err != nil:
 			return whole, err
-		}
-		whole.States += part.States
-		if part.Kind == spec.Violation || part.Kind == spec.Unknown {
-			part.States, part.Ops, part.Engine = whole.States, v.N, "views"
-			part.Process = v.ProcessName[process]
+		default:
+			part.States, part.Ops, part.Engine, part.Process = whole.States, v.N, "views", v.ProcessName[first]
 			if part.Kind == spec.Violation && !isPattern(part.Proof) {
-				part.Proof = better(w.proof(p, process), part.Proof)
+				part.Proof = better(w.proof(first), part.Proof)
 			}
 			return part, nil
 		}
-		whole.Views = append(whole.Views, spec.ViewOrder{Process: v.ProcessName[process], Order: part.Witness})
 	}
 	return whole, nil
+}
+
+// project returns the orders of the processes from first to before end, as line has them.
+func (w view) project(line []int32, first, end int32) (orders []spec.ViewOrder) {
+	for process := first; process < end && !w.NoOrders; process++ {
+		w.Budget.Check()
+		if members := w.members(process, process+1); members != nil {
+			own := slices.DeleteFunc(slices.Clone(line), func(x int32) bool { return !members[x] })
+			orders = append(orders, spec.ViewOrder{Process: w.View.ProcessName[process], Order: slices.Clone(own)})
+		}
+	}
+	return orders
 }
 
 // patience is how many states, for each operation, a search may take before a
 // proof is tried in its stead. A variable for tests.
 var patience = 20
 
-// decide decides the view of one process: by a search, and where that takes
-// long, by a proof that it is in vain.
-func (w view) decide(p Problem, sources []order.Source, keep []int32, process int32) (spec.Part, error) {
-	short := p
-	short.Budget.States = int64(max(1, patience*len(keep)))
-	if p.Budget.States > 0 && p.Budget.States <= short.Budget.States {
-		return decideView(p, sources, keep, w)
+// decide looks for one order that serves the processes from first to before end. For
+// several, it looks only briefly. For one, if the search takes long, it tries to prove
+// that it is in vain.
+func (w view) decide(first, end int32) (spec.Part, error) {
+	members := w.members(first, end)
+	if members == nil {
+		return spec.Part{Kind: spec.Vacuous}, nil
 	}
-	part, err := decideView(short, sources, keep, w)
-	if err != nil || part.Kind != spec.Unknown || part.Budget != budget.States {
+	if end-first > 1 {
+		return w.search(members, w.Budget.Share(int64(2*w.View.N)), true)
+	}
+	short := w.Budget.Share(int64(max(1, patience*len(marked(members)))))
+	part, err := w.search(members, short, false)
+	if err != nil || part.Budget != budget.States || short.States == w.Budget.States {
 		return part, err
 	}
-	if proof := w.proof(p, process); isPattern(proof) {
+	if proof := w.proof(first); isPattern(proof) {
 		return spec.Part{Kind: spec.Violation, Proof: proof, States: part.States}, nil
 	}
-	return decideView(p, sources, keep, w)
+	return w.search(members, w.Budget, false)
 }
 
 // proof is impossible, as far as the budget goes.
-func (w view) proof(p Problem, process int32) *spec.Proof {
+func (w view) proof(process int32) *spec.Proof {
 	proof := tried(nil)
-	p.Budget.Run(func() { proof = w.impossible(process) })
+	w.Budget.Run(func() { proof = w.impossible(process) })
 	return proof
 }
 
@@ -147,30 +186,32 @@ func isPattern(p *spec.Proof) bool {
 	return p != nil && p.Kind == spec.ProofPattern && p.Name != ""
 }
 
-// of lists the operations in the view of a process; own says that some read of
-// its is among them.
-func (w view) of(v *history.View, process int32) (keep []int32, own bool) {
-	for i := range int32(v.N) {
-		if w.member(process, i) {
-			keep = append(keep, i)
-			own = own || v.Read[i]
+// marked lists the members.
+func marked(members []bool) (list []int32) {
+	for x, member := range members {
+		if member {
+			list = append(list, int32(x))
 		}
 	}
-	return keep, own
+	return list
 }
 
-func decideView(p Problem, sources []order.Source, keep []int32, w view) (spec.Part, error) {
-	sub := p.View.Slice(keep)
-	m, err := p.Machine(sub)
+// search asks the engine for an order of the members.
+func (w view) search(members []bool, b budget.Budget, mute bool) (spec.Part, error) {
+	keep := marked(members)
+	sub := w.View.Slice(keep)
+	m, err := w.Machine(sub)
 	if err != nil {
 		return spec.Part{}, err
 	}
-	asked := sub
-	if w.knows {
-		m, asked = w.required(m, sub, keep)
+	if w.causes != nil {
+		m, sub = w.required(m, sub, keep)
 	}
-	rules := (&order.Rules{View: p.View, Hard: sources}).Slice(keep, asked)
-	part, err := engine.Decide(engine.Task{Rules: rules, Machine: m, Eager: true, Budget: p.Budget, Focus: -1})
+	rules := &order.Rules{View: sub, Hard: []order.Source{order.Session(sub, nil, false)}}
+	if w.edges != nil {
+		rules.Hard = append(rules.Hard, w.edges(keep, sub))
+	}
+	part, err := engine.Decide(engine.Task{Rules: rules, Machine: m, Eager: true, Budget: b, Focus: -1, Mute: mute || w.Mute, Acyclic: true})
 	if err != nil {
 		return part, fmt.Errorf("the view of one process: %w", err)
 	}
@@ -178,24 +219,19 @@ func decideView(p Problem, sources []order.Source, keep []int32, w view) (spec.P
 	return part, nil
 }
 
-// required makes operations without an answer required, which then had their
-// effect.
+// required makes the pending operations required, which then had their effect.
 func (w view) required(m spec.Machine, sub *history.View, keep []int32) (spec.Machine, *history.View) {
-	e := &effective{Machine: m, wants: map[int32]int32{}}
 	asked := *sub
 	asked.Info = make([]bool, sub.N)
-	unanswered := false
-	tokens := spec.CapabilitiesOf(m).Tokens
+	e := &effective{Machine: m, Tokens: spec.CapabilitiesOf(m).Tokens, wants: map[int32]int32{}}
 	for i, x := range keep {
-		unanswered = unanswered || sub.Info[i]
 		if w.causes(x) {
-			e.wants[int32(i)] = tokens.Want(int32(i))
+			e.wants[int32(i)] = e.Tokens.Want(int32(i))
 		}
 	}
-	if !unanswered {
-		return m, sub
+	if len(e.wants) == 0 { // a plain write steps alike, completed or not
+		return m, &asked
 	}
-	e.Tokens = tokens
 	return e, &asked
 }
 

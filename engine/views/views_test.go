@@ -220,18 +220,15 @@ func TestMemoryBudget(t *testing.T) {
 	}
 	s := drawn(t, strings.Join(lines, "\n"))
 	p := problem(s)
-	for _, c := range []struct {
-		strength views.Strength
-		bytes    int64
-	}{{views.Causal, 120 * 40 * 4}, {views.Convergence, 120 * 40 * 4}, {views.Memory, 120 * 40 * 44}} {
+	for _, strength := range []views.Strength{views.Causal, views.Convergence, views.Memory} {
 		for _, short := range []int64{0, 1} {
-			p.Budget = budget.Budget{Memory: c.bytes - short}
-			part, err := views.CausalLevel(p, c.strength)
+			p.Budget = budget.Budget{Memory: 120*40*4 - short}
+			part, err := views.CausalLevel(p, strength)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if unknown := part.Kind == spec.Unknown && part.Budget == "memory"; unknown != (short > 0) && c.strength != views.Memory || short > 0 && !unknown {
-				t.Errorf("strength %d with %d bytes: %v, budget %q", c.strength, p.Budget.Memory, part.Kind, part.Budget)
+			if unknown := part.Kind == spec.Unknown && part.Budget == "memory"; unknown != (short > 0) && strength != views.Memory || short > 0 && !unknown {
+				t.Errorf("strength %d with %d bytes: %v, budget %q", strength, p.Budget.Memory, part.Kind, part.Budget)
 			}
 		}
 	}

@@ -177,7 +177,12 @@ func (r *Result) runEngine(ctx context.Context, s *spec.Subject, h *history.Head
 		return err
 	}
 	r.decoding, opts.Timeout = time.Since(o.started), o.timeLeft()
-	if in.Verdict, err = consistency.CheckSubject(ctx, s, d.Level, opts); err == nil && o.Level == definitions.AllLevels {
+	in.Verdict, err = consistency.CheckSubject(ctx, s, d.Level, opts)
+	builtIn := o.Definitions.Level.Name == "" && (d.Level.Name == "linearizable" || consistency.IsIsolation(d.Level.Name))
+	if builtIn && cmp.Or(opts.Engine, "auto") == "auto" {
+		opts.Known = in.Verdict
+	}
+	if err == nil && o.Level == definitions.AllLevels {
 		opts.Progress, opts.Timeout = nil, o.Engine.Timeout // for each level
 		in.Ladder, err = consistency.Climb(ctx, s, opts)
 	}

@@ -1,0 +1,124 @@
+package txn
+
+// Where a search is likely, stronger levels are tried first: they leave fewer choices, and
+// stores often keep more than they are checked for. Real time helps most, because inference
+// then orders nearly all writes. Where a store does not quite keep it, less of it may do.
+
+import (
+	"slices"
+
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+)
+
+// trial is a short attempt at a level that implies the one to be checked.
+type trial struct {
+	strength Strength
+	rules    *order.Rules
+	work     int64 // its limit, per transaction
+}
+
+// The limits of trials: of a stronger level, of a guess at one, and of the level itself.
+const trialWork, guessWork, glanceWork = 2000, 400, 20
+
+// With unique values, a stronger level is tried only above so many transactions, and for
+// Causal only above so many sessions, which cost it passes. Variables for tests.
+var fewTransactions, manySessions = 100, 256
+
+// attempts decides h: by a trial, or else by a search that starts where the last one ended.
+func (p Problem) attempts(h *History, b *meter) outcome {
+	if h.Flaws != nil {
+		return outcome{kind: spec.Violation}
+	}
+	var line []int32
+	for _, t := range p.trials(h) {
+		strong := h
+		if t.strength != h.Strength {
+			strong = newHistory(p.Uses, t.strength, p.Budget)
+		}
+		if strong.Flaws != nil {
+			continue
+		}
+		b.limit = b.work + t.work*int64(p.Rules.View.N)
+		o := strong.decide(t.rules, nil, b)
+		line, b.limit, b.bytes = o.line, 0, 0
+		switch {
+		case o.kind == spec.Consistent, o.kind == spec.Violation && t.rules == p.Rules:
+			return o
+		case b.spent():
+			return outcome{kind: spec.Unknown}
+		}
+	}
+	return h.decide(p.Rules, line, b)
+}
+
+// trials lists what is worth trying before the search.
+func (p Problem) trials(h *History) (list []trial) {
+	v, binding := p.Rules.View, p.level().Binding
+	try := func(strength Strength, b Binding) {
+		if strength < max(p.Strength, Prefix) || b < binding || strength == p.Strength && b == binding {
+			return
+		}
+		var more []order.Source
+		if b >= Sessions {
+			more = append(more, order.Session(v, nil, false))
+		}
+		if b == RealTime {
+			more = append(more, order.RealTime(v, order.Span{})...)
+		}
+		list = append(list, trial{strength, p.with(more...), trialWork})
+	}
+	long := v.N > fewTransactions && binding < RealTime && !timeless(v)
+	guess := func(slack float64) {
+		if long && (slack > 0 || p.Strength < Serializable) {
+			list = append(list, trial{max(p.Strength, Prefix), p.with(p.commitsInTime(slack)), guessWork})
+		}
+	}
+	switch {
+	case h.ambiguous != nil:
+		try(Serializable, RealTime)
+		try(Snapshot, RealTime)
+		try(Prefix, RealTime)
+		guess(0)
+	case long && p.Strength == Causal && len(v.ProcessName) > manySessions:
+		try(Prefix, RealTime)
+		guess(0)
+	case long && p.Strength >= Prefix && slices.ContainsFunc(h.Cells, func(c Cell) bool { return !c.Grows }):
+		try(p.Strength, RealTime)
+		list = append(list, trial{p.Strength, p.Rules, glanceWork}) // a plain violation need not wait for the guesses
+		guess(0)
+		guess(2)
+		guess(16)
+	}
+	if h.unordered() {
+		try(Serializable, binding)
+	}
+	if h.ambiguous != nil || timeless(v) {
+		try(p.Strength, Sessions)
+	}
+	return list
+}
+
+// with returns the rules of p with more hard order.
+func (p Problem) with(more ...order.Source) *order.Rules {
+	return &order.Rules{View: p.Rules.View, Hard: slices.Concat(p.Rules.Hard, more), Soft: p.Rules.Soft}
+}
+
+// commitsInTime is real time as a hint, which orders commits only: a store whose snapshots
+// lag still commits between call and return. Calls count as earlier by slack times the mean
+// duration of a transaction.
+func (p Problem) commitsInTime(slack float64) order.Source {
+	s := order.RealTime(p.Rules.View, order.Span{})[0]
+	c, total, completed := s.Relation.(*order.Clock), 0.0, 0.0
+	for x, out := range c.Out {
+		if out != order.OutNever {
+			total, completed = total+float64(out)-float64(c.In[x]), completed+1
+		}
+	}
+	early := int64(min(max(slack*total/max(completed, 1), 0), 1<<60))
+	for x, in := range c.In {
+		c.In[x] = max(in, order.InNever+early) - early
+	}
+	s.Hint = true
+	return s
+}
