@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"pinyon/engine"
+	"pinyon/engine/algo"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -297,7 +298,7 @@ func timesRunForwards(s *spec.Subject) error {
 			events = append(events, event{v.Ret[i], v.Return[i], i})
 		}
 	}
-	slices.SortFunc(events, func(a, b event) int { return int(a.seq - b.seq) })
+	algo.SortFunc(events, func(a, b event) int { return int(a.seq - b.seq) })
 	for i := 1; i < len(events); i++ {
 		if a, b := events[i-1], events[i]; b.time < a.time {
 			return &history.Error{Msg: fmt.Sprintf("%s: an event at %s follows one at %s, of %s; a level with a time bound needs increasing times, or --order time",

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/history/suggest"
 	"pinyon/engine/order"
@@ -185,8 +186,8 @@ func countApart(sources []order.Source, writes []int32) func(read int32) int {
 	for _, w := range writes {
 		outs, ins = append(outs, c.Out[w]), append(ins, c.In[w])
 	}
-	slices.Sort(outs)
-	slices.Sort(ins)
+	algo.Sort64(outs)
+	algo.Sort64(ins)
 	return func(read int32) int {
 		before, _ := slices.BinarySearch(outs, c.In[read])
 		upTo, _ := slices.BinarySearch(ins, c.Out[read]+1)

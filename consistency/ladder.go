@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
@@ -166,7 +167,7 @@ func ladderLevels() (names []string) {
 			names = append(names, f.name)
 		}
 	}
-	slices.SortStableFunc(names, func(a, b string) int { return reach(b) - reach(a) })
+	algo.SortStableFunc(names, func(a, b string) int { return reach(b) - reach(a) })
 	return names
 }
 

@@ -136,7 +136,7 @@ func clockCounter(v *history.View, c *order.Clock) *byClock {
 		}
 	}
 	for _, list := range lists {
-		slices.SortStableFunc(list, func(x, y int32) int { return cmp.Compare(c.Out[x], c.Out[y]) })
+		algo.Sort32StableFunc(list, func(x, y int32) int { return cmp.Compare(c.Out[x], c.Out[y]) })
 		for i, x := range list {
 			b.place[x] = int32(i + 1)
 		}

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -192,7 +193,7 @@ func worst(counts []StaleCount, names []string, order []int32) []StaleCount {
 			list = append(list, c)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b StaleCount) int {
+	algo.SortStableFunc(list, func(a, b StaleCount) int {
 		return cmp.Or(cmp.Compare(b.Stale, a.Stale), cmp.Compare(b.MaxVersions, a.MaxVersions), cmp.Compare(b.MaxTime, a.MaxTime))
 	})
 	return list
@@ -205,7 +206,7 @@ func nodeOrder(v *history.View) (order []int32) {
 			order = append(order, int32(code))
 		}
 	}
-	slices.SortFunc(order, func(a, b int32) int { return cmp.Compare(v.NodeName[a], v.NodeName[b]) })
+	algo.Sort32Func(order, func(a, b int32) int { return cmp.Compare(v.NodeName[a], v.NodeName[b]) })
 	return order
 }
 

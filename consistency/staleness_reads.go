@@ -264,8 +264,8 @@ func (k *keyUpdates) count(questions []question) []int32 {
 		return nil
 	}
 	asked, entering := algo.Identity(len(questions)), algo.Identity(len(k.sure))
-	slices.SortFunc(asked, func(a, b int32) int { return cmp.Compare(questions[a].before, questions[b].before) })
-	slices.SortFunc(entering, func(a, b int32) int { return cmp.Compare(k.sure[a].end, k.sure[b].end) })
+	algo.Sort32Func(asked, func(a, b int32) int { return cmp.Compare(questions[a].before, questions[b].before) })
+	algo.Sort32Func(entering, func(a, b int32) int { return cmp.Compare(k.sure[a].end, k.sure[b].end) })
 	sums := make(algo.Sums, len(k.sure))
 	counts, entered := make([]int32, len(questions)), 0
 	for _, i := range asked {

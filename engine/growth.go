@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"slices"
 	"sort"
 	"strings"
 
@@ -53,7 +52,7 @@ func (p *pins) newGrowth(a spec.Appends, v *history.View) *growth {
 			g.asked, g.place[c] = append(g.asked, asked{text: text, cell: c}), 1
 		}
 	}
-	slices.SortFunc(g.asked, func(a, b asked) int { return strings.Compare(a.text, b.text) })
+	algo.SortFunc(g.asked, func(a, b asked) int { return strings.Compare(a.text, b.text) })
 	g.orphans = make(algo.Sums, len(g.asked))
 	for i := range g.asked {
 		g.place[g.asked[i].cell] = i + 1

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/traits"
@@ -43,7 +44,7 @@ type steps struct {
 // stepsOf sums the numbers of ops in the order of their times.
 func stepsOf(ops []int, time func(i int) int64, number func(i int) history.Value) (s steps) {
 	ops = slices.Clone(ops)
-	slices.SortStableFunc(ops, func(a, b int) int {
+	algo.SortStableFunc(ops, func(a, b int) int {
 		if time(a) < time(b) {
 			return -1
 		} else if time(a) > time(b) {

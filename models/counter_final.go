@@ -2,7 +2,6 @@ package models
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"sort"
 
@@ -53,7 +52,7 @@ func judgeCounterFinal(b *object[CounterIn, history.Value]) {
 		b.settle(spec.Vacuous, "no read that is marked as final returned a result")
 		return
 	}
-	slices.SortStableFunc(reads, b.byCall)
+	algo.SortStableFunc(reads, b.byCall)
 	sweep := newAddSweep(b, adds)
 	for _, r := range reads {
 		b.budget.Check()
@@ -82,7 +81,7 @@ type addSweep struct {
 }
 
 func newAddSweep(b *object[CounterIn, history.Value], adds []int) *addSweep {
-	slices.SortStableFunc(adds, b.byCall)
+	algo.SortStableFunc(adds, b.byCall)
 	returned := stepsOf(adds, b.ret, func(i int) history.Value { return b.Ops[i].In.N })
 	return &addSweep{b: b, returned: returned, waiting: adds, sums: sumsOf(nil, b.budget)}
 }
@@ -131,7 +130,7 @@ func sumsOf(amounts []history.Value, b budget.Budget) subsetSums {
 		count[n], volume = count[n]+1, volume+max(n, -n)
 	}
 	ranges := [][2]int64{{0, 0}}
-	for _, n := range slices.Sorted(maps.Keys(count)) {
+	for _, n := range algo.SortedKeys(count) {
 		// Bundles of 1, 2, 4, ... equal amounts reach every multiple.
 		for k, left := int64(1), count[n]; left > 0; k, left = 2*k, left-k {
 			b.Check()

@@ -67,7 +67,7 @@ func readCrashes(r *reading, o Options) *crashes {
 		}
 	}
 	for name, times := range events {
-		slices.Sort(times)
+		algo.Sort64(times)
 		c.last[name] = times[len(times)-1]
 		for _, k := range c.byName[name] {
 			if n, _ := slices.BinarySearch(times, k.at+1); k.restart == history.Never {

@@ -2,8 +2,8 @@ package models
 
 import (
 	"cmp"
-	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -72,6 +72,6 @@ func leasesByCall(s setting[leaseIn, history.Value]) (ops []int) {
 			ops = append(ops, i)
 		}
 	}
-	slices.SortStableFunc(ops, func(a, b int) int { return cmp.Compare(s.Ops[a].Invoke, s.Ops[b].Invoke) })
+	algo.SortStableFunc(ops, func(a, b int) int { return cmp.Compare(s.Ops[a].Invoke, s.Ops[b].Invoke) })
 	return ops
 }

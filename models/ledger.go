@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -85,7 +86,7 @@ func (l *ledger) collectOffsets() {
 			}
 		}
 		l.offsets = append(l.offsets, more...)
-		slices.Sort(l.offsets)
+		algo.Sort64(l.offsets)
 		l.offsets = slices.Compact(l.offsets)
 	}
 	l.slots = slices.Repeat([]slot{{write: nobody, read: nobody}}, len(l.offsets))

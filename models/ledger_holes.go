@@ -1,6 +1,10 @@
 package models
 
-import "slices"
+import (
+	"slices"
+
+	"pinyon/engine/algo"
+)
 
 // A write that has no offset and that nobody saw still has a place in its sequence:
 // above all that existed when it was called, and below all that was written after it
@@ -54,7 +58,7 @@ type waitingList struct {
 }
 
 func (w when) waiting(ops []int, order func(a, b int) int, matches func(op, other int) bool) *waitingList {
-	l := &waitingList{w, matches, slices.SortedFunc(slices.Values(ops), order), map[int][]int{}, map[int]int{}}
+	l := &waitingList{w, matches, algo.SortedFunc(ops, order), map[int][]int{}, map[int]int{}}
 	for _, op := range l.all {
 		l.byProcess[w.h.Process(op)] = append(l.byProcess[w.h.Process(op)], op)
 	}

@@ -2,9 +2,9 @@ package models
 
 import (
 	"cmp"
-	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -45,8 +45,8 @@ func firstGap(b *object[LogIn, LogOut]) error {
 			loose = append(loose, i)
 		}
 	}
-	slices.SortFunc(placed, func(x, y int) int { return history.Compare(b.Ops[x].Out.Value, b.Ops[y].Out.Value) })
-	slices.SortFunc(loose, b.byCall)
+	algo.SortFunc(placed, func(x, y int) int { return history.Compare(b.Ops[x].Out.Value, b.Ops[y].Out.Value) })
+	algo.SortFunc(loose, b.byCall)
 	initial, _ := b.initial.Elems()
 	for k, i := range placed {
 		most := len(initial) + k + sort.Search(len(loose), func(n int) bool { return b.precedes(i, loose[n]) })
@@ -63,7 +63,7 @@ func firstGap(b *object[LogIn, LogOut]) error {
 func isStream(b *object[LogIn, LogOut]) bool {
 	l := ledger{scanner: &scanner{when: b.when}, findings: new(findings), terms: terms{label: nameIn}}
 	appended := map[history.Value]int{}
-	for _, i := range slices.SortedFunc(slices.Values(b.ops), b.byCall) {
+	for _, i := range algo.SortedFunc(b.ops, b.byCall) {
 		switch op := &b.Ops[i]; {
 		case op.In.F == "append" && op.Outcome != history.Fail:
 			at, ok := op.Out.Value.Int64()

@@ -217,7 +217,7 @@ func joinDirectories(s setting[*dirIn, dirOut]) map[string]string {
 		}
 	}
 	joined, seen := map[string]string{}, map[string]bool{}
-	for _, first := range slices.Sorted(maps.Keys(neighbors)) {
+	for _, first := range algo.SortedKeys(neighbors) {
 		if !isKey[first] && len(s.notices) < 3 {
 			s.notice(`a rename moves a name to %s, but no operation has that key; "dir" must be written like the key`, first)
 		}
@@ -227,7 +227,7 @@ func joinDirectories(s setting[*dirIn, dirOut]) map[string]string {
 				seen[dir], group, todo = true, append(group, dir), append(todo, neighbors[dir]...)
 			}
 		}
-		slices.Sort(group)
+		algo.SortFunc(group, strings.Compare)
 		key := strings.Join(group, "+")
 		if len(group) > 3 {
 			key = fmt.Sprintf("%s+%s+%d more", group[0], group[1], len(group)-2)

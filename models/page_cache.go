@@ -2,11 +2,11 @@ package models
 
 import (
 	"cmp"
-	"maps"
 	"math"
 	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/traits"
@@ -54,7 +54,7 @@ func pageCache() Analysis {
 
 func (b cachedInode) judge(caches map[string]bool) {
 	yields, tries := map[string][]int{}, map[string][]int{}
-	for _, i := range slices.SortedStableFunc(slices.Values(b.ops), func(i, j int) int { return cmp.Compare(b.ret(i), b.ret(j)) }) {
+	for _, i := range algo.SortedFunc(b.ops, func(i, j int) int { return cmp.Or(cmp.Compare(b.ret(i), b.ret(j)), i-j) }) {
 		if node := nodeOf(b.h, i); !b.Ops[i].In {
 			tries[node] = append(tries[node], i)
 		} else if caches[node] && b.Ops[i].Outcome == history.OK {
@@ -64,7 +64,7 @@ func (b cachedInode) judge(caches map[string]bool) {
 	if len(yields) == 0 {
 		b.settle(spec.Vacuous, "no node that ever invalidates its cache yielded the inode")
 	}
-	for _, node := range slices.Sorted(maps.Keys(yields)) {
+	for _, node := range algo.SortedKeys(yields) {
 		for n, y := range yields[node] {
 			b.judgeYield(node, y, b.returnedBy(yields[node][:n], b.call(y)), tries[node])
 		}

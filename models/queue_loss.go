@@ -26,7 +26,7 @@ type takes struct {
 func newTakes(b *object[QueueIn, dequeued]) *takes {
 	t, goesOn := &takes{when: b.when}, horizon{when: b.when}
 	batches := slices.ContainsFunc(b.ops, func(i int) bool { return b.Ops[i].Out.batch })
-	for _, i := range slices.SortedFunc(slices.Values(b.ops), b.byCall) {
+	for _, i := range algo.SortedFunc(b.ops, b.byCall) {
 		op := &b.Ops[i]
 		drain := op.In.F == "drain"
 		switch {

@@ -3,6 +3,7 @@ package models
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/traits"
@@ -39,7 +40,7 @@ type redelivery struct {
 
 func judgeRedelivery(b *object[QueueIn, dequeued]) {
 	q := redelivery{object: b, sent: openBatches(b)}
-	for _, i := range slices.SortedFunc(slices.Values(b.ops), b.byCall) {
+	for _, i := range algo.SortedFunc(b.ops, b.byCall) {
 		q.add(i)
 	}
 	for _, t := range []tally{q.acked, q.nacked} {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/traits"
@@ -68,7 +69,7 @@ func collect(b *object[SetIn, taken]) (s setHistory) {
 			}
 		}
 	}
-	slices.SortStableFunc(s.reads, func(x, y int) int { return cmp.Compare(b.call(x), b.call(y)) })
+	algo.SortStableFunc(s.reads, func(x, y int) int { return cmp.Compare(b.call(x), b.call(y)) })
 	return s
 }
 

@@ -2,8 +2,6 @@ package models
 
 import (
 	"cmp"
-	"maps"
-	"slices"
 	"sort"
 
 	"pinyon/engine/algo"
@@ -102,7 +100,7 @@ func (s *streams) checkGroups(p *partition, holes []*hole) {
 	for _, h := range holes {
 		below[h.highest] = append(below[h.highest], h)
 	}
-	for _, group := range slices.Sorted(maps.Keys(members)) {
+	for _, group := range algo.SortedKeys(members) {
 		s.checkGroup(p, group, members[group], below)
 	}
 }
@@ -157,7 +155,7 @@ type commits struct {
 // them, unless that offset may have been committed in between. It reports whether any
 // query followed a commit.
 func (p *partition) checkCommits() (tested bool) {
-	for _, group := range slices.Sorted(maps.Keys(p.commits)) {
+	for _, group := range algo.SortedKeys(p.commits) {
 		c := p.commits[group]
 		stored := c.stored
 		algo.SortStableFunc(stored, func(a, b mention) int { return cmp.Compare(p.ret(a.op), p.ret(b.op)) })

@@ -3,6 +3,7 @@ package models
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/traits"
@@ -130,8 +131,8 @@ func judgeQueue(b *object[QueueIn, dequeued], once bool) {
 // queueOut judges the dequeues outs of one element.
 func queueOut(b *object[QueueIn, dequeued], v history.Value, ins, outs []int, once bool) {
 	live := without(b, history.Fail, ins)
-	slices.SortFunc(outs, b.byReturn)
-	slices.SortFunc(live, b.byCall)
+	algo.SortFunc(outs, b.byReturn)
+	algo.SortFunc(live, b.byCall)
 	// The first excess dequeues have an enqueue each that does not follow them.
 	excess := max(1, len(live))
 	for n := min(len(outs), len(live)) - 1; n > 0; n-- {

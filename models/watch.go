@@ -2,11 +2,11 @@ package models
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"sort"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/traits"
@@ -100,7 +100,7 @@ func (w *watches) firstOwn() (least int64) {
 }
 
 func (w *watches) judge() *Result {
-	w.names = slices.Sorted(maps.Keys(w.keys))
+	w.names = algo.SortedKeys(w.keys)
 	w.hideValues()
 	var ledgers []*ledger
 	firstOwn := w.firstOwn()

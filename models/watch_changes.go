@@ -40,7 +40,7 @@ func (l *watchedKey) placeDeletes() {
 	if deletes == nil {
 		return
 	}
-	slices.SortFunc(deletes, func(a, b int) int { return cmp.Or(cmp.Compare(l.writes[a].offset, l.writes[b].offset), a-b) })
+	algo.SortFunc(deletes, func(a, b int) int { return cmp.Or(cmp.Compare(l.writes[a].offset, l.writes[b].offset), a-b) })
 	known, rival, firstOwn := slices.Clone(l.reads), nobody, int64(endOffset)
 	for k, m := range l.writes {
 		switch {

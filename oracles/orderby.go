@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/history/strictyaml"
 	"pinyon/engine/order"
@@ -207,7 +208,7 @@ func (p *places) number(ops []int32, at []int64) {
 		return
 	}
 	ops = slices.Clone(ops)
-	slices.SortFunc(ops, p.compare)
+	algo.Sort32Func(ops, p.compare)
 	rank := int64(0)
 	for k, i := range ops {
 		if k > 0 && p.compare(ops[k-1], i) != 0 {

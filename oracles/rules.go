@@ -179,7 +179,7 @@ func ranks(n int, c rule.Compare) func(x int64) int64 {
 	}
 	var sorted []int64
 	eachSide(n, c, func(x int64) { sorted = append(sorted, x) })
-	slices.Sort(sorted)
+	algo.Sort64(sorted)
 	sorted = slices.Compact(sorted)
 	return func(x int64) int64 {
 		i, _ := slices.BinarySearch(sorted, x)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 )
@@ -34,7 +35,7 @@ type Tuple struct {
 // To combine it with rules of your own, call its Order from yours.
 func OrderBy(name string, t Tuple) order.Oracle {
 	o := &orderBy{write: anyParts(t.Writes), read: anyParts(t.Reads), byKind: !slices.Equal(t.Writes, t.Reads), ties: t.Ties}
-	hints := slices.Compact(slices.Sorted(slices.Values(slices.Concat(t.Writes, t.Reads))))
+	hints := slices.Compact(algo.Sorted(slices.Concat(t.Writes, t.Reads)))
 	return order.Oracle{Name: name, AllKeys: t.AllKeys, Hints: hints, Order: func(v *history.View, r *order.Rules) error {
 		if o.write == nil || o.read != nil && len(o.read) != len(o.write) {
 			return errors.New("a Tuple needs hints in Writes, and as many in Reads, or none")

@@ -25,7 +25,7 @@ var revisionRules = []mutation{
 	revision("TestFacts", "a write had not happened while its key was absent for good.", "sightings.go", `s.afterAbsent(o, w)`, `_ = w`),
 	revision("TestOtherKeysCostNothing", "pending writes of other keys are not permuted.", "search.go", `end = s.known(to.place(false))`, `_ = to`),
 	revision("TestUnseenWritesAreInterchangeable", "pending writes that nobody saw are interchangeable.", "compile.go", `w.writes[i].value = unseen`, `_ = i`),
-	by("engine/internal/revisions", "TestPlantedBugsAreExplained", "Revisions: a violation of revisions is explained by the operations that show it.", "consistency/anomaly/revisions.go", `slices.Values(named)`, `slices.Values(e.core.ops)`),
+	by("engine/internal/revisions", "TestPlantedBugsAreExplained", "Revisions: a violation of revisions is explained by the operations that show it.", "consistency/anomaly/revisions.go", `SortedFunc(named,`, `SortedFunc(e.core.ops,`),
 	revision("TestAgainstBruteForce", "a value with several writes names none of them.", "sightings.go", `len(writers) > 1 || `, ``),
 	revision("TestAgainstBruteForce", "a key that can be deleted may have been written before it was absent.", "sightings.go", `k.deletable || `, ``),
 	revision("TestAgainstBruteForce", "a revision says nothing about a key that changes without one.", "sightings.go", `} else if !k.untimed {`, `} else {`),

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -28,7 +29,7 @@ func Faults(h *history.About) []Fault {
 	for _, n := range faultNotes(h) {
 		l.add(n)
 	}
-	slices.SortStableFunc(l.faults, func(a, b Fault) int { return cmp.Compare(a.From, b.From) })
+	algo.SortStableFunc(l.faults, func(a, b Fault) int { return cmp.Compare(a.From, b.From) })
 	return l.faults
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -73,7 +74,7 @@ func (n *faultNote) ends() bool {
 // faultNotes reads the notes in the order of their times.
 func faultNotes(h *history.About) (list []faultNote) {
 	notes := slices.Clone(h.Notes)
-	slices.SortStableFunc(notes, func(a, b history.Note) int { return cmp.Compare(a.From, b.From) })
+	algo.SortStableFunc(notes, func(a, b history.Note) int { return cmp.Compare(a.From, b.From) })
 	called := false // the last of list may be a call that waits for its completion
 	for _, note := range notes {
 		n, instant := readFaultNote(note, h.Header.Nodes), note.From == note.To

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pinyon/consistency"
+	"pinyon/engine/algo"
 	"pinyon/engine/spec"
 )
 
@@ -65,6 +66,6 @@ func weaker(level string) (names []string) {
 			}
 		}
 	}
-	slices.SortStableFunc(names, func(a, b string) int { return below[b] - below[a] })
+	algo.SortStableFunc(names, func(a, b string) int { return below[b] - below[a] })
 	return slices.DeleteFunc(names, func(name string) bool { return consistency.Implies(name, level) })
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/traits"
@@ -128,7 +129,7 @@ func (sc *scope) cellUses(m spec.Machine) (cells []usedCell) {
 		described = nil // it takes an absent key for 0
 	}
 	ops := slices.Clone(sc.v.Positions())
-	slices.SortFunc(ops, sc.byReturn)
+	algo.Sort32Func(ops, sc.byReturn)
 	at := map[int32]int{}
 	for _, x := range ops {
 		sc.pace.Check()
@@ -264,7 +265,7 @@ func (sc *scope) withoutAppends(u use, uses []use) history.Value {
 	if u.Value.Kind() != history.KindString || pieces == nil {
 		return u.Value
 	}
-	slices.SortStableFunc(pieces, func(a, b string) int { return len(b) - len(a) })
+	algo.SortStableFunc(pieces, func(a, b string) int { return len(b) - len(a) })
 	for {
 		i := slices.IndexFunc(pieces, func(piece string) bool { return strings.HasSuffix(text, piece) })
 		if i < 0 {
@@ -281,7 +282,7 @@ func (sc *scope) withoutAppends(u use, uses []use) history.Value {
 // guessElements lists the elements that came out without having gone in.
 func (sc *scope) guessElements(reads []use, explained func(int32, history.Value) bool, round int) history.Value {
 	if round > 0 { // concurrent takes may have returned in another order
-		slices.SortStableFunc(reads, func(a, b use) int { return sc.byCall(a.op, b.op) })
+		algo.SortStableFunc(reads, func(a, b use) int { return sc.byCall(a.op, b.op) })
 	}
 	var front, back []history.Value
 	left := map[history.Value]bool{} // it is listed, and was not taken since

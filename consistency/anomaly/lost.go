@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 )
@@ -43,7 +44,7 @@ func (e *explainer) newLedger(g *growth) *ledger {
 		seenBy: map[element]*sighting{}, sightings: map[element][]*sighting{}, undone: map[element][]int64{}}
 	l.sight()
 	for _, list := range l.sightings {
-		slices.SortFunc(list, func(a, b *sighting) int { return e.byCall(a.op, b.op) })
+		algo.SortFunc(list, func(a, b *sighting) int { return e.byCall(a.op, b.op) })
 		for i := len(list) - 2; i >= 0; i-- {
 			list[i].lowest = min(list[i].lowest, list[i+1].lowest)
 		}
@@ -69,7 +70,7 @@ func (l *ledger) sight() {
 		}
 		adder[a.element] = a.op
 	}
-	slices.SortStableFunc(l.looks, func(a, b look) int { return l.byReturn(b.op, a.op) })
+	algo.SortStableFunc(l.looks, func(a, b look) int { return l.byReturn(b.op, a.op) })
 	for i, work := 0, maxWork; i < len(l.looks) && work > 0 && !l.c.budget.Stopped(); i++ {
 		s := &sighting{look: &l.looks[i], newest: -1, lowest: l.looks[i].from}
 		var values []history.Value
@@ -124,7 +125,7 @@ func (l *ledger) missing(w *loss, most int) (found []*sighting) {
 			}
 		}
 	}
-	slices.SortFunc(found, func(a, b *sighting) int { return l.byCall(a.op, b.op) })
+	algo.SortFunc(found, func(a, b *sighting) int { return l.byCall(a.op, b.op) })
 	return found
 }
 
@@ -139,7 +140,7 @@ func (l *ledger) losses() (all []loss) {
 			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b loss) int { return l.byReturn(a.op, b.op) })
+	algo.SortStableFunc(all, func(a, b loss) int { return l.byReturn(a.op, b.op) })
 	return all
 }
 

@@ -3,6 +3,7 @@ package anomaly
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/spec"
 	"pinyon/engine/taxonomy"
 )
@@ -12,7 +13,7 @@ import (
 
 // contradiction tells hard order with a cycle, or hints that exclude each other.
 func (e *explainer) contradiction() (s *story) {
-	ops := slices.SortedFunc(slices.Values(e.suspects()), e.byCall)
+	ops := algo.SortedFunc(e.suspects(), e.byCall)
 	var cycle []link
 	if e.proof.Kind == spec.ProofCycle && len(ops) <= maxGraph {
 		cycle = e.hardGraph(ops).shortestCycle(ops)

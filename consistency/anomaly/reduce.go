@@ -138,7 +138,7 @@ func (e *explainer) lighten(final []int32, suffice func(seeds []int32) bool) {
 	for _, x := range seeds {
 		weight[x] = len(e.closure([]int32{x}).ops)
 	}
-	slices.SortStableFunc(seeds, func(a, b int32) int { return weight[b] - weight[a] })
+	algo.Sort32StableFunc(seeds, func(a, b int32) int { return weight[b] - weight[a] })
 	e.shrink(seeds, func(seeds []int32) bool { return suffice(union(seeds, final)) })
 	if len(e.core.ops) >= len(best.ops) {
 		e.core = best

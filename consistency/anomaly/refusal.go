@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/spec"
 )
 
@@ -44,7 +45,7 @@ func (s *story) refuse(line []int32, why string) {
 	for _, u := range last(filter(line, e.changesState), 1) {
 		if !slices.Contains(s.ops, u) {
 			s.ops = union(last(s.ops, MaxOps-2), []int32{u, x})
-			slices.SortFunc(s.ops, e.byCall)
+			algo.Sort32Func(s.ops, e.byCall)
 		}
 		when, where = " after "+s.ref(u), "after "+s.ref(u)
 	}

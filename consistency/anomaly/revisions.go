@@ -1,6 +1,6 @@
 package anomaly
 
-import "slices"
+import "pinyon/engine/algo"
 
 // misnumbered tells a violation that the engine derived from revisions. A revision counts
 // every write before it, so no search would make the core small; the story shows the
@@ -17,5 +17,5 @@ func (e *explainer) misnumbered() *story {
 	})
 	e.supportOracles()
 	e.core.seeds = named
-	return e.tellWords(Name(f.Name), slices.SortedFunc(slices.Values(named), e.byCall), sentence(f.Text))
+	return e.tellWords(Name(f.Name), algo.SortedFunc(named, e.byCall), sentence(f.Text))
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/spec"
 	"pinyon/engine/taxonomy"
 )
@@ -119,7 +120,7 @@ func (s *Sweep) Groups() (groups []SweepGroup) {
 			add(r, r.Verdict, false)
 		}
 	}
-	slices.SortStableFunc(groups[:anomalies], func(a, b SweepGroup) int { return len(b.Runs) - len(a.Runs) })
+	algo.SortStableFunc(groups[:anomalies], func(a, b SweepGroup) int { return len(b.Runs) - len(a.Runs) })
 	return groups
 }
 
@@ -136,7 +137,7 @@ func (g *SweepGroup) Where(most int) string {
 	if len(cells) == 1 {
 		return counted(len(g.Runs), "run", "runs") + " of " + cells[0]
 	}
-	slices.SortStableFunc(cells, func(a, b string) int { return count[b] - count[a] })
+	algo.SortStableFunc(cells, func(a, b string) int { return count[b] - count[a] })
 	var words []string
 	rest := len(g.Runs)
 	for _, c := range cells[:min(most, len(cells))] {

@@ -19,7 +19,7 @@ func Identity(n int) []int32 {
 
 // SortedSet sorts a list in place and drops its repeats.
 func SortedSet(list []int32) []int32 {
-	slices.Sort(list)
+	Sort32(list)
 	return slices.Compact(list)
 }
 

@@ -1,10 +1,35 @@
 package algo
 
-import "sort"
+import (
+	"cmp"
+	"slices"
+	"sort"
+)
 
-// Each call of slices.SortFunc for a new element type compiles a dozen large functions,
-// which adds up to seconds in every user's first build. These two sort the same way, a
-// little more slowly. Use them for lists of structs, unless the sort is a hot spot.
+// Package slices compiles a dozen large functions for each element type in each package
+// that sorts, which adds up to seconds in every user's first build. The sorts here give the
+// same order. Those for one type are compiled once and are just as fast. The generic ones
+// are small and a little slower, so a hot spot with another type keeps using slices.
+
+// Sort32 is slices.Sort.
+//
+//go:noinline
+func Sort32(list []int32) { slices.Sort(list) }
+
+// Sort64 is slices.Sort.
+//
+//go:noinline
+func Sort64(list []int64) { slices.Sort(list) }
+
+// Sort32Func is slices.SortFunc.
+//
+//go:noinline
+func Sort32Func(list []int32, cmp func(a, b int32) int) { slices.SortFunc(list, cmp) }
+
+// Sort32StableFunc is slices.SortStableFunc.
+//
+//go:noinline
+func Sort32StableFunc(list []int32, cmp func(a, b int32) int) { slices.SortStableFunc(list, cmp) }
 
 // SortFunc is slices.SortFunc.
 func SortFunc[T any](list []T, cmp func(a, b T) int) {
@@ -14,4 +39,23 @@ func SortFunc[T any](list []T, cmp func(a, b T) int) {
 // SortStableFunc is slices.SortStableFunc.
 func SortStableFunc[T any](list []T, cmp func(a, b T) int) {
 	sort.SliceStable(list, func(i, j int) bool { return cmp(list[i], list[j]) < 0 })
+}
+
+// SortedFunc returns a sorted copy of a list.
+func SortedFunc[T any](list []T, cmp func(a, b T) int) []T {
+	list = append([]T(nil), list...)
+	SortFunc(list, cmp)
+	return list
+}
+
+// Sorted returns a sorted copy of a list.
+func Sorted[T cmp.Ordered](list []T) []T { return SortedFunc(list, cmp.Compare) }
+
+// SortedKeys returns the keys of m in order.
+func SortedKeys[K cmp.Ordered, V any](m map[K]V) (keys []K) {
+	for k := range m {
+		keys = append(keys, k)
+	}
+	sort.Slice(keys, func(i, j int) bool { return keys[i] < keys[j] })
+	return keys
 }

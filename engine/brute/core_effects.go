@@ -1,10 +1,10 @@
 package brute
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
+	"sort"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -164,7 +164,7 @@ func (c *closure) lock(l *spec.Locks) error {
 
 // owner checks the operations of one owner.
 func (c *closure) owner(l *spec.Locks, ops []int32, alone bool) error {
-	slices.SortStableFunc(ops, func(a, b int32) int { return cmp.Compare(c.v.Call[a], c.v.Call[b]) })
+	sort.SliceStable(ops, func(i, j int) bool { return c.v.Call[ops[i]] < c.v.Call[ops[j]] })
 	for i := 1; i < len(ops); i++ {
 		if !c.before(ops[i-1], ops[i]) {
 			return fmt.Errorf("operations %d and %d of one owner have no order", ops[i-1], ops[i])

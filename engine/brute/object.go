@@ -2,6 +2,7 @@ package brute
 
 import (
 	"slices"
+	"sort"
 	"strings"
 
 	"pinyon/engine/history"
@@ -118,7 +119,7 @@ func (p *pasts) then(h past, version int32) past {
 
 // number gives a set of pasts its number, whatever its order and repetitions.
 func (p *pasts) number(set []past) int32 {
-	slices.SortFunc(set, func(a, b past) int { return slices.Compare(a, b) })
+	sort.Slice(set, func(i, j int) bool { return slices.Compare(set[i], set[j]) < 0 })
 	set = slices.CompactFunc(set, func(a, b past) bool { return slices.Equal(a, b) })
 	var key strings.Builder
 	for _, h := range set {

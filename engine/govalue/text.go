@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -108,7 +109,7 @@ func text(v reflect.Value, depth int) string {
 		for it := v.MapRange(); it.Next(); {
 			parts = append(parts, text(it.Key(), depth)+":"+text(it.Value(), depth))
 		}
-		slices.Sort(parts)
+		parts = algo.Sorted(parts)
 		return "{" + strings.Join(parts, " ") + "}"
 	case reflect.Chan, reflect.Func, reflect.UnsafePointer:
 		return v.Kind().String()

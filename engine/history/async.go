@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+
+	"pinyon/engine/algo"
 )
 
 // SplitAsync makes sequential processes of each process of h that has several calls
@@ -24,7 +26,7 @@ func SplitAsync(h *Raw) (notices []string) {
 		byProcess[p] = append(byProcess[p], i)
 	}
 	for _, ops := range byProcess {
-		slices.SortStableFunc(ops, func(a, b int) int {
+		algo.SortStableFunc(ops, func(a, b int) int {
 			callA, retA := s.interval(a)
 			callB, retB := s.interval(b)
 			return cmp.Or(cmp.Compare(callA, callB), cmp.Compare(retA, retB))
@@ -55,7 +57,8 @@ func (s *siblings) overlap(ops []int) bool {
 // a call at one instant count as overlapping.
 func (s *siblings) spread(ops []int) {
 	ret := func(i int) int64 { call, ret := s.interval(i); return max(call, ret) }
-	byReturn := slices.SortedStableFunc(slices.Values(ops), func(a, b int) int { return cmp.Compare(ret(a), ret(b)) })
+	byReturn := slices.Clone(ops)
+	algo.SortStableFunc(byReturn, func(a, b int) int { return cmp.Compare(ret(a), ret(b)) })
 	own := s.process.code[ops[0]]
 	idle, used := []int32{own}, 1
 	for _, i := range ops {

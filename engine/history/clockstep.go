@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+
+	"pinyon/engine/algo"
 )
 
 // AbsorbClockSteps repairs the processes of h whose clock stepped back by at
@@ -49,7 +51,7 @@ func absorbClockSteps(about *About, c *calls) *stepper {
 			continue
 		}
 		byTime := slices.Clone(listed)
-		slices.SortStableFunc(byTime, func(a, b int32) int { return cmp.Compare(s.middle(a), s.middle(b)) })
+		algo.Sort32StableFunc(byTime, func(a, b int32) int { return cmp.Compare(s.middle(a), s.middle(b)) })
 		consistent := s.fits(byTime, 0)
 		switch {
 		case s.fits(listed, s.slack) && (!consistent || s.logged(listed[0])):

@@ -2,10 +2,10 @@ package history
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"strconv"
 	"strings"
+
+	"pinyon/engine/algo"
 )
 
 // Column holds one hint of all operations of a View, by type. A hint that is
@@ -138,7 +138,7 @@ func (c *Column) Text(i int32) (string, bool) {
 		return fmt.Sprint(c.lists[c.num[i]]), true
 	}
 	var members []string
-	for _, name := range slices.Sorted(maps.Keys(c.objects[c.num[i]])) {
+	for _, name := range algo.SortedKeys(c.objects[c.num[i]]) {
 		members = append(members, fmt.Sprintf("%s:%d", name, c.objects[c.num[i]][name]))
 	}
 	return "{" + strings.Join(members, " ") + "}", true
@@ -161,4 +161,4 @@ func (c *Column) slice(keep []int32) *Column {
 type Columns map[string]*Column
 
 // Names returns the names of the hints, sorted.
-func (c Columns) Names() []string { return slices.Sorted(maps.Keys(c)) }
+func (c Columns) Names() []string { return algo.SortedKeys(c) }

@@ -2,9 +2,10 @@ package history
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
+
+	"pinyon/engine/algo"
 )
 
 // AdoptHints gives hints the names that oracles read, where h spells them otherwise
@@ -19,7 +20,7 @@ func AdoptHints(h *Raw, wanted []string) (notices []string) {
 	if len(wanted) == 0 {
 		return nil
 	}
-	wanted = slices.Compact(slices.Sorted(slices.Values(wanted)))
+	wanted = slices.Compact(algo.Sorted(wanted))
 	paths, sources := h.hintPaths(), make([][]string, len(wanted))
 	for k, name := range wanted {
 		from := nearestPaths(paths, name, wanted)
@@ -77,7 +78,7 @@ func (h *Raw) hintPaths() map[string]int {
 // nearestPaths returns the least nested paths that spell name, except those that are wanted as they are.
 func nearestPaths(paths map[string]int, name string, wanted []string) (nearest []string) {
 	least := hintDepth
-	for _, path := range slices.Sorted(maps.Keys(paths)) {
+	for _, path := range algo.SortedKeys(paths) {
 		depth := paths[path]
 		if depth > least || !spells(path, name) {
 			continue

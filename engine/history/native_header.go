@@ -2,9 +2,10 @@ package history
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
+
+	"pinyon/engine/algo"
 )
 
 // nativeVersion is the one version of the native format that there is.
@@ -222,7 +223,7 @@ func clockErrorText(h *Header) string {
 		return Int(c.All).Text()
 	}
 	b := []byte{'{'}
-	for i, node := range slices.Sorted(maps.Keys(c.ByNode)) {
+	for i, node := range algo.SortedKeys(c.ByNode) {
 		if i > 0 {
 			b = append(b, ',')
 		}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"math"
 	"slices"
+
+	"pinyon/engine/algo"
 )
 
 // NativeTimes reports whether WriteNative writes the recorded times of h. It
@@ -65,7 +67,7 @@ func (c nativeClock) events() []event {
 			es = append(es, event{int32(i), true, c.done(int32(i))})
 		}
 	}
-	slices.SortStableFunc(es, func(a, b event) int {
+	algo.SortStableFunc(es, func(a, b event) int {
 		if d := cmp.Compare(a.at, b.at); d != 0 || a.isDone == b.isDone {
 			return d
 		}

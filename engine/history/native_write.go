@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"cmp"
 	"io"
-	"slices"
 	"strconv"
 
 	"pinyon/engine/algo"
@@ -75,14 +74,14 @@ func newNativeWriter(h *Raw) (*nativeWriter, error) {
 		return nil, err
 	}
 	nw.order = algo.Identity(h.n)
-	slices.SortStableFunc(nw.order, func(a, b int32) int {
+	algo.Sort32StableFunc(nw.order, func(a, b int32) int {
 		return cmp.Or(cmp.Compare(nw.clock.invoke(a), nw.clock.invoke(b)), cmp.Compare(h.ID(int(a)), h.ID(int(b))))
 	})
 	for k, i := range nw.order {
 		nw.withIDs = nw.withIDs || h.ID(int(i)) != int64(k)
 	}
 	nw.notes = nw.clock.moved(h.Notes)
-	slices.SortStableFunc(nw.notes, func(a, b Note) int { return cmp.Compare(a.From, b.From) })
+	algo.SortStableFunc(nw.notes, func(a, b Note) int { return cmp.Compare(a.From, b.From) })
 	return nw, nil
 }
 

@@ -3,8 +3,6 @@ package history
 import (
 	"cmp"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -100,7 +98,7 @@ func (c *validator) clockErrors() error {
 	if e.ByNode == nil {
 		return nil
 	}
-	nodes := slices.Sorted(maps.Keys(e.ByNode))
+	nodes := algo.SortedKeys(e.ByNode)
 	for _, node := range nodes {
 		if ns := e.ByNode[node]; ns < 0 || ns > MaxTime {
 			return fail(fmt.Sprintf(" of node %q", node), ns)
@@ -203,7 +201,7 @@ func (c *validator) sessions() error {
 		return nil
 	}
 	order := algo.Identity(c.n)
-	slices.SortFunc(order, func(a, b int32) int {
+	algo.Sort32Func(order, func(a, b int32) int {
 		p, q := c.process.numberOf(c.process.code[a]), c.process.numberOf(c.process.code[b])
 		if p != q {
 			return cmp.Compare(p, q)

@@ -2,7 +2,6 @@ package history
 
 import (
 	"errors"
-	"slices"
 	"strconv"
 
 	"pinyon/engine/algo"
@@ -249,7 +248,7 @@ func (v *View) Keys() [][]int32 {
 // length and then text for numbers, by text otherwise.
 func (v *View) KeyOrder() []int32 {
 	order := algo.Identity(len(v.KeyName))
-	slices.SortFunc(order, func(a, b int32) int { return compareKeys(v.KeyName[a], v.KeyName[b]) })
+	algo.Sort32Func(order, func(a, b int32) int { return compareKeys(v.KeyName[a], v.KeyName[b]) })
 	return order
 }
 

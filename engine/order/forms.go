@@ -46,7 +46,8 @@ func NewEdges(n int, pairs [][2]int32, reason func(a, b int32) string) (*Edges, 
 			e.To[a] = to
 		}
 		if len(to) > short {
-			e.sorted[a] = slices.Sorted(slices.Values(to))
+			e.sorted[a] = slices.Clone(to)
+			algo.Sort32(e.sorted[a])
 		}
 	}
 	return e, nil

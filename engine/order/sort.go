@@ -3,7 +3,8 @@ package order
 import (
 	"cmp"
 	"math/bits"
-	"slices"
+
+	"pinyon/engine/algo"
 )
 
 // SortBy sorts operations by a key, and leaves equal ones in the order in which
@@ -12,7 +13,7 @@ func SortBy(ops []int32, key []int64) {
 	switch {
 	case insertion(ops, key):
 	case len(ops) < 256: // radix clears a table for each pass
-		slices.SortStableFunc(ops, func(a, b int32) int { return cmp.Compare(key[a], key[b]) })
+		algo.Sort32StableFunc(ops, func(a, b int32) int { return cmp.Compare(key[a], key[b]) })
 	default:
 		radix(ops, key)
 	}

@@ -179,7 +179,7 @@ func (c *clockIndex) latestFirst(all []int32) (groups [][]int32, place []int32) 
 		}
 	}
 	for _, ops := range groups {
-		slices.SortStableFunc(ops, func(a, b int32) int { return cmp.Compare(c.In[b], c.In[a]) })
+		algo.Sort32StableFunc(ops, func(a, b int32) int { return cmp.Compare(c.In[b], c.In[a]) })
 		for i, x := range ops {
 			place[x] = int32(i)
 		}

@@ -111,7 +111,7 @@ func avoided(can *spec.Capabilities, x int32) (avoid int32, known bool) {
 func (a *aside) bySlots(line []int32, c *order.Clock, key, write []int32, initial func(key int32) int32) (whole []int32, why string) {
 	w := newGaps(line, c, key, write, initial)
 	byIn := algo.Identity(len(a.ops))
-	slices.SortStableFunc(byIn, func(i, j int32) int { return cmp.Compare(c.In[a.ops[i]], c.In[a.ops[j]]) })
+	algo.Sort32StableFunc(byIn, func(i, j int32) int { return cmp.Compare(c.In[a.ops[i]], c.In[a.ops[j]]) })
 	gaps := make([]int, len(a.ops))
 	var open algo.Heap // by out: the gaps of those put back that may precede what comes
 	behind := 0        // the last gap of those that do
@@ -127,7 +127,7 @@ func (a *aside) bySlots(line []int32, c *order.Clock, key, write []int32, initia
 		gaps[i] = gap
 		open.Push(c.Out[x], int32(gap))
 	}
-	slices.SortStableFunc(byIn, func(i, j int32) int { return cmp.Compare(gaps[i], gaps[j]) })
+	algo.Sort32StableFunc(byIn, func(i, j int32) int { return cmp.Compare(gaps[i], gaps[j]) })
 	for p := 0; p <= len(line); p++ {
 		for len(byIn) > 0 && gaps[byIn[0]] == p {
 			whole = append(whole, a.ops[byIn[0]])
@@ -172,8 +172,8 @@ func (w *gaps) bounds(c *order.Clock, places []int) {
 	n, line := len(places), w.line
 	w.outs, w.ins, w.last, w.next = make([]int64, n), make([]int64, n), make([]int, n), make([]int, n)
 	byOut, byIn := slices.Clone(places), slices.Clone(places)
-	slices.SortFunc(byOut, func(i, j int) int { return cmp.Compare(c.Out[line[i]], c.Out[line[j]]) })
-	slices.SortFunc(byIn, func(i, j int) int { return cmp.Compare(c.In[line[i]], c.In[line[j]]) })
+	algo.SortFunc(byOut, func(i, j int) int { return cmp.Compare(c.Out[line[i]], c.Out[line[j]]) })
+	algo.SortFunc(byIn, func(i, j int) int { return cmp.Compare(c.In[line[i]], c.In[line[j]]) })
 	for i, p := range byOut {
 		w.outs[i], w.last[i] = c.Out[line[p]], p
 		if i > 0 {

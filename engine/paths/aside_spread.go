@@ -65,7 +65,7 @@ func (a *aside) spreadOn(line []int32, h *hardOrder, key, write []int32, initial
 		s.put(x, p.gap)
 		puts = append(puts, p)
 	}
-	slices.SortStableFunc(puts, func(p, q put) int { return cmp.Compare(p.gap, q.gap) })
+	algo.SortStableFunc(puts, func(p, q put) int { return cmp.Compare(p.gap, q.gap) })
 	for p := 0; p <= len(line); p++ {
 		for len(puts) > 0 && puts[0].gap == p {
 			if puts[0].before >= 0 {
@@ -147,7 +147,7 @@ func newSpread(a *aside, line []int32, h *hardOrder) *spreading {
 	for _, d := range s.free {
 		first[d] = s.from(d)
 	}
-	slices.SortStableFunc(s.free, func(x, y int32) int { return cmp.Compare(first[x], first[y]) })
+	algo.Sort32StableFunc(s.free, func(x, y int32) int { return cmp.Compare(first[x], first[y]) })
 	for _, d := range s.free {
 		s.starts = append(s.starts, first[d])
 	}
@@ -173,7 +173,7 @@ func (s *spreading) span(c *order.Clock) []*spanned {
 		}
 	}
 	for _, b := range list {
-		slices.Sort(b.back)
+		algo.Sort64(b.back)
 		b.most = algo.NewMaxima(len(b.back))
 	}
 	return list
@@ -224,7 +224,7 @@ func (s *spreading) put(x int32, gap int) {
 // inOrder lists the operations to put back as hard order allows.
 func (s *spreading) inOrder() []int32 {
 	list := algo.Identity(len(s.a.ops))
-	slices.SortFunc(list, func(i, j int32) int { return cmp.Compare(s.a.rank[s.a.ops[i]], s.a.rank[s.a.ops[j]]) })
+	algo.Sort32Func(list, func(i, j int32) int { return cmp.Compare(s.a.rank[s.a.ops[i]], s.a.rank[s.a.ops[j]]) })
 	return list
 }
 

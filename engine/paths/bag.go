@@ -82,10 +82,10 @@ func newBag(p *Problem) (b *bag, twice []int32) {
 		if x := add[a.Value[twice[0]]]; x >= 0 {
 			twice = append(twice, x)
 		}
-		slices.Sort(twice)
+		algo.Sort32(twice)
 		return b, twice
 	}
-	slices.SortStableFunc(b.spares, func(x, y int32) int { return cmp.Compare(in[x], in[y]) })
+	algo.Sort32StableFunc(b.spares, func(x, y int32) int { return cmp.Compare(in[x], in[y]) })
 	b.number(p, add, take, algo.Group(a.Count, peeks, func(i int32) int32 { return a.Value[i] }))
 	return b, nil
 }
@@ -151,4 +151,6 @@ func (b *bag) choose(items, empties []int32, keep func(peek int32) bool) *bag {
 }
 
 // filled is a slice of n times x.
+//
+//go:noinline
 func filled(n int, x int32) []int32 { return slices.Repeat([]int32{x}, n) }

@@ -228,6 +228,6 @@ func (k *copies) refutes(ops []int32) Answer {
 		open += max(0, n)
 	}
 	spares := slices.DeleteFunc(algo.Identity(len(a.Kind)), func(x int32) bool { return a.Kind[x] != spec.AccessUnknown })
-	slices.SortStableFunc(spares, func(x, y int32) int { return cmp.Compare(k.p.in[x], k.p.in[y]) })
+	algo.Sort32StableFunc(spares, func(x, y int32) int { return cmp.Compare(k.p.in[x], k.p.in[y]) })
 	return refutes(append(ops, spares[:min(open, len(spares))]...))
 }

@@ -13,7 +13,6 @@ package paths
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
 	"pinyon/engine/algo"
@@ -163,7 +162,7 @@ func (g *grown) pieces() (reason string) {
 		g.piece[piece] = append(g.piece[piece], x)
 		sizes[len(piece)] = true
 	}
-	g.sizes = slices.Sorted(maps.Keys(sizes))
+	g.sizes = algo.SortedKeys(sizes)
 	return ""
 }
 
@@ -184,7 +183,7 @@ func (g *grown) values() (reason string) {
 			}
 		}
 	}
-	for _, v := range slices.Sorted(maps.Keys(g.left)) {
+	for _, v := range algo.SortedKeys(g.left) {
 		switch text, ok := g.ap.textOf(v); {
 		case !ok:
 			return "non-string values are mixed with appends"

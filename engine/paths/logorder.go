@@ -163,7 +163,7 @@ func (l *orderedLog) unseen() (jobs, fillers []int32) {
 		}
 	}
 	for _, list := range [][]int32{jobs, fillers} {
-		slices.SortFunc(list, func(a, b int32) int { return cmp.Or(cmp.Compare(l.Least[a], l.Least[b]), cmp.Compare(a, b)) })
+		algo.Sort32Func(list, func(a, b int32) int { return cmp.Or(cmp.Compare(l.Least[a], l.Least[b]), cmp.Compare(a, b)) })
 	}
 	return jobs, fillers
 }
@@ -219,7 +219,7 @@ func (l *orderedLog) line() []int32 {
 	}, grows, l.seen)
 	whole, _ := l.p.Graph().Linear()
 	line := slices.DeleteFunc(whole, grows)
-	slices.SortStableFunc(line, func(a, b int32) int { return cmp.Compare(at.Least[a], at.Least[b]) })
+	algo.Sort32StableFunc(line, func(a, b int32) int { return cmp.Compare(at.Least[a], at.Least[b]) })
 	var woven []int32
 	next := 0
 	for k, x := range l.order {

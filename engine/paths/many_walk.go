@@ -1,8 +1,6 @@
 package paths
 
 import (
-	"slices"
-
 	"pinyon/engine/algo"
 	"pinyon/engine/order"
 )
@@ -111,7 +109,7 @@ func (w *web) closeRows() {
 				direct = append(direct, w.chains[j][count-1])
 			}
 		}
-		slices.SortFunc(direct, func(a, b int32) int { return int(w.place[b] - w.place[a]) })
+		algo.Sort32Func(direct, func(a, b int32) int { return int(w.place[b] - w.place[a]) })
 		clear(sum)
 		for _, a := range direct {
 			if sum[w.chain[a]] > w.pos[a] {

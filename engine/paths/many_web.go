@@ -56,7 +56,7 @@ func newWeb(k *keyed, ops []int32) (w *web, reason string) {
 	}
 	if !slices.IsSortedFunc(ops, byCall) {
 		ops = slices.Clone(ops)
-		slices.SortFunc(ops, byCall)
+		algo.Sort32Func(ops, byCall)
 	}
 	w = &web{keyed: k, op: ops, chain: make([]int32, n), pos: make([]int32, n), first: filled(n, -1)}
 	if !w.cut() {

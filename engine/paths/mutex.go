@@ -167,7 +167,7 @@ func (m *holdings) tokens() (a Answer, done bool) {
 			takes = append(takes, int32(x))
 		}
 	}
-	slices.SortFunc(takes, func(x, y int32) int { return cmp.Compare(m.locks.Token[x], m.locks.Token[y]) })
+	algo.Sort32Func(takes, func(x, y int32) int { return cmp.Compare(m.locks.Token[x], m.locks.Token[y]) })
 	for i := 1; i < len(takes); i++ {
 		if m.locks.Token[takes[i-1]] == m.locks.Token[takes[i]] {
 			return m.refuted(takes[i-1 : i+1]), true

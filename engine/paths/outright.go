@@ -8,8 +8,8 @@ package paths
 
 import (
 	"cmp"
-	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -146,7 +146,7 @@ func (z *zones) sort(blocks []int32) {
 			to++
 		}
 		if to > from+1 {
-			slices.SortStableFunc(blocks[from:to], func(a, b int32) int { return cmp.Compare(z.last[a], z.last[b]) })
+			algo.Sort32StableFunc(blocks[from:to], func(a, b int32) int { return cmp.Compare(z.last[a], z.last[b]) })
 		}
 		from = to
 	}

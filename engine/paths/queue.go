@@ -169,7 +169,7 @@ func (q *queueOrder) merge(line, turns, members []int32, start int32) []int32 {
 		i := turns[m]
 		addUpTo(-1, k+1)
 		peeks := slices.Clone(q.peeksOf(i))
-		slices.SortStableFunc(peeks, func(a, b int32) int { return cmp.Compare(q.slots.in[a], q.slots.in[b]) })
+		algo.Sort32StableFunc(peeks, func(a, b int32) int { return cmp.Compare(q.slots.in[a], q.slots.in[b]) })
 		front = max(front, added)
 		for _, p := range peeks {
 			front = max(front, q.slots.in[p])

@@ -33,7 +33,7 @@ func (b *bag) scale() *slots {
 		return b.slots
 	}
 	all := slices.Concat(b.in, b.out)
-	slices.Sort(all)
+	algo.Sort64(all)
 	all = slices.Compact(all)
 	b.slots = &slots{in: rankIn(all, b.in), out: rankIn(all, b.out), end: int32(len(all))}
 	return b.slots

@@ -25,7 +25,6 @@ package paths
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"pinyon/engine/algo"
 	"pinyon/engine/history"
@@ -311,7 +310,7 @@ func (s *stale) sort() {
 		}
 	}
 	by := algo.Identity(last)
-	slices.SortFunc(by, func(a, b int32) int {
+	algo.Sort32Func(by, func(a, b int32) int {
 		x, y := &s.writes[a], &s.writes[b]
 		return cmp.Or(cmp.Compare(x.due, y.due), cmp.Compare(depth[a], depth[b]), cmp.Compare(x.in, y.in), cmp.Compare(x.op, y.op))
 	})

@@ -3,6 +3,8 @@ package paths
 import (
 	"cmp"
 	"slices"
+
+	"pinyon/engine/algo"
 )
 
 // accept fills an order of the writes up with the reads and checks it.
@@ -57,7 +59,7 @@ func (s *stale) fill(line []int32) (whole []int32, why string) {
 		if p > 0 {
 			whole = append(whole, s.writes[w].op)
 		}
-		slices.SortStableFunc(reads[p], func(a, b int32) int { return cmp.Compare(at[a], at[b]) })
+		algo.Sort32StableFunc(reads[p], func(a, b int32) int { return cmp.Compare(at[a], at[b]) })
 		whole = append(whole, reads[p]...)
 	}
 	return whole, ""

@@ -164,7 +164,7 @@ func (f *staleSearch) candidates(due int64) {
 			f.pool = append(f.pool, x)
 		}
 	}
-	slices.Sort(f.pool[first:])
+	algo.Sort32(f.pool[first:])
 	kept, least := f.pool[:first], int64(math.MaxInt64)
 	for _, x := range f.pool[first:] {
 		w := &f.writes[x]

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+
+	"pinyon/engine/algo"
 )
 
 // LinkGroup stands for every link from some nodes to some others.
@@ -23,7 +25,7 @@ func GroupLinks(targets map[string][]string) (groups []LinkGroup, mutual bool) {
 			groups = append(groups, LinkGroup{[]string{from}, to})
 		}
 	}
-	slices.SortStableFunc(groups, func(a, b LinkGroup) int { return len(a.From) - len(b.From) })
+	algo.SortStableFunc(groups, func(a, b LinkGroup) int { return len(a.From) - len(b.From) })
 	var named []string
 	for i := 0; mutual && i < len(groups); i++ {
 		groups[i].To = slices.DeleteFunc(groups[i].To, func(s string) bool { return slices.Contains(named, s) })
@@ -34,6 +36,6 @@ func GroupLinks(targets map[string][]string) (groups []LinkGroup, mutual bool) {
 
 // SortedNodes sorts names in place, n2 before n10, and drops repeats.
 func SortedNodes(names []string) []string {
-	slices.SortFunc(names, func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) })
+	algo.SortFunc(names, func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) })
 	return slices.Compact(names)
 }

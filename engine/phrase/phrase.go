@@ -33,6 +33,8 @@ func And(names []string) string {
 }
 
 // Each returns the text of each element.
+//
+//go:noinline
 func Each[T any](list []T, text func(T) string) (texts []string) {
 	for _, x := range list {
 		texts = append(texts, text(x))

@@ -1,10 +1,6 @@
 package spec
 
-import (
-	"slices"
-
-	"pinyon/engine/algo"
-)
+import "pinyon/engine/algo"
 
 // Discipline says which element of a container comes out next.
 type Discipline uint8
@@ -122,7 +118,7 @@ func (c contained) Accesses() *Accesses {
 // ranks numbers values by priority; equal ones have equal numbers.
 func ranks(values []any, compare func(a, b any) int) []int32 {
 	order := algo.Identity(len(values))
-	slices.SortFunc(order, func(a, b int32) int { return compare(values[a], values[b]) })
+	algo.Sort32Func(order, func(a, b int32) int { return compare(values[a], values[b]) })
 	rank := make([]int32, len(values))
 	for i := 1; i < len(order); i++ {
 		rank[order[i]] = rank[order[i-1]]

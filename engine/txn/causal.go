@@ -8,6 +8,8 @@ package txn
 import (
 	"cmp"
 	"slices"
+
+	"pinyon/engine/algo"
 )
 
 // batch is how many sessions share a pass.
@@ -48,7 +50,7 @@ func (e *events) linkCausalPast(line []int32) {
 			c.lastRead[r.Cell] = int32(place)
 		}
 	}
-	slices.SortFunc(chains, func(a, b []int32) int { return int(c.place[a[0]] - c.place[b[0]]) })
+	algo.SortFunc(chains, func(a, b []int32) int { return int(c.place[a[0]] - c.place[b[0]]) })
 	for some := range slices.Chunk(chains, batch) {
 		if !e.spent() {
 			c.linkBatch(some)

@@ -9,6 +9,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -110,7 +111,9 @@ func (c *chooser) likelier(r *Access) func(a, b int32) int {
 func (c *chooser) chosen(r *Access) literal {
 	if c.choices[r] == nil {
 		some := &clause{txns: []int32{r.Txn}}
-		for _, w := range slices.SortedStableFunc(slices.Values(c.candidates(r)), c.likelier(r)) {
+		writers := slices.Clone(c.candidates(r))
+		algo.Sort32StableFunc(writers, c.likelier(r))
+		for _, w := range writers {
 			l := c.newVariable(0, 0)
 			c.choices[r], some.literals = append(c.choices[r], choice{w, l}), append(some.literals, l)
 		}

@@ -1,11 +1,11 @@
 package txn
 
 import (
-	"maps"
 	"slices"
 	"sort"
 	"unsafe"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -85,7 +85,7 @@ func (g *graph) linkHard(r order.Relation, heads []int32) bool {
 				groups[group] = append(groups[group], int32(x))
 			}
 		}
-		for _, group := range slices.Sorted(maps.Keys(groups)) {
+		for _, group := range algo.SortedKeys(groups) {
 			g.linkClock(r, groups[group], heads)
 		}
 		return true

@@ -111,7 +111,7 @@ func (g *graph) cycles(back []arc, most int) (cycles [][]arc) {
 		}
 		return n
 	}
-	slices.SortStableFunc(cycles, func(a, b []arc) int { return length(a) - length(b) })
+	algo.SortStableFunc(cycles, func(a, b []arc) int { return length(a) - length(b) })
 	return cycles[:min(most, len(cycles))]
 }
 

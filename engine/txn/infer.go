@@ -14,6 +14,8 @@ package txn
 import (
 	"slices"
 	"sort"
+
+	"pinyon/engine/algo"
 )
 
 const (
@@ -89,7 +91,7 @@ func (e *events) infer(guess func() []int32) (back []arc) {
 			for _, w := range c.Writes {
 				writers = append(writers, w.Txn)
 			}
-			slices.SortFunc(writers, func(a, b int32) int { return int(e.place[a] - e.place[b]) })
+			algo.Sort32Func(writers, func(a, b int32) int { return int(e.place[a] - e.place[b]) })
 			for _, read := range c.Reads {
 				if read.source >= 0 {
 					e.inferAround(r, read, writers)

@@ -3,6 +3,7 @@ package verify
 import (
 	"math/big"
 	"slices"
+	"sort"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -52,7 +53,9 @@ func (r *txnRead) returns(c content) bool {
 	case spec.CellReadList:
 		return slices.Equal(c.elems, r.List)
 	case spec.CellReadSet:
-		return slices.Equal(slices.SortedFunc(slices.Values(c.elems), history.Compare), r.List)
+		elems := slices.Clone(c.elems)
+		sort.Slice(elems, func(i, j int) bool { return history.Compare(elems[i], elems[j]) < 0 })
+		return slices.Equal(elems, r.List)
 	}
 	return c.value == r.Value
 }

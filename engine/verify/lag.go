@@ -1,9 +1,6 @@
 package verify
 
-import (
-	"cmp"
-	"slices"
-)
+import "sort"
 
 // lag follows an order and knows what a read at its end would miss, and which
 // versions of a key the log still holds.
@@ -25,7 +22,7 @@ func (p *piece) newLag() *lag {
 			l.left = append(l.left, x)
 		}
 	}
-	slices.SortStableFunc(l.left, func(a, b int32) int { return cmp.Compare(p.view.Ret[a], p.view.Ret[b]) })
+	sort.SliceStable(l.left, func(i, j int) bool { return p.view.Ret[l.left[i]] < p.view.Ret[l.left[j]] })
 	return l
 }
 

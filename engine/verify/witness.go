@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 
 	"pinyon/engine/history"
@@ -172,7 +173,7 @@ func (p *piece) follow(m spec.Machine, pasts [][]int32, x int32, window int) (ne
 	if len(next) < 2 {
 		return next
 	}
-	slices.SortFunc(next, func(a, b []int32) int { return slices.Compare(a, b) })
+	sort.Slice(next, func(i, j int) bool { return slices.Compare(next[i], next[j]) < 0 })
 	return slices.CompactFunc(next, func(a, b []int32) bool { return slices.Equal(a, b) })
 }
 

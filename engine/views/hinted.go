@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -64,7 +65,7 @@ func (t *trace) addClock(c *order.Clock) {
 		return c.Within[x]
 	}
 	ops := slices.DeleteFunc(slices.Clone(t.r.v.Positions()), func(x int32) bool { return group(x) < 0 })
-	slices.SortStableFunc(ops, func(a, b int32) int {
+	algo.Sort32StableFunc(ops, func(a, b int32) int {
 		return cmp.Or(cmp.Compare(group(a), group(b)), cmp.Compare(c.Out[a], c.Out[b]))
 	})
 	for len(ops) > 0 {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -216,7 +217,7 @@ func (r *reader) settle(counts func(x int32) bool) {
 			r.open = append(r.open, x)
 		}
 	}
-	slices.SortStableFunc(r.open, func(a, b int32) int { return cmp.Compare(len(r.choices[a]), len(r.choices[b])) })
+	algo.Sort32StableFunc(r.open, func(a, b int32) int { return cmp.Compare(len(r.choices[a]), len(r.choices[b])) })
 }
 
 // try looks for an assignment that fits: fits is asked of every partial one

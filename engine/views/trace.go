@@ -146,7 +146,7 @@ func (t *trace) proof(name spec.Pattern, words string, ops []int32, ways ...[]in
 	for _, way := range ways {
 		need(way)
 	}
-	steps := slices.SortedFunc(maps.Keys(age), func(a, b spec.Step) int {
+	steps := algo.SortedFunc(slices.Collect(maps.Keys(age)), func(a, b spec.Step) int {
 		return cmp.Or(cmp.Compare(age[a], age[b]), cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
 	})
 	return &spec.Proof{Kind: spec.ProofPattern, Name: name, Words: words, Ops: ops, Steps: steps}

@@ -5,13 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"slices"
 	"strings"
 	"time"
 
 	"pinyon/consistency/report"
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/order"
@@ -289,7 +289,7 @@ func (l *Input) ignore(patterns []string) {
 			keep = append(keep, int32(i))
 		}
 	}
-	all := slices.Sorted(maps.Keys(count))
+	all := algo.SortedKeys(count)
 	for _, p := range patterns {
 		if !slices.ContainsFunc(all, func(f string) bool { return models.MatchesOperation(p, f) }) {
 			l.report.Warnings = append(l.report.Warnings, fmt.Sprintf("--ignore: no operation is named %q; %s", p, didYouMean(p, all, "nothing was left out for it")))

@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"pinyon/consistency/report"
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/harness/pipeline/errs"
 )
@@ -127,7 +128,7 @@ func restoreClock(h *history.Records) *history.Raw {
 			restore(&op.Return, "return_time", 1, &h.Origins[i].DoneSeq)
 		}
 	}
-	slices.SortStableFunc(events, func(a, b event) int {
+	algo.SortStableFunc(events, func(a, b event) int {
 		return cmp.Or(cmp.Compare(a.written, b.written), cmp.Compare(a.isReturn, b.isReturn))
 	})
 	for i, e := range events {

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history/suggest"
 )
 
@@ -48,7 +49,7 @@ func DidYouMean(name string, known []string) string {
 	if slices.Contains(known, name) {
 		return "" // known, so something else is wrong with it
 	}
-	if near := suggest.Closest(name, slices.Sorted(slices.Values(known))); near != "" {
+	if near := suggest.Closest(name, algo.Sorted(known)); near != "" {
 		return " (did you mean " + near + "?)"
 	}
 	return ""

@@ -6,6 +6,7 @@ import (
 	"go/token"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/phrase"
 )
@@ -255,7 +256,7 @@ func ranked[T comparable](l, r func(op int32) (T, bool), n int, order func(a, b 
 		}
 	}
 	if order != nil {
-		slices.SortFunc(seen, order)
+		algo.SortFunc(seen, order)
 		for k, x := range seen {
 			number[x] = int64(k)
 		}

@@ -4,10 +4,9 @@ import (
 	"cmp"
 	"encoding/binary"
 	"go/token"
-	"maps"
-	"slices"
 	"strconv"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -62,7 +61,7 @@ func entryNames(v *history.View, of ...*operand) []string {
 			}
 		}
 	}
-	return slices.Sorted(maps.Keys(names))
+	return algo.SortedKeys(names)
 }
 
 // maxEntries bounds operations times names, for objects that become a clock for each

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"pinyon/consistency/report"
+	"pinyon/engine/algo"
 	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 )
@@ -47,7 +48,7 @@ func (x *Index) Add(in *report.Input, file string) {
 // Write writes the index.
 func (x *Index) Write(w io.Writer) error {
 	all := slices.Clone(x.entries)
-	slices.SortStableFunc(all, func(a, b entry) int { return cmp.Or(severity[b.Kind]-severity[a.Kind], b.Bad-a.Bad) })
+	algo.SortStableFunc(all, func(a, b entry) int { return cmp.Or(severity[b.Kind]-severity[a.Kind], b.Bad-a.Bad) })
 	failed := 0
 	for _, e := range all {
 		if e.Kind != spec.Consistent.String() {

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"maps"
 	"net/url"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"pinyon/consistency/report"
+	"pinyon/engine/algo"
 	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 )
@@ -201,7 +201,7 @@ func (b sweepBuilder) grid(d *sweepDocument) {
 			d.Tables[k].Rows = append(d.Tables[k].Rows, gridRow{h, head(row[k*tableColumns:], tableColumns)})
 		}
 	}
-	for _, rank := range slices.Sorted(maps.Keys(seen)) {
+	for _, rank := range algo.SortedKeys(seen) {
 		d.Legend = append(d.Legend, mark{Kind: runKinds[rank].class, Text: runKinds[rank].one})
 	}
 }
@@ -224,7 +224,7 @@ func (b sweepBuilder) cell(runs []*report.SweepRun, most int, seen map[int]bool)
 		}
 	}
 	c.Words, c.More = strings.Join(words, ", "), max(0, len(runs)-most)
-	slices.SortStableFunc(runs, func(x, y *report.SweepRun) int { return rankOf(x.Verdict) - rankOf(y.Verdict) })
+	algo.SortStableFunc(runs, func(x, y *report.SweepRun) int { return rankOf(x.Verdict) - rankOf(y.Verdict) })
 	shown := slices.SortedStableFunc(slices.Values(head(runs, most)), func(x, y *report.SweepRun) int { return cmp.Compare(x.Seed, y.Seed) })
 	for _, r := range shown {
 		k := runKinds[rankOf(r.Verdict)]

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -174,7 +175,7 @@ func (l *asyncLog) separated() (list eventList) {
 	for i := range l.n {
 		order[i], taken[l.at(i).process] = i, true
 	}
-	slices.SortStableFunc(order, func(a, b int32) int { return cmp.Compare(l.start[a], l.start[b]) })
+	algo.Sort32StableFunc(order, func(a, b int32) int { return cmp.Compare(l.start[a], l.start[b]) })
 	idle, used, process := map[history.Value][]history.Value{}, map[history.Value]int{}, map[int32]history.Value{}
 	for _, i := range order {
 		ev := *l.at(i)

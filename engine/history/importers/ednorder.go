@@ -2,7 +2,6 @@ package importers
 
 import (
 	"cmp"
-	"slices"
 
 	"pinyon/engine/algo"
 	"pinyon/engine/history"
@@ -48,7 +47,7 @@ func ednLines(h *history.Records) []ednLine {
 		setLevels(h, events)
 	}
 	id := func(l ednLine) int64 { return h.ID(int(l.index)) }
-	slices.SortStableFunc(events, func(a, b ednLine) int {
+	algo.SortStableFunc(events, func(a, b ednLine) int {
 		if c := cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.level, b.level)); c != 0 {
 			return c
 		}
@@ -60,7 +59,7 @@ func ednLines(h *history.Records) []ednLine {
 		}
 		return cmp.Compare(id(a), id(b))
 	})
-	slices.SortStableFunc(open, func(a, b ednLine) int {
+	algo.SortStableFunc(open, func(a, b ednLine) int {
 		return cmp.Or(cmp.Compare(h.Ops[a.index].Invoke, h.Ops[b.index].Invoke), cmp.Compare(id(a), id(b)))
 	})
 	return append(withNotes(h, events), open...)
@@ -69,7 +68,7 @@ func ednLines(h *history.Records) []ednLine {
 // setLevels numbers the events of each process that share a time.
 func setLevels(h *history.Records, events []ednLine) {
 	order := algo.Identity(len(events))
-	slices.SortStableFunc(order, func(a, b int32) int {
+	algo.Sort32StableFunc(order, func(a, b int32) int {
 		x, y := events[a], events[b]
 		p, q := &h.Ops[x.index], &h.Ops[y.index]
 		return cmp.Or(cmp.Compare(p.Process, q.Process), cmp.Compare(p.Invoke, q.Invoke),
@@ -100,7 +99,7 @@ func withNotes(h *history.Records, events []ednLine) []ednLine {
 	if h.Order == history.ByLine {
 		before = func(n, e ednLine) bool { return n.line < e.line }
 	} else {
-		slices.SortStableFunc(notes, func(a, b ednLine) int { return cmp.Compare(a.at, b.at) })
+		algo.SortStableFunc(notes, func(a, b ednLine) int { return cmp.Compare(a.at, b.at) })
 	}
 	merged := make([]ednLine, 0, len(events)+len(notes))
 	for _, e := range events {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -101,7 +102,7 @@ func (x *intervals) callOrder(clockError int64) []int32 {
 		return cmp.Compare(x.h.Invoke(int(a))+moved[a], x.h.Invoke(int(b))+moved[b])
 	}
 	if !slices.IsSortedFunc(order, byCall) {
-		slices.SortStableFunc(order, byCall)
+		algo.Sort32StableFunc(order, byCall)
 	}
 	return order
 }

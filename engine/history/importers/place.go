@@ -6,10 +6,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -107,7 +107,7 @@ func etcdPlace(dir string, parts []string) place {
 		n, _ := strconv.Atoi(strings.TrimPrefix(filepath.Base(filepath.Dir(path)), "client-"))
 		return n
 	}
-	slices.SortStableFunc(parts, func(a, b string) int { return cmp.Compare(number(a), number(b)) })
+	algo.SortStableFunc(parts, func(a, b string) int { return cmp.Compare(number(a), number(b)) })
 	return place{path: dir, why: fmt.Sprintf("%d client-*/operations.json files of an etcd robustness report", len(parts)), parts: parts}
 }
 

@@ -1,10 +1,9 @@
 package importers
 
 import (
-	"maps"
-	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -61,7 +60,7 @@ func readPlume(src *source, _ *Options, rep *Report) (*history.Raw, error) {
 		return nil, err
 	}
 	r.flush()
-	for _, i := range slices.Sorted(maps.Keys(r.later)) {
+	for _, i := range algo.SortedKeys(r.later) {
 		in, out, run := h.InLiteral(i), h.OutLiteral(i), r.later[i]
 		h.SetIn(i, in[:len(in)-1]+history.Literal(run.in)+"]")
 		h.SetOut(i, out[:len(out)-1]+history.Literal(run.out)+"]")

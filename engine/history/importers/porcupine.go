@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -126,7 +127,7 @@ func saysSuccess(name string, v history.Value) bool {
 // hasClients reports whether ClientId names processes. Porcupine only draws it, so
 // many tests leave it at 0 for all their goroutines.
 func (p *porcupineFields) hasClients() bool {
-	slices.SortFunc(p.spans, func(a, b [2]int64) int { return slices.Compare(a[:], b[:]) })
+	algo.SortFunc(p.spans, func(a, b [2]int64) int { return slices.Compare(a[:], b[:]) })
 	for i := 1; i < len(p.spans) && !p.clients; i++ {
 		if p.spans[i][0] < p.spans[i-1][1] {
 			return false

@@ -2,9 +2,9 @@ package importers
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/phrase"
 )
@@ -119,7 +119,7 @@ func (r *Report) Lines() []string {
 		for name, n := range r.Dropped {
 			fields = append(fields, fmt.Sprintf("%s (%s)", name, phrase.Count(int(n), "time")))
 		}
-		slices.Sort(fields)
+		fields = algo.Sorted(fields)
 		lines = append(lines, "dropped fields (not usable as hints): "+strings.Join(fields, ", "))
 	}
 	if r.Results != "" {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -121,7 +122,7 @@ func (r *tableReader) assemble(o *Options) (*history.Raw, error) {
 
 // checkNames refuses a mapping to a column that a CSV table lacks, or has twice.
 func (r *tableReader) checkNames(names []string) error {
-	for _, name := range slices.Sorted(maps.Keys(r.m.columns)) {
+	for _, name := range algo.SortedKeys(r.m.columns) {
 		for _, c := range r.m.columns[name] {
 			i := -1
 			for n := len(c.parts); n > 0 && i < 0; n-- {
@@ -157,7 +158,7 @@ func mayBeNowhere(name string) bool {
 
 // checkSeen refuses a mapping to what no row has, as it is misspelt.
 func (r *tableReader) checkSeen() error {
-	for _, name := range slices.Sorted(maps.Keys(r.m.columns)) {
+	for _, name := range algo.SortedKeys(r.m.columns) {
 		var missing []string
 		for _, c := range r.m.columns[name] {
 			if seen, asked := r.seen[c.text]; asked && !seen {

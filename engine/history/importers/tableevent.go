@@ -117,8 +117,8 @@ func (r *tableReader) orderEvents() error {
 		if !slices.IsSortedFunc(order, times) {
 			slices.Reverse(order) // the latest first is what many logs are
 			if !slices.IsSortedFunc(order, times) {
-				slices.Sort(order)
-				slices.SortStableFunc(order, times)
+				order = algo.Sorted(order)
+				algo.SortStableFunc(order, times)
 			}
 		}
 		if !r.async {

@@ -2,8 +2,8 @@ package importers
 
 import (
 	"cmp"
-	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -44,7 +44,7 @@ func (r *tableReader) statement(row *tableRow, process history.Value, f string) 
 func (r *tableReader) joinStatements() error {
 	h, joined := r.x.h, &intervals{src: r.src, h: history.NewRaw(len(r.txns.rows))}
 	for i, rows := range r.txns.rows {
-		slices.SortStableFunc(rows, func(a, b int) int { return cmp.Compare(h.Invoke(a), h.Invoke(b)) })
+		algo.SortStableFunc(rows, func(a, b int) int { return cmp.Compare(h.Invoke(a), h.Invoke(b)) })
 		txn := r.transaction(rows)
 		in, out, err := r.stepsOf(rows, txn.Outcome)
 		if err != nil {

@@ -1,11 +1,10 @@
 package importers
 
 import (
-	"maps"
-	"slices"
 	"strconv"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -131,7 +130,7 @@ func looksNull(c cell) bool {
 // checkNulls refuses an answer that may be a text or a null where nobody wrote
 // that text: taken for the wrong one it would look as if the store had made it up.
 func (r *tableReader) checkNulls() error {
-	for _, text := range slices.Sorted(maps.Keys(r.nulls)) {
+	for _, text := range algo.SortedKeys(r.nulls) {
 		if !r.written[text] {
 			return r.fail(r.nulls[text], "out", "%s was returned but never written; add nil=%s to the mapping if it means null, or nil=null if it is a string", text, text)
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history/suggest"
 )
 
@@ -40,7 +41,7 @@ func (f *File) KnownKeys(n *Node, what string, known ...string) error {
 
 // didYouMean names the known word nearest to name, for the end of a message.
 func didYouMean(name string, known []string) string {
-	if near := suggest.Closest(name, slices.Sorted(slices.Values(known))); near != "" {
+	if near := suggest.Closest(name, algo.Sorted(known)); near != "" {
 		return " (did you mean " + near + "?)"
 	}
 	return ""

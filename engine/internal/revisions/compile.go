@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/spec"
 )
 
@@ -52,7 +53,7 @@ func compile(p Problem, d *spec.Revised) (*store, string) {
 			return nil, "the model does not describe every operation"
 		}
 	}
-	slices.SortFunc(c.sorted, func(a, b int32) int { return cmp.Compare(s.keys[a].name.(string), s.keys[b].name.(string)) })
+	algo.Sort32Func(c.sorted, func(a, b int32) int { return cmp.Compare(s.keys[a].name.(string), s.keys[b].name.(string)) })
 	for x := range int32(v.N) {
 		c.finish(x, rest[x])
 	}

@@ -3,6 +3,8 @@ package revisions
 import (
 	"cmp"
 	"slices"
+
+	"pinyon/engine/algo"
 )
 
 // maxBlame is the most operations that a dead end names.
@@ -91,7 +93,7 @@ func (e *deadEnd) simplify(revision int64) *deadEnd {
 		}
 		return t.lo <= 0 && t.hi > 2*largest
 	})
-	slices.SortStableFunc(e.tests, func(a, b test) int {
+	algo.SortStableFunc(e.tests, func(a, b test) int {
 		return cmp.Or(cmp.Compare(a.key, b.key), cmp.Compare(a.field, b.field), cmp.Compare(a.lo, b.lo), cmp.Compare(a.hi, b.hi))
 	})
 	e.tests = slices.Clone(slices.CompactFunc(e.tests, func(a, b test) bool {

@@ -1,9 +1,9 @@
 package revisions
 
 import (
-	"maps"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/engine/taxonomy"
@@ -61,7 +61,7 @@ func (s *store) hardOrder() *spec.Proof {
 				groups[g] = append(groups[g], x)
 			}
 		}
-		for _, g := range slices.Sorted(maps.Keys(groups)) {
+		for _, g := range algo.SortedKeys(groups) {
 			byIn := groups[g]
 			byOut := slices.DeleteFunc(slices.Clone(byIn), func(x int32) bool { return s.Rules.View.Info[x] || c.Out[x] < c.In[x] })
 			order.SortBy(byIn, c.In)

@@ -19,6 +19,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -50,7 +51,7 @@ func Decide(p Problem) spec.Part {
 
 // refute makes a proof. ops may repeat and include none.
 func refute(name string, ops []int32, format string, args ...any) *spec.Proof {
-	ops = slices.Compact(slices.Sorted(slices.Values(ops)))
+	ops = slices.Compact(algo.Sorted(ops))
 	ops = slices.DeleteFunc(ops, func(x int32) bool { return x == none })
 	text := fmt.Sprintf(format, args...)
 	return &spec.Proof{Kind: spec.ProofPattern, Ops: ops, Words: name + ": " + text, Finding: &spec.Finding{Name: name, Text: text}}

@@ -29,6 +29,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/engine/taxonomy"
@@ -116,7 +117,7 @@ func newSearch(st *store, g *order.Graph) *search {
 			s.sightings = append(s.sightings, &k.sightings[i])
 		}
 	}
-	slices.SortStableFunc(s.sightings, func(a, b *sighting) int { // a write rules out the most moves
+	algo.SortStableFunc(s.sightings, func(a, b *sighting) int { // a write rules out the most moves
 		return cmp.Or(cmp.Compare(a.from, b.from), cmp.Compare(b.cell[modified], a.cell[modified]))
 	})
 	var ops []int32

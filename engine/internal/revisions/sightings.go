@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/spec"
 	"pinyon/engine/taxonomy"
 )
@@ -121,7 +122,7 @@ func (s *store) left(x int32, w *way) {
 
 // merge joins the sightings of a key that overlap, which must agree.
 func (s *store) merge(k *key) *spec.Proof {
-	slices.SortStableFunc(k.sightings, func(a, b sighting) int { return cmp.Compare(a.from, b.from) })
+	algo.SortStableFunc(k.sightings, func(a, b sighting) int { return cmp.Compare(a.from, b.from) })
 	merged := k.sightings[:0]
 	for _, h := range k.sightings {
 		if len(merged) == 0 || merged[len(merged)-1].to < h.from {

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -122,7 +123,7 @@ func (p *problem) backward() *spec.Proof {
 	leaves := func(x int32) int64 { return finds(x) + total(p.ops[x].adds) }
 	cannotPrecede := func(a, b int32) bool { return leaves(a) > finds(b) || p.out[b] < p.in[a] }
 	reads := slices.DeleteFunc(slices.Clone(p.byIn), func(x int32) bool { return len(p.ops[x].sees) == 0 })
-	slices.SortStableFunc(reads, func(a, b int32) int {
+	algo.Sort32StableFunc(reads, func(a, b int32) int {
 		return cmp.Or(cmp.Compare(finds(a), finds(b)), cmp.Compare(leaves(a), leaves(b)))
 	})
 	for i, latest := 1, 0; i < len(reads); i++ {

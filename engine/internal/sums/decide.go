@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -45,12 +46,12 @@ func Decide(uses *spec.CellUses, r *order.Rules, b budget.Budget) (part spec.Par
 func unknown(why string) spec.Part { return spec.Part{Kind: spec.Unknown, Reason: why} }
 
 func violation(reads []int32) spec.Part {
-	return spec.Part{Kind: spec.Violation, Proof: &spec.Proof{Kind: spec.ProofExhausted, Ops: slices.Sorted(slices.Values(reads))}}
+	return spec.Part{Kind: spec.Violation, Proof: &spec.Proof{Kind: spec.ProofExhausted, Ops: algo.Sorted(reads)}}
 }
 
 // proof says why the numbers of some reads do not add up.
 func proof(words string, reads ...int32) *spec.Proof {
-	return &spec.Proof{Kind: spec.ProofExhausted, Ops: slices.Sorted(slices.Values(reads)), Words: words, Arithmetic: true}
+	return &spec.Proof{Kind: spec.ProofExhausted, Ops: algo.Sorted(reads), Words: words, Arithmetic: true}
 }
 
 func (p *problem) states() int64 { return 1 + p.work/workPerState }

@@ -21,6 +21,7 @@ import (
 	"encoding/binary"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -185,7 +186,8 @@ func (p *problem) obey(r *order.Rules) (ok bool) {
 	p.byIn = slices.Clone(line)
 	order.SortBy(p.byIn, p.in)
 	// Among pending operations, the latest is the likeliest to take effect now.
-	byOut := slices.SortedStableFunc(slices.Values(line), func(a, b int32) int {
+	byOut := slices.Clone(line)
+	algo.Sort32StableFunc(byOut, func(a, b int32) int {
 		return cmp.Or(cmp.Compare(p.out[a], p.out[b]), cmp.Compare(p.v.Ret[a], p.v.Ret[b]), cmp.Compare(p.in[b], p.in[a]))
 	})
 	p.line, p.rank = order.Places(line, p.v.N), order.Places(byOut, p.v.N)

@@ -20,6 +20,7 @@ import (
 	"math/bits"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 )
@@ -227,7 +228,7 @@ func (s *search) dead(n *node, anchors []int32) bool {
 // sortTail sorts ops by rank, given that ops[:sorted] is.
 func (p *problem) sortTail(ops []int32, sorted int) {
 	tail := slices.Clone(ops[sorted:])
-	slices.SortFunc(tail, func(a, b int32) int { return int(p.rank[a] - p.rank[b]) })
+	algo.Sort32Func(tail, func(a, b int32) int { return int(p.rank[a] - p.rank[b]) })
 	for k := len(tail); k > 0; {
 		if at := sorted + k - 1; sorted > 0 && p.rank[ops[sorted-1]] > p.rank[tail[k-1]] {
 			ops[at], sorted = ops[sorted-1], sorted-1
@@ -308,7 +309,7 @@ func (s *search) enqueue(n *node) bool {
 // witness is the linearization that ends in the deepest node.
 func (s *search) witness() (line []int32) {
 	prepend := func(adds []int32) {
-		slices.SortFunc(adds, func(a, b int32) int { return int(s.line[b] - s.line[a]) })
+		algo.Sort32Func(adds, func(a, b int32) int { return int(s.line[b] - s.line[a]) })
 		line = append(line, adds...)
 	}
 	prepend(slices.DeleteFunc(s.deepest.open, func(x int32) bool { return s.v.Info[x] }))

@@ -101,9 +101,9 @@ type kind[T any] struct {
 
 // The kinds of definition.
 var (
-	Models  Kind[models.Entry]      = kind[models.Entry]{"model", lookupModel, models.Load, new(sync.Map)}
-	Levels  Kind[consistency.Level] = kind[consistency.Level]{"level", consistency.LookupLevel, consistency.LoadLevel, new(sync.Map)}
-	Oracles Kind[order.Oracle]      = kind[order.Oracle]{"oracle", lookupOracle, oracles.Load, new(sync.Map)}
+	Models  Kind[models.Entry]      = &kind[models.Entry]{"model", lookupModel, models.Load, new(sync.Map)}
+	Levels  Kind[consistency.Level] = &kind[consistency.Level]{"level", consistency.LookupLevel, consistency.LoadLevel, new(sync.Map)}
+	Oracles Kind[order.Oracle]      = &kind[order.Oracle]{"oracle", lookupOracle, oracles.Load, new(sync.Map)}
 )
 
 func lookupModel(name string) (models.Entry, error) {
@@ -132,7 +132,7 @@ func lookupOracle(name string) (order.Oracle, error) {
 
 // Resolve returns a named definition, or loads a file and adds it to files.
 // The name is from the header of from, or from the options if it is nil.
-func (k kind[T]) Resolve(name string, from *history.About, files map[string]string) (def T, err error) {
+func (k *kind[T]) Resolve(name string, from *history.About, files map[string]string) (def T, err error) {
 	if !IsFile(name) {
 		if def, err = k.Named(name); err == nil {
 			return def, nil
@@ -158,7 +158,7 @@ func (k kind[T]) Resolve(name string, from *history.About, files map[string]stri
 	return k.parse(name, string(text))
 }
 
-func (k kind[T]) parse(path, text string) (T, error) {
+func (k *kind[T]) parse(path, text string) (T, error) {
 	def, err := k.load(path, []byte(text))
 	if err != nil {
 		err = errs.Located(path, errs.In(errs.ErrMalformed, err))
@@ -229,7 +229,7 @@ func saveAs(dir, name, text string) (string, error) {
 }
 
 // Stored returns a definition of the proof at path: its text, if it has one.
-func (k kind[T]) Stored(path, name, text string) (T, error) {
+func (k *kind[T]) Stored(path, name, text string) (T, error) {
 	if text != "" {
 		return k.parse(fmt.Sprintf("%s: %s %s", path, k.flag, name), text)
 	}
@@ -242,7 +242,7 @@ func (k kind[T]) Stored(path, name, text string) (T, error) {
 
 // StoredOracle is Oracles.Stored for a name that may omit a bound, as in old proofs.
 func StoredOracle(path, name, text string) (order.Oracle, error) {
-	lenient := Oracles.(kind[order.Oracle])
+	lenient := *Oracles.(*kind[order.Oracle])
 	lenient.lookup = oracles.Lookup
 	return lenient.Stored(path, name, text)
 }

@@ -2,12 +2,12 @@ package definitions
 
 import (
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
 
 	"pinyon/consistency"
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 	"pinyon/harness/pipeline/errs"
 	"pinyon/oracles"
@@ -37,7 +37,7 @@ func RegisterOracle(o order.Oracle) error {
 }
 
 // Registered returns the program's own definitions, by name.
-func (k kind[T]) Registered() map[string]T {
+func (k *kind[T]) Registered() map[string]T {
 	defs := map[string]T{}
 	for name, def := range k.own.Range {
 		defs[name.(string)] = def.(T)
@@ -46,9 +46,9 @@ func (k kind[T]) Registered() map[string]T {
 }
 
 // List returns the program's own definitions, sorted by name.
-func (k kind[T]) List() (list []T) {
+func (k *kind[T]) List() (list []T) {
 	defs := k.Registered()
-	for _, name := range slices.Sorted(maps.Keys(defs)) {
+	for _, name := range algo.SortedKeys(defs) {
 		list = append(list, defs[name])
 	}
 	return list
@@ -61,12 +61,12 @@ var reservedModels = strings.Fields(`bank cas-register counter counter-bounds co
 	semaphore set set-final set-full stack total-queue unique-ids unordered-queue versioned-kv`)
 
 // newer reports whether name is of such a newer model, or of the one level of that sort.
-func (k kind[T]) newer(name string) bool {
+func (k *kind[T]) newer(name string) bool {
 	return k.flag == "model" && !slices.Contains(reservedModels, name) || k.flag == "level" && name == "session"
 }
 
 // Register adds def for the rest of the program. The name must not be taken.
-func (k kind[T]) Register(name string, def T) error {
+func (k *kind[T]) Register(name string, def T) error {
 	if ok, _ := regexp.MatchString(`^\pL[\pL\d_ -]*$`, name); !ok {
 		return errs.Usagef("invalid %s name %q; expected a name such as my-%[1]s", k.flag, name)
 	}
@@ -79,14 +79,14 @@ func (k kind[T]) Register(name string, def T) error {
 }
 
 // Named returns a registered or built-in definition.
-func (k kind[T]) Named(name string) (T, error) {
+func (k *kind[T]) Named(name string) (T, error) {
 	own := k.Registered()
 	if def, ok := own[name]; ok {
 		return def, nil
 	}
 	def, err := k.lookup(name)
 	if err != nil && len(own) > 0 {
-		err = fmt.Errorf("%w; this program adds %s", err, strings.Join(slices.Sorted(maps.Keys(own)), ", "))
+		err = fmt.Errorf("%w; this program adds %s", err, strings.Join(algo.SortedKeys(own), ", "))
 	}
 	return def, err
 }

@@ -3,11 +3,10 @@ package gomodel
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"reflect"
-	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/govalue"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -48,7 +47,7 @@ func bindTyped[S, In, Out any](m spec.Model[S, In, Out], h *history.Raw, o model
 	}
 	v.In, v.Out = h.Recorded(v)
 	if len(d.noResult) > 0 && reflect.TypeFor[Out]().Size() > 0 {
-		s.Notices = append(s.Notices, "any result is accepted where none was recorded: "+strings.Join(slices.Sorted(maps.Keys(d.noResult)), ", "))
+		s.Notices = append(s.Notices, "any result is accepted where none was recorded: "+strings.Join(algo.SortedKeys(d.noResult), ", "))
 	}
 	return s, nil
 }

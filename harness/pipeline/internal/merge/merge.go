@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/phrase"
@@ -71,7 +72,7 @@ func Files(paths []string, how importers.Options, decided map[string]bool) (*his
 
 // distinctFiles sorts the paths, and rejects a file that appears twice.
 func distinctFiles(paths []string) ([]string, error) {
-	paths = slices.SortedFunc(slices.Values(paths), func(a, b string) int { return cmp.Compare(absolute(a), absolute(b)) })
+	paths = algo.SortedFunc(paths, func(a, b string) int { return cmp.Compare(absolute(a), absolute(b)) })
 	var seen []os.FileInfo
 	for i, path := range paths {
 		info, _ := os.Stat(path) // reading reports an error
@@ -95,7 +96,7 @@ func logNames(paths []string) []string {
 		p = strings.TrimSuffix(absolute(p), ".gz")
 		return strings.TrimSuffix(p, filepath.Ext(p))
 	}); rest[0] != filepath.Dir(rest[0]); rest = phrase.Each(rest, filepath.Dir) {
-		if last := phrase.Each(rest, filepath.Base); len(slices.Compact(slices.Sorted(slices.Values(last)))) == len(paths) {
+		if last := phrase.Each(rest, filepath.Base); len(slices.Compact(algo.Sorted(last))) == len(paths) {
 			return last
 		}
 	}
@@ -157,7 +158,7 @@ func (l nodeLog) addHeader(to *history.About, decided map[string]bool) error {
 	}
 	all.InitialUnknown, all.Completions = all.InitialUnknown || own.InitialUnknown, cmp.Or(all.Completions, own.Completions)
 	all.NilReadAssumed = all.NilReadAssumed || own.NilReadAssumed
-	all.Nodes = slices.Compact(slices.Sorted(slices.Values(slices.Concat(all.Nodes, own.Nodes))))
+	all.Nodes = slices.Compact(algo.Sorted(slices.Concat(all.Nodes, own.Nodes)))
 	for _, field := range []struct {
 		flag   string
 		agrees bool

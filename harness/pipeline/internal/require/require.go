@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"pinyon/consistency/anomaly"
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/harness/pipeline/errs"
@@ -137,7 +138,7 @@ func (q *requirement) selected(calls Calls) (ops []int, why string) {
 			return nil, fmt.Sprintf("no operation is named %q; the history has %s", name, cmp.Or(strings.Join(known[:min(len(known), 12)], ", "), "no names"))
 		}
 	}
-	slices.SortFunc(ops, func(a, b int) int { return cmp.Compare(calls.Invoke(a), calls.Invoke(b)) })
+	algo.SortFunc(ops, func(a, b int) int { return cmp.Compare(calls.Invoke(a), calls.Invoke(b)) })
 	return ops, ""
 }
 
