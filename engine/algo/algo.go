@@ -37,3 +37,24 @@ func CountLess(sorted []int64, guess int, t int64) int {
 	n, _ := slices.BinarySearch(sorted[low:high], t)
 	return low + n
 }
+
+// Map returns f of each element; nil if there is none.
+func Map[T, U any](list []T, f func(T) U) (mapped []U) {
+	if len(list) > 0 {
+		mapped = make([]U, 0, len(list))
+	}
+	for _, x := range list {
+		mapped = append(mapped, f(x))
+	}
+	return mapped
+}
+
+// Count returns for how many elements holds is true.
+func Count[T any](list []T, holds func(T) bool) (n int) {
+	for _, x := range list {
+		if holds(x) {
+			n++
+		}
+	}
+	return n
+}

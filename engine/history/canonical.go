@@ -9,12 +9,10 @@ import "strings"
 // canonicalElems returns the elements of the array at s[at].
 func canonicalElems(s string, at int) []Value {
 	elems := []Value{}
-	for at++; s[at] != ']'; {
-		end := canonicalEnd(s, at)
-		elems = append(elems, fromCanonical(s[at:end]))
-		if at = end; s[at] == ',' {
-			at++
-		}
+	for c := (Cursor{s, at + 1}); c.peek() != ']'; {
+		end := canonicalEnd(s, c.at)
+		elems = append(elems, fromCanonical(s[c.at:end]))
+		c.advance(end)
 	}
 	return elems
 }

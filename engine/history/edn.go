@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode/utf8"
 )
 
 // EDN writes v in Clojure's notation, as if that could hold every name.
@@ -26,10 +27,8 @@ func Readable(text string) string {
 		}
 		v, end, err := parseValue(text, at, 0)
 		if err != nil {
-			at++
-			continue
-		}
-		if holdsEDN(v) {
+			end = at + 1
+		} else if holdsEDN(v) {
 			out, done = appendEDN(append(out, text[done:at]...), v), end
 		}
 		at = end
@@ -47,10 +46,7 @@ func holdsEDN(v Value) bool {
 	}
 	parts, _ := v.Elems()
 	members, _ := v.Members()
-	for _, m := range members {
-		parts = append(parts, m.Value)
-	}
-	return slices.ContainsFunc(parts, holdsEDN)
+	return slices.ContainsFunc(parts, holdsEDN) || slices.ContainsFunc(members, func(m Member) bool { return holdsEDN(m.Value) })
 }
 
 // plainDigits is how many digits of a decimal survive as a floating-point
@@ -60,6 +56,7 @@ const plainDigits = 15
 // appendEDN writes v as if EDN could hold every name.
 func appendEDN(b []byte, v Value) []byte {
 	elems, _ := v.Elems()
+	s, _ := v.Str()
 	switch v.Kind() {
 	case KindAbsent, KindNull:
 		return append(b, "nil"...)
@@ -72,16 +69,12 @@ func appendEDN(b []byte, v Value) []byte {
 		}
 		return b
 	case KindString:
-		s, _ := v.Str()
-		return append(b, quoteEDN(s)...)
+		return appendEDNString(b, s)
 	case KindKeyword:
-		s, _ := v.Str()
 		return append(append(b, ':'), s...)
 	case KindSymbol:
-		s, _ := v.Str()
 		return append(b, s...)
 	case KindChar:
-		s, _ := v.Str()
 		if len(s) == 1 && (s[0] <= ' ' || s[0] == 0x7f) {
 			return fmt.Appendf(b, `\u%04x`, s[0])
 		}
@@ -123,27 +116,18 @@ func appendMap(b []byte, v Value) []byte {
 	return append(b, '}')
 }
 
-// quoteEDN quotes s on one line.
-func quoteEDN(s string) string {
-	var b strings.Builder
-	b.WriteByte('"')
+// appendEDNString quotes s on one line.
+func appendEDNString(b []byte, s string) []byte {
+	b = append(b, '"')
 	for _, r := range s {
-		switch {
-		case r == '"' || r == '\\':
-			b.WriteByte('\\')
-			b.WriteRune(r)
-		case r == '\n':
-			b.WriteString(`\n`)
-		case r == '\t':
-			b.WriteString(`\t`)
-		case r == '\r':
-			b.WriteString(`\r`)
+		switch k := strings.IndexRune("\"\\\n\t\r", r); {
+		case k >= 0:
+			b = append(b, '\\', `"\ntr`[k])
 		case r < ' ' || r == 0x7f || r == '\u0085' || r == '\u2028' || r == '\u2029':
-			fmt.Fprintf(&b, `\u%04x`, r)
+			b = fmt.Appendf(b, `\u%04x`, r)
 		default:
-			b.WriteRune(r)
+			b = utf8.AppendRune(b, r)
 		}
 	}
-	b.WriteByte('"')
-	return b.String()
+	return append(b, '"')
 }

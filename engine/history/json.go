@@ -7,6 +7,8 @@ import (
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
+
+	"pinyon/engine/algo"
 )
 
 // A small strict JSON reader. encoding/json cannot serve here: it accepts
@@ -75,16 +77,10 @@ func parseValue(s string, at, depth int) (Value, int, error) {
 			return l.Value(), next, nil
 		}
 		elems, next, err := parseArray(s, at, depth)
-		if err != nil {
-			return Absent, next, err
-		}
-		return Array(elems...), next, nil
+		return Array(elems...), next, err
 	case c == '"':
 		str, next, err := unquote(s, at)
-		if err != nil {
-			return Absent, next, err
-		}
-		return String(str), next, nil
+		return String(str), next, err
 	case c == '-' || c >= '0' && c <= '9':
 		return parseNumber(s, at)
 	}
@@ -142,8 +138,7 @@ func parseNumber(s string, at int) (Value, int, error) {
 		return Absent, at, syntax(at, "malformed number")
 	}
 	if end < len(s) && s[end] == '.' {
-		end++
-		if digits() == 0 {
+		if end++; digits() == 0 {
 			return Absent, at, syntax(at, "malformed number: digits must follow the point")
 		}
 	}
@@ -219,12 +214,9 @@ func unescape(s string, i int) (string, int, error) {
 		return "", 0, syntax(i, "\\u must be followed by four hexadecimal digits")
 	}
 	if utf16.IsSurrogate(r) {
-		low, ok := rune(0), false
-		if strings.HasPrefix(s[min(i+6, len(s)):], `\u`) {
-			low, ok = hex4(s, i+8)
-		}
+		low, ok := hex4(s, i+8)
 		pair := utf16.DecodeRune(r, low)
-		if !ok || pair == utf8.RuneError {
+		if !ok || s[i+6:i+8] != `\u` || pair == utf8.RuneError {
 			return "", 0, syntax(i, "unpaired surrogate")
 		}
 		return string(pair), 12, nil
@@ -364,11 +356,7 @@ func parseObject(s string, at, depth int) (Value, int, error) {
 		v, err := untag(raw[0])
 		return v, next, err
 	}
-	ms := make([]Member, len(raw))
-	for i, m := range raw {
-		ms[i] = Member{String(m.name), m.value}
-	}
-	v, err := Object(ms...)
+	v, err := Object(algo.Map(raw, func(m rawMember) Member { return Member{String(m.name), m.value} })...)
 	return v, next, err
 }
 
@@ -421,15 +409,10 @@ func appendQuoted(b []byte, s string) []byte {
 	s = strings.ToValidUTF8(s, "\uFFFD")
 	b = append(b, '"')
 	for i := 0; i < len(s); i++ {
-		switch c := s[i]; {
-		case c == '"' || c == '\\':
-			b = append(b, '\\', c)
-		case c == '\n':
-			b = append(b, `\n`...)
-		case c == '\t':
-			b = append(b, `\t`...)
-		case c == '\r':
-			b = append(b, `\r`...)
+		c := s[i]
+		switch k := strings.IndexByte("\"\\\n\t\r", c); {
+		case k >= 0:
+			b = append(b, '\\', `"\ntr`[k])
 		case c < ' ':
 			b = fmt.Appendf(b, `\u%04x`, c)
 		default:

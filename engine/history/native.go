@@ -82,10 +82,7 @@ func newNativeReader(path string, room int) *nativeReader {
 	room = max(room, 0)
 	h := NewRaw(room)
 	h.Path, h.Format, h.Origins = path, "native", make([]Origin, 0, room)
-	return &nativeReader{
-		h:     h,
-		early: map[int64]*record{},
-	}
+	return &nativeReader{h: h, early: map[int64]*record{}}
 }
 
 // valueIndex is a map with a small cache in front, which spares hashing the few
@@ -242,9 +239,7 @@ func (n *nativeReader) add(rec *record, invoke int64) (int32, error) {
 	}
 	n.h.errors.set(int(i), n.h.n, n.h.room(), "")
 	rec.store(fIn, &n.h.in, int(i), n.h.n, n.h.room())
-	n.h.Origins = append(n.h.Origins, Origin{})
-	o := &n.h.Origins[i]
-	o.Line, o.Seq, o.DoneSeq = int32(rec.line), rec.seq(), -1
+	n.h.Origins = append(n.h.Origins, Origin{Line: int32(rec.line), Seq: rec.seq(), DoneSeq: -1})
 	return i, nil
 }
 

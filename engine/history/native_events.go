@@ -71,9 +71,7 @@ func (r *Recorder) Call(c Called) {
 		b = appendQuoted(append(b, `,"f":`...), c.F)
 		b = appendField(b, "key", c.Key.Text())
 		b = appendField(b, "in", c.In.Text())
-		if c.Node != "" {
-			b = appendQuoted(append(b, `,"node":`...), c.Node)
-		}
+		b = appendString(b, "node", c.Node)
 		return append(strconv.AppendInt(append(b, `,"time":`...), c.Time, 10), "}\n"...)
 	})
 }
@@ -87,9 +85,7 @@ func (r *Recorder) End(e Ended) {
 		if e.Outcome == OK {
 			b = appendField(b, "out", e.Out.Text())
 		}
-		if e.Error != "" {
-			b = appendQuoted(append(b, `,"error":`...), e.Error)
-		}
+		b = appendString(b, "error", e.Error)
 		return append(appendHints(b, e.Hints), "}\n"...)
 	})
 }

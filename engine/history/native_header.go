@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -90,13 +91,9 @@ func flagField(name string, at func(*Header) *bool) headerField {
 // textField is a field that holds a string, one of the choices if there are
 // any.
 func textField(name string, at func(*Header) *string, choices ...string) headerField {
-	return headerField{name, func(h *Header, v Value) error {
-		if v.Kind() != KindString {
-			return fmt.Errorf("must be a string, got %s", v.Kind())
-		}
-		s, _ := v.Str()
-		*at(h) = s
-		return oneOf(s, choices)
+	return headerField{name, func(h *Header, v Value) (err error) {
+		*at(h), err = choice(v, choices...)
+		return err
 	}, func(h *Header) string {
 		if *at(h) == "" {
 			return ""
@@ -105,11 +102,13 @@ func textField(name string, at func(*Header) *string, choices ...string) headerF
 	}}
 }
 
-func oneOf(s string, choices []string) error {
-	if len(choices) == 0 || slices.Contains(choices, s) {
-		return nil
+func choice(v Value, choices ...string) (s string, err error) {
+	if s, _ = v.Str(); v.Kind() != KindString {
+		err = fmt.Errorf("must be a string, got %s", v.Kind())
+	} else if len(choices) > 0 && !slices.Contains(choices, s) {
+		err = fmt.Errorf("must be %s, got %q", strings.Join(choices, " or "), s)
 	}
-	return fmt.Errorf("must be %s, got %q", strings.Join(choices, " or "), s)
+	return s, err
 }
 
 func stringList(v Value, expected string) ([]string, error) {
@@ -132,23 +131,15 @@ func listText(list []string) string {
 	if len(list) == 0 {
 		return ""
 	}
-	vs := make([]Value, len(list))
-	for i, s := range list {
-		vs[i] = String(s)
-	}
-	return Array(vs...).Text()
+	return Array(algo.Map(list, String)...).Text()
 }
 
 // readModel also accepts several models: a list of PATTERN=MODEL, or an object of
 // models by pattern.
 func readModel(h *Header, v Value) error {
 	members, isObject := v.Members()
-	var names []Value
-	for _, m := range members {
-		names = append(names, m.Value)
-	}
 	if isObject {
-		v = Array(names...)
+		v = Array(algo.Map(members, func(m Member) Value { return m.Value })...)
 	} else if v.Kind() == KindString {
 		v = Array(v)
 	}
@@ -163,25 +154,18 @@ func readModel(h *Header, v Value) error {
 
 func readOracles(h *Header, v Value) (err error) {
 	if v.Kind() == KindString {
-		s, _ := v.Str()
-		h.Oracles = []string{s}
-		return nil
+		v = Array(v)
 	}
 	h.Oracles, err = stringList(v, "a string or a list of strings")
 	return err
 }
 
 func readTies(h *Header, v Value) error {
-	choices := []string{TiesConcurrent.String(), TiesPrecede.String()}
-	if v.Kind() != KindString {
-		return fmt.Errorf("must be a string, got %s", v.Kind())
-	}
-	s, _ := v.Str()
-	h.HasTies = true
-	if s == choices[1] {
+	s, err := choice(v, TiesConcurrent.String(), TiesPrecede.String())
+	if h.HasTies = true; s == TiesPrecede.String() {
 		h.Ties = TiesPrecede
 	}
-	return oneOf(s, choices)
+	return err
 }
 
 func readClockError(h *Header, v Value) error {
@@ -236,26 +220,20 @@ func clockErrorText(h *Header) string {
 // may have fields that this one does not know.
 func readHeader(line string, h *Header) error {
 	ms, next, err := parseRawMembers(line, skipSpace(line, 0), 0)
-	if err == nil {
-		err = atEnd(line, next)
-	}
-	if err != nil {
+	if err = cmp.Or(err, atEnd(line, next)); err != nil {
 		return err
 	}
-	find := func(name string) (rawMember, bool) {
-		i := slices.IndexFunc(ms, func(m rawMember) bool { return m.name == name })
-		if i < 0 {
-			return rawMember{}, false
-		}
-		return ms[i], true
+	byName := map[string]rawMember{}
+	for _, m := range ms {
+		byName[m.name] = m
 	}
-	switch m, ok := find("pinyon"); {
+	switch m, ok := byName["pinyon"]; {
 	case !ok:
 		return syntax(0, "the header line is missing; the first line must be %s, plus optional fields", headerForm)
 	case m.value != String("history"):
 		return syntax(m.valueAt, `"pinyon" must be "history", got %s; not a history file`, m.value.Text())
 	}
-	switch m, ok := find("version"); {
+	switch m, ok := byName["version"]; {
 	case !ok:
 		return syntax(0, `the field "version" is missing from the header; it must be %d`, nativeVersion)
 	case m.value != Int(nativeVersion):
@@ -267,21 +245,14 @@ func readHeader(line string, h *Header) error {
 		}
 		i := slices.IndexFunc(headerFields, func(f headerField) bool { return f.name == m.name })
 		if i < 0 {
-			return syntax(m.nameAt, "unknown field %q in the header; %s", m.name, suggest(m.name, headerNames()))
+			names := append([]string{"pinyon", "version"}, algo.Map(headerFields, func(f headerField) string { return f.name })...)
+			return syntax(m.nameAt, "unknown field %q in the header; %s", m.name, suggest(m.name, names))
 		}
 		if err := headerFields[i].read(h, m.value); err != nil {
 			return syntax(m.valueAt, "%q %v", m.name, err)
 		}
 	}
 	return nil
-}
-
-func headerNames() []string {
-	names := []string{"pinyon", "version"}
-	for _, f := range headerFields {
-		names = append(names, f.name)
-	}
-	return names
 }
 
 // appendHeader appends the header line of h.

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -169,10 +170,7 @@ func (rec *record) parse(line string) error {
 		_, next, err := parseValue(line, at, 1)
 		return next, err
 	})
-	if err == nil {
-		err = atEnd(line, next)
-	}
-	if err == nil {
+	if err = cmp.Or(err, atEnd(line, next)); err == nil {
 		rec.shape, err = rec.findShape(strange, strangeAt)
 	}
 	return err
@@ -253,19 +251,13 @@ func readString(s string, at int, name string) (string, int, error) {
 		return unquote(s, at)
 	}
 	v, next, err := parseValue(s, at, 1)
-	if err == nil {
-		err = wrongType(at, name, "a string", v)
-	}
-	return "", next, err
+	return "", next, cmp.Or(err, wrongType(at, name, "a string", v))
 }
 
 // ParseHints reads a JSON object of hints, in order. Names are substrings of text.
 func ParseHints(text string) ([]Hint, error) {
 	hints, next, err := readHints(text, skipSpace(text, 0))
-	if err == nil {
-		err = atEnd(text, next)
-	}
-	return hints, err
+	return hints, cmp.Or(err, atEnd(text, next))
 }
 
 // readHints reads the object of hints, in order. Any value may stand there:
@@ -273,10 +265,7 @@ func ParseHints(text string) ([]Hint, error) {
 func readHints(s string, at int) (hints []Hint, next int, err error) {
 	if at < len(s) && s[at] != '{' {
 		v, next, err := parseValue(s, at, 1)
-		if err == nil {
-			err = wrongType(at, "hints", "an object", v)
-		}
-		return nil, next, err
+		return nil, next, cmp.Or(err, wrongType(at, "hints", "an object", v))
 	}
 	var names repeats
 	next, err = eachMember(s, at, func(name string, nameAt, valueAt int) (int, error) {

@@ -28,9 +28,7 @@ func WriteNative(w io.Writer, h *Raw) error {
 	}
 	b := bufio.NewWriterSize(w, 1<<16)
 	buf := appendHeader(nil, &nw.header)
-	if _, err := b.Write(buf); err != nil {
-		return err
-	}
+	_, _ = b.Write(buf) // b keeps its first error
 	notes := nw.notes
 	for _, i := range nw.order {
 		buf = buf[:0]
@@ -43,9 +41,7 @@ func WriteNative(w io.Writer, h *Raw) error {
 		}
 	}
 	for _, note := range notes {
-		if _, err := b.Write(appendNote(nil, note)); err != nil {
-			return err
-		}
+		_, _ = b.Write(appendNote(nil, note))
 	}
 	return b.Flush()
 }
@@ -121,12 +117,8 @@ func (nw *nativeWriter) appendOp(b []byte, i int32) []byte {
 	if nw.withIDs {
 		b = appendField(b, "id", strconv.FormatInt(nw.h.ID(int(i)), 10))
 	}
-	b = append(appendQuoted(append(b, `,"f":`...), op.F), `,"key":`...)
-	if op.Key == "" {
-		b = b[:len(b)-len(`,"key":`)]
-	} else {
-		b = append(b, ParseLabel(op.Key).Text()...)
-	}
+	b = appendQuoted(append(b, `,"f":`...), op.F)
+	b = appendField(b, "key", ParseLabel(op.Key).Text())
 	b = appendField(b, "in", op.In.Text())
 	b = strconv.AppendInt(append(b, `,"invoke":`...), nw.clock.invoke(i), 10)
 	if op.Outcome != Info {
@@ -139,16 +131,20 @@ func (nw *nativeWriter) appendOp(b []byte, i int32) []byte {
 	case op.Outcome == OK:
 		b = appendField(b, "out", op.Out.Text())
 	}
-	if op.Node != "" {
-		b = appendQuoted(append(b, `,"node":`...), op.Node)
-	}
-	if e := nw.errorText(i, &op); e != "" {
-		b = appendQuoted(append(b, `,"error":`...), e)
-	}
+	b = appendString(b, "node", op.Node)
+	b = appendString(b, "error", nw.errorText(i, &op))
 	if nw.clock.lines {
 		op.Hints = nw.clock.withTimes(i)
 	}
 	return append(appendHints(b, op.Hints), "}\n"...)
+}
+
+// appendString is appendField for a string, which it quotes.
+func appendString(b []byte, name, s string) []byte {
+	if s == "" {
+		return b
+	}
+	return appendQuoted(append(append(append(b, `,"`...), name...), `":`...), s)
 }
 
 // nameText writes the name of a process or client, an integer or a string.

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"unicode/utf8"
 	"unique"
+
+	"pinyon/engine/algo"
 )
 
 // Kind says what a Value holds.
@@ -106,10 +108,7 @@ var charNames = map[string]string{"newline": "\n", "return": "\r", "space": " ",
 // Char returns the EDN character c, which may be given by its EDN name
 // ("newline"): \newline and \u000a are one character.
 func Char(c string) Value {
-	if named, ok := charNames[c]; ok {
-		c = named
-	}
-	return tagged(KindChar, "$char", string(appendQuoted(nil, c)))
+	return tagged(KindChar, "$char", string(appendQuoted(nil, cmp.Or(charNames[c], c))))
 }
 
 // Ratio returns the EDN ratio num/den of two integers in lowest terms, as
@@ -176,10 +175,7 @@ func Object(ms ...Member) (Value, error) {
 		plain = plain && m.Key.Kind() == KindString
 	}
 	// {"$kw":"a"} is a keyword, so an object that only looks like one is a map.
-	if len(s) == 1 && plain && strings.HasPrefix(s[0].Key.Text(), `"$`) {
-		plain = false
-	}
-	if plain {
+	if plain && !(len(s) == 1 && strings.HasPrefix(s[0].Key.Text(), `"$`)) {
 		b := []byte{'{'}
 		for i, m := range s {
 			if i > 0 {
@@ -189,10 +185,7 @@ func Object(ms ...Member) (Value, error) {
 		}
 		return intern(KindObject, string(append(b, '}'))), nil
 	}
-	pairs := make([]Value, len(s))
-	for i, m := range s {
-		pairs[i] = Array(m.Key, m.Value)
-	}
+	pairs := algo.Map(s, func(m Member) Value { return Array(m.Key, m.Value) })
 	return tagged(KindMap, "$map", joined(pairs)), nil
 }
 
@@ -205,44 +198,30 @@ func Number(text string) (Value, error) {
 		if i, err := strconv.ParseInt(t, 10, 64); err == nil {
 			return Int(i), nil
 		}
-		neg, digits := strings.HasPrefix(t, "-"), strings.TrimLeft(strings.TrimPrefix(t, "-"), "0")
-		if neg {
-			digits = "-" + digits
-		}
-		return intern(KindBigInt, digits), nil
+		sign, digits := cutSign(t)
+		return intern(KindBigInt, sign+strings.TrimLeft(digits, "0")), nil
 	}
 	return decimal(t)
 }
 
+func cutSign(t string) (sign, rest string) {
+	rest = strings.TrimPrefix(t, "-")
+	return t[:len(t)-len(rest)], rest
+}
+
 func isInteger(t string) bool {
-	d := strings.TrimPrefix(t, "-")
-	for i := range len(d) {
-		if d[i] < '0' || d[i] > '9' {
-			return false
-		}
-	}
-	return d != ""
+	_, d := cutSign(t)
+	return d != "" && strings.Trim(d, "0123456789") == ""
 }
 
 // decimal canonicalizes a number with a point or an exponent.
 func decimal(t string) (Value, error) {
-	bad := fmt.Errorf("%q is not a number", t)
-	body, neg := t, false
-	if strings.HasPrefix(body, "-") {
-		body, neg = body[1:], true
-	}
+	sign, body := cutSign(t)
 	mant, expText, hasExp := strings.Cut(strings.ToLower(body), "e")
-	exp := int64(0)
-	if hasExp {
-		e, err := strconv.ParseInt(expText, 10, 32)
-		if err != nil {
-			return Absent, bad
-		}
-		exp = e
-	}
+	exp, err := strconv.ParseInt(expText, 10, 32) // 0 if there is none
 	whole, frac, _ := strings.Cut(mant, ".")
-	if whole == "" && frac == "" || strings.Trim(whole+frac, "0123456789") != "" {
-		return Absent, bad
+	if hasExp && err != nil || whole == "" && frac == "" || strings.Trim(whole+frac, "0123456789") != "" {
+		return Absent, fmt.Errorf("%q is not a number", t)
 	}
 	// value = 0.digits * 10^exp
 	digits := strings.TrimLeft(whole+frac, "0")
@@ -254,11 +233,7 @@ func decimal(t string) (Value, error) {
 	if exp-1 != int64(int32(exp-1)) {
 		return Absent, fmt.Errorf("the exponent of %q is out of range", t) // its text could not be read again
 	}
-	text := placePoint(digits, exp)
-	if neg {
-		text = "-" + text
-	}
-	return intern(KindDecimal, text), nil
+	return intern(KindDecimal, sign+placePoint(digits, exp)), nil
 }
 
 // placePoint writes 0.digits * 10^exp, plainly unless that would be long.
@@ -266,20 +241,13 @@ func placePoint(digits string, exp int64) string {
 	n := int64(len(digits))
 	switch {
 	case exp > 60 || exp < -60:
-		return digits[:1] + "." + orZero(digits[1:]) + "e" + strconv.FormatInt(exp-1, 10)
+		return digits[:1] + "." + cmp.Or(digits[1:], "0") + "e" + strconv.FormatInt(exp-1, 10)
 	case exp <= 0:
 		return "0." + strings.Repeat("0", int(-exp)) + digits
 	case exp >= n:
 		return digits + strings.Repeat("0", int(exp-n)) + ".0"
 	}
 	return digits[:exp] + "." + digits[exp:]
-}
-
-func orZero(s string) string {
-	if s == "" {
-		return "0"
-	}
-	return s
 }
 
 // Kind says what v holds.
@@ -411,10 +379,7 @@ func plainLabel(s string) bool {
 		return false
 	}
 	for i, r := range s {
-		if r <= ' ' || r == '"' || r == utf8.RuneError || r == 0x7f {
-			return false
-		}
-		if i == 0 && strings.ContainsRune("-+.0123456789{[:", r) {
+		if r <= ' ' || r == '"' || r == utf8.RuneError || r == 0x7f || i == 0 && strings.ContainsRune("-+.0123456789{[:", r) {
 			return false
 		}
 	}
@@ -465,10 +430,7 @@ func (v Value) FoldNumbers() Value {
 		}
 	case KindArray, KindSet:
 		elems, _ := v.Elems()
-		for i := range elems {
-			elems[i] = elems[i].FoldNumbers()
-		}
-		if v.Kind() == KindSet {
+		if elems = algo.Map(elems, Value.FoldNumbers); v.Kind() == KindSet {
 			return Set(elems...)
 		}
 		return Array(elems...)

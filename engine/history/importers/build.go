@@ -377,10 +377,7 @@ func (b *builder) name(ev *event, c *client) error {
 // nameless returns a name for the nth operation that has no process: n itself,
 // unless the file names others.
 func (b *builder) nameless(n int32) history.Value {
-	if b.names == nil {
-		b.nameAll()
-	}
-	if len(b.names) == 1 {
+	if b.nameAll(); len(b.names) == 1 {
 		return history.Int(int64(n)) // a text takes many times as much
 	}
 	return b.fresh("op", n)
@@ -388,9 +385,7 @@ func (b *builder) nameless(n int32) history.Value {
 
 // fresh returns the name base#n, made longer until no process of the file has it.
 func (b *builder) fresh(base string, n int32) history.Value {
-	if b.names == nil {
-		b.nameAll()
-	}
+	b.nameAll()
 	number := "#" + strconv.Itoa(int(n))
 	name := history.String(base + number)
 	for b.names[name] {
@@ -401,8 +396,11 @@ func (b *builder) fresh(base string, n int32) history.Value {
 	return name
 }
 
-// nameAll collects the names of the processes of the file, those of notes too.
+// nameAll collects the names of the processes of the file, those of notes too, once.
 func (b *builder) nameAll() {
+	if b.names != nil {
+		return
+	}
 	b.names = map[history.Value]bool{}
 	for _, process := range b.known {
 		b.names[process] = true

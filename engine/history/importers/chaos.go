@@ -1,10 +1,12 @@
 package importers
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 	"time"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -59,11 +61,10 @@ func readChaos(src *source, o *Options, rep *Report) (*history.Raw, error) {
 		return nil, err
 	}
 	h, err := build(src, &r.events, o, rep)
-	if err != nil {
-		return nil, err
+	if err == nil {
+		r.header(h)
 	}
-	r.header(h)
-	return h, nil
+	return h, err
 }
 
 // header names the model where all calls are of one case, and what it held at
@@ -122,11 +123,7 @@ func (r *chaosReader) line(es []entry, at int) error {
 	}
 	switch {
 	case action == "" && r.events.n == 0:
-		members := make([]history.Member, len(es))
-		for i, e := range es {
-			members[i] = history.Member{Key: history.String(e.key), Value: e.val()}
-		}
-		data, _ = history.Object(members...)
+		data, _ = history.Object(algo.Map(es, func(e entry) history.Member { return stringMember(e.key, e.val()) })...)
 		r.state(&ev, "state", data)
 	case action == "":
 		return r.src.errorAt(at, `an event without "action"`)
@@ -191,13 +188,7 @@ func chaosCaseOf(data history.Value) (of chaosCase, f string) {
 		has[name] = true
 	}
 	only := func(names ...string) bool { // no others, and op
-		n := 1
-		for _, name := range names {
-			if has[name] {
-				n++
-			}
-		}
-		return n == len(members) && has["op"]
+		return 1+algo.Count(names, func(name string) bool { return has[name] }) == len(members) && has["op"]
 	}
 	_, flag := op.Bool()
 	switch {
@@ -273,10 +264,7 @@ func (r *chaosReader) call(ev *event, data history.Value) {
 
 // answer reads a response.
 func (r *chaosReader) answer(ev *event, data history.Value) {
-	asked := r.calls[ev.process]
-	if asked == nil {
-		asked = &chaosAsked{} // build says that nothing was called
-	}
+	asked := cmp.Or(r.calls[ev.process], &chaosAsked{}) // without a call, build reports the error
 	ev.kind, ev.f, ev.value = evOK, asked.f, data.Literal()
 	for _, name := range [...]string{"err", "error"} {
 		if e := anyCase(data, name); e != history.Absent && e != history.Null && e != history.String("") {
@@ -299,8 +287,7 @@ func (r *chaosReader) answer(ev *event, data history.Value) {
 			own.out = history.Null
 		}
 	case asked.f == "read":
-		own.out = orNull(anyCase(data, "value"))
-		if anyCase(data, "exists") == history.False || asked.of == chaosCasRegister && own.out == history.Int(-1) {
+		if own.out = orNull(anyCase(data, "value")); anyCase(data, "exists") == history.False || asked.of == chaosCasRegister && own.out == history.Int(-1) {
 			own.out = history.Null
 		}
 	case asked.f == "cas" || asked.f == "transfer":
@@ -317,7 +304,7 @@ func chaosBalances(v history.Value) history.Value {
 	}
 	members := make([]history.Member, len(list))
 	for i, balance := range list {
-		members[i] = history.Member{Key: history.String(strconv.Itoa(i)), Value: balance}
+		members[i] = stringMember(strconv.Itoa(i), balance)
 	}
 	accounts, _ := history.Object(members...) // the names differ
 	return accounts
@@ -327,17 +314,12 @@ func chaosBalances(v history.Value) history.Value {
 // key; Absent: it is none.
 func chaosPairs(v history.Value) history.Value {
 	list, _ := v.Elems()
-	var members []history.Member
-	for _, pair := range list {
-		members = append(members, history.Member{Key: history.String(anyCase(pair, "k").Text()), Value: anyCase(pair, "v")})
-	}
-	if len(members) == 0 {
+	if len(list) == 0 {
 		return history.Absent
 	}
-	held, err := history.Object(members...)
-	if err != nil {
-		return history.Absent
-	}
+	held, _ := history.Object(algo.Map(list, func(pair history.Value) history.Member {
+		return stringMember(anyCase(pair, "k").Text(), anyCase(pair, "v"))
+	})...)
 	return held
 }
 

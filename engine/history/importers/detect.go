@@ -20,8 +20,7 @@ func detect(src *source) (name, why string, err error) {
 	case '{':
 		name, why, err = detectObject(src, text)
 	case '[', '(':
-		name, why = detectList(text)
-		if name == "elle-json" {
+		if name, why = detectList(text); name == "elle-json" {
 			name, why, err = detectArray(src, afterSpace(text, 1), why)
 		}
 	case ';':
@@ -191,8 +190,7 @@ func detectList(text string) (name, why string) {
 func tupleOpens(text string) bool {
 	r := newEDN(text)
 	r.at = 1
-	_, err := r.value(0)
-	if err != nil {
+	if _, err := r.value(0); err != nil {
 		return false
 	}
 	v, err := r.value(0)
@@ -217,11 +215,10 @@ func firstLine(text string) string {
 // detectAfterComment looks behind the comments that open an EDN file.
 func detectAfterComment(src *source) (name, why string, err error) {
 	r := newEDN(src.text)
-	if r.skip(0) != nil {
+	err = r.skip(0)
+	switch rest := src.text[r.at:]; {
+	case err != nil:
 		return "jepsen-edn", "an EDN comment", nil
-	}
-	rest := src.text[r.at:]
-	switch {
 	case rest == "":
 		return "jepsen-edn", "nothing but EDN comments", nil
 	case strings.HasPrefix(src.text, headerMark):

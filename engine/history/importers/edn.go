@@ -44,14 +44,14 @@ func newEDN(text string) *edn {
 func ParseEDN(text string) (history.Value, error) {
 	r := newEDN(text)
 	v, err := r.value(0)
+	if err == nil {
+		err = r.skip(0)
+	}
+	if err == nil && r.at < len(r.s) {
+		err = r.fail(r.at, "unexpected %s after the value", r.near())
+	}
 	if err != nil {
 		return history.Absent, err
-	}
-	if err := r.skip(0); err != nil {
-		return history.Absent, err
-	}
-	if r.at < len(r.s) {
-		return history.Absent, r.fail(r.at, "unexpected %s after the value", r.near())
 	}
 	return v, nil
 }
@@ -83,12 +83,7 @@ func (r *edn) skip(depth int) error {
 		case isSpace(c):
 			r.at++
 		case c == ';':
-			n := strings.IndexByte(r.s[r.at:], '\n')
-			if n < 0 {
-				r.at = len(r.s)
-				return nil
-			}
-			r.at += n
+			r.at += len(firstLine(r.s[r.at:]))
 		case strings.HasPrefix(r.s[r.at:], "#_"):
 			r.at += 2
 			if _, err := r.value(depth + 1); err != nil {
@@ -117,10 +112,9 @@ func (r *edn) value(depth int) (history.Value, error) {
 		return r.list(1, ']', depth, history.Array)
 	case '(':
 		return r.list(1, ')', depth, history.Array)
-	case '{', '#':
-		if c == '{' {
-			return r.mapValue(depth)
-		}
+	case '{':
+		return r.mapValue(depth)
+	case '#':
 		return r.dispatch(depth)
 	case '"':
 		s, err := r.str()

@@ -2,6 +2,7 @@ package importers
 
 import (
 	"math/big"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf16"
@@ -33,6 +34,8 @@ func (r *edn) token() string {
 	return rest[:n]
 }
 
+var ednWords = map[string]history.Value{"nil": history.Null, "true": history.True, "false": history.False}
+
 // atom reads a number, keyword, symbol, nil or boolean.
 func (r *edn) atom() (history.Value, error) {
 	start := r.at
@@ -59,19 +62,13 @@ func (r *edn) atom() (history.Value, error) {
 	if err := r.checkText(t, start); err != nil {
 		return history.Absent, err
 	}
-	var v history.Value
+	v, named := ednWords[t]
 	switch {
-	case t == "nil":
-		v = history.Null
-	case t == "true":
-		v = history.True
-	case t == "false":
-		v = history.False
 	case t[0] == ':' && len(t) > 1 && t[1] != ':':
 		v = history.Keyword(t[1:])
 	case t[0] == ':':
 		return history.Absent, r.fail(start, "%q is not a keyword", t)
-	default:
+	case !named:
 		v = history.Symbol(t)
 	}
 	r.names[strings.Clone(t)] = v
@@ -129,9 +126,6 @@ func number(t string) (history.Value, bool) {
 func integer(sign, digits string) (history.Value, bool) {
 	if digits == "" || len(digits) > 1 && digits[0] == '0' || strings.Trim(digits, "0123456789") != "" {
 		return history.Absent, false
-	}
-	if i, err := strconv.ParseInt(sign+digits, 10, 64); err == nil {
-		return history.Int(i), true
 	}
 	v, err := history.Number(sign + digits)
 	return v, err == nil
@@ -203,12 +197,9 @@ func (r *edn) escape(i int) (string, int, error) {
 	if !utf16.IsSurrogate(c) {
 		return string(c), 6, nil
 	}
-	if strings.HasPrefix(r.s[i+6:], `\u`) {
-		if low, ok := hex4(r.s, i+8); ok {
-			if pair := utf16.DecodeRune(c, low); pair != utf8.RuneError {
-				return string(pair), 12, nil
-			}
-		}
+	low, ok := hex4(r.s, i+8)
+	if pair := utf16.DecodeRune(c, low); ok && r.s[i+6:i+8] == `\u` && pair != utf8.RuneError {
+		return string(pair), 12, nil
 	}
 	return "", 0, r.fail(i, "unpaired surrogate")
 }
@@ -230,11 +221,7 @@ func (r *edn) char() (history.Value, error) {
 	}
 	r.at += 1 + n
 	name := string(c) + r.token()
-	if utf8.RuneCountInString(name) == 1 {
-		return history.Char(name), nil
-	}
-	switch name {
-	case "newline", "space", "tab", "return", "backspace", "formfeed":
+	if utf8.RuneCountInString(name) == 1 || slices.Contains([]string{"newline", "space", "tab", "return", "backspace", "formfeed"}, name) {
 		return history.Char(name), nil
 	}
 	code, err := uint64(0), error(strconv.ErrSyntax)

@@ -48,16 +48,7 @@ func ednLines(h *history.Records) []ednLine {
 	}
 	id := func(l ednLine) int64 { return h.ID(int(l.index)) }
 	algo.SortStableFunc(events, func(a, b ednLine) int {
-		if c := cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.level, b.level)); c != 0 {
-			return c
-		}
-		if a.isDone != b.isDone {
-			if b.isDone {
-				return -1
-			}
-			return 1
-		}
-		return cmp.Compare(id(a), id(b))
+		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.level, b.level), eventRank(a)-eventRank(b), cmp.Compare(id(a), id(b)))
 	})
 	algo.SortStableFunc(open, func(a, b ednLine) int {
 		return cmp.Or(cmp.Compare(h.Ops[a.index].Invoke, h.Ops[b.index].Invoke), cmp.Compare(id(a), id(b)))
@@ -80,6 +71,14 @@ func setLevels(h *history.Records, events []ednLine) {
 			e.level = before.level + 1
 		}
 	}
+}
+
+// eventRank is 0 for a call and 1 for a completion.
+func eventRank(l ednLine) int {
+	if l.isDone {
+		return 1
+	}
+	return 0
 }
 
 func ending(op *rawOp) int64 {

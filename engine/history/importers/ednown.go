@@ -101,6 +101,12 @@ func (ev *event) exact() *ownFields {
 	return ev.own
 }
 
+// setInput and setOutput bypass the rules of Jepsen's :value. Absent means none.
+func (ev *event) setInput(v history.Value) { ev.exact().in, ev.exact().noIn = v, v == history.Absent }
+func (ev *event) setOutput(v history.Value) {
+	ev.exact().out, ev.exact().noOut = v, v == history.Absent
+}
+
 // noInput and noOutput are the own fields of most calls and completions where a
 // format says exactly what there was, and there was nothing.
 var noInput, noOutput = &ownFields{noIn: true}, &ownFields{noOut: true}
@@ -207,8 +213,7 @@ func ownHeader(src *source, o *Options, rep *Report) (history.Header, error) {
 	}
 	text = strings.TrimRight(text, " \r")
 	h, err := history.ReadNative(src.path, strings.NewReader(text+"\n"))
-	var malformed *history.Error
-	if errors.As(err, &malformed) {
+	if malformed, ok := errors.AsType[*history.Error](err); ok {
 		malformed.Col += strings.Index(src.text, text) // it counted from the header on
 	}
 	if err != nil {

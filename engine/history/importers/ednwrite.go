@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -168,12 +169,7 @@ func ednProcess(v history.Value) history.Value {
 // decideKeys writes keys as tuples where every operation has one, and says so
 // on the first event where a reader could not tell.
 func (e *ednWriter) decideKeys() {
-	with := 0
-	for i := range e.h.Ops {
-		if e.h.Ops[i].Key != "" {
-			with++
-		}
-	}
+	with := algo.Count(e.h.Ops, func(op rawOp) bool { return op.Key != "" })
 	e.tuples = with > 0 && with == len(e.h.Ops)
 	if with > 0 && !e.tuples {
 		return // each key stands in its own field

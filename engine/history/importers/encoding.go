@@ -20,7 +20,7 @@ func decodeText(file, text string) (string, error) {
 	if strings.HasPrefix(text, "\xff\xfe\x00\x00") || strings.HasPrefix(text, "\x00\x00\xfe\xff") {
 		return "", fail("a binary file, or UTF-32 text; save it as UTF-8")
 	}
-	if wide, order := wideText(text); wide {
+	if order := wideText(text); order != nil {
 		if len(text)%2 != 0 {
 			return "", fail("UTF-16 text that ends mid-character; the file is truncated or still being written")
 		}
@@ -36,15 +36,9 @@ func decodeText(file, text string) (string, error) {
 	return text, nil
 }
 
-// wideText reports whether a text is in UTF-16: by its mark, or by a zero in
-// every other byte of its beginning.
-func wideText(text string) (bool, binary.ByteOrder) {
-	switch {
-	case strings.HasPrefix(text, "\xff\xfe"):
-		return true, binary.LittleEndian
-	case strings.HasPrefix(text, "\xfe\xff"):
-		return true, binary.BigEndian
-	}
+// wideText returns the byte order of a text in UTF-16, or nil for any other. It goes
+// by the mark, or by a zero in every other byte of the beginning.
+func wideText(text string) binary.ByteOrder {
 	var zeros [2]int
 	head := text[:min(len(text), 64)]
 	for i := range len(head) {
@@ -53,13 +47,12 @@ func wideText(text string) (bool, binary.ByteOrder) {
 		}
 	}
 	switch half := len(head) / 2; {
-	case half < 2:
-	case zeros[0] == 0 && zeros[1] == half:
-		return true, binary.LittleEndian
-	case zeros[1] == 0 && zeros[0] >= half:
-		return true, binary.BigEndian
+	case strings.HasPrefix(text, "\xff\xfe"), half >= 2 && zeros[0] == 0 && zeros[1] == half:
+		return binary.LittleEndian
+	case strings.HasPrefix(text, "\xfe\xff"), half >= 2 && zeros[1] == 0 && zeros[0] >= half:
+		return binary.BigEndian
 	}
-	return false, nil
+	return nil
 }
 
 // fromUTF16 fails on what is no text.

@@ -1,6 +1,7 @@
 package importers
 
 import (
+	"cmp"
 	"hash/fnv"
 	"os"
 	"slices"
@@ -51,23 +52,18 @@ type etcdReader struct {
 
 // readEtcdReport reads the parts of a report, or one operations.json.
 func readEtcdReport(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	if err := refuseLineOrder(src, rep); err != nil {
-		return nil, err
-	}
-	r := &etcdReader{x: newIntervals(src), one: src.parts == nil}
+	r := &etcdReader{src: src, x: newIntervals(src), one: src.parts == nil}
 	if r.one {
-		r.src = src
 		if err := src.objects(r.operation); err != nil {
 			return nil, err
 		}
 	}
 	for _, path := range src.parts {
-		part, err := openEtcdPart(path, o)
-		if err != nil {
-			return nil, err
+		var err error
+		if r.src, err = openEtcdPart(path, o); err == nil {
+			err = r.src.objects(r.operation)
 		}
-		r.src = part
-		if err := part.objects(r.operation); err != nil {
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -146,8 +142,7 @@ func (r *etcdReader) operation(es []entry, at int) error {
 
 // etcdRequest names the operation of a request and its input.
 func etcdRequest(in history.Value) (f string, v history.Value, why string) {
-	kind, _ := in.Get("Type").Str()
-	switch kind {
+	switch kind, _ := in.Get("Type").Str(); kind {
 	case "range":
 		r := in.Get("Range")
 		v, why = etcdRange(r)
@@ -184,12 +179,9 @@ func unknownField(what string, v history.Value, names ...string) (why string) {
 
 func etcdTxn(txn history.Value) (f string, v history.Value, why string) {
 	compare, _ := txn.Get("Conditions").Elems()
-	then, why := etcdOps(txn.Get("OperationsOnSuccess"))
-	if why != "" {
-		return "", v, why
-	}
-	other, why := etcdOps(txn.Get("OperationsOnFailure"))
-	if why != "" {
+	then, whyThen := etcdOps(txn.Get("OperationsOnSuccess"))
+	other, whyElse := etcdOps(txn.Get("OperationsOnFailure"))
+	if why = cmp.Or(whyThen, whyElse); why != "" {
 		return "", v, why
 	}
 	if len(compare) == 0 && len(then) == 1 && len(other) == 0 {
@@ -200,8 +192,7 @@ func etcdTxn(txn history.Value) (f string, v history.Value, why string) {
 		if why := unknownField("condition", c, "Key", "ExpectedRevision", "ExpectedVersion"); why != "" {
 			return "", v, why
 		}
-		version := number64(c.Get("ExpectedVersion"))
-		if version != history.Int(0) {
+		if version := number64(c.Get("ExpectedVersion")); version != history.Int(0) {
 			compare[i] = object("key", text(c.Get("Key")), "version", version)
 		} else {
 			compare[i] = object("key", text(c.Get("Key")), "mod_revision", number64(c.Get("ExpectedRevision")))
@@ -224,8 +215,7 @@ func alone(step history.Value) (f string, v history.Value) {
 func etcdOps(list history.Value) (ops []history.Value, why string) {
 	ops, _ = list.Elems()
 	for i, op := range ops {
-		kind, _ := op.Get("Type").Str()
-		switch kind {
+		switch kind, _ := op.Get("Type").Str(); kind {
 		case "range-operation":
 			ops[i], why = etcdRange(op.Get("Range"))
 			ops[i] = with(ops[i], "op", history.String("range"))
@@ -346,8 +336,7 @@ func etcdAnswer(op *rawOp, out history.Value) (v history.Value, why string) {
 		return v, "the response to a txn needs a result for each operation of the branch taken"
 	}
 	for i, step := range branch {
-		kind, _ := step.Get("op").Str()
-		switch kind {
+		switch kind, _ := step.Get("op").Str(); kind {
 		case "range":
 			results[i] = etcdKVs(step, results[i])
 		case "put":
@@ -378,11 +367,15 @@ func etcdKVs(asked, answer history.Value) history.Value {
 	return with(count, "kvs", history.Array(kvs...))
 }
 
+func stringMember(name string, v history.Value) history.Member {
+	return history.Member{Key: history.String(name), Value: v}
+}
+
 // object builds an object of names and values in turn.
 func object(pairs ...any) history.Value {
 	members := make([]history.Member, 0, len(pairs)/2)
 	for i := 0; i+1 < len(pairs); i += 2 {
-		members = append(members, history.Member{Key: history.String(pairs[i].(string)), Value: pairs[i+1].(history.Value)})
+		members = append(members, stringMember(pairs[i].(string), pairs[i+1].(history.Value)))
 	}
 	v, _ := history.Object(members...) // the names differ
 	return v
@@ -391,11 +384,8 @@ func object(pairs ...any) history.Value {
 // with adds a member to an object.
 func with(v history.Value, name string, value history.Value) history.Value {
 	members, _ := v.Members()
-	w, err := history.Object(append(members, history.Member{Key: history.String(name), Value: value})...)
-	if err != nil {
-		return v // it has one of this name
-	}
-	return w
+	w, _ := history.Object(append(members, stringMember(name, value))...)
+	return cmp.Or(w, v) // v if it has one of this name
 }
 
 // text is a string, "" where a report leaves it out.
@@ -408,8 +398,6 @@ func text(v history.Value) history.Value {
 
 // number64 is an integer, 0 where a report leaves it out.
 func number64(v history.Value) history.Value {
-	if v.Kind() != history.KindInt {
-		return history.Int(0)
-	}
-	return v
+	n, _ := v.Int64()
+	return history.Int(n)
 }

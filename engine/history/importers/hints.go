@@ -1,6 +1,7 @@
 package importers
 
 import (
+	"cmp"
 	"slices"
 
 	"pinyon/engine/history"
@@ -10,9 +11,7 @@ import (
 // node, and every other field as a hint. The completion's override the
 // invocation's. A field that no hint can hold is dropped and counted.
 func (b *builder) extras(op *rawOp, ev *event) {
-	if text := ev.error(); text != "" {
-		op.Error = text
-	}
+	op.Error = cmp.Or(ev.error(), op.Error)
 	if ev.own != nil && ev.own.saidFields != nil {
 		b.extraHints(op, ev.own.extra)
 	}
@@ -33,17 +32,13 @@ func (b *builder) extraHints(op *rawOp, extra []history.Hint) {
 		if e.Name == "seek-to-beginning?" && e.Value == history.True { // of an assign in Jepsen's kafka workload
 			e = history.Hint{Name: "seek-to-beginning", Value: history.Int(1)}
 		}
-		if e.Name == "final?" || e.Name == "final" { // of Maelstrom's last reads
-			if e.Value == history.False {
+		if final, ok := e.Value.Bool(); ok && (e.Name == "final?" || e.Name == "final") { // of Maelstrom's last reads
+			if !final {
 				continue
-			} else if e.Value == history.True {
-				e = history.Hint{Name: "final", Value: history.Int(1)}
 			}
+			e = history.Hint{Name: "final", Value: history.Int(1)}
 		}
-		v, ok := hint(e.Value)
-		if !ok && nestsHints(e) {
-			v, ok = e.Value, true
-		}
+		v, ok := anyHint(e)
 		if !ok {
 			b.rep.Dropped[e.Name]++
 			continue
@@ -55,11 +50,14 @@ func (b *builder) extraHints(op *rawOp, extra []history.Hint) {
 	}
 }
 
-// nestsHints reports whether a field is a map in which an oracle may look for its
-// hints; see history.AdoptHints.
-func nestsHints(field history.Hint) bool {
+// anyHint is hint that also keeps a map in which an oracle may look for its hints; see
+// history.AdoptHints.
+func anyHint(field history.Hint) (history.Value, bool) {
+	if v, ok := hint(field.Value); ok {
+		return v, true
+	}
 	k := field.Value.Kind()
-	return (k == history.KindObject || k == history.KindMap) && !slices.Contains([]string{"exception", "node", "host"}, field.Name)
+	return field.Value, (k == history.KindObject || k == history.KindMap) && !slices.Contains([]string{"exception", "node", "host"}, field.Name)
 }
 
 func nodeName(v history.Value) string {
@@ -90,12 +88,9 @@ func hint(v history.Value) (history.Value, bool) {
 		return history.String(name), ok
 	case history.KindArray:
 		elems, _ := v.Elems()
-		for _, e := range elems {
-			if e.Kind() != history.KindInt {
-				return history.Absent, false
-			}
+		if !slices.ContainsFunc(elems, func(e history.Value) bool { return e.Kind() != history.KindInt }) {
+			return v, true
 		}
-		return v, true
 	case history.KindObject, history.KindMap:
 		return objectHint(v)
 	}

@@ -1,6 +1,7 @@
 package importers
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -45,13 +46,11 @@ func (b *builder) checkObjects() error {
 			ev.value = v.Literal()
 			continue
 		}
-		const advice = "is an object's address or identity, not its value; make the client log the value itself"
+		problem := fmt.Sprintf("in %s, %s is an object's address or identity, not its value; make the client log the value itself", orOp(ev.f), b.src.written(identity.Literal()))
 		if !lockNames[ev.f] {
-			return b.src.errorOn(ev.line, "%s: in %s, %s %s", ev.who(), orOp(ev.f), b.src.written(identity.Literal()), advice)
+			return b.src.errorOn(ev.line, "%s: %s", ev.who(), problem)
 		}
-		if b.identity == "" {
-			b.identity = fmt.Sprintf("line %d: in %s, %s %s", ev.line, orOp(ev.f), b.src.written(identity.Literal()), advice)
-		}
+		b.identity = cmp.Or(b.identity, fmt.Sprintf("line %d: %s", ev.line, problem))
 	}
 	return nil
 }

@@ -23,6 +23,7 @@ import (
 	"io"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/phrase"
 )
@@ -70,8 +71,10 @@ type FormatInfo struct {
 // format is a FormatInfo with its reader.
 type format struct {
 	FormatInfo
-	read func(*source, *Options, *Report) (*history.Raw, error)
+	read reader
 }
+
+type reader func(*source, *Options, *Report) (*history.Raw, error)
 
 func describe(name, doc string, d Defaults) FormatInfo {
 	return FormatInfo{Name: name, Doc: doc, Defaults: d}
@@ -87,19 +90,19 @@ func formats() []format {
 	intervals := Defaults{Order: history.ByTime, NilRead: "absent", FailCas: "drop"}
 	objects := Defaults{Order: history.ByTime, Ties: history.TiesPrecede, NilRead: "absent", FailCas: "drop"} // their events are sorted so
 	return []format{
-		{describe("native", "Pinyon's own JSON Lines", Defaults{NilRead: "absent", FailCas: "drop"}), readNative},
+		{describe("native", "Pinyon's own JSON Lines", Defaults{NilRead: "absent", FailCas: "drop"}), byTimes(readNative)},
 		{describe("jepsen-edn", "Jepsen's history.edn: one EDN map per line", jepsen), readEDN},
 		{describe("knossos", "one EDN vector or list of maps, or [process type f value] tuples", jepsen), readEDN},
 		{describe("jepsen-txt", "Jepsen's history.txt: process, type, f, value in columns", jepsen), readLog},
 		{describe("jepsen-log", "jepsen.log: the columns of history.txt after a logger prefix", jepsen), readLog},
 		{describe("elle-json", "elle-cli: Jepsen's maps as JSON, in an array or one per line", jepsen), readElleJSON},
-		{describe("plume", "transactions of Plume, PolySI and AWDIT: r(key,value,session,txn), w(...)", intervals), readPlume},
+		{describe("plume", "transactions of Plume, PolySI and AWDIT: r(key,value,session,txn), w(...)", intervals), byTimes(readPlume)},
 		{describe("etcd-log", "Jepsen logs of etcd as Porcupine ships them: one cas-register", etcd), readLog},
 		{describe("porcupine-kv", "Porcupine's key-value logs: EDN maps with :key", kv), readEDN},
-		{describe("splitbrain", "Splitbrain's JSON Lines: one operation per line", splitbrain), readSplitbrain},
+		{describe("splitbrain", "Splitbrain's JSON Lines: one operation per line", splitbrain), byTimes(readSplitbrain)},
 		{describe("violin", "violin's queue and stack logs: [id] call push(1), [id] return", calls), readViolin},
-		{describe("object-log", "fptlin, PolyLin and fastlin: # stack, then one timed operation per line", objects), readObjectLog},
-		{describe("etcd-report", "an etcd robustness report: client-*/operations.json", intervals), readEtcdReport},
+		{describe("object-log", "fptlin, PolyLin and fastlin: # stack, then one timed operation per line", objects), byTimes(readObjectLog)},
+		{describe("etcd-report", "an etcd robustness report: client-*/operations.json", intervals), byTimes(readEtcdReport)},
 		{describe("chaos", "the JSON Lines of chaos (tipocket): action, proc, time, data", calls), readChaos},
 		{describe("s2", "the records of S2's verification: JSON Lines of Start and Finish", calls), readS2},
 		{describe("turnpike", "turnpike's CSV: call_ns, return_ns, client_id, op, key, value, output", intervals), readTurnpike},
@@ -110,11 +113,7 @@ func formats() []format {
 
 // Formats lists what Load reads, without the readers.
 func Formats() []FormatInfo {
-	var infos []FormatInfo
-	for _, f := range formats() {
-		infos = append(infos, f.FormatInfo)
-	}
-	return infos
+	return algo.Map(formats(), func(f format) FormatInfo { return f.FormatInfo })
 }
 
 func formatNames() string {

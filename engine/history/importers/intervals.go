@@ -83,13 +83,8 @@ func (x *intervals) finish(o *Options, rep *Report) (*history.Raw, error) {
 // callOrder sorts the operations by call time. One that is listed after a pending
 // operation of its process stays after it if a clock step can explain its time.
 func (x *intervals) callOrder(clockError int64) []int32 {
-	order := make([]int32, x.h.Len())
-	pending, moved := map[int]int64{}, map[int32]int64{}
-	for i := range order {
-		order[i] = int32(i)
-		if clockError == 0 {
-			continue
-		}
+	order, pending, moved := algo.Identity(x.h.Len()), map[int]int64{}, map[int32]int64{}
+	for i := 0; clockError != 0 && i < len(order); i++ {
 		p, call := x.h.Process(i), x.h.Invoke(i)
 		if since, ok := pending[p]; ok && call < since && call >= since-clockError {
 			call, moved[int32(i)] = since, since-call

@@ -35,8 +35,7 @@ func readEDN(src *source, o *Options, rep *Report) (*history.Raw, error) {
 
 // locate turns the offset of a syntax error into a line and a column.
 func (f *ednFile) locate(err error) error {
-	var syntax *history.SyntaxError
-	if errors.As(err, &syntax) {
+	if syntax, ok := errors.AsType[*history.SyntaxError](err); ok {
 		return f.src.errorAt(syntax.Offset, "%s", syntax.Msg)
 	}
 	return err
@@ -75,10 +74,8 @@ func (f *ednFile) container() byte {
 	closing := map[byte]byte{'[': ']', '(': ')'}[f.src.text[f.r.at]]
 	inner := *f.r
 	inner.at++
-	if closing == 0 || inner.skip(0) != nil || inner.at >= len(inner.s) {
-		return closing
-	}
-	if strings.IndexByte("{[(#", inner.s[inner.at]) >= 0 || inner.s[inner.at] == closing {
+	if closing == 0 || inner.skip(0) != nil || inner.at >= len(inner.s) ||
+		strings.IndexByte("{[(#", inner.s[inner.at]) >= 0 || inner.s[inner.at] == closing {
 		return closing
 	}
 	return 0
@@ -111,10 +108,10 @@ func (f *ednFile) forms(closing byte, atEnd error) (err error) {
 		if err == nil && f.withKey {
 			err = checkKV(f.src, &ev)
 		}
-		if err != nil {
-			return err
+		if err == nil {
+			err = f.emit(&ev)
 		}
-		if err := f.emit(&ev); err != nil {
+		if err != nil {
 			return err
 		}
 	}

@@ -2,6 +2,7 @@ package importers
 
 import (
 	"errors"
+	"slices"
 
 	"pinyon/engine/history"
 )
@@ -13,10 +14,6 @@ type jsonRows struct {
 	src *source
 	at  int
 	end int // where the text to read ends
-}
-
-func (r *jsonRows) fail(at int, format string, args ...any) error {
-	return r.src.errorAt(at, format, args...)
 }
 
 func jsonSpace(c byte) bool { return c == ' ' || c == '\t' || c == '\r' || c == '\n' }
@@ -40,7 +37,7 @@ func (r *jsonRows) next() byte {
 func (r *jsonRows) object() ([]entry, error) {
 	start := r.at
 	if r.next() != '{' {
-		return nil, r.fail(r.at, "expected a JSON object")
+		return nil, r.src.errorAt(r.at, "expected a JSON object")
 	}
 	r.at++
 	es := make([]entry, 0, 8)
@@ -56,10 +53,8 @@ func (r *jsonRows) object() ([]entry, error) {
 		if err != nil {
 			return nil, err
 		}
-		for i := range es {
-			if es[i].key == e.key {
-				return nil, r.fail(e.at, "duplicate field %q", e.key)
-			}
+		if slices.ContainsFunc(es, func(old entry) bool { return old.key == e.key }) {
+			return nil, r.src.errorAt(e.at, "duplicate field %q", e.key)
 		}
 		es = append(es, e)
 	}
@@ -69,9 +64,9 @@ func (r *jsonRows) object() ([]entry, error) {
 
 func (r *jsonRows) unclosed(start int, expected string) error {
 	if r.at >= r.end {
-		return r.fail(start, "unclosed object")
+		return r.src.errorAt(start, "unclosed object")
 	}
-	return r.fail(r.at, "%s", expected)
+	return r.src.errorAt(r.at, "%s", expected)
 }
 
 // field reads "name": value.
@@ -106,11 +101,10 @@ func nextJSON[V any](r *jsonRows, parse func(string) (V, error)) (V, string, err
 	text := r.src.text[from:r.extent()]
 	v, err := parse(text)
 	if err != nil {
-		var syntax *history.SyntaxError
-		if errors.As(err, &syntax) {
+		if syntax, ok := errors.AsType[*history.SyntaxError](err); ok {
 			from += syntax.Offset
 		}
-		return v, "", r.fail(from, "%v", err)
+		return v, "", r.src.errorAt(from, "%v", err)
 	}
 	r.at += len(text)
 	return v, text, nil

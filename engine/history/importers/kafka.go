@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -38,10 +39,7 @@ func kafkaHints(op *rawOp, called, done history.Literal, pending bool) {
 		op.Hints = setHint(op.Hints, "offsets", history.Array(offsets...))
 	}
 	if len(polled) > 0 && !(pending && unfinished) { // an unfinished poll may have gone further
-		var members []history.Member
-		for key, offset := range polled {
-			members = append(members, history.Member{Key: history.String(key), Value: history.Int(offset)})
-		}
+		members := algo.Map(algo.SortedKeys(polled), func(key string) history.Member { return stringMember(key, history.Int(polled[key])) })
 		if v, err := history.Object(members...); err == nil && v.Kind() == history.KindObject {
 			op.Hints = setHint(op.Hints, "polled", v)
 		}

@@ -1,6 +1,7 @@
 package importers
 
 import (
+	"cmp"
 	"strings"
 
 	"pinyon/engine/history"
@@ -54,9 +55,7 @@ func (b *builder) decideKeyed() error {
 	for i := range b.events.n {
 		ev := b.events.at(i)
 		b.keyField = b.keyField || ev.key() != history.Absent
-		if own := ev.seldom().keyed; own != history.Absent {
-			b.saidKeyed = own
-		}
+		b.saidKeyed = cmp.Or(ev.seldom().keyed, b.saidKeyed)
 	}
 	var err error
 	switch {

@@ -1,7 +1,6 @@
 package importers
 
 import (
-	"errors"
 	"strings"
 
 	"pinyon/engine/history"
@@ -100,16 +99,11 @@ func readLog(src *source, o *Options, rep *Report) (*history.Raw, error) {
 			return nil
 		}
 		ev, err := l.event(src, line)
-		if err != nil {
-			return err
-		}
-		if src.format == "etcd-log" {
-			if err := checkEtcd(src, &ev, &l); err != nil {
-				return err
-			}
+		if err == nil && src.format == "etcd-log" {
+			err = checkEtcd(src, &ev, &l)
 		}
 		events.add(ev)
-		return nil
+		return err
 	})
 	if err != nil {
 		return nil, err
@@ -161,12 +155,7 @@ func (l *logLine) value(src *source, ev *event) {
 		ev.say().err = errText
 	}
 	if err != nil {
-		var syntax *history.SyntaxError
-		msg := err.Error()
-		if errors.As(err, &syntax) {
-			msg = syntax.Msg
-		}
-		ev.rare().malformed = src.errorOn(ev.line, "%s: the value %q of %s cannot be read: %s", ev.who(), text, ev.f, msg)
+		ev.rare().malformed = src.errorOn(ev.line, "%s: the value %q of %s cannot be read: %s", ev.who(), text, ev.f, err)
 		ev.value = ""
 		if strings.ToValidUTF8(text, "") == text {
 			ev.value = history.String(text).Literal()

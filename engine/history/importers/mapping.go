@@ -1,10 +1,12 @@
 package importers
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history/suggest"
 	"pinyon/engine/phrase"
 )
@@ -155,12 +157,7 @@ func (m *Mapping) assignWords(name, value string) error {
 // check refuses mappings from which no history can come.
 func (m *Mapping) check() error {
 	has := func(name string) bool { return m.columns[name] != nil }
-	ends := 0
-	for _, name := range [...]string{"invoke", "return", "took"} {
-		if has(name) {
-			ends++
-		}
-	}
+	ends := algo.Count([]string{"invoke", "return", "took"}, has)
 	wholeTxns := !has("f") && !has("txn") && !has("key") && has("in") && has("out")
 	m.noClock = ends == 0 && !has("type") && (wholeTxns || has("txn"))
 	switch {
@@ -217,12 +214,8 @@ func (m *Mapping) word(cell string, names ...string) string {
 // unit is that of the times of a column, in nanoseconds; given tells whether the
 // mapping names it.
 func (m *Mapping) unit(name string) (ns int64, given bool) {
-	for _, n := range [...]string{name, ""} {
-		if m.units[n] != 0 {
-			return m.units[n], true
-		}
-	}
-	return 1, false
+	ns = cmp.Or(m.units[name], m.units[""])
+	return cmp.Or(ns, 1), ns != 0
 }
 
 // oneColumn reports whether inputs and outputs stand in one column.
@@ -261,11 +254,7 @@ func cutEscaped(text string, at byte) []string {
 
 // newColumn reads the name of a column, or a path with dots between its parts.
 func newColumn(text string) column {
-	c := column{text: unescape(text)}
-	for _, part := range cutEscaped(text, '.') {
-		c.parts = append(c.parts, unescape(part))
-	}
-	return c
+	return column{unescape(text), phrase.Each(cutEscaped(text, '.'), unescape)}
 }
 
 func unescape(text string) string {

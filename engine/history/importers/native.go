@@ -9,16 +9,19 @@ import (
 
 // readNative hands the file to the strict reader of Pinyon's own format.
 func readNative(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	if err := refuseLineOrder(src, rep); err != nil {
-		return nil, err
-	}
 	file := src.whole()
-	h, err := history.ReadNativeAt(cmp.Or(src.ctx, context.Background()), src.path, file, file.Size())
-	if err != nil {
-		return nil, err
-	}
 	rep.Timed = true
-	return h, nil
+	return history.ReadNativeAt(cmp.Or(src.ctx, context.Background()), src.path, file, file.Size())
+}
+
+// byTimes is the reader of a format whose lines cannot be taken for the clock.
+func byTimes(read reader) reader {
+	return func(src *source, o *Options, rep *Report) (*history.Raw, error) {
+		if err := refuseLineOrder(src, rep); err != nil {
+			return nil, err
+		}
+		return read(src, o, rep)
+	}
 }
 
 // refuseLineOrder: where lines may stand in any order, or hold both ends of an

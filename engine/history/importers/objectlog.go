@@ -67,9 +67,6 @@ func logHeader(line string) string {
 }
 
 func readObjectLog(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	if err := refuseLineOrder(src, rep); err != nil {
-		return nil, err
-	}
 	l := &objectLog{src: src, added: map[string]bool{}, x: newIntervals(src)}
 	if err := src.lines(l.scan); err != nil {
 		return nil, err
@@ -198,18 +195,12 @@ func (l *objectLog) values(op *rawOp, row *logRow) bool {
 			return false
 		}
 		op.In = violinValue(row.values[0])
-	case op.F == "cas":
-		if n != 2 {
-			return false
-		}
+	case op.F == "cas" && n == 2:
 		op.In, op.Out = history.Array(violinValue(row.values[0]), violinValue(row.values[1])), history.True
-	case isSetter(op.F):
-		if n != 1 {
-			return false
-		}
-		op.In = violinValue(row.values[0])
-	case n != 1:
+	case op.F == "cas" || n != 1:
 		return false
+	case isSetter(op.F):
+		op.In = violinValue(row.values[0])
 	case violinEmpty[row.values[0]] && !l.added[row.values[0]]:
 		op.Out = history.Null
 	default:

@@ -25,21 +25,14 @@ func (p *perProcess[T]) get(process history.Value) T {
 func (p *perProcess[T]) set(process history.Value, v T) {
 	p.many++
 	n, isInt := process.Int64()
-	switch {
-	case isInt && n >= 0 && n < int64(len(p.near)):
+	if isInt && n >= 0 && n < int64(2*p.many+64) {
+		p.near = append(p.near, make([]T, max(0, int(n)+1-len(p.near)))...)
 		p.near[n] = v
-	case isInt && n >= 0 && n < int64(2*p.many+64):
-		for int64(len(p.near)) <= n {
-			var nothing T
-			p.near = append(p.near, nothing)
-		}
-		p.near[n] = v
-	default:
-		if p.far == nil {
-			p.far = map[history.Value]T{}
-		}
-		p.far[process] = v
+		delete(p.far, process) // it was far when there were fewer
 		return
 	}
-	delete(p.far, process) // it was far when there were fewer
+	if p.far == nil {
+		p.far = map[history.Value]T{}
+	}
+	p.far[process] = v
 }

@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/algo"
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 )
 
 // place is what a path leads to: a file, or the part of a folder that holds
@@ -90,10 +91,7 @@ func inFolder(dir string) (place, bool) {
 // clientFiles lists dir/client-*/name; dir itself is not a pattern.
 func clientFiles(dir, name string) []string {
 	files, _ := fs.Glob(os.DirFS(dir), "client-*/"+name)
-	for i := range files {
-		files[i] = filepath.Join(dir, files[i])
-	}
-	return files
+	return phrase.Each(files, func(file string) string { return filepath.Join(dir, file) })
 }
 
 func has(dir, name string) bool {

@@ -47,10 +47,7 @@ type plumeReader struct {
 	later   map[int]plumeRun // the steps of transactions after their first run
 }
 
-func readPlume(src *source, _ *Options, rep *Report) (*history.Raw, error) {
-	if err := refuseLineOrder(src, rep); err != nil {
-		return nil, err
-	}
+func readPlume(src *source, _ *Options, _ *Report) (*history.Raw, error) {
 	room := min(strings.Count(src.text, "\n")/4, 1<<16)
 	h := history.NewRaw(room)
 	h.Header.Model = "rw-register"

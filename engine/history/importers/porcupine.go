@@ -17,21 +17,14 @@ func porcupineShape(text string) bool {
 	if r.next() == '[' {
 		r.at++
 	}
-	es, err := r.object()
-	if err != nil {
-		return false
-	}
-	fields, etcd := 0, false
+	es, _ := r.object() // none if it is no object
+	fields := map[string]history.Value{}
 	for _, e := range es {
-		switch e.key {
-		case "Call", "Return", "Input", "Output":
-			fields++
-		}
-		if e.key == "Input" {
-			etcd = e.value.Get("Type") != history.Absent && e.value.Get("Key") == history.Absent && e.value.Get("Value") == history.Absent
-		}
+		fields[e.key] = e.value
 	}
-	return fields == 4 && !etcd
+	in := fields["Input"]
+	etcd := in.Get("Type") != history.Absent && in.Get("Key") == history.Absent && in.Get("Value") == history.Absent
+	return !etcd && !slices.Contains([]history.Value{in, fields["Call"], fields["Output"], fields["Return"]}, history.Absent)
 }
 
 // porcupineWay ends the messages about operations whose fields have no names of

@@ -1,6 +1,7 @@
 package importers
 
 import (
+	"cmp"
 	"strings"
 
 	"pinyon/engine/history"
@@ -14,9 +15,7 @@ func opName(f string) string { return strings.ToLower(strings.TrimPrefix(strings
 func (s *source) renameEvents(events *eventList) {
 	for i := int32(0); len(s.ops) > 0 && i < events.n; i++ {
 		ev := events.at(i)
-		if to := s.ops[opName(ev.f)]; to != "" {
-			ev.f = to
-		}
+		ev.f = cmp.Or(s.ops[opName(ev.f)], ev.f)
 	}
 }
 

@@ -1,6 +1,7 @@
 package importers
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -103,37 +104,21 @@ func (r *Report) Lines() []string {
 		fmt.Sprintf("%d operations: %d ok, %d fail, %d info; keys %d, processes %d, notes %d",
 			r.OK+r.Fail+r.Info, r.OK, r.Fail, r.Info, r.Keys, r.Processes, r.Notes),
 		fmt.Sprintf("order of %s; by default nil reads are %s, a failed cas is %s, the initial value is %s",
-			trusted(r.Order), r.Defaults.NilRead, map[string]string{"drop": "dropped", "observe": "an observation"}[r.Defaults.FailCas], initialText(r.Defaults.Initial)),
+			trusted(r.Order), r.Defaults.NilRead, map[string]string{"drop": "dropped", "observe": "an observation"}[r.Defaults.FailCas], cmp.Or(r.Defaults.Initial.Text(), "the model's")),
 	}
 	if r.Keyed {
 		lines = append(lines, "values are [key value]")
 	}
 	if r.Skipped > 0 {
 		lines = append(lines, fmt.Sprintf("%d skipped lines that are not operations:", r.Skipped))
-		for _, s := range r.SkippedFirst {
-			lines = append(lines, "  "+s)
-		}
+		lines = append(lines, phrase.Each(r.SkippedFirst, func(s string) string { return "  " + s })...)
 	}
 	if len(r.Dropped) > 0 {
-		var fields []string
-		for name, n := range r.Dropped {
-			fields = append(fields, fmt.Sprintf("%s (%s)", name, phrase.Count(int(n), "time")))
-		}
-		fields = algo.Sorted(fields)
-		lines = append(lines, "dropped fields (not usable as hints): "+strings.Join(fields, ", "))
+		fields := phrase.Each(algo.SortedKeys(r.Dropped), func(name string) string { return name + " (" + phrase.Count(r.Dropped[name], "time") + ")" })
+		lines = append(lines, "dropped fields (not usable as hints): "+strings.Join(algo.Sorted(fields), ", "))
 	}
 	if r.Results != "" {
 		lines = append(lines, r.Results)
 	}
-	for _, w := range r.Warnings {
-		lines = append(lines, "warning: "+w)
-	}
-	return lines
-}
-
-func initialText(v history.Value) string {
-	if v == history.Absent {
-		return "the model's"
-	}
-	return v.Text()
+	return append(lines, phrase.Each(r.Warnings, func(w string) string { return "warning: " + w })...)
 }

@@ -26,11 +26,10 @@ func resultsBeside(path string) string {
 // It never fails: what another tool found decides nothing here.
 func readResults(path string) string {
 	data, err := os.ReadFile(path)
-	if err != nil {
-		return "results.edn cannot be read: " + err.Error()
+	var v history.Value
+	if err == nil {
+		v, err = newEDN(string(data)).value(0)
 	}
-	r := newEDN(string(data))
-	v, err := r.value(0)
 	if err != nil {
 		return "results.edn cannot be read: " + err.Error()
 	}
@@ -60,10 +59,8 @@ func (r *Report) Disputes(valid bool) bool {
 // deepResults lists the maps inside v whose :valid? is not true, by the names
 // that lead to them.
 func deepResults(v history.Value, at string, parts *[]string) {
-	if v.Kind() == history.KindTag {
-		if elems, _ := v.Elems(); len(elems) == 2 {
-			v = elems[1]
-		}
+	if elems, _ := v.Elems(); v.Kind() == history.KindTag {
+		v = elems[1]
 	}
 	members, _ := v.Members()
 	for _, m := range members {

@@ -1,6 +1,8 @@
 package importers
 
 import (
+	"slices"
+
 	"pinyon/engine/history"
 )
 
@@ -108,9 +110,7 @@ func (r *s2Reader) call(ev *event, start, id history.Value, at int) error {
 		return r.src.errorAt(at, "unknown start %s; expected Append, Read or CheckTail", orNone(name))
 	}
 	r.calls[s2Call{ev.process, id}] = ev.f
-	own := ev.exact()
-	own.in = ev.take(fields)
-	own.noIn = own.in == history.Absent
+	ev.setInput(ev.take(fields))
 	return nil
 }
 
@@ -132,9 +132,7 @@ func (r *s2Reader) answer(ev *event, finish, id history.Value, at int) error {
 	if how.kind != evOK {
 		ev.say().err = name
 	}
-	own := ev.exact()
-	own.out = ev.take(fields)
-	own.noOut = own.out == history.Absent
+	ev.setOutput(ev.take(fields))
 	return nil
 }
 
@@ -145,16 +143,12 @@ func (ev *event) take(fields history.Value) history.Value {
 	if !ok {
 		return fields
 	}
-	rest := members[:0]
+	members = slices.DeleteFunc(members, func(m history.Member) bool { return m.Value == history.Null })
 	for _, m := range members {
-		if m.Value == history.Null {
-			continue
-		}
-		rest = append(rest, m)
 		if name, _ := m.Key.Str(); s2Hints[name] {
 			ev.also(name, m.Value)
 		}
 	}
-	v, _ := history.Object(rest...)
+	v, _ := history.Object(members...)
 	return v
 }

@@ -144,9 +144,7 @@ func (s *source) errorOn(line int32, format string, args ...any) error {
 // comment and, of JSON, hold a whole object.
 func (s *source) room() (n int) {
 	object := strings.HasPrefix(strings.TrimLeft(s.text, " \t\r\n["), "{")
-	for rest := s.text; rest != ""; {
-		var line string
-		line, rest, _ = strings.Cut(rest, "\n")
+	for line := range strings.SplitSeq(s.text, "\n") {
 		whole := strings.HasPrefix(line, "{") && strings.HasSuffix(strings.TrimRight(line, "\r,"), "}")
 		if len(line) > 3 && line[0] != '#' && (whole || !object) {
 			n++
@@ -158,17 +156,14 @@ func (s *source) room() (n int) {
 // lines calls visit with each line, its number and the offset of its start.
 func (s *source) lines(visit func(text string, line int32, at int) error) error {
 	for at, line := 0, int32(1); at < len(s.text); line++ {
-		text, next := s.text[at:], len(s.text)
-		if n := strings.IndexByte(text, '\n'); n >= 0 {
-			text, next = text[:n], at+n+1
-		}
+		text := firstLine(s.text[at:])
 		if err := s.interrupted(line); err != nil {
 			return err
 		}
 		if err := visit(strings.TrimSuffix(text, "\r"), line, at); err != nil {
 			return err
 		}
-		at = next
+		at += len(text) + 1
 	}
 	return nil
 }

@@ -26,9 +26,6 @@ var splitbrainFields = map[string]history.Kind{
 // readSplitbrain reads Splitbrain's JSON Lines: both ends of an operation
 // stand on one line, so the times decide the order.
 func readSplitbrain(src *source, o *Options, rep *Report) (*history.Raw, error) {
-	if err := refuseLineOrder(src, rep); err != nil {
-		return nil, err
-	}
 	x := newIntervals(src)
 	err := src.lines(func(text string, line int32, at int) error {
 		if strings.TrimSpace(text) == "" {
@@ -39,11 +36,8 @@ func readSplitbrain(src *source, o *Options, rep *Report) (*history.Raw, error) 
 			return err
 		}
 		op, err := row.op(src)
-		if err != nil {
-			return err
-		}
 		x.add(history.Int(row.process), op, line)
-		return nil
+		return err
 	})
 	if err != nil {
 		return nil, err
@@ -76,9 +70,8 @@ func readSplitbrainRow(src *source, line int32, at, end int) (splitbrainRow, err
 			return row, src.errorAt(at, "the field %q is missing", name)
 		}
 	}
-	process, invoke := row.fields["process"], row.fields["invoke_ns"]
-	row.process, _ = process.value.Int64()
-	row.invoke, _ = invoke.value.Int64()
+	row.process, _ = row.fields["process"].value.Int64()
+	row.invoke, _ = row.fields["invoke_ns"].value.Int64()
 	return row, row.readOutcome(src)
 }
 
@@ -95,10 +88,7 @@ func (row *splitbrainRow) readOutcome(src *source) error {
 	if has == (k == evInfo) {
 		return src.errorAt(row.start, `"complete_ns" must be absent exactly when the outcome is info`)
 	}
-	row.done = history.Never
-	if has {
-		row.done, _ = done.value.Int64()
-	}
+	row.done, _ = done.value.Int64()
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package importers
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -77,10 +78,7 @@ func readMapped(src *source, mapping string, o *Options, rep *Report) (*history.
 	if err := src.rows(r.checkNames, visit); err != nil {
 		return nil, err
 	}
-	if err := r.checkSeen(); err != nil {
-		return nil, err
-	}
-	if err := r.checkNulls(); err != nil {
+	if err := cmp.Or(r.checkSeen(), r.checkNulls()); err != nil {
 		return nil, err
 	}
 	h, err := r.assemble(o)
@@ -299,9 +297,7 @@ func (r *tableReader) name(row *tableRow) (string, error) {
 		return f, nil
 	}
 	f := opName(c.text)
-	if to := r.m.ops[f]; to != "" {
-		f = to
-	}
+	f = cmp.Or(r.m.ops[f], f)
 	if to := statements[f]; to != "" && r.txns != nil {
 		f = to
 	}
@@ -433,18 +429,14 @@ func (r *tableReader) timeName() string {
 
 // extras reads error, node and hints.
 func (r *tableReader) extras(row *tableRow, op *rawOp) error {
-	for _, name := range [...]string{"error", "node"} {
+	to := [...]*string{&op.Error, &op.Node}
+	for i, name := range [...]string{"error", "node"} {
 		c, err := r.get(row, name)
 		if err != nil {
 			return err
 		}
-		if c.v == history.Absent || c.v == history.Null {
-			continue
-		}
-		if name == "error" {
-			op.Error = c.text
-		} else {
-			op.Node = c.text
+		if orNull(c.v) != history.Null {
+			*to[i] = c.text
 		}
 	}
 	for _, name := range r.m.hints {
@@ -452,14 +444,9 @@ func (r *tableReader) extras(row *tableRow, op *rawOp) error {
 		if err != nil {
 			return err
 		}
-		if c.v == history.Absent || c.v == history.Null {
-			continue
-		}
-		if v, ok := hint(c.v); ok {
+		if v, ok := anyHint(history.Hint{Name: name, Value: c.v}); ok {
 			op.Hints = setHint(op.Hints, name, v)
-		} else if nestsHints(history.Hint{Name: name, Value: c.v}) {
-			op.Hints = setHint(op.Hints, name, c.v)
-		} else {
+		} else if orNull(c.v) != history.Null {
 			r.rep.Dropped[name]++
 		}
 	}

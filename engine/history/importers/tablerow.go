@@ -165,8 +165,7 @@ func columnOf(names []string, name string) int {
 }
 
 func (s *source) csvError(err error, above int) error {
-	var parse *csv.ParseError
-	if errors.As(err, &parse) {
+	if parse, ok := errors.AsType[*csv.ParseError](err); ok {
 		return &history.Error{Path: s.path, Line: parse.Line + above, Col: parse.Column, Msg: parse.Err.Error()}
 	}
 	return &history.Error{Path: s.path, Msg: err.Error()}

@@ -50,9 +50,7 @@ func (r *tableReader) input(f string, c cell) history.Value {
 	case c.v == history.Absent, f == "read" && c.isSteps():
 	case answering(f) && (r.m.oneColumn() || c.v == history.String("")):
 		return history.Absent
-	case answering(f) && r.m.goStructs() && c.v == history.Int(0):
-		return history.Absent
-	case plainName(f) == "delete" && r.m.goStructs() && isZero(c.v):
+	case (answering(f) || plainName(f) == "delete") && r.m.goStructs() && isZero(c.v):
 		return history.Absent
 	case !answering(f) && looksNull(c):
 		r.written[c.text] = true

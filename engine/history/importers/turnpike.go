@@ -1,10 +1,12 @@
 package importers
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -93,8 +95,7 @@ func (r *turnpikeEvents) logs() {
 		case ev.f == "write":
 			ev.f = "append"
 		case ev.f == "read" && ev.kind == evInvoke:
-			own := ev.exact()
-			own.in, own.noIn = history.Int(0), false
+			ev.setInput(history.Int(0))
 		case ev.f == "read" && ev.own.out == history.Null:
 			ev.own.out = history.Array()
 		}
@@ -190,10 +191,8 @@ func (r *turnpikeEvents) call(ev *event, t *turnpikeRow, toClient bool) {
 	if lone := len(r.payloads) == 1 && len(t.args) == 1 && !toClient; len(given) > 0 && !lone {
 		own.key, given = given[0], given[1:]
 	}
-	own.in = oneOrList(given)
-	own.noIn = own.in == history.Absent
-	if own.in.Kind() == history.KindArray && r.wrote == 0 {
-		r.wrote = ev.line
+	if ev.setInput(oneOrList(given)); own.in.Kind() == history.KindArray {
+		note(&r.wrote, ev.line)
 	}
 	client := ev.process
 	if t.id.v == history.Absent {
@@ -212,10 +211,7 @@ func (r *turnpikeEvents) call(ev *event, t *turnpikeRow, toClient bool) {
 
 // answer reads a response.
 func (r *turnpikeEvents) answer(ev *event, t *turnpikeRow, toClient bool) {
-	id := t.id.v
-	if id == history.Absent {
-		id = ev.process
-	}
+	id := cmp.Or(t.id.v, ev.process)
 	call, known := r.open[id]
 	if known {
 		ev.process = call.process
@@ -228,8 +224,7 @@ func (r *turnpikeEvents) answer(ev *event, t *turnpikeRow, toClient bool) {
 	}
 	own := ev.exact()
 	ev.kind, own.key = evOK, call.key
-	own.out = oneOrList(there(args))
-	own.noOut = own.out == history.Absent
+	ev.setOutput(oneOrList(there(args)))
 	switch {
 	case !toClient || ev.f != "read" || own.out == history.Null:
 	case own.out.Kind() == history.KindArray:
@@ -266,10 +261,7 @@ func unwrapV(v history.Value, depth int) history.Value {
 	case kind == "VTuple" && isList && len(elems) == 0:
 		return history.Absent
 	case isList && inner.Kind() == history.KindArray:
-		for i := range elems {
-			elems[i] = unwrapV(elems[i], depth+1)
-		}
-		return history.Array(elems...)
+		return history.Array(algo.Map(elems, func(e history.Value) history.Value { return unwrapV(e, depth+1) })...)
 	}
 	return unwrapV(inner, depth+1)
 }

@@ -2,6 +2,7 @@ package importers
 
 import (
 	"archive/zip"
+	"cmp"
 	"compress/bzip2"
 	"compress/gzip"
 	"encoding/binary"
@@ -14,6 +15,7 @@ import (
 	"unicode/utf8"
 
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 )
 
 // DefaultUnpacked is the ceiling on what a packed file may unpack to, in bytes.
@@ -70,10 +72,7 @@ func (b *fixedBuffer) Write(p []byte) (int, error) {
 // unpack unpacks a file into a string of the expected size. If that is too small, it
 // only measures the file, which may hold more than any memory, and starts over.
 func unpack(file, kind string, size int64, o *Options, open func() (io.Reader, error)) (string, error) {
-	most := o.MaxUnpacked
-	if most <= 0 {
-		most = DefaultUnpacked
-	}
+	most := cmp.Or(max(o.MaxUnpacked, 0), DefaultUnpacked)
 	for {
 		w := &fixedBuffer{}
 		w.text.Grow(int(min(size, most+1)))
@@ -108,14 +107,13 @@ func historyOfZip(file, data string) (*zip.File, error) {
 		return nil, fail("damaged zip file: %v", err)
 	}
 	var files []*zip.File
-	var names []string
 	for _, f := range z.File {
 		switch {
 		case f.Name == "[Content_Types].xml", f.Name == "mimetype":
 			return nil, fail("a binary file: an office document, such as an Excel workbook; save the sheet as CSV (UTF-8) first")
 		case strings.HasSuffix(f.Name, "/"), strings.HasPrefix(f.Name, "__MACOSX/"), path.Base(f.Name) == ".DS_Store":
 		default:
-			files, names = append(files, f), append(names, f.Name)
+			files = append(files, f)
 		}
 	}
 	found := files
@@ -129,7 +127,7 @@ func historyOfZip(file, data string) (*zip.File, error) {
 	case len(files) == 0:
 		return nil, fail("an empty zip archive")
 	case len(found) != 1:
-		return nil, fail("a zip archive of %d files (%s); unpack it and pass the history file", len(files), first(names))
+		return nil, fail("a zip archive of %d files (%s); unpack it and pass the history file", len(files), first(phrase.Each(files, func(f *zip.File) string { return f.Name })))
 	case found[0].Flags&1 != 0:
 		return nil, fail("a password-protected zip archive; unpack it and pass the history file")
 	}
@@ -175,7 +173,7 @@ func refuseBinary(file, data string) error {
 	if start := strings.ToLower(strings.TrimSpace(head)); strings.HasPrefix(start, "<!doctype html") || strings.HasPrefix(start, "<html") {
 		return fail("a web page, not a history; download the raw file")
 	}
-	if wide, _ := wideText(head); wide || isText(head) {
+	if wideText(head) != nil || isText(head) {
 		return nil
 	}
 	for _, b := range binaries {

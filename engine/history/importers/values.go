@@ -62,10 +62,7 @@ func microOps(v history.Literal) bool {
 
 // input returns the input of an operation from its invocation's value.
 func input(f string, v history.Literal) history.Literal {
-	switch {
-	case v == history.NullLiteral && !isSetter(f):
-		return ""
-	case isGetter(f) && f != "get" && !(f == "read" && microOps(v)):
+	if v == history.NullLiteral && !isSetter(f) || isGetter(f) && f != "get" && !(f == "read" && microOps(v)) {
 		return ""
 	}
 	return v

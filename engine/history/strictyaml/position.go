@@ -1,6 +1,7 @@
 package strictyaml
 
 import (
+	"cmp"
 	"strings"
 	"unicode"
 )
@@ -66,7 +67,7 @@ func (f *File) Position(n *Node, offset int) (line, col int) {
 		width := 1
 		switch c := s.peek(); {
 		case n.Quoting == DoubleQuoted && c == '\\':
-			width = escapeWidth(s)
+			width = cmp.Or(escapeWidths[s.runes[min(s.i+1, len(s.runes)-1)]], 2)
 		case c != r:
 			return n.Line, n.Col
 		case n.Quoting == SingleQuoted && c == '\'':
@@ -82,17 +83,5 @@ func (f *File) Position(n *Node, offset int) (line, col int) {
 	return s.line, s.col
 }
 
-// escapeWidth is the length of the escape sequence that s stands at.
-func escapeWidth(s *source) int {
-	if s.i+1 < len(s.runes) {
-		switch s.runes[s.i+1] {
-		case 'x':
-			return 4
-		case 'u':
-			return 6
-		case 'U':
-			return 10
-		}
-	}
-	return 2
-}
+// escapeWidths are the lengths of the escape sequences that have more than a letter.
+var escapeWidths = map[rune]int{'x': 4, 'u': 6, 'U': 10}

@@ -1,21 +1,23 @@
 package strictyaml
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"pinyon/engine/algo"
+	"pinyon/engine/history"
 	"pinyon/engine/history/suggest"
 )
 
 // At is an error at a node's place.
 func (f *File) At(n *Node, format string, args ...any) error {
-	return f.errorf(n.Line, n.Col, format, args...)
+	return f.Errorf(n.Line, n.Col, format, args...)
 }
 
 // Errorf is an error at a line and column, from 1; 0 leaves one out.
 func (f *File) Errorf(line, col int, format string, args ...any) error {
-	return f.errorf(line, col, format, args...)
+	return &history.Error{Path: f.Path, Line: line, Col: col, Msg: fmt.Sprintf(format, args...)}
 }
 
 // Get returns the value of a key of a table, or nil.

@@ -6,8 +6,8 @@ package strictyaml
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
-	"fmt"
 	"io"
 	"regexp"
 	"strconv"
@@ -15,7 +15,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
-	"pinyon/engine/history"
+	"pinyon/engine/algo"
 )
 
 // Form says what a node of the file is.
@@ -62,10 +62,6 @@ type File struct {
 	Has  string // "the keys oracle, version and an order": what it has at least
 }
 
-func (f *File) errorf(line, col int, format string, args ...any) error {
-	return &history.Error{Path: f.Path, Line: line, Col: col, Msg: fmt.Sprintf(format, args...)}
-}
-
 // Parse reads the one document that the file must hold. Errors are
 // *history.Error.
 func (f *File) Parse() (*Node, error) {
@@ -73,13 +69,13 @@ func (f *File) Parse() (*Node, error) {
 	dec := yaml.NewDecoder(bytes.NewReader(f.Data))
 	err := dec.Decode(&doc)
 	if errors.Is(err, io.EOF) || err == nil && (len(doc.Content) == 0 || doc.Content[0].Kind == yaml.ScalarNode && doc.Content[0].ShortTag() == "!!null") {
-		return nil, f.errorf(1, 0, "the file is empty; %s needs at least %s", f.What, f.Has)
+		return nil, f.Errorf(1, 0, "the file is empty; %s needs at least %s", f.What, f.Has)
 	}
 	if err != nil {
 		return nil, f.syntax(err)
 	}
 	if err := dec.Decode(&more); err == nil {
-		return nil, f.errorf(more.Line, 0, "a second document begins here; a file holds %s", one(f.What))
+		return nil, f.Errorf(more.Line, 0, "a second document begins here; a file holds %s", one(f.What))
 	} else if !errors.Is(err, io.EOF) {
 		return nil, f.syntax(err)
 	}
@@ -98,7 +94,7 @@ const QuoteHint = `; if this is a rule, put it in quotes: a string that begins w
 // convert refuses everything in n that a reader could take for something else.
 func (f *File) convert(n *yaml.Node) (*Node, error) {
 	fail := func(format string, args ...any) (*Node, error) {
-		return nil, f.errorf(n.Line, n.Column, format, args...)
+		return nil, f.Errorf(n.Line, n.Column, format, args...)
 	}
 	switch {
 	case n.Kind == yaml.AliasNode:
@@ -150,13 +146,13 @@ func (f *File) convertTable(n *yaml.Node, out *Node) error {
 		}
 		switch {
 		case key.Tag == "!!merge":
-			return f.errorf(key.Line, key.Col, "merge keys (<<) are not supported")
+			return f.At(key, "merge keys (<<) are not supported")
 		case key.Form != Scalar:
-			return f.errorf(key.Line, key.Col, "a key must be a name, got %s%s", key.Form, QuoteHint)
+			return f.At(key, "a key must be a name, got %s%s", key.Form, QuoteHint)
 		case key.Tag != "!!str":
-			return f.errorf(key.Line, key.Col, "a key must be a name; YAML reads %s as %s", key.Text, TagName(key.Tag))
+			return f.At(key, "a key must be a name; YAML reads %s as %s", key.Text, TagName(key.Tag))
 		case seen[key.Text] > 0:
-			return f.errorf(key.Line, key.Col, "duplicate key %s; first defined on line %d", key.Text, seen[key.Text])
+			return f.At(key, "duplicate key %s; first defined on line %d", key.Text, seen[key.Text])
 		}
 		seen[key.Text] = key.Line
 		value, err := f.convert(n.Content[i+1])
@@ -170,22 +166,11 @@ func (f *File) convertTable(n *yaml.Node, out *Node) error {
 
 // TagName says for people what YAML took a scalar for.
 func TagName(tag string) string {
-	switch tag {
-	case "!!int":
-		return "an integer"
-	case "!!float":
-		return "a decimal"
-	case "!!bool":
-		return "a boolean"
-	case "!!null":
-		return "nothing (null)"
-	case "!!timestamp":
-		return "a date"
-	case "!!merge":
-		return "a merge key"
-	}
-	return tag
+	return cmp.Or(tagNames[tag], tag)
 }
+
+var tagNames = map[string]string{"!!int": "an integer", "!!float": "a decimal", "!!bool": "a boolean",
+	"!!null": "nothing (null)", "!!timestamp": "a date", "!!merge": "a merge key"}
 
 var (
 	yamlLine   = regexp.MustCompile(`^line (\d+): `)
@@ -210,19 +195,19 @@ func (f *File) syntax(err error) error {
 	switch {
 	case strings.Contains(msg, "mapping values are not allowed"):
 		if l, col := f.find(nestedRule, line); l > 0 {
-			return f.errorf(l, col, `": " in an unquoted string starts a value, so this rule is not valid YAML; put it in quotes: when: "all s in xs: ..."`)
+			return f.Errorf(l, col, `": " in an unquoted string starts a value, so this rule is not valid YAML; put it in quotes: when: "all s in xs: ..."`)
 		}
 		if l, _ := f.find(secondPair, line); l > 0 {
 			line = l
 		}
-		return f.errorf(line, 0, `": " in an unquoted string starts a value; put it in quotes`)
+		return f.Errorf(line, 0, `": " in an unquoted string starts a value; put it in quotes`)
 	case strings.Contains(msg, "unknown anchor"):
 		if l, _ := f.find(aliasMark, 0); l > 0 {
 			line = l
 		}
-		return f.errorf(line, 0, "%s%s", msg, QuoteHint)
+		return f.Errorf(line, 0, "%s%s", msg, QuoteHint)
 	}
-	return f.errorf(line, 0, "not valid YAML: %s%s", msg, QuoteHint)
+	return f.Errorf(line, 0, "not valid YAML: %s%s", msg, QuoteHint)
 }
 
 // find returns where re first matches in a line, trying the lines at and next
@@ -231,10 +216,7 @@ func (f *File) find(re *regexp.Regexp, near int) (line, col int) {
 	lines := strings.Split(string(f.Data), "\n")
 	try := []int{near, near + 1, near - 1}
 	if near == 0 {
-		try = make([]int, len(lines))
-		for i := range lines {
-			try[i] = i + 1
-		}
+		try = algo.Map(algo.Identity(len(lines)), func(i int32) int { return int(i) + 1 })
 	}
 	for _, l := range try {
 		if l < 1 || l > len(lines) {
