@@ -4,11 +4,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 	"pinyon/faultnet"
 )
 
@@ -34,13 +35,8 @@ type load struct {
 // its end or its own time-out.
 func (l *load) run(ctx context.Context) {
 	l.left.Store(int64(l.config.Ops))
-	var wg sync.WaitGroup
 	until := time.Now().Add(l.config.Duration)
-	for i, c := range l.cluster.topo.Clients {
-		gen := l.work.generator(l.config.Seed, uint64(i))
-		wg.Go(func() { l.client(ctx, c, gen, until) })
-	}
-	wg.Wait()
+	each(l.cluster.topo.Clients, func(i int, c faultnet.Client) { l.client(ctx, c, l.work.generator(l.config.Seed, uint64(i)), until) })
 }
 
 // more reports whether another operation may begin.
@@ -58,10 +54,7 @@ func (l *load) client(ctx context.Context, c faultnet.Client, gen *generator, un
 		op := gen.operation()
 		r := s.do(op)
 		gen.saw(op, r)
-		if r.Outcome != history.OK && !sleep(ctx, 20*time.Millisecond) { // a refusing or dead node is not hammered
-			return
-		}
-		if !pace.wait(ctx) {
+		if r.Outcome != history.OK && !sleep(ctx, 20*time.Millisecond) || !pace.wait(ctx) { // a refusing or dead node is not hammered
 			return
 		}
 	}
@@ -132,11 +125,7 @@ type Unread struct {
 func (l *load) lastReads(ctx context.Context, f string) []Unread {
 	nodes := l.cluster.topo.Nodes
 	lists := make([]Unread, len(nodes))
-	var wg sync.WaitGroup
-	for i, id := range nodes {
-		wg.Go(func() { lists[i] = l.lastReadsAt(ctx, id, f) })
-	}
-	wg.Wait()
+	each(nodes, func(i int, id string) { lists[i] = l.lastReadsAt(ctx, id, f) })
 	return slices.DeleteFunc(lists, func(u Unread) bool { return len(u.Keys) == 0 })
 }
 
@@ -147,14 +136,11 @@ func (l *load) lastReadsAt(ctx context.Context, id, f string) Unread {
 	s := &session{load: l, name: admin, link: faultnet.Link{From: admin, To: id}}
 	defer s.close()
 	u := Unread{Node: id}
-	var left []int
-	for k := range l.work.keysUsed() {
-		left = append(left, k)
-	}
+	left := algo.Identity(l.work.keysUsed())
 	patience := max(quietWithin, l.cluster.target.Claim().Startup/3) // slow to start, slow to recover
 	pause, until := lastReadPause, time.Now().Add(patience)
 	for len(left) > 0 && time.Now().Before(until) {
-		r := s.do(l.work.lastRead(f, left[0]))
+		r := s.do(l.work.lastRead(f, int(left[0])))
 		if r.Outcome != history.OK {
 			left, u.Why = append(left[1:], left[0]), r.Error
 			if r.Never || l.cluster.crashed(id) || !sleep(ctx, pause) {
@@ -167,10 +153,7 @@ func (l *load) lastReadsAt(ctx context.Context, id, f string) Unread {
 			left = left[1:]
 		}
 	}
-	slices.Sort(left)
-	for _, k := range left {
-		u.Keys = append(u.Keys, keyName(k).Label())
-	}
+	u.Keys = phrase.Each(algo.Sorted(left), func(k int32) string { return keyName(int(k)).Label() })
 	return u
 }
 

@@ -148,21 +148,17 @@ func (n *node) banner() string { return "-- " + n.spec.ID + " starts" }
 func (c *cluster) probeAll(ctx context.Context) error {
 	links := append(c.topo.Peers(), c.topo.ClientLinks()...)
 	errs := make([]error, len(links))
-	var wg sync.WaitGroup
 	turns := make(chan struct{}, 16)
-	for i, l := range links {
+	each(links, func(i int, l faultnet.Link) {
 		turns <- struct{}{}
-		wg.Go(func() {
-			defer func() { <-turns }()
-			for tries := 0; tries < 3; tries++ { // a slow machine is no dead link
-				if errs[i] = c.ping(ctx, l, 2*time.Second); errs[i] == nil || ctx.Err() != nil {
-					return
-				}
+		defer func() { <-turns }()
+		for range 3 { // a slow machine is no dead link
+			if errs[i] = c.ping(ctx, l, 2*time.Second); errs[i] == nil || ctx.Err() != nil {
+				return
 			}
-			errs[i] = fmt.Errorf("ping failed on healthy link %s: %w", l, errs[i])
-		})
-	}
-	wg.Wait()
+		}
+		errs[i] = fmt.Errorf("ping failed on healthy link %s: %w", l, errs[i])
+	})
 	return errors.Join(errs...)
 }
 
@@ -299,25 +295,16 @@ func (c *cluster) freeze() (err error) {
 
 // close ends every process and every link, whatever fails on the way.
 func (c *cluster) close() (err error) {
-	var wg sync.WaitGroup
 	errs := make([]error, len(c.topo.Nodes))
-	for i, id := range c.topo.Nodes {
-		c.mutex.Lock()
-		n := c.nodes[id]
-		c.mutex.Unlock()
-		if n == nil {
-			continue
-		}
-		wg.Go(func() {
-			if n.process != nil {
-				errs[i] = n.process.stop()
+	each(c.topo.Nodes, func(i int, id string) {
+		if n := c.nodes[id]; n != nil {
+			if p := c.process(id); p != nil {
+				errs[i] = p.stop()
 			}
 			errs[i] = errors.Join(errs[i], n.log.Close())
-		})
-	}
-	wg.Wait()
-	err = errors.Join(errs...)
-	err = errors.Join(err, c.disks.close(), c.network.Close())
+		}
+	})
+	err = errors.Join(errors.Join(errs...), c.disks.close(), c.network.Close())
 	for _, h := range c.held {
 		err = errors.Join(err, h.Close())
 	}

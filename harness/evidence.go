@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"encoding/json"
 	"os"
-	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/faultnet"
 )
 
@@ -67,41 +67,28 @@ type FaultCount struct {
 }
 
 // countFaults counts by kind, sorted by it.
-func countFaults(list []Evidence) (counts []FaultCount) {
-	at := map[faultnet.Kind]*FaultCount{}
+func countFaults(list []Evidence) []FaultCount {
+	at := map[faultnet.Kind]FaultCount{}
 	for _, e := range list {
 		c := at[e.Kind]
-		if c == nil {
-			c = &FaultCount{Kind: e.Kind}
-			at[e.Kind] = c
-		}
-		c.Planned++
+		c.Kind, c.Planned = e.Kind, c.Planned+1
 		if e.Applied {
 			c.Applied++
 		}
 		if e.Verified {
 			c.Verified++
 		}
+		at[e.Kind] = c
 	}
-	for _, c := range at {
-		counts = append(counts, *c)
-	}
-	slices.SortFunc(counts, func(a, b FaultCount) int { return cmp.Compare(a.Kind, b.Kind) })
-	return counts
+	return algo.Map(algo.SortedKeys(at), func(k faultnet.Kind) FaultCount { return at[k] })
 }
 
 // writeFaults writes the evidence as JSON Lines.
 func writeFaults(path string, list []Evidence) error {
-	f, err := os.Create(path)
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	enc := json.NewEncoder(f)
-	for _, e := range list {
-		if err := enc.Encode(e); err != nil {
-			return err
+	return writeFile(path, func(f *os.File) (err error) {
+		for _, e := range list {
+			err = cmp.Or(err, json.NewEncoder(f).Encode(e))
 		}
-	}
-	return f.Close()
+		return err
+	})
 }

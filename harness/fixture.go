@@ -2,6 +2,7 @@ package harness
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -37,14 +38,13 @@ var kvOps = []string{"get", "put", "cas", "append", "add", "delete"}
 func (f *fixture) Claim() Claim {
 	level, oracle := f.store.Claims(f.options)
 	c := Claim{Name: f.store.Name, Model: f.store.Model, Level: level, Ops: f.store.Ops, Read: "get",
-		Leaderless: f.store.Leaderless, Apart: f.store.Apart}
+		Keys: f.store.Keys, Leaderless: f.store.Leaderless, Apart: f.store.Apart}
 	if oracle != "" {
 		c.Oracles = []string{oracle}
 	}
 	if c.Ops == nil {
 		c.Ops = kvOps
 	}
-	c.Keys = f.store.Keys
 	if slices.Contains(c.Ops, "read") {
 		c.Read = "read"
 	}
@@ -88,10 +88,8 @@ func (f *fixture) Bootstrap(ctx context.Context, nodes map[string]string) error 
 		if late == "" {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep(ctx, 20*time.Millisecond) {
 			return fmt.Errorf("node %s did not become ready: %w", late, ctx.Err())
-		case <-time.After(20 * time.Millisecond):
 		}
 	}
 }
@@ -102,12 +100,9 @@ func (f *fixture) Leader(ctx context.Context, nodes map[string]string) (string, 
 	votes, term := map[string]int{}, map[string]int64{}
 	var last error
 	for _, id := range slices.Sorted(maps.Keys(nodes)) {
-		s, err := f.status(ctx, nodes[id])
-		if err != nil {
+		if s, err := f.status(ctx, nodes[id]); err != nil {
 			last = err
-			continue
-		}
-		if s.Leader != "" {
+		} else if s.Leader != "" {
 			votes[s.Leader]++
 			term[s.Leader] = max(term[s.Leader], s.Term)
 		}
@@ -180,14 +175,7 @@ func (c *fixtureClient) Close() { c.client.Close() }
 
 func (c *fixtureClient) Do(ctx context.Context, op Operation) Result {
 	c.seq++
-	q := kvstores.Request{Client: c.name, Seq: c.seq, F: op.F, Carried: c.carried}
-	if op.Key != history.Absent {
-		q.Key = op.Key.Label()
-	}
-	if op.In != history.Absent {
-		q.In = json.RawMessage(op.In.Text())
-	}
-	r := c.client.Do(ctx, q)
+	r := c.client.Do(ctx, kvstores.Request{Client: c.name, Seq: c.seq, F: op.F, Key: op.Key.Label(), In: rawJSON(op.In), Carried: c.carried})
 	if r.Carried != nil {
 		c.carried = r.Carried
 	}
@@ -197,30 +185,16 @@ func (c *fixtureClient) Do(ctx context.Context, op Operation) Result {
 // understood turns the answer of a fixture into a result; an answer that holds
 // no value that a history can hold is no answer.
 func understood(r kvstores.Reply) Result {
-	res := Result{Outcome: history.Info, Error: r.Error}
+	res, out := Result{Outcome: history.Info, Error: r.Error}, json.RawMessage(nil)
 	switch r.Outcome {
 	case kvstores.Fail:
-		res.Outcome, res.Never = history.Fail, r.Never
-		if res.Error == "" {
-			res.Error = "refused"
-		}
-		return res
+		return Result{Outcome: history.Fail, Never: r.Never, Error: cmp.Or(r.Error, "refused")}
 	case kvstores.OK:
-		res.Outcome = history.OK
+		res.Outcome, out = history.OK, r.Out
 	}
-	if r.Out != nil && res.Outcome == history.OK {
-		v, err := history.ParseValue(string(r.Out))
-		if err != nil {
-			return Result{Outcome: history.Info, Error: "invalid response: " + err.Error()}
-		}
-		res.Out = v
+	var hints json.RawMessage
+	if r.Hints != nil {
+		hints, _ = json.Marshal(r.Hints)
 	}
-	text, err := json.Marshal(r.Hints)
-	if err != nil || r.Hints == nil {
-		return res
-	}
-	if res.Hints, err = hintsOf(string(text)); err != nil {
-		res.Error = "invalid hints: " + err.Error()
-	}
-	return res
+	return res.with(out, hints)
 }

@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 
+	"pinyon/harness/adapter"
 	"pinyon/harness/internal/disk"
 )
 
@@ -59,12 +62,7 @@ func (c *cluster) spawn(n *node, d *disk.Disk, command Command, l life) error {
 
 // portTaken reports whether another program listens on a port of n, which is down.
 func (n *node) portTaken() bool {
-	for _, port := range n.spec.Ports {
-		if taken(port.Listen) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(slices.Collect(maps.Values(n.spec.Ports)), func(p adapter.Port) bool { return taken(p.Listen) })
 }
 
 // setUp does what a command requires before a node's first start.
@@ -105,10 +103,8 @@ func writeSynced(path, text string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
-	f, err := os.Create(path)
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteString(text)
-	return errors.Join(err, f.Sync(), f.Close())
+	return writeFile(path, func(f *os.File) error {
+		_, err := f.WriteString(text)
+		return errors.Join(err, f.Sync())
+	})
 }

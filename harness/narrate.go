@@ -17,13 +17,8 @@ func narrate(s faultnet.Step) string {
 	case len(s.Links) == 0:
 		return fmt.Sprintf("%s %s", s.Kind, phrase.And(s.Nodes))
 	}
-	what, targets := "connections", map[string][]string{}
-	switch s.Way {
-	case faultnet.Forward:
-		what = "requests"
-	case faultnet.Backward:
-		what = "replies"
-	}
+	what := map[faultnet.Way]string{faultnet.Both: "connections", faultnet.Forward: "requests", faultnet.Backward: "replies"}[s.Way]
+	targets := map[string][]string{}
 	for _, l := range s.Links {
 		if s.Way == faultnet.Backward {
 			l.From, l.To = l.To, l.From

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/phrase"
 	"pinyon/faultnet"
@@ -42,19 +44,15 @@ type nemesis struct {
 // once and the rest is not applied.
 func (n *nemesis) run(ctx context.Context, s *faultnet.Schedule) []Evidence {
 	list := make([]Evidence, len(s.Steps))
-	var wg sync.WaitGroup
 	start := time.Now()
-	for i, step := range s.Steps {
+	each(s.Steps, func(i int, step faultnet.Step) {
 		list[i] = Evidence{Step: step, Kind: step.Kind, Hits: describe(step)}
-		wg.Go(func() {
-			if sleep(ctx, step.At-time.Since(start)) {
-				n.step(ctx, &list[i])
-			} else {
-				list[i].Error = tooLate
-			}
-		})
-	}
-	wg.Wait()
+		if sleep(ctx, step.At-time.Since(start)) {
+			n.step(ctx, &list[i])
+		} else {
+			list[i].Error = tooLate
+		}
+	})
 	return list
 }
 
@@ -95,8 +93,7 @@ func (n *nemesis) step(ctx context.Context, e *Evidence) {
 	}
 	e.Probes, e.From = probes, n.clock.now()
 	err = n.apply(ctx, &step)
-	var missed nodeErrors
-	errors.As(err, &missed)
+	missed, _ := errors.AsType[nodeErrors](err)
 	e.Applied = err == nil
 	if err == nil {
 		n.say("%s for %s", narrate(step), step.For)
@@ -150,17 +147,11 @@ type place struct {
 	node string // "" for a link
 }
 
-func placesOf(s faultnet.Step) (list []place) {
+func placesOf(s faultnet.Step) []place {
 	if len(s.Links) > 0 {
-		for _, l := range s.Links {
-			list = append(list, place{name: l.String(), link: l})
-		}
-		return list
+		return algo.Map(s.Links, func(l faultnet.Link) place { return place{name: l.String(), link: l} })
 	}
-	for _, id := range s.Nodes {
-		list = append(list, place{name: id, link: faultnet.Link{From: admin, To: id}, node: id})
-	}
-	return list
+	return algo.Map(s.Nodes, func(id string) place { return place{id, faultnet.Link{From: admin, To: id}, id} })
 }
 
 // turn waits until no other step hits any of the nodes: on a slow machine a
@@ -173,9 +164,7 @@ func (n *nemesis) turn(nodes []string) (done func()) {
 		if n.turns == nil {
 			n.turns = map[string]*sync.Mutex{}
 		}
-		if n.turns[id] == nil {
-			n.turns[id] = new(sync.Mutex)
-		}
+		n.turns[id] = cmp.Or(n.turns[id], new(sync.Mutex))
 		held = append(held, n.turns[id])
 		n.mutex.Unlock()
 		held[len(held)-1].Lock()
@@ -187,11 +176,11 @@ func (n *nemesis) turn(nodes []string) (done func()) {
 	}
 }
 
-// each probes all places at once.
-func each(places []place, probe func(i int, p place)) {
+// each calls do for all of a list at once, and waits until all are done.
+func each[T any](list []T, do func(i int, x T)) {
 	var wg sync.WaitGroup
-	for i, p := range places {
-		wg.Go(func() { probe(i, p) })
+	for i, x := range list {
+		wg.Go(func() { do(i, x) })
 	}
 	wg.Wait()
 }
@@ -387,6 +376,4 @@ func describe(s faultnet.Step) string {
 	return fmt.Sprint(s.Nodes)
 }
 
-func linkNames(links []faultnet.Link) string {
-	return phrase.Join(links, " ", faultnet.Link.String)
-}
+func linkNames(links []faultnet.Link) string { return phrase.Join(links, " ", faultnet.Link.String) }

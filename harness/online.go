@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -80,12 +82,7 @@ func firstImpossible(ctx context.Context, path string) (ops int64, seconds float
 	if err != nil || h == nil {
 		return 0, 0, err
 	}
-	for k := range h.Len() {
-		if h.Origins[k].DoneLine > 0 {
-			ops++
-		}
-	}
-	return ops, time.Duration(h.Return(i)).Seconds(), nil
+	return int64(algo.Count(h.Origins, func(o history.Origin) bool { return o.DoneLine > 0 })), time.Duration(h.Return(i)).Seconds(), nil
 }
 
 // shortest finds the shortest part of a recorded history that is a violation,
@@ -123,10 +120,8 @@ func shortest(ctx context.Context, path string) (h *history.Raw, op int, v *spec
 			lo = mid
 		}
 	}
-	for i := range h.Len() {
-		if int(h.Origins[i].DoneLine) == hi {
-			return h, i, v, nil
-		}
+	if i := slices.IndexFunc(h.Origins, func(o history.Origin) bool { return int(o.DoneLine) == hi }); i >= 0 {
+		return h, i, v, nil
 	}
 	return nil, 0, nil, fmt.Errorf("%s: line %d causes a violation but completes no operation", path, hi)
 }

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"pinyon/consistency/report"
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 )
@@ -72,11 +73,10 @@ func ReadFaults(dir string) (list []Evidence, err error) {
 	return list, err
 }
 
-func plannedFaults(path string) (list []Evidence) {
+func plannedFaults(path string) []Evidence {
 	text, _ := os.ReadFile(path) // a folder made by hand has none
 	s, _ := faultnet.Decode(bytes.NewReader(text), path)
-	for _, step := range s.Steps {
-		list = append(list, Evidence{Kind: step.Kind, Hits: describe(step), Error: "the run was cut off before it recorded its faults"})
-	}
-	return list
+	return algo.Map(s.Steps, func(step faultnet.Step) Evidence {
+		return Evidence{Kind: step.Kind, Hits: describe(step), Error: "the run was cut off before it recorded its faults"}
+	})
 }

@@ -121,9 +121,7 @@ func (p *program) listen(out io.ReadCloser) {
 	}
 	p.mutex.Lock()
 	defer p.mutex.Unlock()
-	if p.ended == nil {
-		p.ended = why
-	}
+	p.ended = cmp.Or(p.ended, why)
 	for _, c := range p.waiting {
 		close(c)
 	}
@@ -270,37 +268,34 @@ func (c *programClient) Close() {
 // Do never knows more than the program says: no answer in time, or one that
 // does not parse, is Info.
 func (c *programClient) Do(ctx context.Context, op Operation) Result {
-	call := adapter.Request{Call: "do", Client: c.name, F: op.F}
-	if op.Key != history.Absent {
-		call.Key = json.RawMessage(op.Key.Text())
-	}
-	if op.In != history.Absent {
-		call.In = json.RawMessage(op.In.Text())
-	}
-	a, err := c.ask(ctx, call)
+	a, err := c.ask(ctx, adapter.Request{Call: "do", Client: c.name, F: op.F, Key: rawJSON(op.Key), In: rawJSON(op.In)})
 	if err != nil {
 		return Result{Outcome: history.Info, Error: err.Error()}
 	}
-	r := Result{Outcome: history.Info, Error: a.Error}
 	switch a.Outcome {
 	case "fail":
-		r.Outcome, r.Never = history.Fail, a.Never
-		return r
+		return Result{Outcome: history.Fail, Error: a.Error, Never: a.Never}
 	case "ok":
-		r.Outcome = history.OK
+		return Result{Outcome: history.OK, Error: a.Error}.with(a.Out, a.Hints)
 	case "info":
-		return r
-	default:
-		r.Error = cmp.Or(a.Error, fmt.Sprintf("invalid outcome %q: expected ok, fail or info", a.Outcome))
-		return r
+		return Result{Outcome: history.Info, Error: a.Error}
 	}
-	if a.Out != nil {
-		if r.Out, err = history.ParseValue(string(a.Out)); err != nil {
+	return Result{Outcome: history.Info, Error: cmp.Or(a.Error, fmt.Sprintf("invalid outcome %q: expected ok, fail or info", a.Outcome))}
+}
+
+// rawJSON is the text of v; nil if it is absent.
+func rawJSON(v history.Value) json.RawMessage { return v.AppendText(nil) }
+
+// with adds the output and the hints of a reply, either of which may be nil.
+func (r Result) with(out, hints json.RawMessage) Result {
+	var err error
+	if out != nil {
+		if r.Out, err = history.ParseValue(string(out)); err != nil {
 			return Result{Outcome: history.Info, Error: "invalid response: " + err.Error()}
 		}
 	}
-	if a.Hints != nil {
-		if r.Hints, err = hintsOf(string(a.Hints)); err != nil {
+	if hints != nil {
+		if r.Hints, err = hintsOf(string(hints)); err != nil {
 			r.Error = "invalid hints: " + err.Error()
 		}
 	}

@@ -77,24 +77,13 @@ const defaultDuration = 8 * time.Second
 // defaults fills in what was left out, and refuses what makes no sense.
 func (c *Config) defaults() error {
 	claim := c.Target.Claim()
-	def := func(n *int, v int) {
-		if *n == 0 {
-			*n = v
-		}
-	}
-	def(&c.Nodes, cmp.Or(claim.Nodes, 3))
-	def(&c.Clients, 2*c.Nodes)
-	def(&c.Keys, cmp.Or(claim.Keys, 4))
+	c.Nodes, c.Keys = cmp.Or(c.Nodes, claim.Nodes, 3), cmp.Or(c.Keys, claim.Keys, 4)
+	c.Clients, c.Faults = cmp.Or(c.Clients, 2*c.Nodes), cmp.Or(c.Faults, "none")
 	if entryOf(claim.Model).Traits.Workload.Positions {
 		c.Keys = 1
 	}
-	if c.Duration == 0 {
-		c.Duration = c.FitDuration(defaultDuration)
-	}
+	c.Duration = cmp.Or(c.Duration, c.FitDuration(defaultDuration))
 	c.Timeout, c.Rate = cmp.Or(c.Timeout, claim.Timeout, time.Second), cmp.Or(c.Rate, claim.Rate)
-	if c.Faults == "" {
-		c.Faults = "none"
-	}
 	if c.Mix == nil {
 		c.Mix = DefaultMix(claim)
 	}
@@ -251,14 +240,6 @@ func Record(ctx context.Context, c Config) (sum *Summary, err error) {
 	return record(ctx, &c, cl, plan)
 }
 
-func save(path string, s *faultnet.Schedule) error {
-	f, err := os.Create(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(faultnet.Encode(f, *s), f.Close())
-}
-
 // record puts load and faults on a running store.
 func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule) (*Summary, error) {
 	clk := newClock()
@@ -319,10 +300,8 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 }
 
 // shortfalls say what a plan lacks.
-func (c *Config) shortfalls(plan *faultnet.Schedule) (list []string) {
-	for _, g := range c.omitted() {
-		list = append(list, fmt.Sprintf("chaos ran without %s faults: %s", g.name, g.why))
-	}
+func (c *Config) shortfalls(plan *faultnet.Schedule) []string {
+	list := phrase.Each(c.omitted(), func(g gap) string { return fmt.Sprintf("chaos ran without %s faults: %s", g.name, g.why) })
 	claim := c.Target.Claim()
 	if c.Schedule == nil && len(plan.Steps) > 0 && c.Duration < 2*claim.Failover {
 		list = append(list, fmt.Sprintf("%s needs %v to fail over, so faults test little in a run of %v; the default is %v", claim.Name, claim.Failover, c.Duration, c.FitDuration(defaultDuration)))
@@ -336,14 +315,20 @@ var errDone = errors.New("the load is done")
 // header is the history's.
 func (c *Config) header(t faultnet.Topology, granularity int64) *history.Header {
 	claim := c.Target.Claim()
-	h := &history.Header{Model: cmp.Or(c.Model, claim.Model), Level: claim.Level, Oracles: claim.Oracles, Initial: claim.Initial, NilRead: claim.NilRead,
+	return &history.Header{Model: cmp.Or(c.Model, claim.Model), Level: cmp.Or(c.Level, claim.Level), Oracles: c.oracles(claim), Initial: claim.Initial, NilRead: claim.NilRead,
 		ClockError: history.ClockError{All: granularity}, Nodes: t.Nodes, Seed: history.Int(int64(c.Seed)),
 		Source: "pinyon run: " + claim.Name, Started: time.Now().UTC().Format(time.RFC3339)}
-	if c.Level != "" {
-		h.Level = c.Level
+}
+
+func save(path string, s *faultnet.Schedule) error {
+	return writeFile(path, func(f *os.File) error { return faultnet.Encode(f, *s) })
+}
+
+// writeFile creates a file and lets write fill it.
+func writeFile(path string, write func(*os.File) error) error {
+	f, err := os.Create(path)
+	if err != nil {
+		return err
 	}
-	if c.Oracles != nil {
-		h.Oracles = c.Oracles
-	}
-	return h
+	return errors.Join(write(f), f.Close())
 }

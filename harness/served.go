@@ -1,8 +1,10 @@
 package harness
 
 import (
+	"slices"
 	"time"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 )
@@ -35,12 +37,8 @@ func served(h *history.Raw, nodes []string, evidence []Evidence) (ops, cuts int)
 
 // overlapped reports whether another fault was under way during the i-th.
 func overlapped(evidence []Evidence, i int) bool {
-	for k, e := range evidence {
-		if k != i && e.Applied && e.From < evidence[i].To && evidence[i].From < e.To {
-			return true
-		}
-	}
-	return false
+	others := slices.Delete(slices.Clone(evidence), i, i+1)
+	return slices.ContainsFunc(others, func(e Evidence) bool { return e.Applied && e.From < evidence[i].To && evidence[i].From < e.To })
 }
 
 // majoritySide are the nodes from which a majority (with the node itself) can be
@@ -50,19 +48,10 @@ func majoritySide(nodes []string, s faultnet.Step) map[string]bool {
 	if s.Kind != faultnet.Drop || len(s.Links) == 0 {
 		return nil
 	}
-	cut := map[faultnet.Link]bool{}
-	for _, l := range s.Links {
-		cut[l] = true
-	}
+	cut := func(a, b string) bool { return slices.Contains(s.Links, faultnet.Link{From: a, To: b}) }
 	side := map[string]bool{}
 	for _, a := range nodes {
-		n := 0
-		for _, b := range nodes {
-			if a == b || !cut[faultnet.Link{From: a, To: b}] && !cut[faultnet.Link{From: b, To: a}] {
-				n++
-			}
-		}
-		if n > len(nodes)/2 {
+		if algo.Count(nodes, func(b string) bool { return a == b || !cut(a, b) && !cut(b, a) }) > len(nodes)/2 {
 			side[a] = true
 		}
 	}

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -154,10 +155,7 @@ var faultNouns = map[faultnet.Kind]string{faultnet.Drop: "partition", faultnet.R
 func DescribeFaults(s faultnet.Schedule) string {
 	lengths := map[string][]time.Duration{}
 	for _, fault := range faultsOf(s) {
-		noun, ok := faultNouns[fault[0].Kind]
-		if !ok {
-			noun = string(fault[0].Kind)
-		}
+		noun := cmp.Or(faultNouns[fault[0].Kind], string(fault[0].Kind))
 		lengths[noun] = append(lengths[noun], fault[0].For)
 	}
 	var parts []string
@@ -168,8 +166,5 @@ func DescribeFaults(s faultnet.Schedule) string {
 		}
 		parts = append(parts, text)
 	}
-	if parts == nil {
-		return "no faults"
-	}
-	return phrase.And(parts)
+	return cmp.Or(phrase.And(parts), "no faults")
 }

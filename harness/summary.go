@@ -42,15 +42,12 @@ func (s *Summary) Print(w io.Writer) {
 	if len(s.Faults) == 0 {
 		fmt.Fprintf(w, "faults      none requested\n")
 	}
-	for _, l := range s.Links {
-		if l.DroppedForward+l.DroppedBackward > 0 {
-			fmt.Fprintf(w, "link        %s to %s: %d bytes forwarded, %d dropped\n", l.Link.From, l.Link.To, l.Forward+l.Backward, l.DroppedForward+l.DroppedBackward)
-		}
-	}
 	forward, dropped := int64(0), int64(0)
 	for _, l := range s.Links {
-		forward += l.Forward + l.Backward
-		dropped += l.DroppedForward + l.DroppedBackward
+		passed, lost := l.Forward+l.Backward, l.DroppedForward+l.DroppedBackward
+		if forward, dropped = forward+passed, dropped+lost; lost > 0 {
+			fmt.Fprintf(w, "link        %s to %s: %d bytes forwarded, %d dropped\n", l.Link.From, l.Link.To, passed, lost)
+		}
 	}
 	fmt.Fprintf(w, "network     %d links, %d bytes forwarded, %d dropped\n", len(s.Links), forward, dropped)
 	for _, u := range s.Unread {

@@ -50,10 +50,7 @@ func (id recorderID) String() string { return fmt.Sprintf("recorder %d of %s", i
 // it is being fuzzed, and gets one in the corpus.
 func (id recorderID) saved(source string) bool {
 	names := strings.Split(id.test, "/")
-	if id.fuzzed() && len(names) > 1 && source == (recorderID{strings.Join(slices.Delete(names, 1, 2), "/"), id.n}).String() {
-		return true
-	}
-	return source == id.String()
+	return source == id.String() || id.fuzzed() && len(names) > 1 && source == (recorderID{strings.Join(slices.Delete(names, 1, 2), "/"), id.n}).String()
 }
 
 // replayCommand is the command that checks the history at path again.
