@@ -171,11 +171,7 @@ func notJSON(err error) string {
 }
 
 func fieldNames(fields []field) string {
-	var names []string
-	for _, f := range fields {
-		names = append(names, f.name)
-	}
-	return strings.Join(names, ", ")
+	return strings.Join(mapped(fields, func(f field) string { return f.name }), ", ")
 }
 
 // into reads a string or an integer.
@@ -245,4 +241,12 @@ func intoList[T any](to *[]T, each func(*T) func([]byte) error) func([]byte) err
 		}
 		return nil
 	}
+}
+
+// mapped returns f of each element.
+func mapped[T, U any](list []T, f func(T) U) (all []U) {
+	for _, x := range list {
+		all = append(all, f(x))
+	}
+	return all
 }

@@ -2,6 +2,7 @@ package faultnet
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -61,23 +62,15 @@ func Encode(w io.Writer, s Schedule) error {
 	out := json.NewEncoder(b)
 	out.SetEscapeHTML(false) // a link's text holds >
 	header := headerLine{Pinyon: magic, Version: s.Version, Profile: s.Profile, Seed: s.Seed, Duration: span(s.Duration), Nodes: s.Topology.Nodes}
-	for _, c := range s.Topology.Clients {
-		header.Clients = append(header.Clients, clientLine(c))
-	}
+	header.Clients = mapped(s.Topology.Clients, func(c Client) clientLine { return clientLine(c) })
 	err := out.Encode(header)
 	for _, step := range s.Steps {
-		if err != nil {
-			break
-		}
-		err = out.Encode(stepLine{
+		err = cmp.Or(err, out.Encode(stepLine{
 			At: span(step.At), For: span(step.For), Kind: step.Kind, Way: step.Way, Links: step.Links, Nodes: step.Nodes,
 			Delay: span(step.Delay), Jitter: span(step.Jitter), BytesPerSecond: step.BytesPerSecond, Offset: span(step.Offset),
-		})
+		}))
 	}
-	if err == nil {
-		err = b.Flush()
-	}
-	if err != nil {
+	if err = cmp.Or(err, b.Flush()); err != nil {
 		return fmt.Errorf("faultnet: write schedule: %w", err)
 	}
 	return nil

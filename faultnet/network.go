@@ -81,9 +81,7 @@ func (n *Network) Set(l Link, w Way, r Rule) error {
 	if w > Backward {
 		return fmt.Errorf("faultnet: set %v: invalid direction %v; expected both, forward or backward", l, w)
 	}
-	n.mu.Lock()
-	p := n.proxies[l]
-	n.mu.Unlock()
+	p := n.proxy(l)
 	if p == nil {
 		return fmt.Errorf("faultnet: set %v: no such link; open it first", l)
 	}
@@ -110,19 +108,12 @@ func (n *Network) HealAll() (err error) {
 func (n *Network) Links() []Link {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	links := make([]Link, 0, len(n.proxies))
-	for l := range n.proxies {
-		links = append(links, l)
-	}
-	slices.SortFunc(links, Link.Compare)
-	return links
+	return slices.SortedFunc(maps.Keys(n.proxies), Link.Compare)
 }
 
 // Addr returns the address that l.From must dial, "" if l is not open.
 func (n *Network) Addr(l Link) string {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	if p := n.proxies[l]; p != nil {
+	if p := n.proxy(l); p != nil {
 		return p.port.addr
 	}
 	return ""
@@ -130,9 +121,7 @@ func (n *Network) Addr(l Link) string {
 
 // Rules returns what is in force on l; pass where it is not open.
 func (n *Network) Rules(l Link) (forwards, backwards Rule) {
-	n.mu.Lock()
-	p := n.proxies[l]
-	n.mu.Unlock()
+	p := n.proxy(l)
 	if p == nil {
 		return Rule{Kind: Pass}, Rule{Kind: Pass}
 	}
@@ -163,13 +152,11 @@ type Counter struct {
 // missing, and under a rule that lets nothing through the counts are final when
 // Set returns. LastForwarded follows a moment later.
 func (n *Network) Counters() []Counter {
-	var all []Counter
-	for _, p := range n.sorted() {
+	return mapped(n.sorted(), func(p *proxy) Counter {
 		p.mu.Lock()
-		all = append(all, p.count)
-		p.mu.Unlock()
-	}
-	return all
+		defer p.mu.Unlock()
+		return p.count
+	})
 }
 
 // Outgoing returns the local addresses ("127.0.0.1:43512") of the connections
@@ -192,16 +179,15 @@ func (n *Network) Outgoing() []string {
 	return all
 }
 
-// sorted lists the proxies in the order of their links.
-func (n *Network) sorted() []*proxy {
-	var ps []*proxy
-	for _, l := range n.Links() {
-		n.mu.Lock()
-		ps = append(ps, n.proxies[l])
-		n.mu.Unlock()
-	}
-	return ps
+// proxy returns that of l, or nil.
+func (n *Network) proxy(l Link) *proxy {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.proxies[l]
 }
+
+// sorted lists the proxies in the order of their links.
+func (n *Network) sorted() []*proxy { return mapped(n.Links(), n.proxy) }
 
 // Close resets every connection, gives the ports back and returns when all
 // goroutines have ended. Closing again does nothing. The counters can still be

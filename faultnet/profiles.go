@@ -48,11 +48,7 @@ var profiles = []profile{
 
 // Profiles lists the profiles, the simple ones first.
 func Profiles() []Profile {
-	var all []Profile
-	for _, p := range profiles {
-		all = append(all, p.Profile)
-	}
-	return all
+	return mapped(profiles, func(p profile) Profile { return p.Profile })
 }
 
 // shortest is the shortest run for which faults are planned.
@@ -90,10 +86,7 @@ func PlanFailover(name string, seed uint64, t Topology, d, failover time.Duratio
 	i := slices.IndexFunc(profiles, func(p profile) bool { return p.Name == name })
 	switch {
 	case i < 0:
-		var names []string
-		for _, p := range profiles {
-			names = append(names, p.Name)
-		}
+		names := mapped(profiles, func(p profile) string { return p.Name })
 		return s, fmt.Errorf("faultnet: plan: unknown profile %q; expected one of %s", name, strings.Join(names, ", "))
 	case d < shortest:
 		return s, fmt.Errorf("faultnet: plan %s: a run of %v; expected at least %v", name, d, shortest)

@@ -1,8 +1,10 @@
 package faultnet
 
 import (
+	"cmp"
 	"errors"
 	"net"
+	"slices"
 	"sync"
 	"time"
 )
@@ -64,9 +66,7 @@ func (p *proxy) aim(target string) error {
 // set changes the rules. The order matters: first the rule, so that no new
 // write begins against it, then the writes under way, then what is held.
 func (p *proxy) set(w Way, r Rule) error {
-	if r.Kind == "" {
-		r.Kind = Pass
-	}
+	r.Kind = cmp.Or(r.Kind, Pass)
 	p.control.Lock()
 	defer p.control.Unlock()
 	p.mu.Lock()
@@ -110,12 +110,7 @@ func (p *proxy) writes(side int) bool {
 
 // has tells whether the rule of either way is one of the kinds.
 func (p *proxy) has(kinds ...Kind) bool {
-	for _, k := range kinds {
-		if p.rules[forward].Kind == k || p.rules[backward].Kind == k {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(kinds, p.rules[forward].Kind) || slices.Contains(kinds, p.rules[backward].Kind)
 }
 
 // attend listens, or stops to, as the rules and the target want. A dial to a

@@ -149,9 +149,5 @@ func (r Rule) check() error {
 func (r Rule) holds() bool { return r.Kind == Drop || r.Kind == Stall }
 
 func joinKinds(kinds []Kind) string {
-	var names []string
-	for _, k := range kinds {
-		names = append(names, string(k))
-	}
-	return strings.Join(names, ", ")
+	return strings.Join(mapped(kinds, func(k Kind) string { return string(k) }), ", ")
 }

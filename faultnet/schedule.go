@@ -41,11 +41,7 @@ func (t Topology) Peers() []Link {
 // ClientLinks returns the links from clients to their nodes, in the order of
 // Clients.
 func (t Topology) ClientLinks() []Link {
-	var links []Link
-	for _, c := range t.Clients {
-		links = append(links, Link{c.Name, c.Node})
-	}
-	return links
+	return mapped(t.Clients, func(c Client) Link { return Link{c.Name, c.Node} })
 }
 
 // check says what is wrong with t.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"slices"
 )
 
 // OpenPort adds an address to the open link l that leads to target, another port
@@ -68,12 +69,10 @@ func (n *Network) Share(node, target string, identify Identify) (addr string, er
 
 // healthy reports whether every link to node passes everything.
 func (n *Network) healthy(node string) bool {
-	for _, l := range n.Links() {
-		if there, back := n.Rules(l); l.To == node && (there.Kind != Pass || back.Kind != Pass) {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(n.Links(), func(l Link) bool {
+		there, back := n.Rules(l)
+		return l.To == node && (there.Kind != Pass || back.Kind != Pass)
+	})
 }
 
 // all lists the proxies of the links, then those of the shared addresses.

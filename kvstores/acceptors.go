@@ -86,12 +86,8 @@ func openAcceptors(dir string) (*acceptors, error) {
 }
 
 func (a *acceptors) of(key string) *keyInstances {
-	k := a.keys[key]
-	if k == nil {
-		k = &keyInstances{}
-		a.keys[key] = k
-	}
-	return k
+	a.keys[key] = cmp.Or(a.keys[key], &keyInstances{})
+	return a.keys[key]
 }
 
 // at finds an instance; known is false where it was never heard of.

@@ -90,6 +90,25 @@ func (c *circle) call(to, kind string, in, out any, timeout time.Duration) error
 	return c.Peers.Call(ctx, to, kind, in, out)
 }
 
+// together calls f for all nodes at once, and returns the results in their order.
+func together[A any](nodes []string, f func(node string) A) []A {
+	results := make([]A, len(nodes))
+	var all sync.WaitGroup
+	for i, node := range nodes {
+		all.Go(func() { results[i] = f(node) })
+	}
+	all.Wait()
+	return results
+}
+
+// nudge wakes whoever waits on c, now or next.
+func nudge(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}
+
 // answers collects what nodes said.
 type answers[A any] struct {
 	said A
@@ -127,13 +146,10 @@ func ask[A any](ctx context.Context, c *circle, kind string, in any, local func(
 			send(c, c.Nodes[(first+asked)%n], kind, in, local, heard)
 		}
 	}
-	if all {
+	if more(need); all {
 		more(n)
-	} else {
-		more(need)
 	}
-	slow := time.NewTimer(hedge)
-	defer slow.Stop()
+	slow := time.After(hedge)
 	var said []A
 	var last error
 	for failures := 0; failures <= n-need; {
@@ -142,7 +158,7 @@ func ask[A any](ctx context.Context, c *circle, kind string, in any, local func(
 			return nil, fmt.Errorf("%w in time", errNoMajority)
 		case <-c.life.Done():
 			return nil, errNoMajority
-		case <-slow.C:
+		case <-slow:
 			more(n)
 		case a := <-heard:
 			if a.err != nil {

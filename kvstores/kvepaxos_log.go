@@ -1,6 +1,7 @@
 package kvstores
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -183,10 +184,7 @@ func (e *epaxos) replay(r epaxosEntry) error {
 	if err := e.check(r.ID, r.epaxosValue); err != nil {
 		return err
 	}
-	x := e.at(r.ID)
-	if x == nil {
-		x = &r
-	}
+	x := cmp.Or(e.at(r.ID), &r)
 	x.Promised, x.Ballot, x.Stage, x.epaxosValue = r.Promised, r.Ballot, r.Stage, r.epaxosValue
 	_, err := e.keep(x) // the journal is not open yet: nothing is written
 	return err

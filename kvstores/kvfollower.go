@@ -2,6 +2,7 @@ package kvstores
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 )
@@ -134,17 +135,8 @@ func (n *raftNode) due() bool {
 		return true
 	}
 	last := n.backlog[len(n.backlog)-1].index
-	for _, p := range n.backlog {
-		if p.command != nil && len(n.waiting[p.operation()]) > 0 {
-			return true
-		}
-	}
-	for _, b := range n.reads.known {
-		for _, a := range b.reads {
-			if b.index <= last && !n.fewMissing(a.Key, b.index) {
-				return true
-			}
-		}
-	}
-	return false
+	awaited := func(p placed) bool { return p.command != nil && len(n.waiting[p.operation()]) > 0 }
+	return slices.ContainsFunc(n.backlog, awaited) || slices.ContainsFunc(n.reads.known, func(b *batch) bool {
+		return b.index <= last && slices.ContainsFunc(b.reads, func(a *asked) bool { return !n.fewMissing(a.Key, b.index) })
+	})
 }

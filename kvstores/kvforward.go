@@ -1,6 +1,7 @@
 package kvstores
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -47,16 +48,20 @@ func forwarded(ctx context.Context, c *circle, leader string, r Request) Reply {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	var reply Reply
-	err := c.Peers.Call(ctx, leader, "do", r, &reply)
-	switch {
-	case errors.Is(err, ErrNotSent):
-		return failed("the leader cannot be reached")
-	case err != nil:
-		return unknown("no response to forwarded request: " + reason(err))
-	case reply.Outcome != OK && reply.Outcome != Fail && reply.Outcome != Info:
+	if err := c.Peers.Call(ctx, leader, "do", r, &reply); err != nil {
+		return notForwarded(err)
+	} else if reply.Outcome != OK && reply.Outcome != Fail && reply.Outcome != Info {
 		return unknown("invalid response to forwarded request")
 	}
 	return reply
+}
+
+// notForwarded is the reply to a request whose way to the leader and back ended in err.
+func notForwarded(err error) Reply {
+	if errors.Is(err, ErrNotSent) {
+		return failed("the leader cannot be reached")
+	}
+	return unknown("no response to forwarded request: " + reason(err))
 }
 
 func (f *forwardNode) Peer(_ context.Context, _, kind string, body []byte) ([]byte, error) {
@@ -73,9 +78,5 @@ func (f *forwardNode) Peer(_ context.Context, _, kind string, body []byte) ([]by
 func (f *forwardNode) Status() Status { return Status{Leader: f.leader(), Ready: true} }
 
 func (f *forwardNode) Close() error {
-	err := f.circle.Close()
-	if f.book != nil {
-		err = errors.Join(err, f.book.journal.close())
-	}
-	return err
+	return errors.Join(f.circle.Close(), cmp.Or(f.book, &book{}).journal.close())
 }

@@ -1,6 +1,7 @@
 package kvstores
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -88,7 +89,7 @@ func (g *gryff) decide(ctx context.Context, own proposal) (won proposal, exposed
 		at.N = max(at.N, high.Promised.N) + 1
 		select {
 		case <-ctx.Done():
-		case <-time.After(time.Duration(rand.Int64N(int64(5 * time.Millisecond)))):
+		case <-time.After(rand.N(5 * time.Millisecond)):
 		}
 	}
 	return won, exposed, errUndecided
@@ -120,11 +121,8 @@ type gryffQueue struct {
 // enter waits for the turn of a key; leave gives it back.
 func (g *gryff) enter(ctx context.Context, key string) (leave func(), err error) {
 	g.turns.Lock()
-	q := g.queue[key]
-	if q == nil {
-		q = &gryffQueue{turn: make(chan struct{}, 1)}
-		g.queue[key] = q
-	}
+	q := cmp.Or(g.queue[key], &gryffQueue{turn: make(chan struct{}, 1)})
+	g.queue[key] = q
 	q.waiting++
 	g.turns.Unlock()
 	done := func() {

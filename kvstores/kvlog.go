@@ -151,15 +151,12 @@ func (n *logNode) observe(p placed) {
 
 // wait waits for a change of the replica's state.
 func (n *logNode) wait(ctx context.Context, changed <-chan struct{}) bool {
-	again := time.NewTimer(viewLook)
-	defer again.Stop()
 	select {
 	case <-changed:
-	case <-again.C:
+	case <-time.After(viewLook):
 	case <-n.ctx.Done():
 		return false
 	case <-ctx.Done():
-		return false
 	}
 	return ctx.Err() == nil
 }
@@ -273,20 +270,15 @@ type appendAnswer struct {
 func (n *logNode) spread(ctx context.Context, view logView, record logRecord) []appendAnswer {
 	ctx, cancel := n.within(ctx, view, memberLimit)
 	defer cancel()
-	answers := make([]appendAnswer, len(view.Members))
-	var all sync.WaitGroup
-	for i, id := range view.Members {
-		all.Go(func() {
-			q := appendQuestion{view.Number, record}
-			if id == n.config.ID {
-				answers[i] = n.take(q)
-			} else if n.config.Peers.Call(ctx, id, "append", q, &answers[i]) != nil {
-				answers[i] = appendAnswer{}
-			}
-		})
-	}
-	all.Wait()
-	return answers
+	q := appendQuestion{view.Number, record}
+	return together(view.Members, func(id string) (a appendAnswer) {
+		if id == n.config.ID {
+			return n.take(q)
+		} else if n.config.Peers.Call(ctx, id, "append", q, &a) != nil {
+			return appendAnswer{}
+		}
+		return a
+	})
 }
 
 // enough is the hints of an append that enough sequencers have taken, nil where
@@ -316,8 +308,8 @@ func (n *logNode) column(leader, id string) int {
 
 // read answers from what is final, where that reaches the position.
 func (n *logNode) read(ctx context.Context, f string, at int64) Reply {
-	if r, ok := n.have(at); ok && f == "get" {
-		return r
+	if f == "get" && at < n.Status().Applied {
+		return n.answer(f, at)
 	}
 	return n.upToDate(ctx, "", func() Reply { return n.answer(f, at) })
 }
@@ -341,17 +333,6 @@ func (n *logNode) upToDate(ctx context.Context, key string, answer func() Reply)
 			return failed("the read timed out")
 		}
 	}
-}
-
-// have answers a get of a position that is final here.
-func (n *logNode) have(at int64) (Reply, bool) {
-	n.mutex.Lock()
-	known := at < int64(len(n.final))
-	n.mutex.Unlock()
-	if !known {
-		return Reply{}, false
-	}
-	return n.answer("get", at), true
 }
 
 // answer answers a get or read from what is final here.

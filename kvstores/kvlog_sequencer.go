@@ -77,11 +77,8 @@ func (s *sequencer) begin(v logView) {
 
 // shorten drops what the log need not keep.
 func (s *sequencer) shorten() error {
-	records := []walRecord{{sealRecord, marshal(s.sealed)}}
-	for _, r := range s.tail {
-		records = append(records, walRecord{takenRecord, marshal(taken{s.view.Number, r})})
-	}
-	return s.log.replace(records)
+	tail := mapped(s.tail, func(r logRecord) walRecord { return walRecord{takenRecord, marshal(taken{s.view.Number, r})} })
+	return s.log.replace(append([]walRecord{{sealRecord, marshal(s.sealed)}}, tail...))
 }
 
 // forget drops what has become final.

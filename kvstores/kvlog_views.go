@@ -10,15 +10,14 @@ import (
 
 // order makes the leader's tail final, now and then and when somebody asks.
 func (n *logNode) order() {
-	ticker := time.NewTicker(lazyOrder)
-	defer ticker.Stop()
+	tick := time.Tick(lazyOrder)
 	client := fmt.Sprintf("order/%s/%d", n.config.ID, time.Now().UnixNano())
 	for seq := int64(1); ; seq++ {
 		all := false
 		select {
 		case <-n.ctx.Done():
 			return
-		case <-ticker.C:
+		case <-tick:
 			all = !n.lazy.Load()
 		case <-n.kick:
 			n.gather()
@@ -91,10 +90,7 @@ func (n *logNode) flushHere(ctx context.Context, q flushQuestion) bool {
 		if done || !ok {
 			return done && ok
 		}
-		select {
-		case n.kick <- struct{}{}:
-		default:
-		}
+		nudge(n.kick)
 		if !n.wait(ctx, changed) {
 			return false
 		}
@@ -104,15 +100,14 @@ func (n *logNode) flushHere(ctx context.Context, q flushQuestion) bool {
 // manage begins a new view where this node leads Raft and the view is another's,
 // lacks a node that answers, or has one that does not.
 func (n *logNode) manage() {
-	ticker := time.NewTicker(viewLook)
-	defer ticker.Stop()
+	tick := time.Tick(viewLook)
 	client := fmt.Sprintf("view/%s/%d", n.config.ID, time.Now().UnixNano())
 	missed := 0
 	for seq := int64(1); ; seq++ {
 		select {
 		case <-n.ctx.Done():
 			return
-		case <-ticker.C:
+		case <-tick:
 		}
 		if n.raft.Status().Leader != n.config.ID {
 			continue
@@ -143,19 +138,8 @@ func (n *logNode) here() []string {
 func (n *logNode) ask(ctx context.Context, limit time.Duration, question func(context.Context, string) bool) []string {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	good := make([]bool, len(n.config.Nodes))
-	var all sync.WaitGroup
-	for i, id := range n.config.Nodes {
-		all.Go(func() { good[i] = question(ctx, id) })
-	}
-	all.Wait()
-	var list []string
-	for i, id := range n.config.Nodes {
-		if good[i] {
-			list = append(list, id)
-		}
-	}
-	return sorted(list)
+	good := together(n.config.Nodes, func(id string) bool { return question(ctx, id) })
+	return slices.DeleteFunc(sorted(n.config.Nodes), func(id string) bool { return !good[slices.Index(n.config.Nodes, id)] })
 }
 
 // begin ends the view and begins the next one, if a majority answers.

@@ -1,6 +1,7 @@
 package kvstores
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -97,9 +98,7 @@ func newRaftNode(c Config, f raftFlavor) (*raftNode, error) {
 	if f.revisions {
 		n.state.Revisions = map[string]uint64{}
 	}
-	if n.config.Log == nil {
-		n.config.Log = io.Discard
-	}
+	n.config.Log = cmp.Or(n.config.Log, io.Discard)
 	n.reads.batches = map[uint64]*batch{}
 	if err := n.load(); err != nil {
 		return nil, err
@@ -230,11 +229,7 @@ func (n *raftNode) load() error {
 	if n.log != nil {
 		n.log.unsynced = n.config.Bug == "lose-unsynced-log"
 	}
-	var voters []uint64
-	for i := range n.names {
-		voters = append(voters, uint64(i+1))
-	}
-	first := &raftpb.Snapshot{Metadata: &raftpb.SnapshotMetadata{ConfState: &raftpb.ConfState{Voters: voters},
+	first := &raftpb.Snapshot{Metadata: &raftpb.SnapshotMetadata{ConfState: &raftpb.ConfState{Voters: mapped(n.names, n.number)},
 		Index: new(uint64(0)), Term: new(uint64(0))}}
 	err = n.storage.ApplySnapshot(first)
 	for _, r := range records {

@@ -2,6 +2,7 @@ package kvstores
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -95,11 +96,9 @@ func (n *raftNode) speculate(p placed) (result, bool) {
 		return result{}, false
 	}
 	for _, e := range entries {
-		before, err := place(e)
-		if err != nil || before.command == nil || before.Key != p.Key {
-			continue
+		if before, err := place(e); err == nil && before.command != nil && before.Key == p.Key {
+			guess.apply(before)
 		}
-		guess.apply(before)
 	}
 	return guess.apply(p), true
 }
@@ -148,11 +147,7 @@ func (n *raftNode) heard(m *raftpb.Message) {
 			l.acks = map[uint64]time.Time{}
 		}
 		l.acks[m.GetFrom()] = n.config.Clock.Now()
-		var times []time.Time
-		for _, t := range l.acks {
-			times = append(times, t)
-		}
-		slices.SortFunc(times, func(a, b time.Time) int { return b.Compare(a) })
+		times := slices.SortedFunc(maps.Values(l.acks), func(a, b time.Time) int { return b.Compare(a) })
 		if others := n.config.Majority() - 1; others > 0 && len(times) >= others {
 			if until := times[others-1].Add(electionTicks * raftTick); until.After(l.until) {
 				l.until = until

@@ -84,12 +84,10 @@ func (l *link) run(ctx context.Context) {
 			<-slots
 			close(done)
 		})
-		wait := time.NewTimer(linkOrder)
 		select {
 		case <-done:
-		case <-wait.C:
+		case <-time.After(linkOrder):
 		}
-		wait.Stop()
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"go.etcd.io/raft/v3"
@@ -99,15 +100,13 @@ func (n *raftNode) startsElection() bool {
 
 // keep puts back those of list that still wait.
 func (n *raftNode) keep(o operation, list []*asked) {
-	var left []*asked
-	for _, a := range list {
-		if a.stage.Load() != gone {
-			left = append(left, a)
-		}
-	}
-	if n.waiting[o] = left; len(left) == 0 {
+	if n.waiting[o] = stillWaiting(list); len(n.waiting[o]) == 0 {
 		delete(n.waiting, o)
 	}
+}
+
+func stillWaiting(list []*asked) []*asked {
+	return slices.DeleteFunc(slices.Clone(list), func(a *asked) bool { return a.stage.Load() == gone })
 }
 
 // accept takes a request in.
@@ -135,14 +134,10 @@ func (n *raftNode) propose(a *asked) {
 	s := n.raw.BasicStatus()
 	again := a.proposals > 0
 	switch {
-	case s.Lead == raft.None:
+	case s.Lead == raft.None, again && a.term == s.GetTerm() && a.lead == s.Lead && n.ticks-a.tick < retryTicks:
 		return
-	case again && a.term == s.GetTerm() && a.lead == s.Lead && n.ticks-a.tick < retryTicks:
-		return
-	case !again && !a.stage.CompareAndSwap(fresh, proposed):
+	case !again && !a.stage.CompareAndSwap(fresh, proposed), a.stage.Load() == gone:
 		return // its client gave up
-	case a.stage.Load() == gone:
-		return
 	}
 	a.tick, a.term, a.lead = n.ticks, s.GetTerm(), s.Lead
 	data, err := json.Marshal(command{a.Request})
@@ -173,12 +168,10 @@ func (n *raftNode) delivered(d delivery) {
 	if d.failed {
 		n.raw.ReportUnreachable(d.to)
 	}
-	if d.snapshot {
-		outcome := raft.SnapshotFinish
-		if d.failed {
-			outcome = raft.SnapshotFailure
-		}
-		n.raw.ReportSnapshot(d.to, outcome)
+	if d.snapshot && d.failed {
+		n.raw.ReportSnapshot(d.to, raft.SnapshotFailure)
+	} else if d.snapshot {
+		n.raw.ReportSnapshot(d.to, raft.SnapshotFinish)
 	}
 }
 

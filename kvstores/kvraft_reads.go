@@ -97,16 +97,6 @@ func (n *raftNode) rereads() {
 	}
 }
 
-func stillWaiting(list []*asked) []*asked {
-	var left []*asked
-	for _, a := range list {
-		if a.stage.Load() != gone {
-			left = append(left, a)
-		}
-	}
-	return left
-}
-
 // confirm takes the answers: the index that was committed when a majority
 // confirmed who leads, which was after the question was asked.
 func (n *raftNode) confirm(states []raft.ReadState) {

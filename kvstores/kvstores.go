@@ -127,6 +127,9 @@ func Stores() []Store {
 	return list
 }
 
+// hintStores are the stores of protocols whose hints are more than a number.
+func hintStores() []Store { return []Store{kvgryff(), kvzab(), kvepaxos(), kvepaxosRevisited()} }
+
 // Lookup returns the store called name.
 func Lookup(name string) (Store, error) {
 	var names []string
@@ -155,11 +158,7 @@ func (s Store) check(c Config) error {
 	if !slices.Contains(c.Nodes, c.ID) {
 		return fmt.Errorf("node %q is not among the nodes %s", c.ID, strings.Join(c.Nodes, ", "))
 	}
-	if c.Bug != "" && !slices.ContainsFunc(s.Bugs, func(b Bug) bool { return b.Name == c.Bug }) {
-		var names []string
-		for _, b := range s.Bugs {
-			names = append(names, b.Name)
-		}
+	if names := mapped(s.Bugs, func(b Bug) string { return b.Name }); c.Bug != "" && !slices.Contains(names, c.Bug) {
 		return fmt.Errorf("%s has no bug %q; it has: %s", s.Name, c.Bug, strings.Join(names, ", "))
 	}
 	for name := range c.Options {
@@ -168,4 +167,12 @@ func (s Store) check(c Config) error {
 		}
 	}
 	return nil
+}
+
+// mapped returns f of each element.
+func mapped[T, U any](list []T, f func(T) U) (all []U) {
+	for _, x := range list {
+		all = append(all, f(x))
+	}
+	return all
 }

@@ -38,11 +38,7 @@ func (s *syncing) Do(ctx context.Context, r Request) Reply {
 	}
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	var all sync.WaitGroup
-	for _, node := range s.Others() {
-		all.Go(func() { _ = s.Peers.Call(ctx, node, "write", w, nil) }) // unreachable: nobody is told
-	}
-	all.Wait()
+	together(s.Others(), func(node string) error { return s.Peers.Call(ctx, node, "write", w, nil) }) // unreachable: nobody is told
 	return reply
 }
 

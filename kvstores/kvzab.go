@@ -211,10 +211,8 @@ func (z *zab) operate(ctx context.Context, r Request) Reply {
 		return failed(why)
 	}
 	var carried int64
-	if len(r.Carried) > 0 {
-		if err := json.Unmarshal(r.Carried, &carried); err != nil {
-			return failed("carried: expected a zxid: " + err.Error())
-		}
+	if err := json.Unmarshal(r.Carried, &carried); len(r.Carried) > 0 && err != nil {
+		return failed("carried: expected a zxid: " + err.Error())
 	}
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
@@ -279,12 +277,8 @@ func (z *zab) write(ctx context.Context, r Request) Reply {
 	case z.ID:
 		w = z.propose(ctx, r)
 	default:
-		err := z.Peers.Call(ctx, leader, "write", r, &w)
-		switch {
-		case errors.Is(err, ErrNotSent):
-			return failed("the leader cannot be reached")
-		case err != nil:
-			return unknown("no response to forwarded request: " + reason(err))
+		if err := z.Peers.Call(ctx, leader, "write", r, &w); err != nil {
+			return notForwarded(err)
 		}
 	}
 	if w.Reply.Outcome == Fail && w.Zxid == 0 {

@@ -169,11 +169,7 @@ func (z *zab) truncate(n int) error {
 	if n < z.committed {
 		return fmt.Errorf("the leader's history lacks %d committed writes", z.committed-n)
 	}
-	cut := z.zxidAt(n)
-	if cut == 0 {
-		cut = -1
-	}
-	_, err := z.journal.append(zabRecord{Cut: cut})
+	_, err := z.journal.append(zabRecord{Cut: cmp.Or(z.zxidAt(n), -1)})
 	if err == nil {
 		z.log = slices.Clip(z.log[:n-z.dropped])
 	}

@@ -181,10 +181,7 @@ func (z *zab) advance(r *zabReign) {
 // wake has the followers told of what is new.
 func (r *zabReign) wake() {
 	for _, f := range r.followers {
-		select {
-		case f.waiting <- struct{}{}:
-		default:
-		}
+		nudge(f.waiting)
 	}
 }
 

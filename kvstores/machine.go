@@ -24,7 +24,6 @@ func (m Machine) Get(key string) json.RawMessage {
 func Check(r Request) string {
 	switch r.F {
 	case "get", "delete":
-		return ""
 	case "put":
 		if !json.Valid(r.In) {
 			return "put needs a value as input"

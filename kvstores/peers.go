@@ -69,10 +69,9 @@ func (p *Peers) Send(ctx context.Context, to, kind string, body []byte) ([]byte,
 	// A message is sent once: net/http may not repeat it on another connection.
 	request.GetBody = nil
 	response, err := p.client.Do(request)
-	if err != nil {
-		if errors.Is(err, syscall.ECONNREFUSED) {
-			return nil, fmt.Errorf("node %s: %w: %w", to, ErrNotSent, err)
-		}
+	if errors.Is(err, syscall.ECONNREFUSED) {
+		return nil, fmt.Errorf("node %s: %w: %w", to, ErrNotSent, err)
+	} else if err != nil {
 		return nil, fmt.Errorf("node %s: %w", to, err)
 	}
 	defer response.Body.Close()

@@ -29,7 +29,7 @@ var storeRules = []mutation{
 		return failed(reason(err))`),
 	by("kvstores", "TestClientKnowsThreeOutcomes", "A refusal under an unexpected status is none.", clientGo, `case r.Outcome == Fail && (status == http.StatusOK || status == http.StatusBadRequest):`, `case r.Outcome == Fail:`),
 	by("kvstores", "TestClientKnowsThreeOutcomes", "A success under an unexpected status is none.", clientGo, `case status == http.StatusOK && (r.Outcome == OK || r.Outcome == Info):`, `case r.Outcome == OK || r.Outcome == Info:`),
-	by("kvstores", "TestForwarderNeverFailsWhatMayBeApplied", "What was forwarded without an answer may have been applied.", kvforwardGo, `		return unknown("no response to forwarded request: " + reason(err))`, `		return failed(reason(err))`),
+	by("kvstores", "TestForwarderNeverFailsWhatMayBeApplied", "What was forwarded without an answer may have been applied.", kvforwardGo, `return unknown("no response to forwarded request: " + reason(err))`, `return failed(reason(err))`),
 	by("kvstores", "TestForwarderNeverFailsWhatMayBeApplied", "What was forwarded and answered with nonsense may have been applied.", kvforwardGo, `		return unknown("invalid response to forwarded request")`, `		return failed("nonsense")`),
 	by("kvstores", "TestForwarderNeverFailsWhatMayBeApplied", "Only a refused connection proves that nothing was sent.", peersGo, `if errors.Is(err, syscall.ECONNREFUSED) {`, `if errors.Is(err, syscall.ECONNREFUSED) || true {`),
 	by("kvstores", "TestSplitWaitsForWhomOthersHear", "kvsplit does not give up a leader that others hear.", kvsplitGo, `&& !(node == s.leader && heard):`, `:`),
@@ -74,7 +74,7 @@ var storeRules = []mutation{
 	by("kvstores", "TestZabHeedsSessions", "A replica that lags behind what its client has seen waits.", zabGo, `	if z.Bug == "read-backwards-after-reconnect" {
 		carried = 0`, `	if true {
 		carried = 0`),
-	by("kvstores", "TestZabDoesNotFailWhatMayBeOrdered", "A write that was forwarded without an answer may have been ordered.", zabGo, `			return unknown("no response to forwarded request: " + reason(err))`, `			return failed(reason(err))`),
+	by("kvstores", "TestZabDoesNotFailWhatMayBeOrdered", "A write that was forwarded without an answer may have been ordered.", zabGo, `return notForwarded(err)`, `return failed(reason(err))`),
 	by("kvstores", "TestZabVotes", "A vote goes to a history that is no older.", zabFollowGo, `v.Epoch > z.promised && current && !content`, `v.Epoch > z.promised && (current || true) && !content`),
 	by("kvstores", "TestZabVotes", "A node takes part in an epoch under one leader.", zabFollowGo, `v.Epoch > z.promised && current && !content`, `current && !content`),
 	by("kvstores", "TestZabVotes", "A node that hears a leader wants no other.", zabFollowGo, `v.Epoch > z.promised && current && !content`, `v.Epoch > z.promised && current && (!content || true)`),
