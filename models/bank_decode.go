@@ -12,12 +12,7 @@ import (
 const transferWant = "{from, to, amount} with an integer amount"
 
 func transferInput(v history.Value) (in BankIn, want string) {
-	ms, _ := v.Members()
-	parts := map[string]history.Value{}
-	for _, m := range ms {
-		name, _ := m.Key.Str()
-		parts[name] = m.Value
-	}
+	parts, _ := members(v)
 	if parts["from"] == history.Absent || parts["to"] == history.Absent || !isInt(parts["amount"]) {
 		return in, transferWant
 	}
@@ -28,10 +23,7 @@ func transferOutput(r recorded) (out BankOut, known bool, want string) {
 	if moved, ok := r.out.Bool(); ok {
 		return Moved(moved), true, ""
 	}
-	if _, _, want := noOutput[BankOut](r); want != "" {
-		return out, false, "true or false"
-	}
-	return Moved(true), true, ""
+	return Moved(true), r.acknowledges(), unless(r.acknowledges(), "true or false")
 }
 
 // balancesOutput takes balances of any kind: one that is no integer is a wrong

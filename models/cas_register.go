@@ -1,6 +1,8 @@
 package models
 
 import (
+	"cmp"
+
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/traits"
@@ -12,42 +14,18 @@ func Cas(from, to history.Value) RegisterIn { return RegisterIn{F: "cas", Value:
 // CasRegister is a Register with compare-and-set, whose output is history.True
 // or history.False.
 func CasRegister(initial history.Value) spec.Model[history.Value, RegisterIn, history.Value] {
-	if initial == history.Absent {
-		initial = history.Null
-	}
+	initial = cmp.Or(initial, history.Null)
 	return spec.Model[history.Value, RegisterIn, history.Value]{
 		Name: "cas-register", Family: traits.Register,
 		Init:  func() history.Value { return initial },
 		Apply: registerApply,
 		ReadOnly: func(in RegisterIn, out *history.Value) bool {
-			switch in.F {
-			case "read":
-				return true
-			case "cas":
-				return in.Value == in.To || out != nil && *out == history.False
-			}
-			return false
+			return in.F == "read" || in.F == "cas" && (in.Value == in.To || out != nil && *out == history.False)
 		},
-		Holds: func(s history.Value) any { return s },
-		Demands: func(in RegisterIn, out *history.Value) (any, bool) {
-			switch {
-			case in.F == "read" && out != nil:
-				return *out, true
-			case in.F == "cas" && (out == nil || *out == history.True):
-				return in.Value, true
-			}
-			return nil, false
-		},
-		Writes: func(in RegisterIn, out *history.Value) (any, bool) {
-			switch {
-			case in.F == "write":
-				return in.Value, true
-			case in.F == "cas" && (out == nil || *out == history.True):
-				return in.To, true
-			}
-			return nil, false
-		},
-		Values: registerValues,
+		Holds:   func(s history.Value) any { return s },
+		Demands: func(in RegisterIn, out *history.Value) (any, bool) { return demanded(registerValues(in, out)) },
+		Writes:  func(in RegisterIn, out *history.Value) (any, bool) { return written(registerValues(in, out)) },
+		Values:  registerValues,
 		Avoids: func(in RegisterIn, out *history.Value) (any, bool) {
 			return in.Value, in.F == "cas" && out != nil && *out == history.False
 		},
@@ -58,7 +36,18 @@ func CasRegister(initial history.Value) spec.Model[history.Value, RegisterIn, hi
 	}
 }
 
-// registerValues is Demands and Writes in one.
+func demanded(use spec.ValueUse) (any, bool) { return valueIf(use.Demands, use.Demanding) }
+
+func written(use spec.ValueUse) (any, bool) { return valueIf(use.Writes, use.Writing) }
+
+func valueIf(v history.Value, ok bool) (any, bool) {
+	if !ok {
+		return nil, false
+	}
+	return v, true
+}
+
+// registerValues is what a register must hold, and holds afterwards.
 func registerValues(in RegisterIn, out *history.Value) (use spec.ValueUse) {
 	switch {
 	case in.F == "write":

@@ -17,7 +17,7 @@ func containerOf[In, Out any](d spec.Discipline, initial int, access func(in In,
 // elementOps names the operations of a queue, stack or priority queue: add adds an
 // element, take takes out the next one, and "peek" sees it. An answer of null says
 // that there was none.
-type elementOps[In QueueIn | StackIn | PriorityIn] struct{ add, take string }
+type elementOps[In element] struct{ add, take string }
 
 func (o elementOps[In]) readOnly(in In, out *history.Value) bool {
 	f := QueueIn(in).F
@@ -48,4 +48,20 @@ func (o elementOps[In]) access(in In, out *history.Value) spec.Access {
 		return spec.Access{Kind: spec.AccessPeek, Value: *out}
 	}
 	return spec.Access{Kind: spec.AccessTake, Value: *out}
+}
+
+// element are the inputs of the containers.
+type element interface {
+	QueueIn | StackIn | PriorityIn | DequeIn
+}
+
+// putting is the row of an operation that adds an element.
+func putting[In element](f string, aliases ...string) operation[In, history.Value] {
+	in := elementInput(func(v history.Value) In { return In(QueueIn{f, v}) })
+	return operation[In, history.Value]{OpDoc: OpDoc{F: f, Aliases: aliases, In: "an element"}, in: in, out: noOutput[history.Value]}
+}
+
+// taking is the row of an operation that returns one; doc says which.
+func taking[In element](doc, f string, aliases ...string) operation[In, history.Value] {
+	return operation[In, history.Value]{OpDoc: OpDoc{F: f, Aliases: aliases, Out: doc}, in: noInput(In(QueueIn{F: f})), out: elementOutput}
 }

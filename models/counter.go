@@ -1,6 +1,7 @@
 package models
 
 import (
+	"cmp"
 	"fmt"
 
 	"pinyon/engine/history"
@@ -40,10 +41,7 @@ func countOf(v history.Value) Count {
 
 // Value returns the count as a value.
 func (c Count) Value() history.Value {
-	if c.other != history.Absent {
-		return c.other
-	}
-	return history.Int(c.n)
+	return cmp.Or(c.other, history.Int(c.n))
 }
 
 // is reports whether the count is v, without making a value of it.
@@ -150,9 +148,14 @@ func counterEntry() Entry {
 		fromUnknown: learning(learnCount),
 		Traits:      traits.Of{Family: traits.Counter},
 	}, counterOps(), func(initial history.Value) (m spec.Model[Count, CounterIn, history.Value], err error) {
-		if !isNil(initial) && !isInt(initial) {
-			return m, fmt.Errorf("want an integer, got %s", got(initial))
-		}
-		return Counter(initial), nil
+		return Counter(initial), integerOrNil(initial)
 	})
+}
+
+// integerOrNil refuses any other initial value.
+func integerOrNil(initial history.Value) error {
+	if !isNil(initial) && !isInt(initial) {
+		return fmt.Errorf("want an integer, got %s", got(initial))
+	}
+	return nil
 }

@@ -106,9 +106,7 @@ func NamesIn(v history.Value) (names []string) {
 	for _, m := range members {
 		elems = append(elems, m.Key)
 	}
-	for _, e := range elems {
-		names = append(names, bareName(e))
-	}
+	names = append(names, algo.Map(elems, bareName)...)
 	switch name := bareName(v); {
 	case isList || isObject:
 		return names

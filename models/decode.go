@@ -2,6 +2,7 @@ package models
 
 import (
 	"fmt"
+	"slices"
 
 	"pinyon/engine/history"
 )
@@ -12,10 +13,7 @@ import (
 // noInput is for operations without an argument.
 func noInput[In any](in In) func(history.Value) (In, string) {
 	return func(v history.Value) (In, string) {
-		if !isNil(v) {
-			return in, "nothing"
-		}
-		return in, ""
+		return in, unless(isNil(v), "nothing")
 	}
 }
 
@@ -63,26 +61,22 @@ func noOutput[Out any](r recorded) (out Out, known bool, want string) {
 	return out, false, "nothing, null, true, \"ok\", or the input repeated"
 }
 
+// fits takes the output as it is if ok, and otherwise says what was wanted.
+func (r recorded) fits(ok bool, want string) (history.Value, bool, string) {
+	return r.out, ok, unless(ok, want)
+}
+
 // anyOutput is for operations that return a value of any kind.
 func anyOutput(r recorded) (out history.Value, known bool, want string) {
-	if r.out == history.Absent {
-		return r.out, false, "a value"
-	}
-	return r.out, true, ""
+	return r.fits(r.out != history.Absent, "a value")
 }
 
 func intOutput(r recorded) (out history.Value, known bool, want string) {
-	if !isInt(r.out) {
-		return r.out, false, "an integer"
-	}
-	return r.out, true, ""
+	return r.fits(isInt(r.out), "an integer")
 }
 
 func boolOutput(r recorded) (out history.Value, known bool, want string) {
-	if _, ok := r.out.Bool(); !ok {
-		return r.out, false, "true or false"
-	}
-	return r.out, true, ""
+	return r.fits(r.out == history.True || r.out == history.False, "true or false")
 }
 
 // casOutput reads the answer of a compare-and-set. Many formats record none,
@@ -117,13 +111,10 @@ func elementInput[In any](make func(v history.Value) In) func(history.Value) (In
 // elementOutput is for taking from such a container; every name of empty
 // becomes null.
 func elementOutput(r recorded) (out history.Value, known bool, want string) {
-	if r.out == history.Absent {
-		return r.out, false, "an element, or null for empty"
-	}
 	if isEmptyName(r.out) {
 		return history.Null, true, ""
 	}
-	return r.out, true, ""
+	return r.fits(r.out != history.Absent, "an element, or null for empty")
 }
 
 const elementDoc = `the element, or null when empty (also "empty", "EMPTY", :empty)`
@@ -143,10 +134,8 @@ func elementsOf(initial history.Value) ([]history.Value, error) {
 // containerElements is elementsOf for containers whose empty answer has names.
 func containerElements(initial history.Value) ([]history.Value, error) {
 	elems, err := elementsOf(initial)
-	for _, e := range elems {
-		if isEmptyName(e) {
-			return nil, fmt.Errorf("%s cannot be an element: it means empty", got(e))
-		}
+	if i := slices.IndexFunc(elems, isEmptyName); i >= 0 {
+		return nil, fmt.Errorf("%s cannot be an element: it means empty", got(elems[i]))
 	}
 	return elems, err
 }

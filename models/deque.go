@@ -168,18 +168,7 @@ func dequeApply(s Line, in DequeIn) (next Line, out history.Value, ok bool) {
 }
 
 func dequeEntry() Entry {
-	push := func(f string, aliases ...string) operation[DequeIn, history.Value] {
-		return operation[DequeIn, history.Value]{
-			OpDoc: OpDoc{F: f, Aliases: aliases, In: "an element"},
-			in:    elementInput(func(v history.Value) DequeIn { return DequeIn{f, v} }), out: noOutput[history.Value],
-		}
-	}
-	take := func(f string, aliases ...string) operation[DequeIn, history.Value] {
-		return operation[DequeIn, history.Value]{
-			OpDoc: OpDoc{F: f, Aliases: aliases, Out: elementDoc},
-			in:    noInput(DequeIn{F: f}), out: elementOutput,
-		}
-	}
+	push, take := putting[DequeIn], taking[DequeIn]
 	return entry(Entry{
 		Name:    "deque",
 		Doc:     "A double-ended queue. enqueue adds at the back; dequeue and peek use the front.",
@@ -192,10 +181,10 @@ func dequeEntry() Entry {
 	}, []operation[DequeIn, history.Value]{
 		push("push-front", "add-first", "offer-first", "lpush", "append-left"),
 		push("push-back", "add-last", "enqueue", "offer-last", "offer", "add", "rpush", "append"),
-		take("pop-front", "poll-first", "remove-first", "dequeue", "poll", "lpop", "pop-left"),
-		take("pop-back", "poll-last", "remove-last", "rpop"),
-		take("peek-front", "peek-first", "peek", "get-first", "front"),
-		take("peek-back", "peek-last", "get-last", "back"),
+		take(elementDoc, "pop-front", "poll-first", "remove-first", "dequeue", "poll", "lpop", "pop-left"),
+		take(elementDoc, "pop-back", "poll-last", "remove-last", "rpop"),
+		take(elementDoc, "peek-front", "peek-first", "peek", "get-first", "front"),
+		take(elementDoc, "peek-back", "peek-last", "get-last", "back"),
 	}, func(initial history.Value) (m spec.Model[Line, DequeIn, history.Value], err error) {
 		elems, err := containerElements(initial)
 		return Deque(elems...), err

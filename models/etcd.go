@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -166,10 +165,8 @@ func fits(recorded history.Value, answer []history.Member) bool {
 	}
 	for _, m := range ms {
 		i := slices.IndexFunc(answer, func(a history.Member) bool { return a.Key == m.Key })
-		if i < 0 || m.Key == history.String("revision") && m.Value == history.Int(-1) {
-			continue
-		}
-		if !fitsValue(m.Value, answer[i].Value) {
+		unknown := m.Key == history.String("revision") && m.Value == history.Int(-1)
+		if i >= 0 && !unknown && !fitsValue(m.Value, answer[i].Value) {
 			return false
 		}
 	}
@@ -228,22 +225,19 @@ func looks(branch List[EtcdOp], results []history.Value) bool {
 }
 
 func etcdText(in EtcdIn, out *history.Value) string {
-	var b strings.Builder
+	text, then := in.F, listed("", in.Then.Len(), texts(in.Then), ", ", "")
 	switch {
 	case in.F == "txn":
-		b.WriteString("txn if " + listed("", in.Compare.Len(), texts(in.Compare), " and ", "") + " then " + listed("", in.Then.Len(), texts(in.Then), ", ", "") +
-			" else " + listed("", in.Else.Len(), texts(in.Else), ", ", ""))
+		text = "txn if " + listed("", in.Compare.Len(), texts(in.Compare), " and ", "") + " then " + then + " else " + listed("", in.Else.Len(), texts(in.Else), ", ", "")
 	case in.Then.Len() > 0:
-		b.WriteString(listed("", in.Then.Len(), texts(in.Then), ", ", ""))
+		text = then
 	case in.Lease != history.Absent:
-		b.WriteString(in.F + " " + in.Lease.Label())
-	default:
-		b.WriteString(in.F)
+		text += " " + in.Lease.Label()
 	}
 	if in.Revision > 0 {
-		b.WriteString(" at revision " + strconv.FormatInt(in.Revision, 10))
+		text += " at revision " + strconv.FormatInt(in.Revision, 10)
 	}
-	return answered(b.String(), out, "null")
+	return answered(text, out, "null")
 }
 
 // String writes an operation of a request.

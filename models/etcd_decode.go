@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/traits"
@@ -55,13 +56,7 @@ func etcdOp(f string, v history.Value) (op EtcdOp, ok bool) {
 	}
 	switch f {
 	case "range":
-		op.Key, op.End = by["start"], by["end"]
-		if op.Key == history.Absent {
-			op.Key = by["key"]
-		}
-		if op.End == history.Absent {
-			op.End = history.String("")
-		}
+		op.Key, op.End = cmp.Or(by["start"], by["key"]), cmp.Or(by["end"], history.String(""))
 		var okKeys, okCount bool
 		op.Limit, ok = count(by["limit"])
 		op.KeysOnly, okKeys = flag(by["keys_only"])
@@ -85,10 +80,7 @@ func etcdSingle(f, want string) func(history.Value) (EtcdIn, string) {
 		if f == "range" && ok {
 			in.Revision, ok = count(v.Get("revision"))
 		}
-		if !ok {
-			return EtcdIn{}, want
-		}
-		return in, ""
+		return in, unless(ok, want)
 	}
 }
 
@@ -107,6 +99,7 @@ func etcdTxnInput(v history.Value) (in EtcdIn, want string) {
 		}
 		in.Compare = in.Compare.push(c)
 	}
+	branches := []*List[EtcdOp]{&in.Then, &in.Else}
 	for i, name := range []string{"then", "else"} {
 		list, _ := by[name].Elems()
 		for _, e := range list {
@@ -115,11 +108,7 @@ func etcdTxnInput(v history.Value) (in EtcdIn, want string) {
 			if !ok {
 				return in, fmt.Sprintf("%s with operations %s (found %s)", txn, etcdOpWant, got(e))
 			}
-			if i == 0 {
-				in.Then = in.Then.push(op)
-			} else {
-				in.Else = in.Else.push(op)
-			}
+			*branches[i] = branches[i].push(op)
 		}
 	}
 	return in, ""
@@ -128,13 +117,10 @@ func etcdTxnInput(v history.Value) (in EtcdIn, want string) {
 // etcdCompare decodes {key, target: value} with an optional op.
 func etcdCompare(v history.Value) (c EtcdCompare, ok bool) {
 	by, ok := members(v, "key", "op", "mod_revision", "create_revision", "version", "value")
-	c.Key, c.Op = by["key"], "="
-	if !ok || c.Key == history.Absent || !text(c.Key) {
+	if c.Key = by["key"]; !ok || c.Key == history.Absent || !text(c.Key) {
 		return c, false
 	}
-	if op, given := by["op"]; given {
-		c.Op, _ = op.Str()
-	}
+	c.Op, _ = cmp.Or(by["op"], history.String("=")).Str()
 	targets := 0
 	for _, target := range []string{"mod_revision", "create_revision", "version", "value"} {
 		if value, given := by[target]; given {
@@ -152,10 +138,7 @@ func etcdOutput(r recorded) (out history.Value, known bool, want string) {
 	if _, ok := members(r.out, "revision", "kvs", "count", "deleted", "succeeded", "results"); ok {
 		return etcdNumbers(r.out), true, ""
 	}
-	if _, _, want = noOutput[history.Value](r); want != "" {
-		return out, false, "an object with any of the fields revision, kvs, count, deleted, succeeded, results"
-	}
-	return out, false, ""
+	return out, false, unless(r.acknowledges(), "an object with any of the fields revision, kvs, count, deleted, succeeded, results")
 }
 
 // etcdNumbers unquotes the revisions and counts of an answer.
@@ -164,10 +147,7 @@ func etcdNumbers(v history.Value) history.Value {
 		return v
 	}
 	if elems, ok := v.Elems(); ok && v.Kind() == history.KindArray {
-		for k, e := range elems {
-			elems[k] = etcdNumbers(e)
-		}
-		return history.Array(elems...)
+		return history.Array(algo.Map(elems, etcdNumbers)...)
 	}
 	fields, ok := v.Members()
 	for k, m := range fields {
@@ -187,10 +167,7 @@ func etcdNumbers(v history.Value) history.Value {
 func leaseInput(grant bool) func(history.Value) (EtcdIn, string) {
 	return func(v history.Value) (in EtcdIn, want string) {
 		by, ok := members(v, "lease")
-		if !ok || by["lease"] == history.Absent {
-			return in, "{lease}"
-		}
-		return EtcdLease(grant, by["lease"]), ""
+		return EtcdLease(grant, by["lease"]), unless(ok && by["lease"] != history.Absent, "{lease}")
 	}
 }
 
@@ -201,10 +178,7 @@ func etcdOps() []operation[EtcdIn, history.Value] {
 	const rangeIn, putIn, deleteIn = "{start, end, limit, revision, keys_only, count_only}; end empty: one key", "{key, value, lease}", "{key}"
 	compact := func(v history.Value) (EtcdIn, string) {
 		revision, ok := count(v.Get("revision"))
-		if !ok {
-			return EtcdIn{}, "{revision}"
-		}
-		return EtcdCompact(revision), ""
+		return EtcdCompact(revision), unless(ok, "{revision}")
 	}
 	return []operation[EtcdIn, history.Value]{
 		row("range", rangeIn, "{kvs, count, revision}, kvs a list of {key, value, mod_revision, create_revision, version}; omitted fields are not checked", etcdSingle("range", rangeIn), "get"),

@@ -1,8 +1,6 @@
 package models
 
 import (
-	"fmt"
-
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/traits"
@@ -77,14 +75,9 @@ func fencedUse(in OwnedIn, out *history.Value, first Fence) spec.LockUse {
 func fencedStep(s Fence, in OwnedIn, out *history.Value) (next Fence, ok bool) {
 	who := in.holder()
 	switch in.F {
-	case "try-acquire":
+	case "acquire", "try-acquire":
 		if s.Owner != history.Absent {
-			return s, out == nil || *out == history.Null
-		}
-		return s.take(who, out)
-	case "acquire":
-		if s.Owner != history.Absent {
-			return s, false
+			return s, in.F == "try-acquire" && (out == nil || *out == history.Null)
 		}
 		return s.take(who, out)
 	case "release":
@@ -131,9 +124,6 @@ func fencedMutexEntry() Entry {
 		Traits:      traits.Of{Family: traits.Lock},
 		prepare:     lockStyle{owners: true, tokens: true}.read,
 	}, ops, func(initial history.Value) (m spec.Model[Fence, OwnedIn, history.Value], err error) {
-		if !isNil(initial) && !isInt(initial) {
-			return m, fmt.Errorf("want an integer, got %s", got(initial))
-		}
-		return FencedMutex(initial), nil
+		return FencedMutex(initial), integerOrNil(initial)
 	})
 }

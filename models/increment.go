@@ -63,9 +63,7 @@ func counterText(in CounterIn, out *history.Value) string {
 	case in.F == "add", in.F == "increment" && out == nil:
 		return in.F + " " + in.N.Label()
 	case in.F == "get-and-add" && out != nil:
-		less, _ := negated(in.N)
-		old, _ := sum(*out, less)
-		out = &old
+		out = new(difference(*out, in.N))
 	}
 	return answered(in.F+" "+in.N.Label(), out, "null")
 }

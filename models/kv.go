@@ -59,8 +59,8 @@ func KV(initial history.Value) spec.Model[history.Value, KVIn, history.Value] {
 			return kvReadOnly(in, out, gone)
 		},
 		Holds:   func(s history.Value) any { return s },
-		Demands: func(in KVIn, out *history.Value) (any, bool) { return kvDemands(in, out, gone) },
-		Writes:  func(in KVIn, out *history.Value) (any, bool) { return kvWrites(in, out, gone) },
+		Demands: func(in KVIn, out *history.Value) (any, bool) { return demanded(kvValues(in, out, gone)) },
+		Writes:  func(in KVIn, out *history.Value) (any, bool) { return written(kvValues(in, out, gone)) },
 		Values:  func(in KVIn, out *history.Value) spec.ValueUse { return kvValues(in, out, gone) },
 		Cells:   kvCells(members, gone),
 		Texts:   kvTexts(),
@@ -129,32 +129,8 @@ func kvReadOnly(in KVIn, out *history.Value, gone history.Value) bool {
 	return false
 }
 
-// kvDemands is what the key must hold; an append or add takes what it finds.
-func kvDemands(in KVIn, out *history.Value, gone history.Value) (any, bool) {
-	switch {
-	case in.F == "get" && out != nil:
-		return *out, true
-	case in.F == "cas" && (out == nil || *out == history.True):
-		return kvHeld(in.Value, gone), true
-	}
-	return nil, false
-}
-
-// kvWrites is what the key holds afterwards. An append does not know, and an
-// add takes either an absent key or 0, so that it names no demand.
-func kvWrites(in KVIn, out *history.Value, gone history.Value) (any, bool) {
-	switch {
-	case in.F == "put":
-		return kvHeld(in.Value, gone), true
-	case in.F == "delete":
-		return gone, true
-	case in.F == "cas" && (out == nil || *out == history.True):
-		return kvHeld(in.To, gone), true
-	}
-	return nil, false
-}
-
-// kvValues is kvDemands and kvWrites in one.
+// kvValues is what the key must hold, and holds afterwards. An append or add takes what
+// it finds, so it names neither.
 func kvValues(in KVIn, out *history.Value, gone history.Value) (use spec.ValueUse) {
 	switch {
 	case in.F == "put":
@@ -219,26 +195,16 @@ func initialUnder(members []history.Member, key history.Value) history.Value {
 // JSON object can only name keys by strings, so there "x" also means the
 // keyword :x, and "7" the integer.
 func means(name, key history.Value) bool {
-	if name == key {
-		return true
+	if name == key || name.Kind() != history.KindString {
+		return name == key
 	}
-	word, ok := name.Str()
-	if !ok || name.Kind() != history.KindString {
-		return false
-	}
-	if key.Kind() == history.KindKeyword {
-		k, _ := key.Str()
-		return k == word
-	}
-	return isInt(key) && key.Text() == word
+	word, _ := name.Str()
+	return (key.Kind() == history.KindKeyword || isInt(key)) && bareName(key) == word
 }
 
 func appendInput(v history.Value) (in KVIn, want string) {
 	s, _ := v.Str()
-	if v.Kind() != history.KindString {
-		return in, "a string"
-	}
-	return Append(s), ""
+	return Append(s), unless(v.Kind() == history.KindString, "a string")
 }
 
 func kvOps() []operation[KVIn, history.Value] {

@@ -3,7 +3,6 @@ package models
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -89,26 +88,15 @@ func (l lists) describe(s Tree[List[history.Value]]) string {
 }
 
 func listAppendText(in List[ListStep], out *List[ListStep]) string {
-	steps, reads := in.Slice(), false
-	if out != nil {
-		steps = out.Slice()
-	}
-	words := make([]string, len(steps))
-	for i, step := range steps {
+	return txnText(in, out, func(step ListStep) (words string, reads bool) {
 		switch {
 		case step.Append:
-			words[i] = "append " + step.Elem.Label() + " to " + step.Key.Label()
+			return "append " + step.Elem.Label() + " to " + step.Key.Label(), false
 		case out != nil:
-			words[i] = "read " + step.Key.Label() + " = " + label(step.List)
-		default:
-			words[i], reads = "read "+step.Key.Label(), true
+			return "read " + step.Key.Label() + " = " + label(step.List), true
 		}
-	}
-	text := "txn " + strings.Join(words, ", ")
-	if reads {
-		text += " (no answer)"
-	}
-	return text
+		return "read " + step.Key.Label(), true
+	})
 }
 
 func listAppendEntry() Entry {

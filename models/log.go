@@ -162,10 +162,7 @@ func logText(in LogIn, out *LogOut) string {
 func indexInput(make func(index int64) LogIn) func(history.Value) (LogIn, string) {
 	return func(v history.Value) (in LogIn, want string) {
 		i, ok := unquoted(v).Int64()
-		if !ok || i < 0 || i == math.MaxInt64 {
-			return in, "a non-negative position"
-		}
-		return make(i), ""
+		return make(i), unless(ok && i >= 0 && i < math.MaxInt64, "a non-negative position")
 	}
 }
 
@@ -174,9 +171,8 @@ func appendOutput(r recorded) (out LogOut, known bool, want string) {
 		r.out = unquoted(r.out)
 	}
 	_, isInt := r.out.Int64()
-	_, _, other := noOutput[struct{}](r)
 	switch {
-	case r.repeats() || !isInt && other == "":
+	case r.repeats() || !isInt && r.acknowledges():
 		return out, false, ""
 	case !isInt:
 		return out, false, "the entry's position, or nothing"

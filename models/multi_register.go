@@ -114,28 +114,30 @@ func txnReadOnly(in List[Micro], out *List[Micro]) bool {
 }
 
 func (t txns) text(in List[Micro], out *List[Micro]) string {
-	steps, reads := in.Slice(), false
-	if out != nil {
-		steps = out.Slice()
-	}
-	words := make([]string, len(steps))
-	for i, m := range steps {
+	return txnText(in, out, func(m Micro) (words string, reads bool) {
 		switch {
 		case m.Write && t.adding != nil:
-			words[i] = "add " + m.Value.Label() + " to " + m.Key.Label()
+			return "add " + m.Value.Label() + " to " + m.Key.Label(), false
 		case m.Write:
-			words[i] = "write " + m.Key.Label() + " " + m.Value.Label()
+			return "write " + m.Key.Label() + " " + m.Value.Label(), false
 		case out != nil:
-			words[i] = "read " + m.Key.Label() + " = " + m.Value.Label()
-		default:
-			words[i], reads = "read "+m.Key.Label(), true
+			return "read " + m.Key.Label() + " = " + m.Value.Label(), true
+		}
+		return "read " + m.Key.Label(), true
+	})
+}
+
+// txnText writes the steps of a transaction: those of out, if there is one.
+func txnText[T comparable](in List[T], out *List[T], step func(T) (words string, reads bool)) string {
+	var all []string
+	end := ""
+	for _, s := range cmp.Or(out, &in).Slice() {
+		words, reads := step(s)
+		if all = append(all, words); reads && out == nil {
+			end = " (no answer)"
 		}
 	}
-	text := "txn " + strings.Join(words, ", ")
-	if reads {
-		text += " (no answer)"
-	}
-	return text
+	return "txn " + strings.Join(all, ", ") + end
 }
 
 func (t txns) describe(s Map) string {

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -60,13 +61,7 @@ func sortKey(v history.Value) string {
 		return "3" + hex.EncodeToString([]byte(s)) + " "
 	case v.Kind() == history.KindArray:
 		elems, _ := v.Elems()
-		var b strings.Builder
-		b.WriteByte('4')
-		for _, e := range elems {
-			b.WriteString(sortKey(e))
-		}
-		b.WriteByte(' ')
-		return b.String()
+		return "4" + strings.Join(algo.Map(elems, sortKey), "") + " "
 	}
 	return fmt.Sprintf("5%02d", v.Kind()) + hex.EncodeToString([]byte(v.Text())) + " "
 }

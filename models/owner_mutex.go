@@ -1,6 +1,8 @@
 package models
 
 import (
+	"strings"
+
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/traits"
@@ -44,7 +46,7 @@ func OwnerMutex() spec.Model[history.Value, OwnedIn, history.Value] {
 		Init:     func() history.Value { return history.Absent },
 		Apply:    ownerMutexApply,
 		ReadOnly: attemptFailed,
-		Text:     func(in OwnedIn, out *history.Value) string { return lockText(in.F, out) },
+		Text:     ownedText,
 		Describe: heldBy,
 		Lock:     &spec.Lock[OwnedIn, history.Value]{Use: ownedUse},
 
@@ -55,20 +57,21 @@ func OwnerMutex() spec.Model[history.Value, OwnedIn, history.Value] {
 
 // ownedUse is what an operation on a lock with owners does.
 func ownedUse(in OwnedIn, out *history.Value) spec.LockUse {
-	use, attempt := spec.LockUse{Owner: in.Owner}, in.F == "try-acquire"
-	switch {
-	case !attempt && out != nil && *out != history.Absent:
-		// The step refuses it.
-	case in.F == "acquire", attempt && out != nil && *out == history.True:
-		use.Kind = spec.LockTake
-	case in.F == "release":
-		use.Kind = spec.LockGive
-	case attempt && out == nil:
-		use.Kind = spec.LockMaybe
-	case attempt && *out == history.False:
-		use.Kind = spec.LockFail
+	return spec.LockUse{Owner: in.Owner, Kind: lockKinds[heldUse(in.F, out).Kind]}
+}
+
+// lockKinds translates what heldUse returns.
+var lockKinds = [...]spec.LockKind{spec.MemberEnter: spec.LockTake, spec.MemberLeave: spec.LockGive, spec.MemberPut: spec.LockMaybe, spec.MemberIn: spec.LockFail}
+
+// acquired is the step from s to next of an acquire f, or of an attempt, which answers
+// whether it can.
+func acquired[S any](f string, can bool, s, next S) (_ S, out history.Value, ok bool) {
+	if !strings.HasPrefix(f, "try-") {
+		return next, history.Absent, can
+	} else if !can {
+		next = s
 	}
-	return use
+	return next, history.Bool(can), true
 }
 
 // attemptFailed holds for an attempt that did not get the lock, the only
@@ -80,13 +83,8 @@ func attemptFailed(in OwnedIn, out *history.Value) bool {
 func ownerMutexApply(s history.Value, in OwnedIn) (next, out history.Value, ok bool) {
 	who, isFree := in.holder(), s == history.Absent
 	switch in.F {
-	case "acquire":
-		return who, history.Absent, isFree
-	case "try-acquire":
-		if !isFree {
-			return s, history.False, true
-		}
-		return who, history.True, true
+	case "acquire", "try-acquire":
+		return acquired(in.F, isFree, s, who)
 	case "release":
 		return history.Absent, history.Absent, s == who
 	}
@@ -137,3 +135,5 @@ func ownerMutexEntry() Entry {
 		return OwnerMutex(), free(initial)
 	})
 }
+
+func ownedText(in OwnedIn, out *history.Value) string { return lockText(in.F, out) }

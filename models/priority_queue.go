@@ -1,6 +1,7 @@
 package models
 
 import (
+	"cmp"
 	"strings"
 
 	"pinyon/engine/history"
@@ -104,10 +105,7 @@ func priorityApply(s Tree[Pile], in PriorityIn) (next Tree[Pile], out history.Va
 		return pile(s, priorityKey(in.Elem), in.Elem, 1), history.Absent, true
 	}
 	key, top := s.last()
-	out = history.Null
-	if !s.empty() {
-		out = top.Elem
-	}
+	out = cmp.Or(top.Elem, history.Null)
 	switch {
 	case in.F == "poll" && !s.empty():
 		return pile(s, key, top.Elem, -1), out, true
@@ -118,16 +116,12 @@ func priorityApply(s Tree[Pile], in PriorityIn) (next Tree[Pile], out history.Va
 }
 
 func priorityQueueEntry() Entry {
-	ops := []operation[PriorityIn, history.Value]{{
-		OpDoc: OpDoc{F: "insert", Aliases: []string{"offer", "add", "enqueue", "push", "put"}, In: "an element"},
-		in:    elementInput(PriorityInsert), out: noOutput[history.Value],
-	}, {
-		OpDoc: OpDoc{F: "poll", Aliases: []string{"remove", "dequeue", "delete-max", "pop", "take", "extract-max"}, Out: "the greatest " + elementDoc[len("the "):]},
-		in:    noInput(PriorityPoll()), out: elementOutput,
-	}, {
-		OpDoc: OpDoc{F: "peek", Aliases: []string{"max", "top"}, Out: "the greatest " + elementDoc[len("the "):]},
-		in:    noInput(PriorityPeek()), out: elementOutput,
-	}}
+	greatest := "the greatest " + elementDoc[len("the "):]
+	ops := []operation[PriorityIn, history.Value]{
+		putting[PriorityIn]("insert", "offer", "add", "enqueue", "push", "put"),
+		taking[PriorityIn](greatest, "poll", "remove", "dequeue", "delete-max", "pop", "take", "extract-max"),
+		taking[PriorityIn](greatest, "peek", "max", "top"),
+	}
 	return entry(Entry{
 		Name:    "priority-queue",
 		Doc:     "Greatest element first: numbers by value, then strings, then arrays element by element, such as [priority, element].",

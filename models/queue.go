@@ -62,16 +62,11 @@ func queueApply(s Run, in QueueIn) (next Run, out history.Value, ok bool) {
 }
 
 func queueOps() []operation[QueueIn, history.Value] {
-	return []operation[QueueIn, history.Value]{{
-		OpDoc: OpDoc{F: "enqueue", Aliases: []string{"enq", "add", "offer", "push", "put", "send", "produce", "publish"}, In: "an element"},
-		in:    elementInput(Enqueue), out: noOutput[history.Value],
-	}, {
-		OpDoc: OpDoc{F: "dequeue", Aliases: []string{"deq", "remove", "poll", "pop", "take", "receive", "consume"}, Out: elementDoc},
-		in:    noInput(Dequeue()), out: elementOutput,
-	}, {
-		OpDoc: OpDoc{F: "peek", Aliases: []string{"front", "element"}, Out: elementDoc},
-		in:    noInput(Peek()), out: elementOutput,
-	}}
+	return []operation[QueueIn, history.Value]{
+		putting[QueueIn]("enqueue", "enq", "add", "offer", "push", "put", "send", "produce", "publish"),
+		taking[QueueIn](elementDoc, "dequeue", "deq", "remove", "poll", "pop", "take", "receive", "consume"),
+		taking[QueueIn](elementDoc, "peek", "front", "element"),
+	}
 }
 
 func queueEntry() Entry {

@@ -24,7 +24,7 @@ func ReentrantMutex() spec.Model[Hold, OwnedIn, history.Value] {
 		Init:     func() Hold { return Hold{} },
 		Apply:    reentrantApply,
 		ReadOnly: attemptFailed,
-		Text:     func(in OwnedIn, out *history.Value) string { return lockText(in.F, out) },
+		Text:     ownedText,
 		Describe: func(s Hold) string {
 			if s.Depth < 2 {
 				return heldBy(s.Owner)
@@ -40,15 +40,9 @@ func ReentrantMutex() spec.Model[Hold, OwnedIn, history.Value] {
 
 func reentrantApply(s Hold, in OwnedIn) (next Hold, out history.Value, ok bool) {
 	who := in.holder()
-	can := s.Owner == history.Absent || s.Owner == who
 	switch in.F {
-	case "acquire":
-		return Hold{who, s.Depth + 1}, history.Absent, can
-	case "try-acquire":
-		if !can {
-			return s, history.False, true
-		}
-		return Hold{who, s.Depth + 1}, history.True, true
+	case "acquire", "try-acquire":
+		return acquired(in.F, s.Owner == history.Absent || s.Owner == who, s, Hold{who, s.Depth + 1})
 	case "release":
 		if s.Depth > 1 {
 			next = Hold{s.Owner, s.Depth - 1}

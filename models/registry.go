@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/history/suggest"
@@ -92,12 +93,14 @@ type Options struct {
 	_ struct{}
 }
 
-// known are the models, sorted by name. To make them all takes longer than many
-// a check.
-var known = []struct {
+type registered struct {
 	name string
 	make func() Entry
-}{
+}
+
+// known are the models, sorted by name. To make them all takes longer than many
+// a check.
+var known = []registered{
 	{"bank", bankEntry},
 	{"block", blockEntry},
 	{"cas-register", casRegisterEntry},
@@ -134,20 +137,11 @@ var known = []struct {
 
 // All returns every model, sorted by name.
 func All() []Entry {
-	all := make([]Entry, len(known))
-	for i, k := range known {
-		all[i] = k.make()
-	}
-	return all
+	return algo.Map(known, func(k registered) Entry { return k.make() })
 }
 
 // Names returns the names of All, without building the models.
-func Names() (names []string) {
-	for _, k := range known {
-		names = append(names, k.name)
-	}
-	return names
-}
+func Names() []string { return algo.Map(known, func(k registered) string { return k.name }) }
 
 // Lookup returns the model with the given name, or an error that wraps
 // ErrUnknown and names the models there are.

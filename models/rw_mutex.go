@@ -38,7 +38,7 @@ func RWMutex() spec.Model[RWHold, OwnedIn, history.Value] {
 		Init:     func() RWHold { return RWHold{} },
 		Apply:    rwApply,
 		ReadOnly: attemptFailed,
-		Text:     func(in OwnedIn, out *history.Value) string { return lockText(in.F, out) },
+		Text:     ownedText,
 		Describe: func(s RWHold) string {
 			if s.Readers.empty() {
 				return heldBy(s.Writer)
@@ -53,23 +53,11 @@ func RWMutex() spec.Model[RWHold, OwnedIn, history.Value] {
 
 func rwApply(s RWHold, in OwnedIn) (next RWHold, out history.Value, ok bool) {
 	who := in.holder()
-	canRead := s.Writer == history.Absent
-	canWrite := s == RWHold{}
 	switch in.F {
-	case "acquire-read":
-		return s.read(who, 1), history.Absent, canRead
-	case "acquire-write":
-		return RWHold{Writer: who}, history.Absent, canWrite
-	case "try-acquire-read":
-		if !canRead {
-			return s, history.False, true
-		}
-		return s.read(who, 1), history.True, true
-	case "try-acquire-write":
-		if !canWrite {
-			return s, history.False, true
-		}
-		return RWHold{Writer: who}, history.True, true
+	case "acquire-read", "try-acquire-read":
+		return acquired(in.F, s.Writer == history.Absent, s, s.read(who, 1))
+	case "acquire-write", "try-acquire-write":
+		return acquired(in.F, s == RWHold{}, s, RWHold{Writer: who})
 	case "release":
 		if s.Writer == who {
 			return RWHold{}, history.Absent, true

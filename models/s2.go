@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
+	"maps"
 	"math"
 	"math/bits"
 	"strconv"
-	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -100,9 +100,7 @@ func s2Step(s S2Stream, in S2In, out *S2Out) (next S2Stream, ok bool) {
 		default:
 			next = S2Stream{Tail: s.Tail + n, Hash: s.Hash, Token: s.Token}
 		}
-		if in.Set != history.Absent {
-			next.Token = in.Set
-		}
+		next.Token = cmp.Or(in.Set, next.Token)
 		if out != nil && out.Tail != next.Tail {
 			return s, false
 		}
@@ -158,9 +156,6 @@ func s2Text(in S2In, out *S2Out) string {
 
 // uint64Of returns the integer from 0 below 2^64 that v holds.
 func uint64Of(v history.Value) (uint64, bool) {
-	if !isInt(v) || strings.HasPrefix(v.Text(), "-") {
-		return 0, false
-	}
 	n, err := strconv.ParseUint(v.Text(), 10, 64)
 	return n, err == nil
 }
@@ -171,30 +166,18 @@ func positionOf(v history.Value) (int64, bool) {
 	return n, ok && n >= 0
 }
 
-// s2Members returns the members of an object by name, those that are null left
-// out; ok is false for what is no object, or has a member of another name.
-func s2Members(v history.Value, names ...string) (members map[string]history.Value, ok bool) {
-	list, ok := v.Members()
-	members = map[string]history.Value{}
-	for _, m := range list {
-		name, _ := m.Key.Str()
-		known := false
-		for _, n := range names {
-			known = known || n == name
-		}
-		ok = ok && known
-		if m.Value != history.Null {
-			members[name] = m.Value
-		}
-	}
-	return members, ok
+// presentMembers is members without those that are null.
+func presentMembers(v history.Value, names ...string) (map[string]history.Value, bool) {
+	by, ok := members(v, names...)
+	maps.DeleteFunc(by, func(_ string, v history.Value) bool { return v == history.Null })
+	return by, ok
 }
 
 const s2AppendWant = "{num_records, record_hashes, match_seq_num, fencing_token, set_fencing_token} with an unsigned 64-bit hash for each record, " +
 	"and non-empty strings as tokens"
 
 func s2AppendInput(v history.Value) (in S2In, want string) {
-	m, ok := s2Members(v, "num_records", "record_hashes", "match_seq_num", "fencing_token", "set_fencing_token")
+	m, ok := presentMembers(v, "num_records", "record_hashes", "match_seq_num", "fencing_token", "set_fencing_token")
 	hashes, isList := m["record_hashes"].Elems()
 	n, isCount := positionOf(m["num_records"])
 	none := m["record_hashes"] == history.Absent && n == 0
@@ -230,7 +213,7 @@ func s2Output(hashed bool) func(recorded) (S2Out, bool, string) {
 		if hashed {
 			want, names = "{tail, stream_hash} with a position and an unsigned 64-bit hash", []string{"tail", "stream_hash"}
 		}
-		m, ok := s2Members(r.out, names...)
+		m, ok := presentMembers(r.out, names...)
 		tail, isTail := positionOf(m["tail"])
 		hash, isHash := uint64Of(m["stream_hash"])
 		if !ok || !isTail || !isHash && m["stream_hash"] != history.Absent {
@@ -260,7 +243,7 @@ func s2Entry() Entry {
 		if isNil(initial) {
 			return S2(S2Stream{}), nil
 		}
-		ms, ok := s2Members(initial, "tail", "stream_hash", "fencing_token")
+		ms, ok := presentMembers(initial, "tail", "stream_hash", "fencing_token")
 		tail, isTail := positionOf(ms["tail"])
 		hash, isHash := uint64Of(ms["stream_hash"])
 		token := ms["fencing_token"]

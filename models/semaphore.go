@@ -72,13 +72,8 @@ func semaphoreApply(s, permits int64, in SemaphoreIn) (next int64, out history.V
 		panic("the number of permits must be positive")
 	}
 	switch in.F {
-	case "acquire":
-		return s - in.N, history.Absent, s >= in.N
-	case "try-acquire":
-		if s < in.N {
-			return s, history.False, true
-		}
-		return s - in.N, history.True, true
+	case "acquire", "try-acquire":
+		return acquired(in.F, s >= in.N, s, s-in.N)
 	case "release":
 		// Written so that nothing overflows.
 		return s + min(in.N, permits-s), history.Absent, in.N <= permits-s
@@ -93,10 +88,7 @@ func permitsInput(make func(n int64) SemaphoreIn) func(history.Value) (Semaphore
 			return make(1), ""
 		}
 		n, ok := v.Int64()
-		if !ok || n < 1 {
-			return in, "a positive number of permits"
-		}
-		return make(n), ""
+		return make(n), unless(ok && n > 0, "a positive number of permits")
 	}
 }
 

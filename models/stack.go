@@ -63,16 +63,11 @@ func stackApply(s List[history.Value], in StackIn) (next List[history.Value], ou
 }
 
 func stackEntry() Entry {
-	ops := []operation[StackIn, history.Value]{{
-		OpDoc: OpDoc{F: "push", Aliases: []string{"add", "offer"}, In: "an element"},
-		in:    elementInput(Push), out: noOutput[history.Value],
-	}, {
-		OpDoc: OpDoc{F: "pop", Aliases: []string{"remove", "poll"}, Out: elementDoc},
-		in:    noInput(Pop()), out: elementOutput,
-	}, {
-		OpDoc: OpDoc{F: "peek", Aliases: []string{"top"}, Out: elementDoc},
-		in:    noInput(StackPeek()), out: elementOutput,
-	}}
+	ops := []operation[StackIn, history.Value]{
+		putting[StackIn]("push", "add", "offer"),
+		taking[StackIn](elementDoc, "pop", "remove", "poll"),
+		taking[StackIn](elementDoc, "peek", "top"),
+	}
 	return entry(Entry{
 		Name:    "stack",
 		Doc:     "Last in, first out.",

@@ -1,6 +1,7 @@
 package models
 
 import (
+	"cmp"
 	"hash/maphash"
 	"iter"
 	"slices"
@@ -213,11 +214,8 @@ func (m tree) remove(key history.Value) tree {
 
 // join returns the union of two trees, all keys of left below those of right.
 func join(left, right tree) tree {
-	if left.empty() {
-		return right
-	}
-	if right.empty() {
-		return left
+	if left.empty() || right.empty() {
+		return cmp.Or(left, right)
 	}
 	l, r := left.h.Value(), right.h.Value()
 	if above(&l, &r) {

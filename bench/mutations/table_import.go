@@ -22,7 +22,7 @@ var importRules = []mutation{
 	stream("An append needs the tail that it names.", `case in.Match >= 0 && in.Match != s.Tail,`, `case false,`),
 	stream("An append needs the token that it names.", `in.Fence != history.Absent && in.Fence != s.Token,`, `false,`),
 	stream("An append returns the tail behind its records.", `out != nil && out.Tail != next.Tail`, `false`),
-	stream("An append may set the token.", `next.Token = in.Set`, `_ = in.Set`),
+	stream("An append may set the token.", `cmp.Or(in.Set, next.Token)`, `cmp.Or(next.Token)`),
 	stream("A read returns the hash of the stream.", `(!out.HasHash || out.Hash == s.Hash)`, `true`),
 	stream("A read and a check return the tail.", `out.Tail == s.Tail &&`, `true &&`),
 	stream("The hash of a stream goes on from what was there.", `next.Hash = S2Chain(next.Hash, `, `next.Hash = S2Chain(0, `),

@@ -46,7 +46,7 @@ var modelRules = []mutation{
 	by("models", "TestFailedOperations", "What came back with a failed operation is ignored.", bindGo, `if b.h.Outcome(i) != history.OK {`, `if b.h.Outcome(i) == history.Info {`),
 	by("models", "TestStories", "A cas that failed changes nothing.", "models/register.go", `return s, history.False, true`, `return in.To, history.False, true`),
 	by("models", "TestReadOnlyIsExact", "A cas that failed is a read.", "models/cas_register.go",
-		`return in.Value == in.To || out != nil && *out == history.False`, `return in.Value == in.To`),
+		`in.Value == in.To || out != nil && *out == history.False`, `in.Value == in.To`),
 	by("models", "TestStories", "A cas compares.", "models/register.go", `if s == in.Value {`, `if true {`),
 	by("models", "TestStories", "A cas without a recorded answer succeeded.", "models/decode.go", `		return history.True, true, ""
 	}
