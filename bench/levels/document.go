@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"pinyon/consistency"
@@ -100,10 +101,8 @@ func (d document) neighboursText(b *strings.Builder, at int, pattern string) {
 		}
 	}
 	for _, p := range consistency.Confused() {
-		if other := p[1]; p[0] == pattern || other == pattern {
-			if other == pattern {
-				other = p[0]
-			}
+		if i := slices.Index(p[:], pattern); i >= 0 {
+			other := p[1-i]
 			fmt.Fprintf(b, "- `%s` is neither stronger nor weaker. Allowed here and not there: %s. Allowed there and not here: %s.\n",
 				other, d.pairLinks(pattern, other), d.pairLinks(other, pattern))
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"pinyon/consistency"
+	"pinyon/engine/algo"
 )
 
 // box is a node of the chart in its layer, or the place where an edge passes
@@ -40,10 +41,7 @@ func layOut(c *consistency.Chart) *layout {
 	depth := depths(c)
 	for i, n := range c.Nodes {
 		lines := labelLines(n)
-		width := 0
-		for _, s := range lines {
-			width = max(width, len([]rune(s))*charWidth+16)
-		}
+		width := slices.Max(algo.Map(lines, func(s string) int { return len([]rune(s))*charWidth + 16 }))
 		l.add(box{node: i, lines: lines, layer: depth[i], width: width})
 	}
 	for _, e := range c.Edges {
@@ -110,12 +108,7 @@ func (l *layout) sweep(n int) [][]int {
 	return layers
 }
 
-func (l *layout) copyLayers() (layers [][]int) {
-	for _, layer := range l.layers {
-		layers = append(layers, slices.Clone(layer))
-	}
-	return layers
-}
+func (l *layout) copyLayers() [][]int { return algo.Map(l.layers, slices.Clone) }
 
 func (l *layout) sortLayer(layer []int, byUpper bool) {
 	place := l.places()
@@ -151,11 +144,7 @@ func (l *layout) crossings() (n int) {
 			}
 		}
 		for i, e := range ends {
-			for _, f := range ends[:i] {
-				if (e[0]-f[0])*(e[1]-f[1]) < 0 {
-					n++
-				}
-			}
+			n += algo.Count(ends[:i], func(f [2]int) bool { return (e[0]-f[0])*(e[1]-f[1]) < 0 })
 		}
 	}
 	return n
@@ -203,11 +192,8 @@ func mean(boxes []int, of func(b int) int, otherwise int) int {
 // both.
 func (l *layout) pack(layer []int, wanted func(b int) int) {
 	n := len(layer)
-	right, left := make([]int, n), make([]int, n)
+	right, left := algo.Map(layer, wanted), algo.Map(layer, wanted)
 	apart := func(i int) int { return (l.boxes[layer[i]].width+l.boxes[layer[i+1]].width)/2 + boxGap }
-	for i, b := range layer {
-		right[i], left[i] = wanted(b), wanted(b)
-	}
 	for i := 1; i < n; i++ {
 		right[i] = max(right[i], right[i-1]+apart(i-1))
 	}

@@ -5,6 +5,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"log"
 	"os"
@@ -28,20 +29,11 @@ func main() {
 
 // generate returns the contents of the generated files by path.
 func generate(root string) (map[string]string, error) {
-	c, err := consistency.DrawChart()
-	if err != nil {
-		return nil, err
-	}
+	c, errChart := consistency.DrawChart()
+	iso, errIsolation := newIsolation(root)
 	text, err := os.ReadFile(filepath.Join(root, "testdata", "litmus", "aliases.json"))
-	if err != nil {
-		return nil, err
-	}
 	d := document{chart: c}
-	if err := json.Unmarshal(text, &d.aliases); err != nil {
-		return nil, err
-	}
-	iso, err := newIsolation(root)
-	if err != nil {
+	if err := cmp.Or(errChart, err, json.Unmarshal(text, &d.aliases), errIsolation); err != nil {
 		return nil, err
 	}
 	return map[string]string{

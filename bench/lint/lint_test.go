@@ -91,7 +91,7 @@ var imports = []struct {
 	{"cmd/internal/draft", []string{".", "consistency", "engine/history", "engine/order", "engine/phrase", "engine/spec", "oracles", "oracles/rule"}},
 	{"cmd", []string{".", "cmd/internal/draft", "docs", "bench/gen", "bench/own", "bench/usage", "consistency", "consistency/porcupine", "consistency/report", "consistency/report/page", "engine/history", "engine/history/importers", "engine/history/strictyaml", "engine/history/suggest", "engine/order", "engine/phrase", "engine/spec", "engine/verify", "faultnet", "harness", "harness/adapter", "harness/simulate", "kvstores", "kvstores/catalog", "models", "oracles"}},
 	{"cmd/pinyon", []string{"cmd"}},
-	{"bench/levels", []string{"consistency"}},
+	{"bench/levels", []string{"consistency", "engine/algo"}},
 	{"bench/mutations", nil},
 	{"bench/phenomena", nil},
 	{"bench/release", nil},

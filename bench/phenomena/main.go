@@ -102,25 +102,25 @@ func read(from io.Reader) (*recording, error) {
 
 // hints takes the hints that some phenomenon is about.
 func (o *op) hints(all map[string]json.RawMessage) error {
-	numbers := map[string]*int64{"view": &o.view, "ballot": &o.view, "term": &o.view, "replica": &o.replica, "inst": &o.inst, "zxid": &o.zxid}
-	for _, at := range numbers {
-		*at = -1
-	}
-	lists := map[string]*[]int64{"deps": &o.deps, "seqIdx": &o.seats, "DIdx": &o.seats, "carstamp": &o.cs}
+	o.view, o.replica, o.inst, o.zxid = -1, -1, -1, -1
+	fields := map[string]any{"view": &o.view, "ballot": &o.view, "term": &o.view, "replica": &o.replica, "inst": &o.inst, "zxid": &o.zxid,
+		"deps": &o.deps, "seqIdx": &o.seats, "DIdx": &o.seats, "carstamp": &o.cs}
 	for name, text := range all {
-		var to any
-		if at, ok := numbers[name]; ok {
-			to = at
-		} else if at, ok := lists[name]; ok {
-			to = at
-		} else {
-			continue
-		}
-		if err := json.Unmarshal(text, to); err != nil {
+		if err := json.Unmarshal(text, fields[name]); err != nil && fields[name] != nil {
 			return fmt.Errorf("hint %s: %w", name, err)
 		}
 	}
 	return nil
+}
+
+// having returns the operations for which has is true.
+func (r *recording) having(has func(*op) bool) (ops []*op) {
+	for i := range r.ops {
+		if has(&r.ops[i]) {
+			ops = append(ops, &r.ops[i])
+		}
+	}
+	return ops
 }
 
 // phenomena says what is there; what a protocol does not have is left out.
@@ -158,9 +158,7 @@ func share[T comparable](ops []op, of func(o *op) (T, bool)) (distinct, least in
 		}
 	}
 	for _, n := range counts {
-		if least == 0 || n < least {
-			least = n
-		}
+		least = min(cmp.Or(least, n), n)
 	}
 	return len(counts), least
 }
@@ -169,10 +167,8 @@ func share[T comparable](ops []op, of func(o *op) (T, bool)) (distinct, least in
 // dependency, and threes that do so in turn, of which no two are such a pair.
 func (r *recording) cycles() (two, three int) {
 	at := map[[2]int64]*op{}
-	for i := range r.ops {
-		if o := &r.ops[i]; o.inst >= 0 {
-			at[[2]int64{o.replica, o.inst}] = o
-		}
+	for _, o := range r.having(func(o *op) bool { return o.inst >= 0 }) {
+		at[[2]int64{o.replica, o.inst}] = o
 	}
 	named := func(o *op) (next []*op) {
 		for replica, inst := range o.deps {
@@ -204,12 +200,7 @@ func (r *recording) cycles() (two, three int) {
 // of the first log, for each view and key: how often do a neighbour and the next stand the other way
 // round in another log?
 func (r *recording) disagreements() (neighbours, disagree int) {
-	var placed []*op
-	for i := range r.ops {
-		if o := &r.ops[i]; len(o.seats) > 1 {
-			placed = append(placed, o)
-		}
-	}
+	placed := r.having(func(o *op) bool { return len(o.seats) > 1 })
 	slices.SortStableFunc(placed, func(a, b *op) int {
 		return cmp.Or(cmp.Compare(a.view, b.view), cmp.Compare(a.key, b.key), cmp.Compare(a.seats[0], b.seats[0]))
 	})
@@ -232,12 +223,7 @@ func (r *recording) disagreements() (neighbours, disagree int) {
 // lag counts answers whose zxid is below one that had been answered before they
 // were asked for.
 func (r *recording) lag() (count int, most int64) {
-	asked := make([]*op, 0, len(r.ops))
-	for i := range r.ops {
-		if r.ops[i].zxid >= 0 {
-			asked = append(asked, &r.ops[i])
-		}
-	}
+	asked := r.having(func(o *op) bool { return o.zxid >= 0 })
 	answered := slices.Clone(asked)
 	slices.SortStableFunc(asked, func(a, b *op) int { return int(a.invoke - b.invoke) })
 	slices.SortStableFunc(answered, func(a, b *op) int { return int(a.answer - b.answer) })
@@ -263,10 +249,8 @@ func (r *recording) ties() (ties, shared int) {
 		ts, id, n int64
 	}
 	uses, numbers := map[stamp]int{}, map[stamp]int{}
-	for i := range r.ops {
-		if o := &r.ops[i]; len(o.cs) == 3 {
-			uses[stamp{o.key, o.cs[0], o.cs[1], o.cs[2]}]++
-		}
+	for _, o := range r.having(func(o *op) bool { return len(o.cs) == 3 }) {
+		uses[stamp{o.key, o.cs[0], o.cs[1], o.cs[2]}]++
 	}
 	for s := range uses {
 		numbers[stamp{key: s.key, ts: s.ts}]++

@@ -3,7 +3,6 @@ package main
 import (
 	"crypto/sha256"
 	"encoding/base64"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -13,26 +12,15 @@ import (
 
 // pinAdapters makes the adapters' module require this release instead of the
 // enclosing directory, because go install rejects replace directives.
-func (r release) pinAdapters(tree string) error {
+func (r release) pinAdapters(tree string) {
 	dir, pinned := filepath.Join(tree, adaptersDir), r.module+"@"+r.version
-	if _, err := run(dir, nil, "go", "mod", "edit", "-dropreplace", localModule, "-droprequire", localModule, "-require", pinned, "go.mod"); err != nil {
-		return err
-	}
-	files, err := moduleFiles(tree)
-	if err != nil {
-		return err
-	}
-	mod, err := os.ReadFile(filepath.Join(tree, "go.mod"))
-	if err != nil {
-		return err
-	}
-	sums, err := os.OpenFile(filepath.Join(dir, "go.sum"), os.O_WRONLY|os.O_APPEND, 0)
-	if err != nil {
-		return err
-	}
-	_, err = fmt.Fprintf(sums, "%s %s %s\n%[1]s %[2]s/go.mod %[4]s\n", r.module, r.version,
-		checksum(pinned+"/", files...), checksum("", file{name: "go.mod", data: mod}))
-	return errors.Join(err, sums.Close())
+	orFail(run(dir, nil, "go", "mod", "edit", "-dropreplace", localModule, "-droprequire", localModule, "-require", pinned, "go.mod"))
+	files := moduleFiles(tree)
+	mod := orFail(os.ReadFile(filepath.Join(tree, "go.mod")))
+	sums := orFail(os.OpenFile(filepath.Join(dir, "go.sum"), os.O_WRONLY|os.O_APPEND, 0))
+	orFail(fmt.Fprintf(sums, "%s %s %s\n%[1]s %[2]s/go.mod %[4]s\n", r.module, r.version,
+		checksum(pinned+"/", files...), checksum("", file{name: "go.mod", data: mod})))
+	check(sums.Close())
 }
 
 // checksum returns the hash that go.sum records for files; see go.dev/ref/mod#authenticating.

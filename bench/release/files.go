@@ -43,38 +43,29 @@ func writeFiles(dir string, files ...file) error {
 
 // zipped returns a zip archive with the files under dir. It has no entries for
 // directories, which would change a module's checksum.
-func zipped(dir string, files []file) ([]byte, error) {
+func zipped(dir string, files []file) []byte {
 	var b bytes.Buffer
 	z := zip.NewWriter(&b)
 	for _, f := range files {
 		header := &zip.FileHeader{Name: dir + "/" + f.name, Method: zip.Deflate, Modified: archiveTime}
 		header.SetMode(f.mode())
-		w, err := z.CreateHeader(header)
-		if err != nil {
-			return nil, err
-		}
-		if _, err := w.Write(f.data); err != nil {
-			return nil, err
-		}
+		w := orFail(z.CreateHeader(header))
+		orFail(w.Write(f.data))
 	}
-	err := z.Close()
-	return b.Bytes(), err
+	check(z.Close())
+	return b.Bytes()
 }
 
 // tarred returns a gzipped tar archive with the files under dir.
-func tarred(dir string, files []file) ([]byte, error) {
+func tarred(dir string, files []file) []byte {
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)
 	w := tar.NewWriter(z)
 	for _, f := range files {
 		header := &tar.Header{Name: dir + "/" + f.name, Mode: int64(f.mode()), Size: int64(len(f.data)), ModTime: archiveTime}
-		if err := w.WriteHeader(header); err != nil {
-			return nil, err
-		}
-		if _, err := w.Write(f.data); err != nil {
-			return nil, err
-		}
+		check(w.WriteHeader(header))
+		orFail(w.Write(f.data))
 	}
-	err := errors.Join(w.Close(), z.Close())
-	return b.Bytes(), err
+	check(errors.Join(w.Close(), z.Close()))
+	return b.Bytes()
 }

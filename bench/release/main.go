@@ -7,6 +7,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -48,9 +49,7 @@ func main() {
 	}
 	r := release{version: flag.Arg(0), module: flag.Arg(1), repo: ".", out: *out, log: os.Stderr}
 	r.targets = strings.Fields(strings.ReplaceAll(*targets, ",", " "))
-	if r.out == "" {
-		r.out = filepath.Join("dist", r.version)
-	}
+	r.out = cmp.Or(r.out, filepath.Join("dist", r.version))
 	if err := r.make(); err != nil {
 		fmt.Fprintln(os.Stderr, "release:", err)
 		os.Exit(1)
@@ -104,6 +103,12 @@ func (r release) make() (err error) {
 	}
 	defer func() {
 		os.RemoveAll(scratch)
+		if p := recover(); p != nil {
+			f, ok := p.(failure)
+			if err = f.error; !ok {
+				panic(p)
+			}
+		}
 		if err != nil {
 			os.RemoveAll(r.out)
 		}
@@ -115,15 +120,9 @@ func (r release) make() (err error) {
 	if len(licenses(tree)) == 0 {
 		fmt.Fprintln(r.log, "warning: no LICENSE file; without one, others have no right to use this release")
 	}
-	if err := r.modules(tree); err != nil {
-		return err
-	}
-	if err := r.binaries(tree, filepath.Join(scratch, "bin")); err != nil {
-		return err
-	}
-	if _, err := run(r.repo, nil, "git", "fetch", "--quiet", "--atomic", "--no-tags", tree, "refs/tags/*:refs/tags/*"); err != nil {
-		return err
-	}
+	r.modules(tree)
+	r.binaries(tree, filepath.Join(scratch, "bin"))
+	orFail(run(r.repo, nil, "git", "fetch", "--quiet", "--atomic", "--no-tags", tree, "refs/tags/*:refs/tags/*"))
 	fmt.Fprintf(r.log, "wrote %s and three tags; publish them with\n\tgit push origin %s\n", r.out, strings.Join(r.tags(), " "))
 	return nil
 }
@@ -139,4 +138,18 @@ func run(dir string, env []string, argv ...string) (string, error) {
 		err = fmt.Errorf("%s: %w\n%s", strings.Join(argv, " "), err, strings.TrimSpace(stderr.String()))
 	}
 	return strings.TrimSuffix(string(out), "\n"), err
+}
+
+// failure ends a release at its first error. Only make recovers it.
+type failure struct{ error }
+
+func check(err error) {
+	if err != nil {
+		panic(failure{err})
+	}
+}
+
+func orFail[T any](v T, err error) T {
+	check(err)
+	return v
 }

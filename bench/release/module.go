@@ -2,7 +2,6 @@ package main
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"go/format"
 	"go/parser"
@@ -24,77 +23,55 @@ const (
 
 // modules tags the source and the hosted modules in the clone at tree and writes
 // them to the proxy. It leaves the hosted form checked out.
-func (r release) modules(tree string) error {
-	date, err := run(tree, nil, "git", "log", "-1", "--no-show-signature", "--format=%cI")
-	if err != nil {
-		return err
-	}
-	if err := r.tag(tree, ".", r.sourceTag(), date); err != nil {
-		return err
-	}
-	if err := errors.Join(r.rehostModule(tree, "."), r.rehostModule(tree, adaptersDir), r.pinAdapters(tree)); err != nil {
-		return err
-	}
+func (r release) modules(tree string) {
+	date := orFail(run(tree, nil, "git", "log", "-1", "--no-show-signature", "--format=%cI"))
+	r.tag(tree, ".", r.sourceTag(), date)
+	r.rehostModule(tree, ".")
+	r.rehostModule(tree, adaptersDir)
+	r.pinAdapters(tree)
 	var env []string // fixed, so that one commit always yields the same release
 	for _, role := range []string{"GIT_AUTHOR", "GIT_COMMITTER"} {
 		env = append(env, role+"_NAME=Pinyon release", role+"_EMAIL=release@pinyon.invalid", role+"_DATE="+date)
 	}
-	if _, err := run(tree, env, "git", "commit", "--all", "--no-gpg-sign", "--message", "Release "+r.module+" "+r.version); err != nil {
-		return err
-	}
-	return errors.Join(r.tag(tree, ".", r.version, date), r.tag(tree, adaptersDir, r.version, date))
+	orFail(run(tree, env, "git", "commit", "--all", "--no-gpg-sign", "--message", "Release "+r.module+" "+r.version))
+	r.tag(tree, ".", r.version, date)
+	r.tag(tree, adaptersDir, r.version, date)
 }
 
 // rehostModule gives the module in the clone's directory dir its hosted path.
-func (r release) rehostModule(tree, dir string) error {
-	files, err := moduleFiles(filepath.Join(tree, dir))
-	if err != nil {
-		return err
-	}
+func (r release) rehostModule(tree, dir string) {
+	files := moduleFiles(filepath.Join(tree, dir))
 	for i, f := range files {
-		if files[i].data, err = rehost(f, r.module, dir); err != nil {
-			return err
-		}
+		files[i].data = rehost(f, r.module, dir)
 	}
-	return writeFiles(filepath.Join(tree, dir), files...)
+	check(writeFiles(filepath.Join(tree, dir), files...))
 }
 
 // tag tags the clone's commit as a version of the module in dir and adds it to
 // the proxy; see "go help goproxy".
-func (r release) tag(tree, dir, version, date string) error {
-	if _, err := run(tree, nil, "git", "update-ref", path.Join("refs/tags", dir, version), "HEAD"); err != nil {
-		return err
-	}
-	mod, err := os.ReadFile(filepath.Join(tree, dir, "go.mod"))
-	if err != nil {
-		return err
-	}
-	files, err := moduleFiles(filepath.Join(tree, dir))
-	if err != nil {
-		return err
-	}
+func (r release) tag(tree, dir, version, date string) {
+	orFail(run(tree, nil, "git", "update-ref", path.Join("refs/tags", dir, version), "HEAD"))
+	mod := orFail(os.ReadFile(filepath.Join(tree, dir, "go.mod")))
+	files := moduleFiles(filepath.Join(tree, dir))
 	// Go adds the repository's license to a nested module, and the checksums must agree.
 	license, err := os.ReadFile(filepath.Join(tree, "LICENSE"))
 	if err == nil && !slices.ContainsFunc(files, func(f file) bool { return f.name == "LICENSE" }) {
 		files = append(files, file{name: "LICENSE", data: license})
 	}
 	module := path.Join(r.module, dir)
-	archive, err := zipped(module+"@"+version, files)
-	if err != nil {
-		return err
-	}
+	archive := zipped(module+"@"+version, files)
 	escaped := strings.ToLower(regexp.MustCompile(`[A-Z]`).ReplaceAllString(module, "!$0"))
-	return writeFiles(filepath.Join(r.out, "proxy", escaped, "@v"),
+	check(writeFiles(filepath.Join(r.out, "proxy", escaped, "@v"),
 		file{name: "list", data: []byte(r.version + "\n")},
 		file{name: version + ".info", data: fmt.Appendf(nil, `{"Version":%q,"Time":%q}`, version, date)},
 		file{name: version + ".mod", data: mod},
-		file{name: version + ".zip", data: archive})
+		file{name: version + ".zip", data: archive}))
 }
 
 // moduleFiles reads what Go counts as the module: regular files outside nested modules.
-func moduleFiles(tree string) (files []file, err error) {
+func moduleFiles(tree string) (files []file) {
 	root := os.DirFS(tree)
-	err = fs.WalkDir(root, ".", func(name string, d fs.DirEntry, err error) error {
+	check(fs.WalkDir(root, ".", func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil || name == ".":
 			return err
@@ -103,33 +80,28 @@ func moduleFiles(tree string) (files []file, err error) {
 				return fs.SkipDir
 			}
 		case d.Type().IsRegular():
-			data, err := fs.ReadFile(root, name)
-			files = append(files, file{name: name, data: data})
-			return err
+			files = append(files, file{name: name, data: orFail(fs.ReadFile(root, name))})
 		}
 		return nil
-	})
-	return files, err
+	}))
+	return files
 }
 
 // rehost returns the contents of f, a file of the module in dir, under another path.
 // In Go files only imports change: "pinyon" and "pinyon/" also appear in the file formats.
-func rehost(f file, module, dir string) ([]byte, error) {
+func rehost(f file, module, dir string) []byte {
 	if f.name == "go.mod" {
 		local := path.Join(localModule, dir)
 		line := []byte("module " + local + "\n")
 		if !bytes.Contains(f.data, line) {
-			return nil, fmt.Errorf("go.mod does not declare module %s; release from the main branch", local)
+			check(fmt.Errorf("go.mod does not declare module %s; release from the main branch", local))
 		}
-		return bytes.Replace(f.data, line, []byte("module "+path.Join(module, dir)+"\n"), 1), nil
+		return bytes.Replace(f.data, line, []byte("module "+path.Join(module, dir)+"\n"), 1)
 	}
 	if path.Ext(f.name) != ".go" {
-		return f.data, nil
+		return f.data
 	}
-	parsed, err := parser.ParseFile(token.NewFileSet(), f.name, f.data, parser.ImportsOnly)
-	if err != nil {
-		return nil, err
-	}
+	parsed := orFail(parser.ParseFile(token.NewFileSet(), f.name, f.data, parser.ImportsOnly))
 	data := f.data
 	for _, spec := range slices.Backward(parsed.Imports) {
 		if imported, _ := strconv.Unquote(spec.Path.Value); strings.HasPrefix(imported+"/", localModule+"/") {
@@ -137,5 +109,5 @@ func rehost(f file, module, dir string) ([]byte, error) {
 			data = slices.Concat(data[:at], []byte(module), data[at+len(localModule):])
 		}
 	}
-	return format.Source(data)
+	return orFail(format.Source(data))
 }

@@ -1,6 +1,7 @@
 package histgen
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -92,13 +93,6 @@ func (o *object) kv(f string, in history.Value) (history.Value, bool) {
 	return history.Absent, true
 }
 
-func orNull(v history.Value) history.Value {
-	if v == history.Absent {
-		return history.Null
-	}
-	return v
-}
-
 func (o *object) counter(f string, in history.Value) history.Value {
 	n, _ := in.Int64()
 	o.num += n // 0 for a read, which has no input
@@ -158,49 +152,37 @@ func (o *object) log(f string, in history.Value) history.Value {
 }
 
 func (o *object) mutex(f string) (history.Value, bool) {
-	switch f {
-	case "try-acquire":
-		if o.num == 1 {
-			return history.False, true
-		}
-		o.num = 1
-		return history.True, true
-	case "acquire":
-		free := o.num == 0
-		o.num = 1
-		return history.Absent, free
-	}
 	held := o.num == 1
-	o.num = 0
-	return history.Absent, held
+	if f == "release" {
+		o.num = 0
+		return history.Absent, held
+	}
+	if o.num = 1; f == "try-acquire" {
+		return history.Bool(!held), true
+	}
+	return history.Absent, !held
+}
+
+// calls are the operations of the models other than kv; frequent ones stand twice.
+var calls = map[string][]string{
+	"register":     {"write", "read"},
+	"cas-register": {"write", "read", "cas"},
+	"counter":      {"add", "read", "read", "add-and-get"},
+	"set":          {"add", "add", "remove", "contains", "read"},
+	"queue":        {"enqueue", "enqueue", "dequeue", "dequeue", "peek"},
+	"stack":        {"push", "push", "pop", "pop", "peek"},
+	"log":          {"append", "append", "get", "read"},
+	"mutex":        {"acquire", "try-acquire", "release"},
 }
 
 // call chooses an operation of the model and its input. values is how many
 // different values there are; text makes a kv history one of strings.
 func call(r *rand.Rand, model string, values int, text bool) (f string, in history.Value) {
 	v := func() history.Value { return history.Int(int64(1 + r.IntN(values))) }
-	pick := func(names ...string) string { return names[r.IntN(len(names))] }
-	switch model {
-	case "register":
-		f = pick("write", "read")
-	case "cas-register":
-		f = pick("write", "read", "cas")
-	case "kv":
+	if model == "kv" {
 		return kvCall(r, values, text)
-	case "counter":
-		f = pick("add", "read", "read", "add-and-get")
-	case "set":
-		f = pick("add", "add", "remove", "contains", "read")
-	case "queue":
-		f = pick("enqueue", "enqueue", "dequeue", "dequeue", "peek")
-	case "stack":
-		f = pick("push", "push", "pop", "pop", "peek")
-	case "log":
-		f = pick("append", "append", "get", "read")
-	case "mutex":
-		return pick("acquire", "try-acquire", "release"), history.Absent
 	}
-	switch f {
+	switch f = calls[model][r.IntN(len(calls[model]))]; f {
 	case "cas":
 		return f, history.Array(v(), v())
 	case "read":
@@ -210,7 +192,7 @@ func call(r *rand.Rand, model string, values int, text bool) (f string, in histo
 		return f, history.Absent
 	case "get":
 		return f, history.Int(int64(r.IntN(3)))
-	case "peek", "dequeue", "pop":
+	case "peek", "dequeue", "pop", "acquire", "try-acquire", "release":
 		return f, history.Absent
 	}
 	return f, v()
@@ -240,3 +222,5 @@ func kvCall(r *rand.Rand, values int, text bool) (f string, in history.Value) {
 	}
 	return "add", v
 }
+
+func orNull(v history.Value) history.Value { return cmp.Or(v, history.Null) }

@@ -91,18 +91,10 @@ func (s *store) value(r *replica, key string) history.Value {
 
 // mayArrive reports whether the replica has what message m must wait for.
 func (s *store) mayArrive(r *replica, m int) bool {
-	switch s.how {
-	case fifo:
-		for earlier := range m {
-			if s.messages[earlier].process == s.messages[m].process && !slices.Contains(r.seen, earlier) {
-				return false
-			}
-		}
-	case causally:
-		for _, earlier := range s.messages[m].knew {
-			if !slices.Contains(r.seen, earlier) {
-				return false
-			}
+	for earlier, w := range s.messages[:m] {
+		needed := s.how == fifo && w.process == s.messages[m].process || s.how == causally && slices.Contains(s.messages[m].knew, earlier)
+		if needed && !slices.Contains(r.seen, earlier) {
+			return false
 		}
 	}
 	return true

@@ -89,14 +89,11 @@ func crowded(raw *history.Records) bool {
 	}
 	taken := map[place]bool{}
 	for i := range raw.Ops {
-		op := &raw.Ops[i]
-		if op.Outcome == history.Info || op.Invoke != op.Return {
-			continue
-		}
-		if p := (place{op.Key, op.Invoke}); taken[p] {
-			return true
-		} else {
-			taken[p] = true
+		if op := &raw.Ops[i]; op.Outcome != history.Info && op.Invoke == op.Return {
+			if taken[place{op.Key, op.Invoke}] {
+				return true
+			}
+			taken[place{op.Key, op.Invoke}] = true
 		}
 	}
 	return false

@@ -81,13 +81,8 @@ func reads(f string) bool { return f == "read" || f == "get" || f == "peek" || f
 func (g *Gen) ready(raw *history.Records, pending []int, timely bool, possible func(i int) bool) int {
 	var all, good []int
 	for at, x := range pending {
-		free := true
-		for _, p := range pending {
-			free = free && (p == x || !precedes(raw, p, x, timely))
-		}
-		if free {
-			all = append(all, at)
-			if possible(x) {
+		if !slices.ContainsFunc(pending, func(p int) bool { return p != x && precedes(raw, p, x, timely) }) {
+			if all = append(all, at); possible(x) {
 				good = append(good, at)
 			}
 		}
@@ -130,11 +125,8 @@ func (g *Gen) mutate(c *Case) {
 			answered = append(answered, i)
 		}
 	}
-	if len(answered) == 0 {
+	if len(answered) == 0 || g.o.Weak && g.chance(2, 5) { // a weak store alone makes it strange enough
 		return
-	}
-	if g.o.Weak && g.chance(2, 5) {
-		return // the store alone has made it strange enough
 	}
 	for range []int{0, 0, 0, 0, 1, 1, 1, 2, 2, 3}[g.r.IntN(10)] {
 		op := &c.Raw.Ops[answered[g.r.IntN(len(answered))]]
@@ -142,13 +134,11 @@ func (g *Gen) mutate(c *Case) {
 		if g.o.RegisterLike && op.F == "cas" {
 			pair, _ := op.In.Elems()
 			g.fit(op, g.another(c.Model, op.F, pair[g.r.IntN(2)]))
-			continue
-		}
-		if op.F == other.F && op.Out != other.Out {
+		} else if op.F == other.F && op.Out != other.Out {
 			op.Out = other.Out
-			continue
+		} else {
+			op.Out = g.another(c.Model, op.F, op.Out)
 		}
-		op.Out = g.another(c.Model, op.F, op.Out)
 	}
 }
 

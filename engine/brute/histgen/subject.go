@@ -2,6 +2,7 @@ package histgen
 
 import (
 	"fmt"
+	"slices"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -36,11 +37,7 @@ func (c *Case) Subject() (*spec.Subject, error) {
 
 // answers reports whether f returns something wherever it is recorded.
 func answers(f string) bool {
-	switch f {
-	case "write", "put", "delete", "enqueue", "push", "acquire", "release":
-		return false
-	}
-	return true
+	return !slices.Contains([]string{"write", "put", "delete", "enqueue", "push", "acquire", "release"}, f)
 }
 
 // Model is this package's reading of a model, typed.
@@ -121,10 +118,7 @@ func same(model string, a, b history.Value) bool {
 
 // readOnly: what the input and the answer say about the effect.
 func readOnly(in Call, out *history.Value) bool {
-	if reads(in.F) {
-		return true
-	}
-	if pair, ok := in.In.Elems(); ok && in.F == "cas" && pair[0] == pair[1] {
+	if pair, ok := in.In.Elems(); reads(in.F) || ok && in.F == "cas" && pair[0] == pair[1] {
 		return true
 	}
 	if out == nil {
