@@ -158,7 +158,7 @@ func (d *Dependencies) directlyOpen(v *history.View) []bool {
 		}
 	}
 	for q := range taken {
-		slices.Sort(taken[q])
+		algo.Sort64(taken[q])
 		taken[q] = slices.Compact(taken[q])
 	}
 	for i, has := range d.h.Has {
