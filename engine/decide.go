@@ -60,19 +60,24 @@ func Confirm(t Task, witness []int32) error { return newJob(t).Confirm(witness) 
 // job is a Task with what its deciders have found out, so that none repeats the work.
 type job struct {
 	Task
-	can      spec.Capabilities // of the Machine
-	fast     paths.Problem     // also knows the forms of hard order
-	built    *order.Graph
-	hinted   lazy[[]int32] // see hintedLine
-	guessed  spec.Machine  // with the likeliest initial values
-	cells    lazy[*spec.CellUses]
-	register lazy[*inferred]
-	paused   *search // it ran out of states
-	wasted   int64   // states of a search that could not go on
+	can       spec.Capabilities // of the Machine
+	fast      paths.Problem     // also knows the forms of hard order
+	built     *order.Graph
+	hinted    lazy[[]int32] // see hintedLine
+	guessed   spec.Machine  // with the likeliest initial values
+	cells     lazy[*spec.CellUses]
+	register  lazy[*inferred]
+	turns     lazy[bool]
+	allStates int64 // Budget.States, before it is shared out
+	wasted    int64 // states of a search that could not go on
+
+	// Searches that ran out of their share.
+	paused, pausedRegister *search
+	calls                  *callOrder
 }
 
 func newJob(t Task) *job {
-	j := &job{Task: t, can: spec.CapabilitiesOf(t.Machine)}
+	j := &job{Task: t, can: spec.CapabilitiesOf(t.Machine), allStates: t.Budget.States}
 	j.fast = paths.Problem{Rules: t.Rules, Machine: t.Machine, Budget: t.Budget, Graph: j.graph}
 	return j
 }

@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 )
 
@@ -156,7 +157,7 @@ func TestEachBudgetStopsAlone(t *testing.T) {
 			b, end := budget.Start(ctx, 0, c.limits.States, 0)
 			defer end()
 			b.Memory, b.Forget = c.limits.Memory, false
-			part, err := Decide(Task{Rules: r, Machine: machine(ctx), Eager: true, Budget: b, Focus: -1})
+			part, err := Decide(Task{Engine: plan.Search, Rules: r, Machine: machine(ctx), Eager: true, Budget: b, Focus: -1})
 			if err != nil || part.Kind != spec.Unknown || part.Budget != c.budget || part.Placed == 0 {
 				t.Errorf("%v, budget %q, %d placed, error %v; want unknown by %s", part.Kind, part.Budget, part.Placed, err, c.budget)
 			}
@@ -186,7 +187,7 @@ func TestCancelEndsSearch(t *testing.T) {
 		ctx, cancel := context.WithCancel(context.Background())
 		time.AfterFunc(30*time.Millisecond, cancel)
 		b, _ := budget.Start(ctx, 0, 0, 0)
-		part, err := Decide(Task{Rules: r, Machine: machine(ctx), Eager: true, Budget: b, Focus: -1})
+		part, err := Decide(Task{Engine: plan.Search, Rules: r, Machine: machine(ctx), Eager: true, Budget: b, Focus: -1})
 		if err != nil || part.Kind != spec.Unknown || part.Budget != "cancelled" {
 			t.Errorf("%v %q, error %v", part.Kind, part.Budget, err)
 		}

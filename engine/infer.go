@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"math/bits"
 	"slices"
 
 	"pinyon/engine/algo"
@@ -36,7 +37,9 @@ type inferred struct {
 	longest []int64 // the greatest out among the first so many of them and one more
 	outs    []int64 // their outs, ascending
 	latest  []int64 // the greatest in among the first so many of outs and one more
-	lost    []int32 // updates without an answer
+	lost    []int32 // updates without an answer, by in
+	firsts  []int32 // of those, the first to leave each state
+	lasts   []int32 // of the answered ones, the last to leave each state, the latest first
 	effort  int     // steps that may still be looked at
 	listed  []int32 // by state: the number of the list on which it stood last
 	lists   int32
@@ -65,8 +68,8 @@ const (
 	roleNever                 // nothing that it may find is legal
 )
 
-// Bounds of an inference: unanswered updates, each of which may be found for
-// ever after, and steps for each operation on average.
+// Bounds of an inference: states that pending updates leave, each of which may be found
+// for ever after, and steps for each operation on average.
 const (
 	mostLost    = 32
 	inferEffort = 2000
@@ -74,16 +77,20 @@ const (
 
 // infer guesses; nil where the machine is no register.
 func infer(v *history.View, m spec.Machine, in, out []int64, b budget.Budget) *inferred {
-	if can := spec.CapabilitiesOf(m); can.Tokens != nil || can.Watcher != nil || v.Read != nil || slices.ContainsFunc(v.Key, func(k int32) bool { return k != v.Key[0] }) {
+	if can := spec.CapabilitiesOf(m); can.Tokens != nil || can.Watcher != nil || slices.ContainsFunc(v.Key, func(k int32) bool { return k != v.Key[0] }) {
 		return nil
 	}
 	f := &inferred{Machine: m, steps: spec.Trying(m), in: in, out: out, info: v.Info, initial: m.Init(v.Key[0]), role: make([]role, v.N), effort: inferEffort * v.N}
-	if !f.writes(b) {
+	writes, ok := f.writes(b)
+	if !ok {
 		return nil
 	}
-	for more := true; more; {
+	// Each round finds one more link of every chain of compare-and-sets. Between random
+	// writes such chains are short; a long one, as of versions, would take quadratic time.
+	rounds := 4 + 2*bits.Len(uint(writes))
+	for more := true; more; rounds-- {
 		f.sort()
-		if more = false; len(f.lost) > mostLost {
+		if more = false; rounds == 0 || len(f.firsts) > mostLost {
 			return nil
 		}
 		for x := range f.role {
@@ -107,8 +114,9 @@ func (f *inferred) settled(x int32) bool {
 }
 
 // writes finds the operations that leave one state whatever they find: the
-// initial one, and the first one found that is another.
-func (f *inferred) writes(b budget.Budget) bool {
+// initial one, and the first one found that is another. It returns their number, and
+// gives up at an operation that takes these two to two others.
+func (f *inferred) writes(budget budget.Budget) (n int, ok bool) {
 	other := int32(-1)
 	for x := 0; x < len(f.role) && other < 0; x++ {
 		if next, ok := f.steps.Try(f.initial, int32(x)); ok && next != f.initial {
@@ -116,19 +124,21 @@ func (f *inferred) writes(b budget.Budget) bool {
 		}
 	}
 	if other < 0 {
-		return false
+		return 0, false
 	}
 	f.finds = make([]bool, len(f.role))
 	for x := range f.role {
-		b.Check()
+		budget.Check()
 		a, legal := f.steps.Try(f.initial, int32(x))
 		b, also := f.steps.Try(other, int32(x))
 		if legal && also && a == b {
-			f.role[x] = role{kind: roleWrite, to: a}
+			f.role[x], n = role{kind: roleWrite, to: a}, n+1
+		} else if legal && also && a != f.initial && b != other {
+			return 0, false
 		}
 		f.finds[x] = !legal && !also
 	}
-	return true
+	return n, true
 }
 
 // sort lists the updates that are known.
@@ -155,6 +165,16 @@ func (f *inferred) sort() {
 		f.ins[i], f.longest[i], f.outs[i], f.latest[i] = f.in[x], longest, f.out[y], latest
 	}
 	f.over, f.called = 0, 0
+	order.SortBy(f.lost, f.in)
+	slices.Reverse(byOut)
+	f.firsts, f.lasts = f.distinct(slices.Clone(f.lost)), f.distinct(byOut)
+}
+
+// distinct deletes the updates that leave the same state as an earlier one.
+func (f *inferred) distinct(updates []int32) []int32 {
+	f.states = f.states[:0]
+	f.lists++
+	return slices.DeleteFunc(updates, func(y int32) bool { return !f.add(f.role[y].to) })
 }
 
 // found lists the states that x may find.
@@ -167,18 +187,20 @@ func (f *inferred) found(x int32) []int32 {
 	} else {
 		f.add(f.initial)
 	}
-	called := len(f.ins)
-	if f.out[x] != order.OutNever {
+	if f.out[x] == order.OutNever {
+		for i := 0; i < len(f.lasts) && f.out[f.lasts[i]] >= since; i++ {
+			f.add(f.role[f.lasts[i]].to)
+		}
+	} else {
 		f.called = algo.CountLess(f.ins, f.called, f.out[x]+1)
-		called = f.called
-	}
-	for i := called - 1; i >= 0 && f.longest[i] >= since; i-- {
-		if y := f.known[i]; y != x && f.out[y] >= since {
-			f.add(f.role[y].to)
+		for i := f.called - 1; i >= 0 && f.longest[i] >= since; i-- {
+			if y := f.known[i]; y != x && f.out[y] >= since {
+				f.add(f.role[y].to)
+			}
 		}
 	}
-	for _, y := range f.lost {
-		if y != x && f.in[y] <= f.out[x] {
+	for _, y := range f.firsts {
+		if f.in[y] <= f.out[x] {
 			f.add(f.role[y].to)
 		}
 	}
@@ -186,15 +208,16 @@ func (f *inferred) found(x int32) []int32 {
 	return f.states
 }
 
-// add lists a state once.
-func (f *inferred) add(state int32) {
+// add lists a state, and reports whether it is new to the list.
+func (f *inferred) add(state int32) bool {
 	for int(state) >= len(f.listed) {
 		f.listed = append(f.listed, make([]int32, len(f.listed)+16)...)
 	}
-	if f.listed[state] != f.lists {
-		f.listed[state] = f.lists
-		f.states = append(f.states, state)
+	if f.listed[state] == f.lists {
+		return false
 	}
+	f.listed[state], f.states = f.lists, append(f.states, state)
+	return true
 }
 
 // look guesses what x, which is no write, does; false: nothing that a register

@@ -4,7 +4,6 @@ package engine
 // cannot tell. Both count as the search in a verdict.
 
 import (
-	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 )
@@ -13,7 +12,7 @@ import (
 func (j *job) seemsRegister() bool {
 	return j.register.get(func() *inferred {
 		in, out, ok := j.fast.Intervals()
-		if !ok || !j.Eager {
+		if !ok || !j.Eager || j.Rules.View.Read != nil && !j.takesTurns() {
 			return nil
 		}
 		return infer(j.Rules.View, j.Machine, in, out, j.Budget)
@@ -34,6 +33,20 @@ func (j *job) greedily() (plan.Outcome, error) {
 	return plan.Outcome{Part: spec.Part{Engine: "search", States: g.changes, Witness: line}, Confirm: j.confirmOnce}, nil
 }
 
+// registerShare counts states: the register takes no steps of the model.
+func (j *job) registerShare() int64 {
+	if !j.takesTurns() {
+		return 0
+	}
+	return 1000 + int64(j.Rules.View.N)
+}
+
+func (j *job) registerProblem() Problem {
+	f, view := j.register.value, *j.Rules.View
+	view.Read, view.Idle = f.reads()
+	return Problem{View: &view, Graph: j.graph(), Soft: j.Rules.Soft, Machine: f, Eager: true}
+}
+
 // asRegister searches the register in place of the machine.
 func (j *job) asRegister() (o plan.Outcome, err error) {
 	f := j.register.value
@@ -41,11 +54,7 @@ func (j *job) asRegister() (o plan.Outcome, err error) {
 		o.Kind, o.States, o.Proof = spec.Violation, 1, &spec.Proof{Kind: spec.ProofExhausted}
 	} else {
 		f.size = spec.BytesOf(j.Machine)
-		view := *j.Rules.View
-		view.Read, view.Idle = f.reads()
-		g := order.NewIntervalGraph(j.Rules.Hard, view.Info, view.Call, f.in, f.out)
-		p := Problem{View: &view, Graph: g, Soft: j.Rules.Soft, Machine: f, Eager: true}
-		o = j.searched(p, Search(p, j.Budget))
+		o = j.searchOn(&j.pausedRegister, j.registerProblem, 0)
 	}
 	if o.Kind == spec.Violation && !f.prove(j.Budget) {
 		return plan.CannotTell(""), nil

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
+	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 )
 
@@ -86,7 +87,7 @@ func TestChildrenInOrder(t *testing.T) {
 		if c.soft != nil {
 			r.AddSoft(c.soft.Name, c.soft)
 		}
-		part, err := Decide(Task{Rules: r, Machine: machine(context.Background()), Eager: true, Focus: -1})
+		part, err := Decide(Task{Engine: plan.Search, Rules: r, Machine: machine(context.Background()), Eager: true, Focus: -1})
 		if err != nil || !slices.Equal(part.Witness, c.want) {
 			t.Errorf("soft %v: %v, want %v (%v)", c.soft, part.Witness, c.want, err)
 		}

@@ -112,7 +112,7 @@ func (s *search) optionalChildren(cs []child, blocked bool) []child {
 				continue
 			}
 			now := s.state[s.object[y]]
-			if next, ok := s.Machine.Step(now, y); ok && next != now && !s.strands(y, now, next) {
+			if next, ok := s.step(now, y); ok && next != now && !s.strands(y, now, next) {
 				cs = append(cs, child{op: y, next: next})
 				if !l.alone && s.f.Strict(y) {
 					break // it stands for the rest

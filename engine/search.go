@@ -116,7 +116,7 @@ type search struct {
 	frames                  []frame
 	childs                  []child // of all frames, one after the other
 	result                  Result
-	steps                   int64
+	steps, maxSteps         int64 // of the machine; it pauses beyond maxSteps, unless that is 0
 	reported, reportedBytes int64
 }
 
@@ -281,6 +281,11 @@ func (s *search) isDead(x int32) bool {
 	return s.inst.blind(x) && s.inst.dead(x) && s.f.Ready(x) && s.f.Strict(x)
 }
 
+func (s *search) step(state, op int32) (int32, bool) {
+	s.steps++
+	return s.Machine.Step(state, op)
+}
+
 func (s *search) place(op, next int32) {
 	o := s.object[op]
 	s.trail = append(roomy(s.trail), placed{op, s.state[o], s.current})
@@ -341,7 +346,7 @@ func (s *search) commit() {
 			for x := s.f.Head(j); x >= 0 && s.committable(x); x = s.f.Head(j) {
 				s.place(x, s.state[s.object[x]])
 				progress = true
-				if s.steps++; s.steps&0xfff == 0 && s.budget.Stopped() {
+				if len(s.trail)&0xfff == 0 && s.budget.Stopped() {
 					return
 				}
 			}
@@ -354,7 +359,7 @@ func (s *search) committable(x int32) bool {
 		return false
 	}
 	now := s.state[s.object[x]]
-	next, ok := s.Machine.Step(now, x)
+	next, ok := s.step(now, x)
 	return ok && next == now
 }
 
@@ -370,7 +375,7 @@ func (s *search) children() {
 			continue
 		}
 		now := s.state[s.object[x]]
-		next, ok := s.Machine.Step(now, x)
+		next, ok := s.step(now, x)
 		blocked = blocked || !ok && s.View.Read != nil && s.View.Read[x]
 		switch {
 		case !ok || s.strands(x, now, next):
@@ -481,7 +486,7 @@ func (s *search) pack() []byte {
 func (s *search) over() string {
 	n := s.memo.seen
 	switch {
-	case s.budget.States > 0 && n >= s.budget.States:
+	case s.maxSteps > 0 && s.steps > s.maxSteps, s.budget.States > 0 && n >= s.budget.States:
 		return budget.States
 	case s.budget.Stopped():
 		return s.budget.Why(0)

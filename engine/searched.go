@@ -22,36 +22,59 @@ func (j *job) searchShare() int64 {
 	if j.hasWindows() {
 		return searchEffort(j.Rules.View.N)
 	}
-	return 0
+	switch {
+	case !j.takesTurns():
+		return 0
+	case j.Rules.View.Read == nil:
+		return j.turn() / 2 // it then has few rules to make up for its costlier steps
+	}
+	return j.turn()
+}
+
+// problem is the part as the search takes it.
+func (j *job) problem() Problem {
+	return Problem{View: j.Rules.View, Graph: j.graph(), Soft: j.Rules.Soft, Machine: j.Machine, Eager: j.Eager}
 }
 
 // bySearch starts the search, or goes on where it paused.
 func (j *job) bySearch() (plan.Outcome, error) {
-	s, res := j.paused, Result{}
-	if j.paused = nil; s != nil && s.watcher == nil {
-		res = s.resume(j.Budget)
-	} else {
-		if s != nil { // other rows may have shown the watcher something else
-			j.wasted += s.memo.seen
-		}
-		s = newSearch(Problem{View: j.Rules.View, Graph: j.graph(), Soft: j.Rules.Soft, Machine: j.Machine, Eager: j.Eager}, j.Budget)
-		res = s.run()
+	if s := j.paused; s != nil && s.watcher != nil { // other rows may have shown it something else
+		j.wasted, j.paused = j.wasted+s.memo.seen, nil
 	}
-	if res.Budget == budget.States {
-		j.paused = s
+	var maxSteps int64
+	if j.takesTurns() && !j.hasWindows() {
+		maxSteps = j.maxSteps()
 	}
-	o := j.searched(s.Problem, res)
+	o := j.searchOn(&j.paused, j.problem, maxSteps)
 	o.States += j.wasted
 	return o, nil
 }
 
-// searched turns the result of a search into an outcome.
-func (t Task) searched(p Problem, res Result) plan.Outcome {
+// searchOn goes on with a paused search, or starts one. It keeps one that pauses again.
+func (j *job) searchOn(paused **search, problem func() Problem, maxSteps int64) plan.Outcome {
+	s, res := *paused, Result{}
+	if *paused = nil; s != nil {
+		s.maxSteps = maxSteps
+		res = s.resume(j.Budget)
+	} else {
+		s = newSearch(problem(), j.Budget)
+		s.maxSteps = maxSteps
+		res = s.run()
+	}
+	if res.Budget == budget.States {
+		*paused = s
+	}
+	p := s.Problem
+	return j.outcome(res, func() *spec.Explanation { return explainFarthest(p, res, j.Task) })
+}
+
+// outcome turns the result of a search into an outcome.
+func (j *job) outcome(res Result, explain func() *spec.Explanation) plan.Outcome {
 	o := plan.Outcome{Part: spec.Part{Kind: res.Kind, States: res.States, Budget: res.Budget, Witness: res.Witness, Placed: len(res.Deepest)}}
 	if res.Kind == spec.Violation {
 		o.Proof = &spec.Proof{Kind: spec.ProofExhausted}
-		o.Later = plan.Later{Explain: func() *spec.Explanation { return explainFarthest(p, res, t) }, Searched: true}
-		if x := res.stuck(p.View); x >= 0 {
+		o.Later = plan.Later{Explain: explain, Searched: true}
+		if x := res.stuck(j.Rules.View); x >= 0 {
 			o.Later.Stuck = []int32{x}
 		}
 	}

@@ -63,7 +63,7 @@ var imports = []struct {
 	{"consistency/report/page", []string{"consistency", "consistency/anomaly", "consistency/report", "engine/algo", "engine/history", "engine/order", "engine/phrase", "engine/spec"}},
 	{"engine/brute/simulated", []string{"engine/govalue", "engine/history"}},
 	{"models/internal/laws", nil},
-	{"consistency/porcupine", []string{"consistency", "consistency/report", "consistency/report/page", "engine/history", "engine/phrase", "engine/spec", "engine/govalue"}},
+	{"consistency/porcupine", []string{"consistency", "engine", "engine/budget", "consistency/report", "consistency/report/page", "engine/history", "engine/phrase", "engine/spec", "engine/govalue"}},
 	{"harness/pipeline/errs", []string{"consistency", "engine/history", "engine/spec", "engine/views", "models", "oracles"}},
 	{"harness/pipeline/gomodel", []string{"engine/algo", "engine/govalue", "engine/history", "engine/spec", "models"}},
 	{"harness/pipeline/definitions", []string{"consistency", "engine/algo", "engine/history", "engine/order", "engine/phrase", "harness/pipeline/errs", "models", "oracles"}},

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"pinyon/consistency"
+	"pinyon/engine"
+	"pinyon/engine/budget"
 	"pinyon/engine/spec"
 )
 
@@ -14,6 +16,8 @@ var linearizable, _ = consistency.LookupLevel("linearizable")
 
 // maxMemory is the memory budget; 0 is the engine's default. Tests lower it.
 var maxMemory int64
+
+var errGoexit = errors.New("the model ended its goroutine")
 
 // check decides all partitions at once, so that a hard one cannot hide an illegal
 // one. Unless verbose, it returns as soon as the result is known.
@@ -27,16 +31,18 @@ func check(m Model, parts []partition, timeout time.Duration, verbose bool) Chec
 		ctx, cancel = context.WithTimeout(ctx, timeout)
 		defer cancel()
 	}
+	b, end := budget.Start(ctx, 0, 0, 0) // each full check has its own limit of memory
+	defer end()
 	expired := ctx.Done()
 	if verbose {
 		expired = nil
 	}
 	done, errs := make(chan int, len(parts)), make([]error, len(parts))
 	for i := range parts {
-		errs[i] = errors.New("the model ended its goroutine")
+		errs[i] = errGoexit
 		go func() {
 			defer func() { done <- i }()
-			errs[i] = parts[i].decide(ctx, m, verbose)
+			errs[i] = parts[i].decide(b, &m, verbose)
 		}()
 	}
 	worst := spec.Consistent
@@ -48,7 +54,7 @@ func check(m Model, parts []partition, timeout time.Duration, verbose bool) Chec
 			if errs[i] != nil {
 				fail("%s: %v", partitionName(i), errs[i])
 			}
-			worst = spec.Worse(worst, parts[i].verdict.Kind)
+			worst = spec.Worse(worst, parts[i].result.Kind)
 		}
 	}
 	switch {
@@ -62,16 +68,62 @@ func check(m Model, parts []partition, timeout time.Duration, verbose bool) Chec
 	return Unknown
 }
 
-func (p *partition) decide(ctx context.Context, m Model, verbose bool) error {
+func (p *partition) decide(b budget.Budget, m *Model, verbose bool) error {
+	if calmly(func() bool { return p.firstTry(b, m, verbose) }) {
+		return nil
+	}
 	h, _ := newHistory([]partition{*p})
-	s, err := newSubject(m, h)
+	ctx := b.Context()
+	if markPending(ctx, m, h) {
+		if err := p.check(ctx, m, h, verbose); err != nil || p.result.Kind != spec.Consistent {
+			return err
+		}
+		if p.result.Witness = complete(ctx, m, h, p.result.Witness); p.result.Witness != nil {
+			return nil
+		}
+		h, _ = newHistory([]partition{*p})
+	}
+	return p.check(ctx, m, h, verbose)
+}
+
+// easy is the number of states for each operation up to which firstTry goes on.
+const easy = 16
+
+// firstTry reports whether it has decided the partition. Most are so easy that to describe
+// them to the engine would take longer. It explains nothing.
+func (p *partition) firstTry(b budget.Budget, m *Model, verbose bool) bool {
+	n, ctx := len(p.ops), b.Context()
+	t := &states{model: m, byPath: true, all: make([]state, 0, n+1), earlier: make([]int32, 0, n+1), byHash: make(map[uint64]int32, n)}
+	c := engine.Calls{In: make([]int64, n), Out: make([]int64, n), Initial: t.Number(state{value: m.Init()})}
+	for i := range p.ops {
+		c.In[i], c.Out[i] = p.ops[i].Call, p.ops[i].Return
+	}
+	c.Step = func(from, x int32) (int32, bool) {
+		s := t.all[from]
+		ok, next := m.step(ctx, s.value, p.ops[x].Input, p.ops[x].Output)
+		if !ok {
+			return 0, false
+		}
+		return t.Number(state{next, s.path + scramble(uint64(x))}), true
+	}
+	res := engine.FirstTry(c, easy, b)
+	p.result = spec.Part{Kind: res.Kind, Ops: n, Engine: "search", States: res.States, Witness: res.Witness}
+	return res.Kind == spec.Consistent || res.Kind == spec.Violation && !verbose
+}
+
+// check decides h, the history of the partition.
+func (p *partition) check(ctx context.Context, m *Model, h *calls, verbose bool) error {
+	s, err := newSubject(*m, h)
 	if err != nil {
 		return err
 	}
 	s.Where = func(i int32) string {
 		return fmt.Sprintf("operation %d (client %d, %.200s)", i, p.ops[i].ClientId, plainText(p.ops[i].Input))
 	}
-	p.verdict, err = consistency.CheckSubject(ctx, s, linearizable, consistency.Options{Timeout: -1, MaxMemory: maxMemory, Mute: !verbose})
+	v, err := consistency.CheckSubject(ctx, s, linearizable, consistency.Options{Timeout: -1, MaxMemory: maxMemory, Mute: !verbose})
+	if err == nil {
+		p.result = v.Parts[0]
+	}
 	return err
 }
 

@@ -34,7 +34,7 @@ func newInfo(m Model, parts []partition, timeout time.Duration) LinearizationInf
 		if len(p.ops) == 0 {
 			continue
 		}
-		part := p.verdict.Parts[0]
+		part := p.result
 		order := part.Witness
 		if part.Explain != nil {
 			order = part.Explain.Prefix

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/govalue"
 	"pinyon/engine/phrase"
+	"pinyon/engine/spec"
 )
 
 // A Model is a sequential specification. Init and one of Step and StepContext are
@@ -52,6 +53,26 @@ type NondeterministicModel struct {
 	_ struct{}
 }
 
+// step panics with spec.ErrInterrupted once ctx is done, since a result then means nothing.
+func (m *Model) step(ctx context.Context, state, in, out any) (ok bool, next any) {
+	if m.StepContext != nil {
+		ok, next = m.StepContext(ctx, state, in, out)
+	} else {
+		ok, next = m.Step(state, in, out)
+	}
+	if ctx.Err() != nil {
+		panic(spec.ErrInterrupted)
+	}
+	return ok, next
+}
+
+// calmly returns f(), or false if that panics. If the model panicked in a shortcut, the
+// full check that follows reports that with its operation.
+func calmly(f func() bool) bool {
+	defer func() { _ = recover() }()
+	return f()
+}
+
 func (m Model) withDescriptions() Model {
 	if m.DescribeOperation == nil {
 		m.DescribeOperation = func(in, out any) string { return plainText(in) + " -> " + plainText(out) }
@@ -72,7 +93,10 @@ func (m Model) withDescriptions() Model {
 
 var plainText = govalue.Text[any]
 
-func canCompare(x any) bool { return x == nil || reflect.ValueOf(x).Comparable() }
+// canCompare reports whether == works on x. Trying it is much faster than reflection.
+func canCompare(x any) bool {
+	return x == nil || reflect.TypeOf(x).Comparable() && calmly(func() bool { same := x; return x == same })
+}
 
 // defaultEqual is ==, and compares by content what == would panic on.
 func defaultEqual(a, b any) bool {

@@ -12,8 +12,8 @@ type partition struct {
 	ops []Operation
 	// shift leads from the position of an event here to that in the whole history,
 	// so that all partitions share a time axis. It is nil for timestamps.
-	shift   []int64
-	verdict *spec.Verdict
+	shift  []int64
+	result spec.Part
 }
 
 func (p *partition) interval(i int) (call, ret int64) {

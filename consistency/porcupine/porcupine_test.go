@@ -104,3 +104,19 @@ func TestReasonAndPage(t *testing.T) {
 		}
 	}
 }
+
+// The last read is legal only at the start, where it cannot be. Six appends in reverse
+// order take the partition beyond the first try.
+func TestLateReturnsMustBeLegal(t *testing.T) {
+	ops, all := []Operation{{Input: 9, Call: -2, Return: -1}}, []int{9}
+	for i := range 6 {
+		ops, all = append(ops, Operation{Input: i, Return: 1}), append(all, 5-i)
+	}
+	ops = append(ops, Operation{Output: all, Call: 2, Return: 3}, Operation{Output: all, Call: 4, Return: 5})
+	for in, want := range map[any]bool{8: true, nil: false} {
+		late := append(slices.Clone(ops), Operation{Input: in, Output: []int{}, Call: 1, Return: math.MaxInt64})
+		if got, info := CheckOperationsVerbose(list, late, 0); (got == Ok) != want || want && len(info.PartialLinearizations()[0][0]) != len(late) {
+			t.Errorf("with a late %v: %s", in, got)
+		}
+	}
+}

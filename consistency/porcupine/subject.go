@@ -103,57 +103,69 @@ func scramble(x uint64) uint64 {
 // states numbers the states of a Model.
 type states struct {
 	model   *Model
+	byPath  bool // even where states could be looked up by value
 	all     []state
+	earlier []int32 // by state: the last one before it with the same hash, plus one
 	byValue map[any]int32
-	byHash  map[uint64][]int32
+	byHash  map[uint64]int32 // the last state with a hash, plus one
 }
 
 func (t *states) State(n int32) state { return t.all[n] }
 
 func (t *states) Number(s state) int32 {
 	equal, hash, next := t.model.Equal, s.path, int32(len(t.all))
-	if equal == nil && canCompare(s.value) {
+	switch {
+	case equal != nil:
+	case !canCompare(s.value):
+		equal = defaultEqual
+	case t.byPath:
+		equal = func(a, b any) bool { return a == b }
+	default:
 		if n, ok := t.byValue[s.value]; ok {
 			return n
 		}
-		t.byValue[s.value], t.all = next, append(t.all, s)
+		t.byValue[s.value], t.all, t.earlier = next, append(t.all, s), append(t.earlier, 0)
 		return next
-	}
-	if equal == nil {
-		equal = defaultEqual
 	}
 	if t.model.Hash != nil {
 		hash = t.model.Hash(s.value)
 	}
-	for _, n := range t.byHash[hash] {
-		if equal(s.value, t.all[n].value) {
-			return n
+	if t.model.Hash != nil && t.byPath {
+		hash += s.path
+	}
+	last := t.byHash[hash]
+	for n := last; n > 0; n = t.earlier[n-1] {
+		if old := t.all[n-1]; equal(s.value, old.value) {
+			return n - 1
 		}
 	}
 	// Many models append to their state, which Porcupine's depth-first search forgives.
 	s.value = govalue.Clip(s.value)
-	t.byHash[hash], t.all = append(t.byHash[hash], next), append(t.all, s)
+	t.byHash[hash], t.all, t.earlier = next+1, append(t.all, s), append(t.earlier, last)
 	return next
 }
 
 func newSubject(m Model, h *calls) (*spec.Subject, error) {
 	m = m.withDescriptions()
-	return spec.Erase(h, spec.Model[state, *call, struct{}]{
+	model := spec.Model[state, *call, struct{}]{
 		Name: "custom",
 		Init: func() state { return state{value: m.Init()} },
-		StepContext: func(ctx context.Context, s state, c *call, _ *struct{}) (next state, ok bool) {
-			if m.StepContext != nil {
-				ok, next.value = m.StepContext(ctx, s.value, c.in, c.out)
-			} else {
-				ok, next.value = m.Step(s.value, c.in, c.out)
-			}
-			next.path = s.path + c.mark
-			return next, ok
-		},
 		States: func() spec.States[state] {
-			return &states{model: &m, byValue: map[any]int32{}, byHash: map[uint64][]int32{}}
+			return &states{model: &m, byValue: map[any]int32{}, byHash: map[uint64]int32{}}
 		},
 		Text:     func(c *call, _ *struct{}) string { return m.DescribeOperation(c.in, c.out) },
 		Describe: func(s state) string { return m.DescribeState(s.value) },
-	})
+	}
+	if m.StepContext != nil {
+		model.StepContext = func(ctx context.Context, s state, c *call, _ *struct{}) (state, bool) {
+			ok, next := m.StepContext(ctx, s.value, c.in, c.out)
+			return state{next, s.path + c.mark}, ok
+		}
+	} else {
+		model.Step = func(s state, c *call, _ *struct{}) (state, bool) {
+			ok, next := m.Step(s.value, c.in, c.out)
+			return state{next, s.path + c.mark}, ok
+		}
+	}
+	return spec.Erase(h, model)
 }

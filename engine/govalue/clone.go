@@ -12,8 +12,12 @@ func Clone[T any](x T) T {
 // Clip removes the spare capacity of x if it is a slice, or else of the slices
 // in its fields, so that appending to them overwrites nothing.
 func Clip(x any) any {
-	unshare(reflect.ValueOf(&x).Elem(), false, 0)
-	return x
+	if v := reflect.ValueOf(x); v.Kind() == reflect.Slice && v.Len() == v.Cap() || v.Kind() == reflect.Map {
+		return x
+	}
+	clipped := x
+	unshare(reflect.ValueOf(&clipped).Elem(), false, 0)
+	return clipped
 }
 
 func collects(t reflect.Type) bool { return describe(t).parts&Collections != 0 }
@@ -35,7 +39,12 @@ func unshare(v reflect.Value, copies bool, depth int) {
 			}
 		}
 	case reflect.Map:
-		if copies && !v.IsNil() {
+		if !copies || v.IsNil() {
+			return
+		}
+		if flat := flatMaps[t]; flat != nil {
+			v.Set(reflect.ValueOf(flat.clone(v.Interface())))
+		} else {
 			m, k, e := reflect.MakeMapWithSize(t, v.Len()), reflect.New(t.Key()).Elem(), reflect.New(t.Elem()).Elem()
 			for it := v.MapRange(); it.Next(); {
 				k.SetIterKey(it)

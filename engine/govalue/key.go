@@ -49,7 +49,7 @@ func (k keyer) append(b []byte, v reflect.Value, depth int) []byte {
 	case reflect.Bool:
 		return flag(b, v.Bool())
 	case reflect.String:
-		return append(binary.AppendUvarint(b, uint64(v.Len())), v.String()...)
+		return appendString(b, v.String())
 	case reflect.Slice, reflect.Array, reflect.Map:
 		return k.collection(b, v, depth)
 	case reflect.Struct:
@@ -84,12 +84,23 @@ func (k keyer) collection(b []byte, v reflect.Value, depth int) []byte {
 		}
 		return b
 	}
-	entries := make([][]byte, 0, v.Len())
+	if flat := flatMaps[v.Type()]; flat != nil {
+		return flat.appendKey(b, v.Interface())
+	}
+	key, value := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
+	entries, all := make([][]byte, 0, v.Len()), make([]byte, 0, 16*v.Len())
 	for it := v.MapRange(); it.Next(); {
-		entries = append(entries, k.append(k.append(nil, it.Key(), depth), it.Value(), depth))
+		key.SetIterKey(it)
+		value.SetIterValue(it)
+		from := len(all)
+		all = k.append(k.append(all, key, depth), value, depth)
+		entries = append(entries, all[from:])
 	}
 	slices.SortFunc(entries, bytes.Compare)
-	return append(b, bytes.Join(entries, nil)...)
+	for _, entry := range entries {
+		b = append(b, entry...)
+	}
+	return b
 }
 
 func (k keyer) float(b []byte, f float64) []byte {

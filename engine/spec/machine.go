@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"pinyon/engine/history"
+	"pinyon/engine/traits"
 )
 
 // newMachine makes the Machine of a View. It has the methods of those optional
@@ -30,7 +31,7 @@ func (e *erased) newMachine(ctx context.Context, v *history.View, debug bool) Ma
 			return appending{k}
 		}
 		return k
-	case !m.ownStates && !m.slow && !debug:
+	case (!m.ownStates || m.family == traits.Other) && !m.slow && !debug:
 		return trying{t}
 	}
 	return t

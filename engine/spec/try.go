@@ -1,5 +1,20 @@
 package spec
 
+import "pinyon/engine/traits"
+
+// Opaque reports whether m is the Machine of a user's own model that has no fast path.
+// With Debug it is false: the main search takes every step from a state, and so catches
+// steps that share memory.
+func Opaque(m Machine) bool {
+	switch t := m.(type) {
+	case *sets:
+		return Opaque(t.base)
+	case *branching, trying, *machine:
+		return own(m).model.family == traits.Other && !own(m).debug
+	}
+	return false
+}
+
 // Tryer is implemented by a Machine whose steps cost less than to remember them.
 type Tryer interface {
 	Machine
@@ -34,7 +49,7 @@ func (m stepping) Perform(state int32, order []int32, stop func() bool) int {
 	return len(order)
 }
 
-// trying is the Machine of a model with nothing but a step, on states compared by ==.
+// trying is the Machine of a model with nothing but a step that is not slow.
 type trying struct{ *machine }
 
 // Try implements Tryer.

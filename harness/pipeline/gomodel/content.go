@@ -79,6 +79,7 @@ type contentStates[S any] struct {
 	byHash     map[uint64]int32 // a collision takes the next free hash
 	states     []S
 	key, other []byte
+	compared   int32 // the state whose key is other, plus one; most steps leave a state as it is
 }
 
 func (c *contentStates[S]) State(n int32) S { return c.states[n] }
@@ -92,7 +93,10 @@ func (c *contentStates[S]) Number(s S) int32 {
 			c.byHash[hash], c.states = n, append(c.states, s)
 			return n
 		}
-		if c.other = govalue.AppendKey(c.other[:0], c.states[n]); bytes.Equal(c.key, c.other) {
+		if c.compared != n+1 {
+			c.other, c.compared = govalue.AppendKey(c.other[:0], c.states[n]), n+1
+		}
+		if bytes.Equal(c.key, c.other) {
 			return n
 		}
 	}
