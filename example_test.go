@@ -170,3 +170,29 @@ func ExampleCheck() {
 	fmt.Println(r.Kind, err)
 	// Output: consistent <nil>
 }
+
+func ExampleModel_like() {
+	type call struct{ job int } // 0 takes the first job
+	fifo := func(jobs []int, c call) ([]int, int, bool) {
+		switch {
+		case c.job != 0:
+			return append(jobs, c.job), 0, true
+		case len(jobs) == 0:
+			return jobs, 0, true
+		}
+		return jobs[1:], jobs[0], true
+	}
+	m := pinyon.Model[[]int, call, int]{Apply: fifo, Like: "queue",
+		Items: func(c call, job int) (added, returned any) { return c.job, job }}
+	m.Init = func() []int { return nil }
+	r, err := pinyon.Check(context.Background(), &history.Of[call, int]{Ops: []history.Op[call, int]{
+		{F: "push", In: call{1}, Invoke: 0, Return: 1},
+		{F: "push", In: call{2}, Invoke: 2, Return: 3},
+		{F: "take", Out: 2, Invoke: 4, Return: 5},
+	}}, m, pinyon.Options{})
+	if err != nil {
+		panic(err)
+	}
+	fmt.Println(r.Kind)
+	// Output: violation
+}

@@ -206,12 +206,6 @@ func busyInputs(t *testing.T) []input {
 		return bind(entry(s.Model), made(s, edits...))
 	}
 	unknownStart := func(h *history.Raw) { h.Header.Initial, h.Header.InitialUnknown = history.Absent, true }
-	skewed := func(h *history.Raw) { // still sequential, but not linearizable
-		for i := range h.Len() {
-			skew := 50_000 * int64(h.Process(i))
-			h.SetTimes(i, h.Invoke(i)+skew, h.Return(i)+skew)
-		}
-	}
 	versions := rounds(t, 150, []string{"put [#,@] #"})
 	versions.Complete(versions.Len()-1, history.Info, history.Never)
 	zxid, _ := oracles.Lookup("zookeeper")
@@ -235,6 +229,7 @@ func busyInputs(t *testing.T) []input {
 		{name: "few values", subject: of(gen.Shape{Model: "register", Values: 3}), level: "linearizable"},
 		{name: "own model", subject: ownRegister(t, made(gen.Shape{Model: "register", Values: 3, Clients: 8}), false), level: "linearizable"},
 		{name: "own model, stale", subject: ownRegister(t, made(gen.Shape{Model: "register", Values: 30, Stale: true}), false), level: "linearizable"},
+		{name: "repeated elements", subject: of(gen.Shape{Model: "queue", Clients: 12, Values: 100}), level: "linearizable"},
 		{name: "forgetting", subject: ownRegister(t, made(gen.Shape{Model: "register", Stale: true}), true), level: "linearizable"},
 		{name: "staleness", subject: of(gen.Shape{Model: "register", Clients: 12, Ops: 3000}), level: "bounded-staleness:k=2"},
 		{name: "keys", subject: of(keys), level: "sequential"},
@@ -262,6 +257,14 @@ func lookUpModel(t *testing.T, name string) models.Entry {
 		t.Fatal(err)
 	}
 	return e
+}
+
+// skewed leaves a history sequential, but not linearizable.
+func skewed(h *history.Raw) {
+	for i := range h.Len() {
+		skew := 50_000 * int64(h.Process(i))
+		h.SetTimes(i, h.Invoke(i)+skew, h.Return(i)+skew)
+	}
 }
 
 // ownRegister binds the history of a register to a model that has only a step function,

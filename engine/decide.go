@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"pinyon/engine/budget"
+	"pinyon/engine/internal/guided"
 	"pinyon/engine/order"
 	"pinyon/engine/paths"
 	"pinyon/engine/plan"
@@ -46,7 +47,11 @@ func Run(t Task) (plan.Outcome, error) {
 	if !slices.Contains(v.Info, false) {
 		return plan.Outcome{Part: spec.Part{Kind: spec.Vacuous, Ops: v.N, Reason: "no operation completed"}, Confirm: plan.Confirmed}, nil
 	}
-	o, err := plan.Run(Deciders, t.Engine, newJob(t), t.Budget)
+	j := newJob(t)
+	o, err := plan.Run(Deciders, t.Engine, j, t.Budget)
+	if j.checkClaim(&o); o.Budget != "" && o.Budget != budget.Cancelled {
+		o.Advice = j.advice()
+	}
 	if o.Ops, o.Tried = v.N, plan.Tried(o.Plan); t.Mute {
 		o.Later = plan.Later{}
 	}
@@ -68,12 +73,14 @@ type job struct {
 	cells     lazy[*spec.CellUses]
 	register  lazy[*inferred]
 	turns     lazy[bool]
-	allStates int64 // Budget.States, before it is shared out
-	wasted    int64 // states of a search that could not go on
+	allStates int64  // Budget.States, before it is shared out
+	wasted    int64  // states of a search that could not go on
+	resembles string // see guided.Search.Resembles
 
 	// Searches that ran out of their share.
 	paused, pausedRegister *search
 	calls                  *callOrder
+	guided                 *guided.Search
 }
 
 func newJob(t Task) *job {

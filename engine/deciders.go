@@ -56,6 +56,8 @@ func init() {
 		{Name: "search", Proves: plan.Both, Engines: searching, Share: (*job).searchShare, Run: (*job).bySearch,
 			Doc: "always; it pauses if another row can help"},
 		afterSearch(fastPath("stale-register", paths.Stale, "a register under `bounded-staleness:k`, with unique values")),
+		{Name: "guided", Proves: plan.Pass, Applies: plan.If((*job).needsGuidance), Share: (*job).guidedShare, Run: (*job).byGuidedSearch,
+			Doc: "the search has paused: guesses an order from the values that outputs show (section 19)"},
 		{Name: "window", Proves: plan.Violation, Engines: searching, Applies: plan.If((*job).stuckInWindow), Run: (*job).byWindows,
 			Doc: "a model with an unknown state: searches around the place where the search is stuck"},
 		{Name: "wing-gong", Proves: plan.Both, Engines: plan.WingGong, Run: (*job).bySearch,

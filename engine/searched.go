@@ -19,7 +19,7 @@ func (j *job) searchShare() int64 {
 	if stale, _ := paths.Stale.Applies(&j.fast); stale && j.Engine.Has(plan.Auto) {
 		return staleStates
 	}
-	if j.hasWindows() {
+	if j.hasWindows() || j.canBeGuided() {
 		return searchEffort(j.Rules.View.N)
 	}
 	switch {

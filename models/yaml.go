@@ -66,7 +66,7 @@ func Load(path string, data []byte) (Entry, error) {
 		if initial == history.Absent {
 			initial = l.initial
 		}
-		return fileModel(e.Name, initial), nil
+		return fileModel(e.Name, l.ops, initial), nil
 	}), nil
 }
 

@@ -186,7 +186,7 @@ func (o *fileOp) operation() operation[fileIn, fileOut] {
 }
 
 // fileModel is a model from a file.
-func fileModel(name string, initial history.Value) spec.Model[history.Value, fileIn, fileOut] {
+func fileModel(name string, ops []*fileOp, initial history.Value) spec.Model[history.Value, fileIn, fileOut] {
 	return spec.Model[history.Value, fileIn, fileOut]{
 		Name:     name,
 		Init:     func() history.Value { return initial },
@@ -195,6 +195,7 @@ func fileModel(name string, initial history.Value) spec.Model[history.Value, fil
 		Holds:    func(s history.Value) any { return s },
 		Demands:  func(in fileIn, out *fileOut) (any, bool) { return in.demands(out) },
 		Writes:   func(in fileIn, out *fileOut) (any, bool) { return in.writes(out) },
+		Cells:    fileCells(ops, initial),
 		Text:     fileText,
 		Describe: history.Value.Label,
 

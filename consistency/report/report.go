@@ -59,6 +59,11 @@ func (in *Input) notices() []string {
 	list := slices.Clone(in.Notices)
 	if in.Verdict != nil {
 		list = append(list, in.Verdict.Notices...)
+		for i := range in.Verdict.Parts {
+			if advice := in.Verdict.Parts[i].Advice; advice != "" && in.Verdict.Kind == spec.Unknown {
+				return readable(append(list, advice))
+			}
+		}
 	}
 	return readable(list)
 }

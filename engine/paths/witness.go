@@ -95,7 +95,7 @@ const maxReplay = 50_000
 
 // acceptPlain is accept for a path that has a plain version of its object.
 func (p *Problem) acceptPlain(line []int32, plain Replay) Answer {
-	if len(line) > maxReplay {
+	if like, _ := spec.Claim(p.Machine); len(line) > maxReplay && like == "" {
 		return p.accept(line, plain)
 	}
 	return p.accept(line, plain, p.can().Replayer.Replay)

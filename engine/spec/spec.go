@@ -95,6 +95,17 @@ type Model[S, In, Out any] struct {
 	// expected value of a failed compare-and-set. It may be left out.
 	Avoids func(in In, out *Out) (what any, ok bool)
 
+	// Like claims that the object is a "queue", "stack", "log" or "counter" that starts
+	// empty or at 0, to get that fast path. Items then says what an operation adds, or else
+	// what it returned: the element that it removed, a slice of all entries of a log, or
+	// the count. An addition to a counter may also return the new count. A zero value
+	// stands for no element and for no amount. out is zero if the output is not known.
+	//
+	// A pass is confirmed by the model. Before a violation is reported, the claim is tested
+	// on the history, and more thoroughly with Debug; if it proves wrong, that is an error.
+	Like  string
+	Items func(in In, out Out) (added, returned any)
+
 	// Container, where set, lets a fast path decide in place of a search. The
 	// object must then start empty.
 	Container *Container[In, Out]

@@ -27,7 +27,7 @@ type Tryer interface {
 
 // Trying is m as a Tryer.
 func Trying(m Machine) Tryer {
-	if t := CapabilitiesOf(m).Tryer; t != nil {
+	if t, ok := m.(Tryer); ok {
 		return t
 	}
 	return stepping{m}

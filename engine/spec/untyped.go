@@ -59,6 +59,8 @@ type untyped struct {
 // descriptions are what a model tells the fast paths. Of each struct only the fields
 // without types are set; the others are the functions that follow it.
 type descriptions struct {
+	like       string
+	items      func(call) (added, returned any)
 	texts      Texts[any]
 	container  Container[any, any]
 	access     func(call) Access
@@ -159,6 +161,13 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 }
 
 func eraseDescriptions[S, In, Out any](m *Model[S, In, Out], to *descriptions) {
+	to.like, to.items = m.Like, provided(m.Items != nil, func(c call) (added, returned any) {
+		in, out := unpack[In, Out](c)
+		if out == nil {
+			out = new(Out)
+		}
+		return m.Items(in, *out)
+	})
 	if d := m.Texts; d != nil {
 		to.texts = Texts[any]{Text: d.Text, Held: d.Held, Absent: d.Absent}
 		to.texts.Piece = func(in any) (string, bool) { return d.Piece(*in.(*In)) }

@@ -94,6 +94,7 @@ type Part struct {
 	Reason  string // why unknown or vacuous; "" otherwise
 	Partly  bool   // vacuous: the rest of the level holds, and Reason says what was not tested
 	Budget  string // unknown: "states", "time", "memory", or "cancelled"
+	Advice  string // unknown: what may help, or ""
 	Placed  int    // unknown: most operations placed
 	Culprit string // violation of the whole that one key's operations show alone: the key
 	Skipped bool   // not checked: --fail-fast stopped before it

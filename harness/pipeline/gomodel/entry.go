@@ -35,6 +35,7 @@ func bindTyped[S, In, Out any](m spec.Model[S, In, Out], h *history.Raw, o model
 		}
 		m.Init, m.InitFor = func() S { return govalue.Clone(state) }, nil
 		m.Container, m.Lock, m.Members, m.Count, m.Cells, m.Revisions = nil, nil, nil, nil, nil, nil // they assume the model's own
+		m.Like, m.Items = "", nil
 	}
 	typed, err := ConvertOps(h.Records(), d.decode)
 	if err != nil {

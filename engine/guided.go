@@ -1,0 +1,49 @@
+package engine
+
+// The guided search (package guided) as a row of the plan.
+
+import (
+	"pinyon/engine/budget"
+	"pinyon/engine/internal/guided"
+	"pinyon/engine/plan"
+	"pinyon/engine/spec"
+)
+
+// canBeGuided leaves out registers, for which the search has exact rules of the same kind.
+func (j *job) canBeGuided() bool {
+	if !j.Engine.Has(plan.Auto) || spec.ContentsOf(j.Machine) == nil || !j.oneKey() || j.plainRegister() {
+		return false
+	}
+	_, _, intervals := j.fast.Intervals()
+	return intervals
+}
+
+func (j *job) needsGuidance() bool { return j.paused != nil && j.canBeGuided() }
+
+// guidedShare is large, but the search uses it only while it gets on; see stallShare.
+func (j *job) guidedShare() int64 { return 8000 + 16*int64(j.Rules.View.N) }
+
+// stallShare is the part of its share that the guided search may spend in one place.
+const stallShare = 16
+
+// byGuidedSearch starts the guided search, or goes on where it paused.
+func (j *job) byGuidedSearch() (plan.Outcome, error) {
+	s := j.guided
+	if j.guided = nil; s == nil {
+		in, out, _ := j.fast.Intervals()
+		s = j.newGuided(in, out)
+		j.resembles = s.Resembles()
+	}
+	found, ranOut := s.Run(j.Budget, j.Budget.States/stallShare)
+	if found {
+		return plan.Outcome{Part: spec.Part{States: s.States, Witness: s.Farthest()}, Confirm: j.confirmOnce}, nil
+	}
+	if ranOut == budget.States {
+		j.guided = s
+	}
+	return plan.Outcome{Part: spec.Part{Kind: spec.Unknown, States: s.States, Budget: ranOut}}, nil
+}
+
+func (j *job) newGuided(in, out []int64) *guided.Search {
+	return guided.New(guided.Problem{View: j.Rules.View, In: in, Out: out, Machine: j.Machine, Contents: spec.ContentsOf(j.Machine), Budget: j.Budget})
+}

@@ -1,0 +1,65 @@
+package engine
+
+// A model may claim to be like a queue, a stack, a log or a counter (spec.Model.Like).
+
+import (
+	"fmt"
+	"slices"
+
+	"pinyon/engine/order"
+	"pinyon/engine/plan"
+	"pinyon/engine/spec"
+)
+
+// checkClaim tests the claim on which an outcome may rest: what is legal in the model must
+// be legal in the plain object. A pass was confirmed by the model, and is tested only with
+// Debug. After a violation, the test is the longest order that a short guided search finds
+// in the model. If that is cut short by time or memory, the outcome becomes unknown.
+// A wrong claim is a failure of the model, and so a *spec.StepError panic.
+func (j *job) checkClaim(o *plan.Outcome) {
+	like, debug := spec.Claim(j.Machine)
+	accused := o.Kind == spec.Violation && j.Engine.Has(plan.Auto|plan.Fast)
+	if like == "" || !j.oneKey() || !accused && (!debug || o.Kind != spec.Consistent) {
+		return
+	}
+	v, line := j.Rules.View, o.Witness
+	ranOut := j.Budget.Run(func() {
+		if accused {
+			out := slices.Clone(v.Ret)
+			for x := range out {
+				if out[x] = max(out[x], v.Call[x]); v.Info[x] {
+					out[x] = order.OutNever
+				}
+			}
+			s, b, stall := j.newGuided(v.Call, out), j.Budget, int64(claimStall)
+			if b.States = j.guidedShare(); debug {
+				b.States, stall = 0, 0
+			}
+			s.Run(b, stall)
+			b.Check()
+			line = s.Farthest()
+		}
+		if at := j.fast.Described(line); at < len(line) {
+			panic(&spec.StepError{Op: line[at], Cause: fmt.Sprintf("it allows this after %d other operations, and a %s does not; check Like and Items", at, like)})
+		}
+	})
+	if ranOut != "" && accused {
+		*o = plan.Outcome{Part: spec.Part{Kind: spec.Unknown, Budget: ranOut, Engine: o.Engine, Plan: o.Plan}, Confirm: o.Confirm}
+	}
+}
+
+// claimStall is the number of states that this search may spend in one place, without Debug.
+const claimStall = 1000
+
+// advice says what may help a check of a user's own model that ran out of budget, or is "".
+func (j *job) advice() string {
+	switch {
+	case !spec.Opaque(j.Machine):
+		return ""
+	case j.resembles != "":
+		return fmt.Sprintf("the model acts like a %s; if it is one, set Like and Items in a pinyon.Model to get a fast path (docs/GO.md)", j.resembles)
+	case !slices.ContainsFunc(j.Rules.Hard, isHint) && len(j.Rules.Soft) == 0:
+		return "if the store reports an order, such as revisions, record it as hints to shorten the search (docs/ORACLES.md)"
+	}
+	return ""
+}

@@ -1,0 +1,79 @@
+package models
+
+import (
+	flags "flag"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"pinyon/bench/effort"
+	"pinyon/consistency"
+	"pinyon/engine/brute/histgen"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+var countersN = flags.Int("counters.n", effort.Cases(2000, 5000), "histories in TestCountersFromFiles")
+
+// nearCounter writes a model that is a counter, or differs from one in a detail.
+func nearCounter(r *rand.Rand) string {
+	one := func(usual []string, others ...string) string {
+		if r.IntN(12) == 0 {
+			usual = others
+		}
+		return usual[r.IntN(len(usual))]
+	}
+	var text strings.Builder
+	fmt.Fprintf(&text, "model: m\nversion: 1\ninitial: %s\noperations:\n", one([]string{"0", "1"}, "0.5"))
+	for i := range 3 {
+		fmt.Fprintf(&text, "  - f: f%d\n    input: [a, b]\n", i)
+		if i > 0 {
+			next := one([]string{"state + a", "1 + state", "state - b", "a + (state - 1)"}, "a - state", "state + state", "a", "state + 0.5")
+			fmt.Fprintf(&text, "    next: %s\n", next)
+		}
+		if output := one([]string{"state", "state + 1", "state - a", []string{"state", "any", "2"}[i]}, "state == 1", "-state", "2 - state"); i != 1 || r.IntN(3) == 0 {
+			fmt.Fprintf(&text, "    output: %s\n", output)
+		}
+		text.WriteString(one([]string{""}, "    when: state < 2\n"))
+	}
+	return text.String()
+}
+
+// TestCountersFromFiles: the solver for sums gets the models that are counters, and agrees
+// with the reference implementation.
+func TestCountersFromFiles(t *testing.T) {
+	r, summed := rand.New(rand.NewPCG(25, 6)), map[spec.Kind]int{}
+	level, _ := consistency.LookupLevel("linearizable")
+	var text string
+	var l *modelLoader
+	var e Entry
+	for i := range *countersN {
+		if i%5 == 0 {
+			text = nearCounter(r)
+			l, e = loaderOf(t, text), loadModel(t, text)
+		}
+		h := recordedRun(r, l)
+		s, err := e.Bind(history.Pack(h), Options{})
+		if err != nil {
+			continue // a result that the operation cannot have
+		}
+		want, ok := tried(s, level.Name)
+		if !ok {
+			continue
+		}
+		v, err := consistency.CheckSubject(t.Context(), s, level, consistency.Options{Timeout: -1, MaxMemory: 1 << 30, Workers: 1, Mute: true})
+		if err != nil && strings.Contains(err.Error(), ErrKind.Error()) {
+			continue // in an order that the reference did not come to
+		}
+		if err != nil || v.Kind == spec.Unknown || (v.Kind != spec.Violation) != want {
+			t.Fatalf("got %+v, %v; the reference says %v\n%s", v, err, want, describe(&histgen.Case{Raw: h, Model: text}, level.Name))
+		}
+		if len(v.Parts) > 0 && v.Parts[0].Engine == "sums" {
+			summed[v.Kind]++
+		}
+	}
+	if t.Log(summed); min(summed[spec.Consistent], summed[spec.Violation]) < *countersN/25 {
+		t.Errorf("the solver decided too few: %v", summed)
+	}
+}
