@@ -25,13 +25,8 @@ type Calls struct {
 	pending, read, idle []bool // as in a View; nil: none is
 }
 
-// FirstTry searches in call order for as long as it needs at most so many states for each
-// operation that it places. It returns no explanation.
-func FirstTry(c Calls, perOp int64, b budget.Budget) Result {
-	return newCallOrder(c).run(b, slowerThan(perOp))
-}
-
-// slowerThan pauses a search that makes too little headway. The first operations are free.
+// slowerThan pauses a search that needs more than so many states for each operation that
+// it has placed. The first operations are free.
 func slowerThan(perOp int64) func(*callOrder) bool {
 	return func(s *callOrder) bool { return s.memo.count > perOp*int64(50+max(len(s.deepest), len(s.trail))) }
 }
@@ -43,15 +38,15 @@ type callOrder struct {
 	next, prev []int32 // by rank: a ring of those that are not placed, with len(ops) as its head
 	left       int     // completed operations that are not placed
 	position
-	trail  []move
+	trail  []placing
 	learns bool // a read has changed the state, so reads are worth branching on
 	memo   openSets
 	steps  int64
 
-	deepest []move // the trail that left the fewest
-	reached int32  // the state after it
+	deepest []placing // the trail that left the fewest
+	reached int32     // the state after it
 	fewest  int
-	kept    int // with so many moves of deepest the trail still begins
+	kept    int // with so many placings of deepest the trail still begins
 }
 
 // position is where the search stands among the children of a configuration.
@@ -62,15 +57,15 @@ type position struct {
 	due   int64 // the first return among the ranks before at that are not placed
 }
 
-// move is a placed operation, and the position to go on from once it is taken back.
-type move struct {
+// placing is a placed operation, and the position to go on from once it is taken back.
+type placing struct {
 	position
 	rank   int32
 	forced bool // nothing is to be tried in its place
 }
 
 func newCallOrder(c Calls) *callOrder {
-	s := &callOrder{Calls: c, ops: make([]int32, 0, len(c.In)), trail: make([]move, 0, len(c.In))}
+	s := &callOrder{Calls: c, ops: make([]int32, 0, len(c.In))}
 	for x := range int32(len(c.In)) {
 		if !is(c.idle, x) {
 			s.ops = append(s.ops, x)
@@ -168,7 +163,7 @@ func (s *callOrder) placeReads() {
 }
 
 func (s *callOrder) place(rank int32, forced bool) {
-	s.trail = append(s.trail, move{s.position, rank, forced})
+	s.trail = append(roomy(s.trail), placing{s.position, rank, forced})
 	s.next[s.prev[rank]], s.prev[s.next[rank]] = s.next[rank], s.prev[rank]
 	if s.top = max(s.top, rank+1); !is(s.pending, s.ops[rank]) {
 		s.left--
@@ -202,7 +197,7 @@ func (s *callOrder) noteDepth() {
 
 // order lists the operations of a trail that ends in a state, but for pending ones that
 // changed nothing.
-func (s *callOrder) order(trail []move, state int32) []int32 {
+func (s *callOrder) order(trail []placing, state int32) []int32 {
 	line := make([]int32, 0, len(trail))
 	for _, m := range slices.Backward(trail) {
 		if x := s.ops[m.rank]; m.state != state || !is(s.pending, x) {

@@ -48,6 +48,7 @@ func Run(t Task) (plan.Outcome, error) {
 		return plan.Outcome{Part: spec.Part{Kind: spec.Vacuous, Ops: v.N, Reason: "no operation completed"}, Confirm: plan.Confirmed}, nil
 	}
 	j := newJob(t)
+	j.calls = takeBegun(t.Budget.Context())
 	o, err := plan.Run(Deciders, t.Engine, j, t.Budget)
 	if j.checkClaim(&o); o.Budget != "" && o.Budget != budget.Cancelled {
 		o.Advice = j.advice()

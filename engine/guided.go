@@ -21,7 +21,7 @@ func (j *job) canBeGuided() bool {
 func (j *job) needsGuidance() bool { return j.paused != nil && j.canBeGuided() }
 
 // guidedShare is large, but the search uses it only while it gets on; see stallShare.
-func (j *job) guidedShare() int64 { return 8000 + 16*int64(j.Rules.View.N) }
+func (j *job) guidedShare() int64 { return 16_000 + 8*int64(j.Rules.View.N) }
 
 // stallShare is the part of its share that the guided search may spend in one place.
 const stallShare = 16

@@ -291,12 +291,16 @@ func decideOrFail(task Task) (part spec.Part, failure string) {
 	return part, ""
 }
 
-// TestAdvice: an undecided history suggests Like if its object resembles one, else hints.
+// TestAdvice: an undecided history suggests Like if its object resembles one, else ReadOnly,
+// else hints.
 func TestAdvice(t *testing.T) {
-	for object, want := range map[int]string{0: "acts like a queue", 5: "hints"} {
+	for object, want := range map[int]string{0: "acts like a queue", 3: "ReadOnly", 5: "hints"} {
 		o := ownObjects[object]
 		_, task := o.task(t, o.history(rand.New(rand.NewPCG(25, 5)), workload{ops: 400, width: 6}), "", false)
 		task.Budget = budget.Budget{States: 50}
+		if want == "hints" {
+			task.Rules.View.Read = make([]bool, 400)
+		}
 		if part, _ := Decide(task); part.Kind != spec.Unknown || !strings.Contains(part.Advice, want) {
 			t.Errorf("%s: %v, %q", o.name, part.Kind, part.Advice)
 		}

@@ -38,7 +38,7 @@ func (j *job) registerShare() int64 {
 	if !j.takesTurns() {
 		return 0
 	}
-	return 1000 + int64(j.Rules.View.N)
+	return 1000 + 3*int64(j.Rules.View.N)
 }
 
 func (j *job) registerProblem() Problem {

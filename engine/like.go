@@ -18,7 +18,7 @@ import (
 // A wrong claim is a failure of the model, and so a *spec.StepError panic.
 func (j *job) checkClaim(o *plan.Outcome) {
 	like, debug := spec.Claim(j.Machine)
-	accused := o.Kind == spec.Violation && j.Engine.Has(plan.Auto|plan.Fast)
+	accused := o.Kind == spec.Violation && o.Engine != "search" && j.Engine.Has(plan.Auto|plan.Fast)
 	if like == "" || !j.oneKey() || !accused && (!debug || o.Kind != spec.Consistent) {
 		return
 	}
@@ -53,11 +53,13 @@ const claimStall = 1000
 
 // advice says what may help a check of a user's own model that ran out of budget, or is "".
 func (j *job) advice() string {
-	switch {
+	switch like, _ := spec.Claim(j.Machine); {
 	case !spec.Opaque(j.Machine):
 		return ""
-	case j.resembles != "":
-		return fmt.Sprintf("the model acts like a %s; if it is one, set Like and Items in a pinyon.Model to get a fast path (docs/GO.md)", j.resembles)
+	case j.resembles != "" && like == "":
+		return fmt.Sprintf("the model acts like a %s; if it is one, set its Like and Items to get a fast path (docs/GO.md)", j.resembles)
+	case j.Rules.View.Read == nil:
+		return "set the model's ReadOnly, so that the search need not try every order of the reads (docs/GO.md)"
 	case !slices.ContainsFunc(j.Rules.Hard, isHint) && len(j.Rules.Soft) == 0:
 		return "if the store reports an order, such as revisions, record it as hints to shorten the search (docs/ORACLES.md)"
 	}

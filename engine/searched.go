@@ -3,6 +3,8 @@ package engine
 // The search as a row of the plan, and how its violations are explained.
 
 import (
+	"slices"
+
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/paths"
@@ -19,16 +21,13 @@ func (j *job) searchShare() int64 {
 	if stale, _ := paths.Stale.Applies(&j.fast); stale && j.Engine.Has(plan.Auto) {
 		return staleStates
 	}
-	if j.hasWindows() || j.canBeGuided() {
-		return searchEffort(j.Rules.View.N)
+	switch v := j.Rules.View; {
+	case j.takesTurns() && !j.hasWindows() && slices.Contains(v.Info, true):
+		return j.turn() / 2 // pending operations are where its rules beat the search in call order
+	case j.takesTurns() || j.hasWindows() || j.canBeGuided():
+		return searchEffort(v.N)
 	}
-	switch {
-	case !j.takesTurns():
-		return 0
-	case j.Rules.View.Read == nil:
-		return j.turn() / 2 // it then has few rules to make up for its costlier steps
-	}
-	return j.turn()
+	return 0
 }
 
 // problem is the part as the search takes it.

@@ -4,6 +4,8 @@ package engine
 // are most of their cost, so here a share counts steps.
 
 import (
+	"context"
+
 	"pinyon/engine/budget"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
@@ -32,14 +34,33 @@ func (j *job) maxSteps() int64 {
 	return j.Budget.States
 }
 
-func (j *job) firstTry() (plan.Outcome, error) {
-	v := j.Rules.View
-	c := Calls{Initial: j.Machine.Init(v.Key[0]), Step: spec.Trying(j.Machine).Try, pending: v.Info, idle: v.Idle}
-	if c.In, c.Out, _ = j.fast.Intervals(); j.Eager {
-		c.read = v.Read
-	}
+// FirstTry searches in call order before there is a Task, for as long as that is cheaper
+// than to make one. It returns no explanation. The first Task that is run under the
+// returned context goes on with this search, and so must have the same operations.
+func FirstTry(c Calls, b budget.Budget) (Result, context.Context) {
 	s := newCallOrder(c)
-	if o := j.inCallOrder(s, slowerThan(2)); o.Budget != budget.States {
+	return s.run(b, slowerThan(16)), context.WithValue(b.Context(), begunKey{}, &s)
+}
+
+type begunKey struct{}
+
+// takeBegun returns the search of FirstTry once, and otherwise nil.
+func takeBegun(ctx context.Context) (s *callOrder) {
+	if begun, ok := ctx.Value(begunKey{}).(**callOrder); ok && *begun != nil {
+		s, *begun = *begun, nil
+	}
+	return s
+}
+
+func (j *job) firstTry() (plan.Outcome, error) {
+	if v := j.Rules.View; j.calls == nil {
+		c := Calls{Initial: j.Machine.Init(v.Key[0]), Step: spec.Trying(j.Machine).Try, pending: v.Info, idle: v.Idle}
+		if c.In, c.Out, _ = j.fast.Intervals(); j.Eager {
+			c.read = v.Read
+		}
+		j.calls = newCallOrder(c)
+	}
+	if o := j.inCallOrder(slowerThan(2)); o.Budget != budget.States {
 		return o, nil
 	}
 	return plan.CannotTell(""), nil
@@ -49,12 +70,13 @@ func (j *job) pausedInCallOrder() bool { return j.calls != nil }
 
 func (j *job) byCallOrder() (plan.Outcome, error) {
 	most := j.maxSteps()
-	return j.inCallOrder(j.calls, func(s *callOrder) bool { return most > 0 && s.steps > most }), nil
+	return j.inCallOrder(func(s *callOrder) bool { return most > 0 && s.steps > most }), nil
 }
 
-// inCallOrder runs s, and keeps it if it pauses. Where memory is short it leaves the rest
-// to the main search, which can forget.
-func (j *job) inCallOrder(s *callOrder, pause func(*callOrder) bool) plan.Outcome {
+// inCallOrder runs that search, and keeps it if it pauses. Where memory is short it leaves
+// the rest to the main search, which can forget.
+func (j *job) inCallOrder(pause func(*callOrder) bool) plan.Outcome {
+	s := j.calls
 	j.calls = nil
 	crowded, reported := false, s.memo.count
 	res := s.run(j.Budget, func(s *callOrder) bool {
@@ -73,7 +95,11 @@ func (j *job) inCallOrder(s *callOrder, pause func(*callOrder) bool) plan.Outcom
 		if e := j.retell(); e != nil {
 			return e
 		}
-		res.DeepestState = map[int32]int32{j.Rules.View.Key[0]: s.reached}
+		key := j.Rules.View.Key[0]
+		res.DeepestState = map[int32]int32{key: j.Machine.Init(key)}
+		for _, x := range res.Deepest { // s may number states in its own way
+			res.DeepestState[key], _ = j.Machine.Step(res.DeepestState[key], x)
+		}
 		return Explain(j.problem(), res, j.Focus)
 	})
 	o.Engine, o.Confirm = "search", j.confirmOnce

@@ -69,11 +69,15 @@ func check(m Model, parts []partition, timeout time.Duration, verbose bool) Chec
 }
 
 func (p *partition) decide(b budget.Budget, m *Model, verbose bool) error {
-	if calmly(func() bool { return p.firstTry(b, m, verbose) }) {
+	ctx := b.Context()
+	decided := calmly(func() bool {
+		ctx = p.firstTry(b, m)
+		return p.result.Kind == spec.Consistent || p.result.Kind == spec.Violation && !verbose
+	})
+	if decided {
 		return nil
 	}
 	h, _ := newHistory([]partition{*p})
-	ctx := b.Context()
 	if markPending(ctx, m, h) {
 		if err := p.check(ctx, m, h, verbose); err != nil || p.result.Kind != spec.Consistent {
 			return err
@@ -82,16 +86,16 @@ func (p *partition) decide(b budget.Budget, m *Model, verbose bool) error {
 			return nil
 		}
 		h, _ = newHistory([]partition{*p})
+		unclaimed := *m // Items would take a timeout for a result
+		unclaimed.Like, unclaimed.Items, m = "", nil, &unclaimed
 	}
 	return p.check(ctx, m, h, verbose)
 }
 
-// easy is the number of states for each operation up to which firstTry goes on.
-const easy = 16
-
-// firstTry reports whether it has decided the partition. Most are so easy that to describe
-// them to the engine would take longer. It explains nothing.
-func (p *partition) firstTry(b budget.Budget, m *Model, verbose bool) bool {
+// firstTry sets a result without an explanation. Most partitions are so easy that to
+// describe them to the engine would take longer. For the others, the engine goes on from
+// here under the returned context.
+func (p *partition) firstTry(b budget.Budget, m *Model) context.Context {
 	n, ctx := len(p.ops), b.Context()
 	t := &states{model: m, byPath: true, all: make([]state, 0, n+1), earlier: make([]int32, 0, n+1), byHash: make(map[uint64]int32, n)}
 	c := engine.Calls{In: make([]int64, n), Out: make([]int64, n), Initial: t.Number(state{value: m.Init()})}
@@ -99,6 +103,7 @@ func (p *partition) firstTry(b budget.Budget, m *Model, verbose bool) bool {
 		c.In[i], c.Out[i] = p.ops[i].Call, p.ops[i].Return
 	}
 	c.Step = func(from, x int32) (int32, bool) {
+		defer blame(x)
 		s := t.all[from]
 		ok, next := m.step(ctx, s.value, p.ops[x].Input, p.ops[x].Output)
 		if !ok {
@@ -106,9 +111,18 @@ func (p *partition) firstTry(b budget.Budget, m *Model, verbose bool) bool {
 		}
 		return t.Number(state{next, s.path + scramble(uint64(x))}), true
 	}
-	res := engine.FirstTry(c, easy, b)
+	res, begun := engine.FirstTry(c, b)
 	p.result = spec.Part{Kind: res.Kind, Ops: n, Engine: "search", States: res.States, Witness: res.Witness}
-	return res.Kind == spec.Consistent || res.Kind == spec.Violation && !verbose
+	return begun
+}
+
+// blame, when deferred, names the operation in a panic of the model.
+func blame(op int32) {
+	if r := recover(); r == any(spec.ErrInterrupted) {
+		panic(r)
+	} else if r != nil {
+		panic(&spec.StepError{Op: op, Cause: r})
+	}
 }
 
 // check decides h, the history of the partition.

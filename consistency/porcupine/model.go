@@ -30,6 +30,12 @@ type Model struct {
 	DescribeState             func(state any) string
 	DescribeOperationMetadata func(info any) string
 
+	// Like and Items are not in Porcupine. They claim that the object is a "queue", "stack",
+	// "log" or "counter", to get that fast path; see [spec.Model]. An operation that timed
+	// out must then return after all calls, and Step must accept it in every state.
+	Like  string
+	Items func(input, output any) (added, returned any)
+
 	_ struct{}
 }
 

@@ -14,7 +14,8 @@ import (
 )
 
 // markPending marks the operations of h that precede nothing, outlast two successive
-// others, and are legal in the initial state.
+// others, and are legal in the initial state. With Like it also marks those that outlast
+// fewer, since a timeout that it missed would count as a result.
 func markPending(ctx context.Context, m *Model, h *calls) (some bool) {
 	lastCall, lastInner := int64(0), int64(math.MinInt64) // the last call, and the last of those that precede it
 	for _, op := range h.Ops {
@@ -26,7 +27,7 @@ func markPending(ctx context.Context, m *Model, h *calls) (some bool) {
 		}
 	}
 	for i := range h.Ops {
-		if op := &h.Ops[i]; op.Return > lastCall && op.Invoke < lastInner && m.accepts(ctx, op.In) {
+		if op := &h.Ops[i]; op.Return > lastCall && (op.Invoke < lastInner || m.Like != "") && m.accepts(ctx, op.In) {
 			op.Outcome, some = history.Info, true
 		}
 	}

@@ -120,3 +120,84 @@ func TestLateReturnsMustBeLegal(t *testing.T) {
 		}
 	}
 }
+
+// fifo enqueues an int, and dequeues for a nil input. A nil output is a timeout.
+var fifo = Model{
+	Init: list.Init, Equal: list.Equal,
+	Step: func(s, in, out any) (bool, any) {
+		switch q := s.([]int); {
+		case in != nil:
+			return true, append(q, in.(int))
+		case len(q) == 0:
+			return out == nil || out == 0, q
+		default:
+			return out == nil || out == q[0], q[1:]
+		}
+	},
+}
+
+// backwards has 20 concurrent enqueues, which are dequeued in reverse order, and then one
+// more. One dequeue times out. No search gets through the orders of the enqueues.
+func backwards() []Operation {
+	ops := []Operation{{Input: 21, Call: 2, Return: 3}, {Output: 21, Call: 60, Return: 61}}
+	for i := range 20 {
+		at := int64(10 + 2*i)
+		ops = append(ops, Operation{Input: 1 + i, Return: 1}, Operation{Output: 20 - i, Call: at, Return: at + 1})
+	}
+	ops[21].Output, ops[21].Return = nil, math.MaxInt64
+	return ops
+}
+
+func TestLike(t *testing.T) {
+	m, twice := fifo, backwards()
+	m.Like, m.Items = "queue", func(in, out any) (added, returned any) { return in, out }
+	twice[41].Output = 20
+	check := func(ops []Operation) CheckResult { return CheckOperationsTimeout(m, ops, time.Minute) }
+	if check(backwards()) != Ok || check(twice) != Illegal {
+		t.Error("a true claim did not decide")
+	}
+	if m.Like = "stack"; check(backwards()) != Ok {
+		t.Error("a wrong claim changed a verdict")
+	}
+	m.Like = "counter"
+	wantPanic(t, "check Like and Items", func() { check(backwards()) })
+}
+
+// Without Hash, the orders of seven appends must not all be compared with each other.
+func TestManyStatesAfterTheSameCalls(t *testing.T) {
+	ops := []Operation{{Output: []int{}, Call: 2, Return: 3}}
+	for i := range 7 {
+		ops = append(ops, Operation{Input: i, Return: 1})
+	}
+	m, compared := list, 0
+	m.Equal = func(a, b any) bool { compared++; return list.Equal(a, b) }
+	if ok := CheckOperations(m, ops); ok || compared > 1_000_000 {
+		t.Errorf("%v after %d comparisons", ok, compared)
+	}
+}
+
+// The engine goes on with the first try, rather than start again.
+func TestFirstTryGoesOn(t *testing.T) {
+	var ops []Operation
+	for i := range 7 {
+		ops = append(ops, Operation{Input: i, Call: int64(i), Return: 9})
+	}
+	ops = append(ops, Operation{Output: []int{1, 0, 6, 5, 4, 3, 2}, Call: 10, Return: 11})
+	m, firstReads := list, 0
+	m.Step = func(s, in, out any) (bool, any) {
+		if in == nil && slices.Equal(s.([]int), []int{0, 2, 1, 3, 4, 5, 6}) {
+			firstReads++
+		}
+		return list.Step(s, in, out)
+	}
+	if ok := CheckOperations(m, ops); !ok || firstReads != 1 {
+		t.Errorf("%v, and one order was tried %d times", ok, firstReads)
+	}
+	m.Step = func(s, in, out any) (bool, any) {
+		if in == nil && s.([]int)[0] == 1 {
+			panic("broken")
+		}
+		return list.Step(s, in, out)
+	}
+	wantPanic(t, "operation 7", func() { CheckOperations(m, ops) })
+}

@@ -133,16 +133,32 @@ func (t *states) Number(s state) int32 {
 	if t.model.Hash != nil && t.byPath {
 		hash += s.path
 	}
-	last := t.byHash[hash]
-	for n := last; n > 0; n = t.earlier[n-1] {
-		if old := t.all[n-1]; equal(s.value, old.value) {
-			return n - 1
-		}
+	n, compared := t.find(hash, s.value, equal)
+	if n < 0 && compared >= crowded && t.model.Hash == nil {
+		hash += contentHash(s.value)
+		n, _ = t.find(hash, s.value, equal)
+	}
+	if n >= 0 {
+		return n
 	}
 	// Many models append to their state, which Porcupine's depth-first search forgives.
 	s.value = govalue.Clip(s.value)
-	t.byHash[hash], t.all, t.earlier = next+1, append(t.all, s), append(t.earlier, last)
+	t.all, t.earlier = append(t.all, s), append(t.earlier, t.byHash[hash])
+	t.byHash[hash] = next + 1
 	return next
+}
+
+// crowded is the number of states with one path beyond which they are told apart by their
+// content. The orders of a few appends would otherwise take quadratic time. If Equal
+// ignores some of the content, a state may get several numbers, which costs only time.
+const crowded = 16
+
+// find returns the number of a state among those with a hash, or else -1 and their count.
+func (t *states) find(hash uint64, value any, equal func(a, b any) bool) (n int32, compared int) {
+	for n = t.byHash[hash] - 1; n >= 0 && !equal(value, t.all[n].value); n = t.earlier[n] - 1 {
+		compared++
+	}
+	return n, compared
 }
 
 func newSubject(m Model, h *calls) (*spec.Subject, error) {
@@ -155,6 +171,9 @@ func newSubject(m Model, h *calls) (*spec.Subject, error) {
 		},
 		Text:     func(c *call, _ *struct{}) string { return m.DescribeOperation(c.in, c.out) },
 		Describe: func(s state) string { return m.DescribeState(s.value) },
+	}
+	if model.Like = m.Like; m.Items != nil {
+		model.Items = func(c *call, _ struct{}) (added, returned any) { return m.Items(c.in, c.out) }
 	}
 	if m.StepContext != nil {
 		model.StepContext = func(ctx context.Context, s state, c *call, _ *struct{}) (state, bool) {

@@ -2,9 +2,9 @@ package spec
 
 import "pinyon/engine/traits"
 
-// Opaque reports whether m is the Machine of a user's own model that has no fast path.
-// With Debug it is false: the main search takes every step from a state, and so catches
-// steps that share memory.
+// Opaque reports whether m is the Machine of a user's own model that describes nothing but
+// its steps, and perhaps what it is Like. With Debug it is false: the main search takes
+// every step from a state, and so catches steps that share memory.
 func Opaque(m Machine) bool {
 	switch t := m.(type) {
 	case *sets:
@@ -12,7 +12,8 @@ func Opaque(m Machine) bool {
 	case *branching, trying, *machine:
 		return own(m).model.family == traits.Other && !own(m).debug
 	}
-	return false
+	like, debug := Claim(m)
+	return like != "" && !debug
 }
 
 // Tryer is implemented by a Machine whose steps cost less than to remember them.
@@ -27,7 +28,7 @@ type Tryer interface {
 
 // Trying is m as a Tryer.
 func Trying(m Machine) Tryer {
-	if t, ok := m.(Tryer); ok {
+	if t := CapabilitiesOf(m).Tryer; t != nil {
 		return t
 	}
 	return stepping{m}

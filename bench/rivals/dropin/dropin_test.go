@@ -110,7 +110,9 @@ func TestSwitchByOneImportLine(t *testing.T) {
 
 func TestSameExportedNames(t *testing.T) {
 	theirs, ours := exported(source(t, theirPath)), exported(source(t, ourPath))
-	ours = slices.DeleteFunc(ours, func(name string) bool { return name == "LinearizationInfo.String" })
+	ours = slices.DeleteFunc(ours, func(name string) bool {
+		return name == "LinearizationInfo.String" || name == "Model[Like]" || name == "Model[Items]"
+	})
 	if !slices.Equal(theirs, ours) || len(ours) < 50 {
 		t.Errorf("Porcupine has\n%v\nPinyon has\n%v", theirs, ours)
 	}

@@ -108,7 +108,7 @@ func (s *Search) urgency(x, r int32, dueLegal bool) int64 {
 func (s *Search) assess(state, x, due int32, dueLegal bool) (c choice, ok bool) {
 	r := s.nextViewer(state, x)
 	c = choice{ordinary, s.urgency(x, r, dueLegal), x}
-	if u := s.follows[x]; u >= 0 && !s.placed[u] {
+	if u := s.follows[x]; u >= 0 && !s.placed[u] || s.buries(state, x, r) {
 		c.class = premature
 	}
 	if r >= 0 && !s.shows[x] {
@@ -130,6 +130,18 @@ func (s *Search) assess(state, x, due int32, dueLegal bool) (c choice, ok bool) 
 	}
 	s.updates[x] = true
 	return c, true
+}
+
+// buries reports whether x, whose nextViewer is r, would go on top of a value of a stack
+// that must leave before its own.
+func (s *Search) buries(state, x, r int32) bool {
+	if s.leave != lastInFirstOut || r < 0 && !s.unseen(x) {
+		return false
+	}
+	return slices.ContainsFunc(s.content(state).values, func(v int32) bool {
+		viewers := s.viewers.Of(v)
+		return len(viewers) == 1 && !s.placed[viewers[0]] && (r < 0 || s.Out[viewers[0]] < s.In[r])
+	})
 }
 
 // hide applies rule 4 to the best choice of n, which leads to the state next. It returns
