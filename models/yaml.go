@@ -66,7 +66,7 @@ func Load(path string, data []byte) (Entry, error) {
 		if initial == history.Absent {
 			initial = l.initial
 		}
-		return fileModel(e.Name, l.ops, initial), nil
+		return l.model(e.Name, initial), nil
 	}), nil
 }
 
@@ -75,6 +75,7 @@ type modelLoader struct {
 	strictyaml.File
 	initial history.Value
 	ops     []*fileOp
+	isSet   bool           // the state is a set
 	names   map[string]int // of operations, with the line of each
 }
 
@@ -175,7 +176,7 @@ func (l *modelLoader) operations(root *strictyaml.Node) error {
 		}
 		l.ops = append(l.ops, o)
 	}
-	return nil
+	return l.settleSets(n)
 }
 
 func (l *modelLoader) operation(n *strictyaml.Node) (*fileOp, error) {

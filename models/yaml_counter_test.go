@@ -4,6 +4,7 @@ import (
 	flags "flag"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -40,20 +41,23 @@ func nearCounter(r *rand.Rand) string {
 	return text.String()
 }
 
-// TestCountersFromFiles: the solver for sums gets the models that are counters, and agrees
-// with the reference implementation.
-func TestCountersFromFiles(t *testing.T) {
-	r, summed := rand.New(rand.NewPCG(25, 6)), map[spec.Kind]int{}
+func TestCountersFromFiles(t *testing.T) { recognized(t, *countersN, "sums", nearCounter) }
+
+// recognized checks n histories of random models against the reference implementation.
+// The decider must give both verdicts often.
+func recognized(t *testing.T, n int, decider string, model func(*rand.Rand) string) {
+	r, fast := rand.New(rand.NewPCG(25, 6)), map[spec.Kind]int{}
 	level, _ := consistency.LookupLevel("linearizable")
 	var text string
 	var l *modelLoader
 	var e Entry
-	for i := range *countersN {
+	for i := range n {
 		if i%5 == 0 {
-			text = nearCounter(r)
+			text = model(r)
 			l, e = loaderOf(t, text), loadModel(t, text)
 		}
 		h := recordedRun(r, l)
+		mixResults(r, l, h)
 		s, err := e.Bind(history.Pack(h), Options{})
 		if err != nil {
 			continue // a result that the operation cannot have
@@ -69,11 +73,26 @@ func TestCountersFromFiles(t *testing.T) {
 		if err != nil || v.Kind == spec.Unknown || (v.Kind != spec.Violation) != want {
 			t.Fatalf("got %+v, %v; the reference says %v\n%s", v, err, want, describe(&histgen.Case{Raw: h, Model: text}, level.Name))
 		}
-		if len(v.Parts) > 0 && v.Parts[0].Engine == "sums" {
-			summed[v.Kind]++
+		if len(v.Parts) > 0 && slices.ContainsFunc(v.Parts[0].Plan, func(a spec.Attempt) bool { return a.Decider == decider && a.Kind == v.Kind }) {
+			fast[v.Kind]++
 		}
 	}
-	if t.Log(summed); min(summed[spec.Consistent], summed[spec.Violation]) < *countersN/25 {
-		t.Errorf("the solver decided too few: %v", summed)
+	if t.Log(fast); min(fast[spec.Consistent], fast[spec.Violation]) < n/50 {
+		t.Errorf("%s decided too few: %v", decider, fast)
+	}
+}
+
+// mixResults makes some results wrong, and gives those of a list's reads the right kind.
+func mixResults(r *rand.Rand, l *modelLoader, h *history.Records) {
+	for k := range h.Ops {
+		op, other := &h.Ops[k], h.Ops[r.IntN(len(h.Ops))]
+		switch o := l.ops[slices.IndexFunc(l.ops, func(o *fileOp) bool { return o.F == op.F })]; {
+		case op.Out == history.Absent || o.silent():
+			op.Out = history.Absent
+		case o.readsAll() && l.initial.Kind() == history.KindArray && op.Out.Kind() != history.KindArray:
+			op.Out = history.Array(op.Out)
+		case op.F == other.F && other.Out.Kind() == op.Out.Kind():
+			op.Out = other.Out
+		}
 	}
 }

@@ -69,6 +69,8 @@ func (x *expr) apply(l, r history.Value) (history.Value, error) {
 		return history.Bool(l != r), nil
 	case opIsNumber:
 		return history.Bool(isNumber(l)), nil
+	case opAppend, opInsert, opRemove, opHas:
+		return x.onCollection(l, r)
 	}
 	for _, side := range []struct {
 		e *expr

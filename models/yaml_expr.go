@@ -33,6 +33,10 @@ const (
 	opSubtract
 	opNegate
 	opIsNumber
+	opAppend
+	opInsert
+	opRemove
+	opHas
 )
 
 // exprKind is what is known of an expression's value before it is evaluated.
@@ -112,7 +116,7 @@ func (c *exprCompiler) condition(text string) (*expr, error) {
 	return c.typed(tree, boolKind, "a condition")
 }
 
-const exprSupported = "an expression may use state, input, the named parts of the input, numbers, double-quoted strings, true, false, null, == != < <= > >= && || ! + - and parentheses"
+const exprSupported = "an expression may use state, input, the named parts of the input, numbers, double-quoted strings, true, false, null, == != < <= > >= && || ! + -, parentheses, and the functions isNumber, append, insert, remove and has"
 
 func (c *exprCompiler) expr(e ast.Expr) (*expr, error) {
 	switch e := e.(type) {
@@ -144,8 +148,12 @@ func (c *exprCompiler) expr(e ast.Expr) (*expr, error) {
 
 func (c *exprCompiler) call(e *ast.CallExpr) (*expr, error) {
 	f, ok := e.Fun.(*ast.Ident)
+	if ok && collectionOps[f.Name] != 0 {
+		return c.onCollection(e, f.Name)
+	}
 	if !ok || f.Name != "isNumber" {
-		return nil, c.errorf(e.Pos(), "the only function is isNumber%s", rule.DidYouMean(c.source(e.Fun), []string{"isNumber"}))
+		known := []string{"isNumber", "append", "insert", "remove", "has"}
+		return nil, c.errorf(e.Pos(), "the functions are %s%s", strings.Join(known, ", "), rule.DidYouMean(c.source(e.Fun), known))
 	}
 	if len(e.Args) != 1 || e.Ellipsis.IsValid() {
 		return nil, c.errorf(e.Lparen, "isNumber takes one value")
@@ -158,6 +166,23 @@ func (c *exprCompiler) call(e *ast.CallExpr) (*expr, error) {
 		c.asked[x.part] = true
 	}
 	return &expr{op: opIsNumber, l: x, kind: boolKind, text: c.source(e)}, nil
+}
+
+func (c *exprCompiler) onCollection(e *ast.CallExpr, name string) (x *expr, err error) {
+	if len(e.Args) != 2 || e.Ellipsis.IsValid() {
+		return nil, c.errorf(e.Lparen, "%s takes a list and an element, as in %[1]s(state, input)", name)
+	}
+	if x = (&expr{op: collectionOps[name], text: c.source(e)}); x.op == opHas {
+		x.kind = boolKind
+	}
+	if x.l, err = c.expr(e.Args[0]); err != nil {
+		return nil, err
+	}
+	if x.l.kind != anyKind {
+		return nil, c.errorf(e.Args[0].Pos(), "%s is %s, but %s takes a list", x.l.text, x.l.kind, name)
+	}
+	x.r, err = c.expr(e.Args[1])
+	return x, err
 }
 
 var binaryOps = map[token.Token]exprOp{

@@ -27,6 +27,8 @@ type fileOp struct {
 	needs   []exprKind // by part
 	cases   []fileCase // the first whose condition holds applies
 	why     string     // the reason for a refusal; "": derived from the cases
+
+	listsSet bool // a list that it returns has no order
 }
 
 // fileCase is what an operation does under a condition.
@@ -169,6 +171,8 @@ func (o *fileOp) decodeOut(r recorded) (out fileOut, known bool, want string) {
 	case r.out == history.Absent && o.every(func(c *fileCase) bool { return c.output.value != nil }),
 		r.out == history.Absent && r.completion && !o.every(func(c *fileCase) bool { return c.output.value == nil }):
 		return out, false, "a value"
+	case o.listsSet:
+		return fileOut{v: sortedList(r.out)}, true, ""
 	}
 	return fileOut{v: r.out}, true, ""
 }
@@ -185,8 +189,13 @@ func (o *fileOp) operation() operation[fileIn, fileOut] {
 	return row
 }
 
-// fileModel is a model from a file.
-func fileModel(name string, ops []*fileOp, initial history.Value) spec.Model[history.Value, fileIn, fileOut] {
+// model is the model of the file.
+func (l *modelLoader) model(name string, initial history.Value) spec.Model[history.Value, fileIn, fileOut] {
+	var members *spec.Members[fileIn, fileOut]
+	if l.isSet {
+		initial = asSet(initial)
+		members = fileMembers(initial)
+	}
 	return spec.Model[history.Value, fileIn, fileOut]{
 		Name:     name,
 		Init:     func() history.Value { return initial },
@@ -195,9 +204,10 @@ func fileModel(name string, ops []*fileOp, initial history.Value) spec.Model[his
 		Holds:    func(s history.Value) any { return s },
 		Demands:  func(in fileIn, out *fileOut) (any, bool) { return in.demands(out) },
 		Writes:   func(in fileIn, out *fileOut) (any, bool) { return in.writes(out) },
-		Cells:    fileCells(ops, initial),
 		Text:     fileText,
 		Describe: history.Value.Label,
+
+		Cells: fileCells(l.ops, initial), Container: fileLog(l.ops, initial), Members: members,
 
 		Refusable: func(in fileIn, out *fileOut) bool {
 			_, total := in.effects(out)
