@@ -8,7 +8,7 @@ import (
 // would be accepted, nil where there is none: it takes every step that the
 // verifier takes, until there is no other, and then tries every pattern.
 func Accepts(s *spec.Subject, level string) (*FilePattern, error) {
-	l := weakLevels[level]
+	l, _ := (&File{Level: level}).weakLevel()
 	t, err := newSights(s)
 	if err != nil {
 		return nil, err

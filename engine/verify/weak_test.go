@@ -4,7 +4,6 @@ import (
 	"context"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 
 	"pinyon/bench/effort"
@@ -63,6 +62,9 @@ func TestEveryProof(t *testing.T) {
 			t.Fatalf("%s: the history is consistent, and this proof is accepted: %+v\n%s", level, proof, c.Text())
 		case proof != nil:
 			counts["proved"]++
+			if proof.Name != string(spec.ThinAirRead) {
+				counts[level]++
+			}
 		case consistent:
 			counts["consistent"]++
 		default:
@@ -71,6 +73,11 @@ func TestEveryProof(t *testing.T) {
 	})
 	if counts["proved"] < n*7/12 || counts["consistent"] < n*7/12 || counts["not proved"]*5 > counts["proved"] {
 		t.Errorf("one-sided: %v", counts)
+	}
+	for _, level := range []string{"pram", "causal", "read-your-writes", "session"} {
+		if counts[level] == 0 {
+			t.Errorf("no pattern of %s was accepted: %v", level, counts)
+		}
 	}
 	t.Log(counts)
 }
@@ -110,32 +117,33 @@ func TestForgedWitnesses(t *testing.T) {
 	}
 }
 
-// Two processes that end with each other's write are causal, but no order of the writes
-// makes them converge.
-func TestDivergenceHasNoWitness(t *testing.T) {
-	h, err := history.ReadNative("diverged", strings.NewReader(`{"pinyon":"history","version":1}
-{"process":0,"f":"write","in":1,"invoke":0,"return":1,"outcome":"ok"}
-{"process":1,"f":"write","in":2,"invoke":0,"return":1,"outcome":"ok"}
-{"process":0,"f":"read","out":2,"invoke":2,"return":3,"outcome":"ok"}
-{"process":1,"f":"read","out":1,"invoke":2,"return":3,"outcome":"ok"}
-`))
-	if err != nil {
-		t.Fatal(err)
-	}
-	register, _ := models.Lookup("register")
-	s, err := register.Bind(h, models.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+// Two processes that end with each other's write are causal, but no order of the writes makes
+// them converge. If each reads the other's write before its own, causality has a cycle.
+func TestCrossedReadsHaveNoWitness(t *testing.T) {
 	rng := rand.New(rand.NewPCG(9, 9))
-	for level, want := range map[string]bool{"causal": true, "causal-convergence": false} {
+	register, _ := models.Lookup("register")
+	for _, c := range []struct {
+		level       string
+		write, read int // their times
+		want        bool
+	}{{"causal", 0, 2, true}, {"causal-convergence", 0, 2, false}, {"causal", 2, 0, false}} {
+		records := &history.Records{}
+		for p := range 2 {
+			records.Ops = append(records.Ops,
+				history.Op[history.Value, history.Value]{Process: p, F: "write", In: history.Int(int64(p)), Invoke: int64(c.write), Return: int64(c.write + 1)},
+				history.Op[history.Value, history.Value]{Process: p, F: "read", Out: history.Int(int64(1 - p)), Invoke: int64(c.read), Return: int64(c.read + 1)})
+		}
+		s, err := register.Bind(history.Pack(records), models.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
 		accepted := false
 		for range 50 {
-			r, err := verify.NewFile(s, level, &spec.Verdict{Kind: spec.Consistent, Parts: []spec.Part{forged(rng, s, level)}}).Check(s, nil)
+			r, err := verify.NewFile(s, c.level, &spec.Verdict{Kind: spec.Consistent, Parts: []spec.Part{forged(rng, s, c.level)}}).Check(s, nil)
 			accepted = accepted || err == nil && r.Answer == verify.Accepted
 		}
-		if accepted != want {
-			t.Errorf("%s: a witness was accepted: %v", level, accepted)
+		if accepted != c.want {
+			t.Errorf("%+v: a witness was accepted: %v", c, accepted)
 		}
 	}
 }
