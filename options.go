@@ -19,6 +19,9 @@ type Options struct {
 	Model   string   // may also name an analysis, or several: "inode/*=extent, dir/*=namespace"; see models.Rule
 	Level   string   // default "linearizable"; "all" also reports every other level
 	Oracles []string // "none" turns off the header's oracles
+	// MaxStaleness takes the place of Level. No read may be further behind the acknowledged
+	// writes of its key than a duration ("200ms"), a number of writes ("3"), or either ("3,200ms").
+	MaxStaleness string
 	// Definitions gives any of the three as Go values, which override the names.
 	Definitions Definitions
 	// Require lists what must have happened for a pass, such as "ok(put) > 100" or
@@ -58,6 +61,7 @@ type Options struct {
 	Engine    string        // "auto", "search", "sweep", "wing-gong" or "brute"
 	NoSplit   bool          // never check keys separately
 	Anomalies bool          // for transactions, also count all anomalies (Report.Census)
+	Staleness bool          // also measure how far the reads were behind (Report.Staleness)
 	FailFast  bool          // stop at the first violation in key order
 	Budget    time.Duration // default consistency.DefaultTimeout; negative: no limit
 	MaxStates int64         // per key; default: no limit
@@ -83,7 +87,7 @@ func (o Options) internal() pipeline.Options {
 		Parse:    importers.Options{Format: o.Format, Map: o.Map, Keyed: o.Keyed, Order: o.Order, Strict: o.Strict, Async: o.Async, Stdin: o.Stdin},
 		Together: o.Together, Init: o.Init, InitUnknown: o.InitUnknown, Ignore: o.Ignore,
 		NilRead: o.NilRead, FailCas: o.FailCas, Numeric: o.Numeric, Ties: o.Ties, ClockError: o.ClockError,
-		Key: o.Key, Anomalies: o.Anomalies,
+		Key: o.Key, Anomalies: o.Anomalies, MaxStaleness: o.MaxStaleness, Staleness: o.Staleness,
 		Engine: consistency.Options{
 			Engine: o.Engine, NoSplit: o.NoSplit, FailFast: o.FailFast, Workers: o.Workers, Debug: o.Debug, Progress: o.Progress,
 			Timeout: o.Budget, MaxStates: o.MaxStates, MaxMemory: o.MaxMemory,

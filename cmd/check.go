@@ -23,6 +23,8 @@ import (
 type checkFlags struct {
 	readFlags
 	level     string
+	maxStale  []string
+	staleness bool
 	require   []string
 	oracles   []string
 	split     *choice
@@ -59,6 +61,7 @@ func (a *app) checkCommand() *cobra.Command {
   pinyon check store/latest                       # a Jepsen or Maelstrom run
   pinyon check history.edn --model cas-register --init 0
   pinyon check run.jsonl --model kv --level sequential --oracle etcd
+  pinyon check runs/latest --max-staleness 200ms --staleness
   pinyon check *.jsonl --expect consistent --json
   pinyon check --together n1.jsonl n2.jsonl --model 'inode/*=extent' --model 'dir/*=namespace'
   zcat big.jsonl.gz | pinyon check - --model register --budget 10s --max-memory 512MiB`,
@@ -97,6 +100,19 @@ inferred from the operations and from the folder of a Jepsen or Maelstrom run.`,
 
 const requireHelp = "a pass is vacuous unless this `CONDITION` holds, e.g. 'ok(put) > 100' or 'ok during faults'; repeatable"
 
+const (
+	maxStalenessHelp = "instead of a level: no read is further behind its key than this `BOUND`, a time (200ms), a number of acknowledged writes (3), or both (3,200ms)"
+	stalenessHelp    = "also measure how stale the reads were, by node, and find the smallest bound that holds"
+)
+
+// stalenessBound joins the values of --max-staleness. An empty one must not pass for none.
+func stalenessBound(values []string) (string, error) {
+	if slices.Contains(values, "") {
+		return "", usagef("--max-staleness is empty; give a bound such as 200ms or 3")
+	}
+	return strings.Join(values, ","), nil
+}
+
 // allLevels is the value of --level that asks every level.
 const allLevels = "all"
 
@@ -106,6 +122,8 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	f.readFlags.add(cmd)
 	fs.StringVar(&f.level, "level", "", "consistency level: a `NAME` from pinyon levels, a YAML file, or all (default: from the header or a Jepsen folder, else linearizable)")
 	fs.StringArrayVar(&f.oracles, "oracle", nil, "order operations by their hints: a `NAME` from pinyon oracles, a YAML file, or none; repeatable (default: from the header)")
+	fs.StringArrayVar(&f.maxStale, "max-staleness", nil, maxStalenessHelp)
+	fs.BoolVar(&f.staleness, "staleness", false, stalenessHelp)
 	fs.StringArrayVar(&f.require, "require", nil, requireHelp)
 	f.split = word(fs, "split", "auto", "check keys separately if the level allows it", "auto", "never")
 	fs.StringVar(&f.key, "key", "", "check only this `KEY`")
@@ -146,6 +164,8 @@ func (f *checkFlags) parse(cmd *cobra.Command) error {
 		return usagef("--proof needs every key; it cannot be used with --fail-fast")
 	case f.proof != "" && f.follow:
 		return usagef("--proof needs the finished history; it cannot be used with --follow")
+	case f.quiet && f.staleness && !f.json && f.html == "":
+		return usagef("--quiet would hide what --staleness measures")
 	case f.quiet && (f.verbose || f.explain):
 		return usagef("--quiet cannot be used with --verbose or --explain")
 	case f.budget < 0 || f.maxStates < 0 || f.workers < 0:
@@ -159,7 +179,10 @@ func (f *checkFlags) parse(cmd *cobra.Command) error {
 	}
 	o.Level, o.Oracles, o.Engine, o.NoSplit, o.FailFast = f.level, f.oracles, f.engine.value, f.split.value == "never", f.failFast
 	o.Budget, o.MaxStates, o.MaxMemory, o.Workers, o.Debug = timeLimit(f.budget), f.maxStates, f.memory, f.workers, f.debug
-	o.Require, o.Anomalies, f.set = f.require, f.anomalies, given(cmd)
+	o.Require, o.Anomalies, o.Staleness, f.set = f.require, f.anomalies, f.staleness, given(cmd)
+	if o.MaxStaleness, err = stalenessBound(f.maxStale); err != nil {
+		return err
+	}
 	o.Definitions, err = o.Resolve(nil) // once for all files
 	return err
 }
@@ -261,7 +284,7 @@ func (f *checkFlags) code(in *report.Input) int { return inputCode(in, f.expect.
 func (a *app) text(f *checkFlags, in *report.Input, several bool) (err error) {
 	o := textOptions(f.color.value, a.stdout)
 	o.Verbose, o.Explain = f.verbose, f.explain
-	if !f.quiet && (!several || f.verbose || f.explain || in.Ladder != nil) {
+	if !f.quiet && (!several || f.verbose || f.explain || in.Ladder != nil || f.staleness) {
 		if err = report.Text(a.stdout, in, o); several {
 			a.print("\n")
 		}

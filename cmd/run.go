@@ -32,7 +32,8 @@ type runFlags struct {
 	duration, think, timeout          time.Duration
 	rate                              float64
 	mix, faults, schedule, level, out string
-	oracles, require                  []string
+	oracles, require, maxStale        []string
+	staleness                         bool
 	seed                              uint64
 	online, keepData, shrink          bool
 	allowCrashes, strictFsync         bool
@@ -52,7 +53,7 @@ func (a *app) runCommand() *cobra.Command {
 		Example: `  pinyon run --store kvraft --faults isolate-leader
   pinyon run --store etcd --faults halves
   pinyon run --store kvsplit --faults halves --seed 7 --expect violation
-  pinyon run --store kvfollower --option t=200ms --duration 20s
+  pinyon run --store kvfollower --option t=200ms --max-staleness 200ms --staleness
   pinyon run --target "my-adapter --port 0" --faults chaos     # any store, through an adapter
   pinyon run runs/latest                                       # repeat a run`,
 		Long: `Starts a store's nodes with a proxy on every link, applies load and faults,
@@ -112,6 +113,8 @@ func (f *runFlags) add(cmd *cobra.Command) {
 	fs.StringVar(&f.model, "model", "", "model `NAME` or YAML file (default: the store's claim)")
 	fs.StringVar(&f.level, "level", "", "level `NAME` or YAML file (default: the store's claim)")
 	fs.StringArrayVar(&f.oracles, "oracle", nil, "oracle `NAME`, YAML file or none; repeatable (default: the store's claim)")
+	fs.StringArrayVar(&f.maxStale, "max-staleness", nil, maxStalenessHelp)
+	fs.BoolVar(&f.staleness, "staleness", false, stalenessHelp)
 	fs.StringArrayVar(&f.require, "require", nil, requireHelp)
 	fs.BoolVar(&f.online, "online", false, "check during the run and freeze the nodes at the first violation")
 	fs.BoolVar(&f.shrink, "shrink", false, "after a violation, rerun with fewer and shorter faults while it still occurs")
@@ -148,8 +151,15 @@ func (f *runFlags) config() (c harness.Config, err error) {
 			return c, usagef("--mix: %v", err)
 		}
 	}
-	if f.definitions, err = resolveForRun(pinyon.Options{Model: f.model, Level: f.level, Oracles: f.oracles, Require: f.require}); err != nil {
+	o := pinyon.Options{Model: f.model, Level: f.level, Oracles: f.oracles, Require: f.require}
+	if o.MaxStaleness, err = stalenessBound(f.maxStale); err != nil {
 		return c, err
+	}
+	if f.definitions, err = resolveForRun(o); err != nil {
+		return c, err
+	}
+	if o.MaxStaleness != "" {
+		c.Level = f.definitions.Level.Name
 	}
 	if f.schedule != "" {
 		if c.Schedule, err = loadSchedule(f.schedule); err != nil {
@@ -275,9 +285,16 @@ func (a *app) judge(f *runFlags, c *harness.Config, sum *harness.Summary) (int, 
 	for _, q := range f.require {
 		flags = append(flags, "--require", report.ShellWord(q))
 	}
+	o := pinyon.Options{Budget: timeLimit(f.budget), Require: f.require, Staleness: f.staleness}
+	if f.staleness {
+		flags = append(flags, "--staleness")
+	}
+	if (f.staleness || f.maxStale != nil) && slices.Equal(f.oracles, []string{"none"}) { // the header cannot say that hints are unwanted
+		o.Oracles, flags = f.oracles, append(flags, "--oracle", "none")
+	}
 	// An interrupt ended the load; what was recorded is checked all the same,
 	// unless a second one comes, which ends the program.
-	in := a.decide(context.WithoutCancel(a.ctx), pinyon.CheckFile, sum.History, pinyon.Options{Budget: timeLimit(f.budget), Require: f.require}, flags).Report
+	in := a.decide(context.WithoutCancel(a.ctx), pinyon.CheckFile, sum.History, o, flags).Report
 	if addRun(&in, c.Dir); in.Err != nil {
 		in.ErrCode = exitFailure
 		a.github([]report.Input{in}, func(*report.Input) int { return exitFailure })

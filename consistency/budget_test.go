@@ -232,6 +232,7 @@ func busyInputs(t *testing.T) []input {
 		{name: "repeated elements", subject: of(gen.Shape{Model: "queue", Clients: 12, Values: 100}), level: "linearizable"},
 		{name: "forgetting", subject: ownRegister(t, made(gen.Shape{Model: "register", Stale: true}), true), level: "linearizable"},
 		{name: "staleness", subject: of(gen.Shape{Model: "register", Clients: 12, Ops: 3000}), level: "bounded-staleness:k=2"},
+		{name: "lags", subject: of(register), level: "max-staleness:3"},
 		{name: "keys", subject: of(keys), level: "sequential"},
 		{name: "skewed keys", subject: of(keys, skewed), level: "sequential"},
 		{name: "few keys", subject: of(gen.Shape{Model: "register", Keys: 3}), level: "sequential"},

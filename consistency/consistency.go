@@ -41,6 +41,9 @@ type Level struct {
 	isolation *txn.Level // what the level means for transactions, or nil
 	notice    string     // for every verdict
 
+	bound  *history.Lag // on how far a read lags behind its key, or nil
+	byLags bool         // it is MaxStaleness
+
 	all    []Level // a level that is all of these, each with an order of its own
 	spans  bool    // the validity counts over all keys: orders of single keys do not merge
 	prefix bool    // a cut of an allowed history is allowed, so the first bad return exists

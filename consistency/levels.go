@@ -271,9 +271,12 @@ func Levels() []Info {
 // LookupLevel returns the level with the given full name, such as
 // "linearizable" or "bounded-staleness:k=3". The empty name is linearizable;
 // osc and rsc are short for ordered-sequential and regular-sequential. Session
-// guarantees may be joined by +.
+// guarantees may be joined by +. It also knows the names that MaxStaleness gives.
 func LookupLevel(name string) (Level, error) {
 	base, rest, hasParams := strings.Cut(name, ":")
+	if base == maxStalenessName {
+		return MaxStaleness(rest)
+	}
 	if long, ok := map[string]string{"": "linearizable", "osc": "ordered-sequential", "rsc": "regular-sequential", repeatableRead: "serializable", "strong-serializable": "strict-serializable"}[base]; ok {
 		base = long
 	}
@@ -416,7 +419,7 @@ func buildStaleness(p params) (Level, error) {
 	if p.words != "" {
 		return Level{}, unknownParameter(p.words)
 	}
-	l := Level{Order: orderAll, prefix: true}
+	l := Level{Order: orderAll, prefix: true, bound: p.lagBound()}
 	if p.hasT {
 		l.Order, l.timed = orderEarlyReads(p.t), true
 	}

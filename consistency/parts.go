@@ -67,7 +67,8 @@ func (c *checker) runEngine(b budget.Budget, t task, rules *order.Rules) (plan.O
 	if err != nil {
 		return plan.Outcome{}, err
 	}
-	job.Mute, job.Acyclic, job.PreferRealTime = c.opts.Mute, c.acyclic, t.preferRealTime
+	job.Mute, job.Acyclic = c.opts.Mute, c.acyclic
+	job.Lags, job.PreferRealTime = c.byLags(), t.preferRealTime || c.level.byLags
 	switch {
 	case t.fastOnly:
 		job.Engine = plan.Fast
@@ -146,7 +147,7 @@ func (c *checker) cut(t task, ops []int32, pending []bool) *order.Rules {
 // hintedCore adds to the proof the order that hints say of its core, as nobody
 // sees it in the operations.
 func hintedCore(p *spec.Proof, r *order.Rules) {
-	if p == nil || p.Kind != spec.ProofCore {
+	if p == nil || p.Kind != spec.ProofCore || p.Finding != nil {
 		return
 	}
 	var hints []order.Source

@@ -16,6 +16,9 @@ func (c *checker) splits() bool {
 	if !c.level.Local {
 		return false
 	}
+	if c.level.byLags { // a promise about each key, whatever hints say across keys
+		return !c.hintsContradictKeys()
+	}
 	for _, s := range c.rules.Hard {
 		if s.CrossKey {
 			return false

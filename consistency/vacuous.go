@@ -22,6 +22,9 @@ func (c *checker) vacuous(v *spec.Verdict) {
 			v.Notices = append(v.Notices, notice)
 		}
 	}
+	if c.level.byLags {
+		v.Notices = append(v.Notices, c.hintsNotice())
+	}
 	tasks := []task{{keep: c.all()}}
 	if v.Split {
 		tasks = c.tasks()

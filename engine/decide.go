@@ -23,6 +23,8 @@ type Task struct {
 
 	Acyclic        bool // the caller knows that hard order has no cycle
 	PreferRealTime bool // a linearization that obeys real time is worth a brief look; see Interleave
+	// Lags decides one key under a bound on staleness, or is nil. Its witness is a guess.
+	Lags func(b budget.Budget, r *order.Rules) plan.Outcome
 	// Guess is spec.Subject.Guess for this part, or nil.
 	Guess func(x int32) spec.Machine
 	// Window returns the rules and a new machine for some of the operations, of which
@@ -151,6 +153,11 @@ func (j *job) graph() *order.Graph {
 	}
 	return j.built
 }
+
+// hasBound is false if hints contradict each other, which is the graver fault.
+func (j *job) hasBound() bool { return j.Lags != nil && len(j.Rules.Findings) == 0 && j.oneKey() }
+
+func (j *job) byLags() (plan.Outcome, error) { return j.Lags(j.Budget, j.Rules), nil }
 
 // oneKey reports whether all operations are on one object.
 func (j *job) oneKey() bool {

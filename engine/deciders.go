@@ -15,6 +15,8 @@ var Deciders []row
 func init() {
 	const searching = plan.Auto | plan.Search
 	Deciders = []row{
+		{Name: "lags", Proves: plan.Both, Guesses: true, Applies: plan.If((*job).hasBound), Run: (*job).byLags,
+			Doc: "one key under `--max-staleness`: measures each read, and orders the writes greedily"},
 		{Name: "hints", Proves: plan.Pass, Engines: plan.Auto | plan.Hints, Guesses: true, Applies: plan.If((*job).mayFollowHints), Run: (*job).inHintedOrder,
 			Doc: "hints, and over 50 operations: replays the order that they suggest (section 4)"},
 		{Name: "near-hints", Proves: plan.Pass, Engines: plan.Auto | plan.Hints, Guesses: true, Applies: plan.If((*job).mayMendHints), Run: (*job).nearHintedOrder,
@@ -24,7 +26,7 @@ func init() {
 		{Name: "initial-values", Proves: plan.Both, Engines: searching | plan.Fast, Applies: plan.If((*job).canGuess), Run: (*job).byInitialValues,
 			Doc: "a register with an unknown start: runs this table for each value that it can have had"},
 		{Name: "real-time", Proves: plan.Pass, Applies: plan.If(func(j *job) bool { return j.PreferRealTime }), Share: (*job).briefly, Run: (*job).inRealTime,
-			Doc: "a key that is to be merged with others: runs this table briefly with real time added"},
+			Doc: "a key that is to be merged with others, or may be stale: runs this table briefly with real time added"},
 		fastPath("queue", paths.Queue, "a queue in which few elements repeat"),
 		fastPath("stack", paths.Stack, "such a stack"),
 		fastPath("priority-queue", paths.PriorityQueue, "such a priority queue, if different elements have different priorities"),

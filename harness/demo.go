@@ -9,6 +9,7 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"pinyon/consistency"
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
 	"pinyon/kvstores"
@@ -269,7 +270,19 @@ func (m *Matrix) Print(out io.Writer) error {
 				fmt.Fprint(w, c)
 			}
 		}
-		fmt.Fprintf(w, "\t%s\t%s\n", m.Against[i], strings.Join(m.Strongest[i], " "))
+		fmt.Fprintf(w, "\t%s\t%s\n", inWords(m.Against[i]), strings.Join(m.Strongest[i], " "))
 	}
 	return w.Flush()
+}
+
+// inWords writes CaseResult.Against for people. The name of a level may have a + too.
+func inWords(against string) string {
+	for i := len(against); i > 0; i = strings.LastIndex(against[:i], "+") {
+		if _, err := consistency.LookupLevel(against[:i]); err == nil && i < len(against) {
+			return against[:i] + ", with oracle " + strings.ReplaceAll(against[i+1:], "+", " and ")
+		} else if err == nil {
+			break
+		}
+	}
+	return against
 }

@@ -25,6 +25,9 @@ var defined = map[string]func(d *reader) definition{
 	"redisraft": func(d *reader) definition {
 		return definition{d.line("logidx", "applied", true, false, nil), d.twice(false, "logidx")}
 	},
+	"applied-index": func(d *reader) definition {
+		return definition{hard: d.line("index", "applied", true, true, nil)}
+	},
 	"key-version": func(d *reader) definition {
 		return definition{d.line("version", "version", true, false, nil), d.twice(false, "version")}
 	},

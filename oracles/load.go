@@ -73,7 +73,7 @@ func Load(path string, data []byte) (order.Oracle, error) {
 	if err != nil {
 		return order.Oracle{}, err
 	}
-	return order.Oracle{Name: d.name, AllKeys: d.allKeys, Order: d.order, Text: string(data), Hints: slices.Sorted(maps.Keys(d.fields))}, nil
+	return order.Oracle{Name: d.name, AllKeys: d.allKeys, Order: d.order, Text: string(data), Hints: slices.Sorted(maps.Keys(d.fields)), Bound: d.staleness.bound()}, nil
 }
 
 func parse(path string, data []byte) (*document, error) {

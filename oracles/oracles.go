@@ -48,7 +48,7 @@ type builtin struct {
 
 // registry lists the built-in oracles by name.
 func registry() []builtin {
-	return []builtin{applied(), commitOrder(), epaxos(), epaxosPairs(), epaxosRevisited(), erwin(), etcd(), gryff(), holiPaxos(), keyVersion(), mongoDB(), nats(), postgres(), raft(), redis(), redisRaft(), skyros(), zooKeeper()}
+	return []builtin{appliedIndex(), applied(), commitOrder(), epaxos(), epaxosPairs(), epaxosRevisited(), erwin(), etcd(), gryff(), holiPaxos(), keyVersion(), mongoDB(), nats(), postgres(), raft(), redis(), redisRaft(), skyros(), zooKeeper()}
 }
 
 // native makes an entry of the registry from what it adds, in order.

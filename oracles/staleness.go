@@ -2,6 +2,7 @@ package oracles
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"sort"
 	"strconv"
@@ -49,8 +50,9 @@ func (s *staleness) order(allKeys bool) func(*history.View, *order.Rules) error 
 		for _, source := range order.RealTime(v, seen) {
 			s.latest(v, source.Relation.(*order.Clock), last)
 		}
+		seen.Early = nil
 		for i, w := range last {
-			s.judge(v, r, int32(i), w)
+			s.judge(v, r, int32(i), w, &seen)
 		}
 		return nil
 	}
@@ -101,8 +103,9 @@ func (s *staleness) latest(v *history.View, c *order.Clock, last []int32) {
 	}
 }
 
-// judge adds a finding where read i lags too far behind write w.
-func (s *staleness) judge(v *history.View, r *order.Rules, i, w int32) {
+// judge adds a finding where read i lags too far behind write w. acked says which writes
+// were acknowledged before a read.
+func (s *staleness) judge(v *history.View, r *order.Rules, i, w int32, acked *order.Span) {
 	applied, ok := v.Hints[s.read].Int(i)
 	if !ok || w < 0 {
 		return
@@ -111,8 +114,45 @@ func (s *staleness) judge(v *history.View, r *order.Rules, i, w int32) {
 	if applied >= entry || uint64(entry)-uint64(applied) <= uint64(s.entries) {
 		return
 	}
-	r.AddFinding(fmt.Sprintf("the read saw the log up to %s %d, %d entries behind %s %d, which was acknowledged more than %v before the read began; the limit is %d",
-		s.read, applied, uint64(entry)-uint64(applied), s.write, entry, s.time, s.entries), w, i)
+	when := "before"
+	if s.time > 0 {
+		when = fmt.Sprintf("more than %v before", s.time)
+	}
+	r.Findings = append(r.Findings, order.Finding{Ops: []int32{w, i},
+		Words:   fmt.Sprintf("the read saw the log up to %s %d, but %s %d was acknowledged %s it began", s.read, applied, s.write, entry, when),
+		Measure: func() (history.Lag, int32) { return s.measure(v, order.RealTime(v, *acked), i, w) }})
+}
+
+// measure returns the lag of read i, which missed write w, and the first write that it missed.
+func (s *staleness) measure(v *history.View, acked []order.Source, i, w int32) (lag history.Lag, first int32) {
+	applied, _ := v.Hints[s.read].Int(i)
+	first = w
+	for u := range int32(v.N) {
+		entry, ok := v.Hints[s.write].Int(u)
+		if !ok || entry <= applied || !slices.ContainsFunc(acked, func(c order.Source) bool { return c.Precedes(u, i) }) {
+			continue
+		}
+		if lag.Versions = max(lag.Versions, int64(min(uint64(entry)-uint64(applied), math.MaxInt64))); v.Ret[u] < v.Ret[first] {
+			first = u
+		}
+	}
+	if !v.Untimed {
+		lag.Time = time.Duration(max(0, v.Invoke[i]-v.Return[first]-v.ClockError.All))
+	}
+	return lag, first
+}
+
+// bound is order.Oracle.Bound; s may be nil.
+func (s *staleness) bound() *history.Lag {
+	switch {
+	case s == nil:
+		return nil
+	case s.time == 0:
+		return &history.Lag{Time: -1, Versions: s.entries}
+	case s.entries == 0:
+		return &history.Lag{Time: s.time, Versions: -1}
+	}
+	return &history.Lag{Time: s.time, Versions: s.entries}
 }
 
 // appliedName is what the names of the oracle begin with.
@@ -165,5 +205,5 @@ func appliedStaleness(name string) (order.Oracle, error) {
 		}
 	}
 	steps := steps(numberLine("index", "applied"), unique(true, "index"), s.order(true))
-	return order.Oracle{Name: name, AllKeys: true, Order: steps, Text: name, Hints: []string{s.write, s.read}}, nil
+	return order.Oracle{Name: name, AllKeys: true, Order: steps, Text: name, Hints: []string{s.write, s.read}, Bound: s.bound()}, nil
 }

@@ -10,25 +10,22 @@ const (
 // that are found from it. Equivalent, so not here: beginning the search for a
 // bound lower than the ages allow, which only takes longer.
 var stalenessRules = []mutation{
-	ages("What overwrites begins after what was seen has ended.", `k.sure[i].begin > after`, `k.sure[i].begin >= after`),
-	ages("What overwrites ends before the read begins.", `found && first >= r.begin[x]`, `found && first > r.begin[x]`),
-	ages("The earliest of what overwrites gives the age in time.", `k.earliest[i] = min(k.earliest[i], k.earliest[i+1])`, `k.earliest[i] = k.earliest[i+1]`),
-	ages("An update that may have been refused overwrites nothing.", `if !refusable {`, `if !refusable || true {`),
-	ages("Of several candidates the one that ends last counts.", `k.ends[i] = max(w.end, k.ends[i-1])`, `k.ends[i] = w.end`),
-	ages("An update that comes after the read is no candidate.", ` || k.writers[i].token == token && k.writers[i].begin > end`, ``),
-	ages("An update of another value is no candidate.", `if i > 0 && k.writers[i-1].token == token {`, `if i > 0 {`),
-	ages("The initial value is a candidate.", `return math.MinInt64, initially`, `return math.MinInt64, false`),
-	ages("What nobody had written is not measured.", `return math.MinInt64, initially`, `return math.MinInt64, true`),
-	ages("A read that may have seen an update of unknown effect is not measured.", `case k.unnamed <= r.end[x]:`, `case false:`),
-	ages("An update of unknown effect that comes after the read does not count.", `case k.unnamed <= r.end[x]:`, `case k.unnamed < math.MaxInt64:`),
-	ages("An age in versions counts what ended before the read began.", `k.sure[entering[entered]].end < q.before`, `k.sure[entering[entered]].end <= q.before`),
-	ages("An age in versions counts what began late enough only.", `int32(entered) - sums.Below(k.late(q.after))`, `int32(entered)`),
-	ages("A read without an answer is not measured.", `	case r.v.Idle != nil && r.v.Idle[x]:
-		r.ages[x].Sight = Unanswered
-`, ``),
-	ages("An answer that names no value is not measured.", `r.ages[x].Sight = Unnamed`, `return token, true`),
-	ages("Where the lines are the clock there is no age in time.", `if !timed(r.v) {`, `if false {`),
-	by("consistency", "TestStalenessOfOneKey", "With one key its reads alone are measured.", readAgesGo, `if only < 0 || key == only {`, `if true {`),
+	ages("What overwrites begins after what was seen has ended.", `l.place[l.writes[i]] > q.after`, `l.place[l.writes[i]] >= q.after`),
+	ages("What overwrites ends before the read begins.", `k.end[l.earliest[i]] < k.begin[q.read]`, `k.end[l.earliest[i]] <= k.begin[q.read]+4`),
+	ages("The earliest of what overwrites gives the age in time.", `end[l.earliest[i+1]] < end[l.writes[i]]`, `end[l.earliest[i+1]] != end[l.writes[i]]`),
+	ages("An update that may have been refused overwrites nothing.", `k.finds[x] >= 0 && k.tokens.Demand(x) < 0:`, `false:`),
+	ages("Of several candidates the one that ends last counts.", `k.end[last] < k.end[w] {`, `true {`),
+	ages("An update that comes after the read is no candidate.", `return k.begin[of[i]] > k.end[x]`, `return false`),
+	ages("The initial value is a candidate.", `if k.initial < 0 || k.initial == value {`, `if k.initial < 0 {`),
+	ages("What nobody had written is not measured.", `if k.initial < 0 || k.initial == value {`, `if true {`),
+	ages("A read that may have seen an update of unknown effect is not measured.", `case u.unnamed <= k.end[x] &&`, `case false &&`),
+	ages("An update of unknown effect that comes after the read does not count.", `case u.unnamed <= k.end[x] &&`, `case u.unnamed < math.MaxInt64 &&`),
+	ages("An age in versions counts what ended before the read began.", `ends[entering[entered]] < calls[i]`, `ends[entering[entered]] <= calls[i]`),
+	ages("An age in versions counts what began late enough only.", `int32(entered)-sums.Below(l.unseen(l.stale[i]))`, `int32(entered)`),
+	ages("A read without an answer is not measured.", `case v.Idle != nil && v.Idle[x]:`, `case false:`),
+	ages("An answer that names no value is not measured.", `k.Reads[x].Sight = Unnamed`, `k.Reads[x].Sight = Measured`),
+	by("consistency", "TestAgesEqualTwin", "Where the lines are the clock there is no age in time.", readAgesGo, `if !timed {`, `if false {`),
+	by("consistency", "TestStalenessOfOneKey", "With one key its reads alone are measured.", readAgesGo, `if only >= 0 && key != only {`, `if only >= 0 && key < 0 {`),
 
 	by("consistency", "TestStalenessOfOneHistory", "A read is counted in the part of the run in which it began.", stalenessGo, `m.Slices[(v.Call[x]-first)/width]`, `m.Slices[0]`),
 	by("consistency", "TestStalenessOfOneHistory", "Keys and nodes stand with the most stale reads first.", stalenessGo, `cmp.Compare(b.MaxVersions, a.MaxVersions)`, `cmp.Compare(a.MaxVersions, b.MaxVersions)`),
@@ -52,7 +49,7 @@ var stalenessRules = []mutation{
 // ages is a rule without which the ages of reads are not those of the
 // definition.
 func ages(name, from, to string) mutation {
-	return by("consistency", "TestAgesEqualTwin", name, readAgesGo, from, to)
+	return by("consistency", "TestAgesEqualTwin", name, lagGo, from, to)
 }
 
 func init() { add(stalenessRules) }

@@ -37,6 +37,8 @@ type Anomaly struct {
 	Faults []Fault `json:"faults"`
 	// Stale measures a stale read; nil for other anomalies.
 	Stale *Stale `json:"stale,omitempty"`
+	// Bound is what the read was allowed, if it is beyond a bound on staleness.
+	Bound *Bound `json:"bound,omitempty"`
 	// Needs are the Size operations, as ascending indexes into the history. They
 	// are a violation by themselves.
 	Needs []int32 `json:"-"`

@@ -141,6 +141,9 @@ func (e *explainer) tell() (s *story) {
 			s = e.unnamed()
 		}
 	}()
+	if s = cmp.Or(e.staleFinding(), e.staleByHints()); s != nil {
+		return s
+	}
 	switch {
 	case e.c.Finds != nil && e.proof.Finding != nil:
 		return e.finding()

@@ -23,6 +23,8 @@ type scope struct {
 	hints  *order.Rules   // of the oracles alone
 	pace   budget.Budget  // see Case.pace
 	bare   bool           // the budget ran out before the level and the model were asked
+	// findings are those of the oracles, which hints lacks.
+	findings []order.Finding
 	// ordered: the level asks for one order of all operations. plain: in that order
 	// each sees the latest state. projects: updates that nobody saw can be left out.
 	ordered, plain, projects bool
@@ -90,7 +92,7 @@ func (sc *scope) findOrder(c *Case) {
 		sc.pace.Check()
 		_ = c.Oracles[i].Apply(sc.hints)
 	}
-	sc.hints.Findings = nil
+	sc.findings, sc.hints.Findings = sc.hints.Findings, nil
 	sc.hard = append(rules.Hard, sc.hints.Hard...)
 	rank := map[Source]int{RealTime: 0, Session: 1, Hinted: 2}
 	slices.SortStableFunc(sc.hard, func(a, b order.Source) int { return rank[sourceOf(&a)] - rank[sourceOf(&b)] })

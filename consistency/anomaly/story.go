@@ -26,6 +26,7 @@ type story struct {
 	advice     []string
 	doubt      string // advice, unless there is a better suspicion
 	stale      *Stale
+	bound      *Bound // its After is a position
 	// What to keep of a long text: the words of about, or where it differs from reason.
 	about, reason string
 }
@@ -94,7 +95,9 @@ func (e *explainer) write(s *story) *Anomaly {
 	a := &Anomaly{Name: s.name, Code: s.code, Title: Titled(s.name, s.code), Key: e.key, Ops: []Op{}, Links: []Link{}, Faults: []Fault{},
 		Context: readable(s.context), Conclusion: history.Readable(s.conclusion), Stale: s.stale,
 		Needs: e.indexes(e.core.ops), InFlight: e.indexes(e.core.inFlight)}
-	if s.detail != "" {
+	if s.bound != nil {
+		a.Title += ": " + s.detail
+	} else if s.detail != "" {
 		a.Title += ", " + s.detail
 	}
 	if s.failed != nil {
@@ -132,7 +135,9 @@ func (e *explainer) write(s *story) *Anomaly {
 		a.Omitted = fmt.Sprintf("Only %d of the %d transactions are drawn.", len(a.Ops), len(s.ops))
 	}
 	a.Advice = readable(append(s.advice, cmp.Or(a.addressAdvice(), s.doubt)))
-	a.chooseAxis(e.v.Untimed)
+	if a.chooseAxis(e.v.Untimed); s.bound != nil {
+		a.Bound = e.placeBound(a, *s.bound)
+	}
 	if e.c.About != nil {
 		a.findFaults(Faults(e.c.About))
 	}

@@ -198,12 +198,14 @@ func (s *story) measure(u int32, newer []int32) {
 	newer = union(newer, []int32{u})
 	s.stale = &Stale{Versions: len(newer)}
 	s.detail = count(len(newer), "version") + " behind"
-	if first := slices.MinFunc(newer, e.byReturn); e.gap(first, x) != "" {
+	first := slices.MinFunc(newer, e.byReturn)
+	if e.gap(first, x) != "" {
 		s.stale.Late = e.v.Invoke[x] - e.v.Return[first]
 		if e.gap(first, x) != e.gap(u, x) {
 			s.context = append(s.context, fmt.Sprintf("The value had been out of date for %s.", Duration(s.stale.Late)))
 		}
 	}
+	s.mentionBound(first)
 }
 
 // disagreement fits two writes, each of which was seen after the other.

@@ -21,7 +21,7 @@ const (
 )
 
 // draw draws a core to scale: a row for each operation, with its hints below, and
-// one for each fault.
+// one for a bound on staleness and for each fault.
 func draw(a *anomaly.Anomaly, width int, color bool) (lines []string) {
 	if len(a.Ops) == 0 {
 		return nil
@@ -44,6 +44,9 @@ func draw(a *anomaly.Anomaly, width int, color bool) (lines []string) {
 		if hints := anomaly.Clip(hintsOf(&op), width); hints != "" {
 			lines = append(lines, pad("", min(left+x.of(op.From), left+x.width-length(hints)))+hints)
 		}
+	}
+	if b := a.Bound; b != nil && b.After >= 0 {
+		lines = append(lines, pad("bound", left)+x.bound(a.Ops[b.After].To, b))
 	}
 	for _, f := range a.Faults {
 		lines = append(lines, paint(pad("fault", left)+x.band(a, f), spec.Unknown, color))
@@ -212,6 +215,18 @@ func beside(from int, bar, label string) string {
 		return pad("", from-length(label)-1) + label + " " + bar
 	}
 	return pad("", from) + bar + " " + label
+}
+
+// bound draws how long after an instant a read could still be stale, or where it no longer could.
+func (x *axis) bound(at int64, b *anomaly.Bound) string {
+	from, to := x.of(at), x.of(at+b.Wait)
+	if to == from {
+		return beside(from, "^", b.Label)
+	}
+	if bar := "[" + centered(" "+b.Label+" ", "~", to-from-1) + "]"; strings.Contains(bar, b.Label) {
+		return pad("", from) + bar
+	}
+	return beside(from, "["+strings.Repeat("~", to-from-1)+"]", b.Label)
 }
 
 // band draws a fault. On an axis of events it covers those that fell into it.

@@ -127,8 +127,13 @@ func (in *Input) Headline(p *spec.Part) string {
 // violation keeps, or "" if none is found quickly.
 func (in *Input) StillHolds() string {
 	a := in.Anomaly(in.FirstViolation())
-	if a == nil || in.Ladder != nil {
+	switch {
+	case a == nil || in.Ladder != nil:
 		return ""
+	case a.Bound != nil && a.Bound.Whole && in.Staleness.Asked:
+		return ""
+	case a.Bound != nil && a.Bound.Whole:
+		return "--staleness measures every read, and finds the smallest bound that holds."
 	}
 	x := in.explanations()
 	x.holding.Do(func() {

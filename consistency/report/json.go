@@ -48,6 +48,7 @@ type fileReport struct {
 	Stats    *stats        `json:"stats,omitempty"`
 	Ladder   *ladderReport `json:"ladder,omitempty"`    // with --level all
 	Census   *censusReport `json:"anomalies,omitempty"` // with --anomalies
+	Lags     *lagsReport   `json:"staleness,omitempty"` // with --staleness
 	runReport
 }
 
@@ -218,7 +219,7 @@ func (in *Input) document() fileReport {
 	f.Budget = &limits{in.Budget.Time.String(), in.Budget.States, in.Budget.Memory}
 	f.Stats = &stats{ElapsedNS: v.Elapsed.Nanoseconds(), KeysNS: []int64{}}
 	f.Repeat, f.Unmet = in.repeat(), v.Unmet
-	f.Ladder, f.Census = ladderOf(in.Ladder), in.censusReport()
+	f.Ladder, f.Census, f.Lags = ladderOf(in.Ladder), in.censusReport(), in.Staleness.report()
 	f.Engine, f.Holds = engines(v), in.StillHolds()
 	anomalies := in.anomalies()
 	for i := range v.Parts {

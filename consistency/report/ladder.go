@@ -37,10 +37,9 @@ func (t *text) ladder() {
 	t.staleness()
 }
 
-// strengthened puts the names of the oracles that a level was checked with
-// before it, as the verdict does.
+// strengthened names a level with the oracles that it was checked with.
 func strengthened(oracles []string, level string) string {
-	return strings.Join(append(append([]string{}, oracles...), level), "-")
+	return claim{level: level, oracles: oracles}.String()
 }
 
 func rungName(r consistency.Rung) string { return strengthened(r.Oracles, r.Level) }
@@ -71,27 +70,30 @@ func ladderSummary(l *consistency.Ladder) (lines []string) {
 				names = append(names, strengthened(r.Oracles, glossed(r.Level)))
 			}
 		}
-		strongest = strings.Join(names, ", ")
+		if strongest = strings.Join(names, ", "); l.Oracles != nil { // their names have commas
+			strongest = strings.Join(names, "; ")
+		}
 	}
 	lines = append(lines, "strongest levels that hold: "+strongest+undecided(l))
 	if words := sessionGuarantees(l); words != "" {
 		lines = append(lines, "session guarantees: "+words)
 	}
-	bounded := strengthened(l.Oracles, "bounded-staleness:")
+	const bounded = "bounded-staleness:"
+	with := claim{oracles: l.Oracles}.rest()
 	switch {
 	case l.SmallestK == 1:
 		lines = append(lines, "no read is stale by versions")
 	case l.SmallestK > 1:
-		lines = append(lines, fmt.Sprintf("reads are at most %s behind: %sk=%d holds, k=%d does not",
-			counted(l.SmallestK-1, "version", "versions"), bounded, l.SmallestK, l.SmallestK-1))
+		lines = append(lines, fmt.Sprintf("reads are at most %s behind: %sk=%d holds, k=%d does not%s",
+			counted(l.SmallestK-1, "version", "versions"), bounded, l.SmallestK, l.SmallestK-1, with))
 	default:
-		lines = append(lines, bounded+"k: "+l.NoK)
+		lines = append(lines, bounded+"k"+with+": "+l.NoK)
 	}
 	switch {
 	case l.SmallestT > 0:
-		lines = append(lines, fmt.Sprintf("reads are at most %v behind: %st=%v holds, and no smaller bound does", l.SmallestT, bounded, l.SmallestT))
+		lines = append(lines, fmt.Sprintf("reads are at most %v behind: %st=%v holds, and no smaller bound does%s", l.SmallestT, bounded, l.SmallestT, with))
 	case l.SmallestT < 0:
-		lines = append(lines, bounded+"t: "+l.NoT)
+		lines = append(lines, bounded+"t"+with+": "+l.NoT)
 	}
 	return lines
 }

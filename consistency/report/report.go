@@ -32,6 +32,7 @@ type Input struct {
 	Dispute      string              // the one of Notices that says that the recording test found otherwise, or ""
 	Ladder       *consistency.Ladder // every level's verdict, where asked for
 	Census       *consistency.Census // all anomalies of transactions, where asked for
+	Staleness    Staleness           // how far the reads were behind, where measured
 	Repeat       string              // the command that repeats the check, without a key; "": none
 
 	// Raw is the history as it was checked, with its notes and failed operations.

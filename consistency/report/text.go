@@ -26,6 +26,7 @@ func Text(w io.Writer, in *Input, o Options) error {
 	}
 	t.ladder()
 	t.census()
+	t.lags()
 	t.painted(Line(in, o))
 	t.violations()
 	if in.overruled() && in.FirstViolation() != nil {

@@ -104,6 +104,9 @@ type Finding struct {
 	Name  string // the oracle's name, and that of its rule
 	Ops   []int32
 	Words string // what contradicts what
+	// Measure is set if Ops are a write and a read that missed it, beyond Oracle.Bound. It
+	// returns the lag of the read, and the missed write that returned first.
+	Measure func() (lag history.Lag, first int32)
 }
 
 // NewRules returns empty rules for v.
@@ -152,6 +155,9 @@ type Oracle struct {
 	// Hints are the names of the hints that Order reads; optional. A check in which
 	// no operation has any of them is vacuous.
 	Hints []string
+	// Bound is how far it lets a replica lag behind the log, if it is about that. A read may
+	// miss so many entries of those that are older than the time.
+	Bound *history.Lag
 
 	_ struct{}
 }

@@ -3,6 +3,8 @@ package spec
 import (
 	"fmt"
 	"time"
+
+	"pinyon/engine/history"
 )
 
 // Kind is the answer. Unknown and Vacuous are never a pass.
@@ -210,6 +212,8 @@ type Finding struct {
 	Name   string // of the anomaly: "stale read"
 	Text   string // a clause about the operations of the proof
 	Others int    // further findings in the same part
+	// Lag is that of the first operation of the proof, if it is a read beyond a bound.
+	Lag *history.Lag
 
 	_ struct{}
 }

@@ -308,7 +308,12 @@ func (c *checker) core(p *FilePart, members []int32) Result {
 		return cannot("part %q relies on a core, but File.TryCore is not set", p.Key)
 	}
 	core, err := c.at.among(p.Core, members)
-	if err == nil {
+	switch {
+	case err != nil:
+	case c.refutesBound(core, members):
+	case c.level == maxStale && c.Missing > 0:
+		err = ErrUnclear
+	default:
 		err = c.file.TryCore(c.subject, c.Definition, c.extra, core)
 	}
 	switch {

@@ -35,6 +35,7 @@ const (
 	prefixStale   // also by time
 	cosmosRegions // cosmos-tla2018
 	cosmosLog     // cosmos-tla2022
+	maxStale      // max-staleness: by Missing, Bound or both, each of which must hold
 	severalLevels // all of Parts
 	perOperation  // by entitled
 )
@@ -135,6 +136,10 @@ func Define(name string) (Definition, error) {
 		return d, err
 	}
 	family, list, _ := strings.Cut(name, ":")
+	if family == "max-staleness" {
+		err := d.maxStaleness(list)
+		return d, err
+	}
 	read, ok := boundedLevels[family]
 	if !ok {
 		return d, fmt.Errorf("the verifier has no definition of level %q", name)
@@ -226,9 +231,9 @@ func (d Definition) Misses(v *history.View, x int32, behind func(w int32) bool) 
 }
 
 // old reports whether w returned before x, a read, was invoked; with a bound in
-// time, by more than that.
+// time that relaxes Missing, by more than that.
 func (d Definition) old(v *history.View, w, x int32) bool {
-	if d.Timed {
+	if d.Timed && d.level != maxStale {
 		return d.beforeBound(v, w, x)
 	}
 	return before(v, w, x)
@@ -300,7 +305,7 @@ func (d Definition) AsksReads() bool {
 // its relation never leads from one key to another.
 func (d Definition) perKey() bool {
 	switch d.level {
-	case perKeySequential, prefixLinearizable, timeline, regular, safe, kLinearizable:
+	case perKeySequential, prefixLinearizable, timeline, regular, safe, kLinearizable, maxStale:
 		return true
 	}
 	return false
@@ -335,6 +340,7 @@ func (d Definition) Timely(v *history.View, a, b int32) bool { return a != b && 
 //	bounded-staleness:t, prefix-sequential: the pairs in which neither is a read
 //	single-order: the pairs of the guarantees
 //	per-key-sequential: the pairs of one key
+//	max-staleness: the pairs of one key in which neither is a read
 //	prefix-staleness: every pair of a session
 //	prefix-linearizable, timeline, regular, safe, k-linearizability,
 //	cosmos-tla2018: none
@@ -348,7 +354,7 @@ func (d Definition) inSession(v *history.View, a, b int32) bool {
 	case d.session != allClasses && d.session&classOf(v.Read[a], v.Read[b]) == 0:
 		return false
 	}
-	return session(v, a, b) && (d.level != perKeySequential || v.Key[a] == v.Key[b])
+	return session(v, a, b) && (!d.perKey() || v.Key[a] == v.Key[b])
 }
 
 // inTime is the real-time part of each level:
@@ -362,6 +368,7 @@ func (d Definition) inSession(v *history.View, a, b int32) bool {
 //	timeline: before(any, write) of one key
 //	regular, safe: before(any, any) of one key, one of them a write
 //	k-linearizability: before(any, write) of one key
+//	max-staleness: the same, and overdue(write, read) of one key
 //	prefix-staleness: before(any, write); with t alone also before(write, read)
 //	with the calls of reads t earlier
 //	cosmos-tla2018: before(any, write), before(read, read of its node)
@@ -389,6 +396,8 @@ func (d Definition) inTime(v *history.View, a, b int32) bool {
 		return v.Key[a] == v.Key[b] && !v.Read[a] && !v.Read[b] && before(v, a, b)
 	case timeline, kLinearizable:
 		return v.Key[a] == v.Key[b] && !v.Read[b] && before(v, a, b)
+	case maxStale:
+		return v.Key[a] == v.Key[b] && (!v.Read[b] && before(v, a, b) || v.Read[b] && d.overdue(v, a, b))
 	case regular, safe:
 		return v.Key[a] == v.Key[b] && !(v.Read[a] && v.Read[b]) && before(v, a, b)
 	}

@@ -78,7 +78,7 @@ func (p *piece) sessions(placed []int32) error {
 	for i, x := range placed {
 		place[x] = i
 		s := session{process: v.Process[x]}
-		if p.level == perKeySequential {
+		if p.perKey() {
 			s.key = v.Key[x]
 		}
 		bySession[s] = append(bySession[s], x)

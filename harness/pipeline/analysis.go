@@ -20,8 +20,8 @@ const analysisShown = 20
 // what its findings mean.
 func (r *Result) analyse(a models.Analysis, o *Options) error {
 	in, d := &r.Report, &r.Definitions
-	if o.Level != "" || d.Level.Name != "" || len(d.Oracles) > 0 || o.Anomalies {
-		return errs.Usagef("--model %s is an analysis: it cannot be used with --level, --oracle or --anomalies", a.Name)
+	if o.Level != "" || d.Level.Name != "" || len(d.Oracles) > 0 || o.Anomalies || o.Staleness {
+		return errs.Usagef("--model %s is an analysis: it cannot be used with --level, --oracle, --anomalies or a staleness flag", a.Name)
 	}
 	result, err := a.Run(in.Raw, o.limit(modelOptions(in.Raw)))
 	if err != nil {

@@ -168,6 +168,7 @@ func (r *Result) runEngine(ctx context.Context, s *spec.Subject, h *history.Head
 		d.Level, _ = consistency.LookupLevel(name)
 		in.Notices = append(in.Notices, "the history has no times, so the level is "+name+" instead of the default, linearizable")
 	}
+	hinted := r.stalenessOracles(ctx, s, o)
 	in.Subject, in.Level, in.CheckedLevel = s, d.Level.Name, d.Level
 	for _, oracle := range d.Oracles {
 		in.Oracles, in.CheckedOracles = append(in.Oracles, oracle.Name), append(in.CheckedOracles, oracle)
@@ -192,6 +193,8 @@ func (r *Result) runEngine(ctx context.Context, s *spec.Subject, h *history.Head
 		}
 		in.Census, err = consistency.CountAnomalies(ctx, s, d.Level, opts)
 	}
-	in.Budget.Spent = time.Since(o.started)
+	if in.Budget.Spent = time.Since(o.started); err == nil {
+		err = r.measureStaleness(ctx, o, opts, hinted)
+	}
 	return errs.Located(in.Path, err)
 }

@@ -49,7 +49,7 @@ func (r *Result) restart(l *Input, o Options) func(context.Context, history.Valu
 			o.Level = ""
 		}
 		o.Engine.MaxStates, o.Engine.FailFast, o.Anomalies, o.Engine.Progress = 20_000+4*int64(h.Len()), true, false, nil
-		o.Engine.Mute = true // only the verdict is used
+		o.Engine.Mute, o.Staleness = true, false // only the verdict is used
 		if errs.Guarded(func() error { return again.Decide(ctx, &other, &o) }) != nil {
 			return "", false, false
 		}

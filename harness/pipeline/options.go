@@ -22,6 +22,7 @@ import (
 // Options are pinyon.Options, which describes them, grouped by who reads them.
 type Options struct {
 	Model, Level     string
+	MaxStaleness     string
 	Oracles, Require []string
 	Definitions      definitions.Set
 
@@ -37,6 +38,7 @@ type Options struct {
 	Engine    consistency.Options // but for its oracles and its key
 	Key       *string
 	Anomalies bool
+	Staleness bool
 
 	Verifying   bool             // a proof has the level and oracles
 	ClockByNode map[string]int64 // from a proof
@@ -154,7 +156,7 @@ func (o Options) Resolve(h *history.About) (definitions.Set, error) {
 	if o.Level == definitions.AllLevels {
 		o.Level = ""
 	}
-	err := o.Validate()
+	err := cmp.Or(o.Validate(), o.stalenessLevel())
 	if err == nil {
 		err = d.Fill(o.Model, o.Level, o.Oracles, nil)
 	}

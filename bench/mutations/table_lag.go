@@ -1,0 +1,29 @@
+package main
+
+const (
+	lagGo      = "engine/lag/lag.go"
+	lagOrderGo = "engine/lag/arrange.go"
+	maxStaleGo = "consistency/max_staleness.go"
+)
+
+// lagRules are those of max-staleness and of its smallest bounds. What only proposes an
+// order is not here, since every order is checked.
+var lagRules = []mutation{
+	bounded("A lag of exactly the bound is allowed where ties precede.", maxStaleGo, `			early++ // a lag of exactly the bound is allowed
+`, ``),
+	bounded("A client's writes keep their order at a tie.", maxStaleGo, `last[v.Process[x]] >= realTime.In[x]`, `false`),
+	bounded("A read of a repeated value has no certain source.", lagGo, `u.plain && candidates == 1 &&`, `u.plain && candidates >= 1 &&`),
+	bounded("The reader that is called last misses the most.", "engine/lag/sources.go", `k.begin[r] > k.begin[s.hold[w]]`, `k.begin[r] < k.begin[s.hold[w]]`),
+	bounded("The limit is raised only as far as needed.", lagOrderGo, `least == nil || less(lag, *least, a.limit)`, `least == nil`),
+	by("consistency", "TestLagsEqualDirectComputation", "A read misses what follows it by its hints.", lagGo, `[2]int32{k.source[r], r}`, `[2]int32{k.source[r], -1}`),
+	by("consistency", "TestLagsEqualDirectComputation", "Fresh reads count in percentiles.", "consistency/lags.go", `quantiles(times, row.Reads)`, `quantiles(times, len(times))`),
+	by("consistency", "TestStaleCoresProveNoMore", "A core must miss more writes than the bound.", "engine/verify/stale.go", `s.Missing > 0 && n >= s.Missing`, `s.Missing > 0 && n+1 >= s.Missing`),
+	by("consistency", "TestStaleCoresProveNoMore", "A core must miss a write that is older than the bound.", "engine/verify/stale.go", `d.Bound) < v.Call[x]`, `d.Bound) <= v.Call[x]`),
+}
+
+// bounded is a rule that the comparison with trying every order guards.
+func bounded(name, file, from, to string) mutation {
+	return by("consistency", "TestMaxStalenessEqualsBrute", name, file, from, to)
+}
+
+func init() { add(lagRules) }

@@ -1,0 +1,169 @@
+package pipeline
+
+// Which hints tell how stale reads were, and measuring that.
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/consistency"
+	"pinyon/consistency/anomaly"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/harness/pipeline/errs"
+	"pinyon/oracles"
+)
+
+// stalenessLevel puts Options.MaxStaleness in the place of the level.
+func (o *Options) stalenessLevel() error {
+	if o.MaxStaleness == "" {
+		return nil
+	}
+	l, err := consistency.MaxStaleness(o.MaxStaleness)
+	if err != nil {
+		return errs.Usagef("--max-staleness: %v", err)
+	}
+	if given := o.Definitions.Level.Name; o.Level != "" || given != "" && given != l.Name {
+		return errs.Usagef("--max-staleness takes the place of the level; it cannot be used with --level")
+	}
+	o.Level = l.Name
+	return nil
+}
+
+// positionOracles are tried for a history with hints that names no oracle. The first is
+// Pinyon's own convention. Other stores may use the names of the rest in other ways.
+var positionOracles = []string{"applied-index", "etcd", "zookeeper", "raft", "postgres", "redis", "mongodb", "nats", "key-version"}
+
+// guessOracle returns the oracle that tells which version each read of s saw, if there is
+// one, or else a notice. A guess must agree with every value and with real time.
+func guessOracle(ctx context.Context, s *spec.Subject, o consistency.Options) (_ []order.Oracle, notice string) {
+	hints := s.View.Hints
+	if len(hints) == 0 || s.View.Read == nil {
+		return nil, ""
+	}
+	anyLag, _ := consistency.LookupLevel("max-staleness:2147483647")
+	o.Mute, o.FailFast, o.MaxStates, o.Progress = true, true, 10_000, nil
+	for i, name := range positionOracles {
+		oracle, _ := oracles.Lookup(name)
+		if o.Oracles = []order.Oracle{oracle}; hints[oracle.Hints[0]] == nil {
+			continue
+		}
+		if i == 0 && hints[oracle.Hints[1]] != nil {
+			return o.Oracles, ""
+		}
+		if v, err := consistency.CheckSubject(ctx, s, anyLag, o); i > 0 && err == nil && v.Kind == spec.Consistent {
+			return o.Oracles, ""
+		}
+	}
+	names := hints.Names()
+	return nil, fmt.Sprintf("no oracle says what the hints mean (%s); name one with --oracle, or record index for writes and applied for reads",
+		anomaly.Clip(strings.Join(names, ", "), 80))
+}
+
+// replayHints say how far a replica had come in its primary's log, at most. It lacked every
+// write whose position is that or greater, if both have the same log.
+var replayHints = []struct{ read, write, readLog, writeLog string }{
+	{"replay_lsn", "lsn", "", ""},
+	{"replica_offset", "offset", "replica_replid", "replid"},
+}
+
+// replayOrder puts a read before the writes that its replica lacked by replayHints.
+func replayOrder(v *history.View, r *order.Rules) error {
+	for _, h := range replayHints {
+		if v.Hints[h.read] == nil {
+			continue
+		}
+		c, logs := &order.Clock{Out: slices.Repeat([]int64{order.OutNever}, v.N), In: slices.Repeat([]int64{order.InNever}, v.N), Within: make([]int32, v.N)}, map[string]int32{}
+		for x := range int32(v.N) {
+			log := h.writeLog
+			if n, ok := v.Hints[h.read].Int(x); ok && v.Read[x] && n > order.InNever {
+				c.Out[x], log = n-1, h.readLog
+			} else if n, ok := v.Hints[h.write].Int(x); ok && !v.Read[x] {
+				c.In[x] = n
+			}
+			name, _ := v.Hints[log].Text(x)
+			if _, known := logs[name]; !known {
+				logs[name] = int32(len(logs))
+			}
+			c.Within[x] = logs[name]
+		}
+		r.AddHard(h.read, c)
+	}
+	return nil
+}
+
+// stalenessOracles settles the oracles for measuring staleness. At the level max-staleness,
+// they are in force for the verdict too.
+func (r *Result) stalenessOracles(ctx context.Context, s *spec.Subject, o *Options) []order.Oracle {
+	d := &r.Definitions
+	_, bounded := d.Level.StalenessBound()
+	if d.Oracles != nil || !bounded && !o.Staleness {
+		return d.Oracles
+	}
+	opts := o.Engine
+	opts.Timeout = o.timeLeft()
+	guess, notice := guessOracle(ctx, s, opts)
+	if notice != "" {
+		r.Report.Notices = append(r.Report.Notices, notice)
+	}
+	if bounded {
+		d.Oracles = guess
+	}
+	return guess
+}
+
+// measureStaleness fills in the report's Staleness, if it was asked for, or if a pass of
+// max-staleness may hide a lagging replica. Like each level of --level all, it has a budget of its own.
+func (r *Result) measureStaleness(ctx context.Context, o *Options, opts consistency.Options, hinted []order.Oracle) (err error) {
+	in, v := &r.Report, r.Report.Subject.View
+	bound, bounded := in.CheckedLevel.StalenessBound()
+	if in.Staleness.Asked = o.Staleness; !o.Staleness && !(bounded && len(hinted) > 0 && len(v.KeyName) > 1) {
+		return nil
+	}
+	if v.NoRealTime() {
+		in.Staleness.Why = "the history has no times"
+		return nil
+	}
+	opts.Oracles, opts.Timeout, opts.Progress = hinted, o.Engine.Timeout, nil
+	in.Staleness.Lags, err = consistency.MeasureLags(ctx, in.Subject, consistency.LagOptions{Options: opts, Smallest: o.Staleness,
+		Replicas: []order.Oracle{{Name: "replay", AllKeys: true, Order: replayOrder}}})
+	if errors.Is(err, context.DeadlineExceeded) || errors.Is(err, spec.ErrCannotTell) {
+		in.Staleness.Why, err = strings.TrimSuffix(err.Error(), ": "+context.DeadlineExceeded.Error()), nil
+	}
+	if l := in.Staleness.Lags; l != nil && l.Replica != nil && bounded && in.Verdict.Kind == spec.Consistent {
+		in.Notices = append(in.Notices, laggingReplicas(l, *bound)...)
+	}
+	return err
+}
+
+// laggingReplicas has a notice if some replica was beyond the bound, though on other keys.
+func laggingReplicas(l *consistency.Lags, bound history.Lag) []string {
+	worst, who := l.Replica.Total, "a replica"
+	if !worst.Greatest().Exceeds(bound) {
+		return nil
+	}
+	var nodes []string
+	for _, n := range l.Replica.Nodes {
+		if n.Greatest().Exceeds(bound) {
+			nodes = append(nodes, n.Node)
+		}
+	}
+	if nodes != nil {
+		who = anomaly.Clip(strings.Join(nodes, ", "), 80)
+	}
+	lag := fmt.Sprintf("%d writes", worst.Versions.Max)
+	if bound.Time >= 0 && worst.Greatest().Time > bound.Time {
+		lag = anomaly.Duration(worst.Time.Max)
+	} else if worst.Versions.Max == 1 {
+		lag = "1 write"
+	}
+	notice := fmt.Sprintf("%s lagged by up to %s on other keys than the one that was read, which the bound allows", who, lag)
+	if slices.Contains(l.Oracles, positionOracles[0]) {
+		notice += "; the oracle applied-staleness forbids it"
+	}
+	return []string{notice}
+}
