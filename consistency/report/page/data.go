@@ -14,14 +14,15 @@ import (
 
 // data is what the script draws. assets/data.d.ts declares the same types.
 type data struct {
-	Timed  bool     `json:"timed"` // otherwise times are positions of events
-	Split  bool     `json:"split"` // each key has an order of its own
-	Total  int      `json:"total"` // operations in the history
-	Ops    []op     `json:"ops"`   // those in the page, in the order of their calls
-	Edges  []edge   `json:"edges,omitempty"`
-	Faults []fault  `json:"faults,omitempty"`
-	Scenes []scene  `json:"scenes"`
-	Run    overview `json:"run"`
+	Timed  bool      `json:"timed"` // otherwise times are positions of events
+	Split  bool      `json:"split"` // each key has an order of its own
+	Total  int       `json:"total"` // operations in the history
+	Ops    []op      `json:"ops"`   // those in the page, in the order of their calls
+	Edges  []edge    `json:"edges,omitempty"`
+	Faults []fault   `json:"faults,omitempty"`
+	Scenes []scene   `json:"scenes"`
+	Run    overview  `json:"run"`
+	Lags   *lagPlots `json:"lags,omitempty"`
 }
 
 // scene is what the page shows for one key, or for all keys checked together.
@@ -31,7 +32,8 @@ type scene struct {
 	Core   []coreOp  `json:"core,omitempty"`
 	Links  []edge    `json:"links,omitempty"` // between positions in Core
 	Faults []fault   `json:"faults,omitempty"`
-	Focus  int32     `json:"focus"` // the operation to select first; -1: none
+	Bound  *fault    `json:"bound,omitempty"` // while a read could still miss a write
+	Focus  int32     `json:"focus"`           // the operation to select first; -1: none
 	Order  *stepping `json:"order,omitempty"`
 }
 

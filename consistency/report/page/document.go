@@ -19,6 +19,7 @@ type document struct {
 	Title, Source string
 	Articles      []article // one for each scene
 	Notices       []string
+	Lags          *lagSection
 	Summary       string
 	Keys          []keyRow
 	MoreKeys      int
@@ -77,6 +78,7 @@ func (b builder) document(o Options) (doc *document, err error) {
 		doc.Faults = append(doc.Faults, Fact{b.moment(f.Time.from) + " to " + b.moment(f.Time.to), f.Text})
 	}
 	doc.MoreFaults = len(b.faults) - len(doc.Faults)
+	doc.Lags, d.Lags = b.lagSection()
 	doc.Data, err = d.packed()
 	return doc, err
 }
@@ -152,8 +154,16 @@ func (b builder) keyRows(shown []*spec.Part) (rows []keyRow, more int) {
 	if len(b.parts) == 1 && b.parts[0].Key == "" && len(b.keys) > 1 {
 		codes := b.v.KeyOrder()
 		slices.SortStableFunc(codes, func(x, y int32) int { return b.keys[y].stale - b.keys[x].stale })
-		for _, code := range head(codes, b.limits.rows) {
-			add(b.v.KeyName[code], "checked together", -1)
+		failing := slices.IndexFunc(codes, func(code int32) bool { return b.hasCulprit(b.v.KeyName[code]) })
+		if failing > 0 {
+			codes = slices.Concat(codes[failing:failing+1], codes[:failing], codes[failing+1:])
+		}
+		for i, code := range head(codes, b.limits.rows) {
+			if i == 0 && failing >= 0 {
+				add(b.v.KeyName[code], "has the impossible result", -1)
+			} else {
+				add(b.v.KeyName[code], "checked together", -1)
+			}
 		}
 		return rows, len(codes) - len(rows)
 	}
@@ -168,6 +178,12 @@ func (b builder) keyRows(shown []*spec.Part) (rows []keyRow, more int) {
 		add(key, b.in.Finding(p), slices.Index(shown, p))
 	}
 	return rows, len(b.parts) - len(rows)
+}
+
+// hasCulprit reports whether the first violation shows in an operation on the key.
+func (r *run) hasCulprit(key string) bool {
+	a := r.in.Anomaly(r.in.FirstViolation())
+	return a != nil && slices.ContainsFunc(a.Ops, func(op anomaly.Op) bool { return op.Culprit && op.Key == key })
 }
 
 // moment writes a time of the page.

@@ -31,6 +31,7 @@ type run struct {
 
 	faults []anomaly.Fault
 	ages   []consistency.Age // nil if the model cannot tell
+	lags   *staleness        // nil unless the check was about staleness
 	keys   []keyCount        // by code
 	parts  []*spec.Part      // worst first
 	hard   []order.Source
@@ -89,7 +90,11 @@ func (r *run) rankKeys() {
 	for code, name := range v.KeyName {
 		r.codes[name] = int32(code)
 	}
-	r.ages, _ = consistency.ReadAges(context.Background(), in.Subject, consistency.Options{}) // only registers have ages
+	if r.lags = measureLags(in); r.lags != nil {
+		r.ages = r.lags.Key.Reads
+	} else {
+		r.ages, _ = consistency.ReadAges(context.Background(), in.Subject, consistency.Options{}) // only registers have ages
+	}
 	for x, code := range v.Key {
 		k := &r.keys[code]
 		k.ops++

@@ -101,6 +101,13 @@ func (b builder) scene(p *spec.Part, ops []int32, steps int) scene {
 	for _, l := range head(a.Links, b.limits.rows) {
 		s.Links = append(s.Links, edge{l.From, l.To, l.Source, b.limits.long(l.Why), short(l.Short), l.Closes})
 	}
+	if bound := a.Bound; bound != nil && bound.After >= 0 && s.Timed {
+		from := s.Core[bound.After].Time.to
+		s.Bound = &fault{bound.Label, span{from, from + bound.Wait}}
+		if bound.Wait > 0 {
+			s.Bound.Text = "bound " + bound.Label
+		}
+	}
 	s.Faults = b.faultsOf(head(a.Faults, b.limits.rows))
 	return s
 }

@@ -79,7 +79,7 @@ function connectControls() {
     };
   }
   onhashchange = () => change(() => fromFragment(location.hash));
-  onresize = () => { drawRun(); drawView(); };
+  onresize = () => { drawLags(); drawRun(); drawView(); };
 }
 
 async function start() {
@@ -92,6 +92,7 @@ async function start() {
     for (const e of all("details")) e.removeAttribute("open");
     connectControls();
     fromFragment(location.hash);
+    drawLags();
     drawRun();
     drawView();
   }

@@ -5,7 +5,7 @@ const coreFont = "650 14px";
 
 /** @param {Element} figure @param {number} w */
 function drawCore(figure, w) {
-  const { core, faults = [], timed } = scene(), links = drawnLinks(scene().links ?? []);
+  const { core, faults = [], timed, bound } = scene(), links = drawnLinks(scene().links ?? []);
   if (!core) return;
   const narrow = w < 600, keyed = core.some(o => o.key !== core[0].key);
   const names = core.map(o => [processName(o.process), o.node && (narrow ? "at " : "at node ") + o.node]);
@@ -22,6 +22,7 @@ function drawCore(figure, w) {
   bands.draw(s, bottom);
   axis.draw(s, [left, w], bands.height, bottom);
 
+  if (bound) drawBound(s, bound, axis.x, bands.height, bottom, space);
   for (const { a, b, y } of bars) space.take(a, y - 6, b, y + 6);
   const routes = [...round.map((e, i) => routeRound(s, e, bars, margin + i * track, round)),
     ...links.filter(e => !round.includes(e)).map(e => routeDown(s, e, bars, space))];

@@ -1,4 +1,4 @@
-// What data.go, steps.go and overview.go pack into a page; the fields are explained there.
+// What data.go, steps.go, lags.go and overview.go pack into a page; the fields are explained there.
 
 /** From and to. The end of what has none is Infinity. */
 type Span = [number, number];
@@ -17,11 +17,13 @@ interface Fault { text: string; time: Span }
 interface Step { at: number; text: string; state: string; pending?: boolean; refused?: boolean }
 interface Scene {
   key: string; timed: boolean; focus: number;
-  core?: CoreOp[]; links?: Edge[]; faults?: Fault[];
+  core?: CoreOp[]; links?: Edge[]; faults?: Fault[]; bound?: Fault;
   order?: { title: string; skipped: number; total: number; steps: Step[] };
 }
 interface Overview { time: Span; calls: number[][]; cells?: number[][]; violations?: number[]; stale?: number[] }
-interface Data { timed: boolean; split: boolean; total: number; ops: Op[]; edges?: Edge[]; faults?: Fault[]; scenes: Scene[]; run: Overview }
+interface LagPlot { inTime: boolean; key: number[][]; replica?: number[][]; bound?: number; label?: string; ofReplica?: boolean }
+interface LagPlots { nodes: string[]; plots: LagPlot[]; fresh?: number[][][] }
+interface Data { timed: boolean; split: boolean; total: number; ops: Op[]; edges?: Edge[]; faults?: Fault[]; scenes: Scene[]; run: Overview; lags?: LagPlots }
 
 // What the scripts share.
 

@@ -17,6 +17,14 @@ export const traffic = (n, keys = 4, processes = 8) => Array.from({ length: n },
   return op(i % processes, "in" in more ? "put" : "get", i, i + 1 + i * 7 % (processes - 2), more);
 });
 
+/** A write every 2 ms and a read at each replica; n3 applies nothing from 100 ms to 160 ms. */
+export const replicas = (names = ["n2", "n3"]) => Array.from({ length: 120 }, (_, i) => [
+  op("w", "put", 2 * i, 2 * i + 1, { key: "k" + i % 2, in: i % 7, node: "n1", hints: { index: i } }),
+  ...names.map((node, n) => {
+    const applied = n && i >= 50 && i < 80 ? 50 : Math.max(0, i - i % 3), seen = applied - applied % 2;
+    return op("r" + n, "get", 2 * i + 1.5, 2 * i + 1.75, { key: "k0", out: seen % 7, node, hints: { applied } });
+  })]).flat();
+
 export const markup = `</script><script>window.ran=1</script><img src=x onerror="window.ran=1"><!--`;
 export const longValue = "0123456789".repeat(1000);
 
@@ -29,6 +37,10 @@ export const histories = {
   stale: [1, [header("kv"), ...traffic(400), ...staleRead("x", 200), ...staleRead("y", 300, -3), note("drop", 150, 260, "n1>n2 n2>n1")]],
   hostile: [1, [header("kv", { source: markup }), ...staleRead(markup, 0, markup + longValue, markup).map(o => ({ ...o, hints: { [markup]: markup } })), note(markup, 0, 20, markup)]],
   hints: [1, [header("kv", { oracle: "etcd" }), op(0, "put", 1, 2, { key: "x", in: 1, hints: { revision: 3 } }), op(1, "put", 3, 5, { key: "x", in: 2, hints: { revision: 2 } })]],
+  tooStale: [1, [header("kv"), ...replicas(), note("drop", 100, 160, "n1>n3 n3>n1")], "--max-staleness", "20ms"],
+  tooManyBehind: [1, [header("kv"), ...replicas([markup, "n3"])], "--max-staleness", "3,1s"],
+  laggingReplica: [1, [header("kv"), ...replicas()], "--level", "prefix-linearizable", "--oracle", "applied-staleness:t=20ms"],
+  freshEnough: [0, [header("kv"), ...replicas()], "--max-staleness", "100ms", "--staleness"],
   queue: [1, [header("queue"), op(0, "enqueue", 0, 1, { in: 1 }), op(1, "enqueue", 2, 3, { in: 2 }), op(2, "dequeue", 9004, 9005, { out: 2 }), op(3, "dequeue", 9006, 9007, { out: 1 })]],
   lock: [1, [header("mutex"), op(0, "acquire", 0, 1), op(1, "acquire", 2, 3), op(0, "release", 4, 5)]],
   failed: [1, [header("register"), op(0, "write", 0, 1, { in: 1, outcome: "fail" }), op(1, "read", 2, 3, { out: 1 })]],

@@ -106,6 +106,30 @@ test("the keyboard reaches the culprit, its reasons, the steps and other keys", 
   assert.match(await text(page, ".repeat"), /--key y$/);
 });
 
+test("staleness is plotted by node, with its bound, its faults and the chance of a fresh read", async t => {
+  const page = await open(t, "tooStale"), [line] = await boxes(page, "figure .limit"), [band] = await boxes(page, "#lags .band");
+  assert.equal(await text(page, "h1"), "Stale read: n3 was 54 ms and 14 versions behind; the bound is 20 ms");
+  const [write, read] = (await boxes(page, "figure rect.op")).slice(-2);
+  assert.ok(write.right < line.left && line.left < read.left, "the bound ends between the write and the read");
+  const limits = await page.$$eval("#lags .limit", list => list.map(e => e.getBoundingClientRect().top)), beyond = await boxes(page, "#lags .culprit.lag");
+  assert.equal(limits.length, 2);
+  assert.equal(beyond.length, 1, "only n3 is beyond the bound");
+  assert.ok(beyond[0].top < limits[1] && beyond[0].top > limits[0] && beyond[0].left > band.left && beyond[0].right < band.right + 25);
+  assert.match(await text(page, "#staleness"), /n3\s+120\s+[\d.]+%[^]*54 ms[^]*Values alone show/);
+  const curves = await page.evaluate(() => data.lags.fresh.map(points => points.map(([, chance]) => chance)));
+  assert.deepEqual(curves.map(c => [c[0] < 1, c.at(-1)]), [[true, 1], [true, 1]]);
+  assert.equal(await page.locator("#fresh .curve").count(), 2);
+});
+
+test("the key that fails comes first, also where keys are checked together", async t => {
+  const hinted = (key, at, index, wait) => staleRead(key, at).map((o, i) => i < 2 ? { ...o, hints: { index: index + i } }
+    : { ...o, invoke: o.invoke + wait * 1e6, return: o.return + wait * 1e6, hints: { applied: index } });
+  const lines = [header("kv"), ...hinted("a", 0, 1, 0), ...hinted("z", 100, 3, 50)], page = await tab(t);
+  const { file } = check("together", [1, lines, "--level", "prefix-linearizable", "--oracle", "applied-staleness:t=20ms"]);
+  await load(page, file);
+  assert.match(await text(page, "#list"), /^z\s+has the impossible result/);
+});
+
 test("the fragment restores the view, and a bad one is ignored", async t => {
   const page = await open(t, "stale"), shown = p => Promise.all([p.innerHTML(".split"), text(p, "article")]);
   const first = await shown(page);
