@@ -20,7 +20,7 @@ var Postgres = Register(Store{
 		},
 	},
 	Doc:     "A PostgreSQL primary with streaming standbys. The primary is n1, and there is no failover.",
-	Hints:   "lsn; write_lsn for transactions",
+	Hints:   "lsn; replay_lsn from standbys; write_lsn for transactions",
 	Servers: []string{"postgres", "/usr/lib/postgresql/*/bin/postgres", "/usr/pgsql-*/bin/postgres"},
 	Install: []string{"sudo apt-get install postgresql", "conda install -c conda-forge postgresql"},
 })

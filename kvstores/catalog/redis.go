@@ -26,7 +26,7 @@ func redisLike(name, title string, install ...string) Store {
 			},
 		},
 		Doc:     "A " + title + " primary with asynchronous replicas. The first primary is n1.",
-		Hints:   "replid, offset",
+		Hints:   "replid, offset; replica_replid, replica_offset with reads=replica",
 		Servers: []string{name + "-server"},
 		Install: install,
 	})

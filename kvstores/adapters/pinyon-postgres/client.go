@@ -16,7 +16,11 @@ import (
 // The default of the column lsn is the current WAL position. An update computes it
 // after the previous version has committed, so it grows with each version of a row.
 const (
-	getSQL    = `SELECT value, lsn FROM kv WHERE key = $1`
+	getSQL = `SELECT value, lsn FROM kv WHERE key = $1`
+	// A standby also says how far it has replayed the WAL, which it does after taking the
+	// snapshot. So it lacked every write whose lsn is that or greater.
+	standbySQL = `SELECT coalesce(value, ''), coalesce(lsn, 0), pg_last_wal_replay_lsn() - '0/0'
+		FROM (SELECT) AS one LEFT JOIN kv ON key = $1`
 	insertSQL = `INSERT INTO kv VALUES ($1, $2) ON CONFLICT (key) `
 	putSQL    = insertSQL + `DO UPDATE SET value = $2, lsn = DEFAULT RETURNING lsn`
 	appendSQL = insertSQL + `DO UPDATE SET value = kv.value || ',' || $2, lsn = DEFAULT RETURNING lsn`
@@ -71,7 +75,7 @@ func (c *client) Do(ctx context.Context, op adapter.Op) (r adapter.Result) {
 	}
 	switch op.F {
 	case "get":
-		r = get(ctx, conn, op.Key)
+		r = get(ctx, conn, op.Key, node != primary)
 	case "put":
 		r = put(ctx, conn, op)
 	case "cas":
@@ -111,12 +115,22 @@ func read(ctx context.Context, conn *pgx.Conn, key string) (value string, lsn in
 	return value, lsn, err
 }
 
-func get(ctx context.Context, conn *pgx.Conn, key string) adapter.Result {
-	value, lsn, err := read(ctx, conn, key)
+func get(ctx context.Context, conn *pgx.Conn, key string, standby bool) adapter.Result {
+	var value string
+	var lsn, replayed int64
+	var err error
+	hints := adapter.Hints{}
+	if standby {
+		err = conn.QueryRow(ctx, standbySQL, key).Scan(&value, &lsn, &replayed)
+		hints["replay_lsn"] = replayed
+	} else {
+		value, lsn, err = read(ctx, conn, key)
+	}
 	if err != nil {
 		return adapter.Fail(err)
 	}
-	return adapter.OK(adapter.Value(value), adapter.Hints{"lsn": lsn})
+	hints["lsn"] = lsn
+	return adapter.OK(adapter.Value(value), hints)
 }
 
 func put(ctx context.Context, conn *pgx.Conn, op adapter.Op) adapter.Result {

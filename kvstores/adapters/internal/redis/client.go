@@ -25,6 +25,12 @@ local replid, offset = info:match('master_replid:(%x+)'):sub(1, 12), info:match(
 redis.call('HSET', KEYS[1], 'value', value, 'replid', replid, 'offset', offset)
 return {'', replid, offset}`
 
+// replicaScript is a get that also returns a replica's own replication position. The replica
+// lacked every write whose offset is that or greater.
+const replicaScript = `local fields, info = redis.call('HMGET', KEYS[1], 'value', 'replid', 'offset'), redis.call('INFO', 'replication')
+if not info:match('role:slave') then return fields end
+return {fields[1], fields[2], fields[3], info:match('master_replid:(%x+)'):sub(1, 12), info:match('master_repl_offset:(%d+)')}`
+
 // askEvery is how often a client asks its node's sentinel for the primary.
 const askEvery = 100 * time.Millisecond
 
@@ -97,7 +103,12 @@ func (c *client) Do(ctx context.Context, op adapter.Op) adapter.Result {
 	if op.F != "get" {
 		return c.Served(c.write(ctx, conn, op))
 	}
-	fields, err := conn.HMGet(ctx, op.Key, "value", "replid", "offset").Result()
+	var fields []any
+	if c.localReads {
+		fields, err = conn.EvalRO(ctx, replicaScript, []string{op.Key}).Slice()
+	} else {
+		fields, err = conn.HMGet(ctx, op.Key, "value", "replid", "offset").Result()
+	}
 	if err != nil {
 		c.Drop(node)
 		return adapter.Fail(err)
@@ -148,8 +159,12 @@ func replicated(ctx context.Context, conn *goredis.Client, replicas int, command
 }
 
 func hints(fields []any) adapter.Hints {
-	if len(fields) < 3 || fields[2] == nil {
-		return nil
+	h := adapter.Hints{}
+	if len(fields) >= 3 && fields[2] != nil {
+		h["replid"], h["offset"] = fields[1], json.Number(fmt.Sprint(fields[2]))
 	}
-	return adapter.Hints{"replid": fields[1], "offset": json.Number(fmt.Sprint(fields[2]))}
+	if len(fields) >= 5 {
+		h["replica_replid"], h["replica_offset"] = fields[3], json.Number(fmt.Sprint(fields[4]))
+	}
+	return h
 }
