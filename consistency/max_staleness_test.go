@@ -304,7 +304,9 @@ func TestStaleCoresProveNoMore(t *testing.T) {
 				continue
 			}
 			v, _ := c.check(fmt.Sprint(s.Holds-1, unit), "auto")
-			if result, _ := verify.NewFile(c.s, fmt.Sprint("max-staleness:", s.Holds, unit), v).Check(c.s, nil); result.Answer == verify.Accepted {
+			f := verify.NewFile(c.s, fmt.Sprint("max-staleness:", s.Holds, unit), v)
+			f.TryCore = brute.Core
+			if result, _ := f.Check(c.s, nil); result.Answer == verify.Accepted {
 				t.Fatalf("a violation of %d%s is accepted\n%s", s.Holds, unit, c.text())
 			}
 			tried++
