@@ -56,11 +56,7 @@ func CountAnomalies(ctx context.Context, s *spec.Subject, level Level, o Options
 	}
 	found := p.Anomalies()
 	classes := c.classify(found.Independent)
-	others := c.classify(slices.DeleteFunc(found.Overlapping, c.allows))
-	if found.Gravest != nil {
-		others = append(others, c.classify([]*txn.Anomaly{found.Gravest})...)
-	}
-	for _, k := range others {
+	for _, k := range c.classify(slices.DeleteFunc(found.Overlapping, c.allows)) {
 		if !slices.ContainsFunc(classes, k.sameKind) {
 			classes = append(classes, k)
 		}

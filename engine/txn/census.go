@@ -18,8 +18,6 @@ type Census struct {
 	Reason      string
 	// Overlapping are anomalies that may share those reads. The level may allow some.
 	Overlapping []*Anomaly
-	// Gravest is the one that an explanation tells, or nil.
-	Gravest *Anomaly
 }
 
 // The states that a check may take once some reads are ignored, at all and per transaction,
@@ -85,19 +83,12 @@ func (p Problem) recheck() (*History, outcome) {
 // what a check of p found. It returns the outcome of its last check.
 func (c *Census) peelUpward(p Problem, h *History, o outcome) outcome {
 	for range Levels {
-		a := p.simplest(h, o)
-		q, weak, found := p.weakest(h, a.Txns)
-		if c.Gravest == nil {
-			if weak != h {
-				a = q.preferring(a.Txns, weak, found)
-			}
-			c.Gravest = a
-		}
+		q, weak, _ := p.weakest(h, p.simplest(h, o).Txns)
 		if weak == h {
 			break
 		}
 		q = q.briefly()
-		weak, found = q.recheck()
+		weak, found := q.recheck()
 		c.peel(q, weak, found)
 		if h, o = p.recheck(); o.kind != spec.Violation {
 			return o
@@ -152,8 +143,11 @@ func (c *Census) peel(p Problem, h *History, o outcome) outcome {
 			count(p.ofFlaw(h, &h.Flaws[i]))
 		}
 		if h.Flaws == nil {
-			for _, txns := range o.suspects(len(h.Reads)) {
-				if p.Budget.Check(); !stale(txns) {
+			suspects := o.suspects(len(h.Reads))
+			slices.SortStableFunc(suspects, func(a, b []int32) int { return len(a) - len(b) })
+			for _, txns := range suspects {
+				// A large one costs most to explain, and often goes away with the small ones.
+				if p.Budget.Check(); !stale(txns) && (len(changed) == 0 || len(txns) <= MaxCycle) {
 					count(p.ofSuspects(h, txns))
 				}
 			}

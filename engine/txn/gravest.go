@@ -25,15 +25,10 @@ func (p Problem) Gravest(h *History, suspects []int32) *Anomaly {
 	if weak == h {
 		return nil
 	}
-	return q.preferring(suspects, weak, o)
-}
-
-// preferring returns an anomaly among the suspects, or else that of o.
-func (p Problem) preferring(suspects []int32, h *History, o outcome) *Anomaly {
-	if a := p.among(h, suspects); a != nil {
+	if a := q.among(weak, suspects); a != nil {
 		return a
 	}
-	return p.simplest(h, o)
+	return q.simplest(weak, o)
 }
 
 // weakest returns p and h at a violated level below which short checks find none. It starts

@@ -196,5 +196,8 @@ func (r *Result) runEngine(ctx context.Context, s *spec.Subject, h *history.Head
 	if in.Budget.Spent = time.Since(o.started); err == nil {
 		err = r.measureStaleness(ctx, o, opts, hinted)
 	}
+	if err == nil && o.Anomalies {
+		listExplained(in)
+	}
 	return errs.Located(in.Path, err)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"pinyon/consistency"
 	"pinyon/consistency/anomaly"
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
@@ -121,4 +122,18 @@ func analysisRecording(h *history.Raw, a models.Analysis, whole *models.Result, 
 			!slices.ContainsFunc(part.Findings, func(f models.Finding) bool { return f.Bad && !known[f.Text] })
 	}
 	return c
+}
+
+// listExplained adds the anomaly that the report explains to the census, if its kind is
+// missing. The same transactions can form cycles of several kinds.
+func listExplained(in *report.Input) {
+	a := in.Anomaly(in.FirstViolation())
+	if a == nil || slices.ContainsFunc(in.Census.Classes, func(k consistency.AnomalyClass) bool { return k.Name == string(a.Name) && k.Code == a.Code }) {
+		return
+	}
+	v := in.Subject.View
+	txns := slices.DeleteFunc(slices.Clone(v.Positions()), func(x int32) bool {
+		return !slices.ContainsFunc(a.Ops, func(op anomaly.Op) bool { return op.At == v.Ops[x] })
+	})
+	in.Census.Classes = append(in.Census.Classes, consistency.AnomalyClass{Name: string(a.Name), Code: a.Code, Cases: [][]int32{txns}})
 }
