@@ -47,6 +47,8 @@ func init() {
 			Doc: "operations on cells that hold values, lists or sets"},
 		{Name: "sums", Proves: plan.Both, Applies: plan.If((*job).hasSums), Run: (*job).bySums,
 			Doc: "operations on counters and accounts"},
+		{Name: "linearizable", Proves: plan.Pass, Applies: plan.If((*job).lacksRealTime), Share: (*job).briefly, Run: (*job).inRealTime,
+			Doc: "over 100 operations, no hints, and a level without all of real time: runs this table briefly with it"},
 		{Name: "first-try", Proves: plan.Both, Applies: plan.If((*job).takesTurns), Run: (*job).firstTry,
 			Doc: "one object of a user's own model: searches in call order while that goes nearly straight ahead"},
 		{Name: "greedy", Proves: plan.Pass, Engines: searching, Guesses: true, Applies: plan.If((*job).mayBeEasy), Run: (*job).greedily,

@@ -4,6 +4,8 @@ package engine
 // obeys real time is easier to find than any other, and to merge with those of other keys.
 
 import (
+	"slices"
+
 	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/paths"
@@ -13,6 +15,27 @@ import (
 
 // briefly is the number of states that an easy history takes.
 func (j *job) briefly() int64 { return int64(2*j.Rules.View.N + 100) }
+
+// fewOperations is the size up to which a search needs no help from real time. A variable
+// for tests.
+var fewOperations = 100
+
+// lacksRealTime reports whether real time, which was not tried yet, would leave a search
+// fewer choices. Under one interval order it has few already.
+func (j *job) lacksRealTime() bool {
+	v, hard := j.Rules.View, j.Rules.Hard
+	if v.N <= fewOperations || j.PreferRealTime || v.NoRealTime() || slices.ContainsFunc(hard, isHint) {
+		return false
+	}
+	if _, _, ok := j.fast.Intervals(); ok {
+		return false
+	}
+	all := order.RealTime(v, order.Span{})[0].Relation.(*order.Clock)
+	return !slices.ContainsFunc(hard, func(s order.Source) bool {
+		c, ok := s.Relation.(*order.Clock)
+		return ok && slices.Equal(c.In, all.In) && slices.Equal(c.Out, all.Out)
+	})
+}
 
 // inRealTime decides a stronger level: the same, with real time added.
 func (j *job) inRealTime() (plan.Outcome, error) {

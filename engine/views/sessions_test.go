@@ -53,9 +53,9 @@ func shortSessions(t *testing.T, rng *rand.Rand, n int) *spec.Subject {
 // TestManySessions: sessions that share slots, and processes that share an order, change no
 // verdict. The reference decides the small histories, and the verifier checks all evidence.
 func TestManySessions(t *testing.T) {
-	rng := rand.New(rand.NewPCG(*evidenceSeed, 2))
 	counts := map[string]*[2]int{}
 	for i := range *sessionsN {
+		rng := rand.New(rand.NewPCG(*evidenceSeed, uint64(i)))
 		s, l := shortSessions(t, rng, 6+rng.IntN(1+[...]int{0, 4, 80, 80}[rng.IntN(4)])), levels[i%4]
 		p, restore := problem(s), views.SetFewSessions(0)
 		p.Mute = true
@@ -82,5 +82,15 @@ func TestManySessions(t *testing.T) {
 		if 6*min(n[0], n[1]) < max(n[0], n[1]) {
 			t.Errorf("%s: %d consistent and %d violations: one verdict is rare", name, n[0], n[1])
 		}
+	}
+}
+
+// TestConflictHiddenByASharedSlot: the third session takes the slot of the first, so only
+// the order that the second forces shows that it disagrees about x.
+func TestConflictHiddenByASharedSlot(t *testing.T) {
+	defer views.SetFewSessions(0)()
+	s := drawn(t, "p: w x 1; w y 1\np: w x 2; r x 1; w z 1\np: r z 1; r y 1; r x 2")
+	if part, err := views.CausalLevel(problem(s), views.Convergence); err != nil || part.Kind != spec.Violation {
+		t.Errorf("%v (%v), want a violation", part.Kind, err)
 	}
 }
