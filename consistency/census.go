@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"
 	"pinyon/engine/taxonomy"
@@ -61,7 +62,7 @@ func CountAnomalies(ctx context.Context, s *spec.Subject, level Level, o Options
 			classes = append(classes, k)
 		}
 	}
-	slices.SortFunc(classes, func(a, b AnomalyClass) int {
+	algo.SortFunc(classes, func(a, b AnomalyClass) int {
 		return cmp.Or(len(b.Cases)-len(a.Cases), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Code, b.Code))
 	})
 	return &Census{Classes: classes, Complete: found.Complete && s.TransactionalFor(c.view), Reason: found.Reason}, nil
@@ -96,11 +97,11 @@ func (c *checker) classify(list []*txn.Anomaly) (classes []AnomalyClass) {
 		for k, x := range txns {
 			txns[k] = c.whole[x]
 		}
-		slices.Sort(txns)
+		algo.Sort32(txns)
 		classes[i].Cases = append(classes[i].Cases, txns)
 	}
 	for i, k := range classes {
-		slices.SortFunc(k.Cases, slices.Compare)
+		algo.SortFunc(k.Cases, slices.Compare)
 		classes[i].Cases = slices.CompactFunc(k.Cases, slices.Equal)
 	}
 	return classes

@@ -82,7 +82,7 @@ const mostToHalve = 50_000
 
 // cutter cuts a part at its returns.
 type cutter struct {
-	*checker
+	c       *checker
 	share   budget.Budget // of the part
 	task    task
 	view    *history.View
@@ -91,7 +91,7 @@ type cutter struct {
 }
 
 func (c *checker) newCutter(b budget.Budget, t task, view *history.View) *cutter {
-	k := &cutter{checker: c, share: b, task: t, view: view, returns: order.ByReturn(view), place: slices.Repeat([]int32{math.MaxInt32}, view.N)}
+	k := &cutter{c: c, share: b, task: t, view: view, returns: order.ByReturn(view), place: slices.Repeat([]int32{math.MaxInt32}, view.N)}
 	for at, x := range k.returns {
 		k.place[x] = int32(at)
 	}
@@ -122,15 +122,15 @@ func (k *cutter) shows(p *spec.Proof, stuck []int32) (guess int, sure bool) {
 // which others may write what it reads. It is asked of the reference, which looks at
 // no more than the core and who writes what.
 func (k *cutter) stands(core []int32) bool {
-	d, err := verify.Define(k.level.Name)
+	d, err := verify.Define(k.c.level.Name)
 	if err != nil {
 		return false
 	}
 	ops := make([]int32, len(core))
 	for i, x := range core {
-		ops[i] = k.whole[k.task.keep[x]]
+		ops[i] = k.c.whole[k.task.keep[x]]
 	}
-	return brute.Core(k.subject, d, nil, ops) == nil
+	return brute.Core(k.c.subject, d, nil, ops) == nil
 }
 
 // cut is the decision of a part as it stood at one of its returns.
@@ -157,13 +157,13 @@ func (k *cutter) decide(returned int, states int64, search bool) *cut {
 			d.keep, lost = append(d.keep, i), append(lost, k.place[i] >= int32(returned))
 		}
 	}
-	rules := k.cut(k.task, d.keep, lost)
+	rules := k.c.cut(k.task, d.keep, lost)
 	if rules == nil {
 		return d
 	}
 	b := k.share
-	b.States, b.Memory, b.Forget = states, k.opts.MaxMemory/4, false
-	job, err := k.job(b, rules)
+	b.States, b.Memory, b.Forget = states, k.c.opts.MaxMemory/4, false
+	job, err := k.c.job(b, rules)
 	if err != nil {
 		return d
 	}

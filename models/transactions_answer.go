@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -34,8 +35,8 @@ func (d *dialect) sortedSteps(txn history.Literal) (steps []textStep, valid bool
 			steps = append(steps, s)
 		}
 	}
-	slices.SortStableFunc(steps, func(a, b textStep) int { return cmp.Compare(a.key, b.key) })
-	slices.SortFunc(updates, func(a, b textStep) int { return cmp.Or(cmp.Compare(a.key, b.key), cmp.Compare(a.value, b.value)) })
+	algo.SortStableFunc(steps, func(a, b textStep) int { return cmp.Compare(a.key, b.key) })
+	algo.SortFunc(updates, func(a, b textStep) int { return cmp.Or(cmp.Compare(a.key, b.key), cmp.Compare(a.value, b.value)) })
 	return append(steps, updates...), true
 }
 

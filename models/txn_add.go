@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/traits"
@@ -19,7 +20,7 @@ type adding struct {
 
 // sorted is a set as an array, so that a result with a repeated element differs from it.
 func sorted(elems []history.Value) history.Value {
-	slices.SortFunc(elems, history.Compare)
+	algo.SortFunc(elems, history.Compare)
 	return history.Array(slices.Compact(elems)...)
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 )
@@ -151,7 +152,7 @@ func (c changes) sorted() (list []change, taken []int64, unsure map[int32]bool) 
 	slices.SortFunc(list, func(a, b change) int {
 		return cmp.Or(cmp.Compare(a.key, b.key), cmp.Compare(a.revision, b.revision), cmp.Compare(b.effect, a.effect), cmp.Compare(a.op, b.op))
 	})
-	slices.Sort(taken)
+	algo.Sort64(taken)
 	return list, slices.Compact(taken), unsure
 }
 

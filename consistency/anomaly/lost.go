@@ -31,7 +31,7 @@ type sighting struct {
 
 // ledger finds the losses of a history.
 type ledger struct {
-	*explainer
+	e *explainer
 	*growth
 	realTime  []order.Source
 	seenBy    map[element]*sighting
@@ -40,7 +40,7 @@ type ledger struct {
 }
 
 func (e *explainer) newLedger(g *growth) *ledger {
-	l := &ledger{explainer: e, growth: g, realTime: order.RealTime(e.v, order.Span{}),
+	l := &ledger{e: e, growth: g, realTime: order.RealTime(e.v, order.Span{}),
 		seenBy: map[element]*sighting{}, sightings: map[element][]*sighting{}, undone: map[element][]int64{}}
 	l.sight()
 	for _, list := range l.sightings {
@@ -64,14 +64,14 @@ func (e *explainer) newLedger(g *growth) *ledger {
 func (l *ledger) sight() {
 	adder := map[element]int32{} // -1: several
 	for _, a := range l.adds {
-		l.pace.Check()
+		l.e.pace.Check()
 		if _, twice := adder[a.element]; twice {
 			a.op = -1
 		}
 		adder[a.element] = a.op
 	}
-	algo.SortStableFunc(l.looks, func(a, b look) int { return l.byReturn(b.op, a.op) })
-	for i, work := 0, maxWork; i < len(l.looks) && work > 0 && !l.c.budget.Stopped(); i++ {
+	algo.SortStableFunc(l.looks, func(a, b look) int { return l.e.byReturn(b.op, a.op) })
+	for i, work := 0, maxWork; i < len(l.looks) && work > 0 && !l.e.c.budget.Stopped(); i++ {
 		s := &sighting{look: &l.looks[i], newest: -1, lowest: l.looks[i].from}
 		var values []history.Value
 		values, s.sure = s.shows()
@@ -81,7 +81,7 @@ func (l *ledger) sight() {
 			if added && l.seenBy[element{s.cell, v}] == nil {
 				l.seenBy[element{s.cell, v}] = s
 			}
-			if added && s.sure && w >= 0 && (s.newest < 0 || l.byCall(s.newest, w) < 0) {
+			if added && s.sure && w >= 0 && (s.newest < 0 || l.e.byCall(s.newest, w) < 0) {
 				s.newest = w
 			}
 		}
@@ -105,42 +105,42 @@ func (l *ledger) removable(w *loss, x int32) bool {
 	return slices.ContainsFunc([]element{w.element, {cell: w.cell}}, func(what element) bool {
 		ops := l.undoes[what]
 		n := sort.Search(len(ops), func(i int) bool { return l.before(x, ops[i]) })
-		return n > 0 && l.undone[what][n-1] >= l.v.Call[w.op]
+		return n > 0 && l.undone[what][n-1] >= l.e.v.Call[w.op]
 	})
 }
 
 // missing lists the first few sightings that miss the element.
 func (l *ledger) missing(w *loss, most int) (found []*sighting) {
 	const reach = 1000
-	since := l.v.Ret[w.op]
+	since := l.e.v.Ret[w.op]
 	if w.seenBy != nil {
-		since = max(since, l.v.Ret[w.seenBy.op])
+		since = max(since, l.e.v.Ret[w.seenBy.op])
 	}
 	for _, slot := range slices.Compact([]history.Value{history.Absent, w.slot}) {
 		list := l.sightings[element{w.cell, slot}]
-		list = list[sort.Search(len(list), func(i int) bool { return l.v.Call[list[i].op] >= since }):]
+		list = list[sort.Search(len(list), func(i int) bool { return l.e.v.Call[list[i].op] >= since }):]
 		for i, n := 0, 0; i < min(len(list), reach) && n < most && list[i].lowest <= w.at && !l.removable(w, list[i].op); i++ {
 			if l.missedBy(w, list[i]) {
 				found, n = append(found, list[i]), n+1
 			}
 		}
 	}
-	algo.SortFunc(found, func(a, b *sighting) int { return l.byCall(a.op, b.op) })
+	algo.SortFunc(found, func(a, b *sighting) int { return l.e.byCall(a.op, b.op) })
 	return found
 }
 
 // losses lists the lost additions by return.
 func (l *ledger) losses() (all []loss) {
 	for _, a := range l.adds {
-		l.pace.Check()
-		if w := (loss{addition: a, seenBy: l.seenBy[a.element]}); l.completed(a.op) {
+		l.e.pace.Check()
+		if w := (loss{addition: a, seenBy: l.seenBy[a.element]}); l.e.completed(a.op) {
 			if found := l.missing(&w, 1); found != nil {
 				w.lacks = found[0]
 				all = append(all, w)
 			}
 		}
 	}
-	algo.SortStableFunc(all, func(a, b loss) int { return l.byReturn(a.op, b.op) })
+	algo.SortStableFunc(all, func(a, b loss) int { return l.e.byReturn(a.op, b.op) })
 	return all
 }
 
@@ -225,7 +225,7 @@ func lostWrites(n int) string {
 // if the level allows them.
 func (l *ledger) tell(w *loss, all []loss) *story {
 	const drawn = 4
-	e, x := l.explainer, w.lacks.op
+	e, x := l.e, w.lacks.op
 	var gone []int32
 	for i := range all {
 		if l.missedBy(&all[i], w.lacks) && e.precedes(all[i].op, x) {

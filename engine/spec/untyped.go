@@ -139,23 +139,11 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 		}
 		return numbers
 	})
-	u.apply = provided(m.Apply != nil, func(s any, c call) (any, bool) {
-		_, out, ok := m.Apply(*s.(*S), *c.in.(*In))
-		return out, ok
-	})
-	u.why = provided(m.Why != nil, func(s any, c call) string {
-		in, out := unpack[In, Out](c)
-		return m.Why(*s.(*S), in, out)
-	})
-	u.describe = provided(m.Describe != nil, func(s any) string { return m.Describe(*s.(*S)) })
-	u.text = provided(m.Text != nil, func(c call) string { return m.Text(unpack[In, Out](c)) })
-	u.readOnly = provided(m.ReadOnly != nil, func(c call) bool { return m.ReadOnly(unpack[In, Out](c)) })
-	u.refusable = provided(m.Refusable != nil, func(c call) bool { return m.Refusable(unpack[In, Out](c)) })
 	u.holds = provided(m.Holds != nil, func(s any) any { return m.Holds(*s.(*S)) })
-	u.demands = provided(m.Demands != nil, func(c call) (any, bool) { return m.Demands(unpack[In, Out](c)) })
-	u.writes = provided(m.Writes != nil, func(c call) (any, bool) { return m.Writes(unpack[In, Out](c)) })
-	u.avoids = provided(m.Avoids != nil, func(c call) (any, bool) { return m.Avoids(unpack[In, Out](c)) })
-	u.values = provided(m.Values != nil, func(c call) ValueUse { return m.Values(unpack[In, Out](c)) })
+	u.text, u.values = optionalOfCall(m.Text), optionalOfCall(m.Values)
+	u.readOnly, u.refusable = optionalOfCall(m.ReadOnly), optionalOfCall(m.Refusable)
+	u.demands, u.writes, u.avoids = ofCallIf(m.Demands), ofCallIf(m.Writes), ofCallIf(m.Avoids)
+	u.explainBy(m.Apply, m.Why, m.Describe)
 	eraseDescriptions(m, &u.descriptions)
 	return u
 }
@@ -174,22 +162,17 @@ func eraseDescriptions[S, In, Out any](m *Model[S, In, Out], to *descriptions) {
 	}
 	if d := m.Container; d != nil {
 		to.container.Discipline, to.container.Compare = d.Discipline, d.Compare
-		to.access = func(c call) Access { return d.Access(unpack[In, Out](c)) }
+		to.access = ofCall(d.Access)
 	}
 	if d := m.Lock; d != nil {
 		to.lock.Reentrant, to.lock.Fenced = d.Reentrant, d.Fenced
-		to.lockUse = func(c call) LockUse { return d.Use(unpack[In, Out](c)) }
+		to.lockUse = ofCall(d.Use)
 	}
 	if d := m.Members; d != nil {
-		to.members.Initial = d.Initial
-		to.memberUse = func(c call) MemberUse { return d.Use(unpack[In, Out](c)) }
-		if d.List != nil {
-			to.memberList = func(c call) iter.Seq[any] { return d.List(unpack[In, Out](c)) }
-		}
+		to.members.Initial, to.memberUse, to.memberList = d.Initial, ofCall(d.Use), optionalOfCall(d.List)
 	}
 	if d := m.Count; d != nil {
-		to.count.Initial = d.Initial
-		to.countUse = func(c call) CountUse { return d.Use(unpack[In, Out](c)) }
+		to.count.Initial, to.countUse = d.Initial, ofCall(d.Use)
 	}
 	if d := m.Cells; d != nil && d.of.holdsFor(m) {
 		to.cells.Initial, to.cells.Transactions = d.Initial, d.Transactions
@@ -199,17 +182,29 @@ func eraseDescriptions[S, In, Out any](m *Model[S, In, Out], to *descriptions) {
 		}
 	}
 	if d := m.Revisions; d != nil && d.of.holdsFor(m) && d.Start != nil && d.Cases != nil {
-		to.revisions.Name = d.Name
-		to.revisions.Start = func(s any) (int64, []Change) { return d.Start(*s.(*S)) }
-		to.cases = func(c call) []Case { return d.Cases(unpack[In, Out](c)) }
+		to.revisions.Name, to.cases = d.Name, ofCall(d.Cases)
+		to.startBy(d.Start)
 	}
 	if d := m.Footprint; d != nil {
-		to.touches = func(c call) []Places { return d.Touches(*c.in.(*In)) }
-		to.needs = func(s any, c call) []Places {
-			in, out := unpack[In, Out](c)
-			return d.Needs(*s.(*S), in, out)
-		}
+		to.footprintBy(d.Touches, d.Needs)
 	}
+}
+
+// ofCall returns f for an untyped call. It is compiled once for all models that have the
+// same operations.
+//
+//go:noinline
+func ofCall[In, Out, R any](f func(In, *Out) R) func(call) R {
+	return func(c call) R { return f(unpack[In, Out](c)) }
+}
+
+func optionalOfCall[In, Out, R any](f func(In, *Out) R) func(call) R {
+	return provided(f != nil, ofCall(f))
+}
+
+//go:noinline
+func ofCallIf[In, Out any](f func(In, *Out) (any, bool)) func(call) (any, bool) {
+	return provided(f != nil, func(c call) (any, bool) { return f(unpack[In, Out](c)) })
 }
 
 // newCursor numbers states by own(), or if own is nil by ==.

@@ -115,7 +115,7 @@ func (k *past) listWrites() {
 	}
 	key := func(at int32) int32 { return v.Key[k.line[at]] }
 	slot := func(at int32) int32 { return k.slot[v.Process[k.line[at]]] }
-	slices.SortFunc(places, func(a, b int32) int { return int(cmp.Or(key(a)-key(b), slot(a)-slot(b), a-b)) })
+	algo.Sort32Func(places, func(a, b int32) int { return int(cmp.Or(key(a)-key(b), slot(a)-slot(b), a-b)) })
 	k.writes = make([][]run, len(k.r.initial))
 	for len(places) > 0 {
 		first, n := places[0], 1

@@ -225,7 +225,8 @@ func (b sweepBuilder) cell(runs []*report.SweepRun, most int, seen map[int]bool)
 	}
 	c.Words, c.More = strings.Join(words, ", "), max(0, len(runs)-most)
 	algo.SortStableFunc(runs, func(x, y *report.SweepRun) int { return rankOf(x.Verdict) - rankOf(y.Verdict) })
-	shown := slices.SortedStableFunc(slices.Values(head(runs, most)), func(x, y *report.SweepRun) int { return cmp.Compare(x.Seed, y.Seed) })
+	shown := slices.Clone(head(runs, most))
+	algo.SortStableFunc(shown, func(x, y *report.SweepRun) int { return cmp.Compare(x.Seed, y.Seed) })
 	for _, r := range shown {
 		k := runKinds[rankOf(r.Verdict)]
 		c.Marks = append(c.Marks, mark{Kind: k.class, Text: fmt.Sprint(r.Seed), Label: fmt.Sprintf("seed %d: %s", r.Seed, k.one), Link: b.link(r.Page)})
