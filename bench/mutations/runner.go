@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -31,10 +32,30 @@ type mutation struct {
 // mutations is the whole table. Each table_*.go file adds its own rows.
 var mutations []mutation
 
-func add(tables ...[]mutation) {
-	for _, t := range tables {
-		mutations = append(mutations, t...)
+// add returns the size of the table, so that a declaration can call it.
+func add(tables ...[]mutation) int {
+	mutations = append(mutations, slices.Concat(tables...)...)
+	return len(mutations)
+}
+
+// maker makes rows that have a test in common.
+type maker func(name, file, from, to string) mutation
+
+// killedBy makes the rows of one test, which gets these arguments.
+func killedBy(pkg, test string, args ...string) maker {
+	return func(name, file, from, to string) mutation {
+		return mutation{Name: name, File: file, Old: from, New: to, Package: "./" + pkg, Test: test, Args: args}
 	}
+}
+
+// in makes its rows about one file.
+func (row maker) in(file string) func(name, from, to string) mutation {
+	return func(name, from, to string) mutation { return row(name, file, from, to) }
+}
+
+// testsOf makes the rows of the tests of one package.
+func testsOf(pkg string) func(test, name, file, from, to string) mutation {
+	return func(test, name, file, from, to string) mutation { return by(pkg, test, name, file, from, to) }
 }
 
 // timed matches the package and name of the tests whose outcome depends on timing.

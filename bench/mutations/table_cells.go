@@ -2,16 +2,14 @@ package main
 
 import "strings"
 
-func init() { add(cellRules) }
-
 // celled is a rule that a test of the engine guards, written as TEST or TEST/MODEL.
 func celled(name, file, from, to, test string) mutation {
 	test, model, _ := strings.Cut(test, "/")
 	return mutation{Name: "Cells: " + name, File: file, Old: from, New: to, Package: "./engine", Test: test, Args: []string{"-cells.model=" + model}}
 }
 
-// cellRules are those of the solvers for transactions and sums, and of their explanations.
-var cellRules = []mutation{
+// The rules of the solvers for transactions and sums, and of their explanations.
+var _ = add([]mutation{
 	celled("The order that a solver finds is replayed on the model.", "engine/solvers.go",
 		`Check(witness, j.fast.Steps)`, `Check(witness)`, "TestCellsOfOwnModel"),
 	celled("A transaction reads its own write.", "engine/txn/history.go",
@@ -72,4 +70,4 @@ var cellRules = []mutation{
 		Old: `w.derive(missed, w.commit(source), w.commit(v.Txn))`, New: `w.derive(missed, w.commit(source), w.commit(r.Txn))`, Package: "./consistency/anomaly", Test: "TestTransactionCores"},
 	{Name: "Cells: A core has the writers of all elements that were read.", File: "consistency/anomaly/transactions.go",
 		Old: `range r.List {`, New: `range r.List[:len(r.List)/2] {`, Package: "./consistency/anomaly", Test: "TestTransactionCores"},
-}
+})

@@ -1,7 +1,7 @@
 package main
 
-// doorRules are those of the root package, of small proofs and of compatibility.
-var doorRules = []mutation{
+// The rules of the root package, of small proofs and of compatibility.
+var _ = add([]mutation{
 	by("", "TestErrorsAreNeverAPass", "A result without a verdict is not a pass.", "harness/pipeline/check.go", `&Result{Kind: spec.Unknown,`, `&Result{`),
 	by("", "TestErrorsAreNeverAPass", "An option that cannot be honoured is an error.", "harness/pipeline/options.go", `if s.Set {`, `if s.Set && false {`),
 	by("", "TestCheckHonoursHeaderAndOptions", "The header's oracles apply.", "harness/pipeline/options.go", `h.Header.Oracles, h)`, `nil, h)`),
@@ -16,6 +16,4 @@ var doorRules = []mutation{
 	by("cmd", "TestCompatFlags", "Flags keep their names.", "cmd/flags.go", `&f.strict, "strict"`, `&f.strict, "pedantic"`),
 	by("cmd", "TestCompatJSON", "JSON fields keep their names.", "consistency/report/json.go", `json:"nil_read`, `json:"null_read`),
 	by("cmd", "TestCompatProofs", "The digest in old proofs stays valid.", "engine/verify/file.go", `h.Write(append(line, '\n'))`, `h.Write(line)`),
-}
-
-func init() { add(doorRules) }
+})

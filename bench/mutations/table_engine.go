@@ -1,10 +1,7 @@
 package main
 
 // twin is a rule without which the engine and the twin disagree.
-func twin(name, file, from, to string) mutation {
-	return mutation{Name: name, File: file, Old: from, New: to, Package: "./consistency",
-		Test: "TestEngineEqualsTwin", Args: []string{"-fuzz.n=10000"}}
-}
+var twin = killedBy("consistency", "TestEngineEqualsTwin", "-fuzz.n=10000")
 
 // squeezed is twin on the histories whose times lie on a few instants.
 func squeezed(name, file, from, to string) mutation {
@@ -30,12 +27,12 @@ const (
 	optGo    = "engine/optional.go"
 )
 
-// searchRules are those of the search: what it prunes, and why that is right.
+// The rules of the search: what it prunes, and why that is right.
 // Equivalent, so not here: leaving idle operations in the list of optional ones
 // (they change nothing, which is a rule of its own), and counting what the
 // optional operation itself wants among the wants (one that writes what it
 // wants is idle).
-var searchRules = []mutation{
+var _ = add([]mutation{
 	by("engine", "TestUnansweredWhereTheyAreNeeded", "A read is placed at once only where it drops nothing.", searchGo,
 		`!s.f.Ready(x) || !s.f.Strict(x) {`, `!s.f.Ready(x) {`),
 	by("consistency", "TestNondeterministicEqualsTwin", "A read is placed at once only where it leaves the set of states as it is.", searchGo,
@@ -113,6 +110,4 @@ var searchRules = []mutation{
 		`if p.demand[x] == held {`, `if false {`),
 	squeezed("A part without an answer is vacuous.", "engine/decide.go", `if !slices.Contains(v.Info, false) {`, `if false {`),
 	by("engine", "TestMalformedCircle", "A cycle of session and real time is an error.", "engine/contradiction.go", `p; plain {`, `p; plain && false {`),
-}
-
-func init() { add(searchRules) }
+})

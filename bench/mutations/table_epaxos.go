@@ -1,20 +1,19 @@
 package main
 
 const (
-	epaxosLogGo     = "kvstores/kvepaxos_log.go"
 	epaxosDecideGo  = "kvstores/kvepaxos_decide.go"
 	epaxosRecoverGo = "kvstores/kvepaxos_recover.go"
 	epaxosExecuteGo = "kvstores/kvepaxos_execute.go"
 )
 
-// epaxosRules are those of the store kvepaxos: what conflicts, what is decided,
+// The rules of the store kvepaxos: what conflicts, what is decided,
 // and in which order it is executed. Equivalent, so not here: going by ballot 0
 // alone where all of a majority ordered a request alike, because a later ballot
 // in which they did is as good.
-var epaxosRules = []mutation{
-	by("kvstores", "TestEpaxosConflicts", "Gets do not conflict with each other.", epaxosLogGo,
+var _ = add([]mutation{
+	by("kvstores", "TestEpaxosConflicts", "Gets do not conflict with each other.", "kvstores/kvepaxos_log.go",
 		`return !isRead(a.F) || !isRead(b.F)`, `return true`),
-	by("kvstores", "TestEpaxosConflicts", "A seq is above those of all requests of the key.", epaxosLogGo,
+	by("kvstores", "TestEpaxosConflicts", "A seq is above those of all requests of the key.", "kvstores/kvepaxos_log.go",
 		`max(seq, k.seq+1)`, `max(seq, k.seq)`),
 	by("kvstores", "TestEpaxosDecidesOnce", "What a majority knows of conflicts is joined.", epaxosDecideGo,
 		`v.Deps[q] = max(v.Deps[q], last)`, `_, _ = q, last`),
@@ -62,8 +61,6 @@ var epaxosRules = []mutation{
 		`return x.missing == nil || x.missing.Inst < e.front[x.missing.Replica]`, `return x.missing == nil`),
 	by("kvstores", "TestEpaxosExecutesOnce", "A request is carried out once.", epaxosExecuteGo,
 		`	case e.repeated(x):`, `	case e.repeated(x) && false:`),
-	by("kvstores", "TestEpaxosJournal", "What a replica votes for survives a kill.", epaxosLogGo,
+	by("kvstores", "TestEpaxosJournal", "What a replica votes for survives a kill.", "kvstores/kvepaxos_log.go",
 		`	return e.journal.append(x)`, `	return e.journal.end(), nil`),
-}
-
-func init() { add(epaxosRules) }
+})

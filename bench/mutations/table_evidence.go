@@ -4,21 +4,18 @@ const (
 	checkGo   = "engine/verify/check.go"
 	witnessGo = "engine/verify/witness.go"
 	inOrderGo = "engine/verify/inorder.go"
-	defineGo  = "engine/verify/definition.go"
 )
 
 // verifying is a rule of the verifier.
-func verifying(test, name, file, from, to string) mutation {
-	return by("engine/verify", test, name, file, from, to)
-}
+var verifying = testsOf("engine/verify")
 
-// evidenceRules are those of the verifier and of the twin, which check the
+// The rules of the verifier and of the twin, which check the
 // engine and must be checked themselves. Equivalent, so not here: that the twin
 // waits for the required operations before one (what it precedes is refused
 // later), that what never returned precedes nothing in time (its return is the
 // greatest time), and that unknown fields of a proof file are refused as they
 // are read (what was read, written again, must be the same value).
-var evidenceRules = []mutation{
+var _ = add([]mutation{
 	verifying("TestWitness", "A witness keeps the closure of the order, not only its edges.", inOrderGo, `closed := direct.Close()`, `closed := direct`),
 	verifying("TestWitness", "A witness holds no operation twice.", witnessGo, `case seen[x]:`, `case false:`),
 	verifying("TestWitness", "A witness holds every operation that got an answer.", witnessGo, `!seen[x] && !p.view.Info[x]`, `false`),
@@ -40,9 +37,7 @@ var evidenceRules = []mutation{
 	verifying("TestCheck", "The orders of the keys fit into one order.", checkGo, `open = c.join()`, `_ = c.join`),
 	verifying("TestKeysThatMeetAtAnInstant", "Orders of large histories join only where sessions lie in real time.", "engine/verify/join.go", `session(v, a, b) && v.Key[a] != v.Key[b] && !c.inTime(v, a, b)`, `false && session(v, a, b) && v.Key[a] != v.Key[b] && !c.inTime(v, a, b)`),
 	verifying("TestReadFile", "A proof file has every field, spelt exactly.", "engine/verify/file.go", `err != nil || same != value {`, `err != nil || same != value && false {`),
-	verifying("TestBefore", "The definition puts ties in order where the history says so.", defineGo, `return !instants`, `return !instants && false`),
+	verifying("TestBefore", "The definition puts ties in order where the history says so.", "engine/verify/definition.go", `return !instants`, `return !instants && false`),
 	by("engine/brute", "TestDecideIsTheDefinition", "The twin keeps order through operations that never happen.", "engine/brute/brute.go",
 		`case s.after[x]&(placed|bit) != 0:`, `case false:`),
-}
-
-func init() { add(evidenceRules) }
+})

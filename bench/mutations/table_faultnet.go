@@ -6,13 +6,12 @@ const (
 	proxyGo    = "faultnet/proxy.go"
 	planGo     = "faultnet/plan.go"
 	scheduleGo = "faultnet/schedule.go"
-	decodeGo   = "faultnet/decode.go"
 )
 
-// faultRules are those of the network that breaks on demand: what a fault does
+// The rules of the network that breaks on demand: what a fault does
 // to a connection, and what a schedule may ask for. Equivalent, so not here:
 // that delayed chunks keep their order (a queue gives nothing else).
-var faultRules = []mutation{
+var _ = add([]mutation{
 	by("faultnet", "TestHealAllTriesEveryLink", "A link that cannot be healed does not keep the others from healing.", "faultnet/network.go",
 		`err = errors.Join(err, n.Heal(l))`, `if err == nil { err = n.Heal(l) }`),
 	by("faultnet", "TestDropInARequest", "A drop throws away what is read.", pipeGo,
@@ -106,11 +105,11 @@ var faultRules = []mutation{
 		`ok && step.At < t.end {`, `ok && step.At < t.end && p.link.To == "" {`),
 	by("faultnet", "TestDecodeRefuses", "The leader may be any node.", "faultnet/occupancy.go",
 		`if name == Leader || name == Every {`, `if name == Every {`),
-	by("faultnet", "TestDecodeRefuses", "A field of a schedule stands once.", decodeGo,
+	by("faultnet", "TestDecodeRefuses", "A field of a schedule stands once.", "faultnet/decode.go",
 		`case seen[name]:`, `case false:`),
-	by("faultnet", "TestDecodeRefuses", "A field of a schedule is not null.", decodeGo,
+	by("faultnet", "TestDecodeRefuses", "A field of a schedule is not null.", "faultnet/decode.go",
 		`err != nil || string(text) == "null" {`, `err != nil {`),
-	by("faultnet", "TestDecodeRefuses", "The steps of a schedule stand in the order of their times.", decodeGo,
+	by("faultnet", "TestDecodeRefuses", "The steps of a schedule stand in the order of their times.", "faultnet/decode.go",
 		`step.At < s.Steps[n-1].At {`, `false {`),
 	by("faultnet", "TestDecodeRefuses", "A step ends within the run.", scheduleGo,
 		`step.For > s.Duration-step.At:`, `step.At+step.For > s.Duration:`),
@@ -118,6 +117,4 @@ var faultRules = []mutation{
 		`if !s.Topology.has(l) {`, `if false {`),
 	by("faultnet", "TestEncodeRefuses", "A schedule that could not be read is not written.", "faultnet/encode.go",
 		`if err := s.Check(); err != nil {`, `if err := s.checkHeader(); err != nil {`),
-}
-
-func init() { add(faultRules) }
+})

@@ -6,17 +6,15 @@ const (
 	nemesisGo  = "harness/nemesis.go"
 	harnessGo  = "harness/run.go"
 	evidenceGo = "harness/evidence.go"
-	campaignGo = "harness/campaign.go"
-	programGo  = "harness/program.go"
 	processGo  = "harness/process_linux.go"
 	vainGo     = "harness/vain.go"
 )
 
-// harnessRules are those of the laboratory: what a client may say, what counts
+// The rules of the laboratory: what a client may say, what counts
 // as a fault, and what is let go of. Equivalent, so not here: that the network
 // heals as a whole before the last reads, which finds every link healed by its
 // own step.
-var harnessRules = []mutation{
+var _ = add([]mutation{
 	lab("TestOutcomesAreRecorded", "A process retires after an answer that it did not get.", clientsGo,
 		`if r.Outcome == history.Info {`, `if false {`),
 	lab("TestOutcomesAreRecorded", "An unknown outcome is not recorded as a refusal.", clientsGo,
@@ -105,7 +103,7 @@ var harnessRules = []mutation{
 		`(s.Way == w || s.Way == faultnet.Both) && `, ``),
 	lab("TestStepsOfANodeTakeTurns", "Two faults of one node take turns.", nemesisGo, `held[len(held)-1].Lock()`, `held[len(held)-1] = new(sync.Mutex); held[len(held)-1].Lock()`),
 	lab("TestPauseIsComplete", "A node is paused when it has stopped, not when it was told to.", processGo, `p.signal(syscall.SIGSTOP); err != nil || p.stopped()`, `syscall.Kill(-p.id, syscall.SIGSTOP); true`),
-	lab("TestPanicLeavesNoProcess", "A node dies with the harness.", supervisorGo, `quit <- syscall.SIGHUP`, ``),
+	lab("TestPanicLeavesNoProcess", "A node dies with the harness.", "harness/supervisor_linux.go", `quit <- syscall.SIGHUP`, ``),
 	lab("TestOnlineStopsWithNodesFrozen", "The nodes are frozen where a run with --online stops.", "harness/online.go", `if err := cl.freeze(); err != nil {`, `if err := error(nil); err != nil {`),
 
 	lab("TestServedCountsTheMajoritySide", "A majority is asked for answers only where it can be one.", "harness/served.go",
@@ -113,21 +111,17 @@ var harnessRules = []mutation{
 	lab("TestServedCountsTheMajoritySide", "A majority has the time to find a leader.", "harness/served.go",
 		`e.To-e.From < int64(settleWithin)`, `false`),
 
-	lab("TestCampaignGoesOn", "What has a result is not run again.", campaignGo, `			results[i] = &r
+	lab("TestCampaignGoesOn", "What has a result is not run again.", "harness/campaign.go", `			results[i] = &r
 			continue
 `, `			results[i] = &r
 `),
-	lab("TestCampaignGoesOn", "A line that was cut off does not spoil the next.", campaignGo, `err == nil && whole < len(text)`, `false`),
-	lab("TestCampaignKeepsWhatDidNotPass", "A run that did not pass keeps its folder.", campaignGo, `if !c.keeps(r) {`, `if true {`),
-	lab("TestProgramThatGoesWrong", "No answer of a program is no refusal.", programGo,
+	lab("TestCampaignGoesOn", "A line that was cut off does not spoil the next.", "harness/campaign.go", `err == nil && whole < len(text)`, `false`),
+	lab("TestCampaignKeepsWhatDidNotPass", "A run that did not pass keeps its folder.", "harness/campaign.go", `if !c.keeps(r) {`, `if true {`),
+	lab("TestProgramThatGoesWrong", "No answer of a program is no refusal.", "harness/program.go",
 		`return Result{Outcome: history.Info, Error: err.Error()}`, `return Result{Outcome: history.Fail, Error: err.Error()}`),
-	lab("TestProgramThatDoesNotRead", "A program that does not read holds nobody up.", programGo,
+	lab("TestProgramThatDoesNotRead", "A program that does not read holds nobody up.", "harness/program.go",
 		`in.SetWriteDeadline(until)`, `in.SetWriteDeadline(until.Add(7 * time.Second))`),
-}
+})
 
 // lab is a rule of the laboratory.
-func lab(test, name, file, from, to string) mutation {
-	return by("harness", test, name, file, from, to)
-}
-
-func init() { add(harnessRules) }
+var lab = testsOf("harness")

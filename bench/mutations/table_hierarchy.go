@@ -5,10 +5,10 @@ const (
 	chartGo  = "consistency/chart.go"
 )
 
-// hierarchyRules are what is said of the levels: which implies which, and which
+// These rules are what is said of the levels: which implies which, and which
 // is local. A wrong row is no error of the checker, but the ladder concludes
 // from it, and a wrong flag splits what must not be split.
-var hierarchyRules = []mutation{
+var _ = add([]mutation{
 	onLitmus("Causal does not imply PRAM.", ladderGo, `{"causal", "writes-follow-reads"},`, `{"causal", "writes-follow-reads"}, {"causal", "pram"},`),
 	onLitmus("PRAM does not imply causal.", ladderGo, `{"pram", "monotonic-writes"},`, `{"pram", "monotonic-writes"}, {"pram", "causal"},`),
 	onRandom("Ordered-sequential does not imply regular-sequential.", ladderGo, `{"ordered-sequential", "timeline"},`, `{"ordered-sequential", "timeline"}, {"ordered-sequential", "regular-sequential"},`),
@@ -30,19 +30,13 @@ var hierarchyRules = []mutation{
 		`VLDB 2008", local: true,`, `VLDB 2008",`),
 	onKeys("TestLocalityFiles", "Monotonic writes cross keys.", chartGo,
 		`neverCrosses = []string{`, `neverCrosses = []string{"monotonic-writes", `),
-}
+})
 
 // onLitmus is a row of the hierarchy that a kept history refutes.
-func onLitmus(name, file, from, to string) mutation {
-	return by("consistency", "TestHierarchyOnLitmus", name, file, from, to)
-}
+var onLitmus = killedBy("consistency", "TestHierarchyOnLitmus")
 
 // onRandom is a row of the hierarchy that random histories refute.
-func onRandom(name, file, from, to string) mutation {
-	m := by("consistency", "TestHierarchy", name, file, from, to)
-	m.Args = []string{"-hierarchy.n=3000", "-hierarchy.engine=0"}
-	return m
-}
+var onRandom = killedBy("consistency", "TestHierarchy", "-hierarchy.n=3000", "-hierarchy.engine=0")
 
 // onKeys is a flag of locality.
 func onKeys(test, name, file, from, to string) mutation {
@@ -50,5 +44,3 @@ func onKeys(test, name, file, from, to string) mutation {
 	m.Args = []string{"-locality.n=1000", "-locality.engine=0"}
 	return m
 }
-
-func init() { add(hierarchyRules) }

@@ -1,28 +1,19 @@
 package main
 
-const (
-	validateGo = "engine/history/validate.go"
-	buildGo    = "engine/history/importers/build.go"
-)
+const buildGo = "engine/history/importers/build.go"
 
 // validation is a rule about well-formed histories.
-func validation(name, from, to string) mutation {
-	return by("engine/history", "TestValidate", name, validateGo, from, to)
-}
+var validation = killedBy("engine/history", "TestValidate").in("engine/history/validate.go")
 
 // importing is a rule of the importers.
-func importing(name, file, from, to string) mutation {
-	return by("engine/history/importers", "TestLoad", name, file, from, to)
-}
+var importing = killedBy("engine/history/importers", "TestLoad")
 
 // raw is a rule about the columns that hold a history.
-func raw(name, from, to string) mutation {
-	return by("engine/history", "TestColumnsHoldWhatIsPutIn", name, "engine/history/view.go", from, to)
-}
+var raw = killedBy("engine/history", "TestColumnsHoldWhatIsPutIn").in("engine/history/view.go")
 
-// historyRules are those of histories: which are well-formed, and how events
+// The rules of histories: which are well-formed, and how events
 // become operations.
-var historyRules = []mutation{
+var _ = add([]mutation{
 	validation("There are as many ids as operations.", `c.IDs != nil && len(c.IDs) != n:`, `false:`),
 	validation("There are as many origins as operations.", `c.Origins != nil && len(c.Origins) != n:`, `false:`),
 	validation("An order of lines needs lines.", `c.Order == ByLine && c.Origins == nil && n > 0:`, `false:`),
@@ -59,6 +50,4 @@ var historyRules = []mutation{
 		first`),
 	by("engine/history/importers", "TestLoadRefuses", "A completion completes what was invoked.", buildGo, `ev.f != "" && call.f != "" && ev.f != call.f`, `false`),
 	by("engine/history/importers", "TestLoadRefuses", "Strict refuses a process that goes on after info.", buildGo, `case b.opts.Strict:`, `case false:`),
-}
-
-func init() { add(historyRules) }
+})

@@ -1,8 +1,8 @@
 package main
 
-// inferenceRules are those of reading files as they come: the model, the names of
+// The rules of reading files as they come: the model, the names of
 // hints, and asynchronous clients.
-var inferenceRules = []mutation{
+var _ = add([]mutation{
 	by("models/internal/laws", "TestOwnModelsAreNotWhatTheyAreCalled", "A model's family does not come from its name.", "engine/spec/erase.go",
 		`traits.Of{Family: m.family}`, `traits.Of{Family: max(m.family, map[string]traits.Family{"queue": traits.Container}[m.name])}`),
 	by("models", "TestOneKeyStaysProvisional", "What is provisional stays so when one key is checked.", "models/mixed.go",
@@ -19,6 +19,4 @@ var inferenceRules = []mutation{
 		`return bareName(p) != bareName(from[0]) })`, `return false })`),
 	by("harness/pipeline", "TestAsyncReadsOutOfOrder", "Calls that are alike count as made when the first was.", "engine/history/importers/async.go",
 		`l.start[c] = min(l.start[c], l.start[calls[0]])`, ``),
-}
-
-func init() { add(inferenceRules) }
+})

@@ -1,13 +1,11 @@
 package main
 
-func init() { add(isolationRules) }
-
 func isolated(name, file, from, to, test string) mutation {
 	return mutation{Name: "Isolation: " + name, File: file, Old: from, New: to, Package: "./engine/txn", Test: test, Args: []string{"-test.failfast"}}
 }
 
-// isolationRules are those of the isolation levels.
-var isolationRules = []mutation{
+// The rules of the isolation levels.
+var _ = add([]mutation{
 	isolated("A violation of a stronger level is none.", "engine/txn/stronger.go",
 		` && t.rules == p.Rules:`, `:`, "TestTrialsChangeNoVerdict"),
 	isolated("A trial keeps the order of the level.", "engine/txn/stronger.go",
@@ -92,4 +90,4 @@ var isolationRules = []mutation{
 		`e.sight == prefixOfWrites &&`, `false &&`, "TestEvidence"),
 	isolated("The verifier ignores what a core read from others.", "engine/verify/isolation.go",
 		`e.load(txns, e.writtenOutside(txns))`, `e.load(txns, nil)`, "TestEvidence"),
-}
+})

@@ -1,29 +1,23 @@
 package main
 
-const (
-	bypassGo     = "harness/bypass.go"
-	procfsGo     = "harness/procfs.go"
-	supervisorGo = "harness/supervisor_linux.go"
-)
+const bypassGo = "harness/bypass.go"
 
-// labRules cover bypass detection, process cleanup and what a run records.
-var labRules = []mutation{
+// These rules cover bypass detection, process cleanup and what a run records.
+var _ = add([]mutation{
 	lab("TestBypassStopsTheRun", "A bypass stops the run at once.", bypassGo, `err != nil && fatal {`, `false {`),
 	lab("TestBypassStopsTheRun", "A short connection between nodes is a bypass.", bypassGo, `b.from != "" || `, ``),
 	lab("TestBypassStopsTheRun", "A bypass may use any port.", bypassGo, `, owners[table[connection{e.remote, e.local}]]`, ``),
-	lab("TestBypassStopsTheRun", "A bypass may use an IPv6 socket.", procfsGo, `{"tcp", "tcp6"}`, `{"tcp"}`),
+	lab("TestBypassStopsTheRun", "A bypass may use an IPv6 socket.", "harness/procfs.go", `{"tcp", "tcp6"}`, `{"tcp"}`),
 	lab("TestBypassWithoutLinkFaultsIsANotice", "A bypass without link faults is a notice.", bypassGo, `case fatal:`, `case true:`),
 	lab("TestNodeMayConnectToItself", "A self-connection is not a bypass.", bypassGo, ` || from == to`, ``),
 	lab("TestBypassWatchEnds", "The bypass watch ends with the run.", bypassGo, `!final || seen[b] > 0`, `true`),
-	lab("TestKill9LeavesNoDescendant", "A supervisor adopts orphans.", supervisorGo, `setChildSubreaper, 1, 0`, `setChildSubreaper, 0, 0`),
+	lab("TestKill9LeavesNoDescendant", "A supervisor adopts orphans.", "harness/supervisor_linux.go", `setChildSubreaper, 1, 0`, `setChildSubreaper, 0, 0`),
 	lab("TestKill9LeavesNoDescendant", "A supervisor survives a kill of the harness's group.", processGo, `Setpgid: true`, `Setpgid: false`),
 	lab("TestFaultsReachDetachedChildren", "A pause reaches detached children.", processGo, `group != p.id`, `group < 0`),
-	lab("TestProgramKeepsItsReason", "The harness waits longer than the adapter.", programGo, `time.After(replyGrace)`, `time.After(0)`),
+	lab("TestProgramKeepsItsReason", "The harness waits longer than the adapter.", "harness/program.go", `time.After(replyGrace)`, `time.After(0)`),
 	lab("TestProgramTakesNoClockFaults", "An unsupported fault is rejected before the run.", vainGo, `t.(Clocked); !ok`, `t.(Clocked); ok`),
 	lab("TestClientOutlivesItsProcesses", "The harness records each process's client.", clientsGo, `Client: s.owner, `, ``),
 	lab("TestNotesNameWhatWasHit", "A note omits the nodes a fault missed.", nemesisGo, `case missed[id] != nil:`, `case false:`),
 	lab("TestNotesNameWhatWasHit", "A note on a node that stays down has no end.", nemesisGo, `note(down, history.Never)`, `note(down, e.To)`),
 	by("faultnet", "TestPortClosesDespiteACopy", "A fork does not keep a proxy's port open.", "faultnet/port_linux.go", `listener{ln.(*net.TCPListener)}`, `ln`),
-}
-
-func init() { add(labRules) }
+})

@@ -3,33 +3,23 @@ package main
 const (
 	missingGo = "consistency/missing.go"
 	cosmosGo  = "consistency/cosmos.go"
-	windowGo  = "consistency/logwindow.go"
 	perOpGo   = "consistency/peroperation.go"
 	levelFile = "consistency/levelfile.go"
-	weakGo    = "engine/views/weak.go"
 )
 
 // lagging is a rule of the levels whose reads may miss writes, guarded by the
 // twin.
-func lagging(name, file, from, to string) mutation {
-	return mutation{Name: name, File: file, Old: from, New: to, Package: "./consistency",
-		Test: "TestOrdersEqualTwin", Args: []string{"-breadth.n=20000"}}
-}
+var lagging = killedBy("consistency", "TestOrdersEqualTwin", "-breadth.n=20000")
 
 // separated is a rule that a recorded pair of histories tells from its
 // neighbour, where random histories seldom do.
-func separated(name, file, from, to string) mutation {
-	return mutation{Name: name, File: file, Old: from, New: to, Package: "./consistency", Test: "TestPairsAreSeparated"}
-}
+var separated = killedBy("consistency", "TestPairsAreSeparated")
 
-func classed(name, file, from, to string) mutation {
-	return mutation{Name: name, File: file, Old: from, New: to, Package: "./consistency",
-		Test: "TestPerOperationEqualsTwin", Args: []string{"-breadth.n=5000"}}
-}
+var classed = killedBy("consistency", "TestPerOperationEqualsTwin", "-breadth.n=5000")
 
-// laggingRules are those of k-linearizability, prefix-staleness, the Cosmos DB
+// The rules of k-linearizability, prefix-staleness, the Cosmos DB
 // levels, weak regularity and levels per operation.
-var laggingRules = []mutation{
+var _ = add([]mutation{
 	lagging("A read misses no more than it may.", missingGo, `func (g *missing) Step(state, op int32) (int32, bool) {
 	if g.view.Read[op] && g.missed(op) > g.may {`, `func (g *missing) Step(state, op int32) (int32, bool) {
 	if g.view.Read[op] && g.missed(op) > g.may+1 {`),
@@ -54,9 +44,9 @@ var laggingRules = []mutation{
 	lagging("A search tells the level what it takes back.", searchGo, `		if s.watcher != nil {
 			s.watcher.Unplaced(last.op)
 		}`, ``),
-	lagging("The window of a log counts writes of all keys.", windowGo, `version{next, w.length + 1}), w.length+1)`, `version{next, int32(len(list))}), int32(len(list)))`),
-	lagging("The window of a log has k prefixes.", windowGo, `list[1].since-1 < length-w.k+1`, `list[1].since-1 < length-w.k`),
-	lagging("A version that left the window is gone.", windowGo, `	for len(list) > 1 && list[1]`, `	for false && list[1]`),
+	lagging("The window of a log counts writes of all keys.", "consistency/logwindow.go", `version{next, w.length + 1}), w.length+1)`, `version{next, int32(len(list))}), int32(len(list)))`),
+	lagging("The window of a log has k prefixes.", "consistency/logwindow.go", `list[1].since-1 < length-w.k+1`, `list[1].since-1 < length-w.k`),
+	lagging("A version that left the window is gone.", "consistency/logwindow.go", `	for len(list) > 1 && list[1]`, `	for false && list[1]`),
 	lagging("Where entries are counted over all keys, orders of keys do not merge.", togetherGo, `c.passed != nil && !c.level.spans`, `c.passed != nil`),
 
 	classed("Real time does not bind what is untimed.", perOpGo, `return !list[i].Untimed }`, `return true }`),
@@ -68,11 +58,9 @@ var laggingRules = []mutation{
 			if k == len(f.classes)-1 && b.Eval(i, i) == rule.True {`),
 	by("consistency", "TestLoadLevelRefuses", "The condition of a class is about one operation.", levelFile, `err == nil && !r.OnlyA()`, `false`),
 
-	{Name: "Weakly regular: what was invoked after the read is not seen.", File: weakGo, Old: `y == x || w.before(x, y)`, New: `y == x`, Package: "./consistency", Test: "TestViewsEqualTwin", Args: []string{"-breadth.n=20000"}},
-	{Name: "Weakly regular: what was overwritten before the read is not seen.", File: weakGo, Old: `		if between < 0 {
+	{Name: "Weakly regular: what was invoked after the read is not seen.", File: "engine/views/weak.go", Old: `y == x || w.before(x, y)`, New: `y == x`, Package: "./consistency", Test: "TestViewsEqualTwin", Args: []string{"-breadth.n=20000"}},
+	{Name: "Weakly regular: what was overwritten before the read is not seen.", File: "engine/views/weak.go", Old: `		if between < 0 {
 			return y`, New: `		if true {
 			return y`, Package: "./consistency", Test: "TestViewsEqualTwin", Args: []string{"-breadth.n=20000"}},
-	{Name: "Weakly regular: the initial value is older than every write.", File: weakGo, Old: `		if over = w.between(initially, x); over < 0 {`, New: `		if over = -1; over < 0 {`, Package: "./consistency", Test: "TestViewsEqualTwin", Args: []string{"-breadth.n=20000"}},
-}
-
-func init() { add(laggingRules) }
+	{Name: "Weakly regular: the initial value is older than every write.", File: "engine/views/weak.go", Old: `		if over = w.between(initially, x); over < 0 {`, New: `		if over = -1; over < 0 {`, Package: "./consistency", Test: "TestViewsEqualTwin", Args: []string{"-breadth.n=20000"}},
+})

@@ -2,16 +2,15 @@ package main
 
 const (
 	ordersGo   = "consistency/orders.go"
-	splitGo    = "consistency/split.go"
 	togetherGo = "consistency/together.go"
 	levelsGo   = "consistency/levels.go"
 )
 
-// levelRules are the definitions of the levels and what may be decided key by
+// These rules are the definitions of the levels and what may be decided key by
 // key. Equivalent, so not here: asking only the last operation of a session
 // whether it lies in real time, and not the last of another key (where the
 // first edge to a key lies in real time, the later ones do).
-var levelRules = []mutation{
+var _ = add([]mutation{
 	squeezed("Linearizable keeps sessions.", ordersGo, `func orderAll(v *history.View, r *order.Rules) error {
 	addAll(r, order.Session(v, nil, false))`, `func orderAll(v *history.View, r *order.Rules) error {`),
 	twin("Linearizable keeps real time.", ordersGo, `order.Span{})...)`, `order.Span{To: func(int32) bool { return false }})...)`),
@@ -52,7 +51,7 @@ var levelRules = []mutation{
 	by("consistency", "TestOnlyLocalLevelsAreSplit", "Real-time-writes is not local.", levelsGo, `"Pine, arXiv 2608.17388, 2026",`, `"Pine, arXiv 2608.17388, 2026", local: true,`),
 	by("consistency", "TestOnlyLocalLevelsAreSplit", "Regular-sequential is not local.", levelsGo, `SOSP 2021 (not checked against the text)",`, `SOSP 2021 (not checked against the text)", local: true,`),
 
-	by("docs", "TestReasons", "Sessions that go beyond real time forbid splitting by key.", splitGo, `!s.PerKey && !c.sessionInRealTime(s)`, `!s.PerKey && false`),
+	by("docs", "TestReasons", "Sessions that go beyond real time forbid splitting by key.", "consistency/split.go", `!s.PerKey && !c.sessionInRealTime(s)`, `!s.PerKey && false`),
 	by("consistency", "TestCulpritAmongKeys", "A key that is vacuous alone convicts nobody.", togetherGo, `return p.Kind == spec.Violation })]`, `return p.Kind != spec.Consistent })]`),
 	twin("The orders of the keys are merged under all hard order.", togetherGo, `slices.Clip(rules.Hard)`, `slices.Clip(rules.Hard[:0])`),
 	twin("The merged order keeps the orders of the keys.", togetherGo, `pairs = append(pairs, [2]int32{at[p.Witness[i-1]], at[p.Witness[i]]})`, `_ = at`),
@@ -62,6 +61,4 @@ var levelRules = []mutation{
 	by("engine/spec", "TestWorse", "A violation outranks what is unknown.", "engine/spec/verdict.go", `Violation: 3, Unknown: 2`, `Violation: 2, Unknown: 3`),
 	by("engine/spec", "TestWorse", "What is unknown outranks a pass.", "engine/spec/verdict.go", `Consistent: 1, Violation: 3, Unknown: 2`, `Consistent: 2, Violation: 3, Unknown: 1`),
 	by("engine/spec", "TestWorse", "A pass outranks what is vacuous.", "engine/spec/verdict.go", `Vacuous: 0}`, `Vacuous: 2}`),
-}
-
-func init() { add(levelRules) }
+})

@@ -1,15 +1,13 @@
 package main
 
 const (
-	eraseGo      = "engine/spec/erase.go"
-	machineGo    = "engine/spec/machine.go"
-	validityGo   = "engine/spec/validity.go"
-	operationsGo = "engine/spec/operations.go"
-	bindGo       = "models/bind.go"
+	machineGo  = "engine/spec/machine.go"
+	validityGo = "engine/spec/validity.go"
+	bindGo     = "models/bind.go"
 )
 
-// modelRules are what a legal sequence is: validity, erasure, the models.
-var modelRules = []mutation{
+// These rules are what a legal sequence is: validity, erasure, the models.
+var _ = add([]mutation{
 	twin("A read sees the last k versions and no older one.", validityGo, `if len(list) == s.k {`, `if len(list) == s.k+1 {`),
 	twin("A read sees every one of the last k versions.", validityGo, `for i := len(list) - 1; i >= 0; i-- {`, `for i := len(list) - 1; i >= len(list)-1; i-- {`),
 	twin("A write of the value that is there makes a version.", validityGo, `	return s.push(list, next), true`, `	if next == list[len(list)-1] {
@@ -28,13 +26,13 @@ var modelRules = []mutation{
 		`		for _, n := range list {
 			if len(s.nd`, `		for _, n := range list[len(list)-1:] {
 			if len(s.nd`),
-	by("engine/spec", "TestEraseUnanswered", "What an unanswered operation holds as output is ignored.", eraseGo,
+	by("engine/spec", "TestEraseUnanswered", "What an unanswered operation holds as output is ignored.", "engine/spec/erase.go",
 		`op.Outcome == history.OK && !op.NoOut`, `!op.NoOut`),
 	by("models", "TestNilReads", "An answer that was not recorded constrains nothing.", bindGo,
 		`	if o.nilRead && null && b.nilUnknown {
 		return false, nil`, `	if o.nilRead && null && b.nilUnknown {
 		return true, nil`),
-	by("engine/spec", "TestEraseUnanswered", "An operation without an answer is never a read.", operationsGo,
+	by("engine/spec", "TestEraseUnanswered", "An operation without an answer is never a read.", "engine/spec/operations.go",
 		`readOnly && !v.Info[i], readOnly && v.Info[i]`, `readOnly, readOnly && v.Info[i]`),
 	by("engine/spec", "TestCutForgetsAnswers", "A cut forgets answers that came after it.", machineGo,
 		`c.out = nil // also where`, `// also where`),
@@ -57,6 +55,4 @@ var modelRules = []mutation{
 		`in.Value == in.To || out != nil && *out == history.False`, `in.Value == in.To || out != nil`),
 	by("models", "TestRepeatedInputIsNoAnswerInForeignFormats", "Only foreign formats repeat the input for an answer.", bindGo,
 		`b.foreign = !exact`, `b.foreign = !exact || true`),
-}
-
-func init() { add(modelRules) }
+})

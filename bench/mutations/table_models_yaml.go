@@ -3,14 +3,11 @@ package main
 const (
 	fileDeriveGo = "models/yaml_derive.go"
 	fileModelGo  = "models/yaml_model.go"
-	fileEvalGo   = "models/yaml_eval.go"
-	fileExprGo   = "models/yaml_expr.go"
-	fileLoadGo   = "models/yaml.go"
 )
 
-// modelFileRules are those of models that are files: what an expression means,
+// The rules of models that are files: what an expression means,
 // and what follows from it.
-var modelFileRules = []mutation{
+var _ = add([]mutation{
 	by("models", "TestDerivedFromText", "A case does not apply where one before it does.", fileDeriveGo,
 		`facts = append(facts, fact{when, false})`, `_ = facts`),
 	by("models", "TestDerivedFromText", "A case that gives another answer is left out.", fileDeriveGo,
@@ -66,17 +63,17 @@ var modelFileRules = []mutation{
 		`(kind != numberKind || isNumber(in.part(i)))`, `true`),
 	by("models", "TestModelFileRefusesOperations", "A list has as many parts as it has names.", fileModelGo,
 		`&& len(elems) == len(o.parts)-1; ok`, `; ok`),
-	by("models", "TestModelFileKinds", "A sum of what is no number stops the check.", fileEvalGo,
+	by("models", "TestModelFileKinds", "A sum of what is no number stops the check.", "models/yaml_eval.go",
 		`if side.e != nil && !isNumber(side.v) {`, `if false {`),
-	by("models", "TestModelFileKinds", "A condition that is not true or false stops the check.", fileEvalGo,
+	by("models", "TestModelFileKinds", "A condition that is not true or false stops the check.", "models/yaml_eval.go",
 		`	if !ok {
 		return false, fmt.Errorf`, `	if !ok && false {
 		return false, fmt.Errorf`),
-	by("models", "TestSumsOfNumbers", "Decimals are added digit under digit.", fileEvalGo,
+	by("models", "TestSumsOfNumbers", "Decimals are added digit under digit.", "models/yaml_eval.go",
 		`total.Add(total, shift(y, ey-low))`, `total.Add(total, y)`),
-	by("models", "TestModelFileErrors", "A part of an input has one kind.", fileExprGo,
+	by("models", "TestModelFileErrors", "A part of an input has one kind.", "models/yaml_expr.go",
 		`was != anyKind && was != kind {`, `false {`),
-	by("models", "TestModelFileErrors", "No operation has two meanings.", fileLoadGo,
+	by("models", "TestModelFileErrors", "No operation has two meanings.", "models/yaml.go",
 		`if line := l.names[name]; line > 0 {`, `if line := l.names[name]; line < 0 {`),
 	by("cmd", "TestModelFiles", "A history names no model file in another folder.", "harness/pipeline/definitions/definitions.go",
 		`	if name != filepath.Base(name) {`, `	if false {`),
@@ -84,6 +81,4 @@ var modelFileRules = []mutation{
 		`p.LevelText, p.ModelText = d.Level.Text(), d.Model.Text`, `p.LevelText = d.Level.Text()`),
 	by("cmd", "TestModelFiles", "A value of the wrong kind is the input's fault.", "harness/pipeline/errs/errs.go",
 		`, modelStopped(err):`, `:`),
-}
-
-func init() { add(modelFileRules) }
+})

@@ -3,24 +3,17 @@ package main
 const (
 	dependenciesGo = "engine/order/dependencies.go"
 	indexGo        = "engine/order/index.go"
-	sparseGo       = "engine/order/sparse.go"
-	ruleSplitGo    = "oracles/rule/split.go"
 	quantifierGo   = "oracles/rule/quantifier.go"
-	arithmeticGo   = "oracles/rule/arithmetic.go"
 	oracleRulesGo  = "oracles/rules.go"
 	factsGo        = "oracles/facts.go"
 )
 
 // often is a rule that random histories with hints need many tries for.
-func often(name, file, from, to string) mutation {
-	m := by("oracles", "TestVerdictsEqualTheDefinitions", name, file, from, to)
-	m.Args = []string{"-oracles.verdicts=5000"}
-	return m
-}
+var often = killedBy("oracles", "TestVerdictsEqualTheDefinitions", "-oracles.verdicts=5000")
 
-// oracleRules are those of the oracles: forms of order, quantifiers, the planner,
+// The rules of the oracles: forms of order, quantifiers, the planner,
 // findings, and each built-in one.
-var oracleRules = []mutation{
+var _ = add([]mutation{
 	by("engine/order", "TestDependencies", "Inside a component of dependencies a lower seq comes first.", dependenciesGo,
 		"		return d.h.Seq[a] < d.h.Seq[b]\n	}\n	return d.depends", "		return d.h.Seq[a] <= d.h.Seq[b]\n	}\n	return d.depends"),
 	by("engine/order", "TestDependencies", "Where an operation without hints may lie between, only a greater seq follows.", dependenciesGo,
@@ -74,21 +67,21 @@ var oracleRules = []mutation{
 			return
 		}
 		b.never[y]`, `		b.never[y]`),
-	by("engine/order", "TestSparse", "A chain's own edges are kept where a relation is replaced.", sparseGo,
+	by("engine/order", "TestSparse", "A chain's own edges are kept where a relation is replaced.", "engine/order/sparse.go",
 		`pairs[g.general[k]] = append(pairs[g.general[k]], [2]int32{a, x})`, `_, _ = a, x`),
-	by("engine/order", "TestSparse", "The last of a chain that comes before an operation is kept.", sparseGo,
+	by("engine/order", "TestSparse", "The last of a chain that comes before an operation is kept.", "engine/order/sparse.go",
 		`pairs[n.by] = append(pairs[n.by], [2]int32{g.Chains[n.chain][n.count-1], x})`, `_ = n`),
-	by("engine/order", "TestSparse", "Relations with edges of operations without an answer are not replaced.", sparseGo,
+	by("engine/order", "TestSparse", "Relations with edges of operations without an answer are not replaced.", "engine/order/sparse.go",
 		`	if g.lost {`, `	if false {`),
 	by("engine/order", "TestFrontierEqualsClosure", "Operations without an answer may come before others.", graphGo,
 		`	general := b.optionalPrecede()`, `	general := false`),
 	by("oracles", "TestRulesTwin", "Numbers too great to be doubled go by their order.", "oracles/rules.go",
 		`if least >= -great && most <= great {`, `if most <= math.MaxInt64 {`),
-	by("oracles/rule", "TestArithmeticTwin", "A sum that overflows is an error.", arithmeticGo, `(x+y > x) == (y > 0)`, `true`),
-	by("oracles/rule", "TestArithmeticTwin", "Arithmetic that mixes a and b is bounded by both ends of its operands.", arithmeticGo,
+	by("oracles/rule", "TestArithmeticTwin", "A sum that overflows is an error.", "oracles/rule/arithmetic.go", `(x+y > x) == (y > 0)`, `true`),
+	by("oracles/rule", "TestArithmeticTwin", "Arithmetic that mixes a and b is bounded by both ends of its operands.", "oracles/rule/arithmetic.go",
 		`range []int64{l.least, l.most} {`, `range []int64{l.least} {`),
-	by("oracles/rule", "TestArithmeticTwin", "Only a false conjunct excuses arithmetic.", arithmeticGo, `holds(op, op) != False`, `holds(op, op) == True`),
-	by("oracles/rule", "TestArithmeticTwin", "A vector clock is less only if no entry is greater.", ruleSplitGo, `c.entrywise(v)...)`, `c.entrywise(v)[:0]...)`),
+	by("oracles/rule", "TestArithmeticTwin", "Only a false conjunct excuses arithmetic.", "oracles/rule/arithmetic.go", `holds(op, op) != False`, `holds(op, op) == True`),
+	by("oracles/rule", "TestArithmeticTwin", "A vector clock is less only if no entry is greater.", "oracles/rule/split.go", `c.entrywise(v)...)`, `c.entrywise(v)[:0]...)`),
 	by("oracles/rule", "TestArithmeticTwin", "Entries that only the second clock has are compared too.", "oracles/rule/vector.go",
 		`seen |= order(x[name], n)`, `seen |= order(x[name], n) & equal`),
 	by("oracles", "TestPlannedEqualsPairs", "A name that a's object lacks does not count.", oracleRulesGo, `		case absent:
@@ -102,8 +95,8 @@ var oracleRules = []mutation{
 				may++`, `case Unknown:
 				may += 0`),
 	by("oracles/rule", "TestQuantifierTwin", "At most n is not at least n+1.", quantifierGo, `want++ // at most n`, `want += 0 // at most n`),
-	by("oracles/rule", "TestQuantifierTwin", "What an instance asks of one operation is asked.", ruleSplitGo, `if asks(op) != True {`, `if asks(op) == False {`),
-	by("oracles/rule", "TestQuantifierTwin", "A threshold that differs by operation does not come apart.", ruleSplitGo,
+	by("oracles/rule", "TestQuantifierTwin", "What an instance asks of one operation is asked.", "oracles/rule/split.go", `if asks(op) != True {`, `if asks(op) == False {`),
+	by("oracles/rule", "TestQuantifierTwin", "A threshold that differs by operation does not come apart.", "oracles/rule/split.go",
 		`ok && size != n {`, `ok && size > n {`),
 	by("oracles", "TestOwnErrorsOfDominance", "Two halves of the clocks may order a pair both ways.", oracleRulesGo,
 		`2*s.parts.AtLeast > len(s.each)`, `2*s.parts.AtLeast >= len(s.each)`),
@@ -164,6 +157,4 @@ var oracleRules = []mutation{
 		`return slices.Equal(of, ops) }) {`, `return len(of) == len(ops) }) {`),
 	by("oracles", "TestForgedHints", "No order is a pass where hints contradict each other.", "engine/verify/check.go",
 		`if c.contradicted(members) {`, `if false && c.contradicted(members) {`),
-}
-
-func init() { add(oracleRules) }
+})

@@ -3,7 +3,6 @@ package main
 const (
 	graphGo    = "engine/order/graph.go"
 	frontierGo = "engine/order/frontier.go"
-	cycleGo    = "engine/order/cycle.go"
 	clocksGo   = "engine/order/clocks.go"
 	orderGo    = "engine/order/order.go"
 	formsGo    = "engine/order/forms.go"
@@ -11,11 +10,7 @@ const (
 )
 
 // closure is a rule without which a frontier is not the closure of its order.
-func closure(name, file, from, to string) mutation {
-	m := by("engine/order", "TestFrontierEqualsClosure", name, file, from, to)
-	m.Args = []string{"-frontier.runs=20000"}
-	return m
-}
+var closure = killedBy("engine/order", "TestFrontierEqualsClosure", "-frontier.runs=20000")
 
 // orderRules are those of hard order: start arrays, clocks, circles, ties.
 var orderRules = []mutation{
@@ -64,9 +59,9 @@ var orderRules = []mutation{
 		` || c.Within[a] < 0) {`, `) {`),
 	closure("Going back moves the clocks back.", frontierGo,
 		`f.first[i][g] = min(f.first[i][g], c.rank[x])`, `f.first[i][g] = f.first[i][g] + 0*c.rank[x]`),
-	closure("A circle is found through optional operations.", cycleGo,
+	closure("A circle is found through optional operations.", "engine/order/cycle.go",
 		`a != x || f.Placed[a] || a == y`, `a != x || f.Placed[a] || g.Optional[a] || a == y`),
-	by("engine/order", "TestCircleHasNoShortcut", "A circle has no shortcut.", cycleGo,
+	by("engine/order", "TestCircleHasNoShortcut", "A circle has no shortcut.", "engine/order/cycle.go",
 		`g.shorten(cycle)`, `cycle`),
 
 	squeezed("At one instant two operations without width are not ordered.", clocksGo,

@@ -2,30 +2,24 @@ package main
 
 const (
 	slotsGo     = "engine/paths/slots.go"
-	coverGo     = "engine/paths/cover.go"
 	queueGo     = "engine/paths/queue.go"
 	stackGo     = "engine/paths/stack.go"
 	priorityGo  = "engine/paths/priority.go"
 	logGo       = "engine/paths/log.go"
 	containerGo = "engine/paths/container.go"
-	pathsGo     = "engine/paths/paths.go"
 	intervalsGo = "engine/order/intervals.go"
 	coreGo      = "engine/brute/core.go"
 	grownGo     = "engine/paths/grown.go"
 )
 
 // grown is a rule of appended texts.
-func grown(name, from, to string) mutation {
-	return by("engine/paths", "TestGrownTextsEqualSearch", name, grownGo, from, to)
-}
+var grown = killedBy("engine/paths", "TestGrownTextsEqualSearch").in(grownGo)
 
 // refused is a rule of refused compare-and-sets.
-func refused(name, file, from, to string) mutation {
-	return by("engine/paths", "TestRefusedCompareAndSets", name, file, from, to)
-}
+var refused = killedBy("engine/paths", "TestRefusedCompareAndSets")
 
-// grownRules are those of texts that are appended to.
-var grownRules = []mutation{
+// The rules of texts that are appended to.
+var _ = add([]mutation{
 	refused("A write that nobody read makes room for a refused compare-and-set.", "engine/paths/aside.go",
 		`if whole == nil && a.demand != nil {`, `if false {`),
 	refused("An answered write that nobody read is moved to make room.", "engine/paths/aside_spread.go",
@@ -50,20 +44,18 @@ var grownRules = []mutation{
 		`|| g.guess(w.value, len(all)) {`, `{`),
 	by("engine/paths", "TestCoreOfTexts", "A core of texts holds every append that may end one of them.", "engine/brute/core_register.go",
 		`add(held{todo[0].key, s.ap.Token(rest)})`, `_ = rest`),
-}
+})
 
 // path is a rule without which a fast path and the search disagree, or the
 // evidence of the path does not hold.
-func path(name, file, from, to string) mutation {
-	return by("engine/paths", "TestPathsEqualSearch", name, file, from, to)
-}
+var path = killedBy("engine/paths", "TestPathsEqualSearch")
 
-// pathRules are those of the fast paths over containers. Equivalent, so not
+// The rules of the fast paths over containers. Equivalent, so not
 // here: that an item which contradicts itself is found before the rest (a
 // wrong line is not accepted, and the search decides), and the order among
 // operations of one slot that do not meet; and that an unanswered add which
 // nobody saw is left out (it fits at the end of every order).
-var pathRules = []mutation{
+var _ = add([]mutation{
 	path("A container's element is not taken before it is added.", slotsGo,
 		`return s.takeOut >= s.addIn`, `return true`),
 	path("An element is not seen before it is added.", slotsGo,
@@ -78,12 +70,12 @@ var pathRules = []mutation{
 		`return max(f.slots.in[peek], f.span[item].addIn), f.slots.out[peek]`, `return f.slots.in[peek], f.slots.out[peek]`),
 	path("An element that was added for sure is there.", slotsGo,
 		`s.lo, s.hi = min(s.addOut, s.takeOut), max(s.addIn, s.takeIn)`, `s.lo, s.hi = s.takeOut, max(s.addIn, s.takeIn)`),
-	path("A container is empty only where no element must be there.", coverGo,
+	path("A container is empty only where no element must be there.", "engine/paths/cover.go",
 		`			at = his[j-1]
 `, ``),
-	path("Emptiness may be seen at the last slot of its observation.", coverGo,
+	path("Emptiness may be seen at the last slot of its observation.", "engine/paths/cover.go",
 		`if at > f.slots.out[e] {`, `if at >= f.slots.out[e] {`),
-	path("Elements that leave and come at one slot leave it free.", coverGo,
+	path("Elements that leave and come at one slot leave it free.", "engine/paths/cover.go",
 		`n > 0 && s.lo < his[n-1] {`, `n > 0 && s.lo <= his[n-1] {`),
 
 	path("A queue gives elements out in the order of their adds.", queueGo,
@@ -171,15 +163,15 @@ var pathRules = []mutation{
 	path("A take without an answer comes after its call.", containerGo,
 		`if used == len(b.spares) || b.in[b.spares[used]] > least[k] {`, `if used == len(b.spares) {`),
 
-	by("engine/paths", "TestCopiesEqualReference", "A path tells the copies of an element apart.", pathsGo,
+	by("engine/paths", "TestCopiesEqualReference", "A path tells the copies of an element apart.", "engine/paths/paths.go",
 		`if added[p.accesses.Value[i]] {`, `if false {`),
-	by("engine/paths", "TestPathsStandBack", "A path decides one key.", pathsGo,
+	by("engine/paths", "TestPathsStandBack", "A path decides one key.", "engine/paths/paths.go",
 		`if p.several() {
 		return false, reasonKeys`, `if false {
 		return false, reasonKeys`),
 	by("engine/paths", "TestPathsStandBack", "A path needs one interval order.", "engine/order/intervals.go",
 		`		if c.interval(r.View.Info) && !slices.ContainsFunc(clocks, func(d *Clock) bool { return d != c && !c.covers(d) }) {`, `		if c.interval(r.View.Info) {`),
-	by("engine/paths", "TestPathsStandBack", "A take whose answer was not recorded may have taken anything.", pathsGo,
+	by("engine/paths", "TestPathsStandBack", "A take whose answer was not recorded may have taken anything.", "engine/paths/paths.go",
 		`case kind == spec.AccessUnknown && !p.Rules.View.Info[i]:`, `case false && p.Rules.View.Info[i]:`),
 	by("engine/paths", "TestPathsStandBack", "A path knows containers that start empty.", "models/container.go",
 		`if initial > 0 {`, `if initial < 0 {`),
@@ -211,6 +203,4 @@ var pathRules = []mutation{
 		`if len(inside) < elements {`, `if len(inside) < 0*elements {`),
 	by("engine/paths", "TestLostTakesInCores", "A core holds the takes without an answer that can come first.", coreGo,
 		`		if v.Call[x] < last {`, `		if false {`),
-}
-
-func init() { add(grownRules, pathRules) }
+})

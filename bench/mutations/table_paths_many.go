@@ -1,31 +1,23 @@
 package main
 
 const (
-	manyWritersGo  = "engine/paths/many_writers.go"
-	manyWebGo      = "engine/paths/many_web.go"
 	manySettleGo   = "engine/paths/many_settle.go"
 	manyScheduleGo = "engine/paths/many_schedule.go"
 )
 
 // many is a rule that the comparison of the path over several keys guards.
-func many(name, file, from, to string) mutation {
-	return by("engine/paths", "TestManyKeysEqualSearch", name, file, from, to)
-}
+var many = killedBy("engine/paths", "TestManyKeysEqualSearch")
 
 // guessed is a rule of that path where it must guess.
-func guessed(name, file, from, to string) mutation {
-	return by("engine/paths", "TestManyKeysGuess", name, file, from, to)
-}
+var guessed = killedBy("engine/paths", "TestManyKeysGuess")
 
 // logOrder is a rule of logs under any hard order.
-func logOrder(name, file, from, to string) mutation {
-	return mutation{Name: name, File: file, Old: from, New: to, Package: "./engine/paths", Test: "TestLogUnderAnyOrderEqualsSearch", Args: []string{"-fuzz.n=20000"}}
-}
+var logOrder = killedBy("engine/paths", "TestLogUnderAnyOrderEqualsSearch", "-fuzz.n=20000")
 
-// manyRules are those of the fast path over several register-like keys.
+// The rules of the fast path over several register-like keys.
 // Equivalent, so not here: that a write before a read comes before what was
 // read, which guesses would find, too.
-var manyRules = []mutation{
+var _ = add([]mutation{
 	many("What says which value was not there does not stand where it is.", "engine/paths/aside.go",
 		`if from > to || held == a.avoid[i] {`, `if from > to {`),
 	{Name: "On one clock what is put back stands before what follows it.", File: "engine/paths/aside.go",
@@ -53,15 +45,15 @@ var manyRules = []mutation{
 		`r.live[from], r.because[from] = true, x`, `r.because[from] = x`),
 	many("A write without an answer that was read reads, too.", pathReadsGo,
 		`x = from //`, `//`),
-	many("Of several writes of a value in a key, one that is meant must be the only one.", manyWritersGo,
+	many("Of several writes of a value in a key, one that is meant must be the only one.", "engine/paths/many_writers.go",
 		`return from, true`, `return from, false`),
-	many("A write is out for a read only where another comes between on one clock.", manyWritersGo,
+	many("A write is out for a read only where another comes between on one clock.", "engine/paths/many_writers.go",
 		`groupOf(c, y) == groupOf(c, x) && c.Out[y] < c.In[over]`, `groupOf(c, y) == groupOf(c, x)`),
-	many("Each chain of several keys is in hard order.", manyWebGo,
+	many("Each chain of several keys is in hard order.", "engine/paths/many_web.go",
 		`if !ok || !follows(c, x) {`, `if !ok {`),
-	many("Clocks order several keys.", manyWebGo,
+	many("Clocks order several keys.", "engine/paths/many_web.go",
 		`last[j] = max(last[j], w.pos[y]+1)`, `last[j] = max(last[j], 1)`),
-	many("Explicit edges order several keys.", manyWebGo,
+	many("Explicit edges order several keys.", "engine/paths/many_web.go",
 		`w.raw(here[a], here[b])`, `_ = b`),
 	many("Reads of the initial value come before all writes of the key.", manySettleGo,
 		`ops[0] != r && !w.before(r, ops[0])`, `false`),
@@ -99,6 +91,4 @@ var manyRules = []mutation{
 		`if !f.Ready(x) {
 			return false`, `if !f.Ready(x) {
 			return true`),
-}
-
-func init() { add(manyRules) }
+})

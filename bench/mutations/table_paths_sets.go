@@ -3,9 +3,7 @@ package main
 const (
 	mutexPathGo   = "engine/paths/mutex.go"
 	membersPathGo = "engine/paths/members.go"
-	membersCoreGo = "engine/paths/members_core.go"
 	countPathGo   = "engine/paths/count.go"
-	coreEffectsGo = "engine/brute/core_effects.go"
 )
 
 // effect is a rule without which a path for locks, members or numbers and the
@@ -21,25 +19,19 @@ func effect(name, file, from, to string) mutation {
 }
 
 // growing is a rule of the path for sets that only grow.
-func growing(name, from, to string) mutation {
-	return by("engine/paths", "TestGrowingSetEqualsReference", name, "engine/paths/growing.go", from, to)
-}
+var growing = killedBy("engine/paths", "TestGrowingSetEqualsReference").in("engine/paths/growing.go")
 
 // copied is a rule of containers with repeated elements.
-func copied(name, from, to string) mutation {
-	return by("engine/paths", "TestCopiesEqualReference", name, "engine/paths/copies.go", from, to)
-}
+var copied = killedBy("engine/paths", "TestCopiesEqualReference").in("engine/paths/copies.go")
 
 // coreOf is a rule about what the core of such a path may leave out.
-func coreOf(name, from, to string) mutation {
-	return by("engine/paths", "TestCoresOfEffects", name, coreEffectsGo, from, to)
-}
+var coreOf = killedBy("engine/paths", "TestCoresOfEffects").in("engine/brute/core_effects.go")
 
-// setPathRules are those of the paths for locks, members and numbers.
+// The rules of the paths for locks, members and numbers.
 // Equivalent, so not here: that a take without an answer which follows others of
 // its owner is dropped (its block would come last, and nobody waits for it), and
 // which of several changes without an answer is used (none of them is ever over).
-var setPathRules = []mutation{
+var _ = add([]mutation{
 	effect("A lock is given back only by who holds it.", mutexPathGo,
 		`case give && depth == 0:`, `case false:`),
 	effect("An owner cannot take again what it holds.", mutexPathGo,
@@ -119,11 +111,11 @@ var setPathRules = []mutation{
 		`if m.there = !m.there; puts == putsEnter {`, `if m.there = !m.there; false {`),
 	effect("Members are merged by slot.", membersPathGo,
 		`order.SortBy(m.line, m.slot)`, ``),
-	by("engine/paths", "TestEffectsNameTheCulprits", "A core keeps the state that what was left out made.", membersCoreGo,
+	by("engine/paths", "TestEffectsNameTheCulprits", "A core keeps the state that what was left out made.", "engine/paths/members_core.go",
 		`	if before != start {`, `	if before != start && false {`),
-	by("engine/paths", "TestEffectsNameTheCulprits", "A core begins where nothing is under way.", membersCoreGo,
+	by("engine/paths", "TestEffectsNameTheCulprits", "A core begins where nothing is under way.", "engine/paths/members_core.go",
 		`		if last < m.in[x] {`, `		if false {`),
-	effect("A core ends only where nothing is under way.", membersCoreGo,
+	effect("A core ends only where nothing is under way.", "engine/paths/members_core.go",
 		`		if last < m.in[x] {`, `		if last < m.in[x] || i > at {`),
 
 	effect("A counter is read between the adds that it tells of.", countPathGo,
@@ -157,6 +149,4 @@ var setPathRules = []mutation{
 	coreOf("At most one of a core stands among what it leaves out, and it changes the member.",
 		`if kind := m.Kind[among]; c.v.Info[among] || kind != spec.MemberEnter && kind != spec.MemberLeave {`, `if false {`),
 	coreOf("A core holds whole blocks of a lock.", `if c.in[x] != c.in[ops[begin]] {`, `if false {`),
-}
-
-func init() { add(setPathRules) }
+})

@@ -1,15 +1,12 @@
 package main
 
-const (
-	loopGo    = "engine/plan/plan.go"
-	confirmGo = "engine/txn/confirm.go"
-)
-
 // The rules of the loop that runs the deciders, and the check of a commit order.
 func init() {
-	loop := func(name, from, to string) mutation { return by("engine/plan", "TestLoop", name, loopGo, from, to) }
+	loop := func(name, from, to string) mutation {
+		return by("engine/plan", "TestLoop", name, "engine/plan/plan.go", from, to)
+	}
 	commits := func(name, from, to string) mutation {
-		return by("engine/txn", "TestConfirmEqualsReference", name, confirmGo, from, to)
+		return by("engine/txn", "TestConfirmEqualsReference", name, "engine/txn/confirm.go", from, to)
 	}
 	add([]mutation{
 		loop("A violation counts only if its row can prove one.", `&& row.Proves&Violation != 0`, ``),

@@ -1,50 +1,42 @@
 package main
 
 const (
-	raftGo         = "kvstores/kvraft.go"
-	raftLoopGo     = "kvstores/kvraft_loop.go"
-	raftReadsGo    = "kvstores/kvraft_reads.go"
 	raftStateGo    = "kvstores/kvraft_state.go"
-	raftFollowerGo = "kvstores/kvfollower.go"
 	framesGo       = "kvstores/frames.go"
-	logViewsGo     = "kvstores/kvlog_views.go"
 	logSequencerGo = "kvstores/kvlog_sequencer.go"
-	skyrosGo       = "kvstores/kvskyros.go"
 )
 
 // logged is a rule of the stores on a replicated log, guarded by a test of the
 // store itself: nothing else would tell that a fixture stopped being correct.
-func logged(test, name, file, from, to string) mutation {
-	return mutation{Name: name, File: file, Old: from, New: to, Package: "./kvstores", Test: test}
-}
+var logged = testsOf("kvstores")
 
-// raftStoreRules are those of kvraft, its kin, and their write-ahead log.
-var raftStoreRules = []mutation{
+// The rules of kvraft, its kin, and their write-ahead log.
+var _ = add([]mutation{
 	logged("TestRevisionsAreEtcds", "A cas that failed needs no revision.", raftStateGo,
 		`changed = changed && string(reply.Out) == "true"`, `changed = changed && true`),
 	logged("TestRevisionsAreEtcds", "A read names the revision of what it found.", raftStateGo,
 		`reply.Hints["mod_revision"] = mod`, `reply.Hints["mod_revision"] = max(mod, s.Revision)`),
-	logged("TestRaftKeepsWhatItAcknowledgedOverKill9", "A node writes its log before it answers or sends.", raftLoopGo,
+	logged("TestRaftKeepsWhatItAcknowledgedOverKill9", "A node writes its log before it answers or sends.", "kvstores/kvraft_loop.go",
 		`if err == nil && must {`, `if err == nil && must && false {`),
 	logged("TestRaftAnswersARetryOnce", "A retry gets the stored result.", raftStateGo,
 		`case !known || o.seq > last.Seq:`, `case !known || true:`),
-	logged("TestRaftAnswersARetryOnce", "A stored result keeps the hints of its own entry.", raftLoopGo,
+	logged("TestRaftAnswersARetryOnce", "A stored result keeps the hints of its own entry.", "kvstores/kvraft_loop.go",
 		`n.flavor.entry, r.Term, r.Index)`, `n.flavor.entry, n.state.Term, n.state.Index)`),
-	logged("TestRaftMinorityDoesNotKnow", "What was proposed is never answered with fail.", raftGo,
+	logged("TestRaftMinorityDoesNotKnow", "What was proposed is never answered with fail.", "kvstores/kvraft.go",
 		`case was == fresh:`, `case was != gone:`),
-	logged("TestRaftReadWaitsUntilEnoughIsApplied", "A read waits for what was committed when it was asked.", raftReadsGo,
+	logged("TestRaftReadWaitsUntilEnoughIsApplied", "A read waits for what was committed when it was asked.", "kvstores/kvraft_reads.go",
 		`if n.state.Index >= b.index || n.fewMissing(a.Key, b.index) {`, `if true {`),
-	logged("TestRaftReadWaitsUntilEnoughIsApplied", "What is applied is as of when the question was asked, not answered.", raftReadsGo,
+	logged("TestRaftReadWaitsUntilEnoughIsApplied", "What is applied is as of when the question was asked, not answered.", "kvstores/kvraft_reads.go",
 		`n.reads.asOf = b.asked`, `n.reads.asOf = time.Now()`),
 	logged("TestRaftStartsFromASnapshot", "A snapshot holds the table of clients.", raftStateGo,
 		"`json:\"clients\"`", "`json:\"-\"`"),
-	logged("TestRaftServesOnTheMajoritySide", "A leader that hears no majority steps down.", raftGo,
+	logged("TestRaftServesOnTheMajoritySide", "A leader that hears no majority steps down.", "kvstores/kvraft.go",
 		`CheckQuorum: !n.clings()`, `CheckQuorum: false`),
-	logged("TestFollowerAnswersFromTheLastVersionsOnly", "A follower that misses k versions applies them first.", raftFollowerGo,
+	logged("TestFollowerAnswersFromTheLastVersionsOnly", "A follower that misses k versions applies them first.", "kvstores/kvfollower.go",
 		`return missing < s.versions`, `return missing <= s.versions`),
-	logged("TestFollowerAnswersFromTheLastVersionsOnly", "A follower counts only when it knows what is committed.", raftFollowerGo,
+	logged("TestFollowerAnswersFromTheLastVersionsOnly", "A follower counts only when it knows what is committed.", "kvstores/kvfollower.go",
 		` || n.backlog[len(n.backlog)-1].index < index {`, ` {`),
-	logged("TestFollowerThatIsCutOff", "A follower's state may be used no longer than t.", raftFollowerGo,
+	logged("TestFollowerThatIsCutOff", "A follower's state may be used no longer than t.", "kvstores/kvfollower.go",
 		`s.age > 0 && ago <= s.age-s.age/1000`, `s.age > 0 && ago <= 100*s.age`),
 	logged("TestWALDropsATornRecord", "A broken record at the end is dropped.", framesGo,
 		`case size <= len(rest) && !onlyZeros(rest[size:]):`, `case size <= len(rest):`),
@@ -54,11 +46,11 @@ var raftStoreRules = []mutation{
 		`if ^crc == sum && (`, `if false && (`),
 	logged("TestWALKeepsAHugeRecord", "A snapshot may be larger than a request.", framesGo,
 		`if size < 1 ||`, `if size < 1 || size > maxBody ||`),
-	logged("TestRaftOpensWhereASnapshotWasCutOff", "A snapshot needs no hard state behind it.", raftGo,
+	logged("TestRaftOpensWhereASnapshotWasCutOff", "A snapshot needs no hard state behind it.", "kvstores/kvraft.go",
 		`errors.Join(err, n.catchUp())`, `err`),
-	logged("TestLogFailover", "A new view makes final what the one before left.", logViewsGo,
+	logged("TestLogFailover", "A new view makes final what the one before left.", "kvstores/kvlog_views.go",
 		`View: view.Number, Records: tail, Next:`, `View: view.Number, Records: tail[:0], Next:`),
-	logged("TestLogKeepsTheOrderOfWhatWasAcknowledged", "The leader makes everything final before a position is said to be empty.", logViewsGo,
+	logged("TestLogKeepsTheOrderOfWhatWasAcknowledged", "The leader makes everything final before a position is said to be empty.", "kvstores/kvlog_views.go",
 		`done, changed := len(n.seq.tail) == 0 || n.seq.tail[0].Index >= end, n.changed`, `done, changed := end >= 0, n.changed`),
 	logged("TestLogSequencerAfterAKill", "A sequencer's log outlives a kill.", logSequencerGo,
 		`if s.broken = s.log.sync(); s.broken != nil {
@@ -70,15 +62,13 @@ var raftStoreRules = []mutation{
 		`known && (n.keyed || at.view != q.View) {`, `known && at.view >= 0 {`),
 	logged("TestLogLateSequencer", "What an earlier view made final is not taken again.", logSequencerGo,
 		`known && (n.keyed || at.view != q.View) {`, `known && n.keyed && at.view != q.View {`),
-	logged("TestSkyrosRecovery", "A record that too few logs hold is not recovered.", skyrosGo,
+	logged("TestSkyrosRecovery", "A record that too few logs hold is not recovered.", "kvstores/kvskyros.go",
 		`if holders[id] >= enough {`, `if holders[id] > 0 {`),
-	logged("TestSkyrosRecovery", "What enough logs have first is recovered first.", skyrosGo,
+	logged("TestSkyrosRecovery", "What enough logs have first is recovered first.", "kvstores/kvskyros.go",
 		`return first >= enough`, `return false`),
 	logged("TestSkyrosReadOutlivesItsView", "Nobody waits for the leader of a view that is over.", "kvstores/kvlog.go",
 		`	stop := context.AfterFunc(n.ended, cancel)
 	return ctx, func() { stop(); cancel() }`, `	return ctx, cancel`),
-	logged("TestSkyrosFailover", "A write is durable at a supermajority, not at a majority.", skyrosGo,
+	logged("TestSkyrosFailover", "A write is durable at a supermajority, not at a majority.", "kvstores/kvskyros.go",
 		`held < n.supermajority() {`, `held < n.config.Majority() {`),
-}
-
-func init() { add(raftStoreRules) }
+})

@@ -10,8 +10,8 @@ func fileRule(test, name, file, from, to string) mutation {
 	return reading(test, "Reading: "+name, "engine/history/"+file, from, to)
 }
 
-// readingRules cover Unix times, clock steps, nemeses and Go's zero values.
-var readingRules = []mutation{
+// These rules cover Unix times, clock steps, nemeses and Go's zero values.
+var _ = add([]mutation{
 	timeRule("TestUnixTimesInGo", "times that fit are not shifted.", "epoch.go", `if late {`, `if true {`),
 	timeRule("TestUnixTimesSurviveRecordingAndConverting", "notes shift with the operations.", "epoch.go", `since(note.From)`, `note.From`),
 	timeRule("TestReturnLeftAtZero", "a Return left at 0 is an error.", "validate.go", `origin+c.ret[i] == 0`, `false`),
@@ -22,6 +22,4 @@ var readingRules = []mutation{
 	fileRule("TestOrdinaryFiles", "a named client is not a nemesis.", "importers/nemesis.go", `!namesFault(ev.f)`, `false`),
 	fileRule("TestOrdinaryFiles", "a missing key reads as Go's zero value.", "importers/porcupine.go", `rep.Defaults.Initial = zero`, `_ = zero`),
 	fileRule("TestOrdinaryFiles", "a zero that was enqueued is a value.", "importers/porcupine.go", `case !added:`, `case true:`),
-}
-
-func init() { add(readingRules) }
+})

@@ -1,8 +1,6 @@
 package main
 
-func init() { add(recordRules) }
-
-var recordRules = []mutation{
+var _ = add([]mutation{
 	by("harness/recorder", "TestRecordErrors", "Recorder: an unmarked error may have taken effect.", "harness/recorder/log.go", "return history.Info", "return history.Fail"),
 	by("harness/recorder", "TestRecordErrors", "Recorder: a client continues as a new process.", "harness/recorder/log.go", "delete(process, id)", ""),
 	by("harness/recorder", "TestRecordInBubble", "Recorder: the counter orders events.", "harness/recorder/log.go", "history.ByLine", "history.ByTime"),
@@ -14,4 +12,4 @@ var recordRules = []mutation{
 	by("consistency/porcupine", "TestOnlyTimeOrders", "Drop-in: intervals are closed.", "consistency/porcupine/subject.go", "a.isReturn-b.isReturn, a.op-b.op", "a.op-b.op, a.isReturn-b.isReturn"),
 	by("consistency/porcupine", "TestAppendingModel", "Drop-in: states share no spare capacity.", "consistency/porcupine/subject.go", "s.value = govalue.Clip", "_ = govalue.Clip"),
 	by("consistency/porcupine", "TestMalformedHistoriesPanic", "Drop-in: an id is used once.", "consistency/porcupine/partitions.go", "case e.Kind == CallEvent && called:", "case false:"),
-}
+})

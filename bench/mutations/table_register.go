@@ -2,34 +2,23 @@ package main
 
 const (
 	instancesGo = "engine/instances.go"
-	registerGo  = "engine/paths/register.go"
-	sourcesGo   = "engine/paths/sources.go"
-	blocksGo    = "engine/paths/blocks.go"
 	arrangeGo   = "engine/paths/arrange.go"
-	queuesGo    = "engine/paths/queues.go"
 	pathReadsGo = "engine/paths/readsfrom.go"
-	outrightGo  = "engine/paths/outright.go"
 )
 
 // pruned is a rule that the comparison with a search without pruning guards.
-func pruned(name, file, from, to string) mutation {
-	return mutation{Name: name, File: file, Old: from, New: to, Package: "./engine/paths", Test: "TestPruningKeepsVerdicts", Args: []string{"-fuzz.n=20000"}}
-}
+var pruned = killedBy("engine/paths", "TestPruningKeepsVerdicts", "-fuzz.n=20000")
 
 // registered is a rule that the comparison of the register path guards.
-func registered(name, file, from, to string) mutation {
-	return mutation{Name: name, File: file, Old: from, New: to, Package: "./engine/paths", Test: "TestRegisterPathEqualsSearch", Args: []string{"-fuzz.n=20000"}}
-}
+var registered = killedBy("engine/paths", "TestRegisterPathEqualsSearch", "-fuzz.n=20000")
 
 // outright is a rule that makes the order that is tried first hold.
-func outright(name, from, to string) mutation {
-	return mutation{Name: name, File: outrightGo, Old: from, New: to, Package: "./engine/paths", Test: "TestOutright"}
-}
+var outright = killedBy("engine/paths", "TestOutright").in("engine/paths/outright.go")
 
-// registerRules are those of registers whose values repeat, in the search,
+// The rules of registers whose values repeat, in the search,
 // and of the register path. Equivalent, so not here: whatever only
 // keeps more candidates or more configurations.
-var registerRules = []mutation{
+var _ = add([]mutation{
 	pruned("An unanswered write may give a value that no answered one gives any more.", instancesGo, `k.avail[r] == 0 && !k.mayBeLost(r, placed)`, `k.avail[r] == 0`),
 	pruned("A write is dead only when nobody left can have read from it.", instancesGo, `return k.left[x] == 0 && k.may`, `return k.may`),
 	pruned("An unanswered cas may need a write.", instancesGo, `k.may[k.write[x]] == 0 && k.shy`, `k.shy`),
@@ -53,24 +42,22 @@ var registerRules = []mutation{
 	by("consistency", "TestCulpritAmongKeys", "Operations that are grouped by key are looked up by their row.", machineGo, `t.rows[op] = e.row[i]`, `t.rows[op] = i`),
 	by("engine/spec", "TestOnePassKeepsNoOperations", "A few looks after a replay do not decode all operations.", "engine/spec/operations.go", `+e.whole.N/8`, ``),
 
-	registered("A long write may be read although later writes of its value were overwritten.", sourcesGo, `out = max(out, c.Out[x])`, `out = c.Out[x]`),
+	registered("A long write may be read although later writes of its value were overwritten.", "engine/paths/sources.go", `out = max(out, c.Out[x])`, `out = c.Out[x]`),
 	by("engine", "TestExplanationNamesTheHopelessRead", "A read that nothing can explain is the one to look at.", "engine/searched.go", `focus = res.Hopeless`, `focus = -1`),
-	registered("Two cas of one write exclude each other.", blocksGo, `		case next[w+1] >= 0:
+	registered("Two cas of one write exclude each other.", "engine/paths/blocks.go", `		case next[w+1] >= 0:
 			return nil, readers, []int32{next[w+1], x}
 `, ``),
-	registered("No hard edge leads back within a chain of blocks.", blocksGo, `if y := least.get(x); y >= 0 && c.Out[y] < c.In[x] {`, `if y := least.get(x); y >= 0 && false {`),
-	registered("An explicit edge does not lead back either.", blocksGo, `b.placeOf(int32(x)) > b.placeOf(y) {`, `false {`),
+	registered("No hard edge leads back within a chain of blocks.", "engine/paths/blocks.go", `if y := least.get(x); y >= 0 && c.Out[y] < c.In[x] {`, `if y := least.get(x); y >= 0 && false {`),
+	registered("An explicit edge does not lead back either.", "engine/paths/blocks.go", `b.placeOf(int32(x)) > b.placeOf(y) {`, `false {`),
 	registered("Nothing comes before the initial value.", arrangeGo, `if a.blocks.start && a.wait[0] > 0 {`, `if false {`),
 	registered("No read comes before the write that it saw.", "engine/paths/plain.go", `c.Precedes(x, w) &&`, `false &&`),
-	registered("In a session nobody waits for an operation without an answer.", queuesGo, `return q.clock.Out[x] != order.OutNever`, `return true`),
-	registered("Only groups that are sequences are queues.", queuesGo, `case out < in, last[g] >= 0 && in <= latest[g]:`, `case out < in:`),
-	registered("In a session an operation waits for the one ahead of it.", queuesGo, `				a.wait[a.chain[y]]++
+	registered("In a session nobody waits for an operation without an answer.", "engine/paths/queues.go", `return q.clock.Out[x] != order.OutNever`, `return true`),
+	registered("Only groups that are sequences are queues.", "engine/paths/queues.go", `case out < in, last[g] >= 0 && in <= latest[g]:`, `case out < in:`),
+	registered("In a session an operation waits for the one ahead of it.", "engine/paths/queues.go", `				a.wait[a.chain[y]]++
 `, ``),
 	registered("Explicit edges hold chains back.", arrangeGo, `					a.wait[into]++
 `, ``),
-	registered("A write that returned at the slot at which the last one before the read was called may be read.", sourcesGo,
+	registered("A write that returned at the slot at which the last one before the read was called may be read.", "engine/paths/sources.go",
 		`w.hard.clocks[0].Out[y] >= w.hard.clocks[0].In[over]`, `w.hard.clocks[0].Out[y] > w.hard.clocks[0].In[over]`),
 	registered("An unanswered operation in a core has somebody who read from it.", pathReadsGo, `if r.because != nil {`, `if false {`),
-}
-
-func init() { add(registerRules) }
+})

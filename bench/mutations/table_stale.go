@@ -8,15 +8,13 @@ const (
 
 // staled is a rule that the comparison of the path for stale registers with the
 // twin guards.
-func staled(name, file, from, to string) mutation {
-	return mutation{Name: name, File: file, Old: from, New: to, Package: "./engine/paths", Test: "TestStaleEqualsTwin", Args: []string{"-fuzz.n=3000"}}
-}
+var staled = killedBy("engine/paths", "TestStaleEqualsTwin", "-fuzz.n=3000")
 
-// staleRules are those of the fast path for registers whose reads may be some
+// The rules of the fast path for registers whose reads may be some
 // versions old. Equivalent, so not here: whatever only looks ahead (the hold of
 // the write that is placed, bounds passed along chains), and compare-and-sets
 // in a circle, or two of one write, which the search would never place.
-var staleRules = []mutation{
+var _ = add([]mutation{
 	staled("Of writes that may come now, a later due with an earlier hold may come first.", staleSearchGo, `			if hold >= least {`, `			if hold >= least || len(kept) > first {`),
 	staled("A write that needs all of its window may stand behind one that is due later.", staleSearchGo, `!f.tight[p] || f.due() < f.writes[f.line[p]].hold`, `!f.tight[p]`),
 	{Name: "The holds of the last writes tell configurations apart.", File: staleSearchGo, Old: `		if f.writes[w].hold <= due {`, New: `		if f.writes[w].hold <= max(due, math.MaxInt64) {`,
@@ -35,6 +33,4 @@ var staleRules = []mutation{
 	staled("What says which value was not there has returned when it stands.", staleLineGo, `if p == len(line) || max(s.in[x], slot[p]) > s.out[x] {`, `if p == len(line) {`),
 	{Name: "Reads of bounded-staleness:k=2 may see the last but one version.", File: "engine/spec/validity.go", Old: `		if k == 1 {`, New: `		if k <= 2 {`,
 		Package: "./consistency", Test: "TestEngineEqualsTwin", Args: []string{"-fuzz.n=20000"}},
-}
-
-func init() { add(staleRules) }
+})

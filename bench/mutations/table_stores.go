@@ -2,25 +2,16 @@ package main
 
 const (
 	clientGo    = "kvstores/client.go"
-	peersGo     = "kvstores/peers.go"
-	journalGo   = "kvstores/journal.go"
-	singleGo    = "kvstores/kvsingle.go"
-	kvforwardGo = "kvstores/kvforward.go"
-	kvsplitGo   = "kvstores/kvsplit.go"
 	registersGo = "kvstores/registers.go"
-	abdGo       = "kvstores/kvabd.go"
 	acceptorsGo = "kvstores/acceptors.go"
-	gryffGo     = "kvstores/kvgryff.go"
-	modifyGo    = "kvstores/kvgryff_modify.go"
 	zabGo       = "kvstores/kvzab.go"
 	zabFollowGo = "kvstores/kvzab_follow.go"
-	zabLeadGo   = "kvstores/kvzab_lead.go"
 )
 
-// storeRules are those of the fixture stores without Raft, and of their client:
+// The rules of the fixture stores without Raft, and of their client:
 // a store that is said to be correct must be, and an outcome may never say more
 // than what is known.
-var storeRules = []mutation{
+var _ = add([]mutation{
 	by("kvstores", "TestClientKnowsThreeOutcomes", "A time-out or a reset says nothing about the operation.", clientGo, `	case err != nil:
 		return unknown(reason(err))`, `	case err != nil:
 		return failed(reason(err))`),
@@ -29,13 +20,13 @@ var storeRules = []mutation{
 		return failed(reason(err))`),
 	by("kvstores", "TestClientKnowsThreeOutcomes", "A refusal under an unexpected status is none.", clientGo, `case r.Outcome == Fail && (status == http.StatusOK || status == http.StatusBadRequest):`, `case r.Outcome == Fail:`),
 	by("kvstores", "TestClientKnowsThreeOutcomes", "A success under an unexpected status is none.", clientGo, `case status == http.StatusOK && (r.Outcome == OK || r.Outcome == Info):`, `case r.Outcome == OK || r.Outcome == Info:`),
-	by("kvstores", "TestForwarderNeverFailsWhatMayBeApplied", "What was forwarded without an answer may have been applied.", kvforwardGo, `return unknown("no response to forwarded request: " + reason(err))`, `return failed(reason(err))`),
-	by("kvstores", "TestForwarderNeverFailsWhatMayBeApplied", "What was forwarded and answered with nonsense may have been applied.", kvforwardGo, `		return unknown("invalid response to forwarded request")`, `		return failed("nonsense")`),
-	by("kvstores", "TestForwarderNeverFailsWhatMayBeApplied", "Only a refused connection proves that nothing was sent.", peersGo, `if errors.Is(err, syscall.ECONNREFUSED) {`, `if errors.Is(err, syscall.ECONNREFUSED) || true {`),
-	by("kvstores", "TestSplitWaitsForWhomOthersHear", "kvsplit does not give up a leader that others hear.", kvsplitGo, `&& !(node == s.leader && heard):`, `:`),
-	by("kvstores", "TestSplitPromotesItself", "kvsplit takes its leader's state after a cut.", kvsplitGo, `s.book.state, s.epoch, s.index = n.State.Clone(), n.Epoch, n.Index`, `s.epoch, s.index = n.Epoch, n.Index`),
+	by("kvstores", "TestForwarderNeverFailsWhatMayBeApplied", "What was forwarded without an answer may have been applied.", "kvstores/kvforward.go", `return unknown("no response to forwarded request: " + reason(err))`, `return failed(reason(err))`),
+	by("kvstores", "TestForwarderNeverFailsWhatMayBeApplied", "What was forwarded and answered with nonsense may have been applied.", "kvstores/kvforward.go", `		return unknown("invalid response to forwarded request")`, `		return failed("nonsense")`),
+	by("kvstores", "TestForwarderNeverFailsWhatMayBeApplied", "Only a refused connection proves that nothing was sent.", "kvstores/peers.go", `if errors.Is(err, syscall.ECONNREFUSED) {`, `if errors.Is(err, syscall.ECONNREFUSED) || true {`),
+	by("kvstores", "TestSplitWaitsForWhomOthersHear", "kvsplit does not give up a leader that others hear.", "kvstores/kvsplit.go", `&& !(node == s.leader && heard):`, `:`),
+	by("kvstores", "TestSplitPromotesItself", "kvsplit takes its leader's state after a cut.", "kvstores/kvsplit.go", `s.book.state, s.epoch, s.index = n.State.Clone(), n.Epoch, n.Index`, `s.epoch, s.index = n.Epoch, n.Index`),
 
-	by("kvstores", "TestAcknowledgedWritesSurviveAKill", "A map is read back from its journal.", singleGo, `		b.state.Apply(r)
+	by("kvstores", "TestAcknowledgedWritesSurviveAKill", "A map is read back from its journal.", "kvstores/kvsingle.go", `		b.state.Apply(r)
 		return nil`, `		return nil`),
 	by("kvstores", "TestAcknowledgedWritesSurviveAKill", "A register is read back from its journal.", registersGo, `		g.shown.put(v)
 		return nil`, `		return nil`),
@@ -44,13 +35,13 @@ var storeRules = []mutation{
 		return 0, io.ErrUnexpectedEOF`),
 	by("kvstores", "TestJournalToleratesATornTail", "What is written next stands where the torn record began.", framesGo, `file.Seek(int64(good), io.SeekStart)`, `file.Seek(int64(good-good), io.SeekEnd)`),
 	by("kvstores", "TestJournalToleratesATornTail", "A record with a wrong checksum is no record.", framesGo, ` || crc32.Checksum(rest[:size], castagnoli) != f.order.Uint32(text[4:]) {`, ` {`),
-	by("kvstores", "TestJournalServesManyAtOnce", "A journal that failed acknowledges nothing.", journalGo, `	return j.synced >= end, j.broken`, `	return j.synced >= end, nil`),
+	by("kvstores", "TestJournalServesManyAtOnce", "A journal that failed acknowledges nothing.", "kvstores/journal.go", `	return j.synced >= end, j.broken`, `	return j.synced >= end, nil`),
 
 	by("kvstores", "TestJournalsAreWrittenAnew", "A journal that is written anew holds what counts.", registersGo, `		records = append(records, v)`, `		_ = v`),
 	by("kvstores", "TestJournalsAreWrittenAnew", "A journal that is written anew knows what was forgotten.", acceptorsGo, `		records = append(records, instance{Key: key, Stamp: k.floor, Floor: true})`, `		_ = key`),
 
-	by("kvstores", "TestABDWritesBack", "A get of kvabd writes back what it answers.", abdGo, `if a.Bug != "no-write-back" {`, `if false {`),
-	by("kvstores", "TestABDDoesNotFailWhatMayBeSeen", "A put that was stored somewhere does not fail.", abdGo, `return unknown(err.Error())`, `return failed(err.Error())`),
+	by("kvstores", "TestABDWritesBack", "A get of kvabd writes back what it answers.", "kvstores/kvabd.go", `if a.Bug != "no-write-back" {`, `if false {`),
+	by("kvstores", "TestABDDoesNotFailWhatMayBeSeen", "A put that was stored somewhere does not fail.", "kvstores/kvabd.go", `return unknown(err.Error())`, `return failed(err.Error())`),
 	by("kvstores", "TestStampsAreNeverUsedTwice", "A stamp is above all that its writer has used.", registersGo, `max(seen[0], g.held.get(key).Stamp[0]) + 1`, `seen[0] + 1`),
 	by("kvstores", "TestStampsAreNeverUsedTwice", "A stamp is above all that was seen.", registersGo, `max(seen[0], g.held.get(key).Stamp[0]) + 1`, `g.held.get(key).Stamp[0] + 1`),
 	by("kvstores", "TestRegistersShowWhatSurvives", "An older version takes no newer one's place.", registersGo, `if old := m.get(v.Key); v.Stamp.compare(old.Stamp) <= 0 {`, `if old := m.get(v.Key); v.Stamp == old.Stamp {`),
@@ -66,9 +57,9 @@ var storeRules = []mutation{
 		return nil`, `		}
 		return nil`),
 	by("kvstores", "TestAcceptorsKeepTheirPromises", "An acceptor grants nothing in what it has forgotten.", acceptorsGo, `if s.compare(k.floor) <= 0 {`, `if false {`),
-	by("kvstores", "TestGryffHelpsWhatMayBeChosen", "A read-modify-write is built on what may have been chosen before.", modifyGo, `if high.Accepted != nil {`, `if false {`),
-	by("kvstores", "TestGryffKeepsCausality", "What a client carries is stored before it reads.", gryffGo, `if len(r.Carried) > 0 && g.Bug != "lose-causality" {`, `if false {`),
-	by("kvstores", "TestFailuresKeepWhatIsCarried", "Whoever fails keeps what it carries.", gryffGo, `		reply.Carried = r.Carried // whoever fails has learned nothing
+	by("kvstores", "TestGryffHelpsWhatMayBeChosen", "A read-modify-write is built on what may have been chosen before.", "kvstores/kvgryff_modify.go", `if high.Accepted != nil {`, `if false {`),
+	by("kvstores", "TestGryffKeepsCausality", "What a client carries is stored before it reads.", "kvstores/kvgryff.go", `if len(r.Carried) > 0 && g.Bug != "lose-causality" {`, `if false {`),
+	by("kvstores", "TestFailuresKeepWhatIsCarried", "Whoever fails keeps what it carries.", "kvstores/kvgryff.go", `		reply.Carried = r.Carried // whoever fails has learned nothing
 `, ``),
 
 	by("kvstores", "TestZabHeedsSessions", "A replica that lags behind what its client has seen waits.", zabGo, `	if z.Bug == "read-backwards-after-reconnect" {
@@ -86,7 +77,5 @@ var storeRules = []mutation{
 	by("kvstores", "TestZabFollows", "What is committed is never taken away.", zabFollowGo, `	if n < z.committed {`, `	if false {`),
 	by("kvstores", "TestZabDropsWhatIsOld", "A replica that is far behind is given the state.", zabFollowGo, `if m.Whole != nil && m.Whole.At > z.applied() {`, `if false {`),
 	by("kvstores", "TestZabDropsWhatIsOld", "What was dropped from the log is in the state that is read back.", zabGo, `	n, ok := z.find(max(z.restored, z.base))`, `	n, ok := z.find(z.base)`),
-	by("kvstores", "TestZabServesTheMajority", "A leader commits what a majority has.", zabLeadGo, `have[len(have)-z.Majority()]`, `have[len(have)-1]`),
-}
-
-func init() { add(storeRules) }
+	by("kvstores", "TestZabServesTheMajority", "A leader commits what a majority has.", "kvstores/kvzab_lead.go", `have[len(have)-z.Majority()]`, `have[len(have)-1]`),
+})

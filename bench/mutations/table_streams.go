@@ -1,13 +1,11 @@
 package main
 
-func init() { add(streamRules) }
-
 // scanned is a rule of the analyses of streams, watches, queues and ids.
 func scanned(test, name, file, from, to string) mutation {
 	return by("models", test, name, "models/"+file+".go", from, to)
 }
 
-var streamRules = []mutation{
+var _ = add([]mutation{
 	scanned("TestStreamReference", "Scan: a failed send explains no record.", "ledger", `l.h.Outcome(m.op) != history.Fail`, `true`),
 	scanned("TestStreamReference", "Scan: a pending send explains one record.", "ledger", `c.used+1, true`, `c.used, true`),
 	scanned("TestPlantedScans", "Scan: offsets follow real time.", "when", `z.last.tag, z.precedes(op, z.last.op)`, `0, false`),
@@ -38,4 +36,4 @@ var streamRules = []mutation{
 	scanned("TestMisnumberedLog", "Scan: a log that contradicts itself stays a violation.", "log_positions", ` || !isStream(b)`, ``),
 	by("harness/pipeline/internal/require", "TestRequire", "Require: a success during a fault returns before it ends.", "harness/pipeline/internal/require/require.go", `calls.Return(i) <= p.To`, `true`),
 	by("harness/pipeline/internal/require", "TestRequire", "Require: a violation stays one.", "harness/pipeline/internal/require/require.go", `v.Kind == spec.Violation || v.Kind == spec.Unknown`, `v.Kind == spec.Unknown`),
-}
+})

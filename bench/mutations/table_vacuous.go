@@ -1,9 +1,7 @@
 package main
 
-func init() { add(modelReadingRules) }
-
-// modelReadingRules are how a model reads a history, and when a pass is vacuous.
-var modelReadingRules = []mutation{
+// These rules are how a model reads a history, and when a pass is vacuous.
+var _ = add([]mutation{
 	by("consistency", "TestVacuousAtEveryLevel", "Vacuous: writes alone test nothing.", "consistency/vacuous.go", `!c.tested(keep)`, `!c.tested(keep) && false`),
 	by("consistency", "TestVacuousOracles", "Vacuous: an oracle without hints tests nothing.", "consistency/vacuous.go", `idle = notice`, `idle = ""`),
 	by("consistency", "TestVacuousOracles", "Vacuous: writes whose hints were compared are a test.", "consistency/oracle_use.go", `seen[key] = true`, `seen[key] = false`),
@@ -24,4 +22,4 @@ var modelReadingRules = []mutation{
 	by("models", "TestLockValues", "Reading: what may be an owner is not taken for a lock's name.", "models/lock_values.go", `case u.shared && !u.partial`, `case !u.partial`),
 	by("consistency", "TestNoStepAfterTheEnd", "Steps: the result of a cancelled step is not used.", machineGo, `t.checkTime() // it may`, `// it may`),
 	by("consistency", "TestDebugLooksBehindPointers", "Steps: Debug follows pointers.", "engine/spec/debug.go", `return top + w.behind`, `return top`),
-}
+})

@@ -2,19 +2,15 @@ package main
 
 const (
 	patternGo     = "engine/verify/pattern.go"
-	sightsGo      = "engine/verify/sights.go"
 	weakWitnessGo = "engine/verify/weakwitness.go"
 	weakViewsGo   = "engine/verify/weakviews.go"
-	impossibleGo  = "engine/views/impossible.go"
 	readsFromGo   = "engine/views/readsfrom.go"
 )
 
 // weakly is a rule of the evidence at levels without a single order.
-func weakly(test, name, file, from, to string) mutation {
-	return by("engine/views", test, name, file, from, to)
-}
+var weakly = testsOf("engine/views")
 
-// viewEvidenceRules are those of the evidence at levels without a single order,
+// The rules of the evidence at levels without a single order,
 // of the verifier first. Equivalent, so not here: that the writes at both ends
 // of a conflict stand in the order of the process (a chain of steps leads from
 // them to one that does), that at pram only the reads of the process have seen
@@ -22,10 +18,10 @@ func weakly(test, name, file, from, to string) mutation {
 // session step leads from write to write (through reads it leads there too), and
 // that an update of a proof happened for sure where it is not the one that saw
 // something.
-var viewEvidenceRules = []mutation{
-	verifying("TestEveryProof", "A proof rests on what can have been seen alone.", sightsGo,
+var _ = add([]mutation{
+	verifying("TestEveryProof", "A proof rests on what can have been seen alone.", "engine/verify/sights.go",
 		`if choices := t.maySee(x); len(choices) == 1 {`, `if choices := t.maySee(x); len(choices) > 0 {`),
-	weakly("TestForeignEvidence", "Nothing is seen that the own session wrote only later.", sightsGo,
+	weakly("TestForeignEvidence", "Nothing is seen that the own session wrote only later.", "engine/verify/sights.go",
 		`if w != x && !session(t.view, x, w) {`, `if w != x {`),
 	verifying("TestEveryProof", "A session step lies in a session.", patternGo,
 		`return session(r.view, s.From, s.To) && (writes ||`, `return (writes ||`),
@@ -112,9 +108,9 @@ var viewEvidenceRules = []mutation{
 		`if n := len(r.choices[w]); n > 0 &&`, `if n := len(r.choices[w]); false &&`),
 	weakly("TestWhatIsSureEndsTheSearch", "What is sure convicts whatever else is chosen.", readsFromGo,
 		`if done = r.certain(bad); done || depth >= far {`, `if depth >= far {`),
-	weakly("TestEvidence", "What comes before a read is no later than what it saw.", impossibleGo,
+	weakly("TestEvidence", "What comes before a read is no later than what it saw.", "engine/views/impossible.go",
 		`t.add(spec.Step{From: w, To: r.saw[x], Why: spec.StepConflict, Read: x, After: -1})`, `_ = w`),
-	weakly("TestPatterns", "What overwrites what was seen comes after who saw it.", impossibleGo,
+	weakly("TestPatterns", "What overwrites what was seen comes after who saw it.", "engine/views/impossible.go",
 		`				t.before(x, w, spec.StepOverwrites)
 `, ``),
 	weakly("TestPatterns", "An unanswered operation that somebody knows of is in the order of a process.", "engine/views/views.go",
@@ -122,10 +118,8 @@ var viewEvidenceRules = []mutation{
 `, ``),
 	weakly("TestPatterns", "An unanswered compare-and-set in the order of a process had its effect.", "engine/views/views.go",
 		`if want, ok := e.wants[op]; ok && e.Tokens.Held(state) != want {`, `if false {`),
-	weakly("TestMemoryBudget", "The causal pasts count towards the budget of memory.", pastGo,
+	weakly("TestMemoryBudget", "The causal pasts count towards the budget of memory.", "engine/views/past.go",
 		`r.budget.Reserve(4 * int64(size))`, ``),
 	weakly("TestUnusableModels", "A compare-and-set whose answer was not recorded is no register's.", readsFromGo,
 		`if !v.Info[x] && r.demand[x] >= 0 && tokens.Demand(x) < 0 {`, `if false {`),
-}
-
-func init() { add(viewEvidenceRules) }
+})

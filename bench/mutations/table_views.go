@@ -2,21 +2,20 @@ package main
 
 const (
 	causalGo     = "engine/views/causal.go"
-	pastGo       = "engine/views/past.go"
 	gatheredGo   = "engine/views/gathered.go"
 	guaranteesGo = "engine/views/guarantees.go"
 )
 
-// viewRules are those of the levels without a single order, and of the levels
+// The rules of the levels without a single order, and of the levels
 // of single order that came with them.
-var viewRules = []mutation{
+var _ = add([]mutation{
 	by("consistency", "TestViewsEqualTwin", "A read of what was overwritten in its causal past convicts.", causalGo,
 		`(r.saw[x] == initially || k.includes(r.saw[x], w))`, `r.saw[x] == initially`),
 	by("consistency", "TestViewsEqualTwin", "A read of the initial value has no write of its key in its past.", causalGo,
 		`(r.saw[x] == initially || k.includes`, `(r.saw[x] >= 0 && k.includes`),
-	by("consistency", "TestViewsEqualTwin", "Causality goes through what was read.", pastGo,
+	by("consistency", "TestViewsEqualTwin", "Causality goes through what was read.", "engine/views/past.go",
 		`if w := r.saw[x]; w >= 0 {`, `if w := r.saw[x]; w >= 0 && false {`),
-	by("engine/views", "TestManySessions", "A session keeps its slot while a read can be wrong about its writes.", pastGo,
+	by("engine/views", "TestManySessions", "A session keeps its slot while a read can be wrong about its writes.", "engine/views/past.go",
 		`horizon[source+1] = int32(at)`, `_ = source`),
 	by("engine/views", "TestManySessions", "A later session in a slot says nothing about an earlier one.", pastGo,
 		` && process[k.line[known-1]] == process[a]`, ``),
@@ -80,6 +79,4 @@ var viewRules = []mutation{
 		`Untimed: about.Untimed, `, ``),
 	by("consistency", "TestHierarchy", "The ladder concludes only what random histories bear out.", "consistency/ladder.go",
 		`	{"sequential", "pram"}, //`, `	{"causal-memory", "pram"}, //`),
-}
-
-func init() { add(viewRules) }
+})
