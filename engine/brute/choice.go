@@ -25,13 +25,7 @@ func someWhole(part, whole func(c *choice) bool) func(r *registers) bool {
 	return func(r *registers) bool {
 		return r.someHappened(func(happened []int32) bool {
 			c := &choice{registers: r, happened: happened, saw: map[int32]int32{}}
-			var lookers []int32
-			for x := range r.n {
-				if r.looks[x] && c.isThere(x) {
-					lookers = append(lookers, x)
-				}
-			}
-			return c.choose(lookers, part, whole)
+			return c.choose(r.where(func(x int32) bool { return r.looks[x] && c.isThere(x) }), part, whole)
 		})
 	}
 }
@@ -90,12 +84,7 @@ func (c *choice) causality() (co *verify.Relation, acyclic bool) {
 		w, looked := c.saw[b]
 		return c.session.Has(a, b) || looked && w == a
 	}).Close()
-	for x := range c.n {
-		if co.Has(x, x) {
-			return co, false
-		}
-	}
-	return co, true
+	return co, c.where(func(x int32) bool { return co.Has(x, x) }) == nil
 }
 
 // past lists the writes to x's key that come before x.
@@ -187,23 +176,17 @@ func (e effective) step(state, x int32) (int32, bool) {
 }
 
 // ownView is what process p's order in causal memory is about.
-func (c *choice) ownView(p int32, co *verify.Relation) (members []int32) {
+func (c *choice) ownView(p int32, co *verify.Relation) []int32 {
 	final := nobody // the last answered operation of p
 	for x := range c.n {
 		if c.view.Process[x] == p && !c.view.Info[x] && (final == nobody || c.session.Has(final, x)) {
 			final = x
 		}
 	}
-	if final == nobody {
-		return nil
-	}
-	for x := range c.n {
+	return c.where(func(x int32) bool {
 		own := c.view.Process[x] == p && !c.view.Info[x]
-		if own || slices.Contains(c.happened, x) && co.Has(x, final) {
-			members = append(members, x)
-		}
-	}
-	return members
+		return own || final != nobody && slices.Contains(c.happened, x) && co.Has(x, final)
+	})
 }
 
 var guarantees = []string{"read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"}

@@ -1,9 +1,9 @@
 package brute
 
 import (
+	"encoding/binary"
 	"slices"
 	"sort"
-	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -77,11 +77,8 @@ func (p *pasts) step(state, op int32) (int32, bool) {
 	for _, h := range p.sets[state] {
 		if p.versions > 0 && p.view.Read[op] {
 			// A read sees any version that still counts, and changes none.
-			for _, version := range h {
-				if len(p.steps(version, op)) > 0 {
-					next = append(next, h)
-					break
-				}
+			if slices.ContainsFunc(h, func(version int32) bool { return len(p.steps(version, op)) > 0 }) {
+				next = append(next, h)
 			}
 			continue
 		}
@@ -121,16 +118,16 @@ func (p *pasts) then(h past, version int32) past {
 func (p *pasts) number(set []past) int32 {
 	sort.Slice(set, func(i, j int) bool { return slices.Compare(set[i], set[j]) < 0 })
 	set = slices.CompactFunc(set, func(a, b past) bool { return slices.Equal(a, b) })
-	var key strings.Builder
+	var key []byte
 	for _, h := range set {
 		for _, n := range append(past{int32(len(h))}, h...) { // the length first: no two sets share a text
-			key.Write([]byte{byte(n), byte(n >> 8), byte(n >> 16), byte(n >> 24)})
+			key = binary.LittleEndian.AppendUint32(key, uint32(n))
 		}
 	}
-	n, ok := p.numbers[key.String()]
+	n, ok := p.numbers[string(key)]
 	if !ok {
 		n = int32(len(p.sets))
-		p.numbers[key.String()] = n
+		p.numbers[string(key)] = n
 		p.sets = append(p.sets, set)
 	}
 	return n

@@ -56,12 +56,8 @@ func DecideSession(s *spec.Subject, level string, extra func(a, b int32) bool) (
 	}
 	return decideViews(s, level, func(r *registers) bool {
 		hinted := verify.NewRelation(int(r.n), func(a, b int32) bool { return extra != nil && a != b && extra(a, b) }).Close()
-		for x := range r.n {
-			if !r.view.Info[x] && hinted.Has(x, x) {
-				return false
-			}
-		}
-		return some(func(c *choice) bool { return c.arbitrated(chosen, hinted) })(r)
+		cyclic := r.where(func(x int32) bool { return !r.view.Info[x] && hinted.Has(x, x) })
+		return cyclic == nil && some(func(c *choice) bool { return c.arbitrated(chosen, hinted) })(r)
 	})
 }
 
@@ -107,12 +103,18 @@ func newRegisters(s *spec.Subject) *registers {
 	order := verify.NewRelation(v.N, func(a, b int32) bool { return sessions.Holds(v, a, b) })
 	r := &registers{n: int32(v.N), view: v, machine: s.Machine(context.Background(), v, false), session: order}
 	r.object = objectFor(r.machine, v, 0)
+	r.updates = r.where(func(x int32) bool { return !v.Read[x] && (v.Idle == nil || !v.Idle[x]) })
+	return r
+}
+
+// where lists the operations for which is holds.
+func (r *registers) where(is func(x int32) bool) (ops []int32) {
 	for x := range r.n {
-		if !v.Read[x] && (v.Idle == nil || !v.Idle[x]) {
-			r.updates = append(r.updates, x)
+		if is(x) {
+			ops = append(ops, x)
 		}
 	}
-	return r
+	return ops
 }
 
 // nameValues finds out which operations see a value, or fails with ErrNotRegister.
@@ -164,16 +166,8 @@ func (r *registers) fits(x, w int32) bool {
 // session and is legal.
 func (r *registers) pram() bool {
 	for p := range r.view.ProcessName {
-		own := func(x int32) bool { return r.view.Read[x] && r.view.Process[x] == int32(p) }
-		if !r.someHappened(func(happened []int32) bool {
-			members := slices.Clone(happened)
-			for x := range r.n {
-				if own(x) {
-					members = append(members, x)
-				}
-			}
-			return r.legalOrder(members, r.session, r.object)
-		}) {
+		reads := r.where(func(x int32) bool { return r.view.Read[x] && r.view.Process[x] == int32(p) })
+		if !r.someHappened(func(happened []int32) bool { return r.legalOrder(slices.Concat(happened, reads), r.session, r.object) }) {
 			return false
 		}
 	}

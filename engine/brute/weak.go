@@ -1,6 +1,10 @@
 package brute
 
-import "pinyon/engine/verify"
+import (
+	"slices"
+
+	"pinyon/engine/verify"
+)
 
 // weak: every answered operation that saw something saw, by itself, a write of
 // its value that was not invoked after it returned, with no other answered
@@ -14,18 +18,14 @@ func (r *registers) weak() bool {
 		if !r.looks[x] || v.Info[x] {
 			continue
 		}
-		found := false
-		for _, w := range append([]int32{nobody}, r.updates...) {
+		if !slices.ContainsFunc(append([]int32{nobody}, r.updates...), func(w int32) bool {
 			if w == x || w != nobody && (v.Key[w] != v.Key[x] || before(x, w)) || !r.fits(x, w) {
-				continue
+				return false
 			}
-			between := false
-			for _, z := range r.updates {
-				between = between || z != x && z != w && v.Key[z] == v.Key[x] && (w == nobody || before(w, z)) && before(z, x)
-			}
-			found = found || !between
-		}
-		if !found {
+			return !slices.ContainsFunc(r.updates, func(z int32) bool {
+				return z != x && z != w && v.Key[z] == v.Key[x] && (w == nobody || before(w, z)) && before(z, x)
+			})
+		}) {
 			return false
 		}
 	}

@@ -63,7 +63,7 @@ func (e Event) String() string {
 func (e Event) MarshalText() ([]byte, error) { return []byte(e.String()), nil }
 
 func eventsText(events []Event) string {
-	return phrase.Join(events, ", ", func(e Event) string { return e.String() })
+	return phrase.Join(events, ", ", Event.String)
 }
 
 // appendKey appends bytes that only equal lists of events share.
