@@ -8,6 +8,7 @@ import (
 
 	"pinyon"
 	"pinyon/engine/history"
+	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
 )
@@ -105,11 +106,7 @@ func oracleWords(p *verify.File) string {
 	if len(p.Oracles) == 0 {
 		return ""
 	}
-	var names []string
-	for _, o := range p.Oracles {
-		names = append(names, o.Name)
-	}
-	return " with oracle " + strings.Join(names, ", ")
+	return " with oracle " + phrase.Join(p.Oracles, ", ", func(o verify.OracleText) string { return o.Name })
 }
 
 // modelWords names the model of a proof.

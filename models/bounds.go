@@ -1,6 +1,7 @@
 package models
 
 import (
+	"cmp"
 	"slices"
 	"sort"
 
@@ -44,14 +45,7 @@ type steps struct {
 // stepsOf sums the numbers of ops in the order of their times.
 func stepsOf(ops []int, time func(i int) int64, number func(i int) history.Value) (s steps) {
 	ops = slices.Clone(ops)
-	algo.SortStableFunc(ops, func(a, b int) int {
-		if time(a) < time(b) {
-			return -1
-		} else if time(a) > time(b) {
-			return 1
-		}
-		return 0
-	})
+	algo.SortStableFunc(ops, func(a, b int) int { return cmp.Compare(time(a), time(b)) })
 	s.sum = []history.Value{history.Int(0)}
 	for _, i := range ops {
 		next, _ := sum(s.sum[len(s.sum)-1], number(i))

@@ -97,10 +97,7 @@ func (s *addSweep) at(r int) (sure history.Value, open subsetSums) {
 	}
 	s.open = slices.DeleteFunc(s.open, func(i int) bool { return earlier(b.ret(i)) })
 	if adds := slices.DeleteFunc(slices.Clone(s.open), later); !slices.Equal(adds, s.last) {
-		var amounts []history.Value
-		for _, i := range adds {
-			amounts = append(amounts, b.Ops[i].In.N)
-		}
+		amounts := algo.Map(adds, func(i int) history.Value { return b.Ops[i].In.N })
 		s.last, s.sums = adds, sumsOf(amounts, b.budget)
 	}
 	if sure = s.returned.until(earlier); isInt(b.initial) {

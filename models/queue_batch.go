@@ -1,6 +1,7 @@
 package models
 
 import (
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -39,10 +40,7 @@ func batchingEntry[S, T any](e Entry, plain func(...history.Value) queueModel[S]
 // hasPendingDequeue reports whether a later batch would change what s allows.
 func hasPendingDequeue(s *spec.Subject) bool {
 	v, nameOf := s.View, namer(queueOps())
-	dequeues := make([]bool, len(v.FName))
-	for code, f := range v.FName {
-		dequeues[code] = nameOf(f) == "dequeue"
-	}
+	dequeues := algo.Map(v.FName, func(f string) bool { return nameOf(f) == "dequeue" })
 	for x, pending := range v.Info {
 		if pending && dequeues[v.F[x]] {
 			return true

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -76,10 +77,7 @@ func (m matcher) rank(key, f string) int64 {
 
 // route returns the index of the most specific rule for each operation.
 func route(h *history.Raw, rules []Rule) ([]int, error) {
-	var matchers []matcher
-	for _, r := range rules {
-		matchers = append(matchers, newMatcher(r.Pattern))
-	}
+	matchers := algo.Map(rules, func(r Rule) matcher { return newMatcher(r.Pattern) })
 	ruleOf, known, ranks := make([]int, h.Len()), map[[2]string]int{}, make([]int64, len(rules))
 	for i := range ruleOf {
 		key, f := h.Key(i), h.F(i)

@@ -3,6 +3,7 @@ package models
 import (
 	"iter"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/traits"
@@ -47,11 +48,7 @@ func SetElements(vs ...history.Value) SetOut {
 }
 
 func mapOf(vs []history.Value) Map {
-	ms := make([]history.Member, len(vs))
-	for i, v := range vs {
-		ms[i] = history.Member{Key: v, Value: history.True}
-	}
-	return mapFrom(ms)
+	return mapFrom(algo.Map(vs, func(v history.Value) history.Member { return history.Member{Key: v, Value: history.True} }))
 }
 
 // Set is a set of values that starts with the given ones.

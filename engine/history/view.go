@@ -147,10 +147,7 @@ func (w *words) inOrder(ops, alike []int32) (codes []int32, names []string) {
 func (p *processes) named(ops []int32, about *About) (codes []int32, names []string) {
 	var w words
 	codes, old := renumber(p.code, ops, p.count)
-	again := make([]int32, len(old))
-	for k, code := range old {
-		again[k] = w.number(about.nameOf(p.numberOf(code)))
-	}
+	again := algo.Map(old, func(code int32) int32 { return w.number(about.nameOf(p.numberOf(code))) })
 	if len(w.names) < len(old) {
 		codes = pick(again, codes)
 	}
