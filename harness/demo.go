@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 
 	"pinyon/consistency"
 	"pinyon/consistency/report"
+	"pinyon/engine/algo"
 	"pinyon/engine/spec"
 	"pinyon/kvstores"
 )
@@ -113,14 +115,8 @@ type Cell struct {
 }
 
 func (c Cell) String() string {
-	s := fmt.Sprintf("%d/%d", c.Caught, c.Runs)
-	for _, n := range []struct {
-		n    int
-		mark string
-	}{{c.Unknown, "?"}, {c.Vacuous, "-"}, {c.Errors, "!"}, {c.Crashed, "x"}} {
-		s += strings.Repeat(n.mark, min(n.n, 1))
-	}
-	return s
+	mark := func(s string, n int) string { return s[:min(n, 1)] }
+	return fmt.Sprintf("%d/%d", c.Caught, c.Runs) + mark("?", c.Unknown) + mark("-", c.Vacuous) + mark("!", c.Errors) + mark("x", c.Crashed)
 }
 
 // Matrix is the detection matrix.
@@ -137,10 +133,8 @@ type Matrix struct {
 // that got away with more, up to four times as many: whether a mistake shows in
 // a run is a matter of chance, whether a correct store is accused is not.
 func Demo(ctx context.Context, c *Campaign, rows []Row, seeds int) (*Matrix, error) {
-	m := &Matrix{Rows: rows, Cells: make([]map[string]*Cell, len(rows)), Against: make([]string, len(rows)), Strongest: make([][]string, len(rows))}
-	for i := range rows {
-		m.Cells[i] = map[string]*Cell{}
-	}
+	m := &Matrix{Rows: rows, Against: make([]string, len(rows)), Strongest: make([][]string, len(rows))}
+	m.Cells = algo.Map(rows, func(Row) map[string]*Cell { return map[string]*Cell{} })
 	for round := range 4 {
 		var cases []Case
 		var of []int
@@ -170,20 +164,12 @@ func Demo(ctx context.Context, c *Campaign, rows []Row, seeds int) (*Matrix, err
 }
 
 func (m *Matrix) caught(row int) bool {
-	for _, c := range m.Cells[row] {
-		if c.Caught > 0 {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(slices.Collect(maps.Values(m.Cells[row])), func(c *Cell) bool { return c.Caught > 0 })
 }
 
 func (m *Matrix) add(row int, r CaseResult) {
-	c := m.Cells[row][r.Faults]
-	if c == nil {
-		c = &Cell{}
-		m.Cells[row][r.Faults] = c
-	}
+	c := cmp.Or(m.Cells[row][r.Faults], &Cell{})
+	m.Cells[row][r.Faults] = c
 	c.Runs++
 	if r.Cuts > 0 && r.Served == 0 {
 		c.Mute++
@@ -201,12 +187,10 @@ func (m *Matrix) add(row int, r CaseResult) {
 	default:
 		c.Errors++
 	}
-	if r.Verdict != spec.Violation.String() && r.Why != "" && c.Why == "" {
-		c.Why = r.Why
+	if r.Verdict != spec.Violation.String() {
+		c.Why = cmp.Or(c.Why, r.Why)
 	}
-	if r.Against != "" {
-		m.Against[row] = r.Against
-	}
+	m.Against[row] = cmp.Or(r.Against, m.Against[row])
 	if m.Strongest[row] == nil && len(r.Strongest) > 0 {
 		m.Strongest[row] = r.Strongest
 	}
