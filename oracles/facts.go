@@ -19,6 +19,8 @@ func unique(allKeys bool, names ...string) func(*history.View, *order.Rules) err
 
 // uniqueBut is unique without the operations of some names, to which the store
 // gives no value of their own.
+//
+//go:noinline
 func uniqueBut(allKeys bool, except []string, names ...string) func(*history.View, *order.Rules) error {
 	return func(v *history.View, r *order.Rules) error {
 		if v.Read == nil {

@@ -2,11 +2,11 @@ package oracles
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/history/strictyaml"
 	"pinyon/engine/order"
@@ -73,7 +73,7 @@ func Load(path string, data []byte) (order.Oracle, error) {
 	if err != nil {
 		return order.Oracle{}, err
 	}
-	return order.Oracle{Name: d.name, AllKeys: d.allKeys, Order: d.order, Text: string(data), Hints: slices.Sorted(maps.Keys(d.fields)), Bound: d.staleness.bound()}, nil
+	return order.Oracle{Name: d.name, AllKeys: d.allKeys, Order: d.order, Text: string(data), Hints: algo.SortedKeys(d.fields), Bound: d.staleness.bound()}, nil
 }
 
 func parse(path string, data []byte) (*document, error) {

@@ -3,8 +3,8 @@ package anomaly
 import (
 	"cmp"
 	"context"
-	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -95,7 +95,7 @@ func (sc *scope) findOrder(c *Case) {
 	sc.findings, sc.hints.Findings = sc.hints.Findings, nil
 	sc.hard = append(rules.Hard, sc.hints.Hard...)
 	rank := map[Source]int{RealTime: 0, Session: 1, Hinted: 2}
-	slices.SortStableFunc(sc.hard, func(a, b order.Source) int { return rank[sourceOf(&a)] - rank[sourceOf(&b)] })
+	algo.SortStableFunc(sc.hard, func(a, b order.Source) int { return rank[sourceOf(&a)] - rank[sourceOf(&b)] })
 }
 
 func sourceOf(s *order.Source) Source {
@@ -135,7 +135,7 @@ func (sc *scope) byReturn(a, b int32) int {
 // returns lists the completed ones of ops in the order of their returns.
 func (sc *scope) returns(ops []int32) []int32 {
 	ops = filter(ops, sc.completed)
-	slices.SortFunc(ops, sc.byReturn)
+	algo.Sort32Func(ops, sc.byReturn)
 	return ops
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -73,7 +74,7 @@ func (e *explainer) shown(key []int32) []int32 {
 			ops = union(ops, last(e.returns(e.core.ops), 4))
 		}
 	}
-	slices.SortFunc(ops, e.byCall)
+	algo.Sort32Func(ops, e.byCall)
 	return ops
 }
 

@@ -3,6 +3,8 @@ package anomaly
 import (
 	"fmt"
 	"slices"
+
+	"pinyon/engine/algo"
 )
 
 // The patterns of registers, in which a result names the write that it came from.
@@ -19,12 +21,12 @@ func (e *explainer) versions() *versions {
 	if e.registers == nil || e.core.whole {
 		return nil
 	}
-	ops := slices.SortedFunc(slices.Values(e.core.ops), e.byCall)
+	ops := algo.SortedFunc(e.core.ops, e.byCall)
 	near := last(ops, maxGraph)
 	for _, x := range last(e.core.seeds, MaxOps) { // what they read may lie far back
 		near = union(near, []int32{x}, filter(last(e.sources(x), 2), func(w int32) bool { return has(e.core.ops, w) }))
 	}
-	g := &versions{ops: slices.SortedFunc(slices.Values(near), e.byCall), from: map[int32][]int32{}}
+	g := &versions{ops: algo.SortedFunc(near, e.byCall), from: map[int32][]int32{}}
 	g.graph = e.hardGraph(g.ops)
 	for _, x := range g.ops {
 		if e.blind(x) {

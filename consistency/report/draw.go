@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"pinyon/consistency/anomaly"
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
@@ -137,7 +138,7 @@ func newAxis(a *anomaly.Anomaly, width int) *axis {
 			x.at = append(x.at, op.To)
 		}
 	}
-	slices.Sort(x.at)
+	algo.Sort64(x.at)
 	x.at = slices.Compact(x.at)
 	n := len(x.at)
 	x.width = max(width, n+tail)

@@ -5,11 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
-	"slices"
 	"strings"
 
 	"pinyon/consistency/anomaly"
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -244,7 +243,7 @@ func engines(v *spec.Verdict) string {
 		names[v.Parts[i].Engine] = true
 	}
 	delete(names, "")
-	return strings.Join(slices.Sorted(maps.Keys(names)), "+")
+	return strings.Join(algo.SortedKeys(names), "+")
 }
 
 func errorOf(err error) *errorReport {

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"pinyon/consistency/anomaly"
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -118,7 +119,7 @@ func rank(n int, at func(i int) *span) (events []int64) {
 	for i := range n {
 		events = append(events, at(i).from, at(i).end())
 	}
-	slices.Sort(events)
+	algo.Sort64(events)
 	events = slices.Compact(events)
 	for i := range n {
 		*at(i) = at(i).mapped(func(t int64) int64 {

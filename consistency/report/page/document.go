@@ -9,6 +9,7 @@ import (
 
 	"pinyon/consistency/anomaly"
 	"pinyon/consistency/report"
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/phrase"
 	"pinyon/engine/spec"
@@ -153,7 +154,7 @@ func (b builder) keyRows(shown []*spec.Part) (rows []keyRow, more int) {
 	}
 	if len(b.parts) == 1 && b.parts[0].Key == "" && len(b.keys) > 1 {
 		codes := b.v.KeyOrder()
-		slices.SortStableFunc(codes, func(x, y int32) int { return b.keys[y].stale - b.keys[x].stale })
+		algo.Sort32StableFunc(codes, func(x, y int32) int { return b.keys[y].stale - b.keys[x].stale })
 		failing := slices.IndexFunc(codes, func(code int32) bool { return b.hasCulprit(b.v.KeyName[code]) })
 		if failing > 0 {
 			codes = slices.Concat(codes[failing:failing+1], codes[:failing], codes[failing+1:])

@@ -9,6 +9,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly"
 	"pinyon/consistency/report"
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -105,7 +106,7 @@ func (r *run) rankKeys() {
 	for i := range in.Verdict.Parts {
 		r.parts = append(r.parts, &in.Verdict.Parts[i])
 	}
-	slices.SortStableFunc(r.parts, func(a, b *spec.Part) int {
+	algo.SortStableFunc(r.parts, func(a, b *spec.Part) int {
 		return cmp.Or(partSeverity(b)-partSeverity(a), r.count(b.Key).stale-r.count(a.Key).stale)
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"sort"
 
 	"pinyon/consistency/anomaly"
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -44,7 +45,7 @@ func (b builder) data(parts []*spec.Part) *data {
 	for _, x := range slices.Collect(maps.Keys(pool)) {
 		pool.add(b.limits.label, b.writerOf(x))
 	}
-	ops := slices.SortedFunc(maps.Keys(pool), func(x, y int32) int { return cmp.Compare(b.place[x], b.place[y]) })
+	ops := algo.SortedFunc(algo.SortedKeys(pool), func(x, y int32) int { return cmp.Compare(b.place[x], b.place[y]) })
 	at, next := map[int32]int32{-1: -1}, int32(0)
 	for i, x := range ops {
 		o := b.op(x, pool[x])
@@ -206,7 +207,7 @@ func (b builder) drawnFaults(scenes []scene) []fault {
 	if x := scenes[0].Focus; x >= 0 && len(list) > b.limits.faults {
 		t := b.times(x).from
 		distance := func(f anomaly.Fault) int64 { return max(f.From-t, t-min(f.To, t)) }
-		slices.SortStableFunc(list, func(f, g anomaly.Fault) int { return cmp.Compare(distance(f), distance(g)) })
+		algo.SortStableFunc(list, func(f, g anomaly.Fault) int { return cmp.Compare(distance(f), distance(g)) })
 	}
 	return b.faultsOf(head(list, b.limits.faults))
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/order"
 )
 
@@ -251,7 +252,7 @@ func (s *Search) content(state int32) content {
 		clear(s.contents)
 	}
 	values, hash, ok := s.find(s.Contents.State(state), false, largestState)
-	slices.Sort(values)
+	algo.Sort32(values)
 	c, s.opaque = content{values, hash}, !ok
 	s.contents[state] = c
 	return c
