@@ -17,7 +17,7 @@ var _ = add([]mutation{
 		`if w := r.saw[x]; w >= 0 {`, `if w := r.saw[x]; w >= 0 && false {`),
 	by("engine/views", "TestManySessions", "A session keeps its slot while a read can be wrong about its writes.", "engine/views/past.go",
 		`horizon[source+1] = int32(at)`, `_ = source`),
-	by("engine/views", "TestManySessions", "A later session in a slot says nothing about an earlier one.", pastGo,
+	by("engine/views", "TestManySessions", "A later session in a slot says nothing about an earlier one.", "engine/views/past.go",
 		` && process[k.line[known-1]] == process[a]`, ``),
 	by("engine/views", "TestConflictHiddenByASharedSlot", "With shared slots, conflicts are sought again in each new order.", causalGo,
 		`case k.width == len(r.session):`, `case true:`),
