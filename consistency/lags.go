@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"pinyon/engine/algo"
@@ -87,7 +89,7 @@ type LagOptions struct {
 }
 
 // MeasureLags measures the reads of s, with the hints of the oracles. It needs real time.
-// It returns the context's error if time runs out before every read is measured.
+// The error wraps context.DeadlineExceeded if a budget runs out before every read is measured.
 func MeasureLags(ctx context.Context, s *spec.Subject, o LagOptions) (l *Lags, err error) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -102,14 +104,19 @@ func MeasureLags(ctx context.Context, s *spec.Subject, o LagOptions) (l *Lags, e
 		return nil, err
 	}
 	defer c.begin(ctx)()
-	m := &measuring{checker: c, o: o, Lags: &Lags{}, plain: make([]Age, s.View.N)}
+	m := &measuring{checker: c, o: o, Lags: &Lags{}, plain: make([]Age, s.View.N), replay: order.NewRules(s.View)}
 	if m.Key.Reads = make([]Age, s.View.N); s.View.Untimed || s.View.Order == history.ByLine && timesRunForwards(s) != nil {
 		m.NoTimes = "some events have no time, or one that disagrees with the order of the lines"
 	}
-	if ranOut := c.budget.Run(func() { err = m.measure() }); ranOut != "" {
-		return nil, fmt.Errorf("%s: %w", budget.Reason(ranOut), context.DeadlineExceeded)
+	for i := range o.Replicas {
+		if err := o.Replicas[i].Apply(m.replay); err != nil {
+			return nil, err
+		}
 	}
-	if err == nil && o.Smallest {
+	if err := m.measure(); err != nil {
+		return nil, err
+	}
+	if o.Smallest {
 		err = m.smallest()
 	}
 	return m.Lags, err
@@ -119,25 +126,59 @@ func MeasureLags(ctx context.Context, s *spec.Subject, o LagOptions) (l *Lags, e
 type measuring struct {
 	*checker
 	*Lags
-	o     LagOptions
-	plain []Age // by values alone
+	o      LagOptions
+	plain  []Age        // by values alone
+	replay *order.Rules // of LagOptions.Replicas
+	mu     sync.Mutex   // for what keys add up
 	// The smallest bounds are between low and high, unless some key has no known order.
 	low, high history.Lag
 	open      bool
 }
 
 func (m *measuring) measure() error {
+	var across []lag.Read
+	jobs := []func(){func() { across = m.acrossKeys() }}
 	for _, t := range m.tasks() {
-		if m.budget.Check(); !m.o.HasOnlyKey || t.key == m.o.OnlyKey {
-			m.key(t)
+		if !m.o.HasOnlyKey || t.key == m.o.OnlyKey {
+			jobs = append(jobs, func() { m.key(t) })
 		}
+	}
+	if err := m.inParallel(jobs); err != nil {
+		return err
 	}
 	m.Oracles = m.usedOracles()
 	m.summarize(&m.Key)
 	if m.ByValues = m.Key.Total; m.Oracles != nil {
 		m.ByValues = summary(m.plain, m.whole)
 	}
-	return m.replicas()
+	m.replicas(across)
+	return nil
+}
+
+// inParallel runs jobs on the workers, until one panics or the budget runs out.
+func (m *measuring) inParallel(jobs []func()) error {
+	var next atomic.Int64
+	var wg sync.WaitGroup
+	errs := make([]error, min(m.opts.Workers, len(jobs)))
+	for w := range errs {
+		wg.Go(func() {
+			defer func() {
+				if r := recover(); r != nil {
+					errs[w] = panicError(m.subject, r)
+				}
+			}()
+			if ranOut := m.budget.Run(func() {
+				for i := int(next.Add(1)) - 1; i < len(jobs); i = int(next.Add(1)) - 1 {
+					m.budget.Check()
+					jobs[i]()
+				}
+			}); ranOut != "" {
+				errs[w] = fmt.Errorf("%s: %w", budget.Reason(ranOut), context.DeadlineExceeded)
+			}
+		})
+	}
+	wg.Wait()
+	return cmp.Or(errs...)
 }
 
 // key measures the reads of one key.
@@ -148,6 +189,15 @@ func (m *measuring) key(t task) {
 		m.plain[x] = m.age(k.Reads[i])
 	}
 	addHints(k, rules.Hard)
+	var low history.Lag
+	var orders []lag.Order
+	bounded := m.o.Smallest && slices.Contains(rules.View.Info, false)
+	if bounded {
+		low, orders = k.Least(m.budget)
+		orders = slices.DeleteFunc(orders, func(o lag.Order) bool { return m.confirmLags(m.budget, rules, o.Witness) != nil })
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
 	for i, r := range k.Reads {
 		switch m.Key.Reads[t.keep[i]] = m.age(r); {
 		case r.Ambiguous:
@@ -156,14 +206,9 @@ func (m *measuring) key(t task) {
 			m.Unmeasured++
 		}
 	}
-	if !m.o.Smallest || !slices.Contains(rules.View.Info, false) {
-		return
-	}
-	low, orders := k.Least(m.budget)
-	orders = slices.DeleteFunc(orders, func(o lag.Order) bool { return m.confirmLags(m.budget, rules, o.Witness) != nil })
 	m.low.Time, m.low.Versions = max(m.low.Time, low.Time), max(m.low.Versions, low.Versions)
 	if len(orders) == 0 {
-		m.open = true
+		m.open = m.open || bounded
 		return
 	}
 	first, last := orders[0].Lag, orders[len(orders)-1].Lag
@@ -172,32 +217,31 @@ func (m *measuring) key(t task) {
 
 func (m *measuring) age(r lag.Read) Age { return ageOf(r, m.NoTimes == "") }
 
-// replicas measures the reads whose hints speak of all keys.
-func (m *measuring) replicas() error {
-	v, rules := m.view, order.NewRules(m.view)
-	if !m.severalKeys() {
+// acrossKeys measures the reads whose hints speak of all keys, or returns nil.
+func (m *measuring) acrossKeys() []lag.Read {
+	across := slices.DeleteFunc(slices.Concat(m.replay.Hard, m.rules.Hard), func(s order.Source) bool { return !s.CrossKey || hintClock(s) == nil })
+	if len(across) == 0 || !m.severalKeys() {
 		return nil
 	}
-	for i := range m.o.Replicas {
-		if err := m.o.Replicas[i].Apply(rules); err != nil {
-			return err
-		}
-	}
-	across := slices.DeleteFunc(append(rules.Hard, m.rules.Hard...), func(s order.Source) bool { return !s.CrossKey || hintClock(s) == nil })
-	if len(across) == 0 {
-		return nil
-	}
-	k, t := lag.New(v, nil, false), &LagTable{Reads: make([]Age, v.N)}
+	k := lag.New(m.view, nil, false)
 	addHints(k, across)
+	return k.Reads
+}
+
+// replicas fills in Lags.Replica. A replica is at least as far behind as the key that was read.
+func (m *measuring) replicas(across []lag.Read) {
+	if across == nil {
+		return
+	}
+	t := &LagTable{Reads: make([]Age, m.view.N)}
 	for x, own := range m.Key.Reads {
-		if a := m.age(k.Reads[x]); a.Sight == Measured && own.Sight != NoRead {
+		if a := m.age(across[x]); a.Sight == Measured && own.Sight != NoRead {
 			t.Reads[x] = Age{Sight: Measured, Versions: max(a.Versions, own.Versions), Time: max(a.Time, own.Time)}
 		}
 	}
 	if m.summarize(t); t.Total.Reads > 0 {
 		m.Replica = t
 	}
-	return nil
 }
 
 func (m *measuring) summarize(t *LagTable) {

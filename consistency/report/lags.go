@@ -173,18 +173,18 @@ func (m Staleness) bounds() (list []string) {
 	greater := false
 	for _, b := range []struct {
 		*consistency.Smallest
-		what string
-		max  int64
-		text func(int64) string
+		what, huge string
+		max        int64
+		text       func(int64) string
 	}{
-		{m.Time, "time", m.Key.Total.Time.Max, func(n int64) string { return strings.Replace(time.Duration(n).String(), "µ", "u", 1) }},
-		{m.Versions, "versions", m.Key.Total.Versions.Max, func(n int64) string { return fmt.Sprint(n) }},
+		{m.Time, "time", "24h", m.Key.Total.Time.Max, func(n int64) string { return strings.Replace(time.Duration(n).String(), "µ", "u", 1) }},
+		{m.Versions, "versions", "1000000", m.Key.Total.Versions.Max, func(n int64) string { return fmt.Sprint(n) }},
 	} {
 		switch {
 		case b.Smallest == nil:
 			continue
 		case b.None:
-			return []string{"No bound holds, because staleness is not the only fault; --max-staleness 24h shows another."}
+			return []string{"No bound holds, because staleness is not the only fault; --max-staleness " + b.huge + " shows another."}
 		case b.Holds == b.AtLeast:
 			known = append(known, "--max-staleness "+b.text(b.Holds))
 		case b.Holds < 0:
