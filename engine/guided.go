@@ -23,8 +23,12 @@ func (j *job) needsGuidance() bool { return j.paused != nil && j.canBeGuided() }
 // guidedShare is large, but the search uses it only while it gets on; see stallShare.
 func (j *job) guidedShare() int64 { return 16_000 + 8*int64(j.Rules.View.N) }
 
-// stallShare is the part of its share that the guided search may spend in one place.
-const stallShare = 16
+// The guided search may spend 1/stallShare of its share in one place, where there may well be
+// a violation. It may spend half if it is lead operations ahead of the search in call order.
+const (
+	stallShare = 16
+	lead       = 100
+)
 
 // byGuidedSearch starts the guided search, or goes on where it paused.
 func (j *job) byGuidedSearch() (plan.Outcome, error) {
@@ -35,6 +39,9 @@ func (j *job) byGuidedSearch() (plan.Outcome, error) {
 		j.resembles = s.Resembles()
 	}
 	found, ranOut := s.Run(j.Budget, j.Budget.States/stallShare)
+	if ranOut == budget.States && j.calls != nil && len(s.Farthest()) > len(j.calls.deepest)+lead {
+		found, ranOut = s.Run(j.Budget, j.Budget.States/2)
+	}
 	if found {
 		return plan.Outcome{Part: spec.Part{States: s.States, Witness: s.Farthest()}, Confirm: j.confirmOnce}, nil
 	}

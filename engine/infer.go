@@ -106,6 +106,15 @@ func infer(v *history.View, m spec.Machine, in, out []int64, b budget.Budget) *i
 	return f
 }
 
+// try takes a step of the machine. For a pending operation, to be illegal is as good as to
+// change nothing: it is left out.
+func (f *inferred) try(state, x int32) (int32, bool) {
+	if next, ok := f.steps.Try(state, x); ok || !f.info[x] {
+		return next, ok
+	}
+	return state, true
+}
+
 // settled reports whether what x does cannot look otherwise where more may be
 // found.
 func (f *inferred) settled(x int32) bool {
@@ -119,7 +128,7 @@ func (f *inferred) settled(x int32) bool {
 func (f *inferred) writes(budget budget.Budget) (n int, ok bool) {
 	other := int32(-1)
 	for x := 0; x < len(f.role) && other < 0; x++ {
-		if next, ok := f.steps.Try(f.initial, int32(x)); ok && next != f.initial {
+		if next, ok := f.try(f.initial, int32(x)); ok && next != f.initial {
 			other = next
 		}
 	}
@@ -129,8 +138,8 @@ func (f *inferred) writes(budget budget.Budget) (n int, ok bool) {
 	f.finds = make([]bool, len(f.role))
 	for x := range f.role {
 		budget.Check()
-		a, legal := f.steps.Try(f.initial, int32(x))
-		b, also := f.steps.Try(other, int32(x))
+		a, legal := f.try(f.initial, int32(x))
+		b, also := f.try(other, int32(x))
 		if legal && also && a == b {
 			f.role[x], n = role{kind: roleWrite, to: a}, n+1
 		} else if legal && also && a != f.initial && b != other {
@@ -231,7 +240,7 @@ func (f *inferred) look(x int32) bool {
 	r := role{kind: roleNever}
 	var not int32
 	for _, s := range found {
-		switch next, ok := f.steps.Try(s, x); {
+		switch next, ok := f.try(s, x); {
 		case !ok:
 			illegal, not = illegal+1, s
 		case next != s:
@@ -269,7 +278,7 @@ func (f *inferred) prove(b budget.Budget) bool {
 			return false
 		}
 		for _, s := range f.found(x) {
-			next, ok := f.steps.Try(s, x)
+			next, ok := f.try(s, x)
 			want, legal := f.role[x].step(s, f.info[x])
 			if ok != legal || ok && next != want {
 				return false

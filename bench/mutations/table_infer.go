@@ -17,7 +17,7 @@ var inferRules = []mutation{
 	by("engine", "TestCallOrderEqualsBruteForce", "Call order: operations that share an instant are concurrent.", "engine/callorder.go", `> s.due {`, `>= s.due {`),
 	by("engine", "TestCallOrderEqualsBruteForce", "Call order: a configuration includes its state.", "engine/callorder.go", `s.state, s.top)`, `0, s.top)`),
 	by("engine", "TestCallOrderEqualsBruteForce", "Call order: a configuration includes what it leaves open.", "engine/callorder.go", `key = append(key, rank)`, ``),
-	by("consistency/porcupine", "TestLateReturnsMustBeLegal", "Drop-in: an operation that was taken for pending must be legal too.", "consistency/porcupine/pending.go", `!m.accepts(ctx, line...)`, `line == nil`),
+	by("consistency/porcupine", "TestLateReturnsMustBeLegal", "Drop-in: an operation that was taken for pending must be legal too.", "consistency/porcupine/pending.go", `calmly(func() bool { return step(x) })`, `x >= 0`),
 	stands("A linearization is performed on the model.", `at < len(line)`, `at < 0`),
 	stands("A linearization obeys the hard order.", `!p.obeyed(line)`, `false`),
 	stands("A linearization holds every answered operation.", `!pending && !seen[x]`, `!pending && x < 0`),

@@ -78,18 +78,14 @@ func (p *partition) decide(b budget.Budget, m *Model, verbose bool) error {
 		return nil
 	}
 	h, _ := newHistory([]partition{*p})
-	if markPending(ctx, m, h) {
-		if err := p.check(ctx, m, h, verbose); err != nil || p.result.Kind != spec.Consistent {
+	markPending(ctx, m, h)
+	for done := false; !done; p.result.Witness, done = complete(ctx, m, h, p.result.Witness) {
+		if err := p.check(ctx, m, h, verbose); err != nil || p.result.Kind == spec.Violation || p.result.Kind == spec.Unknown {
 			return err
 		}
-		if p.result.Witness = complete(ctx, m, h, p.result.Witness); p.result.Witness != nil {
-			return nil
-		}
-		h, _ = newHistory([]partition{*p})
-		unclaimed := *m // Items would take a timeout for a result
-		unclaimed.Like, unclaimed.Items, m = "", nil, &unclaimed
 	}
-	return p.check(ctx, m, h, verbose)
+	p.result.Kind = spec.Consistent // it is vacuous if all were marked
+	return nil
 }
 
 // firstTry sets a result without an explanation. Most partitions are so easy that to

@@ -201,3 +201,24 @@ func TestFirstTryGoesOn(t *testing.T) {
 	}
 	wantPanic(t, "operation 7", func() { CheckOperations(m, ops) })
 }
+
+// A refused compare-and-set that returns last is taken for pending. The register is still
+// inferred, or no search would get through 40 concurrent writes.
+func TestLateRefusal(t *testing.T) {
+	register := Model{Init: func() any { return 0 }, Step: func(s, in, out any) (bool, any) {
+		switch {
+		case in == nil:
+			return s == out, s
+		case out == false:
+			return s != in, s
+		}
+		return true, in
+	}}
+	ops := []Operation{{Input: 1, Output: false, Call: 0, Return: 9}, {Input: 2, Call: 2, Return: 3}, {Output: 7, Call: 4, Return: 5}}
+	for i := range 40 {
+		ops = append(ops, Operation{Input: 1 + i%5, Return: 1})
+	}
+	if got := CheckOperationsTimeout(register, ops, 20*time.Second); got != Illegal {
+		t.Error(got)
+	}
+}

@@ -12,7 +12,16 @@ func Clone[T any](x T) T {
 // Clip removes the spare capacity of x if it is a slice, or else of the slices
 // in its fields, so that appending to them overwrites nothing.
 func Clip(x any) any {
-	if v := reflect.ValueOf(x); v.Kind() == reflect.Slice && v.Len() == v.Cap() || v.Kind() == reflect.Map {
+	switch v := reflect.ValueOf(x); v.Kind() {
+	case reflect.Slice:
+		if v.Len() == v.Cap() {
+			return x
+		}
+	case reflect.Struct, reflect.Array:
+		if !collects(v.Type()) {
+			return x
+		}
+	default:
 		return x
 	}
 	clipped := x
