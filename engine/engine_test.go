@@ -67,7 +67,7 @@ func problem(t testing.TB, ops []op, m spec.Model[int, call, int]) (*order.Rules
 func decide(t testing.TB, ops []op, limits budget.Budget) spec.Part {
 	t.Helper()
 	r, machine := problem(t, ops, register())
-	part, err := Decide(Task{Rules: r, Machine: machine(context.Background()), Eager: true, Budget: limits, Focus: -1})
+	part, err := Decide(Task{Engine: plan.Search, Rules: r, Machine: machine(context.Background()), Eager: true, Budget: limits, Focus: -1})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -101,7 +101,7 @@ func TestInferredRegisterEqualsSearch(t *testing.T) {
 		{"register", plainly, []string{"write", "read"}, [2]float64{0, .4}},
 		{"cas", plainly, []string{"write", "read", "cas", "not", "maybe", "look"}, [2]float64{0, .6}},
 		{"odd", odd, []string{"write", "write", "read", "cas"}, [2]float64{.1, .8}},
-		{"counter", plainly, []string{"add", "read", "write"}, [2]float64{.3, .9}},
+		{"counter", plainly, []string{"add", "read", "read", "write", "write"}, [2]float64{.3, .9}},
 	}
 	rows := slices.DeleteFunc(slices.Clone(Deciders), func(r row) bool { return r.Name != "greedy" && r.Name != "inferred-register" })
 	for _, c := range cases {

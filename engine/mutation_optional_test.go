@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 )
 
@@ -139,7 +140,7 @@ func TestUnansweredWhereTheyAreNeeded(t *testing.T) {
 				r.AddHard("edge", edge(s.View.N, e[0], e[1]))
 			}
 			ctx := context.Background()
-			part, err := Decide(Task{Rules: r, Machine: s.Machine(ctx, s.View, false), Eager: true, Focus: -1})
+			part, err := Decide(Task{Engine: plan.Search, Rules: r, Machine: s.Machine(ctx, s.View, false), Eager: true, Focus: -1})
 			if err != nil || part.Kind != c.want {
 				t.Errorf("%v, want %v (%v)", part.Kind, c.want, err)
 			}

@@ -36,7 +36,7 @@ func nearCounter(r *rand.Rand) string {
 		if output := one([]string{"state", "state + 1", "state - a", []string{"state", "any", "2"}[i]}, "state == 1", "-state", "2 - state"); i != 1 || r.IntN(3) == 0 {
 			fmt.Fprintf(&text, "    output: %s\n", output)
 		}
-		text.WriteString(one([]string{""}, "    when: state < 2\n"))
+		text.WriteString(one([]string{""}, "    when: state < 2\n", "    when: state < 1\n    else: {next: state + 3, output: state}\n"))
 	}
 	return text.String()
 }

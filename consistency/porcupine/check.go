@@ -77,6 +77,11 @@ func (p *partition) decide(b budget.Budget, m *Model, verbose bool) error {
 	if decided {
 		return nil
 	}
+	return p.byEngine(ctx, m, verbose)
+}
+
+// byEngine decides the partition, with what seems to have timed out as pending.
+func (p *partition) byEngine(ctx context.Context, m *Model, verbose bool) error {
 	h, _ := newHistory([]partition{*p})
 	markPending(ctx, m, h)
 	for done := false; !done; p.result.Witness, done = complete(ctx, m, h, p.result.Witness) {

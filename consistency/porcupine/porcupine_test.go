@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"pinyon/engine/spec"
 )
 
 // list appends an int, and reads all for a nil input. It appends without copying.
@@ -50,11 +52,20 @@ func TestMalformedHistoriesPanic(t *testing.T) {
 	wantPanic(t, "partition 0: event 0", func() { CheckEvents(torn, []Event{call, ret}) })
 }
 
+// engineAlone checks a history without the first try, which decides all small ones.
+func engineAlone(t *testing.T, m Model, ops []Operation) (ok bool, witness []int32) {
+	p := partition{ops: ops}
+	if err := p.byEngine(t.Context(), &m, false); err != nil {
+		t.Fatal(err)
+	}
+	return p.result.Kind == spec.Consistent, p.result.Witness
+}
+
 func TestOnlyTimeOrders(t *testing.T) {
 	for _, base := range []int64{math.MinInt64, 0, math.MaxInt64 - 9} {
 		for at, want := range []bool{true, true, false} {
 			ops := []Operation{{Input: 1, Call: base, Return: base + 1}, {Output: []int{}, Call: base + int64(at), Return: math.MaxInt64}}
-			if got := CheckOperations(list, ops); got != want {
+			if got, _ := engineAlone(t, list, ops); got != want || CheckOperations(list, ops) != want {
 				t.Errorf("read at %d+%d: %v", base, at, got)
 			}
 		}
@@ -67,6 +78,10 @@ func TestAppendingModel(t *testing.T) {
 	bare.Equal = nil
 	if !CheckOperations(list, ops) || !CheckOperations(bare, ops) {
 		t.Error("a linearizable history was rejected")
+	}
+	table := &states{model: &list, byHash: map[uint64]int32{}}
+	if kept := table.State(table.Number(state{value: list.Init()})).value.([]int); cap(kept) > 0 {
+		t.Error("two appends to one state would share memory")
 	}
 }
 
@@ -105,18 +120,14 @@ func TestReasonAndPage(t *testing.T) {
 	}
 }
 
-// The last read is legal only at the start, where it cannot be. Six appends in reverse
-// order take the partition beyond the first try.
+// A late append can come last. A late read of nothing is legal only at the start, where it
+// cannot be.
 func TestLateReturnsMustBeLegal(t *testing.T) {
-	ops, all := []Operation{{Input: 9, Call: -2, Return: -1}}, []int{9}
-	for i := range 6 {
-		ops, all = append(ops, Operation{Input: i, Return: 1}), append(all, 5-i)
-	}
-	ops = append(ops, Operation{Output: all, Call: 2, Return: 3}, Operation{Output: all, Call: 4, Return: 5})
+	ops := []Operation{{Input: 9, Call: -2, Return: -1}, {Output: []int{9}, Call: 2, Return: 3}, {Output: []int{9}, Call: 4, Return: 5}}
 	for in, want := range map[any]bool{8: true, nil: false} {
 		late := append(slices.Clone(ops), Operation{Input: in, Output: []int{}, Call: 1, Return: math.MaxInt64})
-		if got, info := CheckOperationsVerbose(list, late, 0); (got == Ok) != want || want && len(info.PartialLinearizations()[0][0]) != len(late) {
-			t.Errorf("with a late %v: %s", in, got)
+		if got, witness := engineAlone(t, list, late); got != want || want && len(witness) != len(late) {
+			t.Errorf("with a late %v: %v, %v", in, got, witness)
 		}
 	}
 }
