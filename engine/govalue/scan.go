@@ -6,8 +6,8 @@ import (
 	"hash/maphash"
 	"math"
 	"reflect"
-	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 )
 
@@ -98,7 +98,7 @@ func (s *Scanner) entries(v reflect.Value, depth int) (hash uint64) {
 	for key, value := range v.Seq2() {
 		entries = append(entries, entry{keyer{content: true}.append(nil, key, depth), key, value})
 	}
-	slices.SortFunc(entries, func(a, b entry) int { return bytes.Compare(a.order, b.order) })
+	algo.SortFunc(entries, func(a, b entry) int { return bytes.Compare(a.order, b.order) })
 	for _, e := range entries {
 		hash += chain(s.scan(e.key, depth), s.scan(e.value, depth))
 	}

@@ -72,7 +72,7 @@ func (s *Search) rank(n *node) {
 			list = append(list, c)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b choice) int {
+	algo.SortStableFunc(list, func(a, b choice) int {
 		return cmp.Or(a.class-b.class, cmp.Compare(a.time, b.time), cmp.Compare(s.Out[a.op], s.Out[b.op]))
 	})
 	n.choices = make([]int32, len(list))
