@@ -55,7 +55,7 @@ var _ = add([]mutation{
 		`w >= 0 && s.g.MonotonicReads {`, `false {`),
 	by("consistency", "TestLitmus", "What a process wrote after the write that it read comes before that one.", gatheredGo,
 		`for q := from; q < n; q++ {`, `for q := from + n; q < n; q++ {`),
-	by("consistency", "TestViewsEqualTwin", "Gathered writes come before all that is linked to their list.", gatheredGo,
+	by("engine/views", "TestAReadFollowsAllOwnWrites", "Gathered writes come before all that is linked to their list.", gatheredGo,
 		`	if p > 0 {
 `, `	if false {
 `),

@@ -94,3 +94,11 @@ func TestConflictHiddenByASharedSlot(t *testing.T) {
 		t.Errorf("%v (%v), want a violation", part.Kind, err)
 	}
 }
+
+// TestAReadFollowsAllOwnWrites: the cycle rests on a write that is not the session's last.
+func TestAReadFollowsAllOwnWrites(t *testing.T) {
+	s := drawn(t, "p: w x 1; w x 2; r x 3\np: w x 3; r x 1")
+	if part, err := views.SessionLevel(problem(s), views.Guarantees{ReadYourWrites: true}); err != nil || part.Kind != spec.Violation {
+		t.Errorf("%v (%v), want a violation", part.Kind, err)
+	}
+}
