@@ -8,6 +8,11 @@ func celled(name, file, from, to, test string) mutation {
 	return mutation{Name: "Cells: " + name, File: file, Old: from, New: to, Package: "./engine", Test: test, Args: []string{"-cells.model=" + model}}
 }
 
+// summed is a rule of the steps that the solver for sums takes only on large histories.
+func summed(name, file, from, to string) mutation {
+	return by("engine/internal/sums", "TestStepsAgainstReference", name, "engine/internal/sums/"+file, from, to)
+}
+
 // The rules of the solvers for transactions and sums, and of their explanations.
 var _ = add([]mutation{
 	celled("The order that a solver finds is replayed on the model.", "engine/solvers.go",
@@ -46,16 +51,27 @@ var _ = add([]mutation{
 		`!p.resetsAlone()`, `false`, "TestCellsAgainstReference/kv"),
 	celled("The total is fixed only if no operation changes it.", "engine/internal/sums/bounds.go",
 		`e.resets || total(e.adds) != 0`, `e.resets`, "TestCellsAgainstReference/counter"),
-	celled("An addition that touches a read counts toward its bound.", "engine/internal/sums/bounds.go",
-		`p.in[u] <= p.out[r]`, `p.in[u] < p.out[r]`, "TestCellsAgainstReference/counter"),
-	celled("Values order reads only if nothing is subtracted.", "engine/internal/sums/bounds.go",
+	celled("An addition that touches a read counts toward its bound.", "engine/internal/sums/gauge.go",
+		`g.in[later[0]] <= g.out[x]`, `g.in[later[0]] < g.out[x]`, "TestCellsAgainstReference/counter"),
+	celled("Values order reads only if nothing is subtracted.", "engine/internal/sums/problem.go",
 		`e.resets || total(e.adds) < 0`, `e.resets`, "TestCellsAgainstReference/counter"),
+	summed("A read is bound only by those that returned before its call.", "gauge.go", `used, debt := m.debt+value`, `used, debt := now.debt+value`),
+	summed("A read may have seen the decreases that overlap it.", "gauge.go", `m.used-value+called.down+`, `m.used-value+m.returned.down+`),
+	summed("An unknown initial value bounds nothing.", "gauge.go", `now.debt = unknownDebt`, `now.debt = 0`),
+	summed("A proof has the reads that its bounds rest on.", "gauge.go", `&reason{x, m.whyUsed}`, `&reason{x, nil}`),
+	summed("A window ignores the reads that were called before it.", "window.go", `s.reads && w.in[x] >= from;`, `s.reads && true;`),
+	summed("Merged orders keep the lower bounds.", "window.go", `min(u.debt, old.debt)`, `max(u.debt, old.debt)`),
+	summed("In a window, only equal additions stand in for each other.", "window.go", ` && s.adds == other.adds`, ``),
+	summed("A read is placed at once only if that raises no bound.", "window.go", `s.adds == 0 && after(s) == u:`, `after(s) == u:`),
+	summed("A node is not done before its spare additions were tried.", "search.go", `hit == 0 && whole`, `hit == 0 && (whole || true)`),
+	summed("A spare addition takes effect once.", "search.go", `return slices.Contains(adds, x)`, `return false`),
+	summed("The way back follows the read.", "detour.go", `= slices.Concat(t.early, t.on(there)), t.on(back)`, `= slices.Concat(t.early, t.on(there, back)), nil`),
 	celled("Only a read that adds nothing is placed at once.", "engine/internal/sums/search.go",
 		`fits && len(op.adds) == 0 &&`, `fits &&`, "TestCellsAgainstReference/kv"),
 	celled("Looking ahead includes additions that are called later.", "engine/internal/sums/search.go",
 		`s.pool = append(s.pool, later[0])`, ``, "TestCellsAgainstReference/bank"),
 	celled("A node that hit a limit is expanded again.", "engine/internal/sums/search.go",
-		`return hit == 0`, `return true`, "TestCellsAgainstReference/bank"),
+		`return hit == 0 && whole`, `return whole`, "TestCellsAgainstReference/bank"),
 	celled("Only equal additions stand in for each other.", "engine/internal/sums/subsets.go",
 		` && e.ops[v.op].class == e.ops[u.op].class`, ``, "TestCellsAgainstReference/bank"),
 	celled("An addition that waits for another stands in for none.", "engine/internal/sums/subsets.go",

@@ -58,7 +58,7 @@ func (c *Case) Explain(ctx context.Context, p *spec.Part) *Anomaly {
 	defer end()
 	e := c.newExplainer(b, p)
 	s := e.tell()
-	if s.missesWrite() {
+	if s.holdsFromAnyStart() {
 		c.Restart = nil // it would be in vain
 	}
 	if advice := c.initialAdvice(); advice != "" {
@@ -165,7 +165,7 @@ func (e *explainer) tell() (s *story) {
 	if s = cmp.Or(complete(e.graver(s)), s); s != nil {
 		return s
 	}
-	if s = e.namedAtStuck(); s != nil {
+	if s = cmp.Or(e.namedAtStuck(), e.manySums()); s != nil {
 		e.supportOracles()
 		return s
 	}

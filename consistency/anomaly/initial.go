@@ -20,10 +20,13 @@ const (
 	firstFew  = 50      // results of a cell that guesses come from
 )
 
-// missesWrite reports whether s is about a result that lacks a completed write, whatever
-// the others saw. A number may have started lower, but no start of another object makes up for that.
-func (s *story) missesWrite() bool {
-	return (s.e.registers != nil || s.e.family.Collects()) && slices.Contains([]Name{StaleRead, LostWrite, LostElement}, s.name) &&
+// holdsFromAnyStart reports whether s is about two reads of a number that contradict each
+// other, or a result of another object that lacks a completed write, whatever the others saw.
+func (s *story) holdsFromAnyStart() bool {
+	if e := s.e; e.registers == nil && !e.family.Collects() {
+		return e.proof.Arithmetic && len(e.proof.Ops) == 2
+	}
+	return slices.Contains([]Name{StaleRead, LostWrite, LostElement}, s.name) &&
 		!slices.ContainsFunc(s.links, func(l link) bool { return l.source == Value && !l.closes })
 }
 

@@ -2,6 +2,7 @@ package sums
 
 import (
 	"cmp"
+	"math/rand/v2"
 	"slices"
 
 	"pinyon/engine/algo"
@@ -56,19 +57,30 @@ func proof(words string, reads ...int32) *spec.Proof {
 
 func (p *problem) states() int64 { return 1 + p.work/workPerState }
 
-// decide searches with all reads. Whenever that stalls, it tries to refute the reads
-// at that point alone, which saves revisiting every earlier choice.
+// decide searches with all reads. Whenever that stalls, it tries what saves revisiting
+// every earlier choice: bounds, a detour, and the reads at that point alone.
 func (p *problem) decide() spec.Part {
-	if wrong := cmp.Or(p.backward(), p.outOfBounds()); wrong != nil {
+	if wrong := cmp.Or(p.backward(), p.outOfBounds(false)); wrong != nil {
 		return spec.Part{Kind: spec.Violation, Proof: wrong}
 	}
-	s := p.newSearch(p.v.Positions())
+	s, random := p.newSearch(p.v.Positions()), rand.New(rand.NewPCG(1, 1))
 	for patience := int64(firstPatience); patience <= lastPatience && !s.exhausted(); patience *= 2 {
 		switch s.run(patience) {
 		case spec.Consistent:
 			return spec.Part{Kind: spec.Consistent, Witness: s.witness()}
 		case spec.Violation:
 			return violation(s.anchors(s.latest))
+		}
+		if patience == firstPatience {
+			if wrong := p.outOfBounds(true); wrong != nil {
+				return spec.Part{Kind: spec.Violation, Proof: wrong}
+			}
+		}
+		if s.detour(patience, random) {
+			continue
+		}
+		if wrong := p.refuteNear(p.in[p.byIn[s.latest.entered-1]], patience); wrong != nil {
+			return spec.Part{Kind: spec.Violation, Proof: wrong}
 		}
 		suspects := s.suspects()
 		for _, reads := range suspects {

@@ -4,7 +4,8 @@
 // Additions commute and are always legal, so their order matters only relative to
 // the anchors: the operations that read or overwrite a number. A linearization is a
 // sequence of anchors, each preceded by a set of additions that leads to what it
-// read. search.go orders the anchors, and subsets.go finds the sets.
+// read. search.go orders the anchors, and subsets.go finds the sets. Where that stalls,
+// gauge.go and window.go may refute the history, and detour.go may find a way on.
 //
 // A pending operation reads nothing and precedes nothing, so that it never happened
 // is the same as that it came last. It is placed only if a read needs its amount.
@@ -47,6 +48,8 @@ type problem struct {
 	keys    []history.Value
 	initial []int64
 	blind   bool  // the initial numbers are unknown
+	grows   bool  // there is one number, and it is never reset or decreased
+	classes int   // of additions
 	width   int   // the most cells that one operation adds to
 	volume  int64 // the sum of the magnitudes of all amounts
 	absurd  int32 // an operation whose reads no state fits, or -1
@@ -56,6 +59,7 @@ type problem struct {
 	other      []order.Source
 	byIn       []int32
 	rank, line []int32 // by operation: its place by out, and in an order that obeys all
+	longAgo    int     // so many operations after its call, a pending one is unlikely to take effect
 
 	work   int64
 	budget budget.Budget
@@ -114,6 +118,8 @@ func (p *problem) describe(uses *spec.CellUses) (ok bool) {
 		}
 		p.width = max(p.width, len(e.adds))
 	}
+	p.classes = len(classes)
+	p.grows = len(p.initial) == 1 && !slices.ContainsFunc(p.ops, func(e effect) bool { return e.resets || total(e.adds) < 0 })
 	return true
 }
 
@@ -126,13 +132,21 @@ func entry(list *[]term, cell int32) (n *int64, found bool) {
 	return &(*list)[i].n, found
 }
 
-func (e *effect) added(cell int32) int64 {
-	for _, t := range e.adds {
-		if t.cell == cell {
-			return t.n
-		}
+// amountIn returns the amount of a cell in a sorted list, if it is there.
+func amountIn(list []term, cell int32) (n int64, found bool) {
+	if int(cell) < len(list) && list[cell].cell == cell { // as in a list of all cells
+		return list[cell].n, true
 	}
-	return 0
+	i, found := slices.BinarySearchFunc(list, cell, func(t term, cell int32) int { return int(t.cell - cell) })
+	if found {
+		n = list[i].n
+	}
+	return n, found
+}
+
+func (e *effect) added(cell int32) int64 {
+	n, _ := amountIn(e.adds, cell)
+	return n
 }
 
 func (p *problem) step(x int32, s spec.CellUse, only bool) bool {
@@ -191,7 +205,22 @@ func (p *problem) obey(r *order.Rules) (ok bool) {
 		return cmp.Or(cmp.Compare(p.out[a], p.out[b]), cmp.Compare(p.v.Ret[a], p.v.Ret[b]), cmp.Compare(p.in[b], p.in[a]))
 	})
 	p.line, p.rank = order.Places(line, p.v.N), order.Places(byOut, p.v.N)
+	p.longAgo = 8 + 4*p.overlap(byOut)
 	return true
+}
+
+// overlap estimates how many operations are called during a completed one.
+func (p *problem) overlap(byOut []int32) int {
+	called, calls := 0, 0
+	for _, x := range byOut {
+		for called < p.v.N && p.in[p.byIn[called]] <= p.out[x] {
+			called++
+		}
+		if !p.v.Info[x] {
+			calls += max(0, called-int(p.line[x]))
+		}
+	}
+	return calls / max(1, p.v.N)
 }
 
 // resetsAlone reports whether every reset completed and overlaps no completed

@@ -7,7 +7,7 @@ package sums
 //   - A read that changes nothing, fits now and waits for nothing is the only
 //     child: in any linearization it can move here.
 //   - A node is dead if some read that is left fits no set of the operations that
-//     may still come before it.
+//     may still come before it. If the only number grows, the least read comes first.
 //
 // The rest only decides what is tried first. A node is expanded with a limit on the
 // size of the sets and on the work, and returns to the queue with wider limits until
@@ -29,20 +29,24 @@ type node struct {
 	parent *node
 	adds   []int32 // placed since the parent, before the anchor
 	anchor int32
+	after  []int32 // placed after the anchor, on a detour
 	depth  int
 	state  []int64
 	// The first entered operations of byIn follow no anchor that is left. open are
-	// those of them that are not placed, by rank.
-	entered int
-	open    []int32
+	// those of them that are not placed, by rank, except the pending ones that were
+	// called long ago. These are spare, a list that many nodes share.
+	entered     int
+	open, spare []int32
+	pending     uint64 // a hash of the pending operations that are placed
 
-	culprit  int32 // the read that makes it dead, or -1
-	limits   limits
-	children int
-	score    int // depth, less the penalties for unlikely turns on the way
-	priority int
-	work     int64
-	checked  int64 // the work allowed for the last look ahead
+	culprit    int32 // the read that makes it dead, or -1
+	needsSpare bool  // all sets without spare additions were tried
+	limits     limits
+	children   int
+	score      int // depth, less the penalties for unlikely turns on the way
+	priority   int
+	work       int64
+	checked    int64 // the work allowed for the last look ahead
 }
 
 type queue []*node
@@ -72,25 +76,30 @@ type search struct {
 	count    int // of anchors
 	queue    queue
 	seen     map[uint64][]*node
+	alike    map[uint64]int // nodes by a hash that leaves out the pending operations
 	deepest  *node
 	latest   *node // the one with the most entered
 	bytes    int64
 	subsets  *subsets
 	pool     []int32 // a buffer
+	equals   []int   // by class; zeros between calls of affordable
 }
 
 const (
 	firstWork      = 4096 // for one enumeration of sets
-	usualCost      = 4    // a node loses a point for each unit of cost limit above this
-	siblingPenalty = 4    // for each doubling of the children
+	pendingPenalty = 2    // for each pending addition; once placed, it cannot come later
+	alikePenalty   = 4    // for each of a few earlier nodes that differ only in those
+	siblingPenalty = 6    // for each doubling of the children
 	workPenalty    = 2    // for each doubling of the work
+	spareCost      = 16   // the limit above which spare additions are always tried
 	maxAhead       = 256  // the most operations to look ahead
 	nodeBytes      = 300
+	scatter        = 0x9e3779b97f4a7c15 // a multiplier for hashes
 )
 
 // newSearch starts a search that ignores what all but the given operations read.
 func (p *problem) newSearch(reads []int32) *search {
-	s := &search{problem: p, isAnchor: make([]bool, p.v.N), seen: map[uint64][]*node{}}
+	s := &search{problem: p, isAnchor: make([]bool, p.v.N), seen: map[uint64][]*node{}, alike: map[uint64]int{}, equals: make([]int, p.classes+1)}
 	for _, x := range reads {
 		s.isAnchor[x] = len(p.ops[x].sees) > 0
 	}
@@ -163,10 +172,11 @@ func (s *search) expand(n *node) (done bool) {
 	}
 	within := n.limits
 	within.cost += s.overdue(n, anchors)
-	var hit limitsHit
+	pool, hit := s.affordable(n), limitsHit(0)
+	whole := len(pool) == len(n.open)+len(n.spare)
 	enough := 2*n.children + 1
 	for _, r := range anchors {
-		if !e.start(n.state, n.open, r, s.isAnchor) {
+		if s.passes(r, anchors) || !e.start(n.state, pool, r, s.isAnchor) {
 			continue
 		}
 		hit |= each(within, func() bool {
@@ -181,7 +191,34 @@ func (s *search) expand(n *node) (done bool) {
 	if hit&hitWork != 0 {
 		n.limits.cost, n.limits.work = n.limits.cost*3/2, 2*n.limits.work
 	}
-	return hit == 0
+	if hit == 0 {
+		n.needsSpare, n.limits.cost = true, max(n.limits.cost, oldPendingCost)
+	}
+	return hit == 0 && whole
+}
+
+// affordable lists open, and the spare additions that a set within the limits of n may
+// need, until it is called again. They are many, so they wait until the others are
+// exhausted, or the sets large.
+func (s *search) affordable(n *node) []int32 {
+	s.pool = append(s.pool[:0], n.open...)
+	if n.needsSpare || n.limits.cost > spareCost {
+		for _, x := range n.spare {
+			if s.equals[s.ops[x].class]++; s.equals[s.ops[x].class] <= n.limits.cost {
+				s.pool = append(s.pool, x)
+			}
+		}
+		for _, x := range s.pool {
+			s.equals[s.ops[x].class] = 0
+		}
+		s.work += int64(len(n.spare) / 8)
+	}
+	return s.pool
+}
+
+// passes reports whether the only number grows, and r found more than one of the others.
+func (s *search) passes(r int32, others []int32) bool {
+	return s.grows && slices.ContainsFunc(others, func(x int32) bool { return s.ops[x].sees[0].n < s.ops[r].sees[0].n })
 }
 
 // overdue counts the additions that precede all anchors.
@@ -203,7 +240,7 @@ func (s *search) overdue(n *node, anchors []int32) (cost int) {
 // the work that n has cost so far.
 func (s *search) dead(n *node, anchors []int32) bool {
 	work := 1 + n.work/int64(2*len(anchors))
-	if work < 4*n.checked {
+	if work < 4*n.checked || work < int64(len(n.spare)) {
 		return false
 	}
 	n.checked = max(work, 64)
@@ -212,11 +249,11 @@ func (s *search) dead(n *node, anchors []int32) bool {
 		if len(later) > maxAhead && s.in[later[maxAhead]] <= s.out[r] {
 			continue
 		}
-		s.pool = append(s.pool[:0], n.open...)
+		s.pool = append(append(s.pool[:0], n.open...), n.spare...)
 		for ; len(later) > 0 && s.in[later[0]] <= s.out[r]; later = later[1:] {
 			s.pool = append(s.pool, later[0])
 		}
-		s.sortTail(s.pool, len(n.open))
+		s.sortTail(s.pool, len(n.open)+len(n.spare))
 		if s.subsets.start(n.state, s.pool, r, nil) && s.subsets.each(limits{math.MaxInt32, work}, func() bool { return false }) == 0 {
 			n.culprit = r
 			return true
@@ -240,14 +277,26 @@ func (p *problem) sortTail(ops []int32, sorted int) {
 
 // branch queues the child of n that places adds, which are by rank, and then r.
 func (s *search) branch(n *node, adds []int32, r int32) {
+	if s.enqueue(s.child(n, adds, r)) {
+		n.children++
+	}
+}
+
+// child makes that child.
+func (s *search) child(n *node, adds []int32, r int32) *node {
 	child := &node{parent: n, adds: adds, anchor: r, depth: n.depth + 1, state: slices.Clone(n.state),
-		entered: n.entered, open: make([]int32, 0, len(n.open)-len(adds)+4), score: n.nextScore() + 1 - max(0, n.limits.cost-usualCost)}
+		entered: n.entered, open: make([]int32, 0, max(0, len(n.open)-len(adds))+4), spare: n.spare, pending: n.pending, score: n.nextScore() + 1}
 	perform := func(x int32) {
 		if s.ops[x].resets {
 			clear(child.state)
 		}
 		for _, t := range s.ops[x].adds {
 			child.state[t.cell] += t.n
+		}
+		if s.v.Info[x] {
+			h := uint64(x+1) * scatter
+			child.pending += h * (h>>32 | 1)
+			child.score -= pendingPenalty
 		}
 	}
 	for _, x := range n.open {
@@ -258,18 +307,24 @@ func (s *search) branch(n *node, adds []int32, r int32) {
 			child.open = append(child.open, x)
 		}
 	}
+	if len(adds) > 0 { // the rest are spare
+		child.spare = slices.DeleteFunc(slices.Clone(n.spare), func(x int32) bool { return slices.Contains(adds, x) })
+		s.bytes += 4 * int64(len(n.spare))
+	}
+	for _, x := range adds {
+		perform(x)
+	}
 	if s.unread(n) {
 		for _, t := range s.ops[r].sees {
 			child.state[t.cell] = t.n
 		}
 	}
-	if perform(r); s.enqueue(child) {
-		n.children++
-	}
+	perform(r)
+	return child
 }
 
-// enqueue completes n and queues it, unless it is known.
-func (s *search) enqueue(n *node) bool {
+// enter completes n with the operations that follow no anchor that is left.
+func (s *search) enter(n *node) {
 	deadline, sorted := int64(order.OutNever), len(n.open)
 	if i := slices.IndexFunc(n.open, func(x int32) bool { return s.isAnchor[x] }); i >= 0 {
 		deadline = s.out[n.open[i]]
@@ -284,16 +339,38 @@ func (s *search) enqueue(n *node) bool {
 		}
 	}
 	s.sortTail(n.open, sorted)
+	old := len(n.open)
+	for old > 0 && s.v.Info[n.open[old-1]] && n.entered-int(s.line[n.open[old-1]]) > s.longAgo {
+		old--
+	}
+	if old < len(n.open) {
+		n.open, n.spare = n.open[:old], slices.Concat(n.open[old:], n.spare)
+		s.bytes += 4 * int64(len(n.spare))
+	}
+}
+
+// enqueue completes n and queues it, unless it is known.
+func (s *search) enqueue(n *node) bool {
+	s.enter(n)
 	hash := uint64(n.entered)
 	for _, x := range n.open {
-		hash = hash*0x9e3779b97f4a7c15 + uint64(x)
+		if !s.v.Info[x] {
+			hash = hash*scatter + uint64(x)
+		}
 	}
+	alike := hash
+	for _, v := range n.state {
+		alike = alike*scatter + uint64(v)
+	}
+	hash += n.pending
 	s.work += int64(len(n.open)) + workPerState
 	if slices.ContainsFunc(s.seen[hash], func(m *node) bool {
-		return m.entered == n.entered && slices.Equal(m.open, n.open) && slices.Equal(m.state, n.state)
+		return m.entered == n.entered && slices.Equal(m.open, n.open) && slices.Equal(m.spare, n.spare) && slices.Equal(m.state, n.state)
 	}) {
 		return false
 	}
+	n.score -= alikePenalty * min(s.alike[alike], 3)
+	s.alike[alike]++
 	s.seen[hash] = append(s.seen[hash], n)
 	s.bytes += int64(nodeBytes + 4*(cap(n.open)+cap(n.adds)) + 8*len(n.state))
 	n.culprit, n.priority, n.limits = -1, n.score, limits{1, firstWork}
@@ -314,6 +391,7 @@ func (s *search) witness() (line []int32) {
 	}
 	prepend(slices.DeleteFunc(s.deepest.open, func(x int32) bool { return s.v.Info[x] }))
 	for n := s.deepest; n.parent != nil; n = n.parent {
+		prepend(n.after)
 		line = append(line, n.anchor)
 		prepend(n.adds)
 	}

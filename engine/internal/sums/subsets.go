@@ -87,9 +87,8 @@ type progress struct {
 }
 
 const (
-	pendingCost    = 2 // a completed addition costs 1
+	pendingCost    = 4 // a completed addition costs 1
 	oldPendingCost = 6
-	longAgo        = 200 // operations
 	fewSums        = 128
 	maxSums        = 1 << 21
 	sumBytes       = 48
@@ -100,7 +99,7 @@ func (e *subsets) cost(x int32) int {
 	switch {
 	case !e.v.Info[x]:
 		return min(1, len(e.ops[x].adds))
-	case int(e.line[e.read]-e.line[x]) < longAgo:
+	case int(e.line[e.read]-e.line[x]) < e.longAgo:
 		return pendingCost
 	}
 	return oldPendingCost

@@ -1,0 +1,45 @@
+package sums
+
+import (
+	"math"
+	"math/rand/v2"
+
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+)
+
+// Steps is what each step of the solver makes of a history. Decide takes most of them
+// only for a history that is too large for the reference.
+type Steps struct {
+	Bounds, Window []int32   // the reads that they refute; the window is tried only if the bounds hold
+	Search         spec.Kind // with every pending addition spare
+	Detour         []int32   // a linearization that begins with a detour, if there is one
+	// Refutes reports whether the search refutes these reads alone.
+	Refutes func(reads []int32) bool
+}
+
+// TakeSteps returns nil unless the history gets past the checks of single reads.
+func TakeSteps(uses *spec.CellUses, r *order.Rules, random *rand.Rand) *Steps {
+	p := &problem{v: r.View, keys: uses.Key, absurd: -1, width: 1}
+	if !p.describe(uses) || p.absurd >= 0 || !p.obey(r) || !p.resetsAlone() || p.wrongTotal() != nil || p.outOfBounds(false) != nil {
+		return nil
+	}
+	const enough = math.MaxInt32
+	steps := &Steps{Refutes: func(reads []int32) bool { return p.newSearch(reads).run(enough) == spec.Violation }}
+	if wrong := p.outOfBounds(true); wrong != nil {
+		steps.Bounds = wrong.Ops
+	}
+	for g := range p.gauges {
+		if steps.Bounds == nil && steps.Window == nil && len(g.byOut) > 0 {
+			g.outOfBounds(true)
+			steps.Window = g.refutes(g.byOut[random.IntN(1+random.IntN(len(g.byOut)))], order.OutNever, enough)
+		}
+	}
+	p.longAgo = -1
+	steps.Search = p.newSearch(p.v.Positions()).run(enough)
+	s := p.newSearch(p.v.Positions())
+	if p.longAgo = 2 * p.v.N; s.detour(1000, random) && s.run(enough) == spec.Consistent {
+		steps.Detour = s.witness()
+	}
+	return steps
+}
