@@ -2,6 +2,7 @@ package paths_test
 
 import (
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -22,6 +23,10 @@ func equalsReference(t *testing.T, path string, draw func(r *rand.Rand) *spec.Su
 		want, _, err := brute.Decide(s, "linearizable", nil)
 		if err != nil || want == (got.Kind == spec.Violation) || strings.Contains(got.Tried, "consistent on their own") {
 			t.Fatalf("%v by %s (%s), want consistent = %v (%v)\n%s", got.Kind, got.Engine, got.Tried, want, err, show(s))
+		}
+		guessedWrong := func(a spec.Attempt) bool { return a.Decider == path && a.Kind == spec.Unknown && a.Reason == "" }
+		if want && slices.ContainsFunc(got.Plan, guessedWrong) {
+			t.Fatalf("the path found an illegal order\n%s", show(s))
 		}
 		if got.Engine != path {
 			continue

@@ -109,7 +109,7 @@ func (s *search) newRoute(n *node, r int32) *route {
 	if !slices.Contains(n.open, r) {
 		return nil
 	}
-	due := slices.IndexFunc(n.open, func(x int32) bool { return s.out[x] >= s.in[r] })
+	due := slices.IndexFunc(n.open, func(x int32) bool { return x == r || s.out[x] >= s.in[r] })
 	if slices.ContainsFunc(n.open[:due], func(x int32) bool { return s.isAnchor[x] }) {
 		return nil
 	}
