@@ -77,7 +77,7 @@ func (j *job) byPath(p *paths.Path) (o plan.Outcome) {
 		o.Witness, o.Confirm = a.Witness, func(line []int32) error { return j.fast.Check(line, a.Replays...) }
 	case spec.Violation:
 		o = j.convict(a)
-		o.Later.Costly = a.Words != "" && j.pendingSteps() > mostPendingSteps
+		o.Later.Costly = (a.Words != "" || j.can.Appends != nil) && j.pendingSteps() > mostPendingSteps
 	default:
 		o = plan.CannotTell(a.Reason)
 	}
@@ -85,7 +85,8 @@ func (j *job) byPath(p *paths.Path) (o plan.Outcome) {
 	return o
 }
 
-// mostPendingSteps is the pendingSteps up to which a search retells a pattern.
+// mostPendingSteps is the pendingSteps up to which a search retells a pattern, or any
+// violation of strings. Only in a plain register can it pass over most pending writes.
 const mostPendingSteps = 1_000_000
 
 // pendingSteps estimates how often a search tries a pending operation: each in every state.

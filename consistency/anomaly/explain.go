@@ -61,7 +61,7 @@ func (c *Case) Explain(ctx context.Context, p *spec.Part) *Anomaly {
 	if s.holdsFromAnyStart() {
 		c.Restart = nil // it would be in vain
 	}
-	if advice := c.initialAdvice(); advice != "" {
+	if advice := c.initialAdvice(e.makers != nil); advice != "" {
 		s.advice, s.doubt = append(s.advice, advice), ""
 	}
 	return e.write(s)

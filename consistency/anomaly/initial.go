@@ -30,8 +30,9 @@ func (s *story) holdsFromAnyStart() bool {
 		!slices.ContainsFunc(s.links, func(l link) bool { return l.source == Value && !l.closes })
 }
 
-// initialAdvice names an initial value with which the history passes, or is "".
-func (c *Case) initialAdvice() string {
+// initialAdvice names an initial value with which the history passes, or is "". appends
+// says that it has strings that grow, whose search from an unknown value is slow.
+func (c *Case) initialAdvice(appends bool) string {
 	n := c.Subject.View.N
 	if c.Restart == nil || c.About == nil || c.About.Header.InitialUnknown || n > guessOps || c.budget.Stopped() || !c.mayCopy() {
 		return c.start
@@ -43,7 +44,7 @@ func (c *Case) initialAdvice() string {
 	guesses = slices.DeleteFunc(guesses, func(v history.Value) bool {
 		return v == history.Absent || v == cmp.Or(given, history.Null) || len(v.Text()) > 2000
 	})
-	if n <= quick {
+	if n <= quickSearch || n <= quick && !appends {
 		guesses = append(guesses, history.Absent)
 	}
 	for i, work := 0, 0; i < len(guesses) && work < guessWork && !c.budget.Stopped(); i++ {
