@@ -1,252 +1,275 @@
 package cmd
 
+// pinyon bench hints: what hints are worth, on the suite's histories or on a user's.
+
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
+	"pinyon/cmd/internal/worth"
 	"pinyon/engine/history"
-	"pinyon/engine/order"
-	"pinyon/harness"
-	"pinyon/kvstores"
-	"pinyon/models"
+	"pinyon/engine/phrase"
 )
 
-// hintsSuite is the suite whose histories are recorded, not generated.
 const hintsSuite = "hints"
 
-// hintNodes is how many replicas a recorded store has.
-const hintNodes = 5
+// A check that takes less than quickCheck seconds is repeated, for a steadier median.
+const (
+	quickCheck   = .05
+	quickRepeats = 5
+)
 
-// hintSystem is a store that returns hints, and how it is recorded.
-type hintSystem struct {
-	store kvstores.Store
-	level string
-	write string // the operation
-	// many: three recordings of each setting and twice the time.
-	many    bool
-	clients []int // with half reads
-	most    int   // clients with other shares of reads
+// hintsRun is one run of the suite.
+type hintsRun struct {
+	*runner
+	variants []variant
+	table    worth.Table
+	rows     []benchRow // for --csv and --svg
+	progress *progress
+	stage    string // the start of the progress line
 }
 
-// hintSystems are the fixture stores that have an oracle, apart from transactions.
-func hintSystems(only string) (list []hintSystem) {
-	for _, s := range kvstores.Stores() {
-		level, oracle := s.Claims(nil)
-		model, _ := models.Lookup(s.Model) // a fixture's is built in
-		if oracle == "" || model.Traits.Workload.WriteStep != "" || !strings.Contains(s.Name, only) {
-			continue
-		}
-		sys := hintSystem{store: s, level: level, write: "put", many: s.Name == "kvholipaxos", clients: []int{8, 12, 16, 20}, most: 16}
-		if model.Traits.Workload.Positions {
-			sys.write, sys.many, sys.clients, sys.most = "append", true, []int{4, 6, 8, 10}, 8
-		}
-		list = append(list, sys)
+// benchHints measures the suite's settings, or some histories, and prints the table. It returns
+// how many settings an interrupt left out.
+func (a *app) benchHints(cmd *cobra.Command, r *runner, files []string) (missing int, err error) {
+	ctx, f := cmd.Context(), *r.flags // with the defaults of this suite
+	defer func(shared *benchFlags) { r.flags = shared }(r.flags)
+	r.flags = &f
+	f.hintDefaults(cmd, len(files) > 0)
+	h := &hintsRun{runner: r, variants: hintVariants(f.paper || f.long), progress: a.newProgress("")}
+	defer h.progress.clear()
+	settings, err := h.settings(ctx, files)
+	if err != nil {
+		return 0, err
 	}
-	return list
-}
-
-// hintSetting is one load on a store.
-type hintSetting struct {
-	clients int
-	reads   float64
-}
-
-func (s hintSystem) settings() (list []hintSetting) {
-	for _, c := range s.clients {
-		list = append(list, hintSetting{c, .5})
+	if !h.progress.live {
+		a.say("measuring %s, with up to %v for each check", phrase.Count(len(settings), "setting"), f.budget)
 	}
-	for _, r := range []float64{.01, .33, .66, .99} {
-		list = append(list, hintSetting{s.most, r})
-	}
-	return list
-}
-
-// variant is one way to check a recording.
-type variant struct {
-	name string
-	job  benchJob // without its level
-}
-
-// hintVariants are the comparisons of the Pine paper (2026), figures 7 to 9,
-// and everything on. Wing and Gong's search knows nothing of the object, as the
-// paper's does; the other engines do.
-func hintVariants(oracle string) []variant {
-	hints := []string{oracle}
-	return []variant{
-		{"wing-gong, no hints", benchJob{Engine: "wing-gong"}},
-		{"wing-gong, hints", benchJob{Engine: "wing-gong", Oracles: hints}},
-		{"wing-gong, hints, no soft order", benchJob{Engine: "wing-gong", Oracles: hints, NoSoft: true}},
-		{"wing-gong, times modified by hints", benchJob{Engine: "wing-gong", Oracles: hints, Modified: true}},
-		{"search, no hints", benchJob{Engine: "search"}},
-		{"search, hints", benchJob{Engine: "search", Oracles: hints}},
-		{"all, no hints", benchJob{}},
-		{"all, hints", benchJob{Oracles: hints}},
-	}
-}
-
-// hintCases records what is not recorded yet, and gives the cases.
-func (a *app) hintCases(ctx context.Context, f *benchFlags) (cases []benchCase, err error) {
-	for _, s := range hintSystems(f.only) {
-		_, oracle := s.store.Claims(nil)
-		for _, set := range s.settings() {
-			files, err := a.recordings(ctx, f, s, set)
-			if err != nil {
-				return nil, err
-			}
-			for _, v := range hintVariants(oracle) {
-				if v.job.NoSoft && !slices.Contains(softOracles, oracle) {
-					continue
-				}
-				setting := fmt.Sprintf("%s, %d clients, reads %.2f", s.store.Name, set.clients, set.reads)
-				c := benchCase{suite: hintsSuite, name: setting + ", " + v.name, setting: setting, variant: v.name,
-					files: files, clients: set.clients, job: v.job, ladder: s.store.Name + v.name}
-				c.job.Level = s.level
-				c.rival = v.name == "all, no hints" && s.level == "linearizable"
-				if set.reads == .5 {
-					c.line = s.store.Name + ", " + v.name
-				}
-				cases = append(cases, c)
-			}
+	h.begin(ctx)
+	for i := 0; i < len(settings) && ctx.Err() == nil; i++ {
+		h.stage = fmt.Sprintf("%d of %d: %s", i+1, len(settings), settings[i].Name)
+		if err := h.measureSetting(ctx, &settings[i]); err != nil && ctx.Err() == nil {
+			return 0, err
 		}
 	}
-	if cases == nil {
-		return nil, usagef("--only %q matches no store with hints", f.only)
+	if h.progress.clear(); len(h.table.Rows) > 0 {
+		err = h.report()
 	}
-	return cases, nil
+	return len(settings) - len(h.table.Rows), err
 }
 
-// softOracles are those with a soft order.
-var softOracles = []string{"epaxos-revisited", "erwin", "skyros"}
+// hintDefaults sets the flags that were not given. With none, the suite ends within two minutes.
+func (f *benchFlags) hintDefaults(cmd *cobra.Command, files bool) {
+	given := cmd.Flags().Changed
+	switch {
+	case given("budget"):
+	case f.long || f.recordFor > 0:
+		f.budget = 30 * time.Second
+	case files:
+		f.budget = 10 * time.Second
+	default:
+		f.budget = 1500 * time.Millisecond
+	}
+	if !given("rival-timeout") {
+		f.rivalTimeout = f.budget
+	}
+	if !given("seeds") {
+		f.seeds = 1
+	}
+}
 
-// recordings are the histories of one setting; each is recorded once and kept
-// in f.record.
-func (a *app) recordings(ctx context.Context, f *benchFlags, s hintSystem, set hintSetting) (files []string, err error) {
-	runs, duration := 1, 15*time.Second
-	if s.many {
-		runs, duration = 3, 30*time.Second
-	}
-	if f.long {
-		runs, duration = 3, 2*time.Minute
-	}
-	if f.recordFor > 0 {
-		runs, duration = 1, f.recordFor
-	}
-	if err := os.MkdirAll(f.record, 0o777); err != nil {
-		return nil, unwritten(err)
-	}
-	for seed := range uint64(runs) {
-		path := filepath.Join(f.record, fmt.Sprintf("%s-clients%d-reads%g-%s-seed%d.jsonl", s.store.Name, set.clients, set.reads, duration, seed+1))
-		if _, err := os.Stat(path); err != nil {
-			if err := a.recordHints(ctx, s, set, duration, seed+1, path); err != nil {
-				return nil, fmt.Errorf("recording %s: %w", path, err)
-			}
+func (h *hintsRun) settings(ctx context.Context, files []string) (list []hintSetting, err error) {
+	if page := h.flags.html; page != "" {
+		if slices.ContainsFunc(files, func(file string) bool { return sameFile(page, file) }) {
+			return nil, usagef("--html %s would overwrite the history", page)
 		}
-		files = append(files, path)
+		if info, err := os.Stat(page); err == nil && info.IsDir() {
+			return nil, usagef("--html %s is a folder; name a file", page)
+		}
+		if _, err := os.Stat(filepath.Dir(page)); err != nil { // rather now than after two minutes
+			return nil, missingFile(err)
+		}
 	}
-	return files, nil
+	if len(files) == 0 {
+		return hintSettings(h.flags)
+	}
+	for _, path := range h.flags.read.histories(files) {
+		h.show("reading " + path)
+		s, err := h.usersSetting(ctx, path)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, s)
+	}
+	return list, nil
 }
 
-// recordHints records a healthy store of five replicas under one hot object.
-func (a *app) recordHints(ctx context.Context, s hintSystem, set hintSetting, duration time.Duration, seed uint64, path string) error {
-	program, err := ownProgram()
-	if err != nil {
-		return err
+// show redraws the progress line, on a terminal.
+func (h *hintsRun) show(text string) {
+	if p := h.progress; p.live {
+		fmt.Fprintf(p.w, "\r\x1b[K%.78s", history.Readable(text))
+		p.drawn = true
 	}
-	dir, err := os.MkdirTemp("", "pinyon-record")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
-	a.say("recording %s", filepath.Base(path))
-	reads := int(100*set.reads + .5)
-	sum, err := harness.Record(ctx, harness.Config{Target: harness.Fixture(s.store, "", nil, program), Dir: dir, Nodes: hintNodes,
-		Clients: max(set.clients, hintNodes), Keys: 1, Duration: duration, Timeout: 5 * time.Second, Seed: seed,
-		Mix: harness.Mix{{F: "get", Parts: reads}, {F: s.write, Parts: 100 - reads}}})
-	if err == nil && sum.Interrupted > 0 { // it would be taken for a whole one
-		err = context.Canceled
-	}
-	if err != nil {
-		return err
-	}
-	return exactCopy(path, sum.History)
 }
 
-// exactCopy keeps a recording as if the clock had no steps, which a rival cannot
-// allow for: everybody reads the same bytes.
-func exactCopy(to, from string) error {
-	file, err := os.Open(from)
-	if err != nil {
-		return err
+// note adds a note to the table, once.
+func (h *hintsRun) note(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(h.table.Notes, text) {
+		h.table.Notes = append(h.table.Notes, text)
 	}
-	defer file.Close()
-	h, err := history.ReadNative(from, file)
-	if err != nil {
-		return err
-	}
-	h.Header.ClockError = history.ClockError{}
-	return writeNative(to, h)
 }
 
-// withoutSoft is an oracle whose soft order is left out.
-func withoutSoft(o order.Oracle) order.Oracle {
-	all := o.Order
-	o.Order = func(v *history.View, r *order.Rules) error {
-		err := all(v, r)
-		r.Soft = nil
-		return err
+// begin lays out the table, and builds Porcupine unless --rival names it.
+func (h *hintsRun) begin(ctx context.Context) {
+	h.table.Method = fmt.Sprintf("Processor time of a check, with a budget of %v (%s, %s/%s)", h.flags.budget, phrase.Count(runtime.NumCPU(), "core"), runtime.GOOS, runtime.GOARCH)
+	h.table.Columns = []worth.Column{worth.Porcupine}
+	for _, v := range h.variants {
+		h.table.Columns = append(h.table.Columns, v.Column)
 	}
-	return o
+	if h.flags.rival != "" {
+		return
+	}
+	const how = "For Porcupine's column, run this in a clone of Pinyon with Go installed, or build it there (go build -C " + rivalsDir + " -o rivals) and name it with --rival."
+	source := moduleSource(rivalsDir)
+	if source == "" {
+		h.note(how)
+		return
+	}
+	h.show("building Porcupine")
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
+	defer cancel()
+	program, err := buildCached(ctx, source, ".", "rivals", func() {})
+	if h.flags.rival = program; err != nil {
+		h.note("Porcupine is missing: %s. %s", strings.Join(strings.Fields(err.Error()), " "), how)
+	}
 }
 
-// modify writes the order that oracles give into the times of a history, as
-// testers do whose checker knows real time only: an operation ends no later
-// than each that comes after it, and begins no earlier than each that comes
-// before it. That keeps what the oracles order apart where it can, but two
-// operations whose times still overlap lose their order.
-func modify(h *history.Raw, e models.Entry, list []order.Oracle) error {
-	s, err := e.Bind(h, models.Options{Initial: h.Header.Initial, NilRead: h.Header.NilRead})
-	if err != nil {
-		return err
-	}
-	v := s.View
-	for _, o := range list {
-		r := &order.Rules{View: v}
-		if err := o.Order(v, r); err != nil {
+// rivalsDir holds the module that runs Porcupine.
+const rivalsDir = "bench/rivals"
+
+// measureSetting adds a row to the table, unless it is interrupted.
+func (h *hintsRun) measureSetting(ctx context.Context, s *hintSetting) error {
+	if s.load != nil {
+		h.show(h.stage + ": recording")
+		if err := h.record(ctx, s); err != nil {
 			return err
 		}
-		if len(r.Findings) > 0 {
-			return errors.New("the hints contradict each other, so they cannot be turned into times")
+	}
+	var rows []benchRow
+	s.Cells = map[worth.Column]worth.Cell{}
+	for _, v := range h.variants {
+		c, ok := v.of(s)
+		if !ok {
+			continue
 		}
-		for _, source := range r.Hard {
-			tighten(v, source)
+		h.show(h.stage + ": " + v.Checker + ", " + v.Variant)
+		row, err := h.measureCase(ctx, c)
+		if err != nil && s.Group == "" && v.job.Engine != "" && ctx.Err() == nil { // it may not know the user's level
+			h.note("--engine %s was not run on %s (%s).", v.job.Engine, s.Name, lastWords(err))
+			continue
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", c.name, err)
+		}
+		if v.Column == worth.Pinyon && h.flags.rival != "" {
+			h.show(h.stage + ": Porcupine")
+			if err := h.measureRival(ctx, s, &row); err != nil || ctx.Err() != nil {
+				return cmp.Or(err, ctx.Err())
+			}
+			if len(row.theirs) > 0 {
+				s.Cells[worth.Porcupine] = cellOf(row.theirs)
+			}
+		}
+		s.Ops, s.Cells[v.Column], rows = row.ours[0].Ops, cellOf(row.ours), append(rows, row)
+	}
+	h.table.Rows, h.rows = append(h.table.Rows, s.Row), append(h.rows, rows...)
+	return nil
+}
+
+func (h *hintsRun) measureCase(ctx context.Context, c benchCase) (benchRow, error) {
+	row, seeds := benchRow{benchCase: c}, h.seeds(c)
+	quick := func() bool {
+		return median(row.ours, cpuOf) < quickCheck && verdictOf(row.ours) != "unknown" && h.wrong == 0
+	}
+	for n := 0; n < seeds || n < quickRepeats && quick(); n++ {
+		if err := cmp.Or(h.measure(ctx, &row, uint64(n%seeds+1)), ctx.Err()); err != nil {
+			return row, err
 		}
 	}
-	for i := range v.N {
-		h.SetTimes(int(v.Ops[i]), v.Call[i], v.Ret[i])
+	return row, nil
+}
+
+// lastWords is the innermost reason in the error of a checker's process.
+func lastWords(err error) string {
+	reasons := strings.Split(err.Error(), ": ")
+	return reasons[len(reasons)-1]
+}
+
+func cellOf(ms []measure) worth.Cell {
+	return worth.Cell{Seconds: median(ms, cpuOf), Verdict: verdictOf(ms)}
+}
+
+// measureRival gives Porcupine the histories of a row. A note says why it cannot take them.
+func (h *hintsRun) measureRival(ctx context.Context, s *hintSetting, row *benchRow) error {
+	for seed := range min(h.seeds(row.benchCase), cmp.Or(h.flags.rivalSeeds, h.seeds(row.benchCase))) {
+		job := row.jobFor(uint64(seed + 1))
+		raw, err := h.app.benchHistory(&job)
+		if err != nil {
+			return err
+		}
+		if cmp.Or(job.Level, raw.Header.Level, "linearizable") != "linearizable" {
+			h.note("Porcupine checks only linearizability.")
+			return nil
+		}
+		job.File = filepath.Join(h.folder, "rival.jsonl")
+		if err := writeNative(job.File, withoutClockError(raw)); err != nil {
+			return err
+		}
+		them, err := h.runRival(ctx, &job)
+		if err != nil {
+			h.note("Porcupine was not run on %s (%s).", s.Name, lastWords(err))
+			return nil
+		}
+		row.theirs = append(row.theirs, *them)
+		if s.Group == "" { // Porcupine knows no sessions or line order, which a user's history may rest on
+			continue
+		}
+		if err := h.compare(&benchRow{benchCase: row.benchCase, ours: row.ours[seed : seed+1], theirs: row.theirs[seed:]}, &job); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-// tighten narrows the times in v by every pair of one relation.
-func tighten(v *history.View, r order.Relation) {
-	call, ret := slices.Clone(v.Call), slices.Clone(v.Ret)
-	for a := range int32(v.N) {
-		for b := range int32(v.N) {
-			if a != b && r.Precedes(a, b) {
-				ret[a] = min(ret[a], v.Ret[b])
-				call[b] = max(call[b], v.Call[a])
-			}
+// withoutClockError delays every return by the clock error instead, which Porcupine does not know.
+func withoutClockError(h *history.Raw) *history.Raw {
+	for i := range h.Len() {
+		if late := h.Return(i) + h.Header.ClockError.All; late > h.Return(i) {
+			h.SetTimes(i, h.Invoke(i), late)
 		}
 	}
-	for i := range call {
-		if call[i] <= ret[i] { // otherwise the hints contradict real time; the check shall see the times as they were
-			v.Call[i], v.Ret[i] = call[i], ret[i]
+	h.Header.ClockError.All = 0
+	return h
+}
+
+// report prints the table and writes the files that were asked for.
+func (h *hintsRun) report() error {
+	if _, err := h.app.stdout.Write([]byte(h.table.Text())); err != nil {
+		return unwritten(err)
+	}
+	if page := h.flags.html; page != "" {
+		if err := h.app.writeTo(context.Background(), page, h.table.WriteHTML); err != nil {
+			return err
 		}
 	}
+	return benchFiles(h.flags, hintsSuite, h.rows)
 }

@@ -1,8 +1,10 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"runtime"
@@ -61,9 +63,9 @@ func (m *measure) added() float64 { return max(0, m.PeakMB-m.BaseMB) }
 
 // benchOne runs the job that a parent gave and prints its measure.
 func (a *app) benchOne(ctx context.Context, text string) error {
-	var job benchJob
-	if err := json.Unmarshal([]byte(text), &job); err != nil {
-		return usagef("--one: %v", err)
+	job, err := parseJob(text)
+	if err != nil {
+		return usagef("--one: %v; see pinyon bench --help", err)
 	}
 	h, err := a.benchHistory(&job)
 	if err != nil {
@@ -107,6 +109,29 @@ func (a *app) benchOne(ctx context.Context, text string) error {
 	return unwritten(json.NewEncoder(a.stdout).Encode(&m))
 }
 
+// parseJob reads a job, and refuses one that makes no sense.
+func parseJob(text string) (job benchJob, err error) {
+	d := json.NewDecoder(strings.NewReader(text))
+	d.DisallowUnknownFields()
+	if err = d.Decode(&job); !json.Valid([]byte(text)) {
+		err = errors.New("the job is not valid JSON")
+	} else if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
+		err = fmt.Errorf("%s cannot be this %s", cmp.Or(wrong.Field, "the job"), wrong.Value)
+	}
+	switch {
+	case err != nil:
+		return job, errors.New(strings.TrimPrefix(err.Error(), "json: "))
+	case job.Shape == nil && job.File == "":
+		return job, errors.New(`the job needs a "file" or a "shape"`)
+	case job.MaxStates < 0:
+		return job, errors.New("max_states must not be negative")
+	case job.Level == allLevels:
+		return job, errors.New("the job must name one level")
+	}
+	_, err = pinyon.Options{Level: job.Level, Engine: job.Engine}.Resolve(nil)
+	return job, err
+}
+
 // benchedCheck is a check whose history is ready.
 type benchedCheck = func() (*spec.Verdict, error)
 
@@ -131,6 +156,9 @@ func builtinCheck(ctx context.Context, h *history.Raw, job *benchJob) (benchedCh
 	}
 	if job.Opaque {
 		typed := opaqueHistory(h)
+		if slices.ContainsFunc(typed.Ops, func(op history.Op[opaqueIn, history.Value]) bool { return op.F != "read" && op.F != "write" }) {
+			return nil, usagef("--one: an opaque model has only the operations read and write")
+		}
 		return func() (*spec.Verdict, error) {
 			return consistency.Check(ctx, typed, opaqueModel(typed.Header.Initial), d.Level, opts)
 		}, nil
@@ -148,7 +176,11 @@ func distinct(words []string, by string) string {
 // benchHistory makes or reads the history of a job.
 func (a *app) benchHistory(job *benchJob) (*history.Raw, error) {
 	if job.File == "" {
-		return job.Shape.History()
+		h, err := job.Shape.History()
+		if err != nil {
+			return nil, usagef("--one: %s", strings.TrimPrefix(err.Error(), "gen: "))
+		}
+		return h, nil
 	}
 	h, _, err := pinyon.ReadFile(a.ctx, job.File, pinyon.Options{})
 	return h, err

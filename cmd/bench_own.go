@@ -61,11 +61,12 @@ func ownCheck(ctx context.Context, raw *history.Raw, job *benchJob) (benchedChec
 	case job.DropIn:
 		return dropInCheck(h, own.Named[name], job.Budget), nil
 	default:
-		return func() (*spec.Verdict, error) { return typedChecks[name](ctx, h, job.Budget) }, nil
+		o := pinyon.Options{Budget: job.Budget, Level: job.Level, Oracles: job.Oracles, Engine: job.Engine, MaxStates: job.MaxStates}
+		return func() (*spec.Verdict, error) { return typedChecks[name](ctx, h, o) }, nil
 	}
 }
 
-type typedCheck func(ctx context.Context, h *history.Of[own.In, own.Out], budget time.Duration) (*spec.Verdict, error)
+type typedCheck func(ctx context.Context, h *history.Of[own.In, own.Out], o pinyon.Options) (*spec.Verdict, error)
 
 // typedChecks has the names of own.Named.
 var typedChecks = map[string]typedCheck{
@@ -74,12 +75,12 @@ var typedChecks = map[string]typedCheck{
 }
 
 func typed[S any](m own.Model[S]) typedCheck {
-	return func(ctx context.Context, h *history.Of[own.In, own.Out], budget time.Duration) (*spec.Verdict, error) {
+	return func(ctx context.Context, h *history.Of[own.In, own.Out], o pinyon.Options) (*spec.Verdict, error) {
 		model := pinyon.Model[S, own.In, own.Out]{Name: "own", Init: m.Init, Steps: m.Steps, ReadOnly: own.ReadOnly}
 		if m.Steps == nil {
 			model.Step = m.Step
 		}
-		r, err := pinyon.Check(ctx, h, model, pinyon.Options{Budget: budget})
+		r, err := pinyon.Check(ctx, h, model, o)
 		if err != nil {
 			return nil, err
 		}

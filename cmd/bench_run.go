@@ -97,16 +97,8 @@ func (r *runner) seeds(c benchCase) int {
 
 // measure measures one seed of a row.
 func (r *runner) measure(ctx context.Context, row *benchRow, seed uint64) error {
-	job := row.job
+	job := row.jobFor(seed)
 	job.Budget = r.flags.budget
-	if row.files != nil {
-		job.File = row.files[seed-1]
-	}
-	if job.Shape != nil {
-		s := *job.Shape
-		s.Seed = seed
-		job.Shape = &s
-	}
 	withRival := row.rival && r.flags.rival != "" && !row.missed && (r.flags.rivalSeeds == 0 || int(seed) <= r.flags.rivalSeeds)
 	if withRival && job.File == "" {
 		if err := r.write(&job); err != nil {
@@ -130,6 +122,20 @@ func (r *runner) measure(ctx context.Context, row *benchRow, seed uint64) error 
 		}
 	}
 	return r.compare(row, &job)
+}
+
+// jobFor returns the job of a case for one seed, counted from 1.
+func (c *benchCase) jobFor(seed uint64) benchJob {
+	job := c.job
+	if c.files != nil {
+		job.File = c.files[seed-1]
+	}
+	if job.Shape != nil {
+		s := *job.Shape
+		s.Seed = seed
+		job.Shape = &s
+	}
+	return job
 }
 
 // write makes the history of a job a file, from which everybody reads it.

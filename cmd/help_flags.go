@@ -14,6 +14,7 @@ type flagGroup struct{ title, names string }
 
 // commonFlags are the first group of each command that has too many flags for one list.
 var commonFlags = map[string]string{
+	"bench":   "only html budget oracle level model",
 	"check":   "model level oracle max-staleness staleness init key html json verbose",
 	"oracles": "suggest try explain-plan model level",
 	"report":  "as level oracle max-staleness staleness verbose",
@@ -26,10 +27,12 @@ var flagGroups = []flagGroup{
 	{"The store", "bug option server nodes"},
 	{"Load", "clients keys values mix rate ops think timeout"},
 	{"Faults", "schedule strict-fsync allow-crashes"},
+	{"Measuring", "seeds rival rival-seeds rival-timeout quick update baseline one"},
+	{"The hints suite", "paper long record-for record"},
 	{"Reading the history", "format map together follow ignore keyed async strict"},
 	{"What the history means", "init nil-read fail-cas numeric order ties clock-error"},
 	{"Checking", "model level oracle max-staleness key require expect online shrink fail-fast"},
-	{"Output", "quiet explain anomalies staleness junit counterexample proof color keep-data"},
+	{"Output", "quiet explain anomalies staleness junit counterexample proof color keep-data csv svg out"},
 	{"Limits and method", "budget max-memory max-states workers shard engine split debug"},
 }
 

@@ -23,7 +23,10 @@ import (
 
 const adaptersDir = "kvstores/adapters"
 
-var adaptersModule = path.Join(path.Dir(reflect.TypeFor[app]().PkgPath()), adaptersDir)
+var adaptersModule = modulePath(adaptersDir)
+
+// modulePath is the path of the module in a folder of the repository.
+func modulePath(dir string) string { return path.Join(path.Dir(reflect.TypeFor[app]().PkgPath()), dir) }
 
 // locate fills in config.Server and returns the adapter's path. The error says
 // how to install everything that is missing.
@@ -32,9 +35,9 @@ func (a *app) locate(ctx context.Context, s catalog.Store, config *adapter.Confi
 		err = fmt.Errorf("the %s server was not found; name it with --server PATH, or install it:\n  %s", s.Name, strings.Join(s.Install, "\nor:\n  "))
 	}
 	name := "pinyon-" + s.Name
-	switch source := adapterSource(); {
+	switch source := moduleSource(adaptersDir); {
 	case source != "" && err == nil:
-		return a.buildAdapter(ctx, source, name)
+		return buildCached(ctx, source, "./"+name, name, func() { a.say("building %s; the first build can take a minute", name) })
 	case source == "":
 		if program = findProgram(name); program == "" {
 			err = errors.Join(err, fmt.Errorf("the %s adapter was not found; %s", s.Name, installAdapter(adaptersModule, version, name)))
@@ -108,9 +111,9 @@ func findProgram(name string) string {
 	return ""
 }
 
-// adapterSource returns the adapters' folder in the clone that pinyon was built
+// moduleSource returns the folder of a module in the clone that pinyon was built
 // from, is in, or runs in. It returns "" without a clone or without Go.
-func adapterSource() string {
+func moduleSource(module string) string {
 	if _, err := exec.LookPath("go"); err != nil {
 		return ""
 	}
@@ -120,9 +123,9 @@ func adapterSource() string {
 	for _, dir := range []string{built, self, here} {
 		// Stop at folders in which any user could plant code.
 		for ; filepath.IsAbs(dir) && dir != filepath.Dir(dir) && !sticky(dir); dir = filepath.Dir(dir) {
-			mod, _ := os.ReadFile(filepath.Join(dir, adaptersDir, "go.mod"))
-			if slices.Contains(strings.Fields(string(mod)), adaptersModule) {
-				return filepath.Join(dir, adaptersDir)
+			mod, _ := os.ReadFile(filepath.Join(dir, module, "go.mod"))
+			if slices.Contains(strings.Fields(string(mod)), modulePath(module)) {
+				return filepath.Join(dir, module)
 			}
 		}
 	}
@@ -134,17 +137,18 @@ func sticky(dir string) bool {
 	return err == nil && info.Mode()&os.ModeSticky != 0
 }
 
-// buildAdapter builds an adapter into the user's cache, unless it is up to date.
-func (a *app) buildAdapter(ctx context.Context, source, name string) (string, error) {
+// buildCached builds a package of the module in source into the user's cache, unless the
+// program is up to date. It calls first if there is none yet.
+func buildCached(ctx context.Context, source, pkg, name string, first func()) (string, error) {
 	cache, err := os.UserCacheDir()
 	if err != nil {
 		return "", fmt.Errorf("building %s: %w", name, err)
 	}
-	program := filepath.Join(cache, "pinyon", fmt.Sprintf("adapters-%.6x", sha256.Sum256([]byte(source))), name)
+	program := filepath.Join(cache, "pinyon", fmt.Sprintf("%s-%.6x", filepath.Base(source), sha256.Sum256([]byte(source))), name)
 	if !isFile(program) {
-		a.say("building %s; the first build can take a minute", name)
+		first()
 	}
-	build := exec.CommandContext(ctx, "go", "build", "-C", source, "-buildvcs=false", "-o", program, "./"+name)
+	build := exec.CommandContext(ctx, "go", "build", "-C", source, "-buildvcs=false", "-o", program, pkg)
 	build.Env = append(os.Environ(), "GOWORK=off")
 	if out, err := build.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("building %s in %s: %w\n%s", name, source, err, strings.TrimSpace(string(out)))

@@ -90,6 +90,12 @@ func (s Shape) History() (*history.Raw, error) {
 	if !slices.Contains([]string{"", "lost", "stale"}, s.Slip) || !slices.Contains([]string{"", "snapshot", "read-committed"}, s.Isolation) || s.Lag < 0 {
 		return nil, fmt.Errorf("gen: slip must be lost or stale, isolation snapshot or read-committed, and lag not negative")
 	}
+	if min(s.Values, s.Keys, s.Burst) < 0 || max(s.Clients, s.Keys, s.Burst) > 1_000_000 || s.Ops > 50_000_000 {
+		return nil, fmt.Errorf("gen: clients, keys and burst must be from 0 to a million, ops at most 50 million, and values not negative")
+	}
+	if shares := []float64{s.Reads, s.Crash, s.Cas, s.FailedCas, s.Full, s.Appends, s.Repeats}; slices.Min(shares) < 0 || slices.Max(shares) > 1 {
+		return nil, fmt.Errorf("gen: a share, such as reads or crash, must be from 0 to 1")
+	}
 	if s.Model == "register" || s.Model == "cas-register" {
 		m.h.Header.Initial = history.Int(0)
 	}
@@ -107,6 +113,9 @@ func (s Shape) History() (*history.Raw, error) {
 	}
 	m.h.Ops = make([]history.Op[history.Value, history.Value], s.Ops)
 	if s.Model == "mutex" || s.Model == "owner-mutex" {
+		if s.Slip != "" {
+			return nil, fmt.Errorf("gen: no lock with a slip is made")
+		}
 		m.locks()
 	} else {
 		m.intervals()

@@ -156,7 +156,7 @@ func Decode(h *history.Raw) (*history.Of[In, Out], error) {
 			return nil, fmt.Errorf("operation %d was not generated for a model of this kind", i)
 		}
 		typed.Ops[i] = history.Op[In, Out]{
-			Process: from.Process, F: from.F, Key: from.Key, Invoke: from.Invoke, Return: from.Return, Outcome: from.Outcome,
+			Process: from.Process, F: from.F, Key: from.Key, Invoke: from.Invoke, Return: from.Return, Outcome: from.Outcome, Hints: from.Hints,
 			In:  In{F: from.F, Key: from.Key, Text: given, A: in[0], B: in[1], C: in[2]},
 			Out: Out{OK: out[0] == 1, Text: got, N: out[1], All: [size]int(out[2:])},
 		}

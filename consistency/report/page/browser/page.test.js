@@ -251,3 +251,21 @@ test("a sweep's page fits its window, and leads to a run's page from wherever it
     assert.equal(await selected(page), "get = -1");
   }
 });
+
+test("the page of bench hints plots every check, and fits its window", async t => {
+  fs.writeFileSync("rival", `#!/bin/sh\necho '{"verdict":"unknown","cpu_s":2}'\n`, { mode: 0o755 });
+  const run = pinyon("bench", "hints", "--only", "register", "--budget", "100ms", "--rival", "./rival", "--html", "hints.html");
+  for (const [width, colorScheme] of [[1400, "light"], [400, "dark"]]) {
+    const page = await tab(t, { viewport: { width, height: 900 }, colorScheme });
+    await page.goto(pathToFileURL("hints.html").href);
+    assert.ok(run.stdout.replaceAll("\n", " ").trim().endsWith((await page.locator(".lead").allInnerTexts()).join(" ")));
+    assert.deepEqual(await page.evaluate(() => [document.documentElement.scrollWidth, document.scripts.length]), [width, 0]);
+    for (const plot of ["#settings", ".clients"]) {
+      const marks = await boxes(page, plot + " .mark > g"), labels = await boxes(page, plot + " text");
+      assert.equal(marks.length, 4 * 5);
+      assert.ok([...marks, ...labels].every(b => b.left >= 0 && b.right <= width));
+      assert.ok(labels.every(a => labels.every(b => a === b || !overlap(a, b))));
+      assert.equal(await page.locator(plot + " .porcupine path").count(), 4);
+    }
+  }
+});
