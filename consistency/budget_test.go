@@ -239,6 +239,7 @@ func busyInputs(t *testing.T) []input {
 		{name: "hints", subject: of(gen.Shape{Model: "queue"}), level: "linearizable", options: consistency.Options{Oracles: []order.Oracle{pairwise}}},
 		{name: "hints, keys", subject: of(gen.Shape{Model: "register", Keys: 3}), level: "sequential", options: consistency.Options{Oracles: []order.Oracle{pairwise}}},
 		{name: "total order, keys", subject: of(gen.Shape{Model: "register", Keys: 3, Crash: 0.1, Hint: "zxid"}), level: "sequential", options: consistency.Options{Oracles: []order.Oracle{zxid}}},
+		{name: "total order, queue", subject: of(gen.Shape{Model: "queue", Crash: 0.1, Hint: "zxid"}), level: "linearizable", options: consistency.Options{Oracles: []order.Oracle{zxid}}},
 		{name: "unknown start", subject: of(register, unknownStart), level: "linearizable"},
 		{name: "causal", subject: of(gen.Shape{Model: "register", Stale: true}, unknownStart), level: "causal"},
 		{name: "cosmos", subject: of(register), level: "cosmos-docs:k=2,t=1ms"},

@@ -20,7 +20,7 @@ func init() {
 		{Name: "every-level", Proves: plan.Both, Engines: all, Final: true, Applies: plan.If(func(c *checker) bool { return c.level.all != nil }), Run: (*checker).byEveryLevel,
 			Doc: "a level that is several at once: runs this table for each"},
 		{Name: "hints", Proves: plan.Pass, Applies: plan.If((*checker).mayFollowHints), Run: (*checker).byHints,
-			Doc: "several keys in one order, with hints: asks the two rows that follow hints about the whole"},
+			Doc: "several keys in one order, with hints: asks the rows that follow hints about the whole"},
 		{Name: "order", Proves: plan.Violation, Engines: searching, Applies: plan.If((*checker).mayContradict), Run: (*checker).byOrder,
 			Doc: "the history is not split: looks for contradictory hints, and for a cycle"},
 		{Name: "linearizable", Proves: plan.Pass, Applies: plan.If((*checker).mayBeLinearizable), Share: (*checker).easyLinearization, Run: (*checker).asLinearizable,

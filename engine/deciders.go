@@ -21,6 +21,8 @@ func init() {
 			Doc: "hints, and over 50 operations: replays the order that they suggest (section 4)"},
 		{Name: "near-hints", Proves: plan.Pass, Engines: plan.Auto | plan.Hints, Guesses: true, Applies: plan.If((*job).mayMendHints), Run: (*job).nearHintedOrder,
 			Doc: "the same: mends that order at ties, and with pending operations"},
+		{Name: "along-hints", Proves: plan.Pass, Engines: plan.Auto | plan.Hints, Guesses: true, Applies: plan.If((*job).mayFillHints), Run: (*job).alongHintedOrder,
+			Doc: "the same, not on a register: lets the fast paths fit pending operations into that order"},
 		{Name: "order", Proves: plan.Violation, Engines: searching | plan.WingGong, Applies: plan.If((*job).mayContradict), Run: (*job).byOrder,
 			Doc: "hints contradict each other, or no quick order rules out a cycle: looks for one"},
 		{Name: "initial-values", Proves: plan.Both, Engines: searching | plan.Fast, Applies: plan.If((*job).canGuess), Run: (*job).byInitialValues,

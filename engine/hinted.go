@@ -1,17 +1,19 @@
 package engine
 
-// Hints tell most of the order in which a store executed. The two rows here read an order
-// off them and replay it, which takes neither a graph nor a memo. Both only guess: a
+// Hints tell most of the order in which a store executed. The rows here read an order
+// off them and replay it, which takes neither a graph nor a memo. They only guess: a
 // history whose hints contradict each other, its times or its values has no order that
 // the plan accepts, and goes on to the exact rows.
 
 import (
 	"slices"
 
+	"pinyon/engine/algo"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
+	"pinyon/engine/spec"
 )
 
 // FewOps is the number of operations up to which no order is read off the hints: the
@@ -41,6 +43,43 @@ func (j *job) mayMendHints() bool {
 }
 
 func (j *job) nearHintedOrder() (plan.Outcome, error) { return j.propose(newMender(j).mend()), nil }
+
+// mayFillHints leaves out registers, whose pending updates the mender has tried.
+func (j *job) mayFillHints() bool {
+	return j.mayFollowHints() && j.can.Tokens == nil && slices.Contains(j.Rules.View.Info, true) && j.oneKey() && j.hintedLine() != nil
+}
+
+// alongHintedOrder lets the fast paths place the pending operations. The line, with each of
+// them open from its call on, is an interval order.
+func (j *job) alongHintedOrder() (plan.Outcome, error) {
+	v, line := j.Rules.View, j.hintedLine()
+	c, due := &order.Clock{In: make([]int64, v.N), Out: make([]int64, v.N)}, dueTimes(v, line)
+	for x := range int32(v.N) {
+		if v.Info[x] {
+			c.In[x], c.Out[x] = 2*int64(algo.CountLess(due, 0, v.Call[x]+1))-1, order.OutNever
+		}
+	}
+	for at, x := range line {
+		c.In[x], c.Out[x] = 2*int64(at), 2*int64(at)
+	}
+	t := j.Task
+	t.Rules, t.Engine, t.Mute, t.Guess = &order.Rules{View: v, Hard: []order.Source{{Relation: c}}}, plan.Fast, true, nil
+	o, _ := Run(t)
+	if o.Kind != spec.Consistent {
+		return plan.CannotTell(""), nil
+	}
+	return j.propose(o.Witness), nil
+}
+
+// dueTimes returns, for each place in a line, the earliest return from there on.
+func dueTimes(v *history.View, line []int32) []int64 {
+	times, due := make([]int64, len(line)), int64(order.OutNever)
+	for i, x := range slices.Backward(line) {
+		due = min(due, v.Ret[x])
+		times[i] = due
+	}
+	return times
+}
 
 // propose hands a line to the plan; nil: there is none.
 func (j *job) propose(line []int32) (o plan.Outcome) {
@@ -95,7 +134,6 @@ const reach = 256
 type puller struct {
 	v          *history.View
 	hard, soft []order.Relation // of the hints
-	level      []order.Relation
 	budget     budget.Budget
 	open       []int32 // called by now; some are in the line already
 	state      []pulled
@@ -117,8 +155,6 @@ func newPuller(r *order.Rules, b budget.Budget) *puller {
 	for _, s := range r.Hard {
 		if s.Hint {
 			p.hard = append(p.hard, s.Relation)
-		} else {
-			p.level = append(p.level, s.Relation)
 		}
 	}
 	for _, s := range r.Soft {
@@ -197,9 +233,9 @@ func (p *puller) next(r order.Relation, x int32, from int) int {
 	return -1
 }
 
-// before reports whether anything speaks for a before b.
+// before reports whether the times or any hint speak for a before b.
 func (p *puller) before(a, b int32) bool {
-	return p.v.Ret[a] < p.v.Call[b] || anyOrders(p.soft, a, b) || anyOrders(p.hard, a, b) || anyOrders(p.level, a, b)
+	return p.v.Ret[a] <= p.v.Call[b] || anyOrders(p.hard, a, b) || anyOrders(p.soft, a, b)
 }
 
 func anyOrders(relations []order.Relation, a, b int32) bool {

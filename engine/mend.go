@@ -17,7 +17,7 @@ type mender struct {
 	v       *history.View
 	line    []int32
 	head    int     // line[:head] is placed, and line[head] is not
-	due     []int64 // by place in the line: the earliest return from there on
+	due     []int64 // see dueTimes
 	pending []int32 // the updates, by call
 	placed  []bool
 	start   func(key int32) (state int32)
@@ -45,16 +45,11 @@ const (
 func newMender(j *job) *mender {
 	v := j.Rules.View
 	m := &mender{job: j, v: v, line: j.hintedLine(), placed: make([]bool, v.N), states: map[int32]*int32{}, credit: mendSaves}
-	m.due, m.moves = make([]int64, len(m.line)), make([]move, 0, len(m.line))
+	m.due, m.moves = dueTimes(v, m.line), make([]move, 0, len(m.line))
 	if m.step = j.stepOnValues(); m.step != nil {
 		m.start = func(key int32) int32 { return j.can.Tokens.Held(j.Machine.Init(key)) }
 	} else {
 		m.start, m.step = j.Machine.Init, spec.Trying(j.Machine).Try
-	}
-	due := int64(order.OutNever)
-	for i, x := range slices.Backward(m.line) {
-		due = min(due, v.Ret[x])
-		m.due[i] = due
 	}
 	for x := range int32(v.N) {
 		if v.Info[x] && (v.Idle == nil || !v.Idle[x]) {

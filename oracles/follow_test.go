@@ -18,9 +18,9 @@ import (
 	"pinyon/models"
 )
 
-var followRuns = flag.Int("oracles.follow", effort.Cases(6000, 12_000), "random histories on which the rows that follow hints are compared with the reference")
+var followRuns = flag.Int("oracles.follow", effort.Cases(8000, 16_000), "random histories on which the rows that follow hints are compared with the reference")
 
-// TestFollowingHintsEqualsReference: the two rows pass only what has an order, and they
+// TestFollowingHintsEqualsReference: the rows pass only what has an order, and they
 // find most orders that there are.
 func TestFollowingHintsEqualsReference(t *testing.T) {
 	rng, count := twinRand(17), map[string]int{}
@@ -32,6 +32,11 @@ func TestFollowingHintsEqualsReference(t *testing.T) {
 			lost.Outcome = history.Info
 		}
 		s := subject(t, h)
+		if k%4 == 3 {
+			b = holiPaxos()
+			s = cmp.Or(shaped(t, gen.Shape{Model: []string{"queue", "stack", "log", "counter"}[rng.IntN(4)], Clients: 3, Ops: 7, Reads: .3,
+				Crash: .3, Stale: rng.IntN(3) == 0, Hint: "instance", Seed: uint64(k)}), s)
+		}
 		level, _ := consistency.LookupLevel([]string{"linearizable", "sequential"}[rng.IntN(5)/4])
 		r := order.NewRules(s.View)
 		if level.Order(s.View, r) != nil || b.oracle.Apply(r) != nil {
@@ -55,9 +60,23 @@ func TestFollowingHintsEqualsReference(t *testing.T) {
 		}
 	}
 	t.Log(count)
-	if n := *followRuns; count["hints"] < n/5 || count["near-hints"] < n/50 || count["violation"] < n/5 || count["missed"] > n/8 {
+	if n := *followRuns; count["hints"] < n/5 || min(count["near-hints"], count["along-hints"]) < n/100 || count["violation"] < n/5 || count["missed"] > n/8 {
 		t.Errorf("lopsided: %v", count)
 	}
+}
+
+// shaped binds a generated history to its model; nil if the shape cannot be made.
+func shaped(t *testing.T, shape gen.Shape) *spec.Subject {
+	h, err := shape.History()
+	if err != nil {
+		return nil
+	}
+	e, _ := models.Lookup(shape.Model)
+	s, err := e.Bind(h, models.Options{Initial: h.Header.Initial})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
 }
 
 // deciders returns who decided a check with an oracle, which must pass.
@@ -95,19 +114,12 @@ func TestHintsSpareTheSearch(t *testing.T) {
 		{gen.Shape{Model: "register"}, "linearizable", "hints"},
 		{gen.Shape{Model: "kv", Keys: 5, Values: 3}, "sequential", "hints"},
 		{gen.Shape{Model: "queue"}, "linearizable", "hints"},
+		{gen.Shape{Model: "queue", Crash: .05}, "linearizable", "along-hints"},
+		{gen.Shape{Model: "log", Crash: .05}, "linearizable", "along-hints"},
 		{gen.Shape{Model: "cas-register", Values: 5, Cas: .3, FailedCas: .5, Crash: .1}, "linearizable", "near-hints"},
 	} {
 		c.shape.Clients, c.shape.Ops, c.shape.Reads, c.shape.Hint = 16, 1000, .4, "zxid"
-		h, err := c.shape.History()
-		if err != nil {
-			t.Fatal(err)
-		}
-		e, _ := models.Lookup(c.shape.Model)
-		s, err := e.Bind(h, models.Options{Initial: h.Header.Initial})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := deciders(t, s, c.level, "zookeeper"); !slices.Equal(got, []string{c.want}) {
+		if got := deciders(t, shaped(t, c.shape), c.level, "zookeeper"); !slices.Equal(got, []string{c.want}) {
 			t.Errorf("%+v: decided by %v", c.shape, got)
 		}
 	}
@@ -119,7 +131,8 @@ func TestPlacesAreNumberedInOrder(t *testing.T) {
 	rng := twinRand(3)
 	for range 500 {
 		h, bits, ragged := &history.Of[models.KVIn, history.Value]{}, rng.IntN(64), rng.IntN(4) == 0
-		number := func() history.Value { return history.Int(int64(rng.IntN(4)-2) << bits) }
+		below := rng.IntN(3)
+		number := func() history.Value { return history.Int(int64(rng.IntN(4)-below) << bits) }
 		for i := range 6 {
 			list := []history.Value{number(), number()}
 			if ragged {
@@ -129,7 +142,7 @@ func TestPlacesAreNumberedInOrder(t *testing.T) {
 				Hints: []history.Hint{{Name: "a", Value: number()}, {Name: "b", Value: history.Array(list...)}}})
 		}
 		v := subject(t, h).View
-		p, at := newPlaces(&orderBy{write: anyParts([]string{"a", "b"})}, v), make([]int64, v.N)
+		p, at := newPlaces(&orderBy{write: anyParts([]string{"a", "b"}[:1+rng.IntN(2)])}, v), make([]int64, v.N)
 		p.number(v.Positions(), at)
 		for _, i := range v.Positions() {
 			for _, j := range v.Positions() {

@@ -204,7 +204,7 @@ func numbers(c *history.Column, i int32, one *[1]int64) []int64 {
 // number sets at[i], for each of some operations that have a place, to an integer from 0
 // to great that compares as the place does.
 func (p *places) number(ops []int32, at []int64) {
-	if p.pack(ops, at) {
+	if p.asTheyAre(ops, at) || p.pack(ops, at) {
 		return
 	}
 	ops = slices.Clone(ops)
@@ -216,6 +216,18 @@ func (p *places) number(ops []int32, at []int64) {
 		}
 		at[i] = rank
 	}
+}
+
+// asTheyAre is number where each place is such an integer already, as most are.
+func (p *places) asTheyAre(ops []int32, at []int64) bool {
+	for _, i := range ops {
+		_, columns := p.at(i)
+		n, ok := columns[0].Int(i)
+		if at[i] = n; !ok || n < 0 || n > great || len(columns) > 1 {
+			return false
+		}
+	}
+	return true
 }
 
 // pack is number without a sort: the integers of a place become the digits of one. It
