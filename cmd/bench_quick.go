@@ -36,7 +36,9 @@ func quickCases() []benchCase {
 	for _, model := range []string{"register", "cas-register", "queue", "stack", "priority-queue", "set", "counter", "mutex", "log"} {
 		for _, stale := range []bool{false, true} {
 			s := hard
-			s.Model, s.Stale, s.Full = model, stale, .05
+			if s.Model, s.Stale = model, stale; model == "log" {
+				s.Full = .05
+			}
 			if model != "register" && model != "cas-register" {
 				s.Values, s.Reads = 0, .1
 			}
