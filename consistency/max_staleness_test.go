@@ -222,7 +222,7 @@ func TestMaxStalenessEqualsBrute(t *testing.T) {
 	}
 	for range *lagN * 2 {
 		coin := func() bool { return r.IntN(2) == 0 }
-		c, _ := replicas{ops: 6 + r.IntN(4), keys: 1, clients: 2 + r.IntN(3), values: r.IntN(3) / 2 * 2, cas: coin() && coin(), timeouts: coin(), hints: coin() && coin(), lies: coin()}.next(t, r)
+		c, _ := replicas{ops: 6 + r.IntN(4), keys: 1, clients: 2 + r.IntN(3), values: r.IntN(3) / 2 * 2, cas: r.IntN(4) == 0, timeouts: coin(), hints: r.IntN(4) == 0, lies: coin()}.next(t, r)
 		try(c)
 	}
 	if t.Logf("decided directly: %v; reads needed more together in %d", direct, together); min(direct[0], direct[1]) < *lagN || together < *lagN/50 {

@@ -25,9 +25,9 @@ func (m *untyped) describeLike() error {
 	switch {
 	case m.like == "" && m.items == nil:
 	case m.like == "" || m.items == nil:
-		return errors.New("Like and Items must be set together")
+		return errors.New("set both Like and Items, or neither")
 	case m.steps != nil || m.learns || m.access != nil || m.countUse != nil || m.cellSteps != nil:
-		return errors.New("Like cannot be combined with Steps, Learns, Container, Count or Cells")
+		return errors.New("a model with Like cannot have Steps, Learns, Container, Count or Cells")
 	case m.like == "queue":
 		m.container.Discipline, m.access = FIFO, m.accessOfItems
 	case m.like == "stack":
@@ -37,7 +37,7 @@ func (m *untyped) describeLike() error {
 	case m.like == "counter":
 		m.countUse, m.cellSteps = m.countOfItems, m.stepsOfItems
 	default:
-		return fmt.Errorf(`Like is %q; want "queue", "stack", "log" or "counter"`, m.like)
+		return fmt.Errorf(`its Like is %q; want "queue", "stack", "log" or "counter"`, m.like)
 	}
 	return nil
 }
