@@ -10,7 +10,7 @@ import (
 
 // AdoptHints gives hints the names that oracles read, where h spells them otherwise
 // (commit-ts, commitTs or db/commit-ts for commit_ts) or nests them in a map (meta.commit_ts,
-// or commit.ts). It returns a notice for each.
+// or commit.ts). It returns a notice for each, unless the name is the exact path.
 //
 // A hint that has a wanted name is never changed. Of the others only the least nested
 // count. If one is in doubt, because it is in several places (prev.revision and
@@ -36,7 +36,9 @@ func AdoptHints(h *Raw, wanted []string) (notices []string) {
 		if len(from) == 0 {
 			continue
 		}
-		notices = append(notices, fmt.Sprintf("the hint %s was read from %s", wanted[k], strings.Join(from, ", ")))
+		if from[0] != wanted[k] {
+			notices = append(notices, fmt.Sprintf("the hint %s was read from %s", wanted[k], strings.Join(from, ", ")))
+		}
 		for i := range h.n {
 			h.adoptHint(i, wanted[k], from)
 		}
@@ -76,7 +78,11 @@ func (h *Raw) hintPaths() map[string]int {
 }
 
 // nearestPaths returns the least nested paths that spell name, except those that are wanted as they are.
+// A name that is the exact path of a member means that member.
 func nearestPaths(paths map[string]int, name string, wanted []string) (nearest []string) {
+	if paths[name] > 0 {
+		return []string{name}
+	}
 	least := hintDepth
 	for _, path := range algo.SortedKeys(paths) {
 		depth := paths[path]

@@ -65,6 +65,21 @@ func TestHintSpellings(t *testing.T) {
 	}
 }
 
+// A field may be declared by its exact path, which then wins over other spellings.
+func TestHintByItsPath(t *testing.T) {
+	oracle := savedAs(t, "o.yaml", "oracle: o\nversion: 1\nfields: {hlc.wall: int}\norder_by: hlc.wall\n")
+	for times, want := range map[[2]int]pinyon.Kind{{22, 15}: pinyon.Violation, {15, 22}: pinyon.Consistent} {
+		path := savedAs(t, "h", fmt.Sprintf(`{"pinyon":"history","version":1}
+{"process":0,"f":"write","in":5,"invoke":1,"return":4,"outcome":"ok","hints":{"hlc_wall":%[2]d,"hlc":{"wall":%[1]d}}}
+{"process":1,"f":"write","in":6,"invoke":2,"return":5,"outcome":"ok","hints":{"hlc_wall":%[1]d,"hlc":{"wall":%[2]d}}}
+{"process":2,"f":"read","out":6,"invoke":6,"return":7,"outcome":"ok"}
+`, times[0], times[1]))
+		if r, err := pinyon.CheckFile(t.Context(), path, pinyon.Options{Oracles: []string{oracle}}); err != nil || r.Kind != want {
+			t.Errorf("want %v, got %v\n%v", want, err, r)
+		}
+	}
+}
+
 // asyncCall is an operation on a register, by a client that does not wait for its answers.
 type asyncCall struct {
 	client, value, call, ret int
