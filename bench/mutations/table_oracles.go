@@ -89,6 +89,12 @@ var _ = add([]mutation{
 	by("oracles", "TestPlannedEqualsPairs", "At least n of fewer than n never holds.", "engine/order/forms.go", `lacking >= 0 && `, ``),
 	by("cmd/internal/draft", "TestObeyedByChance", "An order that no result tests is not suggested.", "cmd/internal/draft/chance.go",
 		`== spec.Violation {`, `!= spec.Unknown {`),
+	by("cmd/internal/draft", "TestWindowSuggestions", "A window is drafted rather than its bare time.", "cmd/internal/draft/rules.go",
+		`max(w.strength, bare.strength)`, `min(w.strength, bare.strength)`),
+	by("cmd/internal/draft", "TestWeakEvidence", "A time that is wrong for reads does not order writes.", "cmd/internal/draft/candidates.go",
+		`wrongForReads := t.read == nil &&`, `wrongForReads := false &&`),
+	by("cmd/internal/draft", "TestWeakEvidence", "A hint that most operations lack is not drafted.", "cmd/internal/draft/candidates.go",
+		` && 2*have >= could`, ``),
 	by("oracles/rule", "TestQuantifierTwin", "A supermajority is f + ceil(f/2) + 1.", quantifierGo, `return f + (f+1)/2 + 1`, `return f + f/2 + 1`),
 	by("oracles/rule", "TestQuantifierTwin", "A quantifier over nothing is unknown.", quantifierGo, `if size == 0 {`, `if size < 0 {`),
 	by("oracles/rule", "TestQuantifierTwin", "At least n is false only once n can no longer be.", quantifierGo, `case Unknown:

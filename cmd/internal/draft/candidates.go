@@ -3,6 +3,7 @@ package draft
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 
 	"pinyon/engine/history"
@@ -13,10 +14,14 @@ import (
 // hint is a recorded hint that could order operations.
 type hint struct {
 	*history.Column
-	array             bool // of integers; else it is an integer
-	onWrites, onReads bool
-	varies            bool
+	array             bool     // of integers
+	entries           []string // of an object of integers
+	onWrites, onReads bool     // most of them have it
+	varies            bool     // as an integer or an array
+	least, most       int64    // of an integer
 }
+
+func (h *hint) integer() bool { return !h.array && h.entries == nil }
 
 // numbers returns what an operation holds, using one for an integer.
 func (h *hint) numbers(op int32, one *[1]int64) (_ []int64, ok bool) {
@@ -27,39 +32,76 @@ func (h *hint) numbers(op int32, one *[1]int64) (_ []int64, ok bool) {
 	return one[:], ok
 }
 
-// findHints lists the hints that hold integers or arrays and can be declared, by name.
+// findHints lists the hints that hold integers, arrays or objects and can be declared, by name.
 func (s *suggester) findHints() (hints []*hint) {
 	for _, name := range s.v.Hints.Names() {
-		h, balance := &hint{Column: s.v.Hints[name]}, 0
+		h := &hint{Column: s.v.Hints[name], least: math.MaxInt64, most: math.MinInt64}
+		var integers, arrays, objects int
 		for op := range int32(s.v.N) {
-			if _, isInt := h.Int(op); isInt {
-				balance++
+			if n, isInt := h.Int(op); isInt {
+				integers, h.least, h.most = integers+1, min(h.least, n), max(h.most, n)
 			} else if _, isArray := h.List(op); isArray {
-				balance--
+				arrays++
+			} else if _, isObject := h.Object(op); isObject {
+				objects++
 			}
 		}
-		h.array = balance < 0
+		if objects > integers+arrays {
+			if h.entries = s.entriesOf(h); h.entries == nil {
+				continue
+			}
+		} else {
+			h.array = arrays > integers
+		}
 		var first []int64
 		var one [1]int64
 		for op := range int32(s.v.N) {
-			if numbers, ok := h.numbers(op, &one); ok {
-				if !h.onReads && !h.onWrites {
+			if numbers, ok := h.numbers(op, &one); ok && h.entries == nil {
+				if first == nil {
 					first = slices.Clone(numbers)
 				}
-				h.onReads, h.onWrites = h.onReads || s.read(op), h.onWrites || !s.read(op)
 				h.varies = h.varies || !slices.Equal(first, numbers)
 			}
 		}
-		if (h.onReads || h.onWrites) && !rule.IsBuiltin(name) && declarable(name) {
+		if h.onWrites, h.onReads = s.usual(h, false), s.usual(h, true); (h.onReads || h.onWrites) && !rule.IsBuiltin(name) && declarable(name) {
 			hints = append(hints, h)
 		}
 	}
 	return hints
 }
 
+// usual reports whether at least half of the completed reads, or writes, have a hint.
+// Operations of a name that never has it, such as delete, do not count.
+func (s *suggester) usual(h *hint, reads bool) bool {
+	with, all := make([]int, len(s.v.FName)), make([]int, len(s.v.FName))
+	var one [1]int64
+	for op := range int32(s.v.N) {
+		if s.v.Info[op] || s.read(op) != reads {
+			continue
+		}
+		_, has := h.numbers(op, &one)
+		if h.entries != nil {
+			_, has = h.Object(op)
+		}
+		if all[s.v.F[op]]++; has {
+			with[s.v.F[op]]++
+		}
+	}
+	have, could := 0, 0
+	for f, n := range with {
+		if n > 0 {
+			have, could = have+n, could+all[f]
+		}
+	}
+	return have > 0 && 2*have >= could
+}
+
 // tuple is the hints that give writes and reads their places. Without any for reads,
 // only writes have one.
-type tuple struct{ write, read []*hint }
+type tuple struct {
+	write, read []*hint
+	err         *hint // how far the only hint may be off, or nil
+}
 
 func (t *tuple) byKind() bool { return t.read != nil && !slices.Equal(t.write, t.read) }
 
@@ -74,7 +116,7 @@ func (t *tuple) longer(hints []*hint) (list []*tuple) {
 		for _, r := range hints {
 			fits := r.onReads && r.varies && r.array == w.array && !slices.Contains(t.read, r) && (r == w || !t.byKind())
 			if fits && len(t.read) == len(t.write) {
-				list = append(list, &tuple{with(t.write, w), with(t.read, r)})
+				list = append(list, &tuple{write: with(t.write, w), read: with(t.read, r)})
 			}
 		}
 		if t.read == nil {
@@ -85,8 +127,16 @@ func (t *tuple) longer(hints []*hint) (list []*tuple) {
 }
 
 // compare orders two operations by a tuple. The sign is 0 for a tie, and next says that
-// the first numbers that differ are consecutive. ok is false if either has no place.
+// the first numbers that differ are consecutive. ok is false if they cannot be compared.
 func (s *suggester) compare(t *tuple, p pair) (sign int, next, ok bool) {
+	switch {
+	case t.err != nil:
+		sign, ok = compareWindows(t.write[0], t.err, p)
+		return sign, false, ok
+	case t.vector():
+		sign, ok = compareVectors(t.write[0], p)
+		return sign, false, ok
+	}
 	of, than := t.write, t.write
 	if s.read(p.a) {
 		of = t.read
@@ -178,12 +228,19 @@ func (s *suggester) candidates(ctx context.Context) (list []candidate) {
 			todo = append(todo, t.longer(s.hints)...)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b candidate) int { return cmp.Compare(b.strength, a.strength) })
+	// Where they rank alike, a window comes before its time, and a vector before its entries.
+	list = append(s.rules(ctx, list), list...)
+	slices.SortStableFunc(list, stronger)
 	return list
 }
 
+func stronger(a, b candidate) int { return cmp.Compare(b.strength, a.strength) }
+
 // variants are the scopes and ties with which a tuple is not refuted. Each claim beyond
 // one hint on one key must order enough more pairs, or it may just fit this history.
+//
+// A time that is wrong for reads, or across keys, may be right for the rest by luck alone.
+// So only a position in a log gets the narrower order.
 func (s *suggester) variants(t *tuple, same, across tally) (list []candidate) {
 	both := tally{same.ordered + across.ordered, same.tied + across.tied, same.tiedWrites + across.tiedWrites, same.consecutive + across.consecutive, same.refuted}
 	for ties, refuted := range across.refuted {
@@ -193,8 +250,14 @@ func (s *suggester) variants(t *tuple, same, across tally) (list []candidate) {
 		for ties, refuted := range n.refuted {
 			c := candidate{tuple: t, allKeys: scope == 1 || s.subject.Transactional, ties: oracles.Ties(ties), counter: n.consecutive >= enough && n.tiedWrites == 0}
 			c.coarse, c.strength = n.tiedWrites > n.ordered, n.ordered-enough*(len(t.write)-1+scope)
-			if t.byKind() {
+			c.ordered, c.position = n.ordered, c.counter || n.tied >= enough && n.tiedWrites == 0
+			if t.byKind() || t.err != nil || t.vector() {
 				c.strength -= enough
+			}
+			wrongForReads := t.read == nil && !slices.ContainsFunc(t.write, func(h *hint) bool { return !h.onReads })
+			wrongAcross := t.read != nil && !t.vector() && n.tied < enough && across.refuted[oracles.Concurrent]
+			if (wrongForReads || wrongAcross) && !c.counter {
+				continue
 			}
 			if c.ties != oracles.Concurrent {
 				c.strength += n.tied - enough
@@ -216,7 +279,9 @@ type source struct {
 // sources returns the pairs of hints by which most reads, of up to 1,000 or so, name exactly
 // one write of their key, best first. Hints that already place the reads in t add nothing.
 func (s *suggester) sources(t *tuple) (list []source) {
-	usable := func(h *hint) bool { return h.varies && !h.array }
+	usable := func(h *hint) bool {
+		return h.varies && h.integer() && (!t.vector() || s.within[h.Name] != t.write[0].Name)
+	}
 	names := func(h *hint) bool { return usable(h) && h.onReads && !slices.Contains(t.read, h) }
 	reads := slices.DeleteFunc(completed(s.v, s.v.Positions()), func(op int32) bool { return !s.read(op) })
 	others := slices.DeleteFunc(slices.Clone(s.hints), func(h *hint) bool { return slices.Contains(t.write, h) })

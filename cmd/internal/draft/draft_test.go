@@ -119,6 +119,26 @@ func byKind(s state, write, read hints) hints {
 	return map[bool]hints{true: write, false: read}[s.write]
 }
 
+// byEpoch is a vector clock that gains an entry in each epoch.
+func byEpoch(s state) hints {
+	clock := hints{fmt.Sprint("e", s.epoch): s.slot + 1}
+	for epoch := range s.epoch {
+		clock[fmt.Sprint("e", epoch)] = 40
+	}
+	return hints{"vc": clock}
+}
+
+const vectorRules = `scope: all; hard:;   - a.vc < b.vc;   - a.kind == "write" && b.kind == "read" && a.vc == b.vc`
+
+// uncertain is a clock that is off by up to err, which is below limit.
+func uncertain(limit int) func(state) hints {
+	return func(s state) hints {
+		rng := rand.New(rand.NewPCG(uint64(s.at), 4))
+		err := rng.IntN(limit)
+		return hints{"ts": 100*s.at - err + rng.IntN(2*err+1), "err": err}
+	}
+}
+
 var stores = []struct {
 	hint func(state) hints
 	want string
@@ -137,12 +157,18 @@ var stores = []struct {
 		`scope: all; order_by: {write: "true", read: "next: #\n\"é\u2028"}; ties: read_before_write; unique: "true"`},
 	{func(s state) hints { return hints{"header": hints{"index": fmt.Sprint(s.revision), "leader": "n1"}} },
 		"scope: all; order_by: header_index; ties: write_before_read; unique: header_index"},
+	{func(s state) hints { return hints{"header": hints{"index": s.revision, "term": s.epoch}} },
+		"scope: all; order_by: header_index; ties: write_before_read; unique: header_index"},
+	{byEpoch, vectorRules},
+	{func(s state) hints {
+		return hints{"vc": hints{"n1": (s.revision + 2) / 3, "n2": (s.revision + 1) / 3, "n3": s.revision / 3}}
+	}, vectorRules},
 }
 
 // rulesOf is an oracle from its scope on, without comments, on one line.
 func rulesOf(yaml string) string {
 	_, rules, _ := strings.Cut(yaml, "\nscope")
-	rules = regexp.MustCompile(`(?m)(^| {2,})# .*\n`).ReplaceAllString("scope"+rules, "; ")
+	rules = regexp.MustCompile(`(?m)(^| {2,})# .*\n|\n`).ReplaceAllString("scope"+rules, "; ")
 	return strings.TrimRight(rules, "; ")
 }
 
@@ -188,11 +214,58 @@ func TestModestSuggestions(t *testing.T) {
 	}
 }
 
+// An uncertain clock is drafted with its error, whether the bare time holds for all
+// operations, for writes only, or not at all.
+func TestWindowSuggestions(t *testing.T) {
+	for _, limit := range []int{500, 5000, 20_000} {
+		s := suggest(t, usual.run(0, uncertain(limit)))
+		if want := "scope: all; hard:;   - a.ts + a.err < b.ts - b.err"; rulesOf(s.YAML) != want {
+			t.Fatalf("limit %d: got  %s\nwant %s\n%s", limit, rulesOf(s.YAML), want, s.Why)
+		}
+		o, err := oracles.Load("o.yaml", []byte(s.YAML))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for seed := range uint64(5) {
+			if r := check(t, usual.run(1+seed, uncertain(limit)), o); r.Kind != pinyon.Consistent {
+				t.Errorf("%s%s", s.YAML, r)
+			}
+		}
+	}
+}
+
+// The history obeys each of these in part, which is no reason to draft that part.
+func TestWeakEvidence(t *testing.T) {
+	for name, hint := range map[string]func(state) hints{
+		"a time that is wrong for reads": func(s state) hints { return byKind(s, hints{"ts": 100 * s.at}, hints{"ts": 100*s.at - 70_001}) },
+		"a hint that most operations lack": func(s state) hints {
+			return map[bool]hints{true: {"index": s.revision}, false: {}}[s.revision < 150]
+		},
+	} {
+		if s := suggest(t, load{ops: 720, clients: 6, values: 3}.run(0, hint)); s.Kind != pinyon.Vacuous {
+			t.Errorf("%s: %v\n%s", name, s.Kind, s.YAML)
+		}
+	}
+}
+
+// A draft names the hints that it leaves out. None of these is an error bound or a vector clock.
+func TestUnusedHints(t *testing.T) {
+	s := suggest(t, usual.run(0, func(s state) hints {
+		return hints{"header": hints{"index": s.revision, "term": s.epoch}, "load": hints{"cpu": s.at % 5}, "huge": 1<<63 - 1, "shard": s.at % 3, "via\n": "n1"}
+	}))
+	if want := "\n" + `# Not used: header_term, huge, load, shard, "via\n". `; !strings.Contains(s.YAML, want) {
+		t.Errorf("want%s\ngot\n%s%s", want, s.YAML, s.Why)
+	}
+	if s := suggest(t, usual.run(0, byEpoch)); s.YAML == "" || strings.Contains(s.YAML, "Not used") {
+		t.Errorf("a vector clock uses its entries:\n%s%s", s.YAML, s.Why)
+	}
+}
+
 func TestNothingToSuggest(t *testing.T) {
-	for k, store := range stores[:3] {
+	for k, hint := range []func(state) hints{stores[0].hint, stores[1].hint, stores[2].hint, byEpoch, uncertain(5000)} {
 		rng := rand.New(rand.NewPCG(uint64(k), 2))
 		shuffled := func(window int) []line {
-			lines := usual.run(0, store.hint)
+			lines := usual.run(0, hint)
 			for part := range slices.Chunk(lines, window) {
 				rng.Shuffle(len(part), func(i, j int) { part[i].Hints, part[j].Hints = part[j].Hints, part[i].Hints })
 			}
@@ -200,8 +273,8 @@ func TestNothingToSuggest(t *testing.T) {
 		}
 		for name, lines := range map[string][]line{
 			"shuffled": shuffled(usual.ops), "shuffled among neighbors": shuffled(12),
-			"small":      load{ops: 16, clients: 6, values: 3}.run(0, store.hint),
-			"sequential": load{ops: 240, clients: 1, values: 3}.run(0, store.hint),
+			"small":      load{ops: 16, clients: 6, values: 3}.run(0, hint),
+			"sequential": load{ops: 240, clients: 1, values: 3}.run(0, hint),
 		} {
 			if s := suggest(t, lines); s.Kind != pinyon.Vacuous || s.YAML != "" {
 				t.Errorf("store %d, %s: %v\n%s", k, name, s.Kind, s.YAML)
@@ -221,6 +294,25 @@ func TestObeyedByChance(t *testing.T) {
 	}
 	if s := suggest(t, lines); s.Kind != pinyon.Vacuous || !strings.Contains(s.Why, "obeys order_by: time, but that may be chance") {
 		t.Errorf("%v: %s%s", s.Kind, s.Why, s.YAML)
+	}
+}
+
+// The clocks from which decoys are made order what the drafted rules do, also where vectors are concurrent.
+func TestVectorClocks(t *testing.T) {
+	lines := load{ops: 60, clients: 6, values: 3}.run(0, func(s state) hints {
+		return hints{"vc": hints{"n1": s.at % 3, fmt.Sprint("n", 2+s.at%2): s.at%5 - 1}}
+	})
+	r := check(t, lines).Report
+	s := newSuggester(r.Subject, r.CheckedLevel, nil)
+	for ties := range oracles.Ties(3) {
+		c := &candidate{tuple: &tuple{write: s.hints, read: s.hints}, allKeys: true, ties: ties}
+		_, hard := s.load(c)
+		by := agreed(s.clocks(c, hard))
+		for k := range int32(s.v.N * s.v.N) {
+			if a, b := k/int32(s.v.N), k%int32(s.v.N); by.Precedes(a, b) != precedes(hard, a, b) {
+				t.Fatalf("the clocks and the rules differ on %d and %d:\n%s", a, b, c.yaml())
+			}
+		}
 	}
 }
 

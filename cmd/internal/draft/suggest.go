@@ -5,6 +5,7 @@ package draft
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -33,7 +34,7 @@ type Suggestion struct {
 
 // Suggest guesses an oracle from the history at path, which is believed to be correct.
 //
-//  1. Tuples of hints that reverse a pair which the level orders are dropped.
+//  1. Tuples of hints, windows and vector clocks that reverse a pair which the level orders are dropped.
 //  2. The rest are checked against the history, those that order the most pairs first.
 //  3. The first that passes is kept if that was no luck; see tested.
 //  4. unique and reads_from are added if the hints look like it and the history still passes.
@@ -53,8 +54,9 @@ func Suggest(ctx context.Context, path string, o pinyon.Options) (Suggestion, er
 		why := "the history violates " + level.Name + " even without hints; use a correct one, or give the level that it keeps with --level"
 		return Suggestion{Kind: spec.Violation, Why: why, Notices: notices}, nil
 	}
-	if names := nestedHints(r.Report.Raw); names != nil {
-		history.AdoptHints(r.Report.Raw, names)
+	within := nestedHints(r.Report.Raw)
+	if len(within) > 0 {
+		history.AdoptHints(r.Report.Raw, slices.Sorted(maps.Keys(within)))
 		if r, err = pinyon.CheckRaw(ctx, r.Report.Raw, pinyon.Options{Definitions: r.Definitions, MaxStates: 1}); err != nil {
 			return Suggestion{}, err
 		}
@@ -64,26 +66,28 @@ func Suggest(ctx context.Context, path string, o pinyon.Options) (Suggestion, er
 		ctx, cancel = context.WithTimeout(ctx, cmp.Or(o.Budget, consistency.DefaultTimeout))
 		defer cancel()
 	}
-	found, err := newSuggester(r.Report.Subject, level).suggest(ctx)
+	found, err := newSuggester(r.Report.Subject, level, within).suggest(ctx)
 	found.Notices = notices
 	return found, err
 }
 
 // nestedHints names the numbers within object hints, as an oracle would declare them:
-// header_revision for the revision in header. They are looked for in the first operations.
-func nestedHints(h *history.Raw) (names []string) {
+// header_revision for the revision in header. They are looked for in the first operations,
+// and mapped to the name of their object.
+func nestedHints(h *history.Raw) map[string]string {
+	within := map[string]string{}
 	for i := range min(h.Len(), 1000) {
 		_, _, hints := h.Details(i)
 		for _, hint := range hints {
 			members, _ := hint.Value.Members()
 			for _, m := range members {
-				if name, ok := m.Key.Str(); ok && len(names) < 16 && !slices.Contains(names, hint.Name+"_"+name) {
-					names = append(names, hint.Name+"_"+name)
+				if name, ok := m.Key.Str(); ok && len(within) < 16 {
+					within[hint.Name+"_"+name] = hint.Name
 				}
 			}
 		}
 	}
-	return names
+	return within
 }
 
 // spareStates is how many states a check may explore beyond a few for each operation.
@@ -96,15 +100,16 @@ type suggester struct {
 	v          *history.View
 	level      consistency.Level
 	hints      []*hint
-	known      []pair // that the level orders
+	within     map[string]string // see nestedHints
+	known      []pair            // that the level orders
 	onKey, all *concurrency
 	acrossKeys []pair // of all
 	err        error  // of a check
 }
 
-func newSuggester(subject *spec.Subject, level consistency.Level) *suggester {
+func newSuggester(subject *spec.Subject, level consistency.Level, within map[string]string) *suggester {
 	v := subject.View
-	s := &suggester{subject: subject, v: v, level: level, onKey: concurrent(v, false, maxPairs), all: concurrent(v, true, maxPairs)}
+	s := &suggester{subject: subject, v: v, level: level, within: within, onKey: concurrent(v, false, maxPairs), all: concurrent(v, true, maxPairs)}
 	s.hints = s.findHints()
 	s.acrossKeys = slices.DeleteFunc(slices.Clone(s.all.pairs), func(p pair) bool { return v.Key[p.a] == v.Key[p.b] })
 	if rules := order.NewRules(v); level.Order != nil && level.Order(v, rules) == nil {
@@ -156,22 +161,30 @@ func (s *suggester) strongest(ctx context.Context) (_ candidate, why string) {
 		if hard == nil {
 			continue
 		}
-		if s.tested(ctx, hard[0].Relation.(*order.Clock)) {
+		if s.tested(ctx, s.clocks(&c, hard)) {
 			return c, ""
 		}
 		if untested[c.tuple] = true; why == "" && !c.coarse {
-			why = "the history obeys order_by: " + c.orderBy() + ", but that may be chance: too few results depend on the order of " +
+			why = "the history obeys " + c.claim() + ", but that may be chance: too few results depend on the order of " +
 				"concurrent operations; record a longer one, with more clients on fewer keys"
 		}
 	}
 	names := phrase.Each(s.hints, func(h *hint) string { return yamlName(h.Name) })
 	switch {
 	case names == nil:
-		why = "no operation has a hint that is an integer or an array of integers; see pinyon help formats"
+		why = "no operation has a hint that is an integer, or an array or object of integers, or too few do; see pinyon help formats"
 	case why == "":
 		why = "the history obeys no useful order by its hints (" + strings.Join(names, ", ") + ") at the level " + s.level.Name
 	}
 	return candidate{tuple: &tuple{}}, why
+}
+
+// clocks returns the hard order of a candidate as clocks that must all agree.
+func (s *suggester) clocks(c *candidate, hard []order.Source) []*order.Clock {
+	if c.vector() {
+		return s.vectorClocks(c.write[0], c.ties)
+	}
+	return []*order.Clock{hard[0].Relation.(*order.Clock)}
 }
 
 // accepts returns the hard order of a candidate if the history passes with it, or nil.
