@@ -162,6 +162,11 @@ func (p *places) at(i int32) ([]part, []*history.Column) {
 
 func (p *places) has(i int32) bool {
 	parts, columns := p.at(i)
+	return complete(parts, columns, i)
+}
+
+// complete reports whether operation i has all these hints.
+func complete(parts []part, columns []*history.Column, i int32) bool {
 	for k, c := range columns {
 		if _, isList := c.List(i); isList && parts[k].typ != rule.Int {
 			continue
@@ -289,7 +294,7 @@ func (o *orderBy) clock(v *history.View, r *order.Rules) (*order.Clock, error) {
 	}
 	p := newPlaces(o, v)
 	at, placed := make([]int64, v.N), make([]int32, 0, v.N)
-	carriers := 0
+	carriers, unchanging := 0, 0
 	for i := range int32(v.N) {
 		at[i] = order.InNever
 		if !p.about(i) {
@@ -298,9 +303,14 @@ func (o *orderBy) clock(v *history.View, r *order.Rules) (*order.Clock, error) {
 		carriers++
 		if p.has(i) {
 			placed = append(placed, i)
+		} else if o.byKind && v.Read[i] && complete(o.write, p.columns[0], i) {
+			unchanging++
 		}
 	}
-	if missing := carriers - len(placed); missing > 0 {
+	if unchanging > 0 {
+		r.Notice("%d of %d operations have the hints of a write, but change nothing; they count as reads, so no read can miss them, and they are unordered", unchanging, carriers)
+	}
+	if missing := carriers - len(placed) - unchanging; missing > 0 {
 		r.Notice("%d of %d operations lack %s and are unordered", missing, carriers, o.names())
 	}
 	if carriers == 0 && v.N > 0 && o.only != nil {
