@@ -4,11 +4,13 @@ package anomaly
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"pinyon/consistency"
 	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -46,7 +48,7 @@ func BoundText(b history.Lag) string { return lagText(b, ExactDuration(b.Time), 
 // units are what a lag is counted in, for one and for several.
 type units [2]string
 
-var inVersions, inEntries = units{"version", "versions"}, units{"entry", "entries"}
+var inVersions, inEntries, inWrites = units{"version", "versions"}, units{"entry", "entries"}, units{"write", "writes"}
 
 func (u units) of(n int64) string {
 	if n == 1 {
@@ -122,8 +124,7 @@ func (e *explainer) staleFinding() *story {
 	var s *story
 	if f.Lag == nil {
 		s = e.tellWords(StaleRead, algo.SortedFunc(ops, e.byCall), sentence(f.Text))
-		s.bound = &Bound{Text: BoundText(*bound), After: -1}
-		s.detail = "in every order of the writes, some read is beyond the bound of " + s.bound.Text
+		s.inEveryOrder(*bound)
 		if e.proof.Kind == spec.ProofPattern {
 			e.core = core{ops: e.pool, seeds: e.core.seeds, whole: true}
 		}
@@ -132,11 +133,88 @@ func (e *explainer) staleFinding() *story {
 		if bound.Time < 0 || f.Lag.Time <= bound.Time {
 			missed = last(ops, int(bound.Versions)+1)
 		}
-		s = e.tellMissed(ops[0], without(ops[1:], union(missed)), missed, f.Lag.Versions, units{"write", "writes"})
+		s = e.tellMissed(ops[0], without(ops[1:], union(missed)), missed, *f.Lag, inWrites)
 		s.beyond(*f.Lag, *bound, missed[len(missed)-1], inVersions)
+		s.bound.Whole = true
 	}
-	s.bound.Whole = true
 	e.supportOracles()
+	return s
+}
+
+// inEveryOrder makes s the story of a stale read, without saying which read or by how much.
+func (s *story) inEveryOrder(bound history.Lag) {
+	s.name, s.bound = StaleRead, &Bound{Text: BoundText(bound), After: -1, Whole: true}
+	s.detail = "in every order of the writes, some read is beyond the bound of " + s.bound.Text
+}
+
+// blameBound returns a stale read in place of a story without a good name, if its core
+// would pass but for the bound of MaxStaleness. Otherwise it returns s.
+func (e *explainer) blameBound(s *story) *story {
+	bound, exact := e.c.Level.StalenessBound()
+	if !exact || s.name != Impossible && s.name != OrderCycle {
+		return s
+	}
+	for _, x := range last(filter(e.core.seeds, func(x int32) bool { return e.v.Read[x] }), MaxOps) {
+		if stale := e.staleByOrder(x, *bound); stale != nil {
+			return stale
+		}
+	}
+	defer func(l consistency.Level) { e.c.Level = l }(e.c.Level)
+	e.c.Level, _ = consistency.MaxStaleness(strconv.Itoa(math.MaxInt32))
+	if e.work = maxWork; !allowed(e.check(e.core)) {
+		return s
+	}
+	if s.name == Impossible {
+		s.conclusion = "These results are possible, but only if a read is staler than the bound allows."
+	}
+	s.inEveryOrder(*bound)
+	return s
+}
+
+// staleCycle tells a cycle that leads to a read by real time, or returns nil. Under
+// MaxStaleness, only the bound puts a write before a read in that way.
+func (e *explainer) staleCycle(cycle []link) *story {
+	bound, exact := e.c.Level.StalenessBound()
+	i := slices.IndexFunc(cycle, func(l link) bool { return exact && l.source == RealTime && e.v.Read[l.to] })
+	if i < 0 {
+		return nil
+	}
+	pivot, x := cycle[i].from, cycle[i].to
+	if s := e.staleByOrder(x, *bound); s != nil {
+		return s
+	}
+	s := e.tellCycle(StaleRead, slices.Concat(cycle[i+1:], cycle[:i+1]))
+	s.inEveryOrder(*bound)
+	s.culprit, s.bound.After, s.bound.Wait, s.bound.Label = x, int(pivot), int64(bound.Time), ExactDuration(bound.Time)
+	return s
+}
+
+// staleByOrder tells that hard order puts the read x before more acknowledged writes, or older
+// ones, than the bound allows. If it does not, it returns nil.
+func (e *explainer) staleByOrder(x int32, bound history.Lag) *story {
+	realTime := order.RealTime(e.v, order.Span{})[0] // the first holds for all pairs
+	missed := e.returns(filter(e.updates[e.v.Key[x]], func(w int32) bool { return realTime.Precedes(w, x) && e.precedes(x, w) }))
+	if len(missed) == 0 || e.v.ClockError.ByNode != nil {
+		return nil
+	}
+	lag := history.Lag{Versions: int64(len(missed))}
+	if gap := e.v.Invoke[x] - e.v.Return[missed[0]]; e.v.Order == history.ByTime && !e.v.Untimed {
+		lag.Time = time.Duration(gap - e.v.ClockError.All)
+	} else if !e.v.Untimed {
+		lag.Time = time.Duration(max(gap, 0))
+	}
+	switch {
+	case !lag.Exceeds(bound):
+		return nil
+	case bound.Time >= 0 && lag.Time > bound.Time:
+		missed = missed[:1]
+	default:
+		missed = missed[:bound.Versions+1]
+	}
+	e.core = e.closure(union(missed, []int32{x}))
+	s := e.tellMissed(x, nil, missed, lag, inWrites)
+	s.beyond(lag, bound, missed[len(missed)-1], inVersions)
+	s.bound.Whole = true
 	return s
 }
 
@@ -158,7 +236,7 @@ func (e *explainer) staleByHints() *story {
 	}
 	x := f.Ops[1]
 	e.core = e.closure(union(missed, []int32{x}))
-	s := e.tellMissed(x, nil, missed, lag.Versions, inEntries)
+	s := e.tellMissed(x, nil, missed, lag, inEntries)
 	if s.context == nil {
 		s.context = []string{sentence(f.Words)}
 	}
@@ -168,9 +246,9 @@ func (e *explainer) staleByHints() *story {
 	return s
 }
 
-// tellMissed tells that x saw source, if that is known, and missed so many writes. Some of
-// them are given, by their returns; the last is the one that broke the bound.
-func (e *explainer) tellMissed(x int32, source, missed []int32, all int64, u units) *story {
+// tellMissed tells that x saw source, if that is known, and had this lag. Some of the writes
+// that it missed are given, by their returns; the last is the one that broke the bound.
+func (e *explainer) tellMissed(x int32, source, missed []int32, lag history.Lag, u units) *story {
 	pivot := missed[len(missed)-1]
 	why := e.reason(x, pivot)
 	hinted := why != nil && why.Hint
@@ -200,7 +278,10 @@ func (e *explainer) tellMissed(x int32, source, missed []int32, all int64, u uni
 	}
 	s.conclusion = s.clause(late) + ", yet the read did not see it."
 	if len(missed) > 1 {
-		s.conclusion = fmt.Sprintf("%s missed %s that had been acknowledged before it was called.", s.ref(x), u.of(all))
+		s.conclusion = fmt.Sprintf("%s missed %s that had been acknowledged before it was called.", s.ref(x), u.of(lag.Versions))
+	}
+	if off := e.v.Invoke[x] - e.v.Return[missed[0]] - int64(lag.Time); lag.Time > 0 && off > 0 && (e.v.ClockError.All > 0 || e.v.ClockError.ByNode != nil) {
+		s.conclusion += " The lag counts as " + Duration(int64(lag.Time)) + ", since the clocks may be off by " + Duration(off) + "."
 	}
 	return s
 }

@@ -184,7 +184,7 @@ func (e *explainer) tell() (s *story) {
 	if s == nil {
 		s = e.unnamed()
 	}
-	s = e.withLosses(s)
+	s = e.withLosses(e.blameBound(s))
 	e.include(s.ops)
 	if len(e.core.ops) <= MaxOps/2 { // quicker to draw than to explain away
 		s.ops = append(without(e.shown(nil), union(s.ops)), s.ops...)

@@ -27,7 +27,8 @@ func (e *explainer) contradiction() (s *story) {
 			cycle = append(cycle, l)
 		}
 	}
-	switch {
+	switch s = e.staleCycle(cycle); {
+	case s != nil:
 	case cycle == nil:
 		s = e.tellWords(HintsConflict, ops, sentence(e.proof.Words))
 	case !uses(cycle, Hinted):
