@@ -77,6 +77,10 @@ func levelInfo(name string) (consistency.Info, error) {
 			return l, nil
 		}
 	}
+	if base == "max-staleness" { // it is not listed, since it has a flag of its own
+		l, err := consistency.MaxStaleness("0")
+		return consistency.Info{Name: base, Params: ":N | :DURATION | :N,DURATION", Doc: l.Doc, Source: l.Source, Local: l.Local, WhyLocal: l.WhyLocal}, err
+	}
 	level, err := consistency.LookupLevel(name) // the short names
 	if err != nil {
 		return consistency.Info{}, usagef("%v", err)

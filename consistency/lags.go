@@ -22,7 +22,8 @@ import (
 // each read is a lower bound, as with ReadAges.
 type Lags struct {
 	NoTimes string   // why lags have no time, or ""
-	Oracles []string // those whose hints were used
+	Oracles []string // those whose hints the tables use
+	Ignored []string // those whose hints are on no line; they count only for the smallest bounds
 
 	Key LagTable // behind the acknowledged writes of the key that was read
 	// Replica is the lag behind those of all keys. It is nil unless there are several, and
@@ -104,7 +105,7 @@ func MeasureLags(ctx context.Context, s *spec.Subject, o LagOptions) (l *Lags, e
 		return nil, err
 	}
 	defer c.begin(ctx)()
-	m := &measuring{checker: c, o: o, Lags: &Lags{}, plain: make([]Age, s.View.N), replay: order.NewRules(s.View)}
+	m := &measuring{checker: c, o: o, Lags: &Lags{}, plain: make([]Age, s.View.N), refused: make([]bool, s.View.N), replay: order.NewRules(s.View)}
 	if m.Key.Reads = make([]Age, s.View.N); s.View.Untimed || s.View.Order == history.ByLine && timesRunForwards(s) != nil {
 		m.NoTimes = "some events have no time, or one that disagrees with the order of the lines"
 	}
@@ -126,10 +127,11 @@ func MeasureLags(ctx context.Context, s *spec.Subject, o LagOptions) (l *Lags, e
 type measuring struct {
 	*checker
 	*Lags
-	o      LagOptions
-	plain  []Age        // by values alone
-	replay *order.Rules // of LagOptions.Replicas
-	mu     sync.Mutex   // for what keys add up
+	o       LagOptions
+	plain   []Age        // by values alone
+	refused []bool       // left out of the tables, even if hints place them
+	replay  *order.Rules // of LagOptions.Replicas
+	mu      sync.Mutex   // for what keys add up
 	// The smallest bounds are between low and high, unless some key has no known order.
 	low, high history.Lag
 	open      bool
@@ -146,7 +148,7 @@ func (m *measuring) measure() error {
 	if err := m.inParallel(jobs); err != nil {
 		return err
 	}
-	m.Oracles = m.usedOracles()
+	m.Oracles, m.Ignored = m.usedOracles(func(c *order.Clock, x int32) bool { return !m.view.Read[x] && c.In[x] != order.InNever })
 	m.summarize(&m.Key)
 	if m.ByValues = m.Key.Total; m.Oracles != nil {
 		m.ByValues = summary(m.plain, m.whole)
@@ -199,6 +201,9 @@ func (m *measuring) key(t task) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for i, r := range k.Reads {
+		if r.Sight != lag.Unanswered && k.Refused(int32(i)) {
+			r, m.refused[t.keep[i]] = lag.Read{Sight: lag.Unnamed}, true
+		}
 		switch m.Key.Reads[t.keep[i]] = m.age(r); {
 		case r.Ambiguous:
 			m.Ambiguous++
@@ -235,7 +240,7 @@ func (m *measuring) replicas(across []lag.Read) {
 	}
 	t := &LagTable{Reads: make([]Age, m.view.N)}
 	for x, own := range m.Key.Reads {
-		if a := m.age(across[x]); a.Sight == Measured && own.Sight != NoRead {
+		if a := m.age(across[x]); a.Sight == Measured && own.Sight != NoRead && !m.refused[x] {
 			t.Reads[x] = Age{Sight: Measured, Versions: max(a.Versions, own.Versions), Time: max(a.Time, own.Time)}
 		}
 	}

@@ -49,7 +49,11 @@ func MaxStaleness(bound string) (Level, error) {
 }
 
 func maxStaleness(b history.Lag) Level {
-	l := Level{Local: true, timed: b.Time >= 0, bound: &b, byLags: true}
+	l := Level{Local: true, timed: b.Time >= 0, bound: &b, byLags: true,
+		Doc: "No read misses more than N acknowledged writes of its key, or one that was acknowledged more than DURATION before the read was called. " +
+			"Each key has one order of writes, which follows real time and each client's order. Reads need not be monotonic. " +
+			"--max-staleness BOUND selects this level.",
+		Source: "docs/STALENESS.md", WhyLocal: "it is a promise about each key"}
 	var bounds []string
 	if b.Versions >= 0 {
 		l.Validity, bounds = staleBy{writes: int(b.Versions)}.validity("KRealTimeReads"), []string{strconv.FormatInt(b.Versions, 10)}
@@ -178,18 +182,34 @@ func (c *checker) hintsContradictKeys() bool {
 
 // hintsNotice says whether hints told which version a read saw.
 func (c *checker) hintsNotice() string {
-	if used := c.usedOracles(); used != nil {
-		return "hints were used to tell which version each read saw (oracle " + phrase.And(used) + ")"
+	placing, others := c.usedOracles(func(clock *order.Clock, x int32) bool {
+		return c.subject.View.Read[x] && clock.Out[x] != order.OutNever
+	})
+	switch {
+	case placing != nil:
+		return "hints were used to tell which version each read saw (oracle " + phrase.And(append(placing, others...)) + ")"
+	case others != nil:
+		return "hints were used to order operations (oracle " + phrase.And(others) + ")"
 	}
 	return "no hints were used: values and times alone tell which version each read saw"
 }
 
-// usedOracles names those that found hints to order operations by.
-func (c *checker) usedOracles() (names []string) {
+// usedOracles names those that found hints to order operations by: first those with a clock
+// that places some operation, and then the others.
+func (c *checker) usedOracles(places func(*order.Clock, int32) bool) (with, others []string) {
+	placing := func(s order.Source) bool {
+		clock := hintClock(s)
+		return clock != nil && slices.ContainsFunc(c.whole, func(x int32) bool { return places(clock, x) })
+	}
 	for _, u := range c.uses {
-		if _, unused := u.missing(c.whole); !unused && !u.onlySoft {
-			names = append(names, u.Name)
+		if _, unused := u.missing(c.whole); unused || u.onlySoft {
+			continue
+		}
+		if slices.ContainsFunc(u.hard, placing) {
+			with = append(with, u.Name)
+		} else {
+			others = append(others, u.Name)
 		}
 	}
-	return names
+	return with, others
 }

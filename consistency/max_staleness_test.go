@@ -260,6 +260,11 @@ func TestLagsEqualDirectComputation(t *testing.T) {
 			switch {
 			case !v.Read[x]:
 				continue
+			case v.Out.At(int(x)) == history.False: // a refused compare-and-set
+				if got.Sight != consistency.Unnamed || l.Replica != nil && l.Replica.Reads[x].Sight == consistency.Measured {
+					t.Fatalf("%s is measured\n%s", c.s.Where(x), c.text())
+				}
+				continue
 			case g.hints && got != want, got.Versions > want.Versions, got.Time > want.Time:
 				t.Fatalf("%s: %+v, want %+v\n%s", c.s.Where(x), got, want, c.text())
 			case l.Replica != nil && l.Replica.Reads[x] != h.trueLag(v, x, true):

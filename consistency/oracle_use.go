@@ -17,6 +17,7 @@ type oracleUse struct {
 	*order.Oracle
 	view      *history.View
 	relations []order.Relation // hard and soft; real time that the oracle repeats is left out
+	hard      []order.Source
 	onlySoft  bool
 	defined   *bool // see order.Rules
 }
@@ -25,7 +26,7 @@ type oracleUse struct {
 func applyOracle(o *order.Oracle, r *order.Rules) (oracleUse, error) {
 	hard, soft := len(r.Hard), len(r.Soft)
 	err := o.Apply(r)
-	u := oracleUse{Oracle: o, view: r.View, onlySoft: len(r.Hard) == hard && len(r.Soft) > soft, defined: r.Defined}
+	u := oracleUse{Oracle: o, view: r.View, hard: slices.Clone(r.Hard[hard:]), onlySoft: len(r.Hard) == hard && len(r.Soft) > soft, defined: r.Defined}
 	for _, s := range slices.Concat(r.Hard[hard:], r.Soft[soft:]) {
 		if s.Name != o.Name+": "+order.RealTimeName {
 			u.relations = append(u.relations, s.Relation)

@@ -114,11 +114,15 @@ func (m Staleness) Sentences() (list []string) {
 	if m.Key.Total.Reads == 0 {
 		list = append(list, "No read could be measured.")
 	} else {
-		list = append(list, m.hintsAdded())
+		list = append(list, m.hintsAdded()...)
 	}
 	if m.Ambiguous > 0 {
-		list = append(list, fmt.Sprintf("%s returned a value that several writes may have left, and no hint says which. "+
-			"The freshest counts, so the true lags may be greater.", counted(m.Ambiguous, "read", "reads")))
+		unsaid := ", and no hint says which"
+		if m.Ignored != nil {
+			unsaid = ""
+		}
+		list = append(list, fmt.Sprintf("%s returned a value that several writes may have left%s. "+
+			"The freshest counts, so the true lags may be greater.", counted(m.Ambiguous, "read", "reads"), unsaid))
 	}
 	if m.Unmeasured > 0 {
 		list = append(list, fmt.Sprintf("Not measured: %s whose result names no write, such as a refused compare-and-set, or a value nobody wrote.", counted(m.Unmeasured, "read", "reads")))
@@ -129,10 +133,22 @@ func (m Staleness) Sentences() (list []string) {
 	return append(list, m.bounds()...)
 }
 
-func (m Staleness) hintsAdded() string {
-	if m.Oracles == nil && m.Replica == nil {
-		return "No hints were used."
+func (m Staleness) hintsAdded() (list []string) {
+	if m.Oracles != nil || m.Replica != nil {
+		list = append(list, m.hintsShow())
 	}
+	if m.Ignored != nil {
+		list = append(list, "The table ignores the hints of oracle "+phrase.And(m.Ignored)+
+			", which do not put operations on one line. They count for the verdict and for the smallest bounds.")
+	}
+	if list == nil {
+		return []string{"No hints were used."}
+	}
+	return list
+}
+
+// hintsShow compares the lags by hints with those by values.
+func (m Staleness) hintsShow() string {
 	key, plain := m.Key.Total, m.ByValues
 	s := fmt.Sprintf("Values alone show %s", m.staleReads(plain))
 	if m.Oracles != nil {
@@ -169,8 +185,7 @@ func (m Staleness) staleReads(r consistency.LagRow) string {
 
 // bounds says which are the smallest that hold.
 func (m Staleness) bounds() (list []string) {
-	var known []string
-	greater := false
+	var known, greater []string
 	for _, b := range []struct {
 		*consistency.Smallest
 		what, huge string
@@ -192,10 +207,13 @@ func (m Staleness) bounds() (list []string) {
 		default:
 			list = append(list, fmt.Sprintf("The smallest bound in %s is undecided: it is at least %s, and %s holds.", b.what, b.text(b.AtLeast), b.text(b.Holds)))
 		}
-		greater = greater || b.AtLeast > b.max
+		if b.AtLeast > b.max && b.Holds == b.AtLeast {
+			greater = append(greater, "in "+b.what)
+		}
 	}
-	if greater {
-		list = append(list, "Together the reads need a greater bound than any one of them does, since they must agree on the order of the writes.")
+	if greater != nil {
+		list = append(list, "The table has the least lag that each read can have had. The smallest bound "+phrase.And(greater)+
+			" is greater, since it must hold for all reads, measured or not, in one order of the writes.")
 	}
 	if known != nil {
 		list = append(list, "The smallest bound that holds is "+strings.Join(known, ", or ")+".")

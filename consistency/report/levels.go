@@ -2,6 +2,7 @@ package report
 
 import (
 	"regexp"
+	"strconv"
 	"strings"
 
 	"pinyon/engine/phrase"
@@ -23,6 +24,12 @@ func claimOf(v *spec.Verdict) claim {
 	}
 	if c.level == "session" || c.level == "timeline" { // alone, these are everyday words
 		c.level += " consistency"
+	}
+	if bound, ok := strings.CutPrefix(c.level, "max-staleness:"); ok { // a number may be a time without its unit
+		first, _, _ := strings.Cut(bound, ",")
+		if n, err := strconv.Atoi(first); err == nil {
+			c.level += " (at most " + counted(n, "write", "writes") + " behind)"
+		}
 	}
 	return c
 }

@@ -118,6 +118,12 @@ func filled[T any](n int, x T) []T {
 
 func (k *Key) isUpdate(x int32) bool { return k.Reads[x].Sight == NoRead }
 
+// Refused reports whether x is a read that says only what it did not find, as a refused
+// compare-and-set does.
+func (k *Key) Refused(x int32) bool {
+	return k.v.Read[x] && k.finds[x] < 0 && k.avoider != nil && k.avoider.Avoid(x) >= 0
+}
+
 // updates are those of a key, by what the model says of them.
 type updates struct {
 	byValue algo.Lists // those that say what they leave, each list by begin

@@ -6,11 +6,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly"
+	"pinyon/engine/algo"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -35,33 +38,86 @@ func (o *Options) stalenessLevel() error {
 }
 
 // positionOracles are tried for a history with hints that names no oracle. The first is
-// Pinyon's own convention. Other stores may use the names of the rest in other ways.
+// Pinyon's own convention. Any store may use the names of their hints in other ways.
 var positionOracles = []string{"applied-index", "etcd", "zookeeper", "raft", "postgres", "redis", "mongodb", "nats", "key-version"}
 
-// guessOracle returns the oracle that tells which version each read of s saw, if there is
-// one, or else a notice. A guess must agree with every value and with real time.
+// guessOracle takes the first oracle whose hints s has, if the history agrees with it: with
+// the oracle, it must pass when reads may be as stale as they like. The notice says what was done.
 func guessOracle(ctx context.Context, s *spec.Subject, o consistency.Options) (_ []order.Oracle, notice string) {
 	hints := s.View.Hints
 	if len(hints) == 0 || s.View.Read == nil {
 		return nil, ""
 	}
-	anyLag, _ := consistency.LookupLevel("max-staleness:2147483647")
-	o.Mute, o.FailFast, o.MaxStates, o.Progress = true, true, 10_000, nil
+	if o.Timeout > 0 { // for all that follows
+		var cancel func()
+		ctx, cancel = context.WithTimeout(ctx, o.Timeout)
+		defer cancel()
+	}
+	anyLag, _ := consistency.MaxStaleness(strconv.Itoa(math.MaxInt32))
+	o.Engine, o.NoSplit, o.Mute, o.FailFast, o.MaxStates, o.Progress = "", false, true, false, 10_000, nil
 	for i, name := range positionOracles {
 		oracle, _ := oracles.Lookup(name)
-		if o.Oracles = []order.Oracle{oracle}; hints[oracle.Hints[0]] == nil {
+		if o.Oracles = []order.Oracle{oracle}; hints[oracle.Hints[0]] == nil || i == 0 && hints[oracle.Hints[1]] == nil {
 			continue
 		}
-		if i == 0 && hints[oracle.Hints[1]] != nil {
-			return o.Oracles, ""
+		v, err := consistency.CheckSubject(ctx, s, anyLag, o)
+		switch {
+		case err != nil || v.Kind == spec.Vacuous:
+			continue
+		case v.Kind != spec.Consistent:
+			why := objection(ctx, &anomaly.Case{Subject: s, Level: anyLag, Oracles: o.Oracles}, v, o)
+			return nil, fmt.Sprintf("oracle %s fits the names of the hints, but %s, so they were not used; --oracle %[1]s holds the store to them", name, why)
 		}
-		if v, err := consistency.CheckSubject(ctx, s, anyLag, o); i > 0 && err == nil && v.Kind == spec.Consistent {
-			return o.Oracles, ""
+		agrees := "agrees with the history"
+		if oracle.AllKeys && !agreesAcrossKeys(&oracle, s.View) {
+			o.Oracles[0].AllKeys, agrees = false, "is used only within each key, where it "+agrees
 		}
+		return o.Oracles, fmt.Sprintf("oracle %s was guessed from the names of the hints, and %s; --oracle names another, or none", name, agrees)
 	}
 	names := hints.Names()
 	return nil, fmt.Sprintf("no oracle says what the hints mean (%s); name one with --oracle, or record index for writes and applied for reads",
 		anomaly.Clip(strings.Join(names, ", "), 80))
+}
+
+// objection says why v, the verdict of c, is no pass.
+func objection(ctx context.Context, c *anomaly.Case, v *spec.Verdict, o consistency.Options) string {
+	i := slices.IndexFunc(v.Parts, func(p spec.Part) bool { return p.Kind == spec.Violation })
+	if i < 0 {
+		return "a brief check could not confirm that the history agrees with it"
+	}
+	o.Oracles = nil
+	if plain, err := consistency.CheckSubject(ctx, c.Subject, c.Level, o); err == nil && plain.Kind == spec.Violation {
+		return "cannot be confirmed on a history that fails without it"
+	}
+	a := c.Explain(ctx, &v.Parts[i])
+	at := slices.IndexFunc(a.Ops, func(op anomaly.Op) bool { return op.Culprit })
+	if at < 0 {
+		return "the history contradicts it"
+	}
+	return anomaly.Places(a.Ops)[at] + " contradicts it"
+}
+
+// agreesAcrossKeys reports whether the oracle's clocks put no write before an operation, of any
+// key, that returned before it was called.
+func agreesAcrossKeys(o *order.Oracle, v *history.View) bool {
+	r := order.NewRules(v)
+	if len(v.KeyName) < 2 || o.Apply(r) != nil {
+		return true
+	}
+	realTime := order.RealTime(v, order.Span{})[0].Relation.(*order.Clock) // the first holds for all pairs
+	calls, returns := algo.Identity(v.N), algo.Identity(v.N)
+	order.SortBy(calls, realTime.In)
+	order.SortBy(returns, realTime.Out)
+	return !slices.ContainsFunc(r.Hard, func(s order.Source) bool {
+		c, ok := s.Relation.(*order.Clock)
+		left, latest := returns, int64(order.InNever) // the greatest place of what has returned
+		return ok && c.Within == nil && slices.ContainsFunc(calls, func(w int32) bool {
+			for ; len(left) > 0 && realTime.Out[left[0]] < realTime.In[w]; left = left[1:] {
+				latest = max(latest, c.In[left[0]])
+			}
+			return !v.Read[w] && c.Out[w] < latest
+		})
+	})
 }
 
 // replayHints say how far a replica had come in its primary's log, at most. It lacked every
