@@ -67,7 +67,11 @@ func (t *text) census() {
 		t.line("anomalies (there may be more):")
 	}
 	for _, k := range c.Classes {
-		t.line("  %6s  %s, first at %s", number(len(k.Cases)), anomaly.Titled(anomaly.Name(k.Name), k.Code), t.in.places(k.Cases[0]))
+		title := anomaly.Titled(anomaly.Name(k.Name), k.Code)
+		if anomaly.Name(k.Name) == anomaly.Impossible {
+			title += " (no order fits these transactions, but no short cycle shows why)"
+		}
+		t.line("  %6s  %s, first at %s", number(len(k.Cases)), title, t.in.places(k.Cases[0]))
 		for i := 1; i < len(k.Cases) && t.o.Verbose; i++ {
 			t.line("          %s", t.in.places(k.Cases[i]))
 		}

@@ -87,14 +87,28 @@ func (c *Census) peelUpward(p Problem, h *History, o outcome) outcome {
 		if weak == h {
 			break
 		}
-		q = q.briefly()
-		weak, found := q.recheck()
-		c.peel(q, weak, found)
+		held := c.peelWeaker(q)
+		if bound := (Level{Strength: q.Strength, Binding: p.level().Binding}); !held && bound != q.level() && bound != p.level() {
+			held = c.peelWeaker(p.at(bound)) // hard order makes cycles short
+		}
 		if h, o = p.recheck(); o.kind != spec.Violation {
 			return o
+		} else if !held {
+			break
 		}
 	}
-	return c.peel(p, h, o)
+	return c.peel(p, h, o, len(h.Reads))
+}
+
+// peelWeaker peels a level below the one asked for, and reports whether it then holds. It leaves
+// long chains of inference to a stronger level, where they are shorter and cost less.
+func (c *Census) peelWeaker(q Problem) bool {
+	q, most := q.briefly(), len(q.Uses.Steps)
+	if q.Strength >= Prefix {
+		most = fewSuspects
+	}
+	h, o := q.recheck()
+	return c.peel(q, h, o, most).kind == spec.Consistent
 }
 
 // beyondValues lists what cycles cannot see: the flaws of h, or else a few of the cycles
@@ -122,20 +136,27 @@ func (p Problem) editable() Problem {
 	return p
 }
 
-// ignore removes the reads of a cell by x.
+const everyCell = -1
+
+// ignore removes the reads by x of a cell, or of everyCell.
 func (p Problem) ignore(x, cell int32) {
-	p.Uses.Steps[x] = slices.DeleteFunc(slices.Clone(p.Uses.Steps[x]), func(s spec.CellUse) bool { return s.Cell == cell && !s.Kind.Updates() })
+	p.Uses.Steps[x] = slices.DeleteFunc(slices.Clone(p.Uses.Steps[x]), func(s spec.CellUse) bool {
+		return (s.Cell == cell || cell == everyCell) && !s.Kind.Updates()
+	})
 }
 
-// peel lists violations, and ignores the read that closes each, until the level holds or
-// the budget ends. h and o are what a check of p found. It returns the outcome of its last check.
-func (c *Census) peel(p Problem, h *History, o outcome) outcome {
+// peel lists violations of at most so many transactions, and ignores the read that closes each, until the
+// level holds or the budget ends. h and o are what a check of p found. It returns the outcome of its last check.
+func (c *Census) peel(p Problem, h *History, o outcome, most int) outcome {
 	for ; o.kind == spec.Violation; h, o = p.recheck() {
 		changed := map[int32]bool{} // since h was made
 		stale := func(txns []int32) bool { return slices.ContainsFunc(txns, func(x int32) bool { return changed[x] }) }
 		count := func(a *Anomaly) {
 			if x, cell := h.culprit(a); x != Initial && !stale(a.Txns) {
 				c.Independent, changed[x], a.Culprit = append(c.Independent, a), true, x
+				if len(a.Txns) > fewSuspects { // the other reads of x tend to close chains that are longer still
+					cell = everyCell
+				}
 				p.ignore(x, cell)
 			}
 		}
@@ -148,7 +169,11 @@ func (c *Census) peel(p Problem, h *History, o outcome) outcome {
 			for _, txns := range suspects {
 				// A large one costs most to explain, and often goes away with the small ones.
 				if p.Budget.Check(); !stale(txns) && (len(changed) == 0 || len(txns) <= MaxCycle) {
-					count(p.ofSuspects(h, txns))
+					a := p.ofSuspects(h, txns)
+					if len(a.Txns) > most {
+						break
+					}
+					count(a)
 				}
 			}
 		}

@@ -15,6 +15,7 @@ import (
 const weakerStates, weakerStatesEach = 20_000, 4
 
 // fewSuspects bounds the transactions among which a cycle is sought at every level.
+// A violation that takes more is a long chain.
 const fewSuspects = 16
 
 // Gravest returns an anomaly that violates the weakest level, or nil if that is the level

@@ -61,6 +61,26 @@ func TestRecorded(t *testing.T) {
 	}
 }
 
+// Without sessions, this recording has long chains of inference. They are left to the levels
+// with sessions, where they are short enough to have a name.
+func TestCensusOfLongChains(t *testing.T) {
+	path := filepath.Join(dir, "violations", "galera-1.txt.gz")
+	if _, err := os.Stat(path); err != nil {
+		t.Skipf("no recorded transactions; set PINYON_TRANSACTIONS: %v", err)
+	}
+	r, err := pinyon.CheckFile(t.Context(), path, pinyon.Options{Anomalies: true})
+	if err != nil || !r.Report.Census.Complete {
+		t.Fatal(r, err)
+	}
+	for _, k := range r.Report.Census.Classes {
+		for _, txns := range k.Cases {
+			if k.Name == "impossible result" || len(txns) > 24 {
+				t.Errorf("%s takes %d transactions", k.Name, len(txns))
+			}
+		}
+	}
+}
+
 // BenchmarkRecorded checks the long register histories, reading included.
 func BenchmarkRecorded(b *testing.B) {
 	paths, _ := filepath.Glob(filepath.Join(dir, "register", "*"))
