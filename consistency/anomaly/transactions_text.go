@@ -67,6 +67,9 @@ func (e *explainer) tellFlaw(f *txn.Flaw) *story {
 		s.conclusion = fmt.Sprintf("What %s read from %s lacks the initial elements.", who, key)
 	case txn.Intermediate:
 		s.conclusion = fmt.Sprintf("%s read %s from %s, but not the final result of the transaction of %s that wrote it.", who, value, key, other)
+		if s.name == OutOfOrder {
+			s.conclusion = fmt.Sprintf("%s found %s in %s, but not after all that %s had appended before it in the same transaction.", who, value, key, other)
+		}
 	case txn.Duplicate:
 		s.conclusion = fmt.Sprintf("%s found %s in %s more often than it was added.", who, value, key)
 	case txn.Unrepeatable:

@@ -72,15 +72,18 @@ var Table = []Kind{
 		Meaning: "A read shows a write of a transaction that failed."},
 	{Name: NeverWritten, Breaks: "read-uncommitted", Is: flaw(txn.Unwritten),
 		Meaning: "No transaction wrote the value, and it is not the initial one."},
+	{Name: OutOfOrder, Breaks: "read-uncommitted", Is: func(s txn.Shape) bool { return s.Flaw == txn.Intermediate && s.Checked == txn.ReadUncommitted },
+		Meaning: "A list has an element of a transaction that does not follow its earlier ones; stronger levels call that an intermediate read."},
 	{Name: "intermediate read", Code: "G1b", Breaks: "read-committed", Is: flaw(txn.Intermediate),
 		Meaning: "A read shows some of the changes that a transaction made to a key, but not its last."},
-	{Name: DuplicateElement, Breaks: "read-committed", Is: flaw(txn.Duplicate),
+	{Name: DuplicateElement, Breaks: "read-uncommitted", Is: flaw(txn.Duplicate),
 		Meaning: "A read has an element more often than it was added."},
-	{Name: Disagreement, Code: "incompatible-order", Breaks: "read-committed", Is: flaw(txn.Diverged),
-		Meaning: "Of two reads of a list or set, neither extends the other."},
+	{Name: Disagreement, Code: "incompatible-order", Breaks: "read-uncommitted", Is: flaw(txn.Diverged),
+		Meaning: "Of two reads of a list or set, neither extends the other; read-uncommitted forbids that only for completed appends to a list."},
 	{Name: LostElement, Breaks: "read-uncommitted", Is: flaw(txn.Truncated),
 		Meaning: "A read lacks an element that was there from the start."},
-	{Name: LostUpdate, Code: "G-single", Breaks: "snapshot-isolation", Is: func(s txn.Shape) bool { return s.LosesUpdate && s.Saw == 0 },
+	{Name: LostUpdate, Code: "G-single", Breaks: "snapshot-isolation",
+		Is:      func(s txn.Shape) bool { return s.LosesUpdate && s.Saw == 0 && s.Checked >= txn.Snapshot },
 		Meaning: "Two transactions changed a key, and the later had read it without the change of the earlier."},
 	{Name: OrderCycle, Code: "G2-item", Breaks: "serializable",
 		Is:      func(s txn.Shape) bool { return s.RestsOnMissed && !s.Adjacent && s.Found == txn.Serializable },
@@ -103,14 +106,19 @@ var Table = []Kind{
 		Meaning: "A transaction missed an earlier write of its own session."},
 	{Name: CausalityBroken, Code: "G-single", Breaks: "transactional-causal",
 		Is: func(s txn.Shape) bool {
-			return s.Edges > 2 && s.Missed == 1 && s.Overwrote == 0 && (s.Hard > 0 || s.Checked == txn.Causal)
+			return s.Edges > 2 && s.Missed == 1 && s.Overwrote == 0 && (s.Hard > 0 || s.Checked < txn.Snapshot)
 		},
 		Meaning: "A transaction missed a write that precedes it by way of sessions and reads."},
+	{Name: "non-monotonic read", Code: "G-single", Breaks: "strong-session-read-committed",
+		Is:      func(s txn.Shape) bool { return sawPart(s) && foundAt(s, txn.MonotonicView) },
+		Meaning: "A transaction saw a write of another, and afterward missed one; stronger levels forbid that in either order."},
 	{Name: "non-repeatable read", Code: "G-single", Breaks: "read-atomic",
 		Is:      func(s txn.Shape) bool { return s.Flaw == txn.Unrepeatable || sawPart(s) && s.OneCell },
 		Meaning: "A transaction read a key twice, and another changed it in between."},
-	{Name: "fractured read", Code: "G-single", Breaks: "read-atomic", Is: func(s txn.Shape) bool { return sawPart(s) && s.Checked == txn.ReadAtomic },
-		Meaning: "A transaction saw one write of another and missed a second; other levels call that read skew."},
+	{Name: "fractured read", Code: "G-single", Breaks: "read-atomic", Is: func(s txn.Shape) bool { return sawPart(s) && s.Checked < txn.Snapshot },
+		Meaning: "A transaction saw one write of another and missed a second; from snapshot isolation on, that is called read skew."},
+	{Name: OrderCycle, Code: "G-single", Breaks: "transactional-prefix", Is: func(s txn.Shape) bool { return s.Missed == 1 && foundAt(s, txn.Prefix) },
+		Meaning: "A transaction saw a write, and missed one that overwrites and reads put before it."},
 	{Name: "read skew", Code: "G-single", Breaks: "snapshot-isolation", Is: func(s txn.Shape) bool { return s.Missed == 1 },
 		Meaning: "A transaction missed a write of one that it depends on."},
 	{Name: "write skew", Code: "G2-item", Breaks: "serializable", Is: func(s txn.Shape) bool { return s.Adjacent },
@@ -118,11 +126,16 @@ var Table = []Kind{
 	{Name: "long fork", Code: "G-nonadjacent", Breaks: "transactional-prefix", Is: func(s txn.Shape) bool { return s.Missed > 1 },
 		Meaning: "Readers saw independent writes in different orders."},
 	{Name: Impossible, Breaks: "serializable", Is: func(txn.Shape) bool { return true },
-		Meaning: "No order gives the results, but it takes more than one cycle to show that."},
+		Meaning: "No order gives the results, but no one short cycle shows that."},
 }
 
 func flaw(kind txn.FlawKind) func(txn.Shape) bool {
 	return func(s txn.Shape) bool { return s.Flaw == kind }
+}
+
+// foundAt recognizes a cycle that the checked level itself closed, if that has this strength.
+func foundAt(s txn.Shape, strength txn.Strength) bool {
+	return s.Found == strength && s.Checked == strength
 }
 
 // sawPart recognizes a transaction that saw one write of another, and missed one.

@@ -33,19 +33,41 @@ func readsShown(txns []isolation.Txn, a *anomaly.Anomaly) []isolation.Txn {
 	return txns
 }
 
-// breaks returns the level that the table gives for a, with the order that its code names.
-func breaks(a *anomaly.Anomaly) txn.Level {
+// rowOf returns the row of the table for a, or -1, and the order that its code names.
+func rowOf(a *anomaly.Anomaly) (int, txn.Binding) {
 	code, binding := a.Code, txn.Unbound
 	for suffix, b := range map[string]txn.Binding{"-process": txn.Sessions, "-realtime": txn.RealTime} {
 		if rest, ok := strings.CutSuffix(code, suffix); ok {
 			code, binding = rest, b
 		}
 	}
-	i := slices.IndexFunc(taxonomy.Table, func(k taxonomy.Kind) bool { return k.Is != nil && k.Name == string(a.Name) && k.Code == code })
+	return slices.IndexFunc(taxonomy.Table, func(k taxonomy.Kind) bool { return k.Is != nil && k.Name == string(a.Name) && k.Code == code }), binding
+}
+
+// forbids reports whether, by the table, l forbids the kind of a.
+func forbids(l txn.Level, a *anomaly.Anomaly) bool {
+	i, binding := rowOf(a)
+	switch {
+	case binding > l.Binding:
+		return false
+	case a.Name == anomaly.Impossible || a.Name == taxonomy.OrderCycle && strings.HasPrefix(a.Code, "G-nonadjacent"): // at several levels
+		return true
+	case i < 0: // told as single operations are
+		return l.Strength >= txn.Snapshot
+	}
+	return l.Strength >= txn.LevelNamed(taxonomy.Table[i].Breaks).Strength
+}
+
+// breaks returns the level that the table gives for a, with the order that its code names.
+func breaks(a *anomaly.Anomaly) txn.Level {
+	i, binding := rowOf(a)
 	if i < 0 { // told as single operations are
 		return txn.Levels[0]
 	}
 	l := *txn.LevelNamed(taxonomy.Table[i].Breaks)
+	if a.Name == taxonomy.Disagreement || a.Name == taxonomy.DuplicateElement { // in every form, not only the usual one
+		l.Strength = txn.ReadCommitted
+	}
 	l.Binding = max(l.Binding, binding)
 	return l
 }
@@ -119,6 +141,39 @@ func TestGravestOfSeveral(t *testing.T) {
 			if a := r.Report.Anomaly(r.Report.FirstViolation()); a == nil || string(a.Name) != c.want {
 				t.Errorf("%s, %s: want %s, got %v", c.txns, level, c.want, r)
 			}
+		}
+	}
+}
+
+// An anomaly has a name that the checked level forbids, in the headline and in the census.
+func TestNameFitsTheLevel(t *testing.T) {
+	const (
+		ownWrite = `0 ok [[:r :x nil] [:w :x 1]]; 0 ok [[:r :x nil] [:w :x 2]]`
+		half     = `0 ok [[:w :x 1] [:w :y 1]]; 1 ok [[:r :x 1] [:r :y nil]]`
+		chain    = `0 ok [[:w :x 1]]; 1 ok [[:r :x 1] [:w :y 1]]; 2 ok [[:r :y 1] [:r :x nil]]`
+		fork     = `0 ok [[:w :x 1] [:w :y 1]]; 1 ok [[:w :x 2]]; 1 ok [[:r :x 2] [:r :y 1]]; 2 ok [[:w :y 2]]; 2 ok [[:r :y 2] [:r :x 1]]`
+	)
+	for _, c := range []struct{ model, txns, level, want string }{
+		{"rw-register", ownWrite, "strong-session-snapshot-isolation", "lost update"},
+		{"rw-register", ownWrite, "transactional-causal", "session broken"},
+		{"rw-register", half, "snapshot-isolation", "read skew"},
+		{"rw-register", half, "transactional-prefix", "fractured read"},
+		{"rw-register", half, "strong-session-read-committed", "non-monotonic read"},
+		{"rw-register", chain, "transactional-prefix", "causality broken"},
+		{"rw-register", fork, "strong-session-serializable", "long fork"},
+		{"rw-register", fork, "snapshot-isolation", "long fork"},
+		{"list-append", `0 ok [[:append :x 1] [:append :x 2]]; 1 ok [[:r :x [2]]]`, "read-uncommitted", "element out of order"},
+		{"list-append", `0 ok [[:append :x 1] [:append :y 1]]; 1 ok [[:append :y 2] [:append :z 1]]; 2 ok [[:r :z [1]] [:r :x []]]; 3 ok [[:r :y [1 2]]]`,
+			"transactional-prefix", "cycle of dependencies"},
+	} {
+		var text string
+		for one := range strings.SplitSeq(c.txns, "; ") {
+			text += concurrent(one)
+		}
+		r := check(t, text, pinyon.Options{Model: c.model, Level: c.level, Anomalies: true})
+		a := r.Report.Anomaly(r.Report.FirstViolation())
+		if a == nil || string(a.Name) != c.want || !forbids(*txn.LevelNamed(c.level), a) || !listed(r, a) {
+			t.Errorf("%s, %s: want %s, got %v", c.txns, c.level, c.want, r)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"pinyon"
 	"pinyon/bench/effort"
 	"pinyon/consistency"
+	"pinyon/consistency/anomaly"
 	"pinyon/engine/brute"
 	"pinyon/engine/brute/isolation"
 	"pinyon/engine/order"
@@ -125,8 +126,13 @@ func TestEvidence(t *testing.T) {
 	}
 }
 
-// TestExplanations checks that violations have a name, and that there are anomalies
-// to count exactly if there is one.
+// listed reports whether the census has the kind of a.
+func listed(r *pinyon.Result, a *anomaly.Anomaly) bool {
+	return slices.ContainsFunc(r.Report.Census.Classes, func(k consistency.AnomalyClass) bool { return k.Name == string(a.Name) })
+}
+
+// TestExplanations checks that violations have the name of something that the level forbids,
+// and that there are anomalies to count exactly if there is one.
 func TestExplanations(t *testing.T) {
 	violations, unnamed := 0, 0
 	for seed := range 3 * *explained {
@@ -140,7 +146,10 @@ func TestExplanations(t *testing.T) {
 			if strings.HasPrefix(a.Code, "G-single") && isolation.Allows(txns, "strong-snapshot-isolation") {
 				t.Fatalf("seed %d: snapshot isolation forbids G-single, but holds:\n%v\n%s", seed, r, text)
 			}
-			if !slices.ContainsFunc(r.Report.Census.Classes, func(k consistency.AnomalyClass) bool { return k.Name == string(a.Name) }) {
+			if !forbids(*txn.LevelNamed(level), a) {
+				t.Errorf("seed %d: %s allows what is named:\n%v\n%s", seed, level, r, text)
+			}
+			if !listed(r, a) {
 				t.Errorf("seed %d, %s: %s is not among %+v\n%s", seed, level, a.Name, r.Report.Census.Classes, text)
 			}
 			if violations++; a.Name == "impossible result" {

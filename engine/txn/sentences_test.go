@@ -89,6 +89,13 @@ var claims = map[string]func(h told, s said) bool{
 	`P read V from K, but not the final result of the transaction of P that wrote it`: func(_ told, s said) bool {
 		return s.found(0, 0) && slices.Contains(s.updates(1), s.values[0]) && len(s.updates(1)) > 1
 	},
+	`P found V in K, but not after all that P had appended before it in the same transaction`: func(_ told, s said) bool {
+		k := slices.Index(s.updates(1), s.values[0])
+		return k > 0 && s.reads(0, func(r isolation.Step, _ int) bool {
+			at := slices.Index(r.Elems, s.values[0])
+			return at >= 0 && slices.ContainsFunc(s.updates(1)[:k], func(v int) bool { return !slices.Contains(r.Elems[:at], v) })
+		})
+	},
 	`P found V in K more often than it was added`: func(h told, s said) bool {
 		return s.reads(0, func(r isolation.Step, _ int) bool {
 			return count(r.Elems, s.values[0]) > h.supply(s, 0) || h.kind == isolation.Set && count(r.Elems, s.values[0]) > 1
