@@ -122,8 +122,14 @@ func (t Table) verdicts() string {
 		}
 	}
 	switch {
+	case slices.ContainsFunc(t.Rows, func(r Row) bool {
+		return r.Cells[Pinyon].Verdict == "consistent" && r.Cells[PinyonHints].Verdict == "violation"
+	}):
+		return "They change the verdict " + phrase.And(changes) + ", so either the store or the oracle is wrong; pinyon check explains it."
 	case changes != nil:
 		return "They change the verdict " + phrase.And(changes) + "."
+	case t.finished(Pinyon)+t.finished(PinyonHints) == 0:
+		return "No check of Pinyon's finished; raise --budget."
 	case len(t.Rows) == 1:
 		return "The verdict is the same either way: " + t.Rows[0].Cells[Pinyon].Verdict + "."
 	}

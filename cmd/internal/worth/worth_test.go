@@ -53,7 +53,8 @@ func TestMeaningFollowsTheFigures(t *testing.T) {
 		rows []Row
 		want string
 	}{
-		{[]Row{convicted}, "Hints make the paper's search about as fast, and Pinyon about as fast. They change the verdict on h.jsonl from consistent to violation."},
+		{[]Row{convicted}, "Hints make the paper's search about as fast, and Pinyon about as fast. They change the verdict on h.jsonl from consistent to violation, so either the store or the oracle is wrong; pinyon check explains it."},
+		{[]Row{row("", "h", 0, -2, -2, -2, -2)}, "Hints make the paper's search no faster within the budget, and Pinyon no faster within the budget. No check of Pinyon's finished; raise --budget."},
 		{[]Row{row("", "h", 0, -2, -2, .002, .005)}, "Hints make the paper's search no faster within the budget, and Pinyon 2.5 times slower. The verdict is the same either way: consistent."},
 		{[]Row{row(Hard, "a", 0, 1, .5, .001, .002), row(Hard, "b", 0, 1, .01, .001, -2)},
 			"Hints make the paper's search 2.0 to 100 times faster. They make Pinyon 2.0 to over 2,000 times slower where values cannot help."},
