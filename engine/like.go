@@ -24,7 +24,7 @@ func (j *job) checkClaim(o *plan.Outcome) {
 	}
 	v, line := j.Rules.View, o.Witness
 	ranOut := j.Budget.Run(func() {
-		if accused {
+		if j.checkAdds(); accused {
 			out := slices.Clone(v.Ret)
 			for x := range out {
 				if out[x] = max(out[x], v.Call[x]); v.Info[x] {
@@ -40,11 +40,32 @@ func (j *job) checkClaim(o *plan.Outcome) {
 			line = s.Farthest()
 		}
 		if at := j.fast.Described(line); at < len(line) {
-			panic(&spec.StepError{Op: line[at], Cause: fmt.Sprintf("it allows this after %d other operations, and a %s does not; check Like and Items", at, like)})
+			panic(&spec.StepError{Op: line[at], Cause: fmt.Sprintf("it allows this after %d other operations, and a %s with these Items does not; "+claimAdvice, at, like)})
 		}
 	})
 	if ranOut != "" && accused {
 		*o = plan.Outcome{Part: spec.Part{Kind: spec.Unknown, Budget: ranOut, Engine: o.Engine, Plan: o.Plan}, Confirm: o.Confirm}
+	}
+}
+
+const claimAdvice = "check Like and Items: a zero value is no item, and items of different types differ"
+
+// checkAdds tests that only the adds of a claimed container change it while it is empty.
+// Items that takes an element for none would otherwise convict whoever sees it.
+func (j *job) checkAdds() {
+	if j.can.Containers == nil {
+		return
+	}
+	empty := j.Machine.Init(j.Rules.View.Key[0])
+	for x, kind := range j.can.Containers.Accesses().Kind {
+		if kind == spec.AccessAdd {
+			continue
+		}
+		// The drop-in gives equal states several numbers.
+		next, ok := j.Machine.Step(empty, int32(x))
+		if ok && next != empty && spec.DescribeState(j.Machine, next) != spec.DescribeState(j.Machine, empty) {
+			panic(&spec.StepError{Op: int32(x), Cause: "it changes the empty state, but adds no item; " + claimAdvice})
+		}
 	}
 }
 

@@ -25,6 +25,11 @@ func check(m Model, parts []partition, timeout time.Duration, verbose bool) Chec
 	if m.Init == nil || m.Step == nil && m.StepContext == nil {
 		fail("the model needs Init, and Step or StepContext")
 	}
+	if m.Like != "" || m.Items != nil { // an easy history would never come to look at them
+		if _, err := newSubject(m, &calls{}); err != nil {
+			fail("%v", err)
+		}
+	}
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	if timeout > 0 {

@@ -32,7 +32,8 @@ type Model struct {
 
 	// Like and Items are not in Porcupine. They claim that the object is a "queue", "stack",
 	// "log" or "counter", to get that fast path; see [spec.Model]. An operation that timed
-	// out must then return after all calls, and Step must accept it in every state.
+	// out must then return after all calls, and Step must accept it in every state. A zero
+	// value stands for no item, so 0 cannot be an element.
 	Like  string
 	Items func(input, output any) (added, returned any)
 

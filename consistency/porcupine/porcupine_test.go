@@ -172,6 +172,16 @@ func TestLike(t *testing.T) {
 	}
 	m.Like = "counter"
 	wantPanic(t, "check Like and Items", func() { check(backwards()) })
+	m.Like = "fifo"
+	wantPanic(t, `Like is "fifo"`, func() { check(backwards()[:2]) })
+}
+
+// An element that Items takes for none must not get the store accused.
+func TestLikeWithZeroElement(t *testing.T) {
+	m, ops := fifo, backwards()
+	m.Like, m.Items = "queue", func(in, out any) (added, returned any) { return in, out }
+	ops[0].Input, ops[1].Output, ops[41].Output = 0, 0, 20
+	wantPanic(t, "adds no item", func() { CheckOperationsTimeout(m, ops, time.Minute) })
 }
 
 // Without Hash, the orders of seven appends must not all be compared with each other.
