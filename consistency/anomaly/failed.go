@@ -24,10 +24,23 @@ func (e *explainer) failedWrite(x int32, value history.Value) *story {
 	s.concerns(value)
 	op := s.showFailed(f)
 	s.conclusion = fmt.Sprintf("%s (op %d) was recorded as failed, but %s saw its effect.", quote(op.Text), op.ID, s.ref(x))
-	if value != history.Absent {
+	if value != history.Absent && !e.appendsOnly(all, f, value) {
 		s.conclusion = fmt.Sprintf("Op %d wrote %s, but was recorded as failed; %s saw it anyway.", op.ID, valueText(value), s.ref(x))
 	}
 	return s
+}
+
+// appendsOnly reports whether the failed operation f appends something other than the whole value.
+func (e *explainer) appendsOnly(all *spec.Subject, f int32, value history.Value) bool {
+	if e.registers == nil || e.registers.appends == nil {
+		return false
+	}
+	appends := spec.CapabilitiesOf(all.Likeliest(e.ctx, all.View.Slice([]int32{f}))).Appends
+	if appends == nil {
+		return false
+	}
+	piece, ok := appends.Piece(0)
+	return ok && history.String(piece) != value
 }
 
 // showFailed adds the failed operation with index f, whose effect the culprit saw.
