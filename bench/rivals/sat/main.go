@@ -19,6 +19,7 @@ import (
 	"github.com/crillab/gophersat/solver"
 
 	"pinyon"
+	"pinyon/engine/budget"
 	"pinyon/engine/spec"
 	"pinyon/engine/txn"
 )
@@ -55,7 +56,7 @@ func main() {
 }
 
 func newPolygraph(s *spec.Subject) *polygraph {
-	h := txn.New(spec.CellsOf(s.Machine(context.Background(), s.View, false)), txn.Serializable)
+	h := txn.New(spec.CellsOf(s.Machine(context.Background(), s.View, false)), txn.Serializable, budget.Budget{})
 	g, last := &polygraph{n: s.View.N}, map[int32]int32{}
 	for x, process := range s.View.Process {
 		if before, ok := last[process]; ok {
