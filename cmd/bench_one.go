@@ -173,9 +173,9 @@ func distinct(words []string, by string) string {
 	return strings.Join(slices.Compact(words), by)
 }
 
-// benchHistory makes or reads the history of a job.
+// benchHistory makes or reads the history of a job. No file can name a model of package own.
 func (a *app) benchHistory(job *benchJob) (*history.Raw, error) {
-	if job.File == "" {
+	if job.File == "" || job.Shape != nil && own.Named[job.Shape.Model].Init != nil {
 		h, err := job.Shape.History()
 		if err != nil {
 			return nil, usagef("--one: %s", strings.TrimPrefix(err.Error(), "gen: "))

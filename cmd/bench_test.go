@@ -94,6 +94,11 @@ func TestOwnModelsAndCliffs(t *testing.T) {
 		if s.Isolation != "" || s.Slip != "" {
 			s.Ops, s.Clients = 200, 4 // enough for something to go wrong
 		}
+		if c.rival {
+			if err := (&runner{folder: t.TempDir()}).write(&job); err != nil {
+				t.Fatal(err)
+			}
+		}
 		text, err := json.Marshal(&job)
 		if err != nil {
 			t.Fatal(err)
