@@ -24,7 +24,7 @@ import (
 	"pinyon/engine/txn"
 )
 
-const budget = 20 * time.Second
+const limit = 20 * time.Second
 
 // edge holds if its literal does; 0: always.
 type edge struct {
@@ -49,7 +49,7 @@ func main() {
 		for g.infer() {
 		}
 		start := time.Now()
-		kind, rounds, solving := g.solve(start.Add(budget))
+		kind, rounds, solving := g.solve(start.Add(limit))
 		fmt.Printf("%s: pinyon %v in %.2f s; gophersat %v in %.2f s (%.2f s without finding cycles), %d variables, %d rounds\n",
 			path, r.Kind, r.Report.Verdict.Elapsed.Seconds(), kind, time.Since(start).Seconds(), solving.Seconds(), len(g.choices), rounds)
 	}
