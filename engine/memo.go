@@ -2,6 +2,7 @@ package engine
 
 import (
 	"bytes"
+	"encoding/binary"
 	"hash/maphash"
 )
 
@@ -178,8 +179,14 @@ func (m *memo) hang(first uint32, key []byte) bool {
 	return true
 }
 
-// within reports whether b has all bits of a.
+// within reports whether b has all bits of a. With thousands of pending operations, a
+// search spends most of its time here.
 func within(a, b []byte) bool {
+	for ; len(a) >= 8; a, b = a[8:], b[8:] {
+		if binary.LittleEndian.Uint64(a)&^binary.LittleEndian.Uint64(b) != 0 {
+			return false
+		}
+	}
 	for i := range a {
 		if a[i]&^b[i] != 0 {
 			return false

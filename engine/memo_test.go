@@ -1,0 +1,19 @@
+package engine
+
+import (
+	"slices"
+	"testing"
+)
+
+// One bit that b lacks is found wherever it stands, in a whole word or after the last.
+func TestWithin(t *testing.T) {
+	const size = 19
+	all := slices.Repeat([]byte{0xff}, size)
+	for bit := range 8 * size {
+		fewer := slices.Clone(all)
+		fewer[bit/8] &^= 1 << (bit % 8)
+		if within(all, fewer) || !within(fewer, all) || !within(fewer, fewer) {
+			t.Errorf("wrong without bit %d", bit)
+		}
+	}
+}
