@@ -170,7 +170,7 @@ func (e *explainer) tell() (s *story) {
 		return s
 	}
 	e.reduce()
-	for _, pattern := range []func() *story{e.unwritten, e.duplicate, e.sameVersion, e.overwritten, e.disagreement, e.cycle, e.replayed} {
+	for _, pattern := range []func() *story{e.unwritten, e.duplicate, e.sameVersion, e.overwritten, e.disagreement, e.cycle, e.stepped, e.replayed} {
 		if e.pace.Stopped() && len(e.core.ops) > ownCore {
 			return e.unnamed()
 		}
