@@ -88,8 +88,12 @@ func (t *text) violations() {
 		t.wrapped("rules   ", strings.Join(rules, ", "))
 	}
 	if t.in.Repeat != "" {
-		t.line("repeat  %s", t.in.repeat())
-		t.line("page    %s", t.in.pageCommand(parts[0]))
+		pipe := ""
+		if t.in.Path == "-" {
+			pipe = "... | " // alone, the command would wait for the keyboard
+		}
+		t.line("repeat  %s%s", pipe, t.in.repeat())
+		t.line("page    %s%s", pipe, t.in.pageCommand(parts[0]))
 	}
 }
 
