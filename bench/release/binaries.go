@@ -60,14 +60,14 @@ func commonFiles(tree, bin string) (files []file) {
 	return files
 }
 
-// documents returns the licenses, the manual, its recorders, and the test data that it names.
+// documents returns the licenses, the manual, its recorders, and the files that it names.
 func documents(tree string) (files []file) {
 	names := licenses(tree)
 	for _, pattern := range []string{"README.md", "CHANGELOG.md", "docs/*.md", "docs/*.svg", "docs/*/*.svg", "docs/*/*.png",
 		"testdata/examples/*.*", "testdata/oracles-docs/*.*", "testdata/recorders/*/*.*"} {
 		names = append(names, orFail(fs.Glob(os.DirFS(tree), pattern))...)
 	}
-	names = append(names, namedData(os.DirFS(tree), names)...)
+	names = append(names, namedFiles(os.DirFS(tree), names)...)
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
 		files = append(files, file{name: name, data: orFail(os.ReadFile(filepath.Join(tree, name)))})
@@ -75,11 +75,11 @@ func documents(tree string) (files []file) {
 	return files
 }
 
-// dataPath matches a file, a folder or a shell pattern under testdata.
-var dataPath = regexp.MustCompile(`\btestdata/[\w./?*-]*[\w*]`)
+// namedPath matches a file, a folder or a shell pattern under testdata, or a link out of docs.
+var namedPath = regexp.MustCompile(`\btestdata/[\w./?*-]*[\w*]|\]\(\.\./[\w./-]+`)
 
-// namedData lists the files under the paths of test data that the pages among names mention.
-func namedData(tree fs.FS, names []string) (data []string) {
+// namedFiles lists the files under the paths that the pages among names mention.
+func namedFiles(tree fs.FS, names []string) (data []string) {
 	add := func(name string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() {
 			data = append(data, name)
@@ -90,8 +90,8 @@ func namedData(tree fs.FS, names []string) (data []string) {
 		if !strings.HasSuffix(page, ".md") {
 			continue
 		}
-		for _, pattern := range dataPath.FindAllString(string(orFail(fs.ReadFile(tree, page))), -1) {
-			for _, root := range orFail(fs.Glob(tree, pattern)) {
+		for _, pattern := range namedPath.FindAllString(string(orFail(fs.ReadFile(tree, page))), -1) {
+			for _, root := range orFail(fs.Glob(tree, strings.TrimPrefix(pattern, "](../"))) {
 				check(fs.WalkDir(tree, root, add))
 			}
 		}

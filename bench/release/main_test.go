@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -87,6 +89,24 @@ func TestArchiveHasWhatTheReadmeNames(t *testing.T) {
 				t.Errorf("%s names %s, which an archive lacks", page, name)
 			}
 		}
+	}
+}
+
+func TestArchiveHasNoDeadLinks(t *testing.T) {
+	files, links := documents("../.."), 0
+	for _, page := range files {
+		if !strings.HasSuffix(page.name, ".md") {
+			continue
+		}
+		for _, link := range regexp.MustCompile(`\]\(([A-Za-z.][\w./-]+)[#)]`).FindAllSubmatch(page.data, -1) {
+			target := path.Join(path.Dir(page.name), string(link[1]))
+			if links++; !slices.ContainsFunc(files, func(f file) bool { return strings.HasPrefix(f.name+"/", target+"/") }) {
+				t.Errorf("%s links to %s, which an archive lacks", page.name, target)
+			}
+		}
+	}
+	if links < 100 {
+		t.Errorf("found only %d links", links)
 	}
 }
 
