@@ -1,4 +1,4 @@
-package govalue_test
+package models_test
 
 import (
 	"testing"
