@@ -9,8 +9,17 @@ import (
 	"flag"
 	"os"
 	"runtime"
+	"runtime/debug"
 	"strconv"
 )
+
+// Tests of random histories allocate much and keep little. Collecting less often saves
+// them a quarter of their time.
+func init() {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(400)
+	}
+}
 
 // Thorough reports whether the tests should take all their cases.
 func Thorough() bool { return os.Getenv("PINYON_THOROUGH") == "1" }
