@@ -16,6 +16,9 @@ import (
 	"pinyon/engine/views"
 )
 
+// orderOnly says how monotonic-writes and writes-follow-reads differ from their source.
+const orderOnly = "without the rule that a replica with a write also has those that must precede it"
+
 // family is a named level, perhaps with parameters.
 type family struct {
 	name, params, doc, source, whyLocal string
@@ -170,7 +173,7 @@ var singleFamilies = []family{
 	{
 		name:     "pram",
 		doc:      "For each process, an order of all updates and its own reads that respects every process's order. Two processes may see the writes of different processes in different orders.",
-		source:   "Lipton and Sandberg, \"PRAM: A Scalable Shared Memory\", 1988; with all four session guarantees, as usual (the Pine paper counts three)",
+		source:   "Lipton and Sandberg, \"PRAM: A Scalable Shared Memory\", 1988; each process's own order keeps all of its session (the Pine paper counts three session guarantees)",
 		whyLocal: "sessions cross keys",
 		build:    viewLevel(views.Views, views.Pram),
 	},
@@ -198,8 +201,9 @@ var singleFamilies = []family{
 	{
 		name: sessionName,
 		doc: "The four session guarantees, under one and the same order of all writes. Each of them alone may choose an order of its own. " +
-			"Any of them can be joined by +, as in monotonic-reads+monotonic-writes. An oracle adds to the order of the writes; it does not say what a read must have seen.",
-		source:   "Terry et al., 1994",
+			"Any of them can be joined by +, as in monotonic-reads+monotonic-writes. An oracle adds to the order of the writes; it does not say what a read must have seen. " +
+			"Seeing a write to one key obliges a client to see nothing on another, so it may see a reply and miss the post. To forbid that, check causal-convergence.",
+		source:   "Terry et al., 1994, " + orderOnly,
 		whyLocal: "the order of writes crosses keys",
 		build:    sessionLevel(allPromises),
 	},
@@ -226,15 +230,15 @@ var singleFamilies = []family{
 	},
 	{
 		name:     "monotonic-writes",
-		doc:      "A single order of all writes that keeps each process's writes in order. Reads may be arbitrarily stale.",
-		source:   "Terry et al., 1994",
+		doc:      "A single order of all writes that keeps each process's writes in order. Reads may be arbitrarily stale: a client may see a write and miss an earlier one of that process, which pram forbids.",
+		source:   "Terry et al., 1994, " + orderOnly,
 		whyLocal: "the order of writes crosses keys",
 		build:    sessionLevel(monotonicWrites),
 	},
 	{
 		name:     "writes-follow-reads",
-		doc:      "A single order of all writes in which a write that a process read comes before that process's later writes. Reads may be arbitrarily stale.",
-		source:   "Terry et al., 1994",
+		doc:      "A single order of all writes in which a write that a process read comes before that process's later writes. Reads may be arbitrarily stale: a client may see a reply and miss the post, which causal forbids.",
+		source:   "Terry et al., 1994, " + orderOnly,
 		whyLocal: "the order of writes crosses keys",
 		build:    sessionLevel(writesFollowReads),
 	},

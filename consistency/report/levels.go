@@ -135,7 +135,7 @@ var glosses = map[string]string{
 	"causal":                            "no read misses a write in its causal past",
 	"causal-memory":                     "causal, and each client keeps to one order of the writes",
 	"causal-convergence":                "causal, with one order of the writes for all clients",
-	"session":                           "the four session guarantees together",
+	"session":                           "the four session guarantees; a client may see an effect without its cause",
 	"read-your-writes":                  "a client sees its own writes",
 	"monotonic-reads":                   "a client's reads never go back",
 	"monotonic-writes":                  "a client's writes take effect in their order",
