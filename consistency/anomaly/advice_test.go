@@ -46,6 +46,10 @@ func TestInitialValueIsNamed(t *testing.T) {
 		{`counter: 0 read =0; 0 add 1; 1 read =7`, ``},
 		{`queue: 0 dequeue =null; 1 dequeue =7`, ``},
 		{`mutex: 0 acquire; 1 acquire`, ``},
+
+		// These would pass, but only by taking an acknowledged write's value for the initial one.
+		{`register sequential: 0 write 1; 0 write 2; 1 read =2; 1 read =1`, ``},
+		{`kv causal: 0 put@x 1; 0 put@y 1; 1 get@y =1; 1 get@x =null`, ``},
 	} {
 		r, _ := plant(t, c[0])
 		got := ""
@@ -55,6 +59,14 @@ func TestInitialValueIsNamed(t *testing.T) {
 		if got != c[1] || got == "" && strings.Contains(r.String(), "--init") {
 			t.Errorf("%s: want --init %s, got\n%v", c[0], c[1], r)
 		}
+	}
+}
+
+// No initial value makes this history pass, but its first read needs one.
+func TestInitialValueIsSuspected(t *testing.T) {
+	txn := `txn [["r","x",null],["w","x",%[1]d]] =[["r","x",100],["w","x",%[1]d]] 0-10`
+	if r, _ := plant(t, "rw-register: 0 "+fmt.Sprintf(txn, 90)+"; 1 "+fmt.Sprintf(txn, 80)); !strings.Contains(r.String(), "start with data (--init)?") {
+		t.Error(r)
 	}
 }
 

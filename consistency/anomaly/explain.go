@@ -58,8 +58,8 @@ func (c *Case) Explain(ctx context.Context, p *spec.Part) *Anomaly {
 	defer end()
 	e := c.newExplainer(b, p)
 	s := e.tell()
-	if s.anyStart || s.holdsFromAnyStart() {
-		c.Restart = nil // it would be in vain
+	if s.anyStart || s.holdsFromAnyStart() || s.sawOnlyWhatWasWritten() {
+		c.Restart = nil // it would be in vain, or mislead
 	}
 	if advice := c.initialAdvice(e.makers != nil); advice != "" {
 		s.advice, s.doubt = append(s.advice, advice), ""

@@ -30,6 +30,20 @@ func (s *story) holdsFromAnyStart() bool {
 		!slices.ContainsFunc(s.links, func(l link) bool { return l.source == Value && !l.closes })
 }
 
+// sawOnlyWhatWasWritten reports whether each result of s, which is about registers, is the
+// initial value or that of a write which had returned. Nothing then points to another start,
+// though a weak level would pass if a read took the same value from there.
+func (s *story) sawOnlyWhatWasWritten() bool {
+	e := s.e
+	if e.registers == nil || e.makers != nil || e.v.NoRealTime() || e.core.whole || s.name == Impossible {
+		return false
+	}
+	return every(s.ops, func(x int32) bool {
+		earlier := func(w int32) bool { return e.completed(w) && e.registers.leaves[w] >= 0 && e.v.Ret[w] < e.v.Call[x] }
+		return e.blind(x) || e.registers.finds[x] >= 0 && (e.acceptsInitial(x) || slices.ContainsFunc(e.writers(x), earlier))
+	})
+}
+
 // initialAdvice names an initial value with which the history passes, or is "". appends
 // says that it has strings that grow, whose search from an unknown value is slow.
 func (c *Case) initialAdvice(appends bool) string {

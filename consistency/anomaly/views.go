@@ -76,13 +76,17 @@ func (s *story) tellStep(step spec.Step) (l link, said string) {
 		return l, fmt.Sprintf("%s did not see %s, so it comes first", from, to)
 	case spec.StepConflict:
 		l.why = "was seen after it"
+		before := step.From
 		if step.After >= 0 {
-			return l, fmt.Sprintf("%s ran %s before %s, so %s is the later write", e.client(step.Read), s.ref(step.After), s.ref(step.Read), to)
+			before = step.After
 		}
-		return l, fmt.Sprintf("%s must have seen %s, so %s is the later write", s.ref(step.Read), from, to)
+		if e.v.Process[before] == e.v.Process[step.Read] && e.byCall(before, step.Read) < 0 {
+			return l, fmt.Sprintf("%s ran %s before %s, so %s is the later write", e.client(before), s.ref(before), s.ref(step.Read), to)
+		}
+		return l, fmt.Sprintf("%s comes after %s, so %s is the later write", s.ref(step.Read), s.ref(before), to)
 	case spec.StepFollows:
 		l.why = "was written after its client had seen it"
-		return l, fmt.Sprintf("%s ran %s after %s, which must have seen %s", e.client(step.To), to, s.ref(step.Read), from)
+		return l, fmt.Sprintf("%s ran %s after %s, which comes after %s", e.client(step.To), to, s.ref(step.Read), from)
 	case spec.StepSession:
 		l.source, l.why, l.short = Session, "later in the session of "+e.client(step.From), "same client"
 		return l, s.clause(l)
