@@ -74,7 +74,7 @@ level. The exit status is the verdict (see pinyon help exit-codes).
 Flags override the file's header, which overrides the defaults of the format
 (see pinyon help formats) and of the model. If neither names a model, it is
 inferred from the operations and from the folder of a Jepsen or Maelstrom run.`,
-		Args: args(cobra.MinimumNArgs(1), "at least one file"),
+		Args: args(cobra.MinimumNArgs(1), "at least one file (- is standard input)"),
 		RunE: func(cmd *cobra.Command, files []string) error {
 			if err := f.parse(cmd); err != nil {
 				return err

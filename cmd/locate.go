@@ -53,15 +53,15 @@ func (a *app) adapterOf(ctx context.Context, s catalog.Store) (string, error) {
 	if program := findProgram(name); program != "" {
 		return program, nil
 	}
-	return "", fmt.Errorf("the %s adapter was not found; with go on PATH, run pinyon inside a clone, which builds it, or %s", s.Name, installAdapter(adaptersModule, version, name))
+	return "", fmt.Errorf("the %s adapter was not found; %s", s.Name, installAdapter(adaptersModule, version, name))
 }
 
 // installAdapter says how to install the adapter that matches this pinyon.
 func installAdapter(module, version, name string) string {
 	if !strings.Contains(module, ".") || version == "dev" { // not a release
-		return fmt.Sprintf("install it from there:\n  go install -C %s ./%s", adaptersDir, name)
+		return fmt.Sprintf("with go on PATH, run pinyon inside a clone, which builds it, or install it from there:\n  go install -C %s ./%s", adaptersDir, name)
 	}
-	return fmt.Sprintf("install it:\n  go install %s/%s@%s", module, name, version)
+	return fmt.Sprintf("install it with Go:\n  go install %s/%s@%s", module, name, version)
 }
 
 // findServer returns the path of a store's server, or "".

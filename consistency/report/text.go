@@ -89,7 +89,7 @@ func (t *text) violations() {
 	}
 	if t.in.Repeat != "" {
 		pipe := ""
-		if t.in.Path == "-" {
+		if t.in.Path == "-" || t.in.Path == "/dev/stdin" {
 			pipe = "... | " // alone, the command would wait for the keyboard
 		}
 		t.line("repeat  %s%s", pipe, t.in.repeat())
