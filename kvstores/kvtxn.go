@@ -30,7 +30,7 @@ func kvtxn() Store {
 			return "strict-serializable", "commit-order"
 		},
 		Bugs: []Bug{
-			{Name: "read-skew", Doc: "a read-only transaction takes a new snapshot for each key", Faults: always},
+			{Name: "read-skew", Doc: "a read-only transaction takes a new snapshot for each read", Faults: always},
 			{Name: "lost-update", Doc: "an append is not validated unless the transaction reads it back", Faults: always},
 			{Name: "write-skew", Doc: "reads are not validated, even if serializable", Faults: always},
 			{Name: "phantom", Doc: "the rows that a scan returned are validated, but not its range", Faults: always, Workload: "scans"},

@@ -100,7 +100,7 @@ func (t *execution) write(key string, element json.RawMessage) {
 func (t *execution) noteRead(key string) { t.Validate[key] = t.validateReads || t.Appends[key] != nil }
 
 func (t *execution) list(key string) []json.RawMessage {
-	if t.seen[key] == nil {
+	if t.seen[key] == nil || t.bug == "read-skew" { // after a newer snapshot, the earlier result would go back in time
 		t.seen[key] = t.node.log.read(key, t.Snapshot, t.node.ID, t.bug)
 	}
 	return append(t.seen[key], t.Appends[key]...)

@@ -30,3 +30,22 @@ func TestKvtxnValidatesRanges(t *testing.T) {
 		}
 	}
 }
+
+// Under read-skew a transaction is still read committed: its view only moves forward.
+func TestKvtxnReadsAgainFromTheNewSnapshot(t *testing.T) {
+	node, err := kvtxn().New(Config{ID: "n1", Nodes: []string{"n1"}, Bug: "read-skew"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer node.Close()
+	reader := &execution{node: node.(*txnNode), seen: map[string][]json.RawMessage{}, bug: "read-skew"}
+	for want := 1; want <= 2; want++ {
+		node.Do(t.Context(), Request{F: "txn", In: marshal([][]any{{"append", "k", want}})})
+		if reader.Snapshot, err = reader.node.catchUp(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if got := reader.list(`"k"`); len(got) != want {
+			t.Errorf("after %d appends it read %s", want, got)
+		}
+	}
+}
