@@ -23,7 +23,7 @@ var _ = add([]mutation{
 	onKeys("TestLocality", "Sequential allows keys apart that it does not allow together.", levelsGo,
 		`How to Make a Multiprocessor Computer That Correctly Executes Multiprocess Programs\", 1979",`, `How to Make a Multiprocessor Computer That Correctly Executes Multiprocess Programs\", 1979", local: true,`),
 	onKeys("TestLocality", "PRAM allows keys apart that it does not allow together.", levelsGo,
-		`(the Pine paper counts three session guarantees)",`, `as usual (the Pine paper counts three)", local: true,`),
+		`(the Pine paper counts three session guarantees)",`, `(the Pine paper counts three session guarantees)", local: true,`),
 	onKeys("TestLocalityFiles", "Real-time-writes allows keys apart that it does not allow together.", levelsGo,
 		`"Pine, arXiv 2608.17388, 2026",`, `"Pine, arXiv 2608.17388, 2026", local: true,`),
 	onKeys("TestLocalityFiles", "No history of timeline tells the whole from its keys.", levelsGo,
