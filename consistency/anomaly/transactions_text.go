@@ -163,7 +163,7 @@ func (e *explainer) tellTxnCycle(cycle []*txn.Edge, shape txn.Shape) *story {
 	})
 	switch {
 	case s.name == LostUpdate:
-		s.conclusion = fmt.Sprintf("%s and %s both changed %s, and the later one did not see the earlier.", s.txnRef(final.To), s.txnRef(culprit), e.cellName(final.Cell))
+		s.conclusion = fmt.Sprintf("The later of %s and %s changed %s without seeing the other's change.", s.txnRef(final.To), s.txnRef(culprit), e.cellName(final.Cell))
 	case len(cycle) != 2 || final.Kind != txn.Missed:
 	case s.name == SessionBroken:
 		s.detail = "a client missed its own write"

@@ -37,6 +37,8 @@ var (
 	placeholders = strings.NewReplacer("P", `(T\d+)`, "V", `(-?\d+|null|nil)`, "K", `(key \d+)`)
 )
 
+func bothUpdate(_ told, s said) bool { return s.updates(0) != nil && s.updates(1) != nil }
+
 var claims = map[string]func(h told, s said) bool{
 	`P finished (?:.* )?before P started`: func(_ told, s said) bool { return follows(s.who[0], s.who[1]) },
 	`P ran before P in the same session`: func(_ told, s said) bool {
@@ -61,9 +63,8 @@ var claims = map[string]func(h told, s said) bool{
 				first >= 0 && (second < 0 || h.kind == isolation.List && first < second || h.supply(s, 1) > 1 || s.who[0].Call == s.who[2].Call)
 		})
 	},
-	`P and P both changed K, (?:and the later one did not see the earlier|so whichever committed first must be in the other's snapshot, and P is not in that of P)`: func(_ told, s said) bool {
-		return s.updates(0) != nil && s.updates(1) != nil
-	},
+	`P and P both changed K, so whichever committed first must be in the other's snapshot, and P is not in that of P`: bothUpdate,
+	`The later of P and P changed K without seeing the other's change`:                                                bothUpdate,
 	`Several versions of K have the value that P found, but (?:real time|session order) leaves only one that it can have read`: func(h told, s said) bool {
 		return s.reads(0, func(r isolation.Step, _ int) bool {
 			s.values = []int{r.Value}
