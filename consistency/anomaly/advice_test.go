@@ -47,7 +47,9 @@ func TestInitialValueIsNamed(t *testing.T) {
 		{`queue: 0 dequeue =null; 1 dequeue =7`, ``},
 		{`mutex: 0 acquire; 1 acquire`, ``},
 
-		// These would pass, but only by taking an acknowledged write's value for the initial one.
+		// These would pass, but only by taking a write's value for the initial one.
+		{`register sequential: 0 write 1; 0 write 2; 1 read =2 0-22; 1 read =1 23-40`, ``},
+		{`kv causal: 0 put@x 1 0-10; 0 put@y 1 20-40; 1 get@y =1 25-30; 1 get@x =null`, ``},
 		{`register sequential: 0 write 1; 0 write 2; 1 read =2; 1 read =1`, ``},
 		{`kv causal: 0 put@x 1; 0 put@y 1; 1 get@y =1; 1 get@x =null`, ``},
 	} {

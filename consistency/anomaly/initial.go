@@ -31,7 +31,7 @@ func (s *story) holdsFromAnyStart() bool {
 }
 
 // sawOnlyWhatWasWritten reports whether each result of s, which is about registers, is the
-// initial value or that of a write which had returned. Nothing then points to another start,
+// initial value or that of a write which had begun. Nothing then points to another start,
 // though a weak level would pass if a read took the same value from there.
 func (s *story) sawOnlyWhatWasWritten() bool {
 	e := s.e
@@ -39,7 +39,7 @@ func (s *story) sawOnlyWhatWasWritten() bool {
 		return false
 	}
 	return every(s.ops, func(x int32) bool {
-		earlier := func(w int32) bool { return e.completed(w) && e.registers.leaves[w] >= 0 && e.v.Ret[w] < e.v.Call[x] }
+		earlier := func(w int32) bool { return w != x && e.registers.leaves[w] >= 0 && e.v.Call[w] <= e.v.Ret[x] }
 		return e.blind(x) || e.registers.finds[x] >= 0 && (e.acceptsInitial(x) || slices.ContainsFunc(e.writers(x), earlier))
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"pinyon/consistency"
 	"pinyon/engine/algo"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
@@ -28,6 +29,8 @@ type scope struct {
 	// ordered: the level asks for one order of all operations. plain: in that order
 	// each sees the latest state. projects: updates that nobody saw can be left out.
 	ordered, plain, projects bool
+	// arbitrated: hints bind only updates, as under the session guarantees.
+	arbitrated bool
 
 	updates   map[int32][]int32 // by key, in the order of their calls
 	registers *registers        // nil: the object is not like a register
@@ -87,6 +90,7 @@ func (sc *scope) findOrder(c *Case) {
 	default:
 		rules.Hard = []order.Source{order.Session(sc.v, nil, false)}
 	}
+	sc.arbitrated = !sc.ordered && len(c.Oracles) > 0 && consistency.Implies("session", c.Level.Name)
 	sc.hints = order.NewRules(sc.v)
 	for i := range c.Oracles {
 		sc.pace.Check()
@@ -115,7 +119,11 @@ func (sc *scope) reason(a, b int32) *order.Source {
 	return nil
 }
 
-func (sc *scope) precedes(a, b int32) bool { return sc.reason(a, b) != nil }
+// precedes reports whether a reason that binds at this level puts a directly before b.
+func (sc *scope) precedes(a, b int32) bool {
+	why := sc.reason(a, b)
+	return why != nil && (!sc.arbitrated || !why.Hint || sc.isUpdate(a) && sc.isUpdate(b))
+}
 
 // isUpdate reports whether x may change the state.
 func (sc *scope) isUpdate(x int32) bool {
