@@ -122,7 +122,7 @@ func locality(local bool) string {
 func levelText(l consistency.Info) string {
 	text := fmt.Sprintf("%s%s\n\n%s\n\nsource: %s\nlocal: %s\nbecause: %s\n", l.Name, l.Params, l.Doc, l.Source, locality(l.Local), l.WhyLocal)
 	if neighbors := docs.Neighbors(l.Name); neighbors != "" {
-		text += "\nThe histories below are in Pinyon's repository. Of two levels, only the weaker allows them.\n" + neighbors
+		text += "\nThe histories below are in Pinyon's repository and release archives. Of two levels, only the weaker allows them.\n" + neighbors
 	}
 	return text
 }

@@ -60,14 +60,17 @@ func commonFiles(tree, bin string) (files []file) {
 	return files
 }
 
-// documents returns the licenses, the manual, its recorders, and the files that it names.
+// documents returns the licenses, the manual, its recorders, and the files that it and
+// pinyon levels name.
 func documents(tree string) (files []file) {
 	names := licenses(tree)
 	for _, pattern := range []string{"README.md", "CHANGELOG.md", "docs/*.md", "docs/*.svg", "docs/*/*.svg", "docs/*/*.png",
 		"testdata/examples/*.*", "testdata/oracles-docs/*.*", "testdata/recorders/*/*.*"} {
 		names = append(names, orFail(fs.Glob(os.DirFS(tree), pattern))...)
 	}
-	names = append(names, namedFiles(os.DirFS(tree), names)...)
+	pages := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !strings.HasSuffix(name, ".md") })
+	pages = append(pages, orFail(fs.Glob(os.DirFS(tree), "docs/neighbors.txt"))...)
+	names = append(names, namedFiles(os.DirFS(tree), pages)...)
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
 		files = append(files, file{name: name, data: orFail(os.ReadFile(filepath.Join(tree, name)))})
@@ -78,18 +81,15 @@ func documents(tree string) (files []file) {
 // namedPath matches a file, a folder or a shell pattern under testdata, or a link out of docs.
 var namedPath = regexp.MustCompile(`\btestdata/[\w./?*-]*[\w*]|\]\(\.\./[\w./-]+`)
 
-// namedFiles lists the files under the paths that the pages among names mention.
-func namedFiles(tree fs.FS, names []string) (data []string) {
+// namedFiles lists the files under the paths that the pages mention.
+func namedFiles(tree fs.FS, pages []string) (data []string) {
 	add := func(name string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() {
 			data = append(data, name)
 		}
 		return err
 	}
-	for _, page := range names {
-		if !strings.HasSuffix(page, ".md") {
-			continue
-		}
+	for _, page := range pages {
 		for _, pattern := range namedPath.FindAllString(string(orFail(fs.ReadFile(tree, page))), -1) {
 			for _, root := range orFail(fs.Glob(tree, strings.TrimPrefix(pattern, "](../"))) {
 				check(fs.WalkDir(tree, root, add))
