@@ -4,8 +4,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
+	"syscall"
 	"testing"
+	"time"
 )
 
 func TestToyOwnWorkload(t *testing.T) {
@@ -28,6 +31,7 @@ func TestToyOwnWorkload(t *testing.T) {
 }
 
 // The adapter in the manual passes on Redis, and fails once it takes jobs from the wrong end.
+// Attached to a running server, it leaves that as it was.
 func TestPythonAdapter(t *testing.T) {
 	t.Parallel()
 	if out, err := exec.Command("sh", "-c", `redis-server --version && python3 -c 'from asyncio import TaskGroup'`).CombinedOutput(); err != nil {
@@ -38,12 +42,46 @@ func TestPythonAdapter(t *testing.T) {
 	_, code, _ := strings.Cut(string(page), "```python\n")
 	code, _, _ = strings.Cut(code, "```")
 	r := toyRun{T: t, dir: t.TempDir()}
-	run := func(code, workload string) toyRun {
+	run := func(code, workload string, more ...string) toyRun {
 		must(os.WriteFile(filepath.Join(r.dir, "adapter.py"), []byte(code), 0o644))
-		return r.pinyon("run", "--target", "python3 adapter.py", "--workload", workload, "--ops", "60", "--timeout", "20s", "--duration", "1m")
+		return r.pinyon(append([]string{"run", "--target", "python3 adapter.py", "--workload", workload, "--ops", "60", "--timeout", "20s", "--duration", "1m"}, more...)...)
 	}
 	for _, workload := range []string{"register", "set", "queue", "jobs"} {
 		run(code, workload).want(0, "0 failed, 0 pending")
 	}
 	run(strings.Replace(code, "ZPOPMAX", "ZPOPMIN", 1), "jobs").want(exitViolation)
+
+	port, cli := startRedis(t)
+	cli("SET", "k0", "theirs")
+	run(code, "queue", "--url", "redis://:p%40ss@127.0.0.1:"+port).want(0, "0 failed, 0 pending", `!\n.*p(@|%40)ss`)
+	if left := cli("KEYS", "*") + cli("GET", "k0"); left != "k0\ntheirs\n" {
+		t.Errorf("the store holds %q after the run", left)
+	}
+}
+
+// startRedis starts a server with the password p@ss. cli runs a command there.
+func startRedis(t *testing.T) (port string, cli func(...string) string) {
+	// A socket that is bound but does not listen keeps the port from other tests.
+	fd, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0)
+	must(err)
+	t.Cleanup(func() { must(syscall.Close(fd)) })
+	must(syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 1))
+	must(syscall.Bind(fd, &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}))
+	bound, err := syscall.Getsockname(fd)
+	must(err)
+	port = strconv.Itoa(bound.(*syscall.SockaddrInet4).Port)
+	server := exec.CommandContext(t.Context(), "redis-server", "--bind", "127.0.0.1", "--port", port,
+		"--dir", t.TempDir(), "--requirepass", "p@ss", "--save", "")
+	must(server.Start())
+	t.Cleanup(func() { _ = server.Wait() })
+	cli = func(args ...string) string {
+		out, _ := exec.Command("redis-cli", append([]string{"-p", port, "-a", "p@ss"}, args...)...).Output()
+		return string(out)
+	}
+	for end := time.Now().Add(time.Minute); cli("PING") != "PONG\n"; time.Sleep(20 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatal("redis-server does not answer")
+		}
+	}
+	return port, cli
 }
