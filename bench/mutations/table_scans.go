@@ -8,7 +8,7 @@ func init() {
 	const reference, cases = "TestScansAgainstReference/large", "TestScanCases"
 	add([]mutation{
 		rule(cases, "a pending delete may have hidden a row.", "engine/txn/history.go", ` || hidesRow(w)`, ` || hidesRow(w) && false`),
-		rule(reference, "the replay undoes rows.", "engine/txn/serial.go", `s.table.set(cell, s.value(cell))`, `s.table.set(cell, history.Null)`),
+		rule(reference, "the replay undoes rows.", "engine/txn/serial.go", `s.table.Set(cell, s.value(cell))`, `s.table.Set(cell, history.Null)`),
 		rule(cases, "at repeatable read a scan may miss a row.", "engine/txn/scans.go", `return r.Scan != nil && h.Strength == Repeatable }`, `return false }`),
 		rule(cases, "a limit ends the range.", "engine/spec/scans.go", `keys[t.from:t.to], rows)`, `keys[t.from:t.to], nil)`),
 		rule(cases, "an initial row counts though no step names it.", "engine/spec/cells.go", `t.numberRows(scans, number)`, `t.numberRows(nil, number)`),

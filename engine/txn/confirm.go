@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/engine/txn/internal/rows"
 )
 
 // Confirm returns nil if every read returned a version that was committed before its
@@ -40,7 +41,7 @@ func (p Problem) confirm(commits []int32) error {
 		cells[i] = timeline{elems: slices.Clip(elems), numbers: p.Uses.Numbers}
 		cells[i].versions = []cellVersion{{place: -1, size: len(elems), value: cells[i].plain(initial)}}
 	}
-	c := &confirmation{Problem: p, commits: commits, cells: cells, table: newTable(p.Uses, new(int64))}
+	c := &confirmation{Problem: p, commits: commits, cells: cells, table: rows.NewTable(p.Uses, new(int64))}
 	for at, x := range commits {
 		p.Budget.Check()
 		if snapshots[at] = c.commit(int32(at)); snapshots[at] < 0 {
@@ -60,7 +61,7 @@ type confirmation struct {
 	Problem
 	commits       []int32
 	cells         []timeline
-	table         *table
+	table         *rows.Table
 	reads, misses []lookup // of the current transaction
 	scans         []int    // its steps that scan
 }
@@ -75,7 +76,7 @@ func (c *confirmation) commit(place int32) (snapshot int32) {
 			return -1
 		case s.Kind == spec.CellScan:
 			scan := c.Uses.ScanOf(s)
-			for cell := range c.table.rows(scan, scan.Found) {
+			for cell := range c.table.Rows(scan, scan.Found) {
 				c.misses = append(c.misses, c.miss(scan, cell, place))
 			}
 			c.scans = append(c.scans, i)
@@ -85,7 +86,7 @@ func (c *confirmation) commit(place int32) (snapshot int32) {
 			if replaced := c.cells[s.Cell].update(s, place); c.Strength == Snapshot {
 				oldest = max(oldest, replaced+1) // the first committer wins
 			}
-			c.table.set(s.Cell, s.Value)
+			c.table.Set(s.Cell, s.Value)
 		}
 	}
 	if c.Strength >= Repeatable {

@@ -23,6 +23,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/engine/txn/internal/rows"
 )
 
 // scan is a step of a transaction that scans.
@@ -42,7 +43,7 @@ type missKey struct {
 
 // Fits reports whether the read r of a register can have found the value v.
 func (c *Cell) Fits(r *Access, v history.Value) bool {
-	return v == r.Value || r.Scan != nil && !matches(r.Scan, c.Key, v)
+	return v == r.Value || r.Scan != nil && !rows.Matches(r.Scan, c.Key, v)
 }
 
 // Candidates returns the writes of a register that fit the read r.
@@ -103,7 +104,7 @@ func (h *History) settle(s *scan, kind FlawKind, known []*Access, of func(*Cell)
 		if a == nil || !h.open(s, a.Cell) {
 			continue
 		}
-		if more = append(more, h.uses.Place[a.Cell]); matches(s.Scan, h.Cells[a.Cell].Key, a.Value) {
+		if more = append(more, h.uses.Place[a.Cell]); rows.Matches(s.Scan, h.Cells[a.Cell].Key, a.Value) {
 			h.flaw(kind, &Access{Txn: s.txn, Cell: a.Cell, Scan: s.Scan}, s.txn, a.Value)
 		}
 	}
@@ -127,10 +128,10 @@ func (h *History) findDeleters() {
 	if !h.hasRows() {
 		return
 	}
-	kept := newTable(h.uses, new(int64)) // the rows that nobody deletes
+	kept := rows.NewTable(h.uses, new(int64)) // the rows that nobody deletes
 	for _, cell := range h.uses.Sorted {
 		if h.Cells[cell].Writers(history.Null) != nil {
-			kept.set(cell, history.Null)
+			kept.Set(cell, history.Null)
 		}
 	}
 	for x, scans := range h.scans {
@@ -141,7 +142,7 @@ func (h *History) findDeleters() {
 			if slices.ContainsFunc(h.Writes[x], func(w *Access) bool { return flawed(w.Cell) }) { // it may be the only one that does
 				continue
 			}
-			for cell := range kept.rows(s.Scan, s.settled) {
+			for cell := range kept.Rows(s.Scan, s.settled) {
 				if flawed(cell) {
 					break
 				}
@@ -191,8 +192,8 @@ func (h *History) missedRows(s *scan, visible func(writer int32) bool) iter.Seq[
 		h.budget.Check()
 		for _, cell := range h.uses.Sorted[s.From:s.To] {
 			c := &h.Cells[cell]
-			shows := func(w *Access) bool { return w.Txn != s.txn && visible(w.Txn) && matches(s.Scan, c.Key, w.Value) }
-			if (matches(s.Scan, c.Key, c.Initial) || slices.ContainsFunc(c.Writes, shows)) && h.open(s, cell) && !yield(cell) {
+			shows := func(w *Access) bool { return w.Txn != s.txn && visible(w.Txn) && rows.Matches(s.Scan, c.Key, w.Value) }
+			if (rows.Matches(s.Scan, c.Key, c.Initial) || slices.ContainsFunc(c.Writes, shows)) && h.open(s, cell) && !yield(cell) {
 				return
 			}
 		}
@@ -357,7 +358,7 @@ func (h *History) mayBeVisible(x int32, place []int32, rules *order.Rules) func(
 func (s *serializer) missedRow(x int32) *Access {
 	for i := range s.h.scansOf(x) {
 		scan := &s.h.scans[x][i]
-		for cell := range s.table.rows(scan.Scan, scan.settled) {
+		for cell := range s.table.Rows(scan.Scan, scan.settled) {
 			r := s.misses[missKey{scan.Scan, cell}]
 			if r == nil {
 				if r = s.h.newMiss(scan, cell); r.source != Initial {

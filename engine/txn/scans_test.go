@@ -49,7 +49,7 @@ func TestScansAgainstReference(t *testing.T) {
 	}
 	t.Run("large", func(t *testing.T) { compare(t, *largeScans, of(func(seed int) int { return 5 + seed%2 })) })
 	t.Run("small", func(t *testing.T) { compare(t, *smallScans, of(func(int) int { return 4 })) })
-	defer txn.AlwaysStronger()()
+	alwaysStronger(t)
 	t.Run("by trials", func(t *testing.T) { compare(t, *largeScans, of(func(int) int { return 5 })) })
 }
 

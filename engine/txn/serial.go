@@ -15,6 +15,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/engine/txn/internal/rows"
 )
 
 // patience is the number of conflicts without a longer legal prefix after which the
@@ -28,7 +29,7 @@ type serializer struct {
 
 	written [][]*Access // by cell: the writes replayed
 	totals  []int64     // by cell: their sum, if it has one
-	table   *table      // what they left, if there are scans
+	table   *rows.Table // what they left, if there are scans
 	undo    []replayed
 
 	choices map[*Access][]choice
@@ -52,7 +53,7 @@ func (e *events) serialize(line []int32, center bool) outcome {
 	}
 	s := e.newSerializer()
 	if e.h.scans != nil {
-		s.table = newTable(e.h.uses, &e.work)
+		s.table = rows.NewTable(e.h.uses, &e.work)
 	}
 	if back == nil && registers && !e.plain {
 		if wrong, _ := s.replay(); wrong != nil {
@@ -133,7 +134,7 @@ func (s *serializer) rewind() {
 			s.totals[cell] -= s.written[cell][len(s.written[cell])-1].amount()
 		}
 		if s.written[cell], s.undo = s.written[cell][:len(s.written[cell])-1], s.undo[:n]; s.table != nil {
-			s.table.set(cell, s.value(cell))
+			s.table.Set(cell, s.value(cell))
 		}
 	}
 }
@@ -169,7 +170,7 @@ func (s *serializer) replay() (wrong *Access, overlaps bool) {
 				s.totals[w.Cell] += w.amount()
 			}
 			s.written[w.Cell], s.undo = append(s.written[w.Cell], w), append(s.undo, replayed{s.moved, w.Cell})
-			s.table.set(w.Cell, w.Value)
+			s.table.Set(w.Cell, w.Value)
 		}
 	}
 	return nil, false

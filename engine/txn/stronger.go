@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/engine/txn/internal/size"
 )
 
 // trial is a short attempt at a level that implies the one to be checked.
@@ -30,10 +31,6 @@ const freshWork = 20_000
 // plainWork limits a trial without inference. Scans read many rows that few writes contend for,
 // and it costs less to repair these few than to infer an order for all.
 const plainWork = 100
-
-// With unique values, a stronger level is tried only above so many transactions, and for
-// Causal only above so many sessions, which cost it passes. Variables for tests.
-var fewTransactions, manySessions = 100, 256
 
 // attempts decides h: by a trial, or else by a search that starts where the last one ended.
 func (p Problem) attempts(h *History, b *meter) outcome {
@@ -68,7 +65,7 @@ func (p Problem) attempts(h *History, b *meter) outcome {
 func (t trial) run(h *History, b *meter) (o outcome) {
 	n := int64(t.rules.View.N)
 	defer func() { b.limit, b.bytes, b.plain, b.fresh = 0, 0, false, false }()
-	if h.scans != nil && n > int64(fewTransactions) && h.Strength >= Prefix {
+	if h.scans != nil && n > int64(size.FewTransactions) && h.Strength >= Prefix {
 		b.limit, b.plain = b.work+plainWork*n, true
 		if o = h.decide(t.rules, nil, b); o.kind != spec.Unknown {
 			return o
@@ -119,7 +116,7 @@ func (p Problem) trials(h *History) (list []trial) {
 		}
 		list = append(list, trial{strength, p.with(more...), trialWork})
 	}
-	long := v.N > fewTransactions && binding < RealTime && !timeless(v)
+	long := v.N > size.FewTransactions && binding < RealTime && !timeless(v)
 	guess := func(slack float64) {
 		if long && (slack > 0 || p.Strength < Serializable) {
 			list = append(list, trial{max(p.Strength, Prefix), p.with(p.commitsInTime(slack)), guessWork})
@@ -127,7 +124,7 @@ func (p Problem) trials(h *History) (list []trial) {
 	}
 	choices := h.ambiguous != nil || h.scans != nil && (p.Strength > ReadCommitted || h.hasRows())
 	switch {
-	case h.scans != nil && v.N <= fewTransactions/10: // the search costs less than a trial
+	case h.scans != nil && v.N <= size.FewTransactions/10: // the search costs less than a trial
 		choices = false
 	case h.scans != nil && choices:
 		for _, s := range []Strength{max(p.Strength, Snapshot), Serializable, Prefix} {
@@ -135,7 +132,7 @@ func (p Problem) trials(h *History) (list []trial) {
 				try(s, RealTime)
 			}
 		}
-		if v.N > fewTransactions && binding == RealTime { // the level itself, for a try without inference
+		if v.N > size.FewTransactions && binding == RealTime { // the level itself, for a try without inference
 			list = append(list, trial{p.Strength, p.Rules, glanceWork})
 		}
 		guess(0)
@@ -146,7 +143,7 @@ func (p Problem) trials(h *History) (list []trial) {
 		try(Snapshot, RealTime)
 		try(Prefix, RealTime)
 		guess(0)
-	case long && p.Strength == Causal && len(v.ProcessName) > manySessions:
+	case long && p.Strength == Causal && len(v.ProcessName) > size.ManySessions:
 		try(Prefix, RealTime)
 		guess(0)
 	case long && p.Strength >= Prefix && slices.ContainsFunc(h.Cells, func(c Cell) bool { return !c.Grows }):
@@ -156,7 +153,7 @@ func (p Problem) trials(h *History) (list []trial) {
 		guess(2)
 		guess(16)
 	}
-	if choices && p.Strength == MonotonicView && v.N > fewTransactions {
+	if choices && p.Strength == MonotonicView && v.N > size.FewTransactions {
 		list = append(list, trial{p.Strength, p.with(order.Session(v, nil, false), p.commitsInTime(0)), freshWork})
 	}
 	if h.unordered() {
@@ -170,7 +167,7 @@ func (p Problem) trials(h *History) (list []trial) {
 
 // parallelTrials is trials for Parallel. Most stores that keep it keep Snapshot, where inference helps.
 func (p Problem) parallelTrials(h *History) []trial {
-	if p.Rules.View.N <= fewTransactions && !h.unordered() {
+	if p.Rules.View.N <= size.FewTransactions && !h.unordered() {
 		return nil
 	}
 	own := trial{Parallel, p.Rules, guessWork}

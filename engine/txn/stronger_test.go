@@ -12,15 +12,23 @@ import (
 	"pinyon/engine/brute/isolation"
 	"pinyon/engine/spec"
 	"pinyon/engine/txn"
+	"pinyon/engine/txn/internal/size"
 	"pinyon/engine/verify"
 )
 
 var trialsN = flag.Int("trials.n", 1500, "histories for TestTrialsChangeNoVerdict")
 
+// alwaysStronger tries stronger levels first on small histories too, until the test ends.
+func alwaysStronger(t *testing.T) {
+	transactions, sessions := size.FewTransactions, size.ManySessions
+	size.FewTransactions, size.ManySessions = 0, 0
+	t.Cleanup(func() { size.FewTransactions, size.ManySessions = transactions, sessions })
+}
+
 // TestTrialsChangeNoVerdict: with the trials that only long histories get, verdicts are
 // those of the reference, and the verifier accepts the orders.
 func TestTrialsChangeNoVerdict(t *testing.T) {
-	defer txn.AlwaysStronger()()
+	alwaysStronger(t)
 	levels, passes := txn.Levels[1:12], 0 // from strong-session-serializable to transactional-causal
 	for seed := range *trialsN {
 		txns, kind := isolation.Random(uint64(seed), 4+seed%2)

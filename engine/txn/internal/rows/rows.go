@@ -1,4 +1,5 @@
-package txn
+// Package rows finds what a scan returns at one moment of a serial execution.
+package rows
 
 import (
 	"iter"
@@ -8,14 +9,14 @@ import (
 	"pinyon/engine/spec"
 )
 
-// matches reports whether a cell that s covers is one of its rows if it holds v.
-func matches(s *spec.Scan, key, v history.Value) bool {
+// Matches reports whether a cell that s covers is one of its rows if it holds v.
+func Matches(s *spec.Scan, key, v history.Value) bool {
 	return v != history.Null && (s.Range.Where == nil || s.Range.Where(key, v))
 }
 
-// table is the scanned cells at one moment. It finds the rows of a scan without a look at
+// Table is the scanned cells at one moment. It finds the rows of a scan without a look at
 // the absent keys, nor at those that fail a condition which many scans share.
-type table struct {
+type Table struct {
 	uses    *spec.CellUses
 	values  []history.Value // by place in uses.Sorted
 	indexes []index         // the first has no condition
@@ -29,13 +30,13 @@ type index struct {
 	places bitTree
 }
 
-// newTable returns the initial state, or nil without scans. It adds what it does to work.
-func newTable(uses *spec.CellUses, work *int64) *table {
+// NewTable returns the initial state, or nil without scans. It adds what it does to work.
+func NewTable(uses *spec.CellUses, work *int64) *Table {
 	if uses == nil || uses.Scans == nil {
 		return nil
 	}
 	n := len(uses.Sorted)
-	t := &table{uses: uses, values: make([]history.Value, n), shared: map[string]int{}, work: work}
+	t := &Table{uses: uses, values: make([]history.Value, n), shared: map[string]int{}, work: work}
 	t.indexes = []index{{&spec.Scan{Range: &spec.Range{}}, newBitTree(n)}}
 	covered := map[string]int{}
 	for i := range uses.Scans {
@@ -47,25 +48,25 @@ func newTable(uses *spec.CellUses, work *int64) *table {
 		}
 	}
 	for _, cell := range uses.Sorted {
-		t.set(cell, uses.Initial[cell])
+		t.Set(cell, uses.Initial[cell])
 	}
 	return t
 }
 
-// set changes the value of a cell. t may be nil.
-func (t *table) set(cell int32, v history.Value) {
+// Set changes the value of a cell. t may be nil.
+func (t *Table) Set(cell int32, v history.Value) {
 	if t == nil || !t.uses.Scanned(cell) {
 		return
 	}
 	at := t.uses.Place[cell]
 	t.values[at], *t.work = v, *t.work+int64(len(t.indexes)/4)
 	for _, x := range t.indexes {
-		x.places.put(at, matches(x.of, t.uses.Key[cell], v))
+		x.places.put(at, Matches(x.of, t.uses.Key[cell], v))
 	}
 }
 
-// rows yields the cells that s would return now, but for those at the ascending places except.
-func (t *table) rows(s *spec.Scan, except []int32) iter.Seq[int32] {
+// Rows yields the cells that s would return now, but for those at the ascending places except.
+func (t *Table) Rows(s *spec.Scan, except []int32) iter.Seq[int32] {
 	return func(yield func(int32) bool) {
 		places, rest, tested := t.indexes[t.shared[s.Range.Condition]].places, except, 0
 		for at := places.next(s.From, s.To); at < s.To; at = places.next(at+1, s.To) {
@@ -78,7 +79,7 @@ func (t *table) rows(s *spec.Scan, except []int32) iter.Seq[int32] {
 			if tested++; tested%4 == 0 {
 				*t.work++
 			}
-			if cell := t.uses.Sorted[at]; matches(s, t.uses.Key[cell], t.values[at]) && !yield(cell) {
+			if cell := t.uses.Sorted[at]; Matches(s, t.uses.Key[cell], t.values[at]) && !yield(cell) {
 				return
 			}
 		}

@@ -1,4 +1,4 @@
-package txn
+package rows
 
 import (
 	"math/rand/v2"
@@ -15,14 +15,14 @@ func TestTableFindsRows(t *testing.T) {
 	const n = 10_000
 	rng := rand.New(rand.NewPCG(1, 1))
 	multiple := func(of int64) func(_, v history.Value) bool {
-		return func(_, v history.Value) bool { return number(v)%of == 0 }
+		return func(_, v history.Value) bool { n, _ := v.Int64(); return n%of == 0 }
 	}
 	uses := &spec.CellUses{Key: make([]history.Value, n), Initial: slices.Repeat([]history.Value{history.Null}, n), Sorted: algo.Identity(n), Place: algo.Identity(n)}
 	shared := &spec.Range{Where: multiple(2), Condition: "even"}
 	for _, r := range []*spec.Range{{}, shared, shared, {Where: multiple(3), Condition: "thirds"}} {
 		uses.Scans = append(uses.Scans, spec.Scan{Range: r, To: n})
 	}
-	table, values := newTable(uses, new(int64)), slices.Clone(uses.Initial)
+	table, values := NewTable(uses, new(int64)), slices.Clone(uses.Initial)
 	if len(table.indexes) != 2 {
 		t.Fatalf("%d indexes", len(table.indexes))
 	}
@@ -31,11 +31,11 @@ func TestTableFindsRows(t *testing.T) {
 		if values[cell] = history.Null; rng.IntN(2) == 0 {
 			values[cell] = history.Int(int64(i))
 		}
-		table.set(cell, values[cell])
+		table.Set(cell, values[cell])
 		s := uses.Scans[rng.IntN(4)]
 		s.From, s.To = rng.Int32N(2)*rng.Int32N(n/2), n-rng.Int32N(2)*rng.Int32N(n/2)
-		want := slices.DeleteFunc(slices.Clone(uses.Sorted[s.From:s.To]), func(c int32) bool { return c == 64 || !matches(&s, history.Absent, values[c]) })
-		if got := slices.Collect(table.rows(&s, []int32{64})); !slices.Equal(got, want) {
+		want := slices.DeleteFunc(slices.Clone(uses.Sorted[s.From:s.To]), func(c int32) bool { return c == 64 || !Matches(&s, history.Absent, values[c]) })
+		if got := slices.Collect(table.Rows(&s, []int32{64})); !slices.Equal(got, want) {
 			t.Fatalf("step %d: got %v, want %v", i, got, want)
 		}
 	}
