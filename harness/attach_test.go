@@ -111,6 +111,16 @@ func TestEveryCommandGetsATurn(t *testing.T) {
 	}
 }
 
+func TestFaultNames(t *testing.T) {
+	longest := strings.Repeat("é", 60)
+	for name, valid := range map[string]bool{"pause etcd-2.a_b": true, longest: true, longest + "e": false, "-a": false, "a/b": false} {
+		_, err := ParseFaults("faults.yaml", []byte("faults:\n  - {name: '"+name+"', start: a, stop: b}\n"))
+		if valid != (err == nil) || !valid && !strings.Contains(err.Error(), "at most 60") {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
 func TestFaultsOfTheManual(t *testing.T) {
 	page, err := os.ReadFile("../docs/LABORATORY.md")
 	must(t, err)

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"time"
+	"unicode/utf8"
 
 	"pinyon/engine/history/strictyaml"
 )
@@ -17,7 +18,8 @@ type FaultCommand struct {
 	For         time.Duration // 0: drawn from the seed
 }
 
-var faultName = regexp.MustCompile(`^[\pL\pN][\pL\pN_. -]{0,59}$`)
+// faultName does not count the letters: to compile such a pattern would delay every command by milliseconds.
+var faultName = regexp.MustCompile(`^[\pL\pN][\pL\pN_. -]*$`)
 
 // ParseFaults reads a YAML file of faults. Errors are *history.Error, with line and column.
 //
@@ -76,7 +78,7 @@ func parseFault(file *strictyaml.File, n *strictyaml.Node) (f FaultCommand, err 
 		}
 	}
 	f = FaultCommand{Name: text["name"], Start: text["start"], Stop: text["stop"], Verify: text["verify"]}
-	if !faultName.MatchString(f.Name) {
+	if !faultName.MatchString(f.Name) || utf8.RuneCountInString(f.Name) > 60 {
 		return f, file.At(n.Get("name"), "a fault's name must be at most 60 letters, digits, spaces, dots, hyphens or underscores")
 	}
 	if text["for"] != "" {
