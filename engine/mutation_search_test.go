@@ -72,6 +72,21 @@ func TestConfigurationsAreSearchedOnce(t *testing.T) {
 	}
 }
 
+// TestPendingAreTriedLast: pending writes that no result needs cost no steps.
+func TestPendingAreTriedLast(t *testing.T) {
+	const n = 100
+	var ops []op
+	for i := range n {
+		ops = append(ops, lost(write(1+i, n+i, 0, 0)), write(0, i, int64(2*i), int64(2*i+1)))
+	}
+	r, machine := problem(t, ops, register())
+	m := &counted{Machine: machine(context.Background())}
+	graph := order.NewGraph(r.View.N, r.Hard, r.View.Info, r.View.Call, nil)
+	if got := Search(Problem{View: r.View, Graph: graph, Machine: m}, budget.Budget{}); got.Kind != spec.Consistent || m.steps > n {
+		t.Errorf("%v after %d steps", got.Kind, m.steps)
+	}
+}
+
 // TestChildrenInOrder: where any order will do, what returned first comes
 // first, unless soft order says otherwise.
 func TestChildrenInOrder(t *testing.T) {

@@ -27,8 +27,8 @@
 //  7. A configuration seen before is not searched again, nor one that differs from
 //     it by more unanswered operations only (R5). The memory of configurations is
 //     exact.
-//  8. Children are tried by soft order, then earliest return first. Order never
-//     prunes.
+//  8. Children are tried by soft order, then earliest return first, and the optional
+//     ones last. Order never prunes.
 package engine
 
 import (
@@ -82,6 +82,9 @@ type frame struct {
 	trail     int32 // length of the trail in this configuration
 	next, end int32 // children left to try: search.childs[next:end]
 	first     int32
+	// The optional children are found only when the others have failed: there may be
+	// thousands, and most paths need none. blocked: see children.
+	widened, blocked bool
 }
 
 // roomy is a list that has room for one more. Long lists double where append
@@ -216,8 +219,8 @@ func (s *search) walk() Result {
 		}
 		if s.memo.insert(s.pack()) {
 			first := int32(len(s.childs))
-			s.children()
-			s.frames = append(roomy(s.frames), frame{trail: int32(len(s.trail)), next: first, end: int32(len(s.childs)), first: first})
+			blocked := s.children()
+			s.frames = append(roomy(s.frames), frame{trail: int32(len(s.trail)), next: first, end: int32(len(s.childs)), first: first, blocked: blocked})
 		} else {
 			s.deepest()
 		}
@@ -233,6 +236,10 @@ func (s *search) advance() bool {
 	for len(s.frames) > 0 {
 		fr := &s.frames[len(s.frames)-1]
 		s.undo(int(fr.trail))
+		if fr.next == fr.end && !fr.widened {
+			s.childs = append(s.childs[:fr.first], s.optionalChildren(s.childs[fr.first:], fr.blocked)...)
+			fr.end, fr.widened = int32(len(s.childs)), true
+		}
 		if fr.next < fr.end {
 			c := s.childs[fr.next]
 			fr.next++
@@ -363,12 +370,12 @@ func (s *search) committable(x int32) bool {
 	return ok && next == now
 }
 
-// children adds to childs what may come next, best first (rules 2, 4, 5, 6
-// and 8).
-func (s *search) children() {
+// children adds to childs the required operations that may come next, best first (rules 4,
+// 5, 6 and 8). blocked: a read could come next, if only the state were another.
+func (s *search) children() (blocked bool) {
 	s.childs = roomFor(s.childs, len(s.Graph.Chains)+1)
 	cs := s.childs[len(s.childs):]
-	batch, blocked := false, false // blocked: a read could come next, if only the state were another
+	batch := false
 	for j := range s.Graph.Chains {
 		x := s.f.Head(j)
 		if x < 0 || !s.f.Ready(x) {
@@ -395,8 +402,8 @@ func (s *search) children() {
 	if batch {
 		cs = append(cs, child{op: -1, batch: true})
 	}
-	cs = s.optionalChildren(cs, blocked)
 	s.childs = append(s.childs, cs...)
+	return blocked
 }
 
 // unwanted reports whether the optional operation y need not be placed now.
