@@ -240,3 +240,18 @@ func TestCellsAtScale(t *testing.T) {
 		})
 	}
 }
+
+// The sums take an absent key for 0. Where that matters they say so, and the search decides.
+func TestZeroIsNotAbsent(t *testing.T) {
+	h, err := history.ReadNative("zero", strings.NewReader(`{"pinyon":"history","version":1,"model":"kv"}
+{"process":0,"f":"get","key":"x","out":0,"invoke":1,"return":2,"outcome":"ok"}
+{"process":0,"f":"add","key":"x","in":3,"out":3,"invoke":3,"return":4,"outcome":"ok"}
+`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := checkCells(t, bindCells(t, h), "linearizable", consistency.Options{})
+	if p.Kind != spec.Violation || !strings.Contains(fmt.Sprint(p.Plan), "0 and an absent key") {
+		t.Errorf("%v by %v", p.Kind, p.Plan)
+	}
+}

@@ -6,6 +6,7 @@ package engine
 import (
 	"slices"
 
+	"pinyon/engine/history"
 	"pinyon/engine/internal/revisions"
 	"pinyon/engine/internal/sums"
 	"pinyon/engine/order"
@@ -58,7 +59,22 @@ func (j *job) byTransactions() (plan.Outcome, error) {
 }
 
 func (j *job) bySums() (plan.Outcome, error) {
-	return j.byCells(func(r *order.Rules) spec.Part { return sums.Decide(j.uses(), r, j.Budget) }), nil
+	o := j.byCells(func(r *order.Rules) spec.Part { return sums.Decide(j.uses(), r, j.Budget) })
+	if o.Kind == spec.Consistent && j.can.Tokens != nil && j.failsAtZero(o.Witness) {
+		o.Part = spec.Part{Kind: spec.Unknown, States: o.States, Reason: "0 and an absent key are the same number"}
+	}
+	return o, nil
+}
+
+// failsAtZero reports whether the first illegal operation of line only reads the number 0.
+// To its cells, a register that is used as a number holds that while it is absent.
+func (j *job) failsAtZero(line []int32) bool {
+	at := j.fast.Steps(line)
+	if at == len(line) {
+		return false
+	}
+	steps := j.uses().Steps[line[at]]
+	return len(steps) == 1 && steps[0].Kind == spec.CellRead && steps[0].Value == history.Int(0)
 }
 
 // byCells runs a solver that takes hard order as clocks and explicit edges.
