@@ -17,6 +17,7 @@ func init() {
 		explained(coresTest, "A core holds the pending takes that may explain it.", "elements.go", `if n > 0 {`, `if n > 99 {`),
 		explained(coresTest, "A core with a read of a whole set holds every update.", "elements.go", `kind == spec.MemberOther`, `kind == 99`),
 		explained(coresTest, "What is in flight at the end of a core is pending.", "closure.go", `return e.completed(x) && (e.byReturn`, `return false && (e.byReturn`),
+		explained(plantedTest, "A later addition is the source only of the value that it leaves.", "unwritten.go", `ok && r.Held(next) == r.finds[x]`, `ok || r.Held(next) == r.finds[x]`),
 		explained(plantedTest, "Under session guarantees, hints do not bind reads.", "scope.go", `!sc.arbitrated || `, `true || `),
 		explained("TestStepsCloseACycle", "The last step of a cycle closes it.", "views.go", `closes.closes, s.culprit = true,`, `closes.closes, s.culprit = false,`),
 		explained("TestInitialValueIsNamed", "A value that a concurrent write explains suggests no initial value.", "initial.go", `e.v.Call[w] <= e.v.Ret[x]`, `e.v.Ret[w] < e.v.Call[x]`),

@@ -67,8 +67,12 @@ func (e *explainer) unsourced(x int32) (value history.Value, later []int32, ok b
 		if e.registers.finds[x] < 0 || e.acceptsInitial(x) || e.seenAtFirst(x) {
 			return value, nil, false
 		}
-		later = e.writers(x)
-		return e.seen(x), later, every(later, after)
+		writers := e.writers(x)
+		if !every(writers, after) {
+			return value, nil, false
+		}
+		later = filter(writers, func(w int32) bool { return e.shownToSupply(w, x) })
+		return e.seen(x), later, len(later) > 0 || len(writers) == 0
 	case el.does(x, spec.AccessTake) || el.does(x, spec.AccessPeek):
 		later = e.sameElement(x, spec.AccessAdd)
 		return e.seen(x), later, every(later, after)
@@ -89,6 +93,17 @@ func (e *explainer) unsourced(x int32) (value history.Value, later []int32, ok b
 		}
 	}
 	return value, nil, false
+}
+
+// shownToSupply reports whether w, which may leave what x found, is also seen to. An
+// update that computes its value, such as an addition, must do so from the initial state.
+func (e *explainer) shownToSupply(w, x int32) bool {
+	r := e.registers
+	if r.leaves[w] >= 0 || r.appends != nil && r.isAppend(w) {
+		return true
+	}
+	next, ok := r.machine.Step(r.machine.Init(e.v.Key[w]), w)
+	return ok && r.Held(next) == r.finds[x]
 }
 
 // seenAtFirst reports whether the initial value is unknown, and the first result of the
