@@ -53,7 +53,8 @@ func TestPythonAdapter(t *testing.T) {
 
 	port, cli := startRedis(t)
 	cli("SET", "k0", "theirs")
-	run(code, "queue", "--url", "redis://:p%40ss@127.0.0.1:"+port).want(0, "0 failed, 0 pending", `!\n.*p(@|%40)ss`)
+	// A set, because a drained queue would vanish without the adapter's help.
+	run(code, "set", "--url", "redis://:p%40ss@127.0.0.1:"+port).want(0, "0 failed, 0 pending", `!\n.*p(@|%40)ss`)
 	if left := cli("KEYS", "*") + cli("GET", "k0"); left != "k0\ntheirs\n" {
 		t.Errorf("the store holds %q after the run", left)
 	}
