@@ -95,8 +95,8 @@ func (e *explainer) unsourced(x int32) (value history.Value, later []int32, ok b
 	return value, nil, false
 }
 
-// shownToSupply reports whether w, which may leave what x found, is also seen to. An
-// update that computes its value, such as an addition, must do so from the initial state.
+// shownToSupply reports whether w, one of the writers of x, is known to leave what x found.
+// An update that computes its value, such as an addition, is tried on the initial state.
 func (e *explainer) shownToSupply(w, x int32) bool {
 	r := e.registers
 	if r.leaves[w] >= 0 || r.appends != nil && r.isAppend(w) {
