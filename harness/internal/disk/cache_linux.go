@@ -32,12 +32,14 @@ func (n *node) cacheFlagsOnOpen(flags uint32) uint32 {
 // dropPagesWithin is how long the reply to a failed write waits for the kernel to drop the pages.
 const dropPagesWithin = 250 * time.Millisecond
 
-// dropAppendWithin is the wait for a failed append. It can be short, because no read goes beyond the end of the file.
-// Without any wait, the request could arrive late and drop the pages of the store's next attempt.
-const dropAppendWithin = 5 * time.Millisecond
-
 // dropFailedWrite removes the data of a write that is about to fail from the kernel's cache, where reads would find it.
 func (h *handle) dropFailedWrite(at int64, length int) {
+	var st syscall.Stat_t
+	if syscall.Fstat(h.fd, &st) == nil && at >= st.Size {
+		// The data of a failed append lies beyond the end of the file, where no read goes. And a request to drop it
+		// could arrive late, in the middle of the store's next attempt, which is the race that this file prevents.
+		return
+	}
 	// The kernel may keep the last page locked until it has our reply, and it cannot drop a locked page. So the request
 	// runs in the background, and the wait for it is limited. No reader can see that page while it is locked.
 	dropped := make(chan struct{})
@@ -45,13 +47,8 @@ func (h *handle) dropFailedWrite(at int64, length int) {
 		defer close(dropped)
 		_ = h.node.NotifyContent(at, int64(length)) // it fails only if the file or the mount is gone
 	}()
-	wait := dropPagesWithin
-	var st syscall.Stat_t
-	if syscall.Fstat(h.fd, &st) == nil && at >= st.Size {
-		wait = dropAppendWithin
-	}
 	select {
 	case <-dropped:
-	case <-time.After(wait):
+	case <-time.After(dropPagesWithin):
 	}
 }

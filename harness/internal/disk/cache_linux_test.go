@@ -65,3 +65,26 @@ func TestChangeFromOutsideIsSeenAfterOpening(t *testing.T) {
 	d.Intercept(func(Call) bool { return os.WriteFile(filepath.Join(d.dir, "a"), []byte("1"), 0o644) == nil })
 	runChild(t, d, "shell", d.dir, `[ "$(cat a)" = 0 ] && sync . && [ "$(cat a)" = 1 ]`)
 }
+
+// The kernel has copied the data of a failed write into its cache. No later read may return that data, not even if
+// the write was an append and the file then grows over the place where the data would have been.
+func TestFailedWriteIsNeverRead(t *testing.T) {
+	const appendTo, overwrite = "printf XXX >>a", "printf XXX 1<>a"
+	for _, test := range []struct{ name, failingWrite, afterwards, want string }{
+		{"overwrite", overwrite, "true", "old"},
+		{"append", appendTo, "true", "old"},
+		{"append, then a shorter append", appendTo, "printf n >>a", "oldn"},
+		{"append, then truncate to a larger size", appendTo, "truncate -s 6 a", "old___"},
+		{"append, then write after a hole", appendTo, "printf n | dd of=a bs=1 seek=6 conv=notrunc status=none", "old___n"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			d := ok(New(directoryFrom(t, "printf old >a")))
+			defer d.Close()
+			d.Intercept(func(c Call) bool { return c.Op != Write || c.Bytes != len("XXX") })
+			// The first two commands open the file for writing and fill the cache.
+			script := `: >>a && cat a >/dev/null && ! ` + test.failingWrite + ` 2>/dev/null && ` + test.afterwards +
+				` && [ "$(tr '\0' _ <a)" = ` + test.want + ` ]`
+			runChild(t, d, "shell", d.dir, script)
+		})
+	}
+}
