@@ -80,7 +80,7 @@ func (a *app) oraclesCommand() *cobra.Command {
 			case plan:
 				return a.explainPlan(names[0])
 			case len(names) == 0:
-				a.PrintSections(cli.Section{Title: "Oracles, and how each orders operations", Rows: oracleLines()})
+				a.PrintSections(cli.Section{Title: "Oracles", Rows: oracleLines()})
 				return nil
 			}
 			return a.oracle(names[0])
@@ -131,17 +131,10 @@ func oracleLines() (rows [][2]string) {
 		rows = append(rows, [2]string{o.Name, ownDoc})
 	}
 	for _, i := range oracles.Infos() {
-		line := firstSentence(i.Doc)
-		if _, what, named := strings.Cut(line, ": "); named {
-			line = what
-		}
-		rows = append(rows, [2]string{i.Name, line})
+		rows = append(rows, [2]string{i.Name, firstSentence(i.Doc)})
 	}
 	return rows
 }
-
-// hardAndSoft explains two words that the descriptions of the built-in oracles use.
-const hardAndSoft = "A hard order must hold, or the history is a violation. A soft order only guides\nthe search."
 
 // oracle describes one, built in or in a file.
 func (a *app) oracle(name string) error {
@@ -151,7 +144,7 @@ func (a *app) oracle(name string) error {
 			return err
 		}
 		o := d.Oracles[0]
-		a.Print("%s: %s\n\n%sorders: %s\n", name, o.Name, o.Text, keysOrdered(o.AllKeys))
+		a.Print("%s defines the oracle %s:\n\n%s\norders: %s\n", name, o.Name, o.Text, keysOrdered(o.AllKeys))
 		return nil
 	}
 	for _, o := range pinyon.RegisteredOracles() {
@@ -167,7 +160,7 @@ func (a *app) oracle(name string) error {
 	base, _, _ := strings.Cut(name, ":") // bounds may follow
 	for _, i := range oracles.Infos() {
 		if i.Name == base {
-			a.Print("%s\n\n%s\n\n%s\n\nhints: %s\n", i.Name, i.Doc, hardAndSoft, strings.Join(i.Hints, ", "))
+			a.Print("%s\n\n%s\n\nhints: %s\n", i.Name, i.Doc, strings.Join(i.Hints, ", "))
 		}
 	}
 	a.Print("orders: %s\n", keysOrdered(o.AllKeys))

@@ -32,6 +32,7 @@ func (a *app) command() *cobra.Command {
 			}
 			return nil
 		},
+		PersistentPreRun: func(cmd *cobra.Command, _ []string) { a.ExplainCommaInBound(cmd) },
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if showVersion {
 				a.printVersion()

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"pinyon/consistency/anomaly"
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/faultnet"
@@ -148,14 +149,7 @@ func (s *Summary) printStatistics(line func(format string, args ...any)) {
 		return
 	}
 	if i := stats.WorstFault(); i >= 0 {
-		worst := stats.Faults[i]
-		began := time.Duration(worst.From).Seconds()
-		if worst.Unavailable() > 0 {
-			line("outage      longest during or just after the fault that began at %.1f s (%s): %s",
-				began, worst.Text, worst.Harm())
-		} else {
-			line("recovery    slowest after the fault that began at %.1f s (%s): %s", began, worst.Text, worst.Harm())
-		}
+		printWorstFault(stats.Faults[i], line)
 	}
 	for _, e := range stats.Errors[:min(len(stats.Errors), maxPrintedErrors)] {
 		line("errors      %s of this kind: %.160s", phrase.Number(e.Count), e.Message)
@@ -173,4 +167,34 @@ func (s *Summary) printStatistics(line func(format string, args ...any)) {
 	if more := len(logErrors) - maxPrintedErrors; more > 0 {
 		line("node log    %s in the report", phrase.Count(more, "other error"))
 	}
+}
+
+// printWorstFault prints the outage that a fault caused, if any, and how long the store took to recover from it.
+func printWorstFault(f report.FaultImpact, line func(format string, args ...any)) {
+	which := fmt.Sprintf("%s, starting at %.1f s", f.Text, time.Duration(f.From).Seconds())
+	if f.Overlapped {
+		which += "; it overlapped another fault or outage"
+	}
+	fault := "the worst fault"
+	details := " (" + which + ")"
+	if f.Unavailable() > 0 {
+		var lost []string
+		if f.WritesUnavailable > 0 {
+			lost = append(lost, "no writes for "+anomaly.Duration(f.WritesUnavailable))
+		}
+		if f.ReadsUnavailable > 0 {
+			lost = append(lost, "no reads for "+anomaly.Duration(f.ReadsUnavailable))
+		}
+		line("outage      %s, during or just after %s%s", phrase.And(lost), fault, details)
+		fault = "that fault"
+		details = ""
+	}
+	if f.Recovery <= 0 {
+		return
+	}
+	state := "all nodes were serving again"
+	if !f.Recovered {
+		state = "some nodes were not yet serving"
+	}
+	line("recovery    %s after %s ended, %s%s", anomaly.Duration(f.Recovery), fault, state, details)
 }

@@ -7,10 +7,11 @@ package oracles
 // the hint "applied", the last entry that its replica had applied. For example, a read with applied 7 follows the write
 // with index 7, and precedes the one with index 8.
 func appliedIndex() builtin {
-	const doc = `Replicas of a log: by a write's index, and the last index that a read saw
-Hard order, across keys: writes are ordered by index and reads by applied. A write
-precedes a read that had applied it. This oracle does not limit how far a read
-may lag. If no oracle is named and the history has these two hints, --max-staleness
-and --staleness choose this oracle.`
+	const doc = `Orders writes by log index, and reads by the last index applied.
+Record the hint index on each write: its position in the log. Record the hint applied
+on each read: the last position that its replica had applied. A read comes after the
+writes up to that position, and before all later ones.
+This oracle does not limit how far a read may lag; --max-staleness does. If you name
+no oracle, --max-staleness and --staleness choose this one when they find its hints.`
 	return native("applied-index", doc, true, []string{"index", "applied"}, numberLine("index", "applied"))
 }

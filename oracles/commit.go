@@ -7,9 +7,9 @@ package oracles
 // a read-only one the timestamp of its snapshot. An LSN, which doc mentions, is a position in a database's write-ahead
 // log.
 func commitOrder() builtin {
-	const doc = `Transactions: by commit timestamp
-Hard order, across keys: a.commit_ts < b.commit_ts orders a before b. A read-only
-transaction reports the timestamp of its snapshot, and follows the commits that
-have it. Any number that orders commits will do, such as an LSN or a revision.`
+	const doc = `Orders transactions by their commit timestamp.
+Record it as the hint commit_ts. A read-only transaction reports the timestamp of its
+snapshot, and comes after the commits with that timestamp. Any number that orders
+commits will do, such as an LSN or a revision.`
 	return native("commit-order", doc, true, []string{"commit_ts"}, numberLine("commit_ts", "commit_ts"))
 }

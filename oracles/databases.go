@@ -14,22 +14,22 @@ import (
 
 // postgres returns the oracle whose hint is an LSN: a position in PostgreSQL's write-ahead log (WAL).
 func postgres() builtin {
-	const doc = `PostgreSQL: by the WAL position of each row version
-Hard order, per key: a.lsn < b.lsn orders a before b, and a write precedes the reads of
-its version. Your client must produce this hint: on each write, lock the row and
-store pg_current_wal_insert_lsn() in it. Record that number as lsn on writes and reads,
-or 0 if the row is missing. Two acknowledged writes of one key with the same lsn are a
-violation. This oracle does not apply to transactions.`
+	const doc = `Orders PostgreSQL row versions by their position in the WAL.
+A write comes before the reads of its version.
+Your client must produce the hint lsn: on each write, lock the row and store
+pg_current_wal_insert_lsn() in it. Record that number on writes and reads, or 0 if the
+row is missing. Two acknowledged writes of one key with the same lsn are a violation.
+This oracle does not apply to transactions.`
 	return native("postgres", doc, false, []string{"lsn"}, numberLine("lsn", "lsn"), unique(false, "lsn"))
 }
 
 // mongoDB returns the oracle whose hint is MongoDB's cluster time, a pair of integers.
 func mongoDB() builtin {
-	const doc = `MongoDB: by the cluster time of each document version
-Hard order, per key: operations are ordered by cluster_time, [seconds, increment], and a
-write precedes the reads of its version. Your client must store that time with $currentDate,
-and record it on writes and reads, or [0, 0] without a document. Two acknowledged writes of one
-key with the same time are a violation.`
+	const doc = `Orders MongoDB document versions by their cluster time.
+A write comes before the reads of its version.
+Your client must store that time with $currentDate. Record it on writes and reads as the
+hint cluster_time, [seconds, increment], or as [0, 0] if there is no document. Two
+acknowledged writes of one key with the same time are a violation.`
 	return native("mongodb",
 		doc, false, []string{"cluster_time"}, tupleLine(true, "cluster_time"), unique(false, "cluster_time"))
 }
@@ -37,10 +37,10 @@ key with the same time are a violation.`
 // redis returns the oracle whose hints are a replication offset and the replication ID that it belongs to. A failover
 // starts a new ID, and offsets under different IDs cannot be compared.
 func redis() builtin {
-	const doc = `Redis and Valkey: by replication offset, within one replication ID
-Hard order, per key: with equal replid, a.offset < b.offset orders a before b. A write
-stores master_replid and master_repl_offset beside the value, and a read returns
-them. Ties are unordered, since the offset may not advance without replicas.`
+	const doc = `Orders Redis and Valkey operations by replication offset.
+Offsets are compared only if the hint replid is equal. A write stores master_replid and
+master_repl_offset beside the value, and a read returns them. Operations with equal
+offsets stay unordered, since the offset may not advance without replicas.`
 	return native("redis", doc, false, []string{"replid", "offset"}, redisOrder)
 }
 

@@ -12,19 +12,20 @@ var epaxosHints = depsNames{"replica", "inst", "deps", "seq"}
 
 // epaxos: the order in which it executes.
 func epaxos() builtin {
-	const doc = `EPaxos: by strongly connected components of the dependency graph
-Hard order, per key: b depends on a when a.inst <= b.deps[a.replica]. Components are
-ordered by their dependencies. Within one, lower seq comes first and equal seq is
-unordered. An operation that may depend on one without hints precedes only
-operations with a greater seq. Takes O(n log n).`
+	const doc = `Orders EPaxos operations by their dependency graph.
+Operation b depends on a if a.inst <= b.deps[a.replica]. The strongly connected
+components of that graph are ordered by their dependencies. Within a component, the lower
+seq comes first, and equal ones stay unordered. An operation that may depend on one
+without hints comes before only those with a greater seq. This takes O(n log n) time.`
 	return native("epaxos", doc, false, []string{"replica", "inst", "deps", "seq"}, epaxosHints.order("", false), epaxosHints.defined)
 }
 
 // epaxosRevisited is epaxos, with the time at which a replica first saw the
 // operation as a first guess.
 func epaxosRevisited() builtin {
-	const doc = `EPaxos revisited: like epaxos, with timestamps to guide the search
-Hard order, per key: the same as epaxos. Soft order: a.timestamp < b.timestamp.`
+	const doc = `Orders like epaxos, and uses timestamps to guide the search.
+The search tries the operation with the lower timestamp first, which never changes
+the verdict.`
 	return native("epaxos-revisited", doc, false, []string{"replica", "inst", "deps", "seq", "timestamp"},
 		epaxosHints.order("deps", false), epaxosHints.defined, byTimestamp)
 }
@@ -54,10 +55,10 @@ func byTimestamp(v *history.View, r *order.Rules) error {
 // correct runs: three operations of which each depends on the next form one
 // component, which the protocol orders by seq, and the rule in a circle.
 func epaxosPairs() builtin {
-	const doc = `EPaxos by pairs: the published rule, which can reject correct stores
-Hard order, per key: if b depends on a but not vice versa, a comes first; if each depends
-on the other, lower seq comes first. Three operations that each depend on the next
-are wrongly ordered in a cycle. Kept for comparison; use epaxos.`
+	const doc = `Applies the published EPaxos rule, which can give false positives.
+If b depends on a but not vice versa, a comes first. If each depends on the other, the
+lower seq comes first. Three operations that each depend on the next are wrongly
+ordered in a cycle. This oracle is kept for comparison; use epaxos instead.`
 	return native("epaxos-pairs", doc, false, []string{"replica", "inst", "deps", "seq"}, epaxosByPairs)
 }
 

@@ -10,10 +10,11 @@ import (
 
 // erwin: a shared log whose tail is ordered late, from what every sequencer saw.
 func erwin() builtin {
-	const doc = `Erwin (LazyLog): by view and sequencer indexes
-Hard order, per key: appends are ordered by view. Within a view, an append with a lower
-seqIdx at every sequencer comes first. An append precedes a read whose idx is at
-least its seqIdx at every sequencer. Soft order: by the first sequencer, the leader.`
+	const doc = `Orders Erwin (LazyLog) appends by view and sequencer indexes.
+The lower view comes first. Within a view, an append comes first if its seqIdx is lower
+at every sequencer. An append comes before a read whose idx is at least its seqIdx at
+every sequencer. Otherwise the search tries the order of the first sequencer, the
+leader, which never changes the verdict.`
 	return native("erwin", doc, false, []string{"view", "seqIdx", "idx"}, erwinOrder)
 }
 

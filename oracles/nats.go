@@ -6,10 +6,9 @@ package oracles
 // nats returns the oracle. In the hint "sequence", a put reports its own number, and a get the number of the put whose
 // value it returned.
 func nats() builtin {
-	const doc = `NATS JetStream: by the stream sequence of each key's value
-Hard order, per key: a.sequence < b.sequence orders a before b, and a write precedes the
-reads of its sequence. A read reports the sequence of its value, not how far the
-stream had grown, so nothing is ordered across keys.
+	const doc = `Orders NATS JetStream values by their stream sequence.
+A write comes before the reads of its sequence. A read reports the sequence of its
+value, not how far the stream had grown, so nothing is ordered across keys.
 Two acknowledged writes of a key with the same sequence are a violation.`
 	return native("nats",
 		doc, false, []string{"sequence"}, numberLine("sequence", "sequence"), unique(false, "sequence"))

@@ -52,17 +52,3 @@ func either(write, read string) string {
 	}
 	return fmt.Sprintf("%s (writes) or %s (reads)", write, read)
 }
-
-// compared says that what a has comes before what b has, as in "revision
-// 40 < 41" or "logidx 7 = applied 7, write before read".
-func compared(hintA, a, hintB, b, tie string) string {
-	left := hintA + " " + a
-	right := b
-	if hintA != hintB {
-		right = hintB + " " + b
-	}
-	if a == b {
-		return left + " = " + right + ", " + tie
-	}
-	return left + " < " + right
-}

@@ -271,20 +271,6 @@ func (p *places) pack(ops []int32, at []int64) bool {
 	return true
 }
 
-// text names the hints and the values of operation i's place.
-func (p *places) text(i int32) (names, values string) {
-	var ns, vs []string
-	parts, columns := p.at(i)
-	for k, c := range columns {
-		value, _ := c.Text(i)
-		ns, vs = append(ns, parts[k].name), append(vs, value)
-	}
-	if len(ns) == 1 {
-		return ns[0], vs[0]
-	}
-	return "(" + strings.Join(ns, ", ") + ")", "(" + strings.Join(vs, ", ") + ")"
-}
-
 // clock turns the preorder into a clock. Places are numbered, so that nothing
 // can overflow; at number n the kind that ties puts first reads 2n and the
 // other 2n+1. Out and In agree, so nothing precedes itself.
@@ -352,12 +338,39 @@ func (o *orderBy) names() string {
 	return either(join(o.write), join(o.read))
 }
 
+// why says why operation a comes before operation b. It names the hints that are equal, and then the first that
+// differs: "revision 40 < 41", or "both have term 2, and index 7 < applied 9". Later hints decide nothing.
 func (p *places) why(a, b int32) string {
-	tie := "write before read"
-	if p.o.ties == ReadBeforeWrite {
-		tie = "read before write"
+	partsA, columnsA := p.at(a)
+	partsB, columnsB := p.at(b)
+	var clauses []string
+	for k := range partsA {
+		valueA, _ := columnsA[k].Text(a)
+		valueB, _ := columnsB[k].Text(b)
+		hintA := partsA[k].name + " " + valueA
+		hintB := partsB[k].name + " " + valueB
+		sameName := partsA[k].name == partsB[k].name
+		switch {
+		case valueA == valueB && sameName:
+			clauses = append(clauses, "both have "+hintA)
+		case valueA == valueB:
+			clauses = append(clauses, hintA+" equals "+hintB)
+		case sameName:
+			return joinClauses(clauses, hintA+" < "+valueB)
+		default:
+			return joinClauses(clauses, hintA+" < "+hintB)
+		}
 	}
-	namesA, valuesA := p.text(a)
-	namesB, valuesB := p.text(b)
-	return compared(namesA, valuesA, namesB, valuesB, tie)
+	if p.o.ties == ReadBeforeWrite {
+		return joinClauses(clauses, "on a tie the read comes first")
+	}
+	return joinClauses(clauses, "on a tie the write comes first")
+}
+
+// joinClauses returns "a, b, and final", or just final if there are no other clauses.
+func joinClauses(clauses []string, final string) string {
+	if len(clauses) == 0 {
+		return final
+	}
+	return strings.Join(clauses, ", ") + ", and " + final
 }

@@ -10,12 +10,12 @@ import (
 
 // skyros: what is durable on a supermajority is ordered later.
 func skyros() builtin {
-	const doc = `Skyros: by view, durability log and consensus log
-Hard order, per key: a lower view comes first. Within a view, a write precedes another
-if its DIdx is lower at the leader and at a supermajority (f + ceil(f/2) + 1 of
-2f + 1) of replicas that hold it. A write precedes a read whose CIdx is at least
-its DIdx at the leader. Reads are ordered by CIdx. DIdx is -1 at a replica that
-does not hold the write. Soft order: by DIdx at the leader.`
+	const doc = `Orders Skyros operations by view and by position in its two logs.
+The lower view comes first. Within a view, a write comes before another if its DIdx is
+lower at the leader and at a supermajority (f + ceil(f/2) + 1 of 2f + 1) of the replicas
+that hold it. A write comes before a read whose CIdx is at least its DIdx at the leader.
+Reads are ordered by CIdx. DIdx is -1 at a replica that does not hold the write.
+Otherwise the search tries the order of DIdx at the leader, which never changes the verdict.`
 	return native("skyros", doc, false, []string{"view", "leader", "DIdx", "CIdx"}, skyrosOrder)
 }
 

@@ -161,13 +161,13 @@ func (s *staleness) bound() *history.Lag {
 const appliedName = "applied-staleness"
 
 func applied() builtin {
-	const doc = `Bounded staleness: by how far a read lags behind the log
-Hard order, across keys: writes are ordered by index and reads by applied. A write
-precedes a read that had applied it, and follows whatever returned before it was
-invoked. A read is a violation if it misses more than k entries acknowledged more
-than t before it began. Give at least one bound (applied-staleness:k=3,t=100ms);
-the other defaults to 0. Two acknowledged writes with the same index are a
-violation. Use with the level prefix-linearizable, which allows unbounded lag.`
+	const doc = `Limits how far a replica may lag behind the whole log.
+It needs a bound, such as applied-staleness:t=100ms or applied-staleness:k=3. With t,
+a read must not miss an entry that was acknowledged more than t before it began. With k,
+it may miss at most k entries. With both, it may miss at most k entries older than t.
+Operations are ordered as by applied-index, and a write also comes after whatever
+returned before it was called. Two acknowledged writes with the same index are a
+violation. Use with the level prefix-linearizable, which sets no bound of its own.`
 	o, err := appliedStaleness(appliedName)
 	if err != nil {
 		panic(err) // the name alone has no bounds that could be wrong

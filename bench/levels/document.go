@@ -6,6 +6,7 @@ package main
 import (
 	"fmt"
 	"regexp"
+	"strings"
 
 	"pinyon/consistency"
 )
@@ -48,6 +49,32 @@ no order among themselves. A delete in a pending transaction may have removed a 
 ![The hierarchy of isolation levels, stronger ones higher](isolation.svg)
 `
 
+// stalenessCompared follows the definition of bounded-staleness. A ' stands for a backquote.
+var stalenessCompared = strings.ReplaceAll(`
+### How the two staleness levels differ
+
+| | '--max-staleness' | '--level bounded-staleness' |
+|---|---|---|
+| a bound of 200 ms | '--max-staleness 200ms' | 'bounded-staleness:t=200ms' (delta-atomicity) |
+| a bound of 3 missed writes | '--max-staleness 3' | 'bounded-staleness:k=4' (k-atomicity: any of the last 4 versions) |
+| which writes count as missed | only acknowledged writes | with 'k', also those that took effect but have not returned |
+| a read is compared with | writes only | writes and other reads |
+| hints | used, with an inferred oracle if you name none | used only if you name an oracle |
+
+At 'bounded-staleness', once a read has returned a version, reads that start more than 't' later must see that version
+or a newer one. '--max-staleness' has no such rule, but it does forbid a read to see a write that started after the read
+returned.
+
+The two also differ if you give both a time and a count. With '--max-staleness', a read must satisfy both bounds.
+'bounded-staleness' is more lenient, because it grants both allowances. For 'k=4,t=200ms', go back 200 ms from the start
+of the read. The read may return any of the four newest versions at that moment, or a later one.
+
+The bound 'k' does not support the oracle 'applied-index'. On a history with a stale read, Pinyon refuses that
+combination.
+
+Where a level name is required, as in the header of a history, write '--max-staleness 200ms' as 'max-staleness:200ms'.
+`, "'", "`")
+
 // markdown returns the text of docs/LEVELS.md.
 func markdown() (string, error) {
 	levels, err := listedLevels()
@@ -63,6 +90,9 @@ func markdown() (string, error) {
 			section += fmt.Sprintf("`%s%s`\n\n", l.Name, l.Params)
 		}
 		section += fmt.Sprintf("%s\n\n*%s*\n", l.Doc, withoutTitles(l.Source, cited))
+		if l.Name == "bounded-staleness" {
+			section += stalenessCompared
+		}
 		if consistency.IsIsolation(l.Name) {
 			isolationPart += section
 		} else {
@@ -84,7 +114,7 @@ func listedLevels() ([]consistency.Info, error) {
 		Name:   "max-staleness",
 		Params: ":N | :DURATION | :N,DURATION",
 		Doc:    level.Doc,
-		Source: "See [which spelling to use](STALENESS.md#which-spelling-to-use)",
+		Source: "See [the guide](STALENESS.md), and [how the two levels differ](#how-the-two-staleness-levels-differ)",
 	}
 	var levels []consistency.Info
 	for _, l := range consistency.Levels() {

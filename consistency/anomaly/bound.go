@@ -364,6 +364,8 @@ func (e *explainer) tellMissed(x int32, source, missed []int32, lag history.Lag,
 	if len(missed) > 1 {
 		s.conclusion = fmt.Sprintf("%s missed %s that had been acknowledged before the read was called.",
 			s.ref(x), unit.count(lag.Versions))
+	} else {
+		s.sayUndrawn(int(lag.Versions)-1, unit)
 	}
 	// off is the part of the recorded gap that the lag does not count, because of clock error.
 	off := e.v.Invoke[x] - e.v.Return[missed[0]] - int64(lag.Time)

@@ -257,7 +257,7 @@ func (h *counterHistory) wentBackward(x int32) *story {
 		return nil // the earlier read is the wrong one
 	}
 	s := h.newOrderedStory(y, x, []int32{y})
-	s.links = append(s.links, closing(x, y, "but "+fromName+" found a smaller value"))
+	s.links = append(s.links, closing(x, y, "but "+fromName+" found a smaller value than "+toName))
 	s.context = append(s.context, s.sayCounterRead(y, h.cell, h.read[y])+".", h.sayFound(s, x))
 	s.conclusion = fmt.Sprintf("%s missed an addition that %s had seen, since no transaction makes %s smaller.",
 		s.txnRef(x), s.txnRef(y), h.e.cellName(h.cell))
@@ -299,7 +299,7 @@ func (h *counterHistory) newOrderedStory(earlier, x int32, drawn []int32) *story
 // that is an "rw" dependency.
 func (h *counterHistory) missedLink(reader, adder int32) link {
 	e := h.e
-	l := closing(reader, adder, "but "+e.cellName(h.cell)+" was read before it was changed")
+	l := closing(reader, adder, "but "+fromName+" read "+e.cellName(h.cell)+" before "+toName+" changed it")
 	l.dependency = "rw"
 	l.key = e.txns.Cells[h.cell].Key.Label()
 	// The link joins these two steps, numbered within their transactions.

@@ -89,7 +89,7 @@ func (e *explainer) duplicate() *story {
 		s := e.newStory(DuplicateElement, takes[1], adds[0], takes[0], takes[1])
 		s.links = []link{
 			valueLink(adds[0], takes[0]),
-			closing(takes[1], takes[0], "but "+toName+" took the same element"),
+			closing(takes[1], takes[0], "but "+fromName+" took the same element as "+toName),
 		}
 		s.conclusion = fmt.Sprintf("%s and %s returned the same element, but it was added only once.", s.ref(takes[0]), s.ref(takes[1]))
 		return s

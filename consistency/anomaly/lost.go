@@ -405,8 +405,8 @@ func (s *story) sayWhetherLost(u int32) {
 			s.links = append(s.links, e.hardLink(u, y))
 		}
 		s.advice = append(s.advice,
-			fmt.Sprintf("%s is lost: no later result shows it, and %s built on the older value.",
-				s.ref(u), s.ref(y)))
+			fmt.Sprintf("%s was lost: nobody saw its value afterwards, and %s succeeded as if that write had "+
+				"never happened.", s.ref(u), s.ref(y)))
 		return
 	}
 	if len(older) >= enough && every(later, func(y int32) bool { return !e.isUpdate(y) }) {

@@ -2,8 +2,8 @@ package anomaly
 
 // This file words the conclusion that the model refuses the culprit. The model refuses an operation in a
 // particular state, and the replay's state belongs to just one of the possible orders of the core. So a sentence
-// may say "x is impossible after u" only if the updates before x can run in no other order. Otherwise it says "x
-// fits no order; in one that puts it after u, ...".
+// may say "x is impossible after u" only if the updates before x can run in no other order. Otherwise it says "No
+// order of these operations explains x", and gives the order that puts x after u as an example.
 
 import (
 	"fmt"
@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/traits"
 )
 
 // prefix returns the operations of r.order that the culprit is said to follow. It drops operations from the end as
@@ -41,7 +42,7 @@ func (r *replay) sayRefusal(s *story) {
 	}
 	s.sayHidden(slices.DeleteFunc(slices.Clone(s.links), func(l link) bool { return l.source == Session || l.closes }))
 	// The reason is shortened as an excerpt, which keeps the part of a long text that matters.
-	s.refuse(linearization, r.countingOnly()+s.excerpt(s.reason).shortenTo(4*quoted))
+	s.refuse(linearization, s.excerpt(s.reason).shortenTo(4*quoted)+r.countingOnly())
 }
 
 // refuse sets the conclusion of s: the culprit cannot follow the operations of linearization, for the reason why.
@@ -58,8 +59,12 @@ func (s *story) refuse(linearization []int32, why string) {
 		}
 		when = " after " + s.ref(u)
 		where = "after " + s.ref(u)
+		// What a queue must return depends on all earlier updates. Naming the last would wrongly blame that one.
+		if e.family == traits.Container {
+			when = ""
+		}
 	}
-	s.conclusion = fmt.Sprintf("%s is impossible in every order. For example, if it comes %s, %s.",
+	s.conclusion = fmt.Sprintf("No order of these operations explains %s. For example, if it comes %s, %s.",
 		s.ref(x), where, why)
 	if e.onlyOrder(linearization, x) {
 		s.conclusion = fmt.Sprintf("%s is impossible%s: %s.", s.ref(x), when, why)
@@ -76,7 +81,7 @@ func (r *replay) sayWhy(s *story) {
 		start = "The"
 	}
 	s.context = append(s.context, fmt.Sprintf("%s model rejects %s: %s%s.",
-		start, s.ref(r.x), r.countingOnly(), s.excerpt(s.reason).shortenTo(4*quoted)))
+		start, s.ref(r.x), s.excerpt(s.reason).shortenTo(4*quoted), r.countingOnly()))
 }
 
 // changesState reports whether x may change the model's state. That includes reads if the state is only what is
@@ -96,7 +101,7 @@ func (e *explainer) onlyOrder(linearization []int32, x int32) bool {
 		func(y int32) bool { return !e.changesState(y) || e.precedes(x, y) || e.v.Key[y] != e.v.Key[x] })
 }
 
-// countingOnly returns words to put before a description of the state, if updates outside the core may also have
+// countingOnly returns words to put after a description of the state, if updates outside the core may also have
 // run before the culprit. Otherwise it returns "". The state of the replay is then not the real one: a queue with
 // two elements in the core may really have held seventeen.
 func (r *replay) countingOnly() string {
@@ -105,7 +110,7 @@ func (r *replay) countingOnly() string {
 	case every(e.updates[e.v.Key[r.x]], func(u int32) bool { return has(r.ops, u) || e.precedes(r.x, u) }):
 		return ""
 	case len(r.ops) <= MaxOps:
-		return "counting only the operations shown, "
+		return " (counting only the operations shown)"
 	}
-	return fmt.Sprintf("counting only the %d operations that the violation needs, ", len(r.ops))
+	return fmt.Sprintf(" (counting only the %d operations that the violation needs)", len(r.ops))
 }

@@ -27,7 +27,7 @@ func (e *explainer) replayed() *story {
 		patterns := []func() *story{r.oldState, r.failed, r.skipped, r.repeated}
 		switch {
 		case e.registers != nil && every(e.core.ops, func(u int32) bool { return !e.isUpdate(u) || e.registers.leaves[u] >= 0 }):
-			patterns = []func() *story{r.unreachable} // what the values prove has been tried
+			patterns = []func() *story{r.outdatedSwap, r.unreachable} // what the values prove has been tried
 		case e.family == traits.Lock || e.family == traits.Semaphore:
 			patterns = []func() *story{r.lock}
 		case e.family == traits.Container:
@@ -107,7 +107,7 @@ func (r *replay) oldState() *story {
 		return nil
 	case len(before) == 0 && e.isUpdate(r.x) && e.certain(missed[0]):
 		s := r.story(LostUpdate, missed, missed[0])
-		s.links = append(s.links, closing(r.x, missed[0], "but neither saw the other"))
+		s.links = append(s.links, closing(r.x, missed[0], "but neither "+fromName+" nor "+toName+" saw the other"))
 		s.conclusion = fmt.Sprintf("%s and %s both started from the same state, but one of them must come second.", s.ref(missed[0]), s.ref(r.x))
 		return s
 	case len(before) == 0:
@@ -121,6 +121,7 @@ func (r *replay) oldState() *story {
 		s.name = LostElement
 	default:
 		s.measure(u, newer)
+		s.sayUndrawn(len(without(union(newer), union(s.ops))), inWrites)
 	}
 	return s
 }
@@ -153,6 +154,45 @@ func (e *explainer) neverSeenAgain(u, x int32) bool {
 }
 
 func (r *replay) failed() *story { return r.e.failedWrite(r.x, history.Absent) }
+
+// outdatedSwap fits a value that only one compare-and-set can have written, although the value which that
+// compare-and-set expects had been overwritten before it ran.
+func (r *replay) outdatedSwap() *story {
+	e := r.e
+	values := e.registers
+	if !e.plain || values.finds[r.x] < 0 || e.acceptsInitial(r.x) {
+		return nil
+	}
+	writers := filter(e.writers(r.x), func(w int32) bool { return !e.precedes(r.x, w) })
+	if len(writers) != 1 {
+		return nil
+	}
+	swap := writers[0]
+	if !has(e.core.ops, swap) || !e.is(swap, "cas") || values.finds[swap] < 0 || e.seen(swap) == history.Absent {
+		return nil
+	}
+	// Since swap must run before the culprit, a write after either of them cannot supply the expected value.
+	suppliers := filter(e.writers(swap), func(w int32) bool { return !e.precedes(swap, w) && !e.precedes(r.x, w) })
+	overwrites := filter(e.between(suppliers, swap), e.certain)
+	if len(suppliers) == 0 || len(overwrites) == 0 {
+		return nil
+	}
+	u := overwrites[0]
+	if inCore := filter(overwrites, func(y int32) bool { return has(e.core.ops, y) }); len(inCore) > 0 {
+		u = inCore[0]
+	} else if !e.acceptClosure(union(e.core.seeds, last(suppliers, 1), []int32{u, swap, r.x})) {
+		return nil
+	}
+	s := r.story(Impossible, nil, u, swap)
+	s.sayHidden(slices.DeleteFunc(slices.Clone(s.links), func(l link) bool { return l.to != u }))
+	s.links = append(s.links, closing(swap, u, "but "+fromName+" needs the value from before "+toName))
+	expected := s.valueText(e.seen(swap))
+	s.context = append(s.context, fmt.Sprintf("Only %s can have written the value that %s saw, "+
+		"and it succeeds only if the value is %s.", s.ref(swap), s.ref(r.x), expected))
+	s.conclusion = fmt.Sprintf("But %s, so the value was no longer %s.",
+		lowerThe(s.clause(e.hardLink(u, swap))), expected)
+	return s
+}
 
 // unreachable fits a value that only a pending compare-and-set could have left.
 func (r *replay) unreachable() *story {
@@ -289,7 +329,7 @@ func (r *replay) lock() *story {
 	}
 	u := holders[0]
 	s := r.story(TwoHolders, missed, u)
-	s.links = append(s.links, closing(r.x, u, "but the lock was still held"))
+	s.links = append(s.links, closing(r.x, u, "but "+fromName+" got the lock that "+toName+" still held"))
 	s.conclusion = fmt.Sprintf("%s and %s both got the lock, and no release fits between them.", s.ref(u), s.ref(r.x))
 	switch {
 	case !e.completed(u):

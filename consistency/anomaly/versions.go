@@ -66,7 +66,7 @@ func (e *explainer) sameVersion() *story {
 			for _, w := range from {
 				s.links = append(s.links, valueLink(w, y))
 			}
-			s.links = append(s.links, closing(x, y, "but both replaced the same value"))
+			s.links = append(s.links, closing(x, y, "but "+fromName+" and "+toName+" replaced the same value"))
 			found := s.valueText(e.seen(x))
 			if e.seen(x) == history.Null {
 				found = "that there was no value"
@@ -148,20 +148,20 @@ func (e *explainer) tellOverwritten(g *versions, before, after []link) *story {
 	}
 	if e.is(x, "listed-name") { // a listing of names shows only that the key exists
 		s.nameOldRead(after)
-		s.links = append(s.links, closing(x, u, "but "+fromName+" still listed the key"))
+		s.links = append(s.links, closing(x, u, "but "+fromName+" still listed the key after "+toName))
 		s.conclusion = s.clause(final) + ", yet the listing still has the key, which nobody wrote in between."
 		return s
 	}
 	if e.registers.finds[x] < 0 {
 		s.name = WrongRefusal
-		s.links = append(s.links, closing(x, u, "but "+fromName+" found something else"))
+		s.links = append(s.links, closing(x, u, "but the result of "+fromName+" contradicts "+toName))
 		s.conclusion = fmt.Sprintf("%s, and nothing can have replaced %s in between.", s.clause(final), value)
 		if e.seen(x) == history.Null {
 			s.conclusion = s.clause(final) + ", and nobody can have written a value in between."
 		}
 		return s
 	}
-	s.links = append(s.links, closing(x, u, "but "+fromName+" saw the older value, so it must come first"))
+	s.links = append(s.links, closing(x, u, "but "+fromName+" saw the older value, so it must come before "+toName))
 	s.nameOldRead(after)
 	s.mentionFailed(u)
 	s.sayWhetherLost(u) // before the conclusion, which must tell its operations from one that this adds
@@ -181,7 +181,9 @@ func (e *explainer) tellOverwritten(g *versions, before, after []link) *story {
 		s.conclusion = s.clause(final) + ", yet " + s.refAgain(x, final.from) + " did not see " + s.ref(u) + "."
 	}
 	if s.name == StaleRead {
-		s.measure(u, e.between(union(g.from[x], last(e.returns(writers), 1)), x))
+		missed := e.between(union(g.from[x], last(e.returns(writers), 1)), x)
+		s.measure(u, missed)
+		s.sayUndrawn(len(without(union(missed), union(s.ops))), inWrites)
 		s.noteHintContradiction(after)
 	}
 	return s
@@ -225,6 +227,17 @@ func (s *story) measure(u int32, newer []int32) {
 	s.mentionBound(first)
 }
 
+// sayUndrawn adds to the conclusion that a stale read missed n more updates than are drawn. The title counts them all,
+// so a reader would otherwise look for them in vain.
+func (s *story) sayUndrawn(n int, unit lagUnit) {
+	switch {
+	case n == 1:
+		s.conclusion += fmt.Sprintf(" The read also missed 1 other %s, which is not shown.", unit[0])
+	case n > 1:
+		s.conclusion += fmt.Sprintf(" The read also missed %d other %s, which are not shown.", n, unit[1])
+	}
+}
+
 // disagreement fits two writes, each of which was seen after the other.
 func (e *explainer) disagreement() *story {
 	g := e.versions()
@@ -240,7 +253,8 @@ func (e *explainer) disagreement() *story {
 				continue
 			}
 			s := e.newStory(Disagreement, x, e.shown(union(ends(toY), ends(toX)))...)
-			s.links = slices.Concat(toY, toX, []link{closing(x, y, "but they disagree on the last write")})
+			disagree := closing(x, y, "but "+fromName+" and "+toName+" disagree on the last write")
+			s.links = slices.Concat(toY, toX, []link{disagree})
 			s.sayHidden(slices.Concat(toY, toX))
 			s.context = append(s.context, fmt.Sprintf("%s came after %s, so %s is the later write.", s.ref(y), s.ref(wx), s.ref(wy)))
 			s.conclusion = fmt.Sprintf("%s and %s both came after the two writes, but disagree on which was last.", s.ref(y), s.ref(x))

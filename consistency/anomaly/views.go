@@ -44,7 +44,7 @@ func (e *explainer) proofSteps() *story {
 	case spec.WriteHBInitRead: // the write first comes before the read final, which saw the initial value
 		s.culprit = final
 		s.links = append(s.links, closing(final, first, "but "+fromName+" saw the initial value, "+
-			"so it must come first"))
+			"so it must come before "+toName))
 		s.conclusion = fmt.Sprintf("So %s comes before %s, which still saw the initial value.", s.ref(first), s.ref(final))
 	case spec.CyclicCO, spec.CyclicCF, spec.CyclicHB, spec.CyclicWrites:
 		closes := &s.links[len(s.links)-1] // the last step completes the cycle
@@ -120,5 +120,5 @@ func (s *story) tellStep(step spec.Step) (l link, said string) {
 	l.source = Hinted
 	l.why = "the hints order " + toName + " after " + fromName
 	l.short = string(Hinted)
-	return l, fmt.Sprintf("The hints put %s before %s in the store's own order", from, to)
+	return l, fmt.Sprintf("The hints order %s before %s", from, to)
 }

@@ -153,3 +153,34 @@ func TestKeyThatFailsWithoutHintsLeads(t *testing.T) {
 		t.Error(r)
 	}
 }
+
+func TestSentencesNameWhatExplainsTheViolation(t *testing.T) {
+	const outdatedSwap = `kv: 0 put 1; 1 put 2; 0 cas [1,3] info; 2 get =3`
+	for _, c := range []struct {
+		line, phrase string
+		said         bool
+	}{
+		{outdatedSwap, `Only "cas 1 to 3" can have written the value that "get = 3" saw`, true},
+		{outdatedSwap, `before "cas 1 to 3" was called, so the value was no longer 1.`, true},
+		// Here the cas may have run before "put 2".
+		{`kv: 0 put 1; 0 cas [1,3] info; 1 put 2; 3 get =2; 2 get =3`, "no longer 1", false},
+		{`register: 0 write 1; 0 write 2; 0 write 3; 1 read =1`, "also missed 1 other write, which is not shown", true},
+		{`register: 0 write 1; 0 write 2; 1 read =1`, "also missed", false},
+		{`queue: 0 enqueue 1; 0 enqueue 2; 1 dequeue =2`, `is impossible: it should have returned 1.`, true},
+	} {
+		if r, _ := plant(t, c.line); strings.Contains(r.String(), c.phrase) != c.said {
+			t.Errorf("%s: saying %q should be %v:\n%v", c.line, c.phrase, c.said, r)
+		}
+	}
+}
+
+// A weaker level that holds would read as a contradiction of the sentence that other keys fail too.
+func TestWeakerLevelIsNotNamedBesideOtherFailures(t *testing.T) {
+	const stale = "kv: 0 put@a 1; 0 put@a 2; 1 get@a =1; 0 put@b 1; 0 put@b 2; 2 get@b ="
+	if r, _ := plant(t, stale+"1"); !strings.HasSuffix(r.String(), "The other key fails as well.") {
+		t.Error(r)
+	}
+	if r, _ := plant(t, stale+"2"); !strings.Contains(r.String(), "The other key passes. For the whole history, the") {
+		t.Error(r)
+	}
+}

@@ -220,7 +220,7 @@ func (s *story) clause(l link) string {
 	case l.source == Value:
 		return fmt.Sprintf("%s saw %s", b, a)
 	case l.source == Hinted:
-		return fmt.Sprintf("The hints put %s before %s in the store's own order (%s)", a, b, l.why)
+		return fmt.Sprintf("The hints order %s before %s (oracle %s)", a, b, l.why)
 	}
 	return fmt.Sprintf("The level puts %s before %s (%s)", a, b, l.why)
 }

@@ -108,7 +108,7 @@ func (r *Result) stalenessOracles(s *spec.Subject, o *Options, guess func() *Ora
 		r.Report.Notices = append(r.Report.Notices, notice)
 	}
 	hinted := r.Guess.Oracles()
-	if !bounded && hinted != nil {
+	if !bounded && hinted != nil && !o.Staleness { // with --staleness, whyStaleReadsPass says this if it matters
 		r.Report.Notices = append(r.Report.Notices, "the inferred oracle is used only to measure staleness; "+
 			"to let it decide the verdict too, name it with --oracle")
 	}
@@ -223,7 +223,28 @@ func (r *Result) measureStaleness(
 	if lags := rep.Staleness.Lags; lags != nil && lags.Replica != nil && bounded && rep.Verdict.Kind == spec.Consistent {
 		rep.Notices = append(rep.Notices, laggingReplicas(lags, *bound)...)
 	}
+	if o.Staleness && bound == nil && rep.Ladder == nil {
+		rep.Staleness.WhyPasses = r.whyStaleReadsPass()
+	}
 	return err
+}
+
+// whyStaleReadsPass returns sentences that reconcile a pass with the stale reads that --staleness has found, at a level
+// without a bound. It returns "" if there is nothing to reconcile.
+func (r *Result) whyStaleReadsPass() string {
+	rep := &r.Report
+	lags := rep.Staleness.Lags
+	switch {
+	case rep.Verdict.Kind != spec.Consistent || lags == nil || lags.Key.Total.Stale == 0:
+		return ""
+	case lags.ByValues.Stale == 0 && len(rep.CheckedOracles) == 0 && len(lags.Oracles) > 0:
+		return "Only the hints show that a read was stale, and the verdict ignores hints until you name an oracle. " +
+			"To use them, add --oracle " + lags.Oracles[0] + "."
+	case rep.Level != "linearizable":
+		return "The verdict is for the level " + rep.Level + ", which allows stale reads. " +
+			"To limit them, use --max-staleness."
+	}
+	return ""
 }
 
 // laggingReplicas returns a notice if some replica was further behind than the bound. The history has passed all
@@ -245,8 +266,10 @@ func laggingReplicas(lags *consistency.Lags, bound history.Lag) []string {
 		who = anomaly.Clip(strings.Join(nodes, ", "), 80)
 	}
 	lag := fmt.Sprintf("%d writes", worst.Versions.Max)
+	exceeded := fmt.Sprintf("k=%d", bound.Versions) // the bound, as the oracle applied-staleness takes it
 	if bound.Time >= 0 && worst.Greatest().Time > bound.Time {
 		lag = anomaly.Duration(worst.Time.Max)
+		exceeded = "t=" + strings.Replace(bound.Time.String(), "µ", "u", 1)
 	} else if worst.Versions.Max == 1 {
 		lag = "1 write"
 	}
@@ -254,7 +277,7 @@ func laggingReplicas(lags *consistency.Lags, bound history.Lag) []string {
 		who, lag)
 	// That oracle is applied-index. applied-staleness reads the same hints, and bounds the lag across keys.
 	if slices.Contains(lags.Oracles, positionOracles[0]) {
-		notice += "; to forbid that too, use the oracle applied-staleness"
+		notice += "; to forbid that too, add --oracle applied-staleness:" + exceeded
 	}
 	return []string{notice}
 }

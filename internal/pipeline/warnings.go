@@ -43,7 +43,7 @@ func (g *OracleGuess) Notice(hints history.Columns) string {
 			"so it was not used; if it is right, pass --oracle %[1]s", g.Candidates[0].Oracle)
 	case names != "":
 		return fmt.Sprintf("the hints (%s) were not used, because no oracle says what they mean; "+
-			"choose an oracle with --oracle, or record the hint index on writes and the hint applied on reads", names)
+			"name one with --oracle, or call your hints index (on writes) and applied (on reads)", names)
 	}
 	return ""
 }
@@ -70,14 +70,14 @@ func (g *OracleGuess) Warnings() (warnings []spec.Warning) {
 		if c != g.Used() {
 			where = ""
 		}
-		advice := "If the store promises that order, this is a bug, and --oracle " + c.Oracle + " reports it as a violation"
+		advice := "If that oracle is right for your store, this is a bug, and --oracle " + c.Oracle + " reports it"
 		if len(c.Contradicting) == 0 && !c.KeysClash {
-			advice = "If the store promises that order, check it with --oracle " + c.Oracle
+			advice = "If that oracle is right for your store, pass --oracle " + c.Oracle
 		}
 		warnings = append(warnings, spec.Warning{
 			Brief: fmt.Sprintf("the inferred oracle %s was not used%s", c.Oracle, where),
-			Text: fmt.Sprintf("oracle %s fits the hint names, but %s, so it was not used%s. %s; "+
-				"if the hints mean something else, pass --oracle none",
+			Text: fmt.Sprintf("oracle %s fits the hint names, but %s, so it was not used%s. "+
+				"Pinyon may therefore miss stale reads. %s. If not, pass --oracle none",
 				c.Oracle, why, where, advice),
 		})
 	}
@@ -97,10 +97,14 @@ func onKeys(keys map[string]bool) string {
 
 // hintNames lists the hints that may say something about order, or is "" if there are none.
 func hintNames(hints history.Columns) string {
+	return anomaly.Clip(strings.Join(orderingHints(hints), ", "), 80)
+}
+
+// orderingHints returns the names of the hints that may say something about order.
+func orderingHints(hints history.Columns) []string {
 	// Pinyon's clients for stores record the node that served a request as the hint "server", and "final" marks the
 	// last reads of a test.
-	names := slices.DeleteFunc(hints.Names(), func(name string) bool { return name == "server" || name == "final" })
-	return anomaly.Clip(strings.Join(names, ", "), 80)
+	return slices.DeleteFunc(hints.Names(), func(name string) bool { return name == "server" || name == "final" })
 }
 
 // addWarnings adds what the verdict of the engine assumes about the model and the hints. guess computes the evidence
@@ -108,9 +112,13 @@ func hintNames(hints history.Columns) string {
 func (r *Result) addWarnings(ctx context.Context, o *Options, guess func() *OracleGuess) {
 	if r.Guess != nil {
 		r.warn(r.Guess.Warnings()...)
+		if r.Report.Verdict.Kind == spec.Consistent {
+			r.dropNoticeOfNoHints()
+		}
 	}
 	if r.Report.Verdict.Kind == spec.Consistent {
 		r.warn(r.Report.Subject.Warnings...)
+		r.warnOfMissingHints()
 	}
 	if !o.Engine.Mute { // a muted check is only asked for its verdict
 		r.warnOfUnusedHints(ctx, guess)
@@ -139,6 +147,10 @@ func (r *Result) warnOfUnusedHints(ctx context.Context, guess func() *OracleGues
 			return
 		}
 	}
+	// A warning about a dropped guess or a misspelled hint has said why hints were not used, and what to do.
+	if r.Guess != nil && len(r.Guess.Warnings()) > 0 || len(r.missingHints()) > 0 {
+		return
+	}
 	n := countAmbiguousReads(ctx, rep.Subject, rep.CheckedOracles)
 	if n == 0 {
 		return
@@ -147,16 +159,26 @@ func (r *Result) warnOfUnusedHints(ctx context.Context, guess func() *OracleGues
 	if n == 1 {
 		reads = "1 read matches several writes and has no usable hint"
 	}
-	advice := fmt.Sprintf("To use the hints (%s), pass an oracle with --oracle; "+
-		"pinyon oracles --suggest FILE --max-staleness BOUND can draft one from a long history", names)
+	advice := fmt.Sprintf("To use the hints (%s), name an oracle for them with --oracle; see pinyon help oracles", names)
 	if len(r.Definitions.Oracles) > 0 {
-		advice = fmt.Sprintf("Check that the oracle spells its hints as the history does (%s), "+
-			"and that every read has its hint", names)
+		advice = fmt.Sprintf("Check that every read has the hints that the oracle needs (the history has %s)", names)
 	}
 	r.warn(spec.Warning{
 		Brief: reads,
-		Text: fmt.Sprintf("%s. Pinyon assumed the newest write, so it may have missed stale reads. %s. "+
-			"--oracle none silences this warning, but such stale reads still go undetected", reads, advice),
+		Text: fmt.Sprintf("%s. Pinyon assumed the newest write, so it may have missed stale reads. %s",
+			reads, advice),
+	})
+}
+
+// dropNoticeOfNoHints removes the check's own notice that it used no hints, if the notice or a warning about the
+// guess already says why. Otherwise the user would read the same news twice.
+func (r *Result) dropNoticeOfNoHints() {
+	rep := &r.Report
+	if len(r.Guess.Warnings()) == 0 && !slices.Contains(rep.Notices, r.Guess.Notice(rep.Subject.View.Hints)) {
+		return
+	}
+	rep.Verdict.Notices = slices.DeleteFunc(rep.Verdict.Notices, func(notice string) bool {
+		return strings.HasPrefix(notice, "no hints were used")
 	})
 }
 

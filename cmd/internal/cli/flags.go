@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,6 +20,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/engine/history/suggest"
+	"pinyon/internal/phrase"
 )
 
 // Choice is a flag that takes one of a few words. It implements pflag.Value.
@@ -71,7 +73,7 @@ const RequireHelp = "report a pass as vacuous unless this `CONDITION` holds, " +
 // The help of --max-staleness and --staleness.
 const (
 	MaxStalenessHelp = "instead of a level, check that no read is staler than `BOUND`: a time (200ms), " +
-		"a number of acknowledged writes (3), or both (3,200ms)"
+		"a number of acknowledged writes (3), or both (200ms,3)"
 	StalenessHelp = "also measure how stale the reads at each node were, and find the smallest bound that holds"
 )
 
@@ -83,6 +85,22 @@ func StalenessBound(values []string) (string, error) {
 		return "", Usagef("--max-staleness is empty; give a bound such as 200ms or 3")
 	}
 	return strings.Join(values, ","), nil
+}
+
+// looksLikeThousands matches a bound such as "2,500ms", in which the comma could be taken for a thousands separator.
+var looksLikeThousands = regexp.MustCompile(`^(\d{1,3}),(\d{3}[nuµm]?s)$`)
+
+// ExplainCommaInBound says how the flag --max-staleness of cmd is read, if the user may have meant one long time
+// instead of two bounds.
+func (c *Console) ExplainCommaInBound(cmd *cobra.Command) {
+	values, _ := cmd.Flags().GetStringArray("max-staleness") // most commands have no such flag
+	for _, value := range values {
+		if m := looksLikeThousands.FindStringSubmatch(value); m != nil {
+			writes, _ := strconv.Atoi(m[1])
+			c.Say("--max-staleness %s sets two bounds: %s and %s. If you meant one time, write %s%s",
+				value, phrase.Count(writes, "write"), m[2], m[1], m[2])
+		}
+	}
 }
 
 // AllLevels is the value of --level that checks a history against every level.

@@ -348,3 +348,25 @@ func TestConcurrentPairs(t *testing.T) {
 		}
 	}
 }
+
+// If reads start only after their write has returned, no concurrent pair shows how ties are ordered.
+func TestOmittedTiesAreMentioned(t *testing.T) {
+	lines := usual.run(0, func(s state) hints {
+		return byKind(s, hints{"index": s.revision}, hints{"seen": s.modified})
+	})
+	if s := suggest(t, lines); strings.Contains(s.YAML, "# ties") || !strings.Contains(s.YAML, "\nties") {
+		t.Errorf("the draft should have ties:\n%s%s", s.YAML, s.Why)
+	}
+	lines = slices.DeleteFunc(slices.Clone(lines), func(read line) bool {
+		return read.F == "get" && slices.ContainsFunc(lines, func(write line) bool {
+			return write.F == "put" && write.Key == read.Key && write.Hints["index"] == read.Hints["seen"] &&
+				write.Return >= read.Invoke
+		})
+	})
+	o := options(lines)
+	o.MaxStaleness = "1s"
+	s, err := Suggest(t.Context(), "-", o)
+	if err != nil || !strings.HasSuffix(s.YAML, "\n# ties: write_before_read\n") {
+		t.Errorf("the draft should mention ties: %v\n%s%s", err, s.YAML, s.Why)
+	}
+}

@@ -67,8 +67,8 @@ func Suggest(ctx context.Context, path string, o pinyon.Options) (Suggestion, er
 	level := r.Report.CheckedLevel
 	if bounded {
 		notices = append(notices,
-			"the draft allows any staleness, because an oracle gives only an order; "+
-				"to check your bound, run pinyon check with both --max-staleness and --oracle")
+			"the draft does not contain your bound; "+
+				"to check it, run pinyon check with both --max-staleness and --oracle")
 	}
 	if level.Name == "" { // an analysis is a model that tests a history directly, without a level or an order
 		return Suggestion{
@@ -185,7 +185,44 @@ func (s *suggester) suggest(ctx context.Context) (Suggestion, error) {
 	case c.write == nil && c.readsFrom == nil:
 		return Suggestion{Kind: spec.Vacuous, Why: why}, nil
 	}
-	return Suggestion{Kind: spec.Consistent, YAML: s.commentedYAML(&c)}, nil
+	return Suggestion{Kind: spec.Consistent, YAML: s.commentedYAML(&c) + s.remarkOnTies(ctx, c)}, nil
+}
+
+// remarkOnTies returns a comment for a candidate that lacks the entry ties, although some read has the same hints as a
+// write, and the history would pass if the write came first. Otherwise it returns "". That happens if few such pairs
+// are concurrent, as when replicas lag. The entry matters all the same: without it, a read may miss the very write
+// that its hint names.
+func (s *suggester) remarkOnTies(ctx context.Context, c candidate) string {
+	if c.read == nil || c.ties != oracles.Concurrent || c.hardRules() != nil {
+		return ""
+	}
+	_, hard := s.compile(&c)
+	if len(hard) == 0 || !s.someReadTies(s.clocks(&c, hard)[0]) {
+		return ""
+	}
+	c.ties = oracles.WriteBeforeRead
+	if s.hardOrderIfPasses(ctx, &c) == nil {
+		return ""
+	}
+	return "# This history has too little evidence for the next line. Uncomment it if a read has always seen\n" +
+		"# the write with the same number. Without that line, Pinyon can miss bugs.\n" +
+		"# ties: write_before_read\n"
+}
+
+// someReadTies reports whether the clock gives some read the same place as a write of its key.
+func (s *suggester) someReadTies(clock *order.Clock) bool {
+	for _, ops := range s.view.Keys() {
+		written := map[int64]bool{}
+		for _, op := range ops {
+			if !s.isRead(op) && clock.In[op] != order.InNever {
+				written[clock.In[op]] = true
+			}
+		}
+		if slices.ContainsFunc(ops, func(op int32) bool { return s.isRead(op) && written[clock.In[op]] }) {
+			return true
+		}
+	}
+	return false
 }
 
 // strongestCandidate returns the strongest candidate with which the history passes, and which passes the test

@@ -122,9 +122,13 @@ func (s *suggester) commentedYAML(c *candidate) string {
 	}
 	// compile loads the candidate as an oracle. hard is the order that it gives to the history.
 	_, hard := s.compile(c)
+	level := quoteIfUnprintable(s.level.Name)
+	if level == "timeline" { // Suggest itself chooses this level for --max-staleness, so the user may not know it
+		level = "timeline, a level that allows stale reads"
+	}
 	text := "# This is a guess from one history. Confirm each line against the store's documentation.\n" +
 		fmt.Sprintf("# The history has %s.\n# The oracle orders %s of them, and the history still passes as %s.\n",
-			pairs, pairs.describeOrdered(hard), quoteIfUnprintable(s.level.Name)) +
+			pairs, pairs.describeOrdered(hard), level) +
 		c.yaml()
 	if unused := s.unusedHints(c); unused != nil {
 		text += "# Not used: " + phrase.Join(unused, ", ", yamlName) +

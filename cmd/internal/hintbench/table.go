@@ -130,21 +130,17 @@ func (t Table) Legend() []string {
 		}
 	}
 	lines = append(lines, "speed-up: Pinyon's time without hints, divided by its time with hints.")
-	var signs []string
 	for _, sign := range []struct{ verdict, meaning string }{
-		{verdict: "unknown", meaning: "> reached the limit without a verdict"},
-		{verdict: "violation", meaning: "* found a violation"},
-		{verdict: "", meaning: "- not run"},
+		{verdict: "unknown", meaning: `A time with ">" means that the check gave up before it reached a verdict.`},
+		{verdict: "violation", meaning: `A time with "*" means that the check found a violation.`},
+		{verdict: "", meaning: `A "-" in place of a time means that the check was not run.`},
 	} {
 		hasVerdict := func(r Row) bool {
 			return slices.ContainsFunc(t.Columns, func(c Column) bool { return r.Cells[c].Verdict == sign.verdict })
 		}
 		if slices.ContainsFunc(t.Rows, hasVerdict) {
-			signs = append(signs, sign.meaning)
+			lines = append(lines, sign.meaning)
 		}
-	}
-	if signs != nil {
-		lines = append(lines, strings.Join(signs, "   "))
 	}
 	return append(lines, t.Notes...)
 }

@@ -39,7 +39,8 @@ Pinyon: what pinyon check does by default.
 hints: the check orders operations by values that the store returned, such as log indexes, instead
 of having to search for their order.
 speed-up: Pinyon's time without hints, divided by its time with hints.
-> reached the limit without a verdict   - not run
+A time with ">" means that the check gave up before it reached a verdict.
+A "-" in place of a time means that the check was not run.
 A note.
 
 If values are unique, there is little to search for: with hints, Pinyon is between 1.5 times slower

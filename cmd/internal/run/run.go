@@ -209,6 +209,8 @@ func checkAndReport(console *cli.Console, f *Flags, config *harness.Config, summ
 	console.Warn(&result)                            // prints the assumptions on which the verdict rests
 	style := cli.TextOptions("auto", console.Stdout) // color only on a terminal
 	style.Told = f.printer.AlreadyExplained(&result) // a continuous run may have printed the violation already
+	page := filepath.Join(config.Dir, PageFile)
+	style.HasPage = cli.IsFile(page)
 	if err := cli.Unwritten(report.Text(console.Stdout, &result, style)); err != nil {
 		return cli.ExitFailure, err
 	}
@@ -228,8 +230,8 @@ func checkAndReport(console *cli.Console, f *Flags, config *harness.Config, summ
 	// flagsToRetype adds the flags that a repetition does not take from run.yaml (see repeat.go).
 	console.Print("rerun       %s run %s%s\n", cli.ProgramName, phrase.Printable(report.ShellWord(config.Dir)),
 		f.flagsToRetype())
-	if path := filepath.Join(config.Dir, PageFile); cli.IsFile(path) {
-		console.PrintLine("report      %s", path)
+	if style.HasPage {
+		console.PrintLine("report      %s", page)
 	}
 	code := check.ExitCode(&result, f.expect.Value)
 	check.AnnotateGitHub(console, []report.Input{result}, func(*report.Input) int { return code })

@@ -140,6 +140,9 @@ func (in *Input) Headline(p *spec.Part) string {
 	return anomaly.Clip(subject, 84) + " " + c.violatedText()
 }
 
+// passesAtWeaker begins a sentence of StillHolds about a level that may not be the strongest.
+const passesAtWeaker = "The history does pass at "
+
 // StillHolds is a sentence about the strongest level that a history with a
 // violation keeps, or that says that the search for one stopped early, or "".
 func (in *Input) StillHolds() string {
@@ -168,11 +171,11 @@ func (in *Input) StillHolds() string {
 			case len(in.Oracles) > 0:
 				x.holds = in.holdsWithoutHints(ctx, x, level)
 			case exact && !x.of.HoldsAlone(ctx, level):
-				x.holds = fmt.Sprintf("Several weaker levels still hold, such as %s.", glossed(level))
+				x.holds = passesAtWeaker + "some weaker levels, such as " + glossed(level) + "."
 			case exact:
 				x.holds = fmt.Sprintf("The strongest level that still holds is %s.", glossed(level))
 			default:
-				x.holds = fmt.Sprintf("A weaker level still holds: %s.", glossed(level))
+				x.holds = passesAtWeaker + "a weaker level: " + glossed(level) + "."
 			}
 		})
 	})

@@ -33,6 +33,8 @@ type Staleness struct {
 	// Guess returns the oracles that were guessed from the names of the hints. It is nil if the user named
 	// oracles, or turned them off. It is a pointer because Staleness must stay comparable.
 	Guess *func() []order.Oracle
+	// WhyPasses says why the history passes although the tables show stale reads. It may be "".
+	WhyPasses string
 
 	_ struct{}
 }
@@ -172,7 +174,11 @@ func (m Staleness) Sentences() (list []string) {
 	if m.Key.Total.Reads+m.Unmeasured == 0 { // without reads every bound holds, but none was tested
 		return list
 	}
-	return append(list, m.sentencesOnBounds()...)
+	list = append(list, m.sentencesOnBounds()...)
+	if m.WhyPasses != "" {
+		list = append(list, m.WhyPasses)
+	}
+	return list
 }
 
 // sentencesOnHints says which hints the tables use, and what difference they made.

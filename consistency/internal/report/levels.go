@@ -34,18 +34,24 @@ func claimOf(v *spec.Verdict) claim {
 	if settled, ok := strings.CutPrefix(c.level, "eventual:t="); ok {
 		c.level = "eventual consistency within " + settled
 	}
-	// The bound of max-staleness is a number of writes, a duration, or both: "3", "200ms", "3,200ms". A
-	// number is spelled out, because the user may have meant a time and forgotten its unit.
-	if bound, ok := strings.CutPrefix(c.level, "max-staleness:"); ok {
-		first, duration, hasBoth := strings.Cut(bound, ",")
-		if hasBoth {
-			duration = " and " + duration
-		}
-		if writes, err := strconv.Atoi(first); err == nil {
-			c.level += " (at most " + counted(writes, "write", "writes") + duration + " behind)"
-		}
-	}
+	c.level = spellOutBound(c.level)
 	return c
+}
+
+// spellOutBound returns the name of a level as a text shows it. Only max-staleness changes, and only if its bound has
+// a number of writes. That number is spelled out, because the user may have meant a time and forgotten its unit. A
+// bound with both parts is not shown as it is typed, because "2,500ms" would read as 2500 ms.
+func spellOutBound(level string) string {
+	bound, isMaxStaleness := strings.CutPrefix(level, "max-staleness:")
+	first, duration, hasBoth := strings.Cut(bound, ",")
+	writes, err := strconv.Atoi(first)
+	switch {
+	case !isMaxStaleness || err != nil:
+		return level
+	case hasBoth:
+		return "max-staleness (at most " + counted(writes, "write", "writes") + " and " + duration + " behind)"
+	}
+	return level + " (at most " + counted(writes, "write", "writes") + " behind)"
 }
 
 // adjectiveLevels matches the names of levels that are adjectives, and so can follow "is".

@@ -2,7 +2,6 @@ package report
 
 import (
 	"context"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -119,21 +118,6 @@ type Rules struct {
 	_ struct{}
 }
 
-// line writes the rules on one line.
-func (r Rules) line() string {
-	s := fmt.Sprintf("initial %s, nil-read %s, fail-cas %s, order %s", r.Initial, r.NilRead, r.FailCas, r.Order)
-	if r.Order != "file" { // the lines of a file have neither ties nor clocks
-		s += ", ties " + r.Ties
-		if r.ClockError != "" && r.ClockError != "0s" {
-			s += ", clock-error " + r.ClockError
-		}
-	}
-	if r.Numeric == "equal" {
-		s += ", numeric equal"
-	}
-	return s
-}
-
 // Meanings says in words what the rules mean.
 func (r Rules) Meanings() []string {
 	var list []string
@@ -199,6 +183,7 @@ type Options struct {
 	Explain bool // the search's own view, with every refused candidate
 	Width   int  // of the terminal; 0: draw 80 wide and do not wrap sentences
 	Told    bool // the first violation was explained before, so its title is enough
+	HasPage bool // an HTML report exists already, so the text does not suggest a command that writes one
 
 	_ struct{}
 }

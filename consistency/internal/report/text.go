@@ -109,7 +109,7 @@ func (t *text) violations() {
 	otherKeys := t.otherKeys(parts)
 	stillHolds := t.in.StillHolds()
 	if otherKeys != "" {
-		stillHolds = forAllKeys(stillHolds)
+		stillHolds = t.besideOtherKeys(stillHolds)
 	}
 	if rest := strings.TrimSpace(otherKeys + " " + stillHolds); rest != "" {
 		t.wrapped("", rest)
@@ -123,7 +123,9 @@ func (t *text) violations() {
 			pipe = "... | " // alone, the command would wait for the keyboard
 		}
 		t.line("recheck  %s%s", pipe, t.in.repeat())
-		t.line("report   %s%s", pipe, t.in.pageCommand(parts[0]))
+		if !t.o.HasPage {
+			t.line("report   %s%s", pipe, t.in.pageCommand(parts[0]))
+		}
 	}
 }
 
@@ -180,13 +182,18 @@ func (t *text) otherKeys(told []*spec.Part) string {
 	return fmt.Sprintf("Of the %s other keys, %s (-v lists them).", number(others), strings.Join(clauses, ", "))
 }
 
-// forAllKeys makes clear that a sentence of StillHolds that names a level is about all keys. Beside a sentence on the
-// other keys, a reader could otherwise take it to be about the one key that was explained.
-func forAllKeys(stillHolds string) string {
-	for _, opening := range []string{"The strongest ", "Several weaker ", "A weaker "} {
-		if rest, ok := strings.CutPrefix(stillHolds, opening); ok {
-			return "For the whole history, " + strings.ToLower(opening) + rest
-		}
+// besideOtherKeys returns what to print of the sentence from StillHolds, after a sentence on the other keys.
+//
+// If other keys fail too, the news that a weaker level holds would read as a contradiction, so only -v prints it.
+// Otherwise the sentence must make clear that it is about all keys, and not about the one that was explained.
+func (t *text) besideOtherKeys(stillHolds string) string {
+	rest, isStrongest := strings.CutPrefix(stillHolds, "The strongest ")
+	namesLevel := isStrongest || strings.HasPrefix(stillHolds, passesAtWeaker)
+	switch {
+	case namesLevel && !t.o.Verbose && len(t.in.violations(2)) > 1:
+		return ""
+	case isStrongest:
+		return "For the whole history, the strongest " + rest
 	}
 	return stillHolds
 }

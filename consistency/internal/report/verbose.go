@@ -23,7 +23,10 @@ func (t *text) details() {
 	if len(t.in.Oracles) > 0 {
 		oracles = ", oracle " + strings.Join(t.in.Oracles, ", ")
 	}
-	t.line("  assumptions  model %s, level %s%s, %s", v.Model, t.in.Level, oracles, t.in.Rules.line())
+	t.line("  assumptions  model %s, level %s%s", v.Model, spellOutBound(t.in.Level), oracles)
+	for _, meaning := range t.in.Rules.Meanings() {
+		t.line("               %s", meaning)
+	}
 	if rules := t.in.unusualRules(); rules != nil {
 		t.line("               not the default: %s", strings.Join(rules, ", "))
 	}

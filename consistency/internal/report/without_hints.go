@@ -86,8 +86,8 @@ func (in *Input) holdsWithoutHints(ctx context.Context, x *explanations, level s
 	}
 	checked := claimOf(in.Verdict)
 	checked.oracles = nil
-	return fmt.Sprintf("The history %s even without hints (see --oracle none). Without them, it %s.",
-		checked.violatedText(), passes)
+	return fmt.Sprintf("Even without hints (--oracle none), the history %s. It then passes at a weaker level: %s.",
+		checked.violatedText(), glossed(level))
 }
 
 // findViolationsBriefly returns the violations that a check of c finds within the limits above.

@@ -126,7 +126,7 @@ func (s *stream) addRemarks(c *windowCheck) {
 			Brief: "only a part of the history has hints",
 			Text: "only a part of the history has hints, and some reads in the rest match several writes. " +
 				"Pinyon assumed the newest write, so it may have missed stale reads. " +
-				"Record hints throughout. --oracle none silences this warning, but still misses such reads",
+				"Record hints throughout",
 		})
 	}
 }

@@ -56,7 +56,7 @@ var orderClaims = []*claim{
 		return m.op[1].ok() && (m.op[1].before(m.op[0]) || r.level != "")
 	}),
 	says(`OP is impossible in the initial state`, func(_ *reading, m meanings) bool { return m.op[0].ok() }),
-	says(`OP is impossible in every order\. For example, if it comes after OP`, func(r *reading, m meanings) bool { return !m.op[0].before(m.op[1]) || r.level != "" }),
+	says(`No order of these operations explains OP\. For example, if it comes after OP`, func(r *reading, m meanings) bool { return !m.op[0].before(m.op[1]) || r.level != "" }),
 	says(`OP (?:was|would explain it, but was) recorded as failed`, func(_ *reading, m meanings) bool { return m.op[0].Outcome == history.Fail }),
 	says(`OP and OP both (?:got the lock|succeeded)`, func(_ *reading, m meanings) bool {
 		return !slices.ContainsFunc(m.op, func(o op) bool { return !o.ok() || o.Out == "false" || o.Out == "null" && writes(o) == "" })
@@ -151,7 +151,7 @@ var valueClaims = []*claim{
 		w, x := r.all()[id], m.op[0]
 		return w.Outcome == history.Fail && strings.Contains(w.In, m.word[1]) && strings.Contains(x.In+x.result(), m.word[1])
 	}),
-	says(`OP is lost: no later result shows it, and OP built on the older value`, func(r *reading, m meanings) bool {
+	says(`OP was lost: nobody saw its value afterwards, and OP succeeded as if`, func(r *reading, m meanings) bool {
 		u, y := m.op[0], m.op[1]
 		return y.ok() && writes(y) != "" && u.ok() && r.onKey(y, func(o op) bool { return o.ok() && y.before(o) && sees(o) == writes(u) && o.Out != "false" }) == 0
 	}),
