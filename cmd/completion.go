@@ -60,11 +60,21 @@ func (a *app) completeFlags(cmd *cobra.Command) {
 	fixed := func(words ...string) cobra.CompletionFunc {
 		return cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)
 	}
-	complete := map[string]cobra.CompletionFunc{
-		"model": cobra.FixedCompletions(append(modelNames(), analysisNames()...), cobra.ShellCompDirectiveDefault), "format": fixed(formatNames()...), "level": cobra.FixedCompletions(append(levelNames(), cli.AllLevels), cobra.ShellCompDirectiveDefault),
-		"oracle": cobra.FixedCompletions(append(oracleNames(), "none"), cobra.ShellCompDirectiveDefault), "workload": fixed(harness.Workloads()...),
+	// These lists are made only when a shell asks for one, because every start of the program would pay for them.
+	listed := func(words func() []string, directive cobra.ShellCompDirective) cobra.CompletionFunc {
+		return func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+			return words(), directive
+		}
 	}
-	complete["cluster"] = cobra.FixedCompletions(catalog.ClusterNames(), cobra.ShellCompDirectiveDefault)
+	const orFile, noFile = cobra.ShellCompDirectiveDefault, cobra.ShellCompDirectiveNoFileComp
+	complete := map[string]cobra.CompletionFunc{
+		"model":    listed(func() []string { return append(modelNames(), analysisNames()...) }, orFile),
+		"level":    listed(func() []string { return append(levelNames(), cli.AllLevels) }, orFile),
+		"oracle":   listed(func() []string { return append(oracleNames(), "none") }, orFile),
+		"cluster":  listed(catalog.ClusterNames, orFile),
+		"format":   listed(formatNames, noFile),
+		"workload": listed(harness.Workloads, noFile),
+	}
 	for name, words := range complete {
 		if cmd.Flags().Lookup(name) != nil {
 			// It fails only for a flag that does not exist or is completed twice.

@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"regexp"
 	"slices"
 	"time"
 	"unicode/utf8"
@@ -23,7 +22,7 @@ type FaultCommand struct {
 
 // faultName matches the valid names of faults. Their length is checked separately, because compiling a pattern with
 // a counted repetition would delay every start of the program by milliseconds.
-var faultName = regexp.MustCompile(`^[\pL\pN][\pL\pN_. -]*$`)
+var faultName = lazyRegexp(`^[\pL\pN][\pL\pN_. -]*$`)
 
 // ParseFaults reads a YAML file of faults. Errors are *history.Error, with line and column.
 //
@@ -85,7 +84,7 @@ func parseFault(file *strictyaml.File, n *strictyaml.Node) (f FaultCommand, err 
 		}
 	}
 	f = FaultCommand{Name: text["name"], Start: text["start"], Stop: text["stop"], Verify: text["verify"]}
-	if !faultName.MatchString(f.Name) || utf8.RuneCountInString(f.Name) > 60 {
+	if !faultName().MatchString(f.Name) || utf8.RuneCountInString(f.Name) > 60 {
 		return f, file.At(n.Get("name"),
 			"a fault's name must be at most 60 letters, digits, spaces, dots, hyphens or underscores")
 	}

@@ -3,7 +3,6 @@ package harness
 import (
 	"fmt"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -24,17 +23,17 @@ const (
 var (
 	// panicLine matches what the runtimes of Go, Rust, Java, Python, C and C++, or Redis, print first when they
 	// crash.
-	panicLine = regexp.MustCompile(`^(panic: |fatal error: |SIG[A-Z]+: |Exception in thread |` +
+	panicLine = lazyRegexp(`^(panic: |fatal error: |SIG[A-Z]+: |Exception in thread |` +
 		`Traceback \(most recent|terminate called )|` +
 		`panicked at |Assertion .* failed|ERROR: \w+Sanitizer|ASSERTION FAILED|crashed by signal`)
 	// continuedLine matches those of these lines whose message is on the next line.
-	continuedLine = regexp.MustCompile(`panicked at .*:$|^terminate called after|ASSERTION FAILED`)
+	continuedLine = lazyRegexp(`panicked at .*:$|^terminate called after|ASSERTION FAILED`)
 	// fatalLine matches an entry of zap, logrus, MongoDB, glog or PostgreSQL at a level that ends the process.
-	fatalLine = regexp.MustCompile(`"level": ?"(fatal|panic)"|\blevel=(fatal|panic)\b|"s":"F"|^F\d{4} |\bPANIC: `)
+	fatalLine = lazyRegexp(`"level": ?"(fatal|panic)"|\blevel=(fatal|panic)\b|"s":"F"|^F\d{4} |\bPANIC: `)
 	// errorLine matches a severe error, which need not have ended the process.
-	errorLine = regexp.MustCompile(`\b(FATAL|PANIC)\b|(?i:^panic\b)`)
+	errorLine = lazyRegexp(`\b(FATAL|PANIC)\b|(?i:^panic\b)`)
 	// frameLine matches a frame of a stack trace, as Java, Node.js and Ruby print it.
-	frameLine = regexp.MustCompile(`^\s+(at |from )`)
+	frameLine = lazyRegexp(`^\s+(at |from )`)
 )
 
 // logLines returns the nonblank lines between two offsets of a file, of at most the last maxLogTail bytes. to is -1
@@ -72,20 +71,20 @@ func causeOfDeath(lines []string) string {
 	}
 	for k, i := range slices.Backward(heads) {
 		switch line := lines[i]; {
-		case !panicLine.MatchString(line):
+		case !panicLine().MatchString(line):
 		case strings.HasPrefix(line, "Traceback") && k+1 < len(heads): // Python names the exception after the trace
 			return oneLine(lines[heads[k+1]])
-		case continuedLine.MatchString(line) && i+1 < len(lines):
+		case continuedLine().MatchString(line) && i+1 < len(lines):
 			return oneLine(line + " " + lines[i+1])
 		default:
 			return oneLine(line)
 		}
 	}
-	if i := slices.IndexFunc(lines, fatalLine.MatchString); i >= 0 {
+	if i := slices.IndexFunc(lines, fatalLine().MatchString); i >= 0 {
 		return oneLine(lines[i])
 	}
 	for _, i := range slices.Backward(heads[max(0, len(heads)-nearEndLines):]) {
-		if errorLine.MatchString(lines[i]) || i+1 < len(lines) && frameLine.MatchString(lines[i+1]) {
+		if errorLine().MatchString(lines[i]) || i+1 < len(lines) && frameLine().MatchString(lines[i+1]) {
 			return oneLine(lines[i])
 		}
 	}

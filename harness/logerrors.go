@@ -13,10 +13,10 @@ import (
 var (
 	// survivableErrorLine matches serious errors beyond panicLine, fatalLine and errorLine: a panic that Go's HTTP
 	// server has recovered from, failed assertions and checks in their many spellings, and a fatal entry of NATS.
-	survivableErrorLine = regexp.MustCompile(`\bpanic serving |(?i:\bassert(ion)? ?(failed|failure|error))|` +
+	survivableErrorLine = lazyRegexp(`\bpanic serving |(?i:\bassert(ion)? ?(failed|failure|error))|` +
 		`\bCheck failed: |\[FTL\]`)
 	// sessionErrorLine matches PostgreSQL's level FATAL, which ends only one session, and is routine during a restart.
-	sessionErrorLine = regexp.MustCompile(`\bFATAL:  `)
+	sessionErrorLine = lazyRegexp(`\bFATAL:  `)
 
 	// errorWords has a word, in lowercase, of every line that the built-in patterns match, apart from those that begin
 	// with "F" or "SIG". Looking for them first is far cheaper than running the patterns on each line of a busy log.
@@ -34,8 +34,8 @@ func reportsSeriousError(line []byte) bool {
 	if !hasWord && !bytes.HasPrefix(line, []byte("F")) && !bytes.HasPrefix(line, []byte("SIG")) {
 		return false
 	}
-	return panicLine.Match(line) || fatalLine.Match(line) || survivableErrorLine.Match(line) ||
-		errorLine.Match(line) && !sessionErrorLine.Match(line)
+	return panicLine().Match(line) || fatalLine().Match(line) || survivableErrorLine().Match(line) ||
+		errorLine().Match(line) && !sessionErrorLine().Match(line)
 }
 
 // compileLogErrors compiles the patterns that a claim adds.
@@ -85,7 +85,7 @@ func (s *logScanner) read(line []byte) {
 	case s.opening != nil:
 		s.report(slices.Concat(s.opening, []byte(" "), line))
 	case reportsSeriousError(line):
-		if bytes.HasPrefix(line, traceback) || continuedLine.Match(line) {
+		if bytes.HasPrefix(line, traceback) || continuedLine().Match(line) {
 			s.opening = bytes.Clone(line)
 			s.waited = false
 		} else {

@@ -20,24 +20,26 @@ const secretWords = `pass|pwd|secret|token|signature|credential|access.?key`
 var (
 	// strayParameter matches the start of a parameter with any name. A slash is no separator here,
 	// since names such as date=2026 are common in the paths of object stores.
-	strayParameter = regexp.MustCompile(`(?i)(?:[;&,\s]|%3B|%26|%2C|%3F|%20)[\w.-]+\s*(?:=|%3D)`)
+	strayParameter = lazyRegexp(`(?i)(?:[;&,\s]|%3B|%26|%2C|%3F|%20)[\w.-]+\s*(?:=|%3D)`)
 	// straySecret matches the start of a secret parameter, whatever separates it from the rest.
-	straySecret = regexp.MustCompile(`(?i)(?:` + secretWords + `)[\w.-]*\s*(?:=|%3D)`)
+	straySecret = lazyRegexp(straySecretSyntax)
 )
+
+const straySecretSyntax = `(?i)(?:` + secretWords + `)[\w.-]*\s*(?:=|%3D)`
 
 // hasStrayParameter reports whether a parameter is inside a part of a URL that Pinyon shows.
 func hasStrayParameter(u *url.URL) bool {
-	if strings.ContainsAny(u.Host, ";&=") || strayParameter.MatchString(u.Path) || straySecret.MatchString(u.Path) {
+	if strings.ContainsAny(u.Host, ";&=") || strayParameter().MatchString(u.Path) || straySecret().MatchString(u.Path) {
 		return true
 	}
-	if straySecret.MatchString(u.User.Username()) {
+	if straySecret().MatchString(u.User.Username()) {
 		return true
 	}
 	for name, values := range u.Query() {
 		// publicParameters are those that are no secret, such as dbname, and their values are stored with a run.
 		// So is the value of key, which names the file with a certificate's private key.
 		shown := slices.Contains(publicParameters, name) || name == "key"
-		if shown && slices.ContainsFunc(values, straySecret.MatchString) {
+		if shown && slices.ContainsFunc(values, straySecret().MatchString) {
 			return true
 		}
 	}
@@ -46,30 +48,30 @@ func hasStrayParameter(u *url.URL) bool {
 
 // urlInText matches a URL from the end of its scheme, with any secret parameters that follow it
 // after spaces, as in libpq's notation.
-var urlInText = regexp.MustCompile(`://\S*(?:(?:\s+[\w.-]+=\S*)*\s+[\w.-]*` + straySecret.String() + `\S*)?`)
+var urlInText = lazyRegexp(`://\S*(?:(?:\s+[\w.-]+=\S*)*\s+[\w.-]*` + straySecretSyntax + `\S*)?`)
 
 // The URLs of Redis, etcd, NATS and Consul have no path, except for the number of a Redis database. Any other
 // path there is a mistake, and may be a misplaced password.
 var (
 	// pathlessURL matches a URL of these stores that has a path. It captures what precedes the path, the
 	// path, and any punctuation of the sentence that follows.
-	pathlessURL = regexp.MustCompile(`(?i)\b((?:rediss?|etcd|nats|consul)://[^\s/]*)(/\S*?)([.,:;"')]*(?:\s|$))`)
+	pathlessURL = lazyRegexp(`(?i)\b((?:rediss?|etcd|nats|consul)://[^\s/]*)(/\S*?)([.,:;"')]*(?:\s|$))`)
 	// harmlessPath matches a path that is empty, or short enough to be the number of a database.
-	harmlessPath = regexp.MustCompile(`^/*\d{0,4}/*$`)
+	harmlessPath = lazyRegexp(`^/*\d{0,4}/*$`)
 )
 
 // hasStrayPath reports whether a URL has a path that its kind of store does not take.
 func hasStrayPath(u *url.URL) bool {
 	// The first test asks only whether the scheme is one of those in pathlessURL.
-	return pathlessURL.MatchString(u.Scheme+":///") && !harmlessPath.MatchString(u.Path)
+	return pathlessURL().MatchString(u.Scheme+":///") && !harmlessPath().MatchString(u.Path)
 }
 
 // Redact removes the user part and the parameters of each URL in a text, and the path of a URL whose
 // kind of store takes none.
 func Redact(text string) string {
-	return pathlessURL.ReplaceAllStringFunc(cutCredentials(text), func(match string) string {
-		parts := pathlessURL.FindStringSubmatch(match)
-		if harmlessPath.MatchString(parts[2]) {
+	return pathlessURL().ReplaceAllStringFunc(cutCredentials(text), func(match string) string {
+		parts := pathlessURL().FindStringSubmatch(match)
+		if harmlessPath().MatchString(parts[2]) {
 			return match
 		}
 		return parts[1] + parts[3]
@@ -78,7 +80,7 @@ func Redact(text string) string {
 
 // cutCredentials removes the user part and the parameters of each URL in a text.
 func cutCredentials(text string) string {
-	return urlInText.ReplaceAllStringFunc(text, func(match string) string {
+	return urlInText().ReplaceAllStringFunc(text, func(match string) string {
 		rest := strings.TrimPrefix(match, "://")
 		// Keep what lies between the user part and the first parameter.
 		start := strings.LastIndex(rest, "@") + 1
@@ -86,7 +88,7 @@ func cutCredentials(text string) string {
 		if i := strings.Index(rest, "?"); i >= 0 {
 			end = i
 		}
-		for _, parameter := range []*regexp.Regexp{strayParameter, straySecret} {
+		for _, parameter := range []*regexp.Regexp{strayParameter(), straySecret()} {
 			if at := parameter.FindStringIndex(rest); at != nil {
 				end = min(end, at[0])
 			}

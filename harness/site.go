@@ -63,7 +63,7 @@ func ParseSite(urls, endpoints []string) (s Site, err error) {
 }
 
 // urlParts are the scheme with the user part, the hosts, and the rest.
-var urlParts = regexp.MustCompile(`^([A-Za-z][A-Za-z0-9+.-]*://(?:[^/?#]*@)?)([^/?#]*)(.*)$`)
+var urlParts = lazyRegexp(`^([A-Za-z][A-Za-z0-9+.-]*://(?:[^/?#]*@)?)([^/?#]*)(.*)$`)
 
 // parseURLs parses URLs, and expands one with a list of hosts into one for each host. In errors, what is the word
 // for such a URL, and example is a valid one.
@@ -73,7 +73,7 @@ func parseURLs(what, example string, texts []string) (list []*url.URL, _ error) 
 		if len(texts) > 1 {
 			name = fmt.Sprint(what, " ", i+1)
 		}
-		parts := urlParts.FindStringSubmatch(strings.TrimSpace(text))
+		parts := urlParts().FindStringSubmatch(strings.TrimSpace(text))
 		if parts == nil {
 			return nil, fmt.Errorf("%s has no scheme; expected one such as %s", name, example)
 		}
@@ -160,9 +160,9 @@ func (s Site) nodes() []*url.URL {
 var (
 	// secretParameter matches the name of a URL parameter that holds a secret. secretWords is a pattern of words such
 	// as "pass" and "token".
-	secretParameter = regexp.MustCompile(`(?i)` + secretWords + `|auth$|properties`)
+	secretParameter = lazyRegexp(`(?i)` + secretWords + `|auth$|properties`)
 	// secretVariable matches the name of an environment variable that holds a secret.
-	secretVariable = regexp.MustCompile(`PASSW|SECRET|TOKEN|_PWD$|_AUTH$|_KEY$|_KEY_ID$`)
+	secretVariable = lazyRegexp(`PASSW|SECRET|TOKEN|_PWD$|_AUTH$|_KEY$|_KEY_ID$`)
 	// schemesWithUserNames are the schemes under which a user part without a password is a name. Under any other it
 	// is a token.
 	schemesWithUserNames = []string{"postgres", "postgresql", "mysql", "mariadb", "mongodb", "etcd", "zookeeper"}
@@ -177,14 +177,14 @@ func (s Site) secrets() (list []string) {
 			list = append(list, u.User.Username())
 		}
 		for name, values := range u.Query() {
-			if secretParameter.MatchString(name) {
+			if secretParameter().MatchString(name) {
 				list = append(list, values...)
 			}
 		}
 	}
 	for _, variable := range append(os.Environ(), s.env...) {
 		name, value, _ := strings.Cut(variable, "=")
-		if secretVariable.MatchString(name) && !slices.Contains([]string{"0", "1", "true", "false"}, value) {
+		if secretVariable().MatchString(name) && !slices.Contains([]string{"0", "1", "true", "false"}, value) {
 			list = append(list, value)
 		}
 	}
@@ -196,7 +196,7 @@ func (s Site) secrets() (list []string) {
 const shortSecretLength = 8
 
 // hasWordEnds matches a text that begins and ends with a word character, so that \b can delimit it.
-var hasWordEnds = regexp.MustCompile(`^\w(.*\w)?$`)
+var hasWordEnds = lazyRegexp(`^\w(.*\w)?$`)
 
 // scrubber returns a function that cuts each URL in a text down to its harmless parts, as Redact does. It also replaces
 // the site's secrets by "***", whether they are plain, quoted or escaped for a URL.
@@ -214,7 +214,7 @@ func (s Site) scrubber() func(string) string {
 	slices.SortFunc(forms, func(a, b string) int { return cmp.Compare(len(b), len(a)) })
 	for i, form := range forms {
 		forms[i] = regexp.QuoteMeta(form)
-		if len(form) < shortSecretLength && hasWordEnds.MatchString(form) {
+		if len(form) < shortSecretLength && hasWordEnds().MatchString(form) {
 			forms[i] = `\b` + forms[i] + `\b`
 		}
 	}

@@ -11,7 +11,6 @@ package anomaly
 
 import (
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -106,7 +105,7 @@ func (s *story) excerpt(text string) excerpt {
 }
 
 // abridgedPattern matches the end of a list that a model has cut off.
-var abridgedPattern = regexp.MustCompile(`\.\.\. \d+ more[]}]$`)
+var abridgedPattern = lazyRegexp(`\.\.\. \d+ more[]}]$`)
 
 // textOf returns the text of x for a sentence. It starts from the model's text, "call = result". It restores a
 // result that the model has cut off, and drops an input that the result repeats.
@@ -118,7 +117,7 @@ func (e *explainer) textOf(x int32) string {
 		out := e.v.Out.At(int(x))
 		switch {
 		// The pattern is short and ends the text, so the last 32 bytes suffice.
-		case abridgedPattern.MatchString(text[max(0, len(text)-32):]):
+		case abridgedPattern().MatchString(text[max(0, len(text)-32):]):
 			text = call + " = " + out.Label()
 		case sameSteps(in, out):
 			text = strings.Replace(text, " "+in.Label()+" = ", " = ", 1)
@@ -141,7 +140,7 @@ func sameSteps(in, out history.Value) bool {
 
 // emptyFieldPattern matches a field without content in JSON, in EDN (Clojure's notation) or as {name: value}. Its
 // four groups are the "{" or "," before the field, its name, its value, and the "," or "}" after it.
-var emptyFieldPattern = regexp.MustCompile(`([{,] ?)("[^"\\]*"[: ]|:[\w./?-]+ |[\w-]+: )(null|nil|""|#?\{\}|\[\])([,}])`)
+var emptyFieldPattern = lazyRegexp(`([{,] ?)("[^"\\]*"[: ]|:[\w./?-]+ |[\w-]+: )(null|nil|""|#?\{\}|\[\])([,}])`)
 
 // withoutEmpty drops the empty fields of text, except for a field that has a value in one of the other texts.
 func withoutEmpty(text string, others []string) string {
@@ -149,7 +148,7 @@ func withoutEmpty(text string, others []string) string {
 	// kept says, by the text of an empty field, whether to keep it.
 	kept := map[string]bool{}
 	for {
-		m := emptyFieldPattern.FindStringSubmatchIndex(text)
+		m := emptyFieldPattern().FindStringSubmatchIndex(text)
 		if m == nil {
 			return b.String() + text
 		}
@@ -175,11 +174,11 @@ func withoutEmpty(text string, others []string) string {
 }
 
 // wordPattern matches a word or number, which may be the name of an element.
-var wordPattern = regexp.MustCompile(`-?[\pL\d_][\pL\d_./-]*`)
+var wordPattern = lazyRegexp(`-?[\pL\d_][\pL\d_./-]*`)
 
 // opReferencePattern matches a reference to an operation in a finding, such as "op 12". Its numbers must
 // not be taken for the elements in question.
-var opReferencePattern = regexp.MustCompile(`op \d+( \([^)]*\))?`)
+var opReferencePattern = lazyRegexp(`op \d+( \([^)]*\))?`)
 
 // findWord looks in the result part of text, after " = ", for what the sentence about refers to. It returns the
 // offset of the first word of about that occurs there exactly once; if about is a single word, its last occurrence
@@ -187,12 +186,12 @@ var opReferencePattern = regexp.MustCompile(`op \d+( \([^)]*\))?`)
 // is where a missing element would be. Otherwise it returns -1.
 func findWord(text, about string) int {
 	// Only the first 32 words of about are tried.
-	wanted := wordPattern.FindAllString(opReferencePattern.ReplaceAllString(about, ""), 32)
+	wanted := wordPattern().FindAllString(opReferencePattern().ReplaceAllString(about, ""), 32)
 	if len(wanted) == 0 {
 		return -1
 	}
 	start := strings.Index(text, " = ") + 1
-	found := wordPattern.FindAllStringIndex(text[start:], -1)
+	found := wordPattern().FindAllStringIndex(text[start:], -1)
 	for _, w := range wanted {
 		same := slices.DeleteFunc(slices.Clone(found), func(m []int) bool { return text[start+m[0]:start+m[1]] != w })
 		if len(same) == 1 || len(same) > 1 && len(wanted) == 1 {

@@ -2,7 +2,6 @@ package anomaly
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 
 	"pinyon/engine/history"
@@ -67,11 +66,11 @@ func (s *story) showFailed(f int32) Op {
 
 // rollback matches an error which says that a transaction was undone. The reader of SQL logs
 // writes "rolled back". "Connection aborted" must not match: it leaves the outcome open.
-var rollback = regexp.MustCompile(`(?i)^\W*((txn|transaction)[ _-])?(roll(ed)?[ _-]?back|abort(ed)?\b)`)
+var rollback = lazyRegexp(`(?i)^\W*((txn|transaction)[ _-])?(roll(ed)?[ _-]?back|abort(ed)?\b)`)
 
 // rolledBack reports whether the failed operation with index f is known to have been rolled back.
 func (c *Case) rolledBack(f int32) bool {
-	return c.Failure != nil && rollback.MatchString(c.Failure(int(f)))
+	return c.Failure != nil && rollback().MatchString(c.Failure(int(f)))
 }
 
 // sayFailure says what became of the failed operation with index f, to follow its name.

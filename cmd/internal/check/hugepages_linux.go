@@ -13,6 +13,14 @@ import (
 // garbage collector free it. Go reuses those addresses for the allocations that follow. The mark stays with the
 // addresses, and takes no memory until they are used.
 func useHugePages(size int64) {
-	_ = syscall.Madvise(make([]byte, size), syscall.MADV_HUGEPAGE) // a refusal only costs speed
+	// The huge page in which the heap ends so far is partly in use, and so gets small pages. The padding takes up its
+	// rest. It is never touched, and is marked too because the block starts within its last huge page.
+	padding := make([]byte, 2<<20)
+	_ = syscall.Madvise(padding, syscall.MADV_HUGEPAGE) // a refusal only costs speed
+	_ = syscall.Madvise(make([]byte, size), syscall.MADV_HUGEPAGE)
+	// The heap is tiny so far. With several threads, waking them would take longer than the collection itself.
+	threads := runtime.GOMAXPROCS(1)
 	runtime.GC()
+	runtime.GOMAXPROCS(threads)
+	runtime.KeepAlive(padding)
 }
