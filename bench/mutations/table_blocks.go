@@ -30,7 +30,7 @@ func init() {
 		fileRule("TestBystanderInvokesInALaterBatch", "batches: a bystander may turn out to be a client.", "importers/batch.go", `b.bystanders[process] || `, ``),
 		batchRule("an invented name may turn out to be taken.", "batch.go", `b.names[process] || `, ``),
 		batchRule("the whole file decides who is a nemesis.", "nemesis.go", `case b.partial &&`, `case false &&`),
-		txnInputRule("TestTransactionsInEveryFormat", "Plume's 0 is the initial state.", "plume.go", `s.value == "0"`, `false`),
+		txnInputRule("TestTransactionsInEveryFormat", "Plume's 0 is the initial state.", "plume.go", `s.operands[s.keyLength:] == ",0"`, `false`),
 		txnInputRule("TestTransactionsInEveryFormat", "Plume's transaction -1 is aborted.", "plume.go", `op.Outcome = history.Fail`, `op.Outcome = history.OK`),
 		txnInputRule("TestStatements", "without its commit a transaction is pending.", "tablesql.go", `case t.hasCommit && `, `case false && `),
 		txnInputRule("TestStatementLogs", "a rollback does not undo a commit that timed out.", "tablesql.go", `case a.end == "":`, `case a.end == "" || f == "abort":`),

@@ -238,6 +238,7 @@ var foreignRefusals = []struct{ name, text, want string }{
 	{"s2: another end", lines(`{"event":{"Start":"Read"},"client_id":1,"op_id":1}`, `{"event":{"Finish":"AppendDefiniteFailure"},"client_id":1,"op_id":1}`),
 		"-:2:2: process 1 finishes append (op_id 1), but what it started is read (op_id 1)"},
 	{"plume: truncated", lines("w(1,1,1,1)", "r(1,1,2,2"), `-:2: invalid step "r(1,1,2,2"; expected r(key,value,session,transaction) or w(...), with four integers`},
+	{"plume: a step on two lines", lines("w(1,1,1,1)", " r(1,", "1,1,1)"), `-:2: invalid step "r(1,"; expected r(key,value,session,transaction) or w(...), with four integers`},
 	{"plume: two sessions", lines("w(1,1,1,1)", "r(1,1,2,1)"), "-:2: transaction 1 is in session 2 here, but in session 1 on line 1; transaction numbers must be unique across sessions"},
 	{"s2: no start", `{"event":{"Finish":"ReadFailure"},"client_id":1,"op_id":1}`, "-:1:2: process 1 finishes read (op_id 1) without having started it"},
 	{"s2: unknown", `{"event":{"Start":{"Trim":{}}},"client_id":1,"op_id":1}`, "-:1:2: unknown start Trim; expected Append, Read or CheckTail"},

@@ -2,6 +2,7 @@ package importers
 
 import (
 	"strings"
+	"unicode"
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
@@ -25,8 +26,10 @@ const plumeAborted = -1
 
 // plumeStep is one line.
 type plumeStep struct {
-	verb         byte   // r or w
-	key, value   string // canonical JSON
+	verb byte // r or w
+	// operands is the key, a comma and the value, in canonical JSON. The key has keyLength bytes.
+	operands     string
+	keyLength    int
 	session, txn int64
 	// tail is the text of the session and transaction fields. The next line usually repeats it, and then need not
 	// parse them.
@@ -48,29 +51,32 @@ type plumeReader struct {
 	h   *history.Raw
 	// sessions and txns map the numbers in the file to the index of the process and of the operation, plus 1. 0
 	// means not seen yet. A perProcess is a map from values that is fast for small integers.
-	sessions, txns perProcess[int]
+	sessions, txns perProcess[int32]
 
 	// step is the step that was parsed last.
 	step plumeStep
 	// current is the index of the operation that step belongs to, or -1 before the first step.
 	current int
+	// session is the number of that operation's session in the file.
+	session int64
 	// run has the steps of that operation since the last line of another transaction.
 	run plumeRun
 	// later has, by operation, the steps that came after its first run. They are appended at the end, so that
 	// interleaved transactions do not take quadratic time.
 	later map[int]plumeRun
+	// block holds the latest inputs and outputs, so that they need no allocations of their own.
+	block strings.Builder
 }
 
 // readPlume is the reader of the format plume. It keeps the number of each transaction in h.Indexes.
 func readPlume(src *source, _ *Options, _ *Report) (*history.Raw, error) {
-	// Reserve space for a guess of four steps for each transaction.
-	room := min(strings.Count(src.text, "\n")/4, 1<<16)
+	room := estimatePlumeTransactions(src.text)
 	h := history.NewRaw(room)
 	h.Header.Model = "rw-register"
 	h.Origins = make([]history.Origin, 0, room)
 	h.Indexes = make([]int64, 0, room)
 	r := &plumeReader{src: src, h: h, current: -1, later: map[int]plumeRun{}}
-	if err := src.lines(r.line); err != nil {
+	if err := r.readSteps(); err != nil {
 		return nil, err
 	}
 	r.flush()
@@ -84,21 +90,53 @@ func readPlume(src *source, _ *Options, _ *Report) (*history.Raw, error) {
 	return h, nil
 }
 
-// line reads the steps on one line of the file.
-func (r *plumeReader) line(text string, line int32, _ int) error {
-	for text = strings.TrimSpace(text); text != ""; text = strings.TrimSpace(text) {
-		rest, ok := r.step.parse(text)
-		if !ok {
+// estimatePlumeTransactions guesses how many transactions a text has, so that the columns of the history need not
+// grow by copying. It counts how often the last field changes in some samples of the text.
+func estimatePlumeTransactions(text string) int {
+	const samples, sampleSize = 16, 4096
+	stride := max(len(text)/samples, sampleSize)
+	changes := 0
+	for at := 0; at < len(text); at += stride {
+		previous := ""
+		for line := range strings.Lines(text[at:min(at+sampleSize, len(text))]) {
+			txn := line[strings.LastIndexByte(line, ',')+1:]
+			if txn != previous {
+				changes++
+			}
+			previous = txn
+		}
+	}
+	estimate := int(int64(changes) * int64(stride) / sampleSize)
+	// Too much room costs less than too little.
+	return min(estimate+estimate/8, len(text)/len("r(0,0,0,0)"))
+}
+
+// readSteps reads the whole file. It does not cut the text into lines first, which would take as long as parsing it.
+func (r *plumeReader) readSteps() error {
+	line := int32(1)
+	for text := r.src.text; text != ""; {
+		if text[0] == '\n' {
+			text = text[1:]
+			line++
+			if err := r.src.interrupted(line); err != nil {
+				return err
+			}
+		} else if rest, ok := r.step.parse(text); ok {
+			text = rest
+			if err := r.add(&r.step, line); err != nil {
+				return err
+			}
+		} else if rest := strings.TrimLeftFunc(text, isSpaceWithinLine); len(rest) < len(text) {
+			text = rest
+		} else {
 			return r.src.errorOn(line, "invalid step %q; expected r(key,value,session,transaction) or w(...), with "+
-				"four integers", orNone(text))
+				"four integers", orNone(strings.TrimSpace(firstLine(text))))
 		}
-		if err := r.add(&r.step, line); err != nil {
-			return err
-		}
-		text = rest
 	}
 	return nil
 }
+
+func isSpaceWithinLine(c rune) bool { return c != '\n' && unicode.IsSpace(c) }
 
 // parse reads the step at the start of text into s, which holds the previous step, and returns the remaining text.
 func (s *plumeStep) parse(text string) (rest string, ok bool) {
@@ -106,43 +144,71 @@ func (s *plumeStep) parse(text string) (rest string, ok bool) {
 		return "", false
 	}
 	s.verb = text[0]
-	s.key, rest, ok = plumeField(text[2:], ',')
-	if ok {
-		s.value, rest, ok = plumeField(rest, ',')
+	rest, ok = s.parseOperands(text[2:])
+	if !ok {
+		return "", false
 	}
-	if s.value == "0" {
-		s.value = "null"
-	}
-	if !ok || rest == s.tail && rest != "" {
-		return "", ok
+	if s.tail != "" && strings.HasPrefix(rest, s.tail) {
+		return rest[len(s.tail):], true
 	}
 	tail := rest
-	for i, n := range [...]*int64{&s.session, &s.txn} {
-		text, rest, ok = plumeField(rest, ",)"[i]) // the session ends with a comma, the transaction with ")"
-		if ok {
-			*n, ok = history.Literal(text).Value().Int64()
-		}
-		if !ok {
-			return "", false
-		}
+	s.session, rest, ok = plumeInt64(rest, ',')
+	if ok {
+		s.txn, rest, ok = plumeInt64(rest, ')')
 	}
 	s.tail = tail[:len(tail)-len(rest)]
-	return rest, true
+	return rest, ok
 }
 
-// plumeField reads an integer of any size that is followed by the byte end. It returns the integer as canonical
-// JSON, and the text after that byte.
-func plumeField(text string, end byte) (canonical, rest string, ok bool) {
-	n := 0
-	for n < len(text) && isDigit(text[n]) {
-		n++
+// parseOperands reads the key and the value at the start of text into s, and returns the text after their commas.
+func (s *plumeStep) parseOperands(text string) (rest string, ok bool) {
+	// Usually the file has them in canonical form already.
+	if _, keyLength := plainInteger(text, ','); keyLength > 0 {
+		if _, valueLength := plainInteger(text[keyLength+1:], ','); valueLength > 0 {
+			s.operands = text[:keyLength+1+valueLength]
+			s.keyLength = keyLength
+			return text[len(s.operands)+1:], true
+		}
 	}
-	if n > 0 && n < len(text) && text[n] == end && (n == 1 || text[0] != '0') {
-		return text[:n], text[n+1:], true
+	key, rest, keyOK := plumeField(text, ',')
+	value, rest, valueOK := plumeField(rest, ',')
+	s.operands = key.Text() + "," + value.Text()
+	s.keyLength = len(key.Text())
+	return rest, keyOK && valueOK
+}
+
+// plainInteger reads the digits at the start of text. Their length is returned as 0 unless the byte end follows them,
+// they have no leading zero, and they are so few that n cannot overflow.
+func plainInteger(text string, end byte) (n int64, length int) {
+	for length < len(text) && isDigit(text[length]) {
+		n = 10*n + int64(text[length]-'0')
+		length++
 	}
+	if length == len(text) || text[length] != end || length > 18 || length > 1 && text[0] == '0' {
+		return 0, 0
+	}
+	return n, length
+}
+
+// plumeInt64 is plumeField for an integer that must fit an int64.
+func plumeInt64(text string, end byte) (n int64, rest string, ok bool) {
+	if n, length := plainInteger(text, end); length > 0 {
+		return n, text[length+1:], true
+	}
+	v, rest, ok := plumeField(text, end)
+	n, fits := v.Int64()
+	return n, rest, ok && fits
+}
+
+// plumeField reads an integer of any size and spelling that is followed, on the same line, by the byte end. It also
+// returns the text after that byte.
+func plumeField(text string, end byte) (v history.Value, rest string, ok bool) {
 	field, rest, ok := strings.Cut(text, string(end))
-	v, _ := history.Number(strings.TrimSpace(field))
-	return v.Text(), rest, ok && (v.Kind() == history.KindInt || v.Kind() == history.KindBigInt)
+	if !ok || strings.Contains(field, "\n") {
+		return history.Absent, "", false
+	}
+	v, _ = history.Number(strings.TrimSpace(field))
+	return v, rest, v.Kind() == history.KindInt || v.Kind() == history.KindBigInt
 }
 
 // add appends a step to its transaction.
@@ -150,24 +216,24 @@ func (r *plumeReader) add(s *plumeStep, line int32) error {
 	h := r.h
 	if r.current < 0 || s.txn == plumeAborted || s.txn != h.Indexes[r.current] {
 		r.flush()
-		r.current = r.txns.get(history.Int(s.txn)) - 1
+		r.current = int(r.txns.get(history.Int(s.txn))) - 1
 		if r.current < 0 || s.txn == plumeAborted {
 			r.begin(s, line)
 		}
+		r.session, _ = h.Processes[h.Process(r.current)].Int64()
 	}
 	origin := &h.Origins[r.current]
-	if session := h.Processes[h.Process(r.current)]; session != history.Int(s.session) {
-		return r.src.errorOn(line, "transaction %d is in session %d here, but in session %s on line %d; transaction "+
+	if s.session != r.session {
+		return r.src.errorOn(line, "transaction %d is in session %d here, but in session %d on line %d; transaction "+
 			"numbers must be unique across sessions",
-			s.txn, s.session, session.Text(), origin.Line)
+			s.txn, s.session, r.session, origin.Line)
 	}
 	// The transaction's last line so far counts as that of its completion.
 	origin.DoneLine = line
-	r.run.out = s.appendTo(r.run.out)
-	if s.verb == 'r' { // the input of a read does not have its result
-		s.value = "null"
-	}
-	r.run.in = s.appendTo(r.run.in)
+	isInitial := s.operands[s.keyLength:] == ",0"
+	r.run.out = s.appendTo(r.run.out, isInitial)
+	// The input of a read does not have its result.
+	r.run.in = s.appendTo(r.run.in, isInitial || s.verb == 'r')
 	return nil
 }
 
@@ -177,24 +243,27 @@ func (r *plumeReader) begin(s *plumeStep, line int32) {
 	session := history.Int(s.session)
 	if r.sessions.get(session) == 0 {
 		h.Processes = append(h.Processes, session)
-		r.sessions.set(session, len(h.Processes))
+		r.sessions.set(session, int32(len(h.Processes)))
 	}
-	op := rawOp{Process: r.sessions.get(session) - 1, F: "txn"}
+	op := rawOp{Process: int(r.sessions.get(session)) - 1, F: "txn"}
 	if s.txn == plumeAborted {
 		op.Outcome = history.Fail
 	}
 	r.current = h.Len()
-	r.txns.set(history.Int(s.txn), r.current+1)
+	r.txns.set(history.Int(s.txn), int32(r.current)+1)
 	h.Add(&op)
 	// Seq and DoneSeq rank the call and the completion in the file. Here the transaction's index serves for both.
 	h.Origins = append(h.Origins, history.Origin{Line: line, Seq: int32(r.current), DoneSeq: int32(r.current)})
 	h.Indexes = append(h.Indexes, s.txn)
 }
 
-// appendTo appends a comma and the step as JSON.
-func (s *plumeStep) appendTo(b []byte) []byte {
-	b = append(append(b, ',', '[', '"', s.verb, '"', ','), s.key...)
-	return append(append(append(b, ','), s.value...), ']')
+// appendTo appends a comma and the step as JSON. withNull puts null in place of its value.
+func (s *plumeStep) appendTo(b []byte, withNull bool) []byte {
+	b = append(b, ',', '[', '"', s.verb, '"', ',')
+	if withNull {
+		return append(append(b, s.operands[:s.keyLength]...), ",null]"...)
+	}
+	return append(append(b, s.operands...), ']')
 }
 
 // flush empties r.run into the input and output of the current operation, or into r.later if that is not its first
@@ -212,13 +281,25 @@ func (r *plumeReader) flush() {
 		run.out[0] = '['
 		run.in = append(run.in, ']')
 		run.out = append(run.out, ']')
-		in := history.Literal(run.in)
+		in := r.keep(run.in)
 		r.h.SetIn(i, in)
 		if string(in) == string(run.out) { // no read found a value, so the two can share their memory
 			r.h.SetOut(i, in)
 		} else {
-			r.h.SetOut(i, history.Literal(run.out))
+			r.h.SetOut(i, r.keep(run.out))
 		}
 	}
-	r.run = plumeRun{in: r.run.in[:0], out: r.run.out[:0]}
+	r.run = plumeRun{in: run.in[:0], out: run.out[:0]}
+}
+
+// keep returns a copy of text, which it cuts from r.block.
+func (r *plumeReader) keep(text []byte) history.Literal {
+	const blockSize = 64 << 10
+	if r.block.Cap()-r.block.Len() < len(text) {
+		r.block.Reset() // the strings that were cut from the old block stay valid
+		r.block.Grow(max(len(text), blockSize))
+	}
+	from := r.block.Len()
+	r.block.Write(text)
+	return history.Literal(r.block.String()[from:])
 }
