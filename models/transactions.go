@@ -179,11 +179,16 @@ func (d *txnFormat) checkScansAndDeletes(out history.Literal) (want string) {
 // fills reports whether in is valid, and out has the same steps in the same order, with the reads filled in. reads says
 // whether there are any.
 func (d *txnFormat) fills(in, out history.Literal) (reads, ok bool) {
-	reads, ok = d.fillsNulls(in, out)
-	if ok {
-		return reads, true
+	if d.update == spec.CellWrite {
+		reads, ok = fillsPlainSteps(in, out)
 	}
-	return d.fillsStepByStep(in, out)
+	if !ok {
+		reads, ok = d.fillsNulls(in, out)
+	}
+	if !ok {
+		reads, ok = d.fillsStepByStep(in, out)
+	}
+	return reads, ok
 }
 
 // fillsNulls is a shortcut for fills in the usual case, in which in is the very text of out with null in place of each
@@ -216,7 +221,7 @@ func (d *txnFormat) fillsNulls(in, out history.Literal) (reads, ok bool) {
 	return reads, ok && inRest == outRest
 }
 
-// fillsStepByStep is fills without the shortcut.
+// fillsStepByStep is fills without the shortcuts.
 func (d *txnFormat) fillsStepByStep(in, out history.Literal) (reads, ok bool) {
 	a := in.Cursor()
 	b := out.Cursor()
@@ -311,6 +316,16 @@ func (d *txnFormat) operationTable(result string, aliases ...string) []decode.Op
 // parse appends the steps of a valid transaction to steps. filled says that txn is an output, whose reads have results.
 // To save allocations, it reuses the List and Rows of the elements in the spare capacity of steps.
 func (d *txnFormat) parse(steps []spec.CellStep, txn history.Literal, filled bool) []spec.CellStep {
+	if d.update == spec.CellWrite {
+		if all, ok := appendPlainSteps(steps, txn, filled); ok {
+			return all
+		}
+	}
+	return d.parseStepByStep(steps, txn, filled)
+}
+
+// parseStepByStep is parse without the shortcut.
+func (d *txnFormat) parseStepByStep(steps []spec.CellStep, txn history.Literal, filled bool) []spec.CellStep {
 	c := txn.Cursor()
 	for c.Enter(); c.More(); c.More() { // the second More leaves the step
 		verb, _ := enterStep(&c)
@@ -437,6 +452,20 @@ func restores(steps []spec.CellStep) bool {
 	return true
 }
 
+// keepUpdates moves the updates among steps to the front, in their order, and returns their number.
+func keepUpdates(steps []spec.CellStep) (n int) {
+	for i := range steps {
+		if !steps[i].Kind.Updates() {
+			continue
+		}
+		if n < i { // swap, so that no two steps share a List that parse may reuse
+			steps[n], steps[i] = steps[i], steps[n]
+		}
+		n++
+	}
+	return n
+}
+
 // asRecorded adapts m, a transactional model whose inputs and outputs are lists of steps of the type T, to inputs and
 // outputs that are recorded text in the format d. step converts one parsed step to a T; filled says that a read has its
 // result.
@@ -474,10 +503,7 @@ func asRecorded[S any, T comparable](
 				before := len(steps)
 				steps = d.parse(steps, *cmp.Or(out, &in), out != nil)
 				if out == nil { // reads without results say nothing
-					updates := slices.DeleteFunc(steps[before:], func(s spec.CellStep) bool {
-						return !s.Kind.Updates()
-					})
-					steps = steps[:before+len(updates)]
+					steps = steps[:before+keepUpdates(steps[before:])]
 				}
 				return steps, true
 			},

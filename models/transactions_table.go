@@ -101,7 +101,7 @@ func tableModel(
 // no row, and the engine tries both possibilities. But ["delete", key, true] in the input is known to have found one,
 // so it becomes a plain write.
 func markCertainDeletes(steps []spec.CellStep, in history.Literal) {
-	if !strings.Contains(string(in), ",true]") {
+	if !literalContains(in, ",true]") {
 		return
 	}
 	c := in.Cursor()
@@ -122,17 +122,19 @@ func markCertainDeletes(steps []spec.CellStep, in history.Literal) {
 
 // jsonContains reports whether the JSON of some input or output in h contains text. It is a cheap test before parsing.
 func jsonContains(h *history.Raw, text string) bool {
-	// A search stops at every byte that equals the first of the text, and JSON is full of quotes.
-	unquoted := strings.TrimPrefix(text, `"`)
-	contains := func(l history.Literal) bool {
-		return strings.Contains(string(l), unquoted) && strings.Contains(string(l), text)
-	}
 	for i := range h.Len() {
-		if contains(h.InLiteral(i)) || contains(h.OutLiteral(i)) {
+		if literalContains(h.InLiteral(i), text) || literalContains(h.OutLiteral(i), text) {
 			return true
 		}
 	}
 	return false
+}
+
+// literalContains reports whether l contains text, which starts with a quote or a comma. JSON is full of those, and a
+// search would stop at each. So it first looks for the second byte alone, which most transactions lack.
+func literalContains(l history.Literal, text string) bool {
+	return strings.IndexByte(string(l), text[1]) >= 0 && strings.Contains(string(l), text[1:]) &&
+		strings.Contains(string(l), text)
 }
 
 // tableNames is what the transactions of a history name.

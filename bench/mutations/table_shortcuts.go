@@ -20,7 +20,14 @@ func init() {
 		return mutation{Name: "shortcuts: " + name, File: "models/transactions.go", Package: "./models",
 			Test: "TestTransactionShortcutsEqualTheParser", Old: from, New: to}
 	}
+	// plainTxn makes a row about decoding a plain transaction on registers.
+	plainTxn := func(name, from, to string) mutation {
+		return mutation{Name: "shortcuts: " + name, File: "models/transactions_plain.go", Package: "./models",
+			Test: "TestPlainTransactionsEqualTheParser", Old: from, New: to}
+	}
 	add([]mutation{
+		plainTxn("a long key or value may overflow.", `end-at > 18 || `, ``),
+		plainTxn("plain writes after the last read must match too.", `inRest == out[compared:]`, `true`),
 		line("a long number may overflow.", `next-at > 18 || `, ``),
 		line("a leading zero is invalid.", `s[at] == '0' || `, ``),
 		event("a field appears once.", ` || seen&field != 0`, ``),

@@ -49,6 +49,10 @@ func (t *numbering) ofInt(i int64) (n int32, fresh bool) {
 		return t.small[i] - 1, false
 	}
 	if n := t.large.get(i); n > 0 {
+		// The list may have room for i by now, and is faster the next time.
+		if t.list(i) {
+			t.small[i] = n
+		}
 		return n - 1, false
 	}
 	if n = t.next(); t.list(i) {
