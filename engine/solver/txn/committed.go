@@ -33,8 +33,9 @@ type committedCheck struct {
 	problem  Problem
 	events   *eventGraph
 	versions *versionTable
-	// written has, by transaction, the cells that it writes. A list of more than fewWrites is sorted.
-	written [][]int32
+	// written has the cells that the transactions write. Those of transaction x start at firstWritten[x].
+	written      []int32
+	firstWritten []int32
 	// ownWrite has, by cell, the step of the current transaction's latest write, and nextSource the
 	// source of its next read.
 	ownWrite, nextSource []cellMark
@@ -89,12 +90,11 @@ func (p Problem) passCommitted() (part spec.Part, ok bool) {
 
 // indexWrites fills versions and written.
 func (c *committedCheck) indexWrites() {
-	c.written = make([][]int32, len(c.problem.Uses.Steps))
-	cells := make([]int32, 0, c.versions.writes)
+	c.written = make([]int32, 0, c.versions.writes)
+	c.firstWritten = make([]int32, len(c.problem.Uses.Steps)+1)
 	for x := range int32(len(c.problem.Uses.Steps)) {
 		c.problem.Budget.Check()
 		steps := c.problem.Uses.Steps[x]
-		from := len(cells)
 		// Going backward, the first write of a cell is the one that others can see.
 		for i := len(steps) - 1; i >= 0; i-- {
 			s := &steps[i]
@@ -104,15 +104,20 @@ func (c *committedCheck) indexWrites() {
 			if _, replaced := c.ownWrite[s.Cell].get(x); !replaced {
 				c.ownWrite[s.Cell] = newMark(x, int32(i))
 				c.versions.add(s, x)
-				cells = append(cells, s.Cell)
+				c.written = append(c.written, s.Cell)
 			}
 		}
-		c.written[x] = cells[from:]
-		if len(c.written[x]) > fewWrites {
-			algo.Sort32(c.written[x])
+		c.firstWritten[x+1] = int32(len(c.written))
+		if cells := c.writtenBy(x); len(cells) > fewWrites {
+			algo.Sort32(cells)
 		}
 	}
 	clear(c.ownWrite)
+}
+
+// writtenBy returns the cells that x writes. A list of more than fewWrites is sorted.
+func (c *committedCheck) writtenBy(x int32) []int32 {
+	return c.written[c.firstWritten[x]:c.firstWritten[x+1]]
 }
 
 // linkSources lists the reads of x, and puts x after their sources. It reports false unless each read
@@ -120,6 +125,7 @@ func (c *committedCheck) indexWrites() {
 func (c *committedCheck) linkSources(x int32) bool {
 	c.reads = c.reads[:0]
 	steps := c.problem.Uses.Steps[x]
+	c.versions.prefetch(steps)
 	for i := range steps {
 		s := &steps[i]
 		if s.Kind == spec.CellWrite {
@@ -163,19 +169,23 @@ func (c *committedCheck) linkLaterReads(x int32) bool {
 		}
 	}
 	for i, r := range slices.Backward(c.reads) {
-		if w := r.source; w != Initial {
+		if w := r.source; w != Initial && i < len(c.reads)-1 {
+			written := c.writtenBy(w)
 			switch first, _ := c.firstRead[w].get(x); {
 			case int(first) < i:
 				// The first read from w covers the other cells. This arc continues the chain of the
 				// reads of this cell, which is why only the next read of each cell needs one.
 				mustSee(w, r.cell)
-			case len(c.written[w]) <= fewWrites+4*(len(c.reads)-i):
-				for _, cell := range c.written[w] {
+			case len(written) <= fewWrites+4*(len(c.reads)-i):
+				for _, cell := range written {
 					mustSee(w, cell)
 				}
 			default:
 				for _, later := range c.reads[i+1:] {
-					if _, writes := slices.BinarySearch(c.written[w], later.cell); writes {
+					if later.source == w {
+						continue
+					}
+					if _, writes := slices.BinarySearch(written, later.cell); writes {
 						mustSee(w, later.cell)
 					}
 				}

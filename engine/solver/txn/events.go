@@ -138,7 +138,11 @@ func (g *graph) linkClock(c *order.Clock, ops, heads []int32) {
 	order.SortBy(ops, c.Out)
 	instants := slices.Clone(ops)
 	for i, x := range ops {
-		k := sort.Search(i, func(k int) bool { return c.Out[ops[k]] >= c.In[x] })
+		// ops[:k] precede x. In a session, all earlier ones do.
+		k := i
+		if i > 0 && c.Out[ops[i-1]] >= c.In[x] {
+			k = sort.Search(i, func(k int) bool { return c.Out[ops[k]] >= c.In[x] })
+		}
 		if k > 0 {
 			g.link(instants[k-1], heads[x], byHardOrder)
 		}

@@ -45,6 +45,8 @@ type graph struct {
 	nonAncestors []int32
 	// unusedArcs is memory for the lists of into.
 	unusedArcs []arc
+	// linked counts the calls of link.
+	linked uint
 }
 
 // arc says that from comes before to.
@@ -76,7 +78,11 @@ func (g *graph) newNode() int32 {
 // the arc is known to agree with the order.
 func (g *graph) link(from, to int32, why literal) {
 	const usual = 6 // arcs into a node; room for so many is cut from a shared block
-	g.budget.Check()
+	// Asking the budget takes longer than adding an arc.
+	g.linked++
+	if g.linked%64 == 0 {
+		g.budget.Check()
+	}
 	if g.into[to] == nil {
 		if len(g.unusedArcs) == 0 {
 			g.unusedArcs = make([]arc, usual*min(len(g.into), 4096)) // a block for up to 4096 nodes

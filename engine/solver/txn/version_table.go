@@ -3,7 +3,7 @@ package txn
 // This file has a compact table of the versions of registers, for the shortcuts in committed.go and
 // confirm.go. It does the job of a map from a cell and a value to a transaction. But a history may
 // have millions of versions, and most of the time of such a map goes into waiting for memory. Here
-// the versions of one cell lie together, and nothing is a pointer.
+// a new version is appended without a look at the others, and nothing is a pointer.
 
 import (
 	"math/bits"
@@ -14,24 +14,33 @@ import (
 	"pinyon/engine/spec"
 )
 
-// versionTable says which transaction left a value in a register. Each cell has a hash table of its
-// own, with linear probing, which is never full.
+// versionTable says which transaction left a value in a register. For integers, each cell has a hash
+// table of its own, with chaining.
 type versionTable struct {
-	// The table of cell c is slots[first[c]:first[c+1]]. It is empty if nobody writes the cell.
-	slots []versionSlot
-	first []int
-	// others numbers the values that are not integers.
-	others map[history.Value]int64
+	// The buckets of cell c are buckets[first[c]:first[c+1]]. There are none if nobody writes the cell.
+	// Each has the index in entries at which its chain starts.
+	buckets []int32
+	first   []uint32
+	// entries[0] is not used, so that the index 0 can end a chain.
+	entries []versionEntry
+	// others has the writers of the values that are not integers, or severalSources.
+	others map[otherVersion]int32
 	// writes is the number of steps that write.
 	writes int
+	// prefetched receives what prefetch loads, because the compiler would remove loads without a use.
+	prefetched int32
 }
 
-// versionSlot is an entry of a versionTable.
-type versionSlot struct {
-	// value is the integer, or the number of another value in versionTable.others.
-	value           int64
-	writer          int32 // or severalSources
-	used, isInteger bool
+// versionEntry says that a transaction left an integer in a cell.
+type versionEntry struct {
+	value        int64
+	writer, next int32
+}
+
+// otherVersion is a value of a cell that is not an integer.
+type otherVersion struct {
+	cell  int32
+	value history.Value
 }
 
 // newVersionTable returns an empty table with room for all writes of p. It returns nil unless the
@@ -40,70 +49,93 @@ func (p Problem) newVersionTable() *versionTable {
 	if p.Uses.Numbers || len(p.Uses.Steps) <= size.FewTransactions {
 		return nil
 	}
-	t := &versionTable{first: make([]int, len(p.Uses.Key)+1), others: map[history.Value]int64{}}
+	t := &versionTable{first: make([]uint32, len(p.Uses.Key)+1), others: map[otherVersion]int32{}}
 	// At first, first counts the writes of each cell.
 	for _, steps := range p.Uses.Steps {
 		for i := range steps {
-			if s := &steps[i]; s.Kind == spec.CellWrite {
-				t.first[s.Cell]++
-			} else if s.Kind != spec.CellRead {
+			// CellRead is 0 and CellWrite is 1. The processor could not predict a branch between the two.
+			s := &steps[i]
+			if s.Kind > spec.CellWrite {
 				return nil
 			}
+			t.first[s.Cell] += uint32(s.Kind)
 		}
 	}
-	slots := 0
+	// Two buckets for each write keep the chains short.
 	for cell, writes := range t.first {
-		t.first[cell] = slots
-		t.writes += writes
-		slots += writes + (writes+1)/2
+		t.first[cell] = uint32(2 * t.writes)
+		t.writes += int(writes)
 	}
-	t.slots = make([]versionSlot, slots)
+	t.buckets = make([]int32, 2*t.writes)
+	t.entries = make([]versionEntry, 1, 1+t.writes)
 	return t
 }
 
 // hashFactor is random, so that no choice of values is always slow. No result depends on it.
 var hashFactor = rand.Uint64() | 1
 
-// find returns the slot with the cell and the value of the step s or, if there is none, the unused slot
-// where they belong, and what that slot should hold. Somebody must write the cell.
-func (t *versionTable) find(s *spec.CellUse) (slot *versionSlot, want versionSlot) {
-	want.used = true
-	want.value, want.isInteger = s.Value.Int64()
-	if !want.isInteger {
-		if want.value = t.others[s.Value]; want.value == 0 {
-			want.value = int64(len(t.others) + 1)
-			t.others[s.Value] = want.value
-		}
-	}
-	slots := t.slots[t.first[s.Cell]:t.first[s.Cell+1]]
-	hash := uint64(want.value) * hashFactor
+// bucket returns the bucket for an integer in a cell, which somebody must write.
+func (t *versionTable) bucket(cell int32, value int64) *int32 {
+	buckets := t.buckets[t.first[cell]:t.first[cell+1]]
+	hash := uint64(value) * hashFactor
 	hash = (hash ^ hash>>32) * hashFactor
-	// The upper half of this product is an index into slots.
-	i, _ := bits.Mul64(hash, uint64(len(slots)))
-	for slots[i].used && (slots[i].value != want.value || slots[i].isInteger != want.isInteger) {
-		if i++; int(i) == len(slots) {
-			i = 0
-		}
-	}
-	return &slots[i], want
+	// The upper half of this product is an index into buckets.
+	i, _ := bits.Mul64(hash, uint64(len(buckets)))
+	return &buckets[i]
 }
 
 // add records that the step s is the last write of its cell by the transaction x.
 func (t *versionTable) add(s *spec.CellUse, x int32) {
-	slot, entry := t.find(s)
-	entry.writer = x
-	if slot.used {
-		entry.writer = severalSources
+	value, isInteger := s.Value.Int64()
+	if !isInteger {
+		version := otherVersion{cell: s.Cell, value: s.Value}
+		if _, repeated := t.others[version]; repeated {
+			x = severalSources
+		}
+		t.others[version] = x
+		return
 	}
-	*slot = entry
+	bucket := t.bucket(s.Cell, value)
+	t.entries = append(t.entries, versionEntry{value: value, writer: x, next: *bucket})
+	*bucket = int32(len(t.entries) - 1)
 }
+
+// prefetch loads into the processor's cache the entries at which the lookups of the reads among steps
+// will start. It changes no result. A lookup mostly waits for memory, and in this short loop the waits
+// overlap.
+func (t *versionTable) prefetch(steps []spec.CellUse) {
+	for i := range steps {
+		s := &steps[i]
+		if value, isInteger := s.Value.Int64(); isInteger && s.Kind == spec.CellRead && t.isWritten(s.Cell) {
+			entry := &t.entries[*t.bucket(s.Cell, value)]
+			t.prefetched += t.entries[entry.next].next
+		}
+	}
+}
+
+// isWritten reports whether some step writes a cell.
+func (t *versionTable) isWritten(cell int32) bool { return t.first[cell] < t.first[cell+1] }
 
 // writer returns the transaction that left the value which s reads, or severalSources. ok is false if
 // none did.
 func (t *versionTable) writer(s *spec.CellUse) (x int32, ok bool) {
-	if t.first[s.Cell] == t.first[s.Cell+1] {
+	if !t.isWritten(s.Cell) {
 		return 0, false
 	}
-	slot, _ := t.find(s)
-	return slot.writer, slot.used
+	value, isInteger := s.Value.Int64()
+	if !isInteger {
+		x, ok = t.others[otherVersion{cell: s.Cell, value: s.Value}]
+		return x, ok
+	}
+	for i := *t.bucket(s.Cell, value); i != 0; i = t.entries[i].next {
+		if t.entries[i].value != value {
+			continue
+		}
+		if ok {
+			return severalSources, true
+		}
+		x = t.entries[i].writer
+		ok = true
+	}
+	return x, ok
 }

@@ -1,0 +1,49 @@
+package txn
+
+// This file compares a versionTable with a map.
+
+import (
+	"math/rand/v2"
+	"testing"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+func TestVersionTableEqualsMap(t *testing.T) {
+	const cells, txns = 40, 2000
+	rng := rand.New(rand.NewPCG(1, 3))
+	// Low cells get many writes, high ones few, and the last none. Values repeat, and some are not integers.
+	randomStep := func(kind spec.CellKind, cells int) spec.CellUse {
+		n := int64(rng.IntN(200) - 50)
+		value := history.Int(n)
+		if rng.IntN(4) == 0 {
+			value = history.String(value.Text())
+		}
+		return spec.CellUse{Kind: kind, Cell: int32(rng.IntN(1 + rng.IntN(cells))), Value: value}
+	}
+	uses := &spec.CellUses{Key: make([]history.Value, cells)}
+	for range txns {
+		uses.Steps = append(uses.Steps, []spec.CellUse{randomStep(spec.CellWrite, cells-1)})
+	}
+	table := Problem{Uses: uses}.newVersionTable()
+	writers := map[otherVersion]int32{}
+	for x, steps := range uses.Steps {
+		table.add(&steps[0], int32(x))
+		version := otherVersion{cell: steps[0].Cell, value: steps[0].Value}
+		if _, repeated := writers[version]; repeated {
+			writers[version] = severalSources
+		} else {
+			writers[version] = int32(x)
+		}
+		for range 10 {
+			read := randomStep(spec.CellRead, cells)
+			table.prefetch([]spec.CellUse{read})
+			want, written := writers[otherVersion{cell: read.Cell, value: read.Value}]
+			if got, ok := table.writer(&read); ok != written || ok && got != want {
+				t.Fatalf("cell %d, value %s: writer %d, %v; want %d, %v",
+					read.Cell, read.Value.Text(), got, ok, want, written)
+			}
+		}
+	}
+}
