@@ -10,6 +10,8 @@ func init() {
 		by("engine", "TestGuidedAgainstReference", "A guess places only what was called before the first return.", choices, ` && s.In[x] <= s.Out[due]`, ``),
 		by("engine", "TestGuidedGoesNearlyStraight", "A queue's elements are added in the order of their removal.", choices, `return s.In[reader]`, `return s.Out[x]`),
 		by("engine", "TestGuidedFollowsStoredValues", "A value may be stored in another form than the input has.", "engine/solver/guided/stored.go", `if scores[i] > toBeat {`, `if false {`),
+		by("engine/solver/guided", "TestDroppedStatesComeBack", "A dropped state is computed again by the steps that led to it.",
+			"engine/solver/guided/states.go", `number = next`, `_ = next`),
 		by("engine", "TestCallOrderMemo", "Call order: the first key of a state is compared in full.", "engine/callorder_memo.go", `if m.hasAt(uint32(m.firstKeys[state]), key) {`, `if true {`),
 		by("engine", "TestWrongLike", "A claim is tested before a violation is reported.", "engine/like.go", `reliesOnClaim := o.Kind == spec.Violation &&`, `reliesOnClaim := false &&`),
 		by("engine", "TestLikeAgainstReference", "A pending removal may have taken an element.", "engine/spec/like.go", `Access{Kind: AccessUnknown}`, `Access{Kind: AccessEmpty}`),

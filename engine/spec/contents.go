@@ -16,6 +16,9 @@ type Contents struct {
 	// After is State for what the model's step returns for op in a state, even if op is illegal there: many models
 	// compute the next state whatever the output is. It is nil for a built-in model.
 	After func(state, op int32) any
+	// Fresh returns another Machine for the same operations, which holds no states yet. StateValue and StateNumber
+	// carry a state over to it. Fresh is nil unless the model has nothing but a quick, deterministic step.
+	Fresh func() Machine
 
 	_ struct{}
 }
@@ -46,7 +49,20 @@ func ContentsOf(m Machine) *Contents {
 			return t.cursor.state
 		}
 	}
+	if _, plain := m.(trying); plain {
+		contents.Fresh = t.fresh
+	}
 	return contents
+}
+
+// fresh returns a copy of t without its states and cached steps.
+func (t *machine) fresh() Machine {
+	other := *t
+	other.cursor = t.model.newCursor()
+	other.memo = newTransitions()
+	other.stateCount = 0
+	other.scratch = call{}
+	return trying{&other}
 }
 
 func (s *sets) contents() *Contents {

@@ -80,12 +80,11 @@ const (
 func (s *Search) rankChoices(n *node) {
 	n.ranked = true
 	due := s.byReturn[n.due]
-	_, dueLegal := s.Machine.Step(n.state, due)
 	list := make([]choice, 0, 32)
 	// The list is a ring, in which waiting.end is an extra entry between the last operation and the first.
 	for x := s.waiting.next[s.waiting.end]; x != s.waiting.end && s.In[x] <= s.Out[due]; x = s.waiting.next[x] {
 		s.Budget.Check()
-		c, ok := s.assess(n.state, x, due, dueLegal)
+		c, ok := s.assess(n.state, x, due)
 		// Rule 1, for a read. If the model cannot tell reads from updates, an operation that shows
 		// a value and has never changed a state is taken for a read.
 		if ok && c.class == changesNothing &&
@@ -113,12 +112,11 @@ func (s *Search) rankChoices(n *node) {
 }
 
 // urgency returns a time that says how soon the update x should be placed, by rule 2. Less is
-// sooner. reader is the nextReader of x, or -1. dueLegal says that the due operation is legal in
-// the current state.
-func (s *Search) urgency(x, reader int32, dueLegal bool) int64 {
+// sooner. reader is the nextReader of x, or -1, and due is the due operation.
+func (s *Search) urgency(state, x, reader, due int32) int64 {
 	// A stack is filled in reverse order of the reads, unless the due operation still waits for its
 	// value.
-	switch stacked := s.discipline == lastInFirstOut && dueLegal; {
+	switch stacked := s.discipline == lastInFirstOut && s.isLegal(state, due); {
 	case reader >= 0 && s.discipline == firstInFirstOut:
 		return s.In[reader]
 	case reader >= 0 && stacked:
@@ -140,11 +138,18 @@ func (s *Search) urgency(x, reader int32, dueLegal bool) int64 {
 	return s.Out[x]
 }
 
-// assess returns the class and the urgency of x in a state. due is the due operation, and dueLegal
-// says that it is legal in that state. ok is false if x is known to be illegal.
-func (s *Search) assess(state, x, due int32, dueLegal bool) (c choice, ok bool) {
+// isLegal reports whether x is legal in a state. The machine caches its steps, so it costs little to ask again. But the
+// first step may copy a large state, so a rule should ask only if it needs the answer.
+func (s *Search) isLegal(state, x int32) bool {
+	_, ok := s.Machine.Step(state, x)
+	return ok
+}
+
+// assess returns the class and the urgency of x in a state. due is the due operation. ok is false if
+// x is known to be illegal.
+func (s *Search) assess(state, x, due int32) (c choice, ok bool) {
 	reader := s.nextReader(state, x)
-	c = choice{class: ordinary, time: s.urgency(x, reader, dueLegal), op: x}
+	c = choice{class: ordinary, time: s.urgency(state, x, reader, due), op: x}
 	if predecessor := s.predecessor[x]; predecessor >= 0 && !s.placed[predecessor] || s.blocksStack(state, x, reader) {
 		c.class = premature
 	}
@@ -164,10 +169,8 @@ func (s *Search) assess(state, x, due int32, dueLegal bool) (c choice, ok bool) 
 		return c, true
 	case s.isRead(x) || s.showsValue[x] && c.class != premature:
 		c.class = confirmed
-	case !dueLegal:
-		if _, ok := s.Machine.Step(next, due); ok {
-			c.class = enablesDue
-		}
+	case !s.isLegal(state, due) && s.isLegal(next, due):
+		c.class = enablesDue
 	}
 	s.changesState[x] = true
 	return c, true

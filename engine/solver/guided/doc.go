@@ -66,4 +66,5 @@
 // Start with guided.go, the search. values.go finds the values by reflection, and stored.go decides
 // whether to take them from the inputs or from the states. clues.go works out what they suggest about
 // the order, and choices.go applies the rules to rank the choices of a node. retry.go has rule 6.
+// states.go drops the states that the search has left behind.
 package guided

@@ -56,6 +56,11 @@ type Search struct {
 	*clues
 	States int64 // visited so far
 
+	// recent is the Machine if it can drop old states (states.go), and otherwise nil. droppedAt is the greatest due
+	// at the time when it last did so.
+	recent    *recentStates
+	droppedAt int32
+
 	// byReturn has the completed operations, sorted by return.
 	byReturn []int32
 	// spares has the pending operations of rule 5, in two lists that are sorted by call. The second
@@ -132,8 +137,10 @@ type node struct {
 // the enclosing budget.Run.
 func New(p Problem) *Search {
 	v := p.View
+	recent := p.keepOnlyRecentStates()
 	s := &Search{
 		Problem:      p,
+		recent:       recent,
 		placed:       make([]bool, v.N),
 		changesState: make([]bool, v.N),
 		opHashes:     make([]uint64, v.N),
@@ -186,6 +193,10 @@ func (s *Search) Run(b budget.Budget, stall int64) (found bool, ranOut string) {
 			s.retried = s.farthest
 			s.retryEarlier()
 			continue
+		}
+		if farthest := &s.nodes[s.farthest]; s.recent != nil && farthest.due >= s.droppedAt+stretch {
+			s.droppedAt = farthest.due
+			s.recent.dropOldStates(farthest.state)
 		}
 		s.moveTo(-s.queue.Pop())
 		s.branch(s.current)
