@@ -26,4 +26,6 @@ var _ = add([]mutation{
 		`for _, step := range failed {`, `for _, step := range failed[:0] {`),
 	by("consistency", "TestNoticeOfMissedPost", "The notice needs a violation whichever writes the reads saw.", "consistency/internal/consistency/session_replies.go",
 		`err == nil && stricter.Kind == spec.Violation`, `err == nil && stricter.Kind != spec.Unknown`),
+	by("engine/solver/views", "TestMissedPostInACycleIsCertain", "A cycle is certain only if values are unique.",
+		"engine/solver/views/replies.go", `!restsOnPending && r.valuesAreUnique()`, `!restsOnPending`),
 })

@@ -45,9 +45,8 @@ func (c *checker) noteMissedPost(v *spec.Verdict) {
 		if !found {
 			return
 		}
-		// Certain says that these four operations alone break the stricter level. But if values repeat, the reads
-		// may have seen other writes than in the witness. Then only a check shows that the stricter level rejects
-		// the history.
+		// Certain says that the stricter level is known to reject the history. But if values repeat, the reads may
+		// have seen other writes than in the witness, and then only a check of that level can tell.
 		if missed.Certain || breaksConvergence(p) {
 			v.Notices = append(v.Notices, "a client saw a write but missed an earlier write that it depends on, "+
 				"like a reply without its post. This level allows that, "+

@@ -52,7 +52,7 @@
 //     order; the place of an operation is its index there.
 //   - trace (trace.go): a graph of steps, each of which says that one node comes before another,
 //     and why. Nodes are operations, or helpers that join many steps into few. A way is a path of
-//     steps. trace.before(a, b, why) adds a step, and trace.into lists the steps into each node.
+//     steps. trace.before(a, b, why) adds a step, and trace.into lists the steps into a node.
 //   - gathered (gathered.go): a growing list of operations in a trace, with one helper node that
 //     follows each prefix of the list.
 //   - view (views.go): the operations that one process must be able to order, its members.

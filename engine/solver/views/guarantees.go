@@ -82,7 +82,7 @@ func (r *reader) unordered(g Guarantees, t *trace) (bad *spec.Proof, writes []in
 			}
 		}
 	}
-	line, _ := sorted(len(t.into), t.pairs(), nil)
+	line, _ := sorted(t.nodes, t.pairs(), nil)
 	if line == nil {
 		plain, circle := t.solid(t.circle())
 		return plain.round(spec.CyclicWrites, "the writes have no order that all reads agree with", circle), nil

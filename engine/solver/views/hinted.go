@@ -64,7 +64,7 @@ func traceOfHints(r *reader, sources []order.Source) (*trace, error) {
 		}
 	}
 	// This is a topological sort of all nodes. Only a cycle matters, so it needs no times (nil) to break ties.
-	if _, cycle := sorted(len(t.into), t.pairs(), nil); cycle != nil {
+	if _, cycle := sorted(t.nodes, t.pairs(), nil); cycle != nil {
 		return nil, ErrHintCycle
 	}
 	return t, nil
@@ -107,11 +107,7 @@ func (t *trace) addClock(c *order.Clock) {
 
 // clone returns a trace that starts with the steps of t. Adding to it leaves t as it is.
 func (t *trace) clone() *trace {
-	c := &trace{r: t.r, steps: slices.Clip(t.steps), into: make([][]int32, len(t.into))}
-	for x, steps := range t.into {
-		c.into[x] = slices.Clip(steps)
-	}
-	return c
+	return &trace{r: t.r, steps: slices.Clip(t.steps), nodes: t.nodes}
 }
 
 // guessSources gives a source to each demand that has several choices: the last of them that the

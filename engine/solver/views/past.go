@@ -19,7 +19,6 @@ package views
 // slots.
 
 import (
-	"cmp"
 	"slices"
 
 	"pinyon/internal/algo"
@@ -43,6 +42,8 @@ type causalPasts struct {
 	// vectors has one vector for each place, end to end. An entry is one more than the last place
 	// of that slot in the causal past, which includes the operation itself, or 0 if there is none.
 	vectors []int32
+	// nothing is the vector of an empty past.
+	nothing []int32
 	// writes has, by key, the writes of each slot, in ascending order of slots.
 	writes [][]slotWrites
 }
@@ -51,6 +52,8 @@ type causalPasts struct {
 type slotWrites struct {
 	slot   int32
 	places []int32
+	// first and last repeat the ends of places, which saves rivals most of its cache misses.
+	first, last int32
 }
 
 // pasts computes the vectors along an order of all operations that obeys causality. The result is
@@ -77,15 +80,17 @@ func (r *reader) pasts(causalOrder []int32) *causalPasts {
 		r.vectors = make([]int32, size)
 	}
 	p.vectors = r.vectors[:len(causalOrder)*p.width]
+	p.nothing = make([]int32, p.width)
 	// By process: its last operation so far.
 	latest := slices.Repeat([]int32{-1}, len(r.session))
 	for at, x := range causalOrder {
 		r.budget.Check()
 		own := p.vector(x)
 		process := r.v.Process[x]
-		clear(own)
 		if latest[process] >= 0 {
 			copy(own, p.vector(latest[process]))
+		} else {
+			clear(own)
 		}
 		if w := r.saw[x]; w >= 0 {
 			for i, place := range p.vector(w) {
@@ -141,15 +146,12 @@ func (p *causalPasts) shareSlots() {
 // listWrites fills in writes.
 func (p *causalPasts) listWrites() {
 	v := p.r.v
-	var places []int32
-	for at, x := range p.order {
-		if p.r.write[x] >= 0 {
-			places = append(places, int32(at))
-		}
-	}
+	places := slices.DeleteFunc(algo.Identity(len(p.order)), func(at int32) bool { return p.r.write[p.order[at]] < 0 })
 	key := func(at int32) int32 { return v.Key[p.order[at]] }
 	slot := func(at int32) int32 { return p.slot[v.Process[p.order[at]]] }
-	algo.Sort32Func(places, func(a, b int32) int { return int(cmp.Or(key(a)-key(b), slot(a)-slot(b), a-b)) })
+	// Grouping keeps the order within each group, so this sorts by key, then by slot, and then by place.
+	places = algo.Group(p.width, places, slot).All
+	places = algo.Group(len(p.r.initial), places, key).All
 	p.writes = make([][]slotWrites, len(p.r.initial))
 	for len(places) > 0 {
 		first := places[0]
@@ -157,7 +159,8 @@ func (p *causalPasts) listWrites() {
 		for n < len(places) && key(places[n]) == key(first) && slot(places[n]) == slot(first) {
 			n++
 		}
-		p.writes[key(first)] = append(p.writes[key(first)], slotWrites{slot: slot(first), places: places[:n]})
+		run := slotWrites{slot: slot(first), places: places[:n], first: first, last: places[n-1]}
+		p.writes[key(first)] = append(p.writes[key(first)], run)
 		places = places[n:]
 	}
 }
@@ -189,16 +192,22 @@ func (p *causalPasts) rivals(x int32, visit func(w int32)) {
 	p.r.budget.Check()
 	own := p.vector(x)
 	source := p.r.saw[x]
-	for _, run := range p.writes[p.r.v.Key[x]] {
-		// x knows nothing of this slot, or no more than its source did.
-		if own[run.slot] == 0 || source >= 0 && own[run.slot] == p.vector(source)[run.slot] {
+	sourcePast := p.nothing
+	if source >= 0 {
+		sourcePast = p.vector(source)
+	}
+	runs := p.writes[p.r.v.Key[x]]
+	for i := range runs {
+		run := &runs[i]
+		// Of this slot, x knows the places from start to just before end, and its source does not.
+		start := sourcePast[run.slot]
+		end := own[run.slot]
+		if max(start, run.first) > min(end-1, run.last) {
 			continue
 		}
-		if n, _ := slices.BinarySearch(run.places, min(own[run.slot], p.place[x])); n > 0 {
-			if w := p.order[run.places[n-1]]; w != source && p.precedes(w, x) &&
-				(source < 0 || !p.precedes(w, source)) {
-				visit(w)
-			}
+		n, _ := slices.BinarySearch(run.places, min(end, p.place[x]))
+		if n > 0 && run.places[n-1] >= start && p.precedes(p.order[run.places[n-1]], x) {
+			visit(p.order[run.places[n-1]])
 		}
 	}
 }

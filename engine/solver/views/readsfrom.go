@@ -26,13 +26,14 @@ type reader struct {
 	demand  []int32   // by operation: cell that it saw, or -1
 	write   []int32   // by operation: cell that it writes, or -1
 	initial []int32   // by key code: cell that holds at first
+	cells   int       // how many there are
 	rank    []int64   // by operation: place in its session
 	session [][]int32 // by process: operations in session order
-	writers map[int32][]int32
-	choices map[int32][]int32 // by demanding operation
-	open    []int32           // operations with more than one choice, fewest first
-	sure    []bool            // operations that happened for sure
-	saw     []int32           // the assignment: by operation, writer, initially or undecided
+	writers [][]int32 // by cell
+	choices [][]int32 // by demanding operation
+	open    []int32   // operations with more than one choice, fewest first
+	sure    []bool    // operations that happened for sure
+	saw     []int32   // the assignment: by operation, writer, initially or undecided
 
 	vectors []int32 // room for the causal pasts
 }
@@ -63,17 +64,20 @@ func readTokens(p Problem) (*reader, error) {
 		return nil, ErrModel
 	}
 	r := &reader{budget: p.Budget, v: v, demand: make([]int32, v.N), write: make([]int32, v.N), rank: order.SessionRank(v),
-		writers: map[int32][]int32{}, choices: map[int32][]int32{}, saw: make([]int32, v.N)}
-	cells := map[[2]int32]int32{}
+		saw: make([]int32, v.N)}
+	// The key and the token share one integer, which is hashed faster than a pair.
+	cells := make(map[int64]int32, v.N/2)
 	cell := func(key, token int32) int32 {
 		if token < 0 {
 			return -1
 		}
-		k := [2]int32{key, token}
-		if _, ok := cells[k]; !ok {
-			cells[k] = int32(len(cells))
+		k := int64(key)<<32 | int64(token)
+		number, known := cells[k]
+		if !known {
+			number = int32(len(cells))
+			cells[k] = number
 		}
-		return cells[k]
+		return number
 	}
 	for key := range v.KeyName {
 		r.initial = append(r.initial, cell(int32(key), tokens.Held(m.Init(int32(key)))))
@@ -95,6 +99,7 @@ func readTokens(p Problem) (*reader, error) {
 			r.demand[x] = -1
 		}
 	}
+	r.cells = len(cells)
 	r.sessions()
 	return r, nil
 }
@@ -143,6 +148,8 @@ func (r *reader) after(a, b int32) bool {
 // candidates lists for each demand what it may have seen: a write of its value
 // to its key that is not later in its own session, or the initial value.
 func (r *reader) candidates() {
+	r.writers = make([][]int32, r.cells)
+	r.choices = make([][]int32, r.v.N)
 	for x := range int32(r.v.N) {
 		if r.write[x] >= 0 {
 			r.writers[r.write[x]] = append(r.writers[r.write[x]], x)

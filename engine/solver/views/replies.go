@@ -25,8 +25,8 @@ type MissedPost struct {
 	Post, Reply int32
 	// SawReply and Missed are reads of one client, in this order. That client did not write Post.
 	SawReply, Missed int32
-	// Certain says that this alone breaks causal convergence: the post completed, Missed returned an
-	// older value, and no read of the history could have seen another write than it was assigned.
+	// Certain says that the history breaks causal convergence: completed operations show that Missed
+	// returned an older value than the post, and no read could have seen another write than it was assigned.
 	Certain bool
 }
 
@@ -94,21 +94,22 @@ func (r *reader) missedPost(order []int32) (missed MissedPost, found bool) {
 	if cycle == nil {
 		return missed, false
 	}
-	// diverging has reused the memory of the causal pasts, so they are computed again.
-	pasts = r.pasts(order)
 	for _, step := range cycle.Steps {
 		// Such a step says that Read must have seen the write From, and yet returned another.
 		if step.Why == spec.StepConflict {
 			consider(step.From, step.Read)
 		}
 	}
+	restsOnPending := slices.ContainsFunc(cycle.Steps, func(step spec.Step) bool {
+		return r.v.Info[step.From] || r.v.Info[step.To] || step.Read >= 0 && r.v.Info[step.Read]
+	})
+	missed.Certain = !restsOnPending && r.valuesAreUnique()
 	return missed, found
 }
 
 // valuesAreUnique reports whether no key gets the same value twice, counting its initial value.
 func (r *reader) valuesAreUnique() bool {
-	// By cell: how often it is written. Each operation names at most two cells.
-	sources := make([]uint8, len(r.initial)+2*r.v.N)
+	sources := make([]uint8, r.cells) // by cell: how often it is written
 	for _, cell := range slices.Concat(r.initial, r.write) {
 		if cell < 0 {
 			continue

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"unsafe"
 
-	"pinyon/engine/budget"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -16,12 +16,29 @@ import (
 type trace struct {
 	r     *reader
 	steps []spec.Step
-	into  [][]int32 // by operation: the steps that end there
-	base  int32     // the first so many steps are sessions and what was seen
-	whole bool      // a conflict may rest on conflicts, not on causality alone
+	nodes int   // operations and helpers
+	base  int32 // the first so many steps are sessions and what was seen
+	whole bool  // a conflict may rest on conflicts, not on causality alone
+
+	// index has, by node, those of the first indexed steps that end there. See into.
+	index   [][]int32
+	indexed int
 }
 
-func newTrace(r *reader) *trace { return &trace{r: r, into: make([][]int32, r.v.N)} }
+func newTrace(r *reader) *trace { return &trace{r: r, nodes: r.v.N} }
+
+// into returns the steps that end at the node x, the oldest first. They are indexed only now, because a trace without
+// a cycle is usually just sorted.
+func (t *trace) into(x int32) []int32 {
+	for len(t.index) < t.nodes {
+		t.index = append(t.index, nil)
+	}
+	for ; t.indexed < len(t.steps); t.indexed++ {
+		to := t.steps[t.indexed].To
+		t.index[to] = append(t.index[to], int32(t.indexed))
+	}
+	return t.index[x]
+}
 
 // before adds that a comes before b.
 func (t *trace) before(a, b int32, why spec.StepKind) {
@@ -30,19 +47,25 @@ func (t *trace) before(a, b int32, why spec.StepKind) {
 
 func (t *trace) add(s spec.Step) {
 	t.r.budget.Check()
-	t.into[s.To] = append(t.into[s.To], int32(len(t.steps)))
-	t.steps = budget.Append(t.r.budget, t.steps, s)
+	if n := len(t.steps); n == cap(t.steps) {
+		// Doubling copies much less than append, which grows a long slice by a quarter. Most traces get at least two
+		// steps for each operation.
+		more := max(n, 2*t.r.v.N)
+		t.r.budget.Reserve(int64(n+more) * int64(unsafe.Sizeof(s)))
+		t.steps = append(make([]spec.Step, 0, n+more), t.steps...)
+	}
+	t.steps = append(t.steps, s)
 }
 
 // node adds a node that is no operation.
 func (t *trace) node() int32 {
-	t.into = append(t.into, nil)
-	return int32(len(t.into) - 1)
+	t.nodes++
+	return int32(t.nodes - 1)
 }
 
 // has reports whether a step leads from a to b already.
 func (t *trace) has(a, b int32) bool {
-	return slices.ContainsFunc(t.into[b], func(s int32) bool { return t.steps[s].From == a })
+	return slices.ContainsFunc(t.into(b), func(s int32) bool { return t.steps[s].From == a })
 }
 
 // causality adds the sessions and what was seen.
@@ -77,7 +100,7 @@ func (t *trace) path(a, b, limit int32) (steps []int32) {
 		return nil
 	}
 	back := algo.ShortestPath(b, a, func(x int32, visit func(y, label int32)) {
-		for _, i := range t.into[x] {
+		for _, i := range t.into(x) {
 			if i < limit {
 				visit(t.steps[i].From, i)
 			}
@@ -91,14 +114,14 @@ func (t *trace) path(a, b, limit int32) (steps []int32) {
 
 // circle returns steps that form a circle, nil where there is none.
 func (t *trace) circle() []int32 {
-	_, ops := sorted(len(t.into), t.pairs(), nil)
+	_, ops := sorted(t.nodes, t.pairs(), nil)
 	if ops == nil {
 		return nil
 	}
 	first := int32(-1) // a step of it, if possible one that is no session
 	for k, from := range ops {
 		to := ops[(k+1)%len(ops)]
-		for _, i := range t.into[to] {
+		for _, i := range t.into(to) {
 			if s := t.steps[i]; s.From == from && (first < 0 || t.steps[first].Why == spec.StepSession) {
 				first = i
 			}
