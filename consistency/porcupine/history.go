@@ -44,9 +44,10 @@ func newHistory(parts []partition) (*engineHistory, []endpoint) {
 	}
 	h.Ops = slices.Grow(h.Ops, count)
 	endpoints := make([]endpoint, 0, 2*count)
+	const maxPresized = 1 << 12 // a long history may have far fewer different operations than it has operations
 	// Operations with equal inputs and outputs share one engineInput. The search compares the
 	// pointers, and so learns that it need not try such operations in both orders.
-	shared := map[[2]any]*engineInput{}
+	shared := make(map[[2]any]*engineInput, min(count, maxPresized))
 	for k := range parts {
 		p := &parts[k]
 		key := partitionKey(k, len(parts))

@@ -23,6 +23,10 @@ const tagPrefix = `{"$`
 // keys are stored as labels, and a saved proof of a verdict identifies its history by a hash that includes them. So
 // every text for people passes through Readable.
 func Readable(text string) string {
+	// Few texts have a tag, and Contains is much faster than the LastIndex below.
+	if !strings.Contains(text, tagPrefix) {
+		return text
+	}
 	var out []byte
 	// text[:done] has been written to out.
 	done := 0

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 	"unicode/utf8"
 
@@ -86,9 +87,14 @@ func shortName(t reflect.Type) string {
 
 // text formats v, which is nested in depth other values.
 func text(v reflect.Value, depth int) string {
-	const usualLength = 64
-	return string(appendText(make([]byte, 0, usualLength), v, depth))
+	buffer := textBuffers.Get().(*[]byte)
+	defer textBuffers.Put(buffer)
+	*buffer = appendText((*buffer)[:0], v, depth)
+	return string(*buffer)
 }
+
+// textBuffers has the *[]byte in which text builds its results.
+var textBuffers = sync.Pool{New: func() any { return new([]byte) }}
 
 // appendText appends the result of text to b. An HTML report formats thousands of values, so their parts are not made
 // into strings of their own.
@@ -159,11 +165,21 @@ func appendWithTypeName(b []byte, v reflect.Value, depth int) []byte {
 	e := reflect.Indirect(v)
 	switch {
 	case e.Kind() == reflect.Struct && bytes.HasPrefix(b[start:], []byte("{")):
-		fields := bytes.TrimPrefix(b[start:], []byte("{}"))
-		return append(b[:start], shortName(e.Type())+string(fields)...)
+		if bytes.HasPrefix(b[start:], []byte("{}")) {
+			b = append(b[:start], b[start+len("{}"):]...)
+		}
+		return insertText(b, start, shortName(e.Type()))
 	case e.IsValid() && e.Type().PkgPath() != "":
-		return append(b[:start], shortName(e.Type())+"("+string(b[start:])+")"...)
+		return append(insertText(b, start, shortName(e.Type())+"("), ')')
 	}
+	return b
+}
+
+// insertText inserts text into b before the index at.
+func insertText(b []byte, at int, text string) []byte {
+	b = append(b, text...)
+	copy(b[at+len(text):], b[at:])
+	copy(b[at:], text)
 	return b
 }
 
@@ -175,6 +191,10 @@ func isBytes(t reflect.Type) bool {
 func ownText(v reflect.Value) (string, bool) {
 	if k := v.Kind(); (k == reflect.Interface || k == reflect.Pointer) && v.IsNil() {
 		return "nil", true
+	}
+	// This spares most values the copy that Interface makes.
+	if v.Kind() != reflect.Interface && v.Type().NumMethod() == 0 {
+		return "", false
 	}
 	switch x := v.Interface().(type) {
 	case history.Value:
@@ -192,7 +212,17 @@ func stringText(s string) string {
 	if !utf8.ValidString(s) || s == "nil" {
 		return strconv.Quote(s)
 	}
-	return history.String(s).Label()
+	// A recorded value of more than 8 bytes is entered in a global table, which is slow. For a string of simple
+	// characters, the first 8 bytes and the spaces decide whether it gets quotes.
+	const short = 8
+	needsEscape := func(r rune) bool { return r < ' ' || r > '~' || r == '"' || r == '\\' }
+	switch {
+	case len(s) <= short || strings.ContainsFunc(s, needsEscape):
+		return history.String(s).Label()
+	case strings.Contains(s, " ") || history.String(s[:short]).Label() != s[:short]:
+		return `"` + s + `"`
+	}
+	return s
 }
 
 // structText formats the struct v as name{field:value ...}, without the field named omit. If no field is left, a
@@ -207,7 +237,6 @@ func structText(name string, v reflect.Value, omit string, depth int) string {
 
 // appendFields appends "field:value ..." for the struct v, without the field named omit.
 func appendFields(b []byte, v reflect.Value, omit string, depth int) []byte {
-	v = addressable(v) // or fieldOf would copy it for each unexported field
 	start := len(b)
 	for _, f := range infoOf(v.Type()).fields {
 		if f.Name == omit {
@@ -219,6 +248,7 @@ func appendFields(b []byte, v reflect.Value, omit string, depth int) []byte {
 		b = append(append(b, f.Name...), ':')
 		value := v.Field(f.Index[0])
 		if !f.IsExported() { // fieldOf is slower
+			v = addressable(v) // or fieldOf would copy it for each unexported field
 			value = fieldOf(v, f)
 		}
 		b = appendText(b, value, depth)

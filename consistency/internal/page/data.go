@@ -14,9 +14,9 @@ type data struct {
 	Split  bool      `json:"split"`         // each key has an order of its own
 	Total  int       `json:"total"`         // operations in the history
 	Ops    []op      `json:"ops,omitempty"` // those in the page, in the order of their calls
-	Edges  []edge    `json:"edges,omitempty"`
+	Edges  []opEdge  `json:"edges,omitempty"`
 	Faults []fault   `json:"faults,omitempty"`
-	Scenes []scene   `json:"scenes"`
+	Scenes []scene   `json:"scenes,omitempty"`
 	Run    overview  `json:"run"`
 	Lags   *lagPlots `json:"lags,omitempty"`
 }
@@ -78,6 +78,14 @@ type edge struct {
 	Short  string         `json:"short,omitempty"`
 	Closes bool           `json:"closes,omitempty"`
 	dependency
+}
+
+// opEdge is an edge between two of data.Ops. A page has thousands, so it has only the fields that these need.
+type opEdge struct {
+	From   int32          `json:"from"`
+	To     int32          `json:"to"`
+	Source anomaly.Source `json:"source"`
+	Why    string         `json:"why,omitempty"` // a detail for the script's sentence; see run.why
 }
 
 // dependency is what an edge between transactions has of an anomaly.Link.

@@ -32,7 +32,7 @@ type document struct {
 	Faults        []Fact // when, and what
 	MoreFaults    int
 	Record        string
-	Data          []byte
+	Data          template.JS
 	Timeline      template.HTML // of the annotations
 }
 
@@ -90,7 +90,9 @@ func (b builder) document(o Options) (doc *document, err error) {
 	doc.Statistics = b.statistics()
 	doc.Census, d.Run.Kinds = b.census()
 	doc.Lags, d.Lags = b.lagSection()
-	doc.Data, err = d.packed()
+	d.omitRepeatedTexts()
+	packed, err := d.packed()
+	doc.Data = asScriptString(packed)
 	return doc, err
 }
 

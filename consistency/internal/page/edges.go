@@ -95,13 +95,13 @@ const reach = 96
 
 // edges links each operation in the page to its nearest neighbours by every source
 // of order. at gives their positions in ops.
-func (b builder) edges(ops []int32, at map[int32]int32) (list []edge) {
+func (b builder) edges(ops []int32, at drawnIndex) (list []opEdge) {
 	ops = slices.DeleteFunc(slices.Clone(ops), func(x int32) bool { return int(x) >= b.v.N })
 	sources := Head(b.hard, b.limits.Rows/2)
-	list = make([]edge, 0, len(ops)*min(4, 1+2*len(sources)))
+	list = make([]opEdge, 0, len(ops)*min(4, 1+2*len(sources)))
 	for _, x := range ops {
-		if from, ok := at[b.writerOf(x)]; ok && from >= 0 {
-			list = append(list, edge{From: int(from), To: int(at[x]), Source: anomaly.Value})
+		if from := at.of(b.writerOf(x)); from >= 0 {
+			list = append(list, opEdge{From: from, To: at[x], Source: anomaly.Value})
 		}
 	}
 	// seen has the edges of each kind of source, of which there may be several, as their two ends in one number.
@@ -119,7 +119,7 @@ func (b builder) edges(ops []int32, at map[int32]int32) (list []edge) {
 			if ends := int64(x)<<32 | int64(y); x >= 0 && y >= 0 && !known[ends] {
 				known[ends] = true
 				why := b.limits.Short(b.why(s, x, y))
-				list = append(list, edge{From: int(at[x]), To: int(at[y]), Source: source, Why: why})
+				list = append(list, opEdge{From: at[x], To: at[y], Source: source, Why: why})
 			}
 		}
 		peers, done := map[int32][]int32{}, map[int32]int{}
@@ -184,8 +184,12 @@ func sourceOf(s order.Source) anomaly.Source {
 }
 
 // why returns the detail that the script puts into its sentence about an edge (see reasonOf in pane.js). For real
-// time, that is the gap between the two operations, or "" if there is none. Otherwise it is the source's own reason.
+// time, that is the gap between the two operations, or "" if there is none. A session needs no detail. Otherwise it is
+// the source's own reason.
 func (r *run) why(s order.Source, x, y int32) string {
+	if sourceOf(s) == anomaly.Session {
+		return ""
+	}
 	if sourceOf(s) != anomaly.RealTime {
 		return s.Why(x, y)
 	}

@@ -35,7 +35,12 @@ func (r *run) overview(shown []*spec.Part, scenes []scene) overview {
 	for i := range o.Calls {
 		o.Calls[i] = make([]int, columns)
 	}
-	cells := new([2][maxColumns][19 * rowsPerDecade]int)
+	var cells [2][][19 * rowsPerDecade]int32 // by outcome, column and row; empty if there are no latencies
+	if r.timed() {
+		for outcome := range cells {
+			cells[outcome] = make([][19 * rowsPerDecade]int32, columns)
+		}
+	}
 	var stale, violations []int32
 	for x := range int32(len(r.byCall)) {
 		t, outcome := r.times(x), r.outcome(x)
@@ -49,10 +54,10 @@ func (r *run) overview(shown []*spec.Part, scenes []scene) overview {
 		}
 	}
 	for outcome := range cells {
-		for column := range columns {
+		for column := range cells[outcome] {
 			for row, n := range cells[outcome][column] {
 				if n > 0 {
-					o.Cells = append(o.Cells, [4]int{outcome, column, row, n})
+					o.Cells = append(o.Cells, [4]int{outcome, column, row, int(n)})
 				}
 			}
 		}

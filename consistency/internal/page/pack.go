@@ -1,18 +1,48 @@
 package page
 
-// This file packs the data of a page (data.go) as compressed JSON. A page has thousands of operations and edges, and
-// encoding them by reflection would take a fifth of its time. So these two types are written by hand, as their struct
-// tags say. A test compares the result with that of encoding/json, and fails if a field is missing here.
+// This file packs the data of a page (data.go) as compressed JSON. A page has thousands of operations, edges and
+// steps, and encoding them by reflection would take a fifth of its time. So these three types are written by hand, as
+// their struct tags say. A test compares the result with that of encoding/json, and fails if a field is missing here.
 
 import (
 	"bytes"
 	"compress/gzip"
+	"encoding/base64"
 	"encoding/json"
+	"html/template"
 	"strconv"
 	"strings"
 
 	"pinyon/engine/history"
 )
+
+// omitRepeatedTexts clears the text of each step that has the same text as its operation, as most do. The script
+// then shows that of the operation.
+func (d *data) omitRepeatedTexts() {
+	for _, s := range d.Scenes {
+		if s.Order == nil {
+			continue
+		}
+		for i := range s.Order.Steps {
+			if step := &s.Order.Steps[i]; step.Text == d.Ops[step.At].Text {
+				step.Text = ""
+			}
+		}
+	}
+}
+
+// asScriptString returns packed data as a string literal in base64. A template would write the same for the bytes
+// themselves, but would search all of it for characters to escape, of which base64 has none.
+func asScriptString(packed []byte) template.JS {
+	var literal strings.Builder
+	literal.Grow(base64.StdEncoding.EncodedLen(len(packed)) + len(`""`))
+	literal.WriteByte('"')
+	encoder := base64.NewEncoder(base64.StdEncoding, &literal)
+	encoder.Write(packed) // a Builder never fails
+	encoder.Close()
+	literal.WriteByte('"')
+	return template.JS(literal.String())
+}
 
 // packed returns d as compressed JSON. The quickest compression takes a fraction of the usual time, and is enough
 // unless the page comes near MaxSize.
@@ -30,6 +60,7 @@ func (d *data) compressed(level int) ([]byte, error) {
 	rest := *d
 	rest.Ops = nil
 	rest.Edges = nil
+	rest.Scenes = nil
 	otherFields, err := json.Marshal(&rest)
 	if err != nil {
 		return nil, err
@@ -43,16 +74,50 @@ func (d *data) compressed(level int) ([]byte, error) {
 	z.Write([]byte("{"))
 	writeListField(z, "ops", len(d.Ops), func(b []byte, i int) []byte { return d.Ops[i].appendJSON(b) })
 	writeListField(z, "edges", len(d.Edges), func(b []byte, i int) []byte { return d.Edges[i].appendJSON(b) })
+	z.Write([]byte(`"scenes":[`))
+	for i, s := range d.Scenes {
+		if i > 0 {
+			z.Write([]byte(","))
+		}
+		if err := writeScene(z, s); err != nil {
+			return nil, err
+		}
+	}
+	z.Write([]byte("],"))
 	z.Write(otherFields[1:]) // without its opening brace
 	err = z.Close()
 	return b.Bytes(), err
+}
+
+// writeScene writes s as a JSON object.
+func writeScene(z *gzip.Writer, s scene) error {
+	z.Write([]byte("{"))
+	if s.Order != nil {
+		order := *s.Order
+		order.Steps = nil
+		otherFields, err := json.Marshal(&order)
+		if err != nil {
+			return err
+		}
+		steps := s.Order.Steps
+		z.Write([]byte(`"order":{`))
+		writeListField(z, "steps", len(steps), func(b []byte, i int) []byte { return steps[i].appendJSON(b) })
+		z.Write(append(otherFields[1:], ','))
+	}
+	s.Order = nil
+	otherFields, err := json.Marshal(&s)
+	if err != nil {
+		return err
+	}
+	z.Write(otherFields[1:])
+	return nil
 }
 
 // writeListField writes the field "name":[...] of a JSON object, and a comma. The list has n elements, and
 // appendElement appends one of them to a buffer.
 func writeListField(z *gzip.Writer, name string, n int, appendElement func(b []byte, i int) []byte) {
 	const pieceSize = 16 << 10
-	b := []byte(`"` + name + `":[`)
+	b := append(make([]byte, 0, pieceSize+pieceSize/4), `"`+name+`":[`...)
 	for i := range n {
 		if i > 0 {
 			b = append(b, ',')
@@ -113,16 +178,24 @@ func (p *point) appendJSON(b []byte) []byte {
 	return append(b, '}')
 }
 
-func (e *edge) appendJSON(b []byte) []byte {
-	// Only the few edges of a counterexample have further fields.
-	if *e != (edge{From: e.From, To: e.To, Source: e.Source, Why: e.Why}) {
-		encoded, _ := json.Marshal(e) // its fields are strings, integers and booleans
-		return append(b, encoded...)
-	}
+func (e *opEdge) appendJSON(b []byte) []byte {
 	b = appendNumber(b, `{"from":`, int64(e.From))
 	b = appendNumber(b, `,"to":`, int64(e.To))
 	b = appendString(b, `,"source":`, string(e.Source))
-	b = appendString(b, `,"why":`, e.Why)
+	b = appendOptionalString(b, `,"why":`, e.Why)
+	return append(b, '}')
+}
+
+func (s *step) appendJSON(b []byte) []byte {
+	b = appendNumber(b, `{"at":`, int64(s.At))
+	b = appendOptionalString(b, `,"text":`, s.Text)
+	b = appendString(b, `,"state":`, s.State)
+	if s.Pending {
+		b = append(b, `,"pending":true`...)
+	}
+	if s.Refused {
+		b = append(b, `,"refused":true`...)
+	}
 	return append(b, '}')
 }
 
@@ -147,12 +220,20 @@ func appendNumber(b []byte, prefix string, n int64) []byte {
 // page has the data only in base64.
 func appendString(b []byte, prefix, s string) []byte {
 	b = append(b, prefix...)
-	if !isPrintableASCII(s) || strings.Contains(s, `"`) || strings.Contains(s, `\`) {
-		encoded, _ := json.Marshal(s) // a string can always be encoded
-		return append(b, encoded...)
-	}
+	start := len(b)
 	b = append(b, '"')
-	b = append(b, s...)
+	copied := 0 // s[:copied] is in b
+	for i := range len(s) {
+		switch c := s[i]; {
+		case c < ' ' || c > '~':
+			encoded, _ := json.Marshal(s) // a string can always be encoded
+			return append(b[:start], encoded...)
+		case c == '"' || c == '\\':
+			b = append(append(b, s[copied:i]...), '\\')
+			copied = i
+		}
+	}
+	b = append(b, s[copied:]...)
 	return append(b, '"')
 }
 

@@ -50,10 +50,18 @@ func fillAtRandom(v reflect.Value, random *rand.Rand) {
 
 func TestPackedDataIsItsJSON(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
-	d := &data{Total: 7, Ops: make([]op, 500), Edges: make([]edge, 500)}
+	d := &data{Total: 7, Ops: make([]op, 500), Edges: make([]opEdge, 500)}
 	for i := range d.Ops {
 		fillAtRandom(reflect.ValueOf(&d.Ops[i]).Elem(), random)
 		fillAtRandom(reflect.ValueOf(&d.Edges[i]).Elem(), random)
+	}
+	steps := make([]step, 500)
+	for i := range steps {
+		fillAtRandom(reflect.ValueOf(&steps[i]).Elem(), random)
+	}
+	d.Scenes = []scene{
+		{Key: "a", Focus: 3, Order: &stepping{Title: "an order", Skipped: 1, Total: 501, Steps: steps}},
+		{Key: "b", Focus: -1},
 	}
 	packed, err := d.packed()
 	if err != nil {
@@ -80,5 +88,14 @@ func TestPackedDataIsItsJSON(t *testing.T) {
 		if !reflect.DeepEqual(got[name], want) {
 			t.Errorf("the field %s differs from what encoding/json writes", name)
 		}
+	}
+}
+
+func TestOnlyRepeatedTextsAreOmitted(t *testing.T) {
+	steps := []step{{At: 1, Text: "get = 1"}, {At: 0, Text: "put 1, pending"}}
+	d := &data{Ops: []op{{Text: "put 1"}, {Text: "get = 1"}}, Scenes: []scene{{}, {Order: &stepping{Steps: steps}}}}
+	d.omitRepeatedTexts()
+	if steps[0].Text != "" || steps[1].Text != "put 1, pending" {
+		t.Errorf("the steps have the texts %q and %q", steps[0].Text, steps[1].Text)
 	}
 }

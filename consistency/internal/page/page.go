@@ -102,13 +102,13 @@ var templates = sync.OnceValue(func() *template.Template {
 
 // joined concatenates embedded files, with the line ends that a browser hashes.
 func joined(pattern string) string {
-	var all []byte
+	var texts [][]byte
 	names, _ := fs.Glob(assets, pattern)
 	for _, name := range names {
 		text, _ := assets.ReadFile(name) // embedded, and just listed
-		all = append(all, text...)
+		texts = append(texts, text)
 	}
-	return strings.ReplaceAll(string(all), "\r\n", "\n")
+	return strings.ReplaceAll(string(bytes.Join(texts, nil)), "\r\n", "\n")
 }
 
 func hash(text string) string {

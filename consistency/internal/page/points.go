@@ -25,11 +25,15 @@ func (r *run) witnessIsLinearization() bool {
 }
 
 // markOrder sets Place, the number in the witness from 1, and Point, of the drawn operations of every part
-// that passes. ops are the operations that the page draws, and drawnIndex maps an operation to its index in
+// that passes. ops are the operations that the page draws, and index has the position of each operation in
 // ops. events are the sorted instants of their calls and returns, on the clock that decides real-time order;
 // on the scale of events, position i stands for events[i].
-func (r *run) markOrder(ops []op, drawnIndex map[int32]int32, events []int64) {
+func (r *run) markOrder(ops []op, index drawnIndex, events []int64) {
+	isDrawn := func(x int32) bool { return index[x] >= 0 }
 	for _, p := range r.parts {
+		if !slices.ContainsFunc(p.Witness, isDrawn) {
+			continue
+		}
 		// In a history that passes, a key without reads is vacuous and not consistent, but has a witness too.
 		if p.Kind != spec.Consistent && r.in.Verdict.Kind != spec.Consistent {
 			continue
@@ -43,8 +47,8 @@ func (r *run) markOrder(ops []op, drawnIndex map[int32]int32, events []int64) {
 			byEvent = linearizationPoints(p.Witness, func(x int32) span { return r.events(x).since(events[0]) })
 		}
 		for i, x := range p.Witness {
-			j, drawn := drawnIndex[x]
-			if !drawn {
+			j := index[x]
+			if j < 0 {
 				continue
 			}
 			ops[j].Place = i + 1

@@ -2,7 +2,6 @@ package page
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"sort"
 
@@ -29,7 +28,7 @@ func (b builder) shown() []*spec.Part {
 // data makes a scene for each part, and gathers the operations that they need.
 func (b builder) data(parts []*spec.Part) *data {
 	d := &data{Timed: b.timed(), Split: b.in.Verdict.Split, Total: len(b.byCall), Ops: []op{}}
-	pool, share := make(pool, min(d.Total, 2*b.limits.Ops)), b.limits.Ops/len(parts)
+	pool, share := make(pool, d.Total), b.limits.Ops/len(parts)
 	steps := share / 3
 	if d.Total <= b.limits.Ops {
 		steps = d.Total
@@ -42,15 +41,14 @@ func (b builder) data(parts []*spec.Part) *data {
 	}
 	d.Run, d.Faults = b.overview(parts, d.Scenes), b.drawnFaults(d.Scenes)
 	b.sample(pool)
-	for _, x := range slices.Collect(maps.Keys(pool)) {
+	for _, x := range pool.among(b.byCall) {
 		pool.add(b.limits.Label, b.writerOf(x))
 	}
-	ops := algo.SortedFunc(algo.SortedKeys(pool), func(x, y int32) int { return cmp.Compare(b.place[x], b.place[y]) })
-	at, next := make(map[int32]int32, len(ops)+1), int32(0)
-	at[-1] = -1
+	ops := pool.among(b.byCall)
+	at, next := drawnIndex(slices.Repeat([]int32{-1}, d.Total)), int32(0)
 	d.Ops = slices.Grow(d.Ops, len(ops))
 	for i, x := range ops {
-		o := b.op(x, pool[x])
+		o := b.op(x, int(pool[x]))
 		o.Skipped, next = b.place[x]-next, b.place[x]+1
 		d.Ops, at[x] = append(d.Ops, o), int32(i)
 	}
@@ -58,10 +56,21 @@ func (b builder) data(parts []*spec.Part) *data {
 	optional(func() { d.Edges = b.edges(ops, at) })
 	for i := range d.Scenes {
 		for _, x := range d.Scenes[i].references() {
-			*x = at[*x]
+			*x = at.of(*x)
 		}
 	}
 	return d
+}
+
+// drawnIndex has, by operation of the run, its position in data.Ops, or -1 if it is not in the page.
+type drawnIndex []int32
+
+// of returns the position of x, which may be -1 for no operation.
+func (index drawnIndex) of(x int32) int32 {
+	if x < 0 {
+		return -1
+	}
+	return index[x]
 }
 
 // references are the operations that a scene names: by their numbers in the run,
@@ -148,13 +157,23 @@ func stuckAt(p *spec.Part) int32 {
 	return -1
 }
 
-// pool holds the operations that go into the page, each with the size of its text.
-type pool map[int32]int
+// pool has, by operation of the run, the size of its text in the page, or 0 if it does not go into the page.
+type pool []int32
+
+// among returns those of ops that go into the page.
+func (p pool) among(ops []int32) (chosen []int32) {
+	for _, x := range ops {
+		if p[x] > 0 {
+			chosen = append(chosen, x)
+		}
+	}
+	return chosen
+}
 
 func (p pool) add(size int, ops ...int32) {
 	for _, x := range ops {
 		if x >= 0 {
-			p[x] = max(p[x], size)
+			p[x] = max(p[x], int32(size))
 		}
 	}
 }

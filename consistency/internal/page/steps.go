@@ -16,12 +16,12 @@ type stepping struct {
 	Title   string `json:"title"`
 	Skipped int    `json:"skipped"` // steps before Steps
 	Total   int    `json:"total"`
-	Steps   []step `json:"steps"`
+	Steps   []step `json:"steps,omitempty"`
 }
 
 type step struct {
 	At      int32  `json:"at"`
-	Text    string `json:"text"`
+	Text    string `json:"text,omitempty"` // in the page, "" stands for the text of the operation
 	Pending bool   `json:"pending,omitempty"`
 	State   string `json:"state"`             // of its key, after the step
 	Refused bool   `json:"refused,omitempty"` // it cannot come next; State is unchanged
@@ -70,13 +70,19 @@ func (b builder) stepping(p *spec.Part, ops []int32, most int) *stepping {
 		}
 		return m.Init(b.v.Key[x])
 	}
+	// state is the text of the state with the number described. Many steps leave the state as it is.
+	described, state := int32(-1), ""
 	add := func(x int32, pending, refused bool) {
-		state := b.limits.Short(spec.DescribeState(m, stateOf(x)))
-		if report.CoreOnly(p) {
-			state += ", counting only these steps"
+		if described != stateOf(x) {
+			described = stateOf(x)
+			state = b.limits.Short(spec.DescribeState(m, described))
+			if report.CoreOnly(p) {
+				state += ", counting only these steps"
+			}
 		}
 		s.Steps = append(s.Steps, step{x, b.limits.Short(b.text(x, pending)), pending, state, refused})
 	}
+	uncached := spec.Trying(m) // no step is taken twice
 	s.Steps = make([]step, 0, min(len(found), most)+1)
 	for i, x := range Head(found, s.Skipped+most) {
 		if ctx := b.in.Context; ctx != nil && ctx.Err() != nil {
@@ -86,7 +92,7 @@ func (b builder) stepping(p *spec.Part, ops []int32, most int) *stepping {
 		if !known || spec.BytesOf(m) > maxReplay {
 			return nil
 		}
-		next, legal := m.Step(stateOf(x), int32(j))
+		next, legal := uncached.Try(stateOf(x), int32(j))
 		if !legal {
 			return nil
 		}

@@ -16,8 +16,9 @@ interface Edge {
   from: number; to: number; source: string; why: string; short?: string; closes?: boolean;
   kind?: string; key?: string; fromStep?: number; toStep?: number; supports?: boolean;
 }
+interface OpEdge { from: number; to: number; source: string; why?: string }
 interface Fault { text: string; time: Span }
-interface Step { at: number; text: string; state: string; pending?: boolean; refused?: boolean }
+interface Step { at: number; text?: string; state: string; pending?: boolean; refused?: boolean }
 interface Scene {
   key: string; timed: boolean; focus: number;
   core?: CoreOp[]; links?: Edge[]; faults?: Fault[]; bound?: Fault;
@@ -27,7 +28,7 @@ interface Kind { title: string; count: number; ticks: number[] }
 interface Overview { time: Span; calls: number[][]; cells?: number[][]; violations?: number[]; stale?: number[]; kinds?: Kind[] }
 interface LagPlot { inTime: boolean; key: number[][]; replica?: number[][]; bound?: number; label?: string; ofReplica?: boolean }
 interface LagPlots { nodes: string[]; plots: LagPlot[]; fresh?: number[][][] }
-interface Data { timed: boolean; split: boolean; total: number; ops: Op[]; edges?: Edge[]; faults?: Fault[]; scenes: Scene[]; run: Overview; lags?: LagPlots }
+interface Data { timed: boolean; split: boolean; total: number; ops: Op[]; edges?: OpEdge[]; faults?: Fault[]; scenes: Scene[]; run: Overview; lags?: LagPlots }
 
 // What the scripts share.
 

@@ -2,12 +2,12 @@
 
 /**
  * Says why an edge of data.edges holds, naming both operations. Its own `why` has only a detail, such as a gap in time.
- * @param {Edge} e
+ * @param {OpEdge} e
  */
 function reasonOf(e) {
   const [from, to] = [e.from, e.to].map(i => data.ops[i].label ?? `"${fit(data.ops[i].text, 160)}"`);
   switch (e.source) {
-    case "real time": return `${to} started ${e.why && e.why + " "}after ${from} returned`;
+    case "real time": return `${to} started ${e.why ? e.why + " " : ""}after ${from} returned`;
     case "value": return `${to} saw a value that only ${from} wrote`;
     case "session": return `${processName(data.ops[e.to].process)} ran ${to} after ${from}`;
     case "hint": return `the hints order ${from} before ${to} (${e.why})`;
@@ -18,7 +18,7 @@ function reasonOf(e) {
 /** The edges of an operation: those of the core, then the nearest by each other source. @param {number} i */
 function edgesOf(i) {
   const { core = [], links = [] } = scene();
-  const touches = (/** @type {Edge} */ e) => e.from >= 0 && e.to >= 0 && (e.from === i || e.to === i);
+  const touches = (/** @type {OpEdge} */ e) => e.from >= 0 && e.to >= 0 && (e.from === i || e.to === i);
   const list = links.map(e => ({ ...e, from: core[e.from].at, to: core[e.to].at })).filter(touches);
   for (const e of (data.edges ?? []).filter(touches).sort((e, f) => Math.abs(e.to - e.from) - Math.abs(f.to - f.from))) {
     const implied = e.source === "real time" && list.some(f => f.from === e.from && f.to === e.to);
@@ -84,7 +84,7 @@ function drawSteps() {
   steps.slice(first, first + room).forEach((s, k) => {
     const item = html($("steps"), "li", "", s.refused ? "violation" : ""), o = data.ops[s.at];
     html(item, "p", `${s.refused ? "next" : count(skipped + first + k + 1)} · ${processName(o.process)}${s.pending ? " · pending" : ""}`, "soft");
-    html(item, "p", (keyed ? o.key + ": " : "") + s.text, "strong");
+    html(item, "p", (keyed ? o.key + ": " : "") + (s.text ?? o.text), "strong");
     html(item, "p", s.refused ? "cannot come next" : "state " + s.state);
     if (first + k === view.step) item.setAttribute("aria-current", "step");
     item.onclick = () => change(() => select(s.at));
