@@ -66,7 +66,7 @@ type Options struct {
 	Anomalies bool          // for transactions, also count all anomalies (Report.Census)
 	Staleness bool          // also measure how far the reads were behind (Report.Staleness)
 	FailFast  bool          // stop at the first violation in key order
-	NoAdvice  bool          // after a violation, skip the checks that only add advice, such as another initial value
+	NoAdvice  bool          // skip the checks that only add advice, such as another initial value or a stricter level
 	Budget    time.Duration // default consistency.DefaultTimeout; negative: no limit
 	MaxStates int64         // per key; default: no limit
 	MaxMemory int64         // in bytes; default consistency.DefaultMemory

@@ -49,7 +49,7 @@ type Options struct {
 	Key       *string             // if not nil, only this key is checked
 	Anomalies bool                // count the anomalies by kind
 	Staleness bool                // measure how stale the reads were
-	NoAdvice  bool                // suggest neither a relaxed model nor another initial value
+	NoAdvice  bool                // suggest no relaxed model, other initial value or stricter level
 	// Following says that the caller has set options that only package follow takes, which is an error here.
 	Following bool
 
@@ -176,6 +176,7 @@ func Unsupported(what string, settings []Setting) error {
 func (o *Options) engineOptions(v *history.View, oracles []order.Oracle) (consistency.Options, error) {
 	c := o.Engine
 	c.Oracles = oracles
+	c.NoAdvice = o.NoAdvice
 	if o.Key == nil {
 		return c, nil
 	}

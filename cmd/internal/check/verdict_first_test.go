@@ -97,3 +97,22 @@ func TestQuietNeedsNoAdvice(t *testing.T) {
 		}
 	}
 }
+
+func TestQuietPassChecksNoStricterLevel(t *testing.T) {
+	const replyWithoutPost = `{"pinyon":"history","version":1,"model":"kv","initial":0}
+{"process":0,"f":"put","key":"post","in":1,"invoke":0,"return":10,"outcome":"ok"}
+{"process":0,"f":"put","key":"reply","in":1,"invoke":20,"return":30,"outcome":"ok"}
+{"process":1,"f":"get","key":"reply","out":1,"invoke":40,"return":50,"outcome":"ok"}
+{"process":1,"f":"get","key":"post","out":0,"invoke":60,"return":70,"outcome":"ok"}
+`
+	for _, quiet := range []bool{false, true} {
+		o := pinyon.Options{Level: "session", NoAdvice: quiet, Stdin: strings.NewReader(replyWithoutPost)}
+		r, err := pinyon.CheckFile(t.Context(), "-", o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r.Kind != spec.Consistent || strings.Contains(r.String(), "causal-convergence") == quiet {
+			t.Errorf("with NoAdvice %v: %v", quiet, r)
+		}
+	}
+}

@@ -76,8 +76,10 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level Level, o Options) 
 	for i := 0; o.HasOnlyKey && i < len(v.Parts); i++ {
 		v.Parts[i].Translate(func(x int32) int32 { return c.whole[x] })
 	}
-	c.noteSwappedWrites(v)
-	c.noteMissedPost(v)
+	if !o.NoAdvice {
+		c.noteSwappedWrites(v)
+		c.noteMissedPost(v)
+	}
 	v.Elapsed = time.Since(c.started)
 	return v, nil
 }

@@ -66,6 +66,7 @@ type Options struct {
 	HasOnlyKey bool
 	Debug      bool // check that steps leave their argument alone
 	Mute       bool // verdicts and proofs alone, no explanations, which can take longer than the verdict
+	NoAdvice   bool // after a pass, skip the further checks that can only add a notice about a stricter level
 	// Progress, where set, is called now and then from one goroutine.
 	Progress func(Progress)
 	// Known, where set, is a verdict of CheckSubject for the same history and options, at a
