@@ -47,11 +47,21 @@ func (c *Case) checkWithinLimit(
 // minChecks is about the least number of checks that it takes to find a small core.
 const minChecks = 6
 
+// statesPerCheck estimates the states that one check of a core of the part p takes. It repeats the search up to the
+// violation. And unless the model tells which updates a result depends on, the core has all the earlier ones.
+func (e *explainer) statesPerCheck(p *spec.Part) int64 {
+	hasAllUpdates := e.registers == nil && e.elements == nil && e.txns == nil
+	if hasAllUpdates && p.Explain != nil && e.proof.Kind == spec.ProofExhausted {
+		return max(p.States, int64(len(p.Explain.Prefix)))
+	}
+	return p.States
+}
+
 // tellWithinLimit returns the story of the part p.
 func (e *explainer) tellWithinLimit(p *spec.Part) *story {
 	c := e.c
-	// Each check of a core repeats the search up to the violation, so do not begin if that was costly.
-	if c.MaxWork == 0 || minChecks*stateWork*p.States < int64(c.MaxWork-c.worked) {
+	// Do not begin what cannot be finished.
+	if c.MaxWork == 0 || minChecks*stateWork*e.statesPerCheck(p) < int64(c.MaxWork-c.worked) {
 		s := e.tell()
 		e.addSupport(s)
 		if !c.overLimit() {

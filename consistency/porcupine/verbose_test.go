@@ -100,3 +100,24 @@ func TestViolationBeyondTheLongestOrder(t *testing.T) {
 		t.Errorf("%s, and operation %d is blamed in place of the read of 99", got, blamed)
 	}
 }
+
+// Here the engine proves the violation in few states, but a check of any counterexample would take many.
+func TestPageBeginsNoHopelessExplanation(t *testing.T) {
+	const writes, overlapping = 500, 13
+	ops := staleAfter(writes)[:2*writes-1]
+	for i := 1; i <= overlapping; i++ {
+		ops = append(ops, Operation{ClientId: i, Input: -i, Call: 10*writes + 10, Return: 10*writes + 20})
+	}
+	ops = append(ops, Operation{Input: "read", Output: writes, Call: 10*writes + 30, Return: 10*writes + 40})
+	var steps atomic.Int64
+	m := countedRegister(&steps)
+	got, info := CheckOperationsVerbose(m, ops, 0)
+	steps.Store(0)
+	page := pageOf(t, m, info)
+	if n := steps.Load(); got != Illegal || n > 3*int64(len(ops)) {
+		t.Errorf("%s, and the page took %d steps for %d operations", got, n, len(ops))
+	}
+	if want := `cannot continue with "read -> 500"`; !strings.Contains(page, want) {
+		t.Errorf("the page lacks %q", want)
+	}
+}
