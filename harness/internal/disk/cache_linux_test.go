@@ -69,7 +69,7 @@ func TestChangeFromOutsideIsSeenAfterOpening(t *testing.T) {
 // The kernel has copied the data of a failed write into its cache. No later read may return that data, not even if
 // the write was an append and the file then grows over the place where the data would have been.
 func TestFailedWriteIsNeverRead(t *testing.T) {
-	const appendTo, overwrite = "printf XXX >>a", "printf XXX 1<>a"
+	const appendTo, overwrite = "printf bad >>a", "printf bad 1<>a"
 	for _, test := range []struct{ name, failingWrite, afterwards, want string }{
 		{"overwrite", overwrite, "true", "old"},
 		{"append", appendTo, "true", "old"},
@@ -80,7 +80,7 @@ func TestFailedWriteIsNeverRead(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			d := ok(New(directoryFrom(t, "printf old >a")))
 			defer d.Close()
-			d.Intercept(func(c Call) bool { return c.Op != Write || c.Bytes != len("XXX") })
+			d.Intercept(func(c Call) bool { return c.Op != Write || c.Bytes != len("bad") })
 			// The first two commands open the file for writing and fill the cache.
 			script := `: >>a && cat a >/dev/null && ! ` + test.failingWrite + ` 2>/dev/null && ` + test.afterwards +
 				` && [ "$(tr '\0' _ <a)" = ` + test.want + ` ]`
