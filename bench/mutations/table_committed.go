@@ -19,7 +19,7 @@ var _ = add([]mutation{
 		`mustSee(w, later.cell)`, ``, "TestCommittedEqualsFullCheck"),
 	shortcutRule("the reads of one cell form a chain.", `mustSee(w, r.cell)`, ``, "TestCommittedAgainstReference"),
 	isolated("Read committed: a confirmed read has an earlier writer.", "engine/solver/txn/confirm.go",
-		`_, legal = committed.writer(s)`, ``, "TestConfirmCommittedEqualsReplay"),
+		`committed.has(s) ||`, `true ||`, "TestConfirmCommittedEqualsReplay"),
 	isolated("Read committed: a value that is written twice has several sources.", "engine/solver/txn/version_table.go",
 		`return severalSources, true`, `break`, "TestVersionTableEqualsMap"),
 	isolated("A lost update is found without a search.", "engine/solver/txn/severity.go",

@@ -54,7 +54,7 @@ func (p Problem) passCommitted() (part spec.Part, ok bool) {
 	if p.Strength != ReadCommitted && p.Strength != MonotonicView {
 		return part, false
 	}
-	versions := p.newVersionTable()
+	versions := p.newVersionTable(sparse)
 	if versions == nil {
 		return part, false
 	}

@@ -46,7 +46,7 @@ func (p Problem) confirm(commits []int32) error {
 		return nil
 	}
 	if p.Strength < Prefix {
-		if versions := p.newVersionTable(); versions != nil {
+		if versions := p.newVersionTable(dense); versions != nil {
 			return p.confirmCommitted(commits, versions)
 		}
 	}
@@ -90,8 +90,8 @@ func (p Problem) confirmCommitted(commits []int32, committed *versionTable) erro
 				latest[s.Cell] = newMark(x, int32(i))
 			} else if write, own := latest[s.Cell].get(x); own {
 				legal = s.Value == steps[write].Value
-			} else if s.Value != p.Uses.Initial[s.Cell] {
-				_, legal = committed.writer(s)
+			} else {
+				legal = committed.has(s) || s.Value == p.Uses.Initial[s.Cell]
 			}
 			if !legal {
 				return fmt.Errorf("transaction %d cannot have read a value that it returned", x)

@@ -43,9 +43,18 @@ type otherVersion struct {
 	value history.Value
 }
 
+// The spacings of a versionTable: how many buckets it has for every 8 writes.
+const (
+	// sparse keeps the chains short, for the method writer, which goes through a whole chain.
+	sparse = 16
+	// dense keeps the buckets in the processor's cache. That suits the method has, if versions are
+	// added in commit order: most reads then find theirs at the start of a chain.
+	dense = 1
+)
+
 // newVersionTable returns an empty table with room for all writes of p. It returns nil unless the
-// history is long, and all its steps read or write registers.
-func (p Problem) newVersionTable() *versionTable {
+// history is long, and all its steps read or write registers. The spacing is sparse or dense.
+func (p Problem) newVersionTable(spacing uint64) *versionTable {
 	if p.Uses.Numbers || len(p.Uses.Steps) <= size.FewTransactions {
 		return nil
 	}
@@ -61,12 +70,13 @@ func (p Problem) newVersionTable() *versionTable {
 			t.first[s.Cell] += uint32(s.Kind)
 		}
 	}
-	// Two buckets for each write keep the chains short.
+	buckets := uint32(0)
 	for cell, writes := range t.first {
-		t.first[cell] = uint32(2 * t.writes)
+		t.first[cell] = buckets
+		buckets += uint32((uint64(writes)*spacing + 7) / 8)
 		t.writes += int(writes)
 	}
-	t.buckets = make([]int32, 2*t.writes)
+	t.buckets = make([]int32, buckets)
 	t.entries = make([]versionEntry, 1, 1+t.writes)
 	return t
 }
@@ -115,6 +125,20 @@ func (t *versionTable) prefetch(steps []spec.CellUse) {
 
 // isWritten reports whether some step writes a cell.
 func (t *versionTable) isWritten(cell int32) bool { return t.first[cell] < t.first[cell+1] }
+
+// has reports whether some transaction left the value which s reads.
+func (t *versionTable) has(s *spec.CellUse) bool {
+	value, isInteger := s.Value.Int64()
+	if !isInteger || !t.isWritten(s.Cell) {
+		_, ok := t.others[otherVersion{cell: s.Cell, value: s.Value}]
+		return ok
+	}
+	i := *t.bucket(s.Cell, value)
+	for i != 0 && t.entries[i].value != value {
+		i = t.entries[i].next
+	}
+	return i != 0
+}
 
 // writer returns the transaction that left the value which s reads, or severalSources. ok is false if
 // none did.

@@ -11,6 +11,11 @@ import (
 )
 
 func TestVersionTableEqualsMap(t *testing.T) {
+	t.Run("sparse", func(t *testing.T) { compareVersionTable(t, sparse) })
+	t.Run("dense", func(t *testing.T) { compareVersionTable(t, dense) })
+}
+
+func compareVersionTable(t *testing.T, spacing uint64) {
 	const cells, txns = 40, 2000
 	rng := rand.New(rand.NewPCG(1, 3))
 	// Low cells get many writes, high ones few, and the last none. Values repeat, and some are not integers.
@@ -26,7 +31,7 @@ func TestVersionTableEqualsMap(t *testing.T) {
 	for range txns {
 		uses.Steps = append(uses.Steps, []spec.CellUse{randomStep(spec.CellWrite, cells-1)})
 	}
-	table := Problem{Uses: uses}.newVersionTable()
+	table := Problem{Uses: uses}.newVersionTable(spacing)
 	writers := map[otherVersion]int32{}
 	for x, steps := range uses.Steps {
 		table.add(&steps[0], int32(x))
@@ -40,7 +45,7 @@ func TestVersionTableEqualsMap(t *testing.T) {
 			read := randomStep(spec.CellRead, cells)
 			table.prefetch([]spec.CellUse{read})
 			want, written := writers[otherVersion{cell: read.Cell, value: read.Value}]
-			if got, ok := table.writer(&read); ok != written || ok && got != want {
+			if got, ok := table.writer(&read); ok != written || table.has(&read) != written || ok && got != want {
 				t.Fatalf("cell %d, value %s: writer %d, %v; want %d, %v",
 					read.Cell, read.Value.Text(), got, ok, want, written)
 			}
