@@ -143,11 +143,14 @@ func opCall(o models.OpDoc) (names, in, out string) {
 	return names, cmp.Or(o.In, "-"), cmp.Or(o.Out, "-")
 }
 
+// checkedAsWhole is said of a model whose histories are never split by key.
+const checkedAsWhole = "One operation may touch several keys, so Pinyon checks the history as a whole."
+
 func modelText(e models.Entry) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s\n\n%s\n\ninitial value (--init): %s\n", e.Name, e.Doc, e.Initial)
+	fmt.Fprintf(&b, "%s\n\n%s\n\ninitial value:\n  %s\n", e.Name, e.Doc, strings.ReplaceAll(e.Initial, ". ", ".\n  "))
 	if e.NeverSplit {
-		b.WriteString("never split: one operation may touch several parts of the object\n")
+		b.WriteString("\n" + checkedAsWhole + "\n")
 	}
 	b.WriteString("\noperations:\n")
 	for _, o := range e.Ops {
@@ -163,7 +166,7 @@ func analysisText(an models.Analysis) string {
 		Name:    an.Name + " (an analysis: it has its own rules, and takes no level)",
 		Doc:     an.Doc,
 		Ops:     an.Ops,
-		Initial: cmp.Or(an.Initial, "none"),
+		Initial: cmp.Or(an.Initial, "This analysis takes no initial value."),
 	}) + rulesText(an.Name)
 }
 
@@ -202,9 +205,9 @@ func modelsMarkdown() string {
 	b.WriteString("# Models\n\nWritten by `pinyon models --markdown`. A model describes one object; a history may hold many, one for each key.\n")
 	cell := strings.NewReplacer("|", `\|`, "\n", " ")
 	for _, e := range allModels() {
-		fmt.Fprintf(&b, "\n## %s\n\n%s\n\nInitial value: %s.\n", e.Name, e.Doc, e.Initial)
+		fmt.Fprintf(&b, "\n## %s\n\n%s\n\n%s\n", e.Name, e.Doc, e.Initial)
 		if e.NeverSplit {
-			b.WriteString("\nNever split: one operation may touch several parts of the object.\n")
+			b.WriteString("\n" + checkedAsWhole + "\n")
 		}
 		b.WriteString("\n| operation | in | out |\n|---|---|---|\n")
 		for _, o := range e.Ops {

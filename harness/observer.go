@@ -141,6 +141,21 @@ func (o *observer) statistics(evidence []Evidence) *report.Statistics {
 	return o.collector.Statistics(faults, now)
 }
 
+// printUnsent accounts for the attempts that appear among the errors, but not among the operations.
+func (s *Summary) printUnsent(line func(format string, args ...any)) {
+	if s.Statistics == nil {
+		return
+	}
+	var unsent int64
+	for _, op := range s.Statistics.Operations {
+		unsent += op.Unsent
+	}
+	if unsent > 0 {
+		line("not sent    %s more, because the client could not connect (counted under errors, but not as failed)",
+			phrase.Number(unsent))
+	}
+}
+
 // printStatistics prints the fault that hurt most, the most frequent errors, and the errors in the logs that no crash
 // has quoted. The reports have the rest. line prints one line.
 func (s *Summary) printStatistics(line func(format string, args ...any)) {
@@ -149,10 +164,18 @@ func (s *Summary) printStatistics(line func(format string, args ...any)) {
 		return
 	}
 	if i := stats.WorstFault(); i >= 0 {
-		printWorstFault(stats.Faults[i], line)
+		printWorstFault(stats.Faults[i], stats.Faults, line)
 	}
-	for _, e := range stats.Errors[:min(len(stats.Errors), maxPrintedErrors)] {
-		line("errors      %s of this kind: %.160s", phrase.Number(e.Count), e.Message)
+	otherErrors := stats.OtherErrors
+	for i, e := range stats.Errors {
+		if i < maxPrintedErrors {
+			line("errors      %s of this kind: %.160s", phrase.Number(e.Count), e.Message)
+		} else {
+			otherErrors += e.Count
+		}
+	}
+	if otherErrors > 0 {
+		line("errors      %s of other kinds; see the HTML report", phrase.Number(otherErrors))
 	}
 	logErrors := slices.DeleteFunc(slices.Clone(stats.LogErrors), func(e report.MessageCount) bool {
 		return slices.ContainsFunc(s.Crashes, func(c report.Crash) bool { return c.Message == e.Message })
@@ -169,32 +192,48 @@ func (s *Summary) printStatistics(line func(format string, args ...any)) {
 	}
 }
 
-// printWorstFault prints the outage that a fault caused, if any, and how long the store took to recover from it.
-func printWorstFault(f report.FaultImpact, line func(format string, args ...any)) {
-	which := fmt.Sprintf("%s, starting at %.1f s", f.Text, time.Duration(f.From).Seconds())
-	if f.Overlapped {
-		which += "; it overlapped another fault or outage"
+// printWorstFault names the fault f, which is one of all. It prints the outage that f caused, if any, and how long the
+// store took to recover from it.
+func printWorstFault(f report.FaultImpact, all []report.FaultImpact, line func(format string, args ...any)) {
+	concurrent := slices.ContainsFunc(all, func(other report.FaultImpact) bool {
+		return other != f && other.From < f.To && f.From < other.To
+	})
+	otherCause := ""
+	if concurrent {
+		otherCause = "; another fault was active at the same time"
+	} else if f.Overlapped {
+		otherCause = "; the store was already unavailable when this fault began"
 	}
-	fault := "the worst fault"
-	details := " (" + which + ")"
-	if f.Unavailable() > 0 {
-		var lost []string
-		if f.WritesUnavailable > 0 {
-			lost = append(lost, "no writes for "+anomaly.Duration(f.WritesUnavailable))
-		}
-		if f.ReadsUnavailable > 0 {
-			lost = append(lost, "no reads for "+anomaly.Duration(f.ReadsUnavailable))
-		}
-		line("outage      %s, during or just after %s%s", phrase.And(lost), fault, details)
-		fault = "that fault"
-		details = ""
+	line("worst fault %s, from %.1f s to %.1f s%s",
+		f.Text, time.Duration(f.From).Seconds(), time.Duration(f.To).Seconds(), otherCause)
+
+	// Each figure may be the sum of several outages, between which operations succeeded.
+	var lost []string
+	if f.WritesUnavailable > 0 {
+		lost = append(lost, "no writes for a total of "+anomaly.Duration(f.WritesUnavailable))
 	}
-	if f.Recovery <= 0 {
-		return
+	if f.ReadsUnavailable > 0 {
+		lost = append(lost, "no reads for a total of "+anomaly.Duration(f.ReadsUnavailable))
 	}
-	state := "all nodes were serving again"
-	if !f.Recovered {
-		state = "some nodes were not yet serving"
+	if lost != nil {
+		line("outage      %s, counting the time during and after that fault", phrase.And(lost))
 	}
-	line("recovery    %s after %s ended, %s%s", anomaly.Duration(f.Recovery), fault, state, details)
+	switch {
+	case f.Recovery <= 0:
+	case f.Recovered:
+		line("recovery    all nodes were serving again %s after that fault ended", anomaly.Duration(f.Recovery))
+	default:
+		line("recovery    at least %s; %s before the store had fully recovered",
+			anomaly.Duration(f.Recovery), whatEndedRecovery(f, all))
+	}
+}
+
+// whatEndedRecovery says why the recovery from f was not measured to its end. all is sorted by time.
+func whatEndedRecovery(f report.FaultImpact, all []report.FaultImpact) string {
+	next := slices.IndexFunc(all, func(other report.FaultImpact) bool { return other.To > f.To })
+	// If the store never served again, the measurement went on through the later faults.
+	if next < 0 || all[next].From < f.To+f.Recovery {
+		return "the run ended"
+	}
+	return "the next fault began"
 }

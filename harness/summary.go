@@ -27,6 +27,7 @@ func (s *Summary) Print(w io.Writer) {
 		fmt.Fprintln(w, phrase.Printable(fmt.Sprintf(format, args...)))
 	}
 	line("operations  %d ok, %d failed, %d pending, in %s", s.OK, s.Failed, s.Unknown, s.Elapsed.Round(time.Millisecond))
+	s.printUnsent(line)
 	if s.Interrupted > 0 {
 		line("%s; checking what was recorded", s.interruption())
 	}
@@ -71,6 +72,8 @@ func (s *Summary) printFaults(line func(format string, args ...any)) {
 	}
 	for _, f := range s.Faults {
 		line("faults      %s: %d planned, %d applied, %d verified", f.Kind, f.Planned, f.Applied, f.Verified)
+	}
+	for _, f := range s.Faults {
 		if packets := s.affectedPackets(f.Kind); packets > 0 {
 			line("packets     %d affected by %s", packets, f.Kind)
 		}
@@ -90,7 +93,7 @@ func (s *Summary) printFaults(line func(format string, args ...any)) {
 			diskEffects++
 		}
 		if e.Inside != nil {
-			inside = append(inside, fmt.Sprintf("%s during fault %d", e.Inside, len(inside)+1))
+			inside = append(inside, e.Inside.String())
 		}
 	}
 	unnoticed := func(f FaultCount) bool { return f.Kind == faultnet.Command && f.Applied > 0 && f.Verified == 0 }
@@ -98,8 +101,10 @@ func (s *Summary) printFaults(line func(format string, args ...any)) {
 		line("notice      the clients noticed no effect; if the fault does work, " +
 			"give it a verify command to confirm that")
 	}
-	if inside != nil {
-		line("served      successful operations: %s", some(inside))
+	if len(inside) == 1 {
+		line("served      successful operations during the fault: %s", inside[0])
+	} else if len(inside) > 1 {
+		line("served      successful operations during each fault, earliest first: %s", some(inside))
 	}
 }
 

@@ -131,7 +131,8 @@ func bankWith(name string, nonnegative bool) Entry {
 		Name: name,
 		Doc: "Accounts with atomic transfers. A negative balance that is read is a notice; with " +
 			"bank:nonnegative, a violation.",
-		Initial:    "an object or list of balances; whatever explains the first read",
+		Initial: "By default, the balances are whatever explains the first read. " +
+			"To set them, give --init an object or a list of balances.",
 		NeverSplit: true,
 		Traits:     traits.Of{Family: traits.Computed},
 	}

@@ -51,9 +51,10 @@ func blockOp(f, leaves string, aliases ...string) decode.Operation[blockIn, stru
 
 func blockEntry() Entry {
 	return entryWithContext(Entry{
-		Name:    "block",
-		Doc:     "A block allocator: no block is reserved twice or released twice.",
-		Initial: `"free"; unknown`,
+		Name: "block",
+		Doc:  "A block allocator: no block is reserved twice or released twice.",
+		Initial: "By default, the first state of each block is unknown. " +
+			"If all blocks start free, give --init the string \"free\".",
 	}, []decode.Operation[blockIn, struct{}]{
 		blockOp("reserve", "reserved", "allocate", "alloc"), blockOp("release", "free", "free"),
 	}, func(s decodedHistory[blockIn, struct{}]) (spec.Model[blocks, blockIn, struct{}], error) {

@@ -85,7 +85,7 @@ func cacheEntry() Entry { return cacheWith("cache", putsAtOnce, 0) }
 // as late as the next wait (cache:late). ttl is the default time to live, or 0 if entries do not expire.
 func cacheWith(name string, w cacheWrites, ttl time.Duration) Entry {
 	e := Entry{
-		Name: name, Initial: "{}", Keyed: true,
+		Name: name, Initial: "The cache starts empty.", Keyed: true,
 		Doc: "A key-value store whose entries may vanish, but never come back or go stale. With cache:ttl=5s they " +
 			"must expire. With cache:dropped a put may have no effect; with cache:late it may also take effect as " +
 			"late as the next wait.",

@@ -69,7 +69,7 @@ func casRegisterEntry() Entry {
 	return entry(Entry{
 		Name:        "cas-register",
 		Doc:         "A single value with read, write and compare-and-set.",
-		Initial:     "any value; null",
+		Initial:     "The register starts as null. To change that, give --init any value.",
 		fromUnknown: eraseRegisters[RegisterIn],
 		Traits: traits.Of{
 			Family:    traits.Register,

@@ -140,7 +140,7 @@ func counterEntry() Entry {
 	return entry(Entry{
 		Name:        "counter",
 		Doc:         "An integer with add and read.",
-		Initial:     "an integer; 0",
+		Initial:     "The counter starts at 0. To change that, give --init an integer.",
 		fromUnknown: learning(learnCount),
 		Traits:      traits.Of{Family: traits.Counter},
 	}, counterOps(), func(initial history.Value) (m spec.Model[Count, CounterIn, history.Value], err error) {

@@ -173,7 +173,7 @@ func dequeEntry() Entry {
 	return entry(Entry{
 		Name:    "deque",
 		Doc:     "A double-ended queue. enqueue adds at the back; dequeue and peek use the front.",
-		Initial: "an array of elements, front first; []",
+		Initial: "The deque starts empty. To change that, give --init an array of elements, front first.",
 		Traits: traits.Of{
 			Family: traits.Container, FromBack: []string{"pop-back", "peek-back"},
 			Inference: traits.Inference{Ties: []traits.Tie{{YieldsTo: "queue"}}},

@@ -96,7 +96,7 @@
 // entry makes an Entry from a table of decode.Operation and a constructor of the model; entryWithContext does so for a
 // model that first looks at the whole decodedHistory, and may add to the inputs in its Ops. Some fields of an Entry:
 //
-//   - Initial is help text: the valid initial values and, after a semicolon, the default.
+//   - Initial is help text: sentences on the default initial value and how to change it.
 //   - Keyed says that operations usually have keys. NeverSplit says that one operation may
 //     touch several parts of the object, such as accounts, which cannot be checked separately.
 //   - prepare may rewrite the history before it is decoded, through a decode.Reading. Its

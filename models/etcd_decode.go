@@ -218,7 +218,7 @@ func etcdEntry() Entry {
 		Name: "etcd",
 		Doc: "A whole etcd store: ranges, puts, deletes and transactions over many keys, under one revision that grows with each request that changes a key. " +
 			"Leases do not expire; ranges as of an earlier revision are compared by their revision only.",
-		Initial:    "the revision of the empty store; 1",
+		Initial:    "The store starts empty, at revision 1. To start at another revision, give it to --init.",
 		Traits:     traits.Of{Family: traits.Computed, Found: revisionsFound},
 		NeverSplit: true,
 	}, etcdOps(), func(initial history.Value) (m spec.Model[EtcdState, EtcdIn, history.Value], err error) {

@@ -117,8 +117,9 @@ func extentEntry() Entry {
 		Name: "extent",
 		Doc: "The bytes of a file; the key is the inode. A write that was neither synced nor read may be lost " +
 			"when its node crashes.",
-		Initial: "null for empty files; unknown",
-		Keyed:   true,
+		Initial: "By default, the first contents of the files are unknown. " +
+			"If they start empty, use --init null.",
+		Keyed: true,
 	}, []decode.Operation[*extentIn, extentOut]{{
 		OpDoc: OpDoc{
 			F:       "write",

@@ -121,9 +121,10 @@ func fencedMutexEntry() Entry {
 	ops[0].Out, ops[0].Output = "the token, an integer greater than all earlier ones", tokenOutput(false)
 	ops[1].Out, ops[1].Output = "the token, or null (also false) when the lock was held", tokenOutput(true)
 	return entry(Entry{
-		Name:        "fenced-mutex",
-		Doc:         "A lock that only its holder may release. Each acquire returns a greater fencing token.",
-		Initial:     "an integer that every token must exceed; none",
+		Name: "fenced-mutex",
+		Doc:  "A lock that only its holder may release. Each acquire returns a greater fencing token.",
+		Initial: "The first token may be any integer. " +
+			"To set a number that every token must exceed, give it to --init.",
 		fromUnknown: learning(learnOwner(func(owner history.Value) Fence { return Fence{Owner: owner} })),
 		Traits:      traits.Of{Family: traits.Lock},
 		prepare:     lockFeatures{owners: true, tokens: true}.prepare,

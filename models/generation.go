@@ -104,7 +104,7 @@ func generationEntry() Entry {
 		Name: "generation",
 		Doc: "Fencing: once a node's generation is fenced, none of its commits under that or an older one " +
 			"succeeds.",
-		Initial: "nothing is known to be fenced",
+		Initial: "At the start, no generation is known to be fenced.",
 	}, []decode.Operation[generationIn, bool]{{
 		OpDoc: OpDoc{
 			F:   "commit",

@@ -267,9 +267,10 @@ func kvOps() []decode.Operation[KVIn, history.Value] {
 
 func kvEntry() Entry {
 	return withRanges(entry(Entry{
-		Name:        "kv",
-		Doc:         "A key-value store; each key is a separate object.",
-		Initial:     "an object of values by key, or one value that every absent key reads as; {}",
+		Name: "kv",
+		Doc:  "A key-value store; each key is a separate object.",
+		Initial: "The store starts empty. To change that, give --init an object with the value of each key. " +
+			"If a read of an absent key returns a default, such as 0, give --init that value instead.",
 		fromUnknown: eraseRegisters[KVIn],
 		Traits: traits.Of{Family: traits.Computed, Inference: traits.Inference{AnyValue: true, Ties: []traits.Tie{
 			{Stage: traits.ByValues, YieldsTo: "counter"}, // an absent key reads as null, a new counter as 0

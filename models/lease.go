@@ -300,7 +300,7 @@ func fencedLeaseEntry() Entry { return leaseWith("fenced-lease", true, 0) }
 func leaseWith(name string, fenced bool, ttl time.Duration) Entry {
 	e := Entry{
 		Name:    name,
-		Initial: `"free"`,
+		Initial: "At the start, nobody holds the lease.",
 		Doc:     "A lock with a time to live (lease:ttl=5s sets a default). Only its holder may write to the resource.",
 	}
 	grantedDoc := "true or nothing; false if it was refused"

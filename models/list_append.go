@@ -101,9 +101,10 @@ func listAppendText(in List[ListStep], out *List[ListStep]) string {
 func listAppendEntry() Entry {
 	type state = Tree[List[history.Value]]
 	return entry(Entry{
-		Name:       "list-append",
-		Doc:        "Atomic transactions that append to lists and read them. Linearizable here means strictly serializable.",
-		Initial:    "an object of arrays by key, or one array for all keys; {}",
+		Name: "list-append",
+		Doc:  "Atomic transactions that append to lists and read them. Linearizable here means strictly serializable.",
+		Initial: "Every list starts empty. " +
+			"To change that, give --init an object with an array for each key, or one array for all keys.",
 		Traits:     traits.Of{Family: traits.List, Workload: traits.Workload{WriteStep: "append"}},
 		NeverSplit: true,
 	}, listFormat.operationTable(", null for an empty list", "append"), func(initial history.Value) (m spec.Model[state, history.Literal, history.Literal], err error) {

@@ -38,7 +38,8 @@ func Load(path string, data []byte) (Entry, error) {
 	if err != nil {
 		return Entry{}, err
 	}
-	e := Entry{Name: file.Name, Doc: file.Doc, Initial: "any value; " + file.Initial.Label(), Text: string(data)}
+	initialDoc := "The state starts as " + file.Initial.Label() + ". To change that, give --init any value."
+	e := Entry{Name: file.Name, Doc: file.Doc, Initial: initialDoc, Text: string(data)}
 	// bindable gives e its Bind, from the file's operations and the constructor of its model.
 	return bindable(e, file.Ops, file.NewModel), nil
 }

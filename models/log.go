@@ -214,7 +214,7 @@ func logEntry() Entry {
 	return entry(Entry{
 		Name:    "log",
 		Doc:     "An append-only list; positions start at 0. For offsets that start elsewhere or have gaps, use stream.",
-		Initial: "an array of entries; []",
+		Initial: "The log starts empty. To change that, give --init an array of entries.",
 		Traits:  traits.Of{Family: traits.List, Unsuited: MisnumberedLog, Workload: traits.Workload{Positions: true}},
 	}, logOps(), func(initial history.Value) (m spec.Model[LogState, LogIn, LogOut], err error) {
 		elems, err := elementsOf(initial)

@@ -182,9 +182,10 @@ func rwRegisterEntry() Entry {
 
 func txnEntry(name, doc string, ties ...traits.Tie) Entry {
 	e := Entry{
-		Name:       name,
-		Doc:        doc,
-		Initial:    "an object of values by key, or one value for all keys; {}",
+		Name: name,
+		Doc:  doc,
+		Initial: "The store starts empty. " +
+			"To change that, give --init an object with the value of each key, or one value for all keys.",
 		NeverSplit: true,
 		Traits:     traits.Of{Family: traits.Register, Workload: traits.Workload{WriteStep: "w"}, Inference: traits.Inference{Ties: ties}},
 	}

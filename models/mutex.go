@@ -102,7 +102,7 @@ func mutexEntry() Entry {
 	return entry(Entry{
 		Name:        "mutex",
 		Doc:         "A lock that anyone may release. Releasing a free lock is a violation.",
-		Initial:     `"free"`,
+		Initial:     "The lock starts free.",
 		fromUnknown: learning(learnMutex),
 		Traits:      traits.Of{Family: traits.Lock, Inference: traits.Inference{Checker: ":locked?"}},
 		prepare:     lockFeatures{}.prepare,

@@ -186,8 +186,9 @@ func namespaceEntry() Entry {
 		Name: "namespace",
 		Doc: "The directories of a file system; the key is the directory. A rename changes two of them in one " +
 			"step.",
-		Initial: "null for empty directories; unknown",
-		Keyed:   true, joinsKeys: true,
+		Initial: "By default, the first contents of the directories are unknown. " +
+			"If they start empty, use --init null.",
+		Keyed: true, joinsKeys: true,
 	}, []decode.Operation[*dirIn, dirOut]{{
 		OpDoc: OpDoc{
 			F:       "create",

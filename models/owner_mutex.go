@@ -131,7 +131,7 @@ func ownerMutexEntry() Entry {
 	return entry(Entry{
 		Name:        "owner-mutex",
 		Doc:         "A non-reentrant lock that only its holder may release.",
-		Initial:     `"free"`,
+		Initial:     "The lock starts free.",
 		fromUnknown: learning(learnOwner(func(owner history.Value) history.Value { return owner })),
 		Traits:      traits.Of{Family: traits.Lock, Inference: likeMutex},
 		prepare:     lockFeatures{owners: true}.prepare,

@@ -146,7 +146,7 @@ func priorityQueueWith(name string, least bool) Entry {
 		Name: name,
 		Doc: "Greatest element first: numbers by value, then strings, then arrays element by element, such as [priority, element]. " +
 			"With priority-queue:min, least first. With priority-queue:capacity=8 it can be full.",
-		Initial: "an array of elements; []",
+		Initial: "The queue starts empty. To change that, give --init an array of elements.",
 		Traits:  traits.Of{Family: traits.Container},
 		prepare: decode.IgnoreMessageIDs("insert"),
 	}

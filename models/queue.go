@@ -68,7 +68,7 @@ func queueEntry() Entry {
 	e := Entry{
 		Name:    "queue",
 		Doc:     "First in, first out. A dequeue may return a batch: a list of the elements that it took in one step. With queue:capacity=8 it can be full.",
-		Initial: "an array of elements, front first; []",
+		Initial: "The queue starts empty. To change that, give --init an array of elements, front first.",
 		Traits:  traits.Of{Family: traits.Container},
 	}
 	e.options = []option{capacityOption(e, queueOps(), Queue, Run.Len)}

@@ -56,7 +56,7 @@ func reentrantMutexEntry() Entry {
 	return entry(Entry{
 		Name:    "reentrant-mutex",
 		Doc:     "A lock that its holder may acquire again. It is free after as many releases as acquires.",
-		Initial: `"free"`,
+		Initial: "The lock starts free.",
 		Traits:  traits.Of{Family: traits.Lock, Inference: likeMutex},
 		prepare: lockFeatures{owners: true}.prepare,
 	}, ownedOps(), func(initial history.Value) (spec.Model[Hold, OwnedIn, history.Value], error) {

@@ -73,7 +73,7 @@ func registerEntry() Entry {
 	return entry(Entry{
 		Name:        "register",
 		Doc:         "A single value with read and write.",
-		Initial:     "any value; null",
+		Initial:     "The register starts as null. To change that, give --init any value.",
 		fromUnknown: eraseRegisters[RegisterIn],
 		Traits: traits.Of{
 			Family: traits.Register,

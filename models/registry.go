@@ -23,7 +23,7 @@ type Entry struct {
 	Name string
 	Doc  string
 	Ops  []OpDoc
-	// Initial says what the initial value may be, and the model's own.
+	// Initial says, in sentences for help, how the object starts and which other initial values it accepts.
 	Initial string
 	// Keyed: operations usually name the object by a key (an operation without
 	// one belongs to the one object without a key). The other models accept keys

@@ -90,7 +90,7 @@ func rwMutexEntry() Entry {
 	return withTimedHolds(entry(Entry{
 		Name:    "rw-mutex",
 		Doc:     "A lock that one client holds for writing, or any number for reading; only a holder may release it. With rw-mutex:ttl=5s, the locks of a dead node expire.",
-		Initial: `"free"`,
+		Initial: "The lock starts free.",
 		Traits:  traits.Of{Family: traits.Lock, Inference: likeMutex},
 		prepare: lockFeatures{owners: true}.prepare,
 	}, ops, func(initial history.Value) (spec.Model[RWHold, OwnedIn, history.Value], error) {

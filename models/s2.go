@@ -229,10 +229,11 @@ func s2Output(hashed bool) func(decode.Recorded) (S2Out, bool, string) {
 func s2Entry() Entry {
 	const tail = "{tail}: the position after the last record"
 	return entry(Entry{
-		Name:    "s2",
-		Doc:     "An S2 stream: conditional appends, reads that return a hash of the stream, and tail checks.",
-		Initial: "an object {tail, stream_hash, fencing_token}; an empty stream without a token",
-		Traits:  traits.Of{Family: traits.Computed, Found: s2Found},
+		Name: "s2",
+		Doc:  "An S2 stream: conditional appends, reads that return a hash of the stream, and tail checks.",
+		Initial: "The stream starts empty and has no token. " +
+			"To change that, give --init an object with tail, stream_hash and fencing_token.",
+		Traits: traits.Of{Family: traits.Computed, Found: s2Found},
 	}, []decode.Operation[S2In, S2Out]{{
 		OpDoc: OpDoc{F: "append", In: "{num_records, record_hashes, match_seq_num, fencing_token, set_fencing_token}; the last three are optional", Out: tail},
 		Input: s2AppendInput, Output: s2Output(false),

@@ -108,7 +108,7 @@ func semaphoreEntry() Entry {
 	e := entry(Entry{
 		Name:    "semaphore",
 		Doc:     "Permits that anyone may acquire and release. Releasing more than were acquired is a violation.",
-		Initial: "the number of permits; 1",
+		Initial: "The semaphore has 1 permit. To change that, give --init the number of permits.",
 		Traits:  traits.Of{Family: traits.Semaphore, Inference: likeMutex},
 		prepare: lockFeatures{permits: true}.prepare,
 	}, ops, func(initial history.Value) (m spec.Model[int64, SemaphoreIn, history.Value], err error) {

@@ -211,7 +211,7 @@ func setEntry() Entry {
 	return entry(Entry{
 		Name:        "set",
 		Doc:         "A set of values.",
-		Initial:     "an array of elements; []",
+		Initial:     "The set starts empty. To change that, give --init an array of elements.",
 		fromUnknown: learning(learnSet),
 		Traits:      traits.Of{Family: traits.Set, Inference: traits.Inference{Ties: []traits.Tie{analysis.LikeSetFinal}}},
 	}, ops, func(initial history.Value) (m spec.Model[Map, SetIn, SetOut], err error) {

@@ -72,7 +72,7 @@ func stackEntry() Entry {
 	return entry(Entry{
 		Name:    "stack",
 		Doc:     "Last in, first out.",
-		Initial: "an array of elements, top last; []",
+		Initial: "The stack starts empty. To change that, give --init an array of elements, top last.",
 		Traits: traits.Of{
 			Family: traits.Container, FromBack: []string{"pop", "peek"},
 			Inference: traits.Inference{Rival: "queue"}, // which has push and pop in some languages

@@ -67,7 +67,8 @@ func txnCounterEntry() Entry {
 // values are, and the end of the description of its output.
 func (a addingTxns) entry(name string, family traits.Family, doc, valuesDoc, resultDoc string) Entry {
 	want := "an object of " + valuesDoc + " by key, or one for all keys"
-	e := Entry{Name: name, Doc: doc, Initial: want + "; {}", NeverSplit: true, Traits: traits.Of{Family: family}}
+	initialDoc := "The store starts empty. To change that, give --init " + want + "."
+	e := Entry{Name: name, Doc: doc, Initial: initialDoc, NeverSplit: true, Traits: traits.Of{Family: family}}
 	newModel := func(initial history.Value) (m spec.Model[Map, history.Literal, history.Literal], err error) {
 		// first has either one value for all keys, or values by key, both as a list (initial) and as a map (byKey).
 		first := initialsOf(initial)

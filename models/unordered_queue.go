@@ -65,7 +65,7 @@ func unorderedQueueEntry() Entry {
 	e := Entry{
 		Name:    "unordered-queue",
 		Doc:     "A queue that returns its elements in any order, also in batches. Many pending dequeues make the check slow. With unordered-queue:capacity=8 it can be full.",
-		Initial: "an array of elements; []",
+		Initial: "The queue starts empty. To change that, give --init an array of elements.",
 		Traits:  traits.Of{Family: traits.Container},
 	}
 	e.options = []option{capacityOption(e, queueOps(), UnorderedQueue, countPiles)}

@@ -199,7 +199,8 @@ func versionedKVEntry() Entry {
 		Name: "versioned-kv",
 		Doc: "A key-value store in which a put names the version it replaces (0 for an absent key). Each key is a separate object. " +
 			"A put adds one to the version; with versioned-kv:gaps it may add more.",
-		Initial: "an object of [value, version] by key; {}",
+		Initial: "The store starts empty. " +
+			"To change that, give --init an object with [value, version] for each key.",
 		Traits: traits.Of{Family: traits.Computed, Found: versionFound, Relaxed: traits.Relaxation{
 			Model: "versioned-kv:gaps",
 			Advice: "use it if the store may skip versions, as Consul and NATS do; " +

@@ -369,7 +369,8 @@ func (e *explainer) tellMissed(x int32, source, missed []int32, lag history.Lag,
 	}
 	// off is the part of the recorded gap that the lag does not count, because of clock error.
 	off := e.v.Invoke[x] - e.v.Return[missed[0]] - int64(lag.Time)
-	if lag.Time > 0 && off > 0 && (e.v.ClockError.All > 0 || e.v.ClockError.ByNode != nil) {
+	visible := Duration(int64(lag.Time)) != Duration(int64(lag.Time)+off) // in the rounded figures
+	if lag.Time > 0 && off > 0 && visible && (e.v.ClockError.All > 0 || e.v.ClockError.ByNode != nil) {
 		s.conclusion += " The lag counts as " + Duration(int64(lag.Time)) + ", since the clocks may be off by " +
 			Duration(off) + "."
 	}

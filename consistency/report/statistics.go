@@ -98,7 +98,7 @@ func (k KindImpact) Harm() string {
 		text += describe(k.Recovery)
 	}
 	if k.Mixed {
-		text += "; each overlapped another fault or outage"
+		text += "; other faults or earlier outages may have contributed"
 	}
 	return text
 }

@@ -25,9 +25,10 @@ func Entry[S, In, Out any](m spec.Model[S, In, Out]) models.Entry {
 	m = WithDefaults(m)
 	// Doc, Initial and Ops are documentation, for listings of models.
 	return models.Entry{
-		Name: m.Name, Doc: "Defined by this program.", Initial: fmt.Sprintf("a %v as JSON", reflect.TypeFor[S]()),
-		Ops:  []models.OpDoc{{F: "any", In: reflect.TypeFor[In]().String(), Out: reflect.TypeFor[Out]().String()}},
-		Bind: func(h *history.Raw, o models.Options) (*spec.Subject, error) { return bindTyped(m, h, o) },
+		Name: m.Name, Doc: "Defined by this program.",
+		Initial: fmt.Sprintf("To set the first state, give --init a %v as JSON.", reflect.TypeFor[S]()),
+		Ops:     []models.OpDoc{{F: "any", In: reflect.TypeFor[In]().String(), Out: reflect.TypeFor[Out]().String()}},
+		Bind:    func(h *history.Raw, o models.Options) (*spec.Subject, error) { return bindTyped(m, h, o) },
 	}
 }
 

@@ -261,19 +261,26 @@ func testCandidate(ctx context.Context, s *spec.Subject, oracle order.Oracle, o 
 	if oracle.AllKeys {
 		c.testAcrossKeys(s.View, oracle)
 	}
-	c.compareWithCounter(s.View, s.View.Hints[oracle.Hints[0]])
+	c.compareWithCounter(s.View, oracle)
 	return c
 }
 
 // compareWithCounter sets RisingReads and Stalls, which tell whether the hint looks like a client's request
 // counter.
-func (c *Candidate) compareWithCounter(v *history.View, hint *history.Column) {
+func (c *Candidate) compareWithCounter(v *history.View, oracle order.Oracle) {
+	hint := v.Hints[oracle.Hints[0]]
 	byCall := algo.Identity(v.N)
 	// Sort the operations by the time of their call.
 	order.SortBy(byCall, v.Call)
 	previous := map[int32]int64{} // by process
 	for _, op := range byCall {
-		value, hinted := hint.Int(op)
+		value, hasMainHint := hint.Int(op)
+		hinted := hasMainHint
+		// Under applied-index, only the reads that go through the log have an index, such as a refused
+		// compare-and-set, and an index always grows. The position stalls in the hint of the other reads.
+		if !hinted && oracle.Name == "applied-index" {
+			value, hinted = v.Hints["applied"].Int(op)
+		}
 		if !hinted {
 			continue
 		}
@@ -282,7 +289,7 @@ func (c *Candidate) compareWithCounter(v *history.View, hint *history.Column) {
 			c.Stalls = true
 			return
 		}
-		if known && v.Read[op] {
+		if known && v.Read[op] && hasMainHint {
 			c.RisingReads++
 		}
 		previous[v.Process[op]] = value

@@ -104,13 +104,11 @@ func (r *Result) stalenessOracles(s *spec.Subject, o *Options, guess func() *Ora
 		return d.Oracles
 	}
 	r.Guess = guess()
-	if notice := r.Guess.Notice(s.View.Hints); notice != "" {
-		r.Report.Notices = append(r.Report.Notices, notice)
-	}
 	hinted := r.Guess.Oracles()
-	if !bounded && hinted != nil && !o.Staleness { // with --staleness, whyStaleReadsPass says this if it matters
-		r.Report.Notices = append(r.Report.Notices, "the inferred oracle is used only to measure staleness; "+
-			"to let it decide the verdict too, name it with --oracle")
+	if !bounded && hinted != nil {
+		r.Report.Notices = append(r.Report.Notices, r.Guess.Used().measuringNotice())
+	} else if notice := r.Guess.Notice(s.View.Hints); notice != "" {
+		r.Report.Notices = append(r.Report.Notices, notice)
 	}
 	if bounded && hinted != nil {
 		d.Oracles = hinted
@@ -154,6 +152,10 @@ func (r *Result) reconsiderGuess(ctx context.Context, o *Options, opts consisten
 	rep.Notices = slices.DeleteFunc(rep.Notices, func(notice string) bool {
 		return notice == r.Guess.Notice(rep.Subject.View.Hints)
 	})
+	if doubted && o.Staleness { // the measurements still use the guess
+		rep.Notices = append(rep.Notices, c.measuringNotice())
+		plain.Notices = slices.DeleteFunc(plain.Notices, saysNoHintsWereUsed)
+	}
 	rep.Verdict = plain
 	rep.Oracles = nil
 	rep.CheckedOracles = nil
@@ -238,7 +240,7 @@ func (r *Result) whyStaleReadsPass() string {
 	case rep.Verdict.Kind != spec.Consistent || lags == nil || lags.Key.Total.Stale == 0:
 		return ""
 	case lags.ByValues.Stale == 0 && len(rep.CheckedOracles) == 0 && len(lags.Oracles) > 0:
-		return "Only the hints show that a read was stale, and the verdict ignores hints until you name an oracle. " +
+		return "Only the hints show that a read was stale, and the verdict did not use them. " +
 			"To use them, add --oracle " + lags.Oracles[0] + "."
 	case rep.Level != "linearizable":
 		return "The verdict is for the level " + rep.Level + ", which allows stale reads. " +

@@ -18,6 +18,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/oracles"
 )
 
 // Notice says which oracle was guessed, or why none was, for a history with these hints.
@@ -39,13 +40,48 @@ func (g *OracleGuess) Notice(hints history.Columns) string {
 			"it cannot be confirmed on a history that fails even without hints",
 			g.Candidates[0].Oracle)
 	case len(g.Candidates) > 0:
-		return fmt.Sprintf("oracle %s fits the hint names, but no read carries hints that confirm it, "+
-			"so it was not used; if it is right, pass --oracle %[1]s", g.Candidates[0].Oracle)
+		return g.Candidates[0].unconfirmedNotice(hints)
 	case names != "":
 		return fmt.Sprintf("the hints (%s) were not used, because no oracle says what they mean; "+
 			"name one with --oracle, or call your hints index (on writes) and applied (on reads)", names)
 	}
 	return ""
+}
+
+// measuringNotice says that the candidate is used to measure staleness, but not for the verdict.
+func (c *Candidate) measuringNotice() string {
+	scope := ""
+	if c.WithinKeys {
+		scope = ", and only within each key"
+	}
+	return fmt.Sprintf("using oracle %s (inferred from the hint names) only to measure staleness%s; "+
+		"to use it for the verdict too, name it with --oracle", c.Oracle, scope)
+}
+
+// unconfirmedNotice says which hints a history lacks in which no key confirms or contradicts the candidate. It puts
+// the condition of keysWithHintedRead into words.
+func (c *Candidate) unconfirmedNotice(hints history.Columns) string {
+	oracle, _ := oracles.Lookup(c.Oracle) // candidates are built in
+	var lack string
+	switch {
+	case oracle.Name == "applied-index":
+		lack = "no key has both a write with the hint index and a read with the hint applied"
+	case oracle.AllKeys:
+		lack = "no key has both a write and a read with the hints that it needs (" +
+			strings.Join(oracle.Hints, ", ") + ")"
+	default:
+		lack = "no read has the same " + phrase.And(oracle.Hints) + " as a write of its key"
+	}
+	notice := fmt.Sprintf("oracle %s fits the hint names, but was not used, because %s; "+
+		"if it is right, pass --oracle %[1]s", c.Oracle, lack)
+	unknown := slices.DeleteFunc(orderingHints(hints), func(name string) bool {
+		return slices.Contains(oracle.Hints, name)
+	})
+	if len(unknown) > 0 {
+		notice += "; to use " + anomaly.Clip(phrase.And(unknown), 80) +
+			", you need another oracle (see pinyon help oracles)"
+	}
+	return notice
 }
 
 // Warnings has one warning for each candidate that was dropped, on some keys or on all. A candidate's Objection is
@@ -177,10 +213,10 @@ func (r *Result) dropNoticeOfNoHints() {
 	if len(r.Guess.Warnings()) == 0 && !slices.Contains(rep.Notices, r.Guess.Notice(rep.Subject.View.Hints)) {
 		return
 	}
-	rep.Verdict.Notices = slices.DeleteFunc(rep.Verdict.Notices, func(notice string) bool {
-		return strings.HasPrefix(notice, "no hints were used")
-	})
+	rep.Verdict.Notices = slices.DeleteFunc(rep.Verdict.Notices, saysNoHintsWereUsed)
 }
+
+func saysNoHintsWereUsed(notice string) bool { return strings.HasPrefix(notice, "no hints were used") }
 
 // boundsStaleness reports whether a level is one of those that limit how stale a read may be.
 func boundsStaleness(level string) bool {

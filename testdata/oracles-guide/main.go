@@ -14,7 +14,8 @@ import (
 )
 
 // position returns the place of an operation in Tally's order. ok is false if it lacks a hint.
-// The last number puts a read (1) after the write (0) in the slot that it had applied.
+// A place is three numbers: the epoch, the slot, and a tie-breaker. The tie-breaker is 0 for a
+// write and 1 for a read, so a read that has applied slot 7 comes after the write in slot 7.
 func position(v *history.View, op int32) (place []int64, ok bool) {
 	epoch, hasEpoch := v.Hints["epoch"].Int(op)
 	if slot, isWrite := v.Hints["slot"].Int(op); isWrite {

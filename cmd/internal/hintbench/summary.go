@@ -142,22 +142,37 @@ func (t Table) finished(c Column) (n int) {
 // describeVerdicts says whether hints change Pinyon's verdicts. Hints only add order, so a history that is
 // consistent without them can be a violation with them.
 func (t Table) describeVerdicts() string {
-	var changes []string
+	var changes, onlyWith, onlyWithout []string
+	advice := "."
 	for _, r := range t.Rows {
-		without := r.Cells[Pinyon].Verdict
-		with := r.Cells[PinyonHints].Verdict
-		if without != with {
-			changes = append(changes, fmt.Sprintf("on %s from %s to %s", r.Name, without, with))
+		without := r.Cells[Pinyon]
+		with := r.Cells[PinyonHints]
+		switch {
+		case without.Verdict == with.Verdict:
+		case without.unfinished():
+			onlyWith = append(onlyWith, fmt.Sprintf("%s (%s)", r.Name, with.Verdict))
+		case with.unfinished():
+			onlyWithout = append(onlyWithout, fmt.Sprintf("%s (%s)", r.Name, without.Verdict))
+		default:
+			changes = append(changes, fmt.Sprintf("on %s from %s to %s", r.Name, without.Verdict, with.Verdict))
+		}
+		if without.Verdict == "consistent" && with.Verdict == "violation" {
+			advice = ", so either the store or the oracle is wrong. Run pinyon check to see the violation."
 		}
 	}
+	var sentences []string
+	if changes != nil {
+		sentences = append(sentences, "Hints change the verdict "+phrase.And(changes)+advice)
+	}
+	if onlyWith != nil {
+		sentences = append(sentences, "Pinyon reached a verdict on "+phrase.And(onlyWith)+" only with hints.")
+	}
+	if onlyWithout != nil {
+		sentences = append(sentences, "Pinyon reached a verdict on "+phrase.And(onlyWithout)+" only without hints.")
+	}
 	switch {
-	case slices.ContainsFunc(t.Rows, func(r Row) bool {
-		return r.Cells[Pinyon].Verdict == "consistent" && r.Cells[PinyonHints].Verdict == "violation"
-	}):
-		return "Hints change the verdict " + phrase.And(changes) +
-			", so either the store or the oracle is wrong. Run pinyon check to see the violation."
-	case changes != nil:
-		return "Hints change the verdict " + phrase.And(changes) + "."
+	case sentences != nil:
+		return strings.Join(sentences, " ")
 	case t.finished(Pinyon)+t.finished(PinyonHints) == 0:
 		return "Pinyon reached no verdict in time; raise --budget."
 	case len(t.Rows) == 1:

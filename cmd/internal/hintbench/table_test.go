@@ -85,6 +85,16 @@ func TestMeaningFollowsTheFigures(t *testing.T) {
 	}
 }
 
+// A check that merely finishes has not changed its verdict.
+func TestFinishingIsNoChangeOfVerdict(t *testing.T) {
+	table := Table{Rows: []Row{row("", "a", 0, 0, 0, -2, .002), row("", "b", 0, 0, 0, .002, -2)}}
+	const want = "Pinyon reached a verdict on a (consistent) only with hints. " +
+		"Pinyon reached a verdict on b (consistent) only without hints."
+	if got := table.describeVerdicts(); got != want {
+		t.Errorf("got  %s\nwant %s", got, want)
+	}
+}
+
 // The page has a mark for each check in each plot, and a name stays text.
 func TestPage(t *testing.T) {
 	rows := []Row{row(UniqueValues, "<b>4</b>", .25, .12, .004, .002, .001), row(UniqueValues, "8", 0, -2, .005, .002, .003)}

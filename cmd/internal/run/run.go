@@ -211,6 +211,7 @@ func checkAndReport(console *cli.Console, f *Flags, config *harness.Config, summ
 	style.Told = f.printer.AlreadyExplained(&result) // a continuous run may have printed the violation already
 	page := filepath.Join(config.Dir, PageFile)
 	style.HasPage = cli.IsFile(page)
+	style.NoticeColumn = len("operations  ") // as in the summary
 	if err := cli.Unwritten(report.Text(console.Stdout, &result, style)); err != nil {
 		return cli.ExitFailure, err
 	}

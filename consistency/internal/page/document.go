@@ -150,7 +150,9 @@ func coreRows(s *scene) (rows []coreRow) {
 		if l.Closes {
 			row, side, other = l.From, "before", l.To
 		}
-		rows[row].Reasons = append(rows[row].Reasons, fmt.Sprintf("%s %s (%s): %s", side, number(other), cmp.Or(l.Kind, string(l.Source)), l.Why))
+		why := strings.TrimPrefix(l.Why, "but ") // in the drawing it follows another reason, but here it stands alone
+		reason := fmt.Sprintf("%s %s (%s): %s", side, number(other), cmp.Or(l.Kind, string(l.Source)), why)
+		rows[row].Reasons = append(rows[row].Reasons, reason)
 	}
 	return rows
 }

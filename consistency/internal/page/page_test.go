@@ -208,3 +208,12 @@ func TestSizeIsBounded(t *testing.T) {
 		t.Errorf("the index has %d bytes, or lacks the violation: %v", b.Len(), err)
 	}
 }
+
+// In the table, a reason does not continue another one.
+func TestReasonsInTheTableStandAlone(t *testing.T) {
+	in := checked(t, pinyon.Options{Model: "register"}, "0 write 1 _ 0 1", "0 write 2 _ 2 3", "1 read _ 1 4 5")
+	const want = "before #2 (value): read saw the older value"
+	if !strings.Contains(html.UnescapeString(written(t, in, page.Options{})), want) {
+		t.Errorf("the page lacks %q", want)
+	}
+}

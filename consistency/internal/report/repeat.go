@@ -23,9 +23,20 @@ func (in *Input) repeat() string {
 // RepeatOf is the command that repeats the check of one part.
 func (in *Input) RepeatOf(p *spec.Part) string {
 	if key := cmp.Or(p.Key, p.Culprit); key != "" && in.Repeat != "" {
-		return in.Repeat + " --key " + ShellWord(history.Readable(key))
+		return in.Repeat + " --key " + keyArgument(key)
 	}
 	return in.Repeat
+}
+
+// keyArgument returns the shell word with which --key selects the key that has this label. The label of a string such
+// as 12A has quotes, because it starts like a number. --key needs them only if the bare text could mean another key:
+// another value, or keys that a model has joined with "+".
+func keyArgument(label string) string {
+	text, isString := history.ParseLabel(label).Str()
+	if isString && ShellWord(text) == text && !strings.Contains(text, "+") && history.ParseLabel(text).Label() == label {
+		return text
+	}
+	return ShellWord(history.Readable(label))
 }
 
 // ShellWord quotes s for a shell where that is needed.

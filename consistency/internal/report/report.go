@@ -185,5 +185,8 @@ type Options struct {
 	Told    bool // the first violation was explained before, so its title is enough
 	HasPage bool // an HTML report exists already, so the text does not suggest a command that writes one
 
+	// NoticeColumn is how far to indent the text of notices, to align it with lines that the caller has printed.
+	NoticeColumn int
+
 	_ struct{}
 }

@@ -146,10 +146,11 @@ func (f FaultImpact) Harm() string {
 	case f.Recovery > 0 && f.Recovered:
 		text += "; all nodes served again " + OutageText(f.Recovery) + " after the fault ended"
 	case f.Recovery > 0:
-		text += "; not all nodes were serving yet " + OutageText(f.Recovery) + " after the fault ended"
+		text += "; recovery took at least " + OutageText(f.Recovery) +
+			", and was not complete when the next fault began or the run ended"
 	}
 	if f.Overlapped {
-		text += "; it overlapped another fault or outage"
+		text += "; another fault or an earlier outage may have contributed"
 	}
 	return text
 }

@@ -22,11 +22,12 @@ func Text(w io.Writer, in *Input, o Options) error {
 	if o.Verbose {
 		t.details()
 	}
+	noticeLabel := pad("notice  ", o.NoticeColumn)
 	for _, n := range in.notices() {
-		t.wrapped("notice  ", n)
+		t.wrapped(noticeLabel, n)
 	}
 	if advice := in.budgetAdvice(); advice != "" {
-		t.wrapped("notice  ", advice)
+		t.wrapped(noticeLabel, advice)
 	}
 	t.ladder()
 	t.census()
@@ -135,7 +136,9 @@ func (t *text) violation(p *spec.Part) {
 		t.painted("  " + l)
 	}
 	for _, s := range sentences(a) {
-		t.wrapped("  ", s)
+		if t.o.Verbose || !strings.HasPrefix(s, secondProblem) {
+			t.wrapped("  ", s)
+		}
 	}
 	if t.o.Verbose || t.o.Explain {
 		t.line("  How it was found:")

@@ -29,6 +29,10 @@ const (
 	sharedStatesPerOp  = 4
 )
 
+// secondProblem begins the remark on the contradiction of the hints. The text report prints that remark only with -v,
+// because it is about operations that are not drawn, and the user needs only one violation to act on.
+const secondProblem = "This violation does not depend on the hints. There is also a second problem, which is not drawn"
+
 // blamesHints reports whether the anomaly shows only that hints contradict each other, real time, or the
 // order of a client's own operations.
 func blamesHints(a *anomaly.Anomaly) bool {
@@ -65,8 +69,7 @@ func (x *explanations) explainWithoutHints(ctx context.Context, p *spec.Part,
 	a := x.unhinted.Explain(ctx, &x.unhintedParts[i])
 	places := strings.Join(anomaly.Places(hinted.Ops), ", ")
 	sentences := strings.Join(append(hinted.Context, hinted.Conclusion), " ")
-	a.Advice = append(a.Advice, fmt.Sprintf(
-		"This violation does not depend on the hints. In addition, the %s (%s): %s", hinted.Name, places, sentences))
+	a.Advice = append(a.Advice, fmt.Sprintf("%s: the %s (%s). %s", secondProblem, hinted.Name, places, sentences))
 	return a
 }
 
@@ -86,8 +89,8 @@ func (in *Input) holdsWithoutHints(ctx context.Context, x *explanations, level s
 	}
 	checked := claimOf(in.Verdict)
 	checked.oracles = nil
-	return fmt.Sprintf("Even without hints (--oracle none), the history %s. It then passes at a weaker level: %s.",
-		checked.violatedText(), glossed(level))
+	return fmt.Sprintf("Even without hints (--oracle none), the history %s, although it %s.",
+		checked.violatedText(), passes)
 }
 
 // findViolationsBriefly returns the violations that a check of c finds within the limits above.

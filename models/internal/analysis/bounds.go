@@ -23,7 +23,7 @@ func CounterBounds() Analysis {
 	return perKey(Analysis{
 		Name:    "counter-bounds",
 		Doc:     "A counter whose reads must lie between the sum of acknowledged adds and the sum of attempted adds.",
-		Initial: "an integer; 0",
+		Initial: "The counter starts at 0. To change that, give --init an integer.",
 		Traits:  traits.Of{Family: traits.Counter, Updates: counterUpdates, Inference: traits.Inference{Checker: ":reads"}},
 	}, boundedOps(), judgeCounter)
 }

@@ -35,7 +35,7 @@ func counterFinal() Analysis {
 		Name: "counter-final",
 		Doc: "An eventually consistent counter. A final read (:final? true, the hint final, or final-read) must " +
 			"return the sum of the acknowledged adds and of some pending ones. Other reads may return anything.",
-		Initial: "an integer; 0",
+		Initial: "The counter starts at 0. To change that, give --init an integer.",
 		Traits: traits.Of{
 			Family: traits.Counter, Updates: counterUpdates, Workload: traits.Workload{Converging: true},
 			Inference: traits.Inference{

@@ -43,7 +43,7 @@
 //
 // # Definitions
 //
-// In an Analysis, Initial is help text: the valid initial values and, after a semicolon, the default. FromUnknown says
+// In an Analysis, Initial is help text: sentences on the default initial value and how to change it. FromUnknown says
 // that it can judge a history that began while the store was in use. Its Traits do not affect verdicts, but are for
 // other packages:
 //

@@ -26,7 +26,7 @@ func stream() Analysis {
 		Doc: "A partitioned log such as Kafka's, whose offsets may start anywhere and have gaps. Each key is a " +
 			"partition. Finds lost, duplicated, reordered, skipped and unseen records, aborted reads, records seen " +
 			"before they were sent, and cycles of transactions. Reads Jepsen's and Maelstrom's kafka histories.",
-		Initial: "unknown, if the log was not empty",
+		Initial: "The log starts empty. If it did not, use --init unknown.",
 		Alias:   "kafka", FromUnknown: true,
 		Traits: traits.Of{
 			OldData:  []string{"unexpected record"},

@@ -35,7 +35,7 @@ func watch(checkTxn CheckEtcdTxn) Analysis {
 		Doc: "Subscribers to a store that numbers its writes, such as etcd or Kubernetes. Events must match the " +
 			"writes and arrive in order, none missing and none twice, from the requested revision up to the last " +
 			"event or bookmark. Of reads, only read-at is checked.",
-		Initial:     "unknown, if the store was not empty",
+		Initial:     "The store starts empty. If it did not, use --init unknown.",
 		FromUnknown: true,
 		Traits: traits.Of{
 			// Watches makes the importer of etcd's robustness tests read the watch events, and not the operations.

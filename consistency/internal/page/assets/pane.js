@@ -66,7 +66,7 @@ function drawPane() {
       html(item, "button", name, "link").onclick = () => change(() => select(i));
       const why = html(item, "p", "", e.closes ? "violation" : "soft");
       arrow(drawing(why, 26, 9), e, "M0 4.5H20", 26, 4.5, 0);
-      why.append(`${e.source}: ${e.why}`);
+      why.append(`${e.source}: ${e.why.replace(/^but /, "")}`); // here it continues no other reason
     }
   }
 }
