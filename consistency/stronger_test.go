@@ -44,6 +44,32 @@ func TestLinearizationsAreConverted(t *testing.T) {
 	}
 }
 
+// A level that does not suit the model must be refused before any search. Otherwise a short budget would end the
+// check as unknown, and hide the mistake.
+func TestUnsuitableModelIsRefusedBeforeAnySearch(t *testing.T) {
+	tried := recordAttempts(t, consistency.Strategies())
+	queue := repeated(t, "queue", "enqueue # -", "dequeue - #")
+	_, err := consistency.CheckSubject(t.Context(), queue, must("causal"), consistency.Options{})
+	if want := []string{"linearizable", "views"}; err == nil || !slices.Equal(*tried, want) {
+		t.Errorf("the strategies %v ended in the error %v; want only %v, and an error", *tried, err, want)
+	}
+}
+
+// recordAttempts returns a list to which the name of each strategy is added when it runs, until the test ends.
+func recordAttempts[P plan.Problem](t *testing.T, strategies []plan.Strategy[P]) *[]string {
+	var names []string
+	for i := range strategies {
+		s := &strategies[i]
+		run := s.Run
+		t.Cleanup(func() { s.Run = run })
+		s.Run = func(p P) (plan.Outcome, error) {
+			names = append(names, s.Name)
+			return run(p)
+		}
+	}
+	return &names
+}
+
 // TestWrongEvidenceIsNoPass spoils what the rows with a check of their own have found.
 func TestWrongEvidenceIsNoPass(t *testing.T) {
 	for _, c := range []struct {

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"pinyon/engine/history/strictyaml"
+	"pinyon/internal/lazyregexp"
 )
 
 // This file parses the YAML file in which users define their own faults as shell commands, for the flag --faults.
@@ -20,9 +21,8 @@ type FaultCommand struct {
 	For         time.Duration // how long the fault lasts; 0: a random time, from the seed
 }
 
-// faultName matches the valid names of faults. Their length is checked separately, because compiling a pattern with
-// a counted repetition would delay every start of the program by milliseconds.
-var faultName = lazyRegexp(`^[\pL\pN][\pL\pN_. -]*$`)
+// faultName matches the valid names of faults. Their length is checked separately.
+var faultName = lazyregexp.New(`^[\pL\pN][\pL\pN_. -]*$`)
 
 // ParseFaults reads a YAML file of faults. Errors are *history.Error, with line and column.
 //

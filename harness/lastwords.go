@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"pinyon/internal/lazyregexp"
 )
 
 // This file finds the line of a log that says why a process exited, for the message about a crash. That is rarely
@@ -23,17 +25,17 @@ const (
 var (
 	// panicLine matches what the runtimes of Go, Rust, Java, Python, C and C++, or Redis, print first when they
 	// crash.
-	panicLine = lazyRegexp(`^(panic: |fatal error: |SIG[A-Z]+: |Exception in thread |` +
+	panicLine = lazyregexp.New(`^(panic: |fatal error: |SIG[A-Z]+: |Exception in thread |` +
 		`Traceback \(most recent|terminate called )|` +
 		`panicked at |Assertion .* failed|ERROR: \w+Sanitizer|ASSERTION FAILED|crashed by signal`)
 	// continuedLine matches those of these lines whose message is on the next line.
-	continuedLine = lazyRegexp(`panicked at .*:$|^terminate called after|ASSERTION FAILED`)
+	continuedLine = lazyregexp.New(`panicked at .*:$|^terminate called after|ASSERTION FAILED`)
 	// fatalLine matches an entry of zap, logrus, MongoDB, glog or PostgreSQL at a level that ends the process.
-	fatalLine = lazyRegexp(`"level": ?"(fatal|panic)"|\blevel=(fatal|panic)\b|"s":"F"|^F\d{4} |\bPANIC: `)
+	fatalLine = lazyregexp.New(`"level": ?"(fatal|panic)"|\blevel=(fatal|panic)\b|"s":"F"|^F\d{4} |\bPANIC: `)
 	// errorLine matches a severe error, which need not have ended the process.
-	errorLine = lazyRegexp(`\b(FATAL|PANIC)\b|(?i:^panic\b)`)
+	errorLine = lazyregexp.New(`\b(FATAL|PANIC)\b|(?i:^panic\b)`)
 	// frameLine matches a frame of a stack trace, as Java, Node.js and Ruby print it.
-	frameLine = lazyRegexp(`^\s+(at |from )`)
+	frameLine = lazyregexp.New(`^\s+(at |from )`)
 )
 
 // logLines returns the nonblank lines between two offsets of a file, of at most the last maxLogTail bytes. to is -1

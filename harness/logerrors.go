@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+
+	"pinyon/internal/lazyregexp"
 )
 
 // This file finds panics, fatal errors and failed assertions in a node's log while the node runs. A server may survive
@@ -13,10 +15,10 @@ import (
 var (
 	// survivableErrorLine matches serious errors beyond panicLine, fatalLine and errorLine: a panic that Go's HTTP
 	// server has recovered from, failed assertions and checks in their many spellings, and a fatal entry of NATS.
-	survivableErrorLine = lazyRegexp(`\bpanic serving |(?i:\bassert(ion)? ?(failed|failure|error))|` +
+	survivableErrorLine = lazyregexp.New(`\bpanic serving |(?i:\bassert(ion)? ?(failed|failure|error))|` +
 		`\bCheck failed: |\[FTL\]`)
 	// sessionErrorLine matches PostgreSQL's level FATAL, which ends only one session, and is routine during a restart.
-	sessionErrorLine = lazyRegexp(`\bFATAL:  `)
+	sessionErrorLine = lazyregexp.New(`\bFATAL:  `)
 
 	// errorWords has a word, in lowercase, of every line that the built-in patterns match, apart from those that begin
 	// with "F" or "SIG". Looking for them first is far cheaper than running the patterns on each line of a busy log.

@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"pinyon/internal/lazyregexp"
 )
 
 // This file keeps secrets in URLs out of messages and result files. A password is usually in a URL's user part or
@@ -20,11 +22,12 @@ const secretWords = `pass|pwd|secret|token|signature|credential|access.?key`
 var (
 	// strayParameter matches the start of a parameter with any name. A slash is no separator here,
 	// since names such as date=2026 are common in the paths of object stores.
-	strayParameter = lazyRegexp(`(?i)(?:[;&,\s]|%3B|%26|%2C|%3F|%20)[\w.-]+\s*(?:=|%3D)`)
+	strayParameter = lazyregexp.New(`(?i)(?:[;&,\s]|%3B|%26|%2C|%3F|%20)[\w.-]+\s*(?:=|%3D)`)
 	// straySecret matches the start of a secret parameter, whatever separates it from the rest.
-	straySecret = lazyRegexp(straySecretSyntax)
+	straySecret = lazyregexp.New(straySecretSyntax)
 )
 
+// straySecretSyntax is the pattern of straySecret. urlInText uses it too.
 const straySecretSyntax = `(?i)(?:` + secretWords + `)[\w.-]*\s*(?:=|%3D)`
 
 // hasStrayParameter reports whether a parameter is inside a part of a URL that Pinyon shows.
@@ -48,16 +51,16 @@ func hasStrayParameter(u *url.URL) bool {
 
 // urlInText matches a URL from the end of its scheme, with any secret parameters that follow it
 // after spaces, as in libpq's notation.
-var urlInText = lazyRegexp(`://\S*(?:(?:\s+[\w.-]+=\S*)*\s+[\w.-]*` + straySecretSyntax + `\S*)?`)
+var urlInText = lazyregexp.New(`://\S*(?:(?:\s+[\w.-]+=\S*)*\s+[\w.-]*` + straySecretSyntax + `\S*)?`)
 
 // The URLs of Redis, etcd, NATS and Consul have no path, except for the number of a Redis database. Any other
 // path there is a mistake, and may be a misplaced password.
 var (
 	// pathlessURL matches a URL of these stores that has a path. It captures what precedes the path, the
 	// path, and any punctuation of the sentence that follows.
-	pathlessURL = lazyRegexp(`(?i)\b((?:rediss?|etcd|nats|consul)://[^\s/]*)(/\S*?)([.,:;"')]*(?:\s|$))`)
+	pathlessURL = lazyregexp.New(`(?i)\b((?:rediss?|etcd|nats|consul)://[^\s/]*)(/\S*?)([.,:;"')]*(?:\s|$))`)
 	// harmlessPath matches a path that is empty, or short enough to be the number of a database.
-	harmlessPath = lazyRegexp(`^/*\d{0,4}/*$`)
+	harmlessPath = lazyregexp.New(`^/*\d{0,4}/*$`)
 )
 
 // hasStrayPath reports whether a URL has a path that its kind of store does not take.

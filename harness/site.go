@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 )
 
 // This file parses the URLs of a store that is already running into a Site, and keeps their secrets out of all text.
@@ -63,7 +64,7 @@ func ParseSite(urls, endpoints []string) (s Site, err error) {
 }
 
 // urlParts are the scheme with the user part, the hosts, and the rest.
-var urlParts = lazyRegexp(`^([A-Za-z][A-Za-z0-9+.-]*://(?:[^/?#]*@)?)([^/?#]*)(.*)$`)
+var urlParts = lazyregexp.New(`^([A-Za-z][A-Za-z0-9+.-]*://(?:[^/?#]*@)?)([^/?#]*)(.*)$`)
 
 // parseURLs parses URLs, and expands one with a list of hosts into one for each host. In errors, what is the word
 // for such a URL, and example is a valid one.
@@ -160,9 +161,9 @@ func (s Site) nodes() []*url.URL {
 var (
 	// secretParameter matches the name of a URL parameter that holds a secret. secretWords is a pattern of words such
 	// as "pass" and "token".
-	secretParameter = lazyRegexp(`(?i)` + secretWords + `|auth$|properties`)
+	secretParameter = lazyregexp.New(`(?i)` + secretWords + `|auth$|properties`)
 	// secretVariable matches the name of an environment variable that holds a secret.
-	secretVariable = lazyRegexp(`PASSW|SECRET|TOKEN|_PWD$|_AUTH$|_KEY$|_KEY_ID$`)
+	secretVariable = lazyregexp.New(`PASSW|SECRET|TOKEN|_PWD$|_AUTH$|_KEY$|_KEY_ID$`)
 	// schemesWithUserNames are the schemes under which a user part without a password is a name. Under any other it
 	// is a token.
 	schemesWithUserNames = []string{"postgres", "postgresql", "mysql", "mariadb", "mongodb", "etcd", "zookeeper"}
@@ -196,7 +197,7 @@ func (s Site) secrets() (list []string) {
 const shortSecretLength = 8
 
 // hasWordEnds matches a text that begins and ends with a word character, so that \b can delimit it.
-var hasWordEnds = lazyRegexp(`^\w(.*\w)?$`)
+var hasWordEnds = lazyregexp.New(`^\w(.*\w)?$`)
 
 // scrubber returns a function that cuts each URL in a text down to its harmless parts, as Redact does. It also replaces
 // the site's secrets by "***", whether they are plain, quoted or escaped for a URL.

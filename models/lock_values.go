@@ -12,12 +12,11 @@ package models
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
 	"pinyon/engine/history"
+	"pinyon/internal/lazyregexp"
 	"pinyon/models/internal/decode"
 )
 
@@ -108,9 +107,8 @@ func awaitsFirstAnswer(h *history.Raw, name func(i int) string) bool {
 }
 
 // uidPattern matches the values that are evidently uids, such as "uid-7", "client-3" or a UUID.
-var uidPattern = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(?i)^\W*(u?uid|(owner|client|session)[-_ ]?\w{1,3}\b|[0-9a-f]{8}(-?[0-9a-f]{4}){4})`)
-})
+var uidPattern = lazyregexp.New(
+	`(?i)^\W*(u?uid|(owner|client|session)[-_ ]?\w{1,3}\b|[0-9a-f]{8}(-?[0-9a-f]{4}){4})`)
 
 // call collects what the input and the output of operation i say. f is the model's name for it.
 func (l *lockReader) call(i int, f string) lockCall {

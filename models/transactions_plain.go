@@ -41,14 +41,14 @@ func readPlainStep(txn string, at int) (isRead bool, key, value int64, valueAt, 
 	return isRead, key, value, valueAt, end
 }
 
-// readNatural reads the digits at the offset at, and returns the offset after them. That is 0 unless the byte there is
-// next, and there are 1 to 18 digits. With more, n may have overflowed.
-func readNatural(text string, at int, next byte) (n int64, end int) {
+// readNatural reads the digits at the offset at, and returns the offset after them. That is 0 unless terminator follows
+// them, and there are 1 to 18 digits. With more, n may have overflowed.
+func readNatural(text string, at int, terminator byte) (n int64, end int) {
 	// A byte below '0' wraps around, and so fails the test too.
 	for end = at; end < len(text) && text[end]-'0' <= 9; end++ {
 		n = 10*n + int64(text[end]-'0')
 	}
-	if end == at || end-at > 18 || end == len(text) || text[end] != next {
+	if end == at || end-at > 18 || end == len(text) || text[end] != terminator {
 		return 0, 0
 	}
 	return n, end

@@ -5,6 +5,7 @@ package models
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -34,7 +35,10 @@ func nearlyPlainTransaction(rng *rand.Rand) (in, out history.Literal) {
 		if verb[0] == 'r' {
 			value = "null"
 		}
-		asked = append(asked, fmt.Sprintf("[%q,%s,%s]", verb, mostly(key, "1"), mostly(value, "1", "true")))
+		step := fmt.Sprintf("[%q,%s,%s]", mostly(verb, "r", "w"), mostly(key, "1"), mostly(value, "1", "true"))
+		if step = mostly(step, "", step+","+step); step != "" {
+			asked = append(asked, step)
+		}
 	}
 	return history.Literal("[" + strings.Join(asked, ",") + "]"), history.Literal("[" + strings.Join(done, ",") + "]")
 }
@@ -46,10 +50,19 @@ func describeSteps(steps []spec.CellStep) (text string) {
 	return text
 }
 
+// usedBuffer returns one step, and room for more that still holds the steps of an earlier transaction.
+func usedBuffer() []spec.CellStep {
+	old := spec.CellStep{Kind: spec.CellAppend, Form: spec.DeleteForm}
+	old.List = make([]history.Value, 1)
+	old.Rows = make([]spec.Row, 1)
+	return slices.Repeat([]spec.CellStep{old}, 3)[:1]
+}
+
 func TestPlainTransactionsEqualTheParser(t *testing.T) {
 	const cases = 20_000
 	rng := rand.New(rand.NewPCG(1, 2))
 	quick := 0
+	parsedQuickly := 0
 	for range cases {
 		in, out := nearlyPlainTransaction(rng)
 		reads, valid := tableFormat.fillsStepByStep(in, out)
@@ -62,13 +75,19 @@ func TestPlainTransactionsEqualTheParser(t *testing.T) {
 			continue
 		}
 		for _, filled := range []bool{false, true} {
-			got := describeSteps(tableFormat.parse(nil, out, filled))
-			if want := describeSteps(tableFormat.parseStepByStep(nil, out, filled)); got != want {
+			if _, isPlain := appendPlainSteps(nil, out, filled); isPlain && filled {
+				parsedQuickly++
+			}
+			got := describeSteps(tableFormat.parse(usedBuffer(), out, filled))
+			if want := describeSteps(tableFormat.parseStepByStep(usedBuffer(), out, filled)); got != want {
 				t.Fatalf("%s, filled %v: the steps are\n%swant\n%s", out, filled, got, want)
 			}
 		}
 	}
 	if quick < cases/4 || quick > cases*3/4 {
 		t.Errorf("%d of %d took the shortcut: one answer is rare", quick, cases)
+	}
+	if parsedQuickly < quick {
+		t.Errorf("%d transactions are plain, but only %d were parsed by the shortcut", quick, parsedQuickly)
 	}
 }

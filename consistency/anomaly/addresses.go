@@ -8,10 +8,12 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"pinyon/internal/lazyregexp"
 )
 
 // addressPattern matches what programs print for an object that has no text of its own.
-var addressPattern = lazyRegexp(`#object ?\[[^\]]*0x[0-9a-f]+[^\]]*\]` + // Clojure
+var addressPattern = lazyregexp.New(`#object ?\[[^\]]*0x[0-9a-f]+[^\]]*\]` + // Clojure
 	`|\[+([BCDFIJSZ]|L[\w.$]+;)@[0-9a-f]{1,8}\b|\b([a-z]\w*\.)+[A-Z][\w$]*@[0-9a-f]{4,8}\b` + // Java
 	`|\b[A-Z][\w$]*@(\d{0,3}[a-f][0-9a-f]{4,7}|\d{4,7}[a-f][0-9a-f]{0,3})($|[^\w.])` + // a class without a package
 	`|\b0x(c[0-9a-f]{9}|140[0-9a-f]{8}|7f[0-9a-f]{10})\b` + // Go, C

@@ -18,6 +18,7 @@ import (
 	"unicode/utf8"
 
 	"pinyon/engine/history"
+	"pinyon/internal/lazyregexp"
 )
 
 // excerpt is a text together with what is needed to shorten it.
@@ -105,7 +106,7 @@ func (s *story) excerpt(text string) excerpt {
 }
 
 // abridgedPattern matches the end of a list that a model has cut off.
-var abridgedPattern = lazyRegexp(`\.\.\. \d+ more[]}]$`)
+var abridgedPattern = lazyregexp.New(`\.\.\. \d+ more[]}]$`)
 
 // textOf returns the text of x for a sentence. It starts from the model's text, "call = result". It restores a
 // result that the model has cut off, and drops an input that the result repeats.
@@ -140,7 +141,7 @@ func sameSteps(in, out history.Value) bool {
 
 // emptyFieldPattern matches a field without content in JSON, in EDN (Clojure's notation) or as {name: value}. Its
 // four groups are the "{" or "," before the field, its name, its value, and the "," or "}" after it.
-var emptyFieldPattern = lazyRegexp(`([{,] ?)("[^"\\]*"[: ]|:[\w./?-]+ |[\w-]+: )(null|nil|""|#?\{\}|\[\])([,}])`)
+var emptyFieldPattern = lazyregexp.New(`([{,] ?)("[^"\\]*"[: ]|:[\w./?-]+ |[\w-]+: )(null|nil|""|#?\{\}|\[\])([,}])`)
 
 // withoutEmpty drops the empty fields of text, except for a field that has a value in one of the other texts.
 func withoutEmpty(text string, others []string) string {
@@ -174,11 +175,11 @@ func withoutEmpty(text string, others []string) string {
 }
 
 // wordPattern matches a word or number, which may be the name of an element.
-var wordPattern = lazyRegexp(`-?[\pL\d_][\pL\d_./-]*`)
+var wordPattern = lazyregexp.New(`-?[\pL\d_][\pL\d_./-]*`)
 
 // opReferencePattern matches a reference to an operation in a finding, such as "op 12". Its numbers must
 // not be taken for the elements in question.
-var opReferencePattern = lazyRegexp(`op \d+( \([^)]*\))?`)
+var opReferencePattern = lazyregexp.New(`op \d+( \([^)]*\))?`)
 
 // findWord looks in the result part of text, after " = ", for what the sentence about refers to. It returns the
 // offset of the first word of about that occurs there exactly once; if about is a single word, its last occurrence

@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/traits"
 )
 
@@ -24,9 +25,16 @@ func (e *explainer) failedWrite(x int32, value history.Value) *story {
 	s.concerns(value)
 	op := s.showFailed(f)
 	failure := e.c.sayFailure(f)
-	s.conclusion = fmt.Sprintf("%s (op %d) %s, but %s saw its effect.", quote(op.Text), op.ID, failure, s.ref(x))
+	// The drawing labels its rows by their lines, if the history is one file.
+	place := fmt.Sprintf("op %d", op.ID)
+	writer := fmt.Sprintf("Op %d", op.ID)
+	if op.Line > 0 && op.File == "" {
+		place = fmt.Sprintf("line %d", op.Line)
+		writer = "The operation on " + place
+	}
+	s.conclusion = fmt.Sprintf("%s (%s) %s, but %s saw its effect.", quote(op.Text), place, failure, s.ref(x))
 	if value != history.Absent && !e.appendsOnly(all, f, value) {
-		s.conclusion = fmt.Sprintf("Op %d wrote %s, but %s; %s saw it anyway.", op.ID, valueText(value), failure, s.ref(x))
+		s.conclusion = fmt.Sprintf("%s wrote %s, but %s; %s saw it anyway.", writer, valueText(value), failure, s.ref(x))
 	}
 	return s
 }
@@ -66,7 +74,7 @@ func (s *story) showFailed(f int32) Op {
 
 // rollback matches an error which says that a transaction was undone. The reader of SQL logs
 // writes "rolled back". "Connection aborted" must not match: it leaves the outcome open.
-var rollback = lazyRegexp(`(?i)^\W*((txn|transaction)[ _-])?(roll(ed)?[ _-]?back|abort(ed)?\b)`)
+var rollback = lazyregexp.New(`(?i)^\W*((txn|transaction)[ _-])?(roll(ed)?[ _-]?back|abort(ed)?\b)`)
 
 // rolledBack reports whether the failed operation with index f is known to have been rolled back.
 func (c *Case) rolledBack(f int32) bool {

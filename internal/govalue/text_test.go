@@ -11,7 +11,8 @@ import (
 func TestStringsAreShownAsRecordedValues(t *testing.T) {
 	for r := range rune(0x100) {
 		c := string(r)
-		for _, s := range []string{c + "bcdefghij", "abc" + c + "efghij", "abcdefghi" + c, "nullable" + c} {
+		texts := []string{c + "bcdefghij", "abc" + c + "efghij", "abcdefghi" + c, "nullable" + c, "a b" + c + "efghij"}
+		for _, s := range texts {
 			if got, want := Text(s), history.String(s).Label(); got != want {
 				t.Errorf("%q is shown as %s, want %s", s, got, want)
 			}

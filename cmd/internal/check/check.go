@@ -111,7 +111,7 @@ func Files(ctx context.Context, console *cli.Console, opts *Options, files []str
 	return nil
 }
 
-// showsOnlyVerdicts reports whether no output has more of a violation than its one line.
+// showsOnlyVerdicts reports whether no output has more of a violation than its one line, or the notices of a pass.
 func (opts *Options) showsOnlyVerdicts() bool {
 	return opts.Quiet && !opts.JSON && opts.HTML == "" && opts.JUnit == "" && !onGitHub()
 }

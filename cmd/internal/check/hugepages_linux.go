@@ -18,9 +18,6 @@ func useHugePages(size int64) {
 	padding := make([]byte, 2<<20)
 	_ = syscall.Madvise(padding, syscall.MADV_HUGEPAGE) // a refusal only costs speed
 	_ = syscall.Madvise(make([]byte, size), syscall.MADV_HUGEPAGE)
-	// The heap is tiny so far. With several threads, waking them would take longer than the collection itself.
-	threads := runtime.GOMAXPROCS(1)
 	runtime.GC()
-	runtime.GOMAXPROCS(threads)
 	runtime.KeepAlive(padding)
 }

@@ -38,6 +38,9 @@ func (c *checker) linearizationShare() int64 {
 // which write each read saw.
 func (c *checker) asLinearizable() (o plan.Outcome, err error) {
 	defer c.blame(c.all(), &err)
+	// p is the history as package views takes it. convert turns a linearization into a pass at this level.
+	p := c.viewsProblem()
+	convert, convertErr := p.Converter(c.level.evidence)
 	// The inner check looks for one order (serial) of all keys together (NoSplit), and stops at the first key that
 	// fails.
 	strict := *c
@@ -47,7 +50,8 @@ func (c *checker) asLinearizable() (o plan.Outcome, err error) {
 	strict.opts.NoSplit = true
 	strict.opts.Mute = true
 	strict.opts.FailFast = true
-	if strict.level.Order(c.view, strict.rules) != nil {
+	if convertErr != nil || strict.level.Order(c.view, strict.rules) != nil {
+		// The strategy "views" will report what is wrong.
 		return plan.CannotTell(""), nil
 	}
 	// The hints of the oracles must hold too.
@@ -57,13 +61,6 @@ func (c *checker) asLinearizable() (o plan.Outcome, err error) {
 	c.stalled = o.Budget == budget.States
 	if o.Kind != spec.Consistent {
 		return o, nil
-	}
-	// p is the history as package views takes it. convert turns a linearization into a pass at this level.
-	p := c.viewsProblem()
-	convert, err := p.Converter(c.level.evidence)
-	if err != nil {
-		// The model does not suit the level, which the strategy "views" will report.
-		return plan.CannotTell(""), nil
 	}
 	part := convert(o.Witness)
 	part.States = o.States

@@ -14,18 +14,16 @@ package importers
 // history.View.NoRealTime.
 
 import (
-	"regexp"
 	"strings"
-	"sync"
 
 	"pinyon/engine/history"
+	"pinyon/internal/lazyregexp"
 )
 
 // dbcopStart matches the start of the list of sessions, up to the first field of the first transaction.
-var dbcopStart = sync.OnceValue(func() *regexp.Regexp {
-	const sessions = `\[(\s*\[\s*\]\s*,)*\s*\[\s*\{\s*"(events|committed|success)"`
-	return regexp.MustCompile(`(?s)^(\{.*"data"\s*:\s*)?` + sessions)
-})
+var dbcopStart = lazyregexp.New(
+	`(?s)^(\{.*"data"\s*:\s*)?` +
+		`\[(\s*\[\s*\]\s*,)*\s*\[\s*\{\s*"(events|committed|success)"`) // the sessions
 
 // isDbcop reports whether the first 4 KiB of text look like a history of dbcop.
 func isDbcop(text string) bool {

@@ -91,22 +91,22 @@ func readPlume(src *source, _ *Options, _ *Report) (*history.Raw, error) {
 }
 
 // estimatePlumeTransactions guesses how many transactions a text has, so that the columns of the history need not
-// grow by copying. It counts how often the last field changes in some samples of the text.
+// grow by copying. It counts the different transactions, which the last field names, in some samples of the text.
 func estimatePlumeTransactions(text string) int {
 	const samples, sampleSize = 16, 4096
 	stride := max(len(text)/samples, sampleSize)
-	changes := 0
+	sampled := map[string]bool{}
 	for at := 0; at < len(text); at += stride {
 		previous := ""
 		for line := range strings.Lines(text[at:min(at+sampleSize, len(text))]) {
 			txn := line[strings.LastIndexByte(line, ',')+1:]
-			if txn != previous {
-				changes++
+			if txn != previous { // most lines repeat it, and need no lookup
+				sampled[txn] = true
 			}
 			previous = txn
 		}
 	}
-	estimate := int(int64(changes) * int64(stride) / sampleSize)
+	estimate := int(int64(len(sampled)) * int64(stride) / sampleSize)
 	// Too much room costs less than too little.
 	return min(estimate+estimate/8, len(text)/len("r(0,0,0,0)"))
 }
@@ -163,8 +163,8 @@ func (s *plumeStep) parse(text string) (rest string, ok bool) {
 // parseOperands reads the key and the value at the start of text into s, and returns the text after their commas.
 func (s *plumeStep) parseOperands(text string) (rest string, ok bool) {
 	// Usually the file has them in canonical form already.
-	if _, keyLength := plainInteger(text, ','); keyLength > 0 {
-		if _, valueLength := plainInteger(text[keyLength+1:], ','); valueLength > 0 {
+	if _, keyLength := canonicalDigits(text, ','); keyLength > 0 {
+		if _, valueLength := canonicalDigits(text[keyLength+1:], ','); valueLength > 0 {
 			s.operands = text[:keyLength+1+valueLength]
 			s.keyLength = keyLength
 			return text[len(s.operands)+1:], true
@@ -177,9 +177,9 @@ func (s *plumeStep) parseOperands(text string) (rest string, ok bool) {
 	return rest, keyOK && valueOK
 }
 
-// plainInteger reads the digits at the start of text. Their length is returned as 0 unless the byte end follows them,
-// they have no leading zero, and they are so few that n cannot overflow.
-func plainInteger(text string, end byte) (n int64, length int) {
+// canonicalDigits reads the digits at the start of text. Their length is returned as 0 unless the byte end follows
+// them, they have no leading zero, and they are so few that n cannot overflow.
+func canonicalDigits(text string, end byte) (n int64, length int) {
 	for length < len(text) && isDigit(text[length]) {
 		n = 10*n + int64(text[length]-'0')
 		length++
@@ -192,7 +192,7 @@ func plainInteger(text string, end byte) (n int64, length int) {
 
 // plumeInt64 is plumeField for an integer that must fit an int64.
 func plumeInt64(text string, end byte) (n int64, rest string, ok bool) {
-	if n, length := plainInteger(text, end); length > 0 {
+	if n, length := canonicalDigits(text, end); length > 0 {
 		return n, text[length+1:], true
 	}
 	v, rest, ok := plumeField(text, end)

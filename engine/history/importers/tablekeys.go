@@ -5,13 +5,12 @@ package importers
 // nothing that the others touch, and so would hide any bug in it. checkKeys runs after all rows have been read.
 
 import (
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 )
 
 // rangeFields are the fields of a range, as the models' scans take it.
@@ -21,10 +20,9 @@ var rangeFields = []string{"from", "to", "prefix", "limit", "reverse", "where"}
 var boundFields = []string{"start", "end", "begin", "range_end", "min", "max", "gt", "gte", "lt", "lte"}
 
 // conditionForm matches what SQL and programmers write for several keys: "id > 3", "1..9", "[1,9)", "between 1 and 9".
-var conditionForm = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(?i)^\w* ?(<|>|<=|>=) ?[^<>]+$|^\w+\.\.=?\w+$|\bbetween .+ and |\blike '|\bin ?\(` +
+var conditionForm = lazyregexp.New(
+	`(?i)^\w* ?(<|>|<=|>=) ?[^<>]+$|^\w+\.\.=?\w+$|\bbetween .+ and |\blike '|\bin ?\(` +
 		`|^\[.*,.*\)$|^\(.*,.*\]$`)
-})
 
 // checkKeys returns an error if the key of some operation in h stands for several keys. A key that some operation
 // creates or overwrites is a real key, unless it is written exactly like the range of a scan.

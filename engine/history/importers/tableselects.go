@@ -5,14 +5,12 @@ package importers
 // client programs commonly log, and says how to map them.
 
 import (
-	"regexp"
-	"sync"
-
 	"pinyon/engine/history"
+	"pinyon/internal/lazyregexp"
 )
 
 // arithmetic matches the new value of a relative update, such as "balance + 5".
-var arithmetic = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`^[A-Za-z_]\w*( ?\+ ?| - )\d+$`) })
+var arithmetic = lazyregexp.New(`^[A-Za-z_]\w*( ?\+ ?| - )\d+$`)
 
 // loggedWrites summarizes the writing statements of a log. The int fields are indexes of rows, or -1 if there is
 // no such row.

@@ -9,17 +9,14 @@ package importers
 // of the statement, so the only sign of such a condition is a column that is named for a version.
 
 import (
-	"regexp"
 	"strings"
-	"sync"
 
 	"pinyon/engine/history"
+	"pinyon/internal/lazyregexp"
 )
 
-var versionColumnName = sync.OnceValue(func() *regexp.Regexp {
-	const qualifier = `(expected|old|prev|previous|read|if|where|new|next|row|lock)?`
-	return regexp.MustCompile(`^` + qualifier + `(version|ver|revision|rev|etag)$`)
-})
+var versionColumnName = lazyregexp.New(
+	`^(expected|old|prev|previous|read|if|where|new|next|row|lock)?(version|ver|revision|rev|etag)$`)
 
 // namesVersion reports whether a column has a name such as version, expected_version or etag. statementWords
 // splits the name into words in lower case, so case, underscores and hyphens do not matter.

@@ -158,7 +158,18 @@ func (m *recentStates) fetch(state int32) bool {
 		kept = true
 	}
 	if kept {
-		m.link(state, spec.StateNumber(m.current, value))
+		m.link(state, m.numberOf(value, record.op))
 	}
 	return kept
+}
+
+// numberOf returns current's number for the value of a state to which op has led. Numbering calls the model's Equal and
+// Hash. If they panic, op is blamed, as it would be during a step.
+func (m *recentStates) numberOf(value any, op int32) int32 {
+	defer func() {
+		if cause := recover(); cause != nil {
+			panic(&spec.StepError{Op: max(op, 0), Cause: cause}) // op is -1 for the initial state
+		}
+	}()
+	return spec.StateNumber(m.current, value)
 }

@@ -43,7 +43,7 @@ type otherVersion struct {
 	value history.Value
 }
 
-// The spacings of a versionTable: how many buckets it has for every 8 writes.
+// These say how many buckets a versionTable has for every 8 writes.
 const (
 	// sparse keeps the chains short, for the method writer, which goes through a whole chain.
 	sparse = 16
@@ -53,8 +53,8 @@ const (
 )
 
 // newVersionTable returns an empty table with room for all writes of p. It returns nil unless the
-// history is long, and all its steps read or write registers. The spacing is sparse or dense.
-func (p Problem) newVersionTable(spacing uint64) *versionTable {
+// history is long, and all its steps read or write registers. bucketsPer8Writes is sparse or dense.
+func (p Problem) newVersionTable(bucketsPer8Writes uint64) *versionTable {
 	if p.Uses.Numbers || len(p.Uses.Steps) <= size.FewTransactions {
 		return nil
 	}
@@ -73,7 +73,7 @@ func (p Problem) newVersionTable(spacing uint64) *versionTable {
 	buckets := uint32(0)
 	for cell, writes := range t.first {
 		t.first[cell] = buckets
-		buckets += uint32((uint64(writes)*spacing + 7) / 8)
+		buckets += uint32((uint64(writes)*bucketsPer8Writes + 7) / 8)
 		t.writes += int(writes)
 	}
 	t.buckets = make([]int32, buckets)

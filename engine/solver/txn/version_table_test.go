@@ -15,7 +15,7 @@ func TestVersionTableEqualsMap(t *testing.T) {
 	t.Run("dense", func(t *testing.T) { compareVersionTable(t, dense) })
 }
 
-func compareVersionTable(t *testing.T, spacing uint64) {
+func compareVersionTable(t *testing.T, bucketsPer8Writes uint64) {
 	const cells, txns = 40, 2000
 	rng := rand.New(rand.NewPCG(1, 3))
 	// Low cells get many writes, high ones few, and the last none. Values repeat, and some are not integers.
@@ -31,7 +31,7 @@ func compareVersionTable(t *testing.T, spacing uint64) {
 	for range txns {
 		uses.Steps = append(uses.Steps, []spec.CellUse{randomStep(spec.CellWrite, cells-1)})
 	}
-	table := Problem{Uses: uses}.newVersionTable(spacing)
+	table := Problem{Uses: uses}.newVersionTable(bucketsPer8Writes)
 	writers := map[otherVersion]int32{}
 	for x, steps := range uses.Steps {
 		table.add(&steps[0], int32(x))

@@ -120,7 +120,8 @@ func (r *reader) overwritten(k *causalPasts) (bad *spec.Proof) {
 // causal past of a read, the one that it saw is the later (CyclicCF). Where
 // there is none it returns an order of the writes that agrees with all that.
 // Shared slots show only the conflicts that the order so far may get wrong, so it
-// sorts again until there is none. It then overwrites k with the pasts in the new order.
+// sorts again until there is none. After each new sort, it overwrites k with the pasts in that order,
+// even if it later returns a cycle.
 func (r *reader) diverging(k *causalPasts) (bad *spec.Proof, writes []int32) {
 	t, added := newTrace(r), map[[2]int32]bool{}
 	t.causality()

@@ -21,19 +21,19 @@ const (
 
 // reader is a history with the question which write each demand saw.
 type reader struct {
-	budget  budget.Budget
-	v       *history.View
-	demand  []int32   // by operation: cell that it saw, or -1
-	write   []int32   // by operation: cell that it writes, or -1
-	initial []int32   // by key code: cell that holds at first
-	cells   int       // how many there are
-	rank    []int64   // by operation: place in its session
-	session [][]int32 // by process: operations in session order
-	writers [][]int32 // by cell
-	choices [][]int32 // by demanding operation
-	open    []int32   // operations with more than one choice, fewest first
-	sure    []bool    // operations that happened for sure
-	saw     []int32   // the assignment: by operation, writer, initially or undecided
+	budget    budget.Budget
+	v         *history.View
+	demand    []int32 // by operation: cell that it saw, or -1
+	write     []int32 // by operation: cell that it writes, or -1
+	initial   []int32 // by key code: cell that holds at first
+	cellCount int
+	rank      []int64   // by operation: place in its session
+	session   [][]int32 // by process: operations in session order
+	writers   [][]int32 // by cell
+	choices   [][]int32 // by demanding operation
+	open      []int32   // operations with more than one choice, fewest first
+	sure      []bool    // operations that happened for sure
+	saw       []int32   // the assignment: by operation, writer, initially or undecided
 
 	vectors []int32 // room for the causal pasts
 }
@@ -99,7 +99,7 @@ func readTokens(p Problem) (*reader, error) {
 			r.demand[x] = -1
 		}
 	}
-	r.cells = len(cells)
+	r.cellCount = len(cells)
 	r.sessions()
 	return r, nil
 }
@@ -148,7 +148,7 @@ func (r *reader) after(a, b int32) bool {
 // candidates lists for each demand what it may have seen: a write of its value
 // to its key that is not later in its own session, or the initial value.
 func (r *reader) candidates() {
-	r.writers = make([][]int32, r.cells)
+	r.writers = make([][]int32, r.cellCount)
 	r.choices = make([][]int32, r.v.N)
 	for x := range int32(r.v.N) {
 		if r.write[x] >= 0 {

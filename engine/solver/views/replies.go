@@ -109,7 +109,7 @@ func (r *reader) missedPost(order []int32) (missed MissedPost, found bool) {
 
 // valuesAreUnique reports whether no key gets the same value twice, counting its initial value.
 func (r *reader) valuesAreUnique() bool {
-	sources := make([]uint8, r.cells) // by cell: how often it is written
+	sources := make([]uint8, r.cellCount) // by cell: how often it is written
 	for _, cell := range slices.Concat(r.initial, r.write) {
 		if cell < 0 {
 			continue

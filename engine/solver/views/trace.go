@@ -6,6 +6,7 @@ import (
 	"slices"
 	"unsafe"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -20,7 +21,7 @@ type trace struct {
 	base  int32 // the first so many steps are sessions and what was seen
 	whole bool  // a conflict may rest on conflicts, not on causality alone
 
-	// index has, by node, those of the first indexed steps that end there. See into.
+	// index has, by node, the steps that end there. It covers steps[:indexed], and the method into extends it.
 	index   [][]int32
 	indexed int
 }
@@ -49,12 +50,14 @@ func (t *trace) add(s spec.Step) {
 	t.r.budget.Check()
 	if n := len(t.steps); n == cap(t.steps) {
 		// Doubling copies much less than append, which grows a long slice by a quarter. Most traces get at least two
-		// steps for each operation.
-		more := max(n, 2*t.r.v.N)
-		t.r.budget.Reserve(int64(n+more) * int64(unsafe.Sizeof(s)))
-		t.steps = append(make([]spec.Step, 0, n+more), t.steps...)
+		// steps for each operation. If memory is short, the slice grows slowly after all.
+		doubled := n + max(n, 2*t.r.v.N)
+		const slack = 4 // leaves room for the rest of the check
+		if t.r.budget.Fits(slack * int64(doubled) * int64(unsafe.Sizeof(s))) {
+			t.steps = append(make([]spec.Step, 0, doubled), t.steps...)
+		}
 	}
-	t.steps = append(t.steps, s)
+	t.steps = budget.Append(t.r.budget, t.steps, s)
 }
 
 // node adds a node that is no operation.

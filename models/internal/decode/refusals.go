@@ -5,11 +5,10 @@ package decode
 // apart: NumberStyle for the integers of a whole history, and MayBeRefusal for a single result.
 
 import (
-	"regexp"
 	"slices"
-	"sync"
 
 	"pinyon/engine/history"
+	"pinyon/internal/lazyregexp"
 )
 
 // NumberStyle is what the integers that one kind of operation returned have in common. They may be answers, such as 1
@@ -40,10 +39,9 @@ func IsErrorStatus(v history.Value) bool {
 // refusalPattern matches the words with which stores and clients report a refusal or an error. It errs on the side of
 // matching, since a match only makes Pinyon ask the user to record the result more clearly, or keeps it from assuming
 // success.
-var refusalPattern = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(?i)fail|err|exception|time.?.?out|busy|denied|refus|reject|held|locked.by|taken|` +
+var refusalPattern = lazyregexp.New(
+	`(?i)fail|err|exception|time.?.?out|busy|denied|refus|reject|held|locked.by|taken|` +
 		`already|conflict|unavail|unknown|expired|abort|cancel|retry|wait|block|false|^\W*(no|nack|nil|null|[fn]\b)`)
-})
 
 // MayBeRefusal reports whether the result out could say that an operation did not succeed. A negative integer could. So
 // could 0, unless counting says that the results are sequence numbers, which may begin at 0. An object could if it has

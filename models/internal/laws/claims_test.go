@@ -146,9 +146,13 @@ var valueClaims = []*claim{
 	says(`before OP(?: was called)?, yet .+ still saw the initial value`, func(r *reading, m meanings) bool {
 		return sees(m.op[0]) == "null" || r.h.UnknownStart
 	}),
-	says(`^Op WORD wrote VALUE, but was recorded as failed; OP saw it`, func(r *reading, m meanings) bool {
-		id, _ := strconv.Atoi(m.word[0])
-		w, x := r.all()[id], m.op[0]
+	says(`^The operation on line WORD wrote VALUE, but was recorded as failed; OP saw it`, func(r *reading, m meanings) bool {
+		line, _ := strconv.Atoi(m.word[0])
+		i := slices.IndexFunc(r.all(), func(o op) bool { return o.line == line })
+		if i < 0 {
+			return false
+		}
+		w, x := r.all()[i], m.op[0]
 		return w.Outcome == history.Fail && strings.Contains(w.In, m.word[1]) && strings.Contains(x.In+x.result(), m.word[1])
 	}),
 	says(`OP was lost: nobody saw its value afterwards, and OP succeeded as if`, func(r *reading, m meanings) bool {
