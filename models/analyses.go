@@ -13,6 +13,7 @@ import (
 
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
+	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/traits"
 	"pinyon/models/internal/analysis"
@@ -115,7 +116,28 @@ func budgeted(def analysis.Analysis) func(*history.Raw, Options) (*Result, error
 		// the same options in the type that package analysis takes
 		options := o.decoding()
 		options.Budget = limits
-		return def.RunWithin(h, options)
+		result, err := def.RunWithin(h, options)
+		if err == nil && result.Kind == spec.Violation && def.Initial == "" {
+			err = refuseInitialElements(def.Name, h, o)
+		}
+		if err != nil {
+			return nil, err
+		}
+		return result, nil
+	}
+}
+
+// refuseInitialElements returns an error if the history starts with a list of elements. The named analysis ignores
+// that list, and has found a violation, which may therefore be false.
+func refuseInitialElements(name string, h *history.Raw, o Options) error {
+	if elements, _ := cmp.Or(o.Initial, h.Header.Initial).Elems(); len(elements) == 0 {
+		return nil
+	}
+	return &history.Error{
+		Path:    h.Path,
+		Initial: true, // the mistake is in the initial value, not in an operation
+		Msg: "analysis " + name + " takes no initial value, so it would report the initial elements as never added; " +
+			"record their additions at the start of the history instead",
 	}
 }
 
