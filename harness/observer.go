@@ -151,8 +151,7 @@ func (s *Summary) printUnsent(line func(format string, args ...any)) {
 		unsent += op.Unsent
 	}
 	if unsent > 0 {
-		line("not sent    %s more, because the client could not connect (counted under errors, but not as failed)",
-			phrase.Number(unsent))
+		line("not sent    %s, because the client could not connect", phrase.Count(int(unsent), "further operation"))
 	}
 }
 
@@ -210,13 +209,13 @@ func printWorstFault(f report.FaultImpact, all []report.FaultImpact, line func(f
 	// Each figure may be the sum of several outages, between which operations succeeded.
 	var lost []string
 	if f.WritesUnavailable > 0 {
-		lost = append(lost, "no writes for a total of "+anomaly.Duration(f.WritesUnavailable))
+		lost = append(lost, "without writes for a total of "+anomaly.Duration(f.WritesUnavailable))
 	}
 	if f.ReadsUnavailable > 0 {
-		lost = append(lost, "no reads for a total of "+anomaly.Duration(f.ReadsUnavailable))
+		lost = append(lost, "without reads for a total of "+anomaly.Duration(f.ReadsUnavailable))
 	}
 	if lost != nil {
-		line("outage      %s, counting the time during and after that fault", phrase.And(lost))
+		line("outage      that fault left the whole store %s", phrase.And(lost))
 	}
 	switch {
 	case f.Recovery <= 0:

@@ -25,7 +25,7 @@ func TestWorstFaultInWords(t *testing.T) {
 		},
 		{
 			fault: report.FaultImpact{WritesUnavailable: 500 * ms, Recovery: 80 * ms},
-			want: "\noutage      no writes for a total of 500 ms, counting the time during and after that fault\n" +
+			want: "\noutage      that fault left the whole store without writes for a total of 500 ms\n" +
 				"recovery    at least 80 ms; the run ended before the store had fully recovered\n",
 		},
 		{
@@ -68,7 +68,7 @@ func TestSummaryAccountsForEveryError(t *testing.T) {
 	}}
 	var printed strings.Builder
 	sum.Print(&printed)
-	for _, want := range []string{"\nnot sent    9 more, ", "of this kind: c\nerrors      3 of other kinds"} {
+	for _, want := range []string{"\nnot sent    9 further operations, ", "of this kind: c\nerrors      3 of other kinds"} {
 		if !strings.Contains(printed.String(), want) {
 			t.Errorf("the summary lacks %q:\n%s", want, &printed)
 		}

@@ -54,7 +54,7 @@ func blockEntry() Entry {
 		Name: "block",
 		Doc:  "A block allocator: no block is reserved twice or released twice.",
 		Initial: "By default, the first state of each block is unknown. " +
-			"If all blocks start free, give --init the string \"free\".",
+			`If all blocks start free, use --init '"free"'.`,
 	}, []decode.Operation[blockIn, struct{}]{
 		blockOp("reserve", "reserved", "allocate", "alloc"), blockOp("release", "free", "free"),
 	}, func(s decodedHistory[blockIn, struct{}]) (spec.Model[blocks, blockIn, struct{}], error) {

@@ -54,7 +54,7 @@ func rangeOps() []decode.Operation[KVIn, history.Value] {
 		rangeOp("list", []string{"list-objects"}, ", each at a moment of its own"), {
 			OpDoc: OpDoc{
 				F:   "listed",
-				In:  "nothing, or [key, where] if a listing with that condition left the key out",
+				In:  "not needed; Pinyon itself splits each list into one such operation for each key",
 				Out: "what a listing showed of one key: its value, or null",
 			},
 			Input: listedInput, Output: decode.AnyOutput,

@@ -261,26 +261,19 @@ func testCandidate(ctx context.Context, s *spec.Subject, oracle order.Oracle, o 
 	if oracle.AllKeys {
 		c.testAcrossKeys(s.View, oracle)
 	}
-	c.compareWithCounter(s.View, oracle)
+	c.compareWithCounter(s.View, s.View.Hints[oracle.Hints[0]])
 	return c
 }
 
 // compareWithCounter sets RisingReads and Stalls, which tell whether the hint looks like a client's request
 // counter.
-func (c *Candidate) compareWithCounter(v *history.View, oracle order.Oracle) {
-	hint := v.Hints[oracle.Hints[0]]
+func (c *Candidate) compareWithCounter(v *history.View, hint *history.Column) {
 	byCall := algo.Identity(v.N)
 	// Sort the operations by the time of their call.
 	order.SortBy(byCall, v.Call)
 	previous := map[int32]int64{} // by process
 	for _, op := range byCall {
-		value, hasMainHint := hint.Int(op)
-		hinted := hasMainHint
-		// Under applied-index, only the reads that go through the log have an index, such as a refused
-		// compare-and-set, and an index always grows. The position stalls in the hint of the other reads.
-		if !hinted && oracle.Name == "applied-index" {
-			value, hinted = v.Hints["applied"].Int(op)
-		}
+		value, hinted := hint.Int(op)
 		if !hinted {
 			continue
 		}
@@ -289,7 +282,7 @@ func (c *Candidate) compareWithCounter(v *history.View, oracle order.Oracle) {
 			c.Stalls = true
 			return
 		}
-		if known && v.Read[op] && hasMainHint {
+		if known && v.Read[op] {
 			c.RisingReads++
 		}
 		previous[v.Process[op]] = value

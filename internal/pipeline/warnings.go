@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"pinyon/consistency/anomaly"
@@ -62,26 +63,34 @@ func (c *Candidate) measuringNotice() string {
 // the condition of keysWithHintedRead into words.
 func (c *Candidate) unconfirmedNotice(hints history.Columns) string {
 	oracle, _ := oracles.Lookup(c.Oracle) // candidates are built in
-	var lack string
-	switch {
-	case oracle.Name == "applied-index":
-		lack = "no key has both a write with the hint index and a read with the hint applied"
-	case oracle.AllKeys:
-		lack = "no key has both a write and a read with the hints that it needs (" +
-			strings.Join(oracle.Hints, ", ") + ")"
-	default:
-		lack = "no read has the same " + phrase.And(oracle.Hints) + " as a write of its key"
-	}
-	notice := fmt.Sprintf("oracle %s fits the hint names, but was not used, because %s; "+
-		"if it is right, pass --oracle %[1]s", c.Oracle, lack)
 	unknown := slices.DeleteFunc(orderingHints(hints), func(name string) bool {
 		return slices.Contains(oracle.Hints, name)
 	})
 	if len(unknown) > 0 {
-		notice += "; to use " + anomaly.Clip(phrase.And(unknown), 80) +
-			", you need another oracle (see pinyon help oracles)"
+		return fmt.Sprintf("the hints were not used. The closest built-in oracle is %s, which does not know %s. "+
+			"To write your own, see pinyon help oracles", c.Oracle, anomaly.Clip(quotedHints(unknown), 80))
 	}
-	return notice
+	var lack string
+	switch {
+	case oracle.Name == "applied-index":
+		lack = "no key has both a completed write with an integer index and a completed read with an integer applied"
+	case oracle.AllKeys:
+		lack = "no key has both a completed write and a completed read with usable hints (it reads " +
+			strings.Join(oracle.Hints, ", ") + ")"
+	default:
+		lack = "no read has the same " + phrase.And(oracle.Hints) + " as a write of its key"
+	}
+	return fmt.Sprintf("oracle %s fits the hint names, but was not used, because %s; "+
+		"to use it anyway, pass --oracle %[1]s", c.Oracle, lack)
+}
+
+// quotedHints returns 'the hint "a"' or 'the hints "a" and "b"'.
+func quotedHints(names []string) string {
+	list := phrase.And(phrase.Each(names, strconv.Quote))
+	if len(names) == 1 {
+		return "the hint " + list
+	}
+	return "the hints " + list
 }
 
 // Warnings has one warning for each candidate that was dropped, on some keys or on all. A candidate's Objection is

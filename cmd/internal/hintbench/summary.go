@@ -157,7 +157,8 @@ func (t Table) describeVerdicts() string {
 			changes = append(changes, fmt.Sprintf("on %s from %s to %s", r.Name, without.Verdict, with.Verdict))
 		}
 		if without.Verdict == "consistent" && with.Verdict == "violation" {
-			advice = ", so either the store or the oracle is wrong. Run pinyon check to see the violation."
+			advice = ", so either the store or the oracle is wrong. To see the violation, run pinyon check " +
+				"with the same oracle."
 		}
 	}
 	var sentences []string

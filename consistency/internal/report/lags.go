@@ -165,8 +165,8 @@ func (m Staleness) Sentences() (list []string) {
 			"newest write, so the true lags may be greater.", counted(m.Ambiguous, "read", "reads"), noHint))
 	}
 	if measured && m.Unmeasured > 0 {
-		list = append(list, fmt.Sprintf("Not measured: %s whose result identifies no write, "+
-			"such as a refused compare-and-set or a value that nobody wrote.", counted(m.Unmeasured, "read", "reads")))
+		list = append(list, fmt.Sprintf("Not measured: %s whose result does not show which write was seen, "+
+			"such as a refused compare-and-set.", counted(m.Unmeasured, "operation", "operations")))
 	}
 	if m.NoTimes != "" {
 		list = append(list, "Time is not measured: "+m.NoTimes+".")

@@ -30,8 +30,8 @@ const (
 )
 
 // secondProblem begins the remark on the contradiction of the hints. The text report prints that remark only with -v,
-// because it is about operations that are not drawn, and the user needs only one violation to act on.
-const secondProblem = "This violation does not depend on the hints. There is also a second problem, which is not drawn"
+// because it is often about operations that are not drawn, and the user needs only one violation to act on.
+const secondProblem = "This violation does not depend on the hints. There is also a second problem"
 
 // blamesHints reports whether the anomaly shows only that hints contradict each other, real time, or the
 // order of a client's own operations.
@@ -89,7 +89,7 @@ func (in *Input) holdsWithoutHints(ctx context.Context, x *explanations, level s
 	}
 	checked := claimOf(in.Verdict)
 	checked.oracles = nil
-	return fmt.Sprintf("Even without hints (--oracle none), the history %s, although it %s.",
+	return fmt.Sprintf("The violation remains if you ignore the hints. With --oracle none, the history %s, but %s.",
 		checked.violatedText(), passes)
 }
 
