@@ -29,6 +29,8 @@ type memo struct {
 	seen   int64 // keys that were new when they came
 	bytes  int64 // memory held by arena and table
 	old    *memo // the keys from before it aged last, which are only looked up; nil: there are none
+
+	compareFrom int // the offset in a set of bits at which the method within starts
 }
 
 const (
@@ -109,7 +111,7 @@ func (m *memo) knows(key []byte) bool {
 			return true
 		}
 		for n := uint32(slot); n != 0; n = m.links[n-1] {
-			if within(m.set(m.key(n-1)), m.set(key)) {
+			if m.within(m.set(m.key(n-1)), m.set(key)) {
 				return true
 			}
 		}
@@ -161,10 +163,10 @@ func (m *memo) hang(first uint32, key []byte) bool {
 	last, greater := first, []byte(nil)
 	for n := first; n != 0; n = m.links[n-1] {
 		held := m.set(m.key(n - 1))
-		if within(held, set) {
+		if m.within(held, set) {
 			return false
 		}
-		if greater == nil && within(set, held) {
+		if greater == nil && m.within(set, held) {
 			greater = held
 		}
 		last = n
@@ -180,19 +182,35 @@ func (m *memo) hang(first uint32, key []byte) bool {
 }
 
 // within reports whether b has all bits of a. With thousands of pending operations, a
-// search spends most of its time here.
-func within(a, b []byte) bool {
-	for ; len(a) >= 8; a, b = a[8:], b[8:] {
-		if binary.LittleEndian.Uint64(a)&^binary.LittleEndian.Uint64(b) != 0 {
-			return false
+// search spends most of its time here. The sets that it compares mostly differ in the
+// operations that it has placed last, so the comparison starts near the last difference.
+func (m *memo) within(a, b []byte) bool {
+	const margin = 16 // bytes
+	at := firstExtraBit(a, b, m.compareFrom, len(a))
+	if at < 0 {
+		at = firstExtraBit(a, b, 0, m.compareFrom)
+	}
+	if at >= 0 {
+		m.compareFrom = max(0, at-margin)
+	}
+	return at < 0
+}
+
+// firstExtraBit looks in a[from:to] for a bit that b lacks. It returns the offset of
+// the word or byte that has the first such bit, or -1 if there is none.
+func firstExtraBit(a, b []byte, from, to int) int {
+	at := from
+	for ; at+8 <= to; at += 8 {
+		if binary.LittleEndian.Uint64(a[at:])&^binary.LittleEndian.Uint64(b[at:]) != 0 {
+			return at
 		}
 	}
-	for i := range a {
-		if a[i]&^b[i] != 0 {
-			return false
+	for ; at < to; at++ {
+		if a[at]&^b[at] != 0 {
+			return at
 		}
 	}
-	return true
+	return -1
 }
 
 // key returns the key number n.

@@ -64,7 +64,7 @@ var _ = add([]mutation{
 		return s.memo`, `	if true {
 		return s.memo`),
 	by("engine", "TestForgettingChangesNoVerdict", "Of what is old, what fewer unanswered operations could not do stays known, not what more could not.", "engine/memo.go",
-		`if within(m.set(m.key(n-1)), m.set(key)) {`, `if within(m.set(key), m.set(m.key(n-1))) {`),
+		`if m.within(m.set(m.key(n-1)), m.set(key)) {`, `if m.within(m.set(key), m.set(m.key(n-1))) {`),
 	by("engine", "TestResumedSearchGoesOn", "A search that goes on holds its memory again.", searchGo,
 		`	b.Report(0, s.memo.held()) // finish gave it back
 `, ``),
@@ -81,9 +81,9 @@ var _ = add([]mutation{
 		bits = 0`, `	if false {
 		bits = 0`),
 	by("engine", "TestMemoKnowsWhatFewerKnew", "What more unanswered operations cannot do, fewer may.", "engine/memo.go",
-		`if within(held, set) {`, `if within(held, set) || within(set, held) {`),
+		`if m.within(held, set) {`, `if m.within(held, set) || m.within(set, held) {`),
 	by("engine", "TestMemoKnowsWhatFewerKnew", "What fewer unanswered operations cannot do, more cannot.", "engine/memo.go",
-		`if within(held, set) {`, `if bytes.Equal(held, set) {`),
+		`if m.within(held, set) {`, `if bytes.Equal(held, set) {`),
 	by("engine", "TestMemoKnowsWhatFewerKnew", "Every list of configurations is looked through to its end.", "engine/memo.go",
 		`for n := first; n != 0; n = m.links[n-1] {`, `for n := first; n != 0; n = 0 {`),
 	by("engine", "TestConfigurationsAreSearchedOnce", "A configuration seen before is not searched again.", searchGo,
