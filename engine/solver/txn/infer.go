@@ -94,21 +94,28 @@ func (r *reachability) computeAncestors(x int32) {
 	}
 }
 
-// inWindow reports whether a is not too far before b for the window of b.
-func (r *reachability) inWindow(a, b int32) bool {
-	return int(r.graph.place[b]/64-r.graph.place[a]/64) < r.width
-}
+// inWindow reports whether the place from, which is not after the place to, is in the window of to.
+func (r *reachability) inWindow(from, to uint) bool { return int(to/64-from/64) < r.width }
 
 // hasPath reports whether a path from a to b is known.
 func (r *reachability) hasPath(a, b int32) bool {
-	p := r.graph.place[a]
-	words, first := r.row(r.graph.place[b])
-	return p <= r.graph.place[b] && r.inWindow(a, b) && words[int(p)/64-first]>>(p%64)&1 == 1
+	from, to := uint(r.graph.place[a]), uint(r.graph.place[b])
+	return from <= to && r.inWindow(from, to) && r.hasBit(from, to)
+}
+
+// hasBit reports whether the row of the place to has the bit of the place from, which must be in its window. It
+// repeats the arithmetic of the method row without signs or slices, because inference spends much of its time here.
+func (r *reachability) hasBit(from, to uint) bool {
+	first := max(0, int(to/64)+1-r.width)
+	return r.bits[int(to)*r.width+int(from/64)-first]>>(from%64)&1 == 1
 }
 
 // lacksPath reports whether there is certainly no path from a to b. Outside the window, both this
 // and hasPath are false.
-func (r *reachability) lacksPath(a, b int32) bool { return r.inWindow(a, b) && !r.hasPath(a, b) }
+func (r *reachability) lacksPath(a, b int32) bool {
+	from, to := uint(r.graph.place[a]), uint(r.graph.place[b])
+	return from > to || r.inWindow(from, to) && !r.hasBit(from, to)
+}
 
 // infer adds arcs to the graph, which must be sorted. After each round it sorts the graph again,
 // close to the order that guess returns. It returns the arcs that close cycles, if any.
