@@ -13,7 +13,6 @@ import (
 
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
-	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 	"pinyon/internal/traits"
 	"pinyon/models/internal/analysis"
@@ -117,8 +116,8 @@ func budgeted(def analysis.Analysis) func(*history.Raw, Options) (*Result, error
 		options := o.decoding()
 		options.Budget = limits
 		result, err := def.RunWithin(h, options)
-		if err == nil && result.Kind == spec.Violation && def.Initial == "" {
-			err = refuseInitialElements(def.Name, h, o)
+		if err == nil && def.Initial == "" {
+			err = refuseInitialElements(def.Name, h, o, result.Findings)
 		}
 		if err != nil {
 			return nil, err
@@ -127,10 +126,24 @@ func budgeted(def analysis.Analysis) func(*history.Raw, Options) (*Result, error
 	}
 }
 
-// refuseInitialElements returns an error if the history starts with a list of elements. The named analysis ignores
-// that list, and has found a violation, which may therefore be false.
-func refuseInitialElements(name string, h *history.Raw, o Options) error {
-	if elements, _ := cmp.Or(o.Initial, h.Header.Initial).Elems(); len(elements) == 0 {
+// refuseInitialElements returns an error if the findings call a result unexpected that has one of the history's
+// initial elements. The named analysis ignores the initial value, so that finding may be false.
+func refuseInitialElements(name string, h *history.Raw, o Options, findings []Finding) error {
+	initial, _ := cmp.Or(o.Initial, h.Header.Initial).Elems()
+	if len(initial) == 0 {
+		return nil
+	}
+	isInitial := map[history.Value]bool{}
+	for _, element := range initial {
+		isInitial[element] = true
+	}
+	returnsInitial := func(op int) bool {
+		out := h.Out(op)
+		elements, _ := out.Elems()
+		return isInitial[out] || slices.ContainsFunc(elements, func(v history.Value) bool { return isInitial[v] })
+	}
+	mayBeFalse := func(f Finding) bool { return f.Name == "unexpected" && slices.ContainsFunc(f.Ops, returnsInitial) }
+	if !slices.ContainsFunc(findings, mayBeFalse) {
 		return nil
 	}
 	return &history.Error{

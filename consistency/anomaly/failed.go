@@ -3,6 +3,7 @@ package anomaly
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -25,12 +26,10 @@ func (e *explainer) failedWrite(x int32, value history.Value) *story {
 	s.concerns(value)
 	op := s.showFailed(f)
 	failure := e.c.sayFailure(f)
-	// The drawing labels its rows by their lines, if the history is one file.
-	place := fmt.Sprintf("op %d", op.ID)
-	writer := fmt.Sprintf("Op %d", op.ID)
-	if op.Line > 0 && op.File == "" {
-		place = fmt.Sprintf("line %d", op.Line)
-		writer = "The operation on " + place
+	place := Places([]Op{op, describe(e.s, x, false)})[0] // as the drawing labels its rows
+	writer := "The operation on " + place
+	if number, isNumbered := strings.CutPrefix(place, "op "); isNumbered {
+		writer = "Op " + number
 	}
 	s.conclusion = fmt.Sprintf("%s (%s) %s, but %s saw its effect.", quote(op.Text), place, failure, s.ref(x))
 	if value != history.Absent && !e.appendsOnly(all, f, value) {

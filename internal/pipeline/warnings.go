@@ -63,13 +63,6 @@ func (c *Candidate) measuringNotice() string {
 // the condition of keysWithHintedRead into words.
 func (c *Candidate) unconfirmedNotice(hints history.Columns) string {
 	oracle, _ := oracles.Lookup(c.Oracle) // candidates are built in
-	unknown := slices.DeleteFunc(orderingHints(hints), func(name string) bool {
-		return slices.Contains(oracle.Hints, name)
-	})
-	if len(unknown) > 0 {
-		return fmt.Sprintf("the hints were not used. The closest built-in oracle is %s, which does not know %s. "+
-			"To write your own, see pinyon help oracles", c.Oracle, anomaly.Clip(quotedHints(unknown), 80))
-	}
 	var lack string
 	switch {
 	case oracle.Name == "applied-index":
@@ -80,8 +73,15 @@ func (c *Candidate) unconfirmedNotice(hints history.Columns) string {
 	default:
 		lack = "no read has the same " + phrase.And(oracle.Hints) + " as a write of its key"
 	}
-	return fmt.Sprintf("oracle %s fits the hint names, but was not used, because %s; "+
-		"to use it anyway, pass --oracle %[1]s", c.Oracle, lack)
+	notice := fmt.Sprintf("oracle %s fits the hint names, but was not used, because %s", c.Oracle, lack)
+	unknown := slices.DeleteFunc(orderingHints(hints), func(name string) bool {
+		return slices.Contains(oracle.Hints, name)
+	})
+	if len(unknown) > 0 {
+		return notice + ". That oracle does not know " + anomaly.Clip(quotedHints(unknown), 80) +
+			"; to write your own, see pinyon help oracles"
+	}
+	return notice + "; to use it anyway, pass --oracle " + c.Oracle
 }
 
 // quotedHints returns 'the hint "a"' or 'the hints "a" and "b"'.
