@@ -4,8 +4,8 @@ package main
 // the user put it in the wrong part of a URL. doc.go explains the columns of a row.
 
 var _ = add([]mutation{
-	by("harness", "TestMisplacedSecrets", "A URL with a parameter in its path or host is refused.",
+	by("harness", "TestMisplacedSecretsAreRefusedAndHidden", "A URL with a parameter in its path or host is refused.",
 		"harness/site.go", `if hasStrayParameter(u) {`, `if false {`),
-	by("harness", "TestMisplacedSecrets", "A URL in a message ends before its first parameter.",
+	by("harness", "TestMisplacedSecretsAreRefusedAndHidden", "A URL in a message ends before its first parameter.",
 		"harness/redact.go", `end = min(end, at[0])`, `end = max(end, at[0])`),
 })
