@@ -32,7 +32,7 @@ var _ = add([]mutation{
 	isolated("A snapshot may be older than the commit.", "engine/solver/txn/events.go",
 		`len(h.Writes[x]) > 0 || e.hasHints`, `e.hasHints`, "TestAgainstReference"),
 	isolated("Writers of one key do not overlap at snapshot isolation.", "engine/solver/txn/events.go",
-		`e.h.Strength == Snapshot {`, `false {`, "TestAgainstReference"),
+		`e.h.Strength == Snapshot {`, `false {`, "TestLongHistories"),
 	isolated("Overlaps that inference overlooks are found in the replay.", "engine/solver/txn/serial.go",
 		`len(s.written[w.Cell]) > 0 &&`, `false &&`, "TestAgainstReference"),
 	isolated("Either of two overlapping writers may come first.", "engine/solver/txn/repair.go",
