@@ -57,6 +57,7 @@ func claimOf(sent adapter.Claim, workload string) (c Claim, err error) {
 		AllowUnavailable: sent.AllowUnavailable,
 		PrimaryOnly:      sent.PrimaryOnly,
 		Converges:        sent.Converges,
+		Durable:          sent.Durable,
 		LogErrors:        sent.LogErrors,
 		Actions:          sent.Actions,
 		Survives:         algo.Map(sent.Survives, func(name string) faultnet.Kind { return faultnet.Kind(name) }),

@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,96 +16,6 @@ import (
 	"pinyon/faultnet"
 	"pinyon/internal/phrase"
 )
-
-// Config says what to run. The zero value of every field but Target and Dir is
-// useful.
-type Config struct {
-	Target Target
-	Dir    string // the bundle's folder; it must exist
-
-	Nodes    int           // 0: as the target claims, or 3
-	Clients  int           // 0: twice the nodes, and 6 or more if attached; at least one for each node
-	Keys     int           // 0: as the target claims, or 4; at most 10,000
-	Values   int           // how many values are written; 0: every one is new
-	Duration time.Duration // 0: FitDuration of 8 s
-	Ops      int           // at most so many operations; 0: no limit
-	Rate     float64       // operations a second of all clients together; 0: as claimed, or no limit; +Inf: no limit
-	Think    time.Duration // between two operations of a client
-	Timeout  time.Duration // of one operation; 0: as claimed, or 1 s
-	Mix      Mix           // nil: DefaultMix
-	Seed     uint64
-	Endless  *Endless // nil: the run ends after Duration
-
-	Faults   string             // profiles of faultnet or the store's actions, separated by commas; "": none
-	Schedule *faultnet.Schedule // what to replay instead
-	Commands []FaultCommand     // the user's own faults, beside those of Faults
-
-	// Upgrades are the server programs, as absolute paths, with which an upgrade restarts a node: the first at the
-	// node's first upgrade, the second at its next, and so on.
-	Upgrades []string
-
-	// PrivateNetwork gives each node its own network stack, in place of the proxies. The target must come from
-	// Program or Fixture. One from ClusterTarget always runs that way.
-	PrivateNetwork bool
-
-	StrictFsync  bool // in a power failure, only the fsync of a directory has made its names durable
-	AllowCrashes bool // a node that exits by itself does not fail the run
-
-	RecoverWithin    time.Duration // the time limit for serving again after the last fault; 0: as claimed, or a minute
-	AllowUnavailable bool          // a store that does not recover in time does not fail the run
-	Converge         bool          // nodes that still disagree after RecoverWithin fail the run, whatever the store claims
-
-	Model   string   // a name or a YAML file, which is copied into Dir; "": the claimed one
-	Level   string   // the level to hold it to; "": the claimed one
-	Oracles []string // likewise; nil: the claimed ones
-
-	Online bool                             // stop at the first impossible return
-	Hold   func(*Stop)                      // then called, while every node is frozen for inspection; nil: they end at once
-	Say    func(format string, args ...any) // progress for people; nil: nobody listens
-
-	disarm bool // for tests: faults are recorded as applied, and do nothing
-	_      struct{}
-}
-
-const defaultDuration = 8 * time.Second
-
-// defaults fills in what was left out, and refuses what makes no sense.
-func (c *Config) defaults() error {
-	claim := c.Target.Claim()
-	c.Nodes, c.Keys = cmp.Or(c.Nodes, claim.Nodes, 3), cmp.Or(c.Keys, claim.Keys, 4)
-	if a, ok := c.Target.(*Attached); ok {
-		if c.Clients = cmp.Or(c.Clients, max(attachedClients, 2*c.Nodes)); c.Nodes != len(a.Endpoints) {
-			return fmt.Errorf("%d nodes, but %s", c.Nodes, phrase.Count(len(a.Endpoints), "endpoint"))
-		}
-	}
-	c.Clients, c.Faults = cmp.Or(c.Clients, 2*c.Nodes), cmp.Or(c.Faults, "none")
-	if modelEntry(claim.Model).Traits.Workload.Positions {
-		c.Keys = 1
-	}
-	c.Duration = cmp.Or(c.Duration, c.FitDuration(defaultDuration))
-	c.Timeout, c.Rate = cmp.Or(c.Timeout, claim.Timeout, time.Second), cmp.Or(c.Rate, claim.Rate)
-	if c.Mix == nil {
-		c.Mix = DefaultMix(claim)
-	}
-	if c.Say == nil {
-		c.Say = func(string, ...any) {}
-	}
-	switch {
-	case c.Nodes < 1 || c.Nodes > 99:
-		return fmt.Errorf("%d nodes: expected 1 to 99", c.Nodes)
-	case c.Clients < c.Nodes:
-		return fmt.Errorf("%d clients for %d nodes: every node needs at least one, so that both sides of a partition have clients", c.Clients, c.Nodes)
-	case c.Keys < 1 || c.Keys > 10000:
-		return fmt.Errorf("%d keys: expected 1 to 10,000", c.Keys)
-	case c.Values < 0 || c.Ops < 0 || c.Rate < 0 || c.Think < 0:
-		return errors.New("values, operations, rate and think time cannot be negative")
-	case c.RecoverWithin < 0:
-		return errors.New("the time to recover cannot be negative")
-	case c.Duration <= 0 || c.Timeout <= 0:
-		return errors.New("duration and timeout must be positive")
-	}
-	return c.Mix.checkSupportedBy(claim)
-}
 
 // Topology names nodes n1, n2, ... and clients c1, c2, ..., which go round the
 // nodes.
@@ -379,14 +288,6 @@ func (c *Config) createHistory(cl *cluster, sum *Summary) (historyFile, error) {
 
 // errLoadDone ends the faults of a run whose load is done.
 var errLoadDone = errors.New("the load is done")
-
-// header is the history's.
-func (c *Config) header(t faultnet.Topology, granularity int64) *history.Header {
-	claim := c.Target.Claim()
-	return &history.Header{Model: cmp.Or(c.Model, claim.Model), Level: cmp.Or(c.Level, claim.Level), Oracles: c.oracles(claim), Initial: claim.Initial, NilRead: claim.NilRead,
-		ClockError: history.ClockError{All: granularity}, Nodes: t.Nodes, Seed: history.Int(int64(c.Seed)),
-		Source: "pinyon run: " + claim.Name, Started: time.Now().UTC().Format(time.RFC3339)}
-}
 
 func save(path string, s *faultnet.Schedule) error {
 	return writeFile(path, func(f *os.File) error { return faultnet.Encode(f, *s) })

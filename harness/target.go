@@ -89,6 +89,7 @@ type Claim struct {
 	AllowUnavailable bool
 	PrimaryOnly      bool
 	Converges        bool
+	Durable          bool
 	LogErrors        []string
 	Actions          []adapter.Action // if there are any, the Target is an Actor
 	Survives         []faultnet.Kind

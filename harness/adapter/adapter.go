@@ -78,6 +78,7 @@ type Claim struct {
 	AllowUnavailable bool  `json:"allow_unavailable,omitempty"` // a store that does not recover does not fail the run
 	PrimaryOnly      bool  `json:"primary_only,omitempty"`      // only a primary serves reads, so other nodes need not
 	Converges        bool  `json:"converges,omitempty"`         // once writes stop, all nodes come to return the same
+	Durable          bool  `json:"durable,omitempty"`           // no acknowledged write is ever lost
 	// LogErrors are regular expressions for lines of a node's log that report a serious error, in addition to the
 	// usual words for panics, fatal errors and failed assertions.
 	LogErrors []string `json:"log_errors,omitempty"`
