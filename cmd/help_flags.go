@@ -35,7 +35,7 @@ var commonFlags = map[string]string{
 var flagGroups = []flagGroup{
 	{"The store", "endpoint bug option server nodes"},
 	{"Load", "clients keys values mix rate ops think timeout"},
-	{"Faults", "schedule repeat network strict-fsync allow-crashes recover-within allow-unavailable converge"},
+	{"Faults", "schedule repeat network strict-fsync allow-crashes recover-within allow-unavailable converge durable"},
 	{"Measuring", "seeds rival rival-seeds rival-timeout quick update baseline one"},
 	{"Measuring hints", "paper long record-for record"},
 	{"Reading the history", "format map together ignore keyed async strict"},

@@ -169,6 +169,7 @@ func (a *app) describeTarget(ctx context.Context, program string) error {
 		AllowUnavailable: c.AllowUnavailable,
 		PrimaryOnly:      c.PrimaryOnly,
 		Converges:        c.Converges,
+		Durable:          c.Durable,
 		Actions:          c.Actions,
 		Survives:         phrase.Each(c.Survives, func(kind faultnet.Kind) string { return string(kind) }),
 	}, workloadsRow(c.Workloads))
@@ -223,6 +224,9 @@ func faultRows(c adapter.Claim) (rows [][2]string) {
 	}
 	if c.Converges {
 		recovery = append(recovery, "all nodes must converge")
+	}
+	if c.Durable {
+		recovery = append(recovery, "no acknowledged write may be lost")
 	}
 	add := func(label string, items []string) {
 		if len(items) > 0 {

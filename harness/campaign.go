@@ -120,6 +120,7 @@ type Campaign struct {
 	AllowUnavailable, Converge                bool
 	RecoverWithin                             time.Duration
 	Upgrades                                  []string
+	Durable                                   *bool
 	// TimeLimit is the time after which no further run begins; 0: no limit.
 	TimeLimit time.Duration
 	// Skip, if set, is asked when a case's turn has come. A case that it skips gets no result.
@@ -344,6 +345,7 @@ func (c *Campaign) config(t Target, k Case, dir string) Config {
 	cfg.RecoverWithin = c.RecoverWithin
 	cfg.AllowUnavailable = c.AllowUnavailable
 	cfg.Converge = c.Converge
+	cfg.Durable = c.Durable
 	if k.Drawn != nil {
 		k.Drawn.apply(&cfg)
 	}

@@ -42,15 +42,16 @@ type ClusterFile struct {
 	workload string
 	options  map[string]string
 
-	primaryOnly, converges *bool             // nil leaves that part of the claim to the adapter
-	actions                map[string]string // the command of each action, by its name
-	settings               []adapter.Option  // variables for the commands, each with several values
+	primaryOnly, converges, durable *bool             // nil leaves that part of the claim to the adapter
+	actions                         map[string]string // the command of each action, by its name
+	settings                        []adapter.Option  // variables for the commands, each with several values
 }
 
 // clusterFileKeys are the keys of a cluster file, in the order in which an error lists them.
 var clusterFileKeys = strings.Fields(`cluster version nodes setup start url endpoint env start_order ready bootstrap
 	recover leader start_timeout failover timeout unprivileged allow_crashes workload options model level oracles keys
-	rate recover_within allow_unavailable primary_only converges log_errors actions survives moments files settings`)
+	rate recover_within allow_unavailable primary_only converges durable log_errors actions survives moments files
+	settings`)
 
 // Name returns the name of the store.
 func (f *ClusterFile) Name() string { return f.name }

@@ -21,6 +21,7 @@ func (r *clusterFileReader) readRecovery(file *ClusterFile) {
 	file.claim.AllowUnavailable = r.choice("allow_unavailable", "true", "false") == "true"
 	file.primaryOnly = r.optionalBool("primary_only")
 	file.converges = r.optionalBool("converges")
+	file.durable = r.optionalBool("durable")
 	file.claim.LogErrors = r.list("log_errors")
 	r.checkPartOfClaim("log_errors", Claim{LogErrors: file.claim.LogErrors})
 }
@@ -124,6 +125,9 @@ func (f *ClusterFile) overridePromises(c *Claim) {
 	}
 	if f.converges != nil {
 		c.Converges = *f.converges
+	}
+	if f.durable != nil {
+		c.Durable = *f.durable
 	}
 	c.LogErrors = f.claim.LogErrors
 	c.Actions = f.claim.Actions

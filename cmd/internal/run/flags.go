@@ -177,6 +177,7 @@ func (f *Flags) config() (c harness.Config, err error) {
 		RecoverWithin:    f.RecoverWithin,
 		AllowUnavailable: f.AllowUnavailable,
 		Converge:         f.Converge,
+		Durable:          f.Durable,
 	}
 	if err := f.ValidateRecovery(); err != nil {
 		return c, err

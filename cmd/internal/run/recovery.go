@@ -1,9 +1,11 @@
 package run
 
-// This file has the flags about what a store must do after the last fault: serve again, and converge. "pinyon sweep"
-// has the same flags.
+// This file has the flags about what a store must do after the last fault: serve again, converge, and keep what
+// it acknowledged. "pinyon sweep" has the same flags.
 
 import (
+	"errors"
+	"strconv"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -16,6 +18,7 @@ type RecoveryFlags struct {
 	RecoverWithin    time.Duration // 0: the store's choice
 	AllowUnavailable bool
 	Converge         bool
+	Durable          *bool // nil: as the store claims
 }
 
 // AddRecoveryFlags defines the flags, and binds them to f.
@@ -27,6 +30,9 @@ func AddRecoveryFlags(fs *pflag.FlagSet, f *RecoveryFlags) {
 		"do not fail a run in which the store does not recover in time")
 	fs.BoolVar(&f.Converge, "converge", false,
 		"fail a run whose nodes still disagree after --recover-within, even if the store does not claim to converge")
+	durable := fs.VarPF(optionalBool{&f.Durable}, "durable", "",
+		"fail a run that loses acknowledged writes; with --durable=false, only warn (default: as the store claims)")
+	durable.NoOptDefVal = "true"
 }
 
 // ValidateRecovery refuses a time limit that makes no sense.
@@ -34,5 +40,23 @@ func (f *RecoveryFlags) ValidateRecovery() error {
 	if f.RecoverWithin < 0 {
 		return cli.Usagef("--recover-within %s: must be positive, e.g. 30s", f.RecoverWithin)
 	}
+	return nil
+}
+
+// optionalBool is a boolean flag whose variable stays nil unless the flag is given.
+type optionalBool struct{ value **bool }
+
+func (b optionalBool) Type() string { return "bool" }
+
+func (b optionalBool) IsBoolFlag() bool { return true }
+
+func (b optionalBool) String() string { return strconv.FormatBool(*b.value != nil && **b.value) }
+
+func (b optionalBool) Set(text string) error {
+	value, err := strconv.ParseBool(text)
+	if err != nil {
+		return errors.New("expected true or false")
+	}
+	*b.value = &value
 	return nil
 }

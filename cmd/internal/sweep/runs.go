@@ -59,6 +59,9 @@ func (opts *Options) runFlags(c harness.Case) (flags []string) {
 	add("recover-within", opts.RecoverWithin, opts.RecoverWithin != 0)
 	add("allow-unavailable", true, opts.AllowUnavailable)
 	add("converge", true, opts.Converge)
+	if opts.Durable != nil {
+		add("durable", *opts.Durable, true)
+	}
 	add("online", true, opts.Online)
 	add("budget", opts.Budget, opts.BudgetGiven)
 	return run.WithDrawn(flags, c.Drawn)

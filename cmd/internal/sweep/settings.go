@@ -54,6 +54,7 @@ type sweepSettings struct {
 	RecoverWithin    time.Duration `json:"recover_within_ns,omitempty"`
 	AllowUnavailable bool          `json:"allow_unavailable,omitempty"`
 	Converge         bool          `json:"converge,omitempty"`
+	Durable          string        `json:"durable,omitempty"` // "true", "false", or "" for the claim
 
 	// These say that the user left the duration or the rate open, so that the runs of swarm draw their own.
 	DrawsDuration bool `json:"draws_duration,omitempty"`
@@ -139,6 +140,9 @@ func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) 
 		RecoverWithin:    opts.RecoverWithin,
 		AllowUnavailable: opts.AllowUnavailable,
 		Converge:         opts.Converge,
+	}
+	if opts.Durable != nil {
+		current.Durable = fmt.Sprint(*opts.Durable)
 	}
 	if slices.ContainsFunc(opts.Faults, harness.IsSwarm) {
 		current.DrawsDuration = !opts.DurationGiven
@@ -242,6 +246,7 @@ func (s sweepSettings) list() []setting {
 		{flag: "recover-within", value: orUnset(s.RecoverWithin)},
 		{flag: "allow-unavailable", value: orUnset(s.AllowUnavailable)},
 		{flag: "converge", value: orUnset(s.Converge)},
+		{flag: "durable", value: orUnset(s.Durable)},
 	}
 }
 
@@ -268,6 +273,9 @@ func (s sweepSettings) flags() (list []string) {
 		}
 		for value := range strings.SplitSeq(fmt.Sprint(x.value), "\n") {
 			flag := "--" + x.flag + " " + report.ShellWord(value)
+			if value == "false" { // a boolean flag takes its value only after an equals sign
+				flag = "--" + x.flag + "=false"
+			}
 			list = append(list, strings.TrimSuffix(flag, " true")) // a boolean flag takes no value
 		}
 	}

@@ -155,6 +155,7 @@ func newCampaign(console *cli.Console, opts *Options) *harness.Campaign {
 		RecoverWithin:    opts.RecoverWithin,
 		AllowUnavailable: opts.AllowUnavailable,
 		Converge:         opts.Converge,
+		Durable:          opts.Durable,
 
 		Draw: func(ctx context.Context, c harness.Case) (*harness.Draw, error) { return opts.draw(ctx, console, c) },
 		Open: func(ctx context.Context, c harness.Case) (harness.Target, error) { return opts.opener(console, c)(ctx) },
