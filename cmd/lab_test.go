@@ -239,8 +239,8 @@ func labInterrupted(t *testing.T, program string) {
 	l.says(`partition n\d from n\d and n\d for`)
 	ports := l.addresses()
 	l.signal(syscall.SIGINT)
-	if code := l.status(20 * time.Second); code != cli.ExitConsistent && code != cli.ExitVacuous {
-		t.Errorf("exit status %d, want a verdict\n%s", code, &l.stdout)
+	if code := l.status(20 * time.Second); code != cli.ExitUnknown {
+		t.Errorf("exit status %d, want unknown\n%s", code, &l.stdout)
 	}
 	l.gone(0)
 	l.closed(ports)
@@ -249,8 +249,11 @@ func labInterrupted(t *testing.T, program string) {
 			t.Errorf("it does not print %q:\n%s", want, &l.stdout)
 		}
 	}
-	if _, err := os.Stat(filepath.Join(l.out, "latest", "verdict.json")); err != nil {
-		t.Error(err)
+	for _, name := range []string{"verdict.json", "summary.json", run.PageFile} {
+		text, err := os.ReadFile(filepath.Join(l.out, "latest", name))
+		if !bytes.Contains(text, []byte("interrupted after")) {
+			t.Errorf("%s does not say that the run was interrupted (%v)", name, err)
+		}
 	}
 }
 
@@ -302,6 +305,12 @@ func labKilled(t *testing.T, program string) {
 	l.status(10 * time.Second)
 	l.gone(2 * time.Second)
 	l.closed(ports)
+	report := exec.Command(program, "report", filepath.Join(l.out, "latest"))
+	text, _ := report.CombinedOutput()
+	if code := report.ProcessState.ExitCode(); code != cli.ExitUnknown ||
+		!bytes.Contains(text, []byte("the run is incomplete")) || bytes.Contains(text, []byte("not applied")) {
+		t.Errorf("the report of a killed run has exit status %d:\n%s", code, text)
+	}
 }
 
 // A folder that cannot be written is an error and no verdict.

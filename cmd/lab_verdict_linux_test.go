@@ -194,7 +194,7 @@ func TestToyVerdicts(t *testing.T) {
 			must(os.Remove(filepath.Join(r.dir, "runs", "latest", "summary.json"))) // earlier releases wrote none
 			r.pinyon("report", "runs/latest").want(cli.ExitVacuous, "none was verified")
 			must(os.Remove(filepath.Join(r.dir, "runs", "latest", "faults.jsonl"))) // nor does a run that is killed
-			r.pinyon("report", "runs/latest").want(cli.ExitVacuous, "none was verified")
+			r.pinyon("report", "runs/latest").want(cli.ExitUnknown, "the run is incomplete")
 		},
 		"no writes": func(t *testing.T) {
 			toy(t, "run --ops 20 --option is=read-only").everywhere(cli.ExitVacuous, "vacuous", "writes was acknowledged or seen", "error")

@@ -200,6 +200,8 @@ func (a *app) tellRun(dir string, facts *report.Run, gap bool) error {
 func faultWords(e *harness.Evidence) string {
 	text := fmt.Sprintf("%s of %s", e.Label(), e.Hits)
 	switch {
+	case e.Unrecorded():
+		text += ": planned"
 	case !e.Applied:
 		text += ": not applied"
 	case e.Verified:

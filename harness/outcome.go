@@ -27,6 +27,21 @@ const summaryFile = "summary.json"
 // not be written. Without it the run would be judged by its history alone, and might pass although it failed.
 const summaryLostFile = "summary.lost"
 
+// incompleteRun is why a run that never wrote its final summary cannot pass.
+const incompleteRun = "the run is incomplete: it was killed, or is still in progress"
+
+// unrecordedFault is the Error of a planned fault in an incomplete run.
+const unrecordedFault = "the run is incomplete, and has not recorded whether this fault was applied"
+
+// Unrecorded reports whether e is only a planned fault of an incomplete run. Applied and Verified are then false,
+// although the fault may have been both.
+func (e *Evidence) Unrecorded() bool { return e.Error == unrecordedFault }
+
+// markIncomplete writes the summary that stands until the final one replaces it, so that a killed run cannot pass.
+func markIncomplete(dir string) {
+	_ = (&Summary{undecided: incompleteRun}).save(dir, nil) // the final summary reports a disk that is full
+}
+
 // toRun returns what the run's verdict depends on, besides its history. failure is the error of Record, or nil.
 func (s *Summary) toRun(failure error) *report.Run {
 	// faultCaveat gives a caveat if no operation, or no write, succeeded inside the faults.
@@ -57,7 +72,7 @@ func (s *Summary) toRun(failure error) *report.Run {
 	if s.Left != nil {
 		run.Error = joinNonEmpty("; ", run.Error, s.Left.Error())
 	}
-	if s.attached && s.Interrupted > 0 { // an interrupted test of a running store has no verdict
+	if s.Interrupted > 0 { // the rest of the load and the check of recovery are missing, so the run cannot pass
 		run.Unknown = s.interruption()
 	}
 	return run
@@ -98,6 +113,13 @@ func ReadRun(dir string) (*report.Run, error) {
 		return run, nil
 	}
 	if errors.Is(err, fs.ErrNotExist) { // an earlier release made the run, or it was cut off
+		// In every release, a run writes its schedule at the start and its faults at the end.
+		_, errSchedule := os.Stat(filepath.Join(dir, "schedule.jsonl"))
+		_, errFaults := os.Stat(filepath.Join(dir, "faults.jsonl"))
+		if errSchedule == nil && errors.Is(errFaults, fs.ErrNotExist) {
+			run.Unknown = incompleteRun
+			return run, nil
+		}
 		list, err := ReadFaults(dir)
 		run.Vacuous = (&Summary{Faults: countFaults(list)}).Vacuous()
 		return run, err
@@ -137,7 +159,7 @@ func plannedFaults(path string) []Evidence {
 		return Evidence{
 			Kind:  step.Kind,
 			Hits:  describeHits(step),
-			Error: "the run ended abruptly, before it had recorded its faults",
+			Error: unrecordedFault,
 		}
 	})
 }
