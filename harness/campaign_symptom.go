@@ -28,6 +28,9 @@ func Symptom(checked *report.Input) (symptom string, at int64) {
 	switch verdict, why := run.Verdict(checked.Verdict); verdict {
 	case spec.Violation.String():
 		anomaly := checked.Anomaly(checked.FirstViolation())
+		if anomaly == nil && run.Lost != nil && run.Lost.Fails {
+			return "acknowledged writes are lost", 0
+		}
 		if anomaly == nil {
 			return withoutNumbers(cmp.Or(why, verdict)), 0
 		}

@@ -63,6 +63,7 @@ func (s *Summary) toRun(failure error) *report.Run {
 	run.Notices = s.Notices
 	run.Unavailable = s.Unavailable
 	run.Diverged = s.Diverged
+	run.Lost = s.Lost
 	run.Statistics = s.Statistics
 	if failure != nil {
 		run.Error = oneLine(failure.Error())

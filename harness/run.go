@@ -53,6 +53,7 @@ type Summary struct {
 
 	Unavailable []report.Unavailability // what the store did not serve again after the faults
 	Diverged    string                  // how the nodes still disagreed at the end, if that fails the run
+	Lost        *report.LostWrites      // the acknowledged writes that no node had after recovery, or nil
 	Statistics  *report.Statistics      // how the store behaved
 
 	attached  bool

@@ -414,10 +414,16 @@ func (l *load) finish(ctx context.Context, sum *Summary, judge bool) {
 	if ctx.Err() != nil && (len(sum.Unread) > 0 || r.hasOpenDuty()) {
 		sum.undecided = "interrupted before the store had recovered"
 	}
+	var losses *lossCheck
+	if r != nil { // otherwise the store has had no time to recover
+		losses = l.newLossCheck(sum)
+		losses.await(ctx, r, sum)
+	}
 	if sum.Unavailable != nil || r.duties() == nil {
 		r = nil // nodes that cannot serve cannot be expected to agree
 	}
 	l.awaitConvergence(ctx, r, sum)
+	losses.conclude(sum) // the wait for convergence may have brought more writes to light
 }
 
 // lastHealed returns when the last of the faults ended, or 0.

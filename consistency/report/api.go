@@ -77,6 +77,9 @@ type Crash = impl.Crash
 // no read, or no node acknowledged a write.
 type Unavailability = impl.Unavailability
 
+// LostWrites counts the acknowledged writes that no node had after recovery, over all keys.
+type LostWrites = impl.LostWrites
+
 // Statistics describe how a store behaved during a run. They do not affect its verdict.
 type Statistics = impl.Statistics
 

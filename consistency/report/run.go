@@ -19,6 +19,7 @@ type runReport struct {
 
 	Unavailable []Unavailability `json:"unavailable,omitempty"`
 	Diverged    string           `json:"diverged,omitempty"`
+	Lost        *LostWrites      `json:"lost,omitempty"`
 	Statistics  *Statistics      `json:"statistics,omitempty"`
 }
 
@@ -30,6 +31,7 @@ func addRun(in *Input, f *fileReport) {
 	f.Crashes = in.Run.Crashes
 	f.Unavailable = in.Run.Unavailable
 	f.Diverged = in.Run.Diverged
+	f.Lost = in.Run.Lost
 	f.Statistics = in.Run.Statistics
 	if impl.RunOverridesVerdict(in) {
 		f.HistoryVerdict = f.Verdict

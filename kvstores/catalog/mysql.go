@@ -39,6 +39,7 @@ func mysqlClaim(name string, more ...adapter.Option) adapter.Claim {
 		Name: name, Model: "list-append", Level: "serializable", Ops: sqlTransactions, Read: "read", Keys: sqlKeys,
 		Nodes: 1, Unprivileged: true, StartMS: 120_000,
 		Converges: true,
+		Durable:   true,
 		Workloads: slices.Concat(sqlWorkloads, []adapter.Workload{{
 			Name:  "register",
 			Level: "linearizable",

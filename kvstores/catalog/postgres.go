@@ -12,6 +12,7 @@ var Postgres = Register(Store{
 		Name: "postgres", Model: "kv", Level: "linearizable", Oracles: []string{"postgres"},
 		Ops: []string{"get", "put", "cas"}, Read: "get", Nodes: 2, Unprivileged: true, StartMS: 120_000,
 		Converges: true,
+		Durable:   true,
 		Workloads: sqlWorkloads,
 		Options: []adapter.Option{
 			{

@@ -41,6 +41,9 @@ func About(dir string, flags ...string) (o page.Options) {
 		o.Facts = append(o.Facts, faultFacts(faults, f.duration == 0)...)
 	}
 	if run, err := harness.ReadRun(dir); err == nil {
+		if run.Lost != nil {
+			o.Facts = append(o.Facts, page.Fact{Name: "durability", Value: run.Lost.String()})
+		}
 		for _, c := range run.Crashes {
 			o.Facts = append(o.Facts, page.Fact{Name: "crash", Value: c.String()})
 		}
@@ -75,6 +78,9 @@ func faultFacts(faults []harness.Evidence, endless bool) []page.Fact {
 	name := "faults"
 	if endless {
 		name = "latest faults"
+	}
+	if len(faults) > 0 && faults[0].Unrecorded() {
+		return []page.Fact{{Name: name, Value: fmt.Sprintf("%d planned; the run is incomplete", len(faults))}}
 	}
 	var verified int
 	var inside, effects, packets []string

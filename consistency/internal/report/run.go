@@ -25,6 +25,8 @@ type Run struct {
 	// Diverged says how the nodes still disagreed at the end, although they had to converge. That is a violation,
 	// whatever the level at which the history is checked.
 	Diverged string `json:"diverged,omitempty"`
+	// Lost counts the acknowledged writes that no node had after recovery. It is nil if none were found.
+	Lost *LostWrites `json:"lost,omitempty"`
 	// Violation describes a violation that a continuous run found earlier. Such a run deletes old parts of
 	// its history, so the rest may no longer show it.
 	Violation string `json:"violation,omitempty"`
@@ -111,6 +113,8 @@ func (r *Run) Verdict(v *spec.Verdict) (verdict, why string) {
 		return Failed, r.Error
 	case r.Violation != "" && k != spec.Violation:
 		return spec.Violation.String(), r.Violation
+	case r.Lost != nil && r.Lost.Fails && k != spec.Violation:
+		return spec.Violation.String(), r.Lost.String()
 	case r.Diverged != "" && k != spec.Violation:
 		return spec.Violation.String(), r.Diverged
 	case crash >= 0 && k != spec.Violation:
@@ -130,6 +134,23 @@ func (r *Run) Verdict(v *spec.Verdict) (verdict, why string) {
 // Outcome returns the verdict to report, which is the run's if in.Run is set, and a line that summarizes
 // it. in.Verdict must not be nil.
 func (in *Input) Outcome() (verdict, line string) {
+	verdict, line = in.outcomeWithoutLosses()
+	if in.Run == nil || in.Run.Lost == nil {
+		return verdict, line
+	}
+	lost := in.Run.Lost
+	switch _, why := in.Run.Verdict(in.Verdict); {
+	case why == lost.String(): // the line has the count already
+	case lost.Fails:
+		line += "; " + lost.String()
+	default:
+		line += "; warning: " + lost.String()
+	}
+	return verdict, line
+}
+
+// outcomeWithoutLosses is Outcome, but mentions lost writes only if they decide the verdict.
+func (in *Input) outcomeWithoutLosses() (verdict, line string) {
 	v := in.Verdict
 	verdict, why := in.Run.Verdict(v)
 	switch {

@@ -68,6 +68,8 @@ func Main(entry catalog.Store) {
 		Claim: entry.Claim,
 		Configure: func(c adapter.Config, claim *adapter.Claim) error {
 			s.config = c
+			// Server flags may turn syncing off, so with any of them the user must ask for --durable.
+			claim.Durable = c.Options["flags"] == ""
 			return s.Configure(c, claim)
 		},
 		Attach: func(ctx context.Context, site adapter.Site, claim *adapter.Claim) (adapter.Attachment, error) {

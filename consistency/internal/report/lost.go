@@ -1,0 +1,32 @@
+package report
+
+// This file puts a run's count of lost writes into words.
+
+import (
+	"fmt"
+	"strings"
+
+	"pinyon/internal/phrase"
+)
+
+// LostWrites counts the acknowledged writes that no node had after recovery, over all keys.
+type LostWrites struct {
+	Writes int `json:"writes"`
+	Keys   int `json:"keys"` // how many keys those writes belong to
+	// Fails says that the loss is a violation: durability was promised, and no node that could have the writes was
+	// left unread. Otherwise the loss is a warning.
+	Fails bool `json:"fails,omitempty"`
+	// Unread lists the nodes that may still have the writes, since their final reads failed.
+	Unread []string `json:"unread,omitempty"`
+
+	_ struct{}
+}
+
+func (l *LostWrites) String() string {
+	writes := phrase.Count(l.Writes, "acknowledged write")
+	keys := phrase.Count(l.Keys, "key")
+	if len(l.Unread) > 0 {
+		return fmt.Sprintf("%s in %s may be lost (%s could not be read)", writes, keys, strings.Join(l.Unread, ", "))
+	}
+	return fmt.Sprintf("the store lost %s in %s", writes, keys)
+}

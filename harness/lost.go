@@ -1,0 +1,202 @@
+package harness
+
+// This file counts the acknowledged writes that no node has after recovery. Most levels let a read be old, so a
+// history that loses commits can keep its level. Durability is therefore checked here, by the final reads alone.
+//
+// A missing write may only be slow to show, so its key is read again: until the time to recover is over if durability
+// is promised, and otherwise for a moment.
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"pinyon/consistency/report"
+	"pinyon/engine/history"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
+)
+
+// lossCheck follows the acknowledged writes that no final read has accounted for so far.
+type lossCheck struct {
+	*load
+	ledger  *ledger
+	missing map[int][]ledgerWrite // by the number of their key
+	skipped int                   // keys with acknowledged writes about which nothing can be said
+}
+
+// promisesDurability reports whether a lost write fails the run.
+func (c *Config) promisesDurability() bool {
+	if c.Durable != nil {
+		return *c.Durable
+	}
+	return c.Target.Claim().Durable
+}
+
+// noteUnchecked says what was not checked for lost writes, if the user relies on that check.
+func (l *load) noteUnchecked(sum *Summary, why string) {
+	if l.config.promisesDurability() {
+		sum.Notices = append(sum.Notices, "lost writes were not counted "+why)
+	}
+}
+
+// newLossCheck compares the history so far with the final reads. It returns nil if losses cannot be counted.
+func (l *load) newLossCheck(sum *Summary) *lossCheck {
+	claim := l.work.claim
+	level := cmp.Or(l.config.Level, claim.Level, "linearizable")
+	book := &ledger{
+		retention:  retentions[claim.Model],
+		realTime:   level == "linearizable" || level == "strict-serializable",
+		clockError: 2 * sum.Granularity,
+		keys:       map[string]*keyLedger{},
+	}
+	switch {
+	case l.config.Endless != nil:
+		l.noteUnchecked(sum, "because a continuous run discards old operations")
+		return nil
+	case book.retention == uncountable || !l.work.finalReadRepeats() || len(claim.generates) > 0 ||
+		cmp.Or(l.config.Model, claim.Model) != claim.Model ||
+		book.retention == keepsSum && claim.Initial != history.Absent || cmp.Or(claim.NilRead, "absent") != "absent":
+		l.noteUnchecked(sum, "because this workload's final reads do not show what became of each write")
+		return nil
+	}
+	file, err := os.Open(sum.History)
+	var recorded *history.Raw
+	if err == nil {
+		defer file.Close()
+		recorded, err = history.ReadNative(sum.History, file)
+	}
+	if err != nil {
+		l.noteUnchecked(sum, fmt.Sprintf("because the history could not be read: %v", err))
+		return nil
+	}
+	for i := range recorded.Len() {
+		book.add(l.work, recorded.Op(i))
+	}
+	c := &lossCheck{load: l, ledger: book, missing: map[int][]ledgerWrite{}}
+	for number := range l.work.keysUsed() {
+		key := book.key(keyName(number).Label())
+		writes := slices.DeleteFunc(slices.Clone(key.writes), func(w ledgerWrite) bool { return !w.acknowledged })
+		switch {
+		case len(writes) == 0:
+		case key.opaque || len(l.readings.byKey[number]) == 0:
+			c.skipped++
+		default:
+			c.missing[number] = writes
+		}
+	}
+	c.dropAccounted()
+	return c
+}
+
+// dropAccounted drops the writes for which the latest final read at some node accounts.
+func (c *lossCheck) dropAccounted() {
+	for number, writes := range c.missing {
+		key := c.ledger.key(keyName(number).Label())
+		for _, out := range c.readings.byKey[number] {
+			state, ok := c.stateIn(out)
+			writes = slices.DeleteFunc(writes, func(w ledgerWrite) bool {
+				return !ok || c.ledger.accountsFor(key, state, w)
+			})
+		}
+		c.missing[number] = writes
+		if len(writes) == 0 {
+			delete(c.missing, number)
+		}
+	}
+}
+
+// stateIn returns the state of a key, given the result of its final read.
+func (c *lossCheck) stateIn(out history.Value) (state history.Value, ok bool) {
+	if c.work.writeStep == "" {
+		return out, true
+	}
+	if steps, _ := out.Elems(); len(steps) == 1 {
+		if parts, _ := steps[0].Elems(); len(parts) == 3 && parts[0] == history.String("r") {
+			return parts[2], true
+		}
+	}
+	return history.Absent, false
+}
+
+// unreadNodes returns the nodes that may have a missing write, since they gave no final read of its key. A standby
+// that serves no reads is not among them: the primary answers for the store.
+func (c *lossCheck) unreadNodes(sum *Summary) (nodes []string) {
+	primaryAnswers := (c.work.claim.PrimaryOnly || c.services.sawStandby()) && sum.Unavailable == nil
+	for _, id := range c.cluster.topo.Nodes {
+		if primaryAnswers && !c.cluster.isDown(id) {
+			continue
+		}
+		unread := func(key int) bool { return c.readings.byKey[key][id] == history.Absent }
+		if slices.ContainsFunc(algo.SortedKeys(c.missing), unread) {
+			nodes = append(nodes, id)
+		}
+	}
+	return nodes
+}
+
+// await reads the keys of the missing writes again, until the writes show or the time is over.
+func (c *lossCheck) await(ctx context.Context, r *recoveryCheck, sum *Summary) {
+	// At a level that follows real time no read is stale, so waiting would prove nothing more.
+	if c == nil || c.ledger.realTime || len(c.missing) == 0 {
+		return
+	}
+	reader := &convergence{load: c.load, began: time.Now()}
+	reader.nodes = slices.DeleteFunc(slices.Clone(c.cluster.topo.Nodes), c.cluster.isDown)
+	wait := convergenceGrace
+	if c.config.promisesDurability() && c.unreadNodes(sum) == nil {
+		wait = max(wait, time.Duration(r.deadline-c.clock.now()))
+	}
+	announce := sync.OnceFunc(func() {
+		c.config.Say("waiting up to %v for missing writes to appear (--recover-within)", wait.Round(time.Second))
+	})
+	for len(c.missing) > 0 && time.Since(reader.began) < wait {
+		if time.Since(reader.began) > announceAfter {
+			announce()
+		}
+		if !sleep(ctx, min(lastReadPause+time.Since(reader.began)/4, 2*time.Second)) {
+			sum.undecided = "interrupted while acknowledged writes were still missing"
+			clear(c.missing)
+			return
+		}
+		reader.readAgain(ctx, nil, algo.SortedKeys(c.missing))
+		c.dropAccounted()
+	}
+}
+
+// conclude puts the count into the summary, after the last of the final reads.
+func (c *lossCheck) conclude(sum *Summary) {
+	if c == nil {
+		return
+	}
+	c.dropAccounted()
+	lost := &report.LostWrites{}
+	for key, writes := range c.missing {
+		// Replicas of a counter that disagree may each hold another part of the sum.
+		states := slices.Collect(maps.Values(c.readings.byKey[key]))
+		if c.ledger.retention == keepsSum && len(slices.Compact(states)) > 1 {
+			c.skipped++
+			continue
+		}
+		lost.Keys++
+		lost.Writes += len(writes)
+	}
+	if c.skipped > 0 {
+		c.noteUnchecked(sum, "in "+phrase.Count(c.skipped, "key")+", whose final reads failed or were inconclusive")
+	}
+	if c.ledger.retention == keepsLatest && !c.ledger.realTime {
+		level, _, _ := strings.Cut(cmp.Or(c.config.Level, c.work.claim.Level), ":")
+		c.noteUnchecked(sum, "in keys that have a value, since at the level "+level+" any write may overwrite another")
+	}
+	if lost.Writes > 0 {
+		lost.Unread = c.unreadNodes(sum)
+		lost.Fails = c.config.promisesDurability() && lost.Unread == nil
+		sum.Lost = lost
+	}
+}

@@ -1,0 +1,151 @@
+package harness
+
+// This file lists the acknowledged writes of a history, each with a test of whether a final read accounts for it.
+// lost.go applies those tests. Every doubt is settled in favor of the store, so the count is a lower bound.
+
+import (
+	"slices"
+
+	"pinyon/engine/history"
+)
+
+// retention is how a model keeps what is written to a key.
+type retention uint8
+
+const (
+	uncountable   retention = iota // a final read does not show what became of each write
+	keepsElements                  // a list or a set keeps every element that is not removed
+	keepsLatest                    // a register keeps one value
+	keepsSum                       // a counter keeps the sum of its additions
+)
+
+// retentions has the models whose lost writes can be counted. A family of models is not enough to go by, since a
+// custom model of the same family may let values expire.
+var retentions = map[string]retention{
+	"list-append": keepsElements,
+	"set":         keepsElements,
+	"kv":          keepsLatest,
+	"rw-register": keepsLatest,
+	"counter":     keepsSum,
+}
+
+// ledgerWrite is a write that took effect, or may have.
+type ledgerWrite struct {
+	value        history.Value
+	call, ret    int64 // ret is history.Never if the write is pending
+	acknowledged bool
+	sum          int64 // in a counter, the sum of the acknowledged additions up to this one
+}
+
+// keyLedger has the updates of one key.
+type keyLedger struct {
+	writes  []ledgerWrite
+	removed map[history.Value]bool // the elements that some operation may have removed
+	sum     int64
+	opaque  bool // an operation with an unknown effect may have changed the key
+}
+
+// ledger has the updates of a history, by the label of their key.
+type ledger struct {
+	retention retention
+	// realTime says that a write cannot overwrite one that was called after it had returned. Weaker levels allow
+	// that, as when the last writer wins by a skewed clock.
+	realTime   bool
+	clockError int64
+	keys       map[string]*keyLedger
+}
+
+func (l *ledger) key(label string) *keyLedger {
+	if l.keys[label] == nil {
+		l.keys[label] = &keyLedger{removed: map[history.Value]bool{}}
+	}
+	return l.keys[label]
+}
+
+// add enters an operation of the workload w.
+func (l *ledger) add(w *workload, op history.Op[history.Value, history.Value]) {
+	if op.Outcome == history.Fail {
+		return
+	}
+	write := ledgerWrite{value: op.In, call: op.Invoke, ret: history.Never}
+	if op.Outcome == history.OK {
+		write.ret = op.Return
+		write.acknowledged = op.Out != history.False
+	}
+	if w.writeStep != "" {
+		l.addTransaction(w.writeStep, op.In, write)
+		return
+	}
+	key := l.key(op.Key)
+	amount, isNumber := op.In.Int64()
+	pair, _ := op.In.Elems()
+	switch name, role := w.name(op.F), w.role(op.F); {
+	case role == reads || role == looksUp:
+		return
+	case l.retention == keepsElements && role == removes:
+		key.removed[op.In] = true
+		return
+	case l.retention == keepsElements && name == "add":
+	case l.retention == keepsSum && (name == "add" || name == "add-and-get") && isNumber && amount > 0:
+		if write.acknowledged {
+			key.sum += amount
+			write.sum = key.sum
+		}
+	case l.retention == keepsLatest && (name == "put" || name == "write"):
+	case l.retention == keepsLatest && name == "cas" && len(pair) == 2:
+		write.value = pair[1]
+		write.acknowledged = op.Outcome == history.OK && op.Out == history.True
+	case l.retention == keepsLatest && name == "delete":
+		write.value = history.Null
+		write.acknowledged = false // it may have found nothing to delete
+	default:
+		key.opaque = true
+		return
+	}
+	key.writes = append(key.writes, write)
+}
+
+// addTransaction enters the steps of a transaction. write has the transaction's times and outcome.
+func (l *ledger) addTransaction(writeVerb string, in history.Value, write ledgerWrite) {
+	steps, _ := in.Elems()
+	for _, step := range steps {
+		parts, _ := step.Elems()
+		if len(parts) < 2 {
+			continue
+		}
+		key := l.key(parts[1].Label())
+		switch verb, _ := parts[0].Str(); {
+		case verb == "r" || verb == "scan":
+		case verb == writeVerb && len(parts) == 3:
+			write.value = parts[2]
+			key.writes = append(key.writes, write)
+		default:
+			key.opaque = true
+		}
+	}
+}
+
+// accountsFor reports whether a node whose key has the given state may have the write w, or may have had it until
+// another operation overwrote or removed it.
+func (l *ledger) accountsFor(key *keyLedger, state history.Value, w ledgerWrite) bool {
+	switch l.retention {
+	case keepsElements:
+		elements, isList := state.Elems()
+		return key.removed[w.value] || slices.Contains(elements, w.value) || !isList && state != history.Null
+	case keepsSum:
+		sum, isNumber := state.Int64()
+		return sum >= w.sum || !isNumber && state != history.Null
+	}
+	written := false
+	for _, other := range key.writes {
+		if other.value != state {
+			continue
+		}
+		written = true
+		if !l.realTime || other.ret >= w.call-l.clockError {
+			return true
+		}
+	}
+	// Null is the state before any write. Nothing can be said of another value that nobody wrote.
+	return !written && state != history.Null
+}
