@@ -333,7 +333,7 @@ func (l *lossFinder) tell(w *loss, all []loss) *story {
 	}
 	s.conclusion = s.nameLost(gone) + l.caveat(w) + "."
 	if len(all) > len(gone) {
-		s.advice = []string{fmt.Sprintf("In the whole history, %d acknowledged writes disappear in this way.",
+		s.advice = []string{fmt.Sprintf("In this key alone, %d acknowledged writes disappear in this way.",
 			len(all))}
 	}
 	return s

@@ -34,7 +34,8 @@ func Text(w io.Writer, in *Input, o Options) error {
 	t.lags()
 	t.painted(Line(in, o))
 	t.violations()
-	if in.runOverridesVerdict() && in.FirstViolation() != nil {
+	lostWrites := in.Run != nil && in.Run.Lost != nil // the headline of a violation lacks their count
+	if (in.runOverridesVerdict() || lostWrites) && in.FirstViolation() != nil {
 		t.painted(in.coloredOutcome(o.Color))
 	}
 	return t.Flush()

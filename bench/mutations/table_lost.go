@@ -1,0 +1,16 @@
+package main
+
+// lostWriteRule is a rule by which a run counts lost writes.
+func lostWriteRule(name, from, to string) mutation {
+	return mutation{Name: name, File: "harness/lost_ledger.go", Old: from, New: to, Package: "./harness",
+		Test: "TestLedgerAgainstSimulatedStore"}
+}
+
+func init() {
+	add([]mutation{
+		lostWriteRule("A write that a later one overwrote is not lost.", `other.ret >= w.call-l.clockError`, `false`),
+		lostWriteRule("A counter that has reached its sum has lost nothing.", `sum >= w.sum`, `sum > w.sum`),
+		lostWriteRule("An element that a node has is not lost.", `slices.Contains(elements, w.value)`,
+			`slices.Contains(elements, state)`),
+	}...)
+}
