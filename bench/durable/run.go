@@ -110,7 +110,7 @@ func errorSchedule(seed int) []byte {
 	kinds := []string{"write-error", "fsync-error"}
 	for i := range kinds {
 		at := 400 + 1400*i + random.IntN(400)
-		length := 100 + random.IntN(200)
+		length := 300 + random.IntN(200)
 		kind := kinds[(seed+i)%len(kinds)]
 		schedule = fmt.Appendf(schedule, `{"at":"%dms","for":"%dms","kind":%q,"nodes":["n1"]}`+"\n", at, length, kind)
 	}

@@ -27,6 +27,6 @@ start: |
     printf '%s\n' 'CHECKPOINT \watch 0.3' | psql -Xq -h "$PINYON_IP" -U pinyon postgres
   done) >/dev/null 2>&1 &
   exec postgres -D data -h "$PINYON_IP" --fsync="$FSYNC" --unix_socket_directories= --shared_buffers=8MB \
-    --dynamic_shared_memory_type=mmap --log_checkpoints=on
+    --dynamic_shared_memory_type=mmap --log_checkpoints=on --restart_after_crash=off
 ready: '"$(pg_config --bindir)/pg_isready" -h "$PINYON_IP" -U pinyon -d postgres'
 url: postgres://pinyon@$PINYON_IP:5432/postgres
