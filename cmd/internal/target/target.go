@@ -57,6 +57,10 @@ func Resolve(ctx context.Context, console *cli.Console, sel Selection, nodes int
 	case sel.Store != "" && !isRealStore:
 		return sel.resolveExample(nodes)
 	case isRealStore && store.Servers == nil: // a service such as S3, which has no server to start
+		if _, hasClusterFile := catalog.ClusterFile(store.Name); hasClusterFile {
+			return nil, cli.Usagef("%s is started from a cluster file; use --cluster %[1]s, "+
+				"or name a running one with --url %s://...", store.Name, store.Schemes[0])
+		}
 		return nil, cli.Usagef("--store %s: Pinyon cannot start this server; name a running one with --url %s://... "+
 			"(see pinyon stores %[1]s)", store.Name, store.Schemes[0])
 	case sel.Bug != "":
