@@ -44,7 +44,7 @@ const (
 // reservedOptions are the options of sbatch that the user may not pass, besides --array. A slurmJob either sets
 // them itself, or could not follow its tasks with them.
 var reservedOptions = []string{"--job-name", "-J", "--output", "-o", "--wrap", "--wait", "-W", "--test-only",
-	"--clusters", "-M"}
+	"--cluster", "--clusters", "-M"}
 
 // sbatchOptions splits the values of --sbatch into words, and refuses reserved options.
 func sbatchOptions(values []string) (words []string, err error) {
@@ -77,6 +77,11 @@ func newSlurmJob(opts *Options) (j *slurmJob, err error) {
 	j = &slurmJob{shards: opts.Shards}
 	if j.options, err = sbatchOptions(opts.Sbatch); err != nil {
 		return nil, err
+	}
+	// squeue and scancel do not read this variable. They would not find the tasks, which would be submitted again.
+	if os.Getenv("SBATCH_CLUSTERS") != "" {
+		return nil, cli.Usagef("--on slurm: SBATCH_CLUSTERS is set, but pinyon can follow a job only on the local " +
+			"cluster; unset it, and run this on a machine of the cluster that you want")
 	}
 	for _, name := range []string{"sbatch", "squeue", "scancel"} {
 		if _, err := exec.LookPath(name); err != nil {
