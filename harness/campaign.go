@@ -94,6 +94,7 @@ type CaseResult struct {
 	Applied []string `json:"applied,omitempty"`
 
 	Statistics *report.Statistics `json:"statistics,omitempty"` // the impact of the faults, and errors in the logs
+	Lost       *report.LostWrites `json:"lost,omitempty"`       // a run can pass despite these, with a warning
 }
 
 // Passed reports whether the run found nothing.
@@ -299,7 +300,7 @@ func (c *Campaign) one(ctx context.Context, k Case) (r CaseResult) {
 }
 
 func (c *Campaign) keeps(r CaseResult) bool {
-	return c.Dir != "" && (c.KeepData || !r.Passed() || r.Crashes != nil || r.Unavailable != nil)
+	return c.Dir != "" && (c.KeepData || !r.Passed() || r.Crashes != nil || r.Unavailable != nil || r.Lost != nil)
 }
 
 func (c *Campaign) folder(k Case) (string, error) {
@@ -368,6 +369,7 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	}
 	r.Ops, r.Answered, r.Unknown, r.Effects = sum.OK+sum.Failed+sum.Unknown, sum.OK, sum.Unknown, sum.Faults
 	r.Unavailable = sum.Unavailable
+	r.Lost = sum.Lost
 	r.Statistics = sum.Statistics.ForSweep()
 	if r.Crashes = sum.Crashes; err != nil {
 		return err

@@ -39,6 +39,9 @@ func printMerged(console *cli.Console, recorded *recordedSweeps, expect string) 
 // the count of each verdict. The error carries the exit status.
 func printResults(console *cli.Console, recorded *recordedSweeps, expect string) error {
 	for _, r := range recorded.results {
+		if r.Lost != nil && r.Why != r.Lost.String() { // otherwise the run's own line has the count
+			console.PrintLine("%-10s %s  %s  %s", "warning", r.Name(), r.Lost, r.Bundle)
+		}
 		if r.Passed() {
 			for _, c := range r.Crashes { // a run passes despite crashes only if they were allowed
 				console.PrintLine("%-10s %s  %s  %s", "notice", r.Name(), c, r.Bundle)
