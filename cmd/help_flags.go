@@ -42,7 +42,7 @@ var flagGroups = []flagGroup{
 	{"What the history means", "init nil-read fail-cas numeric order ties clock-error"},
 	{"Checking", "model level oracle max-staleness key require expect online shrink fail-fast"},
 	{"Continuous checking", "follow keep-going pending-expires metrics max-history"},
-	{"Output", "quiet explain anomalies staleness junit counterexample proof color keep-data csv svg out"},
+	{"Output", "json verbose quiet explain anomalies staleness junit counterexample proof color keep-data csv svg out"},
 	{"Limits and algorithms", "budget max-memory max-states workers engine split debug"},
 	{"Shards and schedulers", "shard on shards max-running sbatch image volume"},
 }

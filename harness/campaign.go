@@ -122,6 +122,10 @@ type Campaign struct {
 	RecoverWithin                             time.Duration
 	Upgrades                                  []string
 	Durable                                   *bool
+	// Model, Level and Oracles replace those of each store's claim, as in Config. The Level of a case takes precedence,
+	// and turns off the claim's oracles.
+	Model, Level string
+	Oracles      []string
 	// TimeLimit is the time after which no further run begins; 0: no limit.
 	TimeLimit time.Duration
 	// Skip, if set, is asked when a case's turn has come. A case that it skips gets no result.
@@ -338,7 +342,10 @@ func (c *Campaign) config(t Target, k Case, dir string) Config {
 	cfg := Config{Target: t, Dir: dir, Nodes: c.Nodes, Clients: k.Clients, Keys: k.Keys, Online: c.Online,
 		Rate: cmp.Or(k.Rate, c.Rate), Mix: c.Mix, Duration: cmp.Or(k.Duration, c.Duration), Timeout: c.Timeout, Seed: k.Seed, Faults: k.Faults, Level: k.Level,
 		StrictFsync: c.StrictFsync, AllowCrashes: c.AllowCrashes, PrivateNetwork: c.PrivateNetwork, disarm: c.disarm}
-	if k.Level != "" {
+	cfg.Model = c.Model
+	cfg.Level = cmp.Or(k.Level, c.Level)
+	cfg.Oracles = c.Oracles
+	if k.Level != "" && c.Oracles == nil {
 		cfg.Oracles = []string{}
 	}
 	cfg.Faults = strings.ReplaceAll(k.Faults, "+", ",")
@@ -377,13 +384,17 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	// An interrupted run gets a moment to show a violation. Otherwise it is repeated when the campaign resumes.
 	ctx, release := budget.Grace(ctx)
 	defer release()
-	checked, err := pinyon.CheckFile(ctx, sum.History, Checker{Require: c.Require, Budget: c.Budget, Workers: 1}.options())
+	checker := Checker{Require: c.Require, Budget: c.Budget, Workers: 1}
+	if len(c.Oracles) == 0 { // an empty list must be passed on, since a header cannot forbid guessing an oracle
+		checker.Oracles = c.Oracles
+	}
+	checked, err := pinyon.CheckFile(ctx, sum.History, checker.options())
 	if err != nil {
 		return err
 	}
 	v, subject := checked.Report.Verdict, checked.Report.Subject
 	r.Served, r.Cuts = served(checked.Report.Raw, Topology(cmp.Or(cfg.Nodes, claim.Nodes, 3), 0).Nodes, sum.Evidence)
-	r.Against = strings.Join(append([]string{cmp.Or(k.Level, claim.Level, v.Level)}, cfg.oracles(claim)...), "+")
+	r.Against = strings.Join(append([]string{cmp.Or(cfg.Level, claim.Level, v.Level)}, cfg.oracles(claim)...), "+")
 	run := sum.toRun(nil)
 	if r.Verdict, r.Why = run.Verdict(v); r.Why == "" {
 		r.Why = reasonOf(v)

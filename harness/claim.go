@@ -63,6 +63,8 @@ func claimOf(sent adapter.Claim, workload string) (c Claim, err error) {
 		Survives:         algo.Map(sent.Survives, func(name string) faultnet.Kind { return faultnet.Kind(name) }),
 		Moments:          sent.Moments,
 		Files:            sent.Files,
+
+		origins: originsInWorkload(sent, chosen),
 	}
 	switch {
 	case c.Name == "" || c.Model == "" || len(c.Ops) == 0:

@@ -24,7 +24,8 @@ import (
 // ClusterFile is a cluster file that has been read and validated. ClusterTarget makes a Target of it.
 type ClusterFile struct {
 	name string
-	dir  string // the absolute path of the directory that holds the file
+	dir  string   // the absolute path of the directory that holds the file
+	keys []string // the keys that the file sets
 
 	// The commands, as text for sh. All but start may be empty.
 	setup, start, ready, bootstrap, recover, leader string
@@ -95,6 +96,9 @@ func ParseClusterFile(path string, data []byte) (*ClusterFile, error) {
 	}
 	r := &clusterFileReader{source: source, root: root}
 	file := &ClusterFile{dir: dir}
+	for _, key := range root.Keys {
+		file.keys = append(file.keys, key.Text)
+	}
 	r.readNodes(file)
 	r.readURLs(file)
 	r.readClaim(file)

@@ -111,6 +111,7 @@ func (f *ClusterFile) overrideClaim(c Claim) Claim {
 		c.Oracles = f.claim.Oracles
 	}
 	f.overridePromises(&c)
+	c.origins = f.overrideOrigins(c.origins)
 	return c
 }
 

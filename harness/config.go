@@ -72,20 +72,18 @@ const defaultDuration = 8 * time.Second
 // defaults fills in what was left out, and refuses what makes no sense.
 func (c *Config) defaults() error {
 	claim := c.Target.Claim()
-	c.Nodes, c.Keys = cmp.Or(c.Nodes, claim.Nodes, 3), cmp.Or(c.Keys, claim.Keys, 4)
-	if a, ok := c.Target.(*Attached); ok {
-		if c.Clients = cmp.Or(c.Clients, max(attachedClients, 2*c.Nodes)); c.Nodes != len(a.Endpoints) {
-			return fmt.Errorf("%d nodes, but %s", c.Nodes, phrase.Count(len(a.Endpoints), "endpoint"))
-		}
-	}
-	c.Clients, c.Faults = cmp.Or(c.Clients, 2*c.Nodes), cmp.Or(c.Faults, "none")
-	if modelEntry(claim.Model).Traits.Workload.Positions {
-		c.Keys = 1
-	}
-	c.Duration = cmp.Or(c.Duration, c.FitDuration(defaultDuration))
-	c.Timeout, c.Rate = cmp.Or(c.Timeout, claim.Timeout, time.Second), cmp.Or(c.Rate, claim.Rate)
-	if c.Mix == nil {
-		c.Mix = DefaultMix(claim)
+	c.Faults = cmp.Or(c.Faults, "none")
+	settled, _ := c.settle()
+	// The adapter may still revise what it promises, so only the load is final at this point.
+	c.Nodes = settled.Nodes
+	c.Clients = settled.Clients
+	c.Keys = settled.Keys
+	c.Duration = settled.Duration
+	c.Timeout = settled.Timeout
+	c.Rate = settled.Rate
+	c.Mix = settled.Mix
+	if a, ok := c.Target.(*Attached); ok && c.Nodes != len(a.Endpoints) {
+		return fmt.Errorf("%d nodes, but %s", c.Nodes, phrase.Count(len(a.Endpoints), "endpoint"))
 	}
 	if c.Say == nil {
 		c.Say = func(string, ...any) {}

@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"cmp"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,8 +13,10 @@ import (
 // into its folder and makes c name the copies, as the history's header must.
 // Other names are left alone: the caller may define them in Go.
 func (c *Config) copyDefinitionFiles() error {
-	claim := c.Target.Claim()
-	c.Model, c.Level, c.Oracles = cmp.Or(c.Model, claim.Model), cmp.Or(c.Level, claim.Level), slices.Clone(c.oracles(claim))
+	settled, _ := c.settle()
+	c.Model = settled.Model
+	c.Level = settled.Level
+	c.Oracles = slices.Clone(settled.Oracles)
 	o := pinyon.Options{Model: c.file(c.Model), Level: c.file(c.Level)}
 	for _, name := range c.Oracles {
 		if pinyon.IsFile(name) {

@@ -110,6 +110,8 @@ type Claim struct {
 	attaches  bool // its adapter can attach to a running store
 
 	fromClusterFile bool
+
+	origins map[string]string // by the name of a setting: the source of its value, if that is not the adapter's claim
 }
 
 // NodeSpec is where one node stands.

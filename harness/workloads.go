@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -198,16 +199,56 @@ func Offers(a adapter.Claim) []string {
 // offers that as its default, under the name of the built-in workload for that model, or else of the model.
 func offeredWorkloads(a adapter.Claim) []adapter.Workload {
 	if a.Model == "" {
-		return a.Workloads
+		return inheritingWorkloads(a)
 	}
 	name := cmp.Or(findWorkload(func(w builtinWorkload) bool { return w.Model == a.Model }).Name, a.Model)
 	// If the claim also lists a workload of that name, that entry moves to the front.
 	if listed := a.Offered(name); listed != nil {
 		first := *listed // DeleteFunc overwrites it
+		if first.Model == "" || first.Model == a.Model {
+			first = inherit(first, ownWorkload(a, name))
+		}
 		return append([]adapter.Workload{first},
 			slices.DeleteFunc(a.Workloads, func(w adapter.Workload) bool { return w.Name == name })...)
 	}
 	return append([]adapter.Workload{ownWorkload(a, name)}, a.Workloads...)
+}
+
+// inheritingWorkloads returns the workloads of a claim that has no model of its own. The claim's fields then describe
+// the first workload. Every other workload that is only a name takes those of the fields that can apply to it.
+func inheritingWorkloads(a adapter.Claim) []adapter.Workload {
+	offered := slices.Clone(a.Workloads)
+	for i, w := range offered {
+		if i == 0 {
+			offered[i] = inherit(w, ownWorkload(a, w.Name))
+			continue
+		}
+		if !reflect.DeepEqual(w, adapter.Workload{Name: w.Name}) {
+			continue
+		}
+		row := workloadNamed(w.Name)
+		offered[i].Keys = a.Keys
+		// An analysis has its own rules in place of a level and oracles.
+		if _, isAnalysis := modelEntry(row.Model).Analysis(); !isAnalysis {
+			offered[i].Level = a.Level
+			offered[i].Oracles = a.Oracles
+		}
+		if mix, err := ParseMix(a.Mix); err == nil && mix.checkSupportedBy(Claim{Ops: row.Ops}) == nil {
+			offered[i].Mix = a.Mix
+		}
+	}
+	return offered
+}
+
+// inherit returns w with each field that it leaves out taken from parent.
+func inherit(w, parent adapter.Workload) adapter.Workload {
+	fields := reflect.ValueOf(&w).Elem()
+	for i := range fields.NumField() {
+		if fields.Field(i).IsZero() {
+			fields.Field(i).Set(reflect.ValueOf(parent).Field(i))
+		}
+	}
+	return w
 }
 
 // ownWorkload returns the workload that the claim's own fields describe, under the given name.

@@ -14,10 +14,13 @@ import (
 // Workload is a workload that an adapter offers to --workload. It takes the place of the
 // claim's fields of the same names. For one of Pinyon's own (docs/LABORATORY.md lists
 // them) the name is enough; any other needs Model and Ops too.
+//
+// The default workload inherits from the claim whatever it leaves out. If the claim has no Model, every other
+// workload that is only a name inherits Level, Oracles, Keys and Mix, as far as they can apply to it.
 type Workload struct {
 	Name      string          `json:"name"`
 	Model     string          `json:"model,omitempty"`
-	Level     string          `json:"level,omitempty"` // "": the model's default, not the claim's
+	Level     string          `json:"level,omitempty"` // "": the model's default, unless it is inherited
 	Oracles   []string        `json:"oracles,omitempty"`
 	Ops       []string        `json:"ops,omitempty"`
 	Read      string          `json:"read,omitempty"`

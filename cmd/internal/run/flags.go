@@ -40,11 +40,13 @@ type Flags struct {
 	model, level, maxHistory          string
 	oracles, require, maxStaleness    []string
 	staleness, online, shrink         bool
+	json, verbose                     bool
 	keepData                          bool
 	allowCrashes, strictFsync         bool
 	expect, network                   *cli.Choice
 
 	givenFlags  []string                // the flags that were set, each NAME=VALUE, for run.yaml
+	typedFlags  []string                // those of givenFlags that were on the command line
 	urlRedacted bool                    // parts of a URL that may be secrets were left out of givenFlags
 	repeatedRun string                  // the earlier run that is repeated on the same store, or ""
 	continuous  bool                    // --duration is 0
@@ -58,68 +60,46 @@ type Flags struct {
 // DefaultNodes is the number of nodes of a store that chooses no other.
 const DefaultNodes = 3
 
-// The help of two flags that "pinyon sweep" has too.
-const (
-	StrictFsyncHelp  = "in a power failure, lose new file names unless their directory was synced, as fsync(2) allows"
-	AllowCrashesHelp = "do not fail a run in which a node exits by itself"
-)
-
 // Add defines the flags on cmd, and binds them to f.
 func (f *Flags) Add(cmd *cobra.Command) {
 	fs := cmd.Flags()
 	fs.SortFlags = false
 	fs.StringVar(&f.Store, "store", "", "the store to test: a `NAME` from pinyon stores")
-	fs.StringVar(&f.Cluster, "cluster", "", target.ClusterHelp)
 	fs.StringArrayVar(&f.URLs, "url", nil,
 		"`URL` of a running store, such as postgres://USER@HOST/DATABASE; repeat it for each endpoint")
 	fs.StringArrayVar(&f.Endpoints, "endpoint", nil, "`URL` of a server for --url s3://BUCKET/PREFIX; repeatable")
-	fs.StringVar(&f.Bug, "bug", "", "turn on this `BUG` in an example store (pinyon stores NAME lists its bugs)")
-	fs.StringArrayVar(&f.StoreOptions, "option", nil, "set an option of the store, as `NAME=VALUE`; repeatable")
-	target.AddServerFlag(fs, &f.Server, &f.Upgrades)
-	fs.StringVar(&f.Adapter, "target", "",
-		"test any other store through this adapter `PROGRAM`, which may have arguments (see docs/OWN-STORE.md)")
-	fs.StringVar(&f.Workload, "workload", "", target.WorkloadHelp)
-	fs.IntVar(&f.nodes, "nodes", DefaultNodes, "use `N` nodes")
-	fs.IntVar(&f.clients, "clients", 0, "use `N` clients, at least one per node (default: two per node)")
-	fs.IntVar(&f.keys, "keys", 0, "use `N` keys (default: 4, or the store's choice)")
+	f.nodes = DefaultNodes
+	f.duration = 8 * time.Second
+	f.timeout = time.Second
+	f.network = SharedFlags{
+		Cluster: &f.Cluster, Bug: &f.Bug, Options: &f.StoreOptions, Server: &f.Server, Upgrades: &f.Upgrades,
+		Target: &f.Adapter, Workload: &f.Workload, Nodes: &f.nodes, Clients: &f.clients, Keys: &f.keys,
+		Duration: &f.duration, Timeout: &f.timeout, Rate: &f.rate, Mix: &f.mix, StrictFsync: &f.strictFsync,
+		AllowCrashes: &f.allowCrashes, Recovery: &f.RecoveryFlags, Model: &f.model, Level: &f.level,
+		Oracles: &f.oracles, MaxStaleness: &f.maxStaleness, Require: &f.require, Online: &f.online, Budget: &f.budget,
+	}.Add(fs)
+	ExtendHelp(fs, "duration", "; 0 runs until Ctrl-C, and a long --schedule lengthens the default")
+	ExtendHelp(fs, "online", "; the nodes are frozen so that you can inspect them")
 	fs.IntVar(&f.values, "values", 0, "write only `N` distinct values (default: every write has a unique value)")
-	fs.DurationVar(&f.duration, "duration", 8*time.Second,
-		"apply load for this `TIME`, or with 0 until Ctrl-C; the default is longer for a long --schedule, "+
-			"or a store that fails over slowly")
 	fs.IntVar(&f.ops, "ops", 0, "stop after `N` operations; 0 for no limit")
-	fs.Float64Var(&f.rate, "rate", 0, "send `N` operations per second in total; 0 for no limit")
 	fs.DurationVar(&f.think, "think", 0, "let each client wait this `TIME` between operations")
-	fs.DurationVar(&f.timeout, "timeout", time.Second,
-		"give up on an operation after this `TIME`, and treat its outcome as unknown")
-	fs.StringVar(&f.mix, "mix", "", "relative frequency of operations, e.g. `get=50,put=50`")
 	fs.Var(&f.faults, "faults",
 		"the `FAULTS` to inject, separated by commas: profiles and actions (pinyon faults lists them), "+
 			"or YAML files with your own commands; repeatable")
 	fs.StringVar(&f.schedule, "schedule", "",
 		"replay the faults from this schedule `FILE`, or from the directory of an earlier run")
 	fs.IntVar(&f.repeat, "repeat", 1, "do the same run `N` times, and count the verdicts")
-	f.network = AddNetworkFlag(fs)
-	fs.BoolVar(&f.strictFsync, "strict-fsync", false, StrictFsyncHelp)
-	fs.BoolVar(&f.allowCrashes, "allow-crashes", false, AllowCrashesHelp)
-	AddRecoveryFlags(fs, &f.RecoveryFlags)
 	fs.Uint64Var(&f.seed, "seed", 1, "random seed `N` for load and faults")
-	fs.StringVar(&f.model, "model", "", "model `NAME` or YAML file (default: the store's claim)")
-	fs.StringVar(&f.level, "level", "", "level `NAME` or YAML file (default: the store's claim)")
-	fs.StringArrayVar(&f.oracles, "oracle", nil,
-		"oracle `NAME`, YAML file or none; repeatable (default: the store's claim)")
-	fs.StringArrayVar(&f.maxStaleness, "max-staleness", nil, cli.MaxStalenessHelp)
 	fs.BoolVar(&f.staleness, "staleness", false, cli.StalenessHelp)
-	fs.StringArrayVar(&f.require, "require", nil, cli.RequireHelp)
-	fs.BoolVar(&f.online, "online", false,
-		"check during the run, and freeze the nodes at the first violation so that you can inspect them")
 	f.FollowFlags.Add(fs, "--duration 0")
 	fs.StringVar(&f.maxHistory, "max-history", fmt.Sprint(harness.DefaultMaxHistory>>20, "MiB"),
 		"with --duration 0: keep only the latest part of the history, up to this compressed `SIZE`")
 	fs.BoolVar(&f.shrink, "shrink", false,
 		"after a violation, find fewer and shorter faults that still reproduce it")
-	fs.DurationVar(&f.budget, "budget", time.Minute, "`TIME` limit for the check")
 	fs.StringVar(&f.out, "out", "runs", "save the run in a new directory under `DIR`")
 	fs.BoolVar(&f.keepData, "keep-data", false, "keep the nodes' data directories even if the run passes")
+	fs.BoolVar(&f.json, "json", false, "print the verdict as one JSON document, and everything else to standard error")
+	fs.BoolVarP(&f.verbose, "verbose", "v", false, "show each setting of the run, and where its value came from")
 	f.expect = cli.AddChoice(fs, "expect", "",
 		"exit with 0 only if the run has this `VERDICT`", "consistent", "violation", "unknown",
 		"vacuous")
@@ -129,7 +109,7 @@ func (f *Flags) Add(cmd *cobra.Command) {
 // that say only what to do with the results, so that a repetition does not inherit them.
 func flagsToRecord(cmd *cobra.Command) (list []string) {
 	cmd.Flags().Visit(func(f *pflag.Flag) {
-		if slices.Contains([]string{"out", "expect", "shrink", "metrics", "repeat"}, f.Name) {
+		if slices.Contains([]string{"out", "expect", "shrink", "metrics", "repeat", "json", "verbose"}, f.Name) {
 			return
 		}
 		if values, ok := f.Value.(pflag.SliceValue); ok {

@@ -29,6 +29,15 @@ import (
 // Main carries out the run that the parsed command line describes: cmd, with its flags bound to f. args is empty,
 // or names an earlier run to repeat. The error carries the exit status.
 func Main(console *cli.Console, cmd *cobra.Command, f *Flags, args []string) error {
+	if f.json {
+		return runWithJSON(console, cmd, f, args)
+	}
+	return runWithText(console, cmd, f, args)
+}
+
+// runWithText is Main without --json.
+func runWithText(console *cli.Console, cmd *cobra.Command, f *Flags, args []string) error {
+	f.typedFlags = flagsToRecord(cmd)
 	f.draws = f.faults.has(Swarm) && f.schedule == "" // the settings of an earlier run have been drawn already
 	if len(args) == 1 {
 		// --metrics opens a port. The earlier run's directory may come from somebody else, so only the command
@@ -89,8 +98,12 @@ func recordOnce(
 			Shrink(ctx, console, config.Dir, f.givenFlags, open, "")
 		}
 	}()
+	beforeFitting := Flags{givenFlags: slices.Clone(f.givenFlags)} // fits may add a longer duration
 	if err := f.fits(&config); err != nil {
 		return err
+	}
+	if f.verbose {
+		f.saySettings(console, config, beforeFitting.given)
 	}
 	updateMetrics, stop, err := check.ServeMetrics(console, f.Metrics)
 	if err != nil {

@@ -1,0 +1,53 @@
+package run
+
+import (
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// Each flag, set by itself, changes the harness's configuration or the choice of the store, or is
+// refused. Only the flags that act after the recording are exempt.
+func TestEveryFlagHasAnEffect(t *testing.T) {
+	actLater := strings.Fields("repeat staleness require shrink budget out keep-data expect json verbose")
+	samples := map[string]string{"mix": "get=1", "faults": "kill", "model": "kv", "level": "sequential",
+		"oracle": "etcd", "max-staleness": "1s", "network": "private", "max-history": "1MiB"}
+	samplesByType := map[string]string{"bool": "true", "int": "7", "uint64": "7", "float64": "7", "duration": "7s"}
+	effect := func(name, value string) ([]any, error) {
+		f := &Flags{}
+		cmd := &cobra.Command{}
+		f.Add(cmd)
+		if name != "" {
+			if err := cmd.Flags().Set(name, value); err != nil {
+				t.Fatalf("add a sample for --%s: %v", name, err)
+			}
+		}
+		f.givenFlags = flagsToRecord(cmd)
+		config, err := f.config()
+		return []any{config, f.Selection}, err
+	}
+	before, err := effect("", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := &cobra.Command{}
+	(&Flags{}).Add(cmd)
+	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
+		if slices.Contains(actLater, flag.Name) {
+			return
+		}
+		value := "sample"
+		if sample, ok := samples[flag.Name]; ok {
+			value = sample
+		} else if sample, ok := samplesByType[flag.Value.Type()]; ok {
+			value = sample
+		}
+		if after, err := effect(flag.Name, value); err == nil && reflect.DeepEqual(before, after) {
+			t.Errorf("--%s %s has no effect", flag.Name, value)
+		}
+	})
+}

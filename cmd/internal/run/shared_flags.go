@@ -1,0 +1,75 @@
+package run
+
+// This file defines the flags that mean the same to "pinyon run" and "pinyon sweep".
+
+import (
+	"time"
+
+	"github.com/spf13/pflag"
+
+	"pinyon/cmd/internal/cli"
+	"pinyon/cmd/internal/target"
+)
+
+// SharedFlags points at the variables in which a command keeps the shared flags. Every field must be set. The
+// commands have different defaults for the nodes, the duration, the rate and the timeout, so the default of each of
+// those flags is the value that its variable has already.
+type SharedFlags struct {
+	Cluster, Bug, Server, Target, Workload, Mix, Model, Level *string
+	Options, Upgrades, Oracles, MaxStaleness, Require         *[]string
+	Nodes, Clients, Keys                                      *int
+	Duration, Timeout, Budget                                 *time.Duration
+	Rate                                                      *float64
+	StrictFsync, AllowCrashes, Online                         *bool
+	Recovery                                                  *RecoveryFlags
+}
+
+// Add defines the flags on fs, and returns the flag --network.
+func (s SharedFlags) Add(fs *pflag.FlagSet) (network *cli.Choice) {
+	fs.StringVar(s.Cluster, "cluster", "", target.ClusterHelp)
+	fs.StringVar(s.Bug, "bug", "", "turn on this `BUG` in an example store (pinyon stores NAME lists its bugs)")
+	fs.StringArrayVar(s.Options, "option", nil, "set an option of the store, as `NAME=VALUE`; repeatable")
+	target.AddServerFlag(fs, s.Server, s.Upgrades)
+	fs.StringVar(s.Target, "target", "",
+		"test any other store through this adapter `PROGRAM`, which may have arguments (see docs/OWN-STORE.md)")
+	fs.StringVar(s.Workload, "workload", "", target.WorkloadHelp)
+
+	fs.IntVar(s.Nodes, "nodes", *s.Nodes, "use `N` nodes (default: 3, or the store's choice)")
+	fs.IntVar(s.Clients, "clients", 0, "use `N` clients, at least one per node (default: two per node)")
+	fs.IntVar(s.Keys, "keys", 0, "use `N` keys (default: 4, or the store's choice)")
+	fs.DurationVar(s.Duration, "duration", *s.Duration,
+		"apply load for this `TIME` in a run; the default is longer for a store that fails over slowly")
+	fs.Float64Var(s.Rate, "rate", *s.Rate, "send `N` operations per second in a run; 0 for no limit")
+	fs.DurationVar(s.Timeout, "timeout", *s.Timeout,
+		"give up on an operation after this `TIME`, and treat its outcome as unknown (default: 1s, "+
+			"or the store's choice)")
+	// The help of these two states the default, so pflag must not append it.
+	fs.Lookup("nodes").DefValue = "0"
+	fs.Lookup("timeout").DefValue = "0s"
+	fs.StringVar(s.Mix, "mix", "", "relative frequency of operations, e.g. `get=50,put=50`")
+
+	network = AddNetworkFlag(fs)
+	fs.BoolVar(s.StrictFsync, "strict-fsync", false,
+		"in a power failure, lose new file names unless their directory was synced, as fsync(2) allows")
+	fs.BoolVar(s.AllowCrashes, "allow-crashes", false, "do not fail a run in which a node exits by itself")
+	AddRecoveryFlags(fs, s.Recovery)
+
+	fs.StringVar(s.Model, "model", "", "model `NAME` or YAML file (default: the store's claim)")
+	fs.StringVar(s.Level, "level", "", "level `NAME` or YAML file (default: the store's claim)")
+	fs.StringArrayVar(s.Oracles, "oracle", nil,
+		"oracle `NAME`, YAML file or none; repeatable (default: the store's claim)")
+	fs.StringArrayVar(s.MaxStaleness, "max-staleness", nil, cli.MaxStalenessHelp)
+	fs.StringArrayVar(s.Require, "require", nil, cli.RequireHelp)
+	fs.BoolVar(s.Online, "online", false, "check a run while it is in progress, and end it at the first violation")
+	fs.DurationVar(s.Budget, "budget", time.Minute, "`TIME` limit for the check of a run")
+	return network
+}
+
+// ExtendHelp appends to the help of a shared flag what applies to only one command.
+func ExtendHelp(fs *pflag.FlagSet, name, text string) { fs.Lookup(name).Usage += text }
+
+// The help of two flags that "pinyon sweep" has too.
+const (
+	StrictFsyncHelp  = "in a power failure, lose new file names unless their directory was synced, as fsync(2) allows"
+	AllowCrashesHelp = "do not fail a run in which a node exits by itself"
+)
