@@ -7,6 +7,7 @@ package cmd
 import (
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,7 +16,6 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/run"
 	"pinyon/cmd/internal/sweep"
-	"pinyon/cmd/internal/target"
 )
 
 // sweepHelp is the description in "pinyon sweep --help".
@@ -83,30 +83,21 @@ func (a *app) sweepCommand() *cobra.Command {
 	fs.StringSliceVar(&f.Faults, "faults", []string{"none"},
 		"the fault `PROFILES` to try, each in its own runs, or all; + combines profiles in one run, "+
 			"as in halves,kill+pause")
-	network = run.AddNetworkFlag(fs)
-	fs.BoolVar(&f.StrictFsync, "strict-fsync", false, run.StrictFsyncHelp)
-	fs.BoolVar(&f.AllowCrashes, "allow-crashes", false, run.AllowCrashesHelp)
-	run.AddRecoveryFlags(fs, &f.RecoveryFlags)
+	f.Rate = 500
+	f.Duration = 4 * time.Second
+	network = run.SharedFlags{
+		Cluster: &f.Cluster, Bug: &f.Bug, Options: &f.StoreOptions, Server: &f.Server, Upgrades: &f.Upgrades,
+		Target: &f.Target, Workload: &f.Workload, Nodes: &f.Nodes, Clients: &f.Clients, Keys: &f.Keys,
+		Duration: &f.Duration, Timeout: &f.Timeout, Rate: &f.Rate, Mix: &f.Mix, StrictFsync: &f.StrictFsync,
+		AllowCrashes: &f.AllowCrashes, Recovery: &f.RecoveryFlags, Model: &f.Model, Level: &f.Level,
+		Oracles: &f.Oracles, MaxStaleness: &f.MaxStaleness, Require: &f.Require, Online: &f.Online, Budget: &f.Budget,
+	}.Add(fs)
+	run.ExtendHelp(fs, "level", "; it turns off the claim's oracles")
 	fs.StringVar(&f.Seeds, "seeds", "", "range of seeds, `FROM-TO` (default: 1-10, or 1-300 with swarm)")
 	fs.DurationVar(&f.TimeLimit, "time-limit", 0,
 		"start no new run after this `TIME`; without --seeds, keep trying new seeds until then")
-	fs.IntVar(&f.Nodes, "nodes", 0, "use `N` nodes (default: 3, or the store's choice)")
-	fs.IntVar(&f.Clients, "clients", 0, "use `N` clients (default: two per node)")
-	fs.IntVar(&f.Keys, "keys", 0, "use `N` keys (default: 4, or the store's choice)")
-	fs.Float64Var(&f.Rate, "rate", 500, "send `N` operations per second in each run; 0 for no limit")
-	fs.StringVar(&f.Mix, "mix", "", "relative frequency of operations, e.g. `get=50,put=50`")
-	fs.DurationVar(&f.Duration, "duration", 4*time.Second,
-		"apply load for this `TIME` in each run; the default is longer for a store that fails over slowly")
-	fs.DurationVar(&f.Timeout, "timeout", 0,
-		"give up on an operation after this `TIME`, and treat its outcome as unknown (default: 1s, "+
-			"or the store's choice)")
-	fs.StringVar(&f.Level, "level", "",
-		"check against this level `NAME` or YAML file, without oracles (default: each store's claim)")
-	fs.BoolVar(&f.Online, "online", false, "check each run while it is in progress, and end it at the first violation")
 	fs.BoolVar(&f.Shrink, "shrink", false,
 		"find fewer faults that reproduce a violation: once for each store and profile, or with swarm for each finding")
-	fs.StringArrayVar(&f.Require, "require", nil, cli.RequireHelp)
-	fs.DurationVar(&f.Budget, "budget", time.Minute, "`TIME` limit for each check")
 	fs.IntVar(&f.Parallel, "parallel", runtime.GOMAXPROCS(0), "do `N` runs in parallel")
 	on = addPlacementFlags(fs, &f.Placement)
 	fs.StringVar(&f.Out, "out", "sweep", "write the results to the directory `DIR`, which this help calls OUT")
@@ -121,15 +112,8 @@ func addSweepStoreFlags(fs *pflag.FlagSet, f *sweep.Options) {
 	fs.StringSliceVar(&f.Stores, "store", nil,
 		"the `NAMES` of the stores to test (see pinyon stores), separated by commas; "+
 			"all means every correct example store")
-	fs.StringVar(&f.Cluster, "cluster", "", target.ClusterHelp)
 	fs.StringVar(&f.ClusterSHA256, sweep.ClusterSHA256Flag, "", "refuse a cluster file that does not have this hash")
 	fs.Lookup(sweep.ClusterSHA256Flag).Hidden = true // --on slurm passes it to the tasks
-	fs.StringVar(&f.Bug, "bug", "", "enable this `BUG` in every store")
-	fs.StringArrayVar(&f.StoreOptions, "option", nil, "set an option of the stores, as `NAME=VALUE`; repeatable")
-	target.AddServerFlag(fs, &f.Server, &f.Upgrades)
-	fs.StringVar(&f.Target, "target", "",
-		"test any other store through this adapter `PROGRAM`, which may have arguments; each run starts its own copy")
-	fs.StringVar(&f.Workload, "workload", "", target.WorkloadHelp)
 }
 
 // addPlacementFlags defines the flags that say where a sweep runs, and binds them to f. It returns the flag
@@ -151,15 +135,30 @@ func addPlacementFlags(fs *pflag.FlagSet, f *sweep.Placement) (on *cli.Choice) {
 	return on
 }
 
+// taskFlagOrder lists the flags that come first among a task's arguments. The name of a Kubernetes Job is a hash of
+// those arguments, so their order must stay the same from one release to the next.
+const taskFlagOrder = `store cluster cluster-sha256 bug option server target workload faults network strict-fsync
+	allow-crashes recover-within allow-unavailable converge durable seeds time-limit nodes clients keys rate mix
+	duration timeout level online shrink require budget`
+
 // taskArguments returns the arguments with which a scheduler starts pinyon for each shard. They repeat the
 // user's flags, except those that concern only the sweep as a whole. --shard=auto makes each task take its
 // shard from the scheduler's environment. Package sweep adds --out.
 func taskArguments(cmd *cobra.Command) []string {
 	notForTasks := []string{"on", "max-running", "sbatch", "image", "volume", "expect", "out"}
 	arguments := []string{"sweep", "--shard=auto"}
+	var flags []*pflag.Flag
+	for name := range strings.FieldsSeq(taskFlagOrder) {
+		flags = append(flags, cmd.Flags().Lookup(name))
+	}
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		if !slices.Contains(flags, f) {
+			flags = append(flags, f)
+		}
+	})
+	for _, f := range flags {
 		if !f.Changed || slices.Contains(notForTasks, f.Name) {
-			return
+			continue
 		}
 		values := []string{f.Value.String()}
 		if list, ok := f.Value.(pflag.SliceValue); ok {
@@ -168,7 +167,7 @@ func taskArguments(cmd *cobra.Command) []string {
 		for _, v := range values {
 			arguments = append(arguments, "--"+f.Name+"="+v)
 		}
-	})
+	}
 	return arguments
 }
 

@@ -67,9 +67,3 @@ func (s SharedFlags) Add(fs *pflag.FlagSet) (network *cli.Choice) {
 
 // ExtendHelp appends to the help of a shared flag what applies to only one command.
 func ExtendHelp(fs *pflag.FlagSet, name, text string) { fs.Lookup(name).Usage += text }
-
-// The help of two flags that "pinyon sweep" has too.
-const (
-	StrictFsyncHelp  = "in a power failure, lose new file names unless their directory was synced, as fsync(2) allows"
-	AllowCrashesHelp = "do not fail a run in which a node exits by itself"
-)

@@ -128,6 +128,10 @@ func validateForImage(ctx context.Context, console *cli.Console, opts Options) e
 	if pinyon.IsFile(opts.Level) {
 		opts.Level = ""
 	}
+	if pinyon.IsFile(opts.Model) {
+		opts.Model = ""
+	}
+	opts.Oracles = slices.DeleteFunc(slices.Clone(opts.Oracles), pinyon.IsFile)
 	examples := opts
 	examples.Stores = slices.DeleteFunc(slices.Clone(opts.Stores), func(name string) bool {
 		_, isReal := catalog.Lookup(name)

@@ -45,11 +45,14 @@ type Options struct {
 	run.RecoveryFlags
 
 	// The check of each run.
-	Level   string
-	Require []string      // conditions without which a pass is vacuous
-	Budget  time.Duration // its time limit
-	Online  bool          // check during the run, and end it at the first violation
-	Shrink  bool          // afterwards, search for fewer faults that still cause a violation
+	Model        string
+	Oracles      []string // --oracle
+	MaxStaleness []string
+	Level        string
+	Require      []string      // conditions without which a pass is vacuous
+	Budget       time.Duration // its time limit
+	Online       bool          // check during the run, and end it at the first violation
+	Shrink       bool          // afterwards, search for fewer faults that still cause a violation
 
 	// The sweep as a whole.
 	TimeLimit time.Duration // after which no run begins; 0: none
@@ -67,7 +70,7 @@ type Options struct {
 	upgradePaths   []string                 // Upgrades, as absolute paths
 	privateNetwork bool                     // the runs use a private network in place of the proxies
 	resolvedStores map[string]resolvedStore // by the store's name
-	definitions    pinyon.Definitions       // holds the level that Level names
+	definitions    pinyon.Definitions       // holds the model, the level and the oracles that the flags name
 }
 
 // profiles returns the names of the sweep's fault profiles, with "all" expanded.
@@ -185,8 +188,8 @@ func (opts *Options) validateFaults(combination string) error {
 }
 
 // validateNames refuses a store or a profile that is listed twice, an unknown profile or level, and an invalid
-// --require. It loads the level into opts.definitions.
-func (opts *Options) validateNames() (err error) {
+// --require. It loads the definitions into opts.definitions.
+func (opts *Options) validateNames() error {
 	for _, names := range [][]string{opts.Stores, opts.Faults} {
 		for i, name := range names {
 			if slices.Contains(names[:i], name) { // the two runs would share a directory
@@ -199,6 +202,5 @@ func (opts *Options) validateNames() (err error) {
 			return err
 		}
 	}
-	opts.definitions, err = run.ResolveDefinitions(pinyon.Options{Level: opts.Level, Require: opts.Require})
-	return err
+	return opts.loadDefinitions()
 }

@@ -126,7 +126,7 @@ func explainSweeps(
 		sweepReport.Summary += "; " + phrase.Count(recorded.absentShards, "shard") + " not found"
 	}
 	if recorded.settings != nil {
-		sweepReport.Settings = recorded.settings.flags()
+		sweepReport.Settings = recorded.settingsInEffect()
 	}
 	var problems []string
 	for _, r := range recorded.all() { // the missing runs too

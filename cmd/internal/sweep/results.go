@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report"
@@ -72,8 +73,8 @@ func printResults(console *cli.Console, recorded *recordedSweeps, expect string)
 }
 
 // sayResult prints a progress message for the n-th of total results: the verdict, with its reason, or with the
-// caveat of a pass. total is 0 if it is not known.
-func sayResult(console *cli.Console, n, total int, r harness.CaseResult) {
+// caveat of a pass. total is 0 if it is not known, and so is remaining, the time that the sweep still needs.
+func sayResult(console *cli.Console, n, total int, r harness.CaseResult, remaining time.Duration) {
 	words := r.Verdict
 	if r.Why != "" {
 		words += " (" + reasonInOneLine(r) + ")"
@@ -83,6 +84,9 @@ func sayResult(console *cli.Console, n, total int, r harness.CaseResult) {
 	}
 	if r.Caveat != "" {
 		words = r.Verdict + ", but " + r.Caveat
+	}
+	if remaining > 0 {
+		words += fmt.Sprintf("; about %v left", remaining)
 	}
 	progress := strings.TrimSuffix(fmt.Sprintf("%d/%d", n, total), "/0")
 	console.Say("%s %s: %s", progress, r.Name(), phrase.Printable(words))

@@ -19,7 +19,7 @@ func TestProgressHasNoEscapedLineBreaks(t *testing.T) {
 		},
 	} {
 		var progress strings.Builder
-		sayResult(&cli.Console{Stderr: &progress}, 1, 2, r)
+		sayResult(&cli.Console{Stderr: &progress}, 1, 2, r, 0)
 		if got := progress.String(); !strings.HasSuffix(got, ": "+want+"\n") {
 			t.Errorf("got %q, want it to end with %q", got, want)
 		}

@@ -50,7 +50,14 @@ func (opts *Options) runFlags(c harness.Case) (flags []string) {
 		add("option", name+"="+c.Options[name], true)
 	}
 	add("level", c.Level, c.Level != "")
-	add("oracle", "none", c.Level != "") // in a sweep, --level also turns off the oracles of the claim
+	add("oracle", "none", c.Level != "" && opts.Oracles == nil) // in a sweep, --level turns off the claim's oracles
+	add("model", opts.Model, opts.Model != "")
+	for _, oracle := range opts.Oracles {
+		add("oracle", oracle, true)
+	}
+	for _, bound := range opts.MaxStaleness {
+		add("max-staleness", bound, true)
+	}
 	for _, condition := range opts.Require {
 		add("require", condition, true)
 	}
@@ -72,7 +79,11 @@ func saveRunYAML(console *cli.Console, opts *Options, r harness.CaseResult) {
 	if pinyon.IsFile(r.Level) {
 		r.Level = filepath.Base(r.Level) // the run's directory has its own copy of the file
 	}
-	if err := run.WriteRunYAML(filepath.Join(r.Bundle, "run.yaml"), opts.runFlags(r.Case)); err != nil {
+	opts, err := opts.withCopiesIn(r.Bundle)
+	if err == nil {
+		err = run.WriteRunYAML(filepath.Join(r.Bundle, "run.yaml"), opts.runFlags(r.Case))
+	}
+	if err != nil {
 		console.Say("%v", err)
 	}
 }

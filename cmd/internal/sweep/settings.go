@@ -10,6 +10,7 @@ package sweep
 // adapter or a server.
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -55,6 +56,11 @@ type sweepSettings struct {
 	AllowUnavailable bool          `json:"allow_unavailable,omitempty"`
 	Converge         bool          `json:"converge,omitempty"`
 	Durable          string        `json:"durable,omitempty"` // "true", "false", or "" for the claim
+
+	Model             string `json:"model,omitempty"`
+	Oracles           string `json:"oracles,omitempty"` // one a line
+	MaxStaleness      string `json:"max_staleness,omitempty"`
+	DefinitionsSHA256 string `json:"definitions_sha256,omitempty"` // of the YAML files among the model and the oracles
 
 	// These say that the user left the duration or the rate open, so that the runs of swarm draw their own.
 	DrawsDuration bool `json:"draws_duration,omitempty"`
@@ -140,6 +146,11 @@ func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) 
 		RecoverWithin:    opts.RecoverWithin,
 		AllowUnavailable: opts.AllowUnavailable,
 		Converge:         opts.Converge,
+
+		Model:             opts.Model,
+		Oracles:           strings.Join(opts.Oracles, "\n"),
+		MaxStaleness:      strings.Join(opts.MaxStaleness, ","),
+		DefinitionsSHA256: opts.hashOfDefinitionFiles(),
 	}
 	if opts.Durable != nil {
 		current.Durable = fmt.Sprint(*opts.Durable)
@@ -247,6 +258,9 @@ func (s sweepSettings) list() []setting {
 		{flag: "allow-unavailable", value: orUnset(s.AllowUnavailable)},
 		{flag: "converge", value: orUnset(s.Converge)},
 		{flag: "durable", value: orUnset(s.Durable)},
+		{flag: "model", value: orUnset(s.Model)},
+		{flag: "oracle", value: orUnset(s.Oracles)},
+		{flag: "max-staleness", value: orUnset(s.MaxStaleness)},
 	}
 }
 
@@ -261,6 +275,9 @@ func (s sweepSettings) differences(other sweepSettings) (list []string) {
 	}
 	if s.Cluster == other.Cluster && s.ClusterSHA256 != other.ClusterSHA256 {
 		list = append(list, "another version of the cluster file "+s.Cluster)
+	}
+	if s.Model == other.Model && s.Oracles == other.Oracles && s.DefinitionsSHA256 != other.DefinitionsSHA256 {
+		list = append(list, "another version of the file that --model or --oracle names")
 	}
 	return list
 }
@@ -280,6 +297,26 @@ func (s sweepSettings) flags() (list []string) {
 		}
 	}
 	return list
+}
+
+// settingsInEffect returns the flags of the recorded settings, which must be known. A store may replace the default
+// rate or duration by its own. If the runs then differ from each other, that flag is left out.
+func (s *recordedSweeps) settingsInEffect() []string {
+	settings := *s.settings
+	rates := map[float64]bool{}
+	durations := map[string]bool{}
+	for _, r := range s.all() {
+		settings.Rate = cmp.Or(r.Rate, s.settings.Rate)
+		settings.Duration = s.settings.Duration
+		if r.Duration != 0 {
+			settings.Duration = r.Duration.String()
+		}
+		rates[settings.Rate] = true
+		durations[settings.Duration] = true
+	}
+	settings.DrawsRate = settings.DrawsRate || len(rates) > 1
+	settings.DrawsDuration = settings.DrawsDuration || len(durations) > 1
+	return settings.flags()
 }
 
 // unlessDrawn returns value, or the word "unset" if the runs draw their own.

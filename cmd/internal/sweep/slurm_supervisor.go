@@ -237,7 +237,7 @@ func (sv *slurmSupervisor) review(queue slurmQueue, maySubmit bool) (notToSubmit
 			newResults, done := sv.readNewResults(s)
 			finishedBefore := len(sv.finishedRuns) - len(newResults)
 			for k, r := range newResults {
-				sayResult(sv.Console, finishedBefore+k+1, sv.planned, r)
+				sayResult(sv.Console, finishedBefore+k+1, sv.planned, r, 0) // the queue makes the time unknown
 			}
 			s.ended = done
 			if !done && !queued && s.attempts == maxShardAttempts {

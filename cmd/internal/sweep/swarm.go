@@ -33,7 +33,9 @@ func (opts *Options) draw(ctx context.Context, console *cli.Console, c harness.C
 		Keys:           opts.Keys,
 		Mix:            opts.parsedMix,
 		Timeout:        opts.Timeout,
-		Level:          opts.Level,
+		Model:          opts.Model,
+		Level:          cmp.Or(opts.Level, opts.stalenessLevel()),
+		Oracles:        opts.harnessOracles(),
 		Upgrades:       opts.upgradePaths,
 		PrivateNetwork: opts.privateNetwork,
 	}

@@ -76,6 +76,7 @@ func sweepHere(
 			phrase.Count(total, "run"))
 	}
 	dataKept := keptData{}
+	pace := pace{began: time.Now(), reused: finished, parallel: opts.Parallel, limit: opts.TimeLimit}
 	campaign.Done = func(r harness.CaseResult) { // called after each new run
 		finished++
 		if r.Bundle != "" {
@@ -84,7 +85,7 @@ func sweepHere(
 				dataKept.limit(console, r)
 			}
 		}
-		sayResult(console, finished, total, r)
+		sayResult(console, finished, total, r, pace.remaining(time.Now(), finished, total))
 	}
 	results, err := campaign.Run(ctx, cases)
 	if opts.TimeLimit > 0 {
@@ -156,6 +157,10 @@ func newCampaign(console *cli.Console, opts *Options) *harness.Campaign {
 		AllowUnavailable: opts.AllowUnavailable,
 		Converge:         opts.Converge,
 		Durable:          opts.Durable,
+
+		Model:   opts.Model,
+		Level:   opts.stalenessLevel(),
+		Oracles: opts.harnessOracles(),
 
 		Draw: func(ctx context.Context, c harness.Case) (*harness.Draw, error) { return opts.draw(ctx, console, c) },
 		Open: func(ctx context.Context, c harness.Case) (harness.Target, error) { return opts.opener(console, c)(ctx) },
