@@ -9,6 +9,7 @@ var Consul = Register(Store{
 		Name: "consul", Model: "kv", Level: "linearizable", Oracles: []string{"key-version"},
 		Ops: []string{"get", "put", "cas", "delete"}, Read: "get", FailoverMS: 10_000,
 		Converges: true,
+		Durable:   true,
 		Options: []adapter.Option{
 			{
 				Name:    "reads",

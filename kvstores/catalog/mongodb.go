@@ -9,6 +9,7 @@ var MongoDB = Register(Store{
 		Name: "mongodb", Model: "kv", Level: "linearizable", Oracles: []string{"mongodb"},
 		Ops: []string{"get", "put", "cas", "delete"}, Read: "get", StartMS: 120_000,
 		Converges: true,
+		Durable:   true,
 		// A new primary's writes need the acknowledgement of a secondary, and that secondary first spends about six
 		// seconds waiting for the old primary.
 		FailoverMS: 7000,

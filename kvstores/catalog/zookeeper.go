@@ -11,6 +11,7 @@ var ZooKeeper = Register(Store{
 		Name: "zookeeper", Model: "kv", Level: "ordered-sequential", Oracles: []string{"zookeeper"},
 		Ops: []string{"get", "put", "delete"}, Read: "get", Ports: []string{"quorum", "election"}, StartMS: 90_000,
 		Converges: true,
+		Durable:   true,
 		Options: []adapter.Option{
 			{
 				Name:    "reads",

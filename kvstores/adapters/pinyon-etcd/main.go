@@ -72,6 +72,8 @@ func main() {
 func (s *store) configure(c adapter.Config, claim *adapter.Claim) error {
 	*s = store{server: cmp.Or(c.Server, "etcd"), flags: strings.Fields(c.Options["flags"]), workload: c.Workload}
 	s.disposable = c.Disposable
+	// Server flags may turn syncing off, so with any of them the user must ask for --durable.
+	claim.Durable = len(s.flags) == 0
 	if c.Options["reads"] == "serializable" {
 		s.readOptions = []etcd.OpOption{etcd.WithSerializable()}
 		// Such reads may be stale, and the levels that allow this cannot check a cas that did not match.
