@@ -128,6 +128,7 @@ type toyNode struct {
 
 	mutex  sync.Mutex
 	writes int
+	gets   int
 	alone  bool // n2 has taken over
 }
 
@@ -192,6 +193,9 @@ func (n *toyNode) apply(op adapter.Op) (out any) {
 		return append([]json.RawMessage{}, list...)
 	case op.F == "get" && n.is("lies"):
 		return -1
+	case op.F == "get" && n.is("lags") && n.gets < 3:
+		n.gets++
+		return nil
 	case op.F == "get" && list != nil:
 		return list[len(list)-1]
 	case op.F == "dequeue" && len(list) > 0:
@@ -205,7 +209,7 @@ func (n *toyNode) apply(op adapter.Op) (out any) {
 		panic("index out of range")
 	case n.writes == 5 && n.is("quits"):
 		os.Exit(0)
-	case n.writes%5 == 0 && n.is("drops"):
+	case n.writes%5 == 0 && n.is("drops"), n.is("forgets") && op.Key == "k1":
 		return nil
 	}
 	n.Lists[op.Key] = append(list, op.In)

@@ -21,6 +21,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
+	"pinyon/internal/traits"
 )
 
 // lossCheck follows the acknowledged writes that no final read has accounted for so far.
@@ -29,6 +30,19 @@ type lossCheck struct {
 	ledger  *ledger
 	missing map[int][]ledgerWrite // by the number of their key
 	skipped int                   // keys with acknowledged writes about which nothing can be said
+	// silent lists the nodes that answered at first, but stopped while the missing writes were read again.
+	silent []string
+}
+
+// runLevel returns the name of the level at which the run is checked, without its parameters.
+func (l *load) runLevel() string {
+	level, _, _ := strings.Cut(cmp.Or(l.config.Level, l.work.claim.Level, "linearizable"), ":")
+	return level
+}
+
+// readsAreFresh reports whether the run's level forbids stale reads, so that a lost write breaks the level too.
+func (l *load) readsAreFresh() bool {
+	return l.runLevel() == "linearizable" || l.runLevel() == "strict-serializable"
 }
 
 // promisesDurability reports whether a lost write fails the run.
@@ -39,9 +53,9 @@ func (c *Config) promisesDurability() bool {
 	return c.Target.Claim().Durable
 }
 
-// noteUnchecked says what was not checked for lost writes, if the user relies on that check.
+// noteUnchecked says what was not checked for lost writes, unless the run's level would notice them anyway.
 func (l *load) noteUnchecked(sum *Summary, why string) {
-	if l.config.promisesDurability() {
+	if !l.readsAreFresh() {
 		sum.Notices = append(sum.Notices, "lost writes were not counted "+why)
 	}
 }
@@ -49,10 +63,9 @@ func (l *load) noteUnchecked(sum *Summary, why string) {
 // newLossCheck compares the history so far with the final reads. It returns nil if losses cannot be counted.
 func (l *load) newLossCheck(sum *Summary) *lossCheck {
 	claim := l.work.claim
-	level := cmp.Or(l.config.Level, claim.Level, "linearizable")
 	book := &ledger{
-		retention:  retentions[claim.Model],
-		realTime:   level == "linearizable" || level == "strict-serializable",
+		retention:  modelEntry(claim.Model).Traits.Retention,
+		realTime:   l.readsAreFresh() || l.runLevel() == "ordered-sequential",
 		clockError: 2 * sum.Granularity,
 		keys:       map[string]*keyLedger{},
 	}
@@ -60,9 +73,9 @@ func (l *load) newLossCheck(sum *Summary) *lossCheck {
 	case l.config.Endless != nil:
 		l.noteUnchecked(sum, "because a continuous run discards old operations")
 		return nil
-	case book.retention == uncountable || !l.work.finalReadRepeats() || len(claim.generates) > 0 ||
+	case book.retention == traits.Uncountable || !l.work.finalReadRepeats() || len(claim.generates) > 0 ||
 		cmp.Or(l.config.Model, claim.Model) != claim.Model ||
-		book.retention == keepsSum && claim.Initial != history.Absent || cmp.Or(claim.NilRead, "absent") != "absent":
+		book.retention == traits.KeepsSum && claim.Initial != history.Absent || cmp.Or(claim.NilRead, "absent") != "absent":
 		l.noteUnchecked(sum, "because this workload's final reads do not show what became of each write")
 		return nil
 	}
@@ -85,7 +98,7 @@ func (l *load) newLossCheck(sum *Summary) *lossCheck {
 		writes := slices.DeleteFunc(slices.Clone(key.writes), func(w ledgerWrite) bool { return !w.acknowledged })
 		switch {
 		case len(writes) == 0:
-		case key.opaque || len(l.readings.byKey[number]) == 0:
+		case key.opaque || !c.hasState(number):
 			c.skipped++
 		default:
 			c.missing[number] = writes
@@ -93,6 +106,16 @@ func (l *load) newLossCheck(sum *Summary) *lossCheck {
 	}
 	c.dropAccounted()
 	return c
+}
+
+// hasState reports whether some node's final read shows the state of a key.
+func (c *lossCheck) hasState(key int) bool {
+	for _, out := range c.readings.byKey[key] {
+		if _, ok := c.stateIn(out); ok {
+			return true
+		}
+	}
+	return false
 }
 
 // dropAccounted drops the writes for which the latest final read at some node accounts.
@@ -134,7 +157,7 @@ func (c *lossCheck) unreadNodes(sum *Summary) (nodes []string) {
 			continue
 		}
 		unread := func(key int) bool { return c.readings.byKey[key][id] == history.Absent }
-		if slices.ContainsFunc(algo.SortedKeys(c.missing), unread) {
+		if slices.Contains(c.silent, id) || slices.ContainsFunc(algo.SortedKeys(c.missing), unread) {
 			nodes = append(nodes, id)
 		}
 	}
@@ -144,11 +167,11 @@ func (c *lossCheck) unreadNodes(sum *Summary) (nodes []string) {
 // await reads the keys of the missing writes again, until the writes show or the time is over.
 func (c *lossCheck) await(ctx context.Context, r *recoveryCheck, sum *Summary) {
 	// At a level that follows real time no read is stale, so waiting would prove nothing more.
-	if c == nil || c.ledger.realTime || len(c.missing) == 0 {
+	if c == nil || c.readsAreFresh() || len(c.missing) == 0 {
 		return
 	}
-	reader := &convergence{load: c.load, began: time.Now()}
-	reader.nodes = slices.DeleteFunc(slices.Clone(c.cluster.topo.Nodes), c.cluster.isDown)
+	began := time.Now()
+	nodes := slices.DeleteFunc(slices.Clone(c.cluster.topo.Nodes), c.cluster.isDown)
 	wait := convergenceGrace
 	if c.config.promisesDurability() && c.unreadNodes(sum) == nil {
 		wait = max(wait, time.Duration(r.deadline-c.clock.now()))
@@ -156,17 +179,32 @@ func (c *lossCheck) await(ctx context.Context, r *recoveryCheck, sum *Summary) {
 	announce := sync.OnceFunc(func() {
 		c.config.Say("waiting up to %v for missing writes to appear (--recover-within)", wait.Round(time.Second))
 	})
-	for len(c.missing) > 0 && time.Since(reader.began) < wait {
-		if time.Since(reader.began) > announceAfter {
+	failures := make([]int, len(nodes)) // of each node, in a row
+	// The rounds are counted too, so that a stall of this machine cannot use up the wait.
+	for round := 0; len(c.missing) > 0 && (round < minRounds || time.Since(began) < wait); round++ {
+		if time.Since(began) > announceAfter {
 			announce()
 		}
-		if !sleep(ctx, min(lastReadPause+time.Since(reader.began)/4, 2*time.Second)) {
+		if !sleep(ctx, min(lastReadPause+time.Since(began)/4, 2*time.Second)) {
 			sum.undecided = "interrupted while acknowledged writes were still missing"
 			clear(c.missing)
 			return
 		}
-		reader.readAgain(ctx, nil, algo.SortedKeys(c.missing))
+		keys := algo.SortedKeys(c.missing)
+		// readAgain must not look at the readings while another call changes them, so the nodes take turns.
+		for i, id := range nodes {
+			reader := &convergence{load: c.load, began: began, nodes: []string{id}}
+			failures[i]++
+			if reader.readAgain(ctx, nil, keys) {
+				failures[i] = 0
+			}
+		}
 		c.dropAccounted()
+	}
+	for i, id := range nodes {
+		if failures[i] >= minRounds { // its last result is old, and it may have caught up since
+			c.silent = append(c.silent, id)
+		}
 	}
 }
 
@@ -180,7 +218,7 @@ func (c *lossCheck) conclude(sum *Summary) {
 	for key, writes := range c.missing {
 		// Replicas of a counter that disagree may each hold another part of the sum.
 		states := slices.Collect(maps.Values(c.readings.byKey[key]))
-		if c.ledger.retention == keepsSum && len(slices.Compact(states)) > 1 {
+		if c.ledger.retention == traits.KeepsSum && len(slices.Compact(states)) > 1 {
 			c.skipped++
 			continue
 		}
@@ -190,13 +228,26 @@ func (c *lossCheck) conclude(sum *Summary) {
 	if c.skipped > 0 {
 		c.noteUnchecked(sum, "in "+phrase.Count(c.skipped, "key")+", whose final reads failed or were inconclusive")
 	}
-	if c.ledger.retention == keepsLatest && !c.ledger.realTime {
-		level, _, _ := strings.Cut(cmp.Or(c.config.Level, c.work.claim.Level), ":")
-		c.noteUnchecked(sum, "in keys that have a value, since at the level "+level+" any write may overwrite another")
+	if c.ledger.retention == traits.KeepsLatest && !c.ledger.realTime {
+		c.noteUnchecked(sum, "in keys that have a value, since at the level "+c.runLevel()+
+			" any write may overwrite another")
 	}
 	if lost.Writes > 0 {
 		lost.Unread = c.unreadNodes(sum)
 		lost.Fails = c.config.promisesDurability() && lost.Unread == nil
+		if lost.Fails && c.config.Durable == nil && damagedBeyondClaim(sum.Evidence, c.work.claim) {
+			lost.Fails = false
+			sum.Notices = append(sum.Notices, "the lost writes do not fail the run, because a fault damaged files "+
+				"and the store does not claim to survive that; use --durable to fail it")
+		}
 		sum.Lost = lost
 	}
+}
+
+// damagedBeyondClaim reports whether a fault damaged a node's files in a way that the store does not claim to survive.
+// A promise of durability assumes that the disk keeps what was synced.
+func damagedBeyondClaim(faults []Evidence, claim Claim) bool {
+	return slices.ContainsFunc(faults, func(e Evidence) bool {
+		return e.Applied && e.Kind.DamagesFile() && !slices.Contains(claim.Survives, e.Kind)
+	})
 }

@@ -7,27 +7,8 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/internal/traits"
 )
-
-// retention is how a model keeps what is written to a key.
-type retention uint8
-
-const (
-	uncountable   retention = iota // a final read does not show what became of each write
-	keepsElements                  // a list or a set keeps every element that is not removed
-	keepsLatest                    // a register keeps one value
-	keepsSum                       // a counter keeps the sum of its additions
-)
-
-// retentions has the models whose lost writes can be counted. A family of models is not enough to go by, since a
-// custom model of the same family may let values expire.
-var retentions = map[string]retention{
-	"list-append": keepsElements,
-	"set":         keepsElements,
-	"kv":          keepsLatest,
-	"rw-register": keepsLatest,
-	"counter":     keepsSum,
-}
 
 // ledgerWrite is a write that took effect, or may have.
 type ledgerWrite struct {
@@ -47,7 +28,7 @@ type keyLedger struct {
 
 // ledger has the updates of a history, by the label of their key.
 type ledger struct {
-	retention retention
+	retention traits.Retention
 	// realTime says that a write cannot overwrite one that was called after it had returned. Weaker levels allow
 	// that, as when the last writer wins by a skewed clock.
 	realTime   bool
@@ -82,20 +63,20 @@ func (l *ledger) add(w *workload, op history.Op[history.Value, history.Value]) {
 	switch name, role := w.name(op.F), w.role(op.F); {
 	case role == reads || role == looksUp:
 		return
-	case l.retention == keepsElements && role == removes:
+	case l.retention == traits.KeepsElements && role == removes:
 		key.removed[op.In] = true
 		return
-	case l.retention == keepsElements && name == "add":
-	case l.retention == keepsSum && (name == "add" || name == "add-and-get") && isNumber && amount > 0:
+	case l.retention == traits.KeepsElements && name == "add":
+	case l.retention == traits.KeepsSum && (name == "add" || name == "add-and-get") && isNumber && amount > 0:
 		if write.acknowledged {
 			key.sum += amount
 			write.sum = key.sum
 		}
-	case l.retention == keepsLatest && (name == "put" || name == "write"):
-	case l.retention == keepsLatest && name == "cas" && len(pair) == 2:
+	case l.retention == traits.KeepsLatest && (name == "put" || name == "write"):
+	case l.retention == traits.KeepsLatest && name == "cas" && len(pair) == 2:
 		write.value = pair[1]
 		write.acknowledged = op.Outcome == history.OK && op.Out == history.True
-	case l.retention == keepsLatest && name == "delete":
+	case l.retention == traits.KeepsLatest && name == "delete":
 		write.value = history.Null
 		write.acknowledged = false // it may have found nothing to delete
 	default:
@@ -129,10 +110,10 @@ func (l *ledger) addTransaction(writeVerb string, in history.Value, write ledger
 // another operation overwrote or removed it.
 func (l *ledger) accountsFor(key *keyLedger, state history.Value, w ledgerWrite) bool {
 	switch l.retention {
-	case keepsElements:
+	case traits.KeepsElements:
 		elements, isList := state.Elems()
 		return key.removed[w.value] || slices.Contains(elements, w.value) || !isList && state != history.Null
-	case keepsSum:
+	case traits.KeepsSum:
 		sum, isNumber := state.Int64()
 		return sum >= w.sum || !isNumber && state != history.Null
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/faultnet"
 )
 
 // A simulated store acknowledges some writes without applying them, and leaves others pending. The ledger must find
@@ -14,7 +15,7 @@ func TestLedgerAgainstSimulatedStore(t *testing.T) {
 		work := &workload{vocabulary: vocabularyOf(modelEntry(model))}
 		for seed := range uint64(200) {
 			rng := rand.New(rand.NewPCG(seed, 1))
-			book := &ledger{retention: retentions[model], realTime: true, keys: map[string]*keyLedger{}}
+			book := newTestLedger(model, true)
 			var applied []history.Value
 			dropped, droppedLast, pendingApplied := 0, 0, 0
 			lastIsPending := false
@@ -62,5 +63,64 @@ func TestLedgerAgainstSimulatedStore(t *testing.T) {
 				t.Fatalf("%s, seed %d: %d lost writes, want %d", model, seed, got, want)
 			}
 		}
+	}
+}
+
+func newTestLedger(model string, realTime bool) *ledger {
+	return &ledger{retention: modelEntry(model).Traits.Retention, realTime: realTime, keys: map[string]*keyLedger{}}
+}
+
+// Four transactions run one after the other, and each writes two values to one key. The first two commit, the third
+// aborts, and the fourth stays pending.
+func TestLedgerOfTransactions(t *testing.T) {
+	n := history.Int
+	for _, c := range []struct {
+		name, model string
+		realTime    bool
+		state       history.Value
+		want        int
+	}{
+		{"all commits", "list-append", false, history.Array(n(1), n(2), n(3), n(4)), 0},
+		{"a gap", "list-append", false, history.Array(n(1), n(2), n(7), n(8)), 2},
+		{"no list", "list-append", false, history.Null, 4},
+		{"the last commit", "rw-register", true, n(4), 0},
+		{"a pending write", "rw-register", true, n(8), 0},
+		{"an earlier commit", "rw-register", true, n(2), 2},
+		{"an earlier commit that may be ordered last", "rw-register", false, n(2), 0},
+		{"a value from before the run", "rw-register", true, n(99), 0},
+		{"no value", "rw-register", false, history.Null, 4},
+	} {
+		work := &workload{writeStep: modelEntry(c.model).Traits.Workload.WriteStep}
+		book := newTestLedger(c.model, c.realTime)
+		for i, outcome := range []history.Outcome{history.OK, history.OK, history.Fail, history.Info} {
+			i := int64(i)
+			write := func(value int64) history.Value {
+				return history.Array(history.String(work.writeStep), keyName(0), n(value))
+			}
+			read := history.Array(history.String("r"), keyName(0), history.Null)
+			book.add(work, history.Op[history.Value, history.Value]{F: "txn", Outcome: outcome,
+				In: history.Array(write(2*i+1), read, write(2*i+2)), Invoke: 10 * i, Return: 10*i + 5})
+		}
+		key := book.key(keyName(0).Label())
+		got := 0
+		for _, w := range key.writes {
+			if w.acknowledged && !book.accountsFor(key, c.state, w) {
+				got++
+			}
+		}
+		if got != c.want || key.opaque {
+			t.Errorf("%s of %s: %d lost writes, want %d (opaque: %v)", c.name, c.model, got, c.want, key.opaque)
+		}
+	}
+}
+
+func TestLedgerExcusesDamage(t *testing.T) {
+	damage := []Evidence{{Kind: faultnet.Truncate, Applied: true}}
+	if !damagedBeyondClaim(damage, Claim{}) {
+		t.Error("a store is blamed for damage that it does not claim to survive")
+	}
+	if damagedBeyondClaim(damage, Claim{Survives: []faultnet.Kind{faultnet.Truncate}}) ||
+		damagedBeyondClaim([]Evidence{{Kind: faultnet.Truncate}, {Kind: "power", Applied: true}}, Claim{}) {
+		t.Error("a store is excused without reason")
 	}
 }

@@ -142,7 +142,7 @@ func counterEntry() Entry {
 		Doc:         "An integer with add and read.",
 		Initial:     "The counter starts at 0. To change that, give --init an integer.",
 		fromUnknown: learning(learnCount),
-		Traits:      traits.Of{Family: traits.Counter},
+		Traits:      traits.Of{Family: traits.Counter, Retention: traits.KeepsSum},
 	}, counterOps(), func(initial history.Value) (m spec.Model[Count, CounterIn, history.Value], err error) {
 		return Counter(initial), integerOrNil(initial)
 	})

@@ -272,10 +272,11 @@ func kvEntry() Entry {
 		Initial: "The store starts empty. To change that, give --init an object with the value of each key. " +
 			"If a read of an absent key returns a default, such as 0, give --init that value instead.",
 		fromUnknown: eraseRegisters[KVIn],
-		Traits: traits.Of{Family: traits.Computed, Inference: traits.Inference{AnyValue: true, Ties: []traits.Tie{
-			{Stage: traits.ByValues, YieldsTo: "counter"}, // an absent key reads as null, a new counter as 0
-			{YieldsTo: "register"}, {YieldsTo: "cas-register"},
-		}}},
+		Traits: traits.Of{Family: traits.Computed, Retention: traits.KeepsLatest,
+			Inference: traits.Inference{AnyValue: true, Ties: []traits.Tie{
+				{Stage: traits.ByValues, YieldsTo: "counter"}, // an absent key reads as null, a new counter as 0
+				{YieldsTo: "register"}, {YieldsTo: "cas-register"},
+			}}},
 		Keyed: true,
 	}, kvOps(), func(initial history.Value) (spec.Model[history.Value, KVIn, history.Value], error) {
 		return KV(initial), nil

@@ -105,7 +105,8 @@ func listAppendEntry() Entry {
 		Doc:  "Atomic transactions that append to lists and read them. Linearizable here means strictly serializable.",
 		Initial: "Every list starts empty. " +
 			"To change that, give --init an object with an array for each key, or one array for all keys.",
-		Traits:     traits.Of{Family: traits.List, Workload: traits.Workload{WriteStep: "append"}},
+		Traits: traits.Of{Family: traits.List, Retention: traits.KeepsElements,
+			Workload: traits.Workload{WriteStep: "append"}},
 		NeverSplit: true,
 	}, listFormat.operationTable(", null for an empty list", "append"), func(initial history.Value) (m spec.Model[state, history.Literal, history.Literal], err error) {
 		ms, ok := initial.Members()

@@ -187,7 +187,8 @@ func txnEntry(name, doc string, ties ...traits.Tie) Entry {
 		Initial: "The store starts empty. " +
 			"To change that, give --init an object with the value of each key, or one value for all keys.",
 		NeverSplit: true,
-		Traits:     traits.Of{Family: traits.Register, Workload: traits.Workload{WriteStep: "w"}, Inference: traits.Inference{Ties: ties}},
+		Traits: traits.Of{Family: traits.Register, Retention: traits.KeepsLatest,
+			Workload: traits.Workload{WriteStep: "w"}, Inference: traits.Inference{Ties: ties}},
 	}
 	ops := tableFormat.operationTable(", a scan with " + rowsDoc + ", and false for a delete that found no row")
 	of := func(h *history.Raw) Entry {

@@ -213,7 +213,8 @@ func setEntry() Entry {
 		Doc:         "A set of values.",
 		Initial:     "The set starts empty. To change that, give --init an array of elements.",
 		fromUnknown: learning(learnSet),
-		Traits:      traits.Of{Family: traits.Set, Inference: traits.Inference{Ties: []traits.Tie{analysis.LikeSetFinal}}},
+		Traits: traits.Of{Family: traits.Set, Retention: traits.KeepsElements,
+			Inference: traits.Inference{Ties: []traits.Tie{analysis.LikeSetFinal}}},
 	}, ops, func(initial history.Value) (m spec.Model[Map, SetIn, SetOut], err error) {
 		elems, err := elementsOf(initial)
 		return Set(elems...), err

@@ -12,5 +12,14 @@ func init() {
 		lostWriteRule("A counter that has reached its sum has lost nothing.", `sum >= w.sum`, `sum > w.sum`),
 		lostWriteRule("An element that a node has is not lost.", `slices.Contains(elements, w.value)`,
 			`slices.Contains(elements, state)`),
+		{Name: "A write that shows late is not lost.", File: "harness/lost.go",
+			Old: `c == nil || c.readsAreFresh() ||`, New: `c == nil || !c.readsAreFresh() ||`,
+			Package: "./cmd", Test: "TestToyLostWrites"},
+		{Name: "Lost writes fail a run only if durability is promised.", File: "harness/lost.go",
+			Old: `lost.Fails = c.config.promisesDurability() &&`, New: `lost.Fails =`,
+			Package: "./cmd", Test: "TestToyLostWrites"},
+		{Name: "Durability covers only the damage that a store claims to survive.", File: "harness/lost.go",
+			Old: `!slices.Contains(claim.Survives, e.Kind)`, New: `slices.Contains(claim.Survives, e.Kind)`,
+			Package: "./harness", Test: "TestLedgerExcusesDamage"},
 	}...)
 }

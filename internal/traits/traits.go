@@ -46,6 +46,7 @@ type Of struct {
 	Verb func(f string) string
 
 	Workload  Workload
+	Retention Retention
 	Inference Inference
 }
 
@@ -86,6 +87,18 @@ type Workload struct {
 	// Replicas need only agree in the end, so only the operation "final-read" is judged.
 	Converging bool
 }
+
+// Retention is how a model keeps what is written to a key. The test harness needs it to count lost writes. The
+// Family is not enough to go by, since another model of the same family may let values expire.
+type Retention uint8
+
+// The kinds of retention.
+const (
+	Uncountable   Retention = iota // a final read does not show what became of each write
+	KeepsElements                  // a list or a set keeps every element that is not removed
+	KeepsLatest                    // a register keeps one value
+	KeepsSum                       // a counter keeps the sum of its additions
+)
 
 // Inference is the evidence for a model, where a history names none and several
 // built-in ones decode it.

@@ -1,0 +1,50 @@
+package cmd
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"pinyon/cmd/internal/cli"
+)
+
+// forgottenWrites describes the loss of all puts of the key k1 in the latest run, as a run does.
+func (r toyRun) forgottenWrites() string {
+	puts := 0
+	for line := range strings.Lines(r.file("history.jsonl").out) {
+		var call struct{ F, Key string }
+		must(json.Unmarshal([]byte(line), &call))
+		if call.F == "put" && call.Key == "k1" {
+			puts++
+		}
+	}
+	return fmt.Sprintf("the store lost %d acknowledged writes in 1 key", puts)
+}
+
+// The level monotonic-reads lets every read be old, so only the count can notice a loss.
+func TestToyLostWrites(t *testing.T) {
+	const flags = " --level monotonic-reads --mix put=1 --option is="
+	together(t, map[string]func(*testing.T){
+		"fail a durable store": func(t *testing.T) {
+			r := toy(t, "run --ops 30 --durable --recover-within 3s"+flags+"forgets")
+			r.everywhere(cli.ExitViolation, "violation", r.forgottenWrites(), "failure")
+		},
+		"are a warning otherwise": func(t *testing.T) {
+			r := toy(t, "run --ops 30"+flags+"forgets")
+			line := "consistent: .*; warning: " + r.forgottenWrites()
+			r.want(0, line, "^notice +lost writes were not counted in keys that have a value")
+			r.pinyon("report", "runs/latest").want(0, line)
+		},
+		"are not writes that show late": func(t *testing.T) {
+			toy(t, "run --ops 30 --keys 1 --durable"+flags+"lags").want(0, "!store lost|may be lost")
+		},
+		"are shown and kept by a sweep": func(t *testing.T) {
+			const line = `^warning .* the store lost \d+ acknowledged writes? in 1 key  sweep/`
+			r := toy(t, "sweep --seeds 1 --duration 1s"+flags+"forgets").want(0, line)
+			r.pinyon("merge", "sweep").want(0, line)
+			kept := strings.Fields(r.out[strings.LastIndex(r.out, "  sweep/"):])[0]
+			r.pinyon("report", kept).want(0, "warning: the store lost")
+		},
+	})
+}
