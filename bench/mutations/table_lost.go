@@ -21,5 +21,5 @@ func init() {
 		{Name: "Durability covers only the damage that a store claims to survive.", File: "harness/lost.go",
 			Old: `!slices.Contains(claim.Survives, e.Kind)`, New: `slices.Contains(claim.Survives, e.Kind)`,
 			Package: "./harness", Test: "TestLedgerExcusesDamage"},
-	}...)
+	})
 }
