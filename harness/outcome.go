@@ -38,8 +38,11 @@ const unrecordedFault = "the run is incomplete, and has not recorded whether thi
 func (e *Evidence) Unrecorded() bool { return e.Error == unrecordedFault }
 
 // markIncomplete writes the summary that stands until the final one replaces it, so that a killed run cannot pass.
-func markIncomplete(dir string) {
-	_ = (&Summary{undecided: incompleteRun}).save(dir, nil) // the final summary reports a disk that is full
+func (c *Config) markIncomplete() {
+	if c.Endless != nil { // a continuous run has no planned end, and saves its summary as it goes
+		return
+	}
+	_ = (&Summary{undecided: incompleteRun}).save(c.Dir, nil) // the final summary reports a disk that is full
 }
 
 // toRun returns what the run's verdict depends on, besides its history. failure is the error of Record, or nil.

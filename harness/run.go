@@ -177,9 +177,7 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 		return nil, err
 	}
 	defer file.Close()
-	if c.Endless == nil { // a continuous run has no planned end, and saves its summary as it goes
-		markIncomplete(c.Dir)
-	}
+	c.markIncomplete()
 	header := c.header(cl.topo, sum.Granularity)
 	rec, err := history.NewRecorder(file, header)
 	if err != nil {

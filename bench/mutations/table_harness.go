@@ -44,9 +44,9 @@ var _ = add([]mutation{
 	lab("TestPacer", "A client that is late does not catch up with a burst.", clientsGo, `		p.next = late
 `, ``),
 
-	lab("TestConfigRefuses", "Fewer clients than nodes are refused.", harnessGo, `case c.Clients < c.Nodes:`, `case false:`),
+	lab("TestConfigRefuses", "Fewer clients than nodes are refused.", "harness/config.go", `case c.Clients < c.Nodes:`, `case false:`),
 	lab("TestTopologyServesEveryNode", "Clients are on both sides of every cut.", harnessGo, `Node: t.Nodes[i%nodes]`, `Node: t.Nodes[0]`),
-	lab("TestRecord", "The clock's granularity is in the header.", harnessGo, `ClockError: history.ClockError{All: granularity}, `, ``),
+	lab("TestRecord", "The clock's granularity is in the header.", "harness/config.go", `ClockError: history.ClockError{All: granularity}, `, ``),
 	lab("TestSavedScheduleIsReplayed", "A saved schedule is the one that runs.", "harness/schedule.go", `	return c.Schedule, cmp.Or(c.checkCommands(c.Schedule), c.supports(c.Schedule))
 `, `	s, err := faultnet.Plan("halves", c.Seed, t, c.Duration)
 	return &s, err
