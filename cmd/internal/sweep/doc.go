@@ -10,6 +10,7 @@
 //	planned.json    the runs that the latest command asked for
 //	results.jsonl   one line for each finished run
 //	report.html     the HTML report, also called the page
+//	.lock           locked by the command that is running the sweep (lock.go)
 //	NAME/           the directory of a run that did not pass, as "pinyon run" would leave it
 //
 // A sweep can be split into N shards, each with every N-th run and a directory like the above. Under a

@@ -65,6 +65,11 @@ func sweepHere(
 		sortBySeed(cases)
 		total = 0
 	}
+	unlock, err := lockDir(ctx, console, opts.Out)
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	// recordPlan prepares the directory, and counts the cases that an earlier command has finished.
 	finished, err := recordPlan(console, opts, id, cases)
 	if err != nil {
