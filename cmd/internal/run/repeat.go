@@ -5,7 +5,7 @@ package run
 // The directory may come from somebody else, for example with a bug report. So it is not trusted with the flags
 // that say whom to contact with the user's credentials, where it is safe to write, and which cluster file, fault
 // commands or upgrades to run. The user has to type those again. Without a running store or a cluster file, run.yaml
-// may still name the adapter, a single server and the server's arguments; the user is then only told so.
+// may still name the adapter, a single server and the server's arguments; see consent.go.
 
 import (
 	"fmt"
@@ -51,7 +51,7 @@ func (f *Flags) untrustedFlags() (names []string) {
 // loadEarlierRun sets the flags that the earlier run recorded, except those that the user typed. earlier is the
 // run's directory or its run.yaml. It is an error if the run needs an untrusted flag that the user did not
 // type. If run.yaml decides which program is started, or with which arguments, loadEarlierRun tells the user
-// so.
+// so, and may ask for consent.
 func loadEarlierRun(console *cli.Console, cmd *cobra.Command, f *Flags, earlier string) error {
 	if strings.Contains(earlier, "://") {
 		return cli.Usagef("the argument must be an earlier run; for a store that is running, use --url URL")
@@ -65,6 +65,7 @@ func loadEarlierRun(console *cli.Console, cmd *cobra.Command, f *Flags, earlier 
 		f.repeatedRun = earlier
 	}
 	typed := Flags{givenFlags: flagsToRecord(cmd)} // what the user typed, before run.yaml adds to it
+	typedOut := cmd.Flags().Changed("out")
 	if err := again(cmd, earlier); err != nil {
 		return err
 	}
@@ -76,21 +77,7 @@ func loadEarlierRun(console *cli.Console, cmd *cobra.Command, f *Flags, earlier 
 			"--option writable or fault commands from the run's directory; to repeat this run, give %s again",
 			phrase.And(prefixed("--", missing)))
 	}
-	sayWhatIsStarted(console, cmd, typed.givenFlags, earlier)
-	return nil
-}
-
-// sayWhatIsStarted tells the user of each flag that names a program or its arguments, and that came from the earlier
-// run. typed are the flags that the user gave, each NAME=VALUE.
-func sayWhatIsStarted(console *cli.Console, cmd *cobra.Command, typed []string, earlier string) {
-	for _, flag := range flagsToRecord(cmd) {
-		name, value, _ := strings.Cut(flag, "=")
-		// The store option "flags" holds further arguments for a real store's server.
-		decides := name == "target" || name == "server" || strings.HasPrefix(flag, "option=flags=")
-		if decides && !slices.Contains(typed, flag) {
-			console.Say("the earlier run %s decides what is started: --%s %s", earlier, name, report.ShellWord(value))
-		}
-	}
+	return confirmInheritedFlags(console, cmd, typed.givenFlags, typedOut, earlier)
 }
 
 // recordedFlags returns the flags in the run.yaml of an earlier run.

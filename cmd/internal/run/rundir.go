@@ -103,15 +103,16 @@ func WriteRunYAML(path string, flags []string) error {
 	if len(flags) == 0 {
 		b.WriteString("  []\n")
 	}
-	return cli.ReplaceFile(path, []byte(b.String()))
+	if err := cli.ReplaceFile(path, []byte(b.String())); err != nil {
+		return err
+	}
+	noteOwnFlags(path, flags)
+	return nil
 }
 
 // again sets the flags of an earlier run that were not given now.
 func again(cmd *cobra.Command, run string) error {
-	path := run
-	if info, err := os.Stat(run); err == nil && info.IsDir() {
-		path = filepath.Join(run, "run.yaml")
-	}
+	path := runYAMLOf(run)
 	text, err := os.ReadFile(path)
 	if err != nil {
 		return cli.MissingFile(err)

@@ -1,0 +1,124 @@
+package run
+
+// This file asks the user before "pinyon run DIRECTORY" starts a program that only the directory names.
+//
+// The question is unnecessary for the user's own runs. Nothing inside a directory can show whose it is, since anybody
+// can write such a file. So Pinyon notes the runs that it records in the user's cache directory. If a note is lost,
+// or the run is moved, the only consequence is a question.
+
+import (
+	"bufio"
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"pinyon/cmd/internal/cli"
+	"pinyon/internal/phrase"
+)
+
+// choosesProgram reports whether a flag, written as NAME=VALUE, names a program to start or its arguments.
+func choosesProgram(flag string) bool {
+	// The store option "flags" holds further arguments for a real store's server.
+	return strings.HasPrefix(flag, "target=") || strings.HasPrefix(flag, "server=") ||
+		strings.HasPrefix(flag, "option=flags=")
+}
+
+// confirmInheritedFlags tells the user of each flag from the earlier run that chooses a program, or the directory to
+// write to. At a terminal it then asks whether to go on, unless this user recorded the run with those flags. Without
+// a terminal it goes on, because scripts cannot answer. typed are the flags that the user gave, each NAME=VALUE, and
+// typedOut says whether the user gave --out.
+func confirmInheritedFlags(console *cli.Console, cmd *cobra.Command, typed []string, typedOut bool, earlier string) error {
+	var unconfirmed []string // the names of flags
+	for _, flag := range flagsToRecord(cmd) {
+		if !choosesProgram(flag) || slices.Contains(typed, flag) {
+			continue
+		}
+		console.Say("the earlier run %s decides what is started: %s", earlier, asTyped(flag))
+		name, _, _ := strings.Cut(flag, "=")
+		if !isOwnFlag(runYAMLOf(earlier), flag) && !slices.Contains(unconfirmed, name) {
+			unconfirmed = append(unconfirmed, name)
+		}
+	}
+	// Pinyon never records --out, so somebody has added it to run.yaml by hand.
+	if out := cmd.Flags().Lookup("out"); out.Changed && !typedOut {
+		console.Say("the earlier run %s decides where files are written: %s", earlier, asTyped("out="+out.Value.String()))
+		unconfirmed = append(unconfirmed, "out")
+	}
+	stdin, isFile := console.Stdin.(*os.File)
+	if len(unconfirmed) == 0 || !isFile || !term.IsTerminal(int(stdin.Fd())) {
+		return nil
+	}
+	if askYesOrNo(console, "this run may have come from somebody else. Repeat it as shown above?") {
+		return nil
+	}
+	return cli.Usagef("nothing was started; to repeat this run without the question, give %s yourself",
+		phrase.And(prefixed("--", unconfirmed)))
+}
+
+// askYesOrNo prints a question, and reports whether the user answers yes. An interrupt counts as no.
+func askYesOrNo(console *cli.Console, question string) bool {
+	fmt.Fprintf(console.Stderr, "pinyon: %s [y/N] ", question)
+	answers := make(chan string, 1)
+	go func() { // Ctrl-C does not end a read from the terminal, so the read must not block the caller
+		line, _ := bufio.NewReader(console.Stdin).ReadString('\n')
+		answers <- strings.ToLower(strings.TrimSpace(line))
+	}()
+	select {
+	case answer := <-answers:
+		return answer == "y" || answer == "yes"
+	case <-console.Context.Done():
+		fmt.Fprintln(console.Stderr)
+		return false
+	}
+}
+
+// runYAMLOf returns the path of the run.yaml of an earlier run, which is given as its directory or as that file.
+func runYAMLOf(earlier string) string {
+	if cli.IsDir(earlier) {
+		return filepath.Join(earlier, "run.yaml")
+	}
+	return earlier
+}
+
+// noteOwnFlags notes that this user's Pinyon wrote the flags to the run.yaml at path. Only the flags that choose a
+// program need a note. Errors are ignored, because a run must not fail for lack of a cache directory.
+func noteOwnFlags(path string, flags []string) {
+	for _, flag := range flags {
+		if !choosesProgram(flag) {
+			continue
+		}
+		cache, note, err := noteOfFlag(path, flag)
+		// A service account may have a home directory that deliberately does not exist. It must not be created.
+		if err == nil && cli.IsDir(filepath.Dir(cache)) && os.MkdirAll(filepath.Dir(note), 0o700) == nil {
+			_ = os.WriteFile(note, nil, 0o600)
+		}
+	}
+}
+
+// isOwnFlag reports whether noteOwnFlags has noted this flag of the run.yaml at path.
+func isOwnFlag(path, flag string) bool {
+	_, note, err := noteOfFlag(path, flag)
+	return err == nil && cli.IsFile(note)
+}
+
+// noteOfFlag returns the user's cache directory, and the empty file in it that stands for one flag of the run.yaml at
+// path. The file's name is a hash, so it reveals nothing of the flag.
+func noteOfFlag(path, flag string) (cache, note string, err error) {
+	if cache, err = os.UserCacheDir(); err != nil {
+		return "", "", err
+	}
+	if path, err = filepath.Abs(path); err != nil {
+		return "", "", err
+	}
+	if path, err = filepath.EvalSymlinks(path); err != nil { // such as runs/latest
+		return "", "", err
+	}
+	name := fmt.Sprintf("%x", sha256.Sum256([]byte(path+"\x00"+flag)))
+	return cache, filepath.Join(cache, "pinyon", "own-runs", name), nil
+}
