@@ -21,21 +21,22 @@ func (d *depsNames) order(name string, allKeys bool) func(*history.View, *order.
 		if allKeys {
 			h.Within = nil
 		}
-		lacking := 0
+		var missing lackingCount
 		for i := range int32(v.N) {
 			replica, ok := v.Hints[d.replica].Int(i)
 			inst, has := v.Hints[d.inst].Int(i)
 			known, knows := v.Hints[d.deps].List(i)
 			seq, ranked := v.Hints[d.seq].Int(i)
-			if !ok || !has || !knows || !ranked || replica < 0 || replica >= order.MaxReplicas {
-				lacking++
+			lacksHint := !ok || !has || !knows || !ranked || replica < 0 || replica >= order.MaxReplicas
+			missing.add(v, i, lacksHint)
+			if lacksHint {
 				continue
 			}
 			h.Has[i], h.Replica[i], h.Inst[i], h.Known[i], h.Seq[i] = true, int32(replica), inst, known, seq
 		}
-		if lacking > 0 {
-			r.Notice("%d of %d operations lack %s, so the oracle does not order them",
-				lacking, v.N, strings.Join([]string{d.replica, d.inst, d.deps, d.seq}, ", "))
+		if missing.lacking > 0 {
+			r.Notice("%v lack %s, so the oracle does not order them",
+				missing, strings.Join([]string{d.replica, d.inst, d.deps, d.seq}, ", "))
 		}
 		r.AddHard(name, order.NewDependencies(v, h))
 		return nil

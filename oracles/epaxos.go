@@ -33,16 +33,16 @@ the verdict.`
 // byTimestamp is the soft order of epaxosRevisited.
 func byTimestamp(v *history.View, r *order.Rules) error {
 	c := &order.Clock{Name: "timestamp", Out: make([]int64, v.N), In: make([]int64, v.N)}
-	lacking := 0
+	var missing lackingCount
 	for i := range int32(v.N) {
 		t, ok := v.Hints["timestamp"].Int(i)
 		if c.Out[i], c.In[i] = t, t; !ok {
 			c.Out[i], c.In[i] = order.OutNever, order.InNever
-			lacking++
 		}
+		missing.add(v, i, !ok)
 	}
-	if lacking > 0 {
-		r.Notice("%d of %d operations lack a hint that rule soft 1 needs", lacking, v.N)
+	if missing.lacking > 0 {
+		r.Notice("%v lack a hint that rule soft 1 needs", missing)
 	}
 	c.Reason = func(a, b int32) string {
 		return fmt.Sprintf("a.timestamp < b.timestamp: %d < %d", c.Out[a], c.In[b])

@@ -281,24 +281,30 @@ func (o *orderBy) clock(v *history.View, r *order.Rules) (*order.Clock, error) {
 	p := newPlaces(o, v)
 	at, placed := make([]int64, v.N), make([]int32, 0, v.N)
 	carriers, unchanging := 0, 0
+	var missing lackingCount
 	for i := range int32(v.N) {
 		at[i] = order.InNever
 		if !p.about(i) {
 			continue
 		}
 		carriers++
-		if p.has(i) {
+		lacksHint := false
+		switch {
+		case p.has(i):
 			placed = append(placed, i)
-		} else if o.byKind && v.Read[i] && complete(o.write, p.columns[0], i) {
+		case o.byKind && v.Read[i] && complete(o.write, p.columns[0], i):
 			unchanging++
+		default:
+			lacksHint = true
 		}
+		missing.add(v, i, lacksHint)
 	}
 	if unchanging > 0 {
 		r.Notice("%d of %d operations have the hints of a write, but change nothing; "+
 			"they count as reads, so no read can miss them, and the oracle does not order them", unchanging, carriers)
 	}
-	if missing := carriers - len(placed) - unchanging; missing > 0 {
-		r.Notice("%d of %d operations lack %s, so the oracle does not order them", missing, carriers, o.names())
+	if missing.lacking > 0 {
+		r.Notice("%v lack %s, so the oracle does not order them", missing, o.names())
 	}
 	if carriers == 0 && v.N > 0 && o.only != nil {
 		r.Notice("no operation is named %s, so order_by orders nothing", strings.Join(o.only, " or "))

@@ -70,8 +70,8 @@ func (p *pairRule) apart(v *history.View, b *rule.Bound, parts rule.Parts, allKe
 			return nil, err
 		}
 	}
-	if lacking := s.lacking(); lacking > 0 {
-		r.Notice("%d of %d operations lack a hint that rule %s needs", lacking, v.N, p.label())
+	if missing := s.lacking(); missing.lacking > 0 {
+		r.Notice("%v lack a hint that rule %s needs", missing, p.label())
 	}
 	return rel, nil
 }
@@ -237,7 +237,7 @@ func strict(c *order.Clock) bool {
 
 // lacking counts the operations of which it is unknown whether they may stand
 // on a side of the rule.
-func (s *splitter) lacking() (n int) {
+func (s *splitter) lacking() (count lackingCount) {
 	for i := range int32(s.v.N) {
 		a, b := s.a[i], s.b[i]
 		if len(s.parts.Each) > 0 && a == rule.True && !s.some(i, func(c rule.Compare) (int64, bool) { return c.Out(i) }) {
@@ -246,11 +246,9 @@ func (s *splitter) lacking() (n int) {
 		if len(s.parts.Each) > 0 && b == rule.True && !s.some(i, func(c rule.Compare) (int64, bool) { return c.In(i) }) {
 			b = rule.Unknown
 		}
-		if a == rule.Unknown || b == rule.Unknown {
-			n++
-		}
+		count.add(s.v, i, a == rule.Unknown || b == rule.Unknown)
 	}
-	return n
+	return count
 }
 
 // some reports whether operation i has one side of some instance.
@@ -288,6 +286,9 @@ func (p *pairRule) pairs(v *history.View, b *rule.Bound, allKeys bool, r *order.
 		x, y := b.Eval(i, j), b.Eval(j, i)
 		if x == rule.True && y == rule.True {
 			return p.bothError(v, b.Why, i, j)
+		}
+		if v.Info[i] || v.Info[j] { // a pending operation is expected to lack hints
+			return nil
 		}
 		for _, t := range []rule.Tri{x, y} {
 			if asked++; t == rule.Unknown {

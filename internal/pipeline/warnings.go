@@ -44,7 +44,8 @@ func (g *OracleGuess) Notice(hints history.Columns) string {
 		return g.Candidates[0].unconfirmedNotice(hints)
 	case names != "":
 		return fmt.Sprintf("the hints (%s) were not used, because no oracle says what they mean; "+
-			"name one with --oracle, or call your hints index (on writes) and applied (on reads)", names)
+			"name one with --oracle (pinyon oracles --suggest can propose one), "+
+			"or call your hints index (on writes) and applied (on reads)", names)
 	}
 	return ""
 }
@@ -166,7 +167,11 @@ func (r *Result) addWarnings(ctx context.Context, o *Options, guess func() *Orac
 		r.warnOfMissingHints()
 	}
 	if !o.Engine.Mute { // a muted check is only asked for its verdict
+		warned := len(r.Report.Verdict.Warnings)
 		r.warnOfUnusedHints(ctx, guess)
+		if len(r.Report.Verdict.Warnings) == warned { // such a warning says more than the notice
+			r.noteHintsWithoutOracle()
+		}
 	}
 }
 

@@ -187,9 +187,9 @@ func checkHistory(console *cli.Console, f *Flags, config *harness.Config, summar
 	if f.staleness {
 		repeatFlags = append(repeatFlags, "--staleness")
 	}
-	// A check of how stale the reads were guesses an oracle if the header names none. A header cannot forbid the guess,
+	// If the header names no oracle, the check may guess one, or remark on unused hints. A header cannot forbid either,
 	// so --oracle none must be passed on.
-	if (f.staleness || f.maxStaleness != nil) && slices.Equal(f.oracles, []string{"none"}) {
+	if slices.Equal(f.oracles, []string{"none"}) {
 		o.Oracles = f.oracles
 		repeatFlags = append(repeatFlags, "--oracle", "none")
 	}
