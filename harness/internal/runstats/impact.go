@@ -4,6 +4,7 @@ package runstats
 // is charged to two faults, so a harmless fault does not look harmful because it happened during another's outage.
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -14,6 +15,9 @@ const (
 	// lead is how long before a fault its outage may seem to begin, since the first operations that it hits were
 	// called before it.
 	lead = int64(100 * time.Millisecond)
+	// simultaneous is how long after the beginning of an outage a fault may begin, and still count as in place by then.
+	// That beginning is rounded down to a slot, and may be the call of an operation that was under way.
+	simultaneous = 2 * slotTime
 	// aftermath is how long after its end a fault is still blamed for a new outage, as when a node that rejoins forces
 	// an election.
 	aftermath = int64(time.Second)
@@ -78,20 +82,23 @@ func charge(faults []report.FaultImpact, o outage, add func(f *report.FaultImpac
 }
 
 // causeAt returns the fault to blame for an outage that begins at a given time. That is the latest to begin of those
-// in place, or else the latest to end, if its aftermath is not over. It returns nil if there is none.
+// in place. If none is in place, it is the next to begin within the lead, or else the latest to end, if its aftermath
+// is not over. It returns nil if there is none.
 func causeAt(faults []report.FaultImpact, at int64) *report.FaultImpact {
-	var ended *report.FaultImpact
+	var upcoming, ended *report.FaultImpact
 	for i := len(faults) - 1; i >= 0; i-- {
 		f := &faults[i]
 		switch {
 		case at < f.From-lead || at > f.To+aftermath:
+		case at+simultaneous <= f.From:
+			upcoming = f // the loop goes back in time, so the earliest remains
 		case at <= f.To:
 			return f
 		case ended == nil || f.To > ended.To:
 			ended = f
 		}
 	}
-	return ended
+	return cmp.Or(upcoming, ended)
 }
 
 // recovery returns the time from the end of a fault to the end of the last outage that began by the end of its

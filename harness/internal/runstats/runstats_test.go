@@ -101,6 +101,27 @@ var impactCases = []struct {
 		{from: 2000, to: 3000, cutShort: true, overlapped: true},
 	},
 }, {
+	name:     "a harmless fault just after the start of an outage is not charged",
+	failures: []failure{{nodes: allNodes, from: 1000, to: 3000}},
+	faults: []expectedImpact{
+		{from: 1000, to: 3000, writes: 2000, reads: 2000, overlapped: true},
+		{from: 1060, to: 1360, cutShort: true, overlapped: true},
+	},
+}, {
+	name:     "of two faults that seem to follow their outage, the first is charged",
+	failures: []failure{{nodes: allNodes, from: 1000, to: 3000}},
+	faults: []expectedImpact{
+		{from: 1030, to: 3000, writes: 2000, reads: 2000, overlapped: true},
+		{from: 1090, to: 1390, cutShort: true, overlapped: true},
+	},
+}, {
+	name:     "a harmless fault in place is not charged for one that begins with the outage",
+	failures: []failure{{nodes: allNodes, from: 2000, to: 3000}},
+	faults: []expectedImpact{
+		{from: 1000, to: 5000, overlapped: true},
+		{from: 2012, to: 3000, writes: 1000, reads: 1000, cutShort: true, overlapped: true},
+	},
+}, {
 	name:     "the second of two faults takes the majority",
 	failures: []failure{{nodes: "n1", from: 1000, to: 5000}, {nodes: allNodes, from: 2000, to: 3000}},
 	faults: []expectedImpact{
