@@ -2,7 +2,8 @@ package cmd
 
 // This file defines "pinyon schedule", which prints the schedule that a fault profile generates for a seed:
 // which faults start and end at which times. Users can edit the schedule, and replay it with "pinyon run
-// --schedule". Without a profile, the command lists the profiles.
+// --schedule". Without a profile, the command lists the profiles. With a store, it prints the schedule that
+// "pinyon run" would use for that store.
 
 import (
 	"errors"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/cmd/internal/run"
@@ -27,18 +29,24 @@ func (a *app) scheduleCommand() *cobra.Command {
 		Short: "Print a schedule of faults, to edit and replay with run --schedule",
 		Example: `  pinyon schedule
   pinyon schedule --faults halves --seed 7 > cuts.jsonl
-  pinyon run --store kvraft --schedule cuts.jsonl`,
+  pinyon run --store kvraft --schedule cuts.jsonl
+  pinyon schedule --cluster my-store.yaml --faults swarm --seed 7   # as pinyon run would plan it`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one profile"),
 		ValidArgsFunction: completeOne(run.ProfileNames),
 		RunE: func(cmd *cobra.Command, names []string) error {
+			forStore := slices.ContainsFunc(scheduleStoreFlags, cmd.Flags().Changed)
 			if faults != "" { // --faults is another way to name the profile
 				if len(names) > 0 && names[0] != faults {
 					return cli.Usagef("two profiles, %s and --faults %s; specify one", names[0], faults)
 				}
-				if err := run.CheckProfile(faults); err != nil {
+				// A store may have actions of its own, so only the planning of its run can validate the name.
+				if err := run.CheckProfile(faults); err != nil && !forStore {
 					return err
 				}
 				names = []string{faults}
+			}
+			if forStore {
+				return a.printScheduleOfRun(cmd, names)
 			}
 			if len(names) == 0 {
 				var rows [][2]string
@@ -68,10 +76,10 @@ func (a *app) scheduleCommand() *cobra.Command {
 			switch {
 			case errors.Is(err, faultnet.ErrUnknownFault):
 				return cli.Usagef("%v%s", err,
-					cli.DidYouMean(names[0], run.ProfileNames(), "pinyon schedule lists them"))
+					run.SuggestProfile(names[0], run.ProfileNames(), "pinyon schedule lists them"))
 			case errors.Is(err, faultnet.ErrNeedsStore):
-				return cli.Usagef("%s depends on what a store declares; pinyon run --faults %s saves its schedule as "+
-					"schedule.jsonl", names[0], names[0])
+				return cli.Usagef("%s depends on what a store declares; name one with --store, --cluster or --target",
+					names[0])
 			case err != nil:
 				return cli.Usagef("%v", err)
 			}
@@ -85,5 +93,52 @@ func (a *app) scheduleCommand() *cobra.Command {
 	c.Flags().DurationVar(&failover, "failover", 0,
 		"lengthen the faults and the default duration for a store that needs this `TIME` to fail over")
 	c.Flags().Uint64Var(&seed, "seed", 1, "random seed `N`")
+	c.Flags().String("store", "", "plan as pinyon run would for the store with this `NAME`")
+	c.Flags().String("cluster", "", "plan as pinyon run would for this cluster `FILE`")
+	c.Flags().String("target", "", "plan as pinyon run would for this adapter `PROGRAM`")
+	c.Flags().StringArray("server", nil, "the store's server `PROGRAM`, as for pinyon run; repeatable")
+	c.Flags().StringArray("option", nil, "set an option of the store, as `NAME=VALUE`; repeatable")
+	c.Flags().String("workload", "", "the store's workload `NAME`, as for pinyon run")
+	run.AddNetworkFlag(c.Flags())
 	return c
+}
+
+// scheduleStoreFlags are the flags of "pinyon schedule" that describe a store.
+var scheduleStoreFlags = []string{"store", "cluster", "target", "server", "option", "workload", "network"}
+
+// printScheduleOfRun prints the schedule that "pinyon run" would use with the flags of cmd. faults is empty, or holds
+// the value of --faults.
+func (a *app) printScheduleOfRun(cmd *cobra.Command, faults []string) error {
+	given := cmd.Flags().Changed
+	duration, _ := cmd.Flags().GetDuration("duration")
+	switch {
+	case !given("store") && !given("cluster") && !given("target"):
+		return cli.Usagef("--server, --option, --workload and --network need a store; " +
+			"name one with --store, --cluster or --target")
+	case len(faults) == 0:
+		return cli.Usagef("name the faults to plan with --faults; pinyon faults lists them")
+	case given("failover"):
+		return cli.Usagef("--failover cannot be used with a store, which declares its own time to fail over")
+	case duration <= 0:
+		return cli.Usagef("--duration %v: must be positive, e.g. 8s", duration)
+	}
+	flags := []string{"faults=" + faults[0]}
+	for _, name := range slices.Concat(scheduleStoreFlags, []string{"nodes", "clients", "duration", "seed"}) {
+		if !given(name) { // the store or the seed may choose another default than this command's
+			continue
+		}
+		value := cmd.Flags().Lookup(name).Value
+		values := []string{value.String()}
+		if list, repeatable := value.(pflag.SliceValue); repeatable {
+			values = list.GetSlice()
+		}
+		for _, text := range values {
+			flags = append(flags, name+"="+text)
+		}
+	}
+	schedule, err := run.PlanSchedule(cmd.Context(), a.Console, flags)
+	if err != nil {
+		return err
+	}
+	return cli.Unwritten(faultnet.Encode(a.Stdout, *schedule))
 }

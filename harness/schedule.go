@@ -38,6 +38,14 @@ func (c Config) FitDuration(d time.Duration) time.Duration {
 	return request.Duration
 }
 
+// PlannedSchedule returns the schedule that Record would use and save as schedule.jsonl. It starts no node.
+func (c Config) PlannedSchedule() (*faultnet.Schedule, error) {
+	if err := c.defaults(); err != nil {
+		return nil, err
+	}
+	return c.schedule(Topology(c.Nodes, c.Clients))
+}
+
 // asksFor reports whether a profile is among c.Faults.
 func (c *Config) asksFor(profile string) bool {
 	return slices.Contains(faultnet.SplitFaults(c.Faults), profile)

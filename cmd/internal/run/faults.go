@@ -115,8 +115,17 @@ func CheckFaults(names []string, claims ...harness.Claim) error {
 	for _, name := range names {
 		if !slices.Contains(known, name) {
 			return cli.Usagef("--faults: unknown profile %q%s", name,
-				cli.DidYouMean(name, known, "pinyon faults lists them"))
+				SuggestProfile(name, known, "pinyon faults lists them"))
 		}
 	}
 	return nil
+}
+
+// SuggestProfile is cli.DidYouMean for the name of a fault profile. It also knows the word "partition", which is a
+// kind of fault that several profiles plan, and resembles none of their names.
+func SuggestProfile(name string, known []string, otherwise string) string {
+	if strings.Contains(strings.ToLower(name), "partition") {
+		return "; did you mean halves? Other partitions are isolate-one, isolate-leader, majority-ring, bridge and one-way"
+	}
+	return cli.DidYouMean(name, known, otherwise)
 }
