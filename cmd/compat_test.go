@@ -135,11 +135,16 @@ func TestCompatJSON(t *testing.T) {
 	})
 }
 
+// correctedNotice is in one recorded file. It was wrong, because both of those operations are pending, and so cannot
+// have hints. The list that held the notice is still required.
+const correctedNotice = `"oracle raft: 2 of 34 operations lack term or index and are unordered"`
+
 // keepsJSON requires that today's output of a command has every fact of the recorded file; see jsonFacts.
 func keepsJSON(t *testing.T, command, recorded string, output []byte) {
 	t.Helper()
 	var was, is any
 	text, err := os.ReadFile(recorded)
+	text = bytes.Replace(text, []byte(correctedNotice), nil, 1)
 	if err := errors.Join(err, json.Unmarshal(text, &was), json.Unmarshal(output, &is)); err != nil {
 		t.Fatalf("%s: %v", command, err)
 	}
