@@ -93,18 +93,23 @@ func (a *app) scheduleCommand() *cobra.Command {
 	c.Flags().DurationVar(&failover, "failover", 0,
 		"lengthen the faults and the default duration for a store that needs this `TIME` to fail over")
 	c.Flags().Uint64Var(&seed, "seed", 1, "random seed `N`")
-	c.Flags().String("store", "", "plan as pinyon run would for the store with this `NAME`")
-	c.Flags().String("cluster", "", "plan as pinyon run would for this cluster `FILE`")
-	c.Flags().String("target", "", "plan as pinyon run would for this adapter `PROGRAM`")
-	c.Flags().StringArray("server", nil, "the store's server `PROGRAM`, as for pinyon run; repeatable")
-	c.Flags().StringArray("option", nil, "set an option of the store, as `NAME=VALUE`; repeatable")
-	c.Flags().String("workload", "", "the store's workload `NAME`, as for pinyon run")
-	run.AddNetworkFlag(c.Flags())
+	addScheduleStoreFlags(c.Flags())
 	return c
 }
 
 // scheduleStoreFlags are the flags of "pinyon schedule" that describe a store.
 var scheduleStoreFlags = []string{"store", "cluster", "target", "server", "option", "workload", "network"}
+
+// addScheduleStoreFlags defines the scheduleStoreFlags. Their values are only passed on, so no variable holds them.
+func addScheduleStoreFlags(fs *pflag.FlagSet) {
+	fs.String("store", "", "plan as pinyon run would for the store with this `NAME`")
+	fs.String("cluster", "", "plan as pinyon run would for this cluster `FILE`")
+	fs.String("target", "", "plan as pinyon run would for this adapter `PROGRAM`")
+	fs.StringArray("server", nil, "the store's server `PROGRAM`, as for pinyon run; repeatable")
+	fs.StringArray("option", nil, "set an option of the store, as `NAME=VALUE`; repeatable")
+	fs.String("workload", "", "the store's workload `NAME`, as for pinyon run")
+	run.AddNetworkFlag(fs)
+}
 
 // printScheduleOfRun prints the schedule that "pinyon run" would use with the flags of cmd. faults is empty, or holds
 // the value of --faults.

@@ -5,6 +5,9 @@ package pipeline
 
 import (
 	"fmt"
+	"slices"
+	"strings"
+	"unicode"
 
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/spec"
@@ -22,7 +25,13 @@ func (r *Result) noteHintsWithoutOracle() {
 	case rep.Verdict.Kind == spec.Violation || r.Definitions.Level.IsEventual(): // no oracle could change the verdict
 		return
 	}
-	names := orderingHints(rep.Subject.View.Hints)
+	// A level from a YAML file reads hints too, to choose the class of each operation.
+	wordsOfLevel := strings.FieldsFunc(r.Definitions.Level.Text(), func(c rune) bool {
+		return c != '_' && !unicode.IsLetter(c) && !unicode.IsDigit(c)
+	})
+	names := slices.DeleteFunc(orderingHints(rep.Subject.View.Hints), func(name string) bool {
+		return slices.Contains(wordsOfLevel, name)
+	})
 	if len(names) == 0 {
 		return
 	}

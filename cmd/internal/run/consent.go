@@ -33,7 +33,9 @@ func choosesProgram(flag string) bool {
 // write to. At a terminal it then asks whether to go on, unless this user recorded the run with those flags. Without
 // a terminal it goes on, because scripts cannot answer. typed are the flags that the user gave, each NAME=VALUE, and
 // typedOut says whether the user gave --out.
-func confirmInheritedFlags(console *cli.Console, cmd *cobra.Command, typed []string, typedOut bool, earlier string) error {
+func confirmInheritedFlags(
+	console *cli.Console, cmd *cobra.Command, typed []string, typedOut bool, earlier string,
+) error {
 	var unconfirmed []string // the names of flags
 	for _, flag := range flagsToRecord(cmd) {
 		if !choosesProgram(flag) || slices.Contains(typed, flag) {

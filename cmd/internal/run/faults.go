@@ -125,7 +125,8 @@ func CheckFaults(names []string, claims ...harness.Claim) error {
 // kind of fault that several profiles plan, and resembles none of their names.
 func SuggestProfile(name string, known []string, otherwise string) string {
 	if strings.Contains(strings.ToLower(name), "partition") {
-		return "; did you mean halves? Other partitions are isolate-one, isolate-leader, majority-ring, bridge and one-way"
+		return "; did you mean halves? " +
+			"Other partitions are isolate-one, isolate-leader, majority-ring, bridge and one-way"
 	}
 	return cli.DidYouMean(name, known, otherwise)
 }
