@@ -3,8 +3,6 @@ package harness
 import (
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"slices"
 )
 
@@ -70,47 +68,15 @@ func (c *cluster) trimRecords() (crashed bool, err error) {
 		var kept []incarnation
 		for i, record := range n.incarnations {
 			isLatest := i == len(n.incarnations)-1
-			ended := !record.alive()
-			// byItself says that the process exited of its own accord, and doomed that the harness had begun to
-			// end it.
-			killed := ended && !record.byItself && record.doomed.Load()
 			// Drop the setup steps, which are meant to exit, the killed processes, and whatever exceeds the limit.
-			if !isLatest && (record.setup || killed || len(kept) >= maxIncarnations) {
+			if !isLatest && (record.setup || record.killed() || len(kept) >= maxIncarnations) {
 				continue
-			}
-			if ended && !killed {
-				// Save the line of the log that explains the exit, before the log is rotated.
-				record.savedQuote = n.exitQuote(i)
 			}
 			kept = append(kept, record)
 			crashed = crashed || record.crashed()
 		}
 		n.incarnations = kept
-		err = errors.Join(err, n.rotateLog())
+		err = errors.Join(err, n.log.rotate())
 	}
 	return crashed, err
-}
-
-// rotateLog copies the end of a long log to the file NAME.1, and empties the log. It cannot rename the log, because
-// the node keeps it open.
-func (n *node) rotateLog() error {
-	info, err := n.log.Stat()
-	if err != nil || info.Size() <= maxLog {
-		return err
-	}
-	log, err := os.Open(n.log.Name())
-	if err != nil {
-		return err
-	}
-	defer log.Close()
-	err = writeFile(log.Name()+".1", func(old *os.File) error {
-		// The section is twice as long as needed, to include what the node writes meanwhile.
-		_, err := io.Copy(old, io.NewSectionReader(log, info.Size()-maxLog, 2*maxLog))
-		return err
-	})
-	// logOffset is where a process's output begins in the log.
-	for i := range n.incarnations {
-		n.incarnations[i].logOffset = 0
-	}
-	return errors.Join(err, n.log.Truncate(0))
 }

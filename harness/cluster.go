@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -54,7 +53,7 @@ type node struct {
 	spec         NodeSpec
 	process      *process
 	incarnations []incarnation // all its processes so far; the last is process
-	log          *os.File
+	log          *nodeLog
 	scrub        func(string) string // hides secrets in a line that is quoted from the log; nil if none are known
 	paused       bool
 	// foundTaken says that another program listened on one of its ports at its first start.
@@ -105,7 +104,7 @@ func prepareCluster(target Target, topo faultnet.Topology, dir string, seed uint
 		if err != nil {
 			return c, err
 		}
-		log, err := os.OpenFile(filepath.Join(dir, "node-"+id+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+		log, err := openNodeLog(filepath.Join(dir, "node-"+id+".log"))
 		if err != nil {
 			return c, err
 		}
@@ -186,6 +185,23 @@ func (c *cluster) allStarted(ctx context.Context) error {
 
 // banner marks each start in the node's log.
 func (n *node) banner() string { return "-- " + n.spec.ID + " starts" }
+
+// withoutSecrets returns a line of the node's log in the form in which a message may quote it.
+func (n *node) withoutSecrets(line string) string {
+	if n.scrub != nil {
+		return n.log.hide(n.scrub(line))
+	}
+	return n.log.hide(Redact(line))
+}
+
+// nodeNotices returns what a user should know about how the nodes behaved, apart from their exits.
+func (c *cluster) nodeNotices(plan *faultnet.Schedule) []string {
+	notices := c.udpNotices(plan)
+	for _, id := range c.startedNodes() {
+		notices = append(notices, c.nodes[id].log.notices(id)...)
+	}
+	return notices
+}
 
 // probeAll has one exchange over every link: a probe that cannot succeed would
 // take every silence for a fault.

@@ -299,6 +299,7 @@ func TestRecoverCommandRunsBeforeANodeIsReady(t *testing.T) {
 		t.Errorf("evidence %+v, notices %q", evidence, n.recoveryNotices())
 	}
 	for _, id := range c.topo.Nodes {
+		c.nodes[id].log.save()
 		if log := fileIn(c, "node-"+id+".log"); strings.Count(log, "-- recover: done on "+id) != 1 {
 			t.Errorf("the log of %s should have the command's output once:\n%s", id, log)
 		}

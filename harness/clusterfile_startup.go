@@ -21,6 +21,7 @@ import (
 	"unicode"
 
 	"pinyon/harness/adapter"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -279,15 +280,16 @@ func (d *clusterFileTarget) explain(wait *startupWait, timedOut bool) error {
 	d.quote(&text, strings.Split(strings.TrimSpace(wait.script), "\n"))
 
 	failed := d.cluster.nodes[wait.node]
+	failed.log.endLine()
 	// The banner is the line with which the harness itself marks each start in the log.
-	lines := slices.DeleteFunc(logLines(failed.log.Name(), 0, -1),
+	lines := slices.DeleteFunc(failed.log.lastLines(0, failed.log.size(), maxLogTail),
 		func(line string) bool { return line == failed.banner() })
 	if len(lines) == 0 {
 		fmt.Fprintf(&text, "\n  its log, %s, is empty; the server may log to a file in %s",
 			failed.log.Name(), failed.spec.Dir)
 	} else {
 		fmt.Fprintf(&text, "\n  the end of %s:", failed.log.Name())
-		d.quote(&text, lines[max(0, len(lines)-logLinesShown):])
+		d.quote(&text, algo.Map(lines[max(0, len(lines)-logLinesShown):], failed.log.hide))
 	}
 	return errors.New(text.String())
 }

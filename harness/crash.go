@@ -35,13 +35,16 @@ type incarnation struct {
 	portTaken bool  // another program was listening on one of the node's ports
 	excused   bool  // it may exit, because its node is excused or was removed from the cluster
 
-	savedQuote string // the result of node.exitQuote, saved before the log was rotated
+	savedQuote string // the result of node.exitQuote, saved while those lines of the log were in memory
 }
 
 // crashed reports whether the process has exited by itself.
 func (l incarnation) crashed() bool {
 	return !l.alive() && l.byItself && !l.setup && !l.portTaken && !l.excused
 }
+
+// killed reports whether the harness has ended the process.
+func (l incarnation) killed() bool { return !l.alive() && !l.byItself && l.doomed.Load() }
 
 // crashed reports whether the latest process of a node has exited by itself.
 func (c *cluster) crashed(id string) bool {
@@ -88,17 +91,31 @@ func (n *node) exitQuote(i int) string {
 	if n.incarnations[i].savedQuote != "" {
 		return n.incarnations[i].savedQuote
 	}
-	end := int64(-1) // of that process's output; -1 is the end of the log
+	var end int64 // of that process's output
 	if i+1 < len(n.incarnations) {
 		end = n.incarnations[i+1].logOffset
+	} else {
+		if !n.incarnations[i].alive() {
+			n.log.endLine()
+		}
+		end = n.log.size()
 	}
 	// The banner is the line with which the harness itself marks each start in the log.
-	lines := slices.DeleteFunc(logLines(n.log.Name(), n.incarnations[i].logOffset, end),
+	lines := slices.DeleteFunc(n.log.lastLines(n.incarnations[i].logOffset, end, maxLogTail),
 		func(line string) bool { return line == n.banner() })
-	if n.scrub != nil {
-		lines = algo.Map(lines, n.scrub)
+	return cmp.Or(causeOfDeath(algo.Map(lines, n.withoutSecrets)), "no output")
+}
+
+// saveExitQuote keeps the explanation for an unplanned end of the node's latest process, before the output of the
+// next process displaces it. The caller holds the cluster's mutex.
+func (n *node) saveExitQuote() {
+	last := len(n.incarnations) - 1
+	if last < 0 {
+		return
 	}
-	return cmp.Or(causeOfDeath(lines), "no output")
+	if record := &n.incarnations[last]; !record.setup && !record.alive() && !record.killed() {
+		record.savedQuote = n.exitQuote(last)
+	}
 }
 
 // interruptSpread is how much earlier than the harness a node may get an interrupt that was sent to all processes. A
@@ -119,7 +136,7 @@ func (c *cluster) crashes(start time.Time, stop *time.Time) (list []report.Crash
 		n.process.doom() // the run is over, so a later exit is no crash
 		for i, record := range n.incarnations {
 			switch {
-			case record.setup || record.alive() || !record.byItself && record.doomed.Load():
+			case record.setup || record.alive() || record.killed():
 				// It is a setup step, or is still running, or the harness ended it.
 			case stop != nil && (record.polite || !record.byItself) && stop.Sub(record.at) < interruptSpread:
 				// The interrupt that ended the run also reached this process.

@@ -38,18 +38,8 @@ var (
 	frameLine = lazyregexp.New(`^\s+(at |from )`)
 )
 
-// logLines returns the nonblank lines between two offsets of a file, of at most the last maxLogTail bytes. to is -1
+// linesOf returns the nonblank lines between two offsets of a file, of at most the last maxLogTail bytes. to is -1
 // for the end of the file.
-func logLines(path string, from, to int64) []string {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil
-	}
-	defer f.Close()
-	return linesOf(f, from, to)
-}
-
-// linesOf is logLines for an open file.
 func linesOf(f *os.File, from, to int64) []string {
 	if info, err := f.Stat(); err == nil && to < 0 {
 		to = info.Size()
@@ -57,7 +47,11 @@ func linesOf(f *os.File, from, to int64) []string {
 	from = max(from, to-maxLogTail)
 	text := make([]byte, max(0, to-from))
 	n, _ := f.ReadAt(text, from)
-	return slices.DeleteFunc(strings.Split(string(text[:n]), "\n"), func(line string) bool {
+	return nonblankLines(text[:n])
+}
+
+func nonblankLines(text []byte) []string {
+	return slices.DeleteFunc(strings.Split(string(text), "\n"), func(line string) bool {
 		return strings.TrimSpace(line) == ""
 	})
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"path/filepath"
@@ -30,6 +29,7 @@ func (c *cluster) launch(ctx context.Context, id string) error {
 		err = c.setUp(ctx, n, command)
 	}
 	if err == nil {
+		n.log.endLine()
 		fmt.Fprintln(n.log, n.banner()) // marks the start in the log
 		// If another program has one of the node's ports, the node will exit, and that must not count as a crash.
 		portTaken := c.private == nil && n.portTaken() // on a private network, no other program can take a port
@@ -62,11 +62,11 @@ func (c *cluster) spawn(n *node, d *disk.Disk, command Command, record incarnati
 		command.Dir = n.spec.Dir // that user may be unable to enter our working directory
 	}
 	record.excused = n.excuse != ""
+	n.saveExitQuote()
+	n.log.addSecrets(c.secretsKnownTo(command))
+	record.logOffset = n.log.size()
 	var err error
-	record.logOffset, err = n.log.Seek(0, io.SeekEnd)
-	if err == nil {
-		record.process, err = startAt(c.placeNode(n.spec.ID, d), command, n.log, n.log)
-	}
+	record.process, err = startAt(c.placeNode(n.spec.ID, d), command, n.log.input, n.log.input)
 	if err == nil {
 		n.process = record.process
 		n.program = command.Path
@@ -74,6 +74,19 @@ func (c *cluster) spawn(n *node, d *disk.Disk, command Command, record incarnati
 		n.incarnations = append(n.incarnations, record)
 	}
 	return err
+}
+
+// secretsKnownTo lists the secrets that a node's command may print: those of its environment and of a cluster file.
+func (c *cluster) secretsKnownTo(command Command) []string {
+	var site Site
+	if described, ok := c.target.(*clusterFileTarget); ok {
+		site = described.site
+	}
+	site.env = slices.Concat(site.env, command.Env)
+	for _, sidecar := range command.Sidecars {
+		site.env = append(site.env, sidecar.Env...)
+	}
+	return site.secrets()
 }
 
 // portTaken reports whether another program listens on one of the node's ports. The node must be down.

@@ -2,33 +2,31 @@ package harness
 
 import (
 	"io"
-	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 )
 
 // followedLog returns a new log, a function that appends to it, and a follower of it.
-func followedLog(t *testing.T, scrub func(string) string) (log *os.File, write func(string), f *logFollower) {
+func followedLog(t *testing.T, scrub func(string) string) (log *nodeLog, write func(string), f *logFollower) {
 	t.Helper()
-	log, err := os.OpenFile(filepath.Join(t.TempDir(), "node.log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux can start nodes")
+	}
+	log, err := openNodeLog(filepath.Join(t.TempDir(), "node.log"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = log.Close() })
 	write = func(text string) {
-		if _, err := log.WriteString(text); err != nil {
+		if _, err := log.input.WriteString(text); err != nil {
 			t.Fatal(err)
 		}
 	}
 	write("panic: before the follower began\n")
-	f, err = (&node{log: log, scrub: scrub}).followLog(io.SeekEnd)
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(f.close)
-	return log, write, f
+	return log, write, (&node{log: log, scrub: scrub}).followLog(io.SeekEnd)
 }
 
 func TestLogFollower(t *testing.T) {
@@ -51,11 +49,12 @@ func TestLogFollower(t *testing.T) {
 	expect("three")
 	write(strings.Repeat("x", 200_000) + "\nfour\nunfinished")
 	expect(strings.Repeat("x", maxFollowedLine), "four")
-	if err := os.Truncate(log.Name(), 0); err != nil {
+	write(strings.Repeat("y", 100_000) + "\n")
+	if err := log.rotate(); err != nil {
 		t.Fatal(err)
 	}
 	write("after the rotation\n")
-	expect("after the rotation")
+	expect("unfinished"+strings.Repeat("y", maxFollowedLine-len("unfinished")), "after the rotation")
 }
 
 func TestErrorsInLogs(t *testing.T) {

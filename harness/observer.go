@@ -54,11 +54,7 @@ func observe(l *load) (*observer, error) {
 	ctx, stop := context.WithCancel(context.Background())
 	o := &observer{collector: runstats.New(options), clock: l.clock, work: l.work, stop: stop}
 	for _, id := range l.cluster.startedNodes() {
-		follower, err := l.cluster.nodes[id].followLog(io.SeekStart)
-		if err != nil {
-			o.close()
-			return nil, err
-		}
+		follower := l.cluster.nodes[id].followLog(io.SeekStart)
 		found := func(message string) { o.collector.AddLogError(id, o.clock.now(), message) }
 		o.logs = append(o.logs, &logScanner{follower: follower, patterns: patterns, found: found})
 	}
@@ -74,9 +70,6 @@ func observe(l *load) (*observer, error) {
 func (o *observer) close() {
 	o.stop()
 	o.polling.Wait()
-	for _, log := range o.logs {
-		log.follower.close()
-	}
 }
 
 // scanLogs looks for errors in what the nodes have logged since its previous call.

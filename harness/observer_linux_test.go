@@ -1,38 +1,39 @@
 package harness
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
 	"time"
 
 	"pinyon/faultnet"
 )
 
-// A store of one node is killed for a second. Meanwhile its log gets a panic that no crash explains.
+// panicsOnRestart is a store whose nodes log a panic when they restart, and then carry on.
+type panicsOnRestart struct{ Target }
+
+func (p panicsOnRestart) Command(node NodeSpec) (Command, error) {
+	command, err := p.Target.Command(node)
+	if node.Restart {
+		command.Args = append([]string{"-c", `echo "panic: in a thread"; exec "$0" "$@"`, command.Path}, command.Args...)
+		command.Path = "sh"
+	}
+	return command, err
+}
+
+// A store of one node is killed for a second. Then its log gets a panic that no crash explains.
 func TestRunHasStatistics(t *testing.T) {
 	plan, err := faultnet.Plan("none", 1, Topology(1, 2), 2*time.Second)
 	must(t, err)
 	kill := faultnet.Step{At: 300 * time.Millisecond, For: time.Second, Kind: faultnet.Kill, Nodes: []string{"n1"}}
 	plan.Steps = []faultnet.Step{kill}
 	dir := t.TempDir()
-	logPanic := sync.OnceFunc(func() {
-		log, err := os.OpenFile(filepath.Join(dir, "node-n1.log"), os.O_APPEND|os.O_WRONLY, 0)
-		if err == nil {
-			_, _ = log.WriteString("panic: in a thread\n")
-			_ = log.Close()
-		}
-	})
 	sum, err := Record(t.Context(), Config{
-		Target:   fixtureOf(t, "kvsingle", ""),
+		Target:   panicsOnRestart{fixtureOf(t, "kvsingle", "")},
 		Dir:      dir,
 		Nodes:    1,
 		Rate:     200,
 		Schedule: &plan,
 		Duration: plan.Duration,
-		Say:      func(string, ...any) { logPanic() }, // the first message announces the kill
 	})
 	must(t, err)
 	run, err := ReadRun(dir)

@@ -23,6 +23,9 @@ type process struct {
 
 func startAt(placement, Command, *os.File, *os.File) (*process, error) { return nil, errLinux }
 
+func logPipe() (reader, writer *os.File, err error) { return nil, nil, errLinux }
+func readAvailable(uintptr, []byte) int             { return 0 }
+
 func unnamedFile() (*os.File, error)                             { return nil, errLinux }
 func tryMount(*disk.Disk) error                                  { return errLinux }
 func startProcess(Command, *os.File, *os.File) (*process, error) { return nil, errLinux }

@@ -268,7 +268,7 @@ func (s *Summary) addTotals(l *load, n *nemesis, plan *faultnet.Schedule) {
 	s.Unsynced = cl.disks.lost
 	s.strict = c.StrictFsync
 	s.unwritten = cl.disks.powerWasCut && !cl.disks.used
-	s.Notices = slices.Concat(s.Notices, c.shortfalls(plan), n.recoveryNotices(), cl.udpNotices(plan))
+	s.Notices = slices.Concat(s.Notices, c.shortfalls(plan), n.recoveryNotices(), cl.nodeNotices(plan))
 	if unsent := l.unsent.Load(); unsent > 0 {
 		s.Notices = append(s.Notices, fmt.Sprintf("%s failed; last error: %s",
 			phrase.Count(int(unsent), "connection attempt"), l.whyUnsent.Load()))

@@ -1,12 +1,10 @@
 package harness
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"net/url"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -192,33 +190,9 @@ func (s Site) secrets() (list []string) {
 	return slices.DeleteFunc(list, func(secret string) bool { return secret == "" })
 }
 
-// shortSecretLength is the length below which a secret may happen to be part of an ordinary word, or of the name of
-// the data that the user has to remove by hand. Such a secret is hidden only where it is a whole word.
-const shortSecretLength = 8
-
-// hasWordEnds matches a text that begins and ends with a word character, so that \b can delimit it.
-var hasWordEnds = lazyregexp.New(`^\w(.*\w)?$`)
-
 // scrubber returns a function that cuts each URL in a text down to its harmless parts, as Redact does. It also replaces
 // the site's secrets by "***", whether they are plain, quoted or escaped for a URL.
 func (s Site) scrubber() func(string) string {
-	var forms []string
-	for _, secret := range s.secrets() {
-		secret = strings.ToValidUTF8(secret, "\ufffd")
-		quoted := fmt.Sprintf("%q", secret)
-		forms = append(forms, secret, quoted[1:len(quoted)-1], url.QueryEscape(secret), url.User(secret).String())
-	}
-	if forms == nil {
-		return Redact
-	}
-	// The longest come first, since one secret may begin with another.
-	slices.SortFunc(forms, func(a, b string) int { return cmp.Compare(len(b), len(a)) })
-	for i, form := range forms {
-		forms[i] = regexp.QuoteMeta(form)
-		if len(form) < shortSecretLength && hasWordEnds().MatchString(form) {
-			forms[i] = `\b` + forms[i] + `\b`
-		}
-	}
-	secret := regexp.MustCompile(strings.Join(forms, "|"))
-	return func(text string) string { return secret.ReplaceAllString(Redact(text), "***") }
+	secrets := newSecretSet(s.secrets())
+	return func(text string) string { return secrets.hide(Redact(text)) }
 }

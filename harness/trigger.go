@@ -125,12 +125,8 @@ func (c *cluster) awaitLogLine(ctx context.Context, step faultnet.Step, armed fu
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	for _, id := range step.Nodes {
-		log, err := c.nodes[id].followLog(io.SeekEnd)
-		if err != nil {
-			return nil, fmt.Errorf("its trigger: %w", err)
-		}
+		log := c.nodes[id].followLog(io.SeekEnd)
 		go func() {
-			defer log.close()
 			log.follow(ctx, logPollInterval, func(line []byte) (done bool) {
 				// The harness itself writes the banner.
 				if pattern.Match(line) && string(line) != c.nodes[id].banner() {
