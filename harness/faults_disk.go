@@ -40,17 +40,14 @@ var diskFaults = map[faultnet.Kind]nodeFault{
 // tearingFault is a power failure that keeps a part of the unsynced data. It has no effect if all data was synced.
 func tearingFault(how disk.Tearing) nodeFault {
 	begin := func(_ context.Context, h *hit) error {
-		return h.cluster.cutPowerWith(h.node, func(d *disk.Disk) (lostBytes int64, err error) {
-			files, err := d.Tear(how, h.step.Random)
-			var effects []string
-			for _, f := range files {
-				lostBytes += f.LostBytes
-				unsynced := phrase.Count(f.Unsynced, "unsynced sector")
-				effects = append(effects, fmt.Sprintf("kept %d of %s of %s", f.Kept, unsynced, f.Path))
-			}
-			h.effect = phrase.Printable(some(effects))
-			return lostBytes, err
-		})
+		tear := func(d *disk.Disk) ([]disk.Loss, error) { return d.Tear(how, h.step.Random) }
+		lost, err := h.cluster.cutPowerWith(h.node, tear)
+		var effects []string
+		for _, loss := range lost {
+			effects = append(effects, loss.What+" of "+loss.Path)
+		}
+		h.effect = phrase.Printable(some(effects))
+		return err
 	}
 	return nodeFault{begin: begin, restarts: true, probe: probeByPing, needsEffect: true}
 }

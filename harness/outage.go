@@ -94,17 +94,18 @@ func (ds *disks) trackRestart(id string) (done func()) {
 
 // cutPower kills a node and discards its unsynced writes.
 func (c *cluster) cutPower(id string) error {
-	return c.cutPowerWith(id, (*disk.Disk).PowerOff)
+	_, err := c.cutPowerWith(id, (*disk.Disk).PowerOff)
+	return err
 }
 
-// cutPowerWith kills a node, and calls discard to undo unsynced writes on its disk.
-func (c *cluster) cutPowerWith(id string, discard func(*disk.Disk) (lostBytes int64, err error)) error {
+// cutPowerWith kills a node, and calls discard to undo unsynced writes on its disk. It returns what was lost.
+func (c *cluster) cutPowerWith(id string, discard func(*disk.Disk) ([]disk.Loss, error)) ([]disk.Loss, error) {
 	ds := &c.disks
 	if ds.byNode[id] == nil {
-		return errNoDisk
+		return nil, errNoDisk
 	}
 	if err := c.kill(id); err != nil {
-		return err
+		return nil, err
 	}
 	lost, err := discard(ds.byNode[id])
 	if err != nil {
@@ -112,11 +113,13 @@ func (c *cluster) cutPowerWith(id string, discard func(*disk.Disk) (lostBytes in
 	}
 	ds.mutex.Lock()
 	defer ds.mutex.Unlock()
-	ds.lost += lost
+	for _, loss := range lost {
+		ds.lost += loss.Bytes
+	}
 	ds.err = errors.Join(ds.err, err)
 	ds.powerWasCut = true
 	ds.used = ds.used || ds.byNode[id].Writes() > ds.startupWrites[id]
-	return err
+	return lost, err
 }
 
 // spare protects a file from damage. The adapter has supplied it, so it is configuration and not the store's data.

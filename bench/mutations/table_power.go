@@ -10,12 +10,14 @@ func init() {
 		return by("harness/internal/disk", "TestAgainstReference", name, "harness/internal/disk/"+file+"_linux.go", from, to)
 	}
 	add([]mutation{
-		disk("Power: an fsync makes contents durable.", "handle", `h.disk.markSynced(st.Ino)`, ``),
-		disk("Power: an fsync makes names durable.", "handle", `h.disk.syncNames(st.Ino)`, ``),
-		disk("Power: so does the fsync of a directory.", "handle", `h.disk.syncNames(h.inode)`, ``),
-		disk("Power: a page is saved before its first change only.", "dirty", `if f.pages[at] != nil {`, `if false {`),
-		disk("Power: truncated pages come back.", "node", `fd, int64(size), math.MaxInt64)`, `fd, int64(size), math.MinInt64)`),
-		disk("Power: names are restored newest first.", "disk", `slices.Backward(d.journal)`, `slices.All(d.journal)`),
+		disk("Power: an fsync makes contents durable.", "disk", `d.markSynced(n)`, ``),
+		disk("Power: an fsync commits the names.", "disk", "d.commitOldest(len(d.journal))\n\td.commitContents()", `d.commitContents()`),
+		disk("Power: an fsync commits the truncations of other files.", "disk", `d.commitContents()`, ``),
+		disk("Power: a file that replaces another is flushed.", "names", `d.flushFile(moved)`, ``),
+		disk("Power: a rewritten file is flushed when it is closed.", "handle", `f.disk.flushFile(h.inode)`, ``),
+		disk("Power: a block is saved before its first change only.", "contents", `v.blocks[at]; saved {`, `v.blocks[at]; saved && false {`),
+		disk("Power: truncated blocks come back.", "contents", `c.saveData(latest, from, to)`, `c.saveData(latest, to, to)`),
+		disk("Power: names are restored newest first.", "journal", `slices.Backward(d.journal)`, `slices.All(d.journal)`),
 		lab("TestPowerLosesWhatKillKeeps", "Power: the startup counts as synced.", clusterGo, `c.disks.sync()`, ``),
 		lab("TestShrinkWithUnreliableRuns", "Shrink: one lucky run drops no fault.", "harness/shrink.go", `need--`, `need = 0`),
 	})

@@ -19,6 +19,6 @@ func init() {
 		lab("TestInsideCountsWhatAFaultEncloses", "Run: an operation that was called before a fault is not inside it.", "harness/inside.go", `called < since`, `since < 0`),
 		by("kvstores", "TestKvtxnValidatesRanges", "Run: kvtxn validates the range of a scan.", "kvstores/kvtxn_log.go", `return r.has(key) }`, `return false && r.has(key) }`),
 		by("faultnet", "TestFaultsOutlastTheFailover", "Run: faults outlast the failover.", planGo, `p.draw(r.fault)+longer(0)`, `p.draw(r.fault)`),
-		by("harness/internal/disk", "TestStrictFollowsFsync", "Run: under the strict rule, an fsync of a file commits no name.", "harness/internal/disk/journal_linux.go", `if !d.Strict {`, `if true {`),
+		by("harness/internal/disk", "TestStrictFollowsFsync", "Run: under the strict rule, an fsync of a file commits no name.", "harness/internal/disk/disk_linux.go", `d.commitChangesOf(n)`, `d.commitJournal()`),
 	})
 }

@@ -21,9 +21,9 @@ import (
 // that the node only reads is fetched anew each time, so that the node sees changes made outside the mount.
 func (n *node) cacheFlagsOnOpen(flags uint32) uint32 {
 	if flags&syscall.O_ACCMODE != syscall.O_RDONLY {
-		n.openedForWriting.Store(true)
+		n.openedForWriting = true
 	}
-	if n.openedForWriting.Load() {
+	if n.openedForWriting {
 		return fuse.FOPEN_KEEP_CACHE
 	}
 	return 0
@@ -33,7 +33,7 @@ func (n *node) cacheFlagsOnOpen(flags uint32) uint32 {
 const dropPagesWithin = 250 * time.Millisecond
 
 // dropFailedWrite removes the data of a write that is about to fail from the kernel's cache, where reads would find it.
-func (h *handle) dropFailedWrite(at int64, length int) {
+func (f *fileSystem) dropFailedWrite(h *handle, at int64, length int) {
 	var st syscall.Stat_t
 	if syscall.Fstat(h.fd, &st) == nil && at >= st.Size {
 		// The data of a failed append lies beyond the end of the file, where no read goes. And a request to drop it
@@ -45,7 +45,7 @@ func (h *handle) dropFailedWrite(at int64, length int) {
 	dropped := make(chan struct{})
 	go func() {
 		defer close(dropped)
-		_ = h.node.NotifyContent(at, int64(length)) // it fails only if the file or the mount is gone
+		_ = f.server.InodeNotify(h.inode.nodeID, at, int64(length)) // it fails only if the file or the mount is gone
 	}()
 	select {
 	case <-dropped:

@@ -20,9 +20,9 @@ func init() {
 	check(Mount(3))
 	path := filepath.Join(os.Args[1], "a")
 	file := ok(os.OpenFile(path, os.O_RDWR, 0))
-	mapping := ok(syscall.Mmap(int(file.Fd()), 0, pageSize, syscall.PROT_READ, syscall.MAP_SHARED))
+	mapping := ok(syscall.Mmap(int(file.Fd()), 0, blockSize, syscall.PROT_READ, syscall.MAP_SHARED))
 	signal := ok(os.Create(filepath.Join(os.Args[1], "signal")))
-	page := bytes.Repeat([]byte("1"), pageSize)
+	page := bytes.Repeat([]byte("1"), blockSize)
 	written := make(chan struct{})
 	go func() {
 		ok(file.WriteAt(page, 0))
@@ -39,12 +39,12 @@ func init() {
 }
 
 func TestReadDuringWriteLeavesNoStalePage(t *testing.T) {
-	if os.Getpagesize() != pageSize {
+	if os.Getpagesize() != blockSize {
 		t.Skip("the write must fill a page of the kernel's cache")
 	}
 	d := ok(New(t.TempDir()))
 	defer d.Close()
-	check(os.WriteFile(filepath.Join(d.dir, "a"), make([]byte, pageSize), 0o644))
+	check(os.WriteFile(filepath.Join(d.dir, "a"), make([]byte, blockSize), 0o644))
 	fsyncs := make(chan struct{})
 	d.Intercept(func(c Call) bool {
 		if c.Op == Write {

@@ -26,17 +26,22 @@ type Call struct {
 	Op      Op
 	Path    string // relative to the disk's directory; the new path of a rename
 	OldPath string // of a rename
-	Bytes   int    // of a write
+	Bytes   int    // of a write; 0 if that is unknown
 	Mapped  bool   // it is a write with which the kernel saves pages of a file that is mapped into memory
 	// Abandoned is closed once the calling process has been killed. A hook must not block after that, because the
 	// kernel does not let a process exit while a FUSE server works on its call.
 	Abandoned <-chan struct{}
+
+	continued bool // the hooks have seen this call already, since the kernel passes it on in several requests
 }
 
 // String describes the call, as in "write of 4096 bytes to wal/0.wal".
 func (c Call) String() string {
 	switch c.Op {
 	case Write:
+		if c.Bytes == 0 {
+			return "write to " + c.Path
+		}
 		return fmt.Sprintf("write of %d bytes to %s", c.Bytes, c.Path)
 	case Rename:
 		return fmt.Sprintf("rename of %s to %s", c.OldPath, c.Path)
@@ -60,7 +65,8 @@ func matches(pattern, name string) bool {
 }
 
 // A Hook sees a call before it is performed. The call waits until the hook returns, while other calls go on. If the
-// hook returns false, the call has no effect and fails with EIO. A hook may be called from many goroutines at once.
+// hook returns false, the call fails with EIO. It then has no effect, except that mapped pages keep what the process
+// has stored in them. A hook may be called from many goroutines at once.
 type Hook func(Call) (perform bool)
 
 // hooks is the part of a Disk that holds its hooks.
@@ -106,7 +112,7 @@ func (h *hooks) Abandon() {
 }
 
 // admit passes a call to the hooks, and reports whether to perform it. describe is called only if there is a hook,
-// since finding a file's path costs more than many a write. The caller must not hold the disk's mutex.
+// since describing a call costs more than many a write. The caller must not hold the disk's mutex.
 func (h *hooks) admit(describe func() Call) bool {
 	h.hookMutex.Lock()
 	installed := h.installed
@@ -124,6 +130,9 @@ func (h *hooks) admit(describe func() Call) bool {
 	}()
 
 	call := describe()
+	if call.continued {
+		return true
+	}
 	call.Abandoned = abandoned
 	for _, hook := range installed {
 		if !(*hook)(call) {

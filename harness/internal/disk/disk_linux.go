@@ -1,36 +1,44 @@
 package disk
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/hanwen/go-fuse/v2/fuse"
 )
 
 // This file has the type Disk, and what the harness does with one: create it, sync it, cut its power and close it.
 
 // Disk tracks the unsynced changes of one directory.
 type Disk struct {
-	Strict bool // only the fsync of a directory makes its names durable; set it before Start
+	Strict bool // follow POSIX and not ext4, as the package comment describes; set it before Start
 
 	hooks
 
 	dir string // the underlying directory, over which the disk is mounted
-	// trash is a directory next to dir, with hard links to the files whose removal is not synced.
+	// trash is a directory next to dir, with hard links to the files whose removal is not durable.
 	trash string
 
+	// mutex guards the fields below, all inodes, and the tables of the mount.
 	mutex       sync.Mutex
-	files       map[uint64]*dirtyFile // the files with unsynced contents, by inode
-	directories map[uint64]*directory // the directories with unsynced names, by inode
-	journal     []*nameChange         // the unsynced changes of names, oldest first
-	trashed     int                   // counts the files put into trash, which are named by number
-	writes      int64                 // see Writes
-	unmounted   chan struct{}         // closed when the latest mount is gone
+	inodes      map[inodeID]*inode // those that are held
+	dirty       map[*inode]bool    // the files with unsynced contents
+	journal     []*change          // the changes of names and attributes that are not durable, oldest first
+	uncommitted []*contents        // those that the next commit of the journal changes
+	flushes     []flush            // those that began after the latest change in the journal
+	trashed     int                // counts the files put into trash, which are named by number
+	lastNodeID  uint64             // the latest number that an inode was given
+	writes      int64              // see Writes
+	unmounted   chan struct{}      // closed when the latest mount is gone
 }
 
 // New returns a disk on which the current contents of dir are durable.
@@ -52,17 +60,18 @@ func ForTrial() *Disk { return newDisk(os.TempDir(), "") }
 
 func newDisk(dir, trash string) *Disk {
 	d := &Disk{
-		dir:         dir,
-		trash:       trash,
-		files:       map[uint64]*dirtyFile{},
-		directories: map[uint64]*directory{},
-		unmounted:   make(chan struct{}),
+		dir:        dir,
+		trash:      trash,
+		inodes:     map[inodeID]*inode{},
+		dirty:      map[*inode]bool{},
+		lastNodeID: fuse.FUSE_ROOT_ID,
+		unmounted:  make(chan struct{}),
 	}
 	close(d.unmounted) // nothing is mounted yet
 	return d
 }
 
-// Sync makes all changes so far durable, except the names on a strict disk.
+// Sync makes all changes so far durable, except the names and attributes on a strict disk.
 func (d *Disk) Sync() { d.sync(!d.Strict) }
 
 // Settle makes all changes durable, as the kernel does in time while a node is down. After that the directory may be
@@ -73,16 +82,35 @@ func (d *Disk) Settle() error {
 	return err
 }
 
-// sync makes the contents of all files durable, and all changes of names too if names is set.
-func (d *Disk) sync(names bool) {
+// sync makes the contents of all files durable, and the journal too if commit is set.
+func (d *Disk) sync(commit bool) {
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
-	for inode := range d.files {
-		d.markSynced(inode)
+	d.flushes = nil
+	d.uncommitted = nil
+	for file := range d.dirty {
+		d.markSynced(file)
 	}
-	if names {
+	if commit {
 		d.commitOldest(len(d.journal))
 	}
+}
+
+// fsync makes durable what an fsync of a file or directory covers. The caller holds the mutex.
+func (d *Disk) fsync(n *inode) {
+	d.markSynced(n)
+	if d.Strict {
+		d.commitChangesOf(n)
+		return
+	}
+	d.finishFlushes()
+	d.commitJournal()
+}
+
+// commitJournal makes all changes of names, attributes and sizes durable. The caller holds the mutex.
+func (d *Disk) commitJournal() {
+	d.commitOldest(len(d.journal))
+	d.commitContents()
 }
 
 // Writes counts the changes of contents and names so far, synced or not.
@@ -92,28 +120,42 @@ func (d *Disk) Writes() int64 {
 	return d.writes
 }
 
-// PowerOff undoes all unsynced changes and returns how many written bytes were
-// lost. The processes that use the mount must have exited.
-func (d *Disk) PowerOff() (lost int64, err error) {
+// PowerOff undoes all changes that are not durable, and returns what was lost. The processes that use the mount must
+// have exited.
+func (d *Disk) PowerOff() ([]Loss, error) {
+	return d.failPower(func(lost losses) (err error) {
+		sizeRule := d.ruleFor(UnsyncedMetadata)
+		for _, file := range d.dirtyFiles() {
+			err = errors.Join(err, file.contents.restore(lost, sizeRule))
+		}
+		return errors.Join(err, d.undoJournal(lost))
+	})
+}
+
+// failPower calls discard, with the mutex held, to undo changes. What is left afterwards is durable.
+func (d *Disk) failPower(discard func(losses) error) ([]Loss, error) {
 	if err := d.awaitUnmount(); err != nil {
-		return 0, err
+		return nil, err
 	}
-	defer d.sync(true) // the restored state is durable: the contents of all files, and (true) their names
+	defer d.sync(true)
 	d.mutex.Lock()
 	defer d.mutex.Unlock()
-	for _, f := range d.files {
-		lost += f.unsyncedBytes
-		err = errors.Join(err, f.restore())
+	lost := losses{}
+	err := discard(lost)
+	return lost.list(), err
+}
+
+// ruleFor returns the rule by which this disk undoes a change other than a write, given the rule on a strict disk.
+func (d *Disk) ruleFor(strict Rule) Rule {
+	if d.Strict {
+		return strict
 	}
-	for _, c := range slices.Backward(d.journal) {
-		for _, undo := range c.undo {
-			// A name that is missing has been removed since, either durably or outside the mount.
-			if e := undo(); !errors.Is(e, os.ErrNotExist) {
-				err = errors.Join(err, e)
-			}
-		}
-	}
-	return lost, err
+	return UncommittedChange
+}
+
+// dirtyFiles returns the files with unsynced contents, in the order in which the disk first met them.
+func (d *Disk) dirtyFiles() []*inode {
+	return slices.SortedFunc(maps.Keys(d.dirty), func(a, b *inode) int { return cmp.Compare(a.nodeID, b.nodeID) })
 }
 
 // Close keeps all changes. The processes that use the mount must have exited.
@@ -131,15 +173,6 @@ func (d *Disk) awaitUnmount() error {
 		return nil
 	case <-time.After(30 * time.Second):
 		return fmt.Errorf("%s is still in use", d.dir)
-	}
-}
-
-// markSynced makes the contents of a file durable, by dropping the means to undo its changes. The caller holds the
-// mutex.
-func (d *Disk) markSynced(inode uint64) {
-	if f := d.files[inode]; f != nil {
-		_ = f.file.Close()
-		delete(d.files, inode)
 	}
 }
 

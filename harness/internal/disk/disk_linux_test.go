@@ -28,48 +28,81 @@ func TestMain(m *testing.M) {
 	}
 	if Mount(3) == nil {
 		seed, _ := strconv.Atoi(os.Args[2])
-		fmt.Print(operate(os.Args[1], seed, func(*os.File) {}))
+		fmt.Print(operate(os.Args[1], seed, nil))
 	}
 	syscall.Exit(0)
 }
 
-// operate changes dir at random, calls synced after each sync of a file or
-// directory, and returns a log of the results. Many of the operations fail.
-func operate(dir string, seed int, synced func(*os.File)) (log string) {
+// operate changes dir at random, tells ref (unless it is nil) of each call that bears on
+// durability, and returns a log of the results. Many of the operations fail.
+func operate(dir string, seed int, ref *reference) (log string) {
 	r := rand.New(rand.NewPCG(uint64(seed), 0))
 	names := []string{"a", "a", "a", "b", "b", "c", "d/a", "d/b", "e/a", "d", "e"}
 	pick := func(names []string) string { return filepath.Join(dir, names[r.IntN(len(names))]) }
 	for range 30 {
 		p, q, folder := pick(names), pick(names), pick(names[9:])
-		at, data := r.Int64N(3*pageSize), bytes.Repeat([]byte{byte(1 + r.IntN(255))}, 1+r.IntN(2*pageSize))
+		at, data := 1+r.Int64N(3*blockSize), bytes.Repeat([]byte{byte(1 + r.IntN(255))}, 1+r.IntN(2*blockSize))
 		write := func(f *os.File) error { _, err := syscall.Pwrite(int(f.Fd()), data, at); return err }
-		durable := func(f *os.File) error { synced(f); return nil }
+		end := at + int64(len(data))
+		tell := func(event func(path string)) func(*os.File) error {
+			return func(f *os.File) error {
+				if ref != nil {
+					event(f.Name())
+				}
+				return nil
+			}
+		}
+		durable := tell(ref.synced)
+		truncatedTo := func(size int64) func(*os.File) error {
+			return tell(func(path string) { ref.truncated(path, size) })
+		}
 		allocate := func(mode uint32) func(*os.File) error {
 			return func(f *os.File) error { return syscall.Fallocate(int(f.Fd()), mode, at, int64(len(data))) }
 		}
+		rewrite := func() error {
+			if _, err := os.Stat(p); err != nil { // O_TRUNC does not truncate a new file
+				return with(p, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, write)()
+			}
+			return with(p, os.O_WRONLY|os.O_TRUNC, truncatedTo(0), write, tell(ref.flushed))()
+		}
+		rename := func() error {
+			moved, _ := os.Lstat(p)
+			replaced, _ := os.Lstat(q)
+			err := syscall.Rename(p, q)
+			if err == nil && ref != nil && replaced != nil && moved.Mode().IsRegular() && !os.SameFile(moved, replaced) {
+				ref.flushed(q)
+			}
+			return err
+		}
+		// A change of the journal ends the flush of a closed file, so that no later write can join that flush.
+		check(os.Chmod(dir, 0o750))
 		operations := []func() error{
 			with(p, os.O_WRONLY|os.O_CREATE, write),
 			with(p, os.O_RDWR|os.O_CREATE|os.O_APPEND, write),
-			with(p, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, write),
+			rewrite,
 			with(p, os.O_WRONLY|os.O_CREATE|syscall.O_DSYNC, write, durable),
 			with(p, os.O_RDONLY, (*os.File).Sync, durable),
 			with(dir, os.O_RDONLY, (*os.File).Sync, durable),
 			with(p, os.O_WRONLY, func(*os.File) error { return os.Remove(p) }, write),
-			with(p, os.O_WRONLY, func(f *os.File) error { return f.Truncate(at) }),
-			with(p, os.O_WRONLY, allocate(0)),
-			with(p, os.O_WRONLY, allocate(unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE)),
+			with(p, os.O_WRONLY, func(f *os.File) error { return f.Truncate(at) }, truncatedTo(at)),
+			with(p, os.O_WRONLY, allocate(0), tell(func(path string) { ref.allocated(path, end) })),
+			with(p, os.O_WRONLY, allocate(unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE),
+				tell(func(path string) { ref.punched(path, at, end) })),
 			with(p, os.O_RDWR, mapped(data, unix.MS_ASYNC)),
 			with(p, os.O_RDWR, mapped(data, unix.MS_SYNC), durable),
 			with(p, os.O_WRONLY, func(to *os.File) error { // copy_file_range
 				return with(q, os.O_RDONLY, func(from *os.File) error { _, err := to.ReadFrom(from); return err })()
 			}),
-			func() error { return os.Truncate(p, at) },
+			with(p, os.O_RDONLY, func(*os.File) error { return os.Truncate(p, at) }, truncatedTo(at)),
 			func() error { return os.Mkdir(folder, 0o750) },
 			func() error { return os.Remove(folder) },
 			func() error { return os.Link(p, q) },
 			func() error { return os.Symlink("no/where", folder) },
-			func() error { return syscall.Rename(p, q) },
-			func() error { return syscall.Rename(folder, q) },
+			rename,
+			func() error {
+				p = folder
+				return rename()
+			},
 			func() error { return unix.Renameat2(unix.AT_FDCWD, p, unix.AT_FDCWD, q, unix.RENAME_EXCHANGE) },
 		}
 		i := r.IntN(len(operations))
@@ -133,9 +166,10 @@ func describe(dir string) map[string]string {
 // reference works the opposite way from Disk. At each sync it copies the whole file
 // and the whole list of names, and after a power failure it rebuilds dir from them.
 type reference struct {
-	dir, pins string // pins has a link to every inode that was ever durable
+	dir, pins string // pins has a link to every inode that it knows
 	names     []entry
 	contents  map[string][]byte // by pin
+	journaled map[string][]byte // by pin, the contents after the next sync of anything
 }
 
 type entry struct{ path, pin string } // a directory has no pin
@@ -151,15 +185,54 @@ func (r *reference) pin(path string, info fs.FileInfo) string {
 	return pin
 }
 
-func (r *reference) synced(f *os.File) {
+// journal applies a change to the contents that the file at path has after the next sync of anything.
+func (r *reference) journal(path string, change func(journaled, latest []byte) []byte) {
+	pin := r.pin(path, ok(os.Stat(path)))
+	if _, changed := r.journaled[pin]; !changed {
+		r.journaled[pin] = bytes.Clone(r.contents[pin])
+	}
+	r.journaled[pin] = change(r.journaled[pin], ok(os.ReadFile(pin)))
+}
+
+// withLatestBlocks copies the whole blocks that overlap [from, to) from latest to old, as far as old reaches.
+func withLatestBlocks(old, latest []byte, from, to int64) []byte {
+	latest = resized(latest, len(old))
+	for i := from - from%blockSize; i < min(int64(len(old)), (to+blockSize-1)/blockSize*blockSize); i++ {
+		old[i] = latest[i]
+	}
+	return old
+}
+
+func (r *reference) flushed(path string) {
+	r.journal(path, func(_, latest []byte) []byte { return latest })
+}
+
+func (r *reference) truncated(path string, size int64) {
+	r.journal(path, func(old, latest []byte) []byte {
+		return withLatestBlocks(resized(old, int(size)), latest, size, size+1)
+	})
+}
+
+func (r *reference) allocated(path string, size int64) {
+	r.journal(path, func(old, _ []byte) []byte { return resized(old, max(len(old), int(size))) })
+}
+
+func (r *reference) punched(path string, from, to int64) {
+	r.journal(path, func(old, latest []byte) []byte { return withLatestBlocks(old, latest, from, to) })
+}
+
+func (r *reference) synced(path string) {
+	maps.Copy(r.contents, r.journaled)
+	clear(r.journaled)
 	r.names = nil
 	walk(r.dir, func(path string, info fs.FileInfo) { r.names = append(r.names, entry{path, r.pin(path, info)}) })
-	if pin := r.pin(f.Name(), ok(f.Stat())); pin != "" {
+	if pin := r.pin(path, ok(os.Stat(path))); pin != "" {
 		r.contents[pin] = ok(os.ReadFile(pin))
 	}
 }
 
 func (r *reference) powerOff() {
+	clear(r.journaled)
 	check(errors.Join(os.RemoveAll(r.dir), os.Mkdir(r.dir, 0o750)))
 	for pin, data := range r.contents {
 		check(os.WriteFile(pin, data, 0))
@@ -179,7 +252,8 @@ func TestAgainstReference(t *testing.T) {
 	lossy := 0
 	for seed := range *seeds {
 		d := ok(New(t.TempDir()))
-		ref := &reference{dir: t.TempDir(), pins: t.TempDir(), contents: map[string][]byte{}}
+		ref := &reference{dir: t.TempDir(), pins: t.TempDir(), contents: map[string][]byte{},
+			journaled: map[string][]byte{}}
 		for life := 6 * seed; life < 6*seed+6; life++ {
 			var log bytes.Buffer
 			cmd := &exec.Cmd{Path: "/proc/self/exe", Args: []string{"child", d.dir, fmt.Sprint(life)}, Stdout: &log, Stderr: &log}
@@ -188,7 +262,7 @@ func TestAgainstReference(t *testing.T) {
 			} else if err != nil {
 				t.Fatal(err)
 			}
-			if want := operate(ref.dir, life, ref.synced); cmd.Wait() != nil || log.String() != want {
+			if want := operate(ref.dir, life, ref); cmd.Wait() != nil || log.String() != want {
 				t.Fatalf("process %d saw\n%s\nwant\n%s", life, &log, want)
 			}
 			before := describe(d.dir)
@@ -203,6 +277,9 @@ func TestAgainstReference(t *testing.T) {
 			}
 		}
 		check(d.Close())
+		if len(d.inodes) > 0 {
+			t.Errorf("seed %d: %d inodes are still held", seed, len(d.inodes))
+		}
 	}
 	if lossy < *seeds {
 		t.Errorf("only %d power failures lost anything", lossy)

@@ -29,10 +29,10 @@ func (*Disk) Sync() {}
 func (*Disk) Writes() int64 { return 0 }
 
 // PowerOff always fails.
-func (*Disk) PowerOff() (int64, error) { return 0, errors.ErrUnsupported }
+func (*Disk) PowerOff() ([]Loss, error) { return nil, errors.ErrUnsupported }
 
 // Tear always fails.
-func (*Disk) Tear(Tearing, int64) ([]TornFile, error) { return nil, errors.ErrUnsupported }
+func (*Disk) Tear(Tearing, int64) ([]Loss, error) { return nil, errors.ErrUnsupported }
 
 // Settle does nothing.
 func (*Disk) Settle() error { return nil }

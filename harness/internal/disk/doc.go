@@ -3,33 +3,36 @@
 // A Disk is a FUSE file system, mounted over a directory, that passes every change through to that directory and
 // remembers how to undo it. The test harness gives each node of a store such a disk. It requires Linux.
 //
-// What survives PowerOff is what a journaling file system guarantees:
+// # What survives a power failure
 //
-//   - A file has the contents and size it had when it was last synced.
-//   - Names (create, link, rename, remove) are as they were at the last sync of any
-//     file or directory, because each sync commits the whole journal.
-//   - Owners, modes and times are not rolled back.
+// A change is durable once a power failure would keep it. By default the rules are those that ext4 documents for its
+// default options, so that a store is never blamed for a state that ext4 cannot leave. docs/DISKS.md gives the sources.
 //
-// A strict disk promises only what fsync(2) does: the names in a directory are as they
-// were at the last sync of that directory. A rename between two directories stays
-// atomic, so a sync of either makes it durable, with all changes of names before it.
+//  1. The data written to a file is durable once that file is synced.
+//  2. All other changes go into one journal: names, truncations, allocations, modes, owners and extended attributes.
+//     Each fsync, of any file or directory, commits the whole journal. Times are not rolled back.
+//  3. Some data is flushed without an fsync, and is durable at the next commit: that of a file which is renamed over
+//     another, that of a file which was truncated to nothing and is now closed, and that of an O_DIRECT write.
 //
-// After Tear, a part of the unsynced data survives as well (tear_linux.go). Intercept lets the caller see, hold and
-// fail writes, fsyncs and renames (calls.go). FlipBit, Truncate, Delete and BackUp work on the directory of a stopped
-// node, with or without a Disk (damage.go and rollback.go).
+// A strict disk promises only what POSIX does. The names in a directory are durable once that directory is synced, and
+// everything else about a file once that file is synced. A rename between two directories stays atomic, so a sync of
+// either makes it durable, with all changes in the journal before it.
 //
-// The mount exists only in the mount namespace of a child process and disappears
-// with it. The parent serves the mount but never sees it, so it cannot deadlock on
-// its own file system, and unsynced writes stay unsynced from one child to the next.
+// PowerOff undoes everything that is not durable, and Tear keeps a part of the unsynced data. Both return what was
+// lost, and by which rule (loss.go). Intercept lets the caller see, hold and fail writes, fsyncs and renames
+// (calls.go). FlipBit, Truncate, Delete and BackUp work on the directory of a stopped node, with or without a Disk
+// (damage.go and rollback.go).
 //
-// The file system builds on the loopback file system of go-fuse (packages fs and fuse), which forwards each request
-// to the underlying directory. A change is durable once a power failure would keep it. Unsynced contents are tracked
-// in a dirtyFile for each file. Unsynced changes of names are tracked in the journal, each as a nameChange. The
-// trash is a hidden directory with hard links to removed files, from which they can be put back. Disk holds all three;
-// its field writes counts changes, and dir is the underlying directory. markSynced makes a file's contents durable,
-// and syncNames the changes of names that an fsync covers, by dropping the means to undo them.
+// # How it works
 //
-// Read disk_linux.go first. node_linux.go and handle_linux.go intercept the requests, dirty_linux.go and
-// journal_linux.go hold the means to undo them, mount_linux.go sets up the mount, and cache_linux.go keeps the
-// kernel's cache correct.
+// The mount exists only in the mount namespace of a child process, and disappears with it (mount_linux.go). The parent
+// serves the mount but never sees it, so it cannot deadlock on its own file system, and unsynced writes stay unsynced
+// from one child to the next.
+//
+// The underlying directory always has the latest state, as the page cache of a real file system does. Files in it are
+// reached through descriptors and never through paths, which a concurrent rename could change (inode_linux.go).
+// contents_linux.go and journal_linux.go keep the means to undo changes, and drop them as the changes become durable.
+//
+// Read disk_linux.go first. The requests of the kernel arrive in filesystem_linux.go (lookups), names_linux.go,
+// attributes_linux.go and handle_linux.go (open files). cache_linux.go keeps the kernel's cache correct.
 package disk

@@ -1,158 +1,240 @@
 package disk
 
+// This file serves the requests on open files and directories. A write first saves the data that it destroys, and an
+// fsync makes changes durable.
+
 import (
-	"context"
-	"math"
+	"io"
+	"os"
 	"syscall"
 
-	"github.com/hanwen/go-fuse/v2/fs"
 	"github.com/hanwen/go-fuse/v2/fuse"
-	"golang.org/x/sys/unix"
 )
 
-// This file intercepts the FUSE requests on open files and directories. A write first saves the data that it
-// destroys, and an fsync makes the changes so far durable.
-
-// forwardedFileOps are the operations on an open file that go straight to the underlying file. They include Setattr,
-// because node.Setattr has already dealt with truncation. Kernel passthrough and ioctls are left out, because they
-// would change the file unnoticed.
-type forwardedFileOps interface {
-	fs.FileReader
-	fs.FileLseeker
-	fs.FileGetattrer
-	fs.FileSetattrer
-	fs.FileReleaser
-}
-
-// handle is an open file.
+// handle is an open file or directory. It holds its inode once.
 type handle struct {
-	forwardedFileOps
-	disk *Disk
-	node *node // knows the file's current path
-	fd   int   // the descriptor of the underlying file
+	inode *inode
+	file  *os.File // the underlying file
+	fd    int      // the descriptor of file
+
+	emptiedAtClose int       // inode.emptied when a descriptor of this handle was last closed
+	lastWrite      writeCall // the latest write that the hooks saw
 }
 
-// wrapInHandle wraps a file that the loopback file system has opened in a handle. It returns nil if the opening failed.
-func (n *node) wrapInHandle(opened fs.FileHandle) fs.FileHandle {
-	file, ok := opened.(*fs.LoopbackFile)
-	if !ok {
+// addHandle fills in the reply to a request that has opened n with the given flags of open(2).
+func (f *fileSystem) addHandle(n *node, file *os.File, flags uint32, out *fuse.OpenOut) {
+	n.holders++
+	f.lastHandle++
+	f.handles[f.lastHandle] = &handle{inode: n.inode, file: file, fd: int(file.Fd())}
+	out.Fh = f.lastHandle
+	out.OpenFlags = n.cacheFlagsOnOpen(flags)
+}
+
+// closeHandle closes a handle, unless the end of the mount has done so. The caller holds the disk's mutex.
+func (f *fileSystem) closeHandle(number uint64) {
+	h := f.handles[number]
+	if h == nil {
+		return
+	}
+	// The kernel does not wait for the release of a handle, so the file may have been emptied again by now.
+	h.inode.rewritten = max(h.inode.rewritten, h.emptiedAtClose)
+	_ = h.file.Close()
+	delete(f.handles, number)
+	f.disk.release(h.inode)
+}
+
+// withHandle is withNode for a request on an open file.
+func (f *fileSystem) withHandle(number uint64, do func(*handle) error) fuse.Status {
+	f.disk.mutex.Lock()
+	defer f.disk.mutex.Unlock()
+	h := f.handles[number]
+	if h == nil {
+		return fuse.EBADF
+	}
+	return fuse.ToStatus(do(h))
+}
+
+// withHandleUnlocked is withHandle for work that must not hold up other requests.
+func (f *fileSystem) withHandleUnlocked(number uint64, do func(*handle) error) fuse.Status {
+	f.disk.mutex.Lock()
+	h := f.handles[number]
+	f.disk.mutex.Unlock()
+	if h == nil {
+		return fuse.EBADF
+	}
+	return fuse.ToStatus(do(h))
+}
+
+// Open implements fuse.RawFileSystem. The underlying file gets none of the caller's flags, since the kernel acts on
+// them itself: it finds the offset for O_APPEND, and follows a write with O_SYNC or O_DSYNC by an fsync request.
+func (f *fileSystem) Open(_ <-chan struct{}, in *fuse.OpenIn, out *fuse.OpenOut) fuse.Status {
+	access := syscall.O_RDWR // a writer must read too, in order to save the data that it overwrites
+	if in.Flags&syscall.O_ACCMODE == syscall.O_RDONLY {
+		access = syscall.O_RDONLY
+	}
+	return f.withNode(in.NodeId, func(n *node) error {
+		file, err := n.open(access)
+		if err == nil {
+			f.addHandle(n, file, in.Flags, out)
+		}
+		return err
+	})
+}
+
+// Flush implements fuse.RawFileSystem. The kernel sends it for each close(2). ext4 writes out a file that was
+// truncated to nothing when that file is closed (auto_da_alloc).
+func (f *fileSystem) Flush(_ <-chan struct{}, in *fuse.FlushIn) fuse.Status {
+	return f.withHandle(in.Fh, func(h *handle) error {
+		// The closed descriptor may have a duplicate, through which the rewriting goes on. So only the release of
+		// the handle ends it.
+		h.emptiedAtClose = h.inode.emptied
+		if h.inode.emptied > h.inode.rewritten {
+			f.disk.flushFile(h.inode)
+		}
 		return nil
-	}
-	fd, _ := file.PassthroughFd()
-	return &handle{forwardedFileOps: file, disk: n.disk, node: n, fd: fd}
+	})
 }
 
-// underlyingFlags returns the flags for opening the underlying file. The file must be readable, so that its old
-// pages can be saved. O_SYNC is dropped, since the kernel follows each O_SYNC or O_DSYNC write with an fsync
-// request, and so is O_DIRECT, which would need aligned buffers.
-func underlyingFlags(flags uint32) uint32 {
-	if flags&syscall.O_ACCMODE == syscall.O_WRONLY {
-		flags = flags&^syscall.O_ACCMODE | syscall.O_RDWR
-	}
-	return flags&^(syscall.O_DIRECT|syscall.O_SYNC) | syscall.O_CLOEXEC
+// Release implements fuse.RawFileSystem.
+func (f *fileSystem) Release(_ <-chan struct{}, in *fuse.ReleaseIn) {
+	f.disk.mutex.Lock()
+	defer f.disk.mutex.Unlock()
+	f.closeHandle(in.Fh)
 }
 
-// writtenBack stands in for the ID of the calling process in a write of mapped pages. No process has this ID.
-const writtenBack = math.MaxUint32
-
-// writeBackMarker marks the writes of mapped pages. The request has a flag for them, but package fs passes only the
-// request's caller on to handle.Write.
-type writeBackMarker struct{ fuse.RawFileSystem }
-
-// Writev implements fuse.RawFileSystem. The server sends all writes here.
-func (m writeBackMarker) Writev(cancel <-chan struct{}, in *fuse.WriteIn, data [][]byte) (uint32, fuse.Status) {
-	if in.WriteFlags&fuse.WRITE_CACHE != 0 {
-		in.Pid = writtenBack
-	}
-	return m.RawFileSystem.Writev(cancel, in, data)
+// Read implements fuse.RawFileSystem.
+func (f *fileSystem) Read(_ <-chan struct{}, in *fuse.ReadIn, buffer []byte) (fuse.ReadResult, fuse.Status) {
+	length := 0
+	status := f.withHandleUnlocked(in.Fh, func(h *handle) (err error) {
+		length, err = h.file.ReadAt(buffer[:min(len(buffer), int(in.Size))], int64(in.Offset))
+		if err == io.EOF {
+			return nil
+		}
+		return err
+	})
+	return fuse.ReadResultData(buffer[:length]), status
 }
 
-// Write implements fs.FileWriter.
-func (h *handle) Write(ctx context.Context, data []byte, at int64) (uint32, syscall.Errno) {
+// Write implements fuse.RawFileSystem.
+func (f *fileSystem) Write(_ <-chan struct{}, in *fuse.WriteIn, data []byte) (uint32, fuse.Status) {
+	at := int64(in.Offset)
+	mapped := in.WriteFlags&fuse.WRITE_CACHE != 0
+	admitted := f.disk.admit(func() Call { return f.describeWrite(in, mapped) })
+	if !admitted && !mapped {
+		return 0, f.withHandleUnlocked(in.Fh, func(h *handle) error {
+			f.dropFailedWrite(h, at, len(data))
+			return syscall.EIO
+		})
+	}
+	// When Linux fails to write back a mapped page, it reports the error but keeps the page in its cache. The
+	// underlying file plays the part of that cache, so it gets the data in either case.
+	length := 0
+	status := f.withHandle(in.Fh, func(h *handle) (err error) {
+		length, err = f.disk.write(h.inode, h.file, data, at)
+		if in.WriteFlags&fuse.WRITE_KILL_SUIDGID != 0 {
+			h.inode.dropPrivileges()
+		}
+		if in.Flags&syscall.O_DIRECT != 0 {
+			f.disk.beginFlush(h.inode, at, at+int64(length))
+		}
+		return err
+	})
+	if !admitted {
+		return 0, fuse.EIO
+	}
+	return uint32(length), status
+}
+
+// describeWrite describes the system call of which a write request is a part.
+func (f *fileSystem) describeWrite(in *fuse.WriteIn, mapped bool) Call {
+	call := Call{Op: Write, Bytes: int(in.Size), Mapped: mapped}
+	var current writeCall
+	known := false
+	if !mapped { // the kernel writes mapped pages back on its own
+		current, known = currentWriteCall(in.Pid)
+	}
+	f.withHandle(in.Fh, func(h *handle) error {
+		call.Path = h.inode.path()
+		if known {
+			call.Bytes = current.bytes
+			call.continued = current == h.lastWrite
+			h.lastWrite = current
+		}
+		return nil
+	})
+	return call
+}
+
+// Fallocate implements fuse.RawFileSystem.
+func (f *fileSystem) Fallocate(_ <-chan struct{}, in *fuse.FallocateIn) fuse.Status {
+	return f.withHandle(in.Fh, func(h *handle) error {
+		return f.disk.allocate(h.inode, h.file, in.Mode, int64(in.Offset), int64(in.Length))
+	})
+}
+
+// Lseek implements fuse.RawFileSystem, for SEEK_DATA and SEEK_HOLE.
+func (f *fileSystem) Lseek(_ <-chan struct{}, in *fuse.LseekIn, out *fuse.LseekOut) fuse.Status {
+	return f.withHandle(in.Fh, func(h *handle) error {
+		offset, err := h.file.Seek(int64(in.Offset), int(in.Whence))
+		out.Offset = uint64(offset)
+		return err
+	})
+}
+
+// Fsync implements fuse.RawFileSystem. It also syncs the underlying file, so that a sync takes as long as it normally
+// does.
+func (f *fileSystem) Fsync(cancel <-chan struct{}, in *fuse.FsyncIn) fuse.Status {
+	if status := f.FsyncDir(cancel, in); !status.Ok() {
+		return status
+	}
+	return f.withHandleUnlocked(in.Fh, func(h *handle) error { return syscall.Fdatasync(h.fd) })
+}
+
+// FsyncDir implements fuse.RawFileSystem. It makes durable what an fsync of the handle covers, be that a directory or
+// a file.
+func (f *fileSystem) FsyncDir(_ <-chan struct{}, in *fuse.FsyncIn) fuse.Status {
 	describe := func() Call {
-		caller, _ := fuse.FromContext(ctx)
-		return Call{Op: Write, Path: h.node.relativePath(""), Bytes: len(data), Mapped: caller.Pid == writtenBack}
+		call := Call{Op: Fsync}
+		f.withHandle(in.Fh, func(h *handle) error {
+			call.Path = h.inode.path()
+			return nil
+		})
+		return call
 	}
-	if !h.disk.admit(describe) {
-		h.dropFailedWrite(at, len(data))
-		return 0, syscall.EIO
+	if !f.disk.admit(describe) {
+		return fuse.EIO
 	}
-	h.disk.mutex.Lock()
-	defer h.disk.mutex.Unlock()
-	// This saves the old data between the two offsets, and returns the file's dirtyFile.
-	f, err := h.disk.saveBeforeChange(h.fd, at, at+int64(len(data)))
-	if err != nil {
-		return 0, fs.ToErrno(err)
-	}
-	n, err := f.file.WriteAt(data, at)
-	f.noteWrite(at, at+int64(n))
-	return uint32(n), fs.ToErrno(err)
+	return f.withHandle(in.Fh, func(h *handle) error {
+		f.disk.fsync(h.inode)
+		return nil
+	})
 }
 
-// Allocate implements fs.FileAllocater. FUSE has no modes that move data.
-func (h *handle) Allocate(_ context.Context, at, size uint64, mode uint32) syscall.Errno {
-	h.disk.mutex.Lock()
-	defer h.disk.mutex.Unlock()
-	f, err := h.disk.saveBeforeChange(h.fd, int64(at), int64(at+size))
-	if err == nil {
-		err = syscall.Fallocate(h.fd, mode, int64(at), int64(size))
-	}
-	if err != nil {
-		return fs.ToErrno(err)
-	}
-	if mode&(unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_ZERO_RANGE) != 0 {
-		f.noteDiscard(int64(at), int64(at+size))
-	}
-	if mode&unix.FALLOC_FL_KEEP_SIZE == 0 {
-		f.journaledSize = max(f.journaledSize, int64(at+size))
-	}
-	return 0
+// OpenDir implements fuse.RawFileSystem.
+func (f *fileSystem) OpenDir(cancel <-chan struct{}, in *fuse.OpenIn, out *fuse.OpenOut) fuse.Status {
+	return f.Open(cancel, in, out)
 }
 
-// Fsync implements fs.FileFsyncer. It also syncs the underlying file, so that a
-// sync takes as long as it normally does.
-func (h *handle) Fsync(context.Context, uint32) syscall.Errno {
-	if !h.node.admitFsync() {
-		return syscall.EIO
-	}
-	var st syscall.Stat_t
-	if err := syscall.Fstat(h.fd, &st); err != nil {
-		return fs.ToErrno(err)
-	}
-	h.disk.mutex.Lock()
-	h.disk.markSynced(st.Ino)
-	h.disk.syncNames(st.Ino)
-	h.disk.mutex.Unlock()
-	return fs.ToErrno(syscall.Fdatasync(h.fd))
-}
+// ReleaseDir implements fuse.RawFileSystem.
+func (f *fileSystem) ReleaseDir(in *fuse.ReleaseIn) { f.Release(nil, in) }
 
-// admitFsync passes an fsync of n to the disk's hooks, and reports whether to perform it.
-func (n *node) admitFsync() bool {
-	return n.disk.admit(func() Call { return Call{Op: Fsync, Path: n.relativePath("")} })
-}
-
-// forwardedDirOps are the operations on an open directory that go straight to the loopback file system.
-type forwardedDirOps interface {
-	fs.FileReaddirenter
-	fs.FileSeekdirer
-	fs.FileReleasedirer
-}
-
-// dirHandle is an open directory.
-type dirHandle struct {
-	forwardedDirOps
-	disk  *Disk
-	node  *node
-	inode uint64
-}
-
-// Fsyncdir implements fs.FileFsyncdirer.
-func (h *dirHandle) Fsyncdir(context.Context, uint32) syscall.Errno {
-	if !h.node.admitFsync() {
-		return syscall.EIO
-	}
-	h.disk.mutex.Lock()
-	defer h.disk.mutex.Unlock()
-	h.disk.syncNames(h.inode)
-	return 0
+// ReadDir implements fuse.RawFileSystem. The offsets of the entries are those of the underlying directory, so the
+// kernel's next request says where to go on.
+func (f *fileSystem) ReadDir(_ <-chan struct{}, in *fuse.ReadIn, out *fuse.DirEntryList) fuse.Status {
+	return f.withHandle(in.Fh, func(h *handle) error {
+		if _, err := syscall.Seek(h.fd, int64(in.Offset), io.SeekStart); err != nil {
+			return err
+		}
+		// Parse views an entry as a struct with room for the longest name, so the buffer extends beyond the entries.
+		buffer := make([]byte, in.Size+syscall.NAME_MAX+1)
+		length, err := syscall.Getdents(h.fd, buffer[:in.Size])
+		for at := 0; at < length; {
+			var entry fuse.DirEntry
+			at += entry.Parse(buffer[at:])
+			if !out.AddDirEntry(entry) {
+				break
+			}
+		}
+		return err
+	})
 }

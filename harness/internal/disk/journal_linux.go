@@ -1,164 +1,187 @@
 package disk
 
+// This file keeps the journal: the changes of names and attributes that are not durable yet, each with the means to
+// undo it. A power failure undoes them, newest first. An fsync makes some or all of them durable. Truncations and
+// allocations belong to the journal too, but contents_linux.go keeps those. The caller of every function here holds
+// the disk's mutex.
+
 import (
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
-// This file keeps the journal: the changes of names (creations, removals and renames) that are not durable yet, each
-// with the means to undo it. A power failure undoes them, newest first. An fsync makes some or all of them durable.
-// The caller of every method here holds the disk's mutex.
+// change is one creation, removal or rename, or one change of attributes.
+type change struct {
+	// owners are the inodes whose fsync makes the change durable on a strict disk: the file whose attributes changed,
+	// or the directory of a name. A rename between directories has both.
+	owners []*inode
+	undo   []func() error // to be called in this order; nil once the change is durable
 
-// directory is a directory with changes of names that are not durable. It is held open, because it may be renamed,
-// durably, before they are undone.
-type directory struct {
-	inode   uint64
-	file    *os.File
-	pending []*nameChange // oldest first
+	displaced *inode // the file or directory that had the name before, or nil
+	trashPath string // a hard link to displaced in the trash, or ""
+
+	// These describe the change to the user.
+	path, what string
+	rule       Rule
 }
 
-// path returns a path to a name in the directory, wherever the directory has been moved.
-func (f *directory) path(name string) string {
-	return fmt.Sprintf("/proc/self/fd/%d/%s", f.file.Fd(), name)
-}
-
-// nameChange is one creation, removal or rename.
-type nameChange struct {
-	// directories has the directory of the changed name and, for a rename, then the directory of the old name.
-	directories []*directory
-	undo        []func() error // to be called in this order; nil once the change is durable
-	trashPath   string         // a link in the trash to the file that had the name before, or ""
-	inode       uint64         // of that file
-}
-
-// moves reports whether c is a rename from one directory to another.
-func (c *nameChange) moves() bool { return c.directories[0] != c.directories[len(c.directories)-1] }
-
-// beginChange prepares a change of a name in dirs[0], before it is made. For a rename, dirs[1] has the old name. The
-// caller must add the result to the journal, or pass it to release, also after an error.
-func (d *Disk) beginChange(name string, dirs ...string) (*nameChange, error) {
-	c := &nameChange{}
-	for _, dir := range dirs {
-		f, err := d.directoryAt(dir)
-		if err != nil {
-			return c, err
-		}
-		c.directories = append(c.directories, f)
-		f.pending = append(f.pending, c)
+// record adds a change that has been made to the journal.
+func (d *Disk) record(c *change) {
+	d.finishFlushes()
+	for _, owner := range c.owners {
+		owner.holders++
+		owner.pending = append(owner.pending, c)
 	}
-	putBack, err := d.preserve(c, name)
-	c.undo = []func() error{putBack}
-	return c, err
+	d.journal = append(d.journal, c)
+	d.writes++
 }
 
-// directoryAt returns the record of the directory at path, which it creates if there is none.
-func (d *Disk) directoryAt(path string) (*directory, error) {
-	var st syscall.Stat_t
-	if err := syscall.Stat(path, &st); err != nil {
-		return nil, err
-	}
-	if d.directories[st.Ino] == nil {
-		file, err := os.Open(path)
-		if err != nil {
-			return nil, err
-		}
-		d.directories[st.Ino] = &directory{inode: st.Ino, file: file}
-	}
-	return d.directories[st.Ino], nil
+// recordAttribute adds a change of a file's attributes to the journal.
+func (d *Disk) recordAttribute(n *inode, what string, undo func() error) {
+	d.record(&change{
+		owners: []*inode{n},
+		undo:   []func() error{undo},
+		path:   n.path(),
+		what:   what,
+		rule:   d.ruleFor(UnsyncedMetadata),
+	})
 }
 
-// preserve returns a function that restores the name to its present state, after the change c has been made. If the
-// name is free, the function removes it. If it is a directory, the function creates it again, which suffices because
-// only an empty directory can be removed or replaced. Any other file is linked into the trash, and the function
-// moves it back.
-func (d *Disk) preserve(c *nameChange, name string) (putBack func() error, err error) {
-	path := func() string { return c.directories[0].path(name) }
-	var st syscall.Stat_t
-	switch err := syscall.Lstat(path(), &st); {
-	case err == syscall.ENOENT:
-		return func() error { return os.RemoveAll(path()) }, nil
-	case err != nil:
-		return nil, err
-	case st.Mode&syscall.S_IFMT == syscall.S_IFDIR:
-		old := d.directories[st.Ino]
-		return func() error { return recreateDirectory(path(), &st, old) }, nil
-	}
-	// The links in the trash are named by a counter.
-	d.trashed++
-	kept := filepath.Join(d.trash, strconv.Itoa(d.trashed))
-	if err := syscall.Link(path(), kept); err != nil {
-		return nil, err
-	}
-	c.trashPath = kept
-	c.inode = st.Ino
-	return func() error { return os.Rename(kept, path()) }, nil
-}
-
-// recreateDirectory creates a removed directory again, with the owner and mode in st. old is the record of the
-// removed directory, or nil. It is pointed at the new directory, so that its earlier changes are undone there.
-func recreateDirectory(path string, st *syscall.Stat_t, old *directory) error {
-	err := errors.Join(os.MkdirAll(path, 0o700), os.Chown(path, int(st.Uid), int(st.Gid)), syscall.Chmod(path, st.Mode))
-	if err != nil || old == nil || len(old.pending) == 0 {
+// changeName calls do, which creates or removes a name in dir, and adds the change to the journal if it succeeds.
+func (d *Disk) changeName(dir *inode, name, what string, do func() error) error {
+	c, err := d.prepareNameChange(dir, name, what)
+	if err != nil {
 		return err
 	}
-	file, err := os.Open(path)
-	if err == nil {
-		_ = old.file.Close()
-		old.file = file
+	if err := do(); err != nil {
+		d.dropUndo(c)
+		return err
 	}
-	return err
+	d.record(c)
+	return nil
 }
 
-// release drops the means to undo a change, because it has become durable or was never made. The change must be the
-// oldest or the newest in each of its directories. It is left empty, so releasing it again does nothing.
-func (d *Disk) release(c *nameChange) {
-	for _, f := range c.directories {
-		if f.pending[0] == c {
-			f.pending = f.pending[1:]
-		} else {
-			f.pending = f.pending[:len(f.pending)-1]
-		}
-		if len(f.pending) == 0 {
-			_ = f.file.Close()
-			delete(d.directories, f.inode)
-		}
+// prepareNameChange returns a change whose undoing restores a name in dir to its present state. The caller must pass
+// it to record or to dropUndo.
+//
+// If the name is free, undoing removes it. If it is a directory, undoing creates it again, which suffices because only
+// an empty directory can be removed or replaced. Any other file is linked into the trash, and moved back from there.
+func (d *Disk) prepareNameChange(dir *inode, name, what string) (*change, error) {
+	c := &change{owners: []*inode{dir}, path: dir.pathOf(name), what: what, rule: d.ruleFor(UnsyncedName)}
+	// The path is computed late, since dir gets a new descriptor if it has to be created again.
+	path := func() string { return dir.procPath() + "/" + name }
+	old, err := d.holdChild(dir, name)
+	if err == syscall.ENOENT {
+		c.undo = []func() error{func() error { return os.RemoveAll(path()) }}
+		return c, nil
 	}
+	if err != nil {
+		return nil, err
+	}
+	c.displaced = old
+	if st, err := old.stat(); err == nil && st.Mode&syscall.S_IFMT == syscall.S_IFDIR {
+		c.undo = []func() error{func() error { return old.recreateDirectory(path()) }}
+		return c, nil
+	}
+	d.trashed++
+	kept := filepath.Join(d.trash, strconv.Itoa(d.trashed))
+	if err := unix.Linkat(dir.fd, name, unix.AT_FDCWD, kept, 0); err != nil {
+		d.dropUndo(c)
+		return nil, err
+	}
+	old.trashLinks++
+	c.trashPath = kept
+	c.undo = []func() error{func() error { return os.Rename(kept, path()) }}
+	return c, nil
+}
+
+// recreateDirectory creates the removed directory n again at path, with its attributes. n then stands for the new
+// directory, so that its earlier changes are undone there.
+func (n *inode) recreateDirectory(path string) error {
+	st, err := n.stat()
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(path, 0o700); err != nil {
+		return err
+	}
+	if err := n.copyXAttrsTo(path); err != nil {
+		return err
+	}
+	fd, err := unix.Open(path, unix.O_PATH|unix.O_CLOEXEC, 0)
+	if err != nil {
+		return err
+	}
+	_ = syscall.Close(n.fd)
+	n.fd = fd
+	return n.restoreOwnerAndMode(&st)
+}
+
+// dropUndo drops the means to undo a change, because it has become durable or was never made.
+func (d *Disk) dropUndo(c *change) {
 	if c.trashPath != "" {
-		_ = os.Remove(c.trashPath)
-		// d.files has the dirtyFile of each inode. If that link was the file's last name, its contents need never
-		// be restored.
-		if f := d.files[c.inode]; f != nil && f.isUnlinked() {
-			d.markSynced(c.inode)
-		}
+		_ = os.Remove(c.trashPath) // it is gone already if the change was undone
+		c.displaced.trashLinks--
 	}
-	*c = nameChange{}
+	if c.displaced != nil {
+		d.release(c.displaced)
+	}
+	*c = change{}
 }
 
-// commitOldest makes the oldest n changes of the journal durable.
-func (d *Disk) commitOldest(n int) {
-	for _, c := range d.journal[:n] {
-		d.release(c)
+// commit makes a change of the journal durable. It must be the oldest of each of its owners. It is left empty, so
+// committing it again does nothing.
+func (d *Disk) commit(c *change) {
+	for _, owner := range c.owners {
+		owner.pending = owner.pending[1:]
+		d.release(owner)
 	}
-	d.journal = d.journal[n:]
+	d.dropUndo(c)
 }
 
-// syncNames makes durable the changes of names that an fsync of this inode covers. Normally that is all of them. On
-// a strict disk it is only those in that directory, except that a rename between directories takes all earlier
-// changes with it.
-func (d *Disk) syncNames(inode uint64) {
-	if !d.Strict {
-		d.commitOldest(len(d.journal))
+// commitOldest makes the oldest count changes of the journal durable.
+func (d *Disk) commitOldest(count int) {
+	for _, c := range d.journal[:count] {
+		d.commit(c)
 	}
-	for f := d.directories[inode]; f != nil && len(f.pending) > 0; {
-		if c := f.pending[0]; c.moves() {
+	d.journal = d.journal[count:]
+}
+
+// commitChangesOf makes durable the changes that an fsync of n covers on a strict disk. A rename between directories
+// takes all earlier changes with it.
+func (d *Disk) commitChangesOf(n *inode) {
+	for len(n.pending) > 0 {
+		if c := n.pending[0]; len(c.owners) > 1 {
 			d.commitOldest(slices.Index(d.journal, c) + 1)
 		} else {
-			d.release(c)
+			d.commit(c)
 		}
 	}
+	for len(d.journal) > 0 && d.journal[0].undo == nil {
+		d.journal = d.journal[1:]
+	}
+}
+
+// undoJournal undoes the changes that are not durable, and adds them to lost.
+func (d *Disk) undoJournal(lost losses) (err error) {
+	for _, c := range slices.Backward(d.journal) {
+		for _, undo := range c.undo {
+			// A name that is missing has been removed since, either durably or outside the mount.
+			if failed := undo(); !errors.Is(failed, os.ErrNotExist) {
+				err = errors.Join(err, failed)
+			}
+		}
+	}
+	for _, c := range d.journal {
+		if c.undo != nil {
+			lost.add(Loss{Path: c.path, What: "undid the " + c.what, Rule: c.rule})
+		}
+	}
+	return err
 }

@@ -9,9 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"syscall"
-	"time"
 
-	"github.com/hanwen/go-fuse/v2/fs"
 	"github.com/hanwen/go-fuse/v2/fuse"
 	"golang.org/x/sys/unix"
 )
@@ -102,29 +100,21 @@ func requestMount(socket int, dir string) (device int, err error) {
 
 // serve starts serving the FUSE requests that arrive on the descriptor device, until the mount is gone.
 func (d *Disk) serve(device int) error {
-	root, err := fs.NewLoopbackRoot(d.dir)
+	files, err := newFileSystem(d)
 	if err != nil {
 		return errors.Join(err, syscall.Close(device))
 	}
-	cached := 100 * time.Millisecond // how long a name or size that changed outside the mount may go unseen
-	// NullPermissions reports a mode of 0 as it is, where go-fuse would substitute a default.
-	options := &fs.Options{
-		EntryTimeout:    &cached,
-		AttrTimeout:     &cached,
-		NullPermissions: true,
-		MountOptions: fuse.MountOptions{
-			MaxWrite:                 maxTransfer,
-			DisableXAttrs:            true,
-			DisableSplice:            true,
-			ExplicitDataCacheControl: true, // cache_linux.go says why
-			Logger:                   log.New(io.Discard, "", 0),
-		},
-	}
-	// A node wraps a file or directory of the loopback file system, and intercepts the requests that change it.
-	files := fs.NewNodeFS(&node{LoopbackNode: root.(*fs.LoopbackNode), disk: d}, options)
-	files = writeBackMarker{RawFileSystem: files}
-	server, err := fuse.NewServer(files, fmt.Sprint("/dev/fd/", device), &options.MountOptions)
+	server, err := fuse.NewServer(files, fmt.Sprint("/dev/fd/", device), &fuse.MountOptions{
+		MaxWrite:                 maxTransfer,
+		DisableSplice:            true,
+		DisableReadDirPlus:       true, // it would make us hold a descriptor of every file that is listed
+		ExplicitDataCacheControl: true, // cache_linux.go says why
+		// Unless we promise to clear the set-user-ID bit ourselves, the kernel asks for an attribute before each write.
+		ExtraCapabilities: fuse.CAP_HANDLE_KILLPRIV_V2,
+		Logger:            log.New(io.Discard, "", 0),
+	})
 	if err != nil {
+		files.close()
 		return err
 	}
 	unmounted := make(chan struct{})
@@ -136,6 +126,7 @@ func (d *Disk) serve(device int) error {
 	d.hookMutex.Unlock()
 	go func() {
 		server.Serve()
+		files.close()
 		close(unmounted)
 	}()
 	return nil

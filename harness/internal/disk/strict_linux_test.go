@@ -64,8 +64,8 @@ func TestStrictFollowsFsync(t *testing.T) {
 				got = append(got, fmt.Sprintf("%s=%s", name, strings.TrimSpace(string(ok(os.ReadFile(path))))))
 			}
 		})
-		if strings.Join(got, " ") != want || len(d.directories) > 0 {
-			t.Errorf("%s: left %q, want %q; %d directories are still open", script, got, want, len(d.directories))
+		if strings.Join(got, " ") != want || len(d.inodes) > 0 {
+			t.Errorf("%s: left %q, want %q; %d inodes are still held", script, got, want, len(d.inodes))
 		}
 		check(d.Close())
 	}

@@ -12,10 +12,3 @@ const (
 	// Reordered keeps any subset of the sectors, as if the disk had written them in an order of its own.
 	Reordered
 )
-
-// TornFile says what a power failure did to a file that had unsynced data.
-type TornFile struct {
-	Path           string // relative to the disk's directory
-	Unsynced, Kept int    // in sectors
-	LostBytes      int64  // in the sectors that were not kept
-}

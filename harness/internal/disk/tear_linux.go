@@ -1,169 +1,124 @@
 package disk
 
-import (
-	"bytes"
-	"errors"
-	"fmt"
-	"io"
-	"maps"
-	"math/rand/v2"
-	"os"
-	"path/filepath"
-	"slices"
-	"strings"
-)
-
 // This file carries out power failures in which a part of the unsynced data survives.
 //
 // Such a failure strikes just after the file system has committed its journal, while data is still being written
-// back. So all changes of names and all truncations and allocations survive, and none can overtake another. Each
-// sector that was written since its file's last sync has either its latest contents or its old ones. The old contents
-// are those of the last sync, except that they are zeros where the file has been cut off or has grown since: new data
-// goes to new blocks there.
+// back. So all changes of names and all truncations and allocations survive, and none can overtake another. The
+// unsynced data of a file consists of pieces, each of which keeps either its latest contents or its durable ones.
 //
-// A Tearing says which sectors of a file keep their latest contents: with Torn those up to a random offset, and with
-// Reordered a random subset.
-//
-// A dirtyFile f has three sizes here. f.size is its size at its last sync. f.journaledSize is that size as changed by
-// the truncations and allocations since, but not by writes. Its latest size includes the writes too.
+// On a strict disk each sector is a piece, and the file's new size may arrive without the data. By default that is so
+// only for sectors that overwrite data in place. ext4 (with data=ordered) commits the allocation of a block, and the
+// size that covers it, only after it has written the whole block. So a new block is one piece, and appended data
+// survives only up to some offset.
 
-// sectorSize is the unit that a disk writes atomically.
-const sectorSize = 512
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+
+	"pinyon/internal/phrase"
+)
 
 // Tear is PowerOff, except that a part of the unsynced data survives. Which part depends only on how, random and the
-// data. It returns the files that had unsynced data, sorted by path.
-func (d *Disk) Tear(how Tearing, random int64) ([]TornFile, error) {
-	if err := d.awaitUnmount(); err != nil {
-		return nil, err
-	}
-	defer d.sync(true) // what is left is durable: the contents of all files, and (true) their names
-	root, err := filepath.EvalSymlinks(d.dir)
-	if err != nil {
-		return nil, err
-	}
-	d.mutex.Lock()
-	defer d.mutex.Unlock()
-	d.commitOldest(len(d.journal))
-	var files []TornFile
-	for _, f := range d.files {
-		if f.isUnlinked() {
-			continue
+// data. It returns a Loss for each file that had unsynced data, even if all of that survived.
+func (d *Disk) Tear(how Tearing, random int64) ([]Loss, error) {
+	return d.failPower(func(lost losses) (err error) {
+		d.commitJournal()
+		for _, file := range d.dirtyFiles() {
+			file.contents.commitJournaled() // on a strict disk, commitJournal leaves the sizes alone
+			err = errors.Join(err, file.contents.tear(how, d.Strict, random, lost))
 		}
-		torn, failed := f.tear(how, random)
-		err = errors.Join(err, failed)
-		if torn.Unsynced > 0 {
-			path, _ := os.Readlink(fmt.Sprint("/proc/self/fd/", f.file.Fd()))
-			torn.Path = strings.TrimPrefix(path, root+"/")
-			files = append(files, torn)
-		}
-	}
-	slices.SortFunc(files, func(a, b TornFile) int { return strings.Compare(a.Path, b.Path) })
-	return files, err
+		return err
+	})
 }
 
-// tear returns some of the file's unsynced sectors to their old contents.
-func (f *dirtyFile) tear(how Tearing, random int64) (TornFile, error) {
-	info, err := f.file.Stat()
+// piece is unsynced data that survives or is lost as a whole.
+type piece struct {
+	sectors []sector
+	end     int64 // the least size of the file if the piece survives
+	// appended says that the piece extends the file, and so survives only if all earlier such pieces do.
+	appended bool
+}
+
+// tear returns some of the file's unsynced sectors to their durable contents.
+func (c *contents) tear(how Tearing, strict bool, random int64, lost losses) error {
+	latest, latestSize, err := c.openLatest()
 	if err != nil {
-		return TornFile{}, err
+		return err
 	}
-	latestSize := info.Size()
-	sectors, err := f.changedSectors()
+	defer latest.Close()
+	sectors, err := c.changedSectors(latest)
 	if err != nil || len(sectors) == 0 {
-		return TornFile{}, err
+		return err
 	}
 	// Each file has its own generator, so that the order in which the files are visited does not matter.
-	r := rand.New(rand.NewPCG(uint64(random), uint64(sectors[0])+uint64(len(sectors))))
-	survives := chooseSurvivors(how, len(sectors), r)
+	r := rand.New(rand.NewPCG(uint64(random), uint64(sectors[0].at)+uint64(len(sectors))))
+	pieces := c.pieces(sectors, latestSize, strict)
+	survives := chooseSurvivors(how, pieces, r)
 
-	// A file grows as its data reaches the disk. On some file systems the size can also arrive before the data.
-	size := f.journaledSize
-	if how == Reordered && r.IntN(2) == 0 {
+	size := c.durable.size
+	if strict && how == Reordered && r.IntN(2) == 0 {
 		size = latestSize
 	}
-	torn := TornFile{Unsynced: len(sectors)}
-	for i, at := range sectors {
-		length := min(sectorSize, latestSize-at)
+	loss := Loss{Path: c.file.path(), Rule: PartialWrite}
+	kept := 0
+	for i, p := range pieces {
 		if survives[i] {
-			torn.Kept++
-			size = max(size, at+length)
+			kept += len(p.sectors)
+			size = max(size, p.end)
 			continue
 		}
-		torn.LostBytes += length
-		if _, err := f.file.WriteAt(f.oldSector(at)[:length], at); err != nil {
-			return torn, err
+		for _, s := range p.sectors {
+			loss.Bytes += s.changedBytes
+			within := s.at % blockSize
+			old := c.durable.block(s.at - within)[within:]
+			if _, err := latest.WriteAt(old[:min(sectorSize, latestSize-s.at)], s.at); err != nil {
+				return err
+			}
 		}
 	}
-	return torn, f.file.Truncate(size)
+	loss.What = fmt.Sprintf("kept %d of %s", kept, phrase.Count(len(sectors), "unsynced sector"))
+	lost.add(loss)
+	return latest.Truncate(size)
 }
 
-// chooseSurvivors says for each of n sectors, in the order of their offsets, whether it survives.
-func chooseSurvivors(how Tearing, n int, r *rand.Rand) []bool {
-	survives := make([]bool, n)
-	if how == Reordered || n == 1 {
-		for i := range survives {
-			survives[i] = r.IntN(2) == 0
+// pieces groups the changed sectors of a file into pieces.
+func (c *contents) pieces(sectors []sector, latestSize int64, strict bool) (pieces []piece) {
+	previousBlock := int64(-1)
+	for _, s := range sectors {
+		block := s.at - s.at%blockSize
+		blockEnd := min(block+blockSize, latestSize)
+		appended := blockEnd > c.durable.size
+		// A block of zeros may have been written as such, but it may as well be a hole or preallocated.
+		isNew := appended || c.durable.blocks[block] == nil
+		switch {
+		case strict || !isNew:
+			pieces = append(pieces, piece{sectors: []sector{s}, end: min(s.at+sectorSize, latestSize)})
+		case block == previousBlock:
+			last := &pieces[len(pieces)-1]
+			last.sectors = append(last.sectors, s)
+		default:
+			pieces = append(pieces, piece{sectors: []sector{s}, end: blockEnd, appended: appended})
+		}
+		previousBlock = block
+	}
+	return pieces
+}
+
+// chooseSurvivors says for each piece whether it survives. The pieces are in the order of their offsets.
+func chooseSurvivors(how Tearing, pieces []piece, r *rand.Rand) []bool {
+	survives := make([]bool, len(pieces))
+	if how == Reordered || len(pieces) == 1 {
+		cutOff := false
+		for i, p := range pieces {
+			survives[i] = r.IntN(2) == 0 && !cutOff
+			cutOff = cutOff || p.appended && !survives[i]
 		}
 		return survives
 	}
-	// Keeping all sectors or none would be an ordinary kill or power failure.
-	for i := range 1 + r.IntN(n-1) {
+	// Keeping all pieces or none would be an ordinary kill or power failure.
+	for i := range 1 + r.IntN(len(pieces)-1) {
 		survives[i] = true
 	}
 	return survives
-}
-
-// changedSectors returns the offsets of the sectors that differ from their old contents, in ascending order.
-func (f *dirtyFile) changedSectors() ([]int64, error) {
-	var changed []int64
-	page := make([]byte, pageSize)
-	for _, at := range slices.Sorted(maps.Keys(f.written)) {
-		n, err := f.file.ReadAt(page, at)
-		if err != nil && err != io.EOF {
-			return nil, err
-		}
-		for latest := range slices.Chunk(page[:n], sectorSize) {
-			if !bytes.Equal(latest, f.oldSector(at)[:len(latest)]) {
-				changed = append(changed, at)
-			}
-			at += sectorSize
-		}
-	}
-	return changed, nil
-}
-
-// oldSector returns what the sector at an offset holds if no unsynced write to it survives. The sector must be in a
-// page that was written.
-func (f *dirtyFile) oldSector(at int64) []byte {
-	sector := make([]byte, sectorSize)
-	if page := f.pages[at-at%pageSize]; page != nil {
-		copy(sector, page[at%pageSize:])
-	}
-	for _, s := range f.discarded {
-		from := max(s.from, at)
-		to := min(s.to, at+sectorSize)
-		if from < to {
-			clear(sector[from-at : to-at])
-		}
-	}
-	return sector
-}
-
-// span is the range of bytes [from, to) of a file.
-type span struct{ from, to int64 }
-
-// noteWrite records a write of the bytes [from, to).
-func (f *dirtyFile) noteWrite(from, to int64) {
-	f.unsyncedBytes += to - from
-	for at := from - from%pageSize; at < to; at += pageSize {
-		f.written[at] = true
-	}
-}
-
-// noteDiscard records that a truncation or a punched hole has discarded the bytes [from, to).
-func (f *dirtyFile) noteDiscard(from, to int64) {
-	covers := func(s span) bool { return s.from <= from && min(to, f.size) <= s.to }
-	if from < f.size && !slices.ContainsFunc(f.discarded, covers) { // only synced bytes have old contents to lose
-		f.discarded = append(f.discarded, span{from: from, to: to})
-	}
 }

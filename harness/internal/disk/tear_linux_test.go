@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -61,17 +62,18 @@ func scribble(dir string, seed int) (m fileModel) {
 	file := ok(os.Create(filepath.Join(dir, "new")))
 	defer file.Close()
 	for i := range 12 {
-		at := r.IntN(3 * pageSize)
-		length := 1 + r.IntN(pageSize)
+		at := r.IntN(3 * blockSize)
+		length := 1 + r.IntN(blockSize)
 		grow := func(b []byte) []byte { return resized(b, max(len(b), at+length)) }
 		switch choice := r.IntN(10); {
 		case i == 5 && seed%4 > 0, choice == 0:
 			check(file.Sync())
 			m.old = slices.Clone(m.latest)
 		case choice == 1:
+			at++ // closing a file that was truncated to nothing would flush it
 			check(file.Truncate(int64(at)))
 			m.latest = resized(m.latest, at)
-			m.old = resized(m.old, at)
+			m.old = withLatestBlocks(resized(m.old, at), m.latest, int64(at), int64(at+1))
 		case choice == 2:
 			check(syscall.Fallocate(int(file.Fd()), 0, int64(at), int64(length)))
 			m.latest = grow(m.latest)
@@ -79,9 +81,8 @@ func scribble(dir string, seed int) (m fileModel) {
 		case choice == 3:
 			const punch = unix.FALLOC_FL_PUNCH_HOLE | unix.FALLOC_FL_KEEP_SIZE
 			check(syscall.Fallocate(int(file.Fd()), punch, int64(at), int64(length)))
-			for _, b := range [][]byte{m.latest, m.old} {
-				clear(b[min(at, len(b)):min(at+length, len(b))])
-			}
+			clear(m.latest[min(at, len(m.latest)):min(at+length, len(m.latest))])
+			m.old = withLatestBlocks(m.old, m.latest, int64(at), int64(at+length))
 		default:
 			data := bytes.Repeat([]byte{byte(i + 1)}, length)
 			ok(file.WriteAt(data, int64(at)))
@@ -120,13 +121,39 @@ func (m fileModel) survivors(got []byte) (string, error) {
 	return letters, nil
 }
 
+// checkOrdered applies the rules of ext4's data=ordered: a new block arrives whole or not at all, and the size never
+// covers appended data that has not arrived.
+func (m fileModel) checkOrdered(got []byte) error {
+	if len(got) > len(m.old) && !bytes.Equal(got[len(m.old):], m.latest[len(m.old):len(got)]) {
+		return fmt.Errorf("the data after the durable size %d is not what was appended", len(m.old))
+	}
+	if len(got) != len(m.old) && len(got) != len(m.latest) && len(got)%blockSize != 0 {
+		return fmt.Errorf("the size %d is in the middle of a block", len(got))
+	}
+	for at := 0; at < len(m.old); at += blockSize {
+		end := min(at+blockSize, len(m.old))
+		old := m.old[at:end]
+		isNew := bytes.Equal(old, zeroBlock[:len(old)])
+		if isNew && !bytes.Equal(got[at:end], old) && !bytes.Equal(got[at:end], m.latest[at:end]) {
+			return fmt.Errorf("the new block at %d is torn", at)
+		}
+	}
+	return nil
+}
+
 func TestTearAgainstReference(t *testing.T) {
-	tear := func(seed int, how Tearing) ([]byte, []TornFile) {
+	t.Run("ext4", func(t *testing.T) { testTear(t, false) })
+	t.Run("strict", func(t *testing.T) { testTear(t, true) })
+}
+
+func testTear(t *testing.T, strict bool) {
+	tear := func(seed int, how Tearing) ([]byte, []Loss) {
 		d := ok(New(t.TempDir()))
+		d.Strict = strict
 		runChild(t, d, "scribble", d.dir, fmt.Sprint(seed))
 		files := ok(d.Tear(how, int64(seed)))
 		torn := ok(os.ReadFile(filepath.Join(d.dir, "file")))
-		if lost := ok(d.PowerOff()); lost > 0 || !bytes.Equal(torn, ok(os.ReadFile(filepath.Join(d.dir, "file")))) {
+		if lost := ok(d.PowerOff()); len(lost) > 0 || !bytes.Equal(torn, ok(os.ReadFile(filepath.Join(d.dir, "file")))) {
 			t.Errorf("seed %d: what survived was not durable", seed)
 		}
 		check(d.Close())
@@ -136,20 +163,29 @@ func TestTearAgainstReference(t *testing.T) {
 	for seed := range 2 * *seeds {
 		how := Tearing(seed / 4 % 2)
 		got, files := tear(seed, how)
-		letters, err := scribble(t.TempDir(), seed).survivors(got)
+		model := scribble(t.TempDir(), seed)
+		letters, err := model.survivors(got)
+		if err == nil && !strict {
+			err = model.checkOrdered(got)
+		}
 		if err != nil {
 			t.Fatalf("seed %d: %v", seed, err)
 		}
 		kept := bytes.Count([]byte(letters), []byte("k"))
 		overtaken := bytes.Contains([]byte(letters), []byte("lk"))
-		if how == Torn && (overtaken || len(letters) > 1 && (kept == 0 || kept == len(letters))) {
+		pieces := len(letters) // at least so many could be kept or lost separately
+		if !strict {
+			pieces = (len(letters)*sectorSize + blockSize - 1) / blockSize
+		}
+		if how == Torn && (overtaken || pieces > 1 && (kept == 0 || kept == len(letters))) {
 			t.Errorf("seed %d: the sectors of a torn file are %s", seed, letters)
 		}
 		if overtaken {
 			reordered++
 		}
+		report := fmt.Sprintf("kept %d of %d unsynced sector", kept, len(letters))
 		if len(files) != min(len(letters), 1) ||
-			len(files) == 1 && (files[0].Path != "file" || files[0].Kept != kept || files[0].Unsynced != len(letters)) {
+			len(files) == 1 && (files[0].Path != "file" || !strings.HasPrefix(files[0].What, report)) {
 			t.Errorf("seed %d: reported %+v, but the sectors are %s", seed, files, letters)
 		}
 		if seed < 8 {
@@ -158,7 +194,8 @@ func TestTearAgainstReference(t *testing.T) {
 			}
 		}
 	}
-	if reordered < *seeds/3 {
+	// Only on a strict disk can appended data overtake earlier data, so by default that is rarer.
+	if strict && reordered < *seeds/3 || reordered == 0 {
 		t.Errorf("only %d files had a later sector without an earlier one", reordered)
 	}
 }
