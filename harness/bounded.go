@@ -76,6 +76,7 @@ func (c *cluster) trimRecords() (crashed bool, err error) {
 			crashed = crashed || record.crashed()
 		}
 		n.incarnations = kept
+		crashed = crashed || slices.ContainsFunc(n.backgroundExits, func(e backgroundExit) bool { return e.isCrash })
 		err = errors.Join(err, n.log.rotate())
 	}
 	return crashed, err

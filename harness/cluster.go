@@ -60,6 +60,8 @@ type node struct {
 	foundTaken bool
 	excuse     string // why it may stop or refuse to start, or ""; see excuse.go
 
+	backgroundExits []backgroundExit // see crash_background.go
+
 	// The fields below, and Rejoin and Server of spec, belong to the fault whose turn it is at the node. It changes
 	// spec only with the cluster's mutex held, so that others may copy it.
 	program  string // the path of its latest command
@@ -196,7 +198,7 @@ func (n *node) withoutSecrets(line string) string {
 
 // nodeNotices returns what a user should know about how the nodes behaved, apart from their exits.
 func (c *cluster) nodeNotices(plan *faultnet.Schedule) []string {
-	notices := c.udpNotices(plan)
+	notices := slices.Concat(c.udpNotices(plan), c.sharedSocketNotices())
 	for _, id := range c.startedNodes() {
 		notices = append(notices, c.nodes[id].log.notices(id)...)
 	}

@@ -16,8 +16,8 @@ import (
 // This file tells crashes from the deaths that the harness caused. It keeps a record of every process that a node
 // has had, and at the end of a run lists the crashes, each with the line of the node's log that explains it.
 
-// exitInfo says how a process ended. Type process embeds it. All fields but doomed are set before the process counts
-// as ended.
+// exitInfo says how a process ended. Type process embeds it. The fields from err to polite are set before the process
+// counts as ended.
 type exitInfo struct {
 	// doomed says that the harness has begun to end the process, so that its exit is no crash.
 	doomed   atomic.Bool
@@ -25,6 +25,9 @@ type exitInfo struct {
 	at       time.Time // when it ended
 	byItself bool      // neither the harness nor the supervisor ended it
 	polite   bool      // it exited with status 0, or by a signal that asks it to stop
+
+	// backgroundExits has the failures of the processes that run beside it. It is closed when the process ends.
+	backgroundExits chan backgroundExit
 }
 
 // incarnation is one process of a node, from a start or restart to its end.
@@ -134,6 +137,9 @@ func (c *cluster) crashes(start time.Time, stop *time.Time) (list []report.Crash
 			notices = append(notices, fmt.Sprintf("node %s could not be restarted", id))
 		}
 		n.process.doom() // the run is over, so a later exit is no crash
+		backgroundCrashes, backgroundNotices := n.backgroundCrashes(start)
+		list = append(list, backgroundCrashes...)
+		notices = append(notices, backgroundNotices...)
 		for i, record := range n.incarnations {
 			switch {
 			case record.setup || record.alive() || record.killed():

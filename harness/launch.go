@@ -72,6 +72,11 @@ func (c *cluster) spawn(n *node, d *disk.Disk, command Command, record incarnati
 		n.program = command.Path
 		n.paused = false
 		n.incarnations = append(n.incarnations, record)
+		go func() {
+			for exit := range record.backgroundExits {
+				c.noteBackgroundExit(n, record.process, exit)
+			}
+		}()
 	}
 	return err
 }

@@ -53,14 +53,35 @@ func startAt(at placement, c Command, out, log *os.File) (*process, error) {
 	}
 	_ = pipe.SetReadDeadline(time.Time{})
 	p.id = started.Pid
+	p.backgroundExits = make(chan backgroundExit, maxBackgroundExits)
 	go func() {
-		exited := event{Error: "its supervisor was killed"}
-		_ = events.Decode(&exited)
+		exited := p.awaitExit(events)
 		p.err, p.at, p.polite, p.byItself = errors.New(exited.Error), time.Now(), exited.Polite, exited.Own && !p.doomed.Load()
 		closeAll(pipe)
 		close(p.ended)
 	}()
 	return p, nil
+}
+
+// awaitExit returns the event with which the command ends. Meanwhile it passes on the failures of other processes.
+func (p *process) awaitExit(events *gob.Decoder) event {
+	defer close(p.backgroundExits)
+	for {
+		var e event
+		if events.Decode(&e) != nil {
+			return event{Error: "its supervisor was killed"}
+		}
+		if !e.Background {
+			return e
+		}
+		if p.doomed.Load() {
+			continue // a process may end in any way once the harness has begun to end its node
+		}
+		select {
+		case p.backgroundExits <- backgroundExit{status: e.Error, aborted: e.Aborted, at: time.Now()}:
+		default: // only a node's are read
+		}
+	}
 }
 
 // startSupervisor returns the pipe on which the new supervisor sends its events.

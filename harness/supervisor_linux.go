@@ -13,6 +13,9 @@ import (
 	"sync/atomic"
 	"syscall"
 	"time"
+	"unsafe"
+
+	"golang.org/x/sys/unix"
 
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/disk"
@@ -26,7 +29,8 @@ import (
 // imports this package, the init functions of other packages may run in a supervisor too.
 //
 // The harness sends one gob-encoded Command on standard input. The supervisor
-// sends one event when the command has started and one when it has exited.
+// sends one event when the command has started and one when it has exited. In between, it
+// sends one for each other process that it sees fail; see crash_background.go.
 
 // supervisorName is a supervisor's program name. It omits "pinyon" so that
 // killing pinyon by name leaves the supervisors to clean up.
@@ -50,6 +54,9 @@ type event struct {
 
 	Own    bool // it exited before the supervisor was told to end it
 	Polite bool // see ending
+
+	Background bool // another process has failed, and the command may still be running
+	Aborted    bool // see aborted
 }
 
 func init() {
@@ -85,33 +92,28 @@ func supervise() {
 			time.Sleep(pause)
 		}
 	}()
-	if pid, status, ok := reap(pids); ok {
+	exited := func(name string, status syscall.WaitStatus) {
+		// A broken pipe is how the first commands of a pipeline normally end.
+		if !quitting.Load() && !polite(status) && endingSignal(status) != syscall.SIGPIPE {
+			_ = events.Encode(event{Error: exitText(status) + " in its background process " + oneLine(name),
+				Background: true, Aborted: aborted(name, status)})
+		}
+	}
+	if err == nil && command.MayFork {
+		go watchJobs(pids[0], exited)
+	}
+	if pid, status, ok := reap(pids, exited); ok {
 		if command.MayFork && status == 0 {
-			status = reapBackground()
+			_, status, _ = reap(nil, exited) // the node lives as long as anything that the command has left running
 		}
 		_ = events.Encode(event{Error: exitText(status) + sidecars[pid], Own: !quitting.Load(), Polite: polite(status)})
-		reap(nil)
+		reap(nil, func(string, syscall.WaitStatus) {})
 	}
 }
 
 func inherited(fd int) *os.File {
 	syscall.CloseOnExec(fd)
 	return os.NewFile(uintptr(fd), "inherited")
-}
-
-// reapBackground waits for all processes that a command has left running, and returns the status of the last to exit.
-func reapBackground() syscall.WaitStatus {
-	var last syscall.WaitStatus
-	for {
-		var status syscall.WaitStatus
-		_, err := syscall.Wait4(-1, &status, 0, nil)
-		if errors.Is(err, syscall.ECHILD) {
-			return last
-		}
-		if err == nil {
-			last = status
-		}
-	}
 }
 
 // startSupervised reads c from the harness, and starts the command and its sidecars in a new process group. It
@@ -154,24 +156,62 @@ func startSupervised(c *Command) (pids []int, sidecars map[int]string, err error
 	return pids, sidecars, nil
 }
 
-// reap reaps descendants until one of pids has exited, or none is left.
-func reap(pids []int) (pid int, status syscall.WaitStatus, ok bool) {
+// reap reaps descendants until one of pids has exited (ok is true), or none is left. It returns the last one that it
+// has reaped, and calls exited for each that is not among pids.
+func reap(pids []int, exited func(name string, status syscall.WaitStatus)) (pid int, status syscall.WaitStatus, ok bool) {
 	for {
-		pid, err := syscall.Wait4(-1, &status, 0, nil)
-		if errors.Is(err, syscall.ECHILD) || slices.Contains(pids, pid) {
-			return pid, status, err == nil
+		next, err := awaitZombie()
+		if errors.Is(err, syscall.ECHILD) {
+			return pid, status, false
 		}
+		if err != nil {
+			continue // a signal has interrupted the wait
+		}
+		name := readProcessStatus(next).name // it is gone once the process is reaped
+		if _, err := syscall.Wait4(next, &status, 0, nil); err != nil {
+			continue
+		}
+		pid = next
+		if slices.Contains(pids, pid) {
+			return pid, status, true
+		}
+		exited(name, status)
 	}
 }
 
-// polite reports whether a process ended as one does that is asked to. Shells and Java
-// report a signal as 128 plus its number.
-func polite(status syscall.WaitStatus) bool {
-	by := status.Signal()
-	if status.Exited() {
-		by = syscall.Signal(status.ExitStatus() - 128)
+// awaitZombie waits until a child has exited, and leaves it to be reaped.
+func awaitZombie() (pid int, err error) {
+	// This is siginfo_t as waitid(2) fills it in. unix.Siginfo has no field for the pid.
+	var info struct {
+		_   [3]int32
+		_   [0]uintptr // what follows is aligned like a pointer
+		pid int32
+		_   [128]byte
 	}
+	err = unix.Waitid(unix.P_ALL, 0, (*unix.Siginfo)(unsafe.Pointer(&info)), unix.WEXITED|unix.WNOWAIT, nil)
+	return int(info.pid), err
+}
+
+// endingSignal returns the signal that may have ended a process. Shells and Java report a signal as 128 plus its
+// number.
+func endingSignal(status syscall.WaitStatus) syscall.Signal {
+	if status.Exited() {
+		return syscall.Signal(status.ExitStatus() - 128)
+	}
+	return status.Signal()
+}
+
+// polite reports whether a process ended as one does that is asked to.
+func polite(status syscall.WaitStatus) bool {
+	by := endingSignal(status)
 	return status == 0 || by == syscall.SIGINT || by == syscall.SIGTERM || by == syscall.SIGHUP
+}
+
+// aborted reports whether the process with this name was ended by a signal that stands for a bug in a program. Of
+// exit statuses, only a shell's is known to mean that.
+func aborted(name string, status syscall.WaitStatus) bool {
+	bugs := []syscall.Signal{syscall.SIGABRT, syscall.SIGSEGV, syscall.SIGBUS, syscall.SIGILL, syscall.SIGFPE}
+	return slices.Contains(bugs, endingSignal(status)) && (status.Signaled() || slices.Contains(shells, name))
 }
 
 func exitText(status syscall.WaitStatus) string {
