@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"os"
 
+	"pinyon/consistency/report"
 	"pinyon/faultnet"
 	"pinyon/internal/algo"
 )
@@ -32,6 +33,9 @@ type Evidence struct {
 	Effect        string  `json:"effect,omitempty"`         // what the fault was seen to change
 	Packets       int64   `json:"packets,omitempty"`        // how many a link fault affected on a private network
 	Fired         *Firing `json:"fired,omitempty"`          // the event on which it began, if it has a trigger
+
+	// Disk says what a fault of the disk dropped, undid or damaged, file by file.
+	Disk []report.DiskChange `json:"disk,omitempty"`
 
 	countsPackets bool // it is a link fault on a private network
 	crashed       bool // Error says only that nodes crashed when they restarted

@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
+	"pinyon/consistency/report"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/disk"
 	"pinyon/internal/phrase"
@@ -19,7 +21,10 @@ import (
 // diskFaults implements the faults of the disk, by kind.
 var diskFaults = map[faultnet.Kind]nodeFault{
 	faultnet.Power: {
-		begin:    func(_ context.Context, h *hit) error { return h.cluster.cutPower(h.node) },
+		begin: func(_ context.Context, h *hit) (err error) {
+			h.losses, err = h.cluster.cutPower(h.node, (*disk.Disk).PowerOff)
+			return err
+		},
 		restarts: true,
 		probe:    probeByPing,
 	},
@@ -37,11 +42,30 @@ var diskFaults = map[faultnet.Kind]nodeFault{
 	faultnet.FsyncError: callFault(disk.Fsync, true),
 }
 
+// diskChanges returns what the step, which began at the given time, did to the files of its nodes.
+func (in *injection) diskChanges(at int64) (changes []report.DiskChange) {
+	for _, id := range in.Nodes {
+		for _, loss := range in.hits[id].losses {
+			changes = append(changes, report.DiskChange{
+				Fault:  string(in.Kind),
+				Node:   id,
+				At:     at,
+				Path:   loss.Path,
+				What:   loss.What,
+				Rule:   string(loss.Rule),
+				Reason: loss.Rule.Explain(),
+			})
+		}
+	}
+	return changes
+}
+
 // tearingFault is a power failure that keeps a part of the unsynced data. It has no effect if all data was synced.
 func tearingFault(how disk.Tearing) nodeFault {
 	begin := func(_ context.Context, h *hit) error {
 		tear := func(d *disk.Disk) ([]disk.Loss, error) { return d.Tear(how, h.step.Random) }
-		lost, err := h.cluster.cutPowerWith(h.node, tear)
+		lost, err := h.cluster.cutPower(h.node, tear)
+		h.losses = lost
 		var effects []string
 		for _, loss := range lost {
 			effects = append(effects, loss.What+" of "+loss.Path)
@@ -86,6 +110,7 @@ func killAndDamage(ctx context.Context, h *hit, harm func(disk.Selection) (effec
 	effect, err := harm(selectFiles(h))
 	if effect != "" { // even after an error, the file may have changed
 		h.effect = phrase.Printable(effect) + how
+		h.losses = []disk.Loss{{What: effect, Rule: disk.Damage}}
 		h.cluster.excuse(h.node, "damage to its files")
 	}
 	if err != nil {
@@ -153,14 +178,17 @@ func callFault(op disk.Op, fails bool) nodeFault {
 
 // interfere starts to delay or fail calls on the disk d. stop ends that, and sets the hit's effect if any call was hit.
 func interfere(h *hit, d *disk.Disk, op disk.Op, fails bool) (stop func()) {
-	var calls atomic.Int64
+	var mutex sync.Mutex
+	calls := map[string]int{} // by path
 	stopped := make(chan struct{})
 	excuse := sync.OnceFunc(func() { h.cluster.excuse(h.node, "an I/O error") })
 	remove := d.Intercept(func(call disk.Call) bool {
 		if !call.Matches(op, h.step.File) {
 			return true
 		}
-		calls.Add(1)
+		mutex.Lock()
+		calls[call.Path]++
+		mutex.Unlock()
 		if fails {
 			excuse() // before the node can react to the error
 			return false
@@ -175,7 +203,17 @@ func interfere(h *hit, d *disk.Disk, op disk.Op, fails bool) (stop func()) {
 	return func() {
 		remove()
 		close(stopped)
-		switch n := int(calls.Load()); {
+		mutex.Lock()
+		defer mutex.Unlock()
+		n := 0
+		for _, path := range slices.Sorted(maps.Keys(calls)) {
+			n += calls[path]
+			if fails {
+				what := fmt.Sprintf("%s failed with EIO", phrase.Count(calls[path], string(op)))
+				h.losses = append(h.losses, disk.Loss{Path: path, What: what, Rule: disk.IOError})
+			}
+		}
+		switch {
 		case n == 0:
 		case fails:
 			h.effect = fmt.Sprintf("%s failed with EIO", phrase.Count(n, string(op)))

@@ -240,6 +240,7 @@ func (n *nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
 	leave()
 	e.Packets = n.cluster.affectedPackets(step.Links) - affectedBefore
 	e.Effect = in.effect(step.Nodes)
+	e.Disk = in.diskChanges(e.From)
 	n.annotate(e, in, missed)
 	n.after(undo, in, places, e.Probes, stopsBefore)
 	if err != nil {

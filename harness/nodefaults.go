@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"pinyon/faultnet"
+	"pinyon/harness/internal/disk"
 	"pinyon/internal/algo"
 )
 
@@ -37,7 +38,8 @@ type hit struct {
 	cluster *cluster
 	step    *faultnet.Step
 	node    string
-	effect  string // what the fault was seen to change, for the user; "" if nothing
+	effect  string      // what the fault was seen to change, for the user; "" if nothing
+	losses  []disk.Loss // what a fault of the disk did to each file
 }
 
 // nodeFaultOf returns the implementation of a kind of fault.

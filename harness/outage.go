@@ -92,14 +92,8 @@ func (ds *disks) trackRestart(id string) (done func()) {
 	}
 }
 
-// cutPower kills a node and discards its unsynced writes.
-func (c *cluster) cutPower(id string) error {
-	_, err := c.cutPowerWith(id, (*disk.Disk).PowerOff)
-	return err
-}
-
-// cutPowerWith kills a node, and calls discard to undo unsynced writes on its disk. It returns what was lost.
-func (c *cluster) cutPowerWith(id string, discard func(*disk.Disk) ([]disk.Loss, error)) ([]disk.Loss, error) {
+// cutPower kills a node, and calls discard to undo unsynced writes on its disk. It returns what was lost.
+func (c *cluster) cutPower(id string, discard func(*disk.Disk) ([]disk.Loss, error)) ([]disk.Loss, error) {
 	ds := &c.disks
 	if ds.byNode[id] == nil {
 		return nil, errNoDisk

@@ -67,6 +67,9 @@ func (s *Summary) toRun(failure error) *report.Run {
 	run.Unavailable = s.Unavailable
 	run.Diverged = s.Diverged
 	run.Lost = s.Lost
+	for _, e := range s.Evidence {
+		run.Disk = append(run.Disk, e.Disk...)
+	}
 	run.Statistics = s.Statistics
 	if failure != nil {
 		run.Error = oneLine(failure.Error())

@@ -80,6 +80,9 @@ type Unavailability = impl.Unavailability
 // LostWrites counts the acknowledged writes that no node had after recovery, over all keys.
 type LostWrites = impl.LostWrites
 
+// DiskChange is what one fault did to one file of a node.
+type DiskChange = impl.DiskChange
+
 // Statistics describe how a store behaved during a run. They do not affect its verdict.
 type Statistics = impl.Statistics
 

@@ -34,6 +34,9 @@ func Text(w io.Writer, in *Input, o Options) error {
 	t.lags()
 	t.painted(Line(in, o))
 	t.violations()
+	for _, line := range in.diskLines() {
+		t.painted(line)
+	}
 	lostWrites := in.Run != nil && in.Run.Lost != nil // the headline of a violation lacks their count
 	if (in.runOverridesVerdict() || lostWrites) && in.FirstViolation() != nil {
 		t.painted(in.coloredOutcome(o.Color))

@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// Loss is what a power failure did to one file or directory, by one rule.
+// Loss is what a fault did to one file or directory, by one rule.
 type Loss struct {
 	Path  string // relative to the disk's directory, as the store last knew it
 	What  string // such as "undid its creation"
@@ -19,7 +19,7 @@ type Loss struct {
 	Bytes int64 // of written data that is gone
 }
 
-// Rule names the reason why a power failure may lose a change. docs/DISKS.md lists the rules with their sources.
+// Rule names the reason why a fault may lose a change. docs/DISKS.md lists the rules with their sources.
 type Rule string
 
 // The rules, which Explain puts into words.
@@ -29,6 +29,8 @@ const (
 	UnsyncedName      Rule = "unsynced-name"
 	UnsyncedMetadata  Rule = "unsynced-metadata"
 	PartialWrite      Rule = "partial-write"
+	IOError           Rule = "io-error"
+	Damage            Rule = "damage"
 )
 
 // Explain returns the rule as a sentence.
@@ -40,6 +42,8 @@ func (r Rule) Explain() string {
 		UnsyncedName:     "With --strict-fsync, a change of names is durable only after an fsync of its directory.",
 		UnsyncedMetadata: "With --strict-fsync, a file's size and attributes are durable only after an fsync of that file.",
 		PartialWrite:     "Data that was written since its file's last fsync may reach the disk only in part.",
+		IOError:          "A failed write changes nothing, except in mapped memory, and a failed fsync makes nothing durable.",
+		Damage:           "The fault damaged the file on purpose. No file system promises that a store survives this.",
 	}[r]
 }
 
