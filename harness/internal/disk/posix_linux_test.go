@@ -1,0 +1,62 @@
+package disk
+
+import (
+	"bytes"
+	"maps"
+	"os"
+	"os/exec"
+	"slices"
+	"testing"
+
+	"github.com/hanwen/go-fuse/v2/posixtest"
+)
+
+// posixDirVariable tells a child process that it should mount the disk, and where the disk will appear.
+const posixDirVariable = "PINYON_TEST_POSIX_DIR"
+
+// TestPOSIX runs go-fuse's file system tests on the disk. Only a child process can see the mount, so the test
+// starts itself again.
+func TestPOSIX(t *testing.T) {
+	if dir := os.Getenv(posixDirVariable); dir != "" {
+		if err := Mount(3); err != nil {
+			t.Fatal(err)
+		}
+		runPOSIXCases(t, dir)
+		return
+	}
+	if !mayMount() {
+		t.Skip("this user may not mount a FUSE file system")
+	}
+	dir := t.TempDir()
+	d := ok(New(dir))
+	var output bytes.Buffer
+	child := exec.Command("/proc/self/exe", "-test.run=^TestPOSIX$", "-test.v", "-test.timeout=2m")
+	child.Env = append(os.Environ(), posixDirVariable+"="+dir)
+	child.Stdout = &output
+	child.Stderr = &output
+	if err := d.Start(child); err != nil {
+		t.Fatal(err)
+	}
+	if err := child.Wait(); err != nil {
+		t.Errorf("the tests on the disk failed: %v", err)
+	}
+	t.Log(&output)
+	check(d.Close())
+}
+
+// skippedPOSIXCases fail on a real directory too.
+var skippedPOSIXCases = map[string]string{
+	"FcntlFlockLocksFile": "it expects a process to conflict with its own lock",
+	"OpenSymlinkRace":     "it follows a link to a file outside the test's directory",
+}
+
+func runPOSIXCases(t *testing.T, mounted string) {
+	for _, name := range slices.Sorted(maps.Keys(posixtest.All)) {
+		t.Run(name, func(t *testing.T) {
+			if reason, skip := skippedPOSIXCases[name]; skip {
+				t.Skip(reason)
+			}
+			posixtest.All[name](t, ok(os.MkdirTemp(mounted, name)))
+		})
+	}
+}
