@@ -44,7 +44,7 @@ func TestPOSIX(t *testing.T) {
 	check(d.Close())
 }
 
-// skippedPOSIXCases fail on a real directory too.
+// skippedPOSIXCases gives the reason for each case that is never run.
 var skippedPOSIXCases = map[string]string{
 	"FcntlFlockLocksFile": "it expects a process to conflict with its own lock",
 	"OpenSymlinkRace":     "it follows a link to a file outside the test's directory",
@@ -56,7 +56,19 @@ func runPOSIXCases(t *testing.T, mounted string) {
 			if reason, skip := skippedPOSIXCases[name]; skip {
 				t.Skip(reason)
 			}
-			posixtest.All[name](t, ok(os.MkdirTemp(mounted, name)))
+			// A case skips itself when it finds a feature missing, which would hide the very faults sought here.
+			if runPOSIXCase(t, name, "disk", mounted) && !runPOSIXCase(t, name, "real", t.TempDir()) {
+				t.Error("the case skips itself on the disk, but not in a real directory")
+			}
 		})
 	}
+}
+
+// runPOSIXCase runs one case in a new directory below parent, as a subtest with the given label.
+func runPOSIXCase(t *testing.T, name, label, parent string) (skipped bool) {
+	t.Run(label, func(t *testing.T) {
+		defer func() { skipped = t.Skipped() }()
+		posixtest.All[name](t, ok(os.MkdirTemp(parent, name)))
+	})
+	return skipped
 }
