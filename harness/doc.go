@@ -5,7 +5,8 @@
 // # How a run works
 //
 // Record (run.go) is the entry point, and the place to start reading. It takes a Config and a Target, which is the
-// store under test (target.go). It starts the nodes as a cluster, on a network in which every link can fail.
+// store under test (target.go). settings.go fills in what the Config leaves open.
+// Record starts the nodes as a cluster, on a network in which every link can fail.
 // Clients then perform operations while the nemesis carries out a schedule of faults. At the end the network is
 // healed, each key gets a final read at each node, and a Summary is returned. The run's directory (Config.Dir) keeps
 // history.jsonl, schedule.jsonl, faults.jsonl, summary.json and the nodes' logs.
@@ -44,6 +45,8 @@
 //	                that should be running must serve a read. service.go tracks when each last did.
 //	converge.go     Final reads that differ between nodes are repeated. If the store or the user has promised
 //	                convergence, a difference that remains fails the run.
+//	lost.go         Acknowledged writes that no node has after recovery are counted. They fail the run if durability
+//	                is promised. lost_ledger.go decides whether a final read accounts for a write.
 //
 // outcome.go saves these findings, so that the run has the same verdict when its directory is checked again.
 //
@@ -163,6 +166,7 @@
 //	AllowUnavailable  a store that does not recover does not fail the run
 //	PrimaryOnly       only a primary serves reads, so the other nodes need not
 //	Converges         once writes stop, all nodes come to return the same
+//	Durable           no acknowledged write is ever lost
 //	Actions           the store's actions
 //	Survives          the kinds of fault that it promises to survive, beyond kills, pauses and those of the network
 //	Moments, Files    patterns for the log lines and the files at which a fault is most likely to find a bug

@@ -45,7 +45,8 @@ var canCutPower = sync.OnceValue(func() error {
 	d := disk.ForTrial() // has no directory of its own
 	if err := errors.Join(tryMount(d), d.Close()); err != nil {
 		return fmt.Errorf("power failures, slow or failing disks, and disk triggers need /dev/fuse, "+
-			"and either root or unprivileged user namespaces: %w", err)
+			"and either root or unprivileged user namespaces (in Docker, pass --device /dev/fuse "+
+			"--cap-add SYS_ADMIN --security-opt apparmor=unconfined): %w", err)
 	}
 	return nil
 })

@@ -39,7 +39,8 @@ func remedy(read func(setting string) string) string {
 		}
 	}
 	return "It needs Linux, and either root or unprivileged user namespaces. Start a Docker container with " +
-		"--security-opt seccomp=unconfined --security-opt apparmor=unconfined, or with --privileged."
+		"--security-opt seccomp=unconfined --security-opt apparmor=unconfined, or with --privileged. " +
+		"As root, also pass --cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add SYS_PTRACE."
 }
 
 func readSetting(setting string) string {
