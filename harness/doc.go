@@ -52,7 +52,8 @@
 //
 // Statistics do not affect the verdict. An observer (observer.go) passes each operation, and each panic in a node's
 // log (logerrors.go), to package runstats, which computes Summary.Statistics. A logFollower (logfollow.go) reads a
-// log as it grows, for the observer and for triggers.
+// log as it grows, for the observer and for triggers. nodelog.go holds a node's output in memory, and nodelog_file.go
+// saves it without secrets (secrets.go).
 //
 // # The two kinds of network
 //
@@ -185,8 +186,8 @@
 // An adapter's process has the type program. openProgram starts it, with a function of the type starter, and asks
 // for its claim; program.call sends it a request. A process is stopped while it is paused by SIGSTOP.
 //
-// oneLine shortens text to one printable line. writeFile replaces a file atomically. logLines(path, 0, -1) and
-// linesOf(file, 0, -1) return the nonblank lines from a file's start to its end. An error of the type unsupported
+// oneLine shortens text to one printable line. writeFile replaces a file atomically.
+// linesOf(file, 0, -1) returns the nonblank lines from a file's start to its end. An error of the type unsupported
 // matches errors.ErrUnsupported.
 //
 // # What the scripts use

@@ -27,9 +27,11 @@ import (
 // lossCheck follows the acknowledged writes that no final read has accounted for so far.
 type lossCheck struct {
 	*load
-	ledger  *ledger
-	missing map[int][]ledgerWrite // by the number of their key
-	skipped int                   // keys with acknowledged writes about which nothing can be said
+	ledger *ledger
+	// acknowledged has the writes that are checked, and missing those that no read accounts for, by the number of
+	// their key.
+	acknowledged, missing map[int][]ledgerWrite
+	skipped               int // keys with acknowledged writes about which nothing can be said
 	// silent lists the nodes that answered at first, but stopped while the missing writes were read again.
 	silent []string
 }
@@ -92,7 +94,7 @@ func (l *load) newLossCheck(sum *Summary) *lossCheck {
 	for i := range recorded.Len() {
 		book.add(l.work, recorded.Op(i))
 	}
-	c := &lossCheck{load: l, ledger: book, missing: map[int][]ledgerWrite{}}
+	c := &lossCheck{load: l, ledger: book, acknowledged: map[int][]ledgerWrite{}}
 	for number := range l.work.keysUsed() {
 		key := book.key(keyName(number).Label())
 		writes := slices.DeleteFunc(slices.Clone(key.writes), func(w ledgerWrite) bool { return !w.acknowledged })
@@ -101,11 +103,36 @@ func (l *load) newLossCheck(sum *Summary) *lossCheck {
 		case key.opaque || !c.hasState(number):
 			c.skipped++
 		default:
-			c.missing[number] = writes
+			c.acknowledged[number] = writes
 		}
 	}
-	c.dropAccounted()
+	c.findMissing()
 	return c
+}
+
+// findMissing starts afresh: a write is missing unless the latest final read at some node accounts for it.
+func (c *lossCheck) findMissing() {
+	c.missing = map[int][]ledgerWrite{}
+	for number, writes := range c.acknowledged {
+		c.missing[number] = slices.Clone(writes)
+	}
+	c.dropAccounted()
+}
+
+// awaitAgain is await after the wait for convergence. In that time a deposed primary may have rolled back writes that
+// its first final read still showed.
+func (c *lossCheck) awaitAgain(ctx context.Context, r *recoveryCheck, sum *Summary) {
+	if c == nil {
+		return
+	}
+	before := c.missing
+	c.findMissing()
+	for number, writes := range c.missing {
+		if len(writes) > len(before[number]) {
+			c.await(ctx, r, sum)
+			return
+		}
+	}
 }
 
 // hasState reports whether some node's final read shows the state of a key.
@@ -124,9 +151,11 @@ func (c *lossCheck) dropAccounted() {
 		key := c.ledger.key(keyName(number).Label())
 		for _, out := range c.readings.byKey[number] {
 			state, ok := c.stateIn(out)
-			writes = slices.DeleteFunc(writes, func(w ledgerWrite) bool {
-				return !ok || c.ledger.accountsFor(key, state, w)
-			})
+			if !ok {
+				writes = nil // this node may have any of them
+				break
+			}
+			writes = slices.DeleteFunc(writes, c.ledger.accountsFor(key, state))
 		}
 		c.missing[number] = writes
 		if len(writes) == 0 {
@@ -153,7 +182,7 @@ func (c *lossCheck) stateIn(out history.Value) (state history.Value, ok bool) {
 func (c *lossCheck) unreadNodes(sum *Summary) (nodes []string) {
 	primaryAnswers := (c.work.claim.PrimaryOnly || c.services.sawStandby()) && sum.Unavailable == nil
 	for _, id := range c.cluster.topo.Nodes {
-		if primaryAnswers && !c.cluster.isDown(id) {
+		if primaryAnswers && !c.cluster.isDown(id) && !c.gaveFinalRead(id) {
 			continue
 		}
 		unread := func(key int) bool { return c.readings.byKey[key][id] == history.Absent }
@@ -162,6 +191,16 @@ func (c *lossCheck) unreadNodes(sum *Summary) (nodes []string) {
 		}
 	}
 	return nodes
+}
+
+// gaveFinalRead reports whether a node has answered the final read of any key.
+func (c *lossCheck) gaveFinalRead(id string) bool {
+	for _, byNode := range c.readings.byKey {
+		if byNode[id] != history.Absent {
+			return true
+		}
+	}
+	return false
 }
 
 // await reads the keys of the missing writes again, until the writes show or the time is over.

@@ -4,7 +4,7 @@ package harness
 // lost.go applies those tests. Every doubt is settled in favor of the store, so the count is a lower bound.
 
 import (
-	"slices"
+	"math"
 
 	"pinyon/engine/history"
 	"pinyon/internal/traits"
@@ -106,27 +106,35 @@ func (l *ledger) addTransaction(writeVerb string, in history.Value, write ledger
 	}
 }
 
-// accountsFor reports whether a node whose key has the given state may have the write w, or may have had it until
-// another operation overwrote or removed it.
-func (l *ledger) accountsFor(key *keyLedger, state history.Value, w ledgerWrite) bool {
+// accountsFor returns a function that reports whether a node whose key has the given state may have a write, or may
+// have had it until another operation overwrote or removed it. A key can have millions of writes, so that function
+// takes constant time.
+func (l *ledger) accountsFor(key *keyLedger, state history.Value) func(ledgerWrite) bool {
 	switch l.retention {
 	case traits.KeepsElements:
 		elements, isList := state.Elems()
-		return key.removed[w.value] || slices.Contains(elements, w.value) || !isList && state != history.Null
+		present := map[history.Value]bool{}
+		for _, element := range elements {
+			present[element] = true
+		}
+		return func(w ledgerWrite) bool {
+			return key.removed[w.value] || present[w.value] || !isList && state != history.Null
+		}
 	case traits.KeepsSum:
 		sum, isNumber := state.Int64()
-		return sum >= w.sum || !isNumber && state != history.Null
+		return func(w ledgerWrite) bool { return sum >= w.sum || !isNumber && state != history.Null }
 	}
 	written := false
+	lastReturn := int64(math.MinInt64) // of the writes that can have left this state
 	for _, other := range key.writes {
-		if other.value != state {
-			continue
-		}
-		written = true
-		if !l.realTime || other.ret >= w.call-l.clockError {
-			return true
+		if other.value == state {
+			written = true
+			lastReturn = max(lastReturn, other.ret)
 		}
 	}
+	if written {
+		return func(w ledgerWrite) bool { return !l.realTime || lastReturn >= w.call-l.clockError }
+	}
 	// Null is the state before any write. Nothing can be said of another value that nobody wrote.
-	return !written && state != history.Null
+	return func(ledgerWrite) bool { return state != history.Null }
 }

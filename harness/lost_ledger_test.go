@@ -55,7 +55,7 @@ func TestLedgerAgainstSimulatedStore(t *testing.T) {
 			}
 			got := 0
 			for _, w := range book.key("k0").writes {
-				if w.acknowledged && !book.accountsFor(book.key("k0"), state, w) {
+				if w.acknowledged && !book.accountsFor(book.key("k0"), state)(w) {
 					got++
 				}
 			}
@@ -104,7 +104,7 @@ func TestLedgerOfTransactions(t *testing.T) {
 		key := book.key(keyName(0).Label())
 		got := 0
 		for _, w := range key.writes {
-			if w.acknowledged && !book.accountsFor(key, c.state, w) {
+			if w.acknowledged && !book.accountsFor(key, c.state)(w) {
 				got++
 			}
 		}

@@ -5,6 +5,7 @@ package harness
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"net/url"
 	"regexp"
@@ -38,6 +39,11 @@ func newSecretSet(secrets []string) *secretSet {
 		secret = strings.ToValidUTF8(secret, "\ufffd")
 		quoted := fmt.Sprintf("%q", secret)
 		s.forms = append(s.forms, secret, quoted[1:len(quoted)-1], url.QueryEscape(secret), url.User(secret).String())
+		inJSON, _ := json.Marshal(secret) // a string always encodes
+		s.forms = append(s.forms, string(inJSON[1:len(inJSON)-1]))
+		if len(secret) < shortSecretLength && secret != "" {
+			s.forms = append(s.forms, "-p"+secret) // as on the command line of mysql, where it is no whole word
+		}
 		// A log is read line by line, and a secret such as a private key has several. A short line among them, such
 		// as a brace of JSON, gives nothing away.
 		for line := range strings.Lines(secret) {

@@ -144,7 +144,10 @@ func startSupervised(c *Command) (pids []int, sidecars map[int]string, err error
 		if c.User != 0 {
 			cmd.SysProcAttr.Credential = &syscall.Credential{Uid: c.User, Gid: c.User}
 		}
-		if err := cmd.Start(); c.User != 0 && errors.Is(err, os.ErrPermission) {
+		if err := cmd.Start(); c.User != 0 && errors.Is(err, syscall.EPERM) {
+			return pids, nil, fmt.Errorf("%w; Pinyon may not switch to user %d here (in Docker, pass "+
+				"--cap-add SYS_ADMIN --cap-add NET_ADMIN)", err, c.User)
+		} else if c.User != 0 && errors.Is(err, os.ErrPermission) {
 			return pids, nil, fmt.Errorf("%w; it runs as user %d, so install it where all users can read it", err, c.User)
 		} else if err != nil {
 			return pids, nil, err

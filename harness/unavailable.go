@@ -394,6 +394,9 @@ func (l *load) finish(ctx context.Context, sum *Summary, judge bool) {
 	var r *recoveryCheck
 	if ctx.Err() != nil {
 		ctx = context.WithoutCancel(ctx)
+		if l.config.Endless == nil { // an interrupt is the normal end of a continuous run
+			sum.undecided = "interrupted before the store's recovery was checked"
+		}
 	} else if judge {
 		r = l.newRecoveryCheck()
 		defer r.announceIfLong()()
@@ -420,10 +423,12 @@ func (l *load) finish(ctx context.Context, sum *Summary, judge bool) {
 		losses.await(ctx, r, sum)
 	}
 	if sum.Unavailable != nil || r.duties() == nil {
-		r = nil // nodes that cannot serve cannot be expected to agree
+		l.awaitConvergence(ctx, nil, sum) // nodes that cannot serve cannot be expected to agree
+	} else {
+		l.awaitConvergence(ctx, r, sum)
 	}
-	l.awaitConvergence(ctx, r, sum)
-	losses.conclude(sum) // the wait for convergence may have brought more writes to light
+	losses.awaitAgain(ctx, r, sum)
+	losses.conclude(sum)
 }
 
 // lastHealed returns when the last of the faults ended, or 0.

@@ -8,10 +8,10 @@ func lostWriteRule(name, from, to string) mutation {
 
 func init() {
 	add([]mutation{
-		lostWriteRule("A write that a later one overwrote is not lost.", `other.ret >= w.call-l.clockError`, `false`),
+		lostWriteRule("A write that a later one overwrote is not lost.", `lastReturn >= w.call-l.clockError`, `false`),
 		lostWriteRule("A counter that has reached its sum has lost nothing.", `sum >= w.sum`, `sum > w.sum`),
-		lostWriteRule("An element that a node has is not lost.", `slices.Contains(elements, w.value)`,
-			`slices.Contains(elements, state)`),
+		lostWriteRule("An element that a node has is not lost.", `present[w.value]`,
+			`false && present[w.value]`),
 		{Name: "A write that shows late is not lost.", File: "harness/lost.go",
 			Old: `c == nil || c.readsAreFresh() ||`, New: `c == nil || !c.readsAreFresh() ||`,
 			Package: "./cmd", Test: "TestToyLostWrites"},

@@ -39,6 +39,8 @@ type Disk struct {
 	lastNodeID  uint64             // the latest number that an inode was given
 	writes      int64              // see Writes
 	unmounted   chan struct{}      // closed when the latest mount is gone
+
+	outOfDescriptors bool // a request has failed because we could not open another file
 }
 
 // New returns a disk on which the current contents of dir are durable.
@@ -158,9 +160,17 @@ func (d *Disk) dirtyFiles() []*inode {
 	return slices.SortedFunc(maps.Keys(d.dirty), func(a, b *inode) int { return cmp.Compare(a.nodeID, b.nodeID) })
 }
 
-// Close keeps all changes. The processes that use the mount must have exited.
+// Close keeps all changes. The processes that use the mount must have exited. It also returns an error if the disk
+// has failed a call through no fault of the store.
 func (d *Disk) Close() error {
-	return errors.Join(d.Settle(), os.RemoveAll(d.trash))
+	err := errors.Join(d.Settle(), os.RemoveAll(d.trash))
+	d.mutex.Lock()
+	defer d.mutex.Unlock()
+	if d.outOfDescriptors {
+		err = errors.Join(err, errors.New("the simulated disk failed calls of the store, because Pinyon ran out of "+
+			"file descriptors; it needs one for each file, so raise the hard limit (ulimit -Hn)"))
+	}
+	return err
 }
 
 // awaitUnmount waits until the latest mount is gone, which happens when its last process has exited.

@@ -7,6 +7,7 @@ package disk
 // so a rename is not atomic there, and a file without a name is out of reach.
 
 import (
+	"errors"
 	"os"
 	"syscall"
 	"time"
@@ -77,7 +78,11 @@ func (f *fileSystem) withNode(nodeID uint64, do func(*node) error) fuse.Status {
 	if n == nil {
 		return fuse.Status(syscall.ESTALE)
 	}
-	return fuse.ToStatus(do(n))
+	err := do(n)
+	if errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) {
+		f.disk.outOfDescriptors = true
+	}
+	return fuse.ToStatus(err)
 }
 
 // withNodes is withNode for a request that names two inodes.

@@ -1,0 +1,39 @@
+package harness
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	"pinyon/engine/history"
+)
+
+// A deposed primary still shows a write in its first final read, and rolls it back while the nodes converge.
+func TestWriteThatIsRolledBackAtTheEndIsLost(t *testing.T) {
+	withWrite, _ := history.ParseValue("[7]")
+	without, _ := history.ParseValue("[]")
+	l := &load{config: &Config{}, work: &workload{}}
+	l.readings.byKey = map[int]map[string]history.Value{0: {"n1": withWrite, "n2": without}}
+	c := &lossCheck{
+		load:         l,
+		ledger:       newTestLedger("set", true),
+		acknowledged: map[int][]ledgerWrite{0: {{value: history.Int(7), acknowledged: true}}},
+	}
+	c.findMissing()
+	if len(c.missing) > 0 {
+		t.Fatalf("a write that n1 has is missing: %v", c.missing)
+	}
+	l.readings.byKey[0]["n1"] = without
+	c.awaitAgain(context.Background(), nil, &Summary{})
+	if len(c.missing[0]) != 1 {
+		t.Errorf("no node has the write, but the missing writes are %v", c.missing)
+	}
+}
+
+func TestSecretsAreHiddenInJSONAndAfterAFlag(t *testing.T) {
+	secrets := newSecretSet([]string{"hunter2", "p&ssw0rd<1"})
+	hidden := secrets.hide(`+ mysql -phunter2 {"password":"p\u0026ssw0rd\u003c1"}`)
+	if strings.Contains(hidden, "hunter2") || strings.Contains(hidden, "ssw0rd") {
+		t.Errorf("a secret is left in %q", hidden)
+	}
+}
