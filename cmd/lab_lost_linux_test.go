@@ -19,7 +19,7 @@ func (r toyRun) forgottenWrites() string {
 			puts++
 		}
 	}
-	return fmt.Sprintf("the store lost %d acknowledged writes in 1 key", puts)
+	return fmt.Sprintf("the store lost at least %d acknowledged writes in 1 key", puts)
 }
 
 // The level monotonic-reads lets every read be old, so only the count can notice a loss.
@@ -40,7 +40,7 @@ func TestToyLostWrites(t *testing.T) {
 			toy(t, "run --ops 30 --keys 1 --durable"+flags+"lags").want(0, "!store lost|may be lost")
 		},
 		"are shown and kept by a sweep": func(t *testing.T) {
-			const line = `^warning .* the store lost \d+ acknowledged writes? in 1 key  sweep/`
+			const line = `^warning .* the store lost at least \d+ acknowledged writes? in 1 key  sweep/`
 			r := toy(t, "sweep --seeds 1 --duration 1s"+flags+"forgets").want(0, line)
 			r.pinyon("merge", "sweep").want(0, line)
 			kept := strings.Fields(r.out[strings.LastIndex(r.out, "  sweep/"):])[0]

@@ -385,8 +385,8 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	ctx, release := budget.Grace(ctx)
 	defer release()
 	checker := Checker{Require: c.Require, Budget: c.Budget, Workers: 1}
-	if len(c.Oracles) == 0 { // an empty list must be passed on, since a header cannot forbid guessing an oracle
-		checker.Oracles = c.Oracles
+	if len(cfg.Oracles) == 0 { // an empty list must be passed on, since a header cannot forbid guessing an oracle
+		checker.Oracles = cfg.Oracles
 	}
 	checked, err := pinyon.CheckFile(ctx, sum.History, checker.options())
 	if err != nil {

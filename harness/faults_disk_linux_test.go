@@ -20,6 +20,10 @@ type scriptedDisk struct {
 }
 
 func newScriptedDisk(t *testing.T, script string) *scriptedDisk {
+	return newScriptedDiskWith(t, script, false)
+}
+
+func newScriptedDiskWith(t *testing.T, script string, strict bool) *scriptedDisk {
 	needPower(t)
 	s := &scriptedDisk{t: t, gate: filepath.Join(t.TempDir(), "gate")}
 	target := &fakeTarget{command: func(n NodeSpec) (Command, error) {
@@ -31,6 +35,7 @@ func newScriptedDisk(t *testing.T, script string) *scriptedDisk {
 	t.Cleanup(func() { must(t, c.close()) })
 	must(t, err)
 	c.disks.always = true
+	c.disks.strict = strict
 	must(t, c.disks.attach(c.nodes, &faultnet.Schedule{}))
 	must(t, c.start(t.Context()))
 	s.nemesis = &nemesis{cluster: c}
@@ -66,7 +71,8 @@ func TestFaultsOnAHeldWrite(t *testing.T) {
 		faultnet.Kill: 1, faultnet.Power: 1, faultnet.TornPower: 512, faultnet.Pause: 1001,
 	} {
 		t.Run(string(kind), func(t *testing.T) {
-			s := newScriptedDisk(t, script)
+			// Only a strict disk tears an append within one block.
+			s := newScriptedDiskWith(t, script, kind == faultnet.TornPower)
 			step := faultnet.Step{
 				Kind:    kind,
 				Nodes:   []string{"n1"},

@@ -85,7 +85,9 @@ func (l *nodeLog) save() {
 	}
 	for f.saved < end {
 		tooLong := end-f.startEnd-f.omitted > 2*keptLogEnd
-		if tooLong || !l.saveLines(end) {
+		if tooLong { // the part of the end that the file has already is saved again
+			l.omitUpTo(l.lineAfter(end - keptLogEnd))
+		} else if !l.saveLines(end) {
 			l.omitUpTo(l.lineAfter(max(f.saved+1, end-keptLogEnd)))
 		}
 	}

@@ -4,6 +4,7 @@ package run
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 
@@ -63,6 +64,20 @@ func (f *Flags) saySettings(console *cli.Console, config harness.Config, isSet f
 		if flag == "duration" && f.continuous {
 			setting.Value = "unlimited"
 			source = "--duration"
+		}
+		console.Say("%-17s %s (%s)", setting.Name, setting.Value, source)
+	}
+	// Only a flag can set these.
+	for _, setting := range []harness.Setting{
+		{Name: "seed", Value: fmt.Sprint(config.Seed)},
+		{Name: "strict-fsync", Value: fmt.Sprint(config.StrictFsync)},
+		{Name: "online", Value: fmt.Sprint(config.Online)},
+	} {
+		source := harness.FromDefault
+		if typed.given(setting.Name) {
+			source = "--" + setting.Name
+		} else if isSet(setting.Name) {
+			source = "earlier run"
 		}
 		console.Say("%-17s %s (%s)", setting.Name, setting.Value, source)
 	}

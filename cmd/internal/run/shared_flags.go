@@ -50,7 +50,7 @@ func (s SharedFlags) Add(fs *pflag.FlagSet) (network *cli.Choice) {
 
 	network = AddNetworkFlag(fs)
 	fs.BoolVar(s.StrictFsync, "strict-fsync", false,
-		"in a power failure, lose new file names unless their directory was synced, as fsync(2) allows")
+		"in a power failure, keep only what POSIX promises (default: what ext4 keeps)")
 	fs.BoolVar(s.AllowCrashes, "allow-crashes", false, "do not fail a run in which a node exits by itself")
 	AddRecoveryFlags(fs, s.Recovery)
 

@@ -15,9 +15,7 @@ type pace struct {
 // remaining returns the time that the sweep still needs when finished of total runs have a result. It is 0 at the end.
 func (p pace) remaining(now time.Time, finished, total int) time.Duration {
 	elapsed := now.Sub(p.began)
-	if p.limit > 0 {
-		return max(0, p.limit-elapsed).Round(time.Second)
-	}
+	allowed := max(0, p.limit-elapsed).Round(time.Second)
 	// Runs that begin together end at about the same time, so the unit of progress is a batch of parallel runs.
 	batches := func(runs int) int { return (runs-1)/max(p.parallel, 1) + 1 }
 	if finished >= total {
@@ -25,5 +23,9 @@ func (p pace) remaining(now time.Time, finished, total int) time.Duration {
 	}
 	done := batches(finished - p.reused)
 	left := batches(total-p.reused) - done
-	return max(time.Second, (elapsed / time.Duration(done) * time.Duration(left)).Round(time.Second))
+	estimate := max(time.Second, (elapsed / time.Duration(done) * time.Duration(left)).Round(time.Second))
+	if p.limit > 0 {
+		return min(estimate, allowed)
+	}
+	return estimate
 }

@@ -98,6 +98,9 @@ func saveRunReport(console *cli.Console, opts *Options, c harness.Case, r *pinyo
 	for _, condition := range opts.Require {
 		result.Repeat += " --require " + report.ShellWord(condition)
 	}
+	if slices.Contains(opts.runFlags(c), "oracle=none") { // otherwise the check might guess an oracle
+		result.Repeat += " --oracle none"
+	}
 	if err := run.SaveVerdict(console, result, dir, opts.runFlags(c)...); err != nil {
 		console.Say("%v", err) // only a warning: results.jsonl has the verdict too
 	}

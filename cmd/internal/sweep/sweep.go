@@ -90,7 +90,7 @@ func sweepHere(
 				dataKept.limit(console, r)
 			}
 		}
-		sayResult(console, finished, total, r, pace.remaining(time.Now(), finished, total))
+		sayResult(console, finished, total, r, pace.remaining(time.Now(), finished, len(cases)))
 	}
 	results, err := campaign.Run(ctx, cases)
 	if opts.TimeLimit > 0 {

@@ -28,5 +28,6 @@ func (l *LostWrites) String() string {
 	if len(l.Unread) > 0 {
 		return fmt.Sprintf("%s in %s may be lost (%s could not be read)", writes, keys, strings.Join(l.Unread, ", "))
 	}
-	return fmt.Sprintf("the store lost %s in %s", writes, keys)
+	// A lost write that was later overwritten leaves no trace in the final reads.
+	return fmt.Sprintf("the store lost at least %s in %s", writes, keys)
 }
