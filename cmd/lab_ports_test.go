@@ -154,7 +154,7 @@ func (l *lab) listens() map[string]string {
 func labNoPortForAProxy(t *testing.T, program string) {
 	out := t.TempDir()
 	// Files inherited from whatever runs the tests would move the limit to another socket.
-	const limited = `exec 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-; ulimit -n 16 && exec "$0" "$@"`
+	const limited = `exec 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-; ulimit -n 22 && exec "$0" "$@"`
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", limited, program, "run", "--out", out, "--store", "kvforward", "--duration", "5s")
 	stderr := new(strings.Builder)
 	cmd.Stdout, cmd.Stderr = io.Discard, stderr
