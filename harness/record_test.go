@@ -46,6 +46,7 @@ func TestRecord(t *testing.T) {
 		t.Errorf("asked %v, last reads %v; want 3 nodes and 3 keys at each", nodes, last)
 	}
 	checkFaultFiles(t, sum, h)
+	checkRunFiles(t, filepath.Dir(sum.History))
 	verdict, _, err := Checker{}.Check(t.Context(), sum.History)
 	must(t, err)
 	if verdict.Kind != spec.Consistent {
