@@ -1,7 +1,9 @@
 package harness
 
 import (
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -172,6 +174,62 @@ func TestContinuousSwarmGetsDisksFromTheStart(t *testing.T) {
 			if got := c.mayNeedDisks(Topology(3, 6)); got != (survives != nil) {
 				t.Errorf("seed %d, survives %v: %v", seed, survives, got)
 			}
+		}
+	}
+}
+
+// A seed that a user has saved must go on drawing the same settings and the same schedule.
+func TestSeedsKeepTheirSwarms(t *testing.T) {
+	// The store survives only such faults as every machine can apply.
+	target := storeClaiming([]faultnet.Kind{faultnet.FlipBit}, "compact", adapter.RemoveMember, adapter.AddMember)
+	target.claim.Workloads = []string{"register", "watch"}
+	target.claim.Options = []adapter.Option{{Name: "cache", Vary: []string{"on", "off"}}}
+	digest := sha256.New()
+	for seed := range uint64(100) {
+		workload, options := SwarmSetup(target.claim, seed, "", nil)
+		c := Config{Target: target, Faults: "swarm", Seed: seed}.SwarmLoad()
+		fmt.Fprintln(digest, workload, options, c.Keys, c.Rate, c.Mix)
+		s, err := c.PlannedSchedule()
+		must(t, err)
+		must(t, faultnet.Encode(digest, *s))
+	}
+	if got := fmt.Sprintf("%x", digest.Sum(nil)[:8]); got != "f01e48ac965ccbb8" {
+		t.Errorf("the swarms have changed: their digest is %s", got)
+	}
+}
+
+func TestNounOfEachKind(t *testing.T) {
+	for kind, want := range map[faultnet.Kind]string{
+		"delay":           "delay",
+		"drop":            "partition",
+		"stall":           "stall",
+		"reset":           "reset",
+		"refuse":          "refusal",
+		"throttle":        "throttle",
+		"loss":            "loss",
+		"duplicate":       "duplicate",
+		"reorder":         "reorder",
+		"kill":            "kill",
+		"pause":           "pause",
+		"clock":           "clock shift",
+		"power":           "power failure",
+		"torn-power":      "torn power failure",
+		"reordered-power": "reordered power failure",
+		"action":          "compact action",
+		"replace":         "replacement",
+		"upgrade":         "upgrade",
+		"flip-bit":        "flipped bit",
+		"truncate":        "truncated file",
+		"delete-file":     "deleted file",
+		"roll-back":       "rolled-back file",
+		"slow-write":      "slow-write",
+		"slow-fsync":      "slow-fsync",
+		"write-error":     "write-error",
+		"fsync-error":     "fsync-error",
+	} {
+		got := DescribeFaults(faultnet.Schedule{Steps: []faultnet.Step{{Kind: kind, Name: "compact", For: time.Second}}})
+		if strings.TrimSuffix(got, " of 1s") != "1 "+want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
