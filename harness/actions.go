@@ -10,6 +10,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/internal/phrase"
 )
 
 // This file performs the maintenance actions that a store declares, such as a compaction (see Actor).
@@ -58,7 +59,7 @@ func (n *nemesis) act(ctx context.Context, e *Evidence, armed func()) error {
 	}
 	release() // the node cannot act while one of its system calls is held
 	in := n.cluster.newInjection(&e.Step)
-	from := n.clock.now()
+	from := n.clock.Now()
 	err = in.onEachNode(ctx, n.actOnNode)
 	failed, _ := errors.AsType[nodeErrors](err)
 	asked := slices.DeleteFunc(slices.Clone(e.Step.Nodes), func(id string) bool {
@@ -70,7 +71,7 @@ func (n *nemesis) act(ctx context.Context, e *Evidence, armed func()) error {
 	}
 	e.Applied = true
 	e.From = from
-	e.To = n.clock.now()
+	e.To = n.clock.Now()
 	e.Effect = in.effect(asked)
 	e.Verified = e.Effect != ""
 	// An action that failed may have been cut short by a fault, which makes it all the more worth a note.
@@ -114,7 +115,7 @@ func (h *hit) act(ctx context.Context, action string, limit time.Duration) (effe
 	defer cancel()
 	effect, err = actor.Act(ctx, c.addresses(), action, h.node, h.step.Random)
 	if err != nil {
-		return "", fmt.Errorf("%s on %s: %s", action, h.node, oneLine(err.Error()))
+		return "", fmt.Errorf("%s on %s: %s", action, h.node, phrase.OneLine(err.Error()))
 	}
-	return oneLine(effect), nil
+	return phrase.OneLine(effect), nil
 }

@@ -220,7 +220,7 @@ func (a *Attached) Close() error {
 	defer cancel()
 	var reply struct{ Caveat string }
 	err := a.program.call(ctx, adapter.Request{Call: "detach"}, &reply)
-	a.caveat = oneLine(a.program.scrub(reply.Caveat))
+	a.caveat = phrase.OneLine(a.program.scrub(reply.Caveat))
 	if a.disposable {
 		return a.program.Close() // only the caveat was wanted
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"pinyon/faultnet"
+	"pinyon/harness/internal/async"
 )
 
 // bypassEvery is how often the connection table is read during a run.
@@ -95,7 +96,7 @@ func watchBypass(ctx context.Context, scan func() ([]bypass, error)) error {
 			return nil
 		default:
 			// A reading is slow on a machine with many sockets. It must not starve the proxies and the nodes.
-			sleep(ctx, max(bypassEvery, 9*time.Since(began)))
+			async.Sleep(ctx, max(bypassEvery, 9*time.Since(began)))
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	"pinyon/consistency/report"
+	"pinyon/harness/internal/atomicfile"
 )
 
 // This file maintains the file in which a campaign (a sweep of many runs) keeps its results, so that it can be
@@ -69,7 +70,7 @@ func DropFailedRuns(dir string, cases []Case) (dropped int, err error) {
 	if dropped == 0 {
 		return 0, nil
 	}
-	return dropped, writeFile(path, func(file *os.File) error {
+	return dropped, atomicfile.Write(path, func(file *os.File) error {
 		_, err := file.Write(kept)
 		return errors.Join(err, file.Sync()) // or a power failure could take all results
 	})

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"pinyon/harness/internal/atomicfile"
 )
 
 // refusingCampaign starts no store: each run fails at once, after it has called started.
@@ -51,7 +53,7 @@ func TestFailedWriteLeavesTheOldFile(t *testing.T) {
 	dir := t.TempDir()
 	path := filepath.Join(dir, "file")
 	must(t, os.WriteFile(path, []byte("old"), 0o644))
-	err := writeFile(path, func(file *os.File) error {
+	err := atomicfile.Write(path, func(file *os.File) error {
 		_, _ = file.WriteString("half of the n")
 		return errors.New("no space left on device")
 	})

@@ -11,6 +11,8 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/runclock"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
@@ -18,7 +20,7 @@ import (
 // load is the work of all clients of a run.
 type load struct {
 	cluster  *cluster
-	clock    clock
+	clock    runclock.Clock
 	recorder *history.Recorder
 	work     *workload
 	config   *Config
@@ -48,7 +50,7 @@ type load struct {
 func (l *load) run(ctx context.Context) {
 	l.left.Store(int64(l.config.Ops))
 	until := time.Now().Add(l.config.Duration)
-	inParallel(l.cluster.topo.Clients, func(i int, c faultnet.Client) {
+	async.Each(l.cluster.topo.Clients, func(i int, c faultnet.Client) {
 		l.client(ctx, c, l.work.generator(l.config.Seed, uint64(i), c.Name), until)
 	})
 }
@@ -64,7 +66,7 @@ func (l *load) hasTime(until time.Time) bool {
 
 // more reports whether another operation may begin.
 func (l *load) more(ctx context.Context, until time.Time) bool {
-	for l.behind != nil && l.behind() && sleep(ctx, 10*time.Millisecond) {
+	for l.behind != nil && l.behind() && async.Sleep(ctx, 10*time.Millisecond) {
 	}
 	return ctx.Err() == nil && l.hasTime(until) && (l.config.Ops == 0 || l.left.Add(-1) >= 0) && l.recorder.Err() == nil
 }
@@ -82,7 +84,7 @@ func (l *load) client(ctx context.Context, c faultnet.Client, gen *generator, un
 		}
 		r := s.do(op)
 		gen.script.observe(op, r)
-		if r.Outcome != history.OK && !sleep(ctx, 20*time.Millisecond) || !pace.wait(ctx) { // a refusing or dead node is not hammered
+		if r.Outcome != history.OK && !async.Sleep(ctx, 20*time.Millisecond) || !pace.wait(ctx) { // a refusing or dead node is not hammered
 			return
 		}
 	}
@@ -134,7 +136,7 @@ func (s *session) close() {
 func (s *session) do(op Operation) Result {
 	if s.client == nil {
 		s.process = int(s.processes.Add(1)) - 1
-		began := s.clock.now()
+		began := s.clock.Now()
 		ctx, cancel := s.limit(min(s.timeout, maxProbeTimeout))
 		client, err := s.cluster.target.Connect(s.cluster.withRoutes(ctx, s.link), fmt.Sprintf("%s.%d", s.name, s.process), s.cluster.address(s.link))
 		cancel()
@@ -151,16 +153,16 @@ func (s *session) do(op Operation) Result {
 	id := s.ids.Add(1) - 1
 	ctx, cancel := s.limit(s.timeout)
 	defer cancel()
-	called := s.clock.now()
+	called := s.clock.Now()
 	s.lines().Call(history.Called{ID: id, Process: s.process, Client: s.owner, F: op.F, Key: op.Key, In: op.In, Node: s.link.To, Time: called})
 	r := s.client.Do(ctx, op)
-	s.lines().End(history.Ended{ID: id, Time: s.clock.now(), Outcome: r.Outcome, Out: r.Out, Error: r.Error, Hints: r.Hints})
+	s.lines().End(history.Ended{ID: id, Time: s.clock.Now(), Outcome: r.Outcome, Out: r.Out, Error: r.Error, Hints: r.Hints})
 	s.counts[r.Outcome].Add(1)
 	s.observer.returned(s.link.To, op, called, r)
 	s.noteService(op, called, r, true)
 	if r.Outcome == history.OK {
 		s.cluster.counters.succeeded(called, s.work.wrote(op, r))
-		s.cluster.counters.served(s.link.To, time.Duration(s.clock.now()-called))
+		s.cluster.counters.served(s.link.To, time.Duration(s.clock.Now()-called))
 	}
 	if r.Outcome == history.Info {
 		s.close() // the process retires: whether its operation happens later, nobody knows
@@ -184,7 +186,7 @@ type Unread struct {
 func (l *load) lastReads(ctx context.Context, f string) []Unread {
 	nodes := l.cluster.topo.Nodes
 	lists := make([]Unread, len(nodes))
-	inParallel(nodes, func(i int, id string) { lists[i] = l.lastReadsAt(ctx, id, f) })
+	async.Each(nodes, func(i int, id string) { lists[i] = l.lastReadsAt(ctx, id, f) })
 	return slices.DeleteFunc(lists, func(u Unread) bool { return len(u.Keys) == 0 })
 }
 
@@ -217,7 +219,7 @@ func (l *load) lastReadsAt(ctx context.Context, id, f string) Unread {
 		failed = p == stalled
 		if failed {
 			left, u.Why = append(left[1:], left[0]), r.Error
-			if r.Never || l.cluster.isDown(id) || !sleep(ctx, pause) {
+			if r.Never || l.cluster.isDown(id) || !async.Sleep(ctx, pause) {
 				break
 			}
 			pause = min(2*pause, 4*lastReadPause)
@@ -269,7 +271,7 @@ func newPacer(rate float64, clients int, think time.Duration) *pacer {
 // wait waits for the next operation's turn. A client that is late does not
 // catch up with a burst.
 func (p *pacer) wait(ctx context.Context) bool {
-	if p.think > 0 && !sleep(ctx, p.think) {
+	if p.think > 0 && !async.Sleep(ctx, p.think) {
 		return false
 	}
 	if p.gap == 0 {
@@ -280,5 +282,5 @@ func (p *pacer) wait(ctx context.Context) bool {
 		p.next = late
 		return true
 	}
-	return sleep(ctx, time.Until(p.next))
+	return async.Sleep(ctx, time.Until(p.next))
 }

@@ -14,6 +14,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/privatenet"
 )
 
@@ -214,7 +215,7 @@ func (c *cluster) probeAll(ctx context.Context) error {
 	links := append(c.topo.Peers(), c.topo.ClientLinks()...)
 	errs := make([]error, len(links))
 	turns := make(chan struct{}, 16)
-	inParallel(links, func(i int, l faultnet.Link) {
+	async.Each(links, func(i int, l faultnet.Link) {
 		turns <- struct{}{}
 		defer func() { <-turns }()
 		for attempt := range 3 { // a slow machine is no dead link
@@ -393,7 +394,7 @@ func (c *cluster) freeze() (err error) {
 // close ends every process and every link, whatever fails on the way.
 func (c *cluster) close() (err error) {
 	errs := make([]error, len(c.topo.Nodes))
-	inParallel(c.topo.Nodes, func(i int, id string) {
+	async.Each(c.topo.Nodes, func(i int, id string) {
 		if n := c.nodes[id]; n != nil {
 			if p := c.process(id); p != nil {
 				errs[i] = p.stop()

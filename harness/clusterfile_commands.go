@@ -15,7 +15,9 @@ import (
 	"sync"
 
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/async"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // systemDirectories are appended to PATH, because Debian installs servers there and leaves them out of a user's PATH.
@@ -105,7 +107,7 @@ func (d *clusterFileTarget) runOnNode(ctx context.Context, id, script string, va
 	err = errors.Join(err, running.kill())
 	output := commandOutput{stdout: linesOf(stdout, 0, -1), stderr: linesOf(stderr, 0, -1)}
 	if all := slices.Concat(output.stdout, output.stderr); err != nil && len(all) > 0 {
-		err = fmt.Errorf("%w: %s", err, oneLine(d.scrub(all[len(all)-1])))
+		err = fmt.Errorf("%w: %s", err, phrase.OneLine(d.scrub(all[len(all)-1])))
 	}
 	return output, err
 }
@@ -149,7 +151,7 @@ func (d *clusterFileTarget) Leader(ctx context.Context, _ map[string]string) (st
 	votes := map[string]int{}
 	var lastError error
 	var complaint string // the last line that a command without an answer wrote to standard error
-	inParallel(nodes, func(_ int, id string) {
+	async.Each(nodes, func(_ int, id string) {
 		leader, stderr, err := d.askForLeader(ctx, id)
 		mutex.Lock()
 		defer mutex.Unlock()
@@ -158,7 +160,7 @@ func (d *clusterFileTarget) Leader(ctx context.Context, _ map[string]string) (st
 		} else if leader != "" {
 			votes[leader]++
 		} else if len(stderr) > 0 {
-			complaint = fmt.Sprintf("; on %s it wrote to standard error: %s", id, oneLine(d.scrub(stderr[len(stderr)-1])))
+			complaint = fmt.Sprintf("; on %s it wrote to standard error: %s", id, phrase.OneLine(d.scrub(stderr[len(stderr)-1])))
 		}
 	})
 	if len(votes) == 0 {
@@ -190,5 +192,5 @@ func (d *clusterFileTarget) askForLeader(ctx context.Context, id string) (leader
 	case d.nodeAt(host) != "":
 		return d.nodeAt(host), nil, nil
 	}
-	return "", nil, fmt.Errorf("it printed %q; expected a node's name or IP address", oneLine(d.scrub(printed)))
+	return "", nil, fmt.Errorf("it printed %q; expected a node's name or IP address", phrase.OneLine(d.scrub(printed)))
 }

@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/history/strictyaml"
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/internal/phrase"
 )
 
 // readRecovery reads what counts as having recovered from faults.
@@ -198,5 +199,5 @@ func (d *clusterFileTarget) Act(
 	if err != nil || len(output.stdout) == 0 {
 		return "", err
 	}
-	return oneLine(d.scrub(output.stdout[len(output.stdout)-1])), nil
+	return phrase.OneLine(d.scrub(output.stdout[len(output.stdout)-1])), nil
 }

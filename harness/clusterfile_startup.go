@@ -21,6 +21,7 @@ import (
 	"unicode"
 
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/async"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
@@ -144,7 +145,7 @@ func (d *clusterFileTarget) Bootstrap(ctx context.Context, _ map[string]string) 
 		}
 		err = d.noteWait(ctx, startupWait{node: d.nodeBlamedBy(err), goal: "the adapter to connect to all nodes and write",
 			key: "start", script: d.file.start, problem: err, allUp: true})
-		if !sleep(ctx, attachRetryPause) {
+		if !async.Sleep(ctx, attachRetryPause) {
 			return err
 		}
 	}
@@ -213,7 +214,7 @@ func (d *clusterFileTarget) startAndExplain(ctx context.Context) error {
 	starting, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
-		for sleep(starting, exitPollInterval) {
+		for async.Sleep(starting, exitPollInterval) {
 			if slices.ContainsFunc(d.cluster.topo.Nodes, d.cluster.crashed) {
 				cancel()
 			}
@@ -266,7 +267,7 @@ func (d *clusterFileTarget) explain(wait *startupWait, timedOut bool) error {
 		fmt.Fprintf(&text, " within %v (the key start_timeout sets that limit)", d.claim.Startup)
 	}
 	fmt.Fprintf(&text, "\n  waiting for: %s", wait.goal)
-	fmt.Fprintf(&text, "\n  but:         %s", oneLine(d.scrub(wait.problem.Error())))
+	fmt.Fprintf(&text, "\n  but:         %s", phrase.OneLine(d.scrub(wait.problem.Error())))
 	if wait.allUp {
 		// Nodes that cannot reach each other are up, but never form a cluster.
 		for _, id := range d.cluster.topo.Nodes {

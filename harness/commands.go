@@ -15,6 +15,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/async"
 	"pinyon/internal/phrase"
 )
 
@@ -75,7 +76,7 @@ func (n *nemesis) runCommands(ctx context.Context, c *Config, steps []faultnet.S
 	var end time.Duration // of the previous step, as planned
 	for _, step := range steps {
 		e := plannedEvidence(step)
-		if err == nil && sleep(ctx, step.At-min(end, time.Since(start))) {
+		if err == nil && async.Sleep(ctx, step.At-min(end, time.Since(start))) {
 			err = n.commandStep(ctx, c.command(step.Name), &e)
 		} else {
 			e.Error = tooLate
@@ -120,7 +121,7 @@ func (n *nemesis) runCommand(ctx context.Context, f *FaultCommand, e *Evidence) 
 	if err = errors.Join(err, pipeReader.Close()); err != nil {
 		return fmt.Errorf("fault %s: %w", f.Name, err)
 	}
-	e.From = n.clock.now()
+	e.From = n.clock.Now()
 	if err = n.cluster.doCommand(shellHolding(f.Start, pipeWriter)); err != nil {
 		err = fmt.Errorf("the start command of the fault %s failed: %w", f.Name, err)
 	} else {
@@ -132,7 +133,7 @@ func (n *nemesis) runCommand(ctx context.Context, f *FaultCommand, e *Evidence) 
 		err = errors.Join(err, fmt.Errorf("the stop command of the fault %s failed, "+
 			"so the fault may still be in place: %w", f.Name, failed))
 	}
-	e.To = n.clock.now()
+	e.To = n.clock.Now()
 	// Mark the time of the fault in the history.
 	n.note(history.Note{Name: "fault", From: e.From, To: e.To, Detail: history.String(f.Name)})
 	return err
@@ -145,17 +146,17 @@ func (n *nemesis) holdCommand(ctx context.Context, f *FaultCommand, e *Evidence,
 	endedBefore := n.left
 	n.mutex.Unlock()
 	counters := &n.cluster.counters
-	before := counters.snapshot(n.clock.now())
+	before := counters.snapshot(n.clock.Now())
 	e.Applied = true
 	// From open to close, e.Inside counts the operations that succeed.
-	e.Inside = counters.open(n.clock.now())
-	sleep(ctx, e.Step.For)
+	e.Inside = counters.open(n.clock.Now())
+	async.Sleep(ctx, e.Step.For)
 	counters.close(e.Inside)
 	var effects []string
 	n.mutex.Lock()
 	// If a built-in fault was in place too, that one may have caused whatever the clients saw.
 	if n.entered == endedBefore+1 {
-		effects = counters.snapshot(n.clock.now()).since(before).worseThan(n.healthy, n.cluster.topo.Nodes)
+		effects = counters.snapshot(n.clock.Now()).since(before).worseThan(n.healthy, n.cluster.topo.Nodes)
 	}
 	n.mutex.Unlock()
 	if f.Verify != "" && ctx.Err() == nil && n.cluster.doCommand(shellHolding(f.Verify, pipeWriter)) == nil {
@@ -237,7 +238,7 @@ func (c *cluster) startCommand(cmd *exec.Cmd) (wait func() error, err error) {
 		defer discard()
 		err := waitFor(cmd, commandWithin)
 		if lines := linesOf(out, 0, -1); err != nil && len(lines) > 0 {
-			return fmt.Errorf("%w: %s", err, oneLine(scrub(lines[len(lines)-1])))
+			return fmt.Errorf("%w: %s", err, phrase.OneLine(scrub(lines[len(lines)-1])))
 		}
 		return err
 	}, nil

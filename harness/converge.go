@@ -27,6 +27,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/harness/internal/async"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/traits"
@@ -152,7 +153,7 @@ func (l *load) awaitConvergence(ctx context.Context, r *recoveryCheck, sum *Summ
 		return
 	case r != nil && (asked || promised.converge):
 		c.required = true
-		c.deadline = time.Now().Add(time.Duration(r.deadline - l.clock.now()))
+		c.deadline = time.Now().Add(time.Duration(r.deadline - l.clock.Now()))
 	}
 	for _, id := range l.cluster.topo.Nodes {
 		if !l.cluster.isDown(id) && l.cluster.excused(id) == "" {
@@ -187,7 +188,7 @@ func (c *convergence) run(ctx context.Context, sum *Summary) {
 		if c.settle(ctx, held, complete, isLast, sum) {
 			return
 		}
-		if !sleep(ctx, min(lastReadPause+time.Since(c.began)/4, 2*time.Second)) {
+		if !async.Sleep(ctx, min(lastReadPause+time.Since(c.began)/4, 2*time.Second)) {
 			if c.required {
 				sum.undecided = "interrupted before the nodes agreed"
 			}
@@ -248,7 +249,7 @@ func (c *convergence) readAgain(ctx context.Context, held *heldLines, keys []int
 		neverRead := func(key int) bool { return c.readings.byKey[key][id] == history.Absent }
 		return slices.DeleteFunc(slices.Clone(keys), neverRead)
 	})
-	inParallel(c.nodes, func(i int, id string) {
+	async.Each(c.nodes, func(i int, id string) {
 		s, gen := c.adminSession(id)
 		defer s.close()
 		s.held = held

@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/async"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/follow"
@@ -221,7 +222,7 @@ func (s *continuousRun) start(
 		s.saveFirstViolation(r)
 	})
 	s.working.Go(func() {
-		for sleep(ctx, time.Second) {
+		for async.Sleep(ctx, time.Second) {
 			// trimRecords bounds the memory and the disk: it forgets the processes that the harness has ended, and
 			// rotates long logs.
 			crashed, err := s.cluster.trimRecords()
@@ -394,7 +395,7 @@ func (s *continuousRun) runFaultRounds(
 		}
 		// Let the round last its planned time, and pause for a tenth of that even if the round has run late.
 		planned := cmp.Or(plan.Duration, s.Duration)
-		if err != nil || !sleep(ctx, max(planned-time.Since(began), planned/10)) {
+		if err != nil || !async.Sleep(ctx, max(planned-time.Since(began), planned/10)) {
 			return err
 		}
 		nextConfig.Seed++

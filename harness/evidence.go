@@ -7,6 +7,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/atomicfile"
 	"pinyon/internal/algo"
 )
 
@@ -126,7 +127,7 @@ func countFaults(list []Evidence, earlier ...FaultCount) []FaultCount {
 
 // writeFaults writes the evidence as JSON Lines.
 func writeFaults(path string, list []Evidence) error {
-	return writeFile(path, func(f *os.File) (err error) {
+	return atomicfile.Write(path, func(f *os.File) (err error) {
 		for _, e := range list {
 			err = cmp.Or(err, json.NewEncoder(f).Encode(e))
 		}

@@ -14,6 +14,8 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/runclock"
 )
 
 // fakeTarget is a target without processes: a ping is one byte there and back,
@@ -153,7 +155,7 @@ func newEchoes(t *testing.T, target *fakeTarget) *echoes {
 		e.listens[id] = echo(t)
 		e.network.Aim(id, e.listens[id].Addr().String())
 	}
-	e.nemesis = &nemesis{cluster: e.cluster, clock: newClock(), say: func(string, ...any) {}, note: func(n history.Note) {
+	e.nemesis = &nemesis{cluster: e.cluster, clock: runclock.New(), say: func(string, ...any) {}, note: func(n history.Note) {
 		e.mutex.Lock()
 		defer e.mutex.Unlock()
 		e.notes = append(e.notes, n)
@@ -173,7 +175,7 @@ func (e *echoes) talk(t *testing.T, l faultnet.Link) {
 			short, stop := context.WithTimeout(ctx, 50*time.Millisecond)
 			_ = e.target.Ping(short, address) // past the cluster, which would count it as a probe
 			stop()
-			sleep(ctx, 5*time.Millisecond)
+			async.Sleep(ctx, 5*time.Millisecond)
 		}
 	})
 	eventually(t, "traffic on "+l.String(), func() bool { return e.used()[l] })
@@ -202,7 +204,7 @@ func newLoad(t *testing.T, target *fakeTarget, c *Config) (*load, *bytes.Buffer)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &load{cluster: e.cluster, clock: newClock(), recorder: rec, config: c, work: &workload{mix: c.Mix, keys: c.Keys}}, &out
+	return &load{cluster: e.cluster, clock: runclock.New(), recorder: rec, config: c, work: &workload{mix: c.Mix, keys: c.Keys}}, &out
 }
 
 func must(t testing.TB, err error) {

@@ -11,6 +11,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/disk"
 	"pinyon/internal/phrase"
 )
@@ -151,7 +152,7 @@ func rollBackFile(ctx context.Context, h *hit) error {
 		return fmt.Errorf("copying the files of %s: %w", h.node, err)
 	}
 	copied := time.Now()
-	sleep(ctx, rollBackBy)
+	async.Sleep(ctx, rollBackBy)
 	age := time.Since(copied)
 	return killAndDamage(ctx, h, func(disk.Selection) (string, error) { return backup.RollBack(age) })
 }

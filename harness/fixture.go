@@ -15,6 +15,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/async"
 	"pinyon/kvstores"
 )
 
@@ -143,7 +144,7 @@ func (f *fixture) Bootstrap(ctx context.Context, nodes map[string]string) error 
 		if late == "" {
 			return nil
 		}
-		if !sleep(ctx, 20*time.Millisecond) {
+		if !async.Sleep(ctx, 20*time.Millisecond) {
 			return fmt.Errorf("node %s did not become ready: %w", late, ctx.Err())
 		}
 	}

@@ -1,13 +1,12 @@
 package harness
 
 import (
-	"fmt"
 	"os"
 	"slices"
 	"strings"
-	"unicode"
 
 	"pinyon/internal/lazyregexp"
+	"pinyon/internal/phrase"
 )
 
 // This file finds the line of a log that says why a process exited, for the message about a crash. That is rarely
@@ -69,32 +68,23 @@ func causeOfDeath(lines []string) string {
 		switch line := lines[i]; {
 		case !panicLine().MatchString(line):
 		case strings.HasPrefix(line, "Traceback") && k+1 < len(heads): // Python names the exception after the trace
-			return oneLine(lines[heads[k+1]])
+			return phrase.OneLine(lines[heads[k+1]])
 		case continuedLine().MatchString(line) && i+1 < len(lines):
-			return oneLine(line + " " + lines[i+1])
+			return phrase.OneLine(line + " " + lines[i+1])
 		default:
-			return oneLine(line)
+			return phrase.OneLine(line)
 		}
 	}
 	if i := slices.IndexFunc(lines, fatalLine().MatchString); i >= 0 {
-		return oneLine(lines[i])
+		return phrase.OneLine(lines[i])
 	}
 	for _, i := range slices.Backward(heads[max(0, len(heads)-nearEndLines):]) {
 		if errorLine().MatchString(lines[i]) || i+1 < len(lines) && frameLine().MatchString(lines[i+1]) {
-			return oneLine(lines[i])
+			return phrase.OneLine(lines[i])
 		}
 	}
 	if len(lines) == 0 {
 		return ""
 	}
-	return oneLine(lines[len(lines)-1])
-}
-
-// oneLine returns text as a single line of at most 400 characters, without the control characters that could move a
-// terminal's cursor.
-func oneLine(text string) string {
-	words := strings.FieldsFunc(strings.ToValidUTF8(text, "?"), func(r rune) bool {
-		return unicode.IsSpace(r) || unicode.IsControl(r)
-	})
-	return fmt.Sprintf("%.400s", strings.Join(words, " "))
+	return phrase.OneLine(lines[len(lines)-1])
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/atomicfile"
 	"pinyon/harness/internal/disk"
 )
 
@@ -145,7 +146,7 @@ func writeSynced(path, text string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
-	return writeFile(path, func(f *os.File) error {
+	return atomicfile.Write(path, func(f *os.File) error {
 		_, err := f.WriteString(text)
 		return errors.Join(err, f.Sync())
 	})

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"pinyon/faultnet"
+	"pinyon/harness/internal/async"
 )
 
 // This file finds the store's current leader, for faults that are aimed at the leader.
@@ -31,7 +32,7 @@ func (c *cluster) leader(ctx context.Context) (string, error) {
 			return id, nil
 		case err == nil && id != "":
 			return "", fmt.Errorf("the reported leader %q is not a node; expected a name such as n1", id)
-		case time.Now().After(until) || !sleep(ctx, electionWithin/10):
+		case time.Now().After(until) || !async.Sleep(ctx, electionWithin/10):
 			return "", err
 		}
 	}

@@ -5,6 +5,9 @@ import (
 	"context"
 	"io"
 	"time"
+
+	"pinyon/harness/internal/async"
+	"pinyon/internal/phrase"
 )
 
 // This file follows a node's log as it grows, like "tail -f". It reads the log in memory (see nodelog.go), where the
@@ -33,12 +36,12 @@ func (n *node) followLog(whence int) *logFollower {
 }
 
 // quote returns a line of the log in a form that may be shown and stored: short, printable and without secrets.
-func (f *logFollower) quote(line []byte) string { return oneLine(f.scrub(string(line))) }
+func (f *logFollower) quote(line []byte) string { return phrase.OneLine(f.scrub(string(line))) }
 
 // follow calls poll at the given interval. It returns true as soon as visit does, and false once ctx has ended.
 func (f *logFollower) follow(ctx context.Context, every time.Duration, visit func(line []byte) (done bool)) bool {
 	for !f.poll(visit) {
-		if !sleep(ctx, every) {
+		if !async.Sleep(ctx, every) {
 			return false
 		}
 	}

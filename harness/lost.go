@@ -19,6 +19,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
+	"pinyon/harness/internal/async"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/traits"
@@ -213,7 +214,7 @@ func (c *lossCheck) await(ctx context.Context, r *recoveryCheck, sum *Summary) {
 	nodes := slices.DeleteFunc(slices.Clone(c.cluster.topo.Nodes), c.cluster.isDown)
 	wait := convergenceGrace
 	if c.config.promises().durable && c.unreadNodes(sum) == nil {
-		wait = max(wait, time.Duration(r.deadline-c.clock.now()))
+		wait = max(wait, time.Duration(r.deadline-c.clock.Now()))
 	}
 	announce := sync.OnceFunc(func() {
 		c.config.Say("waiting up to %v for missing writes to appear (--recover-within)", wait.Round(time.Second))
@@ -224,7 +225,7 @@ func (c *lossCheck) await(ctx context.Context, r *recoveryCheck, sum *Summary) {
 		if time.Since(began) > announceAfter {
 			announce()
 		}
-		if !sleep(ctx, min(lastReadPause+time.Since(began)/4, 2*time.Second)) {
+		if !async.Sleep(ctx, min(lastReadPause+time.Since(began)/4, 2*time.Second)) {
 			sum.undecided = "interrupted while acknowledged writes were still missing"
 			clear(c.missing)
 			return

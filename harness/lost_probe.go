@@ -74,7 +74,7 @@ func (g *overwriteGuard) permits(key history.Value, states []history.Value) bool
 		allShow = allShow && all(acknowledged, accounts)
 		missing = slices.DeleteFunc(missing, accounts)
 	}
-	if !allShow && (g.refusals < minRounds || g.clock.now() < g.until) {
+	if !allShow && (g.refusals < minRounds || g.clock.Now() < g.until) {
 		g.refusals++
 		return false
 	}

@@ -14,6 +14,8 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/runclock"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
@@ -36,7 +38,7 @@ const tooLate = "the run ended before the fault started"
 // nemesis carries out a schedule against a cluster and gathers the evidence.
 type nemesis struct {
 	cluster *cluster
-	clock   clock
+	clock   runclock.Clock
 	note    func(history.Note)
 	say     func(format string, args ...any)
 	disarm  bool // for tests: nothing is done
@@ -101,12 +103,12 @@ func (n *nemesis) run(ctx context.Context, s *faultnet.Schedule) []Evidence {
 	// For each step, a channel that is closed once it watches for its trigger, or never will.
 	armed := algo.Map(s.Steps, func(faultnet.Step) chan struct{} { return make(chan struct{}) })
 	ended := algo.Map(s.Steps, func(faultnet.Step) chan struct{} { return make(chan struct{}) })
-	inParallel(s.Steps, func(i int, step faultnet.Step) {
+	async.Each(s.Steps, func(i int, step faultnet.Step) {
 		defer close(ended[i])
 		markArmed := sync.OnceFunc(func() { close(armed[i]) })
 		defer markArmed()
 		list[i] = plannedEvidence(step)
-		if !sleep(ctx, step.At-time.Since(start)) {
+		if !async.Sleep(ctx, step.At-time.Since(start)) {
 			list[i].Error = tooLate
 			return
 		}
@@ -146,18 +148,6 @@ func awaitClosed(ctx context.Context, c <-chan struct{}, limit time.Duration) {
 	case <-c:
 	case <-ctx.Done():
 	case <-time.After(limit):
-	}
-}
-
-// sleep waits, and reports whether it was not cut short.
-func sleep(ctx context.Context, d time.Duration) bool {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return ctx.Err() == nil
-	case <-ctx.Done():
-		return false
 	}
 }
 
@@ -219,7 +209,7 @@ func (n *nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
 		n.countStops(step.Nodes)
 		defer n.countStops(step.Nodes)
 	}
-	e.Probes, e.From = probes, n.clock.now()
+	e.Probes, e.From = probes, n.clock.Now()
 	affectedBefore := n.cluster.affectedPackets(step.Links)
 	err = n.apply(ctx, in)
 	release()
@@ -228,15 +218,15 @@ func (n *nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
 	if err == nil {
 		n.say("%s for %s%s", narrate(step), step.For, narrateFiring(e.Fired))
 		began := time.Now()
-		e.Inside = n.cluster.counters.open(n.clock.now())
+		e.Inside = n.cluster.counters.open(n.clock.Now())
 		n.during(ctx, in, places, e.Probes)
-		sleep(ctx, step.For-time.Since(began))
+		async.Sleep(ctx, step.For-time.Since(began))
 		n.cluster.counters.close(e.Inside)
 	}
 	// Everything is taken back, also after an error and when ctx has ended.
 	undo := context.WithoutCancel(ctx)
 	err = errors.Join(err, n.undo(undo, in))
-	e.To = n.clock.now()
+	e.To = n.clock.Now()
 	leave()
 	e.Packets = n.cluster.affectedPackets(step.Links) - affectedBefore
 	e.Effect = in.effect(step.Nodes)
@@ -268,7 +258,7 @@ func (n *nemesis) enter(ctx context.Context, alone bool) (leave func(), ok bool)
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	if n.entered == 0 {
-		n.healthy = n.cluster.counters.snapshot(n.clock.now())
+		n.healthy = n.cluster.counters.snapshot(n.clock.Now())
 	}
 	n.entered++
 	return func() {
@@ -375,21 +365,12 @@ func (n *nemesis) turn(nodes []string) (done func()) {
 	}
 }
 
-// inParallel calls do for all of a list at once, and waits until all are done.
-func inParallel[T any](list []T, do func(i int, x T)) {
-	var wg sync.WaitGroup
-	for i, x := range list {
-		wg.Go(func() { do(i, x) })
-	}
-	wg.Wait()
-}
-
 // before probes what is about to be hit. Whether the store used a link is
 // looked up first, as the probes use it too.
 func (n *nemesis) before(ctx context.Context, in *injection, places []place) []Probe {
 	probes := make([]Probe, len(places))
 	used := n.cluster.used()
-	inParallel(places, func(i int, p place) {
+	async.Each(places, func(i int, p place) {
 		probes[i] = Probe{At: p.name, Busy: p.node != "" || used[p.link], Before: n.passes(ctx, in, p)}
 		// Unless another fault explains the silence, the machine may just be slow.
 		for retries := 2; retries > 0 && !probes[i].Before && n.isCalm(); retries-- {
@@ -407,7 +388,7 @@ func (n *nemesis) isCalm() bool {
 }
 
 func (n *nemesis) during(ctx context.Context, in *injection, places []place, probes []Probe) {
-	inParallel(places, func(i int, p place) {
+	async.Each(places, func(i int, p place) {
 		switch {
 		case p.node != "":
 			probes[i].During = in.probe(ctx, in.hits[p.node], true)
@@ -423,7 +404,7 @@ func (n *nemesis) during(ctx context.Context, in *injection, places []place, pro
 func (n *nemesis) after(ctx context.Context, in *injection, places []place, probes []Probe, stops map[string]int) {
 	ctx, cancel := context.WithTimeout(ctx, healWithin)
 	defer cancel()
-	inParallel(places, func(i int, p place) {
+	async.Each(places, func(i int, p place) {
 		for ctx.Err() == nil && !probes[i].After && !n.cluster.isFrozen() {
 			if probes[i].Crashed = n.cluster.crashed(p.link.To) || n.cluster.isLost(p.link.To); probes[i].Crashed {
 				return
@@ -434,7 +415,7 @@ func (n *nemesis) after(ctx context.Context, in *injection, places []place, prob
 				return
 			}
 			if !probes[i].After {
-				sleep(ctx, 20*time.Millisecond)
+				async.Sleep(ctx, 20*time.Millisecond)
 			}
 		}
 	})

@@ -279,7 +279,7 @@ func TestStepsEndWithTheRun(t *testing.T) {
 		t.Errorf("the link is not healed: %v", there)
 	}
 	want := history.Note{Name: "drop", From: list[0].From, To: list[0].To, Detail: history.String("n1>n2 n2>n1")}
-	if len(e.notes) != 1 || e.notes[0] != want || want.From <= 0 || want.To <= want.From || want.To > e.nemesis.clock.now() {
+	if len(e.notes) != 1 || e.notes[0] != want || want.From <= 0 || want.To <= want.From || want.To > e.nemesis.clock.Now() {
 		t.Errorf("notes %+v, want %+v, ending with the run", e.notes, want)
 	}
 }

@@ -152,7 +152,7 @@ func TestTriggerOnAction(t *testing.T) {
 	go func() { done <- o.nemesis.step(t.Context(), &e, func() { close(armed) }) }()
 	<-armed
 	o.run(t.Context(), actionAtNode("compact", "n1"), actionAtNode("idle", "n1"), actionAtNode("compact", "n2"))
-	before := o.nemesis.clock.now()
+	before := o.nemesis.clock.Now()
 	o.run(t.Context(), actionAtNode("compact", "n1"))
 	must(t, <-done)
 	if !e.Applied || e.Fired == nil || e.Fired.Event != "start of compact" || e.Fired.At < before {

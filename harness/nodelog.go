@@ -14,6 +14,8 @@ import (
 	"os"
 	"sync"
 	"syscall"
+
+	"pinyon/harness/internal/async"
 )
 
 const (
@@ -73,7 +75,7 @@ func openNodeLog(path string) (*nodeLog, error) {
 		})
 	})
 	l.working.Go(func() {
-		for sleep(ctx, logSaveInterval) {
+		for async.Sleep(ctx, logSaveInterval) {
 			l.save()
 		}
 	})

@@ -12,6 +12,8 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/runclock"
 	"pinyon/harness/internal/runstats"
 	"pinyon/internal/phrase"
 )
@@ -31,7 +33,7 @@ const (
 // observer gathers the statistics of one run. A nil observer gathers nothing.
 type observer struct {
 	collector *runstats.Collector
-	clock     clock
+	clock     runclock.Clock
 	work      *workload
 
 	mutex   sync.Mutex // guards logs
@@ -55,11 +57,11 @@ func observe(l *load) (*observer, error) {
 	o := &observer{collector: runstats.New(options), clock: l.clock, work: l.work, stop: stop}
 	for _, id := range l.cluster.startedNodes() {
 		follower := l.cluster.nodes[id].followLog(io.SeekStart)
-		found := func(message string) { o.collector.AddLogError(id, o.clock.now(), message) }
+		found := func(message string) { o.collector.AddLogError(id, o.clock.Now(), message) }
 		o.logs = append(o.logs, &logScanner{follower: follower, patterns: patterns, found: found})
 	}
 	o.polling.Go(func() {
-		for ok := true; ok; ok = sleep(ctx, logScanInterval) {
+		for ok := true; ok; ok = async.Sleep(ctx, logScanInterval) {
 			o.scanLogs()
 		}
 	})
@@ -96,10 +98,10 @@ func (o *observer) add(op Operation, attempt runstats.Operation) {
 	if o == nil {
 		return
 	}
-	attempt.Returned = o.clock.now()
+	attempt.Returned = o.clock.Now()
 	attempt.Name = op.F
 	if attempt.Error != "" {
-		attempt.Error = oneLine(attempt.Error)
+		attempt.Error = phrase.OneLine(attempt.Error)
 	}
 	// An attempt to take an element is a write, whether or not it gets one.
 	attempt.Write = o.work.wrote(op, Result{}) || o.work.role(op.F) == takes
@@ -112,7 +114,7 @@ func (o *observer) statistics(evidence []Evidence) *report.Statistics {
 		return nil
 	}
 	o.scanLogs()
-	now := o.clock.now()
+	now := o.clock.Now()
 	var faults []report.FaultImpact
 	for _, e := range evidence {
 		if !e.Applied {

@@ -13,6 +13,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/harness/internal/async"
 	"pinyon/internal/algo"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/follow"
@@ -118,7 +119,7 @@ func stopForViolation(r *pipeline.Result) *Stop {
 
 // recheck checks the whole history every so often, until a violation or until ctx ends.
 func (c *Config) recheck(ctx context.Context, path string) *Stop {
-	for rest := onlineEvery; sleep(ctx, rest); {
+	for rest := onlineEvery; async.Sleep(ctx, rest); {
 		began := time.Now()
 		bad, err := c.impossible(ctx, path)
 		if bad != nil {

@@ -13,7 +13,9 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/atomicfile"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // This file writes and reads the part of a run's outcome that is not in its history: crashes, errors, and whether
@@ -72,7 +74,7 @@ func (s *Summary) toRun(failure error) *report.Run {
 	}
 	run.Statistics = s.Statistics
 	if failure != nil {
-		run.Error = oneLine(failure.Error())
+		run.Error = phrase.OneLine(failure.Error())
 	}
 	// Left is the error about data that could not be removed from an attached store. It is not shortened, since it
 	// ends with the command that removes the data.
@@ -96,7 +98,7 @@ func (s *Summary) save(dir string, failure error) error {
 	if err != nil {
 		return err
 	}
-	err = writeFile(filepath.Join(dir, summaryFile), func(file *os.File) error {
+	err = atomicfile.Write(filepath.Join(dir, summaryFile), func(file *os.File) error {
 		_, err := file.Write(append(text, '\n'))
 		return err
 	})

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"pinyon/faultnet"
+	"pinyon/harness/internal/async"
 	"pinyon/internal/phrase"
 )
 
@@ -66,7 +67,7 @@ func (c *cluster) recoverStore(store Recoverer) error {
 	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.target.Claim().Startup, startWithin))
 	defer cancel()
 	go func() { // frozen nodes never recover, and the user is waiting to inspect them
-		for sleep(ctx, recoveryRetryPause) {
+		for async.Sleep(ctx, recoveryRetryPause) {
 			if c.isFrozen() {
 				cancel()
 			}
@@ -81,7 +82,7 @@ func (c *cluster) recoverStore(store Recoverer) error {
 		if reported == nil || ctx.Err() == nil { // an attempt that was cut off says less than the one before it
 			reported = err
 		}
-		if !sleep(ctx, recoveryRetryPause) {
+		if !async.Sleep(ctx, recoveryRetryPause) {
 			return reported
 		}
 	}
@@ -98,7 +99,7 @@ func (n *nemesis) recoveryNotices() []string {
 		return nil
 	}
 	return []string{fmt.Sprintf("the recovery step did not succeed after %s; last error: %s",
-		phrase.Count(n.recovery.failures, "fault"), oneLine(n.recovery.lastError.Error()))}
+		phrase.Count(n.recovery.failures, "fault"), phrase.OneLine(n.recovery.lastError.Error()))}
 }
 
 // restartNodes ends a fault by starting those of its nodes that are down. The fault counts as ended once they have all

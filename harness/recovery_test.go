@@ -12,6 +12,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/runclock"
 )
 
 // recovering is a target whose recovery step is a function.
@@ -32,7 +33,7 @@ func recoveringEchoes(t *testing.T, limit time.Duration, step func(context.Conte
 
 // quietNemesis returns a nemesis that records and prints nothing.
 func quietNemesis(c *cluster) *nemesis {
-	return &nemesis{cluster: c, clock: newClock(), say: func(string, ...any) {}, note: func(history.Note) {}}
+	return &nemesis{cluster: c, clock: runclock.New(), say: func(string, ...any) {}, note: func(history.Note) {}}
 }
 
 func TestRecoveryAndFaultsExcludeEachOther(t *testing.T) {
@@ -62,7 +63,7 @@ func TestRecoveryAndFaultsExcludeEachOther(t *testing.T) {
 		done <- evidence
 	}()
 	time.Sleep(200 * time.Millisecond)
-	recoveredAt := n.clock.now()
+	recoveredAt := n.clock.Now()
 	close(finish)
 	if got := (<-done)[0]; !got.Applied || got.From < recoveredAt || calls.Load() != 2 {
 		t.Errorf("%+v and %d recovery steps; want a fault after %d, and a second step", got, calls.Load(), recoveredAt)

@@ -14,6 +14,8 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/atomicfile"
+	"pinyon/harness/internal/runclock"
 	"pinyon/internal/phrase"
 )
 
@@ -173,8 +175,8 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	if len(plan.Steps) > 0 {
 		readers = cl.nodesThatServeReads(ctx, work, c.Seed)
 	}
-	clk := newClock()
-	sum := &Summary{History: filepath.Join(c.Dir, "history.jsonl"), Granularity: clk.granularity(), Asked: c.Duration, attached: cl.attached != nil}
+	clk := runclock.New()
+	sum := &Summary{History: filepath.Join(c.Dir, "history.jsonl"), Granularity: clk.Granularity(), Asked: c.Duration, attached: cl.attached != nil}
 	file, err := c.createHistory(cl, sum)
 	if err != nil {
 		return nil, err
@@ -206,7 +208,7 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	} else {
 		online = c.watch(working, sum.History, cl, stop)
 	}
-	start, interrupt := time.Now().Add(-time.Duration(clk.now())), new(atomic.Pointer[time.Time])
+	start, interrupt := time.Now().Add(-time.Duration(clk.Now())), new(atomic.Pointer[time.Time])
 	defer context.AfterFunc(ctx, func() { interrupt.Store(new(time.Now())) })()
 
 	evidence := make(chan []Evidence, 1)
@@ -220,7 +222,7 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	}()
 	l.run(working)
 	if ctx.Err() != nil {
-		sum.Interrupted = time.Duration(clk.now())
+		sum.Interrupted = time.Duration(clk.Now())
 	}
 	stop(errLoadDone) // a fault without load shows nothing
 	sum.Evidence = <-evidence
@@ -267,7 +269,7 @@ func (s *Summary) addTotals(l *load, n *nemesis, plan *faultnet.Schedule) {
 	s.OK = l.counts[history.OK].Load()
 	s.Failed = l.counts[history.Fail].Load()
 	s.Unknown = l.counts[history.Info].Load()
-	s.Elapsed = time.Duration(l.clock.now())
+	s.Elapsed = time.Duration(l.clock.Now())
 	s.Unsynced = cl.disks.lost
 	s.strict = c.StrictFsync
 	s.unwritten = cl.disks.powerWasCut && !cl.disks.used
@@ -295,5 +297,5 @@ func (c *Config) createHistory(cl *cluster, sum *Summary) (historyFile, error) {
 var errLoadDone = errors.New("the load is done")
 
 func save(path string, s *faultnet.Schedule) error {
-	return writeFile(path, func(f *os.File) error { return faultnet.Encode(f, *s) })
+	return atomicfile.Write(path, func(f *os.File) error { return faultnet.Encode(f, *s) })
 }

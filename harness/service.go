@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/async"
 	"pinyon/internal/algo"
 )
 
@@ -123,7 +124,7 @@ func (c *cluster) nodesThatServeReads(ctx context.Context, work *workload, seed 
 	ctx, cancel := context.WithTimeout(ctx, maxProbeTimeout)
 	defer cancel()
 	served := make([]string, len(c.startedNodes()))
-	inParallel(c.startedNodes(), func(i int, id string) {
+	async.Each(c.startedNodes(), func(i int, id string) {
 		link := faultnet.Link{From: admin, To: id}
 		name := admin + "." + id
 		client, err := c.target.Connect(c.withRoutes(ctx, link), name, c.address(link))
@@ -236,7 +237,7 @@ func (w *workload) isReadOnlyTransaction(op Operation) bool {
 // noteService adds an operation that has ended to the load's serviceLog.
 func (s *session) noteService(op Operation, called int64, r Result, sent bool) {
 	ops := s.mixOps()
-	returned := s.clock.now()
+	returned := s.clock.Now()
 	ok := r.Outcome == history.OK
 	if ok || !s.cluster.wasKilled(s.link.To) { // a kill explains a refusal better than a role does
 		s.services.addFirstOutcome(s.link.To, r.Outcome)

@@ -19,6 +19,7 @@ import (
 
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/disk"
+	"pinyon/internal/phrase"
 )
 
 // Every node and adapter runs under a supervisor: a copy of the running program
@@ -95,7 +96,7 @@ func supervise() {
 	exited := func(name string, status syscall.WaitStatus) {
 		// A broken pipe is how the first commands of a pipeline normally end.
 		if !quitting.Load() && !polite(status) && endingSignal(status) != syscall.SIGPIPE {
-			_ = events.Encode(event{Error: exitText(status) + " in its background process " + oneLine(name),
+			_ = events.Encode(event{Error: exitText(status) + " in its background process " + phrase.OneLine(name),
 				Background: true, Aborted: aborted(name, status)})
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"pinyon/faultnet"
+	"pinyon/harness/internal/async"
 )
 
 // This file makes a step wait for the event of its trigger: a system call on the simulated disk, a line in a node's
@@ -63,9 +64,9 @@ func (n *nemesis) awaitTrigger(ctx context.Context, e *Evidence, armed func()) (
 	if fired == nil {
 		return nil, cmp.Or(err, fmt.Errorf("its trigger did not fire: it waited for %s", narrateTrigger(trigger)))
 	}
-	fired.At = n.clock.now()
+	fired.At = n.clock.Now()
 	e.Fired = fired
-	if !sleep(ctx, trigger.After) {
+	if !async.Sleep(ctx, trigger.After) {
 		release()
 		return nil, errors.New(tooLate)
 	}

@@ -22,6 +22,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/async"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
@@ -52,20 +53,20 @@ type recoveryCheck struct {
 func (l *load) newRecoveryCheck() *recoveryCheck {
 	l.services.forgetFailures()
 	within := l.config.promises().recoverWithin
-	now := l.clock.now()
+	now := l.clock.Now()
 	const century = 100 * 365 * 24 * time.Hour // keeps the sum from overflowing
 	return &recoveryCheck{load: l, began: now, writeSince: now, deadline: now + int64(min(within, century))}
 }
 
 // waited returns how long the check has lasted.
-func (r *recoveryCheck) waited() time.Duration { return time.Duration(r.clock.now() - r.began) }
+func (r *recoveryCheck) waited() time.Duration { return time.Duration(r.clock.Now() - r.began) }
 
 // announceIfLong tells the user what the run is waiting for, unless the returned function is called soon.
 func (r *recoveryCheck) announceIfLong() (done func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var announcer sync.WaitGroup
 	announcer.Go(func() {
-		if sleep(ctx, announceAfter) && r.hasOpenDuty() {
+		if async.Sleep(ctx, announceAfter) && r.hasOpenDuty() {
 			r.config.Say("waiting up to %v for the store to serve clients again (--recover-within)",
 				time.Duration(r.deadline-r.began))
 		}
@@ -195,7 +196,7 @@ func (r *recoveryCheck) unavailable(faults []Evidence) (list []report.Unavailabi
 			Waited:     r.deadline - r.began,
 			LastServed: r.lastServed(d),
 			Fault:      nearestFault(faults, r.lastServed(d)),
-			Error:      oneLine(r.services.total(d.service, d.nodes...).commonestError()),
+			Error:      phrase.OneLine(r.services.total(d.service, d.nodes...).commonestError()),
 			Allowed:    r.config.promises().allowUnavailable,
 		}
 		if !d.ofStore {
@@ -312,26 +313,26 @@ func (r *recoveryCheck) awaitWrite(ctx context.Context, sum *Summary) {
 	defer func() { guard.conclude(sum) }()
 	writers := 1 // at first only the node that wrote last, which is usually enough
 	for round := 0; slices.ContainsFunc(probes, isOpen) || probes != nil && r.wantsFirstWrite(); round++ {
-		if round > 0 && !sleep(ctx, min(time.Duration(round)*lastReadPause, maxProbePause)) {
+		if round > 0 && !async.Sleep(ctx, min(time.Duration(round)*lastReadPause, maxProbePause)) {
 			return
 		}
 		if round == 0 {
 			guard = r.protectRegisters(sum)
 		}
 		key := keyName(round % r.work.keys)
-		inParallel(probes, func(_ int, p *writeProbe) {
+		async.Each(probes, func(_ int, p *writeProbe) {
 			r.bePatient(ctx, p.session)
 			p.read(key)
 		})
 		// Some stores cannot read before a write has been committed, so the write does not wait for ever.
-		mayWait := r.clock.now() < r.began+(r.deadline-r.began)/2
+		mayWait := r.clock.Now() < r.began+(r.deadline-r.began)/2
 		if ctx.Err() != nil || mayWait && !slices.ContainsFunc(probes, func(p *writeProbe) bool { return p.isReady }) {
 			continue
 		}
 		if !guard.permits(key, algo.Map(probes, func(p *writeProbe) history.Value { return p.state })) {
 			continue
 		}
-		inParallel(probes[:writers], func(_ int, p *writeProbe) {
+		async.Each(probes[:writers], func(_ int, p *writeProbe) {
 			if op, err := p.generator.probingWrite(ops[round%len(ops)], key); err == nil { // else the target fails
 				p.generator.script.observe(op, p.do(op))
 			}
@@ -344,7 +345,7 @@ func (r *recoveryCheck) awaitWrite(ctx context.Context, sum *Summary) {
 // slow machine, a fault can come before the first write and outlast the load. Without a write, the run is vacuous.
 func (r *recoveryCheck) wantsFirstWrite() bool {
 	neverWrote := r.services.total(writeService, r.cluster.topo.Nodes...).servedReturn == 0
-	return r.hadFaults && neverWrote && r.clock.now() < min(r.deadline, r.began+int64(maxProbeTimeout))
+	return r.hadFaults && neverWrote && r.clock.Now() < min(r.deadline, r.began+int64(maxProbeTimeout))
 }
 
 // mayOverwrite reports whether the workload writes to a fixed set of keys, each of which a single operation reads.
@@ -379,11 +380,11 @@ func (g *generator) probingRead(f string) (Operation, error) {
 // served one, its duty is missed, or ctx ends.
 func (r *recoveryCheck) awaitReads(ctx context.Context) {
 	ops := r.mixOps().reads
-	inParallel(r.cluster.topo.Nodes, func(_ int, id string) {
+	async.Each(r.cluster.topo.Nodes, func(_ int, id string) {
 		s, gen := r.adminSession(id)
 		defer s.close()
 		for round := 0; len(ops) > 0 && r.stateAt(id, readService) == dutyOpen; round++ {
-			if !sleep(ctx, min(time.Duration(round)*lastReadPause, maxProbePause)) {
+			if !async.Sleep(ctx, min(time.Duration(round)*lastReadPause, maxProbePause)) {
 				return
 			}
 			op, err := gen.probingRead(ops[round%len(ops)])
@@ -401,9 +402,9 @@ func (r *recoveryCheck) awaitReads(ctx context.Context) {
 func (r *recoveryCheck) watchLoad(ctx context.Context) {
 	isOpen := func(d duty) bool {
 		return r.state(d) == dutyOpen &&
-			(r.clock.now() < r.deadline || r.services.total(d.service, d.nodes...).failures > 0)
+			(r.clock.Now() < r.deadline || r.services.total(d.service, d.nodes...).failures > 0)
 	}
-	for slices.ContainsFunc(r.duties(), isOpen) && sleep(ctx, lastReadPause) {
+	for slices.ContainsFunc(r.duties(), isOpen) && async.Sleep(ctx, lastReadPause) {
 	}
 }
 

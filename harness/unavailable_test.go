@@ -71,7 +71,7 @@ func afterLoad(t *testing.T, claim Claim, c Config, answer answerer) *ending {
 		}
 	}
 	kill := faultnet.Step{Kind: faultnet.Kill, Nodes: []string{"n2"}}
-	e.sum.Evidence = []Evidence{{Step: kill, Kind: kill.Kind, Applied: true, From: e.clock.now(), To: e.clock.now()}}
+	e.sum.Evidence = []Evidence{{Step: kill, Kind: kill.Kind, Applied: true, From: e.clock.Now(), To: e.clock.Now()}}
 	e.faulty.Store(true)
 	return e
 }

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/wallclock"
 )
 
@@ -151,7 +152,7 @@ func (c *cluster) observeWallClock(ctx context.Context, id string, limit time.Du
 			}
 		}
 		previousPass = thisPass
-		if !sleep(ctx, readingInterval) {
+		if !async.Sleep(ctx, readingInterval) {
 			break
 		}
 	}

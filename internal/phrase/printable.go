@@ -5,6 +5,7 @@ package phrase
 // both, in a way that stays readable.
 
 import (
+	"fmt"
 	"regexp"
 	"strconv"
 	"strings"
@@ -51,4 +52,13 @@ func escape(text, keep string) string {
 // actsOnTerminal reports whether r can move the cursor, break the line or reorder the text around it.
 func actsOnTerminal(r rune) bool {
 	return unicode.IsControl(r) || r > unicode.MaxLatin1 && unicode.In(r, unicode.Bidi_Control, unicode.Zl, unicode.Zp)
+}
+
+// OneLine returns text as a single line of at most 400 characters, without the control characters that could move a
+// terminal's cursor.
+func OneLine(text string) string {
+	words := strings.FieldsFunc(strings.ToValidUTF8(text, "?"), func(r rune) bool {
+		return unicode.IsSpace(r) || unicode.IsControl(r)
+	})
+	return fmt.Sprintf("%.400s", strings.Join(words, " "))
 }

@@ -1,15 +1,13 @@
-package harness
+package atomicfile
 
 import (
 	"errors"
 	"os"
 )
 
-// This file writes the result files of a run atomically.
-
-// writeFile lets write fill a file, which appears under its name only once it is complete. So a full disk or a
+// Write lets write fill a file, which appears under its name only once it is complete. So a full disk or a
 // kill leaves the earlier file, or none, and never a part.
-func writeFile(path string, write func(*os.File) error) error {
+func Write(path string, write func(*os.File) error) error {
 	file, err := os.Create(path + ".part")
 	if err != nil {
 		return err
