@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"pinyon/internal/faultkind"
 )
 
 // pinnedKinds are the kinds of fault that existed when the seeds were pinned. Do not add to them: they stand for a
@@ -66,6 +68,38 @@ func TestSeedsKeepTheirSchedules(t *testing.T) {
 			must(t, os.WriteFile(path, text, 0o644))
 		default:
 			t.Errorf("%s is not pinned yet; run go test ./faultnet -run SeedsKeep -update", faults)
+		}
+	}
+}
+
+func TestANewKindChangesOnlyTheSwarmsOfStoresThatOptIn(t *testing.T) {
+	draws := func(kinds []Kind) (all []string) {
+		for seed := range uint64(100) {
+			r := request(Swarm, seed, 3)
+			r.Store.Kinds = kinds
+			all = append(append(all, r.SwarmFaults()...), "|")
+		}
+		return all
+	}
+	before := draws(pinnedKinds)
+	groups := swarmGroups
+	defer func() { swarmGroups = groups }()
+	for group := faultkind.MomentGroup; group <= faultkind.OperatorGroup; group++ {
+		added := faultkind.Definition{Name: "new", Swarm: faultkind.Draw{Group: group, Percent: 50}}
+		swarmGroups = groupCandidates(append(slices.Clone(faultkind.Table), added))
+		if !slices.Equal(draws(pinnedKinds), before) {
+			t.Errorf("a new kind in group %d changes what the seeds draw", group)
+		}
+		if !slices.Contains(draws(append(slices.Clone(pinnedKinds), "new")), "new") {
+			t.Errorf("a new kind in group %d is never drawn", group)
+		}
+	}
+}
+
+func TestEachCandidateOfSwarmIsAProfile(t *testing.T) {
+	for _, c := range slices.Concat(swarmGroups...) {
+		if profileNamed(c.name).Name == "" {
+			t.Errorf("swarm may draw %s, but there is no such profile", c.name)
 		}
 	}
 }

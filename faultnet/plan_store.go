@@ -8,6 +8,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"pinyon/internal/faultkind"
 )
 
 // storeProfile is a profile, with what it needs of a store.
@@ -20,7 +22,7 @@ type storeProfile struct {
 
 // storeProfiles is the registry of these profiles. A fault that may disable a node needs three nodes, so that a
 // majority remains.
-var storeProfiles = []storeProfile{
+var storeProfiles = slices.Concat([]storeProfile{
 	{
 		Profile: Profile{
 			Name: "maintenance",
@@ -63,21 +65,7 @@ var storeProfiles = []storeProfile{
 		Profile: Profile{Name: "kill-on-disk", Doc: "kill a node in the middle of a write, fsync or rename"},
 		plan:    (*planner).killOnDisk,
 	},
-	diskProfile("torn-power", "cut the power during a write, and keep only some of the unsynced sectors", TornPower),
-	diskProfile("reordered-power",
-		"cut the power, and keep some later unsynced writes but not earlier ones", ReorderedPower),
-	diskProfile("slow-disk", "delay the writes or the fsyncs of a node", slowKinds...),
-	diskProfile("slow-write", "delay the writes of a node", SlowWrite),
-	diskProfile("slow-fsync", "delay the fsyncs of a node", SlowFsync),
-	diskProfile("disk-error", "fail the writes or the fsyncs of a minority of the nodes", errorKinds...),
-	diskProfile("write-error", "fail the writes of a minority of the nodes", WriteError),
-	diskProfile("fsync-error", "fail the fsyncs of a minority of the nodes", FsyncError),
-	diskProfile("corrupt",
-		"damage files on a minority of the nodes with flip-bit, truncate, delete-file and roll-back", corruptions...),
-	diskProfile("flip-bit", "flip a bit in a file of a stopped node", FlipBit),
-	diskProfile("truncate", "cut off the end of a file of a stopped node", Truncate),
-	diskProfile("delete-file", "delete a file of a stopped node", DeleteFile),
-	diskProfile("roll-back", "restore an earlier version of a file of a stopped node", RollBack),
+}, diskProfiles(), []storeProfile{
 	{
 		Profile: Profile{
 			Name: "drift",
@@ -87,7 +75,7 @@ var storeProfiles = []storeProfile{
 	},
 	// Request.planSwarm plans this one, from the other profiles.
 	{Profile: Profile{Name: Swarm, Doc: "let each seed choose a few of the faults that the store claims to survive"}},
-}
+})
 
 // corruptions are the kinds of the profile corrupt, in turn. Every other one flips a bit, because that is the damage
 // which a store is least likely to notice when it starts. The other kinds change the size or the age of a file.
@@ -96,6 +84,33 @@ var corruptions = []Kind{FlipBit, Truncate, FlipBit, DeleteFile, FlipBit, RollBa
 // StoreProfiles lists the profiles that depend on what a store declares or survives. Profiles lists the others.
 func StoreProfiles() []Profile {
 	return mapped(storeProfiles, func(p storeProfile) Profile { return p.Profile })
+}
+
+// diskProfiles returns the profiles of the faults of the disk, class by class: the one that mixes the kinds of a class,
+// and then one for each kind whose definition asks for it.
+func diskProfiles() (list []storeProfile) {
+	// A later kind joins no mixture, since that would change the schedules of saved seeds.
+	original := func(class faultkind.Class) []Kind {
+		return kindsWhere(func(k Kind) bool { return k.in(class) && k.definition().IsOriginal() })
+	}
+	addEachKind := func(class faultkind.Class) {
+		for _, d := range faultkind.Table {
+			if d.Class == class && d.Profile != "" {
+				list = append(list, diskProfile(d.Name, d.Profile, Kind(d.Name)))
+			}
+		}
+	}
+	addEachKind(faultkind.Power)
+	list = append(list,
+		diskProfile("slow-disk", "delay the writes or the fsyncs of a node", original(faultkind.SlowCalls)...))
+	addEachKind(faultkind.SlowCalls)
+	list = append(list, diskProfile("disk-error",
+		"fail the writes or the fsyncs of a minority of the nodes", original(faultkind.FailedCalls)...))
+	addEachKind(faultkind.FailedCalls)
+	list = append(list, diskProfile("corrupt",
+		"damage files on a minority of the nodes with flip-bit, truncate, delete-file and roll-back", corruptions...))
+	addEachKind(faultkind.Damage)
+	return list
 }
 
 // diskProfile returns a profile whose faults are of the given kinds, which must be of one class.
@@ -254,7 +269,12 @@ func (p *planner) disturbCalls(kinds []Kind) {
 			step.Nodes = []string{p.minorityNode()}
 		} else {
 			step.Nodes = []string{p.victim()}
+		}
+		if step.Kind.takes(faultkind.Delay) {
 			step.Delay = p.dice.between(100*ms, time.Second, ms)
+		}
+		if step.Kind.takes(faultkind.Random) {
+			step.Random = p.random()
 		}
 		p.add(step)
 	})
@@ -265,7 +285,7 @@ func (p *planner) crashOn(at, length time.Duration, kind Kind, nodes []string, t
 	step := Step{At: at, For: percent(length, 20), Kind: kind, Nodes: slices.Clone(nodes), Trigger: trigger}
 	step.Trigger.After = min(trigger.After, percent(length, 25))
 	step.Trigger.Within = length - step.For - step.Trigger.After
-	if kind == TornPower || kind == ReorderedPower {
+	if kind.takes(faultkind.Random) {
 		step.Random = p.random()
 	}
 	p.add(step)

@@ -5,82 +5,9 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"pinyon/internal/faultkind"
 )
-
-// Kind names a fault.
-type Kind string
-
-// The faults of a link are rules of its proxy (see Rule). Those of a node are
-// done to its process by whoever runs it, and stand here because schedules name
-// them: Kill ends it at once and starts it again on the same data when the step
-// ends, Pause stops it (SIGSTOP) for as long, Clock shifts its clock. Power is Kill
-// that also discards what the node has written but not synced. Command is a fault that
-// the user's own commands start and stop; its step has a name, and no links or nodes.
-const (
-	Pass     Kind = "pass"
-	Delay    Kind = "delay"
-	Drop     Kind = "drop"
-	Stall    Kind = "stall"
-	Reset    Kind = "reset"
-	Refuse   Kind = "refuse"
-	Throttle Kind = "throttle"
-
-	Kill  Kind = "kill"
-	Pause Kind = "pause"
-	Clock Kind = "clock"
-	Power Kind = "power"
-
-	Command Kind = "command"
-)
-
-// These faults hit single packets of a link, each with the rule's Probability. A TCP proxy does not see packets, so
-// they need the private network of package harness.
-const (
-	Loss      Kind = "loss"      // the packet is dropped
-	Duplicate Kind = "duplicate" // the packet arrives twice
-	Reorder   Kind = "reorder"   // the packet waits for the rule's Delay, so that later ones overtake it
-)
-
-// These faults do to a node what an operator would do.
-const (
-	Action  Kind = "action"  // the store performs the maintenance action that the step names, such as a compaction
-	Replace Kind = "replace" // the node is removed from the cluster, loses its data, and joins again when the step ends
-	Upgrade Kind = "upgrade" // like Kill, but the node starts again with the run's next server program
-)
-
-// These faults are Kill, with damage to one of the node's files while it is down.
-const (
-	FlipBit    Kind = "flip-bit"
-	Truncate   Kind = "truncate"
-	DeleteFile Kind = "delete-file"
-	RollBack   Kind = "roll-back" // the file gets the contents that it had earlier in the run
-)
-
-// These faults are Power, except that a part of the unsynced writes survives.
-const (
-	TornPower      Kind = "torn-power"      // writes are torn at the boundaries of sectors
-	ReorderedPower Kind = "reordered-power" // later writes survive although earlier ones are lost
-)
-
-// These faults hit the system calls of a running node on its data directory. A slow call takes the step's Delay longer.
-// A failed call returns EIO; a node that has seen one is started again when the step ends, if it has exited.
-const (
-	SlowWrite  Kind = "slow-write"
-	SlowFsync  Kind = "slow-fsync"
-	WriteError Kind = "write-error"
-	FsyncError Kind = "fsync-error"
-)
-
-// OnPackets reports whether k is a fault of single packets, which the proxies cannot apply.
-func (k Kind) OnPackets() bool { return k == Loss || k == Duplicate || k == Reorder }
-
-var linkKinds = []Kind{Pass, Delay, Drop, Stall, Reset, Refuse, Throttle, Loss, Duplicate, Reorder}
-
-// OnLinks tells whether k is a fault of links (and no healthy state).
-func (k Kind) OnLinks() bool { return k != Pass && slices.Contains(linkKinds, k) }
-
-// OnNodes tells whether k is a fault of nodes.
-func (k Kind) OnNodes() bool { return slices.Contains(nodeKinds, k) }
 
 // Way is a direction of a link, as seen from the end that opened its
 // connections.
@@ -177,17 +104,17 @@ func (r Rule) check() error {
 		return fmt.Errorf("%s: delay %v, jitter %v: expected non-negative durations", r.Kind, r.Delay, r.Jitter)
 	case r.Kind == Delay && r.Delay == 0 && r.Jitter == 0:
 		return fmt.Errorf("delay: delay and jitter are both 0; expected at least one to be positive")
-	case r.Kind.OnPackets() && !(r.Probability > 0 && r.Probability < 1):
+	case r.Kind.takes(faultkind.Probability) && !(r.Probability > 0 && r.Probability < 1):
 		return fmt.Errorf("%s: probability %v; expected a number between 0 and 1, such as 0.2", r.Kind, r.Probability)
-	case !r.Kind.OnPackets() && r.Probability != 0:
+	case !r.Kind.takes(faultkind.Probability) && r.Probability != 0:
 		return fmt.Errorf("%s: takes no probability; expected it with loss, duplicate and reorder only", r.Kind)
 	case r.Kind == Reorder && (r.Delay == 0 || r.Jitter != 0):
 		return fmt.Errorf("reorder: delay %v, jitter %v; expected a positive delay, and no jitter", r.Delay, r.Jitter)
-	case r.Kind != Delay && r.Kind != Reorder && (r.Delay != 0 || r.Jitter != 0):
+	case r.Delay != 0 && !r.Kind.takes(faultkind.Delay), r.Jitter != 0 && !r.Kind.takes(faultkind.Jitter):
 		return fmt.Errorf("%s: takes neither delay nor jitter; expected them with delay only", r.Kind)
-	case r.Kind == Throttle && r.BytesPerSecond < 1:
+	case r.Kind.takes(faultkind.Rate) && r.BytesPerSecond < 1:
 		return fmt.Errorf("throttle: %d bytes per second: expected at least 1", r.BytesPerSecond)
-	case r.Kind != Throttle && r.BytesPerSecond != 0:
+	case !r.Kind.takes(faultkind.Rate) && r.BytesPerSecond != 0:
 		return fmt.Errorf("%s: takes no bytes per second; expected them with throttle only", r.Kind)
 	}
 	return nil
@@ -195,7 +122,3 @@ func (r Rule) check() error {
 
 // holds tells whether nothing at all gets through under r, a dial included.
 func (r Rule) holds() bool { return r.Kind == Drop || r.Kind == Stall }
-
-func joinKinds(kinds []Kind) string {
-	return strings.Join(mapped(kinds, func(k Kind) string { return string(k) }), ", ")
-}

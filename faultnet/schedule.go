@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"pinyon/internal/faultkind"
 )
 
 // Leader and Every are names that only schedules know; no node or client may
@@ -84,7 +86,7 @@ type Step struct {
 	Nodes   []string
 	Name    string // of command and action
 
-	Delay, Jitter  time.Duration // of delay; Delay also of reorder, slow-write and slow-fsync
+	Delay, Jitter  time.Duration // of delay; Delay also of reorder, and of the faults that slow a disk
 	BytesPerSecond int64         // of throttle
 	Offset         time.Duration // of clock: added to the node's clock, either sign; 0 only with a Drift
 	Probability    float64       // of loss, duplicate and reorder: see Rule
@@ -215,7 +217,7 @@ func (s Schedule) checkHeader() error {
 func (s Schedule) checkStep(step Step) error {
 	switch {
 	case !step.Kind.OnLinks() && !step.Kind.OnNodes() && step.Kind != Command:
-		return fmt.Errorf("kind %q; expected one of %s, %s", step.Kind, joinKinds(linkKinds[1:]), joinKinds(nodeKinds))
+		return fmt.Errorf("kind %q; expected one of %s", step.Kind, joinKinds(Kinds()))
 	case step.At < 0:
 		return fmt.Errorf("at %v; expected 0 or later", step.At)
 	case step.For <= 0:
@@ -263,28 +265,27 @@ const minDrift, maxDrift = -0.9, 1000
 // checkDetails checks the fields that only some kinds of fault take.
 func checkDetails(step Step) error {
 	switch {
-	case (step.Name != "") != (step.Kind == Command || step.Kind == Action):
+	case (step.Name != "") != step.Kind.takes(faultkind.Name):
 		return fmt.Errorf("name %q; expected a name, with command and action only", step.Name)
-	case step.Drift != 0 && step.Kind != Clock:
+	case step.Drift != 0 && !step.Kind.takes(faultkind.Offset):
 		return fmt.Errorf("drift %v; expected it with clock only", step.Drift)
 	case !(step.Drift >= minDrift && step.Drift <= maxDrift):
 		return fmt.Errorf("drift %v; expected a number from %v to %v", step.Drift, minDrift, maxDrift)
 	case step.Random < 0 || step.Random > math.MaxInt32:
 		return fmt.Errorf("random %d; expected a number from 0 to %d", step.Random, math.MaxInt32)
-	case step.Kind.SlowsDisk() && step.Delay <= 0:
+	case step.Kind.OnNodes() && step.Kind.takes(faultkind.Delay) && step.Delay <= 0:
 		return fmt.Errorf("delay %v; expected more than 0", step.Delay)
 	case step.Kind == Replace && len(step.Nodes) > 1:
 		return fmt.Errorf("%d nodes; expected one at a time", len(step.Nodes))
-	case step.File != "" && !step.Kind.takesFile():
-		return fmt.Errorf("file %q; expected it only with %s", step.File,
-			joinKinds(slices.Concat(damageKinds, slowKinds, errorKinds)))
+	case step.File != "" && !step.Kind.takes(faultkind.File):
+		return fmt.Errorf("file %q; expected it only with %s", step.File, joinKinds(kindsTaking(faultkind.File)))
 	}
 	return checkFilePattern("file", step.File)
 }
 
 func (s Schedule) checkNodes(step Step) error {
 	allowed := Rule{Kind: step.Kind}
-	if step.Kind.SlowsDisk() {
+	if step.Kind.takes(faultkind.Delay) {
 		allowed.Delay = step.Delay
 	}
 	switch {
@@ -292,7 +293,7 @@ func (s Schedule) checkNodes(step Step) error {
 		return fmt.Errorf("%s: %d links, %d nodes; expected nodes only", step.Kind, len(step.Links), len(step.Nodes))
 	case step.Way != Both || step.Rule() != allowed:
 		return fmt.Errorf("%s: way, delay, jitter, bytes_per_second or probability; expected them with link faults only", step.Kind)
-	case (step.Offset != 0 || step.Drift != 0) != (step.Kind == Clock):
+	case (step.Offset != 0 || step.Drift != 0) != step.Kind.takes(faultkind.Offset):
 		return fmt.Errorf("%s: offset %v; expected a nonzero offset, with clock only", step.Kind, step.Offset)
 	}
 	for i, name := range step.Nodes {

@@ -10,6 +10,8 @@ package faultnet
 import (
 	"fmt"
 	"slices"
+
+	"pinyon/internal/faultkind"
 )
 
 // Swarm is the name of the profile whose faults depend on the seed.
@@ -20,51 +22,51 @@ type candidate struct {
 	name    string
 	percent int    // the probability that it is drawn, unless another of its group is
 	needs   []Kind // the store must allow all of these
+	// original says that the candidate existed when the schedules of seeds were pinned. Such a candidate takes a random
+	// number even if the store does not allow it. A later one must not, or it would shift the numbers of the others.
+	original bool
 }
 
-// candidates returns one candidate for each name.
-func candidates(percent int, needs []Kind, names ...string) []candidate {
-	return mapped(names, func(name string) candidate { return candidate{name: name, percent: percent, needs: needs} })
-}
-
-// candidatesByKind returns a candidate for each of the profiles that are named after their kind of fault.
-func candidatesByKind(percent int, kinds ...Kind) []candidate {
-	return mapped(kinds, func(k Kind) candidate {
-		return candidate{name: string(k), percent: percent, needs: []Kind{k}}
+// originalCandidates returns one candidate for each name.
+func originalCandidates(percent int, needs []Kind, names ...string) []candidate {
+	return mapped(names, func(name string) candidate {
+		return candidate{name: name, percent: percent, needs: needs, original: true}
 	})
 }
 
 // swarmGroups are the candidates. A seed draws at most one from each group, since the profiles of a group compete for
 // the same nodes or links, and combine makes a fault wait while another has its node or link.
-var swarmGroups = [][]candidate{
-	// Faults that strike while a node is in the middle of something: an action, an event that it logs, a system call
-	// on its disk, or catching up after a long isolation ("lag"). Faults at random times rarely hit those moments, so
-	// this group is the most likely.
-	slices.Concat(
-		candidates(28, []Kind{Kill}, "kill-on-action", "kill-on-log"),
-		candidates(28, []Kind{Kill, Power}, "kill-on-disk"), // a store that allows Power has a simulated disk
-		candidates(28, []Kind{Kill, Drop}, "lag"),
-	),
-	// Partitions and other faults of the network.
-	slices.Concat(
-		candidates(3, []Kind{Drop}, "halves", "isolate-one", "isolate-leader", "majority-ring", "bridge", "one-way",
-			"hammer", "hammer-leader"),
-		candidates(3, []Kind{Delay}, "flaky", "slow-one"),
-		candidatesByKind(3, Refuse, Loss, Duplicate, Reorder),
-	),
-	// Nodes that die, pause or have a slow disk. A power failure is a kill that also loses the unsynced writes; the
-	// torn and the reordered kinds keep a part of them.
-	slices.Concat(
-		candidates(9, []Kind{Kill}, "kill", "kill-all"),
-		candidatesByKind(9, Pause, Power),
-		candidatesByKind(4, TornPower, ReorderedPower, SlowWrite, SlowFsync),
-	),
-	// Damage to a node's files, and writes or fsyncs that fail.
-	candidatesByKind(5, slices.Concat(damageKinds, errorKinds)...),
-	// Wrong clocks.
-	candidates(7, []Kind{Clock}, "clock", "leader-clock", "drift"),
-	// A node leaves the cluster and joins it again without its data, or restarts with another server program.
-	slices.Concat(candidatesByKind(12, Replace), candidatesByKind(30, Upgrade)),
+var swarmGroups = groupCandidates(faultkind.Table)
+
+// groupCandidates returns the groups of candidates, indexed by faultkind.Group. Each group has the profiles that are
+// listed here, and then the profiles of the kinds whose definitions name the group.
+func groupCandidates(definitions []faultkind.Definition) [][]candidate {
+	groups := [][]candidate{
+		// These strike during an action, an event that a node logs, a system call on its disk, or while it catches up
+		// after a long isolation ("lag"). Faults at random times rarely hit those moments, so this group is the most
+		// likely. A store that allows Power has the simulated disk that kill-on-disk needs.
+		faultkind.MomentGroup: slices.Concat(
+			originalCandidates(28, []Kind{Kill}, "kill-on-action", "kill-on-log"),
+			originalCandidates(28, []Kind{Kill, Power}, "kill-on-disk"),
+			originalCandidates(28, []Kind{Kill, Drop}, "lag"),
+		),
+		faultkind.NetworkGroup: slices.Concat(
+			originalCandidates(3, []Kind{Drop}, "halves", "isolate-one", "isolate-leader", "majority-ring", "bridge",
+				"one-way", "hammer", "hammer-leader"),
+			originalCandidates(3, []Kind{Delay}, "flaky", "slow-one"),
+		),
+		faultkind.NodeGroup:     originalCandidates(9, []Kind{Kill}, "kill", "kill-all"),
+		faultkind.DamageGroup:   nil,
+		faultkind.ClockGroup:    originalCandidates(7, []Kind{Clock}, "clock", "leader-clock", "drift"),
+		faultkind.OperatorGroup: nil,
+	}
+	for _, d := range definitions {
+		if d.Swarm.Percent > 0 {
+			c := candidate{name: d.Name, percent: d.Swarm.Percent, needs: []Kind{Kind(d.Name)}, original: d.IsOriginal()}
+			groups[d.Swarm.Group] = append(groups[d.Swarm.Group], c)
+		}
+	}
+	return groups
 }
 
 // maxSwarmProfiles limits the profiles of one seed, so that the store still gets work done.
@@ -97,6 +99,9 @@ func (r Request) SwarmFaults() (names []string) {
 		for _, group := range swarmGroups {
 			var drawn []string
 			for _, c := range group {
+				if !c.original && !r.allows(c) {
+					continue
+				}
 				if p.dice.below(100) < c.percent && r.allows(c) {
 					drawn = append(drawn, c.name)
 				}
@@ -131,7 +136,7 @@ func (r Request) planSwarm() ([]Step, error) {
 		p := r.planner(Swarm + " " + name)
 		p.end = whole.end
 		// A profile may put one of these kinds of power failure in the place of a triggered kill.
-		p.powerKinds = slices.DeleteFunc(slices.Clone(powerKinds), forbidden)
+		p.powerKinds = slices.DeleteFunc(kindsWhere(Kind.CutsPower), forbidden)
 		profileNamed(name).plan(p)
 		// Some profiles add faults of a second kind: one that makes a clock wrong may also partition the network.
 		// Drop those that the store does not allow.

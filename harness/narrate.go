@@ -3,16 +3,19 @@ package harness
 import (
 	"cmp"
 	"fmt"
+	"strconv"
+	"strings"
 
 	"pinyon/faultnet"
+	"pinyon/internal/faultkind"
 	"pinyon/internal/phrase"
 )
 
 // This file words a fault for the progress messages of a run, as in "partition n1 from n2 and n3" or "delay replies
 // from n1 to c1 by 200ms".
 
-// narrate describes a fault in plain words. The step must name actual nodes and links, and not a placeholder such as
-// the leader.
+// narrate describes a fault in plain words, as a rule by the Narration of its kind. The step must name actual nodes
+// and links, and not a placeholder such as the leader.
 func narrate(s faultnet.Step) string {
 	switch {
 	case s.Kind == faultnet.Clock && s.Drift != 0 && s.Offset != 0:
@@ -20,16 +23,28 @@ func narrate(s faultnet.Step) string {
 			phrase.And(s.Nodes), s.Offset, 100*s.Drift)
 	case s.Kind == faultnet.Clock && s.Drift != 0:
 		return fmt.Sprintf("let the clock of %s drift by %+.3g%%", phrase.And(s.Nodes), 100*s.Drift)
-	case s.Kind == faultnet.Clock:
-		return fmt.Sprintf("shift the clock of %s by %s", phrase.And(s.Nodes), s.Offset)
-	case s.Kind == faultnet.Power:
-		return "power off " + phrase.And(s.Nodes)
-	case s.Kind == faultnet.Action:
-		return fmt.Sprintf("%s on %s", s.Name, phrase.And(s.Nodes))
-	case diskNarrations[s.Kind] != "":
-		return narrateDiskFault(s)
-	case len(s.Links) == 0:
-		return fmt.Sprintf("%s %s", s.Kind, phrase.And(s.Nodes))
+	}
+	links, isPartition := narrateLinks(s)
+	if isPartition {
+		return "partition " + links
+	}
+	return strings.NewReplacer(
+		"{nodes}", phrase.And(s.Nodes),
+		"{links}", links,
+		"{file}", narrateFile(s.File),
+		"{delay}", s.Delay.String(),
+		"{offset}", s.Offset.String(),
+		"{rate}", strconv.FormatInt(s.BytesPerSecond, 10),
+		"{percent}", fmt.Sprintf("%.3g%%", 100*s.Probability),
+		"{name}", s.Name,
+	).Replace(faultkind.Lookup(string(s.Kind)).Narration)
+}
+
+// narrateLinks describes the traffic that a step hits, as in "replies from n1 to c1". If the step is a partition, it
+// describes the sides instead, as in "n1 from n2 and n3".
+func narrateLinks(s faultnet.Step) (text string, isPartition bool) {
+	if len(s.Links) == 0 {
+		return "", false
 	}
 	// A link leads from the side that dials to the side that listens. Forward is that direction, in which requests
 	// travel, and Backward is the direction of the replies.
@@ -44,45 +59,16 @@ func narrate(s faultnet.Step) string {
 	}
 	// Senders with the same targets form one group. mutual says that the links are affected in both directions.
 	groups, mutual := phrase.GroupLinks(targets)
-	format := "from %s to %s"
-	if mutual && s.Kind == faultnet.Drop && s.Way == faultnet.Both {
-		return "partition " + formatGroups("%s from %s", groups)
-	} else if mutual {
-		format = "of %s with %s"
-	}
-	what += " " + formatGroups(format, groups)
+	dropsAll := s.Kind == faultnet.Drop && s.Way == faultnet.Both
 	switch {
-	case s.Kind == faultnet.Delay:
-		return fmt.Sprintf("delay %s by %s", what, s.Delay)
-	// The fault hits single packets, each with some probability.
-	case s.Kind.OnPackets():
-		verb := map[faultnet.Kind]string{faultnet.Loss: "lose", faultnet.Duplicate: "duplicate",
-			faultnet.Reorder: "reorder"}[s.Kind]
-		return fmt.Sprintf("%s %.3g%% of the packets on %s", verb, 100*s.Probability, what)
-	case s.Kind == faultnet.Throttle:
-		return fmt.Sprintf("throttle %s to %d bytes/s", what, s.BytesPerSecond)
-	case s.Kind == faultnet.Drop && s.Way == faultnet.Both:
-		return "drop all traffic on " + what
+	case dropsAll && mutual:
+		return formatGroups("%s from %s", groups), true
+	case dropsAll:
+		return "all traffic on connections " + formatGroups("from %s to %s", groups), false
+	case mutual:
+		return what + " " + formatGroups("of %s with %s", groups), false
 	}
-	return fmt.Sprintf("%s %s", s.Kind, what)
-}
-
-// diskNarrations word the faults of the disk. The arguments are the nodes, the files, and the delay.
-var diskNarrations = map[faultnet.Kind]string{
-	faultnet.FlipBit:        "kill %[1]s and flip a bit in %[2]s",
-	faultnet.Truncate:       "kill %[1]s and truncate %[2]s",
-	faultnet.DeleteFile:     "kill %[1]s and delete %[2]s",
-	faultnet.RollBack:       "kill %[1]s and roll back %[2]s",
-	faultnet.TornPower:      "power off %[1]s (tearing unsynced writes)",
-	faultnet.ReorderedPower: "power off %[1]s (reordering unsynced writes)",
-	faultnet.SlowWrite:      "delay each write of %[1]s to %[2]s by %[3]s",
-	faultnet.SlowFsync:      "delay each fsync of %[2]s on %[1]s by %[3]s",
-	faultnet.WriteError:     "fail each write of %[1]s to %[2]s",
-	faultnet.FsyncError:     "fail each fsync of %[2]s on %[1]s",
-}
-
-func narrateDiskFault(s faultnet.Step) string {
-	return fmt.Sprintf(diskNarrations[s.Kind], phrase.And(s.Nodes), narrateFile(s.File), s.Delay)
+	return what + " " + formatGroups("from %s to %s", groups), false
 }
 
 // narrateFile describes a file that matches a pattern.

@@ -36,7 +36,7 @@ func TestNarrate(t *testing.T) {
 func TestEveryNodeFaultIsNarrated(t *testing.T) {
 	for _, kind := range faultnet.Kinds() {
 		got := narrate(faultnet.Step{Kind: kind, Nodes: []string{"n1"}, Name: "compact", File: "*.wal", Delay: time.Second})
-		if kind.OnNodes() && (!strings.Contains(got, "n1") || strings.Contains(got, "%")) {
+		if kind.OnNodes() && (!strings.Contains(got, "n1") || strings.ContainsAny(got, "%{")) {
 			t.Errorf("%s: %q", kind, got)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/internal/algo"
+	"pinyon/internal/faultkind"
 	"pinyon/internal/phrase"
 )
 
@@ -181,24 +182,9 @@ func faultsOf(s faultnet.Schedule) (faults [][]faultnet.Step) {
 	return faults
 }
 
-// faultNouns name the kinds whose own names would be unclear in a sentence.
-var faultNouns = map[faultnet.Kind]string{
-	faultnet.Drop:           "partition",
-	faultnet.Refuse:         "refusal",
-	faultnet.Clock:          "clock shift",
-	faultnet.Power:          "power failure",
-	faultnet.TornPower:      "torn power failure",
-	faultnet.ReorderedPower: "reordered power failure",
-	faultnet.Replace:        "replacement",
-	faultnet.FlipBit:        "flipped bit",
-	faultnet.Truncate:       "truncated file",
-	faultnet.DeleteFile:     "deleted file",
-	faultnet.RollBack:       "rolled-back file",
-}
-
 // nounOf names the fault of a step, for a count such as "2 triggered kills".
 func nounOf(s faultnet.Step) string {
-	noun := cmp.Or(faultNouns[s.Kind], string(s.Kind))
+	noun := cmp.Or(faultkind.Lookup(string(s.Kind)).Noun, string(s.Kind))
 	if s.Kind == faultnet.Action {
 		noun = phrase.Printable(s.Name) + " action"
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"pinyon/faultnet"
+	"pinyon/internal/faultkind"
 )
 
 // Each draw has its own stream of random numbers, so that a setting which the user fixes changes no other.
@@ -150,19 +151,16 @@ func (c *Config) drawMix(favorWrites bool) Mix {
 	return mix
 }
 
-// swarmKinds returns the kinds of fault that swarm may draw: those that the store promises to survive, and that can be
-// applied to it on this machine. Every store is expected to survive kills, pauses and faults of the network.
+// swarmKinds returns the kinds of fault that swarm may draw: those that every store is expected to survive or that
+// this store promises to, if they can be applied to it on this machine.
 func (c *Config) swarmKinds() (kinds []faultnet.Kind) {
 	claim := c.Target.Claim()
 	for _, kind := range faultnet.Kinds() {
 		probe := faultnet.Step{Kind: kind}
-		promised := slices.Contains(claim.Survives, kind)
-		switch {
-		case kind.OnLinks():
+		promised := faultkind.Lookup(string(kind)).Expected || slices.Contains(claim.Survives, kind)
+		if kind.OnLinks() {
 			probe.Links = []faultnet.Link{{From: faultnet.Every, To: faultnet.Every}}
-			promised = !claim.Apart
-		case kind == faultnet.Kill, kind == faultnet.Pause, kind == faultnet.Replace, kind == faultnet.Upgrade:
-			promised = true // a store supports the last two only if it has the actions, or the user the servers
+			promised = promised && !claim.Apart
 		}
 		trial := faultnet.Schedule{Topology: Topology(3, 0), Steps: []faultnet.Step{probe}}
 		if promised && c.supports(&trial) == nil {

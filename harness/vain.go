@@ -10,6 +10,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/internal/faultkind"
 	"pinyon/internal/phrase"
 )
 
@@ -79,7 +80,10 @@ func (c *Config) gaps() (gaps []gap) {
 	return gaps
 }
 
-func shiftsClock(s faultnet.Step) bool { return s.Kind == faultnet.Clock }
+// needOf returns what the fault of a step needs from the store, the run or the machine.
+func needOf(s faultnet.Step) faultkind.Need { return faultkind.Lookup(string(s.Kind)).Needs }
+
+func shiftsClock(s faultnet.Step) bool { return needOf(s) == faultkind.ShiftableClock }
 func driftsClock(s faultnet.Step) bool { return s.Drift != 0 }
 func hitsLinks(s faultnet.Step) bool   { return len(s.Links) > 0 }
 
@@ -117,8 +121,9 @@ func (c *Config) supports(s *faultnet.Schedule) error {
 func (c *Config) checkDeclared(step faultnet.Step, nodes int) error {
 	claim := c.Target.Claim()
 	declared := phrase.Each(claim.Actions, func(a adapter.Action) string { return a.Name })
+	need := needOf(step)
 	var named []string
-	if step.Kind == faultnet.Action {
+	if need == faultkind.DeclaredAction {
 		named = append(named, step.Name)
 	}
 	if step.Trigger.On == faultnet.OnAction && step.Trigger.Match != "" {
@@ -132,14 +137,14 @@ func (c *Config) checkDeclared(step faultnet.Step, nodes int) error {
 	}
 	canReplace := slices.Contains(declared, adapter.RemoveMember) && slices.Contains(declared, adapter.AddMember)
 	switch {
-	case step.Kind == faultnet.Action && changesMembers(step.Name):
+	case need == faultkind.DeclaredAction && changesMembers(step.Name):
 		return fmt.Errorf("the action %s cannot run alone; use the fault replace", step.Name)
-	case step.Kind == faultnet.Replace && !canReplace:
+	case need == faultkind.MemberActions && !canReplace:
 		return fmt.Errorf("%s does not declare the actions %s and %s", claim.Name, adapter.RemoveMember,
 			adapter.AddMember)
-	case step.Kind == faultnet.Replace && nodes < 3:
+	case need == faultkind.MemberActions && nodes < 3:
 		return fmt.Errorf("replacing a node needs at least 3 nodes, but the run has %d", nodes)
-	case step.Kind == faultnet.Upgrade && len(c.upgrades()) == 0:
+	case need == faultkind.SecondServer && len(c.upgrades()) == 0:
 		return errors.New("an upgrade needs the program to upgrade to; name it with a second --server")
 	}
 	return nil

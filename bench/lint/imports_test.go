@@ -15,7 +15,7 @@ import (
 // layers lists the directories from the bottom up. A package may import its own layer and those before it.
 // If several directories contain a package, the deepest one gives its layer.
 var layers = [][]string{
-	{"internal/algo", "internal/phrase", "internal/lazyregexp", "internal/logtext"},
+	{"internal/algo", "internal/faultkind", "internal/phrase", "internal/lazyregexp", "internal/logtext"},
 	{"engine/history", "internal/formatrules"},
 	{"engine/spec", "engine/order", "internal/govalue", "internal/traits", "oracles/rule"},
 	{"engine/budget", "engine/plan", "engine/verify", "internal/leveldef"},
@@ -43,7 +43,7 @@ var restrictions = map[string][]string{
 	// A store under test shares no code, and so no bugs, with the checker.
 	"kvstores":         nil,
 	"kvstores/catalog": {"harness/adapter"},
-	"faultnet":         nil,
+	"faultnet":         {"internal/faultkind"},
 	"harness/adapter":  nil,
 
 	// Built-in models and oracles have no privileges: the checker does not know them, nor they the checker.

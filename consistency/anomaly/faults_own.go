@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/faultkind"
 	"pinyon/internal/phrase"
 )
 
@@ -15,22 +16,6 @@ import (
 // actionNote is the name of a note about an action, such as a compaction. An action is part of a store's normal work,
 // so it is not among a history's Faults.
 const actionNote = "action"
-
-// ownFaultTexts word those faults, by the name of the note. The argument is the list of nodes.
-var ownFaultTexts = map[string]string{
-	"replace":         "%s replaced",
-	"upgrade":         "%s upgraded",
-	"flip-bit":        "%s killed and a bit of a file flipped",
-	"truncate":        "%s killed and a file truncated",
-	"delete-file":     "%s killed and a file deleted",
-	"roll-back":       "%s killed and a file rolled back",
-	"torn-power":      "power failure with torn writes on %s",
-	"reordered-power": "power failure with reordered writes on %s",
-	"slow-write":      "writes to disk delayed on %s",
-	"slow-fsync":      "fsyncs delayed on %s",
-	"write-error":     "writes to disk failed on %s",
-	"fsync-error":     "fsyncs failed on %s",
-}
 
 // ownDetail is the detail of one of the harness's notes.
 type ownDetail struct {
@@ -70,12 +55,12 @@ func (d ownDetail) withEffect(text string) string {
 // ownFault returns the description and the nodes of a fault that the harness has noted. For any other note, the
 // description is "".
 func ownFault(note history.Note) (text string, nodes []string) {
-	format := ownFaultTexts[note.Name]
+	format := faultkind.Lookup(note.Name).Explanation
 	detail, ok := readOwnDetail(note.Detail)
 	if format == "" || !ok {
 		return "", nil
 	}
-	return detail.withEffect(fmt.Sprintf(format, nodeList(detail.nodes))), detail.nodes
+	return detail.withEffect(strings.ReplaceAll(format, "{nodes}", nodeList(detail.nodes))), detail.nodes
 }
 
 // ownAction returns the description of an action that the harness has noted, or "" for any other note.
