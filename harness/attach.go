@@ -15,6 +15,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/workload"
 	"pinyon/internal/phrase"
 )
 
@@ -284,7 +285,7 @@ func (a *Attached) finish(c *Config, sum *Summary) {
 func (a *Attached) allowStaleReplicaReads(c *Config) error {
 	replicas := a.replicas()
 	// An analysis is a model that has its own checks, in place of a level.
-	_, needsNoLevel := modelEntry(a.Claim().Model).Analysis()
+	_, needsNoLevel := workload.ModelEntry(a.Claim().Model).Analysis()
 	if c.Level != "" || cmp.Or(a.Claim().Level, "linearizable") != "linearizable" || needsNoLevel ||
 		len(replicas) == 0 {
 		return nil

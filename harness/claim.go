@@ -8,12 +8,15 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // This file converts the claim that an adapter sends, in the JSON form of package adapter, into the harness's own
@@ -21,8 +24,8 @@ import (
 
 // claimOf validates an adapter's claim, and converts it for the named workload, or for the adapter's default
 // workload if the name is "". The model, the level and the operations come from that workload.
-func claimOf(sent adapter.Claim, workload string) (c Claim, err error) {
-	chosen, err := chooseWorkload(sent, workload)
+func claimOf(sent adapter.Claim, name string) (c Claim, err error) {
+	chosen, err := workload.Choose(sent, name)
 	if err != nil {
 		return c, err
 	}
@@ -69,7 +72,7 @@ func claimOf(sent adapter.Claim, workload string) (c Claim, err error) {
 	switch {
 	case c.Name == "" || c.Model == "" || len(c.Ops) == 0:
 		return c, errors.New("its claim needs name, model and ops")
-	case !all(chosen.Generates, func(f string) bool { return slices.Contains(chosen.Ops, f) }):
+	case !algo.All(chosen.Generates, func(f string) bool { return slices.Contains(chosen.Ops, f) }):
 		return c, errors.New("claim: generates lists an operation that is not in ops")
 	case c.Keys < 0 || c.Nodes < 0 || c.Rate < 0 || c.Timeout < 0 || c.Startup < 0:
 		return c, errors.New("claim: keys, nodes, rate, timeout_ms and start_ms must not be negative")
@@ -99,6 +102,26 @@ func claimOf(sent adapter.Claim, workload string) (c Claim, err error) {
 	}
 	c.dropWhatCannotApply(sent)
 	return c, nil
+}
+
+// dropWhatCannotApply removes the level or the oracles that the workload of c has inherited from the adapter's claim,
+// if the checker would refuse them after the load.
+func (c *Claim) dropWhatCannotApply(sent adapter.Claim) {
+	notice := func(definition, instead string) {
+		c.notInherited = append(c.notInherited, phrase.Printable(fmt.Sprintf("the claim's %s cannot apply to the "+
+			"workload %s, which therefore claims %s", definition, c.Workload, instead)))
+	}
+	badLevel, badOracles := workload.CannotInherit(sent, c.forWorkload(), c.Level, c.Oracles)
+	if badLevel {
+		notice("level "+c.Level, "linearizable; give the workload its own level if that is too strong")
+		c.Level = ""
+		c.origins["level"] = FromDefault
+	}
+	if badOracles {
+		notice("oracle "+strings.Join(c.Oracles, ", "), "no oracle")
+		c.Oracles = nil
+		c.origins["oracle"] = FromDefault
+	}
 }
 
 // checkFaultFields validates what a claim says about actions, damage, logs, files and varied options. The error

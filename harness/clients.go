@@ -13,6 +13,7 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/runclock"
+	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
@@ -22,7 +23,7 @@ type load struct {
 	cluster  *cluster
 	clock    runclock.Clock
 	recorder *history.Recorder
-	work     *workload
+	work     *workload.Workload
 	config   *Config
 	observer *observer   // gathers the statistics; may be nil
 	behind   func() bool // whether to wait before the next operation; nil unless the run is endless
@@ -38,7 +39,7 @@ type load struct {
 
 	services   serviceLog
 	sortOps    sync.Once // sets ops; see mixOps
-	ops        serviceOps
+	ops        workload.ServiceOps
 	recovering *recoveryCheck // that of the final reads; nil if nothing is asked of the store
 	readings   readings
 	patience   time.Duration // for tests: replaces quietWithin, unless it is 0
@@ -51,7 +52,7 @@ func (l *load) run(ctx context.Context) {
 	l.left.Store(int64(l.config.Ops))
 	until := time.Now().Add(l.config.Duration)
 	async.Each(l.cluster.topo.Clients, func(i int, c faultnet.Client) {
-		l.client(ctx, c, l.work.generator(l.config.Seed, uint64(i), c.Name), until)
+		l.client(ctx, c, l.work.Generator(i, c.Name), until)
 	})
 }
 
@@ -73,17 +74,17 @@ func (l *load) more(ctx context.Context, until time.Time) bool {
 
 // client is one client: a process after the other, each of which ends with the
 // first operation whose outcome it does not learn.
-func (l *load) client(ctx context.Context, c faultnet.Client, gen *generator, until time.Time) {
+func (l *load) client(ctx context.Context, c faultnet.Client, gen *workload.Generator, until time.Time) {
 	s := &session{load: l, name: c.Name, owner: history.String(c.Name), link: faultnet.Link{From: c.Name, To: c.Node}}
 	defer s.close()
 	pace := newPacer(l.config.Rate, len(l.cluster.topo.Clients), l.config.Think)
 	for l.more(ctx, until) {
-		op, err := gen.operation()
+		op, err := gen.Next()
 		if err != nil { // the target reports it
 			return
 		}
 		r := s.do(op)
-		gen.script.observe(op, r)
+		gen.Observe(op, r)
 		if r.Outcome != history.OK && !async.Sleep(ctx, 20*time.Millisecond) || !pace.wait(ctx) { // a refusing or dead node is not hammered
 			return
 		}
@@ -133,7 +134,7 @@ func (s *session) close() {
 }
 
 // do carries out one operation and records both its ends.
-func (s *session) do(op Operation) Result {
+func (s *session) do(op workload.Operation) workload.Result {
 	if s.client == nil {
 		s.process = int(s.processes.Add(1)) - 1
 		began := s.clock.Now()
@@ -143,7 +144,7 @@ func (s *session) do(op Operation) Result {
 		if err != nil { // the operation was never sent
 			s.unsent.Add(1)
 			s.whyUnsent.Store(err.Error())
-			r := Result{Outcome: history.Fail, Error: err.Error()}
+			r := workload.Result{Outcome: history.Fail, Error: err.Error()}
 			s.observer.unsent(s.link.To, op, began, err)
 			s.noteService(op, began, r, false)
 			return r
@@ -155,13 +156,13 @@ func (s *session) do(op Operation) Result {
 	defer cancel()
 	called := s.clock.Now()
 	s.lines().Call(history.Called{ID: id, Process: s.process, Client: s.owner, F: op.F, Key: op.Key, In: op.In, Node: s.link.To, Time: called})
-	r := s.client.Do(ctx, op)
+	r := workload.Result(s.client.Do(ctx, Operation(op)))
 	s.lines().End(history.Ended{ID: id, Time: s.clock.Now(), Outcome: r.Outcome, Out: r.Out, Error: r.Error, Hints: r.Hints})
 	s.counts[r.Outcome].Add(1)
 	s.observer.returned(s.link.To, op, called, r)
 	s.noteService(op, called, r, true)
 	if r.Outcome == history.OK {
-		s.cluster.counters.succeeded(called, s.work.wrote(op, r))
+		s.cluster.counters.succeeded(called, s.work.Wrote(op, r))
 		s.cluster.counters.served(s.link.To, time.Duration(s.clock.Now()-called))
 	}
 	if r.Outcome == history.Info {
@@ -199,10 +200,10 @@ func (l *load) lastReadsAt(ctx context.Context, id, f string) Unread {
 	defer s.close()
 	s.finalReads = true
 	u := Unread{Node: id}
-	left := algo.Identity(l.work.keysUsed())
+	left := algo.Identity(l.work.KeysUsed())
 	patience := cmp.Or(l.patience, max(quietWithin, l.cluster.target.Claim().Startup/3)) // slow to start or recover
 	pause, until := lastReadPause, time.Now().Add(patience)
-	if l.work.role(f) == takesAll { // a drain may be long, and one that times out can hide a loss
+	if l.work.Role(f) == workload.TakesAll { // a drain may be long, and one that times out can hide a loss
 		s.timeout = patience
 	}
 	for failed := false; len(left) > 0; {
@@ -216,7 +217,7 @@ func (l *load) lastReadsAt(ctx context.Context, id, f string) Unread {
 			break
 		}
 		r, p := s.lastRead(gen, f, int(left[0]))
-		failed = p == stalled
+		failed = p == workload.Stalled
 		if failed {
 			left, u.Why = append(left[1:], left[0]), r.Error
 			if r.Never || l.cluster.isDown(id) || !async.Sleep(ctx, pause) {
@@ -225,27 +226,27 @@ func (l *load) lastReadsAt(ctx context.Context, id, f string) Unread {
 			pause = min(2*pause, 4*lastReadPause)
 			continue
 		}
-		if pause, until = lastReadPause, time.Now().Add(patience); p == finished {
+		if pause, until = lastReadPause, time.Now().Add(patience); p == workload.Finished {
 			left = left[1:]
 		}
 	}
-	u.Keys = phrase.Each(algo.Sorted(left), func(k int32) string { return cmp.Or(l.work.row.finalReadOf, keyName(int(k)).Label()) })
+	u.Keys = phrase.Each(algo.Sorted(left), func(k int32) string { return l.work.DescribeKey(int(k)) })
 	return u
 }
 
 // lastRead carries out the next operation of a key's final read.
-func (s *session) lastRead(gen *generator, f string, key int) (r Result, p readProgress) {
-	op, err := gen.lastRead(f, key)
+func (s *session) lastRead(gen *workload.Generator, f string, key int) (r workload.Result, p workload.Progress) {
+	op, err := gen.LastRead(f, key)
 	if err != nil {
-		return Result{Error: err.Error(), Never: true}, stalled
+		return workload.Result{Error: err.Error(), Never: true}, workload.Stalled
 	}
-	if r, p = s.do(op), stalled; r.Outcome == history.OK {
-		p, r.Error = gen.script.progress(op, r), "it did not catch up"
+	if r, p = s.do(op), workload.Stalled; r.Outcome == history.OK {
+		p, r.Error = gen.Progress(op, r), "it did not catch up"
 	}
-	if s.work.finalReadRepeats() && r.Outcome == history.OK {
+	if s.work.FinalReadRepeats() && r.Outcome == history.OK {
 		s.readings.set(key, s.link.To, r.Out)
 	}
-	gen.script.observe(op, r)
+	gen.Observe(op, r)
 	return r, p
 }
 

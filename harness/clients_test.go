@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/workload"
 )
 
 // Each outcome is recorded as it was, with its output, error and hints, and
@@ -34,7 +35,7 @@ func TestOutcomesAreRecorded(t *testing.T) {
 	l, out := newLoad(t, target, &Config{})
 	s := &session{load: l, name: "c1", link: faultnet.Link{From: "c1", To: "n1"}}
 	for range answers {
-		s.do(Operation{F: "get", Key: keyName(0)})
+		s.do(workload.Operation{F: "get", Key: workload.KeyName(0)})
 	}
 	s.close()
 	h := parsed(t, out.Bytes())
@@ -72,7 +73,7 @@ func TestOutcomesAreRecorded(t *testing.T) {
 func TestNoOperationWithoutConnection(t *testing.T) {
 	l, out := newLoad(t, &fakeTarget{connect: func(string, string) (Client, error) { return nil, errors.New("refused") }}, &Config{})
 	s := &session{load: l, name: "c1", link: faultnet.Link{From: "c1", To: "n1"}}
-	if r := s.do(Operation{F: "get", Key: keyName(0)}); r.Outcome != history.Fail {
+	if r := s.do(workload.Operation{F: "get", Key: workload.KeyName(0)}); r.Outcome != history.Fail {
 		t.Errorf("outcome %v, want fail", r.Outcome)
 	}
 	if h := parsed(t, out.Bytes()); h.Len() != 0 {
@@ -177,7 +178,7 @@ func TestLastReadsReachEveryNode(t *testing.T) {
 			mutex.Lock()
 			defer mutex.Unlock()
 			at := address + op.Key.Label()
-			if tries[at]++; tries[at] < 6 || address == deaf && op.Key != keyName(2) {
+			if tries[at]++; tries[at] < 6 || address == deaf && op.Key != workload.KeyName(2) {
 				return Result{Outcome: history.Fail, Error: "not yet"}
 			}
 			return Result{Out: history.Null}

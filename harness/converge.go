@@ -28,6 +28,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/traits"
@@ -42,16 +43,6 @@ const (
 	// maxShownElements is the length of the longest list that a message spells out.
 	maxShownElements = 8
 )
-
-// finalReadRepeats reports whether the final read of a key is one operation that changes nothing, so that it can be
-// repeated, and compared between nodes.
-func (w *workload) finalReadRepeats() bool {
-	f := w.claim.Read
-	if f == "" || slices.Contains(w.claim.generates, f) {
-		return false
-	}
-	return w.writeStep != "" || w.role(f) == reads && w.name(f) != "events"
-}
 
 // readings has the latest result of the final read of each key at each node. The zero value is ready to use.
 type readings struct {
@@ -126,18 +117,18 @@ func (l *load) awaitConvergence(ctx context.Context, r *recoveryCheck, sum *Summ
 	claim := l.config.Target.Claim()
 	level := l.runLevel()
 	promised := l.config.promises()
-	model := modelEntry(claim.Model).Traits
+	model := workload.ModelEntry(claim.Model).Traits
 	c := &convergence{
 		load:       l,
 		history:    sum.History,
-		unordered:  (model.Family == traits.Set || model.Family == traits.Other) && l.work.writeStep == "",
+		unordered:  (model.Family == traits.Set || model.Family == traits.Other) && l.work.WriteStep == "",
 		began:      time.Now(),
 		deadline:   time.Now().Add(convergenceGrace),
 		isRunLevel: level == eventualLevel,
 	}
 	asked := promised.convergeIsDemanded || c.isRunLevel
 	switch {
-	case !l.work.finalReadRepeats():
+	case !l.work.FinalReadRepeats():
 		if promised.convergeIsDemanded {
 			sum.Notices = append(sum.Notices, "convergence was not checked: this workload has no final read "+
 				"that can be compared between nodes")
@@ -256,7 +247,7 @@ func (c *convergence) readAgain(ctx context.Context, held *heldLines, keys []int
 		s.timeout = min(time.Since(c.began)/4, maxProbeTimeout)
 		s.cutOff = ctx
 		for _, key := range keysAt[i] {
-			if _, progress := s.lastRead(gen, c.work.claim.Read, key); progress != finished {
+			if _, progress := s.lastRead(gen, c.work.Claim.Read, key); progress != workload.Finished {
 				failed[i] = true
 				return
 			}
@@ -302,7 +293,7 @@ func (c *convergence) describe(keys []int) string {
 		return shown + " at " + strings.Join(holders[text], " and ")
 	})
 	return fmt.Sprintf("the nodes still disagreed on %s after %v: %s is %s", phrase.Count(len(keys), "key"),
-		time.Since(c.began).Round(100*time.Millisecond), cmp.Or(c.work.row.finalReadOf, keyName(keys[0]).Label()),
+		time.Since(c.began).Round(100*time.Millisecond), c.work.DescribeKey(keys[0]),
 		results)
 }
 

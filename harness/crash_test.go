@@ -68,16 +68,3 @@ func TestInsideCountsWhatAFaultEncloses(t *testing.T) {
 		t.Errorf("counted %v and %v; caveat %q", first, second, faultCaveat(list))
 	}
 }
-
-func TestInputsSuitTheModel(t *testing.T) {
-	for call, want := range map[string]string{
-		"set-full add": "1 2", "set sadd": "1 2", "queue enqueue": "1 2", "queue add": "1 2", "stack push": "1 2", "kv set": "1 2",
-		"log add": "1 2", "kv add": "1 1", "counter add": "1 1", "counter-bounds add": "1 1", "set contains": "1 1", "kv append": `"1 " "2 "`,
-	} {
-		model, f, _ := strings.Cut(call, " ")
-		g := newWorkload(Claim{Model: model}, &Config{Keys: 1}).generator(1, 0, "c1").script
-		if got := g.nextOperation(f).In.Text() + " " + g.nextOperation(f).In.Text(); got != want {
-			t.Errorf("%s: inputs %s, want %s", call, got, want)
-		}
-	}
-}

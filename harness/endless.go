@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/workload"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/follow"
@@ -81,7 +82,7 @@ func (c *Config) checkEndless() error {
 	// WhyWhole says why this model and level need the whole history, or returns nil.
 	why := follow.WhyWhole(context.Background(), c.Dir, headerLine(&history.Header{Initial: claim.Initial}), options)
 	endless := c.Endless
-	vocabulary := vocabularyOf(resolved.Model)
+	vocabulary := workload.VocabularyOf(resolved.Model)
 	switch {
 	case c.Schedule != nil:
 		why = errors.New("a schedule has a fixed length")
@@ -99,8 +100,8 @@ func (c *Config) checkEndless() error {
 		why = errors.New("for this model, a bound on staleness can be checked only on the whole history")
 	// The model keeps all that was added, as a set does; or the workload keeps replacing its keys by fresh ones;
 	// or the mix appends.
-	case modelTraits.Family.Collects() || workloadOf(claim).retiresKeys ||
-		slices.ContainsFunc(c.Mix, func(s Share) bool { return s.Parts > 0 && vocabulary.name(s.F) == "append" }):
+	case modelTraits.Family.Collects() || workload.RetiresKeys(claim.forWorkload()) ||
+		slices.ContainsFunc(c.Mix, func(s Share) bool { return s.Parts > 0 && vocabulary.Name(s.F) == "append" }):
 		why = errors.New("this workload keeps adding elements, so memory would grow without bound")
 	}
 	if why != nil {
@@ -156,7 +157,7 @@ type continuousRun struct {
 }
 
 func newContinuousRun(c *Config, cl *cluster, sum *Summary) *continuousRun {
-	words := vocabularyOf(modelEntry(cmp.Or(c.Model, c.Target.Claim().Model)))
+	words := workload.VocabularyOf(workload.ModelEntry(cmp.Or(c.Model, c.Target.Claim().Model)))
 	sum.History = filepath.Join(c.Dir, segments.Pattern)
 	// The archive deletes its oldest files to stay within Size. It carries their pending operations over, except
 	// for reads and those older than Expires, and calls Full if these take up half of Size.
@@ -164,7 +165,7 @@ func newContinuousRun(c *Config, cl *cluster, sum *Summary) *continuousRun {
 		Dir:     c.Dir,
 		Size:    max(cmp.Or(c.Endless.MaxHistory, DefaultMaxHistory), segments.MinSize),
 		Expires: c.Endless.PendingExpires,
-		IsRead:  func(f string) bool { return words[f].F != "" && words.role(f) == reads },
+		IsRead:  func(f string) bool { return words[f].F != "" && words.Role(f) == workload.Reads },
 		Full: sync.OnceFunc(func() {
 			c.Say("pending operations take up half of --max-history, and will outgrow it; " +
 				"use --pending-expires to discard old ones")

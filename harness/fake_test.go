@@ -204,7 +204,7 @@ func newLoad(t *testing.T, target *fakeTarget, c *Config) (*load, *bytes.Buffer)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &load{cluster: e.cluster, clock: runclock.New(), recorder: rec, config: c, work: &workload{mix: c.Mix, keys: c.Keys}}, &out
+	return &load{cluster: e.cluster, clock: runclock.New(), recorder: rec, config: c, work: c.newWorkload()}, &out
 }
 
 func must(t testing.TB, err error) {

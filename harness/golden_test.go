@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
 )
 
@@ -49,19 +50,19 @@ type plausibleStore struct {
 	revision int64
 }
 
-func (s *plausibleStore) answer(op Operation) Result {
+func (s *plausibleStore) answer(op workload.Operation) workload.Result {
 	s.revision++
-	parse := func(format string, args ...any) Result {
+	parse := func(format string, args ...any) workload.Result {
 		out, _ := history.ParseValue(fmt.Sprintf(format, args...))
-		return Result{Out: out}
+		return workload.Result{Out: out}
 	}
 	switch roll := s.rng.IntN(20); {
 	case roll == 0:
-		return Result{Outcome: history.Info}
+		return workload.Result{Outcome: history.Info}
 	case roll == 1:
-		return Result{Outcome: history.Fail}
+		return workload.Result{Outcome: history.Fail}
 	case op.F == "cas" || op.F == "try-lock" || op.F == "acquire" || op.F == "renew":
-		return Result{Out: history.Bool(roll%3 > 0)}
+		return workload.Result{Out: history.Bool(roll%3 > 0)}
 	case op.F == "poll":
 		return parse(`[[%d,1]]`, s.revision)
 	case op.F == "events" && roll == 2:
@@ -71,39 +72,39 @@ func (s *plausibleStore) answer(op Operation) Result {
 	case strings.Contains(op.In.Text(), `"scan"`):
 		return parse(`[["scan",null,[["k0/c1-%06d",1]]]]`, s.revision)
 	case op.F == "watch" || roll == 2:
-		return Result{Out: history.Null}
+		return workload.Result{Out: history.Null}
 	}
-	return Result{Out: history.Int(s.revision)}
+	return workload.Result{Out: history.Int(s.revision)}
 }
 
 // generatedOperations lets four clients take turns, and then makes the final read of the first key.
 func generatedOperations(t *testing.T, claim Claim, c Config) (lines []string) {
 	c.Target = &fakeTarget{claim: claim}
 	must(t, c.defaults())
-	work := newWorkload(claim, &c)
+	work := c.newWorkload()
 	store := &plausibleStore{rng: rand.New(rand.NewPCG(c.Seed, 0))}
-	note := func(client string, op Operation) {
+	note := func(client string, op workload.Operation) {
 		lines = append(lines, strings.Join(strings.Fields(client+" "+op.F+" "+op.Key.Text()+" "+op.In.Text()), " "))
 	}
 	clients := Topology(c.Nodes, 4).Clients
-	generators := algo.Map(algo.Identity(len(clients)), func(i int32) *generator {
-		return work.generator(c.Seed, uint64(i), clients[i].Name)
+	generators := algo.Map(algo.Identity(len(clients)), func(i int32) *workload.Generator {
+		return work.Generator(int(i), clients[i].Name)
 	})
 	for turn := range 1200 {
 		g := generators[turn%len(clients)]
-		op, err := g.operation()
+		op, err := g.Next()
 		must(t, err)
 		note(clients[turn%len(clients)].Name, op)
-		g.script.observe(op, store.answer(op))
+		g.Observe(op, store.answer(op))
 	}
-	final := work.generator(c.Seed, 0, "admin.n1")
+	final := work.Generator(0, "admin.n1")
 	for range 3 {
-		op, err := final.lastRead(claim.Read, 0)
+		op, err := final.LastRead(claim.Read, 0)
 		must(t, err)
-		note(fmt.Sprintf("final read of %d keys:", work.keysUsed()), op)
+		note(fmt.Sprintf("final read of %d keys:", work.KeysUsed()), op)
 		r := store.answer(op)
-		final.script.progress(op, r)
-		final.script.observe(op, r)
+		final.Progress(op, r)
+		final.Observe(op, r)
 	}
 	return lines
 }

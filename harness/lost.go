@@ -20,6 +20,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/traits"
@@ -39,7 +40,7 @@ type lossCheck struct {
 
 // runLevel returns the name of the level at which the run is checked, without its parameters.
 func (l *load) runLevel() string {
-	level, _, _ := strings.Cut(cmp.Or(l.config.Level, l.work.claim.Level, "linearizable"), ":")
+	level, _, _ := strings.Cut(cmp.Or(l.config.Level, l.config.Target.Claim().Level, "linearizable"), ":")
 	return level
 }
 
@@ -57,9 +58,9 @@ func (l *load) noteUnchecked(sum *Summary, why string) {
 
 // readLedger enters the history so far into a new ledger. If losses cannot be counted, it returns nil and the reason.
 func (l *load) readLedger(sum *Summary) (book *ledger, whyNot string) {
-	claim := l.work.claim
+	claim := l.config.Target.Claim()
 	book = &ledger{
-		retention:  modelEntry(claim.Model).Traits.Retention,
+		retention:  workload.ModelEntry(claim.Model).Traits.Retention,
 		realTime:   l.readsAreFresh() || l.runLevel() == "ordered-sequential",
 		clockError: 2 * sum.Granularity,
 		keys:       map[string]*keyLedger{},
@@ -67,7 +68,7 @@ func (l *load) readLedger(sum *Summary) (book *ledger, whyNot string) {
 	switch {
 	case l.config.Endless != nil:
 		return nil, "because a continuous run discards old operations"
-	case book.retention == traits.Uncountable || !l.work.finalReadRepeats() || len(claim.generates) > 0 ||
+	case book.retention == traits.Uncountable || !l.work.FinalReadRepeats() || len(claim.generates) > 0 ||
 		cmp.Or(l.config.Model, claim.Model) != claim.Model ||
 		book.retention == traits.KeepsSum && claim.Initial != history.Absent || cmp.Or(claim.NilRead, "absent") != "absent":
 		return nil, "because this workload's final reads do not show what became of each write"
@@ -95,8 +96,8 @@ func (l *load) newLossCheck(sum *Summary) *lossCheck {
 		return nil
 	}
 	c := &lossCheck{load: l, ledger: book, acknowledged: map[int][]ledgerWrite{}}
-	for number := range l.work.keysUsed() {
-		key := book.key(keyName(number).Label())
+	for number := range l.work.KeysUsed() {
+		key := book.key(workload.KeyName(number).Label())
 		writes := key.acknowledgedWrites()
 		switch {
 		case len(writes) == 0:
@@ -148,7 +149,7 @@ func (c *lossCheck) hasState(key int) bool {
 // dropAccounted drops the writes for which the latest final read at some node accounts.
 func (c *lossCheck) dropAccounted() {
 	for number, writes := range c.missing {
-		key := c.ledger.key(keyName(number).Label())
+		key := c.ledger.key(workload.KeyName(number).Label())
 		for _, out := range c.readings.byKey[number] {
 			state, ok := c.stateIn(out)
 			if !ok {
@@ -166,7 +167,7 @@ func (c *lossCheck) dropAccounted() {
 
 // stateIn returns the state of a key, given the result of its final read.
 func (c *lossCheck) stateIn(out history.Value) (state history.Value, ok bool) {
-	if c.work.writeStep == "" {
+	if c.work.WriteStep == "" {
 		return out, true
 	}
 	if steps, _ := out.Elems(); len(steps) == 1 {
@@ -180,7 +181,7 @@ func (c *lossCheck) stateIn(out history.Value) (state history.Value, ok bool) {
 // unreadNodes returns the nodes that may have a missing write, since they gave no final read of its key. A standby
 // that serves no reads is not among them: the primary answers for the store.
 func (c *lossCheck) unreadNodes(sum *Summary) (nodes []string) {
-	primaryAnswers := (c.work.claim.PrimaryOnly || c.services.sawStandby()) && sum.Unavailable == nil
+	primaryAnswers := (c.config.Target.Claim().PrimaryOnly || c.services.sawStandby()) && sum.Unavailable == nil
 	for _, id := range c.cluster.topo.Nodes {
 		if primaryAnswers && !c.cluster.isDown(id) && !c.gaveFinalRead(id) {
 			continue
@@ -275,7 +276,7 @@ func (c *lossCheck) conclude(sum *Summary) {
 	if lost.Writes > 0 {
 		lost.Unread = c.unreadNodes(sum)
 		lost.Fails = c.config.promises().durable && lost.Unread == nil
-		if lost.Fails && !c.config.promises().durableIsDemanded && damagedBeyondClaim(sum.Evidence, c.work.claim) {
+		if lost.Fails && !c.config.promises().durableIsDemanded && damagedBeyondClaim(sum.Evidence, c.config.Target.Claim()) {
 			lost.Fails = false
 			sum.Notices = append(sum.Notices, "the lost writes do not fail the run, because a fault damaged files "+
 				"and the store does not claim to survive that; use --durable to fail it")

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/harness/internal/workload"
 	"pinyon/internal/traits"
 )
 
@@ -50,7 +51,7 @@ func (l *ledger) key(label string) *keyLedger {
 }
 
 // add enters an operation of the workload w.
-func (l *ledger) add(w *workload, op history.Op[history.Value, history.Value]) {
+func (l *ledger) add(w *workload.Workload, op history.Op[history.Value, history.Value]) {
 	if op.Outcome == history.Fail {
 		return
 	}
@@ -59,17 +60,17 @@ func (l *ledger) add(w *workload, op history.Op[history.Value, history.Value]) {
 		write.ret = op.Return
 		write.acknowledged = op.Out != history.False
 	}
-	if w.writeStep != "" {
-		l.addTransaction(w.writeStep, op.In, write)
+	if w.WriteStep != "" {
+		l.addTransaction(w.WriteStep, op.In, write)
 		return
 	}
 	key := l.key(op.Key)
 	amount, isNumber := op.In.Int64()
 	pair, _ := op.In.Elems()
-	switch name, role := w.name(op.F), w.role(op.F); {
-	case role == reads || role == looksUp:
+	switch name, role := w.Name(op.F), w.Role(op.F); {
+	case role == workload.Reads || role == workload.LooksUp:
 		return
-	case l.retention == traits.KeepsElements && role == removes:
+	case l.retention == traits.KeepsElements && role == workload.Removes:
 		key.removed[op.In] = true
 		return
 	case l.retention == traits.KeepsElements && name == "add":

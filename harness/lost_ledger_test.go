@@ -6,13 +6,14 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/workload"
 )
 
 // A simulated store acknowledges some writes without applying them, and leaves others pending. The ledger must find
 // exactly the dropped elements of a set, and the dropped writes of a register that no applied write followed.
 func TestLedgerAgainstSimulatedStore(t *testing.T) {
 	for model, f := range map[string]string{"set": "add", "kv": "put", "counter": "add"} {
-		work := &workload{vocabulary: vocabularyOf(modelEntry(model))}
+		work := workload.New(workload.Claim{Model: model}, workload.Settings{})
 		for seed := range uint64(200) {
 			rng := rand.New(rand.NewPCG(seed, 1))
 			book := newTestLedger(model, true)
@@ -67,7 +68,7 @@ func TestLedgerAgainstSimulatedStore(t *testing.T) {
 }
 
 func newTestLedger(model string, realTime bool) *ledger {
-	return &ledger{retention: modelEntry(model).Traits.Retention, realTime: realTime, keys: map[string]*keyLedger{}}
+	return &ledger{retention: workload.ModelEntry(model).Traits.Retention, realTime: realTime, keys: map[string]*keyLedger{}}
 }
 
 // Four transactions run one after the other, and each writes two values to one key. The first two commit, the third
@@ -90,18 +91,18 @@ func TestLedgerOfTransactions(t *testing.T) {
 		{"a value from before the run", "rw-register", true, n(99), 0},
 		{"no value", "rw-register", false, history.Null, 4},
 	} {
-		work := &workload{writeStep: modelEntry(c.model).Traits.Workload.WriteStep}
+		work := workload.New(workload.Claim{Model: c.model}, workload.Settings{})
 		book := newTestLedger(c.model, c.realTime)
 		for i, outcome := range []history.Outcome{history.OK, history.OK, history.Fail, history.Info} {
 			i := int64(i)
 			write := func(value int64) history.Value {
-				return history.Array(history.String(work.writeStep), keyName(0), n(value))
+				return history.Array(history.String(work.WriteStep), workload.KeyName(0), n(value))
 			}
-			read := history.Array(history.String("r"), keyName(0), history.Null)
+			read := history.Array(history.String("r"), workload.KeyName(0), history.Null)
 			book.add(work, history.Op[history.Value, history.Value]{F: "txn", Outcome: outcome,
 				In: history.Array(write(2*i+1), read, write(2*i+2)), Invoke: 10 * i, Return: 10*i + 5})
 		}
-		key := book.key(keyName(0).Label())
+		key := book.key(workload.KeyName(0).Label())
 		got := 0
 		for _, w := range key.writes {
 			if w.acknowledged && !book.accountsFor(key, c.state)(w) {

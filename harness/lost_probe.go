@@ -11,6 +11,8 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/harness/internal/workload"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/internal/traits"
 )
@@ -31,15 +33,14 @@ type overwriteGuard struct {
 
 // protectRegisters prepares for the writes that test recovery. It returns nil if they need no guard.
 func (r *recoveryCheck) protectRegisters(sum *Summary) *overwriteGuard {
-	if modelEntry(r.work.claim.Model).Traits.Retention != traits.KeepsLatest {
+	if workload.ModelEntry(r.work.Claim.Model).Traits.Retention != traits.KeepsLatest {
 		return nil
 	}
-	if r.work.pool != nil {
-		r.work.pool.retireAll()
+	if r.work.RetireKeys() {
 		return nil
 	}
 	// If reads must be fresh, the read before the write is itself a violation when the value is lost.
-	if r.readsAreFresh() || !r.work.mayOverwrite() {
+	if r.readsAreFresh() || !r.work.MayOverwrite() {
 		return nil
 	}
 	book, _ := r.readLedger(sum) // newLossCheck reports why there is none
@@ -71,7 +72,7 @@ func (g *overwriteGuard) permits(key history.Value, states []history.Value) bool
 	allShow := true
 	for _, state := range states {
 		accounts := g.ledger.accountsFor(entry, state)
-		allShow = allShow && all(acknowledged, accounts)
+		allShow = allShow && algo.All(acknowledged, accounts)
 		missing = slices.DeleteFunc(missing, accounts)
 	}
 	if !allShow && (g.refusals < minRounds || g.clock.Now() < g.until) {

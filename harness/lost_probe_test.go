@@ -50,7 +50,7 @@ func TestRecoveryWriteOverTheOnlyRegister(t *testing.T) {
 		verdict string
 	}{{"k0", true, "unknown"}, {"k0", false, "consistent"}, {"", true, "consistent"}} {
 		e := weakRegisters(t, Config{Durable: &test.durable}, forgetting(test.lost))
-		e.work.keys = 1
+		e.work.Keys = 1
 		e.finish(t.Context(), e.sum, true)
 		verdict, text := e.check(t)
 		if verdict != test.verdict || strings.Contains(text, "may be lost") != (test.lost != "") || e.missed() != "" {

@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/harness/internal/workload"
 )
 
 // A deposed primary still shows a write in its first final read, and rolls it back while the nodes converge.
 func TestWriteThatIsRolledBackAtTheEndIsLost(t *testing.T) {
 	withWrite, _ := history.ParseValue("[7]")
 	without, _ := history.ParseValue("[]")
-	l := &load{config: &Config{}, work: &workload{}}
+	l := &load{config: &Config{Target: &fakeTarget{}}, work: &workload.Workload{}}
 	l.readings.byKey = map[int]map[string]history.Value{0: {"n1": withWrite, "n2": without}}
 	c := &lossCheck{
 		load:         l,

@@ -15,6 +15,7 @@ import (
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/runclock"
 	"pinyon/harness/internal/runstats"
+	"pinyon/harness/internal/workload"
 	"pinyon/internal/phrase"
 )
 
@@ -34,7 +35,7 @@ const (
 type observer struct {
 	collector *runstats.Collector
 	clock     runclock.Clock
-	work      *workload
+	work      *workload.Workload
 
 	mutex   sync.Mutex // guards logs
 	logs    []*logScanner
@@ -84,17 +85,17 @@ func (o *observer) scanLogs() {
 }
 
 // returned counts an operation that was called at a node at the given time, and has just returned.
-func (o *observer) returned(node string, op Operation, called int64, r Result) {
+func (o *observer) returned(node string, op workload.Operation, called int64, r workload.Result) {
 	o.add(op, runstats.Operation{Node: node, Called: called, Outcome: r.Outcome, Error: r.Error})
 }
 
 // unsent counts an operation for which a client has tried in vain, since the given time, to connect to a node.
-func (o *observer) unsent(node string, op Operation, since int64, err error) {
+func (o *observer) unsent(node string, op workload.Operation, since int64, err error) {
 	o.add(op, runstats.Operation{Node: node, Called: since, Outcome: history.Fail, Unsent: true, Error: err.Error()})
 }
 
 // add completes an attempt to perform op, and counts it.
-func (o *observer) add(op Operation, attempt runstats.Operation) {
+func (o *observer) add(op workload.Operation, attempt runstats.Operation) {
 	if o == nil {
 		return
 	}
@@ -104,7 +105,7 @@ func (o *observer) add(op Operation, attempt runstats.Operation) {
 		attempt.Error = phrase.OneLine(attempt.Error)
 	}
 	// An attempt to take an element is a write, whether or not it gets one.
-	attempt.Write = o.work.wrote(op, Result{}) || o.work.role(op.F) == takes
+	attempt.Write = o.work.Wrote(op, workload.Result{}) || o.work.Role(op.F) == workload.Takes
 	o.collector.Add(attempt)
 }
 

@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/follow"
@@ -69,7 +70,7 @@ func (c *Config) watch(ctx context.Context, path string, cl *cluster, stop conte
 
 // needsFinalReads reports whether, without the final reads, what is late looks lost to a model.
 func needsFinalReads(model string) bool {
-	needs := modelEntry(model).Traits.Workload
+	needs := workload.ModelEntry(model).Traits.Workload
 	return needs.Remains || needs.Unique
 }
 

@@ -170,10 +170,10 @@ func Record(ctx context.Context, c Config) (sum *Summary, err error) {
 
 // record puts load and faults on a running store.
 func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule) (*Summary, error) {
-	work := newWorkload(c.Target.Claim(), c)
+	work := c.newWorkload()
 	var readers []string
 	if len(plan.Steps) > 0 {
-		readers = cl.nodesThatServeReads(ctx, work, c.Seed)
+		readers = cl.nodesThatServeReads(ctx, work)
 	}
 	clk := runclock.New()
 	sum := &Summary{History: filepath.Join(c.Dir, "history.jsonl"), Granularity: clk.Granularity(), Asked: c.Duration, attached: cl.attached != nil}

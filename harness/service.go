@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
 )
 
@@ -67,7 +68,7 @@ type serviceLog struct {
 }
 
 // add notes an operation that has ended. served says whether it counts as served.
-func (s *serviceLog) add(at nodeService, called, returned int64, r Result, served bool) {
+func (s *serviceLog) add(at nodeService, called, returned int64, r workload.Result, served bool) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	if s.attempts == nil {
@@ -109,7 +110,7 @@ func (s *serviceLog) addFirstOutcome(node string, outcome history.Outcome) {
 // addFirstReads notes that some nodes served a read just before the load began.
 func (s *serviceLog) addFirstReads(nodes []string) {
 	for _, id := range nodes {
-		s.add(nodeService{node: id, service: readService}, 0, 0, Result{}, true)
+		s.add(nodeService{node: id, service: readService}, 0, 0, workload.Result{}, true)
 		s.addFirstOutcome(id, history.OK)
 	}
 }
@@ -117,8 +118,8 @@ func (s *serviceLog) addFirstReads(nodes []string) {
 // nodesThatServeReads tries one read at each node before the load begins, and returns those that served it. Only
 // such a node can be blamed for serving none later, and the load alone may not show that: on a slow machine, or at
 // a low rate, a fault can come before a node's first read. The read changes nothing, and is not recorded.
-func (c *cluster) nodesThatServeReads(ctx context.Context, work *workload, seed uint64) []string {
-	if !work.finalReadRepeats() {
+func (c *cluster) nodesThatServeReads(ctx context.Context, work *workload.Workload) []string {
+	if !work.FinalReadRepeats() {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, maxProbeTimeout)
@@ -132,8 +133,8 @@ func (c *cluster) nodesThatServeReads(ctx context.Context, work *workload, seed 
 			return
 		}
 		defer client.Close()
-		op := work.generator(seed, 0, name).script.finalRead(work.claim.Read, keyName(0))
-		if client.Do(ctx, op).Outcome == history.OK {
+		op := work.Generator(0, name).ScriptedRead(workload.KeyName(0))
+		if client.Do(ctx, Operation(op)).Outcome == history.OK {
 			served[i] = id
 		}
 	})
@@ -183,59 +184,8 @@ func (s *serviceLog) sawStandby() bool {
 	return false
 }
 
-// serviceOps says which operations of a workload's mix stand for each service.
-type serviceOps struct {
-	reads  []string
-	writes []string
-	// mayRefuse says that the mix has no write which a working store must accept. It has only such as a
-	// compare-and-set, or operations of which the harness knows nothing. A definite refusal then counts as served.
-	mayRefuse bool
-}
-
-// serviceOps sorts the operations of the mix.
-func (w *workload) serviceOps() (ops serviceOps) {
-	var otherWrites []string
-	for _, share := range w.mix {
-		f := share.F
-		if share.Parts == 0 {
-			continue
-		}
-		onlyReads := w.role(f) == reads || w.role(f) == looksUp || f == "read"
-		if onlyReads || f == w.claim.Read {
-			ops.reads = append(ops.reads, f)
-		}
-		if w.isPlainWrite(f) {
-			ops.writes = append(ops.writes, f)
-		} else if !onlyReads {
-			otherWrites = append(otherWrites, f)
-		}
-	}
-	if ops.writes == nil {
-		ops.writes = otherWrites
-		ops.mayRefuse = true
-	}
-	return ops
-}
-
-// isPlainWrite reports whether f is a write that a working store answers, if need be after a few attempts. The answer
-// may be false, as for a lock that is taken.
-func (w *workload) isPlainWrite(f string) bool {
-	switch {
-	case slices.Contains(w.claim.generates, f):
-		return false
-	case w.writeStep != "":
-		return f == "txn" || f == "write"
-	}
-	return w.role(f) == writes || w.row.Name != "" && (f == "transfer" || f == "try-lock" || f == "acquire")
-}
-
-// isReadOnlyTransaction reports whether op is a transaction without a step that writes.
-func (w *workload) isReadOnlyTransaction(op Operation) bool {
-	return w.writeStep != "" && !w.wrote(op, Result{})
-}
-
 // noteService adds an operation that has ended to the load's serviceLog.
-func (s *session) noteService(op Operation, called int64, r Result, sent bool) {
+func (s *session) noteService(op workload.Operation, called int64, r workload.Result, sent bool) {
 	ops := s.mixOps()
 	returned := s.clock.Now()
 	ok := r.Outcome == history.OK
@@ -243,11 +193,11 @@ func (s *session) noteService(op Operation, called int64, r Result, sent bool) {
 		s.services.addFirstOutcome(s.link.To, r.Outcome)
 	}
 	// If the mix has no reads, only its other operations can show that a node serves.
-	if s.finalReads || slices.Contains(ops.reads, op.F) || ops.reads == nil && s.name != admin {
+	if s.finalReads || slices.Contains(ops.Reads, op.F) || ops.Reads == nil && s.name != admin {
 		s.services.add(nodeService{node: s.link.To, service: readService}, called, returned, r, ok)
 	}
-	if slices.Contains(ops.writes, op.F) && !s.work.isReadOnlyTransaction(op) {
-		refused := ops.mayRefuse && sent && r.Outcome == history.Fail
+	if slices.Contains(ops.Writes, op.F) && !s.work.IsReadOnlyTransaction(op) {
+		refused := ops.MayRefuse && sent && r.Outcome == history.Fail
 		s.services.add(nodeService{node: s.link.To, service: writeService}, called, returned, r, ok || refused)
 	}
 }
@@ -261,8 +211,8 @@ func (c *cluster) wasKilled(id string) bool {
 	return n != nil && slices.ContainsFunc(n.incarnations, killed)
 }
 
-// mixOps returns the serviceOps of the load's workload.
-func (l *load) mixOps() serviceOps {
-	l.sortOps.Do(func() { l.ops = l.work.serviceOps() })
+// mixOps returns the ServiceOps of the load's workload.
+func (l *load) mixOps() workload.ServiceOps {
+	l.sortOps.Do(func() { l.ops = l.work.ServiceOps() })
 	return l.ops
 }

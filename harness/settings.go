@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/workload"
 )
 
 // The sources of a Setting, in order of precedence.
@@ -58,7 +59,7 @@ func (c Config) settle() (Config, []Setting) {
 		clients = max(attachedClients, clients)
 	}
 	c.Clients = settleOne(s, "clients", c.Clients, 0, clients)
-	if modelEntry(claim.Model).Traits.Workload.Positions { // a log is a single key
+	if workload.ModelEntry(claim.Model).Traits.Workload.Positions { // a log is a single key
 		c.Keys = 1
 		s.list = append(s.list, Setting{Name: "keys", Value: "1", Source: FromWorkload})
 	} else {
@@ -70,7 +71,7 @@ func (c Config) settle() (Config, []Setting) {
 	c.Mix = settleOne(s, "mix", c.Mix, claim.Mix, DefaultMix(claim))
 	c.Model = settleOne(s, "model", c.Model, claim.Model, "")
 	c.Level = settleOne(s, "level", c.Level, claim.Level, "")
-	if _, isAnalysis := modelEntry(c.Model).Analysis(); isAnalysis {
+	if _, isAnalysis := workload.ModelEntry(c.Model).Analysis(); isAnalysis {
 		s.list[len(s.list)-1].Value = "the model's own rules"
 	}
 	c.Oracles = settleOne(s, "oracle", c.Oracles, claim.Oracles, nil)

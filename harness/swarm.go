@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"pinyon/faultnet"
+	"pinyon/harness/internal/workload"
+	"pinyon/internal/algo"
 	"pinyon/internal/faultkind"
 )
 
@@ -47,20 +49,20 @@ func IsSwarm(faults string) bool {
 	return slices.Contains(faultnet.SplitFaults(faults), faultnet.Swarm)
 }
 
-// SwarmSetup returns the workload and the options of the store for a seed. It keeps the given options, and the given
+// SwarmSetup returns the workload and the options of the store for a seed. It keeps the given options, and the chosen
 // workload unless that is "".
-func SwarmSetup(claim Claim, seed uint64, workload string, options map[string]string) (string, map[string]string) {
+func SwarmSetup(claim Claim, seed uint64, chosen string, options map[string]string) (string, map[string]string) {
 	var workloads []string
 	for _, name := range claim.Workloads {
 		// The more operations a mix may leave out, the more variants a workload has, and the more seeds it gets.
 		weight := 2
-		if row := workloadNamed(name); row.Name != "" {
-			weight = max(1, len(row.Ops)-len(row.needs))
+		if ops, essential := workload.Builtin(name); ops != nil {
+			weight = max(1, len(ops)-len(essential))
 		}
 		workloads = append(workloads, slices.Repeat([]string{name}, weight)...)
 	}
-	if workload == "" && len(claim.Workloads) > 1 {
-		workload = drawOne(seed, drawsWorkload, workloads...)
+	if chosen == "" && len(claim.Workloads) > 1 {
+		chosen = drawOne(seed, drawsWorkload, workloads...)
 	}
 	drawn := map[string]string{}
 	for i, option := range claim.Options {
@@ -69,7 +71,7 @@ func SwarmSetup(claim Claim, seed uint64, workload string, options map[string]st
 		}
 	}
 	maps.Copy(drawn, options)
-	return workload, drawn
+	return chosen, drawn
 }
 
 // SwarmLoad returns c with values drawn from c.Seed for those of Nodes, Clients, Keys, Rate, Duration and Mix that are
@@ -122,15 +124,15 @@ func (c *Config) drawNodes() int {
 func (c *Config) drawMix(favorWrites bool) Mix {
 	claim := c.Target.Claim()
 	usual := DefaultMix(claim)
-	needs := workloadOf(claim).needs
-	if all(usual, func(s Share) bool { return slices.Contains(needs, s.F) }) {
+	needs := workload.EssentialOps(claim.forWorkload())
+	if algo.All(usual, func(s Share) bool { return slices.Contains(needs, s.F) }) {
 		return usual // its proportions matter: a queue, for one, must not grow without bound
 	}
 	// The two most frequent operations are usually the main read and the main write.
 	frequent := slices.SortedStableFunc(slices.Values(usual), func(a, b Share) int { return b.Parts - a.Parts })
 	frequent = frequent[:min(2, len(frequent))]
 	random := swarmRandom(c.Seed, drawsMix)
-	operations := vocabularyOf(modelEntry(claim.Model))
+	operations := workload.VocabularyOf(workload.ModelEntry(claim.Model))
 	var mix Mix
 	for _, share := range usual {
 		essential := slices.Contains(frequent, share) || slices.Contains(needs, share.F) || share.F == claim.Read
@@ -138,7 +140,7 @@ func (c *Config) drawMix(favorWrites bool) Mix {
 			continue
 		}
 		factor := 1 << random.IntN(3)
-		if favorWrites && operations.role(share.F) >= writes {
+		if favorWrites && operations.Role(share.F) >= workload.Writes {
 			factor = 4
 		}
 		mix = append(mix, Share{F: share.F, Parts: min(share.Parts*factor, 1e6)})

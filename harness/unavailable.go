@@ -23,6 +23,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
@@ -233,7 +234,7 @@ func (r *recoveryCheck) caveat() string {
 func nearestFault(faults []Evidence, at int64) string {
 	applied := slices.DeleteFunc(slices.Clone(faults), func(e Evidence) bool { return !e.Applied })
 	isAction := func(e Evidence) bool { return e.Kind == faultnet.Action }
-	if !all(applied, isAction) {
+	if !algo.All(applied, isAction) {
 		applied = slices.DeleteFunc(applied, isAction)
 	}
 	if len(applied) == 0 {
@@ -261,15 +262,15 @@ func (r *recoveryCheck) bePatient(ctx context.Context, s *session) {
 }
 
 // adminSession returns a session whose link to a node no fault touches, and a generator of its operations.
-func (l *load) adminSession(id string) (*session, *generator) {
+func (l *load) adminSession(id string) (*session, *workload.Generator) {
 	s := &session{load: l, name: admin, link: faultnet.Link{From: admin, To: id}}
-	return s, l.work.generator(l.config.Seed, 0, admin+"."+id)
+	return s, l.work.Generator(0, admin+"."+id)
 }
 
 // writeProbe makes the attempts to write at one node.
 type writeProbe struct {
 	*session
-	generator *generator
+	generator *workload.Generator
 	isReady   bool          // it has read the key of this round, or need not
 	state     history.Value // what that read returned; Absent if there was none
 }
@@ -277,11 +278,11 @@ type writeProbe struct {
 // read reads the key that the next write will go to, if that write may overwrite it.
 func (p *writeProbe) read(key history.Value) {
 	p.state = history.Absent
-	p.isReady = !p.work.mayOverwrite()
+	p.isReady = !p.work.MayOverwrite()
 	if p.isReady {
 		return
 	}
-	if result := p.do(p.generator.script.finalRead(p.work.claim.Read, key)); result.Outcome == history.OK {
+	if result := p.do(p.generator.ScriptedRead(key)); result.Outcome == history.OK {
 		p.state = cmp.Or(result.Out, history.Null)
 		p.isReady = true
 	}
@@ -294,9 +295,9 @@ func (p *writeProbe) read(key history.Value) {
 // At a level that lets that read be old, an overwriteGuard judges what it returned.
 func (r *recoveryCheck) awaitWrite(ctx context.Context, sum *Summary) {
 	claim := r.config.Target.Claim()
-	ops := r.mixOps().writes
+	ops := r.mixOps().Writes
 	// The final read of a lock tries to take it, and so is a write already.
-	if len(ops) == 0 || r.work.writeStep == "" && slices.Contains(ops, claim.Read) {
+	if len(ops) == 0 || r.work.WriteStep == "" && slices.Contains(ops, claim.Read) {
 		return
 	}
 	var probes []*writeProbe
@@ -319,7 +320,7 @@ func (r *recoveryCheck) awaitWrite(ctx context.Context, sum *Summary) {
 		if round == 0 {
 			guard = r.protectRegisters(sum)
 		}
-		key := keyName(round % r.work.keys)
+		key := workload.KeyName(round % r.work.Keys)
 		async.Each(probes, func(_ int, p *writeProbe) {
 			r.bePatient(ctx, p.session)
 			p.read(key)
@@ -333,8 +334,8 @@ func (r *recoveryCheck) awaitWrite(ctx context.Context, sum *Summary) {
 			continue
 		}
 		async.Each(probes[:writers], func(_ int, p *writeProbe) {
-			if op, err := p.generator.probingWrite(ops[round%len(ops)], key); err == nil { // else the target fails
-				p.generator.script.observe(op, p.do(op))
+			if op, err := p.generator.ProbingWrite(ops[round%len(ops)], key); err == nil { // else the target fails
+				p.generator.Observe(op, p.do(op))
 			}
 		})
 		writers = len(probes)
@@ -348,38 +349,10 @@ func (r *recoveryCheck) wantsFirstWrite() bool {
 	return r.hadFaults && neverWrote && r.clock.Now() < min(r.deadline, r.began+int64(maxProbeTimeout))
 }
 
-// mayOverwrite reports whether the workload writes to a fixed set of keys, each of which a single operation reads.
-func (w *workload) mayOverwrite() bool {
-	return w.finalReadRepeats() && w.writeStep == "" && w.pool == nil && w.row.finalReadOf == ""
-}
-
-// probingWrite makes an operation named f that writes. It uses key, unless the script has to choose its keys.
-func (g *generator) probingWrite(f string, key history.Value) (Operation, error) {
-	if slices.Contains(g.claim.generates, f) {
-		return g.generated(f, key)
-	}
-	op := g.script.nextOperation(f)
-	for tries := 0; g.isReadOnlyTransaction(op) && tries < 100; tries++ {
-		op = g.script.nextOperation(f)
-	}
-	if g.mayOverwrite() && op.Key != history.Absent {
-		op.Key = key
-	}
-	return op, nil
-}
-
-// probingRead makes an operation named f that reads.
-func (g *generator) probingRead(f string) (Operation, error) {
-	if slices.Contains(g.claim.generates, f) {
-		return g.generated(f, g.key(false))
-	}
-	return g.script.nextOperation(f), nil
-}
-
 // awaitReads stands in for the final reads of a store that has none. It makes reads of the mix, until each node has
 // served one, its duty is missed, or ctx ends.
 func (r *recoveryCheck) awaitReads(ctx context.Context) {
-	ops := r.mixOps().reads
+	ops := r.mixOps().Reads
 	async.Each(r.cluster.topo.Nodes, func(_ int, id string) {
 		s, gen := r.adminSession(id)
 		defer s.close()
@@ -387,12 +360,12 @@ func (r *recoveryCheck) awaitReads(ctx context.Context) {
 			if !async.Sleep(ctx, min(time.Duration(round)*lastReadPause, maxProbePause)) {
 				return
 			}
-			op, err := gen.probingRead(ops[round%len(ops)])
+			op, err := gen.ProbingRead(ops[round%len(ops)])
 			if err != nil {
 				return
 			}
 			r.bePatient(ctx, s)
-			gen.script.observe(op, s.do(op))
+			gen.Observe(op, s.do(op))
 		}
 	})
 }

@@ -20,6 +20,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/workload"
 )
 
 // ending is a run on a store in memory whose load has ended.
@@ -47,6 +48,7 @@ func afterLoad(t *testing.T, claim Claim, c Config, answer answerer) *ending {
 			return answer(ctx, nodeAt[address], op, e.faulty.Load())
 		}), nil
 	}}
+	c.Seed = 1
 	c.Clients = 3
 	c.Keys = 2
 	c.Duration = time.Hour
@@ -54,7 +56,6 @@ func afterLoad(t *testing.T, claim Claim, c Config, answer answerer) *ending {
 	for link := range e.cluster.routes {
 		nodeAt[e.cluster.address(link)] = link.To
 	}
-	e.work = newWorkload(target.Claim(), e.config)
 	e.sum = &Summary{History: filepath.Join(c.Dir, "history.jsonl")}
 	file, err := os.Create(e.sum.History)
 	must(t, err)
@@ -63,11 +64,11 @@ func afterLoad(t *testing.T, claim Claim, c Config, answer answerer) *ending {
 	must(t, err)
 	for i, client := range e.cluster.topo.Clients { // in turn, so that each has its share on any machine
 		s := &session{load: e.load, name: client.Name, link: faultnet.Link{From: client.Name, To: client.Node}}
-		gen := e.work.generator(1, uint64(i), client.Name)
+		gen := e.work.Generator(i, client.Name)
 		for range 24 {
-			op, err := gen.operation()
+			op, err := gen.Next()
 			must(t, err)
-			gen.script.observe(op, s.do(op))
+			gen.Observe(op, s.do(op))
 		}
 	}
 	kill := faultnet.Step{Kind: faultnet.Kill, Nodes: []string{"n2"}}
@@ -194,11 +195,11 @@ func TestReadBeforeTheLoadObligesANode(t *testing.T) {
 	var answering atomic.Bool
 	e := afterLoad(t, registerClaim(), Config{RecoverWithin: time.Millisecond},
 		refusing(func(node, _ string, _ bool) bool { return node == "n2" && !answering.Load() }))
-	if readers := e.cluster.nodesThatServeReads(t.Context(), e.work, 1); !slices.Equal(readers, []string{"n1", "n3"}) {
+	if readers := e.cluster.nodesThatServeReads(t.Context(), e.work); !slices.Equal(readers, []string{"n1", "n3"}) {
 		t.Errorf("%v served a read, want n1 and n3", readers)
 	}
 	answering.Store(true)
-	readers := e.cluster.nodesThatServeReads(t.Context(), e.work, 1)
+	readers := e.cluster.nodesThatServeReads(t.Context(), e.work)
 	answering.Store(false)
 	e.services.firstRefusals = nil
 	e.services.addFirstReads(readers)
@@ -340,7 +341,7 @@ func TestHealthyRunGainsNoOperation(t *testing.T) {
 	e := afterLoad(t, registerClaim(), Config{}, refusing(func(string, string, bool) bool { return false }))
 	e.sum.Evidence = nil
 	// The last write of the load stays recent, however slow the machine is.
-	e.services.add(nodeService{node: "n1", service: writeService}, int64(time.Hour), int64(time.Hour), Result{}, true)
+	e.services.add(nodeService{node: "n1", service: writeService}, int64(time.Hour), int64(time.Hour), workload.Result{}, true)
 	before := e.ids.Load()
 	e.finish(t.Context(), e.sum, true)
 	if added := e.ids.Load() - before; added != 2*3 {
@@ -367,7 +368,7 @@ func TestProbingWriteTriesOtherKeys(t *testing.T) {
 	store := &register{values: map[string]history.Value{}}
 	e := afterLoad(t, registerClaim(), Config{RecoverWithin: 20 * time.Second},
 		func(_ context.Context, _ string, op Operation, faulty bool) Result {
-			if faulty && op.Key == keyName(0) {
+			if faulty && op.Key == workload.KeyName(0) {
 				return Result{Outcome: history.Fail, Error: "its node is down"}
 			}
 			return store.do(op)
@@ -431,7 +432,7 @@ func laggingSet(staleReads int64) answerer {
 		if node == "n2" {
 			slices.Reverse(elements)
 		}
-		if faulty && node == "n3" && op.Key == keyName(0) && staleReads > 0 {
+		if faulty && node == "n3" && op.Key == workload.KeyName(0) && staleReads > 0 {
 			staleReads--
 			elements = nil
 		}

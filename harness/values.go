@@ -8,18 +8,6 @@ import (
 	"pinyon/engine/history"
 )
 
-// fields are those of a JSON object.
-type fields map[string]history.Value
-
-func object(f fields) history.Value {
-	var members []history.Member
-	for name, value := range f {
-		members = append(members, history.Member{Key: history.String(name), Value: value})
-	}
-	v, _ := history.Object(members...) // the names differ
-	return v
-}
-
 // hintsOf reads a JSON object of hints, sorted by name.
 func hintsOf(text string) ([]history.Hint, error) {
 	hints, err := history.ParseHints(text)

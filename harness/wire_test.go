@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"pinyon/engine/history"
+	"pinyon/harness/internal/workload"
 	"pinyon/kvstores"
 )
 
@@ -119,7 +120,7 @@ func TestFixtureClientOutcomes(t *testing.T) {
 			client, err := fixtureOf(t, "kvsingle", "").Connect(ctx, "c1.0", address)
 			must(t, err)
 			defer client.Close()
-			r := client.Do(ctx, Operation{F: "get", Key: keyName(0)})
+			r := client.Do(ctx, Operation{F: "get", Key: workload.KeyName(0)})
 			if r.Outcome != test.want || !strings.Contains(r.Error, test.why) || r.Outcome != history.OK && r.Error == "" {
 				t.Errorf("%+v, want %v and %q", r, test.want, test.why)
 			}

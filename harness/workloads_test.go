@@ -14,6 +14,7 @@ import (
 	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/workload"
 	"pinyon/kvstores"
 )
 
@@ -56,17 +57,16 @@ func (c *wireClient) Do(ctx context.Context, op Operation) Result {
 }
 
 // objectsUnder checks a run on kvobjects, with a bug or else over a lossy wire.
-func objectsUnder(t *testing.T, store kvstores.Store, workload, bug string) *pinyon.Result {
+func objectsUnder(t *testing.T, store kvstores.Store, name, bug string) *pinyon.Result {
 	node, err := store.New(kvstores.Config{ID: "n1", Nodes: []string{"n1"}, Bug: bug})
 	must(t, err)
 	defer node.Close()
-	fixture, err := FixtureWith(workload, store, bug, nil, "")
+	fixture, err := FixtureWith(name, store, bug, nil, "")
 	must(t, err)
 	w, claim := &wire{node: node, lossy: bug == "", rng: rand.New(rand.NewPCG(1, 2))}, fixture.Claim()
 	l, out := newLoad(t, &fakeTarget{claim: claim, connect: func(string, string) (Client, error) { return &wireClient{wire: w}, nil }},
 		&Config{Ops: 300, Duration: time.Minute, Think: time.Millisecond, Seed: 1})
 	must(t, l.config.Vain())
-	l.work = newWorkload(claim, l.config)
 	l.run(t.Context())
 	if unread := l.lastReads(t.Context(), claim.Read); len(unread) > 0 {
 		t.Errorf("unread: %v", unread)
@@ -106,57 +106,11 @@ func TestFinalReadsEmptyAQueue(t *testing.T) {
 			return Result{Out: history.Null}
 		}}, nil
 	}}, &Config{Keys: 1})
-	l.work.added.Store(10)
+	enqueue := l.work.Generator(0, "c1") // final reads take no more than a multiple of what was added
+	_, err := enqueue.ProbingWrite("put", workload.KeyName(0))
+	must(t, err)
 	if unread := l.lastReads(t.Context(), "dequeue"); len(unread) > 0 || left.Load() != -3 {
 		t.Errorf("%d elements are left, want -3 after an empty read at each node; unread: %v", left.Load(), unread)
-	}
-}
-
-// talk answers a script's operations with outputs, and returns the operations.
-func talk(t *testing.T, offer string, next func(script) Operation, outputs ...string) string {
-	var a adapter.Claim
-	must(t, json.Unmarshal([]byte(`{"name":"s","workloads":[`+offer+`]}`), &a))
-	claim, err := claimOf(a, "")
-	must(t, err)
-	g := newWorkload(claim, &Config{Keys: 1}).generator(1, 0, "c1")
-	g.added.Store(1)
-	s, said := g.script, []string{}
-	for _, out := range outputs {
-		op, r := next(s), Result{Outcome: history.Info}
-		said = append(said, strings.TrimSpace(op.F+" "+op.In.Text()))
-		if out != "?" {
-			r = Result{}.with([]byte(out), nil)
-			said[len(said)-1] += [...]string{".", "", "!"}[s.progress(op, r)]
-		}
-		s.observe(op, r)
-	}
-	return strings.Join(said, " ")
-}
-
-func TestScripts(t *testing.T) {
-	call := func(f string) func(script) Operation { return func(s script) Operation { return s.nextOperation(f) } }
-	last := func(f string) func(script) Operation {
-		return func(s script) Operation { return s.finalRead(f, keyName(0)) }
-	}
-	for _, c := range []struct{ rule, got, want string }{ // "." is finished, "!" stalled, "?" a timeout
-		{"an element is acknowledged", talk(t, `{"name":"queue","ops":["enqueue","dequeue","ack"]}`, call("dequeue"), "7", "?", "null", "?"),
-			`dequeue ack 7 dequeue. dequeue`},
-		{"an attempt that timed out is undone", talk(t, `"lock"`, call("try-lock"), "?", "?", "null", "false"),
-			`try-lock {"owner":"c1"} unlock {"owner":"c1"} unlock {"owner":"c1"}. try-lock {"owner":"c1"}.`},
-		{"a stream is read to its end", talk(t, `"stream"`, last("poll"), "[[3,1],[5,2]]", "?", "[]"),
-			`poll 0 poll 6 poll 6.`},
-		{"a watch resumes, and catches up with a last write", talk(t, `"watch"`, last("events"), "9", "null", "[]", `[{"revision":9}]`),
-			`put 1 watch {"prefix":"k","revision":9}! events! events.`},
-		{"a watch that stays silent gets another write", talk(t, `"watch"`, last("events"), "9", "null", "[]", "[]", "10", `[{"revision":10}]`),
-			`put 1 watch {"prefix":"k","revision":9}! events! events! put 2! events.`},
-		{"a watch resumes at the compacted revision", talk(t, `"watch"`, call("events"), "null", `[{"revision":4},{"type":"ERROR","compact_revision":9}]`, "?"),
-			`watch {"prefix":"k"}! events. watch {"prefix":"k","revision":9}`},
-		{"a watch ends with its connection", talk(t, `"watch"`, call("events"), "null", `[{"revision":4}]`, "?", "?"),
-			`watch {"prefix":"k"}! events. events watch {"prefix":"k","revision":5}`},
-	} {
-		if c.got != c.want {
-			t.Errorf("%s:\n got %s\nwant %s", c.rule, c.got, c.want)
-		}
 	}
 }
 

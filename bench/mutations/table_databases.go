@@ -10,7 +10,7 @@ func init() {
 			`return numberOf[id], ok`, `return 0, ok`),
 		by("oracles", "TestBuiltinsEqualTheirFiles", "Writes of different rows may share an LSN.", "oracles/databases.go",
 			`unique(false, "lsn")`, `unique(true, "lsn")`),
-		by("harness", "TestTransactionWorkload", "Retired keys get final reads.", "harness/workload.go",
-			`return w.pool.used`, `return w.keys`),
+		by("harness/internal/workload", "TestTransactionWorkload", "Retired keys get final reads.", "harness/internal/workload/workload.go",
+			`return w.pool.used`, `return w.Keys`),
 	})
 }

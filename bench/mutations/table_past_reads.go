@@ -12,6 +12,6 @@ var _ = add([]mutation{
 		`l.offsets[k] > read.revision`, `l.offsets[k] >= read.revision`),
 	scanned("TestReadAtReference", "Scan: a key may be missing from a read if a pending delete can have removed it.", "watch_reads",
 		` && !l.mayBeDeleted(read.op)`, ``),
-	lab("TestScripts", "Run: a watch that falls behind a compaction resumes at the compacted revision.",
-		"harness/scripts_streams.go", `s.from = oldest`, `s.from = oldest + 1`),
+	by("harness/internal/workload", "TestScripts", "Run: a watch that falls behind a compaction resumes at the compacted revision.",
+		"harness/internal/workload/scripts_streams.go", `s.from = oldest`, `s.from = oldest + 1`),
 })

@@ -7,10 +7,10 @@ func init() {
 		by("harness", "TestRecoveryWriteOverTheOnlyRegister", "A durable run that overwrote a missing value cannot pass.",
 			"harness/lost_probe.go", `sum.undecided = sum.overwrote`, `_ = sum.overwrote`),
 		by("harness", "TestRecoveryTransactionWritesFreshKeys", "A transaction that tests recovery writes fresh keys.",
-			"harness/lost_probe.go", `r.work.pool.retireAll()`, `_ = r.work.pool`),
+			"harness/lost_probe.go", `if r.work.RetireKeys() {`, `if false {`),
 		by("harness", "TestSilentNodeMayHaveTheMissingWrites", "A node that fell silent may have the missing writes.",
 			"harness/lost.go", `failures[i] >= minRounds`, `failures[i] < 0`),
 		by("harness", "TestWhatABareWorkloadInherits", "A claim with a model passes its level to its bare workloads.",
-			"harness/workloads.go", `a.Workloads[i].Level = a.Level`, `a.Workloads[i].Level = ""`),
+			"harness/internal/workload/offers.go", `a.Workloads[i].Level = a.Level`, `a.Workloads[i].Level = ""`),
 	})
 }

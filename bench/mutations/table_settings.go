@@ -3,10 +3,10 @@ package main
 func init() {
 	add([]mutation{
 		by("harness", "TestEveryFieldOfAClaimHasAnEffect", "The first workload inherits the fields of the claim.",
-			"harness/workloads.go", `inherit(w, ownWorkload(a, w.Name))`, `w`),
+			"harness/internal/workload/offers.go", `inherit(w, ownWorkload(a, w.Name))`, `w`),
 		by("harness", "TestEveryFieldOfAClaimHasAnEffect", "A claim keeps its level under its model's workload.",
-			"harness/workloads.go", `first.Model == "" || first.Model == a.Model`, `false`),
+			"harness/internal/workload/offers.go", `first.Model == "" || first.Model == a.Model`, `false`),
 		by("cmd", "TestScripts/claim-inheritance", "A bare name inherits the level of the claim.",
-			"harness/workloads.go", `offered[i].Level = a.Level`, `offered[i].Level = ""`),
+			"harness/internal/workload/offers.go", `offered[i].Level = a.Level`, `offered[i].Level = ""`),
 	})
 }

@@ -62,3 +62,13 @@ func Count[T any](list []T, holds func(T) bool) (n int) {
 	}
 	return n
 }
+
+// All reports whether holds is true of every element of list.
+func All[T any](list []T, holds func(T) bool) bool {
+	for _, x := range list {
+		if !holds(x) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,4 +1,4 @@
-package harness
+package workload
 
 import (
 	"testing"
@@ -8,11 +8,11 @@ import (
 
 // A key that came back after its deletion would be another row to a database.
 func TestScansNeverReviveAKey(t *testing.T) {
-	w := newWorkload(Claim{Workload: "scans", Model: "rw-register"}, &Config{Mix: Mix{{"txn", 1}}, Keys: 2, Values: 3})
-	clients := []*generator{w.generator(1, 0, "c1"), w.generator(1, 1, "c2")}
+	w := New(Claim{Workload: "scans", Model: "rw-register"}, Settings{Seed: 1, Mix: Mix{{"txn", 1}}, Keys: 2, Values: 3})
+	clients := []*Generator{w.Generator(0, "c1"), w.Generator(1, "c2")}
 	uses, counts := map[history.Value]map[string]int{}, map[string]int{}
 	for i := range 2000 {
-		op, _ := clients[i%2].operation()
+		op, _ := clients[i%2].Next()
 		steps, _ := op.In.Elems()
 		for _, step := range steps {
 			parts, _ := step.Elems()

@@ -1,4 +1,4 @@
-package harness
+package workload
 
 import (
 	"cmp"
@@ -30,7 +30,7 @@ type streamScript struct {
 	from map[history.Value]int64 // by key, the offset for the next poll
 }
 
-func newStreamScript(g *generator) script {
+func newStreamScript(g *Generator) script {
 	return streamScript{basicScript: basicScript{g}, from: map[history.Value]int64{}}
 }
 
@@ -38,11 +38,11 @@ func (s streamScript) nextOperation(f string) Operation {
 	if f == "poll" {
 		// Only the final reads poll every third partition. Records that nobody has received yet are the only ones
 		// whose loss shows if a stream is emptied, or vanishes.
-		slot := s.rng.IntN(s.keys)
+		slot := s.rng.IntN(s.Keys)
 		if slot%3 == 2 {
 			slot--
 		}
-		return s.finalRead(f, keyName(slot))
+		return s.finalRead(f, KeyName(slot))
 	}
 	return s.basicScript.nextOperation(f)
 }
@@ -76,11 +76,11 @@ func (s streamScript) finalRead(f string, key history.Value) Operation {
 
 // progress goes on until a poll returns nothing new. A broken partition may have no end, so there are at most a
 // hundred polls for each record that was sent.
-func (s streamScript) progress(op Operation, r Result) readProgress {
+func (s streamScript) progress(op Operation, r Result) Progress {
 	if s.nextOffset(r) > s.from[op.Key] && s.taken.Add(1) <= 100*s.added.Load() {
-		return advanced
+		return Advanced
 	}
-	return finished
+	return Finished
 }
 
 // watchScript writes keys, and watches all of them. "watch" opens a watch, and "events" fetches what it has
@@ -97,7 +97,7 @@ type watchScript struct {
 	idle int   // the final read's fetches without news since its last write
 }
 
-func newWatchScript(g *generator) script { return &watchScript{basicScript: basicScript{g}} }
+func newWatchScript(g *Generator) script { return &watchScript{basicScript: basicScript{g}} }
 
 func (s *watchScript) nextOperation(f string) Operation {
 	switch {
@@ -176,18 +176,18 @@ func (s *watchScript) finalRead(_ string, key history.Value) Operation {
 }
 
 // progress says that the final read has finished once the watch has delivered the revision goal.
-func (s *watchScript) progress(op Operation, r Result) readProgress {
+func (s *watchScript) progress(op Operation, r Result) Progress {
 	switch latest := highestRevision(r.Out); {
 	case op.F == "put" && latest > 0 && s.goal == 0:
 		s.goal = latest
-		return advanced
+		return Advanced
 	case op.F == "put":
-		return stalled
+		return Stalled
 	case latest == 0 || latest < s.from:
 		s.idle++
-		return stalled
+		return Stalled
 	case latest < s.goal:
-		return advanced
+		return Advanced
 	}
-	return finished
+	return Finished
 }

@@ -1,4 +1,4 @@
-package harness
+package workload
 
 import (
 	"strings"
@@ -8,7 +8,7 @@ import (
 
 // This file defines scripts, which make a client's operations, and has those for the simpler workloads. The mix only
 // draws the name of an operation. The script adds a key and an input that make sense, given what the client has seen
-// so far. workloads.go says which workload uses which script.
+// so far. builtin.go says which workload uses which script.
 
 // script makes the operations of one client, or the final reads at one node. Each client has its own.
 type script interface {
@@ -18,29 +18,30 @@ type script interface {
 	// finalRead returns the next operation of a key's final read, which may take several. f is the claim's Read.
 	finalRead(f string, key history.Value) Operation
 	// progress says how far a successful operation has brought that final read. It is called before observe.
-	progress(op Operation, r Result) readProgress
+	progress(op Operation, r Result) Progress
 }
 
-// readProgress is the state of a key's final read after one of its operations.
-type readProgress uint8
+// Progress is the state of a key's final read after one of its operations.
+type Progress uint8
 
+// The states of a final read.
 const (
-	finished readProgress = iota // the key has been read completely
-	advanced                     // the read got further, and must go on
-	stalled                      // it got no further, and is retried after a pause
+	Finished Progress = iota // the key has been read completely
+	Advanced                 // the read got further, and must go on
+	Stalled                  // it got no further, and is retried after a pause
 )
 
 // basicScript makes operations from their names alone. The other scripts embed it. It goes by an operation's role
-// (vocabulary.go): reads, looksUp (asks for an element), writes, removes (a key or a given element) or takes
+// (vocabulary.go): Reads, LooksUp (asks for an element), Writes, Removes (a key or a given element) or Takes
 // (removes some element and returns it).
-type basicScript struct{ *generator }
+type basicScript struct{ *Generator }
 
 // nextOperation gives a write a new value, a lookup or removal of an element a recently written one, and a
 // compare-and-set the value that the client last saw under the key.
 func (s basicScript) nextOperation(f string) Operation {
-	op := Operation{F: f, Key: s.key(s.role(f) == writes)}
-	name := s.name(f)
-	role := s.role(f)
+	op := Operation{F: f, Key: s.key(s.Role(f) == Writes)}
+	name := s.Name(f)
+	role := s.Role(f)
 	switch {
 	case name == "cas" || f == "cas":
 		from := s.seen[op.Key]
@@ -52,9 +53,9 @@ func (s basicScript) nextOperation(f string) Operation {
 		op.In = history.String(s.value().Text() + " ")
 	case s.addsNumbers && (name == "add" || name == "add-and-get"): // an addition to a counter, not to a set
 		op.In = history.Int(1)
-	case role == writes:
+	case role == Writes:
 		op.In = s.value()
-	case (role == looksUp || role == removes) && s.vocabulary[f].In != "": // the model says that f has an input
+	case (role == LooksUp || role == Removes) && s.Vocabulary[f].In != "": // the model says that f has an input
 		op.In = s.element()
 	}
 	return op
@@ -62,11 +63,11 @@ func (s basicScript) nextOperation(f string) Operation {
 
 // observe remembers the value that the key had after a successful operation, for later compare-and-sets.
 func (s basicScript) observe(op Operation, r Result) {
-	switch name := s.name(op.F); {
+	switch name := s.Name(op.F); {
 	case r.Outcome != history.OK:
-	case s.role(op.F) == reads || name == "add":
+	case s.Role(op.F) == Reads || name == "add":
 		s.seen[op.Key] = r.Out
-	case s.role(op.F) == writes && name != "append":
+	case s.Role(op.F) == Writes && name != "append":
 		s.seen[op.Key] = op.In
 	case name == "delete":
 		delete(s.seen, op.Key)
@@ -81,11 +82,11 @@ func (basicScript) finalRead(f string, key history.Value) Operation { return Ope
 
 // progress repeats a final read that took one element, so that a queue is read until it is empty. A broken queue may
 // never be empty, so the final reads take at most ten times as many elements as were added.
-func (s basicScript) progress(op Operation, r Result) readProgress {
-	if s.role(op.F) == takes && isElement(r.Out) && s.taken.Add(1) <= 10*s.added.Load() {
-		return advanced
+func (s basicScript) progress(op Operation, r Result) Progress {
+	if s.Role(op.F) == Takes && isElement(r.Out) && s.taken.Add(1) <= 10*s.added.Load() {
+		return Advanced
 	}
-	return finished
+	return Finished
 }
 
 // isElement reports whether an output is one element, as opposed to the answer of an empty queue, or a batch from a
@@ -102,11 +103,11 @@ func isElement(v history.Value) bool {
 // decided.
 type logScript struct{ basicScript }
 
-func newLogScript(g *generator) script { return logScript{basicScript{g}} }
+func newLogScript(g *Generator) script { return logScript{basicScript{g}} }
 
 func (s logScript) nextOperation(f string) Operation {
 	op := Operation{F: f, Key: s.key(false)}
-	switch s.name(f) {
+	switch s.Name(f) {
 	case "append":
 		op.In = s.value()
 	case "get", "read":
@@ -116,7 +117,7 @@ func (s logScript) nextOperation(f string) Operation {
 }
 
 func (s logScript) observe(op Operation, r Result) {
-	if r.Outcome == history.OK && s.name(op.F) == "append" {
+	if r.Outcome == history.OK && s.Name(op.F) == "append" {
 		s.length.Add(1)
 	}
 }
@@ -129,7 +130,7 @@ func (logScript) finalRead(f string, key history.Value) Operation {
 // txnScript makes the random transactions of generator.transaction.
 type txnScript struct{ basicScript }
 
-func newTxnScript(g *generator) script { return txnScript{basicScript{g}} }
+func newTxnScript(g *Generator) script { return txnScript{basicScript{g}} }
 
 func (s txnScript) nextOperation(f string) Operation { return s.transaction(f) }
 func (txnScript) observe(Operation, Result)          {}
@@ -147,7 +148,7 @@ type queueScript struct {
 	dueAck Operation // the ack of the last element received; F is "" if there is none
 }
 
-func newQueueScript(g *generator) script { return &queueScript{basicScript: basicScript{g}} }
+func newQueueScript(g *Generator) script { return &queueScript{basicScript: basicScript{g}} }
 
 func (s *queueScript) nextOperation(f string) Operation {
 	op := s.dueAck
@@ -176,14 +177,14 @@ func (s *queueScript) observe(op Operation, r Result) {
 // amount, so that no transfer can be mistaken for another.
 type bankScript struct{ basicScript }
 
-func newBankScript(g *generator) script { return bankScript{basicScript{g}} }
+func newBankScript(g *Generator) script { return bankScript{basicScript{g}} }
 
 func (s bankScript) nextOperation(f string) Operation {
 	if f != "transfer" {
 		return Operation{F: f}
 	}
 	// The initial state lists the balance of each account.
-	balances, _ := s.claim.Initial.Elems()
+	balances, _ := s.Claim.Initial.Elems()
 	accounts := max(2, int64(len(balances)))
 	from := s.rng.Int64N(accounts)
 	to := (from + 1 + s.rng.Int64N(accounts-1)) % accounts

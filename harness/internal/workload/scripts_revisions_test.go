@@ -1,21 +1,20 @@
-package harness
+package workload
 
 import (
+	"strconv"
 	"testing"
 
 	"pinyon/engine/history"
-	"pinyon/harness/adapter"
 )
 
 // drawn counts the kinds of operation that a client of a built-in workload makes at a store whose revision is 5,000.
-func drawn(t *testing.T, workload string, client uint64) map[string]int {
+func drawn(t *testing.T, workload string, client int) map[string]int {
 	const current = 5000
-	claim, err := claimOf(adapter.Claim{Name: "s", Workloads: []adapter.Workload{{Name: workload}}}, "")
-	must(t, err)
-	g := newWorkload(claim, &Config{Mix: DefaultMix(claim), Keys: 3, Nodes: 3}).generator(1, client, "c")
+	claim, mix := offered(t, strconv.Quote(workload))
+	g := New(claim, Settings{Seed: 1, Mix: mix, Keys: 3, Nodes: 3}).Generator(client, "c")
 	counts := map[string]int{}
 	for range 3000 {
-		op, err := g.operation()
+		op, err := g.Next()
 		must(t, err)
 		counts[op.F]++
 		if revision, ok := op.In.Get("revision").Int64(); ok && revision <= current {

@@ -1,4 +1,4 @@
-package harness
+package workload
 
 import (
 	"slices"
@@ -27,7 +27,7 @@ type lockScript struct {
 // client may hold the lock without knowing, and would block everybody.
 const unlockEvery = 16
 
-func newLockScript(g *generator) script {
+func newLockScript(g *Generator) script {
 	return &lockScript{basicScript: basicScript{g}, refusals: map[history.Value]int{}}
 }
 
@@ -81,7 +81,7 @@ const (
 	abandonEvery = 16 // on average, one in so many leases is left to expire
 )
 
-func newLeaseScript(g *generator) script { return &leaseScript{basicScript: basicScript{g}} }
+func newLeaseScript(g *Generator) script { return &leaseScript{basicScript: basicScript{g}} }
 
 // operation returns the operation f on this lease.
 func (l lease) operation(f string) Operation {

@@ -1,4 +1,4 @@
-package harness
+package workload
 
 import (
 	"fmt"
@@ -23,7 +23,7 @@ type scanScript struct {
 	bookings []history.Value // the keys of the bookings that its latest scans returned
 }
 
-func newScanScript(g *generator) script { return &scanScript{basicScript: basicScript{g}} }
+func newScanScript(g *Generator) script { return &scanScript{basicScript: basicScript{g}} }
 
 // stepOf returns one step of a transaction, such as ["w", "k0/a", 7].
 func stepOf(f string, target, value history.Value) history.Value {

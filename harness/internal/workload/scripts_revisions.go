@@ -1,4 +1,4 @@
-package harness
+package workload
 
 import (
 	"slices"
@@ -30,7 +30,7 @@ type revisionScript struct {
 	latest     int64 // the highest revision that it has seen
 }
 
-func newRevisionScript(g *generator) script {
+func newRevisionScript(g *Generator) script {
 	return &revisionScript{
 		watchScript: &watchScript{basicScript: basicScript{g}},
 		subscriber:  g.number/max(1, g.nodes)%2 == 1,

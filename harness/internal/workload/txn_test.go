@@ -1,4 +1,4 @@
-package harness
+package workload
 
 import (
 	"testing"
@@ -8,8 +8,8 @@ import (
 
 func TestTransactionWorkload(t *testing.T) {
 	for model, write := range map[string]string{"list-append": "append", "rw-register": "w"} {
-		w := newWorkload(Claim{Model: model}, &Config{Mix: Mix{{"txn", 2}, {"read", 1}, {"write", 1}}, Keys: 3})
-		g := w.generator(1, 0, "c1")
+		w := New(Claim{Model: model}, Settings{Seed: 1, Mix: Mix{{"txn", 2}, {"read", 1}, {"write", 1}}, Keys: 3})
+		g := w.Generator(0, "c1")
 		writes, values, mixed := map[history.Value]int{}, map[history.Value]bool{}, 0
 		for range 2000 {
 			op := g.script.nextOperation(g.pick())
@@ -32,11 +32,11 @@ func TestTransactionWorkload(t *testing.T) {
 			}
 			mixed += len(kinds) - 1
 		}
-		for k := range w.keysUsed() {
-			if got, want := g.script.finalRead("txn", keyName(k)).In.Text(), `[["r",`+keyName(k).Text()+`,null]]`; got != want {
+		for k := range w.KeysUsed() {
+			if got, want := g.script.finalRead("txn", KeyName(k)).In.Text(), `[["r",`+KeyName(k).Text()+`,null]]`; got != want {
 				t.Fatalf("%s: final read %s, want %s", model, got, want)
 			}
-			delete(writes, keyName(k))
+			delete(writes, KeyName(k))
 		}
 		if len(writes) > 0 || mixed < 300 {
 			t.Errorf("%s: %d keys have no final read; %d transactions both read and write", model, len(writes), mixed)

@@ -1,4 +1,4 @@
-package harness
+package workload
 
 import (
 	"sync"
@@ -44,7 +44,7 @@ func (p *keyPool) pick(slot int, write bool) history.Value {
 		}
 		s.writes++
 	}
-	return keyName(s.key)
+	return KeyName(s.key)
 }
 
 // retireAll makes the next write in each slot go to a fresh key.
@@ -59,11 +59,11 @@ func (p *keyPool) retireAll() {
 // transaction makes an operation whose input is a list of steps, as in
 // [["r","k0",null],["append","k1",7]]. A "read" reads distinct keys, a "write" is a
 // single write, and any other f mixes both.
-func (g *generator) transaction(f string) Operation {
+func (g *Generator) transaction(f string) Operation {
 	n := 1 + g.rng.IntN(maxSteps)
 	switch f {
 	case "read":
-		n = min(maxSteps, g.keys)
+		n = min(maxSteps, g.Keys)
 	case "write":
 		n = 1
 	}
@@ -72,11 +72,11 @@ func (g *generator) transaction(f string) Operation {
 	for i := range steps {
 		slot++ // a "read" takes consecutive slots, so that its keys differ
 		if i == 0 || f != "read" {
-			slot = g.rng.IntN(g.keys)
+			slot = g.rng.IntN(g.Keys)
 		}
-		// g.writeStep is the model's verb for a write, such as "append" or "w".
+		// g.WriteStep is the model's verb for a write, such as "append" or "w".
 		if f == "write" || f != "read" && g.rng.IntN(2) == 0 {
-			steps[i] = history.Array(history.String(g.writeStep), g.pool.pick(slot, true), g.value())
+			steps[i] = history.Array(history.String(g.WriteStep), g.pool.pick(slot, true), g.value())
 		} else {
 			steps[i] = readStep(g.pool.pick(slot, false))
 		}

@@ -1,0 +1,199 @@
+package workload
+
+import (
+	"encoding/json"
+	"slices"
+
+	"pinyon/harness/adapter"
+	"pinyon/internal/phrase"
+)
+
+// This file has the table of built-in workloads.
+
+// builtinWorkload describes one built-in workload.
+type builtinWorkload struct {
+	adapter.Workload // the defaults for whatever an adapter's offer leaves out
+
+	script      func(*Generator) script // makes a client's script; nil: basicScript
+	needs       []string                // the operations that the script makes, whatever the mix
+	retiresKeys bool                    // a key is replaced after some writes, so that reads stay short
+	// finalReadOf is set if a single final read covers all keys. It names what is read, for messages.
+	finalReadOf string
+}
+
+// workloads is the table behind --workload. docs/LABORATORY.md describes the operations.
+var workloads = []builtinWorkload{
+	{Workload: adapter.Workload{Name: "register", Model: "kv", Ops: []string{"get", "put"}, Read: "get"}},
+	{Workload: adapter.Workload{Name: "counter", Model: "counter", Ops: []string{"add", "read"}, Read: "read"}},
+	{
+		Workload: adapter.Workload{Name: "log", Model: "log", Ops: []string{"append", "get"}, Read: "get"},
+		script:   newLogScript,
+	},
+	{
+		Workload:    adapter.Workload{Name: "list-append", Model: "list-append", Ops: []string{"txn"}, Read: "txn"},
+		script:      newTxnScript,
+		retiresKeys: true,
+	},
+	{
+		Workload:    adapter.Workload{Name: "rw-register", Model: "rw-register", Ops: []string{"txn"}, Read: "txn"},
+		script:      newTxnScript,
+		retiresKeys: true,
+	},
+	{
+		Workload: adapter.Workload{
+			Name:  "scans",
+			Model: "rw-register",
+			Ops:   []string{"txn", "read"},
+			Read:  "read",
+			Keys:  4,
+		},
+		script:      newScanScript,
+		retiresKeys: true,
+	},
+	{
+		Workload:    adapter.Workload{Name: "set", Model: "set", Ops: []string{"add", "read"}, Read: "read"},
+		retiresKeys: true,
+	},
+	{
+		Workload: adapter.Workload{
+			Name:  "queue",
+			Model: "queue",
+			Ops:   []string{"enqueue", "dequeue"},
+			Read:  "dequeue",
+			Keys:  2,
+			Mix:   "enqueue=51,dequeue=49",
+		},
+		script: newQueueScript,
+		needs:  []string{"enqueue", "dequeue"},
+	},
+	{
+		Workload: adapter.Workload{
+			Name:    "bank",
+			Model:   "bank",
+			Ops:     []string{"transfer", "read"},
+			Read:    "read",
+			Initial: openingBalances(),
+		},
+		script:      newBankScript,
+		needs:       []string{"transfer", "read"},
+		finalReadOf: "the accounts",
+	},
+	{
+		Workload: adapter.Workload{
+			Name:  "lock",
+			Model: "owner-mutex",
+			Ops:   []string{"try-lock", "unlock"},
+			Read:  "try-lock",
+			Keys:  2,
+			Mix:   "try-lock=60,unlock=40",
+		},
+		script: newLockScript,
+		needs:  []string{"try-lock", "unlock"},
+	},
+	{
+		Workload: adapter.Workload{
+			Name:  "lease",
+			Model: "lease",
+			Ops:   []string{"acquire", "renew", "release"},
+			Read:  "acquire",
+			Keys:  8,
+			Mix:   "acquire=50,renew=25,release=25",
+		},
+		script: newLeaseScript,
+		needs:  []string{"acquire", "renew", "release"},
+	},
+	{
+		Workload: adapter.Workload{Name: "stream", Model: "stream", Ops: []string{"send", "poll"}, Read: "poll", Keys: 2},
+		script:   newStreamScript,
+		needs:    []string{"send", "poll"},
+	},
+	{
+		Workload: adapter.Workload{
+			Name:  "watch",
+			Model: "watch",
+			Ops:   []string{"put", "delete", "watch", "events"},
+			Read:  "events",
+			Mix:   "put=45,delete=10,watch=3,events=42",
+		},
+		script:      newWatchScript,
+		needs:       []string{"put", "watch", "events"},
+		finalReadOf: "the watch",
+	},
+	{
+		Workload: adapter.Workload{
+			Name:  "subscriptions",
+			Model: "watch",
+			Ops:   []string{"put", "delete", "watch", "events", "watch-past", "watch-future", "progress", "slow"},
+			Read:  "events",
+			Mix:   "put=45,delete=15,watch=1,events=32,watch-past=3,watch-future=1,progress=2,slow=1",
+		},
+		script:      newRevisionScript,
+		needs:       []string{"put", "watch", "events"},
+		finalReadOf: "the watch",
+	},
+	{
+		Workload: adapter.Workload{
+			Name:  "revisions",
+			Model: "watch",
+			Ops:   []string{"put", "delete", "watch", "events", "txn", "read-at"},
+			Read:  "events",
+			Mix:   "put=25,delete=10,watch=1,events=24,txn=25,read-at=15",
+		},
+		script:      newRevisionScript,
+		needs:       []string{"put", "watch", "events"},
+		finalReadOf: "the watch",
+	},
+}
+
+// Names lists the names of the built-in workloads.
+func Names() []string {
+	return phrase.Each(workloads, func(w builtinWorkload) string { return w.Name })
+}
+
+// findWorkload returns the first built-in workload that matches, or else the zero value, which uses basicScript.
+func findWorkload(matches func(builtinWorkload) bool) builtinWorkload {
+	if i := slices.IndexFunc(workloads, matches); i >= 0 {
+		return workloads[i]
+	}
+	return builtinWorkload{}
+}
+
+// workloadNamed returns the built-in workload with this name, or the zero value.
+func workloadNamed(name string) builtinWorkload {
+	return findWorkload(func(w builtinWorkload) bool { return w.Name == name })
+}
+
+// workloadOf returns the built-in workload that makes the operations for a claim. If the claim names none, but its
+// model is a log or has transactions, that is the first workload whose model has the same needs. Otherwise it is the
+// zero value, and operations are made from their names.
+func workloadOf(c Claim) builtinWorkload {
+	if row := workloadNamed(c.Workload); row.Name != "" {
+		return row
+	}
+	// Positions says that the model is a log, which is read by position. WriteStep is the verb of a write in the
+	// model's transactions, or "" if it has none.
+	needs := ModelEntry(c.Model).Traits.Workload
+	if !needs.Positions && needs.WriteStep == "" {
+		return builtinWorkload{}
+	}
+	return findWorkload(func(w builtinWorkload) bool { return ModelEntry(w.Model).Traits.Workload == needs })
+}
+
+// openingBalances returns the initial state of the workload bank, as JSON: the same balance for each account.
+func openingBalances() json.RawMessage {
+	text, _ := json.Marshal(slices.Repeat([]int{adapter.OpeningBalance}, adapter.Accounts))
+	return text
+}
+
+// Builtin returns the operations of the built-in workload with this name, and those among them that its script makes
+// whatever the mix. Both are nil if there is no such workload.
+func Builtin(name string) (ops, essential []string) {
+	row := workloadNamed(name)
+	return row.Ops, row.needs
+}
+
+// EssentialOps returns the operations that the workload for a claim makes whatever the mix.
+func EssentialOps(c Claim) []string { return workloadOf(c).needs }
+
+// RetiresKeys reports whether the workload for a claim keeps replacing its keys by fresh ones.
+func RetiresKeys(c Claim) bool { return workloadOf(c).retiresKeys }
