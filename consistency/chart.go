@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	impl "pinyon/consistency/internal/consistency"
 	"pinyon/engine/solver/txn"
 	"pinyon/internal/algo"
 )
@@ -31,9 +30,8 @@ type Row struct {
 }
 
 const (
-	sessionName    = impl.SessionName
-	guaranteesName = impl.GuaranteesName
-	allGuarantees  = guaranteesName + "read-your-writes+monotonic-reads+monotonic-writes+writes-follow-reads"
+	guaranteesName    = "single-order:"
+	allGuaranteesName = guaranteesName + "read-your-writes+monotonic-reads+monotonic-writes+writes-follow-reads"
 )
 
 // members are the rows with parameters, beside those of implications and the
@@ -90,7 +88,7 @@ var members = []Row{
 	{"cosmos-tla2022:k=K", "bounded-staleness:k=K", Stronger},
 	{"cosmos-tla2022:k=K+1", "bounded-staleness:k=K+1", Stronger},
 
-	{"sequential", allGuarantees, Same},
+	{"sequential", allGuaranteesName, Same},
 	{"prefix-sequential", guaranteesName + "monotonic-writes", Same},
 
 	// A guarantee under one order and without. Under one order a process may
@@ -138,10 +136,10 @@ func NeverCrosses(level string) bool { return slices.Contains(neverCrosses, leve
 // guaranteeRows are the sets of session guarantees under one order: a set
 // implies each that lacks one guarantee of it.
 func guaranteeRows() (rows []Row) {
-	for set := 1<<impl.GuaranteeCount() - 1; set > 0; set-- {
-		for g := range impl.GuaranteeCount() {
+	for set := 1<<len(guarantees) - 1; set > 0; set-- {
+		for g := range guarantees {
 			if less := set &^ (1 << g); less != set && less != 0 {
-				rows = append(rows, Row{impl.GuaranteeSet(set), impl.GuaranteeSet(less), Stronger})
+				rows = append(rows, Row{guaranteeSet(set), guaranteeSet(less), Stronger})
 			}
 		}
 	}
@@ -262,7 +260,7 @@ func (c *Chart) add(name string, rows []Row) error {
 	switch {
 	case l.Local:
 		kind = LocalKind
-	case !impl.HasSingleOrder(l):
+	case !l.HasSingleOrder():
 		kind = ViewsKind
 	}
 	c.Nodes = append(c.Nodes, ChartNode{[]string{name}, kind})

@@ -1,10 +1,17 @@
 package consistency
 
-import impl "pinyon/consistency/internal/consistency"
+import "pinyon/engine/plan"
 
-// The tests outside the package use these to look at the table of strategies.
-var (
-	Strategies = impl.Strategies
-	OrderStep  = impl.OrderStep
-	SetTiny    = impl.SetTiny
-)
+// Strategies returns the table of strategies for a whole history.
+func Strategies() []plan.Strategy[*checker] { return strategies }
+
+// OrderStep returns the step that looks for contradictions in hard order before those strategies run.
+func OrderStep() *plan.Strategy[*checker] { return orderStep }
+
+// SetTiny sets the number of operations above which a level without a single order is first checked for
+// linearizability (stronger.go). Tests lower it, to try that shortcut on small histories.
+func SetTiny(n int) (restore func()) {
+	old := maxOpsWithoutLinearizing
+	maxOpsWithoutLinearizing = n
+	return func() { maxOpsWithoutLinearizing = old }
+}

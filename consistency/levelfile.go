@@ -5,7 +5,6 @@ import (
 	"strings"
 	"sync"
 
-	impl "pinyon/consistency/internal/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/history/strictyaml"
 	"pinyon/engine/order"
@@ -51,7 +50,8 @@ func LoadLevel(path string, data []byte) (Level, error) {
 	}
 	l := PerOperation(f.name, f.classifier())
 	l.Order = f.ordering(l.Order)
-	return impl.WithText(l, string(data)), nil
+	l.text = string(data)
+	return l, nil
 }
 
 // ordering is the order of the level, with a look at what the classes ask.
@@ -182,11 +182,14 @@ func (f *levelFile) promise(n *strictyaml.Node) (e Entitlement, err error) {
 	case word == "serializable":
 		return Entitlement{Untimed: true}, nil
 	case base == "bounded-staleness":
-		bound, err := impl.ParseTimeBound(rest)
+		p, err := parseParams(rest)
+		if err == nil {
+			err = p.only(false, true) // no bound in versions, and one in time
+		}
 		if err != nil {
 			return e, f.At(n, "level %s: %v", word, err)
 		}
-		return Entitlement{Early: bound}, nil
+		return Entitlement{Early: p.t}, nil
 	}
 	return e, f.At(n, "the level of a class must be linearizable, serializable or bounded-staleness:t=DURATION, got %s", word)
 }

@@ -29,7 +29,7 @@ func init() {
 		explained("TestCoresAgainstBruteForce", "A string needs the write that it began with.", "strings.go", `append(values, history.String(""))`, `values`),
 		explained("TestExplanationsStop", "A long pass obeys the budget.", "reduce.go", `n <= briefPass`, `true`),
 		explained("TestInitialValueIsNamed", "An initial value is named only if it passes.", "initial.go", `case passes:`, `case checked:`),
-		{Name: "A drawing keeps the order of close instants.", File: "consistency/internal/report/draw.go", Old: `x.column[i-1]+1)`, New: `x.column[i-1])`,
-			Package: "./consistency/internal/report", Test: "TestAxisKeepsOrder"},
+		{Name: "A drawing keeps the order of close instants.", File: "consistency/report/draw.go", Old: `x.column[i-1]+1)`, New: `x.column[i-1])`,
+			Package: "./consistency/report", Test: "TestAxisKeepsOrder"},
 	})
 }

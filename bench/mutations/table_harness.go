@@ -54,7 +54,7 @@ var _ = add([]mutation{
 	lab("TestSavedScheduleIsReplayed", "A schedule of another topology is refused.", "harness/schedule.go",
 		`fmt.Sprint(c.Schedule.Topology) != fmt.Sprint(t)`, `false`),
 	lab("TestEvidence", "A run in which no fault was seen to work is vacuous.", harnessGo, `planned > 0 && verified == 0`, `false`),
-	lab("TestDisarmedRunIsVacuous", "A campaign calls such a run vacuous.", "consistency/internal/report/run.go", `r.Vacuous != "" && k == spec.Consistent`, `false`),
+	lab("TestDisarmedRunIsVacuous", "A campaign calls such a run vacuous.", "consistency/report/run.go", `r.Vacuous != "" && k == spec.Consistent`, `false`),
 	lab("TestProgramThatDiesInARun", "A program that died is no quiet store.", harnessGo, `err = errors.Join(err, t.Err())`, `_ = t`),
 
 	lab("TestFaultOnIdleLinkIsNotVerified", "A fault on links that nobody uses shows nothing.", evidenceGo,

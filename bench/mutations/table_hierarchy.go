@@ -1,7 +1,7 @@
 package main
 
 const (
-	ladderGo = "consistency/internal/consistency/ladder.go"
+	ladderGo = "consistency/ladder.go"
 	chartGo  = "consistency/chart.go"
 )
 
@@ -16,7 +16,7 @@ var _ = add([]mutation{
 	onLitmus("Causal memory implies PRAM only without compare-and-sets.", chartGo, `{"causal-memory", "pram", BlindOnly},`, `{"causal-memory", "pram", Stronger},`),
 	onRandom("Prefix-linearizable is prefix-sequential only without compare-and-sets.", chartGo, `{"prefix-sequential", "prefix-linearizable", BlindSame},`, `{"prefix-sequential", "prefix-linearizable", Same},`),
 	onRandom("A greater bound in time allows more, not less.", chartGo, `{"bounded-staleness:t=T", "bounded-staleness:t=T+", Stronger},`, `{"bounded-staleness:t=T+", "bounded-staleness:t=T", Stronger},`),
-	onRandom("Sequential is all four guarantees under one order, not three.", chartGo, `{"sequential", allGuarantees, Same},`, `{"sequential", guaranteesName + "read-your-writes+monotonic-reads+monotonic-writes", Same},`),
+	onRandom("Sequential is all four guarantees under one order, not three.", chartGo, `{"sequential", allGuaranteesName, Same},`, `{"sequential", guaranteesName + "read-your-writes+monotonic-reads+monotonic-writes", Same},`),
 	by("consistency", "TestHierarchyIsNeighbours", "The chart leaves out what follows from other rows.", chartGo, `if algo.ShortestPath(`, `if e.Blind && algo.ShortestPath(`),
 	by("consistency", "TestEveryLevelHasAPlace", "Every level has a place in the chart.", ladderGo, `	{"regular", "safe"},
 `, ``),

@@ -85,6 +85,6 @@ var returnRules = []mutation{
 		`append(lost, k.place[i] >= int32(returned))`, `append(lost, k.view.Info[i])`),
 }
 
-const explainGo = "consistency/internal/consistency/explain.go"
+const explainGo = "consistency/explain.go"
 
 func init() { add(inferRules, growRules, returnRules) }

@@ -1,9 +1,9 @@
 package main
 
 const (
-	missingGo = "consistency/internal/consistency/missing.go"
-	cosmosGo  = "consistency/internal/consistency/cosmos.go"
-	perOpGo   = "consistency/internal/consistency/peroperation.go"
+	missingGo = "consistency/missing.go"
+	cosmosGo  = "consistency/cosmos.go"
+	perOpGo   = "consistency/peroperation.go"
 	levelFile = "consistency/levelfile.go"
 )
 
@@ -44,9 +44,9 @@ var _ = add([]mutation{
 	lagging("A search tells the level what it takes back.", searchGo, `		if s.watcher != nil {
 			s.watcher.Unplaced(last.op)
 		}`, ``),
-	lagging("The window of a log counts writes of all keys.", "consistency/internal/consistency/logwindow.go", `version{next, w.length + 1}), w.length+1)`, `version{next, int32(len(list))}), int32(len(list)))`),
-	lagging("The window of a log has k prefixes.", "consistency/internal/consistency/logwindow.go", `list[1].since-1 < length-w.k+1`, `list[1].since-1 < length-w.k`),
-	lagging("A version that left the window is gone.", "consistency/internal/consistency/logwindow.go", `	for len(list) > 1 && list[1]`, `	for false && list[1]`),
+	lagging("The window of a log counts writes of all keys.", "consistency/logwindow.go", `version{next, w.length + 1}), w.length+1)`, `version{next, int32(len(list))}), int32(len(list)))`),
+	lagging("The window of a log has k prefixes.", "consistency/logwindow.go", `list[1].since-1 < length-w.k+1`, `list[1].since-1 < length-w.k`),
+	lagging("A version that left the window is gone.", "consistency/logwindow.go", `	for len(list) > 1 && list[1]`, `	for false && list[1]`),
 	lagging("Where entries are counted over all keys, orders of keys do not merge.", togetherGo, `c.passed != nil && !c.level.spans`, `c.passed != nil`),
 
 	classed("Real time does not bind what is untimed.", perOpGo, `return !list[i].Untimed }`, `return true }`),

@@ -153,7 +153,7 @@ var _ = add([]mutation{
 		`return known && on && knows && !back`, `return known && on && !back && (knows || !knows)`),
 	by("oracles", "TestPairRuleAccusesACorrectStore", "EPaxos goes by components, not by pairs.", "oracles/epaxos.go",
 		`hints.order("", false),`, `epaxosByPairs,`),
-	by("oracles", "TestSeveralOraclesTogether", "Soft order against hard order is counted.", "consistency/internal/consistency/conflicts.go", `	if against > 0 {`, `	if against > 1 {`),
+	by("oracles", "TestSeveralOraclesTogether", "Soft order against hard order is counted.", "consistency/conflicts.go", `	if against > 0 {`, `	if against > 1 {`),
 	by("engine", "TestOrderWithoutHintsMustKeepThem", "An order that a path finds without hints must keep the hints.", "engine/ignoring_hints.go",
 		`return j.fast.Check(line) }`, `return nil }`),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "A finding is a violation.", "engine/contradiction.go", `len(found) > 0`, `len(found) > 1`),

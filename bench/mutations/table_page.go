@@ -14,7 +14,7 @@ var _ = add([]mutation{
 
 // onPage is a rule of the HTML page.
 func onPage(test, name, file, from, to string) mutation {
-	return by("consistency/internal/page", test, name, "consistency/internal/page/"+file, from, to)
+	return by("consistency/report/page", test, name, "consistency/report/page/"+file, from, to)
 }
 
 var _ = add([]mutation{

@@ -13,7 +13,7 @@ const (
 )
 
 var _ = add([]mutation{
-	lab("TestWhatMustRecover", "A store that does not recover fails the run.", "consistency/internal/report/run.go",
+	lab("TestWhatMustRecover", "A store that does not recover fails the run.", "consistency/report/run.go",
 		`case unavailable >= 0 && k != spec.Violation:`, `case unavailable > 9:`),
 	lab("TestWhatMustRecover", "A write from before the last fault shows no recovery.", unavailableGo,
 		`max(lastHealed(sum.Evidence), r.began-int64(recentWrite))`, `0`),

@@ -1,9 +1,9 @@
 package main
 
 const (
-	stalenessGo = "consistency/internal/consistency/staleness.go"
-	readAgesGo  = "consistency/internal/consistency/staleness_reads.go"
-	boundsGo    = "consistency/internal/consistency/ladder_bounds.go"
+	stalenessGo = "consistency/staleness.go"
+	readAgesGo  = "consistency/staleness_reads.go"
+	boundsGo    = "consistency/ladder_bounds.go"
 )
 
 // stalenessRules are those of how stale reads were, and of the smallest bounds
@@ -42,7 +42,7 @@ var stalenessRules = []mutation{
 	by("consistency", "TestLadderBoundsAreSmallest", "A bound that holds is not the smallest while a lesser one may hold.", boundsGo, `!b.found || b.low+1 < b.high`, `!b.found`),
 	by("consistency", "TestLadderBoundsAreSmallest", "As many versions as a key has are enough.", boundsGo, `min(int64(most)+1, maxLadderK)`, `min(int64(most)/2, maxLadderK)`),
 	by("consistency", "TestLadderBoundsWithOracle", "With oracles no bound in time does not rule out bounds in versions.", boundsGo, `t.none && len(o.Oracles) == 0`, `t.none`),
-	by("consistency", "TestLadderNamesOracles", "A rung says which oracles it was checked with.", "consistency/internal/consistency/ladder.go", `	r.Oracles = oracleNames(o)
+	by("consistency", "TestLadderNamesOracles", "A rung says which oracles it was checked with.", "consistency/ladder.go", `	r.Oracles = oracleNames(o)
 `, ``),
 }
 

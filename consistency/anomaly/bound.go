@@ -21,7 +21,7 @@ import (
 	"strings"
 	"time"
 
-	"pinyon/consistency/internal/consistency"
+	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"

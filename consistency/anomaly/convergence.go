@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"slices"
 
-	"pinyon/consistency/internal/consistency"
+	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/solver/converge"
 	"pinyon/internal/algo"

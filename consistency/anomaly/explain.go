@@ -5,7 +5,7 @@ import (
 	"context"
 	"slices"
 
-	"pinyon/consistency/internal/consistency"
+	"pinyon/consistency"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"

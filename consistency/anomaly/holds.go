@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"pinyon/consistency/internal/consistency"
+	"pinyon/consistency"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -81,7 +81,7 @@ func (c *Case) briefStates(l consistency.Level) int64 {
 	// The causal and session levels try assignments of reads to writes, if values repeat. Each counts as one state,
 	// but takes a pass over the history. The level of the case is exempt, because a linearization may show that it
 	// holds without the hints.
-	triesAssignments := !consistency.HasSingleOrder(l) && l.Name != "pram"
+	triesAssignments := !l.HasSingleOrder() && l.Name != "pram"
 	if triesAssignments && l.Name != c.Level.Name {
 		const mostOpsVisited = 400_000
 		states = min(states, 100+mostOpsVisited/max(n, 1))

@@ -10,7 +10,7 @@ import (
 	"context"
 	"fmt"
 
-	"pinyon/consistency/internal/consistency"
+	"pinyon/consistency"
 	"pinyon/engine/spec"
 )
 

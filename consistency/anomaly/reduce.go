@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"pinyon/consistency/internal/consistency"
+	"pinyon/consistency"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"pinyon/consistency/internal/consistency"
+	"pinyon/consistency"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"

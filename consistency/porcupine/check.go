@@ -18,7 +18,7 @@ import (
 	"fmt"
 	"time"
 
-	"pinyon/consistency/internal/consistency"
+	"pinyon/consistency"
 	"pinyon/engine"
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"

@@ -17,19 +17,15 @@ func TestImportsStaySmall(t *testing.T) {
 	imported := strings.Fields(string(output))
 	module := strings.TrimSuffix(imported[len(imported)-1], "consistency/porcupine") // a package follows its imports
 	unneeded := []string{
-		"consistency",             // import consistency/internal/consistency instead
-		"consistency/report",      // import consistency/internal/report instead
-		"consistency/report/page", // import consistency/internal/page instead
 		"engine/history/importers",
-		"engine/history/strictyaml",
 		"engine/verify",
 		"internal/pipeline",
 		"models",
 		"oracles",
-		"oracles/rule",
 	}
 	for _, path := range imported {
-		if path == "github.com/bits-and-blooms/bitset" { // the one library that the engine uses
+		// The engine uses the first library, and package consistency the second, for level files.
+		if path == "github.com/bits-and-blooms/bitset" || path == "gopkg.in/yaml.v3" {
 			continue
 		}
 		if name, own := strings.CutPrefix(path, module); !own {

@@ -16,8 +16,8 @@ import (
 	"strings"
 	"time"
 
-	"pinyon/consistency/internal/page"
-	"pinyon/consistency/internal/report"
+	"pinyon/consistency/report"
+	"pinyon/consistency/report/page"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )

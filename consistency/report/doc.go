@@ -34,10 +34,9 @@
 //
 // # Reading the source
 //
-// api.go forwards to package consistency/internal/report, which the source calls impl. It has Input, the
-// explanations and the text. json.go (fileReport is the JSON of one history) and junit.go write the other formats,
-// and run.go and the files *_json.go each add one topic to them. orEmpty makes a nil list [] in JSON. sweep.go has
-// sweeps.
+// Start with report.go, which has Input. explain.go makes the explanations on demand. text.go writes the text,
+// json.go and junit.go the other formats, and sweep.go has sweeps. Most other files each add one topic to the text
+// or, if their names end in _json.go, to the JSON.
 //
 // A blank field "_ struct{}" forces keyed literals, so that fields can be added.
 package report

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"pinyon/consistency/anomaly"
-	impl "pinyon/consistency/internal/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
@@ -95,7 +94,7 @@ type keyReport struct {
 	Budget      string             `json:"budget,omitempty"`
 	Placed      int                `json:"placed,omitempty"`
 	Anomaly     *anomaly.Anomaly   `json:"anomaly,omitempty"`
-	Hints       *impl.HintRole     `json:"hints,omitempty"` // of a violation that was found with an oracle
+	Hints       *hintRole          `json:"hints,omitempty"` // of a violation that was found with an oracle
 	Proof       *proofReport       `json:"proof,omitempty"`
 	Explanation *explanationReport `json:"explanation,omitempty"`
 	Text        []string           `json:"text,omitempty"`
@@ -216,16 +215,16 @@ func reportOf(in *Input) fileReport {
 		return f
 	}
 	v, c, r := in.Verdict, in.Verdict.Counts, in.Rules
-	f.Model, f.Verdict, f.Summary, f.Split, f.Notices = v.Model, v.Kind.String(), history.Readable(Summary(v)), v.Split, orEmpty(impl.Notices(in))
+	f.Model, f.Verdict, f.Summary, f.Split, f.Notices = v.Model, v.Kind.String(), history.Readable(Summary(v)), v.Split, orEmpty(in.notices())
 	f.Rules = &rulesReport{r.Initial, r.NilRead, r.FailCas, r.Ties, r.ClockError, r.Order, r.Numeric}
 	f.Counts = &counts{c.OK + c.Fail + c.Info, c.OK, c.Fail, c.Info, r.Observed, c.Constrained, c.Keys}
 	f.Budget = &limits{in.Budget.Time.String(), in.Budget.States, in.Budget.Memory}
 	f.Stats = &stats{ElapsedNS: v.Elapsed.Nanoseconds(), KeysNS: []int64{}}
-	f.Repeat, f.Unmet, f.Stream = impl.Repeat(in), v.Unmet, in.Stream
+	f.Repeat, f.Unmet, f.Stream = in.repeat(), v.Unmet, in.Stream
 	f.Ladder, f.Census, f.Lags = ladderOf(in.Ladder), censusReportOf(in), lagsReportOf(in.Staleness)
-	f.Warnings = impl.Warnings(in)
+	f.Warnings = in.warnings()
 	f.Engine, f.Holds = engines(v), in.StillHolds()
-	anomalies := impl.Anomalies(in)
+	anomalies := in.anomalies()
 	for i := range v.Parts {
 		f.Keys = append(f.Keys, keyReportOf(in, &v.Parts[i], anomalies[&v.Parts[i]]))
 		f.Stats.KeysNS = append(f.Stats.KeysNS, v.Parts[i].Elapsed.Nanoseconds())
@@ -265,8 +264,8 @@ func keyReportOf(in *Input, p *spec.Part, a *anomaly.Anomaly) keyReport {
 		Engine: p.Engine, Tried: p.Tried, Reason: history.Readable(p.Reason), Budget: p.Budget, Placed: p.Placed,
 	}
 	if p.Kind == spec.Violation {
-		k.Anomaly, k.Text, k.Reason = a, impl.Explain(in, p, a), impl.Reason(in, p, a)
-		k.Hints = impl.HintRoleOf(in, p)
+		k.Anomaly, k.Text, k.Reason = a, in.explain(p, a), in.reason(p, a)
+		k.Hints = hintRoleOf(in, p)
 	}
 	if p.Kind != spec.Unknown {
 		k.Placed = 0
@@ -341,8 +340,8 @@ func optionalOperation(in *Input, i int32) *operation {
 
 func operationOf(in *Input, i int32) operation {
 	v := in.Subject.View
-	o := operation{ID: in.Subject.ID(i), Process: impl.Process(in, i), Key: v.KeyName[v.Key[i]], Text: history.Readable(in.Subject.ShownText(i)), Invoke: v.Invoke[i]}
-	if n, ok := impl.Index(in, i); ok {
+	o := operation{ID: in.Subject.ID(i), Process: in.process(i), Key: v.KeyName[v.Key[i]], Text: history.Readable(in.Subject.ShownText(i)), Invoke: v.Invoke[i]}
+	if n, ok := in.index(i); ok {
 		o.Index = &n
 	}
 	if origin, ok := in.Subject.Origin(i); ok {

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"pinyon/consistency/anomaly"
-	impl "pinyon/consistency/internal/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
@@ -80,13 +79,13 @@ func suiteOf(in *Input) junitSuite {
 		s.add(junitCase{Class: in.Path, Name: "check", Error: &junitReason{Message: fmt.Sprint(in.Err)}})
 		return s
 	}
-	v, anomalies := in.Verdict, impl.Anomalies(in)
+	v, anomalies := in.Verdict, in.anomalies()
 	if len(v.Parts) > 1 || len(v.Parts) == 1 && v.Parts[0].Key != "" {
 		for i := range v.Parts {
 			s.add(caseOf(in, &v.Parts[i], anomalies[&v.Parts[i]]))
 		}
 	}
-	whole := junitCase{Class: in.Path, Name: impl.Claim(v)}
+	whole := junitCase{Class: in.Path, Name: claimOf(v).String()}
 	switch summary := Summary(v); v.Kind {
 	case spec.Violation:
 		whole.Failure = &junitReason{Message: summary}
@@ -104,7 +103,7 @@ func suiteOf(in *Input) junitSuite {
 // caseOf is one key.
 func caseOf(in *Input, p *spec.Part, a *anomaly.Anomaly) junitCase {
 	v := in.Verdict
-	c := junitCase{Class: in.Path, Name: impl.Claim(v) + ", " + impl.PartName(v, p)}
+	c := junitCase{Class: in.Path, Name: claimOf(v).String() + ", " + name(v, p)}
 	switch {
 	case p.Skipped:
 		c.Skipped = &junitReason{Message: "not checked: stopped at the first violation"}
@@ -120,11 +119,11 @@ func caseOf(in *Input, p *spec.Part, a *anomaly.Anomaly) junitCase {
 
 // failureOf is the explanation of a part, and how to repeat it.
 func failureOf(in *Input, p *spec.Part, a *anomaly.Anomaly) *junitReason {
-	lines := impl.Explain(in, p, a)
+	lines := in.explain(p, a)
 	if in.Repeat != "" {
 		lines = append(lines, "recheck  "+in.RepeatOf(p))
 	}
-	return &junitReason{Message: in.Headline(p) + ": " + impl.Reason(in, p, a), Text: "\n" + strings.Join(lines, "\n") + "\n"}
+	return &junitReason{Message: in.Headline(p) + ": " + in.reason(p, a), Text: "\n" + strings.Join(lines, "\n") + "\n"}
 }
 
 func (s *junitSuite) add(c junitCase) {

@@ -2,7 +2,7 @@ package report
 
 // This file writes a ladder, the verdict of every level, for the JSON document.
 
-import "pinyon/consistency/internal/consistency"
+import "pinyon/consistency"
 
 // ladderReport is the ladder in JSON. SmallestK and SmallestT are the tightest bounds on staleness that the
 // history meets: k in versions, and t in time. Staleness sums up the lags of the reads. Where one of these three

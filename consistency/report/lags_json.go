@@ -5,7 +5,7 @@ package report
 // needs hints, has the lag of the replica that served the read behind the writes of all keys. NoTimes, unless
 // empty, says why lags are known only in versions.
 
-import "pinyon/consistency/internal/consistency"
+import "pinyon/consistency"
 
 // lagsReport is Staleness in JSON.
 type lagsReport struct {

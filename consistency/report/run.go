@@ -1,67 +1,189 @@
 package report
 
-// This file adds to the JSON and JUnit reports what the test harness knows about the run that recorded a history.
-// A run can fail although its history is consistent, as when a node has crashed. Input.Outcome gives the verdict
-// that counts.
+// This file combines the verdict of a history with what the test harness knows about the run that recorded it.
+// A run can fail although its history is consistent: a node may have crashed, the store may not have recovered, or no
+// fault may have taken effect. Run.Verdict decides which of these counts, and the other functions put the result
+// into words.
 
 import (
+	"fmt"
 	"slices"
+	"time"
 
-	impl "pinyon/consistency/internal/report"
-	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
 
-// runReport holds the fields that a run adds to its history's fileReport.
-type runReport struct {
-	HistoryVerdict string  `json:"history_verdict,omitempty"` // the history's own verdict, if the run's differs
-	Crashes        []Crash `json:"crashes,omitempty"`
-
+// Run is what the test harness knows about a run, beyond its history. Empty strings mean "does not apply".
+type Run struct {
+	Error   string  `json:"error,omitempty"` // why the harness or the adapter failed
+	Crashes []Crash `json:"crashes,omitempty"`
+	Unknown string  `json:"unknown,omitempty"` // why a pass would be inconclusive, as after an interrupt
+	Vacuous string  `json:"vacuous,omitempty"` // why the run tested nothing
+	Caveat  string  `json:"caveat,omitempty"`  // a limitation to mention with a pass
+	// Unavailable lists what the store still did not serve when its time to recover from the faults was over.
 	Unavailable []Unavailability `json:"unavailable,omitempty"`
-	Diverged    string           `json:"diverged,omitempty"`
-	Lost        *LostWrites      `json:"lost,omitempty"`
-	Disk        []DiskChange     `json:"disk,omitempty"`
-	Statistics  *Statistics      `json:"statistics,omitempty"`
+	// Diverged says how the nodes still disagreed at the end, although they had to converge. That is a violation,
+	// whatever the level at which the history is checked.
+	Diverged string `json:"diverged,omitempty"`
+	// Lost counts the acknowledged writes that no node had after recovery. It is nil if none were found.
+	Lost *LostWrites `json:"lost,omitempty"`
+	// Disk says what the faults of the disk dropped, undid or damaged, file by file.
+	Disk []DiskChange `json:"disk,omitempty"`
+	// Violation describes a violation that a continuous run found earlier. Such a run deletes old parts of
+	// its history, so the rest may no longer show it.
+	Violation string `json:"violation,omitempty"`
+	// Notices are problems of the run that do not affect its verdict.
+	Notices []string `json:"notices,omitempty"`
+	// Statistics describe how the store behaved. Runs of earlier releases have none.
+	Statistics *Statistics `json:"statistics,omitempty"`
+
+	_ struct{}
 }
 
-// addRun adds the run, if there is one, to the JSON report f, whose verdict becomes the run's.
-func addRun(in *Input, f *fileReport) {
-	if in.Run == nil {
-		return
+// A Crash is the exit of a node that the harness did not stop or kill.
+type Crash struct {
+	Node    string `json:"node"`
+	At      int64  `json:"at"`                // ns since the run started
+	Status  string `json:"status"`            // such as "exit status 2"
+	Message string `json:"message"`           // from its log: the panic, or else its last output
+	Log     string `json:"log"`               // the node's log, a file in the run's directory
+	Allowed bool   `json:"allowed,omitempty"` // the user allows such a crash, so it does not fail the run
+
+	_ struct{}
+}
+
+func (c Crash) String() string {
+	after := time.Duration(c.At).Round(time.Millisecond)
+	return fmt.Sprintf("node %s exited by itself after %v (%s): %s", c.Node, after, c.Status, c.Message)
+}
+
+// An Unavailability is a failure to recover after all faults had healed. Either a node that should be running served
+// no read, or no node acknowledged a write.
+type Unavailability struct {
+	Node   string `json:"node,omitempty"` // "" if it concerns the whole store
+	Missed string `json:"missed"`         // what was not served: "read" or "write"
+	Waited int64  `json:"waited"`         // the time limit, in ns
+	// LastServed is when such an operation last succeeded, in ns since the run started.
+	LastServed int64 `json:"last_served,omitempty"`
+	// Fault describes the fault that is nearest to that time, as in "kill n2, from 3.1 s to 4.0 s", or is "".
+	Fault   string `json:"fault,omitempty"`
+	Error   string `json:"error,omitempty"`   // the most frequent error of the attempts
+	Log     string `json:"log,omitempty"`     // the node's log, a file in the run's directory
+	Allowed bool   `json:"allowed,omitempty"` // the user or the claim allows it, so it does not fail the run
+
+	_ struct{}
+}
+
+func (u Unavailability) String() string {
+	waited := time.Duration(u.Waited).Round(time.Millisecond)
+	text := fmt.Sprintf("node %s served no %s", u.Node, u.Missed)
+	if u.Node == "" {
+		text = "no node served a " + u.Missed
 	}
-	f.Crashes = in.Run.Crashes
-	f.Unavailable = in.Run.Unavailable
-	f.Diverged = in.Run.Diverged
-	f.Lost = in.Run.Lost
-	f.Disk = in.Run.Disk
-	f.Statistics = in.Run.Statistics
-	if impl.RunOverridesVerdict(in) {
-		f.HistoryVerdict = f.Verdict
+	text += fmt.Sprintf(" for %v, although no fault was active", waited)
+	if u.LastServed > 0 { // 0 means that none ever succeeded
+		text += fmt.Sprintf("; the last one succeeded at %.1f s", time.Duration(u.LastServed).Seconds())
 	}
+	if u.Fault != "" {
+		text += " (nearest fault: " + u.Fault + ")"
+	}
+	if u.Error != "" {
+		text += "; most frequent error: " + u.Error
+	}
+	return text
+}
+
+// The verdicts that only a run can have.
+const (
+	Crashed     = "crash"       // a node exited by itself
+	Unavailable = "unavailable" // the store did not recover from the faults in time
+	Failed      = "error"       // the harness or the adapter failed
+)
+
+// Verdict returns the verdict of a run whose history has the verdict v: the first that applies of Failed,
+// violation, Crashed, Unavailable, unknown, vacuous and consistent. If that differs from v.Kind, why gives the
+// reason; otherwise why is "". A nil Run has the verdict of its history.
+func (r *Run) Verdict(v *spec.Verdict) (verdict, why string) {
+	k := v.Kind
+	if r == nil {
+		return k.String(), ""
+	}
+	crash := slices.IndexFunc(r.Crashes, func(c Crash) bool { return !c.Allowed })
+	unavailable := slices.IndexFunc(r.Unavailable, func(u Unavailability) bool { return !u.Allowed })
+	switch {
+	case r.Error != "":
+		return Failed, r.Error
+	case r.Violation != "" && k != spec.Violation:
+		return spec.Violation.String(), r.Violation
+	case r.Lost != nil && r.Lost.Fails && k != spec.Violation:
+		return spec.Violation.String(), r.Lost.String()
+	case r.Diverged != "" && k != spec.Violation:
+		return spec.Violation.String(), r.Diverged
+	case crash >= 0 && k != spec.Violation:
+		return Crashed, r.Crashes[crash].String()
+	case unavailable >= 0 && k != spec.Violation:
+		return Unavailable, r.Unavailable[unavailable].String()
+	case r.Unknown != "" && (k == spec.Consistent || k == spec.Vacuous):
+		return spec.Unknown.String(), r.Unknown
+	case r.Vacuous != "" && k == spec.Consistent:
+		return spec.Vacuous.String(), r.Vacuous
+	case v.NoWrites != "" && k == spec.Consistent: // writes were tried, but none was acknowledged or seen
+		return spec.Vacuous.String(), v.NoWrites
+	}
+	return k.String(), ""
+}
+
+// Outcome returns the verdict to report, which is the run's if in.Run is set, and a line that summarizes
+// it. in.Verdict must not be nil.
+func (in *Input) Outcome() (verdict, line string) {
+	verdict, line = in.outcomeWithoutLosses()
+	if in.Run == nil || in.Run.Lost == nil {
+		return verdict, line
+	}
+	lost := in.Run.Lost
+	switch _, why := in.Run.Verdict(in.Verdict); {
+	case why == lost.String(): // the line has the count already
+	case lost.Fails:
+		line += "; " + lost.String()
+	default:
+		line += "; warning: " + lost.String()
+	}
+	return verdict, line
+}
+
+// outcomeWithoutLosses is Outcome, but mentions lost writes only if they decide the verdict.
+func (in *Input) outcomeWithoutLosses() (verdict, line string) {
+	v := in.Verdict
+	verdict, why := in.Run.Verdict(v)
+	switch {
+	case why != "" && v.Kind == spec.Violation:
+		return verdict, fmt.Sprintf("%s: %s; the history alone has a violation", verdict, why)
+	case why != "":
+		return verdict, fmt.Sprintf("%s: %s; the history alone is %s", verdict, why, v.Kind)
+	case v.Kind != spec.Consistent || in.Run == nil || in.Run.Caveat == "":
+		return verdict, Summary(v)
+	}
+	// This is the line that Summary writes, with the run's caveat added to the clauses after its ", but".
+	return verdict, summary(v) + caveats(v, in.Run.Caveat)
+}
+
+// runOverridesVerdict reports whether the run's verdict is not that of its history.
+func (in *Input) runOverridesVerdict() bool {
+	return in.Run != nil && in.Verdict != nil && in.verdict() != in.Verdict.Kind.String()
+}
+
+// verdict returns the first result of Outcome.
+func (in *Input) verdict() string {
+	verdict, _ := in.Run.Verdict(in.Verdict)
+	return verdict
+}
+
+// coloredOutcome returns the summary of Outcome for a terminal, in the color of its verdict if color is set.
+func (in *Input) coloredOutcome(color bool) string {
 	verdict, summary := in.Outcome()
-	f.Verdict = verdict
-	f.Summary = history.Readable(summary) // writes the values of a Jepsen history in its own notation
-	if verdict == Failed {                // JSON reports an error in a field of its own, and then has no verdict
-		f.Verdict = ""
-		// ErrCode is the exit status that the error gives.
-		f.Error = &errorReport{Code: in.ErrCode, Message: in.Run.Error}
+	kind, err := spec.ParseKind(verdict)
+	if err != nil { // Crashed, Unavailable and Failed get the color of a violation
+		kind = spec.Violation
 	}
-}
-
-// addRunCase adds a test case for the run itself to a JUnit suite, if the run's verdict differs from its
-// history's. The other cases are about the history alone. What is wrong with the store is a failure, and all else
-// an error.
-func addRunCase(in *Input, s *junitSuite) {
-	if !impl.RunOverridesVerdict(in) {
-		return
-	}
-	// Class is JUnit's name for the group of a case, here the history's file.
-	c := junitCase{Class: in.Path, Name: "run"}
-	failures := []string{spec.Violation.String(), Crashed, Unavailable}
-	if verdict, summary := in.Outcome(); slices.Contains(failures, verdict) {
-		c.Failure = &junitReason{Message: summary}
-	} else {
-		c.Error = &junitReason{Message: summary}
-	}
-	s.add(c)
+	return paint(printable(summary), kind, color)
 }

@@ -1,6 +1,6 @@
 package report
 
-import "pinyon/consistency/internal/consistency"
+import "pinyon/consistency"
 
 // stalenessReport is the staleness in JSON; ages in time are in ns.
 type stalenessReport struct {

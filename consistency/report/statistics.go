@@ -1,185 +1,198 @@
 package report
 
-// This file has the public names for the parts of a run's Statistics, and sums up the faults of a sweep's runs by
-// kind. docs/RUN-REPORTS.md defines the measures.
+// This file has the statistics of a run of the test harness, which say how the store behaved: what each fault did to
+// its availability, how fast it was, and which errors it gave. docs/RUN-REPORTS.md defines the measures, and package
+// harness/internal/runstats computes them. All times are in nanoseconds, and moments count from the start of the run.
 
 import (
 	"cmp"
-	"slices"
+	"fmt"
+	"time"
 
-	impl "pinyon/consistency/internal/report"
-	"pinyon/internal/algo"
+	"pinyon/consistency/anomaly"
+	"pinyon/internal/phrase"
 )
 
-// FaultImpact says what one fault did to the availability of the store.
-type FaultImpact = impl.FaultImpact
+// Statistics describe how a store behaved during a run. They do not affect its verdict.
+type Statistics struct {
+	Faults       []FaultImpact    `json:"faults,omitempty"` // those that were applied, earliest first
+	Availability *Availability    `json:"availability,omitempty"`
+	Operations   []OperationStats `json:"operations,omitempty"` // sorted by name
+	// Errors are the most frequent errors that clients got, and OtherErrors counts all the rest.
+	Errors      []MessageCount `json:"errors,omitempty"`
+	OtherErrors int64          `json:"other_errors,omitempty"`
+	// LogErrors are the panics, fatal errors and failed assertions in the nodes' logs, earliest first.
+	// OtherLogErrors counts the lines for which the list had no room.
+	LogErrors      []MessageCount `json:"log_errors,omitempty"`
+	OtherLogErrors int64          `json:"other_log_errors,omitempty"`
 
-// Availability says who served when.
-type Availability = impl.Availability
+	_ struct{}
+}
+
+// FaultImpact says what one fault did to the availability of the store.
+type FaultImpact struct {
+	Label string `json:"label"` // its kind ("partition" for a drop), or the name of its action or command
+	Text  string `json:"text"`  // such as "kill n2"
+	From  int64  `json:"from"`
+	To    int64  `json:"to"`
+
+	// These say for how long no node served writes, and reads, during the fault and in its aftermath.
+	WritesUnavailable int64 `json:"writes_unavailable"`
+	ReadsUnavailable  int64 `json:"reads_unavailable"`
+	// Recovery is the time from the end of the fault until the store and each node served again. If Recovered is
+	// false, another fault or the end of the run came first. Recovery is then a lower bound, and 0 means unknown.
+	Recovery  int64 `json:"recovery"`
+	Recovered bool  `json:"recovered"`
+	// Overlapped says that this fault is not the only possible cause: another was in place at the same time, or the
+	// store was already unavailable when it began.
+	Overlapped bool `json:"overlapped,omitempty"`
+
+	_ struct{}
+}
+
+// Availability says who served when, in the time between From and To.
+type Availability struct {
+	From int64 `json:"from"`
+	To   int64 `json:"to"`
+	// These are the outages of the whole store. Of very many, only the longest are listed.
+	WriteOutages []Outage           `json:"write_outages,omitempty"`
+	ReadOutages  []Outage           `json:"read_outages,omitempty"`
+	Nodes        []NodeAvailability `json:"nodes"`
+
+	_ struct{}
+}
 
 // An Outage is a period in which clients asked in vain.
-type Outage = impl.Outage
+type Outage struct {
+	From int64 `json:"from"`
+	To   int64 `json:"to"`
+
+	_ struct{}
+}
 
 // NodeAvailability says when one node served its clients.
-type NodeAvailability = impl.NodeAvailability
+type NodeAvailability struct {
+	Node string `json:"node"`
+	// States divides the time into equal periods, and has one character for each: NodeServing, NodeDegraded, NodeDown
+	// or NodeIdle.
+	States string `json:"states"`
+
+	_ struct{}
+}
 
 // The characters of NodeAvailability.States.
 const (
-	NodeServing  = impl.NodeServing  // it served every operation
-	NodeDegraded = impl.NodeDegraded // it served some operations
-	NodeDown     = impl.NodeDown     // it served none
-	NodeIdle     = impl.NodeIdle     // it was not asked
+	NodeServing  = '+' // it served every operation
+	NodeDegraded = '~' // it served some operations
+	NodeDown     = '-' // it served none
+	NodeIdle     = '.' // it was not asked
 )
 
-// OperationStats counts the operations of one name by outcome, and has the latencies of those that succeeded.
-type OperationStats = impl.OperationStats
+// OperationStats counts the operations of one name by outcome, and has the latencies of those that succeeded. The
+// quantiles may be up to 4% too high.
+type OperationStats struct {
+	Name    string `json:"name"`
+	OK      int64  `json:"ok"`
+	Failed  int64  `json:"failed"`
+	Pending int64  `json:"pending"`
+	Unsent  int64  `json:"unsent,omitempty"` // the client could not connect, so they are not in the history
+	Median  int64  `json:"p50"`
+	P95     int64  `json:"p95"`
+	P99     int64  `json:"p99"`
+	Max     int64  `json:"max"`
+
+	_ struct{}
+}
 
 // MessageCount counts messages that differ only in numbers, addresses and IDs.
-type MessageCount = impl.MessageCount
-
-// KindImpact sums up what the faults of one kind did to one store in a sweep.
-type KindImpact struct {
-	Store  string `json:"store"`  // with its variant
-	Label  string `json:"label"`  // the kind of the faults, or the name of their action
-	Faults int    `json:"faults"` // how many were measured
-	// WorstFault describes the one that hurt most, as in "kill n1 and n2". It is "" if none did any harm.
-	WorstFault string `json:"worst_fault,omitempty"`
-	// Overlapped counts the faults that had another possible cause beside them. They are not measured, unless there
-	// are no others; Mixed then says so.
-	Overlapped int  `json:"overlapped,omitempty"`
-	Mixed      bool `json:"mixed,omitempty"`
-
-	WritesUnavailable Spread `json:"writes_unavailable"`
-	ReadsUnavailable  Spread `json:"reads_unavailable"`
-	Recovery          Spread `json:"recovery"`
+type MessageCount struct {
+	Message string   `json:"message"` // the first of them
+	Count   int64    `json:"count"`
+	First   int64    `json:"first"` // when the first came
+	Last    int64    `json:"last"`
+	Nodes   []string `json:"nodes"` // where they came from, in the order of their first message
 
 	_ struct{}
 }
 
-// Spread has the median and the maximum of some lengths of time, in nanoseconds.
-type Spread struct {
-	Count    int    `json:"count"`
-	Median   int64  `json:"median"` // of an even count, the greater of the two in the middle
-	Worst    int64  `json:"worst"`
-	WorstRun string `json:"worst_run,omitempty"` // the name of the run that had it; "" if Worst is 0
-	// AtLeast says that some of the times are lower bounds, so that the true median and maximum may be greater.
-	AtLeast bool `json:"at_least,omitempty"`
+// Unavailable returns the longer of the times without writes and without reads.
+func (f FaultImpact) Unavailable() int64 { return max(f.WritesUnavailable, f.ReadsUnavailable) }
 
-	_ struct{}
-}
-
-// Unavailable returns the longest time without writes or without reads.
-func (k KindImpact) Unavailable() int64 {
-	return max(k.WritesUnavailable.Worst, k.ReadsUnavailable.Worst)
-}
-
-// Harmful reports whether any of the faults caused an outage, or a wait for the recovery.
-func (k KindImpact) Harmful() bool { return k.Unavailable() > 0 || k.Recovery.Worst > 0 }
-
-// Harm says what the faults did, as in "no writes for up to 2.1 s (median 1.2 s)".
-func (k KindImpact) Harm() string {
-	describe := func(s Spread) string {
-		return impl.OutageText(s.Worst) + " (median " + impl.OutageText(s.Median) + ")"
-	}
-	var text string
+// RecoveryText writes the time of the recovery: "1.2 s", "at least 3 s" or "not measured".
+func (f FaultImpact) RecoveryText() string {
 	switch {
-	case k.Unavailable() == 0:
-		text = "no outage"
-	case k.WritesUnavailable.Worst == k.Unavailable():
-		text = "no writes for up to " + describe(k.WritesUnavailable)
-	default:
-		text = "no reads for up to " + describe(k.ReadsUnavailable)
+	case f.Recovered:
+		return OutageText(f.Recovery)
+	case f.Recovery > 0:
+		return "at least " + OutageText(f.Recovery)
 	}
-	if k.Recovery.Worst > 0 {
-		text += "; the slowest recovery took "
-		if k.Recovery.AtLeast {
-			text += "at least "
-		}
-		text += describe(k.Recovery)
+	return "not measured"
+}
+
+// Harm says what the fault did, as in "no writes for 1.2 s; all nodes served again 300 ms after the fault ended".
+func (f FaultImpact) Harm() string {
+	var lost []string
+	if f.WritesUnavailable > 0 {
+		lost = append(lost, "no writes for "+OutageText(f.WritesUnavailable))
 	}
-	if k.Mixed {
-		text += "; other faults or earlier outages may have contributed"
+	if f.ReadsUnavailable > 0 {
+		lost = append(lost, "no reads for "+OutageText(f.ReadsUnavailable))
+	}
+	text := "at least one node kept serving"
+	if lost != nil {
+		text = phrase.And(lost)
+	}
+	switch {
+	case f.Recovery > 0 && f.Recovered:
+		text += "; all nodes served again " + OutageText(f.Recovery) + " after the fault ended"
+	case f.Recovery > 0:
+		text += "; recovery took at least " + OutageText(f.Recovery) +
+			", and was not complete when the next fault began or the run ended"
+	}
+	if f.Overlapped {
+		text += "; another fault or an earlier outage may have contributed"
 	}
 	return text
 }
 
-// RunsWithLogErrors returns the runs in which a node logged a panic, a fatal error or a failed assertion.
-func (s *Sweep) RunsWithLogErrors() (runs []*SweepRun) {
-	for i := range s.Runs {
-		if r := &s.Runs[i]; r.Statistics != nil && len(r.Statistics.LogErrors) > 0 {
-			runs = append(runs, r)
-		}
+// OutageText writes the length of an outage or a recovery.
+func OutageText(ns int64) string {
+	if ns == 0 {
+		return "0"
 	}
-	return runs
+	return anomaly.Duration(ns)
 }
 
-// A faultOfRun is a fault with the name of its run.
-type faultOfRun struct {
-	FaultImpact
-	run string
+// MomentText writes a moment of a run, as in "3.1 s".
+func MomentText(ns int64) string { return fmt.Sprintf("%.1f s", time.Duration(ns).Seconds()) }
+
+// CompareHarm orders faults by how much they hurt: by their unavailability, and among equals by their recovery.
+func CompareHarm(a, b FaultImpact) int {
+	return cmp.Or(cmp.Compare(a.Unavailable(), b.Unavailable()), cmp.Compare(a.Recovery, b.Recovery))
 }
 
-// Impacts sums up the faults of all runs by store and kind. Those that hurt most come first: by their longest
-// unavailability, and then by their longest recovery.
-func (s *Sweep) Impacts() []KindImpact {
-	type kind struct{ store, label string }
-	var kinds []kind
-	faults := map[kind][]faultOfRun{}
-	for i := range s.Runs {
-		r := &s.Runs[i]
-		if r.Statistics == nil {
-			continue
-		}
-		for _, f := range r.Statistics.Faults {
-			k := kind{store: r.Subject(), label: f.Label}
-			if faults[k] == nil {
-				kinds = append(kinds, k)
-			}
-			faults[k] = append(faults[k], faultOfRun{FaultImpact: f, run: r.Name})
-		}
+// WorstFault returns the index of the fault that hurt most, or -1 if none did any harm. s may be nil.
+func (s *Statistics) WorstFault() int {
+	if s == nil {
+		return -1
 	}
-	impacts := algo.Map(kinds, func(k kind) KindImpact { return kindImpact(k.store, k.label, faults[k]) })
-	algo.SortStableFunc(impacts, func(a, b KindImpact) int {
-		return cmp.Or(cmp.Compare(b.Unavailable(), a.Unavailable()), cmp.Compare(b.Recovery.Worst, a.Recovery.Worst))
-	})
-	return impacts
-}
-
-// kindImpact sums up the faults of one store and kind.
-func kindImpact(store, label string, all []faultOfRun) KindImpact {
-	measured := slices.DeleteFunc(slices.Clone(all), func(f faultOfRun) bool { return f.Overlapped })
-	k := KindImpact{Store: store, Label: label, Overlapped: len(all) - len(measured), Mixed: len(measured) == 0}
-	if k.Mixed {
-		measured = all
-	}
-	k.Faults = len(measured)
+	index := -1
 	var worst FaultImpact
-	for _, f := range measured {
-		if impl.CompareHarm(f.FaultImpact, worst) > 0 {
-			worst = f.FaultImpact
+	for i, f := range s.Faults {
+		if CompareHarm(f, worst) > 0 {
+			index = i
+			worst = f
 		}
 	}
-	k.WorstFault = worst.Text
-	k.WritesUnavailable = spreadOf(measured, func(f faultOfRun) int64 { return f.WritesUnavailable })
-	k.ReadsUnavailable = spreadOf(measured, func(f faultOfRun) int64 { return f.ReadsUnavailable })
-	// A recovery of which nothing is known must not count as an instant one.
-	measured = slices.DeleteFunc(measured, func(f faultOfRun) bool { return !f.Recovered && f.Recovery == 0 })
-	k.Recovery = spreadOf(measured, func(f faultOfRun) int64 { return f.Recovery })
-	k.Recovery.AtLeast = slices.ContainsFunc(measured, func(f faultOfRun) bool { return !f.Recovered })
-	return k
+	return index
 }
 
-// spreadOf returns the spread of one measure of some faults.
-func spreadOf(faults []faultOfRun, measure func(faultOfRun) int64) Spread {
-	s := Spread{Count: len(faults)}
-	for _, f := range faults {
-		if measure(f) > s.Worst {
-			s.Worst = measure(f)
-			s.WorstRun = f.run
-		}
+// ForSweep returns the part of the statistics that a sweep keeps of each run: the faults, and the first errors in the
+// logs. It returns nil if there are neither, or if s is nil.
+func (s *Statistics) ForSweep() *Statistics {
+	if s == nil || len(s.Faults)+len(s.LogErrors) == 0 {
+		return nil
 	}
-	if len(faults) > 0 {
-		s.Median = algo.Sorted(algo.Map(faults, measure))[len(faults)/2]
-	}
-	return s
+	const maxLogErrors = 3
+	return &Statistics{Faults: s.Faults, LogErrors: s.LogErrors[:min(len(s.LogErrors), maxLogErrors)]}
 }

@@ -31,10 +31,12 @@
 //
 // # Reading the source
 //
-// api.go forwards to package consistency/internal/page, which the source calls impl. It writes the page of one
-// history, and has the templates of all pages in assets. index.go and sweep.go fill in their templates through
-// impl.Render, which calls them with ever tighter Limits until the page fits MaxSize. Limits.Short clips a name and
-// Limits.Long a sentence, Limits.Sentences bounds a list of sentences, Limits.Rows is the most rows of a table, and
-// Limits.Ops the most items in all. impl.Head(list, n) is the first n elements or fewer, impl.Clip shortens a text,
-// and impl.Capital capitalizes one. sweep_statistics.go adds a sweep's findings, and what its faults did.
+// Start with page.go. A page has two halves. The type document (document.go) has the words and tables, which the
+// templates in assets/*.html print. The type data (data.go) is packed into the page as JSON, and the scripts in assets
+// draw from it. Most other files each add one topic to these two. index.go and sweep.go write the other two pages.
+//
+//   - A run (run.go) is the checked history, indexed for the page; it need not come from the test harness.
+//   - A builder is a run with limits (limits.go), which bound every list and text. If a page is larger than MaxSize,
+//     it is built again with tighter limits.
+//   - The page explains the verdict of a key by an article, which has the words, and a scene, which has the drawing.
 package page

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	impl "pinyon/consistency/internal/page"
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
@@ -49,7 +48,7 @@ func (x *Index) Add(in *report.Input, file string) {
 // Write writes the index.
 func (x *Index) Write(w io.Writer) error {
 	all := slices.Clone(x.entries)
-	algo.SortStableFunc(all, func(a, b entry) int { return cmp.Or(impl.Severity[b.Kind]-impl.Severity[a.Kind], b.Bad-a.Bad) })
+	algo.SortStableFunc(all, func(a, b entry) int { return cmp.Or(severity[b.Kind]-severity[a.Kind], b.Bad-a.Bad) })
 	failed := 0
 	for _, e := range all {
 		if e.Kind != spec.Consistent.String() {
@@ -60,8 +59,8 @@ func (x *Index) Write(w io.Writer) error {
 	if failed == 0 {
 		title = fmt.Sprintf("%s of %[1]s histories passed", phrase.Number(len(all)))
 	}
-	return impl.Render(w, "index.html", func(l impl.Limits) (any, error) {
-		rows := slices.Clone(impl.Head(all, l.Ops))
+	return render(w, "index.html", func(l limits) (any, error) {
+		rows := slices.Clone(head(all, l.Ops))
 		for i, e := range rows {
 			rows[i].Path, rows[i].Text = l.Short(e.Path), l.Long(e.Text)
 		}

@@ -20,7 +20,6 @@ import (
 	"slices"
 	"strings"
 
-	impl "pinyon/consistency/internal/page"
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
@@ -30,7 +29,7 @@ import (
 // WriteSweep writes the HTML report of a sweep, which links to the reports of its runs. dir is the directory
 // that will hold it, so that the links can be relative. If dir is "", they are absolute.
 func WriteSweep(w io.Writer, s *report.Sweep, dir string) error {
-	return impl.Render(w, "sweep.html", func(l impl.Limits) (any, error) {
+	return render(w, "sweep.html", func(l limits) (any, error) {
 		return sweepBuilder{Sweep: s, dir: realPath(dir), limits: l}.document(), nil
 	})
 }
@@ -51,7 +50,7 @@ type sweepDocument struct {
 	Findings     []finding
 	MoreFindings int // those that the page omits for lack of room
 	Impacts      *sweepImpacts
-	LogErrors    *impl.MessageTable
+	LogErrors    *messageTable
 
 	Sections []groupSection
 	Facts    []Fact // on how the sweep was run
@@ -112,7 +111,7 @@ type groupRun struct{ Name, Link, Text string }
 type sweepBuilder struct {
 	*report.Sweep
 	dir    string // where the page will be: an absolute path, or ""
-	limits impl.Limits
+	limits limits
 }
 
 // A verdictStyle says how the page shows a verdict of runs.
@@ -161,7 +160,7 @@ func (b sweepBuilder) document() *sweepDocument {
 		Class:    verdictStyles[severityRank(b.Verdict)].class,
 		Source:   l.Short(folders),
 		Lead:     l.Long(b.Summary + "."),
-		Notices:  l.Sentences(phrase.Each(b.Notices, impl.Capital)...),
+		Notices:  l.Sentences(phrase.Each(b.Notices, capital)...),
 		Sections: b.groupSections(),
 	}
 	b.addLosses(d)
@@ -266,8 +265,8 @@ func (b sweepBuilder) addGrid(d *sweepDocument) {
 	maxRows := b.limits.Rows
 	maxColumns := maxRows / 4
 	d.Partial = len(rows) > maxRows || len(columns) > maxColumns
-	rows = impl.Head(rows, maxRows)
-	columns = impl.Head(columns, maxColumns)
+	rows = head(rows, maxRows)
+	columns = head(columns, maxColumns)
 	for tableColumns := range slices.Chunk(columns, maxTableColumns) {
 		d.Tables = append(d.Tables, gridTable{Columns: tableColumns})
 	}
@@ -289,7 +288,7 @@ func (b sweepBuilder) addGrid(d *sweepDocument) {
 			cells = append(cells, c)
 		}
 		for k := range d.Tables {
-			row := gridRow{heading: rowHeading, Cells: impl.Head(cells[k*maxTableColumns:], maxTableColumns)}
+			row := gridRow{heading: rowHeading, Cells: head(cells[k*maxTableColumns:], maxTableColumns)}
 			d.Tables[k].Rows = append(d.Tables[k].Rows, row)
 		}
 	}
@@ -324,7 +323,7 @@ func (b sweepBuilder) cell(runs []*report.SweepRun, maxMarks int, ranksSeen map[
 
 	worstFirst := func(x, y *report.SweepRun) int { return severityRank(x.Verdict) - severityRank(y.Verdict) }
 	algo.SortStableFunc(runs, worstFirst)
-	marked := slices.Clone(impl.Head(runs, maxMarks))
+	marked := slices.Clone(head(runs, maxMarks))
 	algo.SortStableFunc(marked, func(x, y *report.SweepRun) int { return cmp.Compare(x.Seed, y.Seed) })
 	for _, r := range marked {
 		style := verdictStyles[severityRank(r.Verdict)]
@@ -341,7 +340,7 @@ func (b sweepBuilder) cell(runs []*report.SweepRun, maxMarks int, ranksSeen map[
 func (b sweepBuilder) groupSections() (sections []groupSection) {
 	l := b.limits
 	// Groups sorts the runs that did not pass into groups, and returns those of anomalies first.
-	groups := impl.Head(b.Groups(), l.Rows)
+	groups := head(b.Groups(), l.Rows)
 	for _, g := range groups {
 		title := "Runs that did not pass"
 		if g.Anomaly {
@@ -369,7 +368,7 @@ const (
 func (b sweepBuilder) group(g report.SweepGroup, maxRuns int) group {
 	l := b.limits
 	out := group{
-		Name:    l.Short(impl.Capital(g.Name)),
+		Name:    l.Short(capital(g.Name)),
 		Class:   "violation",
 		Meaning: g.Meaning,
 		Where:   l.Long(g.Where(maxNamedCells)),
@@ -377,10 +376,10 @@ func (b sweepBuilder) group(g report.SweepGroup, maxRuns int) group {
 	}
 	if !g.Anomaly { // its name is a verdict
 		style := verdictStyles[severityRank(g.Name)]
-		out.Name = impl.Capital(style.one)
+		out.Name = capital(style.one)
 		out.Class = style.class
 	}
-	for _, r := range impl.Head(g.Runs, maxRuns) {
+	for _, r := range head(g.Runs, maxRuns) {
 		out.Runs = append(out.Runs, b.groupRun(r, g.Name))
 	}
 	if len(out.Runs) > initiallyShownRuns+1 { // folding a single run would save no room
@@ -395,7 +394,7 @@ func (b sweepBuilder) group(g report.SweepGroup, maxRuns int) group {
 // else gives the reason for its verdict.
 func (b sweepBuilder) groupRun(r *report.SweepRun, groupName string) groupRun {
 	l := b.limits // l.Label is the most bytes of a name
-	entry := groupRun{Name: l.Short(r.Name), Link: b.link(r.Page), Text: impl.Clip(r.Why, 2*l.Label)}
+	entry := groupRun{Name: l.Short(r.Name), Link: b.link(r.Page), Text: clip(r.Why, 2*l.Label)}
 	i := slices.IndexFunc(r.Anomalies, func(a report.SweepAnomaly) bool { return a.Name == groupName })
 	if i < 0 {
 		return entry

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	impl "pinyon/consistency/internal/page"
 	"pinyon/consistency/report"
 	"pinyon/internal/phrase"
 )
@@ -28,7 +27,7 @@ type finding struct {
 type sweepImpacts struct {
 	Worst string // names the kind of fault that hurt most, or is ""
 	Lead  string // what it did, or else that no fault did harm
-	Table *impl.ImpactTable
+	Table *impactTable
 }
 
 // pagesByRun maps the name of each run to the file of its report, or to "".
@@ -45,13 +44,13 @@ func (b sweepBuilder) findings() (list []finding) {
 	l := b.limits
 	pages := b.pagesByRun()
 	entry := func(name string) groupRun { return groupRun{Name: l.Short(name), Link: b.link(pages[name])} }
-	for _, f := range impl.Head(b.Findings, l.Rows/2) {
+	for _, f := range head(b.Findings, l.Rows/2) {
 		style := verdictStyles[severityRank(f.Verdict)]
 		runs := countedRuns(len(f.Runs), "run", "runs")
 		out := finding{
-			Title:    impl.Clip(impl.Capital(f.Title), 2*l.Label),
+			Title:    clip(capital(f.Title), 2*l.Label),
 			Class:    style.class,
-			Where:    l.Short(fmt.Sprintf("%s, in %s of %s", impl.Capital(style.one), runs, f.Store)),
+			Where:    l.Short(fmt.Sprintf("%s, in %s of %s", capital(style.one), runs, f.Store)),
 			Shortest: entry(f.Shortest),
 			Replay:   l.Long(f.Replay),
 		}
@@ -63,7 +62,7 @@ func (b sweepBuilder) findings() (list []finding) {
 			out.Facts = append(out.Facts, Fact{Name: "settings in common", Value: l.Long(strings.Join(f.Settings, " "))})
 		}
 		others := slices.DeleteFunc(slices.Clone(f.Runs), func(name string) bool { return name == f.Shortest })
-		for _, name := range impl.Head(others, l.Rows/5) {
+		for _, name := range head(others, l.Rows/5) {
 			out.Others = append(out.Others, entry(name))
 		}
 		out.More = len(others) - len(out.Others)
@@ -81,9 +80,9 @@ func (b sweepBuilder) impacts() *sweepImpacts {
 	}
 	pages := b.pagesByRun()
 	severalStores := slices.ContainsFunc(kinds, func(k report.KindImpact) bool { return k.Store != kinds[0].Store })
-	var rows []impl.ImpactRow
+	var rows []impactRow
 	for _, k := range kinds {
-		row := impl.ImpactRow{Name: l.Short(k.Label), Note: countedRuns(k.Faults, "fault", "faults")}
+		row := impactRow{Name: l.Short(k.Label), Note: countedRuns(k.Faults, "fault", "faults")}
 		if severalStores {
 			row.Name = l.Short(k.Label + " on " + k.Store)
 		}
@@ -96,7 +95,7 @@ func (b sweepBuilder) impacts() *sweepImpacts {
 			row.Note += ", not counting " + phrase.Number(k.Overlapped) + " that overlapped another fault or outage"
 		}
 		for i, spread := range []report.Spread{k.WritesUnavailable, k.ReadsUnavailable, k.Recovery} {
-			row.Bars[i] = impl.NewSpreadBar(spread.Count, spread.Median, spread.Worst, spread.AtLeast)
+			row.Bars[i] = newSpreadBar(spread.Count, spread.Median, spread.Worst, spread.AtLeast)
 			row.Bars[i].Link = b.link(pages[spread.WorstRun])
 		}
 		rows = append(rows, row)
@@ -105,22 +104,22 @@ func (b sweepBuilder) impacts() *sweepImpacts {
 	if worst := kinds[0]; worst.Harmful() {
 		rows[0].Worst = true
 		section.Worst = "The fault that hurt availability most was " + rows[0].Name + "."
-		section.Lead = impl.Capital(worst.Harm()) + "."
+		section.Lead = capital(worst.Harm()) + "."
 	}
-	section.Table = impl.NewImpactTable(rows, l)
+	section.Table = newImpactTable(rows, l)
 	return section
 }
 
 // logErrors returns the first error in the logs of each run, or nil if no run had one.
-func (b sweepBuilder) logErrors() *impl.MessageTable {
+func (b sweepBuilder) logErrors() *messageTable {
 	runs := b.RunsWithLogErrors()
 	if len(runs) == 0 {
 		return nil
 	}
-	shown := impl.Head(runs, b.limits.Rows/5)
-	table := &impl.MessageTable{More: len(runs) - len(shown)}
+	shown := head(runs, b.limits.Rows/5)
+	table := &messageTable{More: len(runs) - len(shown)}
 	for _, r := range shown {
-		row := impl.NewMessageRow(r.Statistics.LogErrors[0], b.limits)
+		row := newMessageRow(r.Statistics.LogErrors[0], b.limits)
 		row.Where = b.limits.Short(row.Where + " in " + r.Name)
 		row.Link = b.link(r.Page)
 		table.Rows = append(table.Rows, row)

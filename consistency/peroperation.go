@@ -1,0 +1,73 @@
+package consistency
+
+import (
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+)
+
+// Entitlement is what one operation is promised; see PerOperation. The zero
+// value is linearizable, spec.Entitlement describes the fields.
+type Entitlement = spec.Entitlement
+
+// PerOperation returns a level that promises different things to different operations, as a store
+// does that answers some reads from a cache. There must be one order of all operations, in which
+// each output fits the model, and:
+//
+//   - An operation that returned before another was invoked comes first, unless one of the two is
+//     Untimed. A read with an Early duration counts as invoked that much earlier.
+//   - The operations of a process keep their order, except for those that are Sessionless.
+//
+// of says what operation i of v is promised, and must depend only on that operation. Relaxing an
+// entitlement never turns a pass into a violation. The level is linearizable if no operation is
+// relaxed, sequential if all are Untimed, real-time-writes if only the reads are Untimed, and
+// bounded-staleness:t if the reads are Early and Sessionless.
+func PerOperation(name string, of func(v *history.View, i int32) Entitlement) Level {
+	return Level{
+		Name: name, Local: true, entitled: of,
+		Doc:      "A single order of all operations. Each operation's class says whether real time and session order constrain it.",
+		Source:   "linearizable, sequential and bounded-staleness:t, each for its own operations",
+		WhyLocal: "the remaining real-time order is an interval order; if session order adds to it, the history is not split",
+		Order:    func(v *history.View, r *order.Rules) error { return orderEntitled(v, r, of) },
+	}
+}
+
+func orderEntitled(v *history.View, r *order.Rules, of func(v *history.View, i int32) Entitlement) error {
+	list, early := make([]Entitlement, v.N), false
+	for i := range list {
+		list[i] = of(v, int32(i))
+		early = early || list[i].Early > 0
+	}
+	if early && v.Read == nil {
+		return spec.ErrCannotTell
+	}
+	timed := func(i int32) bool { return !list[i].Untimed }
+	span := order.Span{From: timed, To: timed}
+	if early {
+		span.Early = func(i int32) (int64, bool) {
+			t, ok := list[i].EarlyRead(v.Read[i])
+			if !ok {
+				return 0, false
+			}
+			return int64(t), true
+		}
+	}
+	addHardOrder(r, order.Session(v, func(i int32) bool { return !list[i].Sessionless }, false))
+	addHardOrder(r, order.RealTime(v, span)...)
+	return nil
+}
+
+// needsTimes reports whether a level has a bound in time for some operation of
+// v.
+func (l Level) needsTimes(v *history.View) bool {
+	return l.timed || l.entitled != nil && slices.ContainsFunc(v.Positions(), func(i int32) bool { return l.entitled(v, i).Early > 0 })
+}
+
+// Text is the file that defines a level per operation, "" for other levels.
+func (l Level) Text() string { return l.text }
+
+// Entitled says what operation i of v is promised, at a level per operation;
+// nil at others.
+func (l Level) Entitled() func(v *history.View, i int32) Entitlement { return l.entitled }

@@ -1,0 +1,227 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"pinyon/consistency"
+	"pinyon/consistency/anomaly"
+	"pinyon/engine/budget"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// maxExplained is how many violations of a history JSON and JUnit explain.
+const maxExplained = 100
+
+// explanations are those of one Input. They are made when first asked for, since
+// many callers want the verdict alone.
+type explanations struct {
+	sync.Mutex
+	of      *anomaly.Case
+	byPart  map[*spec.Part]*anomaly.Anomaly
+	left    time.Duration // for all of them together
+	memory  int64
+	holds   string
+	holding sync.Once
+
+	// The same history without its oracles, and the parts of its verdict; see verdictWithoutHints.
+	unhinted      *anomaly.Case
+	unhintedParts []spec.Part
+	hintRoles     map[*spec.Part]*hintRole // of the violations in byPart, if oracles are in force
+}
+
+// preparing guards Input.explained, so that an Input can be copied and shared.
+var preparing sync.Mutex
+
+func (in *Input) explanations() *explanations {
+	preparing.Lock()
+	defer preparing.Unlock()
+	if in.explained == nil || in.explained.of.Subject != in.Subject {
+		c := anomaly.Case{Subject: in.Subject, Level: in.CheckedLevel, Oracles: in.CheckedOracles, Recording: in.Recording}
+		c.MaxWork = in.Budget.ExplanationWork
+		if c.Level.Name == "" && len(in.Verdict.Oracles) == 0 {
+			c.Level, _ = consistency.LookupLevel(in.Verdict.Level) // without a level, the engine's core is shown
+		}
+		if c.About == nil && in.Raw != nil {
+			c.About = &in.Raw.About
+		}
+		in.explained = &explanations{of: &c, byPart: map[*spec.Part]*anomaly.Anomaly{},
+			hintRoles: map[*spec.Part]*hintRole{},
+			left:      in.timeToExplain(), memory: cmp.Or(in.Budget.Memory, consistency.DefaultMemory())}
+	}
+	return in.explained
+}
+
+// timeToExplain is what the check left of its time, and a little more, so that a late
+// verdict is explained too. Among all levels, the explanations count as one more.
+func (in *Input) timeToExplain() time.Duration {
+	whole := in.Budget.Time
+	if whole <= 0 || in.Ladder != nil {
+		return cmp.Or(max(whole, 0), consistency.DefaultTimeout)
+	}
+	return max(whole-max(in.Budget.Spent, in.Verdict.Elapsed), 0) + whole/20 + 200*time.Millisecond
+}
+
+// spend runs f alone, for at most the time that is left, and until ctx ends unless that is nil.
+func (x *explanations) spend(ctx context.Context, most time.Duration, f func(ctx context.Context)) {
+	x.Lock()
+	defer x.Unlock()
+	b, end := budget.Start(cmp.Or(ctx, context.Background()), max(min(most, x.left), time.Nanosecond), 0, x.memory)
+	defer end()
+	start := time.Now()
+	f(b.Context())
+	x.left -= time.Since(start)
+}
+
+// Anomaly explains a part of the verdict; it returns nil unless that is a
+// violation. The first call for a part may take a second or two.
+func (in *Input) Anomaly(p *spec.Part) (a *anomaly.Anomaly) {
+	if p == nil || p.Kind != spec.Violation || in.foundByAnotherCheck(p) {
+		return nil
+	}
+	x := in.explanations()
+	x.spend(in.Context, consistency.DefaultTimeout, func(ctx context.Context) {
+		if a = x.byPart[p]; a == nil {
+			a = x.of.Explain(ctx, p)
+			if a.Name == anomaly.HintsConflict && p.Proof != nil && p.Proof.AgainstValues {
+				a.Title = "hints contradict " + theValues
+			}
+			// A stream discards operations by their hints, so the rest proves nothing without them.
+			if blamesHints(a) && !in.Stream.isPartial() {
+				a = x.explainWithoutHints(ctx, p, a)
+			}
+			if len(x.of.Oracles) > 0 {
+				x.hintRoles[p] = x.hintRole(ctx, p, a, in.Stream.isPartial())
+				a.Advice = append(a.Advice, x.hintRoles[p].sentences(x.of.Oracles)...)
+			}
+			x.byPart[p] = a
+		}
+	})
+	return a
+}
+
+// FirstViolation returns the part that reports lead with, or nil.
+func (in *Input) FirstViolation() *spec.Part {
+	if parts := in.violations(1); len(parts) > 0 {
+		return parts[0]
+	}
+	return nil
+}
+
+// violations lists n parts that are violations: the one that reports lead with, then the first others.
+func (in *Input) violations(n int) (parts []*spec.Part) {
+	for i := 0; in.Verdict != nil && i < len(in.Verdict.Parts) && len(parts) < maxExplained; i++ {
+		if p := &in.Verdict.Parts[i]; p.Kind == spec.Violation && !in.foundByAnotherCheck(p) {
+			parts = append(parts, p)
+		}
+	}
+	if len(parts) > 1 {
+		lead := in.leadingViolation(parts)
+		parts = slices.Concat(parts[lead:lead+1], parts[:lead], parts[lead+1:])
+	}
+	return parts[:min(n, len(parts))]
+}
+
+// anomalies explains the first maxExplained violations.
+func (in *Input) anomalies() map[*spec.Part]*anomaly.Anomaly {
+	all := map[*spec.Part]*anomaly.Anomaly{}
+	for _, p := range in.violations(maxExplained) {
+		all[p] = in.Anomaly(p)
+	}
+	return all
+}
+
+// Headline says what a violation breaks: "key k0 is not linearizable".
+func (in *Input) Headline(p *spec.Part) string {
+	c, subject := claimOf(in.Verdict), name(in.Verdict, p)
+	if c.synonym = in.levelSynonym(); p.Culprit != "" {
+		subject = "key " + history.Readable(p.Culprit)
+	}
+	if in.Raw != nil && anomaly.HasBodies(&in.Raw.Header) && in.Anomaly(p) != nil && in.Anomaly(p).Title == anomaly.TornBody {
+		return anomaly.Clip(subject, 84) + " returned data that nobody wrote" // whatever the level
+	}
+	return anomaly.Clip(subject, 84) + " " + c.violatedText()
+}
+
+// passesAtWeaker begins a sentence of StillHolds about a level that may not be the strongest.
+const passesAtWeaker = "The history does pass at "
+
+// StillHolds is a sentence about the strongest level that a history with a
+// violation keeps, or that says that the search for one stopped early, or "".
+func (in *Input) StillHolds() string {
+	first := in.FirstViolation()
+	a := in.Anomaly(first)
+	switch {
+	case a == nil || in.Ladder != nil || in.Stream.isPartial():
+		return ""
+	case a.Bound != nil && a.Bound.Whole && in.Staleness.Asked:
+		return ""
+	case a.Bound != nil && a.Bound.Whole:
+		return "To measure every read and find the smallest bound that holds, add --staleness."
+	}
+	x := in.explanations()
+	x.holding.Do(func() {
+		// The checks are limited by states, so that the sentence does not depend on the speed of the machine.
+		x.spend(in.Context, consistency.DefaultTimeout, func(ctx context.Context) {
+			// Below serializable, the levels of single operations say little even about a bank.
+			if in.transactional() || consistency.IsIsolation(in.Level) && !consistency.Implies(in.Level, "serializable") {
+				x.holds = in.strongestIsolationSentence(ctx)
+				return
+			}
+			switch level, exact := x.of.Holds(ctx, a); {
+			case level == "" && exact:
+			case level == "":
+				x.holds = in.noLevelFound(ctx)
+			case len(in.Oracles) > 0:
+				x.holds = in.holdsWithoutHints(ctx, x, first, level)
+			case exact && !x.of.HoldsAlone(ctx, level):
+				x.holds = passesAtWeaker + "some weaker levels, such as " + glossed(level) + "."
+			case exact:
+				x.holds = fmt.Sprintf("The strongest level that still holds is %s.", glossed(level))
+			default:
+				x.holds = passesAtWeaker + "a weaker level: " + glossed(level) + "."
+			}
+		})
+	})
+	return x.holds
+}
+
+// noLevelFound is the sentence for a search for a weaker level that stopped early. It is "" after an interrupt, and
+// where there is no command line that could take the flag.
+func (in *Input) noLevelFound(ctx context.Context) string {
+	if in.Repeat == "" || errors.Is(ctx.Err(), context.Canceled) {
+		return ""
+	}
+	return "Pinyon could not quickly tell which weaker levels hold; use --level all to find out."
+}
+
+// sentences are those of an anomaly in reading order: the conclusion last, but for
+// what to do about it.
+func sentences(a *anomaly.Anomaly) []string {
+	return slices.DeleteFunc(slices.Concat([]string{a.Omitted}, a.Context, []string{a.Conclusion}, a.Advice), func(s string) bool { return s == "" })
+}
+
+// explain is the explanation of a part in lines; a is nil beyond maxExplained.
+func (in *Input) explain(p *spec.Part, a *anomaly.Anomaly) []string {
+	if in.foundByAnotherCheck(p) {
+		return []string{p.Reason}
+	}
+	if a == nil {
+		return readable(in.searchView(p, false))
+	}
+	return append(draw(a, defaultWidth, false), sentences(a)...)
+}
+
+// reason is what is wrong with a part, in a few words.
+func (in *Input) reason(p *spec.Part, a *anomaly.Anomaly) string {
+	if a == nil {
+		return history.Readable(in.sentence(p))
+	}
+	return a.Title
+}

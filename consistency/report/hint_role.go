@@ -1,0 +1,107 @@
+package report
+
+// This file tells the author of an oracle what part the hints play in a violation. If the history passes without them,
+// either the store has a bug that only hints reveal, or the oracle is wrong. Pinyon cannot know which, but it can say
+// what the hints contradict, and that narrows down where to look.
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"pinyon/consistency/anomaly"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
+)
+
+// hintRole is the part that hints play in a violation that was found with an oracle.
+type hintRole struct {
+	// WithoutHints is the verdict of a short check of the same key without any oracle: "consistent", "violation", or
+	// "unknown" if that check could not tell.
+	WithoutHints string `json:"without_hints"`
+	// Contradict is what the hints contradict: "each other", "real time", "session order" or "the values". It is ""
+	// if the violation is not known to involve them.
+	Contradict string `json:"contradict,omitempty"`
+}
+
+// What hints can contradict.
+const (
+	eachOther    = "each other"
+	realTime     = "real time"
+	sessionOrder = "session order"
+	theValues    = "the values"
+)
+
+// hintRole returns the role of the hints in the violation p, which a explains. partial says that only the last part
+// of the history is at hand.
+func (x *explanations) hintRole(ctx context.Context, p *spec.Part, a *anomaly.Anomaly, partial bool) *hintRole {
+	verdict := spec.Unknown
+	// A stream discards operations by their hints, so the rest proves nothing without them.
+	if !partial {
+		verdict, _ = x.verdictWithoutHints(ctx, p)
+	}
+	role := &hintRole{WithoutHints: verdict.String()}
+	citesHints := blamesHints(a) ||
+		slices.ContainsFunc(a.Links, func(l anomaly.Link) bool { return l.Source == anomaly.Hinted })
+	if verdict == spec.Consistent || verdict == spec.Unknown && citesHints {
+		role.Contradict = contradictedByHints(p, a)
+	}
+	return role
+}
+
+// contradictedByHints returns what the hints contradict in a violation that needs them.
+func contradictedByHints(p *spec.Part, a *anomaly.Anomaly) string {
+	switch {
+	case p.Proof != nil && p.Proof.AgainstValues:
+		return theValues
+	case a.Name == anomaly.HintsConflict:
+		return eachOther
+	case a.Name == anomaly.HintsAgainstTime:
+		return realTime
+	case a.Name == anomaly.HintsAgainstOwn:
+		return sessionOrder
+	case a.Bound != nil: // the hints say which write the read saw, and the times that it was too old
+		return realTime
+	case p.Proof == nil || p.Proof.Kind != spec.ProofCycle:
+		return theValues
+	// The explanation retells a cycle as a stale read, but no value plays a part in the cycle itself.
+	case p.Proof.HintsOnly:
+		return eachOther
+	case slices.ContainsFunc(p.Proof.Cycle, func(e spec.Edge) bool { return e.Source == order.RealTimeName }):
+		return realTime
+	}
+	return sessionOrder
+}
+
+// sentences puts the role into words. There are none if the violation is not known to involve the hints.
+func (role *hintRole) sentences(oracles []order.Oracle) []string {
+	if role.Contradict == "" {
+		return nil
+	}
+	finding := "Only the hints reveal this violation: they contradict " + role.Contradict + "."
+	if role.WithoutHints == spec.Unknown.String() {
+		finding = "The hints contradict " + role.Contradict + ". " +
+			"Pinyon could not quickly tell whether the history also fails without them; to find out, use --oracle none."
+	}
+	var commands []string
+	for _, oracle := range oracles {
+		if len(oracle.Assumptions) > 0 {
+			commands = append(commands, "pinyon oracles "+ShellWord(oracle.Name))
+		}
+	}
+	doubt := "Either the store has a bug, or its hints do not mean what the oracle assumes"
+	if commands != nil {
+		doubt += fmt.Sprintf(" (see %s)", phrase.And(commands))
+	}
+	return []string{finding, doubt + "."}
+}
+
+// hintRoleOf returns the role of the hints in the violation p, which must have been explained. It is nil if no oracle
+// was in force.
+func hintRoleOf(in *Input, p *spec.Part) *hintRole {
+	x := in.explanations()
+	x.Lock()
+	defer x.Unlock()
+	return x.hintRoles[p]
+}

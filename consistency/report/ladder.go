@@ -1,0 +1,183 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/consistency"
+	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
+)
+
+// ladder lists every level's verdict, the strongest that allow the history, and
+// by how much the bounded ones must be relaxed.
+func (t *text) ladder() {
+	l := t.in.Ladder
+	if l == nil {
+		return
+	}
+	if t.in.transactional() {
+		l = isolationOnly(*l)
+	}
+	width := 0
+	for _, r := range l.Rungs {
+		width = max(width, len(rungName(r)))
+	}
+	t.line("every level:")
+	for _, r := range l.Rungs {
+		t.line("  %-*s  %s", width, rungName(r), rungWords(r))
+	}
+	if t.in.transactional() {
+		t.line("%s", ladderSummary(l)[0])
+		return
+	}
+	for _, s := range ladderSummary(l) {
+		t.line("%s", s)
+	}
+	t.staleness()
+	if m := t.in.Staleness; len(l.Oracles) == 0 && m.Lags != nil && len(m.Oracles) > 0 && !m.Asked {
+		t.wrapped("", "The stale reads were measured with hints (oracle "+phrase.And(m.Oracles)+"). The levels above "+
+			"were checked without hints.")
+		for _, sentence := range m.sentencesOnBounds() {
+			t.wrapped("", sentence)
+		}
+	}
+}
+
+// strengthened names a level with the oracles that it was checked with.
+func strengthened(oracles []string, level string) string {
+	return claim{level: level, oracles: oracles}.String()
+}
+
+func rungName(r consistency.Rung) string { return strengthened(r.Oracles, r.Level) }
+
+// rungWords says what one level answered, and how.
+func rungWords(r consistency.Rung) string {
+	word := r.Kind.String()
+	if r.Kind == spec.Violation {
+		word = strings.ToUpper(word)
+	}
+	switch {
+	case r.Level == "repeatable-read" && r.By == "serializable" && r.Kind != spec.Consistent:
+		return word + "  the same as serializable, since there are no scans"
+	case r.By != "":
+		return word + "  follows from " + r.By
+	case r.Reason != "":
+		return word + "  " + r.Reason
+	case r.States == 0: // no search was needed
+		return word
+	}
+	return fmt.Sprintf("%s  %s", word, counted(r.States, "state", "states"))
+}
+
+func ladderSummary(l *consistency.Ladder) (lines []string) {
+	strongest := "none"
+	if len(l.Strongest) > 0 {
+		var names []string
+		for _, r := range l.Rungs {
+			if slices.Contains(l.Strongest, r.Level) {
+				names = append(names, strengthened(r.Oracles, glossed(r.Level)))
+			}
+		}
+		if strongest = strings.Join(names, ", "); l.Oracles != nil { // their names have commas
+			strongest = strings.Join(names, "; ")
+		}
+	}
+	lines = append(lines, "strongest levels that hold: "+strongest+undecided(l))
+	if words := sessionGuarantees(l); words != "" {
+		lines = append(lines, "session guarantees: "+words)
+	}
+	const bounded = "bounded-staleness:"
+	with := claim{oracles: l.Oracles}.qualifiers()
+	hints := "without hints"
+	if len(l.Oracles) > 0 {
+		hints = "with hints"
+	}
+	smallest := "smallest bound on staleness, " + hints + ": "
+	switch {
+	case l.SmallestK == 1 && l.Staleness != nil && l.Staleness.Total.Stale > 0:
+		lines = append(lines, bounded+"k=1 holds "+hints+", but measuring by the hints finds stale reads")
+	case l.SmallestK == 1:
+		lines = append(lines, "no stale read was found "+hints)
+	case l.SmallestK > 1:
+		lines = append(lines, fmt.Sprintf("%s%s (%sk=%d holds, k=%d does not%s)",
+			smallest, counted(l.SmallestK-1, "version", "versions"), bounded, l.SmallestK, l.SmallestK-1, with))
+	default:
+		lines = append(lines, bounded+"k"+with+": "+l.NoK)
+	}
+	switch {
+	case l.SmallestT > 0:
+		lines = append(lines, fmt.Sprintf("%s%v (%st=%[2]v holds%[4]s)", smallest, l.SmallestT, bounded, with))
+	case l.SmallestT < 0:
+		lines = append(lines, bounded+"t"+with+": "+l.NoT)
+	}
+	return lines
+}
+
+// undecided says of how many levels the strongest may be one.
+func undecided(l *consistency.Ladder) string {
+	n := 0
+	for _, r := range l.Rungs {
+		if r.Undecided {
+			n++
+		}
+	}
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (%s undecided)", counted(n, "level is", "levels are"))
+}
+
+// sessionGuarantees says which of the session guarantees hold. Each may do so under an
+// order of the writes of its own; only the level session says that all hold.
+func sessionGuarantees(l *consistency.Ladder) string {
+	var hold, fail, open, broken []string
+	together := spec.Unknown
+	for _, r := range l.Rungs {
+		switch r.Level {
+		case "read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads":
+		case "session", "read-your-writes+monotonic-writes":
+			if r.Level == "session" {
+				together = r.Kind
+			}
+			if r.Kind == spec.Violation {
+				broken = append(broken, r.Level)
+			}
+			continue
+		default:
+			continue
+		}
+		switch r.Kind {
+		case spec.Consistent:
+			hold = append(hold, r.Level)
+		case spec.Violation:
+			fail = append(fail, r.Level)
+		default:
+			open = append(open, r.Level)
+		}
+	}
+	switch each := len(hold) > 0 && len(fail)+len(open) == 0; {
+	case together == spec.Consistent:
+		return "all hold"
+	case each && broken != nil:
+		return "each holds alone, but together they FAIL: " +
+			"no single order of the writes satisfies " + broken[len(broken)-1]
+	case each:
+		return "each holds alone; together they are not decided"
+	}
+	var parts []string
+	for _, g := range []struct {
+		names    []string
+		one, all string
+	}{{hold, "hold", ""}, {fail, "FAIL", "all FAIL"}, {open, "not decided", "none is decided"}} {
+		switch {
+		case len(g.names) == 0:
+		case len(g.names) == len(hold)+len(fail)+len(open):
+			return g.all
+		default:
+			parts = append(parts, strings.Join(g.names, ", ")+" "+g.one)
+		}
+	}
+	return strings.Join(parts, "; ")
+}

@@ -1,0 +1,34 @@
+package page
+
+import "pinyon/consistency/report"
+
+// The tests use package pinyon, which imports this one, so they are outside it.
+
+type Step = step
+
+// Spans returns the ends of an operation, first in time and then in the order of events.
+func (o op) Spans() [2][2]int64 {
+	return [2][2]int64{{o.Time.from, o.Time.to}, {o.Order.from, o.Order.to}}
+}
+
+func DataOf(in *report.Input) *data {
+	b := builder{newRun(in), budgets[0]}
+	return b.data(b.shown())
+}
+
+func KeyRows(in *report.Input) []keyRow {
+	b := builder{newRun(in), budgets[0]}
+	rows, _ := b.keyRows(b.shown())
+	return rows
+}
+
+// WithoutSteps returns an order that was found and cannot be stepped through, or nil.
+func WithoutSteps(in *report.Input) []int32 {
+	b := builder{newRun(in), budgets[0]}
+	for _, p := range b.shown() {
+		if _, found := orderOf(p); len(found) > 0 && b.stepping(p, b.opsOf(p), 100) == nil {
+			return found
+		}
+	}
+	return nil
+}

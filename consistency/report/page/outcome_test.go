@@ -1,0 +1,27 @@
+package page_test
+
+import (
+	"strings"
+	"testing"
+
+	"pinyon"
+	"pinyon/consistency/report"
+	"pinyon/consistency/report/page"
+)
+
+// A continuous run deletes old history, so what remains may pass although the run found a violation.
+func TestEarlierViolationDoesNotLookLikeAPass(t *testing.T) {
+	in := checked(t, pinyon.Options{Model: "register"}, "0 write 1 _ 1 2", "1 read _ 1 3 4")
+	in.Run = &report.Run{Violation: "stale read of key k0"}
+	if html := written(t, in, page.Options{}); !strings.Contains(html, "<title>The run found a violation earlier") {
+		t.Errorf("the page does not state the run's verdict:\n%.600s", html)
+	}
+}
+
+func TestDivergenceDoesNotLookLikeAPass(t *testing.T) {
+	in := checked(t, pinyon.Options{Model: "register"}, "0 write 1 _ 1 2", "1 read _ 1 3 4")
+	in.Run = &report.Run{Diverged: "n1 holds 1 and n2 holds 2"}
+	if html := written(t, in, page.Options{}); !strings.Contains(html, "<title>The nodes did not converge") {
+		t.Errorf("the page does not state the run's verdict:\n%.600s", html)
+	}
+}

@@ -1,0 +1,47 @@
+package page_test
+
+import (
+	"strings"
+	"testing"
+
+	"pinyon"
+	"pinyon/consistency/report"
+	"pinyon/consistency/report/page"
+)
+
+func TestStatisticsOfARun(t *testing.T) {
+	in := checked(t, pinyon.Options{Model: "register"}, "0 write 1 _ 1 2", "1 read _ 1 3 4")
+	if html := written(t, in, page.Options{}); strings.Contains(html, `id="statistics"`) {
+		t.Error("a history without a run has statistics")
+	}
+	s := &report.Statistics{
+		Faults: []report.FaultImpact{
+			{Text: "pause n1", From: 1e9, To: 2e9, Recovery: 9e9},
+			{Text: "kill <n2>", From: 5e9, To: 6e9, WritesUnavailable: 15e8, Recovery: 5e8, Recovered: true},
+		},
+		Availability: &report.Availability{To: 10e9, WriteOutages: []report.Outage{{From: 5e9, To: 65e8}}},
+		Operations:   []report.OperationStats{{Name: "put", OK: 1234, Median: 2e6}},
+		Errors:       []report.MessageCount{{Message: "<refused>", Count: 3}},
+		LogErrors:    []report.MessageCount{{Message: "panic: <nil>", Count: 1, First: 7e9, Last: 7e9}},
+	}
+	// However many nodes and faults there are, the page must fit its size.
+	for range 99 {
+		node := report.NodeAvailability{Node: "n", States: strings.Repeat("+~-", 80)}
+		s.Availability.Nodes = append(s.Availability.Nodes, node)
+	}
+	for range 5000 {
+		s.Faults = append(s.Faults, report.FaultImpact{Text: strings.Repeat("'", 500), From: 8e9, To: 9e9})
+	}
+	in.Run = &report.Run{Statistics: s, Unavailable: []report.Unavailability{{Missed: "write"}}}
+	html := written(t, in, page.Options{})
+	for _, want := range []string{
+		"<title>The store did not recover", "Fault 2 hurt most: kill &lt;n2&gt;.",
+		"No writes for 1.5\u00a0s; all nodes served again 500\u00a0ms after the fault ended.", "at least 9\u00a0s",
+		`<rect class="down" x="50%" width="15%"`,
+		"1,234", "&lt;refused&gt;", "panic: &lt;nil&gt;", "7.0 s",
+	} {
+		if !strings.Contains(html, want) {
+			t.Errorf("the page lacks %q", want)
+		}
+	}
+}

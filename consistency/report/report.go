@@ -1,0 +1,192 @@
+package report
+
+import (
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"pinyon/consistency"
+	"pinyon/consistency/anomaly"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+)
+
+// Input is one checked history with everything that a report says of it.
+type Input struct {
+	Path, Format string
+	Level        string   // with its parameters, without oracles
+	Oracles      []string // in force
+	Subject      *spec.Subject
+	Verdict      *spec.Verdict
+	Rules        Rules
+	Budget       Budget
+	Import       []string            // what the importer said
+	Notices      []string            // what a reader must know, beside the verdict's own
+	Dispute      string              // the one of Notices that says that the recording test found otherwise, or ""
+	Ladder       *consistency.Ladder // every level's verdict, where asked for
+	Census       *consistency.Census // all anomalies of transactions, where asked for
+	Staleness    Staleness           // how far the reads were behind, where measured
+	Repeat       string              // the command that repeats the check, without a key; "": none
+
+	// Raw is the history as it was checked, with its notes and failed operations.
+	// It is nil for a typed history.
+	Raw *history.Raw
+	// CheckedLevel and CheckedOracles are what Level and Oracles name. Without
+	// them an explanation cannot reduce a violation to its core.
+	CheckedLevel   consistency.Level
+	CheckedOracles []order.Oracle
+	Recording      anomaly.Recording // lets an explanation name failed writes and faults
+
+	// Run is what the laboratory adds to the history. If it is set, reports give the
+	// run's verdict; see Outcome.
+	Run *Run
+
+	// Stream is set if the history was checked as it grew. Raw, Subject and the explanations
+	// may then have only its last part, while the counts of Verdict are those of the whole.
+	Stream *Stream
+
+	// Context, if set, cuts explanations and pages short when it ends. They are made on demand, often after the
+	// context of the check has been released, so they do not use that one.
+	Context context.Context
+
+	// Err is why there is no verdict; Subject and Verdict are then nil.
+	Err     error
+	ErrCode int // the exit status for Err, for the JSON document
+
+	explained *explanations
+}
+
+// notices are all that a reader must know.
+func (in *Input) notices() []string {
+	list := slices.Clone(in.Notices)
+	if in.Verdict != nil {
+		list = append(list, in.Verdict.Notices...)
+		for i := range in.Verdict.Parts {
+			if advice := in.Verdict.Parts[i].Advice; advice != "" && in.Verdict.Kind == spec.Unknown {
+				return readable(append(list, advice))
+			}
+		}
+	}
+	return readable(list)
+}
+
+// warnings are the texts of the verdict's warnings.
+func (in *Input) warnings() (texts []string) {
+	if in.Verdict == nil {
+		return nil
+	}
+	for _, w := range in.Verdict.Warnings {
+		texts = append(texts, w.Text)
+	}
+	return readable(texts)
+}
+
+// WarningLines returns a line that begins with "warning:" for each assumption on which the verdict
+// rests. Text does not write them, since they belong on standard error.
+func (in *Input) WarningLines() (lines []string) {
+	prefix := "warning: "
+	if in.Path != "" {
+		prefix += in.Path + ": "
+	}
+	for _, text := range in.warnings() {
+		lines = append(lines, printable(prefix+text))
+	}
+	return lines
+}
+
+// Rules are the readings in force, whoever named them: a flag, the header, the
+// format or the model.
+type Rules struct {
+	Initial    string // the initial value in words
+	NilRead    string // "unknown" or "absent"
+	FailCas    string // "drop" or "observe"
+	Ties       string // "concurrent" or "precede"
+	ClockError string // "0s" where clocks are exact
+	Order      string // "time" or "file"
+	Numeric    string // "exact" or "equal"
+
+	// Observed counts the refused compare-and-sets that became observations
+	// (FailCas observe).
+	Observed int
+	// ClockResolution says that ClockError is the resolution of the one clock that timed all operations, as in a
+	// run of the test harness. Otherwise it is a bound on how far clocks differ.
+	ClockResolution bool
+
+	_ struct{}
+}
+
+// Meanings says in words what the rules mean.
+func (r Rules) Meanings() []string {
+	var list []string
+	if r.Initial != "" {
+		list = append(list, "the initial value is "+r.Initial)
+	}
+	for _, rule := range [][2]string{{"nil-read", r.NilRead}, {"fail-cas", r.FailCas}, {"numeric", r.Numeric}, {"order", r.Order}, {"ties", r.Ties}, {"clock-error", r.ClockError}} {
+		if rule[1] != "" && rule[1] != "0s" && (rule[0] != "ties" || r.Order != "file") {
+			list = append(list, r.meaning(rule[0], rule[1]))
+		}
+	}
+	return list
+}
+
+// meaning says what the value of a rule's flag means.
+func (r Rules) meaning(flag, value string) string {
+	if words, ok := meanings[flag+" "+value]; ok {
+		return words
+	}
+	if flag != "clock-error" {
+		return flag + " " + value
+	}
+	value = strings.Replace(numberAndUnit.ReplaceAllString(value, "$1 $2"), "µ", "u", 1)
+	if r.ClockResolution {
+		return "clock resolution " + value
+	}
+	return "clock error up to " + value
+}
+
+// numberAndUnit matches a duration such as "29ns".
+var numberAndUnit = regexp.MustCompile(`^([\d.]+)([nµm]?s)$`)
+
+var meanings = map[string]string{
+	"nil-read absent":     "a read of nil means absent",
+	"nil-read unknown":    "a read of nil matches any value",
+	"fail-cas drop":       "a failed cas is ignored",
+	"fail-cas observe":    "a failed cas counts as a read",
+	"numeric exact":       "1 differs from 1.0",
+	"numeric equal":       "1 equals 1.0",
+	"order time":          "events are ordered by time",
+	"order file":          "events are ordered by line",
+	"ties concurrent":     "events at one instant are concurrent",
+	"ties precede":        "a return precedes a call at the same instant",
+	"clock-error by node": "clock error given for each node",
+}
+
+// Budget is what a check may spend. Zero values have no limit of their own.
+type Budget struct {
+	Time   time.Duration
+	States int64
+	Memory int64         // bytes; 0: the default
+	Spent  time.Duration // of Time, by the check; explanations get the rest
+
+	ExplanationWork int // see anomaly.Case.MaxWork
+
+	_ struct{}
+}
+
+// Options say how Text writes.
+type Options struct {
+	Color   bool
+	Verbose bool // counts, rules, every key, the search's own view, elapsed time
+	Explain bool // the search's own view, with every refused candidate
+	Width   int  // of the terminal; 0: draw 80 wide and do not wrap sentences
+	Told    bool // the first violation was explained before, so its title is enough
+	HasPage bool // an HTML report exists already, so the text does not suggest a command that writes one
+
+	// NoticeColumn is how far to indent the text of notices, to align it with lines that the caller has printed.
+	NoticeColumn int
+
+	_ struct{}
+}
