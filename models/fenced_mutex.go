@@ -29,11 +29,11 @@ func FencedMutex(initial history.Value) spec.Model[Fence, OwnedIn, history.Value
 		Init: func() Fence { return first },
 		Step: fencedStep,
 		ReadOnly: func(in OwnedIn, out *history.Value) bool {
-			return in.F == "try-acquire" && out != nil && *out == history.Null
+			return in.F == refusedRelease || in.F == "try-acquire" && out != nil && *out == history.Null
 		},
 		Text: func(in OwnedIn, out *history.Value) string {
-			if in.F == "release" {
-				return in.F
+			if isRelease(in.F) {
+				return lockText(in.F, out)
 			}
 			return answered(in.F, out, "held")
 		},
@@ -59,6 +59,7 @@ func fencedUse(in OwnedIn, out *history.Value, first Fence) spec.LockUse {
 	switch {
 	case in.F == "release":
 		use.Kind = spec.LockGive
+	case in.F == refusedRelease: // no kind describes it
 	case out == nil:
 		use.Kind = spec.LockMaybe
 	case *out == history.Null && in.F == "try-acquire":
@@ -83,6 +84,8 @@ func fencedStep(s Fence, in OwnedIn, out *history.Value) (next Fence, ok bool) {
 		return s.take(who, out)
 	case "release":
 		return Fence{Last: s.Last}, s.Owner == who
+	case refusedRelease:
+		return s, s.Owner != who
 	}
 	panic(noSuch("fenced-mutex", in.F))
 }
@@ -119,7 +122,7 @@ func fencedMutexEntry() Entry {
 			"To set a number that every token must exceed, give it to --init.",
 		fromUnknown: learning(learnOwner(func(owner history.Value) Fence { return Fence{Owner: owner} })),
 		Traits:      traits.Of{Family: traits.Lock},
-		prepare:     lockFeatures{owners: true, tokens: true}.prepare,
+		prepare:     lockFeatures{owners: true, tokens: true, refusesReleases: true}.prepare,
 	}, ops, func(initial history.Value) (m spec.Model[Fence, OwnedIn, history.Value], err error) {
 		return FencedMutex(initial), integerOrNil(initial)
 	})

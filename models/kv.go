@@ -67,8 +67,8 @@ func KV(initial history.Value) spec.Model[history.Value, KVIn, history.Value] {
 		Cells:   kvCells(members, gone),
 		Texts:   kvTexts(),
 		Avoids: func(in KVIn, out *history.Value) (any, bool) {
-			if in.F == listedName {
-				return gone, out != nil && gone == history.Null
+			if in.F == listedName || in.F == "exists" {
+				return gone, out != nil && *out == history.True && gone == history.Null
 			}
 			return replaceNull(in.Value, gone), in.F == "cas" && out != nil && *out == history.False
 		},
@@ -96,7 +96,14 @@ func kvApply(s history.Value, in KVIn, gone history.Value) (next, out history.Va
 	case "delete", "clear":
 		return gone, history.Absent, true
 	case answeredDelete:
-		return gone, deleteFinds(s, in, gone), true
+		return gone, isPresent(s, in.Value, gone), true
+	case "exists":
+		return s, isPresent(s, in.To, gone), true
+	case "replace":
+		if isPresent(s, in.To, gone) == history.False {
+			return s, history.False, true
+		}
+		return replaceNull(in.Value, gone), history.True, true
 	case listedName:
 		return s, history.Bool(s != history.Null), true
 	case "swap", "get-or-put":
@@ -133,9 +140,9 @@ func kvApply(s history.Value, in KVIn, gone history.Value) (next, out history.Va
 
 func kvReadOnly(in KVIn, out *history.Value, gone history.Value) bool {
 	switch in.F {
-	case "get", "missed", "list", "scan", listedName:
+	case "get", "missed", "list", "scan", "exists", listedName:
 		return true
-	case answeredDelete:
+	case answeredDelete, "replace":
 		return out != nil && *out == history.False
 	case "cas":
 		return replaceNull(in.Value, gone) == replaceNull(in.To, gone) || out != nil && *out == history.False
@@ -154,7 +161,8 @@ func kvReadOnly(in KVIn, out *history.Value, gone history.Value) bool {
 }
 
 // kvValues is what the key must hold, and holds afterwards. An append or add takes what
-// it finds, so it names neither. Nor does a delete that found some value, since it is not legal in every state.
+// it finds, so it names neither. Nor does a delete that found some value, or a replace that was not refused, since
+// they do not write in every state.
 func kvValues(in KVIn, out *history.Value, gone history.Value) (use spec.ValueUse) {
 	switch {
 	case in.F == "put":
@@ -165,7 +173,7 @@ func kvValues(in KVIn, out *history.Value, gone history.Value) (use spec.ValueUs
 		use = exchangeValues(in, out, gone)
 	case in.F == "delete" || in.F == "clear" || in.F == answeredDelete && out == nil:
 		use.Writes, use.Writing = gone, true
-	case in.F == answeredDelete && *out == history.False:
+	case (in.F == answeredDelete || in.F == "exists" || in.F == "replace") && out != nil && *out == history.False:
 		use.Demands, use.Demanding = gone, true
 	case in.F == "cas" && (out == nil || *out == history.True):
 		use = spec.ValueUse{Demands: replaceNull(in.Value, gone), Writes: replaceNull(in.To, gone), Demanding: true, Writing: true}
@@ -204,6 +212,10 @@ func kvText(in KVIn, out *history.Value) string {
 		return presenceText("delete", out)
 	case listedName:
 		return presenceText("list", out)
+	case "exists":
+		return answered("exists", out, "null")
+	case "replace":
+		return answered("replace "+in.Value.Label(), out, "null")
 	case "swap", "get-or-put":
 		return exchangeText(in, out)
 	case "cas":
@@ -265,7 +277,7 @@ func kvOps() []decode.Operation[KVIn, history.Value] {
 		OpDoc: OpDoc{F: "add", Aliases: []string{"add-and-get"}},
 		Takes: decode.Integer, Input: decode.From(add),
 		Returns: decode.Integer.Noting("the sum, in which an absent key counts as 0"), Completion: decode.CompletionMayEcho,
-	}}, decode.Increments(add), putIfAbsent(CasKey), exchangeOps(), rangeOps())
+	}}, decode.Increments(add), putIfAbsent(CasKey), presenceOps(), exchangeOps(), rangeOps())
 }
 
 func kvEntry() Entry {
@@ -275,6 +287,7 @@ func kvEntry() Entry {
 		Initial: "The store starts empty. To change that, give --init an object with the value of each key. " +
 			"If a read of an absent key returns a default, such as 0, give --init that value instead.",
 		fromUnknown: eraseRegisters[KVIn],
+		prepare:     readNumbersAsText,
 		Traits: traits.Of{Family: traits.Computed, Retention: traits.KeepsLatest,
 			Inference: traits.Inference{AnyValue: true, Ties: []traits.Tie{
 				{Stage: traits.ByValues, YieldsTo: "counter"}, // an absent key reads as null, a new counter as 0

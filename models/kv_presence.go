@@ -1,10 +1,10 @@
 package models
 
-// This file has the two operations of the model kv that show whether a key exists, but not its value.
+// This file has the operations of the model kv that show whether a key exists, but not its value.
 //
-// One is a delete whose output says whether it found the key. The other comes from a listing that returns keys without
-// values, as S3 does. kv_ranges.go replaces such a listing by one operation for each key in its range, and that
-// operation is listed-name for a key that the listing showed.
+// They are exists, replace, and a delete whose output says whether it found the key. One more comes from a listing that
+// returns keys without values, as S3 does. kv_ranges.go replaces such a listing by one operation for each key in its
+// range, and that operation is listed-name for a key that the listing showed.
 
 import (
 	"slices"
@@ -30,18 +30,45 @@ func deleteOp() decode.Operation[KVIn, history.Value] {
 		Input:   decode.Always(Delete()),
 		Returns: decode.Found,
 		Asks:    decode.WhetherFound,
-		InputIfAnswered: func(found history.Value) KVIn {
+		InputIfAnswered: func(_ KVIn, found history.Value) KVIn {
 			return KVIn{F: answeredDelete, Value: found}
 		},
 	}
 }
 
-// deleteFinds returns the output of an answeredDelete on a key that holds s. gone is what an absent key holds: null, or
-// the model's default value.
-func deleteFinds(s history.Value, in KVIn, gone history.Value) history.Value {
+// presenceOps returns exists, and replace, which stores a value only if the key exists. If their output is known,
+// KVIn.To repeats it.
+func presenceOps() []decode.Operation[KVIn, history.Value] {
+	withAnswer := func(in KVIn, answer history.Value) KVIn {
+		in.To = answer
+		return in
+	}
+	return []decode.Operation[KVIn, history.Value]{{
+		OpDoc: OpDoc{F: "replace", Aliases: []string{"put-if-present", "put-if-exists", "set-if-exists", "setxx"}},
+		Takes: decode.Anything, Input: kvInput("replace"), InputIfAnswered: withAnswer,
+		Returns: replaceAnswer.Noting("whether the key existed, and so was written"),
+		Asks:    decode.WhetherDone, Completion: decode.CompletionIsSuccess,
+	}, {
+		OpDoc: OpDoc{F: "exists", Aliases: []string{"contains-key", "has-key"}},
+		Takes: decode.Nothing, Input: decode.Always(KVIn{F: "exists"}), InputIfAnswered: withAnswer,
+		Returns: containsAnswer,
+	}}
+}
+
+// replaceAnswer says whether a replace found its key. A conflict such as 409 does not, since a busy store gives it too.
+var replaceAnswer = decode.Custom(decode.AnswerDoc, func(r decode.Recorded) (history.Value, bool) {
+	if r.Result() == history.ResultSucceeded {
+		return history.True, true
+	}
+	return history.False, decode.Declines(r.Out) && history.WordOf(r.Out) != history.WordConflict
+})
+
+// isPresent returns whether a key that holds s exists, for an operation whose recorded answer is given, or Absent. gone
+// is what an absent key holds: null, or the model's default value.
+func isPresent(s, recorded, gone history.Value) history.Value {
 	if s == gone && gone != history.Null {
 		// The state does not tell an absent key from one that holds the default value, so either answer is right.
-		return in.Value
+		return history.Bool(recorded != history.False)
 	}
 	return history.Bool(s != gone)
 }

@@ -19,7 +19,8 @@ import (
 )
 
 // readAnswers rewrites the answers of acquires as true or false. An acquire that was refused becomes a
-// try-acquire, since it did not wait for the lock. Results that are not in the table of answers are left for the
+// try-acquire, since it did not wait for the lock, and a release that answered false becomes a refusedRelease.
+// Results that are not in the table of answers are left for the
 // later steps (lockReader). s says whether the lock has fencing tokens or permits, for which integers have another
 // meaning.
 func (s lockFeatures) readAnswers(r *decode.Reading, name func(i int) string) error {
@@ -38,7 +39,7 @@ func (s lockFeatures) readAnswers(r *decode.Reading, name func(i int) string) er
 		case out == history.True:
 			someSuccess = someSuccess || f != "release"
 			continue
-		case out == history.False && isAttempt:
+		case out == history.False && (isAttempt || f == refusedRelease):
 			continue
 		case out == history.Null && (!s.tokens || isAttempt):
 			continue
@@ -49,7 +50,7 @@ func (s lockFeatures) readAnswers(r *decode.Reading, name func(i int) string) er
 		}
 		answered = append(answered, i)
 		someNumber = someNumber || decode.IsInt(decode.Unquoted(out))
-		if f == "release" {
+		if isRelease(f) {
 			continue
 		}
 		someSuccess = someSuccess || history.ResultOf(out) == history.ResultSucceeded
@@ -65,7 +66,11 @@ func (s lockFeatures) readAnswers(r *decode.Reading, name func(i int) string) er
 		switch isNumber := decode.IsInt(decode.Unquoted(out)); {
 		case numbers.AreStatuses() && decode.IsErrorStatus(out) && (f == "release" || result != history.ResultRefused):
 			return unclearLockResult(r.History, i)
-		case f == "release", isNumber && numbers.HasData: // left for lockReader
+		case isRelease(f) && s.refusesReleases && history.WordOf(out) == history.WordNo && !isNumber:
+			// The number 0 does not count: it may be the success of a C function, or the holds that remain.
+			r.SetOp(i, r.History.Key(i), r.History.In(i), history.False)
+			r.RenameOp(i, refusedRelease)
+		case isRelease(f), isNumber && numbers.HasData: // left for lockReader
 		case isNumber && decode.IsZeroOrOne(out) && !someSuccess:
 			// Without a 1 beside it, 0 may be the success of a C function.
 		case result == history.ResultRefused, out == history.Null:

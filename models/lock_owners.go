@@ -58,7 +58,7 @@ func (u *lockUser) next(c *lockCall, succeeded func(owner history.Value) bool) {
 		c.implied = u.ownerOfUnheldRelease(succeeded)
 	case c.owner == history.Absent:
 		c.implied = u.owner
-	case c.pending && c.f != "release":
+	case c.pending && !isRelease(c.f):
 		u.pendingAcquires = append(u.pendingAcquires, c)
 	case !c.pending && !c.refused:
 		u.owner = c.owner

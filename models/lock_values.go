@@ -25,6 +25,8 @@ type lockFeatures struct {
 	owners  bool // the input is the owner
 	tokens  bool // an acquire returns a fencing token
 	permits bool // an integer input is a number of permits
+	// refusesReleases says that a release may answer false, which shows that its owner did not hold the lock.
+	refusesReleases bool
 }
 
 // lockCall is what the values of one operation on a lock say. A value that is not given is Absent.
@@ -38,7 +40,7 @@ type lockCall struct {
 	arg     history.Value // a bare argument, which does not say what it is
 	uid     bool          // arg is known to identify a client or a session, and so is no name of a lock
 	pending bool
-	refused bool // it is a try-acquire that did not get the lock
+	refused bool // it is a try-acquire that did not get the lock, or a refusedRelease
 }
 
 // lockReader rewrites the values of one history.
@@ -146,7 +148,8 @@ func (l *lockReader) call(i int, f string) lockCall {
 		client:  l.History.ClientOf(l.History.Process(i)),
 		pending: l.History.Outcome(i) == history.Info,
 	}
-	c.refused = !c.pending && strings.HasPrefix(f, "try-") && (out == history.False || out == history.Null)
+	c.refused = f == refusedRelease ||
+		!c.pending && strings.HasPrefix(f, "try-") && (out == history.False || out == history.Null)
 	ownerIn := func(v history.Value) history.Value {
 		return decode.FieldOf(v, ownerFields...)
 	}
@@ -227,7 +230,7 @@ func (l *lockReader) usage() argUsage {
 	completedWithArg := func(c lockCall) bool { return !c.pending && c.arg != history.Absent }
 	anyCompleted := slices.ContainsFunc(l.calls, completedWithArg)
 	anyCompletedRelease := slices.ContainsFunc(l.calls, func(c lockCall) bool {
-		return completedWithArg(c) && c.f == "release"
+		return completedWithArg(c) && isRelease(c.f)
 	})
 	lastAcquirer := map[history.Value]history.Value{} // by argument
 	lastWasPending := map[history.Value]bool{}        // by client
@@ -250,7 +253,7 @@ func (l *lockReader) usage() argUsage {
 		}
 		u.hasKeys = u.hasKeys || l.History.Key(c.op) != ""
 		acquirer, acquired := lastAcquirer[c.arg]
-		if c.f == "release" {
+		if isRelease(c.f) {
 			repeats := acquired && (!c.pending || !anyCompletedRelease)
 			u.releaseRepeats = u.releaseRepeats || repeats
 			u.releasedByOther = u.releasedByOther || repeats && acquirer != c.client
@@ -323,7 +326,7 @@ func (l *lockReader) rewriteOutputs() error {
 		in := l.History.In(c.op)
 		out := l.History.Out(c.op)
 		switch {
-		case l.tokens && c.f != "release":
+		case l.tokens && !isRelease(c.f):
 			out = cmp.Or(decode.FieldOf(out, "fence", "token", "fencingtoken"), out)
 		case out.Kind() == history.KindArray && decode.FieldOf(firstElement(out), ownerFields...) != history.Absent:
 			// Dropping it as a tag would also drop the owner that it names.

@@ -370,7 +370,7 @@ func TestDecodeErrors(t *testing.T) {
 		{"log", call{"get", "-1", "null"}, `h.jsonl:9: op 0: get of model log: want a non-negative position as input, got -1`},
 		{"log", call{"append", "1", `"x"`}, `h.jsonl:9: op 0: append of model log: want the entry's position, or nothing as output, got "x"`},
 		{"mutex", call{"try-acquire", "", ""}, `h.jsonl:9: op 0: try-acquire of model mutex: want true or false, 1 or 0, or a status such as 200 or 412 as output, got nothing`},
-		{"owner-mutex", call{"aquire", "", ""}, `h.jsonl:9: op 0: model owner-mutex has no operation "aquire"; did you mean acquire? expected one of acquire, try-acquire, release`},
+		{"owner-mutex", call{"aquire", "", ""}, `h.jsonl:9: op 0: model owner-mutex has no operation "aquire"; did you mean acquire? expected one of acquire, try-acquire, release, refused-release`},
 		{"fenced-mutex", call{"acquire", "", ""}, `h.jsonl:9: op 0: acquire of model fenced-mutex: want an integer token as output, got nothing`},
 		{"semaphore", call{"acquire", "0", ""}, `h.jsonl:9: op 0: acquire of model semaphore: want a positive number of permits as input, got 0`},
 		{"bank", call{"transfer", `{"from":1,"to":2}`, ""}, `h.jsonl:9: op 0: transfer of model bank: want {from, to, amount} with an integer amount as input, got {"from":1,"to":2}; amount is missing`},

@@ -68,8 +68,11 @@ func heldUse(f string, out *history.Value) (use spec.MemberUse) {
 	return use
 }
 
-// lockText writes an operation of a lock; only an attempt has an answer.
+// lockText writes an operation of a lock; only an attempt and a refused release have an answer.
 func lockText(f string, out *history.Value) string {
+	if f == refusedRelease {
+		return "release = false"
+	}
 	if strings.HasPrefix(f, "try-") {
 		return answered(f, out, "null")
 	}
@@ -143,7 +146,7 @@ func holdersRelease(h *history.Raw) bool {
 		since         int64
 	}
 	// Null is a refusal beside results that state a success; see settleAnswers.
-	isRelease := func(f string) bool { return f == "release" || f == "unlock" }
+	releases := func(f string) bool { return f == "release" || f == "unlock" }
 	statesSuccess := map[string]bool{} // by the name of the operation
 	for i := range h.Len() {
 		if out := h.Out(i); !decode.IsNil(out) && !statesSuccess[h.F(i)] {
@@ -154,7 +157,7 @@ func holdersRelease(h *history.Raw) bool {
 	for i := range h.Len() {
 		f := decode.SqueezeName(h.F(i))
 		refused := history.ResultOf(h.Out(i)) == history.ResultRefused || h.Out(i) == history.Null && statesSuccess[h.F(i)]
-		if h.Outcome(i) == history.Fail || refused && !isRelease(f) {
+		if h.Outcome(i) == history.Fail || refused && !releases(f) {
 			continue
 		}
 		who := hold{h.ClientOf(h.Process(i)), h.Key(i)}
@@ -162,7 +165,7 @@ func holdersRelease(h *history.Raw) bool {
 		if !decode.IsNil(h.In(i)) { // an owner, or permits
 			return false
 		}
-		if s.stopped || s.held != isRelease(f) || known && h.Order == history.ByTime && h.Invoke(i) < s.since {
+		if s.stopped || s.held != releases(f) || known && h.Order == history.ByTime && h.Invoke(i) < s.since {
 			return false
 		}
 		states[who] = state{!s.held, h.Outcome(i) == history.Info, h.Return(i)}

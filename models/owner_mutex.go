@@ -28,6 +28,13 @@ func TryAcquireBy(owner history.Value) OwnedIn { return OwnedIn{"try-acquire", o
 // ReleaseBy gives back what owner holds; it is impossible for anyone else.
 func ReleaseBy(owner history.Value) OwnedIn { return OwnedIn{"release", owner} }
 
+// refusedRelease is the name of a release that answered false, because its owner did not hold the lock. It changes
+// nothing. readAnswers gives such a release this name, so that nothing takes it for the end of a hold.
+const refusedRelease = "refused-release"
+
+// isRelease reports whether f is a release, refused or not.
+func isRelease(f string) bool { return f == "release" || f == refusedRelease }
+
 // holder is the owner of an input. Without one, what is held by nobody would
 // look free.
 func (in OwnedIn) holder() history.Value {
@@ -75,10 +82,10 @@ func acquired[S any](f string, can bool, s, next S) (_ S, out history.Value, ok 
 	return next, history.Bool(can), true
 }
 
-// attemptFailed holds for an attempt that did not get the lock, the only
-// read-only operation of a lock.
+// attemptFailed holds for an attempt that did not get the lock and for a refused release, the only
+// read-only operations of a lock.
 func attemptFailed(in OwnedIn, out *history.Value) bool {
-	return in.F != "release" && out != nil && *out == history.False
+	return in.F == refusedRelease || in.F != "release" && out != nil && *out == history.False
 }
 
 func ownerMutexApply(s history.Value, in OwnedIn) (next, out history.Value, ok bool) {
@@ -88,6 +95,8 @@ func ownerMutexApply(s history.Value, in OwnedIn) (next, out history.Value, ok b
 		return acquired(in.F, isFree, s, who)
 	case "release":
 		return history.Absent, history.Absent, s == who
+	case refusedRelease:
+		return s, history.False, s != who
 	}
 	panic(noSuch("owner-mutex", in.F))
 }
@@ -113,7 +122,7 @@ func owned(f string, aliases []string, answer string) decode.Operation[OwnedIn, 
 	if answer != "" {
 		o.Returns = decode.Answer.Noting(answer)
 	}
-	if f != "release" {
+	if !isRelease(f) {
 		o.Asks = decode.WhetherGranted
 	}
 	return o
@@ -122,10 +131,14 @@ func owned(f string, aliases []string, answer string) decode.Operation[OwnedIn, 
 const attemptDoc = "whether it took the lock"
 
 func ownedOps() []decode.Operation[OwnedIn, history.Value] {
+	refused := owned(refusedRelease, nil, "")
+	refused.Returns = decode.Answer.Where("false", func(v history.Value) bool { return v == history.False }).
+		Noting("Pinyon itself gives this name to a release that answered false")
 	return []decode.Operation[OwnedIn, history.Value]{
 		owned("acquire", []string{"lock"}, ""),
 		owned("try-acquire", []string{"try-lock"}, attemptDoc),
 		owned("release", []string{"unlock"}, ""),
+		refused,
 	}
 }
 
@@ -136,7 +149,7 @@ func ownerMutexEntry() Entry {
 		Initial:     "The lock starts free.",
 		fromUnknown: learning(learnOwner(func(owner history.Value) history.Value { return owner })),
 		Traits:      traits.Of{Family: traits.Lock, Inference: likeMutex},
-		prepare:     lockFeatures{owners: true}.prepare,
+		prepare:     lockFeatures{owners: true, refusesReleases: true}.prepare,
 	}, ownedOps(), func(initial history.Value) (spec.Model[history.Value, OwnedIn, history.Value], error) {
 		return OwnerMutex(), free(initial)
 	})

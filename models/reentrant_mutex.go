@@ -48,6 +48,8 @@ func reentrantApply(s Hold, in OwnedIn) (next Hold, out history.Value, ok bool) 
 			next = Hold{s.Owner, s.Depth - 1}
 		}
 		return next, history.Absent, s.Owner == who
+	case refusedRelease:
+		return s, history.False, s.Owner != who
 	}
 	panic(noSuch("reentrant-mutex", in.F))
 }
@@ -58,7 +60,7 @@ func reentrantMutexEntry() Entry {
 		Doc:     "A lock that its holder may acquire again. It is free after as many releases as acquires.",
 		Initial: "The lock starts free.",
 		Traits:  traits.Of{Family: traits.Lock, Inference: likeMutex},
-		prepare: lockFeatures{owners: true}.prepare,
+		prepare: lockFeatures{owners: true, refusesReleases: true}.prepare,
 	}, ownedOps(), func(initial history.Value) (spec.Model[Hold, OwnedIn, history.Value], error) {
 		return ReentrantMutex(), free(initial)
 	})

@@ -128,21 +128,33 @@ func learnMutex(struct{}, MutexIn, *history.Value) ([]bool, []struct{}) {
 	return []bool{false, true}, nil
 }
 
-// learnOwner returns the learner of a lock that knows its owner. Its clue is true once a refused attempt has shown
-// that some unknown owner holds the lock. heldBy makes the state in which an owner holds it, or in which it is
-// free if the owner is Absent.
+// ownerClues is what refusals have shown about a lock whose holder is not known yet.
+type ownerClues struct {
+	held       bool // an attempt was refused, so somebody holds the lock
+	notHolders Map  // its keys are the owners whose release was refused
+}
+
+// learnOwner returns the learner of a lock that knows its owner. heldBy makes the state in which an owner holds it, or
+// in which it is free if the owner is Absent.
 //
 //go:noinline
-func learnOwner[S comparable](heldBy func(owner history.Value) S) learner[S, bool, OwnedIn, history.Value] {
-	return func(held bool, in OwnedIn, out *history.Value) (found []S, rest []bool) {
-		if in.F == "release" {
+func learnOwner[S comparable](heldBy func(owner history.Value) S) learner[S, ownerClues, OwnedIn, history.Value] {
+	return func(clues ownerClues, in OwnedIn, out *history.Value) (found []S, rest []ownerClues) {
+		switch {
+		case in.F == refusedRelease:
+			clues.notHolders = clues.notHolders.put(in.Owner, history.True)
+			return nil, []ownerClues{clues}
+		case in.F == "release" && clues.notHolders.has(in.Owner):
+			return nil, nil
+		case in.F == "release":
 			return []S{heldBy(in.Owner)}, nil
 		}
-		if !held {
+		if !clues.held {
 			found = []S{heldBy(history.Absent)}
 		}
 		if in.F == "try-acquire" && (out == nil || *out == history.False || *out == history.Null) {
-			rest = []bool{true}
+			clues.held = true
+			rest = []ownerClues{clues}
 		}
 		return found, rest
 	}

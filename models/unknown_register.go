@@ -62,13 +62,18 @@ func learnValue(clues valueClues, in KVIn, out *history.Value) (found []history.
 	case in.F == "get-or-put":
 		found = []history.Value{history.Null}
 		rest = []valueClues{excluding(clues, history.Null)}
-	case in.F == answeredDelete && out != nil && *out == history.True:
+	case in.F == "replace" && out == nil:
+		if couldBe(history.Null, clues) {
+			found = []history.Value{history.Null}
+		}
+		return append(found, unseenValue), nil
+	case (in.F == answeredDelete || in.F == "replace") && out != nil && *out == history.True:
 		return []history.Value{unseenValue}, nil // the key existed, which no clue can contradict
-	case in.F == listedName && out == nil:
+	case (in.F == listedName || in.F == "exists") && out == nil:
 		rest = []valueClues{clues}
-	case in.F == listedName:
+	case in.F == listedName, in.F == "exists" && *out == history.True:
 		rest = []valueClues{excluding(clues, history.Null)}
-	case in.F == answeredDelete && out != nil:
+	case in.F == answeredDelete && out != nil, in.F == "replace", in.F == "exists":
 		found = []history.Value{history.Null}
 	case in.F == "cas":
 		found = []history.Value{in.Value}
@@ -108,7 +113,9 @@ type initialGuess struct {
 	value   history.Value
 	seen    int64 // when that read returned
 	certain bool  // no operation ever writes value
-	derived bool  // the key has appends or adds, so a value that was read need not be the initial or a written one
+	// derived says that the key has appends, adds or replaces. These name no value that they write, so a value that was
+	// read need not be the initial one or a known written one.
+	derived bool
 }
 
 // useOf says what operation i of a View does to its register. It returns the value that the operation reads
@@ -201,7 +208,7 @@ func guessInitials(v *history.View, use useOf) map[string]*initialGuess {
 			if call, ok := firstWrite[u.Writes]; u.Writing && (!ok || v.Call[i] < call) {
 				firstWrite[u.Writes] = v.Call[i]
 			}
-			g.derived = g.derived || f == "add" || f == "append"
+			g.derived = g.derived || f == "add" || f == "append" || f == "replace"
 			if known && u.Demanding {
 				valueRead[n] = u.Demands
 			}

@@ -23,7 +23,7 @@ func TestValuesSayTheSame(t *testing.T) {
 		for _, f := range []string{"read", "write", "cas"} {
 			sameValues(t, CasRegister(initial), RegisterIn{F: f, Value: a, To: b}, known)
 		}
-		for _, f := range []string{"get", "put", "cas", "delete", "append", "add"} {
+		for _, f := range []string{"get", "put", "cas", "delete", "append", "add", "replace", "exists"} {
 			sameValues(t, KV(initial), KVIn{F: f, Value: a, To: b}, known)
 		}
 	}

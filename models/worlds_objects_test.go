@@ -348,14 +348,16 @@ func valueWorlds(model string, fs ...string) worlds[string] {
 	o.choose = func(r *worldRun[string], op *worldOp[string]) {
 		from, to := anyOf(r.Rand, o.starts...), anyOf(r.Rand, o.starts...)
 		op.f = anyOf(r.Rand, fs...)
-		op.in = map[string]string{"write": to, "cas": "[" + from + "," + to + "]", "add": "1", "append": `"x"`}[op.f]
+		op.in = map[string]string{"write": to, "replace": to, "cas": "[" + from + "," + to + "]", "add": "1", "append": `"x"`}[op.f]
 		op.run = func(w string, _ int, may func(string, string)) {
 			switch n, err := strconv.Atoi(w); {
 			case op.f == "read":
 				may(w, w)
-			case op.f == "write", op.f == "cas" && w == from:
+			case op.f == "exists":
+				may(w, strconv.FormatBool(w != "null"))
+			case op.f == "write", op.f == "cas" && w == from, op.f == "replace" && w != "null":
 				may(to, "true")
-			case op.f == "cas":
+			case op.f == "cas", op.f == "replace":
 				may(w, "false")
 			case op.f == "add" && (err == nil || w == "null"):
 				may(strconv.Itoa(n+1), strconv.Itoa(n+1))

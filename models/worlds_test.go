@@ -237,6 +237,11 @@ func TestWorlds(t *testing.T) {
 	t.Run("lease-owners", leaseWorlds(false, true).test)
 	t.Run("unknown-register", valueWorlds("cas-register", "read", "read", "write", "cas").test)
 	t.Run("unknown-kv", valueWorlds("kv", "read", "read", "write", "cas", "cas", "add", "append").test)
+	t.Run("unknown-presence", valueWorlds("kv", "read", "write", "cas", "replace", "replace", "exists", "append").test)
+	known := valueWorlds("kv", "read", "write", "replace", "replace", "exists")
+	known.starts = known.starts[:1] // so that the fast paths apply
+	known.rare = nil
+	t.Run("presence", known.test)
 	t.Run("unknown-mixed", mixedWorlds().test)
 	t.Run("page-cache", testPageCacheScan)
 }

@@ -148,6 +148,8 @@ func (sc *scope) seen(x int32) history.Value {
 	switch pair, _ := in.Elems(); {
 	case sc.is(x, "delete"), history.IsConditional(sc.v.FName[sc.v.F[x]]) && !history.IsCas(sc.v.FName[sc.v.F[x]]):
 		return history.Null // a delete and a put-if-absent ask whether the value is absent
+	case sc.is(x, "exists"), sc.is(x, "replace"):
+		return history.Null // and so do these
 	case len(pair) == 2 && !sc.is(x, "swap") && !sc.is(x, "get-or-put"):
 		return pair[0]
 	case in != history.Absent && sc.is(x, "cas") && !history.IsConditional(sc.v.FName[sc.v.F[x]]): // compare-and-delete

@@ -23,6 +23,9 @@ func lockStores() []*Store {
 		newKeyedStore(Store{Model: "owner-mutex", UnknownStart: true, violation: twoHolders}, lock{}.choose),
 		newKeyedStore(Store{Model: "owner-mutex", Variant: "sessions", InfersFormat: true, timeoutsAreNoOps: true,
 			violation: twoHolders}, lock{sessions: true}.choose),
+		newKeyedStore(Store{Model: "owner-mutex", Variant: "refusals", UnknownStart: true, InfersFormat: true,
+			violation: twoHolders},
+			lock{refusesReleases: true}.choose),
 		newKeyedStore(Store{Model: "reentrant-mutex", violation: twoHolders}, lock{reentrant: true}.choose),
 		newKeyedStore(Store{Model: "reentrant-mutex", Variant: "sessions", InfersFormat: true, timeoutsAreNoOps: true,
 			violation: twoHolders}, lock{reentrant: true, sessions: true}.choose),
@@ -42,6 +45,8 @@ type lock struct {
 	reentrant      bool // the holder may acquire the lock again
 	fenced         bool // an acquire returns a fencing token: a number that grows with each grant
 	sessions       bool // every two clients share a session, which owns the lock and which only the outputs name
+
+	refusesReleases bool // a release by another than the holder answers false, instead of failing
 }
 
 // lockState is the state of an exclusive lock.
@@ -79,6 +84,8 @@ func (l lock) choose(s *lockState, c *client) call {
 		switch {
 		case f == "release" && (holds() || l.anyoneReleases && s.depth > 0):
 			s.depth--
+		case f == "release" && l.refusesReleases:
+			return "false"
 		case f == "release":
 			return rejected
 		case s.depth > 0 && !(holds() && l.reentrant):

@@ -35,6 +35,8 @@ func registerStores() []*Store {
 			register("get", "get", "put", "cas", "delete")),
 		newStore(Store{Model: "kv", Variant: "sync.Map", UnknownStart: true, InfersFormat: true, violation: lostSwap},
 			syncMap),
+		newKeyedStore(Store{Model: "kv", Variant: "presence", UnknownStart: true, violation: staleRead},
+			register("get", "get", "put", "replace", "replace", "exists", "delete")),
 		newKeyedStore(Store{Model: "kv", Variant: "append", UnknownStart: true, violation: lostAppend}, appendable),
 		newKeyedStore(Store{Model: "versioned-kv", violation: versionUsedTwice}, versioned),
 		newKeyedStore(Store{Model: "counter", UnknownStart: true, violation: lostAdd},
@@ -66,6 +68,15 @@ func register(ops ...string) chooser[int] {
 			return call{f: f, apply: func() string {
 				*held = 0
 				return ""
+			}}
+		case "exists":
+			return call{f: f, apply: func() string { return toJSON(*held != 0) }}
+		case "replace":
+			return call{f: f, in: toJSON(v), apply: func() string {
+				if *held != 0 {
+					*held = v
+				}
+				return toJSON(*held != 0)
 			}}
 		case "cas":
 			from := pick(c, *held, *held, c.newValue()) // mostly the current value, so that it can succeed

@@ -75,21 +75,33 @@ func NewBinder(h *history.Raw, t Table, o Options) (*Binder, error) {
 	b := &Binder{Reading: Reading{History: h, Options: o}, model: t.Model, Ops: t.Ops, nilUnknown: unknown}
 	exact := h.Format == "" || h.Format == "native" || h.Format == "jepsen-edn" || h.Header.Completions != ""
 	b.mayRepeatInput = !exact
-	for i := 0; err == nil && t.Prepare != nil && i < h.Len(); i++ {
-		if b.decoderNamed(h.F(i)) == nil {
-			err = b.UnknownName(i)
-		}
+	if err == nil && t.Prepare != nil {
+		err = b.checkNames()
 	}
 	if err == nil {
 		err = b.settleAnswers()
 	}
 	if err == nil && t.Prepare != nil {
-		err = t.Prepare(&b.Reading, func(i int) string { return b.Canonical(h.F(i)) })
+		err = t.Prepare(&b.Reading, func(i int) string { return b.Canonical(b.History.F(i)) })
 	}
 	if err == nil && h.Header.Completions != "" {
 		b.complete()
 	}
 	return b, err
+}
+
+// checkNames returns the error for the first operation whose name the model does not have, or nil.
+func (b *Binder) checkNames() error {
+	isUnknown := func(f string) bool { return b.decoderNamed(f) == nil }
+	if !slices.ContainsFunc(b.History.OperationNames(), isUnknown) {
+		return nil
+	}
+	for i := range b.History.Len() {
+		if isUnknown(b.History.F(i)) {
+			return b.UnknownName(i)
+		}
+	}
+	return nil
 }
 
 // AllOps decodes all operations.

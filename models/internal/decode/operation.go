@@ -25,7 +25,7 @@ type Operation[In, Out any] struct {
 	// meaning of an answer, such as null, may depend on the outputs of other calls.
 	Asks Question
 	// InputIfAnswered returns the input to use instead, for a call whose output is known.
-	InputIfAnswered func(out Out) In
+	InputIfAnswered func(in In, out Out) In
 	// NilRead marks a read whose output of null means "not recorded" if Options.NilRead says so.
 	NilRead bool
 	// Happened is the output to use for a completed call that has none. It is for operations of which the model
@@ -137,8 +137,9 @@ func Decoders[In, Out any](ops []Operation[In, Out]) []Decoder {
 		}
 		if o.InputIfAnswered != nil {
 			d.inputIfAnswered = func(toIn, from any) {
-				if out, ok := from.(*Out); ok {
-					store(toIn, o.InputIfAnswered(*out))
+				in, wantsIn := toIn.(*In)
+				if out, ok := from.(*Out); ok && wantsIn {
+					*in = o.InputIfAnswered(*in, *out)
 				}
 			}
 		}

@@ -90,7 +90,7 @@ func writes(o op) string {
 		return ""
 	case strings.HasSuffix(o.F, "delete"), o.F == "clear":
 		return "null"
-	case slices.Contains([]string{"put", "put-with-ttl", "enqueue", "insert"}, o.F) && o.result() == "false", o.F == "get-or-put" && number.MatchString(o.result()):
+	case slices.Contains([]string{"put", "put-with-ttl", "enqueue", "insert", "replace"}, o.F) && o.result() == "false", o.F == "get-or-put" && number.MatchString(o.result()):
 		return ""
 	case slices.Contains([]string{"read", "get", "contains", "remove", "trim"}, o.F):
 		return ""
@@ -100,10 +100,11 @@ func writes(o op) string {
 
 // sees is the value that o found, or "".
 func sees(o op) string {
-	if o.F == "delete" && o.result() == "0" {
+	asksPresence := o.F == "exists" || o.F == "replace"
+	if o.F == "delete" && o.result() == "0" || asksPresence && o.result() == "false" {
 		return "null"
 	}
-	if o.F == "delete" && o.result() == "1" { // a count, not a value
+	if o.F == "delete" && o.result() == "1" || asksPresence { // a count, not a value
 		return ""
 	}
 	if from, _, _ := strings.Cut(strings.Trim(o.In, "[]"), ","); o.F == "cas" || o.F == "compare-and-delete" {

@@ -1,0 +1,15 @@
+package main
+
+// These rules cover replace and exists of the model kv, refused releases, and numbers that stand for text.
+var _ = add([]mutation{
+	by("models", "TestReplaceAndExists", "A replace does not create its key.", "models/kv.go",
+		`isPresent(s, in.To, gone) == history.False`, `false`),
+	by("models", "TestReplaceAndExists", "A conflict does not show that a key is absent.", "models/kv_presence.go",
+		`history.WordOf(r.Out) != history.WordConflict`, `true`),
+	by("models", "TestRefusedRelease", "The release of the holder is never refused.", "models/owner_mutex.go",
+		`history.False, s != who`, `history.False, true`),
+	by("models", "TestRefusedRelease", "Whose release was refused is not the unknown holder.", "models/unknown.go",
+		`clues.notHolders.has(in.Owner)`, `false`),
+	by("models", "TestNumbersInTablesCanBeAppendedTo", "A key that starts as a number keeps its numbers.",
+		"models/kv_digits.go", `numberAsText(initial) == initial`, `true`),
+})

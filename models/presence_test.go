@@ -1,0 +1,69 @@
+package models_test
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestReplaceAndExists(t *testing.T) {
+	expectNative(t, "", [][3]string{
+		{"kv", `a replace k 5 "NOT_STORED"; a exists k - 0; a put k 6 -; a replace k 7 "STORED"; a get k - 7`, "consistent"},
+		{"kv", "a replace k 5 true", "violation"},
+		{"kv", "a replace k 5 404; a get k - 5", "violation"},
+		{"kv", "a put k 5 -; a replace k 6 false", "violation"},
+		{"kv", "p replace k 5 ?; a get k - 5", "violation"},
+		{"kv", "a put k 4 -; p replace k 5 ?; a get k - 5", "consistent"},
+		{"kv", `a put k 5 -; a setxx k 6 "OK"; a setxx j 6 null; a exists k - 200; a exists j - 404`, "consistent"},
+		{"kv", "a put k 5 -; a replace k 6 -", "got nothing"},
+		{"kv", "a put k 5 -; a replace k 6 409", "got 409"},
+		{"kv", "a exists k - true", "violation"},
+		{"kv", "a put k 5 -; a exists k - false", "violation"},
+		{"kv", `a put k 5 -; a replace k 6 true; a scan - - [["k",5]]`, "violation"},
+	})
+	expectNative(t, `,"initial":0`, [][3]string{
+		{"kv", "a exists k - false; a put k 0 -; a exists k - true; a replace k 5 true; a get k - 5", "consistent"},
+		{"kv", "a replace k 5 false; a get k - 5", "violation"},
+		{"kv", "a put k 5 -; a exists k - false", "violation"},
+	})
+}
+
+func TestRefusedRelease(t *testing.T) {
+	for model, granted := range map[string]string{"owner-mutex": "-", "reentrant-mutex": "-", "fenced-mutex": "7"} {
+		held := "a lock k - " + granted + "; "
+		expectNative(t, "", [][3]string{
+			{model, "b unlock k - false; " + held + `b unlock k - "no"; a unlock k - true; a unlock k - false`, "consistent"},
+			{model, held + "a unlock k - false", "violation"},
+			{model, held + "b unlock k - false; b lock k - " + strings.Replace(granted, "7", "8", 1), "violation"},
+			{model, `a lock k {"owner":"x"} ` + granted + `; a unlock k {"owner":"y"} false; a unlock k - -`, "consistent"},
+			{model, `a lock k {"owner":"x"} ` + granted + `; b unlock k {"owner":"x"} false`, "violation"},
+		})
+	}
+	expectNative(t, `,"initial_unknown":true`, [][3]string{
+		{"owner-mutex", "a unlock k - false; b unlock k - -", "consistent"},
+		{"owner-mutex", "a unlock k - false; a unlock k - -", "violation"},
+	})
+	expectNative(t, "", [][3]string{
+		{"owner-mutex", "a lock k - -; b unlock k - 0", "may mean that it did not succeed"},
+		// A holder of one mode may be refused when it releases the other.
+		{"rw-mutex", "a rlock k - -; a wunlock k - false", "got false"},
+		// A refused acquire does not change the owner of its client either.
+		{"owner-mutex", `a lock k {"owner":"x"} true; a lock k {"owner":"y"} false; a unlock k - -`, "consistent"},
+	})
+}
+
+func TestNumbersInTablesCanBeAppendedTo(t *testing.T) {
+	for _, row := range [][3]string{
+		{"", `a put k 10 -; a append k "a" -; a get k - "10a"`, "consistent"},
+		{"", `a put k 1 1; a get k - 1; a append k 0 -; a cas k [10,7] 1; a swap k 8 7; a get k - 8`, "consistent"},
+		{"", `a put k 10 10; a append k "a" -; a get k - 10`, "violation"},
+		{"", `a put k 10 -; a append k "a" -; a put n 1 -; a add n 1 2`, "consistent"},
+		{"", `a put k 10 -; a incr k - 11; a append k "a" -`, "cannot check both"},
+		{`,"initial":0`, `a get k - 0; a put k "b" -; a append k "a" -; a get k - "ba"`, "consistent"},
+	} {
+		h := nativeScript(t, row[0], row[1])
+		h.Format = "table"
+		if got := outcome("kv", h, ""); !strings.Contains(got, row[2]) {
+			t.Errorf("%s: got %s, want %s", row[1], got, row[2])
+		}
+	}
+}
