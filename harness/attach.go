@@ -15,6 +15,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/redact"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/phrase"
 )
@@ -149,7 +150,7 @@ func (a *Attached) attach(ctx context.Context, site Site) error {
 		id := request.Nodes[i]
 		request.Addresses[id] = u.String()
 		a.addresses[id] = map[string]string{adapter.ClientPort: u.String()}
-		a.Endpoints = append(a.Endpoints, Endpoint{Node: id, URL: displayURL(u)})
+		a.Endpoints = append(a.Endpoints, Endpoint{Node: id, URL: redact.DisplayURL(u)})
 	}
 	request.Routes = a.addresses
 	// The reply has the fields of a claim, and of an Attachment: what the run will write, how to remove that by

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"pinyon/harness/internal/redact"
 	"pinyon/internal/algo"
 )
 
@@ -28,7 +29,7 @@ func TestParseSite(t *testing.T) {
 		"u:sesame@a":                                "no scheme",
 	} {
 		site, err := ParseSite([]string{text}, nil)
-		got := strings.Join(algo.Map(site.urls, displayURL), " ")
+		got := strings.Join(algo.Map(site.urls, redact.DisplayURL), " ")
 		if err == nil && got != want || err != nil && (!strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "sesame")) {
 			t.Errorf("%q: got %q, %v; want %q", text, got, err, want)
 		}

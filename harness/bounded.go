@@ -77,7 +77,7 @@ func (c *cluster) trimRecords() (crashed bool, err error) {
 		}
 		n.incarnations = kept
 		crashed = crashed || slices.ContainsFunc(n.backgroundExits, func(e backgroundExit) bool { return e.isCrash })
-		err = errors.Join(err, n.log.rotate())
+		err = errors.Join(err, n.log.Rotate(maxLog))
 	}
 	return crashed, err
 }

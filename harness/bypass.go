@@ -11,6 +11,8 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/process"
+	"pinyon/harness/internal/sockets"
 )
 
 // bypassEvery is how often the connection table is read during a run.
@@ -27,12 +29,12 @@ const bypassWithin = 10 * time.Second
 
 // bypass is a connection to a node that no proxy is known to hold.
 type bypass struct {
-	connection
+	sockets.Connection
 	from, to string // nodes; from is "" for any other process
 }
 
 func (b bypass) String() string {
-	return fmt.Sprintf("from %s (%s) to %s (%s)", cmp.Or(b.from, "a client"), b.local, b.to, b.remote)
+	return fmt.Sprintf("from %s (%s) to %s (%s)", cmp.Or(b.from, "a client"), b.Local, b.to, b.Remote)
 }
 
 // guardLinks watches for a bypass until end is called. A bypass would make link
@@ -110,13 +112,13 @@ func (c *cluster) bypasses() (list []bypass, err error) {
 	members, owners := c.nodesByPID(), map[string]string{}
 	findOwners := func() {
 		for pid, id := range members {
-			for _, inode := range socketsOf(pid) {
+			for _, inode := range sockets.Of(pid) {
 				owners[inode] = id
 			}
 		}
 	}
 	findOwners()
-	table, err := connections("/proc/net")
+	table, err := sockets.Connections("/proc/net")
 	if err != nil {
 		return nil, err
 	}
@@ -131,11 +133,11 @@ func (c *cluster) bypasses() (list []bypass, err error) {
 	proxies := c.network.Outgoing()
 	for e, inode := range table {
 		from := owners[inode]
-		to := cmp.Or(listens[e.remote], owners[table[connection{e.remote, e.local}]])
+		to := cmp.Or(listens[e.Remote], owners[table[sockets.Connection{Local: e.Remote, Remote: e.Local}]])
 		switch {
 		case to == "" || from == to:
-		case from != "" && ports[e.local.Port()] != from, // not the accepting end
-			from == "" && ports[e.remote.Port()] == to && !slices.Contains(proxies, e.local.String()):
+		case from != "" && ports[e.Local.Port()] != from, // not the accepting end
+			from == "" && ports[e.Remote.Port()] == to && !slices.Contains(proxies, e.Local.String()):
 			list = append(list, bypass{e, from, to})
 		}
 	}
@@ -145,9 +147,9 @@ func (c *cluster) bypasses() (list []bypass, err error) {
 
 // nodesByPID maps every process of the store to its node.
 func (c *cluster) nodesByPID() map[int]string {
-	tree, members := readProcessTree(), map[int]string{}
+	tree, members := process.ReadTree(), map[int]string{}
 	for _, id := range c.topo.Nodes {
-		for _, pid := range c.process(id).members(tree) {
+		for _, pid := range c.process(id).Members(tree) {
 			members[pid] = id
 		}
 	}

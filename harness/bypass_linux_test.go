@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
-	"os"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
@@ -16,6 +14,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/sockets"
 )
 
 func init() { helpers["dials"] = runDialer }
@@ -90,7 +89,7 @@ func partitioned(target Target) Config {
 
 func TestBypassStopsTheRun(t *testing.T) {
 	t.Parallel()
-	held, other, err := reserve()
+	held, other, err := sockets.Reserve()
 	must(t, err)
 	defer held.Close()
 	for _, test := range []struct{ name, side, to, hold string }{
@@ -177,16 +176,4 @@ func TestBypassWatchTimesOut(t *testing.T) {
 			t.Errorf("error %v, notices %q; want one notice", err, sum.Notices)
 		}
 	})
-}
-
-// Repeated rows are one connection, closed ones are skipped, and tcp6 may be missing.
-func TestConnectionTable(t *testing.T) {
-	dir := t.TempDir()
-	row := "   1: 0100007F:964A 0100007F:898B 01 00000000:000000E7 02:00000422 00000000     0        0 1841389 4\n"
-	must(t, os.WriteFile(filepath.Join(dir, "tcp"), []byte("  sl  local_address rem_address   st\n"+row+strings.Replace(row, "B 01 ", "C 06 ", 1)+row), 0o644))
-	got, err := connections(dir)
-	want := connection{netip.MustParseAddrPort("127.0.0.1:38474"), netip.MustParseAddrPort("127.0.0.1:35211")}
-	if err != nil || len(got) != 1 || got[want] != "1841389" {
-		t.Errorf("%v, %v; want %v", got, err, want)
-	}
 }

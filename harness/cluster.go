@@ -15,7 +15,9 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/nodelog"
 	"pinyon/harness/internal/privatenet"
+	"pinyon/harness/internal/process"
 )
 
 // admin is the name under which the harness itself speaks to nodes: through
@@ -52,10 +54,9 @@ type cluster struct {
 // node is one node and its process.
 type node struct {
 	spec         NodeSpec
-	process      *process
+	process      *process.Process
 	incarnations []incarnation // all its processes so far; the last is process
-	log          *nodeLog
-	scrub        func(string) string // hides secrets in a line that is quoted from the log; nil if none are known
+	log          *nodelog.Log
 	paused       bool
 	// foundTaken says that another program listened on one of its ports at its first start.
 	foundTaken bool
@@ -107,7 +108,7 @@ func prepareCluster(target Target, topo faultnet.Topology, dir string, seed uint
 		if err != nil {
 			return c, err
 		}
-		log, err := openNodeLog(filepath.Join(dir, "node-"+id+".log"))
+		log, err := nodelog.Open(filepath.Join(dir, "node-"+id+".log"))
 		if err != nil {
 			return c, err
 		}
@@ -177,9 +178,9 @@ func (c *cluster) allStarted(ctx context.Context) error {
 	for _, id := range c.topo.Nodes {
 		p := c.process(id)
 		if c.nodes[id].foundTaken {
-			_ = p.wait(ctx) // ended tells how
+			_ = p.Wait(ctx) // ended tells how
 		}
-		if !p.alive() {
+		if !p.Alive() {
 			return c.exitError(id)
 		}
 	}
@@ -189,19 +190,11 @@ func (c *cluster) allStarted(ctx context.Context) error {
 // banner marks each start in the node's log.
 func (n *node) banner() string { return "-- " + n.spec.ID + " starts" }
 
-// withoutSecrets returns a line of the node's log in the form in which a message may quote it.
-func (n *node) withoutSecrets(line string) string {
-	if n.scrub != nil {
-		return n.log.hide(n.scrub(line))
-	}
-	return n.log.hide(Redact(line))
-}
-
 // nodeNotices returns what a user should know about how the nodes behaved, apart from their exits.
 func (c *cluster) nodeNotices(plan *faultnet.Schedule) []string {
 	notices := slices.Concat(c.udpNotices(plan), c.sharedSocketNotices())
 	for _, id := range c.startedNodes() {
-		notices = append(notices, c.nodes[id].log.notices(id)...)
+		notices = append(notices, c.nodes[id].log.Notices(id)...)
 	}
 	return notices
 }
@@ -239,7 +232,7 @@ func (c *cluster) awaitResponse(ctx context.Context, id string) error {
 			err = described.checkReady(ctx, id)
 		}
 		switch {
-		case !c.process(id).alive():
+		case !c.process(id).Alive():
 			return c.exitError(id)
 		case err == nil:
 			return nil
@@ -290,19 +283,19 @@ func (c *cluster) used() map[faultnet.Link]bool {
 func (c *cluster) kill(id string) error {
 	c.network.Aim(id, "")
 	p := c.process(id)
-	p.doom() // first, because aborting a call that the disk holds sends the signal
+	p.Doom() // first, because aborting a call that the disk holds sends the signal
 	c.abortDiskCalls(id)
-	return p.kill()
+	return p.Kill()
 }
 
 // isUp reports whether a node's process exists. It may be paused.
 func (c *cluster) isUp(id string) bool {
 	p := c.process(id)
-	return p != nil && p.alive()
+	return p != nil && p.Alive()
 }
 
 // process is that of a node: of now, a restart gives it another.
-func (c *cluster) process(id string) *process {
+func (c *cluster) process(id string) *process.Process {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	return c.nodes[id].process
@@ -319,7 +312,7 @@ func (c *cluster) restart(ctx context.Context, id string, launched func()) error
 	defer cancel()
 	defer c.disks.trackRestart(id)()
 	var err error
-	if p := c.process(id); p != nil && !p.doomed.Load() {
+	if p := c.process(id); p != nil && !p.Doomed() {
 		err = c.kill(id) // the node has exited by itself, and may have left other processes and its mount behind
 	}
 	if err == nil {
@@ -333,7 +326,7 @@ func (c *cluster) restart(ctx context.Context, id string, launched func()) error
 		return err
 	}
 	err = c.awaitResponse(ctx, id)
-	if !c.process(id).alive() {
+	if !c.process(id).Alive() {
 		c.network.Aim(id, "") // its port may be another's now
 	}
 	return err
@@ -344,7 +337,7 @@ func (c *cluster) pause(id string) error {
 	c.nodes[id].paused = true
 	c.mutex.Unlock()
 	c.finishDiskCalls(id)
-	return c.process(id).pause() // unlocked, so that several nodes stop at once
+	return c.process(id).Pause() // unlocked, so that several nodes stop at once
 }
 
 func (c *cluster) resume(id string) error {
@@ -355,7 +348,7 @@ func (c *cluster) resume(id string) error {
 		return nil
 	}
 	n.paused = false
-	return n.process.resume()
+	return n.process.Resume()
 }
 
 // mainPIDs are the main processes of the nodes that are up.
@@ -364,8 +357,8 @@ func (c *cluster) mainPIDs() map[string]int {
 	defer c.mutex.Unlock()
 	m := map[string]int{}
 	for id, n := range c.nodes {
-		if n.process != nil && n.process.alive() {
-			m[id] = n.process.pid()
+		if n.process != nil && n.process.Alive() {
+			m[id] = n.process.PID()
 		}
 	}
 	return m
@@ -384,7 +377,7 @@ func (c *cluster) freeze() (err error) {
 	c.frozen = true
 	c.mutex.Unlock()
 	for _, id := range c.startedNodes() {
-		if failed := c.pause(id); c.process(id).alive() {
+		if failed := c.pause(id); c.process(id).Alive() {
 			err = errors.Join(err, failed)
 		}
 	}
@@ -397,7 +390,7 @@ func (c *cluster) close() (err error) {
 	async.Each(c.topo.Nodes, func(i int, id string) {
 		if n := c.nodes[id]; n != nil {
 			if p := c.process(id); p != nil {
-				errs[i] = p.stop()
+				errs[i] = p.Stop()
 			}
 			errs[i] = errors.Join(errs[i], n.log.Close())
 		}

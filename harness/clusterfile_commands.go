@@ -16,6 +16,8 @@ import (
 
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/nodelog"
+	"pinyon/harness/internal/process"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
@@ -78,8 +80,8 @@ type commandOutput struct {
 // are added to the usual environment.
 func (d *clusterFileTarget) runOnNode(ctx context.Context, id, script string, variables ...string) (commandOutput, error) {
 	// The output goes to files in memory, which leave nothing behind.
-	stdout, errStdout := unnamedFile()
-	stderr, errStderr := unnamedFile()
+	stdout, errStdout := process.UnnamedFile()
+	stderr, errStderr := process.UnnamedFile()
 	defer stdout.Close()
 	defer stderr.Close()
 	if err := errors.Join(errStdout, errStderr); err != nil {
@@ -96,16 +98,16 @@ func (d *clusterFileTarget) runOnNode(ctx context.Context, id, script string, va
 		command.User = nobody
 	}
 	// The script runs on the node's host, but without a simulated disk (nil), which only the server gets.
-	running, err := startAt(d.cluster.placeNode(id, nil), command, stdout, stderr)
+	running, err := process.Start(d.cluster.placeNode(id, nil), command.supervised(), stdout, stderr)
 	if err != nil {
 		return commandOutput{}, err
 	}
-	err = running.wait(ctx)
+	err = running.Wait(ctx)
 	if err != nil && ctx.Err() != nil {
 		err = errors.New("it did not finish in time")
 	}
-	err = errors.Join(err, running.kill())
-	output := commandOutput{stdout: linesOf(stdout, 0, -1), stderr: linesOf(stderr, 0, -1)}
+	err = errors.Join(err, running.Kill())
+	output := commandOutput{stdout: nodelog.LinesOf(stdout, 0, -1), stderr: nodelog.LinesOf(stderr, 0, -1)}
 	if all := slices.Concat(output.stdout, output.stderr); err != nil && len(all) > 0 {
 		err = fmt.Errorf("%w: %s", err, phrase.OneLine(d.scrub(all[len(all)-1])))
 	}
@@ -132,7 +134,7 @@ func (d *clusterFileTarget) logOutput(id, label string, output commandOutput) {
 func (d *clusterFileTarget) Recover(ctx context.Context, _ map[string]string) error {
 	var errs []error
 	for _, id := range d.cluster.topo.Nodes {
-		if !d.cluster.process(id).alive() {
+		if !d.cluster.process(id).Alive() {
 			continue // it has crashed, which the run reports anyway
 		}
 		if err := d.runAndLog(ctx, id, "recover", d.file.recover); err != nil {
@@ -173,7 +175,7 @@ func (d *clusterFileTarget) Leader(ctx context.Context, _ map[string]string) (st
 // with or without a scheme, a port and quotation marks.
 func (d *clusterFileTarget) askForLeader(ctx context.Context, id string) (leader string, stderr []string, err error) {
 	server := d.cluster.process(id)
-	if !server.alive() || server.stopped() {
+	if !server.Alive() || server.Stopped() {
 		return "", nil, nil // the command would only wait for it
 	}
 	output, err := d.runOnNode(ctx, id, d.file.leader)

@@ -16,6 +16,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/process"
 )
 
 // serveCorrectly is the shell command that runs a node. The tests pass the test binary as --server would.
@@ -239,7 +240,7 @@ func checkFaultReachesServer(t *testing.T, n *nemesis, kind faultnet.Kind) {
 	t.Helper()
 	c := n.cluster
 	state := func() string {
-		letter, _ := readStat(fmt.Sprintf("/proc/%d/stat", serverPid(c)))
+		letter, _ := process.ReadStat(fmt.Sprintf("/proc/%d/stat", serverPid(c)))
 		return letter
 	}
 	ping := func() error { return c.ping(t.Context(), faultnet.Link{From: admin, To: "n1"}, time.Minute) }
@@ -299,7 +300,7 @@ func TestRecoverCommandRunsBeforeANodeIsReady(t *testing.T) {
 		t.Errorf("evidence %+v, notices %q", evidence, n.recoveryNotices())
 	}
 	for _, id := range c.topo.Nodes {
-		c.nodes[id].log.save()
+		c.nodes[id].log.Save()
 		if log := fileIn(c, "node-"+id+".log"); strings.Count(log, "-- recover: done on "+id) != 1 {
 			t.Errorf("the log of %s should have the command's output once:\n%s", id, log)
 		}

@@ -189,7 +189,7 @@ func (d *clusterFileTarget) Act(
 	}
 	i := slices.IndexFunc(candidates, func(id string) bool {
 		server := d.cluster.process(id)
-		return server.alive() && !server.stopped()
+		return server.Alive() && !server.Stopped()
 	})
 	if i < 0 {
 		return "", fmt.Errorf("no node that could run the action %s is up", action)

@@ -22,6 +22,8 @@ import (
 
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/nodelog"
+	"pinyon/harness/internal/sockets"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
@@ -83,23 +85,23 @@ func (d *clusterFileTarget) Ping(ctx context.Context, address string) error {
 // whyNotListening returns nil if a node can be reached on a port. If portText is empty, any port will do.
 func (d *clusterFileTarget) whyNotListening(id, portText string) error {
 	server := d.cluster.process(id)
-	if !server.alive() {
+	if !server.Alive() {
 		return errors.New("its processes have exited")
 	}
 	wanted, _ := strconv.Atoi(portText)
 	var others []string
 	// These are all listening sockets on the node's host, where the supervisor runs too.
-	for _, l := range listenersSeenBy(server.supervisor) {
-		matches := portText == "" || int(l.port) == wanted
+	for _, l := range sockets.ListenersSeenBy(server.Supervisor) {
+		matches := portText == "" || int(l.Port) == wanted
 		switch {
-		case matches && !l.loopback && server.stopped():
+		case matches && !l.Loopback && server.Stopped():
 			return errors.New("its processes are paused")
-		case matches && !l.loopback:
+		case matches && !l.Loopback:
 			return nil
-		case l.loopback:
-			others = append(others, fmt.Sprintf("%d (only on loopback, which no other host can reach)", l.port))
+		case l.Loopback:
+			others = append(others, fmt.Sprintf("%d (only on loopback, which no other host can reach)", l.Port))
 		default:
-			others = append(others, fmt.Sprint(l.port))
+			others = append(others, fmt.Sprint(l.Port))
 		}
 	}
 	if len(others) == 0 {
@@ -172,12 +174,12 @@ func (d *clusterFileTarget) nodeBlamedBy(err error) string {
 
 // loopbackPorts returns the ports on which a node listens only on loopback.
 func (d *clusterFileTarget) loopbackPorts(id string) []string {
-	listeners := listenersSeenBy(d.cluster.process(id).supervisor)
+	listeners := sockets.ListenersSeenBy(d.cluster.process(id).Supervisor)
 	var ports []string
 	for _, l := range listeners {
-		reachable := func(other listener) bool { return other.port == l.port && !other.loopback }
+		reachable := func(other sockets.Listener) bool { return other.Port == l.Port && !other.Loopback }
 		if !slices.ContainsFunc(listeners, reachable) {
-			ports = append(ports, fmt.Sprint(l.port))
+			ports = append(ports, fmt.Sprint(l.Port))
 		}
 	}
 	slices.Sort(ports)
@@ -235,7 +237,7 @@ func (d *clusterFileTarget) startAndExplain(ctx context.Context) error {
 func (d *clusterFileTarget) failedWait() *startupWait {
 	nodes := d.cluster.topo.Nodes
 	if i := slices.IndexFunc(nodes, d.cluster.crashed); i >= 0 {
-		problem := fmt.Errorf("its processes ended with %v", d.cluster.process(nodes[i]).err)
+		problem := fmt.Errorf("its processes ended with %v", d.cluster.process(nodes[i]).Err)
 		return &startupWait{node: nodes[i], goal: "the server to start",
 			key: "start", script: d.file.start, problem: problem}
 	}
@@ -246,8 +248,8 @@ func (d *clusterFileTarget) failedWait() *startupWait {
 			continue
 		}
 		problem := errors.New("it is still running; a server belongs in the start command")
-		if setup := d.cluster.process(id); !setup.alive() {
-			problem = fmt.Errorf("it ended with %v", setup.err)
+		if setup := d.cluster.process(id); !setup.Alive() {
+			problem = fmt.Errorf("it ended with %v", setup.Err)
 		}
 		return &startupWait{node: id, goal: "the setup command to succeed",
 			key: "setup", script: d.file.setup, problem: problem}
@@ -281,16 +283,16 @@ func (d *clusterFileTarget) explain(wait *startupWait, timedOut bool) error {
 	d.quote(&text, strings.Split(strings.TrimSpace(wait.script), "\n"))
 
 	failed := d.cluster.nodes[wait.node]
-	failed.log.endLine()
+	failed.log.EndLine()
 	// The banner is the line with which the harness itself marks each start in the log.
-	lines := slices.DeleteFunc(failed.log.lastLines(0, failed.log.size(), maxLogTail),
+	lines := slices.DeleteFunc(failed.log.LastLines(0, failed.log.Size(), nodelog.MaxTail),
 		func(line string) bool { return line == failed.banner() })
 	if len(lines) == 0 {
 		fmt.Fprintf(&text, "\n  its log, %s, is empty; the server may log to a file in %s",
 			failed.log.Name(), failed.spec.Dir)
 	} else {
 		fmt.Fprintf(&text, "\n  the end of %s:", failed.log.Name())
-		d.quote(&text, algo.Map(lines[max(0, len(lines)-logLinesShown):], failed.log.hide))
+		d.quote(&text, algo.Map(lines[max(0, len(lines)-logLinesShown):], failed.log.Hide))
 	}
 	return errors.New(text.String())
 }

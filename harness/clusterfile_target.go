@@ -19,6 +19,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/process"
 )
 
 // defaultClusterStartup is how long the nodes of a cluster file may take to start, unless the file says otherwise.
@@ -57,7 +58,7 @@ func ClusterTarget(
 	// secrets.
 	config = d.adapterConfig(config)
 	site := Site{env: file.env}
-	program, err := openProgram(ctx, adapterCommand, config, site.scrubber(), supervisedAt(placement{}, file.env))
+	program, err := openProgram(ctx, adapterCommand, config, site.scrubber(), supervisedAt(process.Placement{}, file.env))
 	if err != nil {
 		return nil, err
 	}
@@ -123,7 +124,7 @@ func (d *clusterFileTarget) moveTo(_ context.Context, c *cluster) (Target, error
 	moved.site, err = d.file.site(c.topo.Nodes, moved.ipOf)
 	moved.scrub = moved.site.scrubber()
 	for _, n := range c.nodes {
-		n.scrub = moved.scrub
+		n.log.Scrub = moved.scrub
 	}
 	return moved, err
 }

@@ -16,6 +16,8 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/nodelog"
+	"pinyon/harness/internal/process"
 	"pinyon/internal/phrase"
 )
 
@@ -115,14 +117,14 @@ func (n *nemesis) runCommand(ctx context.Context, f *FaultCommand, e *Evidence) 
 		return err
 	}
 	defer pipeWriter.Close()
-	stop := shellAfterInput(f.Stop)
+	stop := process.ShellAfterInput(f.Stop)
 	stop.Stdin = pipeReader
 	awaitStop, err := n.cluster.startCommand(stop)
 	if err = errors.Join(err, pipeReader.Close()); err != nil {
 		return fmt.Errorf("fault %s: %w", f.Name, err)
 	}
 	e.From = n.clock.Now()
-	if err = n.cluster.doCommand(shellHolding(f.Start, pipeWriter)); err != nil {
+	if err = n.cluster.doCommand(process.ShellHolding(f.Start, pipeWriter)); err != nil {
 		err = fmt.Errorf("the start command of the fault %s failed: %w", f.Name, err)
 	} else {
 		n.say("%s for %s", f.Name, e.Step.For)
@@ -159,7 +161,7 @@ func (n *nemesis) holdCommand(ctx context.Context, f *FaultCommand, e *Evidence,
 		effects = counters.snapshot(n.clock.Now()).since(before).worseThan(n.healthy, n.cluster.topo.Nodes)
 	}
 	n.mutex.Unlock()
-	if f.Verify != "" && ctx.Err() == nil && n.cluster.doCommand(shellHolding(f.Verify, pipeWriter)) == nil {
+	if f.Verify != "" && ctx.Err() == nil && n.cluster.doCommand(process.ShellHolding(f.Verify, pipeWriter)) == nil {
 		effects = append(effects, "its verify command succeeded")
 	}
 	e.Effect = phrase.Join(effects, "; ", func(s string) string { return s })
@@ -236,8 +238,8 @@ func (c *cluster) startCommand(cmd *exec.Cmd) (wait func() error, err error) {
 	}
 	return func() error {
 		defer discard()
-		err := waitFor(cmd, commandWithin)
-		if lines := linesOf(out, 0, -1); err != nil && len(lines) > 0 {
+		err := process.WaitFor(cmd, commandWithin)
+		if lines := nodelog.LinesOf(out, 0, -1); err != nil && len(lines) > 0 {
 			return fmt.Errorf("%w: %s", err, phrase.OneLine(scrub(lines[len(lines)-1])))
 		}
 		return err

@@ -121,22 +121,8 @@ func TestTwoPortsWithSharedAddresses(t *testing.T) {
 	defer direct.Close()
 	eventually(t, "exactly one bypass", func() bool {
 		list, _ := c.bypasses()
-		return len(list) == 1 && list[0].local.String() == direct.LocalAddr().String()
+		return len(list) == 1 && list[0].Local.String() == direct.LocalAddr().String()
 	})
-}
-
-func TestSocketQueryMatchesTheTable(t *testing.T) {
-	s, err := net.Dial("tcp", echo(t).Addr().String())
-	must(t, err)
-	c := connection{s.LocalAddr().(*net.TCPAddr).AddrPort(), s.RemoteAddr().(*net.TCPAddr).AddrPort()}
-	_, ok := querySocket(c)
-	t.Log("sock_diag works:", ok)
-	eventually(t, "equal inodes", func() bool {
-		table, _ := connections("/proc/net")
-		return table[c] != "" && table[c] == socketInode(c)
-	})
-	s.Close()
-	eventually(t, "no inode", func() bool { return socketInode(c) == "" })
 }
 
 func TestClientsShareTheLinksOfTheirNode(t *testing.T) {

@@ -6,33 +6,20 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"pinyon/consistency/report"
+	"pinyon/harness/internal/nodelog"
+	"pinyon/harness/internal/process"
 	"pinyon/internal/algo"
 )
 
 // This file tells crashes from the deaths that the harness caused. It keeps a record of every process that a node
 // has had, and at the end of a run lists the crashes, each with the line of the node's log that explains it.
 
-// exitInfo says how a process ended. Type process embeds it. The fields from err to polite are set before the process
-// counts as ended.
-type exitInfo struct {
-	// doomed says that the harness has begun to end the process, so that its exit is no crash.
-	doomed   atomic.Bool
-	err      error     // its exit status
-	at       time.Time // when it ended
-	byItself bool      // neither the harness nor the supervisor ended it
-	polite   bool      // it exited with status 0, or by a signal that asks it to stop
-
-	// backgroundExits has the failures of the processes that run beside it. It is closed when the process ends.
-	backgroundExits chan backgroundExit
-}
-
 // incarnation is one process of a node, from a start or restart to its end.
 type incarnation struct {
-	*process
+	*process.Process
 	setup     bool  // it is a setup step, which is meant to exit
 	logOffset int64 // where its output begins in the node's log
 	portTaken bool  // another program was listening on one of the node's ports
@@ -43,11 +30,11 @@ type incarnation struct {
 
 // crashed reports whether the process has exited by itself.
 func (l incarnation) crashed() bool {
-	return !l.alive() && l.byItself && !l.setup && !l.portTaken && !l.excused
+	return !l.Alive() && l.ByItself && !l.setup && !l.portTaken && !l.excused
 }
 
 // killed reports whether the harness has ended the process.
-func (l incarnation) killed() bool { return !l.alive() && !l.byItself && l.doomed.Load() }
+func (l incarnation) killed() bool { return !l.Alive() && !l.ByItself && l.Doomed() }
 
 // crashed reports whether the latest process of a node has exited by itself.
 func (c *cluster) crashed(id string) bool {
@@ -74,7 +61,7 @@ func onlyCrashes(err error) bool {
 
 // exitError returns the error for a node whose process has ended. It quotes the node's log.
 func (c *cluster) exitError(id string) error {
-	err := fmt.Errorf("node %s exited: %v: %s", id, c.process(id).err, c.describeExit(id))
+	err := fmt.Errorf("node %s exited: %v: %s", id, c.process(id).Err, c.describeExit(id))
 	if c.crashed(id) {
 		return crashError{err}
 	}
@@ -98,15 +85,15 @@ func (n *node) exitQuote(i int) string {
 	if i+1 < len(n.incarnations) {
 		end = n.incarnations[i+1].logOffset
 	} else {
-		if !n.incarnations[i].alive() {
-			n.log.endLine()
+		if !n.incarnations[i].Alive() {
+			n.log.EndLine()
 		}
-		end = n.log.size()
+		end = n.log.Size()
 	}
 	// The banner is the line with which the harness itself marks each start in the log.
-	lines := slices.DeleteFunc(n.log.lastLines(n.incarnations[i].logOffset, end, maxLogTail),
+	lines := slices.DeleteFunc(n.log.LastLines(n.incarnations[i].logOffset, end, nodelog.MaxTail),
 		func(line string) bool { return line == n.banner() })
-	return cmp.Or(causeOfDeath(algo.Map(lines, n.withoutSecrets)), "no output")
+	return cmp.Or(nodelog.CauseOfDeath(algo.Map(lines, n.log.WithoutSecrets)), "no output")
 }
 
 // saveExitQuote keeps the explanation for an unplanned end of the node's latest process, before the output of the
@@ -116,7 +103,7 @@ func (n *node) saveExitQuote() {
 	if last < 0 {
 		return
 	}
-	if record := &n.incarnations[last]; !record.setup && !record.alive() && !record.killed() {
+	if record := &n.incarnations[last]; !record.setup && !record.Alive() && !record.killed() {
 		record.savedQuote = n.exitQuote(last)
 	}
 }
@@ -133,20 +120,20 @@ func (c *cluster) crashes(start time.Time, stop *time.Time) (list []report.Crash
 	for _, id := range c.startedNodes() {
 		n := c.nodes[id]
 		// A fault killed the node's latest process, and no other followed.
-		if !n.process.alive() && n.process.doomed.Load() && !c.frozen {
+		if !n.process.Alive() && n.process.Doomed() && !c.frozen {
 			notices = append(notices, fmt.Sprintf("node %s could not be restarted", id))
 		}
-		n.process.doom() // the run is over, so a later exit is no crash
+		n.process.Doom() // the run is over, so a later exit is no crash
 		backgroundCrashes, backgroundNotices := n.backgroundCrashes(start)
 		list = append(list, backgroundCrashes...)
 		notices = append(notices, backgroundNotices...)
 		for i, record := range n.incarnations {
 			switch {
-			case record.setup || record.alive() || record.killed():
+			case record.setup || record.Alive() || record.killed():
 				// It is a setup step, or is still running, or the harness ended it.
-			case stop != nil && (record.polite || !record.byItself) && stop.Sub(record.at) < interruptSpread:
+			case stop != nil && (record.Polite || !record.ByItself) && stop.Sub(record.At) < interruptSpread:
 				// The interrupt that ended the run also reached this process.
-			case record.excused && n.excuse != "" && record.process == n.process:
+			case record.excused && n.excuse != "" && record.Process == n.process:
 				notices = append(notices,
 					fmt.Sprintf("node %s stopped, which is allowed after %s: %s", id, n.excuse, n.exitQuote(i)))
 			case record.excused:
@@ -154,8 +141,8 @@ func (c *cluster) crashes(start time.Time, stop *time.Time) (list []report.Crash
 			case record.crashed():
 				list = append(list, report.Crash{
 					Node:    id,
-					At:      max(0, int64(record.at.Sub(start))),
-					Status:  record.err.Error(),
+					At:      max(0, int64(record.At.Sub(start))),
+					Status:  record.Err.Error(),
 					Message: n.exitQuote(i),
 					Log:     filepath.Base(n.log.Name()),
 				})

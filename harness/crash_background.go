@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"pinyon/consistency/report"
+	"pinyon/harness/internal/nodelog"
+	"pinyon/harness/internal/process"
 	"pinyon/internal/algo"
 )
 
@@ -21,29 +23,27 @@ const (
 	maxBackgroundExits = 100
 )
 
-// backgroundExit is the failure of a process other than a supervisor's command and sidecars.
+// backgroundExit is the failure of a background process, with what it means for its node.
 type backgroundExit struct {
-	status  string // with the name of the process
-	aborted bool   // a signal such as SIGABRT or SIGSEGV ended it
-	at      time.Time
+	process.BackgroundExit
 
 	// cluster.noteBackgroundExit sets the rest.
-	process *process // the node's process at that time
-	isCrash bool     // it aborted, and the node was not excused
-	message string   // what the log says about a crash
+	process *process.Process // the node's process at that time
+	isCrash bool             // it aborted, and the node was not excused
+	message string           // what the log says about a crash
 }
 
 // noteBackgroundExit records a failure beside the process p of a node. It keeps the first crash of each p, and the
 // first other failure.
-func (c *cluster) noteBackgroundExit(n *node, p *process, exit backgroundExit) {
+func (c *cluster) noteBackgroundExit(n *node, p *process.Process, exit backgroundExit) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	i := slices.IndexFunc(n.incarnations, func(record incarnation) bool { return record.process == p })
+	i := slices.IndexFunc(n.incarnations, func(record incarnation) bool { return record.Process == p })
 	if i < 0 || n.incarnations[i].setup || n.incarnations[i].portTaken {
 		return
 	}
 	exit.process = p
-	exit.isCrash = exit.aborted && !n.incarnations[i].excused
+	exit.isCrash = exit.Aborted && !n.incarnations[i].excused
 	alike := 0
 	for _, earlier := range n.backgroundExits {
 		if earlier.isCrash != exit.isCrash {
@@ -56,9 +56,9 @@ func (c *cluster) noteBackgroundExit(n *node, p *process, exit backgroundExit) {
 	}
 	if exit.isCrash {
 		// The log's last line is probably the server's, so only a line about a serious error is quoted.
-		lines := n.log.lastLines(n.incarnations[i].logOffset, n.log.size(), logBlockSize)
-		exit.message = causeOfDeath(algo.Map(lines, n.withoutSecrets))
-		if !reportsSeriousError([]byte(exit.message)) {
+		lines := n.log.LastLines(n.incarnations[i].logOffset, n.log.Size(), nodelog.BlockSize)
+		exit.message = nodelog.CauseOfDeath(algo.Map(lines, n.log.WithoutSecrets))
+		if !nodelog.ReportsSeriousError([]byte(exit.message)) {
 			exit.message = "the node's other processes kept running"
 		}
 	}
@@ -69,16 +69,16 @@ func (c *cluster) noteBackgroundExit(n *node, p *process, exit backgroundExit) {
 // The load began at start. The caller holds the cluster's mutex.
 func (n *node) backgroundCrashes(start time.Time) (list []report.Crash, notices []string) {
 	for _, exit := range n.backgroundExits {
-		at := max(0, exit.at.Sub(start))
+		at := max(0, exit.At.Sub(start))
 		switch p := exit.process; {
-		case !p.alive() && p.byItself && p.at.Sub(exit.at) < sameEndWithin:
+		case !p.Alive() && p.ByItself && p.At.Sub(exit.At) < sameEndWithin:
 			// The whole node has exited, which is reported once.
 		case exit.isCrash:
-			list = append(list, report.Crash{Node: n.spec.ID, At: int64(at), Status: exit.status,
+			list = append(list, report.Crash{Node: n.spec.ID, At: int64(at), Status: exit.Status,
 				Message: exit.message, Log: filepath.Base(n.log.Name())})
 		case notices == nil:
 			notices = append(notices, fmt.Sprintf("node %s kept running after %s at %.1f s; see %s",
-				n.spec.ID, exit.status, at.Seconds(), filepath.Base(n.log.Name())))
+				n.spec.ID, exit.Status, at.Seconds(), filepath.Base(n.log.Name())))
 		}
 	}
 	return list, notices

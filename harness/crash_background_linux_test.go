@@ -43,7 +43,7 @@ func awaitBackgroundExit(t *testing.T, c *cluster) {
 
 // watchesAJob reports whether the supervisor of n1 holds a pidfd for a process that the shell has started.
 func watchesAJob(c *cluster) bool {
-	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fdinfo/*", c.process("n1").supervisor))
+	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fdinfo/*", c.process("n1").Supervisor))
 	for _, file := range files {
 		text, _ := os.ReadFile(file)
 		if pid := fileIn(c, "data-n1/job"); pid != "" && strings.Contains(string(text), "\nPid:\t"+pid) {
@@ -119,7 +119,7 @@ func TestHarmlessExitsAreNoCrash(t *testing.T) {
 		awaitStart()
 		must(t, c.pause("n1"))
 		must(t, c.resume("n1"))
-		shutDown := func(id string) error { return c.process(id).stop() }
+		shutDown := func(id string) error { return c.process(id).Stop() }
 		for _, end := range []func(string) error{c.kill, shutDown} {
 			must(t, end("n1"))
 			must(t, c.launch(t.Context(), "n1"))

@@ -1,28 +1,9 @@
 package harness
 
 import (
-	"strings"
 	"testing"
 	"time"
 )
-
-func TestCauseOfDeath(t *testing.T) {
-	for log, want := range map[string]string{
-		"ready\npanic: boom [recovered]\n\tpanic: again\ngoroutine 1 [running]:\nmain.main()\n\tmain.go:7 +0x1d":                   "panic: boom [recovered]",
-		"http: panic serving: x\nfatal error: concurrent map writes\ngoroutine 9:\ncreated by main.f\n\tf.go:1":                    "fatal error: concurrent map writes",
-		"thread 'main' panicked at src/a.rs:2:5:\nno entry\nnote: run with `RUST_BACKTRACE=1`":                                     "thread 'main' panicked at src/a.rs:2:5: no entry",
-		"Traceback (most recent call last):\n  File \"a.py\", line 1\n    f()\nKeyError: 'k'\nbye":                                 "KeyError: 'k'",
-		"ERROR Unable to load\njava.io.IOException: no epoch\n\tat a.B.c(B.java:1)\nINFO Exiting JVM with code 1":                  "java.io.IOException: no epoch",
-		"terminate called after throwing an instance of 'E'\n  what():  full\nAborted":                                             "terminate called after throwing an instance of 'E' what(): full",
-		`{"s":"F","msg":"Invariant failure"}` + "\n" + `{"s":"F","msg":"Got signal: 6"}` + "\n" + `{"s":"I","msg":"Frame"}`:        `{"s":"F","msg":"Invariant failure"}`,
-		"FATAL: could not open file\nLOG: database system is shut down":                                                            "FATAL: could not open file",
-		"FATAL: the database system is starting up\n" + strings.Repeat("LOG: checkpoint\n", nearEndLines) + "\x1b[2Jout of\rspace": "[2Jout of space",
-	} {
-		if got := causeOfDeath(strings.Split(log, "\n")); got != want {
-			t.Errorf("%q: got %q, want %q", log, got, want)
-		}
-	}
-}
 
 // An interrupt that is sent to every process may reach a node before the harness.
 func TestInterruptIsNoCrash(t *testing.T) {
@@ -42,8 +23,8 @@ func TestInterruptIsNoCrash(t *testing.T) {
 			t.Skip(err)
 		}
 		must(t, c.launch(t.Context(), "n1"))
-		eventually(t, "the exit", func() bool { return !c.process("n1").alive() })
-		if list, _ := c.crashes(time.Now(), new(c.process("n1").at.Add(test.interrupt))); len(list) != test.crashes {
+		eventually(t, "the exit", func() bool { return !c.process("n1").Alive() })
+		if list, _ := c.crashes(time.Now(), new(c.process("n1").At.Add(test.interrupt))); len(list) != test.crashes {
 			t.Errorf("%s, interrupted %v later: crashes %v, want %d", test.script, test.interrupt, list, test.crashes)
 		}
 		must(t, c.close())

@@ -89,7 +89,7 @@ func (ds *disks) noteHold(id string, release func()) {
 // node never sees how those calls end.
 func (c *cluster) abortDiskCalls(id string) {
 	if d := c.disks.byNode[id]; d != nil && d.MayHoldCalls() {
-		c.process(id).beginKill()
+		c.process(id).BeginKill()
 		d.Abandon()
 	}
 }
@@ -102,7 +102,7 @@ func (c *cluster) finishDiskCalls(id string) {
 	delete(c.disks.holds, id)
 	c.disks.mutex.Unlock()
 	if release != nil {
-		c.process(id).beginPause()
+		c.process(id).BeginPause()
 		release()
 	}
 }

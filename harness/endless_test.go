@@ -98,7 +98,7 @@ func TestTidyKeepsOnlyCrashes(t *testing.T) {
 	}
 	defer c.close()
 	must(t, c.launch(t.Context(), "n1"))
-	eventually(t, "the exit", func() bool { return !c.process("n1").alive() })
+	eventually(t, "the exit", func() bool { return !c.process("n1").Alive() })
 	script = "exec sleep 60"
 	for range 3 {
 		must(t, errors.Join(c.kill("n1"), c.launch(t.Context(), "n1")))

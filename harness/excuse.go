@@ -26,7 +26,7 @@ func (c *cluster) excuse(id, why string) {
 // allowExit makes sure that an exit of the node's current process will not count as a crash. A crash that has already
 // happened stays one. The caller holds the cluster's mutex.
 func (n *node) allowExit() {
-	if last := len(n.incarnations) - 1; last >= 0 && n.incarnations[last].alive() {
+	if last := len(n.incarnations) - 1; last >= 0 && n.incarnations[last].Alive() {
 		n.incarnations[last].excused = true
 	}
 }

@@ -53,7 +53,7 @@ func probeClock(ctx context.Context, h *hit, inPlace bool) bool {
 	case inPlace:
 		return noteWrongReading(ctx, h, h.step.For)
 	}
-	return h.cluster.process(h.node).alive() && h.cluster.observeWallClock(ctx, h.node, glanceAtClock) == 0
+	return h.cluster.process(h.node).Alive() && h.cluster.observeWallClock(ctx, h.node, glanceAtClock) == 0
 }
 
 // noteWrongReading waits until the node reads a wrong time, and makes that the effect of the fault. It returns false if

@@ -96,10 +96,10 @@ func killAndDamage(ctx context.Context, h *hit, harm func(disk.Selection) (effec
 	if h.step.Random%3 != 0 && !h.step.Triggered() && h.cluster.isUp(h.node) && !h.cluster.isFrozen() {
 		how = ", after SIGTERM"
 		p := h.cluster.process(h.node)
-		p.beginShutdown()
+		p.BeginShutdown()
 		waiting, cancel := context.WithTimeout(ctx, shutdownWithin)
 		defer cancel()
-		_ = p.wait(waiting) // however it ends, or if it does not, the kill follows
+		_ = p.Wait(waiting) // however it ends, or if it does not, the kill follows
 	}
 	if h.cluster.isFrozen() { // a violation was found meanwhile, and the user may inspect the node and its files
 		return errors.New("not damaged, because the store is frozen")

@@ -12,6 +12,9 @@ import (
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/atomicfile"
 	"pinyon/harness/internal/disk"
+	"pinyon/harness/internal/privatenet"
+	"pinyon/harness/internal/process"
+	"pinyon/harness/internal/sockets"
 )
 
 // This file starts the processes of one node, as the Target's Command describes them: at the start of a run, after
@@ -30,7 +33,7 @@ func (c *cluster) launch(ctx context.Context, id string) error {
 		err = c.setUp(ctx, n, command)
 	}
 	if err == nil {
-		n.log.endLine()
+		n.log.EndLine()
 		fmt.Fprintln(n.log, n.banner()) // marks the start in the log
 		// If another program has one of the node's ports, the node will exit, and that must not count as a crash.
 		portTaken := c.private == nil && n.portTaken() // on a private network, no other program can take a port
@@ -64,18 +67,18 @@ func (c *cluster) spawn(n *node, d *disk.Disk, command Command, record incarnati
 	}
 	record.excused = n.excuse != ""
 	n.saveExitQuote()
-	n.log.addSecrets(c.secretsKnownTo(command))
-	record.logOffset = n.log.size()
+	n.log.AddSecrets(c.secretsKnownTo(command))
+	record.logOffset = n.log.Size()
 	var err error
-	record.process, err = startAt(c.placeNode(n.spec.ID, d), command, n.log.input, n.log.input)
+	record.Process, err = process.Start(c.placeNode(n.spec.ID, d), command.supervised(), n.log.Input, n.log.Input)
 	if err == nil {
-		n.process = record.process
+		n.process = record.Process
 		n.program = command.Path
 		n.paused = false
 		n.incarnations = append(n.incarnations, record)
 		go func() {
-			for exit := range record.backgroundExits {
-				c.noteBackgroundExit(n, record.process, exit)
+			for exit := range record.BackgroundExits {
+				c.noteBackgroundExit(n, record.Process, backgroundExit{BackgroundExit: exit})
 			}
 		}()
 	}
@@ -99,7 +102,7 @@ func (c *cluster) secretsKnownTo(command Command) []string {
 func (n *node) portTaken() bool {
 	// taken tries to bind the address.
 	return slices.ContainsFunc(slices.Collect(maps.Values(n.spec.Ports)),
-		func(p adapter.Port) bool { return taken(p.Listen) })
+		func(p adapter.Port) bool { return sockets.Taken(p.Listen) })
 }
 
 // setUp does what a command requires before a node's first start: it waits for earlier nodes, writes files into the
@@ -133,7 +136,7 @@ func (c *cluster) setUp(ctx context.Context, n *node, command Command) error {
 			incarnation{setup: true}); err != nil {
 			return err
 		}
-		if err := c.process(n.spec.ID).wait(ctx); err != nil {
+		if err := c.process(n.spec.ID).Wait(ctx); err != nil {
 			// describeExit quotes what the process logged about its end, and names the log.
 			return fmt.Errorf("setup step %s: %w: %s", step.Path, err, c.describeExit(n.spec.ID))
 		}
@@ -150,4 +153,23 @@ func writeSynced(path, text string) error {
 		_, err := f.WriteString(text)
 		return errors.Join(err, f.Sync())
 	})
+}
+
+// supervised returns the part of a node's command that its supervisor carries out.
+func (c Command) supervised() process.Command {
+	return process.Command{Path: c.Path, Args: c.Args, Env: c.Env, Dir: c.Dir, User: c.User, MayFork: c.MayFork,
+		Sidecars: c.Sidecars}
+}
+
+// placeNode returns the placement of a node's process. d is its simulated disk, or nil for none.
+func (c *cluster) placeNode(id string, d *disk.Disk) process.Placement {
+	if c.private == nil {
+		return process.Placement{Disk: d}
+	}
+	return process.Placement{Disk: d, Network: c.private, Host: c.private.Host(id)}
+}
+
+// placeClients returns the placement of an adapter on the cluster's private network.
+func (c *cluster) placeClients() process.Placement {
+	return process.Placement{Network: c.private, Host: privatenet.ClientHost}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/harness/internal/redact"
 	"pinyon/harness/internal/workload"
 )
 
@@ -32,8 +33,8 @@ func TestWriteThatIsRolledBackAtTheEndIsLost(t *testing.T) {
 }
 
 func TestSecretsAreHiddenInJSONAndAfterAFlag(t *testing.T) {
-	secrets := newSecretSet([]string{"hunter2", "p&ssw0rd<1"})
-	hidden := secrets.hide(`+ mysql -phunter2 {"password":"p\u0026ssw0rd\u003c1"}`)
+	secrets := redact.NewSet([]string{"hunter2", "p&ssw0rd<1"})
+	hidden := secrets.Hide(`+ mysql -phunter2 {"password":"p\u0026ssw0rd\u003c1"}`)
 	if strings.Contains(hidden, "hunter2") || strings.Contains(hidden, "ssw0rd") {
 		t.Errorf("a secret is left in %q", hidden)
 	}

@@ -202,7 +202,7 @@ func TestUndoGoesOnAfterAnError(t *testing.T) {
 	if err := e.nemesis.undo(t.Context(), e.newInjection(&kill)); err == nil || !strings.Contains(err.Error(), "node n1: ") {
 		t.Errorf("undo: %v, want that n1 does not start", err)
 	}
-	if p := e.nodes["n2"].process; p == nil || !p.alive() {
+	if p := e.nodes["n2"].process; p == nil || !p.Alive() {
 		t.Error("n2 was not started again, because n1 could not be")
 	}
 }

@@ -79,10 +79,12 @@ func (o *operated) run(ctx context.Context, steps ...faultnet.Step) []Evidence {
 // exit makes a node exit as if by itself.
 func (o *operated) exit(t *testing.T, id string) {
 	p := o.cluster.process(id)
-	if err := syscall.Kill(p.pid(), syscall.SIGKILL); err != nil {
+	if err := syscall.Kill(p.PID(), syscall.SIGKILL); err != nil {
 		t.Error(err)
 	}
-	<-p.ended
+	for p.Alive() {
+		time.Sleep(time.Millisecond)
+	}
 }
 
 func (o *operated) crashCount() int {

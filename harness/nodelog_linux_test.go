@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"pinyon/faultnet"
+	"pinyon/harness/internal/nodelog"
 )
 
 // scriptedNode starts a cluster whose only node, n1, runs a shell script as a cluster file's start command would.
@@ -28,7 +29,7 @@ func scriptedNode(t *testing.T, script string, env ...string) *cluster {
 
 // savedLog returns the file of n1's log, brought up to date.
 func savedLog(c *cluster) string {
-	c.nodes["n1"].log.save()
+	c.nodes["n1"].log.Save()
 	return fileIn(c, "node-n1.log")
 }
 
@@ -48,36 +49,12 @@ func TestNodeLogIsPrivateAndHasNoSecrets(t *testing.T) {
 	}
 }
 
-func TestSecretsInPiecesAreHidden(t *testing.T) {
-	log, write, _ := followedLog(t, nil)
-	log.addSecrets([]string{"opensesame", "first line of a key\nsecond line of a key"})
-	write("split open")
-	log.save()
-	fmt.Fprintln(log, "-- a line of the harness")
-	write("sesame\nfirst line of a key\nsecond line of a key\n")
-	write(`{"url":"amqp://guest:unknown@n1/?heartbeat=1","peers":"a=http://n1,b=http://n2"}` + "\n")
-	// This line is broken while it ends inside the secret.
-	write(strings.Repeat("x", maxLogLine-1))
-	log.save()
-	write("open")
-	log.save()
-	write("sesame, without an end")
-	must(t, log.Close())
-	text, err := os.ReadFile(log.Name())
-	must(t, err)
-	want := "panic: before the follower began\n-- a line of the harness\nsplit ***\n***\n***\n" +
-		`{"url":"amqp://guest:***@n1/?heartbeat=1","peers":"a=http://n1,b=http://n2"}` + "\n\n***, without an end\n"
-	if got := strings.ReplaceAll(string(text), "x", ""); got != want {
-		t.Errorf("without its padding, the log is\n%swant\n%s", got, want)
-	}
-}
-
 func TestTriggerMatchesALineWithASecret(t *testing.T) {
 	t.Parallel()
 	c := scriptedNode(t, "exec sleep 60", "DB_PASSWORD=postgres")
 	step := faultnet.Step{Nodes: []string{"n1"},
 		Trigger: faultnet.Trigger{On: faultnet.OnLog, Match: "postgres is ready", Within: time.Minute}}
-	fired, err := c.awaitLogLine(t.Context(), step, func() { fmt.Fprintln(c.nodes["n1"].log.input, "postgres is ready") })
+	fired, err := c.awaitLogLine(t.Context(), step, func() { fmt.Fprintln(c.nodes["n1"].log.Input, "postgres is ready") })
 	must(t, err)
 	if fired == nil || fired.Event != "*** is ready" || !strings.HasSuffix(savedLog(c), "\n*** is ready\n") {
 		t.Errorf("the trigger fired as %+v, and the log is %q", fired, savedLog(c))
@@ -94,7 +71,7 @@ func TestLongLogKeepsItsBeginningAndEnd(t *testing.T) {
 		t.Errorf("crashes: %+v", crashes)
 	}
 	log := savedLog(c)
-	if len(log) < keptLogStart+keptLogEnd-2000 || len(log) > keptLogStart+2*keptLogEnd+100 {
+	if len(log) < nodelog.KeptStart+nodelog.KeptEnd-2000 || len(log) > nodelog.KeptStart+2*nodelog.KeptEnd+100 {
 		t.Errorf("the log has %d bytes", len(log))
 	}
 	omitted := flood - strings.Count(log, line+"\n")*1000
@@ -110,7 +87,7 @@ func TestLongLogKeepsItsBeginningAndEnd(t *testing.T) {
 
 	// A follower that is far behind goes on with a whole line, and the run says that it missed some.
 	var others []string
-	c.nodes["n1"].followLog(io.SeekStart).poll(func(got []byte) (done bool) {
+	c.nodes["n1"].log.Follow(io.SeekStart).Poll(func(got []byte) (done bool) {
 		if string(got) != line {
 			others = append(others, string(got))
 		}

@@ -3,7 +3,7 @@ package harness
 import (
 	"context"
 	"fmt"
-	"io"
+	"regexp"
 	"slices"
 	"sync"
 	"time"
@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/nodelog"
 	"pinyon/harness/internal/runclock"
 	"pinyon/harness/internal/runstats"
 	"pinyon/harness/internal/workload"
@@ -38,7 +39,7 @@ type observer struct {
 	work      *workload.Workload
 
 	mutex   sync.Mutex // guards logs
-	logs    []*logScanner
+	logs    []*nodelog.Scanner
 	stop    context.CancelFunc // ends the goroutine that polls the logs
 	polling sync.WaitGroup
 }
@@ -57,9 +58,8 @@ func observe(l *load) (*observer, error) {
 	ctx, stop := context.WithCancel(context.Background())
 	o := &observer{collector: runstats.New(options), clock: l.clock, work: l.work, stop: stop}
 	for _, id := range l.cluster.startedNodes() {
-		follower := l.cluster.nodes[id].followLog(io.SeekStart)
 		found := func(message string) { o.collector.AddLogError(id, o.clock.Now(), message) }
-		o.logs = append(o.logs, &logScanner{follower: follower, patterns: patterns, found: found})
+		o.logs = append(o.logs, nodelog.NewScanner(l.cluster.nodes[id].log, patterns, found))
 	}
 	o.polling.Go(func() {
 		for ok := true; ok; ok = async.Sleep(ctx, logScanInterval) {
@@ -80,7 +80,7 @@ func (o *observer) scanLogs() {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
 	for _, log := range o.logs {
-		log.scan()
+		log.Scan()
 	}
 }
 
@@ -231,4 +231,16 @@ func whatEndedRecovery(f report.FaultImpact, all []report.FaultImpact) string {
 		return "the run ended"
 	}
 	return "the next fault began"
+}
+
+// compileLogErrors compiles the patterns that a claim adds.
+func compileLogErrors(claim Claim) (patterns []*regexp.Regexp, err error) {
+	for _, text := range claim.LogErrors {
+		pattern, err := regexp.Compile(text)
+		if err != nil {
+			return nil, fmt.Errorf(`the claim of %s has %q in "log_errors": %w`, claim.Name, text, err)
+		}
+		patterns = append(patterns, pattern)
+	}
+	return patterns, nil
 }

@@ -74,3 +74,9 @@ func TestSummaryAccountsForEveryError(t *testing.T) {
 		}
 	}
 }
+
+func TestInvalidPatternForLogErrors(t *testing.T) {
+	if _, err := compileLogErrors(Claim{LogErrors: []string{"("}}); err == nil {
+		t.Error("an invalid pattern was accepted")
+	}
+}

@@ -9,6 +9,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/internal/disk"
+	"pinyon/harness/internal/process"
 )
 
 // This file gives the nodes simulated disks (package disk) as their data directories, in the runs that need them. It
@@ -43,7 +44,7 @@ var errNoDisk = errors.New("the node has no simulated disk")
 // Only a trial mount can tell.
 var canCutPower = sync.OnceValue(func() error {
 	d := disk.ForTrial() // has no directory of its own
-	if err := errors.Join(tryMount(d), d.Close()); err != nil {
+	if err := errors.Join(process.TryMount(d), d.Close()); err != nil {
 		return fmt.Errorf("power failures, slow or failing disks, and disk triggers need /dev/fuse, "+
 			"and either root or unprivileged user namespaces (in Docker, pass --device /dev/fuse "+
 			"--cap-add SYS_ADMIN --security-opt apparmor=unconfined): %w", err)

@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/disk"
+	"pinyon/harness/internal/process"
 )
 
 func needPower(t *testing.T) {
@@ -46,7 +47,7 @@ func TestPowerLosesWhatKillKeeps(t *testing.T) {
 		must(t, n.undo(t.Context(), n.cluster.newInjection(step)))
 	}
 	// The first write belongs to the startup, which counts as synced.
-	if want := "x x xx xx xxx x "; got != want || c.disks.lost != 2 || !c.process("n1").alive() {
+	if want := "x x xx xx xxx x "; got != want || c.disks.lost != 2 || !c.process("n1").Alive() {
 		t.Errorf("files %q, want %q; %d bytes lost, want 2", got, want, c.disks.lost)
 	}
 }
@@ -84,12 +85,12 @@ func init() {
 			return err
 		}
 		script := `echo $$; while :; do echo x >> "$0/file"; done 2>/dev/null`
-		p, err := startAt(placement{disk: d}, Command{Path: "sh", Args: []string{"-c", script, args[0] + "/"}}, os.Stdout, os.Stderr)
+		p, err := process.Start(process.Placement{Disk: d}, process.Command{Path: "sh", Args: []string{"-c", script, args[0] + "/"}}, os.Stdout, os.Stderr)
 		if err != nil {
 			return err
 		}
 		_, _ = fmt.Scanln()
-		return p.kill()
+		return p.Kill()
 	}
 }
 
@@ -113,7 +114,7 @@ func TestKill9LeavesNoMount(t *testing.T) {
 	if !sees(strings.TrimSpace(node)) || sees(cmd.Process.Pid) {
 		t.Error("the node, and only the node, should see the mount")
 	}
-	all := readProcessTree().descendants(cmd.Process.Pid)
+	all := process.ReadTree().Descendants(cmd.Process.Pid)
 	must(t, cmd.Process.Signal(syscall.SIGKILL))
 	_ = cmd.Wait()
 	for _, pid := range all {

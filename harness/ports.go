@@ -8,6 +8,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/sockets"
 )
 
 // This file lays out the proxies of a run. Each node has one or more named ports, and everybody reaches them through
@@ -22,7 +23,7 @@ func (c *cluster) openPort(name string) error {
 	shared := map[string]string{}
 	for id, n := range c.nodes {
 		// held keeps other programs from taking the address listen, on which the node will listen.
-		held, listen, err := reserve()
+		held, listen, err := sockets.Reserve()
 		if err != nil {
 			return err
 		}
@@ -58,22 +59,22 @@ func (c *cluster) openPort(name string) error {
 // process that belongs to no node. known is false if the socket has been closed, so that its owner cannot be
 // found.
 func (c *cluster) identifyDialer(from, to netip.AddrPort) (name string, known bool) {
-	inode := socketInode(connection{local: from, remote: to})
+	inode := sockets.Inode(sockets.Connection{Local: from, Remote: to})
 	if inode == "" {
 		return "", false
 	}
 	for id, pid := range c.mainPIDs() { // the nodes' main processes: the usual case, and quick
-		if slices.Contains(socketsOf(pid), inode) {
+		if slices.Contains(sockets.Of(pid), inode) {
 			return id, true
 		}
 	}
 	for pid, id := range c.nodesByPID() { // all their descendants too
-		if slices.Contains(socketsOf(pid), inode) {
+		if slices.Contains(sockets.Of(pid), inode) {
 			return id, true
 		}
 	}
 	// No node has the socket. That proves something only if it is still open: a node may have closed it meanwhile.
-	return "", socketInode(connection{local: from, remote: to}) == inode
+	return "", sockets.Inode(sockets.Connection{Local: from, Remote: to}) == inode
 }
 
 // routesKey is the key under which a context carries routes.

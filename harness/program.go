@@ -16,6 +16,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/process"
 )
 
 // program is a Target that is another program, an adapter. The harness writes one
@@ -70,7 +71,7 @@ func Program(ctx context.Context, command []string) (Target, error) {
 
 // ProgramWith is Program with options and a server for the adapter.
 func ProgramWith(ctx context.Context, command []string, config adapter.Config) (Target, error) {
-	p, err := openProgram(ctx, command, config, func(text string) string { return text }, supervisedAt(placement{}, nil))
+	p, err := openProgram(ctx, command, config, func(text string) string { return text }, supervisedAt(process.Placement{}, nil))
 	if err != nil {
 		return nil, err
 	}
@@ -81,21 +82,21 @@ func ProgramWith(ctx context.Context, command []string, config adapter.Config) (
 type starter func(command []string, out *os.File, scrub func(string) string) (in io.WriteCloser, stop func() error, err error)
 
 // supervisedAt returns a starter that runs a program under a supervisor, with more environment variables.
-func supervisedAt(at placement, env []string) starter {
+func supervisedAt(at process.Placement, env []string) starter {
 	return func(command []string, out *os.File, scrub func(string) string) (io.WriteCloser, func() error, error) {
 		log, awaitLog, err := relayedStderr(scrub)
 		if err != nil {
 			return nil, nil, err
 		}
-		p, err := startAt(at, Command{Path: command[0], Args: command[1:], Env: env}, out, log)
+		p, err := process.Start(at, process.Command{Path: command[0], Args: command[1:], Env: env}, out, log)
 		_ = log.Close()
 		if err != nil {
 			awaitLog()
 			return nil, nil, err
 		}
-		return p.stdin, func() error {
+		return p.Stdin, func() error {
 			defer awaitLog()
-			return p.stop()
+			return p.Stop()
 		}, nil
 	}
 }

@@ -2,12 +2,15 @@ package harness
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
 	"io"
 	"os"
+	"os/exec"
 	"strings"
 	"time"
 
+	"pinyon/harness/internal/process"
 	"pinyon/internal/phrase"
 )
 
@@ -48,5 +51,42 @@ func relayedStderr(scrub func(string) string) (log *os.File, await func(), err e
 		case <-relayed:
 		case <-time.After(exitWithin): // a process that could not be killed still holds the pipe
 		}
+	}, nil
+}
+
+// exitWithin is how long such an adapter may take to exit once its input is closed.
+const exitWithin = 2 * time.Second
+
+// startDetached starts an adapter that writes its replies to out. It returns the adapter's standard input, and a
+// function that ends the adapter. The adapter's log is copied to standard error, after scrub has removed the
+// secrets. Unlike other adapters it has no supervisor, so it outlives an interrupt or a kill of Pinyon long enough to
+// remove what it wrote.
+func startDetached(command []string, out *os.File, scrub func(string) string) (io.WriteCloser, func() error, error) {
+	log, childStderr := io.Pipe()
+	cmd := process.InOwnGroup(exec.Command(command[0], command[1:]...))
+	cmd.Stdout = out
+	cmd.Stderr = childStderr
+	// Wait must not hang if a child of the adapter keeps its standard error open.
+	cmd.WaitDelay = exitWithin
+	childStdin, stdin, err := os.Pipe()
+	if err != nil {
+		return nil, nil, err
+	}
+	defer childStdin.Close()
+	cmd.Stdin = childStdin
+	if err := cmd.Start(); err != nil {
+		return nil, nil, errors.Join(fmt.Errorf("cannot start %s: %w", command[0], err), stdin.Close())
+	}
+	relayed := make(chan struct{})
+	go func() {
+		defer close(relayed)
+		relayLog(os.Stderr, log, scrub)
+	}()
+	return stdin, func() error {
+		err := stdin.Close()
+		_ = process.WaitFor(cmd, exitWithin) // the exit status adds nothing to its replies
+		_ = childStderr.Close()
+		<-relayed
+		return err
 	}, nil
 }

@@ -207,7 +207,7 @@ func (c *cluster) wasKilled(id string) bool {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	n := c.nodes[id]
-	killed := func(i incarnation) bool { return !i.setup && i.doomed.Load() }
+	killed := func(i incarnation) bool { return !i.setup && i.Doomed() }
 	return n != nil && slices.ContainsFunc(n.incarnations, killed)
 }
 

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/harness/internal/redact"
 	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
 )
@@ -87,7 +88,7 @@ func parseURLs(what, example string, texts []string) (list []*url.URL, _ error) 
 					"and escape special characters in a password or parameter (@ is %%40, / %%2F, ? %%3F, "+
 					"# %%23, %% %%25)", name)
 			}
-			if hasStrayParameter(u) { // as in HOST;password=x, which Pinyon would show as part of the host
+			if redact.HasStrayParameter(u) { // as in HOST;password=x, which Pinyon would show as part of the host
 				return nil, fmt.Errorf("%s has a parameter in the wrong place; "+
 					"parameters follow a ? and are separated by &, "+
 					"as in ?user=NAME&password=PASSWORD", name)
@@ -108,7 +109,7 @@ func (s Site) Public() (urls, endpoints []string, whole bool) {
 	whole = true
 	public := func(u *url.URL) string {
 		kept := url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path, RawPath: u.RawPath}
-		if hasStrayPath(u) {
+		if redact.HasStrayPath(u) {
 			// This kind of store takes no path, so it may be a misplaced password.
 			kept = url.URL{Scheme: u.Scheme, Host: u.Host}
 			whole = false
@@ -117,13 +118,13 @@ func (s Site) Public() (urls, endpoints []string, whole bool) {
 		// A user part is kept only if it is certainly a name. It could also be a token, or S3's access key.
 		// Consul has only tokens.
 		if name := u.User.Username(); name != "" && s.Scheme() != "s3" && s.Scheme() != "consul" &&
-			(password != "" || slices.Contains(schemesWithUserNames, u.Scheme)) {
+			(password != "" || slices.Contains(redact.SchemesWithUserNames, u.Scheme)) {
 			kept.User = url.User(name)
 		}
 		kept.RawQuery = strings.Join(slices.DeleteFunc(strings.Split(u.RawQuery, "&"), func(parameter string) bool {
 			name, _, _ := strings.Cut(parameter, "=")
 			// Beside cert, the parameter key is the name of a file.
-			return !slices.Contains(publicParameters, name) && !(name == "key" && u.Query().Has("cert"))
+			return !slices.Contains(redact.PublicParameters, name) && !(name == "key" && u.Query().Has("cert"))
 		}), "&")
 		whole = whole && kept.RawQuery == u.RawQuery && kept.User.Username() == u.User.Username() &&
 			(!has || password == os.Getenv(passwordVariable))
@@ -134,20 +135,6 @@ func (s Site) Public() (urls, endpoints []string, whole bool) {
 	return urls, endpoints, whole
 }
 
-// publicParameters are the URL parameters that say where to write, as whom, and whom to trust. Any other may be a
-// secret.
-var publicParameters = strings.Fields(`prefix replicas host port dbname options search_path role application_name
-	user creds authSource authMechanism tls ssl ssl-mode sslmode cacert cert
-	sslrootcert sslcert sslkey tlsCAFile tlsCertificateKeyFile`)
-
-// displayURL returns a URL without its user part and query, and without a path that may be a password.
-func displayURL(u *url.URL) string {
-	if hasStrayPath(u) {
-		return u.Scheme + "://" + u.Host
-	}
-	return u.Scheme + "://" + u.Host + u.EscapedPath()
-}
-
 // nodes returns the URL of each node.
 func (s Site) nodes() []*url.URL {
 	if len(s.endpoints) > 0 {
@@ -156,43 +143,12 @@ func (s Site) nodes() []*url.URL {
 	return s.urls
 }
 
-var (
-	// secretParameter matches the name of a URL parameter that holds a secret. secretWords is a pattern of words such
-	// as "pass" and "token".
-	secretParameter = lazyregexp.New(`(?i)` + secretWords + `|auth$|properties`)
-	// secretVariable matches the name of an environment variable that holds a secret.
-	secretVariable = lazyregexp.New(`PASSW|SECRET|TOKEN|_PWD$|_AUTH$|_KEY$|_KEY_ID$`)
-	// schemesWithUserNames are the schemes under which a user part without a password is a name. Under any other it
-	// is a token.
-	schemesWithUserNames = []string{"postgres", "postgresql", "mysql", "mariadb", "mongodb", "etcd", "zookeeper"}
-)
-
 // secrets lists the passwords and keys in the site's URLs and in the environment.
-func (s Site) secrets() (list []string) {
-	for _, u := range slices.Concat(s.urls, s.endpoints) {
-		if password, _ := u.User.Password(); password != "" {
-			list = append(list, password)
-		} else if !slices.Contains(schemesWithUserNames, u.Scheme) {
-			list = append(list, u.User.Username())
-		}
-		for name, values := range u.Query() {
-			if secretParameter().MatchString(name) {
-				list = append(list, values...)
-			}
-		}
-	}
-	for _, variable := range append(os.Environ(), s.env...) {
-		name, value, _ := strings.Cut(variable, "=")
-		if secretVariable().MatchString(name) && !slices.Contains([]string{"0", "1", "true", "false"}, value) {
-			list = append(list, value)
-		}
-	}
-	return slices.DeleteFunc(list, func(secret string) bool { return secret == "" })
-}
+func (s Site) secrets() []string { return redact.Secrets(slices.Concat(s.urls, s.endpoints), s.env) }
 
-// scrubber returns a function that cuts each URL in a text down to its harmless parts, as Redact does. It also replaces
-// the site's secrets by "***", whether they are plain, quoted or escaped for a URL.
-func (s Site) scrubber() func(string) string {
-	secrets := newSecretSet(s.secrets())
-	return func(text string) string { return secrets.hide(Redact(text)) }
-}
+// scrubber returns a function that removes the site's secrets, and those of any URL, from a text.
+func (s Site) scrubber() func(string) string { return redact.Scrubber(s.secrets()) }
+
+// Redact removes the user part and the parameters of each URL in a text, and the path of a URL whose
+// kind of store takes none.
+func Redact(text string) string { return redact.Text(text) }

@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"pinyon/harness/internal/process"
 )
 
 func init() {
@@ -43,20 +45,24 @@ func runHarness(args []string) error {
 		return err
 	}
 	defer adapter.(Closer).Close()
-	node, err := startProcess(c, os.Stderr, os.Stderr)
+	node, err := process.Start(process.Placement{}, c.supervised(), os.Stderr, os.Stderr)
 	if err != nil {
 		return err
 	}
 	_, _ = fmt.Scanln()
-	fmt.Fprintln(os.Stderr, "paused:", node.pause())
+	fmt.Fprintln(os.Stderr, "paused:", node.Pause())
 	_, _ = fmt.Scanln()
-	return node.kill()
+	return node.Kill()
 }
 
 func TestKill9LeavesNoDescendant(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	t.Cleanup(func() { signalAll(processes(t, dir), syscall.SIGKILL) })
+	t.Cleanup(func() {
+		for _, pid := range processes(t, dir) {
+			_ = syscall.Kill(pid, syscall.SIGKILL)
+		}
+	})
 	cmd := exec.CommandContext(t.Context(), "/proc/self/exe", "harness", dir)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if os.Getuid() == 0 {
@@ -74,7 +80,7 @@ func TestKill9LeavesNoDescendant(t *testing.T) {
 	if lines.Scan(); lines.Text() != "paused: <nil>" || len(processes(t, dir)) < 5 {
 		t.Fatalf("%q, processes %v", lines.Text(), processes(t, dir))
 	}
-	all := readProcessTree().descendants(cmd.Process.Pid) // includes the supervisors
+	all := process.ReadTree().Descendants(cmd.Process.Pid) // includes the supervisors
 	must(t, syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL))
 	_ = cmd.Wait()
 	eventually(t, "the end of shells and daemons", func() bool { return len(processes(t, dir)) == 0 })
@@ -84,30 +90,6 @@ func TestKill9LeavesNoDescendant(t *testing.T) {
 }
 
 func stateOf(pid int) string {
-	state, _ := readStat(fmt.Sprintf("/proc/%d/stat", pid))
+	state, _ := process.ReadStat(fmt.Sprintf("/proc/%d/stat", pid))
 	return state
-}
-
-// Pause and kill reach a server that its launcher has detached.
-func TestFaultsReachDetachedChildren(t *testing.T) {
-	t.Parallel()
-	dir := t.TempDir()
-	t.Cleanup(func() { signalAll(processes(t, dir), syscall.SIGKILL) })
-	r, w, err := os.Pipe()
-	must(t, err)
-	defer closeAll(r, w)
-	p, err := startProcess(launcher(dir), w, w)
-	must(t, err)
-	var daemon int
-	_, err = fmt.Fscan(r, &daemon)
-	must(t, err)
-	if must(t, p.pause()); stateOf(daemon) != "T" {
-		t.Errorf("the daemon of a paused node is in state %q", stateOf(daemon))
-	}
-	if must(t, p.resume()); stateOf(daemon) == "T" {
-		t.Error("the daemon was not resumed")
-	}
-	if must(t, p.kill()); stateOf(daemon) != "" {
-		t.Errorf("the daemon of a killed node is in state %q", stateOf(daemon))
-	}
 }

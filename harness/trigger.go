@@ -126,12 +126,12 @@ func (c *cluster) awaitLogLine(ctx context.Context, step faultnet.Step, armed fu
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	for _, id := range step.Nodes {
-		log := c.nodes[id].followLog(io.SeekEnd)
+		log := c.nodes[id].log.Follow(io.SeekEnd)
 		go func() {
-			log.follow(ctx, logPollInterval, func(line []byte) (done bool) {
+			log.Follow(ctx, logPollInterval, func(line []byte) (done bool) {
 				// The harness itself writes the banner.
 				if pattern.Match(line) && string(line) != c.nodes[id].banner() {
-					counter.add(id, log.quote(line))
+					counter.add(id, log.Quote(line))
 				}
 				return false
 			})

@@ -132,7 +132,7 @@ func (c *cluster) isDown(id string) bool {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	n := c.nodes[id]
-	return n != nil && n.process != nil && !n.process.alive()
+	return n != nil && n.process != nil && !n.process.Alive()
 }
 
 // dutyState says how a duty stands.

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"slices"
+
+	"pinyon/harness/internal/process"
 )
 
 // This file restarts a node with another server program (see Config.Upgrades). The adapter builds the node's command,
@@ -49,7 +51,7 @@ func checkUpgrade(h *hit) {
 	}
 	// The node's command may be the server itself, which may be a script, or a wrapper that starts the server.
 	programs := []string{n.program}
-	for _, pid := range h.cluster.process(h.node).members(readProcessTree()) {
+	for _, pid := range h.cluster.process(h.node).Members(process.ReadTree()) {
 		programs = append(programs, fmt.Sprintf("/proc/%d/exe", pid))
 	}
 	if slices.ContainsFunc(programs, func(path string) bool {

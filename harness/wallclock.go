@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/process"
 	"pinyon/harness/internal/wallclock"
 )
 
@@ -44,7 +45,7 @@ func (c *cluster) eachClock(id string, do func(*wallclock.Process) error) error 
 	done := map[int]bool{}
 	for range passes {
 		before := len(done)
-		for _, pid := range c.process(id).members(readProcessTree()) {
+		for _, pid := range c.process(id).Members(process.ReadTree()) {
 			if done[pid] {
 				continue
 			}
@@ -127,7 +128,7 @@ func (c *cluster) setWallClock(id string, skew wallclock.Skew) error {
 // that time was ahead at least. It returns 0 if the node does not do so within the limit.
 func (c *cluster) observeWallClock(ctx context.Context, id string, limit time.Duration) time.Duration {
 	var clocks []*wallclock.Process
-	for _, pid := range c.process(id).members(readProcessTree()) {
+	for _, pid := range c.process(id).Members(process.ReadTree()) {
 		if clock, err := wallclock.Open(pid); err == nil {
 			defer clock.Close()
 			clocks = append(clocks, clock)

@@ -6,7 +6,7 @@ const (
 	nemesisGo  = "harness/nemesis.go"
 	harnessGo  = "harness/run.go"
 	evidenceGo = "harness/evidence.go"
-	processGo  = "harness/process_linux.go"
+	processGo  = "harness/internal/process/process_linux.go"
 	vainGo     = "harness/vain.go"
 )
 
@@ -18,13 +18,13 @@ var _ = add([]mutation{
 	lab("TestOutcomesAreRecorded", "A process retires after an answer that it did not get.", clientsGo,
 		`if r.Outcome == history.Info {`, `if false {`),
 	lab("TestOutcomesAreRecorded", "An unknown outcome is not recorded as a refusal.", clientsGo,
-		`Time: s.clock.now(), Outcome: r.Outcome,`, `Time: s.clock.now(), Outcome: min(r.Outcome, history.Fail),`),
+		`Time: s.clock.Now(), Outcome: r.Outcome,`, `Time: s.clock.Now(), Outcome: min(r.Outcome, history.Fail),`),
 	lab("TestOutcomesAreRecorded", "What is counted as answered was answered.", clientsGo,
 		`s.counts[r.Outcome].Add(1)`, `s.counts[0].Add(1)`),
 	lab("TestNoOperationWithoutConnection", "An operation that was never sent is in no history.", clientsGo,
 		`		if err != nil { // the operation was never sent
 `, `		if err != nil {
-			s.recorder.Call(history.Called{ID: s.ids.Add(1) - 1, Process: s.process, F: op.F, Key: op.Key, In: op.In, Time: s.clock.now()})
+			s.recorder.Call(history.Called{ID: s.ids.Add(1) - 1, Process: s.process, F: op.F, Key: op.Key, In: op.In, Time: s.clock.Now()})
 `),
 	lab("TestNothingIsLost", "An id is used once.", clientsGo, `id := s.ids.Add(1) - 1`, `id := s.ids.Load()`),
 	lab("TestLastReadsReachEveryNode", "A last read that fails is tried again.", clientsGo,
@@ -101,8 +101,8 @@ var _ = add([]mutation{
 	lab("TestOverlappingSteps", "A fault of one way leaves the other alone.", nemesisGo,
 		`(s.Way == w || s.Way == faultnet.Both) && `, ``),
 	lab("TestStepsOfANodeTakeTurns", "Two faults of one node take turns.", nemesisGo, `held[len(held)-1].Lock()`, `held[len(held)-1] = new(sync.Mutex); held[len(held)-1].Lock()`),
-	lab("TestPauseIsComplete", "A node is paused when it has stopped, not when it was told to.", processGo, `p.signal(syscall.SIGSTOP); err != nil || p.stopped()`, `syscall.Kill(-p.id, syscall.SIGSTOP); true`),
-	lab("TestPanicLeavesNoProcess", "A node dies with the harness.", "harness/supervisor_linux.go", `quit <- syscall.SIGHUP`, ``),
+	by("harness/internal/process", "TestPauseIsComplete", "A node is paused when it has stopped, not when it was told to.", processGo, `p.signal(syscall.SIGSTOP); err != nil || p.Stopped()`, `syscall.Kill(-p.id, syscall.SIGSTOP); true`),
+	lab("TestPanicLeavesNoProcess", "A node dies with the harness.", "harness/internal/process/supervisor_linux.go", `quit <- syscall.SIGHUP`, ``),
 	lab("TestOnlineStopsWithNodesFrozen", "The nodes are frozen where a run with --online stops.", "harness/online.go", `if err := cl.freeze(); err != nil {`, `if err := error(nil); err != nil {`),
 
 	lab("TestServedCountsTheMajoritySide", "A majority is asked for answers only where it can be one.", "harness/served.go",

@@ -20,7 +20,7 @@ func init() {
 		lab("TestExcusedNodeMayStayDown", "A damaged node that refuses to start has not crashed.",
 			"harness/launch.go", `record.excused = n.excuse != ""`, `record.excused = false`),
 		lab("TestExcusedNodeMayStayDown", "An excuse does not undo an earlier crash.",
-			"harness/excuse.go", ` && n.incarnations[last].alive()`, ``),
+			"harness/excuse.go", ` && n.incarnations[last].Alive()`, ``),
 		lab("TestCommandsMayNotUseVariablesThatAreAlwaysEmpty", "No command gets an empty path for a running store.",
 			"harness/commands.go", `attached && suffix != "ADDRESS"`, `attached && suffix == ""`),
 		lab("TestSettingsTakeOnlyListedValuesAndPlainWords", "An option cannot add arguments to a cluster's commands.",

@@ -4,16 +4,16 @@ package main
 // doc.go explains the columns of a row.
 
 var _ = add([]mutation{
-	by("harness", "TestSecretsInPiecesAreHidden", "A node's log file has no secrets.",
-		"harness/nodelog_file.go", `l.hide(string(data[:n]))`, `string(data[:n])`),
-	by("harness", "TestSecretsInPiecesAreHidden", "A long line is not broken inside a secret.",
-		"harness/nodelog.go", `l.secrets.safeBreak(l.unfinished)`, `len(l.unfinished)`),
+	by("harness/internal/nodelog", "TestSecretsInPiecesAreHidden", "A node's log file has no secrets.",
+		"harness/internal/nodelog/nodelog_file.go", `l.Hide(string(data[:n]))`, `string(data[:n])`),
+	by("harness/internal/nodelog", "TestSecretsInPiecesAreHidden", "A long line is not broken inside a secret.",
+		"harness/internal/nodelog/nodelog.go", `l.secrets.SafeBreak(l.unfinished)`, `len(l.unfinished)`),
 	by("harness", "TestSecondProcessFails", "Only an abort of a background process is a crash.",
-		"harness/crash_background.go", `exit.aborted && !n.incarnations[i].excused`, `true`),
+		"harness/crash_background.go", `exit.Aborted && !n.incarnations[i].excused`, `true`),
 	by("harness", "TestSecondProcessFails", "A background job is watched after the shell has become the server.",
-		"harness/supervisor_linux.go", `go watchJobs(pids[0], exited)`, `_ = pids`),
+		"harness/internal/process/supervisor_linux.go", `go watchJobs(pids[0], exited)`, `_ = pids`),
 	by("harness", "TestHarmlessExitsAreNoCrash", "A process that fails while its node is shut down has not crashed.",
-		"harness/process_linux.go", `continue // a process may end`, `_ = e // a process may end`),
+		"harness/internal/process/process_linux.go", `continue // a process may end`, `_ = e // a Process may end`),
 	by("harness", "TestCrashOfADaemonIsReportedOnce", "The exit of a node's last process is one crash.",
-		"harness/crash_background.go", `p.at.Sub(exit.at) < sameEndWithin`, `false`),
+		"harness/crash_background.go", `p.At.Sub(exit.At) < sameEndWithin`, `false`),
 })

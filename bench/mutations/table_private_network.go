@@ -28,7 +28,7 @@ func init() {
 		by("harness", "TestRecoveryAndFaultsExcludeEachOther", "The recovery step waits for the last fault to end.",
 			"harness/recovery.go", `n.recovery.faultsInUse > 0`, `false`),
 		by("harness", "TestFaultsReachAForkedServer", "A start command may exit and leave its server running.",
-			"harness/supervisor_linux.go", `command.MayFork && status == 0`, `false`),
+			"harness/internal/process/supervisor_linux.go", `command.MayFork && status == 0`, `false`),
 		by("harness", "TestClusterFileErrors", "A cluster file's URL leads to a different address for each node.",
 			"harness/clusterfile.go", `site.nodes()[0].Hostname() != trialIP`, `false`),
 	})

@@ -5,7 +5,7 @@ package main
 
 var _ = add([]mutation{
 	by("harness", "TestMisplacedSecretsAreRefusedAndHidden", "A URL with a parameter in its path or host is refused.",
-		"harness/site.go", `if hasStrayParameter(u) {`, `if false {`),
+		"harness/site.go", `if redact.HasStrayParameter(u) {`, `if false {`),
 	by("harness", "TestMisplacedSecretsAreRefusedAndHidden", "A URL in a message ends before its first parameter.",
-		"harness/redact.go", `end = min(end, at[0])`, `end = max(end, at[0])`),
+		"harness/internal/redact/urls.go", `end = min(end, at[0])`, `end = max(end, at[0])`),
 })

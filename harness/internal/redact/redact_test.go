@@ -1,0 +1,21 @@
+package redact
+
+import (
+	"net/url"
+	"testing"
+)
+
+func TestScrubberHidesWhatSecretsFinds(t *testing.T) {
+	store := &url.URL{Scheme: "redis", User: url.UserPassword("u", "open sesame"), Host: "h", RawQuery: "token=abc"}
+	scrub := Scrubber(Secrets([]*url.URL{store}, []string{"DB_PASSWORD=hunter22", "DB_NAME=orders"}))
+	for text, want := range map[string]string{
+		"cannot reach " + store.String() + " now": "cannot reach redis://h now",
+		"open sesame, open+sesame, open%20sesame": "***, ***, ***",
+		"hunter22 is wrong for orders":            "*** is wrong for orders",
+		"abc is short, so abcd stays":             "*** is short, so abcd stays",
+	} {
+		if got := scrub(text); got != want {
+			t.Errorf("%q became %q, want %q", text, got, want)
+		}
+	}
+}
