@@ -155,3 +155,5 @@ func (c *cluster) nodesByPID() map[int]string {
 	}
 	return members
 }
+
+func hitsLinks(s faultnet.Step) bool { return len(s.Links) > 0 }

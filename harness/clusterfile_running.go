@@ -12,6 +12,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/faultsupport"
 )
 
 // RunningCluster is the store of a cluster file, started on a private network.
@@ -32,7 +33,7 @@ func StartCluster(ctx context.Context, target Target, nodes int, dir string) (*R
 		return nil, fmt.Errorf("%d nodes: expected 1 to 99", nodes)
 	}
 	if err := CanUsePrivateNetwork(); err != nil {
-		return nil, unsupported{err}
+		return nil, faultsupport.Unsupported(err)
 	}
 	config := Config{Target: target, Dir: dir}
 	// buildCluster prepares the network and the directories, and returns a cluster to close even after an error.

@@ -106,7 +106,8 @@ func TestClusterFileWithoutLeader(t *testing.T) {
 	claim := Claim{Leaderless: true, fromClusterFile: true}
 	steps := []faultnet.Step{{Kind: faultnet.Kill, Nodes: []string{faultnet.Leader}}}
 	for profile, refused := range map[string]bool{"isolate-leader": true, "kill": false, "shrunk": false} {
-		if err := vain(claim, &faultnet.Schedule{Profile: profile, Steps: steps}); errors.Is(err, ErrVain) != refused {
+		config := Config{Target: claiming{claim: claim}}
+		if err := config.vain(&faultnet.Schedule{Profile: profile, Steps: steps}); errors.Is(err, ErrVain) != refused {
 			t.Errorf("%s: %v", profile, err)
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,37 +29,6 @@ const commandWithin = 2 * time.Minute
 
 // runsCommand reports whether a step of a schedule is one of the user's faults.
 func runsCommand(s faultnet.Step) bool { return s.Kind == faultnet.Command }
-
-// checkCommands rejects a schedule that names a fault for which there are no commands.
-func (c *Config) checkCommands(s *faultnet.Schedule) error {
-	for _, step := range s.Steps {
-		if runsCommand(step) && c.command(step.Name) == nil {
-			return unsupported{fmt.Errorf("the fault %q needs its commands; name their file with --faults", step.Name)}
-		}
-	}
-	return nil
-}
-
-// nodeVariable matches the name of a variable of nodeEnvironment, with the number of the node and the suffix.
-var nodeVariable = regexp.MustCompile(`\bPINYON_N([0-9]+)_(ADDRESS|PID|DIR)\b`)
-
-// checkVariables rejects a fault whose commands use a variable that would be empty throughout the run. A shell
-// would turn "rm -r $PINYON_N4_DIR/*" into a command on the root directory.
-func (c *Config) checkVariables(f *FaultCommand, nodes []string) error {
-	_, attached := c.Target.(*Attached)
-	for _, match := range nodeVariable.FindAllStringSubmatch(f.Start+"\n"+f.Stop+"\n"+f.Verify, -1) {
-		variable, node, suffix := match[0], "n"+match[1], match[2]
-		switch {
-		case !slices.Contains(nodes, node):
-			return fmt.Errorf("the fault %q uses %s, but the run has only %s", f.Name, variable,
-				phrase.Count(len(nodes), "node"))
-		case attached && suffix != "ADDRESS":
-			return fmt.Errorf("the fault %q uses %s, which is empty for a store that Pinyon did not start; "+
-				"write the value into the command", f.Name, variable)
-		}
-	}
-	return nil
-}
 
 // command returns the user's fault with this name, or nil.
 func (c *Config) command(name string) *FaultCommand {

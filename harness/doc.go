@@ -22,7 +22,7 @@
 //
 // # Faults
 //
-// schedule.go turns a Config into a faultnet.Request, from which package faultnet plans the schedule. vain.go refuses
+// schedule.go turns a Config into a faultnet.Request, from which package faultnet plans the schedule. support.go refuses
 // faults that the store or the machine cannot take, and support.go lists them for "pinyon faults". Under the profile
 // swarm the seed draws the faults, and swarm.go also draws the workload, the store's options and the load.
 //

@@ -8,13 +8,15 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+
+	"pinyon/harness/internal/faultsupport"
 )
 
 // Act implements Actor. A node performs its own maintenance. A change of the membership is announced to each of the
 // other nodes instead, since the node itself may be down.
 func (f *fixture) Act(ctx context.Context, nodes map[string]string, action, node string, _ int64) (string, error) {
 	asked := []string{node}
-	if changesMembers(action) {
+	if faultsupport.ChangesMembers(action) {
 		asked = slices.DeleteFunc(slices.Sorted(maps.Keys(nodes)), func(id string) bool { return id == node })
 	}
 	path := "/act/" + url.PathEscape(action) + "?node=" + url.QueryEscape(node)

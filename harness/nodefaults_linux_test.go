@@ -315,7 +315,6 @@ func TestCommandsMixWithBuiltInFaults(t *testing.T) {
 		{Kind: faultnet.Command, Name: "fail", At: 50 * time.Millisecond, For: time.Millisecond},
 		late,
 	}}
-	must(t, config.checkCommands(schedule))
 	list, err := o.nemesis.carryOut(t.Context(), config, schedule)
 	if err == nil || !list[0].Verified || list[1].Action != "compact" || list[2].Applied || list[3].Error != tooLate {
 		t.Errorf("error %v, evidence %+v", err, list)

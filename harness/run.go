@@ -132,7 +132,7 @@ func Record(ctx context.Context, c Config) (sum *Summary, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := errors.Join(vain(c.Target.Claim(), plan), save(filepath.Join(c.Dir, "schedule.jsonl"), plan)); err != nil {
+	if err := errors.Join(c.vain(plan), save(filepath.Join(c.Dir, "schedule.jsonl"), plan)); err != nil {
 		return nil, err
 	}
 	if attached != nil {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"pinyon/faultnet"
-	"pinyon/harness/adapter"
+	"pinyon/harness/internal/faultsupport"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
@@ -70,23 +70,26 @@ func (c *Config) request(t faultnet.Topology) faultnet.Request {
 		},
 	}
 	for _, action := range claim.Actions {
-		if !changesMembers(action.Name) {
+		if !faultsupport.ChangesMembers(action.Name) {
 			request.Store.Actions = append(request.Store.Actions, action.Name)
 		}
 	}
 	if c.asksFor(faultnet.Swarm) { // only swarm needs them, and finding them may take a trial mount
-		request.Store.Kinds = c.swarmKinds()
+		request.Store.Kinds = c.abilities().SwarmKinds()
 	}
 	omitted := c.omitted()
 	request.OmitFromChaos = func(s faultnet.Step) bool {
-		return slices.ContainsFunc(omitted, func(g gap) bool { return g.covers(s) })
+		return slices.ContainsFunc(omitted, func(g faultsupport.Gap) bool { return g.Covers(s) })
 	}
 	return request
 }
 
-// changesMembers reports whether an action is one of the two that only a replacement performs.
-func changesMembers(action string) bool {
-	return action == adapter.RemoveMember || action == adapter.AddMember
+// omitted lists the classes of faults that are left out of the plan, if the profile chaos is part of it.
+func (c *Config) omitted() []faultsupport.Gap {
+	if !c.asksFor("chaos") || c.Schedule != nil && c.Schedule.Profile != "chaos" {
+		return nil
+	}
+	return c.abilities().OmittedFromChaos()
 }
 
 // schedule is the one to replay, which must be of this topology, or a new one.
@@ -98,22 +101,22 @@ func (c *Config) schedule(t faultnet.Topology) (*faultnet.Schedule, error) {
 		return nil, fmt.Errorf("the schedule is for %d nodes and %d clients, the run has %d and %d",
 			len(c.Schedule.Topology.Nodes), len(c.Schedule.Topology.Clients), len(t.Nodes), len(t.Clients))
 	}
-	return c.Schedule, cmp.Or(c.checkCommands(c.Schedule), c.supports(c.Schedule))
+	return c.Schedule, c.abilities().Check(c.Schedule)
 }
 
 // planSchedule returns a new schedule of c.Faults and c.Commands.
 func (c *Config) planSchedule(t faultnet.Topology) (*faultnet.Schedule, error) {
 	s, err := c.request(t).Plan()
-	_, attached := c.Target.(*Attached)
+	able := c.abilities()
 	switch omitted := c.omitted(); {
-	case err != nil && attached && len(faultnet.SplitFaults(c.Faults)) > 0 && !errors.Is(err, faultnet.ErrUnknownFault):
-		return nil, c.gaps()[0].refusal() // more nodes or actions would not help
+	case err != nil && able.Foreign && len(faultnet.SplitFaults(c.Faults)) > 0 && !errors.Is(err, faultnet.ErrUnknownFault):
+		return nil, able.Gaps()[0].Refusal() // more nodes or actions would not help
 	case err != nil:
 		return nil, err
 	case len(s.Steps) == 0 && len(omitted) > 0:
-		return nil, fmt.Errorf("%w: %s, and this seed plans no other faults", ErrVain, omitted[len(omitted)-1].why)
+		return nil, fmt.Errorf("%w: %s, and this seed plans no other faults", ErrVain, omitted[len(omitted)-1].Why)
 	}
-	return &s, c.supports(&s)
+	return &s, able.Check(&s)
 }
 
 // mayNeedDisks reports whether a later round of a continuous run may need simulated disks, which can be mounted only
@@ -136,8 +139,8 @@ func (c *Config) mayNeedDisks(t faultnet.Topology) bool {
 
 // shortfalls say what a plan lacks.
 func (c *Config) shortfalls(plan *faultnet.Schedule) []string {
-	list := phrase.Each(c.omitted(), func(g gap) string {
-		return fmt.Sprintf("chaos ran without %s faults: %s", g.name, g.why)
+	list := phrase.Each(c.omitted(), func(g faultsupport.Gap) string {
+		return fmt.Sprintf("chaos ran without %s faults: %s", g.Name, g.Why)
 	})
 	claim := c.Target.Claim()
 	if c.Schedule == nil && len(plan.Steps) > 0 && c.Duration < 2*claim.Failover {

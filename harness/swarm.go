@@ -15,7 +15,6 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
-	"pinyon/internal/faultkind"
 )
 
 // Each draw has its own stream of random numbers, so that a setting which the user fixes changes no other.
@@ -85,7 +84,7 @@ func (c Config) SwarmLoad() Config {
 	rate := drawOne[float64](c.Seed, drawsRate, 50, 150, 400, 400, 1000, 2000)
 	duration := drawOne(c.Seed, drawsDuration, 6*time.Second, 8*time.Second, 8*time.Second, 10*time.Second)
 	request := c.request(Topology(max(c.Nodes, 1), 0))
-	request.Store.Kinds = c.swarmKinds()
+	request.Store.Kinds = c.abilities().SwarmKinds()
 	// A node needs a snapshot only if it has missed many writes.
 	lags := slices.Contains(request.SwarmFaults(), "lag")
 	if lags {
@@ -151,23 +150,4 @@ func (c *Config) drawMix(favorWrites bool) Mix {
 		return usual
 	}
 	return mix
-}
-
-// swarmKinds returns the kinds of fault that swarm may draw: those that every store is expected to survive or that
-// this store promises to, if they can be applied to it on this machine.
-func (c *Config) swarmKinds() (kinds []faultnet.Kind) {
-	claim := c.Target.Claim()
-	for _, kind := range faultnet.Kinds() {
-		probe := faultnet.Step{Kind: kind}
-		promised := faultkind.Lookup(string(kind)).Expected || slices.Contains(claim.Survives, kind)
-		if kind.OnLinks() {
-			probe.Links = []faultnet.Link{{From: faultnet.Every, To: faultnet.Every}}
-			promised = promised && !claim.Apart
-		}
-		trial := faultnet.Schedule{Topology: Topology(3, 0), Steps: []faultnet.Step{probe}}
-		if promised && c.supports(&trial) == nil {
-			kinds = append(kinds, kind)
-		}
-	}
-	return kinds
 }

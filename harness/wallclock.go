@@ -26,17 +26,6 @@ const (
 // canPatchClocks returns why this machine does not let us change the clock of a process, or nil.
 var canPatchClocks = sync.OnceValue(wallclock.Supported)
 
-// canShiftClocks returns why the clocks of a store's nodes cannot be made wrong, or nil.
-func canShiftClocks(t Target) error {
-	if _, shiftsItself := t.(Clocked); shiftsItself {
-		return nil
-	}
-	if err := canPatchClocks(); err != nil {
-		return fmt.Errorf("the clocks of %s cannot be shifted: %w", t.Claim().Name, err)
-	}
-	return nil
-}
-
 // eachClock calls do with the clock of each process of a node. It ignores a process that exits or executes another
 // program meanwhile. It goes on until it finds no new process, because a child inherits the clock that its parent
 // had at the fork.

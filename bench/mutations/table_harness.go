@@ -7,7 +7,7 @@ const (
 	harnessGo  = "harness/run.go"
 	evidenceGo = "harness/evidence.go"
 	processGo  = "harness/internal/process/process_linux.go"
-	vainGo     = "harness/vain.go"
+	vainGo     = "harness/internal/faultsupport/vain.go"
 )
 
 // The rules of the laboratory: what a client may say, what counts
@@ -47,7 +47,7 @@ var _ = add([]mutation{
 	lab("TestConfigRefuses", "Fewer clients than nodes are refused.", "harness/config.go", `case c.Clients < c.Nodes:`, `case false:`),
 	lab("TestTopologyServesEveryNode", "Clients are on both sides of every cut.", harnessGo, `Node: t.Nodes[i%nodes]`, `Node: t.Nodes[0]`),
 	lab("TestRecord", "The clock's granularity is in the header.", "harness/config.go", `ClockError: history.ClockError{All: granularity}, `, ``),
-	lab("TestSavedScheduleIsReplayed", "A saved schedule is the one that runs.", "harness/schedule.go", `	return c.Schedule, cmp.Or(c.checkCommands(c.Schedule), c.supports(c.Schedule))
+	lab("TestSavedScheduleIsReplayed", "A saved schedule is the one that runs.", "harness/schedule.go", `	return c.Schedule, c.abilities().Check(c.Schedule)
 `, `	s, err := faultnet.Plan("halves", c.Seed, t, c.Duration)
 	return &s, err
 `),
@@ -91,11 +91,11 @@ var _ = add([]mutation{
 	lab("TestKilledNodeRefusesDials", "A dead node refuses dials.", clusterGo, `	c.network.Aim(id, "")
 `, ``),
 	lab("TestKilledNodeRefusesDials", "A node that was started again takes them.", clusterGo, `c.network.Aim(id, c.nodes[id].spec.Listen)`, `_ = id`),
-	lab("TestVain", "Faults of the leader are refused where none leads.", vainGo, `c.Leaderless && onlyLeader(s) && !c.fromClusterFile`, `false`),
-	lab("TestVain", "Cuts are refused where nodes do not speak to each other.", vainGo, `c.Apart && onlyPeers(s)`, `false`),
+	lab("TestVain", "Faults of the leader are refused where none leads.", vainGo, `a.Leaderless && OnlyLeader(s) && !a.StandIns`, `false`),
+	lab("TestVain", "Cuts are refused where nodes do not speak to each other.", vainGo, `a.Apart && onlyPeers(s)`, `false`),
 	lab("TestVain", "Faults some of which may work are not refused.", vainGo, `len(s.Steps) > 0 && !slices.ContainsFunc(s.Steps, func(step faultnet.Step) bool { return !step.NeedsLeader() })`,
 		`len(s.Steps) > 0 && slices.ContainsFunc(s.Steps, faultnet.Step.NeedsLeader)`),
-	lab("TestVainFromOutside", "A run without a leader to hit does not begin.", vainGo, `leader == "" && onlyLeader(s) {`, `leader == "" && err != nil {`),
+	lab("TestVainFromOutside", "A run without a leader to hit does not begin.", "harness/support.go", `leader == "" && faultsupport.OnlyLeader(s) {`, `leader == "" && err != nil {`),
 	lab("TestOverlappingSteps", "The end of one fault is not the end of another.", nemesisGo,
 		`s := n.active[i]; (s.Way == w || s.Way == faultnet.Both) && `, `s := n.active[i]; i == len(n.active)-1 && (s.Way == w || s.Way == faultnet.Both) && `),
 	lab("TestOverlappingSteps", "A fault of one way leaves the other alone.", nemesisGo,

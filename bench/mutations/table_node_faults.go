@@ -21,8 +21,9 @@ func init() {
 			"harness/launch.go", `record.excused = n.excuse != ""`, `record.excused = false`),
 		lab("TestExcusedNodeMayStayDown", "An excuse does not undo an earlier crash.",
 			"harness/excuse.go", ` && n.incarnations[last].Alive()`, ``),
-		lab("TestCommandsMayNotUseVariablesThatAreAlwaysEmpty", "No command gets an empty path for a running store.",
-			"harness/commands.go", `attached && suffix != "ADDRESS"`, `attached && suffix == ""`),
+		by("harness/internal/faultsupport", "TestCommandsMayNotUseVariablesThatAreAlwaysEmpty",
+			"No command gets an empty path for a running store.",
+			"harness/internal/faultsupport/refusals.go", `a.Foreign && suffix != "ADDRESS"`, `a.Foreign && suffix == ""`),
 		lab("TestSettingsTakeOnlyListedValuesAndPlainWords", "An option cannot add arguments to a cluster's commands.",
 			"harness/clusterfile_promises.go", `!plainWord.MatchString(value)`, `false`),
 	})

@@ -13,7 +13,7 @@ var _ = add([]mutation{
 	by("faultnet", "TestSwarmDrawsOnlyWhatTheStoreAllows", "Swarm plans no kind that the store does not allow.",
 		"faultnet/swarm.go", `return forbidden(s.Kind) })`, `return false })`),
 	lab("TestSwarmStaysWithinTheClaim", "Swarm draws only what the store claims to survive.",
-		"harness/swarm.go", `|| slices.Contains(claim.Survives, kind)`, `|| true`),
+		"harness/internal/faultsupport/abilities.go", `|| slices.Contains(a.Survives, kind)`, `|| true`),
 	lab("TestProgramTakesClockFaultsOnlyByName", "Chaos leaves the clocks of a real server alone.",
-		vainGo, `if shiftsItself || alreadyOmitted ||`, `if true || shiftsItself || alreadyOmitted ||`),
+		"harness/internal/faultsupport/abilities.go", `if a.OwnClocks || alreadyOmitted ||`, `if true || alreadyOmitted ||`),
 })
