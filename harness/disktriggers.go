@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 	"sync/atomic"
+	"syscall"
 
 	"pinyon/faultnet"
 	"pinyon/harness/internal/disk"
@@ -42,18 +43,21 @@ func (c *cluster) awaitDiskEvent(ctx context.Context, step faultnet.Step) (e dis
 		if d == nil {
 			continue
 		}
-		remove := d.Intercept(func(call disk.Call) bool {
+		remove := d.Intercept(func(call disk.Call) error {
 			if !call.Matches(diskOps[step.Trigger.On], step.Trigger.Match) ||
 				seen.Add(1) != int64(max(step.Trigger.Count, 1)) {
-				return true
+				return nil
 			}
 			c.disks.noteHold(id, release)
 			fired <- diskEvent{node: id, text: phrase.Printable(call.String()), release: release}
 			select {
 			case <-released:
-				return true
+				return nil
 			case <-call.Abandoned:
-				return survivesKill(call, step.Kind)
+				if survivesKill(call, step.Kind) {
+					return nil
+				}
+				return syscall.EIO
 			}
 		})
 		defer remove()

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"syscall"
 	"time"
 
 	"pinyon/consistency/report"
@@ -19,9 +20,9 @@ import (
 // This file implements the faults of a node's disk: power failures, damage to the files of a stopped node, and slow or
 // failing system calls. Package disk does the work; this file stops the node for it, and records the effect.
 
-// diskFaults implements the faults of the disk, by kind.
+// diskFaults implements the faults of the disk, by their names in package faultkind.
 var diskFaults = map[faultnet.Kind]nodeFault{
-	faultnet.Power: {
+	"power": {
 		begin: func(_ context.Context, h *hit) (err error) {
 			h.losses, err = h.cluster.cutPower(h.node, (*disk.Disk).PowerOff)
 			return err
@@ -29,18 +30,18 @@ var diskFaults = map[faultnet.Kind]nodeFault{
 		restarts: true,
 		probe:    probeByPing,
 	},
-	faultnet.TornPower:      tearingFault(disk.Torn),
-	faultnet.ReorderedPower: tearingFault(disk.Reordered),
+	"torn-power":      tearingFault(disk.Torn),
+	"reordered-power": tearingFault(disk.Reordered),
 
-	faultnet.FlipBit:    damageFault(disk.FlipBit),
-	faultnet.Truncate:   damageFault(disk.Truncate),
-	faultnet.DeleteFile: damageFault(disk.Delete),
-	faultnet.RollBack:   {begin: rollBackFile, restarts: true, needsEffect: true},
+	"flip-bit":    damageFault(disk.FlipBit),
+	"truncate":    damageFault(disk.Truncate),
+	"delete-file": damageFault(disk.Delete),
+	"roll-back":   {begin: rollBackFile, restarts: true, needsEffect: true},
 
-	faultnet.SlowWrite:  callFault(disk.Write, false),
-	faultnet.SlowFsync:  callFault(disk.Fsync, false),
-	faultnet.WriteError: callFault(disk.Write, true),
-	faultnet.FsyncError: callFault(disk.Fsync, true),
+	"slow-write":  slowCalls(disk.Write),
+	"slow-fsync":  slowCalls(disk.Fsync),
+	"write-error": failedCalls(disk.Write, syscall.EIO, "EIO"),
+	"fsync-error": failedCalls(disk.Fsync, syscall.EIO, "EIO"),
 }
 
 // diskChanges returns what the step, which began at the given time, did to the files of its nodes.
@@ -157,69 +158,94 @@ func rollBackFile(ctx context.Context, h *hit) error {
 	return killAndDamage(ctx, h, func(disk.Selection) (string, error) { return backup.RollBack(age) })
 }
 
-// callFault delays the matching system calls of a running node, or makes them fail.
-func callFault(op disk.Op, fails bool) nodeFault {
-	var underWay sync.Map // for each *hit, the function that ends it
+// slowCalls delays the matching system calls of a running node.
+func slowCalls(op disk.Op) nodeFault {
 	begin := func(_ context.Context, h *hit) error {
-		d := h.cluster.disks.byNode[h.node]
-		if d == nil {
-			return errNoDisk
-		}
-		underWay.Store(h, interfere(h, d, op, fails))
-		return nil
+		return h.intercept(op, func(call disk.Call, ended <-chan struct{}) error {
+			select {
+			case <-time.After(h.step.Delay):
+			case <-ended:
+			case <-call.Abandoned:
+			}
+			return nil
+		})
 	}
 	end := func(_ context.Context, h *hit) error {
-		if stop, began := underWay.LoadAndDelete(h); began {
-			stop.(func())()
+		if total, _ := h.stopIntercepting(); total > 0 {
+			h.effect = fmt.Sprintf("delayed %s by %s", phrase.Count(total, string(op)), h.step.Delay)
 		}
 		return nil
 	}
-	return nodeFault{begin: begin, end: end, restarts: fails, needsEffect: true}
+	return nodeFault{begin: begin, end: end, needsEffect: true}
 }
 
-// interfere starts to delay or fail calls on the disk d. stop ends that, and sets the hit's effect if any call was hit.
-func interfere(h *hit, d *disk.Disk, op disk.Op, fails bool) (stop func()) {
-	var mutex sync.Mutex
-	calls := map[string]int{} // by path
-	stopped := make(chan struct{})
-	excuse := sync.OnceFunc(func() { h.cluster.excuse(h.node, "an I/O error") })
-	remove := d.Intercept(func(call disk.Call) bool {
-		if !call.Matches(op, h.step.File) {
-			return true
-		}
-		mutex.Lock()
-		calls[call.Path]++
-		mutex.Unlock()
-		if fails {
+// failedCalls makes the matching system calls of a running node fail with errno, whose name is for messages. A node
+// that has seen such an error is excused, and is started again at the end of the step if it has exited.
+func failedCalls(op disk.Op, errno syscall.Errno, name string) nodeFault {
+	begin := func(_ context.Context, h *hit) error {
+		excuse := sync.OnceFunc(func() { h.cluster.excuse(h.node, "an I/O error") })
+		return h.intercept(op, func(disk.Call, <-chan struct{}) error {
 			excuse() // before the node can react to the error
-			return false
-		}
-		select {
-		case <-time.After(h.step.Delay):
-		case <-stopped:
-		case <-call.Abandoned:
-		}
-		return true
-	})
-	return func() {
-		remove()
-		close(stopped)
-		mutex.Lock()
-		defer mutex.Unlock()
-		n := 0
-		for _, path := range slices.Sorted(maps.Keys(calls)) {
-			n += calls[path]
-			if fails {
-				what := fmt.Sprintf("%s failed with EIO", phrase.Count(calls[path], string(op)))
-				h.losses = append(h.losses, disk.Loss{Path: path, What: what, Rule: disk.IOError})
-			}
-		}
-		switch {
-		case n == 0:
-		case fails:
-			h.effect = fmt.Sprintf("%s failed with EIO", phrase.Count(n, string(op)))
-		default:
-			h.effect = fmt.Sprintf("delayed %s by %s", phrase.Count(n, string(op)), h.step.Delay)
-		}
+			return errno
+		})
 	}
+	describe := func(calls int) string { return phrase.Count(calls, string(op)) + " failed with " + name }
+	end := func(_ context.Context, h *hit) error {
+		total, byPath := h.stopIntercepting()
+		for _, path := range slices.Sorted(maps.Keys(byPath)) {
+			h.losses = append(h.losses, disk.Loss{Path: path, What: describe(byPath[path]), Rule: disk.IOError})
+		}
+		if total > 0 {
+			h.effect = describe(total)
+		}
+		return nil
+	}
+	return nodeFault{begin: begin, end: end, restarts: true, needsEffect: true}
+}
+
+// interception is the hook of one fault on one node's disk.
+type interception struct {
+	remove func()        // removes the hook; nil if it was never installed
+	ended  chan struct{} // closed when the fault ends
+
+	mutex sync.Mutex
+	calls map[string]int // how many calls it has seen, by path
+}
+
+// intercept passes the node's calls of the kind op, on the files that the step selects, to handle, whose result is
+// that of a disk.Hook. handle must not block once ended is closed.
+func (h *hit) intercept(op disk.Op, handle func(call disk.Call, ended <-chan struct{}) error) error {
+	d := h.cluster.disks.byNode[h.node]
+	if d == nil {
+		return errNoDisk
+	}
+	hook := &h.hook
+	hook.ended = make(chan struct{})
+	hook.calls = map[string]int{}
+	hook.remove = d.Intercept(func(call disk.Call) error {
+		if !call.Matches(op, h.step.File) {
+			return nil
+		}
+		hook.mutex.Lock()
+		hook.calls[call.Path]++
+		hook.mutex.Unlock()
+		return handle(call, hook.ended)
+	})
+	return nil
+}
+
+// stopIntercepting undoes intercept, and returns how many calls were handled.
+func (h *hit) stopIntercepting() (total int, byPath map[string]int) {
+	hook := &h.hook
+	if hook.remove == nil {
+		return 0, nil
+	}
+	hook.remove()
+	close(hook.ended)
+	hook.mutex.Lock()
+	defer hook.mutex.Unlock()
+	for _, calls := range hook.calls {
+		total += calls
+	}
+	return total, maps.Clone(hook.calls) // a call that has already begun may still reach the hook
 }

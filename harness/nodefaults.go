@@ -38,8 +38,9 @@ type hit struct {
 	cluster *cluster
 	step    *faultnet.Step
 	node    string
-	effect  string      // what the fault was seen to change, for the user; "" if nothing
-	losses  []disk.Loss // what a fault of the disk did to each file
+	effect  string       // what the fault was seen to change, for the user; "" if nothing
+	losses  []disk.Loss  // what a fault of the disk did to each file
+	hook    interception // of a fault of system calls
 }
 
 // nodeFaultOf returns the implementation of a kind of fault.

@@ -46,14 +46,14 @@ func TestReadDuringWriteLeavesNoStalePage(t *testing.T) {
 	defer d.Close()
 	check(os.WriteFile(filepath.Join(d.dir, "a"), make([]byte, blockSize), 0o644))
 	fsyncs := make(chan struct{})
-	d.Intercept(func(c Call) bool {
+	d.Intercept(func(c Call) error {
 		if c.Op == Write {
 			<-fsyncs
 			<-fsyncs
 		} else {
 			fsyncs <- struct{}{}
 		}
-		return true
+		return nil
 	})
 	runChild(t, d, "backup", d.dir)
 }
@@ -62,7 +62,9 @@ func TestReadDuringWriteLeavesNoStalePage(t *testing.T) {
 func TestChangeFromOutsideIsSeenAfterOpening(t *testing.T) {
 	d := ok(New(directoryFrom(t, "printf 0 >a")))
 	defer d.Close()
-	d.Intercept(func(Call) bool { return os.WriteFile(filepath.Join(d.dir, "a"), []byte("1"), 0o644) == nil })
+	d.Intercept(func(Call) error {
+		return failUnless(os.WriteFile(filepath.Join(d.dir, "a"), []byte("1"), 0o644) == nil)
+	})
 	runChild(t, d, "shell", d.dir, `[ "$(cat a)" = 0 ] && sync . && [ "$(cat a)" = 1 ]`)
 }
 
@@ -80,7 +82,7 @@ func TestFailedWriteIsNeverRead(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			d := ok(New(directoryFrom(t, "printf old >a")))
 			defer d.Close()
-			d.Intercept(func(c Call) bool { return c.Op != Write || c.Bytes != len("bad") })
+			d.Intercept(func(c Call) error { return failUnless(c.Op != Write || c.Bytes != len("bad")) })
 			// The first two commands open the file for writing and fill the cache.
 			script := `: >>a && cat a >/dev/null && ! ` + test.failingWrite + ` 2>/dev/null && ` + test.afterwards +
 				` && [ "$(tr '\0' _ <a)" = ` + test.want + ` ]`

@@ -65,9 +65,10 @@ func matches(pattern, name string) bool {
 }
 
 // A Hook sees a call before it is performed. The call waits until the hook returns, while other calls go on. If the
-// hook returns false, the call fails with EIO. It then has no effect, except that mapped pages keep what the process
-// has stored in them. A hook may be called from many goroutines at once.
-type Hook func(Call) (perform bool)
+// hook returns an error, which should be a syscall.Errno such as EIO, the call fails with that error. It then has no
+// effect, except that mapped pages keep what the process has stored in them. A hook may be called from many goroutines
+// at once.
+type Hook func(Call) error
 
 // hooks is the part of a Disk that holds its hooks.
 type hooks struct {
@@ -111,15 +112,15 @@ func (h *hooks) Abandon() {
 	}
 }
 
-// admit passes a call to the hooks, and reports whether to perform it. describe is called only if there is a hook,
-// since describing a call costs more than many a write. The caller must not hold the disk's mutex.
-func (h *hooks) admit(describe func() Call) bool {
+// admit passes a call to the hooks, and returns the error with which it is to fail, or nil. describe is called only if
+// there is a hook, since describing a call costs more than many a write. The caller must not hold the disk's mutex.
+func (h *hooks) admit(describe func() Call) error {
 	h.hookMutex.Lock()
 	installed := h.installed
 	abandoned := h.abandoned
 	if len(installed) == 0 {
 		h.hookMutex.Unlock()
-		return true
+		return nil
 	}
 	h.inHooks++
 	h.hookMutex.Unlock()
@@ -131,13 +132,13 @@ func (h *hooks) admit(describe func() Call) bool {
 
 	call := describe()
 	if call.continued {
-		return true
+		return nil
 	}
 	call.Abandoned = abandoned
 	for _, hook := range installed {
-		if !(*hook)(call) {
-			return false
+		if err := (*hook)(call); err != nil {
+			return err
 		}
 	}
-	return true
+	return nil
 }

@@ -44,7 +44,7 @@ func init() {
 func TestFailedWriteIsNotCached(t *testing.T) {
 	d := ok(New(directoryFrom(t, "printf 0 >a")))
 	defer d.Close()
-	d.Intercept(func(Call) bool { return false })
+	d.Intercept(func(Call) error { return failUnless(false) })
 	runChild(t, d, "overwriter", d.dir)
 }
 
@@ -52,11 +52,11 @@ func TestFailedWriteIsNotCached(t *testing.T) {
 func recordCalls(d *Disk) func() []Call {
 	var mutex sync.Mutex
 	var calls []Call
-	d.Intercept(func(c Call) bool {
+	d.Intercept(func(c Call) error {
 		mutex.Lock()
 		defer mutex.Unlock()
 		calls = append(calls, c)
-		return true
+		return nil
 	})
 	return func() []Call {
 		mutex.Lock()
@@ -111,7 +111,7 @@ func TestFailedCallsHaveNoEffect(t *testing.T) {
 	} {
 		d := ok(New(t.TempDir()))
 		check(os.WriteFile(filepath.Join(d.dir, "a"), []byte("0"), 0o644))
-		remove := d.Intercept(func(c Call) bool { return c.Op != op })
+		remove := d.Intercept(func(c Call) error { return failUnless(c.Op != op) })
 		runChild(t, d, "shell", d.dir, script)
 		ok(d.PowerOff())
 		if text, _ := os.ReadFile(filepath.Join(d.dir, "a")); string(text) != "0" || len(describe(d.dir)) != 1 {
@@ -121,4 +121,21 @@ func TestFailedCallsHaveNoEffect(t *testing.T) {
 		runChild(t, d, "shell", d.dir, "echo 1 >>a; sync a; mv a b")
 		check(d.Close())
 	}
+}
+
+// failUnless is the result of a hook that lets a call pass if perform is true.
+func failUnless(perform bool) error {
+	if perform {
+		return nil
+	}
+	return syscall.EIO
+}
+
+func TestCallsFailWithTheErrorOfTheHook(t *testing.T) {
+	d := ok(New(t.TempDir()))
+	defer d.Close()
+	check(os.WriteFile(filepath.Join(d.dir, "a"), nil, 0o644))
+	d.Intercept(func(Call) error { return syscall.EDQUOT })
+	runChild(t, d, "shell", d.dir, `for call in "env echo 1 >>a" "sync a" "mv a b"; do
+		LC_ALL=C sh -c "$call" 2>&1 | grep -qi quota || exit 1; done`)
 }

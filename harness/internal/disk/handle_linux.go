@@ -119,11 +119,11 @@ func (f *fileSystem) Read(_ <-chan struct{}, in *fuse.ReadIn, buffer []byte) (fu
 func (f *fileSystem) Write(_ <-chan struct{}, in *fuse.WriteIn, data []byte) (uint32, fuse.Status) {
 	at := int64(in.Offset)
 	mapped := in.WriteFlags&fuse.WRITE_CACHE != 0
-	admitted := f.disk.admit(func() Call { return f.describeWrite(in, mapped) })
-	if !admitted && !mapped {
+	failure := f.disk.admit(func() Call { return f.describeWrite(in, mapped) })
+	if failure != nil && !mapped {
 		return 0, f.withHandleUnlocked(in.Fh, func(h *handle) error {
 			f.dropFailedWrite(h, at, len(data))
-			return syscall.EIO
+			return failure
 		})
 	}
 	// When Linux fails to write back a mapped page, it reports the error but keeps the page in its cache. The
@@ -139,8 +139,8 @@ func (f *fileSystem) Write(_ <-chan struct{}, in *fuse.WriteIn, data []byte) (ui
 		}
 		return err
 	})
-	if !admitted {
-		return 0, fuse.EIO
+	if failure != nil {
+		return 0, fuse.ToStatus(failure)
 	}
 	return uint32(length), status
 }
@@ -201,8 +201,8 @@ func (f *fileSystem) FsyncDir(_ <-chan struct{}, in *fuse.FsyncIn) fuse.Status {
 		})
 		return call
 	}
-	if !f.disk.admit(describe) {
-		return fuse.EIO
+	if err := f.disk.admit(describe); err != nil {
+		return fuse.ToStatus(err)
 	}
 	return f.withHandle(in.Fh, func(h *handle) error {
 		f.disk.fsync(h.inode)

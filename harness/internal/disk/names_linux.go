@@ -182,8 +182,8 @@ func (f *fileSystem) Rename(_ <-chan struct{}, in *fuse.RenameIn, oldName, newNa
 		})
 		return call
 	}
-	if !f.disk.admit(describe) {
-		return fuse.EIO
+	if err := f.disk.admit(describe); err != nil {
+		return fuse.ToStatus(err)
 	}
 	return f.withNodes(in.NodeId, in.Newdir, func(from, to *inode) error {
 		return f.disk.rename(from, oldName, to, newName, uint(in.Flags))

@@ -112,6 +112,6 @@ func init() {
 func TestFailedWriteBackKeepsMappedPages(t *testing.T) {
 	d := ok(New(directoryFrom(t, "printf old >a")))
 	defer d.Close()
-	d.Intercept(func(c Call) bool { return c.Op != Write })
+	d.Intercept(func(c Call) error { return failUnless(c.Op != Write) })
 	runChild(t, d, "failing-mapper", d.dir)
 }
