@@ -267,7 +267,7 @@ func (a *Attached) finish(c *Config, sum *Summary) {
 	}
 	// Left is the error about data that was left behind. Untested names the endpoints that showed nothing.
 	sum.Left = a.Close()
-	sum.untested = joinNonEmpty(", and ", a.Untested(), a.Caveat())
+	sum.untested = phrase.JoinNonEmpty(", and ", a.Untested(), a.Caveat())
 	if caveat := a.Caveat(); caveat != "" {
 		// sum.untested is shown only with the verdict "consistent". The caveat may also explain why a run is
 		// vacuous, so it becomes a notice too, which is shown with any verdict.

@@ -6,8 +6,10 @@ import (
 
 	"pinyon"
 	"pinyon/consistency"
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/harness/internal/checks"
 )
 
 // Checker holds recorded histories to a level.
@@ -48,3 +50,8 @@ func strongest(ctx context.Context, subject *spec.Subject, budget time.Duration)
 	}
 	return ladder.Strongest, nil
 }
+
+// ExplainDivergence improves the result of a run whose nodes did not converge, although its history keeps the level at
+// which it was checked. It replaces the result by that of the level eventual, whose violation reports can explain.
+// The run's verdict is a violation either way. in.Run must be set, or nothing happens.
+func ExplainDivergence(ctx context.Context, in *report.Input) { checks.ExplainDivergence(ctx, in) }

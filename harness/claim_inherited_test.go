@@ -53,16 +53,16 @@ func TestNoticeOfIdleStrictFsync(t *testing.T) {
 func TestRevisedClaimReachesTheSettings(t *testing.T) {
 	file, err := ParseClusterFile("cluster.yaml", []byte("cluster: s\nversion: 1\nstart: x\nurl: redis://$PINYON_IP:1\n"))
 	must(t, err)
-	revised := registerClaim()
+	revised := (&fakeTarget{}).Claim()
 	revised.Level = "timeline"
 	revised.Durable = true
-	target := &clusterFileTarget{file: file, claim: file.overrideClaim(registerClaim()),
+	target := &clusterFileTarget{file: file, claim: file.overrideClaim((&fakeTarget{}).Claim()),
 		clients: &Attached{Target: &fakeTarget{claim: revised}, program: &program{claim: revised}}}
 	var got []string
 	config := Config{Target: target, Dir: t.TempDir(), Revised: func(s Setting) { got = append(got, s.Name+" "+s.Value) }}
 	must(t, config.defaults())
 	must(t, target.applyRevisedClaim(&config, nil))
-	if want := []string{"level timeline", "durable true"}; !slices.Equal(got, want) || !config.promises().durable {
+	if want := []string{"level timeline", "durable true"}; !slices.Equal(got, want) || !config.promises().Durable {
 		t.Errorf("the revisions are %q, want %q; the promises are %+v", got, want, config.promises())
 	}
 }

@@ -226,7 +226,7 @@ func (c *cluster) awaitResponse(ctx context.Context, id string) error {
 	var last error
 	began := time.Now()
 	for pause := 10 * time.Millisecond; ctx.Err() == nil; pause = min(pause+pause/8, 100*time.Millisecond) {
-		limit := min(max(time.Second, time.Since(began)/4), maxProbeTimeout) // it grows, for a slow machine
+		limit := min(max(time.Second, time.Since(began)/4), 5*time.Second) // it grows, for a slow machine
 		err := c.ping(ctx, faultnet.Link{From: admin, To: id}, limit)
 		if described, ok := c.target.(*clusterFileTarget); ok && err == nil {
 			err = described.checkReady(ctx, id)

@@ -158,3 +158,20 @@ func (c *cluster) crashes(start time.Time, stop *time.Time) (list []report.Crash
 	slices.SortStableFunc(list, func(a, b report.Crash) int { return cmp.Compare(a.At, b.At) })
 	return list, notices
 }
+
+// isDown reports whether the latest process of a node has ended. That is never so in an attached store.
+func (c *cluster) isDown(id string) bool {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	n := c.nodes[id]
+	return n != nil && n.process != nil && !n.process.Alive()
+}
+
+// wasKilled reports whether a fault has ended a process of the node.
+func (c *cluster) wasKilled(id string) bool {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	n := c.nodes[id]
+	killed := func(i incarnation) bool { return !i.setup && i.Doomed() }
+	return n != nil && slices.ContainsFunc(n.incarnations, killed)
+}

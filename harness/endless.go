@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/checks"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline"
@@ -229,7 +230,7 @@ func (s *continuousRun) start(
 			crashed, err := s.cluster.trimRecords()
 			t, ok := s.Target.(interface{ Err() error })
 			adapterDied := ok && t.Err() != nil
-			if adapterDied || crashed && !s.Endless.KeepGoing && !s.promises().allowCrashes {
+			if adapterDied || crashed && !s.Endless.KeepGoing && !s.promises().AllowCrashes {
 				stop(errLoadDone) // the summary says why
 			}
 			fail(err)
@@ -353,16 +354,15 @@ var errUnavailable = errors.New("the store has not recovered")
 // checkRecovery waits until the clients have been served again after a round of faults, and records the result. It
 // reports whether the run may go on.
 func (s *continuousRun) checkRecovery(ctx context.Context, l *load) (goOn bool) {
-	r := l.newRecoveryCheck()
-	r.watchLoad(ctx)
+	var faults []checks.Fault
+	s.locked(func() { faults = faultsForChecks(s.faults.latest) })
+	missed, waited := l.checks.WatchRecovery(ctx, faults)
 	if ctx.Err() != nil {
 		return true // there is no result, and the run is ending anyway
 	}
-	var missed []report.Unavailability
 	s.locked(func() {
-		missed = r.unavailable(s.faults.latest)
 		s.recovery.Unavailable = missed != nil
-		s.recovery.Waited = r.waited()
+		s.recovery.Waited = waited
 		if missed != nil {
 			s.recovery.Failures++
 		}

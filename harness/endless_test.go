@@ -53,10 +53,8 @@ func TestEndlessRunGoesOnInRounds(t *testing.T) {
 func TestClientsWaitBetweenOperationsForASlowCheck(t *testing.T) {
 	s := &continuousRun{toCheck: newBacklog(time.Hour), toDisk: newBacklog(time.Hour)}
 	_, _ = s.Write(make([]byte, maxBacklog+1)) // it returns although nobody reads
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Millisecond)
-	defer cancel()
-	if (&load{behind: s.behind, config: &Config{Endless: &Endless{}}}).more(ctx, time.Time{}) {
-		t.Error("a client went on")
+	if !s.behind() {
+		t.Error("the clients are not told to wait")
 	}
 	must(t, s.Close())
 	for _, b := range []*backlog{s.toCheck, s.toDisk} {

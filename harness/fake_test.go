@@ -191,7 +191,7 @@ func (s *scripted) Do(_ context.Context, op Operation) Result { return s.do(op) 
 func (s *scripted) Close()                                    { close(s.closed) }
 
 // newLoad is the load of a fake, with a recorder in memory.
-func newLoad(t *testing.T, target *fakeTarget, c *Config) (*load, *bytes.Buffer) {
+func newLoad(t *testing.T, target *fakeTarget, c *Config) (*load, *cluster, *bytes.Buffer) {
 	t.Helper()
 	e := newEchoes(t, target)
 	c.Target = target
@@ -204,7 +204,10 @@ func newLoad(t *testing.T, target *fakeTarget, c *Config) (*load, *bytes.Buffer)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &load{cluster: e.cluster, clock: runclock.New(), recorder: rec, config: c, work: c.newWorkload()}, &out
+	l, err := c.newLoad(t.Context(), e.cluster, runclock.New(), rec, &Summary{}, nil)
+	must(t, err)
+	t.Cleanup(l.observer.close)
+	return l, e.cluster, &out
 }
 
 func must(t testing.TB, err error) {

@@ -72,7 +72,7 @@ func tearingFault(how disk.Tearing) nodeFault {
 		for _, loss := range lost {
 			effects = append(effects, loss.What+" of "+loss.Path)
 		}
-		h.effect = phrase.Printable(some(effects))
+		h.effect = phrase.Printable(phrase.Some(effects))
 		return err
 	}
 	return nodeFault{begin: begin, restarts: true, probe: probeByPing, needsEffect: true}

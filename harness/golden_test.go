@@ -157,8 +157,7 @@ func TestSavedAndPrintedFindings(t *testing.T) {
 		Statistics: &report.Statistics{},
 
 		untested:  "one thing was not tested",
-		silent:    "a node was silent",
-		overwrote: "a key was overwritten",
+		found:     report.Run{Caveat: "a node was silent, and a key was overwritten"},
 		violation: "found earlier",
 		undecided: "interrupted",
 	}

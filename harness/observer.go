@@ -10,9 +10,9 @@ import (
 
 	"pinyon/consistency/anomaly"
 	"pinyon/consistency/report"
-	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/clients"
 	"pinyon/harness/internal/nodelog"
 	"pinyon/harness/internal/runclock"
 	"pinyon/harness/internal/runstats"
@@ -45,21 +45,21 @@ type observer struct {
 }
 
 // observe starts to gather the statistics of a load that is about to begin. The caller must close the observer.
-func observe(l *load) (*observer, error) {
-	claim := l.config.Target.Claim()
+func observe(c *Config, cl *cluster, l *clients.Load) (*observer, error) {
+	claim := c.Target.Claim()
 	patterns, err := compileLogErrors(claim)
 	if err != nil {
 		return nil, err
 	}
-	options := runstats.Options{Nodes: l.cluster.topo.Nodes, PrimaryOnly: claim.PrimaryOnly}
-	if l.config.Endless != nil {
+	options := runstats.Options{Nodes: cl.topo.Nodes, PrimaryOnly: claim.PrimaryOnly}
+	if c.Endless != nil {
 		options.Keep = continuousWindow
 	}
 	ctx, stop := context.WithCancel(context.Background())
-	o := &observer{collector: runstats.New(options), clock: l.clock, work: l.work, stop: stop}
-	for _, id := range l.cluster.startedNodes() {
+	o := &observer{collector: runstats.New(options), clock: l.Clock, work: l.Work, stop: stop}
+	for _, id := range cl.startedNodes() {
 		found := func(message string) { o.collector.AddLogError(id, o.clock.Now(), message) }
-		o.logs = append(o.logs, nodelog.NewScanner(l.cluster.nodes[id].log, patterns, found))
+		o.logs = append(o.logs, nodelog.NewScanner(cl.nodes[id].log, patterns, found))
 	}
 	o.polling.Go(func() {
 		for ok := true; ok; ok = async.Sleep(ctx, logScanInterval) {
@@ -84,28 +84,16 @@ func (o *observer) scanLogs() {
 	}
 }
 
-// returned counts an operation that was called at a node at the given time, and has just returned.
-func (o *observer) returned(node string, op workload.Operation, called int64, r workload.Result) {
-	o.add(op, runstats.Operation{Node: node, Called: called, Outcome: r.Outcome, Error: r.Error})
-}
-
-// unsent counts an operation for which a client has tried in vain, since the given time, to connect to a node.
-func (o *observer) unsent(node string, op workload.Operation, since int64, err error) {
-	o.add(op, runstats.Operation{Node: node, Called: since, Outcome: history.Fail, Unsent: true, Error: err.Error()})
-}
-
-// add completes an attempt to perform op, and counts it.
-func (o *observer) add(op workload.Operation, attempt runstats.Operation) {
-	if o == nil {
-		return
+// add counts an attempt of a client.
+func (o *observer) add(a clients.Attempt) {
+	attempt := runstats.Operation{
+		Name: a.Op.F, Node: a.Node, Called: a.Called, Returned: a.Returned, Outcome: a.Result.Outcome, Unsent: !a.Sent,
 	}
-	attempt.Returned = o.clock.Now()
-	attempt.Name = op.F
-	if attempt.Error != "" {
-		attempt.Error = phrase.OneLine(attempt.Error)
+	if a.Result.Error != "" {
+		attempt.Error = phrase.OneLine(a.Result.Error)
 	}
 	// An attempt to take an element is a write, whether or not it gets one.
-	attempt.Write = o.work.Wrote(op, workload.Result{}) || o.work.Role(op.F) == workload.Takes
+	attempt.Write = o.work.Wrote(a.Op, workload.Result{}) || o.work.Role(a.Op.F) == workload.Takes
 	o.collector.Add(attempt)
 }
 

@@ -2,13 +2,12 @@ package harness
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
@@ -58,17 +57,11 @@ func (s *Summary) toRun(failure error) *report.Run {
 	// untested says what an attached store left untested. violation and undecided come from the check during a
 	// continuous run, whose directory may have lost that part of the history. Unknown turns a pass into no
 	// verdict.
-	run := &report.Run{
-		Crashes:   s.Crashes,
-		Vacuous:   s.Vacuous(),
-		Caveat:    joinNonEmpty(", and ", faultCaveat(faults), s.untested, s.silent, s.overwrote),
-		Violation: s.violation,
-		Unknown:   s.undecided,
-	}
-	run.Notices = s.Notices
-	run.Unavailable = s.Unavailable
-	run.Diverged = s.Diverged
-	run.Lost = s.Lost
+	run := &s.findings().Run
+	run.Vacuous = s.Vacuous()
+	run.Caveat = phrase.JoinNonEmpty(", and ", faultCaveat(faults), s.untested, run.Caveat)
+	run.Violation = s.violation
+	run.Unknown = cmp.Or(s.undecided, run.Unknown)
 	for _, e := range s.Evidence {
 		run.Disk = append(run.Disk, e.Disk...)
 	}
@@ -79,17 +72,12 @@ func (s *Summary) toRun(failure error) *report.Run {
 	// Left is the error about data that could not be removed from an attached store. It is not shortened, since it
 	// ends with the command that removes the data.
 	if s.Left != nil {
-		run.Error = joinNonEmpty("; ", run.Error, s.Left.Error())
+		run.Error = phrase.JoinNonEmpty("; ", run.Error, s.Left.Error())
 	}
 	if s.Interrupted > 0 { // the rest of the load and the check of recovery are missing, so the run cannot pass
 		run.Unknown = s.interruption()
 	}
 	return run
-}
-
-// joinNonEmpty joins the texts that are not empty.
-func joinNonEmpty(separator string, texts ...string) string {
-	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), separator)
 }
 
 // save writes the run's summary file into dir.

@@ -8,15 +8,14 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/atomicfile"
+	"pinyon/harness/internal/checks"
 	"pinyon/harness/internal/runclock"
-	"pinyon/internal/phrase"
 )
 
 // Topology names nodes n1, n2, ... and clients c1, c2, ..., which go round the
@@ -59,11 +58,10 @@ type Summary struct {
 	Statistics  *report.Statistics      // how the store behaved
 
 	attached  bool
-	untested  string // of Attached.Untested
-	silent    string // of recoveryCheck.caveat
-	overwrote string // of overwriteGuard.conclude
-	strict    bool   // Config.StrictFsync
-	unwritten bool   // no node that lost power had used its data folder
+	untested  string     // of Attached.Untested
+	found     report.Run // what the checks found; the exported fields take precedence
+	strict    bool       // Config.StrictFsync
+	unwritten bool       // no node that lost power had used its data folder
 
 	// Of an Endless run, whose folder has only its latest part.
 	inside               *Inside // of all faults together
@@ -170,10 +168,9 @@ func Record(ctx context.Context, c Config) (sum *Summary, err error) {
 
 // record puts load and faults on a running store.
 func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule) (*Summary, error) {
-	work := c.newWorkload()
 	var readers []string
 	if len(plan.Steps) > 0 {
-		readers = cl.nodesThatServeReads(ctx, work)
+		readers = checks.NodesThatServeReads(ctx, connectTo(c.Target, cl), c.newWorkload(), cl.startedNodes())
 	}
 	clk := runclock.New()
 	sum := &Summary{History: filepath.Join(c.Dir, "history.jsonl"), Granularity: clk.Granularity(), Asked: c.Duration, attached: cl.attached != nil}
@@ -188,9 +185,8 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	if err != nil {
 		return nil, err
 	}
-	l := &load{cluster: cl, clock: clk, recorder: rec, work: work, config: c}
-	l.services.addFirstReads(readers)
-	if l.observer, err = observe(l); err != nil {
+	l, err := c.newLoad(ctx, cl, clk, rec, sum, readers)
+	if err != nil {
 		return nil, err
 	}
 	defer l.observer.close()
@@ -198,18 +194,16 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	defer stop(nil)
 	bypass := guardLinks(cl.bypasses, plan, stop)
 	n := &nemesis{cluster: cl, clock: clk, note: rec.Note, say: c.Say, disarm: c.disarm, plannedBy: c.Duration}
-	l.overtime = n.needsOvertime
+	l.Overtime = n.needsOvertime
 	faults := func() ([]Evidence, error) { return n.carryOut(working, c, plan) }
 	var online func() *Stop
 	if s, endless := file.(*continuousRun); endless {
 		s.observer = l.observer
-		online, l.behind = s.start(working, header, stop), s.behind
+		online, l.Behind = s.start(working, header, stop), s.behind
 		faults = func() ([]Evidence, error) { return nil, s.runFaultRounds(working, n, l, plan, stop) }
 	} else {
 		online = c.watch(working, sum.History, cl, stop)
 	}
-	start, interrupt := time.Now().Add(-time.Duration(clk.Now())), new(atomic.Pointer[time.Time])
-	defer context.AfterFunc(ctx, func() { interrupt.Store(new(time.Now())) })()
 
 	evidence := make(chan []Evidence, 1)
 	var failedCommand error
@@ -220,25 +214,25 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 		}
 		evidence <- list
 	}()
-	l.run(working)
+	l.Run(working)
 	if ctx.Err() != nil {
 		sum.Interrupted = time.Duration(clk.Now())
 	}
 	stop(errLoadDone) // a fault without load shows nothing
 	sum.Evidence = <-evidence
 	sum.Stopped = online()
+	end := checks.Ending{Faults: faultsForChecks(sum.Evidence)}
 	if sum.Stopped == nil && !errors.Is(context.Cause(working), ErrBypass) {
-		if err = cl.links().HealAll(); err == nil {
-			// If anything else stopped the load, the run has its verdict, or a fault may still be in place.
-			endedAsPlanned := errors.Is(context.Cause(working), errLoadDone) && failedCommand == nil && rec.Err() == nil
-			l.finish(ctx, sum, endedAsPlanned)
-		}
+		err = cl.links().HealAll()
+		end.Healed = err == nil
+		// If anything else stopped the load, the run has its verdict, or a fault may still be in place.
+		end.AsPlanned = errors.Is(context.Cause(working), errLoadDone) && failedCommand == nil && rec.Err() == nil
 	}
-	sum.addCrashes(c, cl, start, interrupt.Load())
+	sum.addFindings(l.checks.Finish(ctx, end))
 	if sum.Stopped != nil && c.Online && c.Hold != nil { // whoever inspects the nodes may end them
 		c.Hold(sum.Stopped)
 	}
-	sum.addTotals(l, n, plan)
+	sum.addTotals(c, cl, l, n, plan)
 	if t, ok := c.Target.(interface{ Err() error }); ok { // a program that died
 		err = errors.Join(err, t.Err())
 	}
@@ -250,34 +244,18 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	return sum, errors.Join(err, writeFaults(filepath.Join(c.Dir, "faults.jsonl"), sum.Evidence))
 }
 
-// addCrashes adds the nodes that exited by themselves. The load began at start, and was interrupted at interrupt
-// unless that is nil.
-func (s *Summary) addCrashes(c *Config, cl *cluster, start time.Time, interrupt *time.Time) {
-	crashes, notices := cl.crashes(start, interrupt)
-	for i := range crashes {
-		crashes[i].Allowed = c.promises().allowCrashes
-	}
-	s.Crashes = crashes
-	s.Notices = append(notices, s.Notices...)
-}
-
 // addTotals adds the counts and the notices of a run that is over.
-func (s *Summary) addTotals(l *load, n *nemesis, plan *faultnet.Schedule) {
-	c, cl := l.config, l.cluster
+func (s *Summary) addTotals(c *Config, cl *cluster, l *load, n *nemesis, plan *faultnet.Schedule) {
 	s.Faults = countFaults(s.Evidence)
 	s.Links = cl.links().Counters()
-	s.OK = l.counts[history.OK].Load()
-	s.Failed = l.counts[history.Fail].Load()
-	s.Unknown = l.counts[history.Info].Load()
-	s.Elapsed = time.Duration(l.clock.Now())
+	s.OK = l.Count(history.OK)
+	s.Failed = l.Count(history.Fail)
+	s.Unknown = l.Count(history.Info)
+	s.Elapsed = time.Duration(l.Clock.Now())
 	s.Unsynced = cl.disks.lost
 	s.strict = c.StrictFsync
 	s.unwritten = cl.disks.powerWasCut && !cl.disks.used
-	s.Notices = slices.Concat(s.Notices, c.shortfalls(plan), n.recoveryNotices(), cl.nodeNotices(plan))
-	if unsent := l.unsent.Load(); unsent > 0 {
-		s.Notices = append(s.Notices, fmt.Sprintf("%s failed; last error: %s",
-			phrase.Count(int(unsent), "connection attempt"), l.whyUnsent.Load()))
-	}
+	s.Notices = slices.Concat(s.Notices, c.shortfalls(plan), n.recoveryNotices(), cl.nodeNotices(plan), l.Notices())
 }
 
 // historyFile takes the lines of a history. Sync is called after the last.

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/checks"
 	"pinyon/harness/internal/workload"
 )
 
@@ -79,33 +80,27 @@ func (c Config) settle() (Config, []Setting) {
 	return c, s.list
 }
 
-// promises are the settings that say what is required of the store, besides a consistent history.
-type promises struct {
-	recoverWithin                  time.Duration
-	allowCrashes, allowUnavailable bool
-	converge, durable              bool
-	// These say that the user demands the promise, whatever the store claims.
-	convergeIsDemanded, durableIsDemanded bool
-}
-
 // promises returns the run's promises. They follow the claim, which the adapter of a cluster file may revise.
-func (c *Config) promises() promises { return c.settlePromises(&settler{}) }
+func (c *Config) promises() checks.Promises { return c.settlePromises(&settler{}) }
 
-func (c *Config) settlePromises(s *settler) promises {
+func (c *Config) settlePromises(s *settler) checks.Promises {
 	claim := c.Target.Claim()
 	var claimedDurable *bool
 	if claim.Durable {
 		claimedDurable = new(true)
 	}
-	return promises{
-		recoverWithin:    settleOne(s, "recover-within", c.RecoverWithin, claim.RecoverWithin, DefaultRecoverWithin),
-		allowCrashes:     settleOne(s, "allow-crashes", c.AllowCrashes, claim.AllowCrashes, false),
-		allowUnavailable: settleOne(s, "allow-unavailable", c.AllowUnavailable, claim.AllowUnavailable, false),
-		converge:         settleOne(s, "converge", c.Converge, claim.Converges, false),
-		durable:          *settleOne(s, "durable", c.Durable, claimedDurable, new(false)),
+	return checks.Promises{
+		RecoverWithin:    settleOne(s, "recover-within", c.RecoverWithin, claim.RecoverWithin, DefaultRecoverWithin),
+		AllowCrashes:     settleOne(s, "allow-crashes", c.AllowCrashes, claim.AllowCrashes, false),
+		AllowUnavailable: settleOne(s, "allow-unavailable", c.AllowUnavailable, claim.AllowUnavailable, false),
+		Converge:         settleOne(s, "converge", c.Converge, claim.Converges, false),
+		Durable:          *settleOne(s, "durable", c.Durable, claimedDurable, new(false)),
 
-		convergeIsDemanded: c.Converge,
-		durableIsDemanded:  c.Durable != nil && *c.Durable,
+		ConvergeIsDemanded: c.Converge,
+		DurableIsDemanded:  c.Durable != nil && *c.Durable,
+
+		PrimaryOnly: claim.PrimaryOnly,
+		Survives:    claim.Survives,
 	}
 }
 

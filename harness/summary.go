@@ -6,11 +6,11 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
-	"pinyon/consistency/report"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/checks"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -33,33 +33,30 @@ func (s *Summary) Print(w io.Writer) {
 	}
 	s.printFaults(line)
 	s.printStatistics(line)
-	for _, u := range s.Unread {
-		explains := func(missed report.Unavailability) bool {
-			return missed.Missed == string(readService) && (missed.Node == "" || missed.Node == u.Node)
-		}
-		if !slices.ContainsFunc(s.Unavailable, explains) {
-			line("final reads failed for %s at %s: %s", some(u.Keys), u.Node, u.Why)
-		}
-	}
-	failure := func(verdict string, allowed bool, what fmt.Stringer, log string) {
-		if allowed {
-			verdict = "notice"
-		}
-		if log == "" {
-			line("%-12s%s", verdict, what)
-		} else {
-			line("%-12s%s; see %s", verdict, what, filepath.Join(filepath.Dir(s.History), log))
-		}
-	}
-	for _, c := range s.Crashes {
-		failure(report.Crashed, c.Allowed, c, c.Log)
-	}
-	for _, u := range s.Unavailable {
-		failure(report.Unavailable, u.Allowed, u, u.Log)
-	}
-	for _, n := range s.Notices {
-		line("notice      %s", n)
-	}
+	s.findings().Print(filepath.Dir(s.History), line)
+}
+
+// addFindings adds what the checks besides the history have found.
+func (s *Summary) addFindings(found *checks.Findings) {
+	s.found = found.Run
+	s.Crashes = found.Crashes
+	s.Unavailable = found.Unavailable
+	s.Diverged = found.Diverged
+	s.Lost = found.Lost
+	s.Notices = append(s.Notices, found.Notices...)
+	s.Unread = algo.Map(found.Unread, func(u checks.Unread) Unread { return Unread(u) })
+}
+
+// findings returns the findings of the checks, with whatever has been added to the exported fields since.
+func (s *Summary) findings() *checks.Findings {
+	found := &checks.Findings{Run: s.found}
+	found.Crashes = s.Crashes
+	found.Unavailable = s.Unavailable
+	found.Diverged = s.Diverged
+	found.Lost = s.Lost
+	found.Notices = s.Notices
+	found.Unread = algo.Map(s.Unread, func(u Unread) checks.Unread { return checks.Unread(u) })
+	return found
 }
 
 // maxPrintedEffects is how many effects of faults of the disk the summary shows. faults.jsonl has them all.
@@ -104,18 +101,10 @@ func (s *Summary) printFaults(line func(format string, args ...any)) {
 	if len(inside) == 1 {
 		line("served      successful operations during the fault: %s", inside[0])
 	} else if len(inside) > 1 {
-		line("served      successful operations during each fault, earliest first: %s", some(inside))
+		line("served      successful operations during each fault, earliest first: %s", phrase.Some(inside))
 	}
 }
 
 func (s *Summary) interruption() string {
 	return fmt.Sprintf("interrupted after %.1f s of %g s", s.Interrupted.Seconds(), s.Asked.Seconds())
-}
-
-// some lists at most ten names, and says how many there are beside.
-func some(names []string) string {
-	if n := len(names) - 10; n > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:10], ", "), n)
-	}
-	return strings.Join(names, ", ")
 }

@@ -7,14 +7,14 @@ import (
 	"math/rand/v2"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"pinyon"
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/harness/adapter"
-	"pinyon/harness/internal/workload"
+	"pinyon/harness/internal/checks"
 	"pinyon/kvstores"
 )
 
@@ -56,6 +56,11 @@ func (c *wireClient) Do(ctx context.Context, op Operation) Result {
 	return Result{Outcome: history.Info, Error: "timeout"}
 }
 
+// withoutProcesses is a cluster whose nodes have no processes that could crash.
+type withoutProcesses struct{ checks.Cluster }
+
+func (withoutProcesses) Crashes(time.Time, *time.Time) ([]report.Crash, []string) { return nil, nil }
+
 // objectsUnder checks a run on kvobjects, with a bug or else over a lossy wire.
 func objectsUnder(t *testing.T, store kvstores.Store, name, bug string) *pinyon.Result {
 	node, err := store.New(kvstores.Config{ID: "n1", Nodes: []string{"n1"}, Bug: bug})
@@ -64,11 +69,12 @@ func objectsUnder(t *testing.T, store kvstores.Store, name, bug string) *pinyon.
 	fixture, err := FixtureWith(name, store, bug, nil, "")
 	must(t, err)
 	w, claim := &wire{node: node, lossy: bug == "", rng: rand.New(rand.NewPCG(1, 2))}, fixture.Claim()
-	l, out := newLoad(t, &fakeTarget{claim: claim, connect: func(string, string) (Client, error) { return &wireClient{wire: w}, nil }},
-		&Config{Ops: 300, Duration: time.Minute, Think: time.Millisecond, Seed: 1})
-	must(t, l.config.Vain())
-	l.run(t.Context())
-	if unread := l.lastReads(t.Context(), claim.Read); len(unread) > 0 {
+	c := &Config{Ops: 300, Duration: time.Minute, Think: time.Millisecond, Seed: 1}
+	l, _, out := newLoad(t, &fakeTarget{claim: claim, connect: func(string, string) (Client, error) { return &wireClient{wire: w}, nil }}, c)
+	must(t, c.Vain())
+	l.checks.Cluster = withoutProcesses{l.checks.Cluster}
+	l.Run(t.Context())
+	if unread := l.checks.Finish(t.Context(), checks.Ending{Healed: true}).Unread; len(unread) > 0 {
 		t.Errorf("unread: %v", unread)
 	}
 	r, err := pinyon.CheckRaw(t.Context(), parsed(t, out.Bytes()), pinyon.Options{})
@@ -92,25 +98,6 @@ func TestWorkloadsCatchTheirBugs(t *testing.T) {
 				t.Errorf("without a bug: %v", r)
 			}
 		})
-	}
-}
-
-func TestFinalReadsEmptyAQueue(t *testing.T) {
-	var left atomic.Int64
-	left.Store(10)
-	l, _ := newLoad(t, &fakeTarget{connect: func(string, string) (Client, error) {
-		return &scripted{closed: make(chan struct{}), do: func(Operation) Result {
-			if n := left.Add(-1); n >= 0 {
-				return Result{Out: history.Int(n)}
-			}
-			return Result{Out: history.Null}
-		}}, nil
-	}}, &Config{Keys: 1})
-	enqueue := l.work.Generator(0, "c1") // final reads take no more than a multiple of what was added
-	_, err := enqueue.ProbingWrite("put", workload.KeyName(0))
-	must(t, err)
-	if unread := l.lastReads(t.Context(), "dequeue"); len(unread) > 0 || left.Load() != -3 {
-		t.Errorf("%d elements are left, want -3 after an empty read at each node; unread: %v", left.Load(), unread)
 	}
 }
 

@@ -1,13 +1,14 @@
 package main
 
 const (
-	clientsGo  = "harness/clients.go"
-	clusterGo  = "harness/cluster.go"
-	nemesisGo  = "harness/nemesis.go"
-	harnessGo  = "harness/run.go"
-	evidenceGo = "harness/evidence.go"
-	processGo  = "harness/internal/process/process_linux.go"
-	vainGo     = "harness/internal/faultsupport/vain.go"
+	sessionGo    = "harness/internal/clients/session.go"
+	finalReadsGo = "harness/internal/checks/final_reads.go"
+	clusterGo    = "harness/cluster.go"
+	nemesisGo    = "harness/nemesis.go"
+	harnessGo    = "harness/run.go"
+	evidenceGo   = "harness/evidence.go"
+	processGo    = "harness/internal/process/process_linux.go"
+	vainGo       = "harness/internal/faultsupport/vain.go"
 )
 
 // The rules of the laboratory: what a client may say, what counts
@@ -15,21 +16,18 @@ const (
 // heals as a whole before the last reads, which finds every link healed by its
 // own step.
 var _ = add([]mutation{
-	lab("TestOutcomesAreRecorded", "A process retires after an answer that it did not get.", clientsGo,
+	by("harness/internal/clients", "TestOutcomesAreRecorded", "A process retires after an answer that it did not get.", sessionGo,
 		`if r.Outcome == history.Info {`, `if false {`),
-	lab("TestOutcomesAreRecorded", "An unknown outcome is not recorded as a refusal.", clientsGo,
-		`Time: s.clock.Now(), Outcome: r.Outcome,`, `Time: s.clock.Now(), Outcome: min(r.Outcome, history.Fail),`),
-	lab("TestOutcomesAreRecorded", "What is counted as answered was answered.", clientsGo,
-		`s.counts[r.Outcome].Add(1)`, `s.counts[0].Add(1)`),
-	lab("TestNoOperationWithoutConnection", "An operation that was never sent is in no history.", clientsGo,
-		`		if err != nil { // the operation was never sent
-`, `		if err != nil {
-			s.recorder.Call(history.Called{ID: s.ids.Add(1) - 1, Process: s.process, F: op.F, Key: op.Key, In: op.In, Time: s.clock.Now()})
-`),
-	lab("TestNothingIsLost", "An id is used once.", clientsGo, `id := s.ids.Add(1) - 1`, `id := s.ids.Load()`),
-	lab("TestLastReadsReachEveryNode", "A last read that fails is tried again.", clientsGo,
+	by("harness/internal/clients", "TestOutcomesAreRecorded", "An unknown outcome is not recorded as a refusal.", sessionGo,
+		`Time: l.Clock.Now(), Outcome: r.Outcome,`, `Time: l.Clock.Now(), Outcome: min(r.Outcome, history.Fail),`),
+	by("harness/internal/clients", "TestOutcomesAreRecorded", "What is counted as answered was answered.", sessionGo,
+		`l.counts[r.Outcome].Add(1)`, `l.counts[0].Add(1)`),
+	by("harness/internal/clients", "TestNoOperationWithoutConnection", "An operation that was never sent is in no history.", sessionGo,
+		`l.unsent.Add(1)`, `s.Lines.Call(history.Called{ID: l.ids.Add(1) - 1, F: op.F, Key: op.Key, Time: began})`),
+	by("harness/internal/clients", "TestNothingIsLost", "An id is used once.", sessionGo, `id := l.ids.Add(1) - 1`, `id := l.ids.Load()`),
+	by("harness/internal/checks", "TestLastReadsReachEveryNode", "A last read that fails is tried again.", finalReadsGo,
 		`left, u.Why = append(left[1:], left[0]), r.Error`, `left, u.Why = left[1:], r.Error`),
-	lab("TestLastReadsReachEveryNode", "A last read is tried until the node has had its time.", clientsGo,
+	by("harness/internal/checks", "TestLastReadsReachEveryNode", "A last read is tried until the node has had its time.", finalReadsGo,
 		`			pause = min(2*pause, 4*lastReadPause)
 			continue
 `, `			if pause = min(2*pause, 4*lastReadPause); pause == 4*lastReadPause {
@@ -37,11 +35,11 @@ var _ = add([]mutation{
 			}
 			continue
 `),
-	lab("TestLastReadsReachEveryNode", "Every node has its last reads.", clientsGo,
-		`nodes := l.cluster.topo.Nodes
-`, `nodes := l.cluster.topo.Nodes[1:]
+	by("harness/internal/checks", "TestLastReadsReachEveryNode", "Every node has its last reads.", finalReadsGo,
+		`nodes := l.Nodes
+`, `nodes := l.Nodes[1:]
 `),
-	lab("TestPacer", "A client that is late does not catch up with a burst.", clientsGo, `		p.next = late
+	by("harness/internal/clients", "TestPacer", "A client that is late does not catch up with a burst.", "harness/internal/clients/pacer.go", `		p.next = late
 `, ``),
 
 	lab("TestConfigRefuses", "Fewer clients than nodes are refused.", "harness/config.go", `case c.Clients < c.Nodes:`, `case false:`),

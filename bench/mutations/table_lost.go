@@ -2,7 +2,7 @@ package main
 
 // lostWriteRule is a rule by which a run counts lost writes.
 func lostWriteRule(name, from, to string) mutation {
-	return mutation{Name: name, File: "harness/lost_ledger.go", Old: from, New: to, Package: "./harness",
+	return mutation{Name: name, File: "harness/internal/checks/lost_ledger.go", Old: from, New: to, Package: "./harness/internal/checks",
 		Test: "TestLedgerAgainstSimulatedStore"}
 }
 
@@ -12,14 +12,14 @@ func init() {
 		lostWriteRule("A counter that has reached its sum has lost nothing.", `sum >= w.sum`, `sum > w.sum`),
 		lostWriteRule("An element that a node has is not lost.", `present[w.value]`,
 			`false && present[w.value]`),
-		{Name: "A write that shows late is not lost.", File: "harness/lost.go",
-			Old: `c == nil || c.readsAreFresh() ||`, New: `c == nil || !c.readsAreFresh() ||`,
+		{Name: "A write that shows late is not lost.", File: "harness/internal/checks/lost.go",
+			Old: `if c.readsAreFresh() ||`, New: `if !c.readsAreFresh() ||`,
 			Package: "./cmd", Test: "TestToyLostWrites"},
-		{Name: "Lost writes fail a run only if durability is promised.", File: "harness/lost.go",
-			Old: `lost.Fails = c.config.promises().durable &&`, New: `lost.Fails =`,
+		{Name: "Lost writes fail a run only if durability is promised.", File: "harness/internal/checks/lost.go",
+			Old: `lost.Fails = c.Promises.Durable &&`, New: `lost.Fails =`,
 			Package: "./cmd", Test: "TestToyLostWrites"},
-		{Name: "Durability covers only the damage that a store claims to survive.", File: "harness/lost.go",
-			Old: `!slices.Contains(claim.Survives, e.Kind)`, New: `slices.Contains(claim.Survives, e.Kind)`,
-			Package: "./harness", Test: "TestLedgerExcusesDamage"},
+		{Name: "Durability covers only the damage that a store claims to survive.", File: "harness/internal/checks/lost.go",
+			Old: `!slices.Contains(survives, e.Kind)`, New: `slices.Contains(survives, e.Kind)`,
+			Package: "./harness/internal/checks", Test: "TestLedgerExcusesDamage"},
 	})
 }

@@ -10,7 +10,7 @@ func init() {
 		toy("TestToyCrashes", "a crash fails it.", "consistency/report/run.go", `crash >= 0 && k != spec.Violation`, `false`),
 		toy("TestToyCrashes", "a kill is no crash.", processGo, `p.doomed.Store(true)`, ``),
 		toy("TestToyPower", "what a node writes as it starts is not its data.", "harness/outage.go", `ds.startupWrites[id] += d.Writes() - before`, `_ = before`),
-		lab("TestFinalReadsEmptyAQueue", "Run: a queue is read until it is empty.", clientsGo, `p == workload.Finished`, `true`),
+		by("harness/internal/checks", "TestFinalReadsEmptyAQueue", "Run: a queue is read until it is empty.", finalReadsGo, `p == workload.Finished`, `true`),
 		toy("TestToyOwnWorkload", "an operation that the adapter cannot generate fails it.", "harness/program.go", `cmp.Or(p.ended, p.failed)`, `p.ended`),
 		by("harness/internal/workload", "TestScripts", "Run: a stream is read to its end.", "harness/internal/workload/scripts_streams.go", `s.nextOffset(r) > s.from[op.Key] &&`, `false &&`),
 		by("harness/internal/workload", "TestScripts", "Run: a watch resumes after the last revision that it received.", "harness/internal/workload/scripts_streams.go", `max(s.from, latest+1)`, `max(s.from, latest)`),

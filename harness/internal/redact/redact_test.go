@@ -2,6 +2,7 @@ package redact
 
 import (
 	"net/url"
+	"strings"
 	"testing"
 )
 
@@ -17,5 +18,13 @@ func TestScrubberHidesWhatSecretsFinds(t *testing.T) {
 		if got := scrub(text); got != want {
 			t.Errorf("%q became %q, want %q", text, got, want)
 		}
+	}
+}
+
+func TestSecretsAreHiddenInJSONAndAfterAFlag(t *testing.T) {
+	secrets := NewSet([]string{"hunter2", "p&ssw0rd<1"})
+	hidden := secrets.Hide(`+ mysql -phunter2 {"password":"p\u0026ssw0rd\u003c1"}`)
+	if strings.Contains(hidden, "hunter2") || strings.Contains(hidden, "ssw0rd") {
+		t.Errorf("a secret is left in %q", hidden)
 	}
 }

@@ -1,4 +1,4 @@
-package harness
+package checks
 
 // This file checks that the nodes of a store converge: after the faults, their final reads must come to agree.
 //
@@ -44,24 +44,6 @@ const (
 	maxShownElements = 8
 )
 
-// readings has the latest result of the final read of each key at each node. The zero value is ready to use.
-type readings struct {
-	mutex sync.Mutex
-	byKey map[int]map[string]history.Value
-}
-
-func (r *readings) set(key int, node string, out history.Value) {
-	r.mutex.Lock()
-	defer r.mutex.Unlock()
-	if r.byKey == nil {
-		r.byKey = map[int]map[string]history.Value{}
-	}
-	if r.byKey[key] == nil {
-		r.byKey[key] = map[string]history.Value{}
-	}
-	r.byKey[key][node] = cmp.Or(out, history.Null)
-}
-
 // heldLines keeps the lines of operations back from the history.
 type heldLines struct {
 	mutex sync.Mutex
@@ -100,8 +82,7 @@ func (h *heldLines) writeTo(to *history.Recorder, final bool) {
 
 // convergence is the wait for the nodes to agree.
 type convergence struct {
-	*load
-	history   string   // the file
+	*Checks
 	nodes     []string // those that must agree
 	unordered bool     // a result may list its elements in any order
 	began     time.Time
@@ -111,26 +92,37 @@ type convergence struct {
 	isRunLevel bool
 }
 
-// awaitConvergence reads again until the nodes agree, and puts the result into the summary. r is nil if nothing can be
+// convergenceCheck finds nodes that do not come to agree.
+type convergenceCheck struct{ *Checks }
+
+func (c convergenceCheck) await(ctx context.Context, found *Findings) {
+	if found.Unavailable != nil || c.recovering.duties() == nil {
+		c.awaitConvergence(ctx, nil, found) // nodes that cannot serve cannot be expected to agree
+	} else {
+		c.awaitConvergence(ctx, c.recovering, found)
+	}
+}
+
+func (convergenceCheck) conclude(context.Context, *Findings) {}
+
+// awaitConvergence reads again until the nodes agree, and puts the result into found. r is nil if nothing can be
 // asked of the store, as after an interrupt.
-func (l *load) awaitConvergence(ctx context.Context, r *recoveryCheck, sum *Summary) {
-	claim := l.config.Target.Claim()
+func (l *Checks) awaitConvergence(ctx context.Context, r *recoveryWait, found *Findings) {
 	level := l.runLevel()
-	promised := l.config.promises()
-	model := workload.ModelEntry(claim.Model).Traits
+	promised := l.Promises
+	model := workload.ModelEntry(l.Work.Claim.Model).Traits
 	c := &convergence{
-		load:       l,
-		history:    sum.History,
-		unordered:  (model.Family == traits.Set || model.Family == traits.Other) && l.work.WriteStep == "",
+		Checks:     l,
+		unordered:  (model.Family == traits.Set || model.Family == traits.Other) && l.Work.WriteStep == "",
 		began:      time.Now(),
 		deadline:   time.Now().Add(convergenceGrace),
 		isRunLevel: level == eventualLevel,
 	}
-	asked := promised.convergeIsDemanded || c.isRunLevel
+	asked := promised.ConvergeIsDemanded || c.isRunLevel
 	switch {
-	case !l.work.FinalReadRepeats():
-		if promised.convergeIsDemanded {
-			sum.Notices = append(sum.Notices, "convergence was not checked: this workload has no final read "+
+	case !l.Work.FinalReadRepeats():
+		if promised.ConvergeIsDemanded {
+			found.Notices = append(found.Notices, "convergence was not checked: this workload has no final read "+
 				"that can be compared between nodes")
 		}
 		return
@@ -138,26 +130,26 @@ func (l *load) awaitConvergence(ctx context.Context, r *recoveryCheck, sum *Summ
 		return // at that level a difference is a violation already
 	case r == nil && !c.isRunLevel:
 		if asked {
-			sum.Notices = append(sum.Notices, "convergence was not checked, since the run was cut short or the store "+
+			found.Notices = append(found.Notices, "convergence was not checked, since the run was cut short or the store "+
 				"was down")
 		}
 		return
-	case r != nil && (asked || promised.converge):
+	case r != nil && (asked || promised.Converge):
 		c.required = true
-		c.deadline = time.Now().Add(time.Duration(r.deadline - l.clock.Now()))
+		c.deadline = time.Now().Add(time.Duration(r.deadline - l.Clock.Now()))
 	}
-	for _, id := range l.cluster.topo.Nodes {
-		if !l.cluster.isDown(id) && l.cluster.excused(id) == "" {
+	for _, id := range l.Nodes {
+		if !l.Cluster.IsDown(id) && l.Cluster.Excused(id) == "" {
 			c.nodes = append(c.nodes, id)
 		}
 	}
-	c.run(ctx, sum)
+	c.repeatReads(ctx, found)
 }
 
-// run carries out the rounds.
-func (c *convergence) run(ctx context.Context, sum *Summary) {
+// repeatReads carries out the rounds.
+func (c *convergence) repeatReads(ctx context.Context, found *Findings) {
 	announce := sync.OnceFunc(func() {
-		c.config.Say("waiting up to %v for the nodes to agree (--recover-within)",
+		c.Say("waiting up to %v for the nodes to agree (--recover-within)",
 			c.deadline.Sub(c.began).Round(time.Second))
 	})
 	for round := 1; ; round++ {
@@ -176,12 +168,12 @@ func (c *convergence) run(ctx context.Context, sum *Summary) {
 		// A write that timed out may take effect between any two reads. Only a second look shows that it did not.
 		complete := c.readAgain(ctx, held, keys)
 		complete = c.readAgain(ctx, held, c.differingKeys()) && complete
-		if c.settle(ctx, held, complete, isLast, sum) {
+		if c.settle(ctx, held, complete, isLast, found) {
 			return
 		}
 		if !async.Sleep(ctx, min(lastReadPause+time.Since(c.began)/4, 2*time.Second)) {
 			if c.required {
-				sum.undecided = "interrupted before the nodes agreed"
+				found.Unknown = "interrupted before the nodes agreed"
 			}
 			return
 		}
@@ -189,7 +181,7 @@ func (c *convergence) run(ctx context.Context, sum *Summary) {
 }
 
 // settle records the lines of a round, and reports whether the wait is over. complete says that all reads succeeded.
-func (c *convergence) settle(ctx context.Context, held *heldLines, complete, isLast bool, sum *Summary) (over bool) {
+func (c *convergence) settle(ctx context.Context, held *heldLines, complete, isLast bool, found *Findings) (over bool) {
 	differing := c.differingKeys()
 	agree := len(differing) == 0
 	violated := !agree
@@ -200,7 +192,7 @@ func (c *convergence) settle(ctx context.Context, held *heldLines, complete, isL
 			violated = kind == spec.Violation
 			// If even the earlier reads break the run's level, no wait will help.
 			if violated && c.isRunLevel && !isLast && c.violatedWithout(ctx) {
-				held.writeTo(c.recorder, false)
+				held.writeTo(c.Recorder, false)
 				return true
 			}
 			final = !violated || isLast && c.required
@@ -210,23 +202,23 @@ func (c *convergence) settle(ctx context.Context, held *heldLines, complete, isL
 			violated = violated && complete
 		}
 	}
-	held.writeTo(c.recorder, final)
+	held.writeTo(c.Recorder, final)
 	if !isLast && (violated || c.isRunLevel && !final) {
 		return false
 	}
 	switch {
 	case ctx.Err() != nil && c.required && (violated || c.isRunLevel && !final):
-		sum.undecided = "interrupted before the nodes agreed"
+		found.Unknown = "interrupted before the nodes agreed"
 	case agree: // if they agree on too little, the check at the run's level says so
 	case violated && c.required:
-		sum.Diverged = c.describe(differing)
+		found.Diverged = c.describe(differing)
 	case violated && c.isRunLevel:
-		sum.Notices = append(sum.Notices, c.describe(differing)+"; the run was cut short or the store was down")
+		found.Notices = append(found.Notices, c.describe(differing)+"; the run was cut short or the store was down")
 	case violated:
-		sum.Notices = append(sum.Notices, c.describe(differing)+"; use --converge to wait longer, "+
+		found.Notices = append(found.Notices, c.describe(differing)+"; use --converge to wait longer, "+
 			"and to fail the run if they still disagree")
 	default:
-		sum.Notices = append(sum.Notices, c.describe(differing)+"; this does not prove that they diverged, "+
+		found.Notices = append(found.Notices, c.describe(differing)+"; this does not prove that they diverged, "+
 			"because some operations timed out")
 	}
 	return true
@@ -241,13 +233,15 @@ func (c *convergence) readAgain(ctx context.Context, held *heldLines, keys []int
 		return slices.DeleteFunc(slices.Clone(keys), neverRead)
 	})
 	async.Each(c.nodes, func(i int, id string) {
-		s, gen := c.adminSession(id)
-		defer s.close()
-		s.held = held
-		s.timeout = min(time.Since(c.began)/4, maxProbeTimeout)
-		s.cutOff = ctx
+		s, gen := c.Clients.AdminSession(id)
+		defer s.Close()
+		if held != nil {
+			s.Lines = held
+		}
+		s.Timeout = min(time.Since(c.began)/4, maxProbeTimeout)
+		s.CutOff = ctx
 		for _, key := range keysAt[i] {
-			if _, progress := s.lastRead(gen, c.work.Claim.Read, key); progress != workload.Finished {
+			if _, progress := c.lastRead(s, gen, c.Work.Claim.Read, key); progress != workload.Finished {
 				failed[i] = true
 				return
 			}
@@ -293,14 +287,14 @@ func (c *convergence) describe(keys []int) string {
 		return shown + " at " + strings.Join(holders[text], " and ")
 	})
 	return fmt.Sprintf("the nodes still disagreed on %s after %v: %s is %s", phrase.Count(len(keys), "key"),
-		time.Since(c.began).Round(100*time.Millisecond), c.work.DescribeKey(keys[0]),
+		time.Since(c.began).Round(100*time.Millisecond), c.Work.DescribeKey(keys[0]),
 		results)
 }
 
 // judge checks the history at the level eventual, as if the held reads were its final ones. ok is false if that gives
 // no verdict, as for a model without that level.
 func (c *convergence) judge(ctx context.Context, held *heldLines) (kind spec.Kind, ok bool) {
-	file, err := os.Open(c.history) // a continuous run has no such file
+	file, err := os.Open(c.History) // a continuous run has no such file
 	if err != nil {
 		return kind, false
 	}
@@ -329,9 +323,8 @@ func eventualOptions() pinyon.Options {
 	return pinyon.Options{Level: eventualLevel, Oracles: []string{"none"}, Workers: 1}
 }
 
-// ExplainDivergence improves the result of a run whose nodes did not converge, although its history keeps the level at
-// which it was checked. It replaces the result by that of the level eventual, whose violation reports can explain.
-// The run's verdict is a violation either way. in.Run must be set, or nothing happens.
+// ExplainDivergence replaces the result of a run whose nodes did not converge by that of the level eventual, whose
+// violation reports can explain. It leaves the result of any other run as it is.
 func ExplainDivergence(ctx context.Context, in *report.Input) {
 	if in.Run == nil || in.Run.Diverged == "" || in.Verdict == nil || in.Verdict.Kind == spec.Violation {
 		return

@@ -1,4 +1,4 @@
-package harness
+package checks
 
 // This file lists the acknowledged writes of a history, each with a test of whether a final read accounts for it.
 // lost.go applies those tests. Every doubt is settled in favor of the store, so the count is a lower bound.

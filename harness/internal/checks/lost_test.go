@@ -1,12 +1,10 @@
-package harness
+package checks
 
 import (
 	"context"
-	"strings"
 	"testing"
 
 	"pinyon/engine/history"
-	"pinyon/harness/internal/redact"
 	"pinyon/harness/internal/workload"
 )
 
@@ -14,10 +12,10 @@ import (
 func TestWriteThatIsRolledBackAtTheEndIsLost(t *testing.T) {
 	withWrite, _ := history.ParseValue("[7]")
 	without, _ := history.ParseValue("[]")
-	l := &load{config: &Config{Target: &fakeTarget{}}, work: &workload.Workload{}}
+	l := &Checks{Run: Run{Work: &workload.Workload{}}}
 	l.readings.byKey = map[int]map[string]history.Value{0: {"n1": withWrite, "n2": without}}
 	c := &lossCheck{
-		load:         l,
+		Checks:       l,
 		ledger:       newTestLedger("set", true),
 		acknowledged: map[int][]ledgerWrite{0: {{value: history.Int(7), acknowledged: true}}},
 	}
@@ -26,16 +24,8 @@ func TestWriteThatIsRolledBackAtTheEndIsLost(t *testing.T) {
 		t.Fatalf("a write that n1 has is missing: %v", c.missing)
 	}
 	l.readings.byKey[0]["n1"] = without
-	c.awaitAgain(context.Background(), nil, &Summary{})
+	c.awaitAgain(context.Background(), &Findings{})
 	if len(c.missing[0]) != 1 {
 		t.Errorf("no node has the write, but the missing writes are %v", c.missing)
-	}
-}
-
-func TestSecretsAreHiddenInJSONAndAfterAFlag(t *testing.T) {
-	secrets := redact.NewSet([]string{"hunter2", "p&ssw0rd<1"})
-	hidden := secrets.Hide(`+ mysql -phunter2 {"password":"p\u0026ssw0rd\u003c1"}`)
-	if strings.Contains(hidden, "hunter2") || strings.Contains(hidden, "ssw0rd") {
-		t.Errorf("a secret is left in %q", hidden)
 	}
 }

@@ -1,4 +1,4 @@
-package harness
+package checks
 
 // This file counts the acknowledged writes that no node has after recovery. Most levels let a read be old, so a
 // history that loses commits can keep its level. Durability is therefore checked here, by the final reads alone.
@@ -19,6 +19,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
+	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
@@ -28,8 +29,8 @@ import (
 
 // lossCheck follows the acknowledged writes that no final read has accounted for so far.
 type lossCheck struct {
-	*load
-	ledger *ledger
+	*Checks
+	ledger *ledger // nil if losses are not counted
 	// acknowledged has the writes that are checked, and missing those that no read accounts for, by the number of
 	// their key.
 	acknowledged, missing map[int][]ledgerWrite
@@ -39,64 +40,68 @@ type lossCheck struct {
 }
 
 // runLevel returns the name of the level at which the run is checked, without its parameters.
-func (l *load) runLevel() string {
-	level, _, _ := strings.Cut(cmp.Or(l.config.Level, l.config.Target.Claim().Level, "linearizable"), ":")
+func (l *Checks) runLevel() string {
+	level, _, _ := strings.Cut(cmp.Or(l.Level, "linearizable"), ":")
 	return level
 }
 
 // readsAreFresh reports whether the run's level forbids stale reads, so that a lost write breaks the level too.
-func (l *load) readsAreFresh() bool {
+func (l *Checks) readsAreFresh() bool {
 	return l.runLevel() == "linearizable" || l.runLevel() == "strict-serializable"
 }
 
 // noteUnchecked says what was not checked for lost writes, unless the run's level would notice them anyway.
-func (l *load) noteUnchecked(sum *Summary, why string) {
+func (l *Checks) noteUnchecked(found *Findings, why string) {
 	if !l.readsAreFresh() {
-		sum.Notices = append(sum.Notices, "lost writes were not counted "+why)
+		found.Notices = append(found.Notices, "lost writes were not counted "+why)
 	}
 }
 
 // readLedger enters the history so far into a new ledger. If losses cannot be counted, it returns nil and the reason.
-func (l *load) readLedger(sum *Summary) (book *ledger, whyNot string) {
-	claim := l.config.Target.Claim()
+func (l *Checks) readLedger() (book *ledger, whyNot string) {
+	claim := l.Work.Claim
 	book = &ledger{
 		retention:  workload.ModelEntry(claim.Model).Traits.Retention,
 		realTime:   l.readsAreFresh() || l.runLevel() == "ordered-sequential",
-		clockError: 2 * sum.Granularity,
+		clockError: 2 * l.Granularity,
 		keys:       map[string]*keyLedger{},
 	}
 	switch {
-	case l.config.Endless != nil:
+	case l.Continuous:
 		return nil, "because a continuous run discards old operations"
-	case book.retention == traits.Uncountable || !l.work.FinalReadRepeats() || len(claim.generates) > 0 ||
-		cmp.Or(l.config.Model, claim.Model) != claim.Model ||
-		book.retention == traits.KeepsSum && claim.Initial != history.Absent || cmp.Or(claim.NilRead, "absent") != "absent":
+	case book.retention == traits.Uncountable || !l.Work.FinalReadRepeats() || len(claim.Generates) > 0 ||
+		cmp.Or(l.Model, claim.Model) != claim.Model ||
+		book.retention == traits.KeepsSum && claim.Initial != history.Absent || cmp.Or(l.NilRead, "absent") != "absent":
 		return nil, "because this workload's final reads do not show what became of each write"
 	}
-	file, err := os.Open(sum.History)
+	file, err := os.Open(l.History)
 	var recorded *history.Raw
 	if err == nil {
 		defer file.Close()
-		recorded, err = history.ReadNative(sum.History, file)
+		recorded, err = history.ReadNative(l.History, file)
 	}
 	if err != nil {
 		return nil, fmt.Sprintf("because the history could not be read: %v", err)
 	}
 	for i := range recorded.Len() {
-		book.add(l.work, recorded.Op(i))
+		book.add(l.Work, recorded.Op(i))
 	}
 	return book, ""
 }
 
-// newLossCheck compares the history so far with the final reads. It returns nil if losses cannot be counted.
-func (l *load) newLossCheck(sum *Summary) *lossCheck {
-	book, whyNot := l.readLedger(sum)
-	if book == nil {
-		l.noteUnchecked(sum, whyNot)
-		return nil
+// await compares the history so far with the final reads, and waits for the writes that are missing.
+func (c *lossCheck) await(ctx context.Context, found *Findings) {
+	if c.recovering == nil {
+		return // the store has had no time to recover
 	}
-	c := &lossCheck{load: l, ledger: book, acknowledged: map[int][]ledgerWrite{}}
-	for number := range l.work.KeysUsed() {
+	book, whyNot := c.readLedger()
+	if book == nil {
+		c.noteUnchecked(found, whyNot)
+		return
+	}
+	c.ledger = book
+	c.acknowledged = map[int][]ledgerWrite{}
+	for number := range c.Work.KeysUsed() {
 		key := book.key(workload.KeyName(number).Label())
 		writes := key.acknowledgedWrites()
 		switch {
@@ -108,7 +113,7 @@ func (l *load) newLossCheck(sum *Summary) *lossCheck {
 		}
 	}
 	c.findMissing()
-	return c
+	c.awaitMissing(ctx, found)
 }
 
 // findMissing starts afresh: a write is missing unless the latest final read at some node accounts for it.
@@ -120,17 +125,14 @@ func (c *lossCheck) findMissing() {
 	c.dropAccounted()
 }
 
-// awaitAgain is await after the wait for convergence. In that time a deposed primary may have rolled back writes that
+// awaitAgain is awaitMissing after the wait for convergence. In that time a deposed primary may have rolled back writes that
 // its first final read still showed.
-func (c *lossCheck) awaitAgain(ctx context.Context, r *recoveryCheck, sum *Summary) {
-	if c == nil {
-		return
-	}
+func (c *lossCheck) awaitAgain(ctx context.Context, found *Findings) {
 	before := c.missing
 	c.findMissing()
 	for number, writes := range c.missing {
 		if len(writes) > len(before[number]) {
-			c.await(ctx, r, sum)
+			c.awaitMissing(ctx, found)
 			return
 		}
 	}
@@ -167,7 +169,7 @@ func (c *lossCheck) dropAccounted() {
 
 // stateIn returns the state of a key, given the result of its final read.
 func (c *lossCheck) stateIn(out history.Value) (state history.Value, ok bool) {
-	if c.work.WriteStep == "" {
+	if c.Work.WriteStep == "" {
 		return out, true
 	}
 	if steps, _ := out.Elems(); len(steps) == 1 {
@@ -180,10 +182,10 @@ func (c *lossCheck) stateIn(out history.Value) (state history.Value, ok bool) {
 
 // unreadNodes returns the nodes that may have a missing write, since they gave no final read of its key. A standby
 // that serves no reads is not among them: the primary answers for the store.
-func (c *lossCheck) unreadNodes(sum *Summary) (nodes []string) {
-	primaryAnswers := (c.config.Target.Claim().PrimaryOnly || c.services.sawStandby()) && sum.Unavailable == nil
-	for _, id := range c.cluster.topo.Nodes {
-		if primaryAnswers && !c.cluster.isDown(id) && !c.gaveFinalRead(id) {
+func (c *lossCheck) unreadNodes(found *Findings) (nodes []string) {
+	primaryAnswers := (c.Promises.PrimaryOnly || c.services.sawStandby()) && found.Unavailable == nil
+	for _, id := range c.Nodes {
+		if primaryAnswers && !c.Cluster.IsDown(id) && !c.gaveFinalRead(id) {
 			continue
 		}
 		unread := func(key int) bool { return c.readings.byKey[key][id] == history.Absent }
@@ -204,21 +206,21 @@ func (c *lossCheck) gaveFinalRead(id string) bool {
 	return false
 }
 
-// await reads the keys of the missing writes again, until the writes show or the time is over.
-func (c *lossCheck) await(ctx context.Context, r *recoveryCheck, sum *Summary) {
+// awaitMissing reads the keys of the missing writes again, until the writes show or the time is over.
+func (c *lossCheck) awaitMissing(ctx context.Context, found *Findings) {
 	// At a level that follows real time no read is stale, so waiting would prove nothing more.
-	if c == nil || c.readsAreFresh() || len(c.missing) == 0 {
+	if c.readsAreFresh() || len(c.missing) == 0 {
 		return
 	}
 	began := time.Now()
 	c.silent = nil // a node that fell silent in an earlier wait may answer in this one
-	nodes := slices.DeleteFunc(slices.Clone(c.cluster.topo.Nodes), c.cluster.isDown)
+	nodes := slices.DeleteFunc(slices.Clone(c.Nodes), c.Cluster.IsDown)
 	wait := convergenceGrace
-	if c.config.promises().durable && c.unreadNodes(sum) == nil {
-		wait = max(wait, time.Duration(r.deadline-c.clock.Now()))
+	if c.Promises.Durable && c.unreadNodes(found) == nil {
+		wait = max(wait, time.Duration(c.recovering.deadline-c.Clock.Now()))
 	}
 	announce := sync.OnceFunc(func() {
-		c.config.Say("waiting up to %v for missing writes to appear (--recover-within)", wait.Round(time.Second))
+		c.Say("waiting up to %v for missing writes to appear (--recover-within)", wait.Round(time.Second))
 	})
 	failures := make([]int, len(nodes)) // of each node, in a row
 	// The rounds are counted too, so that a stall of this machine cannot use up the wait.
@@ -227,14 +229,14 @@ func (c *lossCheck) await(ctx context.Context, r *recoveryCheck, sum *Summary) {
 			announce()
 		}
 		if !async.Sleep(ctx, min(lastReadPause+time.Since(began)/4, 2*time.Second)) {
-			sum.undecided = "interrupted while acknowledged writes were still missing"
+			found.Unknown = "interrupted while acknowledged writes were still missing"
 			clear(c.missing)
 			return
 		}
 		keys := algo.SortedKeys(c.missing)
 		// readAgain must not look at the readings while another call changes them, so the nodes take turns.
 		for i, id := range nodes {
-			reader := &convergence{load: c.load, began: began, nodes: []string{id}}
+			reader := &convergence{Checks: c.Checks, began: began, nodes: []string{id}}
 			failures[i]++
 			if reader.readAgain(ctx, nil, keys) {
 				failures[i] = 0
@@ -249,11 +251,12 @@ func (c *lossCheck) await(ctx context.Context, r *recoveryCheck, sum *Summary) {
 	}
 }
 
-// conclude puts the count into the summary, after the last of the final reads.
-func (c *lossCheck) conclude(sum *Summary) {
-	if c == nil {
+// conclude puts the count into found, after the last of the final reads.
+func (c *lossCheck) conclude(ctx context.Context, found *Findings) {
+	if c.ledger == nil {
 		return
 	}
+	c.awaitAgain(ctx, found)
 	c.dropAccounted()
 	lost := &report.LostWrites{}
 	for key, writes := range c.missing {
@@ -267,28 +270,28 @@ func (c *lossCheck) conclude(sum *Summary) {
 		lost.Writes += len(writes)
 	}
 	if c.skipped > 0 {
-		c.noteUnchecked(sum, "in "+phrase.Count(c.skipped, "key")+", whose final reads failed or were inconclusive")
+		c.noteUnchecked(found, "in "+phrase.Count(c.skipped, "key")+", whose final reads failed or were inconclusive")
 	}
 	if c.ledger.retention == traits.KeepsLatest && !c.ledger.realTime {
-		c.noteUnchecked(sum, "in keys that have a value, since at the level "+c.runLevel()+
+		c.noteUnchecked(found, "in keys that have a value, since at the level "+c.runLevel()+
 			" any write may overwrite another")
 	}
 	if lost.Writes > 0 {
-		lost.Unread = c.unreadNodes(sum)
-		lost.Fails = c.config.promises().durable && lost.Unread == nil
-		if lost.Fails && !c.config.promises().durableIsDemanded && damagedBeyondClaim(sum.Evidence, c.config.Target.Claim()) {
+		lost.Unread = c.unreadNodes(found)
+		lost.Fails = c.Promises.Durable && lost.Unread == nil
+		if lost.Fails && !c.Promises.DurableIsDemanded && damagedBeyondClaim(c.faults, c.Promises.Survives) {
 			lost.Fails = false
-			sum.Notices = append(sum.Notices, "the lost writes do not fail the run, because a fault damaged files "+
+			found.Notices = append(found.Notices, "the lost writes do not fail the run, because a fault damaged files "+
 				"and the store does not claim to survive that; use --durable to fail it")
 		}
-		sum.Lost = lost
+		found.Lost = lost
 	}
 }
 
 // damagedBeyondClaim reports whether a fault damaged a node's files in a way that the store does not claim to survive.
 // A promise of durability assumes that the disk keeps what was synced.
-func damagedBeyondClaim(faults []Evidence, claim Claim) bool {
-	return slices.ContainsFunc(faults, func(e Evidence) bool {
-		return e.Applied && e.Kind.DamagesFile() && !slices.Contains(claim.Survives, e.Kind)
+func damagedBeyondClaim(faults []Fault, survives []faultnet.Kind) bool {
+	return slices.ContainsFunc(faults, func(e Fault) bool {
+		return e.Applied && e.Kind.DamagesFile() && !slices.Contains(survives, e.Kind)
 	})
 }

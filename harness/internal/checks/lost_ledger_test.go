@@ -1,4 +1,4 @@
-package harness
+package checks
 
 import (
 	"math/rand/v2"
@@ -116,12 +116,12 @@ func TestLedgerOfTransactions(t *testing.T) {
 }
 
 func TestLedgerExcusesDamage(t *testing.T) {
-	damage := []Evidence{{Kind: faultnet.Truncate, Applied: true}}
-	if !damagedBeyondClaim(damage, Claim{}) {
+	damage := []Fault{{Kind: faultnet.Truncate, Applied: true}}
+	if !damagedBeyondClaim(damage, nil) {
 		t.Error("a store is blamed for damage that it does not claim to survive")
 	}
-	if damagedBeyondClaim(damage, Claim{Survives: []faultnet.Kind{faultnet.Truncate}}) ||
-		damagedBeyondClaim([]Evidence{{Kind: faultnet.Truncate}, {Kind: "power", Applied: true}}, Claim{}) {
+	if damagedBeyondClaim(damage, []faultnet.Kind{faultnet.Truncate}) ||
+		damagedBeyondClaim([]Fault{{Kind: faultnet.Truncate}, {Kind: "power", Applied: true}}, nil) {
 		t.Error("a store is excused without reason")
 	}
 }

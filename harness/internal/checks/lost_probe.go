@@ -1,4 +1,4 @@
-package harness
+package checks
 
 // This file keeps the write with which a run tests recovery (awaitWrite) from hiding a lost write. Once a register has
 // been overwritten, no final read can show that it had lost its value before.
@@ -19,7 +19,7 @@ import (
 
 // overwriteGuard decides which registers may be overwritten. A nil *overwriteGuard permits all.
 type overwriteGuard struct {
-	*load
+	*Checks
 	ledger *ledger
 	// The guard gives in at the time until, but not before it has refused minRounds times, so that a stall of this
 	// machine cannot use up the wait.
@@ -32,27 +32,27 @@ type overwriteGuard struct {
 }
 
 // protectRegisters prepares for the writes that test recovery. It returns nil if they need no guard.
-func (r *recoveryCheck) protectRegisters(sum *Summary) *overwriteGuard {
-	if workload.ModelEntry(r.work.Claim.Model).Traits.Retention != traits.KeepsLatest {
+func (r *recoveryWait) protectRegisters() *overwriteGuard {
+	if workload.ModelEntry(r.Work.Claim.Model).Traits.Retention != traits.KeepsLatest {
 		return nil
 	}
-	if r.work.RetireKeys() {
+	if r.Work.RetireKeys() {
 		return nil
 	}
 	// If reads must be fresh, the read before the write is itself a violation when the value is lost.
-	if r.readsAreFresh() || !r.work.MayOverwrite() {
+	if r.readsAreFresh() || !r.Work.MayOverwrite() {
 		return nil
 	}
-	book, _ := r.readLedger(sum) // newLossCheck reports why there is none
+	book, _ := r.readLedger() // lossCheck reports why there is none
 	if book == nil {
 		return nil
 	}
 	// The write still needs its share of the time to recover.
 	wait := (r.deadline - r.began) / 2
-	if !r.config.promises().durable {
+	if !r.Promises.Durable {
 		wait = min(wait, int64(convergenceGrace))
 	}
-	return &overwriteGuard{load: r.load, ledger: book, until: r.began + wait, overwritten: map[history.Value]bool{}}
+	return &overwriteGuard{Checks: r.Checks, ledger: book, until: r.began + wait, overwritten: map[history.Value]bool{}}
 }
 
 // permits reports whether a key may be overwritten now, and assumes that it then is. states has what each node has just
@@ -75,7 +75,7 @@ func (g *overwriteGuard) permits(key history.Value, states []history.Value) bool
 		allShow = allShow && algo.All(acknowledged, accounts)
 		missing = slices.DeleteFunc(missing, accounts)
 	}
-	if !allShow && (g.refusals < minRounds || g.clock.Now() < g.until) {
+	if !allShow && (g.refusals < minRounds || g.Clock.Now() < g.until) {
 		g.refusals++
 		return false
 	}
@@ -88,22 +88,22 @@ func (g *overwriteGuard) permits(key history.Value, states []history.Value) bool
 	return true
 }
 
-// conclude tells the summary what the writes may have hidden. That is no proof of a loss, because some stores apply
+// conclude adds to found what the writes may have hidden. That is no proof of a loss, because some stores apply
 // earlier writes only once a new one is committed. But a run that must be durable cannot pass with such a doubt.
-func (g *overwriteGuard) conclude(sum *Summary) {
+func (g *overwriteGuard) conclude(found *Findings) {
 	if g == nil {
 		return
 	}
 	if g.unread > 0 {
-		g.noteUnchecked(sum, "in "+phrase.Count(g.unread, "key")+
+		g.noteUnchecked(found, "in "+phrase.Count(g.unread, "key")+
 			" that no node could read before Pinyon wrote there to test recovery")
 	}
 	if g.hidden == 0 {
 		return
 	}
-	sum.overwrote = fmt.Sprintf("%s may be lost: no node showed the latest value before Pinyon overwrote it to test "+
+	found.Caveat = fmt.Sprintf("%s may be lost: no node showed the latest value before Pinyon overwrote it to test "+
 		"recovery", phrase.Count(g.hidden, "acknowledged write"))
-	if g.config.promises().durable {
-		sum.undecided = sum.overwrote
+	if g.Promises.Durable {
+		found.Unknown = found.Caveat
 	}
 }

@@ -1,4 +1,4 @@
-package harness
+package checks
 
 // This file keeps track of when each node last served a read and a write, and of how the attempts since then failed.
 // The check of recovery (unavailable.go) asks it whether the store serves again.
@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/clients"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
 )
@@ -115,26 +116,27 @@ func (s *serviceLog) addFirstReads(nodes []string) {
 	}
 }
 
-// nodesThatServeReads tries one read at each node before the load begins, and returns those that served it. Only
+// NodesThatServeReads tries one read at each node before the load begins, and returns those that served it. Only
 // such a node can be blamed for serving none later, and the load alone may not show that: on a slow machine, or at
 // a low rate, a fault can come before a node's first read. The read changes nothing, and is not recorded.
-func (c *cluster) nodesThatServeReads(ctx context.Context, work *workload.Workload) []string {
+func NodesThatServeReads(
+	ctx context.Context, connect clients.ConnectFunc, work *workload.Workload, nodes []string,
+) []string {
 	if !work.FinalReadRepeats() {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, maxProbeTimeout)
 	defer cancel()
-	served := make([]string, len(c.startedNodes()))
-	async.Each(c.startedNodes(), func(i int, id string) {
-		link := faultnet.Link{From: admin, To: id}
-		name := admin + "." + id
-		client, err := c.target.Connect(c.withRoutes(ctx, link), name, c.address(link))
+	served := make([]string, len(nodes))
+	async.Each(nodes, func(i int, id string) {
+		name := clients.Admin + "." + id
+		client, err := connect(ctx, name, faultnet.Link{From: clients.Admin, To: id})
 		if err != nil {
 			return
 		}
 		defer client.Close()
 		op := work.Generator(0, name).ScriptedRead(workload.KeyName(0))
-		if client.Do(ctx, Operation(op)).Outcome == history.OK {
+		if client.Do(ctx, op).Outcome == history.OK {
 			served[i] = id
 		}
 	})
@@ -184,35 +186,19 @@ func (s *serviceLog) sawStandby() bool {
 	return false
 }
 
-// noteService adds an operation that has ended to the load's serviceLog.
-func (s *session) noteService(op workload.Operation, called int64, r workload.Result, sent bool) {
-	ops := s.mixOps()
-	returned := s.clock.Now()
+// Observe takes note of an attempt of any client. It must be one of the load's listeners.
+func (l *Checks) Observe(a clients.Attempt) {
+	r := a.Result
 	ok := r.Outcome == history.OK
-	if ok || !s.cluster.wasKilled(s.link.To) { // a kill explains a refusal better than a role does
-		s.services.addFirstOutcome(s.link.To, r.Outcome)
+	if ok || !l.Cluster.WasKilled(a.Node) { // a kill explains a refusal better than a role does
+		l.services.addFirstOutcome(a.Node, r.Outcome)
 	}
 	// If the mix has no reads, only its other operations can show that a node serves.
-	if s.finalReads || slices.Contains(ops.Reads, op.F) || ops.Reads == nil && s.name != admin {
-		s.services.add(nodeService{node: s.link.To, service: readService}, called, returned, r, ok)
+	if a.FinalRead || slices.Contains(l.ops.Reads, a.Op.F) || l.ops.Reads == nil && !a.ByAdmin {
+		l.services.add(nodeService{node: a.Node, service: readService}, a.Called, a.Returned, r, ok)
 	}
-	if slices.Contains(ops.Writes, op.F) && !s.work.IsReadOnlyTransaction(op) {
-		refused := ops.MayRefuse && sent && r.Outcome == history.Fail
-		s.services.add(nodeService{node: s.link.To, service: writeService}, called, returned, r, ok || refused)
+	if slices.Contains(l.ops.Writes, a.Op.F) && !l.Work.IsReadOnlyTransaction(a.Op) {
+		refused := l.ops.MayRefuse && a.Sent && r.Outcome == history.Fail
+		l.services.add(nodeService{node: a.Node, service: writeService}, a.Called, a.Returned, r, ok || refused)
 	}
-}
-
-// wasKilled reports whether a fault has ended a process of the node.
-func (c *cluster) wasKilled(id string) bool {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	n := c.nodes[id]
-	killed := func(i incarnation) bool { return !i.setup && i.Doomed() }
-	return n != nil && slices.ContainsFunc(n.incarnations, killed)
-}
-
-// mixOps returns the ServiceOps of the load's workload.
-func (l *load) mixOps() workload.ServiceOps {
-	l.sortOps.Do(func() { l.ops = l.work.ServiceOps() })
-	return l.ops
 }

@@ -1,4 +1,4 @@
-package harness
+package checks
 
 import (
 	"context"
@@ -9,24 +9,23 @@ import (
 	"time"
 
 	"pinyon/engine/history"
+	"pinyon/harness/internal/workload"
 )
 
 // weakRegisters returns the end of a run that has only written, at a level that lets every read be empty.
-func weakRegisters(t *testing.T, config Config, answer answerer) *ending {
+func weakRegisters(t *testing.T, durable bool, answer answerer) *ending {
 	t.Helper()
-	claim := registerClaim()
-	claim.Level = "monotonic-reads"
-	config.Mix = Mix{{"put", 1}}
-	config.RecoverWithin = 100 * time.Millisecond
-	return afterLoad(t, claim, config, answer)
+	s := setup{Level: "monotonic-reads", Mix: workload.Mix{{F: "put", Parts: 1}}}
+	s.Promises = Promises{RecoverWithin: 100 * time.Millisecond, Durable: durable, DurableIsDemanded: durable}
+	return afterLoad(t, s, answer)
 }
 
 // forgetting is a store of registers that has lost the keys whose labels occur in lost once the load is over.
 func forgetting(lost string) answerer {
 	store := &register{values: map[string]history.Value{}}
-	return func(_ context.Context, _ string, op Operation, faulty bool) Result {
+	return func(_ context.Context, _ string, op workload.Operation, faulty bool) workload.Result {
 		if !faulty && strings.Contains(lost, op.Key.Label()) {
-			return Result{Outcome: history.OK}
+			return workload.Result{Outcome: history.OK}
 		}
 		return store.do(op)
 	}
@@ -35,9 +34,9 @@ func forgetting(lost string) answerer {
 // The write that tests recovery would go to k0 first.
 func TestRecoveryWriteSparesALostRegister(t *testing.T) {
 	t.Parallel()
-	e := weakRegisters(t, Config{Durable: new(true)}, forgetting("k0"))
-	e.finish(t.Context(), e.sum, true)
-	if verdict, text := e.check(t); verdict != "violation" || e.sum.Lost.Keys != 1 || e.missed() != "" {
+	e := weakRegisters(t, true, forgetting("k0"))
+	e.finish(t.Context())
+	if verdict, text := e.check(t); verdict != "violation" || e.found.Lost.Keys != 1 || e.missed() != "" {
 		t.Errorf("the verdict is %s:\n%s", verdict, text)
 	}
 }
@@ -49,9 +48,9 @@ func TestRecoveryWriteOverTheOnlyRegister(t *testing.T) {
 		durable bool
 		verdict string
 	}{{"k0", true, "unknown"}, {"k0", false, "consistent"}, {"", true, "consistent"}} {
-		e := weakRegisters(t, Config{Durable: &test.durable}, forgetting(test.lost))
-		e.work.Keys = 1
-		e.finish(t.Context(), e.sum, true)
+		e := weakRegisters(t, test.durable, forgetting(test.lost))
+		e.Work.Keys = 1
+		e.finish(t.Context())
 		verdict, text := e.check(t)
 		if verdict != test.verdict || strings.Contains(text, "may be lost") != (test.lost != "") || e.missed() != "" {
 			t.Errorf("%+v: the verdict is %s:\n%s", test, verdict, text)
@@ -65,8 +64,8 @@ func TestRecoveryTransactionWritesFreshKeys(t *testing.T) {
 	var mutex sync.Mutex
 	written := map[history.Value]bool{}
 	fresh := map[history.Value]bool{}
-	claim := Claim{Name: "fake", Model: "rw-register", Level: "serializable", Ops: []string{"txn"}, Read: "txn"}
-	e := afterLoad(t, claim, Config{}, func(_ context.Context, _ string, op Operation, faulty bool) Result {
+	claim := workload.Claim{Model: "rw-register", Ops: []string{"txn"}, Read: "txn"}
+	e := afterLoad(t, setup{Claim: claim, Level: "serializable"}, func(_ context.Context, _ string, op workload.Operation, faulty bool) workload.Result {
 		mutex.Lock()
 		defer mutex.Unlock()
 		steps, _ := op.In.Elems()
@@ -81,11 +80,11 @@ func TestRecoveryTransactionWritesFreshKeys(t *testing.T) {
 				fresh[parts[1]] = true
 			}
 		}
-		return Result{Outcome: history.OK, Out: op.In} // every read finds nothing
+		return workload.Result{Outcome: history.OK, Out: op.In} // every read finds nothing
 	})
-	e.finish(t.Context(), e.sum, true)
-	if len(fresh) == 0 || e.sum.Lost == nil || e.sum.Lost.Keys != len(written)+len(fresh) {
-		t.Errorf("%d old and %d fresh keys were lost, but the count is %v", len(written), len(fresh), e.sum.Lost)
+	e.finish(t.Context())
+	if len(fresh) == 0 || e.found.Lost == nil || e.found.Lost.Keys != len(written)+len(fresh) {
+		t.Errorf("%d old and %d fresh keys were lost, but the count is %v", len(written), len(fresh), e.found.Lost)
 	}
 }
 
@@ -94,14 +93,14 @@ func TestSilentNodeMayHaveTheMissingWrites(t *testing.T) {
 	t.Parallel()
 	var finalReadsOfK1 atomic.Int64
 	store := forgetting("k1")
-	e := weakRegisters(t, Config{Durable: new(true)},
-		func(ctx context.Context, node string, op Operation, faulty bool) Result {
+	e := weakRegisters(t, true,
+		func(ctx context.Context, node string, op workload.Operation, faulty bool) workload.Result {
 			if faulty && node == "n2" && op.Key.Label() == "k1" && finalReadsOfK1.Add(1) > 1 {
-				return Result{Outcome: history.Fail, Error: "no answer"}
+				return workload.Result{Outcome: history.Fail, Error: "no answer"}
 			}
 			return store(ctx, node, op, faulty)
 		})
-	e.finish(t.Context(), e.sum, true)
+	e.finish(t.Context())
 	verdict, text := e.check(t)
 	if verdict != "consistent" || !strings.Contains(text, "in 1 key may be lost (n2 could not be read)") {
 		t.Errorf("the verdict is %s:\n%s", verdict, text)

@@ -1,0 +1,18 @@
+// Package checks holds a store to the rules that its history alone cannot show. A history can be consistent because
+// the store has stopped answering, and most levels cannot notice a lost commit.
+//
+//   - Recovery: after the faults, some node must acknowledge a write, and each node that should be running must serve
+//     a read.
+//   - Lost writes: acknowledged writes that no node has after recovery are counted. They fail the run if durability is
+//     promised.
+//   - Convergence: final reads that differ between nodes are repeated. If convergence is promised, a difference that
+//     remains fails the run.
+//   - Crashes: no node may exit by itself, unless it is excused or crashes are allowed.
+//
+// Start with checks.go. New makes the checks before the load, and Finish carries them out afterwards. Every check has
+// the same two steps: it waits for the store to come right, within a time limit that all share, and then it concludes.
+// All write to one Findings.
+//
+// To add a check, implement the interface check and list it in New. Give its finding a field in report.Run and an
+// entry in that type's method Failures. It is then saved, printed, counted in the verdict, and grouped by sweeps.
+package checks

@@ -1,0 +1,120 @@
+package checks
+
+// This file makes the final reads: once the faults have healed, every key is read at every node. The checks of
+// recovery, lost writes and convergence all judge these reads.
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"pinyon/engine/history"
+	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/clients"
+	"pinyon/harness/internal/workload"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
+)
+
+// quietWithin is how long a node that is to be read at the end may go without
+// answering any such read.
+const quietWithin = 5 * time.Second
+
+// Unread are keys without a last read at one node.
+type Unread struct {
+	Node string
+	Keys []string
+	Why  string // of the last attempt
+}
+
+// lastReads reads every key at every node, once the store is quiet, and returns
+// what could not be read, in the order of the nodes.
+func (l *Checks) lastReads(ctx context.Context, f string) []Unread {
+	nodes := l.Nodes
+	lists := make([]Unread, len(nodes))
+	async.Each(nodes, func(i int, id string) { lists[i] = l.lastReadsAt(ctx, id, f) })
+	return slices.DeleteFunc(lists, func(u Unread) bool { return len(u.Keys) == 0 })
+}
+
+// lastReadsAt is lastReads at one node. A read that fails is tried again after
+// the other keys, less and less often, until the node has answered none for
+// quietWithin, says that it never will, or is down. A node that has yet to recover gets the time of l.recovering
+// instead. The script may need several operations for a key, as when a queue is read until it is empty.
+func (l *Checks) lastReadsAt(ctx context.Context, id, f string) Unread {
+	s, gen := l.Clients.AdminSession(id)
+	defer s.Close()
+	s.FinalReads = true
+	u := Unread{Node: id}
+	left := algo.Identity(l.Work.KeysUsed())
+	patience := cmp.Or(l.patience, max(quietWithin, l.Startup/3)) // slow to start or recover
+	pause, until := lastReadPause, time.Now().Add(patience)
+	if l.Work.Role(f) == workload.TakesAll { // a drain may be long, and one that times out can hide a loss
+		s.Timeout = patience
+	}
+	for failed := false; len(left) > 0; {
+		recovering := l.recovering.stateAt(id, readService)
+		if recovering == dutyOpen || failed && l.recovering != nil {
+			l.recovering.bePatient(ctx, s)
+		}
+		if recovering == dutyOpen {
+			until = time.Now().Add(patience)
+		} else if failed && (recovering == dutyMissed || time.Now().After(until)) {
+			break
+		}
+		r, p := l.lastRead(s, gen, f, int(left[0]))
+		failed = p == workload.Stalled
+		if failed {
+			left, u.Why = append(left[1:], left[0]), r.Error
+			if r.Never || l.Cluster.IsDown(id) || !async.Sleep(ctx, pause) {
+				break
+			}
+			pause = min(2*pause, 4*lastReadPause)
+			continue
+		}
+		if pause, until = lastReadPause, time.Now().Add(patience); p == workload.Finished {
+			left = left[1:]
+		}
+	}
+	u.Keys = phrase.Each(algo.Sorted(left), func(k int32) string { return l.Work.DescribeKey(int(k)) })
+	return u
+}
+
+// lastRead carries out the next operation of a key's final read.
+func (l *Checks) lastRead(s *clients.Session, gen *workload.Generator, f string, key int) (r workload.Result, p workload.Progress) {
+	op, err := gen.LastRead(f, key)
+	if err != nil {
+		return workload.Result{Error: err.Error(), Never: true}, workload.Stalled
+	}
+	if r, p = s.Do(op), workload.Stalled; r.Outcome == history.OK {
+		p, r.Error = gen.Progress(op, r), "it did not catch up"
+	}
+	if l.Work.FinalReadRepeats() && r.Outcome == history.OK {
+		l.readings.set(key, s.Node(), r.Out)
+	}
+	gen.Observe(op, r)
+	return r, p
+}
+
+// lastReadPause is how long nothing is asked after an attempt that failed, the
+// first time; it doubles up to four times that.
+const lastReadPause = 25 * time.Millisecond
+
+// readings has the latest result of the final read of each key at each node. The zero value is ready to use.
+type readings struct {
+	mutex sync.Mutex
+	byKey map[int]map[string]history.Value
+}
+
+func (r *readings) set(key int, node string, out history.Value) {
+	r.mutex.Lock()
+	defer r.mutex.Unlock()
+	if r.byKey == nil {
+		r.byKey = map[int]map[string]history.Value{}
+	}
+	if r.byKey[key] == nil {
+		r.byKey[key] = map[string]history.Value{}
+	}
+	r.byKey[key][node] = cmp.Or(out, history.Null)
+}
