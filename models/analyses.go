@@ -84,7 +84,10 @@ func Analyses() []Analysis {
 	// Some analyses read the transactions of rw-register or etcd. Their package cannot import this one, so it is
 	// given the decoders. Here a step is one read or write of a transaction, such as ["r", key, null].
 	txns := analysis.TxnSteps{Ops: registerFormat.operationTable, Parse: registerFormat.parse}
-	etcdTxn := sync.OnceValue(etcdTxnShape) // most commands never need it
+	// The analysis watch looks only at what a transaction writes, so its ranges may be of any revision.
+	etcdTxn := sync.OnceValue(func() decode.Shape { // most commands never need it
+		return etcdTxnShape(decode.Optional("revision", decode.Position))
+	})
 	checkEtcdTxn := func(in history.Value) (comparisons int, want string) {
 		normal, ok := etcdTxn().Read(in)
 		return etcdTxnOf(normal).Compare.Len(), decode.Unless(ok, etcdTxn().Doc())

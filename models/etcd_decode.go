@@ -32,8 +32,8 @@ type etcdRequest struct {
 	fields []decode.Field
 }
 
-// etcdRequests returns the operations range, put and delete. Only a range by itself may be of an earlier revision, so
-// the caller supplies that field.
+// etcdRequests returns the operations range, put and delete. Not every range may be of an earlier revision, so the
+// caller supplies that field.
 func etcdRequests(revision decode.Field) []etcdRequest {
 	key := decode.Required("key", decode.Text)
 	return []etcdRequest{
@@ -80,8 +80,8 @@ func etcdOp(f string, request history.Value) (op EtcdOp) {
 // etcdTargets are what a comparison may be about.
 var etcdTargets = []string{"mod_revision", "create_revision", "version", "value"}
 
-// etcdTxnShape returns the shape of the input of a transaction.
-func etcdTxnShape() decode.Shape {
+// etcdTxnShape returns the shape of the input of a transaction. rangeRevision is the field revision of its ranges.
+func etcdTxnShape(rangeRevision decode.Field) decode.Shape {
 	operators := []string{"=", "!=", "<", ">"}
 	comparison := decode.Record(
 		decode.Required("key", decode.Text),
@@ -95,7 +95,7 @@ func etcdTxnShape() decode.Shape {
 		return len(given) == 1
 	})
 	steps := map[string]decode.Shape{}
-	for _, r := range etcdRequests(unset("revision")[0]) {
+	for _, r := range etcdRequests(rangeRevision) {
 		steps[r.f] = decode.Record(append(r.fields, decode.Required("op", decode.Word(r.f)))...)
 	}
 	step := decode.Tagged("op", steps).
@@ -212,7 +212,7 @@ func etcdOps() (ops []decode.Operation[EtcdIn, history.Value]) {
 			return EtcdDo(etcdOp(r.f, request))
 		})
 	}
-	add("txn", etcdTxnShape(), etcdTxnOf)
+	add("txn", etcdTxnShape(unset("revision")[0]), etcdTxnOf)
 	lease := decode.Record(decode.Required("lease", decode.Anything))
 	add("lease-grant", lease, func(request history.Value) EtcdIn { return EtcdLease(true, request.Get("lease")) })
 	add("lease-revoke", lease, func(request history.Value) EtcdIn { return EtcdLease(false, request.Get("lease")) })
