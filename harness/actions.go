@@ -10,6 +10,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/cluster"
 	"pinyon/internal/phrase"
 )
 
@@ -89,7 +90,7 @@ func (n *nemesis) actOnNode(ctx context.Context, h *hit) (err error) {
 	if h.step.Name == adapter.RemoveMember || h.step.Name == adapter.AddMember {
 		return skippedAction{fmt.Errorf("the action %s can run only as part of the fault replace", h.step.Name)}
 	}
-	if !n.cluster.isUp(h.node) {
+	if !n.cluster.IsUp(h.node) {
 		return skippedAction{fmt.Errorf("%s was down", h.node)}
 	}
 	at := actionAt{action: h.step.Name, node: h.node}
@@ -111,9 +112,9 @@ func (h *hit) act(ctx context.Context, action string, limit time.Duration) (effe
 	if !ok || !c.target.Claim().hasAction(action) {
 		return "", skippedAction{fmt.Errorf("%s has no action %s", c.target.Claim().Name, action)}
 	}
-	ctx, cancel := context.WithTimeout(c.withRoutes(ctx, faultnet.Link{From: admin}), limit)
+	ctx, cancel := context.WithTimeout(c.WithRoutes(ctx, faultnet.Link{From: cluster.Admin}), limit)
 	defer cancel()
-	effect, err = actor.Act(ctx, c.addresses(), action, h.node, h.step.Random)
+	effect, err = actor.Act(ctx, c.Addresses(), action, h.node, h.step.Random)
 	if err != nil {
 		return "", fmt.Errorf("%s on %s: %s", action, h.node, phrase.OneLine(err.Error()))
 	}

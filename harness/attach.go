@@ -13,8 +13,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/redact"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/phrase"
@@ -198,7 +198,7 @@ func (a *Attached) Open(ctx context.Context, node string) (Client, error) {
 	if a.addresses[node] == nil {
 		return nil, fmt.Errorf("unknown node %q", node)
 	}
-	ctx = context.WithValue(ctx, routesKey{}, routes{node: node, addresses: a.addresses})
+	ctx = cluster.ContextWithRoutes(ctx, node, a.addresses)
 	return a.Connect(ctx, fmt.Sprint("open.", a.clients.Add(1)), a.addresses[node][adapter.ClientPort])
 }
 
@@ -240,15 +240,16 @@ func (a *Attached) Caveat() string {
 	return a.caveat
 }
 
-// cluster returns the attached store as a cluster without processes or proxies.
-func (a *Attached) cluster(topo faultnet.Topology) (*cluster, error) {
-	// The network has no links, so its seed of 0 is never used.
-	c := &cluster{target: a, attached: a, network: faultnet.New(0), topo: topo}
+// reserve takes the store for one run.
+func (a *Attached) reserve() error {
 	if a.recorded.Swap(true) || !a.created {
-		return c, errors.New("each run needs new keys, from its own Attach and Create")
+		return errors.New("each run needs new keys, from its own Attach and Create")
 	}
-	return c, nil
+	return nil
 }
+
+// scrubber returns the function that hides the secrets of the store's URLs.
+func (a *Attached) scrubber() func(string) string { return a.program.scrub }
 
 // replicas returns the endpoints that are replicas.
 func (a *Attached) replicas() []Endpoint {

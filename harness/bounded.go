@@ -1,20 +1,16 @@
 package harness
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 )
 
-// This file keeps the memory and the disk use of a continuous run bounded. Such a run may last for days, so it keeps
-// only the latest part of three things that would grow: the evidence of its faults, its records of the nodes'
-// processes, and the nodes' logs.
+// This file keeps the memory of a continuous run bounded. Such a run may last for days, so it keeps only the latest
+// part of the evidence of its faults.
 
 // How much a continuous run keeps.
 const (
-	maxEvidence     = 100       // faults with their evidence
-	maxIncarnations = 100       // records, for each node, of processes that ended unplanned
-	maxLog          = 256 << 10 // bytes of a node's log, and again of its rotated copy
+	maxEvidence = 100 // faults with their evidence
 )
 
 // faultLog has the evidence of the latest faults, and the counts of all faults.
@@ -57,27 +53,4 @@ func (l *faultLog) fill(sum *Summary) {
 		sum.Notices = append(sum.Notices,
 			fmt.Sprintf("faults.jsonl has the latest %d of %d faults", len(l.latest), l.total))
 	}
-}
-
-// trimRecords drops the records of processes that the harness has ended, and rotates long logs. It reports whether
-// any node has crashed.
-func (c *cluster) trimRecords() (crashed bool, err error) {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	for _, n := range c.nodes {
-		var kept []incarnation
-		for i, record := range n.incarnations {
-			isLatest := i == len(n.incarnations)-1
-			// Drop the setup steps, which are meant to exit, the killed processes, and whatever exceeds the limit.
-			if !isLatest && (record.setup || record.killed() || len(kept) >= maxIncarnations) {
-				continue
-			}
-			kept = append(kept, record)
-			crashed = crashed || record.crashed()
-		}
-		n.incarnations = kept
-		crashed = crashed || slices.ContainsFunc(n.backgroundExits, func(e backgroundExit) bool { return e.isCrash })
-		err = errors.Join(err, n.log.Rotate(maxLog))
-	}
-	return crashed, err
 }

@@ -1,15 +1,12 @@
 package harness
 
 import (
-	"context"
 	"errors"
-	"fmt"
 	"net"
 	"net/netip"
 	"strings"
 	"syscall"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"pinyon/engine/history"
@@ -151,29 +148,4 @@ func TestNodeMayConnectToItself(t *testing.T) {
 			t.Errorf("notices %q", sum.Notices)
 		}
 	}
-}
-
-// The watch ends even if every reading shows a new suspect.
-func TestBypassWatchEnds(t *testing.T) {
-	t.Parallel()
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	readings := 0
-	must(t, watchBypass(ctx, func() ([]bypass, error) {
-		if readings++; readings > bypassSightings {
-			return nil, errors.New("still watching")
-		}
-		return []bypass{{to: fmt.Sprint("n", readings)}}, nil
-	}))
-}
-
-// Nor does a reading that never finishes keep the run from ending.
-func TestBypassWatchTimesOut(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		stuck := func() ([]bypass, error) { <-t.Context().Done(); return nil, nil }
-		var sum Summary
-		if err := guardLinks(stuck, &faultnet.Schedule{}, nil)(&sum); err != nil || len(sum.Notices) != 1 {
-			t.Errorf("error %v, notices %q; want one notice", err, sum.Notices)
-		}
-	})
 }

@@ -38,11 +38,11 @@ type load struct {
 // newLoad prepares the clients and the checks of a run. firstReaders is the result of checks.NodesThatServeReads. The
 // caller must close the observer.
 func (c *Config) newLoad(
-	ctx context.Context, cl *cluster, clock runclock.Clock, rec *history.Recorder, sum *Summary, firstReaders []string,
+	ctx context.Context, cl *deployment, clock runclock.Clock, rec *history.Recorder, sum *Summary, firstReaders []string,
 ) (l *load, err error) {
 	l = &load{Load: &clients.Load{
 		Settings: clients.Settings{
-			Clients:  cl.topo.Clients,
+			Clients:  cl.Topology.Clients,
 			Duration: c.Duration,
 			Endless:  c.Endless != nil,
 			Ops:      c.Ops,
@@ -60,7 +60,7 @@ func (c *Config) newLoad(
 	}
 	claim := c.Target.Claim()
 	run := checks.Run{
-		Nodes:        cl.topo.Nodes,
+		Nodes:        cl.Topology.Nodes,
 		Cluster:      checkedCluster{cl},
 		Clients:      l.Load,
 		Work:         l.Work,
@@ -93,9 +93,9 @@ func (c *Config) newLoad(
 }
 
 // connectTo returns the function with which clients connect to the nodes of a cluster.
-func connectTo(target Target, cl *cluster) clients.ConnectFunc {
+func connectTo(target Target, cl *deployment) clients.ConnectFunc {
 	return func(ctx context.Context, name string, link faultnet.Link) (clients.Client, error) {
-		client, err := target.Connect(cl.withRoutes(ctx, link), name, cl.address(link))
+		client, err := target.Connect(cl.WithRoutes(ctx, link), name, cl.Address(link))
 		return targetClient{client}, err
 	}
 }
@@ -108,15 +108,15 @@ func (c targetClient) Do(ctx context.Context, op workload.Operation) workload.Re
 }
 
 // checkedCluster makes a checks.Cluster of a cluster.
-type checkedCluster struct{ *cluster }
+type checkedCluster struct{ *deployment }
 
-func (c checkedCluster) StartedNodes() []string   { return c.startedNodes() }
-func (c checkedCluster) IsDown(id string) bool    { return c.isDown(id) }
-func (c checkedCluster) Crashed(id string) bool   { return c.crashed(id) }
-func (c checkedCluster) WasKilled(id string) bool { return c.wasKilled(id) }
-func (c checkedCluster) Excused(id string) string { return c.excused(id) }
+func (c checkedCluster) StartedNodes() []string   { return c.StartedNodes() }
+func (c checkedCluster) IsDown(id string) bool    { return c.IsDown(id) }
+func (c checkedCluster) Crashed(id string) bool   { return c.Crashed(id) }
+func (c checkedCluster) WasKilled(id string) bool { return c.WasKilled(id) }
+func (c checkedCluster) Excused(id string) string { return c.Excused(id) }
 func (c checkedCluster) Crashes(start time.Time, interrupt *time.Time) ([]report.Crash, []string) {
-	return c.crashes(start, interrupt)
+	return c.Crashes(start, interrupt)
 }
 
 // faultsForChecks returns what the checks need to know of the faults.

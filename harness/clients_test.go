@@ -92,7 +92,7 @@ func TestContinuousRunEndsWhenTheStoreIsUnavailable(t *testing.T) {
 		}
 		return &scripted{func(Operation) Result { return Result{} }, make(chan struct{})}, nil
 	}}, c)
-	down = cl.address(faultnet.Link{From: "c2", To: "n2"})
+	down = cl.Address(faultnet.Link{From: "c2", To: "n2"})
 	l.checks.Observe(clients.Attempt{Node: "n2", FinalRead: true}) // it has served a read before
 	var metrics string
 	c.Endless.Totals = func(s *report.Stream) { metrics = s.Metrics() }
@@ -101,7 +101,7 @@ func TestContinuousRunEndsWhenTheStoreIsUnavailable(t *testing.T) {
 	var working sync.WaitGroup
 	working.Go(func() { l.Run(ctx) })
 	n := &nemesis{cluster: cl, clock: l.Clock}
-	noFaults := &faultnet.Schedule{Topology: cl.topo, Duration: time.Millisecond}
+	noFaults := &faultnet.Schedule{Topology: cl.Topology, Duration: time.Millisecond}
 	must(t, s.runFaultRounds(ctx, n, l, noFaults, stop))
 	working.Wait()
 	saved, err := ReadRun(c.Dir)

@@ -16,6 +16,7 @@ import (
 
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/nodelog"
 	"pinyon/harness/internal/process"
 	"pinyon/internal/algo"
@@ -41,7 +42,7 @@ func (d *clusterFileTarget) environment(node NodeSpec) []string {
 		"PINYON_REJOIN=" + oneOrEmpty[node.Rejoin],
 		"PINYON_SERVER=" + cmp.Or(node.Server, d.config.Server),
 		"PINYON_FILE_DIR=" + d.file.dir,
-		"TMPDIR=" + d.cluster.private.TempDir(node.ID),
+		"TMPDIR=" + d.network.TempDir(node.ID),
 		"PWD=" + node.Dir,
 		"HOSTNAME=" + node.ID,
 	})
@@ -87,18 +88,9 @@ func (d *clusterFileTarget) runOnNode(ctx context.Context, id, script string, va
 	if err := errors.Join(errStdout, errStderr); err != nil {
 		return commandOutput{}, err
 	}
-	// An upgrade or a replacement may change the node's spec while an action or the leader command starts.
-	d.cluster.mutex.Lock()
-	spec := d.cluster.nodes[id].spec
-	d.cluster.mutex.Unlock()
-	command := d.shell(script, spec)
+	command := d.shell(script, NodeSpec(d.cluster.Spec(id)))
 	command.Env = append(command.Env, variables...)
-	// The server refuses to run as root, and we are root.
-	if d.cluster.dropsRoot() {
-		command.User = nobody
-	}
-	// The script runs on the node's host, but without a simulated disk (nil), which only the server gets.
-	running, err := process.Start(d.cluster.placeNode(id, nil), command.supervised(), stdout, stderr)
+	running, err := d.cluster.StartBeside(id, cluster.Command(command), stdout, stderr)
 	if err != nil {
 		return commandOutput{}, err
 	}
@@ -125,7 +117,7 @@ func (d *clusterFileTarget) runAndLog(ctx context.Context, id, key, script strin
 // logOutput appends the output of a command to a node's log, with a label on each line.
 func (d *clusterFileTarget) logOutput(id, label string, output commandOutput) {
 	for _, line := range slices.Concat(output.stdout, output.stderr) {
-		fmt.Fprintf(d.cluster.nodes[id].log, "-- %s: %s\n", label, d.scrub(line))
+		fmt.Fprintf(d.cluster.Log(id), "-- %s: %s\n", label, d.scrub(line))
 	}
 }
 
@@ -133,8 +125,8 @@ func (d *clusterFileTarget) logOutput(id, label string, output commandOutput) {
 // which are its second argument, as they are Leader's.
 func (d *clusterFileTarget) Recover(ctx context.Context, _ map[string]string) error {
 	var errs []error
-	for _, id := range d.cluster.topo.Nodes {
-		if !d.cluster.process(id).Alive() {
+	for _, id := range d.cluster.Topology.Nodes {
+		if !d.cluster.Process(id).Alive() {
 			continue // it has crashed, which the run reports anyway
 		}
 		if err := d.runAndLog(ctx, id, "recover", d.file.recover); err != nil {
@@ -148,7 +140,7 @@ func (d *clusterFileTarget) Recover(ctx context.Context, _ map[string]string) er
 // such nodes the first. A node whose command fails, or prints nothing, has no vote. If no node has one, the
 // error says what the command did instead.
 func (d *clusterFileTarget) Leader(ctx context.Context, _ map[string]string) (string, error) {
-	nodes := d.cluster.topo.Nodes
+	nodes := d.cluster.Topology.Nodes
 	var mutex sync.Mutex
 	votes := map[string]int{}
 	var lastError error
@@ -174,7 +166,7 @@ func (d *clusterFileTarget) Leader(ctx context.Context, _ map[string]string) (st
 // askForLeader returns the leader as one node knows it, or "". The command prints the leader's name or IP address,
 // with or without a scheme, a port and quotation marks.
 func (d *clusterFileTarget) askForLeader(ctx context.Context, id string) (leader string, stderr []string, err error) {
-	server := d.cluster.process(id)
+	server := d.cluster.Process(id)
 	if !server.Alive() || server.Stopped() {
 		return "", nil, nil // the command would only wait for it
 	}
@@ -189,7 +181,7 @@ func (d *clusterFileTarget) askForLeader(ctx context.Context, id string) (leader
 	}
 	host, _, _ = strings.Cut(host, ":")
 	switch {
-	case host == "" || d.cluster.nodes[host] != nil:
+	case host == "" || slices.Contains(d.cluster.Topology.Nodes, host):
 		return host, nil, nil
 	case d.nodeAt(host) != "":
 		return d.nodeAt(host), nil, nil

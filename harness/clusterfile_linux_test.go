@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -16,6 +17,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/process"
 )
 
@@ -52,7 +54,7 @@ func commandKey(key string, lines ...string) string {
 
 // startUDPCluster starts a cluster whose file, logs and data are in a new directory. It is closed with the test.
 // If the plan has a power failure, the nodes get simulated disks.
-func startUDPCluster(t *testing.T, keys string, plan ...faultnet.Step) (*cluster, error) {
+func startUDPCluster(t *testing.T, keys string, plan ...faultnet.Step) (*deployment, error) {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "a $name; with spaces")
 	must(t, os.Mkdir(dir, 0o755))
@@ -60,15 +62,17 @@ func startUDPCluster(t *testing.T, keys string, plan ...faultnet.Step) (*cluster
 	must(t, err)
 	config := Config{Target: target, Dir: dir}
 	c, err := config.buildCluster(t.Context(), Topology(target.Claim().Nodes, 0))
-	t.Cleanup(func() { must(t, c.close()) })
+	t.Cleanup(func() { must(t, c.Close()) })
 	must(t, err)
-	must(t, c.disks.attach(c.nodes, &faultnet.Schedule{Steps: plan}))
-	return c, c.startInTime(t.Context())
+	if slices.ContainsFunc(plan, faultnet.Step.NeedsDisk) {
+		must(t, c.AttachDisks(false))
+	}
+	return c, c.Start(t.Context())
 }
 
 // fileIn returns the contents of a file in the cluster's directory, or "".
-func fileIn(c *cluster, name string) string {
-	text, _ := os.ReadFile(filepath.Join(c.dir, name))
+func fileIn(c *deployment, name string) string {
+	text, _ := os.ReadFile(filepath.Join(c.runDir(), name))
 	return string(text)
 }
 
@@ -174,9 +178,9 @@ func TestClusterCommandsGetTheirEnvironmentInOrder(t *testing.T) {
 		commandKey("ready", note("ready"))+
 		commandKey("bootstrap", note("bootstrap")))
 	must(t, err)
-	must(t, c.kill("n2"))
-	must(t, c.restart(t.Context(), "n2", func() {}))
-	dir := c.nodes["n2"].spec.Dir
+	must(t, c.Kill("n2"))
+	must(t, c.Restart(t.Context(), "n2", func() {}))
+	dir := c.Spec("n2").Dir
 	want := "10.0.0.2 n1,n2 10.0.0.1,10.0.0.2 n2 $HOME `x`\n" + dir + "\n" + dir + "\n"
 	if got := fileIn(c, "data-n2/described"); got != want {
 		t.Errorf("n2 saw\n%swant\n%s", got, want)
@@ -195,7 +199,7 @@ func TestClusterCommandsGetTheirEnvironmentInOrder(t *testing.T) {
 func TestFaultsReachAForkedServer(t *testing.T) {
 	needPrivateNetwork(t)
 	kinds := []faultnet.Kind{faultnet.Pause, faultnet.Kill, faultnet.Power}
-	if err := canCutPower(); err != nil {
+	if err := cluster.CanCutPower(); err != nil {
 		t.Log("without power failures:", err)
 		kinds = kinds[:2]
 	}
@@ -218,8 +222,8 @@ func TestFaultsReachAForkedServer(t *testing.T) {
 				t.Errorf("the file has %q, want xx", got)
 			}
 			must(t, syscall.Kill(serverPid(c), syscall.SIGKILL))
-			eventually(t, "the crash", func() bool { return c.crashed("n1") })
-			crashes, notices := c.crashes(time.Now(), nil)
+			eventually(t, "the crash", func() bool { return c.Crashed("n1") })
+			crashes, notices := c.Crashes(time.Now(), nil)
 			if len(crashes) != 1 || len(notices) > 0 || strings.Contains(crashes[0].Message, "hunter2") {
 				t.Errorf("crashes %+v and notices %q; want only the last kill, and no password", crashes, notices)
 			}
@@ -227,7 +231,7 @@ func TestFaultsReachAForkedServer(t *testing.T) {
 	}
 }
 
-func serverPid(c *cluster) int {
+func serverPid(c *deployment) int {
 	pid, err := strconv.Atoi(fileIn(c, "pid"))
 	if err != nil {
 		panic(err) // a signal to the process 0 would hit the test's whole group
@@ -243,8 +247,8 @@ func checkFaultReachesServer(t *testing.T, n *nemesis, kind faultnet.Kind) {
 		letter, _ := process.ReadStat(fmt.Sprintf("/proc/%d/stat", serverPid(c)))
 		return letter
 	}
-	ping := func() error { return c.ping(t.Context(), faultnet.Link{From: admin, To: "n1"}, time.Minute) }
-	eventually(t, "the server as the node's main process", func() bool { return c.mainPIDs()["n1"] == serverPid(c) })
+	ping := func() error { return c.Ping(t.Context(), faultnet.Link{From: cluster.Admin, To: "n1"}, time.Minute) }
+	eventually(t, "the server as the node's main process", func() bool { return c.MainPIDs()["n1"] == serverPid(c) })
 	step := &faultnet.Step{Kind: kind, Nodes: []string{"n1"}}
 	n.faultBegins(t.Context())
 	must(t, n.apply(t.Context(), n.cluster.newInjection(step)))
@@ -269,8 +273,8 @@ func TestLeaderCommand(t *testing.T) {
 		{opinions: []string{"", `""`, "\n"}, wantErr: "printed nothing on any node"},
 		{opinions: []string{"", "n4", ""}, wantErr: `on n2: it printed "n4"`},
 	} {
-		for i, id := range c.topo.Nodes {
-			path := filepath.Join(c.nodes[id].spec.Dir, "opinion")
+		for i, id := range c.Topology.Nodes {
+			path := filepath.Join(c.Spec(id).Dir, "opinion")
 			must(t, os.WriteFile(path, []byte(test.opinions[i]), 0o644))
 			if test.opinions[i] == "-" {
 				must(t, os.Remove(path))
@@ -290,7 +294,7 @@ func TestRecoverCommandRunsBeforeANodeIsReady(t *testing.T) {
 	c, err := startUDPCluster(t, "nodes: 2\n"+commandKey("start", serveCorrectly)+
 		commandKey("ready", "test ! -e stuck")+commandKey("recover", "rm -f stuck; echo done on $PINYON_NODE"))
 	must(t, err)
-	must(t, os.WriteFile(filepath.Join(c.nodes["n2"].spec.Dir, "stuck"), nil, 0o644))
+	must(t, os.WriteFile(filepath.Join(c.Spec("n2").Dir, "stuck"), nil, 0o644))
 	n := quietNemesis(c)
 	kill := faultnet.Step{For: time.Millisecond, Kind: faultnet.Kill, Nodes: []string{"n2"}}
 	plan := &faultnet.Schedule{Steps: []faultnet.Step{kill}}
@@ -299,8 +303,8 @@ func TestRecoverCommandRunsBeforeANodeIsReady(t *testing.T) {
 	if !evidence[0].Verified || n.recoveryNotices() != nil {
 		t.Errorf("evidence %+v, notices %q", evidence, n.recoveryNotices())
 	}
-	for _, id := range c.topo.Nodes {
-		c.nodes[id].log.Save()
+	for _, id := range c.Topology.Nodes {
+		c.Log(id).Save()
 		if log := fileIn(c, "node-"+id+".log"); strings.Count(log, "-- recover: done on "+id) != 1 {
 			t.Errorf("the log of %s should have the command's output once:\n%s", id, log)
 		}

@@ -185,10 +185,10 @@ func (d *clusterFileTarget) Act(
 	candidates := []string{node}
 	if action == adapter.RemoveMember || action == adapter.AddMember {
 		variables = append(variables, "PINYON_MEMBER="+node, "PINYON_MEMBER_IP="+d.ipOf(node))
-		candidates = slices.DeleteFunc(slices.Clone(d.cluster.topo.Nodes), func(id string) bool { return id == node })
+		candidates = slices.DeleteFunc(slices.Clone(d.cluster.Topology.Nodes), func(id string) bool { return id == node })
 	}
 	i := slices.IndexFunc(candidates, func(id string) bool {
-		server := d.cluster.process(id)
+		server := d.cluster.Process(id)
 		return server.Alive() && !server.Stopped()
 	})
 	if i < 0 {

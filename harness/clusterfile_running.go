@@ -40,10 +40,10 @@ func StartCluster(ctx context.Context, target Target, nodes int, dir string) (*R
 	// Its target is the copy of ours that belongs to these nodes.
 	built, err := config.buildCluster(ctx, Topology(nodes, 0))
 	if err == nil {
-		err = built.startInTime(ctx)
+		err = built.Start(ctx)
 	}
 	if err != nil {
-		return nil, errors.Join(err, built.close())
+		return nil, errors.Join(err, built.Close())
 	}
 	return &RunningCluster{target: built.target.(*clusterFileTarget), started: time.Now()}, nil
 }
@@ -60,9 +60,9 @@ func (r *RunningCluster) Attach(ctx context.Context, config adapter.Config) (*At
 // Close stops the nodes and removes the network. It returns the nodes that had exited by themselves, earliest first.
 func (r *RunningCluster) Close() ([]report.Crash, error) {
 	// nil says that there was no interrupt, which would excuse the nodes that it stopped.
-	crashes, _ := r.target.cluster.crashes(r.started, nil)
+	crashes, _ := r.target.cluster.Crashes(r.started, nil)
 	for i := range crashes {
 		crashes[i].Allowed = r.target.claim.AllowCrashes
 	}
-	return crashes, r.target.cluster.close()
+	return crashes, r.target.cluster.Close()
 }

@@ -7,7 +7,7 @@ package harness
 //  3. The bootstrap command runs on the first node.
 //  4. The adapter attaches and creates its table or prefix. It is tried again until the store accepts that.
 //
-// cluster.start carries out the steps, by calling Ping, checkReady and Bootstrap below. Each notes in d.lastWait what
+// The cluster carries out the steps, by calling Ping, checkReady and Bootstrap below. Each notes in d.lastWait what
 // it has waited for in vain. Since they run one after the other, the last such wait is why the startup failed.
 
 import (
@@ -22,6 +22,7 @@ import (
 
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/nodelog"
 	"pinyon/harness/internal/sockets"
 	"pinyon/internal/algo"
@@ -69,7 +70,7 @@ func (d *clusterFileTarget) Ping(ctx context.Context, address string) error {
 	// The address is IP:PORT, of which only the IP address counts: it tells which node is meant.
 	id := d.nodeAt(ipIn(address))
 	// site.nodes() has the URL of each node, in the order of the topology.
-	portText := d.site.nodes()[slices.Index(d.cluster.topo.Nodes, id)].Port()
+	portText := d.site.nodes()[slices.Index(d.cluster.Topology.Nodes, id)].Port()
 	problem := d.whyNotListening(id, portText)
 	if problem == nil {
 		d.forgetWait(id, "start")
@@ -84,7 +85,7 @@ func (d *clusterFileTarget) Ping(ctx context.Context, address string) error {
 
 // whyNotListening returns nil if a node can be reached on a port. If portText is empty, any port will do.
 func (d *clusterFileTarget) whyNotListening(id, portText string) error {
-	server := d.cluster.process(id)
+	server := d.cluster.Process(id)
 	if !server.Alive() {
 		return errors.New("its processes have exited")
 	}
@@ -129,7 +130,7 @@ func (d *clusterFileTarget) checkReady(ctx context.Context, id string) error {
 
 // Bootstrap runs the file's bootstrap command, and attaches the adapter.
 func (d *clusterFileTarget) Bootstrap(ctx context.Context, _ map[string]string) error {
-	first := d.cluster.topo.Nodes[0]
+	first := d.cluster.Topology.Nodes[0]
 	if d.file.bootstrap != "" {
 		if err := d.runAndLog(ctx, first, "bootstrap", d.file.bootstrap); err != nil {
 			return d.noteWait(ctx, startupWait{node: first, goal: "the bootstrap command to succeed",
@@ -162,19 +163,19 @@ func (d *clusterFileTarget) nodeBlamedBy(err error) string {
 	}
 	isSeparator := func(r rune) bool { return r != '.' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 	for _, word := range slices.Backward(strings.FieldsFunc(text, isSeparator)) {
-		if d.cluster.nodes[word] != nil {
+		if slices.Contains(d.cluster.Topology.Nodes, word) {
 			return word
 		}
 		if node := d.nodeAt(word); node != "" {
 			return node
 		}
 	}
-	return d.cluster.topo.Nodes[0]
+	return d.cluster.Topology.Nodes[0]
 }
 
 // loopbackPorts returns the ports on which a node listens only on loopback.
 func (d *clusterFileTarget) loopbackPorts(id string) []string {
-	listeners := sockets.ListenersSeenBy(d.cluster.process(id).Supervisor)
+	listeners := sockets.ListenersSeenBy(d.cluster.Process(id).Supervisor)
 	var ports []string
 	for _, l := range listeners {
 		reachable := func(other sockets.Listener) bool { return other.Port == l.Port && !other.Loopback }
@@ -204,25 +205,25 @@ func (d *clusterFileTarget) attachAndCreate(ctx context.Context) error {
 // attach starts the adapter inside the network, and has it contact the nodes.
 func (d *clusterFileTarget) attach(ctx context.Context, config adapter.Config) (*Attached, error) {
 	// The context of Bootstrap carries bare addresses, which would replace the URLs in the adapter's request.
-	ctx = context.WithValue(ctx, routesKey{}, routes{})
+	ctx = cluster.ContextWithRoutes(ctx, "", nil)
 	// The adapter runs on the clients' host, with the file's environment variables.
-	start := supervisedAt(d.cluster.placeClients(), d.file.env)
+	start := supervisedAt(cluster.PlaceClients(d.network), d.file.env)
 	return attachWith(ctx, d.adapterCommand, d.adapterConfig(config), d.site, start)
 }
 
 // startAndExplain starts the cluster. It gives up as soon as any node exits, since the others may be waiting for
 // that node. The error names the node and the command, and shows the end of the node's log.
-func (d *clusterFileTarget) startAndExplain(ctx context.Context) error {
+func (d *clusterFileTarget) startAndExplain(ctx context.Context, start func(context.Context) error) error {
 	starting, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
 		for async.Sleep(starting, exitPollInterval) {
-			if slices.ContainsFunc(d.cluster.topo.Nodes, d.cluster.crashed) {
+			if slices.ContainsFunc(d.cluster.Topology.Nodes, d.cluster.Crashed) {
 				cancel()
 			}
 		}
 	}()
-	err := d.cluster.start(starting)
+	err := start(starting)
 	if err == nil || errors.Is(ctx.Err(), context.Canceled) {
 		return err // the user's interrupt needs no explanation
 	}
@@ -235,20 +236,19 @@ func (d *clusterFileTarget) startAndExplain(ctx context.Context) error {
 
 // failedWait finds the reason why the startup failed. It returns nil if no command of the file is at fault.
 func (d *clusterFileTarget) failedWait() *startupWait {
-	nodes := d.cluster.topo.Nodes
-	if i := slices.IndexFunc(nodes, d.cluster.crashed); i >= 0 {
-		problem := fmt.Errorf("its processes ended with %v", d.cluster.process(nodes[i]).Err)
+	nodes := d.cluster.Topology.Nodes
+	if i := slices.IndexFunc(nodes, d.cluster.Crashed); i >= 0 {
+		problem := fmt.Errorf("its processes ended with %v", d.cluster.Process(nodes[i]).Err)
 		return &startupWait{node: nodes[i], goal: "the server to start",
 			key: "start", script: d.file.start, problem: problem}
 	}
 	// If a node's latest process is its setup step, the node never got as far as its start command.
 	for _, id := range nodes {
-		started := d.cluster.nodes[id].incarnations
-		if len(started) == 0 || !started[len(started)-1].setup {
+		if !d.cluster.InSetup(id) {
 			continue
 		}
 		problem := errors.New("it is still running; a server belongs in the start command")
-		if setup := d.cluster.process(id); !setup.Alive() {
+		if setup := d.cluster.Process(id); !setup.Alive() {
 			problem = fmt.Errorf("it ended with %v", setup.Err)
 		}
 		return &startupWait{node: id, goal: "the setup command to succeed",
@@ -272,7 +272,7 @@ func (d *clusterFileTarget) explain(wait *startupWait, timedOut bool) error {
 	fmt.Fprintf(&text, "\n  but:         %s", phrase.OneLine(d.scrub(wait.problem.Error())))
 	if wait.allUp {
 		// Nodes that cannot reach each other are up, but never form a cluster.
-		for _, id := range d.cluster.topo.Nodes {
+		for _, id := range d.cluster.Topology.Nodes {
 			if ports := d.loopbackPorts(id); len(ports) > 0 {
 				fmt.Fprintf(&text, "\n  note:        %s listens on %s only on loopback, which no other node can reach",
 					id, phrase.And(ports))
@@ -282,17 +282,17 @@ func (d *clusterFileTarget) explain(wait *startupWait, timedOut bool) error {
 	fmt.Fprintf(&text, "\n  the %s command:", wait.key)
 	d.quote(&text, strings.Split(strings.TrimSpace(wait.script), "\n"))
 
-	failed := d.cluster.nodes[wait.node]
-	failed.log.EndLine()
+	log := d.cluster.Log(wait.node)
+	log.EndLine()
 	// The banner is the line with which the harness itself marks each start in the log.
-	lines := slices.DeleteFunc(failed.log.LastLines(0, failed.log.Size(), nodelog.MaxTail),
-		func(line string) bool { return line == failed.banner() })
+	lines := slices.DeleteFunc(log.LastLines(0, log.Size(), nodelog.MaxTail),
+		func(line string) bool { return line == cluster.Banner(wait.node) })
 	if len(lines) == 0 {
 		fmt.Fprintf(&text, "\n  its log, %s, is empty; the server may log to a file in %s",
-			failed.log.Name(), failed.spec.Dir)
+			log.Name(), d.cluster.Spec(wait.node).Dir)
 	} else {
-		fmt.Fprintf(&text, "\n  the end of %s:", failed.log.Name())
-		d.quote(&text, algo.Map(lines[max(0, len(lines)-logLinesShown):], failed.log.Hide))
+		fmt.Fprintf(&text, "\n  the end of %s:", log.Name())
+		d.quote(&text, algo.Map(lines[max(0, len(lines)-logLinesShown):], log.Hide))
 	}
 	return errors.New(text.String())
 }

@@ -19,6 +19,8 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/cluster"
+	"pinyon/harness/internal/privatenet"
 	"pinyon/harness/internal/process"
 )
 
@@ -34,7 +36,8 @@ type clusterFileTarget struct {
 	claim          Claim
 
 	// The other fields are set only in a copy.
-	cluster *cluster
+	cluster *cluster.Cluster
+	network *privatenet.Network
 	site    Site                // the nodes' URLs, at addresses that no fault affects
 	scrub   func(string) string // hides the secrets of the URLs and of the environment
 	clients *Attached           // the adapter, once Bootstrap has attached it
@@ -117,26 +120,35 @@ func (f *ClusterFile) overrideClaim(c Claim) Claim {
 }
 
 // moveTo returns the copy of the target for the cluster c, whose private network exists but has no process yet.
-func (d *clusterFileTarget) moveTo(_ context.Context, c *cluster) (Target, error) {
+func (d *clusterFileTarget) moveTo(_ context.Context, c *cluster.Cluster, network *privatenet.Network) (Target, error) {
 	moved := &clusterFileTarget{file: d.file, adapterCommand: d.adapterCommand, config: d.config,
-		claim: d.claim, cluster: c}
+		claim: d.claim, cluster: c, network: network}
 	var err error
-	moved.site, err = d.file.site(c.topo.Nodes, moved.ipOf)
+	moved.site, err = d.file.site(c.Topology.Nodes, moved.ipOf)
 	moved.scrub = moved.site.scrubber()
-	for _, n := range c.nodes {
-		n.log.Scrub = moved.scrub
+	for _, id := range c.Topology.Nodes {
+		c.Log(id).Scrub = moved.scrub
 	}
 	return moved, err
 }
 
+// extendStore adds what the cluster knows only of a store from a cluster file.
+func (d *clusterFileTarget) extendStore(store *cluster.Store) {
+	store.Ready = d.checkReady
+	store.Explain = d.startAndExplain
+	store.StandIn = d.standInForLeader
+	store.Secrets = d.site.secrets()
+	store.Scripted = true
+}
+
 // ipOf returns a node's own IP address.
 func (d *clusterFileTarget) ipOf(node string) string {
-	return d.cluster.private.IP(faultnet.Link{From: admin, To: node}).String()
+	return d.network.IP(faultnet.Link{From: cluster.Admin, To: node}).String()
 }
 
 // nodeAt returns the node that has the given IP address, or "".
 func (d *clusterFileTarget) nodeAt(ip string) string {
-	nodes := d.cluster.topo.Nodes
+	nodes := d.cluster.Topology.Nodes
 	if i := slices.IndexFunc(nodes, func(node string) bool { return d.ipOf(node) == ip }); i >= 0 {
 		return nodes[i]
 	}
@@ -156,7 +168,7 @@ func (d *clusterFileTarget) Claim() Claim { return d.claim }
 // its own for the nodes, by which the network applies the faults of that client's links.
 func (d *clusterFileTarget) Connect(ctx context.Context, name, _ string) (Client, error) {
 	ownNode, addresses := Routes(ctx)
-	nodes := d.cluster.topo.Nodes
+	nodes := d.cluster.Topology.Nodes
 	site, err := d.file.site(nodes, func(node string) string { return ipIn(addresses[node][adapter.ClientPort]) })
 	if err != nil {
 		return nil, err
@@ -165,7 +177,7 @@ func (d *clusterFileTarget) Connect(ctx context.Context, name, _ string) (Client
 	for i, node := range nodes {
 		urls[node] = map[string]string{adapter.ClientPort: site.nodes()[i].String()}
 	}
-	ctx = context.WithValue(ctx, routesKey{}, routes{node: ownNode, addresses: urls})
+	ctx = cluster.ContextWithRoutes(ctx, ownNode, urls)
 	return d.clients.Connect(ctx, name, urls[ownNode][adapter.ClientPort])
 }
 
@@ -200,7 +212,7 @@ func (d *clusterFileTarget) applyRevisedClaim(c *Config, givenMix Mix) error {
 // standInForLeader returns the node that a fault hits in place of the leader, if the file cannot name one. Profiles
 // such as kill aim about half of their faults at the leader, and those should not be lost. The nodes take turns.
 func (d *clusterFileTarget) standInForLeader() string {
-	nodes := d.cluster.topo.Nodes
+	nodes := d.cluster.Topology.Nodes
 	turn := d.standIns.Add(1) - 1
 	return nodes[turn%int64(len(nodes))]
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"net/url"
 	"os"
 	"os/exec"
@@ -15,6 +16,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/nodelog"
 	"pinyon/harness/internal/process"
 	"pinyon/internal/phrase"
@@ -126,7 +128,7 @@ func (n *nemesis) holdCommand(ctx context.Context, f *FaultCommand, e *Evidence,
 	n.mutex.Lock()
 	// If a built-in fault was in place too, that one may have caused whatever the clients saw.
 	if n.entered == endedBefore+1 {
-		effects = counters.snapshot(n.clock.Now()).since(before).worseThan(n.healthy, n.cluster.topo.Nodes)
+		effects = counters.snapshot(n.clock.Now()).since(before).worseThan(n.healthy, n.cluster.Topology.Nodes)
 	}
 	n.mutex.Unlock()
 	if f.Verify != "" && ctx.Err() == nil && n.cluster.doCommand(process.ShellHolding(f.Verify, pipeWriter)) == nil {
@@ -138,28 +140,26 @@ func (n *nemesis) holdCommand(ctx context.Context, f *FaultCommand, e *Evidence,
 
 // nodeEnvironment returns the variables that tell the user's commands about the nodes. Those that do not apply are
 // empty, so that a command cannot inherit a stale value. The values never become part of a command's text.
-func (c *cluster) nodeEnvironment() []string {
-	env := []string{"PINYON_NODES=" + strings.Join(c.topo.Nodes, " ")}
-	pids := c.mainPIDs()
-	for _, id := range c.topo.Nodes {
-		var pid, dir string
+func (c *deployment) nodeEnvironment() []string {
+	env := []string{"PINYON_NODES=" + strings.Join(c.Topology.Nodes, " ")}
+	pids := c.MainPIDs()
+	for _, id := range c.Topology.Nodes {
+		var pid string
 		if pids[id] != 0 {
 			pid = strconv.Itoa(pids[id])
 		}
-		if c.attached == nil {
-			dir = c.nodes[id].spec.Dir
-		}
 		prefix := "PINYON_" + strings.ToUpper(id)
-		env = append(env, prefix+"_ADDRESS="+c.addressForCommands(id), prefix+"_PID="+pid, prefix+"_DIR="+dir)
+		env = append(env, prefix+"_ADDRESS="+c.addressForCommands(id), prefix+"_PID="+pid, prefix+"_DIR="+c.Spec(id).Dir)
 	}
 	return env
 }
 
 // addressForCommands returns the host and port of a node, without any password.
-func (c *cluster) addressForCommands(id string) string {
-	address := c.address(faultnet.Link{From: admin, To: id})
+func (c *deployment) addressForCommands(id string) string {
+	address := c.Address(faultnet.Link{From: cluster.Admin, To: id})
+	_, err := netip.ParseAddrPort(address)
 	switch {
-	case c.attached != nil: // the address is a whole URL
+	case err != nil: // the address is a whole URL
 		if parsed, err := url.Parse(address); err == nil {
 			return parsed.Host
 		}
@@ -171,7 +171,7 @@ func (c *cluster) addressForCommands(id string) string {
 }
 
 // doCommand runs a command to its end.
-func (c *cluster) doCommand(cmd *exec.Cmd) error {
+func (c *deployment) doCommand(cmd *exec.Cmd) error {
 	wait, err := c.startCommand(cmd)
 	if err != nil {
 		return err
@@ -182,7 +182,7 @@ func (c *cluster) doCommand(cmd *exec.Cmd) error {
 // startCommand starts a command, and returns a function that waits for it. That function's error quotes the
 // command's last line of output, without secrets. The output goes to an unlinked file, because a closed pipe would
 // kill a server that the command leaves running.
-func (c *cluster) startCommand(cmd *exec.Cmd) (wait func() error, err error) {
+func (c *deployment) startCommand(cmd *exec.Cmd) (wait func() error, err error) {
 	out, err := os.CreateTemp("", "pinyon-fault-")
 	if err != nil {
 		return nil, err
@@ -199,11 +199,7 @@ func (c *cluster) startCommand(cmd *exec.Cmd) (wait func() error, err error) {
 		discard()
 		return nil, err
 	}
-	// Without a site, there are still the secrets of the environment, and of any URL in the text.
-	scrub := Site{}.scrubber()
-	if c.attached != nil {
-		scrub = c.attached.program.scrub
-	}
+	scrub := scrubberOf(c.target)
 	return func() error {
 		defer discard()
 		err := process.WaitFor(cmd, commandWithin)

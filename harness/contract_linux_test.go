@@ -90,23 +90,23 @@ func TestTwoPortsWithSharedAddresses(t *testing.T) {
 	must(t, err)
 	c, err := newCluster(target, Topology(3, 3), t.TempDir(), 1)
 	must(t, err)
-	defer c.close()
-	must(t, c.start(t.Context()))
-	must(t, c.kill("n2"))
-	dir := c.nodes["n2"].spec.Dir
+	defer c.Close()
+	must(t, c.Start(t.Context()))
+	must(t, c.Kill("n2"))
+	dir := c.Spec("n2").Dir
 	if left := processes(t, dir); len(left) > 0 {
 		t.Errorf("the sidecar survived: %v", left)
 	}
-	must(t, c.restart(t.Context(), "n2", func() {}))
+	must(t, c.Restart(t.Context(), "n2", func() {}))
 	if text, _ := os.ReadFile(filepath.Join(dir, "setups")); string(text) != "n2" {
 		t.Errorf("the setup wrote %q, want n2 once", text)
 	}
-	for _, l := range c.topo.Peers() {
-		must(t, c.network.Set(l, faultnet.Both, faultnet.Rule{Kind: faultnet.Drop}))
+	for _, l := range c.Topology.Peers() {
+		must(t, c.proxies().Set(l, faultnet.Both, faultnet.Rule{Kind: faultnet.Drop}))
 	}
 	eventually(t, "dropped bytes on exactly the links of the ring", func() bool {
 		var hit []faultnet.Link
-		for _, n := range c.network.Counters() {
+		for _, n := range c.proxies().Counters() {
 			if n.DroppedForward+n.DroppedBackward > 0 {
 				hit = append(hit, n.Link)
 			}
@@ -114,27 +114,15 @@ func TestTwoPortsWithSharedAddresses(t *testing.T) {
 		return linkNames(hit) == "n1>n2 n2>n3 n3>n1"
 	})
 	// An outsider is not partitioned, but is a bypass if it dials the port itself.
-	peer := c.nodes["n3"].spec.Ports["peer"]
+	peer := c.Spec("n3").Ports["peer"]
 	must(t, target.Ping(t.Context(), peer.Shared["n3"]))
 	direct, err := net.Dial("tcp", peer.Listen)
 	must(t, err)
 	defer direct.Close()
 	eventually(t, "exactly one bypass", func() bool {
-		list, _ := c.bypasses()
+		list, _ := c.Bypasses()
 		return len(list) == 1 && list[0].Local.String() == direct.LocalAddr().String()
 	})
-}
-
-func TestClientsShareTheLinksOfTheirNode(t *testing.T) {
-	e := newEchoes(t, &fakeTarget{})
-	for client, dialers := range map[string][]string{"c2": {"n2", "c2", "n2"}, admin: {admin, admin, admin}} {
-		node, routes := Routes(e.withRoutes(t.Context(), faultnet.Link{From: client, To: "n2"}))
-		for i, to := range e.topo.Nodes {
-			if want := (faultnet.Link{From: dialers[i], To: to}); node != "n2" || routes[to]["client"] != e.network.Addr(want) {
-				t.Errorf("%s at %s does not use %v", client, node, want)
-			}
-		}
-	}
 }
 
 func TestStoreWithoutLinks(t *testing.T) {
@@ -148,7 +136,7 @@ func TestStoreWithoutLinks(t *testing.T) {
 		t.Errorf("link faults: %v", err)
 	}
 	c := Config{Target: target, Faults: "chaos", Duration: time.Minute}
-	if s, err := c.schedule(Topology(3, 3)); err != nil || slices.ContainsFunc(s.Steps, hitsLinks) {
+	if s, err := c.schedule(Topology(3, 3)); err != nil || slices.ContainsFunc(s.Steps, func(step faultnet.Step) bool { return len(step.Links) > 0 }) {
 		t.Errorf("chaos: %v, %v", s, err)
 	}
 	direct := dialers(t, "", "n2", "127.0.0.1:PORT", "1h")
@@ -172,26 +160,6 @@ func TestLaunchErrors(t *testing.T) {
 		if !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("got %v, want %s", err, want)
 		}
-	}
-}
-
-// The node's user cannot reach the run's folder, yet its data ends up there.
-func TestUnprivilegedNode(t *testing.T) {
-	if os.Geteuid() != 0 || !reachableByAll(os.TempDir()) {
-		t.Skip("needs root and a public temporary folder")
-	}
-	dir := t.TempDir()
-	must(t, os.Chmod(dir, 0o700))
-	c, err := newCluster(&fakeTarget{claim: Claim{Model: "kv", Unprivileged: true}, command: func(n NodeSpec) (Command, error) {
-		return Command{Path: "true", Files: map[string]string{"user": "uid "}, Setup: []adapter.Process{sh(`id -u >> "$0"/user`, n.Dir)}}, nil
-	}}, Topology(1, 1), dir, 1)
-	must(t, err)
-	must(t, errors.Join(c.launch(t.Context(), "n1"), c.close()))
-	if text, err := os.ReadFile(filepath.Join(dir, "data-n1", "user")); string(text) != "uid 65534\n" {
-		t.Errorf("got %q, %v", text, err)
-	}
-	if _, err := os.Stat(c.nodes["n1"].spec.Dir); err == nil {
-		t.Error("the temporary folder remains")
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
+	"pinyon/harness/internal/cluster"
 	"pinyon/internal/algo"
 	"pinyon/kvstores"
 )
@@ -65,7 +66,7 @@ func canApply(profile string) bool {
 	if profile == "drift" {
 		return canPatchClocks() == nil
 	}
-	return !slices.Contains(diskProfiles, profile) || canCutPower() == nil
+	return !slices.Contains(diskProfiles, profile) || cluster.CanCutPower() == nil
 }
 
 // Rows are those of the detection matrix: every store, and every bug that this

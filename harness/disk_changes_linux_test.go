@@ -13,7 +13,7 @@ import (
 
 // What a power failure undid travels from the node's hit to the saved summary, and is shown only after a failure.
 func TestDiskChangesAreReported(t *testing.T) {
-	in := (&cluster{}).newInjection(&faultnet.Step{Kind: faultnet.Power, Nodes: []string{"n1", "n2"}})
+	in := (&deployment{}).newInjection(&faultnet.Step{Kind: faultnet.Power, Nodes: []string{"n1", "n2"}})
 	in.hits["n2"].losses = []disk.Loss{{Path: "wal/\x1b1", What: "undid the creation", Rule: disk.UncommittedChange}}
 	dir := t.TempDir()
 	if err := (&Summary{Evidence: []Evidence{{Disk: in.diskChanges(7e8)}}}).save(dir, nil); err != nil {

@@ -33,13 +33,13 @@ type diskEvent struct {
 
 // awaitDiskEvent waits for the system call on which a step begins, and holds it. The calls are counted over all of the
 // step's nodes. ok is false if ctx ends first. Otherwise the caller must release the event.
-func (c *cluster) awaitDiskEvent(ctx context.Context, step faultnet.Step) (e diskEvent, ok bool) {
+func (c *deployment) awaitDiskEvent(ctx context.Context, step faultnet.Step) (e diskEvent, ok bool) {
 	released := make(chan struct{})
 	release := sync.OnceFunc(func() { close(released) })
 	fired := make(chan diskEvent, 1)
 	var seen atomic.Int64
 	for _, id := range step.Nodes {
-		d := c.disks.byNode[id]
+		d := c.Disk(id)
 		if d == nil {
 			continue
 		}
@@ -48,7 +48,7 @@ func (c *cluster) awaitDiskEvent(ctx context.Context, step faultnet.Step) (e dis
 				seen.Add(1) != int64(max(step.Trigger.Count, 1)) {
 				return nil
 			}
-			c.disks.noteHold(id, release)
+			c.NoteHold(id, release)
 			fired <- diskEvent{node: id, text: phrase.Printable(call.String()), release: release}
 			select {
 			case <-released:
@@ -77,36 +77,4 @@ func (c *cluster) awaitDiskEvent(ctx context.Context, step faultnet.Step) (e dis
 func survivesKill(call disk.Call, kind faultnet.Kind) bool {
 	tears := kind == faultnet.TornPower || kind == faultnet.ReorderedPower
 	return call.Op == disk.Write && (tears || call.Mapped)
-}
-
-// noteHold records how to release the call that a trigger holds at a node. An earlier hold there is released.
-func (ds *disks) noteHold(id string, release func()) {
-	ds.mutex.Lock()
-	defer ds.mutex.Unlock()
-	if earlier := ds.holds[id]; earlier != nil {
-		earlier()
-	}
-	ds.holds[id] = release
-}
-
-// abortDiskCalls prepares the kill of a node whose calls may be held or delayed. The signal comes first, so that the
-// node never sees how those calls end.
-func (c *cluster) abortDiskCalls(id string) {
-	if d := c.disks.byNode[id]; d != nil && d.MayHoldCalls() {
-		c.process(id).BeginKill()
-		d.Abandon()
-	}
-}
-
-// finishDiskCalls prepares the pause of a node whose call may be held. The call is performed, and the node stops as it
-// returns.
-func (c *cluster) finishDiskCalls(id string) {
-	c.disks.mutex.Lock()
-	release := c.disks.holds[id]
-	delete(c.disks.holds, id)
-	c.disks.mutex.Unlock()
-	if release != nil {
-		c.process(id).BeginPause()
-		release()
-	}
 }

@@ -132,7 +132,7 @@ func headerLine(h *history.Header) string {
 // file.
 type continuousRun struct {
 	*Config
-	cluster  *cluster
+	cluster  *deployment
 	sum      *Summary
 	observer *observer
 
@@ -157,7 +157,7 @@ type continuousRun struct {
 	totals      report.Stream // the latest from the checker
 }
 
-func newContinuousRun(c *Config, cl *cluster, sum *Summary) *continuousRun {
+func newContinuousRun(c *Config, cl *deployment, sum *Summary) *continuousRun {
 	words := workload.VocabularyOf(workload.ModelEntry(cmp.Or(c.Model, c.Target.Claim().Model)))
 	sum.History = filepath.Join(c.Dir, segments.Pattern)
 	// The archive deletes its oldest files to stay within Size. It carries their pending operations over, except
@@ -227,7 +227,7 @@ func (s *continuousRun) start(
 		for async.Sleep(ctx, time.Second) {
 			// trimRecords bounds the memory and the disk: it forgets the processes that the harness has ended, and
 			// rotates long logs.
-			crashed, err := s.cluster.trimRecords()
+			crashed, err := s.cluster.TrimRecords()
 			t, ok := s.Target.(interface{ Err() error })
 			adapterDied := ok && t.Err() != nil
 			if adapterDied || crashed && !s.Endless.KeepGoing && !s.promises().AllowCrashes {

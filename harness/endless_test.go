@@ -2,13 +2,8 @@ package harness
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"io"
-	"os"
-	"path/filepath"
 	"runtime"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -81,35 +76,5 @@ func TestFaultLogCountsWhatItDrops(t *testing.T) {
 	l.fill(&sum)
 	if run := sum.toRun(nil); len(sum.Evidence) != maxEvidence || sum.Faults[0] != (FaultCount{faultnet.Kill, 202, 201, 1}) || run.Vacuous+run.Caveat != "" {
 		t.Errorf("%d faults are kept, of %+v; the run is %+v", len(sum.Evidence), sum.Faults, run)
-	}
-}
-
-// A crash keeps its last words when its log and the processes around it are gone.
-func TestTidyKeepsOnlyCrashes(t *testing.T) {
-	t.Parallel()
-	script := fmt.Sprintf("yes | head -c %d; echo 'panic: boom'; exit 2", 3*maxLog)
-	target := &fakeTarget{command: func(NodeSpec) (Command, error) { return Command{Path: "sh", Args: []string{"-c", script}}, nil }}
-	dir := t.TempDir()
-	c, err := newCluster(target, Topology(1, 1), dir, 1)
-	if err != nil {
-		t.Skip(err)
-	}
-	defer c.close()
-	must(t, c.launch(t.Context(), "n1"))
-	eventually(t, "the exit", func() bool { return !c.process("n1").Alive() })
-	script = "exec sleep 60"
-	for range 3 {
-		must(t, errors.Join(c.kill("n1"), c.launch(t.Context(), "n1")))
-		if crashed, err := c.trimRecords(); !crashed || err != nil || len(c.nodes["n1"].incarnations) != 2 {
-			t.Fatalf("crashed: %v, %d lives, %v", crashed, len(c.nodes["n1"].incarnations), err)
-		}
-	}
-	log, _ := os.ReadFile(filepath.Join(dir, "node-n1.log"))
-	old, _ := os.ReadFile(filepath.Join(dir, "node-n1.log.1"))
-	if len(log) > 100 || len(old) != maxLog || !strings.Contains(string(old), "panic: boom") {
-		t.Errorf("the logs have %d and %d bytes", len(log), len(old))
-	}
-	if list, _ := c.crashes(time.Now(), nil); len(list) != 1 || list[0].Message != "panic: boom" {
-		t.Errorf("crashes: %v", list)
 	}
 }

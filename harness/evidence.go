@@ -134,3 +134,14 @@ func writeFaults(path string, list []Evidence) error {
 		return err
 	})
 }
+
+// affectedPackets returns how many packets the run's faults of one kind affected.
+func (s *Summary) affectedPackets(kind faultnet.Kind) int64 {
+	var total int64
+	for _, fault := range s.Evidence {
+		if fault.Kind == kind {
+			total += fault.Packets
+		}
+	}
+	return total
+}

@@ -132,7 +132,7 @@ func processEchoes(t *testing.T, without ...string) *fakeTarget {
 
 // echoes is a cluster of three nodes in this process.
 type echoes struct {
-	*cluster
+	*deployment
 	nemesis *nemesis
 	listens map[string]net.Listener
 	mutex   sync.Mutex
@@ -143,19 +143,19 @@ func newEchoes(t *testing.T, target *fakeTarget) *echoes {
 	t.Helper()
 	e := &echoes{listens: map[string]net.Listener{}}
 	var err error
-	if e.cluster, err = newCluster(target, Topology(3, 3), t.TempDir(), 1); err != nil {
+	if e.deployment, err = newCluster(target, Topology(3, 3), t.TempDir(), 1); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if err := e.cluster.close(); err != nil {
+		if err := e.deployment.Close(); err != nil {
 			t.Error(err)
 		}
 	})
-	for _, id := range e.topo.Nodes {
+	for _, id := range e.Topology.Nodes {
 		e.listens[id] = echo(t)
-		e.network.Aim(id, e.listens[id].Addr().String())
+		e.proxies().Aim(id, e.listens[id].Addr().String())
 	}
-	e.nemesis = &nemesis{cluster: e.cluster, clock: runclock.New(), say: func(string, ...any) {}, note: func(n history.Note) {
+	e.nemesis = &nemesis{cluster: e.deployment, clock: runclock.New(), say: func(string, ...any) {}, note: func(n history.Note) {
 		e.mutex.Lock()
 		defer e.mutex.Unlock()
 		e.notes = append(e.notes, n)
@@ -169,7 +169,7 @@ func (e *echoes) talk(t *testing.T, l faultnet.Link) {
 	ctx, cancel := context.WithCancel(t.Context())
 	var wg sync.WaitGroup
 	t.Cleanup(func() { cancel(); wg.Wait() })
-	address := e.network.Addr(l)
+	address := e.proxies().Addr(l)
 	wg.Go(func() {
 		for ctx.Err() == nil {
 			short, stop := context.WithTimeout(ctx, 50*time.Millisecond)
@@ -178,7 +178,7 @@ func (e *echoes) talk(t *testing.T, l faultnet.Link) {
 			async.Sleep(ctx, 5*time.Millisecond)
 		}
 	})
-	eventually(t, "traffic on "+l.String(), func() bool { return e.used()[l] })
+	eventually(t, "traffic on "+l.String(), func() bool { return e.Used()[l] })
 }
 
 // scripted is a client that answers what the test says, in turn.
@@ -191,7 +191,7 @@ func (s *scripted) Do(_ context.Context, op Operation) Result { return s.do(op) 
 func (s *scripted) Close()                                    { close(s.closed) }
 
 // newLoad is the load of a fake, with a recorder in memory.
-func newLoad(t *testing.T, target *fakeTarget, c *Config) (*load, *cluster, *bytes.Buffer) {
+func newLoad(t *testing.T, target *fakeTarget, c *Config) (*load, *deployment, *bytes.Buffer) {
 	t.Helper()
 	e := newEchoes(t, target)
 	c.Target = target
@@ -200,14 +200,14 @@ func newLoad(t *testing.T, target *fakeTarget, c *Config) (*load, *cluster, *byt
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	rec, err := history.NewRecorder(&out, c.header(e.topo, 7))
+	rec, err := history.NewRecorder(&out, c.header(e.Topology, 7))
 	if err != nil {
 		t.Fatal(err)
 	}
-	l, err := c.newLoad(t.Context(), e.cluster, runclock.New(), rec, &Summary{}, nil)
+	l, err := c.newLoad(t.Context(), e.deployment, runclock.New(), rec, &Summary{}, nil)
 	must(t, err)
 	t.Cleanup(l.observer.close)
-	return l, e.cluster, &out
+	return l, e.deployment, &out
 }
 
 func must(t testing.TB, err error) {
@@ -224,3 +224,14 @@ type wrapped struct {
 }
 
 func (w wrapped) Command(n NodeSpec) (Command, error) { return w.command(n) }
+
+// newCluster prepares a target's nodes behind proxies. The caller must close the result, also after an error.
+func newCluster(target Target, topo faultnet.Topology, dir string, seed uint64) (*deployment, error) {
+	return (&Config{Target: target, Dir: dir, Seed: seed}).buildCluster(context.Background(), topo)
+}
+
+// proxies returns the network of a cluster from newCluster.
+func (d *deployment) proxies() *faultnet.Network { return d.Links().(*faultnet.Network) }
+
+// runDir returns the directory with the nodes' logs and data.
+func (d *deployment) runDir() string { return filepath.Dir(d.Log("n1").Name()) }

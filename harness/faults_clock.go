@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"pinyon/faultnet"
+	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/wallclock"
 )
 
@@ -21,7 +22,7 @@ var clockFault = nodeFault{begin: beginClockFault, end: endClockFault, probe: pr
 // ownClock returns the target, and the address of the node, if the target applies this fault by itself.
 func ownClock(h *hit) (clocked Clocked, address string, ok bool) {
 	clocked, ok = h.cluster.target.(Clocked)
-	return clocked, h.cluster.address(faultnet.Link{From: admin, To: h.node}), ok && h.step.Drift == 0
+	return clocked, h.cluster.Address(faultnet.Link{From: cluster.Admin, To: h.node}), ok && h.step.Drift == 0
 }
 
 func beginClockFault(ctx context.Context, h *hit) error {
@@ -53,7 +54,7 @@ func probeClock(ctx context.Context, h *hit, inPlace bool) bool {
 	case inPlace:
 		return noteWrongReading(ctx, h, h.step.For)
 	}
-	return h.cluster.process(h.node).Alive() && h.cluster.observeWallClock(ctx, h.node, glanceAtClock) == 0
+	return h.cluster.Process(h.node).Alive() && h.cluster.observeWallClock(ctx, h.node, glanceAtClock) == 0
 }
 
 // noteWrongReading waits until the node reads a wrong time, and makes that the effect of the fault. It returns false if

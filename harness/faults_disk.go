@@ -13,6 +13,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/disk"
 	"pinyon/internal/phrase"
 )
@@ -24,7 +25,7 @@ import (
 var diskFaults = map[faultnet.Kind]nodeFault{
 	"power": {
 		begin: func(_ context.Context, h *hit) (err error) {
-			h.losses, err = h.cluster.cutPower(h.node, (*disk.Disk).PowerOff)
+			h.losses, err = h.cluster.CutPower(h.node, (*disk.Disk).PowerOff)
 			return err
 		},
 		restarts: true,
@@ -66,7 +67,7 @@ func (in *injection) diskChanges(at int64) (changes []report.DiskChange) {
 func tearingFault(how disk.Tearing) nodeFault {
 	begin := func(_ context.Context, h *hit) error {
 		tear := func(d *disk.Disk) ([]disk.Loss, error) { return d.Tear(how, h.step.Random) }
-		lost, err := h.cluster.cutPower(h.node, tear)
+		lost, err := h.cluster.CutPower(h.node, tear)
 		h.losses = lost
 		var effects []string
 		for _, loss := range lost {
@@ -94,26 +95,26 @@ const shutdownWithin = 5 * time.Second
 // trigger must hit at once.
 func killAndDamage(ctx context.Context, h *hit, harm func(disk.Selection) (effect string, err error)) error {
 	how := ""
-	if h.step.Random%3 != 0 && !h.step.Triggered() && h.cluster.isUp(h.node) && !h.cluster.isFrozen() {
+	if h.step.Random%3 != 0 && !h.step.Triggered() && h.cluster.IsUp(h.node) && !h.cluster.IsFrozen() {
 		how = ", after SIGTERM"
-		p := h.cluster.process(h.node)
+		p := h.cluster.Process(h.node)
 		p.BeginShutdown()
 		waiting, cancel := context.WithTimeout(ctx, shutdownWithin)
 		defer cancel()
 		_ = p.Wait(waiting) // however it ends, or if it does not, the kill follows
 	}
-	if h.cluster.isFrozen() { // a violation was found meanwhile, and the user may inspect the node and its files
+	if h.cluster.IsFrozen() { // a violation was found meanwhile, and the user may inspect the node and its files
 		return errors.New("not damaged, because the store is frozen")
 	}
-	if err := h.cluster.kill(h.node); err != nil {
+	if err := h.cluster.Kill(h.node); err != nil {
 		return err
 	}
-	h.cluster.disks.forget(h.node)
+	h.cluster.SettleDisk(h.node)
 	effect, err := harm(selectFiles(h))
 	if effect != "" { // even after an error, the file may have changed
 		h.effect = phrase.Printable(effect) + how
 		h.losses = []disk.Loss{{What: effect, Rule: disk.Damage}}
-		h.cluster.excuse(h.node, "damage to its files")
+		h.cluster.Excuse(h.node, "damage to its files")
 	}
 	if err != nil {
 		return fmt.Errorf("damaging a file of %s: %s", h.node, phrase.Printable(err.Error()))
@@ -124,13 +125,11 @@ func killAndDamage(ctx context.Context, h *hit, harm func(disk.Selection) (effec
 // selectFiles says which of the node's files the step may damage.
 func selectFiles(h *hit) disk.Selection {
 	c := h.cluster
-	c.disks.mutex.Lock()
-	defer c.disks.mutex.Unlock()
 	return disk.Selection{
-		Dir:       c.nodes[h.node].spec.Dir,
+		Dir:       c.Spec(h.node).Dir,
 		Pattern:   h.step.File,
 		Preferred: c.target.Claim().Files,
-		Spared:    c.disks.spared[h.node],
+		Spared:    c.Spared(h.node),
 		Random:    h.step.Random,
 	}
 }
@@ -142,11 +141,11 @@ const rollBackBy = time.Second
 func rollBackFile(ctx context.Context, h *hit) error {
 	// The node is paused, because a copy of a changing file could hold a mixture that the file never had.
 	var backup *disk.Backup
-	err := h.cluster.pause(h.node)
+	err := h.cluster.Pause(h.node)
 	if err == nil {
 		backup, err = disk.BackUp(selectFiles(h))
 	}
-	if resumed := h.cluster.resume(h.node); err == nil {
+	if resumed := h.cluster.Resume(h.node); err == nil {
 		err = resumed
 	}
 	if err != nil {
@@ -183,7 +182,7 @@ func slowCalls(op disk.Op) nodeFault {
 // that has seen such an error is excused, and is started again at the end of the step if it has exited.
 func failedCalls(op disk.Op, errno syscall.Errno, name string) nodeFault {
 	begin := func(_ context.Context, h *hit) error {
-		excuse := sync.OnceFunc(func() { h.cluster.excuse(h.node, "an I/O error") })
+		excuse := sync.OnceFunc(func() { h.cluster.Excuse(h.node, "an I/O error") })
 		return h.intercept(op, func(disk.Call, <-chan struct{}) error {
 			excuse() // before the node can react to the error
 			return errno
@@ -215,9 +214,9 @@ type interception struct {
 // intercept passes the node's calls of the kind op, on the files that the step selects, to handle, whose result is
 // that of a disk.Hook. handle must not block once ended is closed.
 func (h *hit) intercept(op disk.Op, handle func(call disk.Call, ended <-chan struct{}) error) error {
-	d := h.cluster.disks.byNode[h.node]
+	d := h.cluster.Disk(h.node)
 	if d == nil {
-		return errNoDisk
+		return cluster.ErrNoDisk
 	}
 	hook := &h.hook
 	hook.ended = make(chan struct{})

@@ -32,12 +32,10 @@ func newScriptedDiskWith(t *testing.T, script string, strict bool) *scriptedDisk
 		return Command{Path: "sh", Args: []string{"-c", wrapper, self(t), n.Dir, n.Listen, s.gate}}, nil
 	}}
 	c, err := newCluster(commanded{fixtureOf(t, "kvsingle", ""), target}, Topology(1, 1), t.TempDir(), 1)
-	t.Cleanup(func() { must(t, c.close()) })
+	t.Cleanup(func() { must(t, c.Close()) })
 	must(t, err)
-	c.disks.always = true
-	c.disks.strict = strict
-	must(t, c.disks.attach(c.nodes, &faultnet.Schedule{}))
-	must(t, c.start(t.Context()))
+	must(t, c.AttachDisks(strict))
+	must(t, c.Start(t.Context()))
 	s.nemesis = &nemesis{cluster: c}
 	return s
 }
@@ -49,7 +47,7 @@ func (s *scriptedDisk) awaitScript() {
 }
 
 func (s *scriptedDisk) read(name string) string {
-	text, _ := os.ReadFile(filepath.Join(s.cluster.nodes["n1"].spec.Dir, name))
+	text, _ := os.ReadFile(filepath.Join(s.cluster.Spec("n1").Dir, name))
 	return string(text)
 }
 
@@ -85,7 +83,7 @@ func TestFaultsOnAHeldWrite(t *testing.T) {
 				event, _ := s.cluster.awaitDiskEvent(ctx, step)
 				events <- event
 			}()
-			eventually(t, "the hook", s.cluster.disks.byNode["n1"].MayHoldCalls)
+			eventually(t, "the hook", s.cluster.Disk("n1").MayHoldCalls)
 			s.startScript()
 			event := <-events
 			if event.text != "write of 1000 bytes to wal" || s.read("wal") != "a" {
@@ -98,7 +96,7 @@ func TestFaultsOnAHeldWrite(t *testing.T) {
 			if kind == faultnet.TornPower && !strings.Contains(effect, "1 of 2 unsynced sectors of wal") {
 				t.Errorf("effect %q", effect)
 			}
-			if why := s.cluster.excused("n1"); why != "" {
+			if why := s.cluster.Excused("n1"); why != "" {
 				t.Errorf("the node is excused by %s", why)
 			}
 		})
@@ -127,7 +125,7 @@ func TestSlowAndFailingCalls(t *testing.T) {
 				t.Errorf("two slow fsyncs took %s", took)
 			}
 			effect := end()
-			excused := s.cluster.excused("n1") != ""
+			excused := s.cluster.Excused("n1") != ""
 			if effect != c.effect || s.read("wal") != c.wal || excused != c.excused {
 				t.Errorf("effect %q, contents %q, excused %v; want %+v", effect, s.read("wal"), excused, c)
 			}
@@ -138,20 +136,20 @@ func TestSlowAndFailingCalls(t *testing.T) {
 // Damage comes after the unsynced writes have reached the disk, so a later power failure undoes neither.
 func TestDamageIsDurable(t *testing.T) {
 	s := newScriptedDisk(t, `printf aaaa >wal; printf aaaa >config`)
-	s.cluster.disks.spare("n1", "./config")
+	s.cluster.Spare("n1", "./config")
 	s.startScript()
 	s.awaitScript()
 	effect := s.begin(faultnet.Step{Kind: faultnet.FlipBit, File: "config"})()
-	if effect+s.cluster.excused("n1") != "" {
+	if effect+s.cluster.Excused("n1") != "" {
 		t.Errorf("the adapter's file was damaged, or the node is excused: %q", effect)
 	}
 	effect = s.begin(faultnet.Step{Kind: faultnet.FlipBit, Random: 1})()
-	if !strings.HasSuffix(effect, "of wal, after SIGTERM") || s.cluster.crashed("n1") {
+	if !strings.HasSuffix(effect, "of wal, after SIGTERM") || s.cluster.Crashed("n1") {
 		t.Errorf("effect %q", effect)
 	}
 	damaged := s.read("wal")
 	s.begin(faultnet.Step{Kind: faultnet.Power})()
-	if strings.Count(damaged, "a") != 3 || s.read("wal") != damaged || s.cluster.excused("n1") == "" {
+	if strings.Count(damaged, "a") != 3 || s.read("wal") != damaged || s.cluster.Excused("n1") == "" {
 		t.Errorf("%q left %q, and the power failure %q", effect, damaged, s.read("wal"))
 	}
 }

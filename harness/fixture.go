@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"net"
 	"net/http"
 	"slices"
 	"strings"
@@ -16,6 +17,8 @@ import (
 	"pinyon/engine/history"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/cluster"
+	"pinyon/harness/internal/privatenet"
 	"pinyon/kvstores"
 )
 
@@ -262,4 +265,15 @@ func understood(r kvstores.Reply) Result {
 		hints, _ = json.Marshal(r.Hints)
 	}
 	return res.with(out, hints)
+}
+
+// dialFunc opens a connection, like net.Dialer.DialContext.
+type dialFunc = func(ctx context.Context, network, address string) (net.Conn, error)
+
+// moveTo returns a copy whose connections start inside the network. The clients themselves stay in our process.
+func (f *fixture) moveTo(_ context.Context, _ *cluster.Cluster, network *privatenet.Network) (Target, error) {
+	moved := *f
+	moved.dial = func(ctx context.Context, _, address string) (net.Conn, error) { return network.Dial(ctx, address) }
+	moved.http = &http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: moved.dial}}
+	return &moved, nil
 }

@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/runclock"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
@@ -22,8 +23,6 @@ import (
 
 const (
 	probeTimeout = 250 * time.Millisecond // a probe that takes longer is blocked
-	busyWithin   = 3 * time.Second        // a link that carried bytes this recently is in use
-	probeTail    = 20 * time.Millisecond  // how long after its end the bytes of a probe may still be counted
 	healWithin   = 5 * time.Second        // how long a link or node may take to come back
 
 	healthyWithin = time.Second // how long a probe may take without a fault
@@ -37,7 +36,7 @@ const tooLate = "the run ended before the fault started"
 
 // nemesis carries out a schedule against a cluster and gathers the evidence.
 type nemesis struct {
-	cluster *cluster
+	cluster *deployment
 	clock   runclock.Clock
 	note    func(history.Note)
 	say     func(format string, args ...any)
@@ -154,16 +153,16 @@ func awaitClosed(ctx context.Context, c <-chan struct{}, limit time.Duration) {
 // step carries out one built-in fault, and fills in its evidence. The error says why it was not applied, or why an
 // action failed. armed is as for awaitTrigger.
 func (n *nemesis) step(ctx context.Context, e *Evidence, armed func()) (err error) {
-	if n.cluster.attached != nil { // such a schedule has been refused already; this is the last line of defence
+	if !n.cluster.Traits().OwnsNodes { // such a schedule has been refused already; this is the last line of defence
 		return errors.New("the store was not started by Pinyon")
 	}
 	leader := ""
 	if e.Step.NeedsLeader() {
-		if leader, e.LeaderAssumed, err = n.cluster.leaderToHit(ctx); err != nil {
+		if leader, e.LeaderAssumed, err = n.cluster.LeaderToHit(ctx); err != nil {
 			return err
 		}
 	}
-	e.Step = e.Step.Resolve(n.cluster.topo, leader)
+	e.Step = e.Step.Resolve(n.cluster.Topology, leader)
 	e.Hits = describeHits(e.Step)
 	places := placesOf(e.Step)
 	if len(places) == 0 {
@@ -187,7 +186,7 @@ func (n *nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
 	in := n.cluster.newInjection(&step)
 	places := placesOf(step)
 	// On a private network links are not probed, so that only the store's own packets count.
-	e.countsPackets = n.cluster.private != nil && len(step.Links) > 0
+	e.countsPackets = n.cluster.Traits().SeesPackets && len(step.Links) > 0
 	if e.countsPackets || len(step.Links) == 0 && in.probe == nil {
 		places = nil
 	}
@@ -210,7 +209,7 @@ func (n *nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
 		defer n.countStops(step.Nodes)
 	}
 	e.Probes, e.From = probes, n.clock.Now()
-	affectedBefore := n.cluster.affectedPackets(step.Links)
+	affectedBefore := n.cluster.AffectedPackets(step.Links)
 	err = n.apply(ctx, in)
 	release()
 	missed, _ := errors.AsType[nodeErrors](err)
@@ -228,7 +227,7 @@ func (n *nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
 	err = errors.Join(err, n.undo(undo, in))
 	e.To = n.clock.Now()
 	leave()
-	e.Packets = n.cluster.affectedPackets(step.Links) - affectedBefore
+	e.Packets = n.cluster.AffectedPackets(step.Links) - affectedBefore
 	e.Effect = in.effect(step.Nodes)
 	e.Disk = in.diskChanges(e.From)
 	n.annotate(e, in, missed)
@@ -300,7 +299,7 @@ func (n *nemesis) annotate(e *Evidence, in *injection, missed nodeErrors) {
 	for _, id := range e.Step.Nodes {
 		switch {
 		case missed[id] != nil:
-		case in.restarts && !n.cluster.isUp(id):
+		case in.restarts && !n.cluster.IsUp(id):
 			down.Nodes = append(down.Nodes, id)
 		default:
 			healed.Nodes = append(healed.Nodes, id)
@@ -340,7 +339,7 @@ func placesOf(s faultnet.Step) []place {
 	if len(s.Links) > 0 {
 		return algo.Map(s.Links, func(l faultnet.Link) place { return place{name: l.String(), link: l} })
 	}
-	return algo.Map(s.Nodes, func(id string) place { return place{id, faultnet.Link{From: admin, To: id}, id} })
+	return algo.Map(s.Nodes, func(id string) place { return place{id, faultnet.Link{From: cluster.Admin, To: id}, id} })
 }
 
 // turn waits until no other step hits any of the nodes: on a slow machine a
@@ -369,7 +368,7 @@ func (n *nemesis) turn(nodes []string) (done func()) {
 // looked up first, as the probes use it too.
 func (n *nemesis) before(ctx context.Context, in *injection, places []place) []Probe {
 	probes := make([]Probe, len(places))
-	used := n.cluster.used()
+	used := n.cluster.Used()
 	async.Each(places, func(i int, p place) {
 		probes[i] = Probe{At: p.name, Busy: p.node != "" || used[p.link], Before: n.passes(ctx, in, p)}
 		// Unless another fault explains the silence, the machine may just be slow.
@@ -395,7 +394,7 @@ func (n *nemesis) during(ctx context.Context, in *injection, places []place, pro
 		case in.Kind == faultnet.Delay || in.Kind == faultnet.Throttle:
 			probes[i].During = n.slow(ctx, in.Step, p)
 		default:
-			probes[i].During = n.cluster.ping(ctx, p.link, probeTimeout) != nil && ctx.Err() == nil
+			probes[i].During = n.cluster.Ping(ctx, p.link, probeTimeout) != nil && ctx.Err() == nil
 		}
 	})
 }
@@ -405,8 +404,8 @@ func (n *nemesis) after(ctx context.Context, in *injection, places []place, prob
 	ctx, cancel := context.WithTimeout(ctx, healWithin)
 	defer cancel()
 	async.Each(places, func(i int, p place) {
-		for ctx.Err() == nil && !probes[i].After && !n.cluster.isFrozen() {
-			if probes[i].Crashed = n.cluster.crashed(p.link.To) || n.cluster.isLost(p.link.To); probes[i].Crashed {
+		for ctx.Err() == nil && !probes[i].After && !n.cluster.IsFrozen() {
+			if probes[i].Crashed = n.cluster.Crashed(p.link.To) || n.cluster.IsLost(p.link.To); probes[i].Crashed {
 				return
 			}
 			probes[i].After = n.passes(ctx, in, p)
@@ -430,7 +429,7 @@ func (n *nemesis) passes(ctx context.Context, in *injection, p place) bool {
 	if in.Kind == faultnet.Delay && in.Delay > 0 {
 		limit = max(in.Delay*3/4, 5*time.Millisecond)
 	}
-	return n.cluster.ping(ctx, p.link, limit) == nil
+	return n.cluster.Ping(ctx, p.link, limit) == nil
 }
 
 // slow reports whether an exchange takes about as long as the fault makes it.
@@ -440,7 +439,7 @@ func (n *nemesis) slow(ctx context.Context, s *faultnet.Step, p place) bool {
 		least = time.Duration(50 * float64(time.Second) / float64(max(s.BytesPerSecond, 1))) // fifty bytes, less than any exchange
 	}
 	from := time.Now()
-	_ = n.cluster.ping(ctx, p.link, least+probeTimeout)
+	_ = n.cluster.Ping(ctx, p.link, least+probeTimeout)
 	return time.Since(from) >= least && ctx.Err() == nil
 }
 
@@ -516,10 +515,10 @@ func (n *nemesis) change(links []faultnet.Link, alter func()) (err error) {
 	for _, l := range links {
 		there, back := n.rule(l, faultnet.Forward), n.rule(l, faultnet.Backward)
 		if there == back {
-			err = errors.Join(err, n.cluster.links().Set(l, faultnet.Both, there))
+			err = errors.Join(err, n.cluster.Links().Set(l, faultnet.Both, there))
 			continue
 		}
-		err = errors.Join(err, n.cluster.links().Set(l, faultnet.Forward, there), n.cluster.links().Set(l, faultnet.Backward, back))
+		err = errors.Join(err, n.cluster.Links().Set(l, faultnet.Forward, there), n.cluster.Links().Set(l, faultnet.Backward, back))
 	}
 	return err
 }
@@ -546,3 +545,15 @@ func describeHits(s faultnet.Step) string {
 }
 
 func linkNames(links []faultnet.Link) string { return phrase.Join(links, " ", faultnet.Link.String) }
+
+// onlyCrashes reports whether err consists only of crashes of nodes that were restarting.
+func onlyCrashes(err error) bool {
+	// nodeErrors maps each node on which an action failed to its error.
+	nodes, _ := errors.AsType[nodeErrors](err)
+	for _, err := range nodes {
+		if _, ok := errors.AsType[cluster.CrashError](err); !ok {
+			return false
+		}
+	}
+	return len(nodes) > 0
+}

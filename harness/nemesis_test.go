@@ -12,6 +12,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/cluster"
 )
 
 var cut = faultnet.Step{For: 60 * time.Millisecond, Kind: faultnet.Drop, Links: []faultnet.Link{{From: "n1", To: "n2"}, {From: "n2", To: "n1"}}}
@@ -21,7 +22,7 @@ func (e *echoes) apply(t *testing.T, s faultnet.Step) Evidence {
 	t.Helper()
 	list := e.nemesis.run(t.Context(), &faultnet.Schedule{Steps: []faultnet.Step{s}})
 	for _, l := range s.Links {
-		if there, back := e.network.Rules(l); there.Kind != faultnet.Pass || back.Kind != faultnet.Pass {
+		if there, back := e.proxies().Rules(l); there.Kind != faultnet.Pass || back.Kind != faultnet.Pass {
 			t.Errorf("after the step %s has %v and %v", l, there, back)
 		}
 	}
@@ -46,7 +47,7 @@ func TestFaultIsVerified(t *testing.T) {
 // probes of the step before are no use of the store's.
 func TestFaultOnIdleLinkIsNotVerified(t *testing.T) {
 	e := newEchoes(t, &fakeTarget{})
-	must(t, e.probeAll(t.Context()))
+	must(t, e.ProbeAll(t.Context()))
 	for range 2 {
 		got := e.apply(t, cut)
 		if len(got.Probes) != 2 || !got.Probes[0].holds() || !got.Probes[1].holds() {
@@ -75,7 +76,7 @@ func TestFaultBesideAStoppedNodeIsVerified(t *testing.T) {
 		e.nemesis.disarm = disarm
 		e.talk(t, cut.Links[0])
 		stopped := cut.Links[1].To
-		e.network.Aim(stopped, "")
+		e.proxies().Aim(stopped, "")
 		e.nemesis.countStops([]string{stopped})
 		if got := e.apply(t, cut); got.Verified == disarm || !got.Probes[1].Overlapped {
 			t.Errorf("disarmed: %v; evidence %+v: want the first link to decide", disarm, got)
@@ -89,7 +90,7 @@ func TestLateFaultsOfLinksTakeTurns(t *testing.T) {
 	first, second := cut, cut
 	first.At, first.For = 0, time.Millisecond
 	second.At, second.For = 2*time.Millisecond, time.Millisecond
-	list := e.nemesis.run(t.Context(), &faultnet.Schedule{Topology: e.topo, Steps: []faultnet.Step{first, second}})
+	list := e.nemesis.run(t.Context(), &faultnet.Schedule{Topology: e.Topology, Steps: []faultnet.Step{first, second}})
 	if list[1].From < min(list[0].To, int64(linksWithin)) {
 		t.Errorf("the second fault began at %d ns, and the first ended at %d ns", list[1].From, list[0].To)
 	}
@@ -103,7 +104,7 @@ func TestFaultThatStaysIsNotVerified(t *testing.T) {
 	s := cut
 	s.For = 400 * time.Millisecond
 	e.nemesis.say = func(string, ...any) { // once the step is in place
-		e.network.Aim("n2", "")
+		e.proxies().Aim("n2", "")
 	}
 	if got := e.apply(t, s); got.Verified || got.Probes[0].After {
 		t.Errorf("evidence %+v: want not verified, as nobody answers afterwards", got)
@@ -166,7 +167,7 @@ func TestOverlappingSteps(t *testing.T) {
 	back := &faultnet.Step{Kind: faultnet.Stall, Way: faultnet.Backward, Links: []faultnet.Link{l}}
 	want := func(when string, f, b faultnet.Kind) {
 		t.Helper()
-		if forth, back := e.network.Rules(l); forth.Kind != f || back.Kind != b {
+		if forth, back := e.proxies().Rules(l); forth.Kind != f || back.Kind != b {
 			t.Errorf("%s: %s and %s, want %s and %s", when, forth.Kind, back.Kind, f, b)
 		}
 	}
@@ -188,13 +189,13 @@ func TestUndoGoesOnAfterAnError(t *testing.T) {
 		t.Error("a link that is not there: no error")
 	}
 	for _, to := range []string{"n2", "n3"} {
-		must(t, e.network.Set(faultnet.Link{From: "n1", To: to}, faultnet.Both, faultnet.Rule{Kind: faultnet.Drop}))
+		must(t, e.proxies().Set(faultnet.Link{From: "n1", To: to}, faultnet.Both, faultnet.Rule{Kind: faultnet.Drop}))
 	}
 	if err := e.nemesis.undo(t.Context(), e.newInjection(&ghost)); err == nil || !strings.Contains(err.Error(), "ghost") {
 		t.Errorf("undo: %v, want an error about the link that is not there", err)
 	}
 	for _, to := range []string{"n2", "n3"} {
-		if there, _ := e.network.Rules(faultnet.Link{From: "n1", To: to}); there.Kind != faultnet.Pass {
+		if there, _ := e.proxies().Rules(faultnet.Link{From: "n1", To: to}); there.Kind != faultnet.Pass {
 			t.Errorf("n1>%s is not healed: %v", to, there)
 		}
 	}
@@ -202,7 +203,7 @@ func TestUndoGoesOnAfterAnError(t *testing.T) {
 	if err := e.nemesis.undo(t.Context(), e.newInjection(&kill)); err == nil || !strings.Contains(err.Error(), "node n1: ") {
 		t.Errorf("undo: %v, want that n1 does not start", err)
 	}
-	if p := e.nodes["n2"].process; p == nil || !p.Alive() {
+	if p := e.Process("n2"); p == nil || !p.Alive() {
 		t.Error("n2 was not started again, because n1 could not be")
 	}
 }
@@ -214,16 +215,16 @@ func TestKilledNodeRefusesDials(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
 	defer cancel()
 	must(t, e.nemesis.undo(ctx, e.newInjection(&kill))) // the first start
-	before := e.mainPIDs()
+	before := e.MainPIDs()
 	dial := func(from, to string) error {
-		c, err := net.Dial("tcp", e.network.Addr(faultnet.Link{From: from, To: to}))
+		c, err := net.Dial("tcp", e.proxies().Addr(faultnet.Link{From: from, To: to}))
 		if err == nil {
 			_ = c.Close()
 		}
 		return err
 	}
 	must(t, e.nemesis.apply(ctx, e.newInjection(&kill)))
-	for _, l := range []faultnet.Link{{From: "n2", To: "n1"}, {From: "c1", To: "n1"}, {From: admin, To: "n3"}} {
+	for _, l := range []faultnet.Link{{From: "n2", To: "n1"}, {From: "c1", To: "n1"}, {From: cluster.Admin, To: "n3"}} {
 		if err := dial(l.From, l.To); !errors.Is(err, syscall.ECONNREFUSED) {
 			t.Errorf("%s while it is dead: %v, want that it is refused", l, err)
 		}
@@ -233,7 +234,7 @@ func TestKilledNodeRefusesDials(t *testing.T) {
 	if got := e.apply(t, kill); !got.Verified {
 		t.Errorf("evidence %+v: want verified", got)
 	}
-	if after := e.mainPIDs(); after["n1"] == before["n1"] || after["n3"] == before["n3"] {
+	if after := e.MainPIDs(); after["n1"] == before["n1"] || after["n3"] == before["n3"] {
 		t.Errorf("processes %v, then %v: want others", before, after)
 	}
 }
@@ -275,7 +276,7 @@ func TestStepsEndWithTheRun(t *testing.T) {
 	if !list[0].Applied || list[1].Applied {
 		t.Errorf("applied %v and %v, want the first only", list[0].Applied, list[1].Applied)
 	}
-	if there, _ := e.network.Rules(cut.Links[0]); there.Kind != faultnet.Pass {
+	if there, _ := e.proxies().Rules(cut.Links[0]); there.Kind != faultnet.Pass {
 		t.Errorf("the link is not healed: %v", there)
 	}
 	want := history.Note{Name: "drop", From: list[0].From, To: list[0].To, Detail: history.String("n1>n2 n2>n1")}
@@ -295,7 +296,7 @@ func TestNotesNameWhatWasHit(t *testing.T) {
 	note := e.nemesis.note
 	e.nemesis.note = func(n history.Note) {
 		note(n)
-		e.network.Aim("n1", e.listens["n1"].Addr().String()) // spares the probes their wait for n1
+		e.proxies().Aim("n1", e.listens["n1"].Addr().String()) // spares the probes their wait for n1
 	}
 	kill := e.apply(t, faultnet.Step{Kind: faultnet.Kill, Nodes: nodes})
 	pause := e.apply(t, faultnet.Step{Kind: faultnet.Pause, Nodes: nodes})
@@ -324,12 +325,12 @@ func TestDelayIsVerified(t *testing.T) {
 // load begins every link must pass one.
 func TestEveryLinkIsProbedBefore(t *testing.T) {
 	e := newEchoes(t, &fakeTarget{})
-	must(t, e.probeAll(t.Context()))
-	must(t, e.network.Set(faultnet.Link{From: "n1", To: "n3"}, faultnet.Both, faultnet.Rule{Kind: faultnet.Reset}))
-	if err := e.probeAll(t.Context()); err == nil || !strings.Contains(err.Error(), "n1>n3") {
+	must(t, e.ProbeAll(t.Context()))
+	must(t, e.proxies().Set(faultnet.Link{From: "n1", To: "n3"}, faultnet.Both, faultnet.Rule{Kind: faultnet.Reset}))
+	if err := e.ProbeAll(t.Context()); err == nil || !strings.Contains(err.Error(), "n1>n3") {
 		t.Errorf("with a dead link: %v, want an error that names n1>n3", err)
 	}
-	if err := e.ping(t.Context(), faultnet.Link{From: "n1", To: "n9"}, time.Second); err == nil || !strings.Contains(err.Error(), "no address") {
+	if err := e.Ping(t.Context(), faultnet.Link{From: "n1", To: "n9"}, time.Second); err == nil || !strings.Contains(err.Error(), "no address") {
 		t.Errorf("a link without an address: %v", err)
 	}
 }

@@ -3,9 +3,11 @@ package harness
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"pinyon/faultnet"
+	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/disk"
 	"pinyon/internal/algo"
 )
@@ -35,7 +37,7 @@ type nodeFault struct {
 
 // hit is one fault at one node.
 type hit struct {
-	cluster *cluster
+	cluster *deployment
 	step    *faultnet.Step
 	node    string
 	effect  string       // what the fault was seen to change, for the user; "" if nothing
@@ -65,17 +67,17 @@ func nodeFaultOf(kind faultnet.Kind) nodeFault {
 	}}
 }
 
-func killNode(_ context.Context, h *hit) error   { return h.cluster.kill(h.node) }
-func pauseNode(_ context.Context, h *hit) error  { return h.cluster.pause(h.node) }
-func resumeNode(_ context.Context, h *hit) error { return h.cluster.resume(h.node) }
+func killNode(_ context.Context, h *hit) error   { return h.cluster.Kill(h.node) }
+func pauseNode(_ context.Context, h *hit) error  { return h.cluster.Pause(h.node) }
+func resumeNode(_ context.Context, h *hit) error { return h.cluster.Resume(h.node) }
 
 // probeByPing is the probe of a fault that keeps a node from responding.
 func probeByPing(ctx context.Context, h *hit, inPlace bool) bool {
-	link := faultnet.Link{From: admin, To: h.node}
+	link := faultnet.Link{From: cluster.Admin, To: h.node}
 	if inPlace {
-		return h.cluster.ping(ctx, link, probeTimeout) != nil && ctx.Err() == nil
+		return h.cluster.Ping(ctx, link, probeTimeout) != nil && ctx.Err() == nil
 	}
-	return h.cluster.ping(ctx, link, healthyWithin) == nil
+	return h.cluster.Ping(ctx, link, healthyWithin) == nil
 }
 
 // injection is a step that is being carried out. The step names actual nodes and links.
@@ -85,7 +87,7 @@ type injection struct {
 	hits      map[string]*hit // by node
 }
 
-func (c *cluster) newInjection(step *faultnet.Step) *injection {
+func (c *deployment) newInjection(step *faultnet.Step) *injection {
 	in := &injection{Step: step, hits: map[string]*hit{}}
 	if len(step.Links) == 0 {
 		in.nodeFault = nodeFaultOf(step.Kind)
@@ -117,4 +119,15 @@ func (in *injection) effect(nodes []string) string {
 		}
 	}
 	return strings.Join(effects, "; ")
+}
+
+// withoutLostNodes returns the step without the nodes that are excused and down, since a fault can do nothing to them.
+// It returns an error if the step had no other nodes.
+func (c *deployment) withoutLostNodes(step faultnet.Step) (faultnet.Step, error) {
+	left := slices.DeleteFunc(slices.Clone(step.Nodes), c.IsLost)
+	if len(left) == 0 && len(step.Nodes) > 0 {
+		return step, fmt.Errorf("%s has stayed down after %s", step.Nodes[0], c.Excused(step.Nodes[0]))
+	}
+	step.Nodes = left
+	return step, nil
 }

@@ -25,7 +25,7 @@ import (
 // operated is a running cluster of echoes whose actions are a function. It logs the actions and the starts of nodes.
 type operated struct {
 	*fakeTarget
-	cluster *cluster
+	cluster *deployment
 	nemesis *nemesis
 	act     func(action, node string) (string, error)
 
@@ -59,9 +59,9 @@ func newOperated(t *testing.T) *operated {
 	}
 	var err error
 	o.cluster, err = newCluster(o, Topology(3, 3), t.TempDir(), 1)
-	t.Cleanup(func() { must(t, o.cluster.close()) })
+	t.Cleanup(func() { must(t, o.cluster.Close()) })
 	must(t, err)
-	must(t, o.cluster.startInTime(t.Context()))
+	must(t, o.cluster.Start(t.Context()))
 	o.events = nil
 	o.nemesis = quietNemesis(o.cluster)
 	o.nemesis.note = func(n history.Note) {
@@ -78,7 +78,7 @@ func (o *operated) run(ctx context.Context, steps ...faultnet.Step) []Evidence {
 
 // exit makes a node exit as if by itself.
 func (o *operated) exit(t *testing.T, id string) {
-	p := o.cluster.process(id)
+	p := o.cluster.Process(id)
 	if err := syscall.Kill(p.PID(), syscall.SIGKILL); err != nil {
 		t.Error(err)
 	}
@@ -88,7 +88,7 @@ func (o *operated) exit(t *testing.T, id string) {
 }
 
 func (o *operated) crashCount() int {
-	list, _ := o.cluster.crashes(time.Now(), nil)
+	list, _ := o.cluster.Crashes(time.Now(), nil)
 	return len(list)
 }
 
@@ -111,7 +111,7 @@ func TestActionIsVerifiedByItsEffect(t *testing.T) {
 		}
 		return map[string]string{"compact": "at\x1b 812"}[action], nil
 	}
-	must(t, o.cluster.kill("n3"))
+	must(t, o.cluster.Kill("n3"))
 	// Actions wait neither for their node's turn nor for the recovery step.
 	defer o.nemesis.turn([]string{"n1"})()
 	o.nemesis.recovery.mutex.Lock()
@@ -165,7 +165,7 @@ func TestTriggerOnAction(t *testing.T) {
 func TestTriggerOnLog(t *testing.T) {
 	t.Parallel()
 	o := newOperated(t)
-	fmt.Fprintln(o.cluster.nodes["n2"].log, "snapshot 1 saved")
+	fmt.Fprintln(o.cluster.Log("n2"), "snapshot 1 saved")
 	drop := cut
 	drop.Trigger = faultnet.Trigger{On: faultnet.OnLog, Match: `snapshot \d`, Within: 20 * time.Millisecond}
 	if got := o.run(t.Context(), drop)[0]; got.Applied || got.Verified || !strings.Contains(got.Error, "did not fire") {
@@ -173,7 +173,7 @@ func TestTriggerOnLog(t *testing.T) {
 	}
 	drop.Trigger.Within = time.Minute
 	e := plannedEvidence(drop)
-	must(t, o.nemesis.step(t.Context(), &e, func() { fmt.Fprintln(o.cluster.nodes["n3"].log, "x\nsnapshot 2 saved") }))
+	must(t, o.nemesis.step(t.Context(), &e, func() { fmt.Fprintln(o.cluster.Log("n3"), "x\nsnapshot 2 saved") }))
 	if !e.Applied || e.Fired == nil || e.Fired.Node != "n3" || e.Fired.Event != "snapshot 2 saved" {
 		t.Errorf("evidence %+v, fired %+v", e, e.Fired)
 	}
@@ -185,7 +185,7 @@ func TestReplaceIsCompleted(t *testing.T) {
 	o := newOperated(t)
 	outside := filepath.Join(t.TempDir(), "outside")
 	must(t, os.WriteFile(outside, nil, 0o644))
-	must(t, os.Symlink(filepath.Dir(outside), filepath.Join(o.cluster.nodes["n2"].spec.Dir, "link")))
+	must(t, os.Symlink(filepath.Dir(outside), filepath.Join(o.cluster.Spec("n2").Dir, "link")))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	o.act = func(action, node string) (string, error) {
@@ -204,7 +204,7 @@ func TestReplaceIsCompleted(t *testing.T) {
 	if !got.Verified || !slices.Equal(o.events, want) || o.crashCount() > 0 {
 		t.Errorf("evidence %+v, %d crashes, events %q; want %q", got, o.crashCount(), o.events, want)
 	}
-	for _, kept := range []string{outside, filepath.Join(o.cluster.nodes["n1"].spec.Dir, "conf")} {
+	for _, kept := range []string{outside, filepath.Join(o.cluster.Spec("n1").Dir, "conf")} {
 		if _, err := os.Stat(kept); err != nil {
 			t.Error(err)
 		}
@@ -214,33 +214,28 @@ func TestReplaceIsCompleted(t *testing.T) {
 func TestReplaceKeepsDataThatIsNeeded(t *testing.T) {
 	t.Parallel()
 	o := newOperated(t)
-	pids := o.cluster.mainPIDs()
+	pids := o.cluster.MainPIDs()
 	untouched := func(when string, got Evidence) {
 		t.Helper()
-		_, err := os.Stat(filepath.Join(o.cluster.nodes["n1"].spec.Dir, "conf"))
-		if err != nil || got.Applied || got.Verified || o.cluster.mainPIDs()["n1"] != pids["n1"] {
+		_, err := os.Stat(filepath.Join(o.cluster.Spec("n1").Dir, "conf"))
+		if err != nil || got.Applied || got.Verified || o.cluster.MainPIDs()["n1"] != pids["n1"] {
 			t.Errorf("%s: evidence %+v, %v; want n1 as it was", when, got, err)
 		}
 	}
-	o.cluster.excuse("n3", "damage to its files")
+	o.cluster.Excuse("n3", "damage to its files")
 	untouched("beside a damaged node", o.run(t.Context(), stepAt(faultnet.Replace, "n1"))[0])
 	if o.events != nil {
 		t.Errorf("events %q: want none", o.events)
 	}
 
-	o.cluster.nodes["n3"].excuse = ""
-	setFrozen := func(frozen bool) {
-		o.cluster.mutex.Lock()
-		defer o.cluster.mutex.Unlock()
-		o.cluster.frozen = frozen
-	}
+	o = newOperated(t)
+	pids = o.cluster.MainPIDs()
 	o.act = func(string, string) (string, error) {
-		setFrozen(true) // spares the test the further attempts
-		return "", errors.New("refused")
+		return "", errors.Join(errors.New("refused"), o.cluster.Freeze()) // freezing spares the test the further attempts
 	}
 	got := o.run(t.Context(), stepAt(faultnet.Replace, "n1"))[0]
 	untouched("after a failed removal", got)
-	if !strings.Contains(got.Error, "refused") || o.cluster.excused("n1") == "" {
+	if !strings.Contains(got.Error, "refused") || o.cluster.Excused("n1") == "" {
 		t.Errorf("error %q: want the store's, and that n1 is excused", got.Error)
 	}
 }
@@ -282,7 +277,7 @@ func TestExcusedNodeMayStayDown(t *testing.T) {
 	t.Parallel()
 	o := newOperated(t)
 	o.command = func(NodeSpec) (Command, error) { return Command{Path: "false"}, nil }
-	o.cluster.excuse("n3", "damage to its files")
+	o.cluster.Excuse("n3", "damage to its files")
 	if got := o.run(t.Context(), stepAt(faultnet.Kill, "n3"))[0]; !got.Applied || got.Error != "" {
 		t.Errorf("evidence %+v: want no error, although n3 refuses to start", got)
 	}
@@ -291,8 +286,8 @@ func TestExcusedNodeMayStayDown(t *testing.T) {
 	}
 	// A node without an excuse must start, and a later excuse does not undo its crash.
 	o.run(t.Context(), stepAt(faultnet.Kill, "n1"))
-	o.cluster.excuse("n1", "an I/O error")
-	crashes, notices := o.cluster.crashes(time.Now(), nil)
+	o.cluster.Excuse("n1", "an I/O error")
+	crashes, notices := o.cluster.Crashes(time.Now(), nil)
 	if len(crashes) != 1 || crashes[0].Node != "n1" || len(notices) != 1 || !strings.Contains(notices[0], "n3 stopped") {
 		t.Errorf("crashes %+v, notices %q: want a crash of n1, and a notice about n3", crashes, notices)
 	}
@@ -301,7 +296,7 @@ func TestExcusedNodeMayStayDown(t *testing.T) {
 func TestCommandsMixWithBuiltInFaults(t *testing.T) {
 	t.Parallel()
 	o := newOperated(t)
-	dir := o.cluster.nodes["n2"].spec.Dir
+	dir := o.cluster.Spec("n2").Dir
 	config := &Config{Commands: []FaultCommand{
 		{Name: "look", Start: `echo "$PINYON_NODES $PINYON_N2_PID $PINYON_N2_ADDRESS" > "$PINYON_N2_DIR/seen"`,
 			Stop: "true", Verify: "true"},
@@ -320,7 +315,7 @@ func TestCommandsMixWithBuiltInFaults(t *testing.T) {
 		t.Errorf("error %v, evidence %+v", err, list)
 	}
 	seen, _ := os.ReadFile(filepath.Join(dir, "seen"))
-	want := "n1 n2 n3 " + strconv.Itoa(o.cluster.mainPIDs()["n2"]) + " " + o.cluster.addresses()["n2"] + "\n"
+	want := "n1 n2 n3 " + strconv.Itoa(o.cluster.MainPIDs()["n2"]) + " " + o.cluster.Addresses()["n2"] + "\n"
 	if _, err := os.Stat(filepath.Join(dir, "stopped")); err != nil || string(seen) != want {
 		t.Errorf("the command saw %q, want %q; the stop command: %v", seen, want, err)
 	}
@@ -328,7 +323,9 @@ func TestCommandsMixWithBuiltInFaults(t *testing.T) {
 
 func TestAttachedStoreGetsNoBuiltInFault(t *testing.T) {
 	addresses := map[string]map[string]string{"n1": {adapter.ClientPort: "redis://user:secret@127.0.0.1:6379/0?x=secret"}}
-	c := &cluster{attached: &Attached{addresses: addresses}, topo: Topology(1, 1)}
+	c, err := newCluster(&Attached{Target: &fakeTarget{}, addresses: addresses, created: true}, Topology(1, 1), "", 1)
+	must(t, err)
+	defer c.Close()
 	for _, kind := range faultnet.Kinds() {
 		got := quietNemesis(c).run(t.Context(), &faultnet.Schedule{Steps: []faultnet.Step{stepAt(kind, "n1")}})[0]
 		if got.Applied || !strings.Contains(got.Error, "not started by Pinyon") {

@@ -45,21 +45,21 @@ type observer struct {
 }
 
 // observe starts to gather the statistics of a load that is about to begin. The caller must close the observer.
-func observe(c *Config, cl *cluster, l *clients.Load) (*observer, error) {
+func observe(c *Config, cl *deployment, l *clients.Load) (*observer, error) {
 	claim := c.Target.Claim()
 	patterns, err := compileLogErrors(claim)
 	if err != nil {
 		return nil, err
 	}
-	options := runstats.Options{Nodes: cl.topo.Nodes, PrimaryOnly: claim.PrimaryOnly}
+	options := runstats.Options{Nodes: cl.Topology.Nodes, PrimaryOnly: claim.PrimaryOnly}
 	if c.Endless != nil {
 		options.Keep = continuousWindow
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	o := &observer{collector: runstats.New(options), clock: l.Clock, work: l.Work, stop: stop}
-	for _, id := range cl.startedNodes() {
+	for _, id := range cl.StartedNodes() {
 		found := func(message string) { o.collector.AddLogError(id, o.clock.Now(), message) }
-		o.logs = append(o.logs, nodelog.NewScanner(cl.nodes[id].log, patterns, found))
+		o.logs = append(o.logs, nodelog.NewScanner(cl.Log(id), patterns, found))
 	}
 	o.polling.Go(func() {
 		for ok := true; ok; ok = async.Sleep(ctx, logScanInterval) {

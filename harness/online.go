@@ -39,7 +39,7 @@ var errViolationFound = errors.New("the online check found a violation")
 // watch checks the growing history, and at the first impossible return stops the load
 // with every node frozen. The returned function ends it. What is in flight counts as
 // unanswered: a violation of a part is one of the whole.
-func (c *Config) watch(ctx context.Context, path string, cl *cluster, stop context.CancelCauseFunc) (end func() *Stop) {
+func (c *Config) watch(ctx context.Context, path string, cl *deployment, stop context.CancelCauseFunc) (end func() *Stop) {
 	model := cmp.Or(c.Model, c.Target.Claim().Model)
 	if c.Online && needsFinalReads(model) {
 		c.Say("--online is off: %s can be checked only after the final reads", model)
@@ -48,7 +48,7 @@ func (c *Config) watch(ctx context.Context, path string, cl *cluster, stop conte
 		return func() *Stop { return nil }
 	}
 	look := c.follow
-	if why := follow.WhyWhole(ctx, path, headerLine(c.header(cl.topo, 0)), pipeline.Options{}); why != nil {
+	if why := follow.WhyWhole(ctx, path, headerLine(c.header(cl.Topology, 0)), pipeline.Options{}); why != nil {
 		c.Say("with --online, memory will grow with the history: %v", why)
 		look = c.recheck
 	}
@@ -74,9 +74,9 @@ func needsFinalReads(model string) bool {
 	return needs.Remains || needs.Unique
 }
 
-func (c *Config) freeze(cl *cluster, at *Stop) {
-	at.Process = cl.mainPIDs()
-	if err := cl.freeze(); err != nil {
+func (c *Config) freeze(cl *deployment, at *Stop) {
+	at.Process = cl.MainPIDs()
+	if err := cl.Freeze(); err != nil {
 		c.Say("online: freezing: %v", err)
 	}
 }

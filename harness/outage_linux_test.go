@@ -13,12 +13,13 @@ import (
 
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/disk"
 	"pinyon/harness/internal/process"
 )
 
 func needPower(t *testing.T) {
-	if err := canCutPower(); err != nil {
+	if err := cluster.CanCutPower(); err != nil {
 		t.Skip(err)
 	}
 	t.Parallel()
@@ -32,23 +33,24 @@ func TestPowerLosesWhatKillKeeps(t *testing.T) {
 		return Command{Path: "sh", Args: []string{"-c", script, self(t), n.Dir, n.Listen}}, nil
 	}}
 	c, err := newCluster(commanded{fixtureOf(t, "kvsingle", ""), target}, Topology(1, 1), t.TempDir(), 1)
-	defer func() { must(t, c.close()) }()
+	defer func() { must(t, c.Close()) }()
 	must(t, err)
-	must(t, c.disks.attach(c.nodes, &faultnet.Schedule{Steps: []faultnet.Step{{Kind: faultnet.Power}}}))
-	must(t, c.start(t.Context()))
+	must(t, c.AttachDisks(false))
+	must(t, c.Start(t.Context()))
 	n, got := &nemesis{cluster: c}, ""
 	for _, kind := range []faultnet.Kind{faultnet.Kill, faultnet.Kill, faultnet.Power} {
 		step := &faultnet.Step{Kind: kind, Nodes: []string{"n1"}}
 		must(t, n.apply(t.Context(), n.cluster.newInjection(step)))
 		for _, name := range []string{"synced", "unsynced"} {
-			text, _ := os.ReadFile(filepath.Join(c.nodes["n1"].spec.Dir, name))
+			text, _ := os.ReadFile(filepath.Join(c.Spec("n1").Dir, name))
 			got += string(text) + " "
 		}
 		must(t, n.undo(t.Context(), n.cluster.newInjection(step)))
 	}
 	// The first write belongs to the startup, which counts as synced.
-	if want := "x x xx xx xxx x "; got != want || c.disks.lost != 2 || !c.process("n1").Alive() {
-		t.Errorf("files %q, want %q; %d bytes lost, want 2", got, want, c.disks.lost)
+	lost, _ := c.PowerLosses()
+	if want := "x x xx xx xxx x "; got != want || lost != 2 || !c.Process("n1").Alive() {
+		t.Errorf("files %q, want %q; %d bytes lost, want 2", got, want, lost)
 	}
 }
 

@@ -19,6 +19,7 @@ import (
 
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/cluster"
 )
 
 // runUntil records ever longer runs until one is good enough, since a short run on a busy machine may see too little.
@@ -179,7 +180,7 @@ func init() {
 			return err
 		}
 		kinds := []faultnet.Kind{faultnet.Pause, faultnet.Kill, faultnet.Kill}
-		if canCutPower() == nil {
+		if cluster.CanCutPower() == nil {
 			kinds[2] = faultnet.Power
 		}
 		plan, err := faultnet.Plan("none", 1, Topology(2, 4), 10*time.Minute)

@@ -16,6 +16,8 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/cluster"
+	"pinyon/harness/internal/privatenet"
 	"pinyon/harness/internal/process"
 )
 
@@ -382,4 +384,14 @@ func (r Result) with(out, hints json.RawMessage) Result {
 		}
 	}
 	return r
+}
+
+// moveTo starts the adapter a second time, under a supervisor on the clients' host. The nil says that it gets no
+// further environment variables.
+func (p *program) moveTo(ctx context.Context, _ *cluster.Cluster, network *privatenet.Network) (Target, error) {
+	moved, err := openProgram(ctx, p.command, p.config, p.scrub, supervisedAt(cluster.PlaceClients(network), nil))
+	if err != nil {
+		return nil, errors.Join(errors.New("the adapter did not start on the private network"), err)
+	}
+	return moved, nil
 }

@@ -7,7 +7,6 @@ package harness
 // blame on the store.
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"sync"
@@ -15,6 +14,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/cluster"
 	"pinyon/internal/phrase"
 )
 
@@ -47,7 +47,7 @@ func (n *nemesis) faultEnded() {
 	n.recovery.mutex.Lock()
 	n.recovery.faultsInUse--
 	store, recovers := n.cluster.target.(Recoverer)
-	if !recovers || !n.cluster.target.Claim().Recovers || n.recovery.faultsInUse > 0 || n.cluster.isFrozen() {
+	if !recovers || !n.cluster.target.Claim().Recovers || n.recovery.faultsInUse > 0 || n.cluster.IsFrozen() {
 		n.recovery.mutex.Unlock()
 		return
 	}
@@ -62,21 +62,21 @@ func (n *nemesis) faultEnded() {
 }
 
 // recoverStore repeats the recovery step until it succeeds, for as long as the store may take to start.
-func (c *cluster) recoverStore(store Recoverer) error {
-	ctx := c.withRoutes(context.Background(), faultnet.Link{From: admin})
-	ctx, cancel := context.WithTimeout(ctx, cmp.Or(c.target.Claim().Startup, startWithin))
+func (c *deployment) recoverStore(store Recoverer) error {
+	ctx := c.WithRoutes(context.Background(), faultnet.Link{From: cluster.Admin})
+	ctx, cancel := context.WithTimeout(ctx, c.StartLimit())
 	defer cancel()
 	go func() { // frozen nodes never recover, and the user is waiting to inspect them
 		for async.Sleep(ctx, recoveryRetryPause) {
-			if c.isFrozen() {
+			if c.IsFrozen() {
 				cancel()
 			}
 		}
 	}()
 	var reported error
 	for {
-		err := store.Recover(ctx, c.addresses())
-		if err == nil || c.isFrozen() {
+		err := store.Recover(ctx, c.Addresses())
+		if err == nil || c.IsFrozen() {
 			return nil
 		}
 		if reported == nil || ctx.Err() == nil { // an attempt that was cut off says less than the one before it
@@ -113,17 +113,17 @@ func (n *nemesis) restartNodes(ctx context.Context, in *injection) error {
 	})
 	defer ended.Wait()
 	return in.onEachNode(ctx, func(ctx context.Context, h *hit) error {
-		if n.cluster.isUp(h.node) {
+		if n.cluster.IsUp(h.node) {
 			launched.Done()
 			return nil
 		}
 		// restart calls launched.Done when it has started the node, or failed to, and then waits for the node to
 		// respond.
-		err := n.cluster.restart(ctx, h.node, launched.Done)
+		err := n.cluster.Restart(ctx, h.node, launched.Done)
 		if err == nil && in.restarted != nil {
 			in.restarted(h)
 		}
-		if why := n.cluster.excused(h.node); err != nil && why != "" {
+		if why := n.cluster.Excused(h.node); err != nil && why != "" {
 			n.say("%s did not come back, which is allowed after %s", h.node, why)
 			return nil
 		}

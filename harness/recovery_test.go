@@ -32,7 +32,7 @@ func recoveringEchoes(t *testing.T, limit time.Duration, step func(context.Conte
 }
 
 // quietNemesis returns a nemesis that records and prints nothing.
-func quietNemesis(c *cluster) *nemesis {
+func quietNemesis(c *deployment) *nemesis {
 	return &nemesis{cluster: c, clock: runclock.New(), say: func(string, ...any) {}, note: func(history.Note) {}}
 }
 
@@ -101,9 +101,7 @@ func TestFreezingEndsRecovery(t *testing.T) {
 	})
 	e.nemesis.faultBegins(t.Context())
 	e.nemesis.faultEnded()
-	e.cluster.mutex.Lock()
-	e.frozen = true
-	e.cluster.mutex.Unlock()
+	must(t, e.Freeze())
 	if notices := e.nemesis.recoveryNotices(); notices != nil {
 		t.Errorf("notices %q", notices)
 	}

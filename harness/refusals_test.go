@@ -26,7 +26,8 @@ func TestSettingsTakeOnlyListedValuesAndPlainWords(t *testing.T) {
 }
 
 func TestAFrozenNodeIsNotDamaged(t *testing.T) {
-	c := &cluster{nodes: map[string]*node{"n1": {}}, frozen: true}
+	c := newEchoes(t, &fakeTarget{}).deployment
+	must(t, c.Freeze())
 	h := &hit{cluster: c, step: &faultnet.Step{Kind: faultnet.RollBack, Random: 1}, node: "n1"}
 	err := killAndDamage(t.Context(), h, func(disk.Selection) (string, error) { return "damaged", nil })
 	if err == nil || !strings.Contains(err.Error(), "frozen") || h.effect != "" {

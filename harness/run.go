@@ -88,9 +88,6 @@ func (s *Summary) Vacuous() string {
 	return ""
 }
 
-// ErrBypass: a connection to a node does not lead through a proxy.
-var ErrBypass = errors.New("a connection bypasses the proxies")
-
 // Record runs the store under the schedule and records history.jsonl,
 // schedule.jsonl, faults.jsonl, summary.json and node-*.log in c.Dir. When ctx ends
 // the load stops, the network heals, and what was recorded stays. Whatever happens,
@@ -133,23 +130,13 @@ func Record(ctx context.Context, c Config) (sum *Summary, err error) {
 	if err := errors.Join(c.vain(plan), save(filepath.Join(c.Dir, "schedule.jsonl"), plan)); err != nil {
 		return nil, err
 	}
-	if attached != nil {
-		cl, err := attached.cluster(topo)
-		if err != nil {
-			return nil, err
-		}
-		defer cl.close() // it holds nothing
-		return record(ctx, &c, cl, plan)
-	}
 	cl, err := c.buildCluster(ctx, topo)
-	defer func() { err = errors.Join(err, cl.close()) }() // also while a panic passes
-	if err == nil {
-		cl.disks.strict = c.StrictFsync
-		cl.disks.always = c.mayNeedDisks(topo)
-		err = cl.disks.attach(cl.nodes, plan)
+	defer func() { err = errors.Join(err, cl.Close()) }() // also while a panic passes
+	if err == nil && (c.mayNeedDisks(topo) || slices.ContainsFunc(plan.Steps, faultnet.Step.NeedsDisk)) {
+		err = cl.AttachDisks(c.StrictFsync)
 	}
 	if err == nil {
-		err = cl.startInTime(ctx)
+		err = cl.Start(ctx)
 	}
 	if err != nil {
 		return nil, err
@@ -167,20 +154,20 @@ func Record(ctx context.Context, c Config) (sum *Summary, err error) {
 }
 
 // record puts load and faults on a running store.
-func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule) (*Summary, error) {
+func record(ctx context.Context, c *Config, cl *deployment, plan *faultnet.Schedule) (*Summary, error) {
 	var readers []string
 	if len(plan.Steps) > 0 {
-		readers = checks.NodesThatServeReads(ctx, connectTo(c.Target, cl), c.newWorkload(), cl.startedNodes())
+		readers = checks.NodesThatServeReads(ctx, connectTo(c.Target, cl), c.newWorkload(), cl.StartedNodes())
 	}
 	clk := runclock.New()
-	sum := &Summary{History: filepath.Join(c.Dir, "history.jsonl"), Granularity: clk.Granularity(), Asked: c.Duration, attached: cl.attached != nil}
+	sum := &Summary{History: filepath.Join(c.Dir, "history.jsonl"), Granularity: clk.Granularity(), Asked: c.Duration, attached: !cl.Traits().OwnsNodes}
 	file, err := c.createHistory(cl, sum)
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close()
 	c.markIncomplete()
-	header := c.header(cl.topo, sum.Granularity)
+	header := c.header(cl.Topology, sum.Granularity)
 	rec, err := history.NewRecorder(file, header)
 	if err != nil {
 		return nil, err
@@ -192,7 +179,7 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	defer l.observer.close()
 	working, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	bypass := guardLinks(cl.bypasses, plan, stop)
+	bypass := cl.GuardLinks(plan, stop)
 	n := &nemesis{cluster: cl, clock: clk, note: rec.Note, say: c.Say, disarm: c.disarm, plannedBy: c.Duration}
 	l.Overtime = n.needsOvertime
 	faults := func() ([]Evidence, error) { return n.carryOut(working, c, plan) }
@@ -223,7 +210,7 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	sum.Stopped = online()
 	end := checks.Ending{Faults: faultsForChecks(sum.Evidence)}
 	if sum.Stopped == nil && !errors.Is(context.Cause(working), ErrBypass) {
-		err = cl.links().HealAll()
+		err = cl.Links().HealAll()
 		end.Healed = err == nil
 		// If anything else stopped the load, the run has its verdict, or a fault may still be in place.
 		end.AsPlanned = errors.Is(context.Cause(working), errLoadDone) && failedCommand == nil && rec.Err() == nil
@@ -239,23 +226,24 @@ func record(ctx context.Context, c *Config, cl *cluster, plan *faultnet.Schedule
 	if described, ok := c.Target.(*clusterFileTarget); ok {
 		described.clients.finish(c, sum)
 	}
-	err = errors.Join(err, failedCommand, bypass(sum), rec.Err(), file.Sync())
+	notices, bypassed := bypass()
+	sum.Notices = append(sum.Notices, notices...)
+	err = errors.Join(err, failedCommand, bypassed, rec.Err(), file.Sync())
 	sum.Statistics = l.observer.statistics(sum.Evidence) // of a continuous run, Sync has only now filled that in
 	return sum, errors.Join(err, writeFaults(filepath.Join(c.Dir, "faults.jsonl"), sum.Evidence))
 }
 
 // addTotals adds the counts and the notices of a run that is over.
-func (s *Summary) addTotals(c *Config, cl *cluster, l *load, n *nemesis, plan *faultnet.Schedule) {
+func (s *Summary) addTotals(c *Config, cl *deployment, l *load, n *nemesis, plan *faultnet.Schedule) {
 	s.Faults = countFaults(s.Evidence)
-	s.Links = cl.links().Counters()
+	s.Links = cl.Links().Counters()
 	s.OK = l.Count(history.OK)
 	s.Failed = l.Count(history.Fail)
 	s.Unknown = l.Count(history.Info)
 	s.Elapsed = time.Duration(l.Clock.Now())
-	s.Unsynced = cl.disks.lost
+	s.Unsynced, s.unwritten = cl.PowerLosses()
 	s.strict = c.StrictFsync
-	s.unwritten = cl.disks.powerWasCut && !cl.disks.used
-	s.Notices = slices.Concat(s.Notices, c.shortfalls(plan), n.recoveryNotices(), cl.nodeNotices(plan), l.Notices())
+	s.Notices = slices.Concat(s.Notices, c.shortfalls(plan), n.recoveryNotices(), cl.Notices(plan), l.Notices())
 }
 
 // historyFile takes the lines of a history. Sync is called after the last.
@@ -264,7 +252,7 @@ type historyFile interface {
 	Sync() error
 }
 
-func (c *Config) createHistory(cl *cluster, sum *Summary) (historyFile, error) {
+func (c *Config) createHistory(cl *deployment, sum *Summary) (historyFile, error) {
 	if c.Endless != nil {
 		return newContinuousRun(c, cl, sum), nil
 	}

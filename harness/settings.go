@@ -56,7 +56,7 @@ func (c Config) settle() (Config, []Setting) {
 	settleOne(s, "workload", "", claim.Workload, defaultWorkload)
 	c.Nodes = settleOne(s, "nodes", c.Nodes, claim.Nodes, 3)
 	clients := 2 * c.Nodes
-	if _, isAttached := c.Target.(*Attached); isAttached {
+	if !c.location().Traits().OwnsNodes {
 		clients = max(attachedClients, clients)
 	}
 	c.Clients = settleOne(s, "clients", c.Clients, 0, clients)

@@ -45,7 +45,7 @@ func runHarness(args []string) error {
 		return err
 	}
 	defer adapter.(Closer).Close()
-	node, err := process.Start(process.Placement{}, c.supervised(), os.Stderr, os.Stderr)
+	node, err := process.Start(process.Placement{}, process.Command{Path: c.Path, Args: c.Args}, os.Stderr, os.Stderr)
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/faultsupport"
 	"pinyon/internal/algo"
 )
@@ -47,7 +48,7 @@ func (c *Config) vain(s *faultnet.Schedule) error {
 // abilities describes what a run with this configuration can do to its store.
 func (c *Config) abilities() faultsupport.Abilities {
 	claim := c.Target.Claim()
-	_, attached := c.Target.(*Attached)
+	attached := !c.location().Traits().OwnsNodes
 	_, ownClocks := c.Target.(Clocked)
 	commands := map[string]string{}
 	for _, f := range c.Commands {
@@ -58,7 +59,7 @@ func (c *Config) abilities() faultsupport.Abilities {
 		Actions:      algo.Map(claim.Actions, func(a adapter.Action) string { return a.Name }),
 		Survives:     claim.Survives,
 		Foreign:      attached,
-		DirectLinks:  claim.Direct && !c.onPrivateNetwork(),
+		DirectLinks:  claim.Direct && !c.location().Traits().SeesPackets,
 		Apart:        claim.Apart,
 		Leaderless:   claim.Leaderless,
 		StandIns:     claim.fromClusterFile,
@@ -67,22 +68,22 @@ func (c *Config) abilities() faultsupport.Abilities {
 		Commands:     commands,
 		CheckNetwork: c.checkNetwork,
 		CheckClocks:  canPatchClocks,
-		CheckDisks:   canCutPower,
+		CheckDisks:   cluster.CanCutPower,
 	}
 }
 
 // led refuses a run whose every fault hits the leader where nobody leads: of a
 // store from outside this is known once it runs. Asking now also gives later faults
 // a last known leader.
-func (c *cluster) led(ctx context.Context, s *faultnet.Schedule) error {
+func (c *deployment) led(ctx context.Context, s *faultnet.Schedule) error {
 	claim := c.target.Claim()
 	hasStandIns := claim.fromClusterFile && claim.Leaderless
 	if hasStandIns || !slices.ContainsFunc(s.Steps, faultnet.Step.NeedsLeader) {
 		return nil
 	}
-	leader, err := c.leader(ctx)
+	leader, err := c.Leader(ctx)
 	for retries := 3; retries > 0 && err != nil && faultsupport.OnlyLeader(s); retries-- { // the machine may just be slow
-		leader, err = c.leader(ctx)
+		leader, err = c.Leader(ctx)
 	}
 	if leader == "" && faultsupport.OnlyLeader(s) {
 		return errors.Join(fmt.Errorf("%w: every fault targets the leader, but %s reports no leader", ErrVain, c.target.Claim().Name), err)

@@ -13,6 +13,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/cluster"
 )
 
 // claiming is a Target that has nothing but a claim, which is all that planning needs.
@@ -164,7 +165,7 @@ func TestShrinkActionsAndTriggers(t *testing.T) {
 }
 
 func TestContinuousSwarmGetsDisksFromTheStart(t *testing.T) {
-	if err := canCutPower(); err != nil {
+	if err := cluster.CanCutPower(); err != nil {
 		t.Skip(err)
 	}
 	for seed := range uint64(20) {

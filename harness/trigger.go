@@ -13,6 +13,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/cluster"
 )
 
 // This file makes a step wait for the event of its trigger: a system call on the simulated disk, a line in a node's
@@ -44,7 +45,7 @@ func (n *nemesis) awaitTrigger(ctx context.Context, e *Evidence, armed func()) (
 		return release, nil
 	}
 	watched := e.Step
-	watched.Nodes = e.Step.Watched(n.cluster.topo)
+	watched.Nodes = e.Step.Watched(n.cluster.Topology)
 	waiting, cancel := context.WithTimeout(ctx, trigger.Within)
 	defer cancel()
 	var fired *Firing
@@ -117,7 +118,7 @@ func (n *nemesis) awaitAction(ctx context.Context, step faultnet.Step, armed fun
 }
 
 // awaitLogLine waits for a matching line that one of the step's nodes logs from now on.
-func (c *cluster) awaitLogLine(ctx context.Context, step faultnet.Step, armed func()) (*Firing, error) {
+func (c *deployment) awaitLogLine(ctx context.Context, step faultnet.Step, armed func()) (*Firing, error) {
 	pattern, err := regexp.Compile(step.Trigger.Match)
 	if err != nil {
 		return nil, fmt.Errorf("its trigger: %w", err)
@@ -126,11 +127,11 @@ func (c *cluster) awaitLogLine(ctx context.Context, step faultnet.Step, armed fu
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	for _, id := range step.Nodes {
-		log := c.nodes[id].log.Follow(io.SeekEnd)
+		log := c.Log(id).Follow(io.SeekEnd)
 		go func() {
 			log.Follow(ctx, logPollInterval, func(line []byte) (done bool) {
 				// The harness itself writes the banner.
-				if pattern.Match(line) && string(line) != c.nodes[id].banner() {
+				if pattern.Match(line) && string(line) != cluster.Banner(id) {
 					counter.add(id, log.Quote(line))
 				}
 				return false

@@ -25,39 +25,36 @@ var upgradeFault = nodeFault{
 // killForUpgrade kills a node, and chooses the next program for all its later starts.
 func killForUpgrade(_ context.Context, h *hit) error {
 	c := h.cluster
-	n := c.nodes[h.node]
+	done := c.Upgrades(h.node)
 	if len(c.upgrades) == 0 {
 		return errors.New("the run has no second server program; give --server twice")
 	}
-	if n.upgrades == len(c.upgrades) {
+	if done == len(c.upgrades) {
 		return fmt.Errorf("%s already runs the last server program", h.node)
 	}
-	if err := c.kill(h.node); err != nil {
+	if err := c.Kill(h.node); err != nil {
 		return err
 	}
-	c.mutex.Lock()
-	n.spec.Server = c.upgrades[n.upgrades]
-	c.mutex.Unlock()
-	n.upgrades++
+	c.Upgrade(h.node, c.upgrades[done])
 	return nil
 }
 
 // checkUpgrade records the effect of an upgrade, if the node runs the chosen program.
 func checkUpgrade(h *hit) {
-	n := h.cluster.nodes[h.node]
-	server, err := os.Stat(n.spec.Server)
+	chosen := h.cluster.Spec(h.node).Server
+	server, err := os.Stat(chosen)
 	if err != nil {
 		return
 	}
 	// The node's command may be the server itself, which may be a script, or a wrapper that starts the server.
-	programs := []string{n.program}
-	for _, pid := range h.cluster.process(h.node).Members(process.ReadTree()) {
+	programs := []string{h.cluster.Program(h.node)}
+	for _, pid := range h.cluster.Process(h.node).Members(process.ReadTree()) {
 		programs = append(programs, fmt.Sprintf("/proc/%d/exe", pid))
 	}
 	if slices.ContainsFunc(programs, func(path string) bool {
 		program, err := os.Stat(path)
 		return err == nil && os.SameFile(program, server)
 	}) {
-		h.effect = "now runs " + n.spec.Server
+		h.effect = "now runs " + chosen
 	}
 }

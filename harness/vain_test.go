@@ -52,7 +52,7 @@ func TestVain(t *testing.T) {
 func TestVainFromOutside(t *testing.T) {
 	target := &fakeTarget{}
 	e := newEchoes(t, target)
-	plan, err := faultnet.Plan("isolate-leader", 1, e.topo, time.Second)
+	plan, err := faultnet.Plan("isolate-leader", 1, e.Topology, time.Second)
 	must(t, err)
 	if err := e.led(t.Context(), &plan); !errors.Is(err, ErrVain) || !strings.Contains(err.Error(), "fake reports no leader") {
 		t.Errorf("nobody leads: %v", err)
@@ -60,7 +60,7 @@ func TestVainFromOutside(t *testing.T) {
 	target.leads = "n2"
 	must(t, e.led(t.Context(), &plan))
 	target.leads = ""
-	plan, err = faultnet.Plan("isolate-one", 1, e.topo, time.Second)
+	plan, err = faultnet.Plan("isolate-one", 1, e.Topology, time.Second)
 	must(t, err)
 	must(t, e.led(t.Context(), &plan))
 }

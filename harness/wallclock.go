@@ -29,12 +29,12 @@ var canPatchClocks = sync.OnceValue(wallclock.Supported)
 // eachClock calls do with the clock of each process of a node. It ignores a process that exits or executes another
 // program meanwhile. It goes on until it finds no new process, because a child inherits the clock that its parent
 // had at the fork.
-func (c *cluster) eachClock(id string, do func(*wallclock.Process) error) error {
+func (c *deployment) eachClock(id string, do func(*wallclock.Process) error) error {
 	const passes = 5 // a server that forks all the time must not keep us here
 	done := map[int]bool{}
 	for range passes {
 		before := len(done)
-		for _, pid := range c.process(id).Members(process.ReadTree()) {
+		for _, pid := range c.Process(id).Members(process.ReadTree()) {
 			if done[pid] {
 				continue
 			}
@@ -68,7 +68,7 @@ func withClock(pid int, do func(*wallclock.Process) error) error {
 }
 
 // skewWallClock gives all processes of a node a wrong clock.
-func (c *cluster) skewWallClock(id string, skew wallclock.Skew) error {
+func (c *deployment) skewWallClock(id string, skew wallclock.Skew) error {
 	if err := canPatchClocks(); err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ func (c *cluster) skewWallClock(id string, skew wallclock.Skew) error {
 
 // patchClocks prepares those processes of a node that have not had a clock fault yet. The node is stopped for a few
 // milliseconds while its code is changed.
-func (c *cluster) patchClocks(id string) error {
+func (c *deployment) patchClocks(id string) error {
 	allPatched := true
 	err := c.eachClock(id, func(clock *wallclock.Process) error {
 		allPatched = allPatched && clock.Patched()
@@ -90,11 +90,11 @@ func (c *cluster) patchClocks(id string) error {
 		return err
 	}
 	for range patchAttempts {
-		err = c.pause(id)
+		err = c.Pause(id)
 		if err == nil {
 			err = c.eachClock(id, (*wallclock.Process).Patch)
 		}
-		err = errors.Join(err, c.resume(id))
+		err = errors.Join(err, c.Resume(id))
 		if !errors.Is(err, wallclock.ErrBusy) {
 			break
 		}
@@ -104,7 +104,7 @@ func (c *cluster) patchClocks(id string) error {
 }
 
 // setWallClock changes the skew of a node's processes. Those that were started since patchClocks keep the true time.
-func (c *cluster) setWallClock(id string, skew wallclock.Skew) error {
+func (c *deployment) setWallClock(id string, skew wallclock.Skew) error {
 	return c.eachClock(id, func(clock *wallclock.Process) error {
 		if !clock.Patched() {
 			return nil
@@ -115,9 +115,9 @@ func (c *cluster) setWallClock(id string, skew wallclock.Skew) error {
 
 // observeWallClock waits until a process of the node reads a time that is not the true one, and returns by how much
 // that time was ahead at least. It returns 0 if the node does not do so within the limit.
-func (c *cluster) observeWallClock(ctx context.Context, id string, limit time.Duration) time.Duration {
+func (c *deployment) observeWallClock(ctx context.Context, id string, limit time.Duration) time.Duration {
 	var clocks []*wallclock.Process
-	for _, pid := range c.process(id).Members(process.ReadTree()) {
+	for _, pid := range c.Process(id).Members(process.ReadTree()) {
 		if clock, err := wallclock.Open(pid); err == nil {
 			defer clock.Close()
 			clocks = append(clocks, clock)

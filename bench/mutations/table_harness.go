@@ -3,7 +3,7 @@ package main
 const (
 	sessionGo    = "harness/internal/clients/session.go"
 	finalReadsGo = "harness/internal/checks/final_reads.go"
-	clusterGo    = "harness/cluster.go"
+	clusterGo    = "harness/internal/cluster/cluster.go"
 	nemesisGo    = "harness/nemesis.go"
 	harnessGo    = "harness/run.go"
 	evidenceGo   = "harness/evidence.go"
@@ -57,7 +57,7 @@ var _ = add([]mutation{
 
 	lab("TestFaultOnIdleLinkIsNotVerified", "A fault on links that nobody uses shows nothing.", evidenceGo,
 		`e.Verified = e.Verified && busy`, `_ = busy`),
-	lab("TestFaultOnIdleLinkIsNotVerified", "A probe is no use of a link by the store.", clusterGo,
+	lab("TestFaultOnIdleLinkIsNotVerified", "A probe is no use of a link by the store.", "harness/internal/cluster/links.go",
 		`!n.LastForwarded.IsZero() && !own && `, `!n.LastForwarded.IsZero() && (!own || true) && `),
 	lab("TestFaultThatLetsThroughIsNotVerified", "A probe that passes during a fault shows that there is none.", evidenceGo,
 		`p.Before && p.During && p.After`, `p.Before && p.After`),
@@ -66,7 +66,7 @@ var _ = add([]mutation{
 	lab("TestEvidence", "A link must have worked before a fault.", evidenceGo,
 		`p.Before && p.During && p.After`, `p.During && p.After`),
 	lab("TestEvidence", "A fault that could not be taken back is not verified.", evidenceGo, `e.Applied && (e.Error == "" || e.crashed)`, `e.Applied`),
-	lab("TestEveryLinkIsProbedBefore", "Every link passes a probe before the load begins.", clusterGo,
+	lab("TestEveryLinkIsProbedBefore", "Every link passes a probe before the load begins.", "harness/internal/cluster/proxies.go",
 		`errs[i] = fmt.Errorf("ping failed on healthy link %s: %w", l, errs[i])`, `errs[i] = nil`),
 	lab("TestFaultThatHitsNothingIsAnError", "A fault that hits nothing is an error.", nemesisGo, `if len(places) == 0 {`, `if len(places) < 0 {`),
 
@@ -86,9 +86,9 @@ var _ = add([]mutation{
 		}`),
 	lab("TestNodesAreHitTogether", "A step hits all its nodes at one instant.", nemesisGo,
 		`wg.Go(func() { errs[i] = do(id) })`, `errs[i] = do(id)`),
-	lab("TestKilledNodeRefusesDials", "A dead node refuses dials.", clusterGo, `	c.network.Aim(id, "")
+	lab("TestKilledNodeRefusesDials", "A dead node refuses dials.", clusterGo, `	c.location.setRunning(id, false)
 `, ``),
-	lab("TestKilledNodeRefusesDials", "A node that was started again takes them.", clusterGo, `c.network.Aim(id, c.nodes[id].spec.Listen)`, `_ = id`),
+	lab("TestKilledNodeRefusesDials", "A node that was started again takes them.", clusterGo, `c.location.setRunning(id, true)`, `_ = id`),
 	lab("TestVain", "Faults of the leader are refused where none leads.", vainGo, `a.Leaderless && OnlyLeader(s) && !a.StandIns`, `false`),
 	lab("TestVain", "Cuts are refused where nodes do not speak to each other.", vainGo, `a.Apart && onlyPeers(s)`, `false`),
 	lab("TestVain", "Faults some of which may work are not refused.", vainGo, `len(s.Steps) > 0 && !slices.ContainsFunc(s.Steps, func(step faultnet.Step) bool { return !step.NeedsLeader() })`,
@@ -101,7 +101,7 @@ var _ = add([]mutation{
 	lab("TestStepsOfANodeTakeTurns", "Two faults of one node take turns.", nemesisGo, `held[len(held)-1].Lock()`, `held[len(held)-1] = new(sync.Mutex); held[len(held)-1].Lock()`),
 	by("harness/internal/process", "TestPauseIsComplete", "A node is paused when it has stopped, not when it was told to.", processGo, `p.signal(syscall.SIGSTOP); err != nil || p.Stopped()`, `syscall.Kill(-p.id, syscall.SIGSTOP); true`),
 	lab("TestPanicLeavesNoProcess", "A node dies with the harness.", "harness/internal/process/supervisor_linux.go", `quit <- syscall.SIGHUP`, ``),
-	lab("TestOnlineStopsWithNodesFrozen", "The nodes are frozen where a run with --online stops.", "harness/online.go", `if err := cl.freeze(); err != nil {`, `if err := error(nil); err != nil {`),
+	lab("TestOnlineStopsWithNodesFrozen", "The nodes are frozen where a run with --online stops.", "harness/online.go", `if err := cl.Freeze(); err != nil {`, `if err := error(nil); err != nil {`),
 
 	lab("TestServedCountsTheMajoritySide", "A majority is asked for answers only where it can be one.", "harness/served.go",
 		`|| overlapped(evidence, i) {`, `|| i < 0 {`),

@@ -1,6 +1,6 @@
 package main
 
-const bypassGo = "harness/bypass.go"
+const bypassGo = "harness/internal/cluster/bypass.go"
 
 // These rules cover bypass detection, process cleanup and what a run records.
 var _ = add([]mutation{
@@ -10,7 +10,7 @@ var _ = add([]mutation{
 	lab("TestBypassStopsTheRun", "A bypass may use an IPv6 socket.", "harness/internal/sockets/table.go", `{"tcp", "tcp6"}`, `{"tcp"}`),
 	lab("TestBypassWithoutLinkFaultsIsANotice", "A bypass without link faults is a notice.", bypassGo, `case fatal:`, `case true:`),
 	lab("TestNodeMayConnectToItself", "A self-connection is not a bypass.", bypassGo, ` || from == to`, ``),
-	lab("TestBypassWatchEnds", "The bypass watch ends with the run.", bypassGo, `!final || seen[b] > 0`, `true`),
+	by("harness/internal/cluster", "TestBypassWatchEnds", "The bypass watch ends with the run.", bypassGo, `!final || seen[b] > 0`, `true`),
 	lab("TestKill9LeavesNoDescendant", "A supervisor adopts orphans.", "harness/internal/process/supervisor_linux.go", `setChildSubreaper, 1, 0`, `setChildSubreaper, 0, 0`),
 	lab("TestKill9LeavesNoDescendant", "A supervisor survives a kill of the harness's group.", "harness/internal/process/placement_linux.go", `Setpgid: true`, `Setpgid: false`),
 	by("harness/internal/process", "TestFaultsReachDetachedChildren", "A pause reaches detached children.", processGo, `group != p.id`, `group < 0`),

@@ -1,4 +1,4 @@
-package harness
+package cluster
 
 import (
 	"cmp"
@@ -15,6 +15,9 @@ import (
 	"pinyon/harness/internal/sockets"
 )
 
+// ErrBypass means that a connection to a node does not lead through a proxy.
+var ErrBypass = errors.New("a connection bypasses the proxies")
+
 // bypassEvery is how often the connection table is read during a run.
 const bypassEvery = 300 * time.Millisecond
 
@@ -27,62 +30,63 @@ const bypassSightings = 4
 // take minutes on an overloaded machine with tens of thousands of sockets.
 const bypassWithin = 10 * time.Second
 
-// bypass is a connection to a node that no proxy is known to hold.
-type bypass struct {
+// Bypass is a connection to a node that no proxy is known to hold.
+type Bypass struct {
 	sockets.Connection
 	from, to string // nodes; from is "" for any other process
 }
 
-func (b bypass) String() string {
+func (b Bypass) String() string {
 	return fmt.Sprintf("from %s (%s) to %s (%s)", cmp.Or(b.from, "a client"), b.Local, b.to, b.Remote)
 }
 
-// guardLinks watches for a bypass until end is called. A bypass would make link
+// Bypasses lists the connections that faults of links cannot reach at present.
+func (c *Cluster) Bypasses() ([]Bypass, error) { return c.location.bypasses() }
+
+// GuardLinks watches for a bypass until end is called. A bypass would make link
 // faults ineffective, so it stops a run that has any; in other runs it is a notice.
-func guardLinks(scan func() ([]bypass, error), plan *faultnet.Schedule, stop context.CancelCauseFunc) (end func(*Summary) error) {
-	fatal := slices.ContainsFunc(plan.Steps, hitsLinks)
+func (c *Cluster) GuardLinks(plan *faultnet.Schedule, stop context.CancelCauseFunc) (end func() ([]string, error)) {
+	fatal := hasLinkFaults(plan)
 	ctx, cancel := context.WithCancel(context.Background())
 	found := make(chan error, 1)
 	go func() {
-		err := watchBypass(ctx, scan)
+		err := watchBypass(ctx, c.Bypasses)
 		if err != nil && fatal {
 			stop(err)
 		}
 		found <- err
 	}()
-	return func(sum *Summary) error {
+	return func() (notices []string, err error) {
 		cancel()
-		var err error
 		select {
 		case err = <-found:
 		case <-time.After(bypassWithin):
-			sum.Notices = append(sum.Notices, "the last check for connections that bypass the proxies timed out; the machine is overloaded")
+			return []string{"the last check for connections that bypass the proxies timed out; " +
+				"the machine is overloaded"}, nil
 		}
 		switch {
 		case !errors.Is(err, ErrBypass):
-			return err
+			return nil, err
 		case fatal:
-			return fmt.Errorf("%w; link faults cannot affect it, so nodes and clients must dial only the addresses they are given. "+
+			return nil, fmt.Errorf("%w; link faults cannot affect it, so nodes and clients must dial only the addresses they are given. "+
 				"If the store cannot be configured that way, %s", err, usePrivateNetwork)
 		}
-		sum.Notices = append(sum.Notices, err.Error()+"; this does not affect the verdict, "+
-			"because the run has no link faults")
-		return nil
+		return []string{err.Error() + "; this does not affect the verdict, because the run has no link faults"}, nil
 	}
 }
 
 // watchBypass calls scan until it confirms a bypass, which it returns as an
 // ErrBypass, or until ctx ends. It then follows up only on the connections already
 // under suspicion, so it returns within bypassSightings readings.
-func watchBypass(ctx context.Context, scan func() ([]bypass, error)) error {
-	var seen map[bypass]int
+func watchBypass(ctx context.Context, scan func() ([]Bypass, error)) error {
+	var seen map[Bypass]int
 	for final := false; ; {
 		ended, began := ctx.Err() != nil, time.Now()
 		list, err := scan()
 		if err != nil {
 			return err
 		}
-		next := map[bypass]int{}
+		next := map[Bypass]int{}
 		for _, b := range list {
 			if b.from != "" || seen[b]+1 >= bypassSightings {
 				return fmt.Errorf("%w: %s", ErrBypass, b)
@@ -105,8 +109,9 @@ func watchBypass(ctx context.Context, scan func() ([]bypass, error)) error {
 
 // bypasses lists the connections that reach a node's port without a proxy, or
 // that join two nodes on any port. A node may connect to itself.
-func (c *cluster) bypasses() (list []bypass, err error) {
-	if c.target.Claim().Direct || c.private != nil {
+func (p *proxies) bypasses() (list []Bypass, err error) {
+	c := p.cluster
+	if c.store.Direct {
 		return nil, nil
 	}
 	members, owners := c.nodesByPID(), map[string]string{}
@@ -125,35 +130,33 @@ func (c *cluster) bypasses() (list []bypass, err error) {
 	findOwners() // before and after, to catch more short connections
 	listens, ports := map[netip.AddrPort]string{}, map[uint16]string{}
 	for id, n := range c.nodes {
-		for _, p := range n.spec.Ports {
-			address := netip.MustParseAddrPort(p.Listen)
+		for _, port := range n.spec.Ports {
+			address := netip.MustParseAddrPort(port.Listen)
 			listens[address], ports[address.Port()] = id, id
 		}
 	}
-	proxies := c.network.Outgoing()
+	outgoing := p.network.Outgoing()
 	for e, inode := range table {
 		from := owners[inode]
 		to := cmp.Or(listens[e.Remote], owners[table[sockets.Connection{Local: e.Remote, Remote: e.Local}]])
 		switch {
 		case to == "" || from == to:
 		case from != "" && ports[e.Local.Port()] != from, // not the accepting end
-			from == "" && ports[e.Remote.Port()] == to && !slices.Contains(proxies, e.Local.String()):
-			list = append(list, bypass{e, from, to})
+			from == "" && ports[e.Remote.Port()] == to && !slices.Contains(outgoing, e.Local.String()):
+			list = append(list, Bypass{e, from, to})
 		}
 	}
-	slices.SortFunc(list, func(a, b bypass) int { return cmp.Compare(a.String(), b.String()) })
+	slices.SortFunc(list, func(a, b Bypass) int { return cmp.Compare(a.String(), b.String()) })
 	return list, nil
 }
 
 // nodesByPID maps every process of the store to its node.
-func (c *cluster) nodesByPID() map[int]string {
+func (c *Cluster) nodesByPID() map[int]string {
 	tree, members := process.ReadTree(), map[int]string{}
-	for _, id := range c.topo.Nodes {
-		for _, pid := range c.process(id).Members(tree) {
+	for _, id := range c.Topology.Nodes {
+		for _, pid := range c.Process(id).Members(tree) {
 			members[pid] = id
 		}
 	}
 	return members
 }
-
-func hitsLinks(s faultnet.Step) bool { return len(s.Links) > 0 }

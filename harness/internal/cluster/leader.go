@@ -1,4 +1,4 @@
-package harness
+package cluster
 
 import (
 	"context"
@@ -12,20 +12,20 @@ import (
 // This file finds the store's current leader, for faults that are aimed at the leader.
 
 const (
-	leaderWithin   = 2 * time.Second        // the time limit of Target.Leader
+	leaderWithin   = 2 * time.Second        // the time limit of Store.Leader
 	electionWithin = 500 * time.Millisecond // how long a fault waits for there to be a leader
 )
 
-// leader asks the store which node leads, and retries briefly if none does. It returns "" if there is no leader. It
+// Leader asks the store which node leads, and retries briefly if none does. It returns "" if there is no leader. It
 // asks over the admin's links, which no fault touches.
-func (c *cluster) leader(ctx context.Context) (string, error) {
-	if c.target.Claim().Leaderless {
+func (c *Cluster) Leader(ctx context.Context) (string, error) {
+	if c.store.Leaderless {
 		return "", nil
 	}
-	ctx, cancel := context.WithTimeout(c.withRoutes(ctx, faultnet.Link{From: admin}), leaderWithin)
+	ctx, cancel := context.WithTimeout(c.WithRoutes(ctx, faultnet.Link{From: Admin}), leaderWithin)
 	defer cancel()
 	for until := time.Now().Add(electionWithin); ; {
-		id, err := c.target.Leader(ctx, c.addresses())
+		id, err := c.store.Leader(ctx, c.Addresses())
 		switch {
 		case err == nil && c.nodes[id] != nil:
 			c.lastLeader.Store(id)
@@ -38,14 +38,14 @@ func (c *cluster) leader(ctx context.Context) (string, error) {
 	}
 }
 
-// leaderToHit returns the node that a fault aimed at the leader hits. If the store cannot name a leader at
+// LeaderToHit returns the node that a fault aimed at the leader hits. If the store cannot name a leader at
 // present, that is the last leader that it named. For a cluster file without a leader command, the nodes take
 // turns. In both of these cases assumed is true.
-func (c *cluster) leaderToHit(ctx context.Context) (id string, assumed bool, err error) {
-	if described, ok := c.target.(*clusterFileTarget); ok && described.claim.Leaderless {
-		return described.standInForLeader(), true, nil
+func (c *Cluster) LeaderToHit(ctx context.Context) (id string, assumed bool, err error) {
+	if c.store.Leaderless && c.store.StandIn != nil {
+		return c.store.StandIn(), true, nil
 	}
-	id, err = c.leader(ctx)
+	id, err = c.Leader(ctx)
 	if id != "" {
 		return id, false, nil
 	}
@@ -55,5 +55,5 @@ func (c *cluster) leaderToHit(ctx context.Context) (id string, assumed bool, err
 	if err != nil {
 		return "", false, fmt.Errorf("no leader: %w", err)
 	}
-	return "", false, fmt.Errorf("no leader: %s has never reported one", c.target.Claim().Name)
+	return "", false, fmt.Errorf("no leader: %s has never reported one", c.store.Name)
 }

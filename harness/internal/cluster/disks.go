@@ -1,4 +1,4 @@
-package harness
+package cluster
 
 import (
 	"errors"
@@ -7,7 +7,6 @@ import (
 	"slices"
 	"sync"
 
-	"pinyon/faultnet"
 	"pinyon/harness/internal/disk"
 	"pinyon/harness/internal/process"
 )
@@ -21,10 +20,6 @@ import (
 // disks are the simulated disks of a run, and the state of its faults of the disk.
 type disks struct {
 	byNode map[string]*disk.Disk // nil in a run that needs no simulated disks
-	// always says that the nodes get disks whatever the first schedule has, because a later one may need them.
-	always bool
-	// strict says that a new or renamed file survives only if its directory was synced too.
-	strict bool
 
 	mutex         sync.Mutex
 	startupWrites map[string]int64    // by node, the number of writes that it made while starting
@@ -37,12 +32,12 @@ type disks struct {
 	err error
 }
 
-// errNoDisk is the error of a fault that needs a simulated disk, in a run that began without one.
-var errNoDisk = errors.New("the node has no simulated disk")
+// ErrNoDisk is the error of a fault that needs a simulated disk, in a run that began without one.
+var ErrNoDisk = errors.New("the node has no simulated disk")
 
-// canCutPower returns why this machine cannot simulate disks, or nil.
+// CanCutPower returns why this machine cannot simulate disks, or nil.
 // Only a trial mount can tell.
-var canCutPower = sync.OnceValue(func() error {
+var CanCutPower = sync.OnceValue(func() error {
 	d := disk.ForTrial() // has no directory of its own
 	if err := errors.Join(process.TryMount(d), d.Close()); err != nil {
 		return fmt.Errorf("power failures, slow or failing disks, and disk triggers need /dev/fuse, "+
@@ -52,23 +47,41 @@ var canCutPower = sync.OnceValue(func() error {
 	return nil
 })
 
-// attach gives each node a disk if the schedule needs them.
-func (ds *disks) attach(nodes map[string]*node, s *faultnet.Schedule) error {
-	if !ds.always && !slices.ContainsFunc(s.Steps, faultnet.Step.NeedsDisk) {
-		return nil
-	}
+// AttachDisks gives each node a simulated disk. It must be called before Start. strict says that a new or renamed file
+// survives a power failure only if its directory was synced too.
+func (c *Cluster) AttachDisks(strict bool) error {
+	ds := &c.disks
 	ds.byNode = map[string]*disk.Disk{}
 	ds.startupWrites = map[string]int64{}
 	ds.holds = map[string]func(){}
-	for id, n := range nodes {
+	for id, n := range c.nodes {
 		d, err := disk.New(n.spec.Dir)
 		if err != nil {
 			return err
 		}
 		ds.byNode[id] = d
-		d.Strict = ds.strict
+		d.Strict = strict
 	}
 	return nil
+}
+
+// Disk returns the simulated disk of a node, or nil.
+func (c *Cluster) Disk(id string) *disk.Disk { return c.disks.byNode[id] }
+
+// PowerLosses returns how many bytes power failures have discarded. unwritten says that there were such failures, but
+// that no node which had one had written to its disk after starting.
+func (c *Cluster) PowerLosses() (bytes int64, unwritten bool) {
+	ds := &c.disks
+	ds.mutex.Lock()
+	defer ds.mutex.Unlock()
+	return ds.lost, ds.powerWasCut && !ds.used
+}
+
+// Spared lists the files of a node that no fault may damage, relative to its data directory.
+func (c *Cluster) Spared(id string) []string {
+	c.disks.mutex.Lock()
+	defer c.disks.mutex.Unlock()
+	return c.disks.spared[id]
 }
 
 // sync makes what the nodes wrote during their first start durable.
@@ -94,13 +107,13 @@ func (ds *disks) trackRestart(id string) (done func()) {
 	}
 }
 
-// cutPower kills a node, and calls discard to undo unsynced writes on its disk. It returns what was lost.
-func (c *cluster) cutPower(id string, discard func(*disk.Disk) ([]disk.Loss, error)) ([]disk.Loss, error) {
+// CutPower kills a node, and calls discard to undo unsynced writes on its disk. It returns what was lost.
+func (c *Cluster) CutPower(id string, discard func(*disk.Disk) ([]disk.Loss, error)) ([]disk.Loss, error) {
 	ds := &c.disks
 	if ds.byNode[id] == nil {
-		return nil, errNoDisk
+		return nil, ErrNoDisk
 	}
-	if err := c.kill(id); err != nil {
+	if err := c.Kill(id); err != nil {
 		return nil, err
 	}
 	lost, err := discard(ds.byNode[id])
@@ -118,8 +131,9 @@ func (c *cluster) cutPower(id string, discard func(*disk.Disk) ([]disk.Loss, err
 	return lost, err
 }
 
-// spare protects a file from damage. The adapter has supplied it, so it is configuration and not the store's data.
-func (ds *disks) spare(id, name string) {
+// Spare protects a file from damage. The adapter has supplied it, so it is configuration and not the store's data.
+func (c *Cluster) Spare(id, name string) {
+	ds := &c.disks
 	ds.mutex.Lock()
 	defer ds.mutex.Unlock()
 	if ds.spared == nil {
@@ -130,9 +144,10 @@ func (ds *disks) spare(id, name string) {
 	}
 }
 
-// forget makes all writes of a stopped node durable, so that its directory can be changed from outside: a later power
+// SettleDisk makes all writes of a stopped node durable, so that its directory can be changed from outside: a later power
 // failure must not undo writes on top of that change.
-func (ds *disks) forget(id string) {
+func (c *Cluster) SettleDisk(id string) {
+	ds := &c.disks
 	if d := ds.byNode[id]; d != nil {
 		err := d.Settle()
 		ds.mutex.Lock()
@@ -148,4 +163,38 @@ func (ds *disks) close() error {
 		err = errors.Join(err, d.Close())
 	}
 	return err
+}
+
+// NoteHold records how to release the call that a trigger holds at a node, which a pause must do. An earlier hold
+// there is released.
+func (c *Cluster) NoteHold(id string, release func()) {
+	ds := &c.disks
+	ds.mutex.Lock()
+	defer ds.mutex.Unlock()
+	if earlier := ds.holds[id]; earlier != nil {
+		earlier()
+	}
+	ds.holds[id] = release
+}
+
+// abortDiskCalls prepares the kill of a node whose calls may be held or delayed. The signal comes first, so that the
+// node never sees how those calls end.
+func (c *Cluster) abortDiskCalls(id string) {
+	if d := c.disks.byNode[id]; d != nil && d.MayHoldCalls() {
+		c.Process(id).BeginKill()
+		d.Abandon()
+	}
+}
+
+// finishDiskCalls prepares the pause of a node whose call may be held. The call is performed, and the node stops as it
+// returns.
+func (c *Cluster) finishDiskCalls(id string) {
+	c.disks.mutex.Lock()
+	release := c.disks.holds[id]
+	delete(c.disks.holds, id)
+	c.disks.mutex.Unlock()
+	if release != nil {
+		c.Process(id).BeginPause()
+		release()
+	}
 }

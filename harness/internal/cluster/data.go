@@ -1,4 +1,4 @@
-package harness
+package cluster
 
 import (
 	"errors"
@@ -31,11 +31,11 @@ func DropData(dir string) error {
 }
 
 // dropsRoot reports whether the nodes run as the user nobody.
-func (c *cluster) dropsRoot() bool { return c.target.Claim().Unprivileged && os.Geteuid() == 0 }
+func (c *Cluster) dropsRoot() bool { return c.store.Unprivileged && os.Geteuid() == 0 }
 
 // dataDir creates a node's data directory inside the run's directory, and returns its path. If the node's user
 // cannot reach that place, the data lives in a temporary directory until the cluster closes.
-func (c *cluster) dataDir(id string) (string, error) {
+func (c *Cluster) dataDir(id string) (string, error) {
 	dir, err := filepath.Abs(filepath.Join(c.dir, dataPrefix+id))
 	if err != nil {
 		return "", err

@@ -1,8 +1,7 @@
-package harness
+package cluster
 
 import (
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,31 +9,17 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
-)
 
-func init() {
-	// This helper listens on Unix sockets, and creates the file "listening" once it does.
-	helpers["unixsockets"] = func(paths []string) error {
-		for _, path := range paths {
-			listener, err := net.Listen("unix", path)
-			if err != nil {
-				return err
-			}
-			defer listener.Close()
-		}
-		err := os.WriteFile("listening", nil, 0o600)
-		time.Sleep(time.Minute)
-		return err
-	}
-}
+	"pinyon/harness/internal/harnesstest"
+)
 
 // selfAbort is a command that aborts without leaving a core file.
 const selfAbort = `sh -c 'ulimit -c 0; kill -ABRT $$'`
 
 // awaitBackgroundExit waits until n1 has a background exit.
-func awaitBackgroundExit(t *testing.T, c *cluster) {
+func awaitBackgroundExit(t *testing.T, c *Cluster) {
 	t.Helper()
-	eventually(t, "a background exit", func() bool {
+	harnesstest.Eventually(t, "a background exit", func() bool {
 		c.mutex.Lock()
 		defer c.mutex.Unlock()
 		return len(c.nodes["n1"].backgroundExits) > 0
@@ -42,11 +27,11 @@ func awaitBackgroundExit(t *testing.T, c *cluster) {
 }
 
 // watchesAJob reports whether the supervisor of n1 holds a pidfd for a process that the shell has started.
-func watchesAJob(c *cluster) bool {
-	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fdinfo/*", c.process("n1").Supervisor))
+func watchesAJob(c *Cluster) bool {
+	files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fdinfo/*", c.Process("n1").Supervisor))
 	for _, file := range files {
 		text, _ := os.ReadFile(file)
-		if pid := fileIn(c, "data-n1/job"); pid != "" && strings.Contains(string(text), "\nPid:\t"+pid) {
+		if pid := readIn(c, "data-n1/job"); pid != "" && strings.Contains(string(text), "\nPid:\t"+pid) {
 			return true
 		}
 	}
@@ -66,14 +51,14 @@ func TestSecondProcessFails(t *testing.T) {
 			t.Run(test.end+" beside "+server, func(t *testing.T) {
 				t.Parallel()
 				// The job waits until the shell is gone, which might otherwise reap it.
-				c := scriptedNode(t, `(while grep -qx sh /proc/$$/comm; do sleep 0.02; done; `+test.end+") & "+server)
+				c := scriptNode(t, `(while grep -qx sh /proc/$$/comm; do sleep 0.02; done; `+test.end+") & "+server)
 				awaitBackgroundExit(t, c)
-				crashes, notices := c.crashes(time.Now(), nil)
+				crashes, notices := c.Crashes(time.Now(), nil)
 				if test.crash != "" && (len(crashes) != 1 || crashes[0].Status != test.crash || len(notices) > 0) ||
 					test.notice != "" && (len(crashes) > 0 || len(notices) != 1 || !strings.HasPrefix(notices[0], test.notice)) {
 					t.Errorf("crashes %+v and notices %q", crashes, notices)
 				}
-				if stops, err := c.trimRecords(); stops != (test.crash != "") || err != nil {
+				if stops, err := c.TrimRecords(); stops != (test.crash != "") || err != nil {
 					t.Errorf("a continuous run sees a crash: %v, %v", stops, err)
 				}
 			})
@@ -89,16 +74,16 @@ func TestJobThatTheShellReaps(t *testing.T) {
 		_ = unix.Close(pidfd)
 	}
 	var kernel unix.Utsname
-	must(t, unix.Uname(&kernel))
+	harnesstest.Must(t, unix.Uname(&kernel))
 	if release := unix.ByteSliceToString(kernel.Release[:]); err != nil ||
 		strings.HasPrefix(release, "6.13.") || strings.HasPrefix(release, "6.14.") {
 		t.Skip("this kernel forgets the status of a reaped process")
 	}
-	c := scriptedNode(t, `(until test -e go; do sleep 0.02; done; sleep 0.3; exec `+selfAbort+`) & echo $! > job; sleep 60`)
-	eventually(t, "the supervisor's look at the job", func() bool { return watchesAJob(c) })
-	must(t, os.WriteFile(filepath.Join(c.dir, "data-n1", "go"), nil, 0o600))
+	c := scriptNode(t, `(until test -e go; do sleep 0.02; done; sleep 0.3; exec `+selfAbort+`) & echo $! > job; sleep 60`)
+	harnesstest.Eventually(t, "the supervisor's look at the job", func() bool { return watchesAJob(c) })
+	harnesstest.Must(t, os.WriteFile(filepath.Join(c.dir, "data-n1", "go"), nil, 0o600))
 	awaitBackgroundExit(t, c)
-	if crashes, notices := c.crashes(time.Now(), nil); len(crashes) != 1 || len(notices) > 0 {
+	if crashes, notices := c.Crashes(time.Now(), nil); len(crashes) != 1 || len(notices) > 0 {
 		t.Errorf("crashes %+v and notices %q", crashes, notices)
 	}
 }
@@ -110,22 +95,22 @@ func TestHarmlessExitsAreNoCrash(t *testing.T) {
 		`false; touch up; exec sleep 60'`
 	second := `sh -c 'ulimit -c 0; trap "kill -ABRT \$\$" TERM; touch second; while :; do sleep 1; done' & `
 	for _, script := range []string{second + server + " &", second + "exec " + server} {
-		c := scriptedNode(t, script)
+		c := scriptNode(t, script)
 		awaitStart := func() {
 			for _, name := range []string{"up", "second"} {
-				eventually(t, "the start", func() bool { return os.Remove(filepath.Join(c.dir, "data-n1", name)) == nil })
+				harnesstest.Eventually(t, "the start", func() bool { return os.Remove(filepath.Join(c.dir, "data-n1", name)) == nil })
 			}
 		}
 		awaitStart()
-		must(t, c.pause("n1"))
-		must(t, c.resume("n1"))
-		shutDown := func(id string) error { return c.process(id).Stop() }
-		for _, end := range []func(string) error{c.kill, shutDown} {
-			must(t, end("n1"))
-			must(t, c.launch(t.Context(), "n1"))
+		harnesstest.Must(t, c.Pause("n1"))
+		harnesstest.Must(t, c.Resume("n1"))
+		shutDown := func(id string) error { return c.Process(id).Stop() }
+		for _, end := range []func(string) error{c.Kill, shutDown} {
+			harnesstest.Must(t, end("n1"))
+			harnesstest.Must(t, c.Launch(t.Context(), "n1"))
 			awaitStart()
 		}
-		if crashes, notices := c.crashes(time.Now(), nil); len(crashes)+len(notices) > 0 {
+		if crashes, notices := c.Crashes(time.Now(), nil); len(crashes)+len(notices) > 0 {
 			t.Errorf("%s: crashes %+v and notices %q", script, crashes, notices)
 		}
 	}
@@ -133,29 +118,10 @@ func TestHarmlessExitsAreNoCrash(t *testing.T) {
 
 func TestCrashOfADaemonIsReportedOnce(t *testing.T) {
 	t.Parallel()
-	c := scriptedNode(t, `(while test -e /proc/$$; do sleep 0.02; done; exec `+selfAbort+") &")
+	c := scriptNode(t, `(while test -e /proc/$$; do sleep 0.02; done; exec `+selfAbort+") &")
 	awaitBackgroundExit(t, c)
-	eventually(t, "the crash", func() bool { return c.crashed("n1") })
-	if crashes, _ := c.crashes(time.Now(), nil); len(crashes) != 1 || crashes[0].Status != "signal: aborted" {
+	harnesstest.Eventually(t, "the crash", func() bool { return c.Crashed("n1") })
+	if crashes, _ := c.Crashes(time.Now(), nil); len(crashes) != 1 || crashes[0].Status != "signal: aborted" {
 		t.Errorf("crashes: %+v", crashes)
-	}
-}
-
-func TestSocketOutsideANodesDirectories(t *testing.T) {
-	needPrivateNetwork(t)
-	dir, err := os.MkdirTemp("", "socket") // t.TempDir may be too long for a socket's path
-	must(t, err)
-	defer os.RemoveAll(dir)
-	shared := filepath.Join(dir, "a b")
-	for _, outside := range []string{"", "'" + shared + "'"} {
-		c, err := startUDPCluster(t, "nodes: 1\n"+commandKey("ready", "test -e listening")+commandKey("start",
-			`ln -s "$PINYON_DIR" `+dir+"/link$$",
-			`"$PINYON_SERVER" unixsockets "$TMPDIR/s" relative @/abstract `+dir+"/link$$/s "+outside+" &", serveCorrectly))
-		must(t, err)
-		notices := strings.Join(c.sharedSocketNotices(), "\n")
-		if outside == "" && notices != "" ||
-			outside != "" && !strings.HasPrefix(notices, "node n1 listens on the Unix socket "+shared+", ") {
-			t.Errorf("with a socket at %q, the notices are %q", outside, notices)
-		}
 	}
 }

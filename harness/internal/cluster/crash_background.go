@@ -1,4 +1,4 @@
-package harness
+package cluster
 
 // This file judges the processes of a node that fail while the node lives on, such as a proxy that the start command
 // runs beside the server. An abort or a segmentation fault is a crash. Any other failure is only worth a notice,
@@ -35,7 +35,7 @@ type backgroundExit struct {
 
 // noteBackgroundExit records a failure beside the process p of a node. It keeps the first crash of each p, and the
 // first other failure.
-func (c *cluster) noteBackgroundExit(n *node, p *process.Process, exit backgroundExit) {
+func (c *Cluster) noteBackgroundExit(n *node, p *process.Process, exit backgroundExit) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	i := slices.IndexFunc(n.incarnations, func(record incarnation) bool { return record.Process == p })

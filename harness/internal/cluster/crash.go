@@ -1,8 +1,7 @@
-package harness
+package cluster
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -36,40 +35,28 @@ func (l incarnation) crashed() bool {
 // killed reports whether the harness has ended the process.
 func (l incarnation) killed() bool { return !l.Alive() && !l.ByItself && l.Doomed() }
 
-// crashed reports whether the latest process of a node has exited by itself.
-func (c *cluster) crashed(id string) bool {
+// Crashed reports whether the latest process of a node has exited by itself.
+func (c *Cluster) Crashed(id string) bool {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	n := c.nodes[id]
 	return n != nil && len(n.incarnations) > 0 && n.incarnations[len(n.incarnations)-1].crashed()
 }
 
-// crashError is the error for a node that crashed while it was starting.
-type crashError struct{ error }
-
-// onlyCrashes reports whether err consists only of crashes of nodes that were restarting.
-func onlyCrashes(err error) bool {
-	// nodeErrors maps each node on which an action failed to its error.
-	nodes, _ := errors.AsType[nodeErrors](err)
-	for _, err := range nodes {
-		if _, ok := errors.AsType[crashError](err); !ok {
-			return false
-		}
-	}
-	return len(nodes) > 0
-}
+// CrashError is the error for a node that crashed while it was starting.
+type CrashError struct{ error }
 
 // exitError returns the error for a node whose process has ended. It quotes the node's log.
-func (c *cluster) exitError(id string) error {
-	err := fmt.Errorf("node %s exited: %v: %s", id, c.process(id).Err, c.describeExit(id))
-	if c.crashed(id) {
-		return crashError{err}
+func (c *Cluster) exitError(id string) error {
+	err := fmt.Errorf("node %s exited: %v: %s", id, c.Process(id).Err, c.describeExit(id))
+	if c.Crashed(id) {
+		return CrashError{err}
 	}
 	return err
 }
 
 // describeExit quotes what the latest process of a node logged about its end, and names the log file.
-func (c *cluster) describeExit(id string) string {
+func (c *Cluster) describeExit(id string) string {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	n := c.nodes[id]
@@ -92,7 +79,7 @@ func (n *node) exitQuote(i int) string {
 	}
 	// The banner is the line with which the harness itself marks each start in the log.
 	lines := slices.DeleteFunc(n.log.LastLines(n.incarnations[i].logOffset, end, nodelog.MaxTail),
-		func(line string) bool { return line == n.banner() })
+		func(line string) bool { return line == Banner(n.spec.ID) })
 	return cmp.Or(nodelog.CauseOfDeath(algo.Map(lines, n.log.WithoutSecrets)), "no output")
 }
 
@@ -112,12 +99,12 @@ func (n *node) saveExitQuote() {
 // node that stopped within that time has not crashed.
 const interruptSpread = time.Second
 
-// crashes lists the crashes of a run that is over, earliest first. It also returns notices about nodes that went
+// Crashes lists the crashes of a run that is over, earliest first. It also returns notices about nodes that went
 // down through no fault of their own. The load began at start. stop is when it was interrupted, or nil.
-func (c *cluster) crashes(start time.Time, stop *time.Time) (list []report.Crash, notices []string) {
+func (c *Cluster) Crashes(start time.Time, stop *time.Time) (list []report.Crash, notices []string) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	for _, id := range c.startedNodes() {
+	for _, id := range c.StartedNodes() {
 		n := c.nodes[id]
 		// A fault killed the node's latest process, and no other followed.
 		if !n.process.Alive() && n.process.Doomed() && !c.frozen {
@@ -159,19 +146,27 @@ func (c *cluster) crashes(start time.Time, stop *time.Time) (list []report.Crash
 	return list, notices
 }
 
-// isDown reports whether the latest process of a node has ended. That is never so in an attached store.
-func (c *cluster) isDown(id string) bool {
+// IsDown reports whether the latest process of a node has ended.
+func (c *Cluster) IsDown(id string) bool {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	n := c.nodes[id]
 	return n != nil && n.process != nil && !n.process.Alive()
 }
 
-// wasKilled reports whether a fault has ended a process of the node.
-func (c *cluster) wasKilled(id string) bool {
+// WasKilled reports whether a fault has ended a process of the node.
+func (c *Cluster) WasKilled(id string) bool {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	n := c.nodes[id]
 	killed := func(i incarnation) bool { return !i.setup && i.Doomed() }
 	return n != nil && slices.ContainsFunc(n.incarnations, killed)
+}
+
+// InSetup reports whether the latest process of a node is one of its setup steps.
+func (c *Cluster) InSetup(id string) bool {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	started := c.nodes[id].incarnations
+	return len(started) > 0 && started[len(started)-1].setup
 }

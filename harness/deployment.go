@@ -1,0 +1,129 @@
+package harness
+
+// This file turns a Target into a cluster (package cluster), and chooses where its nodes live.
+
+import (
+	"context"
+	"fmt"
+
+	"pinyon/faultnet"
+	"pinyon/harness/internal/cluster"
+	"pinyon/harness/internal/privatenet"
+)
+
+// ErrBypass: a connection to a node does not lead through a proxy.
+var ErrBypass = cluster.ErrBypass
+
+// deployment is a Target with its nodes.
+type deployment struct {
+	*cluster.Cluster
+	target Target // on a private network, the copy whose clients run there
+
+	upgrades []string // see Config.Upgrades
+	counters faultCounters
+}
+
+// movable is a Target whose clients can run on a private network.
+type movable interface {
+	// moveTo returns a copy of the target for one cluster, whose private network exists but has no process yet.
+	// If the copy is a Closer, the cluster closes it.
+	moveTo(ctx context.Context, c *cluster.Cluster, network *privatenet.Network) (Target, error)
+}
+
+// locate chooses where the nodes of a run live. No other code distinguishes the three kinds of location. On a private
+// network, moved is called with the copy of the target that the run must use.
+func (c *Config) locate(moved func(Target)) cluster.Location {
+	target := c.Target
+	if c.PrivateNetwork || needsPrivateNetwork(target) {
+		return cluster.OnPrivateNetwork(c.Seed, func(
+			ctx context.Context, nodes *cluster.Cluster, network *privatenet.Network,
+		) (cluster.Store, error) {
+			inside, err := target.(movable).moveTo(ctx, nodes, network) // checkNetwork has refused any other target
+			if err != nil {
+				return cluster.Store{}, err
+			}
+			moved(inside)
+			store := storeOf(inside)
+			if closer, ok := inside.(Closer); ok {
+				store.Close = closer.Close
+			}
+			return store, nil
+		})
+	}
+	if attached, ok := target.(*Attached); ok {
+		return cluster.AlreadyRunning(attached.addresses, attached.reserve)
+	}
+	return cluster.BehindProxies(c.Seed)
+}
+
+// needsPrivateNetwork reports whether a target can run nowhere else.
+func needsPrivateNetwork(t Target) bool {
+	_, fromFile := t.(*clusterFileTarget)
+	return fromFile
+}
+
+// location is locate for those who only plan a run.
+func (c *Config) location() cluster.Location { return c.locate(nil) }
+
+// checkNetwork returns an error if the location does not suit the target, the schedule or this machine.
+func (c *Config) checkNetwork(s *faultnet.Schedule) error {
+	if _, ok := c.Target.(movable); c.PrivateNetwork && !ok {
+		return fmt.Errorf("%s cannot run on a private network, which needs a store that Pinyon starts, and an adapter",
+			c.Target.Claim().Name)
+	}
+	return c.location().Check(s)
+}
+
+// buildCluster prepares the nodes and their network, and starts no node. The caller must close the result, also
+// after an error.
+func (c *Config) buildCluster(ctx context.Context, topo faultnet.Topology) (d *deployment, err error) {
+	d = &deployment{target: c.Target}
+	at := c.locate(func(moved Target) { d.target = moved })
+	d.Cluster, err = cluster.New(ctx, storeOf(c.Target), at, topo, c.Dir)
+	return d, err
+}
+
+// storeOf describes a target to package cluster.
+func storeOf(t Target) cluster.Store {
+	claim := t.Claim()
+	store := cluster.Store{
+		Name:         claim.Name,
+		Ports:        claim.portNames(),
+		Startup:      claim.Startup,
+		Unprivileged: claim.Unprivileged,
+		Leaderless:   claim.Leaderless,
+		Direct:       claim.Direct,
+		Command: func(spec cluster.NodeSpec) (cluster.Command, error) {
+			command, err := t.Command(NodeSpec(spec))
+			return cluster.Command(command), err
+		},
+		Ping:      t.Ping,
+		Bootstrap: t.Bootstrap,
+		Leader:    t.Leader,
+	}
+	if scripted, ok := t.(interface{ extendStore(*cluster.Store) }); ok {
+		scripted.extendStore(&store)
+	}
+	return store
+}
+
+// scrubberOf returns a function that removes secrets from what a command says about a target.
+func scrubberOf(t Target) func(string) string {
+	if knowing, ok := t.(interface{ scrubber() func(string) string }); ok {
+		return knowing.scrubber()
+	}
+	return Site{}.scrubber() // there are still the secrets of the environment, and of any URL in the text
+}
+
+// CanUsePrivateNetwork returns nil if this machine allows a private network. Otherwise the error says how to allow it.
+func CanUsePrivateNetwork() error { return cluster.PrivateNetworkProblem() }
+
+// Routes returns the address of every port of every node, by node and port, from
+// the context of a Target's Bootstrap, Leader or Connect. In Connect, node is the
+// client's own node, over whose links it reaches the others.
+func Routes(ctx context.Context) (node string, addresses map[string]map[string]string) {
+	return cluster.Routes(ctx)
+}
+
+// DropData removes the nodes' data folders from the folder of a finished run.
+func DropData(dir string) error { return cluster.DropData(dir) }

@@ -1,0 +1,74 @@
+package cluster
+
+// This file has what a cluster needs to know of the store that it runs.
+
+import (
+	"context"
+	"time"
+
+	"pinyon/harness/adapter"
+	"pinyon/harness/internal/process"
+)
+
+// Store says how the nodes of a store are started and asked.
+type Store struct {
+	Name         string
+	Ports        []string      // the names of each node's ports, adapter.ClientPort first
+	Startup      time.Duration // the time limit for starting the nodes; 0 for a minute
+	Unprivileged bool          // the server refuses to run as root
+	Leaderless   bool          // the store has no leader, or cannot name it
+	Direct       bool          // the nodes are known to connect to each other without the proxies
+
+	// These are the methods of harness.Target with the same names.
+	Command   func(NodeSpec) (Command, error)
+	Ping      func(ctx context.Context, address string) error
+	Bootstrap func(ctx context.Context, nodes map[string]string) error
+	Leader    func(ctx context.Context, nodes map[string]string) (string, error)
+
+	// The rest is optional. A store from a cluster file has it.
+
+	// Ready is a further test that a starting node must pass, after it has answered a ping.
+	Ready func(ctx context.Context, id string) error
+	// Explain calls start, and words the error if the nodes do not come up.
+	Explain func(ctx context.Context, start func(context.Context) error) error
+	// StandIn chooses the node that a fault hits in place of the leader, if the store is Leaderless.
+	StandIn func() string
+	// Secrets are what the nodes know and must not log, besides the secrets in their environment.
+	Secrets []string
+	// Scripted says that the user wrote the nodes' commands, and is warned if their Unix sockets can collide.
+	Scripted bool
+	// Close releases what the store holds. It is called after the nodes have ended, while their network still exists.
+	Close func() error
+}
+
+// NodeSpec describes a node to the store that makes its command. The fields are those of harness.NodeSpec.
+type NodeSpec struct {
+	ID      string
+	Listen  string
+	Dir     string
+	Nodes   []string
+	Peers   map[string]string
+	Ports   map[string]adapter.Port
+	Restart bool
+	Rejoin  bool
+	Server  string
+}
+
+// Command says how a node is set up and started. The fields are those of harness.Command.
+type Command struct {
+	Path            string
+	Args            []string
+	Env             []string
+	Dir             string
+	User            uint32
+	MayFork         bool
+	Sidecars, Setup []adapter.Process
+	After           []string
+	Files           map[string]string
+}
+
+// supervised returns the part of a node's command that its supervisor carries out.
+func (c Command) supervised() process.Command {
+	return process.Command{Path: c.Path, Args: c.Args, Env: c.Env, Dir: c.Dir, User: c.User, MayFork: c.MayFork,
+		Sidecars: c.Sidecars}
+}
