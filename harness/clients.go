@@ -8,7 +8,6 @@ import (
 	"context"
 	"time"
 
-	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/checks"
@@ -61,7 +60,7 @@ func (c *Config) newLoad(
 	claim := c.Target.Claim()
 	run := checks.Run{
 		Nodes:        cl.Topology.Nodes,
-		Cluster:      checkedCluster{cl},
+		Cluster:      cl,
 		Clients:      l.Load,
 		Work:         l.Work,
 		Promises:     c.promises(),
@@ -105,18 +104,6 @@ type targetClient struct{ Client }
 
 func (c targetClient) Do(ctx context.Context, op workload.Operation) workload.Result {
 	return workload.Result(c.Client.Do(ctx, Operation(op)))
-}
-
-// checkedCluster makes a checks.Cluster of a cluster.
-type checkedCluster struct{ *deployment }
-
-func (c checkedCluster) StartedNodes() []string   { return c.StartedNodes() }
-func (c checkedCluster) IsDown(id string) bool    { return c.IsDown(id) }
-func (c checkedCluster) Crashed(id string) bool   { return c.Crashed(id) }
-func (c checkedCluster) WasKilled(id string) bool { return c.WasKilled(id) }
-func (c checkedCluster) Excused(id string) string { return c.Excused(id) }
-func (c checkedCluster) Crashes(start time.Time, interrupt *time.Time) ([]report.Crash, []string) {
-	return c.Crashes(start, interrupt)
 }
 
 // faultsForChecks returns what the checks need to know of the faults.

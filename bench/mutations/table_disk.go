@@ -42,6 +42,6 @@ func init() {
 		harness("TestSlowAndFailingCalls", "an I/O error excuses the node.", "faults_disk",
 			`excuse() // before`, `_ = excuse // before`),
 		harness("TestDamageIsDurable", "a power failure does not undo damage.", "faults_disk",
-			`h.cluster.disks.forget(h.node)`, ``),
+			`h.cluster.SettleDisk(h.node)`, ``),
 	})
 }
