@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/adapterproc"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/redact"
 	"pinyon/harness/internal/workload"
@@ -72,12 +73,12 @@ type Endpoint struct {
 // Attach starts an adapter and has it contact every node of the site. Nothing is written
 // before Create. The caller must Close the result.
 func Attach(ctx context.Context, command []string, config adapter.Config, site Site) (*Attached, error) {
-	// startDetached lets the adapter outlive Pinyon, so that it can still remove the data after a kill.
-	return attachWith(ctx, command, config, site, startDetached)
+	// adapterproc.Detached lets the adapter outlive Pinyon, so that it can still remove the data after a kill.
+	return attachWith(ctx, command, config, site, adapterproc.Detached)
 }
 
 // attachWith is Attach with a function that starts the adapter.
-func attachWith(ctx context.Context, command []string, config adapter.Config, site Site, start starter) (*Attached, error) {
+func attachWith(ctx context.Context, command []string, config adapter.Config, site Site, start adapterproc.Starter) (*Attached, error) {
 	config.Attach = true
 	p, err := openProgram(ctx, command, config, site.scrubber(), start)
 	if err != nil {
@@ -165,8 +166,8 @@ func (a *Attached) attach(ctx context.Context, site Site) error {
 		return fmt.Errorf("cannot attach to %s: %w",
 			phrase.Join(a.Endpoints, ", ", func(e Endpoint) string { return e.URL }), err)
 	}
-	a.Touches = a.program.scrub(cmp.Or(reply.Touches, "under the name "+request.Name))
-	a.removal = a.program.scrub(reply.Removal)
+	a.Touches = a.program.Scrub(cmp.Or(reply.Touches, "under the name "+request.Name))
+	a.removal = a.program.Scrub(reply.Removal)
 	for i, e := range a.Endpoints {
 		a.Endpoints[i].Replica = reply.Replicas[e.Node]
 	}
@@ -222,7 +223,7 @@ func (a *Attached) Close() error {
 	defer cancel()
 	var reply struct{ Caveat string }
 	err := a.program.call(ctx, adapter.Request{Call: "detach"}, &reply)
-	a.caveat = phrase.OneLine(a.program.scrub(reply.Caveat))
+	a.caveat = phrase.OneLine(a.program.Scrub(reply.Caveat))
 	if a.disposable {
 		return a.program.Close() // only the caveat was wanted
 	}
@@ -249,7 +250,7 @@ func (a *Attached) reserve() error {
 }
 
 // scrubber returns the function that hides the secrets of the store's URLs.
-func (a *Attached) scrubber() func(string) string { return a.program.scrub }
+func (a *Attached) scrubber() func(string) string { return a.program.Scrub }
 
 // replicas returns the endpoints that are replicas.
 func (a *Attached) replicas() []Endpoint {

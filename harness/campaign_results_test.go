@@ -97,12 +97,3 @@ func TestInterruptedDemoShowsTheRunsThatEnded(t *testing.T) {
 		t.Error("Power took an interrupt for its end")
 	}
 }
-
-func TestRelayedLogIsEscaped(t *testing.T) {
-	var out strings.Builder
-	scrub := strings.NewReplacer("sesame", "***").Replace
-	relayLog(&out, strings.NewReader("a\x1b[2J sesame\r\n::error::b"), scrub)
-	if want := `a\x1b[2J ***` + "\n" + `\x3a:error::b` + "\n"; out.String() != want {
-		t.Errorf("relayed %q, want %q", out.String(), want)
-	}
-}

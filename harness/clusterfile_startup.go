@@ -21,6 +21,7 @@ import (
 	"unicode"
 
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/adapterproc"
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/nodelog"
@@ -207,7 +208,7 @@ func (d *clusterFileTarget) attach(ctx context.Context, config adapter.Config) (
 	// The context of Bootstrap carries bare addresses, which would replace the URLs in the adapter's request.
 	ctx = cluster.ContextWithRoutes(ctx, "", nil)
 	// The adapter runs on the clients' host, with the file's environment variables.
-	start := supervisedAt(cluster.PlaceClients(d.network), d.file.env)
+	start := adapterproc.SupervisedAt(cluster.PlaceClients(d.network), d.file.env)
 	return attachWith(ctx, d.adapterCommand, d.adapterConfig(config), d.site, start)
 }
 

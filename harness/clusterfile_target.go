@@ -19,6 +19,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/adapterproc"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/privatenet"
 	"pinyon/harness/internal/process"
@@ -61,7 +62,7 @@ func ClusterTarget(
 	// secrets.
 	config = d.adapterConfig(config)
 	site := Site{env: file.env}
-	program, err := openProgram(ctx, adapterCommand, config, site.scrubber(), supervisedAt(process.Placement{}, file.env))
+	program, err := openProgram(ctx, adapterCommand, config, site.scrubber(), adapterproc.SupervisedAt(process.Placement{}, file.env))
 	if err != nil {
 		return nil, err
 	}

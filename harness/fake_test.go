@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
+	"pinyon/harness/internal/examplestore"
 	"pinyon/harness/internal/runclock"
 )
 
@@ -48,7 +49,7 @@ func (f *fakeTarget) Offset(context.Context, string) (time.Duration, error) {
 
 func (f *fakeTarget) Claim() Claim {
 	if f.claim.Model == "" {
-		return Claim{Name: "fake", Model: "kv", Level: "linearizable", Ops: kvOps, Read: "get"}
+		return Claim{Name: "fake", Model: "kv", Level: "linearizable", Ops: examplestore.KVOps, Read: "get"}
 	}
 	return f.claim
 }

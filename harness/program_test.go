@@ -21,12 +21,8 @@ import (
 // runProgram is a program that adapts kvsingle, or one that goes wrong:
 //
 //	good       answers every call, each on its own
-//	garbage    answers "do" with what is no JSON
 //	dies       ends at the first "do"
 //	deaf       answers the claim and reads nothing more
-//	backwards  answers two calls of "do" at a time, the later one first
-//	silent     never answers "do"
-//	late       replies to "do" once its timeout has passed; the key is the outcome
 //	NAME       claims less than a claim needs
 func runProgram(mode string) error {
 	var mutex sync.Mutex
@@ -35,15 +31,12 @@ func runProgram(mode string) error {
 		defer mutex.Unlock()
 		fmt.Printf("{\"id\":%s%s}\n", id, more)
 	}
-	a := &singleAdapter{clients: map[string]*fixtureClient{}, path: os.Args[0]}
-	var held []func()
+	a := &singleAdapter{clients: map[string]Client{}, path: os.Args[0]}
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
 		var q struct {
 			ID   json.RawMessage `json:"id"`
 			Call string          `json:"call"`
-			Key  string          `json:"key"`
-			Wait time.Duration   `json:"timeout_ms"`
 		}
 		line := append([]byte(nil), lines.Bytes()...)
 		if err := json.Unmarshal(line, &q); err != nil {
@@ -61,18 +54,6 @@ func runProgram(mode string) error {
 			go func() { reply(q.ID, a.answer(line)) }()
 		case mode == "dies":
 			return errors.New("fake: ends as it was told")
-		case mode == "late":
-			time.Sleep((q.Wait + 20) * time.Millisecond)
-			reply(q.ID, fmt.Sprintf(`,"outcome":%q,"error":"no quorum"`, q.Key))
-		case mode == "garbage":
-			fmt.Println("no JSON")
-		case mode == "backwards":
-			held = append(held, func() { reply(q.ID, fmt.Sprintf(`,"outcome":"ok","out":%q`, q.Key)) })
-			if len(held) == 2 {
-				held[1]()
-				held[0]()
-				held = nil
-			}
 		}
 	}
 	return nil
@@ -81,7 +62,7 @@ func runProgram(mode string) error {
 // singleAdapter speaks to kvsingle for the program.
 type singleAdapter struct {
 	mutex   sync.Mutex
-	clients map[string]*fixtureClient
+	clients map[string]Client
 	path    string
 }
 
@@ -120,7 +101,7 @@ func (a *singleAdapter) answer(line []byte) string {
 	case "connect":
 		c, err := target.Connect(ctx, q.Client, q.Address)
 		a.mutex.Lock()
-		a.clients[q.Client], _ = c.(*fixtureClient)
+		a.clients[q.Client] = c
 		a.mutex.Unlock()
 		return fault(err)
 	case "close", "do":
@@ -163,14 +144,6 @@ func startProgram(t *testing.T, mode string) (*program, error) {
 	return p, nil
 }
 
-// ask has one operation of a new client done.
-func ask(t *testing.T, p *program, limit time.Duration, key string) Result {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), limit)
-	defer cancel()
-	return (&programClient{p, "c1.0"}).Do(ctx, Operation{F: "get", Key: history.String(key)})
-}
-
 // A run through a program is one like any other.
 func TestProgramRecordsARun(t *testing.T) {
 	t.Parallel()
@@ -184,45 +157,6 @@ func TestProgramRecordsARun(t *testing.T) {
 	must(t, err)
 	if v.Kind.String() != "consistent" {
 		t.Errorf("kvsingle through a program: %s", v.Kind)
-	}
-}
-
-// What a program does not say clearly is not known, and a dead program is an
-// error of the run, not a quiet store.
-func TestProgramThatGoesWrong(t *testing.T) {
-	t.Parallel()
-	for mode, want := range map[string]string{"garbage": "expected one JSON object per line", "dies": "the adapter exited", "silent": "deadline"} {
-		p, err := startProgram(t, mode)
-		must(t, err)
-		limit := 8 * time.Second
-		if mode == "silent" {
-			limit = 50 * time.Millisecond
-		}
-		r := ask(t, p, limit, "k0")
-		if r.Outcome != history.Info || !strings.Contains(r.Error, want) {
-			t.Errorf("%s: %+v, want info and %q", mode, r, want)
-		}
-		if dead := p.Err() != nil; dead != (mode != "silent") {
-			t.Errorf("%s: its error is %v", mode, p.Err())
-		}
-		if mode == "silent" && len(p.waiting) != 0 {
-			t.Errorf("%d calls still wait for an answer", len(p.waiting))
-		}
-	}
-	if _, err := startProgram(t, "nameless"); err == nil || !strings.Contains(err.Error(), "needs name, model and ops") {
-		t.Errorf("a claim without a name: %v", err)
-	}
-}
-
-// An adapter that uses its whole timeout still has its outcome and reason recorded.
-func TestProgramKeepsItsReason(t *testing.T) {
-	p, err := startProgram(t, "late")
-	must(t, err)
-	for outcome, want := range map[string]history.Outcome{"fail": history.Fail, "info": history.Info, "": history.Info} {
-		eventually(t, "the adapter's reason for outcome "+outcome, func() bool {
-			r := ask(t, p, 20*time.Millisecond, outcome)
-			return r.Outcome == want && r.Error == "no quorum"
-		})
 	}
 }
 
@@ -244,44 +178,6 @@ func TestProgramTakesClockFaultsOnlyByName(t *testing.T) {
 	}
 }
 
-// Answers find whoever asked, in whatever order they come.
-func TestProgramAnswersOutOfOrder(t *testing.T) {
-	p, err := startProgram(t, "backwards")
-	must(t, err)
-	var wg sync.WaitGroup
-	for _, key := range []string{"a", "b"} {
-		wg.Go(func() {
-			ctx, cancel := context.WithTimeout(t.Context(), 8*time.Second)
-			defer cancel()
-			r := (&programClient{p, key}).Do(ctx, Operation{F: "get", Key: history.String(key)})
-			if r.Outcome != history.OK || r.Out != history.String(key) {
-				t.Errorf("%s got the answer %+v", key, r)
-			}
-		})
-	}
-	wg.Wait()
-}
-
-// A program that reads no more holds nobody up.
-func TestProgramThatDoesNotRead(t *testing.T) {
-	t.Parallel()
-	p, err := startProgram(t, "deaf")
-	must(t, err)
-	big := strings.Repeat("x", 1<<20) // more than a pipe holds
-	began := time.Now()
-	for range 2 {
-		if r := ask(t, p, time.Second, big); r.Outcome != history.Info {
-			t.Errorf("outcome %v, want info", r.Outcome)
-		}
-	}
-	if took := time.Since(began); took > 5*time.Second {
-		t.Errorf("two calls with a time-out of a second took %s", took)
-	}
-	if p.Err() == nil {
-		t.Error("half a line was written, and the program counts as well")
-	}
-}
-
 // A program that dies in the middle of a run ends it with an error; what was
 // recorded stays, and so does no process.
 func TestProgramThatDiesInARun(t *testing.T) {
@@ -296,4 +192,10 @@ func TestProgramThatDiesInARun(t *testing.T) {
 		t.Fatalf("summary %+v: want operations without an answer", sum)
 	}
 	loaded(t, sum.History)
+}
+
+func TestClaimWithoutAName(t *testing.T) {
+	if _, err := startProgram(t, "nameless"); err == nil || !strings.Contains(err.Error(), "needs name, model and ops") {
+		t.Errorf("a claim without a name: %v", err)
+	}
 }

@@ -7,6 +7,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/workload"
 )
 
 // Target is a store under test: how its nodes start, how a client speaks to
@@ -106,7 +107,7 @@ type Claim struct {
 	Workloads []string // those that --workload may name
 
 	generates []string // the operations that generate makes
-	generate  func(adapter.Draft) (Operation, error)
+	generate  func(adapter.Draft) (workload.Operation, error)
 	attaches  bool // its adapter can attach to a running store
 
 	fromClusterFile bool

@@ -80,10 +80,7 @@ func (c Claim) forWorkload() workload.Claim {
 		Read:      c.Read,
 		Initial:   c.Initial,
 		Generates: c.generates,
-		Generate: func(draft adapter.Draft) (workload.Operation, error) {
-			op, err := c.generate(draft)
-			return workload.Operation(op), err
-		},
+		Generate:  c.generate,
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/checks"
+	"pinyon/harness/internal/examplestore"
 	"pinyon/kvstores"
 )
 
@@ -39,14 +40,14 @@ func (*wireClient) Close() {}
 func (c *wireClient) Do(ctx context.Context, op Operation) Result {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	q := kvstores.Request{F: op.F, Key: op.Key.Label(), In: rawJSON(op.In), Carried: c.carried}
+	q := kvstores.Request{F: op.F, Key: op.Key.Label(), In: op.In.AppendText(nil), Carried: c.carried}
 	switch fate := c.rng.IntN(40); {
 	case !c.lossy || fate > 2:
 		r := c.node.Do(ctx, q)
 		if r.Carried != nil {
 			c.carried = r.Carried
 		}
-		return understood(r)
+		return Result(examplestore.ResultOf(r))
 	case fate == 2:
 		return Result{Outcome: history.Fail, Error: "refused"}
 	case fate == 1:

@@ -114,9 +114,9 @@ var _ = add([]mutation{
 `),
 	lab("TestCampaignGoesOn", "A line that was cut off does not spoil the next.", "harness/campaign.go", `err == nil && whole < len(text)`, `false`),
 	lab("TestCampaignKeepsWhatDidNotPass", "A run that did not pass keeps its folder.", "harness/campaign.go", `if !c.keeps(r) {`, `if true {`),
-	lab("TestProgramThatGoesWrong", "No answer of a program is no refusal.", "harness/program.go",
-		`return Result{Outcome: history.Info, Error: err.Error()}`, `return Result{Outcome: history.Fail, Error: err.Error()}`),
-	lab("TestProgramThatDoesNotRead", "A program that does not read holds nobody up.", "harness/program.go",
+	by("harness/internal/adapterproc", "TestProgramThatGoesWrong", "No answer of a program is no refusal.", "harness/internal/adapterproc/client.go",
+		`return workload.Result{Outcome: history.Info, Error: err.Error()}`, `return workload.Result{Outcome: history.Fail, Error: err.Error()}`),
+	by("harness/internal/adapterproc", "TestProgramThatDoesNotRead", "A program that does not read holds nobody up.", "harness/internal/adapterproc/process.go",
 		`in.SetWriteDeadline(until)`, `in.SetWriteDeadline(until.Add(7 * time.Second))`),
 })
 

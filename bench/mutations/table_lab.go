@@ -14,7 +14,7 @@ var _ = add([]mutation{
 	lab("TestKill9LeavesNoDescendant", "A supervisor adopts orphans.", "harness/internal/process/supervisor_linux.go", `setChildSubreaper, 1, 0`, `setChildSubreaper, 0, 0`),
 	lab("TestKill9LeavesNoDescendant", "A supervisor survives a kill of the harness's group.", "harness/internal/process/placement_linux.go", `Setpgid: true`, `Setpgid: false`),
 	by("harness/internal/process", "TestFaultsReachDetachedChildren", "A pause reaches detached children.", processGo, `group != p.id`, `group < 0`),
-	lab("TestProgramKeepsItsReason", "The harness waits longer than the adapter.", "harness/program.go", `time.After(replyGrace)`, `time.After(0)`),
+	by("harness/internal/adapterproc", "TestProgramKeepsItsReason", "The harness waits longer than the adapter.", "harness/internal/adapterproc/process.go", `time.After(replyGrace)`, `time.After(0)`),
 	lab("TestOnlyCommandsTouchARunningStore", "An unsupported fault is rejected before the run.",
 		"harness/internal/faultsupport/refusals.go", `if slices.ContainsFunc(s.Steps, g.Covers) {`, `if false {`),
 	by("harness/internal/clients", "TestClientOutlivesItsProcesses", "The harness records each process's client.", sessionGo, `Client: s.owner, `, ``),

@@ -11,7 +11,7 @@ func init() {
 		toy("TestToyCrashes", "a kill is no crash.", processGo, `p.doomed.Store(true)`, ``),
 		toy("TestToyPower", "what a node writes as it starts is not its data.", "harness/internal/cluster/disks.go", `ds.startupWrites[id] += d.Writes() - before`, `_ = before`),
 		by("harness/internal/checks", "TestFinalReadsEmptyAQueue", "Run: a queue is read until it is empty.", finalReadsGo, `p == workload.Finished`, `true`),
-		toy("TestToyOwnWorkload", "an operation that the adapter cannot generate fails it.", "harness/program.go", `cmp.Or(p.ended, p.failed)`, `p.ended`),
+		toy("TestToyOwnWorkload", "an operation that the adapter cannot generate fails it.", "harness/internal/adapterproc/process.go", `cmp.Or(p.ended, p.failed)`, `p.ended`),
 		by("harness/internal/workload", "TestScripts", "Run: a stream is read to its end.", "harness/internal/workload/scripts_streams.go", `s.nextOffset(r) > s.from[op.Key] &&`, `false &&`),
 		by("harness/internal/workload", "TestScripts", "Run: a watch resumes after the last revision that it received.", "harness/internal/workload/scripts_streams.go", `max(s.from, latest+1)`, `max(s.from, latest)`),
 		by("harness/internal/workload", "TestScripts", "Run: a lock that may be held is unlocked.", "harness/internal/workload/scripts_locks.go", `r.Outcome == history.Info || `, ``),

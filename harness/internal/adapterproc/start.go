@@ -1,4 +1,4 @@
-package harness
+package adapterproc
 
 import (
 	"bufio"
@@ -14,8 +14,8 @@ import (
 	"pinyon/internal/phrase"
 )
 
-// This file copies an adapter's log to Pinyon's standard error. The log may quote a server or a URL, so secrets are
-// removed and control characters are escaped on the way.
+// This file has the two ways to start an adapter. Both copy its log to Pinyon's standard error. The log may quote a
+// server or a URL, so secrets are removed and control characters are escaped on the way.
 
 // relayLog copies log to out, line by line, until log ends. It passes each line through scrub, which removes
 // secrets, and then escapes it.
@@ -54,14 +54,14 @@ func relayedStderr(scrub func(string) string) (log *os.File, await func(), err e
 	}, nil
 }
 
-// exitWithin is how long such an adapter may take to exit once its input is closed.
+// exitWithin is how long an adapter may take to exit once its input is closed.
 const exitWithin = 2 * time.Second
 
-// startDetached starts an adapter that writes its replies to out. It returns the adapter's standard input, and a
+// Detached starts an adapter that writes its replies to out. It returns the adapter's standard input, and a
 // function that ends the adapter. The adapter's log is copied to standard error, after scrub has removed the
 // secrets. Unlike other adapters it has no supervisor, so it outlives an interrupt or a kill of Pinyon long enough to
 // remove what it wrote.
-func startDetached(command []string, out *os.File, scrub func(string) string) (io.WriteCloser, func() error, error) {
+func Detached(command []string, out *os.File, scrub func(string) string) (io.WriteCloser, func() error, error) {
 	log, childStderr := io.Pipe()
 	cmd := process.InOwnGroup(exec.Command(command[0], command[1:]...))
 	cmd.Stdout = out
@@ -89,4 +89,27 @@ func startDetached(command []string, out *os.File, scrub func(string) string) (i
 		<-relayed
 		return err
 	}, nil
+}
+
+// Starter starts a program that writes to out. It returns its input, and what ends it.
+type Starter func(command []string, out *os.File, scrub func(string) string) (in io.WriteCloser, stop func() error, err error)
+
+// SupervisedAt returns a Starter that runs a program under a supervisor, with more environment variables.
+func SupervisedAt(at process.Placement, env []string) Starter {
+	return func(command []string, out *os.File, scrub func(string) string) (io.WriteCloser, func() error, error) {
+		log, awaitLog, err := relayedStderr(scrub)
+		if err != nil {
+			return nil, nil, err
+		}
+		p, err := process.Start(at, process.Command{Path: command[0], Args: command[1:], Env: env}, out, log)
+		_ = log.Close()
+		if err != nil {
+			awaitLog()
+			return nil, nil, err
+		}
+		return p.Stdin, func() error {
+			defer awaitLog()
+			return p.Stop()
+		}, nil
+	}
 }
