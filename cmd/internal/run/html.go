@@ -3,13 +3,11 @@ package run
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"pinyon/cmd/internal/cli"
-	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
 	"pinyon/harness"
 	"pinyon/internal/phrase"
@@ -52,31 +50,8 @@ func About(dir string, flags ...string) (o page.Options) {
 		for _, u := range run.Unavailable {
 			o.Facts = append(o.Facts, page.Fact{Name: "unavailable", Value: u.String()})
 		}
-		o.Facts = append(o.Facts, diskFacts(run.Disk)...)
 	}
 	return o
-}
-
-// maxDiskFacts is how many changes to files the HTML report lists.
-const maxDiskFacts = 200
-
-// diskFacts say what each fault of the disk did to each file, and by which rules.
-func diskFacts(changes []report.DiskChange) (facts []page.Fact) {
-	var rules []page.Fact
-	for _, change := range changes[:min(len(changes), maxDiskFacts)] {
-		if last := len(facts) - 1; last >= 0 && facts[last].Name == change.Cause() {
-			facts[last].Value += ". " + change.String()
-		} else {
-			facts = append(facts, page.Fact{Name: change.Cause(), Value: change.String()})
-		}
-		if rule := (page.Fact{Name: "rule " + change.Rule, Value: change.Reason}); !slices.Contains(rules, rule) {
-			rules = append(rules, rule)
-		}
-	}
-	if omitted := len(changes) - maxDiskFacts; omitted > 0 {
-		facts = append(facts, page.Fact{Name: "other files", Value: fmt.Sprintf("%d more in faults.jsonl", omitted)})
-	}
-	return append(facts, rules...)
 }
 
 // load describes the load that the flags ask for.

@@ -22,6 +22,7 @@ type document struct {
 	Articles      []article // one for each scene
 	Notices       []string
 	Statistics    *statistics
+	Disk          *diskSection
 	Lags          *lagSection
 	Census        *census
 	Summary       string
@@ -88,6 +89,7 @@ func (b builder) document(o Options) (doc *document, err error) {
 	}
 	doc.MoreFaults = len(b.faults) - len(doc.Faults)
 	doc.Statistics = b.statistics()
+	doc.Disk = b.diskSection()
 	doc.Census, d.Run.Kinds = b.census()
 	doc.Lags, d.Lags = b.lagSection()
 	d.omitRepeatedTexts()

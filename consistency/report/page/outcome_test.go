@@ -25,3 +25,21 @@ func TestDivergenceDoesNotLookLikeAPass(t *testing.T) {
 		t.Errorf("the page does not state the run's verdict:\n%.600s", html)
 	}
 }
+
+func TestChangesToFilesAreListedAsText(t *testing.T) {
+	in := checked(t, pinyon.Options{Model: "register"}, "0 write 1 _ 1 2", "1 read _ 1 3 4")
+	in.Run = &report.Run{}
+	for range 103 {
+		in.Run.Disk = append(in.Run.Disk, report.DiskChange{
+			Fault: "power", Node: "n1", Path: "<b>log", What: "undid the creation", Rule: "r1", Reason: "Why it may.",
+		})
+	}
+	html := written(t, in, page.Options{})
+	for text, want := range map[string]int{
+		"power at n1": 1, "&lt;b&gt;log": 100, "undid the creation": 100, "Why it may.": 1, "Not listed: 3 more": 1,
+	} {
+		if got := strings.Count(html, text); got != want {
+			t.Errorf("the page has %q %d times, want %d", text, got, want)
+		}
+	}
+}
