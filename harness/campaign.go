@@ -1,26 +1,24 @@
 package harness
 
 import (
-	"bufio"
-	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"pinyon"
 	"pinyon/consistency/report"
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"
+	"pinyon/harness/internal/online"
+	"pinyon/harness/internal/sweep"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 	"pinyon/kvstores"
 )
@@ -155,50 +153,33 @@ func (c *Campaign) Run(ctx context.Context, cases []Case) ([]CaseResult, error) 
 		return nil, err
 	}
 	results := make([]*CaseResult, len(cases))
-	var mutex sync.Mutex
-	var failure error        // of saving a result
-	var firstBegan time.Time // the time limit counts from here, so even the shortest allows one run
-	mayStart := func() bool {
-		mutex.Lock()
-		defer mutex.Unlock()
-		timeIsUp := c.TimeLimit > 0 && !firstBegan.IsZero() && time.Since(firstBegan) >= c.TimeLimit
-		return failure == nil && ctx.Err() == nil && !timeIsUp
-	}
-	todo := make(chan int)
-	var wg sync.WaitGroup
-	for range max(c.Parallel, 1) {
-		wg.Go(func() {
-			for i := range todo {
-				if !mayStart() {
-					continue
-				}
-				mutex.Lock()
-				firstBegan = cmp.Or(firstBegan, time.Now())
-				mutex.Unlock()
-				r := c.one(ctx, cases[i])
-				mutex.Lock()
-				if ctx.Err() == nil || r.Verdict == spec.Violation.String() || r.Verdict == report.Crashed {
-					results[i] = &r
-					failure = cmp.Or(failure, c.appendResult(r))
-					if c.Done != nil {
-						c.Done(r)
-					}
-				}
-				mutex.Unlock()
-			}
-		})
-	}
+	var todo []int
 	for i := range cases {
 		if r, ok := done[cases[i].Name()]; ok {
 			results[i] = &r
 			continue
 		}
-		if mayStart() && (c.Skip == nil || !c.Skip(cases[i])) {
-			todo <- i
-		}
+		todo = append(todo, i)
 	}
-	close(todo)
-	wg.Wait()
+	failure := sweep.Pool[CaseResult]{
+		Parallel:  c.Parallel,
+		TimeLimit: c.TimeLimit,
+		Skip:      func(i int) bool { return c.Skip != nil && c.Skip(cases[i]) },
+		Run:       func(i int) CaseResult { return c.one(ctx, cases[i]) },
+		Save: func(i int, r CaseResult) (err error) {
+			if ctx.Err() != nil && r.Verdict != spec.Violation.String() && r.Verdict != report.Crashed {
+				return nil // the run was interrupted, and is repeated when the campaign resumes
+			}
+			results[i] = &r
+			if c.Dir != "" {
+				err = sweep.Append(c.Dir, r)
+			}
+			if c.Done != nil {
+				c.Done(r)
+			}
+			return err
+		},
+	}.Do(ctx, todo)
 	var list []CaseResult
 	for _, r := range results {
 		if r != nil {
@@ -221,8 +202,7 @@ func distinctLevels(cases []Case) error {
 	return nil
 }
 
-// earlier are the results that an interrupted campaign left, by name. A last
-// line that was cut off is taken out, so that the next one begins on its own.
+// earlier are the results that an interrupted campaign left, by name.
 func (c *Campaign) earlier(cases []Case) (map[string]CaseResult, error) {
 	if c.Dir == "" {
 		return nil, nil
@@ -230,56 +210,35 @@ func (c *Campaign) earlier(cases []Case) (map[string]CaseResult, error) {
 	if _, err := DropFailedRuns(c.Dir, cases); err != nil {
 		return nil, err
 	}
-	path := filepath.Join(c.Dir, resultsFile)
-	text, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if whole := bytes.LastIndexByte(text, '\n') + 1; err == nil && whole < len(text) {
-		err = os.Truncate(path, int64(whole))
-	}
-	if err != nil {
-		return nil, err
-	}
-	list, err := ReadResults(path)
-	if err != nil {
-		return nil, err
-	}
-	m := map[string]CaseResult{}
+	list, err := sweep.Resume[CaseResult](c.Dir)
+	byName := map[string]CaseResult{}
 	for _, r := range list {
-		m[r.Name()] = r
+		byName[r.Name()] = r
 	}
-	return m, nil
+	return byName, err
 }
 
 // ReadResults reads the results of a campaign. A last line that was cut off by
 // the end of its writer is left out.
-func ReadResults(path string) ([]CaseResult, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
+func ReadResults(path string) ([]CaseResult, error) { return sweep.Read[CaseResult](path) }
+
+// DropFailedRuns removes from the results in dir those of the cases that failed to run, as on a full disk, and
+// returns their number. Such a run says nothing about the store, so a campaign that is resumed repeats it.
+func DropFailedRuns(dir string, cases []Case) (dropped int, err error) {
+	planned := map[string]bool{}
+	for _, plannedCase := range cases {
+		planned[plannedCase.Name()] = true
 	}
-	defer f.Close()
-	var list []CaseResult
-	lines := bufio.NewScanner(f)
-	lines.Buffer(nil, 16<<20)
-	var bad error
-	for n := 1; lines.Scan(); n++ {
-		if len(bytes.TrimSpace(lines.Bytes())) == 0 {
-			continue
-		}
-		if bad != nil {
-			return nil, bad
-		}
-		var r CaseResult
-		if err := json.Unmarshal(bytes.TrimPrefix(lines.Bytes(), []byte("\ufeff")), &r); err != nil {
-			bad = fmt.Errorf("%s:%d: %w", path, n, err)
-			continue
-		}
-		list = append(list, r)
-	}
-	return list, lines.Err()
+	// The verdict Failed means that the harness or the adapter failed. A result's Name is that of its case.
+	return sweep.Drop(dir, func(r CaseResult) bool { return r.Verdict == report.Failed && planned[r.Name()] })
 }
+
+// Symptom says how a run failed, in words that are the same for other runs that fail in the same way: the name of
+// its anomaly, the message of its crash without numbers, or what the store no longer served. It returns "" unless the
+// verdict is a violation, a crash or unavailability. checked must have a Verdict and a Run.
+//
+// at is the time by which the failure had happened, in ns since the run started, or 0 if that is not known.
+func Symptom(checked *report.Input) (symptom string, at int64) { return sweep.Symptom(checked) }
 
 // one runs and checks one case.
 func (c *Campaign) one(ctx context.Context, k Case) (r CaseResult) {
@@ -393,7 +352,10 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 		return err
 	}
 	v, subject := checked.Report.Verdict, checked.Report.Subject
-	r.Served, r.Cuts = served(checked.Report.Raw, Topology(cmp.Or(cfg.Nodes, claim.Nodes, 3), 0).Nodes, sum.Evidence)
+	faults := algo.Map(sum.Evidence, func(e Evidence) sweep.Fault {
+		return sweep.Fault{Step: e.Step, Label: e.Label(), Applied: e.Applied, Verified: e.Verified, From: e.From, To: e.To}
+	})
+	r.Served, r.Cuts = sweep.Served(checked.Report.Raw, Topology(cmp.Or(cfg.Nodes, claim.Nodes, 3), 0).Nodes, faults)
 	r.Against = strings.Join(append([]string{cmp.Or(cfg.Level, claim.Level, v.Level)}, cfg.oracles(claim)...), "+")
 	run := sum.toRun(nil)
 	if r.Verdict, r.Why = run.Verdict(v); r.Why == "" {
@@ -406,7 +368,7 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	ExplainDivergence(ctx, &checked.Report)
 	symptom, failedAt := Symptom(&checked.Report)
 	r.Symptom = symptom
-	r.Applied = faultsBefore(sum.Evidence, failedAt)
+	r.Applied = sweep.FaultsBefore(faults, failedAt)
 	if c.Kept != nil && c.keeps(*r) {
 		checked.Report.Notices = append(checked.Report.Notices, run.Notices...)
 		c.Kept(k, checked)
@@ -415,7 +377,7 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 		return nil
 	}
 	if c.First {
-		r.FirstOps, r.FirstTime, err = firstImpossible(ctx, sum.History)
+		r.FirstOps, r.FirstTime, err = online.FirstImpossible(ctx, sum.History)
 	}
 	if _, levelless := checked.Definitions.Model.Analysis(); c.Strongest && !levelless && err == nil {
 		r.Strongest, err = strongest(ctx, subject, c.Budget)

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"pinyon/harness/internal/atomicfile"
+	"pinyon/harness/internal/rundir"
+	"pinyon/harness/internal/sweep"
 )
 
 // refusingCampaign starts no store: each run fails at once, after it has called started.
@@ -24,12 +26,12 @@ func TestResumeRepeatsFailedRuns(t *testing.T) {
 	var started []uint64
 	c := refusingCampaign(t.TempDir(), func(k Case) { started = append(started, k.Seed) })
 	cases := quickCases()
-	must(t, c.appendResult(CaseResult{Case: cases[0], Verdict: "violation"}))
-	must(t, c.appendResult(CaseResult{Case: cases[1], Verdict: "error", Why: "no space left on device"}))
-	must(t, c.appendResult(CaseResult{Case: cases[2], Verdict: "error", Why: "not asked for again"}))
+	must(t, sweep.Append(c.Dir, CaseResult{Case: cases[0], Verdict: "violation"}))
+	must(t, sweep.Append(c.Dir, CaseResult{Case: cases[1], Verdict: "error", Why: "no space left on device"}))
+	must(t, sweep.Append(c.Dir, CaseResult{Case: cases[2], Verdict: "error", Why: "not asked for again"}))
 	_, err := c.Run(t.Context(), cases[:2])
 	must(t, err)
-	results, err := ReadResults(filepath.Join(c.Dir, resultsFile))
+	results, err := ReadResults(filepath.Join(c.Dir, sweep.ResultsFile))
 	must(t, err)
 	if !slices.Equal(started, []uint64{2}) || len(results) != 3 || results[0].Verdict != "violation" ||
 		results[1].Why != "not asked for again" || results[2].Why != "refused" {
@@ -42,7 +44,7 @@ func TestCampaignStopsWhenResultsCannotBeSaved(t *testing.T) {
 	started := 0
 	c := refusingCampaign(dir, func(Case) {
 		started++
-		_ = os.Mkdir(filepath.Join(dir, resultsFile), 0o755)
+		_ = os.Mkdir(filepath.Join(dir, sweep.ResultsFile), 0o755)
 	})
 	if _, err := c.Run(t.Context(), quickCases()); err == nil || started != 1 {
 		t.Errorf("error %v after %d runs, want one after the first", err, started)
@@ -65,7 +67,7 @@ func TestFailedWriteLeavesTheOldFile(t *testing.T) {
 
 func TestRunWithoutItsSummaryIsNoPass(t *testing.T) {
 	dir := t.TempDir()
-	obstacle := filepath.Join(dir, summaryFile+".part")
+	obstacle := filepath.Join(dir, rundir.SummaryFile+".part")
 	must(t, os.Mkdir(obstacle, 0o755))
 	sum := &Summary{Notices: []string{"no link faults"}}
 	if sum.save(dir, nil) == nil {

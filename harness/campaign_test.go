@@ -10,7 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"pinyon"
 	"pinyon/engine/spec"
+	"pinyon/faultnet"
 )
 
 // quickCases are three runs of one store.
@@ -99,12 +101,12 @@ func TestStrongest(t *testing.T) {
 {"id":1,"process":0,"f":"put","key":"k0","in":2,"invoke":20,"return":30,"outcome":"ok"}
 {"id":2,"process":1,"f":"get","key":"k0","out":1,"invoke":40,"return":50,"outcome":"ok"}
 `))
-	v, subject, err := Checker{}.check(t.Context(), h)
+	r, err := pinyon.CheckRaw(t.Context(), h, pinyon.Options{})
 	must(t, err)
-	list, err := strongest(t.Context(), subject, 20*time.Second)
+	list, err := strongest(t.Context(), r.Report.Subject, 20*time.Second)
 	must(t, err)
-	if v.Kind != spec.Violation || fmt.Sprint(list) != "[ordered-sequential]" {
-		t.Errorf("%s, and %v still hold; want a violation and ordered-sequential", v.Kind, list)
+	if r.Kind != spec.Violation || fmt.Sprint(list) != "[ordered-sequential]" {
+		t.Errorf("%s, and %v still hold; want a violation and ordered-sequential", r.Kind, list)
 	}
 }
 
@@ -118,5 +120,14 @@ func TestCaseNames(t *testing.T) {
 	}
 	if got, want := (Tally{Runs: 1, Passed: 1, Verified: 1}).String(), "1 run, 1 fault verified: 1 passed, 0 violations, 0 unknown, 0 vacuous, 0 failed to run"; got != want {
 		t.Errorf("%q, want %q: three runs or fewer bound nothing", got, want)
+	}
+}
+
+func TestShrunkInWords(t *testing.T) {
+	for want, err := range map[string]error{"no faults, 10 of 10 runs": nil, "no faults, not measured": context.Canceled} {
+		got, gotErr := Shrink(faultnet.Schedule{}, func(faultnet.Schedule) (bool, error) { return true, err })
+		if got.String() != want || gotErr != err {
+			t.Errorf("got %v and the error %v, want %s", got, gotErr, want)
+		}
 	}
 }

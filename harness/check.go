@@ -7,7 +7,6 @@ import (
 	"pinyon"
 	"pinyon/consistency"
 	"pinyon/consistency/report"
-	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/harness/internal/checks"
 )
@@ -26,11 +25,6 @@ type Checker struct {
 // that there is no verdict.
 func (c Checker) Check(ctx context.Context, path string) (*spec.Verdict, *spec.Subject, error) {
 	r, err := pinyon.CheckFile(ctx, path, c.options())
-	return r.Report.Verdict, r.Report.Subject, err
-}
-
-func (c Checker) check(ctx context.Context, h *history.Raw) (*spec.Verdict, *spec.Subject, error) {
-	r, err := pinyon.CheckRaw(ctx, h, c.options())
 	return r.Report.Verdict, r.Report.Subject, err
 }
 

@@ -6,12 +6,17 @@ package harness
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"regexp"
 	"time"
 
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/checks"
 	"pinyon/harness/internal/clients"
+	"pinyon/harness/internal/nodelog"
+	"pinyon/harness/internal/observer"
 	"pinyon/harness/internal/runclock"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
@@ -31,7 +36,7 @@ type Unread struct {
 type load struct {
 	*clients.Load
 	checks   *checks.Checks
-	observer *observer
+	observer *observer.Observer
 }
 
 // newLoad prepares the clients and the checks of a run. firstReaders is the result of checks.NodesThatServeReads. The
@@ -54,7 +59,7 @@ func (c *Config) newLoad(
 		Clock:    clock,
 		Recorder: rec,
 	}}
-	if l.observer, err = observe(c, cl, l.Load); err != nil {
+	if l.observer, err = c.observe(cl, l.Load); err != nil {
 		return nil, err
 	}
 	claim := c.Target.Claim()
@@ -87,8 +92,40 @@ func (c *Config) newLoad(
 			cl.counters.served(a.Node, time.Duration(a.Returned-a.Called))
 		}
 	}
-	l.Listeners = []func(clients.Attempt){l.observer.add, l.checks.Observe, countForFaults}
+	l.Listeners = []func(clients.Attempt){l.observer.Add, l.checks.Observe, countForFaults}
 	return l, nil
+}
+
+// observe starts to gather the statistics of a load.
+func (c *Config) observe(cl *deployment, l *clients.Load) (*observer.Observer, error) {
+	claim := c.Target.Claim()
+	patterns, err := compileLogErrors(claim)
+	if err != nil {
+		return nil, err
+	}
+	settings := observer.Settings{
+		Nodes:       cl.Topology.Nodes,
+		PrimaryOnly: claim.PrimaryOnly,
+		Continuous:  c.Endless != nil,
+		Logs:        map[string]*nodelog.Log{},
+		LogErrors:   patterns,
+	}
+	for _, id := range cl.StartedNodes() {
+		settings.Logs[id] = cl.Log(id)
+	}
+	return observer.Start(settings, l.Clock, l.Work), nil
+}
+
+// compileLogErrors compiles the patterns that a claim adds.
+func compileLogErrors(claim Claim) (patterns []*regexp.Regexp, err error) {
+	for _, text := range claim.LogErrors {
+		pattern, err := regexp.Compile(text)
+		if err != nil {
+			return nil, fmt.Errorf(`the claim of %s has %q in "log_errors": %w`, claim.Name, text, err)
+		}
+		patterns = append(patterns, pattern)
+	}
+	return patterns, nil
 }
 
 // connectTo returns the function with which clients connect to the nodes of a cluster.
@@ -115,4 +152,23 @@ func faultsForChecks(evidence []Evidence) []checks.Fault {
 		}
 		return fault
 	})
+}
+
+// faultsForStatistics returns the faults that were applied, as the statistics name them.
+func faultsForStatistics(evidence []Evidence) (faults []report.FaultImpact) {
+	for _, e := range evidence {
+		if !e.Applied {
+			continue
+		}
+		fault := report.FaultImpact{Label: e.Label(), Text: narrate(e.Step), From: e.From, To: e.To}
+		switch e.Kind {
+		case faultnet.Command: // the user's own faults are told apart by their names
+			fault.Label = e.Hits
+			fault.Text = e.Hits
+		case faultnet.Drop: // as a sweep's findings call it
+			fault.Label = "partition"
+		}
+		faults = append(faults, fault)
+	}
+	return faults
 }

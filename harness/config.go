@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/rundir"
 	"pinyon/internal/phrase"
 )
 
@@ -114,4 +115,16 @@ func (c *Config) header(t faultnet.Topology, granularity int64) *history.Header 
 	return &history.Header{Model: cmp.Or(c.Model, claim.Model), Level: cmp.Or(c.Level, claim.Level), Oracles: c.oracles(claim), Initial: claim.Initial, NilRead: claim.NilRead,
 		ClockError: history.ClockError{All: granularity}, Nodes: t.Nodes, Seed: history.Int(int64(c.Seed)),
 		Source: "pinyon run: " + claim.Name, Started: time.Now().UTC().Format(time.RFC3339)}
+}
+
+// copyDefinitionFiles settles the model, the level and the oracles, and copies those that are files into the run's
+// directory.
+func (c *Config) copyDefinitionFiles() error {
+	settled, _ := c.settle()
+	definitions := rundir.Definitions{Dir: c.Dir, Model: settled.Model, Level: settled.Level, Oracles: settled.Oracles}
+	err := definitions.CopyFiles()
+	c.Model = definitions.Model
+	c.Level = definitions.Level
+	c.Oracles = definitions.Oracles
+	return err
 }

@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -18,6 +17,8 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/checks"
+	"pinyon/harness/internal/observer"
+	"pinyon/harness/internal/online"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline"
@@ -30,6 +31,8 @@ import (
 // its history to one file, and is checked afterwards. Here each line goes to two places: to a checker that follows
 // the stream and discards what it no longer needs (package follow), and to an archive of compressed files that keeps
 // only the latest part (package segments). The faults repeat in rounds.
+//
+// The file also stops an ordinary run at its first violation (Config.Online).
 
 // Endless makes a run go on until its context ends, Config.Ops is reached, or it finds a
 // violation, a crash or unavailability. It is checked as it goes (see Summary.Checked), and its folder keeps
@@ -59,6 +62,17 @@ const (
 	maxBacklog = 4 << 20
 )
 
+// Stop says where a run with Online or Endless stopped.
+type Stop struct {
+	Op      int64          // the operation whose return made the history impossible
+	Where   string         // its place in the history
+	Process map[string]int // the frozen processes of the nodes
+	Verdict *spec.Verdict
+}
+
+// errViolationFound ends the load.
+var errViolationFound = errors.New("the online check found a violation")
+
 // ErrEndless means that a run makes no sense without an end, or that its memory would grow.
 var ErrEndless = errors.New("cannot run continuously")
 
@@ -81,7 +95,7 @@ func (c *Config) checkEndless() error {
 	stalenessBound, _ := resolved.Level.StalenessBound()
 	modelTraits := resolved.Model.Traits
 	// WhyWhole says why this model and level need the whole history, or returns nil.
-	why := follow.WhyWhole(context.Background(), c.Dir, headerLine(&history.Header{Initial: claim.Initial}), options)
+	why := follow.WhyWhole(context.Background(), c.Dir, online.HeaderLine(&history.Header{Initial: claim.Initial}), options)
 	endless := c.Endless
 	vocabulary := workload.VocabularyOf(resolved.Model)
 	switch {
@@ -89,7 +103,7 @@ func (c *Config) checkEndless() error {
 		why = errors.New("a schedule has a fixed length")
 	case endless.PendingExpires != 0 && endless.PendingExpires < 2*c.Timeout:
 		why = fmt.Errorf("--pending-expires must be at least %v, twice the timeout", 2*c.Timeout)
-	case needsFinalReads(options.Model):
+	case online.NeedsFinalReads(options.Model):
 		why = fmt.Errorf("%s can be checked only after the final reads", options.Model)
 	case why != nil: // keep the reason from WhyWhole
 	case c.Level == "" && hasReplica(c.Target):
@@ -121,23 +135,16 @@ func hasReplica(t Target) bool {
 	return ok && len(a.replicas()) > 0
 }
 
-// headerLine returns the first line of a history with this header.
-func headerLine(h *history.Header) string {
-	var line bytes.Buffer
-	_, _ = history.NewRecorder(&line, h) // nothing fails in memory
-	return line.String()
-}
-
 // continuousRun is the state of a continuous run. It is an io.WriteCloser that takes the place of the history's
 // file.
 type continuousRun struct {
 	*Config
 	cluster  *deployment
 	sum      *Summary
-	observer *observer
+	observer *observer.Observer
 
-	toCheck *backlog // the lines that the checker has not read yet
-	toDisk  *backlog // the lines that the archive has not got yet
+	toCheck *online.Backlog // the lines that the checker has not read yet
+	toDisk  *online.Backlog // the lines that the archive has not got yet
 	archive *segments.Writer
 	working sync.WaitGroup // the goroutines of start
 
@@ -176,8 +183,8 @@ func newContinuousRun(c *Config, cl *deployment, sum *Summary) *continuousRun {
 		Config:  c,
 		cluster: cl,
 		sum:     sum,
-		toCheck: newBacklog(25 * time.Millisecond),
-		toDisk:  newBacklog(500 * time.Millisecond),
+		toCheck: online.NewBacklog(25 * time.Millisecond),
+		toDisk:  online.NewBacklog(500 * time.Millisecond),
 		archive: archive,
 	}
 }
@@ -189,7 +196,7 @@ func (s *continuousRun) Write(line []byte) (int, error) {
 }
 
 // behind reports whether the clients should wait for the check or the disk.
-func (s *continuousRun) behind() bool { return max(s.toCheck.len(), s.toDisk.len()) > maxBacklog }
+func (s *continuousRun) behind() bool { return max(s.toCheck.Len(), s.toDisk.Len()) > maxBacklog }
 
 // start starts three goroutines: one stores the history, one checks it, and one trims the cluster's records every
 // second and watches for crashes. Each calls stop to end the load. The returned function says where a violation
@@ -212,7 +219,7 @@ func (s *continuousRun) start(
 		s.locked(func() {
 			s.result = r
 			if r.Kind == spec.Violation && ctx.Err() == nil {
-				s.stopped = stopForViolation(r)
+				s.stopped = publicStop(online.StopForViolation(r))
 				// With Config.Online, the nodes are frozen for inspection.
 				if s.Online {
 					s.freeze(s.cluster, s.stopped)
@@ -326,7 +333,7 @@ func (s *continuousRun) save() {
 	sum := &Summary{violation: s.violation, Unavailable: s.unavailable}
 	// The summary gets the evidence and the counts of the faults. It is saved with nil for the run's error.
 	s.faults.fill(sum)
-	sum.Statistics = s.observer.statistics(sum.Evidence)
+	sum.Statistics = s.observer.Statistics(faultsForStatistics(sum.Evidence))
 	if err := errors.Join(writeFaults(filepath.Join(s.Dir, "faults.jsonl"), sum.Evidence),
 		sum.save(s.Dir, nil)); err != nil {
 		s.Say("%v", err) // the end of the run tries again
@@ -427,7 +434,39 @@ func (s *continuousRun) Sync() error {
 
 // Close ends the history.
 func (s *continuousRun) Close() error {
-	s.toCheck.close()
-	s.toDisk.close()
+	s.toCheck.Close()
+	s.toDisk.Close()
 	return nil
 }
+
+// watch checks the growing history, and at the first impossible return stops the load
+// with every node frozen. The returned function ends it. What is in flight counts as
+// unanswered: a violation of a part is one of the whole.
+func (c *Config) watch(ctx context.Context, path string, cl *deployment, stop context.CancelCauseFunc) (end func() *Stop) {
+	model := cmp.Or(c.Model, c.Target.Claim().Model)
+	if c.Online && online.NeedsFinalReads(model) {
+		c.Say("--online is off: %s can be checked only after the final reads", model)
+	}
+	if !c.Online || online.NeedsFinalReads(model) {
+		return func() *Stop { return nil }
+	}
+	var frozen *Stop
+	endWatch := online.Watch(ctx, path, c.header(cl.Topology, 0), c.Say, func(found *online.Stop) {
+		frozen = publicStop(found)
+		c.freeze(cl, frozen)
+		stop(errViolationFound)
+	})
+	return func() *Stop {
+		endWatch()
+		return frozen
+	}
+}
+
+func (c *Config) freeze(cl *deployment, at *Stop) {
+	at.Process = cl.MainPIDs()
+	if err := cl.Freeze(); err != nil {
+		c.Say("online: freezing: %v", err)
+	}
+}
+
+func publicStop(s *online.Stop) *Stop { return &Stop{Op: s.Op, Where: s.Where, Verdict: s.Verdict} }

@@ -11,6 +11,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/online"
 )
 
 // Faults go on round after round, and the end of the context is the normal end. Meanwhile the
@@ -46,13 +47,13 @@ func TestEndlessRunGoesOnInRounds(t *testing.T) {
 }
 
 func TestClientsWaitBetweenOperationsForASlowCheck(t *testing.T) {
-	s := &continuousRun{toCheck: newBacklog(time.Hour), toDisk: newBacklog(time.Hour)}
+	s := &continuousRun{toCheck: online.NewBacklog(time.Hour), toDisk: online.NewBacklog(time.Hour)}
 	_, _ = s.Write(make([]byte, maxBacklog+1)) // it returns although nobody reads
 	if !s.behind() {
 		t.Error("the clients are not told to wait")
 	}
 	must(t, s.Close())
-	for _, b := range []*backlog{s.toCheck, s.toDisk} {
+	for _, b := range []*online.Backlog{s.toCheck, s.toDisk} {
 		if n, err := io.Copy(io.Discard, b); n != maxBacklog+1 || err != nil {
 			t.Errorf("read %d bytes: %v", n, err)
 		}

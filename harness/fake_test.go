@@ -207,7 +207,7 @@ func newLoad(t *testing.T, target *fakeTarget, c *Config) (*load, *deployment, *
 	}
 	l, err := c.newLoad(t.Context(), e.deployment, runclock.New(), rec, &Summary{}, nil)
 	must(t, err)
-	t.Cleanup(l.observer.close)
+	t.Cleanup(l.observer.Close)
 	return l, e.deployment, &out
 }
 

@@ -176,7 +176,7 @@ func record(ctx context.Context, c *Config, cl *deployment, plan *faultnet.Sched
 	if err != nil {
 		return nil, err
 	}
-	defer l.observer.close()
+	defer l.observer.Close()
 	working, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	bypass := cl.GuardLinks(plan, stop)
@@ -229,7 +229,7 @@ func record(ctx context.Context, c *Config, cl *deployment, plan *faultnet.Sched
 	notices, bypassed := bypass()
 	sum.Notices = append(sum.Notices, notices...)
 	err = errors.Join(err, failedCommand, bypassed, rec.Err(), file.Sync())
-	sum.Statistics = l.observer.statistics(sum.Evidence) // of a continuous run, Sync has only now filled that in
+	sum.Statistics = l.observer.Statistics(faultsForStatistics(sum.Evidence)) // of a continuous run, Sync has only now filled that in
 	return sum, errors.Join(err, writeFaults(filepath.Join(c.Dir, "faults.jsonl"), sum.Evidence))
 }
 

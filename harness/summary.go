@@ -2,14 +2,19 @@ package harness
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"path/filepath"
 	"slices"
 	"time"
 
+	"pinyon/consistency/report"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/checks"
+	"pinyon/harness/internal/observer"
+	"pinyon/harness/internal/rundir"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
@@ -27,12 +32,12 @@ func (s *Summary) Print(w io.Writer) {
 		fmt.Fprintln(w, phrase.Printable(fmt.Sprintf(format, args...)))
 	}
 	line("operations  %d ok, %d failed, %d pending, in %s", s.OK, s.Failed, s.Unknown, s.Elapsed.Round(time.Millisecond))
-	s.printUnsent(line)
+	observer.PrintUnsent(s.Statistics, line)
 	if s.Interrupted > 0 {
 		line("%s; checking what was recorded", s.interruption())
 	}
 	s.printFaults(line)
-	s.printStatistics(line)
+	observer.PrintStatistics(s.Statistics, s.Crashes, line)
 	s.findings().Print(filepath.Dir(s.History), line)
 }
 
@@ -107,4 +112,80 @@ func (s *Summary) printFaults(line func(format string, args ...any)) {
 
 func (s *Summary) interruption() string {
 	return fmt.Sprintf("interrupted after %.1f s of %g s", s.Interrupted.Seconds(), s.Asked.Seconds())
+}
+
+// unrecordedFault is the Error of a planned fault in an incomplete run.
+const unrecordedFault = "the run is incomplete, and has not recorded whether this fault was applied"
+
+// Unrecorded reports whether e is only a planned fault of an incomplete run. Applied and Verified are then false,
+// although the fault may have been both.
+func (e *Evidence) Unrecorded() bool { return e.Error == unrecordedFault }
+
+// markIncomplete writes the summary that stands until the final one replaces it, so that a killed run cannot pass.
+func (c *Config) markIncomplete() {
+	if c.Endless != nil { // a continuous run has no planned end, and saves its summary as it goes
+		return
+	}
+	_ = (&Summary{undecided: rundir.Incomplete}).save(c.Dir, nil) // the final summary reports a disk that is full
+}
+
+// toRun returns what the run's verdict depends on, besides its history. failure is the error of Record, or nil.
+func (s *Summary) toRun(failure error) *report.Run {
+	// faultCaveat gives a caveat if no operation, or no write, succeeded inside the faults.
+	faults := s.Evidence
+	// A continuous run keeps the evidence of only its latest faults, but has the total of all.
+	if s.inside != nil {
+		faults = []Evidence{{Inside: s.inside}}
+	}
+	// untested says what an attached store left untested. violation and undecided come from the check during a
+	// continuous run, whose directory may have lost that part of the history. Unknown turns a pass into no
+	// verdict.
+	run := &s.findings().Run
+	run.Vacuous = s.Vacuous()
+	run.Caveat = phrase.JoinNonEmpty(", and ", faultCaveat(faults), s.untested, run.Caveat)
+	run.Violation = s.violation
+	run.Unknown = cmp.Or(s.undecided, run.Unknown)
+	for _, e := range s.Evidence {
+		run.Disk = append(run.Disk, e.Disk...)
+	}
+	run.Statistics = s.Statistics
+	if failure != nil {
+		run.Error = phrase.OneLine(failure.Error())
+	}
+	// Left is the error about data that could not be removed from an attached store. It is not shortened, since it
+	// ends with the command that removes the data.
+	if s.Left != nil {
+		run.Error = phrase.JoinNonEmpty("; ", run.Error, s.Left.Error())
+	}
+	if s.Interrupted > 0 { // the rest of the load and the check of recovery are missing, so the run cannot pass
+		run.Unknown = s.interruption()
+	}
+	return run
+}
+
+// save writes the run's summary file into dir.
+func (s *Summary) save(dir string, failure error) error {
+	return rundir.SaveSummary(dir, s.toRun(failure))
+}
+
+// ReadRun reads what the folder of a run adds to the verdict on its history. A damaged
+// file is a *history.Error.
+func ReadRun(dir string) (*report.Run, error) {
+	if run, err := rundir.ReadSummary(dir); run != nil || err != nil {
+		return run, err
+	}
+	list, err := ReadFaults(dir) // an earlier release made the run
+	return &report.Run{Vacuous: (&Summary{Faults: countFaults(list)}).Vacuous()}, err
+}
+
+// ReadFaults reads the evidence in the folder of a run. If the run was cut off before it
+// wrote any, the faults of its schedule are listed without evidence.
+func ReadFaults(dir string) (list []Evidence, err error) {
+	list, err = rundir.ReadFaults[Evidence](dir)
+	if !errors.Is(err, fs.ErrNotExist) {
+		return list, err
+	}
+	return algo.Map(rundir.PlannedFaults(dir), func(step faultnet.Step) Evidence {
+		return Evidence{Kind: step.Kind, Hits: describeHits(step), Error: unrecordedFault}
+	}), nil
 }

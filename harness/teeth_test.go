@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/testkit/effort"
@@ -60,7 +61,8 @@ func convict(t *testing.T, what string, h *history.Records, want spec.Kind) {
 		h.Ops[i].Hints = nil
 	}
 	must(t, history.Validate(h))
-	v, _, err := Checker{Oracles: []string{}, Budget: 20 * time.Second, Workers: 1}.check(t.Context(), history.Pack(h))
+	r, err := pinyon.CheckRaw(t.Context(), history.Pack(h), Checker{Oracles: []string{}, Budget: 20 * time.Second, Workers: 1}.options())
+	v := r.Report.Verdict
 	if err != nil || v.Kind != want {
 		t.Errorf("%s: %v %v, want %s (%d operations)", what, v, err, want, len(h.Ops))
 	}

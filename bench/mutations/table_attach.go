@@ -11,5 +11,5 @@ var _ = add([]mutation{
 	by("harness", "TestParseSite", "A piece of a password is never taken for a host.", "harness/site.go", `strings.ContainsAny(parts[3], "@#")`, `false`),
 	by("harness", "TestEffectOfAFault", "A node that was hardly used shows no effect.", "harness/effect.go", `expected >= minExpectedOps &&`, ``),
 	by("cmd", "TestScripts/attach", "An operation counts for the endpoint that served it.", "harness/endpoints.go", `h.Name == "server"`, `h.Name == ""`),
-	by("cmd", "TestScripts/attach", "A failed cleanup is the run's verdict.", "harness/outcome.go", `s.Left != nil`, `false`),
+	by("cmd", "TestScripts/attach", "A failed cleanup is the run's verdict.", "harness/summary.go", `s.Left != nil`, `false`),
 })

@@ -11,7 +11,7 @@ func init() {
 		by(segments, "TestEveryCut", "Endless: an operation in flight at the cut may have come before it.", dropped, `pendingUntil := until + skew`, `pendingUntil := -skew - 1`),
 		by(segments, "TestEveryCut", "Endless: a pending write outlasts its segment.", segments+"/write.go", `h.Outcome(i) != history.Info || w.IsRead(h.F(i))`, `true`),
 		by(segments, "TestExpiredWriteMayBeMissed", "Endless: a stale read may see a dropped version.", dropped, `bound == nil || isLaterWrite(i)`, `true`),
-		by("cmd", "TestScripts/endless", "Endless: a violation outlasts its segment.", "consistency/report/run.go", `r.Violation != "" && k != spec.Violation`, `false`),
+		by("cmd", "TestScripts/endless", "Endless: a violation outlasts its segment.", "consistency/report/failures.go", `r.Violation != ""`, `false`),
 		by("cmd/internal/check", "TestMetricsStayOnLoopback", "Endless: metrics are served on loopback.", "cmd/internal/check/follow.go", `cmp.Or(host, "127.0.0.1")`, `cmp.Or(host)`),
 	})
 }

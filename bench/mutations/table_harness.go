@@ -101,18 +101,19 @@ var _ = add([]mutation{
 	lab("TestStepsOfANodeTakeTurns", "Two faults of one node take turns.", nemesisGo, `held[len(held)-1].Lock()`, `held[len(held)-1] = new(sync.Mutex); held[len(held)-1].Lock()`),
 	by("harness/internal/process", "TestPauseIsComplete", "A node is paused when it has stopped, not when it was told to.", processGo, `p.signal(syscall.SIGSTOP); err != nil || p.Stopped()`, `syscall.Kill(-p.id, syscall.SIGSTOP); true`),
 	lab("TestPanicLeavesNoProcess", "A node dies with the harness.", "harness/internal/process/supervisor_linux.go", `quit <- syscall.SIGHUP`, ``),
-	lab("TestOnlineStopsWithNodesFrozen", "The nodes are frozen where a run with --online stops.", "harness/online.go", `if err := cl.Freeze(); err != nil {`, `if err := error(nil); err != nil {`),
+	lab("TestOnlineStopsWithNodesFrozen", "The nodes are frozen where a run with --online stops.", "harness/endless.go", `if err := cl.Freeze(); err != nil {`, `if err := error(nil); err != nil {`),
 
-	lab("TestServedCountsTheMajoritySide", "A majority is asked for answers only where it can be one.", "harness/served.go",
+	by("harness/internal/sweep", "TestServedCountsTheMajoritySide", "A majority is asked for answers only where it can be one.", "harness/internal/sweep/served.go",
 		`|| overlapped(evidence, i) {`, `|| i < 0 {`),
-	lab("TestServedCountsTheMajoritySide", "A majority has the time to find a leader.", "harness/served.go",
+	by("harness/internal/sweep", "TestServedCountsTheMajoritySide", "A majority has the time to find a leader.", "harness/internal/sweep/served.go",
 		`e.To-e.From < int64(settleWithin)`, `false`),
 
 	lab("TestCampaignGoesOn", "What has a result is not run again.", "harness/campaign.go", `			results[i] = &r
 			continue
 `, `			results[i] = &r
 `),
-	lab("TestCampaignGoesOn", "A line that was cut off does not spoil the next.", "harness/campaign.go", `err == nil && whole < len(text)`, `false`),
+	lab("TestCampaignGoesOn", "A line that was cut off does not spoil the next.",
+		"harness/internal/sweep/results.go", `err == nil && whole < len(text)`, `false`),
 	lab("TestCampaignKeepsWhatDidNotPass", "A run that did not pass keeps its folder.", "harness/campaign.go", `if !c.keeps(r) {`, `if true {`),
 	by("harness/internal/adapterproc", "TestProgramThatGoesWrong", "No answer of a program is no refusal.", "harness/internal/adapterproc/client.go",
 		`return workload.Result{Outcome: history.Info, Error: err.Error()}`, `return workload.Result{Outcome: history.Fail, Error: err.Error()}`),

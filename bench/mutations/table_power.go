@@ -19,6 +19,6 @@ func init() {
 		disk("Power: truncated blocks come back.", "contents", `c.saveData(latest, from, to)`, `c.saveData(latest, to, to)`),
 		disk("Power: names are restored newest first.", "journal", `slices.Backward(d.journal)`, `slices.All(d.journal)`),
 		lab("TestPowerLosesWhatKillKeeps", "Power: the startup counts as synced.", clusterGo, `c.disks.sync()`, ``),
-		lab("TestShrinkWithUnreliableRuns", "Shrink: one lucky run drops no fault.", "harness/shrink.go", `need--`, `need = 0`),
+		by("harness/internal/shrink", "TestShrinkWithUnreliableRuns", "Shrink: one lucky run drops no fault.", "harness/internal/shrink/shrink.go", `need--`, `need = 0`),
 	})
 }

@@ -13,8 +13,8 @@ const (
 )
 
 var _ = add([]mutation{
-	by("harness/internal/checks", "TestWhatMustRecover", "A store that does not recover fails the run.", "consistency/report/run.go",
-		`case unavailable >= 0 && k != spec.Violation:`, `case unavailable > 9:`),
+	by("harness/internal/checks", "TestWhatMustRecover", "A store that does not recover fails the run.", "consistency/report/failures.go",
+		`Allowed: u.Allowed`, `Allowed: true`),
 	by("harness/internal/checks", "TestWhatMustRecover", "A write from before the last fault shows no recovery.", unavailableGo,
 		`max(lastHealed(faults), r.began-int64(recentWrite))`, `0`),
 	by("harness/internal/checks", "TestWhatMustRecover", "Only what was served once must be served again.", unavailableGo,

@@ -7,7 +7,7 @@ func init() {
 	// toy makes a row for a test of package cmd. Such tests run the harness on small toy stores.
 	toy := func(test, name, file, from, to string) mutation { return by("cmd", test, "Run: "+name, file, from, to) }
 	add([]mutation{
-		toy("TestToyCrashes", "a crash fails it.", "consistency/report/run.go", `crash >= 0 && k != spec.Violation`, `false`),
+		toy("TestToyCrashes", "a crash fails it.", "consistency/report/failures.go", `Allowed: c.Allowed`, `Allowed: true`),
 		toy("TestToyCrashes", "a kill is no crash.", processGo, `p.doomed.Store(true)`, ``),
 		toy("TestToyPower", "what a node writes as it starts is not its data.", "harness/internal/cluster/disks.go", `ds.startupWrites[id] += d.Writes() - before`, `_ = before`),
 		by("harness/internal/checks", "TestFinalReadsEmptyAQueue", "Run: a queue is read until it is empty.", finalReadsGo, `p == workload.Finished`, `true`),

@@ -7,7 +7,6 @@ package report
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"pinyon/engine/spec"
@@ -108,21 +107,12 @@ func (r *Run) Verdict(v *spec.Verdict) (verdict, why string) {
 	if r == nil {
 		return k.String(), ""
 	}
-	crash := slices.IndexFunc(r.Crashes, func(c Crash) bool { return !c.Allowed })
-	unavailable := slices.IndexFunc(r.Unavailable, func(u Unavailability) bool { return !u.Allowed })
+	failure := r.WorstFailure()
 	switch {
 	case r.Error != "":
 		return Failed, r.Error
-	case r.Violation != "" && k != spec.Violation:
-		return spec.Violation.String(), r.Violation
-	case r.Lost != nil && r.Lost.Fails && k != spec.Violation:
-		return spec.Violation.String(), r.Lost.String()
-	case r.Diverged != "" && k != spec.Violation:
-		return spec.Violation.String(), r.Diverged
-	case crash >= 0 && k != spec.Violation:
-		return Crashed, r.Crashes[crash].String()
-	case unavailable >= 0 && k != spec.Violation:
-		return Unavailable, r.Unavailable[unavailable].String()
+	case failure != nil && k != spec.Violation:
+		return failure.Verdict, failure.Text
 	case r.Unknown != "" && (k == spec.Consistent || k == spec.Vacuous):
 		return spec.Unknown.String(), r.Unknown
 	case r.Vacuous != "" && k == spec.Consistent:

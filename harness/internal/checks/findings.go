@@ -3,11 +3,11 @@ package checks
 // This file has the result of the checks, and prints it.
 
 import (
-	"fmt"
 	"path/filepath"
 	"slices"
 
 	"pinyon/consistency/report"
+	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
 )
 
@@ -28,21 +28,19 @@ func (f *Findings) Print(dir string, line func(format string, args ...any)) {
 			line("final reads failed for %s at %s: %s", phrase.Some(u.Keys), u.Node, u.Why)
 		}
 	}
-	failure := func(verdict string, allowed bool, what fmt.Stringer, log string) {
-		if allowed {
-			verdict = "notice"
+	for _, failure := range f.Failures() {
+		if failure.Verdict == spec.Violation.String() {
+			continue // the line with the run's verdict tells of it
 		}
-		if log == "" {
-			line("%-12s%s", verdict, what)
+		label := failure.Verdict
+		if failure.Allowed {
+			label = "notice"
+		}
+		if failure.Log == "" {
+			line("%-12s%s", label, failure.Text)
 		} else {
-			line("%-12s%s; see %s", verdict, what, filepath.Join(dir, log))
+			line("%-12s%s; see %s", label, failure.Text, filepath.Join(dir, failure.Log))
 		}
-	}
-	for _, c := range f.Crashes {
-		failure(report.Crashed, c.Allowed, c, c.Log)
-	}
-	for _, u := range f.Unavailable {
-		failure(report.Unavailable, u.Allowed, u, u.Log)
 	}
 	for _, n := range f.Notices {
 		line("notice      %s", n)

@@ -13,6 +13,7 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/clients"
+	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
 )
@@ -129,8 +130,8 @@ func NodesThatServeReads(
 	defer cancel()
 	served := make([]string, len(nodes))
 	async.Each(nodes, func(i int, id string) {
-		name := clients.Admin + "." + id
-		client, err := connect(ctx, name, faultnet.Link{From: clients.Admin, To: id})
+		name := cluster.Admin + "." + id
+		client, err := connect(ctx, name, faultnet.Link{From: cluster.Admin, To: id})
 		if err != nil {
 			return
 		}

@@ -10,15 +10,12 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/workload"
 )
 
-const (
-	// Admin is the name under which the harness itself speaks to nodes. No fault touches its links.
-	Admin = "admin"
-	// MaxConnectTimeout is the most to which a session's own timeout raises the time for connecting.
-	MaxConnectTimeout = 5 * time.Second
-)
+// maxConnectTimeout is the most to which a session's own timeout raises the time for connecting.
+const maxConnectTimeout = 5 * time.Second
 
 // Session is what a client is between two unknown outcomes: one process, one
 // connection.
@@ -54,7 +51,7 @@ type Attempt struct {
 
 // AdminSession returns a session whose link to a node no fault touches, and a generator of its operations.
 func (l *Load) AdminSession(node string) (*Session, *workload.Generator) {
-	return l.newSession(Admin, node), l.Work.Generator(0, Admin+"."+node)
+	return l.newSession(cluster.Admin, node), l.Work.Generator(0, cluster.Admin+"."+node)
 }
 
 func (l *Load) newSession(name, node string) *Session {
@@ -80,7 +77,7 @@ func (s *Session) Close() {
 // connect begins a new process.
 func (s *Session) connect() error {
 	s.process = int(s.load.processes.Add(1)) - 1
-	ctx, cancel := s.limit(min(s.Timeout, MaxConnectTimeout))
+	ctx, cancel := s.limit(min(s.Timeout, maxConnectTimeout))
 	defer cancel()
 	client, err := s.load.Connect(ctx, fmt.Sprintf("%s.%d", s.link.From, s.process), s.link)
 	if err == nil {
@@ -125,7 +122,7 @@ func (s *Session) Do(op workload.Operation) workload.Result {
 func (s *Session) publish(a Attempt) {
 	a.Node = s.link.To
 	a.Returned = s.load.Clock.Now()
-	a.ByAdmin = s.link.From == Admin
+	a.ByAdmin = s.link.From == cluster.Admin
 	a.FinalRead = s.FinalReads
 	for _, listener := range s.load.Listeners {
 		listener(a)

@@ -1,4 +1,4 @@
-package harness
+package online
 
 import (
 	"bytes"
@@ -10,32 +10,34 @@ import (
 // This file has the buffer between the clients of a continuous run, which write history lines, and the goroutines
 // that check and store those lines.
 
-// backlog is an unbounded in-memory pipe. Its writer never waits, since that would lengthen the operation that it
+// Backlog is an unbounded in-memory pipe. Its writer never waits, since that would lengthen the operation that it
 // records. Its reader gets the text in batches.
-type backlog struct {
+type Backlog struct {
 	batchTime time.Duration // how long Read waits for a batch to gather
 	closed    chan struct{} // closed once no more text will be written
-	close     func()        // closes that channel; it may be called repeatedly
+	closing   sync.Once
 
 	mutex sync.Mutex
 	text  bytes.Buffer
 }
 
-func newBacklog(every time.Duration) *backlog {
-	b := &backlog{batchTime: every, closed: make(chan struct{})}
-	b.close = sync.OnceFunc(func() { close(b.closed) })
-	return b
+// NewBacklog returns an empty backlog whose reader waits for at most the given time for a batch.
+func NewBacklog(every time.Duration) *Backlog {
+	return &Backlog{batchTime: every, closed: make(chan struct{})}
 }
 
-// len returns the number of bytes that have not been read.
-func (b *backlog) len() int {
+// Close says that no more text will be written. It may be called repeatedly.
+func (b *Backlog) Close() { b.closing.Do(func() { close(b.closed) }) }
+
+// Len returns the number of bytes that have not been read.
+func (b *Backlog) Len() int {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
 	return b.text.Len()
 }
 
 // Write appends p to the buffer. It never blocks or fails.
-func (b *backlog) Write(p []byte) (int, error) {
+func (b *Backlog) Write(p []byte) (int, error) {
 	b.mutex.Lock()
 	defer b.mutex.Unlock()
 	return b.text.Write(p)
@@ -43,8 +45,8 @@ func (b *backlog) Write(p []byte) (int, error) {
 
 // Read returns buffered text. Unless there is enough to fill p, it first waits for batchTime, after which it may
 // return no bytes and no error. It returns io.EOF once the backlog is closed and empty.
-func (b *backlog) Read(p []byte) (n int, err error) {
-	if b.len() < len(p) {
+func (b *Backlog) Read(p []byte) (n int, err error) {
+	if b.Len() < len(p) {
 		select {
 		case <-time.After(b.batchTime):
 		case <-b.closed:

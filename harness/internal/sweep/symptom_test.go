@@ -1,4 +1,4 @@
-package harness
+package sweep
 
 import (
 	"slices"
@@ -27,18 +27,18 @@ func TestSymptomOfACrashHasNothingOfItsRun(t *testing.T) {
 }
 
 func TestFaultsBeforeAFailure(t *testing.T) {
-	onFsync := faultnet.Step{Trigger: faultnet.Trigger{On: faultnet.OnFsync}}
-	faults := []Evidence{
-		{Kind: faultnet.Kill, Step: onFsync, Applied: true, From: 30},
-		{Kind: faultnet.Action, Action: "compact", Applied: true, From: 10},
-		{Kind: faultnet.Pause},
-		{Kind: faultnet.Drop, Applied: true, From: 50},
+	onFsync := faultnet.Step{Kind: faultnet.Kill, Trigger: faultnet.Trigger{On: faultnet.OnFsync}}
+	faults := []Fault{
+		{Label: "kill", Step: onFsync, Applied: true, From: 30},
+		{Label: "compact", Applied: true, From: 10},
+		{Label: "pause"},
+		{Label: "drop", Step: faultnet.Step{Kind: faultnet.Drop}, Applied: true, From: 50},
 	}
-	if got, want := faultsBefore(faults, 40), []string{"compact", "kill on fsync"}; !slices.Equal(got, want) {
+	if got, want := FaultsBefore(faults, 40), []string{"compact", "kill on fsync"}; !slices.Equal(got, want) {
 		t.Errorf("before the failure: %q, want %q", got, want)
 	}
 	want := []string{"compact", "kill on fsync", "partition"}
-	if got := faultsBefore(faults, 0); !slices.Equal(got, want) {
+	if got := FaultsBefore(faults, 0); !slices.Equal(got, want) {
 		t.Errorf("in the whole run: %q, want %q", got, want)
 	}
 }

@@ -1,4 +1,4 @@
-package harness
+package rundir
 
 import (
 	"os"
@@ -9,14 +9,17 @@ import (
 	"pinyon/engine/history"
 )
 
-// copyDefinitionFiles loads the YAML model, level and oracles of the run, copies them
-// into its folder and makes c name the copies, as the history's header must.
-// Other names are left alone: the caller may define them in Go.
-func (c *Config) copyDefinitionFiles() error {
-	settled, _ := c.settle()
-	c.Model = settled.Model
-	c.Level = settled.Level
-	c.Oracles = slices.Clone(settled.Oracles)
+// Definitions name the model, the level and the oracles of the run in Dir. Each may be a YAML file.
+type Definitions struct {
+	Dir          string
+	Model, Level string
+	Oracles      []string
+}
+
+// CopyFiles loads the definitions that are YAML files, copies them into the run's directory, and makes c name the
+// copies, as the history's header must. Other names are left alone: the caller may define them in Go.
+func (c *Definitions) CopyFiles() error {
+	c.Oracles = slices.Clone(c.Oracles)
 	o := pinyon.Options{Model: c.file(c.Model), Level: c.file(c.Level)}
 	for _, name := range c.Oracles {
 		if pinyon.IsFile(name) {
@@ -42,7 +45,7 @@ func (c *Config) copyDefinitionFiles() error {
 
 // file returns the path of the YAML file that name refers to, or "" if it is
 // not one. It looks in the working directory, then in the run's folder.
-func (c *Config) file(name string) string {
+func (c *Definitions) file(name string) string {
 	if !pinyon.IsFile(name) {
 		return ""
 	}

@@ -1,16 +1,15 @@
-package harness
+package online
 
 import (
 	"bytes"
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
 	"sync"
 	"time"
 
+	"pinyon"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/harness/internal/async"
@@ -25,70 +24,63 @@ const (
 	onlineBudget = 5 * time.Second        // of each check
 )
 
-// Stop says where a run with Online or Endless stopped.
+// Stop names the return that made a history impossible.
 type Stop struct {
-	Op      int64          // the operation whose return made the history impossible
-	Where   string         // its place in the history
-	Process map[string]int // the frozen processes of the nodes
+	Op      int64  // the ID of the operation
+	Where   string // its place in the history
 	Verdict *spec.Verdict
 }
 
-// errViolationFound ends the load.
-var errViolationFound = errors.New("the online check found a violation")
+// watcher is the state of Watch.
+type watcher struct {
+	Say func(format string, args ...any)
+}
 
-// watch checks the growing history, and at the first impossible return stops the load
-// with every node frozen. The returned function ends it. What is in flight counts as
-// unanswered: a violation of a part is one of the whole.
-func (c *Config) watch(ctx context.Context, path string, cl *deployment, stop context.CancelCauseFunc) (end func() *Stop) {
-	model := cmp.Or(c.Model, c.Target.Claim().Model)
-	if c.Online && needsFinalReads(model) {
-		c.Say("--online is off: %s can be checked only after the final reads", model)
-	}
-	if !c.Online || needsFinalReads(model) {
-		return func() *Stop { return nil }
-	}
+// Watch checks the growing history in a file, and calls found at the first impossible return. header is that of the
+// history, and say gets the notices for the user. The returned function ends the watch, and waits until found is done.
+func Watch(
+	ctx context.Context, path string, header *history.Header, say func(format string, args ...any), found func(*Stop),
+) (end func()) {
+	c := &watcher{Say: say}
 	look := c.follow
-	if why := follow.WhyWhole(ctx, path, headerLine(c.header(cl.Topology, 0)), pipeline.Options{}); why != nil {
-		c.Say("with --online, memory will grow with the history: %v", why)
+	if why := follow.WhyWhole(ctx, path, HeaderLine(header), pipeline.Options{}); why != nil {
+		say("with --online, memory will grow with the history: %v", why)
 		look = c.recheck
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	var wg sync.WaitGroup
-	var found *Stop
 	wg.Go(func() {
-		if found = look(ctx, path); found != nil {
-			c.freeze(cl, found)
-			stop(errViolationFound)
+		if stop := look(ctx, path); stop != nil {
+			found(stop)
 		}
 	})
-	return func() *Stop {
+	return func() {
 		cancel()
 		wg.Wait()
-		return found
 	}
 }
 
-// needsFinalReads reports whether, without the final reads, what is late looks lost to a model.
-func needsFinalReads(model string) bool {
+// HeaderLine returns the first line of a history with this header.
+func HeaderLine(h *history.Header) string {
+	var line bytes.Buffer
+	_, _ = history.NewRecorder(&line, h) // nothing fails in memory
+	return line.String()
+}
+
+// NeedsFinalReads reports whether, without the final reads, what is late looks lost to a model.
+func NeedsFinalReads(model string) bool {
 	needs := workload.ModelEntry(model).Traits.Workload
 	return needs.Remains || needs.Unique
 }
 
-func (c *Config) freeze(cl *deployment, at *Stop) {
-	at.Process = cl.MainPIDs()
-	if err := cl.Freeze(); err != nil {
-		c.Say("online: freezing: %v", err)
-	}
-}
-
 // follow checks the history incrementally, until a violation or until ctx ends. A violation
 // that is only possible counts too, as it does for recheck: the last check has the last word.
-func (c *Config) follow(ctx context.Context, path string) (found *Stop) {
+func (c *watcher) follow(ctx context.Context, path string) (found *Stop) {
 	following, cancel := context.WithCancel(ctx)
 	defer cancel()
 	note := func(r *pipeline.Result, _ bool) {
 		if r.Kind == spec.Violation && following.Err() == nil {
-			found = stopForViolation(r)
+			found = StopForViolation(r)
 			cancel()
 		}
 	}
@@ -106,8 +98,8 @@ func (c *Config) follow(ctx context.Context, path string) (found *Stop) {
 	return found
 }
 
-// stopForViolation names the operation whose return completed the violation r.
-func stopForViolation(r *pipeline.Result) *Stop {
+// StopForViolation names the operation whose return completed the violation r.
+func StopForViolation(r *pipeline.Result) *Stop {
 	h, a := r.Report.Raw, r.Report.Anomaly(r.Report.FirstViolation())
 	last, end := h.Len()-1, int64(-history.Never)
 	for _, i := range a.Needs {
@@ -119,7 +111,7 @@ func stopForViolation(r *pipeline.Result) *Stop {
 }
 
 // recheck checks the whole history every so often, until a violation or until ctx ends.
-func (c *Config) recheck(ctx context.Context, path string) *Stop {
+func (c *watcher) recheck(ctx context.Context, path string) *Stop {
 	for rest := onlineEvery; async.Sleep(ctx, rest); {
 		began := time.Now()
 		bad, err := c.impossible(ctx, path)
@@ -135,7 +127,7 @@ func (c *Config) recheck(ctx context.Context, path string) *Stop {
 }
 
 // impossible looks for the first return that no order explains.
-func (c *Config) impossible(ctx context.Context, path string) (*Stop, error) {
+func (c *watcher) impossible(ctx context.Context, path string) (*Stop, error) {
 	h, i, v, err := shortest(ctx, path)
 	if err != nil || h == nil {
 		return nil, err
@@ -143,9 +135,9 @@ func (c *Config) impossible(ctx context.Context, path string) (*Stop, error) {
 	return &Stop{Op: h.ID(i), Where: h.Where(i), Verdict: v}, nil
 }
 
-// firstImpossible says how many operations had ended, and how many seconds had
+// FirstImpossible says how many operations had ended, and how many seconds had
 // passed, when the first impossible return came.
-func firstImpossible(ctx context.Context, path string) (ops int64, seconds float64, err error) {
+func FirstImpossible(ctx context.Context, path string) (ops int64, seconds float64, err error) {
 	h, i, _, err := shortest(ctx, path)
 	if err != nil || h == nil {
 		return 0, 0, err
@@ -169,8 +161,8 @@ func shortest(ctx context.Context, path string) (h *history.Raw, op int, v *spec
 		if err != nil {
 			return nil, nil, err
 		}
-		v, _, err := Checker{Budget: onlineBudget, Workers: 1}.check(ctx, h)
-		return v, h, err
+		r, err := pinyon.CheckRaw(ctx, h, pinyon.Options{Budget: onlineBudget, Workers: 1})
+		return r.Report.Verdict, h, err
 	}
 	lo, hi := 1, len(lines) // the first lo lines are possible, the first hi are not
 	if v, h, err = check(hi); err != nil || v.Kind != spec.Violation {

@@ -1,4 +1,4 @@
-package harness
+package sweep
 
 import (
 	"maps"
@@ -26,24 +26,24 @@ func TestServedCountsTheMajoritySide(t *testing.T) {
 		op("n1", 12, 15, history.OK),   // the other side
 		op("n3", 12, 15, history.Fail), // refused
 	}}
-	e := Evidence{Step: cut, From: 10 * tenth, To: 20 * tenth, Applied: true, Verified: true}
+	e := Fault{Step: cut, From: 10 * tenth, To: 20 * tenth, Applied: true, Verified: true}
 	unseen, short, later := e, e, e
 	unseen.Verified, unseen.Applied, unseen.From, unseen.To = false, false, 0, 30*tenth
 	short.From, short.To = 0, 9*tenth
 	later.From, later.To = 20*tenth, 24*tenth
-	kill := Evidence{Step: faultnet.Step{Kind: faultnet.Kill, Nodes: []string{"n2"}}, From: 19 * tenth, To: 24 * tenth, Applied: true}
+	kill := Fault{Step: faultnet.Step{Kind: faultnet.Kill, Nodes: []string{"n2"}}, From: 19 * tenth, To: 24 * tenth, Applied: true}
 	for _, test := range []struct {
 		name      string
-		evidence  []Evidence
+		evidence  []Fault
 		ops, cuts int
 	}{
-		{"one cut", []Evidence{e}, 1, 1},
-		{"what was not seen to work is no cut", []Evidence{e, unseen}, 1, 1},
-		{"what is too short for a new leader is none", []Evidence{e, short}, 1, 1},
-		{"one after the other", []Evidence{e, later}, 1, 1},
-		{"a node of the majority is dead meanwhile", []Evidence{e, kill}, 0, 0},
+		{"one cut", []Fault{e}, 1, 1},
+		{"what was not seen to work is no cut", []Fault{e, unseen}, 1, 1},
+		{"what is too short for a new leader is none", []Fault{e, short}, 1, 1},
+		{"one after the other", []Fault{e, later}, 1, 1},
+		{"a node of the majority is dead meanwhile", []Fault{e, kill}, 0, 0},
 	} {
-		if ops, cuts := served(history.Pack(h), nodes, test.evidence); ops != test.ops || cuts != test.cuts {
+		if ops, cuts := Served(history.Pack(h), nodes, test.evidence); ops != test.ops || cuts != test.cuts {
 			t.Errorf("%s: %d operations in %d cuts, want %d in %d", test.name, ops, cuts, test.ops, test.cuts)
 		}
 	}

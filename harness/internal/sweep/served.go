@@ -1,4 +1,4 @@
-package harness
+package sweep
 
 import (
 	"slices"
@@ -13,12 +13,12 @@ import (
 // the other side of a cut, and to have another.
 const settleWithin = 500 * time.Millisecond
 
-// served counts the operations that were answered with ok while the network was
+// Served counts the operations that were answered with ok while the network was
 // cut, from call to answer, by nodes that could still reach a majority both ways.
 // cuts is how many faults left somebody such a majority for long enough to use
 // it: they were seen to work, lasted for settleWithin, and nothing else was
 // broken meanwhile (a majority one of whose nodes is dead is none).
-func served(h *history.Raw, nodes []string, evidence []Evidence) (ops, cuts int) {
+func Served(h *history.Raw, nodes []string, evidence []Fault) (ops, cuts int) {
 	for i, e := range evidence {
 		side := majoritySide(nodes, e.Step)
 		if !e.Verified || len(side) == 0 || e.To-e.From < int64(settleWithin) || overlapped(evidence, i) {
@@ -36,9 +36,9 @@ func served(h *history.Raw, nodes []string, evidence []Evidence) (ops, cuts int)
 }
 
 // overlapped reports whether another fault was under way during the i-th.
-func overlapped(evidence []Evidence, i int) bool {
+func overlapped(evidence []Fault, i int) bool {
 	others := slices.Delete(slices.Clone(evidence), i, i+1)
-	return slices.ContainsFunc(others, func(e Evidence) bool { return e.Applied && e.From < evidence[i].To && evidence[i].From < e.To })
+	return slices.ContainsFunc(others, func(e Fault) bool { return e.Applied && e.From < evidence[i].To && evidence[i].From < e.To })
 }
 
 // majoritySide are the nodes from which a majority (with the node itself) can be

@@ -1,0 +1,67 @@
+package report
+
+// This file gives all that the test harness has found against a store one form. The verdict of a run, its printed
+// summary and the grouping of a sweep's failures are made from that form, and need not know the kinds of finding.
+
+import (
+	"cmp"
+	"slices"
+
+	"pinyon/engine/spec"
+)
+
+// A Failure is one finding of a run's checks, such as a crash or lost writes.
+type Failure struct {
+	Verdict string // the verdict that it gives the run: "violation", Crashed or Unavailable
+	Text    string // what happened
+	Symptom string // what it can have in common with the failures of other runs, once its numbers are removed
+	At      int64  // when it happened, in ns since the run started; 0 if that is not known
+	Log     string // the file in the run's directory that tells more, or ""
+	Allowed bool   // the user or the store's claim allows it, so it does not fail the run
+
+	_ struct{}
+}
+
+// Failures lists the findings of a run's checks, the most severe first. A nil Run has none.
+func (r *Run) Failures() (list []Failure) {
+	if r == nil {
+		return nil
+	}
+	violation := spec.Violation.String()
+	if r.Violation != "" {
+		list = append(list, Failure{Verdict: violation, Text: r.Violation, Symptom: r.Violation})
+	}
+	if r.Lost != nil {
+		list = append(list, Failure{
+			Verdict: violation, Text: r.Lost.String(), Symptom: "acknowledged writes are lost", Allowed: !r.Lost.Fails,
+		})
+	}
+	if r.Diverged != "" {
+		list = append(list, Failure{Verdict: violation, Text: r.Diverged, Symptom: r.Diverged})
+	}
+	for _, c := range r.Crashes {
+		symptom := cmp.Or(c.Message, c.Status)
+		list = append(list, Failure{
+			Verdict: Crashed, Text: c.String(), Symptom: symptom, At: c.At, Log: c.Log, Allowed: c.Allowed,
+		})
+	}
+	for _, u := range r.Unavailable {
+		symptom := "a node serves no " + u.Missed
+		if u.Node == "" {
+			symptom = "no node serves a " + u.Missed
+		}
+		list = append(list, Failure{
+			Verdict: Unavailable, Text: u.String(), Symptom: symptom, Log: u.Log, Allowed: u.Allowed,
+		})
+	}
+	return list
+}
+
+// WorstFailure returns the first of Failures that is not allowed, or nil if there is none.
+func (r *Run) WorstFailure() *Failure {
+	list := r.Failures()
+	if i := slices.IndexFunc(list, func(f Failure) bool { return !f.Allowed }); i >= 0 {
+		return &list[i]
+	}
+	return nil
+}

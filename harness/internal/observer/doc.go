@@ -1,0 +1,6 @@
+// Package observer gathers the statistics of a run while it goes on, and prints those on which a user acts. None of
+// them affects a verdict.
+//
+// Start returns an Observer, which listens to the clients' attempts and searches the nodes' logs for errors. It passes
+// both to package runstats, which does the computing.
+package observer
