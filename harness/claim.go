@@ -1,12 +1,8 @@
 package harness
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
-	"path"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +10,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/faultsupport"
 	"pinyon/harness/internal/workload"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
@@ -127,23 +124,11 @@ func (c *Claim) dropWhatCannotApply(sent adapter.Claim) {
 // checkFaultFields validates what a claim says about actions, damage, logs, files and varied options. The error
 // begins with the name of the field.
 func (c Claim) checkFaultFields() error {
-	if err := c.checkActions(); err != nil {
-		return fmt.Errorf("actions: %w", err)
+	declared := faultsupport.Declarations{
+		Actions: c.Actions, Survives: c.Survives, LogErrors: c.LogErrors, Moments: c.Moments, Files: c.Files,
 	}
-	for _, kind := range c.Survives {
-		if !kind.OnNodes() && !kind.OnLinks() {
-			return fmt.Errorf("survives: unknown fault %q; expected a kind such as power, torn-power or flip-bit "+
-				"(see pinyon faults)", kind)
-		}
-	}
-	if err := cmp.Or(checkLogPatterns("log_errors", c.LogErrors), checkLogPatterns("moments", c.Moments)); err != nil {
+	if err := declared.Check(); err != nil {
 		return err
-	}
-	for _, pattern := range c.Files {
-		if _, err := path.Match(pattern, ""); err != nil || !filepath.IsLocal(pattern) {
-			return fmt.Errorf("files: invalid pattern %q; expected a name or a path inside the data directory, "+
-				"such as *.wal or snap/*", pattern)
-		}
 	}
 	for _, option := range c.Options {
 		for _, value := range option.Vary {
@@ -154,54 +139,6 @@ func (c Claim) checkFaultFields() error {
 		}
 	}
 	return nil
-}
-
-// checkLogPatterns validates the regular expressions in one field of a claim.
-func checkLogPatterns(field string, patterns []string) error {
-	for _, pattern := range patterns {
-		compiled, err := regexp.Compile(pattern)
-		if err != nil {
-			return fmt.Errorf("%s: %w", field, err)
-		}
-		if compiled.MatchString("") {
-			return fmt.Errorf("%s: %q matches even an empty line; expected words from the log", field, pattern)
-		}
-	}
-	return nil
-}
-
-// actionName matches the valid names of actions, which are at most maxActionName bytes long.
-var actionName = regexp.MustCompile(`^[a-z][a-z0-9-]*$`)
-
-const maxActionName = 40
-
-// checkActions validates the names of the claim's actions.
-func (c Claim) checkActions() error {
-	seen := map[string]bool{}
-	for _, action := range c.Actions {
-		name := action.Name
-		switch {
-		case !actionName.MatchString(name) || len(name) > maxActionName:
-			return fmt.Errorf("invalid name %q; expected a lowercase letter, then lowercase letters, digits and "+
-				"hyphens, at most %d in all", name, maxActionName)
-		case seen[name]:
-			return fmt.Errorf("%s is listed twice", name)
-		case isBuiltInFault(name): // --faults takes both
-			return fmt.Errorf("%s is the name of a built-in fault; choose another", name)
-		}
-		seen[name] = true
-	}
-	if seen[adapter.RemoveMember] != seen[adapter.AddMember] {
-		return fmt.Errorf("%s and %s work only together; list both or neither", adapter.RemoveMember, adapter.AddMember)
-	}
-	return nil
-}
-
-// isBuiltInFault reports whether name is that of a kind of fault, or of a profile.
-func isBuiltInFault(name string) bool {
-	profiles := slices.Concat(faultnet.Profiles(), faultnet.StoreProfiles())
-	return slices.ContainsFunc(profiles, func(p faultnet.Profile) bool { return p.Name == name }) ||
-		slices.Contains(faultnet.Kinds(), faultnet.Kind(name)) || name == string(faultnet.Command) || name == "all"
 }
 
 // hasAction reports whether the claim declares the action with this name.

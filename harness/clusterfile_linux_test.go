@@ -333,11 +333,11 @@ func TestActionsAndSettingsOfAClusterFile(t *testing.T) {
 		}
 	}
 	described := c.target.(*clusterFileTarget)
-	described.config.Options = map[string]string{"BATCH": "3"}
-	if got := described.settingVariables(); len(got) != 1 || got[0] != "BATCH=3" {
+	described.Options = map[string]string{"BATCH": "3"}
+	if got := described.Nodes.Command(c.Spec("n1")).Env; !slices.Contains(got, "BATCH=3") {
 		t.Errorf("with an option, the commands get %q", got)
 	}
-	if options := described.adapterConfig(described.config).Options; len(options) > 0 {
+	if options := described.file.parsed.AdapterConfig(adapter.Config{Options: described.Options}).Options; len(options) > 0 {
 		t.Errorf("the adapter gets the file's settings: %v", options)
 	}
 }

@@ -2,31 +2,18 @@ package harness
 
 // This file makes a Target of a cluster file. The file supplies the commands that start the nodes. The clients come
 // from an adapter, which attaches to the started nodes just as it would to a store that was already running.
-//
-// The work is spread over four more files. clusterfile_commands.go runs the file's commands on the nodes,
-// clusterfile_startup.go waits for the nodes and explains why one did not come up, clusterfile_promises.go has the
-// store's actions and settings, and clusterfile_running.go keeps a cluster running outside a run.
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"maps"
-	"net/netip"
-	"slices"
-	"sync/atomic"
-	"time"
 
-	"pinyon/faultnet"
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/adapterproc"
 	"pinyon/harness/internal/cluster"
+	"pinyon/harness/internal/clusterfile"
 	"pinyon/harness/internal/privatenet"
 	"pinyon/harness/internal/process"
 )
-
-// defaultClusterStartup is how long the nodes of a cluster file may take to start, unless the file says otherwise.
-const defaultClusterStartup = time.Minute
 
 // clusterFileTarget is the Target of a cluster file. ClusterTarget returns one that has no nodes yet. For each
 // run, moveTo makes a copy that belongs to that run's nodes.
@@ -37,14 +24,11 @@ type clusterFileTarget struct {
 	claim          Claim
 
 	// The other fields are set only in a copy.
-	cluster *cluster.Cluster
-	network *privatenet.Network
-	site    Site                // the nodes' URLs, at addresses that no fault affects
-	scrub   func(string) string // hides the secrets of the URLs and of the environment
-	clients *Attached           // the adapter, once Bootstrap has attached it
-	// lastWait is what the startup was last waiting for, to explain a failure.
-	lastWait atomic.Pointer[startupWait]
-	standIns atomic.Int64 // counts the calls of standInForLeader
+	*clusterfile.Nodes // supplies Ping, Bootstrap, Leader, Recover and Act
+	cluster            *cluster.Cluster
+	network            *privatenet.Network
+	site               Site      // the nodes' URLs, at addresses that no fault affects
+	clients            *Attached // the adapter, once Bootstrap has attached it
 }
 
 // ClusterTarget returns the store that a cluster file describes. adapterCommand is a program and its arguments; it
@@ -53,16 +37,16 @@ type clusterFileTarget struct {
 func ClusterTarget(
 	ctx context.Context, file *ClusterFile, adapterCommand []string, config adapter.Config,
 ) (Target, error) {
-	if err := file.checkSettings(config.Options); err != nil {
+	if err := file.parsed.CheckSettings(config.Options); err != nil {
 		return nil, err
 	}
 	d := &clusterFileTarget{file: file, adapterCommand: adapterCommand, config: config}
 	// Each run has an adapter process of its own. This one is only asked for the claim, so it needs no private
 	// network: the empty placement is this machine as it is. The Site serves only to hide the environment's
 	// secrets.
-	config = d.adapterConfig(config)
-	site := Site{env: file.env}
-	program, err := openProgram(ctx, adapterCommand, config, site.scrubber(), adapterproc.SupervisedAt(process.Placement{}, file.env))
+	config = d.file.parsed.AdapterConfig(config)
+	site := Site{env: file.parsed.Env}
+	program, err := openProgram(ctx, adapterCommand, config, site.scrubber(), adapterproc.SupervisedAt(process.Placement{}, file.parsed.Env))
 	if err != nil {
 		return nil, err
 	}
@@ -73,104 +57,73 @@ func ClusterTarget(
 	return d, nil
 }
 
-// adapterConfig adds the file's workload and options to what the user has chosen. Disposable tells the adapter
-// that the whole store is Pinyon's own, and is thrown away afterwards.
-func (d *clusterFileTarget) adapterConfig(chosen adapter.Config) adapter.Config {
-	options := maps.Clone(d.file.options)
-	maps.Copy(options, chosen.Options)
-	for _, setting := range d.file.settings {
-		delete(options, setting.Name) // these are for the file's commands
-	}
-	return adapter.Config{
-		Attach:     true,
-		Disposable: true,
-		Workload:   cmp.Or(chosen.Workload, d.file.workload),
-		Options:    options,
-	}
-}
-
-// overrideClaim returns an adapter's claim with the file's settings. The adapter knows the operations and what they
-// promise, but how the nodes behave is for the file alone to say.
-func (f *ClusterFile) overrideClaim(c Claim) Claim {
-	c.Name = f.name
-	c.Nodes = cmp.Or(f.claim.Nodes, 3)
-	c.Startup = cmp.Or(f.claim.Startup, defaultClusterStartup)
-	c.Unprivileged = f.claim.Unprivileged
-	c.AllowCrashes = f.claim.AllowCrashes
-	c.Leaderless = f.leader == ""
-	c.Recovers = f.recover != ""
-	// On a private network, faults reach the links whatever addresses the nodes use. The file's commands choose
-	// the ports, so the harness assigns no further ones.
-	c.Direct = false
-	c.Ports = nil
-	// Faults that aim at the leader are then allowed even if the store is Leaderless; see standInForLeader.
-	c.fromClusterFile = true
-
-	c.Failover = cmp.Or(f.claim.Failover, c.Failover)
-	c.Timeout = cmp.Or(f.claim.Timeout, c.Timeout)
-	c.Keys = cmp.Or(f.claim.Keys, c.Keys)
-	c.Rate = cmp.Or(f.claim.Rate, c.Rate)
-	c.Model = cmp.Or(f.claim.Model, c.Model)
-	c.Level = cmp.Or(f.claim.Level, c.Level)
-	if f.claim.Oracles != nil {
-		c.Oracles = f.claim.Oracles
-	}
-	f.overridePromises(&c)
-	c.origins = f.overrideOrigins(c.origins)
-	return c
-}
-
 // moveTo returns the copy of the target for the cluster c, whose private network exists but has no process yet.
 func (d *clusterFileTarget) moveTo(_ context.Context, c *cluster.Cluster, network *privatenet.Network) (Target, error) {
 	moved := &clusterFileTarget{file: d.file, adapterCommand: d.adapterCommand, config: d.config,
 		claim: d.claim, cluster: c, network: network}
+	moved.Nodes = d.file.parsed.On(c, network)
 	var err error
-	moved.site, err = d.file.site(c.Topology.Nodes, moved.ipOf)
-	moved.scrub = moved.site.scrubber()
+	moved.site, err = d.file.site(c.Topology.Nodes, moved.IPOf)
+	moved.Options = d.config.Options
+	moved.Server = d.config.Server
+	moved.URLs = moved.site.nodes()
+	moved.Scrub = moved.site.scrubber()
+	moved.Attach = func(ctx context.Context) (retry bool, err error) {
+		err = moved.attachAndCreate(ctx)
+		return !errors.Is(err, ErrWorkload) && !errors.Is(err, ErrOption), err
+	}
 	for _, id := range c.Topology.Nodes {
-		c.Log(id).Scrub = moved.scrub
+		c.Log(id).Scrub = moved.Scrub
 	}
 	return moved, err
 }
 
 // extendStore adds what the cluster knows only of a store from a cluster file.
 func (d *clusterFileTarget) extendStore(store *cluster.Store) {
-	store.Ready = d.checkReady
-	store.Explain = d.startAndExplain
-	store.StandIn = d.standInForLeader
+	store.Ready = d.CheckReady
+	store.Explain = d.StartAndExplain
+	store.StandIn = d.StandInForLeader
 	store.Secrets = d.site.secrets()
 	store.Scripted = true
 }
 
-// ipOf returns a node's own IP address.
-func (d *clusterFileTarget) ipOf(node string) string {
-	return d.network.IP(faultnet.Link{From: cluster.Admin, To: node}).String()
-}
-
-// nodeAt returns the node that has the given IP address, or "".
-func (d *clusterFileTarget) nodeAt(ip string) string {
-	nodes := d.cluster.Topology.Nodes
-	if i := slices.IndexFunc(nodes, func(node string) bool { return d.ipOf(node) == ip }); i >= 0 {
-		return nodes[i]
-	}
-	return ""
-}
-
-// ipIn returns the IP address of an address of the form IP:PORT, as the cluster passes to a Target. The port means
-// nothing for a cluster file, whose URL has its own.
-func ipIn(address string) string {
-	parsed, _ := netip.ParseAddrPort(address)
-	return parsed.Addr().String()
-}
-
 func (d *clusterFileTarget) Claim() Claim { return d.claim }
+
+// Command returns the file's start command for a node.
+func (d *clusterFileTarget) Command(node NodeSpec) (Command, error) {
+	return Command(d.Nodes.Command(cluster.NodeSpec(node))), nil
+}
+
+// attachAndCreate makes one attempt to attach the adapter and create the run's table or prefix. On success the
+// adapter becomes d.clients, the source of the run's clients. Each attempt has a new adapter process, since an
+// adapter expects only one attach call.
+func (d *clusterFileTarget) attachAndCreate(ctx context.Context) error {
+	attached, err := d.attach(ctx, d.config)
+	if err != nil {
+		return err
+	}
+	if err := attached.Create(ctx); err != nil {
+		return errors.Join(err, attached.program.Close())
+	}
+	d.clients = attached
+	return nil
+}
+
+// attach starts the adapter inside the network, and has it contact the nodes.
+func (d *clusterFileTarget) attach(ctx context.Context, config adapter.Config) (*Attached, error) {
+	// The context of Bootstrap carries bare addresses, which would replace the URLs in the adapter's request.
+	ctx = cluster.ContextWithRoutes(ctx, "", nil)
+	// The adapter runs on the clients' host, with the file's environment variables.
+	start := adapterproc.SupervisedAt(cluster.PlaceClients(d.network), d.file.parsed.Env)
+	return attachWith(ctx, d.adapterCommand, d.file.parsed.AdapterConfig(config), d.site, start)
+}
 
 // Connect translates the client's addresses to URLs, and passes them to the adapter. Each client has IP addresses of
 // its own for the nodes, by which the network applies the faults of that client's links.
 func (d *clusterFileTarget) Connect(ctx context.Context, name, _ string) (Client, error) {
 	ownNode, addresses := Routes(ctx)
 	nodes := d.cluster.Topology.Nodes
-	site, err := d.file.site(nodes, func(node string) string { return ipIn(addresses[node][adapter.ClientPort]) })
+	site, err := d.file.site(nodes, func(node string) string { return clusterfile.IPIn(addresses[node][adapter.ClientPort]) })
 	if err != nil {
 		return nil, err
 	}
@@ -200,7 +153,7 @@ func (d *clusterFileTarget) applyRevisedClaim(c *Config, givenMix Mix) error {
 	if err := c.checkEndless(); err != nil {
 		return err
 	}
-	if d.file.claim.Level == "" { // a level in the file applies to all reads, like --level
+	if d.file.Level() == "" { // a level in the file applies to all reads, like --level
 		if err := d.clients.allowStaleReplicaReads(c); err != nil {
 			return err
 		}
@@ -208,14 +161,6 @@ func (d *clusterFileTarget) applyRevisedClaim(c *Config, givenMix Mix) error {
 	c.reportRevisions(planned)
 	// The run's directory keeps a copy of each definition that is a YAML file. Only at this point are they final.
 	return c.copyDefinitionFiles()
-}
-
-// standInForLeader returns the node that a fault hits in place of the leader, if the file cannot name one. Profiles
-// such as kill aim about half of their faults at the leader, and those should not be lost. The nodes take turns.
-func (d *clusterFileTarget) standInForLeader() string {
-	nodes := d.cluster.Topology.Nodes
-	turn := d.standIns.Add(1) - 1
-	return nodes[turn%int64(len(nodes))]
 }
 
 // Err says why the adapter answers no more, or returns nil.

@@ -1,6 +1,6 @@
 package harness
 
-// This file tests the reading of cluster files.
+// This file tests what a cluster file makes of its URLs and of its adapter's claim.
 
 import (
 	"errors"
@@ -15,49 +15,16 @@ import (
 
 const shortestClusterFile = "cluster: mine\nversion: 1\nstart: serve\nurl: redis://$PINYON_IP:6379\n"
 
-func TestClusterFileErrors(t *testing.T) {
-	with := func(line string) string { return shortestClusterFile + line + "\n" }
+// The URL of a cluster file must follow the rules of ParseSite.
+func TestClusterFileWithInvalidURL(t *testing.T) {
 	replaced := func(old, new string) string { return strings.Replace(shortestClusterFile, old, new, 1) }
 	for _, c := range []struct {
 		text string
 		line int
 		want string
 	}{
-		{"- a list\n", 1, "must be a mapping"},
-		{replaced("start: serve\n", ""), 1, "missing key start"},
-		{with("bootstap: x"), 5, "did you mean"},
-		{with("start: again"), 5, "start"},
-		{with("actions: {Compact: x}"), 5, "lowercase"},
-		{with("actions: {add-member: x}"), 5, "work only together"},
-		{with("survives: [fire]"), 5, "unknown fault"},
-		{with("survives: power"), 5, "must be a list"},
-		{with("moments: ['(']"), 5, "missing closing )"},
-		{with("files: ['[']"), 5, "invalid pattern"},
-		{with("settings: {batch: [1]}"), 5, "capital letters"},
-		{with("settings: {BATCH: []}"), 5, "at least one value"},
-		{with("converges: maybe"), 5, "true or false"},
-		{replaced("version: 1", "version: 2"), 2, "a later release of Pinyon"},
-		{replaced("mine", "../mine"), 1, "must be the store's name"},
-		{replaced("serve", "[ -d data ]"), 3, "in quotes"},
-		{with("ready:"), 5, "ready is empty"},
-		{with("nodes: 2.5"), 5, "a whole number from 1 to 99"},
-		{with("nodes: 100"), 5, "a whole number from 1 to 99"},
-		{with("rate: NaN"), 5, "a positive number"},
-		{with("start_timeout: 30"), 5, "with its unit"},
-		{with("start_order: random"), 5, "together or one-by-one"},
-		{with("unprivileged: yes"), 5, "true or false"},
-		{with("env: [A]"), 5, "must be a mapping"},
-		{with("env:\n  A: b\n  PINYON_IP: c"), 7, "does not begin with PINYON_"},
-		{with("level: linearisable"), 5, "linearizable"},
-		{with("oracles: etcd"), 5, "must be a list"},
 		{replaced("redis://", ""), 4, "has no scheme"},
-		{replaced("//", "//:hunter2$x@"), 4, "write a dollar sign as %24"},
 		{replaced("//", "//:hunter2/x@"), 4, "is malformed"},
-		{replaced("$PINYON_IP", ":hunter2@localhost"), 4, "must be $PINYON_IP"},
-		{replaced("$PINYON_IP", "n1"), 4, "must be $PINYON_IP"},
-		{replaced("$PINYON_IP", "10.0.0.1"), 4, "must be $PINYON_IP"},
-		{replaced("$PINYON_IP", "$PINYON_NODE"), 4, "must be $PINYON_IP"},
-		{with("endpoint: http://localhost:9000"), 5, "the host in endpoint"},
 	} {
 		_, err := ParseClusterFile("mine.yaml", []byte(c.text))
 		located, ok := errors.AsType[*history.Error](err)

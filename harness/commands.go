@@ -17,6 +17,7 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/cluster"
+	"pinyon/harness/internal/clusterfile"
 	"pinyon/harness/internal/nodelog"
 	"pinyon/harness/internal/process"
 	"pinyon/internal/phrase"
@@ -165,7 +166,7 @@ func (c *deployment) addressForCommands(id string) string {
 		}
 		return ""
 	case c.target.Claim().fromClusterFile: // only the file knows the ports
-		return ipIn(address)
+		return clusterfile.IPIn(address)
 	}
 	return address
 }

@@ -129,7 +129,7 @@ func (c *Config) checkEndless() error {
 // level. That can be so for an attached store, and for a cluster file once its adapter has attached.
 func hasReplica(t Target) bool {
 	if d, ok := t.(*clusterFileTarget); ok { // a level in the cluster file applies to its replicas too
-		return d.clients != nil && d.file.claim.Level == "" && hasReplica(d.clients)
+		return d.clients != nil && d.file.Level() == "" && hasReplica(d.clients)
 	}
 	a, ok := t.(*Attached)
 	return ok && len(a.replicas()) > 0

@@ -12,9 +12,10 @@ import (
 )
 
 func TestSettingsTakeOnlyListedValuesAndPlainWords(t *testing.T) {
-	file := &ClusterFile{settings: []adapter.Option{{Name: "MODE", Vary: []string{"", "--fast --loose"}}}}
+	file := &ClusterFile{}
+	file.parsed.Settings = []adapter.Option{{Name: "MODE", Vary: []string{"", "--fast --loose"}}}
 	for _, value := range []string{"", "--fast --loose", "50", "1.5s", "write-back"} {
-		must(t, file.checkSettings(map[string]string{"MODE": value}))
+		must(t, file.parsed.CheckSettings(map[string]string{"MODE": value}))
 	}
 	for _, value := range []string{"--fast", "1 --data-dir=x", "a[$(id)]", "/tmp", "..", "1\n2"} {
 		config := adapter.Config{Options: map[string]string{"MODE": value}}

@@ -6,7 +6,6 @@ package harness
 
 import (
 	"fmt"
-	"maps"
 	"math"
 	"reflect"
 	"slices"
@@ -173,17 +172,6 @@ func originsInWorkload(sent adapter.Claim, chosen adapter.Workload) map[string]s
 		if isOwn {
 			origins[name] = FromWorkload
 		}
-	}
-	return origins
-}
-
-// overrideOrigins returns the origins of an adapter's claim, with the file as the origin of whatever it sets.
-func (f *ClusterFile) overrideOrigins(ofClaim map[string]string) map[string]string {
-	origins := map[string]string{"nodes": FromDefault} // the adapter's number of nodes does not apply
-	maps.Copy(origins, ofClaim)
-	settingOfKey := strings.NewReplacer("_", "-", "oracles", "oracle", "converges", "converge")
-	for _, key := range f.keys {
-		origins[settingOfKey.Replace(key)] = FromClusterFile
 	}
 	return origins
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/clusterfile"
 )
 
 // sampleFields has a value for each field of a claim or a workload for which the plain sample of its type would only
@@ -92,15 +93,16 @@ func TestEveryKeyOfAClusterFileHasAnEffect(t *testing.T) {
 		}
 		claim := f.overrideClaim(Claim{Model: "kv"})
 		claim.origins = nil
-		config := (&clusterFileTarget{file: f}).adapterConfig(adapter.Config{})
-		nodes := []any{f.setup, f.start, f.ready, f.bootstrap, f.oneByOne, f.env, f.url, f.endpoint}
+		config := f.parsed.AdapterConfig(adapter.Config{})
+		p := f.parsed
+		nodes := []any{p.Setup, p.Start, p.Ready, p.Bootstrap, p.OneByOne, p.Env, p.URL, p.Endpoint}
 		return fmt.Sprintf("%#v %#v %#v", claim, config, nodes), nil
 	}
 	before, err := effect(plain)
 	must(t, err)
 	samples := []string{"7", "7s", "true", "one-by-one", "set", "sequential", "[etcd]", "[power]", "{sample: x}",
 		"{SAMPLE: [1, 2]}", "redis://$PINYON_IP:2"}
-	for _, key := range clusterFileKeys {
+	for _, key := range clusterfile.KnownKeys {
 		accepted := 0
 		for _, sample := range samples {
 			keys := maps.Clone(plain)

@@ -25,6 +25,6 @@ func init() {
 			"No command gets an empty path for a running store.",
 			"harness/internal/faultsupport/refusals.go", `a.Foreign && suffix != "ADDRESS"`, `a.Foreign && suffix == ""`),
 		lab("TestSettingsTakeOnlyListedValuesAndPlainWords", "An option cannot add arguments to a cluster's commands.",
-			"harness/clusterfile_promises.go", `!plainWord.MatchString(value)`, `false`),
+			"harness/internal/clusterfile/promises.go", `!plainWord.MatchString(value)`, `false`),
 	})
 }

@@ -29,7 +29,7 @@ func init() {
 			"harness/recovery.go", `n.recovery.faultsInUse > 0`, `false`),
 		by("harness", "TestFaultsReachAForkedServer", "A start command may exit and leave its server running.",
 			"harness/internal/process/supervisor_linux.go", `command.MayFork && status == 0`, `false`),
-		by("harness", "TestClusterFileErrors", "A cluster file's URL leads to a different address for each node.",
-			"harness/clusterfile.go", `site.nodes()[0].Hostname() != trialIP`, `false`),
+		by("harness/internal/clusterfile", "TestClusterFileErrors", "A cluster file's URL leads to a different address for each node.",
+			"harness/internal/clusterfile/file.go", `nodes[0].Hostname() != trialIP`, `false`),
 	})
 }

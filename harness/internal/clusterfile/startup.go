@@ -1,4 +1,4 @@
-package harness
+package clusterfile
 
 // This file brings up the nodes of a cluster file, and explains why one did not come up. The startup has these steps:
 //
@@ -7,7 +7,7 @@ package harness
 //  3. The bootstrap command runs on the first node.
 //  4. The adapter attaches and creates its table or prefix. It is tried again until the store accepts that.
 //
-// The cluster carries out the steps, by calling Ping, checkReady and Bootstrap below. Each notes in d.lastWait what
+// The cluster carries out the steps, by calling Ping, CheckReady and Bootstrap below. Each notes in d.lastWait what
 // it has waited for in vain. Since they run one after the other, the last such wait is why the startup failed.
 
 import (
@@ -20,8 +20,6 @@ import (
 	"time"
 	"unicode"
 
-	"pinyon/harness/adapter"
-	"pinyon/harness/internal/adapterproc"
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/nodelog"
@@ -50,7 +48,7 @@ type startupWait struct {
 
 // noteWait records a wait that has failed, and returns its problem. An attempt that the time limit cut off does not
 // replace an earlier attempt at the same goal, whose error says more.
-func (d *clusterFileTarget) noteWait(ctx context.Context, wait startupWait) error {
+func (d *Nodes) noteWait(ctx context.Context, wait startupWait) error {
 	earlier := d.lastWait.Load()
 	if ctx.Err() == nil || earlier == nil || earlier.goal != wait.goal || earlier.node != wait.node && !wait.allUp {
 		d.lastWait.Store(&wait)
@@ -59,7 +57,7 @@ func (d *clusterFileTarget) noteWait(ctx context.Context, wait startupWait) erro
 }
 
 // forgetWait drops the noted wait if it was for this node and command, whose goal has now been reached.
-func (d *clusterFileTarget) forgetWait(node, key string) {
+func (d *Nodes) forgetWait(node, key string) {
 	if noted := d.lastWait.Load(); noted != nil && noted.node == node && noted.key == key {
 		d.lastWait.CompareAndSwap(noted, nil)
 	}
@@ -67,25 +65,24 @@ func (d *clusterFileTarget) forgetWait(node, key string) {
 
 // Ping succeeds if the node's processes are running and listen on the port of its URL. It does not connect, because
 // the kernel would accept a connection even for a paused server, and because the port may be one for UDP.
-func (d *clusterFileTarget) Ping(ctx context.Context, address string) error {
+func (d *Nodes) Ping(ctx context.Context, address string) error {
 	// The address is IP:PORT, of which only the IP address counts: it tells which node is meant.
-	id := d.nodeAt(ipIn(address))
-	// site.nodes() has the URL of each node, in the order of the topology.
-	portText := d.site.nodes()[slices.Index(d.cluster.Topology.Nodes, id)].Port()
+	id := d.nodeAt(IPIn(address))
+	portText := d.URLs[slices.Index(d.cluster.Topology.Nodes, id)].Port()
 	problem := d.whyNotListening(id, portText)
 	if problem == nil {
 		d.forgetWait(id, "start")
 		return nil
 	}
-	goal := "the server to listen on " + d.ipOf(id)
+	goal := "the server to listen on " + d.IPOf(id)
 	if portText != "" {
 		goal += ":" + portText
 	}
-	return d.noteWait(ctx, startupWait{node: id, goal: goal, key: "start", script: d.file.start, problem: problem})
+	return d.noteWait(ctx, startupWait{node: id, goal: goal, key: "start", script: d.file.Start, problem: problem})
 }
 
 // whyNotListening returns nil if a node can be reached on a port. If portText is empty, any port will do.
-func (d *clusterFileTarget) whyNotListening(id, portText string) error {
+func (d *Nodes) whyNotListening(id, portText string) error {
 	server := d.cluster.Process(id)
 	if !server.Alive() {
 		return errors.New("its processes have exited")
@@ -113,42 +110,42 @@ func (d *clusterFileTarget) whyNotListening(id, portText string) error {
 	return fmt.Errorf("it listens on %s", phrase.And(slices.Compact(others)))
 }
 
-// checkReady runs the file's ready command on a node, if there is one.
-func (d *clusterFileTarget) checkReady(ctx context.Context, id string) error {
-	if d.file.ready == "" {
+// CheckReady runs the file's ready command on a node, if there is one.
+func (d *Nodes) CheckReady(ctx context.Context, id string) error {
+	if d.file.Ready == "" {
 		return nil
 	}
 	attempt, cancel := context.WithTimeout(ctx, readyCommandWithin)
 	defer cancel()
-	_, err := d.runOnNode(attempt, id, d.file.ready)
+	_, err := d.runOnNode(attempt, id, d.file.Ready)
 	if err == nil {
 		d.forgetWait(id, "ready")
 		return nil
 	}
 	return d.noteWait(ctx,
-		startupWait{node: id, goal: "the ready command to succeed", key: "ready", script: d.file.ready, problem: err})
+		startupWait{node: id, goal: "the ready command to succeed", key: "ready", script: d.file.Ready, problem: err})
 }
 
 // Bootstrap runs the file's bootstrap command, and attaches the adapter.
-func (d *clusterFileTarget) Bootstrap(ctx context.Context, _ map[string]string) error {
+func (d *Nodes) Bootstrap(ctx context.Context, _ map[string]string) error {
 	first := d.cluster.Topology.Nodes[0]
-	if d.file.bootstrap != "" {
-		if err := d.runAndLog(ctx, first, "bootstrap", d.file.bootstrap); err != nil {
+	if d.file.Bootstrap != "" {
+		if err := d.runAndLog(ctx, first, "bootstrap", d.file.Bootstrap); err != nil {
 			return d.noteWait(ctx, startupWait{node: first, goal: "the bootstrap command to succeed",
-				key: "bootstrap", script: d.file.bootstrap, problem: err})
+				key: "bootstrap", script: d.file.Bootstrap, problem: err})
 		}
 	}
 	for {
-		err := d.attachAndCreate(ctx)
+		retry, err := d.Attach(ctx)
 		if err == nil {
 			return nil
 		}
-		if errors.Is(err, ErrWorkload) || errors.Is(err, ErrOption) {
+		if !retry {
 			d.lastWait.Store(nil) // the nodes are up; it is the user's choice that does not suit them
 			return err
 		}
 		err = d.noteWait(ctx, startupWait{node: d.nodeBlamedBy(err), goal: "the adapter to connect to all nodes and write",
-			key: "start", script: d.file.start, problem: err, allUp: true})
+			key: "start", script: d.file.Start, problem: err, allUp: true})
 		if !async.Sleep(ctx, attachRetryPause) {
 			return err
 		}
@@ -156,7 +153,7 @@ func (d *clusterFileTarget) Bootstrap(ctx context.Context, _ map[string]string) 
 }
 
 // nodeBlamedBy returns the last node whose name or address is in an adapter's error, or else the first node.
-func (d *clusterFileTarget) nodeBlamedBy(err error) string {
+func (d *Nodes) nodeBlamedBy(err error) string {
 	text := err.Error()
 	// The harness begins the error with the URLs of all nodes, which says nothing about any one of them.
 	if _, reason, found := strings.Cut(text, ": "); found {
@@ -175,7 +172,7 @@ func (d *clusterFileTarget) nodeBlamedBy(err error) string {
 }
 
 // loopbackPorts returns the ports on which a node listens only on loopback.
-func (d *clusterFileTarget) loopbackPorts(id string) []string {
+func (d *Nodes) loopbackPorts(id string) []string {
 	listeners := sockets.ListenersSeenBy(d.cluster.Process(id).Supervisor)
 	var ports []string
 	for _, l := range listeners {
@@ -188,33 +185,9 @@ func (d *clusterFileTarget) loopbackPorts(id string) []string {
 	return slices.Compact(ports)
 }
 
-// attachAndCreate makes one attempt to attach the adapter and create the run's table or prefix. On success the
-// adapter becomes d.clients, the source of the run's clients. Each attempt has a new adapter process, since an
-// adapter expects only one attach call.
-func (d *clusterFileTarget) attachAndCreate(ctx context.Context) error {
-	attached, err := d.attach(ctx, d.config)
-	if err != nil {
-		return err
-	}
-	if err := attached.Create(ctx); err != nil {
-		return errors.Join(err, attached.program.Close())
-	}
-	d.clients = attached
-	return nil
-}
-
-// attach starts the adapter inside the network, and has it contact the nodes.
-func (d *clusterFileTarget) attach(ctx context.Context, config adapter.Config) (*Attached, error) {
-	// The context of Bootstrap carries bare addresses, which would replace the URLs in the adapter's request.
-	ctx = cluster.ContextWithRoutes(ctx, "", nil)
-	// The adapter runs on the clients' host, with the file's environment variables.
-	start := adapterproc.SupervisedAt(cluster.PlaceClients(d.network), d.file.env)
-	return attachWith(ctx, d.adapterCommand, d.adapterConfig(config), d.site, start)
-}
-
-// startAndExplain starts the cluster. It gives up as soon as any node exits, since the others may be waiting for
+// StartAndExplain starts the cluster. It gives up as soon as any node exits, since the others may be waiting for
 // that node. The error names the node and the command, and shows the end of the node's log.
-func (d *clusterFileTarget) startAndExplain(ctx context.Context, start func(context.Context) error) error {
+func (d *Nodes) StartAndExplain(ctx context.Context, start func(context.Context) error) error {
 	starting, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
@@ -236,12 +209,12 @@ func (d *clusterFileTarget) startAndExplain(ctx context.Context, start func(cont
 }
 
 // failedWait finds the reason why the startup failed. It returns nil if no command of the file is at fault.
-func (d *clusterFileTarget) failedWait() *startupWait {
+func (d *Nodes) failedWait() *startupWait {
 	nodes := d.cluster.Topology.Nodes
 	if i := slices.IndexFunc(nodes, d.cluster.Crashed); i >= 0 {
 		problem := fmt.Errorf("its processes ended with %v", d.cluster.Process(nodes[i]).Err)
 		return &startupWait{node: nodes[i], goal: "the server to start",
-			key: "start", script: d.file.start, problem: problem}
+			key: "start", script: d.file.Start, problem: problem}
 	}
 	// If a node's latest process is its setup step, the node never got as far as its start command.
 	for _, id := range nodes {
@@ -253,13 +226,13 @@ func (d *clusterFileTarget) failedWait() *startupWait {
 			problem = fmt.Errorf("it ended with %v", setup.Err)
 		}
 		return &startupWait{node: id, goal: "the setup command to succeed",
-			key: "setup", script: d.file.setup, problem: problem}
+			key: "setup", script: d.file.Setup, problem: problem}
 	}
 	return d.lastWait.Load()
 }
 
 // explain words a failed startup. timedOut says that the time limit was reached.
-func (d *clusterFileTarget) explain(wait *startupWait, timedOut bool) error {
+func (d *Nodes) explain(wait *startupWait, timedOut bool) error {
 	var text strings.Builder
 	if wait.allUp {
 		text.WriteString("all nodes are up, but no write succeeded")
@@ -267,10 +240,10 @@ func (d *clusterFileTarget) explain(wait *startupWait, timedOut bool) error {
 		fmt.Fprintf(&text, "node %s did not come up", wait.node)
 	}
 	if timedOut {
-		fmt.Fprintf(&text, " within %v (the key start_timeout sets that limit)", d.claim.Startup)
+		fmt.Fprintf(&text, " within %v (the key start_timeout sets that limit)", d.cluster.StartLimit())
 	}
 	fmt.Fprintf(&text, "\n  waiting for: %s", wait.goal)
-	fmt.Fprintf(&text, "\n  but:         %s", phrase.OneLine(d.scrub(wait.problem.Error())))
+	fmt.Fprintf(&text, "\n  but:         %s", phrase.OneLine(d.Scrub(wait.problem.Error())))
 	if wait.allUp {
 		// Nodes that cannot reach each other are up, but never form a cluster.
 		for _, id := range d.cluster.Topology.Nodes {
@@ -299,8 +272,8 @@ func (d *clusterFileTarget) explain(wait *startupWait, timedOut bool) error {
 }
 
 // quote appends lines of foreign text without their secrets, each marked as a quotation.
-func (d *clusterFileTarget) quote(text *strings.Builder, lines []string) {
+func (d *Nodes) quote(text *strings.Builder, lines []string) {
 	for _, line := range lines {
-		fmt.Fprintf(text, "\n    | %s", phrase.Printable(strings.TrimRight(d.scrub(line), "\r")))
+		fmt.Fprintf(text, "\n    | %s", phrase.Printable(strings.TrimRight(d.Scrub(line), "\r")))
 	}
 }

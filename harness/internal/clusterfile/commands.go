@@ -1,4 +1,4 @@
-package harness
+package clusterfile
 
 // This file runs the commands of a cluster file. Each runs in sh, on its node's host of the private network, and in
 // that node's data directory. Nothing is ever substituted into a command's text. The values reach it through the
@@ -29,19 +29,19 @@ const systemDirectories = ":/usr/local/sbin:/usr/sbin:/sbin"
 // environment returns the variables that a node's commands get in addition to our own. PINYON_RESTART is 1 if the
 // node has run before, and PINYON_REJOIN if it has been replaced. PINYON_SERVER is the path of the server's program,
 // if the user gave one.
-func (d *clusterFileTarget) environment(node NodeSpec) []string {
+func (d *Nodes) environment(node cluster.NodeSpec) []string {
 	oneOrEmpty := map[bool]string{true: "1", false: ""}
 	path := []string{"PATH=" + os.Getenv("PATH") + systemDirectories}
-	return slices.Concat(path, d.file.env, d.settingVariables(), []string{
+	return slices.Concat(path, d.file.Env, d.settingVariables(), []string{
 		"PINYON_NODE=" + node.ID,
-		"PINYON_IP=" + d.ipOf(node.ID),
+		"PINYON_IP=" + d.IPOf(node.ID),
 		"PINYON_DIR=" + node.Dir,
 		"PINYON_NODES=" + strings.Join(node.Nodes, ","),
-		"PINYON_IPS=" + strings.Join(algo.Map(node.Nodes, d.ipOf), ","),
+		"PINYON_IPS=" + strings.Join(algo.Map(node.Nodes, d.IPOf), ","),
 		"PINYON_RESTART=" + oneOrEmpty[node.Restart],
 		"PINYON_REJOIN=" + oneOrEmpty[node.Rejoin],
-		"PINYON_SERVER=" + cmp.Or(node.Server, d.config.Server),
-		"PINYON_FILE_DIR=" + d.file.dir,
+		"PINYON_SERVER=" + cmp.Or(node.Server, d.Server),
+		"PINYON_FILE_DIR=" + d.file.Dir,
 		"TMPDIR=" + d.network.TempDir(node.ID),
 		"PWD=" + node.Dir,
 		"HOSTNAME=" + node.ID,
@@ -49,25 +49,25 @@ func (d *clusterFileTarget) environment(node NodeSpec) []string {
 }
 
 // shell returns the command that runs a script on a node.
-func (d *clusterFileTarget) shell(script string, node NodeSpec) Command {
-	return Command{Path: "/bin/sh", Args: []string{"-c", script}, Env: d.environment(node), Dir: node.Dir}
+func (d *Nodes) shell(script string, node cluster.NodeSpec) cluster.Command {
+	return cluster.Command{Path: "/bin/sh", Args: []string{"-c", script}, Env: d.environment(node), Dir: node.Dir}
 }
 
 // Command returns the file's start command, with its setup command and its order of starting.
-func (d *clusterFileTarget) Command(node NodeSpec) (Command, error) {
-	command := d.shell(d.file.start, node)
+func (d *Nodes) Command(node cluster.NodeSpec) cluster.Command {
+	command := d.shell(d.file.Start, node)
 	// The script may exit and leave the server running as a daemon.
 	command.MayFork = true
-	if d.file.setup != "" {
-		setup := d.shell(d.file.setup, node)
+	if d.file.Setup != "" {
+		setup := d.shell(d.file.Setup, node)
 		command.Setup = []adapter.Process{{Path: setup.Path, Args: setup.Args, Env: setup.Env}}
 	}
-	if d.file.oneByOne {
+	if d.file.OneByOne {
 		// Start after the previous node responds. For the first node the list is empty.
 		position := slices.Index(node.Nodes, node.ID)
 		command.After = node.Nodes[max(0, position-1):position]
 	}
-	return command, nil
+	return command
 }
 
 // commandOutput is the end of what a command wrote, as nonblank lines.
@@ -79,7 +79,7 @@ type commandOutput struct {
 // runOnNode runs a script beside a node's server, and waits for it. It kills whatever the script leaves running, and
 // the script itself when ctx ends. The error includes the script's last line of output. variables, each NAME=VALUE,
 // are added to the usual environment.
-func (d *clusterFileTarget) runOnNode(ctx context.Context, id, script string, variables ...string) (commandOutput, error) {
+func (d *Nodes) runOnNode(ctx context.Context, id, script string, variables ...string) (commandOutput, error) {
 	// The output goes to files in memory, which leave nothing behind.
 	stdout, errStdout := process.UnnamedFile()
 	stderr, errStderr := process.UnnamedFile()
@@ -88,9 +88,9 @@ func (d *clusterFileTarget) runOnNode(ctx context.Context, id, script string, va
 	if err := errors.Join(errStdout, errStderr); err != nil {
 		return commandOutput{}, err
 	}
-	command := d.shell(script, NodeSpec(d.cluster.Spec(id)))
+	command := d.shell(script, d.cluster.Spec(id))
 	command.Env = append(command.Env, variables...)
-	running, err := d.cluster.StartBeside(id, cluster.Command(command), stdout, stderr)
+	running, err := d.cluster.StartBeside(id, command, stdout, stderr)
 	if err != nil {
 		return commandOutput{}, err
 	}
@@ -101,35 +101,35 @@ func (d *clusterFileTarget) runOnNode(ctx context.Context, id, script string, va
 	err = errors.Join(err, running.Kill())
 	output := commandOutput{stdout: nodelog.LinesOf(stdout, 0, -1), stderr: nodelog.LinesOf(stderr, 0, -1)}
 	if all := slices.Concat(output.stdout, output.stderr); err != nil && len(all) > 0 {
-		err = fmt.Errorf("%w: %s", err, phrase.OneLine(d.scrub(all[len(all)-1])))
+		err = fmt.Errorf("%w: %s", err, phrase.OneLine(d.Scrub(all[len(all)-1])))
 	}
 	return output, err
 }
 
 // runAndLog is runOnNode for a command whose output belongs in the node's log. key is the command's key in the
 // cluster file, and labels its lines there.
-func (d *clusterFileTarget) runAndLog(ctx context.Context, id, key, script string) error {
+func (d *Nodes) runAndLog(ctx context.Context, id, key, script string) error {
 	output, err := d.runOnNode(ctx, id, script)
 	d.logOutput(id, key, output)
 	return err
 }
 
 // logOutput appends the output of a command to a node's log, with a label on each line.
-func (d *clusterFileTarget) logOutput(id, label string, output commandOutput) {
+func (d *Nodes) logOutput(id, label string, output commandOutput) {
 	for _, line := range slices.Concat(output.stdout, output.stderr) {
-		fmt.Fprintf(d.cluster.Log(id), "-- %s: %s\n", label, d.scrub(line))
+		fmt.Fprintf(d.cluster.Log(id), "-- %s: %s\n", label, d.Scrub(line))
 	}
 }
 
 // Recover runs the file's recover command on one node after the other. It has no use for the nodes' addresses,
 // which are its second argument, as they are Leader's.
-func (d *clusterFileTarget) Recover(ctx context.Context, _ map[string]string) error {
+func (d *Nodes) Recover(ctx context.Context, _ map[string]string) error {
 	var errs []error
 	for _, id := range d.cluster.Topology.Nodes {
 		if !d.cluster.Process(id).Alive() {
 			continue // it has crashed, which the run reports anyway
 		}
-		if err := d.runAndLog(ctx, id, "recover", d.file.recover); err != nil {
+		if err := d.runAndLog(ctx, id, "recover", d.file.Recover); err != nil {
 			errs = append(errs, fmt.Errorf("on %s: %w", id, err))
 		}
 	}
@@ -139,7 +139,7 @@ func (d *clusterFileTarget) Recover(ctx context.Context, _ map[string]string) er
 // Leader runs the file's leader command on every node. It returns the node that most of them name, and of several
 // such nodes the first. A node whose command fails, or prints nothing, has no vote. If no node has one, the
 // error says what the command did instead.
-func (d *clusterFileTarget) Leader(ctx context.Context, _ map[string]string) (string, error) {
+func (d *Nodes) Leader(ctx context.Context, _ map[string]string) (string, error) {
 	nodes := d.cluster.Topology.Nodes
 	var mutex sync.Mutex
 	votes := map[string]int{}
@@ -154,7 +154,7 @@ func (d *clusterFileTarget) Leader(ctx context.Context, _ map[string]string) (st
 		} else if leader != "" {
 			votes[leader]++
 		} else if len(stderr) > 0 {
-			complaint = fmt.Sprintf("; on %s it wrote to standard error: %s", id, phrase.OneLine(d.scrub(stderr[len(stderr)-1])))
+			complaint = fmt.Sprintf("; on %s it wrote to standard error: %s", id, phrase.OneLine(d.Scrub(stderr[len(stderr)-1])))
 		}
 	})
 	if len(votes) == 0 {
@@ -165,12 +165,12 @@ func (d *clusterFileTarget) Leader(ctx context.Context, _ map[string]string) (st
 
 // askForLeader returns the leader as one node knows it, or "". The command prints the leader's name or IP address,
 // with or without a scheme, a port and quotation marks.
-func (d *clusterFileTarget) askForLeader(ctx context.Context, id string) (leader string, stderr []string, err error) {
+func (d *Nodes) askForLeader(ctx context.Context, id string) (leader string, stderr []string, err error) {
 	server := d.cluster.Process(id)
 	if !server.Alive() || server.Stopped() {
 		return "", nil, nil // the command would only wait for it
 	}
-	output, err := d.runOnNode(ctx, id, d.file.leader)
+	output, err := d.runOnNode(ctx, id, d.file.Leader)
 	if err != nil || len(output.stdout) == 0 {
 		return "", output.stderr, err
 	}
@@ -186,5 +186,19 @@ func (d *clusterFileTarget) askForLeader(ctx context.Context, id string) (leader
 	case d.nodeAt(host) != "":
 		return d.nodeAt(host), nil, nil
 	}
-	return "", nil, fmt.Errorf("it printed %q; expected a node's name or IP address", phrase.OneLine(d.scrub(printed)))
+	return "", nil, fmt.Errorf("it printed %q; expected a node's name or IP address", phrase.OneLine(d.Scrub(printed)))
+}
+
+// settingVariables returns the file's settings as NAME=VALUE, with the values that the user or the profile swarm has
+// chosen.
+func (d *Nodes) settingVariables() []string {
+	var variables []string
+	for _, setting := range d.file.Settings {
+		value, chosen := d.Options[setting.Name]
+		if !chosen {
+			value = setting.Default
+		}
+		variables = append(variables, setting.Name+"="+value)
+	}
+	return variables
 }

@@ -1,0 +1,12 @@
+// Package clusterfile reads a cluster file, and runs its commands. A cluster file is a short YAML document that says how
+// to start each node of a store, and at which URL a client reaches it. docs/CLUSTERS.md describes the format.
+//
+// Start with Parse, which returns a File. File.On binds it to the nodes of a cluster on a private network. The result,
+// Nodes, supplies what that cluster asks of a store: the command of each node, whether a node is up, who leads, and so
+// on. If the nodes do not come up, it explains what the startup was waiting for.
+//
+// The clients are no part of this package. They come from an adapter, which attaches to the started nodes just as it
+// would to a store that was already running.
+//
+// To add a key, list it in KnownKeys, give it a field in File, and read it in one of the reader's methods.
+package clusterfile

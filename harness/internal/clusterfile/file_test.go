@@ -1,0 +1,77 @@
+package clusterfile
+
+import (
+	"errors"
+	"net/url"
+	"strings"
+	"testing"
+
+	"pinyon/engine/history"
+)
+
+const shortestClusterFile = "cluster: mine\nversion: 1\nstart: serve\nurl: redis://$PINYON_IP:6379\n"
+
+func TestClusterFileErrors(t *testing.T) {
+	with := func(line string) string { return shortestClusterFile + line + "\n" }
+	replaced := func(old, new string) string { return strings.Replace(shortestClusterFile, old, new, 1) }
+	for _, c := range []struct {
+		text string
+		line int
+		want string
+	}{
+		{"- a list\n", 1, "must be a mapping"},
+		{replaced("start: serve\n", ""), 1, "missing key start"},
+		{with("bootstap: x"), 5, "did you mean"},
+		{with("start: again"), 5, "start"},
+		{with("actions: {Compact: x}"), 5, "lowercase"},
+		{with("actions: {add-member: x}"), 5, "work only together"},
+		{with("survives: [fire]"), 5, "unknown fault"},
+		{with("survives: power"), 5, "must be a list"},
+		{with("moments: ['(']"), 5, "missing closing )"},
+		{with("files: ['[']"), 5, "invalid pattern"},
+		{with("settings: {batch: [1]}"), 5, "capital letters"},
+		{with("settings: {BATCH: []}"), 5, "at least one value"},
+		{with("converges: maybe"), 5, "true or false"},
+		{replaced("version: 1", "version: 2"), 2, "a later release of Pinyon"},
+		{replaced("mine", "../mine"), 1, "must be the store's name"},
+		{replaced("serve", "[ -d data ]"), 3, "in quotes"},
+		{with("ready:"), 5, "ready is empty"},
+		{with("nodes: 2.5"), 5, "a whole number from 1 to 99"},
+		{with("nodes: 100"), 5, "a whole number from 1 to 99"},
+		{with("rate: NaN"), 5, "a positive number"},
+		{with("start_timeout: 30"), 5, "with its unit"},
+		{with("start_order: random"), 5, "together or one-by-one"},
+		{with("unprivileged: yes"), 5, "true or false"},
+		{with("env: [A]"), 5, "must be a mapping"},
+		{with("env:\n  A: b\n  PINYON_IP: c"), 7, "does not begin with PINYON_"},
+		{with("level: linearisable"), 5, "linearizable"},
+		{with("oracles: etcd"), 5, "must be a list"},
+		{replaced("//", "//:hunter2$x@"), 4, "write a dollar sign as %24"},
+		{replaced("$PINYON_IP", ":hunter2@localhost"), 4, "must be $PINYON_IP"},
+		{replaced("$PINYON_IP", "n1"), 4, "must be $PINYON_IP"},
+		{replaced("$PINYON_IP", "10.0.0.1"), 4, "must be $PINYON_IP"},
+		{replaced("$PINYON_IP", "$PINYON_NODE"), 4, "must be $PINYON_IP"},
+		{with("endpoint: http://localhost:9000"), 5, "the host in endpoint"},
+	} {
+		_, err := Parse("mine.yaml", []byte(c.text), parseFirstURL)
+		located, ok := errors.AsType[*history.Error](err)
+		if !ok || located.Line != c.line || !strings.Contains(err.Error(), c.want) ||
+			strings.Contains(err.Error(), "hunter2") {
+			t.Errorf("%sgives %v\nwant %q at line %d, and no password", c.text, err, c.want, c.line)
+		}
+	}
+}
+
+// parseFirstURL is enough of a ParseURLs for one node.
+func parseFirstURL(urls, endpoints []string) ([]*url.URL, error) {
+	node, err := url.Parse(append(endpoints, urls...)[0])
+	return []*url.URL{node}, err
+}
+
+func TestURLsOfEachNode(t *testing.T) {
+	file := &File{URL: "redis://$PINYON_IP/$PINYON_NODE"}
+	urls, endpoints := file.URLs([]string{"n1", "n2"}, func(node string) string { return "10.0.0." + node[1:] })
+	if got := strings.Join(urls, " "); got != "redis://10.0.0.1/n1 redis://10.0.0.2/n2" || endpoints != nil {
+		t.Errorf("got %s, and the endpoints %v", got, endpoints)
+	}
+}
