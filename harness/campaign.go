@@ -16,7 +16,9 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"
+	"pinyon/faultnet"
 	"pinyon/harness/internal/online"
+	"pinyon/harness/internal/shrink"
 	"pinyon/harness/internal/sweep"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
@@ -353,7 +355,9 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	}
 	v, subject := checked.Report.Verdict, checked.Report.Subject
 	faults := algo.Map(sum.Evidence, func(e Evidence) sweep.Fault {
-		return sweep.Fault{Step: e.Step, Label: e.Label(), Applied: e.Applied, Verified: e.Verified, From: e.From, To: e.To}
+		return sweep.Fault{
+			Step: e.Step, Label: e.Label(), Applied: e.Applied, Verified: e.Verified, From: e.From, To: e.To,
+		}
 	})
 	r.Served, r.Cuts = sweep.Served(checked.Report.Raw, Topology(cmp.Or(cfg.Nodes, claim.Nodes, 3), 0).Nodes, faults)
 	r.Against = strings.Join(append([]string{cmp.Or(cfg.Level, claim.Level, v.Level)}, cfg.oracles(claim)...), "+")
@@ -475,3 +479,31 @@ func (t Tally) String() string {
 	}
 	return s
 }
+
+// Shrunk is a reduced schedule, and how reliably it causes a violation.
+type Shrunk struct {
+	Schedule faultnet.Schedule
+
+	Violations int // how many of the Runs had a violation
+	// Runs counts fresh runs. The runs that chose the schedule would overstate its reliability.
+	Runs int
+}
+
+func (s Shrunk) String() string {
+	if s.Runs == 0 {
+		return DescribeFaults(s.Schedule) + ", not measured"
+	}
+	return fmt.Sprintf("%s, %d of %s", DescribeFaults(s.Schedule), s.Violations, phrase.Count(s.Runs, "run"))
+}
+
+// Shrink reduces a schedule that caused a violation. violates does one run, and
+// need not be deterministic. Shrink first drops faults, as long as two of three runs
+// still have a violation. It then shortens the run and each fault, which is worth less
+// and so requires three of three. After an error it returns its best result so far.
+func Shrink(s faultnet.Schedule, violates func(faultnet.Schedule) (bool, error)) (Shrunk, error) {
+	result, err := shrink.Schedule(s, violates)
+	return Shrunk(result), err
+}
+
+// DescribeFaults summarizes a schedule, such as "2 kills and 1 partition of 640ms".
+func DescribeFaults(s faultnet.Schedule) string { return shrink.Describe(s) }

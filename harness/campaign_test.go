@@ -124,7 +124,8 @@ func TestCaseNames(t *testing.T) {
 }
 
 func TestShrunkInWords(t *testing.T) {
-	for want, err := range map[string]error{"no faults, 10 of 10 runs": nil, "no faults, not measured": context.Canceled} {
+	cases := map[string]error{"no faults, 10 of 10 runs": nil, "no faults, not measured": context.Canceled}
+	for want, err := range cases {
 		got, gotErr := Shrink(faultnet.Schedule{}, func(faultnet.Schedule) (bool, error) { return true, err })
 		if got.String() != want || gotErr != err {
 			t.Errorf("got %v and the error %v, want %s", got, gotErr, want)

@@ -42,7 +42,8 @@ type load struct {
 // newLoad prepares the clients and the checks of a run. firstReaders is the result of checks.NodesThatServeReads. The
 // caller must close the observer.
 func (c *Config) newLoad(
-	ctx context.Context, cl *deployment, clock runclock.Clock, rec *history.Recorder, sum *Summary, firstReaders []string,
+	ctx context.Context, cl *deployment, clock runclock.Clock, rec *history.Recorder,
+	sum *Summary, firstReaders []string,
 ) (l *load, err error) {
 	l = &load{Load: &clients.Load{
 		Settings: clients.Settings{

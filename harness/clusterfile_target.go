@@ -46,7 +46,8 @@ func ClusterTarget(
 	// secrets.
 	config = d.file.parsed.AdapterConfig(config)
 	site := Site{env: file.parsed.Env}
-	program, err := openProgram(ctx, adapterCommand, config, site.scrubber(), adapterproc.SupervisedAt(process.Placement{}, file.parsed.Env))
+	start := adapterproc.SupervisedAt(process.Placement{}, file.parsed.Env)
+	program, err := openProgram(ctx, adapterCommand, config, site.scrubber(), start)
 	if err != nil {
 		return nil, err
 	}
@@ -123,7 +124,8 @@ func (d *clusterFileTarget) attach(ctx context.Context, config adapter.Config) (
 func (d *clusterFileTarget) Connect(ctx context.Context, name, _ string) (Client, error) {
 	ownNode, addresses := Routes(ctx)
 	nodes := d.cluster.Topology.Nodes
-	site, err := d.file.site(nodes, func(node string) string { return clusterfile.IPIn(addresses[node][adapter.ClientPort]) })
+	ipOf := func(node string) string { return clusterfile.IPIn(addresses[node][adapter.ClientPort]) }
+	site, err := d.file.site(nodes, ipOf)
 	if err != nil {
 		return nil, err
 	}

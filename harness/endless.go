@@ -94,8 +94,9 @@ func (c *Config) checkEndless() error {
 	}
 	stalenessBound, _ := resolved.Level.StalenessBound()
 	modelTraits := resolved.Model.Traits
+	header := online.HeaderLine(&history.Header{Initial: claim.Initial})
 	// WhyWhole says why this model and level need the whole history, or returns nil.
-	why := follow.WhyWhole(context.Background(), c.Dir, online.HeaderLine(&history.Header{Initial: claim.Initial}), options)
+	why := follow.WhyWhole(context.Background(), c.Dir, header, options)
 	endless := c.Endless
 	vocabulary := workload.VocabularyOf(resolved.Model)
 	switch {
@@ -442,7 +443,9 @@ func (s *continuousRun) Close() error {
 // watch checks the growing history, and at the first impossible return stops the load
 // with every node frozen. The returned function ends it. What is in flight counts as
 // unanswered: a violation of a part is one of the whole.
-func (c *Config) watch(ctx context.Context, path string, cl *deployment, stop context.CancelCauseFunc) (end func() *Stop) {
+func (c *Config) watch(
+	ctx context.Context, path string, cl *deployment, stop context.CancelCauseFunc,
+) (end func() *Stop) {
 	model := cmp.Or(c.Model, c.Target.Claim().Model)
 	if c.Online && online.NeedsFinalReads(model) {
 		c.Say("--online is off: %s can be checked only after the final reads", model)

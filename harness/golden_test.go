@@ -148,7 +148,8 @@ func TestSavedAndPrintedFindings(t *testing.T) {
 			{Node: "n3", At: 2e9, Status: "exit status 1", Message: "b", Log: "node-n3.log", Allowed: true},
 		},
 		Unavailable: []report.Unavailability{
-			{Node: "n2", Missed: "read", Waited: 5e9, LastServed: 1e9, Fault: "kill n2", Error: "stuck", Log: "node-n2.log"},
+			{Node: "n2", Missed: "read", Waited: 5e9, LastServed: 1e9, Fault: "kill n2",
+				Error: "stuck", Log: "node-n2.log"},
 			{Missed: "write", Waited: 5e9, Allowed: true},
 		},
 		Diverged:   "the nodes still disagreed",

@@ -36,8 +36,8 @@ var _ = add([]mutation{
 			continue
 `),
 	by("harness/internal/checks", "TestLastReadsReachEveryNode", "Every node has its last reads.", finalReadsGo,
-		`nodes := l.Nodes
-`, `nodes := l.Nodes[1:]
+		`nodes := c.Nodes
+`, `nodes := c.Nodes[1:]
 `),
 	by("harness/internal/clients", "TestPacer", "A client that is late does not catch up with a burst.", "harness/internal/clients/pacer.go", `		p.next = late
 `, ``),

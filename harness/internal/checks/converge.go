@@ -107,20 +107,20 @@ func (convergenceCheck) conclude(context.Context, *Findings) {}
 
 // awaitConvergence reads again until the nodes agree, and puts the result into found. r is nil if nothing can be
 // asked of the store, as after an interrupt.
-func (l *Checks) awaitConvergence(ctx context.Context, r *recoveryWait, found *Findings) {
-	level := l.runLevel()
-	promised := l.Promises
-	model := workload.ModelEntry(l.Work.Claim.Model).Traits
-	c := &convergence{
-		Checks:     l,
-		unordered:  (model.Family == traits.Set || model.Family == traits.Other) && l.Work.WriteStep == "",
+func (c *Checks) awaitConvergence(ctx context.Context, r *recoveryWait, found *Findings) {
+	level := c.runLevel()
+	promised := c.Promises
+	model := workload.ModelEntry(c.Work.Claim.Model).Traits
+	wait := &convergence{
+		Checks:     c,
+		unordered:  (model.Family == traits.Set || model.Family == traits.Other) && c.Work.WriteStep == "",
 		began:      time.Now(),
 		deadline:   time.Now().Add(convergenceGrace),
 		isRunLevel: level == eventualLevel,
 	}
-	asked := promised.ConvergeIsDemanded || c.isRunLevel
+	asked := promised.ConvergeIsDemanded || wait.isRunLevel
 	switch {
-	case !l.Work.FinalReadRepeats():
+	case !c.Work.FinalReadRepeats():
 		if promised.ConvergeIsDemanded {
 			found.Notices = append(found.Notices, "convergence was not checked: this workload has no final read "+
 				"that can be compared between nodes")
@@ -128,22 +128,22 @@ func (l *Checks) awaitConvergence(ctx context.Context, r *recoveryWait, found *F
 		return
 	case level == "linearizable" && !asked:
 		return // at that level a difference is a violation already
-	case r == nil && !c.isRunLevel:
+	case r == nil && !wait.isRunLevel:
 		if asked {
-			found.Notices = append(found.Notices, "convergence was not checked, since the run was cut short or the store "+
-				"was down")
+			found.Notices = append(found.Notices, "convergence was not checked, since the run was cut short or the "+
+				"store was down")
 		}
 		return
 	case r != nil && (asked || promised.Converge):
-		c.required = true
-		c.deadline = time.Now().Add(time.Duration(r.deadline - l.Clock.Now()))
+		wait.required = true
+		wait.deadline = time.Now().Add(time.Duration(r.deadline - c.Clock.Now()))
 	}
-	for _, id := range l.Nodes {
-		if !l.Cluster.IsDown(id) && l.Cluster.Excused(id) == "" {
-			c.nodes = append(c.nodes, id)
+	for _, id := range c.Nodes {
+		if !c.Cluster.IsDown(id) && c.Cluster.Excused(id) == "" {
+			wait.nodes = append(wait.nodes, id)
 		}
 	}
-	c.repeatReads(ctx, found)
+	wait.repeatReads(ctx, found)
 }
 
 // repeatReads carries out the rounds.

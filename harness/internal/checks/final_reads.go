@@ -31,10 +31,10 @@ type Unread struct {
 
 // lastReads reads every key at every node, once the store is quiet, and returns
 // what could not be read, in the order of the nodes.
-func (l *Checks) lastReads(ctx context.Context, f string) []Unread {
-	nodes := l.Nodes
+func (c *Checks) lastReads(ctx context.Context, f string) []Unread {
+	nodes := c.Nodes
 	lists := make([]Unread, len(nodes))
-	async.Each(nodes, func(i int, id string) { lists[i] = l.lastReadsAt(ctx, id, f) })
+	async.Each(nodes, func(i int, id string) { lists[i] = c.lastReadsAt(ctx, id, f) })
 	return slices.DeleteFunc(lists, func(u Unread) bool { return len(u.Keys) == 0 })
 }
 
@@ -42,32 +42,32 @@ func (l *Checks) lastReads(ctx context.Context, f string) []Unread {
 // the other keys, less and less often, until the node has answered none for
 // quietWithin, says that it never will, or is down. A node that has yet to recover gets the time of l.recovering
 // instead. The script may need several operations for a key, as when a queue is read until it is empty.
-func (l *Checks) lastReadsAt(ctx context.Context, id, f string) Unread {
-	s, gen := l.Clients.AdminSession(id)
+func (c *Checks) lastReadsAt(ctx context.Context, id, f string) Unread {
+	s, gen := c.Clients.AdminSession(id)
 	defer s.Close()
 	s.FinalReads = true
 	u := Unread{Node: id}
-	left := algo.Identity(l.Work.KeysUsed())
-	patience := cmp.Or(l.patience, max(quietWithin, l.Startup/3)) // slow to start or recover
+	left := algo.Identity(c.Work.KeysUsed())
+	patience := cmp.Or(c.patience, max(quietWithin, c.Startup/3)) // slow to start or recover
 	pause, until := lastReadPause, time.Now().Add(patience)
-	if l.Work.Role(f) == workload.TakesAll { // a drain may be long, and one that times out can hide a loss
+	if c.Work.Role(f) == workload.TakesAll { // a drain may be long, and one that times out can hide a loss
 		s.Timeout = patience
 	}
 	for failed := false; len(left) > 0; {
-		recovering := l.recovering.stateAt(id, readService)
-		if recovering == dutyOpen || failed && l.recovering != nil {
-			l.recovering.bePatient(ctx, s)
+		recovering := c.recovering.stateAt(id, readService)
+		if recovering == dutyOpen || failed && c.recovering != nil {
+			c.recovering.bePatient(ctx, s)
 		}
 		if recovering == dutyOpen {
 			until = time.Now().Add(patience)
 		} else if failed && (recovering == dutyMissed || time.Now().After(until)) {
 			break
 		}
-		r, p := l.lastRead(s, gen, f, int(left[0]))
+		r, p := c.lastRead(s, gen, f, int(left[0]))
 		failed = p == workload.Stalled
 		if failed {
 			left, u.Why = append(left[1:], left[0]), r.Error
-			if r.Never || l.Cluster.IsDown(id) || !async.Sleep(ctx, pause) {
+			if r.Never || c.Cluster.IsDown(id) || !async.Sleep(ctx, pause) {
 				break
 			}
 			pause = min(2*pause, 4*lastReadPause)
@@ -77,12 +77,14 @@ func (l *Checks) lastReadsAt(ctx context.Context, id, f string) Unread {
 			left = left[1:]
 		}
 	}
-	u.Keys = phrase.Each(algo.Sorted(left), func(k int32) string { return l.Work.DescribeKey(int(k)) })
+	u.Keys = phrase.Each(algo.Sorted(left), func(k int32) string { return c.Work.DescribeKey(int(k)) })
 	return u
 }
 
 // lastRead carries out the next operation of a key's final read.
-func (l *Checks) lastRead(s *clients.Session, gen *workload.Generator, f string, key int) (r workload.Result, p workload.Progress) {
+func (c *Checks) lastRead(
+	s *clients.Session, gen *workload.Generator, f string, key int,
+) (r workload.Result, p workload.Progress) {
 	op, err := gen.LastRead(f, key)
 	if err != nil {
 		return workload.Result{Error: err.Error(), Never: true}, workload.Stalled
@@ -90,8 +92,8 @@ func (l *Checks) lastRead(s *clients.Session, gen *workload.Generator, f string,
 	if r, p = s.Do(op), workload.Stalled; r.Outcome == history.OK {
 		p, r.Error = gen.Progress(op, r), "it did not catch up"
 	}
-	if l.Work.FinalReadRepeats() && r.Outcome == history.OK {
-		l.readings.set(key, s.Node(), r.Out)
+	if c.Work.FinalReadRepeats() && r.Outcome == history.OK {
+		c.readings.set(key, s.Node(), r.Out)
 	}
 	gen.Observe(op, r)
 	return r, p

@@ -40,51 +40,51 @@ type lossCheck struct {
 }
 
 // runLevel returns the name of the level at which the run is checked, without its parameters.
-func (l *Checks) runLevel() string {
-	level, _, _ := strings.Cut(cmp.Or(l.Level, "linearizable"), ":")
+func (c *Checks) runLevel() string {
+	level, _, _ := strings.Cut(cmp.Or(c.Level, "linearizable"), ":")
 	return level
 }
 
 // readsAreFresh reports whether the run's level forbids stale reads, so that a lost write breaks the level too.
-func (l *Checks) readsAreFresh() bool {
-	return l.runLevel() == "linearizable" || l.runLevel() == "strict-serializable"
+func (c *Checks) readsAreFresh() bool {
+	return c.runLevel() == "linearizable" || c.runLevel() == "strict-serializable"
 }
 
 // noteUnchecked says what was not checked for lost writes, unless the run's level would notice them anyway.
-func (l *Checks) noteUnchecked(found *Findings, why string) {
-	if !l.readsAreFresh() {
+func (c *Checks) noteUnchecked(found *Findings, why string) {
+	if !c.readsAreFresh() {
 		found.Notices = append(found.Notices, "lost writes were not counted "+why)
 	}
 }
 
 // readLedger enters the history so far into a new ledger. If losses cannot be counted, it returns nil and the reason.
-func (l *Checks) readLedger() (book *ledger, whyNot string) {
-	claim := l.Work.Claim
+func (c *Checks) readLedger() (book *ledger, whyNot string) {
+	claim := c.Work.Claim
 	book = &ledger{
 		retention:  workload.ModelEntry(claim.Model).Traits.Retention,
-		realTime:   l.readsAreFresh() || l.runLevel() == "ordered-sequential",
-		clockError: 2 * l.Granularity,
+		realTime:   c.readsAreFresh() || c.runLevel() == "ordered-sequential",
+		clockError: 2 * c.Granularity,
 		keys:       map[string]*keyLedger{},
 	}
 	switch {
-	case l.Continuous:
+	case c.Continuous:
 		return nil, "because a continuous run discards old operations"
-	case book.retention == traits.Uncountable || !l.Work.FinalReadRepeats() || len(claim.Generates) > 0 ||
-		cmp.Or(l.Model, claim.Model) != claim.Model ||
-		book.retention == traits.KeepsSum && claim.Initial != history.Absent || cmp.Or(l.NilRead, "absent") != "absent":
+	case book.retention == traits.Uncountable || !c.Work.FinalReadRepeats() || len(claim.Generates) > 0 ||
+		cmp.Or(c.Model, claim.Model) != claim.Model ||
+		book.retention == traits.KeepsSum && claim.Initial != history.Absent || cmp.Or(c.NilRead, "absent") != "absent":
 		return nil, "because this workload's final reads do not show what became of each write"
 	}
-	file, err := os.Open(l.History)
+	file, err := os.Open(c.History)
 	var recorded *history.Raw
 	if err == nil {
 		defer file.Close()
-		recorded, err = history.ReadNative(l.History, file)
+		recorded, err = history.ReadNative(c.History, file)
 	}
 	if err != nil {
 		return nil, fmt.Sprintf("because the history could not be read: %v", err)
 	}
 	for i := range recorded.Len() {
-		book.add(l.Work, recorded.Op(i))
+		book.add(c.Work, recorded.Op(i))
 	}
 	return book, ""
 }
@@ -125,8 +125,8 @@ func (c *lossCheck) findMissing() {
 	c.dropAccounted()
 }
 
-// awaitAgain is awaitMissing after the wait for convergence. In that time a deposed primary may have rolled back writes that
-// its first final read still showed.
+// awaitAgain is awaitMissing after the wait for convergence. In that time a deposed primary may have rolled back
+// writes that its first final read still showed.
 func (c *lossCheck) awaitAgain(ctx context.Context, found *Findings) {
 	before := c.missing
 	c.findMissing()

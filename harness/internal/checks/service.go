@@ -188,18 +188,18 @@ func (s *serviceLog) sawStandby() bool {
 }
 
 // Observe takes note of an attempt of any client. It must be one of the load's listeners.
-func (l *Checks) Observe(a clients.Attempt) {
+func (c *Checks) Observe(a clients.Attempt) {
 	r := a.Result
 	ok := r.Outcome == history.OK
-	if ok || !l.Cluster.WasKilled(a.Node) { // a kill explains a refusal better than a role does
-		l.services.addFirstOutcome(a.Node, r.Outcome)
+	if ok || !c.Cluster.WasKilled(a.Node) { // a kill explains a refusal better than a role does
+		c.services.addFirstOutcome(a.Node, r.Outcome)
 	}
 	// If the mix has no reads, only its other operations can show that a node serves.
-	if a.FinalRead || slices.Contains(l.ops.Reads, a.Op.F) || l.ops.Reads == nil && !a.ByAdmin {
-		l.services.add(nodeService{node: a.Node, service: readService}, a.Called, a.Returned, r, ok)
+	if a.FinalRead || slices.Contains(c.ops.Reads, a.Op.F) || c.ops.Reads == nil && !a.ByAdmin {
+		c.services.add(nodeService{node: a.Node, service: readService}, a.Called, a.Returned, r, ok)
 	}
-	if slices.Contains(l.ops.Writes, a.Op.F) && !l.Work.IsReadOnlyTransaction(a.Op) {
-		refused := l.ops.MayRefuse && a.Sent && r.Outcome == history.Fail
-		l.services.add(nodeService{node: a.Node, service: writeService}, a.Called, a.Returned, r, ok || refused)
+	if slices.Contains(c.ops.Writes, a.Op.F) && !c.Work.IsReadOnlyTransaction(a.Op) {
+		refused := c.ops.MayRefuse && a.Sent && r.Outcome == history.Fail
+		c.services.add(nodeService{node: a.Node, service: writeService}, a.Called, a.Returned, r, ok || refused)
 	}
 }

@@ -72,12 +72,12 @@ type recoveryWait struct {
 }
 
 // newRecoveryWait starts the time limit. All faults must have healed.
-func (l *Checks) newRecoveryWait() *recoveryWait {
-	l.services.forgetFailures()
-	within := l.Promises.RecoverWithin
-	now := l.Clock.Now()
+func (c *Checks) newRecoveryWait() *recoveryWait {
+	c.services.forgetFailures()
+	within := c.Promises.RecoverWithin
+	now := c.Clock.Now()
 	const century = 100 * 365 * 24 * time.Hour // keeps the sum from overflowing
-	return &recoveryWait{Checks: l, began: now, writeSince: now, deadline: now + int64(min(within, century))}
+	return &recoveryWait{Checks: c, began: now, writeSince: now, deadline: now + int64(min(within, century))}
 }
 
 // creditRecentWrites lets a write at the very end of the load count, if all faults had healed by then.
@@ -133,22 +133,22 @@ func (r *recoveryWait) duties() []duty {
 
 // nodesThatMustServe leaves out the nodes that have crashed, or that a fault has excused. It returns nil if nothing can
 // be asked of the others, or if the run has failed anyway.
-func (l *Checks) nodesThatMustServe() (nodes []string) {
-	if l.StoreErr != nil && l.StoreErr() != nil {
+func (c *Checks) nodesThatMustServe() (nodes []string) {
+	if c.StoreErr != nil && c.StoreErr() != nil {
 		return nil // the adapter has died
 	}
-	for _, id := range l.Nodes {
+	for _, id := range c.Nodes {
 		switch {
-		case l.Cluster.Excused(id) != "":
-		case !l.Cluster.IsDown(id):
+		case c.Cluster.Excused(id) != "":
+		case !c.Cluster.IsDown(id):
 			nodes = append(nodes, id)
-		case !l.Cluster.Crashed(id):
+		case !c.Cluster.Crashed(id):
 			return nil // the harness could not start it again, which is not the store's fault
-		case !l.Promises.AllowCrashes:
+		case !c.Promises.AllowCrashes:
 			return nil
 		}
 	}
-	if len(nodes) <= len(l.Nodes)/2 {
+	if len(nodes) <= len(c.Nodes)/2 {
 		return nil // few stores promise anything without a majority
 	}
 	return nodes
@@ -393,8 +393,8 @@ func (r *recoveryWait) watchLoad(ctx context.Context) {
 // WatchRecovery is the check of recovery between two rounds of faults of a continuous run. It waits until the clients
 // have been served again, and returns what they were not, and how long it waited. faults are the latest ones. The
 // result means nothing if ctx has ended.
-func (l *Checks) WatchRecovery(ctx context.Context, faults []Fault) ([]report.Unavailability, time.Duration) {
-	r := l.newRecoveryWait()
+func (c *Checks) WatchRecovery(ctx context.Context, faults []Fault) ([]report.Unavailability, time.Duration) {
+	r := c.newRecoveryWait()
 	r.watchLoad(ctx)
 	return r.unavailable(faults), r.waited()
 }

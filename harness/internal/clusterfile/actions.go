@@ -19,7 +19,8 @@ func (d *Nodes) Act(
 	candidates := []string{node}
 	if action == adapter.RemoveMember || action == adapter.AddMember {
 		variables = append(variables, "PINYON_MEMBER="+node, "PINYON_MEMBER_IP="+d.IPOf(node))
-		candidates = slices.DeleteFunc(slices.Clone(d.cluster.Topology.Nodes), func(id string) bool { return id == node })
+		isMember := func(id string) bool { return id == node }
+		candidates = slices.DeleteFunc(slices.Clone(d.cluster.Topology.Nodes), isMember)
 	}
 	i := slices.IndexFunc(candidates, func(id string) bool {
 		server := d.cluster.Process(id)

@@ -154,7 +154,8 @@ func (d *Nodes) Leader(ctx context.Context, _ map[string]string) (string, error)
 		} else if leader != "" {
 			votes[leader]++
 		} else if len(stderr) > 0 {
-			complaint = fmt.Sprintf("; on %s it wrote to standard error: %s", id, phrase.OneLine(d.Scrub(stderr[len(stderr)-1])))
+			complaint = fmt.Sprintf("; on %s it wrote to standard error: %s", id,
+				phrase.OneLine(d.Scrub(stderr[len(stderr)-1])))
 		}
 	})
 	if len(votes) == 0 {

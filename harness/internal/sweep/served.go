@@ -38,7 +38,9 @@ func Served(h *history.Raw, nodes []string, evidence []Fault) (ops, cuts int) {
 // overlapped reports whether another fault was under way during the i-th.
 func overlapped(evidence []Fault, i int) bool {
 	others := slices.Delete(slices.Clone(evidence), i, i+1)
-	return slices.ContainsFunc(others, func(e Fault) bool { return e.Applied && e.From < evidence[i].To && evidence[i].From < e.To })
+	return slices.ContainsFunc(others, func(e Fault) bool {
+		return e.Applied && e.From < evidence[i].To && evidence[i].From < e.To
+	})
 }
 
 // majoritySide are the nodes from which a majority (with the node itself) can be

@@ -124,7 +124,7 @@ type Generator struct {
 	seen   map[history.Value]history.Value // the value last seen, by key
 }
 
-// Generator makes that of a client, given its number from 0 and its name.
+// Generator returns the generator of a client, given its number from 0 and its name.
 func (w *Workload) Generator(number int, client string) *Generator {
 	g := &Generator{Workload: w, client: client, number: number, seen: map[history.Value]history.Value{}}
 	g.rng = rand.New(rand.NewPCG(w.seed, uint64(number)+1))
@@ -189,7 +189,8 @@ func (g *Generator) ScriptedRead(key history.Value) Operation {
 
 func (g *Generator) generated(f string, key history.Value) (Operation, error) {
 	value, _ := g.value().Int64()
-	return g.Claim.Generate(adapter.Draft{Client: g.client, F: f, Key: key.Label(), Value: value, Random: int64(g.rng.Int32())})
+	draft := adapter.Draft{Client: g.client, F: f, Key: key.Label(), Value: value, Random: int64(g.rng.Int32())}
+	return g.Claim.Generate(draft)
 }
 
 func (g *Generator) pick() string {
