@@ -247,13 +247,22 @@ func readdirOutput(r decode.Recorded) (out dirOut, known bool, want string) {
 	return out, true, ""
 }
 
-// namespaceEntry returns the model's entry. joinsKeys says that a rename makes one object of two keys, so neither
-// can be checked alone.
 func namespaceEntry() Entry {
+	e := namespaceWith("namespace", slashUnstated)
+	e.options = []option{
+		wordOption("paths", func(name string) Entry { return namespaceWith(name, slashSeparates) }),
+		wordOption("flat", func(name string) Entry { return namespaceWith(name, slashIsPlain) }),
+	}
+	return e
+}
+
+// namespaceWith returns the entry of the model or of a variant. joinsKeys says that a rename makes one object of two
+// keys, so neither can be checked alone.
+func namespaceWith(name string, slashes slashMeaning) Entry {
 	e := entryWithContext(Entry{
-		Name: "namespace",
-		Doc: "The directories of a file system. The key is a directory, and a name with slashes is a path from there. " +
-			"A rename changes two directories in one step, and moves a directory with all that is in it.",
+		Name: name,
+		Doc: "The directories of a file system; the key is a directory. A rename changes two directories in one " +
+			"step. A name with slashes is a path with namespace:paths, and a plain name with namespace:flat.",
 		Initial: "By default, the first contents of the directories are unknown. " +
 			"If they start empty, use --init null.",
 		Keyed: true, joinsKeys: true,
@@ -288,7 +297,7 @@ func namespaceEntry() Entry {
 		Returns: resultShape(`an array of names or of [name, inode], an object of inodes by name, or "ENOENT"`,
 			entriesShape, inodesByName, errnoShape("ENOENT", "ENOENT")),
 		Input: decode.From(readdirInput), Output: readdirOutput, NilRead: true,
-	}}, bindNamespace)
+	}}, slashes.bindNamespace)
 	for k := range e.Ops { // the advice is for error messages; help has it once, among the rules
 		e.Ops[k].Out = strings.TrimSuffix(e.Ops[k].Out, errnoAdvice)
 	}
@@ -296,7 +305,9 @@ func namespaceEntry() Entry {
 }
 
 // bindNamespace completes the inputs and outputs of a history, and returns the model for it.
-func bindNamespace(s decodedHistory[*dirIn, dirOut]) (m spec.Model[directories, *dirIn, dirOut], err error) {
+func (slashes slashMeaning) bindNamespace(
+	s decodedHistory[*dirIn, dirOut],
+) (m spec.Model[directories, *dirIn, dirOut], err error) {
 	hasInodes := false // some operation has an inode number
 	for i := range s.Ops {
 		op := &s.Ops[i]
@@ -321,7 +332,7 @@ func bindNamespace(s decodedHistory[*dirIn, dirOut]) (m spec.Model[directories, 
 			in.origin = originNew
 		}
 	}
-	hasPaths, nestedIn, err := splitPaths(s)
+	hasPaths, nestedIn, err := splitPaths(s, slashes)
 	if err != nil {
 		return m, err
 	}

@@ -101,17 +101,15 @@ type pathSplitter struct {
 
 // splitPaths sets the source and the target of every input. It returns whether the history has paths, and the key in
 // which each nested key lies.
-func splitPaths(s decodedHistory[*dirIn, dirOut]) (hasPaths bool, nestedIn map[string]string, err error) {
-	p := pathSplitter{decodedHistory: s, firstOfStyle: map[pathStyle]int{}}
-	for i := range s.Ops {
-		for _, entry := range s.Ops[i].Out.entries {
-			if !p.slashIsPlain && strings.Contains(entry.name, "/") {
-				p.slashIsPlain = true
-				s.Notice("%s lists the name %s, so slashes are read as parts of names, and not as paths",
-					s.History.Where(i), plainWord(entry.name))
-			}
+func splitPaths(
+	s decodedHistory[*dirIn, dirOut], slashes slashMeaning,
+) (hasPaths bool, nestedIn map[string]string, err error) {
+	if slashes == slashUnstated {
+		if slashes, err = meaningOfSlashes(s); err != nil {
+			return false, nil, err
 		}
 	}
+	p := pathSplitter{decodedHistory: s, slashIsPlain: slashes == slashIsPlain, firstOfStyle: map[pathStyle]int{}}
 	for i := range s.Ops {
 		in := s.Ops[i].In
 		in.source, err = p.split(i, in.dirName)
@@ -136,12 +134,18 @@ func splitPaths(s decodedHistory[*dirIn, dirOut]) (hasPaths bool, nestedIn map[s
 func (p *pathSplitter) split(i int, name dirName) (splitPath, error) {
 	op := &p.Ops[i]
 	isListing := op.In.f == "readdir"
+	for _, entry := range op.Out.entries {
+		if !p.slashIsPlain && strings.Contains(entry.name, "/") {
+			return splitPath{}, p.History.Errorf(i, "%s lists %s, but names are read as paths; record each entry as "+
+				"a name within its directory", op.F, plainWord(entry.name))
+		}
+	}
 	switch {
 	case isListing && name.name == "":
 		return splitPath{root: name.dir}, nil
 	case isListing && p.slashIsPlain:
-		return splitPath{}, p.History.Errorf(i, "%s names a directory, but the entries of some listing have slashes; "+
-			"record each entry as a name within its directory", op.F)
+		return splitPath{}, p.History.Errorf(i, "%s names a directory, but names are read as flat ones; for a file "+
+			"system, record each entry of a listing as a name within its directory", op.F)
 	case p.slashIsPlain:
 		return splitPath{root: name.dir, names: []string{name.name}}, nil
 	}

@@ -39,7 +39,6 @@ var pathRules = [][3]string{
 	{"a key that is renamed", `n1 create "f" #/m/a; n1 rename ["a","b"] #/m; n2 stat "f" =null #/m/a; n2 stat "f" =7 #/m/b`, ""},
 	{"a key that a path leads into", `n1 create "f" #/m/a; n2 stat "a/f" =null #/m`, "missing entry"},
 	{"a key that only begins like another", `n1 create "f" #/ma; n2 stat "a/f" =null #/m`, ""},
-	{"names with slashes in a listing", `n1 create "a/f"; n2 readdir =["a/f"]`, ""},
 	{"a lookup that answers OK", `n1 unlink "f" ="OK"; n2 stat "f" ="OK"`, "phantom entry"},
 	{"the message of ENOENT", `n1 create "f"; n2 stat "f" ="stat:\u0020f:\u0020No\u0020such\u0020file\u0020or\u0020directory"`,
 		"missing entry"},
@@ -48,7 +47,7 @@ var pathRules = [][3]string{
 
 func TestPathRules(t *testing.T) {
 	for _, rule := range pathRules {
-		s, level, v := checkObject(t, objectModel("namespace"), objectHistory(rule[1]), "linearizable")
+		s, level, v := checkObject(t, objectModel("namespace:paths"), objectHistory(rule[1]), "linearizable")
 		got := strings.TrimPrefix(v.Kind.String(), "consistent")
 		for i := range v.Parts {
 			if v.Parts[i].Kind == spec.Violation {
@@ -69,7 +68,7 @@ func TestPathsInEmptyDirectories(t *testing.T) {
 	} {
 		h := objectHistory(text)
 		h.Header.Initial = history.Null
-		if _, _, v := checkObject(t, objectModel("namespace"), h, "linearizable"); v.Kind != want {
+		if _, _, v := checkObject(t, objectModel("namespace:paths"), h, "linearizable"); v.Kind != want {
 			t.Errorf("%s: got %v, want %v", text, v.Kind, want)
 		}
 	}
@@ -80,12 +79,37 @@ func TestAmbiguousPathsAreRefused(t *testing.T) {
 		`n1 create "a/../f"`: `".."`,
 		`n1 symlink "l"; n1 rename ["l","m"]; n1 create "m/f"`: "symbolic link",
 		`n1 create "/a/f"; n1 stat "a/f" =true`:                "only one is absolute",
+		`n1 readdir =["a/f"]`: "names are read as paths",
 		`n1 rmdir "/"`:                                         "in which all paths begin",
 		`n1 stat "f" ="gone"`:                                  `a name is missing as "ENOENT"`,
 	} {
-		_, err := objectModel("namespace").Bind(objectHistory(text), models.Options{})
+		_, err := objectModel("namespace:paths").Bind(objectHistory(text), models.Options{})
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestMeaningOfSlashes(t *testing.T) {
+	const outlivesParent = `n1 create "a"; n1 create "a/f"; n1 rename ["a","b"]; n2 stat "a/f" =true`
+	for _, row := range [][3]string{
+		{"namespace", outlivesParent, "namespace:paths for a file system, or --model namespace:flat"},
+		{"namespace:flat", outlivesParent, "consistent []"},
+		{"namespace:paths", outlivesParent, "violation []"},
+		{"namespace", strings.Replace(outlivesParent, "create", "mkdir", 1), "violation [names with slashes are read as paths"},
+		{"namespace", outlivesParent + `; n2 readdir =["a/f","b"]`, "consistent ["},
+		{"namespace", `n1 create "a/f"; n1 stat "a" =null; n1 create "a"`, "consistent [names with slashes are read as flat"},
+		{"namespace", `n1 create "a/f"; n1 unlink "a/f"; n1 readdir =[]`, "consistent [names with slashes are read as flat"},
+		{"namespace", `n1 create "a/f"; n2 stat "a/f" =null`, "violation"},
+		{"namespace", `n1 create "a/f"; n2 readdir =["a"]`, "cannot tell"},
+		{"namespace", `n1 create "a/f"; n2 stat "a" =true`, "cannot tell"},
+		{"namespace", `n1 create "a/f"; n1 unlink "./a/f"; n2 stat "a/f" =null`, "cannot tell"},
+		{"namespace", `n1 create "f"; n1 unlink "a/../f"; n2 stat "f" =null`, "cannot tell"},
+		{"namespace", `n1 create "/m/f" #/m; n2 stat "f" =null #/m`, "violation"},
+		{"namespace", `n1 create "f" #/m/a; n2 stat "a/f" =null #/m`, "violation"},
+	} {
+		if got := outcome(row[0], objectHistory(row[1]), ""); !strings.Contains(got, row[2]) {
+			t.Errorf("%s: %s: got %s, want %s", row[0], row[1], got, row[2])
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package main
 
-// These rules cover replace and exists of the model kv, refused releases, and numbers that stand for text.
+// These rules cover replace and exists of the model kv, refused releases, numbers that stand for text,
+// slashes in names, and the answers that old proofs of sets ignored.
 var _ = add([]mutation{
 	by("models", "TestReplaceAndExists", "A replace does not create its key.", "models/kv.go",
 		`isPresent(s, in.To, gone) == history.False`, `false`),
@@ -12,4 +13,10 @@ var _ = add([]mutation{
 		`clues.notHolders.has(in.Owner)`, `false`),
 	by("models", "TestNumbersInTablesCanBeAppendedTo", "A key that starts as a number keeps its numbers.",
 		"models/kv_digits.go", `numberAsText(initial) == initial`, `true`),
+	by("models", "TestMeaningOfSlashes", "Without a sign of directories, names are not taken for paths.",
+		"models/namespace_slashes.go", `use.showsDirectory(&s.Ops[i])`, `true`),
+	by("models", "TestMeaningOfSlashes", "Names are not taken for flat ones if one may be a renamed directory.",
+		"models/namespace_slashes.go", `(movesIt || findsIt`, `(movesIt && false || findsIt`),
+	by("internal/pipeline/proof", "TestEarlierProofsOfSets", "An old pass does not cover the answers that it ignored.",
+		"internal/pipeline/proof/earlier.go", `v.proof.Verdict == spec.Violation.String()`, `true`),
 })

@@ -82,6 +82,17 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 	if err := d.Fill(v.Raw.Header.Model, "", nil, &v.Raw.About); err != nil {
 		return r, err
 	}
+	r, err = v.check(ctx, path)
+	if err == nil && r.Answer == verify.Refused {
+		return v.checkAsReadEarlier(ctx, path, r)
+	}
+	return r, err
+}
+
+// check checks the proof against the history, which has been loaded from path.
+func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err error) {
+	o := &v.options
+	d := &v.options.Definitions
 	if _, ok := d.Model.Analysis(); ok || v.adoptEventual() {
 		return v.reanalyse(ctx)
 	}

@@ -1,0 +1,101 @@
+package proof
+
+// This file verifies the proofs of sets that an earlier release wrote. It took a word such as "yes", in answer to an add
+// or a remove, for a mere acknowledgement. Today such a word may say that the set changed. The answer is part of the
+// digest, so these proofs fit the history only as it was read then.
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/engine/verify"
+	"pinyon/internal/pipeline"
+	"pinyon/internal/pipeline/definitions"
+	"pinyon/models"
+)
+
+// checkAsReadEarlier is for a proof that was refused. It checks the proof against the history as the earlier release
+// read it, and returns the refusal unless that succeeds.
+func (v *verifier) checkAsReadEarlier(ctx context.Context, path string, refusal verify.Result) (verify.Result, error) {
+	today := v.Raw
+	earlier := withoutWordsOfChange(today, v.options.Definitions.Model)
+	if earlier == nil {
+		return refusal, nil
+	}
+	v.Raw = earlier
+	r, err := v.check(ctx, path)
+	v.Raw = today
+	if err != nil || r.Answer != verify.Accepted {
+		return refusal, nil
+	}
+	r.Notes = append(r.Notes, "the proof is from a release that ignored words such as yes in the answers of add and remove")
+	if v.proof.Verdict == spec.Violation.String() {
+		return r, nil // further answers cannot undo a violation
+	}
+	// A pass says nothing about the answers that it ignored, so the check is repeated with them.
+	level := &v.options.Definitions.Level
+	if v.proof.LevelText != "" {
+		*level, err = definitions.Levels.Stored(v.proofPath, v.proof.Level, v.proof.LevelText)
+	} else {
+		*level, err = definitions.Levels.Named(v.proof.Level)
+	}
+	again := pipeline.Result{Details: pipeline.Details{Ignore: v.proof.Ignore, Async: v.proof.Async}}
+	if err == nil {
+		err = again.Decide(ctx, v.Input, &v.options)
+	}
+	if err != nil {
+		return r, err
+	}
+	switch kind := again.Report.Verdict.Kind; kind {
+	case spec.Violation:
+		r.Answer = verify.Refused
+		r.Reason = fmt.Sprintf("with those answers the history is a violation, but the proof says %s", v.proof.Verdict)
+	case spec.Unknown:
+		r.Answer = verify.NotCheckable
+		r.Reason = "with those answers the verdict is unknown"
+	default:
+		r.Notes = append(r.Notes, "checking the history again with those answers found no violation")
+	}
+	return r, nil
+}
+
+// withoutWordsOfChange returns a copy of h in which no add or remove of a set answers a word for success. It returns
+// nil if none did, or if neither the model e nor a part of it is a set.
+func withoutWordsOfChange(h *history.Raw, e models.Entry) *history.Raw {
+	for _, rule := range e.Rules {
+		if rule.Model.Name == "set" {
+			e = rule.Model
+		}
+	}
+	// The value of a Jepsen completion is an element, and no such word.
+	if e.Name != "set" || h.Header.Completions != "" {
+		return nil
+	}
+	var changes []string
+	for _, op := range e.Ops {
+		if op.F == "add" || op.F == "remove" {
+			changes = slices.Concat(changes, []string{op.F}, op.Aliases)
+		}
+	}
+	earlier := history.NewRaw(h.Len())
+	earlier.About = h.About
+	differs := false
+	for i := range h.Len() {
+		op := h.Op(i)
+		isWord := op.Out != history.True && op.Out != history.Int(1) && op.Out != history.String("1")
+		if isWord && history.ResultOf(op.Out) == history.ResultSucceeded &&
+			slices.Contains(changes, strings.ToLower(op.F)) {
+			op.Out = history.Absent
+			differs = true
+		}
+		earlier.Add(&op)
+	}
+	if !differs {
+		return nil
+	}
+	return earlier
+}
