@@ -85,14 +85,8 @@ func Analyses() []Analysis {
 	// given the decoders. Here a step is one read or write of a transaction, such as ["r", key, null].
 	txns := analysis.TxnSteps{Ops: registerFormat.operationTable, Parse: registerFormat.parse}
 	// The analysis watch looks only at what a transaction writes, so its ranges may be of any revision.
-	etcdTxn := sync.OnceValue(func() decode.Shape { // most commands never need it
-		return etcdTxnShape(decode.Optional("revision", decode.Position))
-	})
-	checkEtcdTxn := func(in history.Value) (comparisons int, want string) {
-		normal, ok := etcdTxn().Read(in)
-		return etcdTxnOf(normal).Compare.Len(), decode.Unless(ok, etcdTxn().Doc())
-	}
-	all := algo.Map(analysis.All(txns, checkEtcdTxn), publicAnalysis)
+	etcdTxn := etcdTxnShape(decode.Optional("revision", decode.Position))
+	all := algo.Map(analysis.All(txns, etcdTxn), publicAnalysis)
 	algo.SortFunc(all, func(a, b Analysis) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }

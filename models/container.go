@@ -74,7 +74,7 @@ func elementsOf(initial history.Value) ([]history.Value, error) {
 // containerElements is elementsOf for containers whose empty answer has names.
 func containerElements(initial history.Value) ([]history.Value, error) {
 	elems, err := elementsOf(initial)
-	if i := slices.IndexFunc(elems, decode.IsEmptyName); i >= 0 {
+	if i := slices.IndexFunc(elems, history.IsEmptyName); i >= 0 {
 		return nil, fmt.Errorf("%s cannot be an element: it means empty", decode.Brief(elems[i]))
 	}
 	return elems, err

@@ -24,65 +24,41 @@ const (
 	rowsDoc  = "a list of [key, value]"
 )
 
-// rangeFields are the fields that a range may have.
-var rangeFields = []string{"from", "to", "prefix", "limit", "reverse", "where"}
-
-// decodeRange decodes a range from an object with any of rangeFields. A field that is null counts as left out.
-func decodeRange(l history.Literal) (r spec.Range, want string) {
-	if !decode.HasFields(l) {
-		return r, rangeDoc
-	}
-	for field, value := range l.Members() {
-		if want := setRange(&r, decode.NameIn(field), value.Value()); want != "" {
-			return r, want
+// rangeShape is a range. Stores differ in whether a to of "" is no bound or the least one, and in whether a limit of 0
+// is no limit or no rows, so both are refused.
+var rangeShape = decode.Record(
+	decode.Optional("from", decode.NotNull),
+	decode.Optional("to", decode.NotNull.Where(`a key other than "" (leave it out for no upper bound)`,
+		func(to history.Value) bool { return to != history.String("") })),
+	decode.Optional("prefix", decode.Text),
+	decode.Optional("limit", decode.Integer.Where("a positive integer (leave it out for no limit)",
+		func(n history.Value) bool { return decode.Int64(n) > 0 })),
+	decode.Optional("reverse", decode.Flag),
+	decode.Optional("where", decode.Checked(whereDoc, func(r decode.Recorded) (want string) {
+		if r.Out.Kind() != history.KindString {
+			return whereDoc
 		}
-	}
-	return r, ""
-}
+		return conditionOf(decode.BareName(r.Out)).want
+	})),
+).Called(rangeDoc)
 
-// setRange sets one field of r to v.
-func setRange(r *spec.Range, field string, v history.Value) (want string) {
-	if v == history.Null {
-		v = history.Absent
+const whereDoc = `a string such as "value % 3 == 0"`
+
+// decodeRange decodes a range, and reports whether it fits rangeShape.
+func decodeRange(v history.Value) (r spec.Range, ok bool) {
+	normal, ok := rangeShape.Read(v)
+	fields := rangeShape.Fields(normal)
+	r = spec.Range{
+		From: fields[0], To: fields[1], Prefix: decode.BareName(fields[2]),
+		Limit: int(min(decode.Int64(fields[3]), math.MaxInt32)), Reverse: fields[4] == history.True,
 	}
-	ok := true
-	switch field {
-	case "from":
-		r.From = v
-	case "to":
-		r.To = v
-		// Stores differ in whether "" is no bound or the least one, so it is rejected.
-		ok = v != history.String("")
-		want = `a range whose to is not "" (leave it out for no upper bound)`
-	case "prefix":
-		r.Prefix, ok = v.Str()
-		want = "a range whose prefix is a string"
-	case "limit":
-		n, _ := v.Int64()
-		r.Limit = int(min(n, math.MaxInt32))
-		// Stores differ in whether 0 is no limit or no rows, so it is rejected.
-		ok = n > 0
-		want = "a range whose limit is a positive integer (leave it out for no limit)"
-	case "reverse":
-		r.Reverse, ok = v.Bool()
-		want = "a range whose reverse is true or false"
-	case "where":
-		if v.Kind() == history.KindString {
-			text, _ := v.Str()
-			// A Range has the condition both as a function (Where) and as text (Condition).
-			c := conditionOf(text)
-			r.Where = c.holds
-			r.Condition = c.text
-			return c.want
-		}
-		ok = false
-		want = `a range whose where is a string such as "value % 3 == 0"`
-	default:
-		// Brief shortens the unknown name for the message, and DidYouMean suggests a similar field, if there is
-		// one.
-		return rangeDoc + ", and not " + decode.Brief(history.String(field)) + rule.DidYouMean(field, rangeFields)
+	if where, isText := fields[5].Str(); isText {
+		// A Range has the condition both as a function (Where) and as text (Condition).
+		c := conditionOf(where)
+		r.Where = c.holds
+		r.Condition = c.text
 	}
-	return decode.Unless(ok || v == history.Absent, want)
+	return r, ok
 }
 
 // rowCondition is the compiled "where" of a range, which selects rows by key and value.
@@ -118,7 +94,7 @@ func compileCondition(text string) rowCondition {
 	holds, err := yamlmodel.CompileRowCondition(text)
 	// Package rule parses expressions. Msg is its error without the position.
 	if bad, ok := errors.AsType[*rule.Error](err); ok {
-		return rowCondition{want: "a range whose where is a condition on key and value (" + bad.Msg + ")"}
+		return rowCondition{want: "a condition on key and value (" + bad.Msg + ")"}
 	}
 	isControl := func(r rune) bool { return r < ' ' }
 	return rowCondition{text: strings.Join(strings.FieldsFunc(text, isControl), " "), holds: holds}

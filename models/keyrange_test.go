@@ -22,26 +22,30 @@ func TestRangeSelectsRows(t *testing.T) {
 		{`{"where":"!(value % 3 == 0)","limit":1}`, "all keys where !(value % 3 == 0) (first 1)", "2"},
 		{`{"where":"value % 2 == -1 || key == \"B\""}`, `all keys where value % 2 == -1 || key == "B"`, "B a/2"},
 	} {
-		r, want := decodeRange(value(t, c.of).Literal())
+		r, ok := decodeRange(value(t, c.of))
 		rows, _ := appendRows(nil, &r, value(t, store).Literal())
 		var keys []string
 		for _, row := range r.Select(rows) {
 			keys = append(keys, row.Key.Label())
 		}
-		if found := strings.Join(keys, " "); want != "" || found != c.keys || r.String() != c.text {
-			t.Errorf("%s is %q and finds %s (%s); want %q and %s", c.of, r.String(), found, want, c.text, c.keys)
+		if found := strings.Join(keys, " "); !ok || found != c.keys || r.String() != c.text {
+			t.Errorf("%s is %q and finds %s (%v); want %q and %s", c.of, r.String(), found, ok, c.text, c.keys)
 		}
 	}
 }
 
 func TestDoubtfulRangesAreRefused(t *testing.T) {
+	table, _ := Lookup("rw-register")
 	for of, says := range map[string]string{
-		`[1,2]`: "an object", `{"prefx":"a"}`: "did you mean prefix", `{"limit":0}`: "leave it out", `{"limit":"2"}`: "positive integer",
-		`{"to":""}`: "no upper bound", `{"prefix":1}`: "a string", `{"reverse":1}`: "true or false", `{"where":true}`: "a string",
+		`[1,2]`: "an object", `{"prefx":"a"}`: "field.prefx=prefix", `{"limit":0}`: "leave it out", `{"limit":"2"}`: "positive integer",
+		`{"to":""}`: "no upper bound", `{"prefix":1}`: "a string", `{"reverse":2}`: "true or false", `{"where":true}`: "a string",
 		`{"where":"state > 1"}`: "unknown name state", `{"where":"value % 0 == 1"}`: "other than 0", `{"where":"value + 1"}`: "true or false",
 	} {
-		if _, want := decodeRange(value(t, of).Literal()); !strings.Contains(want, says) {
-			t.Errorf("%s: %q does not say %q", of, want, says)
+		for e, c := range map[*Entry]call{new(kvEntry()): {"scan", of, "[]"}, &table: {"txn", `[["scan",` + of + `,null]]`, ""}} {
+			_, err := e.Bind(history.Pack(raw(t, []call{c}, sequential)), Options{})
+			if err == nil || !strings.Contains(err.Error(), says) {
+				t.Errorf("%s: %v does not say %q", of, err, says)
+			}
 		}
 	}
 	swapped := spec.Range{From: history.Int(9), To: history.Int(1), Reverse: true}

@@ -39,12 +39,9 @@ func rangeOps() []decode.Operation[KVIn, history.Value] {
 	rangeOp := func(f string, aliases []string, how string) decode.Operation[KVIn, history.Value] {
 		return decode.Operation[KVIn, history.Value]{
 			OpDoc: OpDoc{F: f, Aliases: aliases}, NilRead: true,
-			Takes:   decode.Anything.Or(history.Absent).Called(rangeDoc),
+			Takes:   rangeShape.Or(history.Absent).Whole(),
 			Returns: decode.Anything.Called(rowsDoc + " or of keys alone" + how),
-			Input: func(v history.Value) (KVIn, string) {
-				_, want := rangeIn(v)
-				return KVIn{F: f, Value: v}, want
-			},
+			Input:   kvInput(f),
 			Output: func(r decode.Recorded) (history.Value, bool, string) {
 				_, want := decodeRangeResult(KVIn{F: f, Value: r.In}, r.Out)
 				return r.Out, true, want
@@ -74,14 +71,6 @@ func listedInput(v history.Value) (KVIn, string) {
 	return KVIn{F: "missed", Value: where, To: key}, conditionOf(decode.BareName(where)).want
 }
 
-// rangeIn decodes the input of a scan or list. No input means all keys.
-func rangeIn(in history.Value) (spec.Range, string) {
-	if decode.IsNil(in) {
-		return spec.Range{}, ""
-	}
-	return decodeRange(in.Literal())
-}
-
 // rangeResult is a scan or listing with its result.
 type rangeResult struct {
 	spec.Range
@@ -93,8 +82,8 @@ type rangeResult struct {
 
 // decodeRangeResult decodes the scan or listing in, and its output. Null means no rows.
 func decodeRangeResult(in KVIn, out history.Value) (r rangeResult, want string) {
-	r.Range, want = rangeIn(in.Value)
-	if want == "" && out != history.Null {
+	r.Range, _ = decodeRange(in.Value) // no input means all keys
+	if out != history.Null {
 		r.namesOnly = isListOfNames(out)
 		if r.namesOnly {
 			r.rows, want = namedRows(&r.Range, out)
@@ -114,7 +103,7 @@ func decodeRangeResult(in KVIn, out history.Value) (r rangeResult, want string) 
 // rangeCallText writes a scan or listing with its rows.
 func rangeCallText(in KVIn, out *history.Value) string {
 	if out == nil {
-		r, _ := rangeIn(in.Value)
+		r, _ := decodeRange(in.Value)
 		return answered(in.F+" "+r.String(), nil, "")
 	}
 	r, _ := decodeRangeResult(in, *out)

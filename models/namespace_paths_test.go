@@ -79,7 +79,7 @@ func TestAmbiguousPathsAreRefused(t *testing.T) {
 		`n1 create "a/../f"`: `".."`,
 		`n1 symlink "l"; n1 rename ["l","m"]; n1 create "m/f"`: "symbolic link",
 		`n1 create "/a/f"; n1 stat "a/f" =true`:                "only one is absolute",
-		`n1 readdir =["a/f"]`: "names are read as paths",
+		`n1 readdir =["a/f"]`:                                  "names are read as paths",
 		`n1 rmdir "/"`:                                         "in which all paths begin",
 		`n1 stat "f" ="gone"`:                                  `a name is missing as "ENOENT"`,
 	} {

@@ -67,3 +67,18 @@ func TestNumbersInTablesCanBeAppendedTo(t *testing.T) {
 		}
 	}
 }
+
+// The values of stream and watch that have shapes are read in full.
+func TestShapesOfStreamsAndWatches(t *testing.T) {
+	const event = `w watch - {"prefix":"k","revision":"2"} [[{"key":"k","revision":2,"value":5}]]`
+	const put = `[{"op":"put","key":"k","value":5}]`
+	expectNative(t, "", [][3]string{
+		{"stream", `a send p "x" 0; b commit p 1 "REBALANCE_FAILED"; b committed p - null`, "record a call that had no effect as fail"},
+		{"stream", `a send p "x" 0; b seek p 0 false`, "got false"},
+		{"stream", `a send p "x" 0; b subscribe - {"group":"g","auto":false} "OK"; b seek p 0 0; b poll p - [[0,"x"]]`, "consistent"},
+		{"watch", `a txn - {"success":` + put + `} {"revision":2}; ` + event, "consistent"},
+		{"watch", `a txn - {"compare":[{"key":"k","version":1}],"then":` + put + `} {"succeeded":"False","revision":2}; ` + event, "violation"},
+		{"watch", `a delete - {"key":"a","range_end":"z"} 2`, "one delete for each key"},
+		{"watch", `w watch - {"key":"k","revision":2,"resourceVersion":1} []`, "revision or resourceVersion"},
+	})
+}

@@ -74,11 +74,12 @@ func (s textStep) reads() bool { return !s.update || s.answer == "false" }
 // checkScan validates the range of a scan and, if filled is true, its rows. decodeRange and appendRows decode the
 // two.
 func (s textStep) checkScan(filled bool) (want string) {
-	r, want := decodeRange(s.key)
-	if want == "" && filled {
+	r, ok := decodeRange(s.key.Value())
+	if ok && filled {
 		_, want = appendRows(make([]spec.Row, 0, 16), &r, s.value)
+		return want
 	}
-	return want
+	return decode.Unless(ok, rangeDoc)
 }
 
 // enterStep moves the cursor into a step and past its verb. verb is "" if the first element is no name, and ok is false
@@ -307,7 +308,7 @@ func (d *txnFormat) parseStepByStep(steps []spec.CellStep, txn history.Literal, 
 		s.List = s.List[:0]
 		s.Rows = s.Rows[:0]
 		if verb == verbScan {
-			r, _ := decodeRange(c.Literal())
+			r, _ := decodeRange(c.Value())
 			s.Kind = spec.CellScan
 			s.Key = history.Absent
 			s.Range = &r

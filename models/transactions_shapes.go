@@ -42,7 +42,7 @@ func (d *txnFormat) stepKinds(filled bool) []decode.StepKind {
 		decode.StepKind{
 			Verbs: []string{verbDelete, verbDeleteExisting}, Key: key, Value: decode.Optional("null", deleteAnswer),
 		},
-		decode.StepKind{Verbs: []string{verbScan}, Key: decode.Required("range", scannedRange), Value: rows},
+		decode.StepKind{Verbs: []string{verbScan}, Key: decode.Required("range", rangeShape), Value: rows},
 	)
 }
 
@@ -63,10 +63,6 @@ func (d *txnFormat) resultOfRead() decode.Field {
 var (
 	deleteAnswer = decode.Anything.Where("null, true or false (no row)", func(v history.Value) bool {
 		return v == history.Null || v.Kind() == history.KindBool
-	})
-	scannedRange = decode.Checked(rangeDoc, func(r decode.Recorded) (want string) {
-		_, want = decodeRange(r.Out.Literal())
-		return want
 	})
 	scannedRows = decode.Checked(rowsDoc, func(r decode.Recorded) (want string) {
 		return textStep{key: r.In.Literal(), value: r.Out.Literal()}.checkScan(true)

@@ -11,7 +11,7 @@ var _ = add([]mutation{
 		"models/internal/decode/answer_style.go", `result == history.ResultSucceeded && !isNumber:`,
 		`result == history.ResultSucceeded:`),
 	by("models", "TestNumbersThatAreNotAnswers", "A tag that equals a status is not a refusal.",
-		"models/lock_answers.go", `case f == "release", isNumber && numbers.HasData:`, `case f == "release":`),
+		"models/lock_answers.go", `case isRelease(f), isNumber && numbers.HasData:`, `case isRelease(f):`),
 	by("models", "TestDeleteAnswers", "True only acknowledges a delete, unless another answers false.",
 		"models/internal/decode/answer_style.go", ` && style.absence != history.Absent {`, ` {`),
 	by("models", "TestDeleteAnswers", "A delete says whether its key existed.",

@@ -19,4 +19,8 @@ var _ = add([]mutation{
 		"models/namespace_slashes.go", `(movesIt || findsIt`, `(movesIt && false || findsIt`),
 	by("internal/pipeline/proof", "TestEarlierProofsOfSets", "An old pass does not cover the answers that it ignored.",
 		"internal/pipeline/proof/earlier.go", `v.proof.Verdict == spec.Violation.String()`, `true`),
+	by("models", "TestShapesOfStreamsAndWatches", "A commit or seek that answers an error did not succeed.",
+		"models/internal/analysis/stream_decode.go", `!decode.MayBeRefusal(r.Out, true)`, `true`),
+	by("models", "TestShapesOfStreamsAndWatches", "A delete of a range is not taken for that of one key.",
+		"models/internal/analysis/watch_decode.go", `end == history.False ||`, `true ||`),
 })

@@ -40,7 +40,7 @@ var _ = add([]mutation{
 	scanned("TestWatchReference", "Scan: a watch must deliver a write even if the write's revision is not known.", "watch", `w.checkUnseen(span)`, `true`),
 	scanned("TestWatchWithDeletes", "Scan: a watch need not deliver the deletion of a key that was already absent.", "watch_changes", `last.value == tombstone && last.offset < del.offset`, `false && last.offset < del.offset`),
 	scanned("TestPlantedScans", "Scan: a lease may delete a watched key.", "ledger", ` || value == tombstone && l.mayExpire(l.evidence(at).op)`, ``),
-	scanned("TestPlantedScans", "Scan: a watch from a resourceVersion starts after it.", "watch_decode", `sub.from++`, `sub.from += 0`),
+	scanned("TestPlantedScans", "Scan: a watch from a resourceVersion starts after it.", "watch_decode", `after + 1`, `after`),
 	scanned("TestMonotonicReference", "Scan: snowflake ids grow only per client.", "monotonic", `if perClient {`, `if false {`),
 	scanned("TestMonotonicReference", "Scan: a read may return a number again; only generated ids must be unique.", "monotonic", `if op.In {`, `if true {`),
 	scanned("TestRedeliveryReference", "Scan: an unacknowledged element must be redelivered.", "redelivery", `len(deliveries) > len(nacks) && !holdsExpired`, `len(deliveries) > len(nacks)`),

@@ -267,7 +267,7 @@ func (sc *scope) suggestedInitials(x int32) []history.Value {
 	if sc.s.Traits.Found == nil {
 		return nil
 	}
-	return sc.s.Traits.Found(sc.v.In.At(int(x)), sc.v.Out.At(int(x))) // the model decodes them itself
+	return sc.s.Traits.Found(sc.values(x))
 }
 
 // guessCell returns what a cell with these steps may have held at first, or Absent. round is 0, 1 or 2, and later

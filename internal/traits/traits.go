@@ -24,8 +24,9 @@ type Of struct {
 
 	// How a verdict is explained.
 
-	// Found takes the input and the result of one of the first operations, and lists the initial values that would
-	// explain them. It is for a model whose results are not simply its state. An explanation checks each value
+	// Found takes the input and the result of one of the first operations, in their normal forms, and lists the
+	// initial values that would explain them.
+	// It is for a model whose results are not simply its state. An explanation checks each value
 	// before it proposes one. Found may be nil.
 	Found func(in, out history.Value) []history.Value
 	// FromBack names the operations of a Container that see the last element of its initial value first, as the

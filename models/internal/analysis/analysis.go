@@ -32,10 +32,10 @@ type Analysis struct {
 
 // All returns every analysis. Two of them read operations as a sequential model does, and
 // get that model's decoder as an argument.
-func All(txns TxnSteps, checkTxn CheckEtcdTxn) []Analysis {
+func All(txns TxnSteps, etcdTxn decode.Shape) []Analysis {
 	return []Analysis{
 		CounterBounds(), counterFinal(), totalQueue(), onceQueue(), setFinal(), setFull(), uniqueIDs(), longFork(txns),
-		stream(), watch(checkTxn), atLeastOnceQueue(), monotonicIDs(), monotonicIDsPerClient(), pageCache(),
+		stream(), watch(etcdTxn), atLeastOnceQueue(), monotonicIDs(), monotonicIDsPerClient(), pageCache(),
 	}
 }
 
@@ -252,12 +252,6 @@ func countOp(c *spec.Counts, outcome history.Outcome, noOut bool) {
 // unusedInput is the shape of the input of an operation that takes nothing, where a recorder may have noted something
 // all the same.
 var unusedInput = decode.Irrelevant.Unlisted()
-
-// ignoredInput is for operations that take nothing, where a recorder may have noted
-// something all the same, such as the key or what is about to be returned.
-func ignoredInput[In any](in In) func(history.Value) (In, string) {
-	return func(history.Value) (In, string) { return in, "" }
-}
 
 // tally holds operations by the value that they are about, and the values in
 // the order of their first appearance.

@@ -28,8 +28,9 @@ import (
 // final-read. If a history names no model, it is chosen exactly if some read is marked as final.
 func counterFinal() Analysis {
 	final := decode.Operation[counterIn, history.Value]{
-		OpDoc: decode.OpDoc{F: "final-read", Out: "the count"},
-		Input: decode.NoInput(counterIn{F: "final-read"}), Output: decode.IntOutput, NilRead: true,
+		OpDoc: decode.OpDoc{F: "final-read"}, NilRead: true,
+		Takes: decode.Nothing, Input: decode.Always(counterIn{F: "final-read"}),
+		Returns: decode.Integer.Noting("the count"),
 	}
 	return perKey(Analysis{
 		Name: "counter-final",

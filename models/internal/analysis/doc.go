@@ -56,9 +56,9 @@
 //     another, if its condition If holds. Its Stage says when the rule applies: ByNames when only the
 //     names of the operations have been compared, and ByConvention after decoding.
 //
-// A decode.Operation has an OpDoc (its name F, its aliases, and help texts In and Out), and the decoders Input and
-// Output. An output decoder returns the output, whether it is known, and want. NilRead marks a read whose null means
-// "not recorded" under --nil-read unknown. ignoredInput(x) decodes any input to x.
+// A decode.Operation has an OpDoc (its name F and its aliases), the shapes of its input and output (Takes and Returns),
+// and the functions Input and Output, which turn the normal forms of those into the analysis's types. NilRead marks a
+// read whose null means "not recorded" under --nil-read unknown.
 //
 // Functions that make closures are marked go:noinline to save build time: inlining would copy the closures into every
 // caller.

@@ -33,19 +33,15 @@ type cachedInode struct {
 // pageCacheOps are the two operations, with inputs and outputs as described at cachedInode. An invalidation also
 // succeeds by returning "gone", which says that the node's session has ended and its cache with it.
 var pageCacheOps = []decode.Operation[bool, bool]{{
-	OpDoc: decode.OpDoc{
-		F:   "invalidate",
-		Out: `nothing or true; "gone" if the session and its cache are; false or an error such as "EIO"`,
-	},
-	Input: ignoredInput(false),
-	Output: func(r decode.Recorded) (bool, bool, string) {
-		failed := r.Out == history.False || decode.Errno(r.Out) != ""
-		return failed, true, decode.Unless(failed || r.Succeeded() || decode.BareName(r.Out) == "gone",
-			`nothing, true, false, "gone" or an error such as "EIO"`)
-	},
+	OpDoc: decode.OpDoc{F: "invalidate"}, Takes: unusedInput, Input: decode.Always(false),
+	Returns: decode.Custom(`nothing, true, false, "gone" or an error such as "EIO"`,
+		func(r decode.Recorded) (history.Value, bool) {
+			failed := r.Out == history.False || decode.Errno(r.Out) != ""
+			return history.Bool(failed), failed || r.Succeeded() || decode.BareName(r.Out) == "gone"
+		}).Noting(`"gone" says that the session and its cache are`),
+	Output: decode.To(func(failed history.Value) bool { return failed == history.True }),
 }, {
-	OpDoc: decode.OpDoc{F: "yield"},
-	Input: ignoredInput(true), Output: decode.SuccessOutput[bool],
+	OpDoc: decode.OpDoc{F: "yield"}, Takes: unusedInput, Input: decode.Always(true), Returns: decode.CallSucceeded,
 }}
 
 // pageCache returns the definition of the analysis. It replaces the Run of perKey, because which nodes have a cache

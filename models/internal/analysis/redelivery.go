@@ -29,18 +29,14 @@ import (
 
 // atLeastOnceQueue returns the definition of the analysis: the operations of total-queue, with ack and nack.
 func atLeastOnceQueue() Analysis {
-	ops := totalQueueOps()
-	for _, doc := range []decode.OpDoc{
-		{F: "ack", Aliases: []string{"delete"}, In: "the element that was processed"},
-		{F: "nack", Aliases: []string{"nak", "requeue"}, In: "the element to deliver again"},
-	} {
-		in := decode.ElementInput(func(v history.Value) decode.ElementIn { return decode.ElementIn{F: doc.F, Elem: v} })
-		ops = append(ops, decode.Operation[decode.ElementIn, dequeued]{
-			OpDoc:  doc,
-			Input:  in,
-			Output: decode.NoOutput[dequeued],
-		})
+	reply := func(note, f string, aliases ...string) decode.Operation[decode.ElementIn, dequeued] {
+		op := decode.AddElementOp[decode.ElementIn](f, aliases...)
+		return decode.Operation[decode.ElementIn, dequeued]{
+			OpDoc: op.OpDoc, Takes: op.Takes.Noting(note), Input: op.Input, Returns: decode.Done,
+		}
 	}
+	ops := append(totalQueueOps(),
+		reply("the one that was processed", "ack", "delete"), reply("the one to deliver again", "nack", "nak", "requeue"))
 	return queueAnalysis(Analysis{
 		Name: "at-least-once-queue",
 		Doc: "A queue that redelivers an element, in any order, until it is acknowledged. " +

@@ -1,11 +1,13 @@
 package analysis
 
 // This file is what the analyses stream and watch share for reading a history. Their operations span keys and return
-// long lists, so they do not decode the history beforehand. Instead, scan passes each operation, in the order of the
-// calls, to a handler that reads its JSON text and updates the analysis's state.
+// long lists, so they do not decode the history beforehand. Instead, scan reads each operation by its shapes, in the
+// order of the calls, and passes it to a handler that updates the analysis's state. The handler reads the long values
+// from their JSON text (decode.InText).
 
 import (
 	"slices"
+	"strings"
 	"sync"
 
 	"pinyon/engine/budget"
@@ -18,19 +20,27 @@ import (
 // handler is one kind of operation of an analysis whose state has the type S. handle reads operation i into the state,
 // and fails if the operation is malformed.
 type handler[S any] struct {
-	decode.OpDoc
-	handle func(s S, i int) error
+	names          string // separated by spaces, the analysis's own one first
+	takes, returns decode.Shape
+	handle         func(s S, i int) error
 }
 
-func docsOf[S any](handlers []handler[S]) []decode.OpDoc {
-	return algo.Map(handlers, func(o handler[S]) decode.OpDoc { return o.OpDoc })
+func decodersOf[S any](handlers []handler[S]) []decode.Decoder {
+	return algo.Map(handlers, func(o handler[S]) decode.Decoder {
+		names := strings.Fields(o.names)
+		return decode.Declare(decode.OpDoc{F: names[0], Aliases: names[1:]}, o.takes, o.returns)
+	})
 }
+
+// unread is the shape of a value that cannot bear on the verdict, and that is not even parsed.
+var unread = decode.InText("").Unlisted()
 
 // scanner is the part of the state that stream and watch have in common.
 type scanner struct {
 	when
-	model  string      // the analysis's name, for error messages
-	counts spec.Counts // of the operations, by outcome
+	model  string        // the analysis's name, for error messages
+	counts spec.Counts   // of the operations, by outcome
+	input  history.Value // the normal form of the input of the operation that is being handled
 	// hasOldData says that the store may hold entries from before the recording.
 	hasOldData bool
 	// setup maps a poll to the earlier operation that says what it polls, such as a subscribe, a seek or a watch.
@@ -56,7 +66,7 @@ func scan[S any](sc *scanner, o decode.Options, state S, handlers []handler[S]) 
 		}
 	}
 	// names finds the handler of an operation by its name or an alias: Row returns its index, or -1.
-	names := decode.NamesOnly(h, sc.model, docsOf(handlers))
+	names := decode.AsRecorded(h, sc.model, decodersOf(handlers))
 	order := make([]int, h.Len())
 	for i := range order {
 		order[i] = i
@@ -66,6 +76,10 @@ func scan[S any](sc *scanner, o decode.Options, state S, handlers []handler[S]) 
 		k := names.Row(h.F(i))
 		if k < 0 {
 			return names.UnknownName(i)
+		}
+		var err error
+		if sc.input, _, err = names.NormalForms(i); err != nil {
+			return err
 		}
 		if err := handlers[k].handle(state, i); err != nil {
 			return err

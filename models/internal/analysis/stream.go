@@ -36,7 +36,7 @@ func stream() Analysis {
 			Updates:  []string{"send"},
 			Workload: traits.Workload{Unique: true},
 		},
-		Ops:  docsOf(streamOps()),
+		Ops:  decode.OpDocs(decodersOf(streamOps())),
 		Text: streamText,
 		Run: func(h *history.Raw, o decode.Options) (*Result, error) {
 			s := &streams{
@@ -48,7 +48,7 @@ func stream() Analysis {
 				commitProofs:  map[int][]int{},
 				sendsAndPolls: map[int]bool{},
 			}
-			s.repeated = s.findRepeatedValues(decode.NamesOnly(h, "stream", docsOf(streamOps())).Canonical)
+			s.repeated = s.findRepeatedValues(decode.AsRecorded(h, "stream", decodersOf(streamOps())).Canonical)
 			if err := scan(&s.scanner, o, s, streamOps()); err != nil {
 				return nil, err
 			}

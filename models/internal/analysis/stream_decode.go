@@ -31,49 +31,46 @@ var offsetFields = []string{"offset", "seq", "sequence"}
 // streamOps returns the operations of stream, each with its handler. Jepsen's Kafka test records debug-topic-partitions
 // for its own diagnostics.
 func streamOps() []handler[*streams] {
+	const offsets = "an offset, or offsets by partition"
+	text := decode.InText
 	return []handler[*streams]{
-		{decode.OpDoc{
-			F:       "send",
-			Aliases: []string{"append", "produce", "publish", "xadd"},
-			In:      "a value",
-			Out:     "its offset; optional",
-		}, (*streams).send},
-		{decode.OpDoc{
-			F:       "poll",
-			Aliases: []string{"fetch", "consume", "read", "xread"},
-			In:      "the offset to start at, or offsets by partition; nothing to continue",
-			Out:     recordsDoc,
-		}, (*streams).poll},
-		{decode.OpDoc{F: "get", In: "an offset", Out: "the value, or null"}, (*streams).get},
-		{decode.OpDoc{
-			F:   "txn",
-			In:  stepsDoc,
-			Out: "the same with [send, partition, [offset, value]] and [poll, records by partition]",
-		}, (*streams).txn},
-		{decode.OpDoc{F: "assign", In: "a list of partitions; optional"}, (*streams).assign},
-		{decode.OpDoc{
-			F:       "subscribe",
-			Aliases: []string{"join"},
-			In:      "a group's name, {group}, or a list of partitions; optional",
-		}, (*streams).subscribe},
-		{decode.OpDoc{
-			F:  "seek",
-			In: "an offset, or offsets by partition; nothing for an unknown one, such as the end",
-		}, (*streams).seek},
-		{decode.OpDoc{
-			F:       "commit",
-			Aliases: []string{"commit-offsets"},
-			In:      "an offset, or offsets by partition",
-		}, (*streams).commit},
-		{decode.OpDoc{
-			F:       "committed",
-			Aliases: []string{"list-committed-offsets"},
-			Out:     "the group's committed offset or null, or offsets by partition",
-		}, (*streams).query},
-		{decode.OpDoc{F: "crash", Aliases: []string{"rebalance"}}, (*streams).crash},
-		{decode.OpDoc{F: "debug-topic-partitions", In: "ignored"}, func(*streams, int) error { return nil }},
+		{"send append produce publish xadd", text("a value"), text("its offset; optional"), (*streams).send},
+		{"poll fetch consume read xread", text("the offset to start at, or offsets by partition; nothing to continue"),
+			text(recordsDoc), (*streams).poll},
+		{"get", text("an offset"), text("the value, or null"), (*streams).get},
+		{"txn", text(stepsDoc),
+			text("the same with [send, partition, [offset, value]] and [poll, records by partition]"), (*streams).txn},
+		{"assign", decode.OpaqueSet.Or(history.Absent).Called("a list of partitions").Noting("optional"), noRefusal,
+			(*streams).assign},
+		{"subscribe join", groupShape, noRefusal, (*streams).subscribe},
+		{"seek", text(offsets + "; nothing for an unknown one, such as the end"), noRefusal, (*streams).seek},
+		{"commit commit-offsets", text(offsets), noRefusal, (*streams).commit},
+		{"committed list-committed-offsets", unread,
+			text("the group's committed offset or null, or offsets by partition"), (*streams).query},
+		{"crash rebalance", unread, unread, (*streams).crash},
+		{"debug-topic-partitions", text("ignored"), unread, func(*streams, int) error { return nil }},
 	}
 }
+
+// noRefusal is the output of an operation of which only the success matters. It may be data, such as the new position.
+var noRefusal = decode.Custom("nothing, or a result that cannot be a refusal (record a call that had no effect as fail)",
+	func(r decode.Recorded) (history.Value, bool) {
+		isPosition := decode.IsInt(r.Out) || decode.IsList(r.Out)
+		return history.Absent, isPosition || r.Acknowledges() || !decode.MayBeRefusal(r.Out, true)
+	}).Unlisted()
+
+// groupShape is the input of a subscribe. Its normal form is the name of the group, if it has one.
+var groupShape = decode.Custom("a group's name, {group}, or a list of partitions",
+	func(r decode.Recorded) (history.Value, bool) {
+		if decode.HasFields(r.Out.Literal()) {
+			group := decode.FieldIn(r.Out.Literal(), "group")
+			return group.Value(), group != ""
+		}
+		if decode.IsList(r.Out) {
+			return history.Absent, true
+		}
+		return r.Out, true
+	}).Or(history.Absent).Noting("optional")
 
 // consumer is the state of a client between its polls.
 type consumer struct {
@@ -475,7 +472,6 @@ func (s *streams) get(i int) error {
 // assign handles an operation that gives its consumer a fixed list of partitions, and begins a run in each.
 func (s *streams) assign(i int) error {
 	c := s.consumer(i)
-	in := s.h.In(i)
 	if s.h.Outcome(i) == history.Fail {
 		return nil
 	}
@@ -490,10 +486,7 @@ func (s *streams) assign(i int) error {
 	if s.hint(i, "seek-to-beginning") == "1" {
 		from = 0
 	}
-	keys, ok := in.Elems()
-	if !ok && !decode.IsNil(in) {
-		return s.malformed(i, "a list of partitions as input", in.Literal())
-	}
+	keys, _ := s.input.Elems()
 	c.assigned = map[*partition]bool{}
 	for _, key := range keys {
 		p := s.partition(i, key.Text())
@@ -506,7 +499,6 @@ func (s *streams) assign(i int) error {
 // subscribe handles an operation that leaves the choice of partitions to the broker, and may name a group.
 func (s *streams) subscribe(i int) error {
 	c := s.consumer(i)
-	in := s.h.InLiteral(i)
 	if s.h.Outcome(i) == history.Fail {
 		return nil
 	}
@@ -514,13 +506,10 @@ func (s *streams) subscribe(i int) error {
 	c.subscribed = true
 	c.setup = i
 	c.assigned = nil
-	if _, list := in.Value().Elems(); list || decode.IsBlank(in) {
+	if s.input == history.Absent {
 		return nil
 	}
-	if decode.HasFields(in) && decode.FieldIn(in, "group") == "" {
-		return s.malformed(i, "a group's name, {group} or a list of partitions as input", in)
-	}
-	if group := decode.NameIn(cmp.Or(decode.FieldIn(in, "group"), in)); s.h.Outcome(i) == history.OK {
+	if group := decode.BareName(s.input); s.h.Outcome(i) == history.OK {
 		c.groups = []string{group}
 	} else if !slices.Contains(c.groups, group) {
 		c.groups = append(slices.Clip(c.groups), group)

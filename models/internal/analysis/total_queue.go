@@ -38,24 +38,21 @@ func onceQueue() Analysis {
 
 func totalQueueOps() []decode.Operation[decode.ElementIn, dequeued] {
 	queue := decode.QueueOps[decode.ElementIn]()
-	enqueue, dequeue := queue[0].OpDoc, queue[1].OpDoc
-	return []decode.Operation[decode.ElementIn, dequeued]{
-		{OpDoc: enqueue, Takes: queue[0].Takes, Input: queue[0].Input, Returns: decode.Done},
-		{OpDoc: dequeue, Returns: queue[1].Returns, Input: ignoredInput(decode.ElementIn{F: "dequeue"}), Output: func(r decode.Recorded) (out dequeued, known bool, want string) {
-			v, known, want := decode.ElementOutput(r)
-			if v != history.Null && known {
-				out.elems = []history.Value{v}
+	return []decode.Operation[decode.ElementIn, dequeued]{{
+		OpDoc: queue[0].OpDoc, Takes: queue[0].Takes, Input: queue[0].Input, Returns: decode.Done,
+	}, {
+		OpDoc: queue[1].OpDoc, Takes: unusedInput, Input: queue[1].Input, Returns: queue[1].Returns,
+		Output: decode.To(func(element history.Value) (out dequeued) {
+			if element != history.Null {
+				out.elems = []history.Value{element}
 			}
-			return out, known, want
-		}},
-		{OpDoc: decode.OpDoc{F: "drain", Out: "the remaining elements, in order; null for none"}, Input: ignoredInput(decode.ElementIn{F: "drain"}), Output: func(r decode.Recorded) (out dequeued, known bool, want string) {
-			elems, _ := r.Out.Elems()
-			if r.Out != history.Null && r.Out.Kind() != history.KindArray && r.Out.Kind() != history.KindSet {
-				return out, false, "an array of the elements"
-			}
-			return dequeued{elems: elems}, true, ""
-		}},
-	}
+			return out
+		}),
+	}, {
+		OpDoc: decode.OpDoc{F: "drain"}, Takes: unusedInput, Input: decode.Always(decode.ElementIn{F: "drain"}),
+		Returns: decode.OpaqueSet.Noting("those that remain, in order; null for none"),
+		Output:  decode.To(func(all history.Value) dequeued { return dequeued{elems: elementsOfRead(all)} }),
+	}}
 }
 
 // elementsIn returns the elements that v stands for. A list is a batch of them,

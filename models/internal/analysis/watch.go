@@ -29,7 +29,7 @@ import (
 )
 
 // watch returns the definition of the analysis.
-func watch(checkTxn CheckEtcdTxn) Analysis {
+func watch(etcdTxn decode.Shape) Analysis {
 	return Analysis{
 		Name: "watch",
 		Doc: "Subscribers to a store that numbers its writes, such as etcd or Kubernetes. Events must match the " +
@@ -46,7 +46,7 @@ func watch(checkTxn CheckEtcdTxn) Analysis {
 				{Stage: traits.ByNames, YieldsTo: "etcd"},
 			}},
 		},
-		Ops:  docsOf(watchOps()),
+		Ops:  decode.OpDocs(decodersOf(watchOps(etcdTxn))),
 		Text: watchText,
 		Run: func(h *history.Raw, o decode.Options) (*Result, error) {
 			w := &watches{
@@ -54,9 +54,8 @@ func watch(checkTxn CheckEtcdTxn) Analysis {
 				keys:           map[string]*watchedKey{},
 				latestWatcher:  map[history.Value]*watcher{},
 				changesByRange: map[keyRange]*changes{},
-				checkTxn:       checkTxn,
 			}
-			if err := scan(&w.scanner, o, w, watchOps()); err != nil {
+			if err := scan(&w.scanner, o, w, watchOps(etcdTxn)); err != nil {
 				return nil, err
 			}
 			return w.judge(), nil
@@ -80,12 +79,7 @@ type watches struct {
 	// firstWithoutValue is the first operation that received an event without a value to compare, or nil.
 	firstWithoutValue *int
 	changesByRange    map[keyRange]*changes // a cache for the method changes
-	checkTxn          CheckEtcdTxn
 }
-
-// CheckEtcdTxn validates the input of a transaction as the model etcd does. It returns the number of comparisons, and
-// what a valid input would look like, or "" if this input is valid.
-type CheckEtcdTxn func(in history.Value) (comparisons int, want string)
 
 // keyRange is one key, or all keys with a prefix.
 type keyRange struct {

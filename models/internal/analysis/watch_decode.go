@@ -15,54 +15,54 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// Descriptions of valid values, for help and error messages.
-const (
-	watchDoc = "{key, prefix, revision or resourceVersion}, each optional, or the first revision to receive"
-	eventDoc = "an event {revision, key, value} or {revision, key, type: delete}, a {bookmark: revision}, " +
-		"Kubernetes' {type, object}, or a list of these"
-)
+// eventDoc describes valid events, for help and error messages.
+const eventDoc = "an event {revision, key, value} or {revision, key, type: delete}, a {bookmark: revision}, " +
+	"Kubernetes' {type, object}, or a list of these"
 
-// watchOps returns the operations of watch, each with its handler.
-func watchOps() []handler[*watches] {
+// watchOps returns the operations of watch, each with its handler. etcdTxn is the input of a transaction of the model
+// etcd.
+func watchOps(etcdTxn decode.Shape) []handler[*watches] {
 	handlerFor := func(f string) func(*watches, int) error {
 		return func(w *watches, i int) error { return w.putOrDelete(i, f) }
 	}
+	text := decode.InText
 	return []handler[*watches]{
-		{decode.OpDoc{
-			F:       "put",
-			Aliases: []string{"write", "set", "create", "update", "patch"},
-			In:      "a value; {key, value, lease} if the operation has no key",
-			Out:     "its revision, or {revision}; optional",
-		}, handlerFor("put")},
-		{decode.OpDoc{
-			F:   "delete",
-			In:  "nothing; {key} if the operation has no key",
-			Out: "its revision, or {revision, deleted}; optional",
-		}, handlerFor("delete")},
-		{decode.OpDoc{
-			F:   "txn",
-			In:  "{compare, then, else}, as in model etcd",
-			Out: "{succeeded, results, revision}",
-		}, (*watches).txn},
-		{decode.OpDoc{
-			F:       "watch",
-			Aliases: []string{"subscribe"},
-			In:      watchDoc,
-			Out:     "a list of responses as for events; optional",
-		}, (*watches).open},
-		{decode.OpDoc{
-			F:       "events",
-			Aliases: []string{"event", "receive", "poll"},
-			Out:     "the next response of the client's latest watch: " + eventDoc,
-		}, (*watches).next},
-		{decode.OpDoc{F: "read-at", In: readAtInDoc, Out: readAtOutDoc}, (*watches).readAt},
-		{decode.OpDoc{
-			F:       "get",
-			Aliases: []string{"read", "range", "list", "lease-grant", "lease-revoke", "compact", "defragment"},
-			In:      "ignored",
-		}, func(*watches, int) error { return nil }},
+		{"put write set create update patch", text("a value; {key, value, lease} if the operation has no key"),
+			text("its revision, or {revision}; optional"), handlerFor("put")},
+		{"delete", oneKey, text("its revision, or {revision, deleted}; optional"), handlerFor("delete")},
+		{"txn", etcdTxn, text("{succeeded, results, revision}"), (*watches).txn},
+		{"watch subscribe", requestShape, text("a list of responses as for events; optional"), (*watches).open},
+		{"events event receive poll", unread, text("the next response of the client's latest watch: " + eventDoc),
+			(*watches).next},
+		{"read-at", requestShape.Called(readAtInDoc), text(readAtOutDoc), (*watches).readAt},
+		{"get read range list lease-grant lease-revoke compact defragment", text("ignored"), unread,
+			func(*watches, int) error { return nil }},
 	}
 }
+
+var (
+	// oneKey is the input of a delete. Taking a range for its first key would leave the other deletions unexplained.
+	oneKey = decode.Custom("nothing, or {key} if the operation has no key (record one delete for each key of a range)",
+		func(r decode.Recorded) (history.Value, bool) {
+			end := decode.FieldOf(r.Out, "end", "rangeend", "prefix")
+			return history.Absent, end == history.False || history.WordOf(end) == history.WordBlank
+		})
+
+	revisionShape = decode.Position.Where(decode.Position.Form(),
+		func(n history.Value) bool { return decode.Int64(n) < endOffset })
+
+	// requestShape is the input of a watch. A number alone is its revision.
+	requestShape = decode.OneOf(revisionShape, decode.Record(
+		decode.Optional("key", decode.NotNull),
+		decode.Optional("prefix", decode.OneOf(decode.Text, decode.Flag)),
+		decode.Optional("revision", revisionShape),
+		decode.Optional("resourceVersion", decode.OneOf(revisionShape, decode.Word("").Means(history.Int(0)))),
+	)).Or(history.Absent).Where(
+		"{key, prefix, revision or resourceVersion}, each optional, or the first revision to receive",
+		func(v history.Value) bool {
+			return v.Get("revision") == history.Absent || v.Get("resourceVersion") == history.Absent
+		})
+)
 
 // ledger returns the changes of a key, and creates them at its first mention.
 func (w *watches) ledger(key string) *watchedKey {
@@ -178,19 +178,15 @@ func (w *watches) change(l *watchedKey, f string, m observation, result history.
 // txn handles an etcd transaction {compare, then, else}. It adds the writes of the branch that ran. If that is not
 // known, it adds those of both branches as writes that may have happened.
 func (w *watches) txn(i int) error {
-	in := w.h.InLiteral(i)
+	in := w.input.Literal()
 	out := w.h.OutLiteral(i)
-	// checkTxn validates the input as the model etcd does, and counts its comparisons.
-	comparisons, want := w.checkTxn(w.h.In(i))
-	if want != "" {
-		return w.malformed(i, want+" as input", in)
-	}
+	comparisons, _ := w.input.Get("compare").Elems()
 	revision, err := w.revision(i)
 	branches := []string{"then", "else"}
-	switch succeeded := decode.FieldIn(out, "succeeded"); {
-	case succeeded == "false":
+	switch succeeded := history.ResultOf(decode.FieldIn(out, "succeeded").Value()); {
+	case succeeded == history.ResultRefused:
 		branches = branches[1:]
-	case succeeded == "true" || comparisons == 0:
+	case succeeded == history.ResultSucceeded || len(comparisons) == 0:
 		branches = branches[:1]
 	default:
 		revision = noOffset
@@ -210,46 +206,29 @@ func (w *watches) txn(i int) error {
 	return err
 }
 
-// request decodes the input of the watch operation i into a new watcher. Without any key, it watches all keys. ok is
-// false if the input is malformed.
-func (w *watches) request(i int) (sub *watcher, ok bool) {
-	in := w.h.InLiteral(i)
+// request returns a new watcher for the input of the watch operation i. Without any key, it watches all keys.
+func (w *watches) request(i int) *watcher {
 	// With prefix set, the range has all keys that begin with key. sub.from will be the first revision to receive,
 	// or 0 if the watch asks for none.
-	sub = &watcher{op: i, keyRange: keyRange{key: w.keyOf(i), prefix: w.h.Key(i) == ""}}
-	if key := decode.FieldIn(in, "key"); key != "" {
-		sub.keyRange = keyRange{key: decode.NameIn(key)}
+	sub := &watcher{op: i, keyRange: keyRange{key: w.keyOf(i), prefix: w.h.Key(i) == ""}}
+	if key := w.input.Get("key"); key != history.Absent {
+		sub.keyRange = keyRange{key: decode.BareName(key)}
 	}
-	switch prefix := decode.FieldIn(in, "prefix"); {
-	case prefix == "true":
+	if prefix := w.input.Get("prefix"); prefix == history.True {
 		sub.prefix = true
-	case prefix.Kind() == history.KindString:
-		sub.keyRange = keyRange{key: decode.NameIn(prefix), prefix: true}
-	case prefix != "false" && !decode.IsBlank(prefix):
-		return nil, false
+	} else if prefix.Kind() == history.KindString {
+		sub.keyRange = keyRange{key: decode.BareName(prefix), prefix: true}
 	}
-	after := decode.FieldIn(in, resourceVersion...)
-	if after != "" &&
-		decode.OnlyFields(in, append([]string{"key", "prefix"}, resourceVersion...)...) {
-		sub.from, ok = offsetOf(after)
-		if sub.from > 0 {
-			sub.from++ // Kubernetes sends only the changes after the given resourceVersion
-		}
-		return sub, ok || decode.IsBlank(after) || after == `""`
+	sub.from = decode.Int64(cmp.Or(w.input.Get("revision"), w.input))
+	if after := decode.Int64(w.input.Get("resourceVersion")); after > 0 {
+		sub.from = after + 1 // Kubernetes sends only the changes after the given resourceVersion
 	}
-	if decode.OnlyFields(in, "key", "prefix", "revision") {
-		in = decode.FieldIn(in, "revision")
-	}
-	sub.from, ok = offsetOf(in)
-	return sub, ok || decode.IsBlank(in)
+	return sub
 }
 
 // open handles an operation that opens a watch. Its output may already be a list of responses.
 func (w *watches) open(i int) error {
-	sub, ok := w.request(i)
-	if !ok {
-		return w.malformed(i, watchDoc+" as input", w.h.InLiteral(i))
-	}
+	sub := w.request(i)
 	if w.h.Outcome(i) == history.Fail {
 		return nil
 	}

@@ -30,8 +30,8 @@ type pastRead struct {
 // readAt handles a read at a revision.
 func (w *watches) readAt(i int) error {
 	// The input has the same form as that of a watch.
-	asked, ok := w.request(i)
-	if !ok || asked.from == 0 {
+	asked := w.request(i)
+	if asked.from == 0 {
 		return w.malformed(i, readAtInDoc+" as input", w.h.InLiteral(i))
 	}
 	if !w.returned(i) {

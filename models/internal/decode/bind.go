@@ -219,9 +219,9 @@ func Namer[In, Out any](ops []Operation[In, Out]) func(f string) string {
 	return (&Binder{Ops: Decoders(ops)}).Canonical
 }
 
-// NamesOnly returns a Binder that only looks up the names of a model's operations, and cannot decode them.
-func NamesOnly(h *history.Raw, model string, ops []OpDoc) *Binder {
-	return &Binder{Reading: Reading{History: h}, model: model, Ops: algo.Map(ops, func(doc OpDoc) Decoder { return Decoder{OpDoc: doc} })}
+// AsRecorded returns a Binder that rewrites nothing. It only looks up names and normal forms.
+func AsRecorded(h *history.Raw, model string, ops []Decoder) *Binder {
+	return &Binder{Reading: Reading{History: h}, model: model, Ops: ops}
 }
 
 // find returns the index of the operation called f, or -1. An exact name wins over one
@@ -266,6 +266,11 @@ func (b *Binder) UnknownName(i int) error {
 	return b.History.Errorf(i, "model %s has no operation %q; %s", b.model, f, ExpectedOneOf(f, names))
 }
 
+// malformed returns the error for operation i, one of whose values does not fit its shape.
+func (b *Binder) malformed(i int, complaint string) error {
+	return b.History.Errorf(i, "%s of model %s: %s", b.History.F(i), b.model, complaint)
+}
+
 // decodeAt is decodeOp for an operation whose name was not looked up yet.
 func (b *Binder) decodeAt(i int, in, out any) (known bool, err error) {
 	o := b.decoderNamed(b.History.F(i))
@@ -290,7 +295,7 @@ func (b *Binder) decodeOp(o *Decoder, i int, in, out any) (known bool, err error
 		if b.History.Header.Completions != "" && b.History.Outcome(i) == history.Fail && IsNil(given) {
 			return false, nil // its client never got to fill in the value
 		}
-		return false, b.History.Errorf(i, "%s of model %s: %s", b.History.F(i), b.model, problem.complaint(o.takes, "input", given))
+		return false, b.malformed(i, problem.complaint(o.takes, "input", given))
 	}
 	if o.withClient != nil {
 		o.withClient(in, b.History.ClientOf(b.History.Process(i)))
@@ -324,8 +329,7 @@ func (b *Binder) decodeOut(o *Decoder, i int, given history.Value, out any) (kno
 		if o.nilRead && null {
 			hint = b.emptyReadAdvice(o, given, answer)
 		}
-		return false, b.History.Errorf(i, "%s of model %s: %s%s",
-			b.History.F(i), b.model, problem.complaint(o.returns, "output", answer), hint)
+		return false, b.malformed(i, problem.complaint(o.returns, "output", answer)+hint)
 	}
 	return known, nil
 }

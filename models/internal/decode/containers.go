@@ -4,8 +4,6 @@ package decode
 // operations. It also recognizes batches: a dequeue may return a list of the elements that it took in one step.
 
 import (
-	"slices"
-
 	"pinyon/engine/history"
 )
 
@@ -24,19 +22,13 @@ type elementIn interface {
 	}
 }
 
-// IsEmptyName reports whether v is a way to say that a queue or stack was empty. The other words of the class
-// history.WordEmpty are not, since they may be elements.
-func IsEmptyName(v history.Value) bool { return v == history.Null || slices.Contains(emptyNames, v) }
-
-var emptyNames = []history.Value{history.String("empty"), history.String("EMPTY"), history.Keyword("empty")}
-
 // Element is what is added to a container. It must not be a way to say "empty", from which it could not be told.
 var Element = Anything.Where(`an element (not null, "empty", "EMPTY" or :empty, which mean empty)`,
-	func(v history.Value) bool { return !IsEmptyName(v) })
+	func(v history.Value) bool { return !history.IsEmptyName(v) })
 
 // ElementOrEmpty is what is taken from a container. The normal form of every way to say "empty" is null.
 var ElementOrEmpty = Custom("an element, or null for empty", func(r Recorded) (history.Value, bool) {
-	if IsEmptyName(r.Out) {
+	if history.IsEmptyName(r.Out) {
 		return history.Null, true
 	}
 	return r.Out, r.Out != history.Absent

@@ -109,8 +109,7 @@ func isMessageID(out history.Value) bool {
 		return false
 	case isName && len(s) >= 16 && strings.ContainsAny(s, "0123456789") && !strings.ContainsAny(s, " \t\n_:"):
 		return true // a random id such as a UUID, in which a word like "err" would be a coincidence
-	case isName && (strings.Contains(FoldName(s), "full") || strings.Contains(FoldName(s), "drop") ||
-		strings.HasPrefix(s, "-") || s == ""):
+	case isName && (history.MayReportNoRoom(s) || strings.HasPrefix(s, "-") || s == ""):
 		return false
 	// FieldOf returns the field of an object that has one of these names, or Absent.
 	case FieldOf(out, "id", "messageid", "seq", "sequence", "offset") != history.Absent:

@@ -9,28 +9,34 @@ import (
 	"pinyon/internal/algo"
 )
 
-// normalForms returns the normal forms of the input and the output of operation i, which o has decoded without an
-// error. out is history.Absent if the operation has no output that the model uses.
-func (b *Binder) normalForms(o *Decoder, i int) (in, out history.Value) {
+// NormalForms returns the normal forms of the input and the output of operation i. Either is history.Absent if the model
+// uses none, or if its shape is InText.
+func (b *Binder) NormalForms(i int) (in, out history.Value, err error) {
+	return b.normalForms(b.decoderNamed(b.History.F(i)), i)
+}
+
+// normalForms is NormalForms for an operation whose name has been looked up, and is o.
+func (b *Binder) normalForms(o *Decoder, i int) (in, out history.Value, err error) {
 	h := b.History
-	given := h.In(i)
-	in = given
-	if o.takes.IsDeclared() {
-		in, _ = o.takes.read(Recorded{Out: given})
+	var problem *mismatch
+	if !o.takes.inText {
+		if in, problem = o.takes.readAny(Recorded{Out: h.In(i)}); problem != nil {
+			return in, out, b.malformed(i, problem.complaint(o.takes, "input", h.In(i)))
+		}
 	}
-	if h.Outcome(i) != history.OK || h.NoOut(i) || o.nilRead && b.nilUnknown && IsNil(h.Out(i)) {
-		return in, history.Absent
+	if o.returns.inText || h.Outcome(i) != history.OK || h.NoOut(i) || o.nilRead && b.nilUnknown && IsNil(h.Out(i)) {
+		return in, history.Absent, nil
 	}
-	recorded := Recorded{In: given, Out: h.Out(i), MayRepeatInput: b.mayRepeatInput}
-	if o.returns.IsDeclared() {
-		out, _ = o.returns.read(recorded)
-		return in, out
+	recorded := Recorded{In: h.In(i), Out: h.Out(i), MayRepeatInput: b.mayRepeatInput}
+	if out, problem = o.returns.readAny(recorded); problem != nil {
+		return in, out, b.malformed(i, problem.complaint(o.returns, "output", recorded.Out))
 	}
-	out = recorded.Out // it stays if the model's outputs have a type of their own
-	if known, _ := o.out(recorded, &out); !known {
-		return in, history.Absent
+	if !o.returns.IsDeclared() { // only the model's own function knows whether it uses the output
+		if known, _ := o.out(recorded, nil); !known {
+			out = history.Absent
+		}
 	}
-	return in, out
+	return in, out, nil
 }
 
 // Attach gives the subject s, which was made from the operations of b, the recorded values and their normal forms.
@@ -38,5 +44,8 @@ func (b *Binder) Attach(s *spec.Subject) {
 	v := s.View
 	v.In, v.Out = b.History.Recorded(v)
 	decoders := algo.Map(v.FName, b.decoderNamed)
-	s.NormalForms = func(x int32) (in, out history.Value) { return b.normalForms(decoders[v.F[x]], int(v.Ops[x])) }
+	s.NormalForms = func(x int32) (in, out history.Value) {
+		in, out, _ = b.normalForms(decoders[v.F[x]], int(v.Ops[x])) // it has been decoded without an error
+		return in, out
+	}
 }

@@ -110,7 +110,7 @@ func Decoders[In, Out any](ops []Operation[In, Out]) []Decoder {
 	for i := range ops {
 		o := &ops[i]
 		d := &all[i]
-		d.declare(o.OpDoc, o.Takes, o.Returns)
+		*d = Declare(o.OpDoc, o.Takes, o.Returns)
 		d.nilRead = o.NilRead
 		d.completion = o.Completion
 		d.asks = o.Asks
@@ -158,27 +158,23 @@ func Decoders[In, Out any](ops []Operation[In, Out]) []Decoder {
 	return all
 }
 
-// declare sets the names and the shapes of the operation, and its descriptions from the shapes.
-func (d *Decoder) declare(names OpDoc, takes, returns Shape) {
-	d.OpDoc = names
-	d.takes = takes
-	d.returns = returns
+// Declare returns a Decoder that has only names and shapes, and its descriptions from the shapes.
+func Declare(names OpDoc, takes, returns Shape) Decoder {
+	d := Decoder{OpDoc: names, takes: takes, returns: returns}
 	if takes.IsDeclared() {
 		d.In = takes.Doc()
 	}
 	if returns.IsDeclared() {
 		d.Out = returns.Doc()
 	}
+	return d
 }
 
 // in decodes a recorded input into to. If the input is not valid, the result says why.
 func (d *Decoder) in(v history.Value, to any, unused *unusedFields) *mismatch {
-	if d.takes.IsDeclared() {
-		normal, problem := d.takes.read(Recorded{Out: v, unused: unused})
-		if problem != nil {
-			return problem
-		}
-		v = normal
+	v, problem := d.takes.readAny(Recorded{Out: v, unused: unused})
+	if problem != nil {
+		return problem
 	}
 	return wanting(d.makeIn(v, to))
 }

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
-	"pinyon/internal/lazyregexp"
 )
 
 // NumberStyle is what the integers that one kind of operation returned have in common. They may be answers, such as 1
@@ -36,13 +35,6 @@ func IsErrorStatus(v history.Value) bool {
 	return n >= 400 && n < 600
 }
 
-// refusalPattern matches the words with which stores and clients report a refusal or an error. It errs on the side of
-// matching, since a match only makes Pinyon ask the user to record the result more clearly, or keeps it from assuming
-// success.
-var refusalPattern = lazyregexp.New(
-	`(?i)fail|err|exception|time.?.?out|busy|denied|refus|reject|held|locked.by|taken|` +
-		`already|conflict|unavail|unknown|expired|abort|cancel|retry|wait|block|false|^\W*(no|nack|nil|null|[fn]\b)`)
-
 // MayBeRefusal reports whether the result out could say that an operation did not succeed. A negative integer could. So
 // could 0, unless counting says that the results are sequence numbers, which may begin at 0. An object could if it has
 // an error, a status that may be a refusal, or any field that is false.
@@ -54,7 +46,7 @@ func MayBeRefusal(out history.Value, counting bool) bool {
 	if !isObject {
 		// Declines tests for the answers "refused" and "not found". A quoted integer may be an id, so it does not
 		// count.
-		return Declines(out) && !IsInt(Unquoted(out)) || refusalPattern().MatchString(out.Label())
+		return Declines(out) && !IsInt(Unquoted(out)) || history.MayReportFailure(out.Label())
 	}
 	// FieldOf returns the field that has one of these names, or Absent.
 	status := FieldOf(out, "status", "result")

@@ -26,6 +26,7 @@ type Shape struct {
 	// fields are those of a record, in the order of their declaration.
 	fields []Field
 	read   reader
+	inText bool // see InText
 }
 
 // reader reads r.Out, which is the value in question also if it is an input or a part of a larger value. It returns the
@@ -82,6 +83,15 @@ func (m *mismatch) detail() string {
 
 // IsDeclared reports whether s is a shape, and not the zero value.
 func (s Shape) IsDeclared() bool { return s.read != nil }
+
+// readAny is read for a shape that may be the zero value, which leaves every value as it is. The models in YAML files
+// have such shapes, since their own rules read the values.
+func (s *Shape) readAny(r Recorded) (history.Value, *mismatch) {
+	if s.read == nil {
+		return r.Out, nil
+	}
+	return s.read(r)
+}
 
 // Form describes the valid values for an error message.
 func (s Shape) Form() string { return s.form }
@@ -215,6 +225,10 @@ func Custom(form string, read func(r Recorded) (normal history.Value, ok bool)) 
 		return history.Absent, doesNotFit
 	}}
 }
+
+// InText returns the shape of values that are too long or too many to parse, such as the records of a poll.
+// Binder.NormalForms skips them, and the analysis reads them from their text, and reports those that do not fit.
+func InText(form string) Shape { return Shape{form: form, read: Irrelevant.read, inText: true} }
 
 // OneOf returns the shape of the values that fit any of several. The first that fits reads the value.
 //

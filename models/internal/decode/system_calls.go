@@ -10,12 +10,6 @@ import (
 	"pinyon/engine/history"
 )
 
-// SuccessOutput is the Operation.Output of a system call that returns nothing but its success.
-func SuccessOutput[Out any](r Recorded) (out Out, known bool, want string) {
-	return out, false, Unless(r.Succeeded(),
-		"nothing (record an error as fail, or as info if the call may have had an effect)")
-}
-
 // NodeOf returns the name of the node on which operation i ran, or that of its client if no node was recorded.
 func NodeOf(h *history.Raw, i int) string { return cmp.Or(h.Node(i), ClientName(h, i)) }
 

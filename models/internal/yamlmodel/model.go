@@ -71,8 +71,7 @@ func (in *fileIn) part(i int) history.Value {
 
 // nothing reports whether v is how a recorder writes that nothing came back.
 func (in *fileIn) nothing(v history.Value) bool {
-	_, _, want := decode.NoOutput[struct{}](decode.Recorded{In: in.whole, Out: v})
-	return want == ""
+	return decode.Recorded{In: in.whole, Out: v}.Acknowledges()
 }
 
 // partial reports whether the operation may be impossible in some state,

@@ -1,0 +1,44 @@
+package history
+
+// This file has the words for places where an answer cannot be told from data by its position, as in the result of a
+// dequeue or an enqueue. The table in results.go would be too wide there for what is taken as an answer, and too narrow
+// for what may be an error.
+
+import (
+	"slices"
+	"strings"
+)
+
+var (
+	okWords    = []Value{String("ok"), String("OK"), Keyword("ok")}
+	emptyNames = []Value{Null, String("empty"), String("EMPTY"), Keyword("empty")}
+
+	failureParts = strings.Split("fail,err,exception,busy,denied,refus,reject,held,taken,already,conflict,unavail,"+
+		"unknown,expired,abort,cancel,retry,wait,block,false,timeout,time out,timedout,timed out,locked by", ",")
+	failureStarts = []string{"no", "nack", "nil", "null", "f ", "n "}
+)
+
+// IsOK reports whether v is an acknowledgement that nobody would use as an id or a tag.
+func IsOK(v Value) bool { return slices.Contains(okWords, v) }
+
+// IsEmptyName reports whether v says that a queue or stack was empty. The other words of the class WordEmpty do not,
+// since they may be elements.
+func IsEmptyName(v Value) bool { return slices.Contains(emptyNames, v) }
+
+// MayReportNoRoom reports whether a text may say that a queue did not take an element.
+func MayReportNoRoom(text string) bool {
+	text = strings.ToLower(text)
+	return strings.Contains(text, "full") || strings.Contains(text, "drop")
+}
+
+// MayReportFailure reports whether a text has a word with which stores and clients report a refusal or an error. It errs
+// on the side of yes, which only makes Pinyon ask for a clearer result, or keeps it from assuming success.
+func MayReportFailure(text string) bool {
+	words := strings.FieldsFunc(strings.ToLower(text), func(c rune) bool {
+		return (c < 'a' || c > 'z') && (c < '0' || c > '9')
+	})
+	joined := strings.Join(words, " ") + " "
+	startsWith := func(start string) bool { return strings.HasPrefix(joined, start) }
+	return slices.ContainsFunc(failureParts, func(part string) bool { return strings.Contains(joined, part) }) ||
+		slices.ContainsFunc(failureStarts, startsWith)
+}
