@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/verify"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/definitions"
+	"pinyon/internal/traits"
 	"pinyon/models"
 )
 
@@ -67,12 +68,12 @@ func (v *verifier) checkAsReadEarlier(ctx context.Context, path string, refusal 
 // nil if none did, or if neither the model e nor a part of it is a set.
 func withoutWordsOfChange(h *history.Raw, e models.Entry) *history.Raw {
 	for _, rule := range e.Rules {
-		if rule.Model.Name == "set" {
+		if rule.Model.Traits.Family == traits.Set {
 			e = rule.Model
 		}
 	}
 	// The value of a Jepsen completion is an element, and no such word.
-	if e.Name != "set" || h.Header.Completions != "" {
+	if e.Traits.Family != traits.Set || h.Header.Completions != "" {
 		return nil
 	}
 	var changes []string
