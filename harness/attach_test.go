@@ -3,11 +3,11 @@ package harness
 import (
 	"os"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"pinyon/harness/internal/nemesis"
 	"pinyon/harness/internal/redact"
 	"pinyon/internal/algo"
 )
@@ -84,18 +84,6 @@ func TestScrubber(t *testing.T) {
 	}
 }
 
-func TestEffectOfAFault(t *testing.T) {
-	const ms = time.Millisecond
-	healthy := serviceStats{time.Second, map[string]tally{"same": {50, 100 * ms}, "silent": {50, 100 * ms}, "slow": {50, 100 * ms}, "jittery": {50, 50 * ms}, "rare": {1, ms}}}
-	during := serviceStats{2 * time.Second, map[string]tally{"same": {80, 200 * ms}, "silent": {3, 6 * ms}, "slow": {90, 4500 * ms}, "jittery": {100, 900 * ms}}}
-	got := during.worseThan(healthy, []string{"same", "silent", "slow", "jittery", "rare", "never"})
-	if want := []string{
-		"silent served 3 operations instead of about 100", "the mean latency at slow was 50ms instead of 2ms",
-	}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
-	}
-}
-
 // In a run of the default length every fault gets a turn, one at a time and for as long as it asks.
 func TestEveryCommandGetsATurn(t *testing.T) {
 	for _, lengths := range [][]time.Duration{{0}, {0, 0, 0, 0, 0, 0, 0, 0}, {time.Minute}, {time.Millisecond, 0, 30 * time.Second}, {time.Hour, 0, 0, 0}} {
@@ -111,8 +99,8 @@ func TestEveryCommandGetsATurn(t *testing.T) {
 				t.Fatalf("%v, seed %d: %q", lengths, seed, lacks)
 			}
 			for i, step := range s.Steps {
-				if want := c.command(step.Name).For; want != 0 && step.For != want || i > 0 && step.At <= s.Steps[i-1].End() {
-					t.Fatalf("%v, seed %d: %q", lengths, seed, algo.Map(s.Steps, describeHits))
+				if want := lengths[step.Name[0]-'a']; want != 0 && step.For != want || i > 0 && step.At <= s.Steps[i-1].End() {
+					t.Fatalf("%v, seed %d: %q", lengths, seed, algo.Map(s.Steps, nemesis.DescribeHits))
 				}
 			}
 		}

@@ -3,6 +3,8 @@ package harness
 import (
 	"fmt"
 	"slices"
+
+	"pinyon/harness/internal/nemesis"
 )
 
 // This file keeps the memory of a continuous run bounded. Such a run may last for days, so it keeps only the latest
@@ -23,11 +25,11 @@ type faultLog struct {
 }
 
 // add takes the evidence of one round of faults; a continuous run carries out one such schedule after another. Faults
-// that the end of the run kept from starting (their error is tooLate) are not counted as planned, except in the first
+// that the end of the run kept from starting (their error is nemesis.TooLate) are not counted as planned, except in the first
 // round: a run that asked for faults and had none must be vacuous.
 func (l *faultLog) add(list []Evidence) {
 	if l.total > 0 {
-		list = slices.DeleteFunc(list, func(e Evidence) bool { return e.Error == tooLate })
+		list = slices.DeleteFunc(list, func(e Evidence) bool { return e.Error == nemesis.TooLate })
 	}
 	for _, e := range list {
 		if e.Inside != nil && l.inside == nil {

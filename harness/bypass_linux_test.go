@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/harnesstest"
 	"pinyon/harness/internal/sockets"
 )
 
@@ -24,7 +25,7 @@ func runDialer(args []string) error {
 		return err
 	}
 	if args[1] != "" {
-		go func() { exit(runEcho(args[1])) }()
+		go func() { exit(harnesstest.RunEcho(args[1])) }()
 	}
 	if args[2] != "" {
 		to := netip.MustParseAddrPort(args[2])
@@ -38,7 +39,7 @@ func runDialer(args []string) error {
 			}
 		}()
 	}
-	return echoAt(l)
+	return harnesstest.EchoAt(l)
 }
 
 // connect dials until it succeeds. Like the JVM, and unlike net.Dial, it uses an

@@ -141,11 +141,6 @@ func (c Claim) checkFaultFields() error {
 	return nil
 }
 
-// hasAction reports whether the claim declares the action with this name.
-func (c Claim) hasAction(name string) bool {
-	return slices.ContainsFunc(c.Actions, func(a adapter.Action) bool { return a.Name == name })
-}
-
 // portNames lists each of a node's ports once, the client port first.
 func (c Claim) portNames() []string {
 	names := []string{adapter.ClientPort}

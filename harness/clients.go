@@ -15,6 +15,7 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/internal/checks"
 	"pinyon/harness/internal/clients"
+	"pinyon/harness/internal/nemesis"
 	"pinyon/harness/internal/nodelog"
 	"pinyon/harness/internal/observer"
 	"pinyon/harness/internal/runclock"
@@ -87,13 +88,7 @@ func (c *Config) newLoad(
 		run.StoreErr = target.Err
 	}
 	l.checks = checks.New(ctx, run)
-	countForFaults := func(a clients.Attempt) {
-		if a.Result.Outcome == history.OK {
-			cl.counters.succeeded(a.Called, l.Work.Wrote(a.Op, a.Result))
-			cl.counters.served(a.Node, time.Duration(a.Returned-a.Called))
-		}
-	}
-	l.Listeners = []func(clients.Attempt){l.observer.Add, l.checks.Observe, countForFaults}
+	l.Listeners = []func(clients.Attempt){l.observer.Add, l.checks.Observe}
 	return l, nil
 }
 
@@ -149,7 +144,7 @@ func faultsForChecks(evidence []Evidence) []checks.Fault {
 	return algo.Map(evidence, func(e Evidence) checks.Fault {
 		fault := checks.Fault{Kind: e.Kind, Text: e.Hits, Applied: e.Applied, From: e.From, To: e.To}
 		if e.Applied && e.Kind != faultnet.Command { // a user's fault goes by its name
-			fault.Text = narrate(e.Step)
+			fault.Text = nemesis.Narrate(e.Step)
 		}
 		return fault
 	})
@@ -161,7 +156,7 @@ func faultsForStatistics(evidence []Evidence) (faults []report.FaultImpact) {
 		if !e.Applied {
 			continue
 		}
-		fault := report.FaultImpact{Label: e.Label(), Text: narrate(e.Step), From: e.From, To: e.To}
+		fault := report.FaultImpact{Label: e.Label(), Text: nemesis.Narrate(e.Step), From: e.From, To: e.To}
 		switch e.Kind {
 		case faultnet.Command: // the user's own faults are told apart by their names
 			fault.Label = e.Hits

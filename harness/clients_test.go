@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"reflect"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -68,21 +67,6 @@ func TestTopologyServesEveryNode(t *testing.T) {
 	}
 }
 
-func TestLoadWaitsForAFirstFaultThatIsLate(t *testing.T) {
-	e := newEchoes(t, &fakeTarget{})
-	n := e.nemesis
-	n.plannedBy = time.Hour
-	var goesOn []bool // while each fault is in place
-	n.say = func(string, ...any) { goesOn = append(goesOn, n.needsOvertime()) }
-	e.apply(t, cut) // it is not verified, since the store has not used the links
-	e.talk(t, cut.Links[0])
-	e.apply(t, cut)
-	e.apply(t, cut)
-	if want := []bool{true, true, false}; !slices.Equal(goesOn, want) {
-		t.Errorf("the load goes on: %v, want %v", goesOn, want)
-	}
-}
-
 func TestContinuousRunEndsWhenTheStoreIsUnavailable(t *testing.T) {
 	c := &Config{RecoverWithin: 20 * time.Millisecond, Duration: time.Hour, Endless: &Endless{}}
 	var down string // the address of n2 for its clients
@@ -100,7 +84,7 @@ func TestContinuousRunEndsWhenTheStoreIsUnavailable(t *testing.T) {
 	ctx, stop := context.WithCancelCause(t.Context())
 	var working sync.WaitGroup
 	working.Go(func() { l.Run(ctx) })
-	n := &nemesis{cluster: cl, clock: l.Clock}
+	n := quietNemesis(cl, func() {})
 	noFaults := &faultnet.Schedule{Topology: cl.Topology, Duration: time.Millisecond}
 	must(t, s.runFaultRounds(ctx, n, l, noFaults, stop))
 	working.Wait()

@@ -213,9 +213,8 @@ func TestFaultsReachAForkedServer(t *testing.T) {
 				"printf x >> unsynced; echo password hunter2 >&2; exec > /dev/null", start),
 				faultnet.Step{Kind: kinds[len(kinds)-1]})
 			must(t, err)
-			n := &nemesis{cluster: c}
 			for _, kind := range kinds {
-				checkFaultReachesServer(t, n, kind)
+				checkFaultReachesServer(t, c, kind)
 			}
 			// The first write belongs to the startup, which counts as synced. The second is lost with the power.
 			if got := fileIn(c, "data-n1/unsynced"); got != "xx" {
@@ -240,21 +239,21 @@ func serverPid(c *deployment) int {
 }
 
 // checkFaultReachesServer applies a fault to n1 and takes it back. It looks at the server's own process meanwhile.
-func checkFaultReachesServer(t *testing.T, n *nemesis, kind faultnet.Kind) {
+func checkFaultReachesServer(t *testing.T, c *deployment, kind faultnet.Kind) {
 	t.Helper()
-	c := n.cluster
 	state := func() string {
 		letter, _ := process.ReadStat(fmt.Sprintf("/proc/%d/stat", serverPid(c)))
 		return letter
 	}
 	ping := func() error { return c.Ping(t.Context(), faultnet.Link{From: cluster.Admin, To: "n1"}, time.Minute) }
 	eventually(t, "the server as the node's main process", func() bool { return c.MainPIDs()["n1"] == serverPid(c) })
-	step := &faultnet.Step{Kind: kind, Nodes: []string{"n1"}}
-	n.faultBegins(t.Context())
-	must(t, n.apply(t.Context(), n.cluster.newInjection(step)))
+	end := holdFault(t, c, faultnet.Step{Kind: kind, Nodes: []string{"n1"}})
 	want := map[faultnet.Kind]string{faultnet.Pause: "T"}[kind] // after the others, the process is gone
 	eventually(t, "the effect of "+string(kind), func() bool { return state() == want && ping() != nil })
-	must(t, errors.Join(n.undo(t.Context(), n.cluster.newInjection(step)), ping()))
+	if got := end(); !got.Applied || got.Error != "" {
+		t.Fatalf("evidence %+v", got)
+	}
+	must(t, ping())
 	if state() == "" || state() == "T" {
 		t.Errorf("after %s the server has the state %q", kind, state())
 	}
@@ -295,13 +294,13 @@ func TestRecoverCommandRunsBeforeANodeIsReady(t *testing.T) {
 		commandKey("ready", "test ! -e stuck")+commandKey("recover", "rm -f stuck; echo done on $PINYON_NODE"))
 	must(t, err)
 	must(t, os.WriteFile(filepath.Join(c.Spec("n2").Dir, "stuck"), nil, 0o644))
-	n := quietNemesis(c)
+	n := quietNemesis(c, func() {})
 	kill := faultnet.Step{For: time.Millisecond, Kind: faultnet.Kill, Nodes: []string{"n2"}}
 	plan := &faultnet.Schedule{Steps: []faultnet.Step{kill}}
-	evidence, err := n.carryOut(t.Context(), &Config{}, plan)
+	evidence, err := n.CarryOut(t.Context(), plan)
 	must(t, err)
-	if !evidence[0].Verified || n.recoveryNotices() != nil {
-		t.Errorf("evidence %+v, notices %q", evidence, n.recoveryNotices())
+	if !evidence[0].Verified || n.RecoveryNotices() != nil {
+		t.Errorf("evidence %+v, notices %q", evidence, n.RecoveryNotices())
 	}
 	for _, id := range c.Topology.Nodes {
 		c.Log(id).Save()

@@ -15,6 +15,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/harnesstest"
 )
 
 func init() { helpers["ring"], helpers["chatter"] = runRing, runChatter }
@@ -52,7 +53,7 @@ func runRing([]string) error {
 }
 
 func runChatter(args []string) error {
-	go func() { exit(runEcho(args[0])) }()
+	go func() { exit(harnesstest.RunEcho(args[0])) }()
 	for ; ; time.Sleep(50 * time.Millisecond) {
 		if c, err := net.Dial("tcp", args[1]); err == nil {
 			for (ringClient{c}).Do(context.Background(), adapter.Op{}).Error == "" {
@@ -111,7 +112,7 @@ func TestTwoPortsWithSharedAddresses(t *testing.T) {
 				hit = append(hit, n.Link)
 			}
 		}
-		return linkNames(hit) == "n1>n2 n2>n3 n3>n1"
+		return fmt.Sprint(hit) == "[n1>n2 n2>n3 n3>n1]"
 	})
 	// An outsider is not partitioned, but is a bypass if it dials the port itself.
 	peer := c.Spec("n3").Ports["peer"]
@@ -172,7 +173,7 @@ func TestFaultHitsTheLastKnownLeader(t *testing.T) {
 	plan := &faultnet.Schedule{Steps: []faultnet.Step{step}}
 	must(t, e.led(t.Context(), plan))
 	target.leads = ""
-	if got := e.nemesis.run(t.Context(), plan)[0]; !got.Applied || !got.LeaderAssumed || got.Hits != "n2>n3" {
+	if got := holdFault(t, e.deployment, step)(); !got.Applied || !got.LeaderAssumed || got.Hits != "n2>n3" {
 		t.Errorf("%+v", got)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
 	"pinyon/harness/internal/cluster"
+	"pinyon/harness/internal/nemesis"
 	"pinyon/internal/algo"
 	"pinyon/kvstores"
 )
@@ -64,7 +65,7 @@ var diskProfiles = []string{"power", "torn-power", "reordered-power", "slow-disk
 // canApply reports whether this machine can apply the faults of a profile to a fixture.
 func canApply(profile string) bool {
 	if profile == "drift" {
-		return canPatchClocks() == nil
+		return nemesis.CanPatchClocks() == nil
 	}
 	return !slices.Contains(diskProfiles, profile) || cluster.CanCutPower() == nil
 }

@@ -18,9 +18,6 @@ var ErrBypass = cluster.ErrBypass
 type deployment struct {
 	*cluster.Cluster
 	target Target // on a private network, the copy whose clients run there
-
-	upgrades []string // see Config.Upgrades
-	counters faultCounters
 }
 
 // movable is a Target whose clients can run on a private network.

@@ -7,16 +7,15 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
-	"pinyon/faultnet"
 	"pinyon/harness/internal/disk"
 )
 
-// What a power failure undid travels from the node's hit to the saved summary, and is shown only after a failure.
+// What a power failure undid travels from the evidence to the saved summary, and is shown only after a failure.
 func TestDiskChangesAreReported(t *testing.T) {
-	in := (&deployment{}).newInjection(&faultnet.Step{Kind: faultnet.Power, Nodes: []string{"n1", "n2"}})
-	in.hits["n2"].losses = []disk.Loss{{Path: "wal/\x1b1", What: "undid the creation", Rule: disk.UncommittedChange}}
+	changes := []report.DiskChange{{Fault: "power", Node: "n2", At: 7e8, Path: "wal/\x1b1", What: "undid the creation",
+		Rule: string(disk.UncommittedChange), Reason: disk.UncommittedChange.Explain()}}
 	dir := t.TempDir()
-	if err := (&Summary{Evidence: []Evidence{{Disk: in.diskChanges(7e8)}}}).save(dir, nil); err != nil {
+	if err := (&Summary{Evidence: []Evidence{{Disk: changes}}}).save(dir, nil); err != nil {
 		t.Fatal(err)
 	}
 	for _, crashes := range [][]report.Crash{nil, {{Node: "n2"}}} {

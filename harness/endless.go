@@ -17,6 +17,7 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/checks"
+	"pinyon/harness/internal/nemesis"
 	"pinyon/harness/internal/observer"
 	"pinyon/harness/internal/online"
 	"pinyon/harness/internal/workload"
@@ -390,11 +391,11 @@ func (s *continuousRun) checkRecovery(ctx context.Context, l *load) (goOn bool) 
 // runFaultRounds carries out the schedule plan, and then the schedule of each following seed, until ctx ends or one
 // of the user's commands fails. After each round, even one without faults, the store must serve, or stop is called.
 func (s *continuousRun) runFaultRounds(
-	ctx context.Context, n *nemesis, l *load, plan *faultnet.Schedule, stop context.CancelCauseFunc,
+	ctx context.Context, n *nemesis.Nemesis, l *load, plan *faultnet.Schedule, stop context.CancelCauseFunc,
 ) error {
 	for nextConfig := *s.Config; ; {
 		began := time.Now()
-		list, err := n.carryOut(ctx, s.Config, plan)
+		list, err := carryOut(ctx, n, plan)
 		s.locked(func() {
 			s.faults.add(list)
 			s.save()

@@ -11,6 +11,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/nemesis"
 	"pinyon/harness/internal/online"
 )
 
@@ -66,13 +67,13 @@ func TestClientsWaitBetweenOperationsForASlowCheck(t *testing.T) {
 func TestFaultLogCountsWhatItDrops(t *testing.T) {
 	var l faultLog
 	var sum Summary
-	l.add([]Evidence{{Kind: faultnet.Kill, Error: tooLate}})
+	l.add([]Evidence{{Kind: faultnet.Kill, Error: nemesis.TooLate}})
 	if l.fill(&sum); sum.Vacuous() == "" {
 		t.Error("a run that ended before its first fault is not vacuous")
 	}
 	l.add([]Evidence{{Kind: faultnet.Kill, Applied: true, Verified: true, Inside: &Inside{1, 1}}})
 	for range 2 * maxEvidence {
-		l.add([]Evidence{{Kind: faultnet.Kill, Applied: true, Inside: &Inside{}}, {Kind: faultnet.Kill, Error: tooLate}})
+		l.add([]Evidence{{Kind: faultnet.Kill, Applied: true, Inside: &Inside{}}, {Kind: faultnet.Kill, Error: nemesis.TooLate}})
 	}
 	l.fill(&sum)
 	if run := sum.toRun(nil); len(sum.Evidence) != maxEvidence || sum.Faults[0] != (FaultCount{faultnet.Kill, 202, 201, 1}) || run.Vacuous+run.Caveat != "" {

@@ -1,14 +1,19 @@
 package harness
 
+// This file defines what a run reports and saves about each of its faults. Package nemesis gathers it.
+
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"os"
 
 	"pinyon/consistency/report"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/atomicfile"
+	"pinyon/harness/internal/nemesis"
 	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // Evidence is what is known of one fault: that it was planned, whether it was
@@ -38,17 +43,7 @@ type Evidence struct {
 	// Disk says what a fault of the disk dropped, undid or damaged, file by file.
 	Disk []report.DiskChange `json:"disk,omitempty"`
 
-	countsPackets bool // it is a link fault on a private network
-	crashed       bool // Error says only that nodes crashed when they restarted
-}
-
-// plannedEvidence returns the evidence of a step that has not been applied yet.
-func plannedEvidence(step faultnet.Step) Evidence {
-	e := Evidence{Step: step, Kind: step.Kind, Hits: describeHits(step)}
-	if step.Kind == faultnet.Action {
-		e.Action = step.Name
-	}
-	return e
+	_ struct{}
 }
 
 // Label names the fault for counts and tables: its kind, or the name of its action.
@@ -67,35 +62,65 @@ type Probe struct {
 	Overlapped bool `json:"overlapped,omitempty"`
 }
 
-func (p Probe) holds() bool { return p.Before && p.During && p.After }
+// Firing is the event on which a triggered fault began.
+type Firing struct {
+	Node  string `json:"node"`
+	Event string `json:"event"` // the system call, the line of the log, or the action
+	At    int64  `json:"at"`    // when the harness saw it, in ns since the run started
+}
 
-// judge says whether the fault worked: every probe tells so, and at least one
-// link or node that the store used was hit. A link to a node that has crashed, or that another fault
-// has stopped, tells nothing either way. But a kill has worked even if the node crashes on restart.
-func (e *Evidence) judge() {
-	if e.countsPackets {
-		e.Verified = e.Applied && e.Error == "" && e.Packets > 0
-		return
+// Inside counts the operations that succeeded inside a fault: they were called after it
+// was in place, and acknowledged before the harness began to take it back.
+type Inside struct {
+	OK     int64 `json:"ok"`
+	Writes int64 `json:"writes"` // among them
+}
+
+func (n Inside) String() string {
+	return fmt.Sprintf("%d (%s)", n.OK, phrase.Count(int(n.Writes), "write"))
+}
+
+// evidenceOf converts the nemesis's record of a fault.
+func evidenceOf(e nemesis.Evidence) Evidence {
+	return Evidence{
+		Step:          e.Step,
+		Kind:          e.Kind,
+		Action:        e.Action,
+		Hits:          e.Hits,
+		From:          e.From,
+		To:            e.To,
+		Applied:       e.Applied,
+		Verified:      e.Verified,
+		Probes:        algo.Map(e.Probes, func(p nemesis.Probe) Probe { return Probe(p) }),
+		Error:         e.Error,
+		LeaderAssumed: e.LeaderAssumed,
+		Inside:        (*Inside)(e.Inside),
+		Effect:        e.Effect,
+		Packets:       e.Packets,
+		Fired:         (*Firing)(e.Fired),
+		Disk:          e.Disk,
 	}
-	e.Verified = e.Applied && (e.Error == "" || e.crashed)
-	fault := nodeFaultOf(e.Kind)
-	if fault.needsEffect && e.Effect == "" {
-		e.Verified = false
-	}
-	// A fault without probes rests on its effect alone.
-	busy := fault.needsEffect && len(e.Probes) == 0
-	for _, p := range e.Probes {
-		if p.Crashed {
-			busy = busy || fault.restarts && p.Before && p.During
-			continue
+}
+
+// faultCaveat returns a caveat for the verdict if no operation, or no write, succeeded inside any of the faults.
+// Otherwise it returns "".
+func faultCaveat(list []Evidence) string {
+	var sum Inside
+	faults := 0
+	for _, e := range list {
+		if e.Inside != nil {
+			faults++
+			sum.OK += e.Inside.OK
+			sum.Writes += e.Inside.Writes
 		}
-		if p.Overlapped && !p.holds() {
-			continue
-		}
-		e.Verified = e.Verified && p.holds()
-		busy = busy || p.Busy
 	}
-	e.Verified = e.Verified && busy
+	switch {
+	case faults == 0 || sum.Writes > 0:
+		return ""
+	case sum.OK == 0:
+		return "no operation succeeded during any fault"
+	}
+	return "no write succeeded during any fault"
 }
 
 // FaultCount counts the faults of one kind. Each action counts as a kind of its own, under its name.

@@ -4,18 +4,16 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"io"
 	"net"
 	"path/filepath"
-	"slices"
 	"sync"
 	"testing"
 	"time"
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
-	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/examplestore"
+	"pinyon/harness/internal/harnesstest"
 	"pinyon/harness/internal/runclock"
 )
 
@@ -62,20 +60,7 @@ func (f *fakeTarget) Command(n NodeSpec) (Command, error) {
 }
 
 func (f *fakeTarget) Ping(ctx context.Context, address string) error {
-	var d net.Dialer
-	c, err := d.DialContext(ctx, "tcp", address)
-	if err != nil {
-		return err
-	}
-	defer c.Close()
-	if until, ok := ctx.Deadline(); ok {
-		_ = c.SetDeadline(until)
-	}
-	if _, err := c.Write([]byte("p")); err != nil {
-		return err
-	}
-	_, err = io.ReadFull(c, make([]byte, 1))
-	return err
+	return harnesstest.PingEcho(ctx, address)
 }
 
 func (f *fakeTarget) Bootstrap(context.Context, map[string]string) error { return nil }
@@ -86,58 +71,10 @@ func (f *fakeTarget) Connect(_ context.Context, name, address string) (Client, e
 	return f.connect(name, address)
 }
 
-// echo is a node that sends back what it gets.
-func echo(t testing.TB) net.Listener {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = l.Close() })
-	go func() { _ = echoAt(l) }()
-	return l
-}
-
-func echoAt(l net.Listener) error {
-	for {
-		c, err := l.Accept()
-		if err != nil {
-			return err
-		}
-		go func() {
-			defer c.Close()
-			_, _ = io.Copy(c, c)
-		}()
-	}
-}
-
-// runEcho is an echo in a process of its own.
-func runEcho(address string) error {
-	l, err := net.Listen("tcp", address)
-	if err != nil {
-		return err
-	}
-	return echoAt(l)
-}
-
-// processEchoes is a target whose nodes are such processes; without are those
-// whose program is not there.
-func processEchoes(t *testing.T, without ...string) *fakeTarget {
-	return &fakeTarget{command: func(n NodeSpec) (Command, error) {
-		if slices.Contains(without, n.ID) {
-			return Command{Path: filepath.Join(t.TempDir(), "no-such-program")}, nil
-		}
-		return Command{Path: self(t), Args: []string{"echo", n.Listen}}, nil
-	}}
-}
-
 // echoes is a cluster of three nodes in this process.
 type echoes struct {
 	*deployment
-	nemesis *nemesis
 	listens map[string]net.Listener
-	mutex   sync.Mutex
-	notes   []history.Note
 }
 
 func newEchoes(t *testing.T, target *fakeTarget) *echoes {
@@ -153,33 +90,10 @@ func newEchoes(t *testing.T, target *fakeTarget) *echoes {
 		}
 	})
 	for _, id := range e.Topology.Nodes {
-		e.listens[id] = echo(t)
+		e.listens[id] = harnesstest.Echo(t)
 		e.proxies().Aim(id, e.listens[id].Addr().String())
 	}
-	e.nemesis = &nemesis{cluster: e.deployment, clock: runclock.New(), say: func(string, ...any) {}, note: func(n history.Note) {
-		e.mutex.Lock()
-		defer e.mutex.Unlock()
-		e.notes = append(e.notes, n)
-	}}
 	return e
-}
-
-// talk keeps a link in use until the test ends.
-func (e *echoes) talk(t *testing.T, l faultnet.Link) {
-	t.Helper()
-	ctx, cancel := context.WithCancel(t.Context())
-	var wg sync.WaitGroup
-	t.Cleanup(func() { cancel(); wg.Wait() })
-	address := e.proxies().Addr(l)
-	wg.Go(func() {
-		for ctx.Err() == nil {
-			short, stop := context.WithTimeout(ctx, 50*time.Millisecond)
-			_ = e.target.Ping(short, address) // past the cluster, which would count it as a probe
-			stop()
-			async.Sleep(ctx, 5*time.Millisecond)
-		}
-	})
-	eventually(t, "traffic on "+l.String(), func() bool { return e.Used()[l] })
 }
 
 // scripted is a client that answers what the test says, in turn.

@@ -9,6 +9,7 @@ import (
 
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/examplestore"
+	"pinyon/harness/internal/nemesis"
 	"pinyon/harness/internal/privatenet"
 	"pinyon/kvstores"
 )
@@ -37,7 +38,7 @@ func FixtureWith(workload string, s kvstores.Store, bug string, options kvstores
 		}
 	}
 	var err error
-	if f.claim, err = claimOf(f.Store.Claim(canPatchClocks), workload); bug != "" {
+	if f.claim, err = claimOf(f.Store.Claim(nemesis.CanPatchClocks), workload); bug != "" {
 		f.claim.Name += " --bug " + bug
 	}
 	f.claim.Apart = s.Apart

@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"pinyon/engine/history"
+	"pinyon/harness/internal/harnesstest"
 	"pinyon/internal/testkit/effort"
 	"pinyon/kvstores"
 )
@@ -37,7 +38,7 @@ func TestMain(m *testing.M) {
 	case len(os.Args) > 2 && os.Args[1] == "program":
 		exit(runProgram(os.Args[2]))
 	case len(os.Args) > 2 && os.Args[1] == "echo":
-		exit(runEcho(os.Args[2]))
+		exit(harnesstest.RunEcho(os.Args[2]))
 	case len(os.Args) > 2 && helpers[os.Args[1]] != nil:
 		exit(helpers[os.Args[1]](os.Args[2:]))
 	case len(os.Args) > 3 && os.Args[1] == "panics":

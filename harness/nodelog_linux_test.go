@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"fmt"
 	"net"
 	"os"
 	"path/filepath"
@@ -11,19 +10,6 @@ import (
 
 	"pinyon/faultnet"
 )
-
-// scriptedNode starts a cluster whose only node, n1, runs a shell script as a cluster file's start command would.
-func scriptedNode(t *testing.T, script string, env ...string) *deployment {
-	t.Helper()
-	target := &fakeTarget{command: func(node NodeSpec) (Command, error) {
-		return Command{Path: "/bin/sh", Args: []string{"-c", script}, Env: env, Dir: node.Dir, MayFork: true}, nil
-	}}
-	c, err := newCluster(target, Topology(1, 1), t.TempDir(), 1)
-	must(t, err)
-	t.Cleanup(func() { must(t, c.Close()) })
-	must(t, c.Launch(t.Context(), "n1"))
-	return c
-}
 
 // savedLog returns the file of n1's log, brought up to date.
 func savedLog(c *deployment) string {
@@ -44,18 +30,6 @@ func TestNodeLogIsPrivateAndHasNoSecrets(t *testing.T) {
 	must(t, err)
 	if info.Mode().Perm() != 0o600 {
 		t.Errorf("the log has the mode %v", info.Mode())
-	}
-}
-
-func TestTriggerMatchesALineWithASecret(t *testing.T) {
-	t.Parallel()
-	c := scriptedNode(t, "exec sleep 60", "DB_PASSWORD=postgres")
-	step := faultnet.Step{Nodes: []string{"n1"},
-		Trigger: faultnet.Trigger{On: faultnet.OnLog, Match: "postgres is ready", Within: time.Minute}}
-	fired, err := c.awaitLogLine(t.Context(), step, func() { fmt.Fprintln(c.Log("n1").Input, "postgres is ready") })
-	must(t, err)
-	if fired == nil || fired.Event != "*** is ready" || !strings.HasSuffix(savedLog(c), "\n*** is ready\n") {
-		t.Errorf("the trigger fired as %+v, and the log is %q", fired, savedLog(c))
 	}
 }
 

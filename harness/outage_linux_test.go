@@ -5,14 +5,12 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
 	"pinyon/engine/spec"
-	"pinyon/faultnet"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/disk"
 	"pinyon/harness/internal/process"
@@ -24,43 +22,6 @@ func needPower(t *testing.T) {
 	}
 	t.Parallel()
 }
-
-// The test steps through a run itself, so that nothing depends on timing.
-func TestPowerLosesWhatKillKeeps(t *testing.T) {
-	needPower(t)
-	target := &fakeTarget{command: func(n NodeSpec) (Command, error) {
-		script := `printf x >> "$1/synced"; printf x >> "$1/unsynced"; sync "$1/synced"; exec "$0" store kvsingle --id n1 --listen "$2"`
-		return Command{Path: "sh", Args: []string{"-c", script, self(t), n.Dir, n.Listen}}, nil
-	}}
-	c, err := newCluster(commanded{fixtureOf(t, "kvsingle", ""), target}, Topology(1, 1), t.TempDir(), 1)
-	defer func() { must(t, c.Close()) }()
-	must(t, err)
-	must(t, c.AttachDisks(false))
-	must(t, c.Start(t.Context()))
-	n, got := &nemesis{cluster: c}, ""
-	for _, kind := range []faultnet.Kind{faultnet.Kill, faultnet.Kill, faultnet.Power} {
-		step := &faultnet.Step{Kind: kind, Nodes: []string{"n1"}}
-		must(t, n.apply(t.Context(), n.cluster.newInjection(step)))
-		for _, name := range []string{"synced", "unsynced"} {
-			text, _ := os.ReadFile(filepath.Join(c.Spec("n1").Dir, name))
-			got += string(text) + " "
-		}
-		must(t, n.undo(t.Context(), n.cluster.newInjection(step)))
-	}
-	// The first write belongs to the startup, which counts as synced.
-	lost, _ := c.PowerLosses()
-	if want := "x x xx xx xxx x "; got != want || lost != 2 || !c.Process("n1").Alive() {
-		t.Errorf("files %q, want %q; %d bytes lost, want 2", got, want, lost)
-	}
-}
-
-// commanded is a target that starts its nodes as another one does.
-type commanded struct {
-	Target
-	by Target
-}
-
-func (c commanded) Command(n NodeSpec) (Command, error) { return c.by.Command(n) }
 
 func TestPowerFindsUnsyncedLog(t *testing.T) {
 	needPower(t)

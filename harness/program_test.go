@@ -15,6 +15,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/nemesis"
 	"pinyon/kvstores"
 )
 
@@ -168,8 +169,8 @@ func TestProgramTakesClockFaultsOnlyByName(t *testing.T) {
 	must(t, err)
 	for _, c := range []Config{{Target: p, Faults: "clock", Duration: time.Second}, {Target: p, Schedule: &plan, Duration: time.Second}} {
 		err := c.Vain()
-		if (err == nil) != (canPatchClocks() == nil) || err != nil && !strings.Contains(err.Error(), "cannot be shifted") {
-			t.Errorf("got %v on a machine that says %v", err, canPatchClocks())
+		if (err == nil) != (nemesis.CanPatchClocks() == nil) || err != nil && !strings.Contains(err.Error(), "cannot be shifted") {
+			t.Errorf("got %v on a machine that says %v", err, nemesis.CanPatchClocks())
 		}
 	}
 	c := Config{Target: p, Faults: "chaos", Seed: 1, Duration: time.Minute}

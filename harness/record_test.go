@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/nemesis"
 )
 
 // A whole run with a real store and real faults: what the clients did stands in
@@ -151,7 +152,7 @@ func TestSavedScheduleIsReplayed(t *testing.T) {
 		t.Fatalf("%d faults, the schedule has %d", len(sum.Evidence), len(saved.Steps))
 	}
 	for i, s := range saved.Steps {
-		if got, want := sum.Evidence[i].Hits, describeHits(s.Resolve(topo, "")); got != want || !sum.Evidence[i].Applied {
+		if got, want := sum.Evidence[i].Hits, nemesis.DescribeHits(s.Resolve(topo, "")); got != want || !sum.Evidence[i].Applied {
 			t.Errorf("fault %d hit %s, the schedule says %s", i, got, want)
 		}
 	}

@@ -6,9 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"pinyon/faultnet"
 	"pinyon/harness/adapter"
-	"pinyon/harness/internal/disk"
 )
 
 func TestSettingsTakeOnlyListedValuesAndPlainWords(t *testing.T) {
@@ -23,15 +21,5 @@ func TestSettingsTakeOnlyListedValuesAndPlainWords(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), "for the setting MODE") {
 			t.Errorf("%q: got %v", value, err)
 		}
-	}
-}
-
-func TestAFrozenNodeIsNotDamaged(t *testing.T) {
-	c := newEchoes(t, &fakeTarget{}).deployment
-	must(t, c.Freeze())
-	h := &hit{cluster: c, step: &faultnet.Step{Kind: faultnet.RollBack, Random: 1}, node: "n1"}
-	err := killAndDamage(t.Context(), h, func(disk.Selection) (string, error) { return "damaged", nil })
-	if err == nil || !strings.Contains(err.Error(), "frozen") || h.effect != "" {
-		t.Errorf("error %v, effect %q", err, h.effect)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/internal/atomicfile"
 	"pinyon/harness/internal/checks"
+	"pinyon/harness/internal/nemesis"
 	"pinyon/harness/internal/runclock"
 )
 
@@ -180,9 +181,8 @@ func record(ctx context.Context, c *Config, cl *deployment, plan *faultnet.Sched
 	working, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	bypass := cl.GuardLinks(plan, stop)
-	n := &nemesis{cluster: cl, clock: clk, note: rec.Note, say: c.Say, disarm: c.disarm, plannedBy: c.Duration}
-	l.Overtime = n.needsOvertime
-	faults := func() ([]Evidence, error) { return n.carryOut(working, c, plan) }
+	n := c.newNemesis(cl, l, rec.Note)
+	faults := func() ([]Evidence, error) { return carryOut(working, n, plan) }
 	var online func() *Stop
 	if s, endless := file.(*continuousRun); endless {
 		s.observer = l.observer
@@ -234,7 +234,7 @@ func record(ctx context.Context, c *Config, cl *deployment, plan *faultnet.Sched
 }
 
 // addTotals adds the counts and the notices of a run that is over.
-func (s *Summary) addTotals(c *Config, cl *deployment, l *load, n *nemesis, plan *faultnet.Schedule) {
+func (s *Summary) addTotals(c *Config, cl *deployment, l *load, n *nemesis.Nemesis, plan *faultnet.Schedule) {
 	s.Faults = countFaults(s.Evidence)
 	s.Links = cl.Links().Counters()
 	s.OK = l.Count(history.OK)
@@ -243,7 +243,7 @@ func (s *Summary) addTotals(c *Config, cl *deployment, l *load, n *nemesis, plan
 	s.Elapsed = time.Duration(l.Clock.Now())
 	s.Unsynced, s.unwritten = cl.PowerLosses()
 	s.strict = c.StrictFsync
-	s.Notices = slices.Concat(s.Notices, c.shortfalls(plan), n.recoveryNotices(), cl.Notices(plan), l.Notices())
+	s.Notices = slices.Concat(s.Notices, c.shortfalls(plan), n.RecoveryNotices(), cl.Notices(plan), l.Notices())
 }
 
 // historyFile takes the lines of a history. Sync is called after the last.

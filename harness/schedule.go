@@ -168,7 +168,8 @@ func (c *Config) faultsWithoutTurn(plan *faultnet.Schedule) (names []string) {
 		return c.request(plan.Topology).Unplanned()
 	}
 	for _, f := range c.Commands {
-		if !slices.ContainsFunc(plan.Steps, func(s faultnet.Step) bool { return runsCommand(s) && s.Name == f.Name }) {
+		isTurn := func(s faultnet.Step) bool { return s.Kind == faultnet.Command && s.Name == f.Name }
+		if !slices.ContainsFunc(plan.Steps, isTurn) {
 			names = append(names, f.Name)
 		}
 	}

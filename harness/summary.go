@@ -13,6 +13,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/checks"
+	"pinyon/harness/internal/nemesis"
 	"pinyon/harness/internal/observer"
 	"pinyon/harness/internal/rundir"
 	"pinyon/internal/algo"
@@ -186,6 +187,6 @@ func ReadFaults(dir string) (list []Evidence, err error) {
 		return list, err
 	}
 	return algo.Map(rundir.PlannedFaults(dir), func(step faultnet.Step) Evidence {
-		return Evidence{Kind: step.Kind, Hits: describeHits(step), Error: unrecordedFault}
+		return Evidence{Kind: step.Kind, Hits: nemesis.DescribeHits(step), Error: unrecordedFault}
 	}), nil
 }

@@ -15,6 +15,7 @@ import (
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/faultsupport"
+	"pinyon/harness/internal/nemesis"
 	"pinyon/internal/algo"
 )
 
@@ -67,7 +68,7 @@ func (c *Config) abilities() faultsupport.Abilities {
 		CanUpgrade:   len(c.upgrades()) > 0,
 		Commands:     commands,
 		CheckNetwork: c.checkNetwork,
-		CheckClocks:  canPatchClocks,
+		CheckClocks:  nemesis.CanPatchClocks,
 		CheckDisks:   cluster.CanCutPower,
 	}
 }

@@ -7,8 +7,8 @@ func init() {
 	disk := func(test, name, file, from, to string) mutation {
 		return by("harness/internal/disk", test, "Disk: "+name, "harness/internal/disk/"+file+".go", from, to)
 	}
-	harness := func(test, name, file, from, to string) mutation {
-		return lab(test, "Disk: "+name, "harness/"+file+".go", from, to)
+	nemesis := func(test, name, file, from, to string) mutation {
+		return by(nemesisPackage, test, "Disk: "+name, nemesisPackage+"/"+file+".go", from, to)
 	}
 	const tear = "TestTearAgainstReference"
 	add([]mutation{
@@ -37,11 +37,11 @@ func init() {
 			` || slices.Contains(s.Spared, c.path)`, ``),
 		disk("TestRollBackRestoresAChangedFile", "restoring an unchanged file is no effect.", "rollback",
 			`if whole && now.size == old.size`, `if whole && now.size != old.size`),
-		harness("TestFaultsOnAHeldWrite", "a kill drops the held write, and a torn power failure gets it.",
+		nemesis("TestFaultsOnAHeldWrite", "a kill drops the held write, and a torn power failure gets it.",
 			"disktriggers", `(tears || call.Mapped)`, `(!tears || call.Mapped)`),
-		harness("TestSlowAndFailingCalls", "an I/O error excuses the node.", "faults_disk",
+		nemesis("TestSlowAndFailingCalls", "an I/O error excuses the node.", "faults_disk",
 			`excuse() // before`, `_ = excuse // before`),
-		harness("TestDamageIsDurable", "a power failure does not undo damage.", "faults_disk",
+		nemesis("TestDamageIsDurable", "a power failure does not undo damage.", "faults_disk",
 			`h.cluster.SettleDisk(h.node)`, ``),
 	})
 }

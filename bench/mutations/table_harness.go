@@ -1,14 +1,15 @@
 package main
 
 const (
-	sessionGo    = "harness/internal/clients/session.go"
-	finalReadsGo = "harness/internal/checks/final_reads.go"
-	clusterGo    = "harness/internal/cluster/cluster.go"
-	nemesisGo    = "harness/nemesis.go"
-	harnessGo    = "harness/run.go"
-	evidenceGo   = "harness/evidence.go"
-	processGo    = "harness/internal/process/process_linux.go"
-	vainGo       = "harness/internal/faultsupport/vain.go"
+	sessionGo      = "harness/internal/clients/session.go"
+	finalReadsGo   = "harness/internal/checks/final_reads.go"
+	clusterGo      = "harness/internal/cluster/cluster.go"
+	nemesisGo      = "harness/internal/nemesis/nemesis.go"
+	nemesisPackage = "harness/internal/nemesis"
+	harnessGo      = "harness/run.go"
+	evidenceGo     = "harness/internal/nemesis/evidence.go"
+	processGo      = "harness/internal/process/process_linux.go"
+	vainGo         = "harness/internal/faultsupport/vain.go"
 )
 
 // The rules of the laboratory: what a client may say, what counts
@@ -51,54 +52,54 @@ var _ = add([]mutation{
 `),
 	lab("TestSavedScheduleIsReplayed", "A schedule of another topology is refused.", "harness/schedule.go",
 		`fmt.Sprint(c.Schedule.Topology) != fmt.Sprint(t)`, `false`),
-	lab("TestEvidence", "A run in which no fault was seen to work is vacuous.", harnessGo, `planned > 0 && verified == 0`, `false`),
+	by(nemesisPackage, "TestEvidence", "A run in which no fault was seen to work is vacuous.", harnessGo, `planned > 0 && verified == 0`, `false`),
 	lab("TestDisarmedRunIsVacuous", "A campaign calls such a run vacuous.", "consistency/report/run.go", `r.Vacuous != "" && k == spec.Consistent`, `false`),
 	lab("TestProgramThatDiesInARun", "A program that died is no quiet store.", harnessGo, `err = errors.Join(err, t.Err())`, `_ = t`),
 
-	lab("TestFaultOnIdleLinkIsNotVerified", "A fault on links that nobody uses shows nothing.", evidenceGo,
+	by(nemesisPackage, "TestFaultOnIdleLinkIsNotVerified", "A fault on links that nobody uses shows nothing.", evidenceGo,
 		`e.Verified = e.Verified && busy`, `_ = busy`),
-	lab("TestFaultOnIdleLinkIsNotVerified", "A probe is no use of a link by the store.", "harness/internal/cluster/links.go",
+	by(nemesisPackage, "TestFaultOnIdleLinkIsNotVerified", "A probe is no use of a link by the store.", "harness/internal/cluster/links.go",
 		`!n.LastForwarded.IsZero() && !own && `, `!n.LastForwarded.IsZero() && (!own || true) && `),
-	lab("TestFaultThatLetsThroughIsNotVerified", "A probe that passes during a fault shows that there is none.", evidenceGo,
+	by(nemesisPackage, "TestFaultThatLetsThroughIsNotVerified", "A probe that passes during a fault shows that there is none.", evidenceGo,
 		`p.Before && p.During && p.After`, `p.Before && p.After`),
-	lab("TestFaultThatStaysIsNotVerified", "A link must come back after a fault.", evidenceGo,
+	by(nemesisPackage, "TestFaultThatStaysIsNotVerified", "A link must come back after a fault.", evidenceGo,
 		`p.Before && p.During && p.After`, `p.Before && p.During`),
-	lab("TestEvidence", "A link must have worked before a fault.", evidenceGo,
+	by(nemesisPackage, "TestEvidence", "A link must have worked before a fault.", evidenceGo,
 		`p.Before && p.During && p.After`, `p.During && p.After`),
-	lab("TestEvidence", "A fault that could not be taken back is not verified.", evidenceGo, `e.Applied && (e.Error == "" || e.crashed)`, `e.Applied`),
-	lab("TestEveryLinkIsProbedBefore", "Every link passes a probe before the load begins.", "harness/internal/cluster/proxies.go",
+	by(nemesisPackage, "TestEvidence", "A fault that could not be taken back is not verified.", evidenceGo, `e.Applied && (e.Error == "" || e.crashed)`, `e.Applied`),
+	by(nemesisPackage, "TestEveryLinkIsProbedBefore", "Every link passes a probe before the load begins.", "harness/internal/cluster/proxies.go",
 		`errs[i] = fmt.Errorf("ping failed on healthy link %s: %w", l, errs[i])`, `errs[i] = nil`),
-	lab("TestFaultThatHitsNothingIsAnError", "A fault that hits nothing is an error.", nemesisGo, `if len(places) == 0 {`, `if len(places) < 0 {`),
+	by(nemesisPackage, "TestFaultThatHitsNothingIsAnError", "A fault that hits nothing is an error.", nemesisGo, `if len(places) == 0 {`, `if len(places) < 0 {`),
 
-	lab("TestFaultIsVerified", "Every fault is taken back.", nemesisGo,
+	by(nemesisPackage, "TestFaultIsVerified", "Every fault is taken back.", nemesisGo,
 		`err = errors.Join(err, n.undo(undo, in))`, `_ = undo`),
-	lab("TestStepsEndWithTheRun", "It is taken back also when the run has ended.", nemesisGo, `	// Everything is taken back,`, `	if ctx.Err() != nil {
+	by(nemesisPackage, "TestStepsEndWithTheRun", "It is taken back also when the run has ended.", nemesisGo, `	// Everything is taken back,`, `	if ctx.Err() != nil {
 		return nil
 	}
 	// Everything is taken back,`),
-	lab("TestUndoGoesOnAfterAnError", "A link that does not heal keeps no other from healing.", nemesisGo, `		there, back := n.rule(`, `		if err != nil {
+	by(nemesisPackage, "TestUndoGoesOnAfterAnError", "A link that does not heal keeps no other from healing.", nemesisGo, `		there, back := n.rule(`, `		if err != nil {
 			return err
 		}
 		there, back := n.rule(`),
-	lab("TestUndoGoesOnAfterAnError", "A node that does not start keeps no other from starting.", nemesisGo,
+	by(nemesisPackage, "TestUndoGoesOnAfterAnError", "A node that does not start keeps no other from starting.", nemesisGo,
 		`wg.Go(func() { errs[i] = do(id) })`, `if errs[i] = do(id); errs[i] != nil {
 			break
 		}`),
-	lab("TestNodesAreHitTogether", "A step hits all its nodes at one instant.", nemesisGo,
+	by(nemesisPackage, "TestNodesAreHitTogether", "A step hits all its nodes at one instant.", nemesisGo,
 		`wg.Go(func() { errs[i] = do(id) })`, `errs[i] = do(id)`),
-	lab("TestKilledNodeRefusesDials", "A dead node refuses dials.", clusterGo, `	c.location.setRunning(id, false)
+	by(nemesisPackage, "TestKilledNodeRefusesDials", "A dead node refuses dials.", clusterGo, `	c.location.setRunning(id, false)
 `, ``),
-	lab("TestKilledNodeRefusesDials", "A node that was started again takes them.", clusterGo, `c.location.setRunning(id, true)`, `_ = id`),
+	by(nemesisPackage, "TestKilledNodeRefusesDials", "A node that was started again takes them.", clusterGo, `c.location.setRunning(id, true)`, `_ = id`),
 	lab("TestVain", "Faults of the leader are refused where none leads.", vainGo, `a.Leaderless && OnlyLeader(s) && !a.StandIns`, `false`),
 	lab("TestVain", "Cuts are refused where nodes do not speak to each other.", vainGo, `a.Apart && onlyPeers(s)`, `false`),
 	lab("TestVain", "Faults some of which may work are not refused.", vainGo, `len(s.Steps) > 0 && !slices.ContainsFunc(s.Steps, func(step faultnet.Step) bool { return !step.NeedsLeader() })`,
 		`len(s.Steps) > 0 && slices.ContainsFunc(s.Steps, faultnet.Step.NeedsLeader)`),
 	lab("TestVainFromOutside", "A run without a leader to hit does not begin.", "harness/support.go", `leader == "" && faultsupport.OnlyLeader(s) {`, `leader == "" && err != nil {`),
-	lab("TestOverlappingSteps", "The end of one fault is not the end of another.", nemesisGo,
+	by(nemesisPackage, "TestOverlappingSteps", "The end of one fault is not the end of another.", nemesisGo,
 		`s := n.active[i]; (s.Way == w || s.Way == faultnet.Both) && `, `s := n.active[i]; i == len(n.active)-1 && (s.Way == w || s.Way == faultnet.Both) && `),
-	lab("TestOverlappingSteps", "A fault of one way leaves the other alone.", nemesisGo,
+	by(nemesisPackage, "TestOverlappingSteps", "A fault of one way leaves the other alone.", nemesisGo,
 		`(s.Way == w || s.Way == faultnet.Both) && `, ``),
-	lab("TestStepsOfANodeTakeTurns", "Two faults of one node take turns.", nemesisGo, `held[len(held)-1].Lock()`, `held[len(held)-1] = new(sync.Mutex); held[len(held)-1].Lock()`),
+	by(nemesisPackage, "TestStepsOfANodeTakeTurns", "Two faults of one node take turns.", nemesisGo, `held[len(held)-1].Lock()`, `held[len(held)-1] = new(sync.Mutex); held[len(held)-1].Lock()`),
 	by("harness/internal/process", "TestPauseIsComplete", "A node is paused when it has stopped, not when it was told to.", processGo, `p.signal(syscall.SIGSTOP); err != nil || p.Stopped()`, `syscall.Kill(-p.id, syscall.SIGSTOP); true`),
 	lab("TestPanicLeavesNoProcess", "A node dies with the harness.", "harness/internal/process/supervisor_linux.go", `quit <- syscall.SIGHUP`, ``),
 	lab("TestOnlineStopsWithNodesFrozen", "The nodes are frozen where a run with --online stops.", "harness/endless.go", `if err := cl.Freeze(); err != nil {`, `if err := error(nil); err != nil {`),

@@ -18,7 +18,7 @@ var _ = add([]mutation{
 	lab("TestOnlyCommandsTouchARunningStore", "An unsupported fault is rejected before the run.",
 		"harness/internal/faultsupport/refusals.go", `if slices.ContainsFunc(s.Steps, g.Covers) {`, `if false {`),
 	by("harness/internal/clients", "TestClientOutlivesItsProcesses", "The harness records each process's client.", sessionGo, `Client: s.owner, `, ``),
-	lab("TestNotesNameWhatWasHit", "A note omits the nodes a fault missed.", nemesisGo, `case missed[id] != nil:`, `case false:`),
-	lab("TestNotesNameWhatWasHit", "A note on a node that stays down has no end.", nemesisGo, `in.effect(down.Nodes), history.Never)`, `in.effect(down.Nodes), e.To)`),
+	by(nemesisPackage, "TestNotesNameWhatWasHit", "A note omits the nodes a fault missed.", nemesisGo, `case missed[id] != nil:`, `case false:`),
+	by(nemesisPackage, "TestNotesNameWhatWasHit", "A note on a node that stays down has no end.", nemesisGo, `in.effect(down.Nodes), history.Never)`, `in.effect(down.Nodes), e.To)`),
 	by("faultnet", "TestPortClosesDespiteACopy", "A fork does not keep a proxy's port open.", "faultnet/port_linux.go", `listener{ln.(*net.TCPListener)}`, `ln`),
 })

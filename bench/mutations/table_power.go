@@ -18,7 +18,7 @@ func init() {
 		disk("Power: a block is saved before its first change only.", "contents", `v.blocks[at]; saved {`, `v.blocks[at]; saved && false {`),
 		disk("Power: truncated blocks come back.", "contents", `c.saveData(latest, from, to)`, `c.saveData(latest, to, to)`),
 		disk("Power: names are restored newest first.", "journal", `slices.Backward(d.journal)`, `slices.All(d.journal)`),
-		lab("TestPowerLosesWhatKillKeeps", "Power: the startup counts as synced.", clusterGo, `c.disks.sync()`, ``),
+		by(nemesisPackage, "TestPowerLosesWhatKillKeeps", "Power: the startup counts as synced.", clusterGo, `c.disks.sync()`, ``),
 		by("harness/internal/shrink", "TestShrinkWithUnreliableRuns", "Shrink: one lucky run drops no fault.", "harness/internal/shrink/shrink.go", `need--`, `need = 0`),
 	})
 }

@@ -16,7 +16,7 @@ func init() {
 		by("harness/internal/workload", "TestScripts", "Run: a watch resumes after the last revision that it received.", "harness/internal/workload/scripts_streams.go", `max(s.from, latest+1)`, `max(s.from, latest)`),
 		by("harness/internal/workload", "TestScripts", "Run: a lock that may be held is unlocked.", "harness/internal/workload/scripts_locks.go", `r.Outcome == history.Info || `, ``),
 		by("harness/internal/cluster", "TestInterruptIsNoCrash", "Run: an interrupt excuses only a polite exit.", "harness/internal/cluster/crash.go", `(record.Polite || !record.ByItself) &&`, ``),
-		lab("TestInsideCountsWhatAFaultEncloses", "Run: an operation that was called before a fault is not inside it.", "harness/inside.go", `called < since`, `since < 0`),
+		by(nemesisPackage, "TestInsideCountsWhatAFaultEncloses", "Run: an operation that was called before a fault is not inside it.", "harness/internal/nemesis/inside.go", `called < since`, `since < 0`),
 		by("kvstores", "TestKvtxnValidatesRanges", "Run: kvtxn validates the range of a scan.", "kvstores/kvtxn_log.go", `return r.has(key) }`, `return false && r.has(key) }`),
 		by("faultnet", "TestFaultsOutlastTheFailover", "Run: faults outlast the failover.", planGo, `p.draw(r.fault)+longer(0)`, `p.draw(r.fault)`),
 		by("harness/internal/disk", "TestStrictFollowsFsync", "Run: under the strict rule, an fsync of a file commits no name.", "harness/internal/disk/disk_linux.go", `d.commitChangesOf(n)`, `d.commitJournal()`),

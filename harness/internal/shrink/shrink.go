@@ -5,14 +5,15 @@ import (
 	"time"
 
 	"pinyon/faultnet"
+	"pinyon/harness/internal/nemesis"
 	"pinyon/internal/algo"
 )
 
 const (
 	measuringRuns = 10 // how many fresh runs measure the final schedule
 	// shortestFault is the limit for shortening a fault. A shorter one would still last as long as the ping that
-	// verifies it, which waits for this long.
-	shortestFault = 250 * time.Millisecond
+	// verifies it, which waits for nemesis.ProbeTimeout.
+	shortestFault = nemesis.ProbeTimeout
 )
 
 // Result is a reduced schedule, and how reliably it causes a violation.

@@ -1,4 +1,4 @@
-package harness
+package nemesis
 
 import (
 	"context"
@@ -13,7 +13,7 @@ import (
 )
 
 // This file defines how a kind of fault is applied to a node, taken back and verified. The nemesis treats all kinds
-// alike, so a new kind needs only a nodeFault, and a line in nodeFaultOf.
+// alike, so a new kind needs only a nodeFault, and a line in nodeFaultOf or, for a fault of the disk, in diskFaults.
 
 // nodeFault implements one kind of fault. Its functions handle one node, and run for all nodes of a step at once.
 type nodeFault struct {
@@ -75,7 +75,7 @@ func resumeNode(_ context.Context, h *hit) error { return h.cluster.Resume(h.nod
 func probeByPing(ctx context.Context, h *hit, inPlace bool) bool {
 	link := faultnet.Link{From: cluster.Admin, To: h.node}
 	if inPlace {
-		return h.cluster.Ping(ctx, link, probeTimeout) != nil && ctx.Err() == nil
+		return h.cluster.Ping(ctx, link, ProbeTimeout) != nil && ctx.Err() == nil
 	}
 	return h.cluster.Ping(ctx, link, healthyWithin) == nil
 }

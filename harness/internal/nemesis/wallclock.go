@@ -1,4 +1,4 @@
-package harness
+package nemesis
 
 // This file makes the wall clock of a real server wrong, through package wallclock. It works on all processes of a
 // node, since a server may have several, or may have been started by a shell.
@@ -23,8 +23,8 @@ const (
 	patchAttempts = 50
 )
 
-// canPatchClocks returns why this machine does not let us change the clock of a process, or nil.
-var canPatchClocks = sync.OnceValue(wallclock.Supported)
+// CanPatchClocks returns why this machine does not let us change the clock of a process, or nil.
+var CanPatchClocks = sync.OnceValue(wallclock.Supported)
 
 // eachClock calls do with the clock of each process of a node. It ignores a process that exits or executes another
 // program meanwhile. It goes on until it finds no new process, because a child inherits the clock that its parent
@@ -69,7 +69,7 @@ func withClock(pid int, do func(*wallclock.Process) error) error {
 
 // skewWallClock gives all processes of a node a wrong clock.
 func (c *deployment) skewWallClock(id string, skew wallclock.Skew) error {
-	if err := canPatchClocks(); err != nil {
+	if err := CanPatchClocks(); err != nil {
 		return err
 	}
 	if err := c.patchClocks(id); err != nil {

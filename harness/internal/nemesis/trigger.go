@@ -1,4 +1,4 @@
-package harness
+package nemesis
 
 import (
 	"cmp"
@@ -22,9 +22,9 @@ import (
 
 // Firing is the event on which a triggered fault began.
 type Firing struct {
-	Node  string `json:"node"`
-	Event string `json:"event"` // the system call, the line of the log, or the action
-	At    int64  `json:"at"`    // when the harness saw it, in ns since the run started
+	Node  string
+	Event string // the system call, the line of the log, or the action
+	At    int64  // when the harness saw it, in ns since the run started
 }
 
 // holdWithin is how much longer than the trigger's After a system call may be held. A fault that must first wait for
@@ -38,7 +38,7 @@ const logPollInterval = time.Millisecond
 // armed when it has begun to watch, and records the event in e. If there is no event in time, it returns an error.
 //
 // Otherwise the caller must call release. Until then, the system call that caused an event of the disk is held.
-func (n *nemesis) awaitTrigger(ctx context.Context, e *Evidence, armed func()) (release func(), err error) {
+func (n *Nemesis) awaitTrigger(ctx context.Context, e *Evidence, armed func()) (release func(), err error) {
 	trigger := e.Step.Trigger
 	release = func() {}
 	if !e.Step.Triggered() {
@@ -69,7 +69,7 @@ func (n *nemesis) awaitTrigger(ctx context.Context, e *Evidence, armed func()) (
 	e.Fired = fired
 	if !async.Sleep(ctx, trigger.After) {
 		release()
-		return nil, errors.New(tooLate)
+		return nil, errors.New(TooLate)
 	}
 	return release, nil
 }
@@ -104,7 +104,7 @@ func (c *eventCounter) await(ctx context.Context) *Firing {
 }
 
 // awaitAction waits for the start of a matching action at one of the step's nodes.
-func (n *nemesis) awaitAction(ctx context.Context, step faultnet.Step, armed func()) *Firing {
+func (n *Nemesis) awaitAction(ctx context.Context, step faultnet.Step, armed func()) *Firing {
 	counter := newEventCounter(step.Trigger)
 	stop := n.actions.watch(func(started actionAt) {
 		matches := step.Trigger.Match == "" || step.Trigger.Match == started.action

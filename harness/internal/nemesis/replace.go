@@ -1,4 +1,4 @@
-package harness
+package nemesis
 
 import (
 	"context"
@@ -67,10 +67,10 @@ func removeNode(ctx context.Context, h *hit) error {
 // checkReplaceable returns an error unless the store can do without the node and its data.
 func checkReplaceable(ctx context.Context, h *hit) error {
 	c := h.cluster
-	claim := c.target.Claim()
+	store := c.store
 	switch {
-	case !claim.hasAction(adapter.RemoveMember) || !claim.hasAction(adapter.AddMember):
-		return fmt.Errorf("%s does not have the actions %s and %s", claim.Name, adapter.RemoveMember, adapter.AddMember)
+	case !store.hasAction(adapter.RemoveMember) || !store.hasAction(adapter.AddMember):
+		return fmt.Errorf("%s does not have the actions %s and %s", store.Name, adapter.RemoveMember, adapter.AddMember)
 	case len(h.step.Nodes) > 1:
 		return errors.New("only one node can be replaced at a time")
 	case !c.IsUp(h.node):

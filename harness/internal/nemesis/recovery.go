@@ -1,6 +1,6 @@
-package harness
+package nemesis
 
-// This file gives a store its recovery step (see Recoverer) whenever all faults have healed.
+// This file gives a store its recovery step (Store.Recover) whenever all faults have healed.
 //
 // The step and the faults exclude each other. A recovery step does what an operator would do once the network is
 // whole again, such as forcing a quorum. During a partition that could cause a split brain, which Pinyon would then
@@ -32,7 +32,7 @@ type recovery struct {
 
 // faultBegins waits for a recovery step that is running, and counts a new fault. If ctx has ended by then, it returns
 // false, and the fault must not be applied. Otherwise the caller must call faultEnded later.
-func (n *nemesis) faultBegins(ctx context.Context) bool {
+func (n *Nemesis) faultBegins(ctx context.Context) bool {
 	n.recovery.mutex.Lock()
 	defer n.recovery.mutex.Unlock()
 	if ctx.Err() != nil {
@@ -43,18 +43,17 @@ func (n *nemesis) faultBegins(ctx context.Context) bool {
 }
 
 // faultEnded starts the recovery step in the background, if the store has one and no other fault is under way.
-func (n *nemesis) faultEnded() {
+func (n *Nemesis) faultEnded() {
 	n.recovery.mutex.Lock()
 	n.recovery.faultsInUse--
-	store, recovers := n.cluster.target.(Recoverer)
-	if !recovers || !n.cluster.target.Claim().Recovers || n.recovery.faultsInUse > 0 || n.cluster.IsFrozen() {
+	if n.cluster.store.Recover == nil || n.recovery.faultsInUse > 0 || n.cluster.IsFrozen() {
 		n.recovery.mutex.Unlock()
 		return
 	}
 	// The goroutine takes over the locked mutex, and holds it until the step is over.
 	go func() {
 		defer n.recovery.mutex.Unlock()
-		if err := n.cluster.recoverStore(store); err != nil {
+		if err := n.cluster.recoverStore(); err != nil {
 			n.recovery.failures++
 			n.recovery.lastError = err
 		}
@@ -62,7 +61,7 @@ func (n *nemesis) faultEnded() {
 }
 
 // recoverStore repeats the recovery step until it succeeds, for as long as the store may take to start.
-func (c *deployment) recoverStore(store Recoverer) error {
+func (c *deployment) recoverStore() error {
 	ctx := c.WithRoutes(context.Background(), faultnet.Link{From: cluster.Admin})
 	ctx, cancel := context.WithTimeout(ctx, c.StartLimit())
 	defer cancel()
@@ -75,7 +74,7 @@ func (c *deployment) recoverStore(store Recoverer) error {
 	}()
 	var reported error
 	for {
-		err := store.Recover(ctx, c.Addresses())
+		err := c.store.Recover(ctx, c.Addresses())
 		if err == nil || c.IsFrozen() {
 			return nil
 		}
@@ -89,10 +88,10 @@ func (c *deployment) recoverStore(store Recoverer) error {
 }
 
 // awaitRecovery returns when no recovery step is running.
-func (n *nemesis) awaitRecovery() { n.recoveryNotices() }
+func (n *Nemesis) awaitRecovery() { n.RecoveryNotices() }
 
-// recoveryNotices waits for a recovery step that is running, and tells the user of those that failed.
-func (n *nemesis) recoveryNotices() []string {
+// RecoveryNotices waits for a recovery step that is running, and tells the user of those that failed.
+func (n *Nemesis) RecoveryNotices() []string {
 	n.recovery.mutex.Lock()
 	defer n.recovery.mutex.Unlock()
 	if n.recovery.failures == 0 {
@@ -104,7 +103,7 @@ func (n *nemesis) recoveryNotices() []string {
 
 // restartNodes ends a fault by starting those of its nodes that are down. The fault counts as ended once they have all
 // been started, even before they respond, because they may never respond without the recovery step.
-func (n *nemesis) restartNodes(ctx context.Context, in *injection) error {
+func (n *Nemesis) restartNodes(ctx context.Context, in *injection) error {
 	var launched, ended sync.WaitGroup
 	launched.Add(len(in.Nodes))
 	ended.Go(func() {

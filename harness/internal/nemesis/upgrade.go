@@ -1,4 +1,4 @@
-package harness
+package nemesis
 
 import (
 	"context"
@@ -10,7 +10,7 @@ import (
 	"pinyon/harness/internal/process"
 )
 
-// This file restarts a node with another server program (see Config.Upgrades). The adapter builds the node's command,
+// This file restarts a node with another server program (Settings.Upgrades). The adapter builds the node's command,
 // and may ignore the request, so an upgrade is verified by the program that then runs.
 
 // upgradeFault implements faultnet.Upgrade.

@@ -1,4 +1,4 @@
-package harness
+package nemesis
 
 import (
 	"context"
@@ -128,7 +128,7 @@ func selectFiles(h *hit) disk.Selection {
 	return disk.Selection{
 		Dir:       c.Spec(h.node).Dir,
 		Pattern:   h.step.File,
-		Preferred: c.target.Claim().Files,
+		Preferred: c.store.Files,
 		Spared:    c.Spared(h.node),
 		Random:    h.step.Random,
 	}

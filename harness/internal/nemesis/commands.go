@@ -1,4 +1,4 @@
-package harness
+package nemesis
 
 import (
 	"context"
@@ -17,14 +17,13 @@ import (
 	"pinyon/faultnet"
 	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/cluster"
-	"pinyon/harness/internal/clusterfile"
 	"pinyon/harness/internal/nodelog"
 	"pinyon/harness/internal/process"
 	"pinyon/internal/phrase"
 )
 
 // This file carries out the user's own faults, each of which is a pair of shell commands that start and stop it (see
-// FaultCommand). It runs them, and records their effect. The commands and their output may hold
+// Command). It runs them, and records their effect. The commands and their output may hold
 // secrets, so a run keeps only the faults' names.
 
 // commandWithin is how long each command may take.
@@ -34,9 +33,9 @@ const commandWithin = 2 * time.Minute
 func runsCommand(s faultnet.Step) bool { return s.Kind == faultnet.Command }
 
 // command returns the user's fault with this name, or nil.
-func (c *Config) command(name string) *FaultCommand {
-	if i := slices.IndexFunc(c.Commands, func(f FaultCommand) bool { return f.Name == name }); i >= 0 {
-		return &c.Commands[i]
+func (n *Nemesis) command(name string) *Command {
+	if i := slices.IndexFunc(n.commands, func(f Command) bool { return f.Name == name }); i >= 0 {
+		return &n.commands[i]
 	}
 	return nil
 }
@@ -44,15 +43,15 @@ func (c *Config) command(name string) *FaultCommand {
 // runCommands carries out the user's faults, and returns the evidence of each step. The faults run one at a time, and
 // the pauses between them keep at least their planned length however slow the commands are. After the first command
 // that fails, no more faults start.
-func (n *nemesis) runCommands(ctx context.Context, c *Config, steps []faultnet.Step) (list []Evidence, err error) {
+func (n *Nemesis) runCommands(ctx context.Context, steps []faultnet.Step) (list []Evidence, err error) {
 	start := time.Now()
 	var end time.Duration // of the previous step, as planned
 	for _, step := range steps {
 		e := plannedEvidence(step)
 		if err == nil && async.Sleep(ctx, step.At-min(end, time.Since(start))) {
-			err = n.commandStep(ctx, c.command(step.Name), &e)
+			err = n.commandStep(ctx, n.command(step.Name), &e)
 		} else {
-			e.Error = tooLate
+			e.Error = TooLate
 		}
 		list = append(list, e)
 		end = step.End()
@@ -61,10 +60,10 @@ func (n *nemesis) runCommands(ctx context.Context, c *Config, steps []faultnet.S
 }
 
 // commandStep waits until one of the user's faults may begin, and carries it out. The error is that of a command.
-func (n *nemesis) commandStep(ctx context.Context, f *FaultCommand, e *Evidence) error {
+func (n *Nemesis) commandStep(ctx context.Context, f *Command, e *Evidence) error {
 	leave, ok := n.enter(ctx, false)
 	if !ok {
-		e.Error = tooLate
+		e.Error = TooLate
 		return nil
 	}
 	defer leave()
@@ -82,7 +81,7 @@ func (n *nemesis) commandStep(ctx context.Context, f *FaultCommand, e *Evidence)
 // The shell for the stop command is started first, and waits until a pipe is closed. The kernel closes Pinyon's end
 // if Pinyon is killed, so the fault is stopped even then. The start and verify commands hold that end open too, so
 // that the stop command cannot overtake them.
-func (n *nemesis) runCommand(ctx context.Context, f *FaultCommand, e *Evidence) error {
+func (n *Nemesis) runCommand(ctx context.Context, f *Command, e *Evidence) error {
 	pipeReader, pipeWriter, err := os.Pipe()
 	if err != nil {
 		return err
@@ -114,11 +113,11 @@ func (n *nemesis) runCommand(ctx context.Context, f *FaultCommand, e *Evidence) 
 
 // holdCommand lets a fault last for its planned time, and notes its effect. The fault is verified if some node
 // served clearly worse than when it was healthy, or if the fault's verify command succeeds.
-func (n *nemesis) holdCommand(ctx context.Context, f *FaultCommand, e *Evidence, pipeWriter *os.File) {
+func (n *Nemesis) holdCommand(ctx context.Context, f *Command, e *Evidence, pipeWriter *os.File) {
 	n.mutex.Lock()
 	endedBefore := n.left
 	n.mutex.Unlock()
-	counters := &n.cluster.counters
+	counters := &n.counters
 	before := counters.snapshot(n.clock.Now())
 	e.Applied = true
 	// From open to close, e.Inside counts the operations that succeed.
@@ -158,15 +157,15 @@ func (c *deployment) nodeEnvironment() []string {
 // addressForCommands returns the host and port of a node, without any password.
 func (c *deployment) addressForCommands(id string) string {
 	address := c.Address(faultnet.Link{From: cluster.Admin, To: id})
-	_, err := netip.ParseAddrPort(address)
+	ipAndPort, err := netip.ParseAddrPort(address)
 	switch {
 	case err != nil: // the address is a whole URL
 		if parsed, err := url.Parse(address); err == nil {
 			return parsed.Host
 		}
 		return ""
-	case c.target.Claim().fromClusterFile: // only the file knows the ports
-		return clusterfile.IPIn(address)
+	case c.store.OwnPorts:
+		return ipAndPort.Addr().String()
 	}
 	return address
 }
@@ -200,12 +199,11 @@ func (c *deployment) startCommand(cmd *exec.Cmd) (wait func() error, err error) 
 		discard()
 		return nil, err
 	}
-	scrub := scrubberOf(c.target)
 	return func() error {
 		defer discard()
 		err := process.WaitFor(cmd, commandWithin)
 		if lines := nodelog.LinesOf(out, 0, -1); err != nil && len(lines) > 0 {
-			return fmt.Errorf("%w: %s", err, phrase.OneLine(scrub(lines[len(lines)-1])))
+			return fmt.Errorf("%w: %s", err, phrase.OneLine(c.store.Scrub(lines[len(lines)-1])))
 		}
 		return err
 	}, nil

@@ -1,4 +1,4 @@
-package harness
+package nemesis
 
 import (
 	"context"
@@ -10,9 +10,12 @@ import (
 	"testing"
 	"time"
 
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/cluster"
+	"pinyon/harness/internal/disk"
+	"pinyon/harness/internal/harnesstest"
 )
 
 var cut = faultnet.Step{For: 60 * time.Millisecond, Kind: faultnet.Drop, Links: []faultnet.Link{{From: "n1", To: "n2"}, {From: "n2", To: "n1"}}}
@@ -47,7 +50,7 @@ func TestFaultIsVerified(t *testing.T) {
 // probes of the step before are no use of the store's.
 func TestFaultOnIdleLinkIsNotVerified(t *testing.T) {
 	e := newEchoes(t, &fakeTarget{})
-	must(t, e.ProbeAll(t.Context()))
+	harnesstest.Must(t, e.ProbeAll(t.Context()))
 	for range 2 {
 		got := e.apply(t, cut)
 		if len(got.Probes) != 2 || !got.Probes[0].holds() || !got.Probes[1].holds() {
@@ -145,17 +148,6 @@ func TestEvidence(t *testing.T) {
 			t.Errorf("%s: verified %v, want %v", test.name, test.e.Verified, test.want)
 		}
 	}
-	counts := countFaults([]Evidence{{Kind: faultnet.Kill, Applied: true}, {Kind: faultnet.Drop, Applied: true, Verified: true}, {Kind: faultnet.Drop}})
-	want := []FaultCount{{faultnet.Drop, 2, 1, 1}, {faultnet.Kill, 1, 1, 0}}
-	if !slices.Equal(counts, want) {
-		t.Errorf("counted %+v, want %+v", counts, want)
-	}
-	if s := (&Summary{Faults: want}); s.Vacuous() != "" {
-		t.Errorf("with one fault that worked: %q", s.Vacuous())
-	}
-	if s := (&Summary{Faults: want[1:]}); s.Vacuous() == "" {
-		t.Error("a run of whose faults none worked is not vacuous")
-	}
 }
 
 // Steps that overlap keep out of each other's way: each way of a link has the
@@ -171,13 +163,13 @@ func TestOverlappingSteps(t *testing.T) {
 			t.Errorf("%s: %s and %s, want %s and %s", when, forth.Kind, back.Kind, f, b)
 		}
 	}
-	must(t, e.nemesis.apply(t.Context(), e.newInjection(there)))
+	harnesstest.Must(t, e.nemesis.apply(t.Context(), e.newInjection(there)))
 	want("one step", faultnet.Drop, faultnet.Pass)
-	must(t, e.nemesis.apply(t.Context(), e.newInjection(back)))
+	harnesstest.Must(t, e.nemesis.apply(t.Context(), e.newInjection(back)))
 	want("two steps", faultnet.Drop, faultnet.Stall)
-	must(t, e.nemesis.undo(t.Context(), e.newInjection(there)))
+	harnesstest.Must(t, e.nemesis.undo(t.Context(), e.newInjection(there)))
 	want("the second is left", faultnet.Pass, faultnet.Stall)
-	must(t, e.nemesis.undo(t.Context(), e.newInjection(back)))
+	harnesstest.Must(t, e.nemesis.undo(t.Context(), e.newInjection(back)))
 	want("none is left", faultnet.Pass, faultnet.Pass)
 }
 
@@ -189,7 +181,7 @@ func TestUndoGoesOnAfterAnError(t *testing.T) {
 		t.Error("a link that is not there: no error")
 	}
 	for _, to := range []string{"n2", "n3"} {
-		must(t, e.proxies().Set(faultnet.Link{From: "n1", To: to}, faultnet.Both, faultnet.Rule{Kind: faultnet.Drop}))
+		harnesstest.Must(t, e.proxies().Set(faultnet.Link{From: "n1", To: to}, faultnet.Both, faultnet.Rule{Kind: faultnet.Drop}))
 	}
 	if err := e.nemesis.undo(t.Context(), e.newInjection(&ghost)); err == nil || !strings.Contains(err.Error(), "ghost") {
 		t.Errorf("undo: %v, want an error about the link that is not there", err)
@@ -214,7 +206,7 @@ func TestKilledNodeRefusesDials(t *testing.T) {
 	kill := faultnet.Step{For: 100 * time.Millisecond, Kind: faultnet.Kill, Nodes: []string{"n1", "n3"}}
 	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
 	defer cancel()
-	must(t, e.nemesis.undo(ctx, e.newInjection(&kill))) // the first start
+	harnesstest.Must(t, e.nemesis.undo(ctx, e.newInjection(&kill))) // the first start
 	before := e.MainPIDs()
 	dial := func(from, to string) error {
 		c, err := net.Dial("tcp", e.proxies().Addr(faultnet.Link{From: from, To: to}))
@@ -223,14 +215,14 @@ func TestKilledNodeRefusesDials(t *testing.T) {
 		}
 		return err
 	}
-	must(t, e.nemesis.apply(ctx, e.newInjection(&kill)))
+	harnesstest.Must(t, e.nemesis.apply(ctx, e.newInjection(&kill)))
 	for _, l := range []faultnet.Link{{From: "n2", To: "n1"}, {From: "c1", To: "n1"}, {From: cluster.Admin, To: "n3"}} {
 		if err := dial(l.From, l.To); !errors.Is(err, syscall.ECONNREFUSED) {
 			t.Errorf("%s while it is dead: %v, want that it is refused", l, err)
 		}
 	}
-	must(t, dial("n1", "n2"))
-	must(t, e.nemesis.undo(ctx, e.newInjection(&kill)))
+	harnesstest.Must(t, dial("n1", "n2"))
+	harnesstest.Must(t, e.nemesis.undo(ctx, e.newInjection(&kill)))
 	if got := e.apply(t, kill); !got.Verified {
 		t.Errorf("evidence %+v: want verified", got)
 	}
@@ -291,7 +283,7 @@ func TestNotesNameWhatWasHit(t *testing.T) {
 	target := processEchoes(t)
 	e := newEchoes(t, target)
 	nodes := []string{"n1", "n2"}
-	must(t, e.nemesis.undo(t.Context(), e.newInjection(&faultnet.Step{Kind: faultnet.Kill, Nodes: nodes})))
+	harnesstest.Must(t, e.nemesis.undo(t.Context(), e.newInjection(&faultnet.Step{Kind: faultnet.Kill, Nodes: nodes})))
 	target.command = processEchoes(t, "n1").command
 	note := e.nemesis.note
 	e.nemesis.note = func(n history.Note) {
@@ -316,17 +308,17 @@ func TestDelayIsVerified(t *testing.T) {
 	s := faultnet.Step{For: 300 * time.Millisecond, Kind: faultnet.Delay, Delay: 100 * time.Millisecond, Links: cut.Links[:1]}
 	e.talk(t, s.Links[0])
 	// On a busy machine any one probe may be slow by itself.
-	eventually(t, "a verified delay", func() bool { return e.apply(t, s).Verified })
+	harnesstest.Eventually(t, "a verified delay", func() bool { return e.apply(t, s).Verified })
 	e.nemesis.disarm = true
-	eventually(t, "no verified delay when nothing is slow", func() bool { return !e.apply(t, s).Verified })
+	harnesstest.Eventually(t, "no verified delay when nothing is slow", func() bool { return !e.apply(t, s).Verified })
 }
 
 // A probe that cannot succeed would take every silence for a fault: before the
 // load begins every link must pass one.
 func TestEveryLinkIsProbedBefore(t *testing.T) {
 	e := newEchoes(t, &fakeTarget{})
-	must(t, e.ProbeAll(t.Context()))
-	must(t, e.proxies().Set(faultnet.Link{From: "n1", To: "n3"}, faultnet.Both, faultnet.Rule{Kind: faultnet.Reset}))
+	harnesstest.Must(t, e.ProbeAll(t.Context()))
+	harnesstest.Must(t, e.proxies().Set(faultnet.Link{From: "n1", To: "n3"}, faultnet.Both, faultnet.Rule{Kind: faultnet.Reset}))
 	if err := e.ProbeAll(t.Context()); err == nil || !strings.Contains(err.Error(), "n1>n3") {
 		t.Errorf("with a dead link: %v, want an error that names n1>n3", err)
 	}
@@ -357,5 +349,86 @@ func TestStepsOfANodeTakeTurns(t *testing.T) {
 	list := e.nemesis.run(ctx, &faultnet.Schedule{Steps: []faultnet.Step{step, other}})
 	if list[0].Applied == list[1].Applied {
 		t.Errorf("applied: %v and %v, want one of them", list[0].Applied, list[1].Applied)
+	}
+}
+
+func TestEffectOfAFault(t *testing.T) {
+	const ms = time.Millisecond
+	healthy := serviceStats{time.Second, map[string]tally{"same": {50, 100 * ms}, "silent": {50, 100 * ms}, "slow": {50, 100 * ms}, "jittery": {50, 50 * ms}, "rare": {1, ms}}}
+	during := serviceStats{2 * time.Second, map[string]tally{"same": {80, 200 * ms}, "silent": {3, 6 * ms}, "slow": {90, 4500 * ms}, "jittery": {100, 900 * ms}}}
+	got := during.worseThan(healthy, []string{"same", "silent", "slow", "jittery", "rare", "never"})
+	if want := []string{
+		"silent served 3 operations instead of about 100", "the mean latency at slow was 50ms instead of 2ms",
+	}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestAFrozenNodeIsNotDamaged(t *testing.T) {
+	c := newEchoes(t, &fakeTarget{}).deployment
+	harnesstest.Must(t, c.Freeze())
+	h := &hit{cluster: c, step: &faultnet.Step{Kind: faultnet.RollBack, Random: 1}, node: "n1"}
+	err := killAndDamage(t.Context(), h, func(disk.Selection) (string, error) { return "damaged", nil })
+	if err == nil || !strings.Contains(err.Error(), "frozen") || h.effect != "" {
+		t.Errorf("error %v, effect %q", err, h.effect)
+	}
+}
+
+func TestLoadWaitsForAFirstFaultThatIsLate(t *testing.T) {
+	e := newEchoes(t, &fakeTarget{})
+	n := e.nemesis
+	n.plannedBy = time.Hour
+	var goesOn []bool // while each fault is in place
+	n.say = func(string, ...any) { goesOn = append(goesOn, n.NeedsOvertime()) }
+	e.apply(t, cut) // it is not verified, since the store has not used the links
+	e.talk(t, cut.Links[0])
+	e.apply(t, cut)
+	e.apply(t, cut)
+	if want := []bool{true, true, false}; !slices.Equal(goesOn, want) {
+		t.Errorf("the load goes on: %v, want %v", goesOn, want)
+	}
+}
+
+func TestInsideCountsWhatAFaultEncloses(t *testing.T) {
+	var w faultCounters
+	w.succeeded(5, true)
+	first := w.open(10)
+	w.succeeded(9, true)
+	w.succeeded(10, false)
+	second := w.open(20)
+	w.succeeded(15, true)
+	w.close(first)
+	w.succeeded(25, true)
+	if *first != (Inside{2, 1}) || *second != (Inside{1, 1}) {
+		t.Errorf("counted %v and %v", first, second)
+	}
+}
+
+// A kind needs both a definition in package faultkind and an implementation here.
+func TestEachKindOfNodeFaultIsImplemented(t *testing.T) {
+	for _, kind := range faultnet.Kinds() {
+		fault := nodeFaultOf(kind)
+		switch {
+		case !kind.OnNodes() || kind == faultnet.Action:
+		case fault.probe == nil && !fault.needsEffect:
+			t.Errorf("%s has no nodeFault, or one that is verified neither by a probe nor by its effect", kind)
+		case fault.restarts != (kind.StopsNode() || kind.MayDisable()):
+			t.Errorf("%s: restarts is %v, which does not suit its class", kind, fault.restarts)
+		}
+	}
+	for kind := range diskFaults {
+		if !kind.OnNodes() {
+			t.Errorf("%s has no definition in package faultkind", kind)
+		}
+	}
+}
+
+func TestLossesBecomeDiskChanges(t *testing.T) {
+	in := (&deployment{}).newInjection(&faultnet.Step{Kind: faultnet.Power, Nodes: []string{"n1", "n2"}})
+	in.hits["n2"].losses = []disk.Loss{{Path: "wal", What: "undid the creation", Rule: disk.UncommittedChange}}
+	want := []report.DiskChange{{Fault: "power", Node: "n2", At: 7, Path: "wal", What: "undid the creation",
+		Rule: "uncommitted-change", Reason: disk.UncommittedChange.Explain()}}
+	if got := in.diskChanges(7); !slices.Equal(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

@@ -1,4 +1,4 @@
-package harness
+package nemesis
 
 import (
 	"strings"
@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"pinyon/faultnet"
+	"pinyon/harness/internal/harnesstest"
 )
 
 func TestNarrate(t *testing.T) {
@@ -24,10 +25,10 @@ func TestNarrate(t *testing.T) {
 		s := faultnet.Step{Kind: test.kind, Way: test.way, Delay: time.Second}
 		for text := range strings.FieldsSeq(test.links) {
 			l, err := faultnet.ParseLink(text)
-			must(t, err)
+			harnesstest.Must(t, err)
 			s.Links = append(s.Links, l)
 		}
-		if got := narrate(s.Resolve(Topology(4, 4), "")); got != test.want {
+		if got := Narrate(s.Resolve(topology(4), "")); got != test.want {
 			t.Errorf("got %q, want %q", got, test.want)
 		}
 	}
@@ -35,7 +36,7 @@ func TestNarrate(t *testing.T) {
 
 func TestEveryNodeFaultIsNarrated(t *testing.T) {
 	for _, kind := range faultnet.Kinds() {
-		got := narrate(faultnet.Step{Kind: kind, Nodes: []string{"n1"}, Name: "compact", File: "*.wal", Delay: time.Second})
+		got := Narrate(faultnet.Step{Kind: kind, Nodes: []string{"n1"}, Name: "compact", File: "*.wal", Delay: time.Second})
 		if kind.OnNodes() && (!strings.Contains(got, "n1") || strings.ContainsAny(got, "%{")) {
 			t.Errorf("%s: %q", kind, got)
 		}
@@ -77,7 +78,7 @@ func TestNarrationOfEachKind(t *testing.T) {
 			s.Nodes = nil
 			s.Links = []faultnet.Link{{From: "n1", To: "n2"}}
 		}
-		if got := narrate(s); got != want {
+		if got := Narrate(s); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -1,4 +1,4 @@
-package harness
+package nemesis
 
 // This file tests when the recovery step runs.
 
@@ -10,30 +10,18 @@ import (
 	"testing"
 	"time"
 
-	"pinyon/engine/history"
 	"pinyon/faultnet"
-	"pinyon/harness/internal/runclock"
+	"pinyon/harness/internal/harnesstest"
 )
-
-// recovering is a target whose recovery step is a function.
-type recovering struct {
-	*fakeTarget
-	step func(context.Context) error
-}
-
-func (r recovering) Recover(ctx context.Context, _ map[string]string) error { return r.step(ctx) }
 
 // recoveringEchoes returns a cluster with the given recovery step, which may take up to limit.
 func recoveringEchoes(t *testing.T, limit time.Duration, step func(context.Context) error) *echoes {
-	fake := &fakeTarget{claim: Claim{Model: "kv", Recovers: true, Startup: limit}}
-	e := newEchoes(t, fake)
-	e.target = recovering{fakeTarget: fake, step: step}
+	fake := &fakeTarget{}
+	store := fake.clusterStore()
+	store.Startup = limit
+	e := newEchoesOf(t, fake, store)
+	e.store.Recover = func(ctx context.Context, _ map[string]string) error { return step(ctx) }
 	return e
-}
-
-// quietNemesis returns a nemesis that records and prints nothing.
-func quietNemesis(c *deployment) *nemesis {
-	return &nemesis{cluster: c, clock: runclock.New(), say: func(string, ...any) {}, note: func(history.Note) {}}
 }
 
 func TestRecoveryAndFaultsExcludeEachOther(t *testing.T) {
@@ -55,11 +43,11 @@ func TestRecoveryAndFaultsExcludeEachOther(t *testing.T) {
 		t.Fatal("the recovery step ran while a fault was under way")
 	}
 	n.faultEnded()
-	eventually(t, "the recovery step", func() bool { return calls.Load() == 1 })
+	harnesstest.Eventually(t, "the recovery step", func() bool { return calls.Load() == 1 })
 
 	done := make(chan []Evidence)
 	go func() {
-		evidence, _ := n.carryOut(t.Context(), &Config{}, &faultnet.Schedule{Steps: []faultnet.Step{cut}})
+		evidence, _ := n.CarryOut(t.Context(), &faultnet.Schedule{Steps: []faultnet.Step{cut}})
 		done <- evidence
 	}()
 	time.Sleep(200 * time.Millisecond)
@@ -82,7 +70,7 @@ func TestRecoveryIsRepeatedAndItsFailureReported(t *testing.T) {
 		}).nemesis
 		n.faultBegins(t.Context())
 		n.faultEnded()
-		notices := strings.Join(n.recoveryNotices(), "")
+		notices := strings.Join(n.RecoveryNotices(), "")
 		if strings.Contains(notices, "after 1 fault; last error: no quorum") != (failures > 1) {
 			t.Errorf("after %d failures: %q", failures, notices)
 		}
@@ -101,8 +89,8 @@ func TestFreezingEndsRecovery(t *testing.T) {
 	})
 	e.nemesis.faultBegins(t.Context())
 	e.nemesis.faultEnded()
-	must(t, e.Freeze())
-	if notices := e.nemesis.recoveryNotices(); notices != nil {
+	harnesstest.Must(t, e.Freeze())
+	if notices := e.nemesis.RecoveryNotices(); notices != nil {
 		t.Errorf("notices %q", notices)
 	}
 }

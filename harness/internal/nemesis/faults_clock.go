@@ -1,7 +1,7 @@
-package harness
+package nemesis
 
-// This file makes the clocks of nodes wrong, and verifies each such fault from the node's own reading. A Clocked
-// target is asked to step its clocks. Any other clock, and any that is to drift, is changed by wallclock.go.
+// This file makes the clocks of nodes wrong, and verifies each such fault from the node's own reading. A store with
+// Clocks is asked to step them. Any other clock, and any that is to drift, is changed by wallclock.go.
 
 import (
 	"context"
@@ -19,10 +19,10 @@ const glanceAtClock = 20 * time.Millisecond
 // clockFault implements faultnet.Clock.
 var clockFault = nodeFault{begin: beginClockFault, end: endClockFault, probe: probeClock}
 
-// ownClock returns the target, and the address of the node, if the target applies this fault by itself.
-func ownClock(h *hit) (clocked Clocked, address string, ok bool) {
-	clocked, ok = h.cluster.target.(Clocked)
-	return clocked, h.cluster.Address(faultnet.Link{From: cluster.Admin, To: h.node}), ok && h.step.Drift == 0
+// ownClock returns the store's clocks, and the address of the node, if the store applies this fault by itself.
+func ownClock(h *hit) (clocked Clocks, address string, ok bool) {
+	clocked = h.cluster.store.Clocks
+	return clocked, h.cluster.Address(faultnet.Link{From: cluster.Admin, To: h.node}), clocked != nil && h.step.Drift == 0
 }
 
 func beginClockFault(ctx context.Context, h *hit) error {

@@ -1,4 +1,4 @@
-package harness
+package nemesis
 
 // This file tests actions, triggers, replacements, upgrades, excused nodes and mixed schedules, on nodes that are
 // processes which echo what they get.
@@ -20,13 +20,16 @@ import (
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/harness/internal/cluster"
+	"pinyon/harness/internal/harnesstest"
+	"pinyon/internal/algo"
 )
 
 // operated is a running cluster of echoes whose actions are a function. It logs the actions and the starts of nodes.
 type operated struct {
 	*fakeTarget
 	cluster *deployment
-	nemesis *nemesis
+	nemesis *Nemesis
 	act     func(action, node string) (string, error)
 
 	mutex  sync.Mutex
@@ -49,21 +52,18 @@ func newOperated(t *testing.T) *operated {
 	t.Helper()
 	o := &operated{fakeTarget: &fakeTarget{}}
 	o.act = func(action, _ string) (string, error) { return "did " + action, nil }
-	o.claim = Claim{Name: "echo", Model: "kv", Startup: time.Minute, Actions: []adapter.Action{
-		{Name: "compact"}, {Name: "idle"}, {Name: adapter.RemoveMember}, {Name: adapter.AddMember},
-	}}
-	o.command = func(n NodeSpec) (Command, error) {
+	o.command = func(n cluster.NodeSpec) (cluster.Command, error) {
 		entries, err := os.ReadDir(n.Dir)
 		o.log("start %s restart=%v rejoin=%v files=%d", n.ID, n.Restart, n.Rejoin, len(entries))
-		return Command{Path: self(t), Args: []string{"echo", n.Listen}, Files: map[string]string{"conf": ""}}, err
+		return cluster.Command{Path: self(t), Args: []string{"echo", n.Listen}, Files: map[string]string{"conf": ""}}, err
 	}
-	var err error
-	o.cluster, err = newCluster(o, Topology(3, 3), t.TempDir(), 1)
-	t.Cleanup(func() { must(t, o.cluster.Close()) })
-	must(t, err)
-	must(t, o.cluster.Start(t.Context()))
+	o.nemesis = newNemesis(t, o.clusterStore(), cluster.BehindProxies(1), 3)
+	o.cluster = o.nemesis.cluster
+	o.cluster.store.Startup = time.Minute
+	o.cluster.store.Actions = []string{"compact", "idle", adapter.RemoveMember, adapter.AddMember}
+	o.cluster.store.Act = o.Act
+	harnesstest.Must(t, o.cluster.Start(t.Context()))
 	o.events = nil
-	o.nemesis = quietNemesis(o.cluster)
 	o.nemesis.note = func(n history.Note) {
 		o.mutex.Lock()
 		defer o.mutex.Unlock()
@@ -111,7 +111,7 @@ func TestActionIsVerifiedByItsEffect(t *testing.T) {
 		}
 		return map[string]string{"compact": "at\x1b 812"}[action], nil
 	}
-	must(t, o.cluster.Kill("n3"))
+	harnesstest.Must(t, o.cluster.Kill("n3"))
 	// Actions wait neither for their node's turn nor for the recovery step.
 	defer o.nemesis.turn([]string{"n1"})()
 	o.nemesis.recovery.mutex.Lock()
@@ -119,14 +119,12 @@ func TestActionIsVerifiedByItsEffect(t *testing.T) {
 	list := o.run(t.Context(), actionAtNode("compact", "n1"), actionAtNode("idle", "n1"),
 		actionAtNode("compact", "n2"), actionAtNode("compact", "n3"), actionAtNode("unknown", "n1"),
 		actionAtNode(adapter.RemoveMember, "n1"))
-	want := []FaultCount{
-		{Kind: "compact", Planned: 3, Applied: 2, Verified: 1},
-		{Kind: "idle", Planned: 1, Applied: 1},
-		{Kind: adapter.RemoveMember, Planned: 1},
-		{Kind: "unknown", Planned: 1},
-	}
-	if got := countFaults(list); !slices.Equal(got, want) || list[0].Effect != "at 812" || len(o.notes) != 2 {
-		t.Errorf("counts %+v, want %+v; evidence %+v; notes %+v", got, want, list, o.notes)
+	applied := algo.Map(list, func(e Evidence) bool { return e.Applied })
+	verified := algo.Map(list, func(e Evidence) bool { return e.Verified })
+	if !slices.Equal(applied, []bool{true, true, true, false, false, false}) ||
+		!slices.Equal(verified, []bool{true, false, false, false, false, false}) ||
+		list[0].Effect != "at 812" || list[1].Action != "idle" || len(o.notes) != 2 {
+		t.Errorf("evidence %+v; notes %+v", list, o.notes)
 	}
 }
 
@@ -156,7 +154,7 @@ func TestTriggerOnAction(t *testing.T) {
 	o.run(t.Context(), actionAtNode("compact", "n1"), actionAtNode("idle", "n1"), actionAtNode("compact", "n2"))
 	before := o.nemesis.clock.Now()
 	o.run(t.Context(), actionAtNode("compact", "n1"))
-	must(t, <-done)
+	harnesstest.Must(t, <-done)
 	if !e.Applied || e.Fired == nil || e.Fired.Event != "start of compact" || e.Fired.At < before {
 		t.Errorf("evidence %+v, fired %+v: want a kill on the second compaction of n1, after %d", e, e.Fired, before)
 	}
@@ -173,9 +171,27 @@ func TestTriggerOnLog(t *testing.T) {
 	}
 	drop.Trigger.Within = time.Minute
 	e := plannedEvidence(drop)
-	must(t, o.nemesis.step(t.Context(), &e, func() { fmt.Fprintln(o.cluster.Log("n3"), "x\nsnapshot 2 saved") }))
+	harnesstest.Must(t, o.nemesis.step(t.Context(), &e, func() { fmt.Fprintln(o.cluster.Log("n3"), "x\nsnapshot 2 saved") }))
 	if !e.Applied || e.Fired == nil || e.Fired.Node != "n3" || e.Fired.Event != "snapshot 2 saved" {
 		t.Errorf("evidence %+v, fired %+v", e, e.Fired)
+	}
+}
+
+func TestTriggerMatchesALineWithASecret(t *testing.T) {
+	t.Parallel()
+	target := &fakeTarget{command: func(cluster.NodeSpec) (cluster.Command, error) {
+		return cluster.Command{Path: "sleep", Args: []string{"60"}, Env: []string{"DB_PASSWORD=postgres"}}, nil
+	}}
+	c := newNemesis(t, target.clusterStore(), cluster.BehindProxies(1), 1).cluster
+	harnesstest.Must(t, c.Launch(t.Context(), "n1"))
+	step := faultnet.Step{Nodes: []string{"n1"},
+		Trigger: faultnet.Trigger{On: faultnet.OnLog, Match: "postgres is ready", Within: time.Minute}}
+	fired, err := c.awaitLogLine(t.Context(), step, func() { fmt.Fprintln(c.Log("n1").Input, "postgres is ready") })
+	harnesstest.Must(t, err)
+	c.Log("n1").Save()
+	log, _ := os.ReadFile(c.Log("n1").Name())
+	if fired == nil || fired.Event != "*** is ready" || !strings.HasSuffix(string(log), "\n*** is ready\n") {
+		t.Errorf("the trigger fired as %+v, and the log is %q", fired, log)
 	}
 }
 
@@ -184,8 +200,8 @@ func TestReplaceIsCompleted(t *testing.T) {
 	t.Parallel()
 	o := newOperated(t)
 	outside := filepath.Join(t.TempDir(), "outside")
-	must(t, os.WriteFile(outside, nil, 0o644))
-	must(t, os.Symlink(filepath.Dir(outside), filepath.Join(o.cluster.Spec("n2").Dir, "link")))
+	harnesstest.Must(t, os.WriteFile(outside, nil, 0o644))
+	harnesstest.Must(t, os.Symlink(filepath.Dir(outside), filepath.Join(o.cluster.Spec("n2").Dir, "link")))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	o.act = func(action, node string) (string, error) {
@@ -258,7 +274,7 @@ func TestUpgradeIsVerifiedByTheProgram(t *testing.T) {
 	t.Parallel()
 	o := newOperated(t)
 	newer := filepath.Join(t.TempDir(), "newer")
-	must(t, os.WriteFile(newer, nil, 0o755))
+	harnesstest.Must(t, os.WriteFile(newer, nil, 0o755))
 	// The target ignores NodeSpec.Server, so the first upgrade does not happen. The second names what it does start.
 	o.cluster.upgrades = []string{newer, self(t)}
 	upgrade := stepAt(faultnet.Upgrade, "n1")
@@ -276,7 +292,7 @@ func TestUpgradeIsVerifiedByTheProgram(t *testing.T) {
 func TestExcusedNodeMayStayDown(t *testing.T) {
 	t.Parallel()
 	o := newOperated(t)
-	o.command = func(NodeSpec) (Command, error) { return Command{Path: "false"}, nil }
+	o.command = func(cluster.NodeSpec) (cluster.Command, error) { return cluster.Command{Path: "false"}, nil }
 	o.cluster.Excuse("n3", "damage to its files")
 	if got := o.run(t.Context(), stepAt(faultnet.Kill, "n3"))[0]; !got.Applied || got.Error != "" {
 		t.Errorf("evidence %+v: want no error, although n3 refuses to start", got)
@@ -297,11 +313,11 @@ func TestCommandsMixWithBuiltInFaults(t *testing.T) {
 	t.Parallel()
 	o := newOperated(t)
 	dir := o.cluster.Spec("n2").Dir
-	config := &Config{Commands: []FaultCommand{
+	o.nemesis.commands = []Command{
 		{Name: "look", Start: `echo "$PINYON_NODES $PINYON_N2_PID $PINYON_N2_ADDRESS" > "$PINYON_N2_DIR/seen"`,
 			Stop: "true", Verify: "true"},
 		{Name: "fail", Start: "false", Stop: `touch "$PINYON_N2_DIR/stopped"`},
-	}}
+	}
 	late := cut
 	late.At = time.Hour
 	schedule := &faultnet.Schedule{Steps: []faultnet.Step{
@@ -310,8 +326,8 @@ func TestCommandsMixWithBuiltInFaults(t *testing.T) {
 		{Kind: faultnet.Command, Name: "fail", At: 50 * time.Millisecond, For: time.Millisecond},
 		late,
 	}}
-	list, err := o.nemesis.carryOut(t.Context(), config, schedule)
-	if err == nil || !list[0].Verified || list[1].Action != "compact" || list[2].Applied || list[3].Error != tooLate {
+	list, err := o.nemesis.CarryOut(t.Context(), schedule)
+	if err == nil || !list[0].Verified || list[1].Action != "compact" || list[2].Applied || list[3].Error != TooLate {
 		t.Errorf("error %v, evidence %+v", err, list)
 	}
 	seen, _ := os.ReadFile(filepath.Join(dir, "seen"))
@@ -323,17 +339,15 @@ func TestCommandsMixWithBuiltInFaults(t *testing.T) {
 
 func TestAttachedStoreGetsNoBuiltInFault(t *testing.T) {
 	addresses := map[string]map[string]string{"n1": {adapter.ClientPort: "redis://user:secret@127.0.0.1:6379/0?x=secret"}}
-	c, err := newCluster(&Attached{Target: &fakeTarget{}, addresses: addresses, created: true}, Topology(1, 1), "", 1)
-	must(t, err)
-	defer c.Close()
+	n := newNemesis(t, (&fakeTarget{}).clusterStore(), cluster.AlreadyRunning(addresses, func() error { return nil }), 1)
 	for _, kind := range faultnet.Kinds() {
-		got := quietNemesis(c).run(t.Context(), &faultnet.Schedule{Steps: []faultnet.Step{stepAt(kind, "n1")}})[0]
+		got := n.run(t.Context(), &faultnet.Schedule{Steps: []faultnet.Step{stepAt(kind, "n1")}})[0]
 		if got.Applied || !strings.Contains(got.Error, "not started by Pinyon") {
 			t.Errorf("evidence %+v", got)
 		}
 	}
 	want := []string{"PINYON_NODES=n1", "PINYON_N1_ADDRESS=127.0.0.1:6379", "PINYON_N1_PID=", "PINYON_N1_DIR="}
-	if got := c.nodeEnvironment(); !slices.Equal(got, want) {
+	if got := n.cluster.nodeEnvironment(); !slices.Equal(got, want) {
 		t.Errorf("environment %q, want %q", got, want)
 	}
 }

@@ -1,4 +1,4 @@
-package harness
+package nemesis
 
 import (
 	"cmp"
@@ -14,9 +14,9 @@ import (
 // This file words a fault for the progress messages of a run, as in "partition n1 from n2 and n3" or "delay replies
 // from n1 to c1 by 200ms".
 
-// narrate describes a fault in plain words, as a rule by the Narration of its kind. The step must name actual nodes
+// Narrate describes a fault in plain words, as a rule by the Narration of its kind. The step must name actual nodes
 // and links, and not a placeholder such as the leader.
-func narrate(s faultnet.Step) string {
+func Narrate(s faultnet.Step) string {
 	switch {
 	case s.Kind == faultnet.Clock && s.Drift != 0 && s.Offset != 0:
 		return fmt.Sprintf("shift the clock of %s by %s and let it drift by %+.3g%%",

@@ -1,4 +1,4 @@
-package harness
+package nemesis
 
 import (
 	"context"
@@ -14,7 +14,7 @@ import (
 	"pinyon/internal/phrase"
 )
 
-// This file performs the maintenance actions that a store declares, such as a compaction (see Actor).
+// This file performs the maintenance actions that a store declares, such as a compaction (Store.Actions).
 //
 // An action is the store's normal work, so it may overlap any fault and the recovery step, and there is nothing to
 // take back. Actions may come many times a second. They therefore have no probes and print no progress, and are
@@ -53,7 +53,7 @@ func (b *actionBoard) watch(see func(actionAt)) (stop func()) {
 }
 
 // act carries out a step of the kind Action, and fills in its evidence. armed is as for awaitTrigger.
-func (n *nemesis) act(ctx context.Context, e *Evidence, armed func()) error {
+func (n *Nemesis) act(ctx context.Context, e *Evidence, armed func()) error {
 	release, err := n.awaitTrigger(ctx, e, armed)
 	if err != nil {
 		return err
@@ -86,7 +86,7 @@ func (n *nemesis) act(ctx context.Context, e *Evidence, armed func()) error {
 type skippedAction struct{ error }
 
 // actOnNode asks the store to perform an action at one node.
-func (n *nemesis) actOnNode(ctx context.Context, h *hit) (err error) {
+func (n *Nemesis) actOnNode(ctx context.Context, h *hit) (err error) {
 	if h.step.Name == adapter.RemoveMember || h.step.Name == adapter.AddMember {
 		return skippedAction{fmt.Errorf("the action %s can run only as part of the fault replace", h.step.Name)}
 	}
@@ -108,13 +108,12 @@ func (n *nemesis) actOnNode(ctx context.Context, h *hit) (err error) {
 // act asks the store once to perform an action at the node, over the admin's links.
 func (h *hit) act(ctx context.Context, action string, limit time.Duration) (effect string, err error) {
 	c := h.cluster
-	actor, ok := c.target.(Actor)
-	if !ok || !c.target.Claim().hasAction(action) {
-		return "", skippedAction{fmt.Errorf("%s has no action %s", c.target.Claim().Name, action)}
+	if !c.store.hasAction(action) {
+		return "", skippedAction{fmt.Errorf("%s has no action %s", c.store.Name, action)}
 	}
 	ctx, cancel := context.WithTimeout(c.WithRoutes(ctx, faultnet.Link{From: cluster.Admin}), limit)
 	defer cancel()
-	effect, err = actor.Act(ctx, c.Addresses(), action, h.node, h.step.Random)
+	effect, err = c.store.Act(ctx, c.Addresses(), action, h.node, h.step.Random)
 	if err != nil {
 		return "", fmt.Errorf("%s on %s: %s", action, h.node, phrase.OneLine(err.Error()))
 	}

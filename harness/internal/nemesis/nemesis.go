@@ -1,4 +1,4 @@
-package harness
+package nemesis
 
 import (
 	"cmp"
@@ -21,9 +21,11 @@ import (
 	"pinyon/internal/phrase"
 )
 
+// ProbeTimeout is the time after which a probe counts as blocked.
+const ProbeTimeout = 250 * time.Millisecond
+
 const (
-	probeTimeout = 250 * time.Millisecond // a probe that takes longer is blocked
-	healWithin   = 5 * time.Second        // how long a link or node may take to come back
+	healWithin = 5 * time.Second // how long a link or node may take to come back
 
 	healthyWithin = time.Second // how long a probe may take without a fault
 	armWithin     = time.Second // how long after its time an action may wait for a trigger to be armed
@@ -31,16 +33,17 @@ const (
 	linksWithin = 2 * time.Second // how long a fault of links may wait for the end of the earlier ones
 )
 
-// tooLate is why a step was not applied.
-const tooLate = "the run ended before the fault started"
+// TooLate is the Error of a step that the end of the run has kept from being applied.
+const TooLate = "the run ended before the fault started"
 
-// nemesis carries out a schedule against a cluster and gathers the evidence.
-type nemesis struct {
-	cluster *deployment
-	clock   runclock.Clock
-	note    func(history.Note)
-	say     func(format string, args ...any)
-	disarm  bool // for tests: nothing is done
+// Nemesis carries out a schedule against a cluster and gathers the evidence.
+type Nemesis struct {
+	cluster  *deployment
+	commands []Command
+	clock    runclock.Clock
+	note     func(history.Note)
+	say      func(format string, args ...any)
+	disarm   bool // for tests: nothing is done
 
 	mutex   sync.Mutex
 	active  []*faultnet.Step       // the faults of links that are under way, in the order in which they began
@@ -58,13 +61,13 @@ type nemesis struct {
 	gate     sync.RWMutex
 	actions  actionBoard
 	recovery recovery
+	counters faultCounters
 }
 
-// carryOut carries out a schedule, and returns the evidence in the order of its steps. The error is that of one of
+// CarryOut carries out a schedule, and returns the evidence in the order of its steps. The error is that of one of
 // the user's commands, after which no more faults start.
-func (n *nemesis) carryOut(ctx context.Context, c *Config, s *faultnet.Schedule) ([]Evidence, error) {
+func (n *Nemesis) CarryOut(ctx context.Context, s *faultnet.Schedule) ([]Evidence, error) {
 	defer n.awaitRecovery()
-	n.cluster.upgrades = c.upgrades()
 	builtIn := *s
 	builtIn.Steps = slices.DeleteFunc(slices.Clone(s.Steps), runsCommand)
 	commands := slices.DeleteFunc(slices.Clone(s.Steps), func(step faultnet.Step) bool { return !runsCommand(step) })
@@ -76,7 +79,7 @@ func (n *nemesis) carryOut(ctx context.Context, c *Config, s *faultnet.Schedule)
 	defer cancel()
 	done := make(chan []Evidence)
 	go func() { done <- n.run(ctx, &builtIn) }()
-	ofCommands, err := n.runCommands(ctx, c, commands)
+	ofCommands, err := n.runCommands(ctx, commands)
 	if err != nil {
 		cancel()
 	}
@@ -96,7 +99,7 @@ func (n *nemesis) carryOut(ctx context.Context, c *Config, s *faultnet.Schedule)
 // run carries out every step at its time and returns the evidence, in the
 // order of the schedule. When ctx ends, what is under way is taken back at
 // once and the rest is not applied.
-func (n *nemesis) run(ctx context.Context, s *faultnet.Schedule) []Evidence {
+func (n *Nemesis) run(ctx context.Context, s *faultnet.Schedule) []Evidence {
 	list := make([]Evidence, len(s.Steps))
 	start := time.Now()
 	// For each step, a channel that is closed once it watches for its trigger, or never will.
@@ -108,7 +111,7 @@ func (n *nemesis) run(ctx context.Context, s *faultnet.Schedule) []Evidence {
 		defer markArmed()
 		list[i] = plannedEvidence(step)
 		if !async.Sleep(ctx, step.At-time.Since(start)) {
-			list[i].Error = tooLate
+			list[i].Error = TooLate
 			return
 		}
 		// A triggered step probes before it watches. On a slow machine it would miss the action that it waits for.
@@ -137,9 +140,9 @@ func (n *nemesis) run(ctx context.Context, s *faultnet.Schedule) []Evidence {
 	return list
 }
 
-// needsOvertime reports whether the load should go on past its planned end. On a slow machine, finding the leader and
+// NeedsOvertime reports whether the load should go on past its planned end. On a slow machine, finding the leader and
 // probing can take so long that even the first fault is late, and the run would test nothing.
-func (n *nemesis) needsOvertime() bool { return n.due.Load() > 0 && !n.anyVerified.Load() }
+func (n *Nemesis) NeedsOvertime() bool { return n.due.Load() > 0 && !n.anyVerified.Load() }
 
 // awaitClosed waits until c is closed or ctx ends, but at most for limit.
 func awaitClosed(ctx context.Context, c <-chan struct{}, limit time.Duration) {
@@ -152,7 +155,7 @@ func awaitClosed(ctx context.Context, c <-chan struct{}, limit time.Duration) {
 
 // step carries out one built-in fault, and fills in its evidence. The error says why it was not applied, or why an
 // action failed. armed is as for awaitTrigger.
-func (n *nemesis) step(ctx context.Context, e *Evidence, armed func()) (err error) {
+func (n *Nemesis) step(ctx context.Context, e *Evidence, armed func()) (err error) {
 	if !n.cluster.Traits().OwnsNodes { // such a schedule has been refused already; this is the last line of defence
 		return errors.New("the store was not started by Pinyon")
 	}
@@ -163,7 +166,7 @@ func (n *nemesis) step(ctx context.Context, e *Evidence, armed func()) (err erro
 		}
 	}
 	e.Step = e.Step.Resolve(n.cluster.Topology, leader)
-	e.Hits = describeHits(e.Step)
+	e.Hits = DescribeHits(e.Step)
 	places := placesOf(e.Step)
 	if len(places) == 0 {
 		return errors.New("the fault affects nothing: it names no link and no node")
@@ -175,17 +178,17 @@ func (n *nemesis) step(ctx context.Context, e *Evidence, armed func()) (err erro
 	if e.Step, err = n.cluster.withoutLostNodes(e.Step); err != nil {
 		return err
 	}
-	e.Hits = describeHits(e.Step)
+	e.Hits = DescribeHits(e.Step)
 	return n.inject(ctx, e, armed)
 }
 
 // inject applies a fault, holds it and takes it back, probing before, during and after. The error says why it did not
 // try to apply the fault.
-func (n *nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
+func (n *Nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
 	step := e.Step
 	in := n.cluster.newInjection(&step)
 	places := placesOf(step)
-	// On a private network links are not probed, so that only the store's own packets count.
+	// Where the packets can be counted, links are not probed, so that only the store's own packets count.
 	e.countsPackets = n.cluster.Traits().SeesPackets && len(step.Links) > 0
 	if e.countsPackets || len(step.Links) == 0 && in.probe == nil {
 		places = nil
@@ -202,7 +205,7 @@ func (n *nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
 	}
 	leave, ok := n.enter(ctx, in.alone)
 	if !ok {
-		return errors.New(tooLate)
+		return errors.New(TooLate)
 	}
 	if in.restarts || step.Kind == faultnet.Pause {
 		n.countStops(step.Nodes)
@@ -215,12 +218,12 @@ func (n *nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
 	missed, _ := errors.AsType[nodeErrors](err)
 	e.Applied = err == nil
 	if err == nil {
-		n.say("%s for %s%s", narrate(step), step.For, narrateFiring(e.Fired))
+		n.say("%s for %s%s", Narrate(step), step.For, narrateFiring(e.Fired))
 		began := time.Now()
-		e.Inside = n.cluster.counters.open(n.clock.Now())
+		e.Inside = n.counters.open(n.clock.Now())
 		n.during(ctx, in, places, e.Probes)
 		async.Sleep(ctx, step.For-time.Since(began))
-		n.cluster.counters.close(e.Inside)
+		n.counters.close(e.Inside)
 	}
 	// Everything is taken back, also after an error and when ctx has ended.
 	undo := context.WithoutCancel(ctx)
@@ -234,7 +237,7 @@ func (n *nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
 	n.after(undo, in, places, e.Probes, stopsBefore)
 	if err != nil {
 		e.Error = err.Error()
-		n.say("%s: %v", narrate(step), err)
+		n.say("%s: %v", Narrate(step), err)
 	}
 	e.crashed = e.Applied && onlyCrashes(err)
 	e.judge()
@@ -244,7 +247,7 @@ func (n *nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
 // enter waits until a fault may begin: no recovery step runs, and no fault that must be alone is in place. If alone is
 // set, it waits until no fault at all is in place. If ctx has ended by then, it returns false. Otherwise the caller
 // must call both faultEnded and leave when the fault is over.
-func (n *nemesis) enter(ctx context.Context, alone bool) (leave func(), ok bool) {
+func (n *Nemesis) enter(ctx context.Context, alone bool) (leave func(), ok bool) {
 	gate := n.gate.RLocker()
 	if alone {
 		gate = &n.gate
@@ -257,7 +260,7 @@ func (n *nemesis) enter(ctx context.Context, alone bool) (leave func(), ok bool)
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	if n.entered == 0 {
-		n.healthy = n.cluster.counters.snapshot(n.clock.Now())
+		n.healthy = n.counters.snapshot(n.clock.Now())
 	}
 	n.entered++
 	return func() {
@@ -269,7 +272,7 @@ func (n *nemesis) enter(ctx context.Context, alone bool) (leave func(), ok bool)
 }
 
 // countStops counts the beginning or the end of a fault that keeps the nodes from responding.
-func (n *nemesis) countStops(nodes []string) {
+func (n *Nemesis) countStops(nodes []string) {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	if n.stops == nil {
@@ -281,20 +284,20 @@ func (n *nemesis) countStops(nodes []string) {
 }
 
 // stopCounts returns a copy of n.stops.
-func (n *nemesis) stopCounts() map[string]int {
+func (n *Nemesis) stopCounts() map[string]int {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	return maps.Clone(n.stops)
 }
 
 // wasStopped reports whether a fault has kept a node from responding at any time since stopCounts returned before.
-func (n *nemesis) wasStopped(id string, before map[string]int) bool {
+func (n *Nemesis) wasStopped(id string, before map[string]int) bool {
 	return before[id]%2 == 1 || n.stopCounts()[id] != before[id]
 }
 
 // annotate notes a finished fault in the history. Nodes that it missed are left
 // out, and a killed node that did not restart gets a note without an end.
-func (n *nemesis) annotate(e *Evidence, in *injection, missed nodeErrors) {
+func (n *Nemesis) annotate(e *Evidence, in *injection, missed nodeErrors) {
 	healed, down := faultnet.Step{Links: e.Step.Links}, faultnet.Step{}
 	for _, id := range e.Step.Nodes {
 		switch {
@@ -311,11 +314,11 @@ func (n *nemesis) annotate(e *Evidence, in *injection, missed nodeErrors) {
 
 // noteFault notes in the history that the fault e hit the links or nodes of hit, if there are any, until the time to.
 // Package anomaly reads these notes to explain a violation.
-func (n *nemesis) noteFault(e *Evidence, hit faultnet.Step, effect string, to int64) {
+func (n *Nemesis) noteFault(e *Evidence, hit faultnet.Step, effect string, to int64) {
 	if len(hit.Links)+len(hit.Nodes) == 0 {
 		return
 	}
-	detail := history.String(describeHits(hit))
+	detail := history.String(DescribeHits(hit))
 	if e.Action != "" || effect != "" {
 		// Strings always encode, and JSON always parses.
 		text, _ := json.Marshal(struct {
@@ -345,7 +348,7 @@ func placesOf(s faultnet.Step) []place {
 // turn waits until no other step hits any of the nodes: on a slow machine a
 // node may take longer to come back than the schedule gives it, and what kills
 // it meanwhile would start it twice.
-func (n *nemesis) turn(nodes []string) (done func()) {
+func (n *Nemesis) turn(nodes []string) (done func()) {
 	var held []*sync.Mutex
 	for _, id := range slices.Sorted(slices.Values(nodes)) { // in one order: no two wait for each other
 		n.mutex.Lock()
@@ -366,7 +369,7 @@ func (n *nemesis) turn(nodes []string) (done func()) {
 
 // before probes what is about to be hit. Whether the store used a link is
 // looked up first, as the probes use it too.
-func (n *nemesis) before(ctx context.Context, in *injection, places []place) []Probe {
+func (n *Nemesis) before(ctx context.Context, in *injection, places []place) []Probe {
 	probes := make([]Probe, len(places))
 	used := n.cluster.Used()
 	async.Each(places, func(i int, p place) {
@@ -380,13 +383,13 @@ func (n *nemesis) before(ctx context.Context, in *injection, places []place) []P
 }
 
 // isCalm reports whether no fault is in place.
-func (n *nemesis) isCalm() bool {
+func (n *Nemesis) isCalm() bool {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	return n.entered == n.left
 }
 
-func (n *nemesis) during(ctx context.Context, in *injection, places []place, probes []Probe) {
+func (n *Nemesis) during(ctx context.Context, in *injection, places []place, probes []Probe) {
 	async.Each(places, func(i int, p place) {
 		switch {
 		case p.node != "":
@@ -394,13 +397,13 @@ func (n *nemesis) during(ctx context.Context, in *injection, places []place, pro
 		case in.Kind == faultnet.Delay || in.Kind == faultnet.Throttle:
 			probes[i].During = n.slow(ctx, in.Step, p)
 		default:
-			probes[i].During = n.cluster.Ping(ctx, p.link, probeTimeout) != nil && ctx.Err() == nil
+			probes[i].During = n.cluster.Ping(ctx, p.link, ProbeTimeout) != nil && ctx.Err() == nil
 		}
 	})
 }
 
 // after waits for each place to come back, unless another fault has stopped the node at the end of a link.
-func (n *nemesis) after(ctx context.Context, in *injection, places []place, probes []Probe, stops map[string]int) {
+func (n *Nemesis) after(ctx context.Context, in *injection, places []place, probes []Probe, stops map[string]int) {
 	ctx, cancel := context.WithTimeout(ctx, healWithin)
 	defer cancel()
 	async.Each(places, func(i int, p place) {
@@ -421,7 +424,7 @@ func (n *nemesis) after(ctx context.Context, in *injection, places []place, prob
 }
 
 // passes reports whether a place is as without the fault.
-func (n *nemesis) passes(ctx context.Context, in *injection, p place) bool {
+func (n *Nemesis) passes(ctx context.Context, in *injection, p place) bool {
 	if p.node != "" {
 		return in.probe(ctx, in.hits[p.node], false)
 	}
@@ -433,18 +436,18 @@ func (n *nemesis) passes(ctx context.Context, in *injection, p place) bool {
 }
 
 // slow reports whether an exchange takes about as long as the fault makes it.
-func (n *nemesis) slow(ctx context.Context, s *faultnet.Step, p place) bool {
+func (n *Nemesis) slow(ctx context.Context, s *faultnet.Step, p place) bool {
 	least := s.Delay * 3 / 4
 	if s.Kind == faultnet.Throttle {
 		least = time.Duration(50 * float64(time.Second) / float64(max(s.BytesPerSecond, 1))) // fifty bytes, less than any exchange
 	}
 	from := time.Now()
-	_ = n.cluster.Ping(ctx, p.link, least+probeTimeout)
+	_ = n.cluster.Ping(ctx, p.link, least+ProbeTimeout)
 	return time.Since(from) >= least && ctx.Err() == nil
 }
 
 // apply puts a fault in place.
-func (n *nemesis) apply(ctx context.Context, in *injection) error {
+func (n *Nemesis) apply(ctx context.Context, in *injection) error {
 	if n.disarm {
 		return nil
 	}
@@ -484,7 +487,7 @@ func (e nodeErrors) Error() string {
 }
 
 // undo takes it back: at every link and node, whatever fails.
-func (n *nemesis) undo(ctx context.Context, in *injection) error {
+func (n *Nemesis) undo(ctx context.Context, in *injection) error {
 	if n.disarm {
 		n.faultEnded()
 		return nil
@@ -495,7 +498,7 @@ func (n *nemesis) undo(ctx context.Context, in *injection) error {
 			n.active = slices.DeleteFunc(n.active, func(a *faultnet.Step) bool { return a == in.Step })
 		})
 	}
-	ending, cancel := context.WithTimeout(ctx, max(healWithin, n.cluster.target.Claim().Startup))
+	ending, cancel := context.WithTimeout(ctx, max(healWithin, n.cluster.store.Startup))
 	defer cancel()
 	err := in.onEachNode(ending, in.end)
 	if !in.restarts {
@@ -508,7 +511,7 @@ func (n *nemesis) undo(ctx context.Context, in *injection) error {
 // change alters which steps are under way and gives each way of each of the
 // links the rule of the last step that hits it, or none. All are tried, whatever
 // fails.
-func (n *nemesis) change(links []faultnet.Link, alter func()) (err error) {
+func (n *Nemesis) change(links []faultnet.Link, alter func()) (err error) {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	alter()
@@ -524,7 +527,7 @@ func (n *nemesis) change(links []faultnet.Link, alter func()) (err error) {
 }
 
 // rule is what the steps under way ask of one way of a link.
-func (n *nemesis) rule(l faultnet.Link, w faultnet.Way) faultnet.Rule {
+func (n *Nemesis) rule(l faultnet.Link, w faultnet.Way) faultnet.Rule {
 	for i := len(n.active) - 1; i >= 0; i-- {
 		if s := n.active[i]; (s.Way == w || s.Way == faultnet.Both) && slices.Contains(s.Links, l) {
 			return s.Rule()
@@ -533,8 +536,8 @@ func (n *nemesis) rule(l faultnet.Link, w faultnet.Way) faultnet.Rule {
 	return faultnet.Rule{Kind: faultnet.Pass}
 }
 
-// describeHits says what a step hits.
-func describeHits(s faultnet.Step) string {
+// DescribeHits says what a step hits.
+func DescribeHits(s faultnet.Step) string {
 	if runsCommand(s) {
 		return s.Name
 	}

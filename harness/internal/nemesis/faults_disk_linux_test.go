@@ -1,4 +1,4 @@
-package harness
+package nemesis
 
 import (
 	"context"
@@ -9,12 +9,21 @@ import (
 	"time"
 
 	"pinyon/faultnet"
+	"pinyon/harness/internal/cluster"
+	"pinyon/harness/internal/harnesstest"
 )
+
+func needPower(t *testing.T) {
+	if err := cluster.CanCutPower(); err != nil {
+		t.Skip(err)
+	}
+	t.Parallel()
+}
 
 // scriptedDisk is a node n1 on a simulated disk. Beside a store that answers pings, it runs a shell script in its data
 // directory, once the test lets it. The tests step through faults themselves, so that nothing depends on timing.
 type scriptedDisk struct {
-	*nemesis
+	*Nemesis
 	t    *testing.T
 	gate string // the script starts when this file appears; it is outside the disk
 }
@@ -26,24 +35,23 @@ func newScriptedDisk(t *testing.T, script string) *scriptedDisk {
 func newScriptedDiskWith(t *testing.T, script string, strict bool) *scriptedDisk {
 	needPower(t)
 	s := &scriptedDisk{t: t, gate: filepath.Join(t.TempDir(), "gate")}
-	target := &fakeTarget{command: func(n NodeSpec) (Command, error) {
+	target := &fakeTarget{command: func(n cluster.NodeSpec) (cluster.Command, error) {
 		wrapper := `(cd "$1"; until rm "$3" 2>/dev/null; do sleep 0.02; done; ` + script + `; touch "$3.done") &
-			exec "$0" store kvsingle --id n1 --listen "$2"`
-		return Command{Path: "sh", Args: []string{"-c", wrapper, self(t), n.Dir, n.Listen, s.gate}}, nil
+			exec "$0" echo "$2"`
+		return cluster.Command{Path: "sh", Args: []string{"-c", wrapper, self(t), n.Dir, n.Listen, s.gate}}, nil
 	}}
-	c, err := newCluster(commanded{fixtureOf(t, "kvsingle", ""), target}, Topology(1, 1), t.TempDir(), 1)
-	t.Cleanup(func() { must(t, c.Close()) })
-	must(t, err)
-	must(t, c.AttachDisks(strict))
-	must(t, c.Start(t.Context()))
-	s.nemesis = &nemesis{cluster: c}
+	n := newNemesis(t, target.clusterStore(), cluster.BehindProxies(1), 1)
+	c := n.cluster
+	harnesstest.Must(t, c.AttachDisks(strict))
+	harnesstest.Must(t, c.Start(t.Context()))
+	s.Nemesis = n
 	return s
 }
 
-func (s *scriptedDisk) startScript() { must(s.t, os.WriteFile(s.gate, nil, 0o644)) }
+func (s *scriptedDisk) startScript() { harnesstest.Must(s.t, os.WriteFile(s.gate, nil, 0o644)) }
 
 func (s *scriptedDisk) awaitScript() {
-	eventually(s.t, "the end of the script", func() bool { return os.Remove(s.gate+".done") == nil })
+	harnesstest.Eventually(s.t, "the end of the script", func() bool { return os.Remove(s.gate+".done") == nil })
 }
 
 func (s *scriptedDisk) read(name string) string {
@@ -55,9 +63,9 @@ func (s *scriptedDisk) read(name string) string {
 func (s *scriptedDisk) begin(step faultnet.Step) (end func() string) {
 	step.Nodes = []string{"n1"}
 	in := s.cluster.newInjection(&step)
-	must(s.t, s.apply(s.t.Context(), in))
+	harnesstest.Must(s.t, s.apply(s.t.Context(), in))
 	return func() string {
-		must(s.t, s.undo(s.t.Context(), in))
+		harnesstest.Must(s.t, s.undo(s.t.Context(), in))
 		return in.effect(step.Nodes)
 	}
 }
@@ -83,7 +91,7 @@ func TestFaultsOnAHeldWrite(t *testing.T) {
 				event, _ := s.cluster.awaitDiskEvent(ctx, step)
 				events <- event
 			}()
-			eventually(t, "the hook", s.cluster.Disk("n1").MayHoldCalls)
+			harnesstest.Eventually(t, "the hook", s.cluster.Disk("n1").MayHoldCalls)
 			s.startScript()
 			event := <-events
 			if event.text != "write of 1000 bytes to wal" || s.read("wal") != "a" {
@@ -91,7 +99,7 @@ func TestFaultsOnAHeldWrite(t *testing.T) {
 			}
 			defer event.release() // the fault must not need this
 			end := s.begin(step)
-			eventually(t, "the size that the fault leaves", func() bool { return len(s.read("wal")) == size })
+			harnesstest.Eventually(t, "the size that the fault leaves", func() bool { return len(s.read("wal")) == size })
 			effect := end()
 			if kind == faultnet.TornPower && !strings.Contains(effect, "1 of 2 unsynced sectors of wal") {
 				t.Errorf("effect %q", effect)
@@ -151,5 +159,33 @@ func TestDamageIsDurable(t *testing.T) {
 	s.begin(faultnet.Step{Kind: faultnet.Power})()
 	if strings.Count(damaged, "a") != 3 || s.read("wal") != damaged || s.cluster.Excused("n1") == "" {
 		t.Errorf("%q left %q, and the power failure %q", effect, damaged, s.read("wal"))
+	}
+}
+
+// The test steps through a run itself, so that nothing depends on timing.
+func TestPowerLosesWhatKillKeeps(t *testing.T) {
+	needPower(t)
+	target := &fakeTarget{command: func(n cluster.NodeSpec) (cluster.Command, error) {
+		script := `printf x >> "$1/synced"; printf x >> "$1/unsynced"; sync "$1/synced"; exec "$0" echo "$2"`
+		return cluster.Command{Path: "sh", Args: []string{"-c", script, self(t), n.Dir, n.Listen}}, nil
+	}}
+	n := newNemesis(t, target.clusterStore(), cluster.BehindProxies(1), 1)
+	c := n.cluster
+	harnesstest.Must(t, c.AttachDisks(false))
+	harnesstest.Must(t, c.Start(t.Context()))
+	got := ""
+	for _, kind := range []faultnet.Kind{faultnet.Kill, faultnet.Kill, faultnet.Power} {
+		step := &faultnet.Step{Kind: kind, Nodes: []string{"n1"}}
+		harnesstest.Must(t, n.apply(t.Context(), n.cluster.newInjection(step)))
+		for _, name := range []string{"synced", "unsynced"} {
+			text, _ := os.ReadFile(filepath.Join(c.Spec("n1").Dir, name))
+			got += string(text) + " "
+		}
+		harnesstest.Must(t, n.undo(t.Context(), n.cluster.newInjection(step)))
+	}
+	// The first write belongs to the startup, which counts as synced.
+	lost, _ := c.PowerLosses()
+	if want := "x x xx xx xxx x "; got != want || lost != 2 || !c.Process("n1").Alive() {
+		t.Errorf("files %q, want %q; %d bytes lost, want 2", got, want, lost)
 	}
 }

@@ -1,12 +1,9 @@
-package harness
+package nemesis
 
 import (
-	"fmt"
 	"maps"
 	"sync"
 	"time"
-
-	"pinyon/internal/phrase"
 )
 
 // This file counts the operations that succeed while faults are in place. If none did, the store was merely
@@ -16,12 +13,8 @@ import (
 // Inside counts the operations that succeeded inside a fault: they were called after it
 // was in place, and acknowledged before the harness began to take it back.
 type Inside struct {
-	OK     int64 `json:"ok"`
-	Writes int64 `json:"writes"` // among them
-}
-
-func (n Inside) String() string {
-	return fmt.Sprintf("%d (%s)", n.OK, phrase.Count(int(n.Writes), "write"))
+	OK     int64
+	Writes int64 // among them
 }
 
 // faultCounters counts successful operations for each fault that is in place, and for each node. The zero value is
@@ -85,23 +78,8 @@ func (w *faultCounters) snapshot(now int64) serviceStats {
 	return serviceStats{lasted: time.Duration(now), nodes: maps.Clone(w.nodes)}
 }
 
-// faultCaveat returns a caveat for the verdict if no operation, or no write, succeeded inside any of the faults.
-// Otherwise it returns "".
-func faultCaveat(list []Evidence) string {
-	var sum Inside
-	faults := 0
-	for _, e := range list {
-		if e.Inside != nil {
-			faults++
-			sum.OK += e.Inside.OK
-			sum.Writes += e.Inside.Writes
-		}
-	}
-	switch {
-	case faults == 0 || sum.Writes > 0:
-		return ""
-	case sum.OK == 0:
-		return "no operation succeeded during any fault"
-	}
-	return "no write succeeded during any fault"
+// Succeeded tells the nemesis of an operation that a node has just acknowledged. The times are on the run's clock.
+func (n *Nemesis) Succeeded(node string, called, returned int64, write bool) {
+	n.counters.succeeded(called, write)
+	n.counters.served(node, time.Duration(returned-called))
 }

@@ -1,4 +1,4 @@
-package harness
+package nemesis
 
 import (
 	"slices"
@@ -12,9 +12,8 @@ import (
 // This file parses the YAML file in which users define their own faults as shell commands, for the flag --faults.
 // commands.go runs them.
 
-// FaultCommand is a fault that the user's own commands start and stop. Each is a line
-// for sh, or for cmd.exe on Windows.
-type FaultCommand struct {
+// Command is one of the user's own faults. harness.FaultCommand has the same fields.
+type Command struct {
 	Name        string
 	Start, Stop string
 	Verify      string        // if it succeeds while the fault is in place, the fault has worked; "": none
@@ -24,15 +23,8 @@ type FaultCommand struct {
 // faultName matches the valid names of faults. Their length is checked separately.
 var faultName = lazyregexp.New(`^[\pL\pN][\pL\pN_. -]*$`)
 
-// ParseFaults reads a YAML file of faults. Errors are *history.Error, with line and column.
-//
-//	faults:
-//	  - name: pause-n2
-//	    start: docker pause etcd2
-//	    stop: docker unpause etcd2
-//	    for: 5s        # optional
-//	    verify: ...    # optional
-func ParseFaults(path string, data []byte) (list []FaultCommand, err error) {
+// ParseCommands reads a YAML file of faults; harness.ParseFaults shows its form.
+func ParseCommands(path string, data []byte) (list []Command, err error) {
 	// What and Has are phrases for error messages.
 	file := &strictyaml.File{Path: path, Data: data, What: "a file of faults", Has: "the key faults"}
 	root, err := file.Parse()
@@ -53,7 +45,7 @@ func ParseFaults(path string, data []byte) (list []FaultCommand, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(list, func(g FaultCommand) bool { return g.Name == f.Name }) {
+		if slices.ContainsFunc(list, func(g Command) bool { return g.Name == f.Name }) {
 			return nil, file.At(n, "a second fault is named %s; expected unique names", f.Name)
 		}
 		list = append(list, f)
@@ -63,7 +55,7 @@ func ParseFaults(path string, data []byte) (list []FaultCommand, err error) {
 
 // parseFault converts one element of the list of faults. strictyaml calls a YAML mapping a Table, and file.At makes
 // an error with the position of a node.
-func parseFault(file *strictyaml.File, n *strictyaml.Node) (f FaultCommand, err error) {
+func parseFault(file *strictyaml.File, n *strictyaml.Node) (f Command, err error) {
 	if n.Form != strictyaml.Table {
 		return f, file.At(n, "a fault must be a mapping with name, start and stop, got %s", n.Form)
 	}
@@ -83,7 +75,7 @@ func parseFault(file *strictyaml.File, n *strictyaml.Node) (f FaultCommand, err 
 			return f, file.At(n, "missing key %s; a fault needs name, start and stop", key)
 		}
 	}
-	f = FaultCommand{Name: text["name"], Start: text["start"], Stop: text["stop"], Verify: text["verify"]}
+	f = Command{Name: text["name"], Start: text["start"], Stop: text["stop"], Verify: text["verify"]}
 	if !faultName().MatchString(f.Name) || utf8.RuneCountInString(f.Name) > 60 {
 		return f, file.At(n.Get("name"),
 			"a fault's name must be at most 60 letters, digits, spaces, dots, hyphens or underscores")

@@ -1,0 +1,64 @@
+package nemesis
+
+import (
+	"context"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"pinyon/faultnet"
+	"pinyon/harness/internal/cluster"
+	"pinyon/harness/internal/harnesstest"
+	"pinyon/harness/internal/privatenet"
+)
+
+// The server is started by a shell, and has a second process, which writes down what time it sees.
+func TestClockOfARealServer(t *testing.T) {
+	if err := errors.Join(cluster.PrivateNetworkProblem(), CanPatchClocks()); err != nil {
+		t.Skip(err)
+	}
+	t.Parallel()
+	// Unlike date, bash reads the clock in its own process. The read from the FIFO is a pause.
+	const watcher = `mkfifo never; bash -c 'while :; do echo $EPOCHSECONDS >> times; read -t 0.01 <> never; done' &`
+	store := (&fakeTarget{command: func(n cluster.NodeSpec) (cluster.Command, error) {
+		return cluster.Command{Path: "sh", Args: []string{"-c", watcher + " exec sleep 600"}, Dir: n.Dir, MayFork: true}, nil
+	}}).clusterStore()
+	unmoved := func(context.Context, *cluster.Cluster, *privatenet.Network) (cluster.Store, error) { return store, nil }
+	c := newNemesis(t, store, cluster.OnPrivateNetwork(1, unmoved), 1).cluster
+	harnesstest.Must(t, c.Launch(t.Context(), "n1"))
+	times := func() string {
+		text, _ := os.ReadFile(filepath.Join(c.Spec("n1").Dir, "times"))
+		return string(text)
+	}
+	harnesstest.Eventually(t, "the first reading", func() bool { return times() != "" })
+	skew := func() time.Duration {
+		words := strings.Fields(times())
+		since1970, err := time.ParseDuration(words[len(words)-1] + "s")
+		harnesstest.Must(t, err)
+		return time.Until(time.Unix(0, 0).Add(since1970))
+	}
+	for _, test := range []struct {
+		step  faultnet.Step
+		wrong func(time.Duration) bool
+		want  string
+	}{
+		{faultnet.Step{Offset: -48 * time.Hour}, func(d time.Duration) bool { return d < -47*time.Hour }, "behind"},
+		{faultnet.Step{Drift: 1000}, func(d time.Duration) bool { return d > time.Minute }, "ahead"},
+	} {
+		test.step.For = time.Minute
+		h := &hit{cluster: c, step: &test.step, node: "n1"}
+		if noteWrongReading(t.Context(), h, 50*time.Millisecond) {
+			t.Errorf("before the fault: %s", h.effect)
+		}
+		harnesstest.Must(t, clockFault.begin(t.Context(), h))
+		if !clockFault.probe(t.Context(), h, true) || !strings.HasSuffix(h.effect, test.want) {
+			t.Errorf("%+v has the effect %q", test.step, h.effect)
+		}
+		harnesstest.Eventually(t, "a wrong time in the file", func() bool { return test.wrong(skew()) })
+		harnesstest.Must(t, clockFault.end(t.Context(), h))
+		harnesstest.Eventually(t, "the true time in the file", func() bool { return skew().Abs() < 30*time.Second })
+	}
+}
