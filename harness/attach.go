@@ -241,6 +241,19 @@ func (a *Attached) Caveat() string {
 	return a.caveat
 }
 
+// reviseSettings adapts a run's level to the replicas among the endpoints.
+func (a *Attached) reviseSettings(c *Config) error {
+	planned := c.Settings()
+	if err := a.allowStaleReplicaReads(c); err != nil {
+		return err
+	}
+	c.reportRevisions(planned)
+	return nil
+}
+
+// hasReplica reports whether the harness would weaken the level for the reads of some endpoint.
+func (a *Attached) hasReplica() bool { return len(a.replicas()) > 0 }
+
 // reserve takes the store for one run.
 func (a *Attached) reserve() error {
 	if a.recorded.Swap(true) || !a.created {

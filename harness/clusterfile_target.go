@@ -165,6 +165,14 @@ func (d *clusterFileTarget) applyRevisedClaim(c *Config, givenMix Mix) error {
 	return c.copyDefinitionFiles()
 }
 
+// hasReplica is that of the attached adapter, except that a level in the file applies to replicas too.
+func (d *clusterFileTarget) hasReplica() bool {
+	return d.clients != nil && d.file.Level() == "" && d.clients.hasReplica()
+}
+
+// finish adds to a run's summary what the adapter did not test.
+func (d *clusterFileTarget) finish(c *Config, sum *Summary) { d.clients.finish(c, sum) }
+
 // Err says why the adapter answers no more, or returns nil.
 func (d *clusterFileTarget) Err() error {
 	if d.clients == nil {

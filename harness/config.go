@@ -86,8 +86,8 @@ func (c *Config) defaults() error {
 	c.Timeout = settled.Timeout
 	c.Rate = settled.Rate
 	c.Mix = settled.Mix
-	if a, ok := c.Target.(*Attached); ok && c.Nodes != len(a.Endpoints) {
-		return fmt.Errorf("%d nodes, but %s", c.Nodes, phrase.Count(len(a.Endpoints), "endpoint"))
+	if !c.location().Traits().OwnsNodes && c.Nodes != claim.Nodes { // nodes that are already running cannot be chosen
+		return fmt.Errorf("%d nodes, but %s", c.Nodes, phrase.Count(claim.Nodes, "endpoint"))
 	}
 	if c.Say == nil {
 		c.Say = func(string, ...any) {}

@@ -130,11 +130,8 @@ func (c *Config) checkEndless() error {
 // hasReplica reports whether t has a replica among its endpoints, for whose reads the harness would weaken the
 // level. That can be so for an attached store, and for a cluster file once its adapter has attached.
 func hasReplica(t Target) bool {
-	if d, ok := t.(*clusterFileTarget); ok { // a level in the cluster file applies to its replicas too
-		return d.clients != nil && d.file.Level() == "" && hasReplica(d.clients)
-	}
-	a, ok := t.(*Attached)
-	return ok && len(a.replicas()) > 0
+	replicated, ok := t.(interface{ hasReplica() bool })
+	return ok && replicated.hasReplica()
 }
 
 // continuousRun is the state of a continuous run. It is an io.WriteCloser that takes the place of the history's

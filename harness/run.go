@@ -10,7 +10,6 @@ import (
 	"slices"
 	"time"
 
-	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/atomicfile"
@@ -32,218 +31,256 @@ func Topology(nodes, clients int) faultnet.Topology {
 	return t
 }
 
-// Summary is what a run was.
-type Summary struct {
-	History     string // the file
-	OK          int64
-	Failed      int64
-	Unknown     int64 // operations whose outcome no client learned
-	Faults      []FaultCount
-	Evidence    []Evidence
-	Links       []faultnet.Counter
-	Granularity int64 // of the clock, ns
-	Elapsed     time.Duration
-	Unread      []Unread       // keys without a last read, by node
-	Asked       time.Duration  // how long clients were to work
-	Interrupted time.Duration  // after how long an interrupt ended that; 0: none did
-	Stopped     *Stop          // not nil: a run with Online or Endless was ended by an impossible return
-	Checked     *report.Input  // the verdict on the history of an Endless run; History is then a pattern
-	Unsynced    int64          // bytes that power failures discarded
-	Notices     []string       // problems that do not affect the verdict
-	Crashes     []report.Crash // the nodes that exited by themselves
-	Left        error          // what could not be removed from an Attached store, and how to do it
-
-	Unavailable []report.Unavailability // what the store did not serve again after the faults
-	Diverged    string                  // how the nodes still disagreed at the end, if that fails the run
-	Lost        *report.LostWrites      // the acknowledged writes that no node had after recovery, or nil
-	Statistics  *report.Statistics      // how the store behaved
-
-	attached  bool
-	untested  string     // of Attached.Untested
-	found     report.Run // what the checks found; the exported fields take precedence
-	strict    bool       // Config.StrictFsync
-	unwritten bool       // no node that lost power had used its data folder
-
-	// Of an Endless run, whose folder has only its latest part.
-	inside               *Inside // of all faults together
-	violation, undecided string  // see report.Run
-}
-
-// Vacuous says why the run tested nothing, or "".
-func (s *Summary) Vacuous() string {
-	planned, verified := 0, 0
-	for _, f := range s.Faults {
-		planned += f.Planned
-		verified += f.Verified
-	}
-	if planned > 0 && verified == 0 {
-		if planned == 1 {
-			return "1 fault was planned but not verified"
-		}
-		return fmt.Sprintf("%d faults were planned but none was verified", planned)
-	}
-	testedWithoutPower := func(f FaultCount) bool { return f.Verified > 0 && !f.Kind.CutsPower() }
-	if s.unwritten && !slices.ContainsFunc(s.Faults, testedWithoutPower) {
-		return "no node wrote to its data directory between starting up and losing power"
-	}
-	return ""
-}
-
 // Record runs the store under the schedule and records history.jsonl,
 // schedule.jsonl, faults.jsonl, summary.json and node-*.log in c.Dir. When ctx ends
 // the load stops, the network heals, and what was recorded stays. Whatever happens,
 // no process and no port is left. A crash is no error; ReadRun leads to the verdict.
 // An Attached store is neither started nor stopped; once it has had its load, it is closed.
 func Record(ctx context.Context, c Config) (sum *Summary, err error) {
-	givenMix := c.Mix
-	if err := c.defaults(); err != nil {
-		return nil, err
-	}
-	if err := c.checkEndless(); err != nil {
-		return nil, err
-	}
-	attached, _ := c.Target.(*Attached)
-	if attached != nil {
-		planned := c.Settings()
-		if err := attached.allowStaleReplicaReads(&c); err != nil {
-			return nil, err
-		}
-		c.reportRevisions(planned)
-	}
-	if _, claimMayChange := c.Target.(*clusterFileTarget); !claimMayChange {
-		if err := c.copyDefinitionFiles(); err != nil {
-			return nil, err
-		}
-	}
-	defer func() {
-		if sum != nil && attached != nil {
-			attached.finish(&c, sum)
-		}
+	r := &run{config: &c, givenMix: c.Mix}
+	defer func() { // also while a panic passes
+		err = errors.Join(err, r.release())
 		if sum != nil {
 			err = errors.Join(err, sum.save(c.Dir, err), sum.Left)
 		}
 	}()
-	topo := Topology(c.Nodes, c.Clients)
-	plan, err := c.schedule(topo)
-	if err != nil {
+	if err := r.settle(); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(c.vain(plan), save(filepath.Join(c.Dir, "schedule.jsonl"), plan)); err != nil {
+	if err := r.planFaults(); err != nil {
 		return nil, err
 	}
-	cl, err := c.buildCluster(ctx, topo)
-	defer func() { err = errors.Join(err, cl.Close()) }() // also while a panic passes
-	if err == nil && (c.mayNeedDisks(topo) || slices.ContainsFunc(plan.Steps, faultnet.Step.NeedsDisk)) {
-		err = cl.AttachDisks(c.StrictFsync)
-	}
-	if err == nil {
-		err = cl.Start(ctx)
-	}
-	if err != nil {
+	if err := r.startStore(ctx); err != nil {
 		return nil, err
 	}
-	c.Target = cl.target // on a private network, it is a copy whose clients run there
-	if described, ok := c.Target.(*clusterFileTarget); ok {
-		if err := described.applyRevisedClaim(&c, givenMix); err != nil {
-			return nil, err
-		}
-	}
-	if err := cl.led(ctx, plan); err != nil {
+	if err := r.prepareLoad(ctx); err != nil {
 		return nil, err
 	}
-	return record(ctx, &c, cl, plan)
+	r.driveLoadAndFaults(ctx)
+	r.healAndCheck(ctx)
+	r.summarize()
+	return r.summary, r.err
 }
 
-// record puts load and faults on a running store.
-func record(ctx context.Context, c *Config, cl *deployment, plan *faultnet.Schedule) (*Summary, error) {
+// run is the state of one call of Record. Each phase sets the fields that the later ones need.
+type run struct {
+	config   *Config
+	givenMix Mix // as the user gave it, or nil
+
+	plan    *faultnet.Schedule // set by planFaults
+	cluster *deployment        // set by startStore
+
+	// prepareLoad sets these.
+	summary  *Summary
+	file     historyFile
+	header   *history.Header
+	recorder *history.Recorder
+	load     *load
+	nemesis  *nemesis.Nemesis
+
+	// driveLoadAndFaults sets these.
+	endedBy  error                    // why the load ended; errLoadDone if nothing stopped it
+	bypasses func() ([]string, error) // ends the watch for connections that escape the faults
+	faultErr error                    // of one of the user's fault commands
+
+	err error // what has gone wrong since the load began; the run still gets its summary
+}
+
+// A Target may take part in the phases of a run by implementing these.
+type (
+	// earlyReviser changes the settings before the faults are planned.
+	earlyReviser interface{ reviseSettings(c *Config) error }
+	// lateReviser learns its final claim only once its nodes have started. It must then save the run's definitions.
+	lateReviser interface {
+		applyRevisedClaim(c *Config, givenMix Mix) error
+	}
+	// finisher adds to the summary of a run whose clients are done.
+	finisher interface{ finish(c *Config, sum *Summary) }
+)
+
+// settle fills in the settings that were left open, and copies the YAML definitions into the run's directory.
+func (r *run) settle() error {
+	c := r.config
+	if err := c.defaults(); err != nil {
+		return err
+	}
+	if err := c.checkEndless(); err != nil {
+		return err
+	}
+	if target, ok := c.Target.(earlyReviser); ok {
+		if err := target.reviseSettings(c); err != nil {
+			return err
+		}
+	}
+	if _, claimMayChange := c.Target.(lateReviser); claimMayChange {
+		return nil
+	}
+	return c.copyDefinitionFiles()
+}
+
+// planFaults makes and saves the schedule. It refuses one that would test nothing.
+func (r *run) planFaults() (err error) {
+	c := r.config
+	r.plan, err = c.schedule(Topology(c.Nodes, c.Clients))
+	if err != nil {
+		return err
+	}
+	return errors.Join(c.vain(r.plan), save(filepath.Join(c.Dir, "schedule.jsonl"), r.plan))
+}
+
+// startStore builds the cluster, and returns when the store can be used.
+func (r *run) startStore(ctx context.Context) (err error) {
+	c := r.config
+	topo := Topology(c.Nodes, c.Clients)
+	r.cluster, err = c.buildCluster(ctx, topo)
+	if err != nil {
+		return err
+	}
+	if c.mayNeedDisks(topo) || slices.ContainsFunc(r.plan.Steps, faultnet.Step.NeedsDisk) {
+		if err := r.cluster.AttachDisks(c.StrictFsync); err != nil {
+			return err
+		}
+	}
+	if err := r.cluster.Start(ctx); err != nil {
+		return err
+	}
+	c.Target = r.cluster.target // on a private network, it is a copy whose clients run there
+	if target, ok := c.Target.(lateReviser); ok {
+		if err := target.applyRevisedClaim(c, r.givenMix); err != nil {
+			return err
+		}
+	}
+	return r.cluster.led(ctx, r.plan)
+}
+
+// prepareLoad starts the run's clock, opens the history, and makes the clients, the checks and the nemesis.
+func (r *run) prepareLoad(ctx context.Context) (err error) {
+	c := r.config
 	var readers []string
-	if len(plan.Steps) > 0 {
-		readers = checks.NodesThatServeReads(ctx, connectTo(c.Target, cl), c.newWorkload(), cl.StartedNodes())
+	if len(r.plan.Steps) > 0 {
+		connect := connectTo(c.Target, r.cluster)
+		readers = checks.NodesThatServeReads(ctx, connect, c.newWorkload(), r.cluster.StartedNodes())
 	}
-	clk := runclock.New()
-	sum := &Summary{History: filepath.Join(c.Dir, "history.jsonl"), Granularity: clk.Granularity(), Asked: c.Duration, attached: !cl.Traits().OwnsNodes}
-	file, err := c.createHistory(cl, sum)
+	clock := runclock.New()
+	r.summary = &Summary{
+		History:     filepath.Join(c.Dir, "history.jsonl"),
+		Granularity: clock.Granularity(),
+		Asked:       c.Duration,
+		attached:    !r.cluster.Traits().OwnsNodes,
+	}
+	file, err := c.createHistory(r.cluster, r.summary)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	defer file.Close()
+	r.file = file
 	c.markIncomplete()
-	header := c.header(cl.Topology, sum.Granularity)
-	rec, err := history.NewRecorder(file, header)
+	r.header = c.header(r.cluster.Topology, r.summary.Granularity)
+	r.recorder, err = history.NewRecorder(r.file, r.header)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	l, err := c.newLoad(ctx, cl, clk, rec, sum, readers)
+	r.load, err = c.newLoad(ctx, r.cluster, clock, r.recorder, r.summary, readers)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	defer l.observer.Close()
+	r.nemesis = c.newNemesis(r.cluster, r.load, r.recorder.Note)
+	return nil
+}
+
+// driveLoadAndFaults lets the clients and the nemesis work, until the load is done or something stops it.
+func (r *run) driveLoadAndFaults(ctx context.Context) {
 	working, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
-	bypass := cl.GuardLinks(plan, stop)
-	n := c.newNemesis(cl, l, rec.Note)
-	faults := func() ([]Evidence, error) { return carryOut(working, n, plan) }
-	var online func() *Stop
-	if s, endless := file.(*continuousRun); endless {
-		s.observer = l.observer
-		online, l.Behind = s.start(working, header, stop), s.behind
-		faults = func() ([]Evidence, error) { return nil, s.runFaultRounds(working, n, l, plan, stop) }
+	r.bypasses = r.cluster.GuardLinks(r.plan, stop)
+	faults := func() ([]Evidence, error) { return carryOut(working, r.nemesis, r.plan) }
+	var awaitOnlineCheck func() *Stop
+	if continuous, ok := r.file.(*continuousRun); ok {
+		continuous.observer = r.load.observer
+		awaitOnlineCheck = continuous.start(working, r.header, stop)
+		r.load.Behind = continuous.behind
+		faults = func() ([]Evidence, error) {
+			return nil, continuous.runFaultRounds(working, r.nemesis, r.load, r.plan, stop)
+		}
 	} else {
-		online = c.watch(working, sum.History, cl, stop)
+		awaitOnlineCheck = r.config.watch(working, r.summary.History, r.cluster, stop)
 	}
 
 	evidence := make(chan []Evidence, 1)
-	var failedCommand error
 	go func() {
 		list, err := faults()
-		if failedCommand = err; err != nil {
+		r.faultErr = err
+		if err != nil {
 			stop(err)
 		}
 		evidence <- list
 	}()
-	l.Run(working)
+	r.load.Run(working)
 	if ctx.Err() != nil {
-		sum.Interrupted = time.Duration(clk.Now())
+		r.summary.Interrupted = time.Duration(r.load.Clock.Now())
 	}
 	stop(errLoadDone) // a fault without load shows nothing
-	sum.Evidence = <-evidence
-	sum.Stopped = online()
-	end := checks.Ending{Faults: faultsForChecks(sum.Evidence)}
-	if sum.Stopped == nil && !errors.Is(context.Cause(working), ErrBypass) {
-		err = cl.Links().HealAll()
-		end.Healed = err == nil
-		// If anything else stopped the load, the run has its verdict, or a fault may still be in place.
-		end.AsPlanned = errors.Is(context.Cause(working), errLoadDone) && failedCommand == nil && rec.Err() == nil
-	}
-	sum.addFindings(l.checks.Finish(ctx, end))
-	if sum.Stopped != nil && c.Online && c.Hold != nil { // whoever inspects the nodes may end them
-		c.Hold(sum.Stopped)
-	}
-	sum.addTotals(c, cl, l, n, plan)
-	if t, ok := c.Target.(interface{ Err() error }); ok { // a program that died
-		err = errors.Join(err, t.Err())
-	}
-	if described, ok := c.Target.(*clusterFileTarget); ok {
-		described.clients.finish(c, sum)
-	}
-	notices, bypassed := bypass()
-	sum.Notices = append(sum.Notices, notices...)
-	err = errors.Join(err, failedCommand, bypassed, rec.Err(), file.Sync())
-	sum.Statistics = l.observer.Statistics(faultsForStatistics(sum.Evidence)) // of a continuous run, Sync has only now filled that in
-	return sum, errors.Join(err, writeFaults(filepath.Join(c.Dir, "faults.jsonl"), sum.Evidence))
+	r.endedBy = context.Cause(working)
+	r.summary.Evidence = <-evidence
+	r.summary.Stopped = awaitOnlineCheck()
 }
 
-// addTotals adds the counts and the notices of a run that is over.
-func (s *Summary) addTotals(c *Config, cl *deployment, l *load, n *nemesis.Nemesis, plan *faultnet.Schedule) {
-	s.Faults = countFaults(s.Evidence)
-	s.Links = cl.Links().Counters()
-	s.OK = l.Count(history.OK)
-	s.Failed = l.Count(history.Fail)
-	s.Unknown = l.Count(history.Info)
-	s.Elapsed = time.Duration(l.Clock.Now())
-	s.Unsynced, s.unwritten = cl.PowerLosses()
-	s.strict = c.StrictFsync
-	s.Notices = slices.Concat(s.Notices, c.shortfalls(plan), n.RecoveryNotices(), cl.Notices(plan), l.Notices())
+// healAndCheck heals the network, and runs the checks besides the history, which include the final reads. After a
+// violation has stopped the run, it lets the user inspect the nodes.
+func (r *run) healAndCheck(ctx context.Context) {
+	stopped := r.summary.Stopped
+	end := checks.Ending{Faults: faultsForChecks(r.summary.Evidence)}
+	if stopped == nil && !errors.Is(r.endedBy, ErrBypass) {
+		r.err = r.cluster.Links().HealAll()
+		end.Healed = r.err == nil
+		// If anything else stopped the load, the run has its verdict, or a fault may still be in place.
+		end.AsPlanned = errors.Is(r.endedBy, errLoadDone) && r.faultErr == nil && r.recorder.Err() == nil
+	}
+	r.summary.addFindings(r.load.checks.Finish(ctx, end))
+	// The crashes have been listed by now, since whoever inspects the nodes may end them.
+	if stopped != nil && r.config.Online && r.config.Hold != nil {
+		r.config.Hold(stopped)
+	}
+}
+
+// summarize adds the counts, the notices and the statistics to the summary, and completes the run's files.
+func (r *run) summarize() {
+	c, sum := r.config, r.summary
+	sum.Faults = countFaults(sum.Evidence)
+	sum.Links = r.cluster.Links().Counters()
+	sum.OK = r.load.Count(history.OK)
+	sum.Failed = r.load.Count(history.Fail)
+	sum.Unknown = r.load.Count(history.Info)
+	sum.Elapsed = time.Duration(r.load.Clock.Now())
+	sum.Unsynced, sum.unwritten = r.cluster.PowerLosses()
+	sum.strict = c.StrictFsync
+	sum.Notices = slices.Concat(sum.Notices, c.shortfalls(r.plan), r.nemesis.RecoveryNotices(),
+		r.cluster.Notices(r.plan), r.load.Notices())
+	if t, ok := c.Target.(interface{ Err() error }); ok { // a program that died
+		r.err = errors.Join(r.err, t.Err())
+	}
+	notices, bypassed := r.bypasses()
+	sum.Notices = append(sum.Notices, notices...)
+	r.err = errors.Join(r.err, r.faultErr, bypassed, r.recorder.Err(), r.file.Sync())
+	// In a continuous run, Sync has only now filled in the evidence.
+	sum.Statistics = r.load.observer.Statistics(faultsForStatistics(sum.Evidence))
+	r.err = errors.Join(r.err, writeFaults(filepath.Join(c.Dir, "faults.jsonl"), sum.Evidence))
+	if target, ok := c.Target.(finisher); ok {
+		target.finish(c, sum)
+	}
+}
+
+// release frees whatever the phases have acquired, however far they came.
+func (r *run) release() error {
+	if r.load != nil {
+		r.load.observer.Close()
+	}
+	if r.file != nil {
+		_ = r.file.Close() // Sync has reported any failure to write
+	}
+	if r.cluster == nil {
+		return nil
+	}
+	return r.cluster.Close()
 }
 
 // historyFile takes the lines of a history. Sync is called after the last.

@@ -20,6 +20,63 @@ import (
 	"pinyon/internal/phrase"
 )
 
+// Summary is what a run was.
+type Summary struct {
+	History     string // the file
+	OK          int64
+	Failed      int64
+	Unknown     int64 // operations whose outcome no client learned
+	Faults      []FaultCount
+	Evidence    []Evidence
+	Links       []faultnet.Counter
+	Granularity int64 // of the clock, ns
+	Elapsed     time.Duration
+	Unread      []Unread       // keys without a last read, by node
+	Asked       time.Duration  // how long clients were to work
+	Interrupted time.Duration  // after how long an interrupt ended that; 0: none did
+	Stopped     *Stop          // not nil: a run with Online or Endless was ended by an impossible return
+	Checked     *report.Input  // the verdict on the history of an Endless run; History is then a pattern
+	Unsynced    int64          // bytes that power failures discarded
+	Notices     []string       // problems that do not affect the verdict
+	Crashes     []report.Crash // the nodes that exited by themselves
+	Left        error          // what could not be removed from an Attached store, and how to do it
+
+	Unavailable []report.Unavailability // what the store did not serve again after the faults
+	Diverged    string                  // how the nodes still disagreed at the end, if that fails the run
+	Lost        *report.LostWrites      // the acknowledged writes that no node had after recovery, or nil
+	Statistics  *report.Statistics      // how the store behaved
+
+	attached  bool
+	untested  string     // of Attached.Untested
+	found     report.Run // what the checks found; the exported fields take precedence
+	strict    bool       // Config.StrictFsync
+	unwritten bool       // no node that lost power had used its data folder
+
+	// Of an Endless run, whose folder has only its latest part.
+	inside               *Inside // of all faults together
+	violation, undecided string  // see report.Run
+}
+
+// Vacuous says why the run tested nothing, or "".
+func (s *Summary) Vacuous() string {
+	planned, verified := 0, 0
+	for _, f := range s.Faults {
+		planned += f.Planned
+		verified += f.Verified
+	}
+	if planned > 0 && verified == 0 {
+		if planned == 1 {
+			return "1 fault was planned but not verified"
+		}
+		return fmt.Sprintf("%d faults were planned but none was verified", planned)
+	}
+	testedWithoutPower := func(f FaultCount) bool { return f.Verified > 0 && !f.Kind.CutsPower() }
+	if s.unwritten && !slices.ContainsFunc(s.Faults, testedWithoutPower) {
+		return "no node wrote to its data directory between starting up and losing power"
+	}
+	return ""
+}
+
 // fsyncRules name the rule of a power failure, by whether it was strict.
 var fsyncRules = map[bool]string{
 	false: "any fsync made all file names durable, as on a journaling file system (see --strict-fsync)",

@@ -52,9 +52,9 @@ var _ = add([]mutation{
 `),
 	lab("TestSavedScheduleIsReplayed", "A schedule of another topology is refused.", "harness/schedule.go",
 		`fmt.Sprint(c.Schedule.Topology) != fmt.Sprint(t)`, `false`),
-	by(nemesisPackage, "TestEvidence", "A run in which no fault was seen to work is vacuous.", harnessGo, `planned > 0 && verified == 0`, `false`),
+	by(nemesisPackage, "TestEvidence", "A run in which no fault was seen to work is vacuous.", "harness/summary.go", `planned > 0 && verified == 0`, `false`),
 	lab("TestDisarmedRunIsVacuous", "A campaign calls such a run vacuous.", "consistency/report/run.go", `r.Vacuous != "" && k == spec.Consistent`, `false`),
-	lab("TestProgramThatDiesInARun", "A program that died is no quiet store.", harnessGo, `err = errors.Join(err, t.Err())`, `_ = t`),
+	lab("TestProgramThatDiesInARun", "A program that died is no quiet store.", harnessGo, `r.err = errors.Join(r.err, t.Err())`, `_ = t`),
 
 	by(nemesisPackage, "TestFaultOnIdleLinkIsNotVerified", "A fault on links that nobody uses shows nothing.", evidenceGo,
 		`e.Verified = e.Verified && busy`, `_ = busy`),

@@ -21,7 +21,7 @@ import (
 
 const (
 	logPipeSize = 256 << 10
-	BlockSize   = 64 << 10
+	BlockSize   = 64 << 10 // the unit in which a log is held in memory
 	// The memory holds the first KeptStart bytes of a log, and the latest logWindow bytes. A reader that is further
 	// behind than that misses lines.
 	logWindow = 32 << 20
