@@ -2,6 +2,7 @@ package faultnet
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -36,9 +37,12 @@ func digestOfSchedules(t *testing.T, faults string) string {
 		r := request(faults, seed, []int{3, 5, 1, 3}[seed%4])
 		r.Store = stores[seed%3]
 		r.Duration += Failovers * r.Store.Failover
-		if s, err := r.Plan(); err != nil {
+		s, err := r.Plan()
+		switch {
+		case errors.Is(err, ErrUnknownFault): // its text lists the profiles, and there may be more by now
+		case err != nil:
 			fmt.Fprintln(digest, err)
-		} else {
+		default:
 			must(t, Encode(digest, s))
 		}
 	}
