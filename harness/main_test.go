@@ -219,7 +219,7 @@ func eventually(t testing.TB, what string, is func() bool) {
 func goroutines() (list []string) {
 	buf := make([]byte, 4<<20)
 	for _, g := range strings.Split(string(buf[:runtime.Stack(buf, true)]), "\n\n") {
-		if strings.Contains(g, "created by pinyon/harness.") && !strings.Contains(g, "_test.go") || strings.Contains(g, "created by pinyon/faultnet.") {
+		if strings.Contains(g, "created by pinyon/harness") && !strings.Contains(g, "_test.go") || strings.Contains(g, "created by pinyon/faultnet.") {
 			list = append(list, g)
 		}
 	}

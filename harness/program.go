@@ -40,7 +40,8 @@ func Program(ctx context.Context, command []string) (Target, error) {
 
 // ProgramWith is Program with options and a server for the adapter.
 func ProgramWith(ctx context.Context, command []string, config adapter.Config) (Target, error) {
-	p, err := openProgram(ctx, command, config, func(text string) string { return text }, adapterproc.SupervisedAt(process.Placement{}, nil))
+	start := adapterproc.SupervisedAt(process.Placement{}, nil)
+	p, err := openProgram(ctx, command, config, func(text string) string { return text }, start)
 	if err != nil {
 		return nil, err
 	}
@@ -48,7 +49,9 @@ func ProgramWith(ctx context.Context, command []string, config adapter.Config) (
 }
 
 // openProgram starts an adapter and asks for its claim.
-func openProgram(ctx context.Context, command []string, config adapter.Config, scrub func(string) string, start adapterproc.Starter) (*program, error) {
+func openProgram(
+	ctx context.Context, command []string, config adapter.Config, scrub func(string) string, start adapterproc.Starter,
+) (*program, error) {
 	started, err := adapterproc.Start(command, scrub, start)
 	if err != nil {
 		return nil, err

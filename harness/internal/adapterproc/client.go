@@ -29,7 +29,8 @@ func (c *Client) Close() {
 // Do never knows more than the program says: no answer in time, or one that
 // does not parse, is Info.
 func (c *Client) Do(ctx context.Context, op workload.Operation) workload.Result {
-	a, err := c.Process.ask(ctx, adapter.Request{Call: "do", Client: c.Name, F: op.F, Key: op.Key.AppendText(nil), In: op.In.AppendText(nil)})
+	a, err := c.Process.ask(ctx, adapter.Request{Call: "do", Client: c.Name, F: op.F,
+		Key: op.Key.AppendText(nil), In: op.In.AppendText(nil)})
 	if err != nil {
 		return workload.Result{Outcome: history.Info, Error: err.Error()}
 	}
@@ -41,5 +42,6 @@ func (c *Client) Do(ctx context.Context, op workload.Operation) workload.Result 
 	case "info":
 		return workload.Result{Outcome: history.Info, Error: a.Error}
 	}
-	return workload.Result{Outcome: history.Info, Error: cmp.Or(a.Error, fmt.Sprintf("invalid outcome %q: expected ok, fail or info", a.Outcome))}
+	return workload.Result{Outcome: history.Info,
+		Error: cmp.Or(a.Error, fmt.Sprintf("invalid outcome %q: expected ok, fail or info", a.Outcome))}
 }

@@ -238,7 +238,7 @@ func (c *Cluster) IsUp(id string) bool {
 	return p != nil && p.Alive()
 }
 
-// Process is that of a node: of now, a restart gives it another.
+// Process returns the current process of a node, or nil before its first start. A restart gives the node another.
 func (c *Cluster) Process(id string) *process.Process {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()

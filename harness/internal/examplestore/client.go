@@ -34,7 +34,8 @@ func (c *Client) Close() { c.client.Close() }
 // Do carries out one operation.
 func (c *Client) Do(ctx context.Context, op workload.Operation) workload.Result {
 	c.seq++
-	r := c.client.Do(ctx, kvstores.Request{Client: c.name, Seq: c.seq, F: op.F, Key: op.Key.Label(), In: op.In.AppendText(nil), Carried: c.carried})
+	r := c.client.Do(ctx, kvstores.Request{Client: c.name, Seq: c.seq, F: op.F, Key: op.Key.Label(),
+		In: op.In.AppendText(nil), Carried: c.carried})
 	if r.Carried != nil {
 		c.carried = r.Carried
 	}
