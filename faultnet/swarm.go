@@ -62,7 +62,8 @@ func groupCandidates(definitions []faultkind.Definition) [][]candidate {
 	}
 	for _, d := range definitions {
 		if d.Swarm.Percent > 0 {
-			c := candidate{name: d.Name, percent: d.Swarm.Percent, needs: []Kind{Kind(d.Name)}, original: d.IsOriginal()}
+			needs := []Kind{Kind(d.Name)}
+			c := candidate{name: d.Name, percent: d.Swarm.Percent, needs: needs, original: d.IsOriginal()}
 			groups[d.Swarm.Group] = append(groups[d.Swarm.Group], c)
 		}
 	}

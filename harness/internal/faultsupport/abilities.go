@@ -61,7 +61,8 @@ func (a Abilities) SwarmKinds() (kinds []faultnet.Kind) {
 // claims to survive them.
 func (a Abilities) OmittedFromChaos() []Gap {
 	gaps := a.Gaps()
-	alreadyOmitted := slices.ContainsFunc(gaps, func(g Gap) bool { return g.Covers(faultnet.Step{Kind: faultnet.Clock}) })
+	shift := faultnet.Step{Kind: faultnet.Clock}
+	alreadyOmitted := slices.ContainsFunc(gaps, func(g Gap) bool { return g.Covers(shift) })
 	if a.OwnClocks || alreadyOmitted || slices.Contains(a.Survives, faultnet.Clock) {
 		return gaps
 	}
