@@ -13,6 +13,9 @@ func assumptionsOf(name string) []order.Assumption {
 		atomicRead = "A read gets its position together with its value, from one state of the replica."
 		noBatches  = "No two writes share a log entry, as those of a batch would."
 		hintOfRead = "A read reports the number stored with its value, not that of the whole store."
+
+		executesByComponents = "Replicas execute the graph by components, each component by seq, and each batch by pos."
+		breaksTiesAlike      = "All replicas break ties of seq alike."
 	)
 	switch name {
 	case "applied-index", appliedName:
@@ -21,6 +24,17 @@ func assumptionsOf(name string) []order.Assumption {
 		return untestable(
 			"One clock or counter orders the commits of all keys.",
 			"A snapshot holds exactly the commits up to its timestamp.")
+	case "epaxos":
+		return untestable(
+			"An instance waits for every instance up to its deps, whatever the key.",
+			executesByComponents, breaksTiesAlike)
+	case "epaxos-pairs":
+		return untestable("No three operations depend on each other in a cycle.")
+	case "epaxos-revisited":
+		return untestable(
+			"An instance waits only for those instances up to its deps that conflict with it and contain a write.",
+			executesByComponents, breaksTiesAlike,
+			"The option -inffix is off.")
 	case "erwin":
 		return untestable(
 			"seqIdx and idx count entries, not bytes, from the start of the log.",
@@ -29,9 +43,16 @@ func assumptionsOf(name string) []order.Assumption {
 		return untestable(
 			"A transaction or a range delete is recorded as one operation, since its writes share a revision.",
 			"The revision is never set back, as it is when the cluster is restored from a backup.")
+	case "gryff":
+		return untestable(
+			"Carstamps order all writes of a key, and each read-modify-write gets a new one.",
+			"A read reports the carstamp of its value.")
+	case "holipaxos":
+		return untestable("Every operation, reads included, is executed once, in the instance that it reports.")
 	case "key-version":
-		return append(untestable("Reads report the version of the last write, even if it stored the same value again."),
-			versionsSurviveDeletes("version"), everyWriteCounts("version", false))
+		return []order.Assumption{
+			readsSeeRepeatedWrites("version"), versionsSurviveDeletes("version"), everyWriteCounts("version", false),
+		}
 	case "mongodb":
 		return append(untestable(hintOfRead), versionsSurviveDeletes("cluster_time"))
 	case "nats":

@@ -16,6 +16,9 @@ func TestReferenceHasEveryOracleWithItsAssumptions(t *testing.T) {
 		if !found {
 			t.Errorf("the reference has no row for %s", oracle.Name)
 		}
+		if len(oracle.Assumptions) == 0 {
+			t.Errorf("%s states no assumptions", oracle.Name)
+		}
 		row, _, _ := strings.Cut(rest, "\n")
 		for _, assumption := range oracle.Assumptions {
 			if !strings.Contains(row, assumption.Text) && !strings.Contains(row, "The same as") {

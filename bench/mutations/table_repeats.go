@@ -1,0 +1,15 @@
+package main
+
+// This file has the mutations for the test that tells a store which ignores repeated values from one with stale reads.
+
+func init() {
+	narrowed := func(name, from, to string) mutation {
+		const test = "TestIgnoredRepeatsAreNotBlamedOnTheStore"
+		return by("internal/pipeline", test, name, "oracles/breaches_repeats.go", from, to)
+	}
+	add([]mutation{
+		narrowed("Two ignored repeats may be stale reads.", `minIgnoredRepeats = 3`, `minIgnoredRepeats = 2`),
+		narrowed("A store that reports one repeat is not excused.", `slices.Min(allowed) < 0`, `slices.Min(allowed) < -1`),
+		narrowed("A read may miss a concurrent repeat.", `ok && v.Ret[repeat] < v.Call[op]`, `ok`),
+	})
+}
