@@ -72,10 +72,23 @@ func (j *job) byCallOrder() (plan.Outcome, error) {
 	// keeps one turn ahead of them, except in the first round, which decides most histories that pass.
 	if j.allStates == 0 && limit > j.callOrderShare() {
 		limit += min(3*limit, j.callOrder.WantedSteps)
-		j.Budget.States = limit
 	}
-	return j.inCallOrder(func(s *callOrderSearch) bool { return limit > 0 && s.steps > limit }), nil
+	if j.allStates > 0 || limit == 0 {
+		return j.inCallOrder(func(s *callOrderSearch) bool { return limit > 0 && s.steps > limit }), nil
+	}
+	// To prove a violation, the search must take back every operation of its longest order. If it does so at a steady
+	// pace, it will end before the other searches could even prepare. At a hard spot of a history that passes, it
+	// takes back only a few operations, and so earns few extra steps.
+	j.Budget.States = 0 // only steps limit this turn
+	return j.inCallOrder(func(s *callOrderSearch) bool {
+		takenBack := len(s.deepestTrail) - s.commonPrefix
+		return s.steps > limit+stepsPerRetreat*int64(takenBack)
+	}), nil
 }
+
+// stepsPerRetreat is how many steps the search in call order may add to its turn for each operation of its longest
+// order that it has taken back.
+const stepsPerRetreat = 200
 
 // inCallOrder runs the search j.callOrder until it ends or pause returns true. If memory runs short, it ends the
 // search for good and leaves the rest to the general search, whose memo can drop old configurations.

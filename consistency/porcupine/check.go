@@ -1,7 +1,7 @@
 package porcupine
 
 // This file decides whether the partitions of a history are linearizable. The functions of
-// porcupine.go call checkPartitions, which gives each partition its own goroutine. There it goes
+// porcupine.go call checkPartitions, which decides the partitions concurrently. Each goes
 // through up to three stages:
 //
 //  1. firstTry runs the call-order search briefly. That decides most partitions.
@@ -16,6 +16,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"pinyon/consistency"
@@ -57,13 +58,11 @@ func checkPartitions(m Model, parts []partition, timeout time.Duration, verbose 
 
 	done := make(chan int, len(parts)) // receives the index of each partition that has ended
 	errs := make([]error, len(parts))
-	for i := range parts {
+	startConcurrently(len(parts), func(i int) {
 		errs[i] = errGoexit // stays if decide never returns
-		go func() {
-			defer func() { done <- i }()
-			errs[i] = parts[i].decide(b, &m, verbose)
-		}()
-	}
+		defer func() { done <- i }()
+		errs[i] = parts[i].decide(b, &m, verbose)
+	})
 	worst := spec.Consistent
 	for left := len(parts); left > 0 && (verbose || worst != spec.Violation); left-- {
 		select {
@@ -86,6 +85,27 @@ func checkPartitions(m Model, parts []partition, timeout time.Duration, verbose 
 		panicf("no verdict: the check ran out of memory; partition the history, or set a timeout to get Unknown")
 	}
 	return Unknown
+}
+
+// startConcurrently starts do(0) to do(n-1), so that none has to wait for another to end. It returns at once.
+//
+// Growing the stack of a new goroutine takes longer than deciding a small partition. So a goroutine that has finished
+// one job takes the next. It also starts two more goroutines, which take jobs as soon as a processor is idle, or the
+// scheduler preempts a long job.
+func startConcurrently(n int, do func(i int)) {
+	var started atomic.Int64
+	var work func()
+	work = func() {
+		i := int(started.Add(1)) - 1
+		if i+1 < n {
+			go work()
+			go work()
+		}
+		for ; i < n; i = int(started.Add(1)) - 1 {
+			do(i)
+		}
+	}
+	go work()
 }
 
 // validateModel panics if the fields of m do not describe a model.
