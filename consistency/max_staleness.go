@@ -21,6 +21,7 @@ import (
 	"strings"
 	"time"
 
+	"pinyon/engine"
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -149,6 +150,9 @@ func (c *checker) maxStalenessDecider() func(budget.Budget, *order.Rules) plan.O
 		return nil
 	}
 	return func(b budget.Budget, r *order.Rules) plan.Outcome {
+		if o := c.withinBoundByHints(b, r); o.Kind == spec.Consistent {
+			return o
+		}
 		k := c.lagsByValues(r)
 		addHints(k, r.Hard)
 		confirm := func(linearization []int32) error { return c.confirmLags(b, r, linearization) }
@@ -156,15 +160,60 @@ func (c *checker) maxStalenessDecider() func(budget.Budget, *order.Rules) plan.O
 	}
 }
 
+// withinBoundByHints passes one key of a register if the order that its hints suggest keeps the bound. That is quicker
+// than measuring every read. It is also the only quick way if the hints are no clock, since package lag ignores those.
+func (c *checker) withinBoundByHints(b budget.Budget, r *order.Rules) plan.Outcome {
+	v := r.View
+	placesAll := func(s order.Source) bool {
+		clock := hintClock(s)
+		if clock == nil {
+			return s.Hint && paths.General(s)
+		}
+		for x, in := range clock.In {
+			if in == order.InNever && !v.Info[x] {
+				return false
+			}
+		}
+		return true
+	}
+	if v.N <= engine.FewOps || !slices.ContainsFunc(r.Hard, placesAll) {
+		return plan.CannotTell("")
+	}
+	m := c.machineWithoutBound(b, v)
+	if spec.CapabilitiesOf(m).Tokens == nil {
+		return plan.CannotTell("")
+	}
+	// ByHints checks its order against hard order and the model.
+	o, err := engine.ByHints(engine.Task{Rules: r, Machine: m, Budget: b})
+	if err != nil || o.Kind != spec.Consistent || c.confirmMissedWrites(r, o.Witness) != nil {
+		return plan.CannotTell("")
+	}
+	o.Engine = "" // the verdict names the strategy lags, and its list of attempts shows this step
+	return o
+}
+
+// machineWithoutBound returns the model for one key, without the level's Validity. It stops when the budget runs out,
+// and a nondeterministic model steps over sets of states.
+func (c *checker) machineWithoutBound(b budget.Budget, v *history.View) spec.Machine {
+	return spec.Deterministic(spec.Interruptible(c.subject.Machine(b.Context(), v, c.opts.Debug)))
+}
+
 // confirmLags returns nil if a linearization of one key obeys hard order, is legal in the model, and keeps the
-// bound on versions. It counts the missed writes in a pass of its own, which is much quicker than stepping the
-// model under the level's Validity.
+// bound on versions.
 func (c *checker) confirmLags(b budget.Budget, r *order.Rules, linearization []int32) error {
-	// The model stops when the budget runs out, and a nondeterministic one steps over sets of states.
-	m := spec.Deterministic(spec.Interruptible(c.subject.Machine(b.Context(), r.View, c.opts.Debug)))
-	maxMissed := c.level.bound.Versions
-	if err := (&paths.Problem{Rules: r, Machine: m, Budget: b}).CheckDirectly(linearization); err != nil || maxMissed < 0 {
+	problem := &paths.Problem{Rules: r, Machine: c.machineWithoutBound(b, r.View), Budget: b}
+	if err := problem.CheckDirectly(linearization); err != nil {
 		return err
+	}
+	return c.confirmMissedWrites(r, linearization)
+}
+
+// confirmMissedWrites returns nil if a linearization of one key keeps the bound on versions. It counts the missed
+// writes in a pass of its own, which is much quicker than stepping the model under the level's Validity.
+func (c *checker) confirmMissedWrites(r *order.Rules, linearization []int32) error {
+	maxMissed := c.level.bound.Versions
+	if maxMissed < 0 {
+		return nil
 	}
 	// The counter is told of each operation that is placed. missed gives the writes that returned before the call
 	// of a read, and are not placed yet.

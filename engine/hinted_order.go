@@ -4,7 +4,8 @@ package engine
 // a guess: it need not be legal, and need not even obey all of hard order.
 //
 // If the hints give every operation a position in one sequence, such as a log index, the operations are simply sorted
-// by it. Other hints only relate some pairs. Then hintSorter makes a topological sort that stays close to real time.
+// by it. A dependency graph suggests such positions too. Other hints only relate some pairs. Then hintSorter makes a
+// topological sort that stays close to real time.
 
 import (
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 )
 
 // hintedOrder lists the completed operations in the order that the hints suggest, or returns nil if it finds none.
@@ -20,13 +22,42 @@ func (j *job) hintedOrder() []int32 {
 	return j.hinted.get(func() []int32 {
 		v := j.Rules.View
 		clock := j.totalOrderOfHints()
-		if clock == nil {
-			return newHintSorter(j.Rules, j.Budget).sort()
+		if clock != nil {
+			ops := completedByCall(v)
+			order.SortBy(ops, clock.In) // stable, so the calls break ties
+			return ops
 		}
-		ops := completedByCall(v)
-		order.SortBy(ops, clock.In) // stable, so the calls break ties
-		return ops
+		if ops := j.orderOfDependencies(); ops != nil {
+			return ops
+		}
+		return newHintSorter(j.Rules, j.Budget).sort()
 	})
+}
+
+// orderOfDependencies returns the completed operations in the order that a dependency graph suggests, if that graph is
+// the only hard order from hints. It returns nil if there is none, or if that order breaks a clock of the level, as it
+// can where the graph leaves operations unordered.
+func (j *job) orderOfDependencies() []int32 {
+	hard := j.Rules.Hard
+	if algo.Count(hard, isHint) != 1 {
+		return nil
+	}
+	ops := completedByCall(j.Rules.View)
+	ranks := order.SuggestedRanks(hard[slices.IndexFunc(hard, isHint)].Relation, ops)
+	if ranks == nil {
+		return nil
+	}
+	sorted := algo.Identity(len(ops))
+	order.SortBy(sorted, ranks)
+	for i, index := range sorted {
+		sorted[i] = ops[index]
+	}
+	for _, s := range hard {
+		if clock, ok := s.Relation.(*order.Clock); ok && !clock.Obeyed(sorted) {
+			return nil
+		}
+	}
+	return sorted
 }
 
 // completedByCall lists the completed operations of v in the order of their calls.

@@ -9,8 +9,8 @@ import (
 
 // allDiffer reports whether some hints are integers, or arrays of them, that no two
 // acknowledged writes share, as in nearly every history: then no two can contradict
-// each other, and no table of them is needed.
-func allDiffer(v *history.View, names []string) bool {
+// each other, and no table of them is needed. Unless allKeys is set, writes of different keys may share them.
+func allDiffer(v *history.View, allKeys bool, names []string) bool {
 	p, writes := newPlaces(&orderBy{write: anyParts(names)}, v), make([]int32, 0, v.N)
 	for i := range int32(v.N) {
 		switch {
@@ -24,10 +24,16 @@ func allDiffer(v *history.View, names []string) bool {
 	at := make([]int64, v.N)
 	p.number(writes, at)
 	order.SortBy(writes, at)
-	for k := 1; k < len(writes); k++ {
-		if at[writes[k-1]] == at[writes[k]] {
+	previous := slices.Repeat([]int32{-1}, len(v.KeyName)) // by scope: the write with the greatest number so far
+	for _, write := range writes {
+		scope := v.Key[write]
+		if allKeys {
+			scope = 0
+		}
+		if other := previous[scope]; other >= 0 && at[other] == at[write] {
 			return false
 		}
+		previous[scope] = write
 	}
 	return true
 }

@@ -12,8 +12,10 @@ import (
 	"testing"
 
 	"pinyon"
+	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/models"
 	"pinyon/oracles"
 )
 
@@ -98,6 +100,42 @@ func TestOrderIsThatOfRealReplicas(t *testing.T) {
 						t.Fatalf("%s: write %d was executed before %d, but the oracle does not say so", file, a, b)
 					}
 				}
+			}
+		}
+	}
+}
+
+// TestRealGraphsAreFollowedByStages: on real recordings, following the hints finds an order, and the quick test
+// accepts it. Otherwise the verdict would be the same, but take twice as long.
+func TestRealGraphsAreFollowedByStages(t *testing.T) {
+	for _, c := range []struct{ file, oracle, strategy string }{
+		{"epaxos-five-keys", "epaxos", "hints"},
+		{"revisited-batches", "epaxos-revisited", "near-hints"}, // its reads may see later writes
+	} {
+		h, err := history.ReadNative(c.file, strings.NewReader(unzipped(t, c.file+".jsonl.gz")))
+		if err != nil {
+			t.Fatal(err)
+		}
+		model, _ := models.Lookup("kv")
+		s, err := model.Bind(h, models.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		oracle, _ := oracles.Lookup(c.oracle)
+		rules := order.NewRules(s.View)
+		if err := oracle.Apply(rules); err != nil {
+			t.Fatal(err)
+		}
+		level, _ := consistency.LookupLevel("linearizable")
+		options := consistency.Options{Oracles: []order.Oracle{oracle}}
+		verdict, err := consistency.CheckSubject(t.Context(), s, level, options)
+		if err != nil || verdict.Kind != pinyon.Consistent {
+			t.Fatalf("%s: %+v, %v", c.file, verdict, err)
+		}
+		for _, part := range verdict.Parts {
+			quick := order.SurelyObeyed(rules.Hard[0].Relation, part.Witness)
+			if part.Engine != c.strategy || len(part.Witness) != part.Ops || !quick {
+				t.Errorf("%s, key %s: decided by %s; the quick test says %v", c.file, part.Key, part.Engine, quick)
 			}
 		}
 	}

@@ -26,7 +26,7 @@ func uniqueBut(allKeys bool, except []string, names ...string) func(*history.Vie
 		if v.Read == nil {
 			return ErrCannotTell
 		}
-		if allDiffer(v, names) {
+		if allDiffer(v, allKeys, names) {
 			return nil
 		}
 		type value struct {

@@ -25,7 +25,7 @@ var _ = add([]mutation{
 	by("engine/order", "TestDependencies", "An operation that was invoked later is no dependency.", dependenciesGo,
 		`v.ClockError.ByNode == nil && call > add(`, `v.ClockError.ByNode != nil && call > add(`),
 	by("engine/order", "TestDependencies", "An operation depends on what its dependencies reach, not beyond.", dependenciesGo,
-		`room = append(room, r.first+int32(k)-1)`, `room = append(room, r.first+min(int32(k), int32(len(r.insts))-1))`),
+		`awaited[q].first+int32(k)-1`, `awaited[q].first+int32(min(k, len(awaited[q].insts)-1))`),
 	by("engine/order", "TestDependencies", "Groups of operations do not depend on each other.", dependenciesGo,
 		`!d.h.Has[b] || d.group(a) != d.group(b) {`, `!d.h.Has[b] {`),
 	by("engine/order", "TestIndexes", "The last predecessor is looked for from the end.", indexGo,

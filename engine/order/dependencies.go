@@ -61,6 +61,11 @@ type Dependencies struct {
 	lanes      int
 	low, known []int64 // cell*lanes + lane: least instance of a member, greatest dependency
 
+	// instances lists the operations of each instance, by Pos. The instances are sorted by replica and then by number.
+	instances algo.Lists
+	taken     [][]int64 // by replica: the numbers of its instances, ascending
+	stages    stages
+
 	batches *batches      // nil unless h.Reads is set
 	also    *Dependencies // see Intersect
 }
@@ -73,17 +78,23 @@ func NewDependencies(v *history.View, h DependencyHints) *Dependencies {
 			d.replicas = max(d.replicas, min(len(h.Known[i]), MaxReplicas), int(h.Replica[i])+1)
 		}
 	}
+	d.findInstances()
 	d.lanes = d.replicas
 	if h.Reads != nil {
-		d.batches = newBatches(&d.h, d.replicas)
+		d.batches = newBatches(d)
 		if d.batches.mixed {
 			d.lanes *= 2
 		}
 	}
-	succ := d.graph()
-	comp, count := scc(succ)
+	group, groups := d.numberGroups()
+	succ := d.graph(group, groups)
+	// These roots number the operations of a batch in the order of Pos, if they are not in one component.
+	comp, count := scc(succ, d.instances.All)
 	d.comp = comp[:len(h.Has)]
-	d.summarizeCells(count)
+	members := algo.Group(count, d.instances.All, func(op int32) int32 { return comp[op] })
+	cells := d.numberCells(members.All, group, groups)
+	d.summarizeCells(cells)
+	d.stages = d.newStages(v, succ, members, cells)
 	d.open = make([]bool, count)
 	if open := d.directlyOpen(v); slices.Contains(open, true) {
 		d.open = d.reach(succ, comp, count, open)
@@ -94,23 +105,74 @@ func NewDependencies(v *history.View, h DependencyHints) *Dependencies {
 // Intersect limits d to the pairs that other orders in the same way.
 func (d *Dependencies) Intersect(other *Dependencies) { d.also = other }
 
-// summarizeCells sets cell, low and known, given the number of components.
-func (d *Dependencies) summarizeCells(components int) {
+// findInstances sets instances and taken.
+func (d *Dependencies) findInstances() {
 	h := &d.h
-	cell := d.comp
-	if d.batches != nil && d.batches.shared {
-		cell = product(d.comp, h.Within)
-	}
-	// Most components consist of one of the graph's auxiliary nodes, and need no summary.
-	number, cells := make([]int32, max(components, len(cell))), int32(0)
-	d.cell = make([]int32, len(cell))
-	for i, c := range cell {
-		if number[c] == 0 {
-			cells++
-			number[c] = cells
+	led := algo.Group(d.replicas, algo.Identity(len(h.Has)), func(op int32) int32 {
+		if !h.Has[op] {
+			return -1
 		}
-		d.cell[i] = number[c] - 1
+		return h.Replica[op]
+	})
+	d.instances = algo.Lists{All: led.All, From: make([]int32, 1, len(led.All)+1)}
+	d.taken = make([][]int64, d.replicas)
+	for q := range led.Len() {
+		ops := led.Of(q)
+		SortBy(ops, h.Inst)
+		d.taken[q] = make([]int64, 0, len(ops))
+		for len(ops) > 0 {
+			size := 1
+			for size < len(ops) && h.Inst[ops[size]] == h.Inst[ops[0]] {
+				size++
+			}
+			if size > 1 && h.Pos != nil {
+				SortBy(ops[:size], h.Pos)
+			}
+			d.taken[q] = append(d.taken[q], h.Inst[ops[0]])
+			ops = ops[size:]
+			d.instances.From = append(d.instances.From, led.From[q+1]-int32(len(ops)))
+		}
 	}
+}
+
+// numberGroups returns the group of each operation, as a number below groups.
+func (d *Dependencies) numberGroups() (group []int32, groups int) {
+	group = make([]int32, len(d.h.Has))
+	if together(d.h.Within) {
+		return group, 1
+	}
+	numbers := map[int32]int32{}
+	for i, within := range d.h.Within {
+		number, seen := numbers[within]
+		if !seen {
+			number = int32(len(numbers))
+			numbers[within] = number
+		}
+		group[i] = number
+	}
+	return group, len(numbers)
+}
+
+// numberCells sets cell, and returns the number of cells. byComponent lists the operations that have hints, component
+// by component.
+func (d *Dependencies) numberCells(byComponent, group []int32, groups int) (cells int32) {
+	d.cell = make([]int32, len(d.h.Has))
+	previous := slices.Repeat([]int32{-1}, groups) // by group: its latest operation
+	for _, op := range byComponent {
+		if other := previous[group[op]]; other >= 0 && d.comp[other] == d.comp[op] {
+			d.cell[op] = d.cell[other]
+		} else {
+			d.cell[op] = cells
+			cells++
+		}
+		previous[group[op]] = op
+	}
+	return cells
+}
+
+// summarizeCells sets low and known.
+func (d *Dependencies) summarizeCells(cells int32) {
+	h := &d.h
 	d.low = slices.Repeat([]int64{OutNever}, int(cells)*d.lanes)
 	d.known = slices.Repeat([]int64{InNever}, int(cells)*d.lanes)
 	for i, has := range h.Has {
@@ -156,77 +218,99 @@ func (d *Dependencies) group(i int32) int32 {
 	return d.h.Within[i]
 }
 
-// graph returns the successors in the dependency graph. It has nodes behind those of the
-// operations so that it has few edges: node k of a replica and group depends on node k-1
-// and on the operations of the k-th instance there.
-func (d *Dependencies) graph() [][]int32 {
-	h, n := &d.h, len(d.h.Has)
-	type row struct {
-		ops   []int32
-		insts []int64
-		first int32 // node of insts[0]
-		near  int   // where the last dependency was found
+// graph returns the successors in the dependency graph. To have few edges, it has auxiliary nodes after those of the
+// operations. The instances of one group and lane form a row. The k-th node of a row depends on node k-1, and on the
+// operations of the k-th instance there. An operation then needs only one edge to each row.
+func (d *Dependencies) graph(group []int32, groups int) algo.Lists {
+	h, n := &d.h, int32(len(d.h.Has))
+	members := algo.Group(groups*d.lanes, d.instances.All, func(op int32) int32 {
+		if lane := d.laneOf(int(op)); lane >= 0 {
+			return group[op]*int32(d.lanes) + int32(lane)
+		}
+		return -1
+	})
+	rows := make([]graphRow, members.Len())
+	insts := make([]int64, 0, len(members.All)) // by auxiliary node
+	for r := range rows {
+		start := len(insts)
+		for _, op := range members.Of(int32(r)) {
+			if len(insts) == start || insts[len(insts)-1] != h.Inst[op] {
+				insts = append(insts, h.Inst[op])
+			}
+		}
+		rows[r] = graphRow{insts: insts[start:], first: n + int32(start)}
 	}
-	var rows [][]row // by group and lane
-	rowsOf := make([][]row, n)
-	numbers, edges := map[int32]int{}, 0
-	for i, has := range h.Has {
-		if !has {
-			continue
-		}
-		number, seen := numbers[d.group(int32(i))]
-		if !seen {
-			number = len(rows)
-			numbers[d.group(int32(i))] = number
-			rows = append(rows, make([]row, d.lanes))
-		}
-		rowsOf[i] = rows[number]
-		edges += 3 + min(len(h.Known[i]), d.replicas)*d.lanes/d.replicas
-		if lane := d.laneOf(i); lane >= 0 {
-			r := &rows[number][lane]
-			r.ops = append(r.ops, int32(i))
-		}
-	}
-	succ, room := make([][]int32, n, 2*n), make([]int32, 0, edges) // each list grows at the end of room
-	for g := range rows {
-		for q := range rows[g] {
-			r := &rows[g][q]
-			SortBy(r.ops, h.Inst)
-			r.first, r.insts = int32(len(succ)), make([]int64, 0, len(r.ops))
-			for k, op := range r.ops {
-				if k == 0 || h.Inst[r.ops[k-1]] != h.Inst[op] {
-					r.insts, succ, room = append(r.insts, h.Inst[op]), append(succ, nil), room[len(room):]
-					if k > 0 {
-						room = append(room, int32(len(succ))-2)
-					}
-				}
-				room = append(room, op)
-				succ[len(succ)-1] = room
+	edges := len(insts) + len(members.All) // those of the auxiliary nodes
+	for i, known := range h.Known {
+		if h.Has[i] {
+			edges += 1 + min(len(known), d.replicas)
+			if d.lanesAwaited(i) > d.replicas {
+				edges += min(len(known), d.replicas)
 			}
 		}
 	}
+	succ := make([]int32, 0, edges)
+	from := make([]int32, 0, int(n)+len(insts)+1)
 	for i, has := range h.Has {
+		from = append(from, int32(len(succ)))
 		if !has {
 			continue
 		}
-		room = room[len(room):]
-		for first := 0; first < d.lanesAwaited(i); first += d.replicas {
+		awaited := rows[int(group[i])*d.lanes:][:d.lanesAwaited(i)]
+		for ; len(awaited) > 0; awaited = awaited[d.replicas:] {
 			for q, known := range h.Known[i][:min(len(h.Known[i]), d.replicas)] {
-				r := &rowsOf[i][first+q]
-				k := algo.CountLess(r.insts, r.near, known)
-				if r.near = k; k < len(r.insts) && r.insts[k] == known {
-					room = append(room, r.first+int32(k))
-				} else if k > 0 {
-					room = append(room, r.first+int32(k)-1)
+				if k := awaited[q].countUpTo(known); k > 0 {
+					succ = append(succ, awaited[q].first+int32(k)-1)
 				}
 			}
 		}
 		if d.batches != nil {
-			room = append(room, d.batches.next[i]) // the ring keeps a batch in one component
+			succ = append(succ, d.batches.next[i]) // the ring keeps a batch in one component
 		}
-		succ[i] = room
 	}
-	return succ
+	for r := range members.Len() {
+		ops := members.Of(r)
+		for k, op := range ops {
+			if k == 0 || h.Inst[ops[k-1]] != h.Inst[op] {
+				node := int32(len(from))
+				from = append(from, int32(len(succ)))
+				if k > 0 {
+					succ = append(succ, node-1)
+				}
+			}
+			succ = append(succ, op)
+		}
+	}
+	return algo.Lists{All: succ, From: append(from, int32(len(succ)))}
+}
+
+// graphRow is the auxiliary nodes of one group and lane.
+type graphRow struct {
+	insts []int64 // the instance of each node, ascending
+	first int32   // the node of insts[0]
+	near  int     // the last result of countUpTo
+}
+
+// countUpTo returns how many of the row's instances are at most inst. Consecutive operations have nearly the same
+// dependencies, so it walks a few steps from the last result before it searches.
+func (r *graphRow) countUpTo(inst int64) int {
+	k := r.near
+	for range 8 {
+		switch {
+		case k < len(r.insts) && r.insts[k] <= inst:
+			k++
+		case k > 0 && r.insts[k-1] > inst:
+			k--
+		default:
+			r.near = k
+			return k
+		}
+	}
+	r.near = algo.CountLess(r.insts, k, inst)
+	if r.near < len(r.insts) && r.insts[r.near] == inst {
+		r.near++
+	}
+	return r.near
 }
 
 // directlyOpen says which operations may depend on one without hints.
@@ -241,11 +325,8 @@ func (d *Dependencies) directlyOpen(v *history.View) []bool {
 		scope = func(int32) int32 { return 0 }
 	}
 	first := map[int32]int64{} // by scope: the first call of an operation without hints
-	taken := make([][]int64, d.replicas)
 	for i, has := range d.h.Has {
 		if has {
-			q := d.h.Replica[i]
-			taken[q] = append(taken[q], d.h.Inst[i])
 			continue
 		}
 		call, ok := first[scope(int32(i))]
@@ -253,12 +334,11 @@ func (d *Dependencies) directlyOpen(v *history.View) []bool {
 			first[scope(int32(i))] = v.Call[i]
 		}
 	}
-	for q := range taken {
-		algo.Sort64(taken[q])
-		taken[q] = slices.Compact(taken[q])
-	}
 	if d.h.Gaps {
-		d.openBeyondGaps(taken, open)
+		d.openBeyondGaps(open)
+	}
+	if len(first) == 0 {
+		return open
 	}
 	for i, has := range d.h.Has {
 		call, some := first[scope(int32(i))]
@@ -268,17 +348,17 @@ func (d *Dependencies) directlyOpen(v *history.View) []bool {
 		// The unrecorded command may be in a recorded batch, where it adds conflicts and leaves no hole.
 		open[i] = open[i] || d.batches != nil
 		for q, known := range d.h.Known[i] {
-			open[i] = open[i] || d.hole(taken, q, known)
+			open[i] = open[i] || d.hole(q, known)
 		}
 	}
 	return open
 }
 
-// openBeyondGaps marks the operations whose dependencies reach a gap in a replica's recorded instances, which taken
-// lists in ascending order. The instances before the first recorded one precede the history, and are no gap.
-func (d *Dependencies) openBeyondGaps(taken [][]int64, open []bool) {
+// openBeyondGaps marks the operations whose dependencies reach a gap in a replica's recorded instances. The instances
+// before the first recorded one precede the history, and are no gap.
+func (d *Dependencies) openBeyondGaps(open []bool) {
 	lastBeforeGap := slices.Repeat([]int64{-1}, d.replicas)
-	for q, insts := range taken {
+	for q, insts := range d.taken {
 		for k, inst := range insts {
 			if k > 0 && inst != insts[k-1]+1 {
 				break
@@ -295,15 +375,15 @@ func (d *Dependencies) openBeyondGaps(taken [][]int64, open []bool) {
 
 // hole reports whether some instance of replica q from 0 to known is no
 // recorded operation's.
-func (d *Dependencies) hole(taken [][]int64, q int, known int64) bool {
+func (d *Dependencies) hole(q int, known int64) bool {
 	if known < 0 {
 		return false
 	}
-	if q >= len(taken) {
+	if q >= len(d.taken) {
 		return true
 	}
-	from, _ := slices.BinarySearch(taken[q], 0)
-	to, same := slices.BinarySearch(taken[q], known)
+	from, _ := slices.BinarySearch(d.taken[q], 0)
+	to, same := slices.BinarySearch(d.taken[q], known)
 	if same {
 		to++
 	}
@@ -312,12 +392,12 @@ func (d *Dependencies) hole(taken [][]int64, q int, known int64) bool {
 
 // reach carries what is true of some operations to all components that depend
 // on them. Components are numbered behind what they depend on.
-func (d *Dependencies) reach(succ [][]int32, comp []int32, count int, of []bool) []bool {
+func (d *Dependencies) reach(succ algo.Lists, comp []int32, count int, of []bool) []bool {
 	out := make([]bool, count)
 	for _, node := range algo.GroupIndexes(count, comp).All { // component by component
 		c := comp[node]
 		out[c] = out[c] || int(node) < len(of) && of[node]
-		for _, s := range succ[node] {
+		for _, s := range succ.Of(node) {
 			out[c] = out[c] || out[comp[s]]
 		}
 	}
@@ -407,6 +487,9 @@ func (d *Dependencies) Index(list []int32) func(x, floor int32) int32 {
 	cellOf := func(op int32) [2]int64 { return [2]int64{-1, int64(d.cell[op])} }
 	members := map[[2]int64][]int32{} // positions in list
 	for m, op := range list {
+		if !d.h.Has[op] {
+			continue
+		}
 		members[batchOf(op)] = append(members[batchOf(op)], int32(m))
 		if d.batches != nil && d.batches.shared {
 			members[cellOf(op)] = append(members[cellOf(op)], int32(m))

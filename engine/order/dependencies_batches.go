@@ -26,40 +26,38 @@ type batches struct {
 	namedRead bool
 }
 
-// newBatches groups the operations that have hints by their instances.
-func newBatches(h *DependencyHints, replicas int) *batches {
-	n := len(h.Has)
+// newBatches describes the instances of d.
+func newBatches(d *Dependencies) *batches {
+	h, n := &d.h, len(d.h.Has)
 	b := &batches{next: make([]int32, n), reads: slices.Clone(h.Reads), readOnly: make([]bool, n)}
-	led, named := make([][]int32, replicas), make([][]int64, replicas)
-	for i, has := range h.Has {
-		if !has {
-			continue
-		}
-		led[h.Replica[i]] = append(led[h.Replica[i]], int32(i))
-		for q, last := range h.Known[i][:min(len(h.Known[i]), replicas)] {
-			// Neighbors mostly name the same instance.
-			if k := len(named[q]); k == 0 || named[q][k-1] != last {
-				named[q] = append(named[q], last)
+	named := make([][]bool, d.replicas) // has the shape of d.taken
+	for q, insts := range d.taken {
+		named[q] = make([]bool, len(insts))
+	}
+	for _, op := range d.instances.All {
+		for q, last := range h.Known[op][:min(len(h.Known[op]), d.replicas)] {
+			if k, found := findInstance(d.taken[q], last); found {
+				named[q][k] = true
 			}
 		}
 	}
-	for q, ops := range led {
-		SortBy(ops, h.Inst)
-		algo.Sort64(named[q])
-		names := named[q]
-		for len(ops) > 0 {
-			inst, size := h.Inst[ops[0]], 1
-			for size < len(ops) && h.Inst[ops[size]] == inst {
-				size++
-			}
-			for len(names) > 0 && names[0] < inst {
-				names = names[1:]
-			}
-			b.add(ops[:size], len(names) > 0 && names[0] == inst)
-			ops = ops[size:]
-		}
+	for instance, isNamed := range slices.Concat(named...) {
+		b.add(d.instances.Of(int32(instance)), isNamed)
 	}
 	return b
+}
+
+// findInstance returns the index of inst in an ascending list.
+func findInstance(insts []int64, inst int64) (index int, found bool) {
+	if len(insts) == 0 {
+		return 0, false
+	}
+	guess := int(min(uint64(inst-insts[0]), uint64(len(insts)-1))) // right if the list has no gaps
+	if insts[guess] == inst {
+		return guess, true
+	}
+	index = algo.CountLess(insts, guess, inst)
+	return index, index < len(insts) && insts[index] == inst
 }
 
 // add takes in one batch. named says that some operation's dependencies name exactly this instance.

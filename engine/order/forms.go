@@ -194,7 +194,11 @@ type Components struct {
 
 // NewComponents builds the relation.
 func NewComponents(deps [][]int32, rank []int64) (*Components, error) {
-	comp, n := scc(deps)
+	succ := algo.Lists{All: slices.Concat(deps...), From: make([]int32, len(deps)+1)}
+	for b, list := range deps {
+		succ.From[b+1] = succ.From[b] + int32(len(list))
+	}
+	comp, n := scc(succ, nil)
 	c := &Components{comp: comp, rank: rank}
 	var pairs [][2]int32
 	for b := range deps {
@@ -223,69 +227,4 @@ func (c *Components) Why(a, b int32) string {
 		return fmt.Sprintf("same dependency component, rank %d < %d", c.rank[a], c.rank[b])
 	}
 	return "a dependency of its component"
-}
-
-// scc numbers the strongly connected components of a graph given by successor
-// lists (Tarjan, 1972, without recursion).
-func scc(succ [][]int32) (comp []int32, count int) {
-	n := len(succ)
-	t := &tarjan{succ: succ, index: make([]int32, n), low: make([]int32, n), next: make([]int32, n), comp: slices.Repeat([]int32{-1}, n)}
-	for v := range succ {
-		if t.index[v] == 0 {
-			t.visit(int32(v))
-		}
-	}
-	return t.comp, int(t.count)
-}
-
-type tarjan struct {
-	succ             [][]int32
-	index, low, next []int32 // index counts from 1; 0: not seen
-	comp             []int32
-	stack, path      []int32
-	seen, count      int32
-}
-
-func (t *tarjan) push(v int32) {
-	t.seen++
-	t.index[v], t.low[v] = t.seen, t.seen
-	t.stack, t.path = append(t.stack, v), append(t.path, v)
-}
-
-func (t *tarjan) visit(root int32) {
-	t.push(root)
-	for len(t.path) > 0 {
-		v := t.path[len(t.path)-1]
-		if int(t.next[v]) < len(t.succ[v]) {
-			w := t.succ[v][t.next[v]]
-			t.next[v]++
-			if t.index[w] == 0 {
-				t.push(w)
-			} else if t.comp[w] < 0 {
-				t.low[v] = min(t.low[v], t.index[w])
-			}
-			continue
-		}
-		t.path = t.path[:len(t.path)-1]
-		if len(t.path) > 0 {
-			p := t.path[len(t.path)-1]
-			t.low[p] = min(t.low[p], t.low[v])
-		}
-		if t.low[v] == t.index[v] {
-			t.close(v)
-		}
-	}
-}
-
-// close takes the component whose first-seen member is v off the stack.
-func (t *tarjan) close(v int32) {
-	for {
-		w := t.stack[len(t.stack)-1]
-		t.stack = t.stack[:len(t.stack)-1]
-		t.comp[w] = t.count
-		if w == v {
-			break
-		}
-	}
-	t.count++
 }

@@ -53,6 +53,9 @@ func (p *Problem) obeysRelation(all []int32, relation order.Relation) bool {
 	// The relation has an index. last(x, from) is the last place in all, at or after from, of a predecessor of x,
 	// or negative.
 	case order.Indexed:
+		if order.SurelyObeyed(r, all) { // much cheaper than building the index
+			return true
+		}
 		last := r.Index(all)
 		for at, x := range all {
 			p.Budget.Check()
