@@ -135,16 +135,25 @@ func TestCompatJSON(t *testing.T) {
 	})
 }
 
-// correctedNotice is in one recorded file. It was wrong, because both of those operations are pending, and so cannot
-// have hints. The list that held the notice is still required.
-const correctedNotice = `"oracle raft: 2 of 34 operations lack term or index and are unordered"`
+// hintlessNotice matches a notice of some recorded runs, and captures the number of operations without hints.
+var hintlessNotice = regexp.MustCompile(`"oracle raft: (\d+) of \d+ operations lack term or index[^"]*"`)
+
+// withoutCorrectedNotice removes that notice if it counts only the pending operations. It was wrong then, because a
+// pending operation cannot have hints. The list that held the notice is still required.
+func withoutCorrectedNotice(recorded []byte) []byte {
+	match := hintlessNotice.FindSubmatch(recorded)
+	if match == nil || !bytes.Contains(recorded, fmt.Appendf(nil, " fail, %s info;", match[1])) {
+		return recorded
+	}
+	return bytes.Replace(recorded, match[0], nil, 1)
+}
 
 // keepsJSON requires that today's output of a command has every fact of the recorded file; see jsonFacts.
 func keepsJSON(t *testing.T, command, recorded string, output []byte) {
 	t.Helper()
 	var was, is any
 	text, err := os.ReadFile(recorded)
-	text = bytes.Replace(text, []byte(correctedNotice), nil, 1)
+	text = withoutCorrectedNotice(text)
 	if err := errors.Join(err, json.Unmarshal(text, &was), json.Unmarshal(output, &is)); err != nil {
 		t.Fatalf("%s: %v", command, err)
 	}

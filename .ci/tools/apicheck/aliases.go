@@ -6,6 +6,7 @@ package main
 //	type Level = check.Level
 //
 // where package check is private. Then check.Level is relabelled as consistency.Level wherever it occurs.
+// The same is done to the release if the type has moved the other way.
 
 import (
 	"go/types"
@@ -27,30 +28,32 @@ const anyPrivatePackage = "private"
 // undoMoves relabels the private types that the public packages of both modules mention. A module maps the import
 // path of each public package to its type information.
 func undoMoves(released, current module) {
-	publicNames := movedTypes(released, current)
+	// Both tables are made first, because relabelling changes the names that they record.
+	movedAway := aliasedTypes(current, released)
+	movedBack := aliasedTypes(released, current)
 	for _, public := range current {
-		relabelPrivateTypes(public, publicNames)
+		relabelPrivateTypes(public, movedAway)
 	}
 	for _, public := range released {
-		relabelPrivateTypes(public, nil) // nothing has moved there, so all get the label anyPrivatePackage
+		relabelPrivateTypes(public, movedBack)
 	}
 }
 
-// movedTypes finds the released types that are aliases of private types today. It maps each private name to the
-// released name.
-func movedTypes(released, current module) map[qualifiedName]qualifiedName {
+// aliasedTypes finds the public types that are aliases in one version of the module, and declared in place in the other.
+// It maps the name that each alias stands for to the public name.
+func aliasedTypes(aliasing, declaring module) map[qualifiedName]qualifiedName {
 	publicNames := map[qualifiedName]qualifiedName{}
-	for importPath, public := range released {
-		if current[importPath] == nil {
+	for importPath, public := range declaring {
+		if aliasing[importPath] == nil {
 			continue
 		}
 		for _, name := range public.Scope().Names() {
-			before, wasType := public.Scope().Lookup(name).(*types.TypeName)
-			after, isType := current[importPath].Scope().Lookup(name).(*types.TypeName)
-			if !wasType || !isType || before.IsAlias() || !after.IsAlias() {
+			declared, isDeclared := public.Scope().Lookup(name).(*types.TypeName)
+			alias, isAliased := aliasing[importPath].Scope().Lookup(name).(*types.TypeName)
+			if !isDeclared || !isAliased || declared.IsAlias() || !alias.IsAlias() {
 				continue
 			}
-			if target, ok := types.Unalias(after.Type()).(*types.Named); ok && target.Obj().Pkg() != nil {
+			if target, ok := types.Unalias(alias.Type()).(*types.Named); ok && target.Obj().Pkg() != nil {
 				private := qualifiedName{importPath: target.Obj().Pkg().Path(), name: target.Obj().Name()}
 				publicNames[private] = qualifiedName{importPath: importPath, name: name}
 			}

@@ -66,6 +66,25 @@ func TestMovedTypes(t *testing.T) {
 	}
 }
 
+func TestTypesThatMovedBack(t *testing.T) {
+	const user = `import "pinyon/consistency"; func Check(consistency.Level) {}`
+	released := sources{
+		"pinyon":                user,
+		"pinyon/consistency":    `import "pinyon/internal/check"; type Level = check.Rank`,
+		"pinyon/internal/check": `type Rank struct{ Name string }`,
+	}
+	for declaration, want := range map[string]string{
+		`type Level struct{ Name string }`: "",
+		`type Level struct{}`:              "Name: removed",
+	} {
+		current := sources{"pinyon": user, "pinyon/consistency": declaration}
+		got := strings.Join(incompatibleChanges(released.module(t), current.module(t)), "\n")
+		if !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("%s: got %q, want %q", declaration, got, want)
+		}
+	}
+}
+
 func TestOnlyPublicPackagesMustStay(t *testing.T) {
 	released := sources{"pinyon/models": "", "pinyon/engine/txn": "", "pinyon/models/internal/laws": ""}
 	got := incompatibleChanges(released.module(t), module{})
