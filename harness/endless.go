@@ -231,7 +231,7 @@ func (s *continuousRun) start(
 	})
 	s.working.Go(func() {
 		for async.Sleep(ctx, time.Second) {
-			// trimRecords bounds the memory and the disk: it forgets the processes that the harness has ended, and
+			// TrimRecords bounds the memory and the disk: it forgets the processes that the harness has ended, and
 			// rotates long logs.
 			crashed, err := s.cluster.TrimRecords()
 			t, ok := s.Target.(interface{ Err() error })

@@ -64,3 +64,18 @@ func TestVainFromOutside(t *testing.T) {
 	must(t, err)
 	must(t, e.led(t.Context(), &plan))
 }
+
+// A shell would turn the command into one on the root directory.
+func TestEveryCommandOfAFaultIsCheckedForEmptyVariables(t *testing.T) {
+	const dangerous = "ls $PINYON_N4_DIR/*"
+	for _, fault := range []FaultCommand{
+		{Name: "f", Start: dangerous, Stop: "true"},
+		{Name: "f", Start: "true", Stop: dangerous},
+		{Name: "f", Start: "true", Stop: "true", Verify: dangerous},
+	} {
+		c := Config{Target: fixtureOf(t, "kvraft", ""), Commands: []FaultCommand{fault}}
+		if err := c.Vain(); err == nil || !strings.Contains(err.Error(), "PINYON_N4_DIR") {
+			t.Errorf("%+v: %v", fault, err)
+		}
+	}
+}

@@ -40,7 +40,7 @@ func (c *Checks) lastReads(ctx context.Context, f string) []Unread {
 
 // lastReadsAt is lastReads at one node. A read that fails is tried again after
 // the other keys, less and less often, until the node has answered none for
-// quietWithin, says that it never will, or is down. A node that has yet to recover gets the time of l.recovering
+// quietWithin, says that it never will, or is down. A node that has yet to recover gets the time of c.recovering
 // instead. The script may need several operations for a key, as when a queue is read until it is empty.
 func (c *Checks) lastReadsAt(ctx context.Context, id, f string) Unread {
 	s, gen := c.Clients.AdminSession(id)

@@ -27,7 +27,7 @@ const (
 type backgroundExit struct {
 	process.BackgroundExit
 
-	// cluster.noteBackgroundExit sets the rest.
+	// Cluster.noteBackgroundExit sets the rest.
 	process *process.Process // the node's process at that time
 	isCrash bool             // it aborted, and the node was not excused
 	message string           // what the log says about a crash

@@ -10,6 +10,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/internal/process"
+	"pinyon/internal/faultkind"
 )
 
 // Location is where the nodes of a cluster live, and how they are reached. A Location serves one cluster.
@@ -58,7 +59,7 @@ type Links interface {
 // refusePacketFaults returns an error if a schedule has a fault that needs a location which sees packets.
 func refusePacketFaults(s *faultnet.Schedule) error {
 	for _, step := range s.Steps {
-		if step.Kind.OnPackets() {
+		if faultkind.Lookup(string(step.Kind)).Needs == faultkind.VisiblePackets {
 			return fmt.Errorf("the fault %s acts on individual packets, which the TCP proxies cannot see; %s",
 				step.Kind, usePrivateNetwork)
 		}

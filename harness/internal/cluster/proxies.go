@@ -43,7 +43,9 @@ func (p *proxies) open(_ context.Context, c *Cluster) error {
 	p.cluster = c
 	p.network = faultnet.New(p.seed)
 	c.links = p.network
-	c.toClose = append(c.toClose, p.network)
+	// The list is closed from its end. The proxies must close before the nodes' ports are released, or they could
+	// forward to another run that has taken one.
+	defer func() { c.toClose = append(c.toClose, p.network) }()
 	if err := c.addNodes(); err != nil {
 		return err
 	}

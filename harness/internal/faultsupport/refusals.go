@@ -51,7 +51,10 @@ func needOf(s faultnet.Step) faultkind.Need { return faultkind.Lookup(string(s.K
 func shiftsClock(s faultnet.Step) bool { return needOf(s) == faultkind.ShiftableClock }
 func driftsClock(s faultnet.Step) bool { return s.Drift != 0 }
 func isBuiltIn(s faultnet.Step) bool   { return s.Kind != faultnet.Command }
-func hitsLinks(s faultnet.Step) bool   { return len(s.Links) > 0 }
+
+func hitsLinks(s faultnet.Step) bool {
+	return needOf(s) == faultkind.ControlledLinks || needOf(s) == faultkind.VisiblePackets
+}
 
 // Check rejects a schedule with a fault that the store or the machine cannot take. The error matches
 // errors.ErrUnsupported.

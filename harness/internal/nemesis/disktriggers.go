@@ -8,6 +8,7 @@ import (
 
 	"pinyon/faultnet"
 	"pinyon/harness/internal/disk"
+	"pinyon/internal/faultkind"
 	"pinyon/internal/phrase"
 )
 
@@ -75,6 +76,7 @@ func (c *deployment) awaitDiskEvent(ctx context.Context, step faultnet.Step) (e 
 // rule the process dies just before its call. But a write must arrive in order to be torn, and no kill can take back
 // what the process has already written to a mapped page.
 func survivesKill(call disk.Call, kind faultnet.Kind) bool {
-	tears := kind == faultnet.TornPower || kind == faultnet.ReorderedPower
+	// A power failure that makes random choices keeps some of the unsynced data.
+	tears := kind.CutsPower() && faultkind.Lookup(string(kind)).Takes.Has(faultkind.Random)
 	return call.Op == disk.Write && (tears || call.Mapped)
 }

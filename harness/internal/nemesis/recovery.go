@@ -116,7 +116,7 @@ func (n *Nemesis) restartNodes(ctx context.Context, in *injection) error {
 			launched.Done()
 			return nil
 		}
-		// restart calls launched.Done when it has started the node, or failed to, and then waits for the node to
+		// Restart calls launched.Done when it has started the node, or failed to, and then waits for the node to
 		// respond.
 		err := n.cluster.Restart(ctx, h.node, launched.Done)
 		if err == nil && in.restarted != nil {

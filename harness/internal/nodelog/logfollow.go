@@ -53,7 +53,7 @@ func (f *Follower) Follow(ctx context.Context, every time.Duration, visit func(l
 // is valid only during the call, and may contain secrets; see Quote. If visit returns true, Poll stops after that
 // line and returns true.
 func (f *Follower) Poll(visit func(line []byte) (done bool)) bool {
-	// Reading only up to the present size lets poll return even if the node writes faster than visit reads.
+	// Reading only up to the present size lets Poll return even if the node writes faster than visit reads.
 	size := f.log.Size()
 	for f.offset < size {
 		data := f.log.read(f.offset, min(size, f.offset+BlockSize))

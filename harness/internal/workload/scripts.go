@@ -127,7 +127,7 @@ func (logScript) finalRead(f string, key history.Value) Operation {
 	return Operation{F: f, Key: key, In: history.Int(0)}
 }
 
-// txnScript makes the random transactions of generator.transaction.
+// txnScript makes the random transactions of Generator.transaction.
 type txnScript struct{ basicScript }
 
 func newTxnScript(g *Generator) script { return txnScript{basicScript{g}} }
