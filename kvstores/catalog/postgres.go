@@ -41,6 +41,12 @@ var Postgres = Register(Store{
 				Doc: "synchronous_commit; off can lose commits; with stalled, " +
 					"every third client waits 50 ms for a missing standby",
 			},
+			{
+				Name:    "cancel",
+				Default: "off",
+				Values:  []string{"off", "on"},
+				Doc:     "with on, a statement that times out is cancelled, which can expose a commit that no standby has",
+			},
 			{Name: "flags", Server: true, Doc: "more server flags, e.g. --fsync=off"},
 			writableOption,
 		},

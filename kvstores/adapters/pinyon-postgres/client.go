@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/url"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -26,12 +28,27 @@ type conn struct {
 	stalls bool
 }
 
-func connect(ctx context.Context, config *pgx.ConnConfig) (sqlstore.Conn, error) {
+// open opens a session. stalls is as in conn.
+//
+// When a statement times out, pgx asks the server to cancel it. If the statement is a commit that waits for a
+// synchronous standby, PostgreSQL then stops waiting and shows the commit to other sessions, although a failover can
+// still undo it. So that request is sent only under the option cancel=on. pgx has no setting for this, but it needs a
+// second connection for the request, which we deny it.
+func (s *store) open(ctx context.Context, config *pgx.ConnConfig, stalls bool) (sqlstore.Conn, error) {
+	var denyDials atomic.Bool
+	dial := config.DialFunc
+	config.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
+		if denyDials.Load() {
+			return nil, errors.New("this session sends no requests to cancel")
+		}
+		return dial(ctx, network, address)
+	}
 	pg, err := pgx.ConnectConfig(ctx, config)
 	if err != nil {
 		return nil, refusal(err)
 	}
-	return &conn{pg: pg, stalls: config.RuntimeParams["synchronous_commit"] == "on"}, nil
+	denyDials.Store(!stalls && s.config.Options["cancel"] != "on")
+	return &conn{pg: pg, stalls: stalls}, nil
 }
 
 func (c *conn) Close() {
@@ -97,7 +114,7 @@ func (s *store) dialURL(ctx context.Context, address string) (sqlstore.Conn, err
 	if err != nil {
 		return nil, err
 	}
-	c, err := connect(ctx, config)
+	c, err := s.open(ctx, config, false)
 	if e, ok := errors.AsType[*pgconn.ConnectError](err); ok {
 		err = e.Unwrap()
 	}
@@ -110,6 +127,31 @@ func (s *store) dialURL(ctx context.Context, address string) (sqlstore.Conn, err
 	// If TLS failed, advise the URL parameter that trusts an issuer, or the one that turns TLS off.
 	return nil, sqlstore.AdviseTLS(err, strings.Contains(err.Error(), "server refused TLS"), "sslrootcert",
 		"sslmode=disable")
+}
+
+// maxStuckSessions is how many of Pinyon's sessions may be stuck at a user's server before clients open no more.
+const maxStuckSessions = 20
+
+// dialSparingly is dialURL for the clients of a user's server. A statement that has timed out is not cancelled, so it
+// keeps its session for as long as it waits. While commits are stalled, the clients would thus use up the connections
+// that the user's application needs.
+func (s *store) dialSparingly(ctx context.Context, address string) (sqlstore.Conn, error) {
+	conn, err := s.dialURL(ctx, address)
+	if err != nil {
+		return nil, err
+	}
+	rows, _, err := conn.Run(ctx, `SELECT FROM pg_stat_activity WHERE state = 'active'
+		AND query_start < now() - interval '1 second' AND application_name = current_setting('application_name')`)
+	switch {
+	case sqlstore.Refused(err): // the user may not look, which is no reason to refuse the run
+		return conn, nil
+	case err == nil && len(rows) < maxStuckSessions:
+		return conn, nil
+	case err == nil:
+		err = fmt.Errorf("%d of Pinyon's sessions are stuck at the server, so it opens no more", len(rows))
+	}
+	conn.Close()
+	return nil, err
 }
 
 // parse parses a URL as libpq does, with two exceptions. It allows only one host. And it never uses TLS without

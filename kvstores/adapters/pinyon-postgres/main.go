@@ -26,7 +26,7 @@ import (
 // This file is the adapter's entry point. It reads the user's options, and starts a primary with streaming standbys
 // for a run.
 
-// primary is the node that takes writes. There is no failover.
+// primary is the node that takes writes, of the servers that this adapter starts. Those have no failover.
 const primary = "n1"
 
 // store is the state of the adapter.
@@ -112,6 +112,9 @@ func (s *store) attach(ctx context.Context, site adapter.Site, claim *adapter.Cl
 
 // connect opens a client, whose sessions have the isolation level and the kind of commit that the user chose.
 func (s *store) connect(_ context.Context, session adapter.Session) (adapter.Client, error) {
+	if s.config.Attach && !s.config.Disposable && s.Server.Product == sqlstore.PostgreSQL {
+		return s.Client(session, s.dialSparingly), nil
+	}
 	if s.config.Attach {
 		return s.Client(session, s.dialURL), nil
 	}
@@ -231,7 +234,7 @@ func (s *store) dial(ctx context.Context, address string, settings map[string]st
 	}
 	config.Password = s.password
 	config.RuntimeParams = settings
-	return connect(ctx, config)
+	return s.open(ctx, config, settings["synchronous_commit"] == "on")
 }
 
 // bootstrap waits until every standby is streaming, and fills the table.

@@ -25,17 +25,23 @@ type client struct {
 
 	node           string // the node at which the operation in progress runs
 	conn           Conn   // to that node
+	atReplica      bool   // that node takes no writes
 	inTransaction  bool   // conn has an open transaction
 	valuesAreLists bool   // that transaction works on lists, and not on registers
+
+	// These are used only if the client follows failovers; see follow.go.
+	primary string               // the node that it takes for the primary, or will ask next
+	checks  map[string]roleCheck // by node
 }
 
 // Client returns a client, which connects with dial when it first needs a node.
 func (s *Store) Client(session adapter.Session, dial Dial) adapter.Client {
-	c := &client{store: s}
+	c := &client{store: s, checks: map[string]roleCheck{}}
 	c.Session = session
 	c.HangUp = Conn.Close
 	c.Dial = func(ctx context.Context, node, address string) (Conn, error) {
-		if slices.Contains(s.Writable, node) {
+		delete(c.checks, node) // the server may have restarted in another role
+		if s.primaries == nil && slices.Contains(s.Writable, node) {
 			// dialForWriting also checks that the node has not become a replica.
 			return s.dialForWriting(node, dial)(ctx, address)
 		}
@@ -48,22 +54,28 @@ func (s *Store) Client(session adapter.Session, dial Dial) adapter.Client {
 // except for a read if Store.ReadReplicas is set. An open transaction stays on its connection.
 func (c *client) Do(ctx context.Context, op adapter.Op) adapter.Result {
 	if !c.inTransaction {
-		reads := op.F == "get" || op.F == "read"
-		c.node = c.Node
-		if c.atReplica() && !(reads && c.store.ReadReplicas) {
-			c.node = c.store.Writable[0]
+		choose := c.chooseFixedNode
+		if c.store.primaries != nil {
+			choose = c.follow
 		}
-		var err error
-		c.conn, err = c.To(ctx, c.node)
-		if err != nil {
+		if err := choose(ctx, op.F == "get" || op.F == "read"); err != nil {
 			return adapter.Fail(err)
 		}
 	}
 	return c.Served(c.dispatch(ctx, op))
 }
 
-// atReplica reports whether the operation in progress is at a node that takes no writes.
-func (c *client) atReplica() bool { return !slices.Contains(c.store.Writable, c.node) }
+// chooseFixedNode chooses the node and the connection for an operation, in a store whose writable nodes never change.
+func (c *client) chooseFixedNode(ctx context.Context, reads bool) (err error) {
+	c.node = c.Node
+	c.atReplica = !slices.Contains(c.store.Writable, c.node)
+	if c.atReplica && !(reads && c.store.ReadReplicas) {
+		c.node = c.store.Writable[0]
+		c.atReplica = false
+	}
+	c.conn, err = c.To(ctx, c.node)
+	return err
+}
 
 // dispatch performs an operation on the connection that Do has chosen.
 func (c *client) dispatch(ctx context.Context, op adapter.Op) adapter.Result {
@@ -184,7 +196,7 @@ func (c *client) begin(ctx context.Context, isolation string) error {
 	if !slices.Contains(isolations, isolation) {
 		return fmt.Errorf("unknown isolation level %q", isolation)
 	}
-	if isolation == "serializable" && c.atReplica() {
+	if isolation == "serializable" && c.atReplica {
 		isolation = "repeatable-read" // a standby rejects serializable transactions
 	}
 	for _, statement := range c.store.Begin(strings.ToUpper(strings.ReplaceAll(isolation, "-", " "))) {

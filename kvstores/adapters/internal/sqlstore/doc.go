@@ -4,7 +4,8 @@
 //
 // The table has a key column k and a value column v, which holds JSON text. In statements, {t} stands for the
 // table's name, and $1, $2, ... for parameters. Read sqlstore.go first, and then client.go, whose method run sends
-// every statement. attach.go and roles.go deal with a server that was already running.
+// every statement. attach.go and roles.go deal with a server that was already running, and follow.go
+// with its failovers.
 //
 // # Rules that hold everywhere
 //

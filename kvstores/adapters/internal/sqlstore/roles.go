@@ -13,7 +13,7 @@ import (
 
 // This file keeps writes away from the replicas of a store that was already running, since a write there can stop
 // the user's replication. It chooses the writable nodes before the first write, and checks a node's role again on
-// each new connection.
+// each new connection. follow.go does that for clients that follow failovers.
 
 // assignRoles sets s.Writable and s.Server from what the servers have said of themselves; servers has an element for
 // each node. It returns the other nodes, each with the level that is promised of its reads.
@@ -58,6 +58,7 @@ func (s *Store) assignRoles(nodes []string, servers []Server) (replicas map[stri
 	if s.WritesAcrossCluster() && !s.disposable {
 		s.limitClusterWrites()
 	}
+	s.followFailovers(nodes)
 	// The clients of a node that is not writable read at that node.
 	s.ReadReplicas = true
 	replicas = map[string]string{}
@@ -83,9 +84,8 @@ func (s *Store) assignRoles(nodes []string, servers []Server) (replicas map[stri
 // applies the other node's commits waiting for a lock. Every commit in the cluster then waits too,
 // including the application's.
 func (s *Store) limitClusterWrites() {
-	// writableOption is the user's option writable, whose default, "detect", leaves the choice to the adapter.
-	switch asked := cmp.Or(s.writableOption, "detect") != "detect"; {
-	case asked && s.transactional():
+	switch {
+	case s.writableIsNamed() && s.transactional():
 		fmt.Fprintf(os.Stderr, "pinyon: warning: conflicting writes at several nodes of %s can stall every commit "+
 			"in the cluster, including your application's\n", s.Server.ClusterKind)
 		return
@@ -101,6 +101,10 @@ func (s *Store) limitClusterWrites() {
 	s.Writable = s.Writable[:1]
 	s.writers = 1
 }
+
+// writableIsNamed reports whether the user has said where to write. The default of the option writable, "detect",
+// leaves that to the adapter.
+func (s *Store) writableIsNamed() bool { return cmp.Or(s.writableOption, "detect") != "detect" }
 
 // WritesAcrossCluster reports whether writes go to several nodes, each of which takes its own locks
 // and applies the others' commits later.

@@ -107,7 +107,8 @@ func TestClientsDialTheAddressesOfTheirSession(t *testing.T) {
 	s, claim := storeOf(t, "kv", "serializable")
 	s.disposable = true
 	primary := fakeWithRole(endpoint.Role{})
-	if _, err := attach(t, s, claim, primary, fakeWithRole(endpoint.Role{Replica: true})); err != nil {
+	replica := fakeWithRole(endpoint.Role{Replica: true})
+	if _, err := attach(t, s, claim, primary, replica); err != nil {
 		t.Fatal(err)
 	}
 	routes := map[string]map[string]string{
@@ -118,7 +119,7 @@ func TestClientsDialTheAddressesOfTheirSession(t *testing.T) {
 	client := s.Client(adapter.Session{Node: "n2", Cluster: adapter.Cluster{Routes: routes}},
 		func(_ context.Context, address string) (Conn, error) {
 			dialed = append(dialed, address)
-			return primary, nil
+			return map[string]Conn{"10.0.7.1": primary, "10.0.7.2": replica}[address], nil
 		})
 	client.Do(t.Context(), adapter.Op{F: "get", Key: "k"})
 	client.Do(t.Context(), adapter.Op{F: "put", Key: "k", In: []byte("1")})

@@ -98,7 +98,7 @@ type Store struct {
 	Dialect
 	Server Server // the first writable server
 	Name   string // of the table
-	// Writable are the nodes that accept writes. Clients of other nodes write at the first.
+	// Writable are the nodes that accept writes at the start. Clients of other nodes write at the first.
 	Writable []string
 	// ReadReplicas lets the clients of those other nodes read at their own.
 	ReadReplicas bool
@@ -112,6 +112,7 @@ type Store struct {
 	writableOption string
 	rolesAtAttach  map[string]endpoint.Role // each node's role before the first write
 	writers        int                      // how many different servers the nodes in Writable are
+	primaries      *primaries               // nil unless the clients follow failovers
 }
 
 // isolations are SQL's levels, from the weakest.
