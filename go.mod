@@ -6,6 +6,7 @@ require (
 	github.com/bits-and-blooms/bitset v1.29.0
 	github.com/google/go-cmp v0.7.0 // tests
 	github.com/hanwen/go-fuse/v2 v2.12.1 // the laboratory only: power failures
+	github.com/itchyny/gojq v0.12.21 // the HTTP client only: the expressions of cluster files
 	github.com/rogpeppe/go-internal v1.16.0 // tests: testscript
 	github.com/spf13/cobra v1.10.2
 	github.com/spf13/pflag v1.0.9 // cobra's flags, to tell which were given
@@ -20,6 +21,7 @@ require (
 
 require (
 	github.com/inconshreveable/mousetrap v1.1.0 // indirect
+	github.com/itchyny/timefmt-go v0.1.9 // indirect
 	github.com/vishvananda/netns v0.0.5 // indirect
 	golang.org/x/tools v0.26.0 // indirect
 )

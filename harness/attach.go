@@ -32,7 +32,7 @@ const (
 	attachedTimeout = 2 * time.Second
 )
 
-// attachWithin is the time limit of the adapter's first contact with the store, and of Create.
+// attachWithin is the time limit of the adapter's first contact with the store, and usually of Create.
 const attachWithin = 10 * time.Second
 
 // caveatWithin is how long the adapter of a disposable store may take to detach, and to say what it could not check.
@@ -45,10 +45,13 @@ type Attached struct {
 	Endpoints []Endpoint
 	// Touches says in words what is written, as in "the table NAME".
 	Touches string
+	// Stays says that Close will not remove it, because the user has chosen so.
+	Stays bool
 
 	program           *program                     // the adapter's process; it is also the embedded Target
 	addresses         map[string]map[string]string // whole URLs, by node and port
 	removal           string                       // how to remove the run's data by hand
+	createWithin      time.Duration                // the time limit of Create
 	levelBeforeAttach string                       // the level that was claimed before the adapter saw the endpoints
 	created           bool                         // Create has been called, so there may be data to remove
 	disposable        bool                         // the whole store is thrown away, so nothing need be removed
@@ -101,13 +104,14 @@ func (a *Attached) Create(ctx context.Context) error {
 		// An interrupt does not cut the creation off, or the removal might overtake it.
 		ctx = context.WithoutCancel(ctx)
 	}
-	creating, cancel := context.WithTimeout(ctx, attachWithin)
+	creating, cancel := context.WithTimeout(ctx, a.createWithin)
 	defer cancel()
 	// The reply has no contents to decode.
-	if err := a.program.call(creating, adapter.Request{Call: "create"}, nil); err != nil {
+	err := a.program.call(creating, adapter.Request{Call: "create"}, nil)
+	if err != nil && !errors.Is(err, adapter.ErrPermanent) { // a permanent error need not be about writing
 		return fmt.Errorf("cannot write %s: %w", a.Touches, err)
 	}
-	return nil
+	return err
 }
 
 func (e Endpoint) String() string {
@@ -167,6 +171,8 @@ func (a *Attached) attach(ctx context.Context, site Site) error {
 			phrase.Join(a.Endpoints, ", ", func(e Endpoint) string { return e.URL }), err)
 	}
 	a.Touches = a.program.Scrub(cmp.Or(reply.Touches, "under the name "+request.Name))
+	a.Stays = reply.Stays
+	a.createWithin = max(attachWithin, time.Duration(reply.CreateMS)*time.Millisecond)
 	a.removal = a.program.Scrub(reply.Removal)
 	for i, e := range a.Endpoints {
 		a.Endpoints[i].Replica = reply.Replicas[e.Node]

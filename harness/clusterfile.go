@@ -47,6 +47,10 @@ func (f *ClusterFile) Scheme() string {
 	return strings.ToLower(scheme)
 }
 
+// HasHTTPClient reports whether the file has the key http. Its adapter is then that of package httpadapter, which also
+// validates that key.
+func (f *ClusterFile) HasHTTPClient() bool { return f.parsed.HTTP != nil }
+
 // overrideClaim returns an adapter's claim with the file's settings. The adapter knows the operations and what they
 // promise, but how the nodes behave is for the file alone to say.
 func (f *ClusterFile) overrideClaim(c Claim) Claim {
@@ -123,5 +127,6 @@ func (f *ClusterFile) site(nodes []string, ipOf func(node string) string) (Site,
 	site, err := ParseSite(f.parsed.URLs(nodes, ipOf))
 	// The variables may hold secrets, which the site's scrubber must hide.
 	site.env = f.parsed.Env
+	site.declared = f.parsed.Secrets
 	return site, err
 }

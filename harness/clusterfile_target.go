@@ -71,7 +71,7 @@ func (d *clusterFileTarget) moveTo(_ context.Context, c *cluster.Cluster, networ
 	moved.Scrub = moved.site.scrubber()
 	moved.Attach = func(ctx context.Context) (retry bool, err error) {
 		err = moved.attachAndCreate(ctx)
-		return !errors.Is(err, ErrWorkload) && !errors.Is(err, ErrOption), err
+		return !errors.Is(err, ErrWorkload) && !errors.Is(err, ErrOption) && !errors.Is(err, adapter.ErrPermanent), err
 	}
 	for _, id := range c.Topology.Nodes {
 		c.Log(id).Scrub = moved.Scrub

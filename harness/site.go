@@ -24,6 +24,8 @@ type Site struct {
 
 	// env holds variables, as NAME=VALUE, that the store's adapter gets in addition to our own. They may be secrets too.
 	env []string
+	// declared are the values of the variables that a cluster file lists as secrets, whatever their names.
+	declared []string
 }
 
 // passwordVariable keeps a password off the command line, which other users can read.
@@ -144,7 +146,9 @@ func (s Site) nodes() []*url.URL {
 }
 
 // secrets lists the passwords and keys in the site's URLs and in the environment.
-func (s Site) secrets() []string { return redact.Secrets(slices.Concat(s.urls, s.endpoints), s.env) }
+func (s Site) secrets() []string {
+	return append(redact.Secrets(slices.Concat(s.urls, s.endpoints), s.env), s.declared...)
+}
 
 // scrubber returns a function that removes the site's secrets, and those of any URL, from a text.
 func (s Site) scrubber() func(string) string { return redact.Scrubber(s.secrets()) }

@@ -56,6 +56,7 @@ var restrictions = map[string][]string{
 var external = map[string][]string{
 	"github.com/bits-and-blooms/bitset": {"engine"},
 	"github.com/hanwen/go-fuse/v2":      {"harness/internal/disk"},
+	"github.com/itchyny/gojq":           {"harness/httpadapter"},
 	"github.com/spf13/cobra":            {"cmd"},
 	"github.com/spf13/pflag":            {"cmd"},
 	"github.com/vishvananda/netlink":    {"harness/internal/privatenet"},

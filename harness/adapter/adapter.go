@@ -105,6 +105,15 @@ type Config struct {
 
 	// Workload is the value of --workload, or "". Pinyon refuses it if the claim does not offer it after Configure.
 	Workload string `json:"workload,omitempty"`
+
+	// File is sent only to Pinyon's own HTTP client, which learns the store's requests from it.
+	File *File `json:"file,omitempty"`
+}
+
+// File is a cluster file.
+type File struct {
+	Path string `json:"path"`
+	Text string `json:"text"`
 }
 
 // ClientPort is the name of the port that every node has.

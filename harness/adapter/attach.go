@@ -27,6 +27,10 @@ type Attachment struct {
 	// Replicas names the nodes that only copy another, each with the level that the
 	// store promises of its reads.
 	Replicas map[string]string `json:"replicas,omitempty"`
+	// CreateMS is the time limit of Create, if it needs more than ten seconds.
+	CreateMS int64 `json:"create_ms,omitempty"`
+	// Stays says that the user has chosen to keep that part, so that Remove does nothing.
+	Stays bool `json:"stays,omitempty"`
 
 	// Create makes that part. It fails if the user may not write, read or delete there.
 	Create func(context.Context) error `json:"-"`
@@ -37,6 +41,17 @@ type Attachment struct {
 	// could not check and why, or "". Pinyon shows it with the verdict.
 	Caveat func() string `json:"-"`
 }
+
+// ErrPermanent matches the errors that Permanent returns.
+var ErrPermanent = errors.New("another attempt would fail too")
+
+// Permanent marks an error of Store.Attach or Attachment.Create as one that waiting will not cure. After any other
+// error, Pinyon tries again while the nodes of a cluster file are starting. The error's text stays the same.
+func Permanent(err error) error { return permanentError{err} }
+
+type permanentError struct{ error }
+
+func (e permanentError) Unwrap() []error { return []error{e.error, ErrPermanent} }
 
 // RemoveWithin is the time limit of Attachment.Remove.
 const RemoveWithin = 30 * time.Second

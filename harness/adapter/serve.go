@@ -161,6 +161,7 @@ func (s *server) serve(ctx context.Context, request *Request) {
 	r := reply{ID: request.ID}
 	if err := s.dispatch(ctx, request, &r); err != nil {
 		r.Error = err.Error()
+		r.Never = errors.Is(err, ErrPermanent)
 	}
 	if r.Claim != nil && len(r.Claim.Files) > 0 {
 		r.Files = r.Claim.Files
@@ -241,7 +242,9 @@ func (s *server) claim(config Config) (_ *Claim, err error) {
 	c.Leaderless = c.Leaderless || s.Leader == nil
 	c.Attaches = s.Attach != nil
 	c.Recovers = s.Recover != nil
-	config.Options, err = c.Resolve(config.Options)
+	if config.File == nil { // a file defines its own options, so Configure must validate them
+		config.Options, err = c.Resolve(config.Options)
+	}
 	if err == nil && s.Configure != nil {
 		err = s.Configure(config, &c)
 	}

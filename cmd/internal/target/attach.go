@@ -32,6 +32,9 @@ func Attach(ctx context.Context, console *cli.Console, sel Selection) (*harness.
 	if err != nil {
 		return nil, err
 	}
+	if config.File, err = sel.httpFile(); err != nil {
+		return nil, err
+	}
 	command, err := adapterForScheme(ctx, console, sel, site.Scheme())
 	if err != nil {
 		return nil, err
@@ -51,7 +54,11 @@ func CreateTestData(ctx context.Context, console *cli.Console, t harness.Target)
 		return nil
 	}
 	console.Say("%s", phrase.Join(attached.Endpoints, ", ", harness.Endpoint.String))
-	console.Say("writing only %s, which will be removed afterwards", attached.Touches) // the prefix or table, in words
+	fate := "which will be removed afterwards"
+	if attached.Stays {
+		fate = "which will stay in the store"
+	}
+	console.Say("writing only %s, %s", attached.Touches, fate) // Touches is the prefix or table, in words
 	if err := attached.Create(ctx); err != nil {
 		return cli.Failure(ctx, err)
 	}
@@ -62,6 +69,9 @@ func CreateTestData(ctx context.Context, console *cli.Console, t harness.Target)
 // scheme, such as "postgres". --target names the adapter directly, and --store chooses among the real stores
 // that share a scheme.
 func adapterForScheme(ctx context.Context, console *cli.Console, sel Selection, scheme string) ([]string, error) {
+	if sel.targetIsFile() {
+		return httpAdapter()
+	}
 	if sel.Adapter != "" {
 		return sel.adapterCommand()
 	}
@@ -73,7 +83,8 @@ func adapterForScheme(ctx context.Context, console *cli.Console, sel Selection, 
 			"mongodb://HOST1,HOST2,HOST3/DATABASE, with the parameter tls=true")
 	case !known && strings.HasPrefix(scheme, "http"):
 		return nil, cli.Usagef("%s:// does not say which store it is; use etcd://HOST:PORT, "+
-			"or s3://BUCKET/PREFIX with --endpoint %[1]s://HOST:PORT", scheme)
+			"or s3://BUCKET/PREFIX with --endpoint %[1]s://HOST:PORT; for any other store, describe its requests "+
+			"under the key http of a cluster file, and name that file with --target (see docs/HTTP.md)", scheme)
 	case !known:
 		return nil, cli.Usagef("unknown scheme %q%s", scheme, cli.DidYouMean(scheme, knownSchemes(),
 			"expected one of "+strings.Join(knownSchemes(), ", ")+", or an adapter of your own with --target"))

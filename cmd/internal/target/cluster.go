@@ -15,6 +15,8 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report"
 	"pinyon/harness"
+	"pinyon/harness/adapter"
+	"pinyon/harness/httpadapter"
 	"pinyon/kvstores/catalog"
 )
 
@@ -41,6 +43,11 @@ func (sel *Selection) LoadCluster() (*Cluster, error) {
 	file, err := harness.ParseClusterFile(path, text)
 	if err != nil {
 		return nil, err
+	}
+	if file.HasHTTPClient() {
+		if err := httpadapter.Validate(adapter.File{Path: path, Text: string(text)}); err != nil {
+			return nil, err
+		}
 	}
 	sel.loadedCluster = &Cluster{ClusterFile: file, SHA256: fmt.Sprintf("%x", sha256.Sum256(text))}
 	return sel.loadedCluster, nil
@@ -112,8 +119,8 @@ func SuggestCluster(name string) string {
 func (sel Selection) resolveCluster(ctx context.Context, console *cli.Console) (Opener, error) {
 	switch {
 	case sel.IsRunningStore():
-		return nil, cli.Usagef(
-			"--cluster starts a store, so it cannot be used with --url or --endpoint; the cluster file has the URL")
+		return nil, cli.Usagef("--cluster starts a store, so it cannot be used with --url or --endpoint; " +
+			"the cluster file has the URL. To use only its HTTP client on a running store, give it to --target")
 	case sel.Store != "":
 		return nil, cli.Usagef("specify either --store NAME or --cluster FILE")
 	case sel.Bug != "":
@@ -133,13 +140,31 @@ func (sel Selection) resolveCluster(ctx context.Context, console *cli.Console) (
 			return nil, err
 		}
 	}
-	// The scheme of the file's URL, such as "redis", chooses the adapter, unless --target names one.
-	command, err := adapterForScheme(ctx, console, sel, file.Scheme())
+	command, err := sel.clusterAdapter(ctx, console, file)
 	if err != nil {
-		return nil, fmt.Errorf("the url in %s: %w", sel.Cluster, err)
+		return nil, err
 	}
 	return func(ctx context.Context) (harness.Target, error) {
 		t, err := harness.ClusterTarget(ctx, file.ClusterFile, command, config)
 		return t, adapterError("--cluster "+sel.Cluster+": ", err) // adds an exit status; nil stays nil
 	}, nil
+}
+
+// clusterAdapter returns the command line of a cluster file's adapter. Unless the file has an HTTP client, or --target
+// names an adapter, the scheme of the file's URL chooses it.
+func (sel Selection) clusterAdapter(ctx context.Context, console *cli.Console, file *Cluster) ([]string, error) {
+	switch {
+	case file.HasHTTPClient() && sel.Adapter != "":
+		return nil, cli.Usagef("%s has a client under its key http, so it cannot be used with --target", sel.Cluster)
+	case file.HasHTTPClient():
+		return httpAdapter()
+	case sel.Adapter == "" && (file.Scheme() == "http" || file.Scheme() == "https"):
+		return nil, cli.Usagef("the url in %s: %s:// does not say which store it is; describe its requests under the "+
+			"key http (see docs/HTTP.md), or use etcd://, or s3:// with the key endpoint", sel.Cluster, file.Scheme())
+	}
+	command, err := adapterForScheme(ctx, console, sel, file.Scheme())
+	if err != nil {
+		return nil, fmt.Errorf("the url in %s: %w", sel.Cluster, err)
+	}
+	return command, nil
 }

@@ -15,6 +15,8 @@
 //     through an adapter, and controls none of its processes. Its endpoints are the servers that clients
 //     connect to.
 //
+// For a store that speaks HTTP, the adapter of the last two kinds can be the pinyon command itself (http.go).
+//
 // Terms:
 //
 //   - An adapter is a program that connects the test harness to one kind of store. The adapters of real stores

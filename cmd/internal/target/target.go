@@ -43,6 +43,10 @@ type Opener = func(context.Context) (harness.Target, error)
 // Resolve validates the selection, finds or builds the programs that the store needs, and returns the function
 // that opens the store. nodes is how many nodes a run will have, since an example store may need a minimum.
 func Resolve(ctx context.Context, console *cli.Console, sel Selection, nodes int) (Opener, error) {
+	if sel.targetIsFile() && !sel.IsRunningStore() {
+		return nil, cli.Usagef("--target with a YAML file describes the HTTP client of a running store, and needs " +
+			"--url; to start the store, give the file to --cluster instead")
+	}
 	if sel.Cluster != "" {
 		return sel.resolveCluster(ctx, console)
 	}

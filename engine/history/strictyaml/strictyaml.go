@@ -56,6 +56,8 @@ type File struct {
 	Data []byte
 	What string // "an oracle": what a file holds one of
 	Has  string // "the keys oracle, version and an order": what it has at least
+
+	IntegerKeys bool // a key may also be an integer, such as an HTTP status
 }
 
 // Parse reads the one document that the file must hold. Errors are
@@ -145,7 +147,7 @@ func (f *File) convertTable(n *yaml.Node, out *Node) error {
 			return f.At(key, "merge keys (<<) are not supported")
 		case key.Form != Scalar:
 			return f.At(key, "a key must be a name, got %s%s", key.Form, QuoteHint)
-		case key.Tag != "!!str":
+		case key.Tag != "!!str" && !(f.IntegerKeys && key.Tag == "!!int"):
 			return f.At(key, "a key must be a name; YAML reads %s as %s", key.Text, TagName(key.Tag))
 		case seen[key.Text] > 0:
 			return f.At(key, "duplicate key %s; first defined on line %d", key.Text, seen[key.Text])

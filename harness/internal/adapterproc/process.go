@@ -82,6 +82,9 @@ func (p *Process) Call(ctx context.Context, q adapter.Request, reply any) error 
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 		err = fmt.Errorf("invalid reply to %q: unexpected %s in field %q", q.Call, wrong.Value, wrong.Field)
 	}
+	if a.Error != "" && a.Never {
+		return adapter.Permanent(errors.New(a.Error))
+	}
 	if a.Error != "" {
 		return errors.New(a.Error)
 	}

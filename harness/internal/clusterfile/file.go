@@ -38,6 +38,9 @@ type File struct {
 	// s3://BUCKET.
 	URL, Endpoint string
 
+	HTTP    *adapter.File // the whole file, if it has the key http; see client.go
+	Secrets []string      // the values of the variables that the key http lists as secrets
+
 	Claim    Overrides
 	Workload string
 	Options  map[string]string // of the adapter
@@ -67,14 +70,14 @@ type ParseURLs func(urls, endpoints []string) ([]*url.URL, error)
 var KnownKeys = strings.Fields(`cluster version nodes setup start url endpoint env start_order ready bootstrap
 	recover leader start_timeout failover timeout unprivileged allow_crashes workload options model level oracles keys
 	rate recover_within allow_unavailable primary_only converges durable log_errors actions survives moments files
-	settings`)
+	settings http`)
 
 // Parse reads a cluster file whose contents are data. Errors are *history.Error, with line and column.
 func Parse(path string, data []byte, parseURLs ParseURLs) (*File, error) {
 	// What and Has are phrases for error messages. Package strictyaml calls a mapping a Table, and source.At makes
 	// an error with the position of a YAML node.
 	source := &strictyaml.File{Path: path, Data: data, What: "a cluster file",
-		Has: "the keys cluster, version, start and url"}
+		Has: "the keys cluster, version, start and url", IntegerKeys: true}
 	root, err := source.Parse()
 	if err != nil {
 		return nil, err
@@ -105,6 +108,7 @@ func Parse(path string, data []byte, parseURLs ParseURLs) (*File, error) {
 	r.readRecovery(file)
 	r.readFaults(file)
 	r.readSettings(file)
+	r.readHTTP(file)
 	if r.err != nil {
 		return nil, r.err
 	}
@@ -141,6 +145,10 @@ func (r *reader) readNodes(file *File) {
 	file.Recover = r.text("recover")
 	file.Leader = r.text("leader")
 	file.OneByOne = r.choice("start_order", "together", "one-by-one") == "one-by-one"
+	r.readEnv(file)
+}
+
+func (r *reader) readEnv(file *File) {
 	r.eachPair("env", func(name *strictyaml.Node, value string) {
 		if !variableName.MatchString(name.Text) || strings.HasPrefix(name.Text, "PINYON_") {
 			r.rejectAt(name, "env: expected a name of letters, digits and underscores that does not begin with PINYON_")

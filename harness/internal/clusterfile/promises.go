@@ -146,5 +146,6 @@ func (f *File) AdapterConfig(chosen adapter.Config) adapter.Config {
 		Disposable: true,
 		Workload:   cmp.Or(chosen.Workload, f.Workload),
 		Options:    options,
+		File:       f.HTTP,
 	}
 }

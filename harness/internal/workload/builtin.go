@@ -16,6 +16,7 @@ type builtinWorkload struct {
 
 	script      func(*Generator) script // makes a client's script; nil: basicScript
 	needs       []string                // the operations that the script makes, whatever the mix
+	optional    []string                // the further operations that it can make; nil: those of the model
 	retiresKeys bool                    // a key is replaced after some writes, so that reads stay short
 	// finalReadOf is set if a single final read covers all keys. It names what is read, for messages.
 	finalReadOf string
@@ -23,7 +24,10 @@ type builtinWorkload struct {
 
 // workloads is the table behind --workload. docs/LABORATORY.md describes the operations.
 var workloads = []builtinWorkload{
-	{Workload: adapter.Workload{Name: "register", Model: "kv", Ops: []string{"get", "put"}, Read: "get"}},
+	{
+		Workload: adapter.Workload{Name: "register", Model: "kv", Ops: []string{"get", "put"}, Read: "get"},
+		optional: []string{"cas", "delete"},
+	},
 	{Workload: adapter.Workload{Name: "counter", Model: "counter", Ops: []string{"add", "read"}, Read: "read"}},
 	{
 		Workload: adapter.Workload{Name: "log", Model: "log", Ops: []string{"append", "get"}, Read: "get"},
@@ -63,8 +67,9 @@ var workloads = []builtinWorkload{
 			Keys:  2,
 			Mix:   "enqueue=51,dequeue=49",
 		},
-		script: newQueueScript,
-		needs:  []string{"enqueue", "dequeue"},
+		script:   newQueueScript,
+		needs:    []string{"enqueue", "dequeue"},
+		optional: []string{"ack", "nack"},
 	},
 	{
 		Workload: adapter.Workload{

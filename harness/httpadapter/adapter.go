@@ -1,0 +1,159 @@
+package httpadapter
+
+// This file connects the HTTP client to the adapter protocol.
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"path/filepath"
+	"time"
+
+	"pinyon/harness/adapter"
+	"pinyon/harness/internal/clusterfile"
+	"pinyon/harness/internal/workload"
+)
+
+// Validate returns the first mistake in what a cluster file says about its HTTP client, with line and column.
+func Validate(file adapter.File) error {
+	_, err := parse(file)
+	return err
+}
+
+// Store returns the adapter, for adapter.Main or adapter.Serve. It must be given a file in adapter.Config.
+func Store() adapter.Store {
+	s := &store{}
+	return adapter.Store{Configure: s.configure, Attach: s.attach, Connect: s.connect}
+}
+
+// store is the state of the adapter.
+type store struct {
+	// These are set by configure.
+	*description
+	vocabulary   workload.Vocabulary
+	optionValues []any // in the order of the description's options
+	secretValues []any // in the order of the description's secrets
+	disposable   bool  // the nodes are those of a cluster file, and will be thrown away
+	leavesData   bool
+
+	// These are set by attach and create.
+	nodes    []*node
+	load     *namespace   // that of the clients
+	written  []*namespace // those that may hold data
+	writable *node        // the node at which the trial has passed, or else the first
+}
+
+// configure reads the file, and takes the claim from it.
+func (s *store) configure(config adapter.Config, claim *adapter.Claim) (err error) {
+	if config.File == nil {
+		return errors.New("the HTTP client needs a cluster file with the key http")
+	}
+	if s.description, err = parse(*config.File); err != nil {
+		return err
+	}
+	*claim = s.claim
+	claim.Attaches = true
+	claim.Leaderless = true
+	options, err := claim.Resolve(config.Options)
+	if err != nil {
+		return err
+	}
+	s.vocabulary = workload.VocabularyOf(workload.ModelEntry(s.workload.Model))
+	s.disposable = config.Disposable
+	s.leavesData = options[leaveDataOption.Name] == "true"
+	for _, option := range s.options {
+		s.optionValues = append(s.optionValues, options[option.Name])
+	}
+	for _, name := range s.secrets {
+		value := clusterfile.Variable(s.env, name.Text)
+		if value == "" {
+			return s.source.At(name, "the environment variable %s is not set, or empty", name.Text)
+		}
+		s.secretValues = append(s.secretValues, value)
+	}
+	return nil
+}
+
+// attach reads the nodes' URLs, and connects to each node without sending a request.
+func (s *store) attach(ctx context.Context, site adapter.Site, _ *adapter.Claim) (adapter.Attachment, error) {
+	dir := filepath.Dir(s.source.Path)
+	if !s.disposable {
+		dir = "" // the URLs come from the command line
+		if err := s.checkProtectsData(); err != nil {
+			return adapter.Attachment{}, err
+		}
+	}
+	for _, name := range site.Nodes {
+		n, err := parseNode(name, site.Addr(name), dir)
+		if err != nil {
+			return adapter.Attachment{}, adapter.Permanent(err)
+		}
+		conn, err := dial(ctx, addressOf(n.url), n.tls)
+		if err != nil {
+			return adapter.Attachment{}, fmt.Errorf("%s: %w", name, err)
+		}
+		_ = conn.Close()
+		s.nodes = append(s.nodes, n)
+	}
+	s.writable = s.nodes[0]
+	s.load = s.newNamespace(site.Name)
+	return adapter.Attachment{
+		Touches:  "under the prefix " + site.Name,
+		Removal:  "delete everything whose name begins with " + site.Name,
+		CreateMS: (time.Minute + trialLength*s.patience).Milliseconds(),
+		Create:   s.create,
+		Remove:   s.remove,
+		Stays:    s.leavesData,
+	}, nil
+}
+
+// create makes the trial, and prepares the namespace of the load.
+func (s *store) create(ctx context.Context) error {
+	if s.patience > 0 {
+		if err := s.tryOperations(ctx); err != nil {
+			return err
+		}
+	}
+	if !s.disposable {
+		// Removing the trial's data shows, before the load, that the cleanup works.
+		if err := s.remove(ctx); err != nil {
+			return err
+		}
+	}
+	s.written = append(s.written, s.load)
+	c := s.adminClient(s.writable, s.load)
+	defer c.Close()
+	return c.administer(ctx, s.setup, nil)
+}
+
+// adminClient returns a client that reaches the nodes at their own addresses.
+func (s *store) adminClient(own *node, space *namespace) *client {
+	c := &client{store: s, name: "admin", space: space, own: own,
+		routes: map[*node]string{}, connections: map[*node]*connection{}}
+	for _, n := range s.nodes {
+		c.routes[n] = addressOf(n.url)
+	}
+	return c
+}
+
+// connect opens a client of the load. It reaches every node by the session's own route, so that faults apply to it.
+func (s *store) connect(ctx context.Context, session adapter.Session) (adapter.Client, error) {
+	c := &client{store: s, name: session.Name, space: s.load,
+		routes: map[*node]string{}, connections: map[*node]*connection{}}
+	for _, n := range s.nodes {
+		route, err := url.Parse(session.Addr(n.name))
+		if err != nil || route.Host == "" {
+			return nil, fmt.Errorf("the client has no route to %s", n.name)
+		}
+		c.routes[n] = addressOf(route)
+		if n.name == session.Node {
+			c.own = n
+		}
+	}
+	if c.own == nil {
+		return nil, fmt.Errorf("unknown node %q", session.Node)
+	}
+	_, err := c.connectTo(ctx, c.own)
+	return c, err
+}

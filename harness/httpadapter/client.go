@@ -1,0 +1,262 @@
+package httpadapter
+
+// This file performs operations, and decides their outcomes. An operation has failed only if none of its requests was
+// sent, or if a rule of the file says so. It is pending after every other kind of trouble.
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"pinyon/harness/adapter"
+	"pinyon/harness/internal/workload"
+)
+
+// maxRedirects limits the redirects that one request follows.
+const maxRedirects = 5
+
+// client performs one operation at a time, in one namespace.
+type client struct {
+	*store
+	name        string
+	space       *namespace
+	own         *node            // every request goes there first
+	routes      map[*node]string // the address that this client dials for each node
+	connections map[*node]*connection
+	wire        []byte // a buffer for requests
+
+	exchanges []*exchange // those of the latest operation
+	cause     error       // why that operation did not succeed; unlike the result's error, it may quote secrets
+}
+
+// Close closes the client's connections.
+func (c *client) Close() {
+	for _, conn := range c.connections {
+		_ = conn.Close()
+	}
+	clear(c.connections)
+}
+
+// connectTo returns a connection to a node that is fit for a request.
+func (c *client) connectTo(ctx context.Context, n *node) (*connection, error) {
+	if conn := c.connections[n]; conn != nil {
+		if conn.isIdle() {
+			return conn, nil
+		}
+		_ = conn.Close()
+		delete(c.connections, n)
+	}
+	conn, err := dial(ctx, c.routes[n], n.tls)
+	if err == nil {
+		c.connections[n] = conn
+	}
+	return conn, err
+}
+
+// Do performs an operation of the workload.
+func (c *client) Do(ctx context.Context, op adapter.Op) adapter.Result {
+	described := c.operations[op.F]
+	if described == nil {
+		return adapter.Fail(fmt.Errorf("the cluster file has no operation %q", op.F))
+	}
+	var key, in any
+	if op.Key != "" {
+		key = c.space.qualify(op.Key)
+	}
+	if len(op.In) > 0 {
+		in, _ = decodeJSON(op.In)
+		in = c.space.qualifyKeysIn(in)
+	}
+	return c.perform(ctx, described, key, in)
+}
+
+// perform carries out the steps of an operation. key and in are the values of $key and $in.
+func (c *client) perform(ctx context.Context, op *operation, key, in any) adapter.Result {
+	c.exchanges = c.exchanges[:0]
+	c.cause = nil
+	var previous any
+	for i := 0; ; i++ { // the last step has no rule with next
+		x := &exchange{step: op.steps[i]}
+		x.values = append([]any{key, in, c.space.prefix, c.name, previous}, c.optionValues...)
+		c.exchanges = append(c.exchanges, x)
+		var err error
+		if x.request, err = x.step.build(ctx, slices.Concat(x.values, c.secretValues)); err != nil {
+			return c.unsuccessful(x, i == 0, err)
+		}
+		var result adapter.Result
+		var sent bool
+		result, previous, sent, err = c.send(ctx, x, c.vocabulary.Role(op.name.Text) == workload.Reads)
+		if err != nil {
+			neverSent := i == 0 && !sent
+			return c.unsuccessful(x, neverSent || x.rule != nil && x.rule.outcome == "fail", err)
+		}
+		if x.rule.next == nil {
+			return result
+		}
+	}
+}
+
+// unsuccessful returns the result of an operation that ended with an error in the exchange x.
+func (c *client) unsuccessful(x *exchange, hadNoEffect bool, err error) adapter.Result {
+	c.cause = err
+	if hadNoEffect {
+		return adapter.Fail(c.safeError(x, err))
+	}
+	return adapter.Info(c.safeError(x, err))
+}
+
+// send sends the request of an exchange, follows its redirects, and interprets the last reply. next is the value for
+// the next step. sent is false only if no byte of the request has been written.
+func (c *client) send(ctx context.Context, x *exchange, isRead bool) (_ adapter.Result, next any, sent bool, _ error) {
+	type place struct {
+		node   *node
+		target string
+	}
+	at := place{node: c.own, target: strings.TrimSuffix(c.own.url.EscapedPath(), "/") + x.request.target}
+	var visited []place
+	for {
+		x.node = at.node
+		conn, err := c.connectTo(ctx, at.node)
+		if err == nil {
+			err = ctx.Err()
+		}
+		if err != nil {
+			return adapter.Result{}, nil, visited != nil, err
+		}
+		visited = append(visited, at)
+		c.wire = x.request.appendWire(c.wire[:0], x.step, at.node, at.target)
+		var reusable bool
+		x.rule = nil
+		x.reply, reusable, err = conn.exchange(ctx, x.request.method, c.wire)
+		if !reusable {
+			delete(c.connections, at.node)
+		}
+		if err != nil {
+			return adapter.Result{}, nil, true, err
+		}
+		result, next, err := c.interpret(ctx, x, isRead)
+		if err != errRedirect {
+			return result, next, true, err
+		}
+		at.node, at.target, err = c.redirection(at.node, at.target, x.reply.header.Get("Location"))
+		if err == nil && (slices.Contains(visited, at) || len(visited) > maxRedirects) {
+			err = errors.New("the redirects go in a circle, or are too many")
+		}
+		if err != nil {
+			return adapter.Result{}, nil, true, err
+		}
+	}
+}
+
+var (
+	// errRedirect says that a reply is a redirect to follow.
+	errRedirect = errors.New("redirect")
+	// errNoRule is in the error about a reply that no rule covers.
+	errNoRule = errors.New("no response in the cluster file matches")
+)
+
+// isRedirect reports whether a status that the file does not cover is a redirect to follow. Only 307 and 308 promise
+// that the request was not carried out. After the others, only a read can safely be sent on.
+func isRedirect(status int, isRead bool) bool {
+	switch status {
+	case http.StatusTemporaryRedirect, http.StatusPermanentRedirect:
+		return true
+	case http.StatusMovedPermanently, http.StatusFound:
+		return isRead
+	}
+	return false
+}
+
+// interpret finds the rule for the reply of an exchange, and applies it.
+func (c *client) interpret(ctx context.Context, x *exchange, isRead bool) (_ adapter.Result, next any, err error) {
+	ctx, cancel := context.WithTimeout(ctx, evaluateWithin)
+	defer cancel()
+	s := replyScope(ctx, x)
+	if x.rule, err = x.step.ruleFor(x.reply.status, s); err != nil {
+		return adapter.Result{}, nil, err
+	}
+	switch r := x.rule; {
+	case r == nil && isRedirect(x.reply.status, isRead), r != nil && r.outcome == "redirect":
+		return adapter.Result{}, nil, errRedirect
+	case r == nil:
+		return adapter.Result{}, nil, fmt.Errorf("status %d, which %w", x.reply.status, errNoRule)
+	case r.outcome != "ok":
+		return adapter.Result{}, nil, fmt.Errorf("status %d", x.reply.status)
+	case r.next != nil:
+		next, err = r.next.evaluate(s)
+		return adapter.Result{}, next, err
+	}
+	result, err := c.resultOf(x.rule, s)
+	return result, nil, err
+}
+
+// replyScope returns the scope of the rules' expressions. Their input is the body as JSON, or else as a string. An
+// empty body is so never null, which .value would take for an absent value.
+func replyScope(ctx context.Context, x *exchange) scope {
+	headers := make(map[string]any, len(x.reply.header))
+	for name, values := range x.reply.header {
+		headers[strings.ToLower(name)] = strings.Join(values, ", ")
+	}
+	body := string(x.reply.body)
+	input, isJSON := decodeJSON(x.reply.body)
+	if !isJSON {
+		input = body
+	}
+	return scope{ctx: ctx, input: input, values: slices.Concat(x.values, []any{x.reply.status, headers, body})}
+}
+
+// ruleFor returns the first rule that matches a reply, or nil. Those for its status come before those for its class.
+func (s *step) ruleFor(status int, reply scope) (*rule, error) {
+	code := strconv.Itoa(status)
+	for _, key := range []string{code, code[:1] + "xx"} {
+		for _, r := range s.rules[key] {
+			if r.when == nil {
+				return r, nil
+			}
+			holds, err := r.when.evaluate(reply)
+			if err != nil {
+				return nil, err
+			}
+			if holds != nil && holds != false {
+				return r, nil
+			}
+		}
+	}
+	return nil, nil
+}
+
+// resultOf evaluates the output and the hints of a rule. A hint that is null is left out.
+func (c *client) resultOf(r *rule, s scope) (adapter.Result, error) {
+	result := adapter.OK(nil, adapter.Hints{})
+	size := 0
+	encode := func(value any) json.RawMessage {
+		text := c.space.unqualify(encodeJSON(value))
+		size += len(text)
+		return text
+	}
+	if r.out != nil {
+		out, err := r.out.evaluate(s)
+		if err != nil {
+			return result, err
+		}
+		result.Out = encode(out)
+	}
+	for name, e := range r.hints {
+		hint, err := e.evaluate(s)
+		if err != nil {
+			return result, err
+		}
+		if hint != nil {
+			result.Hints[name] = encode(hint)
+		}
+	}
+	if size > maxReplySize {
+		return result, fmt.Errorf("out and hints are larger than the limit of %d MiB", maxReplySize>>20)
+	}
+	return result, nil
+}

@@ -1,0 +1,160 @@
+package httpadapter
+
+// This file keeps the data of a run apart from all other data: it adds a prefix to every key, and removes the data
+// afterwards.
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"pinyon/engine/history"
+	"pinyon/harness/adapter"
+)
+
+// requestWithin is the time limit of an operation outside the load: in the setup, the trial or the cleanup.
+const requestWithin = 5 * time.Second
+
+// namespace is the set of keys that begin with a prefix and an underscore.
+type namespace struct {
+	prefix string
+	// keys is the set of the keys that have been used and not yet removed. It is nil if nothing will be removed.
+	keys *sync.Map
+}
+
+// newNamespace returns a namespace, which the store will remove unless it is disposable.
+func (s *store) newNamespace(prefix string) *namespace {
+	space := &namespace{prefix: prefix}
+	if !s.disposable {
+		space.keys = new(sync.Map)
+	}
+	return space
+}
+
+// qualify returns the name that a key of the workload has in the store.
+func (n *namespace) qualify(key string) string {
+	key = n.prefix + "_" + key
+	if n.keys != nil {
+		n.keys.Store(key, true)
+	}
+	return key
+}
+
+// workloadKey matches the keys that workloads put into an input, such as k3 and k0/a, and their common prefix k. No
+// other string in an input looks like that.
+var workloadKey = regexp.MustCompile(`^k(\d|$)`)
+
+// hasKeys reports whether an operation's input has keys inside it.
+func hasKeys(in history.Value) bool {
+	// In JSON, the strings are among the pieces between quotation marks.
+	return slices.ContainsFunc(strings.Split(string(in.AppendText(nil)), `"`), workloadKey.MatchString)
+}
+
+// qualifyKeysIn qualifies the keys inside an operation's input, such as the steps of a transaction, in place.
+func (n *namespace) qualifyKeysIn(value any) any {
+	switch value := value.(type) {
+	case string:
+		if workloadKey.MatchString(value) {
+			return n.qualify(value)
+		}
+	case []any:
+		for i, item := range value {
+			value[i] = n.qualifyKeysIn(item)
+		}
+	case map[string]any:
+		for name, item := range value {
+			value[name] = n.qualifyKeysIn(item)
+		}
+	}
+	return value
+}
+
+// unqualify restores the workload's names of the keys in a JSON text.
+func (n *namespace) unqualify(text []byte) []byte {
+	if len(text) <= len(n.prefix) {
+		return text
+	}
+	return bytes.ReplaceAll(text, []byte(`"`+n.prefix+"_"), []byte(`"`))
+}
+
+// administer performs the setup or the cleanup, and returns a *trouble unless it succeeds. op may be nil.
+func (c *client) administer(ctx context.Context, op *operation, key any) error {
+	if op == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, requestWithin)
+	defer cancel()
+	if result := c.perform(ctx, op, key, nil); result.Outcome != "ok" {
+		return c.troubleWith(op, result)
+	}
+	return nil
+}
+
+// cleanUp removes the client's namespace. The cleanup is performed for each key if it uses $key, and otherwise once.
+func (c *client) cleanUp(ctx context.Context) error {
+	if !c.cleanup.steps[0].uses("$key") {
+		return c.administer(ctx, c.cleanup, nil)
+	}
+	for key := range c.space.keys.Range {
+		if err := c.administer(ctx, c.cleanup, key); err != nil {
+			return err
+		}
+		c.space.keys.Delete(key)
+	}
+	return nil
+}
+
+// remove removes all namespaces that may hold data. It tries the node at which the trial has passed, and then each.
+func (s *store) remove(ctx context.Context) error {
+	if s.leavesData {
+		return nil
+	}
+	for len(s.written) > 0 {
+		var first error
+		removed := false
+		for _, n := range append([]*node{s.writable}, s.nodes...) {
+			c := s.adminClient(n, s.written[0])
+			err := c.cleanUp(ctx)
+			c.Close()
+			if removed = err == nil; removed {
+				break
+			}
+			if first == nil {
+				first = err
+			}
+		}
+		if !removed {
+			return first
+		}
+		s.written = s.written[1:]
+	}
+	return nil
+}
+
+// leaveDataOption lets a file without a cleanup be used on a running store.
+var leaveDataOption = adapter.Option{
+	Name:    "leave-data",
+	Default: "false",
+	Values:  []string{"false", "true"},
+	Doc:     "with a URL: do not remove the test data afterwards",
+}
+
+// checkProtectsData returns an error if the file is unfit for a store that holds other data.
+func (s *store) checkProtectsData() error {
+	operations := []*operation{s.setup, s.cleanup}
+	for _, op := range s.operations {
+		operations = append(operations, op)
+	}
+	err := s.checkConfined(operations, "it could touch other data in a store that is already running")
+	if s.cleanup == nil && !s.leavesData {
+		err = errors.Join(err, fmt.Errorf("%s does not say how to remove the test data from a running store; "+
+			"add delete or cleanup under http, or give --option leave-data=true", s.source.Path))
+	}
+	return err
+}

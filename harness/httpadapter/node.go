@@ -1,0 +1,123 @@
+package httpadapter
+
+// This file reads the URL of a node, and finds the node to which a redirect leads.
+
+import (
+	"cmp"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"maps"
+	"net"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// node is one server of the store.
+type node struct {
+	name string
+	// url has the node's own address, which goes into the header Host. On a private network, each client dials
+	// another address for it.
+	url           *url.URL
+	tls           *tls.Config // nil for plain HTTP
+	authorization string      // the header for the user and password in the URL, or ""
+}
+
+// tlsParameters are the parameters that a node's URL may have.
+var tlsParameters = []string{"cacert", "cert", "key", "servername"}
+
+// parseNode reads a node's URL, in which the paths of files are relative to dir. No error quotes the URL.
+func parseNode(name, text, dir string) (*node, error) {
+	u, err := url.Parse(text)
+	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" {
+		return nil, errors.New("the HTTP client needs a URL such as http://HOST:PORT or https://HOST:PORT")
+	}
+	n := &node{name: name, url: u}
+	if u.User != nil {
+		password, _ := u.User.Password()
+		n.authorization = "Basic " + base64.StdEncoding.EncodeToString([]byte(u.User.Username()+":"+password))
+	}
+	parameters := u.Query()
+	for _, parameter := range slices.Sorted(maps.Keys(parameters)) {
+		if u.Scheme != "https" || !slices.Contains(tlsParameters, parameter) {
+			return nil, fmt.Errorf("the URL has the parameter %q, but only an https URL has any, namely %s; "+
+				"put those of the requests under defaults: {query: ...}", parameter, strings.Join(tlsParameters, ", "))
+		}
+	}
+	if u.Scheme == "https" {
+		n.tls, err = tlsConfig(u, dir)
+	}
+	return n, err
+}
+
+// tlsConfig returns the settings for an https URL. The server's certificate is always verified.
+func tlsConfig(u *url.URL, dir string) (*tls.Config, error) {
+	parameters := u.Query()
+	path := func(parameter string) string {
+		if filepath.IsAbs(parameters.Get(parameter)) {
+			return parameters.Get(parameter)
+		}
+		return filepath.Join(dir, parameters.Get(parameter))
+	}
+	config := &tls.Config{ServerName: cmp.Or(parameters.Get("servername"), u.Hostname())}
+	if parameters.Has("cacert") {
+		text, err := os.ReadFile(path("cacert"))
+		if err != nil {
+			return nil, fmt.Errorf("cacert: %w", err)
+		}
+		config.RootCAs = x509.NewCertPool()
+		if !config.RootCAs.AppendCertsFromPEM(text) {
+			return nil, fmt.Errorf("cacert: %s has no certificate in the format PEM", path("cacert"))
+		}
+	}
+	if parameters.Has("cert") != parameters.Has("key") {
+		return nil, errors.New("the URL must have both cert and key, or neither")
+	}
+	if parameters.Has("cert") {
+		certificate, err := tls.LoadX509KeyPair(path("cert"), path("key"))
+		if err != nil {
+			return nil, fmt.Errorf("cert and key: %w", err)
+		}
+		config.Certificates = []tls.Certificate{certificate}
+	}
+	return config, nil
+}
+
+// portOf returns the port of an http or https URL.
+func portOf(u *url.URL) string {
+	if u.Scheme == "https" {
+		return cmp.Or(u.Port(), "443")
+	}
+	return cmp.Or(u.Port(), "80")
+}
+
+// addressOf returns the host and port of an http or https URL.
+func addressOf(u *url.URL) string { return net.JoinHostPort(strings.ToLower(u.Hostname()), portOf(u)) }
+
+// redirection returns the node and the target to which the header Location leads, in the reply of a node to a request
+// for target. It is an error if that is no node of the cluster.
+func (c *client) redirection(from *node, target, location string) (*node, string, error) {
+	base, err := url.Parse(from.url.Scheme + "://" + from.url.Host + target)
+	if err != nil {
+		return nil, "", errors.New("the request's path is malformed")
+	}
+	to, err := base.Parse(location)
+	if err != nil || location == "" {
+		return nil, "", errors.New("the redirect has no valid header Location")
+	}
+	for _, n := range c.nodes {
+		aliases := []string{addressOf(n.url), c.routes[n]}
+		if c.disposable { // on a private network, a node's name is its host name
+			aliases = append(aliases, net.JoinHostPort(n.name, portOf(n.url)))
+		}
+		if to.Scheme == n.url.Scheme && slices.Contains(aliases, addressOf(to)) {
+			return n, to.RequestURI(), nil
+		}
+	}
+	return nil, "", fmt.Errorf("the redirect leads to %s://%s, which is not the URL of a node", to.Scheme, to.Host)
+}

@@ -1,0 +1,117 @@
+package clusterfile
+
+// This file reads the part of a cluster file that the HTTP client needs. Package httpadapter reads the key http itself.
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history/strictyaml"
+	"pinyon/harness/adapter"
+	"pinyon/harness/internal/workload"
+)
+
+// Client is what a file says about its HTTP client.
+type Client struct {
+	Source *strictyaml.File
+	HTTP   *strictyaml.Node // the value of the key http
+	Env    []string         // NAME=VALUE
+
+	Claim    adapter.Claim    // without operations and workloads
+	Workload adapter.Workload // without operations
+	Options  map[string]string
+}
+
+// ParseClient reads a file that has the key http. The file need not say how to start a node, since the client also
+// serves stores that are already running. Errors are *history.Error, with line and column.
+func ParseClient(path string, data []byte) (*Client, error) {
+	source := &strictyaml.File{Path: path, Data: data, What: "a cluster file", Has: "the key http", IntegerKeys: true}
+	root, err := source.Parse()
+	if err != nil {
+		return nil, err
+	}
+	if root.Form != strictyaml.Table || root.Get("http") == nil {
+		return nil, source.At(root, "expected a mapping with the key http, which describes the client; see docs/HTTP.md")
+	}
+	if err := source.KnownKeys(root, source.What, KnownKeys...); err != nil {
+		return nil, err
+	}
+	dir, err := filepath.Abs(filepath.Dir(path))
+	if err != nil {
+		return nil, err
+	}
+	r := &reader{source: source, root: root}
+	file := &File{Dir: dir}
+	r.readEnv(file)
+	r.readClaim(file)
+	r.readRecovery(file)
+	r.readSettings(file)
+	for _, setting := range file.Settings {
+		delete(file.Options, setting.Name) // these are for the file's commands
+	}
+	client := &Client{Source: source, HTTP: root.Get("http"), Env: file.Env, Options: file.Options}
+	given := file.Claim
+	isSet := func(promise *bool) bool { return promise != nil && *promise }
+	client.Claim = adapter.Claim{
+		Name:        cmp.Or(r.text("cluster"), "http"),
+		Rate:        given.Rate,
+		TimeoutMS:   given.Timeout.Milliseconds(),
+		FailoverMS:  given.Failover.Milliseconds(),
+		RecoverMS:   given.RecoverWithin.Milliseconds(),
+		PrimaryOnly: isSet(given.PrimaryOnly),
+		Converges:   isSet(given.Converges),
+		Durable:     isSet(given.Durable),
+
+		AllowUnavailable: given.AllowUnavailable,
+	}
+	client.Workload = adapter.Workload{
+		Name:    cmp.Or(file.Workload, workload.NameFor(given.Model)),
+		Model:   given.Model,
+		Level:   given.Level,
+		Oracles: given.Oracles,
+		Keys:    given.Keys,
+	}
+	if file.Workload != "" && given.Model == "" && !slices.Contains(workload.Names(), file.Workload) {
+		r.reject("workload", "workload must be one of %s", strings.Join(workload.Names(), ", "))
+	}
+	if r.err != nil {
+		return nil, r.err
+	}
+	return client, nil
+}
+
+// Variable returns the value of an environment variable, where the file's own variables env take precedence.
+func Variable(env []string, name string) string {
+	for _, variable := range env {
+		if value, found := strings.CutPrefix(variable, name+"="); found {
+			return value
+		}
+	}
+	return os.Getenv(name)
+}
+
+// readHTTP notes what the harness itself must know of the key http.
+func (r *reader) readHTTP(file *File) {
+	section := r.root.Get("http")
+	if section == nil {
+		return
+	}
+	if scheme, _, _ := strings.Cut(strings.ToLower(file.URL), "://"); scheme != "http" && scheme != "https" {
+		r.reject("url", "with the key http, url must begin with http:// or https://")
+	}
+	if file.Endpoint != "" {
+		r.reject("endpoint", "with the key http, url leads to each node; remove endpoint")
+	}
+	file.HTTP = &adapter.File{Path: r.source.Path, Text: string(r.source.Data)}
+	// The nodes' logs must not show the secrets either. The client reports whatever is wrong with this key.
+	if secrets := section.Get("secrets"); secrets != nil {
+		for _, name := range append([]*strictyaml.Node{secrets}, secrets.Items...) {
+			if value := Variable(file.Env, name.Text); value != "" {
+				file.Secrets = append(file.Secrets, value)
+			}
+		}
+	}
+}
