@@ -17,6 +17,8 @@ var _ = add([]mutation{
 		"harness/httpadapter/client.go", `dial(ctx, c.routes[n], n.tls)`, `dial(ctx, addressOf(n.url), n.tls)`),
 	by("harness/httpadapter", "TestReplies", "An empty body is no absent value.",
 		"harness/httpadapter/client.go", `if !isJSON {`, `if !isJSON && body != "" {`),
+	by("harness/httpadapter", "TestDefaultRules", "The defaults' conditions come before a request's own rules.",
+		"harness/httpadapter/description.go", `rules = append(rules, p.defaults.rules[status[:1]+"xx"]...)`, `_ = rules`),
 	by("harness/httpadapter", "TestTrialFindsMistakes", "The trial refuses a result that the model does not allow.",
 		"harness/httpadapter/trial.go", `if checked.Kind != pinyon.Violation {`, `if checked != nil {`),
 	by("harness/httpadapter", "TestTrialLetsStoresThrough", "The trial waits for a store that lags.",

@@ -168,7 +168,14 @@ func (s *server) serve(ctx context.Context, request *Request) {
 	} else if r.Command != nil && len(r.Command.Files) > 0 {
 		r.Files = r.Command.Files
 	}
-	line, err := json.Marshal(&r)
+	var message any = &r
+	if request.Call == "do" { // by far the most frequent call, and much faster to encode without the other fields
+		message = struct {
+			ID int64 `json:"id"`
+			Result
+		}{r.ID, r.Result}
+	}
+	line, err := json.Marshal(message)
 	if err != nil {
 		line, _ = json.Marshal(reply{ID: request.ID, Result: Info(err)})
 	}

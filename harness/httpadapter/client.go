@@ -174,9 +174,7 @@ func isRedirect(status int, isRead bool) bool {
 
 // interpret finds the rule for the reply of an exchange, and applies it.
 func (c *client) interpret(ctx context.Context, x *exchange, isRead bool) (_ adapter.Result, next any, err error) {
-	ctx, cancel := context.WithTimeout(ctx, evaluateWithin)
-	defer cancel()
-	s := replyScope(ctx, x)
+	s := c.replyScope(ctx, x)
 	if x.rule, err = x.step.ruleFor(x.reply.status, s); err != nil {
 		return adapter.Result{}, nil, err
 	}
@@ -195,12 +193,15 @@ func (c *client) interpret(ctx context.Context, x *exchange, isRead bool) (_ ada
 	return result, nil, err
 }
 
-// replyScope returns the scope of the rules' expressions. Their input is the body as JSON, or else as a string. An
-// empty body is so never null, which .value would take for an absent value.
-func replyScope(ctx context.Context, x *exchange) scope {
-	headers := make(map[string]any, len(x.reply.header))
-	for name, values := range x.reply.header {
-		headers[strings.ToLower(name)] = strings.Join(values, ", ")
+// replyScope returns the scope of the rules' expressions. Their input is the body as JSON, or else as a string. So
+// an empty body is never null, which .value would take for an absent value.
+func (c *client) replyScope(ctx context.Context, x *exchange) scope {
+	var headers map[string]any
+	if c.readsHeaders {
+		headers = map[string]any{}
+		for name, values := range x.reply.header {
+			headers[strings.ToLower(name)] = strings.Join(values, ", ")
+		}
 	}
 	body := string(x.reply.body)
 	input, isJSON := decodeJSON(x.reply.body)

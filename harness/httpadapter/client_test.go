@@ -83,6 +83,17 @@ func TestReplies(t *testing.T) {
 	}
 }
 
+func TestDefaultRules(t *testing.T) {
+	text := example + noTrial + "  defaults: {responses: {2xx: [{when: .error, outcome: pending}, fail], 503: fail}}"
+	get := func(status int, body string) string {
+		return do(open(t, text, serve(t, replying(status, body))...), "get", "")
+	}
+	expect(t, get(200, `{"error":"slow"}`), pending)
+	expect(t, get(200, `{"value":1}`), `"out":1`)
+	expect(t, get(202, `{}`), failed)
+	expect(t, get(503, ""), failed)
+}
+
 func TestEndlessExpression(t *testing.T) {
 	t.Parallel()
 	c := open(t, edited(t, "'{value: $in}'", "until(false; .)")+noTrial, serve(t, newRegisters())...)

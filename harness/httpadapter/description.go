@@ -37,6 +37,8 @@ type description struct {
 	secrets  []*strictyaml.Node // names of environment variables
 	options  []adapter.Option
 	patience time.Duration // of the trial; 0 turns the trial off
+
+	readsHeaders bool // some expression mentions $headers, so that it is worth making
 }
 
 // operation is an operation of the workload, or the setup or the cleanup.
@@ -103,7 +105,9 @@ func parse(file adapter.File) (*description, error) {
 	p.readVariables(section)
 	p.readPatience(section.Get("trial"))
 	if defaults := section.Get("defaults"); p.hasOnly(defaults, "defaults", "headers", "query", "responses") {
-		p.readSharable(defaults, &p.defaults)
+		var shared step
+		p.readSharable(defaults, &shared)
+		p.defaults = shared
 	}
 	var names []string
 	for i, name := range section.Keys {
@@ -342,19 +346,22 @@ func (p *parser) readSharable(node *strictyaml.Node, s *step) {
 			s.headers[canonical] = p.template(headers.Items[i], p.text(headers.Items[i], name.Text))
 		}
 	}
+	maps.Copy(s.rules, p.defaults.rules)
 	if responses := node.Get("responses"); p.isMapping(responses, "responses", "{200: {out: .value}}") {
 		for i, status := range responses.Keys {
-			s.rules[status.Text] = p.readRules(status, responses.Items[i])
+			s.rules[status.Text] = append(p.defaultConditions(status.Text), p.readRules(status, responses.Items[i])...)
 		}
 	}
-	// The defaults' rules come first, so that they can pick out the errors that any reply may hold.
-	for status, shared := range p.defaults.rules {
-		own := s.rules[status]
-		if own != nil && shared[len(shared)-1].when == nil {
-			shared = shared[:len(shared)-1] // the step's own rules replace a rule that matches everything
-		}
-		s.rules[status] = slices.Concat(shared, own)
+}
+
+// defaultConditions returns the defaults' rules with a condition for a status, and for its class. They come before a
+// step's own rules, so that they can pick out the errors that any reply may hold.
+func (p *parser) defaultConditions(status string) []*rule {
+	rules := slices.Clone(p.defaults.rules[status])
+	if statusKey.MatchString(status) && !strings.HasSuffix(status, "xx") {
+		rules = append(rules, p.defaults.rules[status[:1]+"xx"]...)
 	}
+	return slices.DeleteFunc(rules, func(r *rule) bool { return r.when == nil })
 }
 
 // readRules reads the rules for one status.
@@ -371,9 +378,6 @@ func (p *parser) readRules(status, node *strictyaml.Node) (rules []*rule) {
 			p.reject(item, "only a status from 300 to 399 can be a redirect")
 		}
 		rules = append(rules, r)
-	}
-	if rules == nil { // an error has been noted
-		return []*rule{{}}
 	}
 	return rules
 }
@@ -418,6 +422,7 @@ func (p *parser) expression(node *strictyaml.Node, what string, variables []stri
 	if node == nil {
 		return nil
 	}
+	p.readsHeaders = p.readsHeaders || strings.Contains(node.Text, "$headers")
 	e, err := compile(p.text(node, what), node.Line, variables)
 	if err != nil {
 		p.reject(node, "%s is no valid jq expression: %v", what, err)

@@ -17,7 +17,7 @@ import (
 	"github.com/itchyny/gojq"
 )
 
-// evaluateWithin limits the time of all expressions of one request, and of all those for one reply.
+// evaluateWithin limits the time of one expression.
 const evaluateWithin = time.Second
 
 // expression is a compiled jq program. It has no access to files or to the environment.
@@ -25,6 +25,10 @@ type expression struct {
 	source string
 	line   int // in the cluster file
 	code   *gojq.Code
+
+	// Most programs are only a variable or a field, whose value is much cheaper to look up than to run jq for.
+	variable int    // the position of that variable, or -1
+	field    string // the name of that field, or ""
 }
 
 // compile compiles a program that may use the given variables, whose names begin with $.
@@ -48,7 +52,11 @@ func compile(source string, line int, variables []string) (*expression, error) {
 		return nil, errors.New("an expression cannot read the environment; " +
 			"list the variable's NAME under secrets, and write $NAME in a request")
 	}
-	return &expression{source: source, line: line, code: code}, nil
+	e := &expression{source: source, line: line, code: code, variable: slices.Index(variables, source)}
+	if name, found := strings.CutPrefix(source, "."); found && variableName.MatchString(name) {
+		e.field = name
+	}
+	return e, nil
 }
 
 // scope is what expressions are evaluated with.
@@ -70,7 +78,15 @@ func (e expressionError) Error() string {
 
 // evaluate returns the program's value. It is an error if the program yields none, or several.
 func (e *expression) evaluate(s scope) (any, error) {
-	results := e.code.RunWithContext(s.ctx, s.input, s.values...)
+	if e.variable >= 0 {
+		return s.values[e.variable], nil
+	}
+	if object, isObject := s.input.(map[string]any); isObject && e.field != "" {
+		return object[e.field], nil
+	}
+	ctx, cancel := context.WithTimeout(s.ctx, evaluateWithin)
+	defer cancel()
+	results := e.code.RunWithContext(ctx, s.input, s.values...)
 	value, found := results.Next()
 	err, _ := value.(error)
 	if !found {
@@ -94,6 +110,9 @@ func (e *expression) evaluate(s scope) (any, error) {
 
 // decodeJSON returns the value of a JSON text, whose numbers keep all their digits.
 func decodeJSON(text []byte) (value any, ok bool) {
+	if len(text) > 0 && text[0] != '0' && len(bytes.Trim(text, "0123456789")) == 0 { // the usual input, at less cost
+		return json.Number(text), true
+	}
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.UseNumber()
 	if decoder.Decode(&value) != nil {

@@ -27,8 +27,6 @@ type request struct {
 
 // build evaluates the expressions of a step's request. values are those of the variables.
 func (s *step) build(ctx context.Context, values []any) (_ *request, err error) {
-	ctx, cancel := context.WithTimeout(ctx, evaluateWithin)
-	defer cancel()
 	scope := scope{ctx: ctx, values: values}
 	r := &request{method: s.method}
 	if r.target, err = s.target.expand(scope, escapeInTarget); err != nil {
@@ -38,12 +36,8 @@ func (s *step) build(ctx context.Context, values []any) (_ *request, err error) 
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range slices.Sorted(maps.Keys(query)) {
-		separator := "?"
-		if strings.Contains(r.target, "?") {
-			separator = "&"
-		}
-		r.target += separator + url.QueryEscape(name) + "=" + url.QueryEscape(query[name])
+	if len(query) > 0 {
+		r.target = withQuery(r.target, query)
 	}
 	if r.headers, err = expandAll(s.headers, scope); err != nil {
 		return nil, err
@@ -66,6 +60,18 @@ func (s *step) build(ctx context.Context, values []any) (_ *request, err error) 
 		r.body = []byte(asText(body))
 	}
 	return r, nil
+}
+
+// withQuery adds parameters to a target, which may have some already.
+func withQuery(target string, parameters map[string]string) string {
+	query := url.Values{}
+	for name, value := range parameters {
+		query.Set(name, value)
+	}
+	if strings.Contains(target, "?") {
+		return target + "&" + query.Encode()
+	}
+	return target + "?" + query.Encode()
 }
 
 // expandAll expands headers or query parameters. It leaves out those in which a placeholder is null.

@@ -99,7 +99,7 @@ type trial struct {
 	patience time.Duration
 
 	performed []performed      // the operations whose results were right
-	wrote     bool             // one of them has changed something
+	wrote     bool             // one of them, or the setup, has changed something
 	refusals  map[string]error // by operation: why it was refused, or nil once it has succeeded
 	// nullHints has an entry for each expression of a hint that was evaluated. It is nil once the hint had a value.
 	nullHints map[*expression]error
@@ -134,6 +134,7 @@ func (s *store) attempt(ctx context.Context, n *node, number int, patience time.
 	if err := t.administer(ctx, s.setup, nil); err != nil {
 		return err
 	}
+	t.wrote = s.setup != nil
 	if err := t.performAll(ctx); err != nil {
 		return err
 	}

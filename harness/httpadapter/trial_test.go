@@ -73,6 +73,22 @@ func TestTrialLetsStoresThrough(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
+	// The effect of the setup may lag too.
+	var sinceSetup atomic.Int64
+	ready := newRegisters()
+	slowSetup := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if strings.HasPrefix(r.URL.Path, "/tables/") {
+			sinceSetup.Store(0)
+		} else if sinceSetup.Add(1) < 3 {
+			w.WriteHeader(400)
+		} else {
+			ready.ServeHTTP(w, r)
+		}
+	}))
+	const setup = "  setup: {request: 'PUT /tables/{prefix}', responses: {200: ok}}"
+	if _, err := create(example+setup, disposable, slowSetup...); err != nil {
+		t.Error(err)
+	}
 	_, err := create(example+"  trial: 1ms", disposable, serve(t, replying(503, "starting"))...)
 	if err == nil || errors.Is(err, adapter.ErrPermanent) {
 		t.Errorf("the harness must try again at a store that is not ready, but got: %v", err)

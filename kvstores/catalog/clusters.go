@@ -5,6 +5,7 @@ package catalog
 
 import (
 	"embed"
+	"slices"
 	"strings"
 )
 
@@ -18,6 +19,7 @@ func ClusterNames() []string {
 	for _, entry := range entries {
 		names = append(names, strings.TrimSuffix(entry.Name(), ".yaml"))
 	}
+	slices.Sort(names) // the extension would put etcd-http before etcd
 	return names
 }
 
