@@ -274,9 +274,11 @@ func leaseOps(fenced bool) []decode.Operation[leaseIn, history.Value] {
 		acquire.Returns = grantedToken.Then(func(token history.Value) history.Value { return replaceNull(token, history.False) })
 		acquire.Asks = decode.NoQuestion // a grant has a token, so null is always a refusal
 	}
-	// Only true says that the caller still held the lease. A release that is merely acknowledged has the output Absent.
+	// Only a bare yes, such as true, says that the caller still held the lease. A release that is merely acknowledged
+	// has the output Absent.
 	acknowledged := decode.Custom("", func(r decode.Recorded) (history.Value, bool) {
-		return history.Null, r.Out != history.True && r.Acknowledges()
+		saysYes := r.Out == history.True || r.Out != r.In && history.WordOf(r.Out) == history.WordYes
+		return history.Null, r.Acknowledges() && !saysYes
 	})
 	release := tokenOp("release", releaseToken, decode.OneOf(acknowledged, held).Called(answer.Form()).
 		Noting("whether the caller still held it; optional"), "unlock")

@@ -51,6 +51,13 @@ func TestRefusedRelease(t *testing.T) {
 	})
 }
 
+func TestReleaseOfALeaseAnswersYes(t *testing.T) {
+	expectNative(t, "", [][3]string{
+		{"lease:ttl=5s", `a release k - "yes"`, "violation"},
+		{"lease:ttl=5s", `a acquire k - -; a release k - "yes"; a release k - "OK"`, "consistent"},
+	})
+}
+
 func TestNumbersInTablesCanBeAppendedTo(t *testing.T) {
 	for _, row := range [][3]string{
 		{"", `a put k 10 -; a append k "a" -; a get k - "10a"`, "consistent"},
@@ -79,6 +86,7 @@ func TestShapesOfStreamsAndWatches(t *testing.T) {
 		{"watch", `a txn - {"success":` + put + `} {"revision":2}; ` + event, "consistent"},
 		{"watch", `a txn - {"compare":[{"key":"k","version":1}],"then":` + put + `} {"succeeded":"False","revision":2}; ` + event, "violation"},
 		{"watch", `a delete - {"key":"a","range_end":"z"} 2`, "one delete for each key"},
+		{"watch", `a delete - {"kee":"a"} 2`, "since the operation has no key"},
 		{"watch", `w watch - {"key":"k","revision":2,"resourceVersion":1} []`, "revision or resourceVersion"},
 	})
 }

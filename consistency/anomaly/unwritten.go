@@ -191,7 +191,13 @@ func (s *story) advise(value history.Value) {
 		s.doubt = "Is a write missing from the recording, or did the store start with data (--init)?"
 	}
 	if r := e.registers; r != nil && e.c.About != nil && e.c.About.Header.InitialUnknown && len(e.latestBefore(x, e.isUpdate)) == 0 {
-		s.doubt = "An earlier result shows that the initial value was " + Clip(spec.DescribeState(r.machine, r.machine.Init(e.v.Key[x])), quoted) + "."
+		witness := "Another"
+		isEarlierResult := func(y int32) bool { return e.v.Key[y] == e.v.Key[x] && r.finds[y] >= 0 && e.v.Ret[y] < e.v.Ret[x] }
+		if slices.ContainsFunc(e.pool, isEarlierResult) {
+			witness = "An earlier"
+		}
+		s.doubt = witness + " result shows that the initial value was " +
+			Clip(spec.DescribeState(r.machine, r.machine.Init(e.v.Key[x])), quoted) + "."
 	}
 }
 

@@ -6,6 +6,7 @@ package anomaly
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/internal/traits"
@@ -17,6 +18,9 @@ func (sc *scope) offers(w int32, value history.Value) bool {
 		return false
 	}
 	in := sc.input(w)
+	if strings.HasSuffix(strings.ToLower(sc.v.FName[sc.v.F[w]]), "ttl") { // a put that also takes a time to live
+		return in.Get("value") == value
+	}
 	if !sc.is(w, "cas") {
 		return in == value
 	}

@@ -1,8 +1,8 @@
 package proof
 
-// This file verifies the proofs of sets that an earlier release wrote. It took a word such as "yes", in answer to an add
-// or a remove, for a mere acknowledgement. Today such a word may say that the set changed. The answer is part of the
-// digest, so these proofs fit the history only as it was read then.
+// This file verifies the proofs of sets and leases that an earlier release wrote. It took a word such as "yes", in answer
+// to an add, a remove or a release, for a mere acknowledgement. Today such a word may say that the set changed, or that
+// the lease was still held. The answer is part of the digest, so these proofs fit the history only as it was read then.
 
 import (
 	"context"
@@ -33,7 +33,7 @@ func (v *verifier) checkAsReadEarlier(ctx context.Context, path string, refusal 
 	if err != nil || r.Answer != verify.Accepted {
 		return refusal, nil
 	}
-	r.Notes = append(r.Notes, "the proof is from a release that ignored words such as yes in the answers of add and remove")
+	r.Notes = append(r.Notes, "the proof is from a release that ignored words such as yes in some answers")
 	if v.proof.Verdict == spec.Violation.String() {
 		return r, nil // further answers cannot undo a violation
 	}
@@ -64,23 +64,26 @@ func (v *verifier) checkAsReadEarlier(ctx context.Context, path string, refusal 
 	return r, nil
 }
 
-// withoutWordsOfChange returns a copy of h in which no add or remove of a set answers a word for success. It returns
-// nil if none did, or if neither the model e nor a part of it is a set.
-func withoutWordsOfChange(h *history.Raw, e models.Entry) *history.Raw {
+// changingOps returns all names of the operations of the model e whose answers were read differently.
+func changingOps(e models.Entry) (names []string) {
 	for _, rule := range e.Rules {
-		if rule.Model.Traits.Family == traits.Set {
-			e = rule.Model
-		}
+		names = append(names, changingOps(rule.Model)...)
 	}
-	// The value of a Jepsen completion is an element, and no such word.
-	if e.Traits.Family != traits.Set || h.Header.Completions != "" {
-		return nil
-	}
-	var changes []string
 	for _, op := range e.Ops {
-		if op.F == "add" || op.F == "remove" {
-			changes = slices.Concat(changes, []string{op.F}, op.Aliases)
+		if op.F == "release" || e.Traits.Family == traits.Set && (op.F == "add" || op.F == "remove") {
+			names = slices.Concat(names, []string{op.F}, op.Aliases)
 		}
+	}
+	return names
+}
+
+// withoutWordsOfChange returns a copy of h in which none of the changingOps of the model e answers a word for success.
+// It returns nil if none did.
+func withoutWordsOfChange(h *history.Raw, e models.Entry) *history.Raw {
+	changes := changingOps(e)
+	// The value of a Jepsen completion is an element, and no such word.
+	if changes == nil || h.Header.Completions != "" {
+		return nil
 	}
 	earlier := history.NewRaw(h.Len())
 	earlier.About = h.About

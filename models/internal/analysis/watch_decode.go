@@ -112,6 +112,8 @@ func (w *watches) putOrDelete(i int, f string) error {
 	case w.h.Key(i) == "" && nameOfObject(in).name != "":
 		return w.change(w.ledger(w.objectKey(nameOfObject(in))), f, observation{op: i, offset: revision, value: in},
 			out, true)
+	case w.h.Key(i) == "" && f == "delete" && (decode.HasFields(in) || in.Kind() == history.KindArray):
+		return w.malformed(i, "{key} as input, since the operation has no key", in)
 	}
 	return w.change(w.ledger(w.keyOf(i)), f, observation{op: i, offset: revision, value: in}, out, true)
 }

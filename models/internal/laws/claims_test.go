@@ -1,6 +1,7 @@
 package laws
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -70,7 +71,7 @@ var orderClaims = []*claim{
 	says(`The history passes with --init '?WORD'?\. `, func(r *reading, m meanings) bool {
 		o := pinyon.Options{Level: r.level, InitUnknown: m.word[0] == "unknown"}
 		o.Init, _ = history.ParseValue(m.word[0])
-		again, err := checkText(r.h.String(), o)
+		again, err := checkText(cmp.Or(r.text, r.h.String()), o)
 		return err == nil && again.Kind == pinyon.Consistent
 	}),
 }
@@ -129,7 +130,13 @@ func mayWrite(o op, value string) bool { return writes(o) == value && o.Outcome 
 var valueClaims = []*claim{
 	says(`Nobody wrote VALUE(?: to this key)?, yet OP saw it`, func(r *reading, m meanings) bool {
 		x, value := m.op[0], m.word[0]
-		return strings.Contains(x.In+x.result(), value) && r.onKey(x, func(o op) bool { return mayWrite(o, value) }) == 0
+		// A delete that found nothing saw null, and so did not write it.
+		isWriter := func(o op) bool { return mayWrite(o, value) && (value != "null" || sees(o) != "null") }
+		return (strings.Contains(x.In+x.result(), value) || sees(x) == value) && r.onKey(x, isWriter) == 0
+	}),
+	says(`^An earlier result shows that the initial value was VALUE\.`, func(r *reading, m meanings) bool {
+		x := r.culprit()
+		return r.onKey(x, func(o op) bool { return o.ok() && o.Return < x.Return }) > 0
 	}),
 	says(`OP (?:returned .*before|before) OP(?: was called)?, and nobody wrote VALUE(?: to this key)? earlier`, func(r *reading, m meanings) bool {
 		x, value := m.op[0], m.word[0]

@@ -74,7 +74,7 @@ func (x *trial) checkDistorted() *reading {
 	if err != nil || r.Kind != pinyon.Violation { // the model may refuse a result of the wrong type
 		return nil
 	}
-	return &reading{trial: x, h: h, level: level, r: r, Anomaly: r.Report.Anomaly(r.Report.FirstViolation())}
+	return &reading{trial: x, h: h, text: text, level: level, r: r, Anomaly: r.Report.Anomaly(r.Report.FirstViolation())}
 }
 
 // asInt returns the integer in a text, or 0 if it is none.
@@ -106,7 +106,7 @@ var distortionClaims = []*claim{
 		x, value := m.op[0], m.word[0]
 		return r.r.Report.Subject.Transactional || !slices.ContainsFunc(r.all(), func(o op) bool {
 			isRefused := o.ok() && o.Key == x.Key && o.id != x.id && !x.before(o) && offered(o) == value
-			return isRefused || value != "null" && mayWrite(o, value) && o.F != "put-with-ttl"
+			return isRefused || value != "null" && mayWrite(o, value)
 		})
 	}),
 	says(`OP answered that it changed nothing, yet OP saw VALUE, which nobody else wrote`, func(r *reading, m meanings) bool {

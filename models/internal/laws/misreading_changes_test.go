@@ -258,12 +258,15 @@ func (l *layout) changesOfLists(path string, p *position) (all []*change) {
 	holdsStoredValues := elements != nil && elements.isOpaque && (len(p.lengths) > 1 || p.lengths[1])
 	if (len(p.lengths) > 0 || p.isObject) && !holdsStoredValues {
 		all = append(all, l.at(path, "wrap in a list", func(v any) (any, bool) {
-			_, isList := v.([]any)
+			list, isList := v.([]any)
 			_, isObject := v.(map[string]any)
-			return []any{v}, isList || isObject
+			// A listing of two names would become a listing of one key with its value, which is another history.
+			becomesRow := (path == "list out" || path == "scan out") && len(list) == 2 && l.names[fmt.Sprint(list[0])]
+			return []any{v}, isList && !becomesRow || isObject
 		}))
 	}
-	if p.lengths[1] {
+	// A list of events says that its last revision is complete, and a single event does not. These are two histories.
+	if p.lengths[1] && path != "events out" {
 		all = append(all, l.at(path, "unwrap a list of one", func(v any) (any, bool) {
 			if list, _ := v.([]any); len(list) == 1 {
 				return list[0], true

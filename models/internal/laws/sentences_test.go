@@ -74,6 +74,7 @@ type reading struct {
 	level string
 	r     *pinyon.Result
 	about string // what is being checked
+	text  string // the file that was checked, if it differs from h
 }
 
 func (r *reading) must(holds bool) {
