@@ -94,6 +94,9 @@ func readTokens(p Problem) (*reader, error) {
 				return nil, fmt.Errorf("%w; the result of a %s was not recorded", ErrModel, v.FName[v.F[x]])
 			}
 		case v.Read[x] && tokens.Observes(x):
+			if f := v.FName[v.F[x]]; !history.IsConditional(f) { // such as a test for a key, which need not have failed
+				return nil, fmt.Errorf("%w; %s does not say which value it saw", ErrModel, f)
+			}
 			return nil, fmt.Errorf("%w; a failed %s does not say what it saw (--fail-cas drop ignores it)", ErrModel, v.FName[v.F[x]])
 		case idle:
 			r.demand[x] = -1
