@@ -57,6 +57,7 @@ func decodeHeader(text []byte) (s Schedule, err error) {
 		{"pinyon", true, into(&what)}, {"version", true, into(&s.Version)}, {"profile", true, into(&s.Profile)},
 		{"seed", true, into(&s.Seed)}, {"duration", true, intoSpan(&s.Duration)},
 		{"nodes", true, intoList(&s.Topology.Nodes, into)}, {"clients", false, intoList(&s.Topology.Clients, intoClient)},
+		{"services", false, intoList(&s.Topology.Services, intoService)},
 	})
 	switch {
 	case err != nil:
@@ -71,6 +72,15 @@ func decodeHeader(text []byte) (s Schedule, err error) {
 func intoClient(c *Client) func([]byte) error {
 	return func(text []byte) error {
 		return object(text, []field{{"name", true, into(&c.Name)}, {"node", true, into(&c.Node)}})
+	}
+}
+
+// intoService reads a service of the header.
+func intoService(s *Service) func([]byte) error {
+	return func(text []byte) error {
+		return object(text, []field{
+			{"name", true, into(&s.Name)}, {"nodes", true, intoList(&s.Nodes, into)}, {"spared", false, into(&s.Spared)},
+		})
 	}
 }
 

@@ -37,7 +37,8 @@
 //	Link      the connections that a node or client (From) opens to a node (To). In a schedule,
 //	          Every ("*") at either end stands for all other nodes.
 //	Rule      what a link does to one direction; its Kind is Pass if there is no fault
-//	Topology  the names of the nodes and the clients
+//	Topology  the names of the nodes, the clients and the services
+//	Service   a further group of nodes beside those of the store, such as a coordinator
 //	Step      one fault of some Kind, which begins At a time and lasts For one
 //	Schedule  the steps of a run, after a header: the version of its format, its profile, seed,
 //	          topology and duration

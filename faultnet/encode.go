@@ -18,6 +18,14 @@ type headerLine struct {
 	Duration span         `json:"duration"`
 	Nodes    []string     `json:"nodes"`
 	Clients  []clientLine `json:"clients,omitempty"`
+
+	Services []serviceLine `json:"services,omitempty"`
+}
+
+type serviceLine struct {
+	Name   string   `json:"name"`
+	Nodes  []string `json:"nodes"`
+	Spared bool     `json:"spared,omitempty"`
 }
 
 type clientLine struct {
@@ -79,6 +87,9 @@ func Encode(w io.Writer, s Schedule) error {
 	out.SetEscapeHTML(false) // a link's text holds >
 	header := headerLine{Pinyon: magic, Version: s.Version, Profile: s.Profile, Seed: s.Seed, Duration: span(s.Duration), Nodes: s.Topology.Nodes}
 	header.Clients = mapped(s.Topology.Clients, func(c Client) clientLine { return clientLine(c) })
+	header.Services = mapped(s.Topology.Services, func(s Service) serviceLine {
+		return serviceLine{Name: s.Name, Nodes: s.Nodes, Spared: s.Spared}
+	})
 	err := out.Encode(header)
 	for _, step := range s.Steps {
 		t := step.Trigger

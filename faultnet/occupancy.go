@@ -44,8 +44,11 @@ func (o *occupancy) places(step Step) []place {
 		return nil // an action leaves nothing to take back, and a fault in the middle of one is a good test
 	}
 	any := func(name string) []string {
-		if name == Leader || name == Every {
+		switch name {
+		case Leader:
 			return o.t.Nodes
+		case Every:
+			return o.t.AllNodes()
 		}
 		return []string{name}
 	}
@@ -59,7 +62,7 @@ func (o *occupancy) places(step Step) []place {
 		for _, from := range any(l.From) {
 			for _, to := range any(l.To) {
 				for _, side := range step.Way.sides() {
-					if from != to {
+					if o.t.linked(from, to) {
 						all = append(all, place{Link{from, to}, side})
 					}
 				}

@@ -114,7 +114,7 @@ func (p *planner) cut(at, length time.Duration, kind Kind, a, b []string) {
 // around lists the links from and to a node, or the leader.
 func around(node string) []Link { return []Link{{node, Every}, {Every, node}} }
 
-// anyNode returns a node by chance.
+// anyNode returns a node of the store by chance. See anyTarget for faults that suit a service too.
 func (p *planner) anyNode() string { return p.t.Nodes[p.dice.below(len(p.t.Nodes))] }
 
 // victim returns the leader every other time, otherwise any node.
@@ -122,7 +122,7 @@ func (p *planner) victim() string {
 	if p.dice.below(2) == 0 {
 		return Leader
 	}
-	return p.anyNode()
+	return p.anyTarget()
 }
 
 func (p *planner) halves()        { p.fill(steady, p.halve) }
@@ -139,12 +139,12 @@ func (p *planner) kill()          { p.fill(steady, p.slay) }
 func (p *planner) killAll()       { p.fill(outage, p.slayAll) }
 
 func (p *planner) halve(at, length time.Duration) {
-	s := p.dice.shuffled(p.t.Nodes)
-	p.cut(at, length, Drop, s[:len(s)/2], s[len(s)/2:])
+	half := p.smallerHalf()
+	p.cut(at, length, Drop, half, p.t.nodesExcept(half))
 }
 
 func (p *planner) isolate(at, length time.Duration) {
-	p.links(at, length, Drop, Both, around(p.anyNode()))
+	p.links(at, length, Drop, Both, around(p.anyTarget()))
 }
 
 func (p *planner) dethrone(at, length time.Duration) {
@@ -156,7 +156,7 @@ func (p *planner) dethrone(at, length time.Duration) {
 // other; there one of the three pairs is cut, and {a,b}, {a,b,c}, {b,c} are
 // three majorities.
 func (p *planner) ring(at, length time.Duration) {
-	s := p.dice.shuffled(p.t.Nodes)
+	s := p.dice.shuffled(p.group(3))
 	n := len(s)
 	reach := (n/2 + 1) / 2 // 2*reach+1 >= n/2+1
 	var links []Link
@@ -176,7 +176,7 @@ func (p *planner) ring(at, length time.Duration) {
 }
 
 func (p *planner) span(at, length time.Duration) {
-	s := p.dice.shuffled(p.t.Nodes)
+	s := p.dice.shuffled(p.group(3))
 	rest := s[1:] // s[0] is the bridge
 	p.cut(at, length, Drop, rest[:len(rest)/2], rest[len(rest)/2:])
 }
@@ -184,10 +184,11 @@ func (p *planner) span(at, length time.Duration) {
 // deafen loses what some nodes send to the others: on the connections that they
 // open, and on those that the others open to them.
 func (p *planner) deafen(at, length time.Duration) {
-	s := p.dice.shuffled(p.t.Nodes)
-	k := 1 + p.dice.below(len(s)-1)
-	p.links(at, length, Drop, Forward, across(s[:k], s[k:]))
-	p.links(at, length, Drop, Backward, across(s[k:], s[:k]))
+	s := p.dice.shuffled(p.group(1))
+	unheard := s[:1+p.dice.below(max(1, len(s)-1))]
+	others := p.t.nodesExcept(unheard)
+	p.links(at, length, Drop, Forward, across(unheard, others))
+	p.links(at, length, Drop, Backward, across(others, unheard))
 }
 
 // flake troubles one to three links between nodes, or one of a client.
@@ -219,12 +220,12 @@ func (p *planner) flake(at, length time.Duration) {
 // turnAway refuses dials to a node, or from it, or for a moment of a client.
 func (p *planner) turnAway(at, length time.Duration) {
 	clients := p.t.ClientLinks()
-	node := p.anyNode()
+	node := p.anyTarget()
 	switch way := p.dice.below(3); {
-	case len(clients) > 0 && (way == 2 || len(p.t.Nodes) == 1):
+	case len(clients) > 0 && (way == 2 || !p.t.hasPeers()):
 		l := clients[p.dice.below(len(clients))]
 		p.links(at, min(length, p.share(50)), Refuse, Both, []Link{l})
-	case len(p.t.Nodes) == 1:
+	case !p.t.hasPeers():
 	case way == 0:
 		p.links(at, length, Refuse, Both, []Link{{node, Every}})
 	default:
@@ -238,29 +239,30 @@ func (p *planner) stop(at, length time.Duration) {
 
 // slay kills any node, the leader, or (one time in four) a majority at once.
 func (p *planner) slay(at, length time.Duration) {
-	n := len(p.t.Nodes)
+	group := p.group(1)
+	n := len(group)
 	switch k := p.dice.below(4); {
 	case k == 0 && n > 2:
-		p.nodes(at, length, Kill, p.dice.shuffled(p.t.Nodes)[:n/2+1]...)
+		p.nodes(at, length, Kill, p.dice.shuffled(group)[:n/2+1]...)
 	case k == 1:
 		p.nodes(at, length, Kill, Leader)
 	default:
-		p.nodes(at, length, Kill, p.anyNode())
+		p.nodes(at, length, Kill, oneOf(p.dice, group...))
 	}
 }
 
 // slayAll kills all nodes: whatever none of them had on its disk is gone.
 func (p *planner) slayAll(at, length time.Duration) {
-	p.nodes(at, length, Kill, slices.Clone(p.t.Nodes)...)
+	p.nodes(at, length, Kill, p.t.targets()...)
 }
 
 // power alternates between all nodes and one. It starts with all, so that even
 // the shortest run has a failure that replication cannot hide.
 func (p *planner) power() {
 	p.fill(outage, func(at, length time.Duration) {
-		nodes := slices.Clone(p.t.Nodes)
+		nodes := p.t.targets()
 		if len(p.steps)%2 == 1 {
-			nodes = []string{p.anyNode()}
+			nodes = []string{p.anyTarget()}
 		}
 		p.nodes(at, length, Power, nodes...)
 	})
@@ -269,7 +271,8 @@ func (p *planner) power() {
 // slowOne delays a node's requests long enough for it to retry them, but loses none.
 func (p *planner) slowOne() {
 	p.fill(steady, func(at, length time.Duration) {
-		p.add(Step{At: at, For: length, Kind: Delay, Way: Forward, Links: []Link{{p.anyNode(), Every}}, Delay: p.dice.between(150*ms, 300*ms, ms)})
+		node := oneOf(p.dice, p.group(2)...) // a service of one node may never send a request
+		p.add(Step{At: at, For: length, Kind: Delay, Way: Forward, Links: []Link{{node, Every}}, Delay: p.dice.between(150*ms, 300*ms, ms)})
 	})
 }
 
@@ -284,7 +287,7 @@ func (p *planner) leaderClock() {
 
 // hammer cuts off the same node again and again.
 func (p *planner) hammer() {
-	node := p.anyNode()
+	node := p.anyTarget()
 	p.fill(brief, func(at, length time.Duration) {
 		p.links(at, length, Drop, Both, around(node))
 	})
@@ -296,7 +299,7 @@ func (p *planner) clock() {
 	turn := p.dice.below(2)
 	p.fill(steady, func(at, length time.Duration) {
 		node := p.skew(at, length)
-		if turn++; turn%2 == 0 && len(p.t.Nodes) > 1 {
+		if turn++; turn%2 == 0 && p.t.hasPeers() {
 			spare := max(length-p.failover, min(length, p.share(50)))
 			p.links(at+(spare/5).Truncate(ms), length-spare+(spare*3/5).Truncate(ms), Drop, Both, around(node))
 		}
@@ -340,22 +343,25 @@ func (p *planner) linkFaults() []func(at, length time.Duration) {
 		return func(at, length time.Duration) { fault(at, min(length, p.share(50))) }
 	}
 	faults := []func(at, length time.Duration){short(p.flake), short(p.flake), p.turnAway}
-	if len(p.t.Nodes) > 1 {
+	if p.t.hasPeers() {
 		faults = append(faults, p.halve, p.isolate, p.dethrone, p.deafen, p.choke, p.sever)
 	}
 	if len(p.t.Nodes) > 2 {
 		faults = append(faults, p.ring, p.span)
+	}
+	if len(p.t.Services) > 0 {
+		faults = append(faults, p.cutLeaderFromService)
 	}
 	return faults
 }
 
 // choke makes all links of a node slow.
 func (p *planner) choke(at, length time.Duration) {
-	p.links(at, length, Throttle, Both, around(p.anyNode()))
+	p.links(at, length, Throttle, Both, around(p.anyTarget()))
 	p.steps[len(p.steps)-1].BytesPerSecond = int64(1+p.dice.below(64)) << 10
 }
 
 // sever cuts off a node loudly: its connections are reset, or stall.
 func (p *planner) sever(at, length time.Duration) {
-	p.links(at, length, []Kind{Reset, Stall}[p.dice.below(2)], Both, around(p.anyNode()))
+	p.links(at, length, []Kind{Reset, Stall}[p.dice.below(2)], Both, around(p.anyTarget()))
 }

@@ -15,7 +15,7 @@ func (p *planner) disturbPackets(kind Kind) {
 	p.fill(steady, func(at, length time.Duration) {
 		step := Step{At: at, For: length, Kind: kind, Links: []Link{{From: Every, To: Every}}}
 		if p.dice.below(2) == 0 {
-			node := p.anyNode()
+			node := p.anyTarget()
 			step.Links = []Link{{From: Every, To: node}, {From: node, To: Every}}
 		}
 		percent := 10 + 5*p.dice.below(5) // 10 to 30: enough to hurt, while TCP still gets through

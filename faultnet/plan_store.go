@@ -17,6 +17,7 @@ type storeProfile struct {
 	Profile
 	minNodes                   int
 	needsActions, needsMoments bool
+	needsServices              bool
 	plan                       func(*planner)
 }
 
@@ -72,6 +73,14 @@ var storeProfiles = slices.Concat([]storeProfile{
 			Doc:  "make a node's clock run fast or slow; half of the time, also isolate the node",
 		},
 		plan: (*planner).drift,
+	},
+	{
+		Profile: Profile{
+			Name: "cut-service",
+			Doc:  "cut the leader off from one service, while it still reaches all other nodes",
+		},
+		needsServices: true,
+		plan:          (*planner).cutService,
 	},
 	// Request.planSwarm plans this one, from the other profiles.
 	{Profile: Profile{Name: Swarm, Doc: "let each seed choose a few of the faults that the store claims to survive"}},
@@ -147,15 +156,19 @@ func profileNamed(name string) storeProfile {
 
 // suits returns why the profile cannot be planned for a store, or nil.
 func (p storeProfile) suits(store Store, t Topology) error {
+	// A profile that asks for two nodes needs only a link, whose other end may be a service.
+	tooFew := len(t.Nodes) < p.minNodes && !(p.minNodes == 2 && t.hasPeers())
 	switch {
-	case len(t.Nodes) == 1 && p.minNodes > 1:
+	case tooFew && len(t.Nodes) == 1:
 		return fmt.Errorf("1 node; expected at least %d", p.minNodes)
-	case len(t.Nodes) < p.minNodes:
+	case tooFew:
 		return fmt.Errorf("%d nodes; expected at least %d", len(t.Nodes), p.minNodes)
 	case p.needsActions && len(store.Actions) == 0:
 		return fmt.Errorf("%w actions", ErrNeedsStore)
 	case p.needsMoments && len(store.Moments) == 0:
 		return fmt.Errorf("%w moments in its log", ErrNeedsStore)
+	case p.needsServices && len(t.Services) == 0:
+		return fmt.Errorf("%w services", ErrNeedsStore)
 	}
 	return nil
 }
@@ -232,7 +245,7 @@ func (p *planner) drift() {
 		drift := oneOf(p.dice, -0.9, -0.5, -0.1, 0.1, 1, 3)
 		p.add(Step{At: at, For: length, Kind: Clock, Nodes: []string{node}, Drift: drift})
 		turn++
-		if turn%2 == 0 && len(p.t.Nodes) > 1 {
+		if turn%2 == 0 && p.t.hasPeers() {
 			p.links(at+percent(length, 10), percent(length, 85), Drop, Both, around(node))
 		}
 	})
@@ -382,7 +395,7 @@ func (p *planner) lag() {
 // trigger actions or a kill. Harm from those may show only after a restart, with which the episode ends.
 func (p *planner) lagOnce(at, length time.Duration) {
 	nodes := p.dice.shuffled(p.t.Nodes)
-	behind, other := nodes[0], nodes[1]
+	behind, other := nodes[0], nodes[1%len(nodes)] // a single node can still fall behind a service
 	p.links(at, percent(length, 45), Drop, Both, around(behind))
 	// Most episodes go without, since a compaction also ends the watches that would have seen the node catch up.
 	if p.dice.below(3) == 0 {

@@ -11,29 +11,31 @@ import (
 
 // Leader and Every are names that only schedules know; no node or client may
 // have them. Leader stands for the node that leads when a step begins. Every, in
-// a link, stands for all other nodes: "leader>*" are the links that the leader
+// a link, stands for all other nodes, including those of services: "leader>*" are the links that the leader
 // dials, "*>n2" those that lead to n2, "*>*" all between nodes.
 const (
 	Leader = "leader"
 	Every  = "*"
 )
 
-// Topology says who there is: the nodes of a store, and the clients, each of
-// which dials one node.
+// Topology says who there is: the nodes of a store, the clients, each of
+// which dials one node, and any services.
 type Topology struct {
-	Nodes   []string
-	Clients []Client
+	Nodes    []string
+	Clients  []Client
+	Services []Service
 }
 
 // Client is a client and the node that it dials.
 type Client struct{ Name, Node string }
 
-// Peers returns the links between nodes, in the order of Nodes.
+// Peers returns the links between nodes, in the order of AllNodes. There are none between spared nodes.
 func (t Topology) Peers() []Link {
 	var links []Link
-	for _, from := range t.Nodes {
-		for _, to := range t.Nodes {
-			if from != to {
+	all := t.AllNodes()
+	for _, from := range all {
+		for _, to := range all {
+			if t.linked(from, to) {
 				links = append(links, Link{from, to})
 			}
 		}
@@ -52,11 +54,15 @@ func (t Topology) check() error {
 	if len(t.Nodes) == 0 {
 		return fmt.Errorf("topology has no nodes; expected at least one")
 	}
-	names := slices.Clone(t.Nodes)
+	if err := t.checkServices(); err != nil {
+		return err
+	}
+	nodes := t.AllNodes()
+	names := slices.Clone(nodes)
 	for _, c := range t.Clients {
 		names = append(names, c.Name)
-		if !slices.Contains(t.Nodes, c.Node) {
-			return fmt.Errorf("client %q dials %q; expected one of the nodes %q", c.Name, c.Node, t.Nodes)
+		if !slices.Contains(nodes, c.Node) {
+			return fmt.Errorf("client %q dials %q; expected one of the nodes %q", c.Name, c.Node, nodes)
 		}
 	}
 	seen := map[string]bool{Leader: true, Every: true}
@@ -130,7 +136,7 @@ func (s Step) Resolve(t Topology, leader string) Step {
 	stands := func(name string) []string {
 		switch {
 		case name == Every:
-			return t.Nodes
+			return t.AllNodes()
 		case name != Leader:
 			return []string{name}
 		case slices.Contains(t.Nodes, leader):
@@ -148,7 +154,7 @@ func (s Step) Resolve(t Topology, leader string) Step {
 	for _, l := range s.Links {
 		for _, from := range stands(l.From) {
 			for _, to := range stands(l.To) {
-				if from != to {
+				if t.linked(from, to) {
 					links = appendNew(links, Link{from, to})
 				}
 			}
@@ -297,8 +303,17 @@ func (s Schedule) checkNodes(step Step) error {
 		return fmt.Errorf("%s: offset %v; expected a nonzero offset, with clock only", step.Kind, step.Offset)
 	}
 	for i, name := range step.Nodes {
-		if name != Leader && !slices.Contains(s.Topology.Nodes, name) {
-			return fmt.Errorf("%s: unknown node %q; expected %s or one of %q", step.Kind, name, Leader, s.Topology.Nodes)
+		if name != Leader && !slices.Contains(s.Topology.AllNodes(), name) {
+			return fmt.Errorf("%s: unknown node %q; expected %s or one of %q", step.Kind, name, Leader,
+				s.Topology.targets())
+		}
+		switch service := s.Topology.ServiceOf(name); {
+		case service.Spared:
+			return fmt.Errorf("%s: %s belongs to the service %s, which takes no faults; expected %s or one of %q",
+				step.Kind, name, service.Name, Leader, s.Topology.targets())
+		case service.Name != "" && (step.Kind == Action || step.Kind == Replace || step.Kind == Upgrade):
+			return fmt.Errorf("%s: %s belongs to the service %s; expected %s or one of the store's nodes %q",
+				step.Kind, name, service.Name, Leader, s.Topology.Nodes)
 		}
 		if slices.Contains(step.Nodes[:i], name) {
 			return fmt.Errorf("%s: duplicate node %q; expected each once", step.Kind, name)
@@ -324,7 +339,11 @@ func (s Schedule) checkLinks(step Step) error {
 			return err
 		}
 		if !s.Topology.has(l) {
-			return fmt.Errorf("%s: unknown link %q; expected one between the nodes %q (also %s and %s), or from a client to its node", step.Kind, l, s.Topology.Nodes, Leader, Every)
+			return fmt.Errorf("%s: unknown link %q; expected one between the nodes %q (also %s and %s), or from a client to its node", step.Kind, l, s.Topology.AllNodes(), Leader, Every)
+		}
+		if l.From != l.To && !s.Topology.linked(l.From, l.To) {
+			return fmt.Errorf("%s: both ends of the link %q belong to services that take no faults; expected at most one",
+				step.Kind, l)
 		}
 		if slices.Contains(step.Links[:i], l) {
 			return fmt.Errorf("%s: duplicate link %q; expected each once", step.Kind, l)
@@ -336,7 +355,7 @@ func (s Schedule) checkLinks(step Step) error {
 // has tells whether l can stand in a step.
 func (t Topology) has(l Link) bool {
 	node := func(name string) bool {
-		return name == Leader || name == Every || slices.Contains(t.Nodes, name)
+		return name == Leader || name == Every || slices.Contains(t.AllNodes(), name)
 	}
 	return node(l.From) && node(l.To) || slices.Contains(t.Clients, Client{l.From, l.To})
 }

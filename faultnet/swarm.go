@@ -54,6 +54,7 @@ func groupCandidates(definitions []faultkind.Definition) [][]candidate {
 			originalCandidates(3, []Kind{Drop}, "halves", "isolate-one", "isolate-leader", "majority-ring", "bridge",
 				"one-way", "hammer", "hammer-leader"),
 			originalCandidates(3, []Kind{Delay}, "flaky", "slow-one"),
+			[]candidate{{name: "cut-service", percent: 9, needs: []Kind{Drop}}},
 		),
 		faultkind.NodeGroup:     originalCandidates(9, []Kind{Kill}, "kill", "kill-all"),
 		faultkind.DamageGroup:   nil,

@@ -66,7 +66,7 @@ func (c *Config) newLoad(
 	}
 	claim := c.Target.Claim()
 	run := checks.Run{
-		Nodes:        cl.Topology.Nodes,
+		Nodes:        cl.Topology.Dialed(),
 		Cluster:      cl,
 		Clients:      l.Load,
 		Work:         l.Work,
@@ -100,7 +100,7 @@ func (c *Config) observe(cl *deployment, l *clients.Load) (*observer.Observer, e
 		return nil, err
 	}
 	settings := observer.Settings{
-		Nodes:       cl.Topology.Nodes,
+		Nodes:       cl.Topology.Dialed(),
 		PrimaryOnly: claim.PrimaryOnly,
 		Continuous:  c.Endless != nil,
 		Logs:        map[string]*nodelog.Log{},

@@ -9,13 +9,9 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"time"
 
 	"pinyon/harness/internal/clusterfile"
 )
-
-// defaultClusterStartup is how long the nodes of a cluster file may take to start, unless the file says otherwise.
-const defaultClusterStartup = time.Minute
 
 // ClusterFile is a cluster file that has been read and validated. ClusterTarget makes a Target of it.
 type ClusterFile struct{ parsed clusterfile.File }
@@ -41,9 +37,9 @@ func (f *ClusterFile) Level() string { return f.parsed.Claim.Level }
 // Options returns the adapter's options that the file sets. The caller may modify the result, which is never nil.
 func (f *ClusterFile) Options() map[string]string { return maps.Clone(f.parsed.Options) }
 
-// Scheme returns the scheme of the file's URL, which selects the adapter.
+// Scheme returns the scheme of the URL to which the clients connect, which selects the adapter.
 func (f *ClusterFile) Scheme() string {
-	scheme, _, _ := strings.Cut(f.parsed.URL, "://")
+	scheme, _, _ := strings.Cut(f.parsed.Dialed().URL, "://")
 	return strings.ToLower(scheme)
 }
 
@@ -55,12 +51,12 @@ func (f *ClusterFile) HasHTTPClient() bool { return f.parsed.HTTP != nil }
 // promise, but how the nodes behave is for the file alone to say.
 func (f *ClusterFile) overrideClaim(c Claim) Claim {
 	c.Name = f.parsed.Name
-	c.Nodes = cmp.Or(f.parsed.Claim.Nodes, 3)
-	c.Startup = cmp.Or(f.parsed.Claim.Startup, defaultClusterStartup)
+	c.Nodes = cmp.Or(f.parsed.Claim.Nodes, clusterfile.DefaultNodes)
+	c.Startup = cmp.Or(f.parsed.Claim.Startup, clusterfile.DefaultStartup)
 	c.Unprivileged = f.parsed.Claim.Unprivileged
 	c.AllowCrashes = f.parsed.Claim.AllowCrashes
 	c.Leaderless = f.parsed.Leader == ""
-	c.Recovers = f.parsed.Recover != ""
+	c.Recovers = f.parsed.Recovers()
 	// On a private network, faults reach the links whatever addresses the nodes use. The file's commands choose
 	// the ports, so the harness assigns no further ones.
 	c.Direct = false
@@ -124,9 +120,29 @@ func (f *ClusterFile) overrideOrigins(ofClaim map[string]string) map[string]stri
 
 // site returns the URLs of the given nodes. ipOf returns the address that stands for $PINYON_IP at a node.
 func (f *ClusterFile) site(nodes []string, ipOf func(node string) string) (Site, error) {
-	site, err := ParseSite(f.parsed.URLs(nodes, ipOf))
+	site, err := ParseSite(f.parsed.Dialed().URLs(nodes, ipOf))
 	// The variables may hold secrets, which the site's scrubber must hide.
-	site.env = f.parsed.Env
+	site.env = f.parsed.Dialed().Env
 	site.declared = f.parsed.Secrets
 	return site, err
+}
+
+// withAllSecrets adds to the clients' site the URLs and the variables of all groups of nodes. The result serves only
+// to hide secrets.
+func (f *ClusterFile) withAllSecrets(dialed Site) Site {
+	all := Site{urls: slices.Clone(dialed.urls), endpoints: slices.Clone(dialed.endpoints), declared: dialed.declared}
+	groups := []clusterfile.Group{f.parsed.Group}
+	for _, service := range f.parsed.Services {
+		groups = append(groups, service.Group)
+	}
+	for _, group := range groups {
+		all.env = append(all.env, group.Env...)
+		if group.URL != "" {
+			// Any address will do, and the URLs were validated when the file was read.
+			site, _ := ParseSite(group.URLs([]string{"n1"}, func(string) string { return "10.0.0.1" }))
+			all.urls = append(all.urls, site.urls...)
+			all.endpoints = append(all.endpoints, site.endpoints...)
+		}
+	}
+	return all
 }

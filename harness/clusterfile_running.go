@@ -38,7 +38,7 @@ func StartCluster(ctx context.Context, target Target, nodes int, dir string) (*R
 	config := Config{Target: target, Dir: dir}
 	// buildCluster prepares the network and the directories, and returns a cluster to close even after an error.
 	// Its target is the copy of ours that belongs to these nodes.
-	built, err := config.buildCluster(ctx, Topology(nodes, 0))
+	built, err := config.buildCluster(ctx, config.topology(nodes, 0))
 	if err == nil {
 		err = built.Start(ctx)
 	}
@@ -62,7 +62,7 @@ func (r *RunningCluster) Close() ([]report.Crash, error) {
 	// nil says that there was no interrupt, which would excuse the nodes that it stopped.
 	crashes, _ := r.target.cluster.Crashes(r.started, nil)
 	for i := range crashes {
-		crashes[i].Allowed = r.target.claim.AllowCrashes
+		crashes[i].Allowed = crashes[i].Allowed || r.target.claim.AllowCrashes
 	}
 	return crashes, r.target.cluster.Close()
 }

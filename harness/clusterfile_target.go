@@ -6,6 +6,7 @@ package harness
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/adapterproc"
@@ -45,8 +46,8 @@ func ClusterTarget(
 	// network: the empty placement is this machine as it is. The Site serves only to hide the environment's
 	// secrets.
 	config = d.file.parsed.AdapterConfig(config)
-	site := Site{env: file.parsed.Env}
-	start := adapterproc.SupervisedAt(process.Placement{}, file.parsed.Env)
+	site := Site{env: file.parsed.Dialed().Env}
+	start := adapterproc.SupervisedAt(process.Placement{}, file.parsed.Dialed().Env)
 	program, err := openProgram(ctx, adapterCommand, config, site.scrubber(), start)
 	if err != nil {
 		return nil, err
@@ -64,16 +65,15 @@ func (d *clusterFileTarget) moveTo(_ context.Context, c *cluster.Cluster, networ
 		claim: d.claim, cluster: c, network: network}
 	moved.Nodes = d.file.parsed.On(c, network)
 	var err error
-	moved.site, err = d.file.site(c.Topology.Nodes, moved.IPOf)
+	moved.site, err = d.file.site(moved.Dialed(), moved.IPOf)
 	moved.Options = d.config.Options
 	moved.Server = d.config.Server
-	moved.URLs = moved.site.nodes()
-	moved.Scrub = moved.site.scrubber()
+	moved.Scrub = d.file.withAllSecrets(moved.site).scrubber()
 	moved.Attach = func(ctx context.Context) (retry bool, err error) {
 		err = moved.attachAndCreate(ctx)
 		return !errors.Is(err, ErrWorkload) && !errors.Is(err, ErrOption) && !errors.Is(err, adapter.ErrPermanent), err
 	}
-	for _, id := range c.Topology.Nodes {
+	for _, id := range c.StartedNodes() {
 		c.Log(id).Scrub = moved.Scrub
 	}
 	return moved, err
@@ -82,9 +82,11 @@ func (d *clusterFileTarget) moveTo(_ context.Context, c *cluster.Cluster, networ
 // extendStore adds what the cluster knows only of a store from a cluster file.
 func (d *clusterFileTarget) extendStore(store *cluster.Store) {
 	store.Ready = d.CheckReady
+	store.FormGroup = d.FormGroup
+	store.Services = d.file.parsed.ServiceSettings()
 	store.Explain = d.StartAndExplain
 	store.StandIn = d.StandInForLeader
-	store.Secrets = d.site.secrets()
+	store.Secrets = d.file.withAllSecrets(d.site).secrets()
 	store.Scripted = true
 }
 
@@ -115,7 +117,7 @@ func (d *clusterFileTarget) attach(ctx context.Context, config adapter.Config) (
 	// The context of Bootstrap carries bare addresses, which would replace the URLs in the adapter's request.
 	ctx = cluster.ContextWithRoutes(ctx, "", nil)
 	// The adapter runs on the clients' host, with the file's environment variables.
-	start := adapterproc.SupervisedAt(cluster.PlaceClients(d.network), d.file.parsed.Env)
+	start := adapterproc.SupervisedAt(cluster.PlaceClients(d.network), d.file.parsed.Dialed().Env)
 	return attachWith(ctx, d.adapterCommand, d.file.parsed.AdapterConfig(config), d.site, start)
 }
 
@@ -123,16 +125,18 @@ func (d *clusterFileTarget) attach(ctx context.Context, config adapter.Config) (
 // its own for the nodes, by which the network applies the faults of that client's links.
 func (d *clusterFileTarget) Connect(ctx context.Context, name, _ string) (Client, error) {
 	ownNode, addresses := Routes(ctx)
-	nodes := d.cluster.Topology.Nodes
+	nodes := d.Dialed()
 	ipOf := func(node string) string { return clusterfile.IPIn(addresses[node][adapter.ClientPort]) }
 	site, err := d.file.site(nodes, ipOf)
 	if err != nil {
 		return nil, err
 	}
 	urls := map[string]map[string]string{}
-	for i, node := range nodes {
+	names := d.AdapterNames()
+	for i, node := range names {
 		urls[node] = map[string]string{adapter.ClientPort: site.nodes()[i].String()}
 	}
+	ownNode = names[slices.Index(nodes, ownNode)]
 	ctx = cluster.ContextWithRoutes(ctx, ownNode, urls)
 	return d.clients.Connect(ctx, name, urls[ownNode][adapter.ClientPort])
 }

@@ -95,8 +95,9 @@ func (c *Config) defaults() error {
 	switch {
 	case c.Nodes < 1 || c.Nodes > 99:
 		return fmt.Errorf("%d nodes: expected 1 to 99", c.Nodes)
-	case c.Clients < c.Nodes:
-		return fmt.Errorf("%d clients for %d nodes: every node needs at least one, so that both sides of a partition have clients", c.Clients, c.Nodes)
+	case c.Clients < c.nodesNeedingClients():
+		return fmt.Errorf("%d clients for %d nodes: every node needs at least one, so that both sides of a partition have clients",
+			c.Clients, c.nodesNeedingClients())
 	case c.Keys < 1 || c.Keys > 10000:
 		return fmt.Errorf("%d keys: expected 1 to 10,000", c.Keys)
 	case c.Values < 0 || c.Ops < 0 || c.Rate < 0 || c.Think < 0:
@@ -113,7 +114,7 @@ func (c *Config) defaults() error {
 func (c *Config) header(t faultnet.Topology, granularity int64) *history.Header {
 	claim := c.Target.Claim()
 	return &history.Header{Model: cmp.Or(c.Model, claim.Model), Level: cmp.Or(c.Level, claim.Level), Oracles: c.oracles(claim), Initial: claim.Initial, NilRead: claim.NilRead,
-		ClockError: history.ClockError{All: granularity}, Nodes: t.Nodes, Seed: history.Int(int64(c.Seed)),
+		ClockError: history.ClockError{All: granularity}, Nodes: t.Dialed(), Seed: history.Int(int64(c.Seed)),
 		Source: "pinyon run: " + claim.Name, Started: time.Now().UTC().Format(time.RFC3339)}
 }
 

@@ -71,6 +71,19 @@ func (c *Config) checkNetwork(s *faultnet.Schedule) error {
 	return c.location().Check(s)
 }
 
+// topology is Topology with the services of the run's target, if it has any.
+func (c *Config) topology(nodes, clients int) faultnet.Topology {
+	t := Topology(nodes, clients)
+	if target, ok := c.Target.(*clusterFileTarget); ok {
+		return target.file.parsed.AddServices(t)
+	}
+	return t
+}
+
+// nodesNeedingClients returns the number of the store's nodes, or of the service through which the clients connect if
+// that has more.
+func (c *Config) nodesNeedingClients() int { return max(c.Nodes, len(c.topology(1, 1).Dialed())) }
+
 // buildCluster prepares the nodes and their network, and starts no node. The caller must close the result, also
 // after an error.
 func (c *Config) buildCluster(ctx context.Context, topo faultnet.Topology) (d *deployment, err error) {

@@ -121,7 +121,7 @@ func (r *run) settle() error {
 // planFaults makes and saves the schedule. It refuses one that would test nothing.
 func (r *run) planFaults() (err error) {
 	c := r.config
-	r.plan, err = c.schedule(Topology(c.Nodes, c.Clients))
+	r.plan, err = c.schedule(c.topology(c.Nodes, c.Clients))
 	if err != nil {
 		return err
 	}
@@ -131,7 +131,7 @@ func (r *run) planFaults() (err error) {
 // startStore builds the cluster, and returns when the store can be used.
 func (r *run) startStore(ctx context.Context) (err error) {
 	c := r.config
-	topo := Topology(c.Nodes, c.Clients)
+	topo := c.topology(c.Nodes, c.Clients)
 	r.cluster, err = c.buildCluster(ctx, topo)
 	if err != nil {
 		return err
@@ -157,9 +157,9 @@ func (r *run) startStore(ctx context.Context) (err error) {
 func (r *run) prepareLoad(ctx context.Context) (err error) {
 	c := r.config
 	var readers []string
-	if len(r.plan.Steps) > 0 {
+	if len(r.plan.Steps) > 0 && r.cluster.Traits().OwnsNodes {
 		connect := connectTo(c.Target, r.cluster)
-		readers = checks.NodesThatServeReads(ctx, connect, c.newWorkload(), r.cluster.StartedNodes())
+		readers = checks.NodesThatServeReads(ctx, connect, c.newWorkload(), r.cluster.Topology.Dialed())
 	}
 	clock := runclock.New()
 	r.summary = &Summary{

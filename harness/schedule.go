@@ -30,7 +30,7 @@ func (c Config) FitDuration(d time.Duration) time.Duration {
 		return d // a fault that is alone always gets a turn
 	}
 	nodes := max(1, cmp.Or(c.Nodes, claim.Nodes, 3))
-	request := c.request(Topology(nodes, max(nodes, cmp.Or(c.Clients, 2*nodes))))
+	request := c.request(c.topology(nodes, max(nodes, cmp.Or(c.Clients, 2*nodes))))
 	request.Duration = d
 	for request.Duration < 24*time.Hour && len(request.Unplanned()) > 0 {
 		request.Duration = (request.Duration + request.Duration/8 + time.Second).Truncate(time.Second)
@@ -43,7 +43,7 @@ func (c Config) PlannedSchedule() (*faultnet.Schedule, error) {
 	if err := c.defaults(); err != nil {
 		return nil, err
 	}
-	return c.schedule(Topology(c.Nodes, c.Clients))
+	return c.schedule(c.topology(c.Nodes, c.Clients))
 }
 
 // asksFor reports whether a profile is among c.Faults.
@@ -97,11 +97,31 @@ func (c *Config) schedule(t faultnet.Topology) (*faultnet.Schedule, error) {
 	if c.Schedule == nil {
 		return c.planSchedule(t)
 	}
+	if planned, actual := describeServices(c.Schedule.Topology), describeServices(t); planned != actual {
+		return nil, fmt.Errorf("the schedule is for %s, but the run has %s", planned, actual)
+	}
 	if fmt.Sprint(c.Schedule.Topology) != fmt.Sprint(t) {
 		return nil, fmt.Errorf("the schedule is for %d nodes and %d clients, the run has %d and %d",
 			len(c.Schedule.Topology.Nodes), len(c.Schedule.Topology.Clients), len(t.Nodes), len(t.Clients))
 	}
 	return c.Schedule, c.abilities().Check(c.Schedule)
+}
+
+// describeServices words the services of a topology, as in "the service etcd (1 node, no faults)".
+func describeServices(t faultnet.Topology) string {
+	if len(t.Services) == 0 {
+		return "no services"
+	}
+	return phrase.And(phrase.Each(t.Services, func(s faultnet.Service) string {
+		details := phrase.Count(len(s.Nodes), "node")
+		if s.Spared {
+			details += ", no faults"
+		}
+		if slices.Equal(s.Nodes, t.Dialed()) {
+			details += ", with the clients connecting through it"
+		}
+		return fmt.Sprintf("the service %s (%s)", s.Name, details)
+	}))
 }
 
 // planSchedule returns a new schedule of c.Faults and c.Commands.

@@ -54,7 +54,7 @@ func (c Config) settle() (Config, []Setting) {
 	}
 	settleOne(s, "workload", "", claim.Workload, defaultWorkload)
 	c.Nodes = settleOne(s, "nodes", c.Nodes, claim.Nodes, 3)
-	clients := 2 * c.Nodes
+	clients := 2 * c.nodesNeedingClients()
 	if !c.location().Traits().OwnsNodes {
 		clients = max(attachedClients, clients)
 	}

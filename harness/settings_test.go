@@ -95,13 +95,13 @@ func TestEveryKeyOfAClusterFileHasAnEffect(t *testing.T) {
 		claim.origins = nil
 		config := f.parsed.AdapterConfig(adapter.Config{})
 		p := f.parsed
-		nodes := []any{p.Setup, p.Start, p.Ready, p.Bootstrap, p.OneByOne, p.Env, p.URL, p.Endpoint}
+		nodes := []any{p.Setup, p.Start, p.Ready, p.Bootstrap, p.OneByOne, p.Env, p.URL, p.Endpoint, p.Services}
 		return fmt.Sprintf("%#v %#v %#v", claim, config, nodes), nil
 	}
 	before, err := effect(plain)
 	must(t, err)
 	samples := []string{"7", "7s", "true", "one-by-one", "set", "sequential", "[etcd]", "[power]", "{sample: x}",
-		"{SAMPLE: [1, 2]}", "redis://$PINYON_IP:2"}
+		"{SAMPLE: [1, 2]}", "redis://$PINYON_IP:2", "{sample: {start: x}}"}
 	for _, key := range clusterfile.KnownKeys {
 		accepted := 0
 		for _, sample := range samples {
@@ -116,8 +116,8 @@ func TestEveryKeyOfAClusterFileHasAnEffect(t *testing.T) {
 				t.Errorf("%s: %s has no effect", key, sample)
 			}
 		}
-		// There is only one version, and an endpoint needs another kind of url.
-		if accepted == 0 && key != "version" && key != "endpoint" {
+		// There is only one version, an endpoint needs another kind of url, and connect_through needs a service.
+		if accepted == 0 && key != "version" && key != "endpoint" && key != "connect_through" {
 			t.Errorf("%s accepts none of the samples; add one", key)
 		}
 	}

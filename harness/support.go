@@ -31,7 +31,7 @@ func (c Config) Vain() error {
 	if err := c.defaults(); err != nil {
 		return err
 	}
-	plan, err := c.schedule(Topology(c.Nodes, c.Clients))
+	plan, err := c.schedule(c.topology(c.Nodes, c.Clients))
 	if err != nil {
 		return err
 	}
@@ -137,7 +137,7 @@ func (c Config) tryFault(name string) (drawn bool, err error) {
 	if err := c.defaults(); err != nil {
 		return false, err
 	}
-	topology := Topology(c.Nodes, c.Clients)
+	topology := c.topology(c.Nodes, c.Clients)
 	plan, err := c.schedule(topology)
 	if err != nil {
 		return false, err

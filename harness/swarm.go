@@ -83,7 +83,7 @@ func (c Config) SwarmLoad() Config {
 
 	rate := drawOne[float64](c.Seed, drawsRate, 50, 150, 400, 400, 1000, 2000)
 	duration := drawOne(c.Seed, drawsDuration, 6*time.Second, 8*time.Second, 8*time.Second, 10*time.Second)
-	request := c.request(Topology(max(c.Nodes, 1), 0))
+	request := c.request(c.topology(max(c.Nodes, 1), 0))
 	request.Store.Kinds = c.abilities().SwarmKinds()
 	// A node needs a snapshot only if it has missed many writes.
 	lags := slices.Contains(request.SwarmFaults(), "lag")

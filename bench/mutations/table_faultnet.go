@@ -104,7 +104,7 @@ var _ = add([]mutation{
 	by("faultnet", "TestDecodeRefuses", "Two steps do not hold one link at the same time.", "faultnet/occupancy.go",
 		`ok && step.At < t.end {`, `ok && step.At < t.end && p.link.To == "" {`),
 	by("faultnet", "TestDecodeRefuses", "The leader may be any node.", "faultnet/occupancy.go",
-		`if name == Leader || name == Every {`, `if name == Every {`),
+		`return o.t.Nodes`, `return []string{name}`),
 	by("faultnet", "TestDecodeRefuses", "A field of a schedule stands once.", "faultnet/decode.go",
 		`case seen[name]:`, `case false:`),
 	by("faultnet", "TestDecodeRefuses", "A field of a schedule is not null.", "faultnet/decode.go",

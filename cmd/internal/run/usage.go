@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -123,11 +124,14 @@ func (f *Flags) fitDuration(c *harness.Config) {
 func (f *Flags) savedSchedule(c *harness.Config) *faultnet.Schedule {
 	claim := c.Target.Claim()
 	s, err := loadSchedule(filepath.Join(cmp.Or(runDirOf(f.repeatedRun), filepath.Dir(f.repeatedRun)), "schedule.jsonl"))
-	nodes := cmp.Or(c.Nodes, claim.Nodes, 3)
 	// What swarm plans depends on the claim and on the machine.
 	mayDiffer := claim.Failover != 0 || f.faults.has(Swarm)
-	if err != nil || !mayDiffer || s.Profile != f.faults.String() || s.Seed != f.seed || s.Duration != f.duration ||
-		len(s.Topology.Nodes) != nodes || len(s.Topology.Clients) != cmp.Or(c.Clients, 2*nodes) {
+	if err != nil || !mayDiffer || s.Profile != f.faults.String() || s.Seed != f.seed || s.Duration != f.duration {
+		return nil
+	}
+	// A run without faults can always be planned, and has the same nodes, clients and services.
+	calm, err := harness.Config{Target: c.Target, Nodes: c.Nodes, Clients: c.Clients}.PlannedSchedule()
+	if err != nil || !reflect.DeepEqual(calm.Topology, s.Topology) {
 		return nil
 	}
 	return s

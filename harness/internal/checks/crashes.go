@@ -15,7 +15,7 @@ func (c crashCheck) conclude(_ context.Context, found *Findings) {
 	began := time.Now().Add(-time.Duration(c.Clock.Now()))
 	crashes, notices := c.Cluster.Crashes(began, c.interruptedAt.Load())
 	for i := range crashes {
-		crashes[i].Allowed = c.Promises.AllowCrashes
+		crashes[i].Allowed = crashes[i].Allowed || c.Promises.AllowCrashes
 	}
 	found.Crashes = crashes
 	found.Notices = append(notices, found.Notices...)

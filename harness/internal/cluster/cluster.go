@@ -81,7 +81,7 @@ func New(ctx context.Context, store Store, at Location, topo faultnet.Topology, 
 
 // addNodes creates the nodes' directories and logs, but no addresses yet.
 func (c *Cluster) addNodes() error {
-	for _, id := range c.Topology.Nodes {
+	for _, id := range c.Topology.AllNodes() {
 		data, err := c.dataDir(id)
 		if err != nil {
 			return err
@@ -90,7 +90,7 @@ func (c *Cluster) addNodes() error {
 		if err != nil {
 			return err
 		}
-		spec := NodeSpec{ID: id, Dir: data, Nodes: c.Topology.Nodes, Ports: map[string]adapter.Port{}}
+		spec := NodeSpec{ID: id, Dir: data, Nodes: c.Topology.GroupOf(id), Ports: map[string]adapter.Port{}}
 		c.nodes[id] = &node{spec: spec, log: log}
 	}
 	return nil
@@ -102,12 +102,13 @@ func (c *Cluster) Traits() Traits { return c.location.Traits() }
 // StartLimit returns how long the store may take to start.
 func (c *Cluster) StartLimit() time.Duration { return cmp.Or(c.store.Startup, startWithin) }
 
-// StartedNodes are the nodes whose processes are the harness's. Only these have a Spec, a Log and a Process.
+// StartedNodes are the nodes whose processes are the harness's, including those of services. Only these have a Spec, a
+// Log and a Process.
 func (c *Cluster) StartedNodes() []string {
 	if !c.Traits().OwnsNodes {
 		return nil
 	}
-	return c.Topology.Nodes
+	return c.Topology.AllNodes()
 }
 
 // Spec describes a node as it is at present. It is empty unless the node is among StartedNodes.
@@ -155,15 +156,10 @@ func (c *Cluster) Start(ctx context.Context) (err error) {
 	return nil
 }
 
-// startNodes starts every node, waits until all answer, and bootstraps the store. It then calls checkLinks.
+// startNodes starts one group of nodes after the other, and bootstraps the store. It then calls checkLinks.
 func (c *Cluster) startNodes(ctx context.Context, checkLinks func(context.Context) error) error {
-	for _, id := range c.Topology.Nodes {
-		if err := c.Launch(ctx, id); err != nil {
-			return err
-		}
-	}
-	for _, id := range c.Topology.Nodes {
-		if err := c.awaitResponse(ctx, id); err != nil {
+	for _, group := range c.Groups() {
+		if err := c.startGroup(ctx, group); err != nil {
 			return err
 		}
 	}
@@ -177,6 +173,24 @@ func (c *Cluster) startNodes(ctx context.Context, checkLinks func(context.Contex
 	return c.allStarted(ctx)
 }
 
+// startGroup starts the nodes of the store or of one service, and waits until all answer and have formed a group.
+func (c *Cluster) startGroup(ctx context.Context, nodes []string) error {
+	for _, id := range nodes {
+		if err := c.Launch(ctx, id); err != nil {
+			return err
+		}
+	}
+	for _, id := range nodes {
+		if err := c.awaitResponse(ctx, id); err != nil {
+			return err
+		}
+	}
+	if c.store.FormGroup == nil {
+		return nil
+	}
+	return c.store.FormGroup(ctx, nodes[0])
+}
+
 // bindTime is how long a node may take to find that its port is taken.
 const bindTime = 10 * time.Second
 
@@ -185,7 +199,7 @@ const bindTime = 10 * time.Second
 func (c *Cluster) allStarted(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, bindTime)
 	defer cancel()
-	for _, id := range c.Topology.Nodes {
+	for _, id := range c.Topology.AllNodes() {
 		p := c.Process(id)
 		if c.nodes[id].foundTaken {
 			_ = p.Wait(ctx) // ended tells how
@@ -335,8 +349,9 @@ func (c *Cluster) Freeze() (err error) {
 
 // Close ends every process and every link, whatever fails on the way.
 func (c *Cluster) Close() (err error) {
-	errs := make([]error, len(c.Topology.Nodes))
-	async.Each(c.Topology.Nodes, func(i int, id string) {
+	all := c.Topology.AllNodes()
+	errs := make([]error, len(all))
+	async.Each(all, func(i int, id string) {
 		if n := c.nodes[id]; n != nil {
 			if p := c.Process(id); p != nil {
 				errs[i] = p.Stop()

@@ -100,7 +100,8 @@ func (n *node) saveExitQuote() {
 const interruptSpread = time.Second
 
 // Crashes lists the crashes of a run that is over, earliest first. It also returns notices about nodes that went
-// down through no fault of their own. The load began at start. stop is when it was interrupted, or nil.
+// down through no fault of their own. The load began at start. stop is when it was interrupted, or nil. A crash is
+// marked as allowed if its service allows it.
 func (c *Cluster) Crashes(start time.Time, stop *time.Time) (list []report.Crash, notices []string) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
@@ -141,6 +142,10 @@ func (c *Cluster) Crashes(start time.Time, stop *time.Time) (list []report.Crash
 				notices = append(notices, fmt.Sprintf("node %s was stopped from outside, through its supervisor", id))
 			}
 		}
+	}
+	for i, crash := range list {
+		service, _ := c.serviceOf(crash.Node)
+		list[i].Allowed = service.AllowCrashes
 	}
 	slices.SortStableFunc(list, func(a, b report.Crash) int { return cmp.Compare(a.At, b.At) })
 	return list, notices

@@ -30,8 +30,14 @@ func DropData(dir string) error {
 	return err
 }
 
-// dropsRoot reports whether the nodes run as the user nobody.
-func (c *Cluster) dropsRoot() bool { return c.store.Unprivileged && os.Geteuid() == 0 }
+// dropsRoot reports whether a node runs as the user nobody.
+func (c *Cluster) dropsRoot(id string) bool {
+	unprivileged := c.store.Unprivileged
+	if service, ok := c.serviceOf(id); ok {
+		unprivileged = service.Unprivileged
+	}
+	return unprivileged && os.Geteuid() == 0
+}
 
 // dataDir creates a node's data directory inside the run's directory, and returns its path. If the node's user
 // cannot reach that place, the data lives in a temporary directory until the cluster closes.
@@ -40,7 +46,7 @@ func (c *Cluster) dataDir(id string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if !c.dropsRoot() || reachableByAll(filepath.Dir(dir)) {
+	if !c.dropsRoot(id) || reachableByAll(filepath.Dir(dir)) {
 		return dir, os.MkdirAll(dir, 0o755)
 	}
 	if !reachableByAll(os.TempDir()) {

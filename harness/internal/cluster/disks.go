@@ -55,6 +55,9 @@ func (c *Cluster) AttachDisks(strict bool) error {
 	ds.startupWrites = map[string]int64{}
 	ds.holds = map[string]func(){}
 	for id, n := range c.nodes {
+		if c.Topology.ServiceOf(id).Spared {
+			continue // no fault will hit its disk
+		}
 		d, err := disk.New(n.spec.Dir)
 		if err != nil {
 			return err

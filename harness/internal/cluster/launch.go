@@ -58,7 +58,7 @@ func (c *Cluster) spawn(n *node, d *disk.Disk, command Command, record incarnati
 		return errors.New("its command has no path")
 	}
 	// The server refuses to run as root, and we are root.
-	if c.dropsRoot() {
+	if c.dropsRoot(n.spec.ID) {
 		command.User = nobody
 		command.Dir = n.spec.Dir // that user may be unable to enter our working directory
 	}
@@ -96,7 +96,7 @@ func (c *Cluster) secretsKnownTo(command Command) []string {
 // StartBeside starts a command where a node's server runs, and as the same user. It gets no simulated disk, which only
 // the server does. The caller must end the process.
 func (c *Cluster) StartBeside(id string, command Command, stdout, stderr *os.File) (*process.Process, error) {
-	if c.dropsRoot() {
+	if c.dropsRoot(id) {
 		command.User = nobody
 	}
 	return process.Start(c.location.place(id), command.supervised(), stdout, stderr)
@@ -122,7 +122,7 @@ func (c *Cluster) setUp(ctx context.Context, n *node, command Command) error {
 			return err
 		}
 	}
-	if c.dropsRoot() {
+	if c.dropsRoot(n.spec.ID) {
 		if err := chownToNobody(n.spec.Dir); err != nil {
 			return err
 		}

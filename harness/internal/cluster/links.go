@@ -42,7 +42,7 @@ func Routes(ctx context.Context) (node string, addresses map[string]map[string]s
 // The admin reaches every node over its own links.
 func (c *Cluster) WithRoutes(ctx context.Context, own faultnet.Link) context.Context {
 	addresses := map[string]map[string]string{}
-	for _, id := range c.Topology.Nodes {
+	for _, id := range c.Topology.AllNodes() {
 		addresses[id] = c.location.addresses(own, id)
 	}
 	return ContextWithRoutes(ctx, own.To, addresses)

@@ -95,7 +95,7 @@ func (p *private) assignPorts(id string) {
 	spec := &c.nodes[id].spec
 	for _, name := range c.store.Ports {
 		port := adapter.Port{Peers: map[string]string{}, Shared: map[string]string{}}
-		for _, other := range c.Topology.Nodes {
+		for _, other := range spec.Nodes {
 			address := p.addresses(faultnet.Link{From: id}, other)[name]
 			port.Shared[other] = address
 			if other != id {
@@ -146,7 +146,7 @@ func (p *private) notices(*faultnet.Schedule) []string {
 	if !c.store.Scripted {
 		return nil
 	}
-	for _, id := range c.Topology.Nodes {
+	for _, id := range c.Topology.AllNodes() {
 		server := c.Process(id)
 		if !server.Alive() {
 			continue

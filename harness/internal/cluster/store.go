@@ -29,6 +29,10 @@ type Store struct {
 
 	// Ready is a further test that a starting node must pass, after it has answered a ping.
 	Ready func(ctx context.Context, id string) error
+	// FormGroup is called when all nodes of the store, or of a service, are ready, and before the next group starts.
+	FormGroup func(ctx context.Context, firstNode string) error
+	// Services has an entry for each service of the topology, by its name.
+	Services map[string]Service
 	// Explain calls start, and words the error if the nodes do not come up.
 	Explain func(ctx context.Context, start func(context.Context) error) error
 	// StandIn chooses the node that a fault hits in place of the leader, if the store is Leaderless.

@@ -45,7 +45,7 @@ func ParseClient(path string, data []byte) (*Client, error) {
 	}
 	r := &reader{source: source, root: root}
 	file := &File{Dir: dir}
-	r.readEnv(file)
+	r.readEnv(&file.Group)
 	r.readClaim(file)
 	r.readRecovery(file)
 	r.readSettings(file)
@@ -99,17 +99,24 @@ func (r *reader) readHTTP(file *File) {
 	if section == nil {
 		return
 	}
-	if scheme, _, _ := strings.Cut(strings.ToLower(file.URL), "://"); scheme != "http" && scheme != "https" {
+	dialed := file.Dialed()
+	scheme, _, _ := strings.Cut(strings.ToLower(dialed.URL), "://")
+	isHTTP := scheme == "http" || scheme == "https"
+	switch {
+	case file.Through != "" && (!isHTTP || dialed.Endpoint != ""):
+		r.reject("connect_through",
+			"with the key http, this service needs a url that begins with http:// or https://, and no endpoint")
+	case r.err != nil: // the key url may be missing
+	case !isHTTP:
 		r.reject("url", "with the key http, url must begin with http:// or https://")
-	}
-	if file.Endpoint != "" {
+	case dialed.Endpoint != "":
 		r.reject("endpoint", "with the key http, url leads to each node; remove endpoint")
 	}
 	file.HTTP = &adapter.File{Path: r.source.Path, Text: string(r.source.Data)}
 	// The nodes' logs must not show the secrets either. The client reports whatever is wrong with this key.
 	if secrets := section.Get("secrets"); secrets != nil {
 		for _, name := range append([]*strictyaml.Node{secrets}, secrets.Items...) {
-			if value := Variable(file.Env, name.Text); value != "" {
+			if value := Variable(dialed.Env, name.Text); value != "" {
 				file.Secrets = append(file.Secrets, value)
 			}
 		}

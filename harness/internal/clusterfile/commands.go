@@ -28,11 +28,16 @@ const systemDirectories = ":/usr/local/sbin:/usr/sbin:/sbin"
 
 // environment returns the variables that a node's commands get in addition to our own. PINYON_RESTART is 1 if the
 // node has run before, and PINYON_REJOIN if it has been replaced. PINYON_SERVER is the path of the server's program,
-// if the user gave one.
+// if the user gave one and the node is the store's. node.Nodes are those of the node's own group.
 func (d *Nodes) environment(node cluster.NodeSpec) []string {
 	oneOrEmpty := map[bool]string{true: "1", false: ""}
 	path := []string{"PATH=" + os.Getenv("PATH") + systemDirectories}
-	return slices.Concat(path, d.file.Env, d.settingVariables(), []string{
+	server := cmp.Or(node.Server, d.Server)
+	if d.cluster.Topology.ServiceOf(node.ID).Name != "" {
+		server = ""
+	}
+	settings := d.file.settingVariables(d.Options)
+	return slices.Concat(path, d.groupOf(node.ID).Env, settings, d.groupVariables(), []string{
 		"PINYON_NODE=" + node.ID,
 		"PINYON_IP=" + d.IPOf(node.ID),
 		"PINYON_DIR=" + node.Dir,
@@ -40,7 +45,7 @@ func (d *Nodes) environment(node cluster.NodeSpec) []string {
 		"PINYON_IPS=" + strings.Join(algo.Map(node.Nodes, d.IPOf), ","),
 		"PINYON_RESTART=" + oneOrEmpty[node.Restart],
 		"PINYON_REJOIN=" + oneOrEmpty[node.Rejoin],
-		"PINYON_SERVER=" + cmp.Or(node.Server, d.Server),
+		"PINYON_SERVER=" + server,
 		"PINYON_FILE_DIR=" + d.file.Dir,
 		"TMPDIR=" + d.network.TempDir(node.ID),
 		"PWD=" + node.Dir,
@@ -48,21 +53,38 @@ func (d *Nodes) environment(node cluster.NodeSpec) []string {
 	})
 }
 
+// groupVariables returns the variables that list the nodes of the store and of each service, such as
+// PINYON_STORE_NODES and PINYON_ETCD_IPS.
+func (d *Nodes) groupVariables() (variables []string) {
+	add := func(group string, nodes []string) {
+		prefix := "PINYON_" + strings.ToUpper(strings.ReplaceAll(group, "-", "_"))
+		variables = append(variables,
+			prefix+"_NODES="+strings.Join(nodes, ","),
+			prefix+"_IPS="+strings.Join(algo.Map(nodes, d.IPOf), ","))
+	}
+	add(storeGroup, d.cluster.Topology.Nodes)
+	for _, service := range d.cluster.Topology.Services {
+		add(service.Name, service.Nodes)
+	}
+	return variables
+}
+
 // shell returns the command that runs a script on a node.
 func (d *Nodes) shell(script string, node cluster.NodeSpec) cluster.Command {
 	return cluster.Command{Path: "/bin/sh", Args: []string{"-c", script}, Env: d.environment(node), Dir: node.Dir}
 }
 
-// Command returns the file's start command, with its setup command and its order of starting.
+// Command returns a node's start command, with its setup command and its order of starting.
 func (d *Nodes) Command(node cluster.NodeSpec) cluster.Command {
-	command := d.shell(d.file.Start, node)
+	group := d.groupOf(node.ID)
+	command := d.shell(group.Start, node)
 	// The script may exit and leave the server running as a daemon.
 	command.MayFork = true
-	if d.file.Setup != "" {
-		setup := d.shell(d.file.Setup, node)
+	if group.Setup != "" {
+		setup := d.shell(group.Setup, node)
 		command.Setup = []adapter.Process{{Path: setup.Path, Args: setup.Args, Env: setup.Env}}
 	}
-	if d.file.OneByOne {
+	if group.OneByOne {
 		// Start after the previous node responds. For the first node the list is empty.
 		position := slices.Index(node.Nodes, node.ID)
 		command.After = node.Nodes[max(0, position-1):position]
@@ -121,15 +143,17 @@ func (d *Nodes) logOutput(id, label string, output commandOutput) {
 	}
 }
 
-// Recover runs the file's recover command on one node after the other. It has no use for the nodes' addresses,
-// which are its second argument, as they are Leader's.
+// Recover runs the recover commands on one node after the other, in the order in which they started. It has no use
+// for the nodes' addresses, which are its second argument, as they are Leader's.
 func (d *Nodes) Recover(ctx context.Context, _ map[string]string) error {
 	var errs []error
-	for _, id := range d.cluster.Topology.Nodes {
-		if !d.cluster.Process(id).Alive() {
-			continue // it has crashed, which the run reports anyway
+	for _, id := range slices.Concat(d.cluster.Groups()...) {
+		script := d.groupOf(id).Recover
+		// A node that is down has crashed, which the run reports anyway.
+		if script == "" || !d.cluster.Process(id).Alive() {
+			continue
 		}
-		if err := d.runAndLog(ctx, id, "recover", d.file.Recover); err != nil {
+		if err := d.runAndLog(ctx, id, "recover", script); err != nil {
 			errs = append(errs, fmt.Errorf("on %s: %w", id, err))
 		}
 	}
@@ -184,18 +208,18 @@ func (d *Nodes) askForLeader(ctx context.Context, id string) (leader string, std
 	switch {
 	case host == "" || slices.Contains(d.cluster.Topology.Nodes, host):
 		return host, nil, nil
-	case d.nodeAt(host) != "":
+	case slices.Contains(d.cluster.Topology.Nodes, d.nodeAt(host)):
 		return d.nodeAt(host), nil, nil
 	}
 	return "", nil, fmt.Errorf("it printed %q; expected a node's name or IP address", phrase.OneLine(d.Scrub(printed)))
 }
 
 // settingVariables returns the file's settings as NAME=VALUE, with the values that the user or the profile swarm has
-// chosen.
-func (d *Nodes) settingVariables() []string {
+// chosen in options.
+func (f *File) settingVariables(options map[string]string) []string {
 	var variables []string
-	for _, setting := range d.file.Settings {
-		value, chosen := d.Options[setting.Name]
+	for _, setting := range f.Settings {
+		value, chosen := options[setting.Name]
 		if !chosen {
 			value = setting.Default
 		}

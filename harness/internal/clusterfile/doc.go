@@ -5,6 +5,9 @@
 // Nodes, supplies what that cluster asks of a store: the command of each node, whether a node is up, who leads, and so
 // on. If the nodes do not come up, it explains what the startup was waiting for.
 //
+// A file has one Group of commands for the store's nodes, and one for each Service. Nodes runs each node with the
+// commands of its group.
+//
 // The clients are no part of this package. They come from an adapter, which attaches to the started nodes just as it
 // would to a store that was already running.
 //

@@ -21,22 +21,23 @@ import (
 	"pinyon/harness/internal/faultsupport"
 )
 
+// The defaults of the keys nodes and start_timeout.
+const (
+	DefaultNodes   = 3
+	DefaultStartup = time.Minute
+)
+
 // File is a cluster file that has been read and validated.
 type File struct {
 	Name string
 	Dir  string   // the absolute path of the directory that holds the file
 	Keys []string // the keys that the file sets
 
-	// The commands, as text for sh. All but Start may be empty.
-	Setup, Start, Ready, Bootstrap, Recover, Leader string
+	Group         // the store's own nodes
+	Leader string // the command that names their leader, or ""
 
-	OneByOne bool     // each node must be ready before the next is first started
-	Env      []string // NAME=VALUE, for all commands and the adapter
-
-	// URL and Endpoint are templates that may contain $PINYON_IP and $PINYON_NODE. Usually URL leads to each node,
-	// and Endpoint is empty. For a store such as S3, Endpoint leads to each node, and URL names the data, as in
-	// s3://BUCKET.
-	URL, Endpoint string
+	Services []Service
+	Through  string // the service through which the clients connect, or ""
 
 	HTTP    *adapter.File // the whole file, if it has the key http; see client.go
 	Secrets []string      // the values of the variables that the key http lists as secrets
@@ -47,6 +48,21 @@ type File struct {
 
 	Actions  map[string]string // the command of each action, by its name
 	Settings []adapter.Option  // variables for the commands, each with several values
+}
+
+// Group says how to run the nodes of the store, or those of a service.
+type Group struct {
+	// The commands, as text for sh. All but Start may be empty.
+	Setup, Start, Ready, Bootstrap, Recover string
+
+	OneByOne bool     // each node must be ready before the next is first started
+	Env      []string // NAME=VALUE, for the group's commands, and for the adapter if it dials this group
+
+	// URL and Endpoint are templates that may contain $PINYON_IP and $PINYON_NODE. Usually URL leads to each node,
+	// and Endpoint is empty. For a store such as S3, Endpoint leads to each node, and URL names the data, as in
+	// s3://BUCKET. URL may be empty if no client connects to the group.
+	URL, Endpoint string
+	port          string // on which each node listens, according to these; "" if they name none
 }
 
 // Overrides are what a file says of its store's claim. A zero value stands for the default.
@@ -70,7 +86,7 @@ type ParseURLs func(urls, endpoints []string) ([]*url.URL, error)
 var KnownKeys = strings.Fields(`cluster version nodes setup start url endpoint env start_order ready bootstrap
 	recover leader start_timeout failover timeout unprivileged allow_crashes workload options model level oracles keys
 	rate recover_within allow_unavailable primary_only converges durable log_errors actions survives moments files
-	settings http`)
+	settings http services connect_through`)
 
 // Parse reads a cluster file whose contents are data. Errors are *history.Error, with line and column.
 func Parse(path string, data []byte, parseURLs ParseURLs) (*File, error) {
@@ -89,7 +105,8 @@ func Parse(path string, data []byte, parseURLs ParseURLs) (*File, error) {
 		return nil, err
 	}
 	for _, key := range []string{"cluster", "version", "start", "url"} {
-		if root.Get(key) == nil {
+		urlOfService := key == "url" && root.Get("connect_through") != nil
+		if root.Get(key) == nil && !urlOfService {
 			return nil, source.At(root, "missing key %s; a cluster file needs %s", key, source.Has)
 		}
 	}
@@ -97,17 +114,17 @@ func Parse(path string, data []byte, parseURLs ParseURLs) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &reader{source: source, root: root}
+	r := &reader{source: source, root: root, parseURLs: parseURLs}
 	file := &File{Dir: dir}
 	for _, key := range root.Keys {
 		file.Keys = append(file.Keys, key.Text)
 	}
 	r.readNodes(file)
-	r.readURLs(file, parseURLs)
 	r.readClaim(file)
 	r.readRecovery(file)
 	r.readFaults(file)
 	r.readSettings(file)
+	r.readServices(file)
 	r.readHTTP(file)
 	if r.err != nil {
 		return nil, r.err
@@ -118,9 +135,10 @@ func Parse(path string, data []byte, parseURLs ParseURLs) (*File, error) {
 // reader reads the values of a cluster file. Its methods return the zero value for a key that is absent or
 // wrong, and the reader keeps the first error.
 type reader struct {
-	source *strictyaml.File
-	root   *strictyaml.Node
-	err    error
+	source    *strictyaml.File
+	root      *strictyaml.Node // the mapping of the whole file, or of one service
+	parseURLs ParseURLs
+	err       error
 }
 
 var (
@@ -138,29 +156,43 @@ func (r *reader) readNodes(file *File) {
 		r.reject("cluster",
 			"cluster must be the store's name: at most 60 letters, digits, dots, hyphens or underscores")
 	}
-	file.Setup = r.text("setup")
-	file.Start = r.text("start")
-	file.Ready = r.text("ready")
-	file.Bootstrap = r.text("bootstrap")
-	file.Recover = r.text("recover")
 	file.Leader = r.text("leader")
-	file.OneByOne = r.choice("start_order", "together", "one-by-one") == "one-by-one"
-	r.readEnv(file)
+	r.readGroup(&file.Group)
 }
 
-func (r *reader) readEnv(file *File) {
+// readGroup reads the keys that the store's nodes and a service have in common. An absent key leaves its field as it
+// is, and env adds to the group's variables.
+func (r *reader) readGroup(group *Group) {
+	group.Setup = cmp.Or(r.text("setup"), group.Setup)
+	group.Start = cmp.Or(r.text("start"), group.Start)
+	group.Ready = cmp.Or(r.text("ready"), group.Ready)
+	group.Bootstrap = cmp.Or(r.text("bootstrap"), group.Bootstrap)
+	group.Recover = cmp.Or(r.text("recover"), group.Recover)
+	if order := r.choice("start_order", "together", "one-by-one"); order != "" {
+		group.OneByOne = order == "one-by-one"
+	}
+	r.readEnv(group)
+	switch {
+	case r.root.Get("url") != nil:
+		r.readURLs(group)
+	case r.root.Get("endpoint") != nil:
+		r.reject("endpoint", "endpoint needs the key url beside it, such as s3://BUCKET")
+	}
+}
+
+func (r *reader) readEnv(group *Group) {
 	r.eachPair("env", func(name *strictyaml.Node, value string) {
 		if !variableName.MatchString(name.Text) || strings.HasPrefix(name.Text, "PINYON_") {
 			r.rejectAt(name, "env: expected a name of letters, digits and underscores that does not begin with PINYON_")
 		}
-		file.Env = append(file.Env, name.Text+"="+value)
+		group.Env = append(group.Env, name.Text+"="+value)
 	})
 }
 
 // readURLs reads how clients reach the nodes. No error quotes a URL, which may hold a password.
-func (r *reader) readURLs(file *File, parseURLs ParseURLs) {
-	file.URL = r.text("url")
-	file.Endpoint = r.text("endpoint")
+func (r *reader) readURLs(group *Group) {
+	group.URL = r.text("url")
+	group.Endpoint = r.text("endpoint")
 	// os.Expand serves only to visit each variable.
 	for _, key := range []string{"url", "endpoint"} {
 		os.Expand(r.text(key), func(variable string) string {
@@ -172,13 +204,13 @@ func (r *reader) readURLs(file *File, parseURLs ParseURLs) {
 		})
 	}
 	perNodeKey := "url"
-	if file.Endpoint != "" {
+	if group.Endpoint != "" {
 		perNodeKey = "endpoint"
 	}
 	// Expand the templates for a made-up node, to see that the host is its IP address. A fixed host would send all
 	// clients to one node. A node's name would resolve to the node's own address, which no link's faults affect.
 	const trialIP = "10.255.254.253"
-	nodes, err := parseURLs(file.URLs([]string{"n1"}, func(string) string { return trialIP }))
+	nodes, err := r.parseURLs(group.URLs([]string{"n1"}, func(string) string { return trialIP }))
 	switch {
 	case err != nil:
 		r.reject(perNodeKey, "%v", err)
@@ -186,6 +218,8 @@ func (r *reader) readURLs(file *File, parseURLs ParseURLs) {
 		r.reject(perNodeKey, "the host in %s must be $PINYON_IP, so that each node has its own, as in %s", perNodeKey,
 			map[string]string{"url": "redis://$PINYON_IP:6379; for S3, add the key endpoint",
 				"endpoint": "http://$PINYON_IP:9000"}[perNodeKey])
+	default:
+		group.port = nodes[0].Port()
 	}
 }
 
@@ -332,17 +366,17 @@ func (r *reader) eachPair(key string, visit func(name *strictyaml.Node, value st
 
 // URLs returns the URLs of the given nodes, and their endpoints if those are separate. ipOf returns the address that
 // stands for $PINYON_IP at a node.
-func (f *File) URLs(nodes []string, ipOf func(node string) string) (urls, endpoints []string) {
+func (g *Group) URLs(nodes []string, ipOf func(node string) string) (urls, endpoints []string) {
 	expand := func(template, node string) string {
 		values := map[string]string{"PINYON_NODE": node, "PINYON_IP": ipOf(node)}
 		return os.Expand(template, func(variable string) string { return values[variable] })
 	}
 	var perNode []string
 	for _, node := range nodes {
-		perNode = append(perNode, expand(cmp.Or(f.Endpoint, f.URL), node))
+		perNode = append(perNode, expand(cmp.Or(g.Endpoint, g.URL), node))
 	}
-	if f.Endpoint == "" {
+	if g.Endpoint == "" {
 		return perNode, nil
 	}
-	return []string{expand(f.URL, nodes[0])}, perNode
+	return []string{expand(g.URL, nodes[0])}, perNode
 }

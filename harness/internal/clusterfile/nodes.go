@@ -4,8 +4,8 @@ package clusterfile
 
 import (
 	"context"
+	"fmt"
 	"net/netip"
-	"net/url"
 	"slices"
 	"sync/atomic"
 
@@ -14,12 +14,12 @@ import (
 	"pinyon/harness/internal/privatenet"
 )
 
-// Nodes runs the commands of a file on the nodes of one cluster. Its exported fields must be set before a node starts.
+// Nodes runs the commands of a file on the nodes of one cluster, including those of its services. Its exported
+// fields must be set before a node starts.
 type Nodes struct {
 	Options map[string]string // the values that were chosen for the file's settings, among others
 	Server  string            // the path of the server's program, if the user gave one
 
-	URLs  []*url.URL          // of each node, in the order of the topology
 	Scrub func(string) string // hides the secrets of the URLs and of the environment
 	// Attach makes one attempt to attach the adapter and write to the store. retry is false if the error is not the
 	// store's, so that no further attempt can succeed.
@@ -38,6 +38,29 @@ func (f *File) On(c *cluster.Cluster, network *privatenet.Network) *Nodes {
 	return &Nodes{file: f, cluster: c, network: network}
 }
 
+// groupOf returns the commands of a node.
+func (d *Nodes) groupOf(node string) *Group {
+	return d.file.group(d.cluster.Topology.ServiceOf(node).Name)
+}
+
+// Dialed returns the nodes to which the clients connect. Unlike the topology, it knows them without any client.
+func (d *Nodes) Dialed() []string {
+	for _, service := range d.cluster.Topology.Services {
+		if service.Name == d.file.Through {
+			return service.Nodes
+		}
+	}
+	return d.cluster.Topology.Nodes
+}
+
+// AdapterNames returns the names by which the adapter knows the nodes of Dialed. They are always n1, n2 and so on.
+func (d *Nodes) AdapterNames() (names []string) {
+	for i := range d.Dialed() {
+		names = append(names, fmt.Sprintf("n%d", i+1))
+	}
+	return names
+}
+
 // IPOf returns a node's own IP address.
 func (d *Nodes) IPOf(node string) string {
 	return d.network.IP(faultnet.Link{From: cluster.Admin, To: node}).String()
@@ -45,7 +68,7 @@ func (d *Nodes) IPOf(node string) string {
 
 // nodeAt returns the node that has the given IP address, or "".
 func (d *Nodes) nodeAt(ip string) string {
-	nodes := d.cluster.Topology.Nodes
+	nodes := d.cluster.Topology.AllNodes()
 	if i := slices.IndexFunc(nodes, func(node string) bool { return d.IPOf(node) == ip }); i >= 0 {
 		return nodes[i]
 	}

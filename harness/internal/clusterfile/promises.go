@@ -96,6 +96,14 @@ func (r *reader) optionalBool(key string) *bool {
 	return new(r.choice(key, "true", "false") == "true")
 }
 
+// boolOr returns the value of a key, or fallback if it is absent.
+func (r *reader) boolOr(key string, fallback bool) bool {
+	if value := r.optionalBool(key); value != nil {
+		return *value
+	}
+	return fallback
+}
+
 // list returns the values of a key that must be a list.
 func (r *reader) list(key string) []string {
 	if r.root.Get(key) == nil {

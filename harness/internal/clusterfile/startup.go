@@ -7,8 +7,11 @@ package clusterfile
 //  3. The bootstrap command runs on the first node.
 //  4. The adapter attaches and creates its table or prefix. It is tried again until the store accepts that.
 //
-// The cluster carries out the steps, by calling Ping, CheckReady and Bootstrap below. Each notes in d.lastWait what
-// it has waited for in vain. Since they run one after the other, the last such wait is why the startup failed.
+// Steps 1 to 3 are done for one group of nodes after the other: the store's, and those of each service.
+//
+// The cluster carries out the steps, by calling Ping, CheckReady, FormGroup and Bootstrap below. Each notes in
+// d.lastWait what it has waited for in vain. Since they run one after the other, the last such wait is why the
+// startup failed.
 
 import (
 	"context"
@@ -68,33 +71,42 @@ func (d *Nodes) forgetWait(node, key string) {
 func (d *Nodes) Ping(ctx context.Context, address string) error {
 	// The address is IP:PORT, of which only the IP address counts: it tells which node is meant.
 	id := d.nodeAt(IPIn(address))
-	portText := d.URLs[slices.Index(d.cluster.Topology.Nodes, id)].Port()
-	problem := d.whyNotListening(id, portText)
+	group := d.groupOf(id)
+	problem := d.whyNotListening(id, group)
 	if problem == nil {
 		d.forgetWait(id, "start")
 		return nil
 	}
 	goal := "the server to listen on " + d.IPOf(id)
-	if portText != "" {
-		goal += ":" + portText
+	if group.port != "" {
+		goal += ":" + group.port
 	}
-	return d.noteWait(ctx, startupWait{node: id, goal: goal, key: "start", script: d.file.Start, problem: problem})
+	return d.noteWait(ctx, startupWait{node: id, goal: goal, key: "start", script: group.Start, problem: problem})
 }
 
-// whyNotListening returns nil if a node can be reached on a port. If portText is empty, any port will do.
-func (d *Nodes) whyNotListening(id, portText string) error {
+var errPaused = errors.New("its processes are paused")
+
+// whyNotListening returns nil if a node can be reached on the port of its group. If the group has none, any port will
+// do. If it has a ready command in place of a URL, the node need not listen at all.
+func (d *Nodes) whyNotListening(id string, group *Group) error {
 	server := d.cluster.Process(id)
 	if !server.Alive() {
 		return errors.New("its processes have exited")
 	}
-	wanted, _ := strconv.Atoi(portText)
+	if group.URL == "" && group.Ready != "" {
+		if server.Stopped() {
+			return errPaused
+		}
+		return nil
+	}
+	wanted, _ := strconv.Atoi(group.port)
 	var others []string
 	// These are all listening sockets on the node's host, where the supervisor runs too.
 	for _, l := range sockets.ListenersSeenBy(server.Supervisor) {
-		matches := portText == "" || int(l.Port) == wanted
+		matches := group.port == "" || int(l.Port) == wanted
 		switch {
 		case matches && !l.Loopback && server.Stopped():
-			return errors.New("its processes are paused")
+			return errPaused
 		case matches && !l.Loopback:
 			return nil
 		case l.Loopback:
@@ -112,29 +124,36 @@ func (d *Nodes) whyNotListening(id, portText string) error {
 
 // CheckReady runs the file's ready command on a node, if there is one.
 func (d *Nodes) CheckReady(ctx context.Context, id string) error {
-	if d.file.Ready == "" {
+	script := d.groupOf(id).Ready
+	if script == "" {
 		return nil
 	}
 	attempt, cancel := context.WithTimeout(ctx, readyCommandWithin)
 	defer cancel()
-	_, err := d.runOnNode(attempt, id, d.file.Ready)
+	_, err := d.runOnNode(attempt, id, script)
 	if err == nil {
 		d.forgetWait(id, "ready")
 		return nil
 	}
 	return d.noteWait(ctx,
-		startupWait{node: id, goal: "the ready command to succeed", key: "ready", script: d.file.Ready, problem: err})
+		startupWait{node: id, goal: "the ready command to succeed", key: "ready", script: script, problem: err})
 }
 
-// Bootstrap runs the file's bootstrap command, and attaches the adapter.
-func (d *Nodes) Bootstrap(ctx context.Context, _ map[string]string) error {
-	first := d.cluster.Topology.Nodes[0]
-	if d.file.Bootstrap != "" {
-		if err := d.runAndLog(ctx, first, "bootstrap", d.file.Bootstrap); err != nil {
-			return d.noteWait(ctx, startupWait{node: first, goal: "the bootstrap command to succeed",
-				key: "bootstrap", script: d.file.Bootstrap, problem: err})
-		}
+// FormGroup runs the bootstrap command of a group on its first node, if there is such a command.
+func (d *Nodes) FormGroup(ctx context.Context, first string) error {
+	script := d.groupOf(first).Bootstrap
+	if script == "" {
+		return nil
 	}
+	if err := d.runAndLog(ctx, first, "bootstrap", script); err != nil {
+		return d.noteWait(ctx, startupWait{node: first, goal: "the bootstrap command to succeed",
+			key: "bootstrap", script: script, problem: err})
+	}
+	return nil
+}
+
+// Bootstrap attaches the adapter.
+func (d *Nodes) Bootstrap(ctx context.Context, _ map[string]string) error {
 	for {
 		retry, err := d.Attach(ctx)
 		if err == nil {
@@ -144,15 +163,17 @@ func (d *Nodes) Bootstrap(ctx context.Context, _ map[string]string) error {
 			d.lastWait.Store(nil) // the nodes are up; it is the user's choice that does not suit them
 			return err
 		}
-		err = d.noteWait(ctx, startupWait{node: d.nodeBlamedBy(err), goal: "the adapter to connect to all nodes and write",
-			key: "start", script: d.file.Start, problem: err, allUp: true})
+		blamed := d.nodeBlamedBy(err)
+		err = d.noteWait(ctx, startupWait{node: blamed, goal: "the adapter to connect to all nodes and write",
+			key: "start", script: d.groupOf(blamed).Start, problem: err, allUp: true})
 		if !async.Sleep(ctx, attachRetryPause) {
 			return err
 		}
 	}
 }
 
-// nodeBlamedBy returns the last node whose name or address is in an adapter's error, or else the first node.
+// nodeBlamedBy returns the last node whose name or address is in an adapter's error, or else the first node that
+// the adapter dials.
 func (d *Nodes) nodeBlamedBy(err error) string {
 	text := err.Error()
 	// The harness begins the error with the URLs of all nodes, which says nothing about any one of them.
@@ -161,14 +182,15 @@ func (d *Nodes) nodeBlamedBy(err error) string {
 	}
 	isSeparator := func(r rune) bool { return r != '.' && !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 	for _, word := range slices.Backward(strings.FieldsFunc(text, isSeparator)) {
-		if slices.Contains(d.cluster.Topology.Nodes, word) {
-			return word
+		// The adapter knows the nodes that it dials as n1, n2 and so on, even if they are those of a service.
+		if i := slices.Index(d.AdapterNames(), word); i >= 0 {
+			return d.Dialed()[i]
 		}
 		if node := d.nodeAt(word); node != "" {
 			return node
 		}
 	}
-	return d.cluster.Topology.Nodes[0]
+	return d.Dialed()[0]
 }
 
 // loopbackPorts returns the ports on which a node listens only on loopback.
@@ -192,7 +214,7 @@ func (d *Nodes) StartAndExplain(ctx context.Context, start func(context.Context)
 	defer cancel()
 	go func() {
 		for async.Sleep(starting, exitPollInterval) {
-			if slices.ContainsFunc(d.cluster.Topology.Nodes, d.cluster.Crashed) {
+			if slices.ContainsFunc(d.cluster.Topology.AllNodes(), d.cluster.Crashed) {
 				cancel()
 			}
 		}
@@ -210,11 +232,11 @@ func (d *Nodes) StartAndExplain(ctx context.Context, start func(context.Context)
 
 // failedWait finds the reason why the startup failed. It returns nil if no command of the file is at fault.
 func (d *Nodes) failedWait() *startupWait {
-	nodes := d.cluster.Topology.Nodes
+	nodes := d.cluster.Topology.AllNodes()
 	if i := slices.IndexFunc(nodes, d.cluster.Crashed); i >= 0 {
 		problem := fmt.Errorf("its processes ended with %v", d.cluster.Process(nodes[i]).Err)
 		return &startupWait{node: nodes[i], goal: "the server to start",
-			key: "start", script: d.file.Start, problem: problem}
+			key: "start", script: d.groupOf(nodes[i]).Start, problem: problem}
 	}
 	// If a node's latest process is its setup step, the node never got as far as its start command.
 	for _, id := range nodes {
@@ -226,7 +248,7 @@ func (d *Nodes) failedWait() *startupWait {
 			problem = fmt.Errorf("it ended with %v", setup.Err)
 		}
 		return &startupWait{node: id, goal: "the setup command to succeed",
-			key: "setup", script: d.file.Setup, problem: problem}
+			key: "setup", script: d.groupOf(id).Setup, problem: problem}
 	}
 	return d.lastWait.Load()
 }
@@ -246,7 +268,7 @@ func (d *Nodes) explain(wait *startupWait, timedOut bool) error {
 	fmt.Fprintf(&text, "\n  but:         %s", phrase.OneLine(d.Scrub(wait.problem.Error())))
 	if wait.allUp {
 		// Nodes that cannot reach each other are up, but never form a cluster.
-		for _, id := range d.cluster.Topology.Nodes {
+		for _, id := range d.cluster.Topology.AllNodes() {
 			if ports := d.loopbackPorts(id); len(ports) > 0 {
 				fmt.Fprintf(&text, "\n  note:        %s listens on %s only on loopback, which no other node can reach",
 					id, phrase.And(ports))

@@ -2,6 +2,8 @@ package observer
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"regexp"
 	"slices"
 	"sync"
@@ -54,11 +56,9 @@ func Start(s Settings, clock runclock.Clock, work *workload.Workload) *Observer 
 	}
 	ctx, stop := context.WithCancel(context.Background())
 	o := &Observer{collector: runstats.New(options), clock: clock, work: work, stop: stop}
-	for _, id := range s.Nodes {
-		if log := s.Logs[id]; log != nil {
-			found := func(message string) { o.collector.AddLogError(id, o.clock.Now(), message) }
-			o.logs = append(o.logs, nodelog.NewScanner(log, s.LogErrors, found))
-		}
+	for _, id := range slices.Sorted(maps.Keys(s.Logs)) {
+		found := func(message string) { o.collector.AddLogError(id, o.clock.Now(), message) }
+		o.logs = append(o.logs, nodelog.NewScanner(s.Logs[id], s.LogErrors, found))
 	}
 	o.polling.Go(func() {
 		for ok := true; ok; ok = async.Sleep(ctx, logScanInterval) {

@@ -36,24 +36,25 @@ type Network struct {
 // Close it. The seed decides which packets a random fault hits. If this machine does not allow the namespaces, the
 // error matches ErrUnavailable.
 func Start(topology faultnet.Topology, seed uint64) (*Network, error) {
+	nodes := topology.AllNodes()
 	// One message carries the packet sockets of all hosts, and Linux allows 253 files in a message. ClientHost is
 	// 254, so this allows 252 nodes beside the clients' host.
-	if len(topology.Nodes) >= int(ClientHost)-1 || len(topology.Clients) > MaxClients {
+	if len(nodes) >= int(ClientHost)-1 || len(topology.Clients) > MaxClients {
 		return nil, fmt.Errorf("a private network holds at most %d nodes and %d clients", ClientHost-2, MaxClients)
 	}
 	n := &Network{}
 	// Root needs no user namespace, and keeps the right to run a node as another user without one.
 	// In a container, though, even root may get the right to create namespaces only that way.
 	isRoot := os.Geteuid() == 0
-	err := n.startHub(topology.Nodes, !isRoot)
+	err := n.startHub(nodes, !isRoot)
 	if isRoot && errors.Is(err, ErrUnavailable) {
 		// Try again, in a user namespace.
-		err = n.startHub(topology.Nodes, true)
+		err = n.startHub(nodes, true)
 	}
 	if err != nil {
 		return nil, err
 	}
-	hosts := allHosts(topology.Nodes)
+	hosts := allHosts(nodes)
 	cables := map[Host]io.Writer{}
 	for i, named := range hosts {
 		cables[named.number] = n.sockets[i]

@@ -25,6 +25,7 @@ import (
 // Its methods may be called concurrently.
 type Switch struct {
 	topology faultnet.Topology
+	nodes    []string // of the store and its services, in the order of their hosts
 	// cables has one entry for each host. What is written there arrives at the host.
 	cables map[Host]io.Writer
 
@@ -55,6 +56,7 @@ type hostPort struct {
 func newSwitch(topology faultnet.Topology, seed uint64, cables map[Host]io.Writer) *Switch {
 	s := &Switch{
 		topology:  topology,
+		nodes:     topology.AllNodes(),
 		cables:    cables,
 		links:     map[faultnet.Link]*link{},
 		listeners: map[hostPort]bool{},
@@ -62,7 +64,7 @@ func newSwitch(topology faultnet.Topology, seed uint64, cables map[Host]io.Write
 	}
 	// There is a link from each node to each other node, and from each client to its own node.
 	for _, name := range append(topology.Peers(), topology.ClientLinks()...) {
-		l := &link{counter: faultnet.Counter{Link: name}, betweenNodes: slices.Contains(topology.Nodes, name.From)}
+		l := &link{counter: faultnet.Counter{Link: name}, betweenNodes: slices.Contains(s.nodes, name.From)}
 		l.forward = channel{owner: s, counter: &l.counter, passed: &l.counter.Forward, lost: &l.counter.DroppedForward}
 		l.backward = channel{owner: s, counter: &l.counter, passed: &l.counter.Backward,
 			lost: &l.counter.DroppedBackward}
@@ -72,7 +74,7 @@ func newSwitch(topology faultnet.Topology, seed uint64, cables map[Host]io.Write
 }
 
 // Host returns the host of a node.
-func (s *Switch) Host(node string) Host { return Host(1 + slices.Index(s.topology.Nodes, node)) }
+func (s *Switch) Host(node string) Host { return Host(1 + slices.Index(s.nodes, node)) }
 
 // IP returns the address that l.From dials to reach the node l.To. A client has addresses of its own for all
 // nodes. Anybody else gets the node's own address, as if for a client with the number 0. From the clients' host,
@@ -130,7 +132,7 @@ func (s *Switch) receive(from Host, p packet) {
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
 	if isBroadcast(p.destination()) {
-		for _, node := range s.topology.Nodes {
+		for _, node := range s.nodes {
 			if to := s.Host(node); to != from {
 				// A broadcast address holds no client's number, hence the 0.
 				s.forward(transit{from: from, to: to, packet: p}, 0)
@@ -164,7 +166,7 @@ func (s *Switch) forward(t transit, client int) {
 	case request != nil:
 		request.forward.carry(t)
 	default:
-		s.deliver(t) // the test harness's own traffic, which no fault affects
+		s.deliver(t) // no fault affects the test harness's own traffic, or that between spared services
 	}
 }
 
@@ -179,10 +181,10 @@ func (s *Switch) linkBetween(dialer, listener Host, client int) *link {
 	if listener == ClientHost {
 		return nil
 	}
-	name := faultnet.Link{To: s.topology.Nodes[listener-1]}
+	name := faultnet.Link{To: s.nodes[listener-1]}
 	switch {
 	case dialer != ClientHost:
-		name.From = s.topology.Nodes[dialer-1]
+		name.From = s.nodes[dialer-1]
 	case client < 1 || client > len(s.topology.Clients):
 		return nil
 	case s.topology.Clients[client-1].Node == name.To:

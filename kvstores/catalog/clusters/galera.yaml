@@ -13,7 +13,7 @@ start: |
     --wsrep-on --wsrep-provider=/usr/lib/galera/libgalera_smm.so --wsrep-node-address="$PINYON_IP" \
     --wsrep-cluster-address="gcomm://$PINYON_IPS" --wsrep-provider-options="gcache.size=32M;pc.wait_prim_timeout=PT1H;\
     evs.keepalive_period=PT0.5S;evs.suspect_timeout=PT2S;evs.install_timeout=PT2.5S;evs.inactive_timeout=PT3S"
-  case $PINYON_RESTART$PINYON_NODE in n1) exec "$@" --wsrep-new-cluster ;; n*) exec "$@" ;; esac # the first start
+  case $PINYON_RESTART$PINYON_NODE in "${PINYON_NODES%%,*}") exec "$@" --wsrep-new-cluster ;; [a-z]*) exec "$@" ;; esac # the first start
   "$@" --wsrep-recover --skip-networking 2>&1 | grep -oP 'Recovered position: \K[^,]+' >"$TMPDIR/position" # UUID:N
   exec "$@" --wsrep-start-position="$(cat "$TMPDIR/position")"
 recover: | # Force a primary component only if all nodes are in touch, none is primary, and none is ahead of this one.

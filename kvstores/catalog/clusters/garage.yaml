@@ -21,10 +21,10 @@ setup: |
     "s3_api = {api_bind_addr = '$PINYON_IP:3900', s3_region = 'garage'}" "db_engine = '$DB_ENGINE'" >garage.toml
 start: exec ./garage server
 bootstrap: | # A peer is named by KEY@ADDRESS, which only its own directory has. That is next to this node's.
-  for peer in $(for dir in "${PINYON_DIR%n1}"n*; do cd "$dir" && ./garage node id -q; done); do
+  for peer in $(for n in $(echo "$PINYON_NODES" | tr , ' '); do cd "../data-$n" && ./garage node id -q; done); do
     ./garage node connect "$peer" && ./garage layout assign --zone z --capacity 1G "${peer%@*}" || exit
   done
   ./garage layout apply --version 1 && until ./garage key allow --create-bucket "$AWS_ACCESS_KEY_ID"; do
     ./garage key import --yes "$AWS_ACCESS_KEY_ID" "$AWS_SECRET_ACCESS_KEY" || sleep 0.2; done
 recover: | # By itself, a node would wait half a minute before it dials a lost peer again.
-  for dir in "${PINYON_DIR%$PINYON_NODE}"n*; do ./garage node connect $(cd "$dir" && ./garage node id -q) || exit; done
+  for n in $(echo "$PINYON_NODES" | tr , ' '); do ./garage node connect $(cd "../data-$n" && ./garage node id -q) || exit; done
