@@ -64,6 +64,7 @@ func TestSeedsKeepTheirSchedules(t *testing.T) {
 		}
 	}
 	lists := mapped(slices.Concat(Profiles(), StoreProfiles()), func(p Profile) string { return p.Name })
+	lists = append(lists, "cut-service,chaos", "cut-service,swarm") // these are planned with services
 	for _, faults := range append(lists, "compact", "kill,halves,slow-disk", "replace,corrupt", "swarm,replace") {
 		switch {
 		case slices.Contains(pinned, faults):

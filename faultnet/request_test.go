@@ -19,7 +19,11 @@ var richStore = Store{
 }
 
 func request(faults string, seed uint64, nodes int) Request {
-	return Request{Faults: faults, Seed: seed, Topology: cluster(nodes), Duration: 8 * time.Second, Store: richStore}
+	r := Request{Faults: faults, Seed: seed, Topology: cluster(nodes), Duration: 8 * time.Second, Store: richStore}
+	if slices.Contains(SplitFaults(faults), "cut-service") {
+		r.Topology = withServices(nodes)
+	}
+	return r
 }
 
 // soundPlan plans a request, and checks what must hold for every schedule.

@@ -61,7 +61,7 @@ func startUDPCluster(t *testing.T, keys string, plan ...faultnet.Step) (*deploym
 	target, err := udpCluster(t.Context(), dir, keys)
 	must(t, err)
 	config := Config{Target: target, Dir: dir}
-	c, err := config.buildCluster(t.Context(), Topology(target.Claim().Nodes, 0))
+	c, err := config.buildCluster(t.Context(), config.topology(target.Claim().Nodes, 0))
 	t.Cleanup(func() { must(t, c.Close()) })
 	must(t, err)
 	if slices.ContainsFunc(plan, faultnet.Step.NeedsDisk) {

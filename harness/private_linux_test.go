@@ -170,11 +170,12 @@ func TestProxiesPointToThePrivateNetwork(t *testing.T) {
 var killedRuns = flag.Int("killed-runs", 3, "how many runs TestKilledRunsLeaveNothing kills")
 
 // The helper "record-cluster" records a long run with many faults in the directory that is its argument.
-// Its servers daemonize, and its nodes keep creating their temporary directories.
+// Its servers and its service daemonize, and its nodes keep creating their temporary directories.
 func init() {
 	helpers["record-cluster"] = func(args []string) error {
 		ctx := context.Background()
 		target, err := udpCluster(ctx, args[0], "nodes: 2\nready: true\nrecover: sleep 0.1\n"+
+			"services: {helper: {start: (setsid sleep 1000 &), ready: true}}\n"+
 			commandKey("start", "(setsid "+serveCorrectly+" &)", `while sleep 0.02; do mkdir -p "$TMPDIR/x"; done`))
 		if err != nil {
 			return err
@@ -183,13 +184,13 @@ func init() {
 		if cluster.CanCutPower() == nil {
 			kinds[2] = faultnet.Power
 		}
-		plan, err := faultnet.Plan("none", 1, Topology(2, 4), 10*time.Minute)
+		plan, err := faultnet.Plan("none", 1, (&Config{Target: target}).topology(2, 4), 10*time.Minute)
 		if err != nil {
 			return err
 		}
 		for i := range 100 {
 			plan.Steps = append(plan.Steps, faultnet.Step{At: time.Duration(i) * 200 * time.Millisecond,
-				For: 150 * time.Millisecond, Kind: kinds[i%len(kinds)], Nodes: []string{"n2"}})
+				For: 150 * time.Millisecond, Kind: kinds[i%len(kinds)], Nodes: []string{"helper-1", "n2"}})
 		}
 		_, err = Record(ctx, Config{Target: target, Dir: args[0], Schedule: &plan, Rate: 50})
 		return err

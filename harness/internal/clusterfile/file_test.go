@@ -52,6 +52,19 @@ func TestClusterFileErrors(t *testing.T) {
 		{replaced("$PINYON_IP", "10.0.0.1"), 4, "must be $PINYON_IP"},
 		{replaced("$PINYON_IP", "$PINYON_NODE"), 4, "must be $PINYON_IP"},
 		{with("endpoint: http://localhost:9000"), 5, "the host in endpoint"},
+		{with("services: [etcd]"), 5, "services must be a mapping"},
+		{with("services: {etcd: etcd}"), 5, "such as {cluster: etcd}"},
+		{with("services: {my_etcd: {start: x}}"), 5, "lowercase letters"},
+		{with("services: {store: {start: x}}"), 5, "PINYON_STORE_NODES"},
+		{with("services:\n  a:\n    nodes: 2"), 6, "needs the key start"},
+		{with("services:\n  a:\n    start: x\n    leader: y"), 8, "leader belongs at the top level"},
+		{with("services:\n  a:\n    start: x\n    fault: false"), 8, "did you mean faults"},
+		{with("services:\n  a:\n    start: x\n    faults: no"), 8, "true or false"},
+		{with("services:\n  a:\n    start: x\n    url: tcp://:hunter2@a-1:1"), 8, "must be $PINYON_IP"},
+		{with("services: {a: {start: x, endpoint: 'http://$PINYON_IP:1'}}"), 5, "needs the key url"},
+		{with("services: {a: {cluster: ./etcd.yaml}}"), 5, "built-in cluster files: consul, "},
+		{with("connect_through: a"), 5, "one of the file's services"},
+		{with("services: {a: {start: x}}\nconnect_through: a"), 6, "the service a needs a url"},
 	} {
 		_, err := Parse("mine.yaml", []byte(c.text), parseFirstURL)
 		located, ok := errors.AsType[*history.Error](err)
@@ -69,7 +82,7 @@ func parseFirstURL(urls, endpoints []string) ([]*url.URL, error) {
 }
 
 func TestURLsOfEachNode(t *testing.T) {
-	file := &File{URL: "redis://$PINYON_IP/$PINYON_NODE"}
+	file := &Group{URL: "redis://$PINYON_IP/$PINYON_NODE"}
 	urls, endpoints := file.URLs([]string{"n1", "n2"}, func(node string) string { return "10.0.0." + node[1:] })
 	if got := strings.Join(urls, " "); got != "redis://10.0.0.1/n1 redis://10.0.0.2/n2" || endpoints != nil {
 		t.Errorf("got %s, and the endpoints %v", got, endpoints)

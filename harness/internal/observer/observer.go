@@ -3,7 +3,6 @@ package observer
 import (
 	"context"
 	"maps"
-	"slices"
 	"regexp"
 	"slices"
 	"sync"
