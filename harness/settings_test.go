@@ -116,8 +116,8 @@ func TestEveryKeyOfAClusterFileHasAnEffect(t *testing.T) {
 				t.Errorf("%s: %s has no effect", key, sample)
 			}
 		}
-		// There is only one version, an endpoint needs another kind of url, and connect_through needs a service.
-		if accepted == 0 && key != "version" && key != "endpoint" && key != "connect_through" {
+		// There is only one version, endpoint and http need another kind of url, and connect_through needs a service.
+		if accepted == 0 && !slices.Contains([]string{"version", "endpoint", "http", "connect_through"}, key) {
 			t.Errorf("%s accepts none of the samples; add one", key)
 		}
 	}
