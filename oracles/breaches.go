@@ -2,7 +2,8 @@ package oracles
 
 // This file has the assumptions that a history can refute, with their tests. Each test looks for the trace of a design
 // that real stores have. It must stay narrow, because the hints of the affected keys are then not used, and a bug
-// that only they reveal becomes a warning.
+// that only they reveal becomes a warning. So a trace counts only if the design can explain both its times and its
+// values. breaches_deletes.go and breaches_repeats.go have two more tests.
 
 import (
 	"fmt"
@@ -13,125 +14,28 @@ import (
 	"pinyon/engine/order"
 )
 
-// versionsSurviveDeletes is the assumption that a key's version, in the named hint, goes on growing after a delete.
-// In etcd, an absent key has version 0, and the next put has version 1 again. A client of PostgreSQL, MongoDB or NATS
-// has no number to report for a deleted key, and may well report 0 as for a key that never existed.
-func versionsSurviveDeletes(hint string) order.Assumption {
-	test := func(v *history.View) *order.Breach {
-		restarts := findRestarts(v, v.Hints[hint])
-		if len(restarts) == 0 {
-			return nil
-		}
-		firstDelete := slices.Repeat([]int64{math.MaxInt64}, len(v.KeyName)) // by key: when it was called
-		hasDelete := make([]bool, len(v.KeyName))
-		for op, effect := range effectsOf(v) {
-			if effect == deletes || effect == alters && v.Out != nil && deletedSome(v.Out.At(op)) {
-				key := v.Key[op]
-				firstDelete[key] = min(firstDelete[key], v.Call[op])
-				hasDelete[key] = true
-			}
-		}
-		at := slices.IndexFunc(restarts, func(r restart) bool { return firstDelete[v.Key[r.op]] < v.Ret[r.op] })
-		if at < 0 || reportsVersionsOfAbsentKeys(v, v.Hints[hint]) {
-			return nil
-		}
-		found := restarts[at]
-		lower, _ := v.Hints[hint].Text(found.op)
-		higher, _ := v.Hints[hint].Text(found.earlier)
-		return &order.Breach{
-			Evidence: fmt.Sprintf("after a delete, %%s has %s %s, although %%s already had %s", hint, lower, higher),
-			Ops:      []int32{found.op, found.earlier},
-			// One restart shows how the store works, so the other keys with deletes are affected too.
-			Keys:   hasDelete,
-			Remedy: "Record a number that keeps growing after a delete, and none for a read of an absent key.",
-		}
-	}
-	return order.Assumption{Text: "Deleting a key does not reset its " + hint + ".", Test: test}
-}
-
-// restart is an operation with the version of a new key, although an earlier operation showed that the key was not new.
-type restart struct{ op, earlier int32 }
-
-// findRestarts returns the reads of version 0 that began after an operation with a higher version had returned, and
-// the writes of version 0 or 1 that did so, or that repeat the version of another write.
-func findRestarts(v *history.View, hint *history.Column) (restarts []restart) {
-	// For each key, and for the versions 0 and 1: the operation with a higher version that returned first, and the
-	// first write with that very version.
-	type witnesses struct{ higher, writer [2]int32 }
-	none := [2]int32{-1, -1}
-	byKey := slices.Repeat([]witnesses{{none, none}}, len(v.KeyName))
-	var suspects []int32
-	for op := range int32(v.N) {
-		version, ok := versionOf(hint, op)
-		if !ok || v.Info[op] {
-			continue
-		}
-		if version <= 0 || version == 1 && !v.Read[op] {
-			suspects = append(suspects, op)
-		}
-		higher := &byKey[v.Key[op]].higher
-		for low := range min(version, 2) {
-			if higher[low] < 0 || v.Ret[op] < v.Ret[higher[low]] {
-				higher[low] = op
-			}
-		}
-	}
-	for _, op := range suspects {
-		version, _ := versionOf(hint, op)
-		version = max(version, 0)
-		key := &byKey[v.Key[op]]
-		switch higher := key.higher[version]; {
-		case higher >= 0 && v.Ret[higher] < v.Call[op]:
-			restarts = append(restarts, restart{op, higher})
-		case v.Read[op]:
-		case key.writer[version] >= 0:
-			restarts = append(restarts, restart{op, key.writer[version]})
-		default:
-			key.writer[version] = op
-		}
-	}
-	return restarts
-}
-
-// versionOf returns an integer hint, or the first element of an array such as MongoDB's [seconds, increment].
-func versionOf(hint *history.Column, op int32) (int64, bool) {
-	if n, ok := hint.Int(op); ok {
-		return n, true
-	}
-	return hint.At(op, 0)
-}
-
-// reportsVersionsOfAbsentKeys reports whether some read found its key absent, and yet has a positive version. Such a
-// store keeps the versions of deleted keys, so a read of version 0 is as stale as it looks.
-func reportsVersionsOfAbsentKeys(v *history.View, hint *history.Column) bool {
-	for op := range int32(v.N) {
-		version, _ := versionOf(hint, op)
-		if version > 0 && plainRead(v, op) && v.Out.At(int(op)) == history.Null {
-			return true
-		}
-	}
-	return false
-}
-
 // everyWriteCounts is the assumption that a write gets a new number in the named hint even if it changes nothing.
 // For example, etcd keeps its revision if a delete finds no key. allKeys says that all keys draw their numbers from one
 // sequence.
 func everyWriteCounts(hint string, allKeys bool) order.Assumption {
 	test := func(v *history.View) *order.Breach {
 		groups := writesThatShareNumbers(v, v.Hints[hint], allKeys)
-		// A write that changes nothing repeats the latest number. Numbers that go back repeat for another reason.
-		if len(groups) == 0 || numbersGoBack(v, v.Hints[hint], allKeys) {
+		if len(groups) == 0 {
 			return nil
 		}
-		redundant := findRedundantWrites(v, v.Hints[hint])
+		times := newTimeline(v)
+		// A write that changes nothing repeats the latest number. Numbers that go back repeat for another reason.
+		if numbersGoBack(v, v.Hints[hint], times[0], allKeys) {
+			return nil
+		}
+		effects := effectsOf(v)
+		redundant := findRedundantWrites(v, v.Hints[hint], times)
 		breach := &order.Breach{
 			Keys:   make([]bool, len(v.KeyName)),
 			Remedy: "Leave the hint out of a write that changed nothing.",
 		}
 		for _, group := range groups {
-			// If two writes that did change something share a number, this design does not explain the history.
-			effective := slices.DeleteFunc(slices.Clone(group), func(op int32) bool { return redundant[op] })
-			if len(effective) > 1 {
+			if !leaveOneState(v, effects, group) || !followOneChange(times, redundant, group) {
 				return nil
 			}
 			for _, op := range group {
@@ -150,6 +54,40 @@ func everyWriteCounts(hint string, allKeys bool) order.Assumption {
 	return order.Assumption{Text: "Every write gets a new " + hint + ", even if it changes nothing.", Test: test}
 }
 
+// leaveOneState reports whether those writes of a group that have one key also store one value. They must, if their
+// number stands for one state of the store.
+func leaveOneState(v *history.View, effects []effect, group []int32) bool {
+	values := map[int32]history.Value{} // by key
+	for _, op := range group {
+		value := storedValue(v, op, effects[op])
+		if other, seen := values[v.Key[op]]; seen && other != value {
+			return false
+		}
+		values[v.Key[op]] = value
+	}
+	return true
+}
+
+// followOneChange reports whether at most one write of a group changed something, and may have been the first of them.
+// The others can only have repeated its number afterwards.
+func followOneChange(times timeline, redundant []bool, group []int32) bool {
+	effective := slices.DeleteFunc(slices.Clone(group), func(op int32) bool { return redundant[op] })
+	if len(effective) != 1 {
+		return len(effective) == 0
+	}
+	return !slices.ContainsFunc(group, func(op int32) bool { return times.before(op, effective[0]) })
+}
+
+// storedValue returns the value that a write with the given effect leaves in its key, or history.Absent if that is
+// unknown.
+func storedValue(v *history.View, op int32, e effect) history.Value {
+	if e == deletes {
+		return history.Null
+	}
+	value, _ := written(v, op)
+	return value
+}
+
 // numberedWrites returns the acknowledged writes that have an integer in hint, sorted by it. numbers has that integer
 // for each of them, by operation.
 func numberedWrites(v *history.View, hint *history.Column) (writes []int32, numbers []int64) {
@@ -166,7 +104,7 @@ func numberedWrites(v *history.View, hint *history.Column) (writes []int32, numb
 
 // numbersGoBack reports whether a write has a lower number than one that returned before it was called. Unless allKeys
 // is set, the two must have one key.
-func numbersGoBack(v *history.View, hint *history.Column, allKeys bool) bool {
+func numbersGoBack(v *history.View, hint *history.Column, realTime *order.Clock, allKeys bool) bool {
 	// For each scope: the current number, and the latest call of the writes so far and of those with lower numbers.
 	type progress struct{ number, lastCall, lastLowerCall int64 }
 	scopes := slices.Repeat([]progress{{math.MinInt64, math.MinInt64, math.MinInt64}}, len(v.KeyName))
@@ -180,10 +118,10 @@ func numbersGoBack(v *history.View, hint *history.Column, allKeys bool) bool {
 			scope.number = numbers[op]
 			scope.lastLowerCall = scope.lastCall
 		}
-		if v.Ret[op] < scope.lastLowerCall {
+		if realTime.Out[op] < scope.lastLowerCall {
 			return true
 		}
-		scope.lastCall = max(scope.lastCall, v.Call[op])
+		scope.lastCall = max(scope.lastCall, realTime.In[op])
 	}
 	return false
 }
@@ -216,39 +154,53 @@ func writesThatShareNumbers(v *history.View, hint *history.Column, allKeys bool)
 }
 
 // findRedundantWrites says for each operation whether it is a put or a delete that may have left its key as it was.
-// That is so if it stores what the key's previous write stored, in the order of hint, or what some write without a
-// number stored. A compare-and-set never counts, since two that succeed on one version are a lost update.
-func findRedundantWrites(v *history.View, hint *history.Column) []bool {
+// That is so if it stores what the key's previous write stored, in the order of hint, or what a write without a
+// number may have stored between the two. A compare-and-set never counts, since two that succeed on one version are a
+// lost update.
+func findRedundantWrites(v *history.View, hint *history.Column, times timeline) []bool {
 	effects := effectsOf(v)
-	// stored returns history.Absent if the value is unknown.
-	stored := func(op int32) history.Value {
-		if effects[op] == deletes {
-			return history.Null
-		}
-		value, _ := written(v, op)
-		return value
-	}
 	type keyValue struct {
 		key   int32
 		value history.Value
 	}
-	unnumbered := map[keyValue]bool{}
-	for op := range int32(v.N) {
-		if !v.Read[op] && (v.Info[op] || !hint.Has(op)) {
-			unnumbered[keyValue{v.Key[op], stored(op)}] = true
-		}
-	}
+	stored := func(op int32) keyValue { return keyValue{v.Key[op], storedValue(v, op, effects[op])} }
+	storedBetween := unnumberedWritesBetween(v, hint, times, stored)
 	redundant := make([]bool, v.N)
-	current := slices.Repeat([]history.Value{history.Null}, len(v.KeyName))
-	writes, _ := numberedWrites(v, hint)
+	lastWrite := slices.Repeat([]int32{-1}, len(v.KeyName))
+	writes, numbers := numberedWrites(v, hint)
+	// Of the writes with one number, the first to be called counts as the one that made the change.
+	order.SortBy(writes, v.Call)
+	order.SortBy(writes, numbers)
 	for _, op := range writes {
-		key := v.Key[op]
-		value := stored(op)
+		previous := lastWrite[v.Key[op]]
+		current := history.Null
+		if previous >= 0 {
+			current = stored(previous).value
+		}
 		blind := effects[op] == deletes || plainWrite(v, op)
-		redundant[op] = blind && (value == current[key] || unnumbered[keyValue{key, value}])
-		current[key] = value
+		redundant[op] = blind && (stored(op).value == current || storedBetween(stored(op), previous, op))
+		lastWrite[v.Key[op]] = op
 	}
 	return redundant
+}
+
+// unnumberedWritesBetween groups the writes that are pending or lack the hint. It returns a function that reports
+// whether a write of some group may have taken effect after a and before b.
+func unnumberedWritesBetween[G comparable](
+	v *history.View, hint *history.Column, times timeline, groupOf func(op int32) G,
+) func(group G, a, b int32) bool {
+	writes := map[G][]int32{}
+	for op := range int32(v.N) {
+		idle := v.Idle != nil && v.Idle[op]
+		if !v.Read[op] && !idle && (v.Info[op] || !hint.Has(op)) {
+			writes[groupOf(op)] = append(writes[groupOf(op)], op)
+		}
+	}
+	between := map[G]func(a, b int32) bool{}
+	for group, ops := range writes {
+		between[group] = times.between(ops)
+	}
+	return func(group G, a, b int32) bool { return between[group] != nil && between[group](a, b) }
 }
 
 // logsCountAlike is the assumption that a write's position in the leader's durability log (DIdx) is also its position
@@ -257,56 +209,110 @@ func findRedundantWrites(v *history.View, hint *history.Column) []bool {
 // seems to have seen a write that had not even been called.
 func logsCountAlike() order.Assumption {
 	test := func(v *history.View) *order.Breach {
-		type position struct{ view, index int64 }
-		taken := map[position]bool{}
-		furthestRead := map[int64]int32{} // by view: of the reads that have returned, the one with the highest CIdx
-		consensusIndex := v.Hints["CIdx"].Int
-		var evidence []int32
-		for _, op := range writesAndReadsInTime(v) {
-			view, hasView := v.Hints["view"].Int(op)
-			read, hasRead := furthestRead[view]
-			seen, _ := consensusIndex(read)
-			if index, ok := consensusIndex(op); ok && hasView && v.Read[op] && (!hasRead || index > seen) {
-				furthestRead[view] = op
-			}
-			leader, hasLeader := v.Hints["leader"].Int(op)
-			index, hasIndex := v.Hints["DIdx"].At(op, leader)
-			if v.Read[op] || !hasView || !hasLeader || !hasIndex {
+		for _, clock := range newTimeline(v) {
+			evidence := findReadAheadOfWrite(v, clock)
+			if evidence == nil {
 				continue
 			}
 			// A leader that gives out a position twice has a bug, which would leave the same trace.
-			if taken[position{view, index}] {
+			if leaderReusesPosition(v) {
 				return nil
 			}
-			taken[position{view, index}] = true
-			if evidence == nil && hasRead && index <= seen {
-				evidence = []int32{read, op}
+			return &order.Breach{
+				Evidence: "the CIdx of %s covers the DIdx of %s, which was called only after that read had returned",
+				Ops:      evidence,
+				Rule:     "write-read", // the only rule that compares the two counters
+				Remedy:   "Record as CIdx the leader's DIdx of the last write that was applied.",
 			}
 		}
-		if evidence == nil {
-			return nil
-		}
-		return &order.Breach{
-			Evidence: "the CIdx of %s covers the DIdx of %s, which was called only after that read had returned",
-			Ops:      evidence,
-			Keys:     slices.Repeat([]bool{true}, len(v.KeyName)),
-			Remedy:   "Record as CIdx the leader's DIdx of the last write that was applied.",
-		}
+		return nil
 	}
 	return order.Assumption{Text: "DIdx at the leader and CIdx count the same entries, from the same start.", Test: test}
 }
 
-// writesAndReadsInTime returns the completed operations, sorted by the calls of writes and the returns of reads.
-func writesAndReadsInTime(v *history.View) (ops []int32) {
-	times := slices.Clone(v.Call)
+// logPosition is a position in one of the logs of Skyros.
+type logPosition struct{ view, index int64 }
+
+// logPositions returns a function that finds the position of a completed operation: for a read, its CIdx, and for a
+// write, its DIdx at the leader.
+func logPositions(v *history.View) func(op int32) (logPosition, bool) {
+	views, leaders, durable, consensus := v.Hints["view"], v.Hints["leader"], v.Hints["DIdx"], v.Hints["CIdx"]
+	return func(op int32) (logPosition, bool) {
+		view, hasView := views.Int(op)
+		if v.Read[op] {
+			index, hasIndex := consensus.Int(op)
+			return logPosition{view, index}, hasView && hasIndex
+		}
+		leader, hasLeader := leaders.Int(op)
+		index, hasIndex := durable.At(op, leader)
+		return logPosition{view, index}, hasView && hasLeader && hasIndex && !v.Info[op]
+	}
+}
+
+// leaderReusesPosition reports whether two writes have one position.
+func leaderReusesPosition(v *history.View) bool {
+	positionOf := logPositions(v)
+	taken := map[logPosition]bool{}
+	for op := range int32(v.N) {
+		position, ok := positionOf(op)
+		if !ok || v.Read[op] {
+			continue
+		}
+		if taken[position] {
+			return true
+		}
+		taken[position] = true
+	}
+	return false
+}
+
+// findReadAheadOfWrite returns a read and a write of one view, such that the read precedes the write on the clock, and
+// yet has reached its position. It returns nil if there are none.
+func findReadAheadOfWrite(v *history.View, clock *order.Clock) []int32 {
+	positionOf := logPositions(v)
+	type scope struct {
+		view  int64
+		group int32 // the clock compares only operations of one group
+	}
+	furthestRead := map[scope]int32{} // of the reads that have returned, the one with the highest position
+	for _, op := range writesAndReadsInTime(v, clock) {
+		position, ok := positionOf(op)
+		if !ok {
+			continue
+		}
+		in := scope{view: position.view}
+		if clock.Within != nil {
+			in.group = clock.Within[op]
+		}
+		read, hasRead := furthestRead[in]
+		seen, _ := positionOf(read)
+		reached := hasRead && position.index <= seen.index
+		switch {
+		case v.Read[op] && !reached:
+			furthestRead[in] = op
+		case !v.Read[op] && reached:
+			return []int32{read, op}
+		}
+	}
+	return nil
+}
+
+// writesAndReadsInTime returns the operations, sorted by the calls of writes and the returns of reads. A read stands
+// before a write only if it precedes that write on the clock.
+func writesAndReadsInTime(v *history.View, clock *order.Clock) []int32 {
+	times := slices.Clone(clock.In)
+	ops := make([]int32, 0, v.N)
+	var reads []int32
 	for op := range int32(v.N) {
 		if v.Read[op] {
-			times[op] = v.Ret[op]
-		}
-		if !v.Info[op] {
+			times[op] = clock.Out[op]
+			reads = append(reads, op)
+		} else {
 			ops = append(ops, op)
 		}
 	}
+	// The sort is stable, so at one instant the writes come first.
+	ops = append(ops, reads...)
 	order.SortBy(ops, times)
 	return ops
 }

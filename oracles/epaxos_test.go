@@ -106,10 +106,7 @@ func (d *reader) mayDependOnUnrecorded(b int32, g graphRules) bool {
 			}
 			return first <= last
 		}
-		if unhinted && lacksFrom(0) {
-			return true
-		}
-		if g.gaps && (recorded == nil && last >= 0 || recorded != nil && lacksFrom(slices.Min(recorded))) {
+		if (unhinted || g.gaps) && lacksFrom(0) {
 			return true
 		}
 	}

@@ -9,7 +9,9 @@ func init() {
 	}
 	add([]mutation{
 		narrowed("Two ignored repeats may be stale reads.", `minIgnoredRepeats = 3`, `minIgnoredRepeats = 2`),
-		narrowed("A store that reports one repeat is not excused.", `slices.Min(allowed) < 0`, `slices.Min(allowed) < -1`),
-		narrowed("A read may miss a concurrent repeat.", `ok && v.Ret[repeat] < v.Call[op]`, `ok`),
+		narrowed("A store that reports a repeat is not excused by a later delete.",
+			"return nil\n\t\t}\n\t}\n\tnewest", "continue\n\t\t}\n\t}\n\tnewest"),
+		narrowed("One delete explains only one reported repeat.", `slices.Min(allowed) >= 0`, `slices.Min(allowed) >= -1`),
+		narrowed("A read may miss a concurrent repeat.", ` || !times.before(write, op)`, ``),
 	})
 }

@@ -25,6 +25,9 @@ type Breach struct {
 	Ops      []int32
 	// Keys says, for each index into the View's KeyName, whether the oracle may order that key wrongly.
 	Keys []bool
+	// Rule is set instead of Keys if only one hard rule of the oracle rests on the assumption. It is the name that the
+	// oracle gave to Rules.AddHard. That rule is then not used on any key.
+	Rule string
 	// Remedy is a sentence that says how to record hints that the oracle can use.
 	Remedy string
 

@@ -30,8 +30,8 @@ type DependencyHints struct {
 	// Reads, if set, selects the graph of EPaxos Revisited (see dependencies_batches.go), and says which
 	// operations only read. Within must then be the keys.
 	Reads []bool
-	// Gaps says that a replica numbers its instances consecutively. A number that is missing from the history is
-	// then an instance that was not recorded, and is treated like an operation without hints.
+	// Gaps says that a replica numbers its instances consecutively, from 0. A number that is missing from the history
+	// is then an instance that was not recorded, and is treated like an operation without hints.
 	Gaps bool
 }
 
@@ -354,16 +354,16 @@ func (d *Dependencies) directlyOpen(v *history.View) []bool {
 	return open
 }
 
-// openBeyondGaps marks the operations whose dependencies reach a gap in a replica's recorded instances. The instances
-// before the first recorded one precede the history, and are no gap.
+// openBeyondGaps marks the operations whose dependencies reach a gap in a replica's recorded instances. Those
+// before the first recorded one are a gap too, since they may have been running when the history began.
 func (d *Dependencies) openBeyondGaps(open []bool) {
 	lastBeforeGap := slices.Repeat([]int64{-1}, d.replicas)
 	for q, insts := range d.taken {
-		for k, inst := range insts {
-			if k > 0 && inst != insts[k-1]+1 {
+		for _, inst := range insts {
+			if inst > lastBeforeGap[q]+1 {
 				break
 			}
-			lastBeforeGap[q] = inst
+			lastBeforeGap[q] = max(lastBeforeGap[q], inst)
 		}
 	}
 	for i, known := range d.h.Known {

@@ -73,6 +73,8 @@ type OracleText struct {
 type OracleScope struct {
 	WithinKeys bool     `json:"within_keys,omitempty"` // it orders only operations of the same key
 	ExceptKeys []string `json:"except_keys,omitempty"` // the hints of these keys were not used
+	// ExceptRules are the hard rules that were not used, each as "ORACLE: RULE".
+	ExceptRules []string `json:"except_rules,omitempty"`
 }
 
 // Rules are the rules in force that a history leaves open.

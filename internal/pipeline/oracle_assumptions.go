@@ -2,8 +2,8 @@ package pipeline
 
 // This file keeps an oracle from blaming a store whose hints mean something else than the oracle assumes. Before a
 // check, the history tests each assumption (order.Assumption). If it breaks one, the hints of the affected keys are
-// not used, and a warning gives the evidence. Values and times are still checked on those keys. Named oracles go
-// through exemptBreachedKeys, and guessed ones through testCandidate.
+// not used, or else the one rule that rests on it, and a warning gives the evidence. Values and times are still
+// checked. Named oracles go through exemptBreachedKeys, and guessed ones through testCandidate.
 
 import (
 	"fmt"
@@ -16,12 +16,12 @@ import (
 	"pinyon/internal/pipeline/definitions"
 )
 
-// findBreaches tests the assumptions of an oracle on s. It returns the keys whose hints must not be used, and a warning
-// for each assumption that is broken.
-func findBreaches(s *spec.Subject, oracle order.Oracle) (keys map[string]bool, warnings []spec.Warning) {
+// findBreaches tests the assumptions of an oracle on s. It returns the keys whose hints must not be used, the rules
+// that must not be used, and a warning for each assumption that is broken.
+func findBreaches(s *spec.Subject, oracle order.Oracle) (keys map[string]bool, rules []string, warnings []spec.Warning) {
 	keys = map[string]bool{}
 	if s.View.Read == nil { // the model cannot tell reads from writes, which every test needs
-		return keys, nil
+		return keys, nil, nil
 	}
 	for _, assumption := range oracle.Assumptions {
 		if assumption.Test == nil {
@@ -38,34 +38,45 @@ func findBreaches(s *spec.Subject, oracle order.Oracle) (keys map[string]bool, w
 				keys[s.View.KeyName[key]] = true
 			}
 		}
+		unused := fmt.Sprintf("the hints were not used%s, because they", onKeys(affected))
+		lost := "those hints show"
+		if breach.Rule != "" {
+			rules = append(rules, definitions.RuleName(oracle.Name, breach.Rule))
+			unused = fmt.Sprintf("the rule %s was not used, because the hints", breach.Rule)
+			lost = "that rule shows"
+		}
 		evidence := fmt.Sprintf(breach.Evidence, algo.Map(breach.Ops, func(op int32) any { return s.Where(op) })...)
 		// All that varies with the history is in the first sentence, as package follow expects.
 		warnings = append(warnings, spec.Warning{
 			Brief: "the history breaks an assumption of oracle " + oracle.Name,
-			Text: fmt.Sprintf("the hints were not used%s, because they break an assumption of oracle %s: %s. "+
-				"The assumption is: %s Pinyon may miss a violation that only those hints show. %s",
-				onKeys(affected), oracle.Name, evidence, assumption.Text, breach.Remedy),
+			Text: fmt.Sprintf("%s break an assumption of oracle %s: %s. "+
+				"The assumption is: %s Pinyon may miss a violation that only %s. %s",
+				unused, oracle.Name, evidence, assumption.Text, lost, breach.Remedy),
 		})
 	}
-	return keys, warnings
+	return keys, rules, warnings
 }
 
 // exemptBreachedKeys takes the named oracles off the keys on which s breaks one of their assumptions, and records that
 // in r.OracleScope. All oracles get the same scope, since a proof records only one.
 func (r *Result) exemptBreachedKeys(s *spec.Subject) {
 	var warnings []spec.Warning
+	var exemptRules []string
 	exempt := map[string]bool{}
 	for _, oracle := range r.Definitions.Oracles {
-		keys, found := findBreaches(s, oracle)
+		keys, rules, found := findBreaches(s, oracle)
+		exemptRules = append(exemptRules, rules...)
 		warnings = append(warnings, found...)
 		for key := range keys {
 			exempt[key] = true
 		}
 	}
-	if len(exempt) == 0 {
+	if len(exempt) == 0 && len(exemptRules) == 0 {
 		return
 	}
-	r.OracleScope = definitions.OracleScope{ExceptKeys: algo.SortedKeys(exempt), Warnings: warnings}
+	r.OracleScope = definitions.OracleScope{
+		ExceptKeys: algo.SortedKeys(exempt), ExceptRules: exemptRules, Warnings: warnings,
+	}
 	limited := []order.Oracle{} // not nil, which would ask for a guess
 	for _, oracle := range r.Definitions.Oracles {
 		// An oracle that is left without hints would make a pass vacuous, and claim that none were recorded. That

@@ -89,7 +89,7 @@ func TestBrokenAssumptionsAreNotBlamedOnTheStore(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			result := checkHinted(t, c.options, c.rows...)
-			breached := strings.Contains(result.String(), "because they break an assumption")
+			breached := strings.Contains(result.String(), "break an assumption")
 			if result.Kind != c.want || breached != c.breached {
 				t.Errorf("want %v, with a broken assumption: %v; got %s", c.want, c.breached, result)
 			}

@@ -251,7 +251,8 @@ func testCandidate(ctx context.Context, s *spec.Subject, oracle order.Oracle, o 
 		return nil
 	}
 	c := newCandidate(oracle.Name)
-	c.Untested, c.Breaches = findBreaches(s, oracle)
+	// No oracle that can be guessed has an assumption that affects only one rule.
+	c.Untested, _, c.Breaches = findBreaches(s, oracle)
 	// Each key must be judged by its own hints, whatever the oracle makes of the others.
 	scope := definitions.OracleScope{WithinKeys: true, ExceptKeys: algo.SortedKeys(c.Untested)}
 	o.Oracles = []order.Oracle{scope.Limit(oracle)}

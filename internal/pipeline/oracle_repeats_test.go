@@ -23,9 +23,12 @@ func TestIgnoredRepeatsAreNotBlamedOnTheStore(t *testing.T) {
 		rows[2] = "&" + rows[2]
 		return rows
 	}
-	twice := slices.Concat(ignored(1), ignored(2))
-	thrice := slices.Concat(twice, ignored(3))
-	four := slices.Concat(thrice, ignored(4))
+	// A read of a later change shows that the replica is not frozen.
+	changed := []string{`put a 9 "version":90`, `get a 9 "version":90`}
+	firstTwo := slices.Concat(ignored(1), ignored(2))
+	twice := slices.Concat(firstTwo, changed)
+	thrice := slices.Concat(firstTwo, ignored(3), changed)
+	four := slices.Concat(firstTwo, ignored(3), ignored(4), changed)
 	reported := []string{`put b 1 "version":50`, `put b 1 "version":52`, `get b 1 "version":52`}
 	reportedAfterDelete := slices.Insert(slices.Clone(reported), 1, "delete b - -")
 	for _, c := range []struct {
@@ -36,9 +39,13 @@ func TestIgnoredRepeatsAreNotBlamedOnTheStore(t *testing.T) {
 	}{
 		{"every repeat is ignored", thrice, pinyon.Consistent, true},
 		{"two may be stale reads", twice, pinyon.Violation, false},
-		{"concurrent reads are no evidence", slices.Concat(twice, concurrent(3)), pinyon.Violation, false},
+		{"concurrent reads are no evidence", slices.Concat(firstTwo, concurrent(3), changed), pinyon.Violation, false},
 		{"a read reports a repeat", slices.Concat(four, reported), pinyon.Violation, false},
 		{"that repeat followed a delete", slices.Concat(four, reportedAfterDelete), pinyon.Consistent, true},
+		{"the delete came too late", slices.Concat(four, reported, []string{"delete b - -"}), pinyon.Violation, false},
+		{"one delete explains one repeat", slices.Concat(firstTwo, ignored(3), ignored(4), ignored(5), changed, reported[:2],
+			[]string{"&delete b - -", `&put b 1 "version":54`, `&get b 1 "version":52`, `get b 1 "version":54`}),
+			pinyon.Violation, false},
 		{"it takes more evidence then", slices.Concat(thrice, reportedAfterDelete), pinyon.Violation, false},
 		{"values are still checked", slices.Concat(thrice, []string{`get a 2 "version":20`}), pinyon.Violation, true},
 		{"other keys keep their hints", slices.Concat(thrice, []string{`put b 1 "version":2`, `put b 2 "version":1`}),

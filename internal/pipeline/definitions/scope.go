@@ -6,6 +6,8 @@ package definitions
 // records the scope, so that the verifier can limit the oracle in the same way.
 
 import (
+	"slices"
+
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -16,14 +18,29 @@ import (
 type OracleScope struct {
 	WithinKeys bool     // order only operations of the same key, even if the oracle would order all
 	ExceptKeys []string // ignore the hints of these keys
-	// Warnings tell the user which broken assumptions led to ExceptKeys. A proof does not record them.
+	// ExceptRules are hard rules that are not used on any key. See RuleName.
+	ExceptRules []string
+	// Warnings tell the user which broken assumptions led to these exceptions. A proof does not record them.
 	Warnings []spec.Warning
 }
+
+// RuleName returns the name of an oracle's rule in ExceptRules, such as "skyros: write-read".
+func RuleName(oracle, rule string) string { return oracle + ": " + rule }
 
 // Limit returns the oracle, limited to the scope.
 func (scope OracleScope) Limit(oracle order.Oracle) order.Oracle {
 	if scope.WithinKeys {
 		oracle.AllKeys = false
+	}
+	if len(scope.ExceptRules) > 0 {
+		addAllRules := oracle.Order
+		oracle.Order = func(v *history.View, rules *order.Rules) error {
+			err := addAllRules(v, rules)
+			rules.Hard = slices.DeleteFunc(rules.Hard, func(rule order.Source) bool {
+				return slices.Contains(scope.ExceptRules, RuleName(oracle.Name, rule.Name))
+			})
+			return err
+		}
 	}
 	if len(scope.ExceptKeys) == 0 {
 		return oracle

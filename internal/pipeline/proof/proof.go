@@ -56,8 +56,11 @@ func Of(r *pipeline.Result) (*verify.File, error) {
 		p.Oracles = append(p.Oracles, verify.OracleText{Name: o.Name, Text: definitions.OracleSource(o)})
 	}
 	// A guessed oracle may have been in force on only a part of the history.
-	if scope := r.OracleScope; len(p.Oracles) > 0 && (scope.WithinKeys || len(scope.ExceptKeys) > 0) {
-		p.OracleScope = &verify.OracleScope{WithinKeys: scope.WithinKeys, ExceptKeys: scope.ExceptKeys}
+	scope := r.OracleScope
+	if len(p.Oracles) > 0 && (scope.WithinKeys || len(scope.ExceptKeys) > 0 || len(scope.ExceptRules) > 0) {
+		p.OracleScope = &verify.OracleScope{
+			WithinKeys: scope.WithinKeys, ExceptKeys: scope.ExceptKeys, ExceptRules: scope.ExceptRules,
+		}
 	}
 	if _, ok := d.Model.Analysis(); ok || d.Level.IsEventual() {
 		for i, part := range p.Parts { // these have no evidence but their verdicts

@@ -221,7 +221,9 @@ func (v *verifier) oracles() (list []order.Oracle, err error) {
 			return nil, err
 		}
 		if scope := v.proof.OracleScope; scope != nil {
-			o = definitions.OracleScope{WithinKeys: scope.WithinKeys, ExceptKeys: scope.ExceptKeys}.Limit(o)
+			o = definitions.OracleScope{
+				WithinKeys: scope.WithinKeys, ExceptKeys: scope.ExceptKeys, ExceptRules: scope.ExceptRules,
+			}.Limit(o)
 		}
 		list = append(list, o)
 	}
@@ -327,6 +329,9 @@ func (v *verifier) differences() (list []string) {
 	}
 	if scope := p.OracleScope; scope != nil && len(scope.ExceptKeys) > 0 {
 		list = append(list, fmt.Sprintf("the proof does not use its oracle on %d of the keys", len(scope.ExceptKeys)))
+	}
+	if scope := p.OracleScope; scope != nil && len(scope.ExceptRules) > 0 {
+		list = append(list, fmt.Sprintf("the proof does not use %d of its oracle's rules", len(scope.ExceptRules)))
 	}
 	return list
 }
