@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 		effort.Overlap(4)
 	}
 	testscript.Main(m, map[string]func(){"pinyon": func() { Main() }, "jobcheck": jobcheck, "squatter": squatter,
-		"folderstore": folderStore, "idleserver": idleServer, "httpstore": httpStore})
+		"folderstore": folderStore, "idleserver": idleServer, "httpstore": httpStore, "httpfront": httpFront})
 }
 
 // TestScripts runs the scripts of testdata/script against the real main. Each
