@@ -43,7 +43,7 @@ var _ = add([]mutation{
 	by("harness/internal/clients", "TestPacer", "A client that is late does not catch up with a burst.", "harness/internal/clients/pacer.go", `		p.next = late
 `, ``),
 
-	lab("TestConfigRefuses", "Fewer clients than nodes are refused.", "harness/config.go", `case c.Clients < c.Nodes:`, `case false:`),
+	lab("TestConfigRefuses", "Fewer clients than nodes are refused.", "harness/config.go", `case c.Clients < c.nodesNeedingClients():`, `case false:`),
 	lab("TestTopologyServesEveryNode", "Clients are on both sides of every cut.", harnessGo, `Node: t.Nodes[i%nodes]`, `Node: t.Nodes[0]`),
 	lab("TestRecord", "The clock's granularity is in the header.", "harness/config.go", `ClockError: history.ClockError{All: granularity}, `, ``),
 	lab("TestSavedScheduleIsReplayed", "A saved schedule is the one that runs.", "harness/schedule.go", `	return c.Schedule, c.abilities().Check(c.Schedule)
