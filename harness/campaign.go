@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
+	"pinyon/harness/internal/observer"
 	"pinyon/harness/internal/online"
 	"pinyon/harness/internal/shrink"
 	"pinyon/harness/internal/sweep"
@@ -421,6 +422,7 @@ type Tally struct {
 	AlsoCrashed                                        int // other runs in which a node exited by itself
 	Caveats                                            int // passes in which no write succeeded during a fault
 	Unavailable                                        int // runs whose store did not recover
+	NoFailover                                         int // passes whose faults were aimed at a leader that never changed
 }
 
 // TallyOf counts.
@@ -446,8 +448,11 @@ func TallyOf(list []CaseResult) (t Tally) {
 		if r.Crashes != nil && r.Verdict != report.Crashed {
 			t.AlsoCrashed++
 		}
-		if r.Caveat != "" {
+		if r.Caveat != "" && r.Caveat != observer.NoFailover {
 			t.Caveats++
+		}
+		if strings.Contains(r.Caveat, observer.NoFailover) {
+			t.NoFailover++
 		}
 		for _, f := range r.Effects {
 			t.Verified += f.Verified
@@ -473,6 +478,9 @@ func (t Tally) String() string {
 	}
 	if t.Caveats > 0 {
 		s += fmt.Sprintf("; in %s that passed, no write succeeded during any fault", phrase.Count(t.Caveats, "run"))
+	}
+	if t.NoFailover > 0 {
+		s += fmt.Sprintf("; in %s that passed, no failover was tested", phrase.Count(t.NoFailover, "run"))
 	}
 	if t.Passed > 3 && t.Violations == 0 {
 		s += fmt.Sprintf("; the violation rate is below %.2g (95%% confidence)", 3/float64(t.Passed))

@@ -111,6 +111,11 @@ func storeOf(t Target) cluster.Store {
 		Bootstrap: t.Bootstrap,
 		Leader:    t.Leader,
 	}
+	if viewed, ok := t.(interface {
+		LeaderViews(context.Context, map[string]string) []string
+	}); ok {
+		store.LeaderViews = viewed.LeaderViews
+	}
 	if scripted, ok := t.(interface{ extendStore(*cluster.Store) }); ok {
 		scripted.extendStore(&store)
 	}

@@ -34,6 +34,7 @@ type Evidence struct {
 	Probes   []Probe       `json:"probes,omitempty"`
 	Error    string        `json:"error,omitempty"` // why it was not applied, or not taken back
 
+	Leader        string  `json:"leader,omitempty"`         // the node that was hit, if the fault was aimed at the leader
 	LeaderAssumed bool    `json:"leader_assumed,omitempty"` // the store named no leader, so the last known one was hit
 	Inside        *Inside `json:"inside,omitempty"`         // nil if it was not applied
 	Effect        string  `json:"effect,omitempty"`         // what the fault was seen to change
@@ -93,6 +94,7 @@ func evidenceOf(e nemesis.Evidence) Evidence {
 		Verified:      e.Verified,
 		Probes:        algo.Map(e.Probes, func(p nemesis.Probe) Probe { return Probe(p) }),
 		Error:         e.Error,
+		Leader:        e.Leader,
 		LeaderAssumed: e.LeaderAssumed,
 		Inside:        (*Inside)(e.Inside),
 		Effect:        e.Effect,
@@ -121,6 +123,16 @@ func faultCaveat(list []Evidence) string {
 		return "no operation succeeded during any fault"
 	}
 	return "no write succeeded during any fault"
+}
+
+// leadersHit returns the leader of each fault that was aimed at the leader and applied.
+func leadersHit(list []Evidence) (leaders []string) {
+	for _, e := range list {
+		if e.Applied && e.Leader != "" {
+			leaders = append(leaders, e.Leader)
+		}
+	}
+	return leaders
 }
 
 // FaultCount counts the faults of one kind. Each action counts as a kind of its own, under its name.

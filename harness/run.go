@@ -205,6 +205,9 @@ func (r *run) driveLoadAndFaults(ctx context.Context) {
 		awaitOnlineCheck = r.config.watch(working, r.summary.History, r.cluster, stop)
 	}
 
+	if len(r.plan.Steps) > 0 && r.cluster.CanNameLeader() {
+		r.load.observer.WatchLeaders(working, r.cluster.Leaders)
+	}
 	evidence := make(chan []Evidence, 1)
 	go func() {
 		list, err := faults()

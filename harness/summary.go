@@ -200,7 +200,8 @@ func (s *Summary) toRun(failure error) *report.Run {
 	// verdict.
 	run := &s.findings().Run
 	run.Vacuous = s.Vacuous()
-	run.Caveat = phrase.JoinNonEmpty(", and ", faultCaveat(faults), s.untested, run.Caveat)
+	noFailover := observer.FailoverCaveat(s.Statistics, leadersHit(s.Evidence))
+	run.Caveat = phrase.JoinNonEmpty(", and ", faultCaveat(faults), noFailover, s.untested, run.Caveat)
 	run.Violation = s.violation
 	run.Unknown = cmp.Or(s.undecided, run.Unknown)
 	for _, e := range s.Evidence {

@@ -17,6 +17,7 @@ import (
 type Statistics struct {
 	Faults       []FaultImpact    `json:"faults,omitempty"` // those that were applied, earliest first
 	Availability *Availability    `json:"availability,omitempty"`
+	Leadership   *Leadership      `json:"leadership,omitempty"` // nil without faults, or if the store names no leader
 	Operations   []OperationStats `json:"operations,omitempty"` // sorted by name
 	// Errors are the most frequent errors that clients got, and OtherErrors counts all the rest.
 	Errors      []MessageCount `json:"errors,omitempty"`

@@ -24,6 +24,7 @@ type statistics struct {
 	Lead       string // what that fault did, or else that no fault did harm
 	Chart      *availabilityChart
 	Impacts    *impactTable
+	Leaders    *leaderTable
 	LogErrors  *messageTable
 	Operations []operationRow
 	Errors     *messageTable
@@ -150,6 +151,7 @@ func (b builder) statistics() *statistics {
 		Lead:      "No fault caused an outage of the whole store, or a measurable recovery time.",
 		Chart:     newAvailabilityChart(s, l),
 		Impacts:   newImpactTable(impactRows(s, l), l),
+		Leaders:   newLeaderTable(s, l),
 		LogErrors: newMessageTable(s.LogErrors, s.OtherLogErrors, l),
 		Errors:    newMessageTable(s.Errors, s.OtherErrors, l),
 	}
@@ -257,7 +259,7 @@ type faultBand struct {
 	Worst          bool
 }
 
-// A strip is the row of the whole store's writes or reads, or that of one node.
+// A strip is the row of the whole store's writes or reads, or that of one node's service or leadership.
 type strip struct {
 	Name     string
 	Y        int
@@ -324,6 +326,12 @@ func newAvailabilityChart(s *report.Statistics, l limits) *availabilityChart {
 	nodes := head(a.Nodes, l.Rows/4)
 	for _, n := range nodes {
 		add(clip(n.Node, 8), segmentsOf(n.States))
+	}
+	for i, led := range leaderStrips(s.Leadership, a, l) {
+		if i == 0 {
+			chart.Bottom += 8
+		}
+		add(led.Name, led.Segments)
 	}
 	chart.OmittedNodes = len(a.Nodes) - len(nodes)
 	for _, e := range head(s.LogErrors, l.Rows) {

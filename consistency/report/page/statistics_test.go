@@ -24,6 +24,15 @@ func TestStatisticsOfARun(t *testing.T) {
 		Errors:       []report.MessageCount{{Message: "<refused>", Count: 3}},
 		LogErrors:    []report.MessageCount{{Message: "panic: <nil>", Count: 1, First: 7e9, Last: 7e9}},
 	}
+	s.Leadership = &report.Leadership{Changes: 1, Periods: []report.LeaderPeriod{
+		{To: 3e9, Nodes: []string{"n1"}},
+		{From: 3e9, To: 4e9, Nodes: []string{"n1", "<n2>"}},
+		{From: 4e9, To: 7e9},
+	}}
+	for range 1000 {
+		period := report.LeaderPeriod{From: 8e9, To: 8e9, Nodes: []string{"n3"}}
+		s.Leadership.Periods = append(s.Leadership.Periods, period)
+	}
 	// However many nodes and faults there are, the page must fit its size.
 	for range 99 {
 		node := report.NodeAvailability{Node: "n", States: strings.Repeat("+~-", 80)}
@@ -39,6 +48,9 @@ func TestStatisticsOfARun(t *testing.T) {
 		"No writes for 1.5\u00a0s; all nodes served again 500\u00a0ms after the fault ended.", "at least 9\u00a0s",
 		`<rect class="down" x="50%" width="15%"`,
 		"1,234", "&lt;refused&gt;", "panic: &lt;nil&gt;", "7.0 s",
+		`<rect class="leading" x="0%" width="30%"`, `<rect class="contested" x="30%" width="10%"`,
+		"1 change of leader; no leader for a total of 3\u00a0s; several leaders at once for a total of 1\u00a0s.",
+		"<td>n1 and &lt;n2&gt; at once<td>\n", "<td>none<td>2: kill &lt;n2&gt;",
 	} {
 		if !strings.Contains(html, want) {
 			t.Errorf("the page lacks %q", want)

@@ -37,6 +37,8 @@ type Store struct {
 	Explain func(ctx context.Context, start func(context.Context) error) error
 	// StandIn chooses the node that a fault hits in place of the leader, if the store is Leaderless.
 	StandIn func() string
+	// LeaderViews returns whom each node takes for the leader, or "", in the order of the nodes.
+	LeaderViews func(ctx context.Context, nodes map[string]string) []string
 	// Secrets are what the nodes know and must not log, besides the secrets in their environment.
 	Secrets []string
 	// Scripted says that the user wrote the nodes' commands, and is warned if their Unix sockets can collide.

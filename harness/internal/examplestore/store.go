@@ -20,6 +20,7 @@ import (
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/faultsupport"
 	"pinyon/harness/internal/privatenet"
+	"pinyon/internal/phrase"
 	"pinyon/kvstores"
 )
 
@@ -122,6 +123,19 @@ func (f *Store) Leader(ctx context.Context, nodes map[string]string) (string, er
 		return "", last
 	}
 	return best, nil
+}
+
+// LeaderViews returns whom each of the nodes n1, n2, ... takes for the leader, or "".
+func (f *Store) LeaderViews(ctx context.Context, nodes map[string]string) []string {
+	ctx, cancel := context.WithTimeout(ctx, 400*time.Millisecond) // a paused node never answers
+	defer cancel()
+	views := make([]string, len(nodes))
+	async.Each(phrase.SortedNodes(slices.Collect(maps.Keys(nodes))), func(i int, id string) {
+		if s, err := f.status(ctx, nodes[id]); err == nil {
+			views[i] = s.Leader
+		}
+	})
+	return views
 }
 
 func (f *Store) status(ctx context.Context, address string) (s kvstores.Status, err error) {

@@ -18,6 +18,7 @@ type Evidence struct {
 	Probes   []Probe
 	Error    string // why it was not applied, or not taken back
 
+	Leader        string  // the node that took the place of "leader" in the step, or ""
 	LeaderAssumed bool    // the store named no leader, so the last known one was hit
 	Inside        *Inside // nil if it was not applied
 	Effect        string  // what the fault was seen to change

@@ -159,13 +159,12 @@ func (n *Nemesis) step(ctx context.Context, e *Evidence, armed func()) (err erro
 	if !n.cluster.Traits().OwnsNodes { // such a schedule has been refused already; this is the last line of defence
 		return errors.New("the store was not started by Pinyon")
 	}
-	leader := ""
 	if e.Step.NeedsLeader() {
-		if leader, e.LeaderAssumed, err = n.cluster.LeaderToHit(ctx); err != nil {
+		if e.Leader, e.LeaderAssumed, err = n.cluster.LeaderToHit(ctx); err != nil {
 			return err
 		}
 	}
-	e.Step = e.Step.Resolve(n.cluster.Topology, leader)
+	e.Step = e.Step.Resolve(n.cluster.Topology, e.Leader)
 	e.Hits = DescribeHits(e.Step)
 	places := placesOf(e.Step)
 	if len(places) == 0 {

@@ -2,5 +2,6 @@
 // them affects a verdict.
 //
 // Start returns an Observer, which listens to the clients' attempts and searches the nodes' logs for errors. It passes
-// both to package runstats, which does the computing.
+// both to package runstats, which does the computing. WatchLeaders also has it ask who leads, from which
+// FailoverCaveat decides whether a pass needs the remark that no failover was tested.
 package observer

@@ -67,7 +67,7 @@ func Start(s Settings, clock runclock.Clock, work *workload.Workload) *Observer 
 	return o
 }
 
-// Close stops following the logs.
+// Close stops following the logs, and waits for WatchLeaders to end.
 func (o *Observer) Close() {
 	o.stop()
 	o.polling.Wait()

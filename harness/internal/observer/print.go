@@ -28,12 +28,13 @@ func PrintUnsent(stats *report.Statistics, line func(format string, args ...any)
 	}
 }
 
-// PrintStatistics prints the fault that hurt most, the most frequent errors, and the errors in the logs that no crash
-// has quoted. The reports have the rest. line prints one line.
+// PrintStatistics prints who led, the fault that hurt most, the most frequent errors, and the errors in the logs that
+// no crash has quoted. The reports have the rest. line prints one line.
 func PrintStatistics(stats *report.Statistics, crashes []report.Crash, line func(format string, args ...any)) {
 	if stats == nil {
 		return
 	}
+	printLeadership(stats.Leadership, line)
 	if i := stats.WorstFault(); i >= 0 {
 		printWorstFault(stats.Faults[i], stats.Faults, line)
 	}

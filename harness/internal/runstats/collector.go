@@ -52,6 +52,7 @@ type Collector struct {
 	operations map[string]*operationCounts // by name
 	errors     messageCounts
 	logErrors  messageCounts
+	leaders    leaderLog
 }
 
 // operationCounts is what a Collector keeps for the operations of one name.
@@ -148,6 +149,7 @@ func (c *Collector) snapshot(s *report.Statistics, until int64) *timeline {
 	s.LogErrors, s.OtherLogErrors = c.logErrors.list(func(a, b report.MessageCount) int {
 		return cmp.Compare(a.First, b.First)
 	})
+	s.Leadership = c.leaders.leadership()
 	c.timeline.extend(until)
 	return c.timeline.clone()
 }
