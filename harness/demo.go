@@ -13,6 +13,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
+	"pinyon/faultnet"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/nemesis"
 	"pinyon/internal/algo"
@@ -59,15 +60,17 @@ var variants = map[string][]map[string]string{"kvfollower": {{"k": "3"}, {"t": "
 var surest = map[string]bool{"skip-uncommitted-dependency": true, "blind-write-no-conflict": true, "no-tie-break": true,
 	"read-backwards-after-reconnect": true, "unbounded-lag": true, "ack-before-commit": true, "no-read-index": true, "lose-buffered-log": true}
 
-// diskProfiles are the fault profiles that need simulated disks, which not every machine has.
-var diskProfiles = []string{"power", "torn-power", "reordered-power", "slow-disk", "disk-error", "kill-on-disk"}
+// diskProfiles are the fault profiles that need simulated disks, which not every machine has. Those that are named
+// after a kind of fault are not listed, since the kind's definition says what it needs.
+var diskProfiles = []string{"slow-disk", "disk-error", "kill-on-disk"}
 
 // canApply reports whether this machine can apply the faults of a profile to a fixture.
 func canApply(profile string) bool {
 	if profile == "drift" {
 		return nemesis.CanPatchClocks() == nil
 	}
-	return !slices.Contains(diskProfiles, profile) || cluster.CanCutPower() == nil
+	needsDisk := slices.Contains(diskProfiles, profile) || faultnet.Kind(profile).NeedsDisk()
+	return !needsDisk || cluster.CanCutPower() == nil
 }
 
 // Rows are those of the detection matrix: every store, and every bug that this

@@ -11,6 +11,7 @@ func init() {
 		return by(nemesisPackage, test, "Disk: "+name, nemesisPackage+"/"+file+".go", from, to)
 	}
 	const tear = "TestTearAgainstReference"
+	const space = "TestRefusedAllocations"
 	add([]mutation{
 		disk(tear, "a lost sector gets its synced contents back.", "tear_linux",
 			`c.durable.block(s.at - within)[within:]`, `zeroBlock[within:]`),
@@ -27,6 +28,11 @@ func init() {
 			`if how == Reordered || len(pieces) == 1 {`, `if true {`),
 		disk("TestFailedCallsHaveNoEffect", "a failed call is not performed.", "calls",
 			`if err := (*hook)(call); err != nil {`, `if err := (*hook)(call); err != nil && false {`),
+		disk(space, "a write within the file's last block needs no space.", "space_linux",
+			`max(from-from%blockSize, roundUpToBlock(known))`, `max(from, known)`),
+		disk(space, "preallocated blocks need no space.", "space_linux",
+			`known := d.preallocated[h.inode.id]`, `known := int64(0)`),
+		disk(space, "a write that partly fits is cut short.", "handle_linux", `fitting == 0 ||`, `fitting >= 0 ||`),
 		disk("TestHooksTellMappedWrites", "writes of mapped pages are recognized.", "handle_linux",
 			`in.WriteFlags&fuse.WRITE_CACHE != 0`, `false`),
 		disk("TestReadDuringWriteLeavesNoStalePage", "opening a file that is being written keeps its pages.",

@@ -21,6 +21,11 @@ const (
 	Rename Op = "rename"
 )
 
+// Allocate is the part of a system call that needs new blocks: of a write or an fallocate beyond the blocks that the
+// file has, of a mkdir, or of a symlink with a long target. The hooks see such a write as a Write first. If a hook
+// fails the allocation, the write still stores the bytes that come before the first missing block.
+const Allocate Op = "allocation"
+
 // Call is a system call that has reached the disk, and has not been performed yet.
 type Call struct {
 	Op      Op
@@ -28,6 +33,9 @@ type Call struct {
 	OldPath string // of a rename
 	Bytes   int    // of a write; 0 if that is unknown
 	Mapped  bool   // it is a write with which the kernel saves pages of a file that is mapped into memory
+	// Query marks an Allocate with which statfs(2) only asks whether there is space. If a hook fails it, statfs
+	// succeeds and reports no free blocks.
+	Query bool
 	// Abandoned is closed once the calling process has been killed. A hook must not block after that, because the
 	// kernel does not let a process exit while a FUSE server works on its call.
 	Abandoned <-chan struct{}
@@ -66,8 +74,8 @@ func matches(pattern, name string) bool {
 
 // A Hook sees a call before it is performed. The call waits until the hook returns, while other calls go on. If the
 // hook returns an error, which should be a syscall.Errno such as EIO, the call fails with that error. It then has no
-// effect, except that mapped pages keep what the process has stored in them. A hook may be called from many goroutines
-// at once.
+// effect, except that mapped pages keep what the process has stored in them, and except as described at Allocate. A
+// hook may be called from many goroutines at once.
 type Hook func(Call) error
 
 // hooks is the part of a Disk that holds its hooks.

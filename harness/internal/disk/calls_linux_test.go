@@ -48,14 +48,17 @@ func TestFailedWriteIsNotCached(t *testing.T) {
 	runChild(t, d, "overwriter", d.dir)
 }
 
-// recordCalls installs a hook that lets all calls through, and returns a function that lists them.
+// recordCalls installs a hook that lets all calls through, and returns a function that lists the writes, fsyncs and
+// renames.
 func recordCalls(d *Disk) func() []Call {
 	var mutex sync.Mutex
 	var calls []Call
 	d.Intercept(func(c Call) error {
 		mutex.Lock()
 		defer mutex.Unlock()
-		calls = append(calls, c)
+		if c.Op != Allocate {
+			calls = append(calls, c)
+		}
 		return nil
 	})
 	return func() []Call {

@@ -191,6 +191,9 @@ func (d *Disk) allocate(file *inode, latest *os.File, mode uint32, at, length in
 	if err != nil {
 		return err
 	}
+	if mode&unix.FALLOC_FL_PUNCH_HOLE == 0 {
+		d.preallocated[file.id] = max(d.preallocated[file.id], at+length)
+	}
 	if mode&unix.FALLOC_FL_KEEP_SIZE == 0 {
 		journaled.size = max(journaled.size, at+length)
 	}

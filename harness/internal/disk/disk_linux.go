@@ -40,6 +40,10 @@ type Disk struct {
 	writes      int64              // see Writes
 	unmounted   chan struct{}      // closed when the latest mount is gone
 
+	// preallocated has, for each file, the highest offset that fallocate(2) has reached. An entry never shrinks, since
+	// a power failure may undo a truncation or a removal.
+	preallocated map[inodeID]int64
+
 	outOfDescriptors bool // a request has failed because we could not open another file
 }
 
@@ -62,12 +66,13 @@ func ForTrial() *Disk { return newDisk(os.TempDir(), "") }
 
 func newDisk(dir, trash string) *Disk {
 	d := &Disk{
-		dir:        dir,
-		trash:      trash,
-		inodes:     map[inodeID]*inode{},
-		dirty:      map[*inode]bool{},
-		lastNodeID: fuse.FUSE_ROOT_ID,
-		unmounted:  make(chan struct{}),
+		dir:          dir,
+		trash:        trash,
+		inodes:       map[inodeID]*inode{},
+		dirty:        map[*inode]bool{},
+		preallocated: map[inodeID]int64{},
+		lastNodeID:   fuse.FUSE_ROOT_ID,
+		unmounted:    make(chan struct{}),
 	}
 	close(d.unmounted) // nothing is mounted yet
 	return d

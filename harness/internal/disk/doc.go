@@ -20,8 +20,8 @@
 //
 // PowerOff undoes everything that is not durable, and Tear keeps a part of the unsynced data. Both return what was
 // lost, and by which rule (loss.go). Intercept lets the caller see, hold and fail writes, fsyncs and renames
-// (calls.go). FlipBit, Truncate, Delete and BackUp work on the directory of a stopped node, with or without a Disk
-// (damage.go and rollback.go).
+// (calls.go), and the allocation of blocks (space_linux.go). FlipBit, Truncate, Delete and BackUp work on the directory
+// of a stopped node, with or without a Disk (damage.go and rollback.go).
 //
 // # How it works
 //

@@ -152,10 +152,15 @@ func (f *fileSystem) Readlink(_ <-chan struct{}, in *fuse.InHeader) ([]byte, fus
 
 // StatFs implements fuse.RawFileSystem.
 func (f *fileSystem) StatFs(_ <-chan struct{}, in *fuse.InHeader, out *fuse.StatfsOut) fuse.Status {
+	full := !f.disk.hasFreeBlocks()
 	return f.withNode(in.NodeId, func(n *node) error {
 		var st syscall.Statfs_t
 		err := syscall.Fstatfs(n.fd, &st)
 		out.FromStatfsT(&st)
+		if full {
+			out.Bfree = 0
+			out.Bavail = 0
+		}
 		return err
 	})
 }

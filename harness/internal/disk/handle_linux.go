@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"github.com/hanwen/go-fuse/v2/fuse"
+	"golang.org/x/sys/unix"
 )
 
 // handle is an open file or directory. It holds its inode once.
@@ -121,10 +122,17 @@ func (f *fileSystem) Write(_ <-chan struct{}, in *fuse.WriteIn, data []byte) (ui
 	mapped := in.WriteFlags&fuse.WRITE_CACHE != 0
 	failure := f.disk.admit(func() Call { return f.describeWrite(in, mapped) })
 	if failure != nil && !mapped {
-		return 0, f.withHandleUnlocked(in.Fh, func(h *handle) error {
-			f.dropFailedWrite(h, at, len(data))
-			return failure
-		})
+		return 0, f.failWrite(in.Fh, at, len(data), failure)
+	}
+	// ext4 reserves the block of a mapped page when the process first stores to it, so saving the page needs no space.
+	if !mapped {
+		if fitting, refusal := f.admitRange(in.Fh, at, at+int64(len(data))); refusal != nil {
+			status := f.failWrite(in.Fh, at+fitting, len(data)-int(fitting), refusal)
+			if fitting == 0 || in.Flags&syscall.O_DIRECT != 0 { // ext4 does not cut a direct write short
+				return 0, status
+			}
+			data = data[:fitting]
+		}
 	}
 	// When Linux fails to write back a mapped page, it reports the error but keeps the page in its cache. The
 	// underlying file plays the part of that cache, so it gets the data in either case.
@@ -143,6 +151,14 @@ func (f *fileSystem) Write(_ <-chan struct{}, in *fuse.WriteIn, data []byte) (ui
 		return 0, fuse.ToStatus(failure)
 	}
 	return uint32(length), status
+}
+
+// failWrite takes back the bytes of a write that will not be stored, and returns the failure as the status of a reply.
+func (f *fileSystem) failWrite(handleNumber uint64, at int64, length int, failure error) fuse.Status {
+	return f.withHandleUnlocked(handleNumber, func(h *handle) error {
+		f.dropFailedWrite(h, at, length)
+		return failure
+	})
 }
 
 // describeWrite describes the system call of which a write request is a part.
@@ -167,6 +183,11 @@ func (f *fileSystem) describeWrite(in *fuse.WriteIn, mapped bool) Call {
 
 // Fallocate implements fuse.RawFileSystem.
 func (f *fileSystem) Fallocate(_ <-chan struct{}, in *fuse.FallocateIn) fuse.Status {
+	if in.Mode&unix.FALLOC_FL_PUNCH_HOLE == 0 {
+		if _, refusal := f.admitRange(in.Fh, int64(in.Offset), int64(in.Offset+in.Length)); refusal != nil {
+			return fuse.ToStatus(refusal)
+		}
+	}
 	return f.withHandle(in.Fh, func(h *handle) error {
 		return f.disk.allocate(h.inode, h.file, in.Mode, int64(in.Offset), int64(in.Length))
 	})

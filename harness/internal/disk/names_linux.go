@@ -115,6 +115,9 @@ func createFile(dir *inode, name string, flags int, in *fuse.CreateIn) (*os.File
 
 // Mkdir implements fuse.RawFileSystem.
 func (f *fileSystem) Mkdir(_ <-chan struct{}, in *fuse.MkdirIn, name string, out *fuse.EntryOut) fuse.Status {
+	if err := f.admitChild(in.NodeId, name); err != nil {
+		return fuse.ToStatus(err)
+	}
 	return f.withNode(in.NodeId, func(dir *node) error {
 		create := func() error { return unix.Mkdirat(dir.fd, name, in.Mode) }
 		_, err := f.addChild(dir.inode, name, in.Caller, in.Mode, out, create)
@@ -133,6 +136,11 @@ func (f *fileSystem) Mknod(_ <-chan struct{}, in *fuse.MknodIn, name string, out
 
 // Symlink implements fuse.RawFileSystem.
 func (f *fileSystem) Symlink(_ <-chan struct{}, in *fuse.InHeader, to, name string, out *fuse.EntryOut) fuse.Status {
+	if len(to) > maxInlineTarget {
+		if err := f.admitChild(in.NodeId, name); err != nil {
+			return fuse.ToStatus(err)
+		}
+	}
 	return f.withNode(in.NodeId, func(dir *node) error {
 		create := func() error { return unix.Symlinkat(to, dir.fd, name) }
 		_, err := f.addChild(dir.inode, name, in.Caller, 0, out, create)

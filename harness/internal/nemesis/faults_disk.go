@@ -225,9 +225,11 @@ func (h *hit) intercept(op disk.Op, handle func(call disk.Call, ended <-chan str
 		if !call.Matches(op, h.step.File) {
 			return nil
 		}
-		hook.mutex.Lock()
-		hook.calls[call.Path]++
-		hook.mutex.Unlock()
+		if !call.Query { // a query changes nothing, so it does not verify the fault
+			hook.mutex.Lock()
+			hook.calls[call.Path]++
+			hook.mutex.Unlock()
+		}
 		return handle(call, hook.ended)
 	})
 	return nil
