@@ -1,14 +1,16 @@
 package kvstores
 
 // This file has kvlsm, the store whose bugs need an operator or a well-aimed fault: a compaction, the replacement of a
-// node, an upgrade, a drifting clock, or a kill at one particular moment. Here are its description and its handling of
-// requests. kvlsm_tree.go has its files, kvlsm_leases.go its cache, and kvlsm_members.go the replacement of a node.
+// node, an upgrade, a drifting clock, a full disk, or a kill at one particular moment. Here are its description and its
+// handling of requests. kvlsm_tree.go has its files, kvlsm_leases.go its cache, and kvlsm_members.go the replacement of
+// a node.
 
 import (
 	"context"
 	"errors"
 	"fmt"
 	"sync"
+	"syscall"
 	"time"
 )
 
@@ -50,6 +52,7 @@ func lsmBugs() []Bug {
 		bug("trust-clock-rate", "drift", "leases go by the wall clock, corrected for jumps but not for drift"),
 		bug("empty-log-first", "kill-on-action", "a compaction empties the log before it has written the table"),
 		bug("trim-log-in-place", "kill-on-log", "some time after a compaction, the log is emptied and written again"),
+		bug("ignore-full-disk", "disk-full", "a write for which the log has no space is acknowledged"),
 	}
 }
 
@@ -128,7 +131,11 @@ func (n *lsmNode) apply(ctx context.Context, r Request) Reply {
 	state := Machine{r.Key: before}
 	reply := state.Apply(r)
 	if after := state.Get(r.Key); !same(before, after) {
-		if err := n.tree.set(r.Key, after); err != nil {
+		err := n.tree.set(r.Key, after)
+		if n.Bug == "ignore-full-disk" && errors.Is(err, syscall.ENOSPC) {
+			return reply
+		}
+		if err != nil {
 			return unknown("the log failed: " + err.Error())
 		}
 	}

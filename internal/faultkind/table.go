@@ -293,4 +293,16 @@ var Table = []Definition{
 		Happens:     "The node's fsyncs fail with `EIO`.",
 		VerifiedIf:  "an fsync failed",
 	},
+	{
+		Name:        "disk-full",
+		Class:       FailedCalls,
+		Needs:       SimulatedDisk,
+		Profile:     "leave no free space on the disks of a minority of the nodes",
+		Swarm:       Draw{Group: DamageGroup, Percent: 5},
+		Narration:   "fill the disk of {nodes}",
+		Explanation: "disk full on {nodes}",
+		Noun:        "full disk",
+		Happens:     "The node's calls that [need new space](DISKS.md#a-full-disk) fail with `ENOSPC`.",
+		VerifiedIf:  "a call was refused space",
+	},
 }

@@ -30,6 +30,7 @@ const (
 	UnsyncedMetadata  Rule = "unsynced-metadata"
 	PartialWrite      Rule = "partial-write"
 	IOError           Rule = "io-error"
+	NoSpace           Rule = "no-space"
 	Damage            Rule = "damage"
 )
 
@@ -43,6 +44,7 @@ func (r Rule) Explain() string {
 		UnsyncedMetadata: "With --strict-fsync, a file's size and attributes are durable only after an fsync of that file.",
 		PartialWrite:     "Data that was written since its file's last fsync may reach the disk only in part.",
 		IOError:          "A failed write changes nothing, except in mapped memory, and a failed fsync makes nothing durable.",
+		NoSpace:          "On a full disk, a call that needs a new block fails. A write may store its beginning first.",
 		Damage:           "The fault damaged the file on purpose. No file system promises that a store survives this.",
 	}[r]
 }

@@ -41,8 +41,9 @@ var diskFaults = map[faultnet.Kind]nodeFault{
 
 	"slow-write":  slowCalls(disk.Write),
 	"slow-fsync":  slowCalls(disk.Fsync),
-	"write-error": failedCalls(disk.Write, syscall.EIO, "EIO"),
-	"fsync-error": failedCalls(disk.Fsync, syscall.EIO, "EIO"),
+	"write-error": failedCalls(disk.Write, ioError),
+	"fsync-error": failedCalls(disk.Fsync, ioError),
+	"disk-full":   failedCalls(disk.Allocate, noSpace),
 }
 
 // diskChanges returns what the step, which began at the given time, did to the files of its nodes.
@@ -178,21 +179,34 @@ func slowCalls(op disk.Op) nodeFault {
 	return nodeFault{begin: begin, end: end, needsEffect: true}
 }
 
-// failedCalls makes the matching system calls of a running node fail with errno, whose name is for messages. A node
-// that has seen such an error is excused, and is started again at the end of the step if it has exited.
-func failedCalls(op disk.Op, errno syscall.Errno, name string) nodeFault {
+// callFailure is an error with which system calls fail, and the words in which a run reports it.
+type callFailure struct {
+	errno syscall.Errno
+	name  string    // of errno
+	cause string    // completes "n3 has stayed down after"
+	rule  disk.Rule // says what a failed call leaves in its file
+}
+
+var (
+	ioError = callFailure{errno: syscall.EIO, name: "EIO", cause: "an I/O error", rule: disk.IOError}
+	noSpace = callFailure{errno: syscall.ENOSPC, name: "ENOSPC", cause: "a full disk", rule: disk.NoSpace}
+)
+
+// failedCalls makes the matching system calls of a running node fail. A node that has seen such an error is excused,
+// and is started again at the end of the step if it has exited.
+func failedCalls(op disk.Op, failure callFailure) nodeFault {
 	begin := func(_ context.Context, h *hit) error {
-		excuse := sync.OnceFunc(func() { h.cluster.Excuse(h.node, "an I/O error") })
+		excuse := sync.OnceFunc(func() { h.cluster.Excuse(h.node, failure.cause) })
 		return h.intercept(op, func(disk.Call, <-chan struct{}) error {
 			excuse() // before the node can react to the error
-			return errno
+			return failure.errno
 		})
 	}
-	describe := func(calls int) string { return phrase.Count(calls, string(op)) + " failed with " + name }
+	describe := func(calls int) string { return phrase.Count(calls, string(op)) + " failed with " + failure.name }
 	end := func(_ context.Context, h *hit) error {
 		total, byPath := h.stopIntercepting()
 		for _, path := range slices.Sorted(maps.Keys(byPath)) {
-			h.losses = append(h.losses, disk.Loss{Path: path, What: describe(byPath[path]), Rule: disk.IOError})
+			h.losses = append(h.losses, disk.Loss{Path: path, What: describe(byPath[path]), Rule: failure.rule})
 		}
 		if total > 0 {
 			h.effect = describe(total)

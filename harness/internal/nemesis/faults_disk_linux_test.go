@@ -121,6 +121,7 @@ func TestSlowAndFailingCalls(t *testing.T) {
 		{kind: faultnet.WriteError, file: "wal", effect: "2 writes failed with EIO", excused: true},
 		{kind: faultnet.FsyncError, file: "wal", effect: "1 fsync failed with EIO", wal: "ab", excused: true},
 		{kind: faultnet.WriteError, file: "none", wal: "ab"},
+		{kind: "disk-full", effect: "3 allocations failed with ENOSPC", excused: true},
 		{kind: faultnet.SlowFsync, effect: "delayed 2 fsyncs by 100ms", wal: "ab"},
 	} {
 		t.Run(string(c.kind), func(t *testing.T) {
@@ -138,6 +139,17 @@ func TestSlowAndFailingCalls(t *testing.T) {
 				t.Errorf("effect %q, contents %q, excused %v; want %+v", effect, s.read("wal"), excused, c)
 			}
 		})
+	}
+}
+
+// A store may stop when it sees that no space is left, but the fault has tested nothing until a call has failed.
+func TestAskingForFreeSpaceExcusesButDoesNotVerify(t *testing.T) {
+	s := newScriptedDisk(t, `stat -f . >/dev/null`)
+	end := s.begin(faultnet.Step{Kind: "disk-full"})
+	s.startScript()
+	s.awaitScript()
+	if effect, excuse := end(), s.cluster.Excused("n1"); effect != "" || excuse != "a full disk" {
+		t.Errorf("effect %q, excuse %q", effect, excuse)
 	}
 }
 
