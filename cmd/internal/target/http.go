@@ -5,10 +5,11 @@ package target
 
 import (
 	"os"
+	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
-	"pinyon"
 	"pinyon/cmd/internal/cli"
 	"pinyon/harness/adapter"
 	"pinyon/harness/httpadapter"
@@ -50,5 +51,6 @@ func (sel Selection) httpFile() (*adapter.File, error) {
 // file, as an argument, is a program.
 func (sel Selection) targetIsFile() bool {
 	words, _ := cli.SplitCommand(sel.Adapter)
-	return pinyon.IsFile(sel.Adapter) && (len(words) == 1 || cli.IsFile(sel.Adapter))
+	extension := strings.ToLower(filepath.Ext(sel.Adapter))
+	return (extension == ".yaml" || extension == ".yml") && (len(words) == 1 || cli.IsFile(sel.Adapter))
 }
