@@ -7,10 +7,9 @@ setup: |
     '-kernel net_ticktime 4' '+S 1 +SDio 4 +sbwt none +sbwtdcpu none +sbwtdio none +Bd -noinput' > vm.args
   printf '%s\n' '[couchdb]' 'uuid = pinyon' "database_dir = $PINYON_DIR/data" "view_index_dir = $PINYON_DIR/data" \
     '[chttpd]' "bind_address = $PINYON_IP" '[admins]' 'admin = pinyon-admin' '[log]' 'level = warning' > local.ini
-  echo '{lookup, [file]}.' > inetrc
 start: |
   server=$(command -v "${PINYON_SERVER:-couchdb}") || { echo 'couchdb: not found'; exit 127; }
-  export HOME="$PINYON_DIR" ERL_INETRC="$PINYON_DIR/inetrc" ERL_CRASH_DUMP_SECONDS=0 COUCHDB_ARGS_FILE="$PINYON_DIR/vm.args"
+  export HOME="$PINYON_DIR" ERL_CRASH_DUMP_SECONDS=0 COUCHDB_ARGS_FILE="$PINYON_DIR/vm.args"
   export COUCHDB_INI_FILES="$(dirname "$(readlink -f "$server")")/../etc/default.ini $PINYON_DIR/local.ini"
   exec "$server"
 bootstrap: |
