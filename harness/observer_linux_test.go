@@ -57,3 +57,30 @@ func TestRunHasStatistics(t *testing.T) {
 		}
 	}
 }
+
+// The leader of kvforward is fixed, so isolating it tests no failover.
+func TestASavedRunSaysThatNoFailoverWasTested(t *testing.T) {
+	plan, err := faultnet.Plan("isolate-leader", 1, Topology(2, 2), time.Second)
+	must(t, err)
+	dir := t.TempDir()
+	_, err = Record(t.Context(), Config{
+		Target:   fixtureOf(t, "kvforward", ""),
+		Dir:      dir,
+		Nodes:    2,
+		Rate:     100,
+		Schedule: &plan,
+		Duration: plan.Duration,
+	})
+	must(t, err)
+	run, err := ReadRun(dir)
+	must(t, err)
+	if run.Statistics.Leadership == nil {
+		t.Skip("the machine is so slow that no node answered in time")
+	}
+	if !strings.Contains(run.Caveat, "no failover was tested") {
+		t.Errorf("the caveat is %q, and the leaders were %+v", run.Caveat, run.Statistics.Leadership)
+	}
+	if tally := TallyOf([]CaseResult{{Verdict: "consistent", Caveat: run.Caveat}}); tally.NoFailover != 1 {
+		t.Errorf("a sweep would say: %v", tally)
+	}
+}

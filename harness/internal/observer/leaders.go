@@ -25,12 +25,16 @@ const (
 // ctx must end before the observer is closed.
 func (o *Observer) WatchLeaders(ctx context.Context, ask func(context.Context) []string) {
 	o.polling.Go(func() {
+		var leaders []string
+		// The last answer stands until the end of the load.
+		defer func() { o.collector.AddLeaders(o.clock.Now(), leaders) }()
 		for {
 			asked := o.clock.Now()
-			leaders := ask(ctx)
+			answer := ask(ctx)
 			if ctx.Err() != nil { // the question was cut off, so the answer means nothing
 				return
 			}
+			leaders = answer
 			o.collector.AddLeaders(asked, leaders)
 			took := time.Duration(o.clock.Now() - asked)
 			if !async.Sleep(ctx, min(max(restFactor*took, minRest), maxRest)) {
@@ -41,7 +45,7 @@ func (o *Observer) WatchLeaders(ctx context.Context, ask func(context.Context) [
 }
 
 // NoFailover is the caveat of a run whose faults were aimed at a leader that never changed.
-const NoFailover = "the leader never changed, so no failover was tested"
+const NoFailover = "the leader was never seen to change, so no failover was tested"
 
 // FailoverCaveat returns NoFailover if it applies, and otherwise "". targets has the leader of each fault that was
 // aimed at the leader. stats may be nil.
