@@ -60,7 +60,7 @@ func TestRunHasStatistics(t *testing.T) {
 
 // The leader of kvforward is fixed, so isolating it tests no failover.
 func TestASavedRunSaysThatNoFailoverWasTested(t *testing.T) {
-	plan, err := faultnet.Plan("isolate-leader", 1, Topology(2, 2), time.Second)
+	plan, err := faultnet.Plan("isolate-leader", 1, Topology(2, 4), time.Second)
 	must(t, err)
 	dir := t.TempDir()
 	_, err = Record(t.Context(), Config{
