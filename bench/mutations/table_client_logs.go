@@ -7,7 +7,7 @@ func init() {
 	const conditions = "engine/history/importers/tableconditions.go"
 	const verdicts = "TestProposedFlagsGiveTheRightVerdict"
 	add([]mutation{
-		by("internal/pipeline", verdicts, "If-None-Match: * makes a put conditional.", conditions,
+		by("internal/pipeline", "TestAssignmentsForClientLogs", "If-None-Match: * makes a put conditional.", conditions,
 			`needsAbsent = needsAbsent || !isFlag`, `needsAbsent = needsAbsent && isFlag`),
 		by("internal/pipeline", verdicts, "A condition on a version expects the value of that version.", conditions,
 			`return values[0], nil`, `return condition.v, nil`),

@@ -11,33 +11,44 @@ import (
 
 // statusesByClass lists whole statuses, in lower case and with only their letters and digits.
 var statusesByClass = map[Word]string{
-	WordSuccess: "noerror successful ack acked basicack puback basicgetok getok confirmed committed commit " +
-		"found hit " +
-		"value updated inserted written sent delivered accepted completed touched zok nocontent",
-	WordRefusal:  "23505 23000 1062 11000 failedprecondition busy held lockheld",
-	WordNotFound: "miss missing absent 02000",
-	WordEmpty:    "end basicgetempty getempty nomessages nomessage queueempty",
+	WordSuccess: "noerror successful ack acked basicack puback basicgetok getok confirmed committed commit found hit " +
+		"value updated inserted written sent delivered accepted completed touched zok nocontent reserved queryok " +
+		"published persisted enqueued received acknowledged removed replaced renewed unlocked saved noop 202 " +
+		"aerospikeok sqliteok sqlitedone sqliterow nfs4ok nfs3ok statusok successfully appended",
+	WordRefusal: "23505 23000 1062 2627 11000 failedprecondition busy held lockheld ewouldblock eagain notowner " +
+		"notheld locked",
+	WordConflict: "conflictexception",
+	WordNotFound: "miss missing absent 02000 nodata nosuchelement",
+	WordEmpty:    "end basicgetempty getempty nomessages nomessage queueempty nomsg",
 	// In this file, WordError is only for errors after which the operation certainly has no effect.
-	WordError: "400 401 403 405 413 422 429 aborted abort rolledback rollback rejected 1205 1213 1020 " +
-		"notcommitted transactiontooold notenoughreplicas noauth",
-	WordTimeout: "40003 basicnack",
+	WordError: "400 401 403 405 413 422 429 aborted abort rolledback rollback rejected 1205 1213 1020 3960 " +
+		"notcommitted transactiontooold notenoughreplicas noauth enospc edquot eacces eperm erofs einval draining " +
+		"jobtoobig econnrefused sqlitebusy sqlitebusysnapshot notleader queuefull",
+	WordTimeout: "40003 basicnack eio estale econnreset epipe eof 1021 2013 2006",
 }
 
 // partsOfStatuses lists parts of statuses, in the same form. The first class that matches counts, so a message that
-// leaves any doubt about the effect is a timeout.
+// leaves any doubt about the effect is a timeout. Only the messages of the first class say more than such a word.
 var partsOfStatuses = []struct {
 	class Word
 	parts string
 }{
+	{WordError, "connectionrefused lockwaittimeout notenoughreplicasavailable cannotachieveconsistency"},
 	{WordTimeout, "timeout timedout deadline unknown ambiguous indeterminate connection socket network unavailable " +
-		"afterappend writeconcern brokenpipe cancel interrupt"},
-	{WordRefusal, "alreadyexist keyexist documentexist duplicatekey duplicateentry uniqueviolation mismatch " +
-		"precondition conditionnotmet conditionfailed checkfailed versionconflict wronglastsequence generationerror"},
-	{WordNotFound, "notfound nosuchkey doesnotexist"},
+		"afterappend writeconcern brokenpipe cancel interrupt internal undetermined indoubt goneaway disconnect " +
+		"unexpectedeof inputoutputerror leaderchanged leadershiplost sessionexpired badgateway noresponse hangup " +
+"noanswer noreply"},
+	{WordRefusal, "alreadyexist keyexist documentexist fileexists duplicatekey duplicateentry uniqueviolation " +
+		"uniqueconstraint mismatch precondition conditionnotmet conditionfailed checkfailed versionconflict " +
+		"wronglastsequence generationerror badversion nodeexists wrongexpectedversion comparefailed updateconflict " +
+		"didnotmatch hasbeenmodified notowner illegalmonitorstate notheld alreadyheld alreadylocked " +
+		"leasealreadypresent notacquired entityexists recordexists"},
+	{WordNotFound, "notfound nosuchkey doesnotexist nosuchfile nosuchobject nonode cachemiss norows"},
 	{WordError, "denied unauthorized unauthenticated forbidden accessrefused noperm throttl toomanyrequests " +
-		"ratelimit " +
-		"slowdown throughputexceeded resourceexhausted invalidargument toolarge readonly outofmemory clusterdown " +
-		"isloading serializ deadlock writeconflict notwritableprimary restarttransaction"},
+		"ratelimit slowdown throughputexceeded resourceexhausted invalidargument toolarge toobig readonly " +
+		"outofmemory clusterdown isloading serializ deadlock writeconflict notwritableprimary notprimary " +
+		"restarttransaction transactionretry nospace quotaexceeded databaseislocked transactionisaborted " +
+		"notcommitted transactionaborted abortedduetoconflict requestrateislarge noresponders"},
 }
 
 // GuessWord is WordOfText for the status or the error message of a real system, such as 40001, NOT_ENOUGH_REPLICAS or
@@ -82,7 +93,7 @@ func classOfCode(code string) Word {
 	isHTTP := len(code) == 3 && isInteger(code)
 	isSQLState := len(code) == 5 && isInteger(code[:2])
 	switch {
-	case isHTTP && code[0] == '2' && code != "202" && code != "207", code == "00000":
+	case isHTTP && code[0] == '2' && code != "207", code == "00000":
 		return WordSuccess
 	// These classes are bad data, a constraint, the state of the transaction, a rollback, and syntax or access.
 	case isSQLState && slices.Contains([]string{"22", "23", "25", "40", "42"}, code[:2]):

@@ -10,7 +10,7 @@ func TestGuessWord(t *testing.T) {
 		WordError:    {"40001", "40P01", "NOT_ENOUGH_REPLICAS", "PermissionDenied", "429 Too Many Requests"},
 		// After each of these, the operation may have taken effect.
 		WordTimeout: {"40003", "08006", "503", "error", "NOT_ENOUGH_REPLICAS_AFTER_APPEND", "read-only: connection lost"},
-		WordOther:   {"202", "-1", "alice"},
+		WordOther:   {"207", "-1", "alice"},
 	} {
 		for _, text := range texts {
 			if got := GuessWord(text); got != want {

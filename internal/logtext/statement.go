@@ -10,6 +10,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 )
@@ -26,8 +27,10 @@ type Statement struct {
 	Assigned, Where, If map[string]string
 	// Columns are the columns that are selected or written, in order.
 	Columns []string
-	// Arguments are the words after the verb of a command.
+	// Arguments are the words after the verb of a command, or the keys that a SELECT of several rows lists.
 	Arguments []string
+	// Each has a statement for each tuple of an INSERT with several.
+	Each []Statement
 }
 
 const (
@@ -39,30 +42,38 @@ const (
 
 var patterns = sync.OnceValue(func() map[string]*regexp.Regexp {
 	compiled := map[string]*regexp.Regexp{}
-	expand := strings.NewReplacer("NAME", namePattern, "LITERAL", literalPattern, "TESTS", equalities)
+	expand := strings.NewReplacer("NAME", namePattern, "LITERAL", literalPattern, "TESTS", equalities,
+		"TUPLE", `\((?: ?(?:`+literalPattern+`) ?,?)+\)`)
 	for name, pattern := range map[string]string{
-		"select": `^select (NAME) from (NAME) where (TESTS)(?: limit 1)?( for update| for share| lock in share mode)?$`,
-		"update": `^update (NAME) set (NAME) ?= ?(?:(NAME) ?([+-]) ?(\d+)|(LITERAL)) where (TESTS)(?: if (TESTS))?$`,
-		"delete": `^delete from (NAME) where (TESTS)$`,
-		"insert": `^(insert|upsert|replace) into (NAME) ?\(([^)]*)\) ?values ?\(((?: ?(?:LITERAL) ?,?)+)\)` +
-			`( if not exists)?$`,
-		"test":    `(NAME) ?= ?(LITERAL)`,
-		"literal": `LITERAL`,
-		"word":    `"(?:[^"\\]|\\.)*"|'(?:[^']|'')*'|\S+`,
-		"space":   `'(?:[^']|'')*'|\s+`,
-		"marker":  `'(?:[^']|'')*'|\?|%s|\$\d+`,
+		"select": `^select (NAME(?: ?, ?NAME)*|\*) from (NAME)(?: with \([\w, ]+\))? where (TESTS)(?: limit 1)?` +
+			`( for update| for share| lock in share mode)?(?: nowait)?$`,
+		"update": `^update (NAME) set (NAME) ?= ?(?:(NAME) ?([+-]) ?(\d+)|(LITERAL)) where (TESTS)(?: if (TESTS))?` +
+			`( if exists)?$`,
+		"delete": `^delete from (NAME) where (TESTS)(?: if (TESTS)| if exists)?$`,
+		"insert": `^(insert|upsert|replace)( ignore| or ignore| or replace| or update)? into (NAME) ?\(([^)]*)\) ?` +
+			`values ?\(((?: ?(?:LITERAL) ?,?)+)\)( if not exists| on conflict ?(?:\(NAME\) )?do nothing)?` +
+			`(?: on (?:conflict ?\(NAME\) do update set|duplicate key update) ` +
+			`(NAME) ?= ?(excluded\.NAME|values ?\(NAME\)|LITERAL))?$`,
+		"select rows": `^select (NAME) ?, ?(NAME) from (NAME)(?: where (NAME) in ?(TUPLE))?(?: order by NAME)?` +
+			`(?: for update| for share)?$`,
+		"insert rows": `^(insert into NAME ?\([^)]*\) ?values) ?(TUPLE(?: ?, ?TUPLE)+)$`,
+		"tuple":       `TUPLE`,
+		"test":        `(NAME) ?= ?(LITERAL)`,
+		"literal":     `LITERAL`,
+		"word":        `"(?:[^"\\]|\\.)*"|'(?:[^']|'')*'|\S+`,
+		"space":       `'(?:[^']|'')*'|\s+`,
+		"marker":      `'(?:[^']|'')*'|\?|%s|%\(\w+\)s|[$:@]\w+`,
 	} {
 		compiled[name] = regexp.MustCompile("(?i)" + expand.Replace(pattern))
 	}
 	return compiled
 })
 
-var errNotSimple = errors.New("only a SELECT, INSERT, UPDATE or DELETE of one column of one row is understood, " +
-	"with " +
-	"literals and a WHERE of equalities; log the verb, the key and the value of other statements in separate columns")
+var errNotSimple = errors.New("only a SELECT, INSERT, UPDATE or DELETE of one column is understood, with literals and " +
+	"a WHERE of equalities; log the verb, the key and the value of other statements in separate columns")
 
-// ParseStatement splits a statement. parameters are the literals for its placeholders, such as ? and $1.
-func ParseStatement(text string, parameters []string) (Statement, error) {
+// ParseStatement splits a statement. parameters are the values of its placeholders, such as ?, $1 and :id.
+func ParseStatement(text string, parameters []Part) (Statement, error) {
 	text = strings.TrimSpace(strings.TrimSuffix(strings.TrimSpace(bind(text, parameters)), ";"))
 	words := patterns()["word"].FindAllString(text, -1)
 	if len(words) == 0 {
@@ -74,8 +85,9 @@ func ParseStatement(text string, parameters []string) (Statement, error) {
 	case slices.Contains(strings.Fields("begin start commit end rollback abort savepoint"), verb),
 		strings.HasPrefix(lower, "release savepoint"), verb == "set" && strings.Contains(lower, " transaction "):
 		return Statement{Verb: lower}, nil
-	case verb == "select", verb == "update", strings.HasPrefix(lower, verb+" into "), strings.HasPrefix(lower,
-		"delete from "):
+	case verb == "select", verb == "update", verb == "insert", strings.HasPrefix(lower, verb+" into "),
+		strings.HasPrefix(lower,
+			"delete from "):
 		return parseSQL(singleSpaces(text))
 	case verb == "set" && len(words) == 4 && strings.EqualFold(words[3], "nx"):
 		return Statement{Verb: "setnx", Arguments: words[1:3]}, nil
@@ -86,7 +98,7 @@ func ParseStatement(text string, parameters []string) (Statement, error) {
 }
 
 // bind replaces the placeholders outside quotes with their parameters.
-func bind(text string, parameters []string) string {
+func bind(text string, parameters []Part) string {
 	if len(parameters) == 0 {
 		return text
 	}
@@ -95,13 +107,23 @@ func bind(text string, parameters []string) string {
 		if marker[0] == '\'' {
 			return marker
 		}
+		name := strings.Trim(strings.TrimSuffix(marker, ")s"), "$:@%(")
+		at := slices.IndexFunc(parameters, func(p Part) bool { return strings.TrimLeft(p.Name, ":@") == name })
+		if number, err := strconv.Atoi(strings.TrimLeft(name, "pP")); parameters[0].Name == "0" {
+			// The parameters are a list. A marker without a number counts from the left, and @p0 is the first.
+			at = count
+			if err == nil && !strings.Contains(text, "@p0") && !strings.Contains(text, "@P0") {
+				at = number - 1
+			}
+		}
 		count++
-		number := count
-		fmt.Sscanf(marker, "$%d", &number) // the other markers count from the left
-		if number < 1 || number > len(parameters) {
+		if at < 0 || at >= len(parameters) {
 			return marker
 		}
-		return parameters[number-1]
+		if s, isText := parameters[at].Value.Str(); isText {
+			return "'" + strings.ReplaceAll(s, "'", "''") + "'"
+		}
+		return parameters[at].Value.Text()
 	})
 }
 
@@ -116,14 +138,24 @@ func singleSpaces(text string) string {
 }
 
 func parseSQL(text string) (Statement, error) {
+	if s, found, err := parseSeveralRows(text); found {
+		return s, err
+	}
 	if m := patterns()["select"].FindStringSubmatch(text); m != nil {
-		return Statement{
-			Verb: "select" + strings.ToLower(m[4]), Table: plain(m[2]), Columns: []string{plain(m[1])},
-			Where: tests(m[3]),
-		}, nil
+		s := Statement{Verb: "select" + strings.ToLower(m[4]), Table: plain(m[2]), Where: tests(m[3])}
+		for _, column := range strings.Split(m[1], ",") {
+			// Beside other columns, one that the WHERE names only repeats the key.
+			if column != "*" && (column == m[1] || s.Where[plain(column)] == "") {
+				s.Columns = append(s.Columns, plain(column))
+			}
+		}
+		if len(s.Columns) > 1 {
+			return s, errNotSimple
+		}
+		return s, nil
 	}
 	if m := patterns()["delete"].FindStringSubmatch(text); m != nil {
-		return Statement{Verb: "delete", Table: plain(m[1]), Where: tests(m[2])}, nil
+		return Statement{Verb: "delete", Table: plain(m[1]), Where: tests(m[2]), If: tests(m[3])}, nil
 	}
 	if m := patterns()["update"].FindStringSubmatch(text); m != nil {
 		column := plain(m[2])
@@ -131,6 +163,8 @@ func parseSQL(text string) (Statement, error) {
 			If: tests(m[8])}
 		s.Assigned = map[string]string{column: m[6]}
 		switch {
+		case m[3] == "" && m[9] != "":
+			s.Verb = "update-if-exists"
 		case m[3] == "":
 		case plain(m[3]) == column:
 			s.Verb = "add"
@@ -144,21 +178,27 @@ func parseSQL(text string) (Statement, error) {
 	if m == nil {
 		return Statement{}, errNotSimple
 	}
-	s := Statement{Verb: strings.ToLower(m[1]), Table: plain(m[2]), Assigned: map[string]string{}}
-	if s.Verb == "replace" {
+	s := Statement{Verb: strings.ToLower(m[1]), Table: plain(m[3]), Assigned: map[string]string{}}
+	switch {
+	case m[6] != "", strings.HasSuffix(strings.ToLower(m[2]), "ignore"):
+		s.Verb = "put-if-absent"
+	case s.Verb == "replace", m[2] != "", m[7] != "":
 		s.Verb = "upsert"
 	}
-	if strings.EqualFold(m[5], " if not exists") {
-		s.Verb = "put-if-absent"
-	}
-	columns := strings.Split(m[3], ",")
-	literals := patterns()["literal"].FindAllString(m[4], -1)
+	columns := strings.Split(m[4], ",")
+	literals := patterns()["literal"].FindAllString(m[5], -1)
 	if len(columns) != len(literals) {
 		return s, errNotSimple
 	}
 	for i, column := range columns {
 		s.Columns = append(s.Columns, plain(column))
 		s.Assigned[plain(column)] = literals[i]
+	}
+	// An upsert must write the same value whether or not the row exists.
+	updated := plain(m[7])
+	same := []string{strings.ToLower(s.Assigned[updated]), "excluded." + updated, "values(" + updated + ")"}
+	if updated != "" && !slices.Contains(same, strings.ToLower(m[8])) {
+		return s, errNotSimple
 	}
 	return s, nil
 }
@@ -184,16 +224,18 @@ type Schema map[string]*tableSchema
 
 type tableSchema struct {
 	value    string
-	compared map[string]bool // the columns in any WHERE
+	compared map[string]bool            // the columns in any WHERE
+	literals map[string]map[string]bool // by column
 }
 
 // Learn adds what s shows. Call it for all statements before Split.
 func (schema Schema) Learn(s Statement) {
 	table := schema[s.Table]
 	if table == nil {
-		table = &tableSchema{compared: map[string]bool{}}
+		table = &tableSchema{compared: map[string]bool{}, literals: map[string]map[string]bool{}}
 		schema[s.Table] = table
 	}
+	table.learnKeys(s)
 	for column := range s.Where {
 		table.compared[column] = true
 	}
@@ -210,6 +252,9 @@ func (schema Schema) Split(s Statement) (verb, key string, input []string, err e
 			return s.Verb, "", nil, nil
 		}
 		return s.Verb, Unquote(s.Arguments[0]), s.Arguments[1:], nil
+	}
+	if s.Verb == SelectRows {
+		return s.Verb, s.Table, nil, nil
 	}
 	table := schema[s.Table]
 	isInsert := len(s.Where) == 0
@@ -243,8 +288,10 @@ func (schema Schema) Split(s Statement) (verb, key string, input []string, err e
 	switch {
 	case key == s.Table, len(s.If) > 1, len(s.If) == 1 && expected != s.If[table.value], len(s.If) == 1 &&
 		expected == "",
-		expected != "" && s.Verb != "update":
+		expected != "" && s.Verb != "update" && s.Verb != "delete":
 		return "", "", nil, errNotSimple
+	case expected != "" && s.Verb == "delete":
+		return "compare-and-delete", key, []string{expected}, nil
 	case expected != "":
 		return "cas", key, []string{expected, input[0]}, nil
 	}
@@ -257,4 +304,13 @@ func Unquote(literal string) string {
 		return literal
 	}
 	return strings.ReplaceAll(literal[1:len(literal)-1], "''", "'")
+}
+
+// Printed returns a value without what clients print around it: quotes, Python's b for bytes, or Redis's (integer).
+func Printed(text string) string {
+	text = strings.TrimPrefix(text, "(integer) ")
+	if strings.HasPrefix(text, "b'") && Unquote(text[1:]) != text[1:] {
+		text = text[1:]
+	}
+	return Unquote(text)
 }

@@ -241,6 +241,13 @@ func (d *dryRun) listUnused() {
 	if columns = slices.Compact(algo.Sorted(columns)); len(columns) > 0 {
 		d.addUnused("columns", columns, "%s (not in the mapping)", someNames(columns))
 	}
+	for _, path := range algo.SortedKeys(d.options.Parse.Transcript.Files) {
+		unusedFor := d.options.Parse.Transcript.Files[path].UnusedFor
+		for _, column := range algo.SortedKeys(unusedFor) {
+			d.addUnused("columns", []string{column}, "%s in the rows of %s (mapped only for other operations)",
+				anomaly.Clip(column, 60), someNames(unusedFor[column]))
+		}
+	}
 	if fields := algo.SortedKeys(imported.Dropped); len(fields) > 0 {
 		d.addUnused("fields", fields, "%s", someNames(phrase.Each(fields, func(name string) string {
 			return name + " (" + phrase.Count(imported.Dropped[name], "time") + ")"

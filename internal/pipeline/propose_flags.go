@@ -1,7 +1,8 @@
 package pipeline
 
 // This file adds a proposal to the error about a table that cannot be read as it is: a whole command line with which
-// it can. Package propose drafts the flags, and this file tries them.
+// it can. Package propose drafts the flags, and this file tries them. If there are several drafts, or doubts about
+// one, it checks the file with each to see whether that matters.
 
 import (
 	"cmp"
@@ -11,8 +12,10 @@ import (
 	"os"
 	"strings"
 
+	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/engine/spec"
 	"pinyon/internal/phrase"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/propose"
@@ -37,45 +40,116 @@ func withProposal(ctx context.Context, path string, o Options, cause error) erro
 	if err != nil || len(sample.Rows) == 0 {
 		return cause
 	}
-	draft, err := firstThatReads(ctx, path, o, sample)
+	draft, err := chooseDraft(ctx, path, o, sample)
 	message := "the file is a table in no known format, so --map must say what its columns mean. "
 	if err == nil {
-		message += "This command reads it:\n\n" + draft.Advice(path)
+		message += "Pinyon proposes:\n\n" + draft.Advice(path)
 	} else {
 		message += phrase.Printable(fmt.Sprintf("They are %s.", strings.Join(sample.Columns, ", "))) +
-			fmt.Sprintf("\nPinyon cannot propose a mapping: %v\nSee `pinyon help formats`.", err)
+			"\nPinyon cannot propose a command: " + phrase.Printable(err.Error()) + "."
+		if draft.Map != "" {
+			message += "\nIf you settle that, this mapping is a start: " + phrase.Printable(report.ShellWord(draft.Map))
+		}
+		message += "\nSee `pinyon help formats`."
 	}
 	proposal := *malformed
 	proposal.Msg = message
 	return errs.Classify(&proposal)
 }
 
-// firstThatReads returns the first draft with which the file can be read and decoded. If there is none, the error is
-// about the likeliest one. A model or a level in o takes the place of the draft's.
-func firstThatReads(ctx context.Context, path string, o Options, sample *importers.Sample) (propose.Draft, error) {
-	drafts, firstErr := propose.Drafts(sample)
+// Limits on the work of comparing drafts. They count rows and states, so that the advice is the same on every machine.
+const (
+	maxRowsToCompare   = 2_000_000
+	maxStatesToCompare = 1_000_000
+)
+
+// chooseDraft returns the likeliest draft with which the file can be read, provided that no doubt about it bears on the
+// verdict. Otherwise the error says what the user must settle, and the draft, if any, is the one to start from.
+func chooseDraft(ctx context.Context, path string, o Options, sample *importers.Sample) (propose.Draft, error) {
+	given := propose.Given{Model: o.Model, Level: cmp.Or(o.Level, o.MaxStaleness)}
+	given.HasInit = o.InitUnknown || o.Init != history.Absent
+	drafts, err := propose.Drafts(sample, given)
+	if err != nil {
+		return propose.Draft{}, err
+	}
+	if len(drafts)*sample.Total > maxRowsToCompare && len(drafts) > 1 {
+		return drafts[0], fmt.Errorf("the file is too large to compare its readings. %s", drafts[0].Difference(drafts[1]))
+	}
+	var chosen *propose.Draft
+	var verdict spec.Kind
+	var firstErr error
 	for _, draft := range drafts {
-		draft.Model = cmp.Or(o.Model, draft.Model)
-		draft.Level = cmp.Or(o.Level, draft.Level)
-		draft.Ignore = append(draft.Ignore, o.Ignore...)
-		if o.MaxStaleness != "" {
-			draft.Level = ""
-			draft.MaxStaleness = o.MaxStaleness
+		trial := adoptOptions(&draft, o)
+		if _, err := DryRun(ctx, path, trial); err != nil {
+			// The advice in such an error is about the draft, and could mislead if the draft is wrong.
+			problem, _, _ := strings.Cut(err.Error(), "; ")
+			firstErr = cmp.Or(firstErr, fmt.Errorf("its best guess fails, perhaps because it is wrong: %s", problem))
+			continue
 		}
-		draft.Async = o.Parse.Async
-		if o.ClockError != nil {
-			draft.ClockError = o.ClockError.String()
-		}
-		trial := Options{Model: draft.Model, Level: draft.Level, Ignore: draft.Ignore, ClockError: o.ClockError}
-		trial.Parse = importers.Options{Map: draft.Map, Async: o.Parse.Async, MaxUnpacked: o.Parse.MaxUnpacked}
-		_, err := DryRun(ctx, path, trial)
-		if err == nil {
+		if len(drafts) == 1 && draft.MayHide == nil && draft.MayExcuse == nil {
 			return draft, nil
 		}
-		if firstErr == nil {
-			firstErr = fmt.Errorf("its best guess, %s, fails: %v\nThe guess is the likeliest cause, so check "+
-				"its columns before you change anything else", phrase.Printable(draft.Map), err)
+		kind, err := verdictOf(ctx, path, trial)
+		switch {
+		case err != nil:
+			return draft, err
+		case kind == spec.Violation && draft.MayExcuse != nil && chosen == nil:
+			return draft, errors.New(draft.MayExcuse[0])
+		case kind != spec.Violation && draft.MayHide != nil && chosen == nil:
+			return draft, errors.New(draft.MayHide[0])
+		case chosen == nil:
+			chosen = &draft
+			verdict = kind
+		case kind != verdict:
+			return *chosen, fmt.Errorf("the verdict depends on something that the log does not say. %s",
+				chosen.Difference(draft))
 		}
 	}
-	return propose.Draft{}, firstErr
+	if chosen == nil {
+		return drafts[0], firstErr
+	}
+	return *chosen, nil
+}
+
+// adoptOptions puts the user's flags into a draft, in place of its own, and returns the options for trying it.
+func adoptOptions(draft *propose.Draft, o Options) Options {
+	draft.Model = cmp.Or(o.Model, draft.Model)
+	draft.Level = cmp.Or(o.Level, draft.Level)
+	draft.Ignore = o.Ignore
+	draft.Async = o.Parse.Async
+	if draft.MaxStaleness = o.MaxStaleness; o.MaxStaleness != "" {
+		draft.Level = ""
+	}
+	if o.ClockError != nil {
+		draft.ClockError = o.ClockError.String()
+	}
+	if o.InitUnknown {
+		draft.Init = "unknown"
+	} else if o.Init != history.Absent {
+		draft.Init = o.Init.Text()
+	}
+	trial := Options{
+		Model: draft.Model, Level: draft.Level, MaxStaleness: o.MaxStaleness, Ignore: o.Ignore, ClockError: o.ClockError,
+		InitUnknown: draft.Init == "unknown", NoAdvice: true,
+	}
+	trial.Init, _ = history.ParseValue(draft.Init) // it stays Absent for "" and "unknown"
+	trial.Parse = importers.Options{Map: draft.Map, Async: o.Parse.Async, MaxUnpacked: o.Parse.MaxUnpacked}
+	trial.Engine.MaxStates = maxStatesToCompare
+	return trial
+}
+
+// verdictOf checks the file with the options of a draft. It returns Violation if that finds one, and else Consistent.
+func verdictOf(ctx context.Context, path string, trial Options) (spec.Kind, error) {
+	result, err := File(ctx, path, trial)
+	if err != nil {
+		return 0, err
+	}
+	// An analysis has no budget. Its verdict is unknown if the log ends too early to show a loss.
+	if _, isAnalysis := result.Definitions.Model.Analysis(); result.Kind == spec.Unknown && !isAnalysis {
+		return 0, errors.New("the log has several readings, and comparing their verdicts takes too long")
+	}
+	if result.Kind == spec.Violation {
+		return spec.Violation, nil
+	}
+	return spec.Consistent, nil
 }

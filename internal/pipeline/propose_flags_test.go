@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/engine/history"
 	"pinyon/engine/spec"
 )
 
@@ -33,6 +34,8 @@ func proposedOptions(t *testing.T, path string) (o Options, message string) {
 	}
 	o = Options{Model: flag("model"), Level: flag("level")}
 	o.Parse.Map = flag("map")
+	o.InitUnknown = flag("init") == "unknown"
+	o.Init, _ = history.ParseValue(flag("init"))
 	return o, err.Error()
 }
 
@@ -101,7 +104,7 @@ func TestProposedFlagsGiveTheRightVerdict(t *testing.T) {
 
 func TestNoProposalLeavesOutWhatItCannotCheck(t *testing.T) {
 	for want, log := range map[string]string{
-		"is an expression": "start,end,client,op,key,value,condition\n1,2,a,put,k,x,size < 3\n",
+		"condition": "start,end,client,op,key,value,condition\n1,2,a,put,k,x,size < 3\n",
 		"which write made the version": "start,end,client,op,key,value,expected_version,version\n" +
 			"1,2,a,put,k,x,,1\n3,4,a,put,k,x,,2\n5,6,a,put,k,y,1,3\n",
 		"only a SELECT":            "start,end,client,sql,result\n1,2,a,SELECT v FROM t WHERE id = 1 OR id = 2,5\n",

@@ -1,10 +1,12 @@
 package importers
 
 import (
+	"encoding/json"
 	"errors"
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/internal/lazyregexp"
 )
 
 // jsonRows reads the JSON objects that stand one after another in a text, as
@@ -90,10 +92,22 @@ func (r *jsonRows) field(start int) (e entry, err error) {
 	if e.key == "value" && r.src.format == "elle-json" {
 		e.literal, e.src, err = nextJSON(r, history.ParseLiteral)
 	} else {
-		e.value, e.src, err = nextJSON(r, history.ParseValue)
+		e.value, e.src, err = nextJSON(r, r.src.parseField)
 	}
 	return e, err
 }
+
+// parseField is history.ParseValue, except that a table may have the operators of MongoDB, such as {"$inc": {"n": 1}}.
+// They look like Pinyon's own special values. Such a field is kept as a text, which a path can still lead into.
+func (s *source) parseField(text string) (history.Value, error) {
+	v, err := history.ParseValue(text)
+	if err != nil && s.isTable && operatorField().MatchString(text) && json.Valid([]byte(text)) {
+		return history.String(text), nil
+	}
+	return v, err
+}
+
+var operatorField = lazyregexp.New(`"\$(set" *: *\{|(setOnInsert|inc|unset|push|addToSet|eq|exists|oid|date|number\w+|timestamp)")`)
 
 // nextJSON parses the value at the current place and returns its text too.
 func nextJSON[V any](r *jsonRows, parse func(string) (V, error)) (V, string, error) {

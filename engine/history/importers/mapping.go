@@ -48,10 +48,18 @@ Columns:
     statement
              instead of f, key and in: simple SQL, or a command such as SET k v;
              a+b takes its parameters from the list in column b
-    in.x     in for the operation x alone; likewise out.x, key.x and if.x
+    prefix   the prefix of the keys that a list or a scan reads
+    receipt  the name of a delivery, by which an ack refers to its element
+    pair     with type: what a request shares with its response. The two are
+             then one row, in which answer.c is the response's column c
+    in.x     in for the operation x alone; likewise out, key, process, outcome,
+             if, version, prefix and receipt
+    f.x      the options of x, which are added to its name: with f.set=args.2,
+             SET k v NX is the operation "set nx"
 
-A column may be a path into JSON, such as data.value. A backslash escapes the
-next character.
+A column may be a path, such as data.value. In a list or a text, args.0 is the
+first element or word, and url.cas is what follows cas=. rows.*.id is the id of
+each element. A backslash escapes the next character.
 
 Words, with alternatives separated by | and defaults in brackets:
 
@@ -62,6 +70,8 @@ Words, with alternatives separated by | and defaults in brackets:
     accepted a status or result that says yes, and counts as ok [none]
     refused  the same for no, as in refused=BUSY [none]
     missing  a status that says that the key is absent; counts as ok [none]
+    ok.x     ok for the operation x alone; likewise the five names after it
+    skip     operations that are left out, such as skip=ping [none]
     committed the numbers with which a successful commit answers [none]
     start    [invoke, invocation, call, start, request]
     end      [return, response, complete, end, finish]
@@ -73,6 +83,7 @@ Words, with alternatives separated by | and defaults in brackets:
 In ok, fail or info, * stands for every status that is not listed.
 
 values=printed reads 7, "7" and Redis's (integer) 7 as the same value.
+values=text does so too, and takes that value as a string.
 
 autocommit=on says that statements outside a transaction commit by themselves.
 With autocommit=off, they belong to the next transaction of their session.
@@ -101,7 +112,10 @@ type Mapping struct {
 	derives    bool // some assignment needs tablederive.go
 	// byOperation has the names such as out.get, and whether a row has used each.
 	byOperation map[string]bool
-	_           struct{}
+	// onlyByOperation lists the names, such as out, that have columns only for single operations.
+	onlyByOperation []string
+	ownWords        map[ownStatus]string // the name, such as refused, under which each is listed
+	_               struct{}
 }
 
 // column is the name of a column, or a path into one.
@@ -116,9 +130,9 @@ var mappingColumns = []string{"process", "f", "key", "in", "out", "invoke", "ret
 // answers; see outcomeOfWord.
 var mappingWords = map[string][]string{
 	"ok": {"true"}, "fail": {"false"}, "info": nil, "accepted": nil, "refused": nil, "committed": nil, "nil": nil,
-	"missing": nil,
-	"start":   {"invoke", "invocation", "call", "start", "request"},
-	"end":     {"return", "response", "complete", "end", "finish"},
+	"missing": nil, "skip": nil,
+	"start": {"invoke", "invocation", "call", "start", "request"},
+	"end":   {"return", "response", "complete", "end", "finish"},
 }
 
 // outcomeOfWord gives the outcome that a class of words stands for by default. Yes and no are missing, since 1 and 0
@@ -128,7 +142,9 @@ var outcomeOfWord = map[history.Word]string{
 }
 
 // mappingChoices are the names that choose between readings, with the values that they take.
-var mappingChoices = map[string][]string{"autocommit": {"on", "off"}, "keys": {"literal"}, "values": {"printed"}}
+var mappingChoices = map[string][]string{
+	"autocommit": {"on", "off"}, "keys": {"literal"}, "values": {"printed", "text"},
+}
 
 var mappingUnits = map[string]int64{"ns": 1, "us": 1e3, "ms": 1e6, "s": 1e9}
 
@@ -150,7 +166,8 @@ func ParseMapping(text string) (*Mapping, error) {
 			m.fields[unescape(field)] = unescape(value)
 			continue
 		}
-		if _, isWord := mappingWords[name]; len(sides) == 1 || value == "" && !isWord {
+		base, _, _ := strings.Cut(name, ".")
+		if _, isWord := mappingWords[base]; len(sides) == 1 || value == "" && !isWord {
 			return nil, fmt.Errorf("mapping %q: expected name=column, as in f=op", part)
 		}
 		if err := m.assign(name, value); err != nil {
@@ -168,6 +185,7 @@ func (m *Mapping) assign(name, value string) error {
 	timed = strings.TrimPrefix(timed, ".")
 	isUnit = isUnit && (name == "unit" || slices.Contains(timeColumns, timed))
 	op = opName(unescape(op))
+	base, operation, _ := strings.Cut(name, ".")
 	switch {
 	case m.choices[name] != "", m.columns[name] != nil || m.words[name] != nil,
 		isUnit && m.units[timed] != 0 || isOp && m.ops[op] != "":
@@ -183,6 +201,8 @@ func (m *Mapping) assign(name, value string) error {
 			return fmt.Errorf("expected %s", strings.Join(mappingChoices[name], " or "))
 		}
 		m.choices[name] = value
+	case operation != "" && slices.Contains(wordsByOperation, base):
+		return m.assignOwnWords(base, operation, value)
 	case m.assignDerived(name, value):
 	case name == "in" || name == "out" || name == "key":
 		for _, c := range cutEscaped(value, '+') {
@@ -198,7 +218,7 @@ func (m *Mapping) assign(name, value string) error {
 			return m.assignWords(name, value)
 		}
 		known := append(slices.Clone(mappingColumns), "ok", "fail", "info", "accepted", "refused", "committed",
-			"missing", "statement", "if", "if-absent", "version", "values",
+			"missing", "statement", "if", "if-absent", "version", "values", "prefix", "receipt", "pair", "skip",
 			"start", "end", "nil", "unit", "autocommit", "keys", "op.NAME", "hint.NAME")
 		return fmt.Errorf("unknown name %q%s", name, likely(name, known, "the names are "))
 	}
@@ -234,7 +254,11 @@ func (m *Mapping) check() error {
 	}
 	m.noClock = m.timestamp != "" || ends == 0 && !has("type") && (wholeTxns || has("txn") || has("process"))
 	switch {
+	case !m.HasColumns() && (m.ownWords != nil || m.words["skip"] != nil):
+		return errors.New("skip and the words for one operation apply only to a table, whose columns must be mapped")
 	case !m.HasColumns():
+	case has("pair") && !has("direction"):
+		return errors.New("the mapping has pair, but no type that tells a request from its response")
 	case has("txn") && (has("type") || !has("key") || !has("in") || !has("out")):
 		return fmt.Errorf("with txn each row is one statement, so the mapping needs key, in and out, and cannot have type")
 	case !has("f") && !wholeTxns:
@@ -314,6 +338,9 @@ func (m *Mapping) word(cell string, names ...string) string {
 
 // outcomeWord is word for the outcomes and the other names given. It returns "ok" for accepted and refused.
 func (m *Mapping) outcomeWord(cell string, others ...string) string {
+	if outcome := settledOutcome(cell); outcome != "" {
+		return outcome
+	}
 	if m.answerWord(cell) != "" {
 		return "ok"
 	}
@@ -344,6 +371,10 @@ func (m *Mapping) oneColumn() bool {
 
 // assignment is how the mapping wrote a name, for messages.
 func (m *Mapping) assignment(name string) string {
+	if slices.Contains(m.onlyByOperation, name) {
+		isOther := func(own string) bool { return !strings.HasPrefix(own, name+".") }
+		return phrase.Join(slices.DeleteFunc(algo.SortedKeys(m.byOperation), isOther), ",", m.assignment)
+	}
 	return name + "=" + phrase.Join(m.columns[name], "+", func(c column) string { return c.text })
 }
 

@@ -13,6 +13,7 @@ import (
 
 // source is the text of a file, with positions in it.
 type source struct {
+	isTable            bool // the text is being read as rows
 	path, text, format string
 	member             string   // of the archive that path is; "" where it is none
 	parts              []string // the files of an etcd report, in place of text

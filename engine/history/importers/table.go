@@ -44,6 +44,7 @@ type tableReader struct {
 	lastCall          perProcess[string]        // the operation that each process called last, for checkStatus
 	vocabulary        Vocabulary                // see Options.Vocabulary
 	operations        map[string]Operation      // see operationNamed
+	deriver           *deriver                  // nil unless the mapping needs one
 }
 
 // tableField is a name of the mapping, prepared for reading many rows.
@@ -150,7 +151,7 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 			return nil, err
 		}
 	}
-	err := src.rows(r.checkNames, func(row *tableRow) error {
+	err := r.rows(func(row *tableRow) error {
 		r.watchDecimals(row)
 		return visit(row)
 	})
@@ -233,6 +234,9 @@ func (r *tableReader) assemble(o *Options) (*history.Raw, error) {
 func (r *tableReader) checkNames(names []string) error {
 	for _, name := range algo.SortedKeys(r.m.columns) {
 		for _, c := range r.m.columns[name] {
+			if r.m.columns["pair"] != nil {
+				c, _ = c.ofAnswer()
+			}
 			i := -1
 			for n := len(c.parts); n > 0 && i < 0; n-- {
 				i = columnOf(names, strings.Join(c.parts[:n], "."))
@@ -357,7 +361,7 @@ func (r *tableReader) combine(row *tableRow, name string, columns []column) (cel
 		}
 		list = append(list, c.v)
 		if out = c; len(list) > 1 {
-			out.v = history.Array(list...)
+			out.v = byElement(columns, list)
 		}
 	}
 	if name == "key" && len(columns) > 1 && out.v != history.Absent {

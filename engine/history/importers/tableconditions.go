@@ -53,7 +53,7 @@ func (d *deriver) learnVersion(row *tableRow) error {
 	key, _ := d.get(row, "key")
 	value, _ := d.get(row, "out")
 	version, _ := d.get(row, "version")
-	if f := d.operationOf(row); f == "exists" {
+	if f := d.operationOf(row); f == "exists" || d.skips(row) {
 		return nil
 	} else if !d.onlyReads(f) {
 		if d.hadNoEffect(row) {
@@ -196,15 +196,20 @@ func (r *tableReader) warnOfUnmappedConditions() {
 		}
 	}
 	skip := map[string]bool{}
+	isOpened := map[string]bool{} // the mapping has a path into the column
 	for _, columns := range r.m.columns {
 		for _, c := range columns {
 			skip[strings.ToLower(c.text)] = true
+			isOpened[strings.ToLower(c.parts[0])] = true
 		}
 	}
 	count := 0
-	r.src.rows(r.checkNames, func(row *tableRow) error { // the table has been read, so there is no other error
+	r.rows(func(row *tableRow) error { // the table has been read, so there is no other error
 		if count++; count > rowsToSearch {
 			return errEnough
+		}
+		if r.deriver != nil {
+			r.deriver.derive(row)
 		}
 		f := r.operationOf(row)
 		if f == "" || r.onlyReads(f) || history.IsConditional(f) && !history.IsCas(f) {
@@ -213,6 +218,9 @@ func (r *tableReader) warnOfUnmappedConditions() {
 		row.eachCell(func(name string, v history.Value) bool {
 			if skip[strings.ToLower(name)] {
 				return false
+			}
+			if isOpened[strings.ToLower(name)] {
+				return true
 			}
 			if text := fName(v); v != history.False && text != "" && text != "-" && text != "-1" &&
 				logtext.MayHoldCondition(name) {

@@ -12,11 +12,12 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
 )
 
 // namesByOperation are the names that may have a column of their own for one operation, as in out.get=value.
-var namesByOperation = []string{"key", "in", "out", "if"}
+var namesByOperation = []string{"process", "key", "in", "out", "if", "version", "prefix", "receipt"}
 
 // anyOtherStatus stands in ok=, fail= or info= for every status that the mapping does not list.
 const anyOtherStatus = "*"
@@ -28,14 +29,14 @@ const notFoundStatus = "not found"
 func (m *Mapping) assignDerived(name, value string) bool {
 	base, op, isForOne := strings.Cut(name, ".")
 	switch {
-	case isForOne && op != "" && slices.Contains(namesByOperation, base):
+	case isForOne && op != "" && (slices.Contains(namesByOperation, base) || base == "f" || base == "outcome"):
 		name = base + "." + opName(unescape(op))
 		if m.byOperation == nil {
 			m.byOperation = map[string]bool{}
 		}
 		m.byOperation[name] = false
 	case name == "outcome" && len(cutEscaped(value, '+')) > 1:
-	case !slices.Contains([]string{"statement", "if", "if-absent", "version"}, name):
+	case !slices.Contains([]string{"statement", "if", "if-absent", "version", "prefix", "receipt", "pair"}, name):
 		return false
 	}
 	m.derives = true
@@ -52,33 +53,68 @@ func (m *Mapping) completeDerived() {
 		for _, name := range [...]string{"f", "key", "in"} {
 			m.columns[name] = statement[:1]
 		}
-		if m.columns["out"] == nil {
-			m.columns["out"] = statement[:1]
+	}
+	// The rest of the reader asks whether the mapping has a name at all, so each name in use gets some columns.
+	standIn := func(name string, columns []column) {
+		if m.columns[name] == nil {
+			m.columns[name] = columns
+			m.onlyByOperation = append(m.onlyByOperation, name)
 		}
+	}
+	for _, own := range algo.SortedKeys(m.byOperation) {
+		if name, _, _ := strings.Cut(own, "."); name != "f" {
+			standIn(name, m.columns[own])
+		}
+	}
+	if statement := m.columns["statement"]; statement != nil {
+		standIn("out", statement[:1])
+	}
+	if m.ownWords != nil && m.columns["f"] != nil {
+		standIn("outcome", m.columns["f"])
+	}
+	// Paired rows are operations, and no longer events.
+	if m.columns["pair"] != nil && m.columns["type"] != nil {
+		m.columns["direction"] = m.columns["type"]
+		delete(m.columns, "type")
 	}
 	if m.words["missing"] != nil {
 		m.words["ok"] = append(m.words["ok"], notFoundStatus)
 	}
-	m.derives = m.derives || m.words["missing"] != nil || m.choices["values"] != "" ||
+	m.derives = m.derives || m.words["missing"] != nil || m.choices["values"] != "" || m.words["skip"] != nil ||
 		m.word(anyOtherStatus, "ok", "fail", "info") != "" ||
 		slices.Contains(slices.Collect(maps.Values(m.ops)), "exists")
+}
+
+// columnsFor returns the columns that a name has for one operation.
+func (m *Mapping) columnsFor(name, operation string) []column {
+	if own := m.columns[name+"."+operation]; own != nil || slices.Contains(m.onlyByOperation, name) {
+		return own
+	}
+	return m.columns[name]
 }
 
 // deriver works out the cells of rows.
 type deriver struct {
 	*tableReader
-	schema   logtext.Schema
-	versions versionedValues
+	schema        logtext.Schema
+	versions      versionedValues
+	deliveries    map[receipt]delivery
+	verbs         map[string]bool        // the names of the statements that the log has
+	inTransaction map[history.Value]bool // by process
 }
 
 // withDerivedCells returns a function that derives the cells of a row and then calls visit. Statements and versions
 // make sense only together with the other rows, so for those it first reads the whole table.
 func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*tableRow) error, error) {
-	d := &deriver{tableReader: r, schema: logtext.Schema{}}
+	d := &deriver{tableReader: r, schema: logtext.Schema{}, deliveries: map[receipt]delivery{}}
+	d.verbs = map[string]bool{}
+	d.inTransaction = map[history.Value]bool{}
+	r.deriver = d
 	if r.m.columns["statement"] != nil {
-		err := r.src.rows(r.checkNames, func(row *tableRow) error {
+		err := r.rows(func(row *tableRow) error {
 			statement, _, err := d.parseStatement(row)
 			d.schema.Learn(statement)
+			d.verbs[statementName(statement.Verb)] = true
 			return err
 		})
 		if err != nil {
@@ -86,7 +122,7 @@ func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*table
 		}
 	}
 	if r.m.columns["version"] != nil {
-		if err := r.src.rows(r.checkNames, d.learnVersion); err != nil {
+		if err := r.rows(d.learnVersion); err != nil {
 			return nil, err
 		}
 	}
@@ -94,27 +130,34 @@ func (r *tableReader) withDerivedCells(visit func(*tableRow) error) (func(*table
 		if err := d.derive(row); err != nil {
 			return err
 		}
-		if err := d.applyCondition(row); err != nil {
+		if d.skips(row) {
+			r.rep.Dropped["the operation "+row.name]++
+			return nil
+		}
+		if err := cmp.Or(d.applyReceipt(row), d.applyCondition(row)); err != nil {
 			return err
+		}
+		if r.m.columns["statement"] != nil {
+			return d.visitStatements(row, visit)
 		}
 		return visit(row)
 	}, nil
 }
 
-// derive sets row.derived, except for what a condition changes.
+// skips reports whether skip= names the operation of a row that has been derived.
+func (d *deriver) skips(row *tableRow) bool { return d.m.word(row.name, "skip") != "" }
+
+// derive sets row.name and row.derived, except for what a condition or a receipt changes.
 func (d *deriver) derive(row *tableRow) error {
 	row.derived = map[string]cell{}
-	if d.m.columns["statement"] != nil {
-		if err := d.splitStatement(row); err != nil {
-			return err
-		}
+	for _, name := range d.m.onlyByOperation {
+		row.derived[name] = cell{line: int(row.line)}
 	}
-	f, err := d.get(row, "f")
-	if err != nil {
+	if err := d.deriveName(row); err != nil {
 		return err
 	}
 	for _, name := range namesByOperation {
-		if own := name + "." + opName(f.text); d.m.columns[own] != nil {
+		if own := name + "." + row.name; d.m.columns[own] != nil {
 			d.m.byOperation[own] = true
 			c, err := d.get(row, own)
 			if err != nil {
@@ -127,12 +170,48 @@ func (d *deriver) derive(row *tableRow) error {
 		}
 	}
 	if d.m.choices["values"] != "" || d.m.columns["statement"] != nil {
-		for _, name := range [...]string{"in", "out"} {
+		for _, name := range [...]string{"in", "out", "if"} {
 			c, _ := d.get(row, name) // an error is reported when the row is read
-			row.derived[name] = printedValue(c)
+			c = printedValue(c)
+			if d.m.choices["values"] == "text" && c.v.Kind() == history.KindInt {
+				c.v = history.String(c.text)
+			}
+			row.derived[name] = c
 		}
 	}
+	if f := d.operationOf(row); d.m.columns["prefix"] != nil && (f == "list" || f == "scan") {
+		prefix, _ := d.get(row, "prefix")
+		keys, _ := history.Object(history.Member{Key: history.String("prefix"), Value: history.String(prefix.text)})
+		row.derived["in"] = prefix.holding(keys)
+		row.derived["key"] = prefix.holding(history.Absent)
+	}
 	return d.deriveStatus(row)
+}
+
+// deriveName sets row.name to the name of the operation in the file, followed by the options that f.NAME= maps.
+func (d *deriver) deriveName(row *tableRow) error {
+	if d.m.columns["statement"] != nil {
+		if err := d.splitStatement(row); err != nil {
+			return err
+		}
+	}
+	f, err := d.get(row, "f")
+	if err != nil {
+		return err
+	}
+	row.name = opName(f.text)
+	own := "f." + row.name
+	row.options = d.m.columns[own]
+	for _, one := range row.options {
+		d.m.byOperation[own] = true
+		option, err := d.combine(row, own, []column{one})
+		if err != nil {
+			return err
+		}
+		row.name += logtext.Variant(one.text, option.v)
+		row.derived["f"] = f.holding(history.String(row.name))
+	}
+	return nil
 }
 
 // printedValue reads a text as a client prints a value: "(integer) 7", "7" and 7 are one number.
@@ -140,7 +219,7 @@ func printedValue(c cell) cell {
 	if c.v.Kind() != history.KindString {
 		return c
 	}
-	if text := logtext.Unquote(strings.TrimPrefix(c.text, "(integer) ")); text != "" {
+	if text := logtext.Printed(c.text); text != "" {
 		c.text = text
 		c.v = cellValue(text)
 	}
@@ -150,7 +229,10 @@ func printedValue(c cell) cell {
 // deriveStatus chooses the first filled column of outcome=, and applies missing= and anyOtherStatus to it.
 func (d *deriver) deriveStatus(row *tableRow) error {
 	status := cell{line: int(row.line)}
-	for _, one := range d.m.columns["outcome"] {
+	if own := "outcome." + row.name; d.m.columns[own] != nil {
+		d.m.byOperation[own] = true
+	}
+	for _, one := range d.m.columnsFor("outcome", row.name) {
 		c, err := d.combine(row, "outcome", []column{one})
 		if err != nil {
 			return err
@@ -159,6 +241,11 @@ func (d *deriver) deriveStatus(row *tableRow) error {
 			status = c
 			break
 		}
+	}
+	row.status = status.text
+	if meaning := d.ownMeaning(row, row.name, status.text); meaning != "" {
+		d.settle(row, status, meaning)
+		return nil
 	}
 	switch word := history.WordOfText(status.text); {
 	case d.m.word(status.text, "missing") != "":
@@ -179,17 +266,10 @@ func (d *deriver) parseStatement(row *tableRow) (logtext.Statement, cell, error)
 	if err != nil {
 		return logtext.Statement{}, text, err
 	}
-	var parameters []string
+	var parameters []logtext.Part
 	for _, column := range columns[1:] {
 		list, _ := row.find(column) // without its parameters, the statement is refused below
-		values, _ := list.v.Elems()
-		for _, v := range values {
-			literal := v.Text()
-			if s, isText := v.Str(); isText {
-				literal = "'" + strings.ReplaceAll(s, "'", "''") + "'"
-			}
-			parameters = append(parameters, literal)
-		}
+		parameters = append(parameters, logtext.Parts(list.v)...)
 	}
 	statement, err := logtext.ParseStatement(text.text, parameters)
 	if err != nil {
@@ -204,6 +284,11 @@ func (d *deriver) splitStatement(row *tableRow) error {
 	if err != nil {
 		return err
 	}
+	return d.splitParsed(row, statement, at)
+}
+
+// splitParsed is splitStatement for a statement that has been parsed from the cell at.
+func (d *deriver) splitParsed(row *tableRow, statement logtext.Statement, at cell) error {
 	verb, key, literals, err := d.schema.Split(statement)
 	if err != nil {
 		return d.fail(at, "statement", "cannot read %s: %v", orNone(at.text), err)
@@ -223,9 +308,6 @@ func (d *deriver) splitStatement(row *tableRow) error {
 	row.derived["in"] = at.holding(cmp.Or(values...))
 	if len(values) > 1 {
 		row.derived["in"] = at.holding(history.Array(values...))
-	}
-	if d.m.columns["out"][0].text == d.m.columns["statement"][0].text { // the mapping has no out=
-		row.derived["out"] = at.holding(history.Absent)
 	}
 	return nil
 }

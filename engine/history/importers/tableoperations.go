@@ -4,6 +4,7 @@ package importers
 // remove. This file answers such questions from the chosen model, and otherwise from the operation's name.
 
 import (
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -122,7 +123,8 @@ func (r *tableReader) checkAmounts(h *history.Raw) error {
 	var unclear *counter
 	for _, c := range counters {
 		f := h.F(c.first)
-		if 2*len(c.distinct) > c.filled && c.filled > 1 && uint64(c.greatest-c.least) < uint64(c.steps) {
+		mayBeReplies := 2*len(c.distinct) > c.filled && c.filled > 1 && uint64(c.greatest-c.least) < uint64(c.steps)
+		if mayBeReplies && !r.showsAmounts(h, h.Key(c.first), c.greatest+int64(c.steps-c.filled)) {
 			return r.failAt(h, c.first, "in", "the value of this %[1]s may be its amount or the new count; "+advice,
 				f, amountNames[f][0], amountNames[f][1])
 		}
@@ -136,4 +138,29 @@ func (r *tableReader) checkAmounts(h *history.Raw) error {
 			f, amountNames[f][0], amountNames[f][1], h.Origins[unclear.first].Line)
 	}
 	return nil
+}
+
+// showsAmounts reports whether the cells of the increments of a key can be taken as amounts, although they look like
+// replies. They can if a read returned their sum, and that is more than limit, the greatest count that replies allow.
+// They also can if nothing else touches the key and they count up from 1, since both readings then pass.
+func (r *tableReader) showsAmounts(h *history.Raw, key string, limit int64) bool {
+	var sum, count int64
+	var read []history.Value
+	countsUp := true
+	for i := range h.Len() {
+		if h.Key(i) != key {
+			continue
+		}
+		f := h.F(i)
+		amount, _ := h.In(i).Int64()
+		count++
+		isIncrement := amountNames[f][0] == "incr-by" && h.Outcome(i) == history.OK
+		countsUp = countsUp && isIncrement && amount == count
+		if isIncrement {
+			sum += amount
+		} else if r.onlyReads(f) {
+			read = append(read, h.Out(i))
+		}
+	}
+	return countsUp || sum > limit && slices.Contains(read, history.Int(sum))
 }

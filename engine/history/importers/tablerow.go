@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"pinyon/engine/history"
+	"pinyon/internal/logtext"
 )
 
 // tableRow is a row of a CSV table or one JSON object.
@@ -21,6 +22,11 @@ type tableRow struct {
 	fields []entry
 
 	derived map[string]cell // by a name of the mapping, in place of its column; see tablederive.go
+	// name and status are those that the mapping's words refer to, and options the columns that are part of name. They
+	// are set together with derived.
+	name, status string
+	options      []column
+	answer       *tableRow // the response to this request; see tablepairs.go
 }
 
 // csvTable is what all rows of a CSV table share.
@@ -45,9 +51,13 @@ type cell struct {
 // first, and refuses those that are none; of JSON there are none.
 func (s *source) rows(check func(names []string) error, visit func(*tableRow) error) error {
 	if first := strings.TrimLeft(s.text, " \t\r\n"); first == "" || first[0] == '{' || first[0] == '[' {
+		s.isTable = true
 		return s.objects(func(es []entry, at int) error {
 			return visit(&tableRow{src: s, line: s.line(at), at: at, fields: es})
 		})
+	}
+	if s.isLogfmt() {
+		return s.logfmtRows(visit)
 	}
 	t, err := s.header(check)
 	if err != nil || t == nil {
@@ -139,6 +149,9 @@ func (s *source) tableAt(at int, comma rune, above int) (*csvTable, []string, er
 	t := &csvTable{r: csv.NewReader(strings.NewReader(s.text[at:])), above: above, found: map[string]int{}}
 	t.r.Comma, t.r.FieldsPerRecord, t.r.ReuseRecord = comma, -1, true
 	t.r.TrimLeadingSpace = comma != '\t' // a space before a quoted cell
+	// A program that joins its cells with tabs or bars seldom quotes them. If no cell starts with a quote, then a quote
+	// within a cell is just a character.
+	t.r.LazyQuotes = comma != ',' && !quotesCells(s.text[at:], byte(comma))
 	header, err := t.r.Read()
 	if err != nil {
 		return nil, nil, s.csvError(err, above)
@@ -150,6 +163,24 @@ func (s *source) tableAt(at int, comma rune, above int) (*csvTable, []string, er
 		}
 	}
 	return t, t.names, nil
+}
+
+// quotesCells reports whether some cell of a table starts with a quote.
+func quotesCells(text string, separator byte) bool {
+	if strings.HasPrefix(strings.TrimLeft(text, " "), `"`) {
+		return true
+	}
+	for {
+		before, after, found := strings.Cut(text, `"`)
+		if !found {
+			return false
+		}
+		before = strings.TrimRight(before, " ")
+		if before != "" && (before[len(before)-1] == separator || before[len(before)-1] == '\n') {
+			return true
+		}
+		text = after
+	}
 }
 
 // columnOf finds a column by its name, or else the only one that has it in
@@ -187,6 +218,11 @@ func (r *tableRow) cell(name string) (cell, error) { return r.find(column{name, 
 // empty. A name with dots is one name where the row has it. It fails on text that
 // is not UTF-8.
 func (r *tableRow) find(c column) (cell, error) {
+	if r.answer != nil {
+		if own, isOfAnswer := c.ofAnswer(); isOfAnswer {
+			return r.answer.find(own)
+		}
+	}
 	for n := len(c.parts); n > 0; n-- {
 		found, ok := r.column(strings.Join(c.parts[:n], "."))
 		if !ok {
@@ -210,15 +246,58 @@ func (r *tableRow) find(c column) (cell, error) {
 // inside follows a path into a value; a name with dots is one name where it has
 // that.
 func inside(v history.Value, path []string) history.Value {
+	if len(path) == 0 {
+		return v
+	}
 	for n := len(path); n > 0; n-- {
 		if inner := v.Get(strings.Join(path[:n], ".")); inner != history.Absent {
 			return inside(inner, path[n:])
 		}
 	}
-	if len(path) > 0 {
+	if v.Kind() == history.KindObject || orNull(v) == history.Null {
 		return history.Absent
 	}
-	return v
+	var elements []history.Value
+	for _, part := range logtext.Parts(v) {
+		if path[0] == eachElement {
+			elements = append(elements, orNull(inside(part.Value, path[1:])))
+		}
+		for n := len(path); n > 0; n-- {
+			if part.Name == strings.Join(path[:n], ".") {
+				return inside(part.Value, path[n:])
+			}
+		}
+	}
+	if path[0] == eachElement {
+		return history.Array(elements...)
+	}
+	return history.Absent
+}
+
+// eachElement stands in a path for all the elements of a list, as in records.*.offset.
+const eachElement = "*"
+
+// byElement turns one list for each column into one list for each element, if all columns are paths with eachElement.
+func byElement(columns []column, lists []history.Value) history.Value {
+	isSingle := func(c column) bool { return !slices.Contains(c.parts, eachElement) }
+	if slices.ContainsFunc(columns, isSingle) {
+		return history.Array(lists...)
+	}
+	var tuples [][]history.Value
+	for _, list := range lists {
+		elements, _ := list.Elems()
+		for i, element := range elements {
+			if i == len(tuples) {
+				tuples = append(tuples, nil)
+			}
+			tuples[i] = append(tuples[i], element)
+		}
+	}
+	var elements []history.Value
+	for _, tuple := range tuples {
+		elements = append(elements, history.Array(tuple...))
+	}
+	return history.Array(elements...)
 }
 
 // column returns the whole value of a column.

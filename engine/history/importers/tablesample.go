@@ -5,31 +5,33 @@ package importers
 import (
 	"errors"
 	"slices"
+	"strings"
+	"time"
 
 	"pinyon/engine/history"
 )
 
 // Sample is the cells of some rows of a table.
 type Sample struct {
-	// Columns has the names of the columns in the order of their first filled cell. A field inside a JSON object is a
-	// column too, and is named by its path.
+	// Columns has the names of the columns in the order of their first filled cell.
 	Columns []string
-	// Rows has the filled cells of the first rows, and of each later row that has a new text in a column with few
-	// different texts. So it shows every operation and every status.
+	// Rows has the filled cells of the first rows. It also has each later row that fills a new set of columns, or has
+	// a new text in a column with few different texts. So it shows every operation and every status.
 	Rows []map[string]history.Value
-	_    struct{}
+	// Lines has the line of each of those rows, and Total counts all the rows of the table.
+	Lines []int
+	Total int
+	_     struct{}
 }
 
 // ReadSample reads a CSV table or JSON Lines. Of the options, it uses only those that say where the text is.
 func ReadSample(path string, o Options) (*Sample, error) {
-	const firstRows, fewTexts = 1000, 100
+	const firstRows, mostRows, fewTexts = 1000, 10000, 50
 	src, err := open(path, &o)
 	if err != nil {
 		return nil, err
 	}
 	defer src.close()
-	sample := &Sample{}
-	texts := map[string]map[history.Value]bool{}
 	isHeader := func(names []string) error {
 		isNumber := func(name string) bool { return name != "" && isDigit(name[0]) }
 		if len(names)-countBlank(names) < 3 || slices.ContainsFunc(names, isNumber) {
@@ -37,27 +39,63 @@ func ReadSample(path string, o Options) (*Sample, error) {
 		}
 		return nil
 	}
+	sample := &Sample{}
+	// texts has, for each set of filled columns, the texts that each of those columns has shown.
+	texts := map[string][]map[history.Value]bool{}
+	var names []string
+	var values []history.Value
 	err = src.rows(isHeader, func(row *tableRow) error {
-		cells := map[string]history.Value{}
-		isNew := len(sample.Rows) < firstRows
+		sample.Total++
+		names = names[:0]
+		values = values[:0]
 		row.eachCell(func(name string, v history.Value) bool {
-			if texts[name] == nil {
-				texts[name] = map[history.Value]bool{}
-				sample.Columns = append(sample.Columns, name)
-			}
-			if !texts[name][v] && (len(texts[name]) < fewTexts || len(texts[name]) < 2*fewTexts && reportsError(v)) {
-				texts[name][v] = true
+			names = append(names, name)
+			values = append(values, v)
+			return false
+		})
+		shape := strings.Join(names, "\n")
+		for len(texts[shape]) < len(names) {
+			texts[shape] = append(texts[shape], map[history.Value]bool{})
+		}
+		isNew := len(sample.Rows) < firstRows
+		for i, seen := range texts[shape] {
+			if v := values[i]; !seen[v] && (len(seen) < fewTexts || len(seen) < 2*fewTexts && reportsError(v)) {
+				seen[v] = true
 				isNew = true
 			}
-			cells[name] = v
-			return true
-		})
-		if isNew {
-			sample.Rows = append(sample.Rows, cells)
+		}
+		if isNew && len(sample.Rows) < mostRows {
+			sample.add(names, values, int(row.line))
 		}
 		return nil
 	})
 	return sample, err
+}
+
+// add adds a row that has the values in the columns with these names.
+func (s *Sample) add(names []string, values []history.Value, line int) {
+	cells := map[string]history.Value{}
+	for i, name := range names {
+		cells[name] = values[i]
+		if !slices.Contains(s.Columns, name) {
+			s.Columns = append(s.Columns, name)
+		}
+	}
+	s.Rows = append(s.Rows, cells)
+	s.Lines = append(s.Lines, line)
+}
+
+// Time returns a cell as a time or a duration in nanoseconds, and whether it is one. A number counts in the unit given.
+func (*Sample) Time(v history.Value, unit time.Duration) (int64, bool) {
+	if n, isInt := v.Int64(); isInt {
+		return n * int64(unit), true
+	}
+	c := cell{}.holding(v)
+	if c.text == "" {
+		return 0, false
+	}
+	ns, _, problem := new(tableClock).parse(c, int64(unit))
+	return ns, problem == ""
 }
 
 // reportsError reports whether a cell looks like an error. A column of values may hold its first one very late, and a

@@ -131,7 +131,8 @@ func (r *tableReader) checkStatus(row *tableRow, f string, out history.Value) er
 		name = "type"
 	}
 	status, _ := r.get(row, name) // an error was reported when the outcome was read
-	if r.meaningOfStatus(status.text) != history.ResultOther || r.m.outcomeWord(status.text) != "ok" {
+	if r.meaningOfStatus(status.text) != history.ResultOther || r.m.outcomeWord(status.text) != "ok" ||
+		settledOutcome(status.text) != "" {
 		return nil
 	}
 	first, seen := r.firstStatus[f]

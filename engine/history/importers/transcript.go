@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
 )
 
@@ -33,6 +34,8 @@ type WrittenFile struct {
 
 	Mapping       string   // the columns, as --map assigns them
 	UnusedColumns []string // the columns, or fields of JSON, that the mapping does not name
+	// UnusedFor has the columns that the mapping names only for some operations, with the other operations that fill them.
+	UnusedFor map[string][]string
 	// TimeUnit is the unit of the times, or 0 if they are no plain numbers. TimeForm then says what they are, such as
 	// "a date with a zone".
 	TimeUnit        time.Duration
@@ -107,35 +110,86 @@ func (f *WrittenFile) noteTimes(r *tableReader) {
 // noteRows goes through the table again, to record its rows and find the columns that r did not use. Errors are
 // ignored, because r has read the same cells without one.
 func (f *WrittenFile) noteRows(r *tableReader) {
-	var mapped []string
-	for _, columns := range r.m.columns {
-		for _, c := range columns {
-			mapped = append(mapped, strings.Join(c.parts, "."))
-		}
-	}
+	everywhere := r.m.paths(func(name string) []column { return r.m.columns[name] })
+	byOperation := map[string][]string{}
 	unused := map[string]bool{}
+	f.UnusedFor = map[string][]string{}
 	f.Rows = map[int32]WrittenRow{}
-	_ = r.src.rows(r.checkNames, func(row *tableRow) error {
+	_ = r.rows(func(row *tableRow) error {
 		name, _ := r.get(row, "f")
 		status, _ := r.get(row, "outcome")
+		if r.deriver != nil {
+			_ = r.deriver.derive(row)
+			status.text = row.status
+			if row.options != nil {
+				name.text = row.name
+			}
+		}
 		result, _ := r.get(row, "out")
 		f.Rows[row.line] = WrittenRow{Name: name.text, Status: status.text, Result: result.v}
-		for i := range row.fields {
-			findUnused(row.fields[i].key, row.fields[i].val(), mapped, unused)
+		row.findUnused(everywhere, func(path string, _ history.Value) { unused[path] = true })
+		if r.m.byOperation == nil || r.deriver.skips(row) {
+			return nil
 		}
-		for i := 0; row.table != nil && i < min(len(row.cells), len(row.table.names)); i++ {
-			findUnused(row.table.names[i], row.parsed(i).v, mapped, unused)
+		if byOperation[row.name] == nil {
+			byOperation[row.name] = r.m.pathsFor(row)
 		}
+		row.findUnused(byOperation[row.name], func(path string, v history.Value) {
+			isFilled := fName(orNull(v)) != "" && r.m.word(fName(v), "nil") == ""
+			if isFilled && !unused[path] && !slices.Contains(f.UnusedFor[path], row.name) {
+				f.UnusedFor[path] = append(f.UnusedFor[path], row.name)
+			}
+		})
 		return nil
 	})
 	delete(unused, "")
 	f.UnusedColumns = algo.SortedKeys(unused)
 }
 
-// findUnused adds path to unused unless it is one of the mapped paths. If only some members of its value v are mapped,
-// it adds the paths of the other members instead.
-func findUnused(path string, v history.Value, mapped []string, unused map[string]bool) {
+// paths returns the paths of the columns that columnsOf gives for the names of the mapping.
+func (m *Mapping) paths(columnsOf func(name string) []column) (paths []string) {
+	for name := range m.columns {
+		for _, c := range columnsOf(name) {
+			if m.columns["pair"] != nil {
+				c, _ = c.ofAnswer()
+			}
+			paths = append(paths, strings.Join(c.parts, "."))
+		}
+	}
+	return paths
+}
+
+// pathsFor returns the paths that the mapping uses for the operation of a row, which has been derived.
+func (m *Mapping) pathsFor(row *tableRow) []string {
+	return m.paths(func(name string) []column {
+		if name == "f" {
+			return slices.Concat(m.columns[name], row.options)
+		}
+		if _, isForOne := m.byOperation[name]; isForOne {
+			return nil
+		}
+		return m.columnsFor(name, row.name)
+	})
+}
+
+// findUnused calls found with each part of the row, and of its response, that is not among the mapped paths.
+func (r *tableRow) findUnused(mapped []string, found func(path string, v history.Value)) {
+	for i := range r.fields {
+		findUnused(r.fields[i].key, r.fields[i].val(), mapped, found)
+	}
+	for i := 0; r.table != nil && i < min(len(r.cells), len(r.table.names)); i++ {
+		findUnused(r.table.names[i], r.parsed(i).v, mapped, found)
+	}
+	if r.answer != nil {
+		r.answer.findUnused(mapped, found)
+	}
+}
+
+// findUnused calls found with path unless it is one of the mapped paths. If only some parts of its value v are mapped,
+// it goes on with the other parts instead.
+func findUnused(path string, v history.Value, mapped []string, found func(path string, v history.Value)) {
 	isPartlyMapped := false
+	isMappedByElement := false
 	for _, m := range mapped {
 		if len(m) < len(path) || !strings.EqualFold(m[:len(path)], path) {
 			continue
@@ -144,14 +198,17 @@ func findUnused(path string, v history.Value, mapped []string, unused map[string
 			return
 		}
 		isPartlyMapped = isPartlyMapped || m[len(path)] == '.'
+		isMappedByElement = isMappedByElement || strings.HasPrefix(m[len(path):], "."+eachElement)
 	}
 	if !isPartlyMapped {
-		unused[path] = true
+		found(path, v)
 		return
 	}
-	members, _ := v.Members()
-	for _, member := range members {
-		findUnused(path+"."+fName(member.Key), member.Value, mapped, unused)
+	for _, part := range logtext.Parts(v) {
+		if isMappedByElement {
+			part.Name = eachElement
+		}
+		findUnused(path+"."+part.Name, part.Value, mapped, found)
 	}
 }
 

@@ -1,145 +1,167 @@
 package propose
 
-// This file finds the columns that do not depend on the operation: its name, its times and its client.
+// This file finds the columns that do not depend on the operation: its name, its times and its client. If a request and
+// its response are separate rows, it first joins them.
 
 import (
 	"cmp"
 	"errors"
-	"regexp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"pinyon/engine/history"
-	"pinyon/engine/history/importers"
 	"pinyon/internal/logtext"
+	"pinyon/internal/phrase"
 )
 
-// row has the cells of a row, by column.
-type row map[string]history.Value
+// answerPrefix starts the path of a column of the response, once that has been joined to its request.
+const answerPrefix = "answer."
 
-// text returns a cell as the mapping would name it, or "" if it is empty or null.
-func (r row) text(column string) string {
-	v := r[column]
-	if text, isText := v.Str(); isText || v == history.Absent || v == history.Null {
-		return text
-	}
-	return v.Label()
+const (
+	callWords = "invoke invocation call start started request req begin send sent issue issued submit tx out " +
+		"outbound c2s"
+	answerWords = "return returned response resp res rsp reply end complete completed completion done finish " +
+		"finished " +
+		"recv receive received rx in inbound s2c"
+	processWords = "thread tid goroutine process worker conn connection client pid spid session sess sid channel " +
+		"agent actor caller consumer producer proc app instance pod member user owner holder who requester " +
+		"principal identity source src node host"
+)
+
+// isCall reports whether the type of a row says that it is a request.
+func isCall(event string) bool {
+	return logtext.HasWord(event, callWords) || slices.Contains([]string{">", ">>", "->", "-->", "=>", "C"}, event)
 }
 
-// has reports whether a cell holds something, and not only a placeholder such as "-".
-func (r row) has(column string) bool {
-	text := r.text(column)
-	return text != "" && text != "-" && history.WordOfText(text) != history.WordNull
-}
-
-// table is a sample, and the guesses that have been made about it so far.
-type table struct {
-	columns []string
-	rows    []row
-	taken   map[string]bool // the columns that have a role
-
-	f, statement  string // the column that names the operation, and the same if it has whole statements
-	event         string // the column that tells a call from its completion, if they are separate rows
-	process       string
-	status, error string
-	version       string
-	operations    []*operation
-
-	assignments, nulls, doubts []string
-	models                     []string // the models to try; "" leaves the choice to inference
-	level                      string
-}
-
-func newTable(sample *importers.Sample) *table {
-	t := &table{columns: sample.Columns, taken: map[string]bool{}}
-	for _, cells := range sample.Rows {
-		t.rows = append(t.rows, cells)
-	}
-	return t
-}
-
-// texts returns the different texts that the rows have in a column, in order.
-func texts(rows []row, column string) (list []string) {
-	seen := map[string]bool{}
-	for _, r := range rows {
-		if text := r.text(column); r.has(column) && !seen[text] {
-			seen[text] = true
-			list = append(list, text)
+// pairRows joins each response to its request, if the table has a row for each.
+func (t *table) pairRows() error {
+	var requests []*row
+	direction := ""
+	for _, column := range t.freeInAll() {
+		calls := where(t.rows, func(r *row) bool { return isCall(r.text(column)) })
+		isType := named(column, "type event phase kind stage dir direction ev evt msg message state")
+		if isType && isFull(t.rows, column) && 2*len(calls) >= len(t.rows) && len(calls) < len(t.rows) &&
+			len(texts(calls, column)) == 1 && verbOf(t.rows[len(t.rows)-1].text(column)) != "dequeue" ||
+			isType && len(texts(t.rows, column)) == 2 && 2*len(calls) >= len(t.rows) && len(calls) < len(t.rows) &&
+				slices.ContainsFunc(t.freeInAll(), func(c string) bool { return c != column && t.verbsIn(c) > 0 }) {
+			direction = column
+			requests = calls
+			break
 		}
 	}
-	return list
+	if direction == "" {
+		return nil
+	}
+	id := t.findPairing(direction)
+	if id == nil {
+		return fmt.Errorf("by %s, requests and responses are separate rows, but no column pairs them; name it with %s",
+			direction, inMap("pair", "COLUMN"))
+	}
+	t.assign("type", direction)
+	t.assignWords("start", texts(requests, direction)...)
+	t.assign("pair", id...)
+	for _, column := range append(id, direction) {
+		t.taken[column] = true
+	}
+	for request, answer := range t.pairsBy(direction, id) {
+		request.addAnswer(answer)
+	}
+	// The type of a response may also be its outcome.
+	isPlain := func(text string) bool { return logtext.HasWord(text, answerWords) || len(logtext.Words(text)) == 0 }
+	t.taken[answerPrefix+direction] = all(texts(requests, answerPrefix+direction), isPlain)
+	t.rows = requests
+	// A column that pairs the rows may also be the client.
+	for _, column := range id {
+		t.taken[column] = !named(column, processWords)
+	}
+	return nil
 }
 
-// filled counts the rows that have something in a column.
-func filled(rows []row, column string) (count int) {
-	for _, r := range rows {
-		if r.has(column) {
+// findPairing returns the columns by which every response follows exactly one open request, or nil.
+func (t *table) findPairing(direction string) []string {
+	isFit := func(column string) bool { return column != direction && isFull(t.rows, column) }
+	process := find(t.freeInAll(), processWords, isFit)
+	for _, words := range []string{"correlation corr request req call op rid xid seq id tag opaque span", processWords} {
+		for _, word := range strings.Fields(words) {
+			for _, column := range t.freeInAll() {
+				if !named(column, word) || !isFit(column) || t.verbsIn(column) > 0 ||
+					words != processWords && column == process {
+					continue
+				}
+				for _, id := range [][]string{{column}, {process, column}} {
+					if id[0] != "" && t.pairsBy(direction, id) != nil {
+						return id
+					}
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// pairsBy returns the response of each request that has one. It returns nil if the columns id do not pair the rows.
+func (t *table) pairsBy(direction string, id []string) map[*row]*row {
+	pairs := map[*row]*row{}
+	waiting := map[string]*row{}
+	isComplete := len(t.rows) == t.sample.Total
+	for _, r := range t.rows {
+		name := r.text(id[0]) + "\n" + r.text(id[len(id)-1])
+		switch {
+		case isCall(r.text(direction)) && waiting[name] != nil && isComplete && !named(id[len(id)-1], processWords):
+			return nil
+		case isCall(r.text(direction)):
+			waiting[name] = r
+		case waiting[name] != nil:
+			pairs[waiting[name]] = r
+			delete(waiting, name)
+		case isComplete:
+			return nil
+		}
+	}
+	return pairs
+}
+
+// addAnswer adds the cells of a response to its request. Those that repeat the request need no explanation.
+func (r *row) addAnswer(answer *row) {
+	for path, v := range answer.cells {
+		r.cells[answerPrefix+path] = v
+	}
+	for _, leaf := range answer.leaves {
+		if answer.cells[leaf] != r.cells[leaf] || named(leaf, timeWords+" "+valueWords) {
+			r.leaves = append(r.leaves, answerPrefix+leaf)
+		}
+	}
+}
+
+// verbsIn counts the rows in which a column starts with the name of an operation.
+func (t *table) verbsIn(column string) (count int) {
+	isVerb := map[string]bool{}
+	for _, r := range t.rows {
+		text := r.text(column)
+		if _, isKnown := isVerb[text]; !isKnown {
+			parts := logtext.Parts(r.cells[column])
+			isVerb[text] = len(parts) > 0 && verbOf(textOf(parts[0].Value)) != "" || verbOf(text) != ""
+		}
+		if isVerb[text] {
 			count++
 		}
 	}
 	return count
 }
 
-// isSimple reports whether a column has neither lists nor objects.
-func (t *table) isSimple(column string) bool {
-	return !slices.ContainsFunc(t.rows, func(r row) bool {
-		return r[column].Kind() == history.KindObject || r[column].Kind() == history.KindArray
-	})
-}
-
-// isFull reports whether every row has a simple value in a column.
-func (t *table) isFull(column string) bool {
-	return filled(t.rows, column) == len(t.rows) && t.isSimple(column)
-}
-
-// find returns a free column that fits and whose name has one of the words, or "". Earlier words are preferred, and
-// then names with fewer other words.
-func (t *table) find(words string, fits func(column string) bool) (best string) {
-	for _, word := range strings.Fields(words) {
-		for _, column := range t.columns {
-			isShorter := best == "" || len(logtext.Words(column)) < len(logtext.Words(best))
-			if !t.taken[column] && isShorter && logtext.HasWord(column, word) && fits(column) {
-				best = column
-			}
-		}
-		if best != "" {
-			break
-		}
-	}
-	return best
-}
-
-// findEvents notices a table that has one row for a call and another for its completion.
-func (t *table) findEvents() {
-	t.event = t.find("type event phase kind stage dir direction ev", func(column string) bool {
-		calls := slices.DeleteFunc(slices.Clone(t.rows), func(r row) bool { return !isCall(r.text(column)) })
-		return t.isFull(column) && 2*len(calls) >= len(t.rows) && len(calls) < len(t.rows)
-	})
-	t.assign("type", t.event)
-}
-
-func isCall(event string) bool {
-	return logtext.HasWord(event, "invoke invocation call start started request req begin send sent")
-}
-
-// findOperationColumn finds the column with the most cells that are names of operations, or statements.
+// findOperationColumn finds the column with the most cells that are names of operations, commands or statements.
 func (t *table) findOperationColumn() error {
 	best := 0
-	for _, column := range t.columns {
-		score := 0
-		for _, r := range t.rows {
-			first, _, _ := strings.Cut(r.text(column), " ")
-			if r[column].Kind() == history.KindString && verbOf(first) != "" {
-				score += 2
-			}
-		}
-		if logtext.HasWord(column, "f op operation method command cmd action api verb call statement stmt sql "+
-			"cql query") {
+	for _, column := range t.freeInAll() {
+		score := 2 * t.verbsIn(column)
+		if named(column, "f fn func function op operation method command cmd action api verb call syscall "+
+			"statement stmt sql cql query rpc request") {
 			score = 2*score + 1
 		}
-		if score > best && !t.taken[column] && t.isSimple(column) && 2*filled(t.rows, column) >= len(t.rows) {
+		if score > best && isFull(t.rows, column) && !isResult(column) {
 			best = score
 			t.f = column
 		}
@@ -147,140 +169,249 @@ func (t *table) findOperationColumn() error {
 	if t.f == "" {
 		return errors.New("no column seems to name the operation")
 	}
-	hasArguments := func(text string) bool { return len(strings.Fields(text)) > 1 }
-	hasKeyColumn := t.find(keyWords, func(c string) bool {
-		return c != t.f &&
-			!logtext.HasWord(c, notKeyWords)
-	}) != ""
-	isSQL := func(text string) bool { return logtext.HasWord(text, "where values") && hasArguments(text) }
-	if names := texts(t.rows, t.f); !slices.ContainsFunc(names, isSQL) && (hasKeyColumn ||
-		!slices.ContainsFunc(names, hasArguments)) {
-		t.assign("f", t.f)
+	t.isSQL = slices.ContainsFunc(t.rows, func(r *row) bool {
+		return logtext.HasWord(r.text(t.f), "where values") && len(strings.Fields(r.text(t.f))) > 3
+	})
+	if t.isSQL {
+		t.taken[t.f] = true
 		return nil
 	}
-	t.statement = t.f
-	t.assign("statement", t.f, t.find("params parameters args binds bind values", func(c string) bool {
-		return !t.isSimple(c)
-	}))
+	// Further words are arguments, unless they belong to the name, as in INSERT IF NOT EXISTS.
+	hasArguments := slices.ContainsFunc(t.rows, func(r *row) bool {
+		parts := logtext.Parts(r.cells[t.f])
+		return r.isList(t.f) || strings.Contains(r.text(t.f), "(") || len(parts) > 1 && !isOnlyName(r.text(t.f))
+	})
+	if hasArguments {
+		for _, r := range t.rows {
+			r.open(t.f)
+		}
+		t.f += ".0"
+	}
+	t.taken[t.f] = true
+	t.assign("f", t.f)
 	return nil
 }
 
-var (
-	dateOrTimeOfDay = regexp.MustCompile(`\d:\d\d:\d\d`)
-	unitsByWord     = [][2]string{
-		{"ns", "ns nano nanos nanoseconds nsec"}, {"us", "us micro micros microseconds usec"},
-		{"ms", "ms milli millis milliseconds msec"}, {"s", "s sec secs seconds"},
-	}
+// Words in the names of the columns of times.
+const (
+	tookWords  = "latency duration elapsed took dur rtt lat cost spent taken"
+	startWords = "invoke invoked invocation start started begin began call called sent send issued submitted " +
+		"submit t0 " +
+		"request requested req before inv"
+	endWords = "return returned end ended finish finished complete completed completion done replied reply received " +
+		"recv acked ack stop t1 response responded resp ret after answered"
+	timeWords = "timestamp time ts at datetime date t when clock epoch mono wall"
 )
 
-// isTime reports whether all cells of a column are dates, durations or numbers.
-func (t *table) isTime(column string) bool {
-	cells := texts(t.rows, column)
-	return len(cells) > 0 && t.isSimple(column) && !slices.ContainsFunc(cells, func(text string) bool {
-		_, notNumber := strconv.ParseFloat(text, 64)
-		_, notDuration := time.ParseDuration(strings.ReplaceAll(text, " ", ""))
-		return notNumber != nil && notDuration != nil && !dateOrTimeOfDay.MatchString(text)
+var unitsByWord = [][2]string{
+	{"ns", "ns nano nanos nanoseconds nsec"}, {"us", "us µs micro micros microseconds usec usecs"},
+	{"ms", "ms milli millis milliseconds msec"}, {"s", "s sec secs seconds"},
+}
+
+// timeOf returns a cell as a time or a duration, in nanoseconds.
+func (t *table) timeOf(r *row, column, unit string) (int64, bool) {
+	length, _ := time.ParseDuration("1" + cmp.Or(unit, "ns"))
+	return t.sample.Time(r.cells[column], length)
+}
+
+// holdsTimes reports whether all filled cells of a column are dates, durations or numbers.
+func (t *table) holdsTimes(column string) bool {
+	return all(filling(t.rows, column), func(r *row) bool {
+		_, isTime := t.timeOf(r, column, "")
+		return isTime
 	})
 }
 
-// findTimes finds two of the call, the return and the latency, or the time of an event.
-func (t *table) findTimes(timeIsReturn bool) {
-	isTime := func(column string) bool {
-		return t.isTime(column) && 2*filled(t.rows, column) >= len(t.rows) &&
-			!logtext.HasWord(column, "id offset code status seq version timeout ttl value key commit read bytes")
+// findTimes finds two of the call, the return and the latency. The cells must bear out the names.
+func (t *table) findTimes() error {
+	candidates := slices.DeleteFunc(t.freeInAll(), func(column string) bool {
+		return 2*len(filling(t.rows, column)) < len(t.rows) || !t.holdsTimes(column) || under(column,
+			"id offset code status seq version timeout ttl value key commit read bytes size server modified expires")
+	})
+	isInAll := func(column string) bool { return isFull(t.rows, column) }
+	took := find(candidates, tookWords, nil)
+	candidates = slices.DeleteFunc(candidates, func(column string) bool { return column == took })
+	invoke := find(candidates, startWords, isInAll)
+	unlabelled := find(candidates, timeWords, func(c string) bool { return isInAll(c) && !named(c, endWords) })
+	first := cmp.Or(invoke, unlabelled)
+	// A return has the same form as its call, and in most rows follows it.
+	isReturn := func(column string) bool {
+		later := where(t.rows, func(r *row) bool {
+			start, _ := t.timeOf(r, first, t.unitByEvidence(first))
+			end, _ := t.timeOf(r, column, t.unitByEvidence(column))
+			return end >= start && (start < 1e9 || end < 2*start)
+		})
+		return column != first && (first == "" || 2*len(later) > len(filling(t.rows, column)))
 	}
-	take := func(words string) string {
-		column := t.find(words, isTime)
-		t.taken[column] = true
-		return column
-	}
-	took := take("latency duration elapsed took dur rtt lat cost spent")
-	invoke := take("invoke invoked invocation start started begin began call called sent send issued submitted t0 " +
-		"request requested req before")
-	ret := take("return returned end ended finish finished complete completed completion done replied reply " +
-		"received " +
-		"recv acked ack stop t1 response responded resp ret after")
-	if took == "" && invoke == "" && logtext.HasWord(ret, "response") {
-		took, ret = ret, "" // a response time
-	}
-	if invoke == "" && (ret == "" || took == "") {
-		only := take("timestamp time ts at datetime date t when clock epoch")
-		if invoke = only; ret == "" && took == "" {
-			took = take("ms millis us micros ns nanos seconds time")
-		}
-		if took != "" && only != "" {
-			meaning, other := "call", "return"
-			if timeIsReturn {
-				invoke, ret = "", only
-				meaning, other = "return", "invoke"
-			}
-			t.doubt("%s is taken as the time of the %s. If it is not, map it with %s=.", only, meaning, other)
-		}
+	ret := cmp.Or(find(candidates, endWords, isReturn), find(candidates, timeWords, func(c string) bool {
+		return first != "" && (invoke != "" || c == answerPrefix+first) && isReturn(c)
+	}))
+	if took == "" && (ret == "" || first == "") {
+		took = find(candidates, "response ms millis us micros ns nanos seconds time", func(c string) bool {
+			return c != first && c != ret
+		})
 	}
 	switch {
-	case t.event != "" || took == "" && (invoke == "" || ret == ""):
-		t.assignTimes(map[string]string{"time": cmp.Or(invoke, ret)})
-		if t.event == "" {
-			t.doubt("No two columns give the call and the return, so real time cannot be checked.")
-		}
-	case invoke != "" && ret != "":
-		t.assignTimes(map[string]string{"invoke": invoke, "return": ret})
-	default:
-		t.assignTimes(map[string]string{"invoke": invoke, "return": ret, "took": took})
+	case first != "" && ret != "":
+		t.taken[took] = true
+		return t.assignTimes(first, ret, "")
+	case took == "" || first == "" && ret == "":
+		return fmt.Errorf("no two columns hold the times of the call and the return, so real time cannot be "+
+			"checked. If each row has one time, add %s", inMap("time", "COLUMN"))
+	case first == "":
+		return t.assignTimes("", ret, took)
+	case invoke == "" && t.choose(fmt.Sprintf("Is %s the time of the call or of the return?", first),
+		"the call ("+inMap("invoke", first)+")", "the return ("+inMap("return", first)+")") == 1:
+		return t.assignTimes("", first, took)
 	}
+	return t.assignTimes(first, "", took)
 }
 
-// assignTimes maps the columns of times, which are given by their name in the mapping, with their units.
-func (t *table) assignTimes(columns map[string]string) {
+// assignTimes maps two of the three columns with their units, and sets the times of the rows.
+func (t *table) assignTimes(invoke, ret, took string) error {
 	common := ""
-	for _, name := range []string{"time", "invoke", "return", "took"} {
-		t.assign(name, columns[name])
-		switch unit := t.unitOf(columns[name], common); {
-		case unit == "" || unit == common:
+	var units [3]string
+	for i, column := range []string{invoke, ret, took} {
+		name := []string{"invoke", "return", "took"}[i]
+		t.assign(name, column)
+		t.taken[column] = true
+		switch units[i] = t.unitOf(column, common, took); {
+		case units[i] == "" || units[i] == common:
 		case common == "":
-			common = unit
-			t.assignWords("unit", unit)
+			common = units[i]
+			t.assignWords("unit", common)
 		default:
-			t.assignWords("unit."+name, unit)
+			t.assignWords("unit."+name, units[i])
 		}
 	}
+	for _, r := range t.rows {
+		r.start, _ = t.timeOf(r, invoke, units[0])
+		r.end, r.returned = t.timeOf(r, ret, units[1])
+		latency, hasLatency := t.timeOf(r, took, units[2])
+		switch {
+		case invoke == "":
+			r.start = r.end - latency
+		case ret == "":
+			r.end = r.start + latency
+			r.returned = hasLatency
+		}
+		if r.returned && r.end < r.start {
+			return fmt.Errorf("on line %d, %s is before %s, so they may not be the times of the return and the call",
+				r.line, cmp.Or(ret, took), invoke)
+		}
+		t.duration = max(t.duration, r.start-t.rows[0].start, r.end-t.rows[0].start)
+	}
+	return nil
 }
 
-// unitOf returns the unit of a column of numbers, by its name or else by their size, and "" for any other column.
-// common is the unit of the other times, if it is known.
-func (t *table) unitOf(column, common string) string {
-	cells := texts(t.rows, column)
-	if len(cells) == 0 {
-		return ""
-	}
-	number, err := strconv.ParseFloat(cells[0], 64)
-	if err != nil {
-		return ""
-	}
+// unitByEvidence returns the unit that the name of a column gives, or that makes its numbers Unix times of our days.
+func (t *table) unitByEvidence(column string) string {
 	for _, unit := range unitsByWord {
-		if logtext.HasWord(column, unit[1]) {
+		if named(column, unit[1]) {
 			return unit[0]
 		}
 	}
+	number, _ := t.firstNumber(column)
 	for _, unit := range unitsByWord {
 		length, _ := time.ParseDuration("1" + unit[0])
 		if unixSeconds := number * length.Seconds(); unixSeconds > 1e9 && unixSeconds < 3e9 {
 			return unit[0]
 		}
 	}
-	unit := cmp.Or(common, "ms")
-	t.doubt("The unit of %s is taken to be %s.", column, unit)
-	return unit
+	return ""
 }
 
-// findProcess finds the client, and the transaction of a statement.
-func (t *table) findProcess() {
-	t.process = t.find("process thread worker goroutine conn connection client pid session channel tid agent actor "+
-		"caller consumer producer proc app instance pod member user owner who node host", func(column string) bool {
-		return t.isFull(column) && !logtext.HasWord(column, "version timeout group request")
-	})
-	t.assign("process", t.process)
-	if t.process == "" {
-		t.doubt("No column seems to name the client, so every row counts as a client of its own.")
+// firstNumber returns the first filled cell of a column, and whether it is a number.
+func (t *table) firstNumber(column string) (float64, bool) {
+	at := slices.IndexFunc(t.rows, func(r *row) bool { return r.has(column) })
+	number, err := strconv.ParseFloat(t.rows[max(at, 0)].text(column), 64)
+	return number, err == nil
+}
+
+// unitOf returns the unit of a column of numbers, and "" for any other column. common is the unit of the other times,
+// if it is known, and took is the column of latencies, if there is one.
+func (t *table) unitOf(column, common, took string) string {
+	if _, isNumber := t.firstNumber(column); !isNumber {
+		return ""
 	}
+	if unit := t.unitByEvidence(column); unit != "" {
+		return unit
+	}
+	// Microseconds are seldom logged with a fraction, and seconds without one.
+	units := []string{"ms", "us"}
+	if !all(texts(t.rows, column), isNumber) {
+		units = []string{"ms", "s"}
+	}
+	_, tookIsNumber := t.firstNumber(took)
+	if took == "" || column != took && tookIsNumber && t.unitByEvidence(took) == "" {
+		if common == "" {
+			remark(&t.out.Notes, "The unit of %s is taken to be ms.", column)
+		}
+		return cmp.Or(common, "ms")
+	}
+	// The unit decides which calls overlap.
+	if other := cmp.Or(common, t.unitByEvidence(took)); other != "" {
+		units = append([]string{other}, slices.DeleteFunc(units, func(unit string) bool { return unit == other })...)
+	}
+	name := map[bool]string{true: "unit.took", false: "unit"}[column == took]
+	answers := phrase.Each(units, func(unit string) string { return inMap(name, unit) })
+	return units[t.choose(fmt.Sprintf("What is the unit of %s?", column), answers...)]
+}
+
+// findProcess finds the client. A client makes one call at a time, so a column in which calls overlap is none.
+func (t *table) findProcess() error {
+	isProcess := func(column string) bool {
+		return !under(column, "version timeout group request count ms key") && !isResult(column)
+	}
+	words := processWords
+	if t.family == locks {
+		words = "owner holder session " + words
+	}
+	overlapping := ""
+	isSerial := func(column string) bool {
+		if !isProcess(column) || !isFull(t.rows, column) {
+			return false
+		}
+		if line := t.overlapIn(column); line > 0 && overlapping == "" {
+			overlapping = fmt.Sprintf("the call on line %d overlaps another of the same %s", line, column)
+		}
+		return t.overlapIn(column) == 0
+	}
+	process := find(t.freeInAll(), words, isSerial)
+	// The times are more likely to be misread than the client to be asynchronous, if they have another reading.
+	if overlapping != "" && process == "" && (len(t.out.Choices) > 0 || t.family == locks || t.family == transactions) {
+		return errors.New(overlapping)
+	}
+	for _, op := range t.operations {
+		// Producers and consumers may be named in different columns.
+		op.set("process", cmp.Or(process, find(t.free(op), words, func(column string) bool {
+			return isProcess(column) && isFull(op.rows, column) && !isFull(t.rows, column) && t.overlapIn(column) == 0
+		})))
+	}
+	if all(t.checked(), func(op *operation) bool { return op.column("process") != "" }) {
+		return nil
+	}
+	if t.family == locks || t.family == streams || t.wantsWeakerLevel() {
+		return fmt.Errorf("no column seems to name the client; name it with %s", inMap("process", "COLUMN"))
+	}
+	remark(&t.out.Notes, "No column names a client that makes one call at a time, so each row is a client of its own.")
+	return nil
+}
+
+// overlapIn returns the line of a call that starts before an earlier one with the same cell has returned, or 0.
+func (t *table) overlapIn(column string) int {
+	rows := filling(t.rows, column)
+	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Compare(a.start, b.start) })
+	busyUntil := map[history.Value]int64{}
+	for _, r := range rows {
+		if end, isKnown := busyUntil[r.cells[column]]; isKnown && r.start < end {
+			return r.line
+		}
+		// A client may go on without waiting for a call that times out.
+		timedOut := slices.ContainsFunc(r.leaves, func(c string) bool { return isIndefinite(r.text(c)) })
+		if r.returned && !timedOut {
+			busyUntil[r.cells[column]] = r.end
+		}
+	}
+	return 0
 }

@@ -1,6 +1,14 @@
-// Package propose drafts the flags with which Pinyon can read a table that it does not know.
+// Package propose drafts the flags with which Pinyon can read a table that it does not know. A draft is only ever shown
+// to the user, and never applied.
 //
-// It guesses what each column is from its name and its contents (columns.go), what each operation is from its name
-// (operations.go), which cells hold its values (values.go), and what each status means (statuses.go). The caller then
-// tries each draft by really reading the file. A draft is only ever shown to the user, and never applied.
+// It takes each row apart into simple cells (cells.go), and gives each cell a role: the operation, its times and its
+// client (columns.go, verbs.go, models.go), its key (keys.go), its condition (conditions.go), its values (values.go) and
+// its status (statuses.go, signals.go). Three rules keep a wrong guess from becoming a wrong verdict:
+//
+//   - Every filled cell must have a role in its row, or be shown not to bear on the verdict (leftovers.go). Otherwise
+//     there is no draft.
+//   - Where the log allows several readings, the code calls table.choose, and there is a draft for each. The caller
+//     checks them all, and proposes one only if their verdicts agree.
+//   - Where a draft leaves out something that can only hide a violation, or only excuse one, it says so in MayHide or
+//     MayExcuse. The caller proposes it only if its verdict could not change for that reason.
 package propose

@@ -1,6 +1,8 @@
 package propose
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,97 +14,190 @@ import (
 
 // Draft is a way to read a table.
 type Draft struct {
-	Map, Model, Level string
-	MaxStaleness      string
-	ClockError        string
-	Async             bool
-	Ignore            []string
-	// Doubts has a sentence for each guess that the user should confirm.
-	Doubts []string
+	Map, Model, Level, Init string
+	MaxStaleness            string
+	ClockError              string
+	Async                   bool
+	Ignore                  []string
+	// Notes has a sentence for each guess that the user should confirm.
+	Notes []string
+	// Choices has the answers that this draft gives to the questions that the log leaves open.
+	Choices []Choice
+	// MayHide says what the draft leaves unchecked, so that a pass cannot be trusted. MayExcuse says what it ignores
+	// that could explain a violation.
+	MayHide, MayExcuse []string
 }
 
-// Drafts returns the ways to read a table, the likeliest first. If there is none, the error says what is missing.
-func Drafts(sample *importers.Sample) ([]Draft, error) {
-	var drafts []Draft
-	// A single time beside a latency may be that of the call or of the return. The wrong choice usually makes the
-	// operations of one client overlap, so that the file cannot be read.
-	for _, timeIsReturn := range []bool{false, true} {
-		t := newTable(sample)
-		if err := t.draft(timeIsReturn); err != nil {
+// Choice is an open question, and one answer to it. An answer names the flags that give it.
+type Choice struct {
+	Question string
+	Answers  []string
+	Chosen   int
+}
+
+// Given is what the user has already said about the table.
+type Given struct {
+	Model, Level string
+	HasInit      bool
+}
+
+// maxDrafts limits the combinations of answers that are tried.
+const maxDrafts = 96
+
+// Drafts returns the ways to read a table, the likeliest first. If there is none, the error says what is in the way.
+func Drafts(sample *importers.Sample, given Given) ([]Draft, error) {
+	drafts, err := draftsWith(sample, given, false)
+	if len(drafts) == 0 {
+		// A document with several fields that change is one value.
+		if drafts, _ = draftsWith(sample, given, true); len(drafts) == 0 {
 			return nil, err
-		}
-		for _, model := range t.models {
-			for _, emptyIsNull := range []bool{false, true} {
-				mapping := t.mapping(emptyIsNull)
-				if !slices.ContainsFunc(drafts, func(d Draft) bool { return d.Map == mapping && d.Model == model }) {
-					drafts = append(drafts, Draft{Map: mapping, Model: model, Level: t.level, Doubts: t.doubts})
-				}
-			}
 		}
 	}
 	return drafts, nil
 }
 
-// draft makes all the guesses. Each step takes columns that the later ones then leave alone.
-func (t *table) draft(timeIsReturn bool) error {
-	t.findEvents()
-	if err := t.findOperationColumn(); err != nil {
-		return err
+// draftsWith makes a draft for each combination of answers. It returns the error of the first that fails.
+func draftsWith(sample *importers.Sample, given Given, wholeValues bool) (drafts []Draft, firstErr error) {
+	var answers []int
+	for range maxDrafts {
+		t := newTable(sample, given, answers)
+		t.wholeValues = wholeValues
+		if err := t.draft(); err != nil {
+			firstErr = cmp.Or(firstErr, err)
+		} else {
+			t.out.Map = strings.Join(t.assignments, ",")
+			drafts = append(drafts, t.out)
+		}
+		// Go on to the next answer of the last question that has one.
+		made := t.out.Choices
+		for len(made) > 0 && made[len(made)-1].Chosen == len(made[len(made)-1].Answers)-1 {
+			made = made[:len(made)-1]
+		}
+		if len(made) == 0 {
+			return drafts, firstErr
+		}
+		answers = nil
+		for _, choice := range made {
+			answers = append(answers, choice.Chosen)
+		}
+		answers[len(answers)-1]++
 	}
-	t.findTimes(timeIsReturn)
-	t.findProcess()
-	t.findStatusColumns()
-	if err := t.nameOperations(); err != nil {
-		return err
-	}
-	if t.statement == "" {
-		t.findKeys()
-		t.findConditions()
-	}
-	if err := t.findValues(); err != nil {
-		return err
-	}
-	t.sortStatuses()
-	return t.accountForOtherColumns()
+	return nil, cmp.Or(firstErr, errors.New("too many of its statuses and columns have more than one reading"))
 }
 
-// mapping returns the text for --map.
-func (t *table) mapping(emptyIsNull bool) string {
-	assignments := slices.Clone(t.assignments)
-	nulls := slices.Clone(t.nulls)
-	if emptyIsNull {
-		nulls = append(nulls, "")
+// draft gives the cells their roles. Each step takes cells that the later ones then leave alone.
+func (t *table) draft() error {
+	for _, step := range []func() error{
+		t.pairRows, t.findOperationColumn, t.findTimes, t.groupRows, t.chooseFamily, t.findProcess, t.findKeys,
+		t.findConditions, t.findValues, t.readStatuses, t.resolveConditions, t.chooseModel, t.accountForLeftovers,
+		t.assignOperations, t.assignStatuses,
+	} {
+		if err := step(); err != nil {
+			return err
+		}
 	}
-	if len(nulls) > 0 {
-		assignments = append(assignments, "nil="+phrase.Join(nulls, "|", escape))
-	}
-	return strings.Join(assignments, ",")
+	t.assignSpellings()
+	return nil
 }
 
-// assign adds name=a+b to the mapping, unless there are no columns. The columns are then taken.
+// choose returns the index of the answer that this draft gives to a question. The likeliest answer comes first.
+func (t *table) choose(question string, answers ...string) int {
+	made := t.out.Choices
+	if at := slices.IndexFunc(made, func(c Choice) bool { return c.Question == question }); at >= 0 {
+		return made[at].Chosen
+	}
+	choice := Choice{Question: question, Answers: answers}
+	if len(made) < len(t.answers) {
+		choice.Chosen = t.answers[len(made)]
+	}
+	t.out.Choices = append(made, choice)
+	return choice.Chosen
+}
+
+// assignOperations maps the names of the operations, and the columns that have a role in them.
+func (t *table) assignOperations() error {
+	var skipped []string
+	for _, op := range t.operations {
+		if !slices.Contains(t.assignments, assignment("f."+op.base, "+", op.options)) {
+			t.assign("f."+op.base, op.options...)
+		}
+	}
+	for _, op := range t.operations {
+		switch {
+		case op.isSkipped():
+			skipped = append(skipped, op.name)
+		// Only a mapping can ask for exists.
+		case op.verb != op.name && !(t.isSQL && t.family == transactions), op.is("exists"):
+			t.assignWords("op."+op.name, op.verb)
+		}
+	}
+	t.assignWords("skip", skipped...)
+	for _, role := range []string{"process", "key", "prefix", "if", "version", "receipt", "in", "out"} {
+		if !t.isSQL || role != "key" && role != "in" {
+			t.assignByOperation(role)
+		}
+	}
+	return nil
+}
+
+// assignByOperation maps the columns that the operations have in a role. It uses one assignment for all operations that
+// it suits, and one such as out.get= for each of the others.
+func (t *table) assignByOperation(role string) {
+	var common []string
+	for _, candidate := range t.checked() {
+		columns := candidate.columns[role]
+		disturbs := func(op *operation) bool {
+			return op.columns[role] == nil && slices.ContainsFunc(columns, func(c string) bool {
+				// A single word is also the first word of its cell.
+				return slices.ContainsFunc(op.rows, func(r *row) bool {
+					return r.shows(c) || isPositional(c) && r.shows(c[:strings.LastIndex(c, ".")])
+				})
+			})
+		}
+		// An empty cell is a value too, so inputs and outputs are always mapped one by one.
+		if common == nil && role != "in" && role != "out" && !slices.ContainsFunc(t.checked(), disturbs) {
+			common = columns
+		}
+	}
+	t.assign(role, common...)
+	for _, op := range t.checked() {
+		if !slices.Equal(op.columns[role], common) {
+			t.assign(role+"."+op.name, op.columns[role]...)
+		}
+	}
+}
+
+// assign adds name=a+b to the mapping, unless there are no columns.
 func (t *table) assign(name string, columns ...string) {
 	columns = slices.DeleteFunc(slices.Clone(columns), func(c string) bool { return c == "" })
-	for _, column := range columns {
-		t.taken[column] = true
-	}
 	if len(columns) > 0 {
-		t.assignments = append(t.assignments, escape(name)+"="+phrase.Join(columns, "+", escape))
+		t.mapped = append(t.mapped, columns...)
+		t.assignments = append(t.assignments, assignment(name, "+", columns))
 	}
 }
 
 // assignWords adds name=a|b to the mapping, unless there are no words.
 func (t *table) assignWords(name string, words ...string) {
 	if len(words) > 0 {
-		t.assignments = append(t.assignments, escape(name)+"="+phrase.Join(words, "|", escape))
+		t.assignments = append(t.assignments, assignment(name, "|", words))
 	}
+}
+
+func assignment(name, separator string, values []string) string {
+	return escape(name) + "=" + phrase.Join(values, separator, escape)
 }
 
 var escape = strings.NewReplacer(`\`, `\\`, ",", `\,`, "|", `\|`, "+", `\+`, "=", `\=`).Replace
 
-// doubt adds a sentence about a guess that the user should confirm.
-func (t *table) doubt(format string, args ...any) {
-	if text := fmt.Sprintf(format, args...); !slices.Contains(t.doubts, text) {
-		t.doubts = append(t.doubts, text)
+// inMap returns advice to add an assignment to the mapping, quoted so that a shell expands nothing.
+func inMap(name, value string) string {
+	return report.ShellWord(assignment(name, "", []string{value})) + " in --map"
+}
+
+// remark adds a sentence to one of the lists of the draft.
+func remark(list *[]string, format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(*list, text) {
+		*list = append(*list, text)
 	}
 }
 
@@ -110,7 +205,7 @@ func (t *table) doubt(format string, args ...any) {
 func (d Draft) Advice(path string) string {
 	words := []string{"pinyon", "check"}
 	for _, flag := range [][2]string{
-		{"--model", d.Model}, {"--level", d.Level}, {"--max-staleness", d.MaxStaleness},
+		{"--model", d.Model}, {"--level", d.Level}, {"--max-staleness", d.MaxStaleness}, {"--init", d.Init},
 		{"--ignore", strings.Join(d.Ignore, ",")}, {"--clock-error", d.ClockError}, {"--map", d.Map},
 	} {
 		if flag[1] != "" {
@@ -120,11 +215,32 @@ func (d Draft) Advice(path string) string {
 	if d.Async {
 		words = append(words, "--async")
 	}
+	if strings.HasPrefix(path, "-") {
+		path = "./" + path
+	}
 	text := "  " + phrase.Printable(strings.Join(append(words, report.ShellWord(path)), " ")) +
 		"\n\nThe flags are a guess from the names and the cells, and a wrong guess gives a wrong verdict.\n" +
-		"Before you trust one, add --dry-run to see what each row is taken to mean."
-	for _, doubt := range d.Doubts {
-		text += "\n  - " + phrase.Printable(doubt)
+		"Before you trust one, or use them for another file, add --dry-run to see what each row is taken to mean."
+	notes := slices.Clone(d.Notes)
+	for _, c := range d.Choices {
+		notes = append(notes, fmt.Sprintf("%s Assumed: %s.", c.Question, c.Answers[c.Chosen]))
+	}
+	for _, doubt := range slices.Concat(d.MayHide, d.MayExcuse) {
+		notes = append(notes, "For another file, it may matter that "+doubt+".")
+	}
+	for _, note := range notes {
+		text += "\n  - " + phrase.Printable(note)
 	}
 	return text
+}
+
+// Difference returns the first question that two drafts answer differently, with both answers.
+func (d Draft) Difference(other Draft) string {
+	for i, c := range d.Choices {
+		if i < len(other.Choices) && other.Choices[i].Chosen != c.Chosen {
+			return fmt.Sprintf("%s Either %s, or %s", c.Question, c.Answers[c.Chosen],
+				c.Answers[other.Choices[i].Chosen])
+		}
+	}
+	return ""
 }

@@ -1,217 +1,440 @@
 package propose
 
-// This file finds the columns of statuses and errors, and sorts their words into the outcomes. A status that is not
-// certainly a success, a refusal or a failure without effect goes to info, which can never cause a false violation.
+// This file works out how each row ended, from all its cells of statuses together. It then finds an order of those
+// columns in which the first filled cell of a row says the same, and maps the words.
 
 import (
-	"regexp"
+	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
 	"pinyon/engine/history"
-	"pinyon/internal/logtext"
 )
 
-var errorText = regexp.MustCompile(`(?i:err|exception|fail|invalid|refused|lost|closed)|^-?[A-Z]{4,} [A-Za-z]+ `)
+// askingVerbs are those to which a store answers yes or no.
+const askingVerbs = "put-if-absent cas compare-and-delete replace exists contains acquire acquire-read renew write " +
+	"create lookup unlink rename"
 
-func looksLikeError(text string) bool { return errorText.MatchString(text) }
-
-// findStatusColumns finds the column with the status of a row, and the one with its error.
-func (t *table) findStatusColumns() {
-	isUsual := func(column string) bool { return t.isSimple(column) && 2*filled(t.rows, column) >= len(t.rows)/2+1 }
-	isError := func(column string) bool { return logtext.HasWord(column, "error err exception errno") }
-	t.status = t.find("sqlstate status outcome rc code", func(column string) bool {
-		return isUsual(column) && !isError(column)
-	})
-	if t.status == "" {
-		t.status = t.find("response reply resp result res ret ok success", func(column string) bool {
-			return isUsual(column) && slices.ContainsFunc(t.rows, func(r row) bool {
-				text := r.text(column)
-				word := history.GuessWord(text)
-				isFlag := word == history.WordYes || word == history.WordNo
-				return isFlag && logtext.HasWord(column, "ok success") || looksLikeError(text) ||
-					!isFlag && r[column].Kind() == history.KindString && word != history.WordOther &&
-						word != history.WordBlank
-			})
-		})
-	}
-	t.taken[t.status] = true
-	t.error = t.find("error err exception errno", t.isSimple)
-	t.taken[t.error] = true
-}
-
-// operationOf returns the operation of a row.
-func (t *table) operationOf(r row) *operation {
-	name := t.nameOf(r)
+// readStatuses sets the meaning of each row.
+func (t *table) readStatuses() error {
 	for _, op := range t.operations {
-		if op.name == name {
-			return op
+		t.findStatusColumns(op)
+		signals := map[*row]signal{}
+		for _, r := range op.rows {
+			signals[r] = t.signalOfRow(r)
 		}
-	}
-	return &operation{}
-}
-
-// sortStatuses maps the outcome and its words.
-func (t *table) sortStatuses() {
-	columns := slices.DeleteFunc([]string{t.status, t.error}, func(c string) bool { return c == "" })
-	// An error often says more than the status beside it, as when 400 stands for both a refusal and a throttled call.
-	if len(columns) == 2 && slices.ContainsFunc(t.rows, func(r row) bool {
-		byError := history.GuessWord(r.text(t.error))
-		byStatus := history.GuessWord(r.text(t.status))
-		return r.has(t.error) && r.has(t.status) && (byError != history.WordOther && byError != byStatus ||
-			byError == history.WordOther && byStatus == history.WordSuccess && looksLikeError(r.text(t.error)))
-	}) {
-		slices.Reverse(columns)
-	}
-	words := map[string][]string{}
-	outcomes := map[string]string{}
-	var order []string
-	note := func(text, outcome string) {
-		if earlier, seen := outcomes[text]; !seen {
-			order = append(order, text)
-		} else if earlier != outcome {
-			outcome = reconcile(earlier, outcome)
+		shows := func(wanted ...signal) bool {
+			return slices.ContainsFunc(op.rows, func(r *row) bool { return slices.Contains(wanted, signals[r]) })
 		}
-		outcomes[text] = outcome
-	}
-	for _, r := range t.rows {
-		if t.event != "" && isCall(r.text(t.event)) {
-			note(r.text(t.event), "start")
-			continue
-		}
-		i := slices.IndexFunc(columns, func(c string) bool {
-			return r.text(c) != "" && !slices.Contains(t.nulls, r.text(c))
-		})
-		switch {
-		case t.event != "" && len(columns) > 0 && t.status != "":
-			note(r.text(t.event), "end")
-		case t.event != "":
-			if outcome := t.outcomeOf(r, t.event); logtext.HasWord(r.text(t.event),
-				"return response resp reply end complete done finish") {
-				note(r.text(t.event), "end")
-			} else {
-				note(r.text(t.event), outcome)
+		if op.is("mkdirs") { // it also succeeds if the directory exists
+			if len(texts(op.rows, op.column("in"))) < len(op.rows) {
+				remark(&t.out.MayExcuse, "%s is taken to fail if the directory exists", op.name)
 			}
+			op.verb = "create"
 		}
-		if i >= 0 {
-			text := r.text(columns[i])
-			outcome := t.outcomeOf(r, columns[i])
-			if outcome == "data" {
-				text, outcome = "*", "ok"
-			}
-			note(text, outcome)
-		} else if t.status != "" && r.text(t.status) == "" && !logtext.HasWord(t.status, resultWords) {
-			note("", "info")
+		if t.family == keyValues {
+			t.settleVerb(op, shows)
+		}
+		for _, r := range op.rows {
+			r.meaning = t.meaningOf(r, signals[r], shows)
 		}
 	}
-	for _, text := range order {
-		words[outcomes[text]] = append(words[outcomes[text]], text)
-	}
-	t.assign("outcome", columns...)
-	if len(columns) == 0 && t.event == "" {
-		t.doubt("No column seems to hold a status, so every operation that returned counts as a success.")
-	}
-	const mostWords = 12
-	if len(words["info"]) > mostWords && outcomes["*"] == "" {
-		words["info"] = []string{"*"}
-	}
-	for _, outcome := range []string{"start", "end", "ok", "refused", "missing", "fail", "info"} {
-		t.assignWords(outcome, words[outcome]...)
-	}
-	if len(words["fail"]) > 0 {
-		t.doubt("A status in fail= must mean that the operation had no effect. If in doubt, move it to info=.")
-	}
-	if len(words["info"]) > 0 {
-		t.doubt("An operation with a status in info= may or may not have taken effect, and its result is not " +
-			"checked.")
-	}
+	return nil
 }
 
-// reconcile returns the outcome for a status that has two on different rows.
-func reconcile(a, b string) string {
-	hadNoEffect := func(outcome string) bool { return outcome == "fail" || outcome == "refused" }
-	if hadNoEffect(a) && hadNoEffect(b) {
-		return "fail"
+// findStatusColumns gives the role outcome to the columns that say how the rows of an operation ended.
+func (t *table) findStatusColumns(op *operation) {
+	var columns []string
+	for _, column := range t.free(op) {
+		role := statusRoleOf(column)
+		signalsAnything := func(r *row) bool { return t.signalIn(r, column) != silent }
+		isAsked := under(column, requestWords) && !isResult(column)
+		// A number that is neither a code nor a yes or no is data, such as a length or an id.
+		isData := (role == replyRole || role == answerRole) && !t.isSyscall(column) && t.family != transactions &&
+			!slices.ContainsFunc(op.rows, func(r *row) bool { return looksLikeError(r.text(column)) }) &&
+			(op.is("enqueue push-front push-back append send size") || role == answerRole && op.is("poll dequeue list")) &&
+			all(texts(op.rows, column), isNumber) && !slices.Contains(texts(op.rows, column), "200")
+		if role != noStatus && !isAsked && !isData && !strings.Contains(column, ".*") &&
+			slices.ContainsFunc(op.rows, signalsAnything) {
+			columns = append(columns, column)
+		}
 	}
-	return "info"
+	out := op.column("out")
+	if out != "" && slices.ContainsFunc(op.rows, func(r *row) bool { return t.signalIn(r, out) != silent }) {
+		columns = append(columns, out)
+	}
+	op.set("outcome", columns...)
 }
 
-// outcomeOf returns the name in the mapping for the status that a row has in a column, or "data" if the cell is a
-// result and no status.
-func (t *table) outcomeOf(r row, column string) string {
+// isSyscall reports whether a column holds what a system call returned, which is negative after an error.
+func (t *table) isSyscall(column string) bool {
+	return named(column, "ret retval") && find(t.sample.Columns, "errno", nil) != ""
+}
+
+// signalIn returns what one cell of a row signals.
+func (t *table) signalIn(r *row, column string) signal {
 	text := r.text(column)
-	op := t.operationOf(r)
-	word := history.GuessWord(text)
-	isKnown := history.WordOfText(text) == word // the reader needs no help with such a word
-	isResult := slices.Contains(op.columns["out"], column)
-	if isResult && !looksLikeError(text) && (t.isWritten(text) || !strings.Contains(text, " ") &&
-		word != history.WordTimeout ||
-		word == history.WordOther) {
-		return "data"
+	role := statusRoleOf(column)
+	switch {
+	case !r.has(column):
+		return silent
+	case column == r.op.column("out") && r.op.is("acquire") && text == "0":
+		return no
+	case column == r.op.column("out"):
+		word := guessWord(text)
+		isWord := word == history.WordNotFound || word == history.WordEmpty || word == history.WordNo && text != "0" &&
+			r.op.is("acquire")
+		isCode := isNumber(text) && len(text) == 3 && text[0] >= '4' && role == replyRole && len(t.written) > 0 &&
+			t.family == keyValues && !t.has(countingVerbs) && !t.writesNumbers()
+		if t.written[r.value(column)] || isNumber(text) && !isCode || history.KindString != r.cells[column].Kind() &&
+			!isCode && !isWord || !isWord && !isCode && (role != replyRole || !looksLikeError(text)) {
+			return silent
+		}
+		role = replyRole
+	case t.isSyscall(column) && isNumber(text):
+		return map[bool]signal{true: notOK, false: answered}[text[0] == '-']
+	case r.op.is("enqueue push-front push-back send") && isNumber(r.value(column)) && role == replyRole && len(text) != 3:
+		return answered // the new length, or an id
 	}
-	isFlag := logtext.HasWord(column, "ok success")
-	switch word {
-	case history.WordSuccess, history.WordEmpty, history.WordNull:
-		return "ok"
-	case history.WordYes:
-		if text != "1" || isFlag {
-			return "ok"
-		}
-	case history.WordNo:
-		if text == "0" && !isFlag || column == t.error {
-			return "ok"
-		}
-		if isFlag && t.error != "" && !r.has(t.error) && (op.is(askingVerbs) || op.columns["if"] != nil) {
-			t.doubt("%s without an error is taken as a refusal.", column+"="+text)
-			return "refused"
-		}
-	case history.WordRefusal, history.WordNotFound:
-		switch {
-		case t.models[0] == "" && word == history.WordRefusal: // it ends the transaction
-			return "fail"
-		case isKnown:
-			return "ok"
-		case word == history.WordRefusal:
-			return "refused"
-		}
-		return "missing"
-	case history.WordConflict:
-		if op.is("acquire") {
-			return "ok"
-		}
-		return "fail" // a store may also say so when it is merely busy
-	case history.WordError:
-		return "fail"
-	case history.WordOther:
-		if column == t.status && t.hasData([]row{r}, column) &&
-			t.hasData(t.rowsOf(readingVerbs+" "+countingVerbs), column) {
-			return "data"
-		}
-		if column == t.status && !looksLikeError(text) && !r.has(t.error) && t.isCommonest(op, text) {
-			t.doubt("The status %s is taken as a success, because it is the commonest one of %s.", text, op.name)
-			return "ok"
-		}
-	}
-	return "info"
+	return signalOf(text, role)
 }
 
-// isWritten reports whether some operation has the text as its input.
-func (t *table) isWritten(text string) bool {
-	return slices.ContainsFunc(t.operations, func(op *operation) bool {
-		in := op.columns["in"]
-		return in != nil && slices.ContainsFunc(op.rows, func(r row) bool { return r.text(in[0]) == text })
+// writesNumbers reports whether some input is a number.
+func (t *table) writesNumbers() bool {
+	for text := range t.written {
+		if isNumber(text) {
+			return true
+		}
+	}
+	return false
+}
+
+// signalOfRow combines the signals of a row. The one that says most counts.
+func (t *table) signalOfRow(r *row) (strongest signal) {
+	var signals []signal
+	text := ""
+	for _, column := range r.op.columns["outcome"] {
+		s := t.signalIn(r, column)
+		// An unknown word beside a success, or one that most rows have, is another way to say OK.
+		if s == unfamiliar && statusRoleOf(column) != errorRole && !looksLikeError(r.text(column)) &&
+			t.isUsualStatus(r, column) {
+			s = answered
+		}
+		signals = append(signals, s)
+		if s > strongest {
+			strongest = s
+			text = r.text(column)
+		}
+	}
+	has := func(s signal) bool { return slices.Contains(signals, s) }
+	ask := func(among ...signal) signal { return t.askMeaning(r, text, among) }
+	hasCondition := r.op.is(askingVerbs+" release insert") || r.in("if") != ""
+	answer := map[bool]signal{true: no, false: notFound}[hasCondition]
+	switch {
+	case !r.returned && strongest != silent:
+		return indefinite
+	case strongest == silent:
+		return t.signalOfSilence(r)
+	case r.op.is("rollback") && strongest == failed:
+		return answered
+	case strongest == no && has(notOK) && !hasCondition, strongest == no && has(unfamiliar):
+		return ask(indefinite, failed, no) // the no may be only the default beside an error
+	case strongest == indefinite && has(failed):
+		return ask(indefinite, failed)
+	case strongest == indefinite && r.op.is("dequeue pop-front pop-back") && text == "TIMED_OUT":
+		return notFound // so beanstalkd says that there is no job
+	case strongest == indefinite && r.op.is("dequeue pop-front pop-back") && strings.Contains(strings.ToLower(text), "time"):
+		return ask(indefinite, notFound)
+	case strongest == conflict && hasCondition && t.family != transactions:
+		return ask(refusal, failed)
+	case strongest == notOK && hasCondition && !looksLikeError(text) && t.explainsErrors():
+		return no
+	case strongest == notOK && hasCondition:
+		return ask(no, indefinite, failed)
+	case strongest == notOK && strings.HasPrefix(strings.ToLower(text), "fail") && t.mentions("info unknown timeout"):
+		return failed
+	case strongest == notOK && r.op.is("get") && !looksLikeError(text):
+		return ask(notFound, indefinite)
+	case strongest == notOK:
+		return ask(indefinite, failed)
+	case strongest == unfamiliar && (looksLikeError(text) || has(notOK)):
+		return ask(indefinite, failed, answer)
+	case strongest == unfamiliar:
+		return ask(indefinite, failed, answer, answered)
+	}
+	return strongest
+}
+
+// signalOfSilence returns what it means that a row has no status at all.
+func (t *table) signalOfSilence(r *row) signal {
+	if r.in("out") != "" {
+		return silent
+	}
+	for _, column := range r.op.columns["outcome"] {
+		isStated := slices.ContainsFunc(r.op.rows, func(other *row) bool {
+			return t.signalIn(other, column) == answered || t.signalIn(other, column) == yes
+		})
+		switch role := statusRoleOf(column); {
+		case !isStated, role == errorRole, role == remarkRole:
+		case role == codeRole, role == flagRole:
+			return indefinite
+		case r.op.is(readingVerbs):
+		case r.op.is(askingVerbs) && role == replyRole:
+			return no // as Redis answers SET NX with OK or null
+		default:
+			return t.askMeaning(r, "", []signal{indefinite, no, answered})
+		}
+	}
+	if strings.Contains(r.op.name, " nx") || strings.Contains(r.op.name, " xx") {
+		return t.askMeaning(r, "", []signal{no, answered})
+	}
+	return silent
+}
+
+// explainsErrors reports whether the log has a column for errors, so that a bare false is none.
+func (t *table) explainsErrors() bool {
+	return slices.ContainsFunc(t.sample.Columns, func(c string) bool { return statusRoleOf(c) == errorRole })
+}
+
+// isUsualStatus reports whether an unknown status of a row is evidently a success.
+func (t *table) isUsualStatus(r *row, column string) bool {
+	same := where(t.rows, func(other *row) bool { return other.text(column) == r.text(column) })
+	isReadBack := func(other *row) bool { return other.op.is(readingVerbs) && t.written[other.in("out")] }
+	isOnly := len(texts(r.op.rows, column)) == 1 && len(r.op.rows) > 1 && !r.op.is(askingVerbs)
+	// The ids that a queue returns differ from row to row.
+	isID := r.op.is("enqueue send") && len(same) == 1 && strings.ContainsAny(r.text(column), "0123456789") &&
+		statusRoleOf(column) == replyRole
+	return slices.ContainsFunc(same, isReadBack) || isOnly || isID
+}
+
+// askMeaning chooses among the signals that a status may stand for.
+func (t *table) askMeaning(r *row, status string, among []signal) signal {
+	readings := map[signal][2]string{
+		indefinite: {"it may have taken effect", "info"}, failed: {"it had no effect", "fail"},
+		no: {"the store said no", "refused"}, refusal: {"the store said no", "refused"},
+		notFound: {"nothing was found", "missing"}, answered: {"it succeeded", "ok"},
+	}
+	var answers []string
+	for _, s := range among {
+		answers = append(answers, readings[s][0]+" ("+inMap(readings[s][1]+"."+r.op.name, status)+")")
+	}
+	return among[t.choose(fmt.Sprintf("What does the status %s mean for %s?", status, r.op.name), answers...)]
+}
+
+// settleVerb decides whether an insert overwrites, and whether an update creates. shows reports whether some row of the
+// operation has one of the signals.
+func (t *table) settleVerb(op *operation, shows func(...signal) bool) {
+	ask := func(question string, verbs ...string) string {
+		return verbs[t.choose(fmt.Sprintf(question, op.name), inMap("op."+op.name, verbs[0]), inMap("op."+op.name, verbs[1]))]
+	}
+	switch {
+	case op.is("insert") && (shows(no, refusal, conflict) || !t.isCQL() && (t.isSQL || t.has("put"))):
+		op.verb = "put-if-absent"
+	case op.is("update") && (shows(no, notFound) || !t.isCQL() && (t.isSQL || shows(yes))):
+		op.verb = "replace"
+	case op.is("insert update") && t.isCQL(), op.is("update") && isFull(op.rows, op.column("if")):
+		op.verb = "put"
+	case op.is("insert"):
+		op.verb = ask("Does %s fail if the key exists?", "put-if-absent", "put")
+	case op.is("update"):
+		op.verb = ask("Does %s create a key that is absent?", "put", "replace")
+	}
+	// The weaker levels take only plain writes.
+	if op.is("replace") && t.wantsWeakerLevel() && !shows(no, notFound, refusal) {
+		op.verb = "put"
+	}
+}
+
+// meaningOf returns the mapping's name for the status of a row whose signal is s.
+func (t *table) meaningOf(r *row, s signal, shows func(...signal) bool) string {
+	op := r.op
+	isConditional := op.is(askingVerbs) || r.in("if") != ""
+	inTransaction := t.family == transactions
+	switch {
+	case !r.returned, s == indefinite:
+		return "info"
+	case op.isSkipped():
+		return "ok"
+	case s == failed, s == conflict && !op.is("release"), inTransaction && op.is("commit") && s >= no && s != no:
+		return "fail"
+	case s <= yes && op.is("delete") && op.column("if") != "" && !isFull(op.rows, op.column("if")):
+		return "ok" // the same status must do for the rows with and without a condition
+	case s <= yes && (isConditional || op.column("if") != ""):
+		return "accepted"
+	case s == yes && op.is("delete add remove insert update") && (t.family != keyValues || t.counts(r)):
+		return "accepted"
+	case s <= yes && op.is("delete") && t.family == keyValues:
+		if shows(no, notFound) || t.choose(fmt.Sprintf("Does %s succeed only if the key exists?", op.name),
+			"no", "yes (list its status in "+inMap("accepted."+op.name, "STATUS")+")") == 1 {
+			return "accepted"
+		}
+		return "ok"
+	case s == yes && op.is(readingVerbs) && r.in("out") == "" && t.family == keyValues:
+		remark(&t.out.MayExcuse, "the %s on line %d found something, but has no value", op.name, r.line)
+		return "ok"
+	case s <= yes, op.is("begin rollback control commit") && inTransaction:
+		return "ok"
+	case t.family == directories && (s == notFound || s == no && op.is("lookup unlink rename")):
+		return "missing"
+	case op.is(readingVerbs) && s != refusal, op.is("list") && s == no:
+		return map[bool]string{true: "missing", false: "ok"}[r.has(op.column("out")) || s == notFound]
+	case s == notFound && t.family == keyValues, s == no && op.is("exists delete "+countingVerbs) && r.in("if") == "":
+		return "missing"
+	case op.is("append") && t.family == keyValues && t.mentions("stored"): // memcached appends only to what exists
+		return "missing"
+	case isConditional, op.is("release add remove"), inTransaction && op.is("insert update delete"):
+		return "refused"
+	case s == no && op.is("put") && (op.base == "hset" || op.options != nil):
+		return "ok" // it says whether the key is new
+	case op.is("ack nack enqueue send"):
+		return "fail"
+	}
+	remark(&t.out.MayHide, "the %s on line %d was refused, but the log shows no condition; if it has one, name the "+
+		"column with %s", op.name, r.line, inMap("if."+op.name, "COLUMN"))
+	remark(&t.out.MayExcuse, "the status of the %s on line %d is taken as a failure without effect", op.name, r.line)
+	return "fail"
+}
+
+// counts reports whether the yes of a row is a count, or in a column that is named for what it found. A bare true may
+// say only that the operation succeeded.
+func (t *table) counts(r *row) bool {
+	return slices.ContainsFunc(r.op.columns["outcome"], func(column string) bool {
+		return t.signalIn(r, column) == yes && (statusRoleOf(column) == answerRole ||
+			strings.ContainsAny(r.text(column), "0123456789"))
 	})
 }
 
-// isCommonest reports whether most rows of an operation have a status, and none has one that is known as a success.
-func (t *table) isCommonest(op *operation, status string) bool {
-	count := 0
-	for _, r := range op.rows {
-		if r.text(t.status) == status {
-			count++
-		} else if history.GuessWord(r.text(t.status)) == history.WordSuccess {
-			return false
+// status is a text in the column of outcomes, for one operation.
+type status struct {
+	op   *operation
+	text string
+}
+
+// statusList is an order of columns, and the meaning of the first filled cell of each row.
+type statusList struct {
+	columns  []string
+	meanings map[status]string
+	order    []status
+}
+
+// add returns the list with one more column, whose cells decide the rows. It reports whether all rows with the same
+// cell have the same meaning. The column "" stands for having no status.
+func (t *table) add(list statusList, column string, rows []*row) (statusList, bool) {
+	next := statusList{columns: slices.Clone(list.columns), meanings: map[status]string{}, order: slices.Clone(list.order)}
+	for s, meaning := range list.meanings {
+		next.meanings[s] = meaning
+	}
+	if column != "" {
+		next.columns = append(next.columns, column)
+	}
+	for _, r := range rows {
+		s := status{r.op, r.text(column)}
+		if column != "" && t.signalIn(r, column) == silent && column == r.op.column("out") {
+			s.text = "*"
+		}
+		switch earlier := next.meanings[s]; {
+		case column == "" && !r.returned:
+		case earlier == "":
+			next.meanings[s] = r.meaning
+			next.order = append(next.order, s)
+		case earlier != r.meaning:
+			return list, false
 		}
 	}
-	return count > 1 && 2*count > len(op.rows)
+	return next, true
+}
+
+// listStatuses returns one list of statuses for the operations, if there is one.
+func (t *table) listStatuses(operations []*operation) (list statusList, found bool) {
+	var rows []*row
+	var columns []string
+	for _, op := range operations {
+		rows = append(rows, op.rows...)
+		for _, column := range op.columns["outcome"] {
+			if !slices.Contains(columns, column) {
+				columns = append(columns, column)
+			}
+		}
+	}
+	for _, column := range columns {
+		if slices.ContainsFunc(rows, func(r *row) bool {
+			return r.shows(column) && !slices.Contains(r.op.columns["outcome"], column) && column != r.op.column("out")
+		}) {
+			return list, false
+		}
+	}
+	// Short texts make a short mapping.
+	length := func(column string) int { return len(strings.Join(texts(rows, column), "")) }
+	slices.SortStableFunc(columns, func(a, b string) int { return cmp.Compare(length(a), length(b)) })
+	for i := 0; i < len(columns); i++ {
+		column := columns[i]
+		if list, found = t.add(list, column, where(rows, func(r *row) bool { return r.shows(column) })); found {
+			rows = where(rows, func(r *row) bool { return !r.shows(column) })
+			columns = slices.Delete(columns, i, i+1)
+			i = -1
+		}
+	}
+	return t.add(list, "", rows)
+}
+
+// assignStatuses maps the columns of statuses and their words.
+func (t *table) assignStatuses() error {
+	whole, isShared := t.listStatuses(t.checked())
+	if isShared {
+		t.assign("outcome", whole.columns...)
+	} else {
+		whole = statusList{meanings: map[status]string{}}
+		for _, op := range t.checked() {
+			list, found := t.listStatuses([]*operation{op})
+			if !found {
+				return fmt.Errorf("the outcome of %s depends on a combination of %s, which a mapping cannot express",
+					op.name, strings.Join(op.columns["outcome"], " and "))
+			}
+			op.columns["outcome"] = list.columns
+			whole.order = append(whole.order, list.order...)
+			for s, meaning := range list.meanings {
+				whole.meanings[s] = meaning
+			}
+		}
+		t.assignByOperation("outcome")
+	}
+	t.assignStatusWords(whole)
+	return nil
+}
+
+// assignStatusWords lists each status for all operations if it can, and otherwise for its own.
+func (t *table) assignStatusWords(list statusList) {
+	var names []string
+	words := map[string][]string{}
+	shared := map[string]string{}
+	for _, s := range list.order {
+		meaning := list.meanings[s]
+		// The reader takes these as answers, whichever outcome lists them.
+		isAnswer := history.WordOfText(s.text).Result() > history.ResultSucceeded &&
+			history.WordOfText(s.text) != history.WordNo
+		isSecondOK := meaning == "ok" && slices.ContainsFunc(list.order, func(other status) bool {
+			return other.op == s.op && other != s && list.meanings[other] == "ok"
+		})
+		mayBeData := isNumber(s.text) && slices.ContainsFunc(list.order, func(o status) bool { return o.text == "*" })
+		name := meaning + "." + s.op.name
+		switch {
+		case s.text == "" && meaning == "ok", shared[s.text] == meaning && !isSecondOK:
+			continue
+		case s.text == "", s.text == "*", shared[s.text] != "", isAnswer, isSecondOK, mayBeData:
+		case meaning == "ok", meaning == "fail", meaning == "info":
+			shared[s.text] = meaning
+			name = meaning
+		}
+		if words[name] == nil {
+			names = append(names, name)
+		}
+		words[name] = append(words[name], s.text)
+	}
+	for _, name := range names {
+		t.assignWords(name, words[name]...)
+	}
+	if slices.ContainsFunc(t.operations, func(op *operation) bool { return op.meant("fail") }) {
+		remark(&t.out.Notes, "A status in fail= must mean that the operation had no effect. If in doubt, move it to info=.")
+	}
 }

@@ -1,7 +1,7 @@
 package propose
 
-// This file finds the columns that may differ from one operation to the next: the key, the condition, the input and
-// the output.
+// This file finds the input and the output of each operation. A column of values must bear out its name: every write
+// fills it, and what the reads return has been written.
 
 import (
 	"cmp"
@@ -11,190 +11,167 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/logtext"
-	"pinyon/internal/phrase"
 )
 
 // Words in the names of columns, with the likeliest first.
 const (
-	keyWords = "key pk k path znode lock partition shard queue stream topic subject blob object doc document row " +
-		"resource counter name url uri id item entity register account target file"
-	notKeyWords = "request req trace span correlation message msg client session thread txn tx op operation event " +
-		"routing worker conn lease value val size count version idempotency"
-	containerWords = "bucket table topic collection namespace container index keyspace map bin field"
-	valueWords     = "value val v data body payload content contents message msg element item member arg args " +
-		"argument " +
-		"input in doc document record amount delta by new text"
-	resultWords = "result results output out reply response resp res ret returned records messages rows read"
-	answerWords = "succeeded success applied acquired granted swapped ok deleted existed exists found matched " +
-		"affected rowcount"
-	versionWords  = "etag version ver revision rev generation gen cas index seq seqno token rv"
-	positionWords = "offset seq sequence position pos lsn"
-	fenceWords    = "fence fencing token"
-	ttlWords      = "ttl lease expiry expires"
-	noiseWords    = "trace span correlation node host server endpoint region level attempt retries size bytes " +
-		"length len"
+	valueWords = "value val v data body payload content contents message msg element item member entry input doc " +
+		"document record text new set source"
+	digestWords   = "md5 sha sha1 sha256 checksum crc crc32 crc32c hash digest etag"
+	amountWords   = "amount delta by increment incr inc step"
+	positionWords = "offset seq sequence position pos lsn seqno revision entryid"
+	receiptWords  = "receipt handle tag token ackid ack jobid job id seq sequence"
+	fenceWords    = "fence fencing token epoch"
+	ttlWords      = "ttl lease expiry expire expires expiration exptime exp ex px visibility"
 )
 
 // The verbs, by the values that they have.
 const (
-	storingVerbs = "put put-if-absent cas swap replace append insert enqueue send push-front push-back add " +
-		"remove contains ack nack"
-	readingVerbs  = "get swap get-and-delete dequeue poll pop-front pop-back members scan"
+	storingVerbs = "put put-if-absent insert update replace cas swap get-or-put append enqueue send push-front " +
+		"push-back add remove contains"
+	readingVerbs  = "get swap get-and-delete get-or-put dequeue peek poll pop-front pop-back members generate"
 	countingVerbs = "incr decr get-and-add"
-	askingVerbs   = "put-if-absent cas replace delete exists contains add remove acquire release renew insert"
 )
 
-// findKeys finds one column that has the key of every operation, or else a column for each operation.
-func (t *table) findKeys() {
-	var rows []row
-	for _, op := range t.operations {
-		if !op.is("begin commit rollback") {
-			rows = append(rows, op.rows...)
+// findValues finds the input and the output of each operation.
+func (t *table) findValues() error {
+	t.takeTimesToLive()
+	var read []string
+	for _, op := range t.having(readingVerbs) {
+		for _, column := range t.valueCandidates(op) {
+			read = append(read, texts(op.rows, column)...)
 		}
 	}
-	find := func(rows []row) string {
-		return t.find(keyWords, func(column string) bool {
-			// A field such as request.Key.id is a key, although the request is not.
-			ownName := column[strings.Index(column, ".")+1:]
-			isOther := logtext.HasWord(ownName, notKeyWords) || logtext.HasWord(ownName, containerWords) &&
-				logtext.HasWord(ownName, "name")
-			count := filled(rows, column)
-			return !isOther && t.isSimple(column) && (count == len(rows) || t.event != "" && 2*count >= len(rows))
-		})
-	}
-	var containers []string
-	common := find(rows)
-	for _, column := range t.columns {
-		if column != common && !t.taken[column] && logtext.HasWord(column, containerWords) && t.isSimple(column) &&
-			!logtext.HasWord(column, "modify create") && filled(rows, column) == len(rows) &&
-			len(texts(rows, column)) > 1 {
-			containers = append(containers, column)
+	for _, op := range t.having(storingVerbs) {
+		if !t.isSQL {
+			op.set("in", t.bestValue(op, read, func(c string) bool { return isFull(op.rows, c) && !isResult(c) }))
+		}
+		// A file or a node may be created without contents. Any value will do, if no read can return it.
+		if op.column("in") == "" && op.is("put-if-absent") && !t.has("get") {
+			op.set("in", op.column("key"))
+		}
+		if op.column("in") == "" {
+			return fmt.Errorf("no column seems to hold the value of every %s; name it with %s", op.name,
+				inMap("in."+op.name, "COLUMN"))
+		}
+		for _, text := range texts(op.rows, op.column("in")) {
+			t.written[text] = true
 		}
 	}
-	for _, op := range t.operations {
-		if key := cmp.Or(common, find(op.rows)); key != "" || len(containers) > 0 {
-			op.columns["key"] = append(slices.Clone(containers), key)
+	var written []string
+	for text := range t.written {
+		written = append(written, text)
+	}
+	for _, op := range t.having("put put-if-absent delete") {
+		t.findOldValue(op)
+	}
+	for _, op := range t.having(readingVerbs) {
+		if op.column("out") == "" {
+			t.findOutput(op, written)
 		}
 	}
-	t.assignByOperation("key")
-	if !slices.ContainsFunc(t.operations, func(op *operation) bool { return op.columns["key"] != nil }) {
-		t.doubt("No column seems to hold a key, so all operations are taken to be on one object.")
+	for _, op := range t.having(countingVerbs) {
+		t.findAmountAndCount(op)
 	}
+	for _, op := range t.checked() {
+		if err := t.findOtherValues(op); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
-// assignByOperation maps the columns that the operations have under a name. It uses one assignment for all operations
-// that it suits, and one such as out.get= for each of the others.
-func (t *table) assignByOperation(name string) {
-	var common []string
-	for _, candidate := range t.operations {
-		columns := candidate.columns[name]
-		disturbs := func(op *operation) bool {
-			// With nil=, an empty cell would be an output too.
-			if name == "out" {
-				return op.columns[name] == nil
-			}
-			return op.columns[name] == nil && slices.ContainsFunc(columns, func(c string) bool {
-				return filled(op.rows, c) > 0
-			})
-		}
-		// One column for both in= and out= has a meaning of its own.
-		if common == nil && !slices.ContainsFunc(t.operations, disturbs) &&
-			(name != "out" || !slices.Contains(t.assignments, "in="+phrase.Join(columns, "+", escape))) {
-			common = columns
-		}
-	}
-	t.assign(name, common...)
+// takeTimesToLive accounts for the arguments of Redis that give a time to live, as in SET k v EX 60 and SETEX k 60 v.
+func (t *table) takeTimesToLive() {
 	for _, op := range t.operations {
-		if !slices.Equal(op.columns[name], common) {
-			t.assign(name+"."+op.name, op.columns[name]...)
-		}
-	}
-}
-
-// findConditions finds the columns with the conditions of writes, and the column of versions to which they refer.
-func (t *table) findConditions() {
-	writes := t.rowsOf("put cas replace delete put-if-absent")
-	t.assign("if-absent", t.find("none not absent nx ifnonematch", func(column string) bool {
-		return logtext.MayHoldCondition(column) && filled(writes, column) > 0 && t.isSimple(column)
-	}))
-	var conditions []string
-	for _, op := range t.operations {
-		isCondition := func(column string) bool {
-			return op.is("put cas replace delete") && filled(op.rows, column) > 0 && t.isSimple(column)
-		}
-		column := t.find("if ifmatch expected expect compare cmp condition cond precondition", isCondition)
-		if column == "" && op.is("cas") {
-			column = t.find("old from prev previous "+versionWords, isCondition)
-		}
-		if column == "" && op.is("replace") {
-			column = t.find("cas old", isCondition)
-		}
-		if column != "" {
-			op.columns["if"] = []string{column}
-			conditions = append(conditions, column)
-		}
-	}
-	if len(conditions) == 0 {
-		return
-	}
-	// The version column is the one that shows most of the versions that the conditions name.
-	if condition := conditions[0]; logtext.HasWord(condition, versionWords+" match ifmatch") {
-		best := -1
-		for _, column := range t.columns {
-			rows := t.rows
-			if slices.Contains(conditions, column) {
-				rows = t.rowsOf("get")
-			}
-			shared := overlap(texts(rows, column), texts(writes, condition))
-			if shared > best && logtext.HasWord(column, versionWords) && !t.taken[column] &&
-				filled(rows, column) > 0 && t.isSimple(column) {
-				best = shared
-				t.version = column
+		positions := slices.DeleteFunc(t.free(op), func(c string) bool { return !isPositional(c) || isResult(c) })
+		for i, column := range positions {
+			option := strings.ToLower(strings.Join(texts(op.rows, column), " "))
+			switch {
+			case i == 0 && strings.HasSuffix(op.base, "setex"):
+				t.noteExpiry(op, column, map[bool]string{false: "s", true: "ms"}[op.base[0] == 'p'])
+			case (option == "ex" || option == "px") && i+1 < len(positions):
+				op.taken[column] = true
+				t.noteExpiry(op, positions[i+1], map[string]string{"ex": "s", "px": "ms"}[option])
+			case option == "*" && op.base == "xadd": // the server chooses the id
+				op.taken[column] = true
+				if len(positions) == i+3 && len(texts(op.rows, positions[i+1])) == 1 {
+					op.taken[positions[i+1]] = true // the name of the one field
+				}
 			}
 		}
-		t.doubt("%s is taken as the version that a write expects. It is checked through the value of that "+
-			"version.", condition)
 	}
-	t.assignByOperation("if")
-	t.assign("version", t.version)
 }
 
-// overlap counts the texts of a that b also has.
-func overlap(a, b []string) (count int) {
-	inB := map[string]bool{}
-	for _, text := range b {
-		inB[logtext.Unquote(text)] = true
+// valueCandidates returns the columns that may hold the value of an operation.
+func (t *table) valueCandidates(op *operation) []string {
+	columns := slices.DeleteFunc(t.free(op), func(c string) bool {
+		isStatus := statusRoleOf(c) != noStatus && statusRoleOf(c) != replyRole && !named(c, "message msg count")
+		return isStatus && !t.isWrittenField(c) ||
+			t.repeatsKey(op, c) && (named(c, keyWords) || isPositional(c))
+	})
+	if !t.wholeValues {
+		return columns
 	}
-	for _, text := range a {
-		if inB[logtext.Unquote(text)] {
-			count++
+	for _, column := range slices.Clone(columns) {
+		for path := column; strings.Contains(path, "."); {
+			path = path[:strings.LastIndex(path, ".")]
+			if !slices.Contains(columns, path) && path+"." != answerPrefix {
+				columns = append(columns, path)
+			}
 		}
 	}
-	return count
+	return columns
 }
 
-// bestValueColumn returns the column that most likely holds the values of the rows, or "". words are those that its
-// name may have, and shared counts the texts of a column that occur on the other side: among the values read, or those
-// written.
-func (t *table) bestValueColumn(rows []row, words string, shared func(column string) int) (best string) {
+// isWrittenField reports whether a column has the name of the field of a document that some operation writes.
+func (t *table) isWrittenField(column string) bool {
+	return strings.Contains(column, ".") && slices.ContainsFunc(t.operations, func(op *operation) bool {
+		return isInDocument(op.column("in")) && ownName(op.column("in")) == ownName(column)
+	})
+}
+
+// bestValue returns the column that most likely holds the value of an operation, or "". others has the texts on the
+// other side: those that were read if op writes, and the reverse.
+func (t *table) bestValue(op *operation, others []string, fits func(column string) bool) (best string) {
 	bestScore := 0
-	for _, column := range t.columns {
-		if t.taken[column] && column != t.status || filled(rows, column) == 0 || t.holdsKey(column) {
+	for _, column := range t.valueCandidates(op) {
+		own := texts(op.rows, column)
+		isShared := overlap(own, others) > 0
+		// A column that says the same in every row is a setting, unless it is named for a value.
+		isSetting := len(texts(t.rows, column)) == 1 && isFull(t.rows, column)
+		score := 0
+		switch {
+		case !fits(column):
+			continue
+		case named(column, digestWords):
+			score = 2
+		case t.isWrittenField(column), isInDocument(column) && !named(column, "id "+versionWords+" "+timeWords):
+			score = 8
+		case isSetting && !named(column, "value val data body payload"):
+			continue
+		case named(column, noiseWords+" "+sizeWords+" "+versionWords+" "+positionWords+" "+ttlWords+" "+settingWords+
+			" id handle tag "+timeWords) && !named(column, "value val data body payload") ||
+			named(column, sizeWords+" type encoding"):
+			continue
+		case named(column, valueWords):
+			score = 12
+		case isPositional(column), named(column, resultWords+" "+requestWords):
+			score = 6
+		case isShared, under(column, valueWords+" update values "+resultWords):
+			score = 4
+		default:
 			continue
 		}
-		score := 4 * min(shared(column), 1)
-		if logtext.HasWord(column, words) {
-			score += 3
+		if isShared {
+			score += 9
 		}
-		if logtext.HasWord(column, noiseWords+" id "+versionWords+" "+positionWords) {
-			score -= 3
+		if t.wholeValues && (isShared || named(column, valueWords)) && !slices.Contains(t.free(op), column) {
+			score += 20
 		}
-		if len(texts(t.rows, column)) == 1 && filled(t.rows, column) == len(t.rows) &&
-			!logtext.HasWord(column, "value") { // a setting, such as a bucket
-			score -= 4
-		}
-		if t.isSimple(column) && score > 0 {
-			score++
+		// A word such as OK or VALUE is more likely to be the status beside the value.
+		if all(own, func(text string) bool { return !isNumber(text) && guessWord(text) != history.WordOther }) {
+			score -= map[bool]int{true: 5, false: 12}[isShared]
 		}
 		if score > bestScore {
 			bestScore = score
@@ -204,234 +181,267 @@ func (t *table) bestValueColumn(rows []row, words string, shared func(column str
 	return best
 }
 
-// holdsKey reports whether a column is an object around a column that has a role, or a copy of the key.
-func (t *table) holdsKey(column string) bool {
-	for _, op := range t.operations {
-		key := op.columns["key"]
-		differs := func(r row) bool { return r.has(column) && r[column] != r[key[len(key)-1]] }
-		if key != nil && filled(op.rows, column) > 0 && !slices.ContainsFunc(op.rows, differs) &&
-			logtext.HasWord(column, keyWords) {
-			return true
+// findOldValue notices a write that returns the value that it replaced, as the maps of Java do.
+func (t *table) findOldValue(op *operation) {
+	if t.family != keyValues || t.isSQL || op.column("if") != "" {
+		return
+	}
+	for _, column := range t.free(op) {
+		rows := where(filling(op.rows, column), func(r *row) bool { return !looksLikeError(r.text(column)) })
+		isOld := func(r *row) bool { return t.written[r.value(column)] }
+		isEvident := func(r *row) bool {
+			return r.value(column) != r.in("in") && r.value(column) != "1" && r.value(column) != "0"
+		}
+		if (named(column, resultWords) || under(column, "prev previous old") && !named(column, versionWords)) &&
+			all(rows, isOld) && slices.ContainsFunc(rows, isEvident) {
+			op.verb = map[string]string{"put": "swap", "put-if-absent": "get-or-put", "delete": "get-and-delete"}[op.verb]
+			op.set("out", column)
+			return
 		}
 	}
-	return slices.ContainsFunc(t.columns, func(c string) bool {
-		return t.taken[c] && strings.HasPrefix(c, column+".")
-	})
 }
 
-// findValues finds the input and the output of each operation.
-func (t *table) findValues() error {
-	var read, written []string
-	for _, column := range t.columns {
-		if !t.taken[column] || column == t.status {
-			read = append(read, texts(t.rowsOf(readingVerbs), column)...)
-		}
-	}
-	set := func(op *operation, name, column string) {
-		if column != "" {
-			op.columns[name] = []string{column}
-		}
-	}
-	for _, op := range t.operations {
-		if t.statement != "" || !op.is(storingVerbs+" "+countingVerbs) {
-			continue
-		}
-		column := t.bestValueColumn(op.rows, valueWords, func(c string) int {
-			if c == t.status || logtext.HasWord(c, resultWords) {
-				return -1
-			}
-			return overlap(texts(op.rows, c), read)
-		})
-		if column == "" && !op.is(countingVerbs) {
-			return fmt.Errorf("no column seems to hold the value of %s", phrase.Printable(op.name))
-		}
-		set(op, "in", column)
-		written = append(written, texts(op.rows, column)...)
-	}
-	reads := t.rowsOf(readingVerbs)
-	result := t.bestValueColumn(reads, valueWords+" "+resultWords, func(c string) int {
-		isTag := t.statement != "" && logtext.HasWord(c, "message msg tag affected count rowcount")
-		if isTag || c == t.status && !t.hasData(reads, c) {
-			return -1
-		}
-		return overlap(texts(reads, c), written)
+// findOutput finds the column with what a read returned.
+func (t *table) findOutput(op *operation, written []string) {
+	column := t.bestValue(op, written, func(c string) bool {
+		isTag := t.isSQL && named(c, "message msg tag affected count rowcount")
+		isAsked := under(c, requestWords) && !isResult(c) || strings.HasPrefix(c, strings.TrimSuffix(t.f, "0")+"1")
+		isMessage := named(c, "message msg") && overlap(texts(op.rows, c), written) == 0 && t.family == keyValues
+		return !isTag && !isAsked && !isMessage
 	})
-	// If no column is special to the reads, they all found nothing, and left the column of the writes empty.
-	isOnlyRead := func(c string) bool { return filled(reads, c) > 0 && filled(reads, c) == filled(t.rows, c) }
-	if result == "" && !slices.ContainsFunc(t.columns, isOnlyRead) {
-		for _, op := range t.operations {
-			if in := op.columns["in"]; in != nil && filled(reads, in[0]) == 0 {
-				result = in[0]
+	if op.is("generate") {
+		column = cmp.Or(column, find(t.free(op), "id", func(c string) bool { return !named(c, notKeyWords) }))
+	}
+	if column == "" {
+		// These reads all found nothing, so any empty column will do.
+		for _, other := range t.operations {
+			for _, c := range slices.Concat(other.columns["out"], other.columns["in"], t.sample.Columns) {
+				if column == "" && len(filling(op.rows, c)) == 0 && c != statementInput {
+					column = c
+				}
 			}
 		}
 	}
-	for _, op := range t.operations {
-		isFilled := func(column string) bool { return filled(op.rows, column) > 0 && t.isSimple(column) }
-		switch {
-		case op.is(readingVerbs):
-			set(op, "out", result)
-			t.findPositions(op, result)
-		case op.is("send"):
-			set(op, "out", t.find(positionWords+" id", func(c string) bool {
-				return isFilled(c) && !logtext.HasWord(c, notKeyWords)
-			}))
-		case op.is(countingVerbs):
-			set(op, "out", t.countColumn(op, result))
-		case op.is("acquire") && t.models[0] == "fenced-mutex":
-			set(op, "out", t.find(fenceWords, t.isInteger))
-		case op.is(askingVerbs), t.models[0] == "" && op.is("put commit"):
-			set(op, "out", t.answerColumn(op))
-		}
-		if op.is("acquire renew") && t.models[0] == "lease" {
-			t.findTimeToLive()
+	op.set("out", column)
+	returned := texts(op.rows, column)
+	sharesColumn := slices.ContainsFunc(t.operations, func(other *operation) bool {
+		return ownName(other.column("in")) == ownName(column)
+	})
+	isData := func(text string) bool { return guessWord(text) == history.WordOther && !looksLikeError(text) }
+	if overlap(returned, written) == 0 && slices.ContainsFunc(returned, isData) && len(written) > 0 && !sharesColumn &&
+		!t.has(countingVerbs+" append add") && !t.isSQL {
+		remark(&t.out.MayExcuse, "nothing that %s returns in %s was written, so that column may hold something else, "+
+			"or another encoding; name the right one with %s", op.name, column, inMap("out."+op.name, "COLUMN"))
+	}
+	if named(column, digestWords) {
+		remark(&t.out.Notes, "%s stands in for the value.", column)
+	}
+}
+
+// findAmountAndCount finds what an increment added, and the count that it returned.
+func (t *table) findAmountAndCount(op *operation) {
+	numbers := slices.DeleteFunc(t.free(op), func(c string) bool {
+		return !slices.ContainsFunc(texts(op.rows, c), isNumber) || named(c, noiseWords+" id "+versionWords+" "+ttlWords) ||
+			statusRoleOf(c) != noStatus && statusRoleOf(c) != replyRole && !named(c, "count n") || named(c, "matched modified")
+	})
+	isAsked := func(c string) bool { return !isResult(c) && isFull(op.rows, c) }
+	amount := find(numbers, amountWords, isAsked)
+	for _, column := range numbers {
+		if amount == "" && isAsked(column) && (isPositional(column) || under(column, requestWords+" inc values")) {
+			amount = column
 		}
 	}
-	t.assignByOperation("in")
-	t.assignByOperation("out")
-	t.findSpellings(reads, result, written)
+	numbers = slices.DeleteFunc(numbers, func(c string) bool { return c == amount })
+	count := ""
+	for _, column := range numbers {
+		if count == "" && isResult(column) && !under(column, "matched modified affected rowcount") || named(column, "new") {
+			count = column
+		}
+	}
+	if t.isSQL {
+		return
+	}
+	other := find(numbers, valueWords+" count counter", func(c string) bool { return c != count && !isResult(c) })
+	switch {
+	case other == "":
+	case amount != "" || !isFull(op.rows, other):
+		count = cmp.Or(count, other)
+	case count != "":
+		amount = other
+	default:
+		// Equal numbers are more likely to be amounts.
+		roles := []string{"out", "in"}
+		if len(texts(op.rows, other)) < len(op.rows) {
+			slices.Reverse(roles)
+		}
+		op.set(roles[t.choose(fmt.Sprintf("Is %s the amount of %s, or the count that it returned?", other, op.name),
+			inMap(roles[0]+"."+op.name, other), inMap(roles[1]+"."+op.name, other))], other)
+	}
+	op.set("in", amount)
+	op.set("out", count)
+}
+
+// findOtherValues finds the inputs and outputs that are no stored values: positions, tokens, receipts and listings.
+func (t *table) findOtherValues(op *operation) error {
+	isInteger := func(column string) bool { return all(texts(op.rows, column), isNumber) }
+	hasInteger := func(column string) bool { return slices.ContainsFunc(texts(op.rows, column), isNumber) }
+	free := t.free(op)
+	switch {
+	case op.is("send"):
+		op.set("out", cmp.Or(find(free, positionWords, nil), find(free, resultWords+" id", func(c string) bool {
+			return !named(c, notKeyWords)
+		})))
+	case op.is("poll"):
+		return t.findPositions(op)
+	case op.is("seek commit") && t.family == streams:
+		op.set("in", find(free, positionWords, nil))
+	case op.is("acquire"):
+		isToken := func(c string) bool {
+			return hasInteger(c) && (strings.Contains(op.name, "fence") || slices.ContainsFunc(texts(op.rows, c),
+				func(text string) bool { return isNumber(text) && text != "0" && text != "1" && text != "-1" }))
+		}
+		op.set("out", cmp.Or(find(free, fenceWords, isInteger), find(free, resultWords, func(c string) bool {
+			return isToken(c) && strings.Contains(op.name, "fence")
+		})))
+	case op.is("write"):
+		op.set("in", find(free, fenceWords, isInteger))
+		op.taken[find(free, valueWords, nil)] = !t.has("get")
+	case op.is("list") && t.family != directories:
+		op.set("prefix", cmp.Or(find(free, "prefix", nil), find(free, keyWords, func(c string) bool {
+			return !isResult(c) &&
+				!strings.Contains(c, ".*") && !named(c, notKeyWords)
+		})))
+		lists := slices.DeleteFunc(t.free(op), func(c string) bool { return !strings.Contains(c, ".*") })
+		if len(lists) != 1 {
+			lists = []string{find(lists, keyWords, nil), find(lists, valueWords, nil)}
+		}
+		op.set("out", slices.DeleteFunc(lists, func(c string) bool { return c == "" })...)
+		if op.column("prefix") == "" || op.column("out") == "" ||
+			slices.ContainsFunc(t.operations, func(other *operation) bool { return len(other.columns["key"]) > 1 }) {
+			return fmt.Errorf("it cannot tell which keys %s asked for, and which it found; name the columns with %s "+
+				"and %s", op.name, inMap("prefix", "COLUMN"), inMap("out."+op.name, "COLUMN"))
+		}
+	case t.family == directories:
+		return t.findPaths(op)
+	case op.is("ack nack"):
+		return t.findReceipt(op)
+	}
 	return nil
 }
 
-// hasData reports whether a column of statuses also has cells that are no status, as the replies of Redis do.
-func (t *table) hasData(rows []row, column string) bool {
-	return logtext.HasWord(column, resultWords) && slices.ContainsFunc(rows, func(r row) bool {
-		word := history.GuessWord(r.text(column))
-		return word == history.WordOther && !looksLikeError(r.text(column)) || word == history.WordNull ||
-			word == history.WordYes || word == history.WordNo
+// findPaths finds the paths of an operation on directories, and the names that a listing returned.
+func (t *table) findPaths(op *operation) error {
+	isPath := func(c string) bool { return isFull(op.rows, c) && !isResult(c) && !named(c, notKeyWords) }
+	const targetWords = "dst dest destination newpath to target new newname"
+	path := find(t.free(op), "path src source from oldpath file dir directory name key", func(c string) bool {
+		return isPath(c) && !named(c, targetWords)
 	})
-}
-
-// findPositions completes the read of a stream with the offset at which it starts, or that of its one record.
-func (t *table) findPositions(op *operation, result string) {
-	position := t.find(positionWords, func(c string) bool {
-		return op.is("poll") && filled(op.rows, c) > 0 && t.isSimple(c)
-	})
+	op.set("in", path)
 	switch {
-	case position == "" || result == "":
-	case t.isSimple(result):
-		op.columns["out"] = []string{position, result}
-	case !logtext.HasWord(position, "next high end last"):
-		op.columns["in"] = []string{position}
-	}
-}
-
-// countColumn returns the column with the count that an increment returned. result is the column that reads fill.
-func (t *table) countColumn(op *operation, result string) string {
-	isNotAmount := func(column string) bool {
-		return column != "" && filled(op.rows, column) > 0 && !slices.Contains(op.columns["in"], column)
-	}
-	switch {
-	case t.hasData(op.rows, t.status):
-		return t.status
-	case isNotAmount(result):
-		return result
-	}
-	if column := t.find(resultWords+" new value count", isNotAmount); column != "" || op.columns["in"] == nil {
-		return column
-	}
-	// With one column of numbers only, different numbers in the column of the reads are counts and not amounts.
-	column := op.columns["in"][0]
-	if !logtext.HasWord(column, "amount delta by arg args") && len(texts(op.rows, column)) > 1 {
-		delete(op.columns, "in")
-		t.doubt("%s is taken as the count that %s returned. If it is the amount, map it with in.%[2]s=.",
-			column, op.name)
-		return column
-	}
-	return ""
-}
-
-// answerColumn returns the column in which the store says yes or no to an operation, or how many rows it changed.
-func (t *table) answerColumn(op *operation) string {
-	if t.hasData(op.rows, t.status) {
-		return t.status
-	}
-	return t.find(answerWords+" "+resultWords+" message tag count", func(column string) bool {
-		cells := texts(op.rows, column)
-		isAnswer := func(text string) bool {
-			isTag := t.models[0] == "" && strings.HasPrefix(strings.ToLower(text), op.name+" ")
-			return isTag || history.WordOfText(strings.TrimPrefix(text,
-				"(integer) ")).Result() != history.ResultOther ||
-				op.is("commit") && strings.EqualFold(text, "rollback")
+	case op.is("rename"):
+		op.set("in", path, find(t.free(op), targetWords, func(c string) bool { return isFull(op.rows, c) }))
+	case op.is("list"):
+		lists := slices.DeleteFunc(t.free(op), func(c string) bool { return !strings.Contains(c, ".*") })
+		op.set("out", cmp.Or(find(lists, "name path suffix", nil), strings.Join(lists, "+")))
+		// The model would take a whole path for a name.
+		if slices.ContainsFunc(texts(op.rows, op.column("out")), func(s string) bool { return strings.Contains(s, "/") }) {
+			path = ""
 		}
-		return t.isSimple(column) && slices.ContainsFunc(cells, isAnswer)
-	})
-}
-
-// findTimeToLive gives the model lease its time to live, if the log has only one.
-func (t *table) findTimeToLive() {
-	column := t.find(ttlWords, t.isTime)
-	if cells := texts(t.rows, column); len(cells) == 1 {
-		t.models = []string{"lease:ttl=" + cells[0] + t.unitOf(column, "s")}
-		t.taken[column] = true
 	}
+	if path == "" || op.is("rename") && len(op.columns["in"]) < 2 || op.is("list") && op.column("out") == "" {
+		return fmt.Errorf("it cannot tell which columns hold the paths of %s; name them with %s", op.name,
+			inMap("in."+op.name, "COLUMN"))
+	}
+	return nil
 }
 
-// findSpellings looks for the placeholders that mean null, and for values that are printed in another way than they
-// were written.
-func (t *table) findSpellings(reads []row, result string, written []string) {
+// findPositions completes the read of a stream with the offsets of its records, and the offset at which it starts.
+func (t *table) findPositions(op *operation) error {
+	value := op.column("out")
+	var sent []string
+	for _, send := range t.having("send") {
+		sent = append(sent, texts(send.rows, send.column("out"))...)
+	}
+	isBatch := strings.Contains(value, ".*")
+	position := ""
+	for _, column := range t.free(op) {
+		isBeside := all(op.rows, func(r *row) bool { return r.has(value) == r.has(column) })
+		if strings.Contains(column, ".*") == isBatch && isBeside && !named(column, "from start next high end fetch") &&
+			(named(column, positionWords) || position == "" && overlap(texts(op.rows, column), sent) > 0 &&
+				(isPositional(column) || named(column, "id"))) {
+			position = column
+		}
+	}
+	if position == "" && len(filling(op.rows, value)) > 0 {
+		return fmt.Errorf("no column seems to hold the offsets of what %s returned; map them with out=OFFSET+VALUE",
+			op.name)
+	}
+	if position != "" {
+		op.set("out", position, value)
+	}
+	op.set("in", find(t.free(op), positionWords+" from start", func(c string) bool {
+		return !isResult(c) && !strings.Contains(c, ".*") && !named(c, "next high end last committed")
+	}))
+	return nil
+}
+
+// findReceipt finds the column by which an acknowledgment names its element: the element itself, or a receipt.
+func (t *table) findReceipt(op *operation) error {
+	for _, column := range t.free(op) {
+		if isFull(op.rows, column) && all(texts(op.rows, column), func(text string) bool { return t.written[text] }) &&
+			named(column, valueWords) {
+			op.set("in", column)
+			return nil
+		}
+	}
+	for _, delivery := range t.having("dequeue") {
+		offered := append(t.free(delivery), delivery.columns["receipt"]...)
+		for _, word := range strings.Fields(receiptWords + " args") {
+			for _, column := range t.free(op) {
+				own := texts(op.rows, column)
+				at := slices.IndexFunc(offered, func(c string) bool {
+					return (named(c, receiptWords) || isPositional(c)) && overlap(own, texts(delivery.rows, c)) == len(own)
+				})
+				if at >= 0 && (named(column, word) || word == "args" && isPositional(column)) && isFull(op.rows, column) &&
+					!named(column, processWords) {
+					op.set("receipt", column)
+					delivery.set("receipt", offered[at])
+					return nil
+				}
+			}
+		}
+	}
+	return fmt.Errorf("no column seems to say which element %s is about; name it with %s", op.name,
+		inMap("receipt", "COLUMN"))
+}
+
+// assignSpellings maps the placeholders that mean null, and says if values are printed in more than one way.
+func (t *table) assignSpellings() {
+	var nulls []string
+	spellings := map[string]history.Value{}
 	isPrinted := false
 	for _, r := range t.rows {
-		for _, column := range t.columns {
+		for _, column := range t.mapped {
 			text := r.text(column)
-			holdsValues := slices.ContainsFunc(t.operations, func(op *operation) bool {
-				return slices.Contains(slices.Concat(op.columns["in"], op.columns["out"], op.columns["if"]), column)
-			})
-			if !holdsValues && column != t.error && column != t.version {
-				continue
+			isEmptyOutput := text == "" && slices.Contains(r.op.columns["out"], column) && r.op.is(readingVerbs)
+			if (isEmptyOutput || text != "" && !r.shows(column)) && !slices.Contains(nulls, text) {
+				nulls = append(nulls, text)
 			}
-			isNull := !r.has(column) || column == result && history.WordOfText(text) == history.WordEmpty
-			if isNull && text != "" && !slices.Contains(t.nulls, text) {
-				t.nulls = append(t.nulls, text)
+		}
+		for _, column := range slices.Concat(r.op.columns["in"], r.op.columns["out"], r.op.columns["if"]) {
+			v := r.cells[column]
+			if earlier, seen := spellings[r.value(column)]; r.has(column) && !logtext.IsContainer(v) {
+				isQuotedNumber := v.Kind() == history.KindString && isNumber(r.value(column))
+				isPrinted = isPrinted || seen && earlier != v || isQuotedNumber && t.has(countingVerbs+" add acquire")
+				spellings[r.value(column)] = v
 			}
-			isQuotedNumber := r[column].Kind() == history.KindString && text != "" &&
-				strings.Trim(text, "-0123456789") == ""
-			isPrinted = isPrinted || strings.HasPrefix(text, "(integer) ") || isQuotedNumber && t.has(countingVerbs)
 		}
 	}
-	for _, text := range texts(reads, result) {
-		isPrinted = isPrinted || !slices.Contains(written, text) && slices.Contains(written, logtext.Unquote(text))
-	}
-	if isPrinted && t.statement == "" || t.typesDiffer(reads, result) {
+	t.assignWords("nil", nulls...)
+	switch {
+	case t.family == keyValues && t.has("append"):
+		t.assignWords("values", "text")
+	case isPrinted && !t.isSQL:
 		t.assignWords("values", "printed")
 	}
-}
-
-// typesDiffer reports whether a read returned as a text what was written as a number, or the reverse.
-func (t *table) typesDiffer(reads []row, result string) bool {
-	written := map[string]history.Value{}
-	for _, op := range t.operations {
-		for _, column := range op.columns["in"] {
-			for _, r := range op.rows {
-				written[r.text(column)] = r[column]
-			}
-		}
-	}
-	return slices.ContainsFunc(reads, func(r row) bool {
-		v, isWritten := written[r.text(result)]
-		return isWritten && r.has(result) && v != r[result]
-	})
-}
-
-// accountForOtherColumns lists the columns that are left out. It fails if one of them may hold a condition, since the
-// writes would then be checked as unconditional ones.
-func (t *table) accountForOtherColumns() error {
-	var unused []string
-	for _, column := range t.columns {
-		// An object is accounted for by its fields, and a field by an object that is mapped.
-		covers := func(c string) bool {
-			return strings.HasPrefix(c, column+".") || t.taken[c] && strings.HasPrefix(column, c+".")
-		}
-		if t.taken[column] || filled(t.rows, column) == 0 || slices.ContainsFunc(t.columns, covers) {
-			continue
-		}
-		if logtext.MayHoldCondition(column) && filled(t.rowsOf("put cas replace delete send"), column) > 0 {
-			return fmt.Errorf("the column %s may hold a condition that it cannot check", phrase.Printable(column))
-		}
-		unused = append(unused, column)
-	}
-	if len(unused) > 0 {
-		t.doubt("Not used: %s. Map any of these that holds a condition, a value or an answer.",
-			strings.Join(unused, ", "))
-	}
-	return nil
 }

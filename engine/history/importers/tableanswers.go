@@ -1,0 +1,136 @@
+package importers
+
+// One status may mean different things for different operations: 0 is a success for a write, and a refusal for a
+// tryLock. This file applies the words that a mapping gives for one operation, such as refused.trylock=0. It also finds
+// the element that an acknowledgment names by a receipt.
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+)
+
+// wordsByOperation are the names that may have words of their own for one operation.
+var wordsByOperation = []string{"ok", "fail", "info", "accepted", "refused", "missing"}
+
+// settledStatus starts a status whose meaning is settled. The outcome follows it. No cell starts with a space.
+const settledStatus = " settled as "
+
+// ownStatus is a status of one operation.
+type ownStatus struct{ operation, status string }
+
+// assignOwnWords takes an assignment such as refused.trylock=0, which has been split into its three parts.
+func (m *Mapping) assignOwnWords(meaning, operation, value string) error {
+	if m.ownWords == nil {
+		m.ownWords = map[ownStatus]string{}
+	}
+	for _, word := range cutEscaped(value, '|') {
+		at := ownStatus{operation: opName(unescape(operation)), status: unescape(word)}
+		if other := m.ownWords[at]; other != "" {
+			return fmt.Errorf("%q already means %s", at.status, other)
+		}
+		m.ownWords[at] = meaning
+	}
+	m.derives = true
+	return nil
+}
+
+// ownMeaning returns the name under which the mapping lists a status for this operation alone, or "".
+func (d *deriver) ownMeaning(row *tableRow, operation, status string) string {
+	if status == "" && !d.m.noClock {
+		// A row without a status is pending if it has no return time either.
+		if end, _ := d.get(row, d.timeName()); end.text == "" || end.v == history.Null || isNoTime(end.text) {
+			return ""
+		}
+	}
+	meaning := d.m.ownWords[ownStatus{operation: operation, status: status}]
+	isListed := func(name string) bool { return slices.Contains(d.m.words[name], status) }
+	if meaning != "" || status == "" || slices.ContainsFunc(wordsByOperation, isListed) {
+		return meaning
+	}
+	return d.m.ownWords[ownStatus{operation: operation, status: anyOtherStatus}]
+}
+
+// settle gives a row the outcome and the output that follow from the meaning of its status.
+func (d *deriver) settle(row *tableRow, status cell, meaning string) {
+	status.text = settledStatus + "ok"
+	f := d.operationOf(row)
+	name := d.operationNamed(f).Name
+	out, _ := d.get(row, "out") // an error is reported when the row is read
+	switch {
+	case meaning == "ok", meaning == "fail", meaning == "info":
+		status.text = settledStatus + meaning
+	case d.model == "namespace" && (meaning != "accepted" || name != "lookup"):
+		answers := map[string]history.Value{"missing": history.String("ENOENT"), "refused": history.String("EEXIST")}
+		out = status.holding(answers[meaning])
+	case meaning == "accepted" && orNull(out.v) != history.Null:
+	case meaning == "accepted" && (name == "delete" || d.txns != nil):
+		out = status.holding(history.Int(1)) // true would not say that the key existed
+	case meaning == "accepted":
+		out = status.holding(history.True)
+	case meaning == "missing" && d.onlyReads(f):
+		out = status.holding(history.Null)
+	case meaning == "missing" && d.model == "kv" && name != "delete":
+		// Whatever the operation would have done, it changed nothing and found the key absent.
+		row.derived["f"] = status.holding(history.String("get"))
+		row.derived["in"] = status.holding(history.Absent)
+		out = status.holding(history.Null)
+	default:
+		out = status.holding(history.False)
+	}
+	row.derived["outcome"] = status
+	row.derived["out"] = out
+}
+
+// settledOutcome returns the outcome that settle has put in place of a status, or "".
+func settledOutcome(status string) string {
+	if outcome, isSettled := strings.CutPrefix(status, settledStatus); isSettled {
+		return outcome
+	}
+	return ""
+}
+
+// receipt names a delivery. Some receipts are valid only for the process that got them, and others for all.
+type receipt struct {
+	process history.Value
+	text    string
+}
+
+// delivery is an element, and the key of the queue that delivered it.
+type delivery struct{ key, element cell }
+
+// applyReceipt notes the receipts of a row that delivers elements. In any other row, it replaces the receipt with the
+// element that was last delivered under it.
+func (d *deriver) applyReceipt(row *tableRow) error {
+	named, err := d.get(row, "receipt")
+	if err != nil || orNull(named.v) == history.Null {
+		return err
+	}
+	process, _ := d.get(row, "process") // errors are reported when the row is read
+	key, _ := d.get(row, "key")
+	out, _ := d.get(row, "out")
+	if d.onlyReads(d.operationOf(row)) {
+		receipts, isBatch := named.v.Elems()
+		elements, _ := out.v.Elems()
+		if !isBatch {
+			receipts = []history.Value{named.v}
+			elements = []history.Value{out.v}
+		}
+		for i := range min(len(receipts), len(elements)) {
+			for _, holder := range [...]history.Value{process.v, history.Absent} {
+				d.deliveries[receipt{holder, fName(receipts[i])}] = delivery{key, out.holding(elements[i])}
+			}
+		}
+		return nil
+	}
+	for _, holder := range [...]history.Value{process.v, history.Absent} {
+		if delivered, isKnown := d.deliveries[receipt{holder, named.text}]; isKnown {
+			row.derived["key"] = delivered.key
+			row.derived["in"] = delivered.element
+			return nil
+		}
+	}
+	return d.fail(named, "receipt", "no earlier row delivered an element with the receipt %s", orNone(named.text))
+}

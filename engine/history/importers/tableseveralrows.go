@@ -1,0 +1,77 @@
+package importers
+
+// With statement=, a row of the log may be a statement on several rows of the database. This file passes it on as one
+// statement for each of those, within one transaction.
+
+import (
+	"maps"
+
+	"pinyon/engine/history"
+	"pinyon/internal/logtext"
+)
+
+// visitStatements calls visit for each statement that a derived row stands for.
+func (d *deriver) visitStatements(row *tableRow, visit func(*tableRow) error) error {
+	statement, at, _ := d.parseStatement(row) // derive has reported any error
+	process, _ := d.get(row, "process")
+	name := statementName(row.name)
+	if name == "begin" || endsTransaction(name) {
+		d.inTransaction[process.v] = name == "begin"
+	}
+	if statement.Each == nil && statement.Verb != logtext.SelectRows {
+		return visit(row)
+	}
+	if !d.transactional {
+		return d.fail(at, "statement", "a statement on several rows needs a model of transactions, such as rw-register")
+	}
+	steps, err := d.stepsOfRows(row, statement, at)
+	if err != nil {
+		return err
+	}
+	// If the log has commits but no begins, the statement is in a transaction already.
+	if !d.inTransaction[process.v] && (d.verbs["begin"] || !d.verbs["commit"]) && len(steps) > 1 {
+		control := func(f string) map[string]cell {
+			nothing := at.holding(history.Absent)
+			return map[string]cell{"f": at.holding(history.String(f)), "key": nothing, "in": nothing, "out": nothing}
+		}
+		steps = append(append([]map[string]cell{control("begin")}, steps...), control("commit"))
+	}
+	for _, step := range steps {
+		maps.Copy(row.derived, step)
+		if err := visit(row); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// stepsOfRows returns the cells that differ between the statements on the single rows.
+func (d *deriver) stepsOfRows(row *tableRow, statement logtext.Statement, at cell) (steps []map[string]cell, err error) {
+	out, _ := d.get(row, "out")
+	f := row.derived["f"]
+	for _, one := range statement.Each {
+		part := &tableRow{derived: map[string]cell{"out": out}}
+		if err := d.splitParsed(part, one, at); err != nil {
+			return nil, err
+		}
+		part.derived["f"] = f
+		steps = append(steps, part.derived)
+	}
+	if statement.Verb != logtext.SelectRows {
+		return steps, nil
+	}
+	if outcome := d.m.outcomeWord(row.derived["outcome"].text); outcome == "fail" || outcome == "info" {
+		out.v = history.Absent
+	}
+	reads, err := d.schema.RowsRead(statement, out.v)
+	if err != nil {
+		return nil, d.fail(at, "statement", "cannot read %s: %v", orNone(at.text), err)
+	}
+	for _, read := range reads {
+		steps = append(steps, map[string]cell{
+			"f": at.holding(history.String("select")), "key": at.holding(history.String(read.Key)),
+			"in": at.holding(history.Absent), "out": printedValue(out.holding(read.Value)),
+		})
+	}
+	return steps, nil
+}

@@ -1,0 +1,384 @@
+package propose
+
+// This file has the table, its rows and its operations, and takes cells apart into simple ones. Each of those counts as
+// a column, and is named by the path that a mapping would use.
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
+	"pinyon/internal/logtext"
+)
+
+// table is a sample, and the guesses that have been made about it so far.
+type table struct {
+	sample      *importers.Sample
+	given       Given
+	answers     []int // to the first calls of choose
+	wholeValues bool  // an object is one value, even if a single field of it is read back
+
+	rows       []*row
+	operations []*operation
+	taken      map[string]bool // the columns that have the same role in all rows
+	f          string          // the column that names the operation
+	isSQL      bool            // that column has whole statements
+	schema     logtext.Schema
+	spansRows  bool // some statement is on several rows
+	family     family
+	written    map[string]bool // the texts of all inputs
+	duration   int64           // from the first call to the last return, in nanoseconds
+
+	assignments []string
+	mapped      []string // the columns in the assignments
+	out         Draft
+}
+
+// row is one operation of the log.
+type row struct {
+	line       int
+	cells      map[string]history.Value // by path; also those that have been taken apart
+	leaves     []string                 // the paths of the cells that have not been taken apart
+	op         *operation
+	statement  logtext.Statement
+	start, end int64 // in nanoseconds
+	returned   bool
+	meaning    string // the mapping's name for its status, such as ok or refused
+}
+
+// operation is all rows with one name.
+type operation struct {
+	name    string   // as the mapping has it
+	base    string   // the same without the options
+	options []string // the columns whose words follow base in name
+	verb    string   // a name from namesOfVerbs, and in the end the model's name for the operation
+	rows    []*row
+	columns map[string][]string // by their role in the mapping, such as key or out
+	taken   map[string]bool     // the columns that are accounted for in these rows
+}
+
+func newTable(sample *importers.Sample, given Given, answers []int) *table {
+	t := &table{sample: sample, given: given, answers: answers, taken: map[string]bool{}, written: map[string]bool{}}
+	for i, cells := range sample.Rows {
+		r := &row{line: sample.Lines[i], cells: map[string]history.Value{}, returned: true}
+		for _, column := range sample.Columns {
+			if v, isFilled := cells[column]; isFilled {
+				r.leaves = append(r.leaves, r.add(column, v)...)
+			}
+		}
+		t.rows = append(t.rows, r)
+	}
+	return t
+}
+
+// add adds a cell, and also its fields if it has any. It returns the paths of the cells that it has not taken apart.
+func (r *row) add(path string, v history.Value) []string {
+	r.cells[path] = v
+	if parts := fieldsOf(v); len(parts) > 0 {
+		return r.addParts(path, parts)
+	}
+	return []string{path}
+}
+
+func (r *row) addParts(path string, parts []logtext.Part) (leaves []string) {
+	for _, part := range parts {
+		if _, isRepeated := r.cells[path+"."+part.Name]; isRepeated {
+			part.Name += " (again)" // no path leads to it, so it can only stay unexplained
+		}
+		leaves = append(leaves, r.add(path+"."+part.Name, part.Value)...)
+	}
+	return leaves
+}
+
+// printedObject matches the start of a text that has fields, such as {'a': 1}, a=1 or Result(a=1).
+var printedObject = regexp.MustCompile(`^(\{.*[:=].*\}$|[\w.-]+=[^=]|\w+[({\[]\w+=.*[)}\]]$)`)
+
+// fieldsOf returns the fields of an object, or of a text that is a printed object.
+func fieldsOf(v history.Value) []logtext.Part {
+	if text, _ := v.Str(); v.Kind() == history.KindObject || v.Kind() == history.KindMap ||
+		printedObject.MatchString(text) {
+		return logtext.Parts(v)
+	}
+	return nil
+}
+
+// open replaces a leaf with its elements or words.
+func (r *row) open(path string) {
+	if at := slices.Index(r.leaves, path); at >= 0 && r.has(path) {
+		r.leaves = slices.Replace(r.leaves, at, at+1, r.addParts(path, logtext.Parts(r.cells[path]))...)
+	}
+}
+
+// openByElement replaces a list of records with one list for each of their fields, such as records.*.offset.
+func (r *row) openByElement(path string) {
+	elements := logtext.Parts(r.cells[path])
+	lists := map[string][]history.Value{}
+	var paths []string
+	for i, element := range elements {
+		record := &row{cells: map[string]history.Value{}}
+		record.leaves = record.add(path+".*", element.Value)
+		for at := 0; at < len(record.leaves); at++ {
+			if leaf := record.leaves[at]; record.isList(leaf) && record.has(leaf) {
+				record.open(leaf)
+				at--
+			}
+		}
+		for _, leaf := range record.leaves {
+			if lists[leaf] == nil {
+				paths = append(paths, leaf)
+				lists[leaf] = slices.Repeat([]history.Value{history.Null}, len(elements))
+			}
+			lists[leaf][i] = record.cells[leaf]
+		}
+	}
+	for _, leaf := range paths {
+		r.cells[leaf] = history.Array(lists[leaf]...)
+	}
+	at := slices.Index(r.leaves, path)
+	r.leaves = slices.Replace(r.leaves, at, at+1, paths...)
+}
+
+// isList reports whether a cell is a list, or a text in brackets such as [(1, 'a')].
+func (r *row) isList(path string) bool {
+	text, _ := r.cells[path].Str()
+	return r.cells[path].Kind() == history.KindArray || strings.HasPrefix(text, "[") && strings.HasSuffix(text, "]") ||
+		strings.HasPrefix(text, "(") && strings.HasSuffix(text, ")") && strings.Contains(text, ",")
+}
+
+// text returns a cell as the mapping would name it, or "" if it is empty or null.
+func (r *row) text(column string) string { return textOf(r.cells[column]) }
+
+func textOf(v history.Value) string {
+	if text, isText := v.Str(); isText || v == history.Absent || v == history.Null {
+		return text
+	}
+	return v.Label()
+}
+
+// shows reports whether a cell has any text but a placeholder such as "-".
+func (r *row) shows(column string) bool {
+	text := r.text(column)
+	return text != "" && text != "-" && history.WordOfText(text) != history.WordNull
+}
+
+// has reports whether a cell holds something, which an empty list or object does not.
+func (r *row) has(column string) bool {
+	text := r.text(column)
+	return r.shows(column) && text != "[]" && text != "{}"
+}
+
+// values returns the text of a cell without quotes, or the texts of its elements if it is a list.
+func (r *row) values(column string) (list []string) {
+	elements, isList := r.cells[column].Elems()
+	if !isList && r.has(column) {
+		elements = []history.Value{r.cells[column]}
+	}
+	for _, v := range elements {
+		list = append(list, logtext.Printed(textOf(v)))
+	}
+	return list
+}
+
+// value is the text of a cell without quotes.
+func (r *row) value(column string) string { return logtext.Printed(r.text(column)) }
+
+// in returns the row's cells in a role, as one text.
+func (r *row) in(role string) (text string) {
+	for _, column := range r.op.columns[role] {
+		if r.has(column) {
+			text += "\n" + r.value(column)
+		}
+	}
+	return strings.TrimPrefix(text, "\n")
+}
+
+// columnsOf returns the leaves that the rows fill, in order.
+func columnsOf(rows []*row) (columns []string) {
+	seen := map[string]bool{}
+	for _, r := range rows {
+		for _, column := range r.leaves {
+			if !seen[column] && r.has(column) {
+				seen[column] = true
+				columns = append(columns, column)
+			}
+		}
+	}
+	return columns
+}
+
+// texts returns the different values that the rows have in a column, in order.
+func texts(rows []*row, column string) (list []string) {
+	seen := map[string]bool{}
+	for _, r := range rows {
+		for _, text := range r.values(column) {
+			if !seen[text] {
+				seen[text] = true
+				list = append(list, text)
+			}
+		}
+	}
+	return list
+}
+
+// where returns the rows that fit.
+func where(rows []*row, fits func(*row) bool) []*row {
+	return slices.DeleteFunc(slices.Clone(rows), func(r *row) bool { return !fits(r) })
+}
+
+// filling returns the rows that have something in a column.
+func filling(rows []*row, column string) []*row {
+	return where(rows, func(r *row) bool { return r.has(column) })
+}
+
+// isFull reports whether every row has something in a column.
+func isFull(rows []*row, column string) bool { return len(filling(rows, column)) == len(rows) }
+
+// all reports whether every element of a list fits.
+func all[T any](list []T, fits func(T) bool) bool {
+	return !slices.ContainsFunc(list, func(element T) bool { return !fits(element) })
+}
+
+// overlap counts the texts of a that b also has.
+func overlap(a, b []string) (count int) {
+	inB := map[string]bool{}
+	for _, text := range b {
+		inB[text] = true
+	}
+	for _, text := range a {
+		if inB[text] {
+			count++
+		}
+	}
+	return count
+}
+
+// find returns the column that fits and whose own name has one of the words, or "". Earlier words are preferred, and
+// then names with fewer other words.
+func find(columns []string, words string, fits func(column string) bool) (best string) {
+	names := map[string][]string{}
+	for _, column := range columns {
+		names[column] = logtext.Words(ownName(column))
+	}
+	for _, word := range strings.Fields(words) {
+		for _, column := range columns {
+			isShorter := best == "" || len(names[column]) < len(names[best])
+			if isShorter && slices.Contains(names[column], word) && (fits == nil || fits(column)) {
+				best = column
+			}
+		}
+		if best != "" {
+			break
+		}
+	}
+	return best
+}
+
+// unnamedPart matches the end of a path that names nothing: a position, or a type as DynamoDB and MongoDB write it.
+var unnamedPart = regexp.MustCompile(`(\.(\d+|\*|[SNB]|BOOL|\$number\w+|\$oid|(string|integer)Value))+$`)
+
+// ownName returns the last name in a path: pk for Item.pk.S.
+func ownName(column string) string {
+	column = unnamedPart.ReplaceAllString(column, "")
+	return column[strings.LastIndex(column, ".")+1:]
+}
+
+// named reports whether the own name of a column has one of the words, and under whether any name in its path does.
+func named(column, words string) bool { return logtext.HasWord(ownName(column), words) }
+func under(column, words string) bool {
+	return logtext.HasWord(strings.TrimPrefix(column, answerPrefix), words)
+}
+
+// isPositional reports whether a column is named only by its position in a list or a text.
+func isPositional(column string) bool { return isNumber(column[strings.LastIndex(column, ".")+1:]) }
+
+func isNumber(text string) bool {
+	digits := strings.TrimPrefix(text, "-")
+	return digits != "" && strings.Trim(digits, "0123456789") == ""
+}
+
+// Words in the names of the columns that hold what a client sent, and what it got.
+const (
+	requestWords = "args arg arguments argv params parameters request req input in options opts filter query headers"
+	resultWords  = "result results output out reply response resp res ret retval return returned answer rows records"
+)
+
+// isResult reports whether a column belongs to the response, by its name.
+func isResult(column string) bool {
+	first, _, _ := strings.Cut(column, ".")
+	return first+"." == answerPrefix || logtext.HasWord(first, resultWords)
+}
+
+// free returns the columns that the rows of an operation fill, and that have no role yet.
+func (t *table) free(op *operation) []string {
+	return slices.DeleteFunc(columnsOf(op.rows), func(column string) bool {
+		for path := column; ; path = path[:strings.LastIndex(path, ".")] {
+			if t.taken[path] || op.taken[path] {
+				return true
+			}
+			if !strings.Contains(path, ".") {
+				return false
+			}
+		}
+	})
+}
+
+// freeInAll returns the columns that some row fills, and that have no role that all rows share.
+func (t *table) freeInAll() []string { return t.free(&operation{rows: t.rows}) }
+
+// set gives columns a role in an operation. It does nothing if the last is "".
+func (op *operation) set(role string, columns ...string) {
+	if len(columns) == 0 || columns[len(columns)-1] == "" {
+		return
+	}
+	op.columns[role] = columns
+	for _, column := range columns {
+		op.taken[column] = true
+	}
+}
+
+// column returns the last column that has a role in the operation, or "".
+func (op *operation) column(role string) string {
+	if columns := op.columns[role]; len(columns) > 0 {
+		return columns[len(columns)-1]
+	}
+	return ""
+}
+
+// is reports whether the operation has one of the verbs.
+func (op *operation) is(verbs string) bool { return slices.Contains(strings.Fields(verbs), op.verb) }
+
+// isSkipped reports whether the mapping leaves the operation out.
+func (op *operation) isSkipped() bool { return op.is("skip size") }
+
+// checked returns the operations that are not skipped.
+func (t *table) checked() []*operation {
+	return slices.DeleteFunc(slices.Clone(t.operations), (*operation).isSkipped)
+}
+
+// having returns the operations that have one of the verbs.
+func (t *table) having(verbs string) []*operation {
+	return slices.DeleteFunc(slices.Clone(t.operations), func(op *operation) bool { return !op.is(verbs) })
+}
+
+// has reports whether some operation has one of the verbs.
+func (t *table) has(verbs string) bool { return len(t.having(verbs)) > 0 }
+
+// rowsOf returns the rows of the operations that have one of the verbs, in the order of the table.
+func (t *table) rowsOf(verbs string) []*row {
+	operations := t.having(verbs)
+	return where(t.rows, func(r *row) bool { return slices.Contains(operations, r.op) })
+}
+
+// mentions reports whether the name of some column or operation, or a cell of the first rows, has one of the words.
+func (t *table) mentions(words string) bool {
+	for _, r := range t.rows[:min(len(t.rows), 50)] {
+		for _, column := range r.leaves {
+			if logtext.HasWord(column+" "+r.text(column), words) {
+				return true
+			}
+		}
+	}
+	return slices.ContainsFunc(t.sample.Columns, func(column string) bool { return logtext.HasWord(column, words) })
+}
