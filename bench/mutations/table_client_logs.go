@@ -6,15 +6,33 @@ package main
 func init() {
 	const conditions = "engine/history/importers/tableconditions.go"
 	const verdicts = "TestProposedFlagsGiveTheRightVerdict"
+	const logs = "TestProposalsForClientLogs"
+	const refusals = "TestNoProposalLeavesOutWhatItCannotCheck"
+	const proposal = "internal/pipeline/propose_flags.go"
 	add([]mutation{
-		by("internal/pipeline", "TestAssignmentsForClientLogs", "If-None-Match: * makes a put conditional.", conditions,
+		by("internal/pipeline", refusals, "No command is proposed if two readings give different verdicts.", proposal,
+			`case kind != verdict:`, `case kind != verdict && false:`),
+		by("internal/pipeline", refusals, "No command is proposed that passes by leaving something unchecked.", proposal,
+			`kind != spec.Violation && draft.MayHide != nil`, `false && draft.MayHide != nil`),
+		by("internal/pipeline", refusals, "No command is proposed that leaves a cell unexplained.",
+			"internal/pipeline/internal/propose/leftovers.go", `if !t.isHarmless(op, column) {`,
+			`if !t.isHarmless(op, column) && false {`),
+		by("internal/pipeline", logs, "A refusal of one operation makes its answer false.",
+			"engine/history/importers/tableanswers.go", `out = status.holding(history.False)`,
+			`out = status.holding(history.True)`),
+		by("internal/pipeline", logs, "A get-and-add returns the count before its addition.", conditions,
+			`history.Int(old + amount)`, `history.Int(old)`),
+		by("internal/pipeline", "TestIncrementsWithOneColumn", "Only a read of their sum shows that cells are amounts.",
+			"engine/history/importers/tableoperations.go", `sum > limit && slices.Contains(read, history.Int(sum))`,
+			`sum > limit || slices.Contains(read, history.Int(sum))`),
+		by("internal/pipeline", "TestAssignmentsForAllOperations", "If-None-Match: * makes a put conditional.", conditions,
 			`needsAbsent = needsAbsent || !isFlag`, `needsAbsent = needsAbsent && isFlag`),
 		by("internal/pipeline", verdicts, "A condition on a version expects the value of that version.", conditions,
 			`return values[0], nil`, `return condition.v, nil`),
 		by("internal/pipeline", "TestNoProposalLeavesOutWhatItCannotCheck",
 			"A value that was written twice cannot stand for a version.", conditions,
 			`values[0].Text()}] <= 1`, `values[0].Text()}] <= 2`),
-		by("internal/pipeline", verdicts, "A status of missing= says that the key was absent.",
+		by("internal/pipeline", "TestAssignmentsForAllOperations", "A status of missing= says that the key was absent.",
 			"engine/history/importers/tablederive.go", `status.text = notFoundStatus`, `status.text = "timeout"`),
 	})
 }

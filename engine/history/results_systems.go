@@ -37,18 +37,18 @@ var partsOfStatuses = []struct {
 	{WordTimeout, "timeout timedout deadline unknown ambiguous indeterminate connection socket network unavailable " +
 		"afterappend writeconcern brokenpipe cancel interrupt internal undetermined indoubt goneaway disconnect " +
 		"unexpectedeof inputoutputerror leaderchanged leadershiplost sessionexpired badgateway noresponse hangup " +
-"noanswer noreply"},
+"noanswer noreply unexpectedclose"},
 	{WordRefusal, "alreadyexist keyexist documentexist fileexists duplicatekey duplicateentry uniqueviolation " +
 		"uniqueconstraint mismatch precondition conditionnotmet conditionfailed checkfailed versionconflict " +
 		"wronglastsequence generationerror badversion nodeexists wrongexpectedversion comparefailed updateconflict " +
 		"didnotmatch hasbeenmodified notowner illegalmonitorstate notheld alreadyheld alreadylocked " +
-		"leasealreadypresent notacquired entityexists recordexists"},
+		"leasealreadypresent notacquired entityexists recordexists notempty"},
 	{WordNotFound, "notfound nosuchkey doesnotexist nosuchfile nosuchobject nonode cachemiss norows"},
 	{WordError, "denied unauthorized unauthenticated forbidden accessrefused noperm throttl toomanyrequests " +
 		"ratelimit slowdown throughputexceeded resourceexhausted invalidargument toolarge toobig readonly " +
 		"outofmemory clusterdown isloading serializ deadlock writeconflict notwritableprimary notprimary " +
 		"restarttransaction transactionretry nospace quotaexceeded databaseislocked transactionisaborted " +
-		"notcommitted transactionaborted abortedduetoconflict requestrateislarge noresponders"},
+		"notcommitted transactionaborted abortedduetoconflict requestrateislarge noresponders safemode"},
 }
 
 // GuessWord is WordOfText for the status or the error message of a real system, such as 40001, NOT_ENOUGH_REPLICAS or

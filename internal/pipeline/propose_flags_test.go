@@ -102,12 +102,43 @@ func TestProposedFlagsGiveTheRightVerdict(t *testing.T) {
 	}
 }
 
+func TestProposalsForClientLogs(t *testing.T) {
+	text, err := os.ReadFile("testdata/client_logs.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	alternatives := regexp.MustCompile(`<<(.*?)//(.*?)>>`)
+	for _, section := range strings.Split(string(text), "\n-- ")[1:] {
+		name, log, _ := strings.Cut(section, "\n")
+		t.Run(name, func(t *testing.T) {
+			for choice, want := range map[string]spec.Kind{"$1": spec.Consistent, "$2": spec.Violation} {
+				path := tableFile(t, alternatives.ReplaceAllString(log, choice)+"\n")
+				o, message := proposedOptions(t, path)
+				if r, err := File(t.Context(), path, o); err != nil || r.Kind != want {
+					t.Errorf("got %v, %v; want %v after\n%s", r.Kind, err, want, message)
+				}
+			}
+		})
+	}
+}
+
 func TestNoProposalLeavesOutWhatItCannotCheck(t *testing.T) {
 	for want, log := range map[string]string{
 		"condition": "start,end,client,op,key,value,condition\n1,2,a,put,k,x,size < 3\n",
 		"which write made the version": "start,end,client,op,key,value,expected_version,version\n" +
 			"1,2,a,put,k,x,,1\n3,4,a,put,k,x,,2\n5,6,a,put,k,y,1,3\n",
-		"only a SELECT":            "start,end,client,sql,result\n1,2,a,SELECT v FROM t WHERE id = 1 OR id = 2,5\n",
+		"only a SELECT":                 "start,end,client,sql,result\n1,2,a,SELECT v FROM t WHERE id = 1 OR id = 2,5\n",
+		"what stuck means for put":      "start,end,client,op,key,value,stuck\n1,2,a,put,k,x,true\n3,4,a,put,k,y,false\n",
+		"what 2 on line 2 says":         "start,end,client,op,key,member,reply\n1,2,a,sadd,k,x,2\n",
+		"may be several values":         "start,end,client,op,key,value\n1,2,a,rpush,k,x y\n3,4,a,lpop,k,x\n",
+		"no two columns hold the times": "ts,ret,client,op,key,value\n1800000000,2,a,write,k,x\n",
+		// With either reading of the error the file can be read, but only one passes.
+		"Either it may have taken effect (info.put=E42 in --map), or it had no effect": "start,end,client,op,key,value,error\n" +
+			"1,2,a,put,k,x,E42\n3,4,b,get,k,x,\n",
+		"version disagrees between the lines 2 and 3": "start,end,client,op,key,value,version\n" +
+			"1,2,a,put,k,x,7\n3,4,b,put,k,y,6\n",
+		"some reads may be stale":  "start,end,client,op,key,value,consistency\n1,2,a,put,k,x,ALL\n3,4,b,get,k,,ONE\n",
+		"the length on line 3":     "start,end,client,op,key,value,reply\n1,2,a,rpush,k,x,1\n3,4,a,rpush,k,y,1\n",
 		"the operation frobnicate": "start,end,client,op,key,value\n1,2,a,put,k,x\n3,4,a,frobnicate,k,x\n",
 	} {
 		if o, message := proposedOptions(t, tableFile(t, log)); o.Parse.Map != "" || !strings.Contains(message, want) {
@@ -125,5 +156,72 @@ func TestAnUnmappedConditionEarnsAWarning(t *testing.T) {
 		if text := Explain(&r.Report); err != nil || strings.Contains(text, "if_none_match may hold a condition") != want {
 			t.Errorf("with the cell %q: %v\n%s", cell, err, text)
 		}
+	}
+}
+
+// Proposals no longer use these assignments, but mappings that users have saved do.
+func TestAssignmentsForAllOperations(t *testing.T) {
+	for last, want := range map[string]spec.Kind{
+		"put,k,y,*,412": spec.Consistent, "put,k,y,*,200": spec.Violation,
+		"get,j,,,Gone": spec.Consistent, "get,k,,,Gone": spec.Violation,
+	} {
+		path := tableFile(t, "s,e,p,op,k,v,none,status\n1,2,a,put,k,x,*,200\n3,4,b,"+last+"\n")
+		o := Options{Model: "kv"}
+		o.Parse.Map = "invoke=s,return=e,process=p,f=op,key=k,in.put=v,out.get=v,if-absent=none,outcome=status," +
+			"ok=200|412,missing=Gone"
+		if r, err := File(t.Context(), path, o); err != nil || r.Kind != want {
+			t.Errorf("after %s: got %v, %v; want %v", last, r.Kind, err, want)
+		}
+	}
+}
+
+func TestDryRunListsColumnsThatSomeOperationsDrop(t *testing.T) {
+	path := tableFile(t, "s,e,p,op,k,v,applied\n1,2,a,setnx,k,x,true\n3,4,a,put,k,y,false\n5,6,a,get,k,y,\n")
+	o := Options{Model: "kv"}
+	o.Parse.Map = "invoke=s,return=e,process=p,f=op,key=k,in.setnx=v,in.put=v,out.get=v,out.setnx=applied"
+	d, err := DryRun(t.Context(), path, o)
+	if err != nil || len(d.Unused) != 1 || !strings.HasPrefix(d.Unused[0].Text, "applied in the rows of put ") {
+		t.Errorf("got %+v, %v", d.Unused, err)
+	}
+}
+
+func TestIncrementsWithOneColumn(t *testing.T) {
+	for read, isClear := range map[string]bool{"": true, "5,6,a,get,k,3\n": true, "5,6,a,get,k,2\n": false} {
+		path := tableFile(t, "s,e,p,op,k,v\n1,2,a,incr,k,1\n3,4,a,incr,k,2\n"+read)
+		o := Options{Model: "kv"}
+		o.Parse.Map = "invoke=s,return=e,process=p,f=op,key=k,in=v,out=v"
+		r, err := File(t.Context(), path, o)
+		if isRefused := err != nil && strings.Contains(err.Error(), "amount or the new count"); isRefused == isClear ||
+			isClear && (err != nil || r.Kind == spec.Violation) {
+			t.Errorf("with %q: got %v, %v", read, r.Kind, err)
+		}
+	}
+}
+
+func TestAFieldCanBeRenamedOrDropped(t *testing.T) {
+	path := tableFile(t, `{"process":0,"f":"transfer","in":{"from":0,"to":1,"amt":1,"$x":2},"invoke":1,"return":2,`+
+		`"outcome":"ok"}`+"\n")
+	for mapping, want := range map[string]string{
+		"field.amt=amount":           `--map 'field.$x='`,
+		"field.amt=amount,field.$x=": "",
+		"field.amt=amount,field.y=":  "no input or output has a field of that name",
+	} {
+		o := Options{Model: "bank"}
+		o.Init, _ = history.ParseValue(`{"0":5,"1":5}`)
+		o.Parse.Map = mapping
+		if _, err := File(t.Context(), path, o); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+			t.Errorf("with %s: got %v; want %q", mapping, err, want)
+		}
+	}
+}
+
+func TestAJepsenKeyFieldEarnsAWarning(t *testing.T) {
+	path := tableFile(t, "{:process 0, :type :invoke, :f :write, :value 1, :key 7}\n"+
+		"{:process 0, :type :ok, :f :write, :value 1, :key 7}\n")
+	o := Options{Model: "register"}
+	o.Parse.Format = "jepsen-edn"
+	d, err := DryRun(t.Context(), path, o)
+	if text := strings.Join(append(d.Notices, d.Warnings...), "\n"); err != nil || !strings.Contains(text, "has the field :key") {
+		t.Errorf("got %v and\n%s", err, text)
 	}
 }

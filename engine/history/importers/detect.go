@@ -175,7 +175,8 @@ func chaosAfterState(r *jsonRows) bool {
 		return false
 	}
 	es, err := r.object()
-	return err == nil && slices.ContainsFunc(es, isChaosField)
+	hasAction := slices.ContainsFunc(es, func(e entry) bool { return e.key == "action" })
+	return err == nil && hasAction && slices.ContainsFunc(es, isChaosField)
 }
 
 // kvMap says whether the first EDN map is one of Porcupine's key-value logs or

@@ -64,6 +64,9 @@ func (d *deriver) settle(row *tableRow, status cell, meaning string) {
 		status.text = settledStatus + meaning
 	case d.model == "namespace" && (meaning != "accepted" || name != "lookup"):
 		answers := map[string]history.Value{"missing": history.String("ENOENT"), "refused": history.String("EEXIST")}
+		if name == "unlink" {
+			answers["refused"] = history.String("ENOTEMPTY")
+		}
 		out = status.holding(answers[meaning])
 	case meaning == "accepted" && orNull(out.v) != history.Null:
 	case meaning == "accepted" && (name == "delete" || d.txns != nil):

@@ -84,6 +84,9 @@ func (d *deriver) applyCondition(row *tableRow) error {
 	if f == "exists" && d.model == "kv" {
 		return d.translateExists(row)
 	}
+	if f == "get-and-add" && d.model == "kv" {
+		d.translateGetAndAdd(row)
+	}
 	if d.onlyReads(f) {
 		return nil
 	}
@@ -144,6 +147,25 @@ func (d *deriver) translateExists(row *tableRow) error {
 		return d.fail(at, "f", "neither the result nor the status of this %s says whether the key exists", at.text)
 	}
 	return nil
+}
+
+// translateGetAndAdd turns an addition that returns the old count into the model kv's, which returns the new one. If the
+// cells are no integers of a usual size, it leaves the row for the model to refuse.
+func (d *deriver) translateGetAndAdd(row *tableRow) {
+	in, _ := d.get(row, "in")
+	out, _ := d.get(row, "out")
+	amount, hasAmount := cmp.Or(in.v, history.Int(1)).Int64()
+	old, hasOld := out.v.Int64()
+	if in.v == history.Null {
+		amount, hasAmount = 1, true
+	}
+	if !hasAmount || max(amount, -amount, old, -old) > 1<<61 {
+		return
+	}
+	row.derived["f"] = in.holding(history.String("incr"))
+	if hasOld {
+		row.derived["out"] = out.holding(history.Int(old + amount))
+	}
 }
 
 // expectedValue returns the value that the key must hold for a condition to be true, or null if it must be absent.

@@ -31,6 +31,8 @@ type table struct {
 	written    map[string]bool // the texts of all inputs
 	duration   int64           // from the first call to the last return, in nanoseconds
 
+	unexplained error // about the first status that is neither known nor an error
+
 	assignments []string
 	mapped      []string // the columns in the assignments
 	out         Draft

@@ -25,9 +25,12 @@ func (t *table) findConditions() error {
 		return nil
 	}
 	for _, op := range t.having("put insert update replace cas delete compare-and-delete") {
+		if op.column("in") != "" { // the holder of a lock
+			continue
+		}
 		candidates := slices.DeleteFunc(t.free(op), func(c string) bool {
 			// These parts of etcd's comparisons say only what is compared, and how.
-			isForm := under(c, "compare cmp") && named(c, "target result op operator") || t.repeatsKey(op, c)
+			isForm := under(c, conditionWords) && strings.Contains(c, ".") && named(c, "target result op operator") || t.repeatsKey(op, c)
 			return isResult(c) || isForm || named(c, "consistency serial term policy")
 		})
 		condition := ""

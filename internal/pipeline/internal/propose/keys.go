@@ -79,6 +79,14 @@ func (t *table) keyOf(op *operation) (key []string) {
 	position := slices.IndexFunc(candidates, func(c string) bool {
 		return isPositional(c) && (under(c, requestWords) || strings.HasPrefix(c, strings.TrimSuffix(t.f, "0")))
 	})
+	// If some operation has no arguments, then the first argument of the others is no key.
+	if slices.ContainsFunc(t.checked(), func(other *operation) bool {
+		return !other.is("begin commit rollback control list ack nack") && !slices.ContainsFunc(t.free(other), func(c string) bool {
+			return isPositional(c) && !isResult(c) || under(c, requestWords)
+		})
+	}) {
+		position = -1
+	}
 	main := ""
 	parts := containerWords
 	if t.family == queues || t.family == streams || t.family == deques {
@@ -95,6 +103,9 @@ func (t *table) keyOf(op *operation) (key []string) {
 			isField := isInDocument(column) && !named(column, "id pk key")
 			return !named(column, notKeyWords) && !isField && !isUnique && !isContainer
 		})
+	}
+	if main == "" && (position < 0 || !op.is("get")) {
+		main = t.unnamedKey(candidates)
 	}
 	// The first argument of a read is its key, even if a column names the map that it is in.
 	if position >= 0 && (main == "" || op.is("get") && candidates[position] != main &&
@@ -121,6 +132,26 @@ func (t *table) keyOf(op *operation) (key []string) {
 		key = slices.DeleteFunc(key, func(column string) bool { return column != main && !isPositional(column) })
 	}
 	return key
+}
+
+// unnamedKey returns the one column that can only be the key, or "": every row has a word in it, some of those repeat,
+// and its name suggests nothing else.
+func (t *table) unnamedKey(candidates []string) string {
+	candidates = slices.DeleteFunc(slices.Clone(candidates), func(c string) bool {
+		words := texts(t.rows, c)
+		isOther := under(c, strings.Join([]string{
+			noiseWords, settingWords, consistencyWords, processWords, notKeyWords, valueWords, requestWords, "isolation",
+		}, " ")) || statusRoleOf(c) != noStatus
+		return isOther || isPositional(c) || !isFull(t.rows, c) || len(words) == len(t.rows) ||
+			slices.ContainsFunc(words, isNumber) || slices.ContainsFunc(words, isYesOrNo)
+	})
+	if len(candidates) != 1 || t.family != keyValues && t.family != locks {
+		return ""
+	}
+	if len(texts(t.rows, candidates[0])) > 1 {
+		remark(&t.out.Notes, "%s is taken as the key, since it has no other role.", candidates[0])
+	}
+	return candidates[0]
 }
 
 // counterpart returns the column that is to op what column is to the operation model, or "".

@@ -33,7 +33,7 @@ func (t *table) accountForLeftovers() error {
 	var unused []string
 	for _, op := range t.operations {
 		if op.is("size") {
-			t.checkLengths(op, find(t.free(op), resultWords+" "+valueWords+" "+sizeWords+" count", nil))
+			t.checkLengths(op, find(t.free(op), resultWords+" "+valueWords+" "+sizeWords+" count offset", nil))
 		}
 		if op.isSkipped() {
 			remark(&t.out.Notes, "The rows of %s are left out.", op.name)
@@ -94,10 +94,16 @@ func (t *table) isHarmless(op *operation, column string) bool {
 		return true // Redis's bounds of a whole stream
 	case statusRoleOf(column) == doubtRole && isFlag:
 		return true
-	case under(column, "compare cmp") && op.column("if") != "":
+	case under(column, conditionWords) && named(column, "target result op operator") &&
+		(op.column("if") != "" || op.options != nil):
 		return all(own, func(text string) bool {
-			return logtext.HasWord(text, "equal eq value mod version revision") || strings.Trim(text, "=") == ""
+			return logtext.HasWord(text, "equal eq value mod version revision create") && !logtext.HasWord(text, "not") ||
+				strings.Trim(text, "=") == ""
 		})
+	case named(column, "op type") && op.is("cas put-if-absent") && len(own) == 1 && verbOf(own[0]) == "put":
+		return true // what a transaction does if its condition holds
+	case named(column, "truncated more recursive"):
+		return all(own, func(text string) bool { return history.WordOfText(text) == history.WordNo })
 	// Such a column says only that there is a condition, or has a part of it that never changes.
 	case isConstant && named(column, "policy mode type term op operator") && op.column("if") != "" &&
 		all(op.rows, func(r *row) bool { return r.has(column) == (r.in("if") != "") }):
@@ -139,6 +145,9 @@ func (t *table) isHarmless(op *operation, column string) bool {
 			isPositional(column) && isResult(column) && !isFlag && (len(rows) > 1 || strings.Contains(column, ".*"))
 	case isEverywhere && !isFlag:
 		return t.isID(column) || t.followsFrom(column, "process") || t.followsFrom(column, "key")
+	case isResult(column) && op.is("get") && all(rows, func(r *row) bool { return r.in("out") != "" }):
+		remark(&t.out.MayHide, "%s, which %s returns beside its value, is not checked", column, op.name)
+		return true
 	}
 	return false
 }
@@ -265,6 +274,12 @@ func (t *table) checkVersions(column string) {
 		}
 		value, hasValue := r.storedValue()
 		version := versionOf(r)
+		if version != "" && r.op.is("exists") && t.isOverwritten(r, earlier[key], func(w *row) bool {
+			return versionOf(w) == version
+		}) {
+			remark(&t.out.MayHide, "%s on line %d is that of an overwritten value, and only the values are checked",
+				ownName(column), r.line)
+		}
 		if version == "" || !hasValue || len(texts(t.rows, column)) == 1 && named(column, "create term index") {
 			continue
 		}
@@ -284,12 +299,26 @@ func (t *table) checkVersions(column string) {
 	}
 }
 
+// isOverwritten reports whether, of the earlier rows of a key, the writes that r may have seen were all overwritten before
+// r was called.
+func (t *table) isOverwritten(r *row, earlier []*row, mayHaveSeen func(write *row) bool) bool {
+	writes := where(earlier, func(w *row) bool { return w.op.is(storingVerbs) })
+	seen := where(writes, mayHaveSeen)
+	return len(seen) > 0 && all(seen, func(w *row) bool {
+		return slices.ContainsFunc(writes, func(later *row) bool { return w.end < later.start && later.end < r.start })
+	})
+}
+
 // checkSizes adds a doubt if a column gives one value different sizes, or gives a size where there is no value.
 func (t *table) checkSizes(op *operation, column string) {
 	sizes := map[string]string{}
 	for _, r := range filling(op.rows, column) {
 		value, hasValue := r.storedValue()
-		if size, seen := sizes[value]; hasValue && seen && size != r.text(column) || r.op.is("append") {
+		writes := where(t.rows, func(w *row) bool { return r.op.is("exists") && w.in("key") == r.in("key") && w.meaning == "ok" })
+		isStale := t.isOverwritten(r, writes, func(w *row) bool {
+			return w.text(column) == r.text(column) || fmt.Sprint(len(w.in("in"))) == r.text(column)
+		})
+		if size, seen := sizes[value]; hasValue && seen && size != r.text(column) || r.op.is("append") || isStale {
 			remark(&t.out.MayHide, "%s on line %d does not follow from the value, and is not checked", column, r.line)
 			return
 		}
@@ -322,7 +351,8 @@ func (t *table) checkLengths(op *operation, column string) {
 			}
 		}
 		var length int
-		if _, err := fmt.Sscan(r.value(column), &length); r.meaning == "ok" && (err != nil || length < least || length > most) {
+		isAnswered := r.meaning == "ok" && !looksLikeError(r.text(column))
+		if _, err := fmt.Sscan(r.value(column), &length); isAnswered && (err != nil || length < least || length > most) {
 			remark(&t.out.MayHide, "the length on line %d does not follow from the other rows, and is not checked", r.line)
 			return
 		}

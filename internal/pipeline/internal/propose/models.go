@@ -53,6 +53,7 @@ func (t *table) chooseFamily() error {
 		return op.name == "xadd" || find(t.free(op), positionWords, nil) != ""
 	})
 	switch {
+	case t.has("acquire") && t.has("get") && !t.has("put update renew") && t.readsHolders():
 	case t.has("acquire acquire-read"):
 		t.family = locks
 	case t.has("rename mkdir mkdirs") && !t.has("put append insert update replace cas") &&
@@ -78,6 +79,9 @@ func (t *table) chooseFamily() error {
 				verb = cmp.Or(to, from)
 			}
 		}
+		if verb == "" && t.family != queues && t.family != streams && t.skipIfOnlyReads(op) {
+			continue
+		}
 		if verb == "" {
 			return fmt.Errorf("no model has the operation %s on line %d together with the others", op.name,
 				op.rows[0].line)
@@ -99,6 +103,41 @@ func (t *table) chooseFamily() error {
 		t.assign("txn", id)
 	}
 	return nil
+}
+
+// readsHolders reports whether the log has reads that return the holder of a lock. If so, it makes the lock a key whose
+// value is its holder.
+func (t *table) readsHolders() bool {
+	rows := t.rowsOf("acquire release")
+	var read []string
+	for _, op := range t.having("get") {
+		for _, column := range t.free(op) {
+			if !isFull(t.rows, column) {
+				read = append(read, texts(op.rows, column)...)
+			}
+		}
+	}
+	holder := find(columnsOf(rows), "owner holder session token value "+processWords, func(c string) bool {
+		return isFull(rows, c) && (len(read) == 0 || overlap(texts(rows, c), read) > 0)
+	})
+	if holder == "" {
+		return false
+	}
+	holds := map[string]bool{}
+	for _, r := range rows {
+		held := r.text(find(r.leaves, keyWords, nil)) + "\n" + r.text(holder)
+		isRefused := slices.ContainsFunc(r.leaves, func(c string) bool { return strings.EqualFold(r.text(c), "false") })
+		if r.op.is("acquire") && holds[held] && !isRefused {
+			remark(&t.out.MayExcuse, "the holder acquires its lock again on line %d, which is taken to be impossible", r.line)
+		}
+		holds[held] = r.op.is("acquire") && (holds[held] || !isRefused)
+	}
+	for _, op := range t.having("acquire release") {
+		op.verb = map[string]string{"acquire": "put-if-absent", "release": "compare-and-delete"}[op.verb]
+		op.set("in", holder)
+	}
+	remark(&t.out.Notes, "A lock is checked as a key whose value is its holder, from %s.", holder)
+	return true
 }
 
 // wantsWeakerLevel reports whether the user has asked for another level than linearizable.

@@ -34,7 +34,7 @@ func statusRoleOf(column string) statusRole {
 		return noStatus
 	case named(column, "doubt indeterminate ambiguous timed"):
 		return doubtRole
-	case under(column, "error errors err exception exc errno errmsg fault failure"):
+	case under(column, "error errors err exception exc errno errmsg fault failure thrown threw raised caught"):
 		return errorRole
 	case named(column, "status sqlstate sqlcode outcome rc code http errorcode") || column == answerPrefix+"type":
 		return codeRole

@@ -19,10 +19,16 @@ const askingVerbs = "put-if-absent cas compare-and-delete replace exists contain
 // readStatuses sets the meaning of each row.
 func (t *table) readStatuses() error {
 	for _, op := range t.operations {
+		if op.is("skip") {
+			continue
+		}
 		t.findStatusColumns(op)
 		signals := map[*row]signal{}
 		for _, r := range op.rows {
 			signals[r] = t.signalOfRow(r)
+		}
+		if t.unexplained != nil {
+			return t.unexplained
 		}
 		shows := func(wanted ...signal) bool {
 			return slices.ContainsFunc(op.rows, func(r *row) bool { return slices.Contains(wanted, signals[r]) })
@@ -51,9 +57,13 @@ func (t *table) findStatusColumns(op *operation) {
 		signalsAnything := func(r *row) bool { return t.signalIn(r, column) != silent }
 		isAsked := under(column, requestWords) && !isResult(column)
 		// A number that is neither a code nor a yes or no is data, such as a length or an id.
+		if op.is("size") && slices.ContainsFunc(texts(op.rows, column), isNumber) && role != codeRole && role != errorRole &&
+			role != flagRole {
+			continue
+		}
 		isData := (role == replyRole || role == answerRole) && !t.isSyscall(column) && t.family != transactions &&
 			!slices.ContainsFunc(op.rows, func(r *row) bool { return looksLikeError(r.text(column)) }) &&
-			(op.is("enqueue push-front push-back append send size") || role == answerRole && op.is("poll dequeue list")) &&
+			(op.is("enqueue push-front push-back append send") || role == answerRole && op.is("poll dequeue list")) &&
 			all(texts(op.rows, column), isNumber) && !slices.Contains(texts(op.rows, column), "200")
 		if role != noStatus && !isAsked && !isData && !strings.Contains(column, ".*") &&
 			slices.ContainsFunc(op.rows, signalsAnything) {
@@ -114,6 +124,7 @@ func (t *table) writesNumbers() bool {
 func (t *table) signalOfRow(r *row) (strongest signal) {
 	var signals []signal
 	text := ""
+	isCode := false
 	for _, column := range r.op.columns["outcome"] {
 		s := t.signalIn(r, column)
 		// An unknown word beside a success, or one that most rows have, is another way to say OK.
@@ -125,6 +136,7 @@ func (t *table) signalOfRow(r *row) (strongest signal) {
 		if s > strongest {
 			strongest = s
 			text = r.text(column)
+			isCode = statusRoleOf(column) == codeRole || statusRoleOf(column) == errorRole
 		}
 	}
 	has := func(s signal) bool { return slices.Contains(signals, s) }
@@ -160,8 +172,14 @@ func (t *table) signalOfRow(r *row) (strongest signal) {
 		return ask(indefinite, failed)
 	case strongest == unfamiliar && (looksLikeError(text) || has(notOK)):
 		return ask(indefinite, failed, answer)
+	case strongest == unfamiliar && !isCode:
+		// It may be a result of any kind, so no list of readings is sure to have the right one.
+		t.unexplained = cmp.Or(t.unexplained, fmt.Errorf("it does not know what %s on line %d says about %s; list it "+
+			"in ok=, refused=, fail= or info=, or map its column with out=", text, r.line, r.op.name))
 	case strongest == unfamiliar:
 		return ask(indefinite, failed, answer, answered)
+	case strongest == no && r.op.is("rename"):
+		return ask(notFound, failed)
 	}
 	return strongest
 }
@@ -170,6 +188,14 @@ func (t *table) signalOfRow(r *row) (strongest signal) {
 func (t *table) signalOfSilence(r *row) signal {
 	if r.in("out") != "" {
 		return silent
+	}
+	// Other rows of this operation return a number, so this one has not simply succeeded.
+	if out := r.op.column("out"); r.op.is(countingVerbs+" acquire") && len(filling(r.op.rows, out)) > 0 && r.returned {
+		answer := map[bool]signal{true: no, false: notFound}[r.op.is("acquire")]
+		if r.text(out) != "" || r.cells[out] == history.Null {
+			return answer
+		}
+		return t.askMeaning(r, "", []signal{answer, indefinite, answered})
 	}
 	for _, column := range r.op.columns["outcome"] {
 		isStated := slices.ContainsFunc(r.op.rows, func(other *row) bool {
@@ -185,6 +211,11 @@ func (t *table) signalOfSilence(r *row) signal {
 		default:
 			return t.askMeaning(r, "", []signal{indefinite, no, answered})
 		}
+	}
+	if r.op.is(countingVerbs) && slices.ContainsFunc(r.leaves, func(c string) bool {
+		return isResult(c) && !r.shows(c) && (r.text(c) != "" || r.cells[c] == history.Null)
+	}) {
+		return t.askMeaning(r, "", []signal{notFound, answered})
 	}
 	if strings.Contains(r.op.name, " nx") || strings.Contains(r.op.name, " xx") {
 		return t.askMeaning(r, "", []signal{no, answered})
@@ -255,7 +286,7 @@ func (t *table) meaningOf(r *row, s signal, shows func(...signal) bool) string {
 	case !r.returned, s == indefinite:
 		return "info"
 	case op.isSkipped():
-		return "ok"
+		return map[bool]string{true: "ok", false: "fail"}[s <= yes || s == no]
 	case s == failed, s == conflict && !op.is("release"), inTransaction && op.is("commit") && s >= no && s != no:
 		return "fail"
 	case s <= yes && op.is("delete") && op.column("if") != "" && !isFull(op.rows, op.column("if")):
@@ -281,7 +312,7 @@ func (t *table) meaningOf(r *row, s signal, shows func(...signal) bool) string {
 		return map[bool]string{true: "missing", false: "ok"}[r.has(op.column("out")) || s == notFound]
 	case s == notFound && t.family == keyValues, s == no && op.is("exists delete "+countingVerbs) && r.in("if") == "":
 		return "missing"
-	case op.is("append") && t.family == keyValues && t.mentions("stored"): // memcached appends only to what exists
+	case op.is("append") && t.family == keyValues: // memcached appends only to what exists
 		return "missing"
 	case isConditional, op.is("release add remove"), inTransaction && op.is("insert update delete"):
 		return "refused"

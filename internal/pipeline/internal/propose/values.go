@@ -43,7 +43,7 @@ func (t *table) findValues() error {
 		}
 	}
 	for _, op := range t.having(storingVerbs) {
-		if !t.isSQL {
+		if !t.isSQL && op.column("in") == "" {
 			op.set("in", t.bestValue(op, read, func(c string) bool { return isFull(op.rows, c) && !isResult(c) }))
 		}
 		// A file or a node may be created without contents. Any value will do, if no read can return it.
@@ -61,6 +61,14 @@ func (t *table) findValues() error {
 	var written []string
 	for text := range t.written {
 		written = append(written, text)
+	}
+	slices.Sort(written)
+	// A cell such as "a b" may be several elements.
+	for _, text := range written {
+		pieces := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" ,;|", r) })
+		if len(pieces) > 1 && (overlap(pieces, read) > 0 && !slices.Contains(read, text) || t.family == sets) {
+			return fmt.Errorf("%s may be several values, but an operation can have only one; log a row for each", text)
+		}
 	}
 	for _, op := range t.having("put put-if-absent delete") {
 		t.findOldValue(op)
@@ -183,7 +191,7 @@ func (t *table) bestValue(op *operation, others []string, fits func(column strin
 
 // findOldValue notices a write that returns the value that it replaced, as the maps of Java do.
 func (t *table) findOldValue(op *operation) {
-	if t.family != keyValues || t.isSQL || op.column("if") != "" {
+	if t.family != keyValues || t.isSQL || t.has("compare-and-delete") || op.column("if") != "" {
 		return
 	}
 	for _, column := range t.free(op) {
@@ -212,16 +220,7 @@ func (t *table) findOutput(op *operation, written []string) {
 	if op.is("generate") {
 		column = cmp.Or(column, find(t.free(op), "id", func(c string) bool { return !named(c, notKeyWords) }))
 	}
-	if column == "" {
-		// These reads all found nothing, so any empty column will do.
-		for _, other := range t.operations {
-			for _, c := range slices.Concat(other.columns["out"], other.columns["in"], t.sample.Columns) {
-				if column == "" && len(filling(op.rows, c)) == 0 && c != statementInput {
-					column = c
-				}
-			}
-		}
-	}
+	column = cmp.Or(column, t.emptyColumn(op))
 	op.set("out", column)
 	returned := texts(op.rows, column)
 	sharesColumn := slices.ContainsFunc(t.operations, func(other *operation) bool {
@@ -236,6 +235,21 @@ func (t *table) findOutput(op *operation, written []string) {
 	if named(column, digestWords) {
 		remark(&t.out.Notes, "%s stands in for the value.", column)
 	}
+}
+
+// emptyColumn returns a column that no row of an operation fills, to serve as the output of reads that all found nothing.
+func (t *table) emptyColumn(op *operation) string {
+	var columns []string
+	for _, other := range t.operations {
+		columns = slices.Concat(columns, other.columns["out"], other.columns["in"])
+	}
+	results := slices.DeleteFunc(slices.Clone(t.sample.Columns), func(c string) bool { return !isResult(c) })
+	for _, column := range slices.Concat(results, columns, t.sample.Columns) {
+		if len(filling(op.rows, column)) == 0 && column != statementInput && !op.taken[column] {
+			return column
+		}
+	}
+	return ""
 }
 
 // findAmountAndCount finds what an increment added, and the count that it returned.
@@ -316,6 +330,12 @@ func (t *table) findOtherValues(op *operation) error {
 			lists = []string{find(lists, keyWords, nil), find(lists, valueWords, nil)}
 		}
 		op.set("out", slices.DeleteFunc(lists, func(c string) bool { return c == "" })...)
+		for _, column := range op.rows[0].leaves {
+			isEmpty := func(r *row) bool { return r.text(column) == "[]" || r.text(column) == "" }
+			if op.column("out") == "" && op.rows[0].isList(column) && all(op.rows, isEmpty) {
+				op.set("out", column)
+			}
+		}
 		if op.column("prefix") == "" || op.column("out") == "" ||
 			slices.ContainsFunc(t.operations, func(other *operation) bool { return len(other.columns["key"]) > 1 }) {
 			return fmt.Errorf("it cannot tell which keys %s asked for, and which it found; name the columns with %s "+
@@ -339,10 +359,13 @@ func (t *table) findPaths(op *operation) error {
 	op.set("in", path)
 	switch {
 	case op.is("rename"):
-		op.set("in", path, find(t.free(op), targetWords, func(c string) bool { return isFull(op.rows, c) }))
+		op.set("in", path, find(t.free(op), targetWords+" "+requestWords, func(c string) bool {
+			return isFull(op.rows, c) && strings.Contains(op.rows[0].text(c), "/")
+		}))
 	case op.is("list"):
 		lists := slices.DeleteFunc(t.free(op), func(c string) bool { return !strings.Contains(c, ".*") })
-		op.set("out", cmp.Or(find(lists, "name path suffix", nil), strings.Join(lists, "+")))
+		op.set("out", cmp.Or(find(lists, "name path suffix", nil), strings.Join(lists, "+"),
+			t.emptyColumn(op)))
 		// The model would take a whole path for a name.
 		if slices.ContainsFunc(texts(op.rows, op.column("out")), func(s string) bool { return strings.Contains(s, "/") }) {
 			path = ""
@@ -379,7 +402,7 @@ func (t *table) findPositions(op *operation) error {
 	if position != "" {
 		op.set("out", position, value)
 	}
-	op.set("in", find(t.free(op), positionWords+" from start", func(c string) bool {
+	op.set("in", find(t.free(op), positionWords+" from start seek", func(c string) bool {
 		return !isResult(c) && !strings.Contains(c, ".*") && !named(c, "next high end last committed")
 	}))
 	return nil

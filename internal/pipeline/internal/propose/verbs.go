@@ -37,7 +37,8 @@ var namesOfVerbs = [][2]string{
 	{"pop-front", "lpop blpop popfront pollfirst"}, {"pop-back", "rpop brpop popback polllast"},
 	{"sadd", "sadd addtoset setadd"}, {"srem", "srem setremove"}, {"contains", "sismember ismember"},
 	{"members", "smembers members"},
-	{"size", "llen scard xlen size length len qsize dbsize"},
+	{"size", "llen scard xlen size length len qsize count endoffset endoffsets getendoffset " +
+		"highwatermark latestoffset messagecount"},
 	{"exists", "exists exist hexists head stat containskey contains has access getfilestatus " +
 		"getfileinfo getattr"},
 	{"nack", "nack nak requeue reject abandon negativeacknowledge negativeack"},
@@ -177,7 +178,7 @@ func (t *table) groupRows() error {
 		} else if strings.Contains(op.name, "savepoint") || word == "set" && strings.Contains(op.name, " transaction") {
 			op.verb = "control"
 		}
-		if op.verb == "" {
+		if op.verb == "" && !t.skipIfOnlyReads(op) {
 			return fmt.Errorf("it does not know the operation %s on line %d; say what it is with %s", op.name,
 				first.line, inMap("op."+op.name, "NAME"))
 		}
@@ -192,6 +193,24 @@ func (t *table) groupRows() error {
 		}
 	}
 	return nil
+}
+
+// skipIfOnlyReads leaves out an operation that no model has, if its name says that it changes nothing. That can only
+// hide a violation. It reports whether it did so.
+func (t *table) skipIfOnlyReads(op *operation) bool {
+	name := op.rows[0].text(t.f)
+	onlyReads := func(word string) bool {
+		return word != "and" && word != "or" && slices.Contains([]string{"", "get", "list", "exists", "size", "peek"},
+			verbByName()[word])
+	}
+	if t.isSQL || !all(logtext.Words(name), onlyReads) || !logtext.HasWord(name, "get mget list scan describe count size "+
+		"stat stats info is has exists peek status read search find position committed ttl lrange lindex hgetall strlen") {
+		return false
+	}
+	op.verb = "skip"
+	remark(&t.out.MayHide, "no model checks what %s returns, as on line %d; to leave it out, add %s", op.name,
+		op.rows[0].line, inMap("skip", op.name))
+	return true
 }
 
 // groupBy returns an operation for each name that the rows have.
