@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
 )
 
 // repeat is the command that repeats the check of the first violation, or of
@@ -40,12 +41,7 @@ func keyArgument(label string) string {
 }
 
 // ShellWord quotes s for a shell where that is needed.
-func ShellWord(s string) string {
-	if s != "" && strings.Trim(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:=,@%+") == "" {
-		return s
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-}
+func ShellWord(s string) string { return phrase.ShellWord(s) }
 
 // pageCommand is the command that writes the page, named after a part.
 func (in *Input) pageCommand(p *spec.Part) string {

@@ -12,7 +12,6 @@ import (
 	"os"
 	"strings"
 
-	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
@@ -48,7 +47,7 @@ func withProposal(ctx context.Context, path string, o Options, cause error) erro
 		message += phrase.Printable(fmt.Sprintf("They are %s.", strings.Join(sample.Columns, ", "))) +
 			"\nPinyon cannot propose a command: " + phrase.Printable(err.Error()) + "."
 		if draft.Map != "" {
-			message += "\nIf you settle that, this mapping is a start: " + phrase.Printable(report.ShellWord(draft.Map))
+			message += "\nIf you settle that, this mapping is a start: " + phrase.Printable(phrase.ShellWord(draft.Map))
 		}
 		message += "\nSee `pinyon help formats`."
 	}

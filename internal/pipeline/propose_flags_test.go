@@ -129,7 +129,7 @@ func TestNoProposalLeavesOutWhatItCannotCheck(t *testing.T) {
 			"1,2,a,put,k,x,,1\n3,4,a,put,k,x,,2\n5,6,a,put,k,y,1,3\n",
 		"only a SELECT":                 "start,end,client,sql,result\n1,2,a,SELECT v FROM t WHERE id = 1 OR id = 2,5\n",
 		"what stuck means for put":      "start,end,client,op,key,value,stuck\n1,2,a,put,k,x,true\n3,4,a,put,k,y,false\n",
-		"what 2 on line 2 says":         "start,end,client,op,key,member,reply\n1,2,a,sadd,k,x,2\n",
+		"what 2 on line 2 says":         "start,end,client,op,key,value,reply\n1,2,a,sadd,k,x,2\n",
 		"may be several values":         "start,end,client,op,key,value\n1,2,a,rpush,k,x y\n3,4,a,lpop,k,x\n",
 		"no two columns hold the times": "ts,ret,client,op,key,value\n1800000000,2,a,write,k,x\n",
 		// With either reading of the error the file can be read, but only one passes.
@@ -199,15 +199,15 @@ func TestIncrementsWithOneColumn(t *testing.T) {
 }
 
 func TestAFieldCanBeRenamedOrDropped(t *testing.T) {
-	path := tableFile(t, `{"process":0,"f":"transfer","in":{"from":0,"to":1,"amt":1,"$x":2},"invoke":1,"return":2,`+
-		`"outcome":"ok"}`+"\n")
+	path := tableFile(t, `{"pinyon":"history","version":1}
+{"process":0,"f":"put","in":{"key":"k","val":"a","$x":2},"out":{"revision":2},"invoke":1,"return":2,"outcome":"ok"}
+`)
 	for mapping, want := range map[string]string{
-		"field.amt=amount":           `--map 'field.$x='`,
-		"field.amt=amount,field.$x=": "",
-		"field.amt=amount,field.y=":  "no input or output has a field of that name",
+		"field.val=value":           `--map 'field.$x='`,
+		"field.val=value,field.$x=": "",
+		"field.val=value,field.y=":  "no input or output has a field of that name",
 	} {
-		o := Options{Model: "bank"}
-		o.Init, _ = history.ParseValue(`{"0":5,"1":5}`)
+		o := Options{Model: "etcd"}
 		o.Parse.Map = mapping
 		if _, err := File(t.Context(), path, o); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
 			t.Errorf("with %s: got %v; want %q", mapping, err, want)

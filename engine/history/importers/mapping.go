@@ -70,7 +70,8 @@ Words, with alternatives separated by | and defaults in brackets:
     accepted a status or result that says yes, and counts as ok [none]
     refused  the same for no, as in refused=BUSY [none]
     missing  a status that says that the key is absent; counts as ok [none]
-    ok.x     ok for the operation x alone; likewise the five names after it
+    ok.x     ok for the operation x alone; likewise the five names after it.
+             Here Timeout* stands for every status that starts with Timeout
     skip     operations that are left out, such as skip=ping [none]
     committed the numbers with which a successful commit answers [none]
     start    [invoke, invocation, call, start, request]
@@ -115,6 +116,7 @@ type Mapping struct {
 	// onlyByOperation lists the names, such as out, that have columns only for single operations.
 	onlyByOperation []string
 	ownWords        map[ownStatus]string // the name, such as refused, under which each is listed
+	statusStarts    []ownStatus          // those of ownWords that end in *
 	_               struct{}
 }
 

@@ -32,6 +32,9 @@ func (m *Mapping) assignOwnWords(meaning, operation, value string) error {
 			return fmt.Errorf("%q already means %s", at.status, other)
 		}
 		m.ownWords[at] = meaning
+		if at.status != anyOtherStatus && strings.HasSuffix(at.status, anyOtherStatus) {
+			m.statusStarts = append(m.statusStarts, at)
+		}
 	}
 	m.derives = true
 	return nil
@@ -49,6 +52,11 @@ func (d *deriver) ownMeaning(row *tableRow, operation, status string) string {
 	isListed := func(name string) bool { return slices.Contains(d.m.words[name], status) }
 	if meaning != "" || status == "" || slices.ContainsFunc(wordsByOperation, isListed) {
 		return meaning
+	}
+	for _, start := range d.m.statusStarts {
+		if start.operation == operation && strings.HasPrefix(status, strings.TrimSuffix(start.status, anyOtherStatus)) {
+			return d.m.ownWords[start]
+		}
 	}
 	return d.m.ownWords[ownStatus{operation: operation, status: anyOtherStatus}]
 }

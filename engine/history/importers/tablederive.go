@@ -71,6 +71,7 @@ func (m *Mapping) completeDerived() {
 	}
 	if m.ownWords != nil && m.columns["f"] != nil {
 		standIn("outcome", m.columns["f"])
+		standIn("out", m.columns["f"])
 	}
 	// Paired rows are operations, and no longer events.
 	if m.columns["pair"] != nil && m.columns["type"] != nil {

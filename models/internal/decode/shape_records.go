@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/history/suggest"
 	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
+	"pinyon/internal/phrase"
 )
 
 // Field is one named part of a record or a tuple.
@@ -225,7 +226,9 @@ func unknownField(name string, known []string) *mismatch {
 	if meant == "" {
 		meant = "NAME"
 	}
+	field := "field." + strings.NewReplacer(`\`, `\\`, ",", `\,`, "=", `\=`).Replace(name) + "="
 	return &mismatch{problem: fmt.Sprintf("has the unknown field %q. If that is another name for one of %s, add "+
-		"--map %q; only if it cannot change what the operation did or returned, drop it with --map %q",
-		name, strings.Join(known, ", "), "field."+name+"="+meant, "field."+name+"=")}
+		"--map %s; only if it cannot change what the operation did or returned, drop it with --map %s",
+		name, strings.Join(known, ", "),
+		phrase.Printable(phrase.ShellWord(field+meant)), phrase.Printable(phrase.ShellWord(field)))}
 }

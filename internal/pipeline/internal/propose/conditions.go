@@ -120,7 +120,7 @@ func (t *table) resolveConditions() error {
 		return nil
 	}
 	isWritten := func(text string) bool { return t.written[text] }
-	if !namesVersions && slices.ContainsFunc(expected, isWritten) || t.valuesAreVersions() {
+	if !namesVersions && (slices.ContainsFunc(expected, isWritten) || t.has(countingVerbs)) || t.valuesAreVersions() {
 		return nil
 	}
 	for _, op := range t.checked() {

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/internal/logtext"
+	"pinyon/internal/phrase"
 )
 
 // family is a group of models whose operations have the same cells.
@@ -321,7 +321,7 @@ func (t *table) chooseInitialRows() error {
 		return nil
 	}
 	rows, _ := history.Object(initial...)
-	yes := "yes (--init " + report.ShellWord(rows.Text()) + ")"
+	yes := "yes (--init " + phrase.ShellWord(rows.Text()) + ")"
 	if isCertain || t.choose("Did the store hold data before the log began?", yes, "no") == 0 {
 		t.out.Init = rows.Text()
 		remark(&t.out.Notes, "The log uses rows that it has not written, so --init has the values that it reads first.")

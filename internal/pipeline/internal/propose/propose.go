@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"pinyon/consistency/report"
 	"pinyon/engine/history/importers"
 	"pinyon/internal/phrase"
 )
@@ -191,7 +190,7 @@ var escape = strings.NewReplacer(`\`, `\\`, ",", `\,`, "|", `\|`, "+", `\+`, "="
 
 // inMap returns advice to add an assignment to the mapping, quoted so that a shell expands nothing.
 func inMap(name, value string) string {
-	return report.ShellWord(assignment(name, "", []string{value})) + " in --map"
+	return phrase.ShellWord(assignment(name, "", []string{value})) + " in --map"
 }
 
 // remark adds a sentence to one of the lists of the draft.
@@ -209,7 +208,7 @@ func (d Draft) Advice(path string) string {
 		{"--ignore", strings.Join(d.Ignore, ",")}, {"--clock-error", d.ClockError}, {"--map", d.Map},
 	} {
 		if flag[1] != "" {
-			words = append(words, flag[0], report.ShellWord(flag[1]))
+			words = append(words, flag[0], phrase.ShellWord(flag[1]))
 		}
 	}
 	if d.Async {
@@ -218,7 +217,7 @@ func (d Draft) Advice(path string) string {
 	if strings.HasPrefix(path, "-") {
 		path = "./" + path
 	}
-	text := "  " + phrase.Printable(strings.Join(append(words, report.ShellWord(path)), " ")) +
+	text := "  " + phrase.Printable(strings.Join(append(words, phrase.ShellWord(path)), " ")) +
 		"\n\nThe flags are a guess from the names and the cells, and a wrong guess gives a wrong verdict.\n" +
 		"Before you trust one, or use them for another file, add --dry-run to see what each row is taken to mean."
 	notes := slices.Clone(d.Notes)

@@ -6,10 +6,12 @@ package propose
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/logtext"
 )
 
 // askingVerbs are those to which a store answers yes or no.
@@ -55,7 +57,7 @@ func (t *table) findStatusColumns(op *operation) {
 	for _, column := range t.free(op) {
 		role := statusRoleOf(column)
 		signalsAnything := func(r *row) bool { return t.signalIn(r, column) != silent }
-		isAsked := under(column, requestWords) && !isResult(column)
+		isAsked := under(column, requestWords+" "+conditionWords) && strings.Contains(column, ".") && !isResult(column)
 		// A number that is neither a code nor a yes or no is data, such as a length or an id.
 		if op.is("size") && slices.ContainsFunc(texts(op.rows, column), isNumber) && role != codeRole && role != errorRole &&
 			role != flagRole {
@@ -87,7 +89,7 @@ func (t *table) signalIn(r *row, column string) signal {
 	text := r.text(column)
 	role := statusRoleOf(column)
 	switch {
-	case !r.has(column):
+	case !r.has(column), !slices.Contains(r.leaves, column) && column != r.op.column("out"):
 		return silent
 	case column == r.op.column("out") && r.op.is("acquire") && text == "0":
 		return no
@@ -119,6 +121,10 @@ func (t *table) writesNumbers() bool {
 	}
 	return false
 }
+
+// answerHints are words of which an error is likely to have one if it is really an answer about the key.
+const answerHints = "no not non missing absent exist exists found empty held owner lock locked condition version " +
+	"expected wrong stale changed modified duplicate already key cas etag revision generation"
 
 // signalOfRow combines the signals of a row. The one that says most counts.
 func (t *table) signalOfRow(r *row) (strongest signal) {
@@ -169,6 +175,8 @@ func (t *table) signalOfRow(r *row) (strongest signal) {
 	case strongest == notOK && r.op.is("get") && !looksLikeError(text):
 		return ask(notFound, indefinite)
 	case strongest == notOK:
+		return ask(indefinite, failed)
+	case strongest == unfamiliar && looksLikeError(text) && len(logtext.Words(text)) > 2 && !logtext.HasWord(text, answerHints):
 		return ask(indefinite, failed)
 	case strongest == unfamiliar && (looksLikeError(text) || has(notOK)):
 		return ask(indefinite, failed, answer)
@@ -296,7 +304,8 @@ func (t *table) meaningOf(r *row, s signal, shows func(...signal) bool) string {
 	case s == yes && op.is("delete add remove insert update") && (t.family != keyValues || t.counts(r)):
 		return "accepted"
 	case s <= yes && op.is("delete") && t.family == keyValues:
-		if shows(no, notFound) || t.choose(fmt.Sprintf("Does %s succeed only if the key exists?", op.name),
+		mayBeBlind := strings.Join(logtext.Words(op.name), "") == "deleteobject" // as in S3
+		if shows(no, notFound) || !mayBeBlind && t.choose(fmt.Sprintf("Does %s succeed only if the key exists?", op.name),
 			"no", "yes (list its status in "+inMap("accepted."+op.name, "STATUS")+")") == 1 {
 			return "accepted"
 		}
@@ -304,6 +313,8 @@ func (t *table) meaningOf(r *row, s signal, shows func(...signal) bool) string {
 	case s == yes && op.is(readingVerbs) && r.in("out") == "" && t.family == keyValues:
 		remark(&t.out.MayExcuse, "the %s on line %d found something, but has no value", op.name, r.line)
 		return "ok"
+	case s <= no && op.is(readingVerbs) && op.column("out") == "":
+		return "missing"
 	case s <= yes, op.is("begin rollback control commit") && inTransaction:
 		return "ok"
 	case t.family == directories && (s == notFound || s == no && op.is("lookup unlink rename")):
@@ -360,8 +371,8 @@ func (t *table) add(list statusList, column string, rows []*row) (statusList, bo
 		next.columns = append(next.columns, column)
 	}
 	for _, r := range rows {
-		s := status{r.op, r.text(column)}
-		if column != "" && t.signalIn(r, column) == silent && column == r.op.column("out") {
+		s := status{r.op, t.shortened(r, column)}
+		if column != "" && t.signalIn(r, column) == silent {
 			s.text = "*"
 		}
 		switch earlier := next.meanings[s]; {
@@ -374,6 +385,30 @@ func (t *table) add(list statusList, column string, rows []*row) (statusList, bo
 		}
 	}
 	return next, true
+}
+
+// unfitForCommand matches what should not be in a command line: an address, which may have a password in it, and
+// characters that are not printed as they are.
+var unfitForCommand = regexp.MustCompile(`\S*://|\S*@|[^ -~]|::|##|\{"\$`)
+
+// shortened returns the status of a row, or a start of it followed by * if it is long or unfit for a command line.
+func (t *table) shortened(r *row, column string) string {
+	const longest = 60
+	text := r.text(column)
+	end := min(len(text), longest)
+	if at := unfitForCommand.FindStringIndex(text); at != nil {
+		end = min(end, at[0])
+	}
+	if end == len(text) {
+		return text
+	}
+	// The start must not also be that of a status that means something else.
+	for _, other := range r.op.rows {
+		if other.meaning != r.meaning && strings.HasPrefix(other.text(column), text[:end]) {
+			return text
+		}
+	}
+	return text[:end] + "*"
 }
 
 // listStatuses returns one list of statuses for the operations, if there is one.
@@ -452,7 +487,7 @@ func (t *table) assignStatusWords(list statusList) {
 		switch {
 		case s.text == "" && meaning == "ok", shared[s.text] == meaning && !isSecondOK:
 			continue
-		case s.text == "", s.text == "*", shared[s.text] != "", isAnswer, isSecondOK, mayBeData:
+		case s.text == "", strings.HasSuffix(s.text, "*"), shared[s.text] != "", isAnswer, isSecondOK, mayBeData:
 		case meaning == "ok", meaning == "fail", meaning == "info":
 			shared[s.text] = meaning
 			name = meaning

@@ -15,7 +15,7 @@ import (
 
 // Words in the names of columns, with the likeliest first.
 const (
-	valueWords = "value val v data body payload content contents message msg element item member entry input doc " +
+	valueWords = "value val v data body payload content contents message msg element item member members entry input doc " +
 		"document record text new set source"
 	digestWords   = "md5 sha sha1 sha256 checksum crc crc32 crc32c hash digest etag"
 	amountWords   = "amount delta by increment incr inc step"
@@ -159,7 +159,7 @@ func (t *table) bestValue(op *operation, others []string, fits func(column strin
 		case isSetting && !named(column, "value val data body payload"):
 			continue
 		case named(column, noiseWords+" "+sizeWords+" "+versionWords+" "+positionWords+" "+ttlWords+" "+settingWords+
-			" id handle tag "+timeWords) && !named(column, "value val data body payload") ||
+			" id handle tag "+timeWords) && !named(column, "value val data body payload member") ||
 			named(column, sizeWords+" type encoding"):
 			continue
 		case named(column, valueWords):
@@ -220,7 +220,9 @@ func (t *table) findOutput(op *operation, written []string) {
 	if op.is("generate") {
 		column = cmp.Or(column, find(t.free(op), "id", func(c string) bool { return !named(c, notKeyWords) }))
 	}
-	column = cmp.Or(column, t.emptyColumn(op))
+	if op.is("members poll") {
+		column = cmp.Or(column, emptyList(op))
+	}
 	op.set("out", column)
 	returned := texts(op.rows, column)
 	sharesColumn := slices.ContainsFunc(t.operations, func(other *operation) bool {
@@ -237,16 +239,11 @@ func (t *table) findOutput(op *operation, written []string) {
 	}
 }
 
-// emptyColumn returns a column that no row of an operation fills, to serve as the output of reads that all found nothing.
-func (t *table) emptyColumn(op *operation) string {
-	var columns []string
-	for _, other := range t.operations {
-		columns = slices.Concat(columns, other.columns["out"], other.columns["in"])
-	}
-	results := slices.DeleteFunc(slices.Clone(t.sample.Columns), func(c string) bool { return !isResult(c) })
-	for _, column := range slices.Concat(results, columns, t.sample.Columns) {
-		if len(filling(op.rows, column)) == 0 && column != statementInput && !op.taken[column] {
-			return column
+// emptyList returns a column in which some row of an operation has an empty list, or "".
+func emptyList(op *operation) string {
+	for _, r := range op.rows {
+		if at := slices.IndexFunc(r.leaves, func(c string) bool { return r.text(c) == "[]" && !under(c, requestWords) }); at >= 0 {
+			return r.leaves[at]
 		}
 	}
 	return ""
@@ -330,11 +327,8 @@ func (t *table) findOtherValues(op *operation) error {
 			lists = []string{find(lists, keyWords, nil), find(lists, valueWords, nil)}
 		}
 		op.set("out", slices.DeleteFunc(lists, func(c string) bool { return c == "" })...)
-		for _, column := range op.rows[0].leaves {
-			isEmpty := func(r *row) bool { return r.text(column) == "[]" || r.text(column) == "" }
-			if op.column("out") == "" && op.rows[0].isList(column) && all(op.rows, isEmpty) {
-				op.set("out", column)
-			}
+		if op.column("out") == "" {
+			op.set("out", emptyList(op))
 		}
 		if op.column("prefix") == "" || op.column("out") == "" ||
 			slices.ContainsFunc(t.operations, func(other *operation) bool { return len(other.columns["key"]) > 1 }) {
@@ -365,13 +359,13 @@ func (t *table) findPaths(op *operation) error {
 	case op.is("list"):
 		lists := slices.DeleteFunc(t.free(op), func(c string) bool { return !strings.Contains(c, ".*") })
 		op.set("out", cmp.Or(find(lists, "name path suffix", nil), strings.Join(lists, "+"),
-			t.emptyColumn(op)))
+			emptyList(op)))
 		// The model would take a whole path for a name.
 		if slices.ContainsFunc(texts(op.rows, op.column("out")), func(s string) bool { return strings.Contains(s, "/") }) {
 			path = ""
 		}
 	}
-	if path == "" || op.is("rename") && len(op.columns["in"]) < 2 || op.is("list") && op.column("out") == "" {
+	if path == "" || op.is("rename") && len(op.columns["in"]) < 2 {
 		return fmt.Errorf("it cannot tell which columns hold the paths of %s; name them with %s", op.name,
 			inMap("in."+op.name, "COLUMN"))
 	}
