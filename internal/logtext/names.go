@@ -6,10 +6,12 @@ import (
 	"unicode"
 )
 
+var etagAsOneWord = strings.NewReplacer("ETag", "Etag", "eTag", "etag")
+
 // Words splits a name such as "request.ConditionExpression" or "if_none_match" into words, in lower case.
 func Words(name string) []string {
 	var spaced strings.Builder
-	letters := []rune(strings.ReplaceAll(name, "ETag", "Etag"))
+	letters := []rune(etagAsOneWord.Replace(name))
 	for i, letter := range letters {
 		// A capital starts a word after a small letter, and also at the end of an acronym, as in HTTPStatus.
 		endsAcronym := i+1 < len(letters) && unicode.IsLower(letters[i+1])

@@ -52,6 +52,8 @@ Columns:
     receipt  the name of a delivery, by which an ack refers to its element
     pair     with type: what a request shares with its response. The two are
              then one row, in which answer.c is the response's column c
+    steps    a JSON list with the statements of a transaction; each is then a
+             row, in which LIST.c is its field c
     in.x     in for the operation x alone; likewise out, key, process, outcome,
              if, version, prefix and receipt
     f.x      the options of x, which are added to its name: with f.set=args.2,
@@ -220,7 +222,8 @@ func (m *Mapping) assign(name, value string) error {
 			return m.assignWords(name, value)
 		}
 		known := append(slices.Clone(mappingColumns), "ok", "fail", "info", "accepted", "refused", "committed",
-			"missing", "statement", "if", "if-absent", "version", "values", "prefix", "receipt", "pair", "skip",
+			"missing", "statement", "if", "if-absent", "version", "values", "prefix", "receipt", "pair", "steps",
+			"skip",
 			"start", "end", "nil", "unit", "autocommit", "keys", "op.NAME", "hint.NAME")
 		return fmt.Errorf("unknown name %q%s", name, likely(name, known, "the names are "))
 	}

@@ -36,7 +36,9 @@ func (m *Mapping) assignDerived(name, value string) bool {
 		}
 		m.byOperation[name] = false
 	case name == "outcome" && len(cutEscaped(value, '+')) > 1:
-	case !slices.Contains([]string{"statement", "if", "if-absent", "version", "prefix", "receipt", "pair"}, name):
+	case !slices.Contains([]string{
+		"statement", "if", "if-absent", "version", "prefix", "receipt", "pair", "steps",
+	}, name):
 		return false
 	}
 	m.derives = true

@@ -1,10 +1,12 @@
 package importers
 
 // Some logs have one row for a request and another for its response. With pair= in the mapping, this file joins the two
-// into one row, so that everything else in the mapping works as it does for one row per operation.
+// into one row, so that everything else in the mapping works as it does for one row per operation. Other logs have
+// one row for a whole transaction, which steps= splits into one row for each statement.
 
 import (
 	"slices"
+	"strings"
 
 	"pinyon/engine/history"
 )
@@ -12,8 +14,11 @@ import (
 // answerPrefix starts the path of a column of the response, as in answer.status.
 const answerPrefix = "answer"
 
-// rows calls visit with each row of the table, or with each request if the mapping has pair=.
+// rows calls visit with each row of the table, or with those that pair= or steps= make of them.
 func (r *tableReader) rows(visit func(*tableRow) error) error {
+	if r.m.columns["steps"] != nil {
+		return r.src.rows(r.checkNames, func(row *tableRow) error { return r.visitSteps(row, visit) })
+	}
 	if r.m.columns["pair"] == nil {
 		return r.src.rows(r.checkNames, visit)
 	}
@@ -56,4 +61,46 @@ func (c column) ofAnswer() (column, bool) {
 		return c, false
 	}
 	return column{text: c.text[len(answerPrefix)+1:], parts: c.parts[1:]}, true
+}
+
+// visitSteps calls visit with a begin, a row for each element of the list in steps=, and a commit. In those rows, the
+// field of the list holds one element. Only the commit has the status of the transaction.
+func (r *tableReader) visitSteps(row *tableRow, visit func(*tableRow) error) error {
+	list, err := r.get(row, "steps")
+	if err != nil {
+		return err
+	}
+	name := r.m.columns["steps"][0].text
+	steps, isList := list.v.Elems()
+	verb := r.m.columns["f"]
+	if !isList || row.table != nil || verb == nil || len(verb[0].parts) != 2 || verb[0].parts[0] != name {
+		return r.fail(list, "steps", "expected a JSON list of objects, with f= or statement= naming one of their fields")
+	}
+	control := func(statement string) history.Value {
+		v, _ := history.Object(history.Member{Key: history.String(verb[0].parts[1]), Value: history.String(statement)})
+		return v
+	}
+	var statuses []string
+	for role, columns := range r.m.columns {
+		for _, c := range columns {
+			if strings.HasPrefix(role, "outcome") && c.parts[0] != name {
+				statuses = append(statuses, c.parts[0])
+			}
+		}
+	}
+	for i, step := range slices.Concat([]history.Value{control("begin")}, steps, []history.Value{control("commit")}) {
+		one := &tableRow{src: row.src, line: row.line, at: row.at}
+		for _, field := range row.fields {
+			if field.key == name {
+				field.value = step
+			}
+			if i > len(steps) || !slices.Contains(statuses, field.key) {
+				one.fields = append(one.fields, field)
+			}
+		}
+		if err := visit(one); err != nil {
+			return err
+		}
+	}
+	return nil
 }

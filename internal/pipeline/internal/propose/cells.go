@@ -63,6 +63,11 @@ type operation struct {
 
 func newTable(sample *importers.Sample, given Given, answers []int) *table {
 	t := &table{sample: sample, given: given, answers: answers, taken: map[string]bool{}, written: map[string]bool{}}
+	if column, verb := findSteps(sample); column != "" {
+		sample = splitSteps(sample, column, verb)
+		t.sample = sample
+		t.assign("steps", column)
+	}
 	for i, cells := range sample.Rows {
 		r := &row{line: sample.Lines[i], cells: map[string]history.Value{}, returned: true}
 		for _, column := range sample.Columns {

@@ -21,6 +21,8 @@ import (
 const answerPrefix = "answer."
 
 const (
+	operationWords = "f fn func function op operation method command cmd action api verb call syscall statement stmt " +
+		"sql cql query rpc request"
 	callWords = "invoke invocation call start started request req begin send sent issue issued submit tx out " +
 		"outbound c2s"
 	answerWords = "return returned response resp res rsp reply end complete completed completion done finish " +
@@ -157,8 +159,7 @@ func (t *table) findOperationColumn() error {
 	best := 0
 	for _, column := range t.freeInAll() {
 		score := 2 * t.verbsIn(column)
-		if named(column, "f fn func function op operation method command cmd action api verb call syscall "+
-			"statement stmt sql cql query rpc request") {
+		if named(column, operationWords) {
 			score = 2*score + 1
 		}
 		if score > best && isFull(t.rows, column) && !isResult(column) {
@@ -260,11 +261,27 @@ func (t *table) findTimes() error {
 			"checked. If each row has one time, add %s", inMap("time", "COLUMN"))
 	case first == "":
 		return t.assignTimes("", ret, took)
-	case invoke == "" && t.choose(fmt.Sprintf("Is %s the time of the call or of the return?", first),
+	case invoke == "" && !t.isLoggedOnReturn(first, took) && t.choose(fmt.Sprintf("Is %s the time of the call or of the return?", first),
 		"the call ("+inMap("invoke", first)+")", "the return ("+inMap("return", first)+")") == 1:
 		return t.assignTimes("", first, took)
 	}
 	return t.assignTimes(first, "", took)
+}
+
+// isLoggedOnReturn reports whether the order of the rows shows that a column has the times of the calls: it is the order
+// of those times plus the latencies, and not that of the times alone.
+func (t *table) isLoggedOnReturn(column, took string) bool {
+	byTime := func(latencyCounts bool) func(a, b *row) int {
+		at := func(r *row) int64 {
+			start, _ := t.timeOf(r, column, t.unitByEvidence(column))
+			if latency, _ := t.timeOf(r, took, t.unitByEvidence(took)); latencyCounts {
+				return start + latency
+			}
+			return start
+		}
+		return func(a, b *row) int { return cmp.Compare(at(a), at(b)) }
+	}
+	return slices.IsSortedFunc(t.rows, byTime(true)) && !slices.IsSortedFunc(t.rows, byTime(false))
 }
 
 // assignTimes maps two of the three columns with their units, and sets the times of the rows.
@@ -402,11 +419,13 @@ func (t *table) findProcess() error {
 func (t *table) overlapIn(column string) int {
 	rows := filling(t.rows, column)
 	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Compare(a.start, b.start) })
+	lastLine := map[history.Value]int{} // the statements of a transaction may share a line and its times
 	busyUntil := map[history.Value]int64{}
 	for _, r := range rows {
-		if end, isKnown := busyUntil[r.cells[column]]; isKnown && r.start < end {
+		if end, isKnown := busyUntil[r.cells[column]]; isKnown && r.start < end && r.line != lastLine[r.cells[column]] {
 			return r.line
 		}
+		lastLine[r.cells[column]] = r.line
 		// A client may go on without waiting for a call that times out.
 		timedOut := slices.ContainsFunc(r.leaves, func(c string) bool { return isIndefinite(r.text(c)) })
 		if r.returned && !timedOut {

@@ -110,6 +110,9 @@ func (t *table) isHarmless(op *operation, column string) bool {
 		return !logtext.HasWord(own[0], "not ne gt lt greater less")
 	case logtext.MayHoldCondition(column) && !isResult(column), holdsValues && !isEverywhere:
 		return false
+	// Whatever its name, a yes or no that changes from row to row may be an answer.
+	case isFlag && !isConstant && !named(column, redeliveryWords+" retry created leader"):
+		return false
 	case statusRoleOf(column) == remarkRole, op.is("begin commit rollback control") && t.family == transactions:
 		return true
 	case named(column, "priority pri delay"):
@@ -352,7 +355,12 @@ func (t *table) checkLengths(op *operation, column string) {
 		}
 		var length int
 		isAnswered := r.meaning == "ok" && !looksLikeError(r.text(column))
-		if _, err := fmt.Sscan(r.value(column), &length); isAnswered && (err != nil || length < least || length > most) {
+		_, err := fmt.Sscan(r.value(column), &length)
+		if word := history.WordOfText(r.text(column)); strings.Contains(op.name, "empty") {
+			err = nil
+			length = map[bool]int{true: 0, false: max(most, 1)}[word == history.WordYes]
+		}
+		if isAnswered && (err != nil || length < least || length > most) {
 			remark(&t.out.MayHide, "the length on line %d does not follow from the other rows, and is not checked", r.line)
 			return
 		}

@@ -370,6 +370,10 @@ func (t *table) chooseIsolationLevel() {
 			}
 		}
 	}
+	if t.given.Level == "" && t.out.Level == "serializable" && t.choose("Must transactions take effect in real-time order?",
+		"no (--level serializable)", "yes (--level strict-serializable)") == 1 {
+		t.out.Level = "strict-serializable"
+	}
 	if t.given.Level == "" {
 		remark(&t.out.Notes, "Set --level to what the database promises; `pinyon levels` lists the levels.")
 	}

@@ -36,7 +36,7 @@ func statusRoleOf(column string) statusRole {
 		return doubtRole
 	case under(column, "error errors err exception exc errno errmsg fault failure thrown threw raised caught"):
 		return errorRole
-	case named(column, "status sqlstate sqlcode outcome rc code http errorcode") || column == answerPrefix+"type":
+	case named(column, "status sqlstate sqlcode outcome rc code http errorcode finish") || column == answerPrefix+"type":
 		return codeRole
 	case named(column, "ok success successful acknowledged"):
 		return flagRole
@@ -116,7 +116,8 @@ func signalOf(text string, role statusRole) signal {
 	}
 	isFlag := word == history.WordYes || word == history.WordNo
 	switch {
-	case role == remarkRole && (word == history.WordOther || isFlag) && !errorText.MatchString(text):
+	// Only prose is a mere remark. A single word may be the answer.
+	case role == remarkRole && word == history.WordOther && strings.Contains(text, " ") && !errorText.MatchString(text):
 		return silent
 	case role == doubtRole:
 		return map[bool]signal{true: indefinite, false: silent}[word != history.WordNo]
@@ -140,6 +141,10 @@ func signalOf(text string, role statusRole) signal {
 	case word == history.WordOther && role != errorRole && (verbOf(text) == "begin" || text == "SET" ||
 		logtext.HasWord(text, "savepoint")):
 		return answered // PostgreSQL repeats the statement
+	}
+	// If a lease or a bucket is missing, that says nothing about the key.
+	if word == history.WordNotFound && logtext.HasWord(text, "lease bucket container session table collection queue topic") {
+		return failed
 	}
 	return map[history.Word]signal{
 		history.WordOther: unfamiliar, history.WordSuccess: answered, history.WordRefusal: refusal,

@@ -59,6 +59,14 @@ func (t *table) findStatusColumns(op *operation) {
 		signalsAnything := func(r *row) bool { return t.signalIn(r, column) != silent }
 		isAsked := under(column, requestWords+" "+conditionWords) && strings.Contains(column, ".") && !isResult(column)
 		// A number that is neither a code nor a yes or no is data, such as a length or an id.
+		// Such a column numbers the rows, or says the same in each.
+		if count := len(texts(t.rows, column)); isFull(t.rows, column) && len(t.rows) > 2 &&
+			(role == answerRole && count == len(t.rows) || role == remarkRole && count == 1) {
+			continue
+		}
+		if op.is("size") && role == replyRole && slices.ContainsFunc(texts(op.rows, column), isYesOrNo) {
+			continue
+		}
 		if op.is("size") && slices.ContainsFunc(texts(op.rows, column), isNumber) && role != codeRole && role != errorRole &&
 			role != flagRole {
 			continue

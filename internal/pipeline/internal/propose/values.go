@@ -16,7 +16,7 @@ import (
 // Words in the names of columns, with the likeliest first.
 const (
 	valueWords = "value val v data body payload content contents message msg element item member members entry input doc " +
-		"document record text new set source"
+		"document record text new set source put"
 	digestWords   = "md5 sha sha1 sha256 checksum crc crc32 crc32c hash digest etag"
 	amountWords   = "amount delta by increment incr inc step"
 	positionWords = "offset seq sequence position pos lsn seqno revision entryid"
@@ -178,7 +178,10 @@ func (t *table) bestValue(op *operation, others []string, fits func(column strin
 			score += 20
 		}
 		// A word such as OK or VALUE is more likely to be the status beside the value.
-		if all(own, func(text string) bool { return !isNumber(text) && guessWord(text) != history.WordOther }) {
+		isStatus := func(text string) bool {
+			return len(text) > 1 && !isNumber(text) && guessWord(text) != history.WordOther
+		}
+		if all(own, isStatus) {
 			score -= map[bool]int{true: 5, false: 12}[isShared]
 		}
 		if score > bestScore {

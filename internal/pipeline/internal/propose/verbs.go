@@ -36,9 +36,9 @@ var namesOfVerbs = [][2]string{
 	{"push-front", "lpush pushfront addfirst offerfirst"}, {"push-back", "rpush pushback addlast offerlast"},
 	{"pop-front", "lpop blpop popfront pollfirst"}, {"pop-back", "rpop brpop popback polllast"},
 	{"sadd", "sadd addtoset setadd"}, {"srem", "srem setremove"}, {"contains", "sismember ismember"},
-	{"members", "smembers members"},
+	{"members", "smembers members toarray elements"},
 	{"size", "llen scard xlen size length len qsize count endoffset endoffsets getendoffset " +
-		"highwatermark latestoffset messagecount"},
+		"highwatermark latestoffset messagecount isempty"},
 	{"exists", "exists exist hexists head stat containskey contains has access getfilestatus " +
 		"getfileinfo getattr"},
 	{"nack", "nack nak requeue reject abandon negativeacknowledge negativeack"},
