@@ -1,7 +1,7 @@
 package logtext
 
-// This file has the statements on several rows: an INSERT with several tuples, and a SELECT of a whole table or of a list
-// of keys. Each stands for one statement on each of its rows, all in one transaction.
+// This file has the statements on several rows: an INSERT with several tuples, and a SELECT of a whole table or of a
+// list of keys. Each stands for one statement on each of its rows, all in one transaction.
 
 import (
 	"cmp"
@@ -65,8 +65,8 @@ type RowRead struct {
 	Value history.Value
 }
 
-// RowsRead returns what the SELECT s, which returned the result, says about each key. A SELECT of a whole table also says
-// that the other keys of the log are absent.
+// RowsRead returns what the SELECT s, which returned the result, says about each key. A SELECT of a whole table also
+// says that the other keys of the log are absent.
 func (schema Schema) RowsRead(s Statement, result history.Value) ([]RowRead, error) {
 	table := schema[s.Table]
 	key, value := s.Columns[0], s.Columns[1]
@@ -87,7 +87,8 @@ func (schema Schema) RowsRead(s Statement, result history.Value) ([]RowRead, err
 		if len(cells) == 2 && strings.EqualFold(cells[0].Name, value) {
 			slices.Reverse(cells)
 		}
-		if !IsContainer(row.Value) || len(cells) != 2 || cells[0].Name != "0" && !strings.EqualFold(cells[0].Name, key) {
+		if !IsContainer(row.Value) || len(cells) != 2 || cells[0].Name != "0" &&
+			!strings.EqualFold(cells[0].Name, key) {
 			return nil, fmt.Errorf("its result must be a list of rows, each with %s and %s", key, value)
 		}
 		name, isText := cells[0].Value.Str()

@@ -47,7 +47,7 @@ var patterns = sync.OnceValue(func() map[string]*regexp.Regexp {
 	for name, pattern := range map[string]string{
 		"select": `^select (NAME(?: ?, ?NAME)*|\*) from (NAME)(?: with \([\w, ]+\))? where (TESTS)(?: limit 1)?` +
 			`( for update| for share| lock in share mode)?(?: nowait)?$`,
-		"update": `^update (NAME) set (NAME) ?= ?(?:(NAME) ?([+-]) ?(\d+)|(LITERAL)) where (TESTS)(?: if (TESTS))?` +
+		"update": `^update (NAME) set (NAME) ?= ?(?:(NAME) ?([+-]) ?(-?\d+)|(LITERAL)) where (TESTS)(?: if (TESTS))?` +
 			`( if exists)?$`,
 		"delete": `^delete from (NAME) where (TESTS)(?: if (TESTS)| if exists)?$`,
 		"insert": `^(insert|upsert|replace)( ignore| or ignore| or replace| or update)? into (NAME) ?\(([^)]*)\) ?` +
@@ -69,7 +69,8 @@ var patterns = sync.OnceValue(func() map[string]*regexp.Regexp {
 	return compiled
 })
 
-var errNotSimple = errors.New("only a SELECT, INSERT, UPDATE or DELETE of one column is understood, with literals and " +
+var errNotSimple = errors.New("only a SELECT, INSERT, UPDATE or DELETE of one column is understood, with literals " +
+	"and " +
 	"a WHERE of equalities; log the verb, the key and the value of other statements in separate columns")
 
 // ParseStatement splits a statement. parameters are the values of its placeholders, such as ?, $1 and :id.
@@ -168,7 +169,7 @@ func parseSQL(text string) (Statement, error) {
 		case m[3] == "":
 		case plain(m[3]) == column:
 			s.Verb = "add"
-			s.Assigned[column] = strings.TrimPrefix(m[4], "+") + m[5]
+			s.Assigned[column] = strings.TrimPrefix(strings.TrimPrefix(m[4], "+")+m[5], "--")
 		default:
 			return s, errNotSimple
 		}

@@ -72,7 +72,8 @@ func chooseDraft(ctx context.Context, path string, o Options, sample *importers.
 		return propose.Draft{}, err
 	}
 	if len(drafts)*sample.Total > maxRowsToCompare && len(drafts) > 1 {
-		return drafts[0], fmt.Errorf("the file is too large to compare its readings. %s", drafts[0].Difference(drafts[1]))
+		return drafts[0], fmt.Errorf("the file is too large to compare its readings. %s",
+			drafts[0].Difference(drafts[1]))
 	}
 	var chosen *propose.Draft
 	var verdict spec.Kind
@@ -128,7 +129,8 @@ func adoptOptions(draft *propose.Draft, o Options) Options {
 		draft.Init = o.Init.Text()
 	}
 	trial := Options{
-		Model: draft.Model, Level: draft.Level, MaxStaleness: o.MaxStaleness, Ignore: o.Ignore, ClockError: o.ClockError,
+		Model: draft.Model, Level: draft.Level, MaxStaleness: o.MaxStaleness, Ignore: o.Ignore,
+		ClockError:  o.ClockError,
 		InitUnknown: draft.Init == "unknown", NoAdvice: true,
 	}
 	trial.Init, _ = history.ParseValue(draft.Init) // it stays Absent for "" and "unknown"

@@ -127,13 +127,16 @@ func TestNoProposalLeavesOutWhatItCannotCheck(t *testing.T) {
 		"condition": "start,end,client,op,key,value,condition\n1,2,a,put,k,x,size < 3\n",
 		"which write made the version": "start,end,client,op,key,value,expected_version,version\n" +
 			"1,2,a,put,k,x,,1\n3,4,a,put,k,x,,2\n5,6,a,put,k,y,1,3\n",
-		"only a SELECT":                 "start,end,client,sql,result\n1,2,a,SELECT v FROM t WHERE id = 1 OR id = 2,5\n",
-		"what stuck means for put":      "start,end,client,op,key,value,stuck\n1,2,a,put,k,x,true\n3,4,a,put,k,y,false\n",
+		"only a SELECT": "start,end,client,sql,result\n1,2,a,SELECT v FROM t WHERE id = 1 OR id = " +
+			"2,5\n",
+		"what stuck means for " +
+			"put": "start,end,client,op,key,value,stuck\n1,2,a,put,k,x,true\n3,4,a,put,k,y,false\n",
 		"what 2 on line 2 says":         "start,end,client,op,key,value,reply\n1,2,a,sadd,k,x,2\n",
 		"may be several values":         "start,end,client,op,key,value\n1,2,a,rpush,k,x y\n3,4,a,lpop,k,x\n",
 		"no two columns hold the times": "ts,ret,client,op,key,value\n1800000000,2,a,write,k,x\n",
 		// With either reading of the error the file can be read, but only one passes.
-		"Either it may have taken effect (info.put=E42 in --map), or it had no effect": "start,end,client,op,key,value,error\n" +
+		"Either it may have taken effect (info.put=E42 in --map), or it had no " +
+			"effect": "start,end,client,op,key,value,error\n" +
 			"1,2,a,put,k,x,E42\n3,4,b,get,k,x,\n",
 		"version disagrees between the lines 2 and 3": "start,end,client,op,key,value,version\n" +
 			"1,2,a,put,k,x,7\n3,4,b,put,k,y,6\n",
@@ -209,7 +212,8 @@ func TestAFieldCanBeRenamedOrDropped(t *testing.T) {
 	} {
 		o := Options{Model: "etcd"}
 		o.Parse.Map = mapping
-		if _, err := File(t.Context(), path, o); (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+		if _, err := File(t.Context(), path, o); (err == nil) != (want == "") || err != nil &&
+			!strings.Contains(err.Error(), want) {
 			t.Errorf("with %s: got %v; want %q", mapping, err, want)
 		}
 	}
@@ -221,7 +225,8 @@ func TestAJepsenKeyFieldEarnsAWarning(t *testing.T) {
 	o := Options{Model: "register"}
 	o.Parse.Format = "jepsen-edn"
 	d, err := DryRun(t.Context(), path, o)
-	if text := strings.Join(append(d.Notices, d.Warnings...), "\n"); err != nil || !strings.Contains(text, "has the field :key") {
+	if text := strings.Join(append(d.Notices, d.Warnings...), "\n"); err != nil ||
+		!strings.Contains(text, "has the field :key") {
 		t.Errorf("got %v and\n%s", err, text)
 	}
 }

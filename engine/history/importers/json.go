@@ -107,7 +107,8 @@ func (s *source) parseField(text string) (history.Value, error) {
 	return v, err
 }
 
-var operatorField = lazyregexp.New(`"\$(set" *: *\{|(setOnInsert|inc|unset|push|addToSet|eq|exists|oid|date|number\w+|timestamp)")`)
+var operatorField = lazyregexp.New(`"\$(set" *: *\{|` +
+	`(setOnInsert|inc|unset|push|addToSet|eq|exists|oid|date|number\w+|timestamp)")`)
 
 // nextJSON parses the value at the current place and returns its text too.
 func nextJSON[V any](r *jsonRows, parse func(string) (V, error)) (V, string, error) {

@@ -149,8 +149,8 @@ func (d *deriver) translateExists(row *tableRow) error {
 	return nil
 }
 
-// translateGetAndAdd turns an addition that returns the old count into the model kv's, which returns the new one. If the
-// cells are no integers of a usual size, it leaves the row for the model to refuse.
+// translateGetAndAdd turns an addition that returns the old count into the model kv's, which returns the new one. If
+// the cells are no integers of a usual size, it leaves the row for the model to refuse.
 func (d *deriver) translateGetAndAdd(row *tableRow) {
 	in, _ := d.get(row, "in")
 	out, _ := d.get(row, "out")

@@ -1,7 +1,7 @@
 package importers
 
-// This file reads a table in logfmt, in which each line is a row of name=value pairs. The rest of the reader treats such
-// a row as it does a JSON object.
+// This file reads a table in logfmt, in which each line is a row of name=value pairs. The rest of the reader treats
+// such a row as it does a JSON object.
 
 import (
 	"slices"

@@ -42,7 +42,8 @@ func (r *tableReader) rows(visit func(*tableRow) error) error {
 			requests = append(requests, &row)
 			waiting[id.v] = &row
 		case waiting[id.v] == nil:
-			return r.fail(id, "pair", "no request awaits this response; if the row is a request, add its type to start=")
+			return r.fail(id, "pair", "no request awaits this response; if the row is a request, add its type to "+
+				"start=")
 		default:
 			waiting[id.v].answer = &row
 			delete(waiting, id.v)
@@ -74,7 +75,8 @@ func (r *tableReader) visitSteps(row *tableRow, visit func(*tableRow) error) err
 	steps, isList := list.v.Elems()
 	verb := r.m.columns["f"]
 	if !isList || row.table != nil || verb == nil || len(verb[0].parts) != 2 || verb[0].parts[0] != name {
-		return r.fail(list, "steps", "expected a JSON list of objects, with f= or statement= naming one of their fields")
+		return r.fail(list, "steps", "expected a JSON list of objects, with f= or statement= naming one of their "+
+			"fields")
 	}
 	control := func(statement string) history.Value {
 		v, _ := history.Object(history.Member{Key: history.String(verb[0].parts[1]), Value: history.String(statement)})

@@ -46,7 +46,8 @@ func (d *deriver) visitStatements(row *tableRow, visit func(*tableRow) error) er
 }
 
 // stepsOfRows returns the cells that differ between the statements on the single rows.
-func (d *deriver) stepsOfRows(row *tableRow, statement logtext.Statement, at cell) (steps []map[string]cell, err error) {
+func (d *deriver) stepsOfRows(row *tableRow, statement logtext.Statement, at cell) (steps []map[string]cell,
+	err error) {
 	out, _ := d.get(row, "out")
 	f := row.derived["f"]
 	for _, one := range statement.Each {

@@ -34,7 +34,8 @@ type WrittenFile struct {
 
 	Mapping       string   // the columns, as --map assigns them
 	UnusedColumns []string // the columns, or fields of JSON, that the mapping does not name
-	// UnusedFor has the columns that the mapping names only for some operations, with the other operations that fill them.
+	// UnusedFor has the columns that the mapping names only for some operations, with the other operations that fill
+	// them.
 	UnusedFor map[string][]string
 	// TimeUnit is the unit of the times, or 0 if they are no plain numbers. TimeForm then says what they are, such as
 	// "a date with a zone".

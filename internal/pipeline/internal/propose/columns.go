@@ -86,7 +86,8 @@ func (t *table) pairRows() error {
 func (t *table) findPairing(direction string) []string {
 	isFit := func(column string) bool { return column != direction && isFull(t.rows, column) }
 	process := find(t.freeInAll(), processWords, isFit)
-	for _, words := range []string{"correlation corr request req call op rid xid seq id tag opaque span", processWords} {
+	for _, words := range []string{"correlation corr request req call op rid xid seq id tag opaque span",
+		processWords} {
 		for _, word := range strings.Fields(words) {
 			for _, column := range t.freeInAll() {
 				if !named(column, word) || !isFit(column) || t.verbsIn(column) > 0 ||
@@ -261,15 +262,16 @@ func (t *table) findTimes() error {
 			"checked. If each row has one time, add %s", inMap("time", "COLUMN"))
 	case first == "":
 		return t.assignTimes("", ret, took)
-	case invoke == "" && !t.isLoggedOnReturn(first, took) && t.choose(fmt.Sprintf("Is %s the time of the call or of the return?", first),
-		"the call ("+inMap("invoke", first)+")", "the return ("+inMap("return", first)+")") == 1:
+	case invoke == "" && !t.isLoggedOnReturn(first, took) &&
+		t.choose(fmt.Sprintf("Is %s the time of the call or of the return?", first),
+			"the call ("+inMap("invoke", first)+")", "the return ("+inMap("return", first)+")") == 1:
 		return t.assignTimes("", first, took)
 	}
 	return t.assignTimes(first, "", took)
 }
 
-// isLoggedOnReturn reports whether the order of the rows shows that a column has the times of the calls: it is the order
-// of those times plus the latencies, and not that of the times alone.
+// isLoggedOnReturn reports whether the order of the rows shows that a column has the times of the calls: it is the
+// order of those times plus the latencies, and not that of the times alone.
 func (t *table) isLoggedOnReturn(column, took string) bool {
 	byTime := func(latencyCounts bool) func(a, b *row) int {
 		at := func(r *row) int64 {

@@ -30,7 +30,8 @@ func (t *table) findConditions() error {
 		}
 		candidates := slices.DeleteFunc(t.free(op), func(c string) bool {
 			// These parts of etcd's comparisons say only what is compared, and how.
-			isForm := under(c, conditionWords) && strings.Contains(c, ".") && named(c, "target result op operator") || t.repeatsKey(op, c)
+			isForm := under(c, conditionWords) && strings.Contains(c, ".") && named(c, "target result op operator") ||
+				t.repeatsKey(op, c)
 			return isResult(c) || isForm || named(c, "consistency serial term policy")
 		})
 		condition := ""
@@ -50,15 +51,18 @@ func (t *table) findConditions() error {
 		// Other names are conditions only in a request, or in an operation that must have one.
 		isAsked := func(column string) bool {
 			return op.is("cas compare-and-delete") || strings.Contains(column, ".") &&
-				(under(column, requestWords+" url uri path") || strings.HasPrefix(column, strings.TrimSuffix(t.f, "0"))) &&
+				(under(column, requestWords+" url uri path") ||
+					strings.HasPrefix(column, strings.TrimSuffix(t.f, "0"))) &&
 				!under(column, "item document doc body set")
 		}
-		condition = cmp.Or(condition, find(candidates, "old from prev previous last "+versionWords, func(c string) bool {
-			return isAsked(c) && !named(c, "new ts timestamp") && !(named(c, "index") && len(texts(t.rows, c)) == 1)
-		}), find(candidates, "prev previous last old "+versionWords, func(c string) bool {
+		condition = cmp.Or(condition, find(candidates, "old from prev previous last "+versionWords,
+			func(c string) bool {
+				return isAsked(c) && !named(c, "new ts timestamp") && !(named(c, "index") && len(texts(t.rows, c)) == 1)
+			}), find(candidates, "prev previous last old "+versionWords, func(c string) bool {
 			return t.namesEarlierVersion(op, c)
 		}))
-		if positions := slices.DeleteFunc(candidates, func(c string) bool { return !isPositional(c) }); condition == "" &&
+		if positions := slices.DeleteFunc(candidates,
+			func(c string) bool { return !isPositional(c) }); condition == "" &&
 			len(positions) > 0 && op.is("cas compare-and-delete replace delete") &&
 			len(positions) == map[bool]int{true: 2, false: 1}[op.is("cas replace")] {
 			condition = positions[0]
@@ -132,7 +136,8 @@ func (t *table) resolveConditions() error {
 				score += 2
 			}
 			if named(column, versionWords) && !named(column, "create created lock") && score > best &&
-				!op.is("delete compare-and-delete exists list") && (score > 1 || !named(column, "ts timestamp index seq")) {
+				!op.is("delete compare-and-delete exists list") &&
+				(score > 1 || !named(column, "ts timestamp index seq")) {
 				best = score
 				version = column
 			}
@@ -140,7 +145,8 @@ func (t *table) resolveConditions() error {
 		op.set("version", version)
 	}
 	if slices.ContainsFunc(t.operations, func(op *operation) bool { return op.column("version") != "" }) {
-		remark(&t.out.Notes, "%s is taken as the version that a write expects. It is checked through the value of that "+
+		remark(&t.out.Notes, "%s is taken as the version that a write expects. It is checked through the value of "+
+			"that "+
 			"version.", first.column("if"))
 		return nil
 	}

@@ -2,8 +2,9 @@
 // to the user, and never applied.
 //
 // It takes each row apart into simple cells (cells.go), and gives each cell a role: the operation, its times and its
-// client (columns.go, verbs.go, models.go), its key (keys.go), its condition (conditions.go), its values (values.go) and
-// its status (statuses.go, signals.go). Three rules keep a wrong guess from becoming a wrong verdict:
+// client (columns.go, verbs.go, models.go), its key (keys.go), its condition (conditions.go), its values (values.go)
+// and its status (signals.go, statuses.go, statuswords.go). Three rules keep a wrong guess from becoming a wrong
+// verdict:
 //
 //   - Every filled cell must have a role in its row, or be shown not to bear on the verdict (leftovers.go). Otherwise
 //     there is no draft.

@@ -81,9 +81,10 @@ func (t *table) keyOf(op *operation) (key []string) {
 	})
 	// If some operation has no arguments, then the first argument of the others is no key.
 	if slices.ContainsFunc(t.checked(), func(other *operation) bool {
-		return !other.is("begin commit rollback control list ack nack") && !slices.ContainsFunc(t.free(other), func(c string) bool {
-			return isPositional(c) && !isResult(c) || under(c, requestWords)
-		})
+		return !other.is("begin commit rollback control list ack nack") &&
+			!slices.ContainsFunc(t.free(other), func(c string) bool {
+				return isPositional(c) && !isResult(c) || under(c, requestWords)
+			})
 	}) {
 		position = -1
 	}
@@ -140,7 +141,8 @@ func (t *table) unnamedKey(candidates []string) string {
 	candidates = slices.DeleteFunc(slices.Clone(candidates), func(c string) bool {
 		words := texts(t.rows, c)
 		isOther := under(c, strings.Join([]string{
-			noiseWords, settingWords, consistencyWords, processWords, notKeyWords, valueWords, requestWords, "isolation",
+			noiseWords, settingWords, consistencyWords, processWords, notKeyWords, valueWords, requestWords,
+			"isolation",
 		}, " ")) || statusRoleOf(c) != noStatus
 		return isOther || isPositional(c) || !isFull(t.rows, c) || len(words) == len(t.rows) ||
 			slices.ContainsFunc(words, isNumber) || slices.ContainsFunc(words, isYesOrNo)

@@ -18,7 +18,8 @@ const (
 		"hostname server endpoint addr address ip port peer remote region zone az dc datacenter broker coordinator " +
 		"replica leader cluster gateway shard tablet vbucket level severity logger agent sdk driver service env " +
 		"attempt attempts retry retries charge ru capacity consumed lineno line latency duration elapsed took rtt " +
-		"timeout wait deadline term zxid raft activity redelivered redelivery watermark lag behind thread pid tid client " +
+		"timeout wait deadline term zxid raft activity redelivered redelivery watermark lag behind thread pid tid " +
+		"client " +
 		"conn connection worker user pod member mount"
 	sizeWords = "size bytes length len nbytes"
 	// settingWords name options that do not change what an operation does to one key.
@@ -42,8 +43,10 @@ func (t *table) accountForLeftovers() error {
 		t.checkVersions(op.column("version"))
 		for _, column := range t.free(op) {
 			if !t.isHarmless(op, column) {
-				return fmt.Errorf("it cannot tell what %s means for %s, as on line %d. If it is a condition, a value or "+
-					"an answer, map it with if=, in=, out= or outcome=", column, op.name, filling(op.rows, column)[0].line)
+				return fmt.Errorf("it cannot tell what %s means for %s, as on line %d. If it is a condition, a "+
+					"value or "+
+					"an answer, map it with if=, in=, out= or outcome=", column, op.name,
+					filling(op.rows, column)[0].line)
 			}
 			if !slices.Contains(unused, column) {
 				unused = append(unused, column)
@@ -90,14 +93,16 @@ func (t *table) isHarmless(op *operation, column string) bool {
 	case named(column, ttlWords) && !named(column, "id") && t.holdsTimes(column):
 		t.noteExpiry(op, column, "")
 		return true
-	case op.is("poll") && isPositional(column) && all(own, func(text string) bool { return text == "-" || text == "+" }):
+	case op.is("poll") && isPositional(column) && all(own,
+		func(text string) bool { return text == "-" || text == "+" }):
 		return true // Redis's bounds of a whole stream
 	case statusRoleOf(column) == doubtRole && isFlag:
 		return true
 	case under(column, conditionWords) && named(column, "target result op operator") &&
 		(op.column("if") != "" || op.options != nil):
 		return all(own, func(text string) bool {
-			return logtext.HasWord(text, "equal eq value mod version revision create") && !logtext.HasWord(text, "not") ||
+			return logtext.HasWord(text, "equal eq value mod version revision create") &&
+				!logtext.HasWord(text, "not") ||
 				strings.Trim(text, "=") == ""
 		})
 	case named(column, "op type") && op.is("cas put-if-absent") && len(own) == 1 && verbOf(own[0]) == "put":
@@ -292,7 +297,8 @@ func (t *table) checkVersions(column string) {
 			isOrdered := isNumber(version) && isNumber(otherVersion) && !named(column, digestWords+" cas")
 			goesBack := isOrdered && other.end < r.start &&
 				(len(version) < len(otherVersion) || len(version) == len(otherVersion) && version < otherVersion)
-			if goesBack || version == otherVersion && value != otherValue && !named(column, "create created term lock") {
+			if goesBack || version == otherVersion && value != otherValue &&
+				!named(column, "create created term lock") {
 				remark(&t.out.MayHide, "%s disagrees between the lines %d and %d, and only the values are checked",
 					ownName(column), other.line, r.line)
 				return
@@ -302,8 +308,8 @@ func (t *table) checkVersions(column string) {
 	}
 }
 
-// isOverwritten reports whether, of the earlier rows of a key, the writes that r may have seen were all overwritten before
-// r was called.
+// isOverwritten reports whether, of the earlier rows of a key, the writes that r may have seen were all overwritten
+// before r was called.
 func (t *table) isOverwritten(r *row, earlier []*row, mayHaveSeen func(write *row) bool) bool {
 	writes := where(earlier, func(w *row) bool { return w.op.is(storingVerbs) })
 	seen := where(writes, mayHaveSeen)
@@ -317,7 +323,10 @@ func (t *table) checkSizes(op *operation, column string) {
 	sizes := map[string]string{}
 	for _, r := range filling(op.rows, column) {
 		value, hasValue := r.storedValue()
-		writes := where(t.rows, func(w *row) bool { return r.op.is("exists") && w.in("key") == r.in("key") && w.meaning == "ok" })
+		writes := where(t.rows, func(w *row) bool {
+			return r.op.is("exists") && w.in("key") == r.in("key") &&
+				w.meaning == "ok"
+		})
 		isStale := t.isOverwritten(r, writes, func(w *row) bool {
 			return w.text(column) == r.text(column) || fmt.Sprint(len(w.in("in"))) == r.text(column)
 		})
@@ -361,7 +370,8 @@ func (t *table) checkLengths(op *operation, column string) {
 			length = map[bool]int{true: 0, false: max(most, 1)}[word == history.WordYes]
 		}
 		if isAnswered && (err != nil || length < least || length > most) {
-			remark(&t.out.MayHide, "the length on line %d does not follow from the other rows, and is not checked", r.line)
+			remark(&t.out.MayHide, "the length on line %d does not follow from the other rows, and is not checked",
+				r.line)
 			return
 		}
 	}

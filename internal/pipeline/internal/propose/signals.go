@@ -36,15 +36,17 @@ func statusRoleOf(column string) statusRole {
 		return doubtRole
 	case under(column, "error errors err exception exc errno errmsg fault failure thrown threw raised caught"):
 		return errorRole
-	case named(column, "status sqlstate sqlcode outcome rc code http errorcode finish") || column == answerPrefix+"type":
+	case named(column, "status sqlstate sqlcode outcome rc code http errorcode finish") ||
+		column == answerPrefix+"type":
 		return codeRole
 	case named(column, "ok success successful acknowledged"):
 		return flagRole
-	case named(column, "succeeded applied acquired granted swapped matched affected rowcount rows found exists existed "+
+	case named(column, "succeeded applied acquired granted swapped matched affected rowcount rows found exists "+
+		"existed "+
 		"hit locked released renewed stored deleted removed added count n changes updated inserted") &&
 		!named(column, "if not prev") && (!isPositional(column) || !named(column, "rows")):
 		return answerRole
-	case named(column, resultWords+" tag") && !named(column, "value data body delivery consumer"),
+	case named(column, resultWords+" tag statusmessage") && !named(column, "value data body delivery consumer"),
 		ownName(column) == "returned_value", ownName(column) == "return_value":
 		return replyRole
 	case named(column, "reason message msg detail details description note"):
@@ -143,7 +145,8 @@ func signalOf(text string, role statusRole) signal {
 		return answered // PostgreSQL repeats the statement
 	}
 	// If a lease or a bucket is missing, that says nothing about the key.
-	if word == history.WordNotFound && logtext.HasWord(text, "lease bucket container session table collection queue topic") {
+	if word == history.WordNotFound && logtext.HasWord(text,
+		"lease bucket container session table collection queue topic") {
 		return failed
 	}
 	return map[history.Word]signal{

@@ -15,7 +15,8 @@ import (
 
 // Words in the names of columns, with the likeliest first.
 const (
-	valueWords = "value val v data body payload content contents message msg element item member members entry input doc " +
+	valueWords = "value val v data body payload content contents message msg element item member members entry " +
+		"input doc " +
 		"document record text new set source put"
 	digestWords   = "md5 sha sha1 sha256 checksum crc crc32 crc32c hash digest etag"
 	amountWords   = "amount delta by increment incr inc step"
@@ -205,7 +206,8 @@ func (t *table) findOldValue(op *operation) {
 		}
 		if (named(column, resultWords) || under(column, "prev previous old") && !named(column, versionWords)) &&
 			all(rows, isOld) && slices.ContainsFunc(rows, isEvident) {
-			op.verb = map[string]string{"put": "swap", "put-if-absent": "get-or-put", "delete": "get-and-delete"}[op.verb]
+			op.verb = map[string]string{"put": "swap", "put-if-absent": "get-or-put",
+				"delete": "get-and-delete"}[op.verb]
 			op.set("out", column)
 			return
 		}
@@ -245,7 +247,10 @@ func (t *table) findOutput(op *operation, written []string) {
 // emptyList returns a column in which some row of an operation has an empty list, or "".
 func emptyList(op *operation) string {
 	for _, r := range op.rows {
-		if at := slices.IndexFunc(r.leaves, func(c string) bool { return r.text(c) == "[]" && !under(c, requestWords) }); at >= 0 {
+		if at := slices.IndexFunc(r.leaves, func(c string) bool {
+			return r.text(c) == "[]" &&
+				!under(c, requestWords)
+		}); at >= 0 {
 			return r.leaves[at]
 		}
 	}
@@ -255,8 +260,10 @@ func emptyList(op *operation) string {
 // findAmountAndCount finds what an increment added, and the count that it returned.
 func (t *table) findAmountAndCount(op *operation) {
 	numbers := slices.DeleteFunc(t.free(op), func(c string) bool {
-		return !slices.ContainsFunc(texts(op.rows, c), isNumber) || named(c, noiseWords+" id "+versionWords+" "+ttlWords) ||
-			statusRoleOf(c) != noStatus && statusRoleOf(c) != replyRole && !named(c, "count n") || named(c, "matched modified")
+		return !slices.ContainsFunc(texts(op.rows, c), isNumber) ||
+			named(c, noiseWords+" id "+versionWords+" "+ttlWords) ||
+			statusRoleOf(c) != noStatus && statusRoleOf(c) != replyRole && !named(c, "count n") ||
+			named(c, "matched modified")
 	})
 	isAsked := func(c string) bool { return !isResult(c) && isFull(op.rows, c) }
 	amount := find(numbers, amountWords, isAsked)
@@ -268,7 +275,8 @@ func (t *table) findAmountAndCount(op *operation) {
 	numbers = slices.DeleteFunc(numbers, func(c string) bool { return c == amount })
 	count := ""
 	for _, column := range numbers {
-		if count == "" && isResult(column) && !under(column, "matched modified affected rowcount") || named(column, "new") {
+		if count == "" && isResult(column) && !under(column, "matched modified affected rowcount") ||
+			named(column, "new") {
 			count = column
 		}
 	}
@@ -364,7 +372,8 @@ func (t *table) findPaths(op *operation) error {
 		op.set("out", cmp.Or(find(lists, "name path suffix", nil), strings.Join(lists, "+"),
 			emptyList(op)))
 		// The model would take a whole path for a name.
-		if slices.ContainsFunc(texts(op.rows, op.column("out")), func(s string) bool { return strings.Contains(s, "/") }) {
+		if slices.ContainsFunc(texts(op.rows, op.column("out")),
+			func(s string) bool { return strings.Contains(s, "/") }) {
 			path = ""
 		}
 	}
@@ -420,9 +429,11 @@ func (t *table) findReceipt(op *operation) error {
 			for _, column := range t.free(op) {
 				own := texts(op.rows, column)
 				at := slices.IndexFunc(offered, func(c string) bool {
-					return (named(c, receiptWords) || isPositional(c)) && overlap(own, texts(delivery.rows, c)) == len(own)
+					return (named(c, receiptWords) || isPositional(c)) &&
+						overlap(own, texts(delivery.rows, c)) == len(own)
 				})
-				if at >= 0 && (named(column, word) || word == "args" && isPositional(column)) && isFull(op.rows, column) &&
+				if at >= 0 && (named(column, word) || word == "args" && isPositional(column)) &&
+					isFull(op.rows, column) &&
 					!named(column, processWords) {
 					op.set("receipt", column)
 					delivery.set("receipt", offered[at])

@@ -203,8 +203,10 @@ func (t *table) skipIfOnlyReads(op *operation) bool {
 		return word != "and" && word != "or" && slices.Contains([]string{"", "get", "list", "exists", "size", "peek"},
 			verbByName()[word])
 	}
-	if t.isSQL || !all(logtext.Words(name), onlyReads) || !logtext.HasWord(name, "get mget list scan describe count size "+
-		"stat stats info is has exists peek status read search find position committed ttl lrange lindex hgetall strlen") {
+	if t.isSQL || !all(logtext.Words(name), onlyReads) ||
+		!logtext.HasWord(name, "get mget list scan describe count size "+
+			"stat stats info is has exists peek status read search find position committed ttl lrange lindex hgetall "+
+			"strlen") {
 		return false
 	}
 	op.verb = "skip"
