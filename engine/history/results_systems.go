@@ -37,7 +37,7 @@ var partsOfStatuses = []struct {
 	{WordTimeout, "timeout timedout deadline unknown ambiguous indeterminate connection socket network unavailable " +
 		"afterappend writeconcern brokenpipe cancel interrupt internal undetermined indoubt goneaway disconnect " +
 		"unexpectedeof inputoutputerror leaderchanged leadershiplost sessionexpired badgateway noresponse hangup " +
-"noanswer noreply unexpectedclose"},
+		"noanswer noreply unexpectedclose"},
 	{WordRefusal, "alreadyexist keyexist documentexist fileexists duplicatekey duplicateentry uniqueviolation " +
 		"uniqueconstraint mismatch precondition conditionnotmet conditionfailed checkfailed versionconflict " +
 		"wronglastsequence generationerror badversion nodeexists wrongexpectedversion comparefailed updateconflict " +

@@ -36,6 +36,12 @@ func (d *deriver) visitStatements(row *tableRow, visit func(*tableRow) error) er
 		}
 		steps = append(append([]map[string]cell{control("begin")}, steps...), control("commit"))
 	}
+	// The begin and the commit share the outcome of the statement, but its status is no answer of theirs.
+	status := row.derived["outcome"]
+	if d.m.outcomeWord(status.text) == "ok" && d.answerStatus(row) == "" {
+		status.text = settledStatus + "ok"
+		row.derived["outcome"] = status
+	}
 	for _, step := range steps {
 		maps.Copy(row.derived, step)
 		if err := visit(row); err != nil {

@@ -144,13 +144,8 @@ func (t *table) isHarmless(op *operation, column string) bool {
 		return t.isTokenOfHolder(column)
 	case isConstant && (isEverywhere || named(column, settingWords)):
 		return true
-	case isConstant: // a setting of some operations, if each of their answered rows has it
-		lacks := func(r *row) bool {
-			return !r.has(column) && r.meaning != "info" && r.meaning != "fail" && r.meaning != "missing"
-		}
-		return !slices.ContainsFunc(op.rows, lacks) && len(filling(t.rows, column)) > 1 && !isPositional(column) &&
-			!(isFlag && isResult(column) && !named(column, "more truncated")) ||
-			isPositional(column) && isResult(column) && !isFlag && (len(rows) > 1 || strings.Contains(column, ".*"))
+	case isConstant:
+		return t.isSettingOf(op, column, isFlag)
 	case isEverywhere && !isFlag:
 		return t.isID(column) || t.followsFrom(column, "process") || t.followsFrom(column, "key")
 	case isResult(column) && op.is("get") && all(rows, func(r *row) bool { return r.in("out") != "" }):
@@ -158,6 +153,18 @@ func (t *table) isHarmless(op *operation, column string) bool {
 		return true
 	}
 	return false
+}
+
+// isSettingOf reports whether a column with only one text is a setting of an operation. Each answered row must have it.
+func (t *table) isSettingOf(op *operation, column string, isFlag bool) bool {
+	if isPositional(column) {
+		return isResult(column) && !isFlag && (len(filling(op.rows, column)) > 1 || strings.Contains(column, ".*"))
+	}
+	lacks := func(r *row) bool {
+		return !r.has(column) && r.meaning != "info" && r.meaning != "fail" && r.meaning != "missing"
+	}
+	mayBeAnswer := isFlag && isResult(column)
+	return !slices.ContainsFunc(op.rows, lacks) && len(filling(t.rows, column)) > 1 && !mayBeAnswer
 }
 
 func isYesOrNo(text string) bool {

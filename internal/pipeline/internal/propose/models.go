@@ -202,6 +202,11 @@ func (op *operation) meant(meanings ...string) bool {
 
 func (t *table) chooseKeyValueModel() {
 	t.out.Model = "kv"
+	for _, r := range t.rowsOf("decr") {
+		if r.in("out") == "0" {
+			remark(&t.out.MayExcuse, "%s returns 0, and some stores stop there, which no model does", r.op.name)
+		}
+	}
 	readsZero := slices.ContainsFunc(t.rowsOf("get"), func(r *row) bool { return r.in("out") == "0" })
 	onlyCounts := all(t.checked(), func(op *operation) bool { return op.is("get " + countingVerbs) })
 	switch {

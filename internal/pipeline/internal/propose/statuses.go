@@ -100,6 +100,8 @@ func (t *table) signalIn(r *row, column string) signal {
 		return silent
 	case column == r.op.column("out") && r.op.is("acquire") && text == "0":
 		return no
+	case column == r.op.column("out") && strings.EqualFold(text, "false") && !t.written[text]:
+		return no // some clients say so if they find nothing
 	case column == r.op.column("out"):
 		word := guessWord(text)
 		isWord := word == history.WordNotFound || word == history.WordEmpty || word == history.WordNo && text != "0" &&
