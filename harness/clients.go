@@ -67,6 +67,7 @@ func (c *Config) newLoad(
 	claim := c.Target.Claim()
 	run := checks.Run{
 		Nodes:        cl.Topology.Dialed(),
+		Topology:     cl.Topology,
 		Cluster:      cl,
 		Clients:      l.Load,
 		Work:         l.Work,

@@ -22,7 +22,7 @@ var _ = add([]mutation{
 	by("harness/internal/checks", "TestWhatMustRecover", "An excused node need not serve.", unavailableGo,
 		`case c.Cluster.Excused(id) != "":`, `case false:`),
 	by("harness/internal/checks", "TestWhatMustRecover", "A minority need not serve.", unavailableGo,
-		`len(nodes) <= len(c.Nodes)/2`, `false`),
+		`len(nodes) <= len(group)/2`, `false`),
 	by("harness/internal/checks", "TestWhatMustRecover", "A former primary need not serve.", unavailableGo, ` || r.services.sawStandby()`, ``),
 	by("harness/internal/checks", "TestWhatMustRecover", "A refusal counts as served if a working store may refuse every write of the mix.",
 		"harness/internal/workload/probes.go", `ops.MayRefuse = true`, ``),

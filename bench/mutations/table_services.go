@@ -14,5 +14,14 @@ func init() {
 			clusterGo, `return c.Topology.AllNodes()`, `return c.Topology.Nodes`),
 		lab("TestServicesStartInOrderWithTheirVariables", "A service may start after the store's nodes.",
 			"harness/internal/cluster/services.go", `c.store.Services[service.Name].AfterNodes`, `false`),
+		by("harness/internal/checks", "TestRecoveryDependsOnEveryGroup", "A store need not serve without its services.",
+			unavailableGo, `c.soundNodes(other.Nodes) == nil`, `other.Nodes == nil`),
+		by("harness/internal/checks", "TestRecoveryDependsOnEveryGroup", "A proxy need not serve without its store.",
+			unavailableGo, `c.soundNodes(c.Topology.Nodes) == nil`, `false`),
+		by("harness/internal/checks", "TestRecoveryDependsOnEveryGroup", "An allowed crash excuses no other node.",
+			unavailableGo, ` && !c.Cluster.MayCrash(id)`, ``),
+		by("harness/internal/checks", "TestNodeThatIsDownBehindAProxyMayHaveALostWrite",
+			"A node that is down behind a proxy was not read.",
+			"harness/internal/checks/lost.go", `!slices.Contains(c.Nodes, id) && c.Cluster.IsDown(id)`, `false`),
 	})
 }

@@ -30,6 +30,7 @@ type Cluster interface {
 	StartedNodes() []string     // the nodes that the harness has started, each of which has a log
 	IsDown(node string) bool    // its latest process has ended
 	Crashed(node string) bool   // that process exited by itself
+	MayCrash(node string) bool  // it belongs to a service that allows crashes
 	WasKilled(node string) bool // a fault has ended one of its processes
 	Excused(node string) string // why it need not serve, or ""
 	// Crashes lists the crashes of a run that is over, and notices about nodes that went down for other reasons. The
@@ -56,7 +57,8 @@ type Promises struct {
 
 // Run describes the run that is checked.
 type Run struct {
-	Nodes    []string
+	Nodes    []string          // those to which the clients connect
+	Topology faultnet.Topology // also has the nodes that the clients do not see
 	Cluster  Cluster
 	Clients  Clients
 	StoreErr func() error // says why no client can work any more, as when the adapter has died; may be nil

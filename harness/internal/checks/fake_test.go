@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -39,6 +40,7 @@ var threeNodes = []string{"n1", "n2", "n3"}
 func (fakeCluster) StartedNodes() []string                                   { return threeNodes }
 func (fakeCluster) IsDown(string) bool                                       { return false }
 func (fakeCluster) Crashed(string) bool                                      { return false }
+func (fakeCluster) MayCrash(string) bool                                     { return false }
 func (fakeCluster) WasKilled(string) bool                                    { return false }
 func (c fakeCluster) Excused(id string) string                               { return c.excuses[id] }
 func (fakeCluster) Crashes(time.Time, *time.Time) ([]report.Crash, []string) { return nil, nil }
@@ -108,6 +110,7 @@ func beforeLoad(t *testing.T, s setup, answer answerer) *ending {
 	}
 	e.Checks = New(t.Context(), Run{
 		Nodes:    threeNodes,
+		Topology: faultnet.Topology{Nodes: threeNodes},
 		Cluster:  fakeCluster{e.excuses},
 		Clients:  e.load,
 		Work:     e.load.Work,
@@ -203,4 +206,25 @@ func (r *register) do(op workload.Operation) workload.Result {
 		return workload.Result{Out: v}
 	}
 	return workload.Result{Out: history.Null}
+}
+
+// outage is a fakeCluster in which some nodes are down.
+type outage struct {
+	fakeCluster
+	down              []string
+	crashed, mayCrash bool // these hold for all nodes that are down
+}
+
+func (o outage) IsDown(id string) bool   { return slices.Contains(o.down, id) }
+func (o outage) Crashed(id string) bool  { return o.IsDown(id) && o.crashed }
+func (o outage) MayCrash(id string) bool { return o.IsDown(id) && o.mayCrash }
+
+// behindProxies makes a service of the three nodes that the clients see. The store then has the nodes s1 to s3, and
+// there is one more service.
+var behindProxies = faultnet.Topology{
+	Nodes: []string{"s1", "s2", "s3"},
+	Services: []faultnet.Service{
+		{Name: "proxy", Nodes: threeNodes},
+		{Name: "directory", Nodes: []string{"directory-1"}},
+	},
 }

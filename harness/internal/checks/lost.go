@@ -193,6 +193,12 @@ func (c *lossCheck) unreadNodes(found *Findings) (nodes []string) {
 			nodes = append(nodes, id)
 		}
 	}
+	// If the clients connect through a service, its answers cannot show what a node that is down has on its disk.
+	for _, id := range c.Topology.Nodes {
+		if !slices.Contains(c.Nodes, id) && c.Cluster.IsDown(id) {
+			nodes = append(nodes, id)
+		}
+	}
 	return nodes
 }
 

@@ -2,6 +2,7 @@ package checks
 
 import (
 	"context"
+	"slices"
 	"testing"
 
 	"pinyon/engine/history"
@@ -27,5 +28,25 @@ func TestWriteThatIsRolledBackAtTheEndIsLost(t *testing.T) {
 	c.awaitAgain(context.Background(), &Findings{})
 	if len(c.missing[0]) != 1 {
 		t.Errorf("no node has the write, but the missing writes are %v", c.missing)
+	}
+}
+
+// All proxies answer, but none has the writes.
+func TestNodeThatIsDownBehindAProxyMayHaveALostWrite(t *testing.T) {
+	for _, down := range [][]string{nil, {"s2"}} {
+		s := setup{Claim: workload.Claim{Model: "set", Ops: []string{"add", "read"}, Read: "read"}}
+		s.Durable = true
+		e := afterLoad(t, s, func(_ context.Context, _ string, op workload.Operation, _ bool) workload.Result {
+			if op.F == "add" {
+				return workload.Result{}
+			}
+			return workload.Result{Out: history.Array()}
+		})
+		e.Topology = behindProxies
+		e.Cluster = outage{down: down, crashed: true, mayCrash: true}
+		e.finish(t.Context())
+		if lost := e.found.Lost; lost == nil || lost.Fails != (down == nil) || !slices.Equal(lost.Unread, down) {
+			t.Errorf("with %v down, the lost writes are %#v", down, lost)
+		}
 	}
 }

@@ -131,24 +131,38 @@ func (r *recoveryWait) duties() []duty {
 	return list
 }
 
-// nodesThatMustServe leaves out the nodes that have crashed, or that a fault has excused. It returns nil if nothing can
-// be asked of the others, or if the run has failed anyway.
-func (c *Checks) nodesThatMustServe() (nodes []string) {
+// nodesThatMustServe returns the sound nodes among those to which the clients connect. They may depend on the store
+// and on any service, so it returns nil if nothing can be asked of one of these groups.
+func (c *Checks) nodesThatMustServe() []string {
 	if c.StoreErr != nil && c.StoreErr() != nil {
 		return nil // the adapter has died
 	}
-	for _, id := range c.Nodes {
+	if c.soundNodes(c.Topology.Nodes) == nil {
+		return nil
+	}
+	for _, other := range c.Topology.Services {
+		if c.soundNodes(other.Nodes) == nil {
+			return nil
+		}
+	}
+	return c.soundNodes(c.Nodes)
+}
+
+// soundNodes leaves out the nodes of a group that have crashed, or that a fault has excused. It returns nil if nothing
+// can be asked of the others, or if the run has failed anyway.
+func (c *Checks) soundNodes(group []string) (nodes []string) {
+	for _, id := range group {
 		switch {
 		case c.Cluster.Excused(id) != "":
 		case !c.Cluster.IsDown(id):
 			nodes = append(nodes, id)
 		case !c.Cluster.Crashed(id):
 			return nil // the harness could not start it again, which is not the store's fault
-		case !c.Promises.AllowCrashes:
+		case !c.Promises.AllowCrashes && !c.Cluster.MayCrash(id):
 			return nil
 		}
 	}
-	if len(nodes) <= len(c.Nodes)/2 {
+	if len(nodes) <= len(group)/2 {
 		return nil // few stores promise anything without a majority
 	}
 	return nodes

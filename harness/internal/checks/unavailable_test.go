@@ -114,6 +114,44 @@ func TestWhatMustRecover(t *testing.T) {
 	}
 }
 
+func TestRecoveryDependsOnEveryGroup(t *testing.T) {
+	const everything = "write, read n1, read n2, read n3"
+	allowedCrash := func(nodes ...string) outage { return outage{down: nodes, crashed: true, mayCrash: true} }
+	excused := func(nodes ...string) outage {
+		excuses := map[string]string{}
+		for _, id := range nodes {
+			excuses[id] = "a test"
+		}
+		return outage{fakeCluster: fakeCluster{excuses}}
+	}
+	for _, test := range []struct {
+		name    string
+		cluster outage
+		missed  string
+	}{
+		{"all nodes are up", outage{}, everything},
+		{"a service has exited", allowedCrash("directory-1"), ""},
+		{"a service was not restarted", outage{down: []string{"directory-1"}}, ""},
+		{"a node of the store was not restarted", outage{down: []string{"s1"}}, ""},
+		{"a minority of the store is excused", excused("s1"), everything},
+		{"a majority of the store is excused", excused("s1", "s2"), ""},
+		{"a proxy has exited, as it may", allowedCrash("n1"), "write, read n2, read n3"},
+		{"a proxy has crashed, which fails the run anyway", outage{down: []string{"n1"}, crashed: true}, ""},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			t.Parallel()
+			e := afterLoad(t, setup{Promises: Promises{RecoverWithin: time.Millisecond}},
+				refusing(func(_, _ string, faulty bool) bool { return faulty }))
+			e.Topology = behindProxies
+			e.Cluster = test.cluster
+			e.patience = 300 * time.Millisecond
+			if e.finish(t.Context()); e.missed() != test.missed {
+				t.Errorf("missed %q, want %q", e.missed(), test.missed)
+			}
+		})
+	}
+}
+
 // The load shows nothing of n2, as if a fault had come before its first operation.
 func TestReadBeforeTheLoadObligesANode(t *testing.T) {
 	var answering atomic.Bool

@@ -30,3 +30,9 @@ func (c *Cluster) Groups() [][]string {
 	}
 	return slices.Concat(before, [][]string{c.Topology.Nodes}, after)
 }
+
+// MayCrash reports whether a node belongs to a service whose nodes may exit by themselves.
+func (c *Cluster) MayCrash(id string) bool {
+	service, _ := c.serviceOf(id)
+	return service.AllowCrashes
+}
