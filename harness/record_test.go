@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -147,7 +148,14 @@ func TestSavedScheduleIsReplayed(t *testing.T) {
 	}
 	saved, err := faultnet.Plan("isolate-one", 3, topo, time.Second)
 	must(t, err)
-	sum := recorded(t, Config{Target: fixtureOf(t, "kvforward", ""), Schedule: &saved, Duration: time.Second, Rate: 100})
+	// On a loaded machine, the run may end before the last faults start. A longer run leaves them time.
+	var sum *Summary
+	for _, duration := range []time.Duration{time.Second, 4 * time.Second, 16 * time.Second} {
+		sum = recorded(t, Config{Target: fixtureOf(t, "kvforward", ""), Schedule: &saved, Duration: duration, Rate: 100})
+		if !slices.ContainsFunc(sum.Evidence, func(e Evidence) bool { return e.Error == nemesis.TooLate }) {
+			break
+		}
+	}
 	if len(sum.Evidence) != len(saved.Steps) {
 		t.Fatalf("%d faults, the schedule has %d", len(sum.Evidence), len(saved.Steps))
 	}

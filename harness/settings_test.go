@@ -95,17 +95,25 @@ func TestEveryKeyOfAClusterFileHasAnEffect(t *testing.T) {
 		claim.origins = nil
 		config := f.parsed.AdapterConfig(adapter.Config{})
 		p := f.parsed
-		nodes := []any{p.Setup, p.Start, p.Ready, p.Bootstrap, p.OneByOne, p.Env, p.URL, p.Endpoint, p.Services}
+		nodes := []any{p.Setup, p.Start, p.Ready, p.Bootstrap, p.OneByOne, p.Env, p.URL, p.Endpoint, p.Services,
+			p.Through}
 		return fmt.Sprintf("%#v %#v %#v", claim, config, nodes), nil
 	}
-	before, err := effect(plain)
-	must(t, err)
+	// These keys are accepted only beside others.
+	needs := map[string]map[string]string{
+		"http":            {"url": "http://$PINYON_IP:1"},
+		"connect_through": {"services": `{proxy: {start: x, url: "redis://$PINYON_IP:2"}}`},
+	}
 	samples := []string{"7", "7s", "true", "one-by-one", "set", "sequential", "[etcd]", "[power]", "{sample: x}",
-		"{SAMPLE: [1, 2]}", "redis://$PINYON_IP:2", "{sample: {start: x}}"}
+		"{SAMPLE: [1, 2]}", "redis://$PINYON_IP:2", "{sample: {start: x}}", "proxy"}
 	for _, key := range clusterfile.KnownKeys {
+		base := maps.Clone(plain)
+		maps.Copy(base, needs[key])
+		before, err := effect(base)
+		must(t, err)
 		accepted := 0
 		for _, sample := range samples {
-			keys := maps.Clone(plain)
+			keys := maps.Clone(base)
 			keys[key] = sample
 			after, err := effect(keys)
 			if err != nil {
@@ -116,8 +124,8 @@ func TestEveryKeyOfAClusterFileHasAnEffect(t *testing.T) {
 				t.Errorf("%s: %s has no effect", key, sample)
 			}
 		}
-		// There is only one version, endpoint and http need another kind of url, and connect_through needs a service.
-		if accepted == 0 && !slices.Contains([]string{"version", "endpoint", "http", "connect_through"}, key) {
+		// There is only one version, and endpoint needs another kind of url.
+		if accepted == 0 && !slices.Contains([]string{"version", "endpoint"}, key) {
 			t.Errorf("%s accepts none of the samples; add one", key)
 		}
 	}
