@@ -17,7 +17,6 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
-	"pinyon/harness/internal/observer"
 	"pinyon/harness/internal/online"
 	"pinyon/harness/internal/shrink"
 	"pinyon/harness/internal/sweep"
@@ -360,7 +359,8 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 			Step: e.Step, Label: e.Label(), Applied: e.Applied, Verified: e.Verified, From: e.From, To: e.To,
 		}
 	})
-	r.Served, r.Cuts = sweep.Served(checked.Report.Raw, Topology(cmp.Or(cfg.Nodes, claim.Nodes, 3), 0).Nodes, faults)
+	dialed := checked.Report.Raw.Header.Nodes
+	r.Served, r.Cuts = sweep.Served(checked.Report.Raw, dialed, faults)
 	r.Against = strings.Join(append([]string{cmp.Or(cfg.Level, claim.Level, v.Level)}, cfg.oracles(claim)...), "+")
 	run := sum.toRun(nil)
 	if r.Verdict, r.Why = run.Verdict(v); r.Why == "" {
@@ -422,7 +422,6 @@ type Tally struct {
 	AlsoCrashed                                        int // other runs in which a node exited by itself
 	Caveats                                            int // passes in which no write succeeded during a fault
 	Unavailable                                        int // runs whose store did not recover
-	NoFailover                                         int // passes whose faults were aimed at a leader that never changed
 }
 
 // TallyOf counts.
@@ -448,11 +447,8 @@ func TallyOf(list []CaseResult) (t Tally) {
 		if r.Crashes != nil && r.Verdict != report.Crashed {
 			t.AlsoCrashed++
 		}
-		if r.Caveat != "" && r.Caveat != observer.NoFailover {
+		if r.Caveat != "" && r.Caveat != report.NoFailover {
 			t.Caveats++
-		}
-		if strings.Contains(r.Caveat, observer.NoFailover) {
-			t.NoFailover++
 		}
 		for _, f := range r.Effects {
 			t.Verified += f.Verified
@@ -478,9 +474,6 @@ func (t Tally) String() string {
 	}
 	if t.Caveats > 0 {
 		s += fmt.Sprintf("; in %s that passed, no write succeeded during any fault", phrase.Count(t.Caveats, "run"))
-	}
-	if t.NoFailover > 0 {
-		s += fmt.Sprintf("; in %s that passed, no failover was tested", phrase.Count(t.NoFailover, "run"))
 	}
 	if t.Passed > 3 && t.Violations == 0 {
 		s += fmt.Sprintf("; the violation rate is below %.2g (95%% confidence)", 3/float64(t.Passed))

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"pinyon/consistency/report"
 	"pinyon/faultnet"
 )
 
@@ -60,27 +61,43 @@ func TestRunHasStatistics(t *testing.T) {
 
 // The leader of kvforward is fixed, so isolating it tests no failover.
 func TestASavedRunSaysThatNoFailoverWasTested(t *testing.T) {
-	plan, err := faultnet.Plan("isolate-leader", 1, Topology(2, 4), time.Second)
-	must(t, err)
-	dir := t.TempDir()
-	_, err = Record(t.Context(), Config{
-		Target:   fixtureOf(t, "kvforward", ""),
-		Dir:      dir,
-		Nodes:    2,
-		Rate:     100,
-		Schedule: &plan,
-		Duration: plan.Duration,
-	})
-	must(t, err)
-	run, err := ReadRun(dir)
-	must(t, err)
-	if run.Statistics.Leadership == nil {
-		t.Skip("the machine is so slow that no node answered in time")
+	// On a loaded machine, a short run may end before any node has named the leader.
+	for _, duration := range []time.Duration{time.Second, 4 * time.Second, 16 * time.Second} {
+		plan, err := faultnet.Plan("isolate-leader", 1, Topology(2, 4), duration)
+		must(t, err)
+		dir := t.TempDir()
+		_, err = Record(t.Context(), Config{
+			Target:   fixtureOf(t, "kvforward", ""),
+			Dir:      dir,
+			Nodes:    2,
+			Rate:     100,
+			Schedule: &plan,
+			Duration: plan.Duration,
+		})
+		must(t, err)
+		run, err := ReadRun(dir)
+		must(t, err)
+		if run.Statistics.Leadership == nil {
+			continue
+		}
+		if !strings.Contains(run.Caveat, "no failover was tested") {
+			t.Errorf("the caveat is %q, and the leaders were %+v", run.Caveat, run.Statistics.Leadership)
+		}
+		return
 	}
-	if !strings.Contains(run.Caveat, "no failover was tested") {
-		t.Errorf("the caveat is %q, and the leaders were %+v", run.Caveat, run.Statistics.Leadership)
-	}
-	if tally := TallyOf([]CaseResult{{Verdict: "consistent", Caveat: run.Caveat}}); tally.NoFailover != 1 {
-		t.Errorf("a sweep would say: %v", tally)
+	t.Error("no run says who led")
+}
+
+// The observer has no answer in either case: it got none, or the store cannot name a leader.
+func TestStandInsGetNoCaveatAboutFailover(t *testing.T) {
+	for _, watched := range []bool{true, false} {
+		sum := Summary{
+			Evidence:      []Evidence{{Applied: true, Leader: "n1", LeaderAssumed: true}},
+			Statistics:    &report.Statistics{},
+			leaderWatched: watched,
+		}
+		if caveat := sum.toRun(nil).Caveat; strings.Contains(caveat, report.NoFailover) != watched {
+			t.Errorf("with leaderWatched %v, the caveat is %q", watched, caveat)
+		}
 	}
 }

@@ -206,6 +206,7 @@ func (r *run) driveLoadAndFaults(ctx context.Context) {
 	}
 
 	if len(r.plan.Steps) > 0 && r.cluster.CanNameLeader() {
+		r.summary.leaderWatched = true
 		r.load.observer.WatchLeaders(working, r.cluster.Leaders)
 	}
 	evidence := make(chan []Evidence, 1)

@@ -46,11 +46,12 @@ type Summary struct {
 	Lost        *report.LostWrites      // the acknowledged writes that no node had after recovery, or nil
 	Statistics  *report.Statistics      // how the store behaved
 
-	attached  bool
-	untested  string     // of Attached.Untested
-	found     report.Run // what the checks found; the exported fields take precedence
-	strict    bool       // Config.StrictFsync
-	unwritten bool       // no node that lost power had used its data folder
+	attached      bool
+	leaderWatched bool       // the observer asked the store who leads
+	untested      string     // of Attached.Untested
+	found         report.Run // what the checks found; the exported fields take precedence
+	strict        bool       // Config.StrictFsync
+	unwritten     bool       // no node that lost power had used its data folder
 
 	// Of an Endless run, whose folder has only its latest part.
 	inside               *Inside // of all faults together
@@ -200,7 +201,10 @@ func (s *Summary) toRun(failure error) *report.Run {
 	// verdict.
 	run := &s.findings().Run
 	run.Vacuous = s.Vacuous()
-	noFailover := observer.FailoverCaveat(s.Statistics, leadersHit(s.Evidence))
+	var noFailover string
+	if s.leaderWatched { // otherwise the faults may have hit mere stand-ins for a leader
+		noFailover = observer.FailoverCaveat(s.Statistics, leadersHit(s.Evidence))
+	}
 	run.Caveat = phrase.JoinNonEmpty(", and ", faultCaveat(faults), noFailover, s.untested, run.Caveat)
 	run.Violation = s.violation
 	run.Unknown = cmp.Or(s.undecided, run.Unknown)

@@ -8,8 +8,14 @@ import (
 	"pinyon/internal/phrase"
 )
 
+// NoFailover is the caveat of a run whose faults were aimed at a leader that was never seen to change.
+const NoFailover = "the leader was never seen to change, so no failover was tested"
+
+// MaxLeaderPeriods is how many of the latest periods a Leadership lists.
+const MaxLeaderPeriods = 1000
+
 // Leadership says which nodes led a store while its clients worked. The harness asks at intervals, so a period may
-// have begun a little earlier than it says, and a short one may be missing.
+// have begun a little earlier or later than it says, and a short one may be missing.
 type Leadership struct {
 	// Periods follow each other without gaps, earliest first. Of very many, only the latest are listed.
 	Periods []LeaderPeriod `json:"periods"`
@@ -41,7 +47,7 @@ func (p LeaderPeriod) Who() string {
 }
 
 // Summary counts the changes of leader, and adds up the times with no leader and with several, as in
-// "2 changes of leader; no leader for a total of 1.2 s".
+// "2 changes of leader; no leader for a total of 1.2 s". The times cover only the periods that are listed.
 func (l *Leadership) Summary() string {
 	var withNone, withSeveral int64
 	for _, p := range l.Periods {
@@ -60,6 +66,9 @@ func (l *Leadership) Summary() string {
 	}
 	if withSeveral > 0 {
 		clauses = append(clauses, "several leaders at once for a total of "+OutageText(withSeveral))
+	}
+	if len(l.Periods) >= MaxLeaderPeriods && len(clauses) > 1 {
+		clauses = append(clauses, "the times cover only the latest "+phrase.Count(len(l.Periods), "period"))
 	}
 	return strings.Join(clauses, "; ")
 }

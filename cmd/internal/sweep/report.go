@@ -102,7 +102,7 @@ func explainSweeps(
 	ctx context.Context, console *cli.Console, recheck check.Options, recorded *recordedSweeps, writePages bool,
 ) *report.Sweep {
 	tally := harness.TallyOf(recorded.results)
-	sweepReport := &report.Sweep{Folders: recorded.dirs, Summary: tally.String(), Notices: recorded.notices}
+	sweepReport := &report.Sweep{Folders: recorded.dirs, Summary: summaryOf(recorded.results), Notices: recorded.notices}
 	// The verdict of the sweep is the one that its exit status stands for. Status 1 has three of them.
 	verdictOfStatus := map[int]string{
 		cli.ExitConsistent: spec.Consistent.String(),

@@ -15,6 +15,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/engine/spec"
 	"pinyon/harness"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -65,11 +66,21 @@ func printResults(console *cli.Console, recorded *recordedSweeps, expect string)
 	if recorded.absentShards > 0 {
 		console.Print("%s not found\n", cli.CountWithVerb(recorded.absentShards, "shard"))
 	}
-	console.Print("%s\n", harness.TallyOf(recorded.results))
+	console.Print("%s\n", summaryOf(recorded.results))
 	if code := recorded.exitCode(expect); code != cli.ExitConsistent {
 		return &cli.Status{Code: code}
 	}
 	return nil
+}
+
+// summaryOf counts the verdicts, and the passes that tested no failover, for which a harness.Tally has no field.
+func summaryOf(results []harness.CaseResult) string {
+	summary := harness.TallyOf(results).String()
+	noFailover := func(r harness.CaseResult) bool { return strings.Contains(r.Caveat, report.NoFailover) }
+	if n := algo.Count(results, noFailover); n > 0 {
+		summary += fmt.Sprintf("; in %s that passed, no failover was tested", phrase.Count(n, "run"))
+	}
+	return summary
 }
 
 // sayResult prints a progress message for the n-th of total results: the verdict, with its reason, or with the

@@ -25,3 +25,10 @@ func TestProgressHasNoEscapedLineBreaks(t *testing.T) {
 		}
 	}
 }
+
+func TestSummaryCountsPassesWithoutFailover(t *testing.T) {
+	got := summaryOf([]harness.CaseResult{{Verdict: "consistent", Caveat: report.NoFailover}, {Verdict: "consistent"}})
+	if !strings.HasSuffix(got, "0 failed to run; in 1 run that passed, no failover was tested") {
+		t.Error(got)
+	}
+}

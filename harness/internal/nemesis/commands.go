@@ -128,7 +128,7 @@ func (n *Nemesis) holdCommand(ctx context.Context, f *Command, e *Evidence, pipe
 	n.mutex.Lock()
 	// If a built-in fault was in place too, that one may have caused whatever the clients saw.
 	if n.entered == endedBefore+1 {
-		effects = counters.snapshot(n.clock.Now()).since(before).worseThan(n.healthy, n.cluster.Topology.Nodes)
+		effects = counters.snapshot(n.clock.Now()).since(before).worseThan(n.healthy, n.cluster.Topology.Dialed())
 	}
 	n.mutex.Unlock()
 	if f.Verify != "" && ctx.Err() == nil && n.cluster.doCommand(process.ShellHolding(f.Verify, pipeWriter)) == nil {

@@ -44,13 +44,19 @@ func (o *Observer) WatchLeaders(ctx context.Context, ask func(context.Context) [
 	})
 }
 
-// NoFailover is the caveat of a run whose faults were aimed at a leader that never changed.
-const NoFailover = "the leader was never seen to change, so no failover was tested"
-
-// FailoverCaveat returns NoFailover if it applies, and otherwise "". targets has the leader of each fault that was
-// aimed at the leader. stats may be nil.
+// FailoverCaveat returns report.NoFailover if it applies, and otherwise "". targets has the leader of each fault that
+// was aimed at the leader. stats may be nil.
 func FailoverCaveat(stats *report.Statistics, targets []string) string {
-	if stats == nil || stats.Leadership == nil || stats.Leadership.Changes > 0 || len(targets) == 0 {
+	if stats == nil || len(targets) == 0 {
+		return ""
+	}
+	if stats.Leadership == nil { // the observer never got an answer, so only the faults can have met a change
+		if slices.ContainsFunc(targets, func(target string) bool { return target != targets[0] }) {
+			return ""
+		}
+		return report.NoFailover
+	}
+	if stats.Leadership.Changes > 0 {
 		return ""
 	}
 	// A fault asks for the leader itself, so it may have met one that the observer missed.
@@ -60,7 +66,7 @@ func FailoverCaveat(stats *report.Statistics, targets []string) string {
 			return ""
 		}
 	}
-	return NoFailover
+	return report.NoFailover
 }
 
 // maxPrintedPeriods is how many periods of leadership the terminal shows.

@@ -18,7 +18,9 @@ func TestWhoLedAndWhetherAFailoverWasTested(t *testing.T) {
 		{"n1 n1 n1", "n1 n1", "leader      n1 throughout\n", true},
 		{"n1 n1 n1", "", "leader      n1 throughout\n", false},
 		{"n1 n1 n1", "n1 n2", "leader      n1 throughout\n", false}, // n2 led between two answers
-		{"- - -", "n1", "", false},
+		{"- - -", "n1 n1", "", true},
+		{"- - -", "n1 n2", "", false},
+		{"- - -", "", "", false},
 		{"n1 - - n1 n1", "n1", "leader      n1 from 0.0 s, none from 1.0 s, n1 from 3.0 s\n" +
 			"failovers   no change of leader; no leader for a total of 2 s\n", true},
 		{"- n1 n1", "n1", "leader      none from 0.0 s, n1 from 1.0 s\n" +

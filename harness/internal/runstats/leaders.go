@@ -8,9 +8,6 @@ import (
 	"pinyon/consistency/report"
 )
 
-// maxLeaderPeriods is how many of the latest periods are kept.
-const maxLeaderPeriods = 1000
-
 // leaderLog is the leadership so far.
 type leaderLog struct {
 	periods     []report.LeaderPeriod
@@ -33,7 +30,7 @@ func (c *Collector) AddLeaders(at int64, nodes []string) {
 	}
 	// The copy is never nil, so that JSON has an empty list for a time without a leader.
 	log.periods = append(log.periods, report.LeaderPeriod{From: at, To: at, Nodes: append([]string{}, nodes...)})
-	log.periods = log.periods[max(0, len(log.periods)-maxLeaderPeriods):]
+	log.periods = log.periods[max(0, len(log.periods)-report.MaxLeaderPeriods):]
 	if len(nodes) == 0 {
 		return
 	}
