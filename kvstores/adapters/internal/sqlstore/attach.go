@@ -65,6 +65,9 @@ func (s *Store) Attach(
 	if len(a.Replicas) > 0 {
 		a.Removal = "on the primary only, " + a.Removal
 	}
+	if s.primaries != nil && cmp.Or(claim.Level, "linearizable") == "linearizable" {
+		a.Caveat = s.promotionCaveat
+	}
 	primary := site.Addr(s.Writable[0])
 	tableMayExist := false
 	// This refuses the connection if the node has become a replica.

@@ -15,6 +15,9 @@ import (
 // several hosts. A client keeps its primary for as long as that node answers and says that it takes writes, even if
 // another has been promoted meanwhile, since that is where commits get lost. Otherwise it asks the other nodes in
 // turn. It searches only before it sends an operation, so no operation is ever sent twice.
+//
+// In a user's store, a replica that takes writes may have been detached for some other purpose. So there, no node
+// becomes the primary while a known primary still answers as one.
 
 // trustRoleFor is how long a client relies on what a node has said of its role. A MySQL server keeps its connections
 // when it becomes a replica, and may even go on accepting writes on them.
@@ -30,8 +33,9 @@ type primaries struct {
 	mutex sync.Mutex
 	// leads has an entry for each node that has been seen as a primary, which says whether it still was when last asked.
 	leads      map[string]bool
-	newest     string // the node that was last seen to become the primary
-	promotions int    // how often a node was seen to become the primary
+	silent     map[string]bool // whether a node failed to answer when last asked
+	newest     string          // the node that was last seen to become the primary
+	promotions int             // how often a node was seen to become the primary
 }
 
 // followFailovers makes the clients follow the primary, if the store has one primary and replicas that could take
@@ -45,7 +49,8 @@ func (s *Store) followFailovers(nodes []string) {
 	if s.writableIsNamed() || s.writers > 1 || len(candidates) == len(s.Writable) {
 		return
 	}
-	s.primaries = &primaries{candidates: candidates, leads: map[string]bool{}, newest: s.Writable[0]}
+	s.primaries = &primaries{candidates: candidates, newest: s.Writable[0],
+		leads: map[string]bool{}, silent: map[string]bool{}}
 	for _, node := range s.Writable {
 		s.primaries.leads[node] = true
 	}
@@ -63,6 +68,25 @@ func (p *primaries) note(node string, isPrimary bool) {
 		p.newest = node
 		p.promotions++
 	}
+}
+
+// noteSilence records whether a node has failed to answer.
+func (p *primaries) noteSilence(node string, isSilent bool) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	p.silent[node] = isSilent
+}
+
+// whyNotPromote returns an error if a node is not known as a primary, and another has neither failed nor stepped down.
+func (p *primaries) whyNotPromote(node string) error {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	for _, other := range p.candidates {
+		if !p.leads[node] && p.leads[other] && !p.silent[other] {
+			return fmt.Errorf("%s takes writes, but %s is still the primary", node, other)
+		}
+	}
+	return nil
 }
 
 // hasLed reports whether a node has ever been seen as a primary.
@@ -139,6 +163,7 @@ func (c *client) visit(ctx context.Context, node string, trust time.Duration) (n
 	c.node = node
 	c.conn, err = c.To(ctx, node)
 	if err != nil {
+		c.store.primaries.noteSilence(node, true)
 		return nil, err
 	}
 	// After a promotion, every client asks again. So once a write has gone to the new primary, no operation begins at
@@ -148,6 +173,7 @@ func (c *client) visit(ctx context.Context, node string, trust time.Duration) (n
 		return last.notPrimary, nil
 	}
 	server, err := c.store.Identify(ctx, c.conn)
+	c.store.primaries.noteSilence(node, err != nil)
 	if err != nil {
 		c.Drop(node)
 		return nil, err
@@ -172,5 +198,21 @@ func (s *Store) whyNotFollow(node string, server Server) error {
 	case role.Unreadable != nil || !slices.Contains(s.primaries.candidates, node):
 		return fmt.Errorf("%s is not known to be the primary", node)
 	}
-	return server.Hazard
+	if server.Hazard != nil || s.disposable {
+		return server.Hazard
+	}
+	return s.primaries.whyNotPromote(node)
+}
+
+// promotionCaveat says which replicas have become the primary, or "". The level that lets the clients of a replica
+// read stale values is fixed before the run, so it still applies to them afterwards.
+func (s *Store) promotionCaveat() string {
+	promoted := slices.DeleteFunc(slices.Clone(s.primaries.candidates), func(node string) bool {
+		return slices.Contains(s.Writable, node) || !s.primaries.hasLed(node)
+	})
+	if len(promoted) == 0 {
+		return ""
+	}
+	return strings.Join(promoted, " and ") + " became the primary during the run, but the default level " +
+		"still allows stale reads there, as at a replica"
 }

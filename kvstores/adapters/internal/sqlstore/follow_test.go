@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -19,6 +20,7 @@ type replicated struct {
 	*testing.T
 	store  *Store
 	nodes  map[string]*fake
+	caveat func() string
 	silent string // a node that does not answer attempts to connect
 }
 
@@ -34,9 +36,11 @@ func withReplicas(t *testing.T, prepare, test func(*replicated)) {
 		if prepare != nil {
 			prepare(r)
 		}
-		if _, err := attach(t, s, claim, r.nodes["n1"], r.nodes["n2"], r.nodes["n3"]); err != nil {
+		attachment, err := attach(t, s, claim, r.nodes["n1"], r.nodes["n2"], r.nodes["n3"])
+		if err != nil {
 			t.Fatal(err)
 		}
+		r.caveat = attachment.Caveat
 		test(r)
 	})
 }
@@ -94,7 +98,7 @@ func TestClientsFindTheNewPrimaryPastASilentOne(t *testing.T) {
 }
 
 func TestTheClientsOfADeposedPrimaryStayWhileItTakesWrites(t *testing.T) {
-	withReplicas(t, nil, func(r *replicated) {
+	withReplicas(t, func(r *replicated) { r.store.disposable = true }, func(r *replicated) {
 		r.setRole("n2", endpoint.Role{})
 		moves := r.client("n2")
 		r.expect(moves, "get", "ok [n2]")
@@ -158,4 +162,32 @@ func TestClientsFollowOnlyToANodeThatIsSafeToWriteTo(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestClientsOfAUsersStoreIgnoreADetachedReplicaWhileThePrimaryIsHealthy(t *testing.T) {
+	withReplicas(t, nil, func(r *replicated) {
+		r.setRole("n2", endpoint.Role{})
+		c := r.client("n2")
+		r.expect(c, "get", "ok [n2]")
+		r.expect(c, "put", "ok [n1]")
+		r.expect(r.client("n3"), "put", "ok [n1]")
+
+		r.setRole("n1", endpoint.Role{Replica: true})
+		time.Sleep(trustRoleFor)
+		r.expect(c, "put", "ok [n2]")
+	})
+}
+
+func TestThePromotionOfAReplicaIsACaveat(t *testing.T) {
+	withReplicas(t, nil, func(r *replicated) {
+		if caveat := r.caveat(); caveat != "" {
+			r.Errorf("before the failover, the caveat is %q", caveat)
+		}
+		r.setRole("n1", endpoint.Role{Replica: true})
+		r.setRole("n2", endpoint.Role{})
+		r.expect(r.client("n3"), "put", "ok [n2]")
+		if caveat := r.caveat(); !strings.HasPrefix(caveat, "n2 became the primary") {
+			r.Errorf("after the failover, the caveat is %q", caveat)
+		}
+	})
 }
