@@ -9,6 +9,8 @@ var _ = add([]mutation{
 		"harness/httpadapter/client.go", `i == 0 && !sent`, `i == 0 && (!sent || x.reply == nil)`),
 	by("harness/httpadapter", "TestSeveralRequests", "An operation is pending once its first request has been sent.",
 		"harness/httpadapter/client.go", `c.unsuccessful(x, i == 0, err)`, `c.unsuccessful(x, true, err)`),
+	by("harness/httpadapter", "TestADefaultFailureDoesNotUndoAnEarlierRequest", "A default fails only a first request.",
+		"harness/httpadapter/client.go", `refused && (i == 0 || !x.rule.inherited)`, `refused`),
 	by("harness/httpadapter", "TestRedirects", "A write follows only redirects that promise it had no effect.",
 		"harness/httpadapter/client.go", `return isRead`, `return true`),
 	by("harness/httpadapter", "TestRedirects", "A redirect never leads to where the request has been.",

@@ -85,7 +85,11 @@ func (c *client) perform(ctx context.Context, op *operation, key, in any) adapte
 		x.values = append([]any{key, in, c.space.prefix, c.name, previous}, c.optionValues...)
 		c.exchanges = append(c.exchanges, x)
 		var err error
-		if x.request, err = x.step.build(ctx, slices.Concat(x.values, c.secretValues)); err != nil {
+		x.request, err = x.step.build(ctx, slices.Concat(x.values, c.secretValues))
+		if err == nil && !c.disposable && !x.step.asSent(x.request).uses(c.space.namedBy(key, in, previous)...) {
+			err = errUnconfined
+		}
+		if err != nil {
 			return c.unsuccessful(x, i == 0, err)
 		}
 		var result adapter.Result
@@ -93,7 +97,9 @@ func (c *client) perform(ctx context.Context, op *operation, key, in any) adapte
 		result, previous, sent, err = c.send(ctx, x, c.vocabulary.Role(op.name.Text) == workload.Reads)
 		if err != nil {
 			neverSent := i == 0 && !sent
-			return c.unsuccessful(x, neverSent || x.rule != nil && x.rule.outcome == "fail", err)
+			refused := x.rule != nil && x.rule.outcome == "fail"
+			// A default rule speaks only of one request, and an earlier request may have had an effect.
+			return c.unsuccessful(x, neverSent || refused && (i == 0 || !x.rule.inherited), err)
 		}
 		if x.rule.next == nil {
 			return result

@@ -187,6 +187,23 @@ func TestSeveralRequests(t *testing.T) {
 	expect(t, do(c, "put", "null"), pending)
 }
 
+func TestADefaultFailureDoesNotUndoAnEarlierRequest(t *testing.T) {
+	c := open(t, `http:
+  trial: false
+  defaults: {responses: {200: ok, 503: fail}}
+  get: {request: GET /busy}
+  put: [{request: PUT /, responses: {200: {next: 1}}}, {request: GET /busy}]
+  cas: [{request: GET /, responses: {200: {next: 1}}}, {request: PUT /busy, responses: {503: fail}}]
+`, serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/busy" {
+			w.WriteHeader(503)
+		}
+	}))...)
+	expect(t, do(c, "get", ""), failed)
+	expect(t, do(c, "put", "1"), pending)
+	expect(t, do(c, "cas", "[1,2]"), failed)
+}
+
 func TestRedirects(t *testing.T) {
 	for _, c := range []struct {
 		name, f, rule string
@@ -260,6 +277,18 @@ func TestSecretsAreHidden(t *testing.T) {
 	expect(t, result, "Basic ***== /kv/run_k0?w=***")
 	result += do(open(t, strings.Replace(text, "@base64", ".x", 1)+noTrial, urls...), "get", "")
 	if all := fmt.Sprint(err, result); strings.Contains(all, secret[:5]) || strings.Contains(all, inBase64) {
+		t.Errorf("a secret is shown:\n%s", all)
+	}
+}
+
+func TestCredentialsInHeadersAreHidden(t *testing.T) {
+	urls := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		replying(202, r.Header.Get("Authorization")+" "+r.Header.Get("Cookie"))(w, r)
+	}))
+	text := example + "  defaults: {headers: {authorization: Bearer opensesame, cookie: id=opensimsim}}\n"
+	_, err := create(text+"  trial: 1ms", disposable, urls...)
+	expect(t, err, "Authorization: ***", "Cookie: ***")
+	if all := fmt.Sprint(err, do(open(t, text+noTrial, urls...), "get", "")); strings.Contains(all, "opens") {
 		t.Errorf("a secret is shown:\n%s", all)
 	}
 }

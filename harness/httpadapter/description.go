@@ -63,6 +63,7 @@ type rule struct {
 	outcome         string // one of outcomes
 	when, out, next *expression
 	hints           map[string]*expression
+	inherited       bool // it stands under defaults
 }
 
 var (
@@ -87,6 +88,7 @@ var (
 type parser struct {
 	*description
 	defaults          step
+	inDefaults        bool     // the defaults are being read
 	inRequest, inRule []string // the names of the variables
 	err               error
 }
@@ -106,7 +108,9 @@ func parse(file adapter.File) (*description, error) {
 	p.readPatience(section.Get("trial"))
 	if defaults := section.Get("defaults"); p.hasOnly(defaults, "defaults", "headers", "query", "responses") {
 		var shared step
+		p.inDefaults = true
 		p.readSharable(defaults, &shared)
+		p.inDefaults = false
 		p.defaults = shared
 	}
 	var names []string
@@ -383,7 +387,7 @@ func (p *parser) readRules(status, node *strictyaml.Node) (rules []*rule) {
 }
 
 func (p *parser) readRule(node *strictyaml.Node) *rule {
-	r := &rule{line: node.Line, outcome: "ok", hints: map[string]*expression{}}
+	r := &rule{line: node.Line, outcome: "ok", hints: map[string]*expression{}, inherited: p.inDefaults}
 	outcome := node // a single word is short for {outcome: WORD}
 	if node.Form != strictyaml.Scalar {
 		p.hasOnly(node, "a response", "out", "hints", "when", "outcome", "next")
@@ -435,21 +439,24 @@ func (p *parser) template(node *strictyaml.Node, text string) template {
 	if err != nil {
 		p.reject(node, "%v", err)
 	}
+	t.inherited = p.inDefaults
 	return t
 }
 
-// uses reports whether the request has an expression that mentions one of the variables.
+// uses reports whether the request has an expression that mentions one of the variables. Headers and parameters from
+// the defaults do not count, since they say nothing about what this request touches.
 func (s *step) uses(variables ...string) bool {
 	expressions := slices.Clone(s.target.placeholders)
 	for _, t := range slices.AppendSeq(slices.Collect(maps.Values(s.query)), maps.Values(s.headers)) {
-		expressions = append(expressions, t.placeholders...)
+		if !t.inherited {
+			expressions = append(expressions, t.placeholders...)
+		}
 	}
 	if s.body != nil {
 		expressions = append(expressions, s.body)
 	}
 	return slices.ContainsFunc(expressions, func(e *expression) bool {
-		return slices.ContainsFunc(bareVariable.FindAllString(e.source, -1),
-			func(name string) bool { return slices.Contains(variables, name) })
+		return slices.ContainsFunc(e.mentions, func(name string) bool { return slices.Contains(variables, name) })
 	})
 }
 
@@ -463,8 +470,9 @@ func (d *description) checkConfined(operations []*operation, consequence string)
 		keysInInput := d.operations[op.name.Text] == op && hasKeys(samples.Named(op.name.Text).In)
 		for i, s := range op.steps {
 			if !s.uses("$key", "$prefix") && !(keysInInput && s.uses("$in")) && !(i > 0 && s.uses("$previous")) {
-				return d.source.At(op.name, "a request of %s uses neither $key nor $prefix, so %s", op.name.Text,
-					consequence)
+				return d.source.At(op.name,
+					"a request of %s uses neither $key nor $prefix (defaults do not count), so %s",
+					op.name.Text, consequence)
 			}
 		}
 	}

@@ -26,6 +26,8 @@ type expression struct {
 	line   int // in the cluster file
 	code   *gojq.Code
 
+	mentions []string // the variables in the source
+
 	// Most programs are only a variable or a field, whose value is much cheaper to look up than to run jq for.
 	variable int    // the position of that variable, or -1
 	field    string // the name of that field, or ""
@@ -53,6 +55,7 @@ func compile(source string, line int, variables []string) (*expression, error) {
 			"list the variable's NAME under secrets, and write $NAME in a request")
 	}
 	e := &expression{source: source, line: line, code: code, variable: slices.Index(variables, source)}
+	e.mentions = bareVariable.FindAllString(source, -1)
 	if name, found := strings.CutPrefix(source, "."); found && variableName.MatchString(name) {
 		e.field = name
 	}
@@ -139,6 +142,7 @@ func asText(value any) string {
 type template struct {
 	literals     []string
 	placeholders []*expression
+	inherited    bool // it stands under defaults
 }
 
 // bareVariable matches what looks like a variable, of jq or of the shell.

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -83,6 +84,35 @@ func (n *namespace) unqualify(text []byte) []byte {
 	return bytes.ReplaceAll(text, []byte(`"`+n.prefix+"_"), []byte(`"`))
 }
 
+// errUnconfined is the error about a request to a running store that has lost every mention of its namespace.
+var errUnconfined = errors.New("the request was not sent, since it could touch other data: " +
+	"all that names the test data in it is null or empty; use $prefix in it")
+
+// namedBy returns the variables that name data of the namespace, given the values of $key, $in and $previous.
+func (n *namespace) namedBy(key, in, previous any) []string {
+	variables := []string{"$prefix"}
+	if key != nil {
+		variables = append(variables, "$key")
+	}
+	if bytes.Contains(encodeJSON(in), []byte(n.prefix)) {
+		variables = append(variables, "$in")
+	}
+	if previous != nil && previous != "" {
+		variables = append(variables, "$previous")
+	}
+	return variables
+}
+
+// asSent returns a step without the headers and parameters that are absent or empty in its request.
+func (s *step) asSent(r *request) *step {
+	among := func(templates map[string]template, sent map[string]string) map[string]template {
+		templates = maps.Clone(templates)
+		maps.DeleteFunc(templates, func(name string, _ template) bool { return sent[name] == "" })
+		return templates
+	}
+	return &step{target: s.target, query: among(s.query, r.query), headers: among(s.headers, r.headers), body: s.body}
+}
+
 // administer performs the setup or the cleanup, and returns a *trouble unless it succeeds. op may be nil.
 func (c *client) administer(ctx context.Context, op *operation, key any) error {
 	if op == nil {
@@ -152,9 +182,29 @@ func (s *store) checkProtectsData() error {
 		operations = append(operations, op)
 	}
 	err := s.checkConfined(operations, "it could touch other data in a store that is already running")
-	if s.cleanup == nil && !s.leavesData {
-		err = errors.Join(err, fmt.Errorf("%s does not say how to remove the test data from a running store; "+
-			"add delete or cleanup under http, or give --option leave-data=true", s.source.Path))
+	var remedy string
+	switch {
+	case s.leavesData:
+		return err
+	case s.setup != nil && s.cleanup == s.operations["delete"]:
+		remedy = "nothing removes what setup creates, so add cleanup under http"
+	case s.cleanup == nil:
+		remedy = "add delete or cleanup under http"
+	case s.cleanup.steps[0].uses("$key") && !s.workloadHasKeys():
+		remedy = "the workload " + s.workload.Name + " has no keys, so write a cleanup with $prefix and without $key"
+	default:
+		return err
 	}
-	return err
+	return errors.Join(err, fmt.Errorf("%s does not say how to remove the test data from a running store; "+
+		"%s, or give --option leave-data=true", s.source.Path, remedy))
+}
+
+// workloadHasKeys reports whether some operation has a key, or keys in its input.
+func (d *description) workloadHasKeys() bool {
+	samples := d.trialWorkload().Generator(0, "c1")
+	return slices.ContainsFunc(d.workload.Ops, func(f string) bool {
+		sample := samples.Named(f)
+		key, _ := sample.Key.Str()
+		return key != "" || hasKeys(sample.In)
+	})
 }

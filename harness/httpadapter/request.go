@@ -20,7 +20,8 @@ import (
 // request is a step with its expressions evaluated.
 type request struct {
 	method  string
-	target  string // the path and the query
+	target  string            // the path and the query
+	query   map[string]string // those of the step's parameters that are in the target
 	headers map[string]string
 	body    []byte
 }
@@ -32,12 +33,11 @@ func (s *step) build(ctx context.Context, values []any) (_ *request, err error) 
 	if r.target, err = s.target.expand(scope, escapeInTarget); err != nil {
 		return nil, err
 	}
-	query, err := expandAll(s.query, scope)
-	if err != nil {
+	if r.query, err = expandAll(s.query, scope); err != nil {
 		return nil, err
 	}
-	if len(query) > 0 {
-		r.target = withQuery(r.target, query)
+	if len(r.query) > 0 {
+		r.target = withQuery(r.target, r.query)
 	}
 	if r.headers, err = expandAll(s.headers, scope); err != nil {
 		return nil, err
@@ -136,6 +136,9 @@ type exchange struct {
 // hidden stands for a secret.
 const hidden = "***"
 
+// credentialHeaders are the headers whose values are secrets, even if the file does not say so.
+var credentialHeaders = []string{"Authorization", "Cookie"}
+
 // withoutSecrets returns the request of an exchange as it may be shown, or nil. It also returns a function that hides
 // the secrets in other text. An expression may have encoded a secret, as in base64, so the request is made again with
 // stand-ins for the secrets. Whatever then differs in a header or the query is a secret too, since a reply may quote it.
@@ -143,6 +146,11 @@ func (s *store) withoutSecrets(x *exchange) (*request, func(string) string) {
 	var secrets []string
 	if x.node != nil && x.node.authorization != "" {
 		secrets = append(secrets, strings.TrimPrefix(x.node.authorization, "Basic "))
+	}
+	for _, name := range credentialHeaders {
+		if x.request != nil && x.request.headers[name] != "" {
+			secrets = append(secrets, credentialIn(name, x.request.headers[name]))
+		}
 	}
 	values := slices.Clone(x.values)
 	for _, secret := range s.secretValues {
@@ -163,6 +171,15 @@ func (s *store) withoutSecrets(x *exchange) (*request, func(string) string) {
 		return shown, func(text string) string { return text }
 	}
 	return shown, redact.NewSet(secrets).Hide
+}
+
+// credentialIn returns the secret part of one of the credentialHeaders. A reply may quote a token without its scheme,
+// such as Bearer, and without the padding of base64.
+func credentialIn(name, value string) string {
+	if _, token, hasScheme := strings.Cut(value, " "); hasScheme && name == "Authorization" {
+		return strings.Trim(token, " =")
+	}
+	return value
 }
 
 // words splits the target, the headers and the body of a request at the characters that separate values. r may be nil.
@@ -207,7 +224,11 @@ func (s *store) show(x *exchange) string {
 	if r != nil {
 		line("request:", r.method+" "+r.target)
 		for _, name := range slices.Sorted(maps.Keys(r.headers)) {
-			line("", name+": "+r.headers[name])
+			value := r.headers[name]
+			if slices.Contains(credentialHeaders, name) {
+				value = hidden
+			}
+			line("", name+": "+value)
 		}
 		line("", string(r.body))
 	}

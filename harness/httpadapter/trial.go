@@ -405,7 +405,7 @@ func (c *client) troubleWith(op *operation, result adapter.Result) *trouble {
 	case inExpression:
 		kind = mistake
 		line = failure.line
-	case x.request == nil:
+	case x.request == nil || c.cause == errUnconfined:
 		kind = mistake
 	case x.reply == nil || x.rule != nil:
 	case x.reply.status < http.StatusMultipleChoices:

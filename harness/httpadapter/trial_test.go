@@ -193,3 +193,80 @@ func TestRunningStore(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestFilesThatAreUnfitForARunningStore(t *testing.T) {
+	const deleteAll = "  cleanup: {request: DELETE /all, responses: {200: ok}}\n"
+	const setup = "  setup: {request: 'PUT /{prefix}', responses: {200: ok}}\n"
+	const bank = `workload: bank
+http:
+  defaults: {responses: {200: ok}}
+  transfer: {request: 'POST /{prefix}'}
+  read: {request: 'GET /{prefix}'}
+  cleanup: {request: 'DELETE /{key}'}
+`
+	var requests atomic.Int64
+	urls := serve(t, counting(&requests, replying(200, "")))
+	for _, c := range [][2]string{
+		{example + deleteAll + "  defaults: {headers: {X-Run: '{prefix}'}}\n", "cleanup uses neither $key nor $prefix"},
+		{example + deleteAll + "  defaults: {query: {run: '{prefix}'}}\n", "cleanup uses neither $key nor $prefix"},
+		{example + withDelete + setup, "nothing removes what setup creates"},
+		{bank, "the workload bank has no keys"},
+	} {
+		_, err := create(c[0]+noTrial, adapter.Config{}, urls...)
+		expect(t, err, c[1])
+	}
+	if requests.Load() != 0 {
+		t.Errorf("%d requests were sent", requests.Load())
+	}
+	leaving := adapter.Config{Options: map[string]string{"leave-data": "true"}}
+	for _, text := range []string{example + withDelete + setup, bank} {
+		if _, err := create(text+noTrial, leaving, urls...); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestANullDoesNotWidenARequestToARunningStore(t *testing.T) {
+	const start = `http:
+  trial: false
+  defaults: {responses: {200: ok}}
+  cleanup: {request: 'DELETE /{prefix}'}
+  get: {request: 'GET /{key}'}
+  put:
+    - {request: 'GET /{key}', responses: {200: {next: $in}}}
+    - `
+	var deletes atomic.Int64
+	urls := serve(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if r.Method == "DELETE" {
+			deletes.Add(1)
+		}
+	}))
+	const byID = "{request: DELETE /items, query: {id: '{previous}'}}"
+	for _, c := range []struct {
+		step, previous string
+		config         adapter.Config
+		sent           bool
+	}{
+		{step: byID, previous: "null"},
+		{step: byID, previous: `""`},
+		{step: "{request: DELETE /items, headers: {X-Id: '{$previous.id}'}}", previous: "{}"},
+		{step: "{request: DELETE /items, json: '{id: $previous}'}", previous: "null"},
+		{step: byID, previous: "7", sent: true},
+		{step: byID, previous: "null", config: disposable, sent: true},
+		{step: "{request: 'DELETE /{key}', query: {rev: '{previous}'}}", previous: "null", sent: true},
+	} {
+		s, err := create(start+c.step, c.config, urls...)
+		if err != nil {
+			t.Fatal(err)
+		}
+		result := do(connect(t, s, urls...), "put", c.previous)
+		if sent := deletes.Swap(0) > 0; sent != c.sent {
+			t.Errorf("%s after %s: sent is %v; %s", c.step, c.previous, sent, result)
+		}
+	}
+	_, err := create(start+byID+"\n  setup: {request: DELETE /items, query: {id: '{key}'}}", adapter.Config{}, urls...)
+	expect(t, err, "setup at n1 did not succeed: the request was not sent")
+	if deletes.Load() != 0 {
+		t.Error("the setup was sent without a key")
+	}
+}

@@ -14,10 +14,11 @@ start: |
   exec "$server"
 bootstrap: |
   call() { path=$1; shift; curl -sSf --noproxy '*' -u admin:pinyon-admin "http://$PINYON_IP:5984/$path" "$@"; }
-  for ip in $(echo "$PINYON_IPS" | tr , ' '); do
+  set -- $(echo "$PINYON_IPS" | tr , ' ')
+  for ip; do
     [ "$ip" = "$PINYON_IP" ] || call "_node/_local/_nodes/couchdb@$ip" -X PUT -d {} || exit
   done
-  until [ "$(call _membership | grep -o couchdb@ | wc -l)" = $((2 * ${PINYON_NODES##*n})) ]; do sleep 0.2; done
+  until [ "$(call _membership | grep -o couchdb@ | wc -l)" = $((2 * $#)) ]; do sleep 0.2; done
   call _users -X PUT
 url: http://admin:pinyon-admin@$PINYON_IP:5984
 level: eventual
