@@ -13,7 +13,7 @@ import (
 var statusesByClass = map[Word]string{
 	WordSuccess: "noerror successful ack acked basicack puback basicgetok getok confirmed committed commit found hit " +
 		"value updated inserted written sent delivered accepted completed touched zok nocontent reserved queryok " +
-		"published persisted enqueued received acknowledged removed replaced renewed unlocked saved noop 202 " +
+		"published persisted enqueued received acknowledged removed replaced renewed unlocked saved noop " +
 		"aerospikeok sqliteok sqlitedone sqliterow nfs4ok nfs3ok statusok successfully appended",
 	WordRefusal: "23505 23000 1062 2627 11000 failedprecondition busy held lockheld ewouldblock eagain notowner " +
 		"notheld locked",
@@ -28,16 +28,17 @@ var statusesByClass = map[Word]string{
 }
 
 // partsOfStatuses lists parts of statuses, in the same form. The first class that matches counts, so a message that
-// leaves any doubt about the effect is a timeout. Only the messages of the first class say more than such a word.
+// leaves any doubt about the effect is a timeout. Only vague words such as "connection" yield to a clearer message.
 var partsOfStatuses = []struct {
 	class Word
 	parts string
 }{
-	{WordError, "connectionrefused lockwaittimeout notenoughreplicasavailable cannotachieveconsistency"},
-	{WordTimeout, "timeout timedout deadline unknown ambiguous indeterminate connection socket network unavailable " +
-		"afterappend writeconcern brokenpipe cancel interrupt internal undetermined indoubt goneaway disconnect " +
-		"unexpectedeof inputoutputerror leaderchanged leadershiplost sessionexpired badgateway noresponse hangup " +
-		"noanswer noreply unexpectedclose"},
+	{WordTimeout, "timeout timedout deadline unknown ambiguous indeterminate afterappend writeconcern brokenpipe " +
+		"cancel interrupt undetermined indoubt goneaway disconnect unexpectedeof inputoutputerror leaderchanged " +
+		"leadershiplost sessionexpired badgateway noresponse hangup noanswer noreply unexpectedclose " +
+		"connectionreset connectionlost lostconnection connectionclosed"},
+	{WordError, "connectionrefused lock-wait notenoughreplicasavailable cannotachieveconsistency"},
+	{WordTimeout, "connection socket network unavailable internal"},
 	{WordRefusal, "alreadyexist keyexist documentexist fileexists duplicatekey duplicateentry uniqueviolation " +
 		"uniqueconstraint mismatch precondition conditionnotmet conditionfailed checkfailed versionconflict " +
 		"wronglastsequence generationerror badversion nodeexists wrongexpectedversion comparefailed updateconflict " +
@@ -78,6 +79,8 @@ func GuessWord(text string) Word {
 			return class
 		}
 	}
+	// The store itself gave up waiting for a lock, so this one timeout leaves no doubt.
+	folded = strings.ReplaceAll(folded, "lockwaittimeout", "lock-wait")
 	for _, c := range partsOfStatuses {
 		if slices.ContainsFunc(strings.Fields(c.parts), func(part string) bool {
 			return strings.Contains(folded, part)
@@ -93,7 +96,7 @@ func classOfCode(code string) Word {
 	isHTTP := len(code) == 3 && isInteger(code)
 	isSQLState := len(code) == 5 && isInteger(code[:2])
 	switch {
-	case isHTTP && code[0] == '2' && code != "207", code == "00000":
+	case isHTTP && code[0] == '2' && code != "202" && code != "207", code == "00000":
 		return WordSuccess
 	// These classes are bad data, a constraint, the state of the transaction, a rollback, and syntax or access.
 	case isSQLState && slices.Contains([]string{"22", "23", "25", "40", "42"}, code[:2]):

@@ -117,6 +117,10 @@ func adoptOptions(draft *propose.Draft, o Options) Options {
 	draft.Level = cmp.Or(o.Level, draft.Level)
 	draft.Ignore = o.Ignore
 	draft.Async = o.Parse.Async
+	draft.NilRead = o.NilRead
+	draft.FailCas = o.FailCas
+	draft.Numeric = o.Numeric
+	draft.Ties = o.Ties
 	if draft.MaxStaleness = o.MaxStaleness; o.MaxStaleness != "" {
 		draft.Level = ""
 	}
@@ -130,7 +134,7 @@ func adoptOptions(draft *propose.Draft, o Options) Options {
 	}
 	trial := Options{
 		Model: draft.Model, Level: draft.Level, MaxStaleness: o.MaxStaleness, Ignore: o.Ignore,
-		ClockError:  o.ClockError,
+		ClockError: o.ClockError, NilRead: o.NilRead, FailCas: o.FailCas, Numeric: o.Numeric, Ties: o.Ties,
 		InitUnknown: draft.Init == "unknown", NoAdvice: true,
 	}
 	trial.Init, _ = history.ParseValue(draft.Init) // it stays Absent for "" and "unknown"

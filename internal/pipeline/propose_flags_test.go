@@ -9,6 +9,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/pipeline/internal/propose"
 )
 
 func tableFile(t *testing.T, text string) string {
@@ -124,7 +125,8 @@ func TestProposalsForClientLogs(t *testing.T) {
 
 func TestNoProposalLeavesOutWhatItCannotCheck(t *testing.T) {
 	for want, log := range map[string]string{
-		"condition": "start,end,client,op,key,value,condition\n1,2,a,put,k,x,size < 3\n",
+		"size < 3 is an expression": "start,end,client,op,key,value,condition\n" +
+			"1,2,a,put,k,x,size < 3\n",
 		"which write made the version": "start,end,client,op,key,value,expected_version,version\n" +
 			"1,2,a,put,k,x,,1\n3,4,a,put,k,x,,2\n5,6,a,put,k,y,1,3\n",
 		"only a SELECT": "start,end,client,sql,result\n1,2,a,SELECT v FROM t WHERE id = 1 OR id = " +
@@ -229,5 +231,80 @@ func TestAJepsenKeyFieldEarnsAWarning(t *testing.T) {
 	if text := strings.Join(append(d.Notices, d.Warnings...), "\n"); err != nil ||
 		!strings.Contains(text, "has the field :key") {
 		t.Errorf("got %v and\n%s", err, text)
+	}
+}
+
+func TestAProposalKeepsTheUsersRules(t *testing.T) {
+	path := tableFile(t, "start,end,client,op,key,value\n1,2,a,put,k,x\n3,4,b,get,k,x\n")
+	o := Options{NilRead: "unknown", Numeric: "equal"}
+	const want = " --nil-read unknown --numeric equal "
+	if _, err := File(t.Context(), path, o); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v; want %q", err, want)
+	}
+	if trial := adoptOptions(&propose.Draft{}, o); trial.NilRead != o.NilRead || trial.Numeric != o.Numeric {
+		t.Errorf("a draft is tried with --nil-read %q and --numeric %q", trial.NilRead, trial.Numeric)
+	}
+}
+
+func TestAProposalNamesTheTypeOfResponses(t *testing.T) {
+	path := tableFile(t, "time,dir,id,client,op,key,value\n1,send,1,a,put,k,x\n2,recv,1,a,put,k,\n"+
+		"3,send,2,a,get,k,\n4,recv,2,a,get,k,x\n")
+	o, message := proposedOptions(t, path)
+	if r, err := File(t.Context(), path, o); err != nil || r.Kind != spec.Consistent {
+		t.Errorf("got %v, %v after\n%s", r.Kind, err, message)
+	}
+}
+
+func TestMappedTablesAreNotMisread(t *testing.T) {
+	const plain = "invoke=s,return=e,process=p,f=op,key=k,in=v,out=v"
+	const paired = "type=type,pair=id,invoke=t,return=answer.t,process=p,f=op,key=k,in.put=v,out.get=answer.v"
+	// The get returns the value of a put whose response has the given type.
+	pairs := func(response string) string {
+		return "t,type,id,p,op,k,v,st\n1,invoke,1,a,put,k,x,\n2," + response + ",1,a,put,k,x,\n" +
+			"3,invoke,2,b,get,k,,\n4,ok,2,b,get,k,x,\n"
+	}
+	const statuses = "s,e,p,op,k,v,st\n1,2,a,put,k,x,0\n3,4,b,get,k,x,0\n"
+	const spaces = "s=1 e=2 p=a op=put k=k v=a b\ns=3 e=4 p=a op=get k=k v=a c\n"
+	for _, c := range []struct {
+		name, mapping, log string
+		violation          bool
+		warning, refusal   string
+	}{
+		{name: "a title like logfmt", mapping: plain, log: "# a=1 b=2 c=3\nd=4 e=5 f=6\n" + statuses},
+		{name: "a response that is ok", mapping: paired, log: pairs("ok")},
+		{name: "a plain response", mapping: paired, log: pairs("response")},
+		{name: "a failed response", mapping: paired, log: pairs("fail"), violation: true},
+		{name: "a failure without a status", mapping: paired + ",outcome=answer.st", log: pairs("fail"),
+			violation: true},
+		{name: "an unknown response", mapping: paired, log: pairs("nope"), refusal: "not a known type of response"},
+		{name: "words for an operation", mapping: plain + ",outcome=st,ok=0,fail.put=0", log: statuses, violation: true},
+		{name: "words for no operation", mapping: plain + ",outcome=st,ok=0,fail.putt=0", log: statuses,
+			warning: "no row has the operation of fail.putt="},
+		{name: "a space in logfmt", mapping: plain, log: spaces, warning: "v on line 1 is read only up to"},
+		{name: "a mapped word in logfmt", mapping: plain + ",node=word1", log: spaces},
+		{name: "an empty cell in logfmt", mapping: plain, log: "s=1 e=2 p=a op=get k=k v=\n", refusal: "add nil="},
+		{name: "an empty cell as null", mapping: plain + ",nil=", log: "s=1 e=2 p=a op=get k=k v=\n"},
+		{name: "counts that go back in time", mapping: plain, log: "s,e,p,op,k,v\n5,6,a,incr,k,1\n1,2,b,incr,k,2\n",
+			refusal: "amount or the new count"},
+		{name: "counts that go up in time", mapping: plain, log: "s,e,p,op,k,v\n5,6,a,incr,k,2\n1,2,b,incr,k,1\n",
+			warning: "is read as its amount"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			o := Options{Model: "kv"}
+			o.Parse.Map = c.mapping
+			r, err := File(t.Context(), tableFile(t, c.log), o)
+			if err != nil || c.refusal != "" {
+				if err == nil || c.refusal == "" || !strings.Contains(err.Error(), c.refusal) {
+					t.Fatalf("got the error %v; want %q", err, c.refusal)
+				}
+				return
+			}
+			text := Explain(&r.Report)
+			isWarned := strings.Contains(text, "no row has") || strings.Contains(text, "is read ")
+			if (r.Kind == spec.Violation) != c.violation || isWarned != (c.warning != "") ||
+				!strings.Contains(text, c.warning) {
+				t.Errorf("got %v; want the warning %q in\n%s", r.Kind, c.warning, text)
+			}
+		})
 	}
 }

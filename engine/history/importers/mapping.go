@@ -119,6 +119,7 @@ type Mapping struct {
 	onlyByOperation []string
 	ownWords        map[ownStatus]string // the name, such as refused, under which each is listed
 	statusStarts    []ownStatus          // those of ownWords that end in *
+	ownOperations   map[string]bool      // the operations of ownWords, and whether a row has each
 	_               struct{}
 }
 

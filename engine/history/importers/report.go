@@ -55,6 +55,12 @@ func (r *Report) warnMayHide(format string, args ...any) {
 	r.MayHide = append(r.MayHide, r.Warnings[len(r.Warnings)-1])
 }
 
+// warnEitherWay warns of a reading that can both cause a false violation and hide a real one.
+func (r *Report) warnEitherWay(format string, args ...any) {
+	r.warnMayAccuse(format, args...)
+	r.MayHide = append(r.MayHide, r.Warnings[len(r.Warnings)-1])
+}
+
 func (r *Report) skip(line int32, text string) {
 	if r.Skipped++; r.Skipped <= 3 {
 		const most = 120

@@ -26,6 +26,8 @@ type source struct {
 
 	colAt, lineStart int // the latest position that col was asked for, and where its line starts
 	lastAt, lastLine int // the latest position asked for; lines are counted from there
+
+	looseWords map[looseWord]int32 // in logfmt, the first line of each
 }
 
 // open reads the file at path, or stdin, unpacks it, and has its text in UTF-8.

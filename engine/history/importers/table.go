@@ -179,8 +179,7 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 			return nil, err
 		}
 	}
-	r.warnOfUncheckedNotFound()
-	r.warnOfUnmappedConditions()
+	r.warnOfWhatIsLeftOut()
 	if strings.HasPrefix(r.clock.way, "a date") && !m.noClock {
 		history.CountFromFirstCall(h)
 	}
@@ -189,6 +188,14 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 	}
 	r.warnOfErrorsWithoutOutcome()
 	return h, nil
+}
+
+// warnOfWhatIsLeftOut warns of the parts of the table and of the mapping that have no effect on the history.
+func (r *tableReader) warnOfWhatIsLeftOut() {
+	r.warnOfUncheckedNotFound()
+	r.warnOfUnmappedConditions()
+	r.warnOfUnusedOwnWords()
+	r.warnOfCutValues()
 }
 
 // warnOfErrorsWithoutOutcome warns if a row counts as ok although it has an error.
@@ -200,9 +207,8 @@ func (r *tableReader) warnOfErrorsWithoutOutcome() {
 	if r.m.columns["outcome"] != nil {
 		advice = "write " + r.m.assignment("outcome") + "+" + r.m.columns["error"][0].text + ", and add the error to info="
 	}
-	r.rep.warnMayAccuse("line %d has an error but no outcome, so it counts as ok; if it may not have taken effect, %s",
+	r.rep.warnEitherWay("line %d has an error but no outcome, so it counts as ok; if it may not have taken effect, %s",
 		r.okWithError, advice)
-	r.rep.MayHide = append(r.rep.MayHide, r.rep.MayAccuse[len(r.rep.MayAccuse)-1])
 }
 
 // assemble makes a history of the rows that were read.
@@ -682,7 +688,7 @@ func (r *tableReader) extras(row *tableRow, op *rawOp) error {
 // outcome reads a word for an outcome; named is false where there is none.
 func (r *tableReader) outcome(row *tableRow, name string) (k kind, named bool, err error) {
 	c, err := r.get(row, name)
-	if err != nil || r.m.columns[name] == nil {
+	if err != nil || r.m.columns[name] == nil && c.text == "" { // with pair=, a status needs no column
 		return 0, false, err
 	}
 	if word := r.m.outcomeWord(c.text); word != "" {

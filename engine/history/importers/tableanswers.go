@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 )
 
 // wordsByOperation are the names that may have words of their own for one operation.
@@ -25,7 +26,9 @@ type ownStatus struct{ operation, status string }
 func (m *Mapping) assignOwnWords(meaning, operation, value string) error {
 	if m.ownWords == nil {
 		m.ownWords = map[ownStatus]string{}
+		m.ownOperations = map[string]bool{}
 	}
+	m.ownOperations[opName(unescape(operation))] = false
 	for _, word := range cutEscaped(value, '|') {
 		at := ownStatus{operation: opName(unescape(operation)), status: unescape(word)}
 		if other := m.ownWords[at]; other != "" {
@@ -42,6 +45,10 @@ func (m *Mapping) assignOwnWords(meaning, operation, value string) error {
 
 // ownMeaning returns the name under which the mapping lists a status for this operation alone, or "".
 func (d *deriver) ownMeaning(row *tableRow, operation, status string) string {
+	if _, hasWords := d.m.ownOperations[operation]; !hasWords {
+		return ""
+	}
+	d.m.ownOperations[operation] = true
 	if status == "" && !d.m.noClock {
 		// A row without a status is pending if it has no return time either.
 		if end, _ := d.get(row, d.timeName()); end.text == "" || end.v == history.Null || isNoTime(end.text) {
@@ -59,6 +66,19 @@ func (d *deriver) ownMeaning(row *tableRow, operation, status string) string {
 		}
 	}
 	return d.m.ownWords[ownStatus{operation: operation, status: anyOtherStatus}]
+}
+
+// warnOfUnusedOwnWords warns of assignments such as fail.putt=0, whose operation no row has.
+func (r *tableReader) warnOfUnusedOwnWords() {
+	unused := map[string]bool{}
+	for at, meaning := range r.m.ownWords {
+		if !r.m.ownOperations[at.operation] {
+			unused[meaning+"."+at.operation] = true
+		}
+	}
+	for _, name := range algo.SortedKeys(unused) {
+		r.rep.warnEitherWay("no row has the operation of %s=, so those statuses are not applied", name)
+	}
 }
 
 // settle gives a row the outcome and the output that follow from the meaning of its status.

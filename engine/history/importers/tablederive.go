@@ -245,6 +245,12 @@ func (d *deriver) deriveStatus(row *tableRow) error {
 			break
 		}
 	}
+	if status.text == "" && row.answer != nil && !d.skips(row) {
+		var err error
+		if status, err = d.statusOfResponse(row); err != nil {
+			return err
+		}
+	}
 	row.status = status.text
 	if meaning := d.ownMeaning(row, row.name, status.text); meaning != "" {
 		d.settle(row, status, meaning)

@@ -4,6 +4,7 @@ package importers
 // remove. This file answers such questions from the chosen model, and otherwise from the operation's name.
 
 import (
+	"math"
 	"slices"
 	"strings"
 
@@ -121,10 +122,14 @@ func (r *tableReader) checkAmounts(h *history.Raw) error {
 	}
 	const advice = "add op.%[1]s=%[2]s to the mapping if it is the amount, or op.%[1]s=%[3]s if it is the reply"
 	var unclear *counter
+	var opsByKey map[string][]int // built only if it is needed
 	for _, c := range counters {
 		f := h.F(c.first)
 		mayBeReplies := 2*len(c.distinct) > c.filled && c.filled > 1 && uint64(c.greatest-c.least) < uint64(c.steps)
-		if mayBeReplies && !r.showsAmounts(h, h.Key(c.first), c.greatest+int64(c.steps-c.filled)) {
+		if mayBeReplies && opsByKey == nil {
+			opsByKey = groupByKey(h)
+		}
+		if mayBeReplies && !r.showsAmounts(h, opsByKey[h.Key(c.first)], c.greatest+int64(c.steps-c.filled)) {
 			return r.failAt(h, c.first, "in", "the value of this %[1]s may be its amount or the new count; "+advice,
 				f, amountNames[f][0], amountNames[f][1])
 		}
@@ -140,27 +145,45 @@ func (r *tableReader) checkAmounts(h *history.Raw) error {
 	return nil
 }
 
-// showsAmounts reports whether the cells of the increments of a key can be taken as amounts, although they look like
-// replies. They can if a read returned their sum, and that is more than limit, the greatest count that replies allow.
-// They also can if nothing else touches the key and they count up from 1, since both readings then pass.
-func (r *tableReader) showsAmounts(h *history.Raw, key string, limit int64) bool {
-	var sum, count int64
-	var read []history.Value
-	countsUp := true
+// groupByKey returns the indexes of the operations on each key.
+func groupByKey(h *history.Raw) map[string][]int {
+	ops := map[string][]int{}
 	for i := range h.Len() {
-		if h.Key(i) != key {
-			continue
-		}
-		f := h.F(i)
-		amount, _ := h.In(i).Int64()
-		count++
-		isIncrement := amountNames[f][0] == "incr-by" && h.Outcome(i) == history.OK
-		countsUp = countsUp && isIncrement && amount == count
-		if isIncrement {
+		ops[h.Key(i)] = append(ops[h.Key(i)], i)
+	}
+	return ops
+}
+
+// showsAmounts reports whether the cells of the increments among ops, the operations on one key, can be taken as
+// amounts, although they look like replies. They can if a read returned their sum, and that is more than limit, the
+// greatest count that replies allow. They also can if there are only increments and they count up from 1 in time,
+// since both readings then pass.
+func (r *tableReader) showsAmounts(h *history.Raw, ops []int, limit int64) bool {
+	var sum int64
+	var read []history.Value
+	byAmount := map[int64]int{}
+	for _, i := range ops {
+		if f := h.F(i); amountNames[f][0] == "incr-by" && h.Outcome(i) == history.OK {
+			amount, _ := h.In(i).Int64()
 			sum += amount
+			byAmount[amount] = i
 		} else if r.onlyReads(f) {
 			read = append(read, h.Out(i))
 		}
 	}
-	return countsUp || sum > limit && slices.Contains(read, history.Int(sum))
+	return countsUp(h, byAmount, len(ops)) || sum > limit && slices.Contains(read, history.Int(sum))
+}
+
+// countsUp reports whether byAmount has an operation for each number from 1 to count, and none of them ended before
+// one with a smaller number began.
+func countsUp(h *history.Raw, byAmount map[int64]int, count int) bool {
+	latestCall := int64(math.MinInt64)
+	for n := range int64(count) {
+		i, found := byAmount[n+1]
+		if !found || h.Invoke(i) < latestCall && h.Return(i) <= latestCall {
+			return false
+		}
+		latestCall = max(latestCall, h.Invoke(i))
+	}
+	return true
 }

@@ -56,6 +56,21 @@ func (r *tableReader) rows(visit func(*tableRow) error) error {
 	return err
 }
 
+// statusOfResponse returns the type of the response to a row without a status, if that type gives the outcome.
+// Otherwise it returns an empty cell.
+func (r *tableReader) statusOfResponse(row *tableRow) (cell, error) {
+	direction, _ := r.get(row.answer, "direction") // an error was reported when the rows were paired
+	switch word := r.m.outcomeWord(direction.text, "end"); {
+	case word == "fail", word == "info":
+	case word == "end", r.m.columnsFor("outcome", row.name) != nil:
+		return cell{line: int(row.line)}, nil
+	case word == "":
+		return direction, r.fail(direction, "pair", "%s is not a known type of response; map it with ok=, fail= or "+
+			"info=, or with end= if it says nothing about the outcome", orNone(direction.text))
+	}
+	return direction, nil
+}
+
 // ofAnswer returns the column of the response that c names, if c starts with answerPrefix.
 func (c column) ofAnswer() (column, bool) {
 	if len(c.parts) < 2 || c.parts[0] != answerPrefix {

@@ -127,7 +127,7 @@ func (r *tableReader) checkStatus(row *tableRow, f string, out history.Value) er
 		return nil
 	}
 	name := "outcome"
-	if r.m.columns[name] == nil {
+	if r.x == nil && r.m.columns[name] == nil {
 		name = "type"
 	}
 	status, _ := r.get(row, name) // an error was reported when the outcome was read

@@ -36,6 +36,8 @@ type table struct {
 	assignments []string
 	mapped      []string // the columns in the assignments
 	out         Draft
+
+	plainResponses []string // the types of paired responses that report no failure
 }
 
 // row is one operation of the log.

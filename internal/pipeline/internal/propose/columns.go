@@ -74,6 +74,11 @@ func (t *table) pairRows() error {
 	// The type of a response may also be its outcome.
 	isPlain := func(text string) bool { return logtext.HasWord(text, answerWords) || len(logtext.Words(text)) == 0 }
 	t.taken[answerPrefix+direction] = all(texts(requests, answerPrefix+direction), isPlain)
+	for _, text := range texts(requests, answerPrefix+direction) {
+		if isPlain(text) && !looksLikeError(text) || history.WordOfText(text) == history.WordSuccess {
+			t.plainResponses = append(t.plainResponses, text)
+		}
+	}
 	t.rows = requests
 	// A column that pairs the rows may also be the client.
 	for _, column := range id {

@@ -1,7 +1,8 @@
 package propose
 
-// This file accounts for the cells that have no role. Each must be shown not to bear on the verdict, or to be able to
-// change it in one direction only. Any other cell leaves the table without a draft.
+// This file accounts for the cells that have no role. Each must be judged, often only by the name of its column, not to
+// bear on the verdict, or to be able to change it in one direction only. Any other cell leaves the table without a
+// draft.
 
 import (
 	"fmt"

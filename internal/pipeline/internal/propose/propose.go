@@ -16,6 +16,8 @@ type Draft struct {
 	Map, Model, Level, Init string
 	MaxStaleness            string
 	ClockError              string
+	NilRead, FailCas        string
+	Numeric, Ties           string
 	Async                   bool
 	Ignore                  []string
 	// Notes has a sentence for each guess that the user should confirm.
@@ -94,6 +96,9 @@ func (t *table) draft() error {
 		if err := step(); err != nil {
 			return err
 		}
+	}
+	if !slices.ContainsFunc(t.assignments, func(a string) bool { return strings.HasPrefix(a, "outcome=") }) {
+		t.assignWords("end", t.plainResponses...) // otherwise the reader would take them for outcomes
 	}
 	t.assignSpellings()
 	return nil
@@ -205,7 +210,8 @@ func (d Draft) Advice(path string) string {
 	words := []string{"pinyon", "check"}
 	for _, flag := range [][2]string{
 		{"--model", d.Model}, {"--level", d.Level}, {"--max-staleness", d.MaxStaleness}, {"--init", d.Init},
-		{"--ignore", strings.Join(d.Ignore, ",")}, {"--clock-error", d.ClockError}, {"--map", d.Map},
+		{"--ignore", strings.Join(d.Ignore, ",")}, {"--clock-error", d.ClockError}, {"--nil-read", d.NilRead},
+		{"--fail-cas", d.FailCas}, {"--numeric", d.Numeric}, {"--ties", d.Ties}, {"--map", d.Map},
 	} {
 		if flag[1] != "" {
 			words = append(words, flag[0], phrase.ShellWord(flag[1]))
