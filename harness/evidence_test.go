@@ -45,7 +45,8 @@ func holdFault(t *testing.T, c *deployment, step faultnet.Step) (end func() Evid
 func TestEvidenceKeepsEveryFieldOfTheNemesis(t *testing.T) {
 	var gathered nemesis.Evidence
 	must(t, json.Unmarshal([]byte(`{"Step":{"At":1},"Kind":"kill","Action":"a","Hits":"h","From":2,"To":3,
-		"Applied":true,"Verified":true,"Probes":[{"At":"n1"}],"Error":"e","LeaderAssumed":true,"Inside":{"OK":4},
+		"Applied":true,"Verified":true,"Probes":[{"At":"n1"}],"Error":"e","Leader":"n1",
+		"LeaderAssumed":true,"Inside":{"OK":4},
 		"Effect":"f","Packets":5,"Fired":{"At":6},"Disk":[{}]}`), &gathered))
 	converted := reflect.ValueOf(evidenceOf(gathered))
 	for _, field := range reflect.VisibleFields(reflect.TypeOf(gathered)) {

@@ -139,7 +139,8 @@ func TestSettingsNameTheirSources(t *testing.T) {
 		[]byte("cluster: s\nversion: 1\nstart: x\nurl: redis://$PINYON_IP:1\nnodes: 5\ntimeout: 3s\ndurable: false\n"))
 	must(t, err)
 	var got []string
-	for _, s := range (Config{Target: &clusterFileTarget{claim: file.overrideClaim(claim)}, Nodes: 2}).Settings() {
+	target := &clusterFileTarget{file: file, claim: file.overrideClaim(claim)}
+	for _, s := range (Config{Target: target, Nodes: 2}).Settings() {
 		got = append(got, s.Name+" "+s.Value+" "+s.Source)
 	}
 	for _, want := range []string{"nodes 2 config", "timeout 3s cluster file", "durable false cluster file",

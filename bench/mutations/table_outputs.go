@@ -15,7 +15,7 @@ var _ = add([]mutation{
 	by("models", "TestDeleteAnswers", "True only acknowledges a delete, unless another answers false.",
 		"models/internal/decode/answer_style.go", ` && style.absence != history.Absent {`, ` {`),
 	by("models", "TestDeleteAnswers", "A delete says whether its key existed.",
-		"models/kv_presence.go", `return history.Bool(s != gone)`, `return in.Value`),
+		"models/kv_presence.go", `return history.Bool(s != gone)`, `return recorded`),
 	by("models", "TestListingsOfNames", "A listed name must exist.",
 		"models/kv_presence.go", `row.Value == someValue && held != history.Null`, `row.Value == someValue`),
 	by("models", "TestVersionsWithGaps", "Versions with gaps must still increase.",

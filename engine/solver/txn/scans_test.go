@@ -206,7 +206,7 @@ func TestScanCases(t *testing.T) {
 		{"a row too many", "read-uncommitted", "", two + scan("{:limit 1}", "[[1 10] [2 20]]"), "^violation.*key 2 beyond its limit"},
 		{"no rows recorded", "", "", all + "nil]]", `step 0 should be a list of \[key, value\]`},
 		{"a count of rows", "", "", "[[:delete 1 nil]] > [[:delete 1 0]]", "should be null, true or false"},
-		{"a misspelled bound", "", "", scan("{:form 1}", "[]"), "did you mean"},
+		{"a misspelled bound", "", "", scan("{:form 1}", "[]"), `unknown field "form".*--map field.form=from`},
 		{"one value for all keys", "", "0", all + "[]]]", "which keys exist"},
 	} {
 		r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Model: "rw-register", Level: c.level, Init: initialOf(t, c.init), Stdin: strings.NewReader(edn(c.calls))})

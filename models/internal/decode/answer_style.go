@@ -232,8 +232,8 @@ func (b *Binder) settledAnswer(i int, o *Decoder, r Recorded, style *answerStyle
 	case r.Out == history.Absent && cmp.Or(style.success, style.numericSuccess) != history.Absent:
 		return r.Out, b.History.Errorf(i,
 			"%s has no result, but other calls returned %s, so it may have been refused; "+
-				"record true or false. In a table, say what an empty status means with accepted.NAME= or "+
-				"refused.NAME=, "+
+				"record true or false. In a table, add nil= to the mapping if an empty result is a refusal, "+
+				"or say what an empty status means with accepted.NAME= or refused.NAME=, "+
 				"where NAME is the operation as the file has it",
 			f, Brief(cmp.Or(style.success, style.numericSuccess)))
 	case style.success == history.Absent: // no call states its success, so null does
