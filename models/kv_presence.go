@@ -45,7 +45,7 @@ func presenceOps() []decode.Operation[KVIn, history.Value] {
 	}
 	return []decode.Operation[KVIn, history.Value]{{
 		OpDoc: OpDoc{F: "replace", Aliases: []string{"put-if-present", "put-if-exists", "set-if-exists", "setxx"}},
-		Takes: decode.Anything, Input: kvInput("replace"), InputIfAnswered: withAnswer,
+		Takes: decode.Anything, Input: replaceInput, InputIfAnswered: withAnswer,
 		Returns: replaceAnswer.Noting("whether the key existed, and so was written"),
 		Asks:    decode.WhetherDone, Completion: decode.CompletionIsSuccess,
 	}, {
@@ -55,13 +55,26 @@ func presenceOps() []decode.Operation[KVIn, history.Value] {
 	}}
 }
 
-// replaceAnswer says whether a replace found its key. A conflict such as 409 does not, since a busy store gives it too.
-var replaceAnswer = decode.Custom(decode.AnswerDoc, func(r decode.Recorded) (history.Value, bool) {
-	if r.Result() == history.ResultSucceeded {
-		return history.True, true
+// replaceInput refuses a pair, since Java's replace(key, old, new) is a compare-and-set.
+func replaceInput(v history.Value) (KVIn, string) {
+	if _, isPair := swapShape.Read(v); isPair {
+		return KVIn{}, "a value that is no pair (record a replace of [old, new] as cas, and a stored pair as a string)"
 	}
-	return history.False, decode.Declines(r.Out) && history.WordOf(r.Out) != history.WordConflict
-})
+	return KVIn{F: "replace", Value: v}, ""
+}
+
+// replaceAnswer says whether a replace found its key. A refusal such as 409, 412 or EXISTS does not, since a store also
+// gives it for a key that exists. The exception is NOT_STORED, which is how memcached says that the key is absent.
+var replaceAnswer = decode.Custom("true or false, 1 or 0, or a status such as 200 or 404",
+	func(r decode.Recorded) (history.Value, bool) {
+		if r.Result() == history.ResultSucceeded {
+			return history.True, true
+		}
+		word := history.WordOf(r.Out)
+		text, _ := r.Out.Str()
+		saysAbsent := word == history.WordNo || word == history.WordNotFound || decode.SqueezeName(text) == "notstored"
+		return history.False, saysAbsent
+	})
 
 // isPresent returns whether a key that holds s exists, for an operation whose recorded answer is given, or Absent. gone
 // is what an absent key holds: null, or the model's default value.

@@ -107,6 +107,10 @@ func TestMeaningOfSlashes(t *testing.T) {
 		{"namespace", `n1 create "f"; n1 unlink "a/../f"; n2 stat "f" =null`, "cannot tell"},
 		{"namespace", `n1 create "/m/f" #/m; n2 stat "f" =null #/m`, "violation"},
 		{"namespace", `n1 create "f" #/m/a; n2 stat "a/f" =null #/m`, "violation"},
+		{"namespace", `n1 create "f" #/m; n1 stat "f" =null #/m/a; n1 rename ["f","a/f"] #/m; n1 stat "f" =true #/m/a`,
+			"consistent [names with slashes are read as paths"},
+		{"namespace", `n1 create "a/b/f" #/m; n1 unlink "b/f" #/m/a; n1 stat "a/b/f" =null #/m`,
+			"consistent [names with slashes are read as paths"},
 	} {
 		if got := outcome(row[0], objectHistory(row[1]), ""); !strings.Contains(got, row[2]) {
 			t.Errorf("%s: %s: got %s, want %s", row[0], row[1], got, row[2])

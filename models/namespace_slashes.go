@@ -108,12 +108,19 @@ func (use nameUse) showsDirectory(op *history.Op[*dirIn, dirOut]) bool {
 		op.Out.errno == "ENOTEMPTY" || in.f == "create" && op.Out.errno == "ENOENT" {
 		return true
 	}
-	// A name may also spell out the directory of its key, or lead into that of another.
-	p := asPath(in.dirName)
-	last := strings.LastIndex(p.name, "/")
-	_, isInKey := below(in.name, keyText(in.dir))
-	return isInKey && strings.HasPrefix(keyText(in.dir), "/") ||
-		last >= 0 && use.isKey[fullPath(dirName{dir: p.dir, name: p.name[:last]})]
+	return use.leadsThroughKey(in.dirName) || use.leadsThroughKey(in.to)
+}
+
+// leadsThroughKey reports whether a name spells out the directory of its key, or leads through that of another.
+func (use nameUse) leadsThroughKey(name dirName) bool {
+	p := asPath(name)
+	for end, c := range p.name {
+		if c == '/' && use.isKey[fullPath(dirName{dir: p.dir, name: p.name[:end]})] {
+			return true
+		}
+	}
+	_, isInKey := below(name.name, keyText(name.dir))
+	return isInKey && strings.HasPrefix(keyText(name.dir), "/")
 }
 
 // dependsOnSlashes returns a name of op and another one, if a correct file system might not treat the two as unrelated.

@@ -16,6 +16,9 @@ func TestReplaceAndExists(t *testing.T) {
 		{"kv", `a put k 5 -; a setxx k 6 "OK"; a setxx j 6 null; a exists k - 200; a exists j - 404`, "consistent"},
 		{"kv", "a put k 5 -; a replace k 6 -", "got nothing"},
 		{"kv", "a put k 5 -; a replace k 6 409", "got 409"},
+		{"kv", "a put k 5 -; a replace k 6 412", "got 412"},
+		{"kv", `a put k 5 -; a replace k 6 "EXISTS"`, `got "EXISTS"`},
+		{"kv", "a put k 1 -; a replace k [1,2] true; a get k - 2", "as cas"},
 		{"kv", "a exists k - true", "violation"},
 		{"kv", "a put k 5 -; a exists k - false", "violation"},
 		{"kv", `a put k 5 -; a replace k 6 true; a scan - - [["k",5]]`, "violation"},
@@ -28,7 +31,7 @@ func TestReplaceAndExists(t *testing.T) {
 }
 
 func TestRefusedRelease(t *testing.T) {
-	for model, granted := range map[string]string{"owner-mutex": "-", "reentrant-mutex": "-", "fenced-mutex": "7"} {
+	for model, granted := range map[string]string{"owner-mutex": "-", "fenced-mutex": "7"} {
 		held := "a lock k - " + granted + "; "
 		expectNative(t, "", [][3]string{
 			{model, "b unlock k - false; " + held + `b unlock k - "no"; a unlock k - true; a unlock k - false`, "consistent"},
@@ -44,6 +47,8 @@ func TestRefusedRelease(t *testing.T) {
 	})
 	expectNative(t, "", [][3]string{
 		{"owner-mutex", "a lock k - -; b unlock k - 0", "may mean that it did not succeed"},
+		// Here false may mean that holds remain.
+		{"reentrant-mutex", "a lock k - -; a lock k - -; a unlock k - false; a unlock k - true", "got false"},
 		// A holder of one mode may be refused when it releases the other.
 		{"rw-mutex", "a rlock k - -; a wunlock k - false", "got false"},
 		// A refused acquire does not change the owner of its client either.
@@ -59,18 +64,48 @@ func TestReleaseOfALeaseAnswersYes(t *testing.T) {
 }
 
 func TestNumbersInTablesCanBeAppendedTo(t *testing.T) {
+	const thenText = `a put k "b" -; a append k "a" -; a get k - "ba"`
 	for _, row := range [][3]string{
 		{"", `a put k 10 -; a append k "a" -; a get k - "10a"`, "consistent"},
 		{"", `a put k 1 1; a get k - 1; a append k 0 -; a cas k [10,7] 1; a swap k 8 7; a get k - 8`, "consistent"},
 		{"", `a put k 10 10; a append k "a" -; a get k - 10`, "violation"},
 		{"", `a put k 10 -; a append k "a" -; a put n 1 -; a add n 1 2`, "consistent"},
 		{"", `a put k 10 -; a incr k - 11; a append k "a" -`, "cannot check both"},
+		{"", `a put k 10 -; a scan - - [["k",10]]; ` + thenText, "consistent"},
+		{"", `a put k 10 -; a scan - - [["k",10]]; a append k "a" -; a scan - - [["k","10a"]]`, "consistent"},
+		{"", `a put k 10 -; a scan - - [["k",11]]; a append k "a" -`, "violation"},
+		{"", `a put k 10 -; a scan - {"where":"value>5"} [["k",10]]; a append k "a" -`, "selects by value"},
+		{"", `a put k 10 -; a cas k {"from":10,"to":11} true; a append k "a" -; a get k - "11a"`, "consistent"},
+		{"", `a put k 1.50 -; a append k "a" -; a get k - "1.50a"`, "does not keep its spelling"},
+		{"", `a put k 1.50 -; ` + thenText, "consistent"},
+		{"", `a put k 1 -; a add k 1 2; ` + thenText, "consistent"},
+		{"", thenText + `; a put k 1 -; a add k 1 2`, "consistent"},
+		{"", `a put k 1 -; p add k 1 ?; ` + thenText, "cannot check both"},
+		{"", `a put k "v" -; a append k 0 -; a get k - "v0"`, "consistent"},
+		{`,"initial":0`, `a get k - 0; a put k "v" -; a append k "-" -; a get k - "v-"`, "consistent"},
 		{`,"initial":0`, `a get k - 0; a put k "b" -; a append k "a" -; a get k - "ba"`, "consistent"},
 	} {
 		h := nativeScript(t, row[0], row[1])
 		h.Format = "table"
 		if got := outcome("kv", h, ""); !strings.Contains(got, row[2]) {
 			t.Errorf("%s: got %s, want %s", row[1], got, row[2])
+		}
+	}
+}
+
+func TestOnlyDefiniteRefusalsOfStreamsAreErrors(t *testing.T) {
+	const sent = `a send p "x" 0; b poll p - [[0,"x"]]; `
+	for want, results := range map[string][]string{
+		"consistent": {`"NO_ERROR"`, `"NONE"`, `{"error":"NONE"}`, `{"error":0}`, `"node-1"`, `"notifications"`,
+			`{"member":"m1","leader":false}`},
+		"no effect as fail": {"false", `"error"`, `"CommitFailedException"`, `"UNKNOWN_MEMBER_ID"`, `{"ok":false}`,
+			`{"error":"REBALANCE_IN_PROGRESS"}`, `{"status":409}`},
+	} {
+		for _, result := range results {
+			expectNative(t, "", [][3]string{
+				{"stream", sent + "b commit p 1 " + result, want},
+				{"stream", sent + `b subscribe - "g" ` + result, want},
+			})
 		}
 	}
 }

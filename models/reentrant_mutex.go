@@ -1,11 +1,13 @@
 package models
 
 import (
+	"slices"
 	"strconv"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/traits"
+	"pinyon/models/internal/decode"
 )
 
 // Hold is the state of a reentrant mutex: its holder (history.Absent: free) and
@@ -48,20 +50,22 @@ func reentrantApply(s Hold, in OwnedIn) (next Hold, out history.Value, ok bool) 
 			next = Hold{s.Owner, s.Depth - 1}
 		}
 		return next, history.Absent, s.Owner == who
-	case refusedRelease:
-		return s, history.False, s.Owner != who
 	}
 	panic(noSuch("reentrant-mutex", in.F))
 }
 
 func reentrantMutexEntry() Entry {
+	// A release may not answer false, since that may as well mean that it succeeded and holds remain.
+	ops := slices.DeleteFunc(ownedOps(), func(op decode.Operation[OwnedIn, history.Value]) bool {
+		return op.F == refusedRelease
+	})
 	return entry(Entry{
 		Name:    "reentrant-mutex",
 		Doc:     "A lock that its holder may acquire again. It is free after as many releases as acquires.",
 		Initial: "The lock starts free.",
 		Traits:  traits.Of{Family: traits.Lock, Inference: likeMutex},
-		prepare: lockFeatures{owners: true, refusesReleases: true}.prepare,
-	}, ownedOps(), func(initial history.Value) (spec.Model[Hold, OwnedIn, history.Value], error) {
+		prepare: lockFeatures{owners: true}.prepare,
+	}, ops, func(initial history.Value) (spec.Model[Hold, OwnedIn, history.Value], error) {
 		return ReentrantMutex(), free(initial)
 	})
 }

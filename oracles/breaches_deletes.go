@@ -6,6 +6,7 @@ package oracles
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -51,6 +52,7 @@ func explainRestarts(v *history.View, hint *history.Column, effects []effect, re
 	times := newTimeline(v)
 	keys := make([]*deletedKey, len(v.KeyName))
 	affected := make([]bool, len(v.KeyName))
+	defaults := defaultValues(v, hint)
 	for key, ops := range v.Keys() {
 		keys[key] = newDeletedKey(v, hint, effects, times, ops)
 		affected[key] = keys[key] != nil
@@ -64,7 +66,7 @@ func explainRestarts(v *history.View, hint *history.Column, effects []effect, re
 		// Of two concurrent writes with one version, either may be the one that followed the delete.
 		swappable := key.version(r.op) == key.version(r.earlier) && !times.before(r.earlier, r.op)
 		switch {
-		case key.mayFollowDelete(r.op) || swappable && key.mayFollowDelete(r.earlier):
+		case key.mayFollowDelete(r.op, defaults) || swappable && key.mayFollowDelete(r.earlier, defaults):
 			explained = append(explained, r)
 		case !v.Read[r.op] && !key.mayRepeatValue(r.op): // a read may just be stale, which some levels allow
 			affected[v.Key[r.op]] = false
@@ -75,6 +77,30 @@ func explainRestarts(v *history.View, hint *history.Column, effects []effect, re
 		return nil, nil
 	}
 	return &explained[at], affected
+}
+
+// defaultValues returns what a read of an absent key may return: null, and each value that a read returned with
+// version 0 before any write of it to that key was called.
+func defaultValues(v *history.View, hint *history.Column) map[history.Value]bool {
+	defaults := map[history.Value]bool{history.Null: true}
+	for _, ops := range v.Keys() {
+		firstWrite := map[history.Value]int64{}
+		for _, op := range ops {
+			if value, known := written(v, op); known {
+				if call, seen := firstWrite[value]; !seen || v.Call[op] < call {
+					firstWrite[value] = v.Call[op]
+				}
+			}
+		}
+		for _, op := range ops {
+			if version, numbered := versionOf(hint, op); numbered && version <= 0 && plainRead(v, op) {
+				if call, seen := firstWrite[v.Out.At(int(op))]; !seen || v.Ret[op] < call {
+					defaults[v.Out.At(int(op))] = true
+				}
+			}
+		}
+	}
+	return defaults
 }
 
 // deletedKey is the history of a key that may have been deleted while it existed.
@@ -125,10 +151,18 @@ func newDeletedKey(v *history.View, hint *history.Column, effects []effect, time
 	return k
 }
 
+var withoutSeparators = strings.NewReplacer("-", "", "_", "")
+
 // mayDelete reports whether an operation with the given effect may have removed its key.
 func mayDelete(v *history.View, op int32, e effect) bool {
 	if e != alters {
 		return e == deletes
+	}
+	switch withoutSeparators.Replace(strings.ToLower(v.FName[v.F[op]])) {
+	case "getanddelete", "loadanddelete", "getdel", "compareanddelete", "clear", "purge", "invalidateall":
+		return true
+	case "swap", "replace":
+		return v.In != nil && v.In.At(int(op)) == history.Null
 	}
 	value, _ := written(v, op)
 	return value == history.Null || v.Out != nil && deletedSome(v.Out.At(int(op))) ||
@@ -157,15 +191,20 @@ func (k *deletedKey) confirm(r *restart) bool {
 	return at >= 0
 }
 
-// mayFollowDelete reports whether a delete can be the reason for the low version of op.
-func (k *deletedKey) mayFollowDelete(op int32) bool {
+// mayFollowDelete reports whether a delete can be the reason for the low version of op. defaults has what a read of an
+// absent key may return.
+func (k *deletedKey) mayFollowDelete(op int32, defaults map[history.Value]bool) bool {
 	if k.v.Read[op] {
 		// A read that found a value saw some write. If that write has a version, it is the one to judge.
-		if plainRead(k.v, op) && k.v.Out.At(int(op)) != history.Null && !k.unnumbered[k.v.Out.At(int(op))] {
+		isPlain := plainRead(k.v, op)
+		sawUnnumbered := isPlain && k.unnumbered[k.v.Out.At(int(op))]
+		if k.version(op) == 0 {
+			// A replica may lag, so the read may have seen any earlier delete.
+			return (!isPlain || sawUnnumbered || defaults[k.v.Out.At(int(op))]) && k.deleteBetween(k.first, op)
+		}
+		if !sawUnnumbered {
 			return false
 		}
-		// A replica may lag, so the read may have seen any earlier delete.
-		return k.deleteBetween(k.first, op)
 	}
 	return k.deleteBetween(k.previous(op), op)
 }
@@ -187,9 +226,8 @@ func (k *deletedKey) mayRepeatValue(op int32) bool {
 	return known && value == old && k.version(op) == k.version(previous)
 }
 
-// findRestarts returns the reads of version 0 that began after an operation with a higher version had returned, and
-// the writes of version 0 or 1 that did so, or that repeat the version of another write. To be quick, it takes the
-// recorded times as exact.
+// findRestarts returns the operations of version 0 or 1 that began after one with a higher version had returned, and
+// the writes that repeat such a version of another write. To be quick, it takes the recorded times as exact.
 func findRestarts(v *history.View, hint *history.Column) (restarts []restart) {
 	// For each key, and for the versions 0 and 1: the operation with a higher version that returned first, and the
 	// first write with that very version.
@@ -202,7 +240,7 @@ func findRestarts(v *history.View, hint *history.Column) (restarts []restart) {
 		if !ok || v.Info[op] {
 			continue
 		}
-		if version <= 0 || version == 1 && !v.Read[op] {
+		if version <= 1 {
 			suspects = append(suspects, op)
 		}
 		higher := &byKey[v.Key[op]].higher

@@ -101,7 +101,27 @@ func TestOnlyADeleteInBetweenExplainsARestart(t *testing.T) {
 		{"one client has one clock", 5 * time.Millisecond, excused,
 			[]string{`10-11 put a 1 "version":7 "process":1`, absent[1], `13-14 get a null "version":0 "process":1`}},
 		{"a value with version 0", 0, blamed, plus(absent, `13-14 get a 1 "version":0`)},
+		{"get-and-delete", 0, excused, plus(restart, `24-25 get-and-delete a - - "out":2`)},
+		{"compare-and-delete", 0, excused, plus(restart, `24-25 compare-and-delete a - - "in":2,"out":true`)},
+		{"a refused compare-and-delete", 0, blamed, plus(restart, `24-25 compare-and-delete a - - "in":9,"out":false`)},
+		{"only a read shows the restart", 0, excused,
+			plus(restart[:2], "24-25 delete a - -", "30- put a 3 -", restart[3])},
+		{"that read follows no delete", 0, blamed,
+			plus(restart[:2], "16-17 delete a - -", "30- put a 3 -", restart[3])},
 	})
+}
+
+func TestReadOfTheDefaultShowsADelete(t *testing.T) {
+	text := timedHistory(`10-11 put a 1 "version":1`, "20-21 delete a - -", `30-31 get a 0 "version":0`)
+	o := withOracle("key-version")
+	o.Stdin = strings.NewReader(strings.Replace(text, `"model":"kv"`, `"model":"kv","initial":0`, 1))
+	result, err := pinyon.CheckFile(t.Context(), "-", o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if result.Kind != pinyon.Consistent || !strings.Contains(result.String(), "break an assumption") {
+		t.Errorf("got %s", result)
+	}
 }
 
 func TestOnlyAnIdleWriteExplainsASharedNumber(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/lazyregexp"
 	"pinyon/models/internal/decode"
 )
 
@@ -53,11 +54,42 @@ func streamOps() []handler[*streams] {
 }
 
 // noRefusal is the output of an operation of which only the success matters. It may be data, such as the new position.
-var noRefusal = decode.Custom("nothing, or a result that cannot be a refusal (record a call that had no effect as fail)",
+var noRefusal = decode.Custom("nothing, or a result that is no refusal (record a call that had no effect as fail)",
 	func(r decode.Recorded) (history.Value, bool) {
-		isPosition := decode.IsInt(r.Out) || decode.IsList(r.Out)
-		return history.Absent, isPosition || r.Acknowledges() || !decode.MayBeRefusal(r.Out, true)
+		repeatsName := r.Out == r.In && r.In.Kind() == history.KindString
+		return history.Absent, r.Acknowledges() || repeatsName || !isRefusal(r.Out)
 	}).Unlisted()
+
+// refusalPattern matches the texts that report an error, such as REBALANCE_FAILED, UNKNOWN_MEMBER_ID or "ERR no group".
+var refusalPattern = lazyregexp.New(
+	`^(ERR|NOT|UNKNOWN|ILLEGAL)[ _]|(?i:(error|exception):|(failed|failure|error|exception|refused|rejected|denied)$)`)
+
+// isRefusal reports whether a result definitely says that the call did not succeed. A number may be a position, and
+// most texts and fields may be names or data.
+func isRefusal(out history.Value) bool {
+	if decode.IsInt(decode.Unquoted(out)) {
+		return false
+	}
+	if _, isObject := out.Members(); isObject {
+		status := decode.FieldOf(out, "status", "result")
+		return !saysNoError(decode.FieldOf(out, "error", "err")) || isRefusal(status) || decode.IsErrorStatus(status) ||
+			decode.FieldOf(out, "ok", "success", "succeeded", "committed") == history.False
+	}
+	word := history.WordOf(out)
+	text, _ := out.Str()
+	return decode.Declines(out) || word == history.WordError || word == history.WordTimeout ||
+		!saysNoError(out) && refusalPattern().MatchString(text)
+}
+
+// saysNoError reports whether v is what a client records in place of an error if there was none.
+func saysNoError(v history.Value) bool {
+	switch history.WordOf(v) {
+	case history.WordBlank, history.WordNo, history.WordNull, history.WordSuccess:
+		return true
+	}
+	text, _ := v.Str()
+	return decode.SqueezeName(text) == "noerror" || v.Literal() == "[]" || v.Literal() == "{}"
+}
 
 // groupShape is the input of a subscribe. Its normal form is the name of the group, if it has one.
 var groupShape = decode.Custom("a group's name, {group}, or a list of partitions",
