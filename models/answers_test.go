@@ -133,7 +133,7 @@ func TestNumbersThatAreNotAnswers(t *testing.T) {
 func TestAnEmptyCellIsNoSuccessBesideOthers(t *testing.T) {
 	h := nativeScript(t, "", `a acquire k - "OK"; b acquire k - -`)
 	h.Format = "table"
-	if got := outcome("mutex", h, ""); !strings.Contains(got, "with accepted.NAME= or refused.NAME=") {
+	if got := outcome("mutex", h, ""); !strings.Contains(got, "add nil= to the mapping") {
 		t.Errorf("got %s", got)
 	}
 }

@@ -360,7 +360,7 @@ func (t *trial) checkOracles(ctx context.Context) error {
 		}
 	}
 	return &trouble{kind: mistake, error: fmt.Errorf("%s: %s:%s\n"+
-		"Check hints and oracles. If they are right, set trial: false under http to test the store anyway.",
+		"Check hints and oracles. If they are right, set trial: false under http to test the store anyway",
 		t.source.Path, problem, text)}
 }
 

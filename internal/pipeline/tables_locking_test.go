@@ -130,8 +130,8 @@ func TestAcknowledgedWritesAreInferredAsKV(t *testing.T) {
 
 func TestRowsWithoutAResult(t *testing.T) {
 	callLog.check(t, []tableCase{
-		{name: "beside a word", rows: "1,1,2,SETNX,x,a,OK; 2,3,4,SETNX,y,b", want: "refused", says: "refused.NAME="},
-		{name: "beside a count", rows: "1,1,2,SETNX,x,a,1; 2,3,4,SETNX,x,b", want: "refused", says: "refused.NAME="},
+		{name: "beside a word", rows: "1,1,2,SETNX,x,a,OK; 2,3,4,SETNX,y,b", want: "refused", says: "add nil="},
+		{name: "beside a count", rows: "1,1,2,SETNX,x,a,1; 2,3,4,SETNX,x,b", want: "refused", says: "add nil="},
 		{name: "beside a status", rows: "1,1,2,cas,x,[null|1],200; 2,3,4,cas,x,[null|2]", want: "refused"},
 		{name: "as advised", rows: "1,1,2,SETNX,x,a,OK; 2,3,4,SETNX,y,b,", mapping: "nil=", want: "violation"},
 		{name: "null beside counts", rows: "1,1,2,SETNX,x,a,OK; 2,3,4,SETNX,x,b,0; 2,5,6,SETNX,x,b,null",

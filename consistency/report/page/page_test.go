@@ -14,7 +14,6 @@ import (
 	"pinyon"
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
-	public "pinyon/consistency/report/page"
 	"pinyon/engine/history"
 	"pinyon/models"
 )
@@ -198,7 +197,7 @@ func TestSizeIsBounded(t *testing.T) {
 		t.Errorf("the page has %d bytes", n)
 	}
 
-	var index public.Index
+	var index page.Index
 	for range 300 {
 		index.Add(&report.Input{Path: swelling, Err: errors.New(swelling)}, "")
 	}

@@ -62,7 +62,7 @@ func readIn(c *Cluster, name string) string {
 func TestClientsShareTheLinksOfTheirNode(t *testing.T) {
 	at := BehindProxies(1)
 	c, err := New(t.Context(), scriptStore(nil), at, testTopology("n1", "n2", "n3"), t.TempDir())
-	defer c.Close()
+	t.Cleanup(func() { c.Close() }) // a cluster must be closed even if New failed
 	harnesstest.Must(t, err)
 	for client, dialers := range map[string][]string{"c2": {"n2", "c2", "n2"}, Admin: {Admin, Admin, Admin}} {
 		node, routes := Routes(c.WithRoutes(t.Context(), faultnet.Link{From: client, To: "n2"}))
