@@ -49,7 +49,8 @@ func TestStatisticsOfARun(t *testing.T) {
 		`<rect class="down" x="50%" width="15%"`,
 		"1,234", "&lt;refused&gt;", "panic: &lt;nil&gt;", "7.0 s",
 		`<rect class="leading" x="0%" width="30%"`, `<rect class="contested" x="30%" width="10%"`,
-		"1 change of leader; no leader for a total of 3\u00a0s; several leaders at once for a total of 1\u00a0s.",
+		"1 change of leader; no leader for a total of 3\u00a0s; several leaders at once for a total of 1\u00a0s; " +
+			"the times cover only the latest 1003 periods.",
 		"<td>n1 and &lt;n2&gt; at once<td>\n", "<td>none<td>2: kill &lt;n2&gt;",
 	} {
 		if !strings.Contains(html, want) {
