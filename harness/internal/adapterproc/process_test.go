@@ -115,8 +115,11 @@ func TestProgramThatGoesWrong(t *testing.T) {
 		if dead := p.Err() != nil; dead != (mode != "silent") {
 			t.Errorf("%s: its error is %v", mode, p.Err())
 		}
-		if mode == "silent" && len(p.waiting) != 0 {
-			t.Errorf("%d calls still wait for an answer", len(p.waiting))
+		p.mutex.Lock()
+		waiting := len(p.waiting)
+		p.mutex.Unlock()
+		if mode == "silent" && waiting != 0 {
+			t.Errorf("%d calls still wait for an answer", waiting)
 		}
 	}
 }
