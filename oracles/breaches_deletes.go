@@ -32,17 +32,23 @@ func versionsSurviveDeletes(hint string) order.Assumption {
 		}
 		lower, _ := v.Hints[hint].Text(found.op)
 		higher, _ := v.Hints[hint].Text(found.earlier)
-		return &order.Breach{
+		breach := &order.Breach{
 			Evidence: fmt.Sprintf("after a delete, %%s has %s %s, although %%s already had %s", hint, lower, higher),
 			Ops:      []int32{found.op, found.earlier},
 			Keys:     affected,
 			Remedy:   "Record a number that keeps growing after a delete, and none for a read of an absent key.",
 		}
+		if found.op == found.earlier {
+			breach.Evidence = fmt.Sprintf("%%s deletes its key and has %s %s, as a key that never existed", hint, lower)
+			breach.Ops = breach.Ops[:1]
+		}
+		return breach
 	}
 	return order.Assumption{Text: "Deleting a key does not reset its " + hint + ".", Test: test}
 }
 
 // restart is an operation with the version of a new key, although an earlier operation showed that the key was not new.
+// A delete that reports version 0 needs no such operation, and is then its own earlier one.
 type restart struct{ op, earlier int32 }
 
 // explainRestarts returns a restart that a delete explains, or nil, and says by key whether deletes make its hints
@@ -57,8 +63,16 @@ func explainRestarts(v *history.View, hint *history.Column, effects []effect, re
 		keys[key] = newDeletedKey(v, hint, effects, times, ops)
 		affected[key] = keys[key] != nil
 	}
-	var explained []restart
+	var explained, doubtful []restart
 	for _, r := range restarts {
+		if version, _ := versionOf(hint, r.op); version <= 0 && effects[r.op] == deletes {
+			explained = append(explained, r)
+			affected[v.Key[r.op]] = true
+		} else if r.op != r.earlier {
+			doubtful = append(doubtful, r)
+		}
+	}
+	for _, r := range doubtful {
 		key := keys[v.Key[r.op]]
 		if key == nil || !key.confirm(&r) {
 			continue
@@ -178,7 +192,7 @@ func (k *deletedKey) version(op int32) int64 {
 // confirm reports whether r is a restart in spite of the clock error. It may choose another r.earlier to show that.
 func (k *deletedKey) confirm(r *restart) bool {
 	version := k.version(r.op)
-	if version == k.version(r.earlier) || k.times.before(r.earlier, r.op) {
+	if version == k.version(r.earlier) && !k.v.Read[r.earlier] || k.times.before(r.earlier, r.op) {
 		return true
 	}
 	at := slices.IndexFunc(k.ops, func(op int32) bool {
@@ -227,7 +241,8 @@ func (k *deletedKey) mayRepeatValue(op int32) bool {
 }
 
 // findRestarts returns the operations of version 0 or 1 that began after one with a higher version had returned, and
-// the writes that repeat such a version of another write. To be quick, it takes the recorded times as exact.
+// the writes that repeat such a version of another write or of an earlier read. It also returns every other write of
+// version 0, which counts if it is a delete. To be quick, it takes the recorded times as exact.
 func findRestarts(v *history.View, hint *history.Column) (restarts []restart) {
 	// For each key, and for the versions 0 and 1: the operation with a higher version that returned first, and the
 	// first write with that very version.
@@ -262,6 +277,11 @@ func findRestarts(v *history.View, hint *history.Column) (restarts []restart) {
 			restarts = append(restarts, restart{op, key.writer[version]})
 		default:
 			key.writer[version] = op
+			if read := key.higher[0]; version == 0 {
+				restarts = append(restarts, restart{op, op})
+			} else if v.Read[read] && v.Ret[read] <= v.Call[op] {
+				restarts = append(restarts, restart{op, read}) // the read saw a write that timed out
+			}
 		}
 	}
 	return restarts

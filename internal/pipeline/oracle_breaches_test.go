@@ -106,6 +106,10 @@ func TestOnlyADeleteInBetweenExplainsARestart(t *testing.T) {
 		{"a refused compare-and-delete", 0, blamed, plus(restart, `24-25 compare-and-delete a - - "in":9,"out":false`)},
 		{"only a read shows the restart", 0, excused,
 			plus(restart[:2], "24-25 delete a - -", "30- put a 3 -", restart[3])},
+		{"only a read shows the first version 1", 0, excused,
+			[]string{"1- put a 1 -", `10-11 get a 1 "version":1`, "20-21 delete a - -", restart[2]}},
+		{"deletes of an absent key come first", 0, excused,
+			plus(explained, `1-2 delete a - "version":0`, `3-4 delete a - "version":0`)},
 		{"that read follows no delete", 0, blamed,
 			plus(restart[:2], "16-17 delete a - -", "30- put a 3 -", restart[3])},
 	})
