@@ -183,6 +183,20 @@ func TestInterruptIsNoCrash(t *testing.T) {
 	}
 }
 
+func TestAllowedCrashOfAServiceEndsNoContinuousRun(t *testing.T) {
+	t.Parallel()
+	c := scriptNode(t, "exit 2")
+	harnesstest.Eventually(t, "the crash", func() bool { return c.Crashed("n1") })
+	c.Topology.Nodes = nil
+	c.Topology.Services = []faultnet.Service{{Name: "proxy", Nodes: []string{"n1"}}}
+	for _, allowed := range []bool{false, true} {
+		c.store.Services = map[string]Service{"proxy": {AllowCrashes: allowed}}
+		if crashed, err := c.TrimRecords(); crashed == allowed || err != nil {
+			t.Errorf("with AllowCrashes %v, TrimRecords returned %v and %v", allowed, crashed, err)
+		}
+	}
+}
+
 // A crash keeps its last words when its log and the processes around it are gone.
 func TestTidyKeepsOnlyCrashes(t *testing.T) {
 	t.Parallel()

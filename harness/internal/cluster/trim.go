@@ -14,11 +14,11 @@ const (
 )
 
 // TrimRecords drops the records of processes that the harness has ended, and rotates long logs. It reports whether
-// any node has crashed.
+// any node has crashed, apart from those of a service that allows it.
 func (c *Cluster) TrimRecords() (crashed bool, err error) {
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	for _, n := range c.nodes {
+	for id, n := range c.nodes {
 		var kept []incarnation
 		for i, record := range n.incarnations {
 			isLatest := i == len(n.incarnations)-1
@@ -27,10 +27,12 @@ func (c *Cluster) TrimRecords() (crashed bool, err error) {
 				continue
 			}
 			kept = append(kept, record)
-			crashed = crashed || record.crashed()
 		}
 		n.incarnations = kept
-		crashed = crashed || slices.ContainsFunc(n.backgroundExits, func(e backgroundExit) bool { return e.isCrash })
+		if !c.MayCrash(id) {
+			crashed = crashed || slices.ContainsFunc(kept, func(record incarnation) bool { return record.crashed() }) ||
+				slices.ContainsFunc(n.backgroundExits, func(e backgroundExit) bool { return e.isCrash })
+		}
 		err = errors.Join(err, n.log.Rotate(maxLog))
 	}
 	return crashed, err
