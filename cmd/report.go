@@ -182,12 +182,18 @@ func (a *app) tellRun(dir string, facts *report.Run, gap bool) error {
 	for _, c := range facts.Crashes {
 		a.PrintLine("%-8s%s; see %s", map[bool]string{false: "crash", true: "notice"}[c.Allowed], c, filepath.Join(dir, c.Log))
 	}
-	for _, u := range facts.Unavailable {
+	if facts.Replicas != nil {
+		a.PrintLine("replicas %s", facts.Replicas.Summary())
+	}
+	for _, u := range facts.Failures() {
+		if u.Verdict != report.Unavailable {
+			continue
+		}
 		label := report.Unavailable + " "
 		if u.Allowed {
 			label = "notice"
 		}
-		text := u.String()
+		text := u.Text
 		if u.Log != "" {
 			text += "; see " + filepath.Join(dir, u.Log)
 		}

@@ -49,6 +49,7 @@ func (c toyConfig) is(trait string) bool { return slices.Contains(c.Traits, trai
 
 func toyAdapter() adapter.Store {
 	var config toyConfig
+	var nodeAt sync.Map // by the address at which the admin reaches it
 	return adapter.Store{
 		Claim: adapter.Claim{Name: "toy", Nodes: 1, Keys: 2, Rate: 100, TimeoutMS: 5000, Options: []adapter.Option{
 			{Name: "is"}, {Name: "model", Default: "kv"}, {Name: "ops", Default: "get,put"}, {Name: "read", Default: "get"}}},
@@ -58,6 +59,7 @@ func toyAdapter() adapter.Store {
 			if claim.AllowCrashes = config.is("allowed"); config.is("declared") {
 				claim.FailoverMS = toyFailover.Milliseconds()
 			}
+			claim.HasState = config.is("replicated")
 			claim.Workloads = []adapter.Workload{{Name: "words", Model: "kv", Ops: []string{"get", "put"}, Read: "get", Generates: []string{"put"}}}
 			return nil
 		},
@@ -70,6 +72,16 @@ func toyAdapter() adapter.Store {
 		Command: func(n adapter.Node) (adapter.Command, error) {
 			text, err := json.Marshal(toyConfig{n, config.Traits})
 			return adapter.Command{Path: os.Args[0], Args: []string{"toy-node", string(text)}}, err
+		},
+		Bootstrap: func(_ context.Context, c adapter.Cluster) error {
+			for _, node := range c.Nodes {
+				nodeAt.Store(c.Addr(node), node)
+			}
+			return nil
+		},
+		State: func(_ context.Context, address string) (string, error) {
+			node, _ := nodeAt.Load(address)
+			return toyState(config, node.(string)), nil
 		},
 		Ping: func(ctx context.Context, address string) error {
 			if r := toyClient(address).Do(ctx, adapter.Op{F: "ping"}); r.Error != "" {
@@ -177,7 +189,11 @@ func (n *toyNode) route(op adapter.Op) (out any, ok bool) {
 	if n.Name == "n1" || n.alone {
 		return n.apply(op), true
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), toyFailover)
+	patience := toyFailover
+	if n.is("replicated") { // a slow machine must not make it take over
+		patience = time.Hour
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	r := toyClient(n.Ports[adapter.ClientPort].Peers["n1"]).Do(ctx, op)
 	n.alone = r.Error != ""

@@ -95,6 +95,7 @@ type CaseResult struct {
 
 	Statistics *report.Statistics `json:"statistics,omitempty"` // the impact of the faults, and errors in the logs
 	Lost       *report.LostWrites `json:"lost,omitempty"`       // a run can pass despite these, with a warning
+	Replicas   *report.Replicas   `json:"replicas,omitempty"`   // without the positions over time
 }
 
 // Passed reports whether the run found nothing.
@@ -265,7 +266,8 @@ func (c *Campaign) one(ctx context.Context, k Case) (r CaseResult) {
 }
 
 func (c *Campaign) keeps(r CaseResult) bool {
-	return c.Dir != "" && (c.KeepData || !r.Passed() || r.Crashes != nil || r.Unavailable != nil || r.Lost != nil)
+	hasFindings := r.Crashes != nil || r.Unavailable != nil || r.Lost != nil || r.Replicas.Failures() != nil
+	return c.Dir != "" && (c.KeepData || !r.Passed() || hasFindings)
 }
 
 func (c *Campaign) folder(k Case) (string, error) {
@@ -338,6 +340,7 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	r.Ops, r.Answered, r.Unknown, r.Effects = sum.OK+sum.Failed+sum.Unknown, sum.OK, sum.Unknown, sum.Faults
 	r.Unavailable = sum.Unavailable
 	r.Lost = sum.Lost
+	r.Replicas = sum.Replicas.WithoutTracks()
 	r.Statistics = sum.Statistics.ForSweep()
 	if r.Crashes = sum.Crashes; err != nil {
 		return err

@@ -45,6 +45,7 @@ func claimOf(sent adapter.Claim, name string) (c Claim, err error) {
 		Unprivileged: sent.Unprivileged,
 		attaches:     sent.Attaches,
 		Recovers:     sent.Recovers,
+		HasState:     sent.HasState,
 		Options:      sent.Options,
 		Nodes:        sent.Nodes,
 		Rate:         sent.Rate,

@@ -72,6 +72,7 @@ func (c *Config) newLoad(
 		Clients:      l.Load,
 		Work:         l.Work,
 		Promises:     c.promises(),
+		State:        stateAsker(c.Target, cl),
 		Clock:        clock,
 		Granularity:  sum.Granularity,
 		Recorder:     rec,

@@ -57,6 +57,8 @@ func (f *ClusterFile) overrideClaim(c Claim) Claim {
 	c.AllowCrashes = f.parsed.Claim.AllowCrashes
 	c.Leaderless = f.parsed.Leader == ""
 	c.Recovers = f.parsed.Recovers()
+	// An adapter that connects through a service cannot ask the store's own nodes.
+	c.HasState = f.parsed.State != "" || c.HasState && f.parsed.Through == ""
 	// On a private network, faults reach the links whatever addresses the nodes use. The file's commands choose
 	// the ports, so the harness assigns no further ones.
 	c.Direct = false

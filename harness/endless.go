@@ -159,6 +159,7 @@ type continuousRun struct {
 	err       error            // the errors of those goroutines
 
 	unavailable []report.Unavailability // what the first failed check of recovery found
+	replicas    *report.Replicas        // as of the latest round of faults
 	recovery    report.StreamRecovery
 	totals      report.Stream // the latest from the checker
 }
@@ -329,7 +330,7 @@ func (s *continuousRun) saveFirstViolation(r *pipeline.Result) {
 // save writes the faults and the summary so far, so that the run's directory has a verdict even if the run is
 // killed. The caller holds the mutex.
 func (s *continuousRun) save() {
-	sum := &Summary{violation: s.violation, Unavailable: s.unavailable}
+	sum := &Summary{violation: s.violation, Unavailable: s.unavailable, Replicas: s.replicas}
 	// The summary gets the evidence and the counts of the faults. It is saved with nil for the run's error.
 	s.faults.fill(sum)
 	sum.Statistics = s.observer.Statistics(faultsForStatistics(sum.Evidence))
@@ -399,6 +400,9 @@ func (s *continuousRun) runFaultRounds(
 		})
 		if err == nil && !s.checkRecovery(ctx, l) {
 			stop(errUnavailable)
+		}
+		if err == nil && !s.checkReplicas(ctx, l) {
+			stop(errBrokenReplica)
 		}
 		// Let the round last its planned time, and pause for a tenth of that even if the round has run late.
 		planned := cmp.Or(plan.Duration, s.Duration)

@@ -178,7 +178,7 @@ func checkRunFiles(t *testing.T, dir string) {
 	must(t, err)
 	names := strings.Join(algo.Map(entries, os.DirEntry.Name), " ")
 	want := "data-n1 data-n2 data-n3 faults.jsonl history.jsonl node-n1.log node-n2.log node-n3.log " +
-		"schedule.jsonl summary.json"
+		"schedule.jsonl summary.json timeline.log"
 	if names != want {
 		t.Errorf("the run left %s, want %s", names, want)
 	}
@@ -189,7 +189,7 @@ func checkRunFiles(t *testing.T, dir string) {
 	// On a slow machine, a run may have these too.
 	delete(summary, "notices")
 	delete(summary, "caveat")
-	if keys := strings.Join(algo.SortedKeys(summary), " "); keys != "statistics" {
-		t.Errorf("summary.json has the keys %s, want only statistics", keys)
+	if keys := strings.Join(algo.SortedKeys(summary), " "); keys != "replicas statistics" {
+		t.Errorf("summary.json has the keys %s, want only replicas and statistics", keys)
 	}
 }

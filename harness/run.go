@@ -32,7 +32,7 @@ func Topology(nodes, clients int) faultnet.Topology {
 }
 
 // Record runs the store under the schedule and records history.jsonl,
-// schedule.jsonl, faults.jsonl, summary.json and node-*.log in c.Dir. When ctx ends
+// schedule.jsonl, faults.jsonl, summary.json, timeline.log and node-*.log in c.Dir. When ctx ends
 // the load stops, the network heals, and what was recorded stays. Whatever happens,
 // no process and no port is left. A crash is no error; ReadRun leads to the verdict.
 // An Attached store is neither started nor stopped; once it has had its load, it is closed.
@@ -79,9 +79,10 @@ type run struct {
 	nemesis  *nemesis.Nemesis
 
 	// driveLoadAndFaults sets these.
-	endedBy  error                    // why the load ended; errLoadDone if nothing stopped it
-	bypasses func() ([]string, error) // ends the watch for connections that escape the faults
-	faultErr error                    // of one of the user's fault commands
+	endedBy   error                    // why the load ended; errLoadDone if nothing stopped it
+	loadEnded int64                    // on the run's clock
+	bypasses  func() ([]string, error) // ends the watch for connections that escape the faults
+	faultErr  error                    // of one of the user's fault commands
 
 	err error // what has gone wrong since the load began; the run still gets its summary
 }
@@ -175,6 +176,7 @@ func (r *run) prepareLoad(ctx context.Context) (err error) {
 	r.file = file
 	c.markIncomplete()
 	r.header = c.header(r.cluster.Topology, r.summary.Granularity)
+	r.header.Started = clock.Start().UTC().Format("2006-01-02T15:04:05.000Z07:00") // to align other logs with the run
 	r.recorder, err = history.NewRecorder(r.file, r.header)
 	if err != nil {
 		return err
@@ -219,6 +221,7 @@ func (r *run) driveLoadAndFaults(ctx context.Context) {
 		evidence <- list
 	}()
 	r.load.Run(working)
+	r.loadEnded = r.load.Clock.Now()
 	if ctx.Err() != nil {
 		r.summary.Interrupted = time.Duration(r.load.Clock.Now())
 	}
@@ -277,6 +280,7 @@ func (r *run) summarize() {
 func (r *run) release() error {
 	if r.load != nil {
 		r.load.observer.Close()
+		r.load.checks.Close()
 	}
 	if r.file != nil {
 		_ = r.file.Close() // Sync has reported any failure to write
@@ -284,7 +288,7 @@ func (r *run) release() error {
 	if r.cluster == nil {
 		return nil
 	}
-	return r.cluster.Close()
+	return errors.Join(r.cluster.Close(), r.saveTimeline())
 }
 
 // historyFile takes the lines of a history. Sync is called after the last.

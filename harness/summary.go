@@ -44,6 +44,7 @@ type Summary struct {
 	Unavailable []report.Unavailability // what the store did not serve again after the faults
 	Diverged    string                  // how the nodes still disagreed at the end, if that fails the run
 	Lost        *report.LostWrites      // the acknowledged writes that no node had after recovery, or nil
+	Replicas    *report.Replicas        // the comparison of the nodes' states, or nil
 	Statistics  *report.Statistics      // how the store behaved
 
 	attached      bool
@@ -107,6 +108,7 @@ func (s *Summary) addFindings(found *checks.Findings) {
 	s.Unavailable = found.Unavailable
 	s.Diverged = found.Diverged
 	s.Lost = found.Lost
+	s.Replicas = found.Replicas
 	s.Notices = append(s.Notices, found.Notices...)
 	s.Unread = algo.Map(found.Unread, func(u checks.Unread) Unread { return Unread(u) })
 }
@@ -118,6 +120,7 @@ func (s *Summary) findings() *checks.Findings {
 	found.Unavailable = s.Unavailable
 	found.Diverged = s.Diverged
 	found.Lost = s.Lost
+	found.Replicas = s.Replicas
 	found.Notices = s.Notices
 	found.Unread = algo.Map(s.Unread, func(u Unread) checks.Unread { return checks.Unread(u) })
 	return found

@@ -83,6 +83,7 @@ type Claim struct {
 	Failover     time.Duration    // how long the store needs to replace a lost leader; faults last that much longer
 	AllowCrashes bool             // its nodes may exit by themselves
 	Recovers     bool             // it is a Recoverer
+	HasState     bool             // it is Replicated
 	Options      []adapter.Option // those an adapter accepts
 
 	// These are documented at [adapter.Claim].

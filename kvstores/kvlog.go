@@ -83,6 +83,7 @@ type logNode struct {
 	changed chan struct{} // closed, and made anew, when what follows changes
 	upTo    int64         // records at lower places are to be made final at once
 	final   []json.RawMessage
+	digest  uint32             // of final
 	data    Machine            // kvskyros: what they come to
 	places  map[string]placing // of final records, by ID
 	view    logView
@@ -134,6 +135,7 @@ func (n *logNode) observe(p placed) {
 		if _, known := n.places[r.ID]; !known {
 			n.places[r.ID] = placing{int64(len(n.final)), s.View}
 			n.final = append(n.final, r.Value)
+			n.digest = extendDigest(n.digest, r.ID, r.Value)
 			n.carryOut(r)
 		}
 	}
@@ -355,7 +357,8 @@ func (n *logNode) Status() Status {
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
 	s := n.raft.Status()
-	return Status{Leader: n.view.Leader, Term: n.view.Number, Applied: int64(len(n.final)), Ready: s.Ready && n.view.Leader != ""}
+	return Status{Leader: n.view.Leader, Term: n.view.Number, Applied: int64(len(n.final)), Digest: n.digest,
+		Ready: s.Ready && n.view.Leader != ""}
 }
 
 // Close stops everything.

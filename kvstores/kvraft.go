@@ -39,6 +39,8 @@ type raftNode struct {
 	names  []string // by raft's number less one
 	hangs  bool     // of hang-after-restart: it has restarted
 
+	lastAtStart uint64 // the last entry in its log when it started
+
 	requests chan *asked
 	inbox    chan []*raftpb.Message
 	reports  chan delivery
@@ -68,6 +70,8 @@ type raftNode struct {
 	saved   uint64 // the index of the last snapshot
 	sent    map[raftpb.MessageType]int64
 	hasty   bool // of lose-buffered-log: it comes back after a kill
+
+	hasSkipped bool // a bug has kept it from applying an entry
 }
 
 // asked is a request of a client at this node.
@@ -104,6 +108,7 @@ func newRaftNode(c Config, f raftFlavor) (*raftNode, error) {
 	if err := n.load(); err != nil {
 		return nil, err
 	}
+	n.lastAtStart, _ = n.storage.LastIndex() // a MemoryStorage never fails
 	var err error
 	n.raw, err = raft.NewRawNode(&raft.Config{
 		ID: n.number(c.ID), ElectionTick: electionTicks, HeartbeatTick: beatTicks, Storage: n.storage,
@@ -148,6 +153,9 @@ func (n *raftNode) Do(ctx context.Context, r Request) Reply {
 	}
 	ctx, cancel := context.WithTimeout(ctx, raftPatience)
 	defer cancel()
+	if n.suffersFrom(stopApplying) {
+		return n.passOn(ctx, r)
+	}
 	a := &asked{Request: r, answer: make(chan Reply, 1)}
 	if r.Client == "" { // nobody who could ask again
 		a.Client = fmt.Sprintf("%s/%d/%p", n.config.ID, time.Now().UnixNano(), a)
@@ -181,7 +189,10 @@ func (n *raftNode) Do(ctx context.Context, r Request) Reply {
 }
 
 // Peer takes the messages of another node.
-func (n *raftNode) Peer(_ context.Context, _, kind string, body []byte) ([]byte, error) {
+func (n *raftNode) Peer(ctx context.Context, _, kind string, body []byte) ([]byte, error) {
+	if kind == "request" { // see passOn
+		return served(body, func(r Request) (Reply, error) { return n.Do(ctx, r), nil })
+	}
 	if kind != "raft" {
 		return nil, fmt.Errorf("unknown message kind %q", kind)
 	}
@@ -285,7 +296,8 @@ func (n *raftNode) reload(r walRecord) error {
 // publish renews what Status says.
 func (n *raftNode) publish() {
 	s := n.raw.BasicStatus()
-	n.status.Store(&Status{Leader: n.name(s.Lead), Term: int64(s.GetTerm()), Applied: int64(n.state.Index), Ready: s.Lead != raft.None})
+	n.status.Store(&Status{Leader: n.name(s.Lead), Term: int64(s.GetTerm()), Applied: int64(n.state.Index),
+		Digest: n.state.Digest, Ready: s.Lead != raft.None})
 }
 
 // raftLogger passes on what raft complains about. Raft panics where its log

@@ -240,6 +240,9 @@ func (n *raftNode) send(m *raftpb.Message) {
 func (n *raftNode) drain() {
 	if len(n.backlog) > 0 && n.due() {
 		for _, p := range n.backlog {
+			if n.skips(p) {
+				continue
+			}
 			r := n.state.apply(p)
 			if n.flavor.observe != nil && p.command != nil && r.Index == p.index {
 				n.flavor.observe(p)

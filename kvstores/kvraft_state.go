@@ -39,6 +39,8 @@ type raftState struct {
 	// the one that wrote it: nil where the store has no such hints.
 	Revision  uint64            `json:"revision,omitempty"`
 	Revisions map[string]uint64 `json:"revisions,omitempty"`
+	// Digest covers the value that each command has left, so a difference remains when its key is overwritten.
+	Digest uint32 `json:"digest,omitempty"`
 
 	twice bool // the mistake apply-retry-twice: there is no table of clients
 }
@@ -73,6 +75,7 @@ func (s *raftState) apply(p placed) result {
 	}
 	_, held := s.Data[p.Key]
 	r := result{p.Seq, s.Data.Apply(p.Request), p.term, p.index}
+	s.Digest = extendDigest(s.Digest, p.Key, s.Data.Get(p.Key))
 	if s.Revisions != nil {
 		s.revise(p.Request, held, &r.Reply)
 	}

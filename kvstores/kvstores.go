@@ -28,6 +28,8 @@ type Store struct {
 	Leaderless bool
 	// Converges: its replicas may lag, but come to agree once the writes stop.
 	Converges bool
+	// HasState: all nodes apply one log, and their Status has the position in it and a digest.
+	HasState bool
 	// Apart: its nodes do not speak to each other, so that no cut parts them.
 	Apart  bool
 	Ops    []string // the operations that it answers; nil: those of kv
@@ -134,9 +136,10 @@ type Status struct {
 	Leader  string `json:"leader,omitempty"` // whom it believes to lead; "": nobody, or there are no leaders
 	Term    int64  `json:"term,omitempty"`
 	Applied int64  `json:"applied,omitempty"`
-	Ready   bool   `json:"ready"`    // it can answer clients now, as far as it knows
-	Sent    int64  `json:"messages"` // messages to peers so far
-	Clock   string `json:"clock"`    // the offset of its clock, such as "-1.5s"
+	Digest  uint32 `json:"digest,omitempty"` // of the data at Applied, if the store HasState
+	Ready   bool   `json:"ready"`            // it can answer clients now, as far as it knows
+	Sent    int64  `json:"messages"`         // messages to peers so far
+	Clock   string `json:"clock"`            // the offset of its clock, such as "-1.5s"
 }
 
 // Stores returns all fixture stores, sorted by name.

@@ -13,7 +13,7 @@ import (
 
 func kvzab() Store {
 	return Store{
-		Name: "kvzab", Converges: true, Majority: true,
+		Name: "kvzab", Converges: true, Majority: true, HasState: true,
 		Doc: "a leader-ordered log with local reads (a small Zab)\n" +
 			"Writes go through the epoch's leader and commit once a majority has them. Every replica applies them in order and serves reads locally. A client carries the zxid of the last write it saw, and a lagging replica waits until it has caught up. " +
 			"The hint zxid is the epoch times 2^32, plus a counter; a write or failed cas reports its own, and a read the last one applied. " +
@@ -325,7 +325,7 @@ func (z *zab) Peer(ctx context.Context, from, kind string, body []byte) ([]byte,
 func (z *zab) Status() Status {
 	z.lock.Lock()
 	defer z.lock.Unlock()
-	return Status{Leader: z.leader, Term: z.promised, Applied: z.applied(),
+	return Status{Leader: z.leader, Term: z.promised, Applied: z.applied(), Digest: z.state.digest(),
 		Ready: z.synced && z.leader != "" && (z.reign == nil || z.reign.established)}
 }
 

@@ -3,8 +3,10 @@ package kvstores
 import (
 	"bytes"
 	"encoding/json"
+	"hash/crc32"
 	"maps"
 	"math/big"
+	"slices"
 )
 
 // Machine is the deterministic key-value state that most stores replicate: the
@@ -98,6 +100,19 @@ func (m Machine) Clone() Machine {
 	c := make(Machine, len(m))
 	maps.Copy(c, m)
 	return c
+}
+
+// digest returns a checksum of all keys and values.
+func (m Machine) digest() (digest uint32) {
+	for _, key := range slices.Sorted(maps.Keys(m)) {
+		digest = extendDigest(digest, key, m[key])
+	}
+	return digest
+}
+
+// extendDigest adds a key and its value to a checksum.
+func extendDigest(digest uint32, key string, value json.RawMessage) uint32 {
+	return crc32.Update(crc32.Update(digest, castagnoli, []byte(key+"=")), castagnoli, value)
 }
 
 // compact is v without white space, so that equal values have equal bytes as

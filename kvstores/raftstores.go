@@ -4,7 +4,11 @@ package kvstores
 // (raftNode) and differ in what they call their hints, in how they read, and in
 // the mistakes that they offer.
 func raftStores() []Store {
-	return []Store{kvraft(), kvholipaxos(), kvredisraft(), kvetcd(), kvfollower(), kvlog(), kvskyros()}
+	list := []Store{kvraft(), kvholipaxos(), kvredisraft(), kvetcd(), kvfollower(), kvlog(), kvskyros()}
+	for i := range list {
+		list[i].HasState = true
+	}
+	return list
 }
 
 // raftFlavor is what makes one of these stores out of the node.
@@ -39,7 +43,7 @@ a get, the last entry the replica had applied. A write precedes a get with the
 same index.`,
 		Model: "kv", Claim: "linearizable", Oracle: "raft",
 		Options: []Option{hintsOption},
-		Bugs:    raftBugs(),
+		Bugs:    append(raftBugs(), replicaBugs()...),
 		New:     func(c Config) (Node, error) { return newRaftNode(c, raftFlavor{entry: raftHints, read: raftHints}) },
 	}
 }

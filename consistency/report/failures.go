@@ -39,6 +39,7 @@ func (r *Run) Failures() (list []Failure) {
 	if r.Diverged != "" {
 		list = append(list, Failure{Verdict: violation, Text: r.Diverged, Symptom: r.Diverged})
 	}
+	list = append(list, r.Replicas.divergenceFailures()...)
 	for _, c := range r.Crashes {
 		symptom := cmp.Or(c.Message, c.Status)
 		list = append(list, Failure{
@@ -54,7 +55,7 @@ func (r *Run) Failures() (list []Failure) {
 			Verdict: Unavailable, Text: u.String(), Symptom: symptom, Log: u.Log, Allowed: u.Allowed,
 		})
 	}
-	return list
+	return append(list, r.Replicas.stuckFailures()...)
 }
 
 // WorstFailure returns the first of Failures that is not allowed, or nil if there is none.

@@ -26,6 +26,8 @@ type Run struct {
 	Diverged string `json:"diverged,omitempty"`
 	// Lost counts the acknowledged writes that no node had after recovery. It is nil if none were found.
 	Lost *LostWrites `json:"lost,omitempty"`
+	// Replicas is the comparison of the nodes' states. It is nil if no node told its state.
+	Replicas *Replicas `json:"replicas,omitempty"`
 	// Disk says what the faults of the disk dropped, undid or damaged, file by file.
 	Disk []DiskChange `json:"disk,omitempty"`
 	// Violation describes a violation that a continuous run found earlier. Such a run deletes old parts of

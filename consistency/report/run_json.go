@@ -19,6 +19,7 @@ type runReport struct {
 	Unavailable []Unavailability `json:"unavailable,omitempty"`
 	Diverged    string           `json:"diverged,omitempty"`
 	Lost        *LostWrites      `json:"lost,omitempty"`
+	Replicas    *Replicas        `json:"replicas,omitempty"`
 	Disk        []DiskChange     `json:"disk,omitempty"`
 	Statistics  *Statistics      `json:"statistics,omitempty"`
 }
@@ -32,6 +33,7 @@ func addRun(in *Input, f *fileReport) {
 	f.Unavailable = in.Run.Unavailable
 	f.Diverged = in.Run.Diverged
 	f.Lost = in.Run.Lost
+	f.Replicas = in.Run.Replicas.WithoutTracks()
 	f.Disk = in.Run.Disk
 	f.Statistics = in.Run.Statistics
 	if in.runOverridesVerdict() {

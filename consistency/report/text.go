@@ -37,6 +37,13 @@ func Text(w io.Writer, in *Input, o Options) error {
 	for _, line := range in.diskLines() {
 		t.painted(line)
 	}
+	if in.Run != nil {
+		for _, diverged := range in.Run.Replicas.divergenceFailures() {
+			if _, why := in.Run.Verdict(in.Verdict); why != diverged.Text { // otherwise the verdict's line has it
+				t.wrapped("also: ", diverged.Text)
+			}
+		}
+	}
 	lostWrites := in.Run != nil && in.Run.Lost != nil // the headline of a violation lacks their count
 	if (in.runOverridesVerdict() || lostWrites) && in.FirstViolation() != nil {
 		t.painted(in.coloredOutcome(o.Color))

@@ -32,6 +32,9 @@ type Store struct {
 	Act func(context.Context, Act) (effect string, err error)
 	// Leader, if set, names the leading node, or "" if there is none right now.
 	Leader func(context.Context, Cluster) (string, error)
+	// State, if set, lets Pinyon compare the replicas. It returns how far the node at a client address has applied the
+	// store's log, and optionally a digest of its data at that position, as in "1042 9f3c". See docs/REPLICAS.md.
+	State func(ctx context.Context, address string) (string, error)
 	// Connect opens a client. The context ends when Connect returns.
 	Connect func(context.Context, Session) (Client, error)
 	// Generate, if set, makes the operations that the claim lists in Generates, from Pinyon's random choices.
@@ -72,6 +75,7 @@ type Claim struct {
 	AllowCrashes bool  `json:"allow_crashes,omitempty"` // a node that exits by itself does not fail the run
 	Attaches     bool  `json:"attaches,omitempty"`      // implied by Store.Attach
 	Recovers     bool  `json:"recovers,omitempty"`      // implied by Store.Recover
+	HasState     bool  `json:"has_state,omitempty"`     // implied by Store.State
 
 	// RecoverMS is how long the store may take to serve again after the last fault; 0 stands for a minute.
 	RecoverMS        int64 `json:"recover_ms,omitempty"`

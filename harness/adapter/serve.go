@@ -40,8 +40,8 @@ type Request struct {
 	Action string `json:"action,omitempty"`
 	Random int64  `json:"random,omitempty"`
 
-	// For "ping", "connect", "bootstrap", "leader", "recover", "act" and "attach": one node's client address, those
-	// of all nodes, and the addresses of all ports by node and port.
+	// For "ping", "connect", "bootstrap", "leader", "recover", "act", "state" and "attach": one node's client address,
+	// those of all nodes, and the addresses of all ports by node and port.
 	Address   string                       `json:"address,omitempty"`
 	Addresses map[string]string            `json:"addresses,omitempty"`
 	Routes    map[string]map[string]string `json:"routes,omitempty"`
@@ -70,6 +70,7 @@ type reply struct {
 	Leader string `json:"leader,omitempty"`
 	Caveat string `json:"caveat,omitempty"` // for "detach": what the run could not check
 	Effect string `json:"effect,omitempty"` // for "act"
+	State  string `json:"state,omitempty"`
 	// Files repeats the field of that name of Claim or Command. encoding/json omits both of those, since they clash.
 	Files any `json:"files,omitempty"`
 }
@@ -229,6 +230,10 @@ func (s *server) dispatch(ctx context.Context, request *Request, r *reply) (err 
 		if s.Leader != nil {
 			r.Leader, err = s.Leader(ctx, s.cluster(request))
 		}
+	case "state":
+		if s.State != nil {
+			r.State, err = s.State(ctx, request.Address)
+		}
 	case "connect":
 		err = s.connect(ctx, request)
 	case "generate":
@@ -249,6 +254,7 @@ func (s *server) claim(config Config) (_ *Claim, err error) {
 	c.Leaderless = c.Leaderless || s.Leader == nil
 	c.Attaches = s.Attach != nil
 	c.Recovers = s.Recover != nil
+	c.HasState = s.State != nil
 	if config.File == nil { // a file defines its own options, so Configure must validate them
 		config.Options, err = c.Resolve(config.Options)
 	}

@@ -24,7 +24,7 @@ func Validate(file adapter.File) error {
 // Store returns the adapter, for adapter.Main or adapter.Serve. It must be given a file in adapter.Config.
 func Store() adapter.Store {
 	s := &store{}
-	return adapter.Store{Configure: s.configure, Attach: s.attach, Connect: s.connect}
+	return adapter.Store{Configure: s.configure, Attach: s.attach, Connect: s.connect, State: s.askState}
 }
 
 // store is the state of the adapter.
@@ -55,6 +55,7 @@ func (s *store) configure(config adapter.Config, claim *adapter.Claim) (err erro
 	*claim = s.claim
 	claim.Attaches = true
 	claim.Leaderless = true
+	claim.HasState = s.state != nil
 	options, err := claim.Resolve(config.Options)
 	if err != nil {
 		return err

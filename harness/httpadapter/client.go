@@ -86,7 +86,8 @@ func (c *client) perform(ctx context.Context, op *operation, key, in any) adapte
 		c.exchanges = append(c.exchanges, x)
 		var err error
 		x.request, err = x.step.build(ctx, slices.Concat(x.values, c.secretValues))
-		if err == nil && !c.disposable && !x.step.asSent(x.request).uses(c.space.namedBy(key, in, previous)...) {
+		mustConfine := !c.disposable && !c.onlyReadsState(op, x.step)
+		if err == nil && mustConfine && !x.step.asSent(x.request).uses(c.space.namedBy(key, in, previous)...) {
 			err = errUnconfined
 		}
 		if err != nil {

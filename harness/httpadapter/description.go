@@ -32,6 +32,7 @@ type description struct {
 
 	operations map[string]*operation
 	setup      *operation // nil if the file has none
+	state      *operation // likewise
 	cleanup    *operation // that of the file, or else the operation delete, or else nil
 
 	secrets  []*strictyaml.Node // names of environment variables
@@ -68,7 +69,7 @@ type rule struct {
 
 var (
 	// settingKeys are the keys under "http" that are no operations of the workload.
-	settingKeys = []string{"defaults", "secrets", "options", "setup", "cleanup", "trial"}
+	settingKeys = []string{"defaults", "secrets", "options", "setup", "cleanup", "trial", "state"}
 	outcomes    = []string{"ok", "fail", "pending", "redirect"}
 
 	// Every expression has commonVariables and then the options. After those, an expression in a request has the
@@ -118,9 +119,12 @@ func parse(file adapter.File) (*description, error) {
 		switch {
 		case name.Text == "setup":
 			p.setup = p.readOperation(name, section.Items[i])
+		case name.Text == "state" && !slices.Contains(workload.Possible(client.Workload), "state"):
+			p.state = p.readOperation(name, section.Items[i])
 		case name.Text == "cleanup":
 			p.cleanup = p.readOperation(name, section.Items[i])
-		case !slices.Contains(settingKeys, name.Text) && p.isOperation(name, client):
+		case name.Text == "state", // a custom model has an operation of that name
+			!slices.Contains(settingKeys, name.Text) && p.isOperation(name, client):
 			p.operations[name.Text] = p.readOperation(name, section.Items[i])
 			names = append(names, name.Text)
 		}

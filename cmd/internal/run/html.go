@@ -22,6 +22,7 @@ func About(dir string, flags ...string) (o page.Options) {
 	if dir = runDirOf(dir); dir == "" {
 		return o
 	}
+	o.Timeline = harness.ReadTimeline(dir)
 	f, cmd := &Flags{}, &cobra.Command{}
 	f.Add(cmd)
 	for _, flag := range flags {

@@ -96,6 +96,8 @@ func recordOnce(
 			Shrink(ctx, console, config.Dir, f.givenFlags, open, f.outcome.symptom)
 		case f.shrink && f.violated:
 			Shrink(ctx, console, config.Dir, f.givenFlags, open, "")
+		case f.shrink && (f.outcome.symptom == report.SymptomDiverged || f.outcome.symptom == report.SymptomStuck):
+			Shrink(ctx, console, config.Dir, f.givenFlags, open, f.outcome.symptom)
 		}
 	}()
 	beforeFitting := Flags{givenFlags: slices.Clone(f.givenFlags)} // fits may add a longer duration
@@ -241,7 +243,7 @@ func checkAndReport(console *cli.Console, f *Flags, config *harness.Config, summ
 	if f.repeat > 1 || f.shrink {
 		f.outcome.symptom, _ = harness.Symptom(&result)
 	}
-	allowedFailure := summary.Crashes != nil || summary.Unavailable != nil
+	allowedFailure := summary.Crashes != nil || summary.Unavailable != nil || summary.Replicas.Failures() != nil
 	if check.ExitCode(&result, "") == cli.ExitConsistent && !f.keepData && !allowedFailure {
 		if err := harness.DropData(config.Dir); err != nil {
 			console.Say("%v", err)

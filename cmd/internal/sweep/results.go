@@ -51,6 +51,9 @@ func printResults(console *cli.Console, recorded *recordedSweeps, expect string)
 			for _, u := range r.Unavailable { // likewise
 				console.PrintLine("%-10s %s  %s  %s", "notice", r.Name(), u, r.Bundle)
 			}
+			for _, stuck := range r.Replicas.Failures() { // likewise
+				console.PrintLine("%-10s %s  %s  %s", "notice", r.Name(), stuck.Text, r.Bundle)
+			}
 			continue
 		}
 		columns := slices.DeleteFunc([]string{r.Name(), reasonInOneLine(r), r.Bundle},

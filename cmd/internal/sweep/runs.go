@@ -108,16 +108,21 @@ func saveRunReport(console *cli.Console, opts *Options, c harness.Case, r *pinyo
 
 // shrinkFirstViolations shrinks the first violation of each store and profile: it reruns the case with fewer
 // and shorter faults, for as long as the violation still occurs. The other seeds usually show the same bug, and
-// shrinking each would take minutes.
+// shrinking each would take minutes. A stuck replica counts as a violation here.
 //
 // A result may come from a directory that somebody else made. So the flags of the reruns, which can name commands,
 // are taken from the user's own cases and options, and not from the results or from the run's run.yaml.
 func shrinkFirstViolations(
 	ctx context.Context, console *cli.Console, opts *Options, cases []harness.Case, results []harness.CaseResult,
 ) {
-	violated := map[string]bool{} // by the name of the run
+	violated := map[string]bool{}   // by the name of the run
+	required := map[string]string{} // likewise: the symptom that a rerun must have, if not any violation will do
 	for _, r := range results {
 		violated[r.Name()] = r.Verdict == spec.Violation.String()
+		if r.Symptom == report.SymptomStuck {
+			violated[r.Name()] = true
+			required[r.Name()] = r.Symptom
+		}
 	}
 	seen := map[string]bool{}
 	for _, c := range cases {
@@ -125,7 +130,7 @@ func shrinkFirstViolations(
 		if violated[c.Name()] && !seen[group] && !isSwarm(c) {
 			seen[group] = true
 			dir := filepath.Join(opts.Out, c.Name())
-			run.Shrink(ctx, console, dir, opts.runFlags(c), opts.resolvedStores[c.Store].open, "")
+			run.Shrink(ctx, console, dir, opts.runFlags(c), opts.resolvedStores[c.Store].open, required[c.Name()])
 		}
 	}
 }

@@ -23,6 +23,7 @@ type document struct {
 	Notices       []string
 	Statistics    *statistics
 	Disk          *diskSection
+	Logs          []logExcerpt
 	Lags          *lagSection
 	Census        *census
 	Summary       string
@@ -90,6 +91,7 @@ func (b builder) document(o Options) (doc *document, err error) {
 	doc.MoreFaults = len(b.faults) - len(doc.Faults)
 	doc.Statistics = b.statistics()
 	doc.Disk = b.diskSection()
+	doc.Logs = b.logExcerpts(o.Timeline)
 	doc.Census, d.Run.Kinds = b.census()
 	doc.Lags, d.Lags = b.lagSection()
 	d.omitRepeatedTexts()

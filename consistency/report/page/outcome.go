@@ -50,6 +50,11 @@ func (b builder) applyRunVerdict(a article, doc *document) article {
 	default: // a pass with a caveat, which Lead states
 		return a
 	}
+	if worst := b.in.Run.WorstFailure(); worst != nil && worst.Verdict == verdict {
+		if worst.Symptom == report.SymptomDiverged || worst.Symptom == report.SymptomStuck {
+			a.Title = capital(worst.Symptom)
+		}
+	}
 	a.Headline = verdict
 	return a
 }

@@ -11,6 +11,7 @@ import (
 	"html/template"
 	"io"
 	"io/fs"
+	"iter"
 	"strings"
 	"sync"
 
@@ -33,6 +34,9 @@ type Options struct {
 	// Annotations are all drawn, on a timeline of their own, which does not count towards
 	// MaxSize. If the history has no operations, the page shows only them.
 	Annotations []Annotation
+	// Timeline yields the nodes' logs, merged with the faults, earliest line first. The page of a run that has failed
+	// shows the lines around the failure. It may be read several times.
+	Timeline iter.Seq[report.TimelineLine]
 
 	_ struct{}
 }

@@ -155,6 +155,9 @@ func (b builder) statistics() *statistics {
 		LogErrors: newMessageTable(s.LogErrors, s.OtherLogErrors, l),
 		Errors:    newMessageTable(s.Errors, s.OtherErrors, l),
 	}
+	if out.Chart != nil {
+		out.Chart.addPositions(b.in.Run.Replicas, s.Availability, l)
+	}
 	if len(s.Faults) == 0 {
 		out.Title = "Availability"
 		out.Lead = ""
@@ -244,6 +247,7 @@ func newMessageRow(group report.MessageCount, l limits) messageRow {
 type availabilityChart struct {
 	Bands        []faultBand
 	Strips       []strip
+	Positions    *positionPlot // nil unless the replicas were compared
 	Ticks        []chartTick
 	LogErrors    []float64 // the X of the first of each group
 	Bottom       int       // of the last strip

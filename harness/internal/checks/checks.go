@@ -64,6 +64,8 @@ type Run struct {
 	StoreErr func() error // says why no client can work any more, as when the adapter has died; may be nil
 	Work     *workload.Workload
 	Promises Promises
+	// State asks one of the store's own nodes for its state, such as "1042 9f3c". It is nil if they tell none.
+	State func(ctx context.Context, node string) (string, error)
 
 	Clock       runclock.Clock
 	Granularity int64 // of that clock, in ns
@@ -105,6 +107,7 @@ type Checks struct {
 	ops      workload.ServiceOps
 	services serviceLog
 	readings readings
+	replicas *replicaCheck // nil if the nodes tell no state
 	faults   []Fault
 	// recovering has the time limit that all checks share. It is nil if nothing is asked of the store.
 	recovering *recoveryWait
@@ -118,9 +121,20 @@ type Checks struct {
 func New(ctx context.Context, run Run) *Checks {
 	c := &Checks{Run: run, ops: run.Work.ServiceOps()}
 	c.list = []check{recoveryCheck{c}, &lossCheck{Checks: c}, convergenceCheck{c}, crashCheck{c}}
+	if run.State != nil {
+		c.replicas = c.startReplicaCheck(ctx)
+		c.list = append(c.list, c.replicas)
+	}
 	c.services.addFirstReads(run.FirstReaders)
 	c.stopWatching = context.AfterFunc(ctx, func() { c.interruptedAt.Store(new(time.Now())) })
 	return c
+}
+
+// Close ends what the checks do in the background. It is needed only if Finish is never reached.
+func (c *Checks) Close() {
+	if c.replicas != nil {
+		c.replicas.stopSampling()
+	}
 }
 
 // Finish carries out the checks of a run whose load has stopped. If ctx has ended already, the final reads are still

@@ -7,6 +7,8 @@
 //     promised.
 //   - Convergence: final reads that differ between nodes are repeated. If convergence is promised, a difference that
 //     remains fails the run.
+//   - Replicas: if the nodes tell their state, none may have other data at the same position, or stay behind without
+//     making progress.
 //   - Crashes: no node may exit by itself, unless it is excused or crashes are allowed.
 //
 // Start with checks.go. New makes the checks before the load, and Finish carries them out afterwards. Every check has

@@ -20,6 +20,9 @@ type Findings struct {
 
 // Print prints the findings of the run in dir. line prints one line.
 func (f *Findings) Print(dir string, line func(format string, args ...any)) {
+	if f.Replicas != nil {
+		line("replicas    %s", f.Replicas.Summary())
+	}
 	for _, u := range f.Unread {
 		explains := func(missed report.Unavailability) bool {
 			return missed.Missed == string(readService) && (missed.Node == "" || missed.Node == u.Node)

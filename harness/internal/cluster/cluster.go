@@ -299,6 +299,13 @@ func (c *Cluster) Pause(id string) error {
 	return c.Process(id).Pause() // unlocked, so that several nodes stop at once
 }
 
+// IsPaused reports whether the harness has paused a node.
+func (c *Cluster) IsPaused(id string) bool {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
+	return c.nodes[id].paused
+}
+
 // Resume lets a paused node go on, unless the store is frozen.
 func (c *Cluster) Resume(id string) error {
 	c.mutex.Lock()

@@ -35,6 +35,7 @@ type File struct {
 
 	Group         // the store's own nodes
 	Leader string // the command that names their leader, or ""
+	State  string // the command that prints a node's position and digest, or ""
 
 	Services []Service
 	Through  string // the service through which the clients connect, or ""
@@ -86,7 +87,7 @@ type ParseURLs func(urls, endpoints []string) ([]*url.URL, error)
 var KnownKeys = strings.Fields(`cluster version nodes setup start url endpoint env start_order ready bootstrap
 	recover leader start_timeout failover timeout unprivileged allow_crashes workload options model level oracles keys
 	rate recover_within allow_unavailable primary_only converges durable log_errors actions survives moments files
-	settings http services connect_through`)
+	settings http services connect_through state`)
 
 // Parse reads a cluster file whose contents are data. Errors are *history.Error, with line and column.
 func Parse(path string, data []byte, parseURLs ParseURLs) (*File, error) {
@@ -126,6 +127,7 @@ func Parse(path string, data []byte, parseURLs ParseURLs) (*File, error) {
 	r.readSettings(file)
 	r.readServices(file)
 	r.readHTTP(file)
+	r.readState(file)
 	if r.err != nil {
 		return nil, r.err
 	}

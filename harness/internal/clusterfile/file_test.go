@@ -25,6 +25,7 @@ func TestClusterFileErrors(t *testing.T) {
 		{with("start: again"), 5, "start"},
 		{with("actions: {Compact: x}"), 5, "lowercase"},
 		{with("actions: {add-member: x}"), 5, "work only together"},
+		{replaced("redis", "http") + "state: x\nhttp: {state: {}}\n", 5, "both a command and a request"},
 		{with("survives: [fire]"), 5, "unknown fault"},
 		{with("survives: power"), 5, "must be a list"},
 		{with("moments: ['(']"), 5, "missing closing )"},

@@ -138,6 +138,12 @@ func (f *Store) LeaderViews(ctx context.Context, nodes map[string]string) []stri
 	return views
 }
 
+// State returns a node's position in the log, and its digest there.
+func (f *Store) State(ctx context.Context, _, address string) (string, error) {
+	s, err := f.status(ctx, address)
+	return fmt.Sprintf("%d %08x", s.Applied, s.Digest), err
+}
+
 func (f *Store) status(ctx context.Context, address string) (s kvstores.Status, err error) {
 	text, err := f.ask(ctx, http.MethodGet, address, "/status", "")
 	if err == nil {

@@ -46,6 +46,7 @@ type Log struct {
 	mutex      sync.Mutex
 	blocks     map[int64][]byte // complete lines; the key is the offset divided by BlockSize
 	length     int64            // of all complete lines so far
+	arrivals   []arrival        // when those lines came; see times.go
 	unfinished []byte           // a line whose end has not arrived; it may stop in the middle of a secret
 	buffer     []byte           // for reading the pipe
 	secrets    *redact.Set
@@ -110,6 +111,9 @@ func (l *Log) receive(descriptor uintptr) int {
 		return 0
 	}
 	data := l.buffer[:readAvailable(descriptor, l.buffer)]
+	if len(data) > 0 {
+		l.noteArrival()
+	}
 	end := bytes.LastIndexByte(data, '\n') + 1
 	if end > 0 {
 		l.store(l.unfinished)
@@ -139,6 +143,7 @@ func (l *Log) store(data []byte) {
 		if old := index - logWindow/BlockSize; old >= KeptStart/BlockSize && l.blocks[old] != nil {
 			l.blocks[index] = l.blocks[old][:0] // reuse its memory
 			delete(l.blocks, old)
+			l.dropArrivals(old * BlockSize)
 		}
 		n := min(len(data), BlockSize-len(l.blocks[index]))
 		l.blocks[index] = append(l.blocks[index], data[:n]...)
@@ -177,6 +182,7 @@ func (l *Log) Write(lines []byte) (int, error) {
 	l.Size() // what the node has written comes first
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
+	l.noteArrival()
 	l.store(lines)
 	return len(lines), nil
 }

@@ -116,7 +116,7 @@ func (l *Log) omitUpTo(offset int64) {
 	f.cutTo(f.startSize)
 	f.saved = offset
 	f.omitted = offset - f.startEnd
-	f.add(fmt.Sprintf("-- %s bytes are omitted here, because the log is too long\n", phrase.Number(f.omitted)))
+	f.add(omissionLine(f.omitted) + "\n")
 }
 
 // Rotate copies the last keep bytes of a longer file to NAME.1, and empties the file. A continuous run does that

@@ -51,6 +51,8 @@ type store struct {
 
 	workload string
 	leases   sync.Map // maps each etcd.LeaseID to the time of its last grant or renewal
+
+	stateClients sync.Map // maps the address of a member to an idle *etcd.Client; see state.go
 }
 
 func main() {
@@ -66,12 +68,15 @@ func main() {
 		Connect: s.connect,
 		Attach:  s.attach,
 		Act:     s.act,
+		State:   s.state,
 	})
 }
 
 func (s *store) configure(c adapter.Config, claim *adapter.Claim) error {
 	*s = store{server: cmp.Or(c.Server, "etcd"), flags: strings.Fields(c.Options["flags"]), workload: c.Workload}
 	s.disposable = c.Disposable
+	// An endpoint of a store that was already running may be a proxy, whose cached answers would look like a stuck node.
+	claim.HasState = !c.Attach || c.Disposable
 	// Server flags may turn syncing off, so with any of them the user must ask for --durable.
 	claim.Durable = len(s.flags) == 0
 	if c.Options["reads"] == "serializable" {

@@ -42,4 +42,9 @@ http:
     json: '{key: ($key | @base64)}'
     responses:
       200: {hints: {revision: .header.revision | tonumber}}
+  state: # The member's own copy of all keys, which Pinyon hashes. AA== is a zero byte.
+    request: POST /range
+    json: '{key: "AA==", range_end: "AA==", serializable: true}'
+    responses:
+      200: {out: '[.header.revision, .kvs // []]'}
 survives: [power, torn-power, slow-fsync, clock]

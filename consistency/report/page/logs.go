@@ -1,0 +1,166 @@
+package page
+
+// This file shows the logs of all nodes, merged with the faults, around the moment at which a run went wrong. Each
+// source has its own share of the lines, so that a node which logs a lot does not hide the others.
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+	"time"
+
+	"pinyon/consistency/report"
+	"pinyon/engine/spec"
+)
+
+// openLogLines is how many lines on each side of the moment are not folded.
+const openLogLines = 10
+
+// A logExcerpt is the part of the timeline around one moment. Earlier and Later are folded.
+type logExcerpt struct {
+	Earlier, Near, Later []logRow
+}
+
+// A logRow is a line of the timeline, or a remark of the page. Class styles it.
+type logRow struct{ When, Source, Text, Class string }
+
+// A logMoment is a time at which to read the logs, with the reason.
+type logMoment struct {
+	at   int64
+	text string
+}
+
+// logExcerpts returns the excerpts for a run that has failed. timeline may be nil.
+func (b builder) logExcerpts(timeline iter.Seq[report.TimelineLine]) (excerpts []logExcerpt) {
+	if timeline == nil {
+		return nil
+	}
+	for _, moment := range b.logMoments() {
+		before, after := linesAround(timeline, moment.at, b.limits.Rows/3)
+		before = before[max(0, len(before)-2*b.limits.Rows):]
+		after = head(after, 2*b.limits.Rows)
+		if len(before)+len(after) == 0 {
+			continue
+		}
+		marker := logRow{When: logTime(moment.at), Text: b.limits.Long(moment.text), Class: "moment"}
+		rows := slices.Concat(b.logRows(before), []logRow{marker}, b.logRows(after))
+		from := max(0, len(before)-openLogLines)
+		to := min(len(rows), len(before)+1+openLogLines)
+		excerpts = append(excerpts, logExcerpt{Earlier: rows[:from], Near: rows[from:to], Later: rows[to:]})
+		if !slices.ContainsFunc(after, func(line shownLine) bool { return line.isRemark }) {
+			break // this excerpt reaches the end of every log
+		}
+	}
+	return excerpts
+}
+
+// logMoments returns when the run went wrong, earliest first, or nil if it did not. A node that does not recover has a
+// second moment, since it often tells why only after the faults.
+func (b builder) logMoments() []logMoment {
+	if b.in.Verdict.Kind == spec.Violation {
+		if found := b.in.Anomaly(b.in.FirstViolation()); found != nil && len(found.Ops) > 0 {
+			var at int64
+			for _, op := range found.Ops {
+				at = max(at, op.Invoke)
+				if op.Return != nil {
+					at = max(at, *op.Return)
+				}
+			}
+			return []logMoment{{at, "The last of the conflicting operations has happened."}}
+		}
+	}
+	run := b.in.Run
+	failure := run.WorstFailure()
+	if run == nil || failure == nil && b.in.Verdict.Kind != spec.Violation {
+		return nil
+	}
+	healed := logMoment{0, "The load begins."}
+	if run.Statistics != nil {
+		for _, fault := range run.Statistics.Faults {
+			healed = logMoment{max(healed.at, fault.To), "All faults have healed."}
+		}
+	}
+	var first logMoment
+	switch {
+	case failure == nil:
+		return []logMoment{healed}
+	case failure.At != 0:
+		return []logMoment{{failure.At, capital(failure.Text)}}
+	case failure.Verdict != report.Unavailable: // nobody knows when writes were lost, or nodes came to disagree
+		return []logMoment{healed}
+	case failure.Symptom == report.SymptomStuck:
+		stuck := run.Replicas.Stuck[0]
+		first = logMoment{stuck.Since, fmt.Sprintf("%s is at position %d, and gets no further.", stuck.Node, stuck.Position)}
+	default:
+		missed := run.Unavailable[0]
+		first = logMoment{missed.LastServed, cmp.Or(missed.Node, "The store") + " serves its last " + missed.Missed + "."}
+	}
+	if healed.at <= first.at {
+		return []logMoment{first}
+	}
+	return []logMoment{first, healed}
+}
+
+// A shownLine is a line of the timeline, or a remark in place of lines that are left out.
+type shownLine struct {
+	report.TimelineLine
+	number   int // its place in the timeline
+	isRemark bool
+}
+
+// linesAround returns the last lines of each source up to a time, and its first lines after that time: at most share
+// of each, and a remark where a source has more.
+func linesAround(timeline iter.Seq[report.TimelineLine], at int64, share int) (before, after []shownLine) {
+	// The timeline has whole milliseconds.
+	at = int64(time.Duration(at).Round(time.Millisecond))
+	remark := func(line shownLine, which string) shownLine {
+		line.Text = "(its " + which + " lines are in " + report.TimelineFile + ")"
+		line.isRemark = true
+		return line
+	}
+	latest := map[string][]shownLine{}
+	countAfter := map[string]int{}
+	number := 0
+	for read := range timeline {
+		number++
+		line := shownLine{TimelineLine: read, number: number}
+		if line.At <= at {
+			kept := append(latest[line.Source], line)
+			latest[line.Source] = kept[max(0, len(kept)-share-1):]
+			continue
+		}
+		countAfter[line.Source]++
+		if count := countAfter[line.Source]; count <= share {
+			after = append(after, line)
+		} else if count == share+1 {
+			after = append(after, remark(line, "later"))
+		}
+	}
+	for _, kept := range latest {
+		if len(kept) > share {
+			kept[0] = remark(kept[0], "earlier")
+		}
+		before = append(before, kept...)
+	}
+	slices.SortFunc(before, func(a, b shownLine) int { return a.number - b.number })
+	return before, after
+}
+
+func (b builder) logRows(lines []shownLine) (rows []logRow) {
+	for _, line := range lines {
+		text := strings.ReplaceAll(line.Text, "\t", "    ") // clip would spell a tab out
+		row := logRow{When: logTime(line.At), Source: clip(line.Source, 24), Text: clip(text, 2*b.limits.Label)}
+		switch {
+		case line.isRemark:
+			row.Class = "soft"
+		case slices.Contains([]string{report.SourceFault, report.SourceLeader, report.SourceLoad}, line.Source):
+			row.Class = "event"
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+func logTime(at int64) string { return fmt.Sprintf("%.3f s", time.Duration(at).Seconds()) }
