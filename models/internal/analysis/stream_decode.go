@@ -61,8 +61,9 @@ var noRefusal = decode.Custom("nothing, or a result that is no refusal (record a
 	}).Unlisted()
 
 // refusalPattern matches the texts that report an error, such as REBALANCE_FAILED, UNKNOWN_MEMBER_ID or "ERR no group".
-var refusalPattern = lazyregexp.New(
-	`^(ERR|NOT|UNKNOWN|ILLEGAL)[ _]|(?i:(error|exception):|(failed|failure|error|exception|refused|rejected|denied)$)`)
+// Any constant of three or more words counts, as OFFSET_OUT_OF_RANGE does.
+var refusalPattern = lazyregexp.New(`^(ERR|NOT|UNKNOWN|ILLEGAL)[ _]|^[A-Z]+(_[A-Z]+){2,}$|` +
+	`(?i:(error|exception):|(failed|failure|error|exception|refused|rejected|denied)$)`)
 
 // isRefusal reports whether a result definitely says that the call did not succeed. A number may be a position, and
 // most texts and fields may be names or data.
@@ -88,7 +89,7 @@ func saysNoError(v history.Value) bool {
 		return true
 	}
 	text, _ := v.Str()
-	return decode.SqueezeName(text) == "noerror" || v.Literal() == "[]" || v.Literal() == "{}"
+	return strings.HasSuffix(decode.SqueezeName(text), "noerror") || v.Literal() == "[]" || v.Literal() == "{}"
 }
 
 // groupShape is the input of a subscribe. Its normal form is the name of the group, if it has one.
