@@ -36,7 +36,7 @@ var partsOfStatuses = []struct {
 	{WordTimeout, "timeout timedout deadline unknown ambiguous indeterminate afterappend writeconcern brokenpipe " +
 		"cancel interrupt undetermined indoubt goneaway disconnect unexpectedeof inputoutputerror leaderchanged " +
 		"leadershiplost sessionexpired badgateway noresponse hangup noanswer noreply unexpectedclose " +
-		"connectionreset connectionlost lostconnection connectionclosed"},
+		"connectionreset connectionlost lostconnection connectionclosed deserializ checksum"},
 	{WordError, "connectionrefused lock-wait notenoughreplicasavailable cannotachieveconsistency"},
 	{WordTimeout, "connection socket network unavailable internal"},
 	{WordRefusal, "alreadyexist keyexist documentexist fileexists duplicatekey duplicateentry uniqueviolation " +

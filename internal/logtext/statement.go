@@ -59,6 +59,7 @@ var patterns = sync.OnceValue(func() map[string]*regexp.Regexp {
 		"insert rows": `^(insert into NAME ?\([^)]*\) ?values) ?(TUPLE(?: ?, ?TUPLE)+)$`,
 		"tuple":       `TUPLE`,
 		"test":        `(NAME) ?= ?(LITERAL)`,
+		"tests":       `TESTS`,
 		"literal":     `LITERAL`,
 		"word":        `"(?:[^"\\]|\\.)*"|'(?:[^']|'')*'|\S+`,
 		"space":       `'(?:[^']|'')*'|\s+`,
@@ -138,7 +139,17 @@ func singleSpaces(text string) string {
 	})
 }
 
+// testsColumnTwice reports whether a condition in the text has two tests of one column, as in "id = 1 AND id = 2".
+func testsColumnTwice(text string) bool {
+	return slices.ContainsFunc(patterns()["tests"].FindAllString(text, -1), func(condition string) bool {
+		return len(tests(condition)) < len(patterns()["test"].FindAllString(condition, -1))
+	})
+}
+
 func parseSQL(text string) (Statement, error) {
+	if strings.Contains(strings.ToLower(text), " and ") && testsColumnTwice(text) {
+		return Statement{}, errors.New("it tests one column twice")
+	}
 	if s, found, err := parseSeveralRows(text); found {
 		return s, err
 	}

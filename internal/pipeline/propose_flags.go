@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -27,8 +28,10 @@ func withProposal(ctx context.Context, path string, o Options, cause error) erro
 	if !isMalformed || o.Parse.Map != "" || cmp.Or(o.Parse.Format, "table") != "table" || len(o.Together) > 0 {
 		return cause
 	}
-	// If the format was recognized, its own error helps more, and a mapping might only hide the mistake.
-	if !strings.HasPrefix(malformed.Msg, "unknown history format") {
+	// If the format was recognized, its own error helps more, and a mapping might only hide the mistake. But if the
+	// very first row does not fit, the format may have been mistaken.
+	isRecognized := !strings.HasPrefix(malformed.Msg, "unknown history format")
+	if isRecognized && (malformed.Line < 1 || malformed.Line > 2) {
 		return cause
 	}
 	// A pipe cannot be read a second time.
@@ -39,7 +42,15 @@ func withProposal(ctx context.Context, path string, o Options, cause error) erro
 	if err != nil || len(sample.Rows) == 0 {
 		return cause
 	}
+	// Many logs have a field type or event, which is enough to suggest a format. Few have the field f of those formats.
+	has := func(column string) bool { return slices.Contains(sample.Columns, column) }
+	if isRecognized && (has("f") || has("pinyon") || !has("type") && !has("event")) {
+		return cause
+	}
 	draft, err := chooseDraft(ctx, path, o, sample)
+	if isRecognized && draft.Map == "" {
+		return cause
+	}
 	message := "the file is a table in no known format, so --map must say what its columns mean. "
 	if err == nil {
 		message += "Pinyon proposes:\n\n" + draft.Advice(path)
@@ -93,9 +104,9 @@ func chooseDraft(ctx context.Context, path string, o Options, sample *importers.
 		switch {
 		case err != nil:
 			return draft, err
-		case kind == spec.Violation && draft.MayExcuse != nil && chosen == nil:
+		case kind == spec.Violation && draft.MayExcuse != nil:
 			return draft, errors.New(draft.MayExcuse[0])
-		case kind != spec.Violation && draft.MayHide != nil && chosen == nil:
+		case kind != spec.Violation && draft.MayHide != nil:
 			return draft, errors.New(draft.MayHide[0])
 		case chosen == nil:
 			chosen = &draft

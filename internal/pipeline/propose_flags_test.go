@@ -153,6 +153,39 @@ func TestNoProposalLeavesOutWhatItCannotCheck(t *testing.T) {
 	}
 }
 
+// Each log is correct, but has a violation if one of its columns or clauses is left out.
+func TestNoProposalDropsWhatExplainsAViolation(t *testing.T) {
+	for _, c := range [][2]string{
+		{"Is user a part of the key?", "op,user,key,value\n1,2,a,put,u,k,x\n3,4,b,put,v,k,y\n5,6,b,get,u,k,x"},
+		{"qty is not used", "op,key,qty,result\n1,2,a,incr,k,5,5\n3,4,a,incr,k,5,10"},
+		{"status 0 mean", "op,key,value,matched,changes\n1,2,a,put,k,x,,\n3,4,a,replace,k,x,1,0"},
+		{"was retried", "op,key,result,attempts\n1,2,a,incr,k,1,1\n3,4,a,incr,k,3,2"},
+		{"a shared lock", "op,lock,mode,status\n1,2,a,lock,l,shared,OK\n3,4,b,lock,l,shared,OK"},
+		{"an old version", "op,key,value,at_revision\n1,2,a,put,k,x,\n3,4,a,put,k,y,\n5,6,a,get,k,x,2"},
+		{"dry_run is not used", "op,key,value,dry_run\n1,2,a,put,k,x,\n3,4,a,delete,k,,true\n5,6,a,delete,k,,true\n" +
+			"7,8,a,get,k,x,"},
+		{"requeue is not used", "op,body,tag,requeue\n1,2,a,send,x,,\n3,4,a,send,y,,\n5,6,b,receive,x,7,\n" +
+			"7,8,b,nack,,7,false\n9,10,b,receive,y,8,\n11,12,b,nack,,8,false\n13,14,b,receive,,,"},
+		{"tests one column twice", "sql,result\n1,2,a,UPDATE t SET v = 5 WHERE id = 2,UPDATE 1\n" +
+			"3,4,a,SELECT v FROM t WHERE id = 1 AND id = 2,"},
+	} {
+		o, message := proposedOptions(t, tableFile(t, "start,end,client,"+c[1]+"\n"))
+		if o.Parse.Map != "" || !strings.Contains(message, c[0]) {
+			t.Errorf("want no command, and %q in\n%s", c[0], message)
+		}
+	}
+}
+
+func TestALaterColumnOfOutcomesIsNotCalledMissing(t *testing.T) {
+	path := tableFile(t, `{"s":1,"e":2,"op":"put","v":1,"status":"ok","code":200}`+"\n"+`{"s":3,"e":4,"op":"get","v":1}`)
+	o := Options{Model: "register"}
+	o.Parse.Map = "invoke=s,return=e,f=op,in=v,out=v,outcome=status+code"
+	d, err := DryRun(t.Context(), path, o)
+	if text := strings.Join(append(d.Notices, d.Warnings...), "\n"); err != nil || strings.Contains(text, "no row has") {
+		t.Errorf("got %v and\n%s", err, text)
+	}
+}
+
 func TestAnUnmappedConditionEarnsAWarning(t *testing.T) {
 	for cell, want := range map[string]bool{"*": true, "": false} {
 		path := tableFile(t, "s,e,p,op,k,v,if_none_match\n1,2,a,put,k,x,"+cell+"\n3,4,a,get,k,x,\n")

@@ -99,7 +99,10 @@ func detectObject(src *source, text string) (name, why string, err error) {
 		return src.only(kvMap(text))
 	}
 	r := &jsonRows{src: src, at: len(src.text) - len(text), end: len(src.text)}
+	// The file may turn out to be a table, so accept the values that only tables have.
+	src.isTable = true
 	es, err := r.object()
+	src.isTable = false
 	if err != nil {
 		return "", "", err
 	}

@@ -113,7 +113,7 @@ func (d *deriver) applyCondition(row *tableRow) error {
 	at, _ := d.get(row, "f")
 	in, _ := d.get(row, "in")
 	switch name := d.operationNamed(f).Name; {
-	case name == "delete" || name == "del":
+	case name == "delete" || name == "del" || name == "compare-and-delete":
 		row.derived["f"] = at.holding(history.String("compare-and-delete"))
 		row.derived["in"] = in.holding(expected)
 	case !slices.Contains([]string{"put", "set", "write", "replace"}, name) && !history.IsConditional(name):

@@ -240,9 +240,9 @@ func (d *deriver) deriveStatus(row *tableRow) error {
 		if err != nil {
 			return err
 		}
-		if c.text != "" && c.v != history.Null {
+		// The later columns are read too, or they might seem to be in no row.
+		if status.text == "" && c.text != "" && c.v != history.Null {
 			status = c
-			break
 		}
 	}
 	if status.text == "" && row.answer != nil && !d.skips(row) {

@@ -36,7 +36,7 @@ func (t *table) findConditions() error {
 		})
 		condition := ""
 		for _, column := range candidates {
-			if !under(column, conditionWords) || condition != "" {
+			if !under(column, conditionWords) && !isFilter(column, candidates) || condition != "" {
 				continue
 			}
 			condition = column
@@ -74,6 +74,13 @@ func (t *table) findConditions() error {
 		}
 	}
 	return nil
+}
+
+// isFilter reports whether a column is in the filter of a call such as updateOne({v: 1}, {$set: {v: 2}}), and names the
+// field that the call sets. columns are those of the same operation.
+func isFilter(column string, columns []string) bool {
+	arguments, field, isInFirst := strings.Cut(column, ".0.")
+	return isInFirst && slices.Contains(columns, arguments+".1.$set."+field)
 }
 
 // namesEarlierVersion reports whether a column holds the version that a write expects, although its name does not say

@@ -39,6 +39,8 @@ func (t *table) chooseInitialState() {
 		isCertain := i == 0 && r.op.is("get") && !isWritten[key+"\n"+r.in("out")]
 		if isCertain || t.choose("Did the store hold data before the log began?", "yes (--init unknown)", "no") == 0 {
 			t.out.Init = "unknown"
+			remark(&t.out.Notes, "Line %d finds data that no earlier row wrote. If the store began empty, leave out "+
+				"--init.", r.line)
 		}
 		return
 	}

@@ -19,6 +19,8 @@ const (
 	// containerWords name what a key is in, or a part of what it names.
 	containerWords = "bucket container table tbl collection coll ns namespace index keyspace database db map cache " +
 		"set bin field column qualifier family cf sk sort clustering ck partitionkey"
+	// scopeWords name either whose key it is, or only who asked for it.
+	scopeWords = "user tenant account customer org organization project vhost schema env shard"
 	queueWords = "queue tube topic stream subject destination ledger log list key name partition shard subscription"
 )
 
@@ -119,6 +121,9 @@ func (t *table) keyOf(op *operation) (key []string) {
 	for _, column := range candidates {
 		isPart := named(column, parts) || t.family == keyValues && (under(column, "key") ||
 			named(column, "partition") && named(column, "key"))
+		if column != main && !isPart && named(column, scopeWords) && isFull(t.rows, column) && varies(column) {
+			isPart = t.choose(fmt.Sprintf("Is %s a part of the key?", column), "no", "yes (add it to key= with +)") == 1
+		}
 		if column != main && isPart && varies(column) && !isPositional(column) && !named(column, "version consumer") &&
 			!(t.family == streams && named(column, "key")) {
 			key = append(key, column)

@@ -49,6 +49,7 @@ func (t *table) accountForLeftovers() error {
 					"an answer, map it with if=, in=, out= or outcome=", column, op.name,
 					filling(op.rows, column)[0].line)
 			}
+			t.checkRequest(op, column)
 			if !slices.Contains(unused, column) {
 				unused = append(unused, column)
 			}
@@ -143,10 +144,13 @@ func (t *table) isHarmless(op *operation, column string) bool {
 		return true
 	case t.family == locks && named(column, "token uuid session lease id"):
 		return t.isTokenOfHolder(column)
-	case isConstant && (isEverywhere || named(column, settingWords)):
+	case isConstant && named(column, settingWords):
 		return true
 	case isConstant:
-		return t.isSettingOf(op, column, isFlag)
+		if mayChangeEffect(op, column, isEverywhere) {
+			remark(&t.out.MayExcuse, "%s is not used, but may change what %s does", column, op.name)
+		}
+		return isEverywhere || t.isSettingOf(op, column, isFlag)
 	case isEverywhere && !isFlag:
 		return t.isID(column) || t.followsFrom(column, "process") || t.followsFrom(column, "key")
 	case isResult(column) && op.is("get") && all(rows, func(r *row) bool { return r.in("out") != "" }):
@@ -154,6 +158,46 @@ func (t *table) isHarmless(op *operation, column string) bool {
 		return true
 	}
 	return false
+}
+
+// mayChangeEffect reports whether a column with only one text may change what an operation does. isEverywhere says
+// that every row of the table fills it, as it would a label of the run.
+func mayChangeEffect(op *operation, column string, isEverywhere bool) bool {
+	text := texts(op.rows, column)[0]
+	isOff := history.WordOfText(text) == history.WordNo
+	switch {
+	case isResult(column):
+		return false
+	case isEverywhere:
+		return op.is(countingVerbs) && op.column("in") == "" && isNumber(text) // it may be the amount
+	case named(column, "requeue"):
+		return isOff // the nack drops its element
+	}
+	return !isOff && !named(column, "ack confirm mandatory block blocking sync")
+}
+
+// checkRequest adds a doubt if a column with a harmless name shows that a client asked for something else than the
+// model's operation: for an old version, for a shared lock, or for the same change twice.
+func (t *table) checkRequest(op *operation, column string) {
+	for _, r := range filling(op.rows, column) {
+		text := r.value(column)
+		isRetry := named(column, "retry retries") && history.WordOfText(text) != history.WordNo ||
+			named(column, "attempt attempts") && text != "0" && text != "1"
+		doubt := ""
+		switch {
+		case isRetry && !named(column, "max") && op.is(storingVerbs+" "+countingVerbs+" delete"):
+			doubt = "was retried, and so may have taken effect twice"
+		case op.is("get") && named(column, "version revision rev generation") && text != "0" && !isResult(column) &&
+			under(column, requestWords+" url at as"):
+			doubt = "may have asked for an old version"
+		case op.is("acquire") && named(column, "mode type kind flags") && logtext.HasWord(text, "shared sh read rdlck"):
+			doubt = "may have asked for a shared lock"
+		default:
+			continue
+		}
+		remark(&t.out.MayExcuse, "by %s, the %s on line %d %s", column, op.name, r.line, doubt)
+		return
+	}
 }
 
 // isSettingOf reports whether a column with only one text is a setting of an operation. Each answered row must have it.

@@ -39,7 +39,7 @@ func statusRoleOf(column string) statusRole {
 	case named(column, "status sqlstate sqlcode outcome rc code http errorcode finish") ||
 		column == answerPrefix+"type":
 		return codeRole
-	case named(column, "ok success successful acknowledged"):
+	case named(column, "ok success successful acknowledged confirmed"):
 		return flagRole
 	case named(column, "succeeded applied acquired granted swapped matched affected rowcount rows found exists "+
 		"existed "+
@@ -47,7 +47,7 @@ func statusRoleOf(column string) statusRole {
 		!named(column, "if not prev") && (!isPositional(column) || !named(column, "rows")):
 		return answerRole
 	case named(column, resultWords+" tag statusmessage") && !named(column, "value data body delivery consumer"),
-		ownName(column) == "returned_value", ownName(column) == "return_value":
+		named(column, "return returned") && named(column, "value"):
 		return replyRole
 	case named(column, "reason message msg detail details description note"):
 		return remarkRole
@@ -146,7 +146,7 @@ func signalOf(text string, role statusRole) signal {
 	}
 	// If a lease or a bucket is missing, that says nothing about the key.
 	if word == history.WordNotFound && logtext.HasWord(text,
-		"lease bucket container session table collection queue topic") {
+		"lease bucket container session table collection queue topic host route leader") {
 		return failed
 	}
 	return map[history.Word]signal{

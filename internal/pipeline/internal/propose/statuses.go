@@ -113,6 +113,8 @@ func (t *table) signalIn(r *row, column string) signal {
 			return silent
 		}
 		role = replyRole
+	case role == replyRole && r.value(column) == r.in("key") && !isNumber(text):
+		return silent // a create may return the name of what it made
 	case t.isSyscall(column) && isNumber(text):
 		return map[bool]signal{true: notOK, false: answered}[text[0] == '-']
 	case r.op.is("enqueue push-front push-back send") && isNumber(r.value(column)) && role == replyRole &&
@@ -147,6 +149,9 @@ func (t *table) signalOfRow(r *row) (strongest signal) {
 		if s == unfamiliar && statusRoleOf(column) != errorRole && !looksLikeError(r.text(column)) &&
 			t.isUsualStatus(r, column) {
 			s = answered
+		}
+		if s == no && statusRoleOf(column) == answerRole && r.text(column) == "0" {
+			s = t.signalOfZero(r, column)
 		}
 		signals = append(signals, s)
 		if s > strongest {
@@ -203,6 +208,20 @@ func (t *table) signalOfRow(r *row) (strongest signal) {
 		return ask(notFound, failed)
 	}
 	return strongest
+}
+
+// signalOfZero returns what a count of 0 signals. If another answer in its row says yes, it may count something else.
+func (t *table) signalOfZero(r *row, column string) signal {
+	for _, other := range r.op.columns["outcome"] {
+		switch {
+		case statusRoleOf(other) != answerRole || t.signalIn(r, other) != yes || r.op.is(readingVerbs):
+		case named(column, "modified upserted inserted"): // an update that matched need not have done any of these
+			return answered
+		default:
+			return t.askMeaning(r, "0", []signal{no, answered})
+		}
+	}
+	return no
 }
 
 // signalOfSilence returns what it means that a row has no status at all.

@@ -167,7 +167,8 @@ func (t *table) bestValue(op *operation, others []string, fits func(column strin
 			score = 12
 		case isPositional(column), named(column, resultWords+" "+requestWords):
 			score = 6
-		case isShared, under(column, valueWords+" update values "+resultWords):
+		case isShared, under(column, valueWords+" update values "+resultWords),
+			op.is("put-if-absent") && op.column("key") == strings.TrimSuffix(column, ownName(column))+"_id":
 			score = 4
 		default:
 			continue
