@@ -82,13 +82,13 @@ func (c *client) perform(ctx context.Context, op *operation, key, in any) adapte
 	var previous any
 	for i := 0; ; i++ { // the last step has no rule with next
 		x := &exchange{step: op.steps[i]}
-		x.values = append([]any{key, in, c.space.prefix, c.name, previous}, c.optionValues...)
+		x.values = c.variables(key, in, c.space.prefix, previous)
 		c.exchanges = append(c.exchanges, x)
 		var err error
 		x.request, err = x.step.build(ctx, slices.Concat(x.values, c.secretValues))
 		mustConfine := !c.disposable && !c.onlyReadsState(op, x.step)
-		if err == nil && mustConfine && !x.step.asSent(x.request).uses(c.space.namedBy(key, in, previous)...) {
-			err = errUnconfined
+		if err == nil && mustConfine {
+			err = c.checkNamesTestData(ctx, x.step, key, in, previous)
 		}
 		if err != nil {
 			return c.unsuccessful(x, i == 0, err)
@@ -106,6 +106,11 @@ func (c *client) perform(ctx context.Context, op *operation, key, in any) adapte
 			return result
 		}
 	}
+}
+
+// variables returns the values of the variables that requests and rules have in common.
+func (c *client) variables(key, in, prefix, previous any) []any {
+	return append([]any{key, in, prefix, c.name, previous}, c.optionValues...)
 }
 
 // unsuccessful returns the result of an operation that ended with an error in the exchange x.

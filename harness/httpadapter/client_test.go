@@ -184,7 +184,7 @@ func TestSeveralRequests(t *testing.T) {
 	}))...)
 	expect(t, do(c, "put", "1"), `"out":"v7"`)
 	// The second request cannot be made, but the first may have had an effect.
-	expect(t, do(c, "put", "null"), pending)
+	expect(t, do(c, "put", "null"), pending, "end it with | tojson")
 }
 
 func TestADefaultFailureDoesNotUndoAnEarlierRequest(t *testing.T) {

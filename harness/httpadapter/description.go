@@ -447,23 +447,6 @@ func (p *parser) template(node *strictyaml.Node, text string) template {
 	return t
 }
 
-// uses reports whether the request has an expression that mentions one of the variables. Headers and parameters from
-// the defaults do not count, since they say nothing about what this request touches.
-func (s *step) uses(variables ...string) bool {
-	expressions := slices.Clone(s.target.placeholders)
-	for _, t := range slices.AppendSeq(slices.Collect(maps.Values(s.query)), maps.Values(s.headers)) {
-		if !t.inherited {
-			expressions = append(expressions, t.placeholders...)
-		}
-	}
-	if s.body != nil {
-		expressions = append(expressions, s.body)
-	}
-	return slices.ContainsFunc(expressions, func(e *expression) bool {
-		return slices.ContainsFunc(e.mentions, func(name string) bool { return slices.Contains(variables, name) })
-	})
-}
-
 // checkConfined returns an error if a request of the operations does not name its namespace in any way. The error
 // ends with the consequence. Operations that are nil are skipped.
 func (d *description) checkConfined(operations []*operation, consequence string) error {

@@ -198,7 +198,7 @@ func closingBrace(text string) int {
 }
 
 // errNull is the cause of the error about a placeholder whose value is null.
-var errNull = errors.New("it is null")
+var errNull = errors.New(`it is null; to send the word null, end it with | tojson, and for an empty text with // ""`)
 
 // expand fills in the placeholders. escape gets the text so far and a placeholder's value, and returns what to add.
 func (t template) expand(s scope, escape func(before, value string) string) (string, error) {

@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -82,35 +81,6 @@ func (n *namespace) unqualify(text []byte) []byte {
 		return text
 	}
 	return bytes.ReplaceAll(text, []byte(`"`+n.prefix+"_"), []byte(`"`))
-}
-
-// errUnconfined is the error about a request to a running store that has lost every mention of its namespace.
-var errUnconfined = errors.New("the request was not sent, since it could touch other data: " +
-	"all that names the test data in it is null or empty; use $prefix in it")
-
-// namedBy returns the variables that name data of the namespace, given the values of $key, $in and $previous.
-func (n *namespace) namedBy(key, in, previous any) []string {
-	variables := []string{"$prefix"}
-	if key != nil {
-		variables = append(variables, "$key")
-	}
-	if bytes.Contains(encodeJSON(in), []byte(n.prefix)) {
-		variables = append(variables, "$in")
-	}
-	if previous != nil && previous != "" {
-		variables = append(variables, "$previous")
-	}
-	return variables
-}
-
-// asSent returns a step without the headers and parameters that are absent or empty in its request.
-func (s *step) asSent(r *request) *step {
-	among := func(templates map[string]template, sent map[string]string) map[string]template {
-		templates = maps.Clone(templates)
-		maps.DeleteFunc(templates, func(name string, _ template) bool { return sent[name] == "" })
-		return templates
-	}
-	return &step{target: s.target, query: among(s.query, r.query), headers: among(s.headers, r.headers), body: s.body}
 }
 
 // administer performs the setup or the cleanup, and returns a *trouble unless it succeeds. op may be nil.

@@ -20,8 +20,7 @@ import (
 // request is a step with its expressions evaluated.
 type request struct {
 	method  string
-	target  string            // the path and the query
-	query   map[string]string // those of the step's parameters that are in the target
+	target  string // the path and the query
 	headers map[string]string
 	body    []byte
 }
@@ -33,11 +32,12 @@ func (s *step) build(ctx context.Context, values []any) (_ *request, err error) 
 	if r.target, err = s.target.expand(scope, escapeInTarget); err != nil {
 		return nil, err
 	}
-	if r.query, err = expandAll(s.query, scope); err != nil {
+	query, err := expandAll(s.query, scope)
+	if err != nil {
 		return nil, err
 	}
-	if len(r.query) > 0 {
-		r.target = withQuery(r.target, r.query)
+	if len(query) > 0 {
+		r.target = withQuery(r.target, query)
 	}
 	if r.headers, err = expandAll(s.headers, scope); err != nil {
 		return nil, err

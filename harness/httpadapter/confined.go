@@ -1,0 +1,105 @@
+package httpadapter
+
+// This file decides whether a request names the test data, as every request to a user's running store must.
+//
+// It is not enough that an expression mentions a variable. In jq, "$key" is a constant, and $previous.id may be
+// empty, which turns DELETE /items/ID into DELETE /items/. So each request is also evaluated as if the test data had
+// other names. A request that stays the same does not name that data, and is not sent.
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"pinyon/internal/algo"
+)
+
+// errUnconfined is the error about a request to a running store that does not name the test data.
+var errUnconfined = errors.New("the request was not sent, since it could touch other data: all that should name " +
+	`the test data in it is null, empty or constant; use $key or $prefix in it, and inside a jq string write \($key)`)
+
+// ownParts returns the target, the parameters, the headers and the body of a request, each as a template. It leaves
+// out those from the defaults, since they say nothing about what this request touches.
+func (s *step) ownParts() []template {
+	parts := []template{s.target}
+	parts = slices.AppendSeq(parts, maps.Values(s.query))
+	parts = slices.AppendSeq(parts, maps.Values(s.headers))
+	if s.body != nil {
+		parts = append(parts, template{literals: []string{"", ""}, placeholders: []*expression{s.body}})
+	}
+	return slices.DeleteFunc(parts, func(t template) bool { return t.inherited })
+}
+
+// uses reports whether one of the request's own parts mentions one of the variables.
+func (s *step) uses(variables ...string) bool {
+	return slices.ContainsFunc(s.ownParts(), func(t template) bool { return t.uses(variables...) })
+}
+
+// uses reports whether a placeholder mentions one of the variables.
+func (t template) uses(variables ...string) bool {
+	return slices.ContainsFunc(t.placeholders, func(e *expression) bool {
+		return slices.ContainsFunc(e.mentions, func(name string) bool { return slices.Contains(variables, name) })
+	})
+}
+
+// checkNamesTestData returns errUnconfined unless a step's request depends on the names of the test data. key, in and
+// previous are the values of $key, $in and $previous.
+func (c *client) checkNamesTestData(ctx context.Context, s *step, key, in, previous any) error {
+	prefix := c.space.prefix
+	renameKey := func(leaf any) any {
+		if text, _ := leaf.(string); strings.HasPrefix(text, prefix) {
+			return rename(prefix).(string) + text[len(prefix):]
+		}
+		return leaf
+	}
+	values := c.variables(key, in, prefix, previous)
+	renamed := c.variables(renameKey(key), mapLeaves(in, renameKey), rename(prefix), mapLeaves(previous, rename))
+	for _, part := range s.ownParts() {
+		if !part.uses("$key", "$in", "$prefix", "$previous") {
+			continue
+		}
+		text, err := part.expand(scope{ctx: ctx, values: slices.Concat(values, c.secretValues)}, unescaped)
+		if err != nil || text == "" { // the request lacks this part
+			continue
+		}
+		// An expression that fails only with the other names depends on the names too.
+		other, err := part.expand(scope{ctx: ctx, values: slices.Concat(renamed, c.secretValues)}, unescaped)
+		if err != nil || other != text {
+			return ctx.Err()
+		}
+	}
+	if ctx.Err() != nil { // the expressions were cut off, so the file may be right
+		return ctx.Err()
+	}
+	return errUnconfined
+}
+
+// rename returns another number for a number, and for a string one that differs in every character. Null, booleans
+// and the empty string name nothing, so they stay as they are.
+func rename(leaf any) any {
+	switch leaf := leaf.(type) {
+	case nil, bool:
+		return leaf
+	case string:
+		return strings.Map(func(c rune) rune { return c ^ 1 }, leaf)
+	}
+	return json.Number("1" + strings.TrimPrefix(asText(leaf), "-"))
+}
+
+// mapLeaves returns a copy of a JSON value, in which change has replaced everything but lists and objects.
+func mapLeaves(value any, change func(any) any) any {
+	switch value := value.(type) {
+	case []any:
+		return algo.Map(value, func(item any) any { return mapLeaves(item, change) })
+	case map[string]any:
+		changed := map[string]any{}
+		for name, item := range value {
+			changed[name] = mapLeaves(item, change)
+		}
+		return changed
+	}
+	return change(value)
+}
