@@ -281,10 +281,13 @@ func (a *Attached) finish(c *Config, sum *Summary) {
 	// Tell the user if the adapter has weakened the level because of a replica, and the run uses that level.
 	if level := a.Claim().Level; cmp.Or(c.Level, level) == level && a.levelBeforeAttach != "" &&
 		level != a.levelBeforeAttach && len(a.replicas()) > 0 {
+		remedy := "give only the primary"
+		if a.disposable { // the nodes of a cluster file cannot be chosen
+			remedy = "name it with --level, if the replicas promise it too"
+		}
 		sum.Notices = append(sum.Notices,
 			fmt.Sprintf("because an endpoint is a replica, the level is %s instead of %s; "+
-				"to check the stronger level, give only the primary", level,
-				a.levelBeforeAttach))
+				"to check the stronger level, %s", level, a.levelBeforeAttach, remedy))
 	}
 	// Left is the error about data that was left behind. Untested names the endpoints that showed nothing.
 	sum.Left = a.Close()

@@ -2,6 +2,7 @@ package harness
 
 import (
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -13,5 +14,45 @@ func TestAnAdaptersCaveatIsShownWithAnyVerdict(t *testing.T) {
 	attached.finish(&Config{}, &summary)
 	if notices := summary.toRun(nil).Notices; !slices.Contains(notices, caveat) {
 		t.Errorf("the notices are %q", notices)
+	}
+}
+
+func TestAdviceAboutReplicasSuitsAClusterFile(t *testing.T) {
+	for disposable, want := range map[bool]string{false: "give only the primary", true: "--level"} {
+		adapter := &program{claim: Claim{Level: "read-committed"}}
+		attached := &Attached{Target: adapter, program: adapter, closed: true, disposable: disposable,
+			levelBeforeAttach: "serializable", Endpoints: []Endpoint{{Node: "n2", Replica: "timeline"}}}
+		var summary Summary
+		attached.finish(&Config{}, &summary)
+		if !strings.Contains(strings.Join(summary.Notices, "\n"), want) {
+			t.Errorf("the notices %q lack %q", summary.Notices, want)
+		}
+	}
+}
+
+func TestTallyCountsOnlyCaveatsAboutWrites(t *testing.T) {
+	for caveat, want := range map[string]int{
+		"n2 served no operation":                         0,
+		"n2 became the primary during the run":           0,
+		noOperationInFaults:                              1,
+		noWriteInFaults + ", and n2 served no operation": 1,
+	} {
+		if got := TallyOf([]CaseResult{{Verdict: "consistent", Caveat: caveat}}).Caveats; got != want {
+			t.Errorf("%q: got %d, want %d", caveat, got, want)
+		}
+	}
+}
+
+func TestSweepNamesTheLevelThatWasChecked(t *testing.T) {
+	claimed := Config{Target: &program{claim: Claim{Level: "serializable", Oracles: []string{"postgres"}}}}
+	chosen := Config{Level: "levels/mine.yaml", Oracles: []string{"oracles/mine.yaml"}}
+	for want, got := range map[string]string{
+		"read-committed":                     claimed.against("read-committed", "read-committed", nil),
+		"except-replicas+raft":               claimed.against("replicas.yaml", "except-replicas", []string{"raft"}),
+		"levels/mine.yaml+oracles/mine.yaml": chosen.against("level.yaml", "mine", []string{"oracle.yaml"}),
+	} {
+		if got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }

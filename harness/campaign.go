@@ -332,7 +332,6 @@ func (c *Campaign) Vain(k Case) error {
 func (c *Campaign) VainOn(t Target, k Case) error { return c.config(t, k, "").Vain() }
 
 func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult) error {
-	claim := cfg.Target.Claim()
 	sum, err := Record(ctx, cfg)
 	if sum == nil {
 		return err
@@ -364,7 +363,7 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	})
 	dialed := checked.Report.Raw.Header.Nodes
 	r.Served, r.Cuts = sweep.Served(checked.Report.Raw, dialed, faults)
-	r.Against = strings.Join(append([]string{cmp.Or(cfg.Level, claim.Level, v.Level)}, cfg.oracles(claim)...), "+")
+	r.Against = cfg.against(checked.Report.Raw.Header.Level, v.Level, checked.Report.Raw.Header.Oracles)
 	run := sum.toRun(nil)
 	if r.Verdict, r.Why = run.Verdict(v); r.Why == "" {
 		r.Why = reasonOf(v)
@@ -417,6 +416,18 @@ func (c *Config) oracles(claim Claim) []string {
 	return claim.Oracles
 }
 
+// against returns CaseResult.Against. level and oracles come from the history's header, and not from the target's
+// claim, which an adapter may weaken once it has seen the store. levelName is what the verdict calls the level.
+func (c *Config) against(level, levelName string, oracles []string) string {
+	if level == "" || pinyon.IsFile(level) {
+		level = levelName
+	}
+	if c.Oracles != nil {
+		oracles = c.Oracles
+	}
+	return strings.Join(append([]string{cmp.Or(c.Level, level)}, oracles...), "+")
+}
+
 // Tally counts results.
 type Tally struct {
 	Runs, Passed, Violations, Unknown, Vacuous, Errors int
@@ -450,7 +461,7 @@ func TallyOf(list []CaseResult) (t Tally) {
 		if r.Crashes != nil && r.Verdict != report.Crashed {
 			t.AlsoCrashed++
 		}
-		if r.Caveat != "" && r.Caveat != report.NoFailover {
+		if strings.Contains(r.Caveat, noWriteInFaults) || strings.Contains(r.Caveat, noOperationInFaults) {
 			t.Caveats++
 		}
 		for _, f := range r.Effects {

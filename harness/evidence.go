@@ -120,10 +120,16 @@ func faultCaveat(list []Evidence) string {
 	case faults == 0 || sum.Writes > 0:
 		return ""
 	case sum.OK == 0:
-		return "no operation succeeded during any fault"
+		return noOperationInFaults
 	}
-	return "no write succeeded during any fault"
+	return noWriteInFaults
 }
+
+// The caveats that faultCaveat returns.
+const (
+	noOperationInFaults = "no operation succeeded during any fault"
+	noWriteInFaults     = "no write succeeded during any fault"
+)
 
 // leadersHit returns the leader of each fault that was aimed at the leader and applied.
 func leadersHit(list []Evidence) (leaders []string) {
