@@ -25,6 +25,7 @@ level: eventual
 converges: true
 failover: 5s # until the nodes give up on one that is cut off
 timeout: 3s
+start_timeout: 3m
 rate: 100
 http:
   setup:
