@@ -92,10 +92,12 @@ func (b builder) logMoments() []logMoment {
 		return []logMoment{healed}
 	case failure.Symptom == report.SymptomStuck:
 		stuck := run.Replicas.Stuck[0]
-		first = logMoment{stuck.Since, fmt.Sprintf("%s is at position %d, and gets no further.", stuck.Node, stuck.Position)}
+		first.at = stuck.Since
+		first.text = fmt.Sprintf("%s is at position %d, and gets no further.", stuck.Node, stuck.Position)
 	default:
 		missed := run.Unavailable[0]
-		first = logMoment{missed.LastServed, cmp.Or(missed.Node, "The store") + " serves its last " + missed.Missed + "."}
+		first.at = missed.LastServed
+		first.text = cmp.Or(missed.Node, "The store") + " serves its last " + missed.Missed + "."
 	}
 	if healed.at <= first.at {
 		return []logMoment{first}

@@ -22,8 +22,8 @@ import (
 
 const (
 	stateWithin = 5 * time.Second // the time limit of one question
-	// Between two rounds of questions, the check rests for stateRestFactor times as long as an answer takes, within
-	// these bounds. So it asks often where that is cheap, and seldom where it starts a process on every node.
+	// Between two rounds of questions, the check rests for stateRestFactor times as long as the quickest answer took,
+	// within these bounds. So it asks often where that is cheap, and seldom where it starts a process on every node.
 	stateRestFactor = 20
 	minStateRest    = 200 * time.Millisecond
 	maxStateRest    = time.Second
@@ -51,12 +51,14 @@ func (c *Checks) startReplicaCheck(ctx context.Context) *replicaCheck {
 	// All nodes are asked at the same moment, when they are most likely to be at one position. A node that is still
 	// busy with an earlier question is left out, and does not hold up the others.
 	busy := make([]atomic.Bool, len(c.Topology.Nodes))
-	var answerTime atomic.Int64
-	rest := func() time.Duration {
-		return min(max(stateRestFactor*time.Duration(answerTime.Load()), minStateRest), maxStateRest)
+	var quickest atomic.Int64 // it need not be exact, so one update may overwrite another
+	quickest.Store(int64(stateWithin))
+	rest := func() (goOn bool) { // in two parts, so that the answers to the latest round count
+		return async.Sleep(ctx, minStateRest) &&
+			async.Sleep(ctx, min(stateRestFactor*time.Duration(quickest.Load()), maxStateRest)-minStateRest)
 	}
 	sampling.Go(func() {
-		for goOn := true; goOn; goOn = async.Sleep(ctx, rest()) {
+		for goOn := true; goOn; goOn = rest() {
 			for i, node := range c.Topology.Nodes {
 				if busy[i].Swap(true) {
 					continue
@@ -64,8 +66,9 @@ func (c *Checks) startReplicaCheck(ctx context.Context) *replicaCheck {
 				sampling.Go(func() {
 					defer busy[i].Store(false)
 					asked := c.Clock.Now()
-					r.ask(ctx, node)
-					answerTime.Store(c.Clock.Now() - asked)
+					if _, answered := r.ask(ctx, node); answered {
+						quickest.Store(min(quickest.Load(), c.Clock.Now()-asked))
+					}
 				})
 			}
 		}
@@ -195,8 +198,9 @@ func (r *replicaCheck) conclude(_ context.Context, found *Findings) {
 		return
 	}
 	for _, node := range r.finalWait.nodesThatAre(slowReplica) {
-		found.Notices = append(found.Notices, fmt.Sprintf("node %s was still catching up after %v, at position %d of %d",
-			node, r.Promises.RecoverWithin, r.finalWait.nodes[node].position, r.finalWait.goal))
+		notice := fmt.Sprintf("node %s was still catching up after %v, at position %d of %d",
+			node, r.Promises.RecoverWithin, r.finalWait.nodes[node].position, r.finalWait.goal)
+		found.Notices = append(found.Notices, notice)
 	}
 }
 

@@ -107,9 +107,10 @@ func TestVerdictsOnReplicas(t *testing.T) {
 		"equal":    {"9 a", "9 a", nil, "consistent", "9 on n1, n2 and n3; digests agreed at 1 position"},
 		"diverged": {"9 a", "9 b", nil, "violation", "b on n2, but a on n1 and n3"},
 		"stuck":    {"9", "4", nil, "unavailable", "node n2 is stuck at position 4, while n1 is at 9"},
-		"allowed":  {"9", "4", func(e *ending) { e.Promises.AllowUnavailable = true }, "consistent", "notice      node n2"},
-		"removed":  {"9", "4", func(e *ending) { e.excuses["n2"] = "its removal" }, "consistent", "4 on n2"},
-		"damaged":  {"9 a", "9 b", func(e *ending) { e.excuses["n2"] = "damage" }, "consistent", "agreed"},
+		"allowed": {"9", "4", func(e *ending) { e.Promises.AllowUnavailable = true },
+			"consistent", "notice      node n2"},
+		"removed": {"9", "4", func(e *ending) { e.excuses["n2"] = "its removal" }, "consistent", "4 on n2"},
+		"damaged": {"9 a", "9 b", func(e *ending) { e.excuses["n2"] = "damage" }, "consistent", "agreed"},
 		"down": {"9", "4", func(e *ending) { e.Cluster = outage{down: []string{"n2"}, crashed: true, mayCrash: true} },
 			"consistent", "4 on n2"},
 		"no answer":  {"", "", nil, "consistent", "replicas were not compared"},
@@ -121,7 +122,9 @@ func TestVerdictsOnReplicas(t *testing.T) {
 			t.Parallel()
 			store := &register{values: map[string]history.Value{}}
 			e := afterLoad(t, setup{Promises: Promises{RecoverWithin: time.Millisecond}},
-				func(_ context.Context, _ string, op workload.Operation, _ bool) workload.Result { return store.do(op) })
+				func(_ context.Context, _ string, op workload.Operation, _ bool) workload.Result {
+					return store.do(op)
+				})
 			e.State = func(_ context.Context, node string) (string, error) {
 				if answer := map[bool]string{true: test.n2, false: test.others}[node == "n2"]; answer != "" {
 					return answer, nil

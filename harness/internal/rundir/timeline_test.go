@@ -27,7 +27,8 @@ func TestTimelineIsMergedAndReadBack(t *testing.T) {
 		t.Errorf("got %v, want %v", got, lines)
 	}
 	other := t.TempDir()
-	if err := os.Symlink(filepath.Join(dir, report.TimelineFile), filepath.Join(other, report.TimelineFile)); err != nil {
+	err := os.Symlink(filepath.Join(dir, report.TimelineFile), filepath.Join(other, report.TimelineFile))
+	if err != nil {
 		t.Skip(err)
 	}
 	if got := slices.Collect(ReadTimeline(other)); got != nil {

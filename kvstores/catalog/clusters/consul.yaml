@@ -13,6 +13,9 @@ start: |
     -hcl "raft_snapshot_threshold = $SNAPSHOT_THRESHOLD" -hcl 'raft_snapshot_interval = "5s"' \
     -hcl "raft_trailing_logs = $TRAILING_LOGS"
 leader: curl --silent --show-error --fail --noproxy '*' --max-time 1 "http://$PINYON_IP:8500/v1/status/leader"
+state: |
+  curl --silent --show-error --fail --noproxy '*' "http://$PINYON_IP:8500/v1/agent/self" |
+    grep -oP '"applied_index": *"\K[0-9]+'
 url: consul://$PINYON_IP:8500
 env: {CHECKPOINT_DISABLE: 1} # no update checks
 failover: 3s

@@ -16,6 +16,7 @@ start: |
   case $PINYON_RESTART$PINYON_NODE in "${PINYON_NODES%%,*}") exec "$@" --wsrep-new-cluster ;; [a-z]*) exec "$@" ;; esac # the first start
   "$@" --wsrep-recover --skip-networking 2>&1 | grep -oP 'Recovered position: \K[^,]+' >"$TMPDIR/position" # UUID:N
   exec "$@" --wsrep-start-position="$(cat "$TMPDIR/position")"
+state: mariadb --no-defaults --host "$PINYON_IP" -Nse "SHOW STATUS LIKE 'wsrep_last_committed'" | cut -f2
 recover: | # Force a primary component only if all nodes are in touch, none is primary, and none is ahead of this one.
   sql() { mariadb --no-defaults --host "${2:-$PINYON_IP}" -Nse "$1" 2>&1; }
   status() { sql "SHOW STATUS LIKE 'wsrep_$1'" "$2" | cut -f2; }
