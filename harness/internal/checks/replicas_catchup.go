@@ -42,13 +42,14 @@ type catchUp struct {
 
 // progress is what a catchUp knows of one node.
 type progress struct {
-	standing   standing
-	position   uint64
-	seen       map[uint64]bool // its positions during the wait
-	movedAt    int64           // when it last made progress, or was not behind
-	lateRounds int             // its answers since the time limit that began at movedAt ran out
-	answeredAt int64
-	failures   int // since answeredAt
+	standing     standing
+	position     uint64
+	seen         map[uint64]bool // its positions during the wait
+	movedAt      int64           // when it last made progress, or was not behind
+	lateRounds   int             // its answers since the time limit that began at movedAt ran out
+	advancesLate bool            // it has made progress after the first time limit
+	answeredAt   int64
+	failures     int // since answeredAt
 }
 
 func newCatchUp(nodes []string, began int64, within time.Duration) *catchUp {
@@ -96,6 +97,9 @@ func (w *catchUp) patienceWith(p *progress) int64 {
 func (w *catchUp) judgeAnswer(p *progress, at int64) standing {
 	p.answeredAt = at
 	p.failures = 0
+	if len(p.seen) > 0 && !p.seen[p.position] && at-w.began >= w.within { // a first answer shows no progress
+		p.advancesLate = true
+	}
 	if !p.seen[p.position] || p.position >= w.goal {
 		p.seen[p.position] = true
 		p.movedAt = at
@@ -109,7 +113,7 @@ func (w *catchUp) judgeAnswer(p *progress, at int64) standing {
 		return caughtUp
 	case p.lateRounds >= minFailures: // the time alone never decides, since the machine may have stood still
 		return stuckReplica
-	case p.movedAt-w.began >= w.within:
+	case p.advancesLate:
 		return slowReplica
 	}
 	return stillAwaited

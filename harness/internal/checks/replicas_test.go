@@ -33,6 +33,7 @@ func TestCatchUp(t *testing.T) {
 		"always a bit behind": {func(s int) int { return s + 2 }, func(s int) int { return s }, caughtUp, 2},
 		"n1 rolls back":       {jumps(100, 4, 90), stays(90), caughtUp, 4},
 		"n1 answers late":     {jumps(-1, 8, 100), stays(90), stuckReplica, 19},
+		"n2 answers late":     {stays(100), jumps(-1, 10, 90), stuckReplica, 22},
 		"silent":              {stays(100), stays(-1), silentReplica, 10},
 		"falls silent":        {stays(100), jumps(7, 3, -1), silentReplica, 12},
 		"answers at times":    {stays(100), func(s int) int { return -(s % 2) }, stuckReplica, 14},
