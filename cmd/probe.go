@@ -21,6 +21,7 @@ import (
 	"pinyon/cmd/internal/target"
 	"pinyon/consistency/report"
 	"pinyon/harness"
+	"pinyon/harness/fsadapter"
 	"pinyon/internal/phrase"
 )
 
@@ -39,12 +40,13 @@ type probeFlags struct {
 func (a *app) probeCommand() *cobra.Command {
 	f := &probeFlags{}
 	cmd := &cobra.Command{
-		Use:   "probe URL...",
+		Use:   "probe URL... | DIR...",
 		Short: "Find out which guarantees a running store provides",
 		Example: `  pinyon probe s3://bucket/tmp --endpoint http://localhost:9000
   pinyon probe s3://bucket/tmp --require create-if-absent,if-match
   pinyon probe postgres://ann@localhost/shop --require repeatable-read=snapshot-isolation
   pinyon probe redis://primary:6379 redis://replica:6379
+  pinyon probe /mnt/a /mnt/b --require exclusive-create,fcntl
   pinyon probe --cluster my-store.yaml`,
 		Long: `Tests the guarantees that such a store may offer, such as read-after-write, and
 reports each as held, violated, unsupported or untested. Each violation comes with a
@@ -54,6 +56,9 @@ only under a new prefix or table, which it removes afterwards.
 Give a URL for each endpoint. For S3, give one URL, and an --endpoint for each server.
 With --cluster instead of a URL, the probe starts the store and stops it afterwards.
 
+To test a shared file system, give one or more mounts of the same directory. It must
+keep every guarantee or, with --require, only those named. See docs/MOUNTS.md.
+
 The exit status is 1 if the store violates a guarantee that it claims, or if one named
 by --require does not hold. It is 3 if a claimed guarantee could not be tested. See
 docs/PROBE.md.`,
@@ -61,13 +66,17 @@ docs/PROBE.md.`,
 			if f.Cluster != "" {
 				return args(cobra.NoArgs, "no URL with --cluster, whose file has one")(cmd, urls)
 			}
-			// argsBesideCluster is args, but first points out a cluster file that was given without --cluster.
-			return argsBesideCluster(cobra.MinimumNArgs(1), "the URL of a store, or --cluster FILE")(cmd, urls)
+			return args(cobra.MinimumNArgs(1), "the URL of a store, a directory, or --cluster FILE")(cmd, urls)
 		},
-		ValidArgsFunction: cobra.NoFileCompletions,
-		RunE: func(cmd *cobra.Command, urls []string) error {
+		ValidArgsFunction: cobra.FixedCompletions(nil, cobra.ShellCompDirectiveFilterDirs),
+		RunE: func(cmd *cobra.Command, arguments []string) error {
+			f.config.Say = a.Say
 			if f.Cluster != "" {
 				return a.probeCluster(cmd.Context(), f)
+			}
+			urls, err := directoriesAsURLs(arguments)
+			if err != nil {
+				return err
 			}
 			f.URLs = urls
 			return a.probe(cmd.Context(), f)
@@ -134,7 +143,13 @@ func (a *app) probe(ctx context.Context, f *probeFlags) (err error) {
 	if err := f.validate(site.Scheme()); err != nil {
 		return err
 	}
-	store, err := target.Attach(ctx, a.Console, f.Selection) // starts the adapter, which connects to the store
+	selection := f.Selection
+	if site.Scheme() == fsadapter.Scheme {
+		if selection, err = f.selectionForFiles(); err != nil {
+			return err
+		}
+	}
+	store, err := target.Attach(ctx, a.Console, selection) // starts the adapter, which connects to the store
 	if err != nil {
 		return err
 	}

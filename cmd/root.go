@@ -54,7 +54,7 @@ func (a *app) command() *cobra.Command {
 		a.mergeCommand(), a.scheduleCommand(),
 		a.levelsCommand(), a.modelsCommand(), a.oraclesCommand(), a.storesCommand(), a.faultsCommand(),
 		needsLinux(a.demoCommand()), a.benchCommand(), a.simulateCommand(), a.storeCommand(),
-		a.completionCommand(), a.versionCommand(), target.HTTPAdapterCommand())
+		a.completionCommand(), a.versionCommand(), target.HTTPAdapterCommand(), target.FileAdapterCommand())
 	root.AddCommand(topics()...)
 	root.SetHelpCommand(a.helpCommand())
 	return root

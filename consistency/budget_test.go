@@ -108,6 +108,7 @@ func TestEveryAnalysisStops(t *testing.T) {
 	inputs := map[string][]string{
 		"at-least-once-queue":  queue,
 		"client-monotonic-ids": ids,
+		"close-to-open":        {"open - -", `write [0,"#"] -`, `read - "#"`, "close - -"},
 		"counter-bounds":       {"add 1 -", "read - #"},
 		"counter-final":        {"add 1 -", "final-read - #"},
 		"long-fork":            {`txn [["r",1,null],["r",2,null]] [["r",1,1],["r",2,1]]`},

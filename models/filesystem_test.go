@@ -12,6 +12,12 @@ import (
 	"pinyon/models"
 )
 
+// The start and the end of many histories of close-to-open.
+const (
+	rewritten = `n1 open; n1 truncate 0; n1 write [0,"ab"]; n1 close; `
+	reread    = `; n9 open; n9 read ="ab"`
+)
+
 // objectRules are, by model: a rule, a history (see objectHistory), and the name of
 // its anomaly, or "" if it is consistent.
 var objectRules = map[string][][3]string{
@@ -105,6 +111,27 @@ var objectRules = map[string][][3]string{
 		{"a commit under an older one", `n2 fence [3,"n1"]; n1 commit 2`, "commit after a fence"},
 		{"overlapping healthy commits", `n1 commit 3 @0-9; n1 commit 3 @1-8; n1 commit 3 ="fenced" @2-3; n2 commit 3`, ""},
 		{"a restart adopts the new generation", `n1 commit 3 ="fenced"; n1 commit 4`, ""},
+	},
+	"close-to-open": {
+		{"opened after the close", rewritten + `n2 open; n2 read ="ab"`, ""},
+		{"old bytes", rewritten + `n2 open; n2 read ="ax"`, "missed write"},
+		{"an old, smaller size", rewritten + `n2 open; n2 read ="a"`, "wrong size"},
+		{"an old, greater size", rewritten + `n2 open; n2 read =[97,98,0]`, "wrong size"},
+		{"a part of the file", rewritten + `n2 open; n2 read [0,1] ="a"; n2 read [1,9] ="b"; n2 read [7,1] =""`, ""},
+		{"opened before the close returned", rewritten + `n2 open @44-50; n2 read ="x"` + reread, ""},
+		{"opened before the recording", rewritten + `n2 read ="x"` + reread, ""},
+		{"an older descriptor", `n2 open; ` + rewritten + `n2 open; n2 read ="x"` + reread, ""},
+		{"a reader excuses nothing", `n3 open; ` + rewritten + `n2 open; n2 read ="xb"`, "missed write"},
+		{"nor does a later writer", rewritten + `n3 open; n2 open; n2 read ="xb"; n3 write [0,"x"]`, "missed write"},
+		{"a read during a write", rewritten + `n2 open; n3 open; n3 write [0,"ab"]; n2 read =""; n3 close` + reread, ""},
+		{"its own write", `n1 open; n1 write [0,"a"]; n1 read ="x"; n1 close`, "missed write"},
+		{"a short write", rewritten + `n2 open; n2 write [0,"ax"] =1; n2 close` + reread, ""},
+		{"a hole", rewritten + `n2 open; n2 truncate 1; n2 truncate 2; n2 close` + reread, "missed write"},
+		{"two writers", `n2 open; ` + rewritten + `n2 write [5,"z"]; n2 close; n3 open; n3 read ="?"; ` + rewritten +
+			`n3 close` + reread, ""},
+		{"a failed close", rewritten + `n2 open; n2 read ="ab"; n2 write [0,"x"]; n2 close ="EIO"` + reread, ""},
+		{"a failed fsync", rewritten + `n2 open; n2 read ="ab"; n2 truncate 0; n2 fsync fail; n2 close` + reread, ""},
+		{"a pending write", rewritten + `n2 open; n2 read ="ab"; n2 write [0,"x"] info; n2 close` + reread, ""},
 	},
 	"page-cache": {
 		{"invalidated each time", `n1 invalidate; n1 yield; n1 invalidate; n1 yield`, ""},

@@ -18,6 +18,9 @@ func (e *explainer) unwritten() *story {
 		if !ok {
 			continue
 		}
+		if s := e.missingFile(x, value); s != nil {
+			return s
+		}
 		if s := e.tornBody(x, value); s != nil {
 			return s
 		}

@@ -2,8 +2,10 @@
 // time, and reports each as held, broken, unsupported or untested. It injects no faults. With --cluster,
 // package cmd first starts the store from a cluster file, which holds the commands that start its nodes.
 //
-// Run picks a suite by the scheme of the store's URL: S3 (s3*.go), SQL (sql*.go), or any other key-value store
-// (kv.go). A suite sends operations, records them in history files, and has Pinyon's checker judge the files
+// Run picks a suite by the scheme of the store's URL: S3 (s3*.go), SQL (sql*.go), a file system (files*.go), or any
+// other key-value store (kv.go).
+//
+// A suite sends operations, records them in history files, and has Pinyon's checker judge the files
 // (judge.go). The findings form a Report (report.go, text.go), which says in plain words what each guarantee means
 // (meanings.go). Read probe.go first, then trial.go.
 //

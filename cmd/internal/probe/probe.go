@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/budget"
 	"pinyon/engine/history"
 	"pinyon/harness"
+	"pinyon/harness/fsadapter"
 )
 
 // This file has the entry point, Run, with its configuration. Run chooses the suite of tests for the kind of store,
@@ -51,6 +52,8 @@ type Config struct {
 	// DeclaredLevel is the level that a cluster file claims for a key-value store, or "". As in a run, it is promised
 	// of every endpoint, whatever the adapter, the options or the manual say.
 	DeclaredLevel string
+	// Say, if set, shows a message about the probe's progress.
+	Say func(format string, args ...any)
 }
 
 // suite is the set of tests for one kind of store.
@@ -63,6 +66,7 @@ type suite struct {
 var suites = []suite{
 	{[]string{"s3"}, acceptS3, runS3},
 	{[]string{"postgres", "postgresql", "mysql", "mariadb"}, acceptSQL, runSQL},
+	{[]string{fsadapter.Scheme}, acceptFiles, runFiles},
 }
 
 // suiteFor returns the suite for a URL scheme. A store of any unlisted scheme is taken for a key-value store.
@@ -80,13 +84,18 @@ func suiteFor(scheme string) suite {
 func Accepts(scheme, name string) error { return suiteFor(scheme).accept(name) }
 
 // UsesClaimedLevel reports whether stores with this URL scheme are checked against the level of their claim. That is so
-// for key-value stores. The suites for S3 and SQL have their own claims.
+// for key-value stores. The other suites have their own claims.
 func UsesClaimedLevel(scheme string) bool { return suiteFor(scheme).schemes == nil }
 
 // Run probes the store, and keeps histories and counterexamples in c.Dir. When ctx ends, the load stops,
 // and the checks get half a second more; what they have not decided by then is untested. An error means that there
 // is no report.
 func Run(ctx context.Context, c Config) (*Report, error) {
+	return runSuite(ctx, c, suiteFor(c.Scheme).run)
+}
+
+// runSuite is Run with the given tests.
+func runSuite(ctx context.Context, c Config, run func(context.Context, *probe)) (*Report, error) {
 	p := &probe{Config: c, random: rand.New(rand.NewPCG(c.Seed, 0))}
 	p.interrupted = ctx.Done()
 	checking, release := budget.Grace(ctx)
@@ -100,7 +109,7 @@ func Run(ctx context.Context, c Config) (*Report, error) {
 		Started:   time.Now().UTC().Format(time.RFC3339),
 		Seed:      c.Seed,
 	}
-	suiteFor(c.Scheme).run(ctx, p)
+	run(ctx, p)
 	p.disclaimAfterFailover() // Redis and Valkey promise nothing if their primary has changed
 	p.report.Interrupted = ctx.Err() != nil
 	// Requests counts all requests that were sent. Its notes are about those that failed or were slow.

@@ -41,7 +41,8 @@ func (s State) Word() string {
 // the probe's directory.
 type Finding struct {
 	Name       string `json:"name"`
-	Meaning    string `json:"meaning,omitempty"` // the guarantee in one plain sentence
+	Meaning    string `json:"meaning,omitempty"`   // the guarantee in one plain sentence
+	NeededBy   string `json:"needed_by,omitempty"` // what relies on it, for a file system
 	State      State  `json:"state"`
 	Claimed    bool   `json:"claimed"`    // the store's manual promises the guarantee
 	Required   bool   `json:"required"`   // the user named it with --require
@@ -116,9 +117,12 @@ type Report struct {
 	// Strongest lists the strongest levels that held, for a key-value store.
 	Strongest []string `json:"strongest,omitempty"`
 	Staleness []Lag    `json:"staleness,omitempty"`
-	Tables    []Table  `json:"tables,omitempty"`
-	Notes     []string `json:"notes,omitempty"`
-	Claims    []Claim  `json:"claims,omitempty"` // the promises of the store's manual, with their sources
+	Delays    []Delay  `json:"delays,omitempty"` // for a file system
+	// OneMount says that a file system was tested through a single mount, and so not across its clients.
+	OneMount bool     `json:"one_mount,omitempty"`
+	Tables   []Table  `json:"tables,omitempty"`
+	Notes    []string `json:"notes,omitempty"`
+	Claims   []Claim  `json:"claims,omitempty"` // the promises of the store's manual, with their sources
 }
 
 // count returns the number of findings that match.
@@ -175,6 +179,9 @@ func (r *Report) Summary() string {
 		lead = "the probe was interrupted"
 	case verdict == pinyon.Vacuous:
 		lead = "not every claimed guarantee could be tested"
+	}
+	if r.OneMount {
+		lead += ", within a single mount"
 	}
 	if r.Crashed() {
 		lead = "a node exited by itself"

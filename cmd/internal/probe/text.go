@@ -26,8 +26,12 @@ func (r *Report) Text(color bool) string {
 		} else if f.State == Broken {
 			state.State = "" // broken but not promised, so without color
 		}
+		row := []Cell{{Text: f.Name}, state}
+		if f.NeededBy != "" {
+			row = append(row, Cell{Text: "for " + f.NeededBy})
+		}
 		// The evidence is what broke, why nothing is known, or in how many operations the guarantee held.
-		rows = append(rows, []Cell{{Text: f.Name}, state, {Text: f.Evidence()}})
+		rows = append(rows, append(row, Cell{Text: f.Evidence()}))
 	}
 	writeRows(&b, rows, color)
 	for _, t := range r.Tables {

@@ -11,6 +11,7 @@ import (
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/harness"
+	"pinyon/harness/fsadapter"
 	"pinyon/internal/phrase"
 	"pinyon/kvstores/catalog"
 )
@@ -78,6 +79,10 @@ func adapterForScheme(ctx context.Context, console *cli.Console, sel Selection, 
 	store, known := catalog.ByScheme(scheme)
 	named, _ := catalog.Lookup(sel.Store)
 	switch {
+	case scheme == fsadapter.Scheme && (sel.Store != "" || len(sel.Endpoints) > 0):
+		return nil, cli.Usagef("--store and --endpoint do not apply to a directory")
+	case scheme == fsadapter.Scheme:
+		return fileAdapter()
 	case !known && scheme == "mongodb+srv": // such a URL takes its hosts from DNS records
 		return nil, cli.Usagef("mongodb+srv would contact hosts that you did not name; list the members: " +
 			"mongodb://HOST1,HOST2,HOST3/DATABASE, with the parameter tls=true")

@@ -17,6 +17,8 @@ func fileSystemStores() []*Store {
 	reservedTwice := script(keyX, scripted{"reserve", "9"}, scripted{"+reserve", "9"})
 	fencedCommit := script(keyX, scripted{"fence", "901"}, scripted{"+commit", "901"})
 	yieldedTwice := script(keyX, scripted{"invalidate"}, scripted{"yield"}, scripted{"yield"})
+	missedWrite := script(keyZ, scripted{"open"}, scripted{"write", `{"offset":0,"data":"p"}`}, scripted{"close"},
+		scripted{"+open"}, scripted{"+read", `{"offset":0,"length":1}`, `"q"`})
 	return []*Store{
 		newStore(Store{Model: "namespace", UnknownStart: true, violation: lostFile}, namespace),
 		newKeyedStore(Store{Model: "extent", UnknownStart: true, violation: wrongData}, extent),
@@ -24,6 +26,8 @@ func fileSystemStores() []*Store {
 		newKeyedStore(Store{Model: "generation", violation: fencedCommit}, generation),
 		newKeyedStore(Store{Model: "page-cache", ObservedFailures: []string{"invalidate"}, violation: yieldedTwice},
 			pageCache),
+		newStore(Store{Model: "close-to-open", ObservedFailures: []string{"fsync", "close"}, violation: missedWrite,
+			finalCalls: []finalCall{{"close", keyX}, {"open", keyX}, {"read", keyX}}}, closeToOpen),
 	}
 }
 
@@ -134,6 +138,56 @@ func extent(file *[]byte, c *client) call {
 		}}
 	}
 	return call{f: f, apply: func() string { return "" }}
+}
+
+// cachedFile is a file of which each client works on a copy, from its open to its close.
+type cachedFile struct {
+	begun  bool
+	server []byte
+	copies [maxClients][]byte
+	isOpen [maxClients]bool // as far as the client knows
+	dirty  [maxClients]bool
+}
+
+// closeToOpen is the chooser of a file that is cached whole, as in AFS: the last writer to close it wins. Little is
+// promised once writers overlap, so clients tend to close soon after a change, and only to read while another writes.
+func closeToOpen(file *cachedFile, c *client) call {
+	id := c.id
+	f := c.oneOf("use")
+	if !file.begun {
+		file.begun = true
+		file.isOpen[0] = c.style%4 > 0 // since before the recording
+	}
+	switch {
+	case f == "open", f == "use" && !file.isOpen[id]:
+		return call{f: "open", key: keyX, neverDelayed: true, acked: func() { file.isOpen[id] = true },
+			apply: func() string {
+				file.copies[id] = slices.Clone(file.server)
+				return ""
+			}}
+	case f == "close", f == "use" && (file.dirty[id] && c.IntN(4) > 0 || c.IntN(8) == 0):
+		return call{f: "close", key: keyX, neverDelayed: true, acked: func() { file.isOpen[id] = false },
+			apply: func() string {
+				if file.dirty[id] {
+					file.server = slices.Clone(file.copies[id])
+				}
+				file.dirty[id] = false
+				return ""
+			}}
+	case f == "read", (id > 0 || slices.Contains(file.dirty[:], true)) && c.IntN(6) > 0:
+		return call{f: "read", key: keyX, apply: func() string { return toJSON(string(file.copies[id])) }}
+	}
+	chosen := extent(&file.copies[id], c)
+	for (chosen.f == "read" || chosen.f == "fsync") && file.copies[id] == nil { // it has no contents yet
+		chosen = extent(&file.copies[id], c)
+	}
+	chosen.key = keyX
+	applyToCopy := chosen.apply
+	chosen.apply = func() string {
+		file.dirty[id] = file.dirty[id] || chosen.f == "write" || chosen.f == "truncate"
+		return applyToCopy()
+	}
+	return chosen
 }
 
 // block is the chooser of an allocator of three blocks. A client asks to reserve a block that is free, or to

@@ -30,12 +30,13 @@ type Analysis struct {
 	FromUnknown bool   // it can start from an unknown state
 }
 
-// All returns every analysis. Two of them read operations as a sequential model does, and
+// All returns every analysis. Three of them read operations as a sequential model does, and
 // get that model's decoder as an argument.
-func All(txns TxnSteps, etcdTxn decode.Shape) []Analysis {
+func All(txns TxnSteps, etcdTxn decode.Shape, data FileData) []Analysis {
 	return []Analysis{
 		CounterBounds(), counterFinal(), totalQueue(), onceQueue(), setFinal(), setFull(), uniqueIDs(), longFork(txns),
 		stream(), watch(etcdTxn), atLeastOnceQueue(), monotonicIDs(), monotonicIDsPerClient(), pageCache(),
+		closeToOpen(data),
 	}
 }
 

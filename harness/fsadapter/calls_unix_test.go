@@ -1,0 +1,88 @@
+//go:build unix
+
+package fsadapter
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"golang.org/x/sys/unix"
+
+	"pinyon/harness/adapter"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestNoPathLeadsOut(t *testing.T) {
+	outside := t.TempDir()
+	precious := filepath.Join(outside, "precious")
+	testPath := filepath.Join(outside, "test")
+	must(t, os.WriteFile(precious, []byte("kept"), 0o644))
+	must(t, os.Mkdir(testPath, 0o755))
+	must(t, os.Symlink(precious, testPath+"/file"))
+	must(t, os.Symlink(outside, testPath+"/directory"))
+	refuses := func(key string) {
+		for _, operation := range []string{Save, Get, Open, Readdir} {
+			op := adapter.Op{F: operation, Key: key, In: Arguments{Mode: "replace"}.JSON()}
+			if r := newFiles(testPath).do(op); r.Outcome != "fail" {
+				t.Errorf("%s %s: %+v", operation, key, r)
+			}
+		}
+	}
+	for _, key := range []string{"file", "directory", "directory/precious", "../precious", precious} {
+		refuses(key)
+	}
+	remove := adapter.Op{F: removeTestDirectory}
+	newFiles(testPath).do(remove)
+	must(t, os.Symlink(outside, testPath)) // now the test directory itself is a link
+	refuses("precious")
+	newFiles(testPath).do(remove)
+	if text, err := os.ReadFile(precious); string(text) != "kept" {
+		t.Errorf("the file outside has %q: %v", text, err)
+	}
+}
+
+// A mount point without its file system must not look like a store that has lost its files.
+func TestMissingTestDirectoryIsNoAnswer(t *testing.T) {
+	f := newFiles(filepath.Join(t.TempDir(), "gone"))
+	for _, operation := range []string{Get, Lookup, "put"} {
+		if r := f.do(adapter.Op{F: operation, Key: "k0"}); r.Outcome != "fail" {
+			t.Errorf("%s: %+v", operation, r)
+		}
+	}
+}
+
+func TestOnlyRefusalsRuleOutAnEffect(t *testing.T) {
+	for errno, pending := range map[unix.Errno]bool{
+		unix.EIO: true, unix.EINTR: true, unix.ESTALE: true, unix.ENOTCONN: true, unix.ENOSPC: true,
+		unix.ENOENT: true, // as when NFS sends a rename again
+		unix.EROFS:  false, unix.EACCES: false, unix.ENOSYS: false,
+	} {
+		f := newFiles("")
+		if err := f.change("rename", errno); f.mayHaveChanged != pending || !HasErrno(err.Error(), unix.ErrnoName(errno)) {
+			t.Errorf("%v: pending is %v", err, f.mayHaveChanged)
+		}
+	}
+}
+
+func TestTornBodies(t *testing.T) {
+	whole := body("7", 5000)
+	if value, _ := valueOf(whole).(json.RawMessage); string(value) != "7" || len(whole) != 5000 {
+		t.Errorf("%d bytes with the value %s", len(whole), value)
+	}
+	mixed := slices.Concat(whole[:1000], body("8", 5000)[1000:2000], whole[2000:])
+	for _, torn := range [][]byte{nil, whole[:4096], slices.Concat(whole, []byte{0}), mixed} {
+		if got := valueOf(torn); got != fmt.Sprintf("torn: %d bytes", len(torn)) {
+			t.Errorf("%d bytes are read as %s", len(torn), got)
+		}
+	}
+}
