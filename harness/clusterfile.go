@@ -120,9 +120,9 @@ func (f *ClusterFile) overrideOrigins(ofClaim map[string]string) map[string]stri
 	return origins
 }
 
-// site returns the URLs of the given nodes. ipOf returns the address that stands for $PINYON_IP at a node.
-func (f *ClusterFile) site(nodes []string, ipOf func(node string) string) (Site, error) {
-	site, err := ParseSite(f.parsed.Dialed().URLs(nodes, ipOf))
+// site returns the URLs of the given nodes. placeOf is as for clusterfile.Group.URLs.
+func (f *ClusterFile) site(nodes []string, placeOf func(node string) string) (Site, error) {
+	site, err := ParseSite(f.parsed.Dialed().URLs(nodes, placeOf))
 	// The variables may hold secrets, which the site's scrubber must hide.
 	site.env = f.parsed.Dialed().Env
 	site.declared = f.parsed.Secrets

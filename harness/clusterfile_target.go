@@ -65,7 +65,7 @@ func (d *clusterFileTarget) moveTo(_ context.Context, c *cluster.Cluster, networ
 		claim: d.claim, cluster: c, network: network}
 	moved.Nodes = d.file.parsed.On(c, network)
 	var err error
-	moved.site, err = d.file.site(moved.Dialed(), moved.IPOf)
+	moved.site, err = d.file.site(moved.Dialed(), moved.PlaceOf)
 	moved.Options = d.config.Options
 	moved.Server = d.config.Server
 	moved.Scrub = d.file.withAllSecrets(moved.site).scrubber()
@@ -88,6 +88,7 @@ func (d *clusterFileTarget) extendStore(store *cluster.Store) {
 	store.StandIn = d.StandInForLeader
 	store.Secrets = d.file.withAllSecrets(d.site).secrets()
 	store.Scripted = true
+	store.Mounts = d.Mounts
 }
 
 func (d *clusterFileTarget) Claim() Claim { return d.claim }
@@ -126,8 +127,11 @@ func (d *clusterFileTarget) attach(ctx context.Context, config adapter.Config) (
 func (d *clusterFileTarget) Connect(ctx context.Context, name, _ string) (Client, error) {
 	ownNode, addresses := Routes(ctx)
 	nodes := d.Dialed()
-	ipOf := func(node string) string { return clusterfile.IPIn(addresses[node][adapter.ClientPort]) }
-	site, err := d.file.site(nodes, ipOf)
+	placeOf := func(node string) string { return clusterfile.IPIn(addresses[node][adapter.ClientPort]) }
+	if d.Mounts(ownNode) {
+		placeOf = d.PlaceOf // a client reaches a directory without the network
+	}
+	site, err := d.file.site(nodes, placeOf)
 	if err != nil {
 		return nil, err
 	}

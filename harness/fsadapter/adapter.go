@@ -81,9 +81,13 @@ func Store() adapter.Store {
 	fs := &fileSystem{}
 	return adapter.Store{
 		Claim: adapter.Claim{
-			Name:      "file-system",
-			Workloads: []adapter.Workload{{Name: "register"}},
-			Durable:   true,
+			Name: "file-system",
+			Workloads: []adapter.Workload{
+				// A listing is no snapshot, and may be cached. So only the final reads of a set are judged.
+				{Name: "set", Level: "eventual", Mix: "add=90,read=10"},
+				{Name: "register"},
+			},
+			Durable: true,
 			Options: []adapter.Option{{
 				Name:    WaitOption,
 				Default: defaultWait,

@@ -39,6 +39,10 @@ func (f *files) perform(op adapter.Op) (any, error) {
 		return nil, failed("remove", os.RemoveAll(f.testPath)) // it follows no link
 	case "put":
 		return nil, f.put(op.Key, string(op.In))
+	case "add":
+		return nil, f.add(op.Key, string(op.In))
+	case "read":
+		return f.elements(op.Key)
 	}
 	var in Arguments
 	if err := json.Unmarshal(op.In, &in); err != nil && len(op.In) > 0 {

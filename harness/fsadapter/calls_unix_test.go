@@ -86,3 +86,19 @@ func TestTornBodies(t *testing.T) {
 		}
 	}
 }
+
+func TestAnElementNeedsItsContents(t *testing.T) {
+	f := newFiles(t.TempDir())
+	wantElements := func(want string) {
+		t.Helper()
+		if r := f.do(adapter.Op{F: "read", Key: "k0"}); fmt.Sprintf("%s", r.Out) != want {
+			t.Errorf("got %s (%s), want %s", r.Out, r.Error, want)
+		}
+	}
+	wantElements("[]")
+	must(t, f.add("k0", "1"))
+	must(t, f.add("k0", "2"))
+	wantElements("[1 2]")
+	must(t, os.Truncate(filepath.Join(f.testPath, "k0", elementPrefix+"1"), 0))
+	wantElements("[2]")
+}

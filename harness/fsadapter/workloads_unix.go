@@ -7,7 +7,10 @@ package fsadapter
 
 import (
 	"crypto/rand"
+	"encoding/json"
 	"hash/crc32"
+	"slices"
+	"strings"
 
 	"golang.org/x/sys/unix"
 )
@@ -33,4 +36,57 @@ func (f *files) put(key, value string) error {
 		return err
 	}
 	return syncIfSupported(at.directory)
+}
+
+// add adds an element to a set, which is a directory with one file for each element.
+func (f *files) add(key, element string) error {
+	set, err := f.locate(key)
+	if err != nil {
+		return err
+	}
+	if err := unix.Mkdirat(set.directory, set.name, 0o755); err != nil && err != unix.EEXIST {
+		return failed("mkdir", err)
+	}
+	// Another client may have made the directory, and not yet synced its name.
+	if err := syncIfSupported(set.directory); err != nil {
+		return err
+	}
+	return f.put(key+"/"+elementPrefix+element, element)
+}
+
+// elementPrefix tells the files of elements from temporary ones.
+const elementPrefix = "element-"
+
+// elements returns the elements of a set. One counts only if its file has the right contents.
+func (f *files) elements(key string) ([]json.RawMessage, error) {
+	elements := []json.RawMessage{}
+	set, err := f.locate(key)
+	if err != nil {
+		return nil, err
+	}
+	if exists, err := set.exists(); !exists {
+		return elements, err
+	}
+	names, err := set.list()
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range slices.Compact(names) { // a listing may repeat a name while the directory changes
+		element, isElement := strings.CutPrefix(name, elementPrefix)
+		if !isElement {
+			continue
+		}
+		file, err := f.locate(key + "/" + name)
+		if err != nil {
+			return nil, err
+		}
+		value, err := file.value()
+		if err != nil {
+			return nil, err
+		}
+		if whole, _ := value.(json.RawMessage); whole != nil && string(whole) == element {
+			elements = append(elements, whole)
+		}
+	}
+	return elements, nil
 }

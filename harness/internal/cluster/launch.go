@@ -67,7 +67,10 @@ func (c *Cluster) spawn(n *node, d *disk.Disk, command Command, record incarnati
 	n.log.AddSecrets(c.secretsKnownTo(command))
 	record.logOffset = n.log.Size()
 	at := c.location.place(n.spec.ID)
-	at.Disk = d
+	// A simulated disk comes with a mount namespace of its own, which would hide the node's mount from the clients.
+	if c.store.Mounts == nil || !c.store.Mounts(n.spec.ID) {
+		at.Disk = d
+	}
 	var err error
 	record.Process, err = process.Start(at, command.supervised(), n.log.Input, n.log.Input)
 	if err == nil {

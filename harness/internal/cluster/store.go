@@ -43,6 +43,8 @@ type Store struct {
 	Secrets []string
 	// Scripted says that the user wrote the nodes' commands, and is warned if their Unix sockets can collide.
 	Scripted bool
+	// Mounts reports whether a node mounts a file system that the clients must see.
+	Mounts func(id string) bool
 	// Close releases what the store holds. It is called after the nodes have ended, while their network still exists.
 	Close func() error
 }

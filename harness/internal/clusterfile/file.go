@@ -195,6 +195,10 @@ func (r *reader) readEnv(group *Group) {
 func (r *reader) readURLs(group *Group) {
 	group.URL = r.text("url")
 	group.Endpoint = r.text("endpoint")
+	if group.Mounts() {
+		r.checkMountURL(group)
+		return
+	}
 	// os.Expand serves only to visit each variable.
 	for _, key := range []string{"url", "endpoint"} {
 		os.Expand(r.text(key), func(variable string) string {
@@ -366,11 +370,11 @@ func (r *reader) eachPair(key string, visit func(name *strictyaml.Node, value st
 	}
 }
 
-// URLs returns the URLs of the given nodes, and their endpoints if those are separate. ipOf returns the address that
-// stands for $PINYON_IP at a node.
-func (g *Group) URLs(nodes []string, ipOf func(node string) string) (urls, endpoints []string) {
+// URLs returns the URLs of the given nodes, and their endpoints if those are separate. placeOf returns what stands for
+// $PINYON_IP at a node or, in the URL of a directory, for $TMPDIR.
+func (g *Group) URLs(nodes []string, placeOf func(node string) string) (urls, endpoints []string) {
 	expand := func(template, node string) string {
-		values := map[string]string{"PINYON_NODE": node, "PINYON_IP": ipOf(node)}
+		values := map[string]string{"PINYON_NODE": node, "PINYON_IP": placeOf(node), "TMPDIR": placeOf(node)}
 		return os.Expand(template, func(variable string) string { return values[variable] })
 	}
 	var perNode []string

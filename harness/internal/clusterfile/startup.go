@@ -87,13 +87,13 @@ func (d *Nodes) Ping(ctx context.Context, address string) error {
 var errPaused = errors.New("its processes are paused")
 
 // whyNotListening returns nil if a node can be reached on the port of its group. If the group has none, any port will
-// do. If it has a ready command in place of a URL, the node need not listen at all.
+// do. If it has a ready command in place of a URL, or mounts a file system, the node need not listen at all.
 func (d *Nodes) whyNotListening(id string, group *Group) error {
 	server := d.cluster.Process(id)
 	if !server.Alive() {
 		return errors.New("its processes have exited")
 	}
-	if group.URL == "" && group.Ready != "" {
+	if group.URL == "" && group.Ready != "" || group.Mounts() {
 		if server.Stopped() {
 			return errPaused
 		}
