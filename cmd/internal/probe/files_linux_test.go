@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -219,11 +220,38 @@ func TestUnsupportedFileLocks(t *testing.T) {
 	}
 }
 
-// The second mount stops answering at the first rename. Not even SIGKILL then ends a call on it.
+// impatientClient shortens the timeout at the second mount once that is about to hang. A short timeout for all calls
+// would fail on a slow machine.
+type impatientClient struct {
+	harness.Client
+	node  string
+	hangs *atomic.Bool
+}
+
+func (c impatientClient) Do(ctx context.Context, op harness.Operation) harness.Result {
+	if key, _ := op.Key.Str(); filepath.Base(key) == nameOfFile(1) {
+		c.hangs.Store(true)
+	}
+	if c.node != "n2" || !c.hangs.Load() {
+		return c.Client.Do(ctx, op)
+	}
+	ctx, cancel := context.WithTimeout(ctx, 300*time.Millisecond)
+	defer cancel()
+	return c.Client.Do(ctx, op)
+}
+
+// The second mount stops answering before the first rename. Not even SIGKILL then ends a call on it.
 func TestFileSystemThatHangs(t *testing.T) {
 	t.Parallel()
 	mounts := mountToyFS(t, "hangs")
-	r, err := probeMounts(t, mounts, "atomic-rename flock", func(c *Config) { c.Timeout = 5 * time.Second })
+	r, err := probeMounts(t, mounts, "atomic-rename flock", func(c *Config) {
+		open := c.Open
+		var hangs atomic.Bool
+		c.Open = func(ctx context.Context, node string) (harness.Client, error) {
+			client, err := open(ctx, node)
+			return impatientClient{Client: client, node: node, hangs: &hangs}, err
+		}
+	})
 	if err != nil || r.Requests.Pending == 0 || r.Verdict() != pinyon.Vacuous {
 		t.Fatalf("%v, with %d pending: %v", r.Verdict(), r.Requests.Pending, err)
 	}

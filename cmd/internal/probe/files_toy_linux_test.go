@@ -184,6 +184,8 @@ func (n *toyNode) Create(
 		return nil, nil, 0, syscall.EROFS
 	case n.file.entries[name] != nil:
 		return nil, nil, 0, syscall.EEXIST
+	case n.toy.bug == "hangs" && name == nameOfFile(1):
+		n.toy.hung = true
 	case n.toy.bug == "check-then-create":
 		n.roundTrip()
 	}
@@ -214,8 +216,6 @@ func (n *toyNode) Rename(_ context.Context, from string, _ fs.InodeEmbedder, to 
 		n.roundTrip()
 	case "cached-size":
 		entries[from].cachedData = entries[to].cachedData
-	case "hangs":
-		n.toy.hung = true
 	}
 	entries[to] = entries[from]
 	delete(entries, from)
