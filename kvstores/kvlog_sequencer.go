@@ -148,7 +148,7 @@ func (n *logNode) Peer(ctx context.Context, from, kind string, body []byte) ([]b
 	case "flush":
 		return served(body, func(q flushQuestion) (bool, error) { return n.flushHere(ctx, q), nil })
 	case "here":
-		return marshal(n.config.ID), nil
+		return marshal(n.lastSealed()), nil
 	case "raft":
 		return n.raft.Peer(ctx, from, kind, body)
 	}

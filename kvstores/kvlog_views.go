@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -99,7 +100,7 @@ func (n *logNode) flushHere(ctx context.Context, q flushQuestion) bool {
 }
 
 // manage begins a new view where this node leads Raft and the view is another's,
-// lacks a node that answers, or has one that does not.
+// or cannot go on.
 func (n *logNode) manage() {
 	tick := time.Tick(viewLook)
 	client := fmt.Sprintf("view/%s/%d", n.config.ID, time.Now().UnixNano())
@@ -114,7 +115,7 @@ func (n *logNode) manage() {
 			continue
 		}
 		view, _ := n.now()
-		if view.Leader == n.config.ID && (n.keyed || slices.Equal(sorted(view.Members), n.here())) {
+		if view.Leader == n.config.ID && n.canGoOn(view) {
 			missed = 0
 			continue
 		}
@@ -128,11 +129,33 @@ func (n *logNode) manage() {
 
 func sorted(list []string) []string { return slices.Sorted(slices.Values(list)) }
 
-// here are the nodes that answer, sorted.
-func (n *logNode) here() []string {
-	return n.ask(n.ctx, sealLimit, func(ctx context.Context, id string) bool {
-		return id == n.config.ID || n.config.Peers.Call(ctx, id, "here", nil, nil) == nil
+// canGoOn reports whether a view that this node leads can still take records. Another node may have sealed it, and lost
+// Raft's leadership before it began the next view. kvskyros needs only the leader's sequencer. kvlog needs all, and its
+// members must be exactly the nodes that answer.
+func (n *logNode) canGoOn(view logView) bool {
+	if n.lastSealed() >= view.Number {
+		return false
+	}
+	if n.keyed {
+		return true
+	}
+	var isSealed atomic.Bool
+	here := n.ask(n.ctx, sealLimit, func(ctx context.Context, id string) bool {
+		var sealed int64
+		answered := id == n.config.ID || n.config.Peers.Call(ctx, id, "here", nil, &sealed) == nil
+		if sealed >= view.Number {
+			isSealed.Store(true)
+		}
+		return answered
 	})
+	return !isSealed.Load() && slices.Equal(sorted(view.Members), here)
+}
+
+// lastSealed returns the number of the latest view that this node has sealed.
+func (n *logNode) lastSealed() int64 {
+	n.mutex.Lock()
+	defer n.mutex.Unlock()
+	return n.seq.sealed
 }
 
 // ask asks all nodes at once and returns those for which it went well.
