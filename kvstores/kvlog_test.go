@@ -96,17 +96,23 @@ func TestLogLateSequencer(t *testing.T) {
 	p := &person{r: r, name: "p"}
 	p.must("n1", "append", "", "0", "")
 	n := r.nodes["n2"].node.(*logNode)
-	view, _ := n.now()
-	n.mutex.Lock()
-	next := n.seq.next
-	n.places["late"], n.places["old"] = placing{0, view.Number}, placing{0, view.Number - 1}
-	n.mutex.Unlock()
-	if a := n.take(appendQuestion{view.Number, logRecord{ID: "late"}}); a != (appendAnswer{true, next}) {
-		t.Errorf("final in this view: %+v, want place %d", a, next)
-	}
-	if a := n.take(appendQuestion{view.Number, logRecord{ID: "old"}}); a.Taken {
-		t.Errorf("final in an earlier view: %+v", a)
-	}
+	attempt := 0
+	eventually(t, "a late record is taken", func() error { // on a slow machine, the view may be ending just now
+		attempt++
+		late := fmt.Sprint("late", attempt)
+		view, _ := n.now()
+		n.mutex.Lock()
+		next := n.seq.next
+		n.places[late], n.places["old"] = placing{0, view.Number}, placing{0, view.Number - 1}
+		n.mutex.Unlock()
+		if a := n.take(appendQuestion{view.Number, logRecord{ID: "old"}}); a.Taken {
+			t.Errorf("final in an earlier view: %+v", a)
+		}
+		if a := n.take(appendQuestion{view.Number, logRecord{ID: late}}); a != (appendAnswer{true, next}) {
+			return fmt.Errorf("final in this view: %+v, want place %d", a, next)
+		}
+		return nil
+	})
 	p.must("n1", "append", "", "1", "")
 	if got := entryOf(t, p, "n2", 1); got != "1" {
 		t.Errorf("position 1 is %s, want 1", got)
