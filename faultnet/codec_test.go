@@ -131,7 +131,7 @@ func stepMistakes() []mistake {
 		{step(two + `"kind":"pause","nods":["n1"]}`), `x:3: unknown field "nods"; expected at, for, kind, way, links, nodes, delay, jitter, bytes_per_second, offset`},
 		{step(two + `"kind":"pause","nodes":["n1"],"at":"2s"}`), `x:3: duplicate field "at"; expected it once`},
 		{step(two + `"kind":"pause","nodes":["n1"],"way":null}`), "x:3: way: null; expected a string"},
-		{step(two + `"kind":"cut","links":["n1>n2"]}`), `x:3: kind "cut"; expected one of delay, drop, stall, reset, refuse, throttle, loss, duplicate, reorder, kill, pause, clock`},
+		{step(two + `"kind":"cut","links":["n1>n2"]}`), `x:3: kind "cut"; expected one of delay, drop, stall, reset, refuse, throttle, loss, duplicate, reorder, slow-connection, kill, pause, clock`},
 		{step(two + `"kind":"pass","links":["n1>n2"]}`), `x:3: kind "pass"; expected one of delay,`},
 		{step(two + `"kind":"drop","way":"up","links":["n1>n2"]}`), `x:3: way: way "up": expected both, forward, backward`},
 		{step(two + `"kind":"pause","nodes":["n9"]}`), `x:3: pause: unknown node "n9"; expected leader or one of ["n1" "n2" "n3"]`},

@@ -44,9 +44,14 @@ func (d *dice) between(lo, hi, unit time.Duration) time.Duration {
 // shuffled returns the names in a random order.
 func (d *dice) shuffled(names []string) []string {
 	out := append([]string(nil), names...)
-	for i := len(out) - 1; i > 0; i-- {
-		j := d.below(i + 1)
-		out[i], out[j] = out[j], out[i]
-	}
+	shuffle(d, out)
 	return out
+}
+
+// shuffle puts a list into a random order.
+func shuffle[T any](d *dice, list []T) {
+	for i := len(list) - 1; i > 0; i-- {
+		j := d.below(i + 1)
+		list[i], list[j] = list[j], list[i]
+	}
 }

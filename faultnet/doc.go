@@ -55,7 +55,7 @@
 //
 // All planned times are whole milliseconds (ms). mapped(list, f) returns f of each element.
 //
-// Read kinds.go first for the kinds of faults, which internal/faultkind defines. Then read profiles.go
-// and plan_store.go for how they are planned, request.go for how plans combine,
+// Read kinds.go first for the kinds of faults, which internal/faultkind defines. Then read profiles.go,
+// plan_store.go and plan_replication.go for how they are planned, request.go for how plans combine,
 // and network.go for the proxies.
 package faultnet

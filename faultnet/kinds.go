@@ -44,6 +44,10 @@ const (
 	Reorder   Kind = "reorder"   // the packet waits for the rule's Delay, so that later ones overtake it
 )
 
+// SlowConnection is like Delay, but hits only one of the TCP connections that each of its links has in use. It needs
+// the private network too.
+const SlowConnection Kind = "slow-connection"
+
 // These faults do to a node what an operator would do.
 const (
 	Action  Kind = "action"  // the store performs the maintenance action that the step names, such as a compaction

@@ -38,10 +38,12 @@ func digestOfSchedules(t *testing.T, faults string) string {
 		r.Store = stores[seed%3]
 		r.Duration += Failovers * r.Store.Failover
 		s, err := r.Plan()
+		// The schedules of swarm-1 were pinned under its earlier name.
+		s.Profile = strings.ReplaceAll(s.Profile, FirstSwarm, Swarm)
 		switch {
 		case errors.Is(err, ErrUnknownFault): // its text lists the profiles, and there may be more by now
 		case err != nil:
-			fmt.Fprintln(digest, err)
+			fmt.Fprintln(digest, strings.ReplaceAll(err.Error(), FirstSwarm, Swarm))
 		default:
 			must(t, Encode(digest, s))
 		}
@@ -78,9 +80,14 @@ func TestSeedsKeepTheirSchedules(t *testing.T) {
 }
 
 func TestANewKindChangesOnlyTheSwarmsOfStoresThatOptIn(t *testing.T) {
+	testNewKind(t, FirstSwarm, faultkind.MomentGroup)
+	testNewKind(t, Swarm, faultkind.NetworkGroup) // its aimed faults come from the themes
+}
+
+func testNewKind(t *testing.T, profile string, firstGroup faultkind.Group) {
 	draws := func(kinds []Kind) (all []string) {
 		for seed := range uint64(100) {
-			r := request(Swarm, seed, 3)
+			r := request(profile, seed, 3)
 			r.Store.Kinds = kinds
 			all = append(append(all, r.SwarmFaults()...), "|")
 		}
@@ -89,7 +96,7 @@ func TestANewKindChangesOnlyTheSwarmsOfStoresThatOptIn(t *testing.T) {
 	before := draws(pinnedKinds)
 	groups := swarmGroups
 	defer func() { swarmGroups = groups }()
-	for group := faultkind.MomentGroup; group <= faultkind.OperatorGroup; group++ {
+	for group := firstGroup; group <= faultkind.OperatorGroup; group++ {
 		added := faultkind.Definition{Name: "new", Swarm: faultkind.Draw{Group: group, Percent: 50}}
 		swarmGroups = groupCandidates(append(slices.Clone(faultkind.Table), added))
 		if !slices.Equal(draws(pinnedKinds), before) {
@@ -102,7 +109,7 @@ func TestANewKindChangesOnlyTheSwarmsOfStoresThatOptIn(t *testing.T) {
 }
 
 func TestEachCandidateOfSwarmIsAProfile(t *testing.T) {
-	for _, c := range slices.Concat(swarmGroups...) {
+	for _, c := range append(slices.Concat(swarmGroups...), themeCandidates()...) {
 		if profileNamed(c.name).Name == "" {
 			t.Errorf("swarm may draw %s, but there is no such profile", c.name)
 		}

@@ -82,8 +82,41 @@ var storeProfiles = slices.Concat([]storeProfile{
 		needsServices: true,
 		plan:          (*planner).cutService,
 	},
-	// Request.planSwarm plans this one, from the other profiles.
+	{
+		Profile: Profile{
+			Name: "strand-leader",
+			Doc:  "isolate the leader with uncommitted writes, while the others go on and compact",
+		},
+		minNodes: 3,
+		plan:     (*planner).strandLeader,
+	},
+	{
+		Profile: Profile{
+			Name: "return-leader",
+			Doc:  "depose the leader in the middle of its work, then make it the leader again",
+		},
+		minNodes: 3,
+		plan:     (*planner).returnLeader,
+	},
+	{
+		Profile: Profile{
+			Name: "interrupt-action",
+			Doc:  "isolate or pause a node just after it has begun a maintenance action",
+		},
+		needsActions: true,
+		plan:         (*planner).interruptAction,
+	},
+	{
+		Profile: Profile{
+			Name: "slow-connection",
+			Doc:  "delay one connection of a link while the others flow (needs a private network)",
+		},
+		minNodes: 2,
+		plan:     (*planner).slowConnection,
+	},
+	// Request.planSwarm plans these two, from the other profiles.
 	{Profile: Profile{Name: Swarm, Doc: "let each seed choose a few of the faults that the store claims to survive"}},
+	{Profile: Profile{Name: FirstSwarm, Doc: "swarm as earlier releases drew it, for seeds that were saved then"}},
 })
 
 // corruptions are the kinds of the profile corrupt, in turn. Every other one flips a bit, because that is the damage

@@ -143,8 +143,8 @@ func (r Request) check(names []string) error {
 
 // planFault plans one profile or action by itself.
 func (r Request) planFault(name string) ([]Step, error) {
-	if name == Swarm {
-		return r.planSwarm()
+	if isSwarm(name) {
+		return r.planSwarm(name)
 	}
 	chosen := profileNamed(name)
 	if err := chosen.suits(r.Store, r.Topology); err != nil {
@@ -165,7 +165,7 @@ func (r Request) planFault(name string) ([]Step, error) {
 // while another member is gone for good would leave no quorum. Swarm may disable a node in any round of a continuous
 // run, so for swarm it suffices that the store allows such faults.
 func (r Request) protectMajority(parts []*part) {
-	atRisk := slices.Contains(SplitFaults(r.Faults), Swarm) && slices.ContainsFunc(r.Store.Kinds, Kind.MayDisable)
+	atRisk := HasSwarm(r.Faults) && slices.ContainsFunc(r.Store.Kinds, Kind.MayDisable)
 	for _, part := range parts {
 		atRisk = atRisk || slices.ContainsFunc(part.steps, func(s Step) bool { return s.Kind.MayDisable() })
 	}

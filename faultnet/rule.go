@@ -108,8 +108,8 @@ func (r Rule) check() error {
 		return fmt.Errorf("%s: probability %v; expected a number between 0 and 1, such as 0.2", r.Kind, r.Probability)
 	case !r.Kind.takes(faultkind.Probability) && r.Probability != 0:
 		return fmt.Errorf("%s: takes no probability; expected it with loss, duplicate and reorder only", r.Kind)
-	case r.Kind == Reorder && (r.Delay == 0 || r.Jitter != 0):
-		return fmt.Errorf("reorder: delay %v, jitter %v; expected a positive delay, and no jitter", r.Delay, r.Jitter)
+	case (r.Kind == Reorder || r.Kind == SlowConnection) && (r.Delay == 0 || r.Jitter != 0):
+		return fmt.Errorf("%s: delay %v, jitter %v; expected a positive delay, and no jitter", r.Kind, r.Delay, r.Jitter)
 	case r.Delay != 0 && !r.Kind.takes(faultkind.Delay), r.Jitter != 0 && !r.Kind.takes(faultkind.Jitter):
 		return fmt.Errorf("%s: takes neither delay nor jitter; expected them with delay only", r.Kind)
 	case r.Kind.takes(faultkind.Rate) && r.BytesPerSecond < 1:

@@ -2,7 +2,7 @@ package faultnet
 
 // This file plans the profile swarm, in which each seed draws a few of the other profiles and some of the store's
 // actions. Faults hide each other's bugs, so many runs with few faults each find more than runs with all of them
-// (Groce et al., "Swarm Testing", ISSTA 2012).
+// (Groce et al., "Swarm Testing", ISSTA 2012). swarm_deck.go chooses the faults of a seed.
 //
 // An action is maintenance that an operator asks of a running store, such as a compaction. The store declares its
 // actions by name (Store.Actions), and a step of the kind Action starts one.
@@ -16,6 +16,15 @@ import (
 
 // Swarm is the name of the profile whose faults depend on the seed.
 const Swarm = "swarm"
+
+// FirstSwarm is the name of the profile that earlier releases called swarm. It draws each group of faults
+// independently. It remains so that their saved seeds and sweeps keep their faults.
+const FirstSwarm = "swarm-1"
+
+// HasSwarm reports whether a list of faults, as in Request.Faults, has Swarm or FirstSwarm.
+func HasSwarm(faults string) bool { return slices.ContainsFunc(SplitFaults(faults), isSwarm) }
+
+func isSwarm(name string) bool { return name == Swarm || name == FirstSwarm }
 
 // candidate is a profile that swarm may draw.
 type candidate struct {
@@ -82,18 +91,29 @@ func (r Request) allows(c candidate) bool {
 
 // SwarmCandidates returns the names of the profiles and actions from which swarm draws, for r.Store and r.Topology.
 func (r Request) SwarmCandidates() (names []string) {
-	for _, c := range slices.Concat(swarmGroups...) {
+	for _, c := range append(slices.Concat(swarmGroups...), themeCandidates()...) {
 		if r.allows(c) {
-			names = append(names, c.name)
+			names = appendNew(names, c.name)
 		}
 	}
 	return append(names, r.Store.Actions...)
 }
 
 // SwarmFaults returns the names of the profiles and actions that swarm draws for r.Seed. They do not depend on the
-// duration. There is at least one, unless there are no candidates.
-func (r Request) SwarmFaults() (names []string) {
-	if len(r.SwarmCandidates()) == 0 {
+// duration. There is at least one, unless there are no candidates. If r.Faults has FirstSwarm, they are that profile's.
+func (r Request) SwarmFaults() []string {
+	if slices.Contains(SplitFaults(r.Faults), FirstSwarm) {
+		return r.drawIndependently()
+	}
+	if names := r.dealFaults(); len(names) > 0 {
+		return names
+	}
+	return r.drawIndependently()
+}
+
+// drawIndependently draws from each group by itself, until it has some profile or action.
+func (r Request) drawIndependently() (names []string) {
+	if len(r.Store.Actions) == 0 && !slices.ContainsFunc(slices.Concat(swarmGroups...), r.allows) {
 		return nil
 	}
 	p := r.planner("the faults of a swarm")
@@ -119,19 +139,23 @@ func (r Request) SwarmFaults() (names []string) {
 	return names
 }
 
-// planSwarm returns the combined steps of the faults that the seed draws.
-func (r Request) planSwarm() ([]Step, error) {
+// planSwarm returns the combined steps of the faults that the seed draws. profile is Swarm or FirstSwarm.
+func (r Request) planSwarm(profile string) ([]Step, error) {
+	r.Faults = profile
 	names := r.SwarmFaults()
 	if len(names) == 0 {
 		return nil, fmt.Errorf("%w fault that swarm can draw", ErrNeedsStore)
 	}
 	forbidden := func(k Kind) bool { return k != Action && !slices.Contains(r.Store.Kinds, k) }
 	whole := r.planner(Swarm)
-	// The drawn faults end early, to leave room for the kill that may be added below. share(n) is n percent of the
+	// The drawn faults end early, to leave room for the fault that may be added below. share(n) is n percent of the
 	// planner's unit of time, which is an eighth of a short run and at most 4 seconds.
 	downtime := whole.share(30)
-	lastKill := Step{At: whole.end - downtime, For: downtime, Kind: Kill, Nodes: []string{whole.anyNode()}}
-	whole.end = lastKill.At - whole.share(10)
+	lastFault := Step{At: whole.end - downtime, For: downtime, Kind: Kill, Nodes: []string{whole.anyNode()}}
+	if profile == Swarm && !themeOf(r.Seed).kills && !forbidden(Pause) {
+		lastFault.Kind = Pause
+	}
+	whole.end = lastFault.At - whole.share(10)
 
 	var parts []*part
 	for _, name := range names {
@@ -149,10 +173,10 @@ func (r Request) planSwarm() ([]Step, error) {
 		parts = append(parts, newPart(name, steps))
 	}
 	steps := whole.combine(parts)
-	// A trigger may never fire and an action may change nothing, and then the run would be vacuous. A kill at the end
-	// prevents that without disturbing them, and shows whether they have harmed the node's files.
-	if !slices.ContainsFunc(steps, surelyTakesEffect) && !forbidden(Kill) {
-		steps = append(steps, lastKill)
+	// A trigger may never fire and an action may change nothing, and then the run would be vacuous. A fault at the end
+	// prevents that without disturbing them. If it is a kill, it shows whether they have harmed the node's files.
+	if !slices.ContainsFunc(steps, surelyTakesEffect) && !forbidden(lastFault.Kind) {
+		steps = append(steps, lastFault)
 	}
 	return steps, nil
 }

@@ -92,6 +92,8 @@ type CaseResult struct {
 	Symptom     string                  `json:"symptom,omitempty"` // see the function Symptom
 	// Applied names the faults that were applied, in order. In a run with a Symptom, it ends at the failure.
 	Applied []string `json:"applied,omitempty"`
+	// Events counts the changes of leader, and the actions and moments of the store, in a run with faults.
+	Events []report.EventCount `json:"events,omitempty"`
 
 	Statistics *report.Statistics `json:"statistics,omitempty"` // the impact of the faults, and errors in the logs
 	Lost       *report.LostWrites `json:"lost,omitempty"`       // a run can pass despite these, with a warning
@@ -375,6 +377,7 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	ExplainDivergence(ctx, &checked.Report)
 	symptom, failedAt := Symptom(&checked.Report)
 	r.Symptom = symptom
+	r.Events = sum.events(cfg.Target.Claim())
 	r.Applied = sweep.FaultsBefore(faults, failedAt)
 	if c.Kept != nil && c.keeps(*r) {
 		checked.Report.Notices = append(checked.Report.Notices, run.Notices...)

@@ -21,11 +21,15 @@ type Draw struct {
 	Duration time.Duration `json:"duration_ns,omitempty"`
 	Mix      string        `json:"mix,omitempty"` // as for ParseMix
 
+	// Faults, if set, replaces the faults of the case. A sweep that an earlier release began goes on with swarm-1.
+	Faults string `json:"faults,omitempty"`
+
 	_ struct{}
 }
 
 // apply sets the load that was drawn.
 func (d *Draw) apply(c *Config) {
+	c.Faults = cmp.Or(d.Faults, c.Faults)
 	c.Nodes = cmp.Or(d.Nodes, c.Nodes)
 	c.Clients = cmp.Or(d.Clients, c.Clients)
 	c.Keys = cmp.Or(d.Keys, c.Keys)

@@ -108,6 +108,13 @@ func (c *Config) observe(cl *deployment, l *clients.Load) (*observer.Observer, e
 		Logs:        map[string]*nodelog.Log{},
 		LogErrors:   patterns,
 	}
+	for _, text := range claim.Moments {
+		moment, err := regexp.Compile(text)
+		if err != nil {
+			return nil, fmt.Errorf(`the claim of %s has %q in "moments": %w`, claim.Name, text, err)
+		}
+		settings.Moments = append(settings.Moments, moment)
+	}
 	for _, id := range cl.StartedNodes() {
 		settings.Logs[id] = cl.Log(id)
 	}

@@ -259,6 +259,7 @@ func (r *run) summarize() {
 	sum.Unknown = r.load.Count(history.Info)
 	sum.Elapsed = time.Duration(r.load.Clock.Now())
 	sum.Unsynced, sum.unwritten = r.cluster.PowerLosses()
+	sum.moments = r.load.observer.Moments()
 	sum.strict = c.StrictFsync
 	sum.Notices = slices.Concat(sum.Notices, c.shortfalls(r.plan), r.nemesis.RecoveryNotices(),
 		r.cluster.Notices(r.plan), r.load.Notices())

@@ -74,7 +74,7 @@ func (c *Config) request(t faultnet.Topology) faultnet.Request {
 			request.Store.Actions = append(request.Store.Actions, action.Name)
 		}
 	}
-	if c.asksFor(faultnet.Swarm) { // only swarm needs them, and finding them may take a trial mount
+	if IsSwarm(c.Faults) { // only swarm needs them, and finding them may take a trial mount
 		request.Store.Kinds = c.abilities().SwarmKinds()
 	}
 	omitted := c.omitted()

@@ -54,6 +54,8 @@ type Summary struct {
 	strict        bool       // Config.StrictFsync
 	unwritten     bool       // no node that lost power had used its data folder
 
+	moments map[string]int // how many lines of the logs matched each moment of the claim
+
 	// Of an Endless run, whose folder has only its latest part.
 	inside               *Inside // of all faults together
 	violation, undecided string  // see report.Run

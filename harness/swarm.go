@@ -43,10 +43,8 @@ func drawOne[T any](seed, purpose uint64, values ...T) T {
 	return values[swarmRandom(seed, purpose).IntN(len(values))]
 }
 
-// IsSwarm reports whether a list of faults, as in Config.Faults, has the profile swarm.
-func IsSwarm(faults string) bool {
-	return slices.Contains(faultnet.SplitFaults(faults), faultnet.Swarm)
-}
+// IsSwarm reports whether a list of faults, as in Config.Faults, has the profile swarm or swarm-1.
+func IsSwarm(faults string) bool { return faultnet.HasSwarm(faults) }
 
 // SwarmSetup returns the workload and the options of the store for a seed. It keeps the given options, and the chosen
 // workload unless that is "".
@@ -78,19 +76,27 @@ func SwarmSetup(claim Claim, seed uint64, chosen string, options map[string]stri
 func (c Config) SwarmLoad() Config {
 	claim := c.Target.Claim()
 	c.Nodes = cmp.Or(c.Nodes, claim.Nodes, c.drawNodes())
-	c.Clients = cmp.Or(c.Clients, max(c.Nodes, 3)*drawOne(c.Seed, drawsClients, 2, 2, 3, 4))
 	c.Keys = cmp.Or(c.Keys, claim.Keys, drawOne(c.Seed, drawsKeys, 2, 4, 4, 8, 16))
 
 	rate := drawOne[float64](c.Seed, drawsRate, 50, 150, 400, 400, 1000, 2000)
 	duration := drawOne(c.Seed, drawsDuration, 6*time.Second, 8*time.Second, 8*time.Second, 10*time.Second)
-	request := c.request(c.topology(max(c.Nodes, 1), 0))
-	request.Store.Kinds = c.abilities().SwarmKinds()
-	// A node needs a snapshot only if it has missed many writes.
-	lags := slices.Contains(request.SwarmFaults(), "lag")
-	if lags {
+	clientsPerNode := drawOne(c.Seed, drawsClients, 2, 2, 3, 4)
+	favorWrites := false
+	switch faults := c.swarmFaults(max(c.Nodes, 1)); {
+	case slices.Contains(faults, "lag"): // a node needs a snapshot only if it has missed many writes
+		favorWrites = true
 		rate = max(rate, 1000)
 		duration = 16 * time.Second
+	case slices.Contains(faults, "strand-leader"): // each of the leader's clients leaves it one uncommitted write
+		favorWrites = true
+		clientsPerNode *= 2
+		rate = max(rate, 400)
+		duration = 15 * time.Second
+	case slices.Contains(faults, "return-leader"): // it needs several rounds, and nodes that catch up quickly
+		rate = min(rate, 150)
+		duration = 22 * time.Second
 	}
+	c.Clients = cmp.Or(c.Clients, max(c.Nodes, 3)*clientsPerNode)
 	if claim.Rate > 0 {
 		rate = min(rate, claim.Rate)
 	}
@@ -99,9 +105,16 @@ func (c Config) SwarmLoad() Config {
 		c.Duration = c.FitDuration(duration)
 	}
 	if c.Mix == nil {
-		c.Mix = c.drawMix(lags)
+		c.Mix = c.drawMix(favorWrites)
 	}
 	return c
+}
+
+// swarmFaults returns the profiles and actions that the seed draws for so many nodes.
+func (c *Config) swarmFaults(nodes int) []string {
+	request := c.request(c.topology(nodes, 0))
+	request.Store.Kinds = c.abilities().SwarmKinds()
+	return request.SwarmFaults()
 }
 
 // drawNodes returns the number of nodes for a store that claims none. An adapter that declares nothing for swarm may
@@ -113,8 +126,15 @@ func (c *Config) drawNodes() int {
 		nodes = drawOne(c.Seed, drawsNodes, 1, 1, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5)
 	}
 	// The user may have chosen too few clients for five nodes, or further faults that need three.
-	if c.Clients > 0 && c.Clients < nodes || nodes == 1 && (c.Faults != faultnet.Swarm || len(c.Commands) > 0) {
+	onlySwarm := (c.Faults == faultnet.Swarm || c.Faults == faultnet.FirstSwarm) && len(c.Commands) == 0
+	if c.Clients > 0 && c.Clients < nodes || nodes == 1 && !onlySwarm {
 		return 3
+	}
+	// A single node must not cost the seed its main fault, which comes first.
+	if nodes == 1 && c.Faults == faultnet.Swarm {
+		if faults := c.swarmFaults(3); len(faults) > 0 && !slices.Contains(c.swarmFaults(1), faults[0]) {
+			return 3
+		}
 	}
 	return nodes
 }

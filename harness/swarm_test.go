@@ -181,6 +181,14 @@ func TestContinuousSwarmGetsDisksFromTheStart(t *testing.T) {
 
 // A seed that a user has saved must go on drawing the same settings and the same schedule.
 func TestSeedsKeepTheirSwarms(t *testing.T) {
+	for profile, want := range map[string]string{"swarm-1": "f01e48ac965ccbb8", "swarm": "7ab4742c89cafb24"} {
+		if got := digestOfSwarms(t, profile); got != want {
+			t.Errorf("the runs of %s have changed: their digest is %s", profile, got)
+		}
+	}
+}
+
+func digestOfSwarms(t *testing.T, profile string) string {
 	// The store survives only such faults as every machine can apply.
 	target := storeClaiming([]faultnet.Kind{faultnet.FlipBit}, "compact", adapter.RemoveMember, adapter.AddMember)
 	target.claim.Workloads = []string{"register", "watch"}
@@ -188,15 +196,14 @@ func TestSeedsKeepTheirSwarms(t *testing.T) {
 	digest := sha256.New()
 	for seed := range uint64(100) {
 		workload, options := SwarmSetup(target.claim, seed, "", nil)
-		c := Config{Target: target, Faults: "swarm", Seed: seed}.SwarmLoad()
+		c := Config{Target: target, Faults: profile, Seed: seed}.SwarmLoad()
 		fmt.Fprintln(digest, workload, options, c.Keys, c.Rate, c.Mix)
 		s, err := c.PlannedSchedule()
 		must(t, err)
+		s.Profile = "swarm" // swarm-1 was pinned under this name
 		must(t, faultnet.Encode(digest, *s))
 	}
-	if got := fmt.Sprintf("%x", digest.Sum(nil)[:8]); got != "f01e48ac965ccbb8" {
-		t.Errorf("the swarms have changed: their digest is %s", got)
-	}
+	return fmt.Sprintf("%x", digest.Sum(nil)[:8])
 }
 
 func TestNounOfEachKind(t *testing.T) {

@@ -14,7 +14,7 @@ func init() {
 		by(network, "TestEveryRuleInEachDirection", "A fault on either link between two nodes hits their datagrams.",
 			switchGo, `request.forward.healthy() && !reply.backward.healthy()`, `false`),
 		by(network, "TestEveryRuleInEachDirection", "A packet that a fault spares is no evidence of that fault.",
-			channelGo, `if c.spares(header, isTCP) {`, `if c.spares(header, isTCP) { c.counter.AffectedPackets++;`),
+			channelGo, `if c.spares(t, header, isTCP) {`, `if c.spares(t, header, isTCP) { c.counter.AffectedPackets++;`),
 		by(network, "TestClientsStayOnTheirNodesSide", "A client stays on its node's side of a partition.",
 			switchGo, `name.From = s.topology.Clients[client-1].Node`, `return nil`),
 		by(network, "TestFaultsBetweenNodesDoNotRepeatAClientsRequest",

@@ -35,6 +35,7 @@ func TestExplanationOfEachKind(t *testing.T) {
 		"loss":            "packets lost on connections from n1 to n2",
 		"duplicate":       "packets duplicated on connections from n1 to n2",
 		"reorder":         "packets reordered on connections from n1 to n2",
+		"slow-connection": "some connections from n1 to n2 delayed",
 		"kill":            "n1 and n2 killed",
 		"pause":           "n1 and n2 paused",
 		"clock":           "clock shifted on n1 and n2",

@@ -55,11 +55,16 @@ func (n *faultNote) fault(to int64) Fault {
 var linkVerbs = map[string]string{"delay": "delayed", "slow": "delayed", "throttle": "throttled", "reset": "reset",
 	"flaky": "lossy", "loss": "lost", "duplicate": "duplicated", "reorder": "reordered"}
 
-// connectionsText says what happened to some connections. verb is "blocked", or one of linkVerbs.
+// partlyDelayed stands for the fault slow-connection, which delays only one connection of each link.
+const partlyDelayed = "partly delayed"
+
+// connectionsText says what happened to some connections. verb is "blocked", partlyDelayed, or one of linkVerbs.
 func connectionsText(connections, verb string) string {
 	switch verb {
 	case "lost", "duplicated", "reordered": // these faults hit single packets
 		return "packets " + verb + " on " + connections
+	case partlyDelayed:
+		return "some " + strings.TrimPrefix(connections, "some ") + " delayed"
 	}
 	return connections + " " + verb
 }
@@ -69,6 +74,9 @@ func (n *faultNote) linksText() (string, []string) {
 	verb := "blocked"
 	for _, w := range n.words {
 		verb = cmp.Or(linkVerbs[w], verb)
+	}
+	if n.Name == "slow-connection" {
+		verb = partlyDelayed
 	}
 	var ends []string
 	targets := map[string][]string{}

@@ -28,6 +28,7 @@ type Sweep struct {
 	Runs     []SweepRun `json:"runs"`
 
 	Findings []SweepFinding `json:"findings,omitempty"` // the failed runs, grouped by their probable bug
+	Reached  []Reach        `json:"reached,omitempty"`  // see ReachOf
 
 	_ struct{}
 }
@@ -49,6 +50,8 @@ type SweepRun struct {
 	Anomalies []SweepAnomaly `json:"anomalies,omitempty"` // the first of each kind; nil if there is none
 	Folder    string         `json:"folder,omitempty"`    // the run's directory; "" if it was not kept
 	Page      string         `json:"page,omitempty"`      // the file of its HTML report; "" if there is none
+	// Events counts the changes of leader, and the actions and moments of the store, in a run with faults.
+	Events []EventCount `json:"events,omitempty"`
 	// Statistics has the run's faults and the first errors in its logs; see Statistics.ForSweep. It may be nil.
 	Statistics *Statistics `json:"statistics,omitempty"`
 	// Lost counts the acknowledged writes that the run lost, or is nil. A run can pass despite them.

@@ -305,4 +305,15 @@ var Table = []Definition{
 		Happens:     "The node's calls that [need new space](DISKS.md#a-full-disk) fail with `ENOSPC`.",
 		VerifiedIf:  "a call was refused space",
 	},
+	{
+		Name:       "slow-connection",
+		Class:      Packets,
+		Takes:      Delay,
+		Needs:      VisiblePackets,
+		Expected:   true,
+		Narration:  "delay {links} by {delay}, but only one connection of each link",
+		Noun:       "slow connection",
+		Happens:    "On each of some links, one TCP connection that is in use is delayed, while the others flow.",
+		VerifiedIf: "packets were affected",
+	},
 }

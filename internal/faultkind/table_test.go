@@ -18,7 +18,8 @@ func TestNewKindsLeaveSeedsAlone(t *testing.T) {
 		t.Fatalf("the original kinds end with %s; add a new kind at the end of the table", last)
 	}
 	for _, d := range Table[originalKinds:] {
-		if d.Expected {
+		// swarm has drawn slow-connection ever since its seeds were pinned, and swarm-1 never draws it.
+		if d.Expected && d.Name != "slow-connection" {
 			t.Errorf("%s is Expected, so swarm would draw it for stores that have not opted into it", d.Name)
 		}
 	}

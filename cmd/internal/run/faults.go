@@ -11,6 +11,7 @@ import (
 
 	"pinyon"
 	"pinyon/cmd/internal/cli"
+	"pinyon/faultnet"
 	"pinyon/harness"
 )
 
@@ -54,6 +55,9 @@ func (f *faultsFlag) has(profile string) bool {
 	names, _ := f.parse()
 	return slices.Contains(names, profile)
 }
+
+// hasSwarm reports whether the flag names a profile that draws its faults and settings from the seed.
+func (f *faultsFlag) hasSwarm() bool { return f.has(Swarm) || f.has(faultnet.FirstSwarm) }
 
 // splitFaults splits a value of --faults at its commas and plus signs, except at those within the path of a file that
 // exists.

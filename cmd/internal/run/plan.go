@@ -23,7 +23,7 @@ func PlanSchedule(ctx context.Context, console *cli.Console, flags []string) (_ 
 	if err := setFlags(cmd, flags); err != nil {
 		return nil, cli.Usagef("%v", err)
 	}
-	f.draws = f.faults.has(Swarm)
+	f.draws = f.faults.hasSwarm()
 	if f.draws {
 		if err := drawSettings(ctx, console, cmd, f); err != nil {
 			return nil, err

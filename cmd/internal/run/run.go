@@ -38,7 +38,7 @@ func Main(console *cli.Console, cmd *cobra.Command, f *Flags, args []string) err
 // runWithText is Main without --json.
 func runWithText(console *cli.Console, cmd *cobra.Command, f *Flags, args []string) error {
 	f.typedFlags = flagsToRecord(cmd)
-	f.draws = f.faults.has(Swarm) && f.schedule == "" // the settings of an earlier run have been drawn already
+	f.draws = f.faults.hasSwarm() && f.schedule == "" // the settings of an earlier run have been drawn already
 	if len(args) == 1 {
 		// --metrics opens a port. The earlier run's directory may come from somebody else, so only the command
 		// line may set that flag, and not its run.yaml.
@@ -72,7 +72,7 @@ func recordAndCheck(ctx context.Context, console *cli.Console, f *Flags) error {
 	if err != nil {
 		return err
 	}
-	if f.Upgrades != nil && f.schedule == "" && !f.faults.has("upgrade") && !f.faults.has(Swarm) {
+	if f.Upgrades != nil && f.schedule == "" && !f.faults.has("upgrade") && !f.faults.hasSwarm() {
 		console.Say("only the first --server is started; the others are for --faults upgrade")
 	}
 	if f.repeat > 1 {
@@ -92,7 +92,7 @@ func recordOnce(
 		// Shrinking opens the store anew for each of its runs, so it comes after closing.
 		err = errors.Join(err, target.Close(config.Target))
 		switch {
-		case f.shrink && f.faults.has(Swarm) && f.outcome.symptom != "": // its other faults may show other bugs
+		case f.shrink && f.faults.hasSwarm() && f.outcome.symptom != "": // its other faults may show other bugs
 			Shrink(ctx, console, config.Dir, f.givenFlags, open, f.outcome.symptom)
 		case f.shrink && f.violated:
 			Shrink(ctx, console, config.Dir, f.givenFlags, open, "")

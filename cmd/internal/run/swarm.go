@@ -110,6 +110,7 @@ func drawnFlags(drawn *harness.Draw) (flags []string) {
 			flags = append(flags, name+"="+text)
 		}
 	}
+	add("faults", drawn.Faults)
 	add("workload", drawn.Workload)
 	flags = append(flags, prefixed("option=", drawnOptions(drawn))...)
 	add("nodes", drawn.Nodes)
@@ -196,7 +197,7 @@ func (f *Flags) optionsToInherit(earlier *Flags) (flags []string) {
 func restoreDrawnOptions(cmd *cobra.Command, f *Flags, earlier string) error {
 	recorded, err := recordedFlags(earlier)
 	// A run's directory must not choose the options of a running store, since one of them allows writes.
-	if err != nil || !recorded.faults.has(Swarm) || f.IsRunningStore() {
+	if err != nil || !recorded.faults.hasSwarm() || f.IsRunningStore() {
 		return err
 	}
 	return setFlags(cmd, f.optionsToInherit(recorded))
@@ -213,7 +214,7 @@ func loadSettingsOfSchedule(console *cli.Console, cmd *cobra.Command, f *Flags) 
 		dir = filepath.Dir(dir)
 	}
 	recorded, err := recordedFlags(dir)
-	if err != nil || !recorded.faults.has(Swarm) { // most schedules are not those of a run
+	if err != nil || !recorded.faults.hasSwarm() { // most schedules are not those of a run
 		return nil
 	}
 	if recorded.Store != f.Store || recorded.Adapter != f.Adapter || recorded.Cluster != f.Cluster {

@@ -113,19 +113,26 @@ func hasReplica(t harness.Target) bool {
 func (f *Flags) fitDuration(c *harness.Config) {
 	if f.repeatedRun != "" && c.Schedule == nil {
 		c.Schedule = f.savedSchedule(c)
+		if c.Schedule == nil {
+			f.keepFirstSwarm(c)
+		}
 	}
 	if d := c.FitDuration(f.duration); !f.given("duration") && d != f.duration {
 		f.duration, c.Duration, f.givenFlags = d, d, append(f.givenFlags, "duration="+d.String())
 	}
 }
 
+func (f *Flags) scheduleOfRepeatedRun() (*faultnet.Schedule, error) {
+	return loadSchedule(filepath.Join(cmp.Or(runDirOf(f.repeatedRun), filepath.Dir(f.repeatedRun)), "schedule.jsonl"))
+}
+
 // savedSchedule returns the schedule of the run to repeat, if the flags ask for that one
 // and planning it again might give another.
 func (f *Flags) savedSchedule(c *harness.Config) *faultnet.Schedule {
 	claim := c.Target.Claim()
-	s, err := loadSchedule(filepath.Join(cmp.Or(runDirOf(f.repeatedRun), filepath.Dir(f.repeatedRun)), "schedule.jsonl"))
+	s, err := f.scheduleOfRepeatedRun()
 	// What swarm plans depends on the claim and on the machine.
-	mayDiffer := claim.Failover != 0 || f.faults.has(Swarm)
+	mayDiffer := claim.Failover != 0 || f.faults.hasSwarm()
 	if err != nil || !mayDiffer || s.Profile != f.faults.String() || s.Seed != f.seed || s.Duration != f.duration {
 		return nil
 	}

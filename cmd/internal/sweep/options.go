@@ -66,6 +66,7 @@ type Options struct {
 	RateGiven, BudgetGiven, DurationGiven, ParallelGiven bool
 
 	// Run derives these from the flags.
+	firstSwarm     bool // an earlier release began the sweep, so swarm stands for swarm-1
 	parsedMix      harness.Mix
 	upgradePaths   []string                 // Upgrades, as absolute paths
 	privateNetwork bool                     // the runs use a private network in place of the proxies

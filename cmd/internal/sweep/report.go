@@ -137,6 +137,7 @@ func explainSweeps(
 		}
 		sweepReport.Runs = append(sweepReport.Runs, row)
 	}
+	sweepReport.Reached = report.ReachOf(sweepReport.Runs)
 	if len(problems) > 3 { // show at most three notices about them
 		problems = append(problems[:2], phrase.Number(len(problems)-2)+" more runs cannot be shown in full either")
 	}
@@ -174,6 +175,7 @@ func describeRun(r harness.CaseResult) report.SweepRun {
 		Ops:     r.Ops,
 		Folder:  r.Bundle,
 
+		Events:     r.Events,
 		Statistics: r.Statistics,
 		Lost:       r.Lost,
 	}

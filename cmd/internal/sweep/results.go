@@ -61,6 +61,9 @@ func printResults(console *cli.Console, recorded *recordedSweeps, expect string)
 		console.PrintLine("%-10s %s", r.Verdict, strings.Join(columns, "  "))
 	}
 	printImpacts(console, recorded.results)
+	for _, reach := range report.ReachOf(algo.Map(recorded.results, describeRun)) {
+		console.PrintLine("%-10s %s", reach.Heading(), reach.String())
+	}
 	printFindings(console, findingsOf(recorded.results))
 	// CountWithVerb writes "1 run was" or "2 runs were".
 	if n := recorded.expectedRuns() - len(recorded.results); n > 0 {

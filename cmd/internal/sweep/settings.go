@@ -65,6 +65,8 @@ type sweepSettings struct {
 	// These say that the user left the duration or the rate open, so that the runs of swarm draw their own.
 	DrawsDuration bool `json:"draws_duration,omitempty"`
 	DrawsRate     bool `json:"draws_rate,omitempty"`
+
+	SwarmVersion int `json:"swarm_version,omitempty"` // see swarmVersion
 }
 
 // recordPlan prepares opts.Out for the given cases, and writes them to planned.json. id identifies the whole
@@ -85,8 +87,13 @@ func recordPlan(console *cli.Console, opts *Options, id string, cases []harness.
 				"or choose another --out", opts.Out)
 		}
 	}
+	opts.firstSwarm = slices.ContainsFunc(opts.Faults, harness.IsSwarm) && opts.beganWithFirstSwarm()
 	if finished, err = opts.prepareDir(cases); err != nil {
 		return 0, err
+	}
+	if opts.firstSwarm {
+		console.Say("an earlier release began this sweep, so its seeds keep the faults of swarm-1; " +
+			"for the current swarm, choose another --out")
 	}
 	failed, err := harness.DropFailedRuns(opts.Out, cases)
 	if err != nil {
@@ -151,6 +158,9 @@ func (opts *Options) prepareDir(cases []harness.Case) (finished int, err error) 
 		Oracles:           strings.Join(opts.Oracles, "\n"),
 		MaxStaleness:      strings.Join(opts.MaxStaleness, ","),
 		DefinitionsSHA256: opts.hashOfDefinitionFiles(),
+	}
+	if !opts.firstSwarm { // also without swarm, which a later command may add to the sweep
+		current.SwarmVersion = swarmVersion
 	}
 	if opts.Durable != nil {
 		current.Durable = fmt.Sprint(*opts.Durable)

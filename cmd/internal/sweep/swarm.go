@@ -20,6 +20,9 @@ import (
 // isSwarm reports whether a case draws its settings.
 func isSwarm(c harness.Case) bool { return harness.IsSwarm(c.Faults) }
 
+// isOnlySwarm reports whether a case has no faults besides those that it draws.
+func isOnlySwarm(c harness.Case) bool { return isSwarm(c) && !strings.Contains(c.Faults, "+") }
+
 // draw returns the settings that a case draws, or nil if it draws none.
 func (opts *Options) draw(ctx context.Context, console *cli.Console, c harness.Case) (*harness.Draw, error) {
 	if !isSwarm(c) {
@@ -46,7 +49,33 @@ func (opts *Options) draw(ctx context.Context, console *cli.Console, c harness.C
 		given.Duration = opts.Duration
 	}
 	store := opts.resolvedStores[c.Store]
-	return run.Draw(ctx, console, store.selection, store.closedTarget.Claim(), given)
+	if opts.firstSwarm {
+		given.Faults = run.WithFirstSwarm(given.Faults)
+	}
+	drawn, err := run.Draw(ctx, console, store.selection, store.closedTarget.Claim(), given)
+	if err == nil && opts.firstSwarm {
+		drawn.Faults = given.Faults
+	}
+	return drawn, err
+}
+
+// swarmVersion is recorded in the settings of a sweep. Those from the time when swarm meant swarm-1 have no version.
+const swarmVersion = 2
+
+// beganWithFirstSwarm reports whether the sweep, or another of its shards, has results from that time.
+func (opts *Options) beganWithFirstSwarm() bool {
+	dirs := []string{opts.Out}
+	if opts.Shard == "auto" {
+		dirs = expandShardDirs([]string{filepath.Dir(opts.Out)})
+	}
+	return slices.ContainsFunc(dirs, func(dir string) bool {
+		var recorded sweepSettings
+		if cli.ReadJSON(filepath.Join(dir, settingsFile), &recorded) != nil || recorded.SwarmVersion != 0 {
+			return false
+		}
+		results, _ := harness.ReadResults(filepath.Join(dir, ResultsFile)) // prepareDir reports what is wrong with them
+		return len(results) > 0
+	})
 }
 
 // opener returns the function that opens the store of a case, with the settings that it drew, if any.

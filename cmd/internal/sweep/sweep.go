@@ -191,7 +191,7 @@ func runnableCases(
 	var reasons []string        // each once, in the order of the cases
 	skipped := map[string]int{} // the number of cases, by reason
 	for _, c := range cases {
-		if c.Faults == run.Swarm { // it draws only what suits the store
+		if isOnlySwarm(c) { // it draws only what suits the store
 			runnable = append(runnable, c)
 			continue
 		}

@@ -14,7 +14,6 @@ import (
 	"slices"
 
 	"pinyon/cmd/internal/cli"
-	"pinyon/cmd/internal/run"
 	"pinyon/harness"
 )
 
@@ -79,7 +78,7 @@ func runnableInTime(
 		testsSomething[cellOf(c)] = true
 	}
 	campaign.Skip = func(c harness.Case) bool {
-		if c.Faults == run.Swarm { // it draws only what suits the store
+		if isOnlySwarm(c) { // it draws only what suits the store
 			return false
 		}
 		obstacle := campaign.VainOn(opts.resolvedStores[c.Store].closedTarget, c)

@@ -52,6 +52,7 @@ type sweepDocument struct {
 	Impacts      *sweepImpacts
 	LogErrors    *messageTable
 
+	Reached  []Fact // the events that the runs reached, and those that they never did
 	Sections []groupSection
 	Facts    []Fact // on how the sweep was run
 }
@@ -168,6 +169,13 @@ func (b sweepBuilder) document() *sweepDocument {
 	d.MoreFindings = len(b.Findings) - len(d.Findings)
 	d.Impacts = b.impacts()
 	d.LogErrors = b.logErrors()
+	// If there is no room for all, the events that never happened matter most, and they come last.
+	for _, reach := range b.Reached[max(0, len(b.Reached)-l.Rows):] {
+		d.Reached = append(d.Reached, Fact{Name: reach.Heading(), Value: l.Long(reach.String())})
+	}
+	if omitted := len(b.Reached) - len(d.Reached); omitted > 0 {
+		d.Reached = append(d.Reached, Fact{Name: "not listed", Value: phrase.Count(omitted, "more event")})
+	}
 	b.addGrid(d)
 	ops := int64(0)
 	for i := range b.Runs {

@@ -28,9 +28,6 @@ const (
 	healWithin = 5 * time.Second // how long a link or node may take to come back
 
 	healthyWithin = time.Second // how long a probe may take without a fault
-	armWithin     = time.Second // how long after its time an action may wait for a trigger to be armed
-
-	linksWithin = 2 * time.Second // how long a fault of links may wait for the end of the earlier ones
 )
 
 // TooLate is the Error of a step that the end of the run has kept from being applied.
@@ -54,6 +51,7 @@ type Nemesis struct {
 	left    int                    // how many of them have ended
 
 	due         atomic.Int64  // the steps that are under way, of those planned to end within the load
+	dueTriggers atomic.Int64  // those of them that have a trigger
 	plannedBy   time.Duration // the planned end of the load, or 0
 	anyVerified atomic.Bool   // some fault has been verified
 
@@ -101,36 +99,27 @@ func (n *Nemesis) CarryOut(ctx context.Context, s *faultnet.Schedule) ([]Evidenc
 // once and the rest is not applied.
 func (n *Nemesis) run(ctx context.Context, s *faultnet.Schedule) []Evidence {
 	list := make([]Evidence, len(s.Steps))
-	start := time.Now()
-	// For each step, a channel that is closed once it watches for its trigger, or never will.
-	armed := algo.Map(s.Steps, func(faultnet.Step) chan struct{} { return make(chan struct{}) })
-	ended := algo.Map(s.Steps, func(faultnet.Step) chan struct{} { return make(chan struct{}) })
+	times := newTimetable(s.Steps)
 	async.Each(s.Steps, func(i int, step faultnet.Step) {
-		defer close(ended[i])
-		markArmed := sync.OnceFunc(func() { close(armed[i]) })
-		defer markArmed()
+		defer times.markEnded(i)
 		list[i] = plannedEvidence(step)
-		if !async.Sleep(ctx, step.At-time.Since(start)) {
+		if !times.sleepUntil(ctx, step.At) {
 			list[i].Error = TooLate
 			return
-		}
-		// A triggered step probes before it watches. On a slow machine it would miss the action that it waits for.
-		for j, other := range s.Steps {
-			if step.Kind == faultnet.Action && !step.Triggered() && other.Triggered() && other.At <= step.At {
-				awaitClosed(ctx, armed[j], other.At+armWithin-time.Since(start))
-			}
 		}
 		if step.End() <= n.plannedBy {
 			n.due.Add(1)
 			defer n.due.Add(-1)
-		}
-		// Faults of links that a slow machine has made late would run into each other, and spoil each other's probes.
-		for j, other := range s.Steps[:i] {
-			if len(step.Links) > 0 && len(other.Links) > 0 && other.End() <= step.At {
-				awaitClosed(ctx, ended[j], step.At+linksWithin-time.Since(start))
+			if step.Triggered() {
+				n.dueTriggers.Add(1)
+				defer n.dueTriggers.Add(-1)
 			}
 		}
-		if err := n.step(ctx, &list[i], markArmed); err != nil {
+		if !times.awaitOthers(ctx, i) {
+			list[i].Error = TooLate
+			return
+		}
+		if err := n.step(ctx, &list[i], func() { times.markBegun(i) }); err != nil {
 			list[i].Error = err.Error()
 		}
 		if list[i].Verified {
@@ -141,8 +130,11 @@ func (n *Nemesis) run(ctx context.Context, s *faultnet.Schedule) []Evidence {
 }
 
 // NeedsOvertime reports whether the load should go on past its planned end. On a slow machine, finding the leader and
-// probing can take so long that even the first fault is late, and the run would test nothing.
-func (n *Nemesis) NeedsOvertime() bool { return n.due.Load() > 0 && !n.anyVerified.Load() }
+// probing can take so long that even the first fault is late, and the run would test nothing. A step with a trigger
+// gets its turn in any case, however late the earlier faults have made it.
+func (n *Nemesis) NeedsOvertime() bool {
+	return n.dueTriggers.Load() > 0 || n.due.Load() > 0 && !n.anyVerified.Load()
+}
 
 // awaitClosed waits until c is closed or ctx ends, but at most for limit.
 func awaitClosed(ctx context.Context, c <-chan struct{}, limit time.Duration) {
@@ -154,7 +146,7 @@ func awaitClosed(ctx context.Context, c <-chan struct{}, limit time.Duration) {
 }
 
 // step carries out one built-in fault, and fills in its evidence. The error says why it was not applied, or why an
-// action failed. armed is as for awaitTrigger.
+// action failed. It calls armed when it watches for the trigger, or when a fault without a trigger is in place.
 func (n *Nemesis) step(ctx context.Context, e *Evidence, armed func()) (err error) {
 	if !n.cluster.Traits().OwnsNodes { // such a schedule has been refused already; this is the last line of defence
 		return errors.New("the store was not started by Pinyon")
@@ -214,6 +206,9 @@ func (n *Nemesis) inject(ctx context.Context, e *Evidence, armed func()) error {
 	affectedBefore := n.cluster.AffectedPackets(step.Links)
 	err = n.apply(ctx, in)
 	release()
+	if !step.Triggered() {
+		armed()
+	}
 	missed, _ := errors.AsType[nodeErrors](err)
 	e.Applied = err == nil
 	if err == nil {

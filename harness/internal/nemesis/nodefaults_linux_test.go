@@ -351,3 +351,20 @@ func TestAttachedStoreGetsNoBuiltInFault(t *testing.T) {
 		t.Errorf("environment %q, want %q", got, want)
 	}
 }
+
+func TestATriggerFiresAlthoughAnEarlierFaultIsLate(t *testing.T) {
+	t.Parallel()
+	o := newOperated(t)
+	n := o.nemesis
+	n.plannedBy = time.Hour
+	n.anyVerified.Store(true)
+	loadGoesOn := false
+	n.say = func(string, ...any) { loadGoesOn = n.NeedsOvertime() }
+	pause := stepAt(faultnet.Pause, "n1")
+	pause.Trigger = faultnet.Trigger{On: faultnet.OnAction, Within: time.Minute}
+	time.AfterFunc(1200*time.Millisecond, n.turn([]string{"n1"})) // as if n1 were slow to restart
+	list := o.run(t.Context(), pause, actionAtNode("compact", "n1"))
+	if list[0].Fired == nil || !loadGoesOn || n.NeedsOvertime() {
+		t.Errorf("evidence %+v; the load goes on for it: %v", list, loadGoesOn)
+	}
+}

@@ -31,7 +31,8 @@ type Observer struct {
 	clock     runclock.Clock
 	work      *workload.Workload
 
-	mutex   sync.Mutex // guards logs
+	mutex   sync.Mutex // guards logs and moments
+	moments *momentCounter
 	logs    []*nodelog.Scanner
 	stop    context.CancelFunc // ends the goroutine that polls the logs
 	polling sync.WaitGroup
@@ -45,6 +46,7 @@ type Settings struct {
 
 	Logs      map[string]*nodelog.Log // by node; a node that the harness has not started has none
 	LogErrors []*regexp.Regexp        // match the lines that report a serious error, besides the usual words
+	Moments   []*regexp.Regexp        // match the lines that are to be counted
 }
 
 // Start starts to gather the statistics of a load that is about to begin. The caller must close the observer.
@@ -59,6 +61,7 @@ func Start(s Settings, clock runclock.Clock, work *workload.Workload) *Observer 
 		found := func(message string) { o.collector.AddLogError(id, o.clock.Now(), message) }
 		o.logs = append(o.logs, nodelog.NewScanner(s.Logs[id], s.LogErrors, found))
 	}
+	o.moments = newMomentCounter(s.Logs, s.Moments)
 	o.polling.Go(func() {
 		for ok := true; ok; ok = async.Sleep(ctx, logScanInterval) {
 			o.scanLogs()
@@ -73,13 +76,14 @@ func (o *Observer) Close() {
 	o.polling.Wait()
 }
 
-// scanLogs looks for errors in what the nodes have logged since its previous call.
+// scanLogs looks for errors and moments in what the nodes have logged since its previous call.
 func (o *Observer) scanLogs() {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
 	for _, log := range o.logs {
 		log.Scan()
 	}
+	o.moments.scan()
 }
 
 // Add counts an attempt of a client.

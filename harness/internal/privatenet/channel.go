@@ -32,6 +32,8 @@ type channel struct {
 	passed  *int64            // the field of counter for the bytes that this direction delivered
 	lost    *int64            // the field of counter for the bytes that this direction dropped
 
+	connections *connections // of the whole link
+
 	rule      faultnet.Rule
 	held      []heldPacket // in the order of delivery
 	heldBytes int
@@ -57,8 +59,11 @@ func (c *channel) setRule(rule faultnet.Rule) {
 
 // carry takes a packet that has just arrived at the switch.
 func (c *channel) carry(t transit) {
-	if header, isTCP := t.packet.tcp(); isTCP && header.opensConnection() {
-		c.counter.Dials++
+	if header, isTCP := t.packet.tcp(); isTCP {
+		c.connections.see(t, header)
+		if header.opensConnection() {
+			c.counter.Dials++
+		}
 	}
 	c.applyRule(t)
 }
@@ -66,7 +71,7 @@ func (c *channel) carry(t transit) {
 // applyRule delivers, drops or holds a packet, and counts the packet if the rule affected it.
 func (c *channel) applyRule(t transit) {
 	header, isTCP := t.packet.tcp()
-	if c.spares(header, isTCP) {
+	if c.spares(t, header, isTCP) {
 		c.deliver(t)
 		return
 	}
@@ -85,7 +90,7 @@ func (c *channel) applyRule(t transit) {
 	case faultnet.Stall:
 		// The zero time makes it wait until the rule changes.
 		c.hold(t, time.Time{})
-	case faultnet.Reorder:
+	case faultnet.Reorder, faultnet.SlowConnection:
 		// The packets that the rule spares overtake this one.
 		c.hold(t, time.Now().Add(c.rule.Delay))
 	case faultnet.Delay:
@@ -98,10 +103,12 @@ func (c *channel) applyRule(t transit) {
 }
 
 // spares reports whether the rule lets a packet pass untouched. header is the packet's if isTCP is true.
-func (c *channel) spares(header segment, isTCP bool) bool {
+func (c *channel) spares(t transit, header segment, isTCP bool) bool {
 	switch c.rule.Kind {
 	case faultnet.Loss, faultnet.Duplicate, faultnet.Reorder:
 		return c.owner.random.Float64() >= c.rule.Probability
+	case faultnet.SlowConnection:
+		return !isTCP || !c.connections.isSlow(t, header, c.owner.random)
 	case faultnet.Refuse:
 		// Established connections go on. UDP has none, so every datagram is refused.
 		return isTCP && !header.opensConnection()

@@ -36,6 +36,7 @@ const (
 
 // The flags of a TCP segment.
 const (
+	flagFIN = 0x01
 	flagSYN = 0x02
 	flagRST = 0x04
 	flagACK = 0x10

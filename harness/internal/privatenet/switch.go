@@ -43,7 +43,7 @@ type link struct {
 	backward channel
 	counter  faultnet.Counter
 
-	betweenNodes bool // it is not a client's link
+	connections
 }
 
 // hostPort is a TCP port of a host.
@@ -64,10 +64,13 @@ func newSwitch(topology faultnet.Topology, seed uint64, cables map[Host]io.Write
 	}
 	// There is a link from each node to each other node, and from each client to its own node.
 	for _, name := range append(topology.Peers(), topology.ClientLinks()...) {
-		l := &link{counter: faultnet.Counter{Link: name}, betweenNodes: slices.Contains(s.nodes, name.From)}
+		l := &link{counter: faultnet.Counter{Link: name}}
+		l.betweenNodes = slices.Contains(s.nodes, name.From)
 		l.forward = channel{owner: s, counter: &l.counter, passed: &l.counter.Forward, lost: &l.counter.DroppedForward}
 		l.backward = channel{owner: s, counter: &l.counter, passed: &l.counter.Backward,
 			lost: &l.counter.DroppedBackward}
+		l.forward.connections = &l.connections
+		l.backward.connections = &l.connections
 		s.links[name] = l
 	}
 	return s
@@ -92,6 +95,9 @@ func (s *Switch) Set(name faultnet.Link, way faultnet.Way, rule faultnet.Rule) e
 	l := s.links[name]
 	if l == nil {
 		return fmt.Errorf("the private network has no link %v", name)
+	}
+	if l.forward.rule.Kind != faultnet.SlowConnection && l.backward.rule.Kind != faultnet.SlowConnection {
+		l.slow = connection{} // each such fault chooses anew
 	}
 	if way != faultnet.Backward {
 		l.forward.setRule(rule)

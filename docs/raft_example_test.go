@@ -1,0 +1,13 @@
+package docs_test
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestRaftExampleShowsItsClusterFile(t *testing.T) {
+	_, file, _ := strings.Cut(readFile(t, "kvstores/hashiraft/cluster.yaml"), "\n") // the first line names the page
+	if !strings.Contains(readFile(t, "docs/RAFT-EXAMPLE.md"), file) {
+		t.Error("docs/RAFT-EXAMPLE.md differs from kvstores/hashiraft/cluster.yaml")
+	}
+}
