@@ -179,25 +179,19 @@ func (a *app) tellRun(dir string, facts *report.Run, gap bool) error {
 	for _, e := range faults {
 		a.PrintLine("fault   %s", faultWords(&e))
 	}
-	for _, c := range facts.Crashes {
-		a.PrintLine("%-8s%s; see %s", map[bool]string{false: "crash", true: "notice"}[c.Allowed], c, filepath.Join(dir, c.Log))
-	}
 	if facts.Replicas != nil {
 		a.PrintLine("replicas %s", facts.Replicas.Summary())
 	}
-	for _, u := range facts.Failures() {
-		if u.Verdict != report.Unavailable {
-			continue
-		}
-		label := report.Unavailable + " "
-		if u.Allowed {
+	for _, failure := range facts.NodeFailures() {
+		label := failure.Label()
+		if failure.Allowed {
 			label = "notice"
 		}
-		text := u.Text
-		if u.Log != "" {
-			text += "; see " + filepath.Join(dir, u.Log)
+		text := failure.Text
+		if failure.Log != "" {
+			text += "; see " + filepath.Join(dir, failure.Log)
 		}
-		a.PrintLine("%-8s%s", label, text)
+		a.PrintLine("%-7s %s", label, text)
 	}
 	return err
 }

@@ -100,6 +100,11 @@ type CaseResult struct {
 	Replicas   *report.Replicas   `json:"replicas,omitempty"`   // without the positions over time
 }
 
+// Findings returns what the run's checks besides the history found, as far as a sweep records that.
+func (r CaseResult) Findings() *report.Run {
+	return &report.Run{Crashes: r.Crashes, Unavailable: r.Unavailable, Lost: r.Lost, Replicas: r.Replicas}
+}
+
 // Passed reports whether the run found nothing.
 func (r CaseResult) Passed() bool { return r.Verdict == spec.Consistent.String() }
 
@@ -268,7 +273,7 @@ func (c *Campaign) one(ctx context.Context, k Case) (r CaseResult) {
 }
 
 func (c *Campaign) keeps(r CaseResult) bool {
-	hasFindings := r.Crashes != nil || r.Unavailable != nil || r.Lost != nil || r.Replicas.Failures() != nil
+	hasFindings := len(r.Findings().Failures()) > 0
 	return c.Dir != "" && (c.KeepData || !r.Passed() || hasFindings)
 }
 

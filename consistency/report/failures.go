@@ -58,6 +58,20 @@ func (r *Run) Failures() (list []Failure) {
 	return append(list, r.Replicas.stuckFailures()...)
 }
 
+// NodeFailures lists those Failures that are no violation, such as crashes. Reports show them beside the faults,
+// whereas a violation is told with the verdict.
+func (r *Run) NodeFailures() []Failure {
+	return slices.DeleteFunc(r.Failures(), func(f Failure) bool { return f.Verdict == spec.Violation.String() })
+}
+
+// Label returns the word with which a report introduces the failure.
+func (f Failure) Label() string {
+	if f.Verdict == Crashed {
+		return "crash"
+	}
+	return f.Verdict
+}
+
 // WorstFailure returns the first of Failures that is not allowed, or nil if there is none.
 func (r *Run) WorstFailure() *Failure {
 	list := r.Failures()

@@ -45,11 +45,8 @@ func About(dir string, flags ...string) (o page.Options) {
 		if run.Lost != nil {
 			o.Facts = append(o.Facts, page.Fact{Name: "durability", Value: run.Lost.String()})
 		}
-		for _, c := range run.Crashes {
-			o.Facts = append(o.Facts, page.Fact{Name: "crash", Value: c.String()})
-		}
-		for _, u := range run.Unavailable {
-			o.Facts = append(o.Facts, page.Fact{Name: "unavailable", Value: u.String()})
+		for _, failure := range run.NodeFailures() {
+			o.Facts = append(o.Facts, page.Fact{Name: failure.Label(), Value: failure.Text})
 		}
 	}
 	return o

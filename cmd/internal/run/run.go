@@ -243,7 +243,7 @@ func checkAndReport(console *cli.Console, f *Flags, config *harness.Config, summ
 	if f.repeat > 1 || f.shrink {
 		f.outcome.symptom, _ = harness.Symptom(&result)
 	}
-	allowedFailure := summary.Crashes != nil || summary.Unavailable != nil || summary.Replicas.Failures() != nil
+	allowedFailure := len(result.Run.Failures()) > 0
 	if check.ExitCode(&result, "") == cli.ExitConsistent && !f.keepData && !allowedFailure {
 		if err := harness.DropData(config.Dir); err != nil {
 			console.Say("%v", err)

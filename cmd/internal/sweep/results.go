@@ -45,14 +45,8 @@ func printResults(console *cli.Console, recorded *recordedSweeps, expect string)
 			console.PrintLine("%-10s %s  %s  %s", "warning", r.Name(), r.Lost, r.Bundle)
 		}
 		if r.Passed() {
-			for _, c := range r.Crashes { // a run passes despite crashes only if they were allowed
-				console.PrintLine("%-10s %s  %s  %s", "notice", r.Name(), c, r.Bundle)
-			}
-			for _, u := range r.Unavailable { // likewise
-				console.PrintLine("%-10s %s  %s  %s", "notice", r.Name(), u, r.Bundle)
-			}
-			for _, stuck := range r.Replicas.Failures() { // likewise
-				console.PrintLine("%-10s %s  %s  %s", "notice", r.Name(), stuck.Text, r.Bundle)
+			for _, failure := range r.Findings().NodeFailures() { // a run passes only if these were allowed
+				console.PrintLine("%-10s %s  %s  %s", "notice", r.Name(), failure.Text, r.Bundle)
 			}
 			continue
 		}
