@@ -57,6 +57,9 @@ func (c *client) checkNamesTestData(ctx context.Context, s *step, key, in, previ
 	}
 	values := c.variables(key, in, prefix, previous)
 	renamed := c.variables(renameKey(key), mapLeaves(in, renameKey), rename(prefix), mapLeaves(previous, rename))
+	if s.target.lacksPreviousInPath(scope{ctx: ctx, values: slices.Concat(values, c.secretValues)}) {
+		return errUnconfined
+	}
 	for _, part := range s.ownParts() {
 		if !part.uses("$key", "$in", "$prefix", "$previous") {
 			continue
@@ -75,6 +78,24 @@ func (c *client) checkNamesTestData(ctx context.Context, s *step, key, in, previ
 		return ctx.Err()
 	}
 	return errUnconfined
+}
+
+// lacksPreviousInPath reports whether a placeholder in the path of a request's target takes an empty text from
+// $previous. The path then names a whole collection, whatever the other parts of the request say.
+func (t template) lacksPreviousInPath(in scope) bool {
+	for i, placeholder := range t.placeholders {
+		if strings.Contains(t.literals[i], "?") {
+			break
+		}
+		alone := template{literals: []string{"", ""}, placeholders: []*expression{placeholder}}
+		if !alone.uses("$previous") {
+			continue
+		}
+		if text, err := alone.expand(in, unescaped); err == nil && text == "" {
+			return true
+		}
+	}
+	return false
 }
 
 // rename returns another number for a number, and for a string one that differs in every character. Null, booleans

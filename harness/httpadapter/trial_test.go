@@ -260,6 +260,8 @@ func TestANullDoesNotWidenARequestToARunningStore(t *testing.T) {
 		{step: "{request: DELETE /items, json: '{key: ($key | @base64)}'}", previous: "7", sent: true},
 		{step: "{request: DELETE /items, json: '{ids: $previous}'}", previous: "[0]", sent: true},
 		{step: `{request: 'DELETE /{$previous | split("/")[1]}'}`, previous: `"a/b/c"`, sent: true},
+		{step: "{request: 'DELETE /{$previous.id}?rev={$previous.rev}'}", previous: `{"id":"","rev":3}`},
+		{step: "{request: 'DELETE /{$previous | fromjson | .id}'}", previous: `"{\"id\":\"\"}"`},
 		{step: byID, previous: "7", sent: true},
 		{step: byID, previous: "null", config: disposable, sent: true},
 		{step: "{request: 'DELETE /{key}', query: {rev: '{previous}'}}", previous: "null", sent: true},
