@@ -59,13 +59,19 @@ func explainRestarts(v *history.View, hint *history.Column, effects []effect, re
 	keys := make([]*deletedKey, len(v.KeyName))
 	affected := make([]bool, len(v.KeyName))
 	defaults := defaultValues(v, hint)
-	for key, ops := range v.Keys() {
+	opsByKey := v.Keys()
+	for key, ops := range opsByKey {
 		keys[key] = newDeletedKey(v, hint, effects, times, ops)
 		affected[key] = keys[key] != nil
 	}
 	var explained, doubtful []restart
 	for _, r := range restarts {
 		if version, _ := versionOf(hint, r.op); version <= 0 && effects[r.op] == deletes {
+			// A client may clear a key before it begins. Version 0 then puts that delete where it belongs.
+			if keys[v.Key[r.op]] == nil && r.op == r.earlier &&
+				!slices.ContainsFunc(opsByKey[v.Key[r.op]], func(op int32) bool { return times.before(op, r.op) }) {
+				continue
+			}
 			explained = append(explained, r)
 			affected[v.Key[r.op]] = true
 		} else if r.op != r.earlier {

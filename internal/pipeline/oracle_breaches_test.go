@@ -85,6 +85,7 @@ func TestOnlyADeleteInBetweenExplainsARestart(t *testing.T) {
 	checkBreaches(t, "key-version", []breachCase{
 		{"between", 0, excused, explained},
 		{"before all", 0, blamed, plus(restart, "1-2 delete a - -")},
+		{"before all, with version 0", 0, blamed, plus(restart, `1-2 delete a - "version":0`)},
 		{"before the higher version", 0, blamed, plus(restart, "16-17 delete a - -")},
 		{"between, within the clock error", 4 * time.Millisecond, excused, plus(restart, "16-17 delete a - -")},
 		{"after", 0, blamed, plus(restart, "35-36 delete a - -")},
