@@ -99,7 +99,7 @@ func TestOnlyDefiniteRefusalsOfStreamsAreErrors(t *testing.T) {
 		"consistent": {`"NO_ERROR"`, `"NONE"`, `{"error":"NONE"}`, `{"error":0}`, `"node-1"`, `"notifications"`,
 			`{"member":"m1","leader":false}`},
 		"no effect as fail": {"false", `"error"`, `"CommitFailedException"`, `"UNKNOWN_MEMBER_ID"`, `{"ok":false}`,
-			`{"error":"REBALANCE_IN_PROGRESS"}`, `{"status":409}`, `"OFFSET_OUT_OF_RANGE"`},
+			`{"error":"REBALANCE_IN_PROGRESS"}`, `{"status":409}`, `"OFFSET_OUT_OF_RANGE"`, `"INVALID_REQUEST"`},
 	} {
 		for _, result := range results {
 			expectNative(t, "", [][3]string{

@@ -160,6 +160,7 @@ func TestNoProposalDropsWhatExplainsAViolation(t *testing.T) {
 		{"qty is not used", "op,key,qty,result\n1,2,a,incr,k,5,5\n3,4,a,incr,k,5,10"},
 		{"status 0 mean", "op,key,value,matched,changes\n1,2,a,put,k,x,,\n3,4,a,replace,k,x,1,0"},
 		{"was retried", "op,key,result,attempts\n1,2,a,incr,k,1,1\n3,4,a,incr,k,3,2"},
+		{"was retried", "op,key,result,attempts\n1,2,a,incr,k,1,0\n3,4,a,incr,k,3,1"},
 		{"a shared lock", "op,lock,mode,status\n1,2,a,lock,l,shared,OK\n3,4,b,lock,l,shared,OK"},
 		{"an old version", "op,key,value,at_revision\n1,2,a,put,k,x,\n3,4,a,put,k,y,\n5,6,a,get,k,x,2"},
 		{"dry_run is not used", "op,key,value,dry_run\n1,2,a,put,k,x,\n3,4,a,delete,k,,true\n5,6,a,delete,k,,true\n" +

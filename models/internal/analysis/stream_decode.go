@@ -62,7 +62,8 @@ var noRefusal = decode.Custom("nothing, or a result that is no refusal (record a
 
 // refusalPattern matches the texts that report an error, such as REBALANCE_FAILED, UNKNOWN_MEMBER_ID or "ERR no group".
 // Any constant of three or more words counts, as OFFSET_OUT_OF_RANGE does.
-var refusalPattern = lazyregexp.New(`^(ERR|NOT|UNKNOWN|ILLEGAL)[ _]|^[A-Z]+(_[A-Z]+){2,}$|` +
+var refusalPattern = lazyregexp.New(`^(ERR|NOT|UNKNOWN|ILLEGAL|INVALID|UNSUPPORTED|CORRUPT|POLICY)[ _]|` +
+	`^[A-Z]+(_[A-Z]+){2,}$|` +
 	`(?i:(error|exception):|(failed|failure|error|exception|refused|rejected|denied)$)`)
 
 // isRefusal reports whether a result definitely says that the call did not succeed. A number may be a position, and

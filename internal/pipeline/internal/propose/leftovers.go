@@ -179,13 +179,16 @@ func mayChangeEffect(op *operation, column string, isEverywhere bool) bool {
 // checkRequest adds a doubt if a column with a harmless name shows that a client asked for something else than the
 // model's operation: for an old version, for a shared lock, or for the same change twice.
 func (t *table) checkRequest(op *operation, column string) {
+	const changingVerbs = storingVerbs + " " + countingVerbs + " delete get-and-delete compare-and-delete " +
+		"dequeue pop-front pop-back create unlink rename"
+	countsFromZero := slices.Contains(texts(t.rows, column), "0")
 	for _, r := range filling(op.rows, column) {
 		text := r.value(column)
 		isRetry := named(column, "retry retries") && history.WordOfText(text) != history.WordNo ||
-			named(column, "attempt attempts") && text != "0" && text != "1"
+			named(column, "attempt attempts") && text != "0" && (text != "1" || countsFromZero)
 		doubt := ""
 		switch {
-		case isRetry && !named(column, "max") && op.is(storingVerbs+" "+countingVerbs+" delete"):
+		case isRetry && !named(column, "max") && op.is(changingVerbs):
 			doubt = "was retried, and so may have taken effect twice"
 		case op.is("get") && named(column, "version revision rev generation") && text != "0" && !isResult(column) &&
 			under(column, requestWords+" url at as"):
