@@ -48,7 +48,8 @@ type Flags struct {
 	givenFlags  []string                // the flags that were set, each NAME=VALUE, for run.yaml
 	typedFlags  []string                // those of givenFlags that were on the command line
 	urlRedacted bool                    // parts of a URL that may be secrets were left out of givenFlags
-	repeatedRun string                  // the earlier run that is repeated on the same store, or ""
+	repeatedRun string                  // the earlier run that is repeated, or ""
+	sameStore   bool                    // the user has named no store of their own for the repetition
 	continuous  bool                    // --duration is 0
 	definitions pinyon.Definitions      // those that the flags name; the store's claim later supplies the rest
 	printer     *check.ViolationPrinter // prints the violations of a continuous run; else nil

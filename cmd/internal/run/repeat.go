@@ -61,9 +61,8 @@ func loadEarlierRun(console *cli.Console, cmd *cobra.Command, f *Flags, earlier 
 		return err
 	}
 	// On the same store, the repetition may reuse the schedule that the earlier run saved.
-	if !cmd.Flags().Changed("store") && !cmd.Flags().Changed("target") {
-		f.repeatedRun = earlier
-	}
+	f.sameStore = !cmd.Flags().Changed("store") && !cmd.Flags().Changed("target")
+	f.repeatedRun = earlier
 	typed := Flags{givenFlags: flagsToRecord(cmd)} // what the user typed, before run.yaml adds to it
 	typedOut := cmd.Flags().Changed("out")
 	if err := again(cmd, earlier); err != nil {

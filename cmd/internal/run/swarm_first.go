@@ -24,7 +24,7 @@ func WithFirstSwarm(faults string) string {
 // saved schedule is what swarm-1 plans, the repetition uses that profile too.
 func (f *Flags) keepFirstSwarm(c *harness.Config) {
 	saved, err := f.scheduleOfRepeatedRun()
-	if err != nil || f.draws || !f.faults.has(Swarm) {
+	if err != nil || !f.faults.has(Swarm) {
 		return
 	}
 	trial := *c

@@ -112,7 +112,9 @@ func hasReplica(t harness.Target) bool {
 // keeps its schedule, even if its store declares another failover by now.
 func (f *Flags) fitDuration(c *harness.Config) {
 	if f.repeatedRun != "" && c.Schedule == nil {
-		c.Schedule = f.savedSchedule(c)
+		if f.sameStore {
+			c.Schedule = f.savedSchedule(c)
+		}
 		if c.Schedule == nil {
 			f.keepFirstSwarm(c)
 		}
