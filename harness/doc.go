@@ -19,7 +19,7 @@
 //	             clients       performs and records them
 //	the faults   faultsupport  decides which faults a run can have; package faultnet plans them
 //	             nemesis       carries them out, and verifies them
-//	the results  checks        crashes, recovery, convergence and lost writes
+//	the results  checks        crashes, recovery, convergence, lost writes and replicas
 //	             online        checks the history while it grows
 //	             observer      gathers the statistics that runstats computes
 //	             rundir        the files of a run's directory

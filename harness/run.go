@@ -289,7 +289,11 @@ func (r *run) release() error {
 	if r.cluster == nil {
 		return nil
 	}
-	return errors.Join(r.cluster.Close(), r.saveTimeline())
+	err := r.cluster.Close()
+	if unsaved := r.saveTimeline(); unsaved != nil { // no verdict rests on the timeline
+		r.summary.Notices = append(r.summary.Notices, "timeline.log was not written: "+unsaved.Error())
+	}
+	return err
 }
 
 // historyFile takes the lines of a history. Sync is called after the last.

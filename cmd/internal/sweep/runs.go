@@ -119,7 +119,7 @@ func shrinkFirstViolations(
 	required := map[string]string{} // likewise: the symptom that a rerun must have, if not any violation will do
 	for _, r := range results {
 		violated[r.Name()] = r.Verdict == spec.Violation.String()
-		if r.Symptom == report.SymptomStuck {
+		if r.Symptom == report.SymptomStuck || r.Symptom == report.SymptomDiverged {
 			violated[r.Name()] = true
 			required[r.Name()] = r.Symptom
 		}

@@ -66,13 +66,17 @@ func (w *catchUp) addRound(at int64, positions map[string]uint64) {
 	for node, p := range w.nodes {
 		if position, answered := positions[node]; answered {
 			p.position = position
-			if len(p.seen) == 0 {
+			if len(p.seen) == 0 || p.failures > minFailures {
 				w.goal = max(w.goal, position)
 			}
+		} else if p.failures >= minFailures {
+			continue // it may be rolling back, so its last position is no goal for the others
 		}
 		highest = max(highest, p.position)
 	}
-	w.goal = min(w.goal, highest)
+	if len(positions) > 0 {
+		w.goal = min(w.goal, highest)
+	}
 	for node, p := range w.nodes {
 		if _, answered := positions[node]; answered {
 			p.standing = w.judgeAnswer(p, at)

@@ -32,6 +32,7 @@ func TestCatchUp(t *testing.T) {
 		"goes in circles":     {stays(100), func(s int) int { return s % 2 }, stuckReplica, 13},
 		"always a bit behind": {func(s int) int { return s + 2 }, func(s int) int { return s }, caughtUp, 2},
 		"n1 rolls back":       {jumps(100, 4, 90), stays(90), caughtUp, 4},
+		"n1 falls silent":     {jumps(100, 1, -1), stays(90), caughtUp, 4},
 		"n1 answers late":     {jumps(-1, 8, 100), stays(90), stuckReplica, 19},
 		"n2 answers late":     {stays(100), jumps(-1, 10, 90), stuckReplica, 22},
 		"silent":              {stays(100), stays(-1), silentReplica, 10},
