@@ -34,7 +34,7 @@ func (f *files) perform(op adapter.Op) (any, error) {
 	case Shared:
 		return entry{directory: unix.AT_FDCWD, name: f.testPath}.exists()
 	case makeTestDirectory:
-		return nil, f.change("mkdir", unix.Mkdir(f.testPath, 0o755))
+		return nil, f.createTestDirectory()
 	case removeTestDirectory:
 		return nil, failed("remove", os.RemoveAll(f.testPath)) // it follows no link
 	case "put":
@@ -59,7 +59,7 @@ func (f *files) perform(op adapter.Op) (any, error) {
 	case Fsync:
 		return nil, f.change("fsync", unix.Fsync(f.file))
 	case Append:
-		return nil, cmp.Or(f.append(body(in.Value, in.Size)), f.close())
+		return nil, f.appendAndClose(body(in.Value, in.Size))
 	case Flock, Fcntl:
 		return f.lock(op.F, in.Mode)
 	}
@@ -145,6 +145,32 @@ func (f *files) save(at entry, data []byte) error {
 		err = syncIfSupported(descriptor)
 	}
 	return cmp.Or(err, failed("close", unix.Close(descriptor)))
+}
+
+// createTestDirectory also syncs the new name, since a power failure could otherwise remove all the test data with it.
+func (f *files) createTestDirectory() error {
+	if err := f.change("mkdir", unix.Mkdir(f.testPath, 0o755)); err != nil {
+		return err
+	}
+	// A mount whose root cannot be read or synced can still be probed.
+	mountPath, _ := path.Split(f.testPath)
+	if parent, err := unix.Open(mountPath, unix.O_RDONLY|unix.O_DIRECTORY|unix.O_CLOEXEC, 0); err == nil {
+		_ = unix.Fsync(parent)
+		_ = unix.Close(parent)
+	}
+	return nil
+}
+
+// appendAndClose appends to the open file. If the write is refused, closing the file does not count as a change.
+func (f *files) appendAndClose(data []byte) error {
+	err := f.append(data)
+	if err == nil {
+		return f.close()
+	}
+	mayHaveChanged := f.mayHaveChanged
+	_ = f.close()
+	f.mayHaveChanged = mayHaveChanged
+	return err
 }
 
 func syncIfSupported(descriptor int) error {

@@ -92,7 +92,7 @@ func (t *fileTest) readDuringRename(p pair, temporary string, size int) (overlap
 		if r.ok() {
 			seen = r.Out
 		}
-		overlapped = overlapped || rename.ok() && r.Outcome != history.Info && r.overlaps(rename)
+		overlapped = overlapped || rename.ok() && r.ok() && r.overlaps(rename)
 	}
 	return overlapped && seen != history.Absent, seen
 }

@@ -33,11 +33,24 @@ type fileSession struct {
 	dirtyFrom   int64 // the call of its first write or truncation, or history.Never
 	// inDoubt says that a write is pending, or an fsync or a close has not succeeded. Data may then be lost, or late.
 	inDoubt bool
+	// overlaps says that a change was concurrent with another call of the session, so that their order is unknown.
+	overlaps bool
+	// The latest return of the session's calls so far, and of its changes.
+	busyUntil, changingUntil int64
+}
+
+// addCall notes the times of a completed call. Calls must be added in the order in which they began.
+func (s *fileSession) addCall(began, returned int64, changes bool) {
+	s.overlaps = s.overlaps || began < s.changingUntil || changes && began < s.busyUntil
+	s.busyUntil = max(s.busyUntil, returned)
+	if changes {
+		s.changingUntil = max(s.changingUntil, returned)
+	}
 }
 
 // dirtyTo returns when all of the session's data had reached the server, or history.Never.
 func (s *fileSession) dirtyTo() int64 {
-	if s.inDoubt {
+	if s.inDoubt || s.overlaps {
 		return history.Never
 	}
 	return s.to
@@ -89,7 +102,7 @@ func judgeSharedFile(b *object[fileCall, fileResult]) {
 		case op.In.f == "write":
 			image.write(i, op.In.offset, op.In.data)
 		case op.In.f != "read" || !b.known(i):
-		case !f.meetsWriter(session, b.when.ReturnTime(i)) && f.judgeRead(image, i):
+		case !session.overlaps && !f.meetsWriter(session, b.when.ReturnTime(i)) && f.judgeRead(image, i):
 			checked++
 		default:
 			unchecked = append(unchecked, i)
@@ -124,7 +137,7 @@ func (f *sharedFile) findSessions(ops []int) {
 		if s == nil {
 			// Unless this is an open, the file was opened before the recording began.
 			s = &fileSession{open: noIndex, close: noIndex, from: math.MinInt64 / 2, descriptors: 1,
-				to: history.Never, dirtyFrom: history.Never}
+				to: history.Never, dirtyFrom: history.Never, busyUntil: math.MinInt64, changingUntil: math.MinInt64}
 			current[client] = s
 			if op.In.f == "open" {
 				s.open = i
@@ -133,6 +146,9 @@ func (f *sharedFile) findSessions(ops []int) {
 			}
 		}
 		f.sessionOf[i] = s
+		if op.Outcome == history.OK {
+			s.addCall(b.when.CallTime(i), b.when.ReturnTime(i), op.In.changes())
+		}
 		switch {
 		case op.In.f == "open":
 			s.descriptors++
