@@ -150,7 +150,7 @@ func writeFile(t *testing.T, dir, name, text string) string {
 	return path
 }
 
-// The oracle of docs/ORACLES.md in Go orders the pairs that its file orders.
+// The oracle of docs/guides/writing-an-oracle.md in Go orders the pairs that its file orders.
 func TestOracleOfTheDocsIsTheSameInGo(t *testing.T) {
 	r, err := pinyon.CheckFile(t.Context(), "testdata/oracles-docs/tally.jsonl", pinyon.Options{Oracles: []string{"testdata/oracles-docs/tally.yaml"}})
 	if err != nil {

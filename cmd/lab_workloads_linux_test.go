@@ -39,7 +39,7 @@ func TestPythonAdapter(t *testing.T) {
 	if out, err := exec.Command("sh", "-c", `redis-server --version && python3 -c 'from asyncio import TaskGroup'`).CombinedOutput(); err != nil {
 		t.Skipf("needs redis-server and Python 3.11: %s", out)
 	}
-	page, err := os.ReadFile("../docs/OWN-STORE.md")
+	page, err := os.ReadFile("../docs/guides/writing-an-adapter.md")
 	must(err)
 	_, code, _ := strings.Cut(string(page), "```python\n")
 	code, _, _ = strings.Cut(code, "```")

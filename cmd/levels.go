@@ -27,7 +27,7 @@ func (a *app) levelsCommand() *cobra.Command {
 Select one with pinyon check FILE --level NAME.
 
 To limit how stale reads may be, use --max-staleness BOUND instead of --level. It
-differs from the level bounded-staleness; docs/STALENESS.md says which to use.
+differs from the level bounded-staleness; docs/guides/checking-staleness.md says which to use.
 
 You can join session guarantees with +, as in monotonic-reads+monotonic-writes.
 They must then all hold under the same order of writes.
@@ -36,9 +36,9 @@ pinyon levels NAME shows a level's parameters, definition and source, and whethe
 keys can be checked separately. It also lists the next stronger and weaker levels,
 with example histories that tell them apart.
 
-docs/CHOOSING.md helps you choose a level, and docs/LEVELS.md has a chart of all of
+docs/guides/choosing-a-level.md helps you choose a level, and docs/reference/levels.md has a chart of all of
 them. A YAML file can give each kind of operation its own level (see
-docs/LEVELS-PER-OPERATION.md).`,
+docs/reference/custom-levels.md).`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one name"),
 		ValidArgsFunction: completeOne(levelNames),
 		RunE: func(_ *cobra.Command, names []string) error {
@@ -58,13 +58,13 @@ docs/LEVELS-PER-OPERATION.md).`,
 			default:
 				a.PrintSections(levelSections()...)
 				a.Print("\n")
-				a.PrintParagraph("pinyon levels NAME has the full definition, and docs/CHOOSING.md helps you choose.")
+				a.PrintParagraph("pinyon levels NAME has the full definition, and docs/guides/choosing-a-level.md helps you choose.")
 			}
 			return nil
 		},
 	}
-	cmd.Flags().BoolVar(&markdown, "markdown", false, "print all levels as Markdown (docs/LEVELS.md)")
-	cmd.Flags().BoolVar(&svg, "svg", false, "print the hierarchy as SVG (docs/levels.svg)")
+	cmd.Flags().BoolVar(&markdown, "markdown", false, "print all levels as Markdown (docs/reference/levels.md)")
+	cmd.Flags().BoolVar(&svg, "svg", false, "print the hierarchy as SVG (docs/reference/levels.svg)")
 	return cmd
 }
 
@@ -127,7 +127,7 @@ func levelSections() []cli.Section {
 		own:         {Title: "Added by this program"},
 		singleOrder: {Title: "One order for all operations"},
 		staleness: {
-			Title: "Bounded staleness (docs/STALENESS.md says which to use)",
+			Title: "Bounded staleness (docs/guides/checking-staleness.md says which to use)",
 			Rows: [][2]string{{"--max-staleness BOUND", "A flag to use instead of --level. No read is staler than " +
 				"BOUND: a time (200ms), a number of acknowledged writes (3), or both."}},
 		},

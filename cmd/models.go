@@ -42,7 +42,7 @@ If the object's state is a single value, you can define a custom model in YAML:
       output: true
       else: {output: false}   # if the precondition fails (default: not allowed)
 
-Use it with pinyon check FILE --model lease.yaml. See docs/MODELS.md for the language.`,
+Use it with pinyon check FILE --model lease.yaml. See docs/reference/models.md for the language.`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one name"),
 		ValidArgsFunction: completeOneOrFile(func() []string { return append(modelNames(), analysisNames()...) }),
 		RunE: func(_ *cobra.Command, names []string) error {

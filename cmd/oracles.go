@@ -36,7 +36,7 @@ need not search for it. Besides using the built-in oracles, you can define one i
   staleness: {write: index, read: applied, entries: 3, time: 100ms}
 
 Use it with pinyon check FILE --oracle my-store.yaml. To turn off the oracles that a
-history's header names, use --oracle none. docs/ORACLES.md has a tutorial.
+history's header names, use --oracle none. docs/guides/writing-an-oracle.md has a tutorial.
 
 --suggest takes the history of a correct run, and prints the strongest oracle that
 it obeys. That is only a guess, so confirm it against the store's documentation. If

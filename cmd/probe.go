@@ -57,11 +57,11 @@ Give a URL for each endpoint. For S3, give one URL, and an --endpoint for each s
 With --cluster instead of a URL, the probe starts the store and stops it afterwards.
 
 To test a shared file system, give one or more mounts of the same directory. It must
-keep every guarantee or, with --require, only those named. See docs/MOUNTS.md.
+keep every guarantee or, with --require, only those named. See docs/guides/probing-a-file-system.md.
 
 The exit status is 1 if the store violates a guarantee that it claims, or if one named
 by --require does not hold. It is 3 if a claimed guarantee could not be tested. See
-docs/PROBE.md.`,
+docs/guides/probing-a-running-store.md.`,
 		Args: func(cmd *cobra.Command, urls []string) error {
 			if f.Cluster != "" {
 				return args(cobra.NoArgs, "no URL with --cluster, whose file has one")(cmd, urls)

@@ -38,7 +38,7 @@ With --store or --target, a TCP proxy on each link injects the network faults,
 unless you pass --network private.
 
 With --cluster, a YAML file says how to start the nodes. They run on a private
-network, where each has its own address. See docs/CLUSTERS.md.
+network, where each has its own address. See docs/reference/cluster-files.md.
 
 With --url, Pinyon tests a store that is already running. It writes only under a new
 prefix or table, which it removes afterwards, and sends 200 operations per second by

@@ -64,7 +64,7 @@ func (a *app) simulateCommand() *cobra.Command {
 and checks the history of each run. No real store is involved. By default it tries
 every run of up to --depth steps, shortest first. With --walks, it samples random runs.
 
-Without an argument, it lists the protocols. To write your own, see docs/PROTOCOLS.md.`,
+Without an argument, it lists the protocols. To write your own, see docs/guides/simulating-a-protocol.md.`,
 		Example: `  pinyon simulate redis-wait
   pinyon simulate redis-wait --walks 400000 --depth 15 --seed 7
   pinyon simulate redis-wait --level all`,

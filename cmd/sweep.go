@@ -29,7 +29,7 @@ run passes. A run also fails if a node exits by itself, or the store does not re
 
 With --faults swarm, each seed chooses its own faults, workload and settings, apart
 from those that you set with flags. Failed runs are grouped into findings. Each finding
-comes with a command that replays its shortest run. See docs/SWEEPS.md.
+comes with a command that replays its shortest run. See docs/guides/searching-for-bugs.md.
 
 To resume an interrupted sweep, repeat the command with the same --out. The settings
 must match those in OUT/settings.json, and any cluster file must be named again and be

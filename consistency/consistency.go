@@ -25,7 +25,7 @@ type Level struct {
 	// split by key. A level that is not local is never split.
 	Local bool
 
-	// For `pinyon levels` and docs/LEVELS.md.
+	// For `pinyon levels` and docs/reference/levels.md.
 	Doc      string // the definition
 	Source   string // paper, section
 	WhyLocal string // the reason for Local

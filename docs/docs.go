@@ -7,19 +7,19 @@ import (
 	"strings"
 )
 
-// Levels is the text of LEVELS.md, which defines every level.
+// Levels is the text of docs/reference/levels.md, which defines every level.
 //
-//go:embed LEVELS.md
+//go:embed reference/levels.md
 var Levels string
 
 // LevelsChart is the text of levels.svg, a chart of which levels are stronger than which.
 //
-//go:embed levels.svg
+//go:embed reference/levels.svg
 var LevelsChart string
 
 // neighbors has a section for each level, which starts with the line "# NAME".
 //
-//go:embed neighbors.txt
+//go:embed reference/neighbors.txt
 var neighbors string
 
 // Neighbors returns a text that names the next stronger and weaker levels of a built-in level, and example

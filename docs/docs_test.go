@@ -24,7 +24,10 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	pages, _ = fs.Glob(os.DirFS("."), "docs/*.md")
-	pages = append(pages, "README.md", "CHANGELOG.md")
+	for _, pattern := range []string{"docs/*/*.md", "*.md"} {
+		more, _ := fs.Glob(os.DirFS("."), pattern) // the patterns are valid
+		pages = append(pages, more...)
+	}
 	m.Run()
 }
 
@@ -124,7 +127,7 @@ func unindented(text string) string {
 
 // The section on proofs names every field of one.
 func TestFieldsOfTheProofInTheDocs(t *testing.T) {
-	_, section, _ := strings.Cut(readFile(t, "docs/FORMATS.md"), "## 5. The proof file")
+	_, section, _ := strings.Cut(readFile(t, "docs/reference/file-formats.md"), "## 5. The proof file")
 	seen := map[reflect.Type]bool{}
 	var visit func(of reflect.Type)
 	visit = func(of reflect.Type) {
@@ -141,7 +144,7 @@ func TestFieldsOfTheProofInTheDocs(t *testing.T) {
 				continue
 			}
 			if !strings.Contains(section, "`"+name+"`") {
-				t.Errorf("docs/FORMATS.md, section 5: nothing says what `%s` of %s is", name, of)
+				t.Errorf("docs/reference/file-formats.md, section 5: nothing says what `%s` of %s is", name, of)
 			}
 			visit(of.Field(i).Type)
 		}

@@ -1,6 +1,6 @@
 package docs_test
 
-// This file tests the Go program that docs/ORACLES.md shows.
+// This file tests the Go program that docs/guides/writing-an-oracle.md shows.
 
 import (
 	"os/exec"
@@ -14,8 +14,8 @@ import (
 func TestOracleProgramOfTheDocs(t *testing.T) {
 	t.Parallel()
 	program := readFile(t, "testdata/oracles-guide/main.go")
-	if !strings.Contains(readFile(t, "docs/ORACLES.md"), "```go\n"+program+"```") {
-		t.Error("docs/ORACLES.md does not show testdata/oracles-guide/main.go as it is")
+	if !strings.Contains(readFile(t, "docs/guides/writing-an-oracle.md"), "```go\n"+program+"```") {
+		t.Error("docs/guides/writing-an-oracle.md does not show testdata/oracles-guide/main.go as it is")
 	}
 	// The program is built inside this module, because in another one the go command would compile Pinyon again.
 	binary := filepath.Join(t.TempDir(), "tally.exe") // Windows needs the suffix, and other systems ignore it.

@@ -17,7 +17,7 @@ import (
 func TestGoVersionOfTheDocs(t *testing.T) {
 	version := regexp.MustCompile(`(?m)^go (\d+\.\d+)`).FindStringSubmatch(readFile(t, "go.mod"))[1]
 	want := "Pinyon needs Go " + version + "."
-	for _, page := range []string{"README.md", "docs/INSTALL.md"} {
+	for _, page := range []string{"README.md", "docs/tutorial/installing.md"} {
 		if !strings.Contains(readFile(t, page), want) {
 			t.Errorf("%s does not say %q", page, want)
 		}

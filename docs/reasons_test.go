@@ -11,7 +11,7 @@ import (
 	"pinyon/engine/spec"
 )
 
-// reasons are the histories behind claims of docs/ARCHITECTURE.md, LIMITS.md and PAPER.md:
+// reasons are the histories behind claims of docs/ARCHITECTURE.md, docs/reference/limits.md and docs/internals/pine-paper.md:
 // each file is named after the sentence that it proves.
 var reasons = []struct {
 	file, level, oracle string

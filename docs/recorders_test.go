@@ -14,7 +14,7 @@ import (
 	"pinyon/internal/testkit/effort"
 )
 
-// A language is a row of the table in docs/RECORDING.md, and a folder of testdata/recorders.
+// A language is a row of the table in docs/guides/recording-a-history.md, and a folder of testdata/recorders.
 type language struct{ name, recorder, main, command string }
 
 // Each recorder runs its example, and a program of testdata/recorders/concurrent:
@@ -26,7 +26,7 @@ func TestRecordersOfTheDocs(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs compilers")
 	}
-	page := readFile(t, "docs/RECORDING.md")
+	page := readFile(t, "docs/guides/recording-a-history.md")
 	for _, l := range []language{
 		{"python", "recorder.py", "main.py", "python3 main.py"},
 		{"javascript", "recorder.mjs", "main.mjs", "node main.mjs"},

@@ -118,7 +118,7 @@ func TestFaultNames(t *testing.T) {
 }
 
 func TestFaultsOfTheManual(t *testing.T) {
-	page, err := os.ReadFile("../docs/FAULTS.md")
+	page, err := os.ReadFile("../docs/reference/faults.md")
 	must(t, err)
 	faults, err := ParseFaults("faults.yaml", regexp.MustCompile("(?m)^faults:[^`]*").Find(page))
 	must(t, err)

@@ -16,7 +16,7 @@ import (
 	"pinyon/internal/phrase"
 )
 
-// Replicated is a Target whose nodes tell their state, if its claim says so. See docs/REPLICAS.md.
+// Replicated is a Target whose nodes tell their state, if its claim says so. See docs/reference/replica-checks.md.
 type Replicated interface {
 	// State returns how far the node behind address has applied the store's log, and optionally a digest of its data
 	// at that position, as in "1042 9f3c".

@@ -28,7 +28,7 @@ var ErrKind = yamlmodel.ErrKind
 //	    why: held by {state}   optional: the reason shown when it is refused
 //
 // when, next and output are Go expressions over state, input and its named
-// parts, and under output next; see docs/MODELS.md for the language.
+// parts, and under output next; see docs/reference/models.md for the language.
 //
 // What levels and searches ask of a model (what is a read, what an operation
 // demands and writes) is derived from the expressions. Errors are

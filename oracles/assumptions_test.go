@@ -7,7 +7,7 @@ import (
 )
 
 func TestReferenceHasEveryOracleWithItsAssumptions(t *testing.T) {
-	page, err := os.ReadFile("../docs/ORACLE-REFERENCE.md")
+	page, err := os.ReadFile("../docs/reference/oracles.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,6 +1,6 @@
 package oracles_test
 
-// These tests check recordings of real systems. docs/PAPER.md says how they were made.
+// These tests check recordings of real systems. docs/internals/pine-paper.md says how they were made.
 
 import (
 	"compress/gzip"

@@ -3,7 +3,7 @@
 //
 //	go run ./bench/levels
 //
-// It writes docs/LEVELS.md, the charts docs/levels.svg and docs/isolation.svg, and docs/neighbors.txt, from which
+// It writes docs/reference/levels.md, the charts docs/reference/levels.svg and docs/reference/isolation.svg, and docs/reference/neighbors.txt, from which
 // pinyon levels NAME prints the next stronger and weaker levels. Package consistency tests what these files say
 // against random histories. For a long run:
 //
@@ -27,6 +27,6 @@
 //
 // # Files
 //
-// Read main.go first. document.go writes LEVELS.md, and neighbors.go writes neighbors.txt, with the examples that
+// Read main.go first. document.go writes docs/reference/levels.md, and neighbors.go writes neighbors.txt, with the examples that
 // litmus.go and isolation.go find. layers.go lays out a chart, and chart.go draws it.
 package main

@@ -1,6 +1,6 @@
 package main
 
-// This file writes docs/LEVELS.md: two fixed introductions, each followed by a section for every level with that
+// This file writes docs/reference/levels.md: two fixed introductions, each followed by a section for every level with that
 // level's definition and the paper that it comes from.
 
 import (
@@ -18,7 +18,7 @@ const levelsIntro = `# Levels
 
 A consistency level says which results a store is allowed to return. This page defines each level that Pinyon can check,
 first those for single operations and then the [isolation levels](#isolation-levels) for transactions. If you are not
-sure which one you need, read [Choosing a level](CHOOSING.md). For any level, ` + "`pinyon levels NAME`" + ` also
+sure which one you need, read [Choosing a level](../guides/choosing-a-level.md). For any level, ` + "`pinyon levels NAME`" + ` also
 lists the next stronger and weaker levels, with example histories that tell them apart.
 
 The definitions use these terms:
@@ -37,13 +37,13 @@ The definitions use these terms:
 const isolationIntro = `
 # Isolation levels
 
-These levels apply to transactions. [Checking transactions](TRANSACTIONS.md) shows how to use them.
+These levels apply to transactions. [Checking transactions](../guides/checking-transactions.md) shows how to use them.
 
 A history satisfies an isolation level if its transactions can be put in a *commit order* in which the level allows
 every read. At every level, a transaction sees its own writes. Any other read returns the value that its key had at some
 point in the commit order before the reading transaction. "Earlier" and "newer" refer to the commit order.
 
-A [scan](TRANSACTIONS.md#scans) counts as one read of each key in its range. These reads need not be atomic, and have
+A [scan](../guides/checking-transactions.md#scans) counts as one read of each key in its range. These reads need not be atomic, and have
 no order among themselves. A delete in a pending transaction may have removed a row, or may have found it absent.
 
 ![The hierarchy of isolation levels, stronger ones higher](isolation.svg)
@@ -75,7 +75,7 @@ combination.
 Where a level name is required, as in the header of a history, write '--max-staleness 200ms' as 'max-staleness:200ms'.
 `, "'", "`")
 
-// markdown returns the text of docs/LEVELS.md.
+// markdown returns the text of docs/reference/levels.md.
 func markdown() (string, error) {
 	levels, err := listedLevels()
 	if err != nil {
@@ -114,7 +114,7 @@ func listedLevels() ([]consistency.Info, error) {
 		Name:   "max-staleness",
 		Params: ":N | :DURATION | :N,DURATION",
 		Doc:    level.Doc,
-		Source: "See [the guide](STALENESS.md), and [how the two levels differ](#how-the-two-staleness-levels-differ)",
+		Source: "See [the guide](../guides/checking-staleness.md), and [how the two levels differ](#how-the-two-staleness-levels-differ)",
 	}
 	var levels []consistency.Info
 	for _, l := range consistency.Levels() {

@@ -1,6 +1,6 @@
 package main
 
-// This file writes docs/neighbors.txt. For each level, it says which levels are next stronger and next weaker, and
+// This file writes docs/reference/neighbors.txt. For each level, it says which levels are next stronger and next weaker, and
 // names histories that show the difference:
 //
 //	# LEVEL
@@ -26,7 +26,7 @@ type hierarchy struct {
 	localityEntry func(pattern string) string
 }
 
-// neighbors returns the text of docs/neighbors.txt. The command pinyon levels NAME ends its output with the section
+// neighbors returns the text of docs/reference/neighbors.txt. The command pinyon levels NAME ends its output with the section
 // under "# NAME".
 func neighbors(hierarchies ...hierarchy) string {
 	var b strings.Builder

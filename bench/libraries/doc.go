@@ -4,7 +4,7 @@
 //
 //	go test -C bench/libraries -v
 //
-// All these tests pass. Further tests reproduce the bugs that docs/FOUND.md describes. They fail, and so run only
+// All these tests pass. Further tests reproduce the bugs that docs/reference/bugs-found.md describes. They fail, and so run only
 // with a build tag, as in go test -tags badger. The tags badger, haxmap and lancet are named after the library
 // that they test, and the tag ids tests the id generators oklog/ulid and google/uuid.
 //

@@ -78,13 +78,13 @@ func commonFiles(tree, bin string) (files []file) {
 func documents(tree string) (files []file) {
 	names := licenses(tree)
 	for _, pattern := range []string{
-		"README.md", "CHANGELOG.md", "docs/*.md", "docs/*.svg", "docs/*/*.svg", "docs/*/*.png",
+		"README.md", "CHANGELOG.md", "docs/*.md", "docs/*/*.md", "docs/*/*.svg", "docs/*/*.png",
 		"testdata/examples/*.*", "testdata/oracles-docs/*.*", "testdata/recorders/*/*.*",
 	} {
 		names = append(names, orFail(fs.Glob(os.DirFS(tree), pattern))...)
 	}
 	pages := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !strings.HasSuffix(name, ".md") })
-	pages = append(pages, orFail(fs.Glob(os.DirFS(tree), "docs/neighbors.txt"))...) // what pinyon levels prints
+	pages = append(pages, orFail(fs.Glob(os.DirFS(tree), "docs/reference/neighbors.txt"))...) // what pinyon levels prints
 	names = append(names, namedFiles(os.DirFS(tree), pages)...)
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {

@@ -41,7 +41,7 @@ func TestLostUpdate(t *testing.T) { count(t, 1, 1) }
 `
 
 // TestInstall releases a copy of this checkout and uses it in every way that
-// docs/INSTALL.md and the package comment describe, without a network.
+// docs/tutorial/installing.md and the package comment describe, without a network.
 func TestInstall(t *testing.T) {
 	if !*tryInstall {
 		t.Skip("compiles Pinyon three times; run it with -install")

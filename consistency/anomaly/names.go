@@ -6,7 +6,7 @@ import "pinyon/internal/taxonomy"
 // their own.
 type Name string
 
-// The anomalies of single operations; docs/GLOSSARY.md defines each.
+// The anomalies of single operations; docs/reference/glossary.md defines each.
 const (
 	StaleRead        Name = taxonomy.StaleRead
 	Inversion        Name = taxonomy.Inversion

@@ -79,6 +79,6 @@ func (in *Input) diskLines() []string {
 	if omitted > 0 {
 		lines = append(lines, fmt.Sprintf("  and %d more, which faults.jsonl lists", omitted))
 	}
-	lines = append(lines, "The rules that allow this (docs/DISKS.md gives their sources):")
+	lines = append(lines, "The rules that allow this (docs/reference/disk-faults.md gives their sources):")
 	return append(append(lines, rules...), "")
 }

@@ -14,7 +14,7 @@ import (
 	"pinyon/harness/adapter"
 )
 
-// example is the client of docs/HTTP.md.
+// example is the client of docs/reference/http-clients.md.
 const example = `url: http://$PINYON_IP:8080
 level: linearizable
 http:

@@ -26,7 +26,7 @@ type Definition struct {
 	Explanation string
 	// Noun names the fault in a count, such as "2 flipped bits". It is "" if the name will do.
 	Noun string
-	// Happens and VerifiedIf are the kind's row in the table of docs/FAULTS.md, in Markdown.
+	// Happens and VerifiedIf are the kind's row in the table of docs/reference/faults.md, in Markdown.
 	Happens, VerifiedIf string
 }
 

@@ -126,7 +126,7 @@ var Table = []Definition{
 		Needs:      ShiftableClock,
 		Narration:  "shift the clock of {nodes} by {offset}",
 		Noun:       "clock shift",
-		Happens:    "The node's [clock](CLOCKS.md) jumps or drifts.",
+		Happens:    "The node's [clock](clock-faults.md) jumps or drifts.",
 		VerifiedIf: "the node read the wrong time",
 	},
 	{
@@ -136,7 +136,7 @@ var Table = []Definition{
 		Swarm:      Draw{Group: NodeGroup, Percent: 9},
 		Narration:  "power off {nodes}",
 		Noun:       "power failure",
-		Happens:    "The node is killed, and [its unsynced writes are lost](DISKS.md#power-failures).",
+		Happens:    "The node is killed, and [its unsynced writes are lost](disk-faults.md#power-failures).",
 		VerifiedIf: "the same holds as for `kill`",
 	},
 	{
@@ -206,7 +206,7 @@ var Table = []Definition{
 		Narration:   "kill {nodes} and flip a bit in {file}",
 		Explanation: "{nodes} killed and a bit of a file flipped",
 		Noun:        "flipped bit",
-		Happens:     "The node is stopped, and a bit of [one of its files](DISKS.md#damaged-files) is flipped.",
+		Happens:     "The node is stopped, and a bit of [one of its files](disk-faults.md#damaged-files) is flipped.",
 		VerifiedIf:  "a file was changed",
 	},
 	{
@@ -254,7 +254,7 @@ var Table = []Definition{
 		Swarm:       Draw{Group: NodeGroup, Percent: 4},
 		Narration:   "delay each write of {nodes} to {file} by {delay}",
 		Explanation: "writes to disk delayed on {nodes}",
-		Happens:     "The node's [writes take longer](DISKS.md#slow-and-failing-calls).",
+		Happens:     "The node's [writes take longer](disk-faults.md#slow-and-failing-calls).",
 		VerifiedIf:  "a write was delayed",
 	},
 	{
@@ -278,7 +278,7 @@ var Table = []Definition{
 		Swarm:       Draw{Group: DamageGroup, Percent: 5},
 		Narration:   "fail each write of {nodes} to {file}",
 		Explanation: "writes to disk failed on {nodes}",
-		Happens:     "The node's [writes fail](DISKS.md#slow-and-failing-calls) with `EIO`.",
+		Happens:     "The node's [writes fail](disk-faults.md#slow-and-failing-calls) with `EIO`.",
 		VerifiedIf:  "a write failed",
 	},
 	{
@@ -302,7 +302,7 @@ var Table = []Definition{
 		Narration:   "fill the disk of {nodes}",
 		Explanation: "disk full on {nodes}",
 		Noun:        "full disk",
-		Happens:     "The node's calls that [need new space](DISKS.md#a-full-disk) fail with `ENOSPC`.",
+		Happens:     "The node's calls that [need new space](disk-faults.md#a-full-disk) fail with `ENOSPC`.",
 		VerifiedIf:  "a call was refused space",
 	},
 	{

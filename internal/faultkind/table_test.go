@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "rewrite the table of kinds in docs/FAULTS.md")
+var update = flag.Bool("update", false, "rewrite the table of kinds in docs/reference/faults.md")
 
 func TestNewKindsLeaveSeedsAlone(t *testing.T) {
 	if last := Table[originalKinds-1].Name; last != "fsync-error" {
@@ -66,7 +66,7 @@ func TestNarrationsUseOnlyWhatTheKindTakes(t *testing.T) {
 }
 
 func TestManualHasTheTable(t *testing.T) {
-	const path = "../../docs/FAULTS.md"
+	const path = "../../docs/reference/faults.md"
 	const marker = "<!-- This table is generated: go test ./internal/faultkind -update -->\n\n"
 	table := "| kind | what happens | it is verified if |\n|---|---|---|"
 	byClass := func(a, b Definition) int { return cmp.Compare(a.Class, b.Class) }

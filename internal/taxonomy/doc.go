@@ -1,7 +1,7 @@
 // Package taxonomy is the table of anomalies: the named ways in which a history can violate a
 // level, such as a stale read or write skew. It follows Adya ("Weak Consistency", 1999) and Elle
 // (Kingsbury and Alvaro, VLDB 2020). Explanations, the list that --anomalies prints and
-// docs/GLOSSARY.md all take their names from it, so that a name never depends on which algorithm
+// docs/reference/glossary.md all take their names from it, so that a name never depends on which algorithm
 // found the violation.
 //
 // An anomaly of single operations is recognized by package consistency/anomaly, and the table only

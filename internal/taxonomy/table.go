@@ -1,7 +1,7 @@
 package taxonomy
 
 // This file has the rows of the table of anomalies, and the tests on a txn.Shape that several rows
-// share. The list of anomalies in docs/GLOSSARY.md is generated from it.
+// share. The list of anomalies in docs/reference/glossary.md is generated from it.
 
 import "pinyon/engine/solver/txn"
 

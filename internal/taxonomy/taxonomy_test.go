@@ -12,7 +12,7 @@ import (
 	"pinyon/internal/taxonomy"
 )
 
-var update = flag.Bool("update", false, "rewrite the lists of anomalies in docs/GLOSSARY.md")
+var update = flag.Bool("update", false, "rewrite the lists of anomalies in docs/reference/glossary.md")
 
 func TestRowsAreWellFormed(t *testing.T) {
 	seen := map[string]bool{}
@@ -34,7 +34,7 @@ func TestRowsAreWellFormed(t *testing.T) {
 }
 
 func TestGlossary(t *testing.T) {
-	const path, marker = "../../docs/GLOSSARY.md", "<!-- The rest is generated: go test ./internal/taxonomy -update -->\n"
+	const path, marker = "../../docs/reference/glossary.md", "<!-- The rest is generated: go test ./internal/taxonomy -update -->\n"
 	single, transactions := "\n### Of single operations\n\n", "\n### Of transactions\n\n"
 	for _, k := range taxonomy.Table {
 		entry := fmt.Sprintf("- **%s** (%s): %s\n", k.Name, strings.TrimPrefix(k.Code+", "+k.Breaks, ", "), k.Meaning)

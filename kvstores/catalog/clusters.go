@@ -1,7 +1,7 @@
 package catalog
 
 // This file holds the cluster files that come with Pinyon, which --cluster selects by name. Each is a file
-// clusters/NAME.yaml, in the format that docs/CLUSTERS.md describes.
+// clusters/NAME.yaml, in the format that docs/reference/cluster-files.md describes.
 
 import (
 	"embed"

@@ -1,4 +1,4 @@
-# A key-value store on hashicorp/raft. docs/RAFT-EXAMPLE.md explains this file.
+# A key-value store on hashicorp/raft. docs/guides/testing-your-store.md explains this file.
 cluster: hashiraft
 version: 1
 nodes: 3

@@ -3,7 +3,7 @@ module pinyon/kvstores/hashiraft
 go 1.26.0
 
 require (
-	github.com/hashicorp/raft v1.7.2 // the release in which docs/FOUND.md reproduces bugs
+	github.com/hashicorp/raft v1.7.2 // the release in which docs/reference/bugs-found.md reproduces bugs
 	github.com/hashicorp/raft-boltdb/v2 v2.3.1
 )
 

@@ -1,6 +1,6 @@
 package hintbench
 
-// This file holds the histories of real systems that "pinyon bench hints" measures. docs/PAPER.md says how they
+// This file holds the histories of real systems that "pinyon bench hints" measures. docs/internals/pine-paper.md says how they
 // were recorded.
 
 import (

@@ -83,7 +83,7 @@ func printKubernetesJob(ctx context.Context, console *cli.Console, opts *Options
 	case opts.Cluster != "" || opts.Network == "private":
 		return cli.Usagef("--on kubernetes cannot be used with --cluster or --network private, " +
 			"because an ordinary pod may not create a private network; use --on slurm, " +
-			"or run --shard auto in a Job of your own whose pods may (see docs/LONG-RUNS.md)")
+			"or run --shard auto in a Job of your own whose pods may (see docs/guides/long-runs.md)")
 	case opts.Image == "":
 		return cli.Usagef("--on kubernetes needs --image IMAGE, a container image with pinyon on its PATH")
 	case opts.Volume == "":

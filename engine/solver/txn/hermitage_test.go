@@ -19,7 +19,7 @@ var hermitageColumns = []txn.Strength{txn.ReadUncommitted, txn.ReadCommitted, tx
 	txn.Parallel, txn.Prefix, txn.Snapshot, txn.Repeatable, txn.Serializable}
 
 // hermitage has the outcomes that the tests of Kleppmann's Hermitage (github.com/ept/hermitage)
-// look for, on its table {1: 10, 2: 20}. A + allows one. The verdicts follow from docs/LEVELS.md
+// look for, on its table {1: 10, 2: 20}. A + allows one. The verdicts follow from docs/reference/levels.md
 // as the comments say. code is that of the anomaly at serializable.
 var hermitage = []struct{ name, verdicts, code, txns string }{
 	// Only lists show the order of writes by themselves.

@@ -22,7 +22,7 @@ type builtinWorkload struct {
 	finalReadOf string
 }
 
-// workloads is the table behind --workload. docs/LABORATORY.md describes the operations.
+// workloads is the table behind --workload. docs/guides/injecting-faults.md describes the operations.
 var workloads = []builtinWorkload{
 	{
 		Workload: adapter.Workload{Name: "register", Model: "kv", Ops: []string{"get", "put"}, Read: "get"},

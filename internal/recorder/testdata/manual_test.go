@@ -1,6 +1,6 @@
 package user
 
-// The examples of the README and of docs/GO.md. TestRecordInGoTest runs them.
+// The examples of the README and of docs/guides/testing-go-code.md. TestRecordInGoTest runs them.
 
 import (
 	"math/rand/v2"

@@ -166,7 +166,7 @@ var errorAdvice = []struct {
 		"if the user may only use keys with some prefix, end the URL with ?prefix=PREFIX"},
 	{regexp.MustCompile(`NOPERM|ACL failure|can't run this command`),
 		"the user needs PING, INFO, EVAL, EVAL_RO, EXISTS, HGET, HMGET, HSET and DEL, " +
-			"and for some workloads more (see docs/STORES.md)"},
+			"and for some workloads more (see docs/reference/real-stores.md)"},
 	{regexp.MustCompile(`EOF$|connection reset|can't parse|invalid reply`),
 		"the server does not speak Redis's protocol; check the port, and use the scheme rediss if it needs TLS"},
 }
