@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pinyon/cmd/internal/cli"
+	"pinyon/internal/testkit/dataset"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -39,7 +40,7 @@ var tooLarge = "violin/my-unsafe-stack/"
 // engine says what trying every order says.
 func TestUnsettledHistories(t *testing.T) {
 	effort.Slow(t)
-	dir := historiesDir(t)
+	dir := dataset.Dir(t, dataset.Histories)
 	verdicts := map[int]int{}
 	for _, r := range unsettled(t, dir) {
 		args := append([]string{"check", filepath.Join(dir, r.file), "--budget", *rowBudget}, strings.Fields(r.flags)...)
@@ -64,7 +65,7 @@ var unchecked = map[string]string{}
 // as it says, under another reading, or against trying every order; else it
 // stands in unchecked.
 func TestEveryRecordedHistoryIsAccountedFor(t *testing.T) {
-	dir := historiesDir(t)
+	dir := dataset.Dir(t, dataset.Histories)
 	type key struct{ file, flags string }
 	accounted, counts := map[key]bool{}, [3]int{}
 	for _, r := range manifest(t, dir) {

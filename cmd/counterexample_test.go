@@ -9,6 +9,7 @@ import (
 
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/anomaly"
+	"pinyon/internal/testkit/dataset"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -49,7 +50,7 @@ func explainedAndProved(t *testing.T, args ...string) *anomaly.Anomaly {
 
 func TestCounterexamplesOfRecordedHistories(t *testing.T) {
 	effort.Slow(t)
-	dir := historiesDir(t)
+	dir := dataset.Dir(t, dataset.Histories)
 	sizes, names := map[int]int{}, map[anomaly.Name]int{}
 	for _, f := range manifestLines(t, dir) {
 		if f[2] == "1" {

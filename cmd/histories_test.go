@@ -21,6 +21,7 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
+	"pinyon/internal/testkit/dataset"
 	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 	"pinyon/oracles"
@@ -47,10 +48,9 @@ type outcome struct {
 }
 
 // TestRecordedHistories checks histories that other people's tools recorded,
-// as their manifest says, and prints the table. They are found through
-// PINYON_HISTORIES or beside the project.
+// as their manifest says, and prints the table.
 func TestRecordedHistories(t *testing.T) {
-	dir := historiesDir(t)
+	dir := dataset.Dir(t, dataset.Histories)
 	rows := manifest(t, dir)
 	outcomes := make([]outcome, len(rows))
 	var wg sync.WaitGroup
@@ -99,18 +99,6 @@ func sameInGo(t *testing.T, dir string, command outcome) {
 	if got := cmp.Or(cli.CodeOf(err), cli.VerdictCode(r.Kind)); got != command.got {
 		t.Errorf("%s %s: the command exits with %d, but CheckFile says\n%v", command.file, command.flags, command.got, r)
 	}
-}
-
-func historiesDir(t *testing.T) string {
-	t.Helper()
-	dir := os.Getenv("PINYON_HISTORIES")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "shared", "histories")
-	}
-	if _, err := os.Stat(filepath.Join(dir, "MANIFEST.tsv")); err != nil {
-		t.Skipf("SKIPPED: no recorded histories: PINYON_HISTORIES is not set and ../shared/histories is not there (%v)", err)
-	}
-	return dir
 }
 
 // manifest reads the rows whose exit status is settled and whose model and
@@ -244,7 +232,7 @@ func judge(t *testing.T, outcomes []outcome) {
 // completion has index 491 cannot be placed, and that 478 is the last ok one
 // before it.
 func TestFailureIsPinned(t *testing.T) {
-	path := filepath.Join(historiesDir(t), "knossos", "cas-register", "bad", "cas-failure.edn")
+	path := filepath.Join(dataset.Dir(t, dataset.Histories), "knossos", "cas-register", "bad", "cas-failure.edn")
 	var out, errs bytes.Buffer
 	if code := execute([]string{"check", path, "--model", "cas-register", "--init", "0", "--nil-read", "unknown", "-v"}, nil, &out, &errs); code != cli.ExitViolation {
 		t.Fatalf("exit %d: %s", code, errs.String())

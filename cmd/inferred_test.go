@@ -12,6 +12,7 @@ import (
 
 	"pinyon"
 	"pinyon/cmd/internal/cli"
+	"pinyon/internal/testkit/dataset"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -19,7 +20,7 @@ import (
 // inferred model must be the manifest's, or give the verdict that the manifest's gives.
 func TestRecordedHistoriesWithoutModel(t *testing.T) {
 	effort.Slow(t)
-	histories := historiesDir(t)
+	histories := dataset.Dir(t, dataset.Histories)
 	flagOfModel := regexp.MustCompile(`--model \S+|'`)
 	type recorded struct {
 		path, model string

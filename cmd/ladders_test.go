@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"pinyon/cmd/internal/cli"
+	"pinyon/internal/testkit/dataset"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -31,7 +32,7 @@ const (
 // error even then.
 func TestLaddersOfRecordedHistories(t *testing.T) {
 	effort.Slow(t)
-	dir := historiesDir(t)
+	dir := dataset.Dir(t, dataset.Histories)
 	rows := ladderRows(t, dir)
 	texts := make([]string, len(rows))
 	var wg sync.WaitGroup

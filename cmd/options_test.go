@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"pinyon/cmd/internal/cli"
+	"pinyon/internal/testkit/dataset"
 )
 
 // readings are recorded histories whose verdict depends on an option, or that
@@ -57,7 +58,7 @@ var readings = []struct {
 }
 
 func TestReadings(t *testing.T) {
-	dir := historiesDir(t)
+	dir := dataset.Dir(t, dataset.Histories)
 	for _, r := range readings {
 		var out, errs bytes.Buffer
 		if got := execute(append([]string{"check", filepath.Join(dir, r.file)}, strings.Fields(r.flags)...), nil, &out, &errs); got != r.want {

@@ -3,7 +3,6 @@ package models
 import (
 	"errors"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,18 +11,13 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/dataset"
 )
 
 // TestRecordedAnalyses judges the recorded histories that other tools' checkers
 // come with, and expects what those say.
 func TestRecordedAnalyses(t *testing.T) {
-	dir := os.Getenv("PINYON_HISTORIES")
-	if dir == "" {
-		dir = filepath.Join("..", "..", "shared", "histories")
-	}
-	if _, err := os.Stat(filepath.Join(dir, "MANIFEST.tsv")); err != nil {
-		t.Skipf("SKIPPED: no recorded histories (%v)", err)
-	}
+	dir := dataset.Dir(t, dataset.Histories)
 	for _, c := range []struct {
 		file, analysis string
 		want           spec.Kind

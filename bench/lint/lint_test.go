@@ -41,13 +41,13 @@ var forbidden = []*regexp.Regexp{
 	regexp.MustCompile(`\b(DESIGN|STYLE|OBJECTS)` + `\.md`),
 	regexp.MustCompile(`\bALGORITHMS` + `\.md`),
 	regexp.MustCompile(`\bshared/` + `([a-z]|$)`),
+	regexp.MustCompile(regexp.QuoteMeta(ciData)),
 	regexp.MustCompile(`proxy\.` + `golang`),
 	regexp.MustCompile(`helper ` + `agent`),
 }
 
-// allowed is cut out of a line before the forbidden words are looked for: the
-// place where tests look for recorded histories.
-var allowed = regexp.MustCompile(`(\.\./)+shared` + `/histories`)
+// ciData is where .ci/run looks for recorded histories. No other file may name that directory.
+const ciData = "../" + "shared"
 
 // source is one Go file.
 type source struct {
@@ -253,7 +253,9 @@ func lintWords(t *testing.T) {
 			continue
 		}
 		for i, line := range strings.Split(string(text), "\n") {
-			line = allowed.ReplaceAllString(line, "")
+			if path == ".ci/run" {
+				line = strings.ReplaceAll(line, ciData, "")
+			}
 			for _, re := range forbidden {
 				if word := re.FindString(line); word != "" {
 					t.Errorf("%s:%d: %q", path, i+1, word)

@@ -4,12 +4,13 @@ import (
 	"flag"
 	"maps"
 	"math"
-	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"pinyon"
+	"pinyon/internal/testkit/dataset"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -112,12 +113,12 @@ func TestRedisPublishedCounterexample(t *testing.T) {
 			t.Errorf("after %d events: %v", n, r)
 		}
 	}
-	const file = "../../../shared/histories/redis-model/blog-counterexample.edn"
-	if _, err := os.Stat(file); err == nil {
+	t.Run("recorded", func(t *testing.T) {
+		file := filepath.Join(dataset.Dir(t, dataset.Histories), "redis-model", "blog-counterexample.edn")
 		if r, _ := pinyon.CheckFile(t.Context(), file, pinyon.Options{Model: "register"}); r.Kind != pinyon.Violation {
 			t.Error(r)
 		}
-	}
+	})
 }
 
 func TestRedisRepaired(t *testing.T) {

@@ -27,5 +27,6 @@
 //
 // # Other support
 //
-// Package effort tells slow tests whether to run all their cases or a sample.
+// Package effort tells slow tests whether to run all their cases or a sample. Package dataset finds the
+// recorded histories that are kept outside the repository.
 package testkit

@@ -10,25 +10,18 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/dataset"
 )
 
 // manifestRow is what the manifest of the recorded histories says of a file.
 type manifestRow struct{ file, exit, ops, info, options, quirks string }
 
-// corpusDir is where the recorded histories are, if they are anywhere.
-func corpusDir() string {
-	if dir := os.Getenv("PINYON_HISTORIES"); dir != "" {
-		return dir
-	}
-	return filepath.Join("..", "..", "..", "..", "shared", "histories")
-}
-
 // corpus returns the folder of recorded histories and its manifest, or skips.
 func corpus(t testing.TB) (string, []manifestRow) {
-	dir := corpusDir()
+	dir := dataset.Dir(t, dataset.Histories)
 	rows, err := manifest(dir)
 	if err != nil {
-		t.Skipf("no recorded histories: set PINYON_HISTORIES to a folder with a MANIFEST.tsv (%v)", err)
+		t.Fatal(err)
 	}
 	return dir, rows
 }

@@ -172,17 +172,15 @@ func written(t *testing.T, h *history.Raw) string {
 // smallCorpus are the recorded histories below a size; none where there is no
 // corpus.
 func smallCorpus(t *testing.T) (all []sample) {
-	dir := corpusDir()
-	rows, err := manifest(dir)
-	if err != nil {
-		return nil
-	}
-	for _, row := range rows {
-		text, err := os.ReadFile(filepath.Join(dir, row.file))
-		if err == nil && len(text) < 20<<10 {
-			all = append(all, sample{name: row.file, text: string(text)})
+	t.Run("recorded", func(t *testing.T) { // without a corpus, only this subtest is skipped
+		dir, rows := corpus(t)
+		for _, row := range rows {
+			text, err := os.ReadFile(filepath.Join(dir, row.file))
+			if err == nil && len(text) < 20<<10 {
+				all = append(all, sample{name: row.file, text: string(text)})
+			}
 		}
-	}
+	})
 	return all
 }
 

@@ -1,7 +1,6 @@
 package txn_test
 
 import (
-	"cmp"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -12,6 +11,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/dataset"
 	"pinyon/internal/testkit/effort"
 )
 
@@ -22,13 +22,12 @@ var manifestLevels = []string{
 	"read-committed", "read-atomic", "transactional-causal", "transactional-prefix", "snapshot-isolation", "serializable", "strict-serializable",
 }
 
-var dir = cmp.Or(os.Getenv("PINYON_TRANSACTIONS"), filepath.Join("..", "..", "..", "..", "shared", "transactions"))
-
 // TestRecorded compares verdicts with those of other tools, and verifies most proofs.
 func TestRecorded(t *testing.T) {
+	dir := dataset.Dir(t, dataset.Transactions)
 	manifest, err := os.ReadFile(filepath.Join(dir, "MANIFEST.tsv"))
 	if err != nil {
-		t.Skipf("no recorded transactions; set PINYON_TRANSACTIONS: %v", err)
+		t.Fatal(err)
 	}
 	for _, line := range strings.Split(strings.TrimSpace(string(manifest)), "\n")[1:] {
 		row := strings.Split(line, "\t")
@@ -64,10 +63,7 @@ func TestRecorded(t *testing.T) {
 // Without sessions, this recording has long chains of inference. They are left to the levels
 // with sessions, where they are short enough to have a name.
 func TestCensusOfLongChains(t *testing.T) {
-	path := filepath.Join(dir, "violations", "galera-1.txt.gz")
-	if _, err := os.Stat(path); err != nil {
-		t.Skipf("no recorded transactions; set PINYON_TRANSACTIONS: %v", err)
-	}
+	path := filepath.Join(dataset.Dir(t, dataset.Transactions), "violations", "galera-1.txt.gz")
 	r, err := pinyon.CheckFile(t.Context(), path, pinyon.Options{Anomalies: true})
 	if err != nil || !r.Report.Census.Complete {
 		t.Fatal(r, err)
@@ -83,7 +79,7 @@ func TestCensusOfLongChains(t *testing.T) {
 
 // BenchmarkRecorded checks the long register histories, reading included.
 func BenchmarkRecorded(b *testing.B) {
-	paths, _ := filepath.Glob(filepath.Join(dir, "register", "*"))
+	paths, _ := filepath.Glob(filepath.Join(dataset.Dir(b, dataset.Transactions), "register", "*"))
 	for _, path := range paths {
 		for _, level := range manifestLevels[:6] {
 			b.Run(filepath.Base(path)+"/"+level, func(b *testing.B) {
