@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"pinyon/engine/spec"
 )
 
 // follower starts kvfollower under an option.
@@ -58,6 +60,10 @@ func TestFollowerKeepsItsPromiseAndNoMore(t *testing.T) {
 				r.convicted(l, r.store.Claim, "")
 				return
 			}
+			holds(t, r.record(l), r.store.Claim, "", spec.Consistent)
+			// A follower lags only behind a write that closely follows another. On a busy machine the mix
+			// above has no such writes, so now one client writes all the time while the others read.
+			l = load{clients: 4, keys: 1, f: []string{"put"}, own: true, length: 500 * time.Millisecond}
 			r.convicted(l, "linearizable", "", r.store.Claim)
 		})
 	}

@@ -140,13 +140,19 @@ func TestLogServesThroughFailovers(t *testing.T) {
 	}
 	var mutex sync.Mutex
 	var all []done
-	stop := time.Now().Add(3 * time.Second)
+	const minAppends = 30
+	began := time.Now()
+	keepAppending := func() bool { // a busy machine needs longer for enough appends
+		mutex.Lock()
+		defer mutex.Unlock()
+		return time.Since(began) < 3*time.Second || len(all) < minAppends && time.Since(began) < time.Minute
+	}
 	var clients sync.WaitGroup
 	for i := range 6 {
 		clients.Go(func() {
 			c := NewClient(r.address[r.names[i%3]])
 			defer c.Close()
-			for seq := 1; time.Now().Before(stop); seq++ {
+			for seq := 1; keepAppending(); seq++ {
 				ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 				value, invoke := i*100000+seq, time.Now()
 				a := c.Do(ctx, Request{Client: fmt.Sprint("c", i, "/", seq), Seq: 1, F: "append", In: marshal(value)})
@@ -187,7 +193,7 @@ func TestLogServesThroughFailovers(t *testing.T) {
 		}
 	}
 	t.Logf("%d acknowledged, %d there", len(all), len(values))
-	if len(all) < 30 {
+	if len(all) < minAppends {
 		t.Errorf("only %d appends were acknowledged", len(all))
 	}
 }
