@@ -220,7 +220,8 @@ func TestToyFailover(t *testing.T) {
 			for try := 0; try < 5 && (r.code != cli.ExitViolation || !strings.Contains(r.file("faults.jsonl").out, `"inside"`) || strings.Contains(r.out, "each fault: 0 ")); try++ {
 				r = toy(t, "run --nodes 2 --faults halves --duration 2500ms --option is=declared") // a busy machine may miss the fault
 			}
-			r.want(cli.ExitViolation, `^served +successful operations during (the fault|each fault, earliest first): [1-9]\d* \(\d+ writes?\)`).file("faults.jsonl").want(0, `"inside":\{"ok":[1-9]`)
+			r.want(cli.ExitViolation, `^served +([\d,]+ to )?[1-9][\d,]* operations? succeeded during .*\d writes?$`).
+				file("faults.jsonl").want(0, `"inside":\{"ok":[1-9]`)
 			r.file("schedule.jsonl").want(0, `"for":"1\.\d+s"`, `!"for":"\d+ms"`)
 		},
 		"sets the duration": func(t *testing.T) {
@@ -247,7 +248,7 @@ func TestToyFailover(t *testing.T) {
 		},
 		"nothing succeeds": func(t *testing.T) {
 			const line = `: consistent: .*, but no operation succeeded during any fault`
-			r := toy(t, "run", fault{"pause", 500}).want(0, line, `^served +successful operations during the fault: 0 \(0 writes\)$`)
+			r := toy(t, "run", fault{"pause", 500}).want(0, line, `^served +0 operations succeeded during the fault, including 0 writes$`)
 			r.pinyon("report", "runs/latest").want(0, line, `succeeded during it: 0 `)
 			r.file("verdict.json").want(0, `"summary": "consistent: .*, but no operation`)
 		},

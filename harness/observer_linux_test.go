@@ -52,7 +52,7 @@ func TestRunHasStatistics(t *testing.T) {
 	}
 	var out strings.Builder
 	sum.Print(&out)
-	for _, want := range []string{"\nworst fault kill n1, from ", "that fault left the whole store without writes for ", "\nerrors  ", "\nnode log    n1 at ", "in a thread"} {
+	for _, want := range []string{"\nworst fault \"kill n1\", from ", "that fault left the whole store without writes for ", "\nerrors  ", "\nnode log    n1 at ", "in a thread"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("the summary lacks %q:\n%s", want, &out)
 		}

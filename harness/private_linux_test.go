@@ -64,7 +64,7 @@ func TestCorrectUDPStorePasses(t *testing.T) {
 			sum := mustPass(t, Config{Target: target, Faults: profile})
 			var printed strings.Builder
 			sum.Print(&printed)
-			if !strings.Contains(printed.String(), " affected by ") {
+			if !strings.Contains(printed.String(), " network packet") {
 				t.Errorf("the summary counts no packets:\n%s", &printed)
 			}
 		})

@@ -141,13 +141,12 @@ func (s *Summary) printFaults(line func(format string, args ...any)) {
 	}
 	for _, f := range s.Faults {
 		if packets := s.affectedPackets(f.Kind); packets > 0 {
-			line("packets     %d affected by %s", packets, f.Kind)
+			line("packets     faults of the kind %q affected %s", f.Kind, phrase.Count(int(packets), "network packet"))
 		}
 	}
 	if slices.ContainsFunc(s.Faults, func(f FaultCount) bool { return f.Kind.CutsPower() }) {
 		line("disks       %s discarded; %s", phrase.Count(int(s.Unsynced), "unsynced byte"), fsyncRules[s.strict])
 	}
-	var inside []string
 	diskEffects := 0
 	for _, e := range s.Evidence {
 		at := time.Duration(e.From).Seconds()
@@ -158,20 +157,44 @@ func (s *Summary) printFaults(line func(format string, args ...any)) {
 			line("effect      of %s on %s at %.1f s: %s", e.Kind, e.Hits, at, e.Effect)
 			diskEffects++
 		}
-		if e.Inside != nil {
-			inside = append(inside, e.Inside.String())
-		}
 	}
 	unnoticed := func(f FaultCount) bool { return f.Kind == faultnet.Command && f.Applied > 0 && f.Verified == 0 }
 	if slices.ContainsFunc(s.Faults, unnoticed) {
 		line("notice      the clients noticed no effect; if the fault does work, " +
 			"give it a verify command to confirm that")
 	}
-	if len(inside) == 1 {
-		line("served      successful operations during the fault: %s", inside[0])
-	} else if len(inside) > 1 {
-		line("served      successful operations during each fault, earliest first: %s", phrase.Some(inside))
+	s.printServed(line)
+}
+
+// printServed prints how much work the store did under the faults. It gives a range instead of a sum, because faults
+// may overlap. faults.jsonl has the counts of each fault.
+func (s *Summary) printServed(line func(format string, args ...any)) {
+	var operations, writes []int64
+	for _, e := range s.Evidence {
+		if e.Inside != nil {
+			operations = append(operations, e.Inside.OK)
+			writes = append(writes, e.Inside.Writes)
+		}
 	}
+	if len(operations) == 0 {
+		return
+	}
+	faults := "the fault"
+	if len(operations) > 1 {
+		faults = fmt.Sprintf("each of the %d faults", len(operations))
+	}
+	line("served      %s succeeded during %s, including %s",
+		countRange(operations, "operation"), faults, countRange(writes, "write"))
+}
+
+// countRange words the least and the greatest of some counts: "9 to 28 writes", or "1 write" if they are equal.
+func countRange(counts []int64, noun string) string {
+	least := slices.Min(counts)
+	greatest := slices.Max(counts)
+	if least == greatest {
+		return phrase.Count(int(least), noun)
+	}
+	return fmt.Sprintf("%s to %s %ss", phrase.Number(least), phrase.Number(greatest), noun)
 }
 
 func (s *Summary) interruption() string {

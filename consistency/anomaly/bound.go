@@ -117,9 +117,24 @@ func (s *story) setLag(lag, bound history.Lag, boundWrite int32, unit lagUnit) {
 	}
 	s.bound = b
 	s.detail = lagText(lag, late, unit) + " behind; the bound is " + b.Text
+	if unit == inVersions && bound.Time >= 0 && bound.Versions >= 0 && lag.Exceeds(bound) {
+		s.detail = lagText(lag, late, unit) + " behind, which breaks " + brokenBounds(lag, bound)
+	}
 	if node := v.NodeName[v.Node[s.culprit]]; node != "" {
 		s.detail = Clip(node, quoted) + " was " + s.detail
 	}
+}
+
+// brokenBounds names those of a bound in time and a bound in versions that lag exceeds. It does not say that the other
+// one holds, since another read may break it.
+func brokenBounds(lag, bound history.Lag) string {
+	switch {
+	case lag.Versions <= bound.Versions:
+		return "the bound of " + ExactDuration(bound.Time)
+	case lag.Time <= bound.Time:
+		return "the bound of " + inVersions.count(bound.Versions)
+	}
+	return "both bounds, " + BoundText(bound)
 }
 
 // mentionBound adds the level's bound to the story of a stale read that another pattern has measured (s.stale), if

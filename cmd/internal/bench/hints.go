@@ -310,6 +310,9 @@ func (h *hintsRun) report() error {
 		if err := h.console.WriteTo(context.Background(), page, h.table.WriteHTML); err != nil {
 			return err
 		}
+		if page != "-" {
+			h.console.Say("wrote the HTML report to %s", page)
+		}
 	}
 	return writeTables(h.flags, HintsSuite, h.rows)
 }

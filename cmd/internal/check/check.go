@@ -96,6 +96,9 @@ func Files(ctx context.Context, console *cli.Console, opts *Options, files []str
 	if err := writeSite(console, pages, results, opts.AboutRun); err != nil {
 		return err
 	}
+	if !opts.Quiet {
+		pages.sayWritten(console, results)
+	}
 	if opts.JUnit != "" {
 		if err := writeJUnit(opts.JUnit, results); err != nil {
 			return err

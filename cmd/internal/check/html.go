@@ -16,6 +16,8 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
 )
 
 // site is where check --html writes: one page, or a folder of pages with an index.
@@ -137,6 +139,20 @@ func writeSite(console *cli.Console, s site, ins []report.Input, aboutRun func(p
 		return nil
 	}
 	return SaveHTML(console, s.index, index.Write)
+}
+
+// sayWritten tells the user, on standard error, what writeSite has written for these results.
+func (s site) sayWritten(console *cli.Console, results []report.Input) {
+	written := algo.Count(results, func(result report.Input) bool { return result.Verdict != nil })
+	switch {
+	case s.pages == nil: // no --html
+	case s.index != "":
+		console.Say("wrote %s, listed in %s", phrase.Count(written, "HTML report"), s.index)
+	case written == 0:
+		console.Say("%s was not written: there is no verdict", s.pages[0])
+	default:
+		console.Say("wrote the HTML report to %s", s.pages[0])
+	}
 }
 
 // SavePage writes the page of one history to path.

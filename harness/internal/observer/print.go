@@ -76,8 +76,12 @@ func printWorstFault(f report.FaultImpact, all []report.FaultImpact, line func(f
 	} else if f.Overlapped {
 		otherCause = "; the store was already unavailable when this fault began"
 	}
-	line("worst fault %s, from %.1f s to %.1f s%s",
-		f.Text, time.Duration(f.From).Seconds(), time.Duration(f.To).Seconds(), otherCause)
+	harm := "slowest recovery"
+	if f.Unavailable() > 0 {
+		harm = "longest outage"
+	}
+	line(`worst fault "%s", from %.1f s to %.1f s into the run, had the %s%s`,
+		f.Text, time.Duration(f.From).Seconds(), time.Duration(f.To).Seconds(), harm, otherCause)
 
 	// Each figure may be the sum of several outages, between which operations succeeded.
 	var lost []string
