@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import fs from "node:fs";
 import { after, test } from "node:test";
-import { pathToFileURL } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { header, histories, longValue, markup, note, staleRead, traffic } from "./histories.js";
 import { launch, load, pinyon, pinyonTo } from "./tools.js";
 
@@ -318,5 +318,35 @@ test("the page of bench hints plots every check, and fits its window", async t =
       assert.ok(labels.every(a => labels.every(b => a === b || !overlap(a, b))));
       assert.equal(await page.locator(plot + " .porcupine path").count(), 4);
     }
+  }
+});
+
+test("a probe's report lists the guarantees, fits its window, and leads to a violation's history", async t => {
+  fs.symlinkSync(fileURLToPath(new URL("forgetful_store.js", import.meta.url)), "store.js");
+  const run = pinyon("probe", "memory://localhost", "--target", "node store.js", "--duration", "0", "--rate", "5000",
+    "--out", "probes", "--json");
+  assert.equal(run.status, 1, run.stderr);
+  const findings = JSON.parse(run.stdout).guarantees;
+  const violated = findings.filter(finding => finding.state === "broken");
+  for (const [width, colorScheme] of [[1400, "light"], [390, "dark"]]) {
+    const page = await tab(t, { viewport: { width, height: 900 }, colorScheme });
+    await load(page, "probes/latest/report.html");
+    assert.match(await text(page, "h1"), /^forgetful: .*violated/);
+    const rows = page.locator("table").first().locator("tbody tr");
+    const names = await rows.evaluateAll(list => list.map(row => row.cells[0].firstChild.textContent));
+    assert.deepEqual(names, findings.map(finding => finding.name));
+    assert.equal(await rows.getByText("violated", { exact: true }).count(), violated.length);
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
+    assert.deepEqual(await cutOff(page), []);
+    assert.equal(await page.locator("script, [src], pre *").count(), 0, "the store's markup stays text");
+    for (const link of await page.$$eval("a[href^='./']", list => list.map(a => a.href))) {
+      assert.ok(fs.existsSync(new URL(link)), link);
+    }
+
+    await rows.locator("a").first().click();
+    assert.ok((await text(page, "h2:target")).startsWith(violated[0].name));
+    assert.ok((await text(page, "h2:target + pre")).includes(markup.slice(0, 8)));
+    await page.locator("h2:target + pre + p a").first().click();
+    await page.locator("article:visible .violation.verdict").first().waitFor();
   }
 });
