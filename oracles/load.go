@@ -14,10 +14,6 @@ import (
 	"pinyon/oracles/rule"
 )
 
-// documentKeys are the keys of an oracle file.
-var documentKeys = []string{"oracle", "version", "fields", "lists", "scope", "hard", "soft", "order_by", "strength", "ties", "only",
-	"unique", "reads_from", "deps", "staleness", "counts_changes"}
-
 // document is an oracle as its file says it.
 type document struct {
 	name    string
@@ -163,9 +159,10 @@ type loader struct {
 
 func (l *loader) document(root *strictyaml.Node) (*document, error) {
 	if root.Form != strictyaml.Table {
-		return nil, l.At(root, "an oracle must be a mapping (keys: %s), got %s", strings.Join(documentKeys, ", "), root.Form)
+		return nil, l.At(root, "an oracle must be a mapping (keys: %s), got %s",
+			strings.Join(documentKeys.Names(), ", "), root.Form)
 	}
-	if err := l.KnownKeys(root, "an oracle", documentKeys...); err != nil {
+	if err := l.KnownKeys(root, "an oracle", documentKeys.Names()...); err != nil {
 		return nil, err
 	}
 	// Fields come first: everything after them uses their types.

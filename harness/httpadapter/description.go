@@ -68,9 +68,7 @@ type rule struct {
 }
 
 var (
-	// settingKeys are the keys under "http" that are no operations of the workload.
-	settingKeys = []string{"defaults", "secrets", "options", "setup", "cleanup", "trial", "state"}
-	outcomes    = []string{"ok", "fail", "pending", "redirect"}
+	outcomes = []string{"ok", "fail", "pending", "redirect"}
 
 	// Every expression has commonVariables and then the options. After those, an expression in a request has the
 	// secrets, and one in a rule has replyVariables. So no secret can reach the history through an expression.
@@ -124,7 +122,7 @@ func parse(file adapter.File) (*description, error) {
 		case name.Text == "cleanup":
 			p.cleanup = p.readOperation(name, section.Items[i])
 		case name.Text == "state", // a custom model has an operation of that name
-			!slices.Contains(settingKeys, name.Text) && p.isOperation(name, client):
+			!slices.Contains(settingKeys.Names(), name.Text) && p.isOperation(name, client):
 			p.operations[name.Text] = p.readOperation(name, section.Items[i])
 			names = append(names, name.Text)
 		}
@@ -238,9 +236,10 @@ func (p *parser) isOperation(name *strictyaml.Node, client *clusterfile.Client) 
 	if known == nil || slices.Contains(known, name.Text) {
 		return true
 	}
+	settings := settingKeys.Names()
 	advice := fmt.Sprintf("the workload %s has the operations %s (the key workload chooses another), "+
-		"and the other keys are %s", client.Workload.Name, strings.Join(known, ", "), strings.Join(settingKeys, ", "))
-	if near := suggest.Closest(name.Text, slices.Concat(known, settingKeys)); near != "" {
+		"and the other keys are %s", client.Workload.Name, strings.Join(known, ", "), strings.Join(settings, ", "))
+	if near := suggest.Closest(name.Text, slices.Concat(known, settings)); near != "" {
 		advice = "did you mean " + near + "? Otherwise, " + advice
 	}
 	p.reject(name, "unknown key %q under http; %s", name.Text, advice)
@@ -283,7 +282,7 @@ func (p *parser) readOperation(name, node *strictyaml.Node) *operation {
 	op := &operation{name: name}
 	steps := p.listed(node, name.Text)
 	for i, item := range steps {
-		if !p.hasOnly(item, name.Text, "request", "query", "headers", "json", "body", "responses") {
+		if !p.hasOnly(item, name.Text, requestKeys.Names()...) {
 			continue
 		}
 		s := p.readStep(item, name.Text)
@@ -394,7 +393,7 @@ func (p *parser) readRule(node *strictyaml.Node) *rule {
 	r := &rule{line: node.Line, outcome: "ok", hints: map[string]*expression{}, inherited: p.inDefaults}
 	outcome := node // a single word is short for {outcome: WORD}
 	if node.Form != strictyaml.Scalar {
-		p.hasOnly(node, "a response", "out", "hints", "when", "outcome", "next")
+		p.hasOnly(node, "a response", ruleKeys.Names()...)
 		outcome = node.Get("outcome")
 	}
 	if outcome != nil {

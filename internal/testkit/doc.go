@@ -28,5 +28,5 @@
 // # Other support
 //
 // Package effort tells slow tests whether to run all their cases or a sample. Package dataset finds the
-// recorded histories that are kept outside the repository.
+// recorded histories that are kept outside the repository. Package manual keeps the manual's generated tables current.
 package testkit

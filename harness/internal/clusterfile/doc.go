@@ -11,5 +11,5 @@
 // The clients are no part of this package. They come from an adapter, which attaches to the started nodes just as it
 // would to a store that was already running.
 //
-// To add a key, list it in KnownKeys, give it a field in File, and read it in one of the reader's methods.
+// To add a key, describe it in keys.go, give it a field in File, and read it in one of the reader's methods.
 package clusterfile

@@ -83,12 +83,6 @@ type Overrides struct {
 // ParseURLs validates a store's URLs, and its endpoints if those are separate. It returns the URL of each node.
 type ParseURLs func(urls, endpoints []string) ([]*url.URL, error)
 
-// KnownKeys are the keys of a cluster file, in the order in which an error lists them.
-var KnownKeys = strings.Fields(`cluster version nodes setup start url endpoint env start_order ready bootstrap
-	recover leader start_timeout failover timeout unprivileged allow_crashes workload options model level oracles keys
-	rate recover_within allow_unavailable primary_only converges durable log_errors actions survives moments files
-	settings http services connect_through state`)
-
 // Parse reads a cluster file whose contents are data. Errors are *history.Error, with line and column.
 func Parse(path string, data []byte, parseURLs ParseURLs) (*File, error) {
 	// What and Has are phrases for error messages. Package strictyaml calls a mapping a Table, and source.At makes

@@ -25,10 +25,6 @@ type Service struct {
 	Spared bool // the file says "faults: false"
 }
 
-// serviceKeys are the keys of a service, in the order in which an error lists them.
-var serviceKeys = strings.Fields(`cluster nodes setup start url endpoint env start_order ready bootstrap recover
-	unprivileged allow_crashes faults after_nodes`)
-
 // storeGroup takes the place of a service's name in the variables that list the store's own nodes.
 const storeGroup = "store"
 
@@ -71,12 +67,12 @@ func (r *reader) readService(file *File, name, keys *strictyaml.Node) {
 			name.Text)
 	}
 	for _, key := range keys.Keys {
-		if slices.Contains(KnownKeys, key.Text) && !slices.Contains(serviceKeys, key.Text) {
+		if slices.Contains(KnownKeys, key.Text) && !slices.Contains(serviceKeys.Names(), key.Text) {
 			r.rejectAt(key, "%s belongs at the top level of the file; the keys of a service are %s", key.Text,
-				strings.Join(serviceKeys, ", "))
+				strings.Join(serviceKeys.Names(), ", "))
 		}
 	}
-	r.err = cmp.Or(r.err, r.source.KnownKeys(keys, "a service", serviceKeys...))
+	r.err = cmp.Or(r.err, r.source.KnownKeys(keys, "a service", serviceKeys.Names()...))
 	if r.err != nil {
 		return
 	}

@@ -20,28 +20,38 @@ type builtinWorkload struct {
 	retiresKeys bool                    // a key is replaced after some writes, so that reads stay short
 	// finalReadOf is set if a single final read covers all keys. It names what is read, for messages.
 	finalReadOf string
+	// doc shows the operations for the manual, as "input → output". Its links are relative to docs/reference.
+	doc string
 }
 
-// workloads is the table behind --workload. docs/guides/injecting-faults.md describes the operations.
+// workloads is the table behind --workload.
 var workloads = []builtinWorkload{
 	{
 		Workload: adapter.Workload{Name: "register", Model: "kv", Ops: []string{"get", "put"}, Read: "get"},
 		optional: []string{"cas", "delete"},
+		doc:      "`put` 7; `get` → 7 or null. Optional: `cas` [old, new] → boolean; `delete`",
 	},
-	{Workload: adapter.Workload{Name: "counter", Model: "counter", Ops: []string{"add", "read"}, Read: "read"}},
+	{
+		Workload: adapter.Workload{Name: "counter", Model: "counter", Ops: []string{"add", "read"}, Read: "read"},
+		doc:      "`add` 1; `read` → the sum",
+	},
 	{
 		Workload: adapter.Workload{Name: "log", Model: "log", Ops: []string{"append", "get"}, Read: "get"},
 		script:   newLogScript,
+		doc:      "`append` 7; `get` position → 7 or null",
 	},
 	{
 		Workload:    adapter.Workload{Name: "list-append", Model: "list-append", Ops: []string{"txn"}, Read: "txn"},
 		script:      newTxnScript,
 		retiresKeys: true,
+		doc: "`txn` `[[\"r\",\"k0\",null],[\"append\",\"k1\",7]]` → the same list, with the results of the " +
+			"reads filled in. The operation has no key",
 	},
 	{
 		Workload:    adapter.Workload{Name: "rw-register", Model: "rw-register", Ops: []string{"txn"}, Read: "txn"},
 		script:      newTxnScript,
 		retiresKeys: true,
+		doc:         "as for `list-append`, with `\"w\"` instead of `\"append\"`",
 	},
 	{
 		Workload: adapter.Workload{
@@ -53,10 +63,14 @@ var workloads = []builtinWorkload{
 		},
 		script:      newScanScript,
 		retiresKeys: true,
+		doc: "`txn` and `read` with the [steps](../guides/checking-transactions.md) `scan`, `insert`, " +
+			"`delete`, `r` and `w`, on rows such as `k0/a`. A scan may have a condition such as `value % 2 == 1`. A " +
+			"deleted key is never used again",
 	},
 	{
 		Workload:    adapter.Workload{Name: "set", Model: "set", Ops: []string{"add", "read"}, Read: "read"},
 		retiresKeys: true,
+		doc:         "`add` 7; `read` → `[7,3]`",
 	},
 	{
 		Workload: adapter.Workload{
@@ -70,6 +84,8 @@ var workloads = []builtinWorkload{
 		script:   newQueueScript,
 		needs:    []string{"enqueue", "dequeue"},
 		optional: []string{"ack", "nack"},
+		doc: "`enqueue` 7; `dequeue` → 7 or null. Optional: `ack` 7, `nack` 7; an element that is not " +
+			"acknowledged must be delivered again",
 	},
 	{
 		Workload: adapter.Workload{
@@ -82,6 +98,8 @@ var workloads = []builtinWorkload{
 		script:      newBankScript,
 		needs:       []string{"transfer", "read"},
 		finalReadOf: "the accounts",
+		doc: "`transfer` `{\"from\":0,\"to\":3,\"amount\":7}` → false if funds are short, else true; " +
+			"`read` → a list of the balances. The operations have no key. Accounts 0 to 7 each start with 1,000,000",
 	},
 	{
 		Workload: adapter.Workload{
@@ -94,6 +112,8 @@ var workloads = []builtinWorkload{
 		},
 		script: newLockScript,
 		needs:  []string{"try-lock", "unlock"},
+		doc: "`try-lock` `{\"owner\":\"c1\"}` → boolean; `unlock` `{\"owner\":\"c1\"}`, which fails unless " +
+			"that owner holds it",
 	},
 	{
 		Workload: adapter.Workload{
@@ -106,11 +126,14 @@ var workloads = []builtinWorkload{
 		},
 		script: newLeaseScript,
 		needs:  []string{"acquire", "renew", "release"},
+		doc: "`acquire` `{\"owner\":\"c1-7\",\"ttl\":\"1s\"}` → boolean; `renew` with the same input, and " +
+			"`release` `{\"owner\":\"c1-7\"}` → whether that owner still held it",
 	},
 	{
 		Workload: adapter.Workload{Name: "stream", Model: "stream", Ops: []string{"send", "poll"}, Read: "poll", Keys: 2},
 		script:   newStreamScript,
 		needs:    []string{"send", "poll"},
+		doc:      "`send` 7 → its offset; `poll` offset → `[[offset,7],...]` from there on",
 	},
 	{
 		Workload: adapter.Workload{
@@ -123,6 +146,9 @@ var workloads = []builtinWorkload{
 		script:      newWatchScript,
 		needs:       []string{"put", "watch", "events"},
 		finalReadOf: "the watch",
+		doc: "`put` 7 → its revision; `watch` `{\"prefix\":\"k\",\"revision\":5}`, or without a revision " +
+			"from now on; `events` → [what has arrived](stream-models.md#watches), failing if the watch has ended. " +
+			"Optional: `delete` → `{\"revision\":6,\"deleted\":1}`",
 	},
 	{
 		Workload: adapter.Workload{
@@ -135,6 +161,8 @@ var workloads = []builtinWorkload{
 		script:      newRevisionScript,
 		needs:       []string{"put", "watch", "events"},
 		finalReadOf: "the watch",
+		doc: "those of `watch`, with [watches from past and future revisions](stream-models.md), bookmarks " +
+			"and slow readers",
 	},
 	{
 		Workload: adapter.Workload{
@@ -147,6 +175,8 @@ var workloads = []builtinWorkload{
 		script:      newRevisionScript,
 		needs:       []string{"put", "watch", "events"},
 		finalReadOf: "the watch",
+		doc: "those of `watch`, and also [`txn` and `read-at`](stream-models.md), which reads a past " +
+			"revision",
 	},
 }
 

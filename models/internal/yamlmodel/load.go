@@ -14,13 +14,6 @@ import (
 	"pinyon/oracles/rule"
 )
 
-// The keys of a model file, of its operations, and of what follows an else.
-var (
-	modelKeys     = []string{"model", "version", "doc", "initial", "operations"}
-	operationKeys = []string{"f", "input", "when", "next", "output", "else", "why"}
-	elseKeys      = []string{"when", "next", "output", "else"}
-)
-
 // File is a model that was read from a YAML file.
 type File struct {
 	Name, Doc string
@@ -69,9 +62,9 @@ type modelLoader struct {
 
 func (l *modelLoader) header(root *strictyaml.Node, e *File) (err error) {
 	if root.Form != strictyaml.Table {
-		return l.At(root, "a model must be a mapping (%s), got %s", strings.Join(modelKeys, ", "), root.Form)
+		return l.At(root, "a model must be a mapping (%s), got %s", strings.Join(modelKeys.Names(), ", "), root.Form)
 	}
-	if err := l.KnownKeys(root, "a model", modelKeys...); err != nil {
+	if err := l.KnownKeys(root, "a model", modelKeys.Names()...); err != nil {
 		return err
 	}
 	n := root.Get("model")
@@ -169,9 +162,10 @@ func (l *modelLoader) operations(root *strictyaml.Node) error {
 
 func (l *modelLoader) operation(n *strictyaml.Node) (*fileOp, error) {
 	if n.Form != strictyaml.Table {
-		return nil, l.At(n, "an operation must be a mapping (%s), got %s", strings.Join(operationKeys, ", "), n.Form)
+		return nil, l.At(n, "an operation must be a mapping (%s), got %s",
+			strings.Join(operationKeys.Names(), ", "), n.Form)
 	}
-	if err := l.KnownKeys(n, "an operation", operationKeys...); err != nil {
+	if err := l.KnownKeys(n, "an operation", operationKeys.Names()...); err != nil {
 		return nil, err
 	}
 	o := &fileOp{parts: []string{"input"}, members: []string{""}}

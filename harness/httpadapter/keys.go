@@ -1,0 +1,55 @@
+package httpadapter
+
+// This file lists the keys under "http", for the parser and for the manual.
+
+import "pinyon/internal/yamlkey"
+
+// settingKeys are the keys under "http" that are no operations of the workload.
+var settingKeys = yamlkey.List{
+	{
+		Name: "defaults",
+		Doc: "`headers`, `query` and `responses` for all requests. A request's own headers and parameters " +
+			"replace those of the same name.",
+	},
+	{Name: "secrets", Doc: "The names of [environment variables with credentials](#credentials-and-tls)."},
+	{Name: "options", Doc: "[Choices for `--option`](#options)."},
+	{
+		Name: "setup",
+		Doc: "A request, or a list of them, that prepares `$prefix`, as by creating a table of that name. It " +
+			"runs for the trial's prefixes too, so work that is needed only once belongs in the file's `bootstrap`.",
+	},
+	{
+		Name: "cleanup",
+		Doc: "A request, or a list of them, that removes the data from [a running " +
+			"store](#a-store-that-is-already-running).",
+	},
+	{
+		Name: "trial",
+		Doc: "How long the [trial](#the-trial-before-the-load) waits for a write to become visible, by default " +
+			"`10s`. `false` skips the trial.",
+	},
+	{
+		Name: "state",
+		Doc: "A request for a node's position and digest, by which Pinyon [compares the " +
+			"replicas](replica-checks.md).",
+	},
+}
+
+// requestKeys are the keys of one request.
+var requestKeys = yamlkey.List{
+	{Name: "request", Doc: "The method, and a template for the path, which may have a query."},
+	{Name: "query", Doc: "Templates for query parameters, such as `{consistent: true}`."},
+	{Name: "headers", Doc: "Templates for headers, such as `{If-Match: '{previous}'}`."},
+	{Name: "json", Doc: "An expression whose value is sent as `application/json`."},
+	{Name: "body", Doc: "An expression whose value is sent as `text/plain`. A string is sent without quotes."},
+	{Name: "responses", Doc: "The [rules](#responses) that say what each reply means."},
+}
+
+// ruleKeys are the keys of a rule under "responses".
+var ruleKeys = yamlkey.List{
+	{Name: "out", Doc: "An expression for the operation's result."},
+	{Name: "hints", Doc: "An expression for each hint. A hint that is `null` is left out."},
+	{Name: "when", Doc: "An expression that says whether the rule matches. Without it, the rule always matches."},
+	{Name: "outcome", Doc: "`ok` (the default), `fail`, `pending` or [`redirect`](#redirects)."},
+	{Name: "next", Doc: "An expression whose value goes to [the next request](#several-requests-for-one-operation)."},
+}
