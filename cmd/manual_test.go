@@ -17,7 +17,7 @@ import (
 	"pinyon/internal/testkit/manual"
 )
 
-func TestGeneratedCommands(t *testing.T) {
+func TestManualHasCommands(t *testing.T) {
 	root := (&app{&cli.Console{}}).command()
 	var commands []*cobra.Command
 	commandsWith := map[flagRow][]string{}
@@ -86,6 +86,9 @@ func flagRows(command *cobra.Command) (rows []flagRow) {
 	command.Flags().VisitAll(func(f *pflag.Flag) {
 		if f.Hidden {
 			return
+		}
+		if f.Name == "parallel" {
+			f.DefValue = "one per CPU" // instead of the number that this machine has
 		}
 		// Let pflag word the flag, so that its value and its default appear as in --help.
 		alone := pflag.NewFlagSet("", pflag.ContinueOnError)

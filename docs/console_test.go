@@ -14,7 +14,7 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "write what commands print into README.md and docs")
+var update = flag.Bool("update", false, "rewrite the generated parts of the manual, and the output that it shows")
 
 // elsewhere are commands that a console block may show and no test runs here.
 var elsewhere = []string{"go test ./...", "go install ./cmd/pinyon"}

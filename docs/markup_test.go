@@ -2,7 +2,6 @@ package docs_test
 
 import (
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -75,12 +74,8 @@ func TestMarkersOfTheDocs(t *testing.T) {
 func runners(t *testing.T) map[string]bool {
 	known := map[string]bool{}
 	test := regexp.MustCompile(`\nfunc (Test\w+)\(`)
-	err := fs.WalkDir(os.DirFS("."), ".", func(path string, d fs.DirEntry, err error) error {
+	for _, path := range sourceFiles(t) {
 		switch {
-		case err != nil:
-			return err
-		case path == ".git" && d.IsDir():
-			return fs.SkipDir
 		case strings.HasPrefix(path, ".ci/"):
 			known[path] = true
 		case strings.HasSuffix(path, "_test.go"):
@@ -88,10 +83,6 @@ func runners(t *testing.T) map[string]bool {
 				known[m[1]] = true
 			}
 		}
-		return nil
-	})
-	if err != nil {
-		t.Fatal(err)
 	}
 	return known
 }

@@ -11,8 +11,8 @@ import (
 	"pinyon/engine/spec"
 )
 
-// reasons are the histories behind claims of docs/ARCHITECTURE.md, docs/reference/limits.md and docs/internals/pine-paper.md:
-// each file is named after the sentence that it proves.
+// reasons are the histories behind claims of docs/ARCHITECTURE.md, docs/reference/limits.md and
+// docs/internals/pine-paper.md: each file is named after the sentence that it proves.
 var reasons = []struct {
 	file, level, oracle string
 	want                spec.Kind

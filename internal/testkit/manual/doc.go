@@ -4,7 +4,7 @@
 //	<!-- generated: NAME -->
 //	<!-- end generated -->
 //
-// To add one, call Generated from a test whose name begins with TestGenerated. That test belongs in package docs,
+// To add one, call Generated from a test whose name begins with TestManualHas. That test belongs in package docs,
 // unless the definitions are private to another package. Either way, this command rewrites all parts:
 //
 //	go test ./docs -run Docs -update
