@@ -45,19 +45,21 @@ histories, and recordings of the built-in example stores, with three checkers:
 To measure your own histories instead, name their files after "hints". They are
 read as by pinyon check.
 
-Times are CPU time, without the time to read the file, and are the median over the
-seeds. Memory is the growth in resident memory. With --rival, another checker gets
-the same histories. Except in the hints suite, once it times out on a case, it skips
-larger cases of that kind. If Pinyon's verdict differs from the other checker's or
-from the expected one, bench keeps the history and exits with 1.
+Times are CPU time, without the time to read the file, and are the median over
+the seeds. Memory is the growth in resident memory. With --rival, another
+checker gets the same histories. Except in the hints suite, once it times out on
+a case, it skips larger cases of that kind. If Pinyon's verdict differs from the
+other checker's or from the expected one, bench keeps the history and exits with
+1.
 
---quick compares verdicts and the numbers of explored states with a baseline file.
-It exits with 1 if a verdict differs or a number grew by more than 25%.
+--quick compares verdicts and the numbers of explored states with a baseline
+file. It exits with 1 if a verdict differs or a number grew by more than 25%.
 
 --one measures a single check, and prints its cost as JSON. Its value is a JSON
-object with either a "file" to read or the "shape" of a history to generate ("model",
-"clients", "ops", "reads", "values", "keys", "crash", "seed", ...). The object may
-also set "level", "oracles", "engine", and "budget" in nanoseconds.`
+object with either a "file" to read or the "shape" of a history to generate
+("model", "clients", "ops", "reads", "values", "keys", "crash", "seed", ...).
+The object may also set "level", "oracles", "engine", and "budget" in
+nanoseconds.`
 }
 
 func (a *app) benchCommand() *cobra.Command {

@@ -60,15 +60,15 @@ func (a *app) checkCommand() *cobra.Command {
   pinyon check --together n1.jsonl n2.jsonl --model 'inode/*=extent' --model 'dir/*=namespace'
   my-test | pinyon check - --follow --keep-going --metrics 9464
   zcat big.jsonl.gz | pinyon check - --model register --budget 10s --max-memory 512MiB`,
-		Long: `A history is a log of the operations that clients performed, with their times and
-results. This command checks each FILE ("-" for standard input) against a model,
-which says how the object behaves, and a consistency level. The exit status gives
-the verdict (see pinyon help exit-codes).
+		Long: `A history is a log of the operations that clients performed, with their times
+and results. This command checks each FILE ("-" for standard input) against a
+model, which says how the object behaves, and a consistency level. The exit
+status gives the verdict (see pinyon help exit-codes).
 
-Flags override the file's header, which overrides the defaults of the format (see
-pinyon help formats) and of the model. If neither a flag nor the header names a
-model, Pinyon infers one from the operations, and from the directory of a Jepsen
-or Maelstrom run.
+Flags override the file's header, which overrides the defaults of the format
+(see pinyon help formats) and of the model. If neither a flag nor the header
+names a model, Pinyon infers one from the operations, and from the directory of
+a Jepsen or Maelstrom run.
 
 Before you trust the verdict on a new kind of log, run the same command with
 --dry-run. It shows what Pinyon takes each kind of operation and answer to mean.`,

@@ -29,8 +29,8 @@ initial value, and the meaning of null reads, failed compare-and-sets and equal
 timestamps), so the new file gets the same verdict. Converting between the two
 output formats loses nothing.
 
-An existing output file is replaced only once the new one is complete. If its name
-ends in .gz, it is compressed.`,
+An existing output file is replaced only once the new one is complete. If its
+name ends in .gz, it is compressed.`,
 		Args: args(f.arity(1), "one file"),
 		RunE: func(cmd *cobra.Command, files []string) error {
 			if err := f.parse(cmd); err != nil {

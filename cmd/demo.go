@@ -36,9 +36,10 @@ func (a *app) demoCommand() *cobra.Command {
 		Example: `  pinyon demo
   pinyon demo --quick
   pinyon demo --store kvraft,kvabd --seeds 5`,
-		Long: `Runs each built-in example store under faults, with and without each of its planted
-bugs, and prints a table of how many runs found a violation. The demo fails if a
-correct store gets a violation or no verdict, or if a bug is never caught.
+		Long: `Runs each built-in example store under faults, with and without each of its
+planted bugs, and prints a table of how many runs found a violation. The demo
+fails if a correct store gets a violation or no verdict, or if a bug is never
+caught.
 
 These signs in the table mark runs with other outcomes:
 

@@ -68,7 +68,8 @@ func modelFor(path string) string {
 }
 
 func TestLevelsDocument(t *testing.T) {
-	for flag, file := range map[string]string{"--markdown": "../docs/reference/levels.md", "--svg": "../docs/reference/levels.svg"} {
+	files := map[string]string{"--markdown": "../docs/reference/levels.md", "--svg": "../docs/reference/levels.svg"}
+	for flag, file := range files {
 		text, err := os.ReadFile(file)
 		if _, stdout, _ := call("levels", flag); err != nil || stdout != string(text) {
 			t.Errorf("levels %s does not print %s (%v)", flag, file, err)

@@ -35,13 +35,13 @@ Unknown and vacuous never count as a pass. With several files, an error in one
 does not stop the others from being checked. The status is then the first of
 70, 64, 66, 65, 1, 2, 3 and 0 that applies to any file.
 
-If you interrupt run, it stops the load and checks what it has recorded. If it has
-recorded nothing, the status is 2. If you interrupt sweep or bench, it skips the
-remaining cases, and exits with 2 instead of 0 or 3.
+If you interrupt run, it stops the load and checks what it has recorded. If it
+has recorded nothing, the status is 2. If you interrupt sweep or bench, it skips
+the remaining cases, and exits with 2 instead of 0 or 3.
 
 With --expect VERDICT, the status is 0 if every file has that verdict. Otherwise
-it is 2 for unknown, 3 for vacuous and 1 for any other verdict. --expect does not
-change the status of an error, a crash or a store that did not recover.`
+it is 2 for unknown, 3 for vacuous and 1 for any other verdict. --expect does
+not change the status of an error, a crash or a store that did not recover.`
 
 func formatsText() string {
 	var b strings.Builder
@@ -69,7 +69,7 @@ func formatsText() string {
 		"pinyon check --help explains. With the order \"file\", the order of the lines counts\n" +
 		"and timestamps do not, because recorded times may run backwards.\n")
 	b.WriteString("\n" + importers.MappingText + "\n")
-	b.WriteString("\nSee docs/reference/file-formats.md for the native format and the details of the others.")
+	b.WriteString("\nSee docs/reference/file-formats.md for the native format and the details of the\nothers.")
 	return b.String()
 }
 

@@ -13,8 +13,9 @@ import (
 	"sync"
 )
 
-// httpStore serves the API of the example in docs/reference/http-clients.md, at the address in its first argument, and prints its URL.
-// The node n1 has the data, and any other redirects to it. With BUG=local-reads, the others answer reads themselves.
+// httpStore serves the API of the example in docs/reference/http-clients.md, at the address in its first argument, and
+// prints its URL. The node n1 has the data, and any other redirects to it. With BUG=local-reads, the others answer
+// reads themselves.
 func httpStore() {
 	listener, err := net.Listen("tcp", os.Args[1])
 	if err != nil {

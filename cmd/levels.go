@@ -23,22 +23,23 @@ func (a *app) levelsCommand() *cobra.Command {
 		Example: `  pinyon levels
   pinyon levels bounded-staleness
   pinyon levels cached-reads.yaml  # check that a file loads`,
-		Long: `A consistency level says in which orders a store may appear to perform operations.
-Select one with pinyon check FILE --level NAME.
+		Long: `A consistency level says in which orders a store may appear to perform
+operations. Select one with pinyon check FILE --level NAME.
 
-To limit how stale reads may be, use --max-staleness BOUND instead of --level. It
-differs from the level bounded-staleness; docs/guides/checking-staleness.md says which to use.
+To limit how stale reads may be, use --max-staleness BOUND instead of --level.
+It differs from the level bounded-staleness; docs/guides/checking-staleness.md
+says which to use.
 
 You can join session guarantees with +, as in monotonic-reads+monotonic-writes.
 They must then all hold under the same order of writes.
 
-pinyon levels NAME shows a level's parameters, definition and source, and whether
-keys can be checked separately. It also lists the next stronger and weaker levels,
-with example histories that tell them apart.
+pinyon levels NAME shows a level's parameters, definition and source, and
+whether keys can be checked separately. It also lists the next stronger and
+weaker levels, with example histories that tell them apart.
 
-docs/guides/choosing-a-level.md helps you choose a level, and docs/reference/levels.md has a chart of all of
-them. A YAML file can give each kind of operation its own level (see
-docs/reference/custom-levels.md).`,
+docs/guides/choosing-a-level.md helps you choose a level, and
+docs/reference/levels.md has a chart of all of them. A YAML file can give each
+kind of operation its own level (see docs/reference/custom-levels.md).`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one name"),
 		ValidArgsFunction: completeOne(levelNames),
 		RunE: func(_ *cobra.Command, names []string) error {
@@ -58,7 +59,8 @@ docs/reference/custom-levels.md).`,
 			default:
 				a.PrintSections(levelSections()...)
 				a.Print("\n")
-				a.PrintParagraph("pinyon levels NAME has the full definition, and docs/guides/choosing-a-level.md helps you choose.")
+				a.PrintParagraph("pinyon levels NAME has the full definition, " +
+					"and docs/guides/choosing-a-level.md helps you choose.")
 			}
 			return nil
 		},

@@ -25,7 +25,8 @@ func (a *app) modelsCommand() *cobra.Command {
   pinyon models cas-register
   pinyon models my-model.yaml     # check that a file loads`,
 		Long: `A model defines how one object, such as a register or a queue, behaves when its
-operations run one at a time. pinyon models NAME shows a model's operations and rules.
+operations run one at a time. pinyon models NAME shows a model's operations and
+rules.
 
 If the object's state is a single value, you can define a custom model in YAML:
 
@@ -42,7 +43,8 @@ If the object's state is a single value, you can define a custom model in YAML:
       output: true
       else: {output: false}   # if the precondition fails (default: not allowed)
 
-Use it with pinyon check FILE --model lease.yaml. See docs/reference/models.md for the language.`,
+Use it with pinyon check FILE --model lease.yaml. See docs/reference/models.md
+for the language.`,
 		Args:              args(cobra.MaximumNArgs(1), "at most one name"),
 		ValidArgsFunction: completeOneOrFile(func() []string { return append(modelNames(), analysisNames()...) }),
 		RunE: func(_ *cobra.Command, names []string) error {

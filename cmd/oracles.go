@@ -15,8 +15,9 @@ import (
 )
 
 const oraclesHelp = `A hint is a value that a store returns with a result, such as a log index or a
-revision. An oracle derives the order of operations from these hints, so that Pinyon
-need not search for it. Besides using the built-in oracles, you can define one in YAML:
+revision. An oracle derives the order of operations from these hints, so that
+Pinyon need not search for it. Besides using the built-in oracles, you can
+define one in YAML:
 
   oracle: my-store            # shown in explanations
   version: 1
@@ -35,20 +36,22 @@ need not search for it. Besides using the built-in oracles, you can define one i
   deps: {replica: replica, inst: inst, deps: deps, seq: seq}   # a dependency graph
   staleness: {write: index, read: applied, entries: 3, time: 100ms}
 
-Use it with pinyon check FILE --oracle my-store.yaml. To turn off the oracles that a
-history's header names, use --oracle none. docs/guides/writing-an-oracle.md has a tutorial.
+Use it with pinyon check FILE --oracle my-store.yaml. To turn off the oracles
+that a history's header names, use --oracle none.
+docs/guides/writing-an-oracle.md has a tutorial.
 
---suggest takes the history of a correct run, and prints the strongest oracle that
-it obeys. That is only a guess, so confirm it against the store's documentation. If
-there is nothing to suggest, the exit status is 3, or 1 if the history has a
-violation even without hints.
+--suggest takes the history of a correct run, and prints the strongest oracle
+that it obeys. That is only a guess, so confirm it against the store's
+documentation. If there is nothing to suggest, the exit status is 3, or 1 if the
+history has a violation even without hints.
 
 --try counts, for each rule of an oracle, the operations that have the hints it
-needs, and the concurrent pairs that it orders. It then prints the verdict, but exits
-with 0 whatever the verdict is.
+needs, and the concurrent pairs that it orders. It then prints the verdict, but
+exits with 0 whatever the verdict is.
 
---explain-plan shows how each rule is evaluated. A rule that has to compare every pair
-of operations scales to thousands of operations. Other rules scale to millions.`
+--explain-plan shows how each rule is evaluated. A rule that has to compare
+every pair of operations scales to thousands of operations. Other rules scale to
+millions.`
 
 func (a *app) oraclesCommand() *cobra.Command {
 	plan, f := false, &draftFlags{}

@@ -49,19 +49,21 @@ func (a *app) probeCommand() *cobra.Command {
   pinyon probe /mnt/a /mnt/b --require exclusive-create,fcntl
   pinyon probe --cluster my-store.yaml`,
 		Long: `Tests the guarantees that such a store may offer, such as read-after-write, and
-reports each as held, violated, unsupported or untested. Each violation comes with a
-counterexample that pinyon check explains. The probe injects no faults, and writes
-only under a new prefix or table, which it removes afterwards.
+reports each as held, violated, unsupported or untested. Each violation comes
+with a counterexample that pinyon check explains. The probe injects no faults,
+and writes only under a new prefix or table, which it removes afterwards.
 
-Give a URL for each endpoint. For S3, give one URL, and an --endpoint for each server.
-With --cluster instead of a URL, the probe starts the store and stops it afterwards.
+Give a URL for each endpoint. For S3, give one URL, and an --endpoint for each
+server. With --cluster instead of a URL, the probe starts the store and stops it
+afterwards.
 
-To test a shared file system, give one or more mounts of the same directory. It must
-keep every guarantee or, with --require, only those named. See docs/guides/probing-a-file-system.md.
+To test a shared file system, give one or more mounts of the same directory. It
+must keep every guarantee or, with --require, only those named. See
+docs/guides/probing-a-file-system.md.
 
-The exit status is 1 if the store violates a guarantee that it claims, or if one named
-by --require does not hold. It is 3 if a claimed guarantee could not be tested. See
-docs/guides/probing-a-running-store.md.`,
+The exit status is 1 if the store violates a guarantee that it claims, or if one
+named by --require does not hold. It is 3 if a claimed guarantee could not be
+tested. See docs/guides/probing-a-running-store.md.`,
 		Args: func(cmd *cobra.Command, urls []string) error {
 			if f.Cluster != "" {
 				return args(cobra.NoArgs, "no URL with --cluster, whose file has one")(cmd, urls)

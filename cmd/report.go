@@ -40,12 +40,14 @@ func (a *app) reportCommand() *cobra.Command {
   pinyon report sweep --as html > sweep.html
   pinyon report sweeps/* --as junit > sweep.xml`,
 		Long: `For the directory of a run, shows how the run was started and which faults took
-effect, then checks its history again. The exit status is the verdict of the whole
-run, which also depends on its crashes and faults (see pinyon help exit-codes).
+effect, then checks its history again. The exit status is the verdict of the
+whole run, which also depends on its crashes and faults (see pinyon help
+exit-codes).
 
-For the directory of a sweep, or the directories of its shards, shows the recorded
-verdicts, grouped by anomaly. The HTML report has a table of stores and faults, and
-links to the report of each run. Any of those reports that are missing are written too.`,
+For the directory of a sweep, or the directories of its shards, shows the
+recorded verdicts, grouped by anomaly. The HTML report has a table of stores and
+faults, and links to the report of each run. Any of those reports that are
+missing are written too.`,
 		Args: args(cobra.MinimumNArgs(1), "at least one directory of a run or sweep"),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
 			if err := f.parse(cmd); err != nil {

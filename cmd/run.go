@@ -26,13 +26,13 @@ func (a *app) runCommand() *cobra.Command {
   pinyon run --store kvraft --faults chaos --duration 0        # until Ctrl-C or a violation
   pinyon run runs/latest                                       # repeat a run
   pinyon run runs/latest --server ./etcd-new --repeat 10       # does it fail with another release?`,
-		Long: `Starts a store, applies load and faults, and records what the clients see. It then
-checks that history against the store's claim: the consistency level that the store
-promises. Each run is saved in its own directory under --out.
+		Long: `Starts a store, applies load and faults, and records what the clients see. It
+then checks that history against the store's claim: the consistency level that
+the store promises. Each run is saved in its own directory under --out.
 
-A run also fails if a node exits by itself, or if the store does not recover after
-the last fault. If faults were requested but none was verified to have taken effect,
-the verdict is vacuous rather than a pass.
+A run also fails if a node exits by itself, or if the store does not recover
+after the last fault. If faults were requested but none was verified to have
+taken effect, the verdict is vacuous rather than a pass.
 
 With --store or --target, a TCP proxy on each link injects the network faults,
 unless you pass --network private.
@@ -40,12 +40,13 @@ unless you pass --network private.
 With --cluster, a YAML file says how to start the nodes. They run on a private
 network, where each has its own address. See docs/reference/cluster-files.md.
 
-With --url, Pinyon tests a store that is already running. It writes only under a new
-prefix or table, which it removes afterwards, and sends 200 operations per second by
-default. The only faults are your own commands, which you list in a YAML file.
+With --url, Pinyon tests a store that is already running. It writes only under a
+new prefix or table, which it removes afterwards, and sends 200 operations per
+second by default. The only faults are your own commands, which you list in a
+YAML file.
 
-With --duration 0, the run is checked continuously until Ctrl-C, a violation or a
-crash. Only the latest parts of the history, the faults and the logs are kept.
+With --duration 0, the run is checked continuously until Ctrl-C, a violation or
+a crash. Only the latest parts of the history, the faults and the logs are kept.
 
 To repeat an earlier run with the same flags, pass its directory as RUN.`,
 		// argsBesideCluster is args, but first reports a cluster file that was given without --cluster.

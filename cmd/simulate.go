@@ -60,11 +60,13 @@ func (a *app) simulateCommand() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "simulate [PROTOCOL]",
 		Short: "Search for a violation in a protocol design written in Go",
-		Long: `Explores the possible runs of a protocol that is written as a state machine in Go,
-and checks the history of each run. No real store is involved. By default it tries
-every run of up to --depth steps, shortest first. With --walks, it samples random runs.
+		Long: `Explores the possible runs of a protocol that is written as a state machine in
+Go, and checks the history of each run. No real store is involved. By default it
+tries every run of up to --depth steps, shortest first. With --walks, it samples
+random runs.
 
-Without an argument, it lists the protocols. To write your own, see docs/guides/simulating-a-protocol.md.`,
+Without an argument, it lists the protocols. To write your own, see
+docs/guides/simulating-a-protocol.md.`,
 		Example: `  pinyon simulate redis-wait
   pinyon simulate redis-wait --walks 400000 --depth 15 --seed 7
   pinyon simulate redis-wait --level all`,

@@ -20,24 +20,27 @@ import (
 
 // sweepHelp is the description in "pinyon sweep --help".
 const sweepHelp = `Runs every combination of store, fault profile and seed, several at a time. The
-results go to the directory OUT, which --out names: results.jsonl has a line for each
-run, and report.html shows them all. A run that did not pass keeps its own directory
-there, which you can give to pinyon check or pinyon run.
+results go to the directory OUT, which --out names: results.jsonl has a line for
+each run, and report.html shows them all. A run that did not pass keeps its own
+directory there, which you can give to pinyon check or pinyon run.
 
-The verdict of a sweep is violation if any run finds one, and consistent only if every
-run passes. A run also fails if a node exits by itself, or the store does not recover.
+The verdict of a sweep is violation if any run finds one, and consistent only if
+every run passes. A run also fails if a node exits by itself, or the store does
+not recover.
 
-With --faults swarm, each seed chooses its own faults, workload and settings, apart
-from those that you set with flags. Failed runs are grouped into findings. Each finding
-comes with a command that replays its shortest run. See docs/guides/searching-for-bugs.md.
+With --faults swarm, each seed chooses its own faults, workload and settings,
+apart from those that you set with flags. Failed runs are grouped into findings.
+Each finding comes with a command that replays its shortest run. See
+docs/guides/searching-for-bugs.md.
 
-To resume an interrupted sweep, repeat the command with the same --out. The settings
-must match those in OUT/settings.json, and any cluster file must be named again and be
-unchanged. Runs that could not be carried out, as on a full disk, are tried again.
+To resume an interrupted sweep, repeat the command with the same --out. The
+settings must match those in OUT/settings.json, and any cluster file must be
+named again and be unchanged. Runs that could not be carried out, as on a full
+disk, are tried again.
 
-With --on slurm, the sweep is split into shards that run as a job array. The compute
-nodes must be able to reach OUT and this program. A shard that is lost is submitted
-again. Ctrl-C cancels the job, and the same command resumes it.`
+With --on slurm, the sweep is split into shards that run as a job array. The
+compute nodes must be able to reach OUT and this program. A shard that is lost
+is submitted again. Ctrl-C cancels the job, and the same command resumes it.`
 
 func (a *app) sweepCommand() *cobra.Command {
 	f := &sweep.Options{}

@@ -21,16 +21,18 @@ func (a *app) verifyCommand() *cobra.Command {
 		Short: "Verify the proof of a verdict, independently of the checker",
 		Example: `  pinyon check history.jsonl --proof proof.json
   pinyon verify history.jsonl proof.json`,
-		Long: `Reads FILE under the assumptions recorded in PROOF, unless flags override them, and
-checks the proof against the definition of the level. If FILE is a table, give its
---map again.
+		Long: `Reads FILE under the assumptions recorded in PROOF, unless flags override them,
+and checks the proof against the definition of the level. If FILE is a table,
+give its --map again.
 
-A violation that was found by searching is verified by trying every order. That is
-possible only if the history, or a key with a violation, has at most 12 operations.
-An analysis has no independent check, so it is run again and the verdicts are compared.
+A violation that was found by searching is verified by trying every order. That
+is possible only if the history, or a key with a violation, has at most 12
+operations. An analysis has no independent check, so it is run again and the
+verdicts are compared.
 
-The exit status is 0 if the proof is accepted, and 1 if it is refused. It is 2 if the
-proof cannot be checked, because the history is too large or the verdict is unknown.`,
+The exit status is 0 if the proof is accepted, and 1 if it is refused. It is 2
+if the proof cannot be checked, because the history is too large or the verdict
+is unknown.`,
 		Args: args(f.arity(2), "a history and a proof"),
 		RunE: func(cmd *cobra.Command, files []string) error {
 			if err := f.parse(cmd); err != nil {

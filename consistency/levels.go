@@ -85,7 +85,7 @@ var singleFamilies = []family{
 	},
 	{
 		name: "bounded-staleness", params: ":k=K | :t=DURATION | :k=K,t=DURATION", example: "bounded-staleness:k=2",
-		doc: "Like linearizable, but reads may be up to k versions or a time t old. These are the " +
+		doc: "Like linearizable, but reads may lag by under k versions, or by a time t. These are the " +
 			"definitions from the research literature. To check a promise such as \"reads are at most 200 ms " +
 			"behind\", use --max-staleness instead. With k (k-atomicity), a read may return any of the last k " +
 			"versions of its key. The initial value counts as a version, and so does every write, even of an equal " +

@@ -17,7 +17,8 @@ import (
 	"pinyon/harness/internal/workload"
 )
 
-// program is a Target that is another program, an adapter. Package adapterproc runs it. See docs/guides/writing-an-adapter.md.
+// program is a Target that is another program, an adapter. Package adapterproc runs it. See
+// docs/guides/writing-an-adapter.md.
 type program struct {
 	*adapterproc.Process
 	claim Claim

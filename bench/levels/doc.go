@@ -3,9 +3,9 @@
 //
 //	go run ./bench/levels
 //
-// It writes docs/reference/levels.md, the charts docs/reference/levels.svg and docs/reference/isolation.svg, and docs/reference/neighbors.txt, from which
-// pinyon levels NAME prints the next stronger and weaker levels. Package consistency tests what these files say
-// against random histories. For a long run:
+// It writes docs/reference/levels.md, the charts docs/reference/levels.svg and docs/reference/isolation.svg, and
+// docs/reference/neighbors.txt, from which pinyon levels NAME prints the next stronger and weaker levels. Package
+// consistency tests what these files say against random histories. For a long run:
 //
 //	go test ./consistency -timeout 2h -run 'TestHierarchy$' -hierarchy.n 1000000
 //	go test ./consistency -timeout 2h -run 'TestLocality$' -locality.n 300000
@@ -27,6 +27,6 @@
 //
 // # Files
 //
-// Read main.go first. document.go writes docs/reference/levels.md, and neighbors.go writes neighbors.txt, with the examples that
-// litmus.go and isolation.go find. layers.go lays out a chart, and chart.go draws it.
+// Read main.go first. document.go writes docs/reference/levels.md, and neighbors.go writes neighbors.txt, with the
+// examples that litmus.go and isolation.go find. layers.go lays out a chart, and chart.go draws it.
 package main

@@ -1,7 +1,7 @@
 package main
 
-// This file writes docs/reference/levels.md: two fixed introductions, each followed by a section for every level with that
-// level's definition and the paper that it comes from.
+// This file writes docs/reference/levels.md: two fixed introductions, each followed by a section for every level with
+// that level's definition and the paper that it comes from.
 
 import (
 	"fmt"
@@ -18,8 +18,9 @@ const levelsIntro = `# Levels
 
 A consistency level says which results a store is allowed to return. This page defines each level that Pinyon can check,
 first those for single operations and then the [isolation levels](#isolation-levels) for transactions. If you are not
-sure which one you need, read [Choosing a level](../guides/choosing-a-level.md). For any level, ` + "`pinyon levels NAME`" + ` also
-lists the next stronger and weaker levels, with example histories that tell them apart.
+sure which one you need, read [Choosing a level](../guides/choosing-a-level.md).
+` + "`pinyon levels NAME`" + ` also lists the next stronger and weaker levels, with example histories that tell
+them apart.
 
 The definitions use these terms:
 
@@ -40,11 +41,13 @@ const isolationIntro = `
 These levels apply to transactions. [Checking transactions](../guides/checking-transactions.md) shows how to use them.
 
 A history satisfies an isolation level if its transactions can be put in a *commit order* in which the level allows
-every read. At every level, a transaction sees its own writes. Any other read returns the value that its key had at some
-point in the commit order before the reading transaction. "Earlier" and "newer" refer to the commit order.
+every read. At every level, a transaction sees its own writes. Except at read-uncommitted, any other read returns the
+value that its key had at some point in the commit order before the reading transaction. "Earlier" and "newer"
+refer to the commit order.
 
-A [scan](../guides/checking-transactions.md#scans) counts as one read of each key in its range. These reads need not be atomic, and have
-no order among themselves. A delete in a pending transaction may have removed a row, or may have found it absent.
+A [scan](../guides/checking-transactions.md#scans) counts as one read of each key in its range. These reads need not
+be atomic, and have no order among themselves. A delete in a pending transaction may have removed a row, or may have
+found it absent.
 
 ![The hierarchy of isolation levels, stronger ones higher](isolation.svg)
 `
@@ -114,7 +117,8 @@ func listedLevels() ([]consistency.Info, error) {
 		Name:   "max-staleness",
 		Params: ":N | :DURATION | :N,DURATION",
 		Doc:    level.Doc,
-		Source: "See [the guide](../guides/checking-staleness.md), and [how the two levels differ](#how-the-two-staleness-levels-differ)",
+		Source: "See [the guide](../guides/checking-staleness.md), " +
+			"and [how the two levels differ](#how-the-two-staleness-levels-differ)",
 	}
 	var levels []consistency.Info
 	for _, l := range consistency.Levels() {

@@ -34,7 +34,7 @@ func generate(root string) (map[string]string, error) {
 	return map[string]string{
 		filepath.Join(root, "docs", "reference", "levels.md"):     page,
 		filepath.Join(root, "docs", "reference", "neighbors.txt"): neighbors(single, transactions),
-		filepath.Join(root, "docs", "reference", "isolation.svg"): chartSVG(transactions.Chart, false), // without a legend
+		filepath.Join(root, "docs", "reference", "isolation.svg"): chartSVG(transactions.Chart, false), // no legend
 		filepath.Join(root, "docs", "reference", "levels.svg"):    chartSVG(single.Chart, true),        // with a legend
 	}, nil
 }

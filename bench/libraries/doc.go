@@ -4,8 +4,8 @@
 //
 //	go test -C bench/libraries -v
 //
-// All these tests pass. Further tests reproduce the bugs that docs/reference/bugs-found.md describes. They fail, and so run only
-// with a build tag, as in go test -tags badger. The tags badger, haxmap and lancet are named after the library
+// All these tests pass. Further tests reproduce the bugs that docs/reference/bugs-found.md describes. They fail, and so
+// run only with a build tag, as in go test -tags badger. The tags badger, haxmap and lancet are named after the library
 // that they test, and the tag ids tests the id generators oklog/ulid and google/uuid.
 //
 // Each test file covers one library or one kind of library. sync_test.go is a good start.

@@ -84,7 +84,8 @@ func documents(tree string) (files []file) {
 		names = append(names, orFail(fs.Glob(os.DirFS(tree), pattern))...)
 	}
 	pages := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !strings.HasSuffix(name, ".md") })
-	pages = append(pages, orFail(fs.Glob(os.DirFS(tree), "docs/reference/neighbors.txt"))...) // what pinyon levels prints
+	// pinyon levels prints neighbors.txt.
+	pages = append(pages, orFail(fs.Glob(os.DirFS(tree), "docs/reference/neighbors.txt"))...)
 	names = append(names, namedFiles(os.DirFS(tree), pages)...)
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {

@@ -83,7 +83,8 @@ func TestArchiveHasWhatTheReadmeNames(t *testing.T) {
 		}
 	}
 	data := regexp.MustCompile(`\btestdata/[\w/-]+\.\w+`)
-	packed["docs/reference/neighbors.txt"] = string(orFail(os.ReadFile("../../docs/reference/neighbors.txt"))) // what pinyon levels prints
+	// pinyon levels prints neighbors.txt.
+	packed["docs/reference/neighbors.txt"] = string(orFail(os.ReadFile("../../docs/reference/neighbors.txt")))
 	for page, text := range packed {
 		for _, name := range data.FindAllString(text, -1) {
 			if strings.HasPrefix(page, "docs/") && packed[name] == "" {

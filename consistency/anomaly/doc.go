@@ -83,8 +83,8 @@
 //     in a story about transactions. e.newStory(name, culprit, ops...) begins a story, whose name may be "" until
 //     it is known. e.tellWords makes one with a given conclusion, and e.unnamed one that fits no pattern.
 //     e.shown(ops) chooses what to draw: the whole core if it is small, and otherwise mainly ops.
-//   - A [Name] is the name of an anomaly; docs/reference/glossary.md defines each. Inversion is a new value and then an old
-//     one, and Disagreement is two reads that differ on which write was last. OrderCycle and Impossible are the
+//   - A [Name] is the name of an anomaly; docs/reference/glossary.md defines each. Inversion is a new value and then an
+//     old one, and Disagreement is two reads that differ on which write was last. OrderCycle and Impossible are the
 //     names of last resort, for any cycle and for any violation.
 //   - A link is an arrow in the drawing: from must come before to. Its source is RealTime, Session, Hinted or Value
 //     (what an operation saw). why is its caption, and short is a briefer one. missed marks a link from a reader to

@@ -1,7 +1,7 @@
 package report
 
-// This file has the result of comparing a store's replicas, and puts it into words. docs/reference/replica-checks.md defines the
-// rules. All times are in nanoseconds, and moments count from the start of the run.
+// This file has the result of comparing a store's replicas, and puts it into words. docs/reference/replica-checks.md
+// defines the rules. All times are in nanoseconds, and moments count from the start of the run.
 
 import (
 	"fmt"

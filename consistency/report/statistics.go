@@ -1,8 +1,9 @@
 package report
 
 // This file has the statistics of a run of the test harness, which say how the store behaved: what each fault did to
-// its availability, how fast it was, and which errors it gave. docs/guides/reading-a-run-report.md defines the measures, and package
-// harness/internal/runstats computes them. All times are in nanoseconds, and moments count from the start of the run.
+// its availability, how fast it was, and which errors it gave. docs/guides/reading-a-run-report.md defines the
+// measures, and package harness/internal/runstats computes them. All times are in nanoseconds, and moments count from
+// the start of the run.
 
 import (
 	"cmp"

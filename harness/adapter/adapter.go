@@ -33,7 +33,8 @@ type Store struct {
 	// Leader, if set, names the leading node, or "" if there is none right now.
 	Leader func(context.Context, Cluster) (string, error)
 	// State, if set, lets Pinyon compare the replicas. It returns how far the node at a client address has applied the
-	// store's log, and optionally a digest of its data at that position, as in "1042 9f3c". See docs/reference/replica-checks.md.
+	// store's log, and optionally a digest of its data at that position, as in "1042 9f3c". See
+	// docs/reference/replica-checks.md.
 	State func(ctx context.Context, address string) (string, error)
 	// Connect opens a client. The context ends when Connect returns.
 	Connect func(context.Context, Session) (Client, error)

@@ -1,5 +1,6 @@
 // Package httpadapter is the adapter for stores that speak HTTP. It knows no store by itself: the key "http" of a
-// cluster file says which request performs each operation, and what each reply means. docs/reference/http-clients.md describes that key.
+// cluster file says which request performs each operation, and what each reply means. docs/reference/http-clients.md
+// describes that key.
 //
 // The pinyon command carries this adapter, and starts it as a second process of itself. From then on it is an adapter
 // like any other (see package adapter), which attaches to the nodes of a cluster file or to a running store. It gets

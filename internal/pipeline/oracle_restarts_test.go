@@ -36,7 +36,8 @@ func rowsOfResettingStore(seed uint64) (rows []string) {
 		takesEffect := 100 + 10*i
 		margins := []int{1, 1, 25}
 		times := fmt.Sprintf("%d-", takesEffect-margins[random.IntN(3)])
-		// If the put of version 1 times out, nothing may show that the versions started again (see docs/reference/limits.md).
+		// If the put of version 1 times out, nothing may show that the versions started again (see
+		// docs/reference/limits.md).
 		if f == "get" || version == 1 || random.IntN(7) > 0 {
 			times += fmt.Sprint(takesEffect + margins[random.IntN(3)])
 		}

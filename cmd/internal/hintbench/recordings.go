@@ -1,7 +1,7 @@
 package hintbench
 
-// This file holds the histories of real systems that "pinyon bench hints" measures. docs/internals/pine-paper.md says how they
-// were recorded.
+// This file holds the histories of real systems that "pinyon bench hints" measures. docs/internals/pine-paper.md says
+// how they were recorded.
 
 import (
 	"embed"

@@ -31,7 +31,8 @@ func (s SharedFlags) Add(fs *pflag.FlagSet) (network *cli.Choice) {
 	fs.StringArrayVar(s.Options, "option", nil, "set an option of the store, as `NAME=VALUE`; repeatable")
 	target.AddServerFlag(fs, s.Server, s.Upgrades)
 	fs.StringVar(s.Target, "target", "",
-		"test any other store through this adapter `PROGRAM`, which may have arguments (see docs/guides/writing-an-adapter.md)")
+		"test any other store through this adapter `PROGRAM`, which may have arguments "+
+			"(see docs/guides/writing-an-adapter.md)")
 	fs.StringVar(s.Workload, "workload", "", target.WorkloadHelp)
 
 	fs.IntVar(s.Nodes, "nodes", *s.Nodes, "use `N` nodes (default: 3, or the store's choice)")

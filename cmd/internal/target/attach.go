@@ -89,7 +89,8 @@ func adapterForScheme(ctx context.Context, console *cli.Console, sel Selection, 
 	case !known && strings.HasPrefix(scheme, "http"):
 		return nil, cli.Usagef("%s:// does not say which store it is; use etcd://HOST:PORT, "+
 			"or s3://BUCKET/PREFIX with --endpoint %[1]s://HOST:PORT; for any other store, describe its requests "+
-			"under the key http of a cluster file, and name that file with --target (see docs/reference/http-clients.md)", scheme)
+			"under the key http of a cluster file, and name that file with --target "+
+			"(see docs/reference/http-clients.md)", scheme)
 	case !known:
 		return nil, cli.Usagef("unknown scheme %q%s", scheme, cli.DidYouMean(scheme, knownSchemes(),
 			"expected one of "+strings.Join(knownSchemes(), ", ")+", or an adapter of your own with --target"))

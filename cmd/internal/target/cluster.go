@@ -160,7 +160,8 @@ func (sel Selection) clusterAdapter(ctx context.Context, console *cli.Console, f
 		return httpAdapter()
 	case sel.Adapter == "" && (file.Scheme() == "http" || file.Scheme() == "https"):
 		return nil, cli.Usagef("the url in %s: %s:// does not say which store it is; describe its requests under the "+
-			"key http (see docs/reference/http-clients.md), or use etcd://, or s3:// with the key endpoint", sel.Cluster, file.Scheme())
+			"key http (see docs/reference/http-clients.md), or use etcd://, "+
+			"or s3:// with the key endpoint", sel.Cluster, file.Scheme())
 	}
 	command, err := adapterForScheme(ctx, console, sel, file.Scheme())
 	if err != nil {

@@ -22,7 +22,8 @@ import (
 )
 
 // usePrivateNetwork is the advice for a store or a fault that the proxies cannot handle.
-const usePrivateNetwork = "use --network private, or start the store from a cluster file (see docs/reference/cluster-files.md)"
+const usePrivateNetwork = "use --network private, or start the store from a cluster file " +
+	"(see docs/reference/cluster-files.md)"
 
 // firstPrivatePort is the number of every node's client port on a private network. The other ports of the
 // store get the numbers after it. A cluster file chooses its own ports.

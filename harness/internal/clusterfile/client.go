@@ -34,7 +34,8 @@ func ParseClient(path string, data []byte) (*Client, error) {
 		return nil, err
 	}
 	if root.Form != strictyaml.Table || root.Get("http") == nil {
-		return nil, source.At(root, "expected a mapping with the key http, which describes the client; see docs/reference/http-clients.md")
+		return nil, source.At(root, "expected a mapping with the key http, which describes the client; "+
+			"see docs/reference/http-clients.md")
 	}
 	if err := source.KnownKeys(root, source.What, KnownKeys...); err != nil {
 		return nil, err

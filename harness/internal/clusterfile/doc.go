@@ -1,5 +1,6 @@
 // Package clusterfile reads a cluster file, and runs its commands. A cluster file is a short YAML document that says
-// how to start each node of a store, and at which URL a client reaches it. docs/reference/cluster-files.md describes the format.
+// how to start each node of a store, and at which URL a client reaches it. docs/reference/cluster-files.md describes
+// the format.
 //
 // Start with Parse, which returns a File. File.On binds it to the nodes of a cluster on a private network. The result,
 // Nodes, supplies what that cluster asks of a store: the command of each node, whether a node is up, who leads, and so

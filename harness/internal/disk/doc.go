@@ -6,7 +6,8 @@
 // # What survives a power failure
 //
 // A change is durable once a power failure would keep it. By default the rules are those that ext4 documents for its
-// default options, so that a store is never blamed for a state that ext4 cannot leave. docs/reference/disk-faults.md gives the sources.
+// default options, so that a store is never blamed for a state that ext4 cannot leave. docs/reference/disk-faults.md
+// gives the sources.
 //
 //  1. The data written to a file is durable once that file is synced.
 //  2. All other changes go into one journal: names, truncations, allocations, modes, owners and extended attributes.

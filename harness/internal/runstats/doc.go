@@ -1,5 +1,6 @@
 // Package runstats computes the statistics of a run (report.Statistics) from the operations of its clients, its faults
-// and the errors in its logs. docs/guides/reading-a-run-report.md defines the measures for users. None of them affects a verdict.
+// and the errors in its logs. docs/guides/reading-a-run-report.md defines the measures for users. None of them affects
+// a verdict.
 //
 // A Collector (collector.go) takes each operation when it returns, and keeps no list of them. It has a histogram of
 // latencies for each name of an operation (histogram.go), a count for each group of similar messages (messages.go),
