@@ -15,7 +15,7 @@ import (
 // layers lists the directories from the bottom up. A package may import its own layer and those before it.
 // If several directories contain a package, the deepest one gives its layer.
 var layers = [][]string{
-	{"internal/algo", "internal/faultkind", "internal/phrase", "internal/lazyregexp"},
+	{"internal/algo", "internal/faultkind", "internal/phrase", "internal/lazyregexp", "internal/yamlkey"},
 	{"engine/history", "internal/logtext", "internal/formatrules"},
 	{"engine/spec", "engine/order", "internal/govalue", "internal/traits", "oracles/rule"},
 	{"engine/budget", "engine/plan", "engine/verify", "internal/leveldef"},
@@ -39,6 +39,9 @@ var restrictions = map[string][]string{
 	"engine/brute":               {"engine/history", "engine/spec", "internal/leveldef"},
 	"internal/testkit":           {"engine/history", "engine/spec", "internal/govalue"},
 	"internal/testkit/isolation": nil,
+
+	// This part of the test kit only writes Markdown, and judges no history.
+	"internal/testkit/manual": {"internal/phrase", "internal/yamlkey"},
 
 	// A store under test shares no code, and so no bugs, with the checker.
 	"kvstores":         nil,
