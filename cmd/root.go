@@ -54,7 +54,8 @@ func (a *app) command() *cobra.Command {
 		a.mergeCommand(), a.scheduleCommand(),
 		a.levelsCommand(), a.modelsCommand(), a.oraclesCommand(), a.storesCommand(), a.faultsCommand(),
 		needsLinux(a.demoCommand()), a.benchCommand(), a.simulateCommand(), a.storeCommand(),
-		a.completionCommand(), a.versionCommand(), target.HTTPAdapterCommand(), target.FileAdapterCommand())
+		a.completionCommand(), a.versionCommand())
+	root.AddCommand(target.AdapterCommands()...)
 	root.AddCommand(topics()...)
 	root.SetHelpCommand(a.helpCommand())
 	return root

@@ -71,7 +71,7 @@ func CreateTestData(ctx context.Context, console *cli.Console, t harness.Target)
 // that share a scheme.
 func adapterForScheme(ctx context.Context, console *cli.Console, sel Selection, scheme string) ([]string, error) {
 	if sel.targetIsFile() {
-		return httpAdapter()
+		return httpAdapter.commandLine()
 	}
 	if sel.Adapter != "" {
 		return sel.adapterCommand()
@@ -82,7 +82,7 @@ func adapterForScheme(ctx context.Context, console *cli.Console, sel Selection, 
 	case scheme == fsadapter.Scheme && (sel.Store != "" || len(sel.Endpoints) > 0):
 		return nil, cli.Usagef("--store and --endpoint do not apply to a directory")
 	case scheme == fsadapter.Scheme:
-		return fileAdapter()
+		return fileAdapter.commandLine()
 	case !known && scheme == "mongodb+srv": // such a URL takes its hosts from DNS records
 		return nil, cli.Usagef("mongodb+srv would contact hosts that you did not name; list the members: " +
 			"mongodb://HOST1,HOST2,HOST3/DATABASE, with the parameter tls=true")

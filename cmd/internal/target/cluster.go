@@ -157,7 +157,7 @@ func (sel Selection) clusterAdapter(ctx context.Context, console *cli.Console, f
 	case file.HasHTTPClient() && sel.Adapter != "":
 		return nil, cli.Usagef("%s has a client under its key http, so it cannot be used with --target", sel.Cluster)
 	case file.HasHTTPClient():
-		return httpAdapter()
+		return httpAdapter.commandLine()
 	case sel.Adapter == "" && (file.Scheme() == "http" || file.Scheme() == "https"):
 		return nil, cli.Usagef("the url in %s: %s:// does not say which store it is; describe its requests under the "+
 			"key http (see docs/reference/http-clients.md), or use etcd://, "+

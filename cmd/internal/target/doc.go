@@ -15,7 +15,8 @@
 //     through an adapter, and controls none of its processes. Its endpoints are the servers that clients
 //     connect to.
 //
-// For a store that speaks HTTP, the adapter of the last two kinds can be the pinyon command itself (http.go).
+// For a store that speaks HTTP, or a file system, the adapter of the last two kinds can be the pinyon command itself
+// (builtin_adapters.go).
 //
 // Terms:
 //

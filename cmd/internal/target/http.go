@@ -8,31 +8,10 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/spf13/cobra"
-
 	"pinyon/cmd/internal/cli"
 	"pinyon/harness/adapter"
 	"pinyon/harness/httpadapter"
 )
-
-// httpAdapterName is the name of the hidden subcommand that serves as the adapter.
-const httpAdapterName = "httpclient"
-
-// HTTPAdapterCommand returns the subcommand that serves as the HTTP client. Only Pinyon itself starts it.
-func HTTPAdapterCommand() *cobra.Command {
-	return &cobra.Command{
-		Use:    httpAdapterName,
-		Hidden: true,
-		Args:   cobra.NoArgs,
-		Run:    func(*cobra.Command, []string) { adapter.Main(httpadapter.Store()) },
-	}
-}
-
-// httpAdapter returns the command line that starts the HTTP client.
-func httpAdapter() ([]string, error) {
-	program, err := os.Executable()
-	return []string{program, httpAdapterName}, err
-}
 
 // httpFile reads and validates the file that --target names. It returns nil if --target is no YAML file.
 func (sel Selection) httpFile() (*adapter.File, error) {
