@@ -33,14 +33,10 @@ import (
 // dirName is a name in a directory.
 type dirName struct{ dir, name string }
 
-func compareNames(a, b dirName) int {
-	return cmp.Or(cmp.Compare(a.dir, b.dir), cmp.Compare(a.name, b.name))
-}
-
 // sighting says that an operation found the names at some positions of a directory to hold one thing.
 type sighting struct {
 	spec.Places
-	held history.Value // an inode number or nameExists, for a single name; or nameAbsent
+	held history.Value // nameExists, nameAbsent, or for a single name an inode number
 	dir  path
 	// dirMayBeMissing says that the names may also be absent because their directory is.
 	dirMayBeMissing bool
@@ -68,7 +64,9 @@ func foundNothingIn(p path) sighting {
 
 // namespace is what the steps know about the whole history.
 type namespace struct {
-	names []dirName // all that the history mentions, sorted
+	names     []dirName            // all that the history mentions, sorted
+	tables    map[string]nameTable // by directory
+	hasInodes bool                 // some operation has an inode number
 	// paths are all that the history mentions, sorted. It is nil if the history shows the contents of no subdirectory.
 	paths []path
 	// joinedKey has the directories that a rename connects with another. Its value is the key under which they are
@@ -76,10 +74,10 @@ type namespace struct {
 	joinedKey map[string]string
 }
 
-// position returns the index of name in n.names, or the index at which it would be inserted.
-func (n *namespace) position(name dirName) int64 {
-	at, _ := slices.BinarySearchFunc(n.names, name, compareNames)
-	return int64(at)
+// nameTable says where the names of one directory are in namespace.names.
+type nameTable struct {
+	all       spec.Places
+	positions map[string]int64
 }
 
 // sightings lists what an operation found. A pending operation is only ever applied as a success, since a failure would
@@ -155,8 +153,9 @@ func (s directories) eitherMissing(in *dirIn, out *dirOut) []sighting {
 // first page.
 func (n *namespace) pageSightings(in *dirIn, out *dirOut) (saw []sighting) {
 	dir := in.source.contents()
-	from := n.position(dirName{dir: dir})
-	end := n.position(dirName{dir: dir + "\x00"}) // the first position after this directory
+	table := n.tables[dir]
+	from := table.all.From
+	end := table.all.To
 	if dir == subdirectory {
 		// All positions count, so that an empty listing leaves the state noEntries.
 		from = allPositions.From
@@ -164,7 +163,14 @@ func (n *namespace) pageSightings(in *dirIn, out *dirOut) (saw []sighting) {
 		saw = append(saw, foundDirectory(in.at))
 	}
 	for i, entry := range out.entries {
-		at := n.position(dirName{dir: dir, name: entry.name})
+		at := table.positions[entry.name]
+		// Adjacent entries share a sighting. With inodes they cannot, since what the state learns from one entry may
+		// contradict the next, and listingNeeds must tell the two apart.
+		if i > 0 && at == from && !n.hasInodes {
+			saw[len(saw)-1].To++
+			from++
+			continue
+		}
 		if at > from && (i > 0 || in.offset <= 0) {
 			saw = append(saw, sighting{Places: spec.Places{From: from, To: at}, held: nameAbsent, dir: in.at})
 		}
@@ -190,7 +196,8 @@ func (n *namespace) step(s directories, in *dirIn, out *dirOut) (directories, re
 	for _, seen := range saw {
 		next, conflict := s.see(seen)
 		if conflict != nil {
-			return s, func() string { return n.why(s, in.f, conflict, seen) }
+			before := s // capturing s itself would move it to the heap in every step
+			return s, func() string { return n.why(before, in.f, conflict, seen) }
 		}
 		s = next
 	}

@@ -10,7 +10,6 @@ package models
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -71,9 +70,14 @@ func isInode(v history.Value) bool {
 	return decode.IsInt(v) && decode.CompareNumbers(v, history.Int(0)) > 0
 }
 
+var emptyName = history.String("")
+
 // The shapes of the inputs.
 var (
 	nameShape = decode.Custom("a name", func(r decode.Recorded) (history.Value, bool) {
+		if r.Out.Kind() == history.KindString { // Str would copy every name of every listing
+			return r.Out, r.Out != emptyName
+		}
 		text, isText := r.Out.Str()
 		return r.Out, isText && text != "" || decode.IsInt(r.Out)
 	})
@@ -82,7 +86,9 @@ var (
 		decode.Required("name", nameShape, "path"), decode.Optional("inode", inodeShape, "ino"),
 		decode.Ignored("type", "mode"),
 	).Called("a name or path, or {name, inode}")
-	renameShape = decode.Arguments(
+	// A name alone is its own normal form, which saves making a record of it.
+	nameOrEntryShape = decode.OneOf(nameShape, entryShape).Called(entryShape.Form())
+	renameShape      = decode.Arguments(
 		decode.Required("from", nameShape, "old", "oldpath", "src", "source"),
 		decode.Required("to", nameShape, "new", "newpath", "dst", "dest", "target"),
 		decode.Optional("dir", decode.NotNull),
@@ -95,8 +101,11 @@ var (
 	listingShape = decode.Arguments(decode.Optional("path", nameShape, "name"), decode.Optional("offset", decode.Position))
 )
 
-// entryOf takes apart the normal form of entryShape.
+// entryOf takes apart the normal form of nameShape or entryShape.
 func entryOf(normal history.Value) dirEntry {
+	if normal.Kind() != history.KindObject {
+		return dirEntry{name: decode.BareName(normal), inode: nameExists}
+	}
 	fields := entryShape.Fields(normal)
 	return dirEntry{name: decode.BareName(fields[0]), inode: cmp.Or(fields[1], nameExists)}
 }
@@ -225,11 +234,9 @@ func readdirOutput(r decode.Recorded) (out dirOut, known bool, want string) {
 		return dirOut{errno: errno}, true, ""
 	}
 	elems, _ := r.Out.Elems()
+	out.entries = make([]dirEntry, 0, len(elems))
 	for _, v := range elems {
-		e := dirEntry{name: decode.BareName(v), inode: nameExists}
-		if v.Kind() == history.KindObject {
-			e = entryOf(v)
-		}
+		e := entryOf(v)
 		if e.name == "." || e.name == ".." {
 			out.hasDotEntries = true
 		} else {
@@ -238,7 +245,9 @@ func readdirOutput(r decode.Recorded) (out dirOut, known bool, want string) {
 	}
 	byName := func(a, b dirEntry) int { return strings.Compare(a.name, b.name) }
 	out.unsorted = !slices.IsSortedFunc(out.entries, byName)
-	algo.SortStableFunc(out.entries, byName)
+	if out.unsorted {
+		algo.SortStableFunc(out.entries, byName)
+	}
 	for i := 1; i < len(out.entries); i++ {
 		if out.entries[i].name == out.entries[i-1].name {
 			out.listedTwice = out.entries[i].name
@@ -268,19 +277,19 @@ func namespaceWith(name string, slashes slashMeaning) Entry {
 		Keyed: true, joinsKeys: true,
 	}, []decode.Operation[*dirIn, dirOut]{{
 		OpDoc: OpDoc{F: "create", Aliases: []string{"mkdir", "mknod", "symlink", "link"}},
-		Takes: entryShape,
+		Takes: nameOrEntryShape,
 		Returns: resultShape(`the inode, nothing, "EEXIST", or "ENOENT" if its directory is missing`,
 			decode.Integer.Where("", isInode), errnoShape("EEXIST", "EEXIST", "ENOENT"), succeededShape, inodeShape),
 		Input: nameInput("create"), Output: decode.To(nameOutput),
 	}, {
 		OpDoc: OpDoc{F: "lookup", Aliases: []string{"stat", "lstat"}},
-		Takes: entryShape.Called("a name or path").Noting("an inode beside it is not used"),
+		Takes: nameOrEntryShape.Called("a name or path").Noting("an inode beside it is not used"),
 		Returns: resultShape(`the inode, true or "OK"; null, false or "ENOENT" if absent`,
 			inodeShape, errnoShape("", "ENOENT"), lookupShape),
 		Input: nameInput("lookup"), Output: decode.To(nameOutput), NilRead: true,
 	}, {
 		OpDoc: OpDoc{F: "unlink", Aliases: []string{"rmdir", "remove", "delete"}},
-		Takes: entryShape.Called("a name or path").Noting("an inode beside it is not used"),
+		Takes: nameOrEntryShape.Called("a name or path").Noting("an inode beside it is not used"),
 		Returns: resultShape(`nothing or true; "ENOENT" or false if there was none; "ENOTEMPTY"`,
 			errnoShape("ENOENT", "ENOENT", "ENOTEMPTY", "EEXIST"), succeededShape),
 		Input: nameInput("unlink"), Output: decode.To(nameOutput),
@@ -336,7 +345,8 @@ func (slashes slashMeaning) bindNamespace(
 	if err != nil {
 		return m, err
 	}
-	n := &namespace{names: mentionedNames(s.Ops), joinedKey: joinDirectories(s, nestedIn)}
+	n := &namespace{hasInodes: hasInodes, joinedKey: joinDirectories(s, nestedIn)}
+	n.numberNames(s.Ops)
 	for i := range s.Ops {
 		op := &s.Ops[i]
 		in := op.In
@@ -375,21 +385,39 @@ func (slashes slashMeaning) bindNamespace(
 	return n.model(directories{names: oldEntries}), nil
 }
 
-// mentionedNames returns the names that the operations mention, sorted.
-func mentionedNames(ops []history.Op[*dirIn, dirOut]) []dirName {
-	names := map[dirName]bool{}
+// numberNames gives a position to each name that the operations mention, in the order of directories and then of names.
+func (n *namespace) numberNames(ops []history.Op[*dirIn, dirOut]) {
+	n.tables = map[string]nameTable{}
+	namesIn := func(dir string) map[string]int64 {
+		table, exists := n.tables[dir]
+		if !exists {
+			table.positions = map[string]int64{}
+			n.tables[dir] = table
+		}
+		return table.positions
+	}
 	for i := range ops {
 		in := ops[i].In
 		for _, p := range []splitPath{in.source, in.target} {
-			for k := range p.names {
-				names[p.nameAt(k)] = true
+			for k, name := range p.names {
+				namesIn(p.nameAt(k).dir)[name] = 0
 			}
 		}
+		listed := namesIn(in.source.contents())
 		for _, entry := range ops[i].Out.entries {
-			names[dirName{dir: in.source.contents(), name: entry.name}] = true
+			listed[entry.name] = 0
 		}
 	}
-	return algo.SortedFunc(slices.Collect(maps.Keys(names)), compareNames)
+	for _, dir := range algo.SortedKeys(n.tables) {
+		table := n.tables[dir]
+		table.all.From = int64(len(n.names))
+		for _, name := range algo.SortedKeys(table.positions) {
+			table.positions[name] = int64(len(n.names))
+			n.names = append(n.names, dirName{dir: dir, name: name})
+		}
+		table.all.To = int64(len(n.names))
+		n.tables[dir] = table
+	}
 }
 
 // joinDirectories finds the sets of directories that renames connect. A rename changes two directories in one step, so

@@ -287,7 +287,8 @@ func (p *pathSplitter) refuseSymbolicLinks() error {
 func (n *namespace) pathOf(p splitPath) path {
 	positions := make(path, len(p.names))
 	for k := range positions {
-		positions[k] = n.position(p.nameAt(k))
+		name := p.nameAt(k)
+		positions[k] = n.tables[name.dir].positions[name.name]
 	}
 	return positions
 }

@@ -198,16 +198,8 @@ func (s directories) see(seen sighting) (next directories, conflict path) {
 // seeNames is see for a sighting in the directory that s describes. If that contradicts the state, ok is false, and at
 // is the first position at which it does.
 func (s directories) seeNames(seen sighting) (next directories, at int64, ok bool) {
-	if seen.held != nameAbsent { // then it is about a single name
-		before := s.names.at(seen.From)
-		next, inode, ok := s.assumeExists(before)
-		if ok {
-			next, inode, ok = next.equate(inode, seen.held)
-		}
-		if after := (nameState{inode: inode, origin: before.origin, entries: before.entries}); ok && after != before {
-			next = next.with(seen.Places, after)
-		}
-		return next, seen.From, ok
+	if seen.held != nameAbsent {
+		return s.seeExisting(seen)
 	}
 	alreadyKnown := true
 	for p, v := range s.names.runsIn(seen.Places) {
@@ -220,6 +212,25 @@ func (s directories) seeNames(seen sighting) (next directories, at int64, ok boo
 		s = s.with(seen.Places, noName)
 	}
 	return s, 0, true
+}
+
+// seeExisting is seeNames for a sighting of names that exist.
+func (s directories) seeExisting(seen sighting) (next directories, at int64, ok bool) {
+	next = s
+	for p, before := range s.names.runsIn(seen.Places) {
+		var inode history.Value
+		next, inode, ok = next.assumeExists(before)
+		if ok {
+			next, inode, ok = next.equate(inode, seen.held)
+		}
+		if !ok {
+			return s, p.From, false
+		}
+		if after := (nameState{inode: inode, origin: before.origin, entries: before.entries}); after != before {
+			next = next.with(p, after)
+		}
+	}
+	return next, 0, true
 }
 
 // rename moves the name at the path from, which must be known to exist, to the path to. placeholder stands for

@@ -4,12 +4,11 @@ package models
 // have one value: the bytes of a file, the blocks of a disk, the names in a directory. It also decodes and writes
 // ranges of positions. Such a range is a spec.Places, from From up to but not including To.
 //
-// A rangeMap stores only the positions at which the value changes. For example, "a" at 0 to 9 and nothing elsewhere is
-// the tree {0: "a", 10: ""}. No entry repeats the value before it, and equal trees are ==, so equal maps are == as the
-// engine requires of states. An operation takes O(log n) for each run that it touches.
+// A rangeMap stores the value at position 0, and the borders at which the value changes. For example, "a" at 5 to 9 and
+// nothing elsewhere has the borders {5: "a", 10: ""}. No border repeats the value before it, and equal tries are ==
+// (range_trie.go), so equal maps are == as the engine requires of states.
 //
-// The work is done by methods of tree, the untyped sorted map behind Tree, so that it is compiled once for all types of
-// values.
+// The work is done by methods of untypedRanges, so that it is compiled once for all types of values.
 
 import (
 	"cmp"
@@ -28,17 +27,17 @@ const noEnd = math.MaxInt64
 var allPositions = spec.Places{To: noEnd}
 
 // rangeMap is an immutable map from positions to values. The zero map has the zero V at every position.
-type rangeMap[V comparable] struct{ changes tree }
+type rangeMap[V comparable] struct{ untyped untypedRanges }
 
 func (r rangeMap[V]) at(pos int64) V {
-	v, _ := r.changes.at(pos).(V)
+	v, _ := r.untyped.at(pos).(V)
 	return v
 }
 
 // runsIn yields, in order, the runs of equal values into which p is divided.
 func (r rangeMap[V]) runsIn(p spec.Places) iter.Seq2[spec.Places, V] {
 	return func(yield func(spec.Places, V) bool) {
-		r.changes.runs(p, func(run spec.Places, value any) bool {
+		r.untyped.runs(p, func(run spec.Places, value any) bool {
 			v, _ := value.(V)
 			return yield(run, v)
 		})
@@ -47,89 +46,75 @@ func (r rangeMap[V]) runsIn(p spec.Places) iter.Seq2[spec.Places, V] {
 
 // with returns r with the value v at all positions of p.
 func (r rangeMap[V]) with(p spec.Places, v V) rangeMap[V] {
-	return rangeMap[V]{r.changes.fill(p, v, *new(V))}
+	return rangeMap[V]{r.untyped.fill(p, v, *new(V))}
 }
 
 // describe writes the map for people. word describes one run, or returns "" to leave it out. The zero map is "unknown".
 func (r rangeMap[V]) describe(word func(spec.Places, V) string) string {
-	return r.changes.describeRuns(func(p spec.Places, value any) string {
+	return r.untyped.describeRuns(func(p spec.Places, value any) string {
 		v, _ := value.(V)
 		return word(p, v)
 	})
 }
 
-// at returns the value under the greatest key up to pos, or nil if there is none.
-func (m tree) at(pos int64) (v any) {
-	for !m.empty() {
-		n := m.h.Value() // the root node
-		if key, _ := n.key.Int64(); key <= pos {
-			v = n.value
-			m = n.right
-		} else {
-			m = n.left
-		}
-	}
-	return v
+// untypedRanges is a rangeMap of any values.
+type untypedRanges struct {
+	// start is the boxed value at position 0, or is empty for the zero value. As a border, it would add a level to every
+	// trie whose other borders lie far from 0.
+	start   trie
+	borders trie
 }
 
-// runs implements rangeMap.runsIn. Before the first key, the value is nil.
-func (m tree) runs(p spec.Places, yield func(spec.Places, any) bool) {
-	from := p.From // the start of the current run
-	v := m.at(p.From)
-	// walk visits the keys inside p in order. Each ends the current run and starts the next.
-	var walk func(t tree) bool
-	walk = func(t tree) bool {
-		if t.empty() {
-			return true
-		}
-		n := t.h.Value()
-		key, _ := n.key.Int64()
-		switch {
-		case key <= p.From:
-			return walk(n.right)
-		case key >= p.To:
-			return walk(n.left)
-		case !walk(n.left) || !yield(spec.Places{From: from, To: key}, v):
-			return false
-		}
-		from = key
-		v = n.value
-		return walk(n.right)
+// at returns the value at pos. It may return nil for the zero value.
+func (m untypedRanges) at(pos int64) any {
+	if v := m.borders.at(pos); v != nil || m.start.empty() {
+		return v
 	}
-	if p.From < p.To && walk(m) {
-		yield(spec.Places{From: from, To: p.To}, v)
+	return m.start.unboxed()
+}
+
+// runs implements rangeMap.runsIn.
+func (m untypedRanges) runs(p spec.Places, yield func(spec.Places, any) bool) {
+	if p.From >= p.To {
+		return
+	}
+	current := border{pos: p.From, value: m.at(p.From)}
+	goesOn := m.borders.walk(p.From+1, p.To-1, func(next border) bool {
+		ended := current
+		current = next
+		return yield(spec.Places{From: ended.pos, To: next.pos}, ended.value)
+	})
+	if goesOn {
+		yield(spec.Places{From: current.pos, To: p.To}, current.value)
 	}
 }
 
-// fill implements rangeMap.with. zero is the zero value of the map's type. It removes the entries inside p, and
-// then corrects those at the two ends.
-func (m tree) fill(p spec.Places, v, zero any) tree {
+// fill implements rangeMap.with. zero is the zero value of the map's type. It leaves no border inside p, and one at
+// either end exactly if the values on its two sides differ.
+func (m untypedRanges) fill(p spec.Places, v, zero any) untypedRanges {
 	if p.From >= p.To {
 		return m
 	}
-	filled := m
-	m.runs(p, func(run spec.Places, _ any) bool {
-		if run.From > p.From {
-			filled = filled.remove(history.Int(run.From))
-		}
-		return true
-	})
-	// setBorder leaves an entry at pos exactly if the values on its two sides differ.
-	setBorder := func(pos int64, left, right any) {
-		if key := history.Int(pos); left == right {
-			filled = filled.remove(key)
-		} else if filled.get(key) != right {
-			filled = filled.put(key, right)
-		}
+	after := cmp.Or(m.at(p.To), zero)
+	ends := make([]border, 0, 2)
+	switch {
+	case p.From == 0 && v == zero:
+		m.start = trie{}
+	case p.From == 0:
+		m.start = boxed(v)
+	case cmp.Or(m.at(p.From-1), zero) != v:
+		ends = append(ends, border{pos: p.From, value: v})
 	}
-	setBorder(p.From, cmp.Or(m.at(p.From-1), zero), v)
-	setBorder(p.To, v, cmp.Or(m.at(p.To), zero))
-	return filled
+	if after != v && p.To != noEnd {
+		ends = append(ends, border{pos: p.To, value: after})
+	}
+	m.borders = m.borders.replace(p.From, p.To, ends)
+	return m
 }
 
 // describeRuns implements rangeMap.describe.
-func (m tree) describeRuns(word func(spec.Places, any) string) string {
-	if m.empty() {
+func (m untypedRanges) describeRuns(word func(spec.Places, any) string) string {
+	if m == (untypedRanges{}) {
 		return "unknown"
 	}
 	var words []string

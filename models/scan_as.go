@@ -9,6 +9,7 @@ import (
 	"unique"
 
 	"pinyon/engine/history"
+	"pinyon/engine/spec"
 	"pinyon/internal/govalue"
 )
 
@@ -28,6 +29,17 @@ func init() {
 		var entries []any
 		tree{h}.walk(func(key history.Value, value any) bool {
 			entries = append(entries, key, value)
+			return true
+		})
+		return entries
+	})
+	// A rangeMap is shown as the first position and the value of each run in turn.
+	govalue.ScanAs(func(m untypedRanges) any {
+		var entries []any
+		m.runs(allPositions, func(run spec.Places, value any) bool {
+			if value != nil {
+				entries = append(entries, history.Int(run.From), value)
+			}
 			return true
 		})
 		return entries
