@@ -83,7 +83,10 @@ func (f *ClusterFile) overrideClaim(c Claim) Claim {
 // overridePromises gives an adapter's claim what the file says of recovery and faults. Whatever the adapter knows of
 // its own server's actions, files and log does not apply, since the file may start another server.
 func (f *ClusterFile) overridePromises(c *Claim) {
-	c.RecoverWithin = f.parsed.Claim.RecoverWithin
+	// An adapter may ask for more time than the default, as for the caches of its clients.
+	if f.parsed.Claim.RecoverWithin != 0 || c.RecoverWithin < DefaultRecoverWithin {
+		c.RecoverWithin = f.parsed.Claim.RecoverWithin
+	}
 	c.AllowUnavailable = f.parsed.Claim.AllowUnavailable
 	if f.parsed.Claim.PrimaryOnly != nil {
 		c.PrimaryOnly = *f.parsed.Claim.PrimaryOnly

@@ -100,11 +100,16 @@ func Store() adapter.Store {
 	}
 }
 
-func (fs *fileSystem) configure(config adapter.Config, _ *adapter.Claim) (err error) {
+func (fs *fileSystem) configure(config adapter.Config, claim *adapter.Claim) (err error) {
 	if runtime.GOOS == "windows" {
 		return errors.New("testing a file system needs POSIX system calls; use Linux, macOS or WSL 2")
 	}
 	fs.wait, err = Wait(config.Options)
+	// At the end of a run, old contents must not count as a violation while a mount may still cache them. The harness
+	// allows a minute anyway, and accepts at most a day.
+	if fs.wait > time.Minute {
+		claim.RecoverMS = min(fs.wait, 24*time.Hour).Milliseconds()
+	}
 	return err
 }
 

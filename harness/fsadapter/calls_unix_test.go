@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"golang.org/x/sys/unix"
@@ -54,8 +55,9 @@ func TestNoPathLeadsOut(t *testing.T) {
 // A mount point without its file system must not look like a store that has lost its files.
 func TestMissingTestDirectoryIsNoAnswer(t *testing.T) {
 	f := newFiles(filepath.Join(t.TempDir(), "gone"))
-	for _, operation := range []string{Get, Lookup, "put"} {
-		if r := f.do(adapter.Op{F: operation, Key: "k0"}); r.Outcome != "fail" {
+	for _, operation := range []string{Get, Lookup, "put", "add", "read"} {
+		r := f.do(adapter.Op{F: operation, Key: "k0"})
+		if r.Outcome != "fail" || !strings.Contains(r.Error, "the test directory is lost") {
 			t.Errorf("%s: %+v", operation, r)
 		}
 	}
@@ -101,4 +103,33 @@ func TestAnElementNeedsItsContents(t *testing.T) {
 	wantElements("[1 2]")
 	must(t, os.Truncate(filepath.Join(f.testPath, "k0", elementPrefix+"1"), 0))
 	wantElements("[2]")
+}
+
+func TestUnreadableElementIsNamed(t *testing.T) {
+	f := newFiles(t.TempDir())
+	must(t, os.MkdirAll(filepath.Join(f.testPath, "k0", elementPrefix+"1"), 0o755))
+	if r := f.do(adapter.Op{F: "read", Key: "k0"}); r.Outcome != "fail" || !strings.Contains(r.Error, "k0/element-1") {
+		t.Errorf("%+v", r)
+	}
+}
+
+func TestRefusedAppendIsNotPending(t *testing.T) {
+	f := newFiles(t.TempDir())
+	must(t, f.put("log", "0"))
+	for mode, want := range map[string]string{"read": "fail", "append": "ok"} {
+		f.do(adapter.Op{F: Open, Key: "log", In: Arguments{Mode: mode}.JSON()})
+		if r := f.do(adapter.Op{F: Append}); r.Outcome != want || f.file != noFile {
+			t.Errorf("in the mode %s: %+v, and the descriptor is %d", mode, r, f.file)
+		}
+	}
+}
+
+func TestWaitExtendsTheTimeToRecover(t *testing.T) {
+	for wait, want := range map[string]int64{"1s": 0, defaultWait: 70_000, "6m": 360_000, "48h": 86_400_000} {
+		var claim adapter.Claim
+		must(t, Store().Configure(adapter.Config{Options: map[string]string{WaitOption: wait}}, &claim))
+		if claim.RecoverMS != want {
+			t.Errorf("wait=%s gives %d ms, want %d", wait, claim.RecoverMS, want)
+		}
+	}
 }

@@ -52,6 +52,9 @@ func (f *files) locate(key string) (entry, error) {
 			return entry{}, err
 		}
 		descriptor, err := above.open(unix.O_RDONLY | unix.O_DIRECTORY)
+		if err == unix.ENOENT && parent == "." {
+			return entry{}, failed("the test directory is lost, or the file system is not mounted", err)
+		}
 		if err != nil {
 			return entry{}, failed("opening a directory", err)
 		}

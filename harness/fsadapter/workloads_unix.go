@@ -8,6 +8,7 @@ package fsadapter
 import (
 	"crypto/rand"
 	"encoding/json"
+	"fmt"
 	"hash/crc32"
 	"slices"
 	"strings"
@@ -82,7 +83,7 @@ func (f *files) elements(key string) ([]json.RawMessage, error) {
 		}
 		value, err := file.value()
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("the file %s/%s is listed, but unreadable: %w", key, name, err)
 		}
 		if whole, _ := value.(json.RawMessage); whole != nil && string(whole) == element {
 			elements = append(elements, whole)

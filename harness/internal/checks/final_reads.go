@@ -6,6 +6,7 @@ package checks
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -41,7 +42,8 @@ func (c *Checks) lastReads(ctx context.Context, f string) []Unread {
 // lastReadsAt is lastReads at one node. A read that fails is tried again after
 // the other keys, less and less often, until the node has answered none for
 // quietWithin, says that it never will, or is down. A node that has yet to recover gets the time of c.recovering
-// instead. The script may need several operations for a key, as when a queue is read until it is empty.
+// instead, and so does one that must return every key. The script may need several operations for a key, as when a
+// queue is read until it is empty.
 func (c *Checks) lastReadsAt(ctx context.Context, id, f string) Unread {
 	s, gen := c.Clients.AdminSession(id)
 	defer s.Close()
@@ -58,9 +60,10 @@ func (c *Checks) lastReadsAt(ctx context.Context, id, f string) Unread {
 		if recovering == dutyOpen || failed && c.recovering != nil {
 			c.recovering.bePatient(ctx, s)
 		}
+		hasTimeLeft := failed && c.mustReturnEveryKey(id) && c.Clock.Now() < c.recovering.deadline
 		if recovering == dutyOpen {
 			until = time.Now().Add(patience)
-		} else if failed && (recovering == dutyMissed || time.Now().After(until)) {
+		} else if failed && !hasTimeLeft && (recovering == dutyMissed || time.Now().After(until)) {
 			break
 		}
 		r, p := c.lastRead(s, gen, f, int(left[0]))
@@ -79,6 +82,33 @@ func (c *Checks) lastReadsAt(ctx context.Context, id, f string) Unread {
 	}
 	u.Keys = phrase.Each(algo.Sorted(left), func(k int32) string { return c.Work.DescribeKey(int(k)) })
 	return u
+}
+
+// mustReturnEveryKey reports whether the run cannot pass without the final read of every key at a node. One read shows
+// that the node has recovered, but a promise of durability is about all keys. Nothing is asked if a key may rightly be
+// out of reach, because some node is down or a fault has damaged its files.
+func (c *Checks) mustReturnEveryKey(id string) bool {
+	if !c.Promises.Durable || c.Promises.AllowUnavailable || !c.Work.FinalReadRepeats() {
+		return false
+	}
+	isOut := func(node string) bool { return c.Cluster.IsDown(node) || c.Cluster.Excused(node) != "" }
+	if slices.ContainsFunc(c.Cluster.StartedNodes(), isOut) || damagedBeyondClaim(c.faults, nil) {
+		return false
+	}
+	reads := c.services.total(readService, id)
+	isOwnDuty := func(d duty) bool { return !d.ofStore && d.nodes[0] == id }
+	return reads.servedReturn > 0 && !reads.never && slices.ContainsFunc(c.recovering.duties(), isOwnDuty)
+}
+
+// unreadableData says why failed final reads keep the run from passing, or returns "" if they do not.
+func (c *Checks) unreadableData(unread []Unread) string {
+	for _, u := range unread {
+		if c.mustReturnEveryKey(u.Node) {
+			return fmt.Sprintf("acknowledged writes may be lost, since %s still could not read %s after %v: %s",
+				u.Node, phrase.Some(u.Keys), c.Promises.RecoverWithin, phrase.OneLine(u.Why))
+		}
+	}
+	return ""
 }
 
 // lastRead carries out the next operation of a key's final read.

@@ -11,6 +11,7 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
+	"pinyon/faultnet"
 	"pinyon/harness/internal/workload"
 )
 
@@ -82,5 +83,44 @@ func TestCrashesAreFoundHoweverTheRunEnds(t *testing.T) {
 		if crashes := e.found.Crashes; len(crashes) != 1 || crashes[0].Allowed != allowed {
 			t.Errorf("with AllowCrashes %v, the crashes are %+v", allowed, crashes)
 		}
+	}
+}
+
+// A node that serves other keys has recovered, but the data of an unreadable key may be gone.
+func TestUnreadableKeyIsNoPass(t *testing.T) {
+	const forever = 1 << 30
+	for _, test := range []struct {
+		name     string
+		failures int64
+		change   func(*ending)
+		verdict  string
+	}{
+		{"unreadable", forever, func(*ending) {}, "unknown"},
+		{"only late", 4, func(e *ending) { e.Promises.RecoverWithin = time.Hour }, "consistent"},
+		{"not durable", forever, func(e *ending) { e.Promises.Durable = false }, "consistent"},
+		{"allowed", forever, func(e *ending) { e.Promises.AllowUnavailable = true }, "consistent"},
+		{"another node is out", forever, func(e *ending) { e.excuses["n3"] = "a test" }, "consistent"},
+		{"damaged", forever, func(e *ending) { e.end.Faults[0].Kind = faultnet.FlipBit }, "consistent"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			t.Parallel()
+			store := &register{values: map[string]history.Value{}}
+			var attempts atomic.Int64
+			s := setup{Promises: Promises{Durable: true, RecoverWithin: time.Millisecond}}
+			e := afterLoad(t, s, func(_ context.Context, node string, op workload.Operation, faulty bool) workload.Result {
+				if faulty && node == "n2" && op.Key == workload.KeyName(1) && attempts.Add(1) <= test.failures {
+					return workload.Result{Outcome: history.Fail, Error: "EIO"}
+				}
+				return store.do(op)
+			})
+			e.patience = time.Millisecond
+			test.change(e)
+			e.finish(t.Context())
+			verdict, text := e.check(t)
+			explains := strings.Contains(text, "n2 still could not read k1 after 1ms: EIO")
+			if verdict != test.verdict || explains != (verdict == "unknown") {
+				t.Errorf("the verdict is %s, want %s:\n%s", verdict, test.verdict, text)
+			}
+		})
 	}
 }

@@ -48,6 +48,7 @@ func (c recoveryCheck) await(ctx context.Context, found *Findings) {
 	}
 	if f := c.Work.Claim.Read; f != "" {
 		found.Unread = c.lastReads(ctx, f)
+		found.Unknown = cmp.Or(found.Unknown, c.unreadableData(found.Unread))
 	} else if r != nil {
 		r.awaitReads(ctx)
 	}
