@@ -92,10 +92,13 @@ func (t *fileTest) readDuringRename(p pair, temporary string, size int) (overlap
 		if r.ok() {
 			seen = r.Out
 		}
-		overlapped = overlapped || rename.ok() && r.ok() && r.overlaps(rename)
+		overlapped = overlapped || raced(r, rename)
 	}
 	return overlapped && seen != history.Absent, seen
 }
+
+// raced reports whether two calls overlapped, and both succeeded. A call that failed has tested nothing.
+func raced(a, b timedResult) bool { return a.ok() && b.ok() && a.overlaps(b) }
 
 // newData returns text of the given size that no other write has.
 func (t *fileTest) newData(size int) string {
@@ -202,7 +205,7 @@ func (t *fileTest) atomicAppend() Finding {
 		})
 		for i, a := range results {
 			for j, b := range results {
-				if t.apart(i, j) && a.ok() && b.ok() && a.overlaps(b) {
+				if t.apart(i, j) && raced(a, b) {
 					return 1
 				}
 			}

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"pinyon"
+	"pinyon/engine/history"
 	"pinyon/harness"
 	"pinyon/harness/adapter"
 	"pinyon/harness/fsadapter"
@@ -22,7 +23,7 @@ var fullProbes = flag.Bool("files.full", false,
 	"give the tests of faulty file systems the time and rate of a default probe, and include the bugs that need luck")
 
 // probeMounts tests the named guarantees and changes, or all if there are no names. It removes the test directory.
-func probeMounts(t *testing.T, mounts []string, names string, adjust ...func(*Config)) (*Report, error) {
+func probeMounts(t testing.TB, mounts []string, names string, adjust ...func(*Config)) (*Report, error) {
 	t.Helper()
 	program, _ := os.Executable()
 	site, err := harness.ParseSite(algo.Map(mounts, fsadapter.URL), nil)
@@ -217,6 +218,31 @@ func TestUnsupportedFileLocks(t *testing.T) {
 	r, _ := probeMounts(t, mountToyFS(t, "no-locks"), names)
 	for name := range strings.FieldsSeq(names) {
 		wantFinding(t, r, name, "unsupported")
+	}
+}
+
+func TestUnsupportedAppends(t *testing.T) {
+	t.Parallel()
+	r, _ := probeMounts(t, mountToyFS(t, "no-appends"), "atomic-append")
+	wantFinding(t, r, "atomic-append", "unsupported")
+}
+
+// The second mount shows the test directory only once its name has been synced.
+func TestNameOfTestDirectoryIsSynced(t *testing.T) {
+	t.Parallel()
+	if _, err := probeMounts(t, mountToyFS(t, "root-needs-fsync"), "flock"); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestFailedReadDoesNotTestARename(t *testing.T) {
+	during := timedResult{call: 2, end: 3}
+	rename := timedResult{call: 1, end: 4}
+	for outcome, want := range map[history.Outcome]bool{history.OK: true, history.Fail: false, history.Info: false} {
+		during.Outcome = outcome
+		if raced(during, rename) != want || raced(rename, during) != want {
+			t.Errorf("with the outcome %v, want %v", outcome, want)
+		}
 	}
 }
 

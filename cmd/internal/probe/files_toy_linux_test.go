@@ -94,6 +94,7 @@ type toyFile struct {
 	data    []byte
 	entries map[string]*toyFile
 	locks   map[*toyHandle]uint32
+	synced  bool
 
 	cachedData  [2][]byte
 	cachedNames [2][]string
@@ -144,7 +145,8 @@ func (n *toyNode) child(ctx context.Context, file *toyFile, out *fuse.EntryOut) 
 
 func (n *toyNode) Lookup(ctx context.Context, name string, out *fuse.EntryOut) (*fs.Inode, syscall.Errno) {
 	defer n.enter()()
-	if n.file.entries[name] == nil {
+	isHidden := n.toy.bug == "root-needs-fsync" && n.IsRoot() && n.mount == 1 && !n.file.synced
+	if n.file.entries[name] == nil || isHidden {
 		return nil, syscall.ENOENT
 	}
 	return n.child(ctx, n.file.entries[name], out), 0
@@ -266,6 +268,9 @@ func (n *toyNode) Write(_ context.Context, h fs.FileHandle, data []byte, at int6
 	if n.toy.bug == "full" && len(data) > 1000 {
 		return 0, syscall.ENOSPC
 	}
+	if n.toy.bug == "no-appends" && handle.appends {
+		return 0, syscall.ENOTSUP
+	}
 	data = slices.Clone(data)
 	write := func() {
 		if handle.appends && n.toy.bug != "appends-at-cached-size" {
@@ -282,7 +287,11 @@ func (n *toyNode) Write(_ context.Context, h fs.FileHandle, data []byte, at int6
 	return uint32(len(data)), 0
 }
 
-func (n *toyNode) Fsync(context.Context, fs.FileHandle, uint32) syscall.Errno { return 0 }
+func (n *toyNode) Fsync(context.Context, fs.FileHandle, uint32) syscall.Errno {
+	defer n.enter()()
+	n.file.synced = true
+	return 0
+}
 
 func (n *toyNode) Flush(_ context.Context, h fs.FileHandle) syscall.Errno {
 	defer n.enter()()
