@@ -15,6 +15,7 @@ import (
 
 	"pinyon/harness/adapter"
 	"pinyon/harness/internal/adapterproc"
+	"pinyon/harness/internal/clients"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/redact"
 	"pinyon/harness/internal/workload"
@@ -58,8 +59,7 @@ type Attached struct {
 	clients           atomic.Int64                 // counts the calls of Open, to name the clients
 	recorded          atomic.Bool                  // a run has used this store
 
-	served     sync.Map // the set of nodes that have answered an operation
-	showedData sync.Map // the set of nodes that have returned a written value
+	tested clients.Endpoints
 
 	closing sync.Mutex // guards the fields below
 	closed  bool
@@ -207,6 +207,26 @@ func (a *Attached) Open(ctx context.Context, node string) (Client, error) {
 	}
 	ctx = cluster.ContextWithRoutes(ctx, node, a.addresses)
 	return a.Connect(ctx, fmt.Sprint("open.", a.clients.Add(1)), a.addresses[node][adapter.ClientPort])
+}
+
+// Connect opens a client that notes which endpoints serve its operations.
+func (a *Attached) Connect(ctx context.Context, name, address string) (Client, error) {
+	client, err := a.Target.Connect(ctx, name, address)
+	if err != nil {
+		return nil, err
+	}
+	node, _ := Routes(ctx)
+	return publicClient{a.tested.Track(targetClient{client}, node, a.isReplica(node))}, nil
+}
+
+// Untested says which endpoints have served no operation, and which replicas have shown no write. It returns "" if
+// there are none.
+func (a *Attached) Untested() string {
+	return a.tested.Untested(phrase.Each(a.Endpoints, func(e Endpoint) string { return e.Node }), a.isReplica)
+}
+
+func (a *Attached) isReplica(node string) bool {
+	return slices.ContainsFunc(a.replicas(), func(e Endpoint) bool { return e.Node == node })
 }
 
 // Close removes what was written, and ends the adapter. Its error says how to remove it by

@@ -382,7 +382,7 @@ func (c *Campaign) record(ctx context.Context, k Case, cfg Config, r *CaseResult
 	ExplainDivergence(ctx, &checked.Report)
 	symptom, failedAt := Symptom(&checked.Report)
 	r.Symptom = symptom
-	r.Events = sum.events(cfg.Target.Claim())
+	r.Events = sum.activity(cfg.Target.Claim()).Events()
 	r.Applied = sweep.FaultsBefore(faults, failedAt)
 	if c.Kept != nil && c.keeps(*r) {
 		checked.Report.Notices = append(checked.Report.Notices, run.Notices...)
@@ -530,3 +530,12 @@ func Shrink(s faultnet.Schedule, violates func(faultnet.Schedule) (bool, error))
 
 // DescribeFaults summarizes a schedule, such as "2 kills and 1 partition of 640ms".
 func DescribeFaults(s faultnet.Schedule) string { return shrink.Describe(s) }
+
+// activity returns the facts from which a sweep says what a run has reached.
+func (s *Summary) activity(claim Claim) sweep.Activity {
+	verified := map[faultnet.Kind]int{}
+	for _, count := range s.Faults {
+		verified[count.Kind] = count.Verified
+	}
+	return sweep.Activity{Actions: claim.Actions, Verified: verified, Moments: s.moments, Statistics: s.Statistics}
+}

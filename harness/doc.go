@@ -23,6 +23,7 @@
 //	             online        checks the history while it grows
 //	             observer      gathers the statistics that runstats computes
 //	             rundir        the files of a run's directory
+//	             timeline      the logs of all nodes and the faults, on one clock
 //	many runs    sweep         the machinery of a sweep
 //	             shrink        reduces a schedule that caused a violation
 //	the machine  process       supervised processes

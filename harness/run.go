@@ -16,6 +16,7 @@ import (
 	"pinyon/harness/internal/checks"
 	"pinyon/harness/internal/nemesis"
 	"pinyon/harness/internal/runclock"
+	"pinyon/harness/internal/timeline"
 )
 
 // Topology names nodes n1, n2, ... and clients c1, c2, ..., which go round the
@@ -294,6 +295,22 @@ func (r *run) release() error {
 		r.summary.Notices = append(r.summary.Notices, "timeline.log was not written: "+unsaved.Error())
 	}
 	return err
+}
+
+// saveTimeline writes the timeline. A run without a load or without logs has none.
+func (r *run) saveTimeline() error {
+	if r.loadEnded == 0 || len(r.cluster.StartedNodes()) == 0 {
+		return nil
+	}
+	return timeline.Run{
+		Clock:      r.load.Clock,
+		LoadEnded:  r.loadEnded,
+		Continuous: r.config.Endless != nil,
+		Nodes:      r.cluster.StartedNodes(),
+		Log:        r.cluster.Log,
+		Faults:     faultsForStatistics(r.summary.Evidence),
+		Statistics: r.summary.Statistics,
+	}.Save(r.config.Dir)
 }
 
 // historyFile takes the lines of a history. Sync is called after the last.

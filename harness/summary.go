@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"iter"
 	"path/filepath"
 	"slices"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"pinyon/harness/internal/nemesis"
 	"pinyon/harness/internal/observer"
 	"pinyon/harness/internal/rundir"
+	"pinyon/harness/internal/timeline"
 	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
@@ -280,3 +282,6 @@ func ReadFaults(dir string) (list []Evidence, err error) {
 		return Evidence{Kind: step.Kind, Hits: nemesis.DescribeHits(step), Error: unrecordedFault}
 	}), nil
 }
+
+// ReadTimeline yields the timeline of the run in dir, earliest line first. It yields nothing if the run has none.
+func ReadTimeline(dir string) iter.Seq[report.TimelineLine] { return timeline.Read(dir) }

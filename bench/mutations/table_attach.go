@@ -10,6 +10,6 @@ var _ = add([]mutation{
 	by("cmd", "TestScripts/attach", "A run's folder runs no fault commands.", "cmd/internal/run/repeat.go", `len(faultFiles) > 0`, `len(faultFiles) < 0`),
 	by("harness", "TestParseSite", "A piece of a password is never taken for a host.", "harness/site.go", `strings.ContainsAny(parts[3], "@#")`, `false`),
 	by(nemesisPackage, "TestEffectOfAFault", "A node that was hardly used shows no effect.", "harness/internal/nemesis/effect.go", `expected >= minExpectedOps &&`, ``),
-	by("cmd", "TestScripts/attach", "An operation counts for the endpoint that served it.", "harness/endpoints.go", `h.Name == "server"`, `h.Name == ""`),
+	by("cmd", "TestScripts/attach", "An operation counts for the endpoint that served it.", "harness/internal/clients/endpoints.go", `h.Name == "server"`, `h.Name == ""`),
 	by("cmd", "TestScripts/attach", "A failed cleanup is the run's verdict.", "harness/summary.go", `s.Left != nil`, `false`),
 })

@@ -5,5 +5,5 @@
 // file as soon as it is known, so that an interrupted sweep can Resume.
 //
 // The rest reduces a run to what can be compared with other runs: the Symptom of its failure, the faults that came
-// before it, and how much the majority side of its partitions Served.
+// before it, the events of its Activity, and how much the majority side of its partitions Served.
 package sweep

@@ -1,4 +1,4 @@
-package rundir
+package timeline
 
 import (
 	"iter"
@@ -19,11 +19,11 @@ func TestTimelineIsMergedAndReadBack(t *testing.T) {
 	}
 	n1 := slices.Values([]report.TimelineLine{lines[0], lines[3]})
 	dir := t.TempDir()
-	if err := SaveTimeline(dir, []iter.Seq[report.TimelineLine]{slices.Values(lines[1:3]), n1}); err != nil {
+	if err := write(dir, []iter.Seq[report.TimelineLine]{slices.Values(lines[1:3]), n1}); err != nil {
 		t.Fatal(err)
 	}
 	lines[3].Text = "asks http://n2/join"
-	if got := slices.Collect(ReadTimeline(dir)); !slices.Equal(got, lines) {
+	if got := slices.Collect(Read(dir)); !slices.Equal(got, lines) {
 		t.Errorf("got %v, want %v", got, lines)
 	}
 	other := t.TempDir()
@@ -31,7 +31,7 @@ func TestTimelineIsMergedAndReadBack(t *testing.T) {
 	if err != nil {
 		t.Skip(err)
 	}
-	if got := slices.Collect(ReadTimeline(other)); got != nil {
+	if got := slices.Collect(Read(other)); got != nil {
 		t.Errorf("a link was followed: %v", got)
 	}
 }

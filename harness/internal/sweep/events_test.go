@@ -1,4 +1,4 @@
-package harness
+package sweep
 
 import (
 	"fmt"
@@ -15,13 +15,14 @@ func TestEventsOfARun(t *testing.T) {
 	for _, nodes := range []string{"n1", "", "n1", "n1 n2", "n2", "", "n1"} {
 		leadership.Periods = append(leadership.Periods, report.LeaderPeriod{Nodes: strings.Fields(nodes)})
 	}
-	sum := &Summary{
-		Faults:     []FaultCount{{Kind: "compact", Applied: 5, Verified: 3}, {Kind: faultnet.Replace, Verified: 1}},
+	activity := Activity{
+		Actions:    []adapter.Action{{Name: "compact"}, {Name: "defragment"}, {Name: adapter.AddMember}},
+		Verified:   map[faultnet.Kind]int{"compact": 3, faultnet.Replace: 1},
 		Statistics: &report.Statistics{Leadership: leadership},
-		moments:    map[string]int{"saved": 4, "received": 0},
+		Moments:    map[string]int{"saved": 4, "received": 0},
 	}
 	var got string
-	for _, e := range sum.events(storeClaiming(nil, "compact", "defragment", adapter.AddMember).claim) {
+	for _, e := range activity.Events() {
 		got += fmt.Sprintf("%s %d; ", e.Event(), e.Count)
 	}
 	want := "change of leader 2; return of a former leader 1; action compact 3; action defragment 0; " +

@@ -1,4 +1,4 @@
-package rundir
+package timeline
 
 // This file writes and reads a run's timeline. Each line has the time in seconds, the source and the text:
 //
@@ -22,9 +22,9 @@ import (
 // maxTimelineLine is well above the length at which a node's log breaks a line.
 const maxTimelineLine = 4 << 20
 
-// SaveTimeline merges sources, each of which is in the order of time, into the timeline of the run in dir. Like the
+// write merges sources, each of which is in the order of time, into the timeline of the run in dir. Like the
 // nodes' logs, the file can be read only by its owner.
-func SaveTimeline(dir string, sources []iter.Seq[report.TimelineLine]) error {
+func write(dir string, sources []iter.Seq[report.TimelineLine]) error {
 	return atomicfile.Write(filepath.Join(dir, report.TimelineFile), func(file *os.File) error {
 		_ = file.Chmod(0o600) // some file systems have no modes
 		w := bufio.NewWriter(file)
@@ -64,9 +64,9 @@ func mergeByTime(sources []iter.Seq[report.TimelineLine], visit func(report.Time
 	}
 }
 
-// ReadTimeline yields the lines of the timeline in dir, in the form in which a report may quote them. No verdict
+// Read yields the lines of the timeline in dir, in the form in which a report may quote them. No verdict
 // rests on them, so it skips whatever it cannot read.
-func ReadTimeline(dir string) iter.Seq[report.TimelineLine] {
+func Read(dir string) iter.Seq[report.TimelineLine] {
 	return func(yield func(report.TimelineLine) bool) {
 		path := filepath.Join(dir, report.TimelineFile)
 		// The directory may be somebody else's, and a link in it must not bring another file into a report.

@@ -1,37 +1,34 @@
-package harness
+package clients
 
 import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 
 	"pinyon/engine/history"
+	"pinyon/harness/internal/workload"
 	"pinyon/internal/phrase"
 )
 
 // This file notices endpoints of an attached store that were given but not tested: those that served no operation,
 // and replicas that never showed a write. A pass says nothing about them, so the run reports them.
 
-// Connect opens a client that notes which endpoints serve its operations.
-func (a *Attached) Connect(ctx context.Context, name, address string) (Client, error) {
-	client, err := a.Target.Connect(ctx, name, address)
-	if err != nil {
-		return nil, err
-	}
-	// Routes returns the client's own node, and then its routes.
-	node, _ := Routes(ctx)
-	return trackingClient{
-		Client:  client,
-		store:   a,
-		node:    node,
-		replica: slices.ContainsFunc(a.replicas(), func(e Endpoint) bool { return e.Node == node }),
-	}, nil
+// Endpoints notes which endpoints have been tested. Its zero value is ready for use by several clients at once.
+type Endpoints struct {
+	served     sync.Map // the set of nodes that have answered an operation
+	showedData sync.Map // the set of nodes that have returned a written value
+}
+
+// Track returns a client that notes which endpoints serve its operations. node is the client's own node.
+func (e *Endpoints) Track(client Client, node string, isReplica bool) Client {
+	return trackingClient{Client: client, store: e, node: node, replica: isReplica}
 }
 
 // trackingClient wraps a client of an attached store, and records in the store which nodes answered.
 type trackingClient struct {
 	Client
-	store   *Attached
+	store   *Endpoints
 	node    string // the client's own node
 	replica bool   // that node is a replica
 }
@@ -42,7 +39,7 @@ var emptyResults = []history.Value{history.Absent, history.Null, history.Int(0),
 // Do performs the operation, and notes which node served it. An adapter adds the hint "server" if that was not the
 // client's own node. For a replica's client Do adds the hint in the other case too, because the check goes by it:
 // such a client's read may be stale unless the hint names a primary.
-func (c trackingClient) Do(ctx context.Context, op Operation) Result {
+func (c trackingClient) Do(ctx context.Context, op workload.Operation) workload.Result {
 	r := c.Client.Do(ctx, op)
 	server := c.node
 	if i := slices.IndexFunc(r.Hints, func(h history.Hint) bool { return h.Name == "server" }); i >= 0 {
@@ -54,7 +51,6 @@ func (c trackingClient) Do(ctx context.Context, op Operation) Result {
 	if r.Outcome != history.OK {
 		return r
 	}
-	// served and showedData are sets of nodes: those that have answered, and those that have returned data.
 	c.store.served.Store(server, nil)
 	if !slices.Contains(emptyResults, r.Out) {
 		c.store.showedData.Store(server, nil)
@@ -64,14 +60,14 @@ func (c trackingClient) Do(ctx context.Context, op Operation) Result {
 
 // Untested says which endpoints have served no operation, and which replicas have shown no write. It returns "" if
 // there are none.
-func (a *Attached) Untested() string {
+func (e *Endpoints) Untested(nodes []string, isReplica func(node string) bool) string {
 	var idle, clauses []string
-	for _, e := range a.Endpoints {
-		_, served := a.served.Load(e.Node)
-		if _, showed := a.showedData.Load(e.Node); !served {
-			idle = append(idle, e.Node)
-		} else if e.Replica != "" && !showed {
-			clauses = append(clauses, "the replica "+e.Node+" never showed a write")
+	for _, node := range nodes {
+		_, served := e.served.Load(node)
+		if _, showed := e.showedData.Load(node); !served {
+			idle = append(idle, node)
+		} else if isReplica(node) && !showed {
+			clauses = append(clauses, "the replica "+node+" never showed a write")
 		}
 	}
 	if idle != nil {

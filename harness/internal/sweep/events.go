@@ -1,4 +1,4 @@
-package harness
+package sweep
 
 // This file counts the events of a run by which a sweep says what it has reached.
 
@@ -7,35 +7,40 @@ import (
 
 	"pinyon/consistency/report"
 	"pinyon/faultnet"
+	"pinyon/harness/adapter"
 	"pinyon/harness/internal/faultsupport"
 	"pinyon/internal/algo"
 )
 
-// events counts the changes of leader, and each action and moment of the claim. A run without faults sets out to reach
+// Activity is what a store offered to a run, and what happened in the run.
+type Activity struct {
+	Actions    []adapter.Action
+	Verified   map[faultnet.Kind]int // for each planned kind of fault or name of an action, how many were verified
+	Moments    map[string]int        // for each moment of the store, how many lines of the logs matched it
+	Statistics *report.Statistics    // for the leaders; it may be nil
+}
+
+// Events counts the changes of leader, and each action and moment of the store. A run without faults sets out to reach
 // none of them, so it returns nil for such a run.
-func (s *Summary) events(claim Claim) (list []report.EventCount) {
-	if len(s.Faults) == 0 {
+func (a Activity) Events() (list []report.EventCount) {
+	if len(a.Verified) == 0 {
 		return nil
 	}
-	if s.Statistics != nil && s.Statistics.Leadership != nil {
-		leadership := s.Statistics.Leadership
+	if a.Statistics != nil && a.Statistics.Leadership != nil {
+		leadership := a.Statistics.Leadership
 		list = append(list,
 			report.EventCount{Kind: report.EventLeaderChange, Count: leadership.Changes},
 			report.EventCount{Kind: report.EventLeaderReturn, Count: countReturns(leadership.Periods)})
 	}
-	verified := map[faultnet.Kind]int{}
-	for _, count := range s.Faults {
-		verified[count.Kind] = count.Verified
-	}
-	for _, action := range claim.Actions {
+	for _, action := range a.Actions {
 		label := faultnet.Kind(action.Name)
 		if faultsupport.ChangesMembers(action.Name) {
 			label = faultnet.Replace
 		}
-		list = append(list, report.EventCount{Kind: report.EventAction, Name: action.Name, Count: verified[label]})
+		list = append(list, report.EventCount{Kind: report.EventAction, Name: action.Name, Count: a.Verified[label]})
 	}
-	for _, moment := range algo.SortedKeys(s.moments) {
-		list = append(list, report.EventCount{Kind: report.EventMoment, Name: moment, Count: s.moments[moment]})
+	for _, moment := range algo.SortedKeys(a.Moments) {
+		list = append(list, report.EventCount{Kind: report.EventMoment, Name: moment, Count: a.Moments[moment]})
 	}
 	return list
 }
