@@ -173,7 +173,12 @@ func diskProfile(name, doc string, kinds ...Kind) storeProfile {
 }
 
 // profileNamed returns the profile with this name from either registry. Any other name is taken for an action.
-func profileNamed(name string) storeProfile {
+// An action of the store hides a profile of the same name, so that a new profile changes nobody's runs.
+func (s Store) profileNamed(name string) storeProfile {
+	action := storeProfile{plan: func(p *planner) { p.repeatActions(name) }}
+	if slices.Contains(s.Actions, name) {
+		return action
+	}
 	for _, p := range profiles {
 		if p.Name == name {
 			return storeProfile{Profile: p.Profile, minNodes: p.nodes, plan: p.plan}
@@ -184,7 +189,7 @@ func profileNamed(name string) storeProfile {
 			return p
 		}
 	}
-	return storeProfile{plan: func(p *planner) { p.repeatActions(name) }}
+	return action
 }
 
 // suits returns why the profile cannot be planned for a store, or nil.

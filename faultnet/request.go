@@ -146,7 +146,7 @@ func (r Request) planFault(name string) ([]Step, error) {
 	if isSwarm(name) {
 		return r.planSwarm(name)
 	}
-	chosen := profileNamed(name)
+	chosen := r.Store.profileNamed(name)
 	if err := chosen.suits(r.Store, r.Topology); err != nil {
 		return nil, err
 	}

@@ -253,3 +253,14 @@ func TestDecodeChecksTriggersAndDetails(t *testing.T) {
 		}
 	}
 }
+
+func TestAnActionHidesAProfileOfTheSameName(t *testing.T) {
+	for _, name := range []string{"disk-full", "return-leader"} {
+		r := request(name, 1, 3)
+		r.Store = Store{Actions: []string{name}, Kinds: Kinds()}
+		s := soundPlan(t, r)
+		if len(s.Steps) == 0 || has(s, func(step Step) bool { return step.Kind != Action || step.Name != name }) {
+			t.Errorf("%s has the steps %v, want only the action", name, s.Steps)
+		}
+	}
+}

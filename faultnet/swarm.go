@@ -86,7 +86,8 @@ const maxSwarmProfiles = 3
 // allows reports whether swarm may draw a candidate.
 func (r Request) allows(c candidate) bool {
 	lacksKind := slices.ContainsFunc(c.needs, func(k Kind) bool { return !slices.Contains(r.Store.Kinds, k) })
-	return !lacksKind && profileNamed(c.name).suits(r.Store, r.Topology) == nil
+	isHidden := slices.Contains(r.Store.Actions, c.name)
+	return !lacksKind && !isHidden && r.Store.profileNamed(c.name).suits(r.Store, r.Topology) == nil
 }
 
 // SwarmCandidates returns the names of the profiles and actions from which swarm draws, for r.Store and r.Topology.
@@ -163,7 +164,7 @@ func (r Request) planSwarm(profile string) ([]Step, error) {
 		p.end = whole.end
 		// A profile may put one of these kinds of power failure in the place of a triggered kill.
 		p.powerKinds = slices.DeleteFunc(kindsWhere(Kind.CutsPower), forbidden)
-		profileNamed(name).plan(p)
+		r.Store.profileNamed(name).plan(p)
 		// Some profiles add faults of a second kind: one that makes a clock wrong may also partition the network.
 		// Drop those that the store does not allow.
 		steps := slices.DeleteFunc(p.steps, func(s Step) bool { return forbidden(s.Kind) })

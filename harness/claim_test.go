@@ -17,6 +17,7 @@ func TestClaimsAboutFaultsAreValidated(t *testing.T) {
 		`"actions":[{"name":"halves"}]`:         "halves is the name of a built-in fault",
 		`"actions":[{"name":"swarm"}]`:          "swarm is the name of a built-in fault",
 		`"actions":[{"name":"truncate"}]`:       "truncate is the name of a built-in fault",
+		`"actions":[{"name":"disk-full"}]`:      "", // a release without this fault accepted it
 		`"actions":[{"name":"add-member"}]`:     "list both or neither",
 		`"survives":["bitflip"]`:                `survives: unknown fault "bitflip"`,
 		`"moments":["("]`:                       "moments: error parsing regexp",

@@ -112,6 +112,7 @@ func (c Config) FaultSupport() []FaultSupport {
 	}
 	for _, action := range c.Target.Claim().Actions {
 		if !faultsupport.ChangesMembers(action.Name) {
+			list = slices.DeleteFunc(list, func(hidden FaultSupport) bool { return hidden.Name == action.Name })
 			list = append(list, FaultSupport{Name: action.Name, Doc: action.Doc, Action: true})
 		}
 	}

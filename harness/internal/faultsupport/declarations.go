@@ -9,9 +9,11 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"pinyon/faultnet"
 	"pinyon/harness/adapter"
+	"pinyon/internal/faultkind"
 )
 
 // Declarations are the fields of a claim that are about faults. They are documented at [adapter.Claim].
@@ -74,7 +76,7 @@ func (c Declarations) checkActions() error {
 				"hyphens, at most %d in all", name, maxActionName)
 		case seen[name]:
 			return fmt.Errorf("%s is listed twice", name)
-		case isBuiltInFault(name): // --faults takes both
+		case isReserved(name): // --faults takes both
 			return fmt.Errorf("%s is the name of a built-in fault; choose another", name)
 		}
 		seen[name] = true
@@ -85,9 +87,17 @@ func (c Declarations) checkActions() error {
 	return nil
 }
 
-// isBuiltInFault reports whether name is that of a kind of fault, or of a profile.
-func isBuiltInFault(name string) bool {
-	profiles := slices.Concat(faultnet.Profiles(), faultnet.StoreProfiles())
-	return slices.ContainsFunc(profiles, func(p faultnet.Profile) bool { return p.Name == name }) ||
-		slices.Contains(faultnet.Kinds(), faultnet.Kind(name)) || name == string(faultnet.Command) || name == "all"
+// reservedNames are the names, besides those of the original kinds of fault, that an action cannot have. The list must
+// not grow, since users' files may already have an action with the name of a fault that Pinyon gains later. For such a
+// store, the name means the action.
+var reservedNames = strings.Fields(`
+	all bridge chaos clock command corrupt delete-file disk-error drift duplicate flaky flip-bit fsync-error halves
+	hammer hammer-leader isolate-leader isolate-one kill kill-all kill-on-action kill-on-disk kill-on-log lag
+	leader-clock loss maintenance majority-ring none one-way pause power refuse reorder reordered-power replace
+	roll-back slow-disk slow-fsync slow-one slow-write swarm swarm-1 torn-power truncate upgrade write-error`)
+
+// isReserved reports whether name always means a built-in fault.
+func isReserved(name string) bool {
+	isOriginalKind := func(d faultkind.Definition) bool { return d.Name == name && d.IsOriginal() }
+	return slices.Contains(reservedNames, name) || slices.ContainsFunc(faultkind.Table, isOriginalKind)
 }
