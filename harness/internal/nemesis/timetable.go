@@ -72,6 +72,25 @@ func dependsOn(step, other faultnet.Step) bool {
 	return (isAction || step.Triggered()) && len(other.Links) > 0 && step.At < other.End()
 }
 
+// dependencies returns the steps whose lateness postpones a step. An action for which triggers watch follows only
+// those. A trigger watches for a fixed time, so a late fault of links could otherwise push the action out of that time.
+func (t *timetable) dependencies(step faultnet.Step) []*timedStep {
+	var triggers, linkFaults []*timedStep
+	for _, other := range t.steps {
+		switch {
+		case !dependsOn(step, other.Step):
+		case other.Triggered():
+			triggers = append(triggers, other)
+		default:
+			linkFaults = append(linkFaults, other)
+		}
+	}
+	if len(triggers) > 0 {
+		return triggers
+	}
+	return linkFaults
+}
+
 // sleepUntil waits for a time of the schedule. It returns false if ctx ends first.
 func (t *timetable) sleepUntil(ctx context.Context, at time.Duration) bool {
 	return async.Sleep(ctx, at-time.Since(t.start))
@@ -80,10 +99,7 @@ func (t *timetable) sleepUntil(ctx context.Context, at time.Duration) bool {
 // awaitOthers waits until the other steps let a step begin, whose time has come. It returns false if ctx ends first.
 func (t *timetable) awaitOthers(ctx context.Context, i int) bool {
 	step := t.steps[i]
-	for _, other := range t.steps {
-		if !dependsOn(step.Step, other.Step) {
-			continue
-		}
+	for _, other := range t.dependencies(step.Step) {
 		select {
 		case <-other.begun:
 			t.sleepUntil(ctx, step.At+other.late)

@@ -36,3 +36,20 @@ func TestALateStepPostponesThoseThatDependOnIt(t *testing.T) {
 		}
 	})
 }
+
+func TestALateFaultOfLinksKeepsNoActionFromItsTrigger(t *testing.T) {
+	const s = time.Second
+	synctest.Test(t, func(t *testing.T) {
+		times := newTimetable([]faultnet.Step{
+			{For: s, Kind: faultnet.Kill, Trigger: faultnet.Trigger{On: faultnet.OnAction, Within: 3 * s}},
+			{At: 1 * s, For: 2 * s, Kind: faultnet.Drop, Links: cut.Links},
+			{At: 2 * s, Kind: faultnet.Action},
+		})
+		times.markBegun(0)
+		defer time.AfterFunc(10*s, func() { times.markBegun(1) }).Stop()
+		times.awaitOthers(t.Context(), 2)
+		if began := time.Since(times.start); began != 2*s {
+			t.Errorf("the action began at %v, want 2s, while its trigger watches", began)
+		}
+	})
+}
