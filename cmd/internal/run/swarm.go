@@ -133,8 +133,12 @@ func WithDrawn(flags []string, drawn *harness.Draw) []string {
 	return flags
 }
 
-// CommandLineOf returns what was drawn as it would stand on a command line, with one element for each flag.
-func CommandLineOf(drawn *harness.Draw) []string { return phrase.Each(drawnFlags(drawn), asTyped) }
+// CommandLineOf returns what was drawn as it would stand on a command line, with one element for each flag. It leaves
+// out drawn.Faults, which no seed chooses: that field only keeps an earlier release's sweep on swarm-1.
+func CommandLineOf(drawn *harness.Draw) []string {
+	namesFaults := func(flag string) bool { return strings.HasPrefix(flag, "faults=") }
+	return phrase.Each(slices.DeleteFunc(drawnFlags(drawn), namesFaults), asTyped)
+}
 
 // asTyped turns NAME=VALUE into --NAME VALUE, quoted for a shell.
 func asTyped(flag string) string {
