@@ -110,7 +110,7 @@ func testNewKind(t *testing.T, profile string, firstGroup faultkind.Group) {
 
 func TestEachCandidateOfSwarmIsAProfile(t *testing.T) {
 	for _, c := range append(slices.Concat(swarmGroups...), themeCandidates()...) {
-		if profileNamed(c.name).Name == "" {
+		if (Store{}).profileNamed(c.name).Name == "" {
 			t.Errorf("swarm may draw %s, but there is no such profile", c.name)
 		}
 	}
