@@ -1,6 +1,6 @@
 package cmd
 
-// This file generates the manual's page of commands from the definitions that --help prints.
+// This file generates the manual's lists of commands, models and oracles from what the program itself prints.
 
 import (
 	"fmt"
@@ -14,8 +14,45 @@ import (
 	"github.com/spf13/pflag"
 
 	"pinyon/cmd/internal/cli"
+	"pinyon/engine/order"
+	"pinyon/internal/phrase"
 	"pinyon/internal/testkit/manual"
+	"pinyon/oracles"
 )
+
+func TestManualHasModels(t *testing.T) {
+	var blocks []string
+	// The first section has no built-in models, only those that a program has added.
+	for _, section := range modelSections()[1:] {
+		table := manual.Header("model", "what it describes")
+		for _, row := range section.Rows {
+			table += manual.Row(manual.Code(row[0]), row[1])
+		}
+		blocks = append(blocks, "**"+section.Title+"**\n", table)
+	}
+	manual.Generated(t, "models", blocks...)
+}
+
+func TestManualHasOracles(t *testing.T) {
+	table := manual.Header("oracle", "what it does", "hints", "what it assumes (Pinyon tests what is in bold)")
+	for _, info := range oracles.Infos() {
+		oracle, err := oracles.Lookup(info.Name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(oracle.Assumptions) == 0 {
+			t.Errorf("%s states no assumptions", info.Name)
+		}
+		assumes := phrase.Join(oracle.Assumptions, " ", func(a order.Assumption) string {
+			if a.Test != nil {
+				return "**" + a.Text + "**"
+			}
+			return a.Text
+		})
+		table += manual.Row(manual.Code(info.Name), firstSentence(info.Doc), manual.Code(info.Hints...), assumes)
+	}
+	manual.Generated(t, "oracles", table)
+}
 
 func TestManualHasCommands(t *testing.T) {
 	root := (&app{&cli.Console{}}).command()

@@ -2,10 +2,7 @@ package consistency_test
 
 import (
 	"errors"
-	"flag"
 	"fmt"
-	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -14,9 +11,8 @@ import (
 	"pinyon/engine"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/manual"
 )
-
-var update = flag.Bool("update", false, "write the tables of strategies into docs/ARCHITECTURE.md")
 
 // mistake returns an error if a strategy proposed a witness that does not hold. The plan
 // then asks the next one, so the verdict would not show it.
@@ -44,23 +40,8 @@ func table[P plan.Problem](t *testing.T, of string, rows []plan.Strategy[P]) str
 	return text
 }
 
-func TestTheManualListsTheStrategies(t *testing.T) {
-	const path = "../docs/ARCHITECTURE.md"
-	page, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for of, want := range map[string]string{"a history": table(t, "a history", consistency.Strategies()), "a subhistory": table(t, "a subhistory", engine.Strategies)} {
-		listed := regexp.MustCompile(`(?m)^\| strategy for ` + of + ` .*\n(\|.*\n)*`)
-		switch got := listed.Find(page); {
-		case string(got) == want:
-		case *update && got != nil:
-			page = listed.ReplaceAllLiteral(page, []byte(want))
-			if err := os.WriteFile(path, page, 0o644); err != nil {
-				t.Fatal(err)
-			}
-		default:
-			t.Errorf("%s does not list the strategies of %s; go test ./consistency -run Manual -update rewrites it", path, of)
-		}
-	}
+func TestManualHasStrategies(t *testing.T) {
+	manual.Generated(t, "strategies",
+		table(t, "a history", consistency.Strategies()),
+		table(t, "a subhistory", engine.Strategies))
 }

@@ -3,6 +3,7 @@ package docs_test
 import (
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -137,13 +138,34 @@ func TestMarkupIsUnderstood(t *testing.T) {
 	}
 }
 
-// The README's table of pages is complete.
-func TestReadme(t *testing.T) {
-	text := readFile(t, "README.md")
-	_, table, _ := strings.Cut(text, "\n## Documentation\n")
+func TestContentsOfTheDocs(t *testing.T) {
+	const contents = "docs/README.md"
+	linked := linkedPages(t, contents)
 	for _, page := range pages {
-		if page != "README.md" && !strings.Contains(table, "]("+page+")") {
-			t.Errorf("the table of README.md does not link %s", page)
+		if strings.HasPrefix(page, "docs/") && page != contents && !linked[page] {
+			t.Errorf("%s does not link %s", contents, page)
 		}
 	}
+}
+
+// The README leads to the pages that a newcomer needs, and leaves the others to the contents.
+func TestReadmeLinksFewPages(t *testing.T) {
+	const maxPages = 14
+	linked := linkedPages(t, "README.md")
+	if len(linked) > maxPages {
+		t.Errorf("README.md links %d pages, want at most %d", len(linked), maxPages)
+	}
+	if !linked["docs/README.md"] {
+		t.Error("README.md does not link the contents, docs/README.md")
+	}
+}
+
+// linkedPages returns the set of the pages to which a page links, by their paths in the repository.
+func linkedPages(t *testing.T, page string) map[string]bool {
+	prose, _ := parse(readFile(t, page))
+	linked := map[string]bool{}
+	for _, m := range regexp.MustCompile(`\]\(([^)#:]+\.md)[)#]`).FindAllStringSubmatch(prose, -1) {
+		linked[path.Join(path.Dir(page), m[1])] = true
+	}
+	return linked
 }

@@ -2,7 +2,7 @@
 // of store, for "pinyon run --target". It imports only the standard library.
 //
 // Fill in a Store and pass it to Main. Read adapter.go first; the directory example has a complete adapter, and
-// docs/guides/writing-an-adapter.md describes the protocol.
+// docs/reference/adapter-protocol.md describes the protocol.
 //
 // # How it works
 //

@@ -1,17 +1,10 @@
 package faultkind
 
 import (
-	"cmp"
-	"flag"
-	"fmt"
-	"os"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 )
-
-var update = flag.Bool("update", false, "rewrite the table of kinds in docs/reference/faults.md")
 
 func TestNewKindsLeaveSeedsAlone(t *testing.T) {
 	if last := Table[originalKinds-1].Name; last != "fsync-error" {
@@ -62,31 +55,5 @@ func TestNarrationsUseOnlyWhatTheKindTakes(t *testing.T) {
 				t.Errorf("the narration of %s has %s", d.Name, placeholder)
 			}
 		}
-	}
-}
-
-func TestManualHasTheTable(t *testing.T) {
-	const path = "../../docs/reference/faults.md"
-	const marker = "<!-- This table is generated: go test ./internal/faultkind -update -->\n\n"
-	table := "| kind | what happens | it is verified if |\n|---|---|---|"
-	byClass := func(a, b Definition) int { return cmp.Compare(a.Class, b.Class) }
-	for _, d := range slices.SortedStableFunc(slices.Values(Table), byClass) {
-		table += fmt.Sprintf("\n| `%s` | %s | %s |", d.Name, d.Happens, d.VerifiedIf)
-	}
-	text, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	before, rest, found := strings.Cut(string(text), marker)
-	current, after, _ := strings.Cut(rest, "\n\n")
-	switch {
-	case !found:
-		t.Fatalf("%s lacks the line %q", path, marker)
-	case *update:
-		if err := os.WriteFile(path, []byte(before+marker+table+"\n\n"+after), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	case current != table:
-		t.Errorf("%s is out of date; run go test ./internal/faultkind -update", path)
 	}
 }

@@ -1,9 +1,7 @@
 package taxonomy_test
 
 import (
-	"flag"
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 
@@ -11,8 +9,6 @@ import (
 	"pinyon/engine/solver/txn"
 	"pinyon/internal/taxonomy"
 )
-
-var update = flag.Bool("update", false, "rewrite the lists of anomalies in docs/reference/glossary.md")
 
 func TestRowsAreWellFormed(t *testing.T) {
 	seen := map[string]bool{}
@@ -30,28 +26,5 @@ func TestRowsAreWellFormed(t *testing.T) {
 			t.Errorf("the meaning of %s is not one sentence", k.Name)
 		}
 		seen[id] = true
-	}
-}
-
-func TestGlossary(t *testing.T) {
-	const path, marker = "../../docs/reference/glossary.md", "<!-- The rest is generated: go test ./internal/taxonomy -update -->\n"
-	single, transactions := "\n### Of single operations\n\n", "\n### Of transactions\n\n"
-	for _, k := range taxonomy.Table {
-		entry := fmt.Sprintf("- **%s** (%s): %s\n", k.Name, strings.TrimPrefix(k.Code+", "+k.Breaks, ", "), k.Meaning)
-		if k.Is == nil {
-			single += entry
-		} else {
-			transactions += entry
-		}
-	}
-	text, err := os.ReadFile(path)
-	head, got, _ := strings.Cut(string(text), marker)
-	if want := single + transactions; err == nil && *update {
-		err = os.WriteFile(path, []byte(head+marker+want), 0o666)
-	} else if got != want {
-		t.Error("the glossary differs from the table (-update rewrites it)")
-	}
-	if err != nil {
-		t.Fatal(err)
 	}
 }

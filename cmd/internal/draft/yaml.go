@@ -66,7 +66,7 @@ func (c *candidate) yaml() string {
 			width = max(width, utf8.RuneCountInString(l.text))
 		}
 	}
-	text := "oracle: suggested\nversion: 1\nfields: {" + phrase.Join(c.hints(), ", ", declaration) + "}\n"
+	text := fmt.Sprintf("oracle: %s\nversion: 1\nfields: {%s}\n", c.name(), phrase.Join(c.hints(), ", ", declaration))
 	for _, l := range lines {
 		if l.comment != "" { // hard rules have none, because the oracle loader would refuse it
 			l.text = fmt.Sprintf("%-*s  # %s", width, l.text, l.comment)
@@ -74,6 +74,21 @@ func (c *candidate) yaml() string {
 		text += l.text + "\n"
 	}
 	return text
+}
+
+// nameWord matches the parts of a hint's name that an oracle's name may contain.
+var nameWord = regexp.MustCompile(`[\w.]+`)
+
+// name names the oracle after its hints, as in by-term-index. The prefix sets it apart from the built-in oracles.
+func (c *candidate) name() string {
+	const maxLength = 40 // the name appears in every verdict
+	hints := phrase.Join(c.hints(), " ", func(h *hint) string { return h.Name })
+	words := nameWord.FindAllString(hints, -1)
+	name := "by-" + strings.Join(words, "-")
+	if words == nil || len(name) > maxLength {
+		return "by-hints"
+	}
+	return name
 }
 
 // hints returns the hints that the candidate uses, each once.
