@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"runtime"
@@ -78,7 +79,7 @@ func commonFiles(tree, bin string) (files []file) {
 func documents(tree string) (files []file) {
 	names := licenses(tree)
 	for _, pattern := range []string{
-		"README.md", "CHANGELOG.md", "docs/*.md", "docs/*/*.md", "docs/*/*.svg", "docs/*/*.png",
+		"README.md", "CHANGELOG.md", "CONTRIBUTING.md", "docs/*.md", "docs/*/*.md", "docs/*/*.svg", "docs/*/*.png",
 		"testdata/examples/*.*", "testdata/oracles-docs/*.*", "testdata/recorders/*/*.*",
 	} {
 		names = append(names, orFail(fs.Glob(os.DirFS(tree), pattern))...)
@@ -95,8 +96,8 @@ func documents(tree string) (files []file) {
 }
 
 // namedPath matches the mention of a path in a page: a file, directory or shell pattern under testdata, or a
-// Markdown link that leads out of the directory docs.
-var namedPath = regexp.MustCompile(`\btestdata/[\w./?*-]*[\w*]|\]\(\.\./[\w./-]+`)
+// Markdown link to a file or directory.
+var namedPath = regexp.MustCompile(`\b(bench/)?testdata/[\w./?*-]*[\w*]|\]\([\w./-]+`)
 
 // namedFiles lists the files under the paths that the pages mention.
 func namedFiles(tree fs.FS, pages []string) (names []string) {
@@ -108,7 +109,10 @@ func namedFiles(tree fs.FS, pages []string) (names []string) {
 	}
 	for _, page := range pages {
 		for _, pattern := range namedPath.FindAllString(string(orFail(fs.ReadFile(tree, page))), -1) {
-			for _, root := range orFail(fs.Glob(tree, strings.TrimPrefix(pattern, "](../"))) {
+			if link, isLink := strings.CutPrefix(pattern, "]("); isLink {
+				pattern = path.Join(path.Dir(page), link)
+			}
+			for _, root := range orFail(fs.Glob(tree, pattern)) {
 				check(fs.WalkDir(tree, root, add))
 			}
 		}

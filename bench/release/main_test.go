@@ -82,7 +82,7 @@ func TestArchiveHasWhatTheReadmeNames(t *testing.T) {
 			t.Errorf("the README names %s, which an archive lacks", name)
 		}
 	}
-	data := regexp.MustCompile(`\btestdata/[\w/-]+\.\w+`)
+	data := regexp.MustCompile(`\b(bench/)?testdata/[\w/-]+\.\w+`)
 	// pinyon levels prints neighbors.txt.
 	packed["docs/reference/neighbors.txt"] = string(orFail(os.ReadFile("../../docs/reference/neighbors.txt")))
 	for page, text := range packed {
