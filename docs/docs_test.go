@@ -127,7 +127,7 @@ func unindented(text string) string {
 
 // The section on proofs names every field of one.
 func TestFieldsOfTheProofInTheDocs(t *testing.T) {
-	_, section, _ := strings.Cut(readFile(t, "docs/reference/file-formats.md"), "## 5. The proof file")
+	_, section, _ := strings.Cut(readFile(t, "docs/reference/file-formats.md"), "## Proof files")
 	seen := map[reflect.Type]bool{}
 	var visit func(of reflect.Type)
 	visit = func(of reflect.Type) {
@@ -144,7 +144,7 @@ func TestFieldsOfTheProofInTheDocs(t *testing.T) {
 				continue
 			}
 			if !strings.Contains(section, "`"+name+"`") {
-				t.Errorf("docs/reference/file-formats.md, section 5: nothing says what `%s` of %s is", name, of)
+				t.Errorf("docs/reference/file-formats.md: nothing says what `%s` of %s is", name, of)
 			}
 			visit(of.Field(i).Type)
 		}

@@ -56,7 +56,7 @@ func TestRecordersOfTheDocs(t *testing.T) {
 func (l language) source(t *testing.T, page, name string) string {
 	path := "testdata/recorders/" + l.name + "/" + name
 	text := readFile(t, path)
-	if !strings.Contains(page, "(../"+path+")") {
+	if !strings.Contains(page, "(../../"+path+")") {
 		t.Errorf("the page does not link to %s", path)
 	}
 	if l.name == "python" && !strings.Contains(page, "```python\n"+text+"```") {
