@@ -75,7 +75,7 @@ func main() {
 func (s *store) configure(c adapter.Config, claim *adapter.Claim) error {
 	*s = store{server: cmp.Or(c.Server, "etcd"), flags: strings.Fields(c.Options["flags"]), workload: c.Workload}
 	s.disposable = c.Disposable
-	// An endpoint of a store that was already running may be a proxy, whose cached answers would look like a stuck node.
+	// An endpoint of a store that was already running may be a load balancer, which answers for no single member.
 	claim.HasState = !c.Attach || c.Disposable
 	// Server flags may turn syncing off, so with any of them the user must ask for --durable.
 	claim.Durable = len(s.flags) == 0
