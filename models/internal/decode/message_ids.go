@@ -19,12 +19,15 @@ func IgnoreMessageIDs(adds ...string) func(r *Reading, name func(i int) string) 
 	return func(r *Reading, name func(i int) string) error {
 		isAdd := func(i int) bool { return slices.Contains(adds, name(i)) }
 		var answered []int             // the adds that returned more than "done"
+		var echoed []int               // the adds of a 0 or a 1 that returned that same number
 		ids := map[history.Value]int{} // how often each such output occurs
 		for i := range r.History.Len() {
 			out := r.History.Out(i)
 			if out != history.Absent && isAdd(i) && !(Recorded{In: r.History.In(i), Out: out}).IsBareAcknowledgement() {
 				answered = append(answered, i)
 				ids[out]++
+			} else if out == r.History.In(i) && IsZeroOrOne(out) && isAdd(i) {
+				echoed = append(echoed, i)
 			}
 		}
 		if answered == nil || areElements(r.History, ids, isAdd) {
@@ -41,7 +44,15 @@ func IgnoreMessageIDs(adds ...string) func(r *Reading, name func(i int) string) 
 		// An id is returned only once, so a repeated 200 is an HTTP status. Then 400 and above are errors.
 		areStatuses := ids[history.Int(200)] > 1 || numbers.AreStatuses()
 		// areCounts says that the outputs are how many elements each call added, so that 0 is a refusal.
-		areCounts := !numbers.HasData && !numbers.hasStatus && zeroFollowsOne(r.History, answered)
+		// If other adds return 0 or 1, a count can equal its element by chance.
+		counted := answered
+		if ids[history.Int(0)]+ids[history.Int(1)] > 0 {
+			counted = slices.Concat(answered, echoed)
+		}
+		areCounts := !numbers.HasData && !numbers.hasStatus && zeroFollowsOne(r.History, counted)
+		if areCounts {
+			answered = counted
+		}
 		for _, i := range answered {
 			in := r.History.In(i)
 			out := r.History.Out(i)
