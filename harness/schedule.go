@@ -136,6 +136,7 @@ func (c *Config) planSchedule(t faultnet.Topology) (*faultnet.Schedule, error) {
 	case len(s.Steps) == 0 && len(omitted) > 0:
 		return nil, fmt.Errorf("%w: %s, and this seed plans no other faults", ErrVain, omitted[len(omitted)-1].Why)
 	}
+	able.AimWithoutLeader(&s)
 	return &s, able.Check(&s)
 }
 

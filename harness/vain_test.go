@@ -48,6 +48,15 @@ func TestVain(t *testing.T) {
 	}
 }
 
+func TestNoSeedNeedsALeaderByChance(t *testing.T) {
+	for seed := range uint64(100) {
+		c := Config{Target: fixtureOf(t, "kvabd", ""), Faults: "pause", Seed: seed}
+		if err := c.Vain(); err != nil {
+			t.Errorf("seed %d: %v", seed, err)
+		}
+	}
+}
+
 // Of a store from outside it is known once it runs, and said before the load.
 func TestVainFromOutside(t *testing.T) {
 	target := &fakeTarget{}

@@ -27,6 +27,18 @@ func (a Abilities) WhyVain(s *faultnet.Schedule) string {
 	return ""
 }
 
+// AimWithoutLeader aims a new schedule at the first node, if the store has no leader and the seed has aimed every
+// fault at the leader by chance. Otherwise a profile would work with some seeds, and be refused with others.
+func (a Abilities) AimWithoutLeader(s *faultnet.Schedule) {
+	if !a.Leaderless || a.StandIns || !OnlyLeader(s) || strings.Contains(s.Profile, "leader") {
+		return
+	}
+	node := s.Topology.Nodes[0]
+	for i, step := range s.Steps {
+		s.Steps[i] = step.Resolve(s.Topology, node)
+	}
+}
+
 // OnlyLeader reports whether there are faults, and each is aimed at the leader.
 func OnlyLeader(s *faultnet.Schedule) bool {
 	return len(s.Steps) > 0 && !slices.ContainsFunc(s.Steps, func(step faultnet.Step) bool { return !step.NeedsLeader() })
