@@ -30,6 +30,10 @@ func TestToyLostWrites(t *testing.T) {
 			r := toy(t, "run --ops 30 --durable --recover-within 3s"+flags+"forgets")
 			r.everywhere(cli.ExitViolation, "violation", r.forgottenWrites(), "failure")
 		},
+		"are shrunk like any violation": func(t *testing.T) {
+			toy(t, "run --ops 30 --durable --recover-within 1ms --shrink"+flags+"forgets").
+				want(cli.ExitViolation, "the store lost", "^shrunk to ")
+		},
 		"are a warning otherwise": func(t *testing.T) {
 			r := toy(t, "run --ops 30"+flags+"forgets")
 			line := "consistent: .*; warning: " + r.forgottenWrites()

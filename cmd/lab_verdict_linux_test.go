@@ -146,7 +146,7 @@ func TestToyCrashes(t *testing.T) {
 	const panicked = `node n1 exited by itself after \S+ \(exit status 2\): panic: index out of range`
 	together(t, map[string]func(*testing.T){
 		"under load": func(t *testing.T) {
-			r := toy(t, "run --ops 40 --option is=panics --shrink").everywhere(cli.ExitViolation, "crash", panicked, "failure").want(cli.ExitViolation, "!shrinking")
+			r := toy(t, "run --ops 40 --option is=panics --shrink").everywhere(cli.ExitViolation, "crash", panicked, "failure").want(cli.ExitViolation, "!shrinking", "--shrink had no effect")
 			r.file("data-n1/lists.json")
 			r.file("node-n1.log").want(0, "^goroutine ")
 			r.file("verdict.json").want(0, `(?s)"crashes": \[\s+\{\s+"node": "n1".*"message": "panic: index out of range"`)

@@ -96,8 +96,11 @@ func recordOnce(
 			Shrink(ctx, console, config.Dir, f.givenFlags, open, f.outcome.symptom)
 		case f.shrink && f.violated:
 			Shrink(ctx, console, config.Dir, f.givenFlags, open, "")
-		case f.shrink && (f.outcome.symptom == report.SymptomDiverged || f.outcome.symptom == report.SymptomStuck):
+		case f.shrink && (f.outcome.verdict == spec.Violation.String() || f.outcome.symptom == report.SymptomStuck):
+			// The history passed, but writes were lost, or a replica is wrong or stuck.
 			Shrink(ctx, console, config.Dir, f.givenFlags, open, f.outcome.symptom)
+		case f.shrink && f.outcome.symptom != "":
+			console.Say("--shrink had no effect: without --faults swarm, it needs a violation or a stuck replica")
 		}
 	}()
 	beforeFitting := Flags{givenFlags: slices.Clone(f.givenFlags)} // fits may add a longer duration
