@@ -75,7 +75,9 @@ func (s *fileSuite) setUp(ctx context.Context, fixtures map[string]fixture) {
 				return
 			}
 		}
-		defer s.showProgress(s.wait, func() string { return "the test files to appear in every mount" })()
+		defer s.showProgress(s.wait, func() string {
+			return "the test files to appear in every mount (are all of them the same directory?)"
+		})()
 		devices := make([]history.Value, t.mounts())
 		t.trial.together(t.mounts(), func(i int, c *client) {
 			if t.awaitFixtures(c, steps) && t.must(c, t.trialWrite()).ok() {

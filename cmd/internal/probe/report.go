@@ -60,6 +60,9 @@ type Finding struct {
 // Fails reports whether the finding makes the probe fail.
 func (f Finding) Fails() bool { return f.Claimed && f.State == Broken || f.Required && f.State != Held }
 
+// ofFileSystem reports whether the guarantee is one of a file system, which has no manual whose claims Pinyon knows.
+func (f Finding) ofFileSystem() bool { return f.NeededBy != "" }
+
 // Evidence returns the text that follows the state in the table: the detail, or the number of operations, and a
 // remark if the guarantee is required or not claimed.
 func (f Finding) Evidence() string {
@@ -70,7 +73,7 @@ func (f Finding) Evidence() string {
 	switch {
 	case f.Required:
 		return text + " (required)"
-	case !f.Claimed:
+	case !f.Claimed && !f.ofFileSystem():
 		return text + " (not claimed)"
 	}
 	return text
@@ -156,14 +159,15 @@ func (r *Report) Crashed() bool {
 func (r *Report) Summary() string {
 	inState := func(s State) int { return r.count(func(f Finding) bool { return f.State == s }) }
 	violatedClaims := r.count(func(f Finding) bool { return f.Claimed && f.State == Broken })
+	hasClaims := !slices.ContainsFunc(r.Findings, Finding.ofFileSystem)
 	var counts []string
 	for _, s := range []State{Held, Broken, Unsupported, Untested} {
 		switch n := inState(s); {
 		case n == 0, s == Broken && violatedClaims > 0: // in the second case, the lead has the number
-		case s == Broken:
+		case s == Broken && hasClaims:
 			counts = append(counts, fmt.Sprintf("%d violated but not claimed", n))
 		default:
-			counts = append(counts, fmt.Sprintf("%d %s", n, s))
+			counts = append(counts, fmt.Sprintf("%d %s", n, s.Word()))
 		}
 	}
 	lead := "no claimed guarantee was violated"
@@ -174,11 +178,17 @@ func (r *Report) Summary() string {
 			lead += fmt.Sprintf(", %d of them claimed by the store", violatedClaims)
 		}
 	case verdict == pinyon.Violation:
-		lead = "a required guarantee does not hold"
+		lead = r.unmetRequirements()
 	case verdict == pinyon.Unknown:
 		lead = "the probe was interrupted"
-	case verdict == pinyon.Vacuous:
+	case verdict == pinyon.Vacuous && hasClaims:
 		lead = "not every claimed guarantee could be tested"
+	case verdict == pinyon.Vacuous:
+		lead = "not every guarantee could be tested"
+	case !hasClaims && inState(Broken) > 0:
+		lead = "every required guarantee held"
+	case !hasClaims:
+		lead = "no guarantee was violated"
 	}
 	if r.OneMount {
 		lead += ", within a single mount"
@@ -193,6 +203,17 @@ func (r *Report) Summary() string {
 		lead += " (" + phrase.And(counts) + ")"
 	}
 	return printable(r.Store) + ": " + lead
+}
+
+// unmetRequirements names the required guarantees that did not hold, and says what became of each.
+func (r *Report) unmetRequirements() string {
+	var unmet []string
+	for _, f := range r.Findings {
+		if f.Required && f.State != Held {
+			unmet = append(unmet, f.Name+" is "+f.State.Word())
+		}
+	}
+	return "--require is not met, because " + phrase.And(unmet)
 }
 
 // The files that Save writes.

@@ -26,7 +26,7 @@ import (
 func NewRunDir(out string, seed uint64) (string, error) {
 	name := fmt.Sprintf("%s-seed%d", time.Now().Format("2006-01-02T15-04-05"), seed)
 	if err := os.MkdirAll(out, 0o755); err != nil {
-		return "", err
+		return "", cannotSave(err)
 	}
 	dir := filepath.Join(out, name)
 	for n := 2; ; n++ {
@@ -35,7 +35,7 @@ func NewRunDir(out string, seed uint64) (string, error) {
 			break
 		}
 		if !errors.Is(err, fs.ErrExist) {
-			return "", err
+			return "", cannotSave(err)
 		}
 		dir = filepath.Join(out, name+"-"+strconv.Itoa(n))
 	}
@@ -46,6 +46,11 @@ func NewRunDir(out string, seed uint64) (string, error) {
 		_ = os.Remove(next)
 	}
 	return dir, nil
+}
+
+// cannotSave explains an error in creating the directory of a run, which could be mistaken for an error of the store.
+func cannotSave(err error) error {
+	return fmt.Errorf("cannot save the results: %w; choose another directory with --out", err)
 }
 
 // keep writes run.yaml and copies the run's YAML files next to it. Both run.yaml
