@@ -49,7 +49,7 @@ type ReplicaSample struct {
 // A Divergence is a position for which there were different digests.
 type Divergence struct {
 	Position uint64 `json:"position"`
-	At       int64  `json:"at"` // when the difference was seen; it may have arisen earlier
+	At       int64  `json:"at"` // when a difference was first seen, perhaps at another position
 	// Digests has at least two elements, the rarest first. A node is in several if its own answer has changed.
 	Digests []ReplicaDigest `json:"digests"`
 
@@ -70,7 +70,7 @@ func (d *Divergence) String() string {
 	if len(digests) > 0 {
 		text += digests[0] + ", but " + phrase.And(digests[1:])
 	}
-	return text + " (first seen at " + MomentText(d.At) + ")"
+	return text + " (a difference was first seen at " + MomentText(d.At) + ")"
 }
 
 // A StuckReplica is a running node that stayed behind another, and made no progress, after all faults had healed.

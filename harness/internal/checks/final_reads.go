@@ -55,12 +55,18 @@ func (c *Checks) lastReadsAt(ctx context.Context, id, f string) Unread {
 	if c.Work.Role(f) == workload.TakesAll { // a drain may be long, and one that times out can hide a loss
 		s.Timeout = patience
 	}
+	announce := sync.OnceFunc(func() {
+		c.Say("waiting up to %v for %s to read every key (--recover-within)", c.Promises.RecoverWithin, id)
+	})
 	for failed := false; len(left) > 0; {
 		recovering := c.recovering.stateAt(id, readService)
 		if recovering == dutyOpen || failed && c.recovering != nil {
 			c.recovering.bePatient(ctx, s)
 		}
 		hasTimeLeft := failed && c.mustReturnEveryKey(id) && c.Clock.Now() < c.recovering.deadline
+		if hasTimeLeft && recovering != dutyOpen && time.Now().After(until) {
+			announce()
+		}
 		if recovering == dutyOpen {
 			until = time.Now().Add(patience)
 		} else if failed && !hasTimeLeft && (recovering == dutyMissed || time.Now().After(until)) {
@@ -86,7 +92,7 @@ func (c *Checks) lastReadsAt(ctx context.Context, id, f string) Unread {
 
 // mustReturnEveryKey reports whether the run cannot pass without the final read of every key at a node. One read shows
 // that the node has recovered, but a promise of durability is about all keys. Nothing is asked if a key may rightly be
-// out of reach, because some node is down or a fault has damaged its files.
+// out of reach, because some node is down, or a fault has damaged its files or failed its disk.
 func (c *Checks) mustReturnEveryKey(id string) bool {
 	if !c.Promises.Durable || c.Promises.AllowUnavailable || !c.Work.FinalReadRepeats() {
 		return false
@@ -104,7 +110,7 @@ func (c *Checks) mustReturnEveryKey(id string) bool {
 func (c *Checks) unreadableData(unread []Unread) string {
 	for _, u := range unread {
 		if c.mustReturnEveryKey(u.Node) {
-			return fmt.Sprintf("acknowledged writes may be lost, since %s still could not read %s after %v: %s",
+			return fmt.Sprintf("durability could not be checked, since %s still could not read %s after %v: %s",
 				u.Node, phrase.Some(u.Keys), c.Promises.RecoverWithin, phrase.OneLine(u.Why))
 		}
 	}

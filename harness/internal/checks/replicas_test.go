@@ -61,7 +61,7 @@ func TestDigestsOfAllTimesAreCompared(t *testing.T) {
 	for answers, want := range map[string]string{
 		"n1 5 a, n2 6 b, n3 5 a, n2 0 z, n2 5 a, n1 6": "<nil>",
 		"n1 5 a, n1 6 b, n2 5 x":                       "position 5 had the digest a on n1, but x on n2",
-		"n1 5 a, n2 5 x, n3 5 a":                       "x on n2, but a on n1 and n3 (first seen at 1.0 s)",
+		"n1 5 a, n2 5 x, n3 5 a":                       "x on n2, but a on n1 and n3 (a difference was first seen at 1.0 s)",
 		"n1 5 a, n1 0 z, n1 5 x":                       "a on n1, but x on n1",
 		"n1 5 a, n2 5 x, n1 9 b, n2 9 y, n3 9 b":       "position 9 had the digest y on n2, but b on n1 and n3",
 	} {
