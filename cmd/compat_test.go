@@ -25,6 +25,7 @@ import (
 	"pinyon/cmd/internal/target"
 	"pinyon/consistency"
 	"pinyon/internal/phrase"
+	"pinyon/internal/testkit/effort"
 )
 
 var newBaseline = flag.String("compat.write", "", "write the lists of the baseline in this folder; for .ci/baseline")
@@ -219,6 +220,9 @@ func sameFiles(t *testing.T, a, b string) {
 	}
 }
 
+// machineForbids matches the refusals that an ordinary user may get for faults of the disk or a private network.
+var machineForbids = regexp.MustCompile(`need /dev/fuse|does not allow a private network`)
+
 // A recorded run can be checked, summarized and repeated.
 func TestCompatRun(t *testing.T) {
 	t.Parallel()
@@ -235,8 +239,16 @@ func TestCompatRun(t *testing.T) {
 		skipWithoutLaboratory(t)
 		for _, old := range runs {
 			scratch := t.TempDir()
-			pinyonIn(t, scratch, passesOrMisses, "run", old)
-			sameFiles(t, old+"/schedule.jsonl", scratch+"/runs/latest/schedule.jsonl")
+			t.Run(filepath.Base(old), func(t *testing.T) {
+				t.Parallel()
+				code, out := pinyonIn(t, scratch, append([]int{cli.ExitUsage}, passesOrMisses...), "run", old)
+				if code == cli.ExitUsage && machineForbids.MatchString(out) {
+					t.Skip(out)
+				} else if code == cli.ExitUsage {
+					t.Fatalf("the run was refused:\n%s", out)
+				}
+				sameFiles(t, old+"/schedule.jsonl", scratch+"/runs/latest/schedule.jsonl")
+			})
 		}
 	})
 }
@@ -270,6 +282,7 @@ func TestCompatSweep(t *testing.T) {
 
 // An adapter works as it was built then, and when it is built again.
 func TestCompatAdapter(t *testing.T) {
+	effort.Slow(t)
 	skipWithoutLaboratory(t)
 	t.Parallel()
 	eachBaseline(t, "adapter", func(t *testing.T, dir string) {

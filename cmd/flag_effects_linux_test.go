@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"pinyon/cmd/internal/run"
+	"pinyon/internal/testkit/effort"
 )
 
 // flagEffects is a command line, and for each flag that it tests a pattern that shows the flag's effect.
@@ -52,6 +53,7 @@ func checkFlagEffects(t *testing.T, plain string, tests []flagEffects) map[strin
 
 // TestEveryFlagHasAnEffect in package run covers the other flags of run.
 func TestFlagsAboutResults(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	checkFlagEffects(t, "run --ops 12", []flagEffects{
 		{"--out elsewhere --keep-data --expect violation --json -v", map[string]string{
@@ -65,6 +67,7 @@ func TestFlagsAboutResults(t *testing.T) {
 }
 
 func TestEveryFlagOfASweepAloneHasAnEffect(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	const onKubernetes = "--on kubernetes --shards 7 --max-running 5 --image sample-image --volume sample-volume"
 	tested := checkFlagEffects(t, "sweep --duration 200ms --mix get=1,put=1 --seeds 1", []flagEffects{

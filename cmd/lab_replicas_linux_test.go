@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"pinyon/cmd/internal/cli"
+	"pinyon/internal/testkit/effort"
 )
 
 // toyState returns the state that a node of the toy store tells under its traits.
@@ -39,6 +40,7 @@ func TestBrokenReplicaFailsEveryKindOfRun(t *testing.T) {
 }
 
 func TestStuckReplicaIsShrunk(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	toy(t, "run --ops 4 --shrink --nodes 2 --faults none --recover-within 1ms --option is=replicated,stuck").
 		want(cli.ExitViolation, "shrink run 1: .* unavailable a replica is stuck", "^shrunk to")

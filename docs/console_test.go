@@ -96,8 +96,8 @@ func newShell(t *testing.T, bin string) *shell {
 }
 
 // console returns the block with the output of its commands in place of the
-// lines shown. Output with a line "..." is an excerpt of what varies from run to run:
-// its command must print something without an error, and it stays.
+// lines shown. Output with a line "..." is an excerpt, and stays. Its command must print the lines shown, or
+// at least something without an error if its output varies from run to run.
 func (s *shell) console(block string) (string, error) {
 	pieces := strings.Split(strings.TrimSuffix(block, "\n```"), "\n$ ")
 	text := pieces[0] + "\n"
@@ -111,10 +111,28 @@ func (s *shell) console(block string) (string, error) {
 			shown = out
 		case out == "":
 			errs = append(errs, fmt.Errorf("%s prints nothing", command))
+		case !outputVaries.MatchString(command) && !isExcerpt(shown, out):
+			errs = append(errs, fmt.Errorf("%s does not print the lines shown, but:\n%s", command, out))
 		}
 		text += "$ " + command + "\n" + shown
 	}
 	return text + "```", errors.Join(errs...)
+}
+
+// outputVaries matches the commands that start stores or measure time.
+var outputVaries = regexp.MustCompile(`^pinyon (run|sweep|bench) `)
+
+// isExcerpt reports whether shown is the whole text, except that each line "..." stands for any number of lines.
+func isExcerpt(shown, whole string) bool {
+	pattern := "^"
+	for line := range strings.Lines(shown) {
+		if line == "...\n" {
+			pattern += `(.*\n)*`
+		} else {
+			pattern += regexp.QuoteMeta(line)
+		}
+	}
+	return regexp.MustCompile(pattern + "$").MatchString(whole)
 }
 
 // watched makes pinyon report a status that is no verdict even from within a

@@ -4,17 +4,16 @@ package oracles_test
 
 import (
 	"compress/gzip"
-	"context"
 	"fmt"
 	"io"
 	"os"
 	"strings"
 	"testing"
 
-	"pinyon"
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/spec"
 	"pinyon/models"
 	"pinyon/oracles"
 )
@@ -129,51 +128,13 @@ func TestRealGraphsAreFollowedByStages(t *testing.T) {
 		level, _ := consistency.LookupLevel("linearizable")
 		options := consistency.Options{Oracles: []order.Oracle{oracle}}
 		verdict, err := consistency.CheckSubject(t.Context(), s, level, options)
-		if err != nil || verdict.Kind != pinyon.Consistent {
+		if err != nil || verdict.Kind != spec.Consistent {
 			t.Fatalf("%s: %+v, %v", c.file, verdict, err)
 		}
 		for _, part := range verdict.Parts {
 			quick := order.SurelyObeyed(rules.Hard[0].Relation, part.Witness)
 			if part.Engine != c.strategy || len(part.Witness) != part.Ops || !quick {
 				t.Errorf("%s, key %s: decided by %s; the quick test says %v", c.file, part.Key, part.Engine, quick)
-			}
-		}
-	}
-}
-
-func TestRecordingsOfRealSystems(t *testing.T) {
-	const (
-		bench = "../cmd/internal/hintbench/recordings/"
-		real  = "testdata/real/"
-		pass  = pinyon.Consistent
-		fail  = pinyon.Violation
-	)
-	for _, c := range []struct {
-		file, oracle  string
-		with, without pinyon.Kind
-	}{
-		{bench + "epaxos", "epaxos", pass, pass},
-		{bench + "revisited", "epaxos-revisited", pass, pass},
-		{bench + "holipaxos", "holipaxos", pass, pass},
-		{bench + "gryff", "gryff", pass, pass},
-		{real + "epaxos-five-keys", "epaxos", pass, pass},
-		{real + "revisited-batches", "epaxos-revisited", pass, pass},
-		{real + "epaxos-equal-seq", "epaxos", fail, pass},
-		{real + "epaxos-batch-dependencies", "epaxos", fail, pass},
-		{real + "revisited-equal-seq", "epaxos-revisited", fail, pass},
-		{real + "revisited-stack", "epaxos-revisited", fail, pass},
-		{real + "revisited-blind-writes", "epaxos-revisited", fail, fail},
-		{real + "holipaxos-resent", "holipaxos", fail, pass},
-		{real + "gryff-cas", "gryff", fail, fail},
-	} {
-		for oracle, want := range map[string]pinyon.Kind{c.oracle: c.with, "none": c.without} {
-			options := pinyon.Options{Oracles: []string{oracle}}
-			result, err := pinyon.CheckFile(context.Background(), c.file+".jsonl.gz", options)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if result.Kind != want {
-				t.Errorf("%s with oracle %s: %v, want %v", c.file, oracle, result.Kind, want)
 			}
 		}
 	}

@@ -7,11 +7,14 @@ import (
 	"os/exec"
 	"path/filepath"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // A program outside this module defines its own model, oracle and level in
 // under 80 lines of code, is built as a user would, and checks files.
 func TestProgramOutsideThisModule(t *testing.T) {
+	effort.Slow(t)
 	if _, err := exec.LookPath("go"); err != nil {
 		t.Skip("no go command:", err)
 	}

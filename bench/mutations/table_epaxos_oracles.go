@@ -24,6 +24,6 @@ var _ = add([]mutation{
 		`batch[(k+1)%len(batch)]`, `batch[k]`),
 	by("oracles", epaxosReferenceTest, "An instance that a dependency names holds a write.", batchesGo,
 		`b.reads[op] = !named`, `b.reads[op] = true`),
-	by("oracles", "TestRecordingsOfRealSystems", "EPaxos Revisited does not order two reads.", dependenciesGo,
+	by("internal/pipeline", "TestRecordingsOfRealSystems", "EPaxos Revisited does not order two reads.", dependenciesGo,
 		`d.h.Reads[a] && d.h.Reads[b]`, `false`),
 })

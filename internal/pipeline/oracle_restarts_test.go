@@ -37,7 +37,7 @@ func rowsOfResettingStore(seed uint64) (rows []string) {
 		margins := []int{1, 1, 25}
 		times := fmt.Sprintf("%d-", takesEffect-margins[random.IntN(3)])
 		// If the put of version 1 times out, nothing may show that the versions started again (see
-		// docs/reference/limits.md).
+		// docs/reference/oracles.md).
 		if f == "get" || version == 1 || random.IntN(7) > 0 {
 			times += fmt.Sprint(takesEffect + margins[random.IntN(3)])
 		}

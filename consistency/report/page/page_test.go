@@ -15,6 +15,7 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -177,6 +178,7 @@ func TestOpensOnTheTerminalsKey(t *testing.T) {
 
 // Texts are long, and either do not compress or grow when they are escaped.
 func TestSizeIsBounded(t *testing.T) {
+	effort.Slow(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	noise := func() string {
 		b := make([]byte, 300)

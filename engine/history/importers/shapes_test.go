@@ -101,6 +101,7 @@ var shapes = []struct {
 
 // TestMemoryOfStrangeFiles: nor do files of other shapes hold more.
 func TestMemoryOfStrangeFiles(t *testing.T) {
+	effort.Slow(t)
 	if testing.Short() {
 		t.Skip("takes a while")
 	}

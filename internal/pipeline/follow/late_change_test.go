@@ -14,6 +14,7 @@ import (
 
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline"
+	"pinyon/internal/testkit/effort"
 )
 
 // smallWindows make a history of 2,000 operations span about twenty windows.
@@ -283,6 +284,7 @@ var lateResults = []lateChange{
 }
 
 func TestLateChanges(t *testing.T) {
+	effort.Slow(t)
 	for _, c := range slices.Concat(lateHints, lateSpanningOperations, lateLists, lateResults) {
 		t.Run(c.name, func(t *testing.T) {
 			l := newEventLog(c.model)

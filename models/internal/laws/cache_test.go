@@ -1,4 +1,6 @@
-package models_test
+package laws
+
+// This file compares the models of caches with a reference that tries every choice.
 
 import (
 	"context"
