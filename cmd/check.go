@@ -121,10 +121,11 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	fs.SortFlags = false
 	f.readFlags.add(cmd)
 	fs.StringVar(&f.level, "level", "", "consistency level: a `NAME` from pinyon levels, a YAML file, "+
-		"or all (default: from the file's header or the Jepsen directory, otherwise linearizable)")
+		"or all (default: from the file's header or the Jepsen directory, otherwise linearizable, "+
+		"or a weaker level if the history has no times)")
 	fs.StringArrayVar(&f.oracles, "oracle", nil,
 		"use the store's hints, such as log indexes, to order operations: a `NAME` from pinyon oracles, a YAML file, "+
-			"or none; repeatable (default: from the header)")
+			"or none; repeatable (default: from the header; for staleness, otherwise inferred from the hints)")
 	fs.StringArrayVar(&f.maxStale, "max-staleness", nil, cli.MaxStalenessHelp)
 	fs.BoolVar(&f.staleness, "staleness", false, cli.StalenessHelp)
 	fs.StringArrayVar(&f.require, "require", nil, cli.RequireHelp)
@@ -138,7 +139,8 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	fs.DurationVar(&f.budget, "budget", consistency.DefaultTimeout,
 		"`TIME` limit for each file, or for each level with --level all; 0 for no limit")
 	fs.Int64Var(&f.maxStates, "max-states", 0, "explore at most `N` states per key; 0 for no limit")
-	fs.StringVar(&f.maxMemory, "max-memory", "", "memory limit, a `SIZE` such as 512MiB (default: half of the available memory)")
+	fs.StringVar(&f.maxMemory, "max-memory", "",
+		"memory limit, a `SIZE` such as 512MiB (default: half of the machine's or container's memory)")
 	fs.IntVar(&f.workers, "workers", 0, "check `N` keys in parallel (default: one per CPU)")
 	fs.BoolVar(&f.failFast, "fail-fast", false, "stop at the first key that has a violation, in the order of the keys")
 	f.expect = cli.AddChoice(fs, "expect", "",
@@ -156,7 +158,7 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	f.color = cli.AddChoice(fs, "color", "auto", "`WHEN` to color the output", "auto", "always", "never")
 	fs.StringVar(&f.Proof, "proof", "", "write a proof of the verdict to `FILE`, for pinyon verify")
 	fs.StringVar(&f.Counterexample, "counterexample", "",
-		"write a minimal counterexample for the first violation to `FILE`, as a history that can be checked")
+		"write a small counterexample for the first violation to `FILE`, as a history that can be checked")
 	fs.BoolVar(&f.debug, "debug", false,
 		"for a custom model, verify that its steps do not modify the state that they are given")
 }

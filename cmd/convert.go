@@ -26,8 +26,7 @@ func (a *app) convertCommand() *cobra.Command {
 		Long: `Reads FILE in any supported format and writes it as JSON Lines, or as Jepsen EDN
 with --to edn. The new file's header records the model and the assumptions (the
 initial value, and the meaning of null reads, failed compare-and-sets and equal
-timestamps), so the new file gets the same verdict. Converting between the two
-output formats loses nothing.
+timestamps), so the new file gets the same verdict.
 
 An existing output file is replaced only once the new one is complete. If its
 name ends in .gz, it is compressed.`,

@@ -53,7 +53,7 @@ These signs in the table mark runs with other outcomes:
 	}
 	fs := cmd.Flags()
 	fs.SortFlags = false
-	fs.BoolVar(&f.quick, "quick", false, "try fewer combinations of store and fault, with one run for each")
+	fs.BoolVar(&f.quick, "quick", false, "try fewer combinations of store and fault, and fewer seeds")
 	fs.StringSliceVar(&f.only, "store", nil, "run only the stores with these `NAMES`, separated by commas")
 	fs.IntVar(&f.seeds, "seeds", 1,
 		"do `N` runs for each combination of store and fault, and up to 4N for a bug that has not been caught")

@@ -69,7 +69,8 @@ func formatsText() string {
 		"pinyon check --help explains. With the order \"file\", the order of the lines counts\n" +
 		"and timestamps do not, because recorded times may run backwards.\n")
 	b.WriteString("\n" + importers.MappingText + "\n")
-	b.WriteString("\nSee docs/reference/file-formats.md for the native format and the details of the\nothers.")
+	b.WriteString("\nSee docs/reference/file-formats.md for the native format, and\n" +
+		"docs/reference/log-formats.md for the others.")
 	return b.String()
 }
 

@@ -27,7 +27,7 @@ func (a *app) levelsCommand() *cobra.Command {
 operations. Select one with pinyon check FILE --level NAME.
 
 To limit how stale reads may be, use --max-staleness BOUND instead of --level.
-It differs from the level bounded-staleness; docs/guides/checking-staleness.md
+It differs from the level bounded-staleness; docs/reference/levels.md
 says which to use.
 
 You can join session guarantees with +, as in monotonic-reads+monotonic-writes.
@@ -129,7 +129,7 @@ func levelSections() []cli.Section {
 		own:         {Title: "Added by this program"},
 		singleOrder: {Title: "One order for all operations"},
 		staleness: {
-			Title: "Bounded staleness (docs/guides/checking-staleness.md says which to use)",
+			Title: "Bounded staleness (docs/reference/levels.md has the difference)",
 			Rows: [][2]string{{"--max-staleness BOUND", "A flag to use instead of --level. No read is staler than " +
 				"BOUND: a time (200ms), a number of acknowledged writes (3), or both."}},
 		},

@@ -17,7 +17,8 @@ import (
 const oraclesHelp = `A hint is a value that a store returns with a result, such as a log index or a
 revision. An oracle derives the order of operations from these hints, so that
 Pinyon need not search for it. Besides using the built-in oracles, you can
-define one in YAML:
+define one in YAML. This overview shows many keys; a real oracle needs only a
+few of them, and must list each hint that it reads under fields:
 
   oracle: my-store            # shown in explanations
   version: 1
@@ -30,7 +31,7 @@ define one in YAML:
     - a.ts + a.err < b.ts - b.err
     - a.clock < b.clock                             # objects compare as vector clocks
     - "all s in a.seqs: a.seqs[s] < b.seqs[s]"      # or some, at least 2 of, at most 2 of
-  soft: []                    # what to try first; never changes the verdict
+  soft: [a.ts < b.ts]         # what to try first; never changes the verdict
   unique: index               # no two acknowledged writes may share this hint
   reads_from: {read: version, write: index}         # names the write that a read saw
   deps: {replica: replica, inst: inst, deps: deps, seq: seq}   # a dependency graph

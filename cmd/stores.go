@@ -265,7 +265,7 @@ func (a *app) describeExampleStore(s kvstores.Store) {
 			b.Doc = b.Workload + ": " + b.Doc
 		}
 		if b.Unavailable {
-			b.Doc += "; it makes the store unavailable"
+			b.Doc = strings.TrimSuffix(b.Doc, ".") + "; it makes the store unavailable"
 		}
 		rows = append(rows, [2]string{"--bug " + b.Name, b.Doc + " (" + whenBugShows(b.Faults) + ")"})
 	}

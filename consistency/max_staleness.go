@@ -65,7 +65,7 @@ func maxStaleness(b history.Lag) Level {
 			"N acknowledged writes to its key, or any write that was acknowledged more than DURATION before the " +
 			"read started. Each key has one order of writes, which follows real time and each client's order. " +
 			"Reads need not be monotonic. The flag --max-staleness BOUND selects this level. It differs from the " +
-			"level bounded-staleness, as docs/guides/checking-staleness.md explains.",
+			"level bounded-staleness, as docs/reference/levels.md explains.",
 		Source: "docs/guides/checking-staleness.md", WhyLocal: "it is a promise about each key"}
 	var bounds []string
 	// A bound on versions changes what is legal: a read is illegal if it misses too many writes. KRealTimeReads is

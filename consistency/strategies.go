@@ -56,7 +56,7 @@ func beforeOrderStep() []strategy {
 	}, {
 		Name: "hints", Proves: plan.Pass, ChecksOrderItself: true,
 		Applies: plan.If((*checker).mayFollowHints), Run: (*checker).byHints,
-		Doc: "several keys in one order, with hints: tries the order that the hints suggest for all keys",
+		Doc: "several keys in one order, hints, and over 50 operations: tries the hinted order of all keys",
 	}}
 }
 
@@ -68,7 +68,7 @@ func forViewLevels() []strategy {
 		Name: "linearizable", Proves: plan.Pass,
 		Applies: plan.If((*checker).mayBeLinearizable), Share: (*checker).linearizationShare,
 		Run: (*checker).asLinearizable,
-		Doc: "a level without a single order, and over 30 operations: runs this table for a linearization, " +
+		Doc: "most levels without a single order, and over 30 operations: runs this table for a linearization, " +
 			"and converts it",
 	}, {
 		Name: "views", Proves: plan.Both, Engines: allButBrute, Final: true,
@@ -142,7 +142,8 @@ func forSingleOrder() []strategy {
 	}, {
 		Name: "keys-along-hints", Proves: plan.Pass, Guesses: true,
 		Applies: plan.If((*checker).mayMergeAlongHints), Run: (*checker).byKeysAlongHints,
-		Doc: "each key passes, hints, and pending operations: decides each key again within the hinted order of all keys",
+		Doc: "each key passes, hints, and over 50 operations, some pending: decides each key again within the " +
+			"hinted order of all keys",
 	}, {
 		Name: "whole", Proves: plan.Both, Engines: allButBrute,
 		Applies: plan.If((*checker).oneOrder), Run: (*checker).byWhole,

@@ -53,7 +53,8 @@ func beforeOrderStep() []strategy {
 	}, {
 		Name: "near-hints", Proves: plan.Pass, Engines: autoOrHints, Guesses: true, ChecksOrderItself: true,
 		Applies: plan.If((*job).mayRepairHintedOrder), Run: (*job).nearHintedOrder,
-		Doc: "the hinted order is illegal: reorders it where the hints allow, and inserts pending operations",
+		Doc: "the hinted order is illegal, not on a queue, stack or log: reorders it where the hints allow, " +
+			"and inserts pending operations",
 	}, {
 		Name: "along-hints", Proves: plan.Pass, Engines: autoOrHints, Guesses: true, ChecksOrderItself: true,
 		Applies: plan.If((*job).mayFitPendingOps), Share: (*job).shareWithHints, Run: (*job).alongHintedOrder,
@@ -127,7 +128,8 @@ func searches() []strategy {
 	}, {
 		Name: "first-try", Proves: plan.Both,
 		Applies: plan.If((*job).takesTurns), Run: (*job).firstTry,
-		Doc: "one object of a custom model: searches in call order, as long as that needs little backtracking",
+		Doc: "one object of a plain step function, under one interval order: searches in call order, " +
+			"as long as that needs little backtracking",
 	}, {
 		Name: "inferred-register", Proves: plan.Both, Engines: autoOrSearch, Guesses: true,
 		Applies: plan.If((*job).seemsRegister), Share: (*job).registerShare, Run: (*job).asRegister,

@@ -44,7 +44,7 @@ var storeProfiles = slices.Concat([]storeProfile{
 	{
 		Profile: Profile{
 			Name: "lag",
-			Doc:  "isolate a node for a long time, disturb it while it catches up, then restart it",
+			Doc:  "isolate a node for a long time, perhaps disturb it while it catches up, then restart it",
 		},
 		minNodes: 2,
 		plan:     (*planner).lag,
@@ -93,7 +93,7 @@ var storeProfiles = slices.Concat([]storeProfile{
 	{
 		Profile: Profile{
 			Name: "return-leader",
-			Doc:  "depose the leader in the middle of its work, then make it the leader again",
+			Doc:  "depose the leader in the middle of its work, then try to make it the leader again",
 		},
 		minNodes: 3,
 		plan:     (*planner).returnLeader,

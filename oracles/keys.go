@@ -17,7 +17,7 @@ var documentKeys = yamlkey.List{
 	{
 		Name: "scope",
 		Doc: "`key` (the default) orders only operations on the same key. `all` also orders operations on " +
-			"different keys, so Pinyon cannot check each key separately.",
+			"different keys, so Pinyon may have to check all keys together.",
 	},
 	{
 		Name: "hard",
@@ -39,8 +39,8 @@ var documentKeys = yamlkey.List{
 	{Name: "only", Doc: "The operations to which `order_by` applies, such as `[append, put]`."},
 	{
 		Name: "unique",
-		Doc: "A field, or a list of fields, that must differ between any two acknowledged writes. To exempt " +
-			"some operations, write `{of: f, except: [compact]}`.",
+		Doc: "A field, or a list of fields, that must differ between any two acknowledged writes to one key, " +
+			"or to any keys with `scope: all`. To exempt some operations, write `{of: f, except: [compact]}`.",
 	},
 	{
 		Name: "reads_from",
@@ -58,7 +58,8 @@ var documentKeys = yamlkey.List{
 	},
 	{
 		Name: "staleness",
-		Doc: "`{write: f, read: g, entries: 3, time: 100ms}` limits replica lag across all keys. Take the " +
+		Doc: "`{write: f, read: g, entries: 3, time: 100ms}` limits replica lag on each key, " +
+			"or across all keys with `scope: all`. Take the " +
 			"highest log position `f` that was acknowledged more than 100 ms before a read started. The read's " +
 			"position `g` must be at most 3 below it.",
 	},

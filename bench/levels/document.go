@@ -19,7 +19,7 @@ const levelsIntro = `# Levels
 A consistency level says which results a store is allowed to return. This page defines each level that Pinyon can check,
 first those for single operations and then the [isolation levels](#isolation-levels) for transactions. If you are not
 sure which one you need, read [Choosing a level](../guides/choosing-a-level.md).
-` + "`pinyon levels NAME`" + ` also lists the next stronger and weaker levels, with example histories that tell
+For most levels, ` + "`pinyon levels NAME`" + ` also lists the next stronger and weaker levels, with example histories that tell
 them apart.
 
 The definitions use these terms:
@@ -28,8 +28,8 @@ The definitions use these terms:
 - A *read* is an operation that cannot have changed the state, given its input and output. Examples are a get, a
   compare-and-set that returned false or replaced a value with itself, and a dequeue that found nothing.
 - Every other operation is a *write*, even if it stores the value that was already there.
-- A *pending* operation has an unknown outcome, as after a timeout. It counts as a write, and may take effect at any
-  later time or never. No other operation has to come after it.
+- A *pending* operation has an unknown outcome, as after a timeout. Unless it can only read, it counts as a write,
+  and may take effect at any later time or never. No other operation has to come after it.
 
 ![The hierarchy of levels, stronger ones higher](levels.svg)
 `
@@ -64,15 +64,15 @@ var stalenessCompared = strings.ReplaceAll(`
 | a read is compared with | writes only | writes and other reads |
 | hints | used, with an inferred oracle if you name none | used only if you name an oracle |
 
-At 'bounded-staleness', once a read has returned a version, reads that start more than 't' later must see that version
-or a newer one. '--max-staleness' has no such rule, but it does forbid a read to see a write that started after the read
+At 'bounded-staleness' with 't' alone, once a read has returned a version, reads that start more than 't' later must see that version
+or a newer one. '--max-staleness' has no such rule. Both forbid a read to see a write that started after the read
 returned.
 
 The two also differ if you give both a time and a count. With '--max-staleness', a read must satisfy both bounds.
 'bounded-staleness' is more lenient, because it grants both allowances. For 'k=4,t=200ms', go back 200 ms from the start
 of the read. The read may return any of the four newest versions at that moment, or a later one.
 
-The bound 'k' does not support the oracle 'applied-index'. On a history with a stale read, Pinyon refuses that
+The bound 'k' alone does not support the oracle 'applied-index'. On a history with a stale read, Pinyon refuses that
 combination.
 
 Where a level name is required, as in the header of a history, write '--max-staleness 200ms' as 'max-staleness:200ms'.

@@ -7,6 +7,5 @@
 // oracle is for, independently of whether the oracle noticed.
 //
 // Its arguments are history files. "The laboratory" is the test harness, which records them. A hint is what a store
-// reports about the order of an operation, and an oracle turns hints into order. docs/internals/pine-paper.md says how
-// the counts are used. All the code is in main.go.
+// reports about the order of an operation, and an oracle turns hints into order. All the code is in main.go.
 package main

@@ -12,7 +12,7 @@ import (
 // generate operations of its own, and helpers that decode the inputs of the built-in workloads bank, lock and lease.
 
 // Workload is a workload that an adapter offers to --workload. It takes the place of the
-// claim's fields of the same names. For one of Pinyon's own (docs/guides/injecting-faults.md lists
+// claim's fields of the same names. For one of Pinyon's own (docs/reference/runs.md lists
 // them) the name is enough; any other needs Model and Ops too.
 //
 // The default workload inherits from the claim whatever it leaves out. If the claim has no Model, every other

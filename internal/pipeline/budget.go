@@ -1,6 +1,6 @@
 package pipeline
 
-// This file shares out the time limit (--timeout) among the steps of a check. One budget covers all that follows
+// This file shares out the time limit (--budget) among the steps of a check. One budget covers all that follows
 // the reading of the history: decoding, the check, the count of anomalies and the explanations. Before each step,
 // its caller asks here how much is left. Options.started is when the clock began.
 

@@ -144,7 +144,7 @@ var Table = []Kind{
 		Meaning: "The order of writes in a cycle follows from a missed write, and the cycle " +
 			"from a row that a scan did not find."},
 	{Name: OrderCycle, Code: "G2-item", Breaks: "repeatable-read", Is: needsSerialOrder,
-		Meaning: "The order of writes in a cycle follows from a missed write, and only serializability forbids it."},
+		Meaning: "The order of writes in a cycle follows from a missed write, and snapshot isolation allows it."},
 	{Name: OrderCycle, Code: "G-nonadjacent", Breaks: "snapshot-isolation",
 		Is: func(s txn.Shape) bool {
 			return !s.Adjacent && (s.RestsOnMissed && s.Found != txn.Parallel || s.Missed > 1 && s.Overwrote > 0)
@@ -156,7 +156,7 @@ var Table = []Kind{
 			"at the level whose reads reveal it."},
 	{Name: FutureRead, Code: "G1c", Breaks: "read-committed",
 		Is:      func(s txn.Shape) bool { return s.Edges == 2 && s.Saw == 1 && s.Hard == 1 },
-		Meaning: "A transaction saw a write of one that comes after it."},
+		Meaning: "A transaction saw a write of one that comes after it, by an order that the level or an oracle requires."},
 	{Name: "circular information flow", Code: "G1c", Breaks: "read-committed",
 		Is:      func(s txn.Shape) bool { return s.Edges > 0 && s.Missed == 0 },
 		Meaning: "Transactions saw or overwrote each other's writes in a cycle."},

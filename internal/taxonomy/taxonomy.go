@@ -14,7 +14,7 @@ type Kind struct {
 	Name string
 	// Code is the name that Adya or Elle use, such as "G2-item". It may be empty.
 	Code string
-	// Breaks is the weakest level that forbids the usual form of the anomaly, or AnyLevel. If a
+	// Breaks is a level (for transactions, the weakest) that forbids the usual form of the anomaly, or AnyLevel. If a
 	// cycle rests on hard order, only the variant of the level that requires this order forbids it.
 	Breaks string
 	// Meaning is one sentence, for the glossary.

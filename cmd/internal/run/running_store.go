@@ -29,7 +29,7 @@ func (f *Flags) validateRunningStore() error {
 	}
 	if names, _ := f.faults.parse(); names != nil {
 		return cli.Usagef("--faults %s: Pinyon controls neither the processes nor the network of a running store; "+
-			"name a YAML file with your own fault commands (see docs/guides/injecting-faults.md)", names[0])
+			"name a YAML file with your own fault commands (see docs/reference/faults.md)", names[0])
 	}
 	if f.shrink {
 		return cli.Usagef("--shrink repeats a run many times, so it cannot be used with --url")

@@ -2,7 +2,7 @@ package importers
 
 // This file is the whole grammar of a log of statements: which statements there are, and which results they may
 // have. Anything else is refused with its line, because a guess could turn a bug into a pass, or the reverse.
-// docs/reference/file-formats.md describes the same grammar for users.
+// docs/reference/log-formats.md summarizes this grammar for users.
 
 import (
 	"regexp"

@@ -18,7 +18,7 @@ import (
 const FinalHint = "final"
 
 // ErrModel is wrapped by the error for an object whose convergence Check cannot judge.
-var ErrModel = errors.New("it can check only registers, key-value maps, sets and counters")
+var ErrModel = errors.New("it can check only registers, key-value maps, sets and built-in counters")
 
 // Settling says which reads are settled besides the final ones.
 type Settling struct {

@@ -21,7 +21,7 @@ import (
 )
 
 // Strength says which versions a transaction may read. Each strength implies those before it, with
-// the exceptions of Level.Implies. docs/guides/checking-transactions.md has the definitions.
+// the exceptions of Level.Implies. docs/reference/levels.md has the definitions.
 type Strength uint8
 
 // The strengths.

@@ -64,7 +64,11 @@ var fileKeys = yamlkey.List{
 	},
 	{Name: "keys", Doc: "The number of keys, as with `--keys`.", Default: "the adapter's"},
 	{Name: "rate", Doc: "The number of operations per second, as with `--rate`.", Default: "the adapter's"},
-	{Name: "recover_within", Doc: "The time limit for serving again after the last fault.", Default: "`1m`"},
+	{
+		Name:    "recover_within",
+		Doc:     "The time limit for serving again after the last fault.",
+		Default: "`1m`, or longer if the adapter asks for it",
+	},
 	{Name: "allow_unavailable", Doc: "`true` turns a failure to recover into a notice.", Default: "`false`"},
 	{Name: "primary_only", Doc: "`true` if only a primary serves reads.", Default: "the adapter's"},
 	{
@@ -74,8 +78,8 @@ var fileKeys = yamlkey.List{
 	},
 	{
 		Name: "durable",
-		Doc: "`true` fails the run if no node has an acknowledged write after recovery. `false` makes that a " +
-			"warning.",
+		Doc: "`true` fails the run if an acknowledged write is missing from all nodes after recovery. " +
+			"`false` makes that a warning, unless the loss [breaks the level](runs.md#lost-writes).",
 		Default: "the adapter's",
 	},
 	{

@@ -19,8 +19,8 @@ type Loss struct {
 	Bytes int64 // of written data that is gone
 }
 
-// Rule names the reason why a fault may lose a change. docs/reference/disk-faults.md lists the rules with their
-// sources.
+// Rule names the reason why a fault may lose a change. docs/reference/disk-faults.md gives the sources of
+// the rules.
 type Rule string
 
 // The rules, which Explain puts into words.

@@ -63,7 +63,7 @@ var workloads = []builtinWorkload{
 		},
 		script:      newScanScript,
 		retiresKeys: true,
-		doc: "`txn` and `read` with the [steps](../guides/checking-transactions.md) `scan`, `insert`, " +
+		doc: "`txn` and `read` with the [steps](transactions.md#scans) `scan`, `insert`, " +
 			"`delete`, `r` and `w`, on rows such as `k0/a`. A scan may have a condition such as `value % 2 == 1`. A " +
 			"deleted key is never used again",
 	},

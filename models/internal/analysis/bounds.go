@@ -22,7 +22,7 @@ type counterIn struct {
 func CounterBounds() Analysis {
 	return perKey(Analysis{
 		Name:    "counter-bounds",
-		Doc:     "A counter whose reads must lie between the sum of acknowledged adds and the sum of attempted adds.",
+		Doc:     "A counter whose reads must lie between the least and the greatest sum that the adds allow.",
 		Initial: "The counter starts at 0. To change that, give --init an integer.",
 		Traits:  traits.Of{Family: traits.Counter, Updates: counterUpdates, Inference: traits.Inference{Checker: ":reads"}},
 	}, boundedOps(), judgeCounter)
