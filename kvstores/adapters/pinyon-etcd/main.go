@@ -52,7 +52,8 @@ type store struct {
 	workload string
 	leases   sync.Map // maps each etcd.LeaseID to the time of its last grant or renewal
 
-	stateClients sync.Map // maps the address of a member to an idle *etcd.Client; see state.go
+	stateClients  sync.Map     // maps the address of a member to an idle *etcd.Client; see state.go
+	stateRequests atomic.Int64 // how many have been sent
 }
 
 func main() {

@@ -9,7 +9,6 @@ package main
 import (
 	"context"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"math"
 
@@ -31,13 +30,17 @@ func (s *store) state(ctx context.Context, address string) (_ string, err error)
 	if err != nil {
 		return "", err
 	}
-	// A range from "\x00" to "\x00" has all keys.
+	// Unlike c.Get, this fails at once if the member is down. A range from "\x00" to "\x00" has all keys.
 	request := &pb.RangeRequest{Key: []byte{0}, RangeEnd: []byte{0}, Serializable: true}
+	// "etcd grpc-proxy" answers a repeated request from its cache, and would look like a member that is stuck. So each
+	// request gets another limit, which it never reaches. A transaction would pass the cache too, but etcd 3.5.4
+	// panics if one is canceled.
+	request.Limit = 1<<30 + s.stateRequests.Add(1)
 	if s.prefix != "" {
 		request.Key = []byte(s.prefix)
 		request.RangeEnd = []byte(etcd.GetPrefixRangeEnd(s.prefix))
 	}
-	reply, err := rangeUncached(ctx, c, request)
+	reply, err := pb.NewKVClient(c.ActiveConnection()).Range(ctx, request, grpc.MaxCallRecvMsgSize(math.MaxInt32))
 	if err != nil {
 		c.Close() // the next call connects anew, since gRPC would wait a second or more
 		return "", err
@@ -52,20 +55,4 @@ func (s *store) state(ctx context.Context, address string) (_ string, err error)
 		digest.Write(kv.Value)
 	}
 	return fmt.Sprintf("%d %.8x", reply.Header.Revision, digest.Sum(nil)), nil
-}
-
-// rangeUncached sends a range request inside a transaction. "etcd grpc-proxy" answers a plain serializable range from
-// its cache, and would look like a member that is stuck, but it passes every transaction on. A member answers such a
-// transaction from its own copy too.
-func rangeUncached(ctx context.Context, c *etcd.Client, request *pb.RangeRequest) (*pb.RangeResponse, error) {
-	txn := &pb.TxnRequest{Success: []*pb.RequestOp{{Request: &pb.RequestOp_RequestRange{RequestRange: request}}}}
-	// Unlike c.Txn, this fails at once if the member is down.
-	reply, err := pb.NewKVClient(c.ActiveConnection()).Txn(ctx, txn, grpc.MaxCallRecvMsgSize(math.MaxInt32))
-	if err != nil {
-		return nil, err
-	}
-	if len(reply.Responses) != 1 || reply.Responses[0].GetResponseRange().GetHeader() == nil {
-		return nil, errors.New("the reply to a transaction lacks the range that it asked for")
-	}
-	return reply.Responses[0].GetResponseRange(), nil
 }
