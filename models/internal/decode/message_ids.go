@@ -19,15 +19,16 @@ func IgnoreMessageIDs(adds ...string) func(r *Reading, name func(i int) string) 
 	return func(r *Reading, name func(i int) string) error {
 		isAdd := func(i int) bool { return slices.Contains(adds, name(i)) }
 		var answered []int             // the adds that returned more than "done"
-		var echoed []int               // the adds of a 0 or a 1 that returned that same number
+		var accepted []int             // the adds of the element 1, whose result 1 settleAnswers has rewritten as true
 		ids := map[history.Value]int{} // how often each such output occurs
 		for i := range r.History.Len() {
 			out := r.History.Out(i)
 			if out != history.Absent && isAdd(i) && !(Recorded{In: r.History.In(i), Out: out}).IsBareAcknowledgement() {
 				answered = append(answered, i)
 				ids[out]++
-			} else if out == r.History.In(i) && IsZeroOrOne(out) && isAdd(i) {
-				echoed = append(echoed, i)
+			}
+			if out == history.True && r.History.In(i) == history.Int(1) && isAdd(i) {
+				accepted = append(accepted, i)
 			}
 		}
 		if answered == nil || areElements(r.History, ids, isAdd) {
@@ -44,15 +45,7 @@ func IgnoreMessageIDs(adds ...string) func(r *Reading, name func(i int) string) 
 		// An id is returned only once, so a repeated 200 is an HTTP status. Then 400 and above are errors.
 		areStatuses := ids[history.Int(200)] > 1 || numbers.AreStatuses()
 		// areCounts says that the outputs are how many elements each call added, so that 0 is a refusal.
-		// If other adds return 0 or 1, a count can equal its element by chance.
-		counted := answered
-		if ids[history.Int(0)]+ids[history.Int(1)] > 0 {
-			counted = slices.Concat(answered, echoed)
-		}
-		areCounts := !numbers.HasData && !numbers.hasStatus && zeroFollowsOne(r.History, counted)
-		if areCounts {
-			answered = counted
-		}
+		areCounts := !numbers.HasData && !numbers.hasStatus && zeroFollowsOne(r.History, append(accepted, answered...))
 		for _, i := range answered {
 			in := r.History.In(i)
 			out := r.History.Out(i)
@@ -77,12 +70,13 @@ func IgnoreMessageIDs(adds ...string) func(r *Reading, name func(i int) string) 
 	}
 }
 
-// zeroFollowsOne reports whether one of the operations returned 0 after another on its key had returned 1. Ids grow,
-// so these numbers then count the elements that were added.
+// zeroFollowsOne reports whether one of the operations returned 0 after another on its key had returned 1 or true.
+// Ids grow, so these numbers then count the elements that were added.
 func zeroFollowsOne(h *history.Raw, ops []int) bool {
 	firstOne := map[string]int64{} // by key, the earliest return of a 1
 	for _, i := range ops {
-		if ret, seen := firstOne[h.Key(i)]; h.Out(i) == history.Int(1) && (!seen || h.Return(i) < ret) {
+		isOne := h.Out(i) == history.Int(1) || h.Out(i) == history.True
+		if ret, seen := firstOne[h.Key(i)]; isOne && (!seen || h.Return(i) < ret) {
 			firstOne[h.Key(i)] = h.Return(i)
 		}
 	}
