@@ -125,7 +125,7 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 		"or a weaker level if the history has no times)")
 	fs.StringArrayVar(&f.oracles, "oracle", nil,
 		"use the store's hints, such as log indexes, to order operations: a `NAME` from pinyon oracles, a YAML file, "+
-			"or none; repeatable (default: from the header; for staleness, otherwise inferred from the hints)")
+			"or none; repeatable (default: from the header; if it names none, a check of staleness infers one)")
 	fs.StringArrayVar(&f.maxStale, "max-staleness", nil, cli.MaxStalenessHelp)
 	fs.BoolVar(&f.staleness, "staleness", false, cli.StalenessHelp)
 	fs.StringArrayVar(&f.require, "require", nil, cli.RequireHelp)

@@ -146,7 +146,8 @@ func TestToyCrashes(t *testing.T) {
 	const panicked = `node n1 exited by itself after \S+ \(exit status 2\): panic: index out of range`
 	together(t, map[string]func(*testing.T){
 		"under load": func(t *testing.T) {
-			r := toy(t, "run --ops 40 --option is=panics --shrink").everywhere(cli.ExitViolation, "crash", panicked, "failure").want(cli.ExitViolation, "!shrinking", "--shrink had no effect")
+			r := toy(t, "run --ops 40 --option is=panics --shrink").everywhere(cli.ExitViolation, "crash", panicked, "failure")
+			r.want(cli.ExitViolation, "!shrinking", "--shrink had no effect")
 			r.file("data-n1/lists.json")
 			r.file("node-n1.log").want(0, "^goroutine ")
 			r.file("verdict.json").want(0, `(?s)"crashes": \[\s+\{\s+"node": "n1".*"message": "panic: index out of range"`)
@@ -249,7 +250,7 @@ func TestToyFailover(t *testing.T) {
 		"nothing succeeds": func(t *testing.T) {
 			const line = `: consistent: .*, but no operation succeeded during any fault`
 			r := toy(t, "run", fault{"pause", 500}).want(0, line, `^served +0 operations succeeded during the fault, including 0 writes$`)
-			r.pinyon("report", "runs/latest").want(0, line, `succeeded during it: 0 `)
+			r.pinyon("report", "runs/latest").want(0, line, `succeeded before it began to heal: 0 `)
 			r.file("verdict.json").want(0, `"summary": "consistent: .*, but no operation`)
 		},
 	})

@@ -28,7 +28,7 @@ operations. Select one with pinyon check FILE --level NAME.
 
 To limit how stale reads may be, use --max-staleness BOUND instead of --level.
 It differs from the level bounded-staleness; docs/reference/levels.md
-says which to use.
+explains how.
 
 You can join session guarantees with +, as in monotonic-reads+monotonic-writes.
 They must then all hold under the same order of writes.

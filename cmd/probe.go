@@ -57,8 +57,8 @@ Give a URL for each endpoint. For S3, give one URL, and an --endpoint for each
 server. With --cluster instead of a URL, the probe starts the store and stops it
 afterwards.
 
-To test a shared file system, give one or more mounts of the same directory. Any
-violation fails the probe. With --require, only the named guarantees count. See
+To test a shared file system, give one or more mounts of the same directory. By
+default, any violation fails it. With --require, only those named count. See
 docs/guides/probing-a-file-system.md.
 
 The exit status is 1 if the store violates a guarantee that it claims, or if one

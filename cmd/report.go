@@ -218,7 +218,8 @@ func faultWords(e *harness.Evidence) string {
 		text += "; " + phrase.Count(int(e.Packets), "packet") + " affected"
 	}
 	if e.Inside != nil {
-		text += "; operations that succeeded during it: " + e.Inside.String()
+		// The times above include the healing, which is long if a node restarts slowly. The count does not.
+		text += "; operations that succeeded before it began to heal: " + e.Inside.String()
 	}
 	return text
 }

@@ -25,7 +25,8 @@ const eventualName = "eventual"
 var eventualFamily = family{
 	name: eventualName, params: "[:t=DURATION]", local: true,
 	doc: "The replicas of each key agree in the end, and reads return only values that were written. Pinyon " +
-		"compares the settled reads of each key. A read is settled if its hint final is 1 or true, or, when you give t, " +
+		"compares the settled reads of each key. A read is settled if its hint final is 1 or true, " +
+		"or, when you give t, " +
 		"if it started at least t after the key's last write returned. If there are no settled reads, the verdict " +
 		"is vacuous. Settled reads must agree, except about a write that was pending or had not yet returned when " +
 		"the first of them started. A pending write to a register or a set counts as returned once some result has " +

@@ -116,7 +116,8 @@ var isolationDocs = map[string]struct{ definition, source string }{
 		source: `Bailis et al., "Highly Available Transactions: Virtues and Limitations", VLDB 2014`,
 	},
 	"read-committed": {
-		definition: "A transaction sees only initial values, its own writes, and the final writes of earlier transactions. This rules " +
+		definition: "A transaction sees only initial values, its own writes, " +
+			"and the final writes of earlier transactions. This rules " +
 			"out aborted reads, intermediate reads and circular information flow.",
 		source: adya + " (PL-2)",
 	},

@@ -53,8 +53,8 @@ func beforeOrderStep() []strategy {
 	}, {
 		Name: "near-hints", Proves: plan.Pass, Engines: autoOrHints, Guesses: true, ChecksOrderItself: true,
 		Applies: plan.If((*job).mayRepairHintedOrder), Run: (*job).nearHintedOrder,
-		Doc: "the hinted order is illegal, not on a queue, stack or log: reorders it where the hints allow, " +
-			"and inserts pending operations",
+		Doc: "the hinted order is illegal, and the model is no queue, stack or log: reorders it where the " +
+			"hints allow, and inserts pending operations",
 	}, {
 		Name: "along-hints", Proves: plan.Pass, Engines: autoOrHints, Guesses: true, ChecksOrderItself: true,
 		Applies: plan.If((*job).mayFitPendingOps), Share: (*job).shareWithHints, Run: (*job).alongHintedOrder,

@@ -19,8 +19,8 @@ const levelsIntro = `# Levels
 A consistency level says which results a store is allowed to return. This page defines each level that Pinyon can check,
 first those for single operations and then the [isolation levels](#isolation-levels) for transactions. If you are not
 sure which one you need, read [Choosing a level](../guides/choosing-a-level.md).
-For most levels, ` + "`pinyon levels NAME`" + ` also lists the next stronger and weaker levels, with example histories that tell
-them apart.
+For most levels, ` + "`pinyon levels NAME`" + ` also lists the next stronger and weaker levels,
+with example histories that tell them apart.
 
 The definitions use these terms:
 
@@ -64,7 +64,8 @@ var stalenessCompared = strings.ReplaceAll(`
 | a read is compared with | writes only | writes and other reads |
 | hints | used, with an inferred oracle if you name none | used only if you name an oracle |
 
-At 'bounded-staleness' with 't' alone, once a read has returned a version, reads that start more than 't' later must see that version
+At 'bounded-staleness' with 't' alone,
+  once a read has returned a version, reads that start more than 't' later must see that version
 or a newer one. '--max-staleness' has no such rule. Both forbid a read to see a write that started after the read
 returned.
 

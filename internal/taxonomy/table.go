@@ -155,8 +155,9 @@ var Table = []Kind{
 		Meaning: "Transactions overwrote each other in a cycle; of registers, that shows only " +
 			"at the level whose reads reveal it."},
 	{Name: FutureRead, Code: "G1c", Breaks: "read-committed",
-		Is:      func(s txn.Shape) bool { return s.Edges == 2 && s.Saw == 1 && s.Hard == 1 },
-		Meaning: "A transaction saw a write of one that comes after it, by an order that the level or an oracle requires."},
+		Is: func(s txn.Shape) bool { return s.Edges == 2 && s.Saw == 1 && s.Hard == 1 },
+		Meaning: "A transaction saw a write of one that comes after it, " +
+			"by an order that the level or an oracle requires."},
 	{Name: "circular information flow", Code: "G1c", Breaks: "read-committed",
 		Is:      func(s txn.Shape) bool { return s.Edges > 0 && s.Missed == 0 },
 		Meaning: "Transactions saw or overwrote each other's writes in a cycle."},

@@ -60,7 +60,7 @@ type Finding struct {
 // Fails reports whether the finding makes the probe fail.
 func (f Finding) Fails() bool { return f.Claimed && f.State == Broken || f.Required && f.State != Held }
 
-// ofFileSystem reports whether the guarantee is one of a file system, which has no manual whose claims Pinyon knows.
+// ofFileSystem reports whether the guarantee belongs to a file system. Pinyon knows no claims for those.
 func (f Finding) ofFileSystem() bool { return f.NeededBy != "" }
 
 // Evidence returns the text that follows the state in the table: the detail, or the number of operations, and a
@@ -209,7 +209,7 @@ func (r *Report) Summary() string {
 func (r *Report) unmetRequirements() string {
 	var unmet []string
 	for _, f := range r.Findings {
-		if f.Required && f.State != Held {
+		if f.Required && f.Fails() {
 			unmet = append(unmet, f.Name+" is "+f.State.Word())
 		}
 	}

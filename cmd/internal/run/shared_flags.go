@@ -36,7 +36,8 @@ func (s SharedFlags) Add(fs *pflag.FlagSet) (network *cli.Choice) {
 	fs.StringVar(s.Workload, "workload", "", target.WorkloadHelp)
 
 	fs.IntVar(s.Nodes, "nodes", *s.Nodes, "use `N` nodes (default: 3, or the store's choice)")
-	fs.IntVar(s.Clients, "clients", 0, "use `N` clients, at least one per node (default: two per node, and at least 6 with --url)")
+	fs.IntVar(s.Clients, "clients", 0,
+		"use `N` clients, at least one per node (default: two per node, and at least 6 with --url)")
 	fs.IntVar(s.Keys, "keys", 0, "use `N` keys (default: 4, or the store's choice)")
 	fs.DurationVar(s.Duration, "duration", *s.Duration,
 		"apply load for this `TIME` in a run; the default is longer for a store that fails over slowly")

@@ -106,7 +106,7 @@ func formats() []format {
 		{describe("s2", "the records of S2's verification: JSON Lines of Start and Finish"), readS2},
 		{describe("turnpike", "turnpike's CSV: call_ns, return_ns, client_id, op, key, value, output"), readTurnpike},
 		{describe("turnpike-events", "turnpike's CSV of events: UniqueID, ClientID, Kind, Action and JSON payloads"), readTurnpikeEvents},
-		{describe("table", "CSV, JSON Lines or logfmt, described by --map; Porcupine's []Operation as JSON"), readTable},
+		{describe("table", "CSV, JSON Lines or logfmt, with --map; Porcupine's []Operation as JSON"), readTable},
 	}
 }
 

@@ -39,7 +39,8 @@ func atLeastOnceQueue() Analysis {
 		reply("the one that was processed", "ack", "delete"), reply("the one to deliver again", "nack", "nak", "requeue"))
 	return queueAnalysis(Analysis{
 		Name: "at-least-once-queue",
-		Doc: "A queue that redelivers an element, in any order, until it is acknowledged. " +
+		Doc: "A queue that must keep an element until it is acknowledged. It may deliver it in any order and any " +
+			"number of times, even after the ack. " +
 			"The history must end with a drain or an empty dequeue. If it has no ack or nack, a dequeue counts as " +
 			"an ack. A dequeue may return a batch.",
 		// A history that total-queue can decode has no ack or nack, so prefer that.
