@@ -21,7 +21,7 @@ pinyon("run", "--store", "kvabd", "--faults", "halves", "--duration", "2s", "--k
 pinyon("sweep", "--store", "kvabd,kvquorum,kvsplit", "--faults", "none,halves,isolate-one", "--seeds", "1-4", "--duration", "2s", "--rate", "50");
 pinyon("run", "--store", "kvraft", "--faults", "chaos", "--duration", "10s", "--rate", "300", "--seed", "3", "--out", "chaos");
 // The name, the page, the element at which the picture ends, and that at which it starts if not the top.
-const pictures = [["split-brain", splitBrain(), ".split"],
+const pictures = [["split-brain", splitBrain(), "#statistics"],
   ["points", "passes/latest/report.html", ".split", "#h-around"], ["sweep", "sweep/report.html", "#grid"],
   ["staleness", "staleness.html", "#staleness"], ["availability", "chaos/latest/report.html", "#statistics", "#statistics"]];
 
