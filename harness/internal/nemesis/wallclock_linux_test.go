@@ -3,13 +3,16 @@ package nemesis
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
 	"pinyon/faultnet"
+	"pinyon/harness/internal/async"
 	"pinyon/harness/internal/cluster"
 	"pinyon/harness/internal/harnesstest"
 	"pinyon/harness/internal/privatenet"
@@ -21,8 +24,9 @@ func TestClockOfARealServer(t *testing.T) {
 		t.Skip(err)
 	}
 	t.Parallel()
-	// Unlike date, bash reads the clock in its own process. The read from the FIFO is a pause.
-	const watcher = `mkfifo never; bash -c 'while :; do echo $EPOCHSECONDS >> times; read -t 0.01 <> never; done' &`
+	// Unlike date, bash reads the clock in its own process. It does so for each line that it receives. It must not pause
+	// with "read -t", which measures its timeout on the wall clock, and so can hang when that clock is set back.
+	watcher := fmt.Sprintf(`bash -c 'while read; do echo $EPOCHSECONDS >> times; done' < %q &`, tickingFIFO(t))
 	store := (&fakeTarget{command: func(n cluster.NodeSpec) (cluster.Command, error) {
 		return cluster.Command{Path: "sh", Args: []string{"-c", watcher + " exec sleep 600"}, Dir: n.Dir, MayFork: true}, nil
 	}}).clusterStore()
@@ -61,4 +65,19 @@ func TestClockOfARealServer(t *testing.T) {
 		harnesstest.Must(t, clockFault.end(t.Context(), h))
 		harnesstest.Eventually(t, "the true time in the file", func() bool { return skew().Abs() < 30*time.Second })
 	}
+}
+
+// tickingFIFO returns the path of a FIFO that gets a line every 10 ms until the test ends.
+func tickingFIFO(t *testing.T) string {
+	path := filepath.Join(t.TempDir(), "ticks")
+	harnesstest.Must(t, syscall.Mkfifo(path, 0o600))
+	fifo, err := os.OpenFile(path, os.O_RDWR, 0) // with O_WRONLY, this would wait for a reader
+	harnesstest.Must(t, err)
+	go func() {
+		defer fifo.Close()
+		for async.Sleep(t.Context(), 10*time.Millisecond) {
+			fmt.Fprintln(fifo)
+		}
+	}()
+	return path
 }
