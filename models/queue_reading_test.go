@@ -82,3 +82,25 @@ func TestMessageIDs(t *testing.T) {
 	}
 	expect(t, rows)
 }
+
+// The results 0 and 1 of an enqueue are read alike whether or not they happen to equal its element.
+func TestCountsAndPositionsOfEnqueues(t *testing.T) {
+	var rows [][3]string
+	for _, element := range []string{"1", "7"} {
+		for _, refused := range []string{"2", "0"} {
+			if element == "1" && refused == "0" {
+				continue // every enqueue then returns its own element, as in Jepsen
+			}
+			counts := "0 enqueue " + element + " > 1; 0 enqueue " + refused + " > 0; 1 dequeue nil > " + element
+			rows = append(rows,
+				[3]string{"queue:capacity=1", counts + "; 1 dequeue nil", "consistent"},
+				[3]string{"queue:capacity=1", counts + "; 1 dequeue nil > " + refused, "violation"},
+				[3]string{"total-queue", counts + "; 1 dequeue nil", "got false"})
+		}
+		positions := "0 enqueue 5 > 0; 0 enqueue " + element + " > 1; 1 dequeue nil > 5; 1 dequeue nil > " + element + "; 0 enqueue 6 > 0"
+		for _, model := range []string{"queue", "queue:capacity=2", "total-queue"} {
+			rows = append(rows, [3]string{model, positions, "whether 0 is a refusal or a position"})
+		}
+	}
+	expect(t, rows)
+}

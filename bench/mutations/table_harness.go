@@ -91,6 +91,8 @@ var _ = add([]mutation{
 `, ``),
 	by(nemesisPackage, "TestKilledNodeRefusesDials", "A node that was started again takes them.", clusterGo, `c.location.setRunning(id, true)`, `_ = id`),
 	lab("TestVain", "Faults of the leader are refused where none leads.", vainGo, `a.Leaderless && OnlyLeader(s) && !a.StandIns`, `false`),
+	lab("TestNoSeedNeedsALeaderByChance", "No seed is refused for aiming at the leader by chance.", vainGo,
+		`!a.Leaderless || a.StandIns`, `true || a.StandIns`),
 	lab("TestVain", "Cuts are refused where nodes do not speak to each other.", vainGo, `a.Apart && onlyPeers(s)`, `false`),
 	lab("TestVain", "Faults some of which may work are not refused.", vainGo, `len(s.Steps) > 0 && !slices.ContainsFunc(s.Steps, func(step faultnet.Step) bool { return !step.NeedsLeader() })`,
 		`len(s.Steps) > 0 && slices.ContainsFunc(s.Steps, faultnet.Step.NeedsLeader)`),

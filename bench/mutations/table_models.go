@@ -53,4 +53,8 @@ var _ = add([]mutation{
 		`in.Value == in.To || out != nil && *out == history.False`, `in.Value == in.To || out != nil`),
 	by("models", "TestRepeatedInputIsNoAnswerInForeignFormats", "Only foreign formats repeat the input for an answer.", bindGo,
 		`b.mayRepeatInput = !exact`, `b.mayRepeatInput = !exact || true`),
+	by("models", "TestCountsAndPositionsOfEnqueues", "An enqueue's count is a count even if it equals the element.",
+		"models/internal/decode/add_counts.go", `acknowledgesOthers := false`, `acknowledgesOthers := true`),
+	by("models", "TestCountsAndPositionsOfEnqueues", "An enqueue's position 0 is not taken for a refusal.",
+		"models/internal/decode/add_counts.go", `if !followsOne(i) && taken`, `if false && taken`),
 })

@@ -19,16 +19,12 @@ func IgnoreMessageIDs(adds ...string) func(r *Reading, name func(i int) string) 
 	return func(r *Reading, name func(i int) string) error {
 		isAdd := func(i int) bool { return slices.Contains(adds, name(i)) }
 		var answered []int             // the adds that returned more than "done"
-		var accepted []int             // the adds of the element 1, whose result 1 settleAnswers has rewritten as true
 		ids := map[history.Value]int{} // how often each such output occurs
 		for i := range r.History.Len() {
 			out := r.History.Out(i)
 			if out != history.Absent && isAdd(i) && !(Recorded{In: r.History.In(i), Out: out}).IsBareAcknowledgement() {
 				answered = append(answered, i)
 				ids[out]++
-			}
-			if out == history.True && r.History.In(i) == history.Int(1) && isAdd(i) {
-				accepted = append(accepted, i)
 			}
 		}
 		if answered == nil || areElements(r.History, ids, isAdd) {
@@ -44,17 +40,17 @@ func IgnoreMessageIDs(adds ...string) func(r *Reading, name func(i int) string) 
 		}
 		// An id is returned only once, so a repeated 200 is an HTTP status. Then 400 and above are errors.
 		areStatuses := ids[history.Int(200)] > 1 || numbers.AreStatuses()
-		// areCounts says that the outputs are how many elements each call added, so that 0 is a refusal.
-		areCounts := !numbers.HasData && !numbers.hasStatus && zeroFollowsOne(r.History, append(accepted, answered...))
+		mayBeCounts := ids[history.Int(0)]+ids[history.Int(1)] > 0 && !numbers.HasData && !numbers.hasStatus
+		if mayBeCounts {
+			if err := readCounts(r, isAdd); err != nil {
+				return err
+			}
+		}
 		for _, i := range answered {
 			in := r.History.In(i)
 			out := r.History.Out(i)
 			if IsNil(in) {
 				continue // the output may be the element itself
-			}
-			if areCounts && IsZeroOrOne(out) {
-				r.SetOp(i, r.History.Key(i), in, history.Bool(history.ResultOf(out) == history.ResultSucceeded))
-				continue
 			}
 			if n, _ := out.Int64(); !isMessageID(out) || areStatuses && n >= 400 {
 				continue
@@ -68,22 +64,6 @@ func IgnoreMessageIDs(adds ...string) func(r *Reading, name func(i int) string) 
 		}
 		return nil
 	}
-}
-
-// zeroFollowsOne reports whether one of the operations returned 0 after another on its key had returned 1 or true.
-// Ids grow, so these numbers then count the elements that were added.
-func zeroFollowsOne(h *history.Raw, ops []int) bool {
-	firstOne := map[string]int64{} // by key, the earliest return of a 1
-	for _, i := range ops {
-		isOne := h.Out(i) == history.Int(1) || h.Out(i) == history.True
-		if ret, seen := firstOne[h.Key(i)]; isOne && (!seen || h.Return(i) < ret) {
-			firstOne[h.Key(i)] = h.Return(i)
-		}
-	}
-	return slices.ContainsFunc(ops, func(i int) bool {
-		ret, seen := firstOne[h.Key(i)]
-		return h.Out(i) == history.Int(0) && seen && ret <= h.Invoke(i)
-	})
 }
 
 // areElements reports whether one of ids, the outputs of the adds, came out of the container without having been the

@@ -1,0 +1,107 @@
+package decode
+
+// This file reads the results of a container whose adds return only 0 and 1. Those may count the elements that each call
+// added, so that 0 is a refusal. They may also be ids, or positions in a container that never grew long.
+
+import (
+	"slices"
+
+	"pinyon/engine/history"
+)
+
+// readCounts rewrites the results 0 and 1 of the adds as false and true, if some add returned 0 after another on its key
+// had returned 1. Ids grow, so the numbers are then no ids. It returns an error if they look like positions too.
+func readCounts(r *Reading, isAdd func(i int) bool) error {
+	h := r.History
+	resultOf := resultsOfAdds(h, isAdd)
+	var zeros, ones []int
+	firstOne := map[string]int64{} // by key, the earliest return of a 1
+	for i := range h.Len() {
+		if !isAdd(i) || IsNil(h.In(i)) {
+			continue
+		}
+		if resultOf(i) == history.Int(0) {
+			zeros = append(zeros, i)
+		}
+		if resultOf(i) == history.Int(1) {
+			ones = append(ones, i)
+			if earliest, seen := firstOne[h.Key(i)]; !seen || h.Return(i) < earliest {
+				firstOne[h.Key(i)] = h.Return(i)
+			}
+		}
+	}
+	followsOne := func(i int) bool {
+		earliest, seen := firstOne[h.Key(i)]
+		return seen && earliest <= h.Invoke(i)
+	}
+	if !slices.ContainsFunc(zeros, followsOne) {
+		return nil
+	}
+	// Positions begin with a 0 whose element does go in. After a 1, such an add is left to be reported as a violation.
+	taken := elementsThatNeedAZero(h, isAdd, resultOf)
+	for _, i := range zeros {
+		if !followsOne(i) && taken[keyedElement{key: h.Key(i), element: h.In(i)}] {
+			return h.Errorf(i, "%s returned 0, but its element %s came out, so it is not clear whether 0 is a refusal or a "+
+				"position; record true or false for whether each element was added", h.F(i), Brief(h.In(i)))
+		}
+	}
+	for _, i := range zeros {
+		r.SetOp(i, h.Key(i), h.In(i), history.False)
+	}
+	for _, i := range ones {
+		r.SetOp(i, h.Key(i), h.In(i), history.True)
+	}
+	return nil
+}
+
+// resultsOfAdds returns a function that gives the result of an add, or Absent if the add only repeated its element.
+//
+// The elements 0 and 1 need care, because a count can equal them by chance. The reader of Jepsen's format drops such a
+// result, and settleAnswers may rewrite a 1 as true. It is a count unless adds of other elements are merely acknowledged.
+func resultsOfAdds(h *history.Raw, isAdd func(i int) bool) func(i int) history.Value {
+	isAcknowledged := func(i int) bool {
+		return h.Outcome(i) == history.OK && (h.Out(i) == history.Absent || h.Out(i) == h.In(i))
+	}
+	acknowledgesOthers := false
+	for i := range h.Len() {
+		if isAdd(i) && !IsZeroOrOne(h.In(i)) && isAcknowledged(i) {
+			acknowledgesOthers = true
+		}
+	}
+	return func(i int) history.Value {
+		switch {
+		case isAcknowledged(i) && acknowledgesOthers:
+			return history.Absent
+		case isAcknowledged(i), h.Out(i) == history.True && h.In(i) == history.Int(1):
+			return h.In(i)
+		}
+		return h.Out(i)
+	}
+}
+
+// keyedElement is an element of the container that has this key.
+type keyedElement struct {
+	key     string
+	element history.Value
+}
+
+// elementsThatNeedAZero returns the elements that came out of their container, although every add of them returned 0.
+func elementsThatNeedAZero(h *history.Raw, isAdd func(i int) bool, resultOf func(i int) history.Value) map[keyedElement]bool {
+	taken := map[keyedElement]bool{}
+	for i := range h.Len() {
+		if isAdd(i) {
+			continue
+		}
+		taken[keyedElement{key: h.Key(i), element: h.Out(i)}] = true
+		batch, _ := h.Out(i).Elems()
+		for _, element := range batch {
+			taken[keyedElement{key: h.Key(i), element: element}] = true
+		}
+	}
+	for i := range h.Len() {
+		if isAdd(i) && resultOf(i) != history.Int(0) {
+			delete(taken, keyedElement{key: h.Key(i), element: h.In(i)})
+		}
+	}
+	return taken
+}
