@@ -46,6 +46,7 @@
 //
 // Read main.go first, and then runner.go, which builds and runs the mutants. A suite there is the test binary of one
 // package, and a baseline is a run of a test without any mutation. schemata.go compiles many mutants into one
-// suite, changed.go implements -changed, and group_*.go end the processes that a test leaves behind. typecheck.go
-// lets this package's own tests check that every mutant compiles, in far less time than building them would take.
+// suite, changed.go implements -changed, and group_*.go end the processes that a test leaves behind.
+// typechecker_test.go lets this package's own tests check that every mutant compiles, in far less time than building
+// them would take.
 package main

@@ -4,7 +4,7 @@ package txn
 // of plain registers with unique values, which passes. There the work on each step is so little
 // that building a History, with an Access for each step and a Cell for each key, takes most of the
 // time. The shortcut links the same arcs as events.go and visible.go, straight from the steps and
-// a versionTable.
+// a versions.Table.
 //
 // It proves only a pass. At anything else, such as a flaw, a cycle or a read with several possible
 // sources, it gives up, and the full check decides and explains.
@@ -12,6 +12,7 @@ package txn
 import (
 	"slices"
 
+	"pinyon/engine/solver/txn/internal/versions"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
 )
@@ -32,7 +33,7 @@ func (m cellMark) get(x int32) (what int32, ok bool) { return m.what, m.owner ==
 type committedCheck struct {
 	problem  Problem
 	events   *eventGraph
-	versions *versionTable
+	versions *versions.Table
 	// written has the cells that the transactions write. Those of transaction x start at firstWritten[x].
 	written      []int32
 	firstWritten []int32
@@ -54,8 +55,8 @@ func (p Problem) passCommitted() (part spec.Part, ok bool) {
 	if p.Strength != ReadCommitted && p.Strength != MonotonicView {
 		return part, false
 	}
-	versions := p.newVersionTable(sparse)
-	if versions == nil {
+	table := versions.NewTable(p.Uses, versions.Sparse)
+	if table == nil {
 		return part, false
 	}
 	meter := &workMeter{budget: p.Budget}
@@ -63,7 +64,7 @@ func (p Problem) passCommitted() (part spec.Part, ok bool) {
 		problem: p,
 		// Below Prefix, the graph of hard order needs nothing of a History but its strength.
 		events:     (&History{Strength: p.Strength}).newEventGraph(p.Rules, meter),
-		versions:   versions,
+		versions:   table,
 		ownWrite:   make([]cellMark, len(p.Uses.Key)),
 		nextSource: make([]cellMark, len(p.Uses.Key)),
 		firstRead:  make([]cellMark, len(p.Uses.Steps)),
@@ -90,7 +91,7 @@ func (p Problem) passCommitted() (part spec.Part, ok bool) {
 
 // indexWrites fills versions and written.
 func (c *committedCheck) indexWrites() {
-	c.written = make([]int32, 0, c.versions.writes)
+	c.written = make([]int32, 0, c.versions.Writes)
 	c.firstWritten = make([]int32, len(c.problem.Uses.Steps)+1)
 	for x := range int32(len(c.problem.Uses.Steps)) {
 		c.problem.Budget.Check()
@@ -103,7 +104,7 @@ func (c *committedCheck) indexWrites() {
 			}
 			if _, replaced := c.ownWrite[s.Cell].get(x); !replaced {
 				c.ownWrite[s.Cell] = newMark(x, int32(i))
-				c.versions.add(s, x)
+				c.versions.Add(s, x)
 				c.written = append(c.written, s.Cell)
 			}
 		}
@@ -125,7 +126,7 @@ func (c *committedCheck) writtenBy(x int32) []int32 {
 func (c *committedCheck) linkSources(x int32) bool {
 	c.reads = c.reads[:0]
 	steps := c.problem.Uses.Steps[x]
-	c.versions.prefetch(steps)
+	c.versions.Prefetch(steps)
 	for i := range steps {
 		s := &steps[i]
 		if s.Kind == spec.CellWrite {
@@ -138,9 +139,9 @@ func (c *committedCheck) linkSources(x int32) bool {
 			}
 			continue
 		}
-		source, isWritten := c.versions.writer(s)
+		source, isWritten := c.versions.Writer(s)
 		isInitial := s.Value == c.problem.Uses.Initial[s.Cell]
-		if isWritten == isInitial || source == severalSources {
+		if isWritten == isInitial || source == versions.SeveralWriters {
 			return false
 		}
 		if isInitial {

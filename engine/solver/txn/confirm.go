@@ -3,7 +3,7 @@ package txn
 // This file checks the commit order of a pass a second time, so that a bug in the search gives
 // "unknown" rather than a wrong pass. The plan (package plan) calls it. It replays the order on the
 // steps of the model. With the search that found the order it shares only two containers: a
-// versionTable, and the Table of package rows, which holds the current rows and says which of them a
+// versions.Table, and the Table of package rows, which holds the current rows and says which of them a
 // scan would return. It takes about linear time.
 //
 // A place is an index in the commit order. A snapshot is given as a place too: it holds all commits
@@ -22,6 +22,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/solver/txn/internal/rows"
+	"pinyon/engine/solver/txn/internal/versions"
 	"pinyon/engine/spec"
 )
 
@@ -46,8 +47,8 @@ func (p Problem) confirm(commits []int32) error {
 		return nil
 	}
 	if p.Strength < Prefix {
-		if versions := p.newVersionTable(dense); versions != nil {
-			return p.confirmCommitted(commits, versions)
+		if table := versions.NewTable(p.Uses, versions.Dense); table != nil {
+			return p.confirmCommitted(commits, table)
 		}
 	}
 	cells := make([]timeline, len(p.Uses.Key))
@@ -77,7 +78,7 @@ func (p Problem) confirm(commits []int32) error {
 
 // confirmCommitted is confirm for plain registers below Prefix. Any committed value will do there, so
 // the versions so far, which it collects in the empty table committed, take the place of the timelines.
-func (p Problem) confirmCommitted(commits []int32, committed *versionTable) error {
+func (p Problem) confirmCommitted(commits []int32, committed *versions.Table) error {
 	// By cell, the step of the current transaction's latest write.
 	latest := make([]cellMark, len(p.Uses.Key))
 	for _, x := range commits {
@@ -91,7 +92,7 @@ func (p Problem) confirmCommitted(commits []int32, committed *versionTable) erro
 			} else if write, own := latest[s.Cell].get(x); own {
 				legal = s.Value == steps[write].Value
 			} else {
-				legal = committed.has(s) || s.Value == p.Uses.Initial[s.Cell]
+				legal = committed.Has(s) || s.Value == p.Uses.Initial[s.Cell]
 			}
 			if !legal {
 				return fmt.Errorf("transaction %d cannot have read a value that it returned", x)
@@ -99,7 +100,7 @@ func (p Problem) confirmCommitted(commits []int32, committed *versionTable) erro
 		}
 		for i := range steps {
 			if s := &steps[i]; latest[s.Cell] == newMark(x, int32(i)) {
-				committed.add(s, x)
+				committed.Add(s, x)
 			}
 		}
 	}

@@ -1,6 +1,6 @@
-package txn
+package versions
 
-// This file compares a versionTable with a map.
+// This file compares a Table with a map.
 
 import (
 	"math/rand/v2"
@@ -11,8 +11,8 @@ import (
 )
 
 func TestVersionTableEqualsMap(t *testing.T) {
-	t.Run("sparse", func(t *testing.T) { compareVersionTable(t, sparse) })
-	t.Run("dense", func(t *testing.T) { compareVersionTable(t, dense) })
+	t.Run("sparse", func(t *testing.T) { compareVersionTable(t, Sparse) })
+	t.Run("dense", func(t *testing.T) { compareVersionTable(t, Dense) })
 }
 
 func compareVersionTable(t *testing.T, bucketsPer8Writes uint64) {
@@ -31,21 +31,21 @@ func compareVersionTable(t *testing.T, bucketsPer8Writes uint64) {
 	for range txns {
 		uses.Steps = append(uses.Steps, []spec.CellUse{randomStep(spec.CellWrite, cells-1)})
 	}
-	table := Problem{Uses: uses}.newVersionTable(bucketsPer8Writes)
+	table := NewTable(uses, bucketsPer8Writes)
 	writers := map[otherVersion]int32{}
 	for x, steps := range uses.Steps {
-		table.add(&steps[0], int32(x))
+		table.Add(&steps[0], int32(x))
 		version := otherVersion{cell: steps[0].Cell, value: steps[0].Value}
 		if _, repeated := writers[version]; repeated {
-			writers[version] = severalSources
+			writers[version] = SeveralWriters
 		} else {
 			writers[version] = int32(x)
 		}
 		for range 10 {
 			read := randomStep(spec.CellRead, cells)
-			table.prefetch([]spec.CellUse{read})
+			table.Prefetch([]spec.CellUse{read})
 			want, written := writers[otherVersion{cell: read.Cell, value: read.Value}]
-			if got, ok := table.writer(&read); ok != written || table.has(&read) != written || ok && got != want {
+			if got, ok := table.Writer(&read); ok != written || table.Has(&read) != written || ok && got != want {
 				t.Fatalf("cell %d, value %s: writer %d, %v; want %d, %v",
 					read.Cell, read.Value.Text(), got, ok, want, written)
 			}

@@ -1,9 +1,4 @@
-package txn
-
-// This file has a compact table of the versions of registers, for the shortcuts in committed.go and
-// confirm.go. It does the job of a map from a cell and a value to a transaction. But a history may
-// have millions of versions, and most of the time of such a map goes into waiting for memory. Here
-// a new version is appended without a look at the others, and nothing is a pointer.
+package versions
 
 import (
 	"math/bits"
@@ -14,22 +9,25 @@ import (
 	"pinyon/engine/spec"
 )
 
-// versionTable says which transaction left a value in a register. For integers, each cell has a hash
+// Table says which transaction left a value in a register. For integers, each cell has a hash
 // table of its own, with chaining.
-type versionTable struct {
+type Table struct {
 	// The buckets of cell c are buckets[first[c]:first[c+1]]. There are none if nobody writes the cell.
 	// Each has the index in entries at which its chain starts.
 	buckets []int32
 	first   []uint32
 	// entries[0] is not used, so that the index 0 can end a chain.
 	entries []versionEntry
-	// others has the writers of the values that are not integers, or severalSources.
+	// others has the writers of the values that are not integers, or SeveralWriters.
 	others map[otherVersion]int32
-	// writes is the number of steps that write.
-	writes int
-	// prefetched receives what prefetch loads, because the compiler would remove loads without a use.
+	// Writes is the number of steps that write.
+	Writes int
+	// prefetched receives what Prefetch loads, because the compiler would remove loads without a use.
 	prefetched int32
 }
+
+// SeveralWriters stands for the writer of a value that more than one transaction has left in a cell.
+const SeveralWriters int32 = -2
 
 // versionEntry says that a transaction left an integer in a cell.
 type versionEntry struct {
@@ -43,24 +41,24 @@ type otherVersion struct {
 	value history.Value
 }
 
-// These say how many buckets a versionTable has for every 8 writes.
+// These say how many buckets a Table has for every 8 writes.
 const (
-	// sparse keeps the chains short, for the method writer, which goes through a whole chain.
-	sparse = 16
-	// dense keeps the buckets in the processor's cache. That suits the method has, if versions are
+	// Sparse keeps the chains short, for the method Writer, which goes through a whole chain.
+	Sparse = 16
+	// Dense keeps the buckets in the processor's cache. That suits the method Has, if versions are
 	// added in commit order: most reads then find theirs at the start of a chain.
-	dense = 1
+	Dense = 1
 )
 
-// newVersionTable returns an empty table with room for all writes of p. It returns nil unless the
-// history is long, and all its steps read or write registers. bucketsPer8Writes is sparse or dense.
-func (p Problem) newVersionTable(bucketsPer8Writes uint64) *versionTable {
-	if p.Uses.Numbers || len(p.Uses.Steps) <= size.FewTransactions {
+// NewTable returns an empty table with room for all writes in uses. It returns nil unless the
+// history is long, and all its steps read or write registers. bucketsPer8Writes is Sparse or Dense.
+func NewTable(uses *spec.CellUses, bucketsPer8Writes uint64) *Table {
+	if uses.Numbers || len(uses.Steps) <= size.FewTransactions {
 		return nil
 	}
-	t := &versionTable{first: make([]uint32, len(p.Uses.Key)+1), others: map[otherVersion]int32{}}
+	t := &Table{first: make([]uint32, len(uses.Key)+1), others: map[otherVersion]int32{}}
 	// At first, first counts the writes of each cell.
-	for _, steps := range p.Uses.Steps {
+	for _, steps := range uses.Steps {
 		for i := range steps {
 			// CellRead is 0 and CellWrite is 1. The processor could not predict a branch between the two.
 			s := &steps[i]
@@ -74,10 +72,10 @@ func (p Problem) newVersionTable(bucketsPer8Writes uint64) *versionTable {
 	for cell, writes := range t.first {
 		t.first[cell] = buckets
 		buckets += uint32((uint64(writes)*bucketsPer8Writes + 7) / 8)
-		t.writes += int(writes)
+		t.Writes += int(writes)
 	}
 	t.buckets = make([]int32, buckets)
-	t.entries = make([]versionEntry, 1, 1+t.writes)
+	t.entries = make([]versionEntry, 1, 1+t.Writes)
 	return t
 }
 
@@ -85,7 +83,7 @@ func (p Problem) newVersionTable(bucketsPer8Writes uint64) *versionTable {
 var hashFactor = rand.Uint64() | 1
 
 // bucket returns the bucket for an integer in a cell, which somebody must write.
-func (t *versionTable) bucket(cell int32, value int64) *int32 {
+func (t *Table) bucket(cell int32, value int64) *int32 {
 	buckets := t.buckets[t.first[cell]:t.first[cell+1]]
 	hash := uint64(value) * hashFactor
 	hash = (hash ^ hash>>32) * hashFactor
@@ -94,13 +92,13 @@ func (t *versionTable) bucket(cell int32, value int64) *int32 {
 	return &buckets[i]
 }
 
-// add records that the step s is the last write of its cell by the transaction x.
-func (t *versionTable) add(s *spec.CellUse, x int32) {
+// Add records that the step s is the last write of its cell by the transaction x.
+func (t *Table) Add(s *spec.CellUse, x int32) {
 	value, isInteger := s.Value.Int64()
 	if !isInteger {
 		version := otherVersion{cell: s.Cell, value: s.Value}
 		if _, repeated := t.others[version]; repeated {
-			x = severalSources
+			x = SeveralWriters
 		}
 		t.others[version] = x
 		return
@@ -110,10 +108,10 @@ func (t *versionTable) add(s *spec.CellUse, x int32) {
 	*bucket = int32(len(t.entries) - 1)
 }
 
-// prefetch loads into the processor's cache the entries at which the lookups of the reads among steps
+// Prefetch loads into the processor's cache the entries at which the lookups of the reads among steps
 // will start. It changes no result. A lookup mostly waits for memory, and in this short loop the waits
 // overlap.
-func (t *versionTable) prefetch(steps []spec.CellUse) {
+func (t *Table) Prefetch(steps []spec.CellUse) {
 	for i := range steps {
 		s := &steps[i]
 		if value, isInteger := s.Value.Int64(); isInteger && s.Kind == spec.CellRead && t.isWritten(s.Cell) {
@@ -124,10 +122,10 @@ func (t *versionTable) prefetch(steps []spec.CellUse) {
 }
 
 // isWritten reports whether some step writes a cell.
-func (t *versionTable) isWritten(cell int32) bool { return t.first[cell] < t.first[cell+1] }
+func (t *Table) isWritten(cell int32) bool { return t.first[cell] < t.first[cell+1] }
 
-// has reports whether some transaction left the value which s reads.
-func (t *versionTable) has(s *spec.CellUse) bool {
+// Has reports whether some transaction left the value which s reads.
+func (t *Table) Has(s *spec.CellUse) bool {
 	value, isInteger := s.Value.Int64()
 	if !isInteger || !t.isWritten(s.Cell) {
 		_, ok := t.others[otherVersion{cell: s.Cell, value: s.Value}]
@@ -140,9 +138,9 @@ func (t *versionTable) has(s *spec.CellUse) bool {
 	return i != 0
 }
 
-// writer returns the transaction that left the value which s reads, or severalSources. ok is false if
+// Writer returns the transaction that left the value which s reads, or SeveralWriters. ok is false if
 // none did.
-func (t *versionTable) writer(s *spec.CellUse) (x int32, ok bool) {
+func (t *Table) Writer(s *spec.CellUse) (x int32, ok bool) {
 	if !t.isWritten(s.Cell) {
 		return 0, false
 	}
@@ -156,7 +154,7 @@ func (t *versionTable) writer(s *spec.CellUse) (x int32, ok bool) {
 			continue
 		}
 		if ok {
-			return severalSources, true
+			return SeveralWriters, true
 		}
 		x = t.entries[i].writer
 		ok = true
