@@ -138,7 +138,7 @@ func (r *Report) count(matches func(Finding) bool) int {
 // vacuous if a claimed guarantee is untested or none held, and else consistent.
 func (r *Report) Verdict() pinyon.Kind {
 	switch {
-	case r.count(func(f Finding) bool { return f.Fails() && !(r.Interrupted && f.State == Untested) }) > 0:
+	case r.count(r.failsOn) > 0:
 		return pinyon.Violation
 	case r.Interrupted:
 		return pinyon.Unknown
@@ -147,6 +147,11 @@ func (r *Report) Verdict() pinyon.Kind {
 		return pinyon.Vacuous
 	}
 	return pinyon.Consistent
+}
+
+// failsOn reports whether a finding fails the probe. A guarantee that an interrupt has left untested does not.
+func (r *Report) failsOn(f Finding) bool {
+	return f.Fails() && !(r.Interrupted && f.State == Untested)
 }
 
 // Crashed reports whether the probe fails because a node exited by itself. A violation takes precedence, as in a run.
@@ -209,7 +214,7 @@ func (r *Report) Summary() string {
 func (r *Report) unmetRequirements() string {
 	var unmet []string
 	for _, f := range r.Findings {
-		if f.Required && f.Fails() {
+		if f.Required && r.failsOn(f) {
 			unmet = append(unmet, f.Name+" is "+f.State.Word())
 		}
 	}

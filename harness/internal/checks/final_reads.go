@@ -56,7 +56,7 @@ func (c *Checks) lastReadsAt(ctx context.Context, id, f string) Unread {
 		s.Timeout = patience
 	}
 	announce := sync.OnceFunc(func() {
-		c.Say("waiting up to %v for %s to read every key (--recover-within)", c.Promises.RecoverWithin, id)
+		c.Say("waiting for %s to read every key; it has %v in all to recover (--recover-within)", id, c.Promises.RecoverWithin)
 	})
 	for failed := false; len(left) > 0; {
 		recovering := c.recovering.stateAt(id, readService)
