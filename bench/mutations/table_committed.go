@@ -19,7 +19,7 @@ var _ = add([]mutation{
 		`mustSee(w, later.cell)`, ``, "TestCommittedEqualsFullCheck"),
 	shortcutRule("the reads of one cell form a chain.", `mustSee(w, r.cell)`, ``, "TestCommittedAgainstReference"),
 	isolated("Read committed: a confirmed read has an earlier writer.", "engine/solver/txn/confirm.go",
-		`committed.has(s) ||`, `true ||`, "TestConfirmCommittedEqualsReplay"),
+		`committed.Has(s) ||`, `true ||`, "TestConfirmCommittedEqualsReplay"),
 	by("engine/solver/txn/internal/versions", "TestVersionTableEqualsMap", "Read committed: a value that is written twice has several sources.",
 		"engine/solver/txn/internal/versions/table.go", `return SeveralWriters, true`, `break`),
 	isolated("A lost update is found without a search.", "engine/solver/txn/severity.go",
