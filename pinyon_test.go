@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/order"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 	"pinyon/models"
 )
@@ -99,6 +100,7 @@ func TestErrorsAreNeverAPass(t *testing.T) {
 // A random history has one verdict as Go values, as a native file and as EDN. The
 // Go model is the generator's own, so it shares nothing with the files' decoders.
 func TestOneVerdictInEveryForm(t *testing.T) {
+	effort.Slow(t)
 	g := histgen.New(1, histgen.Options{})
 	levels := []string{"", "sequential", "bounded-staleness:k=2"}
 	kinds := map[pinyon.Kind]int{}

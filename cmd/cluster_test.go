@@ -10,9 +10,11 @@ import (
 	"testing"
 
 	"pinyon/harness"
+	"pinyon/internal/testkit/effort"
 )
 
 func TestScriptsOnAPrivateNetwork(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	if err := harness.CanUsePrivateNetwork(); err != nil {
 		t.Skip(err)

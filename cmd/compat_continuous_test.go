@@ -12,11 +12,13 @@ import (
 	"testing"
 
 	"pinyon/cmd/internal/cli"
+	"pinyon/internal/testkit/effort"
 )
 
 // A continuous run (run --duration 0) keeps its history in compressed segments. The directory of
 // a run that passed, and has dropped its oldest segments, can be checked, summarized and repeated.
 func TestCompatContinuousRun(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	eachBaseline(t, "continuous", func(t *testing.T, dir string) {
 		run := filepath.Join(dir, "continuous")
@@ -37,6 +39,7 @@ func TestCompatContinuousRun(t *testing.T) {
 
 // A continuous run that stopped at a violation keeps its verdict, even when its segments no longer show it.
 func TestCompatContinuousViolation(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	eachBaseline(t, "continuous-violation", func(t *testing.T, dir string) {
 		run := filepath.Join(dir, "continuous-violation")

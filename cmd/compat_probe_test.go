@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"pinyon/consistency"
+	"pinyon/internal/testkit/effort"
 )
 
 // probedGuarantee is what these tests need of a guarantee in probe.json.
@@ -34,6 +35,7 @@ func probedGuarantees(t *testing.T, path string) []probedGuarantee {
 
 // The histories and counterexamples that a probe stored still give the results that it reported.
 func TestCompatProbeFiles(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	eachBaseline(t, "probe", func(t *testing.T, dir string) {
 		dir = filepath.Join(dir, "probe")

@@ -225,6 +225,7 @@ var machineForbids = regexp.MustCompile(`need /dev/fuse|does not allow a private
 
 // A recorded run can be checked, summarized and repeated.
 func TestCompatRun(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	eachBaseline(t, "run", func(t *testing.T, dir string) {
 		t.Parallel()
@@ -255,6 +256,7 @@ func TestCompatRun(t *testing.T) {
 
 // A sweep can be merged and resumed, and the runs that it kept can be summarized.
 func TestCompatSweep(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	eachBaseline(t, "sweep", func(t *testing.T, dir string) {
 		scratch := t.TempDir()

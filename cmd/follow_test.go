@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"pinyon/cmd/internal/cli"
+	"pinyon/internal/testkit/effort"
 )
 
 // stream is the history of a register whose reads are stale at the given operations.
@@ -29,6 +30,7 @@ func stream(ops int, stale func(i int) bool) io.Reader {
 }
 
 func TestFollowExplainsALateViolation(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	var stdout, stderr bytes.Buffer
 	page, example := filepath.Join(t.TempDir(), "page.html"), filepath.Join(t.TempDir(), "core.jsonl")
@@ -46,6 +48,7 @@ func TestFollowExplainsALateViolation(t *testing.T) {
 }
 
 func TestKeepGoingDoesNotFlood(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	const explainedInFull = 3
 	for _, json := range []bool{false, true} {

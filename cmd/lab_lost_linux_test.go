@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"pinyon/cmd/internal/cli"
+	"pinyon/internal/testkit/effort"
 )
 
 // forgottenWrites describes the loss of all puts of the key k1 in the latest run, as a run does.
@@ -24,6 +25,7 @@ func (r toyRun) forgottenWrites() string {
 
 // The level monotonic-reads lets every read be old, so only the count can notice a loss.
 func TestToyLostWrites(t *testing.T) {
+	effort.Slow(t)
 	const flags = " --level monotonic-reads --mix put=1 --option is="
 	together(t, map[string]func(*testing.T){
 		"fail a durable store": func(t *testing.T) {

@@ -19,6 +19,7 @@ func toyState(config toyConfig, node string) string {
 }
 
 func TestBrokenReplicaFailsEveryKindOfRun(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	for trait, want := range map[string]struct{ verdict, text, title string }{
 		"diverged": {"violation", "replicas diverged: .* bad on n2", "Replicas diverged"},

@@ -16,6 +16,7 @@ import (
 	"pinyon/cmd/internal/cli"
 	"pinyon/consistency/report"
 	"pinyon/harness"
+	"pinyon/internal/testkit/effort"
 )
 
 // toyRun is a finished command, and the folder that it ran in.
@@ -143,6 +144,7 @@ func together(t *testing.T, tests map[string]func(*testing.T)) {
 }
 
 func TestToyCrashes(t *testing.T) {
+	effort.Slow(t)
 	const panicked = `node n1 exited by itself after \S+ \(exit status 2\): panic: index out of range`
 	together(t, map[string]func(*testing.T){
 		"under load": func(t *testing.T) {
@@ -189,6 +191,7 @@ func TestToyCrashes(t *testing.T) {
 }
 
 func TestToyVerdicts(t *testing.T) {
+	effort.Slow(t)
 	together(t, map[string]func(*testing.T){
 		"vacuous": func(t *testing.T) { // the load ends before the fault starts
 			r := toy(t, "run --ops 20 --faults pause --duration 1h").everywhere(cli.ExitVacuous, "vacuous", "none was verified", "error")
@@ -215,6 +218,7 @@ func TestToyVerdicts(t *testing.T) {
 }
 
 func TestToyFailover(t *testing.T) {
+	effort.Slow(t)
 	together(t, map[string]func(*testing.T){
 		"is outlasted": func(t *testing.T) { // without the declaration, no partition of this run lasts 700 ms
 			var r toyRun
@@ -257,6 +261,7 @@ func TestToyFailover(t *testing.T) {
 }
 
 func TestToyWorkloads(t *testing.T) {
+	effort.Slow(t)
 	tests := map[string]func(*testing.T){}
 	for _, claim := range []string{"set-full add,read read", "set-final add,read read", "set insert,read read", "queue enqueue,dequeue dequeue", "total-queue enqueue,dequeue dequeue"} {
 		f := strings.Fields(claim)
@@ -294,6 +299,7 @@ func TestToyWorkloads(t *testing.T) {
 }
 
 func TestToyPower(t *testing.T) {
+	effort.Slow(t)
 	power := func(flags string, code int, patterns ...string) func(*testing.T) {
 		faults := []fault{{"power", 600}}
 		if code == cli.ExitVacuous { // the node writes its pid as it restarts

@@ -11,9 +11,11 @@ import (
 	"time"
 
 	"pinyon/cmd/internal/cli"
+	"pinyon/internal/testkit/effort"
 )
 
 func TestToyOwnWorkload(t *testing.T) {
+	effort.Slow(t)
 	const run = "run --workload words --ops 40 --rate 500"
 	together(t, map[string]func(*testing.T){
 		"passes, and again": func(t *testing.T) {
@@ -35,6 +37,7 @@ func TestToyOwnWorkload(t *testing.T) {
 // The adapter in the manual passes on Redis, and fails once it takes jobs from the wrong end.
 // Attached to a running server, it leaves that as it was.
 func TestPythonAdapter(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	if out, err := exec.Command("sh", "-c", `redis-server --version && python3 -c 'from asyncio import TaskGroup'`).CombinedOutput(); err != nil {
 		t.Skipf("needs redis-server and Python 3.11: %s", out)

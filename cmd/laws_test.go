@@ -100,6 +100,7 @@ func (x flagTrial) status(args ...string) (code int, output string) {
 // TestLawsOfFlags: the command gives the library's verdict, no combination of flags
 // crashes, those that only choose how to work change no verdict, and no proof is refused.
 func TestLawsOfFlags(t *testing.T) {
+	effort.Slow(t)
 	dir, decided := t.TempDir(), 0
 	for i, s := range simulated.All() {
 		t.Run(s.Name(), func(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"compress/gzip"
 	"errors"
 	"flag"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -49,10 +50,19 @@ func runScripts(t *testing.T, pattern string) {
 			e.Setenv("ROOT", root)
 			return err
 		},
+		Condition: scriptCondition,
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "gzip": gzipFile, "replace": replace, "dropstats": dropStats,
 		},
 	})
+}
+
+// scriptCondition defines [quick], by which a slow script skips itself as effort.Slow skips a test.
+func scriptCondition(name string) (bool, error) {
+	if name != "quick" {
+		return false, fmt.Errorf("unknown condition %q", name)
+	}
+	return effort.Quick(), nil
 }
 
 // exits runs a command and pins its exit status: exits 65 pinyon check x.

@@ -10,9 +10,13 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 )
 
-func TestOwnDefinitions(t *testing.T) { runScripts(t, "testdata/own.txtar") }
+func TestOwnDefinitions(t *testing.T) {
+	effort.Slow(t)
+	runScripts(t, "testdata/own.txtar")
+}
 
 func TestGitHub(t *testing.T) { runScripts(t, "testdata/github.txtar") }
 

@@ -49,6 +49,7 @@ var orderLevels = []string{
 var registerModels = []string{"register", "cas-register", "kv"}
 
 func TestViewsEqualTwin(t *testing.T) {
+	effort.Slow(t)
 	for name, o := range map[string]histgen.Options{
 		"one store": {Lines: true, RegisterLike: true, MaxOps: 6, WriteHeavy: true, ManyKeys: true},
 		"weak":      {Lines: true, Weak: true, MaxOps: 6},
@@ -75,6 +76,7 @@ func TestViewsEqualTwin(t *testing.T) {
 }
 
 func TestOrdersEqualTwin(t *testing.T) {
+	effort.Slow(t)
 	for name, o := range map[string]histgen.Options{
 		"usual":    {Oracles: true, Lines: true},
 		"squeezed": {Oracles: true, Lines: true, Squeezed: true},

@@ -18,6 +18,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 	"pinyon/oracles"
 )
@@ -103,6 +104,7 @@ func rounds(t *testing.T, n int, ops []string) *history.Raw {
 // TestEveryAnalysisStops: an analysis asks its budget at least once a round, and ends at
 // the poll at which time, memory or the caller's patience runs out.
 func TestEveryAnalysisStops(t *testing.T) {
+	effort.Slow(t)
 	const n = 500
 	queue, ids := []string{"enqueue # -", "dequeue - #"}, []string{"generate - #"}
 	inputs := map[string][]string{
@@ -338,6 +340,7 @@ func observe[P plan.Problem](t *testing.T, of string, orderStep *plan.Strategy[P
 // caller's patience runs out in the middle of it, it ends within a few polls, and the
 // plan says why. The same goes for states, if it counts any.
 func TestEveryStrategyStops(t *testing.T) {
+	effort.Slow(t)
 	type busiest struct {
 		input
 		span

@@ -47,6 +47,7 @@ func TestEngineEqualsTwin(t *testing.T) {
 }
 
 func TestEngineEqualsTwinSqueezed(t *testing.T) {
+	effort.Slow(t)
 	differential(t, histgen.Options{Oracles: true, Lines: true, Squeezed: true})
 }
 

@@ -361,6 +361,7 @@ func (c *census) unexplained(d *decider) string {
 // each was put to the test: the stronger level accepted many of them, and each
 // pair of neighbours was told apart, by them or by the kept histories.
 func TestHierarchy(t *testing.T) {
+	effort.Slow(t)
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	d := newDecider(t)
 	found := newCensus(d)

@@ -305,6 +305,7 @@ type localityCount struct{ asked, each, told atomic.Int64 }
 // whole. A key that is not allowed always convicts the whole. The orders that
 // are not local are asked of the first histories only, to count.
 func TestLocality(t *testing.T) {
+	effort.Slow(t)
 	defer debug.SetGCPercent(debug.SetGCPercent(800))
 	cases := localityCases(t)
 	counts := make([]localityCount, len(cases))

@@ -246,6 +246,7 @@ func (h replicated) trueLag(v *history.View, x int32, allKeys bool) (a consisten
 // With hints each lag is the true one, and without them no greater. With hints or unique
 // values, no search is needed at the smallest bounds.
 func TestLagsEqualDirectComputation(t *testing.T) {
+	effort.Slow(t)
 	r, searched, n := rand.New(rand.NewPCG(*fuzzSeed, 27)), 0, *lagN/4
 	for i := range n {
 		g := replicas{ops: 150, keys: 1 + r.IntN(3), clients: 2 + r.IntN(5), timeouts: r.IntN(2) == 0, hints: i%2 == 0}

@@ -8,6 +8,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 )
 
 // adds is a history in which n clients add different powers of two to the
@@ -59,6 +60,7 @@ func TestUnknownKeyIsNoPass(t *testing.T) {
 // the memory is decided with all of it, so the verdict does not depend on the
 // number of workers.
 func TestKeysOverTheirShareOfMemory(t *testing.T) {
+	effort.Slow(t)
 	for _, workers := range []int{1, 64} {
 		var ops []history.Op[int, int]
 		for key := range 64 {

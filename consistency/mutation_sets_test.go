@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/brute"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
 
@@ -36,6 +37,7 @@ func lossy() spec.Model[int, histgen.Call, history.Value] {
 // TestNondeterministicEqualsTwin: over sets of states too, the engine decides
 // what the twin decides.
 func TestNondeterministicEqualsTwin(t *testing.T) {
+	effort.Slow(t)
 	counts := map[bool]int{}
 	rng := rand.New(rand.NewPCG(9, 9))
 	for _, o := range []histgen.Options{{MaxOps: 8}, {MaxOps: 8, Squeezed: true}} {

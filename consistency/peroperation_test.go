@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 	"pinyon/models"
 )
@@ -109,6 +110,7 @@ func twinClassed(c *histgen.Case, of func(v *history.View, i int32) consistency.
 // and holds them to what they promise each other: relaxing never refuses what
 // the stricter classification allows.
 func TestPerOperationEqualsTwin(t *testing.T) {
+	effort.Slow(t)
 	for name, o := range map[string]histgen.Options{
 		"usual":    {Oracles: true, Lines: true},
 		"squeezed": {Oracles: true, Lines: true, Squeezed: true},
@@ -140,6 +142,7 @@ func TestPerOperationEqualsTwin(t *testing.T) {
 // TestPerOperationIsNamedLevels holds classifications by kind to the named
 // levels that they amount to.
 func TestPerOperationIsNamedLevels(t *testing.T) {
+	effort.Slow(t)
 	untimed := consistency.Entitlement{Untimed: true}
 	early := consistency.Entitlement{Early: 2, Sessionless: true}
 	named := map[string]func(v *history.View, i int32) consistency.Entitlement{

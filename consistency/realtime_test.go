@@ -7,11 +7,13 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 )
 
 // TestLinearizableKeysAreInterleaved: at a level that is not local, a linearizable
 // history of any model needs no search over all keys.
 func TestLinearizableKeysAreInterleaved(t *testing.T) {
+	effort.Slow(t)
 	for _, shape := range []gen.Shape{
 		{Model: "kv"},
 		{Model: "kv", Values: 5, Crash: .01},

@@ -10,6 +10,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -93,6 +94,7 @@ func TestNoticeOfMissedPost(t *testing.T) {
 // The notice appears only if causal-convergence rejects the history. At session, which forbids the
 // other ways to break that level, it appears whenever causal-convergence does.
 func TestNoticeOfMissedPostIsTrue(t *testing.T) {
+	effort.Slow(t)
 	notices := 0
 	for seed := range uint64(1500) {
 		rng := rand.New(rand.NewPCG(seed, 1))

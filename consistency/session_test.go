@@ -145,6 +145,7 @@ func (c sessionCase) verify(level string, v *spec.Verdict, extra func(a, b int32
 }
 
 func TestSessionsEqualReference(t *testing.T) {
+	effort.Slow(t)
 	rng, met := rand.New(rand.NewPCG(*fuzzSeed, 0)), map[string]int{}
 	var generators []*histgen.Gen
 	for i, o := range []histgen.Options{{MaxOps: 8, MaxKeys: 1, Processes: 2}, {MaxOps: 9, MaxKeys: 2, Processes: 3, WriteHeavy: true}, {MaxOps: 7, ManyKeys: true}} {

@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 	"pinyon/models"
 )
@@ -147,6 +148,7 @@ func TestStalenessNeedsWhatReadsSaw(t *testing.T) {
 // The smallest bounds that the ladder finds from the greatest ages are those
 // that halving from nothing finds: each holds and one less does not.
 func TestLadderBoundsAreSmallest(t *testing.T) {
+	effort.Slow(t)
 	found, stale := 0, 0
 	g, rng := histgen.New(*fuzzSeed, histgen.Options{Models: registerModels, Lines: true, RegisterLike: true, MaxKeys: 2}), rand.New(rand.NewPCG(*fuzzSeed, 2))
 	for i := range 150 {

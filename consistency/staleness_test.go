@@ -33,6 +33,7 @@ var staleModes = map[string]histgen.Options{
 // says, in double loops, and holds the ages to the levels that bound them, as
 // the twin that tries every order decides these.
 func TestAgesEqualTwin(t *testing.T) {
+	effort.Slow(t)
 	var all staleTally
 	for name, o := range staleModes {
 		t.Run(name, func(t *testing.T) {

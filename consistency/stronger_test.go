@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/brute"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 	"pinyon/models"
 )
@@ -18,6 +19,7 @@ import (
 // TestLinearizationsAreConverted: trying linearizability first changes no verdict, and the
 // verifier accepts what it is turned into.
 func TestLinearizationsAreConverted(t *testing.T) {
+	effort.Slow(t)
 	defer consistency.SetTiny(0)()
 	var converted, all atomic.Int64
 	table := newBreadth(slices.DeleteFunc(slices.Clone(viewLevels), func(l string) bool { return l == "regular-weak" }))

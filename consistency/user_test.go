@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -92,7 +93,10 @@ func must(level string) consistency.Level {
 
 // TestLevelOfAUserEqualsTwin compares it with the twin, which takes the order
 // pair by pair.
-func TestLevelOfAUserEqualsTwin(t *testing.T) { sameAsTwin(t, eventualReads, 4000) }
+func TestLevelOfAUserEqualsTwin(t *testing.T) {
+	effort.Slow(t)
+	sameAsTwin(t, eventualReads, 4000)
+}
 
 func sameAsTwin(t *testing.T, level consistency.Level, runs int) {
 	t.Helper()
@@ -161,6 +165,7 @@ func (m *floors) Step(state, op int32) (int32, bool) {
 // TestReadsThatChangeTheState: a validity that does not promise otherwise may
 // change the state by a read, and no read is placed early.
 func TestReadsThatChangeTheState(t *testing.T) {
+	effort.Slow(t)
 	level := eventualReads
 	level.Name = "floors"
 	level.Validity = spec.Validity{Name: "floors", Over: func(m spec.Machine, v *history.View) (spec.Machine, error) {
@@ -188,6 +193,7 @@ func lossyRegister() spec.Model[history.Value, models.RegisterIn, history.Value]
 
 // TestNondeterministicModelEqualsTwin: sets of states, also below staleness.
 func TestNondeterministicModelEqualsTwin(t *testing.T) {
+	effort.Slow(t)
 	rng := rand.New(rand.NewPCG(5, 5))
 	count := map[bool]int{}
 	for run := range 6000 {

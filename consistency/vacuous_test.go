@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 	"pinyon/oracles"
 )
@@ -145,6 +146,7 @@ func TestUndefinedOracles(t *testing.T) {
 
 // TestOracleOnFewOfMany: a sample of all pairs would miss the only two with hints.
 func TestOracleOnFewOfMany(t *testing.T) {
+	effort.Slow(t)
 	o, err := oracles.Load("o.yaml", []byte("oracle: o\nversion: 1\nfields: {n: int}\norder_by: n"))
 	if err != nil {
 		t.Fatal(err)

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 var update = flag.Bool("update", false, "rewrite the generated parts of the manual, and the output that it shows")
@@ -22,6 +24,7 @@ var elsewhere = []string{"go test ./...", "go install ./cmd/pinyon"}
 // Every command of a console block runs, and what it prints on stdout is what
 // the page shows. With -update the page is rewritten.
 func TestCommandsOfTheDocs(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	if _, err := exec.LookPath("sh"); err != nil {
 		t.Skip("no sh:", err)

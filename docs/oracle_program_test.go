@@ -7,11 +7,14 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // The page shows the whole program. The program finds the stale read that only the hints show, and accepts the run
 // of a correct store.
 func TestOracleProgramOfTheDocs(t *testing.T) {
+	effort.Slow(t)
 	t.Parallel()
 	program := readFile(t, "testdata/oracles-guide/main.go")
 	if !strings.Contains(readFile(t, "docs/guides/writing-an-oracle.md"), "```go\n"+program+"```") {

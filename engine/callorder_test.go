@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 )
 
 var callOrderN = flag.Int("callorder.n", 3000, "histories on which the search in call order is compared with brute force")
@@ -19,6 +20,7 @@ var callOrderN = flag.Int("callorder.n", 3000, "histories on which the search in
 // TestCallOrderEqualsBruteForce: the search in call order decides every history, also if
 // it pauses after each step. So does the whole table, with and without ReadOnly.
 func TestCallOrderEqualsBruteForce(t *testing.T) {
+	effort.Slow(t)
 	rng, count := rand.New(rand.NewPCG(21, 1)), map[bool]int{}
 	strategies := slices.DeleteFunc(slices.Clone(Strategies), func(r strategy) bool { return r.Name != "first-try" && r.Name != "call-order" })
 	later := slices.DeleteFunc(slices.Clone(Strategies), func(r strategy) bool { return r.Name == "first-try" })

@@ -88,6 +88,7 @@ func compareCells(t *testing.T, n, size int, reference func(s *spec.Subject, lev
 }
 
 func TestCellsAgainstReference(t *testing.T) {
+	effort.Slow(t)
 	compareCells(t, *cellsN, 9, func(s *spec.Subject, level string) spec.Kind {
 		ok, _, err := brute.Decide(s, level, nil)
 		if err != nil {
@@ -102,6 +103,7 @@ func TestCellsAgainstReference(t *testing.T) {
 
 // A bank that starts unknown passes exactly if the reference, which steps the model, says so.
 func TestCellsFromUnknownBalances(t *testing.T) {
+	effort.Slow(t)
 	levels, solved := []string{"linearizable", "linearizable", "sequential"}, map[spec.Kind]int{}
 	for seed := range *cellsN {
 		h, level := cellgen.History(rand.New(rand.NewPCG(uint64(seed), 3)), "bank", 9), levels[seed%len(levels)]
@@ -123,6 +125,7 @@ func TestCellsFromUnknownBalances(t *testing.T) {
 
 // Learning and the tables of sums need larger histories than the reference can take.
 func TestCellsAgainstSearch(t *testing.T) {
+	effort.Slow(t)
 	compareCells(t, *cellsN/24, 22, func(s *spec.Subject, level string) spec.Kind {
 		return checkCells(t, s, level, consistency.Options{Engine: "search", MaxStates: 5000}).Kind
 	})
@@ -130,6 +133,7 @@ func TestCellsAgainstSearch(t *testing.T) {
 
 // Other levels, and hints that order any two operations, pending ones too.
 func TestCellsUnderOtherOrders(t *testing.T) {
+	effort.Slow(t)
 	levels := []string{"sequential", "linearizable", "regular-sequential", "real-time-writes", "bounded-staleness:t=5ns", "bounded-staleness:k=2", "pram"}
 	solved := 0
 	for seed := range *cellsN {
@@ -205,6 +209,7 @@ func TestCellsDoNotOverflow(t *testing.T) {
 }
 
 func TestCellsAtScale(t *testing.T) {
+	effort.Slow(t)
 	shapes := []gen.Shape{
 		{Model: "rw-register", Keys: 10, Values: 5, Crash: .25},
 		{Model: "counter", Burst: 48, Look: "sum"},

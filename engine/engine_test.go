@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 )
 
 // A small register for the tests here: enough to make hard and easy histories.
@@ -268,6 +269,7 @@ func TestResumedSearchGoesOn(t *testing.T) {
 // TestForgettingChangesNoVerdict: a search with hardly any room for
 // configurations searches some again, and says the same.
 func TestForgettingChangesNoVerdict(t *testing.T) {
+	effort.Slow(t)
 	rng := rand.New(rand.NewPCG(5, 10))
 	ctx, count, again := context.Background(), map[spec.Kind]int{}, 0
 	for range 3000 {
@@ -313,6 +315,7 @@ func TestPanicNamesTheOperation(t *testing.T) {
 // TestMemoryIsWhatItSays: the bytes that the memo counts are what the heap
 // holds, within 25 %.
 func TestMemoryIsWhatItSays(t *testing.T) {
+	effort.Slow(t)
 	for _, bits := range []int{0, 2} {
 		runtime.GC()
 		var before, after runtime.MemStats

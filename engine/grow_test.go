@@ -94,6 +94,7 @@ func edits(rng *rand.Rand) (ops []history.Op[edit, string]) {
 // TestGrowingEqualsPlainSearch: what is left early because a value that is
 // demanded cannot come any more is left rightly.
 func TestGrowingEqualsPlainSearch(t *testing.T) {
+	effort.Slow(t)
 	histories := effort.Cases(5000, 20_000)
 	rng := rand.New(rand.NewPCG(3, 5))
 	count, fewer := map[spec.Kind]int{}, 0
@@ -125,6 +126,7 @@ func TestGrowingEqualsPlainSearch(t *testing.T) {
 
 // A muted task searches a counterexample with the rule of growing values, for which it must renumber the operations.
 func TestPrunedCoreSearchEqualsPlainSearch(t *testing.T) {
+	effort.Slow(t)
 	const histories = 3000
 	rng := rand.New(rand.NewPCG(4, 6))
 	count := map[spec.Kind]int{}

@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 )
 
 func checksumOf(in request) int { return int(crc32.ChecksumIEEE(fmt.Append(nil, in.key, in.value))) }
@@ -82,6 +83,7 @@ func TestGuidedFollowsStoredValues(t *testing.T) {
 // TestStoredValuesKeepTheVerdict compares the guided search with the plain search of Wing and Gong, on histories that
 // are long enough for it to prefer the stored values to the inputs.
 func TestStoredValuesKeepTheVerdict(t *testing.T) {
+	effort.Slow(t)
 	random := rand.New(rand.NewPCG(46, 2))
 	kinds := map[spec.Kind]int{}
 	for i := range *guidedN / 10 {

@@ -178,6 +178,7 @@ func againstReference(t *testing.T, objects []ownObject, claim bool, check func(
 // TestGuidedAgainstReference: on small histories the guided search tries everything, so it
 // finds an order exactly if there is one.
 func TestGuidedAgainstReference(t *testing.T) {
+	effort.Slow(t)
 	againstReference(t, ownObjects, false, func(task Task, want spec.Kind) error {
 		j := newJob(task)
 		o, err := j.byGuidedSearch()
@@ -235,6 +236,7 @@ func TestGuidedInThePlan(t *testing.T) {
 
 // TestLikeAgainstReference: a true claim keeps the verdict, and is never rejected.
 func TestLikeAgainstReference(t *testing.T) {
+	effort.Slow(t)
 	fast := 0
 	againstReference(t, ownObjects[:4], true, func(task Task, want spec.Kind) error {
 		part, err := Decide(task)
@@ -254,6 +256,7 @@ func TestLikeAgainstReference(t *testing.T) {
 // TestWrongLike: a wrong claim about a consistent history gives a pass or an error, and
 // with Debug always an error.
 func TestWrongLike(t *testing.T) {
+	effort.Slow(t)
 	requeues := ownObject{"requeues", pushed, func(s store, in request) (store, answer) {
 		s, a := ownObjects[0].ask(s, in)
 		if in.key == 0 && a.N != 0 {

@@ -92,6 +92,7 @@ func deeds(rng *rand.Rand, step func(int, deed) (int, bool), kinds []string) []h
 // that guesses nothing finds, whether the model is a register or only looks like
 // one; and registers are decided by it.
 func TestInferredRegisterEqualsSearch(t *testing.T) {
+	effort.Slow(t)
 	cases := []struct {
 		name    string
 		step    func(int, deed) (int, bool)
@@ -150,6 +151,7 @@ func texts(s *spec.Subject) (lines []string) {
 // TestDeepestIsAnOrder: the longest order that led nowhere is an order that leads to the
 // state that is named.
 func TestDeepestIsAnOrder(t *testing.T) {
+	effort.Slow(t)
 	rng := rand.New(rand.NewPCG(12, 1))
 	m := spec.Model[int, deed, int]{Name: "cas", Init: func() int { return 0 }, Step: func(s int, in deed, _ *int) (int, bool) { return plainly(s, in) }}
 	violations := 0

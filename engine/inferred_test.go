@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 )
 
 // guessed is a possible history of a register with few values, as a machine that
@@ -94,6 +95,7 @@ func follows(f *inferred, line []int32) bool {
 // TestInferredRegisterFindsOrders: the guess is mostly so good that an order of the guessed
 // register is one of the model.
 func TestInferredRegisterFindsOrders(t *testing.T) {
+	effort.Slow(t)
 	cases := []struct {
 		name  string
 		kinds []string

@@ -99,6 +99,7 @@ func pinnedOps(rng *rand.Rand) (ops []step) {
 // TestPinsEqualTwin: the search that knows which values are still demanded and
 // wanted says what trying all orders says.
 func TestPinsEqualTwin(t *testing.T) {
+	effort.Slow(t)
 	histories := effort.Cases(5000, 20_000)
 	rng := rand.New(rand.NewPCG(11, 13))
 	count, fewer := map[bool]int{}, 0

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"pinyon/internal/testkit/effort"
 )
 
 var update = flag.Bool("update", false, "rewrite the files below testdata")
@@ -40,6 +42,7 @@ func TestPinnedSchedules(t *testing.T) {
 
 // TestRoundTrip: what was written is read back, of every profile.
 func TestRoundTrip(t *testing.T) {
+	effort.Slow(t)
 	each(t, func(t *testing.T, name string) {
 		plans(t, name, func(s Schedule) {
 			if s.Seed%15 != 0 {

@@ -7,6 +7,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // Each fault, in the middle of a request: the server has it and is about to
@@ -147,6 +149,7 @@ func TestThrottleInARequest(t *testing.T) {
 
 // TestThrottleIsOfTheLink: the connections of a link share its rate.
 func TestThrottleIsOfTheLink(t *testing.T) {
+	effort.Slow(t)
 	ln := server(t)
 	n := network(t, ln.Addr().String())
 	a, b := connect(t, n, ln), connect(t, n, ln)

@@ -14,6 +14,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // TestCountersAreExact: every byte is counted, on its link and its way, by the
@@ -170,6 +172,7 @@ func TestCloseEndsEverything(t *testing.T) {
 // TestAllAtOnce calls everything from everywhere while clients come and go; the
 // race detector and the end of the test look on.
 func TestAllAtOnce(t *testing.T) {
+	effort.Slow(t)
 	ln := server(t)
 	go func() {
 		for {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"pinyon/internal/testkit/effort"
 )
 
 func TestPacketFaultsRoundTrip(t *testing.T) {
@@ -57,6 +59,7 @@ func TestPacketFaultsRefuseBadInput(t *testing.T) {
 
 // Only the profiles of these names have such faults, so all others still run on the proxies.
 func TestOnlyPacketProfilesHitPackets(t *testing.T) {
+	effort.Slow(t)
 	each(t, func(t *testing.T, name string) {
 		plans(t, name, func(s Schedule) {
 			for _, step := range s.Steps {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"pinyon/internal/faultkind"
+	"pinyon/internal/testkit/effort"
 )
 
 // pinnedKinds are the kinds of fault that existed when the seeds were pinned. Do not add to them: they stand for a
@@ -54,6 +55,7 @@ func digestOfSchedules(t *testing.T, faults string) string {
 // Users save seeds, so a seed must give the same schedule in every version. For that reason -update only adds the
 // lines of new profiles, and never changes a line.
 func TestSeedsKeepTheirSchedules(t *testing.T) {
+	effort.Slow(t)
 	const path = "testdata/digests.txt"
 	text, err := os.ReadFile(path)
 	must(t, err)
@@ -118,6 +120,7 @@ func TestEachCandidateOfSwarmIsAProfile(t *testing.T) {
 
 // TestWhatEachKindIsAndTakes records the classes of each kind, and which fields a step of that kind may have.
 func TestWhatEachKindIsAndTakes(t *testing.T) {
+	effort.Slow(t)
 	var got strings.Builder
 	for _, kind := range append(slices.Clone(pinnedKinds), Command, Pass) {
 		fmt.Fprintf(&got, "%s:", kind)

@@ -58,6 +58,7 @@ func each(t *testing.T, f func(t *testing.T, name string)) {
 // TestPlansAreHealthyAtBothEnds: for every profile, nothing is broken in the
 // first tenth of the run and nothing after nine tenths; and plans are sound.
 func TestPlansAreHealthyAtBothEnds(t *testing.T) {
+	effort.Slow(t)
 	each(t, func(t *testing.T, name string) {
 		plans(t, name, func(s Schedule) {
 			for _, step := range s.Steps {
@@ -78,6 +79,7 @@ func TestPlansAreHealthyAtBothEnds(t *testing.T) {
 // TestStepsDoNotOverlap: one fault ends before the next begins, but for the
 // profiles that say otherwise, in the way that they say.
 func TestStepsDoNotOverlap(t *testing.T) {
+	effort.Slow(t)
 	each(t, func(t *testing.T, name string) {
 		overlaps := 0
 		plans(t, name, func(s Schedule) {
@@ -105,6 +107,7 @@ func TestStepsDoNotOverlap(t *testing.T) {
 
 // TestOnlySomeProfilesTouchClients, and only for a moment.
 func TestOnlySomeProfilesTouchClients(t *testing.T) {
+	effort.Slow(t)
 	each(t, func(t *testing.T, name string) {
 		touched, longest := 0, 0.0
 		plans(t, name, func(s Schedule) {
@@ -184,6 +187,7 @@ func hears(top Topology, steps ...Step) map[Link]bool {
 // A fault of links counts for both directions of traffic only where both links
 // of a pair are in it, so pairs are looked at from both ends.
 func TestShapes(t *testing.T) {
+	effort.Slow(t)
 	shape := map[string]func(t *testing.T, top Topology, step Step, hear map[Link]bool){
 		"halves":         func(t *testing.T, top Topology, _ Step, hear map[Link]bool) { sides(t, top, hear, len(top.Nodes)/2) },
 		"isolate-one":    func(t *testing.T, top Topology, _ Step, hear map[Link]bool) { sides(t, top, hear, 1) },
@@ -307,6 +311,7 @@ func TestOneWayIsOneWay(t *testing.T) {
 // TestKinds: the profiles of one kind have that one only, and over many seeds
 // the others have all that they promise.
 func TestKinds(t *testing.T) {
+	effort.Slow(t)
 	want := map[string][]Kind{
 		"none": nil, "halves": {Drop}, "isolate-one": {Drop}, "isolate-leader": {Drop}, "majority-ring": {Drop}, "bridge": {Drop}, "one-way": {Drop},
 		"flaky": {Delay, Drop, Reset, Stall}, "refuse": {Refuse}, "pause": {Pause}, "kill": {Kill}, "kill-all": {Kill}, "hammer": {Drop}, "clock": {Clock, Drop},
@@ -367,6 +372,7 @@ func TestHammerHitsOneNode(t *testing.T) {
 
 // TestSameSeedSameBytes, and another seed gives others.
 func TestSameSeedSameBytes(t *testing.T) {
+	effort.Slow(t)
 	each(t, func(t *testing.T, name string) {
 		texts := map[string]bool{}
 		for seed := range uint64(20) {

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // richStore declares everything that a planner can use.
@@ -48,6 +50,7 @@ func soundPlan(t *testing.T, r Request) Schedule {
 func has(s Schedule, matches func(Step) bool) bool { return slices.ContainsFunc(s.Steps, matches) }
 
 func TestStoreProfilesAreSoundAndSurviveEncoding(t *testing.T) {
+	effort.Slow(t)
 	for _, profile := range StoreProfiles() {
 		for seed := range uint64(24) {
 			r := request(profile.Name, seed, 3+int(seed%3))
@@ -66,6 +69,7 @@ func TestStoreProfilesAreSoundAndSurviveEncoding(t *testing.T) {
 }
 
 func TestEveryPairOfFaultsCombines(t *testing.T) {
+	effort.Slow(t)
 	names := []string{"compact"}
 	for _, profile := range slices.Concat(Profiles()[1:], StoreProfiles()) {
 		names = append(names, profile.Name)
@@ -105,6 +109,7 @@ func TestUnplannedNamesWhatHasNoRoom(t *testing.T) {
 
 // All seeds together may disable only a minority, since a continuous run uses one seed after another.
 func TestAMajorityIsNeverDisabled(t *testing.T) {
+	effort.Slow(t)
 	for _, faults := range []string{"corrupt", "disk-error,truncate,replace", "swarm"} {
 		for nodes := 3; nodes <= 6; nodes++ {
 			hit := map[string]bool{}
@@ -137,6 +142,7 @@ func TestAReplacementIsAlone(t *testing.T) {
 }
 
 func TestSwarmDrawsOnlyWhatTheStoreAllows(t *testing.T) {
+	effort.Slow(t)
 	for _, kinds := range [][]Kind{{Kill}, {Pause, Clock}, {Kill, Drop, Delay, FlipBit}, {Kill, Power, SlowFsync}} {
 		for seed := range uint64(200) {
 			r := request(Swarm, seed, 1+int(seed%5))
@@ -154,6 +160,7 @@ func TestSwarmDrawsOnlyWhatTheStoreAllows(t *testing.T) {
 
 // The conjunctions that published bugs have needed must each be in a few percent of the seeds.
 func TestSwarmDrawsCompoundPatterns(t *testing.T) {
+	effort.Slow(t)
 	patterns := map[string]func(Schedule) bool{
 		"a kill just after one action": func(s Schedule) bool {
 			return has(s, func(step Step) bool {

@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // stuff is a stretch of random bytes, of a length that no buffer has.
@@ -83,6 +85,7 @@ func transfer(t *testing.T, n *Network, ln *net.TCPListener, size int) time.Dura
 // once, although each of its thousand chunks waits, and keeps its order although
 // the waits differ.
 func TestDelayDoesNotThrottle(t *testing.T) {
+	effort.Slow(t)
 	ln := server(t)
 	n := network(t, ln.Addr().String())
 	const size, delay, jitter = 64 << 20, 100 * time.Millisecond, 50 * time.Millisecond
@@ -168,6 +171,7 @@ func stuck(t *testing.T, n *Network) {
 // connection see the start of what the other one sent, and either all of it and
 // its end, or a reset.
 func TestNeverAHole(t *testing.T) {
+	effort.Slow(t)
 	ln := server(t)
 	n := network(t, ln.Addr().String())
 	d := newDice(7, t.Name())

@@ -4,11 +4,14 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"pinyon/internal/testkit/effort"
 )
 
 func isPartition(s Step) bool { return s.Kind == Drop && surelyTakesEffect(s) }
 
 func TestSwarmIsBalancedWhateverTheStoreDeclares(t *testing.T) {
+	effort.Slow(t)
 	for declared := range 32 {
 		store := Store{Kinds: []Kind{Drop, Delay, Stall, Reset, Refuse, Kill, Pause}, Leaderless: declared&1 == 0}
 		if declared&2 != 0 {

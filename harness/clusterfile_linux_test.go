@@ -1,3 +1,5 @@
+//go:build full
+
 package harness
 
 // This file tests the commands of cluster files on real private networks, with the store of udpstore_test.go.

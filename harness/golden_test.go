@@ -1,3 +1,5 @@
+//go:build full
+
 package harness
 
 // This file pins what users rely on from one release to the next: the operations that a seed generates, and the files

@@ -1,3 +1,5 @@
+//go:build full
+
 package harness
 
 // This file tests whole runs on a private network.

@@ -1,3 +1,5 @@
+//go:build full
+
 package harness
 
 import (
@@ -25,7 +27,6 @@ var everyMinority = flag.Bool("minorities.all", false, "TestMinoritiesMayDie kil
 // A thorough run adds five nodes, and three pairs that hit them all; with
 // -minorities.all, each pair.
 func TestMinoritiesMayDie(t *testing.T) {
-	effort.Slow(t)
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("runs of some seconds")

@@ -1,3 +1,5 @@
+//go:build full
+
 package harness
 
 import (
@@ -15,7 +17,6 @@ import (
 	"pinyon/engine/spec"
 	"pinyon/faultnet"
 	"pinyon/harness/internal/nemesis"
-	"pinyon/internal/testkit/effort"
 )
 
 // A whole run with a real store and real faults: what the clients did stands in
@@ -94,7 +95,6 @@ func checkFaultFiles(t *testing.T, sum *Summary, h *history.Raw) {
 
 // A run whose injectors do nothing is vacuous, in a run and in a campaign.
 func TestDisarmedRunIsVacuous(t *testing.T) {
-	effort.Slow(t)
 	t.Parallel()
 	sum := recorded(t, Config{Target: fixtureOf(t, "kvraft", ""), Faults: "halves", Duration: time.Second, Rate: 200, Seed: 1, disarm: true})
 	if len(sum.Faults) != 1 || sum.Faults[0].Applied == 0 || sum.Faults[0].Verified != 0 || sum.Vacuous() == "" {
@@ -112,7 +112,6 @@ func TestDisarmedRunIsVacuous(t *testing.T) {
 // that says otherwise is caught; one that tells the truth is not. Nobody is left
 // without an answer by a node that is known to be dead.
 func TestKillAllFindsWhatWasNotSynced(t *testing.T) {
-	effort.Slow(t)
 	t.Parallel()
 	for bug, want := range map[string]spec.Kind{"": spec.Consistent, "lose-buffered-log": spec.Violation} {
 		sum := recorded(t, Config{Target: fixtureOf(t, "kvraft", bug), Faults: "kill-all", Duration: 2 * time.Second, Rate: 300, Seed: 5})
@@ -133,7 +132,6 @@ func TestKillAllFindsWhatWasNotSynced(t *testing.T) {
 // What one seed plans is the same bytes every time, and a schedule that was
 // saved is the one that runs.
 func TestSavedScheduleIsReplayed(t *testing.T) {
-	effort.Slow(t)
 	t.Parallel()
 	topo := Topology(3, 6)
 	var files [2][]byte

@@ -1,3 +1,5 @@
+//go:build full
+
 package kvstores
 
 import (
@@ -12,14 +14,12 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
-	"pinyon/internal/testkit/effort"
 )
 
 var epaxosLoad = []string{"put", "get", "get", "cas"}
 
 // Both stores keep their claim, healthy and under faults.
 func TestEpaxosKeepsItsClaim(t *testing.T) {
-	effort.Slow(t)
 	t.Parallel()
 	for _, c := range []struct {
 		store, name string

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -76,6 +77,7 @@ var refusable = [][2]string{
 }
 
 func TestEveryOperationHasTheSameVocabulary(t *testing.T) {
+	effort.Slow(t)
 	for _, answers := range [][2]string{
 		{"true", "false"}, {"1", "0"}, {"200", "412"}, {"201", "409"}, {`"STORED"`, `"NOT_STORED"`},
 		{"true", "null"}, {`"OK"`, "null"},

@@ -9,6 +9,7 @@ import (
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -244,6 +245,7 @@ func TestNodeSeesItsOwnWriteWhenSequential(t *testing.T) {
 
 // A window must not assume that the file is still as it began.
 func TestWindowForgetsTheInitialState(t *testing.T) {
+	effort.Slow(t)
 	h := objectHistory(`n1 write [0,"a"]` + strings.Repeat(`; n1 write [1,"b"]; n2 read [0,1] ="a"`, 40))
 	h.Header.Initial = history.Null
 	s, level, _ := checkObject(t, objectModel("extent"), h, "linearizable")
@@ -285,6 +287,7 @@ func TestPendingCreatesAreCheap(t *testing.T) {
 
 // Without spec.Model.Unknown, the search tries both outcomes of each race.
 func TestLateViolationIsCheap(t *testing.T) {
+	effort.Slow(t)
 	text := ""
 	for i := range 40 {
 		text += fmt.Sprintf(`n1 write [%d,"a"] @%d-%d; n2 write [%[1]d,"b"];`, i, 20*i+10, 20*i+25)

@@ -1,3 +1,5 @@
+//go:build full
+
 package models
 
 import (
@@ -774,7 +776,6 @@ func TestRefusableAndWhy(t *testing.T) {
 // TestReadOnlyIsExact: an operation is a read if and only if no state is
 // changed by it, over all reachable states of a small world.
 func TestReadOnlyIsExact(t *testing.T) {
-	effort.Slow(t)
 	reads, writes := 0, 0
 	for _, e := range selfContained() {
 		all := everything(t, e)

@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -212,6 +213,7 @@ func TestLockValues(t *testing.T) {
 // TestOwnersAfterTimeouts: a client's pending call overlaps its later ones, which
 // the fast paths must allow for.
 func TestOwnersAfterTimeouts(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(1, 2))
 	for n := range 3000 {
 		model := []string{"owner-mutex", "reentrant-mutex", "fenced-mutex"}[n%3]

@@ -1,3 +1,5 @@
+//go:build full
+
 package models
 
 // This file compares the shortcuts for plain transactions with the general parser.

@@ -13,6 +13,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -226,6 +227,7 @@ func objectModel(name string) models.Entry {
 }
 
 func TestWorlds(t *testing.T) {
+	effort.Slow(t)
 	t.Run("namespace", namespaceWorlds(4, "create", "link", "lookup", "unlink", "rename", "readdir").test)
 	t.Run("hard-links", namespaceWorlds(3, "create", "link", "lookup", "lookup", "rename", "rename", "rename", "readdir").test)
 	t.Run("extent", extentWorlds().test)

@@ -111,6 +111,7 @@ func sourceNames(sources []order.Source) (names []string) {
 // The built-in oracles and their YAML files order the same pairs, by rules of
 // the same names, and find the same.
 func TestBuiltinsEqualTheirFiles(t *testing.T) {
+	effort.Slow(t)
 	for k, info := range Infos() {
 		t.Run(info.Name, func(t *testing.T) {
 			r, file := twinRand(uint64(4+k)), fileOf(t, info.Name)

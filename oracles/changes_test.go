@@ -9,6 +9,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -93,6 +94,7 @@ func TestEtcdNoOpsKeepTheRevision(t *testing.T) {
 
 // Random histories of a correct store, with overlaps and timeouts, all pass.
 func TestEtcdAcceptsACorrectStore(t *testing.T) {
+	effort.Slow(t)
 	r := twinRand(12)
 	for range 1500 {
 		revision, value, mod := 1, [2]string{"null", "null"}, [2]int{}

@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 	"pinyon/oracles"
 )
@@ -65,6 +66,7 @@ func executionRanks(t *testing.T, name string, v *history.View) (ranks [][]int) 
 // TestOrderIsThatOfRealReplicas: every replica executed each pair that the oracle orders in that order, and the oracle
 // orders all writes of a key, except those with equal seq.
 func TestOrderIsThatOfRealReplicas(t *testing.T) {
+	effort.Slow(t)
 	for file, name := range map[string]string{"epaxos-five-keys": "epaxos", "revisited-batches": "epaxos-revisited"} {
 		h, err := history.ReadNative(file, strings.NewReader(unzipped(t, file+".jsonl.gz")))
 		if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/internal/testkit/effort"
 )
 
 // graphRules selects a variant of the reference order of a dependency graph.
@@ -217,6 +218,7 @@ func randomGraph(r *rand.Rand) *history.View {
 
 // TestEPaxosOrdersEqualTheReference compares both oracles, pair by pair, with the closure of their graphs.
 func TestEPaxosOrdersEqualTheReference(t *testing.T) {
+	effort.Slow(t)
 	for _, name := range []string{"epaxos", "epaxos-revisited"} {
 		oracle, _ := Lookup(name)
 		r := rand.New(rand.NewPCG(56, 1))

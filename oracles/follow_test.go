@@ -23,6 +23,7 @@ var followRuns = flag.Int("oracles.follow", effort.Cases(8000, 16_000), "random 
 // TestFollowingHintsEqualsReference: the rows pass only what has an order, and they
 // find most orders that there are.
 func TestFollowingHintsEqualsReference(t *testing.T) {
+	effort.Slow(t)
 	rng, count := twinRand(17), map[string]int{}
 	list := slices.DeleteFunc(registry(), func(b builtin) bool { return b.Name == appliedName })
 	for k := range *followRuns {

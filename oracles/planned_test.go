@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 )
 
 // clocked is a history whose operations have a noisy timestamp with its error, and a
@@ -38,6 +39,7 @@ func clocked(t *testing.T, g *run) *spec.Subject {
 // A rule with arithmetic or vector clocks, once planned, orders the same pairs as it does
 // pair by pair. Its verdict is that of trying every order, and the verifier accepts it.
 func TestPlannedEqualsPairs(t *testing.T) {
+	effort.Slow(t)
 	quantified := []string{"a.vc[s] < b.vc[s]", "a.vc[s] + 1 <= b.vc[s] && a.ts < b.ts", "a.vc[s] <= b.vc[s] && a.ts + a.err < b.ts"}
 	plain := []string{"a.ts + a.err < b.ts - b.err", "b.ts - 2 > a.ts", "a.ts / 8 == b.ts / 8 && a.ts % 8 < b.ts % 8", "2 * a.ts - a.err < 2 * b.ts - 3",
 		"a.vc < b.vc", "b.vc > a.vc", `a.vc <= b.vc && a.f == "put" && b.f == "get"`, "a.vc == b.vc && a.ts < b.ts", `a.vc["n3"] < b.vc["n3"]`}

@@ -11,6 +11,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -74,6 +75,7 @@ func longHistory(n, keys int) *history.Of[models.KVIn, history.Value] {
 // TestLongHistories: no oracle tries all pairs, so time grows about as the
 // history does; the log says how long.
 func TestLongHistories(t *testing.T) {
+	effort.Slow(t)
 	if testing.Short() {
 		t.Skip("long histories")
 	}

@@ -171,6 +171,7 @@ func compareAll(t *testing.T, text string, s sample, sources []order.Source, bef
 }
 
 func TestOrderByTwin(t *testing.T) {
+	effort.Slow(t)
 	r, loads, count, rounds := twinRand(2), onceEach(), map[bool]int{}, effort.Cases(10_000, 100_000)
 	for range rounds {
 		p, text := randomPreorder(r)
@@ -234,6 +235,7 @@ func both(a, b *op, f, g string, less func(x, y int64) bool) bool {
 }
 
 func TestRulesTwin(t *testing.T) {
+	effort.Slow(t)
 	r, loads, count, rounds := twinRand(3), onceEach(), map[bool]int{}, effort.Cases(10_000, 100_000)
 	own := 0
 	for range rounds {

@@ -155,6 +155,7 @@ func subject(t *testing.T, h *history.Of[models.KVIn, history.Value]) *spec.Subj
 // check says what trying every order says under the oracle's definition, and
 // carries evidence that the verifier accepts.
 func TestVerdictsEqualTheDefinitions(t *testing.T) {
+	effort.Slow(t)
 	var all [2]int
 	for name := range defined {
 		for _, level := range levelsOf(name) {

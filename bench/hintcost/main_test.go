@@ -1,3 +1,5 @@
+//go:build full
+
 package main
 
 import (
@@ -6,13 +8,11 @@ import (
 
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
-	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
 // TestHintsNeverHurt checks every history with one oracle. The oracles take turns, so that each is used many times.
 func TestHintsNeverHurt(t *testing.T) {
-	effort.Slow(t)
 	oracles, err := allOracles()
 	if err != nil {
 		t.Fatal(err)

@@ -1,3 +1,5 @@
+//go:build full
+
 // Package lint holds the whole repository to its rules: who may import whom, the top
 // level, doc comments, the length of functions, and words that must not appear.
 package lint
@@ -70,6 +72,7 @@ func TestLint(t *testing.T) {
 	t.Run("capabilities", func(t *testing.T) { lintCapabilities(t, fset, files) })
 	t.Run("gofmt", func(t *testing.T) { lintFormat(t, files) })
 	t.Run("words", lintWords)
+	t.Run("test commands", func(t *testing.T) { lintTestCommands(t, files) })
 	t.Run("top", lintTop)
 }
 

@@ -1,3 +1,5 @@
+//go:build full
+
 package main
 
 import (
@@ -9,8 +11,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"pinyon/internal/testkit/effort"
 )
 
 const subject = "bench/mutations/testdata/subject"
@@ -30,7 +30,6 @@ func runRows(t *testing.T, limit time.Duration, ms ...mutation) (string, error) 
 }
 
 func TestOutcomes(t *testing.T) {
-	effort.Slow(t)
 	var ms []mutation
 	cases := []struct{ name, old, new, test, want string }{
 		{"initialization", "== x", "!= x", "TestAll", "killed"},

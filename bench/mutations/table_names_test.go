@@ -1,3 +1,5 @@
+//go:build full
+
 package main
 
 // This file checks the names of the tests that the rows expect to fail. The runner notices a wrong name only when it

@@ -1,10 +1,10 @@
+//go:build full
+
 package main
 
 import (
 	"strings"
 	"testing"
-
-	"pinyon/internal/testkit/effort"
 )
 
 func TestTypeCheckFindsMutantsThatDoNotCompile(t *testing.T) {
@@ -29,7 +29,6 @@ func TestTypeCheckFindsMutantsThatDoNotCompile(t *testing.T) {
 }
 
 func TestEveryMutantCompiles(t *testing.T) {
-	effort.Slow(t)
 	root, err := moduleRoot()
 	if err != nil {
 		t.Fatal(err)

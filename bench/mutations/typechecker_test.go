@@ -1,3 +1,5 @@
+//go:build full
+
 package main
 
 // This file checks that mutants still compile, without building them. An edit near a mutation's fragment can

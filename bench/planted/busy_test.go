@@ -1,3 +1,5 @@
+//go:build full
+
 package planted
 
 // This file measures the driver on an overloaded machine.

@@ -5,11 +5,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // Every test that uses this package compiles all that it imports, directly or not, in its first
 // build. bench/firstbuild measures what that costs.
 func TestImportsStaySmall(t *testing.T) {
+	effort.Slow(t)
 	output, err := exec.Command("go", "list", "-deps", "-f", "{{if not .Standard}}{{.ImportPath}}{{end}}").Output()
 	if err != nil {
 		t.Fatal(err)

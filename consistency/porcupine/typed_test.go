@@ -12,6 +12,7 @@ import (
 	"pinyon"
 	"pinyon/consistency/report/page"
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 )
 
 type typedCall struct {
@@ -99,6 +100,7 @@ func strictModel(h *typedHistory) (model pinyon.Model[int, typedCall, int], line
 }
 
 func TestTypedModelNeedNotExpectUnreachableStates(t *testing.T) {
+	effort.Slow(t)
 	for seed := range uint64(150) {
 		h := randomTypedHistory(seed)
 		model, linearizable := strictModel(h)

@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
 
@@ -137,6 +138,7 @@ func legal(m spec.Machine, v *history.View, order []int32, versions int, past ma
 
 // TestDecideIsTheDefinition compares the search with all permutations.
 func TestDecideIsTheDefinition(t *testing.T) {
+	effort.Slow(t)
 	for name, o := range map[string]histgen.Options{
 		"usual":    {Oracles: true, Lines: true, MaxOps: 5},
 		"squeezed": {Oracles: true, Squeezed: true, MaxOps: 5},

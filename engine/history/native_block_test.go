@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // randomNative writes every kind of line and field, in any order, with up to two bugs.
@@ -33,6 +35,7 @@ func randomNative(r *rand.Rand) string {
 
 // Small blocks also show any string that is kept from a reused buffer.
 func TestParallelReadingEqualsSequential(t *testing.T) {
+	effort.Slow(t)
 	r, valid := rand.New(rand.NewPCG(1, 2)), 0
 	for range 400 {
 		text := randomNative(r)

@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 )
 
 const header = `{"pinyon":"history","version":1}` + "\n"
@@ -192,6 +193,7 @@ func TestReadNativeNamesBothLinesOfTwoNodes(t *testing.T) {
 }
 
 func TestReadNativeBoundsLines(t *testing.T) {
+	effort.Slow(t)
 	if testing.Short() {
 		t.Skip("reads 64 MiB")
 	}
@@ -380,6 +382,7 @@ func FuzzReadNative(f *testing.F) {
 }
 
 func TestReadNativeIsFast(t *testing.T) {
+	effort.Slow(t)
 	if testing.Short() {
 		t.Skip("reads 300,000 lines")
 	}

@@ -4,10 +4,13 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // TestCoverOfAClock: the tree finds the chain that asking each finds.
 func TestCoverOfAClock(t *testing.T) {
+	effort.Slow(t)
 	rng := rand.New(rand.NewPCG(7, 1))
 	several := 0
 	for run := range *formRuns {
@@ -61,6 +64,7 @@ func (a *asked) Index(list []int32) func(x, floor int32) int32 {
 // and of others without an answer that precede some, asks little more once it is
 // told to stop, whenever that is.
 func TestGraphStops(t *testing.T) {
+	effort.Slow(t)
 	const n, lost = 200, 40
 	rel := &asked{Clock: &Clock{Out: make([]int64, n), In: make([]int64, n)}}
 	optional := make([]bool, n)

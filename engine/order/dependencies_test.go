@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 )
 
 var formRuns = flag.Int("forms.runs", 20_000, "random problems for the tests of the forms")
@@ -101,6 +102,7 @@ func dependencyTwin(v *history.View, h *DependencyHints) func(a, b int32) bool {
 
 // TestDependencies compares the order by components with its definition.
 func TestDependencies(t *testing.T) {
+	effort.Slow(t)
 	rng := rand.New(rand.NewPCG(5, 1))
 	var count [2]int
 	circles := 0
@@ -138,6 +140,7 @@ func TestDependencies(t *testing.T) {
 
 // TestIndexes: an index finds what asking every operation finds.
 func TestIndexes(t *testing.T) {
+	effort.Slow(t)
 	rng := rand.New(rand.NewPCG(6, 1))
 	found, none := 0, 0
 	for run := range *formRuns {
@@ -215,6 +218,7 @@ func TestIndexes(t *testing.T) {
 
 // TestSparse: the closure of all order stays what it was.
 func TestSparse(t *testing.T) {
+	effort.Slow(t)
 	rng := rand.New(rand.NewPCG(7, 1))
 	thinned, refused, fewer := 0, 0, 0
 	for run := range *formRuns {

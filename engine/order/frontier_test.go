@@ -141,6 +141,7 @@ func randomSources(rng *rand.Rand, n int) []Source {
 // at every step of random walks: relations that are not monotone along a
 // chain, optional operations in between, circles.
 func TestFrontierEqualsClosure(t *testing.T) {
+	effort.Slow(t)
 	rng := rand.New(rand.NewPCG(1, 2))
 	cycles, bridged, dropped := 0, 0, 0
 	for run := range *frontierRuns {

@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 )
 
 // TestCircleHasNoShortcut: the circle that is shown goes through a required
 // operation, and none of its own operations make a shorter one that does.
 func TestCircleHasNoShortcut(t *testing.T) {
+	effort.Slow(t)
 	rng := rand.New(rand.NewPCG(5, 6))
 	found := 0
 	for range 20_000 {

@@ -90,6 +90,7 @@ func check(t *testing.T, f *verify.File, c *histgen.Case, s *spec.Subject) verif
 // TestCheck: a file that is not split is accepted or rests on a search; a file
 // that is split is never accepted as consistent where the whole is not.
 func TestCheck(t *testing.T) {
+	effort.Slow(t)
 	counts := map[string]int{}
 	each(t, 4000, func(c *histgen.Case, s *spec.Subject, level string) {
 		whole, _, err := brute.Decide(s, level, c.Extra(s.View))
@@ -156,6 +157,7 @@ func TestJoinOfManyOperations(t *testing.T) {
 // TestTamperedFiles: every change to a file that is accepted makes it one that
 // is not.
 func TestTamperedFiles(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(4, 4))
 	times := map[string]int{}
 	n := effort.Cases(750, 3000)

@@ -132,6 +132,7 @@ func tampered(r *rand.Rand, order []int32, n int) []int32 {
 // TestWitness: what brute force finds is accepted, and what is made of it by a
 // change in one place is accepted exactly when it is a witness still.
 func TestWitness(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(1, 1))
 	accepted, refused := 0, 0
 	each(t, effort.Cases(2000, 4000), func(c *histgen.Case, s *spec.Subject, level string) {
@@ -167,6 +168,7 @@ func TestWitness(t *testing.T) {
 // TestManyOperations: the way that large histories take agrees with the
 // closure on random orders of small ones.
 func TestManyOperations(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(2, 2))
 	accepted, refused := 0, 0
 	each(t, effort.Cases(3000, 6000), func(c *histgen.Case, s *spec.Subject, level string) {
@@ -201,6 +203,7 @@ func TestManyOperations(t *testing.T) {
 // TestCycle: a circle in the relation is accepted as a proof when an operation
 // of it got an answer, and not after any change of an edge that breaks it.
 func TestCycle(t *testing.T) {
+	effort.Slow(t)
 	r := rand.New(rand.NewPCG(3, 3))
 	accepted, refused := 0, 0
 	each(t, 8000, func(c *histgen.Case, s *spec.Subject, level string) {

@@ -51,6 +51,7 @@ func eachWeak(t *testing.T, count int, f func(c *histgen.Case, s *spec.Subject, 
 // only where the twin says that the history is a violation, and for most of
 // these it accepts one.
 func TestEveryProof(t *testing.T) {
+	effort.Slow(t)
 	counts, n := map[string]int{}, effort.Cases(150, 600)
 	eachWeak(t, n, func(c *histgen.Case, s *spec.Subject, level string, consistent bool) {
 		proof, err := verify.Accepts(s, level)
@@ -85,6 +86,7 @@ func TestEveryProof(t *testing.T) {
 // TestForgedWitnesses: of witnesses that are made up at random the verifier
 // accepts one only where the twin says that the history is consistent.
 func TestForgedWitnesses(t *testing.T) {
+	effort.Slow(t)
 	rng := rand.New(rand.NewPCG(9, 9))
 	accepted, refused := map[string]int{}, map[string]int{}
 	n := 1200

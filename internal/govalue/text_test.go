@@ -1,3 +1,5 @@
+//go:build full
+
 package govalue
 
 // This file tests the shortcut by which text.go formats long strings.

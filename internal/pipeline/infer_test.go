@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 )
 
 // jepsenText writes operations that follow each other, "process f call [= result]", as history.edn.
@@ -85,6 +86,7 @@ const (
 )
 
 func TestInferredModels(t *testing.T) {
+	effort.Slow(t)
 	const ok, bad = pinyon.Consistent, pinyon.Violation
 	results := func(text string) []string { return []string{"results.edn", text} }
 	log := func(text string) []string {

@@ -7,9 +7,11 @@ import (
 	"testing"
 
 	"pinyon"
+	"pinyon/internal/testkit/effort"
 )
 
 func TestRecordingsOfRealSystems(t *testing.T) {
+	effort.Slow(t)
 	const (
 		bench = "../../cmd/internal/hintbench/recordings/"
 		real  = "../../oracles/testdata/real/"

@@ -47,6 +47,7 @@ func rowsOfResettingStore(seed uint64) (rows []string) {
 }
 
 func TestStoreThatResetsVersionsIsNeverBlamed(t *testing.T) {
+	effort.Slow(t)
 	for seed := range uint64(effort.Cases(1000, 30000)) {
 		rows := rowsOfResettingStore(seed)
 		o := withOracle("key-version")

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"pinyon"
+	"pinyon/internal/testkit/effort"
 )
 
 func savedAs(t *testing.T, name, text string) string {
@@ -24,6 +25,7 @@ func savedAs(t *testing.T, name, text string) string {
 
 // TestHintSpellings: the write of 5 committed later, but a read at the end returns 6.
 func TestHintSpellings(t *testing.T) {
+	effort.Slow(t)
 	const (
 		edn = `{:type :invoke :process 0 :f :write :value 5} {:type :invoke :process 1 :f :write :value 6}
 			{:type :ok :process 0 :f :write :value 5 %s} {:type :ok :process 1 :f :write :value 6 %s}
@@ -127,6 +129,7 @@ func asyncFile(head string, calls []asyncCall, whole func(id int, c asyncCall) s
 // TestAsyncClients compares --async in each kind of format with a file in which every call
 // has a process of its own. Events without ids may hide a violation, but never show a false one.
 func TestAsyncClients(t *testing.T) {
+	effort.Slow(t)
 	const header = `{"pinyon":"history","version":1}` + "\n"
 	native := func(process int, c asyncCall) string {
 		side := map[string]string{"write": "in", "read": "out"}[c.f]

@@ -1,3 +1,5 @@
+//go:build full
+
 package recorder_test
 
 // These tests are about the line between a test that is too weak and one that only looks so.

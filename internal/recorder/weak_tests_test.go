@@ -1,3 +1,5 @@
+//go:build full
+
 package recorder_test
 
 // These tests are about stress tests that check less than their authors think.

@@ -1,3 +1,5 @@
+//go:build full
+
 package catalog
 
 // This file tests the recovery step of clusters/galera.yaml against a mock of MariaDB's client. If that step forces a

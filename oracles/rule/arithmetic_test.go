@@ -202,6 +202,7 @@ func (g *exact) history(n int) (ops []exactOp, _ *history.View) {
 // A rule with arithmetic or objects means the same pair by pair and taken apart, and it is
 // refused if any pair needs a result that does not exist.
 func TestArithmeticTwin(t *testing.T) {
+	effort.Slow(t)
 	g := &exact{Rand: rand.New(rand.NewPCG(3, 4))}
 	seen, apart, refused := map[Tri]int{}, 0, 0
 	for range *arithmeticRuns {

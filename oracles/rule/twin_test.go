@@ -159,6 +159,7 @@ func (g twinGen) ops(n int) ([]*twinOp, *history.View) {
 }
 
 func TestTwin(t *testing.T) {
+	effort.Slow(t)
 	g := twinGen{rand.New(rand.NewPCG(7, 8))}
 	seen, halves, rounds := map[Tri]int{}, 0, effort.Cases(10_000, 100_000)
 	for range rounds {
@@ -348,6 +349,7 @@ func (g twinGen) withVars(vars []string) (string, func(a, b *twinOp, env map[str
 
 // TestQuantifierTwin is TestTwin for rules with quantifiers.
 func TestQuantifierTwin(t *testing.T) {
+	effort.Slow(t)
 	g := twinGen{rand.New(rand.NewPCG(9, 8))}
 	seen, apart, rounds := map[Tri]int{}, 0, effort.Cases(10_000, 30_000)
 	for range rounds {

@@ -1,3 +1,5 @@
+//go:build full
+
 package probe
 
 // These tests are about the rule that a probe fails only for what a store promises.

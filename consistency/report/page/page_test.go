@@ -1,3 +1,5 @@
+//go:build full
+
 package page_test
 
 import (
@@ -15,7 +17,6 @@ import (
 	"pinyon/consistency/report"
 	"pinyon/consistency/report/page"
 	"pinyon/engine/history"
-	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -178,7 +179,6 @@ func TestOpensOnTheTerminalsKey(t *testing.T) {
 
 // Texts are long, and either do not compress or grow when they are escaped.
 func TestSizeIsBounded(t *testing.T) {
-	effort.Slow(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	noise := func() string {
 		b := make([]byte, 300)

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 )
 
 // surprises are lines that change how the lines before them are read.
@@ -62,6 +63,7 @@ func randomEDN(r *rand.Rand, surprised int) string {
 }
 
 func TestBatchesEqualTheWholeFile(t *testing.T) {
+	effort.Slow(t)
 	r, path := rand.New(rand.NewPCG(5, 6)), filepath.Join(t.TempDir(), "history")
 	for range 2000 {
 		text := randomEDN(r, r.IntN(4))

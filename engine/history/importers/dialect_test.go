@@ -13,6 +13,7 @@ import (
 	"unicode/utf16"
 
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 )
 
 // access is a generated operation: it stores a value or fetches one. Its times
@@ -222,6 +223,7 @@ func sortedOps(h *history.Raw, tick int64) (all []string) {
 // Every importer reads a generated history as what it was made of, in each of its
 // spellings, and converting it to the native format or EDN keeps it so.
 func TestEveryDialectIsTheSameHistory(t *testing.T) {
+	effort.Slow(t)
 	for _, f := range Formats() {
 		// Plume and dbcop have no single operations: see TestTransactionsInEveryFormat and TestDbcop.
 		if f.Name != "plume" && f.Name != "dbcop" && !slices.ContainsFunc(dialects, func(d dialect) bool { return d.format == f.Name }) {

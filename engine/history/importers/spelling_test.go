@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 )
 
 var spellings = flag.Int("spellings", 50, "random histories that are written in all spellings of Jepsen and Knossos")
@@ -324,6 +325,7 @@ var jsonWritings = []writing{
 // TestEverySpellingIsTheSameHistory: a random history is read as what it was
 // made of, however Jepsen or Knossos writes it.
 func TestEverySpellingIsTheSameHistory(t *testing.T) {
+	effort.Slow(t)
 	asked, all := 0, 0
 	for seed := range uint64(*spellings) {
 		for _, json := range []bool{false, true} {

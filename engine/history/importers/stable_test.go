@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 )
 
 // toNative and toEDN are the two ways of `pinyon convert`.
@@ -105,6 +106,7 @@ func (s stopper) Read([]byte) (int, error) {
 // TestUnpackingHasACeiling: a small gzip file that holds a huge one is refused
 // before that is in memory.
 func TestUnpackingHasACeiling(t *testing.T) {
+	effort.Slow(t)
 	text := lines("; a comment", `{:type :invoke, :process 0, :f :write, :value 1}`)
 	for _, c := range []struct {
 		most int64

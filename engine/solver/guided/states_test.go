@@ -1,3 +1,5 @@
+//go:build full
+
 package guided
 
 // These tests check that the search holds few states, and gets the right ones back after it has dropped them.

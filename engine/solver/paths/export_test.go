@@ -1,3 +1,5 @@
+//go:build full
+
 package paths
 
 // Replayed is for the tests outside.

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"pinyon"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/isolation"
 )
 
@@ -100,6 +101,7 @@ func includes(all, some map[string]bool) bool {
 // The census has the kind of every cycle in Adya's graph of direct dependencies. Any
 // other is that of a cycle with implied ones, unless the versions are in no order at all.
 func TestEveryKindIsListed(t *testing.T) {
+	effort.Slow(t)
 	rng, met, several := rand.New(rand.NewPCG(1, 1)), map[string]int{}, 0
 	for range 5 * *explained {
 		txns, edges, lost := tangle(rng)

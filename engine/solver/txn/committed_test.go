@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/solver/txn/internal/size"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/isolation"
 )
 
@@ -23,6 +24,7 @@ var committedLevels = []string{"read-committed", "monotonic-atomic-view", "stron
 
 // With the threshold lowered, the shortcut gets histories that are small enough for the reference.
 func TestCommittedAgainstReference(t *testing.T) {
+	effort.Slow(t)
 	alwaysStronger(t)
 	allowed, forbidden := 0, 0
 	for seed := range *small {
@@ -104,6 +106,7 @@ func withoutShortcuts(f func()) {
 
 // Long transactions are beyond the reference, so the full check stands in for it.
 func TestCommittedEqualsFullCheck(t *testing.T) {
+	effort.Slow(t)
 	const histories = 150
 	passes := make([]int, len(committedLevels))
 	for seed := range histories {
@@ -127,6 +130,7 @@ func TestCommittedEqualsFullCheck(t *testing.T) {
 
 // Confirm accepts the same orders with its shortcut as without.
 func TestConfirmCommittedEqualsReplay(t *testing.T) {
+	effort.Slow(t)
 	accepted, refused := 0, 0
 	for seed := range 30 {
 		s := bind(t, sloppyHistory(seed), "rw-register")

@@ -8,12 +8,14 @@ import (
 	"pinyon/engine"
 	"pinyon/engine/order"
 	"pinyon/engine/solver/txn"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/isolation"
 )
 
 // TestConfirmEqualsReference tries every commit order. One is confirmed whenever the
 // reference allows the history, and only then at the levels that Confirm checks in full.
 func TestConfirmEqualsReference(t *testing.T) {
+	effort.Slow(t)
 	allowed, forbidden := 0, 0
 	for seed := range *small / 3 {
 		txns, kind := isolation.Random(uint64(seed), 4)

@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/isolation"
 )
 
@@ -18,6 +19,7 @@ var unansweredN = flag.Int("deletes.n", 30_000, "random histories among which so
 // TestUnansweredDeletes lets the transactions time out in which a delete found no row. It
 // checks the levels at which that answer is needed to explain the history.
 func TestUnansweredDeletes(t *testing.T) {
+	effort.Slow(t)
 	foundNoRow := func(s isolation.Step) bool { return s.Verb == isolation.Delete && s.Read }
 	needed, refuted := 0, 0
 	for seed := range *unansweredN {

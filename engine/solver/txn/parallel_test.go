@@ -12,6 +12,7 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 )
 
 // replicated simulates a store with parallel snapshot isolation: sites that learn of each
@@ -96,6 +97,7 @@ func (s replicated) read(key int, seen func(key int) []int) (call, answer []any)
 
 // A store with long forks passes in few states, and one lost update in it is found.
 func TestLongForkedHistories(t *testing.T) {
+	effort.Slow(t)
 	for _, s := range []replicated{
 		{model: "list-append", keys: 20},
 		{model: "rw-register", keys: 20},

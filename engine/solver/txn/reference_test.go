@@ -79,6 +79,7 @@ func random(seed, size int) ([]isolation.Txn, isolation.Kind) {
 }
 
 func TestAgainstReference(t *testing.T) {
+	effort.Slow(t)
 	of := func(size func(seed int) int) func(seed int) (*spec.Subject, []isolation.Txn, isolation.State) {
 		return func(seed int) (*spec.Subject, []isolation.Txn, isolation.State) {
 			txns, kind := random(seed, size(seed))
@@ -116,6 +117,7 @@ func compare(t *testing.T, n int, history func(seed int) (*spec.Subject, []isola
 
 // TestEvidence verifies each proof, and checks that the opposite claim is refused.
 func TestEvidence(t *testing.T) {
+	effort.Slow(t)
 	evidence(t, *explained, func(seed int) (*spec.Subject, string) {
 		txns, kind := random(seed, 3+seed%4)
 		return bind(t, isolation.EDN(txns), modelOf[kind]), isolation.EDN(txns)
@@ -123,6 +125,7 @@ func TestEvidence(t *testing.T) {
 }
 
 func TestEvidenceWithScans(t *testing.T) {
+	effort.Slow(t)
 	evidence(t, *explained/2, func(seed int) (*spec.Subject, string) {
 		txns, initial := isolation.WithScans(uint64(seed), 3+seed%4)
 		return bindTable(t, txns, initial), initial.JSON() + "\n" + isolation.EDN(txns)
@@ -158,6 +161,7 @@ func listed(r *pinyon.Result, a *anomaly.Anomaly) bool {
 // TestExplanations checks that violations have the name of something that the level forbids,
 // and that there are anomalies to count exactly if there is one.
 func TestExplanations(t *testing.T) {
+	effort.Slow(t)
 	violations, unnamed := 0, 0
 	for seed := range 3 * *explained {
 		txns, kind := isolation.Random(uint64(seed), 6)

@@ -13,6 +13,7 @@ import (
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/solver/txn"
 	"pinyon/internal/taxonomy"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/isolation"
 )
 
@@ -113,6 +114,7 @@ func holdingAgainst(txns []isolation.Txn, initial isolation.State, name, code st
 }
 
 func TestSentencesAboutScansAreTrue(t *testing.T) {
+	effort.Slow(t)
 	patterns, rows, guesses, failures := map[*regexp.Regexp]func(told, said) bool{}, 0, 0, 0
 	for _, table := range []map[string]func(told, said) bool{claims, scanClaims} {
 		for claim, holds := range table {

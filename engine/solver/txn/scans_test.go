@@ -41,6 +41,7 @@ func bindTable(t testing.TB, txns []isolation.Txn, initial isolation.State) *spe
 }
 
 func TestScansAgainstReference(t *testing.T) {
+	effort.Slow(t)
 	of := func(size func(seed int) int) func(seed int) (*spec.Subject, []isolation.Txn, isolation.State) {
 		return func(seed int) (*spec.Subject, []isolation.Txn, isolation.State) {
 			txns, initial := isolation.WithScans(uint64(*firstScans+seed), size(seed))
@@ -128,6 +129,7 @@ func TestScansBySearch(t *testing.T) {
 // A violation has a name that its level forbids and the census lists, and the transactions
 // that it needs are one by the reference.
 func TestScansAreExplained(t *testing.T) {
+	effort.Slow(t)
 	violations, unnamed, phantoms := 0, 0, 0
 	for seed := range 2 * *explained {
 		txns, initial := isolation.WithScans(uint64(seed), 5)
@@ -236,6 +238,7 @@ func generated(t *testing.T, s gen.Shape) *spec.Subject {
 
 // A store's own level and all below it hold, and the work does not grow with the keys.
 func TestLongHistoriesWithScans(t *testing.T) {
+	effort.Slow(t)
 	for isolation, keeps := range map[string]string{"": "strict-serializable", "snapshot": "strong-snapshot-isolation"} {
 		states := map[int]int64{}
 		for _, keys := range []int{200, 20_000} {

@@ -12,6 +12,7 @@ import (
 	"pinyon"
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/solver/txn"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/isolation"
 )
 
@@ -341,6 +342,7 @@ func (h told) refuted(l txn.Level) (levels []txn.Level) {
 }
 
 func TestSentencesAreTrue(t *testing.T) {
+	effort.Slow(t)
 	patterns, used := map[string]*regexp.Regexp{}, map[string]bool{}
 	for claim := range claims {
 		patterns[claim] = regexp.MustCompile("^" + placeholders.Replace(claim) + "$")

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"pinyon"
+	"pinyon/internal/testkit/effort"
 )
 
 // afterWriteSkew returns a history of registers that begins with a write skew, continues with so many harmless
@@ -31,6 +32,7 @@ func afterWriteSkew(harmless int, last ...string) string {
 }
 
 func TestSeverityInLongHistories(t *testing.T) {
+	effort.Slow(t)
 	const (
 		short, long = 1000, 55_000
 		stopped     = "more severe anomaly stopped early"

@@ -9,6 +9,7 @@ import (
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/solver/txn"
 	"pinyon/internal/taxonomy"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/isolation"
 )
 
@@ -79,6 +80,7 @@ func breaks(a *anomaly.Anomaly) txn.Level {
 // exceptions: repeated values may hide the graver cycle, and an order of writes that was
 // inferred may take a stronger level.
 func TestGravestIsShown(t *testing.T) {
+	effort.Slow(t)
 	graver, exceptions := 0, 0
 	for seed := range 5 * *explained {
 		txns, kind := isolation.Random(uint64(seed), 5+seed%2)

@@ -115,6 +115,7 @@ func (s store) keeps() txn.Level {
 
 // TestLongHistories decides every level, and finds each store's own among those that hold.
 func TestLongHistories(t *testing.T) {
+	effort.Slow(t)
 	for _, s := range []store{
 		{model: "list-append", keys: 10},
 		{model: "txn-set", keys: 10},
@@ -145,6 +146,7 @@ func TestLongHistories(t *testing.T) {
 
 // Of the transactions that time out, some committed. The reads show how much they added.
 func TestCountersWithTimeouts(t *testing.T) {
+	effort.Slow(t)
 	for _, s := range []store{{keys: 10, values: 1}, {keys: 5, values: 5}, {keys: 10, values: 5, lag: 10}} {
 		for _, s.strength = range []txn.Strength{txn.Snapshot, txn.Serializable} {
 			s.model, s.txns, s.readFirst = "txn-counter", *long, true

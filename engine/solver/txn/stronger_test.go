@@ -13,6 +13,7 @@ import (
 	"pinyon/engine/solver/txn/internal/size"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/isolation"
 )
 
@@ -28,6 +29,7 @@ func alwaysStronger(t *testing.T) {
 // TestTrialsChangeNoVerdict: with the trials that only long histories get, verdicts are
 // those of the reference, and the verifier accepts the orders.
 func TestTrialsChangeNoVerdict(t *testing.T) {
+	effort.Slow(t)
 	alwaysStronger(t)
 	levels, passes := txn.Levels[1:12], 0 // from strong-session-serializable to transactional-causal
 	for seed := range *trialsN {

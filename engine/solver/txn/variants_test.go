@@ -14,6 +14,7 @@ import (
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/isolation"
 )
 
@@ -47,6 +48,7 @@ func (n tally) want(t *testing.T, unknownPercent int) {
 }
 
 func TestHints(t *testing.T) {
+	effort.Slow(t)
 	n, rng := tally{}, rand.New(rand.NewPCG(1, 2))
 	for seed := range *explained / 2 {
 		txns, kind := isolation.Random(uint64(seed), 5)
@@ -68,6 +70,7 @@ func TestHints(t *testing.T) {
 }
 
 func TestCountersAndRepeatedElements(t *testing.T) {
+	effort.Slow(t)
 	for _, model := range []string{"txn-counter", "list-append", "txn-set"} {
 		n := tally{}
 		for seed := range *explained / 5 {
@@ -85,6 +88,7 @@ func TestCountersAndRepeatedElements(t *testing.T) {
 // TestSingleOperations checks reads and writes as operations on registers and as
 // transactions of one step, under both names of a level.
 func TestSingleOperations(t *testing.T) {
+	effort.Slow(t)
 	n := tally{}
 	for seed := range *explained {
 		txns, kind := isolation.Random(uint64(seed), 6)

@@ -15,12 +15,14 @@ import (
 	"pinyon/engine/solver/txn"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/isolation"
 )
 
 var varied = flag.Int("isolation.varied", 1000, "random histories with counters, repeated elements and retries")
 
 func TestVariedAgainstReference(t *testing.T) {
+	effort.Slow(t)
 	n := tally{}
 	for seed := range *varied {
 		txns, kind := isolation.Varied(uint64(seed), 4+seed%5/3)
@@ -47,6 +49,7 @@ func TestVariedAgainstReference(t *testing.T) {
 // A transaction that failed or timed out, and whose values nobody read, does not spoil a
 // pass. One that failed does not excuse a violation either.
 func TestBystanders(t *testing.T) {
+	effort.Slow(t)
 	rng := rand.New(rand.NewPCG(1, 3))
 	for seed := range *varied / 3 {
 		txns, kind := isolation.Varied(uint64(seed), 5)
@@ -82,6 +85,7 @@ var (
 
 // TestSeveralModels gives key 1 a model of its own, with or without transactions.
 func TestSeveralModels(t *testing.T) {
+	effort.Slow(t)
 	n := tally{}
 	for seed := range *varied / 2 {
 		txns, kind := isolation.Random(uint64(seed), 6)

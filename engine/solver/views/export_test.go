@@ -1,3 +1,5 @@
+//go:build full
+
 package views
 
 // SetPatience lets a test try proofs before searches.

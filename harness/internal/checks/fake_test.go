@@ -1,3 +1,5 @@
+//go:build full
+
 package checks
 
 // This file has the cluster and the store, both in memory, on which the checks are tested.

@@ -1,3 +1,5 @@
+//go:build full
+
 package nemesis
 
 // This file tests actions, triggers, replacements, upgrades, excused nodes and mixed schedules, on nodes that are

@@ -1,3 +1,5 @@
+//go:build full
+
 package nemesis
 
 // This file tests when the recovery step runs.

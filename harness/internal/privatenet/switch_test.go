@@ -1,3 +1,5 @@
+//go:build full
+
 package privatenet
 
 // This file tests the switch without namespaces. The cables are slices in memory, and time is that of package

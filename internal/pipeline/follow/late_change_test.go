@@ -1,3 +1,5 @@
+//go:build full
+
 package follow
 
 // Histories in which something happens for the first time long after the first windows were discarded.
@@ -14,7 +16,6 @@ import (
 
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline"
-	"pinyon/internal/testkit/effort"
 )
 
 // smallWindows make a history of 2,000 operations span about twenty windows.
@@ -284,7 +285,6 @@ var lateResults = []lateChange{
 }
 
 func TestLateChanges(t *testing.T) {
-	effort.Slow(t)
 	for _, c := range slices.Concat(lateHints, lateSpanningOperations, lateLists, lateResults) {
 		t.Run(c.name, func(t *testing.T) {
 			l := newEventLog(c.model)

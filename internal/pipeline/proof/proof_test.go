@@ -1,3 +1,5 @@
+//go:build full
+
 package proof_test
 
 import (
@@ -16,7 +18,6 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/verify"
-	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 )
 
@@ -110,7 +111,6 @@ func everyLevel(t *testing.T) []string {
 }
 
 func TestSmallViolationsAreVerified(t *testing.T) {
-	effort.Slow(t)
 	dir := t.TempDir()
 	for seed, level := range everyLevel(t) {
 		kinds := map[pinyon.Kind]int{}
@@ -154,7 +154,6 @@ const (
 // Eleven concurrent operations have more orders than the verifier's limit on
 // states, so this passes only if it remembers states.
 func TestTwelveConcurrentOperationsAreVerified(t *testing.T) {
-	effort.Slow(t)
 	dir := t.TempDir()
 	for _, ops := range []string{
 		concurrent(0, 11, `"key":"a","f":"write","in":#`),

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 )
 
 // mailbox simulates a queue. The element that operation i enqueues is i.
@@ -171,6 +172,7 @@ func TestTotalQueueReference(t *testing.T) {
 }
 
 func TestOnceQueueReference(t *testing.T) {
+	effort.Slow(t)
 	compareScan(t, onceQueue(), func(t *trace) bool {
 		m := runMailbox(t, false)
 		t.corrupt = t.corrupt || m.all("drain", m.ok) == nil && len(m.ready) > 0

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -55,6 +56,7 @@ func TestRepeatedElements(t *testing.T) {
 
 // Values that repeat must never cause a violation in a correct queue, and must not hide most violations.
 func TestQueuesWithRepeatedValues(t *testing.T) {
+	effort.Slow(t)
 	for _, a := range []models.Analysis{onceQueue(), totalQueue(), atLeastOnceQueue()} {
 		compareScan(t, a, func(t *trace) bool {
 			m := runMailbox(t, a.Name == "at-least-once-queue")

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"pinyon/engine/history"
+	"pinyon/internal/testkit/effort"
 	"pinyon/models"
 )
 
@@ -264,6 +265,7 @@ func runBroker(t *trace, repeats bool) *broker {
 
 // Values that repeat may hide a violation, but must never cause one.
 func TestStreamWithRepeatedValues(t *testing.T) {
+	effort.Slow(t)
 	compareScan(t, stream(), func(t *trace) bool {
 		t.inexact = true
 		return !runBroker(t, true).corrupt
@@ -271,6 +273,7 @@ func TestStreamWithRepeatedValues(t *testing.T) {
 }
 
 func TestStreamReference(t *testing.T) {
+	effort.Slow(t)
 	compareScan(t, stream(), func(t *trace) bool {
 		b := runBroker(t, false)
 		b.applyClaims()

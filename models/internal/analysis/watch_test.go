@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"pinyon/internal/testkit/effort"
 )
 
 // watched is a watch of one key, or of all if key is nobody.
@@ -99,6 +101,7 @@ func (t *trace) subscribe(i int, log [][]sighting) watched {
 }
 
 func TestWatchReference(t *testing.T) {
+	effort.Slow(t)
 	compareScan(t, watch(), func(t *trace) bool {
 		var log [][]sighting
 		var writes, reads []sighting
@@ -141,6 +144,7 @@ func TestWatchReference(t *testing.T) {
 // sends no event. However its writes are recorded, it is never accused; and one that
 // drops an event is, if every write completed and returned its revision.
 func TestWatchWithDeletes(t *testing.T) {
+	effort.Slow(t)
 	compareScan(t, watch(), func(t *trace) bool {
 		var events []string
 		exists, leased, bare := map[string]bool{}, map[string]bool{}, t.oneIn(4)

@@ -1,3 +1,5 @@
+//go:build full
+
 package laws
 
 // This file compares the models of caches with a reference that tries every choice.

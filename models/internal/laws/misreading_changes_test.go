@@ -1,3 +1,5 @@
+//go:build full
+
 package laws
 
 // This file lists the changes to inputs and outputs that TestNoChangeIsSilent makes.
