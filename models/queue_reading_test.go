@@ -2,7 +2,9 @@ package models_test
 
 import (
 	"bytes"
+	"fmt"
 	"io"
+	"strings"
 	"testing"
 
 	"pinyon/engine/history"
@@ -99,8 +101,34 @@ func TestCountsAndPositionsOfEnqueues(t *testing.T) {
 		}
 		positions := "0 enqueue 5 > 0; 0 enqueue " + element + " > 1; 1 dequeue nil > 5; 1 dequeue nil > " + element + "; 0 enqueue 6 > 0"
 		for _, model := range []string{"queue", "queue:capacity=2", "total-queue"} {
-			rows = append(rows, [3]string{model, positions, "whether 0 is a refusal or a position"})
+			rows = append(rows,
+				[3]string{model, positions, "whether 0 is a refusal or a position"},
+				[3]string{model, "0 enqueue 5 > :fail; " + positions, "whether 0 is a refusal or a position"})
 		}
 	}
 	expect(t, rows)
+}
+
+// Unlike Jepsen's format, the native one tells a missing result from one that equals the element.
+func TestCountsOfEnqueuesInTheNativeFormat(t *testing.T) {
+	for _, test := range []struct{ model, initial, script, want string }{
+		{"queue:capacity=2", "[]", "offer 7 1; enqueue 0; dequeue null 7; dequeue null 0", "consistent"},
+		{"queue:capacity=2", "[]", "enqueue 0 0; enqueue 1 1; dequeue null 0; dequeue null 1; enqueue 2 0", "a refusal or a position"},
+		{"queue:capacity=1", "[5]", "enqueue 5 0; dequeue null 5; enqueue 7 1; enqueue 8 0", "consistent"},
+		{"queue:capacity=1", "[]", `enqueue 7 1; enqueue 8 0; enqueue 9 "0"`, "consistent"},
+		{"queue:capacity=1", "[]", "enqueue 1 1; enqueue 2 0; dequeue null 1; dequeue null 2", "violation"},
+	} {
+		text := fmt.Sprintf(`{"pinyon":"history","version":1,"initial":%s}`+"\n", test.initial)
+		for i, operation := range strings.Split(test.script, "; ") {
+			words := strings.Fields(operation) // the name, the input, and perhaps the output
+			text += fmt.Sprintf(`{"process":0,"invoke":%d,"return":%d,"outcome":"ok","f":%q,"in":%s`, 2*i, 2*i+1, words[0], words[1])
+			if len(words) > 2 {
+				text += `,"out":` + words[2]
+			}
+			text += "}\n"
+		}
+		if got := outcome(test.model, loadText(t, text), ""); !strings.Contains(got, test.want) {
+			t.Errorf("%s: %s: %s; want %s", test.model, test.script, got, test.want)
+		}
+	}
 }

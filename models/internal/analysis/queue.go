@@ -19,7 +19,7 @@ func queueAnalysis(
 	a.Traits.Updates = []string{"enqueue"}
 	a.Traits.Workload = traits.Workload{Unique: true, Remains: true}
 	a.Run = func(h *history.Raw, o decode.Options) (*Result, error) {
-		rewritten := decode.Reading{History: h}
+		rewritten := decode.Reading{History: h, Options: o}
 		// turns an alias into the analysis's own name
 		nameOf := decode.Namer(ops)
 		err := decode.IgnoreMessageIDs("enqueue")(&rewritten, func(i int) string { return nameOf(h.F(i)) })

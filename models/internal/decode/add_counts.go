@@ -4,6 +4,7 @@ package decode
 // added, so that 0 is a refusal. They may also be ids, or positions in a container that never grew long.
 
 import (
+	"cmp"
 	"slices"
 
 	"pinyon/engine/history"
@@ -12,7 +13,7 @@ import (
 // readCounts rewrites the results 0 and 1 of the adds as false and true, if some add returned 0 after another on its key
 // had returned 1. Ids grow, so the numbers are then no ids. It returns an error if they look like positions too.
 func readCounts(r *Reading, isAdd func(i int) bool) error {
-	h := r.History
+	h := cmp.Or(r.unsettled, r.History) // settleAnswers may have rewritten a result that equals its element
 	resultOf := resultsOfAdds(h, isAdd)
 	var zeros, ones []int
 	firstOne := map[string]int64{} // by key, the earliest return of a 1
@@ -39,8 +40,9 @@ func readCounts(r *Reading, isAdd func(i int) bool) error {
 	}
 	// Positions begin with a 0 whose element does go in. After a 1, such an add is left to be reported as a violation.
 	taken := elementsThatNeedAZero(h, isAdd, resultOf)
+	initial, _ := r.Options.InitialOf(h).Elems()
 	for _, i := range zeros {
-		if !followsOne(i) && taken[keyedElement{key: h.Key(i), element: h.In(i)}] {
+		if !followsOne(i) && taken[keyedElement{key: h.Key(i), element: h.In(i)}] && !slices.Contains(initial, h.In(i)) {
 			return h.Errorf(i, "%s returned 0, but its element %s came out, so it is not clear whether 0 is a refusal or a "+
 				"position; record true or false for whether each element was added", h.F(i), Brief(h.In(i)))
 		}
@@ -56,26 +58,27 @@ func readCounts(r *Reading, isAdd func(i int) bool) error {
 
 // resultsOfAdds returns a function that gives the result of an add, or Absent if the add only repeated its element.
 //
-// The elements 0 and 1 need care, because a count can equal them by chance. The reader of Jepsen's format drops such a
-// result, and settleAnswers may rewrite a 1 as true. It is a count unless adds of other elements are merely acknowledged.
+// The elements 0 and 1 need care, because a count can equal them by chance. Such a result is a count unless adds of
+// other elements are merely acknowledged.
 func resultsOfAdds(h *history.Raw, isAdd func(i int) bool) func(i int) history.Value {
-	isAcknowledged := func(i int) bool {
-		return h.Outcome(i) == history.OK && (h.Out(i) == history.Absent || h.Out(i) == h.In(i))
-	}
+	hasResult := func(i int) bool { return h.Outcome(i) == history.OK && !h.NoOut(i) }
 	acknowledgesOthers := false
 	for i := range h.Len() {
-		if isAdd(i) && !IsZeroOrOne(h.In(i)) && isAcknowledged(i) {
+		if isAdd(i) && hasResult(i) && !IsZeroOrOne(h.In(i)) && (Recorded{In: h.In(i), Out: h.Out(i)}).IsBareAcknowledgement() {
 			acknowledgesOthers = true
 		}
 	}
+	// The reader of Jepsen's format drops the value of a completion that repeats that of its call.
+	isJepsen := h.Header.Completions != ""
 	return func(i int) history.Value {
-		switch {
-		case isAcknowledged(i) && acknowledgesOthers:
-			return history.Absent
-		case isAcknowledged(i), h.Out(i) == history.True && h.In(i) == history.Int(1):
-			return h.In(i)
+		result := h.Out(i)
+		if isJepsen && result == history.Absent {
+			result = h.In(i)
 		}
-		return h.Out(i)
+		if !hasResult(i) || result == h.In(i) && acknowledgesOthers {
+			return history.Absent
+		}
+		return Unquoted(result)
 	}
 }
 
@@ -99,7 +102,7 @@ func elementsThatNeedAZero(h *history.Raw, isAdd func(i int) bool, resultOf func
 		}
 	}
 	for i := range h.Len() {
-		if isAdd(i) && resultOf(i) != history.Int(0) {
+		if isAdd(i) && h.Outcome(i) != history.Fail && resultOf(i) != history.Int(0) {
 			delete(taken, keyedElement{key: h.Key(i), element: h.In(i)})
 		}
 	}

@@ -178,6 +178,7 @@ func (b *Binder) settleAnswers() (err error) {
 	if styles == nil {
 		return nil
 	}
+	b.unsettled = b.History // SetOp changes only a copy
 	told := map[*Decoder]bool{}
 	b.eachAnswer(b.History, func(i int, o *Decoder, r Recorded) bool {
 		if !dependsOnStyle(o.asks, r) {

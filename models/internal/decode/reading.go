@@ -12,10 +12,11 @@ import (
 
 // Reading is a history as one model understands it, with notes on how it was interpreted.
 type Reading struct {
-	History *history.Raw
-	Options Options
-	copied  bool     // History is a private copy, which may be changed
-	Notices []string // for the user; see Notice
+	History   *history.Raw
+	Options   Options
+	unsettled *history.Raw // History as it was before settleAnswers; nil if that was not called
+	copied    bool         // History is a private copy, which may be changed
+	Notices   []string     // for the user; see Notice
 	// Rewritten says that some operation was changed in a way that may depend on the others. Every change sets it. A
 	// caller whose changes would be the same in any part of the history may reset it.
 	Rewritten bool
