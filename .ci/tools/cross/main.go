@@ -48,6 +48,10 @@ func main() {
 // selected for this system by their names, such as x_windows.go with no counterpart.
 func dependsOnSystem(p *packages.Package) bool {
 	return len(p.IgnoredFiles) > 0 || slices.ContainsFunc(p.Syntax, func(f *ast.File) bool {
-		return len(f.Comments) > 0 && strings.HasPrefix(f.Comments[0].List[0].Text, "//go:build ")
+		if len(f.Comments) == 0 {
+			return false
+		}
+		constraint, ok := strings.CutPrefix(f.Comments[0].List[0].Text, "//go:build ")
+		return ok && constraint != "full" // the tag of the full test run is the same on every system
 	})
 }
