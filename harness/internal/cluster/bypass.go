@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
+	"sync"
 	"time"
 
 	"pinyon/faultnet"
@@ -114,20 +115,12 @@ func (p *proxies) bypasses() (list []Bypass, err error) {
 	if c.store.Direct {
 		return nil, nil
 	}
-	members, owners := c.nodesByPID(), map[string]string{}
-	findOwners := func() {
-		for pid, id := range members {
-			for _, inode := range sockets.Of(pid) {
-				owners[inode] = id
-			}
-		}
-	}
-	findOwners()
+	stopWatching := watchSocketOwners(c.nodesByPID())
 	table, err := sockets.Connections("/proc/net")
+	owners := stopWatching()
 	if err != nil {
 		return nil, err
 	}
-	findOwners() // before and after, to catch more short connections
 	listens, ports := map[netip.AddrPort]string{}, map[uint16]string{}
 	for id, n := range c.nodes {
 		for _, port := range n.spec.Ports {
@@ -148,6 +141,38 @@ func (p *proxies) bypasses() (list []Bypass, err error) {
 	}
 	slices.SortFunc(list, func(a, b Bypass) int { return cmp.Compare(a.String(), b.String()) })
 	return list, nil
+}
+
+// watchSocketOwners keeps listing the sockets of the processes in nodeOf until stop is called, which returns the node of
+// each socket's inode. On a machine with many sockets, reading the connection table takes so long that a connection
+// can open and close meanwhile. One look before and one after would then not tell whose it was.
+func watchSocketOwners(nodeOf map[int]string) (stop func() map[string]string) {
+	const minPause = 10 * time.Millisecond
+	owners := map[string]string{}
+	// The pause grows with the cost of a look, because a node may have thousands of open files.
+	look := func() (pause time.Duration) {
+		began := time.Now()
+		for pid, id := range nodeOf {
+			for _, inode := range sockets.Of(pid) {
+				owners[inode] = id
+			}
+		}
+		return max(minPause, 4*time.Since(began))
+	}
+	pause := look()
+	ctx, cancel := context.WithCancel(context.Background())
+	var watcher sync.WaitGroup
+	watcher.Go(func() {
+		for async.Sleep(ctx, pause) {
+			pause = look()
+		}
+	})
+	return func() map[string]string {
+		cancel()
+		watcher.Wait()
+		look()
+		return owners
+	}
 }
 
 // nodesByPID maps every process of the store to its node.
