@@ -11,7 +11,7 @@ import (
 )
 
 // readCounts rewrites the results 0 and 1 of the adds as false and true, if some add returned 0 after another on its key
-// had returned 1. Ids grow, so the numbers are then no ids. It returns an error if they look like positions too.
+// had returned 1. Ids grow, so such numbers cannot be ids. It returns an error if they look like positions too.
 func readCounts(r *Reading, isAdd func(i int) bool) error {
 	h := cmp.Or(r.unsettled, r.History) // settleAnswers may have rewritten a result that equals its element
 	resultOf := resultsOfAdds(h, isAdd)
