@@ -10,6 +10,7 @@ env: {no_proxy: "*"}
 leader: curl -sf "http://$PINYON_IP:8080/leader"
 
 level: linearizable
+oracles: [raft] # operations take effect in the order of their hints, term and index
 durable: true
 recover_within: 20s # a leader waits up to 10 s before it retries a follower that was down
 rate: 100
@@ -19,15 +20,15 @@ http:
     responses: {503: fail}
   get:
     request: GET /kv/{key}
-    responses: {200: {out: .value}}
+    responses: {200: {out: .value, hints: {term: .term, index: .index}}}
   put:
     request: PUT /kv/{key}
     json: '{value: $in}'
-    responses: {200: ok}
+    responses: {200: {hints: {term: .term, index: .index}}}
   cas:
     request: POST /kv/{key}
     json: '{expect: $in[0], value: $in[1]}'
-    responses: {200: {out: .wrote}}
+    responses: {200: {out: .wrote, hints: {term: .term, index: .index}}}
   state:
     request: GET /state
     responses: {200: {out: $body}}

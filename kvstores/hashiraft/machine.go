@@ -23,6 +23,11 @@ type command struct {
 type result struct {
 	Value *int64 `json:"value"` // before the command; nil if the key was absent
 	Wrote bool   `json:"wrote"`
+
+	// Term and Index identify the command's own log entry. A get has an entry too, and that is the last one applied
+	// when the value is read. So snapshots need not keep a term, and the node's current term plays no part.
+	Term  uint64 `json:"term"`
+	Index uint64 `json:"index"`
 }
 
 // contents is all that a snapshot holds.
@@ -52,7 +57,7 @@ func (m *machine) Apply(entry *raft.Log) any {
 	m.Applied = entry.Index
 	m.Digest = crc32.Update(m.Digest, crc32.IEEETable, entry.Data)
 
-	var r result
+	r := result{Term: entry.Term, Index: entry.Index}
 	asExpected := c.Expect == nil
 	if old, present := m.Values[c.Key]; present {
 		r.Value = &old
