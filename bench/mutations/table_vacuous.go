@@ -17,6 +17,8 @@ var _ = add([]mutation{
 	by("consistency", "TestSessionsEqualReference", "Sessions: the verifier holds the order of the writes to the hints.", "engine/verify/session.go", `if len(removed) < len(all) {`, `if false {`),
 	by("consistency", "TestSessionsEqualReference", "Sessions: swapped writes are named only if they are needed.", "consistency/session.go", `stricter.Kind != spec.Violation`, `stricter.Kind == spec.Unknown`),
 	by("cmd", "TestScripts", "Sessions: a read without a result saw the writes of its process.", guaranteesGo, `s.unrecorded(x)`, `_ = x`),
+	by("engine/history/importers", "TestHintsInTextLogs", "Reading: without an answer, :hint 0 is no hint.",
+		"engine/history/importers/loghint.go", `ev.kind != evOK &&`, `ev.kind == evInvoke &&`),
 	by("models", "TestVacuousModels", "Vacuous: a granted lock is a test.", "models/refusable.go", `out != nil || !strings`, `out != nil && !strings`),
 	by("models", "TestCompletions", "Reading: a completion replaces the input of a write.", "models/internal/decode/completion.go", `return completed, history.Absent`, `return called, history.Absent`),
 	by("models", "TestCompletions", "Reading: an output may equal the input.", "models/internal/decode/completion.go", `completed = cmp.Or(called, history.Null)`, `completed = history.Null`),

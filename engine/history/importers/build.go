@@ -52,6 +52,7 @@ type evidence struct {
 	saidKeyed                history.Value // :pinyon/keyed
 	anyVersion, notVersioned bool          // for and against [version value]
 	identity                 string        // the warning about an object's identity
+	ignoredZeroHint          bool          // some :info or :fail event has the placeholder ":hint 0"
 }
 
 // clients are the processes that invoke something, in the order of their first
@@ -136,6 +137,9 @@ func (b *builder) finish() (*history.Raw, error) {
 	}
 	if b.versioned {
 		b.rep.warn("values are [version value], as in Jepsen's test of etcd: the versions are hints for the oracle key-version")
+	}
+	if b.ignoredZeroHint {
+		b.rep.warn(":hint 0 was ignored on :info and :fail lines, where it means that the store returned no hint")
 	}
 	b.rep.warnRenamed()
 	return b.h, nil

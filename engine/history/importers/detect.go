@@ -366,6 +366,9 @@ func (t *logTally) line(src *source) func(string, int32, int) error {
 		if l.prefix != etcdPrefix || t.alike < t.ops-1 {
 			return nil // one that is of another log decides
 		}
+		if strings.Contains(l.rest, logHintKeyword) {
+			return nil // the etcd logs have no hints, so this is another log
+		}
 		ev, err := l.event(src, line)
 		if err == nil {
 			err = checkEtcd(src, &ev, &l)

@@ -13,7 +13,7 @@ import (
 func (b *builder) extras(op *rawOp, ev *event) {
 	op.Error = cmp.Or(ev.error(), op.Error)
 	if ev.own != nil && ev.own.saidFields != nil {
-		b.extraHints(op, ev.own.extra)
+		b.extraHints(op, ev)
 	}
 	own := ev.seldom()
 	for _, h := range own.hints {
@@ -24,8 +24,13 @@ func (b *builder) extras(op *rawOp, ev *event) {
 	}
 }
 
-func (b *builder) extraHints(op *rawOp, extra []history.Hint) {
-	for _, e := range extra {
+func (b *builder) extraHints(op *rawOp, ev *event) {
+	for _, e := range ev.own.extra {
+		// In a file that Pinyon wrote, every hint is real.
+		if isPlaceholderHint(ev, e) && !b.src.exact {
+			b.ignoredZeroHint = b.ignoredZeroHint || ev.kind != evInvoke
+			continue
+		}
 		if e.Name == "seek-to-beginning?" && e.Value == history.True { // of an assign in Jepsen's kafka workload
 			e = history.Hint{Name: "seek-to-beginning", Value: history.Int(1)}
 		}

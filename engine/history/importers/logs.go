@@ -2,6 +2,7 @@ package importers
 
 import (
 	"strings"
+	"unicode/utf8"
 
 	"pinyon/engine/history"
 )
@@ -132,33 +133,69 @@ func (l *logLine) event(src *source, line int32) (event, error) {
 	return ev, nil
 }
 
-// value reads the columns value and error. Between tabs the value is the whole
-// column; between spaces it is one EDN value, and what follows is the error.
-// What cannot be read is kept as text for notes and is an error for clients.
-func (l *logLine) value(src *source, ev *event) {
-	rest := strings.TrimSpace(l.rest)
-	text, errText, err := rest, "", error(nil)
-	var v history.Value
+// logColumns are the columns of a line that follow the name of the operation.
+type logColumns struct {
+	value     history.Value
+	valueText string
+	malformed error // why valueText cannot be read, or nil
+	errorText string
+	hint      history.Value // Absent if the line has none
+}
+
+// cutValue splits rest into the columns value and error. Between tabs, the value is the whole column. Between spaces,
+// it is one EDN value, and what follows is the error.
+func (l *logLine) cutValue(rest string) logColumns {
+	c := logColumns{valueText: rest}
 	if l.columns {
-		text, errText, _ = strings.Cut(rest, "\t")
-		if text = strings.TrimSpace(text); text != "" {
-			v, err = ParseEDN(text)
+		c.valueText, c.errorText, _ = strings.Cut(rest, "\t")
+		c.valueText = strings.TrimSpace(c.valueText)
+		if c.valueText != "" {
+			c.value, c.malformed = ParseEDN(c.valueText)
 		}
 	} else if rest != "" {
 		r := newEDN(rest)
-		if v, err = r.value(0); err == nil {
-			text, errText = rest[:r.at], rest[r.at:]
+		c.value, c.malformed = r.value(0)
+		if c.malformed == nil {
+			c.valueText = rest[:r.at]
+			c.errorText = rest[r.at:]
 		}
 	}
-	ev.value = v.Literal()
-	if errText = strings.TrimSpace(errText); errText != "" {
-		ev.say().err = errText
+	c.errorText = strings.TrimSpace(c.errorText)
+	return c
+}
+
+// cutColumns finds the value, the error and the hint of a line. The hint may stand before or after the error.
+func (l *logLine) cutColumns() logColumns {
+	rest := strings.TrimSpace(l.rest)
+	if before, hint, found := cutFinalHint(rest); found {
+		// If the value is incomplete without the hint, then the hint was a part of the value.
+		if c := l.cutValue(before); c.malformed == nil {
+			c.hint = hint
+			return c
+		}
 	}
-	if err != nil {
-		ev.rare().malformed = src.errorOn(ev.line, "%s: the value %q of %s cannot be read: %s", ev.who(), text, ev.f, err)
+	c := l.cutValue(rest)
+	c.hint, c.errorText, _ = cutInitialHint(c.errorText)
+	return c
+}
+
+// value gives ev the value, the error and the hint of the line. A value that cannot be read is kept as text for
+// notes, and is an error for clients.
+func (l *logLine) value(src *source, ev *event) {
+	c := l.cutColumns()
+	ev.value = c.value.Literal()
+	if c.errorText != "" {
+		ev.say().err = c.errorText
+	}
+	if c.hint != history.Absent {
+		ev.also(logHintName, c.hint)
+	}
+	if c.malformed != nil {
+		ev.rare().malformed = src.errorOn(ev.line, "%s: the value %q of %s cannot be read: %s",
+			ev.who(), c.valueText, ev.f, c.malformed)
 		ev.value = ""
-		if strings.ToValidUTF8(text, "") == text {
-			ev.value = history.String(text).Literal()
+		if utf8.ValidString(c.valueText) {
+			ev.value = history.String(c.valueText).Literal()
 		}
 	}
 }
