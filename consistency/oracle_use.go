@@ -3,7 +3,7 @@ package consistency
 // This file tells whether an oracle had anything to work with. If a user names an oracle but the history lacks its
 // hints, perhaps because of a typo, the oracle orders nothing and the check would pass without having tested the
 // hints. markVacuous uses the functions here to detect that, and to tell the user which hints the history has
-// instead.
+// instead. The same goes for hints that were recorded in a form that no oracle can use, such as decimals.
 
 import (
 	"fmt"
@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/history/suggest"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
+	"pinyon/internal/phrase"
 )
 
 // oracleUse is an oracle with the order that it made from one history. Operations are positions in the subject's
@@ -164,6 +165,74 @@ func (u oracleUse) describeUnused(ops []int32) (notice string, unused bool) {
 	return notice + "; " + near, true
 }
 
+// unusableHintWarnings returns a warning for each hint that the oracle reads, and that some of ops have in a form that
+// no oracle can use. The warning shows the first such value.
+func (u oracleUse) unusableHintWarnings(s *spec.Subject, ops []int32) (warnings []spec.Warning) {
+	for _, name := range u.Hints {
+		column := u.view.Hints[name]
+		first := slices.IndexFunc(ops, func(x int32) bool {
+			_, unusable := column.Unusable(x)
+			return unusable
+		})
+		if first < 0 {
+			continue
+		}
+		value, _ := column.Unusable(ops[first])
+		brief := fmt.Sprintf("oracle %s cannot use some values of the hint %s", u.Name, name)
+		// The place and the value are in the first sentence. The check of a growing history takes two warnings for the
+		// same if they differ only there.
+		text := fmt.Sprintf("%s has the hint %s=%s, which %s. Oracle %s treats such a value of %[2]s as missing, and so "+
+			"may miss a violation. Record numbers as integers that fit in 64 bits",
+			whereHintsAre(s, ops[first]), name, hintText(value, 80), whyUnusable(value), u.Name)
+		warnings = append(warnings, spec.Warning{Brief: brief, Text: text})
+	}
+	return warnings
+}
+
+// whereHintsAre names operation x and its line. It adds the line of the completion, which usually has the hints, if
+// that is another one.
+func whereHintsAre(s *spec.Subject, x int32) string {
+	if origin, known := s.Origin(x); known && origin.DoneLine > origin.Line {
+		return fmt.Sprintf("%s, completed on line %d,", s.Where(x), origin.DoneLine)
+	}
+	return s.Where(x)
+}
+
+// hintText returns the value of a hint for a message, shortened if it has more than maxLength characters.
+func hintText(value history.Value, maxLength int) string {
+	text := []rune(phrase.Printable(value.Text()))
+	if len(text) > maxLength {
+		return string(text[:maxLength]) + "..."
+	}
+	return string(text)
+}
+
+// whyUnusable says what is wrong with the value of a hint, as in "is a decimal".
+func whyUnusable(value history.Value) string {
+	describe := func(v history.Value) string {
+		if v.Kind() == history.KindBigInt {
+			return "an integer beyond 64 bits"
+		}
+		return v.Kind().String()
+	}
+	var parts []history.Value
+	switch value.Kind() {
+	case history.KindArray:
+		parts, _ = value.Elems()
+	case history.KindObject:
+		members, _ := value.Members()
+		for _, member := range members {
+			parts = append(parts, member.Value)
+		}
+	}
+	for _, part := range parts {
+		if part.Kind() != history.KindInt {
+			return "contains " + describe(part)
+		}
+	}
+	return "is " + describe(value)
+}
+
 // gapWarnings returns a warning if the oracle orders no read, and one if it orders no write.
 func (u oracleUse) gapWarnings() (warnings []spec.Warning) {
 	for _, gap := range u.gaps {
@@ -217,14 +286,25 @@ func (u oracleUse) sampleHints(ops []int32) string {
 func (u oracleUse) hintSamples(ops []int32) string {
 	var samples []string
 	for _, name := range u.view.Hints.Names() {
-		column := u.view.Hints[name]
-		if at := slices.IndexFunc(ops, column.Has); at >= 0 && len(samples) < 6 {
-			text, _ := column.Text(ops[at])
-			if _, isString := column.Str(ops[at]); isString {
-				text = strconv.Quote(text)
-			}
+		if text, found := sampleValue(u.view.Hints[name], ops); found && len(samples) < 6 {
 			samples = append(samples, fmt.Sprintf("%s=%.30s", name, text))
 		}
 	}
 	return strings.Join(samples, ", ")
+}
+
+// sampleValue returns the first value that one of ops has in column, whether or not an oracle can use it.
+func sampleValue(column *history.Column, ops []int32) (text string, found bool) {
+	for _, x := range ops {
+		if value, unusable := column.Unusable(x); unusable {
+			return hintText(value, 25), true
+		}
+		if text, isString := column.Str(x); isString {
+			return strconv.Quote(text), true
+		}
+		if text, found := column.Text(x); found {
+			return text, true
+		}
+	}
+	return "", false
 }

@@ -13,7 +13,7 @@ import (
 // markVacuous is the one place that decides that a pass tested nothing. That is so if an oracle found no hints to
 // work with, if no result could have been wrong, or if the level needs real time and the history has no times. It
 // runs after the check, so a violation stays a violation, and a vacuous part keeps its witness. It also adds the
-// notices about the use of hints.
+// notices and warnings about the use of hints.
 func (c *checker) markVacuous(v *spec.Verdict) {
 	unusedOracle := "" // the notice about the first oracle that found no hints
 	for _, u := range c.oracleUses {
@@ -25,6 +25,7 @@ func (c *checker) markVacuous(v *spec.Verdict) {
 		if notice != "" {
 			v.Notices = append(v.Notices, notice)
 		}
+		v.Warnings = append(v.Warnings, u.unusableHintWarnings(c.subject, c.whole)...)
 	}
 	// Hints can show that a read lagged further than its value alone does. So at this level, the user is always
 	// told whether hints were used.

@@ -77,6 +77,42 @@ func TestVacuousAtEveryLevel(t *testing.T) {
 	}
 }
 
+func TestUnusableHints(t *testing.T) {
+	versions, err := oracles.Lookup("key-version")
+	if err != nil {
+		t.Fatal(err)
+	}
+	check := func(ops ...string) *spec.Verdict {
+		return verdictAt(t, kvInTurn(t, ops...), "linearizable", consistency.Options{Oracles: []order.Oracle{versions}})
+	}
+	version := func(value string) string { return `,"hints":{"version":` + value + `}` }
+	for value, why := range map[string]string{
+		`18446744073709551616`: "is an integer beyond 64 bits",
+		`1.5`:                  "is a decimal",
+		`true`:                 "is a boolean",
+		`[1,2.5]`:              "contains a decimal",
+		`[1,null]`:             "contains null",
+		`{"n1":"x"}`:           "contains a string",
+	} {
+		want := "op 0 (h:2) has the hint version=" + value + ", which " + why
+		for kind, v := range map[spec.Kind]*spec.Verdict{
+			spec.Vacuous:    check(putB+version(value), putA+version(value), getA+version(value)),
+			spec.Consistent: check(putB+version(value), putA+version("1"), getA+version("1")),
+			spec.Violation:  check(putB+version(value), getA+version("1")),
+		} {
+			if v.Kind != kind || len(v.Warnings) != 1 || !strings.HasPrefix(v.Warnings[0].Text, want) {
+				t.Errorf("got %v with the warnings %v, want %v with %q", v.Kind, v.Warnings, kind, want)
+			}
+		}
+	}
+	for _, harmless := range []string{version("null"), `,"hints":{"latency":1.5}`} {
+		v := check(putB+harmless, putA+version("1"), getA+version("1"))
+		if v.Kind != spec.Consistent || len(v.Warnings) > 0 {
+			t.Errorf("%s: got %v with the warnings %v, want a plain pass", harmless, v.Kind, v.Warnings)
+		}
+	}
+}
+
 func TestVacuousOracles(t *testing.T) {
 	raft, err := oracles.Lookup("raft")
 	if err != nil {
@@ -100,6 +136,7 @@ func TestVacuousOracles(t *testing.T) {
 		{raft, putB, getA, spec.Violation, ""},
 		{raft, putA + `,"hints":{"term":1,"Index":1}`, getA, spec.Vacuous, `"Index" instead of "index"`},
 		{raft, putA + `,"hints":{"term":1,"index":"0x1"}`, getA, spec.Vacuous, `index="0x1"`},
+		{raft, putA + `,"hints":{"stamp":1.5}`, getA, spec.Vacuous, "hints such as stamp=1.5"},
 	} {
 		v := verdictAt(t, kvInTurn(t, c.a, c.b), "linearizable", consistency.Options{Oracles: []order.Oracle{c.oracle}})
 		if v.Kind != c.want || !strings.Contains(v.Parts[0].Reason, c.reason) {

@@ -7,6 +7,8 @@ var _ = add([]mutation{
 	by("consistency", "TestVacuousAtEveryLevel", "Vacuous: writes alone test nothing.", "consistency/vacuous.go", `!c.tested(keep)`, `!c.tested(keep) && false`),
 	by("consistency", "TestVacuousOracles", "Vacuous: an oracle without hints tests nothing.", "consistency/vacuous.go", `unusedOracle = notice`, `unusedOracle = ""`),
 	by("consistency", "TestVacuousOracles", "Vacuous: writes whose hints were compared are a test.", "consistency/oracle_use.go", `seenKeys[key] = true`, `seenKeys[key] = false`),
+	by("consistency", "TestUnusableHints", "Hints: a value that an oracle cannot use is reported.",
+		"engine/history/columns.go", `c.kind[i] = kindUnusable`, `c.kind[i] = KindAbsent`),
 	by("consistency", "TestUndefinedOracles", "Vacuous: an oracle that is undefined on every pair tests nothing.", "oracles/defined.go", `decided != nil || !lackedHint`, `decided != nil || !lackedHint || true`),
 	by("consistency", "TestUndefinedOracles", "Vacuous: a rule that hints make false is defined.", "oracles/defined.go", `onStripped.Eval(a, b) == rule.Unknown`, `onStripped == nil`),
 	by("consistency", "TestOracleOnFewOfMany", "Vacuous: a few operations with hints are not lost in a sample.", "oracles/defined.go", `pairsOf(hinted) < pairsOf(all)`, `false`),

@@ -8,24 +8,40 @@ import (
 	"pinyon/internal/algo"
 )
 
-// Column holds one hint of all operations of a View, by type. A hint that is
-// missing, of another type, or out of range is missing; a nil Column misses
-// everything.
+// Column holds one hint of all operations of a View, by type. A null hint counts as missing. So does a value that
+// fits none of the types, such as a decimal, but Unusable returns it. A nil Column has no hint for any operation.
 type Column struct {
 	Name    string
-	kind    []Kind  // KindAbsent, KindInt, KindString, KindArray or KindObject
+	kind    []Kind  // KindAbsent, KindInt, KindString, KindArray, KindObject or kindUnusable
 	num     []int64 // the integer, or the index into one of the slices below
 	strings []string
 	lists   [][]int64
 	objects []map[string]int64
+
+	unusable []Value
 }
+
+// kindUnusable marks an operation whose hint was recorded, but fits none of the types of a Column. No Value has this
+// kind.
+const kindUnusable = ^Kind(0)
 
 func newColumn(name string, n int) *Column {
 	return &Column{Name: name, kind: make([]Kind, n), num: make([]int64, n)}
 }
 
-// set stores v for operation i; a value that no hint can hold stays missing.
+// set stores v for operation i.
 func (c *Column) set(i int, v Value) {
+	// The mark of a final read is naturally written as a Boolean, so false says that there is no mark.
+	if c.setUsable(i, v) || v == Absent || v == Null || c.Name == "final" && v == False {
+		return
+	}
+	c.kind[i] = kindUnusable
+	c.num[i] = int64(len(c.unusable))
+	c.unusable = append(c.unusable, v)
+}
+
+// setUsable stores v for operation i if v fits one of the column's types, and reports whether it does.
+func (c *Column) setUsable(i int, v Value) bool {
 	k := v.Kind()
 	switch k {
 	case KindInt:
@@ -33,7 +49,7 @@ func (c *Column) set(i int, v Value) {
 	case KindBool:
 		// The mark of a final read is naturally written as true. Other Booleans say nothing about order.
 		if c.Name != "final" || v != True {
-			return
+			return false
 		}
 		k = KindInt
 		c.num[i] = 1
@@ -48,7 +64,7 @@ func (c *Column) set(i int, v Value) {
 		for j, e := range elems {
 			n, ok := e.Int64()
 			if !ok {
-				return
+				return false
 			}
 			list[j] = n
 		}
@@ -60,7 +76,7 @@ func (c *Column) set(i int, v Value) {
 		for _, m := range ms {
 			n, ok := m.Value.Int64()
 			if !ok {
-				return
+				return false
 			}
 			name, _ := m.Key.Str()
 			obj[name] = n
@@ -68,9 +84,10 @@ func (c *Column) set(i int, v Value) {
 		c.num[i] = int64(len(c.objects))
 		c.objects = append(c.objects, obj)
 	default:
-		return
+		return false
 	}
 	c.kind[i] = k
+	return true
 }
 
 // Int returns the integer that operation i holds. It may be a string of digits, as
@@ -151,8 +168,19 @@ func (c *Column) Text(i int32) (string, bool) {
 	return "{" + strings.Join(members, " ") + "}", true
 }
 
-// Has reports whether operation i holds anything.
-func (c *Column) Has(i int32) bool { return c != nil && c.kind[i] != KindAbsent }
+// Has reports whether operation i holds anything that an oracle can use.
+func (c *Column) Has(i int32) bool {
+	return c != nil && c.kind[i] != KindAbsent && c.kind[i] != kindUnusable
+}
+
+// Unusable returns the value that was recorded for operation i, if no oracle can use it. Examples are a decimal, a
+// Boolean, an integer beyond 64 bits, and a list that contains one of these.
+func (c *Column) Unusable(i int32) (Value, bool) {
+	if c == nil || c.kind[i] != kindUnusable {
+		return Absent, false
+	}
+	return c.unusable[c.num[i]], true
+}
 
 // slice returns the column of the operations keep.
 func (c *Column) slice(keep []int32) *Column {
