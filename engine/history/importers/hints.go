@@ -9,7 +9,7 @@ import (
 
 // extras keeps what an event says beyond Jepsen's own fields: the error, the
 // node, and every other field as a hint. The completion's override the
-// invocation's. A field that no hint can hold is dropped and counted.
+// invocation's. A field that anyHint does not keep is dropped and counted.
 func (b *builder) extras(op *rawOp, ev *event) {
 	op.Error = cmp.Or(ev.error(), op.Error)
 	if ev.own != nil && ev.own.saidFields != nil {
@@ -42,7 +42,7 @@ func (b *builder) extraHints(op *rawOp, ev *event) {
 }
 
 // keepHint gives op a field as a hint, and returns the hint's value. It returns Absent if the field says nothing, or
-// if no hint can hold it, and counts the latter as dropped.
+// if anyHint does not keep it, and counts the latter as dropped.
 func (r *Report) keepHint(op *rawOp, field history.Hint) history.Value {
 	if field.Name == "final?" { // of Maelstrom's last reads
 		field.Name = "final"
@@ -65,14 +65,34 @@ func (r *Report) keepHint(op *rawOp, field history.Hint) history.Value {
 	return v
 }
 
-// anyHint is hint that also keeps a map in which an oracle may look for its hints; see
-// history.AdoptHints.
+// anyHint is like hint, but keeps two more kinds of value. One is a map, in which an oracle may look for its hints; see
+// history.AdoptHints. The other is what the user may have meant as a hint, such as a decimal. If an oracle reads that
+// field, the check can then say what is wrong with the value.
 func anyHint(field history.Hint) (history.Value, bool) {
 	if v, ok := hint(field.Value); ok {
 		return v, true
 	}
+	if slices.Contains([]string{"exception", "node", "host"}, field.Name) {
+		return history.Absent, false
+	}
 	k := field.Value.Kind()
-	return field.Value, (k == history.KindObject || k == history.KindMap) && !slices.Contains([]string{"exception", "node", "host"}, field.Name)
+	return field.Value, k == history.KindObject || k == history.KindMap || resemblesHint(field.Value)
+}
+
+// resemblesHint reports whether v is a number of any kind, a Boolean, or an array of such values and nulls.
+func resemblesHint(v history.Value) bool {
+	parts := []history.Value{v}
+	if v.Kind() == history.KindArray {
+		parts, _ = v.Elems()
+	}
+	for _, part := range parts {
+		switch part.Kind() {
+		case history.KindInt, history.KindBigInt, history.KindDecimal, history.KindRatio, history.KindBool, history.KindNull:
+		default:
+			return false
+		}
+	}
+	return true
 }
 
 func nodeName(v history.Value) string {

@@ -250,7 +250,7 @@ func TestReportSaysWhatWasDecidedSkippedAndDropped(t *testing.T) {
 	if d := cmp.Diff(want, r.Lines()); d != "" {
 		t.Errorf("-want +got:\n%s", d)
 	}
-	_, r, err = load(lines(`{:type :invoke :process 0 :f :read :value [1 nil] :time 9 :odd 1.5}`, `{:type :ok :process 0 :f :read :value [1 2] :time 3}`), Options{})
+	_, r, err = load(lines(`{:type :invoke :process 0 :f :read :value [1 nil] :time 9 :odd #{"a"}}`, `{:type :ok :process 0 :f :read :value [1 2] :time 3}`), Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -96,3 +96,22 @@ func TestPlaceholderHintInEDN(t *testing.T) {
 		}
 	}
 }
+
+// The check can say what is wrong with such a value only if the importer has kept it.
+func TestNumbersThatNoOracleCanUseAreKept(t *testing.T) {
+	for _, value := range []string{"18446744073709551616", "1.5", "true", "[1,2.5]"} {
+		for _, text := range []string{
+			lines("0\t:invoke\t:write\t1", "0\t:ok\t:write\t1\t:hint "+value),
+			lines(`{:type :invoke :process 0 :f :write :value 1}`, `{:type :ok :process 0 :f :write :value 1 :hint `+value+`}`),
+		} {
+			h, report, err := load(text, Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			kept, found := history.NewView(h).Hints["hint"].Unusable(0)
+			if !found || kept.Text() != value || len(report.Dropped) > 0 {
+				t.Errorf("%q: kept %s, and dropped %v", text, kept.Text(), report.Dropped)
+			}
+		}
+	}
+}
