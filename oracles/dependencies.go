@@ -94,7 +94,7 @@ func epaxosGraph(v *history.View, h order.DependencyHints) *order.Dependencies {
 	withGaps := h
 	withGaps.Gaps = true
 	allKeys := order.NewDependencies(v, withGaps)
-	if h.Pos != nil || len(v.KeyName) == 1 || hasBatches(h) {
+	if h.Pos != nil || len(v.KeyName) == 1 || hasBatches(v, h) {
 		return allKeys
 	}
 	both := graphPerKey(v, h)
@@ -102,15 +102,19 @@ func epaxosGraph(v *history.View, h order.DependencyHints) *order.Dependencies {
 	return both
 }
 
-// hasBatches reports whether two operations share an instance.
-func hasBatches(h order.DependencyHints) bool {
+// hasBatches reports whether two completed operations share an instance. A pending one may have lost its instance to
+// another operation.
+func hasBatches(v *history.View, h order.DependencyHints) bool {
 	seen := map[[2]int64]bool{}
 	for i, has := range h.Has {
+		if !has || v.Info[i] {
+			continue
+		}
 		instance := [2]int64{int64(h.Replica[i]), h.Inst[i]}
-		if has && seen[instance] {
+		if seen[instance] {
 			return true
 		}
-		seen[instance] = seen[instance] || has
+		seen[instance] = true
 	}
 	return false
 }
@@ -125,7 +129,7 @@ func revisitedGraph(v *history.View, h order.DependencyHints, r *order.Rules) *o
 	revisited.Reads = readCommands(v)
 	revisited.Gaps = true
 	graph := order.NewDependencies(v, revisited)
-	if h.Pos != nil || !graph.DependsOnReads() || hasBatches(h) {
+	if h.Pos != nil || !graph.DependsOnReads() || hasBatches(v, h) {
 		return graph
 	}
 	r.Notice("some dependencies name reads, which those of EPaxos Revisited never do, so reads are ordered like writes")

@@ -47,6 +47,9 @@ type DependencyHints struct {
 // either way. An operation may depend on one without hints that was invoked
 // before it returned, if among the instances that its dependencies reach there
 // is one that no recorded operation has, or through its dependencies.
+//
+// Among completed operations, a pending one counts as one without hints (see
+// dependencies_pending.go).
 type Dependencies struct {
 	h        DependencyHints
 	replicas int
@@ -68,10 +71,25 @@ type Dependencies struct {
 
 	batches *batches      // nil unless h.Reads is set
 	also    *Dependencies // see Intersect
+	pending *pendingGraph // nil unless a pending operation has hints
 }
 
 // NewDependencies builds the relation in O(n*replicas*log n). v gives the times.
 func NewDependencies(v *history.View, h DependencyHints) *Dependencies {
+	pending := newPendingGraph(v, h)
+	if pending != nil {
+		h.Has = slices.Clone(h.Has)
+		for _, op := range pending.ops {
+			h.Has[op] = false
+		}
+	}
+	d := buildDependencies(v, h)
+	d.pending = pending
+	return d
+}
+
+// buildDependencies builds the relation as if all operations with hints had taken effect.
+func buildDependencies(v *history.View, h DependencyHints) *Dependencies {
 	d := &Dependencies{h: h}
 	for i, has := range h.Has {
 		if has {
@@ -406,6 +424,9 @@ func (d *Dependencies) reach(succ algo.Lists, comp []int32, count int, of []bool
 
 // Precedes implements Relation.
 func (d *Dependencies) Precedes(a, b int32) bool {
+	if d.pending.has(a) || d.pending.has(b) {
+		return d.pending.precedes(a, b) && (d.also == nil || d.also.Precedes(a, b))
+	}
 	if !d.h.Has[a] || !d.h.Has[b] || d.group(a) != d.group(b) {
 		return false
 	}
@@ -456,6 +477,9 @@ func (d *Dependencies) row(of []int64, op int32) []int64 {
 
 // Why implements Relation.
 func (d *Dependencies) Why(a, b int32) string {
+	if d.pending.has(a) || d.pending.has(b) {
+		return d.pending.all.Why(a, b)
+	}
 	h := &d.h
 	if d.orderedByPos(a, b) {
 		return fmt.Sprintf("one batch, pos %d < %d", h.Pos[a], h.Pos[b])
@@ -474,6 +498,14 @@ func (d *Dependencies) Why(a, b int32) string {
 
 // Index implements Indexed.
 func (d *Dependencies) Index(list []int32) func(x, floor int32) int32 {
+	if d.pending != nil {
+		return d.indexWithPending(list)
+	}
+	return d.indexCompleted(list)
+}
+
+// indexCompleted is Index for the pairs without a pending operation.
+func (d *Dependencies) indexCompleted(list []int32) func(x, floor int32) int32 {
 	if d.replicas == 0 {
 		return func(_, _ int32) int32 { return -1 }
 	}

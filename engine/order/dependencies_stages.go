@@ -173,7 +173,7 @@ func (d *Dependencies) followsStages(ops []int32) bool {
 func SurelyObeyed(rel Relation, ops []int32) bool {
 	switch r := rel.(type) {
 	case *Dependencies:
-		return r.followsStages(ops)
+		return !slices.ContainsFunc(ops, r.pending.has) && r.followsStages(ops)
 	case *part:
 		return SurelyObeyed(r.whole, pick(r.keep, ops))
 	case *oneKey:
