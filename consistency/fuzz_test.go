@@ -39,8 +39,9 @@ var fuzzLevels = []string{
 	"bounded-staleness:k=2,t=1ns", "per-key-sequential",
 }
 
-// tally counts verdicts of one level.
-type tally struct{ consistent, violation int }
+// tally counts verdicts of one level. wrongPendingHints counts the passes that would be violations if order led
+// through a pending operation that is left out.
+type tally struct{ consistent, violation, wrongPendingHints int }
 
 func TestEngineEqualsTwin(t *testing.T) {
 	differential(t, histgen.Options{Oracles: true, Lines: true})
@@ -96,6 +97,9 @@ func compare(t *testing.T, c *histgen.Case, rng *rand.Rand, tallies []tally) boo
 	if err == nil && want == got {
 		if want {
 			tallies[n].consistent++
+			if failsThroughPending(c, fuzzLevels[n], extra) {
+				tallies[n].wrongPendingHints++
+			}
 		} else {
 			tallies[n].violation++
 		}
@@ -111,6 +115,18 @@ func compare(t *testing.T, c *histgen.Case, rng *rand.Rand, tallies []tally) boo
 		}
 	}
 	return false
+}
+
+// failsThroughPending reports whether c is a violation under the transitive closure of hard order over all operations.
+func failsThroughPending(c *histgen.Case, level string, extra func(v *history.View) func(a, b int32) bool) bool {
+	s, err := c.Subject()
+	if err != nil || !slices.Contains(s.View.Info, true) {
+		return false
+	}
+	d, _ := verify.Define(level) // the comparison has already used this level on this history
+	direct, _ := d.Order(s.View, extra(s.View))
+	passes, _, _ := brute.Decide(s, level, direct.Close().Has)
+	return !passes
 }
 
 func bothVerdicts(c *histgen.Case, level string, oracles []order.Oracle, extra func(v *history.View) func(a, b int32) bool, rng *rand.Rand) (want, got bool, v *spec.Verdict, err error) {
@@ -228,6 +244,7 @@ func checkTallies(t *testing.T, tallies [][]tally) {
 		for _, w := range tallies {
 			sum.consistent += w[n].consistent
 			sum.violation += w[n].violation
+			all.wrongPendingHints += w[n].wrongPendingHints
 		}
 		all.consistent += sum.consistent
 		all.violation += sum.violation
@@ -238,6 +255,10 @@ func checkTallies(t *testing.T, tallies [][]tally) {
 	}
 	total := all.consistent + all.violation
 	t.Logf("\n%s%-28s %8d consistent %8d violations, of %d", table.String(), "all", all.consistent, all.violation, total)
+	t.Logf("%d passes need to leave out a pending operation whose hints are wrong", all.wrongPendingHints)
+	if all.wrongPendingHints*200 < total {
+		t.Error("wrong hints of pending operations are rarer than 0.5 %")
+	}
 	if min(all.consistent, all.violation)*5 < total {
 		t.Error("one verdict is rarer than 20 % overall")
 	}

@@ -152,8 +152,7 @@ func (c *checker) isolationProblem(serial []int32) (p txn.Problem, err error) {
 	// The checker takes only clocks and explicit edges. Any other relation, such as a function of pairs, is
 	// converted to edges.
 	if slices.ContainsFunc(c.rules.Hard, paths.General) {
-		// The graph has the transitive closure, and Sparse turns it into few edges. That fails if a pending
-		// transaction precedes another, since order leads through it even if it never committed.
+		// Sparse turns the graph into few edges. That fails if a pending transaction precedes another.
 		sparse := *c.rules
 		ok := false
 		if g := order.NewGraph(c.view.N, c.rules.Hard, c.view.Info, c.view.Call, c.budget.Stopped); g != nil {

@@ -23,11 +23,14 @@ import (
 var sessionN = flag.Int("session.n", effort.Cases(3000, 12_000), "histories for TestSessionsEqualReference")
 
 // randomHints returns a relation of a random form, which mostly follows the positions
-// of the operations; nil for none.
+// of the operations; nil for none. Most pending operations get any place.
 func randomHints(rng *rand.Rand, v *history.View) order.Relation {
 	place := make([]int64, v.N)
 	for x := range place {
 		place[x] = int64(x + rng.IntN(3))
+		if v.Info[x] && rng.IntN(4) > 0 {
+			place[x] = int64(rng.IntN(v.N))
+		}
 	}
 	switch rng.IntN(6) {
 	case 0, 1:
@@ -44,7 +47,7 @@ func randomHints(rng *rand.Rand, v *history.View) order.Relation {
 	case 2, 3:
 		var pairs [][2]int32
 		for range v.N {
-			if a, b := rng.Int32N(int32(v.N)), rng.Int32N(int32(v.N)); a != b && (place[a] < place[b] || rng.IntN(4) == 0) {
+			if a, b := rng.Int32N(int32(v.N)), rng.Int32N(int32(v.N)); a != b && (place[a] < place[b] || v.Info[a] || v.Info[b] || rng.IntN(4) == 0) {
 				pairs = append(pairs, [2]int32{a, b})
 			}
 		}
@@ -78,8 +81,8 @@ func (c sessionCase) compare() (sorts []string, err error) {
 		o.Oracles = []order.Oracle{{Name: "h", AllKeys: true, Order: func(_ *history.View, r *order.Rules) error { r.AddHard("", c.hints); return nil }}}
 	}
 	v, err := consistency.CheckSubject(context.Background(), c.s, level, o)
-	if err != nil || v.Kind == spec.Unknown && strings.Contains(v.Parts[0].Reason, "pending operations form a cycle") {
-		return []string{"unknown"}, err
+	if err != nil {
+		return nil, err
 	}
 	allowed := func(extra func(a, b int32) bool, names ...string) bool {
 		ok, e := brute.DecideSession(c.s, strings.Join(names, "+"), extra)
@@ -93,6 +96,9 @@ func (c sessionCase) compare() (sorts []string, err error) {
 	sorts = []string{v.Kind.String()}
 	if !passes && extra != nil && allowed(nil, c.names...) {
 		sorts = append(sorts, "only with hints")
+	}
+	if passes && extra != nil && !allowed(verify.NewRelation(c.s.View.N, extra).Close().Has, c.names...) {
+		sorts = append(sorts, "wrong pending hints")
 	}
 	if !passes && !slices.ContainsFunc(c.names, func(name string) bool { return !allowed(extra, name) }) {
 		sorts = append(sorts, "only together")
@@ -170,7 +176,9 @@ func TestSessionsEqualReference(t *testing.T) {
 		}
 	}
 	t.Log(met)
-	for sort, perThousand := range map[string]int{"consistent": 200, "violation": 200, "only with hints": 10, "only together": 2, "swapped": 2} {
+	for sort, perThousand := range map[string]int{
+		"consistent": 200, "violation": 200, "only with hints": 10, "only together": 2, "swapped": 2, "wrong pending hints": 1,
+	} {
 		if met[sort]*1000 < perThousand**sessionN {
 			t.Errorf("%s: only %d of %d histories", sort, met[sort], *sessionN)
 		}

@@ -17,7 +17,6 @@ import (
 	"slices"
 
 	"pinyon/engine"
-	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/paths"
@@ -186,12 +185,16 @@ func (c *checker) byMerging() (plan.Outcome, error) {
 			placed[x] = true
 		}
 	}
-	view, rules, keep := c.withoutUnplaced(placed)
-	indexInView := order.Places(keep, c.view.N) // by position in c.view: the position in view
-	optional := make([]bool, view.N)            // the merged order leaves these operations out
-	for i, x := range keep {
-		optional[i] = !placed[x]
+	// The pending operations that the keys leave out constrain nothing. keep has the positions of all others.
+	var keep []int32
+	for _, x := range c.all() {
+		if placed[x] {
+			keep = append(keep, x)
+		}
 	}
+	view := c.view.Slice(keep)
+	rules := c.rules.Slice(keep, view)
+	indexInView := order.Places(keep, c.view.N) // by position in c.view: the position in view
 	var pairs [][2]int32
 	for _, p := range c.passed {
 		for i := 1; i < len(p.Witness); i++ {
@@ -203,6 +206,7 @@ func (c *checker) byMerging() (plan.Outcome, error) {
 		return plan.Outcome{}, err
 	}
 	sources := append(slices.Clip(rules.Hard), order.Source{Relation: edges, Name: "merge"})
+	optional := make([]bool, view.N) // none is: the merged order must have all operations of view
 	// The times of the calls add no order. They only help to keep the graph small.
 	g := order.NewGraph(view.N, sources, optional, view.Call, c.budget.Stopped)
 	if g == nil { // the budget has run out
@@ -216,30 +220,4 @@ func (c *checker) byMerging() (plan.Outcome, error) {
 		linearization[i] = keep[x]
 	}
 	return c.mergedOutcome(linearization), nil
-}
-
-// withoutUnplaced returns the history without the pending operations that the linearizations of the keys omit, to
-// make the graph smaller. If one of them precedes another operation, order leads through it, and then none is
-// removed. keep has the positions of the operations that are left.
-func (c *checker) withoutUnplaced(placed []bool) (view *history.View, rules *order.Rules, keep []int32) {
-	for _, x := range c.all() {
-		if placed[x] {
-			keep = append(keep, x)
-		} else if slices.ContainsFunc(c.rules.Hard, func(s order.Source) bool { return mayPrecede(s, x) }) {
-			return c.view, c.rules, c.all()
-		}
-	}
-	view = c.view.Slice(keep)
-	return view, c.rules.Slice(keep, view), keep
-}
-
-// mayPrecede reports whether s may put x before any operation.
-func mayPrecede(s order.Source, x int32) bool {
-	switch r := s.Relation.(type) {
-	case *order.Clock:
-		return r.Out[x] != order.OutNever
-	case *order.Edges:
-		return len(r.To[x]) > 0
-	}
-	return true
 }

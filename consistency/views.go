@@ -36,11 +36,8 @@ func (c *checker) byViews() (o plan.Outcome, err error) {
 	p := c.viewsProblem()
 	part, err := c.level.views(p)
 	switch {
-	case errors.Is(err, views.ErrHintCycle): // a violation, unless it takes only operations that may never have happened
-		if o, err = c.byOrder(); o.Kind == spec.Unknown {
-			o.Reason = "the hints of pending operations form a cycle"
-		}
-		return o, err
+	case errors.Is(err, views.ErrHintCycle): // the order step finds that cycle again, and makes it a proof
+		return c.byOrder()
 	case errors.Is(err, views.ErrModel) && c.subject.Transactional && strings.HasPrefix(c.level.Name, "causal"):
 		return o, fmt.Errorf("level %s: %w; for transactions, use transactional-causal", c.level.Name, err)
 	case errors.Is(err, views.ErrModel) && c.subject.Transactional:

@@ -19,8 +19,9 @@ var reasons = []struct {
 }{
 	{"galloping-along-a-chain-misses-the-edge-that-convicts", "sequential", "", spec.Consistent},
 	{"galloping-along-a-chain-misses-the-edge-that-convicts", "real-time-writes", "", spec.Violation},
-	{"an-unanswered-write-carries-order-that-it-never-needs", "linearizable", "", spec.Consistent},
-	{"an-unanswered-write-carries-order-that-it-never-needs", "linearizable", "chain.yaml", spec.Violation},
+	{"no-order-leads-through-a-pending-write-that-is-left-out", "linearizable", "chain.yaml", spec.Consistent},
+	{"a-pending-write-that-is-read-must-obey-its-hints", "linearizable", "", spec.Consistent},
+	{"a-pending-write-that-is-read-must-obey-its-hints", "linearizable", "chain.yaml", spec.Violation},
 	{"two-keys-that-pass-alone-fail-together-at-a-tie", "linearizable", "", spec.Violation},
 	{"two-keys-that-pass-alone-fail-together-at-a-tie", "per-key-sequential", "", spec.Consistent},
 	{"sequential-keys-pass-alone-and-fail-together", "sequential", "", spec.Violation},

@@ -29,7 +29,8 @@
 //     is a token, a number that stands for a value, or -1 for none. A machine with a Watcher has steps that depend on
 //     all operations placed so far, not on the state alone. A custom model is one that a user has written.
 //   - A linearization is an order that has every completed operation and any of the pending ones, obeys hard order,
-//     and is legal. It is the witness of a pass. A violation says that there is none.
+//     and is legal. It is the witness of a pass. A violation says that there is none. A pending operation that a
+//     linearization leaves out constrains nothing.
 //   - A strategy returns a plan.Outcome, which is a pass (spec.Consistent) unless its Kind is set. plan.CannotTell
 //     makes an outcome without a verdict; its argument is a reason for the user, or "". Outcome.Engine names the
 //     strategy that decided, and Outcome.Budget the limit that ran out, if any. The Proof of a violation has the kind
@@ -63,7 +64,7 @@
 // configuration is the set of placed operations with the resulting states, and a memo keeps the search from entering
 // a configuration twice (Lowe, "Testing for linearizability", 2017). The code cites these rules by number:
 //
-//  1. A cycle of hard order through a completed operation is a violation at once.
+//  1. A cycle of hard order among completed operations is a violation at once.
 //  2. Pending operations may be placed anywhere or never. Those that could only read are never placed.
 //  3. A read that is legal now is placed at once and never branched on, unless a pending operation that precedes it
 //     would lose its chance. What follows cannot tell the difference. Task.Eager turns this rule on.

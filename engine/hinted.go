@@ -157,7 +157,7 @@ func earliestReturns(v *history.View, ops []int32) []int64 {
 
 // propose returns a pass with the guessed order as its witness, or "cannot tell" if guess is nil. The plan will
 // replay the guess on the model, and check it against each relation of hard order by itself (CheckDirectly). That
-// needs no graph of their transitive closure, and also rules out a cycle.
+// needs no graph, and also rules out a cycle.
 func (j *job) propose(guess []int32) (o plan.Outcome) {
 	if guess == nil {
 		return plan.CannotTell("")

@@ -16,7 +16,7 @@ var verifying = testsOf("engine/verify")
 // greatest time), and that unknown fields of a proof file are refused as they
 // are read (what was read, written again, must be the same value).
 var _ = add([]mutation{
-	verifying("TestWitness", "A witness keeps the closure of the order, not only its edges.", inOrderGo, `closed := direct.Close()`, `closed := direct`),
+	verifying("TestWitness", "No order leads through an operation that a witness leaves out.", inOrderGo, `direct.Has(late, early)`, `direct.Close().Has(late, early)`),
 	verifying("TestWitness", "A witness holds no operation twice.", witnessGo, `case seen[x]:`, `case false:`),
 	verifying("TestWitness", "A witness holds every operation that got an answer.", witnessGo, `!seen[x] && !p.view.Info[x]`, `false`),
 	verifying("TestWitness", "A witness is legal.", witnessGo, `return sampled, p.replay(placed)`, `return sampled, nil`),
@@ -27,7 +27,7 @@ var _ = add([]mutation{
 	verifying("TestManyOperations", "Of operations that real time treats alike the latest call counts.", inOrderGo, `!ok || v.Call[x] > v.Call[old]`, `!ok || v.Call[x] < v.Call[old]`),
 	verifying("TestCycleTurnedRound", "Every edge of a cycle holds.", "engine/verify/cycle.go", `!d.Holds(s.View, e.From, e.To) && (extra == nil || !extra(e.From, e.To))`, `false`),
 	verifying("TestCycle", "A cycle is closed.", "engine/verify/cycle.go", `e.To != next.From {`, `false && e.To != next.From {`),
-	verifying("TestCycle", "A cycle holds an operation that got an answer.", "engine/verify/cycle.go", `	if !required {`, `	if false {`),
+	verifying("TestCycle", "A cycle holds only completed operations.", "engine/verify/cycle.go", `return s.View.Info[e.From]`, `return false`),
 	verifying("TestTamperedFiles", "A proof file belongs to one history.", checkGo, `case f.Digest != Digest(s):`, `case false:`),
 	verifying("TestDigestCoversTheHistory", "The digest covers the times.", "engine/verify/file.go", `v.Invoke[i], v.Return[i], v.Call[i], v.Ret[i]}`, `v.Invoke[i], v.Call[i], v.Ret[i]}`),
 	verifying("TestTamperedFiles", "A proof file has a part for every key.", checkGo, `if _, missing := code[name]; missing {`, `if _, missing := code[name]; missing && false {`),

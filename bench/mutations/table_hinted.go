@@ -12,12 +12,9 @@ func init() {
 	add([]mutation{
 		checked("An order that hints suggest must be legal.", `if !p.legalByKey(linearization) {`, `if false && !p.legalByKey(linearization) {`),
 		checked("It must be legal on every key.", `if !p.legal(keys.Of(k)) {`, `if k == 0 && !p.legal(keys.Of(k)) {`),
-		checked("It must obey the clocks.", `return r.Obeyed(all)`, `return r.Obeyed(all) || true`),
-		checked("It must obey explicit edges.", `return r.Obeyed(order.Places(all, len(all)))`, `return r.Obeyed(order.Places(all, len(all))) || true`),
+		checked("It must obey the clocks.", `return r.Obeyed(ops)`, `return r.Obeyed(ops) || true`),
+		checked("It must obey explicit edges.", `return r.Obeyed(order.Places(ops, p.Rules.View.N))`, `return r.Obeyed(order.Places(ops, p.Rules.View.N)) || true`),
 		checked("It must obey a relation that has an index.", `last(x, int32(at)+1) >= 0 {`, `last(x, int32(at)+1) >= 0 && false {`),
-		checked("It must obey the order that leads through a pending operation.", `		return r.Obeyed(all)
-	case *order.Edges`, `		return r.Obeyed(slices.DeleteFunc(slices.Clone(all), func(x int32) bool { return p.Rules.View.Info[x] }))
-	case *order.Edges`),
 		by("oracles", "TestFollowingHintsEqualsReference", "Hints that contradict each other are not followed.", "engine/hinted.go", ` && len(r.Findings) == 0`, ``),
 		by("oracles", "TestPlacesAreNumberedInOrder", "Places too far apart for one integer are ranked.", "oracles/orderby.go",
 			`room /= uint64(most[d]-least[d]) + 1`, `room /= 1`),

@@ -62,17 +62,17 @@ var _ = add([]mutation{
 // grow`),
 	by("engine/order", "TestGraphStops", "The making of a graph stops while chains are made.", "engine/order/cover.go",
 		`if stop != nil && stop() {`, `if stop != nil && false {`),
-	by("engine/order", "TestGraphStops", "The making of a graph stops while order is carried through lost operations.", graphGo,
-		`		if b.stop() {
-			return
-		}
-		b.never[y]`, `		b.never[y]`),
+	by("engine/order", "TestGraphStops", "The making of a graph stops while it looks for bridges.", graphGo,
+		`			if b.stop() {
+				return
+			}
+			if x == y`, `			if x == y`),
 	by("engine/order", "TestSparse", "A chain's own edges are kept where a relation is replaced.", "engine/order/sparse.go",
 		`pairs[g.general[k]] = append(pairs[g.general[k]], [2]int32{a, x})`, `_, _ = a, x`),
 	by("engine/order", "TestSparse", "The last of a chain that comes before an operation is kept.", "engine/order/sparse.go",
 		`pairs[n.by] = append(pairs[n.by], [2]int32{g.Chains[n.chain][n.count-1], x})`, `_ = n`),
 	by("engine/order", "TestSparse", "Relations with edges of operations without an answer are not replaced.", "engine/order/sparse.go",
-		`	if g.lost {`, `	if false {`),
+		`	if g.bridges != nil {`, `	if false {`),
 	by("engine/order", "TestFrontierEqualsClosure", "Operations without an answer may come before others.", graphGo,
 		`	general := b.optionalPrecede()`, `	general := false`),
 	by("oracles", "TestRulesTwin", "Numbers too great to be doubled go by their order.", "oracles/rules.go",

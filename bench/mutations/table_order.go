@@ -14,20 +14,18 @@ var closure = killedBy("engine/order", "TestFrontierEqualsClosure", "-frontier.r
 
 // orderRules are those of hard order: start arrays, clocks, circles, ties.
 var orderRules = []mutation{
-	closure("Starts are searched from the end of a chain, not by galloping from its front.", graphGo,
-		`		for m := int32(len(chain)) - 1; m >= floor[j]; m-- {
-			if chain[m] != x && b.Precedes(chain[m], x) {
-				needs = append(needs, need{int32(j), m + 1, -1})
-				break
+	closure("Starts are searched from the end of a chain, not by galloping from its front.", "engine/order/index.go",
+		`		for m := int32(len(list)) - 1; m >= floor; m-- {
+			if list[m] != x && rel.Precedes(list[m], x) {
+				return m
 			}
 		}
-`, `		m := floor[j]
-		for int(m) < len(chain) && chain[m] != x && b.Precedes(chain[m], x) {
+		return -1
+`, `		m := floor
+		for int(m) < len(list) && list[m] != x && rel.Precedes(list[m], x) {
 			m++
 		}
-		if m > floor[j] {
-			needs = append(needs, need{int32(j), m, -1})
-		}
+		return m - 1
 `),
 	closure("What must be placed before the operation ahead in the chain is no floor for other chains.", graphGo,
 		`		clear(floor)
@@ -36,21 +34,13 @@ var orderRules = []mutation{
 		`ch >= 0 && f.Pos[ch] != f.g.pos[x]`, `ch >= 0 && f.Pos[ch] > f.g.pos[x]`),
 	closure("A chain only takes an operation that its last one precedes.", "engine/order/cover.go",
 		`return e.graph.Precedes(ch[len(ch)-1], x) })`, `return e.graph.Precedes(ch[0], x) })`),
-	closure("Order is closed over optional operations.", graphGo, `	closeOver(after, b.stop)
-`, ``),
-	closure("What precedes an optional operation precedes what comes after it.", graphGo,
-		`b.starts[x] = b.merge(b.starts[x], own)`, `_ = own`),
-	closure("Every source counts for what precedes an optional operation.", graphGo,
-		`chain[m] != x && b.Precedes(chain[m], x)`, `chain[m] != x && b.Sources[0].Precedes(chain[m], x)`),
-	closure("Of two starts in one chain the later counts.", graphGo,
-		`b.row[n.chain] = max(b.row[n.chain], n.count)`, `b.row[n.chain] = n.count`),
-	closure("An optional operation before itself never happens.", graphGo,
-		`b.never[y] = after[k].Test(uint(k))`, `b.never[y] = false`),
+	closure("No order leads through an optional operation.", graphGo,
+		`b.isBridge[y] = true`, `b.isBridge[y], b.starts[x] = true, append(b.starts[x], b.starts[y]...)`),
 	closure("An optional operation is dropped for good by one that comes after it.", frontierGo,
 		`if f.Placed[x] || f.Dropped(x) {`, `if f.Placed[x] {`),
 	closure("Going back takes drops back.", frontierGo, `f.dropped[y]--`, `f.dropped[y] -= 0`),
 	closure("What is dropped already is not dropped again.", frontierGo,
-		`if !f.Placed[y] && !f.Dropped(y) {`, `if !f.Placed[y] && !f.g.never[y] {`),
+		`if !f.Placed[y] && !f.Dropped(y) {`, `if !f.Placed[y] {`),
 	closure("An operation does not wait for its own end on a clock.", frontierGo,
 		`range ops[first+1:]`, `range ops[first:]`),
 	closure("A clock waits for required operations only.", graphGo,
@@ -59,8 +49,18 @@ var orderRules = []mutation{
 		` || c.Within[a] < 0) {`, `) {`),
 	closure("Going back moves the clocks back.", frontierGo,
 		`f.first[i][g] = min(f.first[i][g], c.rank[x])`, `f.first[i][g] = f.first[i][g] + 0*c.rank[x]`),
-	closure("A circle is found through optional operations.", "engine/order/cycle.go",
-		`a != x || f.Placed[a] || a == y`, `a != x || f.Placed[a] || g.Optional[a] || a == y`),
+	closure("A cycle has no optional operation.", frontierGo,
+		`a != x && !f.Placed[a] && !f.g.Optional[a]`, `a != x && !f.Placed[a]`),
+	by("engine/order", "TestDependenciesWithPendingHints", "The hints of a pending operation do not order two completed ones.",
+		"engine/order/dependencies.go", `h.Has[op] = false`, `h.Has[op] = true`),
+	by("engine/order", "TestDependenciesWithPendingHints", "The hints of one pending operation do not order another.",
+		"engine/order/dependencies_pending.go", `if !thirdIsPending ||`, `if true || !thirdIsPending ||`),
+	by("engine/solver/txn", "TestHints", "The hints of a pending transaction that no read needs constrain nothing.",
+		"engine/solver/txn/events.go", `withoutOrderFrom(s.Relation, leftOut)`, `withoutOrderFrom(s.Relation, leftOut[:0])`),
+	by("engine/solver/txn", "TestCycleThroughPendingIsNoProof", "A cycle through a pending transaction is checked by commit orders.",
+		"engine/verify/isolation.go", `c.cycle(p, members).Answer != NotCheckable`, `true`),
+	by("consistency", "TestSessionsEqualReference", "In the order of the writes, a pending write that was read obeys its hints.",
+		"engine/solver/views/hinted.go", `if !h.anyAssignment && !slices.Equal(happened, h.included) {`, `if false {`),
 	by("engine/order", "TestCircleHasNoShortcut", "A circle has no shortcut.", "engine/order/cycle.go",
 		`g.shorten(cycle)`, `cycle`),
 

@@ -63,7 +63,7 @@ var _ = add([]mutation{
 		`preferRealTime = c.triesRealTime()`, `preferRealTime = false`),
 	by("consistency", "TestLinearizableKeysAreInterleaved", "Real time comes before the fast paths for keys that are to be merged.", "engine/realtime.go",
 		`if !t.PreferRealTime {`, `if true {`),
-	by("engine/solver/paths", "TestCheckFollowsOrderThroughPending", "A linearization obeys order through a pending operation.", "engine/solver/paths/witness.go",
+	by("engine/solver/paths", "TestCheckBindsPendingOnlyIfPlaced", "A pending operation in a linearization obeys hard order.", "engine/solver/paths/witness.go",
 		`if !f.Ready(x) {
 			return false`, `if !f.Ready(x) {
 			return true`),

@@ -66,7 +66,7 @@ func decide(s *spec.Subject, d leveldef.Definition, extra func(a, b int32) bool,
 	if d.LogVersions > 0 {
 		by.age = o.(*pasts).age
 	}
-	return search(s.View, hard.Close(), by)
+	return search(s.View, hard, by)
 }
 
 // decideAll decides a level that is several: each needs an order of its own.
@@ -81,7 +81,7 @@ func decideAll(s *spec.Subject, d leveldef.Definition, extra func(a, b int32) bo
 }
 
 // DecideFunc is Decide for a level of the caller's own: hard says which
-// operation must come before which (its closure is taken here), validity what
+// operation must come before which, validity what
 // a legal sequence is.
 func DecideFunc(s *spec.Subject, hard func(a, b int32) bool, validity spec.Validity) (consistent bool, order []int32, err error) {
 	if s.View.N > MaxOps {
@@ -93,7 +93,7 @@ func DecideFunc(s *spec.Subject, hard func(a, b int32) bool, validity spec.Valid
 			return false, nil, err
 		}
 	}
-	return search(s.View, leveldef.NewRelation(s.View.N, hard).Close(), &searcher{object: objectFor(m, s.View, 0)})
+	return search(s.View, leveldef.NewRelation(s.View.N, hard), &searcher{object: objectFor(m, s.View, 0)})
 }
 
 // searcher is one search. Sets of operations are bit masks.
@@ -112,8 +112,7 @@ type searcher struct {
 	order         []int32
 }
 
-// search tries every order of v's operations that hard, a closed relation,
-// allows.
+// search tries every order of v's operations that hard allows.
 func search(v *history.View, hard *leveldef.Relation, s *searcher) (ok bool, order []int32, err error) {
 	defer catch(&err)
 	s.view, s.seen, s.pairs = v, map[uint64]struct{}{}, map[uint64]int32{}

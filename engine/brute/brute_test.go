@@ -170,7 +170,6 @@ func compare(t *testing.T, s *spec.Subject, level string, c *histgen.Case, count
 	if err != nil {
 		t.Fatal(err)
 	}
-	hard.Close()
 	want := someOrder(s, hard, d)
 	got, order, err := brute.Decide(s, level, extra)
 	if err != nil || got != want {

@@ -191,12 +191,17 @@ func (c *choice) ownView(p int32, co *leveldef.Relation) []int32 {
 
 var guarantees = []string{"read-your-writes", "monotonic-reads", "monotonic-writes", "writes-follow-reads"}
 
-// arbitrated: there is an order of all writes that contains hinted and what the chosen
+// arbitrated: there is an order of all writes that contains hints and what the chosen
 // guarantees order, and has each cas after what it saw, such that each read and cas saw
 // the last of what it must have seen: what it did see, and the writes that the
 // guarantees add. Who saw the initial value must have seen nothing.
-func (c *choice) arbitrated(chosen []string, hinted *leveldef.Relation) bool {
+// Order leads through reads too, but not through an update that did not happen.
+func (c *choice) arbitrated(chosen []string, hints func(a, b int32) bool) bool {
 	has := func(name string) bool { return slices.Contains(chosen, name) }
+	hinted := leveldef.NewRelation(int(c.n), func(a, b int32) bool { return c.isThere(a) && c.isThere(b) && hints(a, b) }).Close()
+	if c.where(func(x int32) bool { return hinted.Has(x, x) }) != nil {
+		return false
+	}
 	return c.sawLast(func(a, b int32) bool {
 		w, looked := c.saw[b]
 		return looked && w == a || hinted.Has(a, b) ||

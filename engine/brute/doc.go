@@ -3,8 +3,8 @@
 //
 // A history is consistent if some set of its operations, which includes all completed ones, can be put in a
 // sequence that respects the level's order and is legal in the model. The level says for each pair of operations
-// whether one must precede the other. Its order is the transitive closure of that relation over all operations,
-// including pending ones that are never placed in the sequence. So an operation may come next when
+// whether one must precede the other. Only pairs that are both in the sequence count, so a pending operation that
+// is left out constrains nothing. An operation may come next when
 //
 //	it has not been placed,
 //	every completed operation that precedes it has been placed, and

@@ -55,9 +55,8 @@ func DecideSession(s *spec.Subject, level string, extra func(a, b int32) bool) (
 		return false, fmt.Errorf("level %q has no definition here", level)
 	}
 	return decideViews(s, level, func(r *registers) bool {
-		hinted := leveldef.NewRelation(int(r.n), func(a, b int32) bool { return extra != nil && a != b && extra(a, b) }).Close()
-		cyclic := r.where(func(x int32) bool { return !r.view.Info[x] && hinted.Has(x, x) })
-		return cyclic == nil && some(func(c *choice) bool { return c.arbitrated(chosen, hinted) })(r)
+		hinted := func(a, b int32) bool { return extra != nil && a != b && extra(a, b) }
+		return some(func(c *choice) bool { return c.arbitrated(chosen, hinted) })(r)
 	})
 }
 

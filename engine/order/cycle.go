@@ -12,10 +12,10 @@ type Link struct {
 	Source   Source
 }
 
-// Cycle looks for a cycle of hard edges through a required operation, which
+// Cycle looks for a cycle of hard edges among the required operations, which
 // no order can obey. It returns nil where there is none, and otherwise a cycle
-// that has no shortcut among its own operations. Cycles of optional operations
-// alone only keep those from ever being placed.
+// that has no shortcut among its own operations. A cycle through an optional
+// operation is no contradiction, because an order may leave that operation out.
 //
 // It places whatever is ready until nothing is (Kahn, 1962, with implicit
 // clocks): what is then left has a predecessor that is left, so walking back
@@ -30,8 +30,10 @@ func (g *Graph) Cycle() []Link {
 	for f.Head(chain) < 0 {
 		chain++
 	}
-	// Optional operations count, as order is closed over them.
-	cycle := algo.WalkToCycle(f.Head(chain), func(x int32) int32 { return g.leftBefore(f, x) })
+	cycle := algo.WalkToCycle(f.Head(chain), func(x int32) int32 {
+		predecessor, _, _ := f.Blocker(x)
+		return predecessor
+	})
 	slices.Reverse(cycle)
 	return g.links(g.shorten(cycle))
 }
@@ -52,48 +54,11 @@ func (f *Frontier) placeReady(each func(x int32)) {
 	}
 }
 
-// leftBefore returns an operation that is left and precedes x directly. A
-// required one is preferred; an optional one must itself be held back by a
-// required one, so the walk ends in a cycle with a required operation.
-func (g *Graph) leftBefore(f *Frontier, x int32) int32 {
-	if a, _, ok := f.Blocker(x); ok {
-		return a
-	}
-	// x is held back through optional operations only: find the path to the
-	// nearest required one that is left, and take its first step.
-	from := map[int32]int32{x: -1}
-	queue := []int32{x}
-	for len(queue) > 0 {
-		y := queue[0]
-		queue = queue[1:]
-		for a := range int32(g.N) {
-			if _, ok := from[a]; ok && a != x || f.Placed[a] || a == y || !g.Precedes(a, y) {
-				continue
-			}
-			if !g.Optional[a] {
-				for from[y] >= 0 && from[y] != x {
-					y = from[y]
-				}
-				if y == x {
-					return a
-				}
-				return y
-			}
-			from[a] = y
-			queue = append(queue, a)
-		}
-	}
-	return x
-}
-
 // shorten cuts shortcuts out of a cycle: it is the shortest cycle among the
-// operations of the first that goes through a required one.
+// operations of the first.
 func (g *Graph) shorten(cycle []int32) []int32 {
 	best := cycle
 	for _, start := range cycle {
-		if g.Optional[start] {
-			continue
-		}
 		if c := g.shortest(cycle, start); c != nil && len(c) < len(best) {
 			best = c
 		}

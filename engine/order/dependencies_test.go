@@ -232,10 +232,8 @@ func TestSparse(t *testing.T) {
 		precede := false
 		for _, s := range r.Hard {
 			for a := range int32(n) {
-				c, clock := s.Relation.(*Clock)
-				precede = precede || v.Info[a] && clock && c.Out[a] != OutNever
 				for b := range int32(n) {
-					precede = precede || a != b && v.Info[a] && !clock && s.Precedes(a, b)
+					precede = precede || a != b && v.Info[a] && s.Precedes(a, b)
 				}
 			}
 		}

@@ -8,9 +8,9 @@
 // [Dependencies], [Pair]) only make it fast. [Rules] collects the relations of one check, each as a named
 // [Source]. An [Oracle] adds relations that it derives from hints.
 //
-// Hard order is the transitive closure of the union of all hard relations, taken once over every operation that
-// did not fail, whether or not a search places it (docs/ARCHITECTURE.md, section 2). Soft order only decides what
-// a search tries first.
+// Hard order is the union of all hard relations. An order of operations obeys it if no operation stands before one
+// that directly precedes it. An optional operation that the order leaves out constrains nothing, so no order leads
+// through it (docs/ARCHITECTURE.md, section 2). Soft order only decides what a search tries first.
 //
 // # How a search uses it
 //

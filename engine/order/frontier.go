@@ -36,8 +36,8 @@ func (f *Frontier) Head(j int) int32 {
 }
 
 // Ready reports whether x may come next: it is not placed or dropped, and
-// every required operation before it is placed. Unplaced optional operations
-// before it would be dropped.
+// every required operation that directly precedes it is placed. Unplaced optional
+// operations that directly precede it would be dropped.
 func (f *Frontier) Ready(x int32) bool {
 	if f.Placed[x] || f.Dropped(x) {
 		return false
@@ -82,7 +82,7 @@ func (f *Frontier) clockReady(c *clockIndex, first int32, ops []int32, x int32) 
 }
 
 // Strict reports whether x, which is Ready, drops nothing: every operation
-// before it is placed or already dropped.
+// that directly precedes it is placed or already dropped.
 func (f *Frontier) Strict(x int32) bool {
 	if f.g.bridges == nil {
 		return true
@@ -141,7 +141,7 @@ func (f *Frontier) Unplace(x int32) {
 
 // Dropped reports whether the optional operation y can no longer be placed.
 func (f *Frontier) Dropped(y int32) bool {
-	return f.dropped != nil && (f.dropped[y] > 0 || f.g.never[y])
+	return f.dropped != nil && f.dropped[y] > 0
 }
 
 // Blocker returns an operation that must be placed before x and is not, with

@@ -3,6 +3,7 @@ package order
 import (
 	"flag"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"pinyon/internal/testkit/effort"
@@ -10,16 +11,17 @@ import (
 
 var frontierRuns = flag.Int("frontier.runs", effort.Cases(20_000, 100_000), "random problems for TestFrontierEqualsClosure")
 
-// twin is hard order by its definition: the closure, by Warshall's algorithm,
-// of the union of all relations over all operations.
+// twin is hard order by its definition: the union of all relations, closed by
+// Warshall's algorithm through the required operations only.
 type twin struct {
 	n       int
+	direct  [][]bool
 	before  [][]bool
 	options []bool
 }
 
 func newTwin(n int, sources []Source, optional []bool) *twin {
-	w := &twin{n, make([][]bool, n), optional}
+	w := &twin{n, make([][]bool, n), make([][]bool, n), optional}
 	for a := range n {
 		w.before[a] = make([]bool, n)
 		for b := range n {
@@ -29,11 +31,12 @@ func newTwin(n int, sources []Source, optional []bool) *twin {
 				}
 			}
 		}
+		w.direct[a] = slices.Clone(w.before[a])
 	}
 	for k := range n {
 		for a := range n {
 			for b := range n {
-				if w.before[a][k] && w.before[k][b] {
+				if !optional[k] && w.before[a][k] && w.before[k][b] {
 					w.before[a][b] = true
 				}
 			}
@@ -43,11 +46,11 @@ func newTwin(n int, sources []Source, optional []bool) *twin {
 }
 
 func (w *twin) ready(placed []bool, x int) bool {
-	if placed[x] || w.before[x][x] {
+	if placed[x] {
 		return false
 	}
 	for y := range w.n {
-		if placed[y] && w.before[x][y] || !w.options[y] && !placed[y] && w.before[y][x] {
+		if placed[y] && w.direct[x][y] || !w.options[y] && !placed[y] && w.before[y][x] {
 			return false
 		}
 	}
@@ -56,12 +59,12 @@ func (w *twin) ready(placed []bool, x int) bool {
 
 func (w *twin) strict(placed []bool, x int) bool {
 	for y := range w.n {
-		if placed[y] || !w.before[y][x] {
+		if placed[y] || !w.direct[y][x] {
 			continue
 		}
-		dropped := w.before[y][y]
+		dropped := false
 		for z := range w.n {
-			dropped = dropped || placed[z] && w.before[y][z]
+			dropped = dropped || placed[z] && w.direct[y][z]
 		}
 		if !dropped {
 			return false
@@ -208,14 +211,12 @@ func TestFrontierEqualsClosure(t *testing.T) {
 
 func checkLinks(t *testing.T, run int, links []Link, optional []bool) {
 	t.Helper()
-	required := false
 	for i, l := range links {
-		required = required || !optional[l.From]
+		if optional[l.From] {
+			t.Fatalf("run %d: a circle through an optional operation: %v", run, links)
+		}
 		if l.Source.Relation == nil || !l.Source.Precedes(l.From, l.To) || l.To != links[(i+1)%len(links)].From {
 			t.Fatalf("run %d: broken circle %v", run, links)
 		}
-	}
-	if !required {
-		t.Fatalf("run %d: a circle of optional operations only: %v", run, links)
 	}
 }

@@ -3,8 +3,6 @@ package order
 import (
 	"slices"
 
-	"github.com/bits-and-blooms/bitset"
-
 	"pinyon/internal/algo"
 )
 
@@ -29,14 +27,12 @@ type Graph struct {
 
 	clocks   []*clockIndex
 	general  []int    // positions of the sources that are no clocks
-	lost     bool     // an optional operation may precede another
 	interval bool     // the one clock is the whole order
 	starts   [][]need // per operation; nil: there are none, as in an interval graph
 
-	// Optional operations that precede something ("bridges"): placing an
-	// operation drops the bridges before it for good.
-	bridges  [][]int32 // per operation: the unplaced optional operations that it drops; nil: there are none
-	never    []bool    // optional operations before themselves; nil: there are none
+	// A bridge is an optional operation that directly precedes another operation. Placing that other operation
+	// drops the bridge for good, unless the bridge is placed already.
+	bridges  [][]int32 // per operation: the bridges that directly precede it; nil: there are none
 	isBridge []bool    // nil: there are none
 }
 
@@ -60,7 +56,7 @@ func (g *Graph) Interval() (in, out []int64, ok bool) {
 }
 
 // need is one start: chain must be placed up to pos (a count), as the source at
-// position by says (-1: as follows from several).
+// position by says.
 type need struct{ chain, count, by int32 }
 
 // NewGraph prepares the hard order sources over n operations. It stops early,
@@ -78,8 +74,8 @@ func NewGraph(n int, sources []Source, optional []bool, call []int64, stop func(
 		}
 	}
 	g.cover(call, &anyEnds{graph: g}, stop)
-	g.starts, g.bridges, g.never = make([][]need, n), make([][]int32, n), make([]bool, n)
-	b := &starter{Graph: g, stop: stop, row: make([]int32, len(g.Chains))}
+	g.starts = make([][]need, n)
+	b := &starter{Graph: g, stop: stop}
 	b.direct()
 	b.bridge()
 	if stop() {
@@ -121,7 +117,6 @@ type starter struct {
 	*Graph
 	indexes [][]func(x, floor int32) int32 // by chain and general source
 	stop    func() bool
-	row     []int32 // scratch: counts by chain
 }
 
 // direct fills starts from the direct edges of the general sources. What
@@ -180,35 +175,10 @@ func (b *starter) find(x int32, floor []int32) (needs []need) {
 	return needs
 }
 
-// scan returns the starts of x under all sources that exceed floor.
-func (b *starter) scan(x int32, floor []int32) (needs []need) {
-	for j, chain := range b.Chains {
-		for m := int32(len(chain)) - 1; m >= floor[j]; m-- {
-			if chain[m] != x && b.Precedes(chain[m], x) {
-				needs = append(needs, need{int32(j), m + 1, -1})
-				break
-			}
-		}
-	}
-	return needs
-}
-
-// bridge carries order through optional operations that precede something:
-// order is closed over them whether or not they are placed.
+// bridge finds the bridges, and the operations that each one directly precedes. No order leads through a bridge:
+// its successors do not wait for its predecessors, because it may never be placed.
 func (b *starter) bridge() {
-	ys := b.bridging()
-	if b.lost = len(ys) > 0; !b.lost {
-		return
-	}
-	after := make([]*bitset.BitSet, len(ys)) // which bridges each bridge precedes, closed
-	b.isBridge = make([]bool, b.N)
-	index := make(map[int32]int, len(ys))
-	for k, y := range ys {
-		index[y] = k
-		after[k] = bitset.New(uint(len(ys)))
-	}
-	targets := make([][]int32, len(ys))
-	for k, y := range ys {
+	for _, y := range b.bridging() {
 		for x := range int32(b.N) {
 			if b.stop() {
 				return
@@ -216,33 +186,12 @@ func (b *starter) bridge() {
 			if x == y || !b.Precedes(y, x) {
 				continue
 			}
-			targets[k] = append(targets[k], x)
-			if i, ok := index[x]; ok {
-				after[k].Set(uint(i))
+			if b.bridges == nil {
+				b.bridges = make([][]int32, b.N)
+				b.isBridge = make([]bool, b.N)
 			}
-		}
-	}
-	closeOver(after, b.stop)
-	floor := make([]int32, len(b.Chains))
-	for k, y := range ys {
-		if b.stop() {
-			return
-		}
-		b.never[y] = after[k].Test(uint(k))
-		own := b.scan(y, floor)
-		reached := bitset.New(uint(b.N))
-		for _, x := range targets[k] {
-			reached.Set(uint(x))
-		}
-		for i, ok := after[k].NextSet(0); ok; i, ok = after[k].NextSet(i + 1) {
-			for _, x := range targets[i] {
-				reached.Set(uint(x))
-			}
-		}
-		b.isBridge[y] = reached.Any()
-		for x, ok := reached.NextSet(0); ok; x, ok = reached.NextSet(x + 1) {
+			b.isBridge[y] = true
 			b.bridges[x] = append(b.bridges[x], y)
-			b.starts[x] = b.merge(b.starts[x], own)
 		}
 	}
 }
@@ -276,38 +225,6 @@ func (b *starter) optionalPrecede() bool {
 	return false
 }
 
-// closeOver makes a relation transitive (Warshall, 1962), unless it is stopped.
-func closeOver(after []*bitset.BitSet, stop func() bool) {
-	for k := range after {
-		if stop() {
-			return
-		}
-		for i := range after {
-			if after[i].Test(uint(k)) {
-				after[i].InPlaceUnion(after[k])
-			}
-		}
-	}
-}
-
-// merge takes the greater count for each chain.
-func (b *starter) merge(to, from []need) []need {
-	for _, n := range to {
-		b.row[n.chain] = n.count
-	}
-	for _, n := range from {
-		b.row[n.chain] = max(b.row[n.chain], n.count)
-	}
-	to = slices.Clone(to)[:0]
-	for j, count := range b.row {
-		if count > 0 {
-			to = append(to, need{int32(j), count, -1})
-			b.row[j] = 0
-		}
-	}
-	return to
-}
-
 // clockIndex is a clock with its required operations sorted by Out, so that
 // the smallest Out not yet placed is found by one pointer a group.
 type clockIndex struct {
@@ -339,7 +256,7 @@ func newClockIndex(c *Clock, optional []bool) *clockIndex {
 	return ix
 }
 
-// Bridge reports whether the optional operation y may precede anything.
+// Bridge reports whether the optional operation y precedes anything.
 func (g *Graph) Bridge(y int32) bool { return g.isBridge != nil && g.isBridge[y] }
 
 // Linear returns an order of the required operations that obeys the hard

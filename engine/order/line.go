@@ -11,7 +11,8 @@ import (
 // which then has no circle. It tries a few orders that recorded histories mostly
 // obey, and looks at each in O(n) for every source: that of the calls, and those
 // of single clocks, such as the numbers that a store gives to what it does. nil:
-// none of these will do, though another may. The order must not be changed.
+// none of these will do, though another may, or one without some pending operations.
+// The order must not be changed.
 func Line(r *Rules) []int32 {
 	for _, s := range r.Hard {
 		switch s.Relation.(type) {

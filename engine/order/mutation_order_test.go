@@ -99,3 +99,16 @@ func TestOraclesAreLimitedToOneKey(t *testing.T) {
 		}
 	}
 }
+
+func TestPendingReadsAreReads(t *testing.T) {
+	v := &history.View{N: 2, Info: []bool{true, true}, Read: []bool{false, false}, Idle: []bool{true, false}}
+	o := Oracle{Order: func(v *history.View, _ *Rules) error {
+		if !v.Read[0] || v.Read[1] {
+			t.Errorf("the oracle gets the reads %v, want only the pending read", v.Read)
+		}
+		return nil
+	}}
+	if err := o.Apply(NewRules(v)); err != nil {
+		t.Fatal(err)
+	}
+}

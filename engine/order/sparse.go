@@ -6,9 +6,9 @@ import "slices"
 // the closure of all together stays what it was: of each chain of hard order, an
 // operation keeps the edge from the last that precedes it, unless the operation
 // ahead in its own chain has it (docs/ARCHITECTURE.md, section 4). It does not do
-// so where an operation without an answer may precede another: ok is then false.
+// so where an operation without an answer precedes another: ok is then false.
 func (g *Graph) Sparse() (hard []Source, ok bool) {
-	if g.lost {
+	if g.bridges != nil {
 		return nil, false
 	}
 	pairs := make([][][2]int32, len(g.Sources))

@@ -16,9 +16,8 @@ import (
 // From names the operation that a bound came from, along hard order; x itself
 // where it is its own.
 //
-// Operations are bounded by required ones, through optional ones where hard order
-// leads through them, and by the optional ones that must happen. These may precede
-// nothing themselves.
+// Operations are bounded by required ones, and by the optional ones that must
+// happen. These may precede nothing themselves.
 type Lengths struct {
 	Least, Most         []int64
 	LeastFrom, MostFrom []int32

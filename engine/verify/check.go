@@ -379,7 +379,10 @@ func (c *checker) cycle(p *FilePart, members []int32) Result {
 		}
 		edges[k] = spec.Edge{From: from, To: to, Source: e.Source, Why: e.Why}
 	}
-	if err := checkCycle(c.Definition, c.subject, c.extra, edges); err != nil {
+	switch err := checkCycle(c.Definition, c.subject, c.extra, edges); {
+	case err == errPendingOrder:
+		return cannot("subhistory %q: %v", p.Key, err)
+	case err != nil:
 		return refuse("subhistory %q: %v", p.Key, err)
 	}
 	return Result{}

@@ -3,6 +3,7 @@ package verify
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"pinyon/engine/spec"
 	"pinyon/internal/leveldef"
@@ -10,9 +11,8 @@ import (
 
 // Cycle checks that edges refute s at the level with this full name, joined
 // with extra (nil: none): each holds by the definition directly, they chain
-// into a circle, and an operation that had to happen stands on it (operations
-// without an answer may all have never happened). Sources and reasons are words
-// and are not checked.
+// into a circle, and every operation on it completed (a pending one may never
+// have happened). Sources and reasons are words and are not checked.
 func Cycle(s *spec.Subject, level string, extra func(a, b int32) bool, edges []spec.Edge) error {
 	d, err := Define(level)
 	if err != nil {
@@ -20,6 +20,10 @@ func Cycle(s *spec.Subject, level string, extra func(a, b int32) bool, edges []s
 	}
 	return checkCycle(d, s, extra, edges)
 }
+
+// errPendingOrder says that a proof has true edges, but needs the hints of an operation that may never have happened.
+// The verdict may still be right, so such a proof is not checkable, rather than refused.
+var errPendingOrder = errors.New("the order passes through a pending operation, which need not have taken effect")
 
 // checkCycle is Cycle.
 func checkCycle(d Definition, s *spec.Subject, extra func(a, b int32) bool, edges []spec.Edge) error {
@@ -29,7 +33,6 @@ func checkCycle(d Definition, s *spec.Subject, extra func(a, b int32) bool, edge
 	if len(edges) == 0 {
 		return errors.New("the cycle has no edges")
 	}
-	required := false
 	for i, e := range edges {
 		if e.From < 0 || e.To < 0 || int(e.From) >= s.View.N || int(e.To) >= s.View.N {
 			return fmt.Errorf("edge %d of the cycle names an operation that does not exist", i)
@@ -40,10 +43,9 @@ func checkCycle(d Definition, s *spec.Subject, extra func(a, b int32) bool, edge
 		if next := edges[(i+1)%len(edges)]; e.To != next.From {
 			return fmt.Errorf("the cycle is not closed: edge %d ends at %s, the next begins at %s", i, name(s, e.To), name(s, next.From))
 		}
-		required = required || !s.View.Info[e.From]
 	}
-	if !required {
-		return errors.New("every operation in the cycle is pending, so none need have taken effect")
+	if slices.ContainsFunc(edges, func(e spec.Edge) bool { return s.View.Info[e.From] }) {
+		return errPendingOrder
 	}
 	return nil
 }

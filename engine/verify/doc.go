@@ -11,9 +11,9 @@
 // # What it verifies
 //
 //   - A proof file belongs to the history, has a part for every key, and its verdict follows from its parts.
-//   - A witness (an order of operations) holds every completed operation exactly once, respects the transitive
-//     closure of the level's relation, and is legal step by step.
-//   - Every edge of a cycle follows from the definition.
+//   - A witness (an order of operations) holds every completed operation exactly once, respects the level's
+//     relation between the operations that it holds, and is legal step by step.
+//   - Every edge of a cycle follows from the definition, and every operation on it completed.
 //   - At a level without a single order, such as causal: the sources of the reads, the order of the writes and the
 //     orders of the processes meet the definition, and every step of the proof of a violation follows.
 //   - At an isolation level: the level allows the commit order, or allows no order of the transactions named.

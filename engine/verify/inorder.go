@@ -10,8 +10,8 @@ import (
 	"pinyon/internal/leveldef"
 )
 
-// closureLimit is the greatest number of operations for which the closure of
-// the relation is built. A variable for the test that compares the two ways.
+// closureLimit is the greatest number of operations for which every pair is
+// checked. A variable for the test that compares the two ways.
 var closureLimit = 3000
 
 // samples is how many pairs an operation is checked in under extra, where not
@@ -32,17 +32,16 @@ func (p *piece) inOrder(placed []int32) (sampled bool, err error) {
 	return p.extra != nil, p.sample(placed)
 }
 
-// pairs checks every pair of placed against the closure, each operation also
+// pairs checks every pair of placed against the level and extra, each operation also
 // against itself.
 func (p *piece) pairs(placed []int32) error {
 	direct, err := p.Order(p.view, p.extra)
 	if err != nil {
 		return err
 	}
-	closed := direct.Close()
 	for i, late := range placed {
 		for _, early := range placed[:i+1] {
-			if closed.Has(late, early) {
+			if direct.Has(late, early) {
 				return p.misplaced(late, early)
 			}
 		}
@@ -52,7 +51,7 @@ func (p *piece) pairs(placed []int32) error {
 
 // misplaced is the error that late stands behind early, which it precedes.
 func (p *piece) misplaced(late, early int32) error {
-	why := "by a chain of operations"
+	why := "by the level"
 	switch {
 	case p.InSession(p.view, late, early):
 		why = "by session"

@@ -100,7 +100,9 @@ func (c *checker) transactions(p *FilePart, kind spec.Kind, members []int32) (r 
 		// The two rules differ only for scans.
 		l.rule = latestVersion
 	}
-	if !ok || len(p.Cycle)+len(p.Hints) > 0 || l.rule == latestVersion && p.Transactions == nil {
+	// A cycle through a pending transaction proves nothing, so the commit orders are tried in its place.
+	hasCycle := ok && len(p.Cycle) > 0 && c.cycle(p, members).Answer != NotCheckable
+	if !ok || hasCycle || len(p.Hints) > 0 || l.rule == latestVersion && p.Transactions == nil {
 		return r, false
 	}
 	s := c.subject
@@ -243,7 +245,7 @@ func (e *execution) checkCommitOrder(key string, order []int32) Result {
 			// Give up: every further commit fails. The 1000 above leaves short orders more room to backtrack.
 			e.tries = maxTries
 		}
-		return e.commit(order[len(e.order)], true, next) // true: the transaction takes effect
+		return e.commit(order[len(e.order)], next)
 	}
 	switch {
 	// load prepares the transactions, here with no values to ignore. It is false if no order can be valid.
@@ -256,22 +258,19 @@ func (e *execution) checkCommitOrder(key string, order []int32) Result {
 }
 
 // refuteEveryOrder accepts if the level allows no commit order of txns, even when every value that they read from
-// other transactions is ignored. A pending transaction is tried both with and without effect. key names the part
-// in messages.
+// other transactions is ignored. A pending transaction may commit or be left out, and if it is left out its hints
+// constrain nothing. key names the part in messages.
 func (e *execution) refuteEveryOrder(key string, txns []int32) Result {
+	// place is the index of a transaction in the commit order so far, or -1.
+	mustCommit := func(x int32) bool { return e.place[x] < 0 && !e.uses.Pending[x] }
 	var next func() bool
 	next = func() bool {
-		if len(e.order) == len(txns) {
+		if !slices.ContainsFunc(txns, mustCommit) {
 			return e.dirtyListReadsFit()
 		}
 		return slices.ContainsFunc(txns, func(x int32) bool {
-			// x cannot come next if x has committed already, or must wait for an uncommitted transaction. place is
-			// the index of a transaction in the commit order so far, or -1.
-			blocks := func(a int32) bool { return a == x && e.place[a] >= 0 || e.place[a] < 0 && e.commitsFirst(a, x) }
-			if slices.ContainsFunc(txns, blocks) {
-				return false
-			}
-			return e.commit(x, true, next) || e.uses.Pending[x] && e.commit(x, false, next)
+			blocks := func(a int32) bool { return mustCommit(a) && e.commitsFirst(a, x) }
+			return e.place[x] < 0 && !slices.ContainsFunc(txns, blocks) && e.commit(x, next)
 		})
 	}
 	switch {

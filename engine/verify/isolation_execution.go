@@ -83,15 +83,12 @@ func (e *execution) commitsFirst(a, b int32) bool {
 	return e.levelOrders(a, b) || a != b && e.hintsOrder != nil && e.hintsOrder(a, b)
 }
 
-// commit reports whether x can commit next in such a way that rest then returns true. If effect is false, x is a
-// pending transaction that did not happen. The order and the versions are restored before commit returns.
-func (e *execution) commit(x int32, effect bool, rest func() bool) bool {
+// commit reports whether x can commit next in such a way that rest then returns true. The order and the versions
+// are restored before commit returns.
+func (e *execution) commit(x int32, rest func() bool) bool {
 	e.tries++
 	if e.tries > maxTries || slices.ContainsFunc(e.order, func(b int32) bool { return e.commitsFirst(x, b) }) {
 		return false
-	}
-	if !effect {
-		return e.commitVariant(x, &variant{}, rest)
 	}
 	return slices.ContainsFunc(e.variants[x], func(t variant) bool { return e.commitVariant(x, &t, rest) })
 }

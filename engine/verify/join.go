@@ -13,8 +13,8 @@ import (
 // keys, so any order that keeps the keys' orders is legal, and only the
 // level's edges from key to key are left to respect.
 //
-// Up to 3000 operations: the closure of the level over all operations, joined
-// with the keys' orders, must have no circle. Above: the edges from key to key
+// Up to 3000 operations: the level among the operations of the keys' orders,
+// joined with those orders, must have no circle. Above: the edges from key to key
 // must be an interval order, that is, each comes from comparing the end of one
 // operation with the start of another on one clock. Then every choice of
 // orders fits (place each operation at the latest start so far in its key; an
@@ -35,13 +35,7 @@ func (c *checker) joinAll() Result {
 	if err != nil {
 		return cannot("%v", err)
 	}
-	r.Close()
-	for x := range int32(r.N()) {
-		if r.Has(x, x) && !c.subject.View.Info[x] {
-			return refuse("%s precedes itself through other keys", name(c.subject, x))
-		}
-	}
-	// The operations that never happened have played their part in the closure.
+	// The operations that never happened constrain nothing.
 	var placed []int32
 	for _, order := range c.orders {
 		placed = append(placed, order...)

@@ -127,6 +127,9 @@ func (r *refuter) add(s FileStep) error {
 	if !r.holds(step) {
 		return fmt.Errorf("%s does not have to precede %s (%s)", r.name(step.From), r.name(step.To), s.Why)
 	}
+	if step.Why == spec.StepHint && !(r.sure[step.From] && r.sure[step.To]) {
+		return errPendingOrder
+	}
 	r.next[step.From] = append(r.next[step.From], step.To)
 	if step.Why == spec.StepSession || step.Why == spec.StepSaw {
 		r.causes[step.From] = append(r.causes[step.From], step.To)

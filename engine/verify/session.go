@@ -75,19 +75,20 @@ var errManyHinted = fmt.Errorf("a write order is checked against oracles only fo
 // obeysHints checks that the order from hints and the order of the writes together have no cycle. It is a
 // topological sort: it removes operations that no remaining operation precedes, until none is left.
 func (w *witness) obeysHints() error {
-	all := w.view.Positions()
+	// A pending operation took effect only if it has a place in the order of the writes.
+	all := slices.DeleteFunc(slices.Clone(w.view.Positions()), func(x int32) bool { return w.view.Info[x] && w.place[x] == 0 })
 	switch {
 	case w.extra == nil:
 		return nil
 	// An oracle has found hints that contradict each other whatever the order is.
-	case w.hintsChecker().contradicted(all):
+	case w.hintsChecker().contradicted(w.view.Positions()):
 		return errors.New("hints contradict each other, so no order is possible")
 	case len(all) > maxHinted:
 		return errManyHinted
 	}
 	precedes := func(a, b int32) bool { return w.place[a] > 0 && w.place[b] == w.place[a]+1 || a != b && w.extra(a, b) }
 	// unremoved counts, by operation, its predecessors that have not been removed.
-	unremoved := make([]int, len(all))
+	unremoved := make([]int, w.view.N)
 	for _, a := range all {
 		for _, b := range all {
 			if precedes(a, b) {

@@ -63,7 +63,6 @@ func isWitness(t *testing.T, s *spec.Subject, level string, extra func(a, b int3
 	if err != nil {
 		t.Fatal(err)
 	}
-	hard.Close()
 	v := s.View
 	for x := range int32(v.N) {
 		if !v.Info[x] && !slices.Contains(order, x) {
@@ -200,8 +199,8 @@ func TestManyOperations(t *testing.T) {
 	}
 }
 
-// TestCycle: a circle in the relation is accepted as a proof when an operation
-// of it got an answer, and not after any change of an edge that breaks it.
+// TestCycle: a circle in the relation is accepted as a proof when every operation
+// of it completed, and not after any change of an edge that breaks it.
 func TestCycle(t *testing.T) {
 	effort.Slow(t)
 	r := rand.New(rand.NewPCG(3, 3))
@@ -217,7 +216,7 @@ func TestCycle(t *testing.T) {
 		if edges == nil {
 			return
 		}
-		required := slices.ContainsFunc(edges, func(e spec.Edge) bool { return !s.View.Info[e.From] })
+		required := !slices.ContainsFunc(edges, func(e spec.Edge) bool { return s.View.Info[e.From] })
 		if err := verify.Cycle(s, level, extra, edges); (err == nil) != required {
 			t.Fatalf("%s: %v: %v\n%s", level, edges, err, c.Text())
 		}

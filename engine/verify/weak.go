@@ -2,6 +2,7 @@ package verify
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -140,10 +141,10 @@ func (c *weak) verdict() (Result, error) {
 // result is the answer that the error means; a model that is not register-like
 // is nobody's fault.
 func (c *weak) result(err error) Result {
-	switch err {
-	case nil:
+	switch {
+	case err == nil:
 		return Result{}
-	case errNotRegisters, errManyHinted:
+	case err == errNotRegisters, err == errManyHinted, errors.Is(err, errPendingOrder):
 		return cannot("%v", err)
 	}
 	if step, failed := err.(*spec.StepError); failed {

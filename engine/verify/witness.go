@@ -19,18 +19,16 @@ import (
 //
 //	order holds every required operation of part exactly once, every optional
 //	one at most once, and nothing else;
-//	no operation stands before one that precedes it in the closure of the
-//	level's relation over part, optional operations that were left out
-//	included;
+//	no operation stands before one that precedes it by the level or by extra;
+//	optional operations that were left out constrain nothing;
 //	every operation is legal in the state that those before it leave, for a
 //	level with versions a read in one of the last of its key; a read that the
 //	level lets return anything is legal everywhere.
 //
-// The error says which operation fails and why. The closure is built for parts
+// The error says which operation fails and why. Every pair is checked for parts
 // of up to 3000 operations. Above that the level's own relation is still checked
-// exactly, in O(n log n), since an operation that was left out has no answer
-// and precedes nothing there; of extra, the adjacent pairs and a fixed sample
-// are checked.
+// exactly, in O(n log n); of extra, the adjacent pairs and a fixed sample are
+// checked.
 func Witness(s *spec.Subject, level string, extra func(a, b int32) bool, part, order []int32) error {
 	d, err := Define(level)
 	if err != nil {

@@ -25,8 +25,8 @@ func NewRelation(n int, holds func(a, b int32) bool) *Relation {
 }
 
 // Order builds the level's relation over v by asking the definition for every
-// pair, joined with extra, the order of the oracles (nil: none). It is not
-// closed: see Close. It fails with spec.ErrCannotTell where the level asks for
+// pair, joined with extra, the order of the oracles (nil: none). It has only
+// these direct pairs. It fails with spec.ErrCannotTell where the level asks for
 // reads and the model cannot tell.
 func (d Definition) Order(v *history.View, extra func(a, b int32) bool) (*Relation, error) {
 	if err := Usable(d, v); err != nil {
@@ -48,8 +48,8 @@ func (r *Relation) Has(a, b int32) bool {
 }
 
 // Close makes r its own transitive closure (Warshall, 1962) and returns it.
-// The closure goes through every operation, optional ones included, whether or
-// not they are ever placed.
+// The closure goes through every operation, so r should hold only operations
+// that took effect.
 func (r *Relation) Close() *Relation {
 	for mid := range r.n {
 		through := r.bits[mid*r.words : (mid+1)*r.words]

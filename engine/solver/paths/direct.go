@@ -15,23 +15,11 @@ import (
 
 // CheckDirectly returns nil only if linearization is complete, obeys hard order, and is legal in the model. The
 // Machine must have no Watcher.
-//
-// It appends the pending operations that linearization leaves out, to get an order of all operations. If that
-// order obeys every single relation of hard order, it obeys their transitive closure too, and hard order has no
-// cycle. The price is that a valid linearization is refused if an omitted pending operation precedes something.
 func (p *Problem) CheckDirectly(linearization []int32) error {
-	// This checks that every completed operation occurs, and none twice. seen marks those that occur.
-	seen, err := p.checkComplete(linearization)
-	if err != nil {
+	if err := p.checkComplete(linearization); err != nil {
 		return err
 	}
-	all := slices.Clip(linearization)
-	for x, placed := range seen {
-		if !placed {
-			all = append(all, int32(x))
-		}
-	}
-	if slices.ContainsFunc(p.Rules.Hard, func(s order.Source) bool { return !p.obeysRelation(all, s.Relation) }) {
+	if !p.obeysEach(linearization, p.Rules.Hard) {
 		return errors.New("hard order is violated")
 	}
 	// This comes last, because a model need not expect the states of an impossible order.
@@ -41,23 +29,29 @@ func (p *Problem) CheckDirectly(linearization []int32) error {
 	return nil
 }
 
-// obeysRelation reports whether no operation in all, an order of all operations, stands before one that precedes
-// it.
-func (p *Problem) obeysRelation(all []int32, relation order.Relation) bool {
+// obeysEach reports whether linearization obeys each of the sources. A pending operation that it leaves out
+// constrains nothing, so there is no more to hard order than that. It also shows that the completed operations form
+// no cycle.
+func (p *Problem) obeysEach(linearization []int32, sources []order.Source) bool {
+	return !slices.ContainsFunc(sources, func(s order.Source) bool { return !p.obeysRelation(linearization, s.Relation) })
+}
+
+// obeysRelation reports whether no operation in ops stands before one that precedes it.
+func (p *Problem) obeysRelation(ops []int32, relation order.Relation) bool {
 	switch r := relation.(type) {
 	case *order.Clock:
-		return r.Obeyed(all)
+		return r.Obeyed(ops)
 	case *order.Edges:
 		// Edges take the place of each operation, rather than the list.
-		return r.Obeyed(order.Places(all, len(all)))
-	// The relation has an index. last(x, from) is the last place in all, at or after from, of a predecessor of x,
+		return r.Obeyed(order.Places(ops, p.Rules.View.N))
+	// The relation has an index. last(x, from) is the last place in ops, at or after from, of a predecessor of x,
 	// or negative.
 	case order.Indexed:
-		if order.SurelyObeyed(r, all) { // much cheaper than building the index
+		if order.SurelyObeyed(r, ops) { // much cheaper than building the index
 			return true
 		}
-		last := r.Index(all)
-		for at, x := range all {
+		last := r.Index(ops)
+		for at, x := range ops {
 			p.Budget.Check()
 			if last(x, int32(at)+1) >= 0 {
 				return false
@@ -66,9 +60,9 @@ func (p *Problem) obeysRelation(all []int32, relation order.Relation) bool {
 		return true
 	}
 	// Any other relation can only be asked about every pair.
-	for at, x := range all {
+	for at, x := range ops {
 		p.Budget.Check()
-		if slices.ContainsFunc(all[at+1:], func(y int32) bool { return relation.Precedes(y, x) }) {
+		if slices.ContainsFunc(ops[at+1:], func(y int32) bool { return relation.Precedes(y, x) }) {
 			return false
 		}
 	}

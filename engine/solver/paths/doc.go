@@ -30,9 +30,9 @@
 //     an unknown outcome, which may take effect at any time after its call, or never. Read marks a completed
 //     operation that changes nothing. Idle marks a pending operation that could only have read.
 //   - Hard order (Problem.Rules.Hard) says which operations must precede which. It is a list of relations, each an
-//     order.Source. In an order.Clock, a precedes b if Out[a] < In[b]. order.Edges lists pairs explicitly. Hard
-//     order is the transitive closure of them all. An order.Graph represents that closure, and is expensive to
-//     build.
+//     order.Source. In an order.Clock, a precedes b if Out[a] < In[b]. order.Edges lists pairs explicitly. A
+//     linearization must obey them all, between the operations that it has. An order.Graph prepares them for a
+//     search, and is expensive to build.
 //   - Most paths need hard order to be one interval order, as real time is (Problem.Intervals). Every operation
 //     then takes effect at some instant from its in to its out, ends included, and operations at one instant in
 //     any order. Comments call these numbers the call and the return, though they need not be times.

@@ -54,7 +54,7 @@ type hardOrder struct {
 // hard takes hard order apart; what is neither clocks nor edges becomes edges
 // (order.Sparse). Where one clock implies all others it is alone.
 // An operation without an answer that comes before another is left to the
-// search: order leads through it even where it never happened.
+// search: that order holds only if the operation happened.
 func (p *Problem) hard() (h hardOrder, reason string) {
 	if in, out, ok := p.Intervals(); ok {
 		return hardOrder{clocks: []*order.Clock{{In: in, Out: out}}}, ""

@@ -20,7 +20,7 @@ type Replay func(linearization []int32) int
 // Check returns nil if linearization has every completed operation, has none twice, obeys hard order, and is legal
 // in each of the replays.
 func (p *Problem) Check(linearization []int32, replays ...Replay) error {
-	if _, err := p.checkComplete(linearization); err != nil {
+	if err := p.checkComplete(linearization); err != nil {
 		return err
 	}
 	if !p.obeyed(linearization) {
@@ -34,37 +34,35 @@ func (p *Problem) Check(linearization []int32, replays ...Replay) error {
 	return nil
 }
 
-// checkComplete returns an error unless linearization has every completed operation, and none twice. seen says, by
-// operation, whether linearization has it.
-func (p *Problem) checkComplete(linearization []int32) (seen []bool, err error) {
-	seen = make([]bool, p.Rules.View.N)
+// checkComplete returns an error unless linearization has every completed operation, and none twice.
+func (p *Problem) checkComplete(linearization []int32) error {
+	seen := make([]bool, p.Rules.View.N)
 	for _, x := range linearization {
 		if seen[x] {
-			return nil, fmt.Errorf("operation %d appears twice", x)
+			return fmt.Errorf("operation %d appears twice", x)
 		}
 		seen[x] = true
 	}
 	for x, pending := range p.Rules.View.Info {
 		if !pending && !seen[x] {
-			return nil, fmt.Errorf("operation %d is missing", x)
+			return fmt.Errorf("operation %d is missing", x)
 		}
 	}
-	return seen, nil
+	return nil
 }
 
 // obeyed reports whether linearization is known to obey hard order.
 //
-// It is cheapest to check each clock and each list of edges by itself. That is not enough if a pending operation
-// precedes another one, because order leads through it even if the linearization omits it. Then the graph is
-// needed. It is also needed for a relation that is neither a clock nor a list of edges (General), unless a path
-// has already converted that relation to edges.
+// It is cheapest to check each clock and each list of edges by itself. Any other relation (General) is checked on
+// the graph, unless a path has already converted that relation to edges.
 func (p *Problem) obeyed(linearization []int32) bool {
-	// thinned is not 0 once that conversion has been tried. p.hard gives a reason if a pending operation precedes
-	// another.
-	if p.thinned != 0 || !slices.ContainsFunc(p.Rules.Hard, General) {
-		if h, reason := p.hard(); reason == "" {
-			return h.obeyed(linearization)
-		}
+	switch {
+	case p.timed > 0: // hard order is known to be one interval order
+		return (&order.Clock{In: p.in, Out: p.out}).Obeyed(linearization)
+	case p.thinned > 0:
+		return p.obeysEach(linearization, p.thin)
+	case !slices.ContainsFunc(p.Rules.Hard, General):
+		return p.obeysEach(linearization, p.Rules.Hard)
 	}
 	g := p.graph()
 	if g == nil { // the caller has provided none

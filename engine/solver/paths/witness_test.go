@@ -22,13 +22,21 @@ func edged(t *testing.T, v *history.View, pairs ...[2]int32) *Problem {
 		Graph: func() *order.Graph { return order.NewGraph(v.N, hard, v.Info, v.Call, nil) }}
 }
 
-func TestCheckFollowsOrderThroughPending(t *testing.T) {
-	p := edged(t, &history.View{N: 3, Info: []bool{false, true, false}, Call: []int64{0, 0, 0}}, [2]int32{0, 1}, [2]int32{1, 2})
-	if err := p.Check([]int32{0, 2}); err != nil {
-		t.Error(err)
-	}
-	if p.Check([]int32{2, 0}) == nil {
-		t.Error("2 was accepted before 0")
+// A pending operation that a linearization has must obey its edges. One that it leaves out constrains nothing.
+func TestCheckBindsPendingOnlyIfPlaced(t *testing.T) {
+	for _, c := range []struct {
+		linearization []int32
+		obeys         bool
+	}{{[]int32{0, 2}, true}, {[]int32{2, 0}, true}, {[]int32{0, 1, 2}, true}, {[]int32{0, 2, 1}, false}, {[]int32{1, 2, 0}, false}} {
+		for _, asPairs := range []bool{false, true} {
+			p := edged(t, &history.View{N: 3, Info: []bool{false, true, false}, Call: []int64{0, 0, 0}}, [2]int32{0, 1}, [2]int32{1, 2})
+			if asPairs { // such a relation is checked on the graph
+				p.Rules.Hard[0].Relation = &order.Pair{Before: p.Rules.Hard[0].Precedes}
+			}
+			if err := p.Check(c.linearization); (err == nil) != c.obeys {
+				t.Errorf("%v, as pairs %v: got %v", c.linearization, asPairs, err)
+			}
+		}
 	}
 }
 

@@ -86,22 +86,24 @@ func TestNativeAnswerMayReorder(t *testing.T) {
 	}
 }
 
-// A pending operation with the hint of a finished read follows the write with that hint,
-// unless it may be that write.
-func TestPendingReadsAreReads(t *testing.T) {
-	for _, c := range []struct{ model, oracle, hints, write, read, result string }{
-		{"list-append", "commit-order", `"commit_ts":5`, `"f":"txn","in":[["append","x",1]]`, `"f":"txn","in":[["r","x",null]]`, `[["r","x",[1]]]`},
-		{"kv", "etcd", `"revision":5`, `"f":"put","key":"x","in":1`, `"f":"get","key":"x"`, `1`},
-		{"kv", "zookeeper", `"zxid":5`, `"f":"put","key":"x","in":1`, `"f":"get","key":"x"`, `1`},
+// A pending write has the hint of a read that returned before its call, so the hint cannot be true. That is a
+// violation only if a later read shows that the write took effect.
+func TestPendingHintsBindOnlyIfRead(t *testing.T) {
+	for _, c := range []struct{ model, oracle, hints, write, pending, read, before, after string }{
+		{"list-append", "commit-order", `"commit_ts":5`, `"f":"txn","in":[["append","x",1]]`, `"f":"txn","in":[["append","x",2]]`,
+			`"f":"txn","in":[["r","x",null]]`, `[["r","x",[1]]]`, `[["r","x",[1,2]]]`},
+		{"kv", "etcd", `"revision":5`, `"f":"put","key":"x","in":1`, `"f":"put","key":"x","in":2`, `"f":"get","key":"x"`, `1`, `2`},
+		{"kv", "zookeeper", `"zxid":5`, `"f":"put","key":"x","in":1`, `"f":"put","key":"x","in":2`, `"f":"get","key":"x"`, `1`, `2`},
 	} {
-		for last, want := range map[string]spec.Kind{c.read: spec.Consistent, c.write: spec.Violation} {
+		for last, want := range map[string]spec.Kind{c.before: spec.Consistent, c.after: spec.Violation} {
 			text := fmt.Sprintf(`{"pinyon":"history","version":1}
 {"process":0,%[2]s,"invoke":0,"return":1,"outcome":"ok","hints":{%[1]s}}
 {"process":1,%[3]s,"invoke":2,"return":3,"outcome":"ok","out":%[4]s,"hints":{%[1]s}}
 {"process":1,%[5]s,"invoke":4,"outcome":"info","hints":{%[1]s}}
-`, c.hints, c.write, c.read, c.result, last)
+{"process":0,%[3]s,"invoke":6,"return":7,"outcome":"ok","out":%[6]s}
+`, c.hints, c.write, c.read, c.before, c.pending, last)
 			if r := check(t, text, pinyon.Options{Model: c.model, Oracles: []string{c.oracle}}); r.Kind != want {
-				t.Errorf("%s, pending %s: %v", c.oracle, last, r)
+				t.Errorf("%s, last read %s: %v", c.oracle, last, r)
 			}
 		}
 	}

@@ -24,9 +24,9 @@ type Problem struct {
 	// Uses has the steps of all transactions.
 	Uses     *spec.CellUses
 	Strength Strength
-	// Rules has the View, and hard order as clocks and explicit edges, without a cycle. A
-	// transaction starts after those that the level puts before it have committed. Hints order
-	// commits only. Below Prefix, the level's own order is session order or nothing.
+	// Rules has the View, and hard order as clocks and explicit edges, without a cycle of completed
+	// transactions. A transaction starts after those that the level puts before it have committed.
+	// Hints order commits only. Below Prefix, the level's own order is session order or nothing.
 	Rules  *order.Rules
 	Budget budget.Budget
 	// Forbids returns the weakest strength that forbids a cycle of some shape (see
@@ -138,10 +138,10 @@ func (p Problem) search() (h *History, o outcome, part spec.Part) {
 	part = spec.Part{Kind: o.kind, States: b.states(), Reason: o.reason, Placed: o.placed}
 	switch o.kind {
 	case spec.Consistent:
-		// Pending transactions that write nothing, or that come last, are left out of the witness.
+		// Pending transactions that no read needs, or that come last, are left out of the witness.
 		pending := p.Uses.Pending
 		writes := cmp.Or(o.withEmptyDeletes, h).Writes
-		part.Witness = slices.DeleteFunc(o.commitOrder, func(x int32) bool { return pending[x] && len(writes[x]) == 0 })
+		part.Witness = slices.DeleteFunc(o.commitOrder, func(x int32) bool { return h.isLeftOut(pending[x], writes[x]) })
 		for n := len(part.Witness); n > 0 && pending[part.Witness[n-1]]; n-- {
 			part.Witness = part.Witness[:n-1]
 		}

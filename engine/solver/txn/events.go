@@ -83,16 +83,53 @@ func (h *History) newEventGraph(r *order.Rules, b *workMeter) *eventGraph {
 			e.owner = append(e.owner, x)
 		}
 	}
+	// The hints of a transaction that is left out of the commit order constrain nothing.
+	var leftOut []int32
+	for x, writes := range h.Writes {
+		if e.hasHints && h.isLeftOut(v.Info[x], writes) {
+			leftOut = append(leftOut, int32(x))
+		}
+	}
 	for _, s := range r.Hard {
 		heads := e.start
 		if s.Hint {
 			heads = v.Positions()
 		}
-		if !e.linkHard(s.Relation, heads) {
+		if !e.linkHard(withoutOrderFrom(s.Relation, leftOut), heads) {
 			return nil
 		}
 	}
 	return e
+}
+
+// isLeftOut reports whether a transaction with these writes can be left out of every commit order.
+// That is so if it is pending, and no read needs it to have committed. The writes that no read can have
+// seen are already gone (see dropUnseenWrites), and ReadUncommitted allows reading the others anyway.
+func (h *History) isLeftOut(pending bool, writes []*Access) bool {
+	return pending && (len(writes) == 0 || h.Strength == ReadUncommitted)
+}
+
+// withoutOrderFrom returns r without the edges that start at one of txns.
+func withoutOrderFrom(r order.Relation, txns []int32) order.Relation {
+	switch r := r.(type) {
+	case *order.Edges:
+		if slices.ContainsFunc(txns, func(x int32) bool { return len(r.To[x]) > 0 }) {
+			to := slices.Clone(r.To)
+			for _, x := range txns {
+				to[x] = nil
+			}
+			return &order.Edges{To: to}
+		}
+	case *order.Clock:
+		if slices.ContainsFunc(txns, func(x int32) bool { return r.Out[x] != order.OutNever }) {
+			out := slices.Clone(r.Out)
+			for _, x := range txns {
+				out[x] = order.OutNever
+			}
+			return &order.Clock{In: r.In, Out: out, Within: r.Within}
+		}
+	}
+	return r
 }
 
 // linkHard adds the arcs of one source of hard order. Each leads from the commit of a transaction

@@ -21,12 +21,11 @@ import (
 // tally verifies verdicts and counts them.
 type tally map[spec.Kind]int
 
-func (n tally) verify(t *testing.T, text string, s *spec.Subject, level string, hints *order.Clock) {
+func (n tally) verify(t *testing.T, text string, s *spec.Subject, level string, hints order.Relation) {
 	t.Helper()
 	var o consistency.Options
-	var hinted order.Relation
 	if hints != nil {
-		hinted, o.Oracles = hints, []order.Oracle{{Name: "hints", AllKeys: true, Order: func(_ *history.View, r *order.Rules) error {
+		o.Oracles = []order.Oracle{{Name: "hints", AllKeys: true, Order: func(_ *history.View, r *order.Rules) error {
 			r.AddHard("hints", hints)
 			return nil
 		}}}
@@ -35,7 +34,7 @@ func (n tally) verify(t *testing.T, text string, s *spec.Subject, level string, 
 	if n[v.Kind]++; v.Kind == spec.Unknown {
 		return
 	}
-	if r := verified(t, s, level, v, hinted); r.Answer != verify.Accepted {
+	if r := verified(t, s, level, v, hints); r.Answer != verify.Accepted {
 		t.Fatalf("%s, hints %+v: %v, %+v: %s\n%s", level, hints, v.Kind, v.Parts[0].Proof, r.Reason, text)
 	}
 }
@@ -47,21 +46,46 @@ func (n tally) want(t *testing.T, unknownPercent int) {
 	}
 }
 
+// randomHints returns a clock that mostly follows the calls, or some of its edges, which are not transitive. Half of
+// the pending transactions get the place of any other, as from a deposed leader.
+func randomHints(rng *rand.Rand, v *history.View) order.Relation {
+	clock := &order.Clock{}
+	for x, call := range v.Call {
+		if v.Info[x] && rng.IntN(2) == 0 {
+			call = v.Call[rng.IntN(v.N)]
+		}
+		in := call + rng.Int64N(6)
+		out := in + rng.Int64N(2)
+		if rng.IntN(4) == 0 {
+			in, out = order.InNever, order.OutNever
+		}
+		clock.In = append(clock.In, in)
+		clock.Out = append(clock.Out, out)
+	}
+	if rng.IntN(3) > 0 {
+		return clock
+	}
+	var pairs [][2]int32
+	for a := range int32(v.N) {
+		for b := range int32(v.N) {
+			backwards := a != b && (v.Info[a] || v.Info[b]) && rng.IntN(4) == 0
+			if backwards || clock.Precedes(a, b) && rng.IntN(2) == 0 {
+				pairs = append(pairs, [2]int32{a, b})
+			}
+		}
+	}
+	edges, _ := order.NewEdges(v.N, pairs, nil) // no pair is a loop
+	return edges
+}
+
 func TestHints(t *testing.T) {
 	effort.Slow(t)
 	n, rng := tally{}, rand.New(rand.NewPCG(1, 2))
 	for seed := range *explained / 2 {
 		txns, kind := isolation.Random(uint64(seed), 5)
 		text := isolation.EDN(txns)
-		s, hints := bind(t, text, modelOf[kind]), &order.Clock{}
-		for _, call := range s.View.Call {
-			in := call + rng.Int64N(6)
-			out := in + rng.Int64N(2)
-			if rng.IntN(4) == 0 {
-				in, out = order.InNever, order.OutNever
-			}
-			hints.In, hints.Out = append(hints.In, in), append(hints.Out, out)
-		}
+		s := bind(t, text, modelOf[kind])
+		hints := randomHints(rng, s.View)
 		for _, l := range txn.Levels {
 			n.verify(t, text, s, l.Name, hints)
 		}
@@ -118,4 +142,24 @@ func TestSingleOperations(t *testing.T) {
 		}
 	}
 	n.want(t, 0)
+}
+
+// A cycle through a pending transaction is no proof, so the verifier tries the commit orders of the level instead. The
+// two completed transactions are a write skew, which only some levels forbid.
+func TestCycleThroughPendingIsNoProof(t *testing.T) {
+	s := bind(t, `{:type :invoke, :process 0, :f :txn, :value [[:r 1 nil] [:append 2 1]]}
+{:type :invoke, :process 1, :f :txn, :value [[:r 2 nil] [:append 1 1]]}
+{:type :invoke, :process 2, :f :txn, :value [[:append 3 1]]}
+{:type :ok, :process 0, :f :txn, :value [[:r 1 []] [:append 2 1]]}
+{:type :ok, :process 1, :f :txn, :value [[:r 2 []] [:append 1 1]]}
+{:type :info, :process 2, :f :txn, :value [[:append 3 1]]}
+`, "list-append")
+	hints, _ := order.NewEdges(s.View.N, [][2]int32{{0, 2}, {2, 0}}, nil)
+	proof := &spec.Proof{Kind: spec.ProofCycle, Cycle: []spec.Edge{{From: 0, To: 2}, {From: 2, To: 0}}}
+	for level, want := range map[string]verify.Answer{"snapshot-isolation": verify.Refused, "serializable": verify.Accepted} {
+		v := &spec.Verdict{Kind: spec.Violation, Parts: []spec.Part{{Kind: spec.Violation, Proof: proof}}}
+		if r := verified(t, s, level, v, hints); r.Answer != want {
+			t.Errorf("%s: got %v (%s), want %v", level, r.Answer, r.Reason, want)
+		}
+	}
 }

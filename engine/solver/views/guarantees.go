@@ -21,21 +21,21 @@ type Guarantees struct {
 //	monotonic-writes     the writes of a process are ordered as it issued them
 //	writes-follow-reads  what a process saw is ordered before what it writes later
 //
-// The order also obeys p.Hints, directly and through other operations. A pending write
-// that nobody saw is left out of it.
+// The order also obeys p.Hints, directly and through other operations that took effect.
+// A pending write that nobody saw is left out, and its hints constrain nothing.
 func SessionLevel(p Problem, g Guarantees) (spec.Part, error) {
 	r, part, err := begin(p)
 	if r == nil || err != nil {
 		return part, err
 	}
-	hints, err := traceOfHints(r, p.Hints)
+	hints, err := newHintTraces(r, p.Hints)
 	if err != nil {
 		return part, err
 	}
 	var writes []int32
 	fits := func(bool) (bad *spec.Proof, err error) {
 		if bad = r.ghost(); bad == nil {
-			bad, writes = r.unordered(g, hints.clone())
+			bad, writes = r.unordered(g, hints)
 		}
 		return bad, nil
 	}
@@ -67,10 +67,11 @@ func SessionLevel(p Problem, g Guarantees) (spec.Part, error) {
 	return part, nil
 }
 
-// unordered adds to t the edges that the order of the writes must have and
+// unordered adds to the hints the edges that the order of the writes must have and
 // returns a proof when they form a circle, and an order when they do not.
-func (r *reader) unordered(g Guarantees, t *trace) (bad *spec.Proof, writes []int32) {
+func (r *reader) unordered(g Guarantees, hints *hintTraces) (bad *spec.Proof, writes []int32) {
 	happened := r.happened()
+	t := hints.among(happened)
 	for _, ops := range r.session {
 		s := &sessionWalk{r: r, g: g, t: t, must: map[int32]*gathered{}, seen: newGathered(t), own: map[int32][]int32{}, lastWrite: -1}
 		for _, x := range ops {

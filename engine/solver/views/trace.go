@@ -221,7 +221,7 @@ func (r *reader) certain(p *spec.Proof) bool {
 		case s.Why == spec.StepSaw && !r.forced(s.To),
 			(s.Why == spec.StepConflict || s.Why == spec.StepFollows) && !r.forced(s.Read) && r.demand[s.Read] >= 0,
 			s.Why == spec.StepOverwrites && !r.forced(s.From),
-			p.Name == spec.CyclicWrites && s.Why != spec.StepHint && !r.sure[s.To],
+			p.Name == spec.CyclicWrites && !r.sure[s.To],
 			s.After >= 0 && !r.forced(s.After):
 			return false
 		}

@@ -206,6 +206,7 @@ func (g *Gen) everyone(n int, order []int) []int {
 
 // hints gives operations the integer hint h: their place in the order that was
 // simulated, coarse, missing on some, and in one history of four wrong on some.
+// An operation that never took effect gets any place, as from a deposed leader.
 func (g *Gen) hints(raw *history.Records, order []int) {
 	if g.chance(1, 2) {
 		return

@@ -226,8 +226,8 @@ func (o *object) isDescribedBy(uses *spec.CellUses) bool {
 	return hasKeys || o.family == traits.Counter || o.Subject.TransactionalFor(o.view)
 }
 
-// addOrder records hard order. The order of commits is transitive even through a pending
-// transaction that never commits (docs/ARCHITECTURE.md, section 2).
+// addOrder records the direct edges of hard order. They are not made transitive, because a pending
+// transaction that never commits constrains nothing (docs/ARCHITECTURE.md, section 2).
 func (m *translation) addOrder(p Problem) {
 	for _, source := range p.Hard {
 		for b := range m.txns {
@@ -239,14 +239,6 @@ func (m *translation) addOrder(p Problem) {
 				if !source.Hint {
 					m.txns[b].mustSee |= only(a)
 				}
-			}
-		}
-	}
-	// The transitive closure, by Warshall's algorithm.
-	for via := range m.txns {
-		for x := range m.txns {
-			if m.txns[x].before.has(via) {
-				m.txns[x].before |= m.txns[via].before
 			}
 		}
 	}

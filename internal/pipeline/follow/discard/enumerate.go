@@ -138,11 +138,15 @@ func (e *enumeration) slotOf(x int32) int {
 }
 
 // openUntil gives a slot to each operation that was called by time t. It returns false if there are too few slots,
-// or if the hints put a pending operation before another. That order would have to hold even if the pending operation
-// were never placed, which slots cannot express.
+// or if the hints put a pending operation before another. That order holds only if the pending operation is placed,
+// which slots cannot express.
 func (e *enumeration) openUntil(t int64) bool {
 	for ; e.opened < len(e.byCall) && e.view.Invoke[e.byCall[e.opened]] <= t; e.opened++ {
 		x := e.byCall[e.opened]
+		follows := func(y int32) bool { return precedes(e.hintOrder, x, y) }
+		if e.view.Info[x] && len(e.hintOrder) > 0 && slices.ContainsFunc(e.byCall[:e.opened], follows) {
+			return false
+		}
 		at := e.slotOf(freeSlot)
 		if at < 0 {
 			at = len(e.slots)
