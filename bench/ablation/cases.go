@@ -141,7 +141,7 @@ var cases = []benchCase{
 		// for an order that obeys real time.
 		name: "two lagging registers", needs: []string{"history/all-keys"}, level: "real-time-writes",
 		oracles: preferCallOrder(),
-		history: generated(gen.Shape{Model: "register", Clients: 16, Ops: 20_000, Reads: 0.97, Keys: 2, Lag: 5}),
+		history: generated(gen.Shape{Model: "register", Clients: 64, Ops: 80_000, Reads: 0.98, Keys: 2, Lag: 5}),
 	},
 	{
 		name: "ten registers, 30 clients", needs: []string{"subhistory/many-keys"}, level: "ordered-sequential",
