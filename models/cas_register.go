@@ -27,6 +27,7 @@ func CasRegister(initial history.Value) spec.Model[history.Value, RegisterIn, hi
 		Demands: func(in RegisterIn, out *history.Value) (any, bool) { return demanded(registerValues(in, out)) },
 		Writes:  func(in RegisterIn, out *history.Value) (any, bool) { return written(registerValues(in, out)) },
 		Values:  registerValues,
+		Effect:  registerEffect,
 		Avoids: func(in RegisterIn, out *history.Value) (any, bool) {
 			return in.Value, in.F == "cas" && out != nil && *out == history.False
 		},

@@ -110,6 +110,7 @@ func Etcd(revision int64) spec.Model[EtcdState, EtcdIn, history.Value] {
 		Step:      etcdStep,
 		Revisions: etcdRevisions(),
 		ReadOnly:  etcdReadOnly,
+		Effect:    etcdEffect,
 		Text:      etcdText,
 		Describe: func(s EtcdState) string {
 			return "revision " + strconv.FormatInt(s.Revision, 10) + " " + listed("{", s.Keys.Len(), pairLabels(s.Keys), ", ", "}")

@@ -60,6 +60,7 @@ func KV(initial history.Value) spec.Model[history.Value, KVIn, history.Value] {
 		ReadOnly: func(in KVIn, out *history.Value) bool {
 			return kvReadOnly(in, out, gone)
 		},
+		Effect:  func(in KVIn, out *history.Value) history.Effect { return kvEffect(in, out, gone) },
 		Holds:   func(s history.Value) any { return s },
 		Demands: func(in KVIn, out *history.Value) (any, bool) { return demanded(kvValues(in, out, gone)) },
 		Writes:  func(in KVIn, out *history.Value) (any, bool) { return written(kvValues(in, out, gone)) },

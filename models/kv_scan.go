@@ -82,6 +82,7 @@ func (w *wholeStore) model() spec.Model[Map, *storeIn, history.Value] {
 		Why:       w.why,
 		Describe:  w.describe,
 		Cells:     w.cells(),
+		Effect:    w.effect,
 		ReadOnly:  func(in *storeIn, out *history.Value) bool { return w.oneKey.ReadOnly(in.KVIn, out) },
 		Refusable: func(in *storeIn, out *history.Value) bool { return w.oneKey.Refusable(in.KVIn, out) },
 		Text: func(in *storeIn, out *history.Value) string {

@@ -172,6 +172,8 @@ func (m *mixture) find(x int32) (*spec.Subject, int32) {
 func (m *mixture) makeView(h *history.Raw) {
 	v := history.NewView(h)
 	v.In, v.Out = h.Recorded(v)
+	v.Effects = m.effect
+	v.CanonicalF = slices.Clone(v.FName)
 	m.view = v
 	m.ownKey = map[string]string{}
 	groups := slices.DeleteFunc(slices.Clone(m.groups), func(s *spec.Subject) bool { return s == nil })
@@ -209,11 +211,17 @@ func (m *mixture) makeView(h *history.Raw) {
 	for x := range int32(v.N) {
 		s, at := m.find(x)
 		v.Key[x] = firstKey[s] + s.View.Key[at]
+		v.CanonicalF[v.F[x]] = s.View.CanonicalName(at)
 		if v.Read != nil {
 			v.Read[x] = s.View.Read[at]
 			v.Idle[x] = s.View.Idle[at]
 		}
 	}
+}
+
+// effect is View.Effects for the mixture.
+func (m *mixture) effect(index int32, pending bool) history.Effect {
+	return m.groups[m.group[index]].View.Effects(m.index[index], pending)
 }
 
 // soleGroup takes v, a part of m.view. If all its operations are of one group, it returns that group, and v with that

@@ -64,7 +64,7 @@ func (learn learner[S, C, In, Out]) erase(h *history.About, v *history.View, fro
 		}
 	}
 	return spec.EraseOperations(h, v, from.(spec.Operations[In, Out]), spec.Model[partlyKnown[S, C], In, Out]{
-		Name: m.Name, ReadOnly: m.ReadOnly, Refusable: m.Refusable, Text: m.Text, Learns: true,
+		Name: m.Name, ReadOnly: m.ReadOnly, Refusable: m.Refusable, Effect: m.Effect, Text: m.Text, Learns: true,
 		Init: func() (none partlyKnown[S, C]) { return none },
 		Steps: func(p partlyKnown[S, C], in In, out *Out) (all []partlyKnown[S, C]) {
 			found := []S{p.state}

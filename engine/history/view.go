@@ -29,6 +29,12 @@ type View struct {
 	Read           []bool // read-only by input and output; Info is never one; nil: the model cannot tell
 	Idle           []bool // Info, and read-only whatever the answer: never worth placing; nil: none
 
+	// Effects is the model's answer for View.Effect, or nil. It takes an index in the history, so that every Slice
+	// can share it.
+	Effects func(index int32, pending bool) Effect
+	// CanonicalF has the model's own name for each name in FName, or is nil. See CanonicalName.
+	CanonicalF []string
+
 	PartOf []int32 // see Siblings; nil: no operation was taken apart
 
 	Hints   Columns

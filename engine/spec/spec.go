@@ -48,6 +48,11 @@ type Model[S, In, Out any] struct {
 	// nil: the model cannot tell, and levels that ask refuse it.
 	ReadOnly func(in In, out *Out) bool
 
+	// Effect says what an operation does to the object, for oracles: whether it certainly changes it, whether it
+	// removes it, and what it stores and finds. out is nil if the output is not known. Leave out whatever is not
+	// certain. If Effect is nil, as much as possible is derived from Demands, Writes and the other descriptions.
+	Effect func(in In, out *Out) history.Effect
+
 	// Learns says that a state is what is known of the object, so that a read-only
 	// operation may still change it. The new state must allow nothing that the old
 	// one forbade.

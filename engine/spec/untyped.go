@@ -55,7 +55,8 @@ type untyped struct {
 	why      func(s any, c call) string             // why c is illegal
 	describe func(s any) string                     // the state, as text
 
-	text func(call) string // the operation, as text
+	text   func(call) string         // the operation, as text
+	effect func(call) history.Effect // what it does to the object
 	// These say whether an operation leaves every state unchanged, and whether it is illegal in some state.
 	readOnly, refusable func(call) bool
 	// These describe a register: the value that a state holds, and the value that an operation must find, writes, or
@@ -169,7 +170,7 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 		u.setFootprint(d.Touches, d.Needs)
 	}
 	rest := stateless[In, Out]{
-		text: m.Text, values: m.Values, readOnly: m.ReadOnly, refusable: m.Refusable,
+		text: m.Text, values: m.Values, readOnly: m.ReadOnly, refusable: m.Refusable, effect: m.Effect,
 		demands: m.Demands, writes: m.Writes, avoids: m.Avoids, items: m.Items,
 		texts: m.Texts, container: m.Container, lock: m.Lock, members: m.Members, count: m.Count,
 	}
@@ -193,6 +194,7 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 type stateless[In, Out any] struct {
 	text                    func(In, *Out) string
 	values                  func(In, *Out) ValueUse
+	effect                  func(In, *Out) history.Effect
 	readOnly, refusable     func(In, *Out) bool
 	demands, writes, avoids func(In, *Out) (any, bool)
 	items                   func(In, Out) (added, returned any)
@@ -214,6 +216,9 @@ func eraseCallFunctions[In, Out any](m *stateless[In, Out], to *untyped) {
 	}
 	if f := m.values; f != nil {
 		to.values = func(c call) ValueUse { return f(unpack[In, Out](c)) }
+	}
+	if f := m.effect; f != nil {
+		to.effect = func(c call) history.Effect { return f(unpack[In, Out](c)) }
 	}
 	// The loops let several fields share one function literal.
 	predicates := [...]*func(call) bool{&to.readOnly, &to.refusable}

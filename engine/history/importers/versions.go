@@ -17,7 +17,7 @@ func (b *builder) takeVersions() {
 	if b.versioned = b.looksVersioned(); !b.versioned {
 		return
 	}
-	versionOracle := []string{"key-version"}
+	versionOracle := []string{"key-version:idle-writes=new"} // as in etcd, every write raises the version
 	for i := range b.events.n {
 		ev := b.events.at(i)
 		if b.clients.get(ev.process) == nil {

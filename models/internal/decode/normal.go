@@ -44,6 +44,7 @@ func (b *Binder) Attach(s *spec.Subject) {
 	v := s.View
 	v.In, v.Out = b.History.Recorded(v)
 	decoders := algo.Map(v.FName, b.decoderNamed)
+	v.CanonicalF = algo.Map(v.FName, b.Canonical)
 	s.NormalForms = func(x int32) (in, out history.Value) {
 		in, out, _ = b.normalForms(decoders[v.F[x]], int(v.Ops[x])) // it has been decoded without an error
 		return in, out

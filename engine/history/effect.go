@@ -1,0 +1,64 @@
+package history
+
+// This file lets a View say what each operation does to its object. The model knows that, and an oracle needs it: a
+// store may number only the writes that change something, or start again after a delete. Recorded names cannot tell,
+// because a model accepts many spellings of one operation.
+
+// Effect is what an operation does to its object, judging by its own input and output. For a pending operation, it is
+// what the operation does if it takes effect. The zero Effect claims nothing, and so is right for every operation.
+type Effect struct {
+	Change  Change
+	Removal Removal
+	// Stores is the value of the whole object afterwards, or Absent if that is not known.
+	Stores Value
+	// Finds is the value that the whole object must have had before, or Absent if that is not known.
+	Finds Value
+	// Incidental says that the operation may change the model's state without changing any data, as granting a lease
+	// does. A store that numbers only changes of data need not number it.
+	Incidental bool
+	// Refused says that the operation could have written, but its result shows that it did not, as with a
+	// compare-and-set that returned false. The View sets it; a model need not.
+	Refused bool
+
+	_ struct{}
+}
+
+// Change says how certain it is that an operation changes its object.
+type Change uint8
+
+// The degrees of certainty, from the weakest claim to the strongest.
+const (
+	// MayChangeNothing is true of a delete, which may find no key.
+	MayChangeNothing Change = iota
+	// Writes is true of a put. It always stores something, but perhaps the value that was there already.
+	Writes
+	// Changes is true of an enqueue, after which the object always differs from what it was before.
+	Changes
+)
+
+// Removal says whether an operation removes its object, as a delete removes a key.
+type Removal uint8
+
+// What can be known about a removal.
+const (
+	MayRemove Removal = iota // nothing is known
+	Keeps                    // it does not remove the object
+	Removes                  // afterwards, the object does not exist
+)
+
+// Effect returns what operation i does to its object.
+func (v *View) Effect(i int32) Effect {
+	if v.Effects == nil {
+		return Effect{}
+	}
+	return v.Effects(v.Ops[i], v.Info[i])
+}
+
+// CanonicalName returns the model's own name for operation i, which is the same for all its aliases and spellings. If
+// the model has none, it is the recorded name.
+func (v *View) CanonicalName(i int32) string {
+	if v.CanonicalF == nil {
+		return v.FName[v.F[i]]
+	}
+	return v.CanonicalF[v.F[i]]
+}

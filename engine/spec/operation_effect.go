@@ -1,0 +1,173 @@
+package spec
+
+// This file tells a View what each operation does (history.Effect). A model may say so itself, in Model.Effect.
+// Otherwise the effect is derived from whatever the model describes for the fast paths, and is the weakest claim if it
+// describes nothing.
+
+import (
+	"fmt"
+	"slices"
+
+	"pinyon/engine/history"
+)
+
+// effectOf is View.Effects: it returns the effect of the operation with this index in the history.
+func (e *erased) effectOf(index int32, pending bool) history.Effect {
+	i := e.position(index)
+	c, borrowed := e.borrow(i)
+	if borrowed != nil {
+		defer e.spareVariables.Put(borrowed)
+	}
+	if pending {
+		c.out = nil
+	}
+	var effect history.Effect
+	if e.model.effect != nil {
+		effect = e.model.effect(c)
+	} else {
+		effect = e.model.derivedEffect(c)
+	}
+	isRead := !pending && e.whole.Read != nil && e.whole.Read[i]
+	effect.Refused = isRead && !e.model.readOnly(call{in: c.in})
+	return effect
+}
+
+// position returns the position in the whole View of the operation with this index in the history.
+func (e *erased) position(index int32) int32 {
+	ops := e.whole.Ops
+	if int(ops[len(ops)-1]) == len(ops)-1 { // they ascend, so none is missing
+		return index
+	}
+	position, _ := slices.BinarySearch(ops, index)
+	return int32(position)
+}
+
+// borrow returns operation i of the whole View. If the operations are not kept in decoded form, it decodes this one
+// into variables that the caller must give back to e.spareVariables. Unlike at, it never causes all operations to be
+// decoded and kept, which would cost more memory than an oracle's one pass is worth.
+func (e *erased) borrow(i int32) (c call, variables *call) {
+	if e.decoded.Load() != nil {
+		return e.at(i, nil), nil
+	}
+	variables, _ = e.spareVariables.Get().(*call)
+	if variables == nil {
+		variables = new(e.from.newVariables())
+	}
+	known, _ := e.from.decode(i, *variables) // survey has decoded it without an error
+	return variables.answered(known), variables
+}
+
+// derivedEffect returns what the model's descriptions show of an operation.
+func (m *untyped) derivedEffect(c call) (effect history.Effect) {
+	if m.values != nil || m.demands != nil && m.writes != nil {
+		effect = m.registerEffect(c)
+	}
+	if c.out != nil && m.certainlyChanges(c) {
+		effect.Change = history.Changes
+	}
+	if m.cells.Transactions {
+		return m.transactionEffect(c)
+	}
+	return effect
+}
+
+// registerEffect is derivedEffect for a model that says which values an operation requires and writes. Such a write is
+// never claimed to store something, because the model may use any value to stand for an absent key.
+func (m *untyped) registerEffect(c call) (effect history.Effect) {
+	if m.values != nil {
+		effect = m.values(c).Effect()
+	} else {
+		var use ValueUse
+		use.Demands, use.Demanding = asValue(m.demands(c))
+		use.Writes, use.Writing = asValue(m.writes(c))
+		effect = use.Effect()
+	}
+	if effect.Change == history.Writes {
+		effect.Change = history.MayChangeNothing
+	}
+	if effect.Removal == history.Keeps {
+		effect.Removal = history.MayRemove
+	}
+	return effect
+}
+
+// Effect returns the effect of an operation on a register in which null stands for an absent key.
+func (use ValueUse) Effect() (effect history.Effect) {
+	if use.Demanding {
+		effect.Finds = use.Demands
+	}
+	if !use.Writing {
+		return effect
+	}
+	effect.Stores = use.Writes
+	effect.Removal = history.Removes
+	if use.Writes != history.Null {
+		effect.Removal = history.Keeps
+		effect.Change = history.Writes
+	}
+	if use.Demanding && use.Demands != use.Writes {
+		effect.Change = history.Changes
+	}
+	return effect
+}
+
+// asValue turns what a model's Demands or Writes returned into a Value. Equal things give equal Values.
+func asValue(what any, ok bool) (history.Value, bool) {
+	if !ok {
+		return history.Absent, false
+	}
+	switch what := what.(type) {
+	case history.Value:
+		return what, true
+	case int:
+		return history.Int(int64(what)), true
+	case int64:
+		return history.Int(what), true
+	case string:
+		return history.String(what), true
+	}
+	return history.String(fmt.Sprintf("%#v", what)), true
+}
+
+// certainlyChanges reports whether the description of a container, a lock, a set or a counter shows that the completed
+// operation c changes it.
+func (m *untyped) certainlyChanges(c call) bool {
+	switch {
+	case m.access != nil:
+		kind := m.access(c).Kind
+		return kind == AccessAdd || kind == AccessTake
+	case m.lockUse != nil:
+		kind := m.lockUse(c).Kind
+		return kind == LockTake || kind == LockGive
+	case m.memberUse != nil:
+		kind := m.memberUse(c).Kind
+		return kind == MemberEnter || kind == MemberLeave
+	case m.countUse != nil:
+		use := m.countUse(c)
+		return (use.Kind == CountAdd || use.Kind == CountAddGet) && use.By != 0
+	}
+	return false
+}
+
+// transactionEffect is derivedEffect for a transaction. Its object is the whole database, which it never removes. It
+// counts as a change unless it only deletes, because the values that transactions write are meant to be unique.
+func (m *untyped) transactionEffect(c call) history.Effect {
+	effect := history.Effect{Removal: history.Keeps}
+	steps, _ := m.cellSteps(nil, c)
+	if slices.ContainsFunc(steps, func(s CellStep) bool { return s.Kind.Updates() && s.Value != history.Null }) {
+		effect.Change = history.Changes
+	}
+	return effect
+}
+
+// MayLeaveUnchanged reports whether the step of op from state to next may have changed nothing. m must come from
+// Deterministic. Over sets of states, it is enough that the step can leave one member as it is.
+func MayLeaveUnchanged(m Machine, state, op, next int32) bool {
+	s, overSets := m.(*sets)
+	if !overSets {
+		return next == state
+	}
+	return slices.ContainsFunc(s.lists[state], func(member int32) bool {
+		return slices.Contains(s.base.Steps(member, op), member)
+	})
+}
