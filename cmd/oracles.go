@@ -178,8 +178,21 @@ func (a *app) printAssumptions(o order.Oracle) {
 	if len(o.Assumptions) > 0 {
 		a.Print("assumes:\n")
 	}
+	separator := ":"
+	if strings.Contains(o.Name, ":") { // settings follow the bounds
+		separator = ","
+	}
 	for _, assumption := range o.Assumptions {
 		a.Print("  %s\n", assumption.Text)
+		if len(assumption.Alternatives) > 0 {
+			a.Print("    Unless you state that (%s%s), a violation is checked again as if:\n", o.Name+separator, assumption.Setting)
+		}
+		for _, other := range assumption.Alternatives {
+			a.Print("      %s (%s)\n", other.Text, other.Setting)
+		}
+	}
+	if len(o.Settings) > 0 {
+		a.Print("stated: %s\n", strings.Join(o.Settings, ", "))
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"pinyon/engine/brute"
+	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/spec"
@@ -42,13 +43,29 @@ func (c *checker) byBruteForce() (o plan.Outcome, err error) {
 // from its own definition; a user's level has none and is taken as it is.
 func (c *checker) bruteDecide(s *spec.Subject) (bool, []int32, error) {
 	if c.level.entitled != nil {
-		return brute.DecideDefinition(s, leveldef.PerOperation(c.level.Name, c.level.entitled), c.hinted)
+		return brute.DecideDefinition(s, c.withConditions(leveldef.PerOperation(c.level.Name, c.level.entitled), s), c.hinted)
 	}
 	if _, err := LookupLevel(c.level.Name); err == nil {
-		return brute.Decide(s, c.level.Name, c.hinted)
+		d, err := leveldef.Define(c.level.Name)
+		if err != nil {
+			return false, nil, err
+		}
+		return brute.DecideDefinition(s, c.withConditions(d, s), c.hinted)
 	}
 	hard := func(a, b int32) bool { _, ok := edge(c.rules.Hard, a, b); return ok }
 	return brute.DecideFunc(s, hard, c.level.Validity)
+}
+
+// withConditions adds the conditions of the check (conditions.go) to a definition.
+func (c *checker) withConditions(d leveldef.Definition, s *spec.Subject) leveldef.Definition {
+	if c.hasWindow() {
+		d = leveldef.WithHints(d)
+	}
+	if len(c.rules.Numberings) == 0 {
+		return d
+	}
+	fits := NumberingTest(c.budget.Context(), s, c.rules.Hard, c.rules)
+	return leveldef.WithCondition(d, func(_ *history.View, order []int32) bool { return fits(order) })
 }
 
 // hinted is the hard order of the oracles alone.

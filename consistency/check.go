@@ -65,7 +65,7 @@ func CheckSubject(ctx context.Context, s *spec.Subject, level Level, o Options) 
 			v, err = nil, panicError(s, r)
 		}
 	}()
-	c, err := newChecker(s, level.forSubject(s), o)
+	c, err := newChecker(s, level.forSubject(s).forHints(s.View, o.Oracles), o)
 	if err != nil {
 		return nil, err
 	}
@@ -95,6 +95,9 @@ func (c *checker) check() (*spec.Verdict, error) {
 			c.level.Name, views.ErrModel)
 	}
 	o, err := c.applyRuleAndRun()
+	if err == nil {
+		err = c.meetConditions(&o)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -253,7 +256,7 @@ func newChecker(s *spec.Subject, level Level, o Options) (*checker, error) {
 		}
 	}
 	for i := range o.Oracles {
-		use, err := applyOracle(&o.Oracles[i], c.rules)
+		use, err := applyOracle(level.adapt(&o.Oracles[i]), c.rules)
 		if err != nil {
 			return nil, err
 		}

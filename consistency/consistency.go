@@ -45,6 +45,11 @@ type Level struct {
 	bound          *history.Lag // on how far a read lags behind its key, or nil
 	isMaxStaleness bool         // it is MaxStaleness
 
+	// window is set if a read may see any of the last few versions; see hinted_reads.go.
+	window *versionWindow
+	// freeReads marks the reads that may return anything, or is nil if the level has none.
+	freeReads func(v *history.View) []bool
+
 	all    []Level // a level that is all of these, each with an order of its own
 	spans  bool    // the validity counts over all keys: orders of single keys do not merge
 	prefix bool    // a cut of an allowed history is allowed, so the first bad return exists
@@ -72,6 +77,9 @@ type Options struct {
 	// Known, where set, is a verdict of CheckSubject for the same history and options, at a
 	// built-in level. Climb and CountAnomalies do not repeat that check.
 	Known *spec.Verdict
+	// Stricter, where set, is a verdict of CheckSubject for the same history and level, under oracles that allow no more
+	// than these do. If keys are decided apart, those that passed there are not checked again.
+	Stricter *spec.Verdict
 
 	ladder *Ladder // the check is for a rung of it, and needs no evidence
 

@@ -68,5 +68,6 @@ func orderRegions(v *history.View, r *order.Rules) error {
 }
 
 func buildCosmos2022(p params) (Level, error) {
-	return Level{Order: orderSessionAndRealTime, Validity: logWindow(p.k), spans: true}, p.only(true, false)
+	window := &versionWindow{versions: p.k, allKeys: true}
+	return Level{Order: orderSessionAndRealTime, Validity: logWindow(p.k), window: window, spans: true}, p.only(true, false)
 }

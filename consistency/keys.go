@@ -48,8 +48,36 @@ func (c *checker) decidesKeysApart() bool { return c.oneOrder() && c.split && !c
 
 // byKeys is the strategy "keys".
 func (c *checker) byKeys() (plan.Outcome, error) {
-	parts, err := c.decideInParallel(c.tasks())
+	tasks := c.tasks()
+	parts := make([]spec.Part, len(tasks))
+	var open []task
+	var indexes []int // of the open tasks, in tasks
+	for i, t := range tasks {
+		if passed := c.earlierPass(i); passed != nil {
+			parts[i] = *passed
+			continue
+		}
+		open = append(open, t)
+		indexes = append(indexes, i)
+	}
+	decided, err := c.decideInParallel(open)
+	for j := range decided {
+		parts[indexes[j]] = decided[j]
+	}
 	return splitOutcome(parts), err
+}
+
+// earlierPass returns the part of Options.Stricter for task i, if that key passed there. Otherwise it returns nil.
+func (c *checker) earlierPass(i int) *spec.Part {
+	stricter := c.opts.Stricter
+	// With one key, the verdict has other positions than the checker.
+	if stricter == nil || !stricter.Split || c.opts.HasOnlyKey || len(stricter.Parts) != len(c.tasks()) {
+		return nil
+	}
+	if part := &stricter.Parts[i]; part.Kind == spec.Consistent {
+		return part
+	}
+	return nil
 }
 
 // splitOutcome returns the outcome of a history that was split into keys with these verdicts. The engine has

@@ -463,7 +463,7 @@ func buildGuarantees(p params) (Level, error) {
 }
 
 func buildSafe(params) (Level, error) {
-	return Level{Order: orderRegularRegister, Validity: spec.Validity{Name: "safe", EagerReads: true,
+	return Level{Order: orderRegularRegister, freeReads: readsOverlappingWrites, Validity: spec.Validity{Name: "safe", EagerReads: true,
 		Over: func(m spec.Machine, v *history.View) (spec.Machine, error) {
 			f := &freeReads{m, readsOverlappingWrites(v)}
 			switch can := spec.CapabilitiesOf(m); {
@@ -486,6 +486,9 @@ func buildStaleness(p params) (Level, error) {
 	}
 	if p.k > 0 {
 		l.Validity = spec.KStale(p.k)
+	}
+	if p.k > 1 {
+		l.window = &versionWindow{versions: p.k, age: p.t, aged: p.hasT}
 	}
 	return l, nil
 }

@@ -29,8 +29,9 @@ type oracleUse struct {
 	onlySoft  bool             // it added soft order and no hard order
 	// defined is the oracle's own statement whether its rules are defined on any pair of operations, or nil if it
 	// made none. A rule is defined on a pair if the two have the hints that it takes to say whether the rule holds.
-	defined *bool
-	gaps    []order.Gap // the kinds of operation of which it orders none
+	defined    *bool
+	gaps       []order.Gap // the kinds of operation of which it orders none
+	numberings []order.Numbering
 }
 
 // applyOracle adds the order of o to r, and records what was added.
@@ -38,14 +39,16 @@ func applyOracle(o *order.Oracle, r *order.Rules) (oracleUse, error) {
 	hard := len(r.Hard)
 	soft := len(r.Soft)
 	gaps := len(r.Gaps)
+	numberings := len(r.Numberings)
 	err := o.Apply(r)
 	u := oracleUse{
-		Oracle:   o,
-		view:     r.View,
-		hard:     slices.Clone(r.Hard[hard:]),
-		onlySoft: len(r.Hard) == hard && len(r.Soft) > soft,
-		defined:  r.Defined,
-		gaps:     slices.Clone(r.Gaps[gaps:]),
+		Oracle:     o,
+		view:       r.View,
+		hard:       slices.Clone(r.Hard[hard:]),
+		onlySoft:   len(r.Hard) == hard && len(r.Soft) > soft,
+		defined:    r.Defined,
+		gaps:       slices.Clone(r.Gaps[gaps:]),
+		numberings: slices.Clone(r.Numberings[numberings:]),
 	}
 	for _, s := range slices.Concat(r.Hard[hard:], r.Soft[soft:]) {
 		// An oracle's sources are named "ORACLE: RULE". One that only repeats real time says nothing of the hints.
@@ -64,7 +67,9 @@ func (u oracleUse) applies(x int32) bool {
 		c, ok := r.(*order.Clock)
 		return !ok || (c.Within == nil || c.Within[x] >= 0) && (c.Out[x] != order.OutNever || c.In[x] != order.InNever)
 	}
-	return u.hasHint(x) && (len(u.relations) == 0 || slices.ContainsFunc(u.relations, places))
+	numbers := func(n order.Numbering) bool { return n.Place[x] != order.InNever }
+	return u.hasHint(x) &&
+		(len(u.relations) == 0 || slices.ContainsFunc(u.relations, places) || slices.ContainsFunc(u.numberings, numbers))
 }
 
 // hasHint reports whether x has one of the hints that the oracle reads. It is true if the oracle does not name its

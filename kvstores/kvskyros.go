@@ -25,7 +25,7 @@ Hints, across the whole store: view; leader, for a write, the leader's index amo
 the sorted replica names; DIdx, the write's absolute position in each durability
 log, or -1 if unknown when it was acknowledged; CIdx, for a get, the replica's last
 position in the consensus log. A write retried from an earlier view has only view.`,
-		Model: "kv", Claim: "linearizable", Oracle: "skyros",
+		Model: "kv", Claim: "linearizable", Oracle: "skyros:logs=alike",
 		Options: []Option{hintsOption},
 		Ops:     []string{"get", "put", "delete"},
 		Keys:    2, // so that several of the few writes that a failover finds are of one key

@@ -23,7 +23,7 @@ func kvtxn() Store {
 			"It commits unless a key that it wrote, or if serializable also one that it read or that lies in a " +
 			"range that it scanned, has changed since " +
 			"(Kung and Robinson, 1981). Hint: commit_ts, which for a read-only transaction is its snapshot.",
-		Model: "list-append", Claim: "strict-serializable", Oracle: "commit-order",
+		Model: "list-append", Claim: "strict-serializable", Oracle: commitOrder,
 		Ops: []string{"txn", "read", "write"}, Keys: 6,
 		// An option has a name, a default and a description.
 		Options: []Option{{"isolation", "serializable", "serializable or snapshot"}},
@@ -35,9 +35,9 @@ func kvtxn() Store {
 		},
 		ClaimFor: func(o Options) (string, string) {
 			if o["isolation"] == "snapshot" {
-				return "strong-snapshot-isolation", "commit-order"
+				return "strong-snapshot-isolation", commitOrder
 			}
-			return "strict-serializable", "commit-order"
+			return "strict-serializable", commitOrder
 		},
 		Bugs: []Bug{
 			{Name: "read-skew", Doc: "a read-only transaction takes a new snapshot for each read", Faults: always},
@@ -192,3 +192,6 @@ func (n *txnNode) Status() Status {
 }
 
 func (n *txnNode) Close() error { return n.log.journal.close() }
+
+// commitOrder is the oracle of the store, in which every commit that writes gets a new timestamp.
+const commitOrder = "commit-order:idle-writes=new"

@@ -10,8 +10,12 @@ func appliedIndex() builtin {
 	const doc = `Orders writes by log index, and reads by the last index applied.
 Record the hint index on each write: its position in the log. Record the hint applied
 on each read: the last position that its replica had applied. A read comes after the
-writes up to that position, and before all later ones.
+writes up to that position, and before all later ones. A refused write, such as a
+compare-and-set that returned false, may have either hint.
 This oracle does not limit how far a read may lag; --max-staleness does. If you name
 no oracle, --max-staleness and --staleness choose this one when they find its hints.`
-	return native("applied-index", doc, true, []string{"index", "applied"}, numberLine("index", "applied"))
+	return numberedBy("applied-index", doc, []string{"index", "applied"}, document{
+		allKeys: true,
+		orderBy: numberLine("index", "applied"),
+	})
 }

@@ -1,7 +1,7 @@
 package oracles
 
 // This file says what each built-in oracle assumes about a store's hints. "pinyon oracles NAME" prints these
-// sentences, and the oracle reference repeats them. breaches.go has the tests of those that a history can refute.
+// sentences, and the oracle reference repeats them. design.go adds those for which stores have other designs.
 
 import "pinyon/engine/order"
 
@@ -19,7 +19,7 @@ func assumptionsOf(name string) []order.Assumption {
 	)
 	switch name {
 	case "applied-index", appliedName:
-		return append(untestable(oneLog, atomicRead), everyWriteCounts("index", true))
+		return untestable(oneLog, atomicRead)
 	case "commit-order":
 		return untestable(
 			"One clock or counter orders the commits of all keys.",
@@ -33,6 +33,7 @@ func assumptionsOf(name string) []order.Assumption {
 	case "epaxos-revisited":
 		return untestable(
 			"An instance waits only for those instances up to its deps that conflict with it and contain a write.",
+			"Dependencies never name a read.",
 			executesByComponents, breaksTiesAlike,
 			"The option -inffix is off.")
 	case "erwin":
@@ -49,19 +50,12 @@ func assumptionsOf(name string) []order.Assumption {
 			"A read reports the carstamp of its value.")
 	case "holipaxos":
 		return untestable("Every operation, reads included, is executed once, in the instance that it reports.")
-	case "key-version":
-		return []order.Assumption{
-			readsSeeRepeatedWrites("version"), versionsSurviveDeletes("version"), everyWriteCounts("version", false),
-		}
 	case "mongodb":
-		return append(untestable(hintOfRead), versionsSurviveDeletes("cluster_time"))
+		return untestable(hintOfRead)
 	case "nats":
-		return append(untestable("The bucket is not deleted and created again."), versionsSurviveDeletes("sequence"))
+		return untestable("The bucket is not deleted and created again.")
 	case "postgres":
-		return append(untestable(
-			hintOfRead,
-			"A write takes its lsn after it has locked the row.",
-		), versionsSurviveDeletes("lsn"))
+		return untestable(hintOfRead, "A write takes its lsn after it has locked the row.")
 	case "raft":
 		return untestable(oneLog, atomicRead, noBatches,
 			"A read reports the term of the last applied entry, not the server's current term.")
@@ -72,10 +66,7 @@ func assumptionsOf(name string) []order.Assumption {
 			"A MULTI is recorded as one operation, since its commands share a log entry.",
 			"No command blocks: a BLPOP that waits takes effect later than its log entry.")
 	case "skyros":
-		return append(untestable(
-			atomicRead,
-			"A write that is sent again reports the DIdx that it got first.",
-		), logsCountAlike())
+		return untestable(atomicRead, "A write that is sent again reports the DIdx that it got first.")
 	case "zookeeper":
 		return untestable(
 			"zxid comes from the header of the reply, not from the znode's Stat.",
@@ -84,7 +75,7 @@ func assumptionsOf(name string) []order.Assumption {
 	return nil
 }
 
-// untestable returns assumptions without a Test. In a history, a store that breaks one of these looks like a store
+// untestable returns assumptions without Alternatives. In a history, a store that breaks one of these looks like a store
 // with a bug.
 func untestable(texts ...string) (list []order.Assumption) {
 	for _, text := range texts {

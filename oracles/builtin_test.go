@@ -72,6 +72,15 @@ func unevenly(r *rand.Rand, names []string, n, lengths int) *history.View {
 		in, out = append(in, history.Int(int64(r.IntN(3)))), append(out, history.Int(int64(r.IntN(3))))
 	}
 	v.In, v.Out = history.NewValues(in...), history.NewValues(out...)
+	v.Effects = func(i int32, _ bool) history.Effect {
+		switch h.Ops[i].F {
+		case "put":
+			return history.Effect{Change: history.Writes, Removal: history.Keeps, Stores: in[i]}
+		case "get":
+			return history.Effect{Finds: out[i]}
+		}
+		return history.Effect{}
+	}
 	return v
 }
 
@@ -122,6 +131,9 @@ func TestBuiltinsEqualTheirFiles(t *testing.T) {
 			if file.Name != native.Name || file.AllKeys != native.AllKeys {
 				t.Errorf("name or scope differ")
 			}
+			if info.Name != "skyros" && !slices.Equal(openSettings(file), openSettings(native)) { // YAML has no setting logs
+				t.Errorf("the file leaves %v open, and the built-in oracle %v", openSettings(file), openSettings(native))
+			}
 			var count, found [2]int
 			for range *builtinRuns {
 				v := hinted(r, info.Hints, 8)
@@ -148,6 +160,16 @@ func TestBuiltinsEqualTheirFiles(t *testing.T) {
 			}
 		})
 	}
+}
+
+// openSettings are the settings that would state the assumptions that have alternatives.
+func openSettings(o order.Oracle) (settings []string) {
+	for _, a := range o.Assumptions {
+		if len(a.Alternatives) > 0 {
+			settings = append(settings, a.Setting)
+		}
+	}
+	return settings
 }
 
 // sameOrder compares two lists of sources, rule by rule.

@@ -11,5 +11,8 @@ func commitOrder() builtin {
 Record it as the hint commit_ts. A read-only transaction reports the timestamp of its
 snapshot, and comes after the commits with that timestamp. Any number that orders
 commits will do, such as an LSN or a revision.`
-	return native("commit-order", doc, true, []string{"commit_ts"}, numberLine("commit_ts", "commit_ts"))
+	return numberedBy("commit-order", doc, []string{"commit_ts"}, document{
+		allKeys: true,
+		orderBy: numberLine("commit_ts", "commit_ts"),
+	})
 }

@@ -6,7 +6,10 @@ func holiPaxos() builtin {
 The hint instance names the instance that decided the operation. An operation decided
 in two instances was applied twice, and its response names one of them. The ballot
 identifies the proposing leader; it appears in reports, but no rule uses it.`
-	return native("holipaxos", doc, false, []string{"instance"}, tupleLine(false, "instance"))
+	return numberedBy("holipaxos", doc, []string{"instance"}, document{
+		orderBy: tupleLine(Concurrent, "instance"),
+		design:  logDesign,
+	})
 }
 
 // raft: the log, by term and index.
@@ -15,7 +18,12 @@ func raft() builtin {
 A write reports its own log entry. A read reports the last entry that its server had
 applied (with that entry's term, not the server's current term), and comes after the
 write in that entry. Two acknowledged writes with the same index are a violation.`
-	return native("raft", doc, true, []string{"term", "index"}, tupleLine(true, "term", "index"), unique(true, "index"))
+	return numberedBy("raft", doc, []string{"term", "index"}, document{
+		allKeys: true,
+		orderBy: tupleLine(WriteBeforeRead, "term", "index"),
+		unique:  anyParts([]string{"index"}),
+		design:  logDesign,
+	})
 }
 
 // gryff: carstamps, which totally order what happened to a register.
@@ -24,5 +32,9 @@ func gryff() builtin {
 A carstamp is [ts, id, rmw], and is compared from left to right. On a tie, the write
 comes before the read. Two acknowledged writes with the same carstamp are a
 violation. Use with the level regular-sequential, which Gryff-RSC guarantees.`
-	return native("gryff", doc, false, []string{"carstamp"}, tupleLine(true, "carstamp"), unique(false, "carstamp"))
+	return numberedBy("gryff", doc, []string{"carstamp"}, document{
+		orderBy: tupleLine(WriteBeforeRead, "carstamp"),
+		unique:  anyParts([]string{"carstamp"}),
+		design:  logDesign,
+	})
 }

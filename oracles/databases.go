@@ -21,7 +21,11 @@ pg_current_wal_insert_lsn() in it. Record that number on writes and reads, or 0 
 row has never existed. If rows are deleted, record no lsn for a missing row.
 Two acknowledged writes of one key with the same lsn are a violation.
 This oracle does not apply to transactions.`
-	return native("postgres", doc, false, []string{"lsn"}, numberLine("lsn", "lsn"), unique(false, "lsn"))
+	return numberedBy("postgres", doc, []string{"lsn"}, document{
+		orderBy: numberLine("lsn", "lsn"),
+		unique:  anyParts([]string{"lsn"}),
+		design:  design{idleWrites: idleNew},
+	})
 }
 
 // mongoDB returns the oracle whose hint is MongoDB's cluster time, a pair of integers.
@@ -32,8 +36,11 @@ Your client must store that time with $currentDate. Record it on writes and read
 hint cluster_time, [seconds, increment], or as [0, 0] if the document has never existed.
 If documents are deleted, record no cluster_time for a missing one. Two acknowledged
 writes of one key with the same time are a violation.`
-	return native("mongodb",
-		doc, false, []string{"cluster_time"}, tupleLine(true, "cluster_time"), unique(false, "cluster_time"))
+	return numberedBy("mongodb", doc, []string{"cluster_time"}, document{
+		orderBy: tupleLine(WriteBeforeRead, "cluster_time"),
+		unique:  anyParts([]string{"cluster_time"}),
+		design:  design{idleWrites: idleNew},
+	})
 }
 
 // redis returns the oracle whose hints are a replication offset and the replication ID that it belongs to. A failover

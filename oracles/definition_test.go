@@ -82,8 +82,8 @@ func (d *reader) int(name string, i int32) (int64, bool) { return d.Hints[name].
 // line orders by one number each; or is further order.
 func (d *reader) line(write, read string, ties, all bool, or func(a, b int32) bool) func(a, b int32) bool {
 	number := func(i int32) (int64, bool) {
-		if d.Read[i] {
-			return d.int(read, i)
+		if n, ok := d.int(read, i); ok && d.Read[i] { // a read without that hint goes by the hint of writes
+			return n, true
 		}
 		return d.int(write, i)
 	}
@@ -122,11 +122,21 @@ func (d *reader) writersOf(read, write string, r int32) (ws []int32) {
 	return ws
 }
 
-// named orders a write before the read that names it, if it names one.
+// named orders a write before the read that names it, if it names one, and the read before
+// the later writes of its key, unless its hint is below those of all writes.
 func (d *reader) named(read, write string) func(a, b int32) bool {
 	return func(a, b int32) bool {
-		ws := d.writersOf(read, write, b)
-		return len(ws) == 1 && ws[0] == a
+		if ws := d.writersOf(read, write, b); len(ws) == 1 && ws[0] == a {
+			return true
+		}
+		m, names := d.int(read, a)
+		numberOf := func(w int32) (int64, bool) {
+			n, has := d.int(write, w)
+			return n, has && !d.Read[w] && !d.Info[w] && d.Key[w] == d.Key[a]
+		}
+		isAmongWrites := slices.ContainsFunc(d.Positions(), func(w int32) bool { n, has := numberOf(w); return has && n <= m })
+		n, has := numberOf(b)
+		return d.Read[a] && names && isAmongWrites && has && n > m
 	}
 }
 

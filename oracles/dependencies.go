@@ -136,16 +136,19 @@ func revisitedGraph(v *history.View, h order.DependencyHints, r *order.Rules) *o
 	return graphPerKey(v, h)
 }
 
-// readCommands says which operations the store knows to be reads before it executes them. A failed compare-and-set
-// changes nothing, but is ordered like a write. So an operation counts only if all completed ones of its name only read.
+// readCommands says which operations the store knows to be reads before it executes them. A refused compare-and-set
+// changes nothing, but is ordered like a write. So is one from a value to itself, which is why an operation counts only
+// if all completed ones of its kind only read.
 func readCommands(v *history.View) []bool {
-	mayWrite := make([]bool, len(v.FName))
-	for i, f := range v.F {
-		mayWrite[f] = mayWrite[f] || !v.Read[i] && !v.Info[i]
+	mayWrite := map[string]bool{}
+	for i := range int32(v.N) {
+		if !v.Read[i] && !v.Info[i] {
+			mayWrite[v.CanonicalName(i)] = true
+		}
 	}
 	reads := make([]bool, v.N)
-	for i, f := range v.F {
-		reads[i] = v.Read[i] && !mayWrite[f]
+	for i := range int32(v.N) {
+		reads[i] = v.Read[i] && !mayWrite[v.CanonicalName(i)] && !v.Effect(i).Refused
 	}
 	return reads
 }

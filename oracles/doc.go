@@ -13,8 +13,10 @@
 //  4. An oracle that orders an operation before itself, or two operations both
 //     ways by one rule, is at fault itself: that is an error (ErrOwn), never a
 //     verdict about the store.
-//  5. A built-in oracle states what it assumes about the hints (assumptions.go). Where a history can refute an
-//     assumption, a test does so (breaches.go), and the hints of the affected keys are not used.
+//  5. A built-in oracle states what it assumes about the hints (assumptions.go). Where real stores differ, the
+//     user can state the design, and a check tries the other designs before it reports a violation (design.go).
+//  6. No oracle knows an operation by its name. The model says what each one does (history.Effect). Only the rules that
+//     users write, such as only, match recorded names.
 //
 // # Reading the source
 //
@@ -32,19 +34,13 @@
 // of a is less than the second of b. Its Within, if set, limits it to operations with equal entries there, and its
 // Reason words why a precedes b. An order.Filter selects operations.
 //
-// A built-in oracle is a function that returns a builtin. It calls native(name, doc, allKeys, hints, rules...), in
-// which doc is the text that "pinyon oracles" prints, and hints are the names of the hints that it reads. These are the
-// usual rules:
-//
-//   - numberLine(write, read) orders the operations by one integer. A write has it in the
-//     first hint and a read in the second. At equal numbers, the write precedes the read.
-//   - tupleLine(ties, names...) orders by several integers, the most significant first.
-//     If ties is true, a write precedes a read with equal ones.
-//   - unique(allKeys, names...) adds a finding if two acknowledged writes have equal hints.
+// A built-in oracle is a function that returns a builtin. Its doc is the text that "pinyon oracles" prints, and its hints
+// are the names of the hints that it reads. If the store numbers its operations, the function calls numberedBy with a
+// document, as a file would give. Otherwise it calls native with functions that add relations.
 //
 // An oracle file is parsed into a document. Each of its parts is optional: orderBy sorts by hints (orderby.go), each of
 // rules is a pairRule, with a condition on two operations in the language of package rule, unique is as above,
 // readsFrom names the write that a read saw, deps is a graph of dependencies as in EPaxos, and staleness bounds how far
-// reads may lag. document.order applies them all, and document.plan describes each in a PlanLine. Conditions have three
+// reads may lag. document.order (apply.go) applies them all, and document.plan describes each in a PlanLine. Conditions have three
 // truth values (rule.Tri), ordered False < Unknown < True, where Unknown means that a hint is missing.
 package oracles

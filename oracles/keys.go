@@ -45,8 +45,8 @@ var documentKeys = yamlkey.List{
 	{
 		Name: "reads_from",
 		Doc: "`{read: f, write: g}` says that a read's hint `f` equals the hint `g` of the write that it saw. " +
-			"That write must come before the read. For `put`, `write`, `set`, `get` and `read`, their values must " +
-			"also match.",
+			"That write must come before the read. If the model tells that the read found the whole value of its key, " +
+			"their values must match, and the read must come before the next write of that key.",
 	},
 	{
 		Name: "deps",
@@ -65,8 +65,16 @@ var documentKeys = yamlkey.List{
 	},
 	{
 		Name: "counts_changes",
-		Doc: "A field that grows only when a key changes, like etcd's revision. An operation that may have " +
-			"changed nothing, such as a delete of an absent key, is then ordered like a read. Requires `scope: " +
-			"all`.",
+		Doc: "A field that grows only when a key is stored or removed, like etcd's revision. An operation that " +
+			"does neither, such as a delete of an absent key, is then ordered like a read. Requires `scope: all`.",
+	},
+	{
+		Name: "idle_writes",
+		Doc: "Which number of `order_by` a write gets if it changes nothing: `new`, `same`, `unseen` or `unknown` " +
+			"(see [Store designs](#store-designs)). The default is `new` if the file has `unique`, and otherwise `unknown`.",
+	},
+	{
+		Name: "deletes",
+		Doc:  "What the numbers of a key do after a delete: `continue`, `restart` or `unknown` (the default).",
 	},
 }

@@ -6,5 +6,10 @@ func keyVersion() builtin {
 	const doc = `Orders the operations on each key by that key's version.
 A write comes before the reads of its version. Two acknowledged writes of one version
 are a violation.`
-	return native("key-version", doc, false, []string{"version"}, numberLine("version", "version"), unique(false, "version"))
+	return numberedBy("key-version", doc, []string{"version"}, document{
+		orderBy: numberLine("version", "version"),
+		unique:  anyParts([]string{"version"}),
+
+		mayHaveUnseenWrites: true, // as Consul 1.7 has
+	})
 }

@@ -1,16 +1,13 @@
 package oracles
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"pinyon/engine/history"
 	"pinyon/engine/history/strictyaml"
 	"pinyon/engine/order"
 	"pinyon/internal/algo"
-	"pinyon/internal/phrase"
 	"pinyon/oracles/rule"
 )
 
@@ -29,6 +26,15 @@ type document struct {
 	deps      *depsNames
 	staleness *staleness
 	changes   string // the field of counts_changes; "": none
+	// writeNumbers stands in for a missing orderBy where only the order of the writes is needed, to tell which of them
+	// may be idle. It may be nil.
+	writeNumbers *orderBy
+
+	design design
+	// mayHaveUnseenWrites adds idleUnseen to the designs that are tried if none is stated.
+	mayHaveUnseenWrites bool
+	// inGo says that the oracle was not read from a file, so that nobody knows its parts by their keys.
+	inGo bool
 }
 
 // Load reads an oracle from YAML. The file is a table of these keys:
@@ -54,6 +60,8 @@ type document struct {
 //	                        that a read knew lags behind the writes' entries f
 //	counts_changes: f       f grows only when a key changes; an operation that may
 //	                        have changed nothing counts as a read
+//	idle_writes: new | same | unseen | unknown   the number that a write gets if it changes nothing
+//	deletes: continue | restart | unknown        what a delete does to the numbers of its key
 //
 // A rule is a condition over the operations a and b, with quantifiers in front
 // (package rule), or {name, when}. What breaks unique, reads_from or staleness is
@@ -69,7 +77,7 @@ func Load(path string, data []byte) (order.Oracle, error) {
 	if err != nil {
 		return order.Oracle{}, err
 	}
-	return order.Oracle{Name: d.name, AllKeys: d.allKeys, Order: d.order, Text: string(data), Hints: algo.SortedKeys(d.fields), Bound: d.staleness.bound()}, nil
+	return d.oracle(order.Oracle{Name: d.name, Text: string(data), Hints: algo.SortedKeys(d.fields)}), nil
 }
 
 func parse(path string, data []byte) (*document, error) {
@@ -79,76 +87,6 @@ func parse(path string, data []byte) (*document, error) {
 		return nil, err
 	}
 	return l.document(root)
-}
-
-// order is the Order function of the oracle.
-func (d *document) order(v *history.View, r *order.Rules) error {
-	if d.changes != "" {
-		return countsChanges(d.changes, d.apply)(v, r)
-	}
-	return d.apply(v, r)
-}
-
-// apply adds the oracle's relations and findings.
-func (d *document) apply(v *history.View, r *order.Rules) error {
-	several := len(d.rules) > 1 || len(d.rules) == 1 && (d.orderBy != nil || d.deps != nil) || d.orderBy != nil && d.deps != nil
-	label := func(name string) string {
-		if several {
-			return name
-		}
-		return ""
-	}
-	if o := d.orderBy; o != nil {
-		c, err := o.clock(v, r)
-		if err != nil {
-			return err
-		}
-		add(r, o.soft, label("order_by"), c)
-	}
-	if d.deps != nil {
-		if err := d.deps.order(label("deps"), d.allKeys)(v, r); err != nil {
-			return err
-		}
-	}
-	for _, p := range d.rules {
-		rel, err := p.relation(v, d.allKeys, r)
-		if err != nil {
-			return err
-		}
-		add(r, p.soft, cmp.Or(p.name, label(p.place)), rel)
-	}
-	if err := d.facts(v, r); err != nil {
-		return err
-	}
-	sayDefined(v, r, d.allKeys, d.domains(v)...)
-	return nil
-}
-
-// facts adds what the oracle says that is no order, and the order that follows.
-func (d *document) facts(v *history.View, r *order.Rules) error {
-	if d.unique != nil {
-		names := phrase.Each(d.unique, func(p part) string { return p.name })
-		if err := uniqueBut(d.allKeys, d.except, names...)(v, r); err != nil {
-			return err
-		}
-	}
-	if f := d.readsFrom; f != nil {
-		if err := f.order(d.allKeys)(v, r); err != nil {
-			return err
-		}
-	}
-	if s := d.staleness; s != nil {
-		return s.order(d.allKeys)(v, r)
-	}
-	return nil
-}
-
-func add(r *order.Rules, soft bool, name string, rel order.Relation) {
-	if soft {
-		r.AddSoft(name, rel)
-	} else {
-		r.AddHard(name, rel)
-	}
 }
 
 // loader gives meaning to the nodes of one file.
@@ -166,7 +104,7 @@ func (l *loader) document(root *strictyaml.Node) (*document, error) {
 		return nil, err
 	}
 	// Fields come first: everything after them uses their types.
-	for _, step := range []func(*strictyaml.Node) error{l.header, l.fields, l.lists, l.scope, l.ordering, l.rules, l.facts} {
+	for _, step := range []func(*strictyaml.Node) error{l.header, l.fields, l.lists, l.scope, l.ordering, l.rules, l.facts, l.design} {
 		if err := step(root); err != nil {
 			return nil, err
 		}

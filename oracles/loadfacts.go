@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"pinyon/engine/history/strictyaml"
@@ -30,6 +31,43 @@ func (l *loader) countsChanges(root *strictyaml.Node) (err error) {
 	}
 	l.doc.changes, _, err = l.field(n, "counts_changes", rule.Int)
 	return err
+}
+
+// design reads idle_writes and deletes. It must run last, since their values and defaults depend on the other keys.
+func (l *loader) design(root *strictyaml.Node) (err error) {
+	d := &l.doc
+	if d.changes != "" {
+		d.design = etcdDesign
+		d.writeNumbers = numberLine(d.changes, d.changes)
+	} else if d.unique != nil { // that says in so many words that no write keeps the number of another
+		d.design.idleWrites = idleNew
+	}
+	if n := root.Get("idle_writes"); n != nil && d.changes != "" {
+		return l.At(n, "counts_changes already says which writes get a new number; remove either that or idle_writes")
+	}
+	if d.design.idleWrites, err = l.setting(root, idleWrites, d.design.idleWrites); err != nil {
+		return err
+	}
+	d.design.deletes, err = l.setting(root, deletes, d.design.deletes)
+	return err
+}
+
+// setting returns the value of a setting, which is "" for unknown, or byDefault if the file does not have its key.
+func (l *loader) setting(root *strictyaml.Node, name, byDefault string) (string, error) {
+	key := strings.ReplaceAll(name, "-", "_")
+	n := root.Get(key)
+	if n == nil {
+		return byDefault, nil
+	}
+	values := l.doc.choices(name)
+	if values == nil {
+		return "", l.At(n, "%s requires a hard order_by", key)
+	}
+	chosen, err := l.choice(root, key, append(values, "unknown")...)
+	if err != nil || chosen == len(values) {
+		return "", err
+	}
+	return values[chosen], nil
 }
 
 func (l *loader) unique(root *strictyaml.Node) (err error) {

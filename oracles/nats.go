@@ -10,6 +10,9 @@ func nats() builtin {
 A write comes before the reads of its sequence. A read reports the sequence of its
 value, not how far the stream had grown, so nothing is ordered across keys.
 Two acknowledged writes of a key with the same sequence are a violation.`
-	return native("nats",
-		doc, false, []string{"sequence"}, numberLine("sequence", "sequence"), unique(false, "sequence"))
+	return numberedBy("nats", doc, []string{"sequence"}, document{
+		orderBy: numberLine("sequence", "sequence"),
+		unique:  anyParts([]string{"sequence"}),
+		design:  design{idleWrites: idleNew},
+	})
 }

@@ -3,6 +3,7 @@ package oracles
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -43,6 +44,13 @@ func native(name, doc string, allKeys bool, hints []string, adds ...func(*histor
 	}}
 }
 
+// numberedBy makes an entry of the registry from a document, for a store that numbers its operations.
+func numberedBy(name, doc string, hints []string, d document) builtin {
+	d.inGo = true
+	base := order.Oracle{Name: name, Text: name, Hints: hints, Assumptions: assumptionsOf(name)}
+	return builtin{Info{name, doc, hints}, d.oracle(base)}
+}
+
 // steps adds one after the other.
 func steps(adds ...func(*history.View, *order.Rules) error) func(*history.View, *order.Rules) error {
 	return func(v *history.View, r *order.Rules) error {
@@ -73,9 +81,51 @@ func Infos() []Info {
 	return list
 }
 
-// Lookup returns the built-in oracle called name; applied-staleness may have
-// bounds behind its name, as in "applied-staleness:k=3,t=100ms".
+// Lookup returns the built-in oracle called name. The name may be followed by settings that state the store's design, as
+// in "key-version:idle-writes=new,deletes=restart", and that of applied-staleness by bounds, as in
+// "applied-staleness:k=3,t=100ms".
 func Lookup(name string) (order.Oracle, error) {
+	base, settings := splitSettings(name)
+	o, err := lookupWithoutSettings(base)
+	if err != nil || settings == nil {
+		return o, err
+	}
+	if o.WithSettings == nil {
+		return order.Oracle{}, fmt.Errorf("invalid oracle %q: %s has no settings", name, base)
+	}
+	if o, err = o.WithSettings(settings); err != nil {
+		return order.Oracle{}, fmt.Errorf("invalid oracle %q: %w", name, err)
+	}
+	for i, setting := range settings {
+		key, _, _ := strings.Cut(setting, "=")
+		if slices.ContainsFunc(settings[:i], func(earlier string) bool { return strings.HasPrefix(earlier, key+"=") }) {
+			return order.Oracle{}, fmt.Errorf("invalid oracle %q: %s is given twice", name, key)
+		}
+	}
+	return o, nil
+}
+
+// splitSettings takes the settings off the name of an oracle. The bounds of applied-staleness stay in the name.
+func splitSettings(name string) (base string, settings []string) {
+	base, list, hasList := strings.Cut(name, ":")
+	if !hasList {
+		return name, nil
+	}
+	var bounds []string
+	for item := range strings.SplitSeq(list, ",") {
+		if base == appliedName && !strings.HasPrefix(item, idleWrites) && !strings.HasPrefix(item, deletes) {
+			bounds = append(bounds, item)
+		} else {
+			settings = append(settings, item)
+		}
+	}
+	if bounds != nil {
+		base += ":" + strings.Join(bounds, ",")
+	}
+	return base, settings
+}
+
+func lookupWithoutSettings(name string) (order.Oracle, error) {
 	var names []string
 	if strings.HasPrefix(name, appliedName+":") {
 		return appliedStaleness(name)

@@ -140,6 +140,9 @@ type places struct {
 	o       *orderBy
 	v       *history.View
 	columns [2][]*history.Column // of o.write and of o.read
+	// byWriteHints marks the reads that get their place from the hints of a write, because they have no others. A refused
+	// compare-and-set is a read, but has a log index like any write. It is nil if there are none.
+	byWriteHints []bool
 }
 
 func newPlaces(o *orderBy, v *history.View) *places {
@@ -149,12 +152,40 @@ func newPlaces(o *orderBy, v *history.View) *places {
 			p.columns[kind] = append(p.columns[kind], v.Hints[q.name])
 		}
 	}
+	if o.byKind && v.Read != nil && !slices.Equal(o.write, o.read) {
+		p.findReadsWithWriteHints()
+	}
 	return p
+}
+
+// findReadsWithWriteHints sets byWriteHints. If the order leaves reads out, it takes only those that tried to write.
+func (p *places) findReadsWithWriteHints() {
+	for i := range int32(p.v.N) {
+		if !p.v.Read[i] || !complete(p.o.write, p.columns[0], i) {
+			continue
+		}
+		if p.o.read == nil && !p.v.Effect(i).Refused || p.o.read != nil && complete(p.o.read, p.columns[1], i) {
+			continue
+		}
+		if p.byWriteHints == nil {
+			p.byWriteHints = make([]bool, p.v.N)
+		}
+		p.byWriteHints[i] = true
+	}
+}
+
+func (p *places) usesWriteHints(i int32) bool { return p.byWriteHints != nil && p.byWriteHints[i] }
+
+// describe returns the hints that give operation i its place, such as "term 2 and index 7".
+func (p *places) describe(i int32) string {
+	parts, _ := p.at(i)
+	values, _ := hintTexts(p.v, i, partNames(parts))
+	return pairsText(partNames(parts), values)
 }
 
 // at returns the hints that give operation i its place.
 func (p *places) at(i int32) ([]part, []*history.Column) {
-	if p.o.byKind && p.v.Read[i] {
+	if p.o.byKind && p.v.Read[i] && !p.usesWriteHints(i) {
 		return p.o.read, p.columns[1]
 	}
 	return p.o.write, p.columns[0]
@@ -274,13 +305,10 @@ func (p *places) pack(ops []int32, at []int64) bool {
 // clock turns the preorder into a clock. Places are numbered, so that nothing
 // can overflow; at number n the kind that ties puts first reads 2n and the
 // other 2n+1. Out and In agree, so nothing precedes itself.
-func (o *orderBy) clock(v *history.View, r *order.Rules) (*order.Clock, error) {
-	if v.Read == nil && (o.byKind || o.ties != Concurrent) {
-		return nil, ErrCannotTell
-	}
-	p := newPlaces(o, v)
+func (p *places) clock(r *order.Rules) *order.Clock {
+	o, v := p.o, p.v
 	at, placed := make([]int64, v.N), make([]int32, 0, v.N)
-	carriers, unchanging := 0, 0
+	carriers := 0
 	var missing lackingCount
 	for i := range int32(v.N) {
 		at[i] = order.InNever
@@ -288,20 +316,11 @@ func (o *orderBy) clock(v *history.View, r *order.Rules) (*order.Clock, error) {
 			continue
 		}
 		carriers++
-		lacksHint := false
-		switch {
-		case p.has(i):
+		hasHints := p.has(i)
+		if hasHints {
 			placed = append(placed, i)
-		case o.byKind && v.Read[i] && complete(o.write, p.columns[0], i):
-			unchanging++
-		default:
-			lacksHint = true
 		}
-		missing.add(v, i, lacksHint)
-	}
-	if unchanging > 0 {
-		r.Notice("%d of %d operations have the hints of a write, but change nothing; "+
-			"they count as reads, so no read can miss them, and the oracle does not order them", unchanging, carriers)
+		missing.add(v, i, !hasHints)
 	}
 	if missing.lacking > 0 {
 		r.Notice("%v lack %s, so the oracle does not order them", missing, o.names())
@@ -314,7 +333,8 @@ func (o *orderBy) clock(v *history.View, r *order.Rules) (*order.Clock, error) {
 	}
 	p.number(placed, at)
 	for _, i := range placed {
-		if at[i] *= 2; o.ties != Concurrent && v.Read[i] == (o.ties == WriteBeforeRead) {
+		// A refused write may have repeated the number of an earlier write, so it never comes first on a tie.
+		if at[i] *= 2; o.ties != Concurrent && (v.Read[i] == (o.ties == WriteBeforeRead) || p.usesWriteHints(i)) {
 			at[i]++
 		}
 	}
@@ -327,8 +347,11 @@ func (o *orderBy) clock(v *history.View, r *order.Rules) (*order.Clock, error) {
 			}
 		}
 	}
-	return c, nil
+	return c
 }
+
+// asksReads reports whether the order depends on what a read is.
+func (o *orderBy) asksReads() bool { return o.byKind || o.ties != Concurrent }
 
 // noteGaps adds a gap to r if the order is meant for reads but none has a place, and likewise for writes.
 func (p *places) noteGaps(r *order.Rules) {
@@ -336,12 +359,12 @@ func (p *places) noteGaps(r *order.Rules) {
 	if p.o.only != nil {
 		return
 	}
-	names := func(parts []part) string {
-		return phrase.And(phrase.Each(parts, func(q part) string { return q.name }))
-	}
+	names := func(parts []part) string { return phrase.And(partNames(parts)) }
 	noteGap(p.v, r, false, names(p.o.write), p.has)
 	if p.o.read != nil {
-		noteGap(p.v, r, true, names(p.o.read), p.has)
+		noteGap(p.v, r, true, names(p.o.read), func(i int32) bool {
+			return p.has(i) && !(p.usesWriteHints(i) && p.v.Effect(i).Refused)
+		})
 	}
 }
 

@@ -7,5 +7,9 @@ func redisRaft() builtin {
 A write reports its position as logidx, and a read reports the last position that its
 server had applied. A read comes after the writes up to that position, and before all
 later ones. Two acknowledged writes with the same logidx are a violation.`
-	return native("redisraft", doc, false, []string{"logidx", "applied"}, numberLine("logidx", "applied"), unique(false, "logidx"))
+	return numberedBy("redisraft", doc, []string{"logidx", "applied"}, document{
+		orderBy: numberLine("logidx", "applied"),
+		unique:  anyParts([]string{"logidx"}),
+		design:  logDesign,
+	})
 }

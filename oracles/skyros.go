@@ -16,10 +16,73 @@ lower at the leader and at a supermajority (f + ceil(f/2) + 1 of 2f + 1) of the 
 that hold it. A write comes before a read whose CIdx is at least its DIdx at the leader.
 Reads are ordered by CIdx. DIdx is -1 at a replica that does not hold the write.
 Otherwise the search tries the order of DIdx at the leader, which never changes the verdict.`
-	return native("skyros", doc, false, []string{"view", "leader", "DIdx", "CIdx"}, skyrosOrder)
+	hints := []string{"view", "leader", "DIdx", "CIdx"}
+	return builtin{Info{"skyros", doc, hints}, skyrosOracle(hints, "")}
 }
 
-func skyrosOrder(v *history.View, r *order.Rules) error {
+// The setting of skyros, and its values. The counters of the real Skyros differ: its consensus log also holds the reads
+// that had to wait, and a new leader numbers its durability log from 0 again.
+const (
+	skyrosLogs = "logs"
+	logsAlike  = "alike"
+	logsDiffer = "differ"
+)
+
+// skyrosOracle returns the oracle for one value of the setting, or for "" if that has not been stated.
+func skyrosOracle(hints []string, logs string) order.Oracle {
+	o := native("skyros", "", false, hints, func(v *history.View, r *order.Rules) error {
+		return skyrosOrder(v, r, logs != logsDiffer)
+	}).oracle
+	o.WithSettings = func(settings []string) (order.Oracle, error) {
+		stated := logs
+		for _, setting := range settings {
+			var err error
+			_, stated, err = parseSetting(setting, []string{skyrosLogs}, func(string) []string {
+				return []string{logsAlike, logsDiffer}
+			})
+			if err != nil {
+				return order.Oracle{}, err
+			}
+		}
+		return skyrosOracle(hints, stated), nil
+	}
+	if logs != "" {
+		o.Settings = []string{skyrosLogs + "=" + logs}
+		return o
+	}
+	o.Assumptions = append(o.Assumptions, order.Assumption{
+		Text:    "DIdx at the leader and CIdx count the same entries, from the same start.",
+		Setting: skyrosLogs + "=" + logsAlike,
+		Alternatives: []order.Alternative{{
+			Setting: skyrosLogs + "=" + logsDiffer,
+			Text:    "DIdx and CIdx count different entries",
+			// A leader that gives out a position twice has a bug, which other counters would not explain.
+			Applies: func(v *history.View) bool { return !leaderReusesPosition(v) },
+		}},
+	})
+	return o
+}
+
+// leaderReusesPosition reports whether two completed writes of one view have the same DIdx at the leader.
+func leaderReusesPosition(v *history.View) bool {
+	taken := map[[2]int64]bool{}
+	for op := range int32(v.N) {
+		view, hasView := v.Hints["view"].Int(op)
+		leader, hasLeader := v.Hints["leader"].Int(op)
+		index, hasIndex := v.Hints["DIdx"].At(op, leader)
+		if v.Read[op] || v.Info[op] || !hasView || !hasLeader || !hasIndex {
+			continue
+		}
+		if taken[[2]int64{view, index}] {
+			return true
+		}
+		taken[[2]int64{view, index}] = true
+	}
+	return false
+}
+
+// skyrosOrder adds the order of Skyros. comparesLogs says that a DIdx may be compared with a CIdx.
+func skyrosOrder(v *history.View, r *order.Rules, comparesLogs bool) error {
 	if v.Read == nil {
 		return ErrCannotTell
 	}
@@ -39,9 +102,11 @@ func skyrosOrder(v *history.View, r *order.Rules) error {
 	for _, durable := range supermajority(v, log, writes) {
 		r.AddHard("durable", durable)
 	}
-	seen := atMost(v, where(write, atLeader), where(read, done))
-	seen.Within = views
-	r.AddHard("write-read", seen)
+	if comparesLogs {
+		seen := atMost(v, where(write, atLeader), where(read, done))
+		seen.Within = views
+		r.AddHard("write-read", seen)
+	}
 	reads := lower(v, where(read, done), where(read, done))
 	reads.Within = views
 	r.AddHard("read-read", reads)

@@ -19,7 +19,7 @@ func TestSkyrosOfSeveralLengths(t *testing.T) {
 			t.Fatal(err)
 		}
 		raw := order.NewRules(v)
-		if err := skyrosOrder(v, raw); err != nil {
+		if err := skyrosOrder(v, raw, true); err != nil {
 			t.Fatal(err)
 		}
 		for _, s := range raw.Hard {

@@ -179,7 +179,7 @@ violation. Use with the level prefix-linearizable, which sets no bound of its ow
 // none. Use it on names that users supply: Lookup reads a missing bound as 0, as
 // existing proof files require.
 func CheckBounds(name string) error {
-	if strings.TrimSuffix(name, ":") == appliedName {
+	if base, _ := splitSettings(name); strings.TrimSuffix(base, ":") == appliedName {
 		return fmt.Errorf("%s needs a bound, e.g. %[1]s:t=100ms or %[1]s:k=3 (k=0 allows no lag)", appliedName)
 	}
 	return nil
@@ -206,9 +206,13 @@ func appliedStaleness(name string) (order.Oracle, error) {
 			return order.Oracle{}, fmt.Errorf("invalid oracle %q: bounds are k (log entries) and t (a duration), e.g. %s:k=3,t=100ms", name, appliedName)
 		}
 	}
-	steps := steps(numberLine("index", "applied"), unique(true, "index"), s.order(true))
-	return order.Oracle{
-		Name: name, AllKeys: true, Order: steps, Text: name, Hints: []string{s.write, s.read}, Bound: s.bound(),
-		Assumptions: assumptionsOf(appliedName),
-	}, nil
+	d := document{
+		allKeys:   true,
+		orderBy:   numberLine(s.write, s.read),
+		unique:    anyParts([]string{s.write}),
+		staleness: s,
+		inGo:      true,
+	}
+	base := order.Oracle{Name: name, Text: name, Hints: []string{s.write, s.read}, Assumptions: assumptionsOf(appliedName)}
+	return d.oracle(base), nil
 }

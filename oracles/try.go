@@ -4,6 +4,7 @@ package oracles
 // each rule does to a history: how many operations have its hints, and what it orders.
 
 import (
+	"cmp"
 	"slices"
 
 	"pinyon/engine/history"
@@ -65,10 +66,10 @@ func (d *document) singleRules() (each []*document) {
 		if !present {
 			return
 		}
-		// These settings apply to all rules: whether keys are ordered together, and which hint, if any, grows only
-		// when a key changes.
+		// These settings apply to all rules: whether keys are ordered together, and how the store numbers its writes.
 		single.allKeys = d.allKeys
-		single.changes = d.changes
+		single.design = d.design
+		single.writeNumbers = cmp.Or(d.orderBy, d.writeNumbers)
 		each = append(each, &single)
 	}
 	add(d.orderBy != nil, document{orderBy: d.orderBy})

@@ -49,7 +49,7 @@ func OrderBy(name string, t Tuple) order.Oracle {
 		if o.write == nil || o.read != nil && len(o.read) != len(o.write) {
 			return errors.New("a Tuple needs hints in Writes, and as many in Reads, or none")
 		}
-		return o.line(v, r) // adds the sorted order to r, as a hard relation
+		return (&document{inGo: true, allKeys: t.AllKeys, orderBy: o, design: logDesign}).order(v, r)
 	}
 	return order.Oracle{Name: name, AllKeys: t.AllKeys, Hints: hints, Order: addOrder}
 }

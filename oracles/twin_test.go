@@ -143,7 +143,15 @@ func (p preorder) before(a, b *op) bool {
 		return false
 	}
 	fields := map[bool][]string{false: p.write, true: p.read}
-	x, y := a.place(fields[a.read]), b.place(fields[b.read])
+	// A read that has only the hints of a write goes by those, and never comes first on a tie.
+	place := func(o *op) (at [][]int64, late bool) {
+		if at = o.place(fields[o.read]); at == nil && o.read && p.read != nil {
+			return o.place(p.write), true
+		}
+		return at, o.read == (p.tie == "write_before_read")
+	}
+	x, aIsLate := place(a)
+	y, bIsLate := place(b)
 	if x == nil || y == nil {
 		return false
 	}
@@ -151,7 +159,7 @@ func (p preorder) before(a, b *op) bool {
 	case -1:
 		return true
 	case 0:
-		return p.tie == "write_before_read" && !a.read && b.read || p.tie == "read_before_write" && a.read && !b.read
+		return p.tie != "concurrent" && !aIsLate && bIsLate
 	}
 	return false
 }

@@ -7,7 +7,13 @@ func zooKeeper() builtin {
 On a tie, the write comes before the read. Use with the level ordered-sequential, which
 ZooKeeper guarantees: reads may lag behind real time.
 Two acknowledged writes with the same zxid are a violation. mzxid is the zxid of the
-write that a read saw: that write comes before the read, and their values must match.`
-	return native("zookeeper", doc, true, []string{"zxid", "mzxid"}, numberLine("zxid", "zxid"), unique(true, "zxid"),
-		(&readsFrom{read: "mzxid", write: "zxid", grows: true}).order(true))
+write that a read saw: their values must match, and the read comes after that write
+and before the next write of its key.`
+	return numberedBy("zookeeper", doc, []string{"zxid", "mzxid"}, document{
+		allKeys:   true,
+		orderBy:   numberLine("zxid", "zxid"),
+		unique:    anyParts([]string{"zxid"}),
+		readsFrom: &readsFrom{read: "mzxid", write: "zxid", grows: true},
+		design:    logDesign,
+	})
 }

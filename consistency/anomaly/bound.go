@@ -177,7 +177,8 @@ func (e *explainer) staleFinding() *story {
 	bound, exact := e.c.Level.StalenessBound()
 	f := e.proof.Finding
 	ops := e.proof.Ops
-	if !exact || f == nil || Name(f.Name) != StaleRead {
+	// With hints, bounded-staleness:k is tested against its bound too, and such a finding has a Lag.
+	if bound == nil || f == nil || !exact && f.Lag == nil || Name(f.Name) != StaleRead {
 		return nil
 	}
 	switch {

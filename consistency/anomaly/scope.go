@@ -81,8 +81,10 @@ func (sc *scope) learn(c *Case) {
 // findOrder collects the hard order. The check has applied the same functions
 // without an error; should one fail now, there is less order and a larger core.
 func (sc *scope) findOrder(c *Case) {
-	rules := order.NewRules(sc.v)
-	sc.ordered = c.Level.Order != nil && c.Level.Order(sc.v, rules) == nil
+	sc.pace.Check()
+	levelOrder, hints, err := c.Level.OrderWith(sc.v, c.Oracles)
+	rules := &order.Rules{Hard: levelOrder}
+	sc.ordered = c.Level.Order != nil && (err == nil || levelOrder != nil)
 	switch {
 	case sc.ordered:
 	case c.Finds != nil || c.Level.Name == "regular-weak" || c.Level.IsEventual():
@@ -91,11 +93,7 @@ func (sc *scope) findOrder(c *Case) {
 		rules.Hard = []order.Source{order.Session(sc.v, nil, false)}
 	}
 	sc.arbitrated = !sc.ordered && len(c.Oracles) > 0 && consistency.Implies("session", c.Level.Name)
-	sc.hints = order.NewRules(sc.v)
-	for i := range c.Oracles {
-		sc.pace.Check()
-		_ = c.Oracles[i].Apply(sc.hints)
-	}
+	sc.hints = hints
 	sc.findings, sc.hints.Findings = sc.hints.Findings, nil
 	sc.hard = append(rules.Hard, sc.hints.Hard...)
 	rank := map[Source]int{RealTime: 0, Session: 1, Hinted: 2}

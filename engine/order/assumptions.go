@@ -1,8 +1,8 @@
 package order
 
 // This file lets an oracle state what it takes for granted about a store's hints. If a store's hints mean something
-// else, the oracle orders operations wrongly, and a correct store seems to fail. A check of a file tests the
-// assumptions first, and does not use the hints of the keys on which the history breaks one.
+// else, the oracle orders operations wrongly, and a correct store seems to fail. So an assumption can name the other
+// designs that real stores have. After a violation, a check of a file tries each of them.
 
 import "pinyon/engine/history"
 
@@ -10,10 +10,31 @@ import "pinyon/engine/history"
 type Assumption struct {
 	// Text is one sentence, such as "Deleting a key does not reset its version."
 	Text string
-	// Test returns evidence that the assumption does not hold for the store that produced v, or nil. It must look
-	// for a pattern that the store's design explains better than a bug would, because a violation that needs the
-	// affected hints is then no longer reported. Test is nil if no history can tell the two apart.
+	// Setting is what a user gives to state that the assumption holds, such as "deletes=continue".
+	Setting string
+	// Alternatives are the designs of stores for which the assumption is false. If a violation disappears under one of
+	// them, the history passes with a warning. There are none once the user has stated the design.
+	Alternatives []Alternative
+	// Test is for an oracle that cannot describe the other designs, and is optional. It runs before the check, and
+	// returns evidence that the assumption does not hold for the store that produced v, or nil. It must look for a
+	// pattern that the store's design explains better than a bug would, because a violation that needs the affected
+	// hints is then no longer reported.
 	Test func(v *history.View) *Breach
+
+	_ struct{}
+}
+
+// Alternative is a design of stores that breaks an Assumption.
+type Alternative struct {
+	// Setting selects the design in Oracle.WithSettings, such as "deletes=restart".
+	Setting string
+	// Text is a clause that describes the design, such as "a delete resets the version of its key".
+	Text string
+	// Applies reports whether the design can make a difference to v. If it is nil, the design is always tried.
+	Applies func(v *history.View) bool
+	// Exclusive says that the design also forbids some histories that the assumption allows, by a Numbering. Any key
+	// that breaks that Numbering then shows that the store does not have the design.
+	Exclusive bool
 
 	_ struct{}
 }

@@ -86,6 +86,10 @@ type Rules struct {
 	// Findings are hints that contradict each other, or what they name, without
 	// any order: each is a violation by itself.
 	Findings []Finding
+	// Numberings are the conditions on hints that depend on what the writes did, and so cannot be relations.
+	Numberings []Numbering
+	// LevelOrder is the hard order that the level requires. An oracle may read it, to derive further order.
+	LevelOrder []Source
 	// Defined lets an oracle say whether its rules are defined on any pair of
 	// operations. If they are not, a pass is vacuous. Where it is nil, the check
 	// judges by which operations have the oracle's hints.
@@ -163,6 +167,12 @@ type Oracle struct {
 	Bound *history.Lag
 	// Assumptions are what must be true of the store's hints for the order to be right; optional.
 	Assumptions []Assumption
+	// Settings are what has been stated about the design of the store, such as "deletes=restart". They are no part of
+	// the Name.
+	Settings []string
+	// WithSettings returns the oracle for a store of which these settings are true as well. It must be set if some
+	// assumption has Alternatives.
+	WithSettings func(settings []string) (Oracle, error)
 
 	_ struct{}
 }
@@ -171,6 +181,7 @@ type Oracle struct {
 // of one key unless o.AllKeys. To o, a pending operation that cannot write is a read.
 func (o *Oracle) Apply(r *Rules) error {
 	sub := NewRules(withPendingReads(r.View))
+	sub.LevelOrder = slices.DeleteFunc(slices.Clone(r.Hard), func(s Source) bool { return s.Hint })
 	if err := o.Order(sub.View, sub); err != nil {
 		return fmt.Errorf("oracle %s: %w", o.Name, err)
 	}
@@ -183,6 +194,10 @@ func (o *Oracle) Apply(r *Rules) error {
 			f.Name = o.Name
 			r.Findings = append(r.Findings, f)
 		}
+	}
+	for _, n := range sub.Numberings {
+		n.AllKeys = n.AllKeys && o.AllKeys
+		r.Numberings = append(r.Numberings, n)
 	}
 	for _, n := range sub.Notices {
 		r.Notice("oracle %s: %s", o.Name, n)

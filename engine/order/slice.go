@@ -5,7 +5,11 @@ import "pinyon/engine/history"
 // Slice returns the rules restricted to the operations keep, which become
 // 0..len(keep)-1 in the View v.
 func (r *Rules) Slice(keep []int32, v *history.View) *Rules {
-	return &Rules{View: v, Hard: sliceAll(r.Hard, keep), Soft: sliceAll(r.Soft, keep), Findings: r.sliceFindings(keep)}
+	sliced := &Rules{View: v, Hard: sliceAll(r.Hard, keep), Soft: sliceAll(r.Soft, keep), Findings: r.sliceFindings(keep)}
+	for _, n := range r.Numberings {
+		sliced.Numberings = append(sliced.Numberings, n.slice(keep))
+	}
+	return sliced
 }
 
 // sliceFindings keeps the findings all of whose operations are kept.

@@ -86,7 +86,8 @@ func (f *File) Check(s *spec.Subject, extra func(a, b int32) bool) (Result, erro
 	if len(f.Oracles) == 0 && extra != nil {
 		return cannot("an oracle order was provided, but the proof uses no oracle"), nil
 	}
-	c := &checker{Detailed: leveldef.Detail(d), file: f, subject: s, extra: extra, at: indexOf(s)}
+	d, notes := f.withHints(d, s)
+	c := &checker{Detailed: leveldef.Detail(d), file: f, subject: s, extra: extra, at: indexOf(s), notes: notes}
 	if f.LevelOrder != nil {
 		c.extra = func(a, b int32) bool { return a != b && f.LevelOrder(a, b) || extra != nil && extra(a, b) }
 	}
@@ -314,13 +315,18 @@ func (c *checker) core(p *FilePart, members []int32) Result {
 		return cannot("subhistory %q relies on a counterexample, but File.TryCore is not set", p.Key)
 	}
 	core, err := c.at.among(p.Core, members)
+	breaksBound, hasImpliedBound := c.refutesImpliedBound(core, members)
 	switch {
 	case err != nil:
-	case c.refutesBound(core, members):
+	case breaksBound, c.refutesBound(core, members):
 	case c.Kind() == leveldef.MaxStale && c.Missing > 0:
 		err = ErrUnclear
 	default:
-		err = c.file.TryCore(c.subject, c.Definition, c.extra, core)
+		// Operations outside the counterexample may be what lets an order meet the conditions.
+		err = c.file.TryCore(c.subject, leveldef.WithoutConditions(c.Definition), c.extra, core)
+		if err != nil && hasImpliedBound {
+			err = ErrUnclear
+		}
 	}
 	switch {
 	case errors.Is(err, ErrUnclear):

@@ -53,13 +53,22 @@ type File struct {
 	// Contradictions lists the operations whose hints contradict each other by what
 	// the oracles say of single ones; nil: hints are not checkable.
 	Contradictions func() [][]int32 `json:"-"`
-	Oracles        []OracleText     `json:"oracles,omitempty"`
-	OracleScope    *OracleScope     `json:"oracle_scope,omitempty"` // nil: the oracles apply to the whole history
-	Rules          Rules            `json:"rules"`
-	Verdict        string           `json:"verdict"`
-	Split          bool             `json:"split"` // a part is a key; otherwise there is one part
-	Parts          []FilePart       `json:"parts"`
-	Producer       string           `json:"producer,omitempty"` // who wrote it, for people
+	// FitsHints reports whether an order of some operations meets what the oracles say beyond pairs, such as that only a
+	// write that changes nothing may repeat a number. nil: they say nothing of the kind.
+	FitsHints func(order []int32) bool `json:"-"`
+	// ReadsByHints says that hints place each read at the version that it saw, although the level, such as
+	// bounded-staleness:k, otherwise places it in real time. Whoever reads the proof sets it.
+	ReadsByHints bool `json:"-"`
+	// ExactHints says that the order of a pass claims to follow FitsHints and ReadsByHints. Without it, the order claims
+	// only to obey the pairs of the oracles.
+	ExactHints  bool         `json:"exact_hints,omitempty"`
+	Oracles     []OracleText `json:"oracles,omitempty"`
+	OracleScope *OracleScope `json:"oracle_scope,omitempty"` // nil: the oracles apply to the whole history
+	Rules       Rules        `json:"rules"`
+	Verdict     string       `json:"verdict"`
+	Split       bool         `json:"split"` // a part is a key; otherwise there is one part
+	Parts       []FilePart   `json:"parts"`
+	Producer    string       `json:"producer,omitempty"` // who wrote it, for people
 }
 
 // OracleText is an oracle in force: its name, and the text that defines it
@@ -67,6 +76,8 @@ type File struct {
 type OracleText struct {
 	Name string `json:"name"`
 	Text string `json:"text,omitempty"`
+	// Settings describe the design of the store, such as "deletes=restart".
+	Settings []string `json:"settings,omitempty"`
 }
 
 // OracleScope limits a guessed oracle to the part of the history that agrees with it.

@@ -76,7 +76,7 @@ func (c *checker) joinIntervals() Result {
 		for i := 1; i < len(list); i++ {
 			a, b := list[i-1], list[i]
 			crosses := v.Key[a] != v.Key[b] || i > 1 && v.Siblings(list[i-2], a) || i+1 < len(list) && v.Siblings(b, list[i+1])
-			if leveldef.Session(v, a, b) && crosses && !c.InTime(v, a, b) {
+			if c.InSession(v, a, b) && crosses && !c.InTime(v, a, b) {
 				return cannot("%s and %s are ordered by their session only, and there are too many operations to join the orders of the keys",
 					name(c.subject, a), name(c.subject, b))
 			}

@@ -2,6 +2,7 @@ package verify
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sort"
@@ -58,7 +59,14 @@ func checkWitness(d Definition, s *spec.Subject, extra func(a, b int32) bool, pa
 	if sampled, err = p.inOrder(placed); err != nil {
 		return sampled, err
 	}
-	return sampled, p.replay(placed)
+	if err := p.replay(placed); err != nil {
+		return sampled, err
+	}
+	if !p.Admits(p.view, placed) {
+		return sampled, errors.New("the order does not fit the hints: a write repeats a number although it changes " +
+			"something, numbers go back without a delete, or a read saw too old a version")
+	}
+	return sampled, nil
 }
 
 // caught turns the panic of a model's step into an error.

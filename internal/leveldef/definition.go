@@ -124,6 +124,10 @@ type Definition struct {
 	level    Kind
 	// session is which pairs of a session are ordered.
 	session Classes
+	// The functions of hinted.go set the rest. readsFloat says that real time puts nothing before a read.
+	readsFloat   bool
+	withoutHints *Definition
+	condition    func(v *history.View, order []int32) bool
 }
 
 // Define returns the definition of a level by its full name, such as
@@ -382,6 +386,9 @@ func (d Definition) inSession(v *history.View, a, b int32) bool {
 //	cosmos-tla2022: before(any, any)
 //	sequential, per-key-sequential, prefix-sequential, single-order: none
 func (d Definition) inTime(v *history.View, a, b int32) bool {
+	if d.readsFloat && v.Read[b] {
+		return false
+	}
 	switch d.level {
 	case Linearizable, StaleByVersions, cosmosLog:
 		return Before(v, a, b)

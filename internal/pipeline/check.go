@@ -275,7 +275,13 @@ func (r *Result) runEngine(ctx context.Context, s *spec.Subject, o *Options) err
 	}
 	r.decodingTime = time.Since(o.started)
 	opts.Timeout = o.timeLeft()
-	rep.Verdict, err = checkLevel(ctx, s, d.Level, opts)
+	rep.Verdict, opts.Oracles, err = checkDesigns(ctx, s, d.Level, opts)
+	if err == nil && len(opts.Oracles) > 0 {
+		// All that follows is about the design under which the verdict was reached.
+		d.Oracles = opts.Oracles
+		rep.CheckedOracles = opts.Oracles
+		measuringOracles = opts.Oracles
+	}
 	if err == nil {
 		// Check again without a guessed oracle, if the verdict with it would mislead.
 		if err := r.reconsiderGuess(ctx, o, opts); err != nil {

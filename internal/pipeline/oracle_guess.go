@@ -13,8 +13,8 @@ package pipeline
 //   - A key that passes confirms the candidate, if one of its reads carries the hints and so could have
 //     contradicted it. Hints on writes alone confirm nothing.
 //
-// A key on which the history breaks one of the candidate's assumptions (oracle_assumptions.go) does neither, and its
-// hints are not used.
+// If keys fail only because the store has another design than the candidate assumes (oracle_designs.go), the candidate is
+// tested and used with the settings for that design.
 //
 // The first candidate that some key confirms is used, on every key that does not contradict it. So a second bug on
 // one key does not hide a stale read on another.
@@ -26,6 +26,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"pinyon/consistency"
 	"pinyon/consistency/anomaly"
@@ -63,11 +64,12 @@ type Candidate struct {
 
 	Confirming    map[string]bool // keys with a read that carries the hints and agrees with them
 	Contradicting map[string]bool // keys that pass without the oracle, but not with it
-	// Untested has the keys that fail without the oracle too, that a brief check left undecided, or on which the
-	// history breaks an assumption of the oracle.
+	// Untested has the keys that fail without the oracle too, or that a brief check left undecided.
 	Untested map[string]bool
 
-	// Breaches has a warning for each assumption that the history breaks.
+	// Settings describe the store's design, if the history breaks assumptions of the oracle. Breaches are the warnings
+	// that say so.
+	Settings []string
 	Breaches []spec.Warning
 
 	// Objection names the first operation that contradicts the oracle, such as "line 7".
@@ -112,9 +114,8 @@ func (g *OracleGuess) Oracles() []order.Oracle {
 // Limited returns the candidate's oracle, limited to its scope.
 func (c *Candidate) Limited() order.Oracle {
 	oracle, _ := oracles.Lookup(c.Oracle) // candidates are built in
-	// The scope already accounts for the assumptions, so a check with this oracle must not test them again.
-	for i := range oracle.Assumptions {
-		oracle.Assumptions[i].Test = nil
+	if c.Settings != nil {
+		oracle, _ = oracle.WithSettings(c.Settings) // they came from this oracle
 	}
 	return c.Scope().Limit(oracle)
 }
@@ -183,8 +184,11 @@ func (c *Candidate) add(other *Candidate) {
 	if c.Objection == "" {
 		c.Objection = other.Objection
 	}
-	if len(c.Breaches) == 0 {
-		c.Breaches = other.Breaches
+	for _, setting := range other.Settings {
+		if !slices.Contains(c.Settings, setting) {
+			c.Settings = append(slices.Clip(c.Settings), setting)
+			c.Breaches = other.Breaches
+		}
 	}
 	c.Undecided = c.Undecided || other.Undecided
 	c.WithinKeys = c.WithinKeys || other.WithinKeys
@@ -251,22 +255,23 @@ func testCandidate(ctx context.Context, s *spec.Subject, oracle order.Oracle, o 
 		return nil
 	}
 	c := newCandidate(oracle.Name)
-	// No oracle that can be guessed has an assumption that affects only one rule.
-	c.Untested, _, c.Breaches = findBreaches(s, oracle)
 	// Each key must be judged by its own hints, whatever the oracle makes of the others.
-	scope := definitions.OracleScope{WithinKeys: true, ExceptKeys: algo.SortedKeys(c.Untested)}
-	o.Oracles = []order.Oracle{scope.Limit(oracle)}
+	o.Oracles = []order.Oracle{definitions.OracleScope{WithinKeys: true}.Limit(oracle)}
 	// This level lets a read miss any number of writes.
 	anyLag, _ := consistency.MaxStaleness(strconv.Itoa(math.MaxInt32))
-	hinted, err := consistency.CheckSubject(ctx, s, anyLag, o)
+	hinted, settled, err := checkDesigns(ctx, s, anyLag, o)
 	if err != nil {
 		return nil
 	}
+	o.Oracles = settled
+	c.Settings = settled[0].Settings
+	c.Breaches = slices.DeleteFunc(hinted.Warnings, func(w spec.Warning) bool {
+		return !strings.HasPrefix(w.Brief, onlyIf)
+	})
 	withHintedRead := keysWithHintedRead(s.View, oracle, placed)
 	failed := map[string]*spec.Part{}
 	for key, part := range partsByKey(s.View, hinted) {
 		switch {
-		case c.Untested[key]: // its hints break an assumption
 		case part.Kind == spec.Violation:
 			failed[key] = part
 		case part.Kind == spec.Unknown:
@@ -278,7 +283,7 @@ func testCandidate(ctx context.Context, s *spec.Subject, oracle order.Oracle, o 
 	}
 	c.classifyFailedKeys(ctx, &anomaly.Case{Subject: s, Level: anyLag, Oracles: o.Oracles}, failed, o)
 	if oracle.AllKeys {
-		c.testAcrossKeys(s.View, oracle)
+		c.testAcrossKeys(s.View)
 	}
 	c.compareWithCounter(s.View, s.View.Hints[oracle.Hints[0]])
 	return c
@@ -359,12 +364,12 @@ func blamedPlace(a *anomaly.Anomaly) string {
 
 // testAcrossKeys finds out whether the hints also order operations of different keys, as the
 // oracle claims. Keys whose hints are not used take no part.
-func (c *Candidate) testAcrossKeys(v *history.View, oracle order.Oracle) {
+func (c *Candidate) testAcrossKeys(v *history.View) {
 	if len(v.KeyName) < 2 {
 		return
 	}
 	rules := order.NewRules(v)
-	limited := c.Scope().Limit(oracle)
+	limited := c.Limited()
 	if limited.Apply(rules) != nil {
 		c.WithinKeys = true
 		return

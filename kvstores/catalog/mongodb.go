@@ -6,7 +6,7 @@ import "pinyon/harness/adapter"
 // its server. The command and the adapter pinyon-mongodb read it.
 var MongoDB = Register(Store{
 	Claim: adapter.Claim{
-		Name: "mongodb", Model: "kv", Level: "linearizable", Oracles: []string{"mongodb"},
+		Name: "mongodb", Model: "kv", Level: "linearizable", Oracles: []string{"mongodb:deletes=continue"},
 		Ops: []string{"get", "put", "cas", "delete"}, Read: "get", StartMS: 120_000,
 		Converges: true,
 		Durable:   true,

@@ -9,7 +9,7 @@ const natsMessages = "jetstream/$G/streams/*/msgs/*.blk"
 // find and install its server. The command and the adapter pinyon-nats read it.
 var NATS = Register(Store{
 	Claim: adapter.Claim{
-		Name: "nats", Model: "kv", Level: "linearizable", Oracles: []string{"nats"},
+		Name: "nats", Model: "kv", Level: "linearizable", Oracles: []string{"nats:deletes=continue"},
 		Ops: []string{"get", "put", "delete"}, Read: "get", Ports: []string{"route"}, StartMS: 60_000, FailoverMS: 9000,
 		Workloads: []adapter.Workload{{Name: "stream", Keys: 3},
 			{

@@ -9,7 +9,7 @@ import "pinyon/harness/adapter"
 // the write-ahead log.
 var Postgres = Register(Store{
 	Claim: adapter.Claim{
-		Name: "postgres", Model: "kv", Level: "linearizable", Oracles: []string{"postgres"},
+		Name: "postgres", Model: "kv", Level: "linearizable", Oracles: []string{"postgres:deletes=continue"},
 		Ops: []string{"get", "put", "cas"}, Read: "get", Nodes: 2, Unprivileged: true, StartMS: 120_000,
 		Converges: true,
 		Durable:   true,

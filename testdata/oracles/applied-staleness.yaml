@@ -9,3 +9,4 @@ order_by: {write: index, read: applied}
 ties: write_before_read
 unique: index
 staleness: {write: index, read: applied, entries: 0, time: 0s}
+idle_writes: unknown        # some stores repeat the number if a write changes nothing

@@ -5,3 +5,4 @@ fields: {carstamp: [int]}
 order_by: carstamp
 ties: write_before_read     # the read returned the value with this carstamp
 unique: carstamp
+deletes: continue

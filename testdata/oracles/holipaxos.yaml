@@ -4,3 +4,4 @@ oracle: holipaxos
 version: 1
 fields: {instance: int}
 order_by: instance
+deletes: continue

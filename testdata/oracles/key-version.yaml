@@ -6,3 +6,4 @@ scope: key
 order_by: version
 ties: write_before_read
 unique: version
+idle_writes: unknown        # some stores repeat the number if a write changes nothing

@@ -7,3 +7,4 @@ scope: key
 order_by: {write: logidx, read: applied}
 ties: write_before_read     # logidx <= applied: the read saw the write
 unique: logidx
+deletes: continue

@@ -13,14 +13,9 @@ import (
 
 // hardOrder returns the order that the level and the oracles demand.
 func hardOrder(in *report.Input) []order.Source {
-	rules := order.NewRules(in.Subject.View)
-	if level := in.CheckedLevel.Order; level != nil && level(rules.View, rules) != nil {
-		return nil
-	}
-	for _, o := range in.CheckedOracles {
-		_ = o.Apply(rules) // adds nothing if it fails, as it may on keys that were not checked
-	}
-	return rules.Hard
+	// An oracle adds nothing if it fails, as it may on keys that were not checked.
+	levelOrder, hints, _ := in.CheckedLevel.OrderWith(in.Subject.View, in.CheckedOracles)
+	return append(levelOrder, hints.Hard...)
 }
 
 // writers returns, for each operation, the only one that can have produced the value

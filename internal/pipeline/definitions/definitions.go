@@ -73,13 +73,27 @@ func (d *Set) Fill(model, level string, oracles []string, from *history.About) (
 		if name == "none" {
 			continue
 		}
-		o, err := Oracles.Resolve(name, from, d.Files)
+		o, err := resolveOracle(name, from, d.Files)
 		if err != nil {
 			return err
 		}
 		d.Oracles = append(d.Oracles, o)
 	}
 	return nil
+}
+
+// resolveOracle is Oracles.Resolve, and also takes the name of a registered oracle with settings.
+func resolveOracle(name string, from *history.About, files map[string]string) (order.Oracle, error) {
+	base, settings, hasSettings := strings.Cut(name, ":")
+	own := Oracles.Registered()[base]
+	if !hasSettings || own.WithSettings == nil {
+		return Oracles.Resolve(name, from, files)
+	}
+	o, err := own.WithSettings(strings.Split(settings, ","))
+	if err != nil {
+		return o, errs.Usagef("invalid oracle %q: %w", name, err)
+	}
+	return o, nil
 }
 
 // HasModel reports whether a model or an analysis is specified.
@@ -215,10 +229,22 @@ func (d Set) Save(dir string, h *history.Header) error {
 	h.Level = cmp.Or(saveFile("level", d.Level.Name, d.Level.Text()), h.Level)
 	if d.Oracles != nil {
 		h.Oracles = phrase.Each(d.Oracles, func(o order.Oracle) string {
-			return saveFile("oracle", o.Name, OracleSource(o))
+			return saveFile("oracle", OracleName(o), OracleSource(o))
 		})
 	}
 	return errors.Join(failures...)
+}
+
+// OracleName returns the name that selects a built-in or registered oracle together with its settings, such as
+// "key-version:deletes=restart".
+func OracleName(o order.Oracle) string {
+	switch {
+	case len(o.Settings) == 0:
+		return o.Name
+	case strings.Contains(o.Name, ":"): // it has bounds
+		return o.Name + "," + strings.Join(o.Settings, ",")
+	}
+	return o.Name + ":" + strings.Join(o.Settings, ",")
 }
 
 // OracleSource is the YAML of an oracle, or "" if it is built in or registered. Such an oracle has its name as its

@@ -40,8 +40,21 @@ func RegisterOracle(o order.Oracle) error {
 	if _, err := oracles.Lookup(o.Name); err == nil {
 		return errs.Usagef("oracle %q already exists", o.Name)
 	}
-	o.Text = o.Name // any other text would be saved as YAML
-	return Oracles.Register(o.Name, o)
+	return Oracles.Register(o.Name, knownByName(o))
+}
+
+// knownByName returns o with its name as its Text, also once it has been given settings. Any other text would be saved as
+// YAML.
+func knownByName(o order.Oracle) order.Oracle {
+	o.Text = o.Name
+	if withSettings := o.WithSettings; withSettings != nil {
+		o.WithSettings = func(settings []string) (order.Oracle, error) {
+			other, err := withSettings(settings)
+			other.Name = o.Name
+			return knownByName(other), err
+		}
+	}
+	return o
 }
 
 // Registered returns the program's own definitions, by name.

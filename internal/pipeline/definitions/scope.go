@@ -29,6 +29,12 @@ func RuleName(oracle, rule string) string { return oracle + ": " + rule }
 
 // Limit returns the oracle, limited to the scope.
 func (scope OracleScope) Limit(oracle order.Oracle) order.Oracle {
+	if withSettings := oracle.WithSettings; withSettings != nil {
+		oracle.WithSettings = func(settings []string) (order.Oracle, error) {
+			other, err := withSettings(settings)
+			return scope.Limit(other), err
+		}
+	}
 	if scope.WithinKeys {
 		oracle.AllKeys = false
 	}

@@ -107,7 +107,9 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 	}
 	// Learns says that the initial state is unknown. If the level needs a known one, the check has tried the
 	// likeliest values (Guessed). That can prove a pass, but no violation.
-	if level, err := definitions.Levels.Named(v.proof.Level); err == nil && s.Learns && level.NeedsKnownState() {
+	level, err := definitions.Levels.Named(v.proof.Level)
+	v.proof.ReadsByHints = err == nil && level.PlacesReadsByHints(s.View, d.Oracles)
+	if err == nil && s.Learns && level.NeedsKnownState() && !(v.proof.ReadsByHints && v.proof.ExactHints) {
 		s = s.Guessed()
 		if s.Learns || v.proof.Verdict == spec.Violation.String() {
 			reason := "level " + level.Name + ": " + consistency.ErrLearns.Error()
@@ -118,7 +120,7 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 	if s.Doubt != nil && v.proof.Verdict == spec.Consistent.String() {
 		return verify.Result{Answer: verify.Refused, Reason: "an analysis leaves a part of the history undecided"}, nil
 	}
-	hinted, err := v.hintOrder(s)
+	hinted, err := v.hintOrder(ctx, s)
 	if err != nil {
 		return r, err
 	}
@@ -220,6 +222,14 @@ func (v *verifier) oracles() (list []order.Oracle, err error) {
 		if err != nil {
 			return nil, err
 		}
+		if len(t.Settings) > 0 && o.WithSettings == nil {
+			return nil, errs.Malformedf("%s: oracle %s has no settings", v.proofPath, t.Name)
+		}
+		if len(t.Settings) > 0 {
+			if o, err = o.WithSettings(t.Settings); err != nil {
+				return nil, errs.Malformedf("%s: oracle %s: %w", v.proofPath, t.Name, err)
+			}
+		}
 		if scope := v.proof.OracleScope; scope != nil {
 			o = definitions.OracleScope{
 				WithinKeys: scope.WithinKeys, ExceptKeys: scope.ExceptKeys, ExceptRules: scope.ExceptRules,
@@ -231,17 +241,21 @@ func (v *verifier) oracles() (list []order.Oracle, err error) {
 }
 
 // hintOrder returns a function that tells whether the proof's oracles put operation a before b, or nil if the
-// proof has no oracle. It also lets the verifier ask which hints contradict each other.
-func (v *verifier) hintOrder(s *spec.Subject) (func(a, b int32) bool, error) {
+// proof has no oracle. It also lets the verifier ask which hints contradict each other, and whether an order fits
+// the hints that pairs cannot express.
+func (v *verifier) hintOrder(ctx context.Context, s *spec.Subject) (func(a, b int32) bool, error) {
 	if len(v.proof.Oracles) == 0 {
 		return nil, nil
 	}
-	rules := order.NewRules(s.View)
+	// Without its level, as for a name that this program does not know, an oracle only orders less.
+	level, _ := definitions.Levels.Stored(v.proofPath, v.proof.Level, v.proof.LevelText)
+	levelOrder, rules, err := level.OrderWith(s.View, v.options.Definitions.Oracles)
+	if err != nil {
+		return nil, err
+	}
 	v.proof.Contradictions = rules.Contradictions
-	for _, o := range v.options.Definitions.Oracles {
-		if err := o.Apply(rules); err != nil {
-			return nil, err
-		}
+	if len(rules.Numberings) > 0 {
+		v.proof.FitsHints = consistency.NumberingTest(ctx, s, levelOrder, rules)
 	}
 	return precedesIn(rules), nil
 }
@@ -323,6 +337,14 @@ func (v *verifier) differences() (list []string) {
 	}
 	if len(h.Oracles) > 0 && len(p.Oracles) == 0 {
 		say("oracle", strings.Join(h.Oracles, ", "), "none")
+	}
+	for _, o := range p.Oracles {
+		statedInHeader := func(setting string) bool {
+			return slices.ContainsFunc(h.Oracles, func(name string) bool { return strings.Contains(name, setting) })
+		}
+		if others := slices.DeleteFunc(slices.Clone(o.Settings), statedInHeader); len(others) > 0 {
+			list = append(list, fmt.Sprintf("the proof uses oracle %s with %s", o.Name, strings.Join(others, " and ")))
+		}
 	}
 	if scope := p.OracleScope; scope != nil && scope.WithinKeys {
 		list = append(list, "the proof uses its oracle only within each key")

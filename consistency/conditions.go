@@ -1,0 +1,277 @@
+package consistency
+
+// This file enforces the conditions of a check: the rules about a whole order that hard order cannot express. A Numbering
+// of an oracle is one (numbering.go), and so is the window of a level whose reads are placed by hints (hinted_reads.go).
+//
+// The strategies know nothing of conditions, so that they stay fast. They decide the history under hard order alone, and
+// their violations hold all the more. The order of a pass is then tested, and nearly always meets the conditions. Only if
+// it does not, the general search looks for one that does (conditions_search.go).
+
+import (
+	"context"
+	"slices"
+
+	"pinyon/engine"
+	"pinyon/engine/budget"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/plan"
+	"pinyon/engine/spec"
+)
+
+// ConditionsEngine is the Engine of a verdict that needed the search for an order which meets the conditions.
+const ConditionsEngine = "conditions"
+
+// A monitor follows an order, one operation at a time, and refuses an operation that would break its condition.
+// Operations are positions in the View of a subhistory.
+type monitor interface {
+	// place appends op to the order. If it refuses, the monitor stays as it was, and obstacle is the operation that op
+	// conflicts with. Placing a read must never allow anything that was forbidden before.
+	place(op int32) (obstacle int32, ok bool)
+	clone() monitor
+	// appendState appends bytes that are equal only for monitors that will refuse the same operations.
+	appendState(state []byte) []byte
+	// distinguishes reports whether the monitor may treat op differently than another operation that the model treats
+	// alike.
+	distinguishes(op int32) bool
+	// describe names a refusal, and words it as a clause. text returns the words for an operation.
+	describe(op, obstacle int32, text func(int32) string) spec.Finding
+}
+
+// monitors are the monitors of all conditions of a subhistory.
+type monitors []monitor
+
+func (all monitors) clone() monitors {
+	clones := make(monitors, len(all))
+	for i, m := range all {
+		clones[i] = m.clone()
+	}
+	return clones
+}
+
+// place places op in each monitor, and reports whether all accept it. If not, they must not be used any more.
+func (all monitors) place(op int32) bool {
+	for _, m := range all {
+		if _, ok := m.place(op); !ok {
+			return false
+		}
+	}
+	return true
+}
+
+// hasConditions reports whether the order of a pass must meet conditions. They need one legal order of all operations. At
+// other levels, only hard order is checked.
+func (c *checker) hasConditions() bool {
+	return c.oneOrder() && (len(c.rules.Numberings) > 0 || c.hasWindow())
+}
+
+func (c *checker) hasWindow() bool { return c.level.window != nil && c.level.window.fullOrder != nil }
+
+// newMonitors returns the monitors for the subhistory that has the rules r.
+func (c *checker) newMonitors(r *order.Rules) (all monitors, err error) {
+	for _, n := range r.Numberings {
+		model := spec.Interruptible(c.subject.Machine(c.budget.Context(), r.View, false))
+		all = append(all, newNumberingMonitor(n, r, c.subject, model))
+	}
+	if !c.hasWindow() {
+		return all, nil
+	}
+	window, err := newWindowMonitor(c.level.window, r.View)
+	return append(all, window), err
+}
+
+// meetConditions replaces each pass in o by the verdict under the conditions.
+func (c *checker) meetConditions(o *plan.Outcome) error {
+	if !c.hasConditions() {
+		return nil
+	}
+	if o.Keys == nil {
+		return c.meetConditionsIn(&o.Part, task{key: o.Key, keep: c.all()})
+	}
+	for i, t := range c.tasks() {
+		if c.earlierPass(i) != nil {
+			continue
+		}
+		if err := c.meetConditionsIn(&o.Keys[i], t); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// meetConditionsIn is meetConditions for the part p, which is the verdict of t.
+func (c *checker) meetConditionsIn(p *spec.Part, t task) (err error) {
+	if p.Kind != spec.Consistent || len(p.Witness) == 0 { // a level that is several has no witness of its own
+		return nil
+	}
+	defer c.blame(t.keep, &err)
+	b := c.budget.Renew()
+	var result spec.Part
+	if ranOut := b.Run(func() { result, err = c.decideWithConditions(b, t, p.Witness) }); ranOut != "" {
+		result = spec.Part{Kind: spec.Unknown, Engine: ConditionsEngine, Budget: ranOut}
+	}
+	if result.Engine == "" { // the order of the pass will do
+		p.Witness = result.Witness
+		return err
+	}
+	attempt := spec.Attempt{Decider: ConditionsEngine, Kind: result.Kind, States: result.States}
+	result.Plan = append(p.Plan, attempt)
+	result.Key = p.Key
+	result.Ops = p.Ops
+	result.States += p.States
+	result.Elapsed = p.Elapsed
+	*p = result
+	return err
+}
+
+// decideWithConditions decides t, of which witness is an order that obeys everything but the conditions. If that order
+// meets them too, at most after a repair, the result has no Engine. Operations are positions in the checker's view.
+func (c *checker) decideWithConditions(b budget.Budget, t task, witness []int32) (p spec.Part, err error) {
+	view, rules := c.viewAndRulesOf(t)
+	start, err := c.newMonitors(rules)
+	if err != nil {
+		return p, err
+	}
+	// tryOrder reports whether an order can be made to meet the conditions, and then makes it the witness.
+	tryOrder := func(candidate []int32) bool {
+		local := positionsIn(t.keep, c.view.N, candidate)
+		repaired := withPendingWrites(view, start.clone(), local, b)
+		if repaired == nil || len(repaired) > len(local) && c.confirmPart(b, rules, repaired) != nil {
+			return false
+		}
+		p.Witness = repaired
+		p.Translate(func(x int32) int32 { return t.keep[x] })
+		return true
+	}
+	if tryOrder(witness) {
+		return p, nil
+	}
+	if c.hasWindow() && !c.level.window.aged {
+		bounded, err := c.decideWithinBound(b, t)
+		if err != nil || bounded.Kind == spec.Violation {
+			return bounded, err
+		}
+		if bounded.Kind == spec.Consistent && tryOrder(bounded.Witness) {
+			return p, nil
+		}
+	}
+	p, err = c.searchWithConditions(b, t, rules, start)
+	p.Translate(func(x int32) int32 { return t.keep[x] })
+	return p, err
+}
+
+// positionsIn returns the position in keep of each of ops. keep is ascending, and lists some of n operations.
+func positionsIn(keep []int32, n int, ops []int32) []int32 {
+	positions := slices.Clone(ops)
+	for i := 0; len(keep) < n && i < len(ops); i++ {
+		position, _ := slices.BinarySearch(keep, ops[i])
+		positions[i] = int32(position)
+	}
+	return positions
+}
+
+// confirmPart returns nil if the order obeys the rules of a subhistory, and is legal.
+func (c *checker) confirmPart(b budget.Budget, r *order.Rules, witness []int32) error {
+	job, err := c.engineTask(b, r)
+	if err != nil {
+		return err
+	}
+	return engine.Confirm(job, witness)
+}
+
+// withPendingWrites returns the order if the monitors accept it, and otherwise nil. Where they refuse an operation, it
+// tries to insert an unused pending write before it. A strategy leaves out the pending writes that no result needs, but a
+// hint may need one: a delete that kept the revision shows that another had removed the key. The caller must confirm an
+// order that has grown.
+func withPendingWrites(v *history.View, all monitors, witness []int32, b budget.Budget) []int32 {
+	var unused map[int32][]int32 // by key, in the order of their calls; made at the first refusal
+	result := make([]int32, 0, len(witness))
+	for i, op := range witness {
+		if i%1024 == 0 {
+			b.Check()
+		}
+		// Only a refusal by the first monitor leaves all of them as they were.
+		if _, ok := all[0].place(op); ok {
+			if !all[1:].place(op) {
+				return nil
+			}
+			result = append(result, op)
+			continue
+		}
+		if unused == nil {
+			unused = unusedPendingWrites(v, witness)
+		}
+		candidates := unused[v.Key[op]]
+		at := slices.IndexFunc(candidates, func(pending int32) bool {
+			if v.Call[pending] > v.Ret[op] {
+				return false
+			}
+			trial := all.clone()
+			if !trial.place(pending) || !trial.place(op) {
+				return false
+			}
+			all = trial
+			return true
+		})
+		if at < 0 {
+			return nil
+		}
+		result = append(result, candidates[at], op)
+		unused[v.Key[op]] = slices.Delete(candidates, at, at+1)
+	}
+	return result
+}
+
+// unusedPendingWrites returns, for each key, its pending writes that are not in the witness, in the order of their calls.
+func unusedPendingWrites(v *history.View, witness []int32) map[int32][]int32 {
+	isUnused := slices.Clone(v.Info)
+	for _, op := range witness {
+		isUnused[op] = false
+	}
+	pending := slices.DeleteFunc(slices.Clone(v.Positions()), func(op int32) bool { return !isUnused[op] || v.Idle[op] })
+	order.SortBy(pending, v.Call)
+	byKey := map[int32][]int32{}
+	for _, op := range pending {
+		byKey[v.Key[op]] = append(byKey[v.Key[op]], op)
+	}
+	return byKey
+}
+
+// decideWithinBound checks each key of t at the level max-staleness that the window implies: a read of one of the last k
+// versions misses fewer than k acknowledged writes. That finds most stale reads without a search, and explains them well.
+// The result is a violation, or a pass if t has one key, or else unknown.
+func (c *checker) decideWithinBound(b budget.Budget, t task) (spec.Part, error) {
+	bounded := *c
+	bounded.level = maxStaleness(history.Lag{Time: -1, Versions: int64(c.level.window.versions - 1)})
+	keys := []task{t}
+	if len(t.keep) == c.view.N {
+		keys = c.tasks()
+	}
+	for _, key := range keys {
+		o, err := bounded.decide(b.Share(statesForAttempt(len(key.keep))), key)
+		if err != nil || len(keys) == 1 {
+			return o.Part, err
+		}
+		if o.Kind == spec.Violation {
+			o.Culprit = key.key
+			return o.Part, nil
+		}
+	}
+	return spec.Part{Kind: spec.Unknown}, nil
+}
+
+// NumberingTest returns a function that reports whether an order of some operations of s fits the Numberings of the hints.
+// levelOrder and hints are what Level.OrderWith returned for s. It is for those who check a proof.
+func NumberingTest(
+	ctx context.Context, s *spec.Subject, levelOrder []order.Source, hints *order.Rules,
+) func(ops []int32) bool {
+	rules := &order.Rules{View: s.View, Hard: levelOrder}
+	var all monitors
+	for _, n := range hints.Numberings {
+		all = append(all, newNumberingMonitor(n, rules, s, s.Machine(ctx, s.View, false)))
+	}
+	return func(ops []int32) bool {
+		trial := all.clone()
+		return !slices.ContainsFunc(ops, func(op int32) bool { return !trial.place(op) })
+	}
+}

@@ -1,0 +1,193 @@
+package pipeline
+
+// This file keeps an oracle from blaming a store that has another design than the oracle assumes. Each combination of the
+// Alternatives of the oracles' assumptions is a reading (readings.go).
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"pinyon/consistency"
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
+	"pinyon/internal/pipeline/definitions"
+)
+
+// The states that one key may take under another design, beyond a multiple of what the first check took. Counting states
+// keeps the result the same on every machine.
+const (
+	baseStatesForDesign  = 200_000
+	statesPerOpForDesign = 100
+	firstCheckMultiple   = 4
+)
+
+// onlyIf begins the Brief of the warning about a pass that needs another design.
+const onlyIf = "only if "
+
+// departure is one way in which a store may differ from what an oracle assumes.
+type departure struct {
+	oracle     int // its index among the oracles of the check
+	assumption order.Assumption
+	order.Alternative
+}
+
+// checkDesigns is checkLevel, which tries the other designs of stores after a violation. It also returns the oracles for
+// the design under which it reached the verdict. The time limit of opts is for all of these checks.
+func checkDesigns(
+	ctx context.Context, s *spec.Subject, level consistency.Level, opts consistency.Options,
+) (*spec.Verdict, []order.Oracle, error) {
+	started := time.Now()
+	first, err := checkLevel(ctx, s, level, opts)
+	oracles := opts.Oracles
+	if err != nil || first.Kind != spec.Violation {
+		return first, oracles, err
+	}
+	designs := otherDesigns(s.View, oracles)
+	if len(designs) == 0 {
+		return first, oracles, nil
+	}
+	recheck := func(oracles []order.Oracle, states int64, stricter *spec.Verdict) (*spec.Verdict, error) {
+		again := opts
+		again.Oracles = oracles
+		again.Stricter = stricter
+		again.Progress = nil
+		if opts.MaxStates <= 0 || states < opts.MaxStates {
+			again.MaxStates = states
+		}
+		if opts.Timeout > 0 {
+			again.Timeout = max(opts.Timeout-time.Since(started), time.Nanosecond)
+		}
+		return checkLevel(ctx, s, level, again)
+	}
+	var firstStates int64
+	for _, part := range violatedParts(first) {
+		firstStates = max(firstStates, part.States)
+	}
+	// Most violations need no hints at all, and then no design can explain them.
+	plain, err := recheck(nil, maxStatesForGuess+firstStates, first)
+	if err == nil && plain.Kind == spec.Violation && len(violatedParts(plain)) >= len(violatedParts(first)) {
+		return first, oracles, nil
+	}
+	states := baseStatesForDesign + statesPerOpForDesign*int64(s.View.N) + firstCheckMultiple*firstStates
+	var readings []reading
+	for _, design := range designs {
+		weaker, err := withDepartures(opts.Oracles, design)
+		if err != nil {
+			return nil, nil, err
+		}
+		check := func() (*spec.Verdict, error) { return recheck(weaker, states, first) }
+		if slices.ContainsFunc(design, func(d departure) bool { return d.Exclusive }) {
+			check = func() (*spec.Verdict, error) { return unlessRefuted(recheck(weaker, states, nil)) }
+		}
+		readings = append(readings, reading{
+			check:     check,
+			adopt:     func() { oracles = weaker },
+			excused:   func(where string) spec.Warning { return excusedByDesign(opts.Oracles, design, where) },
+			undecided: func(where string) spec.Warning { return undecidedDesign(opts.Oracles, design, where) },
+		})
+	}
+	verdict, err := bestReading(s, first, readings)
+	if err == nil {
+		verdict.Elapsed = time.Since(started)
+	}
+	return verdict, oracles, err
+}
+
+// unlessRefuted passes on the verdict under an exclusive design, or nil if a key fails that might pass under the others.
+// Such a design forbids more only through its Numbering.
+func unlessRefuted(v *spec.Verdict, err error) (*spec.Verdict, error) {
+	breaksNumbering := func(p *spec.Part) bool { return p.Engine == consistency.ConditionsEngine }
+	if err != nil || slices.ContainsFunc(violatedParts(v), breaksNumbering) {
+		return nil, err
+	}
+	return v, nil
+}
+
+// otherDesigns returns every combination of the departures that can matter to v, with at most one for each assumption. The
+// ones that excuse the least come first.
+func otherDesigns(v *history.View, oracles []order.Oracle) [][]departure {
+	designs := [][]departure{nil}
+	if v.Read == nil { // the model cannot tell which operations write
+		return nil
+	}
+	for i, oracle := range oracles {
+		for _, assumption := range oracle.Assumptions {
+			without := slices.Clone(designs)
+			for _, alternative := range assumption.Alternatives {
+				if oracle.WithSettings == nil || alternative.Applies != nil && !alternative.Applies(v) {
+					continue
+				}
+				for _, design := range without {
+					designs = append(designs, append(slices.Clip(design), departure{i, assumption, alternative}))
+				}
+			}
+		}
+	}
+	slices.SortStableFunc(designs, func(a, b []departure) int { return len(a) - len(b) })
+	return designs[1:]
+}
+
+// withDepartures returns the oracles for a store with this design.
+func withDepartures(oracles []order.Oracle, design []departure) (weaker []order.Oracle, err error) {
+	weaker = slices.Clone(oracles)
+	for _, d := range design {
+		if weaker[d.oracle], err = weaker[d.oracle].WithSettings([]string{d.Setting}); err != nil {
+			return nil, fmt.Errorf("oracle %s: %w", oracles[d.oracle].Name, err)
+		}
+	}
+	return weaker, nil
+}
+
+// excusedByDesign returns the warning for a history that passes only with this design. All that varies with the history is in
+// the first sentence, as package follow expects.
+func excusedByDesign(oracles []order.Oracle, design []departure, where string) spec.Warning {
+	assumed := phrase.Join(design, " ", func(d departure) string { return d.assumption.Text })
+	return spec.Warning{
+		Brief: onlyIf + designText(design),
+		Text: fmt.Sprintf("the hints break an assumption of oracle %s%s. It assumes: %s The hints fit if %s. "+
+			"If that is how the store works, %s. If not, this is a violation; to have it reported, %s",
+			oracles[design[0].oracle].Name, where, assumed, designText(design),
+			howToState(oracles, design, func(d departure) string { return d.Setting }),
+			howToState(oracles, design, func(d departure) string { return d.assumption.Setting })),
+	}
+}
+
+// undecidedDesign returns the warning for a violation that this design may or may not explain.
+func undecidedDesign(oracles []order.Oracle, design []departure, where string) spec.Warning {
+	return spec.Warning{
+		Brief: "the violation may rest on an assumption of oracle " + oracles[design[0].oracle].Name,
+		Text: fmt.Sprintf("the violation%s may rest on an assumption of oracle %s. "+
+			"A brief check could not tell whether the hints fit if %s. If that is how the store works, %s. If not, %s",
+			where, oracles[design[0].oracle].Name, designText(design),
+			howToState(oracles, design, func(d departure) string { return d.Setting }),
+			howToState(oracles, design, func(d departure) string { return d.assumption.Setting })),
+	}
+}
+
+func designText(design []departure) string {
+	return phrase.Join(design, ", and ", func(d departure) string { return d.Text })
+}
+
+// howToState returns an instruction to give the oracles one setting for each departure.
+func howToState(oracles []order.Oracle, design []departure, settingOf func(departure) string) string {
+	settings := map[int][]string{}
+	for _, d := range design {
+		settings[d.oracle] = append(settings[d.oracle], settingOf(d))
+	}
+	return phrase.Join(algo.SortedKeys(settings), " and ", func(i int) string {
+		oracle := oracles[i]
+		if definitions.OracleSource(oracle) == "" {
+			oracle.Settings = slices.Concat(oracle.Settings, settings[i])
+			return "pass --oracle " + definitions.OracleName(oracle)
+		}
+		asYAML := strings.NewReplacer("-", "_", "=", ": ")
+		lines := phrase.Each(settings[i], func(setting string) string { return `"` + asYAML.Replace(setting) + `"` })
+		return "put " + phrase.And(lines) + " into the file of oracle " + oracle.Name
+	})
+}

@@ -1,0 +1,137 @@
+package pipeline
+
+// This file tries the other readings of a history. A recording leaves some things unsaid, such as whether the store's
+// versions start again after a delete, and a check has to assume an answer. If a violation may rest on an assumption that
+// the user has not stated, the keys that failed are checked again under each other answer that real systems give.
+//
+//   - If they pass under one, the history passes, with a warning that says how to state either answer.
+//   - If that cannot be decided, the violation stands, with a warning.
+//   - If they fail under all, the violation that is reported is one that no other answer explains.
+
+import (
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// reading is another way to understand a history.
+type reading struct {
+	// check returns the verdict under this reading. It need not check the keys that passed under the first. The verdict
+	// is nil if the history shows that the reading is wrong.
+	check func() (*spec.Verdict, error)
+	// adopt makes this the reading of the result.
+	adopt func()
+	// excused and undecided return the warning for keys that pass under this reading, or that it leaves undecided. where
+	// says which keys these are, and where the first reading failed.
+	excused, undecided func(where string) spec.Warning
+}
+
+// bestReading takes a violation of s, and returns the verdict to report. It adopts the reading of that verdict, unless it
+// is the first. readings must be sorted by how much they change, because the earliest of equally good ones is taken.
+func bestReading(s *spec.Subject, first *spec.Verdict, readings []reading) (*spec.Verdict, error) {
+	best := first
+	var chosen, undecided *reading
+	for i := range readings {
+		other, err := readings[i].check()
+		if err != nil {
+			return nil, err
+		}
+		switch {
+		case other == nil:
+		case other.Kind == spec.Unknown:
+			if undecided == nil {
+				undecided = &readings[i]
+			}
+		case other.Kind != spec.Violation || explainsMore(s.View, other, best):
+			best = other
+			chosen = &readings[i]
+		}
+		if best.Kind != spec.Violation {
+			undecided = nil
+			break
+		}
+	}
+	if chosen != nil {
+		chosen.adopt()
+		if excused := excusedParts(first, best); len(excused) > 0 {
+			best.Warnings = append(best.Warnings, chosen.excused(describeFailures(s, excused)))
+		}
+	}
+	if undecided != nil {
+		best.Warnings = append(best.Warnings, undecided.undecided(describeFailures(s, violatedParts(best))))
+	}
+	return best, nil
+}
+
+func violatedParts(v *spec.Verdict) (parts []*spec.Part) {
+	for i := range v.Parts {
+		if v.Parts[i].Kind == spec.Violation {
+			parts = append(parts, &v.Parts[i])
+		}
+	}
+	return parts
+}
+
+// excusedParts returns the violations of first that are passes in other.
+func excusedParts(first, other *spec.Verdict) []*spec.Part {
+	if other.Kind != spec.Violation {
+		return violatedParts(first)
+	}
+	passes := map[string]bool{}
+	for _, part := range other.Parts {
+		passes[part.Key] = other.Split && (part.Kind == spec.Consistent || part.Kind == spec.Vacuous)
+	}
+	return slices.DeleteFunc(violatedParts(first), func(part *spec.Part) bool { return !passes[part.Key] })
+}
+
+// explainsMore reports whether the violation other is the better one to report. That is so if it passes a key that fails in
+// best, or if it gets past the operations at which best fails, and only fails later.
+func explainsMore(v *history.View, other, best *spec.Verdict) bool {
+	if len(excusedParts(best, other)) > 0 {
+		return len(violatedParts(other)) < len(violatedParts(best))
+	}
+	earlier, later := suspects(violatedParts(best)[0]), suspects(violatedParts(other)[0])
+	if len(earlier) == 0 || len(later) == 0 {
+		return false
+	}
+	lastOfEarlier, lastOfLater := lastToBeCalled(v, earlier), lastToBeCalled(v, later)
+	return !slices.Contains(earlier, lastOfLater) && v.Call[lastOfLater] > v.Call[lastOfEarlier]
+}
+
+// suspects returns the operations that the evidence of a violation names.
+func suspects(p *spec.Part) (ops []int32) {
+	if p.Proof != nil {
+		ops = slices.Clone(p.Proof.Ops)
+		for _, edge := range p.Proof.Cycle {
+			ops = append(ops, edge.From)
+		}
+	}
+	if p.Explain != nil && p.Explain.Op >= 0 {
+		ops = append(ops, p.Explain.Op)
+	}
+	return ops
+}
+
+func lastToBeCalled(v *history.View, ops []int32) int32 {
+	last := ops[0]
+	for _, op := range ops {
+		if v.Call[op] > v.Call[last] {
+			last = op
+		}
+	}
+	return last
+}
+
+// describeFailures says where some violations are, as in " on key a (see op 3 (run.jsonl:5))". It may be "".
+func describeFailures(s *spec.Subject, parts []*spec.Part) string {
+	keys := map[string]bool{}
+	for _, part := range parts {
+		keys[part.Key+part.Culprit] = true
+	}
+	where := onKeys(keys)
+	if ops := suspects(parts[0]); len(ops) > 0 {
+		where += ", at " + s.Where(lastToBeCalled(s.View, ops))
+	}
+	return where
+}

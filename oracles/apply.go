@@ -1,0 +1,125 @@
+package oracles
+
+// This file applies the parts of an oracle to a history. Most built-in oracles are documents too, written in Go.
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+)
+
+// order is the Order function of the oracle: it adds the relations and findings of all parts to r.
+func (d *document) order(v *history.View, r *order.Rules) error {
+	if v.Read == nil && d.asksReads() {
+		return ErrCannotTell
+	}
+	n := &numberedView{
+		View:    v,
+		design:  d.design,
+		unique:  d.orderBy != nil && d.except == nil && slices.Equal(partNames(d.unique), partNames(d.orderBy.write)),
+		allKeys: d.allKeys,
+		except:  d.except,
+		effects: sync.OnceValue(func() *writeEffects { return effectsOfWrites(v) }),
+	}
+	byHints := d.sort(n, r)
+	// Under counts_changes, every rule takes a write that may be idle for a read. Any other design says only what the
+	// numbers of order_by mean.
+	seen := v
+	if d.design.putsCount && (d.deps != nil || d.rules != nil || d.staleness != nil) {
+		seen = n.withIdleWritesAsReads()
+	}
+	if d.deps != nil {
+		if err := d.deps.order(d.label("deps"), d.allKeys)(seen, r); err != nil {
+			return err
+		}
+	}
+	for _, p := range d.rules {
+		rel, err := p.relation(seen, d.allKeys, r)
+		if err != nil {
+			return err
+		}
+		add(r, p.soft, cmp.Or(p.name, d.label(p.place)), rel)
+	}
+	if d.unique != nil {
+		findDuplicates(n.forUnique(), r, d.allKeys, d.except, partNames(d.unique))
+	}
+	if d.readsFrom != nil {
+		if err := d.readsFrom.apply(n, byHints, r); err != nil {
+			return err
+		}
+	}
+	if d.staleness != nil {
+		if err := d.staleness.order(d.allKeys)(seen, r); err != nil {
+			return err
+		}
+	}
+	if !d.inGo {
+		sayDefined(v, r, d.allKeys, d.domains(v)...)
+	}
+	return nil
+}
+
+// asksReads reports whether a part of d other than its rules depends on what a read is.
+func (d *document) asksReads() bool {
+	return d.orderBy != nil && d.orderBy.asksReads() || d.unique != nil || d.readsFrom != nil ||
+		d.design.hasIdleWrites() || d.design.deletes == deletesRestart
+}
+
+// sort finds the writes of n that may be idle, and adds the order of order_by to r. It returns the clock that places the
+// reads among the writes, or nil if d has no order_by.
+func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
+	if d.orderBy == nil {
+		if d.design.hasIdleWrites() {
+			n.findIdleWrites(newPlaces(d.writeNumbers, n.View).clock(order.NewRules(n.View)).In)
+		}
+		return nil
+	}
+	p := newPlaces(d.orderBy, n.View)
+	c := p.clock(r)
+	if d.inGo {
+		c.Name = d.orderBy.write[0].name
+	}
+	if d.design.idleWrites == idleUnseen {
+		n.dropRewrites(c)
+	}
+	if d.design.hasIdleWrites() {
+		n.findIdleWrites(c.In)
+	}
+	if !d.orderBy.soft {
+		n.weaken(c, p, d.allKeys, r)
+	}
+	withReads := c
+	// The measurement of staleness follows the first clock, so the one that has the reads comes first.
+	if d.placesReadsByName() && n.Hints[d.readsFrom.read] != nil {
+		withReads = d.readsFrom.placeReads(n, r)
+		r.AddHard(readsFromRule, withReads)
+	}
+	add(r, d.orderBy.soft, d.label("order_by"), c)
+	return withReads
+}
+
+// label returns the name of a part in explanations. The only part that orders operations needs none.
+func (d *document) label(name string) string {
+	parts := len(d.rules)
+	if d.orderBy != nil {
+		parts++
+	}
+	if d.deps != nil {
+		parts++
+	}
+	if parts > 1 {
+		return name
+	}
+	return ""
+}
+
+func add(r *order.Rules, soft bool, name string, rel order.Relation) {
+	if soft {
+		r.AddSoft(name, rel)
+	} else {
+		r.AddHard(name, rel)
+	}
+}

@@ -1,0 +1,162 @@
+package oracles
+
+// This file has the settings with which a user states how a store numbers its writes. Stores differ in two ways that
+// no hint shows: whether an idle write, which is one that changes nothing, gets a new number, and whether a delete
+// makes the numbers of a key start again. An oracle takes the strictest design unless another is stated, and lists the
+// others as the Alternatives of its assumptions. design_order.go has the order that each design guarantees.
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/internal/phrase"
+	"pinyon/oracles/rule"
+)
+
+// The settings, each followed by its values. The first value is the strictest.
+const (
+	idleWrites = "idle-writes"
+	idleNew    = "new"    // an idle write gets a new number, as an entry of a log does
+	idleSame   = "same"   // it may keep the current number
+	idleUnseen = "unseen" // it may also report a new number, while reads go on reporting the old one
+
+	deletes         = "deletes"
+	deletesContinue = "continue" // the numbers of a key go on growing after a delete
+	deletesRestart  = "restart"  // they may start again
+)
+
+// design says how a store numbers its writes. An empty field has not been stated.
+type design struct {
+	idleWrites, deletes string
+	// putsCount qualifies idleSame: a write that stores a value gets a new number even if it is the same value, as in
+	// etcd.
+	putsCount bool
+}
+
+// logDesign is the design of a replicated log, in which every write is an entry.
+var logDesign = design{idleWrites: idleNew, deletes: deletesContinue}
+
+// etcdDesign is the design of a counter that grows only when a key is stored or removed.
+var etcdDesign = design{idleWrites: idleSame, deletes: deletesContinue, putsCount: true}
+
+func (d design) hasIdleWrites() bool { return d.idleWrites == idleSame || d.idleWrites == idleUnseen }
+
+// choices returns the values that a setting can have for the oracle d, or nil if d has no such setting. Numbers that
+// order all keys cannot start again for one key, nor can a read report an old one.
+func (d *document) choices(setting string) []string {
+	switch {
+	case d.orderBy == nil || d.orderBy.soft:
+		return nil
+	case setting == idleWrites && d.allKeys:
+		return []string{idleNew, idleSame}
+	case setting == idleWrites:
+		return []string{idleNew, idleSame, idleUnseen}
+	case setting == deletes && d.allKeys && !d.placesReadsByName():
+		return []string{deletesContinue}
+	case setting == deletes:
+		return []string{deletesContinue, deletesRestart}
+	}
+	return nil
+}
+
+// oracle returns d as an oracle. base has the fields that do not depend on the design.
+func (d *document) oracle(base order.Oracle) order.Oracle {
+	o := base
+	o.AllKeys = d.allKeys
+	o.Order = d.order
+	o.Bound = d.staleness.bound()
+	o.Assumptions = slices.Concat(base.Assumptions, d.openAssumptions())
+	o.WithSettings = func(settings []string) (order.Oracle, error) {
+		stated := *d
+		for _, setting := range settings {
+			name, value, err := parseSetting(setting, []string{idleWrites, deletes}, d.choices)
+			if err != nil {
+				return order.Oracle{}, err
+			}
+			if name == deletes {
+				stated.design.deletes = value
+			} else {
+				stated.design.idleWrites = value
+			}
+		}
+		withSettings := base
+		withSettings.Settings = slices.Concat(base.Settings, settings)
+		return stated.oracle(withSettings), nil
+	}
+	return o
+}
+
+// parseSetting splits a setting such as "deletes=restart". names are the settings that the oracle may have, and choices
+// returns the values of each, or nil if the oracle lacks it after all.
+func parseSetting(setting string, names []string, choices func(name string) []string) (name, value string, err error) {
+	name, value, _ = strings.Cut(setting, "=")
+	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return choices(name) == nil })
+	switch {
+	case len(names) == 0:
+		return "", "", fmt.Errorf("it has no settings, but got %q", setting)
+	case !slices.Contains(names, name):
+		return "", "", fmt.Errorf("unknown setting %q%s; it has %s", name, rule.DidYouMean(name, names), phrase.And(names))
+	case !slices.Contains(choices(name), value):
+		return "", "", fmt.Errorf("%s must be %s, not %q", name, strings.Join(choices(name), " or "), value)
+	}
+	return name, value, nil
+}
+
+// openAssumptions returns an assumption for each setting that has not been stated and can matter to d.
+func (d *document) openAssumptions() (open []order.Assumption) {
+	if d.choices(idleWrites) == nil {
+		return nil
+	}
+	hint := phrase.And(partNames(d.orderBy.write))
+	needsOwnNumber := d.orderBy.ties == WriteBeforeRead || d.unique != nil || d.readsFrom != nil
+	if d.design.idleWrites == "" && needsOwnNumber {
+		idle := order.Assumption{
+			Text:    "Every write gets a new " + hint + ", even if it changes nothing.",
+			Setting: idleWrites + "=" + idleNew,
+			Alternatives: []order.Alternative{{
+				Setting: idleWrites + "=" + idleSame,
+				Text:    "a write that changes nothing keeps the " + hint,
+				Applies: hasWrite(func(e history.Effect) bool { return e.Change != history.Changes }),
+			}},
+		}
+		if d.mayHaveUnseenWrites {
+			idle.Alternatives = append(idle.Alternatives, order.Alternative{
+				Setting:   idleWrites + "=" + idleUnseen,
+				Text:      "reads keep the old " + hint + " after a write that changes nothing",
+				Exclusive: true,
+			})
+		}
+		open = append(open, idle)
+	}
+	if d.design.deletes == "" && slices.Contains(d.choices(deletes), deletesRestart) {
+		open = append(open, order.Assumption{
+			Text:    "Deleting a key does not reset its " + hint + ".",
+			Setting: deletes + "=" + deletesContinue,
+			Alternatives: []order.Alternative{{
+				Setting: deletes + "=" + deletesRestart,
+				Text:    "deleting a key resets its " + hint,
+				Applies: hasWrite(func(e history.Effect) bool { return e.Removal != history.Keeps }),
+			}},
+		})
+	}
+	return open
+}
+
+// hasWrite returns a function that reports whether some write of a View has an effect that passes the test.
+func hasWrite(test func(history.Effect) bool) func(*history.View) bool {
+	return func(v *history.View) bool {
+		for op := range int32(v.N) {
+			if v.Read != nil && !v.Read[op] && (v.Idle == nil || !v.Idle[op]) && test(v.Effect(op)) {
+				return true
+			}
+		}
+		return false
+	}
+}
+
+func partNames(parts []part) []string {
+	return phrase.Each(parts, func(p part) string { return p.name })
+}

@@ -1,0 +1,360 @@
+package oracles
+
+// This file weakens the order of order_by to what holds for a store's design (design.go). In the strictest design, the
+// numbers give the order by themselves. In the others, that depends on which writes were idle and on where the deletes
+// took effect. Hard order then keeps what holds in any case, and an order.Numbering has the exact rule.
+
+import (
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/internal/algo"
+)
+
+// writeEffects has the effects of the writes of a View, which several parts of an oracle ask about. Each column is
+// indexed by operation.
+type writeEffects struct {
+	change  []history.Change
+	removal []history.Removal
+	stores  []history.Value
+}
+
+func effectsOfWrites(v *history.View) *writeEffects {
+	w := &writeEffects{make([]history.Change, v.N), make([]history.Removal, v.N), make([]history.Value, v.N)}
+	for op := range int32(v.N) {
+		if v.Read[op] {
+			continue
+		}
+		effect := v.Effect(op)
+		w.change[op] = effect.Change
+		w.removal[op] = effect.Removal
+		w.stores[op] = effect.Stores
+	}
+	return w
+}
+
+// numberedView is a history as one oracle sees it under one design.
+type numberedView struct {
+	*history.View
+	design  design
+	unique  bool // the oracle gives no two writes the same place
+	allKeys bool
+	except  []string // the operations to which the store gives no number of their own, by their recorded names
+	effects func() *writeEffects
+	// mayBeIdle marks the writes that may have no number of their own. It is nil if there are none.
+	mayBeIdle []bool
+}
+
+// countsAsIdle reports whether the model or the oracle says that a write needs no number, whatever it changes.
+func (n *numberedView) countsAsIdle(op int32) bool {
+	return slices.Contains(n.except, n.FName[n.F[op]]) || n.Effect(op).Incidental
+}
+
+// keyAndValue stands for the writes of one value to one key.
+type keyAndValue struct {
+	key   int32
+	value history.Value
+}
+
+// dropRewrites takes the reads off the clock that are idle writes in all but name, such as a compare-and-set from a value to
+// itself. If idle writes are unseen, their numbers may be higher than those of later reads.
+func (n *numberedView) dropRewrites(c *order.Clock) {
+	c.Out = slices.Clone(c.Out) // it may be the same column as In
+	for op := range int32(n.N) {
+		if n.Read[op] && n.Effect(op).Stores != history.Absent {
+			c.In[op] = order.InNever
+			c.Out[op] = order.OutNever
+		}
+	}
+}
+
+// findIdleWrites sets mayBeIdle. place has the place of each operation, as in order.Numbering.
+func (n *numberedView) findIdleWrites(place []int64) {
+	effects := n.effects()
+	ownNumberFrom := history.Changes
+	if n.design.putsCount {
+		ownNumberFrom = history.Writes
+	}
+	mayBeIdle := make([]bool, n.N)
+	for op := range mayBeIdle {
+		mayBeIdle[op] = !n.Read[op] && effects.change[op] < ownNumberFrom
+	}
+	// If numbers start again, they do not tell which write came before another.
+	if slices.Contains(mayBeIdle, true) && n.design.deletes != deletesRestart {
+		n.unmarkEvidentChanges(place, mayBeIdle)
+	}
+	if slices.Contains(mayBeIdle, true) {
+		n.mayBeIdle = mayBeIdle
+	}
+}
+
+// unmarkEvidentChanges unmarks the writes that store another value than the previous write of their key, unless a write
+// without a place may have stored that value in between. The Numbering would find these changes too, but hard order is
+// cheaper, explains better, and also holds at the levels that have no single order.
+func (n *numberedView) unmarkEvidentChanges(place []int64, mayBeIdle []bool) {
+	stores := n.effects().stores
+	var writes []int32
+	unplaced := map[keyAndValue]bool{} // the value is Absent if it is not known
+	for op := range int32(n.N) {
+		switch {
+		case n.Read[op]:
+		case n.Info[op] || place[op] == order.InNever:
+			unplaced[keyAndValue{n.Key[op], stores[op]}] = true
+		default:
+			writes = append(writes, op)
+		}
+	}
+	order.SortBy(writes, place)
+	leavesNoRoom := n.denseRanges(writes, place, mayBeIdle)
+	// For each key, previous is its last write with a lower place, and last is its last write so far.
+	previous := slices.Repeat([]int32{-1}, len(n.KeyName))
+	last := slices.Clone(previous)
+	var evident []int32
+	tied := make([]bool, n.N) // another write of its key has the same place
+	for _, op := range writes {
+		key := n.Key[op]
+		other := last[key]
+		last[key] = op
+		if other >= 0 && place[other] == place[op] {
+			tied[other] = true
+			tied[op] = true
+			if n.unique && differ(stores[other], stores[op]) { // one number cannot stand for two states
+				mayBeIdle[other] = false
+				mayBeIdle[op] = false
+			}
+			continue
+		}
+		previous[key] = other
+		if !mayBeIdle[op] || other < 0 || tied[other] && !n.unique || !differ(stores[other], stores[op]) {
+			continue
+		}
+		hasRival := unplaced[keyAndValue{key, stores[op]}] || unplaced[keyAndValue{key, history.Absent}]
+		if !hasRival || leavesNoRoom(place[other], place[op]) {
+			evident = append(evident, op)
+		}
+	}
+	for _, op := range evident {
+		// Of several writes with one place, any may be the one that made the change.
+		mayBeIdle[op] = mayBeIdle[op] && tied[op]
+	}
+}
+
+// differ reports whether two values are known and different.
+func differ(a, b history.Value) bool { return a != b && a != history.Absent && b != history.Absent }
+
+// denseRanges returns a function that reports whether every number after the place from, up to the place to, belongs to
+// a write that certainly needed it. No other write can have changed anything there. That is known only of a counter of
+// changes, like etcd's revision. writes are sorted by place.
+func (n *numberedView) denseRanges(writes []int32, place []int64, mayBeIdle []bool) func(from, to int64) bool {
+	var taken []int64
+	for _, op := range writes {
+		if n.design.putsCount && !mayBeIdle[op] {
+			taken = append(taken, place[op]/2)
+		}
+	}
+	taken = slices.Compact(taken)
+	return func(from, to int64) bool {
+		first, _ := slices.BinarySearch(taken, from/2+1)
+		end, _ := slices.BinarySearch(taken, to/2+1)
+		return int64(end-first) == to/2-from/2
+	}
+}
+
+// withIdleWritesAsReads returns the View in which every write that may be idle is a read. That is sound for any rule: the
+// write keeps its place among the other numbers, and only loses its order against the reads of its own.
+func (n *numberedView) withIdleWritesAsReads() *history.View {
+	if n.mayBeIdle == nil {
+		return n.View
+	}
+	seen := *n.View
+	seen.Read = slices.Clone(n.Read)
+	for op, idle := range n.mayBeIdle {
+		seen.Read[op] = seen.Read[op] || idle && !n.Info[op]
+	}
+	return &seen
+}
+
+// weaken takes the clock of an order_by, which it may change, and reduces it to what holds for the design. If that drops
+// anything, it adds the exact rule to r. allKeys says that the clock orders operations of different keys.
+func (n *numberedView) weaken(c *order.Clock, p *places, allKeys bool, r *order.Rules) {
+	var epochs []int32
+	if n.design.deletes == deletesRestart && !allKeys {
+		epochs = n.epochs()
+	}
+	if epochs == nil && n.mayBeIdle == nil {
+		return
+	}
+	numbering := order.Numbering{
+		Place:               c.In,
+		MayBeIdle:           n.mayBeIdle,
+		CountsAsIdle:        n.countsAsIdle,
+		Unique:              n.unique,
+		AllKeys:             allKeys,
+		IdleWritesAreUnseen: n.design.idleWrites == idleUnseen,
+		Restarts:            epochs != nil,
+		Describe:            p.describe,
+	}
+	r.Numberings = append(r.Numberings, numbering)
+	c.In = slices.Clone(c.In)
+	c.Out = slices.Clone(c.Out)
+	if epochs != nil {
+		n.limitToEpochs(c, epochs)
+	}
+	if n.mayBeIdle != nil {
+		n.loosenIdleWrites(c, numbering, p.o.ties)
+	}
+	if n.mayBeIdle != nil && numbering.IdleWritesAreUnseen {
+		n.loosenReads(c, numbering.Place)
+	}
+}
+
+// loosenIdleWrites lets a write that may be idle come after the reads of its number.
+func (n *numberedView) loosenIdleWrites(c *order.Clock, numbering order.Numbering, ties Ties) {
+	mustFollow := n.cannotBeFirst(numbering)
+	for op, place := range numbering.Place {
+		if !n.mayBeIdle[op] || place == order.InNever {
+			continue
+		}
+		c.Out[op] = place | 1
+		// Such a write is ordered just like a read. That hardly adds to hard order, but the strategies that sort by the
+		// clock then find a legal order at once.
+		if ties == WriteBeforeRead && !numbering.Restarts && mustFollow(int32(op)) {
+			c.In[op] = place | 1
+		}
+	}
+}
+
+// cannotBeFirst returns a function that reports whether a write that may be idle certainly did not create its number. That
+// is so if a read had reported the number before the write was called. If numbers are unique, it is also so if any other
+// write had, or if another write certainly needed the number.
+func (n *numberedView) cannotBeFirst(numbering order.Numbering) func(op int32) bool {
+	type scopeAndNumber struct {
+		key    int32
+		number int64
+	}
+	groupOf := func(op int) scopeAndNumber {
+		if numbering.AllKeys {
+			return scopeAndNumber{0, numbering.Place[op] / 2}
+		}
+		return scopeAndNumber{n.Key[op], numbering.Place[op] / 2}
+	}
+	const certain = order.InNever
+	knownSince := map[scopeAndNumber]int64{} // the first return of an operation that shows the number, or certain
+	for op, idle := range n.mayBeIdle {
+		if idle && numbering.Place[op] != order.InNever {
+			knownSince[groupOf(op)] = order.OutNever
+		}
+	}
+	realTime := order.RealTime(n.View, order.Span{})[0].Relation.(*order.Clock)
+	for op, place := range numbering.Place {
+		if place == order.InNever || n.Info[op] || !n.Read[op] && !n.unique {
+			continue
+		}
+		group := groupOf(op)
+		since, asked := knownSince[group]
+		switch {
+		case !asked:
+		case n.Read[op] || n.mayBeIdle[op]:
+			knownSince[group] = min(since, realTime.Out[op])
+		default:
+			knownSince[group] = certain
+		}
+	}
+	return func(op int32) bool { return knownSince[groupOf(int(op))] < realTime.In[op] }
+}
+
+// loosenReads is for a store whose reads do not see idle writes. A read then precedes only the writes that certainly
+// changed something, and what follows them. The number of such a write is evident, or some read reports it.
+func (n *numberedView) loosenReads(c *order.Clock, place []int64) {
+	groups := c.Within
+	if groups == nil {
+		groups = n.Key
+	}
+	changes := map[int32][]int64{} // by group, their numbers
+	for op := range int32(n.N) {
+		if c.In[op] != order.InNever && !n.Info[op] && !n.mayBeIdle[op] {
+			changes[groups[op]] = append(changes[groups[op]], place[op]/2)
+		}
+	}
+	for _, numbers := range changes {
+		algo.Sort64(numbers)
+	}
+	for op := range int32(n.N) {
+		if !n.Read[op] || place[op] == order.InNever {
+			continue
+		}
+		numbers := changes[groups[op]]
+		c.Out[op] = order.OutNever
+		if next, _ := slices.BinarySearch(numbers, place[op]/2+1); next < len(numbers) {
+			c.Out[op] = 2*numbers[next] - 1
+		}
+	}
+}
+
+// epochs divides the operations of each key at the writes that may have removed it, and returns the number of each
+// operation's part, its epoch. The first epoch of a key has the key's own number. An operation that may remove the key,
+// or overlaps one that may, is in no epoch, and gets -1. The result is nil if nothing may have removed a key.
+func (n *numberedView) epochs() []int32 {
+	removal := n.effects().removal
+	realTime := order.RealTime(n.View, order.Span{})[0].Relation.(*order.Clock)
+	epochs := make([]int32, n.N)
+	firstLaterEpoch := len(n.KeyName)
+	for key, ops := range n.Keys() {
+		var calls, returns []int64 // of the removals
+		for _, op := range ops {
+			if !n.Read[op] && removal[op] != history.Keeps {
+				calls = append(calls, realTime.In[op])
+				returns = append(returns, realTime.Out[op])
+			}
+		}
+		algo.Sort64(calls)
+		algo.Sort64(returns)
+		for _, op := range ops {
+			ended, _ := slices.BinarySearch(returns, realTime.In[op])
+			begun, _ := slices.BinarySearch(calls, min(realTime.Out[op], order.OutNever-1)+1)
+			switch {
+			case ended != begun:
+				epochs[op] = -1
+			case ended == 0:
+				epochs[op] = int32(key)
+			default:
+				epochs[op] = int32(firstLaterEpoch + ended - 1)
+			}
+		}
+		firstLaterEpoch += len(calls)
+	}
+	if firstLaterEpoch == len(n.KeyName) {
+		return nil
+	}
+	return epochs
+}
+
+// limitToEpochs makes the clock compare only the operations of one epoch. A stale read may report a number from an
+// earlier epoch, so after the first epoch, nothing is put before a read.
+func (n *numberedView) limitToEpochs(c *order.Clock, epochs []int32) {
+	c.Within = epochs
+	for op, epoch := range epochs {
+		if n.Read[op] && epoch != n.Key[op] {
+			c.In[op] = order.InNever
+		}
+	}
+}
+
+// forUnique returns the View on which unique can be tested: every write in it has a number of its own, and each epoch is
+// a key.
+func (n *numberedView) forUnique() *history.View {
+	v := n.withIdleWritesAsReads()
+	if n.design.deletes != deletesRestart || n.allKeys {
+		return v
+	}
+	epochs := n.epochs()
+	if epochs == nil {
+		return v
+	}
+	byEpoch := *v
+	byEpoch.Hints = v.Hints.Without(func(op int32) bool { return epochs[op] < 0 })
+	byEpoch.Key = algo.Map(epochs, func(epoch int32) int32 { return max(epoch, 0) })
+	byEpoch.KeyName = make([]string, slices.Max(byEpoch.Key)+1)
+	return &byEpoch
+}

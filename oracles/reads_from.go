@@ -1,0 +1,284 @@
+package oracles
+
+// This file implements reads_from, by which a read names the write that it saw. That write comes before the read, their
+// values must match, and the read comes before the next write of its key.
+
+import (
+	"fmt"
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/internal/algo"
+	"pinyon/oracles/rule"
+)
+
+// readsFromRule is the name of the rule in explanations.
+const readsFromRule = "reads_from"
+
+// readsFrom says that the hint read of a read is the hint write of the write that it saw.
+type readsFrom struct {
+	read, write string
+	// grows says that the hint write also orders the writes. A read that names no recorded write then still has a place
+	// among them.
+	grows bool
+}
+
+// placesReadsByName reports whether the reads get their place among the writes from reads_from alone.
+func (d *document) placesReadsByName() bool {
+	return d.readsFrom != nil && d.readsFrom.grows && d.orderBy != nil && d.orderBy.read == nil
+}
+
+// namedWrites applies reads_from to one history.
+type namedWrites struct {
+	*readsFrom
+	*numberedView
+	rules  *order.Rules
+	stores []history.Value // by write
+	keys   []keyWrites
+	// named has, for each read, the write that it saw, or -1. It is nil unless the hint does not grow.
+	named []int32
+	edges [][2]int32
+}
+
+// keyWrites are the writes of one key.
+type keyWrites struct {
+	hinted []int32 // the acknowledged ones that have the hint, sorted by it
+	hints  []int64 // theirs
+	near   int     // where the last read found its write
+	// unhinted has what the other writes store, and Absent if that is unknown for some.
+	unhinted map[history.Value]bool
+	// firstOfValue leads from a value to the first hinted write that stores it. It is made when it is needed.
+	firstOfValue map[history.Value]int32
+}
+
+// apply adds the order and the findings of reads_from to r. byHints is the clock that places the reads among
+// the writes, or nil.
+func (f *readsFrom) apply(n *numberedView, byHints *order.Clock, r *order.Rules) error {
+	hint := n.Hints[f.read]
+	if hint == nil {
+		return nil // no read names a write
+	}
+	w := &namedWrites{readsFrom: f, numberedView: n, rules: r, stores: n.effects().stores}
+	w.edges = make([][2]int32, 0, n.N/2)
+	w.groupWrites()
+	if !f.grows {
+		w.named = slices.Repeat([]int32{-1}, n.N)
+	}
+	ambiguous := w.keysWithRestarts()
+	for read := range int32(n.N) {
+		number, ok := hint.Int(read)
+		if ok && n.Read[read] && !n.Info[read] && !ambiguous[n.Key[read]] {
+			w.follow(read, number, byHints)
+		}
+	}
+	if !f.grows {
+		w.addOrderOfNamedWrites()
+	}
+	edges, err := order.NewEdges(n.N, w.edges, w.why)
+	if err == nil && len(w.edges) > 0 {
+		r.AddHard(readsFromRule, edges)
+	}
+	return err
+}
+
+// keysWithRestarts says by key whether its numbers may have started again, so that one number may name several writes.
+func (w *namedWrites) keysWithRestarts() []bool {
+	restarts := make([]bool, len(w.KeyName))
+	if w.design.deletes != deletesRestart {
+		return restarts
+	}
+	for op, removal := range w.effects().removal {
+		if !w.Read[op] && removal != history.Keeps {
+			restarts[w.Key[op]] = true
+		}
+	}
+	return restarts
+}
+
+// groupWrites sets w.keys.
+func (w *namedWrites) groupWrites() {
+	hint := w.Hints[w.write]
+	numbers := make([]int64, w.N)
+	w.keys = make([]keyWrites, len(w.KeyName))
+	for key, ops := range w.Keys() {
+		k := &w.keys[key]
+		k.hinted = make([]int32, 0, len(ops)/2)
+		k.unhinted = map[history.Value]bool{}
+		for _, op := range ops {
+			number, ok := hint.Int(op)
+			switch {
+			case w.Read[op]:
+			case ok && !w.Info[op]:
+				k.hinted = append(k.hinted, op)
+				numbers[op] = number
+			default:
+				k.unhinted[w.stores[op]] = true
+			}
+		}
+		order.SortBy(k.hinted, numbers)
+		k.hints = algo.Map(k.hinted, func(op int32) int64 { return numbers[op] })
+	}
+}
+
+// hasOwnNumber reports whether the write certainly got a number that reads then report.
+func (w *namedWrites) hasOwnNumber(write int32) bool {
+	return w.mayBeIdle == nil || !w.mayBeIdle[write]
+}
+
+// follow adds what follows from the read's hint, which is number.
+func (w *namedWrites) follow(read int32, number int64, byHints *order.Clock) {
+	k := &w.keys[w.Key[read]]
+	k.near = algo.CountLess(k.hints, k.near, number)
+	end := k.near
+	for end < len(k.hints) && k.hints[end] == number {
+		end++
+	}
+	named := k.hinted[k.near:end]
+	isNamed := len(named) == 1 && w.hasOwnNumber(named[0])
+	if isNamed {
+		w.edges = append(w.edges, [2]int32{named[0], read})
+	}
+	found := valueFound(w.View, read)
+	if found == history.Absent {
+		return
+	}
+	if isNamed && !w.grows {
+		w.named[read] = named[0]
+	}
+	// A number below all others may only stand for an absent key, as etcd's mod_revision 0 does.
+	if !w.grows || end == 0 {
+		w.compareValues(read, number, found, named)
+		return
+	}
+	if len(named) > 0 {
+		w.compareValues(read, number, found, named)
+	} else {
+		w.findTrueWrite(read, number, found)
+	}
+	for _, next := range k.hinted[end:] {
+		if byHints != nil && byHints.Precedes(read, next) { // as it nearly always does, which saves the edge
+			return
+		}
+		if w.hasOwnNumber(next) {
+			w.edges = append(w.edges, [2]int32{read, next})
+			return
+		}
+	}
+}
+
+// valueFound returns the value of the whole object that a read found, or Absent. Only such a read must have seen the
+// last write of its key. A read of one part of an object may name an older write, and the one hint of a listing that was
+// taken apart cannot be meant for each key.
+func valueFound(v *history.View, read int32) history.Value {
+	if read > 0 && v.Siblings(read-1, read) || int(read) < v.N-1 && v.Siblings(read, read+1) {
+		return history.Absent
+	}
+	return v.Effect(read).Finds
+}
+
+// compareValues adds a finding if the read found a value that none of the writes with its number stored.
+func (w *namedWrites) compareValues(read int32, number int64, found history.Value, named []int32) {
+	mayHaveStored := func(write int32) bool { return !differ(w.stores[write], found) }
+	if len(named) > 0 && !slices.ContainsFunc(named, mayHaveStored) {
+		w.addWrongValue(named[0], read, fmt.Sprintf(
+			"the read's %s %d names the write with %s %d, but it returned a different value", w.read, number, w.write, number))
+	}
+}
+
+// findTrueWrite adds a finding if the read names no acknowledged write, although only such writes stored its value.
+func (w *namedWrites) findTrueWrite(read int32, number int64, found history.Value) {
+	k := &w.keys[w.Key[read]]
+	if k.firstOfValue == nil {
+		k.firstOfValue = map[history.Value]int32{}
+		for _, write := range slices.Backward(k.hinted) {
+			k.firstOfValue[w.stores[write]] = write
+		}
+		// A compare-and-set from a value to itself counts as a read, and yet a store may give it a number.
+		for op := range int32(w.N) {
+			if w.Read[op] && w.Key[op] == w.Key[read] {
+				if stored := w.Effect(op).Stores; stored != history.Absent {
+					k.unhinted[stored] = true
+				}
+			}
+		}
+	}
+	write, wasWritten := k.firstOfValue[found]
+	_, someAreUnknown := k.firstOfValue[history.Absent]
+	if !wasWritten || someAreUnknown || k.unhinted[found] || k.unhinted[history.Absent] || found == history.Null {
+		return
+	}
+	trueNumber, _ := w.Hints[w.write].Int(write)
+	w.addWrongValue(write, read,
+		fmt.Sprintf("the read returned the value written with %s %d, but its %s is %d", w.write, trueNumber, w.read, number))
+}
+
+// addWrongValue adds the finding that the hints of a write and a read disagree with their values.
+func (w *namedWrites) addWrongValue(write, read int32, words string) {
+	finding := order.Finding{Ops: []int32{write, read}, Words: words, AgainstValues: true}
+	w.rules.Findings = append(w.rules.Findings, finding)
+}
+
+// why says why reads_from puts a before b, one of which is a read.
+func (w *namedWrites) why(a, b int32) string {
+	if w.Read[b] {
+		number, _ := w.Hints[w.read].Int(b)
+		return fmt.Sprintf("%s %d names the write with that %s", w.read, number, w.write)
+	}
+	number, _ := w.Hints[w.read].Int(a)
+	if later, ok := w.Hints[w.write].Int(b); ok {
+		return fmt.Sprintf("%s %d names a write before the one with %s %d", w.read, number, w.write, later)
+	}
+	return fmt.Sprintf("%s %d names an earlier write", w.read, number)
+}
+
+// addOrderOfNamedWrites is for names that say nothing about order. It puts each read before the writes of its key that
+// must follow the write that it names, by a clock of the level or of the oracle.
+func (w *namedWrites) addOrderOfNamedWrites() {
+	if !slices.ContainsFunc(w.named, func(write int32) bool { return write >= 0 }) {
+		return
+	}
+	for _, source := range slices.Concat(w.rules.LevelOrder, w.rules.Hard) {
+		amongWrites, ok := source.Relation.(*order.Clock)
+		if !ok {
+			continue
+		}
+		c := &order.Clock{
+			Out:    slices.Repeat([]int64{order.OutNever}, w.N),
+			In:     slices.Repeat([]int64{order.InNever}, w.N),
+			Reason: w.why,
+		}
+		standsFor := algo.Identity(w.N) // a read is in the group of its write
+		for op, write := range w.named {
+			if write >= 0 {
+				c.Out[op] = amongWrites.Out[write]
+				standsFor[op] = write
+			} else if !w.Read[op] && w.hasOwnNumber(int32(op)) {
+				c.In[op] = amongWrites.In[op]
+			}
+		}
+		c.Within = numbered(w.View, func(op int32) (int64, bool) { return int64(w.Key[op]), true },
+			func(op int32) (int64, bool) {
+				if amongWrites.Within == nil {
+					return 0, true
+				}
+				group := amongWrites.Within[standsFor[op]]
+				return int64(group), group >= 0
+			})
+		w.rules.AddHard(readsFromRule, c)
+	}
+}
+
+// placeReads returns the order in which each read stands at the write that it names, among the writes of its key.
+func (f *readsFrom) placeReads(n *numberedView, r *order.Rules) *order.Clock {
+	v := *n.View
+	v.Hints = n.Hints.Without(func(op int32) bool {
+		return n.Read[op] && (!n.Hints[f.read].Has(op) || valueFound(n.View, op) == history.Absent)
+	})
+	byName := &orderBy{write: []part{{f.write, rule.Int}}, read: []part{{f.read, rule.Int}}, byKind: true, ties: WriteBeforeRead}
+	p := newPlaces(byName, &v)
+	c := p.clock(order.NewRules(&v)) // order_by has given the notices about missing hints
+	c.Within = n.Key
+	n.weaken(c, p, false, r)
+	return c
+}
