@@ -94,10 +94,7 @@ func (c *checker) check() (*spec.Verdict, error) {
 		return nil, fmt.Errorf("level %s: %w; a listing does not show in which order it read the keys",
 			c.level.Name, views.ErrModel)
 	}
-	o, err := c.applyRuleAndRun()
-	if err == nil {
-		err = c.meetConditions(&o)
-	}
+	o, err := c.runWithConditions()
 	if err != nil {
 		return nil, err
 	}
@@ -333,6 +330,7 @@ func timesRunForwards(s *spec.Subject) error {
 func (c *checker) verdict() *spec.Verdict {
 	v := &spec.Verdict{Model: c.subject.Model, Level: c.level.Name, Notices: slices.Concat(c.subject.Notices, c.rules.Notices)}
 	v.Warnings = c.warnings
+	v.ReadsByHints = c.hasWindow()
 	if c.level.notice != "" {
 		v.Notices = append(v.Notices, c.level.notice)
 	}

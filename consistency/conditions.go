@@ -80,6 +80,20 @@ func (c *checker) newMonitors(r *order.Rules) (all monitors, err error) {
 	return append(all, window), err
 }
 
+// runWithConditions decides the history, with its conditions.
+func (c *checker) runWithConditions() (plan.Outcome, error) {
+	if fresh := c.withoutStaleReads(); fresh != nil {
+		if o, err := fresh.runWithConditions(); err == nil && o.Kind == spec.Consistent {
+			return o, nil
+		}
+	}
+	o, err := c.applyRuleAndRun()
+	if err == nil {
+		err = c.meetConditions(&o)
+	}
+	return o, err
+}
+
 // meetConditions replaces each pass in o by the verdict under the conditions.
 func (c *checker) meetConditions(o *plan.Outcome) error {
 	if !c.hasConditions() {
@@ -96,6 +110,7 @@ func (c *checker) meetConditions(o *plan.Outcome) error {
 			return err
 		}
 	}
+	o.Kind = worstVerdict(o.Keys)
 	return nil
 }
 

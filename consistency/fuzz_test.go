@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/leveldef"
 	"pinyon/internal/testkit/effort"
 	"pinyon/internal/testkit/histgen"
 	"pinyon/models"
@@ -134,7 +135,15 @@ func bothVerdicts(c *histgen.Case, level string, oracles []order.Oracle, extra f
 	if err != nil {
 		return false, false, nil, err
 	}
-	if want, _, err = brute.Decide(twin, level, extra(twin.View)); err != nil {
+	l, err := consistency.LookupLevel(level)
+	if err != nil {
+		return false, false, nil, err
+	}
+	definition, _ := verify.Define(level) // it has every built-in level
+	if l.PlacesReadsByHints(twin.View, oracles) {
+		definition = leveldef.WithHints(definition)
+	}
+	if want, _, err = brute.DecideDefinition(twin, definition, extra(twin.View)); err != nil {
 		return false, false, nil, fmt.Errorf("twin: %w", err)
 	}
 	entry, err := models.Lookup(c.Model)
@@ -142,10 +151,6 @@ func bothVerdicts(c *histgen.Case, level string, oracles []order.Oracle, extra f
 		return want, false, nil, err
 	}
 	s, err := entry.Bind(history.Pack(c.Raw), models.Options{})
-	if err != nil {
-		return want, false, nil, err
-	}
-	l, err := consistency.LookupLevel(level)
 	if err != nil {
 		return want, false, nil, err
 	}

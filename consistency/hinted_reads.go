@@ -21,8 +21,10 @@ import (
 	"slices"
 	"time"
 
+	"pinyon/engine"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/engine/plan"
 	"pinyon/engine/spec"
 	"pinyon/internal/taxonomy"
 )
@@ -65,6 +67,31 @@ func (l Level) forHints(v *history.View, oracles []order.Oracle) Level {
 		return err
 	}
 	return l
+}
+
+// withoutStaleReads returns a brief check of whether every read of c saw the latest version, or nil if that is not worth
+// trying. Such a history passes whatever the window, and real time then also guides the reads that have no hints.
+func (c *checker) withoutStaleReads() *checker {
+	if !c.hasWindow() || c.engine != plan.Auto || c.view.N <= engine.FewOps || c.opts.HasOnlyKey {
+		return nil
+	}
+	full := order.NewRules(c.view)
+	if c.level.window.fullOrder(c.view, full) != nil {
+		return nil
+	}
+	rules := *c.rules
+	rules.Hard = append(full.Hard, rules.Hard[len(full.Hard):]...) // the level's order comes first, and keeps its length
+	fresh := *c
+	fresh.rules = &rules
+	fresh.level.window = nil
+	fresh.opts.Mute = true
+	fresh.opts.FailFast = true
+	fresh.progress = &progress{}
+	fresh.budget = c.budget.Share(statesForAttempt(c.view.N))
+	if fresh.splits() != c.split {
+		return nil
+	}
+	return &fresh
 }
 
 // mayOrderReads reports whether some completed read has a hint of one of the oracles.

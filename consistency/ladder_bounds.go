@@ -55,7 +55,7 @@ func (l *Ladder) bounds(ctx context.Context, s *spec.Subject, o Options) error {
 	if t.found {
 		l.SmallestT = time.Duration(t.high)
 	}
-	if t.none && len(o.Oracles) == 0 {
+	if t.none {
 		l.NoK = "no bound in versions holds, because no bound in time does"
 		return nil
 	}

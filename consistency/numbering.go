@@ -128,6 +128,9 @@ func (f *numberingFacts) findPrecededWrites(hard []order.Source) {
 
 // place implements monitor. The obstacle is the operation whose number the operation may not have after it.
 func (m *numberingMonitor) place(op int32) (obstacle int32, ok bool) {
+	if m.view.Idle[op] { // a pending read has neither a result nor an effect
+		return -1, true
+	}
 	key := m.keys[m.view.Key[op]]
 	isRead := m.view.Read[op]
 	var outcome writeOutcome

@@ -214,25 +214,29 @@ func TestLadderNamesOracles(t *testing.T) {
 	}
 }
 
-// An oracle may bind a read so that no bound in time helps it, and one in
-// versions does.
+// An oracle that orders the writes makes the read stale. If it also tells that the read saw the second write, no bound helps.
 func TestLadderBoundsWithOracle(t *testing.T) {
 	s := readRegister(t, `{"pinyon":"history","version":1,"model":"register"}
 {"process":0,"f":"write","in":1,"invoke":10,"return":50,"outcome":"ok"}
 {"process":1,"f":"write","in":2,"invoke":20,"return":50,"outcome":"ok"}
 {"process":2,"f":"read","invoke":60,"return":70,"outcome":"ok","out":1}
 `)
-	as := order.Oracle{Name: "as-listed", Order: func(v *history.View, r *order.Rules) error {
-		c := &order.Clock{Name: "as-listed", Out: []int64{0, 1, 2}, In: []int64{0, 1, 2}}
-		r.AddHard("", c)
-		return nil
-	}}
-	l, err := consistency.Climb(context.Background(), s, consistency.Options{Oracles: []order.Oracle{as}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if l.SmallestK != 2 || l.SmallestT != -1 || !strings.HasPrefix(l.NoT, "no bound holds, not even t=") {
-		t.Errorf("k=%d (%s), t=%v (%s)", l.SmallestK, l.NoK, l.SmallestT, l.NoT)
+	for _, ofRead := range []int64{order.InNever, 2} {
+		as := order.Oracle{Name: "as-listed", Order: func(v *history.View, r *order.Rules) error {
+			r.AddHard("", &order.Clock{Name: "as-listed", Out: []int64{0, 1, order.OutNever}, In: []int64{0, 1, ofRead}})
+			return nil
+		}}
+		l, err := consistency.Climb(context.Background(), s, consistency.Options{Oracles: []order.Oracle{as}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		right := l.SmallestK == 2 && l.SmallestT == 10
+		if ofRead == 2 {
+			right = l.SmallestK == 0 && l.SmallestT == -1 && strings.HasPrefix(l.NoT, "no bound holds, not even t=")
+		}
+		if !right {
+			t.Errorf("the read at %d: k=%d (%s), t=%v (%s)", ofRead, l.SmallestK, l.NoK, l.SmallestT, l.NoT)
+		}
 	}
 }
 

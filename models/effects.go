@@ -10,11 +10,19 @@ import (
 )
 
 func registerEffect(in RegisterIn, out *history.Value) history.Effect {
-	return registerValues(in, out).Effect()
+	effect := registerValues(in, out).Effect()
+	effect.SeesWhole = true
+	return effect
 }
 
 // kvEffect returns the effect of an operation on one key. gone is what an absent key reads as.
 func kvEffect(in KVIn, out *history.Value, gone history.Value) history.Effect {
+	switch { // nearly all operations are one of these, and an oracle may ask about each
+	case in.F == "get" && out != nil:
+		return history.Effect{Finds: replaceNull(*out, gone), SeesWhole: true}
+	case in.F == "put" && in.Value != history.Null:
+		return history.Effect{Change: history.Writes, Removal: history.Keeps, Stores: in.Value}
+	}
 	// Under a default value, a put of that value is like a delete to the model. But the store keeps such a key, so
 	// whether the key is written or removed goes by the values as they were recorded.
 	asRecorded := kvValues(in, out, history.Null)
@@ -30,6 +38,7 @@ func kvEffect(in KVIn, out *history.Value, gone history.Value) history.Effect {
 		asRecorded = kvValues(in, nil, history.Null)
 	}
 	effect := asRecorded.Effect()
+	effect.SeesWhole = true
 	effect.Stores = replaceNull(effect.Stores, gone)
 	effect.Finds = replaceNull(effect.Finds, gone)
 	switch {

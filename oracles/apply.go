@@ -88,14 +88,18 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 	if d.design.hasIdleWrites() {
 		n.findIdleWrites(c.In)
 	}
-	if !d.orderBy.soft {
-		n.weaken(c, p, d.allKeys, r)
-	}
 	withReads := c
 	// The measurement of staleness follows the first clock, so the one that has the reads comes first.
 	if d.placesReadsByName() && n.Hints[d.readsFrom.read] != nil {
 		withReads = d.readsFrom.placeReads(n, r)
+		if !d.allKeys { // then it has all that the other has, and one clock is faster than two
+			r.AddHard(d.label("order_by"), withReads)
+			return withReads
+		}
 		r.AddHard(readsFromRule, withReads)
+	}
+	if !d.orderBy.soft {
+		n.weaken(c, p, d.allKeys, r)
 	}
 	add(r, d.orderBy.soft, d.label("order_by"), c)
 	return withReads

@@ -164,7 +164,7 @@ func (p *places) findReadsWithWriteHints() {
 		if !p.v.Read[i] || !complete(p.o.write, p.columns[0], i) {
 			continue
 		}
-		if p.o.read == nil && !p.v.Effect(i).Refused || p.o.read != nil && complete(p.o.read, p.columns[1], i) {
+		if p.o.read == nil && !triedToWrite(p.v, i) || p.o.read != nil && complete(p.o.read, p.columns[1], i) {
 			continue
 		}
 		if p.byWriteHints == nil {
@@ -172,6 +172,12 @@ func (p *places) findReadsWithWriteHints() {
 		}
 		p.byWriteHints[i] = true
 	}
+}
+
+// triedToWrite reports whether a read is a write that was refused, or that stored the value that it found.
+func triedToWrite(v *history.View, read int32) bool {
+	effect := v.Effect(read)
+	return effect.Refused || effect.Stores != history.Absent
 }
 
 func (p *places) usesWriteHints(i int32) bool { return p.byWriteHints != nil && p.byWriteHints[i] }
@@ -363,7 +369,7 @@ func (p *places) noteGaps(r *order.Rules) {
 	noteGap(p.v, r, false, names(p.o.write), p.has)
 	if p.o.read != nil {
 		noteGap(p.v, r, true, names(p.o.read), func(i int32) bool {
-			return p.has(i) && !(p.usesWriteHints(i) && p.v.Effect(i).Refused)
+			return p.has(i) && !(p.usesWriteHints(i) && triedToWrite(p.v, i))
 		})
 	}
 }

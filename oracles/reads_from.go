@@ -139,8 +139,8 @@ func (w *namedWrites) follow(read int32, number int64, byHints *order.Clock) {
 	if isNamed {
 		w.edges = append(w.edges, [2]int32{named[0], read})
 	}
-	found := valueFound(w.View, read)
-	if found == history.Absent {
+	found, seesWhole := valueFound(w.View, read)
+	if !seesWhole {
 		return
 	}
 	if isNamed && !w.grows {
@@ -167,14 +167,16 @@ func (w *namedWrites) follow(read int32, number int64, byHints *order.Clock) {
 	}
 }
 
-// valueFound returns the value of the whole object that a read found, or Absent. Only such a read must have seen the
-// last write of its key. A read of one part of an object may name an older write, and the one hint of a listing that was
+// valueFound reports whether a read saw the whole object, and returns its value, or Absent. Only such a read must have seen
+// the last write of its key. A read of one part of an object may name an older write, and the one hint of a listing that was
 // taken apart cannot be meant for each key.
-func valueFound(v *history.View, read int32) history.Value {
+func valueFound(v *history.View, read int32) (found history.Value, seesWhole bool) {
 	if read > 0 && v.Siblings(read-1, read) || int(read) < v.N-1 && v.Siblings(read, read+1) {
-		return history.Absent
+		return history.Absent, false
 	}
-	return v.Effect(read).Finds
+	effect := v.Effect(read)
+	// A compare-and-set from a value to itself counts as a read, but a store may give it a number like any write.
+	return effect.Finds, (effect.SeesWhole || effect.Finds != history.Absent) && effect.Stores == history.Absent
 }
 
 // compareValues adds a finding if the read found a value that none of the writes with its number stored.
@@ -189,6 +191,9 @@ func (w *namedWrites) compareValues(read int32, number int64, found history.Valu
 // findTrueWrite adds a finding if the read names no acknowledged write, although only such writes stored its value.
 func (w *namedWrites) findTrueWrite(read int32, number int64, found history.Value) {
 	k := &w.keys[w.Key[read]]
+	if found == history.Absent || found == history.Null {
+		return
+	}
 	if k.firstOfValue == nil {
 		k.firstOfValue = map[history.Value]int32{}
 		for _, write := range slices.Backward(k.hinted) {
@@ -205,7 +210,7 @@ func (w *namedWrites) findTrueWrite(read int32, number int64, found history.Valu
 	}
 	write, wasWritten := k.firstOfValue[found]
 	_, someAreUnknown := k.firstOfValue[history.Absent]
-	if !wasWritten || someAreUnknown || k.unhinted[found] || k.unhinted[history.Absent] || found == history.Null {
+	if !wasWritten || someAreUnknown || k.unhinted[found] || k.unhinted[history.Absent] {
 		return
 	}
 	trueNumber, _ := w.Hints[w.write].Int(write)
@@ -272,8 +277,13 @@ func (w *namedWrites) addOrderOfNamedWrites() {
 // placeReads returns the order in which each read stands at the write that it names, among the writes of its key.
 func (f *readsFrom) placeReads(n *numberedView, r *order.Rules) *order.Clock {
 	v := *n.View
+	names := n.Hints[f.read]
 	v.Hints = n.Hints.Without(func(op int32) bool {
-		return n.Read[op] && (!n.Hints[f.read].Has(op) || valueFound(n.View, op) == history.Absent)
+		if !n.Read[op] || !names.Has(op) {
+			return n.Read[op] && !triedToWrite(n.View, op)
+		}
+		_, seesWhole := valueFound(n.View, op)
+		return !seesWhole
 	})
 	byName := &orderBy{write: []part{{f.write, rule.Int}}, read: []part{{f.read, rule.Int}}, byKind: true, ties: WriteBeforeRead}
 	p := newPlaces(byName, &v)

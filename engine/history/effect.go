@@ -13,6 +13,9 @@ type Effect struct {
 	Stores Value
 	// Finds is the value that the whole object must have had before, or Absent if that is not known.
 	Finds Value
+	// SeesWhole says that the result depends on the whole object, as a register's does, so that the operation must have
+	// seen the last write. It need not be set if Finds is.
+	SeesWhole bool
 	// Incidental says that the operation may change the model's state without changing any data, as granting a lease
 	// does. A store that numbers only changes of data need not number it.
 	Incidental bool

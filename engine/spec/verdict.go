@@ -62,6 +62,9 @@ type Verdict struct {
 	NoWrites string
 	// Warnings are the assumptions on which the verdict rests. Package pipeline adds most of them.
 	Warnings []Warning
+	// ReadsByHints says that each read stands at the version that it saw in the witnesses, although the level, such as
+	// bounded-staleness:k, places reads in real time unless there are hints.
+	ReadsByHints bool
 	// Plan is how the history was decided. If it was split, each Part has the rest.
 	Plan []Attempt
 }

@@ -57,8 +57,8 @@ type File struct {
 	// write that changes nothing may repeat a number. nil: they say nothing of the kind.
 	FitsHints func(order []int32) bool `json:"-"`
 	// ReadsByHints says that hints place each read at the version that it saw, although the level, such as
-	// bounded-staleness:k, otherwise places it in real time. Whoever reads the proof sets it.
-	ReadsByHints bool `json:"-"`
+	// bounded-staleness:k, otherwise places it in real time.
+	ReadsByHints bool `json:"reads_by_hints,omitempty"`
 	// ExactHints says that the order of a pass claims to follow FitsHints and ReadsByHints. Without it, the order claims
 	// only to obey the pairs of the oracles.
 	ExactHints  bool         `json:"exact_hints,omitempty"`
@@ -181,6 +181,8 @@ func NewFile(s *spec.Subject, level string, v *spec.Verdict) *File {
 		Version: FileVersion, Digest: Digest(s), Model: s.Model, Level: level,
 		Rules: rulesOf(s.View), Verdict: v.Kind.String(), Split: v.Split,
 	}
+	f.ReadsByHints = v.ReadsByHints
+	f.ExactHints = len(v.Oracles) > 0
 	for i := range v.Parts {
 		p := &v.Parts[i]
 		part := FilePart{Key: p.Key, Verdict: p.Kind.String(), Reason: p.Reason}

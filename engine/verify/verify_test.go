@@ -104,6 +104,35 @@ func isWitness(t *testing.T, s *spec.Subject, level string, extra func(a, b int3
 	return true
 }
 
+// isWitnessWithReadsAtTheirVersions is the definition of the second form of witness, which bounded-staleness:k has if there
+// are hints. It asks every pair.
+func isWitnessWithReadsAtTheirVersions(t *testing.T, s *spec.Subject, level string, extra func(a, b int32) bool, order []int32) bool {
+	d, err := verify.Define(level)
+	if err != nil {
+		t.Fatal(err)
+	}
+	v := s.View
+	hard := func(a, b int32) bool { return !v.Read[b] && d.Holds(v, a, b) || extra(a, b) }
+	if d.Versions < 2 || extra == nil || !isWitness(t, s, "serializable", hard, order) {
+		return false
+	}
+	for i, read := range order {
+		writes := 0
+		for _, later := range order[i+1:] {
+			if !v.Read[read] || v.Key[later] != v.Key[read] {
+				continue
+			}
+			if !v.Read[later] {
+				writes++
+			}
+			if writes >= d.Versions && d.Holds(v, later, read) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
 // tampered returns order changed in one place.
 func tampered(r *rand.Rand, order []int32, n int) []int32 {
 	o := slices.Clone(order)
@@ -148,7 +177,7 @@ func TestWitness(t *testing.T) {
 		}
 		for range 8 {
 			o := tampered(r, order, s.View.N)
-			want := isWitness(t, s, level, extra, o)
+			want := isWitness(t, s, level, extra, o) || isWitnessWithReadsAtTheirVersions(t, s, level, extra, o)
 			if got := verify.Witness(s, level, extra, nil, o); (got == nil) != want {
 				t.Fatalf("%s: %v, made of %v: %v, but it is a witness: %v\n%s", level, o, order, got, want, c.Text())
 			}

@@ -26,6 +26,9 @@ import (
 //	level with versions a read in one of the last of its key; a read that the
 //	level lets return anything is legal everywhere.
 //
+// If extra is not nil, and the level lets a read see any of the last k versions, the order may instead have each read at
+// the version that it saw (spec.Verdict.ReadsByHints).
+//
 // The error says which operation fails and why. Every pair is checked for parts
 // of up to 3000 operations. Above that the level's own relation is still checked
 // exactly, in O(n log n); of extra, the adjacent pairs and a fixed sample are
@@ -36,6 +39,12 @@ func Witness(s *spec.Subject, level string, extra func(a, b int32) bool, part, o
 		return err
 	}
 	_, err = checkWitness(d, s, extra, part, order)
+	// With hints, a level that lets reads see old versions has a second form of witness.
+	if hinted := leveldef.WithHints(d); err != nil && extra != nil && leveldef.Detail(hinted).HasConditions() {
+		if _, other := checkWitness(hinted, s, extra, part, order); other == nil {
+			return nil
+		}
+	}
 	return err
 }
 

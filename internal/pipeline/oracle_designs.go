@@ -82,7 +82,7 @@ func checkDesigns(
 			return nil, nil, err
 		}
 		check := func() (*spec.Verdict, error) { return recheck(weaker, states, first) }
-		if slices.ContainsFunc(design, func(d departure) bool { return d.Exclusive }) {
+		if isExclusive(design) {
 			check = func() (*spec.Verdict, error) { return unlessRefuted(recheck(weaker, states, nil)) }
 		}
 		readings = append(readings, reading{
@@ -97,6 +97,10 @@ func checkDesigns(
 		verdict.Elapsed = time.Since(started)
 	}
 	return verdict, oracles, err
+}
+
+func isExclusive(design []departure) bool {
+	return slices.ContainsFunc(design, func(d departure) bool { return d.Exclusive })
 }
 
 // unlessRefuted passes on the verdict under an exclusive design, or nil if a key fails that might pass under the others.
@@ -129,7 +133,13 @@ func otherDesigns(v *history.View, oracles []order.Oracle) [][]departure {
 			}
 		}
 	}
-	slices.SortStableFunc(designs, func(a, b []departure) int { return len(a) - len(b) })
+	rank := func(design []departure) int {
+		if isExclusive(design) { // it takes a check of all keys
+			return len(designs) + len(design)
+		}
+		return len(design)
+	}
+	slices.SortStableFunc(designs, func(a, b []departure) int { return rank(a) - rank(b) })
 	return designs[1:]
 }
 

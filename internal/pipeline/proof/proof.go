@@ -55,7 +55,6 @@ func Of(r *pipeline.Result) (*verify.File, error) {
 	for _, o := range d.Oracles {
 		p.Oracles = append(p.Oracles, verify.OracleText{Name: o.Name, Text: definitions.OracleSource(o), Settings: o.Settings})
 	}
-	p.ExactHints = len(p.Oracles) > 0
 	// A guessed oracle may have been in force on only a part of the history.
 	scope := r.OracleScope
 	if len(p.Oracles) > 0 && (scope.WithinKeys || len(scope.ExceptKeys) > 0 || len(scope.ExceptRules) > 0) {

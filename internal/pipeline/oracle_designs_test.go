@@ -1,0 +1,408 @@
+package pipeline_test
+
+// These tests pair a correct store that breaks an assumption of its oracle with a bug that looks similar.
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pinyon"
+	"pinyon/engine/verify"
+)
+
+// timedHistory returns a history of the model kv. Each row is "CALL-RETURN F KEY VALUE HINTS", with times in
+// milliseconds, and the rest as in hintedHistory. An operation without RETURN is pending. A row may end with members
+// of the operation's own JSON object. Each operation has its own process, unless they name one.
+func timedHistory(rows ...string) string {
+	text := `{"pinyon":"history","version":1,"model":"kv"}` + "\n"
+	for i, row := range rows {
+		fields := append(strings.Fields(row), "")
+		call, ret, _ := strings.Cut(fields[0], "-")
+		text += fmt.Sprintf(`{"f":%q,"key":%q,"invoke":%s000000,`, fields[1], fields[2], call)
+		text += map[string]string{"put": `"in":` + fields[3] + ",", "get": `"out":` + fields[3] + ","}[fields[1]]
+		if fields[5] != "" {
+			text += fields[5] + ","
+		}
+		if !strings.Contains(fields[5], "process") {
+			text += fmt.Sprintf(`"process":%d,`, 100+i)
+		}
+		if ret == "" {
+			text += `"outcome":"info"}` + "\n"
+			continue
+		}
+		text += fmt.Sprintf(`"return":%s000000,"outcome":"ok","hints":{%s}}`+"\n", ret, strings.TrimPrefix(fields[4], "-"))
+	}
+	return text
+}
+
+// outcome is a verdict, together with whether a warning reports a broken assumption.
+type outcome struct {
+	kind     pinyon.Kind
+	breached bool
+}
+
+var (
+	excused      = outcome{pinyon.Consistent, true}
+	unremarkable = outcome{pinyon.Consistent, false}
+	blamed       = outcome{pinyon.Violation, false}
+	blamedAnyway = outcome{pinyon.Violation, true}
+)
+
+type breachCase struct {
+	name       string
+	clockError time.Duration
+	want       outcome
+	rows       []string
+}
+
+func checkBreaches(t *testing.T, oracle string, cases []breachCase) {
+	for _, c := range cases {
+		t.Run(c.name, func(t *testing.T) {
+			o := withOracle(oracle)
+			o.ClockError = &c.clockError
+			o.Stdin = strings.NewReader(timedHistory(c.rows...))
+			result, err := pinyon.CheckFile(t.Context(), "-", o)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := (outcome{result.Kind, strings.Contains(result.String(), "break an assumption")}); got != c.want {
+				t.Errorf("want %+v, got %s", c.want, result)
+			}
+			if c.want == excused {
+				followWarning(t, o, result, timedHistory(c.rows...))
+			}
+		})
+	}
+}
+
+// followWarning checks the history again with each of the two oracles that the warning of a result offers. The first must pass
+// without that warning, and the second must report a violation.
+func followWarning(t *testing.T, o pinyon.Options, result *pinyon.Result, text string) {
+	t.Helper()
+	warnings := strings.Join(result.Report.WarningLines(), " ")
+	offered := regexp.MustCompile(`--oracle (\S+[^. ])`).FindAllStringSubmatch(warnings, -1)
+	if len(offered) != 2 {
+		t.Fatalf("want two oracles in %q", warnings)
+	}
+	for i, want := range []outcome{unremarkable, blamed} {
+		o.Oracles = offered[i][1:]
+		again := checkText(t, o, text)
+		if got := (outcome{again.Kind, needsAnotherDesign(again)}); got != want {
+			t.Errorf("with --oracle %s: want %+v, got %s", o.Oracles[0], want, again)
+		}
+	}
+}
+
+// plus returns the rows, followed by more.
+func plus(rows []string, more ...string) []string { return slices.Concat(rows, more) }
+
+func TestOnlyADeleteInBetweenExplainsARestart(t *testing.T) {
+	restart := []string{`10-11 put a 1 "version":1`, `20-21 put a 2 "version":2`, `30-31 put a 3 "version":1`,
+		`32-33 get a 3 "version":1`}
+	explained := plus(restart, "24-25 delete a - -")
+	absent := []string{`10-11 put a 1 "version":7`, `12-30 delete a - -`}
+	checkBreaches(t, "key-version", []breachCase{
+		{"between", 0, excused, explained},
+		{"before all", 0, blamed, plus(restart, "1-2 delete a - -")},
+		{"before all, with version 0", 0, blamed, plus(restart, `1-2 delete a - "version":0`)},
+		{"before the higher version", 0, blamed, plus(restart, "16-17 delete a - -")},
+		{"between, within the clock error", 4 * time.Millisecond, excused, plus(restart, "16-17 delete a - -")},
+		{"after", 0, blamed, plus(restart, "35-36 delete a - -")},
+		{"pending", 0, excused, plus(restart, "1- delete a - -")},
+		{"a second restart has no delete", 0, blamed,
+			plus(explained, `40-41 put a 4 "version":2`, `50-51 put a 5 "version":1`)},
+		{"a key that was deleted only at first keeps its hints", 0, blamedAnyway,
+			plus(explained, "1-2 delete b - -", `3-4 put b 1 "version":5`, `5-6 put b 2 "version":4`)},
+		{"the slower write followed the delete", 0, excused,
+			[]string{`1-30 put a 1 "version":1`, `2-3 put a 2 "version":1`, "10-11 delete a - -", "40-41 get a 1 -"}},
+		{"an absent key has version 0", 0, excused, plus(absent, `13-14 get a null "version":0`)},
+		{"that read may precede the put", 5 * time.Millisecond, unremarkable,
+			plus(absent, `13-14 get a null "version":0`)},
+		{"one client has one clock", 5 * time.Millisecond, excused,
+			[]string{`10-11 put a 1 "version":7 "process":1`, absent[1], `13-14 get a null "version":0 "process":1`}},
+		{"a value with version 0", 0, blamed, plus(absent, `13-14 get a 1 "version":0`)},
+		{"get-and-delete", 0, excused, plus(restart, `24-25 get-and-delete a - - "out":2`)},
+		{"compare-and-delete", 0, excused, plus(restart, `24-25 compare-and-delete a - - "in":2,"out":true`)},
+		{"a refused compare-and-delete", 0, blamed, plus(restart, `24-25 compare-and-delete a - - "in":9,"out":false`)},
+		{"only a read shows the restart", 0, excused,
+			plus(restart[:2], "24-25 delete a - -", "30- put a 3 -", restart[3])},
+		{"only a read shows the first version 1", 0, excused,
+			[]string{"1- put a 1 -", `10-11 get a 1 "version":1`, "20-21 delete a - -", restart[2]}},
+		{"deletes of an absent key come first", 0, excused,
+			plus(explained, `1-2 delete a - "version":0`, `3-4 delete a - "version":0`)},
+		{"that read follows no delete", 0, blamed,
+			plus(restart[:2], "16-17 delete a - -", "30- put a 3 -", restart[3])},
+	})
+}
+
+func TestReadOfTheDefaultShowsADelete(t *testing.T) {
+	text := timedHistory(`10-11 put a 1 "version":1`, "20-21 delete a - -", `30-31 get a 0 "version":0`)
+	o := withOracle("key-version")
+	o.Stdin = strings.NewReader(strings.Replace(text, `"model":"kv"`, `"model":"kv","initial":0`, 1))
+	result, err := pinyon.CheckFile(t.Context(), "-", o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if result.Kind != pinyon.Consistent || !strings.Contains(result.String(), "break an assumption") {
+		t.Errorf("got %s", result)
+	}
+}
+
+func TestOnlyAnIdleWriteExplainsASharedNumber(t *testing.T) {
+	first := []string{`1-2 put a 1 "version":4`, "1-3 get a 1 -"}
+	checkBreaches(t, "key-version", []breachCase{
+		{"one value", 0, excused, plus(first, `3-6 put a 2 "version":5`, `4-7 put a 2 "version":5`)},
+		{"two values", 0, blamed, plus(first, `3-6 put a 1 "version":5`, `4-7 put a 2 "version":5`)},
+		{"two values and a pending put", 0, blamed, plus(first, `3-4 put a 2 "version":4`, `50- put a 2 -`)},
+		{"numbers go back within the clock error", 3 * time.Millisecond, excused,
+			plus(first, `3-4 put a 2 "version":6`, `5-6 put a 1 "version":4`)},
+	})
+	// The put of b has the index of the put of a, so it is right only if b already had that value.
+	shared := []string{`1-2 put b 1 "index":1`, `10-11 put a 1 "index":3`, `20-21 put b 2 "index":3`,
+		`30-31 get a 1 "applied":3`}
+	afterRead := plus(shared, `12-13 get a 1 "applied":3`)
+	checkBreaches(t, "applied-index", []breachCase{
+		{"the writes may be a batch", 0, unremarkable, plus(shared, `3- put b 2 -`)},
+		{"a pending put stored the value", 0, excused, plus(afterRead, `3- put b 2 -`)},
+		{"that put was called too late", 0, blamed, plus(afterRead, `50- put b 2 -`)},
+		{"an idle write has a number that is yet to come", 0, blamed,
+			[]string{`1-2 delete b - "index":3`, `3-4 get b null "applied":2`, `10-11 put a 1 "index":3`}},
+	})
+}
+
+// skyrosWrite returns the hints of a write that has one position at all replicas.
+func skyrosWrite(index int) string {
+	return fmt.Sprintf(`"view":0,"leader":0,"DIdx":[%d,%[1]d,%[1]d]`, index)
+}
+
+// skyrosAhead is a history in which a read has the position of a write that is called 1 ms after the read returned.
+var skyrosAhead = []string{"1-2 put a 1 " + skyrosWrite(1), `5-10 get a 1 "view":0,"CIdx":2`,
+	"11-12 put a 2 " + skyrosWrite(2)}
+
+func TestSkyrosLosesOnlyTheRuleThatComparesItsLogs(t *testing.T) {
+	reordered := []string{"20-30 put b 1 " + skyrosWrite(3), "20-30 put b 2 " + skyrosWrite(4), "40-41 get b 1 -"}
+	early := []string{skyrosAhead[0], `5-10 get a 2 "view":0,"CIdx":2`, skyrosAhead[2]}
+	const oneClient = ` "process":1`
+	checkBreaches(t, "skyros", []breachCase{
+		{"the consensus log runs ahead", 0, excused, skyrosAhead},
+		{"durable writes are still ordered", 0, blamedAnyway, plus(skyrosAhead, reordered...)},
+		{"reads are still ordered", 0, blamed, plus(skyrosAhead, `20-21 get a 2 "view":0,"CIdx":1`)},
+		{"within the clock error", 2 * time.Millisecond, unremarkable, early},
+		{"a bug within the clock error", 2 * time.Millisecond, blamed, plus(early, reordered...)},
+		{"one client has one clock", 2 * time.Millisecond, excused,
+			[]string{skyrosAhead[0], skyrosAhead[1] + oneClient, skyrosAhead[2] + oneClient}},
+	})
+}
+
+func TestOnlyAStoreThatNeverShowsRepeatsExplainsAnOldVersion(t *testing.T) {
+	ignored := []string{`1-2 put a 1 "version":1`, `3-4 put a 1 "version":2`, `10-11 get a 1 "version":1`}
+	reported := []string{`1-2 put b 1 "version":50`, `5-6 put b 1 "version":52`, `8-9 get b 1 "version":52`}
+	checkBreaches(t, "key-version", []breachCase{
+		{"the read ignores a repeat", 0, excused, ignored},
+		{"and so a cas to the same value", 0, excused,
+			[]string{ignored[0], `3-4 cas a - "version":2 "in":[1,1],"out":true`, ignored[2]}},
+		{"another read reports it", 0, blamed, plus(ignored, `12-13 get a 1 "version":2`)},
+		{"a read of another key reports a repeat", 0, blamed, plus(ignored, reported...)},
+		{"that repeat followed a delete", 0, excused, plus(plus(ignored, reported...), "3-4 delete b - -")},
+		{"the delete came too late", 0, blamed, plus(plus(ignored, reported...), "20-21 delete b - -")},
+		{"the read missed a change", 0, blamed,
+			[]string{ignored[0], `3-4 put a 2 "version":2`, `5-6 put a 1 "version":3`, ignored[2]}},
+		{"the node went back", 0, blamed, plus(ignored, `5-21 put a 2 "version":3`, `6-7 get a 2 "version":3`)},
+		{"within the clock error", 8 * time.Millisecond, unremarkable, ignored},
+		{"other keys keep their hints", 0, blamedAnyway, plus(ignored, `1-2 put b 1 "version":2`, `3-4 put b 2 "version":1`)},
+	})
+	checkBreaches(t, "nats", []breachCase{{"only key-version has that design", 0, blamed,
+		[]string{`1-2 put a 1 "sequence":1`, `3-4 put a 1 "sequence":2`, `10-11 get a 1 "sequence":1`}}})
+}
+
+func writeTemp(t *testing.T, name, text string) string {
+	path := filepath.Join(t.TempDir(), name)
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// A custom model does not say which of its writes are idle, so only the order that is found can show it.
+func TestCustomModelIsExcusedOnlyForWritesThatChangeNothing(t *testing.T) {
+	model := writeTemp(t, "highest.yaml", `model: highest
+version: 1
+initial: 0
+operations:
+  - f: raise
+    input: n
+    when: n > state
+    next: n
+    else: {next: state}
+  - f: read
+    output: state
+`)
+	for _, c := range []struct {
+		oracle, hint string
+		second       int
+		want         outcome
+	}{
+		{"key-version", "version", 3, excused},
+		{"key-version", "version", 7, blamed},
+		{"etcd", "revision", 3, unremarkable},
+		{"etcd", "revision", 7, blamed},
+	} {
+		rows := []string{`1-2 raise a - "HINT":4 "in":5`, `3-4 read a - "HINT":4 "out":5`,
+			fmt.Sprintf(`5-6 raise a - "HINT":4 "in":%d`, c.second)}
+		o := withOracle(c.oracle)
+		o.Model = model
+		result := checkText(t, o, strings.ReplaceAll(timedHistory(rows...), "HINT", c.hint))
+		if got := (outcome{result.Kind, needsAnotherDesign(result)}); got != c.want {
+			t.Errorf("%+v: got %s", c, result)
+		}
+	}
+}
+
+func TestDesignCanBeStatedInYAML(t *testing.T) {
+	const sorted = "oracle: mine\nversion: 1\nfields: {version: int}\norder_by: version\nties: write_before_read\n"
+	idle := timedHistory(`1-2 put a 1 "version":4`, `3-4 get a 1 "version":4`, `5-6 put a 1 "version":4`)
+	restarted := timedHistory(`1-2 put a 1 "version":4`, "3-4 delete a - -", `5-6 put a 2 "version":1`, "7-8 get a 2 -")
+	for _, c := range []struct {
+		keys, history string
+		want          outcome
+		says          string
+	}{
+		{"", idle, excused, `put "idle_writes: same" into the file of oracle mine`},
+		{"idle_writes: same", idle, unremarkable, ""},
+		{"idle_writes: new", idle, blamed, ""},
+		{"unique: version", idle, blamed, ""},
+		{"unique: version\nidle_writes: unknown", idle, excused, ""},
+		{"", restarted, excused, `put "deletes: continue" into the file`},
+		{"deletes: restart", restarted, unremarkable, ""},
+		{"deletes: continue", restarted, blamed, ""},
+		{"scope: all", restarted, blamed, ""},
+	} {
+		result := checkText(t, withOracle(writeTemp(t, "mine.yaml", sorted+c.keys+"\n")), c.history)
+		got := outcome{result.Kind, needsAnotherDesign(result)}
+		if got != c.want || !strings.Contains(result.String(), c.says) {
+			t.Errorf("with %q: want %+v and %q, got %s", c.keys, c.want, c.says, result)
+		}
+	}
+}
+
+func TestWrongSettingsAreRefused(t *testing.T) {
+	for oracle, says := range map[string]string{
+		"key-version:idle-write=new":                   "did you mean idle-writes",
+		"key-version:deletes=reset":                    "deletes must be continue or restart",
+		"key-version:deletes=restart,deletes=continue": "deletes is given twice",
+		"etcd:deletes=restart":                         "deletes must be continue",
+		"epaxos:deletes=restart":                       "epaxos has no settings",
+		"applied-staleness:idle-writes=new":            "needs a bound",
+	} {
+		if _, err := withOracle(oracle).Resolve(nil); err == nil || !strings.Contains(err.Error(), says) {
+			t.Errorf("%s: want %q, got %v", oracle, says, err)
+		}
+	}
+}
+
+func TestViolationStandsIfAnotherDesignIsUndecided(t *testing.T) {
+	o := withOracle("key-version")
+	o.MaxStates = 1
+	result := checkText(t, o, timedHistory(`1-9 put a 1 "version":2`, `1-9 put a 2 "version":3`, `10-30 delete a - -`,
+		`10-30 put a 1 "version":1`, `10-30 put a 1 "version":4`, `10-30 put a 1 "version":2`, "40-41 get a 1 -"))
+	if result.Kind != pinyon.Violation || !strings.Contains(result.String(), "may rest on an assumption") {
+		t.Errorf("got %s", result)
+	}
+}
+
+func TestViolationThatNoDesignExplainsIsTheOneReported(t *testing.T) {
+	result := checkText(t, withOracle("key-version"), timedHistory(`1-2 put a 1 "version":4`, `3-4 put a 1 "version":4`,
+		`10-11 put a 2 "version":6`, `12-13 put a 3 "version":5`, "14-15 get a 3 -"))
+	if result.Kind != pinyon.Violation || strings.Contains(result.String(), "version 4") {
+		t.Errorf("want the violation between versions 6 and 5, got %s", result)
+	}
+}
+
+func TestReadComesBeforeTheWriteAfterTheOneThatItNames(t *testing.T) {
+	const head = "oracle: named\nversion: 1\nfields: {id: int, saw: int}\nreads_from: {read: saw, write: id}\n"
+	writes := []string{`1-2 put a 1 "id":1`, `3-4 put a 2 "id":2`, `5-6 put a 1 "id":3`}
+	for _, keys := range []string{"", "order_by: {write: id}", "order_by: {write: id}\nscope: all"} {
+		oracle := withOracle(writeTemp(t, "named.yaml", head+keys+"\n"))
+		for saw, want := range map[int]pinyon.Kind{1: pinyon.Violation, 3: pinyon.Consistent} {
+			text := timedHistory(plus(writes, fmt.Sprintf(`7-8 get a 1 "saw":%d`, saw))...)
+			path := writeTemp(t, "h.jsonl", text)
+			result, err := pinyon.CheckFile(t.Context(), path, oracle)
+			if err != nil || result.Kind != want {
+				t.Fatalf("with %q, a read of write %d: %v, %v", keys, saw, result, err)
+			}
+			if answer := verifyProofOf(t, result, path); answer.Answer != verify.Accepted {
+				t.Errorf("with %q, a read of write %d: the verifier says %v", keys, saw, answer)
+			}
+		}
+	}
+	checkBreaches(t, "etcd", []breachCase{
+		{"a stale mod_revision", 0, blamed, []string{`1-2 put a 1 "revision":2`, `3-4 put a 1 "revision":3`,
+			`5-6 get a 1 "revision":3,"mod_revision":2`}},
+		{"0 for a deleted key", 0, unremarkable, []string{`1-2 put a 1 "revision":2`, `3-4 delete a - "revision":3`,
+			`5-6 get a null "revision":3,"mod_revision":0`}},
+	})
+}
+
+func TestRefusedWriteIsOrderedByTheHintsThatItHas(t *testing.T) {
+	refused := func(index int) []string {
+		return []string{`1-9 put a 1 "index":5`, fmt.Sprintf(`1-9 cas a - "index":%d "in":[1,2],"out":false`, index),
+			`10-11 get a 1 "applied":6`}
+	}
+	checkBreaches(t, "applied-index", []breachCase{
+		{"before the put", 0, unremarkable, refused(4)},
+		{"after the put", 0, blamed, refused(6)},
+	})
+	writesOnly := writeTemp(t, "o.yaml", "oracle: o\nversion: 1\nfields: {index: int}\norder_by: {write: index}\n")
+	checkBreaches(t, writesOnly, []breachCase{
+		{"an order of writes has refused ones", 0, blamed, refused(6)},
+		{"but no reads", 0, unremarkable, plus(refused(4), `12-13 get a 1 "index":1`)},
+	})
+}
+
+func TestHintChoosesTheVersionThatAReadSaw(t *testing.T) {
+	writes := []string{`1-2 put a 1 "version":1`, `3-4 put a 2 "version":2`, `5-6 put a 1 "version":3`}
+	inFlight := []string{`1-2 put a 1 "version":1`, `3-30 put a 1 "version":2`, `3-30 put a 1 "version":3`,
+		`5-6 get a 1 "version":3`, `7-8 get a 1 "version":1`}
+	for _, c := range []struct {
+		level string
+		rows  []string
+		want  pinyon.Kind
+	}{
+		{"bounded-staleness:k=3", plus(writes, `7-8 get a 1 "version":1`), pinyon.Consistent},
+		{"bounded-staleness:k=2", plus(writes, `7-8 get a 1 "version":1`), pinyon.Violation},
+		{"bounded-staleness:k=2,t=2ms", plus(writes, `7-8 get a 1 "version":1`), pinyon.Consistent},
+		{"bounded-staleness:k=3", plus(writes, `7-8 get a 1 "version":2`), pinyon.Violation},
+		// No write was acknowledged, but an earlier read has seen two more.
+		{"bounded-staleness:k=2", inFlight, pinyon.Violation},
+		{"bounded-staleness:k=3", inFlight, pinyon.Consistent},
+		{"cosmos-tla2022:k=3", plus(writes, `9-10 get a 1 "version":1`), pinyon.Consistent},
+		{"cosmos-tla2022:k=3", plus(writes, `7-8 put b 1 "version":1`, `9-10 get a 1 "version":1`), pinyon.Violation},
+		{"safe", plus(writes, `5-8 get a 9 "version":1`, `9-10 get a 1 "version":3`), pinyon.Consistent},
+		{"safe", plus(writes, `7-8 get a 1 "version":1`), pinyon.Violation},
+	} {
+		o := withOracle("key-version:idle-writes=new")
+		o.Level = c.level
+		if result := checkText(t, o, timedHistory(c.rows...)); result.Kind != c.want {
+			t.Errorf("%s, %v: got %s", c.level, c.rows, result)
+		}
+	}
+}
+
+func TestEPaxosMayDependOnAnUnrecordedFirstInstance(t *testing.T) {
+	// Each put depends on the next instance of a cycle, which instance 0 of replica 2 closes. So seq decides.
+	cycle := []string{`1-20 put a 1 "replica":0,"inst":0,"seq":3,"deps":[-1,-1,0],"pos":0`,
+		`1-20 put a 2 "replica":1,"inst":0,"seq":1,"deps":[0,-1,-1],"pos":0`,
+		`30-40 get a 1 "replica":2,"inst":1,"seq":4,"deps":[0,0,0],"pos":0`}
+	const closing = `1-20 put b 1 "replica":2,"inst":0,"seq":2,"pos":0,"deps":`
+	checkBreaches(t, "epaxos", []breachCase{
+		{"unrecorded", 0, unremarkable, cycle},
+		{"it closes the cycle", 0, unremarkable, plus(cycle, closing+"[-1,0,-1]")},
+		{"it does not", 0, blamed, plus(cycle, closing+"[-1,-1,-1]")},
+	})
+}
