@@ -162,12 +162,21 @@ func (c *checker) decideWithConditions(b budget.Budget, t task, witness []int32)
 		return p, nil
 	}
 	if c.hasWindow() && !c.level.window.aged {
-		bounded, err := c.decideWithinBound(b, t)
-		if err != nil || bounded.Kind == spec.Violation {
-			return bounded, err
-		}
-		if bounded.Kind == spec.Consistent && tryOrder(bounded.Witness) {
-			return p, nil
+		// A check within a bound puts each read as early as the bound allows, so the order for a tighter bound is more
+		// likely to fit the window. Only a violation of the loosest bound is a violation of the level.
+		loosest := c.level.window.versions - 1
+		for low, high, bound := 0, loosest, loosest; low <= high; bound = (low + high) / 2 {
+			bounded, err := c.decideWithinBound(b, t, bound)
+			switch {
+			case err != nil || bounded.Kind == spec.Violation && bound == loosest:
+				return bounded, err
+			case bounded.Kind != spec.Consistent:
+				low = bound + 1
+			case tryOrder(bounded.Witness):
+				return p, nil
+			default:
+				high = bound - 1
+			}
 		}
 	}
 	p, err = c.searchWithConditions(b, t, rules, start)
@@ -252,12 +261,12 @@ func unusedPendingWrites(v *history.View, witness []int32) map[int32][]int32 {
 	return byKey
 }
 
-// decideWithinBound checks each key of t at the level max-staleness that the window implies: a read of one of the last k
-// versions misses fewer than k acknowledged writes. That finds most stale reads without a search, and explains them well.
-// The result is a violation, or a pass if t has one key, or else unknown.
-func (c *checker) decideWithinBound(b budget.Budget, t task) (spec.Part, error) {
+// decideWithinBound checks that no read of t misses more than the given number of acknowledged writes of its key. A read
+// of one of the last k versions misses fewer than k, so this finds most stale reads without a search, and explains them
+// well. The result is a violation, or a pass if t has one key, or else unknown.
+func (c *checker) decideWithinBound(b budget.Budget, t task, writes int) (spec.Part, error) {
 	bounded := *c
-	bounded.level = maxStaleness(history.Lag{Time: -1, Versions: int64(c.level.window.versions - 1)})
+	bounded.level = maxStaleness(history.Lag{Time: -1, Versions: int64(writes)})
 	keys := []task{t}
 	if len(t.keep) == c.view.N {
 		keys = c.tasks()
