@@ -34,7 +34,7 @@ func TestManualHasModels(t *testing.T) {
 }
 
 func TestManualHasOracles(t *testing.T) {
-	table := manual.Header("oracle", "what it does", "hints", "what it assumes (Pinyon tests what is in bold)")
+	table := manual.Header("oracle", "what it does", "hints", "what it assumes (what is in bold has a [setting](#store-designs))")
 	for _, info := range oracles.Infos() {
 		oracle, err := oracles.Lookup(info.Name)
 		if err != nil {
@@ -44,7 +44,7 @@ func TestManualHasOracles(t *testing.T) {
 			t.Errorf("%s states no assumptions", info.Name)
 		}
 		assumes := phrase.Join(oracle.Assumptions, " ", func(a order.Assumption) string {
-			if a.Test != nil {
+			if len(a.Alternatives) > 0 {
 				return "**" + a.Text + "**"
 			}
 			return a.Text

@@ -26,6 +26,8 @@ few of them, and must list each hint that it reads under fields:
   order_by: index             # or {write: index, read: applied}, or [term, index]
   ties: write_before_read     # concurrent | write_before_read | read_before_write
   scope: key                  # key | all
+  idle_writes: new            # new | same | unseen: the number of a write that changes nothing
+  deletes: continue           # continue | restart: the numbers of a key after a delete
   hard:                       # rules over two operations a and b
     - a.kind == "write" && b.kind == "read" && a.index <= b.index
     - a.ts + a.err < b.ts - b.err
@@ -38,7 +40,8 @@ few of them, and must list each hint that it reads under fields:
   staleness: {write: index, read: applied, entries: 3, time: 100ms}
 
 Use it with pinyon check FILE --oracle my-store.yaml. To turn off the oracles
-that a history's header names, use --oracle none.
+that a history's header names, use --oracle none. A built-in oracle takes the
+store's design after its name, as in --oracle key-version:deletes=restart.
 docs/guides/writing-an-oracle.md has a tutorial.
 
 --suggest takes the history of a correct run, and prints the strongest oracle

@@ -32,7 +32,8 @@
 // returns a plan.Outcome. It may answer "cannot tell", and may get only a share of the budget at first. The plan
 // checks the witness of every pass, with Outcome.Confirm if that is set. Most strategies cut the history into
 // subhistories, such as the operations of one key, and have package engine decide these (checker.decide in
-// parts.go). Last, a pass that tested nothing is marked as vacuous. Read check.go first, and then strategies.go.
+// parts.go). The order of a pass must then meet the conditions, which are the rules that hard order cannot express
+// (conditions.go). Last, a pass that tested nothing is marked as vacuous. Read check.go first, and then strategies.go.
 //
 // There are three kinds of levels:
 //

@@ -41,6 +41,7 @@
 // An oracle file is parsed into a document. Each of its parts is optional: orderBy sorts by hints (orderby.go), each of
 // rules is a pairRule, with a condition on two operations in the language of package rule, unique is as above,
 // readsFrom names the write that a read saw, deps is a graph of dependencies as in EPaxos, and staleness bounds how far
-// reads may lag. document.order (apply.go) applies them all, and document.plan describes each in a PlanLine. Conditions have three
-// truth values (rule.Tri), ordered False < Unknown < True, where Unknown means that a hint is missing.
+// reads may lag. document.order (apply.go) applies them all, and document.plan describes each in a PlanLine.
+// Conditions have three truth values (rule.Tri), ordered False < Unknown < True, where Unknown means that a hint is
+// missing.
 package oracles

@@ -1,45 +1,48 @@
 package main
 
-// This file has the mutations for the assumptions of oracles. A broken assumption must keep an oracle from blaming the
-// store, and its test must be narrow enough not to hide a bug. doc.go explains the columns of a row.
+// This file has the mutations for the designs of stores. Another design must keep an oracle from blaming the store, and
+// must excuse nothing that it does not explain. doc.go explains the columns of a row.
 
 const (
-	breachesGo        = "oracles/breaches.go"
-	deletesGo         = "oracles/breaches_deletes.go"
+	numberingGo       = "consistency/numbering.go"
+	designOrderGo     = "oracles/design_order.go"
+	designsGo         = "internal/pipeline/oracle_designs.go"
 	restartsTest      = "TestOnlyADeleteInBetweenExplainsARestart"
 	sharedNumbersTest = "TestOnlyAnIdleWriteExplainsASharedNumber"
-	frozenTest        = "TestFrozenReplicaIsNotTakenForIgnoredRepeats"
+	repeatsTest       = "TestOnlyAStoreThatNeverShowsRepeatsExplainsAnOldVersion"
 	assumptionsTest   = "TestBrokenAssumptionsAreNotBlamedOnTheStore"
+	chosenVersionTest = "TestHintChoosesTheVersionThatAReadSaw"
 )
 
 var assumptionRules = []mutation{
-	by("internal/pipeline", assumptionsTest, "A named oracle is not used on keys that break its assumptions.",
+	by("internal/pipeline", assumptionsTest, "A violation is checked again under the other designs.", designsGo,
+		`if len(designs) == 0 {`, `if len(designs) >= 0 {`),
+	by("internal/pipeline", "TestOracleIsNotUsedWhereItsOwnTestFindsABreach",
+		"A named oracle is not used on keys that break its assumptions.",
 		"internal/pipeline/oracle_assumptions.go", `exempt[key] = true`, `_ = key`),
-	by("internal/pipeline", restartsTest, "A version that restarts is excused only after a delete.", deletesGo,
-		`return k.deleteBetween(k.previous(op), op)`, `return true`),
-	by("internal/pipeline", restartsTest, "The delete must follow the last higher version.", deletesGo,
-		`return k.deleteBetween(k.previous(op), op)`, `return k.deleteBetween(k.first, op)`),
-	by("internal/pipeline", restartsTest, "A key keeps its hints if some restart has no delete.", deletesGo,
-		`affected[v.Key[r.op]] = false`, `continue`),
-	by("internal/pipeline", restartsTest, "A restart must be certain in spite of the clock error.", deletesGo,
-		`key == nil || !key.confirm(&r)`, `key == nil`),
-	by("internal/pipeline", assumptionsTest, "A store that keeps the versions of deleted keys is not excused.",
-		deletesGo, `version > 0 && plainRead(v, op)`, `version < 0 && plainRead(v, op)`),
-	by("internal/pipeline", assumptionsTest, "Two writes that change something may not share a number.", breachesGo,
-		"redundant, group) {\n\t\t\t\treturn nil", "redundant, group) {\n\t\t\t\tcontinue"),
-	by("internal/pipeline", sharedNumbersTest, "Two values of a key may not share a number.", breachesGo,
-		`seen && other != value`, `seen && other != value && false`),
-	by("internal/pipeline", sharedNumbersTest, "An idle write repeats a number only after its change.", breachesGo,
-		`return times.before(op, effective[0])`, `return false`),
-	by("internal/pipeline", assumptionsTest, "Numbers that go back are not excused as writes that changed nothing.",
-		breachesGo, `realTime.Out[op] < scope.lastLowerCall`, `false`),
-	by("internal/pipeline", assumptionsTest, "A Skyros leader that reuses a position is not excused.", breachesGo,
-		`taken[position] = true`, `taken[position] = false`),
-	by("internal/pipeline", "TestSkyrosLosesOnlyTheRuleThatComparesItsLogs", "A breach of one rule leaves the others.",
-		"internal/pipeline/definitions/scope.go",
-		`slices.Contains(scope.ExceptRules, RuleName(oracle.Name, rule.Name))`, `true`),
-	by("internal/pipeline", frozenTest, "A frozen replica does not ignore repeats.", "oracles/breaches_repeats.go",
-		`laterVersion <= repeatVersion ||`, `laterVersion < repeatVersion-1 ||`),
+	by("internal/pipeline", restartsTest, "A version that restarts is excused only after a delete.", numberingGo,
+		`case !isAbsent && key.phase != counting:`, `case !isAbsent:`),
+	by("internal/pipeline", restartsTest, "A delete lets the versions of its key start again.", numberingGo,
+		`case outcome.removes && m.Restarts:`, `case outcome.removes && !m.Restarts:`),
+	by("internal/pipeline", "TestCustomModelIsExcusedOnlyForWritesThatChangeNothing",
+		"A write that changes something may not share a number.", numberingGo,
+		`(!outcome.changes || f.CountsAsIdle != nil && f.CountsAsIdle(op))`, `true`),
+	by("internal/pipeline", sharedNumbersTest, "A write that may be idle may follow the reads of its number.",
+		designOrderGo, `c.Out[op] = place | 1`, `c.Out[op] = place - 1`),
+	by("internal/pipeline", repeatsTest, "A read of an idle write's number shows that such writes are seen.",
+		numberingGo, `case isRead && key.unseen >= 0 &&`, `case false && key.unseen >= 0 &&`),
+	by("internal/pipeline", assumptionsTest, "A Skyros leader that reuses a position is not excused.",
+		"oracles/skyros.go", `return !leaderReusesPosition(v)`, `return true`),
+	by("internal/pipeline", "TestViolationStandsIfAnotherDesignIsUndecided",
+		"A violation that another design may explain has a warning.", "internal/pipeline/readings.go",
+		`if undecided != nil {`, `if undecided != nil && false {`),
+	by("internal/pipeline", "TestReadComesBeforeTheWriteAfterTheOneThatItNames",
+		"A read comes before the write after the one that it names.", "oracles/reads_from.go",
+		`w.edges = append(w.edges, [2]int32{read, next})`, `_ = next`),
+	by("consistency", "TestBothFormsOfAWindowAgree", "A hinted read must see one of the last k versions.",
+		"consistency/hinted_reads.go", `read.writes+added >= limit &&`, `read.writes+added > limit &&`),
+	by("internal/pipeline", chosenVersionTest, "A hinted read need not follow what precedes it in real time.",
+		"consistency/hinted_reads.go", `weaker.In[x] = order.InNever`, `_ = x`),
 	by("internal/pipeline", "TestEPaxosMayDependOnAnUnrecordedFirstInstance", "A missing first instance is a gap.",
 		"engine/order/dependencies.go", `inst > lastBeforeGap[q]+1`, `inst > insts[0] && inst > lastBeforeGap[q]+1`),
 }

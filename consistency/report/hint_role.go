@@ -86,7 +86,8 @@ func (role *hintRole) sentences(oracles []order.Oracle) []string {
 	}
 	var commands []string
 	for _, oracle := range oracles {
-		if len(oracle.Assumptions) > 0 {
+		isFromFile := oracle.Text != "" && oracle.Text != oracle.Name // the command would not know its name
+		if len(oracle.Assumptions) > 0 && !isFromFile {
 			commands = append(commands, "pinyon oracles "+ShellWord(oracle.Name))
 		}
 	}

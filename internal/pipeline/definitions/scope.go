@@ -2,7 +2,7 @@ package definitions
 
 // If nobody names an oracle, package pipeline may guess one from the names of the hints. The history may agree
 // with that guess only in part: some keys may contradict it, or the hints may give order only within each key.
-// And a history may break an assumption of any oracle on some keys. This file limits the oracle accordingly. A proof
+// And an oracle in Go may find that some keys break its assumptions. This file limits the oracle accordingly. A proof
 // records the scope, so that the verifier can limit the oracle in the same way.
 
 import (
