@@ -188,7 +188,8 @@ func (a *app) printAssumptions(o order.Oracle) {
 	for _, assumption := range o.Assumptions {
 		a.Print("  %s\n", assumption.Text)
 		if len(assumption.Alternatives) > 0 {
-			a.Print("    Unless you state that (%s%s), a violation is checked again as if:\n", o.Name+separator, assumption.Setting)
+			a.Print("    Unless you state that (%s%s), a violation is checked again as if:\n",
+				o.Name+separator, assumption.Setting)
 		}
 		for _, other := range assumption.Alternatives {
 			a.Print("      %s (%s)\n", other.Text, other.Setting)

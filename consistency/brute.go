@@ -43,7 +43,8 @@ func (c *checker) byBruteForce() (o plan.Outcome, err error) {
 // from its own definition; a user's level has none and is taken as it is.
 func (c *checker) bruteDecide(s *spec.Subject) (bool, []int32, error) {
 	if c.level.entitled != nil {
-		return brute.DecideDefinition(s, c.withConditions(leveldef.PerOperation(c.level.Name, c.level.entitled), s), c.hinted)
+		definition := leveldef.PerOperation(c.level.Name, c.level.entitled)
+		return brute.DecideDefinition(s, c.withConditions(definition, s), c.hinted)
 	}
 	if _, err := LookupLevel(c.level.Name); err == nil {
 		d, err := leveldef.Define(c.level.Name)

@@ -1,11 +1,12 @@
 package consistency
 
-// This file enforces the conditions of a check: the rules about a whole order that hard order cannot express. A Numbering
-// of an oracle is one (numbering.go), and so is the window of a level whose reads are placed by hints (hinted_reads.go).
+// This file enforces the conditions of a check: the rules about a whole order that hard order cannot express. A
+// Numbering of an oracle is one (numbering.go), and so is the window of a level whose reads are placed by hints
+// (hinted_reads.go).
 //
-// The strategies know nothing of conditions, so that they stay fast. They decide the history under hard order alone, and
-// their violations hold all the more. The order of a pass is then tested, and nearly always meets the conditions. Only if
-// it does not, the general search looks for one that does (conditions_search.go).
+// The strategies know nothing of conditions, so that they stay fast. They decide the history under hard order alone,
+// and their violations hold all the more. The order of a pass is then tested, and nearly always meets the conditions.
+// Only if it does not, the general search looks for one that does (conditions_search.go).
 
 import (
 	"context"
@@ -59,8 +60,8 @@ func (all monitors) place(op int32) bool {
 	return true
 }
 
-// hasConditions reports whether the order of a pass must meet conditions. They need one legal order of all operations. At
-// other levels, only hard order is checked.
+// hasConditions reports whether the order of a pass must meet conditions. They need one legal order of all operations.
+// At other levels, only hard order is checked.
 func (c *checker) hasConditions() bool {
 	return c.oneOrder() && (len(c.rules.Numberings) > 0 || c.hasWindow())
 }
@@ -204,9 +205,9 @@ func (c *checker) confirmPart(b budget.Budget, r *order.Rules, witness []int32) 
 }
 
 // withPendingWrites returns the order if the monitors accept it, and otherwise nil. Where they refuse an operation, it
-// tries to insert an unused pending write before it. A strategy leaves out the pending writes that no result needs, but a
-// hint may need one: a delete that kept the revision shows that another had removed the key. The caller must confirm an
-// order that has grown.
+// tries to insert an unused pending write before it. A strategy leaves out the pending writes that no result needs, but
+// a hint may need one: a delete that kept the revision shows that another had removed the key. The caller must confirm
+// an order that has grown.
 func withPendingWrites(v *history.View, all monitors, witness []int32, b budget.Budget) []int32 {
 	var unused map[int32][]int32 // by key, in the order of their calls; made at the first refusal
 	result := make([]int32, 0, len(witness))
@@ -246,13 +247,15 @@ func withPendingWrites(v *history.View, all monitors, witness []int32, b budget.
 	return result
 }
 
-// unusedPendingWrites returns, for each key, its pending writes that are not in the witness, in the order of their calls.
+// unusedPendingWrites returns, for each key, its pending writes that are not in the witness, in the order of their
+// calls.
 func unusedPendingWrites(v *history.View, witness []int32) map[int32][]int32 {
 	isUnused := slices.Clone(v.Info)
 	for _, op := range witness {
 		isUnused[op] = false
 	}
-	pending := slices.DeleteFunc(slices.Clone(v.Positions()), func(op int32) bool { return !isUnused[op] || v.Idle[op] })
+	isNoCandidate := func(op int32) bool { return !isUnused[op] || v.Idle[op] }
+	pending := slices.DeleteFunc(slices.Clone(v.Positions()), isNoCandidate)
 	order.SortBy(pending, v.Call)
 	byKey := map[int32][]int32{}
 	for _, op := range pending {
@@ -261,9 +264,9 @@ func unusedPendingWrites(v *history.View, witness []int32) map[int32][]int32 {
 	return byKey
 }
 
-// decideWithinBound checks that no read of t misses more than the given number of acknowledged writes of its key. A read
-// of one of the last k versions misses fewer than k, so this finds most stale reads without a search, and explains them
-// well. The result is a violation, or a pass if t has one key, or else unknown.
+// decideWithinBound checks that no read of t misses more than the given number of acknowledged writes of its key. A
+// read of one of the last k versions misses fewer than k, so this finds most stale reads without a search, and explains
+// them well. The result is a violation, or a pass if t has one key, or else unknown.
 func (c *checker) decideWithinBound(b budget.Budget, t task, writes int) (spec.Part, error) {
 	bounded := *c
 	bounded.level = maxStaleness(history.Lag{Time: -1, Versions: int64(writes)})
@@ -284,8 +287,8 @@ func (c *checker) decideWithinBound(b budget.Budget, t task, writes int) (spec.P
 	return spec.Part{Kind: spec.Unknown}, nil
 }
 
-// NumberingTest returns a function that reports whether an order of some operations of s fits the Numberings of the hints.
-// levelOrder and hints are what Level.OrderWith returned for s. It is for those who check a proof.
+// NumberingTest returns a function that reports whether an order of some operations of s fits the Numberings of the
+// hints. levelOrder and hints are what Level.OrderWith returned for s. It is for those who check a proof.
 func NumberingTest(
 	ctx context.Context, s *spec.Subject, levelOrder []order.Source, hints *order.Rules,
 ) func(ops []int32) bool {

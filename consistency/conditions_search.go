@@ -1,7 +1,8 @@
 package consistency
 
-// This file has the search for an order that meets the conditions of conditions.go. It is the engine's general search, on
-// a machine whose state is that of all monitors. A condition may span keys, so the machine presents all keys as one object.
+// This file has the search for an order that meets the conditions of conditions.go. It is the engine's general search,
+// on a machine whose state is that of all monitors. A condition may span keys, so the machine presents all keys as one
+// object.
 
 import (
 	"encoding/binary"
@@ -19,8 +20,8 @@ import (
 // that seldom backtracks.
 func statesForAttempt(n int) int64 { return 10_000 + 20*int64(n) }
 
-// searchWithConditions decides the subhistory t, which has the rules r and the monitors start. Operations in the result are
-// positions in r.View.
+// searchWithConditions decides the subhistory t, which has the rules r and the monitors start. Operations in the result
+// are positions in r.View.
 func (c *checker) searchWithConditions(b budget.Budget, t task, r *order.Rules, start monitors) (spec.Part, error) {
 	v := r.View
 	job, err := c.engineTask(b, r)
@@ -34,8 +35,8 @@ func (c *checker) searchWithConditions(b budget.Budget, t task, r *order.Rules, 
 		b.Check()
 	}
 	part := spec.Part{Engine: ConditionsEngine}
-	// At a dead end, the search tries ever longer runs of pending writes, and uses up some that it needs later. Short runs
-	// are nearly always enough for a pass, so they are tried first.
+	// At a dead end, the search tries ever longer runs of pending writes, and uses up some that it needs later. Short
+	// runs are nearly always enough for a pass, so they are tried first.
 	for _, maxRun := range []int{1, 2} {
 		if c.subject.Unanswered <= maxRun {
 			break
@@ -83,9 +84,9 @@ func ascendingNumbers(r *order.Rules) []order.Source {
 	return soft
 }
 
-// explainDeadEnd returns the proof of a violation whose longest order is deepest. It names the first completed operation to
-// return that could come next, if a condition did not refuse it. An operation that the model refuses too is named only if
-// there is no other, since it may just be waiting for that one.
+// explainDeadEnd returns the proof of a violation whose longest order is deepest. It names the first completed
+// operation to return that could come next, if a condition did not refuse it. An operation that the model refuses too
+// is named only if there is no other, since it may just be waiting for that one.
 func (m *monitoredMachine) explainDeadEnd(p engine.Problem, deepest []int32, text func(int32) string) *spec.Proof {
 	frontier := p.Graph.NewFrontier()
 	watcher := spec.CapabilitiesOf(m.model).Watcher
@@ -114,8 +115,8 @@ func (m *monitoredMachine) explainDeadEnd(p engine.Problem, deepest []int32, tex
 				continue
 			}
 			finding := condition.describe(op, obstacle, text)
-			finding.Text = "no order of the operations fits both their results and their hints. In the longest order found, " +
-				finding.Text
+			finding.Text = "no order of the operations fits both their results and their hints. " +
+				"In the longest order found, " + finding.Text
 			proof.Finding = &finding
 			proof.Ops = slices.Compact([]int32{obstacle, op})
 			if isLegal {
@@ -135,8 +136,8 @@ type monitoredMachine struct {
 	bytes   int64
 }
 
-// newMonitoredMachine returns the machine that refuses what the model or any of the monitors refuses. model is under the
-// level's validity.
+// newMonitoredMachine returns the machine that refuses what the model or any of the monitors refuses. model is under
+// the level's validity.
 func newMonitoredMachine(v *history.View, model spec.Machine, start monitors) *monitoredMachine {
 	states := &modelStates{view: v, model: model, byKey: slices.Repeat([]int32{-1}, len(v.KeyName))}
 	m := &monitoredMachine{model: model, numbers: map[string]int32{}}
@@ -246,8 +247,8 @@ func (m *modelStates) distinguishes(int32) bool { return false }
 
 func (m *modelStates) describe(int32, int32, func(int32) string) spec.Finding { return spec.Finding{} }
 
-// pendingRuns limits how many pending writes may directly follow each other. It is no condition, and serves only to find a
-// pass sooner.
+// pendingRuns limits how many pending writes may directly follow each other. It is no condition, and serves only to
+// find a pass sooner.
 type pendingRuns struct {
 	view       *history.View
 	limit, run int

@@ -77,8 +77,8 @@ type Options struct {
 	// Known, where set, is a verdict of CheckSubject for the same history and options, at a
 	// built-in level. Climb and CountAnomalies do not repeat that check.
 	Known *spec.Verdict
-	// Stricter, where set, is a verdict of CheckSubject for the same history and level, under oracles that allow no more
-	// than these do. If keys are decided apart, those that passed there are not checked again.
+	// Stricter, where set, is a verdict of CheckSubject for the same history and level, under oracles that allow no
+	// more than these do. If keys are decided apart, those that passed there are not checked again.
 	Stricter *spec.Verdict
 
 	ladder *Ladder // the check is for a rung of it, and needs no evidence

@@ -69,5 +69,6 @@ func orderRegions(v *history.View, r *order.Rules) error {
 
 func buildCosmos2022(p params) (Level, error) {
 	window := &versionWindow{versions: p.k, allKeys: true}
-	return Level{Order: orderSessionAndRealTime, Validity: logWindow(p.k), window: window, spans: true}, p.only(true, false)
+	level := Level{Order: orderSessionAndRealTime, Validity: logWindow(p.k), window: window, spans: true}
+	return level, p.only(true, false)
 }

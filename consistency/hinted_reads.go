@@ -2,12 +2,12 @@ package consistency
 
 // This file lets hints choose the version that a read saw, at the levels that do not place a read where it reads.
 //
-// bounded-staleness:k keeps a read at its place in real time, and lets it see any of the last k versions there. An oracle
-// places the read at the version that it saw, which contradicts real time as soon as the read is stale. So with hints,
-// such a level is checked in an equivalent form:
+// bounded-staleness:k keeps a read at its place in real time, and lets it see any of the last k versions there. An
+// oracle places the read at the version that it saw, which contradicts real time as soon as the read is stale. So with
+// hints, such a level is checked in an equivalent form:
 //
-//   - A read stands at the version that it saw. It need not follow the operations that precede it in real time or in its
-//     session. All other order stays.
+//   - A read stands at the version that it saw. It need not follow the operations that precede it in real time or in
+//     its session. All other order stays.
 //   - Fewer than k writes may stand after the read, up to and including the last of those operations.
 //
 // Moving each read to just after that last operation gives an order of the first form. The second rule is no relation
@@ -69,8 +69,8 @@ func (l Level) forHints(v *history.View, oracles []order.Oracle) Level {
 	return l
 }
 
-// withoutStaleReads returns a brief check of whether every read of c saw the latest version, or nil if that is not worth
-// trying. Such a history passes whatever the window, and real time then also guides the reads that have no hints.
+// withoutStaleReads returns a brief check of whether every read of c saw the latest version, or nil if that is not
+// worth trying. Such a history passes whatever the window, and real time then also guides the reads that have no hints.
 func (c *checker) withoutStaleReads() *checker {
 	if !c.hasWindow() || c.engine != plan.Auto || c.view.N <= engine.FewOps || c.opts.HasOnlyKey {
 		return nil
@@ -80,7 +80,8 @@ func (c *checker) withoutStaleReads() *checker {
 		return nil
 	}
 	rules := *c.rules
-	rules.Hard = append(full.Hard, rules.Hard[len(full.Hard):]...) // the level's order comes first, and keeps its length
+	// The level's order comes first, and has as many sources in either form.
+	rules.Hard = append(full.Hard, rules.Hard[len(full.Hard):]...)
 	fresh := *c
 	fresh.rules = &rules
 	fresh.level.window = nil
@@ -140,11 +141,13 @@ func (l Level) adapt(o *order.Oracle) *order.Oracle {
 	return &adapted
 }
 
-// OrderWith returns the order under which l is checked with these oracles: the hard order of the level itself, and all that
-// the oracles add to it. The two depend on each other. For example, if hints tell which version a read saw,
-// bounded-staleness:k does not place that read by real time. hints is never nil. After an error, the results have whatever
-// could be computed.
-func (l Level) OrderWith(v *history.View, oracles []order.Oracle) (levelOrder []order.Source, hints *order.Rules, err error) {
+// OrderWith returns the order under which l is checked with these oracles: the hard order of the level itself, and all
+// that the oracles add to it. The two depend on each other. For example, if hints tell which version a read saw,
+// bounded-staleness:k does not place that read by real time. hints is never nil. After an error, the results have
+// whatever could be computed.
+func (l Level) OrderWith(
+	v *history.View, oracles []order.Oracle,
+) (levelOrder []order.Source, hints *order.Rules, err error) {
 	l = l.forHints(v, oracles)
 	hints = order.NewRules(v)
 	if l.Order != nil {

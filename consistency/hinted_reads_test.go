@@ -11,8 +11,8 @@ import (
 	"pinyon/internal/testkit/histgen"
 )
 
-// With an oracle, a level that lets reads see old versions is checked in another form. If the oracle orders nothing, the two
-// forms must allow the same histories.
+// With an oracle, a level that lets reads see old versions is checked in another form. If the oracle orders nothing,
+// the two forms must allow the same histories.
 func TestBothFormsOfAWindowAgree(t *testing.T) {
 	effort.Slow(t)
 	silent := order.Oracle{Name: "silent", Order: func(*history.View, *order.Rules) error { return nil }}

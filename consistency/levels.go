@@ -463,7 +463,8 @@ func buildGuarantees(p params) (Level, error) {
 }
 
 func buildSafe(params) (Level, error) {
-	return Level{Order: orderRegularRegister, freeReads: readsOverlappingWrites, Validity: spec.Validity{Name: "safe", EagerReads: true,
+	return Level{Order: orderRegularRegister, freeReads: readsOverlappingWrites, Validity: spec.Validity{Name: "safe",
+		EagerReads: true,
 		Over: func(m spec.Machine, v *history.View) (spec.Machine, error) {
 			f := &freeReads{m, readsOverlappingWrites(v)}
 			switch can := spec.CapabilitiesOf(m); {

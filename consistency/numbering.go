@@ -95,7 +95,8 @@ func newNumberingMonitor(n order.Numbering, r *order.Rules, s *spec.Subject, mod
 // findPrecededWrites sets precededBy.
 func (f *numberingFacts) findPrecededWrites(hard []order.Source) {
 	v := f.view
-	sharing := map[int64][]int32{} // for the number of each write that may be idle, the completed operations that have it
+	// sharing has, for the number of each write that may be idle, the completed operations that have it.
+	sharing := map[int64][]int32{}
 	for op, idle := range f.MayBeIdle {
 		if idle && f.Place[op] != order.InNever {
 			sharing[f.Place[op]/2] = nil
@@ -196,8 +197,8 @@ func (m *numberingMonitor) step(key *numberedKey, op int32) (outcome writeOutcom
 	// While the state is unknown, a write may have found any value, including its own.
 	outcome.changes = wasKnown && !spec.MayLeaveUnchanged(m.model, before, op, after)
 	if m.Restarts {
-		// A pending compare-and-delete that changes nothing has been refused. A model that does not say which operations
-		// remove its object shows that by returning to its initial state.
+		// A pending compare-and-delete that changes nothing has been refused. A model that does not say which
+		// operations remove its object shows that by returning to its initial state.
 		outcome.removes = effect.Removal == history.Removes && (after != before || !v.Info[op]) ||
 			effect.Removal == history.MayRemove && after == m.model.Init(v.Key[op])
 	}
@@ -325,7 +326,8 @@ func (m *numberingMonitor) describe(op, obstacle int32, text func(int32) string)
 		words = fmt.Sprintf("%s needs a number of its own, but has %s, as %s had before it",
 			text(op), m.Describe(op), text(obstacle))
 	default:
-		words = fmt.Sprintf("%s has %s, but comes after %s with %s", text(op), m.Describe(op), text(obstacle), m.Describe(obstacle))
+		words = fmt.Sprintf("%s has %s, but comes after %s with %s",
+			text(op), m.Describe(op), text(obstacle), m.Describe(obstacle))
 		if m.Restarts {
 			words += ", and no delete between them explains that"
 		}

@@ -69,7 +69,8 @@ func (u oracleUse) applies(x int32) bool {
 	}
 	numbers := func(n order.Numbering) bool { return n.Place[x] != order.InNever }
 	return u.hasHint(x) &&
-		(len(u.relations) == 0 || slices.ContainsFunc(u.relations, places) || slices.ContainsFunc(u.numberings, numbers))
+		(len(u.relations) == 0 || slices.ContainsFunc(u.relations, places) ||
+			slices.ContainsFunc(u.numberings, numbers))
 }
 
 // hasHint reports whether x has one of the hints that the oracle reads. It is true if the oracle does not name its
@@ -186,7 +187,8 @@ func (u oracleUse) unusableHintWarnings(s *spec.Subject, ops []int32) (warnings 
 		brief := fmt.Sprintf("oracle %s cannot use some values of the hint %s", u.Name, name)
 		// The place and the value are in the first sentence. The check of a growing history takes two warnings for the
 		// same if they differ only there.
-		text := fmt.Sprintf("%s has the hint %s=%s, which %s. Oracle %s treats such a value of %[2]s as missing, and so "+
+		text := fmt.Sprintf("%s has the hint %s=%s, which %s. "+
+			"Oracle %s treats such a value of %[2]s as missing, and so "+
 			"may miss a violation. Record numbers as integers that fit in 64 bits",
 			whereHintsAre(s, ops[first]), name, hintText(value, 80), whyUnusable(value), u.Name)
 		warnings = append(warnings, spec.Warning{Brief: brief, Text: text})

@@ -214,7 +214,8 @@ func TestLadderNamesOracles(t *testing.T) {
 	}
 }
 
-// An oracle that orders the writes makes the read stale. If it also tells that the read saw the second write, no bound helps.
+// An oracle that orders the writes makes the read stale. If it also tells that the read saw the second write, no bound
+// helps.
 func TestLadderBoundsWithOracle(t *testing.T) {
 	s := readRegister(t, `{"pinyon":"history","version":1,"model":"register"}
 {"process":0,"f":"write","in":1,"invoke":10,"return":50,"outcome":"ok"}

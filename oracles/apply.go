@@ -68,8 +68,8 @@ func (d *document) asksReads() bool {
 		d.design.hasIdleWrites() || d.design.deletes == deletesRestart
 }
 
-// sort finds the writes of n that may be idle, and adds the order of order_by to r. It returns the clock that places the
-// reads among the writes, or nil if d has no order_by.
+// sort finds the writes of n that may be idle, and adds the order of order_by to r. It returns the clock that places
+// the reads among the writes, or nil if d has no order_by.
 func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 	if d.orderBy == nil {
 		if d.design.hasIdleWrites() {

@@ -75,8 +75,8 @@ func assumptionsOf(name string) []order.Assumption {
 	return nil
 }
 
-// untestable returns assumptions without Alternatives. In a history, a store that breaks one of these looks like a store
-// with a bug.
+// untestable returns assumptions without Alternatives. In a history, a store that breaks one of these looks like a
+// store with a bug.
 func untestable(texts ...string) (list []order.Assumption) {
 	for _, text := range texts {
 		list = append(list, order.Assumption{Text: text})

@@ -98,7 +98,8 @@ func parseSetting(setting string, names []string, choices func(name string) []st
 	case len(names) == 0:
 		return "", "", fmt.Errorf("it has no settings, but got %q", setting)
 	case !slices.Contains(names, name):
-		return "", "", fmt.Errorf("unknown setting %q%s; it has %s", name, rule.DidYouMean(name, names), phrase.And(names))
+		return "", "", fmt.Errorf("unknown setting %q%s; it has %s",
+			name, rule.DidYouMean(name, names), phrase.And(names))
 	case !slices.Contains(choices(name), value):
 		return "", "", fmt.Errorf("%s must be %s, not %q", name, strings.Join(choices(name), " or "), value)
 	}

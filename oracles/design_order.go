@@ -57,8 +57,8 @@ type keyAndValue struct {
 	value history.Value
 }
 
-// dropRewrites takes the reads off the clock that are idle writes in all but name, such as a compare-and-set from a value to
-// itself. If idle writes are unseen, their numbers may be higher than those of later reads.
+// dropRewrites takes the reads off the clock that are idle writes in all but name, such as a compare-and-set from a
+// value to itself. If idle writes are unseen, their numbers may be higher than those of later reads.
 func (n *numberedView) dropRewrites(c *order.Clock) {
 	c.Out = slices.Clone(c.Out) // it may be the same column as In
 	for op := range int32(n.N) {
@@ -161,8 +161,8 @@ func (n *numberedView) denseRanges(writes []int32, place []int64, mayBeIdle []bo
 	}
 }
 
-// withIdleWritesAsReads returns the View in which every write that may be idle is a read. That is sound for any rule: the
-// write keeps its place among the other numbers, and only loses its order against the reads of its own.
+// withIdleWritesAsReads returns the View in which every write that may be idle is a read. That is sound for any rule:
+// the write keeps its place among the other numbers, and only loses its order against the reads of its own.
 func (n *numberedView) withIdleWritesAsReads() *history.View {
 	if n.mayBeIdle == nil {
 		return n.View
@@ -175,8 +175,8 @@ func (n *numberedView) withIdleWritesAsReads() *history.View {
 	return &seen
 }
 
-// weaken takes the clock of an order_by, which it may change, and reduces it to what holds for the design. If that drops
-// anything, it adds the exact rule to r. allKeys says that the clock orders operations of different keys.
+// weaken takes the clock of an order_by, which it may change, and reduces it to what holds for the design. If that
+// drops anything, it adds the exact rule to r. allKeys says that the clock orders operations of different keys.
 func (n *numberedView) weaken(c *order.Clock, p *places, allKeys bool, r *order.Rules) {
 	var epochs []int32
 	if n.design.deletes == deletesRestart && !allKeys {
@@ -225,9 +225,9 @@ func (n *numberedView) loosenIdleWrites(c *order.Clock, numbering order.Numberin
 	}
 }
 
-// cannotBeFirst returns a function that reports whether a write that may be idle certainly did not create its number. That
-// is so if a read had reported the number before the write was called. If numbers are unique, it is also so if any other
-// write had, or if another write certainly needed the number.
+// cannotBeFirst returns a function that reports whether a write that may be idle certainly did not create its number.
+// That is so if a read had reported the number before the write was called. If numbers are unique, it is also so if any
+// other write had, or if another write certainly needed the number.
 func (n *numberedView) cannotBeFirst(numbering order.Numbering) func(op int32) bool {
 	type scopeAndNumber struct {
 		key    int32
@@ -341,8 +341,8 @@ func (n *numberedView) limitToEpochs(c *order.Clock, epochs []int32) {
 	}
 }
 
-// forUnique returns the View on which unique can be tested: every write in it has a number of its own, and each epoch is
-// a key.
+// forUnique returns the View on which unique can be tested: every write in it has a number of its own, and each epoch
+// is a key.
 func (n *numberedView) forUnique() *history.View {
 	v := n.withIdleWritesAsReads()
 	if n.design.deletes != deletesRestart || n.allKeys {

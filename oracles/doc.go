@@ -34,9 +34,9 @@
 // of a is less than the second of b. Its Within, if set, limits it to operations with equal entries there, and its
 // Reason words why a precedes b. An order.Filter selects operations.
 //
-// A built-in oracle is a function that returns a builtin. Its doc is the text that "pinyon oracles" prints, and its hints
-// are the names of the hints that it reads. If the store numbers its operations, the function calls numberedBy with a
-// document, as a file would give. Otherwise it calls native with functions that add relations.
+// A built-in oracle is a function that returns a builtin. Its doc is the text that "pinyon oracles" prints, and its
+// hints are the names of the hints that it reads. If the store numbers its operations, the function calls numberedBy
+// with a document, as a file would give. Otherwise it calls native with functions that add relations.
 //
 // An oracle file is parsed into a document. Each of its parts is optional: orderBy sorts by hints (orderby.go), each of
 // rules is a pairRule, with a condition on two operations in the language of package rule, unique is as above,

@@ -42,7 +42,8 @@ func findDuplicates(v *history.View, r *order.Rules, allKeys bool, except, names
 			first[at] = i
 		} else if !v.Siblings(j, i) { // the parts of one write, such as of a clear of all keys, share its hints
 			values, _ := hintTexts(v, i, names)
-			r.AddFinding(fmt.Sprintf("both writes were acknowledged with %s, which must be unique", pairsText(names, values)), j, i)
+			shared := pairsText(names, values)
+			r.AddFinding(fmt.Sprintf("both writes were acknowledged with %s, which must be unique", shared), j, i)
 		}
 	}
 }

@@ -45,8 +45,8 @@ var documentKeys = yamlkey.List{
 	{
 		Name: "reads_from",
 		Doc: "`{read: f, write: g}` says that a read's hint `f` equals the hint `g` of the write that it saw. " +
-			"That write must come before the read. If the model tells that the read found the whole value of its key, " +
-			"their values must match, and the read must come before the next write of that key.",
+			"That write must come before the read. If the model tells that the read found the whole value of " +
+			"its key, their values must match, and the read must come before the next write of that key.",
 	},
 	{
 		Name: "deps",
@@ -71,7 +71,8 @@ var documentKeys = yamlkey.List{
 	{
 		Name: "idle_writes",
 		Doc: "Which number of `order_by` a write gets if it changes nothing: `new`, `same`, `unseen` or `unknown` " +
-			"(see [Store designs](#store-designs)). The default is `new` if the file has `unique`, and otherwise `unknown`.",
+			"(see [Store designs](#store-designs)). The default is `new` if the file has `unique`, " +
+			"and otherwise `unknown`.",
 	},
 	{
 		Name: "deletes",

@@ -104,7 +104,9 @@ func (l *loader) document(root *strictyaml.Node) (*document, error) {
 		return nil, err
 	}
 	// Fields come first: everything after them uses their types.
-	for _, step := range []func(*strictyaml.Node) error{l.header, l.fields, l.lists, l.scope, l.ordering, l.rules, l.facts, l.design} {
+	for _, step := range []func(*strictyaml.Node) error{
+		l.header, l.fields, l.lists, l.scope, l.ordering, l.rules, l.facts, l.design,
+	} {
 		if err := step(root); err != nil {
 			return nil, err
 		}

@@ -10,7 +10,10 @@ import (
 // and reads by the hint read; of equal numbers, a write comes before a read,
 // and nothing else is ordered.
 func numberLine(write, read string) *orderBy {
-	return &orderBy{write: []part{{write, rule.Int}}, read: []part{{read, rule.Int}}, byKind: true, ties: WriteBeforeRead}
+	return &orderBy{
+		write: []part{{write, rule.Int}}, read: []part{{read, rule.Int}},
+		byKind: true, ties: WriteBeforeRead,
+	}
 }
 
 // tupleLine orders operations by several integers, lexicographically; a hint may

@@ -81,8 +81,8 @@ func Infos() []Info {
 	return list
 }
 
-// Lookup returns the built-in oracle called name. The name may be followed by settings that state the store's design, as
-// in "key-version:idle-writes=new,deletes=restart", and that of applied-staleness by bounds, as in
+// Lookup returns the built-in oracle called name. The name may be followed by settings that state the store's design,
+// as in "key-version:idle-writes=new,deletes=restart", and that of applied-staleness by bounds, as in
 // "applied-staleness:k=3,t=100ms".
 func Lookup(name string) (order.Oracle, error) {
 	base, settings := splitSettings(name)

@@ -140,8 +140,8 @@ type places struct {
 	o       *orderBy
 	v       *history.View
 	columns [2][]*history.Column // of o.write and of o.read
-	// byWriteHints marks the reads that get their place from the hints of a write, because they have no others. A refused
-	// compare-and-set is a read, but has a log index like any write. It is nil if there are none.
+	// byWriteHints marks the reads that get their place from the hints of a write, because they have no others. A
+	// refused compare-and-set is a read, but has a log index like any write. It is nil if there are none.
 	byWriteHints []bool
 }
 

@@ -10,7 +10,6 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/internal/algo"
-	"pinyon/oracles/rule"
 )
 
 // readsFromRule is the name of the rule in explanations.
@@ -167,9 +166,9 @@ func (w *namedWrites) follow(read int32, number int64, byHints *order.Clock) {
 	}
 }
 
-// valueFound reports whether a read saw the whole object, and returns its value, or Absent. Only such a read must have seen
-// the last write of its key. A read of one part of an object may name an older write, and the one hint of a listing that was
-// taken apart cannot be meant for each key.
+// valueFound reports whether a read saw the whole object, and returns its value, or Absent. Only such a read must have
+// seen the last write of its key. A read of one part of an object may name an older write, and the one hint of a
+// listing that was taken apart cannot be meant for each key.
 func valueFound(v *history.View, read int32) (found history.Value, seesWhole bool) {
 	if read > 0 && v.Siblings(read-1, read) || int(read) < v.N-1 && v.Siblings(read, read+1) {
 		return history.Absent, false
@@ -184,7 +183,8 @@ func (w *namedWrites) compareValues(read int32, number int64, found history.Valu
 	mayHaveStored := func(write int32) bool { return !differ(w.stores[write], found) }
 	if len(named) > 0 && !slices.ContainsFunc(named, mayHaveStored) {
 		w.addWrongValue(named[0], read, fmt.Sprintf(
-			"the read's %s %d names the write with %s %d, but it returned a different value", w.read, number, w.write, number))
+			"the read's %s %d names the write with %s %d, but it returned a different value",
+			w.read, number, w.write, number))
 	}
 }
 
@@ -214,8 +214,8 @@ func (w *namedWrites) findTrueWrite(read int32, number int64, found history.Valu
 		return
 	}
 	trueNumber, _ := w.Hints[w.write].Int(write)
-	w.addWrongValue(write, read,
-		fmt.Sprintf("the read returned the value written with %s %d, but its %s is %d", w.write, trueNumber, w.read, number))
+	w.addWrongValue(write, read, fmt.Sprintf(
+		"the read returned the value written with %s %d, but its %s is %d", w.write, trueNumber, w.read, number))
 }
 
 // addWrongValue adds the finding that the hints of a write and a read disagree with their values.
@@ -285,7 +285,7 @@ func (f *readsFrom) placeReads(n *numberedView, r *order.Rules) *order.Clock {
 		_, seesWhole := valueFound(n.View, op)
 		return !seesWhole
 	})
-	byName := &orderBy{write: []part{{f.write, rule.Int}}, read: []part{{f.read, rule.Int}}, byKind: true, ties: WriteBeforeRead}
+	byName := numberLine(f.write, f.read)
 	p := newPlaces(byName, &v)
 	c := p.clock(order.NewRules(&v)) // order_by has given the notices about missing hints
 	c.Within = n.Key

@@ -213,6 +213,7 @@ func appliedStaleness(name string) (order.Oracle, error) {
 		staleness: s,
 		inGo:      true,
 	}
-	base := order.Oracle{Name: name, Text: name, Hints: []string{s.write, s.read}, Assumptions: assumptionsOf(appliedName)}
+	base := order.Oracle{Name: name, Text: name, Hints: []string{s.write, s.read}}
+	base.Assumptions = assumptionsOf(appliedName)
 	return d.oracle(base), nil
 }

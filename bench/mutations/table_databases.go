@@ -9,7 +9,7 @@ func init() {
 		by("oracles", "TestBuiltinsEqualTheirFiles", "Redis offsets are compared within one replication ID.", "oracles/databases.go",
 			`return numberOf[id], ok`, `return 0, ok`),
 		by("oracles", "TestBuiltinsEqualTheirFiles", "Writes of different rows may share an LSN.", "oracles/databases.go",
-			`unique(false, "lsn")`, `unique(true, "lsn")`),
+			`orderBy: numberLine("lsn", "lsn"),`, `orderBy: numberLine("lsn", "lsn"), allKeys: true,`),
 		by("harness/internal/workload", "TestTransactionWorkload", "Retired keys get final reads.", "harness/internal/workload/workload.go",
 			`return w.pool.used`, `return w.Keys`),
 	})

@@ -17,7 +17,7 @@ var _ = add([]mutation{
 	by("oracles", epaxosReferenceTest, "A store that names reads as dependencies waits for them.", epaxosGraphsGo,
 		`!graph.DependsOnReads()`, `true`),
 	by("oracles", epaxosReferenceTest, "A failed compare-and-set is ordered like a write.", epaxosGraphsGo,
-		`v.Read[i] && !mayWrite[f]`, `v.Read[i] && f >= 0`),
+		` && !mayWrite[v.CanonicalName(i)] && !v.Effect(i).Refused`, ``),
 	by("oracles", epaxosReferenceTest, "A batch runs in the order of pos.", dependenciesGo,
 		`d.h.Pos[a] < d.h.Pos[b]`, `d.h.Pos[a] > d.h.Pos[b]`),
 	by("oracles", epaxosReferenceTest, "A batch is one node of the graph.", batchesGo,

@@ -115,15 +115,15 @@ var _ = add([]mutation{
 `, ``),
 	by("oracles", "TestManyPairsAreSaid", "A rule that tries too many pairs says so.", oracleRulesGo, `n > manyPairs {`, `n > 2*manyPairs {`),
 	by("oracles", "TestUniqueByKey", "Unique is about writes.", factsGo, `if v.Read[i] || v.Info[i] || slices`, `if v.Info[i] || slices`),
-	by("oracles", "TestUniqueByKey", "Unique is per key, unless of all.", factsGo, `			if !allKeys {
-				at.key`, `			if false {
-				at.key`),
-	often("A read that names a write and returned another value is a finding.", factsGo,
-		`if !slices.ContainsFunc(named, right) {`, `if false && !slices.ContainsFunc(named, right) {`),
-	by("oracles", "TestVerdictsEqualTheDefinitions", "A hint older than every write may name the initial value.", factsGo,
-		` || m < w.hints[0] || `, ` || `),
-	often("A value whose write has no answer contradicts nothing.", factsGo,
-		` || w.loose[saw] {`, ` {`),
+	by("oracles", "TestUniqueByKey", "Unique is per key, unless of all.", factsGo, `if !allKeys {
+			at.key`, `if false {
+			at.key`),
+	often("A read that names a write and returned another value is a finding.", "oracles/reads_from.go",
+		`if len(named) > 0 && !slices.ContainsFunc(`, `if false && !slices.ContainsFunc(`),
+	by("oracles", "TestVerdictsEqualTheDefinitions", "A hint older than every write may name the initial value.",
+		"oracles/reads_from.go", `if !w.grows || end == 0 {`, `if !w.grows {`),
+	often("A value whose write has no answer contradicts nothing.", "oracles/reads_from.go",
+		` || k.unhinted[found] || `, ` || `),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "A read may miss as many entries as the bound says, and no more.", "oracles/staleness.go",
 		`<= uint64(s.entries) {`, `< uint64(s.entries) {`),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "A read may miss what was acknowledged within the bound in time.", "oracles/staleness.go",
@@ -131,9 +131,9 @@ var _ = add([]mutation{
 	by("oracles", "TestVerdictsEqualTheDefinitions", "Nothing sees the future under bounded staleness by the log.", "oracles/staleness.go",
 		`r.AddHard(order.RealTimeName, source.Relation)`, `_ = source`),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "Of a number line, a write comes before a read at the same place.", "oracles/numberline.go",
-		`ties: WriteBeforeRead}`, `ties: ReadBeforeWrite}`),
+		`ties: WriteBeforeRead,`, `ties: ReadBeforeWrite,`),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "Carstamps and terms: a write comes before a read at the same place.", "oracles/numberline.go",
-		`o.ties = WriteBeforeRead`, `o.ties = ReadBeforeWrite`),
+		`read: anyParts(names), ties: ties}`, `read: anyParts(names), ties: ReadBeforeWrite}`),
 	by("oracles", "TestVerdictsEqualTheDefinitions", "Erwin: indexes count in one view.", "oracles/erwin.go",
 		`	sameView.Within = numbered(v, view)
 `, ``),

@@ -41,7 +41,6 @@ var stalenessRules = []mutation{
 	by("consistency", "TestLadderBoundsAreSmallest", "The smallest t is the greatest age.", boundsGo, `t.low = m.Total.MaxTime - 1`, `t.low = m.Total.MaxTime`),
 	by("consistency", "TestLadderBoundsAreSmallest", "A bound that holds is not the smallest while a lesser one may hold.", boundsGo, `!b.found || b.low+1 < b.high`, `!b.found`),
 	by("consistency", "TestLadderBoundsAreSmallest", "As many versions as a key has are enough.", boundsGo, `min(int64(most)+1, maxLadderK)`, `min(int64(most)/2, maxLadderK)`),
-	by("consistency", "TestLadderBoundsWithOracle", "With oracles no bound in time does not rule out bounds in versions.", boundsGo, `t.none && len(o.Oracles) == 0`, `t.none`),
 	by("consistency", "TestLadderNamesOracles", "A rung says which oracles it was checked with.", "consistency/ladder.go", `	r.Oracles = oracleNames(o)
 `, ``),
 }

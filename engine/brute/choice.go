@@ -198,7 +198,9 @@ var guarantees = []string{"read-your-writes", "monotonic-reads", "monotonic-writ
 // Order leads through reads too, but not through an update that did not happen.
 func (c *choice) arbitrated(chosen []string, hints func(a, b int32) bool) bool {
 	has := func(name string) bool { return slices.Contains(chosen, name) }
-	hinted := leveldef.NewRelation(int(c.n), func(a, b int32) bool { return c.isThere(a) && c.isThere(b) && hints(a, b) }).Close()
+	hinted := leveldef.NewRelation(int(c.n), func(a, b int32) bool {
+		return c.isThere(a) && c.isThere(b) && hints(a, b)
+	}).Close()
 	if c.where(func(x int32) bool { return hinted.Has(x, x) }) != nil {
 		return false
 	}

@@ -5,7 +5,8 @@ import "pinyon/engine/history"
 // Slice returns the rules restricted to the operations keep, which become
 // 0..len(keep)-1 in the View v.
 func (r *Rules) Slice(keep []int32, v *history.View) *Rules {
-	sliced := &Rules{View: v, Hard: sliceAll(r.Hard, keep), Soft: sliceAll(r.Soft, keep), Findings: r.sliceFindings(keep)}
+	sliced := &Rules{View: v, Hard: sliceAll(r.Hard, keep), Soft: sliceAll(r.Soft, keep)}
+	sliced.Findings = r.sliceFindings(keep)
 	for _, n := range r.Numberings {
 		sliced.Numberings = append(sliced.Numberings, n.slice(keep))
 	}

@@ -53,14 +53,14 @@ type File struct {
 	// Contradictions lists the operations whose hints contradict each other by what
 	// the oracles say of single ones; nil: hints are not checkable.
 	Contradictions func() [][]int32 `json:"-"`
-	// FitsHints reports whether an order of some operations meets what the oracles say beyond pairs, such as that only a
-	// write that changes nothing may repeat a number. nil: they say nothing of the kind.
+	// FitsHints reports whether an order of some operations meets what the oracles say beyond pairs, such as that only
+	// a write that changes nothing may repeat a number. nil: they say nothing of the kind.
 	FitsHints func(order []int32) bool `json:"-"`
 	// ReadsByHints says that hints place each read at the version that it saw, although the level, such as
 	// bounded-staleness:k, otherwise places it in real time.
 	ReadsByHints bool `json:"reads_by_hints,omitempty"`
-	// ExactHints says that the order of a pass claims to follow FitsHints and ReadsByHints. Without it, the order claims
-	// only to obey the pairs of the oracles.
+	// ExactHints says that the order of a pass claims to follow FitsHints and ReadsByHints. Without it, the order
+	// claims only to obey the pairs of the oracles.
 	ExactHints  bool         `json:"exact_hints,omitempty"`
 	Oracles     []OracleText `json:"oracles,omitempty"`
 	OracleScope *OracleScope `json:"oracle_scope,omitempty"` // nil: the oracles apply to the whole history

@@ -33,8 +33,8 @@ func (f *File) withHints(d Definition, s *spec.Subject) (Definition, []string) {
 	}), nil
 }
 
-// refutesImpliedBound reports whether the counterexample core breaks the bound on staleness that the level implies if hints
-// place its reads. applies is false at any other level.
+// refutesImpliedBound reports whether the counterexample core breaks the bound on staleness that the level implies if
+// hints place its reads. applies is false at any other level.
 func (c *checker) refutesImpliedBound(core, members []int32) (refutes, applies bool) {
 	bound, applies := c.ImpliedBound()
 	if !applies || len(core) == 0 {

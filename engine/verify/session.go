@@ -76,7 +76,9 @@ var errManyHinted = fmt.Errorf("a write order is checked against oracles only fo
 // topological sort: it removes operations that no remaining operation precedes, until none is left.
 func (w *witness) obeysHints() error {
 	// A pending operation took effect only if it has a place in the order of the writes.
-	all := slices.DeleteFunc(slices.Clone(w.view.Positions()), func(x int32) bool { return w.view.Info[x] && w.place[x] == 0 })
+	all := slices.DeleteFunc(slices.Clone(w.view.Positions()), func(x int32) bool {
+		return w.view.Info[x] && w.place[x] == 0
+	})
 	switch {
 	case w.extra == nil:
 		return nil

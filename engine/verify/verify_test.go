@@ -104,8 +104,8 @@ func isWitness(t *testing.T, s *spec.Subject, level string, extra func(a, b int3
 	return true
 }
 
-// isWitnessWithReadsAtTheirVersions is the definition of the second form of witness, which bounded-staleness:k has if there
-// are hints. It asks every pair.
+// isWitnessWithReadsAtTheirVersions is the definition of the second form of witness, which bounded-staleness:k has if
+// there are hints. It asks every pair.
 func isWitnessWithReadsAtTheirVersions(t *testing.T, s *spec.Subject, level string, extra func(a, b int32) bool, order []int32) bool {
 	d, err := verify.Define(level)
 	if err != nil {

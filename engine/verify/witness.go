@@ -26,8 +26,8 @@ import (
 //	level with versions a read in one of the last of its key; a read that the
 //	level lets return anything is legal everywhere.
 //
-// If extra is not nil, and the level lets a read see any of the last k versions, the order may instead have each read at
-// the version that it saw (spec.Verdict.ReadsByHints).
+// If extra is not nil, and the level lets a read see any of the last k versions, the order may instead have each read
+// at the version that it saw (spec.Verdict.ReadsByHints).
 //
 // The error says which operation fails and why. Every pair is checked for parts
 // of up to 3000 operations. Above that the level's own relation is still checked

@@ -1,7 +1,7 @@
 package leveldef
 
-// This file defines the levels whose reads may see any of the last k versions, for a check with hints. An oracle places a
-// read at the version that it saw, so such a level takes this equivalent form:
+// This file defines the levels whose reads may see any of the last k versions, for a check with hints. An oracle places
+// a read at the version that it saw, so such a level takes this equivalent form:
 //
 //   - The level puts nothing before a read. All other pairs are as without hints.
 //   - Take a read, and an operation in its scope that the level without hints puts before it. If that operation stands
@@ -30,8 +30,8 @@ func WithHints(d Definition) Definition {
 	return d
 }
 
-// WithCondition returns d with a further condition on the whole order, for the hints that hard order cannot express. admits
-// reports whether an order, or the beginning of one, meets it. Operations are positions in v.
+// WithCondition returns d with a further condition on the whole order, for the hints that hard order cannot express.
+// admits reports whether an order, or the beginning of one, meets it. Operations are positions in v.
 func WithCondition(d Definition, admits func(v *history.View, order []int32) bool) Definition {
 	d.condition = admits
 	d.Parts = slices.Clone(d.Parts)
@@ -55,16 +55,18 @@ func (d Detailed) ImpliedBound() (bound Definition, ok bool) {
 	if full == nil || full.Timed {
 		return bound, false
 	}
-	return Definition{Name: d.Name, level: MaxStale, session: WriteWrite, Missing: max(full.Versions, full.LogVersions)}, true
+	missing := max(full.Versions, full.LogVersions)
+	return Definition{Name: d.Name, level: MaxStale, session: WriteWrite, Missing: missing}, true
 }
 
 // HasConditions reports whether Admits can be false.
 func (d Detailed) HasConditions() bool { return d.withoutHints != nil || d.condition != nil }
 
-// Admits reports whether an order of some operations of v meets the conditions that pairs cannot express. If it does not,
-// then no longer order that begins with it does.
+// Admits reports whether an order of some operations of v meets the conditions that pairs cannot express. If it does
+// not, then no longer order that begins with it does.
 func (d Detailed) Admits(v *history.View, order []int32) bool {
-	return (d.condition == nil || d.condition(v, order)) && (d.withoutHints == nil || d.withoutHints.seesRecent(v, order))
+	return (d.condition == nil || d.condition(v, order)) &&
+		(d.withoutHints == nil || d.withoutHints.seesRecent(v, order))
 }
 
 // seesRecent reports whether the order keeps the second rule above. d is the level without hints.
@@ -84,9 +86,9 @@ func (d Definition) seesRecent(v *history.View, order []int32) bool {
 	return true
 }
 
-// seesRecentInScope is seesRecent for the operations of one scope. It goes backwards through the order. The late operations
-// are those from the k-th write after the current operation on. Of these it keeps the first to return for each process, and
-// for each node and width, since whatever a late operation precedes, one of those precedes too.
+// seesRecentInScope is seesRecent for the operations of one scope. It goes backwards through the order. The late
+// operations are those from the k-th write after the current operation on. Of these it keeps the first to return for
+// each process, and for each node and width, since whatever a late operation precedes, one of those precedes too.
 func (d Definition) seesRecentInScope(v *history.View, order []int32, k int) bool {
 	type nodeAndWidth struct {
 		node    int32

@@ -1,8 +1,8 @@
 package pipeline
 
-// This file runs the tests that an oracle in Go may have for its assumptions (order.Assumption.Test). If the history breaks
-// one, the hints of the affected keys are not used, or else the one rule that rests on it, and a warning gives the
-// evidence. Values and times are still checked. The built-in oracles have no such tests; see oracle_designs.go.
+// This file runs the tests that an oracle in Go may have for its assumptions (order.Assumption.Test). If the history
+// breaks one, the hints of the affected keys are not used, or else the one rule that rests on it, and a warning gives
+// the evidence. Values and times are still checked. The built-in oracles have no such tests; see oracle_designs.go.
 
 import (
 	"fmt"

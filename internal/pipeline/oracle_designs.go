@@ -1,7 +1,7 @@
 package pipeline
 
-// This file keeps an oracle from blaming a store that has another design than the oracle assumes. Each combination of the
-// Alternatives of the oracles' assumptions is a reading (readings.go).
+// This file keeps an oracle from blaming a store that has another design than the oracle assumes. Each combination of
+// the Alternatives of the oracles' assumptions is a reading (readings.go).
 
 import (
 	"context"
@@ -19,8 +19,8 @@ import (
 	"pinyon/internal/pipeline/definitions"
 )
 
-// The states that one key may take under another design, beyond a multiple of what the first check took. Counting states
-// keeps the result the same on every machine.
+// The states that one key may take under another design, beyond a multiple of what the first check took. Counting
+// states keeps the result the same on every machine.
 const (
 	baseStatesForDesign  = 200_000
 	statesPerOpForDesign = 100
@@ -37,8 +37,8 @@ type departure struct {
 	order.Alternative
 }
 
-// checkDesigns is checkLevel, which tries the other designs of stores after a violation. It also returns the oracles for
-// the design under which it reached the verdict. The time limit of opts is for all of these checks.
+// checkDesigns is checkLevel, which tries the other designs of stores after a violation. It also returns the oracles
+// for the design under which it reached the verdict. The time limit of opts is for all of these checks.
 func checkDesigns(
 	ctx context.Context, s *spec.Subject, level consistency.Level, opts consistency.Options,
 ) (*spec.Verdict, []order.Oracle, error) {
@@ -103,8 +103,8 @@ func isExclusive(design []departure) bool {
 	return slices.ContainsFunc(design, func(d departure) bool { return d.Exclusive })
 }
 
-// unlessRefuted passes on the verdict under an exclusive design, or nil if a key fails that might pass under the others.
-// Such a design forbids more only through its Numbering.
+// unlessRefuted passes on the verdict under an exclusive design, or nil if a key fails that might pass under the
+// others. Such a design forbids more only through its Numbering.
 func unlessRefuted(v *spec.Verdict, err error) (*spec.Verdict, error) {
 	breaksNumbering := func(p *spec.Part) bool { return p.Engine == consistency.ConditionsEngine }
 	if err != nil || slices.ContainsFunc(violatedParts(v), breaksNumbering) {
@@ -113,8 +113,8 @@ func unlessRefuted(v *spec.Verdict, err error) (*spec.Verdict, error) {
 	return v, nil
 }
 
-// otherDesigns returns every combination of the departures that can matter to v, with at most one for each assumption. The
-// ones that excuse the least come first.
+// otherDesigns returns every combination of the departures that can matter to v, with at most one for each assumption.
+// The ones that excuse the least come first.
 func otherDesigns(v *history.View, oracles []order.Oracle) [][]departure {
 	designs := [][]departure{nil}
 	if v.Read == nil { // the model cannot tell which operations write
@@ -154,8 +154,8 @@ func withDepartures(oracles []order.Oracle, design []departure) (weaker []order.
 	return weaker, nil
 }
 
-// excusedByDesign returns the warning for a history that passes only with this design. All that varies with the history is in
-// the first sentence, as package follow expects.
+// excusedByDesign returns the warning for a history that passes only with this design. All that varies with the history
+// is in the first sentence, as package follow expects.
 func excusedByDesign(oracles []order.Oracle, design []departure, where string) spec.Warning {
 	assumed := phrase.Join(design, " ", func(d departure) string { return d.assumption.Text })
 	return spec.Warning{

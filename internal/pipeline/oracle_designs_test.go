@@ -81,8 +81,8 @@ func checkBreaches(t *testing.T, oracle string, cases []breachCase) {
 	}
 }
 
-// followWarning checks the history again with each of the two oracles that the warning of a result offers. The first must pass
-// without that warning, and the second must report a violation.
+// followWarning checks the history again with each of the two oracles that the warning of a result offers. The first
+// must pass without that warning, and the second must report a violation.
 func followWarning(t *testing.T, o pinyon.Options, result *pinyon.Result, text string) {
 	t.Helper()
 	warnings := strings.Join(result.Report.WarningLines(), " ")

@@ -13,8 +13,8 @@ package pipeline
 //   - A key that passes confirms the candidate, if one of its reads carries the hints and so could have
 //     contradicted it. Hints on writes alone confirm nothing.
 //
-// If keys fail only because the store has another design than the candidate assumes (oracle_designs.go), the candidate is
-// tested and used with the settings for that design.
+// If keys fail only because the store has another design than the candidate assumes (oracle_designs.go), the candidate
+// is tested and used with the settings for that design.
 //
 // The first candidate that some key confirms is used, on every key that does not contradict it. So a second bug on
 // one key does not hide a stale read on another.

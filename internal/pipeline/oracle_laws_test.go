@@ -46,7 +46,8 @@ func forEachStore(t *testing.T, seeds int, law func(t *testing.T, store hintedSt
 	}
 }
 
-// faultTest returns the calls of a short run, or now and then of one that is long enough for the strategies that follow hints.
+// faultTest returns the calls of a short run, or now and then of one that is long enough for the strategies that follow
+// hints.
 func faultTest(random *rand.Rand) []storeCall {
 	if random.IntN(10) == 0 {
 		return randomCalls(random, 300, 0.03)
@@ -202,8 +203,8 @@ func TestStaleReadIsAViolationOnceTheDesignIsStated(t *testing.T) {
 	}
 }
 
-// The reference implementation tries every order, and the verifier checks each proof. Some hints are wrong, so that every
-// rule has something to refuse.
+// The reference implementation tries every order, and the verifier checks each proof. Some hints are wrong, so that
+// every rule has something to refuse.
 func TestHintedVerdictsEqualTheReference(t *testing.T) {
 	levels := []string{"linearizable", "sequential", "bounded-staleness:k=2", "bounded-staleness:k=3,t=50ns",
 		"cosmos-tla2022:k=2", "safe", "max-staleness:1", "timeline"}

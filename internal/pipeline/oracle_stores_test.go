@@ -1,7 +1,7 @@
 package pipeline_test
 
-// This file simulates a correct key-value store in a fault test, with the hints of every built-in oracle. Calls time out,
-// writes change nothing, keys are deleted, and leaders are deposed. oracle_laws_test.go checks its histories.
+// This file simulates a correct key-value store in a fault test, with the hints of every built-in oracle. Calls time
+// out, writes change nothing, keys are deleted, and leaders are deposed. oracle_laws_test.go checks its histories.
 
 import (
 	"cmp"
@@ -258,8 +258,8 @@ func randomCalls(random *rand.Rand, n int, timeouts float64) []storeCall {
 	return calls
 }
 
-// run executes the calls, and returns them with their results and hints, in the order in which they took effect. The calls
-// that never did come last.
+// run executes the calls, and returns them with their results and hints, in the order in which they took effect. The
+// calls that never did come last.
 func (s hintedStore) run(calls []storeCall) []storeCall {
 	calls = slices.Clone(calls)
 	slices.SortStableFunc(calls, func(a, b storeCall) int { return cmp.Compare(cmp.Or(a.point, a.call), cmp.Or(b.point, b.call)) })

@@ -6,8 +6,9 @@ import "pinyon/harness/adapter"
 // lists no server to start, since Consul does not work behind proxies; clusters/consul.yaml starts it instead.
 var Consul = Register(Store{
 	Claim: adapter.Claim{
-		Name: "consul", Model: "kv", Level: "linearizable", Oracles: []string{"key-version:idle-writes=new,deletes=continue"},
-		Ops: []string{"get", "put", "cas", "delete"}, Read: "get", FailoverMS: 10_000,
+		Name: "consul", Model: "kv", Level: "linearizable",
+		Oracles: []string{"key-version:idle-writes=new,deletes=continue"},
+		Ops:     []string{"get", "put", "cas", "delete"}, Read: "get", FailoverMS: 10_000,
 		Converges: true,
 		Durable:   true,
 		Options: []adapter.Option{

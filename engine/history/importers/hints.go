@@ -87,7 +87,8 @@ func resemblesHint(v history.Value) bool {
 	}
 	for _, part := range parts {
 		switch part.Kind() {
-		case history.KindInt, history.KindBigInt, history.KindDecimal, history.KindRatio, history.KindBool, history.KindNull:
+		case history.KindInt, history.KindBigInt, history.KindDecimal, history.KindRatio,
+			history.KindBool, history.KindNull:
 		default:
 			return false
 		}

@@ -33,7 +33,9 @@ func (p *Problem) CheckDirectly(linearization []int32) error {
 // constrains nothing, so there is no more to hard order than that. It also shows that the completed operations form
 // no cycle.
 func (p *Problem) obeysEach(linearization []int32, sources []order.Source) bool {
-	return !slices.ContainsFunc(sources, func(s order.Source) bool { return !p.obeysRelation(linearization, s.Relation) })
+	return !slices.ContainsFunc(sources, func(s order.Source) bool {
+		return !p.obeysRelation(linearization, s.Relation)
+	})
 }
 
 // obeysRelation reports whether no operation in ops stands before one that precedes it.

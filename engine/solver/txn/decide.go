@@ -141,7 +141,9 @@ func (p Problem) search() (h *History, o outcome, part spec.Part) {
 		// Pending transactions that no read needs, or that come last, are left out of the witness.
 		pending := p.Uses.Pending
 		writes := cmp.Or(o.withEmptyDeletes, h).Writes
-		part.Witness = slices.DeleteFunc(o.commitOrder, func(x int32) bool { return h.isLeftOut(pending[x], writes[x]) })
+		part.Witness = slices.DeleteFunc(o.commitOrder, func(x int32) bool {
+			return h.isLeftOut(pending[x], writes[x])
+		})
 		for n := len(part.Witness); n > 0 && pending[part.Witness[n-1]]; n-- {
 			part.Witness = part.Witness[:n-1]
 		}

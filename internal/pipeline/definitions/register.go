@@ -43,8 +43,8 @@ func RegisterOracle(o order.Oracle) error {
 	return Oracles.Register(o.Name, knownByName(o))
 }
 
-// knownByName returns o with its name as its Text, also once it has been given settings. Any other text would be saved as
-// YAML.
+// knownByName returns o with its name as its Text, also once it has been given settings. Any other text would be saved
+// as YAML.
 func knownByName(o order.Oracle) order.Oracle {
 	o.Text = o.Name
 	if withSettings := o.WithSettings; withSettings != nil {

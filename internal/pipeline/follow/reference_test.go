@@ -35,6 +35,7 @@ var shapes = []shape{
 	{"register", "max-staleness:3ns", 0, false}, {"register", "max-staleness:3ns", 2, true}, {"cas-register", "max-staleness:2ns", 3, false},
 	{"register", "max-staleness:1", 0, false}, {"register", "max-staleness:1", 2, true}, {"cas-register", "max-staleness:1,5ns", 0, true},
 	{"cas-register", "bounded-staleness:k=2", 3, false}, {"register", "bounded-staleness:k=2", 0, false}, {"register", "bounded-staleness:t=3ns", 0, false},
+	{"register", "bounded-staleness:k=2", 2, true}, {"cas-register", "bounded-staleness:k=3", 0, true},
 	{"counter", "linearizable", 0, false}, {"counter", "linearizable", 0, true}, {"queue", "linearizable", 0, false}, {"queue", "linearizable", 2, false},
 	{"mutex", "linearizable", 0, false}, {"owner-mutex", "linearizable", 0, false},
 }

@@ -53,7 +53,8 @@ func Of(r *pipeline.Result) (*verify.File, error) {
 	p.ModelText = d.Model.Text
 	p.Async = r.Async
 	for _, o := range d.Oracles {
-		p.Oracles = append(p.Oracles, verify.OracleText{Name: o.Name, Text: definitions.OracleSource(o), Settings: o.Settings})
+		text := verify.OracleText{Name: o.Name, Text: definitions.OracleSource(o), Settings: o.Settings}
+		p.Oracles = append(p.Oracles, text)
 	}
 	// A guessed oracle may have been in force on only a part of the history.
 	scope := r.OracleScope
