@@ -9,6 +9,9 @@ package analysis
 // dirty between its open and its return. A session's writes count only if no other was dirty during any of it.
 // Otherwise the contents become unknown, because clients write back whole pages, or even whole files.
 //
+// A session that is never known to have closed stays dirty, so no other client's read is checked after its first write.
+// Its own reads still are, until something suggests that the client may have lost the data (seesOwnWrites).
+//
 // The operations that remain are in one order, by time. They are replayed on a fileImage (close_to_open_image.go).
 
 import (
@@ -33,6 +36,12 @@ type fileSession struct {
 	dirtyFrom   int64 // the call of its first write or truncation, or history.Never
 	// inDoubt says that a write is pending, or an fsync or a close has not succeeded. Data may then be lost, or late.
 	inDoubt bool
+	// mayHaveDropped says that a change, an fsync or a close returned an error. The client may have discarded written
+	// data even before that call, because it reports a failed write-back only at the next opportunity.
+	mayHaveDropped bool
+	// interruptedAt is the first call since dirtyFrom that did not succeed, or that opened the file again. Either may
+	// mean that the client crashed. It is history.Never if there is no such call.
+	interruptedAt int64
 	// overlaps says that a change was concurrent with another call of the session, so that their order is unknown.
 	overlaps bool
 	// The latest return of the session's calls so far, and of its changes.
@@ -54,6 +63,14 @@ func (s *fileSession) dirtyTo() int64 {
 		return history.Never
 	}
 	return s.to
+}
+
+// seesOwnWrites reports whether a read that returned at the given time must show what the session had written.
+func (s *fileSession) seesOwnWrites(returned int64) bool {
+	if returned < s.dirtyFrom || s.dirtyTo() != history.Never {
+		return true
+	}
+	return !s.mayHaveDropped && returned < s.interruptedAt
 }
 
 // sharedFile is the operations on one file.
@@ -93,7 +110,8 @@ func judgeSharedFile(b *object[fileCall, fileResult]) {
 			b.err = b.h.Errorf(i, "%s of model close-to-open returned more bytes than requested", op.F)
 			return
 		case op.Outcome == history.Fail:
-		case op.In.changes() && (session.dirtyTo() == history.Never || f.meetsWriter(session, session.to)):
+		// A writer that comes later in this session makes the contents unknown when its own write is replayed.
+		case op.In.changes() && f.meetsWriter(session, b.when.CallTime(i)):
 			image = newFileImage()
 		case op.In.f == "truncate":
 			image.truncate(i, op.In.offset)
@@ -102,7 +120,7 @@ func judgeSharedFile(b *object[fileCall, fileResult]) {
 		case op.In.f == "write":
 			image.write(i, op.In.offset, op.In.data)
 		case op.In.f != "read" || !b.known(i):
-		case !session.overlaps && !f.meetsWriter(session, b.when.ReturnTime(i)) && f.judgeRead(image, i):
+		case f.isPromised(session, b.when.ReturnTime(i)) && f.judgeRead(image, i):
 			checked++
 		default:
 			unchecked = append(unchecked, i)
@@ -128,8 +146,16 @@ func (f *sharedFile) findSessions(ops []int) {
 		op := &b.Ops[i]
 		client := b.h.ClientOf(b.h.Process(i))
 		s := current[client]
-		if s != nil && (op.In.f == "fsync" || op.In.f == "close") && (op.Outcome != history.OK || op.Out.failed) {
+		flushes := op.In.f == "fsync" || op.In.f == "close"
+		returnedError := op.Outcome == history.Fail || op.Out.failed
+		if s != nil && flushes && (returnedError || op.Outcome == history.Info) {
 			s.inDoubt = true
+		}
+		if s != nil && s.dirtyFrom != history.Never {
+			s.mayHaveDropped = s.mayHaveDropped || returnedError && (flushes || op.In.changes())
+			if op.Outcome != history.OK || op.In.f == "open" {
+				s.interruptedAt = min(s.interruptedAt, b.when.CallTime(i))
+			}
 		}
 		if op.Outcome == history.Fail {
 			continue
@@ -137,7 +163,8 @@ func (f *sharedFile) findSessions(ops []int) {
 		if s == nil {
 			// Unless this is an open, the file was opened before the recording began.
 			s = &fileSession{open: noIndex, close: noIndex, from: math.MinInt64 / 2, descriptors: 1,
-				to: history.Never, dirtyFrom: history.Never, busyUntil: math.MinInt64, changingUntil: math.MinInt64}
+				to: history.Never, dirtyFrom: history.Never, interruptedAt: history.Never,
+				busyUntil: math.MinInt64, changingUntil: math.MinInt64}
 			current[client] = s
 			if op.In.f == "open" {
 				s.open = i
@@ -155,7 +182,10 @@ func (f *sharedFile) findSessions(ops []int) {
 		case op.In.f == "close" && op.Outcome == history.OK:
 			s.descriptors--
 		case op.In.changes():
-			s.inDoubt = s.inDoubt || op.Outcome == history.Info
+			if op.Outcome == history.Info {
+				s.inDoubt = true
+				s.interruptedAt = min(s.interruptedAt, b.when.CallTime(i))
+			}
 			if s.dirtyFrom == history.Never {
 				s.dirtyFrom = b.when.CallTime(i)
 				writers = append(writers, s)
@@ -170,6 +200,11 @@ func (f *sharedFile) findSessions(ops []int) {
 	f.dirtyFrom = algo.Map(writers, func(s *fileSession) int64 { return s.dirtyFrom })
 	f.dirtyTo = algo.Map(writers, (*fileSession).dirtyTo)
 	algo.Sort64(f.dirtyTo)
+}
+
+// isPromised reports whether a read of the session s, which returned at the given time, must agree with the image.
+func (f *sharedFile) isPromised(s *fileSession, returned int64) bool {
+	return !s.overlaps && s.seesOwnWrites(returned) && !f.meetsWriter(s, returned)
 }
 
 // meetsWriter reports whether another session may have been dirty between the start of s and the time until.
