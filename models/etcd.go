@@ -45,9 +45,9 @@ func EtcdRange(start, end string, limit int64) EtcdOp {
 	return EtcdOp{F: "range", Key: history.String(start), End: history.String(end), Limit: limit}
 }
 
-// EtcdPut stores a value under a key, bound to a lease unless that is Absent.
+// EtcdPut stores a value under a key, bound to a lease unless that is Absent or 0.
 func EtcdPut(key string, value, lease history.Value) EtcdOp {
-	return EtcdOp{F: "put", Key: history.String(key), Value: value, Lease: lease}
+	return EtcdOp{F: "put", Key: history.String(key), Value: value, Lease: unlessZero(lease)}
 }
 
 // EtcdDelete removes a key.
@@ -75,7 +75,8 @@ func EtcdLease(grant bool, lease history.Value) EtcdIn {
 	return EtcdIn{F: "lease-revoke", Lease: lease}
 }
 
-// EtcdCompact forgets what was before a revision, which must exist.
+// EtcdCompact forgets what was before a revision, which must exist, and be later than
+// that of every earlier compaction. A compaction at 0 does nothing.
 func EtcdCompact(revision int64) EtcdIn { return EtcdIn{F: "compact", Revision: revision} }
 
 // EtcdDefragment changes nothing that a client can see.
@@ -93,31 +94,43 @@ type EtcdState struct {
 	Revision int64
 	Keys     Tree[EtcdKey]
 	Leases   Map
+	// Compacted is the revision of the latest compaction, or 0 if none is known.
+	Compacted int64
 }
 
 // Etcd is a whole etcd store, empty at the given revision (a new one is at 1).
 // The revision grows by one with each request that changes a key. An output is
 // an object of what the answer held, and only what stands there is compared:
 // revision (of the store after the request; -1 for not known), for range kvs
-// and count, for delete deleted, for txn succeeded and results. A range as of
-// an earlier revision, and a compaction, only need the revision to exist:
-// states do not keep the past. Leases do not expire, and a put under a lease
-// that is not there is impossible.
+// and count, for delete deleted, for txn succeeded and results. A revision or
+// version of 0 is not known either, except for the revision of a store that
+// starts at 0. A range as of an earlier revision only needs that revision to
+// exist and not to be compacted: states do not keep the past. Leases do not
+// expire, and a put under a lease that is not there is impossible.
 func Etcd(revision int64) spec.Model[EtcdState, EtcdIn, history.Value] {
+	step := etcdStep
+	if revision == 0 {
+		step = etcdStepFromZero
+	}
 	return spec.Model[EtcdState, EtcdIn, history.Value]{
 		Name: "etcd", Family: traits.Computed,
 		Init:      func() EtcdState { return EtcdState{Revision: revision} },
-		Step:      etcdStep,
+		Step:      step,
 		Revisions: etcdRevisions(),
 		ReadOnly:  etcdReadOnly,
 		Effect:    etcdEffect,
 		Text:      etcdText,
-		Describe: func(s EtcdState) string {
-			return "revision " + strconv.FormatInt(s.Revision, 10) + " " + listed("{", s.Keys.Len(), pairLabels(s.Keys), ", ", "}")
-		},
-
+		Describe:  describeEtcd,
 		Refusable: etcdRefusable,
 	}.Sealed()
+}
+
+func describeEtcd(s EtcdState) string {
+	text := fmt.Sprintf("revision %d %s", s.Revision, listed("{", s.Keys.Len(), pairLabels(s.Keys), ", ", "}"))
+	if s.Compacted > 0 {
+		text += fmt.Sprintf(", compacted at revision %d", s.Compacted)
+	}
+	return text
 }
 
 // String writes a key's value with its numbers.
@@ -130,7 +143,8 @@ func etcdStep(s EtcdState, in EtcdIn, out *history.Value) (next EtcdState, ok bo
 	var answer []history.Member
 	switch in.F {
 	case "range":
-		if in.Revision > s.Revision {
+		// A compaction keeps its own revision.
+		if in.Revision > s.Revision || in.Revision != 0 && in.Revision < s.Compacted {
 			return s, false
 		}
 		answer, ok = t.all(in, in.Revision == 0 || in.Revision == s.Revision)
@@ -142,7 +156,9 @@ func etcdStep(s EtcdState, in EtcdIn, out *history.Value) (next EtcdState, ok bo
 		t.revoke(in.Lease)
 		ok = s.Leases.has(in.Lease)
 	case "compact":
-		ok = in.Revision <= s.Revision
+		// The revision 0 may stand for one that was not recorded.
+		ok = in.Revision == 0 || s.Compacted < in.Revision && in.Revision <= s.Revision
+		t.Compacted = max(s.Compacted, in.Revision)
 	case "defragment":
 		ok = true
 	default:
@@ -157,8 +173,17 @@ func etcdStep(s EtcdState, in EtcdIn, out *history.Value) (next EtcdState, ok bo
 	return t.EtcdState, fits(*out, append(answer, field("revision", history.Int(t.Revision))))
 }
 
+// etcdStepFromZero is etcdStep for a store that starts at revision 0, whose answers may really have that revision.
+func etcdStepFromZero(s EtcdState, in EtcdIn, out *history.Value) (next EtcdState, ok bool) {
+	next, ok = etcdStep(s, in, out)
+	if out != nil && out.Get("revision") == history.Int(0) {
+		ok = ok && next.Revision == 0
+	}
+	return next, ok
+}
+
 // fits compares what was recorded of an answer. Only what stands in both is
-// compared; a recorded revision of -1 is not known.
+// compared, and no number that the client did not know.
 func fits(recorded history.Value, answer []history.Member) bool {
 	ms, isObject := recorded.Members()
 	if !isObject {
@@ -166,8 +191,7 @@ func fits(recorded history.Value, answer []history.Member) bool {
 	}
 	for _, m := range ms {
 		i := slices.IndexFunc(answer, func(a history.Member) bool { return a.Key == m.Key })
-		unknown := m.Key == history.String("revision") && m.Value == history.Int(-1)
-		if i < 0 || unknown || m.Value == answer[i].Value {
+		if i < 0 || m.Value == answer[i].Value || isUnknownNumber(m) {
 			continue
 		}
 		// A stored value is compared whole, also if it is an object.
@@ -201,8 +225,10 @@ func field(name string, v history.Value) history.Member {
 // says that there was nothing to delete.
 func etcdReadOnly(in EtcdIn, out *history.Value) bool {
 	switch in.F {
-	case "range", "compact", "defragment":
+	case "range", "defragment":
 		return true
+	case "compact":
+		return in.Revision == 0
 	case "lease-grant", "lease-revoke":
 		return false
 	case "put", "delete":

@@ -14,12 +14,18 @@ import (
 	"pinyon/models/internal/decode"
 )
 
-// unset returns fields that an operation does not have. A client that prints one struct for all operations writes them
-// all the same, with zero values, and only those are accepted.
+const unsupportedField = "empty or left out, since the model etcd does not support it here"
+
+// unsetEnum is unset for an enumeration, whose zero value may also be written as its name.
+func unsetEnum(field, zeroName string) decode.Field {
+	zero := decode.OneOf(decode.Word(zeroName), decode.Anything.Where(unsupportedField, isZeroValue))
+	return decode.Optional(field, zero.Called(unsupportedField)).Unlisted()
+}
+
+// unset returns fields that an operation does not have, or that the model does not support. A client that prints one
+// struct for all operations writes them all the same, with zero values, and only those are accepted.
 func unset(names ...string) (fields []decode.Field) {
-	zero := decode.Anything.Where("empty or left out, since the model etcd does not support it here", func(v history.Value) bool {
-		return slices.Contains([]string{"null", "0", `"0"`, `""`, "false", "[]"}, v.Text())
-	})
+	zero := decode.Anything.Where(unsupportedField, isZeroValue)
 	for _, name := range names {
 		fields = append(fields, decode.Optional(name, zero).Unlisted())
 	}
@@ -36,16 +42,23 @@ type etcdRequest struct {
 // caller supplies that field.
 func etcdRequests(revision decode.Field) []etcdRequest {
 	key := decode.Required("key", decode.Text)
+	// These are the options of etcd's requests that the model does not support.
+	options := append(
+		unset("prev_kv", "ignore_value", "ignore_lease", "serializable",
+			"min_mod_revision", "max_mod_revision", "min_create_revision", "max_create_revision"),
+		unsetEnum("sort_order", "NONE"), unsetEnum("sort_target", "KEY"))
 	return []etcdRequest{
-		{"range", append([]decode.Field{
+		{"range", slices.Concat([]decode.Field{
 			decode.Required("start", decode.Text, "key"), decode.Optional("end", decode.Text, "range_end"),
 			decode.Optional("limit", decode.Position), revision,
 			decode.Optional("keys_only", decode.Flag), decode.Optional("count_only", decode.Flag),
-		}, unset("value", "lease")...)},
-		{"put", append([]decode.Field{key, decode.Required("value", decode.Anything), decode.Optional("lease", decode.NotNull)},
-			unset("start", "end", "limit", "revision", "keys_only", "count_only")...)},
-		{"delete", append([]decode.Field{key},
-			unset("start", "end", "range_end", "limit", "revision", "value", "lease", "keys_only", "count_only")...)},
+		}, unset("value", "lease"), options)},
+		{"put", slices.Concat(
+			[]decode.Field{key, decode.Required("value", decode.Anything), decode.Optional("lease", decode.NotNull)},
+			unset("start", "end", "range_end", "limit", "revision", "keys_only", "count_only"), options)},
+		{"delete", slices.Concat([]decode.Field{key},
+			unset("start", "end", "range_end", "limit", "revision", "value", "lease", "keys_only", "count_only"),
+			options)},
 	}
 }
 
@@ -71,7 +84,7 @@ func etcdOp(f string, request history.Value) (op EtcdOp) {
 		case "put value":
 			op.Value = field.Value
 		case "put lease":
-			op.Lease = field.Value
+			op.Lease = unlessZero(field.Value)
 		}
 	}
 	return op
@@ -80,19 +93,36 @@ func etcdOp(f string, request history.Value) (op EtcdOp) {
 // etcdTargets are what a comparison may be about.
 var etcdTargets = []string{"mod_revision", "create_revision", "version", "value"}
 
+// targetOf returns what a comparison is about, or "" if that is unclear. A client that prints a struct writes all
+// targets, and those that it does not use have zero values.
+func targetOf(comparison history.Value) string {
+	given := slices.DeleteFunc(slices.Clone(etcdTargets), func(t string) bool {
+		return comparison.Get(t) == history.Absent
+	})
+	set := slices.DeleteFunc(slices.Clone(given), func(t string) bool { return isZeroValue(comparison.Get(t)) })
+	switch {
+	case len(given) == 1:
+		return given[0]
+	case len(set) == 1:
+		return set[0]
+	case len(set) == 0 && len(given) > 1 && !slices.Contains(given, "value"):
+		return given[0] // the numbers of a key are all 0 or all positive, so any of them compares alike with 0
+	}
+	return ""
+}
+
 // etcdTxnShape returns the shape of the input of a transaction. rangeRevision is the field revision of its ranges.
 func etcdTxnShape(rangeRevision decode.Field) decode.Shape {
 	operators := []string{"=", "!=", "<", ">"}
 	comparison := decode.Record(
 		decode.Required("key", decode.Text),
-		decode.Optional("op", decode.Text.Where("=, !=, < or >", func(op history.Value) bool {
-			return slices.Contains(operators, decode.BareName(op))
+		decode.Optional("op", decode.Anything.Then(unlessZero).Where("=, !=, < or >", func(op history.Value) bool {
+			return op == history.Absent || slices.Contains(operators, decode.BareName(op))
 		})),
 		decode.Optional("mod_revision", decode.Number), decode.Optional("create_revision", decode.Number),
 		decode.Optional("version", decode.Number), decode.Optional("value", decode.Anything),
 	).Where("{key, mod_revision}, or the same with create_revision, version or value", func(c history.Value) bool {
-		given := slices.DeleteFunc(slices.Clone(etcdTargets), func(t string) bool { return c.Get(t) == history.Absent })
-		return len(given) == 1
+		return targetOf(c) != ""
 	})
 	steps := map[string]decode.Shape{}
 	for _, r := range etcdRequests(rangeRevision) {
@@ -113,18 +143,10 @@ func etcdTxnOf(request history.Value) EtcdIn {
 	in := EtcdIn{F: "txn"}
 	comparisons, _ := request.Get("compare").Elems()
 	for _, comparison := range comparisons {
-		c := EtcdCompare{Op: "="}
-		fields, _ := comparison.Members()
-		for _, field := range fields {
-			switch name := decode.BareName(field.Key); name {
-			case "key":
-				c.Key = field.Value
-			case "op":
-				c.Op = decode.BareName(field.Value)
-			default:
-				c.Target = name
-				c.Value = field.Value
-			}
+		target := targetOf(comparison)
+		c := EtcdCompare{Key: comparison.Get("key"), Target: target, Op: "=", Value: comparison.Get(target)}
+		if op := comparison.Get("op"); op != history.Absent {
+			c.Op = decode.BareName(op)
 		}
 		in.Compare = in.Compare.push(c)
 	}
@@ -214,7 +236,11 @@ func etcdOps() (ops []decode.Operation[EtcdIn, history.Value]) {
 	}
 	add("txn", etcdTxnShape(unset("revision")[0]), etcdTxnOf)
 	lease := decode.Record(decode.Required("lease", decode.Anything))
-	add("lease-grant", lease, func(request history.Value) EtcdIn { return EtcdLease(true, request.Get("lease")) })
+	// A grant of lease 0 asks etcd to choose the ID. The model would then not know the lease that later puts name.
+	chosenID := decode.Anything.Where("the ID of the lease; if etcd chose it, record the ID from its answer",
+		func(id history.Value) bool { return !isZeroValue(id) })
+	granted := decode.Record(decode.Required("lease", chosenID))
+	add("lease-grant", granted, func(request history.Value) EtcdIn { return EtcdLease(true, request.Get("lease")) })
 	add("lease-revoke", lease, func(request history.Value) EtcdIn { return EtcdLease(false, request.Get("lease")) })
 	add("compact", decode.Arguments(revision, decode.Ignored("physical")), func(request history.Value) EtcdIn {
 		return EtcdCompact(decode.Int64(request.Get("revision")))
@@ -224,7 +250,7 @@ func etcdOps() (ops []decode.Operation[EtcdIn, history.Value]) {
 }
 
 func etcdEntry() Entry {
-	return entry(Entry{
+	e := entry(Entry{
 		Name: "etcd",
 		Doc: "A whole etcd store: ranges, puts, deletes and transactions over many keys, under one revision that grows with each request that changes a key. " +
 			"Leases do not expire; ranges as of an earlier revision are compared by their revision only.",
@@ -241,6 +267,15 @@ func etcdEntry() Entry {
 		}
 		return Etcd(n), nil
 	})
+	bind := e.Bind
+	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
+		s, err := bind(h, o)
+		if err == nil {
+			warnOfZeroNumbers(s, h, o.initial(h) == history.Int(0))
+		}
+		return s, err
+	}
+	return e
 }
 
 // revisionsFound suggests the revision before an operation, which may have been a write.

@@ -41,6 +41,5 @@ func etcdRefusable(in EtcdIn, out *history.Value) bool {
 		return false
 	}
 	fields, _ := out.Members()
-	notRecorded := history.Int(-1) // stands for a revision that is not known
-	return slices.ContainsFunc(fields, func(m history.Member) bool { return m.Value != notRecorded })
+	return slices.ContainsFunc(fields, func(m history.Member) bool { return !isUnknownNumber(m) })
 }

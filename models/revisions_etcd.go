@@ -41,6 +41,10 @@ type leaseKey struct{ id history.Value }
 
 func (l leaseKey) String() string { return "lease " + l.id.Label() }
 
+// compactionPart is a made-up key of the description that a compaction writes. The description cannot compare the
+// revisions of two compactions, and leaves that to the step function.
+const compactionPart statePart = "the compacted revision"
+
 // keyExists returns the condition that key exists, if n is 1, or that it does not, if n is 0.
 func keyExists(key any, n int64) spec.Cond { return spec.Cond{Key: key, Field: spec.FieldExists, N: n} }
 
@@ -82,6 +86,11 @@ func etcdCases(in EtcdIn, out *history.Value) (cases []spec.Case) {
 		return nil
 	case in.F == "defragment":
 		cases = []spec.Case{{}} // one case, without conditions or changes
+	case in.F == "compact" && in.Revision != 0:
+		cases = []spec.Case{{
+			If:      []spec.Cond{revisionIs(">", in.Revision-1)},
+			Changes: []spec.Change{{Key: compactionPart, Value: in.Revision}},
+		}}
 	case in.F == "compact", in.F == "range" && in.Revision != 0 && in.Revision != revision:
 		cases = []spec.Case{readOnlyCase(revisionIs(">", in.Revision-1))} // that revision must exist by now
 	case in.F == "lease-grant":
@@ -101,7 +110,7 @@ func etcdCases(in EtcdIn, out *history.Value) (cases []spec.Case) {
 		// a single operation, under no conditions
 		cases = etcdBranch(nil, in.Then, []etcdResult{result})
 	}
-	if known && revision != -1 { // -1 stands for a revision that is not known
+	if known && revision != -1 && revision != 0 { // these stand for a revision that is not known
 		for i, c := range cases {
 			cases[i].If = append(slices.Clip(c.If), revisionIs("=", revision-c.Adds))
 		}
@@ -271,7 +280,7 @@ func etcdListed(c *spec.Case, op EtcdOp, result etcdResult) {
 func etcdFound(conds []spec.Cond, key any, kv etcdResult, keysOnly bool) []spec.Cond {
 	conds = append(conds, keyExists(key, 1))
 	for _, name := range []string{"mod_revision", "create_revision", "version"} {
-		if n, ok := kv.get(name).Int64(); ok {
+		if n, ok := kv.get(name).Int64(); ok && n != 0 {
 			conds = append(conds, spec.Cond{Key: key, Field: etcdFields[name], N: n})
 		}
 	}

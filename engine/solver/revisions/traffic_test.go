@@ -38,11 +38,12 @@ type entry struct {
 
 // simulated is the state of any of the stores.
 type simulated struct {
-	revision int
-	keys     map[string]entry
-	leases   [3]bool
-	hash     uint64
-	text     string // the value of versioned-kv, the token of S2
+	revision  int
+	keys      map[string]entry
+	leases    [3]bool
+	compacted int
+	hash      uint64
+	text      string // the value of versioned-kv, the token of S2
 }
 
 func (s simulated) clone() simulated {
@@ -198,10 +199,15 @@ func (s *simulator) etcd(c *call) {
 	case !c.write:
 		c.f = "range"
 		if in, out = s.request(c.f, s.key(), at); s.rich && s.chance(.1) {
-			in["revision"] = s.IntN(at)
+			in["revision"] = max(s.IntN(at), s.now.compacted)
 		}
 	case s.rich && s.chance(.25):
 		c.f, in, out = s.lease(at)
+	case s.rich && s.chance(.2) && s.now.compacted < s.now.revision:
+		s.now.compacted += 1 + s.IntN(s.now.revision-s.now.compacted)
+		c.f = "compact"
+		in = object{"revision": s.now.compacted}
+		out = object{}
 	case x < 5:
 		c.f = "txn"
 		in, out = s.txn(at)
