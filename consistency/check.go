@@ -43,7 +43,8 @@ type checker struct {
 
 	isOneOfSeveralModels bool // byGroups will combine its verdict with those of the other models
 
-	warnings []spec.Warning // for the verdict
+	warnings  []spec.Warning // for the verdict
+	unchecked []int32        // the operations whose results a pass has not checked, in ascending order
 
 	// What rows leave for later ones.
 	acyclic   bool        // hard order has no cycle, and hints do not contradict each other
@@ -113,6 +114,7 @@ func (c *checker) check() (*spec.Verdict, error) {
 	c.markVacuous(v)
 	c.onlyConvicts(v)
 	v.Kind = worstVerdict(v.Parts)
+	c.warnOfUncheckedResults(v)
 	for _, use := range c.oracleUses {
 		if v.Kind == spec.Consistent {
 			v.Warnings = append(v.Warnings, use.gapWarnings()...)

@@ -229,6 +229,11 @@ func checkRung(ctx context.Context, s *spec.Subject, name string, o Options) (Ru
 	if r.Reason = level.Misplaced(s.View, v); r.Reason != "" {
 		return r, nil
 	}
+	// A rung has no warnings, and other rungs are derived from a pass.
+	if LeavesResultsUnchecked(v) {
+		r.Reason = "no violation was found, but " + uncheckedBrief
+		return r, nil
+	}
 	r.Kind, r.Undecided = v.Kind, v.Kind == spec.Unknown
 	for _, p := range v.Parts {
 		r.States += p.States

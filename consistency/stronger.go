@@ -18,10 +18,12 @@ var maxOpsWithoutLinearizing = 30
 
 // mayBeLinearizable reports whether the shortcut is worth trying. Level.evidence is a set of bits that says what a
 // pass at the level comes with, and is 0 if a linearization is not to be converted for it. If the check is part of
-// a Climb, linearizability may already have failed, which the ladder so far (Options.ladder) shows.
+// a Climb, linearizability may already have failed, which the ladder so far (Options.ladder) shows. A short
+// history is worth it only if a linearization would account for results that the level leaves unchecked.
 func (c *checker) mayBeLinearizable() bool {
-	return c.level.evidence != 0 && c.view.N > maxOpsWithoutLinearizing && !c.view.NoRealTime() &&
-		(c.opts.ladder == nil || c.opts.ladder.verdictAt("linearizable") != spec.Violation)
+	return c.level.evidence != 0 && !c.view.NoRealTime() &&
+		(c.opts.ladder == nil || c.opts.ladder.verdictAt("linearizable") != spec.Violation) &&
+		(c.view.N > maxOpsWithoutLinearizing || c.uncheckedResults() != nil)
 }
 
 // linearizationShare returns the states that each key gets in the first attempt: enough for most linearizable

@@ -63,7 +63,11 @@ func (c *checker) markVacuous(v *spec.Verdict) {
 // tested reports whether the model or an oracle could have rejected any of the operations in keep, which are
 // positions in the view.
 func (c *checker) tested(keep []int32) bool {
-	if slices.ContainsFunc(keep, func(x int32) bool { return c.subject.Tests(c.whole[x]) }) {
+	isTested := func(x int32) bool {
+		_, unchecked := slices.BinarySearch(c.unchecked, x)
+		return !unchecked && c.subject.Tests(c.whole[x])
+	}
+	if slices.ContainsFunc(keep, isTested) {
 		return true
 	}
 	return slices.ContainsFunc(c.oracleUses, func(u oracleUse) bool { return u.couldContradict(c.whole, keep) })
@@ -74,6 +78,8 @@ func (c *checker) whyUntested(keep []int32) string {
 	v := c.view
 	readsNil := func(x int32) bool { return v.Read[x] && v.Out.At(int(x)) == history.Null }
 	switch {
+	case len(c.unchecked) > 0:
+		return "no read returned a value, and this level cannot check a refusal or a test for a key"
 	case v.Read == nil:
 		return "the model accepts every completed operation in any state"
 	case !slices.ContainsFunc(keep, func(x int32) bool { return v.Read[x] }):

@@ -80,3 +80,19 @@ var _ = add([]mutation{
 	by("consistency", "TestHierarchy", "The ladder concludes only what random histories bear out.", "consistency/ladder.go",
 		`	{"sequential", "pram"}, //`, `	{"causal-memory", "pram"}, //`),
 })
+
+// The rules about results that name no value, such as refusals.
+var _ = add([]mutation{
+	by("consistency", refusalsTest, "A refusal may have seen a write outside its causal past.",
+		"engine/solver/views/views.go", `if e.unchecked[op] {`, `if false {`),
+	by("consistency", refusalsTest, "A pass that leaves refusals unchecked has a warning.",
+		"consistency/check.go", `c.warnOfUncheckedResults(v)`, ``),
+	by("consistency", refusalsTest, "The answer of a delete that found its key is unchecked.",
+		"engine/solver/views/views.go", `!isRead && tokens.Write(x) < 0`, `false && tokens.Write(x) < 0`),
+	by("consistency", refusalsTest, "An unchecked refusal tests nothing.",
+		"consistency/vacuous.go", `!unchecked &&`, `(!unchecked || true) &&`),
+	by("consistency", "TestUncheckedRefusalIsNoPassAmongAllLevels", "A pass with unchecked refusals implies no other.",
+		"consistency/ladder.go", `LeavesResultsUnchecked(v)`, `false`),
+})
+
+const refusalsTest = "TestRefusalsAtLevelsWithoutASingleOrder"

@@ -68,7 +68,7 @@ func (c *Case) brief(ctx context.Context, l consistency.Level) spec.Kind {
 	verdict, err := c.checkWithinLimit(ctx, c.Subject, l, consistency.Options{
 		MaxStates: c.briefStates(l), MaxMemory: checkMemory, Timeout: -1, Workers: 1, Mute: true, FailFast: true,
 	})
-	if err != nil { // the level does not apply to this model
+	if err != nil || consistency.LeavesResultsUnchecked(verdict) { // the level cannot judge this history
 		return spec.Vacuous
 	}
 	return verdict.Kind

@@ -171,6 +171,9 @@ type effective struct {
 }
 
 func (e effective) step(state, x int32) (int32, bool) {
+	if e.view.Read[x] && e.values.Observes(x) { // its result names no value, and is not checked
+		return state, true
+	}
 	next, ok := e.Step(state, x)
 	return next, ok && (e.view.Read[x] || !e.looks[x] || e.values.Held(state) == e.values.Want(x))
 }

@@ -34,7 +34,8 @@ var viewLevels = map[string]func(r *registers) bool{
 // order: pram, causal, causal-memory, causal-convergence, or session
 // guarantees. Except at pram, the model must be register-like: a read
 // names the value that it saw, a write the value that it leaves, a cas both (it succeeded, or got no
-// answer). Every choice is tried: which of the unanswered updates happened,
+// answer). A read whose result names no value, such as a refused cas, may have seen
+// anything. Every choice is tried: which of the unanswered updates happened,
 // which of the writes of its value each read and cas saw, and every order.
 func DecideViews(s *spec.Subject, level string) (consistent bool, err error) {
 	if decide, ok := viewLevels[level]; ok {
@@ -73,6 +74,11 @@ func decideViews(s *spec.Subject, level string, decide func(r *registers) bool) 
 		if err := r.nameValues(); err != nil {
 			return false, err
 		}
+	}
+	// This level replays the updates, and so cannot ignore a condition of one that names no value.
+	isConditional := func(x int32) bool { return r.values.Write(x) < 0 }
+	if level == "causal-memory" && slices.ContainsFunc(r.updates, isConditional) {
+		return false, ErrNotRegister
 	}
 	if consistent = decide(r); r.work > maxWork {
 		return false, errWork
@@ -131,12 +137,9 @@ func (r *registers) nameValues() error {
 		case slices.Contains(r.updates, x):
 			r.looks[x] = r.values.Want(x) >= 0
 			uncertain := !v.Info[x] && r.looks[x] && r.values.Demand(x) < 0 // a cas whose answer was not recorded
-			if r.values.Write(x) < 0 || uncertain {
+			if spec.ValueLeft(r.values, x) < 0 || uncertain {
 				return ErrNotRegister
 			}
-		}
-		if r.values.Observes(x) && r.looks[x] {
-			return ErrNotRegister // a cas that failed
 		}
 	}
 	return nil
@@ -147,7 +150,7 @@ func (r *registers) left(w, key int32) int32 {
 	if w == nobody {
 		return r.values.Held(r.machine.Init(key))
 	}
-	return r.values.Write(w)
+	return spec.ValueLeft(r.values, w)
 }
 
 // fits reports whether x may have seen w. A read whose answer was not recorded

@@ -99,6 +99,25 @@ func (k *tokened) Want(op int32) int32 { return k.use(op).wants }
 // Write implements Tokens.
 func (k *tokened) Write(op int32) int32 { return k.use(op).writes }
 
+// ValueLeft is t.Write(op), but also knows the value that a conditional write left if its result shows that it took
+// effect. For example, a delete that found its key names no value that it saw, so Write does not describe it. A caller
+// that takes such an operation for a plain write leaves its condition unchecked.
+func ValueLeft(t Tokens, op int32) int32 {
+	if k, ok := t.(interface{ valueLeft(op int32) int32 }); ok {
+		return k.valueLeft(op)
+	}
+	return t.Write(op)
+}
+
+func (k *tokened) valueLeft(op int32) int32 {
+	// Only a model that describes its operations by recorded values numbers them as Effect.Stores gives them.
+	if u := k.use(op); u.writes >= 0 || !u.known || k.model.values == nil || k.model.effect == nil {
+		return u.writes
+	}
+	stored := k.model.effect(k.call(op)).Stores
+	return k.numberValue(stored, stored != history.Absent)
+}
+
 // TokenColumns are, by operation of v, what it finds (Demand of a read, Want of any
 // other) and what it leaves (Write, and -1 of a read). t is a Machine for v.
 func TokenColumns(t Tokens, v *history.View) (finds, leaves []int32) {

@@ -28,6 +28,9 @@ type sights struct {
 	writers  map[[2]int32][]int32 // by key and value
 	session  [][]int32            // by process, in its own order
 	previous []int32              // by operation: the completed one before it in its session, or -1
+	// hasUnnamedResults says that some result names no value, as a refusal does. A pattern that does not rest on such
+	// results still proves a violation, but the evidence of a pass does not account for them.
+	hasUnnamedResults bool
 }
 
 var errNotRegisters = errors.New("an operation does not name the value it read or wrote")
@@ -53,12 +56,13 @@ func newSights(s *spec.Subject) (*sights, error) {
 			}
 		}
 		if v.Read[x] && t.tokens.Observes(x) {
-			return nil, errNotRegisters
+			t.hasUnnamedResults = true
 		}
 		if v.Read[x] || idle {
 			continue
 		}
-		t.write[x] = t.tokens.Write(x)
+		t.write[x] = spec.ValueLeft(t.tokens, x)
+		t.hasUnnamedResults = t.hasUnnamedResults || t.tokens.Write(x) < 0
 		if t.write[x] < 0 || !v.Info[x] && t.want[x] >= 0 && t.tokens.Demand(x) < 0 {
 			return nil, errNotRegisters
 		}

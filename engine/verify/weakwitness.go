@@ -35,6 +35,9 @@ func (c *weak) consistent() error {
 	if err != nil {
 		return err
 	}
+	if t.hasUnnamedResults {
+		return errNotRegisters
+	}
 	if c.level == "regular-weak" {
 		return c.everyRead(t)
 	}

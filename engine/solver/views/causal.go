@@ -2,6 +2,7 @@ package views
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"pinyon/engine/history"
@@ -34,6 +35,10 @@ func CausalLevel(p Problem, s Strength) (spec.Part, error) {
 	r, part, err := begin(p)
 	if r == nil || err != nil {
 		return part, err
+	}
+	// The order of a process is replayed on the model, which cannot leave the condition of a write unchecked.
+	if s == Memory && r.conditional != "" {
+		return part, fmt.Errorf("%w; %s does not say which value it saw", ErrModel, r.conditional)
 	}
 	c := &causal{Problem: p, reader: r, strength: s, asked: make([]bool, len(r.session))}
 	found, proof, states, budget, err := r.try(c.fits)

@@ -29,7 +29,7 @@ func (p Problem) Confirm(saw []spec.SawEdge) error {
 		// This is the initial value of the key.
 		written := tokens.Held(m.Init(v.Key[e.Op]))
 		if e.Write != initially {
-			written = tokens.Write(e.Write)
+			written = spec.ValueLeft(tokens, e.Write)
 		}
 		// sees returns the value that the operation read.
 		if written != sees(tokens, v, e.Op) || e.Write != initially && v.Key[e.Write] != v.Key[e.Op] {

@@ -16,7 +16,7 @@
 // budget of states.
 //
 // All of it ranges over all keys together. A pending operation may have happened; one that nobody
-// saw is left out.
+// saw is left out. Only PRAM checks a result that names no value, such as a refusal (UncheckedResults).
 //
 // # Terms from other packages
 //

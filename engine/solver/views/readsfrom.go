@@ -35,12 +35,15 @@ type reader struct {
 	sure      []bool    // operations that happened for sure
 	saw       []int32   // the assignment: by operation, writer, initially or undecided
 
+	// conditional names some write whose condition is left unchecked, or is "".
+	conditional string
+
 	vectors []int32 // room for the causal pasts
 }
 
 // newReader reads the tokens of the model. It fails with ErrModel where an
-// update does not say what it leaves, or what it saw, or a failed
-// compare-and-set only says what it did not see. What an operation saw matters
+// update does not say what it leaves, or what it saw. A read whose result names
+// no value has no demand (see UncheckedResults). What an operation saw matters
 // only if counts says so.
 func newReader(p Problem, counts func(x int32) bool) (*reader, error) {
 	r, err := readTokens(p)
@@ -87,17 +90,15 @@ func readTokens(p Problem) (*reader, error) {
 		r.demand[x], r.write[x] = cell(v.Key[x], sees(tokens, v, x)), -1
 		switch idle := v.Idle != nil && v.Idle[x]; {
 		case !v.Read[x] && !idle:
-			if r.write[x] = cell(v.Key[x], tokens.Write(x)); r.write[x] < 0 {
+			if r.write[x] = cell(v.Key[x], spec.ValueLeft(tokens, x)); r.write[x] < 0 {
 				return nil, fmt.Errorf("%w; %s does not", ErrModel, v.FName[v.F[x]])
+			}
+			if tokens.Write(x) < 0 {
+				r.conditional = v.FName[v.F[x]]
 			}
 			if !v.Info[x] && r.demand[x] >= 0 && tokens.Demand(x) < 0 {
 				return nil, fmt.Errorf("%w; the result of a %s was not recorded", ErrModel, v.FName[v.F[x]])
 			}
-		case v.Read[x] && tokens.Observes(x):
-			if f := v.FName[v.F[x]]; !history.IsConditional(f) { // such as a test for a key, which need not have failed
-				return nil, fmt.Errorf("%w; %s does not say which value it saw", ErrModel, f)
-			}
-			return nil, fmt.Errorf("%w; a failed %s does not say what it saw (--fail-cas drop ignores it)", ErrModel, v.FName[v.F[x]])
 		case idle:
 			r.demand[x] = -1
 		}

@@ -27,11 +27,34 @@ type Problem struct {
 // read saw and the model or the history does not let it.
 var ErrModel = errors.New("the level needs a register-like model, in which each read names the value it saw and each update the value it writes")
 
-// IsRegisterLike reports whether the causal levels and the session guarantees can check the
-// history. Otherwise they return ErrModel.
+// IsRegisterLike reports whether the causal levels and the session guarantees can check the whole
+// history. Otherwise they return ErrModel, or leave some results unchecked.
 func IsRegisterLike(p Problem) bool {
 	_, err := readTokens(p)
-	return err == nil
+	return err == nil && UncheckedResults(p) == nil
+}
+
+// UncheckedResults lists the operations whose results do not name the value that they saw. For
+// example, a refused compare-and-set only says which value it did not see, and a delete that found its
+// key only that there was one. Every level but PRAM takes the first for a read whose result was not
+// recorded, and the second for a plain write. That allows more, so a violation stands, but a pass says
+// nothing about these results.
+func UncheckedResults(p Problem) (ops []int32) {
+	m, err := p.Machine(p.View)
+	if err != nil { // the check of the level returns that error
+		return nil
+	}
+	tokens := spec.CapabilitiesOf(m).Tokens
+	if tokens == nil {
+		return nil
+	}
+	for x := range int32(len(p.View.Read)) {
+		isRead := p.View.Read[x]
+		if isRead && tokens.Observes(x) || !isRead && tokens.Write(x) < 0 && spec.ValueLeft(tokens, x) >= 0 {
+			ops = append(ops, x)
+		}
+	}
+	return ops
 }
 
 // answered reports whether any operation has an answer.
@@ -212,17 +235,23 @@ func (w view) search(members []bool, b budget.Budget, mute bool) (spec.Part, err
 	return part, nil
 }
 
-// required makes the pending operations required, which then had their effect.
+// required makes the pending operations required, which then had their effect. It also lets the
+// reads among the UncheckedResults return anything, because the write that one saw need not be
+// among the members.
 func (w view) required(m spec.Machine, sub *history.View, keep []int32) (spec.Machine, *history.View) {
 	asked := *sub
 	asked.Info = make([]bool, sub.N)
 	e := &effective{Machine: m, Tokens: spec.CapabilitiesOf(m).Tokens, wants: map[int32]int32{}}
+	e.unchecked = map[int32]bool{}
 	for i, x := range keep {
 		if w.causes(x) {
 			e.wants[int32(i)] = e.Tokens.Want(int32(i))
 		}
+		if sub.Read[i] && e.Tokens.Observes(int32(i)) {
+			e.unchecked[int32(i)] = true
+		}
 	}
-	if len(e.wants) == 0 { // a plain write steps alike, completed or not
+	if len(e.wants) == 0 && len(e.unchecked) == 0 { // a plain write steps alike, completed or not
 		return m, &asked
 	}
 	return e, &asked
@@ -234,10 +263,15 @@ type effective struct {
 	spec.Machine
 	Tokens spec.Tokens // not embedded: a search must not draw conclusions from what it says of operations without an answer
 	wants  map[int32]int32
+	// unchecked marks the reads that are legal in any state.
+	unchecked map[int32]bool
 }
 
 // Step implements spec.Machine.
 func (e *effective) Step(state, op int32) (int32, bool) {
+	if e.unchecked[op] {
+		return state, true
+	}
 	if want, ok := e.wants[op]; ok && e.Tokens.Held(state) != want {
 		return 0, false
 	}

@@ -113,6 +113,7 @@ func TestPatterns(t *testing.T) {
 		{"the initial value too late", "p: w x 1; w a 1; w b 1\nq: w a 2; r x -; r b 1; r a 2", "causal-memory pram", "causal causal-convergence", spec.WriteHBInitRead},
 		{"a cas from the initial value too late", "p: c x - 1\nq: w x 2; c x 1 3", "causal-memory pram", "causal", spec.WriteHBInitRead},
 		{"a forgotten write", "p: w x 1; r x -", "read-your-writes", "monotonic-reads monotonic-writes", spec.ForgottenWrite},
+		{"a forgotten read around a refusal", "p: w x 1\nq: r x 1; f x - 2; r x -", "monotonic-reads", "", spec.ForgottenWrite},
 		{"a forgotten read", "p: w x 1\nq: r x 1; r x -", "monotonic-reads", "read-your-writes", spec.ForgottenWrite},
 		{"writes in a circle", "p: c x 1 2; w y 1\nq: c y 1 2; w x 1", "monotonic-writes writes-follow-reads", "read-your-writes monotonic-reads", spec.CyclicWrites},
 		// The unanswered write of x was seen, so it happened, and stands in the
@@ -240,7 +241,6 @@ func TestMemoryBudget(t *testing.T) {
 // read saw.
 func TestUnusableModels(t *testing.T) {
 	for name, text := range map[string]string{
-		"a cas that failed":                   "p: f x 1 2; r x -",
 		"a cas whose answer was not recorded": "p: n x - 2; r x -",
 	} {
 		if _, err := views.CausalLevel(problem(drawn(t, text)), views.Causal); !errors.Is(err, views.ErrModel) {
