@@ -115,6 +115,7 @@ func (c *checker) check() (*spec.Verdict, error) {
 	c.onlyConvicts(v)
 	v.Kind = worstVerdict(v.Parts)
 	c.warnOfUncheckedResults(v)
+	c.warnOfRowCounts(v)
 	for _, use := range c.oracleUses {
 		if v.Kind == spec.Consistent {
 			v.Warnings = append(v.Warnings, use.gapWarnings()...)

@@ -123,6 +123,9 @@ func (c *checker) decideGroup(g spec.Group, b budget.Budget) (spec.Part, error) 
 			o = single
 		}
 	}
+	if o.Kind == spec.Consistent {
+		c.warnings = append(c.warnings, groupChecker.warnings...)
+	}
 	// The verdict can name the key that is to blame.
 	if o.Kind == spec.Violation && !groupChecker.severalKeys() {
 		o.Culprit = groupChecker.view.KeyName[groupChecker.view.Key[0]]

@@ -35,6 +35,7 @@ func (c *checker) byEveryCommitOrder() (o plan.Outcome, err error) {
 	}
 	if o.Kind == spec.Consistent && !c.opts.Mute {
 		c.explainWeakPass()
+		c.warnOfFracturedSum()
 	}
 	o.Confirm = func(commits []int32) error {
 		// Without a Machine, this checks only that the order is complete and obeys hard order.

@@ -318,6 +318,9 @@ func (m *mixture) subject(name string) *spec.Subject {
 		if s.Refute != nil {
 			all.Refute = m.refute
 		}
+		if s.RowClaims != nil {
+			all.RowClaims = m.rowClaims
+		}
 		if s.Transactional {
 			all.Groups = m.byModel
 		}
@@ -414,4 +417,21 @@ func (m *mixture) refute(v *history.View) *spec.Proof {
 		}
 	}
 	return nil
+}
+
+// rowClaims implements spec.Subject.RowClaims, by asking each group about its operations in v.
+func (m *mixture) rowClaims(v *history.View) (rows []spec.RowClaims) {
+	for _, group := range m.byModel(v) {
+		s, own := m.soleGroup(v.Slice(group.Ops))
+		if s.RowClaims == nil {
+			continue
+		}
+		for _, row := range s.RowClaims(own) {
+			for i := range row.Steps {
+				row.Steps[i].Op = group.Ops[row.Steps[i].Op]
+			}
+			rows = append(rows, row)
+		}
+	}
+	return rows
 }

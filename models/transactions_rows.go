@@ -16,7 +16,7 @@ package models
 //
 // The rule assumes nothing about rows that the initial state does not list, since logs often begin with a full table.
 // It runs while the history is bound, and leaves its result in the Subject's Refute, which the engine asks before it
-// checks anything else.
+// checks anything else. transactions_rows_claims.go prepares a stricter check, which can add a warning to a pass.
 
 import (
 	"cmp"
@@ -89,6 +89,9 @@ func bindTable(e Entry, h *history.Raw, o Options) (*spec.Subject, error) {
 func addRowRule(s *spec.Subject, h *history.Raw, initial initials) {
 	hasClaims, hasDeleteAnswers := findRowSteps(h)
 	clock := decode.NewClock(h)
+	if hasClaims {
+		s.RowClaims = func(v *history.View) []spec.RowClaims { return rowClaimsOf(h, v, initial) }
+	}
 	byTimeOrSession := func(row *rowHistory, state rowState) *rowConflict {
 		return cmp.Or(row.conflictByTime(state, clock), row.conflictBySession(state, h))
 	}
@@ -134,8 +137,8 @@ func warnOfRowOrder(s *spec.Subject, h *history.Raw, rows []*rowHistory) {
 	})
 }
 
-// findRowSteps is a cheap test before parsing. hasClaims is true if h has a step without which the rule cannot be
-// broken, and hasDeleteAnswers if some delete answered true. Either may also be true for other histories.
+// findRowSteps is a cheap test before parsing. hasClaims is true if h has a step that says whether it found its
+// row, and hasDeleteAnswers if some delete answered true. Either may also be true for other histories.
 func findRowSteps(h *history.Raw) (hasClaims, hasDeleteAnswers bool) {
 	for i := range h.Len() {
 		in := string(h.InLiteral(i))
@@ -143,7 +146,7 @@ func findRowSteps(h *history.Raw) (hasClaims, hasDeleteAnswers bool) {
 		if strings.IndexByte(in, 't') < 0 {
 			continue
 		}
-		hasClaims = hasClaims || strings.Contains(in, `create"`) || strings.Contains(in, `delete-existing"`)
+		hasClaims = hasClaims || strings.Contains(in, `create"`) || strings.Contains(in, `-existing"`)
 		hasDeleteAnswers = hasDeleteAnswers ||
 			strings.Contains(in, `delete"`) && strings.Contains(string(h.OutLiteral(i)), ",true]")
 	}
@@ -182,12 +185,7 @@ func rowHistories(h *history.Raw, clock decode.Clock, initial initials, trustsDe
 		if h.Outcome(i) == history.Fail {
 			continue
 		}
-		// The steps are taken from the output if that has them. Only there can a delete show that it found no row.
-		answered := h.Outcome(i) == history.OK && strings.HasPrefix(string(h.OutLiteral(i)), "[[")
-		steps := h.InLiteral(i).Cursor()
-		if answered {
-			steps = h.OutLiteral(i).Cursor()
-		}
+		steps, answered := recordedSteps(h, i)
 		for steps.Enter(); steps.More(); {
 			step, _ := tableFormat.nextStep(&steps) // the model has validated it
 			if !step.update || answered && step.answer == "false" {
@@ -207,6 +205,15 @@ func rowHistories(h *history.Raw, clock decode.Clock, initial initials, trustsDe
 		}
 	}
 	return rows
+}
+
+// recordedSteps returns a cursor before the steps of the transaction op. They are those of its output if that has them,
+// which answered then says. Only there do reads have results, and can a delete show that it found no row.
+func recordedSteps(h *history.Raw, op int) (steps history.Cursor, answered bool) {
+	if h.Outcome(op) == history.OK && strings.HasPrefix(string(h.OutLiteral(op)), "[[") {
+		return h.OutLiteral(op).Cursor(), true
+	}
+	return h.InLiteral(op).Cursor(), false
 }
 
 // rowUpdateOf says what a step of the transaction op does to the existence of its row.

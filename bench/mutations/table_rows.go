@@ -3,8 +3,10 @@ package main
 // This file has the rules about what SQL statements say of the existence of rows, and the warning about fractured reads.
 
 const (
-	rowCountTest = "TestRowCountsAreChecked"
-	rowCountGo   = "models/transactions_rows_count.go"
+	rowCountTest  = "TestRowCountsAreChecked"
+	rowClaimsTest = "TestRowCountsAreComparedWithReadsAndCommits"
+	rowClaimsGo   = "models/transactions_rows_claims.go"
+	rowCountGo    = "models/transactions_rows_count.go"
 )
 
 var _ = add([]mutation{
@@ -20,4 +22,16 @@ var _ = add([]mutation{
 		`before.endedEntries+1`, `now.endedEntries+1`),
 	by("engine/solver/txn", "TestEveryFracturedPassGetsAWarning", "A missed append may be that of the last writer seen.",
 		"engine/solver/txn/fracture.go", `order.firstMissed[v] <= lastSeen`, `order.firstMissed[v] < lastSeen`),
+	by("engine/solver/txn", "TestEveryFracturedSumGetsAWarning", "A later sum may include more transactions.",
+		"engine/solver/txn/fracture_sums.go", `if p.Strength == MonotonicView {`, `if false {`),
+	by("engine/solver/txn", "TestEveryFracturedSumGetsAWarning", "One set of transactions explains all sums.",
+		"engine/solver/txn/fracture_sums.go", `possible[set] = possible[set] &&`, `possible[set] =`),
+	tableRule(rowClaimsTest, "a select of null contradicts a row from before the log.", rowClaimsGo,
+		`isNullRead && !isAssumed`, `isNullRead`),
+	tableRule(rowClaimsTest, "a row may be from before the log.", rowClaimsGo,
+		`isListed || isAssumed`, `isListed`),
+	tableRule(rowClaimsTest, "where updates may be lost, a statement need not count its snapshot.",
+		"consistency/isolation_rows.go", `if !p.Strength.KeepsUpdates() {`, `if false {`),
+	by("engine/solver/txn", "TestRowClaimsAgreeWithSerialOrders", "An update that counted a row found one.", rowClaimsGo,
+		`case verbUpdateExisting, verbDeleteExisting:`, `case verbDeleteExisting:`),
 })

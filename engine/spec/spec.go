@@ -235,6 +235,9 @@ type Subject struct {
 	// a row cannot be created twice. It returns the proof that v, the View or a Slice of it, breaks the rule, or
 	// nil. Refute may be nil if no part of the history breaks such a rule.
 	Refute func(v *history.View) *Proof
+	// RowClaims returns what the transactions of v, the View or a Slice of it, say about whether their rows existed.
+	// The Machine does not check that. RowClaims may be nil.
+	RowClaims func(v *history.View) []RowClaims
 	// Transactional says that the operations are transactions (Cells.Transactions).
 	Transactional bool
 	// Notices say how the model read the history, where that is not obvious.

@@ -83,3 +83,36 @@ func TestFractureBehindAnAppendGetsAWarning(t *testing.T) {
 		}
 	}
 }
+
+func TestRowCountsAreComparedWithReadsAndCommits(t *testing.T) {
+	const (
+		missingThenUpdated = `[["r","x",null],["update-existing","x",1]]`
+		updated            = `[["update-existing","x",2]]`
+		read               = `[["r","y",null]]`
+	)
+	for _, c := range []struct {
+		name, level  string
+		transactions []string
+		warns        bool
+	}{
+		{"an update of no row", "strict-serializable", []string{missingThenUpdated}, true},
+		{"nobody inserts the row", "read-committed", []string{missingThenUpdated}, true},
+		{"an insert after the select", "read-committed", []string{`[["create","x",5]]`, missingThenUpdated}, false},
+		{"an insert after the snapshot", "snapshot-isolation", []string{`[["create","x",5]]`, missingThenUpdated}, true},
+		{"an update after an old snapshot", "read-atomic", []string{`[["create","x",5]]`, missingThenUpdated}, false},
+		{"a row from before the log", "strict-serializable", []string{updated, read}, false},
+		{"such a row, replaced", "strict-serializable",
+			[]string{`[["delete-existing","x",null],["create","x",1]]`, updated, read}, false},
+		{"a row that holds null", "strict-serializable",
+			[]string{`[["update-existing","x",null]]`, missingThenUpdated}, false},
+		{"a delete of no row", "strict-serializable",
+			[]string{`[["r","x",null]]`, `[["delete-existing","x",null]]`}, true},
+		{"an update that may have found no row", "strict-serializable",
+			[]string{`[["update","x",1]]`, `[["create","x",2]]`, read}, false},
+	} {
+		r := checkSerial(t, "rw-register", c.level, c.transactions...)
+		if warns := strings.Contains(r.String(), "say they found"); r.Kind != pinyon.Consistent || warns != c.warns {
+			t.Errorf("%s: %v", c.name, r)
+		}
+	}
+}

@@ -165,7 +165,7 @@
 //   - Below Prefix, a write that is visible to a read precedes the read's source: visible.go,
 //     causal.go, and choose.go if values repeat. committed.go is a shortcut for a pass at the two
 //     levels of read committed, on top of package versions. fracture.go finds the fractured
-//     reads of lists that these levels allow, for a warning.
+//     reads of lists that these levels allow, for a warning, and fracture_sums.go those of counters.
 //   - From Prefix on, inference adds the arcs that follow from others (infer.go), and clause
 //     learning repairs the order (serial.go, repair.go, learn.go; parallel.go at Parallel).
 //     Stronger levels get a short try first (stronger.go).

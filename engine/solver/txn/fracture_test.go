@@ -69,3 +69,49 @@ func TestEveryFracturedPassGetsAWarning(t *testing.T) {
 		t.Errorf("only %d passes got a warning", warned)
 	}
 }
+
+// randomSumReads returns some transactions that add a power of two to counters, and a reader that finds the sum of
+// some of the additions to each. The sums therefore show which additions they include, as the elements of a list do.
+func randomSumReads(rng *rand.Rand) (txns []isolation.Txn) {
+	var amounts [3][]int
+	for writer := range 4 {
+		t := isolation.Txn{Process: writer, Call: writer, Return: 10 + writer}
+		for _, key := range rng.Perm(len(amounts))[:1+rng.IntN(2)] {
+			amounts[key] = append(amounts[key], 1<<writer)
+			t.Steps = append(t.Steps, isolation.Step{Kind: isolation.Counter, Key: key, Value: 1 << writer})
+		}
+		txns = append(txns, t)
+	}
+	reader := isolation.Txn{Process: 9, Call: 20, Return: 21}
+	for _, key := range rng.Perm(len(amounts)) {
+		read := isolation.Step{Kind: isolation.Counter, Read: true, Key: key}
+		read.Elems = amounts[key][:rng.IntN(len(amounts[key])+1)]
+		for _, amount := range read.Elems {
+			read.Value += amount
+		}
+		reader.Steps = append(reader.Steps, read)
+	}
+	return append(txns, reader)
+}
+
+func TestEveryFracturedSumGetsAWarning(t *testing.T) {
+	warned := 0
+	for seed := range uint64(200) {
+		txns := randomSumReads(rand.New(rand.NewPCG(seed, 4)))
+		s := bind(t, isolation.EDN(txns), "txn-counter")
+		for _, level := range []string{"monotonic-atomic-view", "read-atomic", "transactional-causal"} {
+			v := decide(t, s, level, consistency.Options{})
+			want := v.Kind == spec.Consistent && isFractured(txns, level == "monotonic-atomic-view")
+			if (len(v.Warnings) > 0) != want {
+				t.Fatalf("seed %d, %s: %v, warnings %v\n%s", seed, level, v.Kind, v.Warnings, isolation.EDN(txns))
+			}
+			if want && decide(t, s, "consistent-view", consistency.Options{}).Kind != spec.Violation {
+				t.Fatalf("seed %d: the level that the warning names allows\n%s", seed, isolation.EDN(txns))
+			}
+			warned += len(v.Warnings)
+		}
+	}
+	if warned < 20 {
+		t.Errorf("only %d passes got a warning", warned)
+	}
+}

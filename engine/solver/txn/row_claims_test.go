@@ -1,0 +1,143 @@
+package txn_test
+
+// This file compares the warning about row counts (spec.RowClaims) with trying every serial order.
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"pinyon/consistency"
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/internal/testkit/effort"
+	"pinyon/models"
+)
+
+// statement is a step on the row key. The value 0 stands for no row.
+type statement struct {
+	verb       string
+	key, value int
+}
+
+// sqlTable has the value of each row.
+type sqlTable [8]int
+
+// run performs a transaction, and reports whether each statement finds what it says.
+func (t *sqlTable) run(statements []statement) bool {
+	for _, s := range statements {
+		if s.verb == "r" && t[s.key] != s.value || s.verb != "r" && (t[s.key] == 0) != (s.verb == "create") {
+			return false
+		}
+		t[s.key] = s.value
+	}
+	return true
+}
+
+func (t sqlTable) hasSerialOrder(txns [][]statement) bool {
+	for i, next := range txns {
+		after := t
+		if after.run(next) && after.hasSerialOrder(slices.Delete(slices.Clone(txns), i, i+1)) {
+			return true
+		}
+	}
+	return len(txns) == 0
+}
+
+// randomStatements runs n transactions on some rows, which at first hold 1. Each transaction sees an older table with
+// the probability stale.
+func randomStatements(rng *rand.Rand, n, rows int, stale float64) (txns [][]statement) {
+	tables := []sqlTable{fullTable}
+	for x := range n {
+		latest := tables[x]
+		seen := latest
+		if rng.Float64() < stale {
+			seen = tables[rng.IntN(x+1)]
+		}
+		var statements []statement
+		for i := range 1 + rng.IntN(3) {
+			s := statement{verb: "update-existing", key: rng.IntN(rows), value: 10*(x+1) + i}
+			switch kind := rng.IntN(4); {
+			case kind <= 1:
+				s.verb = "r"
+				s.value = seen[s.key]
+			case seen[s.key] == 0:
+				s.verb = "create"
+			case kind == 2:
+				s.verb = "delete-existing"
+				s.value = 0
+			}
+			if s.verb != "r" {
+				seen[s.key] = s.value
+				latest[s.key] = s.value
+			}
+			statements = append(statements, s)
+		}
+		txns = append(txns, statements)
+		tables = append(tables, latest)
+	}
+	return txns
+}
+
+var fullTable = sqlTable{1, 1, 1, 1, 1, 1, 1, 1}
+
+// bindStatements records each transaction as overlapping a few of its neighbors.
+func bindStatements(t *testing.T, rng *rand.Rand, txns [][]statement) *spec.Subject {
+	h := &history.Records{}
+	for x, statements := range txns {
+		var steps []string
+		for _, s := range statements {
+			steps = append(steps, strings.Replace(fmt.Sprintf("[%q,%d,%d]", s.verb, s.key, s.value), ",0]", ",null]", 1))
+		}
+		list := history.ParseLabel("[" + strings.Join(steps, ",") + "]")
+		at := int64(100 + 10*x)
+		h.Ops = append(h.Ops, history.Op[history.Value, history.Value]{
+			Process: x, F: "txn", In: list, Out: list, Invoke: at - rng.Int64N(30), Return: at + 1 + rng.Int64N(30),
+		})
+	}
+	h.Header.Initial = history.ParseLabel(`{"0":1,"1":1,"2":1,"3":1,"4":1,"5":1,"6":1,"7":1}`)
+	entry, _ := models.Lookup("rw-register")
+	s, err := entry.Bind(history.Pack(h), models.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func TestRowClaimsAgreeWithSerialOrders(t *testing.T) {
+	warned := 0
+	for seed := range uint64(effort.Cases(1000, 10_000)) {
+		rng := rand.New(rand.NewPCG(seed, 5))
+		txns := randomStatements(rng, 3+rng.IntN(4), 2, .4)
+		s := bindStatements(t, rng, txns)
+		if s.Refute != nil { // counting also uses real time, which this level ignores
+			continue
+		}
+		v := decide(t, s, "serializable", consistency.Options{})
+		isClean := v.Kind != spec.Violation && len(v.Warnings) == 0
+		if v.Kind != spec.Vacuous && isClean != fullTable.hasSerialOrder(txns) {
+			t.Fatalf("seed %d: %v with the warnings %v\n%v", seed, v.Kind, v.Warnings, txns)
+		}
+		warned += len(v.Warnings)
+	}
+	if warned < 5 {
+		t.Errorf("only %d passes got a warning", warned)
+	}
+}
+
+func TestRowClaimsOfACorrectStoreGetNoWarning(t *testing.T) {
+	effort.Slow(t)
+	for seed := range uint64(effort.Cases(10, 100)) {
+		rng := rand.New(rand.NewPCG(seed, 6))
+		s := bindStatements(t, rng, randomStatements(rng, 200, len(fullTable), 0))
+		for _, level := range []string{
+			"strict-serializable", "serializable", "snapshot-isolation", "read-atomic", "read-committed",
+		} {
+			if v := decide(t, s, level, consistency.Options{}); v.Kind != spec.Consistent || len(v.Warnings) > 0 {
+				t.Errorf("seed %d, %s: %v with the warnings %v", seed, level, v.Kind, v.Warnings)
+			}
+		}
+	}
+}

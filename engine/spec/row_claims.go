@@ -1,0 +1,70 @@
+package spec
+
+// This file lets a model of transactions pass on what its steps say about the existence of rows. For example, an SQL
+// update that counted one row found that row, but it does not say which value the row had. That cannot be a read of the
+// row's own cell. It is a read of a second cell, which holds true while the row exists.
+
+import (
+	"slices"
+
+	"pinyon/engine/history"
+)
+
+// RowClaims is the existence of one row, as a register of its own.
+type RowClaims struct {
+	Key history.Value
+	// ExistsAtFirst is the initial value of the register.
+	ExistsAtFirst bool
+	// Steps are in the order of the transactions in the View, and then in the order within each.
+	Steps []RowClaim
+
+	_ struct{}
+}
+
+// RowClaim is a step that found or left a row existing, or missing.
+type RowClaim struct {
+	Op     int32    // the position of the transaction
+	Kind   CellKind // CellRead if the step found the row so, and CellWrite if it left it so
+	Exists bool
+
+	_ struct{}
+}
+
+// WithRowClaims returns a copy of c that has one more cell for each of rows, and the steps on these cells.
+func (c *CellUses) WithRowClaims(rows []RowClaims) *CellUses {
+	all := *c
+	all.Key = slices.Clip(c.Key)
+	all.Initial = slices.Clip(c.Initial)
+	all.Place = slices.Clip(c.Place)
+	all.Steps = make([][]CellUse, len(c.Steps))
+	for x, steps := range c.Steps {
+		all.Steps[x] = slices.Clip(steps)
+	}
+	for _, row := range rows {
+		cell := int32(len(all.Key))
+		all.Key = append(all.Key, row.Key)
+		all.Initial = append(all.Initial, history.Bool(row.ExistsAtFirst))
+		if c.Place != nil {
+			all.Place = append(all.Place, -1) // no scan covers the new cell
+		}
+		for _, s := range row.Steps {
+			all.Steps[s.Op] = append(all.Steps[s.Op], CellUse{Kind: s.Kind, Cell: cell, Value: history.Bool(s.Exists)})
+		}
+	}
+	// What failed transactions did to the new cells is left out, since it could only change the name of an anomaly.
+	isNew := func(cell int32) bool { return int(cell) >= len(c.Key) }
+	all.Aborted = func(cell int32, v history.Value) bool { return !isNew(cell) && c.Aborted(cell, v) }
+	all.Failures = func(cell int32, v history.Value) int {
+		if isNew(cell) {
+			return 0
+		}
+		return c.Failures(cell, v)
+	}
+	all.Failed = func(cell int32) []history.Value {
+		if isNew(cell) {
+			return nil
+		}
+		return c.Failed(cell)
+	}
+	return &all
+}
