@@ -91,6 +91,9 @@ var _ = add([]mutation{
 		"engine/solver/views/views.go", `!isRead && tokens.Write(x) < 0`, `false && tokens.Write(x) < 0`),
 	by("consistency", refusalsTest, "An unchecked refusal tests nothing.",
 		"consistency/vacuous.go", `!unchecked &&`, `(!unchecked || true) &&`),
+	by("engine/solver/txn/exhaustive", "TestPendingCompareThatFailsWritesNothing",
+		"A pending compare-and-set that found another value writes nothing.",
+		"engine/solver/txn/exhaustive/objects.go", `t.startsWithEffect(t.statesAt(state), op)`, `anyStart`),
 	by("consistency", "TestUncheckedRefusalIsNoPassAmongAllLevels", "A pass with unchecked refusals implies no other.",
 		"consistency/ladder.go", `LeavesResultsUnchecked(v)`, `false`),
 })

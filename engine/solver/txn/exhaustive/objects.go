@@ -213,8 +213,25 @@ func (t *objectTranslator) newRead(op, checked int32) read {
 	}
 	return read{cell: t.cell, fits: memoized(func(state history.Value) startSet {
 		_, accepting := t.step(t.statesAt(state), checked)
+		// A pending compare-and-set that found another value did nothing, and is left out of the order. As a
+		// transaction, it would write the old version again.
+		if t.view.Info[op] {
+			accepting = accepting.intersect(t.startsWithEffect(t.statesAt(state), op))
+		}
 		return accepting
 	})}
+}
+
+// startsWithEffect returns the machines whose state has the value that op wants, or for which op wants none.
+func (t *objectTranslator) startsWithEffect(states machineStates, op int32) startSet {
+	starts := noStart
+	for k, machine := range t.machines {
+		tokens := spec.CapabilitiesOf(machine).Tokens
+		if tokens == nil || tokens.Want(op) < 0 || states[k] != refused && tokens.Held(states[k]) == tokens.Want(op) {
+			starts = starts.with(k)
+		}
+	}
+	return starts
 }
 
 // newWrite returns the write that performs op. It is impossible if every machine refuses it.

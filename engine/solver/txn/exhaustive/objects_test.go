@@ -170,3 +170,17 @@ func TestUnknownStart(t *testing.T) {
 		})
 	})
 }
+
+func TestPendingCompareThatFailsWritesNothing(t *testing.T) {
+	const text = `{"pinyon":"history","version":1,"model":"cas-register"}
+{"process":0,"f":"cas","in":[5,6],"out":false,"invoke":0,"return":1,"outcome":"ok"}
+{"process":0,"f":"cas","in":[7,8],"invoke":2,"outcome":"info"}
+{"process":1,"f":"write","in":1,"invoke":3,"return":4,"outcome":"ok"}
+{"process":1,"f":"read","out":null,"invoke":5,"return":6,"outcome":"ok"}
+`
+	r, err := pinyon.CheckFile(t.Context(), "-",
+		pinyon.Options{Level: "transactional-causal", Stdin: strings.NewReader(text)})
+	if err != nil || r.Kind != spec.Violation {
+		t.Errorf("got %v and %v, want a violation", r, err)
+	}
+}
