@@ -7,7 +7,6 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
-	"pinyon/internal/algo"
 	"pinyon/internal/leveldef"
 )
 
@@ -26,10 +25,12 @@ func (f *File) withHints(d Definition, s *spec.Subject) (Definition, []string) {
 		return d, nil
 	}
 	return leveldef.WithCondition(d, func(v *history.View, order []int32) bool {
-		return f.FitsHints(algo.Map(order, func(x int32) int32 {
+		positions := make([]int32, len(order))
+		for i, x := range order {
 			position, _ := slices.BinarySearch(s.View.Ops, v.Ops[x])
-			return int32(position)
-		}))
+			positions[i] = int32(position)
+		}
+		return f.FitsHints(positions)
 	}), nil
 }
 
