@@ -114,6 +114,7 @@ func (a *app) tryOracle(ctx context.Context, path string, o pinyon.Options) erro
 	for _, notice := range slices.Concat(result.Notices, result.Verdict.Notices) {
 		a.Say("%s", notice)
 	}
+	a.Warn(result)
 	table, err := draft.Try(result.CheckedOracles[0], result.Subject.View) // the View is the decoded operations
 	if err != nil {
 		return err

@@ -135,7 +135,11 @@ func (l Level) adapt(o *order.Oracle) *order.Oracle {
 		err := o.Order(&limited, r)
 		r.Notices = recorded.Notices
 		r.Gaps = recorded.Gaps
-		r.Defined = recorded.Defined
+		use := oracleUse{Oracle: o, view: v, defined: recorded.Defined}
+		for _, source := range slices.Concat(recorded.Hard, recorded.Soft) {
+			use.relations = append(use.relations, source.Relation)
+		}
+		r.Defined = new(!use.undefined())
 		return err
 	}
 	return &adapted
@@ -179,12 +183,15 @@ type windowFacts struct {
 type windowMonitor struct {
 	*windowFacts
 	scopes []windowScope
+	// expired are the placed reads after which a whole window of writes has been placed, without those that another
+	// makes redundant. No operation that precedes one of them may come any more, on any key.
+	expired []agingRead
 }
 
 // windowScope is what a windowMonitor remembers of one scope.
 type windowScope struct {
 	completedWrites int32
-	// reads are the placed reads that may yet turn out to be too old, without those that another makes redundant.
+	// reads are the placed reads that have not expired, without those that another makes redundant.
 	reads []agingRead
 }
 
@@ -211,7 +218,7 @@ func newWindowMonitor(w *versionWindow, v *history.View) (monitor, error) {
 			facts.owed[x] = int32(missed.missed(x))
 		}
 	}
-	return &windowMonitor{facts, make([]windowScope, len(v.KeyName))}, nil
+	return &windowMonitor{windowFacts: facts, scopes: make([]windowScope, len(v.KeyName))}, nil
 }
 
 // withoutEdgesInRealTime returns the order of sessions, without the edges to the operations that follow their session's
@@ -253,9 +260,11 @@ func (m *windowMonitor) place(op int32) (obstacle int32, ok bool) {
 	if isRead {
 		added = 0
 	}
-	for _, read := range scope.reads {
-		if read.writes+added >= limit && m.precedes(op, read.op) {
-			return read.op, false
+	for _, reads := range [][]agingRead{m.expired, scope.reads} {
+		for _, read := range reads {
+			if read.writes+added >= limit && m.precedes(op, read.op) {
+				return read.op, false
+			}
 		}
 	}
 	if isRead {
@@ -268,9 +277,9 @@ func (m *windowMonitor) place(op int32) (obstacle int32, ok bool) {
 	aged := scope.reads
 	scope.reads = make([]agingRead, 0, len(aged)+1)
 	for _, read := range aged {
-		read.writes = min(read.writes+1, limit)
+		read.writes++
 		if read.writes == limit {
-			scope.reads = m.withRead(scope.reads, read)
+			m.expired = m.withRead(m.expired, read)
 		} else {
 			scope.reads = append(scope.reads, read)
 		}
@@ -306,16 +315,22 @@ func (f *windowFacts) covers(a, b int32) bool {
 	return true
 }
 
-func (m *windowMonitor) clone() monitor { return &windowMonitor{m.windowFacts, slices.Clone(m.scopes)} }
+func (m *windowMonitor) clone() monitor {
+	return &windowMonitor{m.windowFacts, slices.Clone(m.scopes), m.expired}
+}
 
 func (m *windowMonitor) appendState(state []byte) []byte {
-	for _, scope := range m.scopes {
-		state = binary.AppendVarint(state, int64(scope.completedWrites))
-		state = binary.AppendVarint(state, int64(len(scope.reads)))
-		for _, read := range scope.reads {
+	appendReads := func(reads []agingRead) {
+		state = binary.AppendVarint(state, int64(len(reads)))
+		for _, read := range reads {
 			state = binary.AppendVarint(state, int64(read.op))
 			state = binary.AppendVarint(state, int64(read.writes))
 		}
+	}
+	appendReads(m.expired)
+	for _, scope := range m.scopes {
+		state = binary.AppendVarint(state, int64(scope.completedWrites))
+		appendReads(scope.reads)
 	}
 	return state
 }

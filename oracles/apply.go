@@ -19,7 +19,6 @@ func (d *document) order(v *history.View, r *order.Rules) error {
 	n := &numberedView{
 		View:    v,
 		design:  d.design,
-		unique:  d.orderBy != nil && d.except == nil && slices.Equal(partNames(d.unique), partNames(d.orderBy.write)),
 		allKeys: d.allKeys,
 		except:  d.except,
 		effects: sync.OnceValue(func() *writeEffects { return effectsOfWrites(v) }),
@@ -71,27 +70,35 @@ func (d *document) asksReads() bool {
 // sort finds the writes of n that may be idle, and adds the order of order_by to r. It returns the clock that places
 // the reads among the writes, or nil if d has no order_by.
 func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
-	if d.orderBy == nil {
-		if d.design.hasIdleWrites() {
-			n.findIdleWrites(newPlaces(d.writeNumbers, n.View).clock(order.NewRules(n.View)).In)
+	var p *places
+	var c *order.Clock
+	if d.orderBy != nil {
+		p = newPlaces(d.orderBy, n.View)
+		c = p.clock(r)
+		if d.design.idleWrites == idleUnseen {
+			n.dropRewrites(c)
 		}
+	}
+	switch {
+	case !d.design.hasIdleWrites():
+	case d.writeNumbers != nil && !d.sortsBy(d.changes):
+		counted := newPlaces(d.writeNumbers, n.View).clock(order.NewRules(n.View))
+		n.findIdleWrites(counted.In, d.isUnique(d.writeNumbers))
+	case d.hasHardOrderBy():
+		n.findIdleWrites(c.In, d.isUnique(d.orderBy))
+	default: // nothing tells which write came before another
+		n.findIdleWrites(slices.Repeat([]int64{order.InNever}, n.N), false)
+	}
+	if d.orderBy == nil {
 		return nil
 	}
-	p := newPlaces(d.orderBy, n.View)
-	c := p.clock(r)
 	if d.inGo {
 		c.Name = d.orderBy.write[0].name
-	}
-	if d.design.idleWrites == idleUnseen {
-		n.dropRewrites(c)
-	}
-	if d.design.hasIdleWrites() {
-		n.findIdleWrites(c.In)
 	}
 	withReads := c
 	// The measurement of staleness follows the first clock, so the one that has the reads comes first.
 	if d.placesReadsByName() && n.Hints[d.readsFrom.read] != nil {
-		withReads = d.readsFrom.placeReads(n, r)
+		withReads = d.readsFrom.placeReads(n, d.isUnique(d.orderBy), r)
 		if !d.allKeys { // then it has all that the other has, and one clock is faster than two
 			r.AddHard(d.label("order_by"), withReads)
 			return withReads
@@ -99,10 +106,22 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 		r.AddHard(readsFromRule, withReads)
 	}
 	if !d.orderBy.soft {
-		n.weaken(c, p, d.allKeys, r)
+		n.weaken(c, p, d.allKeys, d.isUnique(d.orderBy), r)
 	}
 	add(r, d.orderBy.soft, d.label("order_by"), c)
 	return withReads
+}
+
+func (d *document) hasHardOrderBy() bool { return d.orderBy != nil && !d.orderBy.soft }
+
+// sortsBy reports whether a hard order_by sorts all writes by just this hint.
+func (d *document) sortsBy(hint string) bool {
+	return d.hasHardOrderBy() && d.orderBy.only == nil && slices.Equal(partNames(d.orderBy.write), []string{hint})
+}
+
+// isUnique reports whether unique gives no two writes the same place in the order o.
+func (d *document) isUnique(o *orderBy) bool {
+	return slices.Equal(partNames(d.unique), partNames(o.write))
 }
 
 // label returns the name of a part in explanations. The only part that orders operations needs none.

@@ -21,7 +21,7 @@ const (
 	idleWrites = "idle-writes"
 	idleNew    = "new"    // an idle write gets a new number, as an entry of a log does
 	idleSame   = "same"   // it may keep the current number
-	idleUnseen = "unseen" // it may also report a new number, while reads go on reporting the old one
+	idleUnseen = "unseen" // it may report a new number, but reads must go on reporting the old one
 
 	deletes         = "deletes"
 	deletesContinue = "continue" // the numbers of a key go on growing after a delete
@@ -48,7 +48,9 @@ func (d design) hasIdleWrites() bool { return d.idleWrites == idleSame || d.idle
 // order all keys cannot start again for one key, nor can a read report an old one.
 func (d *document) choices(setting string) []string {
 	switch {
-	case d.orderBy == nil || d.orderBy.soft:
+	case !d.hasHardOrderBy() && d.readsFrom != nil && setting == idleWrites:
+		return []string{idleNew, idleSame}
+	case !d.hasHardOrderBy():
 		return nil
 	case setting == idleWrites && d.allKeys:
 		return []string{idleNew, idleSame}
@@ -111,8 +113,13 @@ func (d *document) openAssumptions() (open []order.Assumption) {
 	if d.choices(idleWrites) == nil {
 		return nil
 	}
-	hint := phrase.And(partNames(d.orderBy.write))
-	needsOwnNumber := d.orderBy.ties == WriteBeforeRead || d.unique != nil || d.readsFrom != nil
+	var hint string
+	if d.hasHardOrderBy() {
+		hint = phrase.And(partNames(d.orderBy.write))
+	} else {
+		hint = d.readsFrom.write
+	}
+	needsOwnNumber := d.readsFrom != nil || d.unique != nil || d.orderBy.ties == WriteBeforeRead
 	if d.design.idleWrites == "" && needsOwnNumber {
 		idle := order.Assumption{
 			Text:    "Every write gets a new " + hint + ", even if it changes nothing.",

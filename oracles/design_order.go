@@ -38,7 +38,6 @@ func effectsOfWrites(v *history.View) *writeEffects {
 type numberedView struct {
 	*history.View
 	design  design
-	unique  bool // the oracle gives no two writes the same place
 	allKeys bool
 	except  []string // the operations to which the store gives no number of their own, by their recorded names
 	effects func() *writeEffects
@@ -48,8 +47,10 @@ type numberedView struct {
 
 // countsAsIdle reports whether the model or the oracle says that a write needs no number, whatever it changes.
 func (n *numberedView) countsAsIdle(op int32) bool {
-	return slices.Contains(n.except, n.FName[n.F[op]]) || n.Effect(op).Incidental
+	return n.isExcepted(op) || n.Effect(op).Incidental
 }
+
+func (n *numberedView) isExcepted(op int32) bool { return slices.Contains(n.except, n.FName[n.F[op]]) }
 
 // keyAndValue stands for the writes of one value to one key.
 type keyAndValue struct {
@@ -57,20 +58,21 @@ type keyAndValue struct {
 	value history.Value
 }
 
-// dropRewrites takes the reads off the clock that are idle writes in all but name, such as a compare-and-set from a
-// value to itself. If idle writes are unseen, their numbers may be higher than those of later reads.
+// dropRewrites takes the reads off the clock that are idle writes in all but name, such as a delete that found no key.
+// If idle writes are unseen, their numbers may be higher than those of later reads.
 func (n *numberedView) dropRewrites(c *order.Clock) {
 	c.Out = slices.Clone(c.Out) // it may be the same column as In
 	for op := range int32(n.N) {
-		if n.Read[op] && n.Effect(op).Stores != history.Absent {
+		if n.Read[op] && triedToWrite(n.View, op) {
 			c.In[op] = order.InNever
 			c.Out[op] = order.OutNever
 		}
 	}
 }
 
-// findIdleWrites sets mayBeIdle. place has the place of each operation, as in order.Numbering.
-func (n *numberedView) findIdleWrites(place []int64) {
+// findIdleWrites sets mayBeIdle. place has the place of each operation, as in order.Numbering. unique says that
+// two writes that need a number never have the same place.
+func (n *numberedView) findIdleWrites(place []int64, unique bool) {
 	effects := n.effects()
 	ownNumberFrom := history.Changes
 	if n.design.putsCount {
@@ -82,7 +84,10 @@ func (n *numberedView) findIdleWrites(place []int64) {
 	}
 	// If numbers start again, they do not tell which write came before another.
 	if slices.Contains(mayBeIdle, true) && n.design.deletes != deletesRestart {
-		n.unmarkEvidentChanges(place, mayBeIdle)
+		n.unmarkEvidentChanges(place, unique, mayBeIdle)
+	}
+	for op := int32(0); n.except != nil && int(op) < n.N; op++ {
+		mayBeIdle[op] = mayBeIdle[op] || !n.Read[op] && n.isExcepted(op)
 	}
 	if slices.Contains(mayBeIdle, true) {
 		n.mayBeIdle = mayBeIdle
@@ -92,14 +97,14 @@ func (n *numberedView) findIdleWrites(place []int64) {
 // unmarkEvidentChanges unmarks the writes that store another value than the previous write of their key, unless a write
 // without a place may have stored that value in between. The Numbering would find these changes too, but hard order is
 // cheaper, explains better, and also holds at the levels that have no single order.
-func (n *numberedView) unmarkEvidentChanges(place []int64, mayBeIdle []bool) {
+func (n *numberedView) unmarkEvidentChanges(place []int64, unique bool, mayBeIdle []bool) {
 	stores := n.effects().stores
 	var writes []int32
 	unplaced := map[keyAndValue]bool{} // the value is Absent if it is not known
 	for op := range int32(n.N) {
 		switch {
 		case n.Read[op]:
-		case n.Info[op] || place[op] == order.InNever:
+		case n.Info[op] || place[op] == order.InNever || n.isExcepted(op):
 			unplaced[keyAndValue{n.Key[op], stores[op]}] = true
 		default:
 			writes = append(writes, op)
@@ -119,14 +124,14 @@ func (n *numberedView) unmarkEvidentChanges(place []int64, mayBeIdle []bool) {
 		if other >= 0 && place[other] == place[op] {
 			tied[other] = true
 			tied[op] = true
-			if n.unique && differ(stores[other], stores[op]) { // one number cannot stand for two states
+			if unique && differ(stores[other], stores[op]) { // one number cannot stand for two states
 				mayBeIdle[other] = false
 				mayBeIdle[op] = false
 			}
 			continue
 		}
 		previous[key] = other
-		if !mayBeIdle[op] || other < 0 || tied[other] && !n.unique || !differ(stores[other], stores[op]) {
+		if !mayBeIdle[op] || other < 0 || tied[other] && !unique || !differ(stores[other], stores[op]) {
 			continue
 		}
 		hasRival := unplaced[keyAndValue{key, stores[op]}] || unplaced[keyAndValue{key, history.Absent}]
@@ -177,7 +182,7 @@ func (n *numberedView) withIdleWritesAsReads() *history.View {
 
 // weaken takes the clock of an order_by, which it may change, and reduces it to what holds for the design. If that
 // drops anything, it adds the exact rule to r. allKeys says that the clock orders operations of different keys.
-func (n *numberedView) weaken(c *order.Clock, p *places, allKeys bool, r *order.Rules) {
+func (n *numberedView) weaken(c *order.Clock, p *places, allKeys, unique bool, r *order.Rules) {
 	var epochs []int32
 	if n.design.deletes == deletesRestart && !allKeys {
 		epochs = n.epochs()
@@ -189,7 +194,7 @@ func (n *numberedView) weaken(c *order.Clock, p *places, allKeys bool, r *order.
 		Place:               c.In,
 		MayBeIdle:           n.mayBeIdle,
 		CountsAsIdle:        n.countsAsIdle,
-		Unique:              n.unique,
+		Unique:              unique,
 		AllKeys:             allKeys,
 		IdleWritesAreUnseen: n.design.idleWrites == idleUnseen,
 		Restarts:            epochs != nil,
@@ -248,7 +253,7 @@ func (n *numberedView) cannotBeFirst(numbering order.Numbering) func(op int32) b
 	}
 	realTime := order.RealTime(n.View, order.Span{})[0].Relation.(*order.Clock)
 	for op, place := range numbering.Place {
-		if place == order.InNever || n.Info[op] || !n.Read[op] && !n.unique {
+		if place == order.InNever || n.Info[op] || !n.Read[op] && !numbering.Unique {
 			continue
 		}
 		group := groupOf(op)

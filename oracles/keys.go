@@ -70,7 +70,7 @@ var documentKeys = yamlkey.List{
 	},
 	{
 		Name: "idle_writes",
-		Doc: "Which number of `order_by` a write gets if it changes nothing: `new`, `same`, `unseen` or `unknown` " +
+		Doc: "Which number a write gets if it changes nothing: `new`, `same`, `unseen` or `unknown` " +
 			"(see [Store designs](#store-designs)). The default is `new` if the file has `unique`, " +
 			"and otherwise `unknown`.",
 	},

@@ -6,6 +6,7 @@ package oracles
 import (
 	"fmt"
 	"slices"
+	"sort"
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
@@ -142,7 +143,7 @@ func (w *namedWrites) follow(read int32, number int64, byHints *order.Clock) {
 	if !seesWhole {
 		return
 	}
-	if isNamed && !w.grows {
+	if len(named) == 1 && !w.grows {
 		w.named[read] = named[0]
 	}
 	// A number below all others may only stand for an absent key, as etcd's mod_revision 0 does.
@@ -271,11 +272,45 @@ func (w *namedWrites) addOrderOfNamedWrites() {
 				return int64(group), group >= 0
 			})
 		w.rules.AddHard(readsFromRule, c)
+		if w.mayBeIdle != nil {
+			w.addEdgesToOtherValues(amongWrites)
+		}
+	}
+}
+
+// addEdgesToOtherValues puts each read before the first write that follows the one that it names, and stores another
+// value. That write may be idle, but only if an earlier one has made the change.
+func (w *namedWrites) addEdgesToOtherValues(amongWrites *order.Clock) {
+	for _, ops := range w.Keys() {
+		writes := slices.DeleteFunc(slices.Clone(ops), func(op int32) bool {
+			return w.Read[op] || w.Info[op] || w.stores[op] == history.Absent
+		})
+		order.SortBy(writes, amongWrites.In)
+		nextOther := make([]int, len(writes)) // for each of writes, the index of the next with another value
+		for i := len(writes) - 1; i >= 0; i-- {
+			nextOther[i] = i + 1
+			if i+1 < len(writes) && w.stores[writes[i+1]] == w.stores[writes[i]] {
+				nextOther[i] = nextOther[i+1]
+			}
+		}
+		for _, read := range ops {
+			named := w.named[read]
+			if named < 0 || w.stores[named] == history.Absent {
+				continue
+			}
+			i := sort.Search(len(writes), func(i int) bool { return amongWrites.In[writes[i]] > amongWrites.Out[named] })
+			if i < len(writes) && w.stores[writes[i]] == w.stores[named] {
+				i = nextOther[i]
+			}
+			if i < len(writes) && amongWrites.Precedes(named, writes[i]) {
+				w.edges = append(w.edges, [2]int32{read, writes[i]})
+			}
+		}
 	}
 }
 
 // placeReads returns the order in which each read stands at the write that it names, among the writes of its key.
-func (f *readsFrom) placeReads(n *numberedView, r *order.Rules) *order.Clock {
+func (f *readsFrom) placeReads(n *numberedView, unique bool, r *order.Rules) *order.Clock {
 	v := *n.View
 	names := n.Hints[f.read]
 	v.Hints = n.Hints.Without(func(op int32) bool {
@@ -289,6 +324,6 @@ func (f *readsFrom) placeReads(n *numberedView, r *order.Rules) *order.Clock {
 	p := newPlaces(byName, &v)
 	c := p.clock(order.NewRules(&v)) // order_by has given the notices about missing hints
 	c.Within = n.Key
-	n.weaken(c, p, false, r)
+	n.weaken(c, p, false, unique, r)
 	return c
 }

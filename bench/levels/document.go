@@ -73,8 +73,8 @@ The two also differ if you give both a time and a count. With '--max-staleness',
 'bounded-staleness' is more lenient, because it grants both allowances. For 'k=4,t=200ms', go back 200 ms from the start
 of the read. The read may return any of the four newest versions at that moment, or a later one.
 
-The bound 'k' alone does not support the oracle 'applied-index'. On a history with a stale read, Pinyon refuses that
-combination.
+With an oracle, the hint of a read chooses the version that it saw, and that must be one of the last 'k'.
+The same holds at 'cosmos-tla2022'. At 'safe', a read that overlaps a write may return anything, so its hints are ignored.
 
 Where a level name is required, as in the header of a history, write '--max-staleness 200ms' as 'max-staleness:200ms'.
 `, "'", "`")

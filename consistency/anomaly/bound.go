@@ -220,10 +220,12 @@ func (s *story) setStaleInEveryOrder(bound history.Lag) {
 }
 
 // retellAsBeyondBound takes a story with a vague name (Impossible or OrderCycle). If only the bound of
-// MaxStaleness makes its core a violation, it returns the story of a stale read. Otherwise it returns s.
+// MaxStaleness, or a bound in versions on hinted reads, makes its core a violation, it returns the story of a stale
+// read. Otherwise it returns s.
 func (e *explainer) retellAsBeyondBound(s *story) *story {
 	bound, exact := e.c.Level.StalenessBound()
-	if !exact || s.name != Impossible && s.name != OrderCycle {
+	isWindow := bound != nil && bound.Time < 0 && e.c.Level.PlacesReadsByHints(e.v, e.c.Oracles)
+	if !exact && !isWindow || s.name != Impossible && s.name != OrderCycle {
 		return s
 	}
 	for _, x := range last(filter(e.core.seeds, func(x int32) bool { return e.v.Read[x] }), MaxOps) {

@@ -4,8 +4,8 @@ package leveldef
 // a read at the version that it saw, so such a level takes this equivalent form:
 //
 //   - The level puts nothing before a read. All other pairs are as without hints.
-//   - Take a read, and an operation in its scope that the level without hints puts before it. If that operation stands
-//     after the read, then fewer than k writes of the scope stand between them, counting the operation itself.
+//   - Take a read, and an operation that the level without hints puts before it. If that operation stands after the
+//     read, then fewer than k writes of the read's scope stand between them, counting the operation itself.
 //
 // The scope is the read's key, or all keys at cosmos-tla2022.
 
@@ -69,27 +69,32 @@ func (d Detailed) Admits(v *history.View, order []int32) bool {
 		(d.withoutHints == nil || d.withoutHints.seesRecent(v, order))
 }
 
-// seesRecent reports whether the order keeps the second rule above. d is the level without hints.
-func (d Definition) seesRecent(v *history.View, order []int32) bool {
-	if d.LogVersions > 0 {
-		return d.seesRecentInScope(v, order, d.LogVersions)
-	}
-	byKey := map[int32][]int32{}
-	for _, x := range order {
-		byKey[v.Key[x]] = append(byKey[v.Key[x]], x)
-	}
-	for _, ops := range byKey {
-		if !d.seesRecentInScope(v, ops, d.Versions) {
-			return false
+// readsByExpiry returns, for each index of the order, the reads for which the k-th later write of their scope stands
+// there.
+func (d Definition) readsByExpiry(v *history.View, order []int32) map[int][]int32 {
+	k := max(d.Versions, d.LogVersions)
+	laterWrites := map[int32][]int{} // by scope, their indexes, the last first
+	expiring := map[int][]int32{}
+	for i, x := range slices.Backward(order) {
+		scope := v.Key[x]
+		if d.LogVersions > 0 {
+			scope = 0
+		}
+		writes := laterWrites[scope]
+		if !v.Read[x] {
+			laterWrites[scope] = append(writes, i)
+		} else if len(writes) >= k {
+			at := writes[len(writes)-k]
+			expiring[at] = append(expiring[at], x)
 		}
 	}
-	return true
+	return expiring
 }
 
-// seesRecentInScope is seesRecent for the operations of one scope. It goes backwards through the order. The late
-// operations are those from the k-th write after the current operation on. Of these it keeps the first to return for
+// seesRecent reports whether the order keeps the second rule above. d is the level without hints. It goes backwards
+// through the order, and the late operations are those that it has passed. Of these it keeps the first to return for
 // each process, and for each node and width, since whatever a late operation precedes, one of those precedes too.
-func (d Definition) seesRecentInScope(v *history.View, order []int32, k int) bool {
+func (d Definition) seesRecent(v *history.View, order []int32) bool {
 	type nodeAndWidth struct {
 		node    int32
 		instant bool
@@ -105,25 +110,19 @@ func (d Definition) seesRecentInScope(v *history.View, order []int32, k int) boo
 			byNode[kin] = y
 		}
 	}
-	var writes []int // the indexes of the writes after the current operation, the last first
-	firstLate := len(order)
-	for i, x := range slices.Backward(order) {
-		if !v.Read[x] {
-			writes = append(writes, i)
-			continue
+	expiring := d.readsByExpiry(v, order)
+	for i, late := range slices.Backward(order) {
+		if !v.Info[late] {
+			addLate(late)
 		}
-		for len(writes) >= k && firstLate > writes[len(writes)-k] {
-			firstLate--
-			if !v.Info[order[firstLate]] {
-				addLate(order[firstLate])
-			}
-		}
-		if y, known := byProcess[v.Process[x]]; known && d.Holds(v, y, x) {
-			return false
-		}
-		for _, y := range byNode {
-			if d.Holds(v, y, x) {
+		for _, read := range expiring[i] {
+			if y, known := byProcess[v.Process[read]]; known && d.Holds(v, y, read) {
 				return false
+			}
+			for _, y := range byNode {
+				if d.Holds(v, y, read) {
+					return false
+				}
 			}
 		}
 	}

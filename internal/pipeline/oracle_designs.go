@@ -71,7 +71,7 @@ func checkDesigns(
 	}
 	// Most violations need no hints at all, and then no design can explain them.
 	plain, err := recheck(nil, maxStatesForGuess+firstStates, first)
-	if err == nil && plain.Kind == spec.Violation && len(violatedParts(plain)) >= len(violatedParts(first)) {
+	if err == nil && plain.Kind == spec.Violation && failsWherever(plain, first) {
 		return first, oracles, nil
 	}
 	states := baseStatesForDesign + statesPerOpForDesign*int64(s.View.N) + firstCheckMultiple*firstStates
@@ -97,6 +97,17 @@ func checkDesigns(
 		verdict.Elapsed = time.Since(started)
 	}
 	return verdict, oracles, err
+}
+
+// failsWherever reports whether a has a violation on each key on which b has one. A check that was not split blames all
+// keys alike.
+func failsWherever(a, b *spec.Verdict) bool {
+	fails := map[string]bool{}
+	for _, part := range violatedParts(a) {
+		fails[part.Key] = true
+	}
+	isOnlyInB := func(part *spec.Part) bool { return !fails[part.Key] }
+	return !a.Split || !b.Split || !slices.ContainsFunc(violatedParts(b), isOnlyInB)
 }
 
 func isExclusive(design []departure) bool {

@@ -349,6 +349,76 @@ func TestReadComesBeforeTheWriteAfterTheOneThatItNames(t *testing.T) {
 	})
 }
 
+func TestReadsFromAloneAllowsForIdleWrites(t *testing.T) {
+	const head = "oracle: named\nversion: 1\nfields: {id: int, saw: int}\nreads_from: {read: saw, write: id}\n"
+	repeated := timedHistory(`1-2 put a 1 "id":1`, `3-4 put a 1 "id":2`, `5-6 get a 1 "saw":1`)
+	changed := timedHistory(`1-2 put a 1 "id":1`, `3-4 put a 1 "id":1`, `5-6 put a 2 "id":2`, `7-8 put a 1 "id":3`,
+		`9-10 put a 1 "id":4`, `11-12 put a 2 "id":5`, `13-14 put a 1 "id":6`, `15-16 get a 1 "saw":3`)
+	for _, c := range []struct {
+		keys, history string
+		want          outcome
+	}{
+		{"", repeated, excused},
+		{"idle_writes: new", repeated, blamed},
+		{"idle_writes: same", repeated, unremarkable},
+		{"", changed, blamed},
+		{"idle_writes: same", changed, blamed},
+	} {
+		result := checkText(t, withOracle(writeTemp(t, "named.yaml", head+c.keys+"\n")), c.history)
+		if got := (outcome{result.Kind, needsAnotherDesign(result)}); got != c.want {
+			t.Errorf("with %q: want %+v, got %s", c.keys, c.want, result)
+		}
+	}
+}
+
+func TestCountsChangesGoesByItsOwnHint(t *testing.T) {
+	const head = "oracle: mine\nversion: 1\nfields: {rev: int, seq: int}\nscope: all\ncounts_changes: rev\n"
+	keptRevision := timedHistory(`1-2 put a 1 "rev":2,"seq":1`, `3-4 delete a - "rev":2,"seq":2`)
+	// The pending delete has revision 3, although seq leaves no room for it.
+	idleDelete := timedHistory(`1-2 put a 1 "rev":2,"seq":1`, "3 delete a - -", `5-6 put b 1 "rev":4,"seq":2`,
+		`7-8 delete a - "rev":4,"seq":2`, `9-10 get a null "rev":4,"seq":2`)
+	for _, keys := range []string{
+		"unique: rev", "unique: rev\norder_by: seq", "unique: {of: rev, except: [compact]}\norder_by: rev",
+	} {
+		oracle := withOracle(writeTemp(t, "mine.yaml", head+keys+"\n"))
+		for history, want := range map[string]pinyon.Kind{keptRevision: pinyon.Violation, idleDelete: pinyon.Consistent} {
+			if result := checkText(t, oracle, history); result.Kind != want {
+				t.Errorf("with %q: want %v, got %s", keys, want, result)
+			}
+		}
+	}
+}
+
+func TestReadsNeedNotSeeTheNumberOfARefusedDelete(t *testing.T) {
+	text := timedHistory(`1-2 put a 1 "version":1`, `3-4 delete a - "version":2 "out":true`,
+		`5-6 delete a - "version":3 "out":false`, `7-8 get a null "version":2`)
+	if result := checkText(t, withOracle("key-version:idle-writes=unseen"), text); result.Kind != pinyon.Consistent {
+		t.Error(result)
+	}
+}
+
+func TestReadBeyondTheWindowIsCalledStaleIfVersionsRestart(t *testing.T) {
+	o := withOracle("key-version:deletes=restart")
+	o.Level = "bounded-staleness:k=3"
+	result := checkText(t, o, timedHistory(`1-2 put a 1 "version":1`, "3-4 delete a - -", `5-6 put a 2 "version":1`,
+		`7-8 put a 1 "version":2`, `9-10 put a 2 "version":3`, `11-12 get a 1 "version":1`))
+	if !strings.Contains(result.String(), "stale read") {
+		t.Error(result)
+	}
+}
+
+func TestHintsOfOtherKeysShowThatAReadIsTooOld(t *testing.T) {
+	text := timedHistory(`1-2 put a 1 "index":1`, `3-99 put a 2 "index":2`, `4-99 put a 3 "index":3`,
+		`5-6 put b 1 "index":4`, `7-8 get a 1 "applied":1`)
+	for level, want := range map[string]pinyon.Kind{"k=2": pinyon.Violation, "k=3": pinyon.Consistent} {
+		o := withOracle("applied-index")
+		o.Level = "bounded-staleness:" + level
+		if result := checkText(t, o, text); result.Kind != want {
+			t.Errorf("%s: want %v, got %s", level, want, result)
+		}
+	}
+}
+
 func TestRefusedWriteIsOrderedByTheHintsThatItHas(t *testing.T) {
 	refused := func(index int) []string {
 		return []string{`1-9 put a 1 "index":5`, fmt.Sprintf(`1-9 cas a - "index":%d "in":[1,2],"out":false`, index),
@@ -385,6 +455,7 @@ func TestHintChoosesTheVersionThatAReadSaw(t *testing.T) {
 		{"cosmos-tla2022:k=3", plus(writes, `7-8 put b 1 "version":1`, `9-10 get a 1 "version":1`), pinyon.Violation},
 		{"safe", plus(writes, `5-8 get a 9 "version":1`, `9-10 get a 1 "version":3`), pinyon.Consistent},
 		{"safe", plus(writes, `7-8 get a 1 "version":1`), pinyon.Violation},
+		{"safe", []string{`1-2 put a 1 "version":1`, "3 put a 2 -", `5-6 get a 1 "version":1`}, pinyon.Consistent},
 	} {
 		o := withOracle("key-version:idle-writes=new")
 		o.Level = c.level

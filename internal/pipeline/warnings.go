@@ -213,7 +213,8 @@ func (r *Result) warnOfUnusedHints(ctx context.Context, guess func() *OracleGues
 	}
 	advice := fmt.Sprintf("To use the hints (%s), name an oracle for them with --oracle; see pinyon help oracles", names)
 	if len(r.Definitions.Oracles) > 0 {
-		advice = fmt.Sprintf("Check that every read has the hints that the oracle needs (the history has %s)", names)
+		advice = fmt.Sprintf("Check that every read has the hints that the oracle needs (the history has %s), "+
+			"and that they tell the writes of a key apart, also after a delete", names)
 	}
 	r.warn(spec.Warning{
 		Brief: reads,
