@@ -35,7 +35,7 @@ type Options struct {
 
 	Format string    // see importers.Formats; default: detected
 	Map    string    // the columns of a table, see importers.ParseMapping
-	Keyed  string    // whether values are [key value]: "auto", "yes" or "no"
+	Keyed  string    // whether values are [key value]: "auto", "yes", "no", or "field" for Jepsen's field key
 	Order  string    // what orders events: "file" or "time"
 	Strict bool      // reject a process that continues after a pending operation
 	Stdin  io.Reader // what the path "-" reads; default os.Stdin
@@ -51,6 +51,7 @@ type Options struct {
 	Async       bool          // accept a process with several calls in flight
 	NilRead     string        // what a read of null means: "unknown" or "absent"
 	FailCas     string        // what to do with a failed compare-and-set: "drop" or "observe"
+	Answers     string        // what results mean, as for --answer: "try-lock:0=ok,*=refused"
 	Numeric     string        // whether 1 and 1.0 are the same: "exact" or "equal"
 
 	// How to compare times.
@@ -118,7 +119,7 @@ func (o Options) internal() pipeline.Options {
 	return pipeline.Options{
 		Model: o.Model, Level: o.Level, Oracles: o.Oracles, Definitions: o.Definitions.internal(), Require: o.Require,
 		Parse:    importers.Options{Format: o.Format, Map: o.Map, Keyed: o.Keyed, Order: o.Order, Strict: o.Strict, Async: o.Async, Stdin: o.Stdin},
-		Together: o.Together, Init: o.Init, InitUnknown: o.InitUnknown, Ignore: o.Ignore,
+		Together: o.Together, Init: o.Init, InitUnknown: o.InitUnknown, Ignore: o.Ignore, Answers: o.Answers,
 		NilRead: o.NilRead, FailCas: o.FailCas, Numeric: o.Numeric, Ties: o.Ties, ClockError: o.ClockError,
 		Following: o.Following.KeepGoing || o.Following.PendingExpires != 0 || o.Following.Violation != nil || o.Following.Totals != nil,
 		Key:       o.Key, Anomalies: o.Anomalies, MaxStaleness: o.MaxStaleness, Staleness: o.Staleness,

@@ -26,6 +26,7 @@ type readFlags struct {
 	format, init   string
 	model          modelFlag
 	ignore         []string
+	answers        []string
 	together       bool   // all files are parts of one history
 	mapping        string // --map
 	keyed, numeric *cli.Choice
@@ -51,12 +52,16 @@ func (f *readFlags) add(cmd *cobra.Command) {
 		"say which columns of a table hold what, as `NAME=COLUMN,...`; in any format, "+
 			"op.OLD=NEW renames an operation (see pinyon help formats)")
 	f.keyed = cli.AddChoice(fs, "keyed", "auto",
-		"`WHETHER` the values in an imported history are [key value] pairs", "auto", "yes", "no")
+		"`WHETHER` the values in an imported history are [key value] pairs, or have their key in the field key",
+		"auto", "yes", "no", "field")
 	fs.StringVar(&f.init, "init", "",
 		"the initial value of each object as `JSON`, or unknown (default: from the header, the format or the model)")
 	f.nilRead = cli.AddChoice(fs, "nil-read", "",
 		"the `MEANING` of a read of null (unknown if its result was not recorded, absent if there was no value)",
 		"unknown", "absent")
+	fs.StringArrayVar(&f.answers, "answer", nil,
+		"say what results mean, as `OP:RESULT=MEANING,...`, such as 'try-lock:0=ok,*=refused'; "+
+			"a MEANING is ok, refused, ignored, fail, info, number, value, or JSON such as null")
 	f.ties = cli.AddChoice(fs, "ties", "",
 		"the `RULE` for a return and a call with the same timestamp (precede puts the return first)",
 		"concurrent", "precede")
@@ -97,6 +102,7 @@ func (f *readFlags) parse(cmd *cobra.Command) (err error) {
 		Model: f.model.String(), Ignore: f.ignore, InitUnknown: f.init == "unknown",
 		Format: f.format, Map: f.mapping, Keyed: f.keyed.Value, Order: f.order.Value, Strict: f.strict, Async: f.async,
 		Stdin: cmd.InOrStdin(), NilRead: f.nilRead.Value, FailCas: f.failCas.Value, Ties: f.ties.Value,
+		Answers: strings.Join(f.answers, ","),
 	}
 	// The default "exact" is not passed on, because "pinyon verify" would let it override the proof's own setting.
 	if f.numeric.Value == "equal" {

@@ -39,7 +39,7 @@ var flagGroups = []flagGroup{
 	{"Measuring", "seeds rival rival-seeds rival-timeout quick update baseline one"},
 	{"Measuring hints", "paper long record-for record"},
 	{"Reading the history", "format map together ignore keyed async strict"},
-	{"What the history means", "init nil-read fail-cas numeric order ties clock-error"},
+	{"What the history means", "init answer nil-read fail-cas numeric order ties clock-error"},
 	{"Checking", "model level oracle max-staleness key require expect online shrink fail-fast"},
 	{"Continuous checking", "follow keep-going pending-expires metrics max-history"},
 	{"Output", "json verbose quiet explain anomalies staleness junit counterexample proof color keep-data csv svg out"},

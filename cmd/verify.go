@@ -86,7 +86,10 @@ func proofRules(p *verify.File) string {
 	if p.InitialUnknown {
 		words = append(words, "initial unknown")
 	}
-	for _, w := range [][2]string{{"ignore", strings.Join(p.Ignore, ",")}, {"nil-read", p.NilRead}, {"fail-cas", p.Rules.FailCas}, {"numeric", p.Rules.Numeric}} {
+	for _, w := range [][2]string{
+		{"ignore", strings.Join(p.Ignore, ",")}, {"answer", p.Answers}, {"nil-read", p.NilRead},
+		{"fail-cas", p.Rules.FailCas}, {"numeric", p.Rules.Numeric},
+	} {
 		if w[1] != "" {
 			words = append(words, w[0]+" "+w[1])
 		}

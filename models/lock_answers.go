@@ -24,6 +24,7 @@ import (
 // later steps (lockReader). s says whether the lock has fencing tokens or permits, for which integers have another
 // meaning.
 func (s lockFeatures) readAnswers(r *decode.Reading, name func(i int) string) error {
+	r.IsRelease = isRelease
 	var answered []int // the completed operations whose outputs may need rewriting
 	var numbers decode.NumberStyle
 	someSuccess := false
@@ -97,6 +98,6 @@ func unclearLockResult(h *history.Raw, i int) error {
 			"add nil=%s to the mapping)", h.F(i), decode.Brief(h.Out(i)), decode.BareName(h.Out(i)))
 	}
 	return h.Errorf(i, "%s returned %s, which may mean that it did not succeed; record false for an acquire that "+
-		"found the lock held, and the outcome fail, which is not checked, for any other call that had no effect",
-		h.F(i), decode.Brief(h.Out(i)))
+		"found the lock held, and the outcome fail, which is not checked, for any other call that had no effect%s",
+		h.F(i), decode.Brief(h.Out(i)), decode.AnswerAdvice)
 }

@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/reading"
 	"pinyon/internal/traits"
 )
 
@@ -277,6 +278,16 @@ func (m *mixture) doubt(x int32) string {
 	return ""
 }
 
+// guesses implements spec.Subject.Guesses.
+func (m *mixture) guesses(violated bool) (all []reading.Guess) {
+	for _, s := range m.groups {
+		if s != nil && s.Guesses != nil {
+			all = append(all, s.Guesses(violated)...)
+		}
+	}
+	return all
+}
+
 // byModel implements spec.Subject.Groups: it divides the operations of v by group.
 func (m *mixture) byModel(v *history.View) []spec.Group {
 	groups := make([]spec.Group, len(m.groups))
@@ -307,6 +318,7 @@ func (m *mixture) subject(name string) *spec.Subject {
 			return traits.Of{}
 		},
 	}
+	all.Guesses = m.guesses
 	m.delegateOperations(all)
 	for _, s := range m.groups {
 		if s == nil {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/reading"
 )
 
 // slashMeaning is what a slash in a name means.
@@ -54,6 +55,11 @@ func meaningOfSlashes(s decodedHistory[*dirIn, dirOut]) (slashMeaning, error) {
 	}
 	s.Notice("names with slashes are read as flat names, because no operation implies directories; if they are " +
 		"paths, --model namespace:paths also checks their directories")
+	s.Excuse.Alternatives = []reading.Alternative{{
+		Question: "what a slash in a name means, as at " + s.History.Where(slices.IndexFunc(s.Ops, hasSlash)),
+		Chosen:   reading.Choice{Flag: reading.Model, Value: "namespace:flat", Text: "names are flat"},
+		Other:    reading.Choice{Flag: reading.Model, Value: "namespace:paths", Text: "names are paths"},
+	}}
 	s.Provisional = "a later operation may show that names with slashes are paths"
 	return slashIsPlain, nil
 }

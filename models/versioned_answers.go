@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/internal/reading"
 	"pinyon/models/internal/decode"
 )
 
@@ -22,13 +23,16 @@ func readPutStatuses(consecutive bool) decode.Prepare {
 	return func(r *decode.Reading, name func(i int) string) error {
 		var doubtful []int // the puts whose output could be an answer
 		allAnswer := true
+		stated, _ := reading.ParseAnswers(r.History.Header.Answers) // what remains of them says that a result is a version
 		for i := range r.History.Len() {
 			out := decode.Unquoted(r.History.Out(i))
 			if !decode.IsInt(out) || r.History.Outcome(i) != history.OK || name(i) != "put" {
 				continue
 			}
 			// Most versions are too large for an answer, and need no look at the table.
-			if !decode.IsIntAtLeast(out, 600) && (history.ResultOf(out) != history.ResultOther || decode.IsErrorStatus(out)) {
+			if len(stated) > 0 && stated.About(r.History.F(i)).For(out) != nil {
+				allAnswer = false
+			} else if !decode.IsIntAtLeast(out, 600) && (history.ResultOf(out) != history.ResultOther || decode.IsErrorStatus(out)) {
 				doubtful = append(doubtful, i)
 			} else {
 				allAnswer = false

@@ -57,4 +57,11 @@ var _ = add([]mutation{
 		"models/internal/decode/add_counts.go", `acknowledgesOthers := false`, `acknowledgesOthers := true`),
 	by("models", "TestCountsAndPositionsOfEnqueues", "An enqueue's position 0 is not taken for a refusal.",
 		"models/internal/decode/add_counts.go", `if !followsOne(i) && taken`, `if false && taken`),
+	by("internal/pipeline", "TestOtherReadingsOfResults", "An inferred guess that decides the verdict leaves none.",
+		"internal/pipeline/readings.go", `if err := readings[i].disagrees(other); err != nil {`,
+		`if err := readings[i].disagrees(other); false {`),
+	by("internal/pipeline", "TestOtherReadingsOfResults", "A pass is checked under the other readings too.",
+		"models/internal/decode/guesses.go", `if b.dropsResults(o) || violated`, `if violated`),
+	by("internal/pipeline", "TestOtherReadingsOfResults", "A value that was stored is no way to say nothing.",
+		"models/internal/decode/guesses.go", ` || b.mayBeStored(r.value) {`, ` {`),
 })

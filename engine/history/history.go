@@ -114,6 +114,8 @@ type Header struct {
 	// NilReadAssumed: NilRead is only the default of a format, and does not apply to
 	// set-full and set-final, which take null for the empty set.
 	NilReadAssumed bool
+	// Answers states what the results of operations mean, as the flag --answer does.
+	Answers string
 }
 
 // Note is something that happened around the operations, such as a fault.

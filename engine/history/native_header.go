@@ -37,6 +37,7 @@ var headerFields = []headerField{
 	textField("nil_read", func(h *Header) *string { return &h.NilRead }, "unknown", "absent"),
 	flagField("nil_read_assumed", func(h *Header) *bool { return &h.NilReadAssumed }),
 	textField("fail_cas", func(h *Header) *string { return &h.FailCas }, "drop", "observe"),
+	textField("answers", func(h *Header) *string { return &h.Answers }),
 	textField("completions", func(h *Header) *string { return &h.Completions }, "jepsen"),
 	{"ties", readTies, func(h *Header) string {
 		if !h.HasTies && h.Ties == TiesConcurrent {

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"pinyon/engine/history"
+	"pinyon/internal/reading"
 	"pinyon/internal/traits"
 )
 
@@ -244,6 +245,9 @@ type Subject struct {
 	Notices []string
 	// Warnings say what the model had to assume about the history. They qualify a pass.
 	Warnings []Warning
+	// Guesses lists the other ways to read the history that may change a verdict. It may be nil. Its type is not
+	// public, and may change.
+	Guesses reading.Guesser
 	// Provisional says why the model might read these operations differently if the
 	// history went on, so that a violation could disappear; "" if it cannot.
 	Provisional string

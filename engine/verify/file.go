@@ -29,8 +29,9 @@ type File struct {
 	// ModelTexts are the files of several models, by pattern.
 	ModelTexts     map[string]string `json:"model_texts,omitempty"`
 	InitialUnknown bool              `json:"initial_unknown,omitempty"`
-	Ignore         []string          `json:"ignore,omitempty"` // names of operations that were left out
-	Async          bool              `json:"async,omitempty"`  // a process may have several calls in flight
+	Ignore         []string          `json:"ignore,omitempty"`  // names of operations that were left out
+	Async          bool              `json:"async,omitempty"`   // a process may have several calls in flight
+	Answers        string            `json:"answers,omitempty"` // what results were stated to mean
 	NilRead        string            `json:"nil_read,omitempty"`
 	Level          string            `json:"level"` // its full name, without oracles
 	// LevelText is the file that defines a level per operation. Whoever reads the

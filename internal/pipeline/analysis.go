@@ -46,6 +46,7 @@ func (r *Result) analyse(a models.Analysis, o *Options) error {
 		rep.Rules.NilRead = "absent"
 	}
 	r.findings = result.Findings
+	r.guesser = result.Guesses
 	rep.Budget.Spent = time.Since(o.started)
 	bad := map[string][]models.Finding{}
 	var notes []models.Finding

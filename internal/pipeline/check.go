@@ -21,6 +21,7 @@ import (
 	"pinyon/internal/pipeline/internal/effects"
 	"pinyon/internal/pipeline/internal/infer"
 	"pinyon/internal/pipeline/internal/require"
+	guessed "pinyon/internal/reading"
 	"pinyon/models"
 )
 
@@ -35,6 +36,7 @@ type Result struct {
 // Details are what a Result holds beyond the fields of pinyon.Result. Most are needed to write a proof.
 type Details struct {
 	Ignore   []string // Options.Ignore
+	Answers  string   // what the options and the header state that results mean
 	Async    bool     // Options.Parse.Async
 	Partial  bool     // some keys may not have been checked
 	Inferred bool     // nobody named the model
@@ -45,6 +47,13 @@ type Details struct {
 	// OracleScope is the part of the history on which a guessed oracle was in force.
 	OracleScope definitions.OracleScope
 
+	// Ambiguity is set for a violation in a window of a growing history, if another reading passes. It is the error
+	// that the check of a finished history would give.
+	Ambiguity error
+
+	bound        *spec.Subject    // the history with its model, before Options.Resume
+	guesser      guessed.Guesser  // of the model or the analysis; may be nil
+	rivalModels  []string         // fit the history as well as the inferred model
 	findings     []models.Finding // of an analysis
 	decodingTime time.Duration    // how long it took to bind the history to its model
 }
@@ -83,10 +92,11 @@ func File(ctx context.Context, path string, o Options) (*Result, error) {
 		if err := r.adaptToTruncation(path, input, r.Decide(ctx, input, &o)); err != nil {
 			return err
 		}
-		// Add remarks: that a more lenient variant of the model would pass, that the checker of the test that
-		// recorded the history disagrees, that a choice of the importer may have decided the verdict, and that
-		// some reads were ignored.
-		r.suggestRelaxedModel(ctx, input, o)
+		if err := r.tryOtherReadings(ctx, input, &o); err != nil {
+			return err
+		}
+		// Add remarks: that the checker of the test that recorded the history disagrees, that a choice of the importer
+		// may have decided the verdict, and that some reads were ignored.
 		r.noteOriginalChecker(input.imported, &o)
 		r.warnOfImport(input.imported)
 		r.noteUncheckedReads(input.imported)
@@ -113,8 +123,7 @@ func Raw(ctx context.Context, h *history.Raw, o Options) (*Result, error) {
 		if err := r.Decide(ctx, input, &o); err != nil {
 			return err
 		}
-		r.suggestRelaxedModel(ctx, input, o)
-		return nil
+		return r.tryOtherReadings(ctx, input, &o)
 	})
 }
 
@@ -176,6 +185,8 @@ func (r *Result) Decide(ctx context.Context, input *Input, o *Options) error {
 	if err != nil {
 		return err
 	}
+	r.bound = s
+	r.guesser = s.Guesses
 	// Package follow starts the keys in the states that discarded operations left.
 	if o.Resume != nil {
 		s = o.Resume(s)
@@ -192,15 +203,17 @@ func (r *Result) Decide(ctx context.Context, input *Input, o *Options) error {
 func (r *Result) define(ctx context.Context, input *Input, o *Options) error {
 	r.Report.Raw = input.Raw
 	r.Report.Rules = input.rules
+	r.Answers = input.answers
 	o.Parse.Context = ctx
 	o.started = time.Now()
 	// inferHeader adds the model, level and initial value that nobody named to the header. inferred has the
 	// notices that say so.
 	named := input.Raw.Header.Model
-	inferred, err := input.inferHeader(o)
+	inferred, rivals, err := input.inferHeader(o)
 	if err != nil {
 		return err
 	}
+	r.rivalModels = rivals
 	if r.Definitions, err = o.Resolve(&input.Raw.About); err != nil {
 		return err
 	}

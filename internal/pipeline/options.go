@@ -22,6 +22,7 @@ import (
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/require"
+	guessed "pinyon/internal/reading"
 )
 
 // Options are pinyon.Options, which describes each in full, grouped by the step that reads them. A zero field
@@ -44,6 +45,9 @@ type Options struct {
 	Ignore                          []string
 	NilRead, FailCas, Numeric, Ties string
 	ClockError                      *time.Duration
+	Answers                         string // what results mean; see reading.ParseAnswers
+	// ExactAnswers says that Pinyon itself has encoded the results, so that they need no guess.
+	ExactAnswers bool
 
 	Engine    consistency.Options // the budget and the algorithm; engineOptions adds the oracles and the key
 	Key       *string             // if not nil, only this key is checked
@@ -74,7 +78,7 @@ type Options struct {
 func (o *Options) Validate() error {
 	// --keyed says whether recorded values are pairs [key value], and --engine forces one algorithm.
 	for _, c := range []struct{ flag, value, allowed string }{
-		{"keyed", o.Parse.Keyed, "auto, yes, no"},
+		{"keyed", o.Parse.Keyed, "auto, yes, no, field"},
 		{"order", o.Parse.Order, "file, time"},
 		{"nil-read", o.NilRead, "unknown, absent"},
 		{"fail-cas", o.FailCas, "drop, observe"},
@@ -94,6 +98,9 @@ func (o *Options) Validate() error {
 		if err := require.Validate(text); err != nil {
 			return err
 		}
+	}
+	if _, err := guessed.ParseAnswers(o.Answers); err != nil {
+		return errs.Usagef("--answer: %v", err)
 	}
 	if o.Following {
 		return errs.Usagef("Options.Following applies only to Follow")
@@ -154,6 +161,8 @@ func (o *Options) ValueSettings(h *history.Header) []Setting {
 		{"Header.NilRead", o.NilRead == "" && h.NilRead == "unknown"},
 		{"Options.FailCas", o.FailCas == "observe"},
 		{"Header.FailCas", o.FailCas == "" && h.FailCas == "observe"},
+		{"Options.Answers", o.Answers != ""},
+		{"Header.Answers", h.Answers != ""},
 		{"Options.InitUnknown", o.InitUnknown},
 		{"Header.InitialUnknown", h.InitialUnknown},
 		{"Options.Ignore", len(o.Ignore) > 0},

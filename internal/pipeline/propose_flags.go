@@ -146,7 +146,7 @@ func adoptOptions(draft *propose.Draft, o Options) Options {
 	trial := Options{
 		Model: draft.Model, Level: draft.Level, MaxStaleness: o.MaxStaleness, Ignore: o.Ignore,
 		ClockError: o.ClockError, NilRead: o.NilRead, FailCas: o.FailCas, Numeric: o.Numeric, Ties: o.Ties,
-		InitUnknown: draft.Init == "unknown", NoAdvice: true,
+		InitUnknown: draft.Init == "unknown", NoAdvice: true, Answers: o.Answers,
 	}
 	trial.Init, _ = history.ParseValue(draft.Init) // it stays Absent for "" and "unknown"
 	trial.Parse = importers.Options{Map: draft.Map, Async: o.Parse.Async, MaxUnpacked: o.Parse.MaxUnpacked}

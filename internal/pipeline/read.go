@@ -26,6 +26,7 @@ import (
 	"pinyon/internal/pipeline/internal/infer"
 	"pinyon/internal/pipeline/internal/merge"
 	"pinyon/internal/pipeline/segments"
+	guessed "pinyon/internal/reading"
 	"pinyon/models"
 )
 
@@ -60,7 +61,7 @@ func ReadFile(ctx context.Context, path string, o Options) (*history.Raw, *impor
 	if !infer.InStore(input.imported.Path) {
 		return input.Raw, input.imported, nil
 	}
-	if notices, err := input.inferHeader(&o); err == nil { // else a check will ask for the model or the level
+	if notices, _, err := input.inferHeader(&o); err == nil { // else a check will ask for the model or the level
 		input.imported.Warnings = append(input.imported.Warnings, notices...)
 	}
 	return input.Raw, input.imported, nil
@@ -74,6 +75,7 @@ type Input struct {
 	// The header as the file has it, before options and defaults were written into Raw.Header.
 	Claim      history.Header
 	unfiltered *history.Raw // with the ignored operations; nil: there are none
+	answers    string       // the statements of --answer and of the header, which have been applied
 }
 
 // Load reads the history at path. It returns as soon as ctx is done, even if
@@ -96,6 +98,9 @@ func Load(ctx context.Context, path string, o *Options) (*Input, error) {
 	how.Vocabulary = vocabulary(o.Definitions.Model.Ops)
 	how.RefuseRangeKeys = !o.Verifying
 	how.MeasuresTime = o.measuresTime()
+	if how.Keyed == keyedByField { // the values are no pairs, and prepare moves the field
+		how.Keyed = "no"
+	}
 	how.EqualNumbers = o.Numeric == "equal"
 	if how.Stdin == nil {
 		how.Stdin = os.Stdin
@@ -155,13 +160,13 @@ func (o *Options) OverriddenFields() map[string]bool {
 	return map[string]bool{
 		"model": d.HasModel(), "level": d.Level.Name != "" || o.Verifying, "oracle": d.Oracles != nil || o.Verifying,
 		"init": o.Init != history.Absent || o.InitUnknown, "nil-read": o.NilRead != "", "fail-cas": o.FailCas != "",
-		"ties": o.Ties != "", "clock-error": o.ClockError != nil,
+		"ties": o.Ties != "", "answer": o.Answers != "", "clock-error": o.ClockError != nil,
 	}
 }
 
 // inferHeader completes the header with the model, level and initial value that neither it nor the options name.
-// It returns the notices that tell the user.
-func (input *Input) inferHeader(o *Options) ([]string, error) {
+// It returns the notices that tell the user, and the other models that fit.
+func (input *Input) inferHeader(o *Options) (notices, rivals []string, err error) {
 	// NeedsModel rules out inferring an analysis, to which those options do not apply.
 	return infer.Complete(input.Raw, input.imported.Path, infer.Given{
 		Set:        o.Definitions,
@@ -193,6 +198,15 @@ func prepare(h *history.Raw, imported *importers.Report, o *Options) (*Input, er
 		const msg = `header: "initial" contradicts "initial_unknown"; remove one, or decide with --init`
 		return nil, &history.Error{Path: h.Path, Msg: msg}
 	}
+	if o.Parse.Keyed == keyedByField {
+		takeKeysFromField(h)
+	}
+	input.answers = guessed.Join(o.Answers, h.Header.Answers)
+	notices, err := applyAnswers(h, input.answers)
+	if err != nil {
+		return nil, err
+	}
+	imported.Warnings = append(imported.Warnings, notices...)
 	if len(o.Ignore) > 0 {
 		input.ignore(o.Ignore)
 		h = input.Raw

@@ -1,12 +1,17 @@
 package pipeline
 
-// This file tries the other readings of a history. A recording leaves some things unsaid, such as whether the store's
-// versions start again after a delete, and a check has to assume an answer. If a violation may rest on an assumption that
-// the user has not stated, the keys that failed are checked again under each other answer that real systems give.
+// This file is the stage that tries the other readings of a history. A recording leaves some things unsaid, such as
+// whether a result of 0 is a refusal, or whether the store's versions start again after a delete. A check has to assume an
+// answer. If the verdict may rest on an assumption that the user has not stated, the history is checked again under each
+// other answer that real systems give. If that cannot be decided within the budget, the verdict stands, with a warning.
 //
-//   - If they pass under one, the history passes, with a warning that says how to state either answer.
-//   - If that cannot be decided, the violation stands, with a warning.
-//   - If they fail under all, the violation that is reported is one that no other answer explains.
+// Readings come from two sources:
+//
+//   - The designs of stores (oracle_designs.go) are tried after a violation, and the best one is adopted. If the history
+//     passes under one, it passes, with a warning that says how to state either answer. If it fails under all, the
+//     violation that is reported is one that no other answer explains.
+//   - Guesses about the recording (readings_guesses.go) are never adopted. If one gives the opposite verdict, there is
+//     no verdict if the guess was inferred from the data, and a warning if it is a documented default.
 
 import (
 	"slices"
@@ -22,12 +27,15 @@ type reading struct {
 	check func() (*spec.Verdict, error)
 	// adopt makes this the reading of the result.
 	adopt func()
+	// disagrees takes the place of adopt and excused in a reading that is never adopted. It is called if only one of this
+	// reading and the first finds a violation. If it returns an error, there is no verdict.
+	disagrees func(other *spec.Verdict) error
 	// excused and undecided return the warning for keys that pass under this reading, or that it leaves undecided. where
 	// says which keys these are, and where the first reading failed.
 	excused, undecided func(where string) spec.Warning
 }
 
-// bestReading takes a violation of s, and returns the verdict to report. It adopts the reading of that verdict, unless it
+// bestReading takes a verdict on s, and returns the verdict to report. It adopts the reading of that verdict, unless it
 // is the first. readings must be sorted by how much they change, because the earliest of equally good ones is taken.
 func bestReading(s *spec.Subject, first *spec.Verdict, readings []reading) (*spec.Verdict, error) {
 	best := first
@@ -43,11 +51,17 @@ func bestReading(s *spec.Subject, first *spec.Verdict, readings []reading) (*spe
 			if undecided == nil {
 				undecided = &readings[i]
 			}
+		case readings[i].disagrees != nil:
+			if (other.Kind == spec.Violation) != (first.Kind == spec.Violation) {
+				if err := readings[i].disagrees(other); err != nil {
+					return nil, err
+				}
+			}
 		case other.Kind != spec.Violation || explainsMore(s.View, other, best):
 			best = other
 			chosen = &readings[i]
 		}
-		if best.Kind != spec.Violation {
+		if chosen != nil && best.Kind != spec.Violation {
 			undecided = nil
 			break
 		}
@@ -125,6 +139,9 @@ func lastToBeCalled(v *history.View, ops []int32) int32 {
 
 // describeFailures says where some violations are, as in " on key a (see op 3 (run.jsonl:5))". It may be "".
 func describeFailures(s *spec.Subject, parts []*spec.Part) string {
+	if len(parts) == 0 {
+		return ""
+	}
 	keys := map[string]bool{}
 	for _, part := range parts {
 		keys[part.Key+part.Culprit] = true

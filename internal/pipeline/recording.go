@@ -21,7 +21,6 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
-	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/models"
 )
@@ -79,17 +78,8 @@ func (r *Result) recheckFromInitial(input *Input, o Options) func(context.Contex
 		h.Header.Initial = initial
 		h.Header.InitialUnknown = initial == history.Absent
 		copied.Raw = &h
-		if o.Level == definitions.AllLevels {
-			o.Level = ""
-		}
-		// This is enough for a search that hardly backtracks.
-		o.Engine.MaxStates = 20_000 + 4*int64(h.Len())
-		o.Engine.FailFast = true
-		o.Anomalies = false
-		o.Engine.Progress = nil
-		// Advice is not worth a long search, and only the verdict is used.
-		o.Engine.Mute = true
-		o.Staleness = false
+		// This is enough for a search that hardly backtracks. Advice is not worth a longer one.
+		o.askOnlyForVerdict(20_000 + 4*int64(h.Len()))
 		if errs.Guarded(func() error { return again.Decide(ctx, &copied, &o) }) != nil {
 			return "", false, false
 		}

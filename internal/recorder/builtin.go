@@ -196,6 +196,7 @@ func (m builtinModel[K, V]) check(h *history.Of[request[K, V], response[V]], o p
 }
 
 func (m builtinModel[K, V]) recheck(h *history.Raw, o pipeline.Options) (*pipeline.Result, error) {
+	o.ExactAnswers = true
 	return pipeline.Raw(context.Background(), h, o)
 }
 

@@ -85,6 +85,7 @@ func (m registeredModel) recheck(h *history.Raw, o pipeline.Options) (*pipeline.
 	if !o.Definitions.HasModel() {
 		o.Definitions.Model = m.entries[name]
 	}
+	o.ExactAnswers = true
 	r, err := pipeline.Raw(context.Background(), h, o)
 	m.entries[name] = r.Definitions.Model
 	return r, err

@@ -113,7 +113,7 @@ func (f *failure) useMethodNames() {
 
 // recorderOptionNames has the field of pinyon.Options for each flag that the checker's texts mention.
 var recorderOptionNames = map[string]string{
-	"anomalies": "Options.Anomalies", "budget": "Options.Budget", "engine": "Options.Engine",
+	"answer": "Options.Answers", "anomalies": "Options.Anomalies", "budget": "Options.Budget", "engine": "Options.Engine",
 	"fail-cas": "Options.FailCas", "fail-fast": "Options.FailFast", "ignore": "Options.Ignore",
 	"init": "Options.Init", "init unknown": "Options.InitUnknown", "key": "Options.Key", "level": "Options.Level",
 	"max-memory": "Options.MaxMemory", "max-staleness": "Options.MaxStaleness", "max-states": "Options.MaxStates",

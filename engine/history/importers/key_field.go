@@ -12,8 +12,9 @@ func warnOfKeyField(h *history.Raw, r *Report) {
 		_, _, hints := h.Details(i)
 		for _, hint := range hints {
 			if hint.Name == "key" {
+				r.KeyField = h.Where(i)
 				r.warn("%s has the field :key, which Jepsen's formats do not take as the operation's key; "+
-					"to give it one, write its value as [key value]", h.Where(i))
+					"to give it one, write its value as [key value], or pass --keyed field", h.Where(i))
 				return
 			}
 		}

@@ -83,6 +83,10 @@ func (s *stream) handleFinalProblems(ctx context.Context, problems []problem, un
 		return s.checkAsWhole(ctx), false
 	}
 	for _, p := range problems {
+		if p.Ambiguity != nil && s.firstViolation == nil {
+			r, _ = pipeline.Failed(s.title, p.Ambiguity)
+			return r, false
+		}
 		if p.part.Kind == spec.Unknown || unfinished != nil && s.whyProvisional(p) != "" {
 			s.giveUp(p.keys, cmp.Or(p.part.Reason, s.whyProvisional(p)))
 			continue

@@ -257,6 +257,11 @@ var lateLists = []lateChange{
 }
 
 var lateResults = []lateChange{
+	{"a dequeue that first answers -1", "queue", pipeline.Options{}, func(l *eventLog) {
+		l.pass("%d")
+		l.repeat(5, func(i int) { l.add(`"f":"dequeue"`, `"out":%d`, manyOps-5+i) })
+		l.add(`"f":"dequeue"`, `"out":-1`)
+	}, spec.Unknown, spec.Unknown, "--answer dequeue:-1=null"},
 	{"a lock whose owners get names", "owner-mutex", pipeline.Options{}, func(l *eventLog) {
 		l.repeat(manyOps, func(i int) { l.add(`"f":%q`, "", []string{"release", "acquire"}[i%2]) })
 		l.add(`"f":"acquire","in":{"owner":"a"}`, "")

@@ -35,6 +35,8 @@ func isLinearizability(level *consistency.Level) bool {
 // "" if they cannot.
 func whyReadingMayChange(r *pipeline.Result) string {
 	switch model := &r.Definitions.Model; {
+	case r.Ambiguity != nil:
+		return "it depends on what some results mean (try --answer)"
 	case r.Inferred: // nobody named the model
 		return "later operations may need a different model than " + model.Name + " (try --model)"
 	// Header.Completions marks a native file that was converted from Jepsen's format, and keeps its conventions.

@@ -110,8 +110,12 @@ func newStream(ctx context.Context, f *follower, title string, tails []*tail, he
 	for i, t := range tails {
 		header := strings.TrimPrefix(headers[i], "\uFEFF") // a byte order mark
 		// Completions is set in a file that was converted from Jepsen's format, whose results are interpreted together.
-		if h, err := history.ParseNative(ctx, t.path, header); err != nil || header == "" || h.Header.Completions != "" {
+		h, err := history.ParseNative(ctx, t.path, header)
+		if err != nil || header == "" || h.Header.Completions != "" {
 			return nil, errNotNative
+		}
+		if f.userOptions.Answers != "" || h.Header.Answers != "" {
+			return nil, errors.New("--answer needs the whole history")
 		}
 		s.files = append(s.files, &inputFile{tail: t, header: header, lineCount: 1, latestCall: longAgo, progress: longAgo})
 	}

@@ -203,6 +203,7 @@ func (v *verifier) adoptOptions() (err error) {
 		o.ClockError = new(time.Duration(p.Rules.ClockError))
 		o.ClockByNode = p.Rules.ByNode
 	}
+	o.Answers = cmp.Or(o.Answers, p.Answers)
 	o.NilRead = cmp.Or(o.NilRead, p.NilRead)
 	o.FailCas = cmp.Or(o.FailCas, p.Rules.FailCas)
 	o.Ties = cmp.Or(o.Ties, p.Rules.Ties)
@@ -392,6 +393,7 @@ func (v *verifier) reanalyse(ctx context.Context) (verify.Result, error) {
 	// they are left out of the comparison.
 	want.Producer = p.Producer
 	want.Initial = p.Initial
+	want.Answers = p.Answers // the digest covers their effect
 	repeated := "the analysis " + p.Model
 	if again.Definitions.Level.IsEventual() {
 		repeated = "the check at level " + p.Level

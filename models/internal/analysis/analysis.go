@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/reading"
 	"pinyon/internal/traits"
 	"pinyon/models/internal/decode"
 )
@@ -67,6 +68,9 @@ type Finding struct {
 
 // Result is what an Analysis says of a history.
 type Result struct {
+	// Guesses lists the other ways to read the history that may change the verdict. It may be nil.
+	Guesses reading.Guesser
+
 	Kind     spec.Kind
 	Reason   string // why unknown or vacuous; "" otherwise
 	Budget   string // what ran out, as in spec.Part; there is then one part, for all keys
@@ -180,6 +184,7 @@ func perKey[In, Out any](a Analysis, ops []decode.Operation[In, Out], judge func
 			return nil, err
 		}
 		r := &Result{Kind: spec.Vacuous, Reason: "the history has no operations"}
+		r.Guesses = b.Guesses
 		r.Output = func(i int) any {
 			if typed[i].Outcome != history.OK || typed[i].NoOut {
 				return nil

@@ -28,12 +28,16 @@ func queueAnalysis(
 		}
 		// A batch on any key shows that a dequeue without a result may have taken several elements, on every key.
 		hasBatches := len(decode.FindBatches(rewritten.History, o)) > 0
-		return perKey(Analysis{Name: a.Name}, ops, func(b *object[decode.ElementIn, dequeued]) {
+		result, err := perKey(Analysis{Name: a.Name}, ops, func(b *object[decode.ElementIn, dequeued]) {
 			for _, i := range b.ops {
 				b.Ops[i].Out.batch = hasBatches && !b.known(i)
 			}
 			judge(b)
 		}).Run(rewritten.History, o)
+		if err == nil {
+			result.Guesses = rewritten.GuessesAbout(h, decode.Decoders(ops))
+		}
+		return result, err
 	}
 	return a
 }

@@ -36,6 +36,9 @@ func readCounts(r *Reading, isAdd func(i int) bool) error {
 		return seen && earliest <= h.Invoke(i)
 	}
 	if !slices.ContainsFunc(zeros, followsOne) {
+		for _, i := range zeros { // they are taken for ids, also where the element is 0 too
+			r.SetOp(i, h.Key(i), h.In(i), history.Absent)
+		}
 		return nil
 	}
 	// Positions begin with a 0 whose element does go in. After a 1, such an add is left to be reported as a violation.
@@ -44,7 +47,7 @@ func readCounts(r *Reading, isAdd func(i int) bool) error {
 	for _, i := range zeros {
 		if !followsOne(i) && taken[keyedElement{key: h.Key(i), element: h.In(i)}] && !slices.Contains(initial, h.In(i)) {
 			return h.Errorf(i, "%s returned 0, but its element %s came out, so it is not clear whether 0 is a refusal or a "+
-				"position; record true or false for whether each element was added", h.F(i), Brief(h.In(i)))
+				"position; record true or false for whether each element was added%s", h.F(i), Brief(h.In(i)), AnswerAdvice)
 		}
 	}
 	for _, i := range zeros {

@@ -72,7 +72,7 @@ type Binder struct {
 // NewBinder reads h as the model of t does.
 func NewBinder(h *history.Raw, t Table, o Options) (*Binder, error) {
 	unknown, err := o.nilIsUnknown(h)
-	b := &Binder{Reading: Reading{History: h, Options: o}, model: t.Model, Ops: t.Ops, nilUnknown: unknown}
+	b := &Binder{Reading: Reading{History: h, Options: o, recorded: h}, model: t.Model, Ops: t.Ops, nilUnknown: unknown}
 	exact := h.Format == "" || h.Format == "native" || h.Format == "jepsen-edn" || h.Header.Completions != ""
 	b.mayRepeatInput = !exact
 	if err == nil && t.Prepare != nil {
@@ -328,6 +328,8 @@ func (b *Binder) decodeOut(o *Decoder, i int, given history.Value, out any) (kno
 		hint := ""
 		if o.nilRead && null {
 			hint = b.emptyReadAdvice(o, given, answer)
+		} else if _, isRecord := answer.Members(); !isRecord && !IsList(answer) && answer != history.Absent {
+			hint = AnswerAdvice
 		}
 		return false, b.malformed(i, problem.complaint(o.returns, "output", answer)+hint)
 	}

@@ -55,6 +55,9 @@
 //
 // Bind then pairs the decoded operations with the model. The result is a spec.Subject, which the engine checks.
 //
+// These steps have to choose one reading of an ambiguous result. guesses.go records the others, which package pipeline
+// checks too. What the user has stated with --answer was applied before the history came here.
+//
 // Pinyon may check only a part of a history: some of its keys, or with --follow the most recent operations. A part must
 // be read as the whole would be. So Options.Recording gives access to the whole, and a Reading notes when its
 // interpretation depends on other operations (Rewritten, Contextual) or may be overturned by later ones (Provisional).

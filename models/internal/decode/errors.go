@@ -10,6 +10,9 @@ import (
 	"pinyon/engine/history/suggest"
 )
 
+// AnswerAdvice ends the message about a result that the model does not understand.
+const AnswerAdvice = "; --answer can say what a result means"
+
 // Brief writes a value for an error message, in at most 60 characters.
 func Brief(v history.Value) string {
 	if v == history.Absent {

@@ -5,6 +5,7 @@ package decode
 // may be a refusal, so that decoding reports it instead of taking the element for enqueued.
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -17,6 +18,7 @@ import (
 //go:noinline
 func IgnoreMessageIDs(adds ...string) func(r *Reading, name func(i int) string) error {
 	return func(r *Reading, name func(i int) string) error {
+		r.adds = adds
 		isAdd := func(i int) bool { return slices.Contains(adds, name(i)) }
 		var answered []int             // the adds that returned more than "done"
 		ids := map[history.Value]int{} // how often each such output occurs
@@ -48,7 +50,7 @@ func IgnoreMessageIDs(adds ...string) func(r *Reading, name func(i int) string) 
 		}
 		for _, i := range answered {
 			in := r.History.In(i)
-			out := r.History.Out(i)
+			out := cmp.Or(r.History.Out(i), history.Int(0)) // readCounts may have dropped a 0
 			if IsNil(in) {
 				continue // the output may be the element itself
 			}

@@ -41,6 +41,7 @@ func (b *Binder) normalForms(o *Decoder, i int) (in, out history.Value, err erro
 
 // Attach gives the subject s, which was made from the operations of b, the recorded values and their normal forms.
 func (b *Binder) Attach(s *spec.Subject) {
+	s.Guesses = b.Guesses
 	v := s.View
 	v.In, v.Out = b.History.Recorded(v)
 	decoders := algo.Map(v.FName, b.decoderNamed)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"pinyon/engine/history"
+	"pinyon/internal/reading"
 )
 
 // Reading is a history as one model understands it, with notes on how it was interpreted.
@@ -27,6 +28,15 @@ type Reading struct {
 	// Contextual says that some operation was interpreted by the values of others, even if nothing had to be rewritten.
 	// If this or Rewritten is set, --follow cannot discard old operations.
 	Contextual bool
+
+	// The fields below tell guesses.go what a Prepare hook has assumed.
+
+	// IsRelease is set by a lock that takes unknown results of acquires for successes. It tests the model's own names.
+	IsRelease func(f string) bool
+	// Excuse is a guess of the model's own that may explain a violation.
+	Excuse   reading.Guess
+	adds     []string     // the operations that add an element, and whose unknown results are taken for ids
+	recorded *history.Raw // History before any rewriting
 }
 
 // RawOp is an operation that has not been decoded.

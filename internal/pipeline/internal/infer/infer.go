@@ -36,25 +36,26 @@ type Given struct {
 
 // Complete fills the header of h, which was read from path, with what neither it nor
 // the options say: the model, from the operations, and what a Jepsen store records
-// of its test. It returns the notices that tell the user.
-func Complete(h *history.Raw, path string, o Given) (notices []string, err error) {
+// of its test. It returns the notices that tell the user, and the models that fit too but promise something else.
+func Complete(h *history.Raw, path string, o Given) (notices, rivals []string, err error) {
 	model := o.Model
 	inferred := !o.HasModel()
 	store := storeOf(path)
 	if h.Len() == 0 || inferred && h.Header.Model != "" {
-		return nil, nil
+		return nil, nil, nil
 	}
 	if inferred {
 		inf := newInference(h, o, store)
 		if model, err = inf.choose(); err != nil {
-			return nil, errs.In(errs.ErrOptions, fmt.Errorf("%s: %w", h.Path, err))
+			return nil, nil, errs.In(errs.ErrOptions, fmt.Errorf("%s: %w", h.Path, err))
 		}
 		h.Header.Model = model.Name
+		rivals = inf.alternatives
 		notices = []string{inf.notice(model.Name)}
 	}
 	// What follows is only for a built-in model: not for an analysis, nor for a model from a YAML file.
 	if model.Bind == nil || model.Text != "" {
-		return notices, nil
+		return notices, rivals, nil
 	}
 	// The log of the Jepsen run may give an initial value. InitialUnknown says that the history may start with
 	// any.
@@ -65,14 +66,14 @@ func Complete(h *history.Raw, path string, o Given) (notices []string, err error
 	// A level that is given, by name or as a function (Order), stands. If the user named the model, the recorded
 	// level is used only for transactions.
 	if o.Level.Name != "" || o.Level.Order != nil || h.Header.Level != "" || !inferred && !isTransactional(model) {
-		return notices, nil
+		return notices, rivals, nil
 	}
 	level, source, err := store.level(model)
 	switch {
 	// The run records a level that cannot be used.
 	case err != nil && inferred && !o.AllLevels:
 		h.Header.Model = "" // or a converted file would be checked at the default level
-		return nil, errs.Usagef("%s: %v; choose one with --level", h.Path, err)
+		return nil, nil, errs.Usagef("%s: %v; choose one with --level", h.Path, err)
 	case err != nil:
 		notices = append(notices, fmt.Sprintf("%v; level linearizable was assumed", err))
 	case level != "" && (inferred || level != "linearizable"):
@@ -81,7 +82,7 @@ func Complete(h *history.Raw, path string, o Given) (notices []string, err error
 	case inferred:
 		notices = append(notices, DefaultLevelNotice)
 	}
-	return notices, nil
+	return notices, rivals, nil
 }
 
 // DefaultLevelNotice is for a history whose model was inferred, and for which nothing names a level.

@@ -217,6 +217,7 @@ func (l nodeLog) addHeader(to *history.About, overridden map[string]bool) error 
 		{"init", mergeField(&all.Initial, own.Initial)},
 		{"nil-read", mergeField(&all.NilRead, own.NilRead)},
 		{"fail-cas", mergeField(&all.FailCas, own.FailCas)},
+		{"answer", mergeField(&all.Answers, own.Answers)},
 		{"ties", !own.HasTies || own.Ties == all.Ties},
 		{"clock-error", widenClockError(&all.ClockError, own.ClockError)},
 	} {

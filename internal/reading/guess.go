@@ -1,0 +1,55 @@
+package reading
+
+// Guess is one question that a recording leaves open, and that Pinyon has answered for the user.
+type Guess struct {
+	Basis Basis
+	// Alternatives are the other answers, the likeliest first. They exclude each other.
+	Alternatives []Alternative
+	// Misread, if not "", is a sentence that says why the chosen reading is probably wrong.
+	Misread string
+}
+
+// Basis says on what a guess rests, and so what happens if an alternative gives another verdict.
+type Basis uint8
+
+const (
+	// Inferred is a guess from the data. There is no verdict.
+	Inferred Basis = iota
+	// Default is a documented rule. The verdict stands, with a warning.
+	Default
+	// Advice is for a reading that the user has chosen. The verdict stands, and the Text of the other is a notice.
+	Advice
+)
+
+// Alternative sets another reading beside the chosen one.
+type Alternative struct {
+	// Question completes the sentence "the verdict depends on ...". If it can, it names a line that the readings differ on.
+	Question      string
+	Chosen, Other Choice
+}
+
+// Choice is a reading as the user would state it.
+type Choice struct {
+	Flag  Flag
+	Value string
+	Text  string // a clause that can follow "if", such as "0 is a refusal"
+	// Keeps are further statements for the flag Answer. They keep the reading of other operations as it was, where that
+	// was inferred from the results that Value settles.
+	Keeps []string
+}
+
+// Flag is the name of a flag that states a reading.
+type Flag string
+
+// The flags under which package pipeline can check a history again.
+const (
+	Answer  Flag = "answer"
+	Keyed   Flag = "keyed"
+	Model   Flag = "model"
+	NilRead Flag = "nil-read"
+	Order   Flag = "order"
+)
+
+// Guesser returns the guesses that may have decided a verdict, which is a violation or else a pass. It is a function so
+// that a check pays only for the guesses that can matter.
+type Guesser func(violated bool) []Guess
