@@ -6,7 +6,7 @@ package main
 // columns of a row.
 
 func init() {
-	const segments, dropped = "internal/pipeline/segments", "internal/pipeline/truncated.go"
+	const segments, dropped = "internal/pipeline/segments", "internal/pipeline/read_truncated.go"
 	add([]mutation{
 		by(segments, "TestEveryCut", "Endless: an operation in flight at the cut may have come before it.", dropped, `pendingUntil := until + skew`, `pendingUntil := -skew - 1`),
 		by(segments, "TestEveryCut", "Endless: a pending write outlasts its segment.", segments+"/write.go", `h.Outcome(i) != history.Info || w.IsRead(h.F(i))`, `true`),

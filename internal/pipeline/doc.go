@@ -5,16 +5,18 @@
 // # How it works
 //
 // [File], [Raw] and [Typed] check a file, a history in memory, and a history of Go values. They are in check.go,
-// the file to read first, and in typed.go. A check has these steps:
+// the file to read first, and in typed.go. A check has five stages, and the files of each begin with its name:
 //
-//  1. Read the history, and choose and apply its reading rules ([Load], in read.go).
-//  2. Find the model, the level and the oracles by name (options.go, package definitions). A model that nobody
-//     named is inferred from the operations (package infer).
-//  3. Bind the history to the model, and run the engine, or else run an analysis ([Result.Decide]).
-//  4. Add notices and warnings, and make a pass vacuous if it misses a requirement (package require).
+//  1. Read the history ([Load], in read.go).
+//  2. Interpret it: choose and apply its reading rules, and what the user has stated about results (interpret.go).
+//  3. Decide ([Result.Decide], in decide.go). Find the model, the level and the oracles by name (package definitions),
+//     or infer them (package infer, oracle_guess.go). Bind the history to the model, and run the engine or an analysis.
+//  4. Try the other readings (readings.go): decide again under the alternatives of each guess. The other designs of a
+//     store are tried within stage 3, because all further work uses the design that is adopted (oracle_designs.go).
+//  5. Explain (explain.go): add notices and warnings. A pass that misses a requirement becomes vacuous (package require).
 //
-// Everything is gathered in a [Result]. A violation is explained only later, on demand; recording.go prepares for
-// that. [DryRun] stops before the engine runs, and reports how the history was understood (dryrun.go).
+// Everything is gathered in a [Result]. A violation is explained only later, on demand; explain_violation.go prepares
+// for that. [DryRun] stops before the engine runs, and reports how the history was understood (dryrun.go).
 //
 // # Terms
 //
@@ -35,7 +37,9 @@
 //     (fail-cas), whether 1.0 equals 1 (numeric), whether equal times are concurrent (ties), whether timestamps or
 //     the order of the lines give real time (order), and the error of the clocks, for all nodes or by node.
 //     Header.InitialUnknown says that the objects may start in any state. Header.NilReadAssumed says that the rule
-//     nil-read is only the format's default, which a model of sets may override (nil_read.go).
+//     nil-read is only the format's default, which a model of sets may override.
+//   - A reading is one way to understand what a recording leaves unsaid. A guess is Pinyon's choice of one, with the
+//     alternatives (package reading, imported as guessed).
 //   - An operation is pending if its outcome is unknown (history.Info). It may or may not take effect.
 //   - A verdict (spec.Kind) is Consistent (a pass), Violation, Unknown, or Vacuous: a pass that tested nothing. A
 //     notice is a remark for the user. A warning says that the verdict rests on an assumption, and is shown even

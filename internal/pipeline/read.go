@@ -1,32 +1,25 @@
 package pipeline
 
-// This file is the first step of a check. Load reads a history from a file, from several files, or from the
-// directory of a run of the test harness. prepare then chooses its reading rules (an option, else the header, else
-// the format's default), writes them into the header, applies them, and validates the result, which is an Input.
-// Input.Bind finally lets the model decode it.
+// This file is the first stage of a check. Load reads a history from a file, from several files, or from the directory of
+// a run of the test harness. It tells the importer what that must know of the model and the level, and hands the history
+// to prepare, in interpret.go.
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"slices"
-	"strings"
-	"time"
 
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/history/importers"
 	"pinyon/engine/order"
-	"pinyon/engine/spec"
-	"pinyon/internal/algo"
+	"pinyon/internal/lazyregexp"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/infer"
 	"pinyon/internal/pipeline/internal/merge"
 	"pinyon/internal/pipeline/segments"
-	guessed "pinyon/internal/reading"
 	"pinyon/models"
 )
 
@@ -164,136 +157,6 @@ func (o *Options) OverriddenFields() map[string]bool {
 	}
 }
 
-// inferHeader completes the header with the model, level and initial value that neither it nor the options name.
-// It returns the notices that tell the user, and the other models that fit.
-func (input *Input) inferHeader(o *Options) (notices, rivals []string, err error) {
-	// NeedsModel rules out inferring an analysis, to which those options do not apply.
-	return infer.Complete(input.Raw, input.imported.Path, infer.Given{
-		Set:        o.Definitions,
-		AllLevels:  o.Level == definitions.AllLevels,
-		NeedsModel: o.Level != "" || o.Anomalies,
-		Decoding:   o.withBudget(input.decodingOptions()),
-	})
-}
-
-// decodingOptions returns the options with which a model decodes the history.
-func (input *Input) decodingOptions() models.Options {
-	how := modelOptions(input.Raw)
-	// Ignored operations are not checked, but may still show how the others are to be decoded.
-	how.Recording = input.unfiltered
-	return how
-}
-
-// prepare chooses the reading rules of h, applies them to h in place, and validates it.
-func prepare(h *history.Raw, imported *importers.Report, o *Options) (*Input, error) {
-	input := &Input{Raw: h, imported: imported, Claim: h.Header}
-	input.rules = o.chooseReadingRules(&h.About, imported.Defaults)
-	h.Header.Model = cmp.Or(h.Header.Model, modelOfFormat[imported.Format])
-	if o.Model != "" {
-		h.Header.Model = definitions.HeaderModel(o.Model)
-	}
-	// In a set, a read of nil may mean "empty". If nobody chose the rule, such a model is left to decide.
-	h.Header.NilReadAssumed = o.NilRead == "" && input.nilMayBeEmptySet(o)
-	if h.Header.InitialUnknown && h.Header.Initial != history.Absent {
-		const msg = `header: "initial" contradicts "initial_unknown"; remove one, or decide with --init`
-		return nil, &history.Error{Path: h.Path, Msg: msg}
-	}
-	if o.Parse.Keyed == keyedByField {
-		takeKeysFromField(h)
-	}
-	input.answers = guessed.Join(o.Answers, h.Header.Answers)
-	notices, err := applyAnswers(h, input.answers)
-	if err != nil {
-		return nil, err
-	}
-	imported.Warnings = append(imported.Warnings, notices...)
-	if len(o.Ignore) > 0 {
-		input.ignore(o.Ignore)
-		h = input.Raw
-	}
-	if h.Header.FailCas == "observe" {
-		// Turn each refused compare-and-set into an observation of the value, and count them.
-		input.rules.Observed = history.ObserveRefusedCas(h)
-	}
-	if o.Numeric == "equal" {
-		// Replace 1.0 with 1.
-		history.FoldNumbers(h)
-	}
-	// Under --async a process may have several calls in flight, which then go to separate processes.
-	if o.Parse.Async {
-		imported.Warnings = append(imported.Warnings, history.SplitAsync(h)...)
-	}
-	// This repairs the times of a process whose clock was set back.
-	if notice := history.AbsorbClockSteps(h); notice != "" {
-		imported.Warnings = append(imported.Warnings, notice)
-	}
-	return input, history.Validate(h)
-}
-
-// chooseReadingRules writes the reading rules into the header, and returns them for the report. Options override
-// the header, which overrides the format's defaults d.
-func (o *Options) chooseReadingRules(h *history.About, d importers.Defaults) report.Rules {
-	head := &h.Header
-	if o.InitUnknown {
-		head.Initial = history.Absent
-		head.InitialUnknown = true
-	} else if o.Init != history.Absent || !head.InitialUnknown {
-		head.InitialUnknown = false
-		head.Initial = cmp.Or(o.Init, head.Initial, d.Initial)
-	}
-	head.NilRead = cmp.Or(o.NilRead, head.NilRead, d.NilRead, "absent")
-	head.FailCas = cmp.Or(o.FailCas, head.FailCas, d.FailCas, "drop")
-	switch {
-	case o.Ties == "precede":
-		head.Ties = history.TiesPrecede
-	case o.Ties == "concurrent":
-		head.Ties = history.TiesConcurrent
-	case !head.HasTies:
-		head.Ties = cmp.Or(head.Ties, d.Ties)
-	}
-	// HasTies says that the header states the rule, so that it is kept when the history is written out.
-	head.HasTies = head.HasTies || o.Ties != "" || head.Ties == history.TiesPrecede
-	if o.ClockError != nil {
-		head.ClockError = history.ClockError{All: int64(*o.ClockError)}
-	}
-	if o.ClockByNode != nil {
-		head.ClockError = history.ClockError{ByNode: o.ClockByNode}
-	}
-	return report.Rules{
-		NilRead: head.NilRead, FailCas: head.FailCas, Ties: head.Ties.String(), Order: h.Order.String(),
-		Numeric: cmp.Or(o.Numeric, "exact"), ClockError: clockErrorText(head.ClockError),
-		ClockResolution: o.ClockError == nil && strings.HasPrefix(head.Source, "pinyon run:"),
-	}
-}
-
-// modelOfFormat names the model of the file formats that can hold no other. The keys are names from
-// importers.Formats.
-var modelOfFormat = map[string]string{
-	"etcd-log":     "cas-register",
-	"splitbrain":   "cas-register",
-	"porcupine-kv": "kv",
-	"s2":           "s2",
-}
-
-func formatDefaults(name string) importers.Defaults {
-	if name == "" { // built in memory
-		return importers.Defaults{}
-	}
-	for _, f := range importers.Formats() {
-		if f.Name == name {
-			return f.Defaults
-		}
-	}
-	return importers.Defaults{}
-}
-
-func clockErrorText(c history.ClockError) string {
-	if c.ByNode != nil {
-		return "by node"
-	}
-	return time.Duration(c.All).String()
-}
-
 // notices are what the import did that a reader would not expect.
 func (input *Input) notices() []string {
 	list := slices.Clone(input.imported.Warnings)
@@ -307,110 +170,32 @@ func (input *Input) notices() []string {
 	return list
 }
 
-// AdoptHints gives the hints of the history the names that the oracles read, where the file has them under another
-// spelling or inside a nested field. The notices say what was renamed.
-func (input *Input) AdoptHints(oracles []order.Oracle) (notices []string) {
-	var wanted []string
-	for _, o := range oracles {
-		wanted = append(wanted, o.Hints...)
-	}
-	return history.AdoptHints(input.Raw, wanted)
-}
+// vocabulary is the operations of a model, as the reader of tables asks for them.
+type vocabulary []models.OpDoc
 
-// KnownStart binds the history of r again, from the model's own initial state in place of an unknown one.
-func (r *Result) KnownStart() (*spec.Subject, error) {
-	h := *r.Report.Raw
-	h.Header.InitialUnknown = false
-	return r.Definitions.Model.Bind(&h, modelOptions(&h))
-}
-
-// NoModel is the model of an empty history that names none.
-const NoModel = "none"
-
-// Bind lets the model e decode the history. If the model splits operations that span keys, such as a listing, Raw
-// is replaced with the history of the pieces. An empty history needs no model, since it is vacuous under any.
-func (input *Input) Bind(e models.Entry, o *Options) (*spec.Subject, error) {
-	if e.Bind == nil && input.Raw.Len() == 0 {
-		// A mix of no models can bind an empty history.
-		s, err := models.Mixed().Bind(input.Raw, models.Options{})
-		if err == nil {
-			s.Model = NoModel
-		}
-		return s, err
-	}
-	if e.Bind == nil {
-		return nil, errs.Usagef("%s: %w; choose one with --model", input.Raw.Path, infer.ErrNoModel)
-	}
-	// Spread does that splitting, and otherwise returns the history as it is.
-	h, err := e.Spread(input.Raw, input.decodingOptions())
-	if err != nil {
-		return nil, err
-	}
-	input.Raw = h
-	s, err := e.Bind(input.Raw, o.withBudget(input.decodingOptions()))
-	// Initial marks an error about the initial value, which here came from the flag.
-	if bad, ok := errors.AsType[*history.Error](err); ok && bad.Initial && o.Init != history.Absent {
-		return nil, errs.Usagef("--init %q: %w", history.Readable(o.Init.Text()), err)
-	}
-	return s, err
-}
-
-// modelOptions returns the reading rules of h that a model needs. The rule nil-read is left to the model if it is
-// only a default, and the history may be that of a set (NilReadAssumed).
-func modelOptions(h *history.Raw) models.Options {
-	if h.Header.NilReadAssumed {
-		return models.Options{Initial: h.Header.Initial}
-	}
-	return models.Options{Initial: h.Header.Initial, NilRead: h.Header.NilRead}
-}
-
-// initialText describes the initial value for the report: the given one, or else the model's initial state.
-func initialText(s *spec.Subject, given history.Value) string {
-	switch {
-	case given != history.Absent:
-		return given.Text()
-	// There is no key to ask about, or the keys have different models.
-	case len(s.View.KeyName) == 0 || s.ModelOf != nil:
-		return "the model's"
-	}
-	m := s.Machine(context.Background(), s.View, false)
-	// Init(0) is the initial state of the first key.
-	return spec.DescribeState(m, m.Init(0))
-}
-
-// ignore leaves out the operations whose names match the patterns of Options.Ignore. It adds notices that say what
-// was left out, and which patterns matched nothing.
-func (input *Input) ignore(patterns []string) {
-	h := input.Raw
-	ignored := map[string]bool{}
-	count := map[string]int{}
-	var keep []int32
-	for i := range h.Len() {
-		f := h.F(i)
-		count[f]++
-		if count[f] == 1 {
-			ignored[f] = slices.ContainsFunc(patterns, func(p string) bool { return models.MatchesOperation(p, f) })
-		}
-		if !ignored[f] {
-			keep = append(keep, int32(i))
+// Operation implements importers.Vocabulary.
+func (ops vocabulary) Operation(f string) (importers.Operation, bool) {
+	matches := func(name string) bool { return models.MatchesOperation(name, f) }
+	for _, op := range ops {
+		if matches(op.F) || slices.ContainsFunc(op.Aliases, matches) {
+			return importers.Operation{Name: op.F, HasInput: op.In != "", HasOutput: op.Out != ""}, true
 		}
 	}
-	all := algo.SortedKeys(count)
-	for _, p := range patterns {
-		if !slices.ContainsFunc(all, func(f string) bool { return models.MatchesOperation(p, f) }) {
-			// The last argument is the advice if no name is close to p.
-			advice := didYouMean(p, all, "that name had no effect")
-			notice := fmt.Sprintf("--ignore: no operation is named %q; %s", p, advice)
-			input.imported.Warnings = append(input.imported.Warnings, notice)
-		}
+	return importers.Operation{}, false
+}
+
+// durationParameter matches a name that has a length of time as a parameter, such as eventual:t=5s or lease:ttl=1.5s.
+var durationParameter = lazyregexp.New(`[:=][\d.]*[1-9][\d.]*(ns|us|µs|ms|s|m|h)`)
+
+// measuresTime reports whether the options make the verdict depend on lengths of time, and not only on their order.
+func (o *Options) measuresTime() bool {
+	if o.Verifying { // the proof has settled how the times are read
+		return false
 	}
-	if len(keep) < h.Len() {
-		var dropped []string
-		for _, f := range slices.DeleteFunc(all, func(f string) bool { return !ignored[f] }) {
-			dropped = append(dropped, fmt.Sprintf("%d %s", count[f], f))
-		}
-		input.Raw = h.Select(keep)
-		input.unfiltered = h
-		input.imported.Warnings = append(input.imported.Warnings, "ignored operations: "+strings.Join(dropped, ", "))
-	}
+	d := &o.Definitions
+	hasDuration := durationParameter().MatchString
+	bound, _ := d.Level.StalenessBound()
+	return bound != nil && bound.Time > 0 || o.ClockError != nil && *o.ClockError > 0 ||
+		hasDuration(d.Level.Name) || hasDuration(o.Model) ||
+		slices.ContainsFunc(d.Oracles, func(oracle order.Oracle) bool { return hasDuration(oracle.Name) })
 }

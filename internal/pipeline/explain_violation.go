@@ -5,8 +5,7 @@ package pipeline
 // go back to the recorded history, to try a failed write as pending, a few operations alone, or another initial
 // value. None of them costs anything until a violation is explained.
 //
-// The file also has two other additions to a report: a notice if the test's original checker disagrees, and the
-// explained anomaly as an entry of the census.
+// The file also adds the explained anomaly to the census.
 
 import (
 	"cmp"
@@ -19,7 +18,6 @@ import (
 	"pinyon/consistency/anomaly"
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
-	"pinyon/engine/history/importers"
 	"pinyon/engine/spec"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/models"
@@ -96,24 +94,6 @@ func (r *Result) mayShowOldData() bool {
 	return r.findings == nil || slices.ContainsFunc(r.findings, func(f models.Finding) bool {
 		return f.Bad && slices.Contains(r.Definitions.Model.Traits.OldData, f.Name)
 	})
-}
-
-// noteOriginalChecker adds a notice if the recording comes with the verdict of another checker, such as Jepsen's
-// results.edn, and that verdict differs. The argument of Disputes says whether our own verdict is a pass, and
-// Results is the other verdict as text.
-func (r *Result) noteOriginalChecker(imported *importers.Report, o *Options) {
-	switch kind := r.Report.Verdict.Kind; {
-	case kind == spec.Violation && imported.Disputes(false):
-		r.Report.Dispute = "the test's own checker disagrees, " +
-			"perhaps because it checks a weaker property: " + imported.Results
-	case kind == spec.Consistent && imported.Disputes(true) && o.Key == nil:
-		r.Report.Dispute = "the test's own checker disagrees, " +
-			"perhaps because it checks a property that Pinyon did not: " +
-			imported.Results
-	default:
-		return
-	}
-	r.Report.Notices = append(r.Report.Notices, r.Report.Dispute)
 }
 
 // failedAsPending returns a copy of op, which is pending if op has failed.

@@ -1,7 +1,7 @@
 package pipeline
 
-// This file tells the user about assumptions that Pinyon made for them: which oracle it guessed (oracle_guess.go),
-// and why a pass may have missed a bug. Result.runEngine and File call it once there is a verdict. Each warning
+// This file tells the user what became of their hints: which oracle Pinyon guessed (oracle_guess.go), which hints nothing
+// checked, and why a pass may have missed a bug. Result.runEngine calls addWarnings once there is a verdict. Each warning
 // has a Brief, for the verdict line, and a full Text.
 
 import (
@@ -10,10 +10,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"pinyon/consistency/anomaly"
 	"pinyon/engine/history"
-	"pinyon/engine/history/importers"
+	"pinyon/engine/history/suggest"
 	"pinyon/engine/order"
 	"pinyon/engine/solver/lag"
 	"pinyon/engine/spec"
@@ -177,11 +178,6 @@ func (r *Result) addWarnings(ctx context.Context, o *Options, guess func() *Orac
 	}
 }
 
-// warn adds warnings to the verdict.
-func (r *Result) warn(warnings ...spec.Warning) {
-	r.Report.Verdict.Warnings = append(r.Report.Verdict.Warnings, warnings...)
-}
-
 // warnOfUnusedHints warns if a bound on staleness holds only as far as values and times can tell,
 // although the history has hints that might show a stale read.
 func (r *Result) warnOfUnusedHints(ctx context.Context, guess func() *OracleGuess) {
@@ -293,29 +289,79 @@ func countAmbiguousReads(ctx context.Context, s *spec.Subject, oracles []order.O
 	return count
 }
 
-// noteUncheckedReads tells the user if a pass ignored results that a log of SQL statements records. Isolation
-// levels constrain only transactions that commit. That is expected of a rollback, whose reads AbortedReads counts.
-// But a transaction without a known end may well have committed, so its reads, whose lines are UnfinishedReads,
-// deserve a warning.
-func (r *Result) noteUncheckedReads(imported *importers.Report) {
-	if r.Report.Verdict.Kind != spec.Consistent {
+// warnOfMissingHints adds the warnings of missingHints to a pass. A hint that an oracle needs but no operation has is
+// usually a misspelling, and the oracle then leaves some operations unordered.
+func (r *Result) warnOfMissingHints() {
+	warnings := r.missingHints()
+	if len(warnings) == 0 {
 		return
 	}
-	if n := imported.AbortedReads; n > 0 {
-		notice := "not checked: " + phrase.Count(n, "read") + " in transactions that were rolled back or failed"
-		r.Report.Notices = append(r.Report.Notices, notice)
-	}
-	lines := imported.UnfinishedReads
-	if len(lines) == 0 {
-		return
-	}
-	ignored := fmt.Sprintf("%d reads of unfinished transactions were ignored", len(lines))
-	if len(lines) == 1 {
-		ignored = "1 read of an unfinished transaction was ignored"
-	}
-	r.warn(spec.Warning{
-		Brief: ignored,
-		Text: fmt.Sprintf("%s (see line %d). Reads are checked only in transactions that are known to have committed; "+
-			"if the log lacks their commits, add those rows", ignored, slices.Min(lines)),
+	// The check may have left a notice about similar names, and a warning that the oracle orders no read or no write.
+	// They would now say the same again, without naming the hint that was meant.
+	v := r.Report.Verdict
+	v.Warnings = slices.DeleteFunc(v.Warnings, func(w spec.Warning) bool {
+		return strings.HasPrefix(w.Brief, "oracle ") && strings.Contains(w.Brief, " orders no ")
 	})
+	r.warn(warnings...)
+	v.Notices = slices.DeleteFunc(v.Notices, func(notice string) bool {
+		return strings.HasPrefix(notice, "oracle ") && strings.Contains(notice, `: the history has "`)
+	})
+}
+
+// missingHints returns a warning for each hint of an oracle that no operation has, provided that the history has some
+// unused hint that may have been meant.
+func (r *Result) missingHints() (warnings []spec.Warning) {
+	if len(r.Report.CheckedOracles) == 0 || r.Guess != nil { // an inferred oracle was chosen by the names of its hints
+		return nil
+	}
+	recorded := r.Report.Subject.View.Hints
+	unused := orderingHints(recorded)
+	for _, oracle := range r.Report.CheckedOracles {
+		unused = slices.DeleteFunc(unused, func(name string) bool { return slices.Contains(oracle.Hints, name) })
+	}
+	for _, oracle := range r.Report.CheckedOracles {
+		for _, name := range oracle.Hints {
+			if recorded[name] != nil || len(unused) == 0 {
+				continue
+			}
+			instead := "it does not use " + anomaly.Clip(strings.Join(unused, ", "), 80)
+			if nearest := suggest.Closest(name, unused); nearest != "" {
+				instead = fmt.Sprintf("did you mean %q?", nearest)
+			} else if _, err := oracles.Lookup(oracle.Name); err == nil {
+				continue // some hints of the built-in oracles are optional, such as etcd's mod_revision
+			}
+			warnings = append(warnings, spec.Warning{
+				Brief: fmt.Sprintf("no operation has the hint %q", name),
+				Text: fmt.Sprintf("oracle %s needs the hint %q, but no operation has it (%s), "+
+					"so the check may have missed a violation", oracle.Name, name, instead),
+			})
+		}
+	}
+	return warnings
+}
+
+// noteHintsWithoutOracle adds a notice if the history has hints, but the user has neither named an oracle nor
+// declined one with --oracle none.
+func (r *Result) noteHintsWithoutOracle() {
+	rep := &r.Report
+	switch {
+	case r.Definitions.Oracles != nil: // after --oracle none, the list is empty but not nil
+		return
+	case r.Guess != nil: // the guess has its own notices, which say why no oracle fits
+		return
+	case rep.Verdict.Kind == spec.Violation || r.Definitions.Level.IsEventual(): // no oracle could change the verdict
+		return
+	}
+	// A level from a YAML file reads hints too, to choose the class of each operation.
+	wordsOfLevel := strings.FieldsFunc(r.Definitions.Level.Text(), func(c rune) bool {
+		return c != '_' && !unicode.IsLetter(c) && !unicode.IsDigit(c)
+	})
+	names := slices.DeleteFunc(orderingHints(rep.Subject.View.Hints), func(name string) bool {
+		return slices.Contains(wordsOfLevel, name)
+	})
+	if len(names) == 0 {
+		return
+	}
+	rep.Notices = append(rep.Notices, fmt.Sprintf("no oracle was named, so nothing checks %s; "+
+		"pinyon oracles --suggest can propose one for --oracle", anomaly.Clip(quotedHints(names), 80)))
 }
