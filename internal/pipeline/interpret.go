@@ -40,6 +40,8 @@ func prepare(h *history.Raw, imported *importers.Report, o *Options) (*Input, er
 	}
 	if o.Parse.Keyed == keyedByField {
 		takeKeysFromField(h)
+		advisesThat := func(notice string) bool { return strings.HasSuffix(notice, "--keyed "+keyedByField) }
+		imported.Warnings = slices.DeleteFunc(imported.Warnings, advisesThat)
 	}
 	input.answers = guessed.Join(o.Answers, h.Header.Answers)
 	notices, err := applyAnswers(h, input.answers)

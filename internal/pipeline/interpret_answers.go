@@ -29,7 +29,8 @@ func applyAnswers(h *history.Raw, text string) (notices []string, err error) {
 	for _, f := range names {
 		byName[f] = answers.About(f)
 	}
-	for i := range h.Len() {
+	rewrites := guessed.Rewrites(text)
+	for i := 0; rewrites && i < h.Len(); i++ {
 		if about := byName[h.F(i)]; len(about) > 0 {
 			applyToOperation(h, i, about)
 		}

@@ -162,7 +162,7 @@ func (o *Options) ValueSettings(h *history.Header) []Setting {
 		{"Options.FailCas", o.FailCas == "observe"},
 		{"Header.FailCas", o.FailCas == "" && h.FailCas == "observe"},
 		{"Options.Answers", o.Answers != ""},
-		{"Header.Answers", h.Answers != ""},
+		{"Header.Answers", guessed.Rewrites(h.Answers)},
 		{"Options.InitUnknown", o.InitUnknown},
 		{"Header.InitialUnknown", h.InitialUnknown},
 		{"Options.Ignore", len(o.Ignore) > 0},

@@ -146,7 +146,8 @@ func adoptOptions(draft *propose.Draft, o Options) Options {
 	trial := Options{
 		Model: draft.Model, Level: draft.Level, MaxStaleness: o.MaxStaleness, Ignore: o.Ignore,
 		ClockError: o.ClockError, NilRead: o.NilRead, FailCas: o.FailCas, Numeric: o.Numeric, Ties: o.Ties,
-		InitUnknown: draft.Init == "unknown", NoAdvice: true, Answers: o.Answers,
+		InitUnknown: draft.Init == "unknown", NoAdvice: true,
+		Answers: o.Answers, ExactAnswers: true, // the proposed command will ask about doubtful results
 	}
 	trial.Init, _ = history.ParseValue(draft.Init) // it stays Absent for "" and "unknown"
 	trial.Parse = importers.Options{Map: draft.Map, Async: o.Parse.Async, MaxUnpacked: o.Parse.MaxUnpacked}

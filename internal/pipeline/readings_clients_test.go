@@ -185,7 +185,7 @@ var clients = []client{
 	{"increment over HTTP", "counter", counterStore(true), map[string]string{"done": "200"}, "incr:*=ignored"},
 	{"row count of an increment", "counter", counterStore(true), map[string]string{"done": "1"}, "incr:*=ignored"},
 	{"exit status of an increment", "kv", counterStore(true), map[string]string{"done": "0"}, "incr:*=ignored"},
-	{"INCR and GET", "kv", counterStore(false), map[string]string{"count": `"N"`}, "get:*=number"},
+	{"INCR and GET", "kv", counterStore(false), map[string]string{"count": `"N"`}, "get:*=number,incr:*=value"},
 	{"JDBC", "versioned-kv", versionedStore, answering("1", "0"), "put:1=ok,0=refused"},
 	{"version or 0", "versioned-kv", versionedStore, answering("N", "0"), "put:0=refused,*=value"},
 	{"conditional PUT", "versioned-kv", versionedStore, answering("200", "412"), "put:200=ok,412=refused"},
@@ -199,7 +199,7 @@ func (c client) recorded(calls []storeCall, words map[string]string, overlap int
 	var text strings.Builder
 	fmt.Fprintf(&text, `{"pinyon":"history","version":1,"model":%q}`+"\n", c.model)
 	for i, call := range calls {
-		fmt.Fprintf(&text, `{"process":"%d-%d","f":%q,"key":"k","invoke":%d`, call.process, i%2, call.f, 10*i)
+		fmt.Fprintf(&text, `{"process":%d,"f":%q,"key":"k","invoke":%d`, call.process, call.f, 10*i)
 		if call.in != "" {
 			text.WriteString(`,"in":` + call.in)
 		}
@@ -215,7 +215,11 @@ func (c client) recorded(calls []storeCall, words map[string]string, overlap int
 		if out != "" {
 			text.WriteString(`,"out":` + out)
 		}
-		fmt.Fprintf(&text, `,"return":%d,"outcome":"ok"}`+"\n", 10*i+5+overlap)
+		end := 10*i + 5
+		if i+1 < len(calls) && calls[i+1].process != call.process {
+			end += overlap
+		}
+		fmt.Fprintf(&text, `,"return":%d,"outcome":"ok"}`+"\n", end)
 	}
 	return text.String()
 }
@@ -247,12 +251,12 @@ func TestClientsNeverDecideTheVerdict(t *testing.T) {
 	for n, c := range clients {
 		t.Run(c.name, func(t *testing.T) {
 			faultsFound := 0
-			for seed := range effort.Cases(40, 400) {
+			for seed := range effort.Cases(24, 120) {
 				random := rand.New(rand.NewPCG(uint64(n), uint64(seed)))
 				store := c.store()
 				lieAt := -1
 				if seed%2 == 1 {
-					lieAt = random.IntN(6)
+					lieAt = seed / 2 % 8
 				}
 				var calls []storeCall
 				for i := range 10 {
@@ -274,14 +278,14 @@ func TestClientsNeverDecideTheVerdict(t *testing.T) {
 // checkLaw checks one history, and returns 1 if it shows a fault.
 func (c client) checkLaw(t *testing.T, calls []storeCall, overlap int, isCorrect bool) int {
 	t.Helper()
-	truth, err := checkNative(t, c.recorded(calls, nil, overlap), pinyon.Options{})
+	truth, err := checkNative(t, c.recorded(calls, nil, overlap), pinyon.Options{Answers: "*:*=value"})
 	if err != nil || isCorrect && truth.Kind == spec.Violation {
 		t.Fatalf("with plain results: %v\n%s", truth, c.recorded(calls, nil, overlap))
 	}
 	isFaulty := truth.Kind == spec.Violation
 	text := c.recorded(calls, c.words, overlap)
 	stated, err := checkNative(t, text, pinyon.Options{Answers: c.answers})
-	if err != nil || !isFaulty && stated.Kind == spec.Violation || isFaulty && stated.Kind != spec.Violation {
+	if err != nil || isFaulty != (stated.Kind == spec.Violation) {
 		t.Fatalf("with --answer %s: want %v, got %v\n%s", c.answers, truth.Kind, stated, text)
 	}
 	r, err := checkNative(t, text, pinyon.Options{})

@@ -94,8 +94,8 @@ func (r *Result) guesses(input *Input, o *Options) (guesses []guessed.Guess) {
 		guesses = append(guesses, r.guessesOfModel()...)
 	}
 	isStated := map[guessed.Flag]bool{
-		// The adapter protocol of the test harness defines what results mean.
-		guessed.Answer:  o.ExactAnswers || strings.HasPrefix(h.Header.Source, "pinyon run:"),
+		// SQL's grammar, and the adapter protocol of the test harness, define what results mean.
+		guessed.Answer:  o.ExactAnswers || input.imported.RowCounts || strings.HasPrefix(h.Header.Source, "pinyon run:"),
 		guessed.NilRead: o.NilRead != "" || input.Claim.NilRead != "" && !input.Claim.NilReadAssumed,
 		guessed.Model:   r.Definitions.Model.Rules != nil, // one name cannot stand for a mix of models
 	}
@@ -105,7 +105,7 @@ func (r *Result) guesses(input *Input, o *Options) (guesses []guessed.Guess) {
 // guessesOfImport returns what the importer assumed about keys and about the order of events. r has the verdict.
 func (input *Input) guessesOfImport(o *Options, r *Result) (guesses []guessed.Guess) {
 	imported := input.imported
-	if imported.KeyField != "" {
+	if imported.KeyField != "" && o.Parse.Keyed != "no" && o.Parse.Keyed != keyedByField {
 		guesses = append(guesses, guessed.Guess{Alternatives: []guessed.Alternative{{
 			Question: "what the field key means, as at " + imported.KeyField,
 			Chosen:   guessed.Choice{Flag: guessed.Keyed, Value: "no", Text: "all operations are on one object"},

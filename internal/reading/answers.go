@@ -163,6 +163,12 @@ func (a Answers) For(result history.Value) *Statement {
 	return fallback
 }
 
+// Rewrites reports whether the statements in text change a history, or are not valid. The others only settle guesses.
+func Rewrites(text string) bool {
+	answers, err := ParseAnswers(text)
+	return err != nil || slices.ContainsFunc(answers, func(s Statement) bool { return s.Meaning != Value })
+}
+
 // Remaining returns the statements that a history still needs after all of them have been applied to it.
 func (a Answers) Remaining() string {
 	var kept []string

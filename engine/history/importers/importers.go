@@ -221,9 +221,7 @@ func Load(path string, o Options) (*history.Raw, *Report, error) {
 	history.Rebase(h)
 	if jepsenValues[name] && !src.exact { // an exact file has its own header
 		h.Header.Completions = "jepsen"
-		if o.Keyed != "no" {
-			warnOfKeyField(h, r)
-		}
+		warnOfKeyField(h, r)
 	}
 	r.count(h)
 	o.Transcript.add(src, &o)

@@ -36,6 +36,7 @@ func (r *tableReader) translateStatements(h *history.Raw) error {
 		if _, isText := h.Out(i).Str(); h.F(i) == "delete" && !isText {
 			continue // the common case, which needs no change
 		}
+		r.rep.RowCounts = r.model == "kv"
 		op := h.Op(i)
 		op.Out = kind.answerOf(op.Out, op.In)
 		if kind.verb == "insert" && !kind.answered && op.Outcome == history.OK {

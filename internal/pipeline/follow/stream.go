@@ -22,6 +22,7 @@ import (
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/follow/discard"
+	"pinyon/internal/reading"
 	"pinyon/models"
 )
 
@@ -114,7 +115,7 @@ func newStream(ctx context.Context, f *follower, title string, tails []*tail, he
 		if err != nil || header == "" || h.Header.Completions != "" {
 			return nil, errNotNative
 		}
-		if f.userOptions.Answers != "" || h.Header.Answers != "" {
+		if reading.Rewrites(f.userOptions.Answers) || reading.Rewrites(h.Header.Answers) {
 			return nil, errors.New("--answer needs the whole history")
 		}
 		s.files = append(s.files, &inputFile{tail: t, header: header, lineCount: 1, latestCall: longAgo, progress: longAgo})

@@ -181,6 +181,7 @@ func (g *Gen) shape(raw *history.Records, model string) {
 // source says how to make it again, and a note holds its Edges, by ids.
 func (c *Case) Text() []byte {
 	raw := *c.Raw
+	raw.Header.Answers = "*:*=value" // a wrong result is a fault, and not the habit of some client
 	raw.Header.Source = fmt.Sprintf("histgen seed %d, history %d", c.Seed, c.Number)
 	if len(c.Edges) > 0 {
 		var pairs []history.Value

@@ -51,7 +51,7 @@ func containerStores() []*Store {
 			set("add", "add", "remove", "contains", "read")),
 		newKeyedStore(Store{Model: "set-full", finalCalls: reads, violation: missing}, set("add", "add", "read")),
 		newKeyedStore(Store{Model: "set-final", finalCalls: reads, violation: missing}, set("add")),
-		newKeyedStore(Store{Model: "log", violation: lostEntry}, log),
+		newKeyedStore(Store{Model: "log", Answers: "*:*=value", violation: lostEntry}, log),
 	}
 }
 

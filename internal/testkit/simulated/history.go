@@ -119,6 +119,9 @@ func (h *History) String() string {
 	} else {
 		field("initial", h.Store.Initial)
 	}
+	if h.Store.Answers != "" {
+		field("answers", `"`+h.Store.Answers+`"`)
+	}
 	// Each record first closes the previous one. Six zeros turn milliseconds into the format's nanoseconds.
 	for _, e := range h.Events() {
 		op := &h.Ops[e.Op]

@@ -14,6 +14,7 @@ type Store struct {
 	Model   string // as in the header of a history, such as "lease:ttl=9ms"
 	Variant string // tells the stores of one model apart; may be empty
 	Initial string // the header's initial value, as JSON; "" leaves the model's default
+	Answers string // the header's answers, for a store whose faults would otherwise look like another client's results
 
 	// UnknownStart says that the model can start from an unknown state, so a recording may begin after
 	// the first calls.

@@ -14,7 +14,7 @@ func terseStores() []*Store {
 	staleRead := script(keyX, scripted{"put", "901"}, scripted{"put", "902"}, scripted{"+get", "", "901"})
 	versionUsedTwice := script(keyZ, scripted{"put", "[901,0]", "7"}, scripted{"+put", "[902,7]", "7"})
 	return []*Store{
-		newKeyedStore(Store{Model: "kv", Variant: "delete counts", UnknownStart: true, InfersFormat: true,
+		newKeyedStore(Store{Model: "kv", Variant: "delete counts", Answers: "*:*=value", UnknownStart: true, InfersFormat: true,
 			violation: readAfterDelete}, countingDeletes),
 		newStore(Store{Model: "kv", Variant: "names", UnknownStart: true, InfersFormat: true,
 			violation: staleRead}, listingNames),

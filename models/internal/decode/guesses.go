@@ -83,7 +83,8 @@ func (b *Binder) tallyResults(stated reading.Answers, violated bool) (tallies []
 			continue
 		}
 		// A pass can rest on results that were taken for successes without being understood.
-		if b.dropsResults(o) || violated && (b.mayBeDeclined(o) || o.completion == CompletionMayEcho || o.mayFindNothing()) {
+		mayHide := b.dropsResults(o) || b.mayBeDeclined(o) && h.Len() <= fewOperations
+		if mayHide || violated && (b.mayBeDeclined(o) || o.completion == CompletionMayEcho || o.mayFindNothing()) {
 			byName[f] = &tally{f: f, o: o, stated: stated.About(f)}
 			tallies = append(tallies, byName[f])
 		}
@@ -119,6 +120,14 @@ func (t *tally) note(i int, in, out history.Value) {
 	} else {
 		t.hasMore = true
 	}
+}
+
+// calls returns how many calls returned one of the results.
+func (t *tally) calls() (n int) {
+	for _, r := range t.results {
+		n += r.calls
+	}
+	return n
 }
 
 // all reports whether the operation has results, and every one passes a test.
@@ -159,7 +168,7 @@ func (b *Binder) addStatusAlternative(g *reading.Guess, t *tally) {
 	isConstant := len(t.results) == 1 && !t.hasSuccess
 	var statements string
 	switch {
-	case t.o.completion == CompletionMayEcho && t.all(between(200, 599)) && (isConstant || t.has(isStatus)):
+	case t.o.completion == CompletionMayEcho && t.all(between(200, 599)) && t.has(between(200, 204)):
 		statements = "200..299=" + reading.Ignored + ",*=" + reading.Info
 	case t.o.completion == CompletionMayEcho && isConstant && t.all(IsZeroOrOne),
 		b.mayBeDeclined(t.o) && (t.o.asks == WhetherFound || t.o.asks == WhetherChanged) && isConstant && t.all(between(0, 0)):

@@ -4,6 +4,7 @@ package decode
 // decoding has chosen. See guesses.go.
 
 import (
+	"math"
 	"slices"
 	"strings"
 
@@ -57,9 +58,8 @@ func (t *tally) conventions(returnsData bool) (fitting []convention) {
 	if t.has(isZero) && !countsFromZero {
 		fitting = append(fitting, conventionOf(history.Int(0), false))
 	}
-	// C functions and commands return 0, or else one of a few error numbers.
-	hasErrorNumbers := t.has(isZero) && len(t.results) <= 4 && t.all(between(-1000, 1000)) ||
-		len(t.results) == 1 && t.all(between(1, 199))
+	// C functions and commands return 0, or else one of a few error numbers. The history may have no success yet.
+	hasErrorNumbers := len(t.results) <= 4 && t.all(between(math.MinInt64, math.MaxInt64)) && !t.has(between(200, 204))
 	if hasErrorNumbers && !countsFromZero && !t.hasSuccess && (!returnsData || t.all(IsZeroOrOne)) {
 		fitting = append(fitting, conventionOf(history.Int(0), true))
 	}
@@ -123,7 +123,7 @@ func (b *Binder) guessRefusals(t *tally, violated bool) (g reading.Guess) {
 		chosen[r.value] = meaning
 		returnsData = returnsData || isData
 	}
-	// After a pass, a reading in which no call ever succeeded is too unlikely to withhold the verdict.
+	// A pass stands against a reading in which no call succeeded, or which contradicts the table of answers.
 	if !violated {
 		g.Basis = reading.Default
 	}
@@ -138,7 +138,7 @@ func (b *Binder) guessRefusals(t *tally, violated bool) (g reading.Guess) {
 		if at < 0 || isFarFetched || !violated && !b.mayHideFault(t, c, chosen) {
 			continue
 		}
-		if someSucceed {
+		if someSucceed && !t.all(IsZeroOrOne) {
 			g.Basis = reading.Inferred
 		}
 		r := t.results[at]
@@ -210,6 +210,13 @@ func (t *tally) statementsFor(c convention, returnsData bool) string {
 	return c.named + "=" + refused + ",*=" + reading.OK
 }
 
+// fewCalls is how many results of 0 and 1 may fit a history by chance if they are taken the wrong way round. They are
+// counted only in a history of at most fewOperations.
+const (
+	fewCalls      = 4
+	fewOperations = 64
+)
+
 // mayHideFault reports whether a pass may rest on not following the convention c. That is so if c refuses a result that
 // decoding took for a success without knowing it, and nothing shows that such a call took effect.
 func (b *Binder) mayHideFault(t *tally, c convention, chosen map[history.Value]string) bool {
@@ -217,7 +224,13 @@ func (b *Binder) mayHideFault(t *tally, c convention, chosen map[history.Value]s
 	isKnownSuccess := func(v history.Value) bool {
 		return becomesRefusal(v) && history.ResultOf(v) == history.ResultSucceeded
 	}
-	if !t.has(becomesRefusal) || t.has(isKnownSuccess) {
+	// Exit statuses are the counts 0 and 1 the wrong way round. Where no later call can confirm a success, both may fit
+	// by chance, but only a few calls.
+	areExitStatuses := c.namesGrant && c.named == "0" && t.all(IsZeroOrOne)
+	if !b.dropsResults(t.o) || !t.has(becomesRefusal) {
+		return areExitStatuses && t.calls() <= fewCalls
+	}
+	if t.has(isKnownSuccess) && !areExitStatuses {
 		return false
 	}
 	// Beside the status of a success, that of an error is no id, even if its call took effect.

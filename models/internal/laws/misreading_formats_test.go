@@ -32,6 +32,7 @@ func native(h *simulated.History) recording { return recording{text: h.String()}
 // whose defaults depend on the format.
 func flagsForHeader(h *simulated.History) pinyon.Options {
 	o := pinyon.Options{Model: h.Store.Model, InitUnknown: h.UnknownStart, NilRead: "absent", FailCas: "drop"}
+	o.Answers = h.Store.Answers
 	if h.Store.Initial != "" && !h.UnknownStart {
 		o.Init, _ = history.ParseValue(h.Store.Initial)
 	}
