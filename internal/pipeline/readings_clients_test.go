@@ -20,8 +20,8 @@ import (
 	"pinyon/internal/testkit/effort"
 )
 
-// storeCall is one call of a simulated store, before a client has worded its result.
-type storeCall struct {
+// plainCall is one call of a simulated store, before a client has worded its result.
+type plainCall struct {
 	process int
 	f, in   string
 	// says is "yes", "no", "done", "nothing" or "count" for a result that a client may word in its own way, and else "".
@@ -32,22 +32,22 @@ type storeCall struct {
 }
 
 // simulatedStore returns the next call. If lies is set, the store may do the wrong thing.
-type simulatedStore func(random *rand.Rand, lies bool) storeCall
+type simulatedStore func(random *rand.Rand, lies bool) plainCall
 
-func decision(process int, f, in string, yes bool, number int) storeCall {
+func decision(process int, f, in string, yes bool, number int) plainCall {
 	says := map[bool]string{true: "yes", false: "no"}[yes]
-	return storeCall{process: process, f: f, in: in, says: says, plain: strconv.FormatBool(yes), number: number}
+	return plainCall{process: process, f: f, in: in, says: says, plain: strconv.FormatBool(yes), number: number}
 }
 
 func lockStore(acquire string) func() simulatedStore {
 	return func() simulatedStore {
 		holder := -1
 		stamp := 0
-		return func(random *rand.Rand, lies bool) storeCall {
+		return func(random *rand.Rand, lies bool) plainCall {
 			process := random.IntN(3)
 			if process == holder {
 				holder = -1
-				return storeCall{process: process, f: "unlock", says: "done"}
+				return plainCall{process: process, f: "unlock", says: "done"}
 			}
 			granted := holder < 0 != lies
 			if granted {
@@ -63,7 +63,7 @@ func lockStore(acquire string) func() simulatedStore {
 func queueStore(capacity int) func() simulatedStore {
 	return func() simulatedStore {
 		var queue []string
-		return func(random *rand.Rand, lies bool) storeCall {
+		return func(random *rand.Rand, lies bool) plainCall {
 			process := random.IntN(3)
 			if random.IntN(5) < 3 {
 				element := strconv.Itoa(random.IntN(6) * 7)
@@ -74,11 +74,11 @@ func queueStore(capacity int) func() simulatedStore {
 				return c
 			}
 			if len(queue) == 0 || lies {
-				return storeCall{process: process, f: "dequeue", says: "nothing", plain: "null"}
+				return plainCall{process: process, f: "dequeue", says: "nothing", plain: "null"}
 			}
 			front := queue[0]
 			queue = queue[1:]
-			return storeCall{process: process, f: "dequeue", plain: front}
+			return plainCall{process: process, f: "dequeue", plain: front}
 		}
 	}
 }
@@ -87,14 +87,14 @@ func queueStore(capacity int) func() simulatedStore {
 func counterStore(statuses bool) func() simulatedStore {
 	return func() simulatedStore {
 		count := 0
-		return func(random *rand.Rand, lies bool) storeCall {
+		return func(random *rand.Rand, lies bool) plainCall {
 			process := random.IntN(3)
 			if count > 0 && random.IntN(3) == 0 {
-				return storeCall{process: process, f: "get", says: "count", plain: strconv.Itoa(count), number: count}
+				return plainCall{process: process, f: "get", says: "count", plain: strconv.Itoa(count), number: count}
 			}
-			c := storeCall{process: process, f: "incr", plain: strconv.Itoa(count + 1)}
+			c := plainCall{process: process, f: "incr", plain: strconv.Itoa(count + 1)}
 			if statuses {
-				c = storeCall{process: process, f: "incr", says: "done"}
+				c = plainCall{process: process, f: "incr", says: "done"}
 			}
 			if !lies {
 				count++
@@ -106,10 +106,10 @@ func counterStore(statuses bool) func() simulatedStore {
 
 func versionedStore() simulatedStore {
 	version := 0
-	return func(random *rand.Rand, lies bool) storeCall {
+	return func(random *rand.Rand, lies bool) plainCall {
 		process := random.IntN(3)
 		if version > 0 && random.IntN(3) == 0 {
-			return storeCall{process: process, f: "get", plain: fmt.Sprintf(`["v",%d]`, version)}
+			return plainCall{process: process, f: "get", plain: fmt.Sprintf(`["v",%d]`, version)}
 		}
 		expected := max(0, version-random.IntN(4)/3)
 		stored := expected == version != lies
@@ -122,11 +122,11 @@ func versionedStore() simulatedStore {
 
 func swapStore() simulatedStore {
 	value := "null"
-	return func(random *rand.Rand, lies bool) storeCall {
+	return func(random *rand.Rand, lies bool) plainCall {
 		process := random.IntN(3)
 		values := []string{"null", "5", "6"}
 		if random.IntN(3) == 0 {
-			return storeCall{process: process, f: "get", says: map[string]string{"null": "nothing"}[value], plain: value}
+			return plainCall{process: process, f: "get", says: map[string]string{"null": "nothing"}[value], plain: value}
 		}
 		from, to := values[random.IntN(3)], values[1+random.IntN(2)]
 		swapped := from == value != lies
@@ -195,7 +195,7 @@ var clients = []client{
 }
 
 // recorded writes the calls as a native history in which neighbors may overlap. Without words, the results are plain.
-func (c client) recorded(calls []storeCall, words map[string]string, overlap int) string {
+func (c client) recorded(calls []plainCall, words map[string]string, overlap int) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, `{"pinyon":"history","version":1,"model":%q}`+"\n", c.model)
 	for i, call := range calls {
@@ -258,7 +258,7 @@ func TestClientsNeverDecideTheVerdict(t *testing.T) {
 				if seed%2 == 1 {
 					lieAt = seed / 2 % 8
 				}
-				var calls []storeCall
+				var calls []plainCall
 				for i := range 10 {
 					calls = append(calls, store(random, i == lieAt))
 					if random.IntN(12) == 0 && calls[i].f != "unlock" {
@@ -276,7 +276,7 @@ func TestClientsNeverDecideTheVerdict(t *testing.T) {
 }
 
 // checkLaw checks one history, and returns 1 if it shows a fault.
-func (c client) checkLaw(t *testing.T, calls []storeCall, overlap int, isCorrect bool) int {
+func (c client) checkLaw(t *testing.T, calls []plainCall, overlap int, isCorrect bool) int {
 	t.Helper()
 	truth, err := checkNative(t, c.recorded(calls, nil, overlap), pinyon.Options{Answers: "*:*=value"})
 	if err != nil || isCorrect && truth.Kind == spec.Violation {
