@@ -251,7 +251,8 @@ func TestClientsNeverDecideTheVerdict(t *testing.T) {
 	for n, c := range clients {
 		t.Run(c.name, func(t *testing.T) {
 			faultsFound := 0
-			for seed := range effort.Cases(24, 120) {
+			// Not every lie shows, so go on until one has.
+			for seed := 0; seed < effort.Cases(24, 120) || faultsFound == 0 && seed < 200; seed++ {
 				random := rand.New(rand.NewPCG(uint64(n), uint64(seed)))
 				store := c.store()
 				lieAt := -1
