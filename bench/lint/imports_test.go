@@ -17,7 +17,8 @@ import (
 // layers lists the directories from the bottom up. A package may import its own layer and those before it.
 // If several directories contain a package, the deepest one gives its layer.
 var layers = [][]string{
-	{"internal/algo", "internal/faultkind", "internal/phrase", "internal/lazyregexp", "internal/yamlkey"},
+	{"internal/algo", "internal/faultkind", "internal/phrase", "internal/lazyregexp", "internal/opname",
+		"internal/yamlkey"},
 	{"engine/history", "internal/logtext", "internal/formatrules", "internal/reading"},
 	{"engine/spec", "engine/order", "internal/govalue", "internal/traits", "oracles/rule"},
 	{"engine/budget", "engine/plan", "engine/verify", "internal/leveldef"},

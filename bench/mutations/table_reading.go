@@ -20,6 +20,6 @@ var _ = add([]mutation{
 	fileRule("TestClockStepsKeepSessions", "a small step keeps session order.", "clockstep.go", `ret > lastCall+s.slack`, `false`),
 	fileRule("TestClockStepsInventNoOrder", "a step moves no call before a timeout.", "importers/intervals.go", `ok && call < since`, `ok && false`),
 	fileRule("TestOrdinaryFiles", "a named client is not a nemesis.", "importers/nemesis.go", `!namesFault(ev.f)`, `false`),
-	fileRule("TestOrdinaryFiles", "a missing key reads as Go's zero value.", "importers/porcupine.go", `rep.Defaults.Initial = zero`, `_ = zero`),
+	fileRule("TestOrdinaryFiles", "a missing key reads as Go's zero value.", "importers/porcupine.go", `r.rep.Defaults.Initial = zero`, `_ = zero`),
 	fileRule("TestOrdinaryFiles", "a zero that was enqueued is a value.", "importers/porcupine.go", `case !added:`, `case true:`),
 })

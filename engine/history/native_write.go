@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"pinyon/internal/algo"
+	"pinyon/internal/opname"
 )
 
 // WriteNative writes h in the native format: the header, then operations in
@@ -87,7 +88,7 @@ func (nw *nativeWriter) unrecorded() error {
 	first, null := -1, false
 	for i := range nw.h.n {
 		op := nw.h.Op(i)
-		read := op.F == "read" || op.F == "get"
+		read := opname.KindOf(op.F) == opname.Read
 		switch {
 		case op.Outcome == OK && op.NoOut && !read:
 			return nw.h.Errorf(i, "the result of this %s was not recorded, which the native format supports only for read and get", op.F)

@@ -1,33 +1,14 @@
 package history
 
-import "strings"
-
-var dropSeparators = strings.NewReplacer("-", "", "_", "", " ", "")
+import "pinyon/internal/opname"
 
 // IsCas reports whether f is a name for compare-and-set, such as cas, CAS,
 // compareAndSet or compare_and_swap.
-func IsCas(f string) bool {
-	if strings.IndexByte(f, 'c') < 0 && strings.IndexByte(f, 'C') < 0 {
-		return false // readers ask for every operation
-	}
-	switch strings.ToLower(dropSeparators.Replace(f)) {
-	case "cas", "compareandset", "compareandswap":
-		return true
-	}
-	return false
-}
+func IsCas(f string) bool { return opname.KindOf(f) == opname.Cas }
 
 // IsConditional reports whether f is a name for compare-and-set, or for put-if-absent,
 // which is one from nothing.
-func IsConditional(f string) bool {
-	name := strings.ToLower(dropSeparators.Replace(f))
-	for _, verb := range [...]string{"put", "set", "write", "insert", "create"} {
-		if rest, ok := strings.CutPrefix(name, verb); ok {
-			return rest == "nx" || rest == "ifabsent" || rest == "ifnotexists" || rest == "ifnonematch"
-		}
-	}
-	return IsCas(f)
-}
+func IsConditional(f string) bool { return opname.KindOf(f).IsConditional() }
 
 // ObserveRefusedCas turns every failed conditional write that the store refused
 // (Origin.Refused) into an ok one that returned false: the state was not what

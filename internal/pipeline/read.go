@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/history/importers"
 	"pinyon/engine/order"
 	"pinyon/internal/lazyregexp"
+	"pinyon/internal/opname"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
 	"pinyon/internal/pipeline/internal/infer"
@@ -175,13 +176,11 @@ type vocabulary []models.OpDoc
 
 // Operation implements importers.Vocabulary.
 func (ops vocabulary) Operation(f string) (importers.Operation, bool) {
-	matches := func(name string) bool { return models.MatchesOperation(name, f) }
-	for _, op := range ops {
-		if matches(op.F) || slices.ContainsFunc(op.Aliases, matches) {
-			return importers.Operation{Name: op.F, HasInput: op.In != "", HasOutput: op.Out != ""}, true
-		}
+	at := opname.Find(f, len(ops), func(i int) (string, []string) { return ops[i].F, ops[i].Aliases })
+	if at < 0 {
+		return importers.Operation{}, false
 	}
-	return importers.Operation{}, false
+	return importers.Operation{Name: ops[at].F, HasInput: ops[at].In != "", HasOutput: ops[at].Out != ""}, true
 }
 
 // durationParameter matches a name that has a length of time as a parameter, such as eventual:t=5s or lease:ttl=1.5s.

@@ -16,6 +16,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/opname"
 )
 
 // maxInFlight bounds the calls of one process among which a completion is looked for.
@@ -155,7 +156,7 @@ func (l *asyncLog) findCall(done *event, calls []int32) (int32, error) {
 // repeatedValue returns the value of a completion if that can be expected to repeat the value of the call.
 // Otherwise it returns Absent, since a result may equal the input of another call by chance.
 func (ev *event) repeatedValue() history.Value {
-	if v := ev.callValue(); isSetter(ev.f) || v.Kind() == history.KindArray || isMap(v.Literal()) {
+	if v := ev.callValue(); opname.KindOf(ev.f).Stores() || v.Kind() == history.KindArray || isMap(v.Literal()) {
 		return v
 	}
 	return history.Absent

@@ -326,7 +326,7 @@ func (b *builder) invoke(i int32, c *client) error {
 	b.extras(&op, ev)
 	c.open, c.call = int32(b.h.Len()), b.base+i
 	b.h.Add(&op)
-	b.h.SetIn(int(c.open), ev.own.input(input(op.F, value)))
+	b.h.SetIn(int(c.open), ev.own.input(b.src.inputOf(op.F, value)))
 	b.h.Origins = append(b.h.Origins, history.Origin{Line: ev.line, Seq: c.call, DoneSeq: -1})
 	if b.indexed {
 		b.h.Indexes = append(b.h.Indexes, b.index(i))
@@ -465,7 +465,7 @@ func (b *builder) result(at int, call, ev *event) error {
 	if err != nil {
 		return err
 	}
-	out, keepsCall := settle(b.h.F(at), called, done)
+	out, keepsCall := b.src.resolve(b.h.F(at)).settle(called, done)
 	if keepsCall {
 		b.h.SetIn(at, call.own.input(called))
 	}

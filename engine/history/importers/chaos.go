@@ -8,6 +8,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/opname"
 )
 
 // chaosReader reads the JSON Lines of chaos (tipocket): {"action", "proc",
@@ -299,7 +300,7 @@ func (r *chaosReader) answer(ev *event, data history.Value) {
 		own.out = anyCase(data, "ok")
 	}
 	own.noOut = own.out == history.Absent
-	if own.noOut && ev.kind == evOK && (isGetter(asked.f) || asked.f == "cas" || asked.f == "transfer") {
+	if own.noOut && ev.kind == evOK && (opname.KindOf(asked.f).Finds() || asked.f == "cas" || asked.f == "transfer") {
 		note(&r.noResult, ev.line)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/opname"
 )
 
 // supplyCalls inserts a call before each completion, if the file has no call at all, and has a successful
@@ -49,17 +50,15 @@ func (b *builder) onRegister(ev *event) (reads, updates bool) {
 	if strings.Contains(strings.ToLower(ev.process.Label()), "nemesis") {
 		return false, false
 	}
-	f := opName(ev.f)
 	// Apply the user's renaming of operations, if any.
-	f = cmp.Or(b.src.ops[f], f)
-	return f == "read" || f == "r" || f == "get", f == "write" || f == "w" || f == "put" || history.IsCas(f)
+	kind := b.src.resolve(cmp.Or(b.src.ops[opName(ev.f)], ev.f)).kind
+	return kind == opname.Read, kind == opname.Write || kind == opname.Cas
 }
 
 // callOf returns the call that the completion done implies. The call gets the same value, except that a read has
-// no input. A read with an unusual name, such as "r", is renamed to "read" in both events, so that the builder
-// takes its value as the result.
+// no input. Any read but a get is renamed to "read" in both events.
 func callOf(done *event, read bool) event {
-	if read && !isGetter(done.f) {
+	if read && done.f != "get" {
 		done.f = "read"
 	}
 	call := event{

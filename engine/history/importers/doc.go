@@ -51,9 +51,8 @@
 //     They also list the warning in Report.MayHide or MayAccuse.
 //   - Report.Order: whether real time comes from the recorded times (history.ByTime) or from the order of the lines
 //     (history.ByLine), as with --order file. Report.Timed says that the operations have recorded times.
-//   - f: the name of an operation. By that name, answering(f) and isGetter(f) say that it returns a value, like
-//     get, and storing(f) and isSetter(f) that it only stores one, like put. history.IsConditional(f) says that it
-//     is a compare-and-set or a put-if-absent. opName(f) is f as a mapping spells it, in lower case.
+//   - f: the recorded name of an operation. source.resolve and tableReader.operationNamed say what it means
+//     (names.go). opName(f) is f as a mapping spells it, in lower case.
 //   - fName(v) is a value as a plain word, orNone(s) shortens a text for a message, and orNull(v) turns Absent
 //     into Null. note(&first, line) keeps the first line that it is given. steps(v) reports whether v is a
 //     transaction: a list of steps such as ["r", key, value].

@@ -10,6 +10,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/opname"
 )
 
 // WriteEDN writes h as Jepsen's history.edn: one map a line, with :index,
@@ -87,10 +88,11 @@ func recorded(h *history.Raw) (*history.Raw, error) {
 }
 
 type ednWriter struct {
-	h     *history.Records
-	w     *bufio.Writer
-	b     []byte
-	names map[string]string // of operations and hints, as they are written
+	operations resolver
+	h          *history.Records
+	w          *bufio.Writer
+	b          []byte
+	names      map[string]string // of operations and hints, as they are written
 
 	processes []string // by Op.Process: :process, and its name where that is another
 	nemesis   string   // the process of notes
@@ -178,7 +180,7 @@ func (e *ednWriter) decideKeys() {
 	for i := range e.h.Ops {
 		op := &e.h.Ops[i]
 		call, _ := e.values(op)
-		t.add(callShape(op.F, call.Literal()), &event{})
+		t.add(callShape(e.operations.resolve(op.F).kind, call.Literal()), &event{})
 	}
 	keyed, plain := t.first[onlyKeyed] != nil, t.first[onlyPlain] != nil
 	e.marked = t.undecided() || keyed != e.tuples || keyed && plain
@@ -188,18 +190,17 @@ func (e *ednWriter) decideKeys() {
 // completion, as the rules of settle read them. Absent: none.
 func (e *ednWriter) values(op *rawOp) (call, done history.Value) {
 	call, done = op.In, op.Out
-	switch {
-	case op.F == "txn" || op.F == "read" && microOps(op.In.Literal()):
-	case call == history.Absent && !isSetter(op.F):
+	name := e.operations.resolve(op.F)
+	if call == history.Absent && name.kind != opname.Transaction && !name.kind.Stores() {
 		call = history.Null
 	}
 	switch {
-	case op.F == "txn" || isGetter(op.F):
-	case op.F == "cas" || op.F == "transfer":
+	case name.kind == opname.Transaction || name.kind.Finds():
+	case name.succeedsByEcho():
 		if done == history.True {
 			done = call
 		}
-	case done == history.Absent && op.F != "add-and-get":
+	case done == history.Absent && !name.alwaysAnswers():
 		done = call
 	}
 	if op.Outcome != history.OK {
@@ -288,8 +289,9 @@ func (e *ednWriter) event(k int, line ednLine) {
 // readInput is the input that a reader takes from the values of a call and its
 // completion; where the two would disagree, one that is not the operation's.
 func (e *ednWriter) readInput(op *rawOp, call, done history.Value) history.Value {
-	in := input(op.F, e.untuple(call)).Value()
-	if _, keepsCall := settle(op.F, e.untuple(call), e.untuple(done)); keepsCall && op.Outcome == history.OK && in == op.In {
+	name := e.operations.resolve(op.F)
+	in := name.input(e.untuple(call)).Value()
+	if _, keepsCall := name.settle(e.untuple(call), e.untuple(done)); keepsCall && op.Outcome == history.OK && in == op.In {
 		return e.untuple(call).Value()
 	}
 	return in
@@ -308,7 +310,7 @@ func (e *ednWriter) completion(k, i int, call, done history.Value) {
 		e.field(":error", ednError(op.Error))
 	}
 	if op.Outcome == history.OK {
-		got, _ := settle(op.F, e.untuple(call), e.untuple(done))
+		got, _ := e.operations.resolve(op.F).settle(e.untuple(call), e.untuple(done))
 		switch {
 		case got == op.Out.Literal():
 		case op.Out == history.Absent:

@@ -79,7 +79,7 @@ func (b *builder) looksKeyed() (bool, error) {
 	t := &b.shapes
 	for i := range b.events.n {
 		if ev := b.events.at(i); ev.kind == evInvoke {
-			t.add(callShape(ev.f, ev.value), ev)
+			t.add(callShape(b.src.resolve(ev.f).kind, ev.value), ev)
 		}
 	}
 	if t.undecided() {

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/opname"
 )
 
 // keyShape says which readings of a value its form allows.
@@ -40,7 +41,7 @@ func (t *keyTally) undecided() bool {
 //   - A transaction is a list of steps, and [7 [[:w 1 2]]] has it behind a key.
 //   - Only what stores values takes a scalar or a list of them behind the key
 //     or instead of it. A map, as a transfer takes, is behind one.
-func callShape(f string, v history.Literal) keyShape {
+func callShape(kind opname.Kind, v history.Literal) keyShape {
 	if k := v.Kind(); k != history.KindArray && k != history.KindTag || steps(v) {
 		return onlyPlain
 	}
@@ -48,11 +49,12 @@ func callShape(f string, v history.Literal) keyShape {
 	switch {
 	case !p.ok || p.key == history.NullLiteral:
 		return onlyPlain
-	case steps(p.value), f == "txn", p.value == history.NullLiteral && !isSetter(f), isGetter(f) && p.value == unread:
+	case steps(p.value), kind == opname.Transaction, p.value == history.NullLiteral && !kind.Stores(),
+		kind.Finds() && p.value == unread:
 		return onlyKeyed
-	case history.IsCas(f) && !split(p.value).ok:
+	case kind == opname.Cas && !split(p.value).ok:
 		return onlyPlain
-	case history.IsCas(f) && p.key.Kind() != history.KindArray, !isSetter(f) && isMap(p.value):
+	case kind == opname.Cas && p.key.Kind() != history.KindArray, !kind.Stores() && isMap(p.value):
 		return onlyKeyed
 	}
 	return eitherWay

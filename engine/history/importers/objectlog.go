@@ -5,6 +5,7 @@ import (
 	"unicode/utf8"
 
 	"pinyon/engine/history"
+	"pinyon/internal/opname"
 )
 
 // logObjects are the objects of the logs of fptlin, PolyLin and fastlin, by the
@@ -105,7 +106,8 @@ func (l *objectLog) scan(text string, line int32, _ int) error {
 		l.model, l.methods = logObjects[name].model, logObjects[name].methods
 		return nil
 	}
-	if row, ok := l.cutLogRow(text); ok && len(row.values) > 0 && namesNothing(row.values[0]) && isSetter(l.methods[row.method]) {
+	if row, ok := l.cutLogRow(text); ok && len(row.values) > 0 && namesNothing(row.values[0]) &&
+		opname.KindOf(l.methods[row.method]).Stores() {
 		l.added[row.values[0]] = true
 	}
 	return nil
@@ -207,7 +209,7 @@ func (l *objectLog) values(op *rawOp, row *logRow) bool {
 		op.In, op.Out = history.Array(violinValue(row.values[0]), violinValue(row.values[1])), history.True
 	case op.F == "cas" || n != 1:
 		return false
-	case isSetter(op.F):
+	case opname.KindOf(op.F).Stores():
 		op.In = violinValue(row.values[0])
 	case namesNothing(row.values[0]) && !l.added[row.values[0]]:
 		op.Out = history.Null

@@ -7,6 +7,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/opname"
 )
 
 // porcupineShape reports whether the first object of a text has the fields of
@@ -206,11 +207,11 @@ func isZero(v history.Value) bool { return v == history.String("") || v == histo
 // removal from an empty collection, returns the zero value. The former makes it
 // the default initial value, as in Porcupine's own models. The latter is null
 // unless that value was ever added.
-func readZeroValues(h *history.Raw, rep *Report) {
+func (r *tableReader) readZeroValues(h *history.Raw) {
 	added, null, zero := false, false, history.Absent
 	for i := range h.Len() {
 		added = added || isZero(h.In(i))
-		if answering(h.F(i)) {
+		if r.operationNamed(h.F(i)).kind.Finds() {
 			if null = null || h.Out(i) == history.Null; isZero(h.Out(i)) {
 				zero = h.Out(i)
 			}
@@ -220,10 +221,10 @@ func readZeroValues(h *history.Raw, rep *Report) {
 		return
 	}
 	for i := range h.Len() {
-		switch f := h.F(i); {
-		case h.Out(i) != zero || !answering(f):
-		case f == "get" || f == "read" || f == "load" || f == "fetch":
-			rep.Defaults.Initial = zero
+		switch kind := r.operationNamed(h.F(i)).kind; {
+		case h.Out(i) != zero || !kind.Finds():
+		case kind == opname.Read:
+			r.rep.Defaults.Initial = zero
 		case !added:
 			op := h.Op(i)
 			op.Out = history.Null

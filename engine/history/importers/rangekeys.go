@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
+	"pinyon/internal/opname"
 )
 
 // rangeFields are the fields of a range, as the models' scans take it.
@@ -123,9 +124,9 @@ func mayBeRange(text string) bool {
 // taggedValue starts the JSON text of a value that only EDN has, such as a keyword. Its brace is no part of the value.
 const taggedValue = `{"$`
 
-func isScan(f string) bool { return f == "scan" || f == "list" || f == "list-objects" }
+func isScan(f string) bool { return opname.KindOf(f) == opname.Scan }
 
-func isTransaction(f string) bool { return f == "txn" || f == "transaction" || f == "tx" }
+func isTransaction(f string) bool { return opname.KindOf(f) == opname.Transaction }
 
 // collectKeyUses returns the distinct keys and ranges of h, in the order of their first uses.
 func collectKeyUses(h *history.Raw, statements bool) (uses []*keyUse) {
@@ -148,8 +149,8 @@ func collectKeyUses(h *history.Raw, statements bool) (uses []*keyUse) {
 			known[text] = use
 			uses = append(uses, use)
 		}
-		use.isStored = use.isStored || !takesRanges(verb)
-		use.isChanged = use.isChanged || !takesRanges(verb) || strings.HasPrefix(verb, "update")
+		use.isStored = use.isStored || !opname.KindOf(verb).TakesRanges()
+		use.isChanged = use.isChanged || !opname.KindOf(verb).TakesRanges() || strings.HasPrefix(verb, "update")
 	}
 	for i := range h.Len() {
 		switch f := h.F(i); {
@@ -283,16 +284,6 @@ func (s *keySurvey) foreignBound(keyRange history.Value) history.Value {
 		}
 	}
 	return history.Absent
-}
-
-// takesRanges reports whether stores have a form of the operation f that covers several keys.
-func takesRanges(f string) bool {
-	switch f {
-	case "r", "read", "get", "select", "scan", "list", "keys",
-		"update", "update-if", "delete", "delete-if", "del", "remove", "clear":
-		return true
-	}
-	return false
 }
 
 // isRange reports whether a value is an object with no fields but those of a range.

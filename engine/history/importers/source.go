@@ -22,6 +22,8 @@ type source struct {
 
 	ops map[string]string // op.NAME of the mapping, until a reader has applied them
 
+	names, plainNames resolver // with and without the chosen model; see resolve
+
 	exact bool // -1 is a time like any other
 
 	colAt, lineStart int // the latest position that col was asked for, and where its line starts
@@ -50,6 +52,7 @@ func open(path string, o *Options) (*source, error) {
 
 func newSource(path, text string, o *Options) *source {
 	src := &source{path: path, text: text, ctx: o.Context, lastLine: 1}
+	src.names.vocabulary = o.Vocabulary
 	if o.additions != nil {
 		src.ops = o.additions.ops
 	}

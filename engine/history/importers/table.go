@@ -42,8 +42,6 @@ type tableReader struct {
 	uncheckedAnswer   int32                     // the line of another answer that is mapped to fail; 0: none
 	firstStatus       map[string]cell           // by operation; see checkStatus
 	lastCall          perProcess[string]        // the operation that each process called last, for checkStatus
-	vocabulary        Vocabulary                // see Options.Vocabulary
-	operations        map[string]Operation      // see operationNamed
 	deriver           *deriver                  // nil unless the mapping needs one
 }
 
@@ -119,8 +117,6 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 	r.versionAt = map[string]int{"in": m.versionIndex("in"), "out": m.versionIndex("out")}
 	r.statuses = map[string]history.Result{}
 	r.firstStatus = map[string]cell{}
-	r.vocabulary = o.Vocabulary
-	r.operations = map[string]Operation{}
 	r.decimals = tableDecimals{byText: map[string]int{}, asText: decimalsAreText}
 	if more := o.additions; more != nil {
 		m.ops, m.units, src.ops = more.ops, more.units, nil
@@ -184,7 +180,7 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 		history.CountFromFirstCall(h)
 	}
 	if m.goStructs() && m.columns["found"] == nil {
-		readZeroValues(h, rep)
+		r.readZeroValues(h)
 	}
 	r.warnOfErrorsWithoutOutcome()
 	return h, nil

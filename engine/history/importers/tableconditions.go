@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
 	"pinyon/internal/logtext"
+	"pinyon/internal/opname"
 )
 
 // keyAnd is a version or a value of one key.
@@ -112,11 +113,11 @@ func (d *deriver) applyCondition(row *tableRow) error {
 	}
 	at, _ := d.get(row, "f")
 	in, _ := d.get(row, "in")
-	switch name := d.operationNamed(f).Name; {
-	case name == "delete" || name == "del" || name == "compare-and-delete":
+	switch operation := d.operationNamed(f); {
+	case operation.kind == opname.Delete || operation.Name == "compare-and-delete":
 		row.derived["f"] = at.holding(history.String("compare-and-delete"))
 		row.derived["in"] = in.holding(expected)
-	case !slices.Contains([]string{"put", "set", "write", "replace"}, name) && !history.IsConditional(name):
+	case operation.kind != opname.Write && operation.Name != "replace" && !operation.kind.IsConditional():
 		return d.fail(at, "f", "%s has a condition, which only a put, a cas or a delete can have; rename it "+
 			"with op.%s=",
 			orNone(at.text), opName(at.text))

@@ -85,7 +85,7 @@ func (r *tableReader) wasSent(row *tableRow, name string) bool {
 	// Inputs and outputs share the column, so the name of the row's operation decides. An error is reported when
 	// the row is read.
 	f, _ := r.name(row)
-	return f != "" && f != "scan" && !answering(f)
+	return f != "" && f != "scan" && !r.operationNamed(f).kind.Finds()
 }
 
 // add records that the decimal text occurs in the cell c, in the column that the mapping calls name.

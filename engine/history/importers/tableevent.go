@@ -248,10 +248,10 @@ func (r *tableReader) settleOutput(call, done *event) {
 	}
 	out := done.own.out
 	echo := r.m.oneColumn() && out != history.Absent && out == call.own.in
-	switch {
-	case echo && (history.IsConditional(call.f) || call.f == "transfer"):
+	switch operation := r.operationNamed(call.f); {
+	case echo && (operation.kind.IsConditional() || operation.succeedsByEcho()):
 		done.exact().out = history.True
-	case storing(call.f) && out == history.String(""):
+	case operation.kind.ReturnsNoValue() && out == history.String(""):
 		own := done.exact()
 		own.out, own.noOut = history.Absent, true
 	}

@@ -8,7 +8,10 @@ package importers
 //	insert      put-if-absent         put over version 0, which is no row
 //	update      cas, with in=old+new  put, with in=value+version
 
-import "pinyon/engine/history"
+import (
+	"pinyon/engine/history"
+	"pinyon/internal/opname"
+)
 
 // kvOperations maps the verb of a statement to the operation of the model kv.
 var kvOperations = map[string]string{"select": "get", "insert": "put-if-absent", "update": "cas", "delete": "delete"}
@@ -84,7 +87,9 @@ func (r *tableReader) statementKinds(h *history.Raw) map[string]*statementKind {
 	}
 	for _, verb := range [...]string{"select", "insert", "update"} {
 		// Other operations, such as swap and add, return values that may be 0 or 1.
-		if f := r.m.ops[verb]; kinds[f] == nil && (answering(f) || storing(f) || history.IsConditional(f)) {
+		f := r.m.ops[verb]
+		kind := opname.KindOf(f)
+		if kinds[f] == nil && (kind.Finds() || kind.ReturnsNoValue() || kind.IsConditional()) {
 			kinds[f] = &statementKind{verb: verb, renamed: true}
 		}
 	}

@@ -11,42 +11,19 @@ import (
 	"pinyon/engine/history"
 )
 
-// Vocabulary describes the operations of a model.
-type Vocabulary interface {
-	// Operation returns the operation that a history calls f, and whether the model has one.
-	Operation(f string) (Operation, bool)
+// operationNamed returns what the name f means in the rows of the table.
+func (r *tableReader) operationNamed(f string) *resolved {
+	if r.txns != nil { // statements are steps of the model, and not its operations
+		return r.src.plainNames.resolve(f)
+	}
+	return r.src.names.resolve(f)
 }
 
-// Operation describes one operation of a model.
-type Operation struct {
-	Name                string // the model's own name for it
-	HasInput, HasOutput bool
-	_                   struct{}
-}
-
-// operationNamed returns the model's operation f. If there is none, it returns one with that name and no values.
-func (r *tableReader) operationNamed(f string) Operation {
-	operation, known := r.operations[f]
-	if known {
-		return operation
-	}
-	if r.vocabulary != nil && r.txns == nil { // statements are steps of the model, and not its operations
-		operation, known = r.vocabulary.Operation(f)
-	}
-	if !known {
-		operation = Operation{Name: f}
-	}
-	r.operations[f] = operation
-	return operation
-}
-
-// onlyReads reports whether the result of the operation f is the value or element that it found.
+// onlyReads reports whether the result of the operation f is the value or element that it found, or says whether its
+// object exists.
 func (r *tableReader) onlyReads(f string) bool {
-	if answering(f) {
-		return true
-	}
-	name := r.operationNamed(f).Name
-	return answering(name) || name == "lookup" || f == "stat" || f == "head"
+	operation := r.operationNamed(f)
+	return operation.kind.Finds() || operation.Name == "lookup" || f == "stat" || f == "head"
 }
 
 // mayBeDeclined reports whether the operation f may be one to which a store can answer "no", such as an acquire.
@@ -55,22 +32,21 @@ func (r *tableReader) mayBeDeclined(f string) bool {
 		return tagVerbs[f] != "" || f == "commit"
 	}
 	operation := r.operationNamed(f)
-	onlyStores := !operation.HasOutput && (storing(operation.Name) || isSetter(operation.Name))
+	onlyStores := !operation.HasOutput && (operation.kind.ReturnsNoValue() || operation.kind.Stores())
 	return f != "" && !r.onlyReads(f) && !onlyStores && !isScan(f) && !isTransaction(f)
 }
 
-// columnHoldsResult reports whether a column for both inputs and outputs holds the result of the operation f.
-func (r *tableReader) columnHoldsResult(f string) bool {
-	if answering(f) {
+// columnHoldsResult reports whether a column for both inputs and outputs holds the result of an operation.
+func (r *tableReader) columnHoldsResult(operation *resolved) bool {
+	if operation.kind.Finds() {
 		return true
 	}
 	if r.x == nil { // a call and its completion have a row each
 		return false
 	}
-	operation := r.operationNamed(f)
 	// The cell of a delete may also be the value that was deleted.
-	takesNothing := operation.HasOutput && !operation.HasInput && !storing(operation.Name)
-	return takesNothing || f == "increment-and-get" || f == "decrement-and-get"
+	takesNothing := operation.HasOutput && !operation.HasInput && !operation.kind.ReturnsNoValue()
+	return takesNothing || operation.squeezed == "incrementandget" || operation.squeezed == "decrementandget"
 }
 
 // amountNames maps the names of operations whose one value may be an amount or a reply, as with Redis's INCR, to the

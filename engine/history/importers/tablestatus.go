@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/opname"
 )
 
 // meaningOfStatus returns ResultRefused or ResultNotFound for a status that is an answer, and otherwise
@@ -61,8 +62,8 @@ func (r *tableReader) applyStatus(f, status string, line int32, mapped kind, out
 	notFound := r.meaningOfStatus(status) == history.ResultNotFound
 	operation := r.operationNamed(f)
 	reads := r.onlyReads(f)
-	deletes := f == "del" || operation.Name == "delete" || operation.Name == "unlink"
-	conditional := history.IsConditional(f) || f == "update-if" || f == "delete-if"
+	deletes := operation.kind == opname.Delete || operation.Name == "unlink"
+	conditional := operation.kind.IsConditional() || f == "update-if" || f == "delete-if"
 	// A conflict may only mean that the store was busy. It then says nothing about the value, so it is an answer only
 	// if it is mapped to ok.
 	mayBeTransient := history.WordOfText(status) == history.WordConflict
@@ -96,7 +97,8 @@ func (r *tableReader) applyStatus(f, status string, line int32, mapped kind, out
 				"store's answer about the object, map it with ok=", f, line, orNone(status))
 		}
 		return mapped, out
-	case conditional, storing(f), r.txns != nil, orNull(out) == history.Null, out == history.String(""):
+	case conditional, operation.kind.ReturnsNoValue(), r.txns != nil,
+		orNull(out) == history.Null, out == history.String(""):
 		// The status becomes the output. A model takes it as a refusal, or rejects it if f cannot be refused.
 		return evOK, answer
 	}

@@ -64,8 +64,8 @@ func (r *tableReader) streamStep(i int) (call, result history.Value, err error) 
 	op := h.Op(i)
 	key := history.ParseLabel(op.Key)
 	name := op.F
-	if r.vocabulary != nil {
-		operation, _ := r.vocabulary.Operation(op.F)
+	if r.src.names.vocabulary != nil {
+		operation, _ := r.src.names.vocabulary.Operation(op.F)
 		name = operation.Name
 	}
 	verb := history.String(name)

@@ -5,56 +5,25 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/opname"
 )
-
-// answering reports whether an operation's value is what it returns, by the name
-// that people give it: a read, a get, a pop.
-func answering(f string) bool {
-	switch plainName(f) {
-	case "load", "fetch", "take", "receive", "consume", "remove-first", "remove-last":
-		return true
-	}
-	return isGetter(plainName(f))
-}
-
-// storing reports whether an operation only stores something, by its name, and
-// so returns nothing.
-func storing(f string) bool {
-	switch plainName(f) {
-	case "write", "put", "set", "store", "save", "enqueue", "enq", "offer", "push", "insert", "delete":
-		return true
-	}
-	return false
-}
-
-// plainName has one spelling for pop_front, popFront (in lower case) and pop-front.
-func plainName(f string) string {
-	if len(f) <= len("write") {
-		return f // too short for two words
-	}
-	f = strings.ReplaceAll(strings.ReplaceAll(f, "_", "-"), " ", "-")
-	for _, end := range [...]string{"front", "back", "first", "last"} {
-		if verb, found := strings.CutSuffix(f, end); found && verb != "" && !strings.HasSuffix(verb, "-") {
-			return verb + "-" + end
-		}
-	}
-	return f
-}
 
 // input is what a row says that an operation was given, or Absent where its cell
 // is not about that: one column may hold what was written and what was read, and
 // Go prints a struct with the fields that an operation does not use.
 func (r *tableReader) input(f string, c cell) history.Value {
+	operation := r.operationNamed(f)
+	finds := operation.kind.Finds()
 	switch {
-	case c.v == history.Absent, f == "read" && c.isSteps():
+	case c.v == history.Absent, operation.kind == opname.Read && c.isSteps():
 	case f == "scan" && r.m.oneColumn() && r.x != nil && c.v.Kind() != history.KindObject:
 		return history.Absent
-	case answering(f) && c.v == history.String(""), r.m.oneColumn() && r.columnHoldsResult(f):
+	case finds && c.v == history.String(""), r.m.oneColumn() && r.columnHoldsResult(operation):
 		return history.Absent
-	case (answering(f) || plainName(f) == "delete") && r.m.goStructs() && isZero(c.v):
+	case (finds || operation.kind == opname.Delete) && r.m.goStructs() && isZero(c.v):
 		return history.Absent
 	case r.txns != nil && (f == "begin" || endsTransaction(f) || f == "scan" || tagVerbs[f] == "delete"): // they write no value
-	case !answering(f) && (looksNull(c) || r.spellsNotFound(c) || r.txns != nil && looksLikeMessage(c)):
+	case !finds && (looksNull(c) || r.spellsNotFound(c) || r.txns != nil && looksLikeMessage(c)):
 		r.written[c.text] = true
 	}
 	return c.v
@@ -64,8 +33,11 @@ func (r *tableReader) input(f string, c cell) history.Value {
 // that a read found nothing.
 func (r *tableReader) result(row *tableRow, f string) (cell, error) {
 	out, err := r.get(row, "out")
-	if err != nil || r.m.columns["found"] == nil || storing(f) || isSetter(f) || history.IsConditional(f) {
+	if err != nil || r.m.columns["found"] == nil {
 		return out, err
+	}
+	if kind := r.operationNamed(f).kind; kind.ReturnsNoValue() || kind.Stores() || kind.IsConditional() {
+		return out, nil
 	}
 	found, err := r.get(row, "found")
 	if err != nil || found.text == "" {
@@ -83,18 +55,22 @@ func (r *tableReader) result(row *tableRow, f string) (cell, error) {
 
 // output is what a row says that an operation returned, in the same way.
 func (r *tableReader) output(f string, c cell) history.Value {
+	operation := r.operationNamed(f)
+	kind := operation.kind
 	switch {
-	case c.v == history.Absent, (f == "txn" || f == "transaction" || f == "tx" || f == "scan") && c.v.Kind() == history.KindArray:
-	case (storing(f) || f == "append" && c.v == history.String("")) && (c.v == history.String("") || r.m.goStructs() && c.v == history.Int(0)):
+	case c.v == history.Absent, (kind == opname.Transaction || f == "scan") && c.v.Kind() == history.KindArray:
+	case (kind.ReturnsNoValue() || kind.Stores()) && c.v == history.String(""),
+		kind.ReturnsNoValue() && c.v == history.Int(0) && r.m.goStructs():
 		return history.Absent
-	case r.x != nil && r.m.oneColumn() && !r.columnHoldsResult(f):
+	case r.x != nil && r.m.oneColumn() && !r.columnHoldsResult(operation):
 		return history.Absent
 	case r.declaresAnswer(f, c):
 		return r.declaredAnswer(f, c.text)
-	case f != "" && !answering(f) && c.v.Kind() == history.KindString && (strings.EqualFold(c.text, "true") || strings.EqualFold(c.text, "false")):
+	case f != "" && !kind.Finds() && c.v.Kind() == history.KindString &&
+		(strings.EqualFold(c.text, "true") || strings.EqualFold(c.text, "false")):
 		return history.Bool(strings.EqualFold(c.text, "true")) // as Python and spreadsheets write it
 	case looksNull(c) && r.m.words["nil"] == nil, r.txns != nil && f == "read" && looksLikeMessage(c),
-		r.txns == nil && (f == "get" || f == "read") && r.spellsNotFound(c):
+		r.txns == nil && kind == opname.Read && r.spellsNotFound(c):
 		if _, known := r.nulls[c.text]; !known {
 			r.nulls[strings.Clone(c.text)] = c
 		}

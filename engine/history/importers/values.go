@@ -2,25 +2,27 @@ package importers
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/opname"
 )
 
 // What the one :value of an event means, as input or as output, depends on
 // the operation:
 //
-//   - An ok completion's value of a getter (read, get, dequeue, pop and the
-//     like) is the output, nil included.
-//   - Getters but get take nothing. Where the invocation already carries a
-//     value, the file is an old one that wrote the answer there; it is ignored.
+//   - An ok completion's value of an operation that finds something (read, get,
+//     dequeue, pop and the like) is the output, nil included.
+//   - A dequeue, a pop and an operation called read take nothing. If the invocation
+//     carries a value, the file is an old one that wrote the answer there; it is ignored.
 //     Two exceptions keep it: a list of micro-operations, and a position from
 //     which a list was read.
 //   - txn: the input is the invocation's micro-operations and the output the
 //     completion's, always.
 //   - cas and transfer: Jepsen reports success as ok, so ok means true, unless
 //     the completion has a value of its own.
-//   - Setters (write, enqueue and the like) keep a nil input: it is a value.
+//   - Writes, enqueues and the like keep a nil input: it is a value.
 //     For all others nil is no input.
 //   - Everything else: the completion's value is kept as the output if it
 //     differs from the call's. Whether it is one, or replaces the input, only the
@@ -29,22 +31,6 @@ import (
 
 // jepsenValues are the formats that have one value for input and output.
 var jepsenValues = map[string]bool{"jepsen-edn": true, "knossos": true, "jepsen-txt": true, "jepsen-log": true, "elle-json": true, "etcd-log": true}
-
-func isGetter(f string) bool {
-	switch f {
-	case "read", "get", "dequeue", "deq", "pop", "peek", "poll", "pop-front", "pop-back", "peek-front", "peek-back":
-		return true
-	}
-	return false
-}
-
-func isSetter(f string) bool {
-	switch f {
-	case "write", "put", "enqueue", "enq", "push", "insert", "append", "add", "push-front", "push-back":
-		return true
-	}
-	return false
-}
 
 // microOps reports whether v is a non-empty list of lists, as in [[:r 1 nil]].
 func microOps(v history.Literal) bool {
@@ -61,8 +47,9 @@ func microOps(v history.Literal) bool {
 }
 
 // input returns the input of an operation from its invocation's value.
-func input(f string, v history.Literal) history.Literal {
-	if v == history.NullLiteral && !isSetter(f) || isGetter(f) && f != "get" && !(f == "read" && (microOps(v) || isByteRange(v))) {
+func (op *resolved) input(v history.Literal) history.Literal {
+	isOldAnswer := op.kind == opname.Take || op.squeezed == "read" && !microOps(v) && !isByteRange(v)
+	if v == history.NullLiteral && !op.kind.Stores() || isOldAnswer {
 		return ""
 	}
 	return v
@@ -70,25 +57,66 @@ func input(f string, v history.Literal) history.Literal {
 
 // settle returns the output of an ok operation from the values of its invocation
 // and its completion. keepsCall reports that called is the input after all, although
-// the function input dropped it.
-func settle(f string, called, done history.Literal) (out history.Literal, keepsCall bool) {
+// the method input dropped it.
+func (op *resolved) settle(called, done history.Literal) (out history.Literal, keepsCall bool) {
 	switch {
-	case f == "txn" || f == "read" && microOps(called):
+	case op.hasSteps(called):
 		return done, called == history.NullLiteral
-	case isGetter(f):
-		return orNil(done), (f == "read" || f == "poll") && isPosition(called) && done.Kind() == history.KindArray
-	case f == "cas" || f == "transfer":
+	case op.kind.Finds():
+		return orNil(done), (op.kind == opname.Read || op.Name == "poll") && isPosition(called) &&
+			done.Kind() == history.KindArray
+	case op.succeedsByEcho():
 		if done != "" && done != called {
 			return done, false
 		}
 		return "true", false
-	case f == "add-and-get":
+	case op.alwaysAnswers():
 		return done, false
 	case orNil(done) == orNil(called):
 		return "", false
 	}
 	return orNil(done), false
 }
+
+// hasSteps reports whether an operation whose invocation has the value called is a transaction.
+func (op *resolved) hasSteps(called history.Literal) bool {
+	switch op.kind {
+	case opname.Transaction:
+		return true
+	case opname.Read:
+		return microOps(called)
+	case opname.Write, opname.Add: // a transaction that only writes has no result, whatever it is called
+		return steps(called) && hasReadStep(called.Value())
+	}
+	return false
+}
+
+// hasReadStep reports whether a transaction reads.
+func hasReadStep(transaction history.Value) bool {
+	list, _ := transaction.Elems()
+	return slices.ContainsFunc(list, func(step history.Value) bool {
+		parts, _ := step.Elems()
+		return len(parts) > 0 && slices.Contains([]opname.Kind{opname.Read, opname.Scan}, opname.KindOf(fName(parts[0])))
+	})
+}
+
+// inputOf returns the input of the operation f from its invocation's value. It also keeps the position from which a read
+// starts, if the chosen model needs one.
+func (s *source) inputOf(f string, v history.Literal) history.Literal {
+	in := s.resolve(f).input(v)
+	if in == "" && v != history.NullLiteral && isPosition(v) {
+		if own := s.names.resolve(f); own.Name == "read" && own.HasInput {
+			return v
+		}
+	}
+	return in
+}
+
+// succeedsByEcho reports whether a completion that repeats the input of the operation means true.
+func (op *resolved) succeedsByEcho() bool { return op.kind == opname.Cas || op.Name == "transfer" }
+
+// alwaysAnswers reports whether the value of a completion is the output, even if it equals the input.
+func (op *resolved) alwaysAnswers() bool { return op.squeezed == "addandget" }
 
 // isByteRange reports whether v is an object with an offset and at most a length. As the value of a read's call, that
 // says which bytes of a file were asked for.

@@ -2,6 +2,7 @@ package importers
 
 import (
 	"pinyon/engine/history"
+	"pinyon/internal/opname"
 )
 
 // The register test of jepsen-io/etcd has values [version value], where etcd
@@ -50,13 +51,14 @@ func (b *builder) looksVersioned() bool {
 		}
 		p := split(b.untupled(ev))
 		_, isInt := p.key.Value().Int64()
+		kind := b.src.resolve(ev.f).kind
 		switch {
 		case !p.ok || p.key != history.NullLiteral && !(isInt && ev.kind == evOK):
 			b.notVersioned = true
-		case ev.kind == evInvoke && (isGetter(ev.f) && p.value != history.NullLiteral || history.IsCas(ev.f) && !split(p.value).ok):
+		case ev.kind == evInvoke && (kind.Finds() && p.value != history.NullLiteral || kind == opname.Cas && !split(p.value).ok):
 			b.notVersioned = true
 		}
-		b.anyVersion = b.anyVersion || isInt || ev.kind == evInvoke && isGetter(ev.f)
+		b.anyVersion = b.anyVersion || isInt || ev.kind == evInvoke && kind.Finds()
 	}
 	return b.anyVersion && !b.notVersioned
 }

@@ -1,12 +1,14 @@
 package importers
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"pinyon/engine/history"
+	"pinyon/internal/opname"
 )
 
 // violinOps are the names of the operations, by model, in lower case. Harnesses
@@ -130,7 +132,7 @@ func (v *violin) scan(text string, line int32, _ int) error {
 	}
 	if _, call, ok := strings.Cut(text, "] call "); ok {
 		name, arg, _, _ := cutCall(strings.TrimSpace(call))
-		if namesNothing(arg) && (isSetter(violinOps["queue"][name]) || isSetter(violinOps["stack"][name])) {
+		if namesNothing(arg) && opname.KindOf(cmp.Or(violinOps["queue"][name], violinOps["stack"][name])).Stores() {
 			v.added[arg] = true
 		}
 	}
@@ -174,7 +176,7 @@ func (v *violin) call(ev *event, text string) error {
 	if f == "" {
 		return v.src.errorOn(ev.line, "%s: unknown operation %q of a %s", ev.who(), name, v.model)
 	}
-	if !ok || isSetter(f) && arg == "" {
+	if !ok || opname.KindOf(f).Stores() && arg == "" {
 		return v.src.errorOn(ev.line, "%s: %q has the wrong arguments: an operation that adds takes one value", ev.who(), text)
 	}
 	ev.kind, ev.f = evInvoke, f
@@ -182,7 +184,7 @@ func (v *violin) call(ev *event, text string) error {
 		note(&v.seen.space, ev.line)
 	}
 	switch {
-	case isSetter(f):
+	case opname.KindOf(f).Stores():
 		ev.value = violinValue(arg).Literal()
 		note(&v.seen.add, ev.line)
 	case arg != "":
@@ -209,9 +211,9 @@ func (v *violin) ret(ev *event, text string) error {
 	taken := v.taken[ev.process]
 	delete(v.taken, ev.process)
 	switch {
-	case isSetter(ev.f) && (text == "" || text == "true" || text == "ok"):
+	case opname.KindOf(ev.f).Stores() && (text == "" || text == "true" || text == "ok"):
 		ev.own = noOutput
-	case isSetter(ev.f):
+	case opname.KindOf(ev.f).Stores():
 		return v.src.errorOn(ev.line, "%s: %s returns nothing, got %q", ev.who(), ev.f, text)
 	case ev.f == "":
 		// build says that nothing was called

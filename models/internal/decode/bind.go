@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"iter"
 	"slices"
-	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/opname"
 )
 
 // Eraser erases operations under its model, whose initial state may be unknown.
@@ -227,28 +227,12 @@ func AsRecorded(h *history.Raw, model string, ops []Decoder) *Binder {
 // find returns the index of the operation called f, or -1. An exact name wins over one
 // whose words are joined differently.
 func find(ops []Decoder, f string) int {
-	for _, spell := range []func(string) string{FoldName, SqueezeName} {
-		want := spell(f)
-		same := func(name string) bool { return spell(name) == want }
-		for i := range ops {
-			if same(ops[i].F) || slices.ContainsFunc(ops[i].Aliases, same) {
-				return i
-			}
-		}
-	}
-	return -1
+	return opname.Find(f, len(ops), func(i int) (string, []string) { return ops[i].F, ops[i].Aliases })
 }
 
 // SqueezeName is FoldName without punctuation: compareAndSet is compare-and-set, and
 // contains? is contains.
-func SqueezeName(name string) string {
-	return strings.Map(func(r rune) rune {
-		if strings.ContainsRune("- ?!()", r) {
-			return -1
-		}
-		return r
-	}, FoldName(name))
-}
+func SqueezeName(name string) string { return opname.Squeeze(name) }
 
 // met is a name as a history spells it, and what it means.
 type met struct {
@@ -258,7 +242,7 @@ type met struct {
 
 // FoldName maps the spellings of one name together: PUSH is push, and add_and_get
 // is add-and-get.
-func FoldName(name string) string { return strings.ReplaceAll(strings.ToLower(name), "_", "-") }
+func FoldName(name string) string { return opname.Fold(name) }
 
 // UnknownName returns the error for operation i, whose name the model does not have. It lists the valid names.
 func (b *Binder) UnknownName(i int) error {
