@@ -124,7 +124,7 @@ func detectObject(src *source, text string) (name, why string, err error) {
 		{has["event"] && has["client_id"], guess{"s2", `JSON lines with "event" and "client_id"`}},
 		{has["Input"] && porcupineShape(text), guess{"table", porcupineWhy}},
 		{(has["ClientId"] || has["ClientID"]) && has["Input"] && !porcupineShape(text), guess{"etcd-report", `JSON objects with "ClientId" and "Input"`}},
-		{has["type"], guess{"elle-json", `JSON lines with "type"`}},
+		{isJepsenEvent(es), guess{"elle-json", `JSON lines with "type"`}},
 	} {
 		if g.fits {
 			fit = append(fit, g.guess)
@@ -136,9 +136,37 @@ func detectObject(src *source, text string) (name, why string, err error) {
 	return src.only(fit)
 }
 
+// isJepsenEvent reports whether a JSON object is an event as Jepsen records it. Many other logs have a field "type"
+// too, and must not get Jepsen's defaults. So its value must be one of Jepsen's. If the object has fields that Jepsen
+// does not define, it must also name its process and its operation in Jepsen's way.
+func isJepsenEvent(es []entry) bool {
+	var isTyped, hasProcess, hasOperation, hasOthers bool
+	for i := range es {
+		switch e := &es[i]; e.key {
+		case "type":
+			_, isTyped = kinds[e.name()]
+		case "process":
+			hasProcess = true
+		case "f":
+			hasOperation = true
+		case "value":
+			hasOperation = hasOperation || microOps(e.val().Literal()) // Elle leaves out the name of a transaction
+		case "time", "index", "error":
+		default:
+			hasOthers = true
+		}
+	}
+	return isTyped && (!hasOthers || hasProcess && hasOperation)
+}
+
 // detectArray identifies a JSON array by its first object.
 func detectArray(src *source, first, elleWhy string) (name, why string, err error) {
-	if names := src.firstNames(); len(names) == 0 || slices.Contains(names, "type") {
+	isElle := true // also if the first object is malformed, so that a reader says what is wrong
+	_ = src.objects(func(es []entry, _ int) error {
+		isElle = len(es) == 0 || isJepsenEvent(es)
+		return errEnough
+	})
+	if isElle {
 		return "elle-json", elleWhy, nil
 	}
 	if name, why, err = detectObject(src, first); name == "native" || name == "splitbrain" {

@@ -291,7 +291,8 @@ func (e *ednWriter) event(k int, line ednLine) {
 func (e *ednWriter) readInput(op *rawOp, call, done history.Value) history.Value {
 	name := e.operations.resolve(op.F)
 	in := name.input(e.untuple(call)).Value()
-	if _, keepsCall := name.settle(e.untuple(call), e.untuple(done)); keepsCall && op.Outcome == history.OK && in == op.In {
+	_, keepsCall := name.settle(e.untuple(call), e.untuple(done))
+	if keepsCall && op.Outcome == history.OK && in == op.In {
 		return e.untuple(call).Value()
 	}
 	return in

@@ -135,7 +135,7 @@ func (o *Options) check() error {
 		return fmt.Errorf("unknown format %q; the formats are %s", o.Format, formatNames())
 	}
 	if o.Map != "" {
-		m, err := ParseMapping(o.Map)
+		m, err := o.Mapping()
 		if err != nil {
 			return err
 		}

@@ -157,8 +157,13 @@ func (r *jsonRows) extent() int {
 
 // objects calls visit with each JSON object of the source: one after another,
 // or the elements of one array.
-func (s *source) objects(visit func(es []entry, at int) error) error {
+func (s *source) objects(visit func(es []entry, at int) error) (err error) {
 	r := &jsonRows{src: s, end: len(s.text)}
+	if s.layout.rowsAt != nil {
+		if s.besideRows, err = r.enter(s.layout.rowsAt); err != nil {
+			return err
+		}
+	}
 	array := r.next() == '['
 	if array {
 		r.at++

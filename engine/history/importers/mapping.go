@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/suggest"
 	"pinyon/internal/algo"
+	"pinyon/internal/logtext"
 	"pinyon/internal/phrase"
 )
 
@@ -18,6 +19,13 @@ const MappingText = `A mapping (--map) describes the columns of a CSV table or t
 Lines. It is a comma-separated list of assignments:
 
     process=client_id,f=op,key=key,in=value,out=output,invoke=call_ns,return=return_ns
+
+If the mapping lacks something essential, pinyon check proposes the rest.
+
+Where the rows are:
+
+    rows     the list that has them, if the file is one JSON object
+    header   names for the columns of a table that has none: a+b+c
 
 Columns:
 
@@ -51,7 +59,8 @@ Columns:
     prefix   the prefix of the keys that a list or a scan reads
     receipt  the name of a delivery, by which an ack refers to its element
     pair     with type: what a request shares with its response. The two are
-             then one row, in which answer.c is the response's column c
+             then one row, in which answer.c is the response's column c.
+             Without a clock, use invoke=(row),return=answer.(row)
     steps    a JSON list with the statements of a transaction; each is then a
              row, in which LIST.c is its field c
     in.x     in for the operation x alone; likewise out, key, process, outcome,
@@ -75,6 +84,8 @@ Words, with alternatives separated by | and defaults in brackets:
     ok.x     ok for the operation x alone; likewise the five names after it.
              Here Timeout* stands for every status that starts with Timeout
     skip     operations that are left out, such as skip=ping [none]
+    unused   columns that a proposal need not explain [none]
+    pending  return times that mean "never", such as pending=-1 [none]
     committed the numbers with which a successful commit answers [none]
     start    [invoke, invocation, call, start, request]
     end      [return, response, complete, end, finish]
@@ -100,6 +111,8 @@ also be durations (12ms), times of day, or dates (2020-05-13 10:57:38.07).`
 // Mapping says what the columns of a CSV table, or the members of JSON Lines,
 // mean; see MappingText.
 type Mapping struct {
+	layout  layout
+	pending []string            // see MappingText
 	columns map[string][]column // by name; several only for key, in and out
 	words   map[string][]string
 	ops     map[string]string // the model's names of operations, by those in the file, in lower case
@@ -156,19 +169,39 @@ var mappingUnits = map[string]int64{"ns": 1, "us": 1e3, "ms": 1e6, "s": 1e9}
 // timeColumns are the names whose cells are times.
 var timeColumns = []string{"invoke", "return", "took", "time"}
 
+// ErrIncomplete matches the error about a mapping that is right as far as it goes, but lacks something essential.
+var ErrIncomplete = errors.New("the mapping is incomplete")
+
+// incomplete is an error that matches ErrIncomplete.
+type incomplete string
+
+func (e incomplete) Error() string      { return string(e) }
+func (incomplete) Is(target error) bool { return target == ErrIncomplete }
+
 // ParseMapping reads a mapping.
-func ParseMapping(text string) (*Mapping, error) {
+func ParseMapping(text string) (*Mapping, error) { return parseMapping(text, "" /* order */) }
+
+// Mapping reads o.Map, which may be empty. Unlike ParseMapping, it knows that rows need no times if Order is "file".
+// With an error that matches ErrIncomplete, it also returns the mapping.
+func (o Options) Mapping() (*Mapping, error) {
+	if o.Map == "" {
+		return &Mapping{}, nil
+	}
+	return parseMapping(o.Map, o.Order)
+}
+
+func parseMapping(text, order string) (*Mapping, error) {
 	m := &Mapping{columns: map[string][]column{}, words: map[string][]string{}, ops: map[string]string{}, units: map[string]int64{}}
 	m.choices = map[string]string{}
 	m.fields = map[string]string{}
-	for _, part := range cutEscaped(text, ',') {
-		sides := cutEscaped(part, '=')
+	for _, part := range logtext.SplitEscaped(text, ',') {
+		sides := logtext.SplitEscaped(part, '=')
 		name, value := strings.TrimSpace(sides[0]), strings.Join(sides[1:], "=")
 		if field, isField := strings.CutPrefix(name, "field."); isField && field != "" && len(sides) > 1 {
-			if _, twice := m.fields[unescape(field)]; twice {
+			if _, twice := m.fields[logtext.Unescape(field)]; twice {
 				return nil, fmt.Errorf("mapping %s: %q appears twice", part, name)
 			}
-			m.fields[unescape(field)] = unescape(value)
+			m.fields[logtext.Unescape(field)] = logtext.Unescape(value)
 			continue
 		}
 		base, _, _ := strings.Cut(name, ".")
@@ -180,7 +213,7 @@ func ParseMapping(text string) (*Mapping, error) {
 		}
 	}
 	m.completeDerived()
-	return m, m.check()
+	return m, m.check(order)
 }
 
 func (m *Mapping) assign(name, value string) error {
@@ -189,10 +222,10 @@ func (m *Mapping) assign(name, value string) error {
 	timed, isUnit := strings.CutPrefix(name, "unit")
 	timed = strings.TrimPrefix(timed, ".")
 	isUnit = isUnit && (name == "unit" || slices.Contains(timeColumns, timed))
-	op = opName(unescape(op))
+	op = opName(logtext.Unescape(op))
 	base, operation, _ := strings.Cut(name, ".")
 	switch {
-	case m.choices[name] != "", m.columns[name] != nil || m.words[name] != nil,
+	case m.choices[name] != "", m.columns[name] != nil || m.words[name] != nil && name != "skip",
 		isUnit && m.units[timed] != 0 || isOp && m.ops[op] != "":
 		return fmt.Errorf("%q appears twice", name)
 	case isUnit:
@@ -200,7 +233,7 @@ func (m *Mapping) assign(name, value string) error {
 			return fmt.Errorf("unknown unit %q; expected ns, us, ms or s", value)
 		}
 	case isOp && op != "":
-		m.ops[op] = unescape(value)
+		m.ops[op] = logtext.Unescape(value)
 	case mappingChoices[name] != nil:
 		if !slices.Contains(mappingChoices[name], value) {
 			return fmt.Errorf("expected %s", strings.Join(mappingChoices[name], " or "))
@@ -208,9 +241,11 @@ func (m *Mapping) assign(name, value string) error {
 		m.choices[name] = value
 	case operation != "" && slices.Contains(wordsByOperation, base):
 		return m.assignOwnWords(base, operation, value)
-	case m.assignDerived(name, value):
+	case m.assignDerived(name, value), m.layout.assignLayout(name, value), name == "unused":
+	case name == "pending":
+		m.pending = append(m.pending, phrase.Each(logtext.SplitEscaped(value, '|'), logtext.Unescape)...)
 	case name == "in" || name == "out" || name == "key":
-		for _, c := range cutEscaped(value, '+') {
+		for _, c := range logtext.SplitEscaped(value, '+') {
 			m.columns[name] = append(m.columns[name], newColumn(c))
 		}
 	case isHint && hint != "" || slices.Contains(mappingColumns, name):
@@ -224,7 +259,7 @@ func (m *Mapping) assign(name, value string) error {
 		}
 		known := append(slices.Clone(mappingColumns), "ok", "fail", "info", "accepted", "refused", "committed",
 			"missing", "statement", "if", "if-absent", "version", "values", "prefix", "receipt", "pair", "steps",
-			"skip",
+			"skip", "rows", "header", "unused", "pending",
 			"start", "end", "nil", "unit", "autocommit", "keys", "op.NAME", "hint.NAME")
 		return fmt.Errorf("unknown name %q%s", name, likely(name, known, "the names are "))
 	}
@@ -233,8 +268,8 @@ func (m *Mapping) assign(name, value string) error {
 
 // assignWords refuses a word that would have two meanings.
 func (m *Mapping) assignWords(name, value string) error {
-	for _, w := range cutEscaped(value, '|') {
-		w = unescape(w)
+	for _, w := range logtext.SplitEscaped(value, '|') {
+		w = logtext.Unescape(w)
 		for _, rivals := range [...][]string{
 			{"ok", "fail", "info"}, {"accepted", "refused", "fail", "info"}, {"start", "end"},
 		} {
@@ -250,36 +285,40 @@ func (m *Mapping) assignWords(name, value string) error {
 	return nil
 }
 
-// check refuses mappings from which no history can come.
-func (m *Mapping) check() error {
+// check refuses mappings from which no history can come. order is Options.Order.
+func (m *Mapping) check(order string) error {
 	has := func(name string) bool { return m.columns[name] != nil }
 	ends := algo.Count([]string{"invoke", "return", "took"}, has)
-	wholeTxns := !has("f") && !has("txn") && !has("key") && has("in") && has("out")
+	wholeTxns := !has("f") && !has("txn") && !has("key") && has("in") && has("out") && m.byOperation == nil
 	if has("process") && !has("type") {
 		m.timestamp = m.onlyTime()
 	}
-	m.noClock = m.timestamp != "" || ends == 0 && !has("type") && (wholeTxns || has("txn") || has("process"))
+	hasOrder := wholeTxns || has("txn") || has("process") || order == "file"
+	m.noClock = m.timestamp != "" || ends == 0 && !has("type") && hasOrder
 	switch {
 	case !m.HasColumns() && (m.ownWords != nil || m.words["skip"] != nil):
-		return errors.New("skip and the words for one operation apply only to a table, whose columns must be mapped")
+		return incomplete("skip and the words for one operation apply only to a table, whose columns must be mapped")
+	case !m.HasColumns() && (m.layout.rowsAt != nil || m.layout.header != nil || m.pending != nil):
+		return incomplete("rows, header and pending apply only to a table, whose columns must be mapped")
 	case !m.HasColumns():
 	case has("pair") && !has("direction"):
-		return errors.New("the mapping has pair, but no type that tells a request from its response")
+		return incomplete("the mapping has pair, but no type that tells a request from its response")
 	case has("txn") && (has("type") || !has("key") || !has("in") || !has("out")):
-		return fmt.Errorf("with txn each row is one statement, so the mapping needs key, in and out, and cannot have type")
+		return incomplete("with txn each row is one statement, so the mapping needs key, in and out, and " +
+			"cannot have type")
 	case !has("f") && !wholeTxns:
-		return fmt.Errorf("the mapping names no column for f, the operation")
+		return incomplete("the mapping names no column for f, the operation")
 	case has("type") && ends > 0:
 		return fmt.Errorf("the mapping has type, for rows that are events, and invoke or return, for rows that are operations")
 	case has("type") && !has("process"):
-		return fmt.Errorf("the mapping of events names no column for process, which pairs them")
+		return incomplete("the mapping of events names no column for process, which pairs them")
 	case !has("type") && ends < 2 && !m.noClock:
-		return errors.New(needsTimes)
+		return incomplete(needsTimes)
 	case ends == 3:
 		return fmt.Errorf("the mapping has invoke, return and took; give only two of them")
 	case m.timestamp != "":
 	case !has("type") && has("time"):
-		return fmt.Errorf("the mapping has time without type: a row that is an operation has invoke and return")
+		return incomplete("the mapping has time without type: a row that is an operation has invoke and return")
 	case has("invoke") && has("return") && m.columns["invoke"][0].text == m.columns["return"][0].text:
 		return fmt.Errorf("invoke and return name the same column; if rows have one time and a latency, use took=")
 	}
@@ -311,6 +350,9 @@ func (m *Mapping) fitsStatements() bool {
 // HasColumns reports whether the mapping describes a table. One without columns
 // adds to the format that is detected.
 func (m *Mapping) HasColumns() bool { return len(m.columns) > 0 }
+
+// HasValues reports whether the mapping has columns for both inputs and outputs.
+func (m *Mapping) HasValues() bool { return m.columns["in"] != nil && m.columns["out"] != nil }
 
 // word tells for which of the names a cell stands, "" for none. The mapping's own
 // words outrank the program's, and those in the very case of the cell all others.
@@ -392,36 +434,7 @@ func likely(word string, known []string, are string) string {
 	return "; " + are + strings.Join(known, ", ")
 }
 
-// cutEscaped cuts text at a byte, but not behind a backslash.
-func cutEscaped(text string, at byte) []string {
-	var parts []string
-	from := 0
-	for i := 0; i < len(text); i++ {
-		switch text[i] {
-		case '\\':
-			i++
-		case at:
-			parts, from = append(parts, text[from:i]), i+1
-		}
-	}
-	return append(parts, text[from:])
-}
-
 // newColumn reads the name of a column, or a path with dots between its parts.
 func newColumn(text string) column {
-	return column{unescape(text), phrase.Each(cutEscaped(text, '.'), unescape)}
-}
-
-func unescape(text string) string {
-	if strings.IndexByte(text, '\\') < 0 {
-		return text
-	}
-	var b strings.Builder
-	for k := 0; k < len(text); k++ {
-		if text[k] == '\\' && k+1 < len(text) {
-			k++
-		}
-		b.WriteByte(text[k])
-	}
-	return b.String()
+	return column{logtext.Unescape(text), phrase.Each(logtext.SplitEscaped(text, '.'), logtext.Unescape)}
 }

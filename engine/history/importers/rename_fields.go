@@ -22,7 +22,7 @@ type fieldRenamer struct {
 func renameFields(h *history.Raw, o *Options) error {
 	m := o.additions
 	if o.Map != "" {
-		m, _ = ParseMapping(o.Map) // Options.check has accepted it
+		m, _ = o.Mapping() // Options.check has accepted it
 	}
 	if m == nil || len(m.fields) == 0 {
 		return nil

@@ -24,6 +24,9 @@ type source struct {
 
 	names, plainNames resolver // with and without the chosen model; see resolve
 
+	layout     layout   // of a table
+	besideRows []string // the fields that layout.rowsAt passes over
+
 	exact bool // -1 is a time like any other
 
 	colAt, lineStart int // the latest position that col was asked for, and where its line starts

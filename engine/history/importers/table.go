@@ -64,10 +64,11 @@ func readTable(src *source, o *Options, rep *Report) (*history.Raw, error) {
 // readMapped reads a table by a mapping. Without txn=, a select, begin, commit or rollback shows that
 // its rows are statements, unless one of them is no statement at all.
 func readMapped(src *source, mapping string, o *Options, rep *Report) (*history.Raw, error) {
-	m, err := ParseMapping(mapping)
+	m, err := parseMapping(mapping, o.Order)
 	if err != nil {
 		return nil, err
 	}
+	src.layout = m.layout
 	clean := *rep
 	rows := mappedRows
 	// A column may itself have a name such as a+b.
@@ -192,6 +193,7 @@ func (r *tableReader) warnOfWhatIsLeftOut() {
 	r.warnOfUnmappedConditions()
 	r.warnOfUnusedOwnWords()
 	r.warnOfCutValues()
+	r.warnOfFieldsBesideRows()
 }
 
 // warnOfErrorsWithoutOutcome warns if a row counts as ok although it has an error.
@@ -238,6 +240,9 @@ func (r *tableReader) checkNames(names []string) error {
 		for _, c := range r.m.columns[name] {
 			if r.m.columns["pair"] != nil {
 				c, _ = c.ofAnswer()
+				if c.text == positionColumn {
+					continue
+				}
 			}
 			i := -1
 			for n := len(c.parts); n > 0 && i < 0; n-- {
@@ -633,6 +638,12 @@ func (r *tableReader) checkSpans() error {
 			"the operation returns at %d ns, before its call, as do most operations; if the column is a latency, "+
 				"map it with took=. Only if the clock stepped back, set --clock-error to the size of that step; "+
 				"it hides violations that are shorter", r.x.h.Return(first))
+	}
+	// No clock steps back to 0 or -1, so --clock-error would be the wrong remedy.
+	if first >= 0 && r.x.h.Return(first) <= 0 && r.x.h.Invoke(first) > 0 && r.m.columns["return"] != nil {
+		unit, _ := r.m.unit("return")
+		return r.fail(cell{line: int(r.x.h.Origins[first].Line)}, "return", "the operation returns at %d, before its "+
+			"call; if that means that it never returned, add pending=%[1]d to the mapping", r.x.h.Return(first)/unit)
 	}
 	return r.checkStill(answered, still)
 }

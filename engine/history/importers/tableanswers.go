@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/logtext"
 )
 
 // wordsByOperation are the names that may have words of their own for one operation.
@@ -28,9 +29,9 @@ func (m *Mapping) assignOwnWords(meaning, operation, value string) error {
 		m.ownWords = map[ownStatus]string{}
 		m.ownOperations = map[string]bool{}
 	}
-	m.ownOperations[opName(unescape(operation))] = false
-	for _, word := range cutEscaped(value, '|') {
-		at := ownStatus{operation: opName(unescape(operation)), status: unescape(word)}
+	m.ownOperations[opName(logtext.Unescape(operation))] = false
+	for _, word := range logtext.SplitEscaped(value, '|') {
+		at := ownStatus{operation: opName(logtext.Unescape(operation)), status: logtext.Unescape(word)}
 		if other := m.ownWords[at]; other != "" {
 			return fmt.Errorf("%q already means %s", at.status, other)
 		}
@@ -51,7 +52,7 @@ func (d *deriver) ownMeaning(row *tableRow, operation, status string) string {
 	d.m.ownOperations[operation] = true
 	if status == "" && !d.m.noClock {
 		// A row without a status is pending if it has no return time either.
-		if end, _ := d.get(row, d.timeName()); end.text == "" || end.v == history.Null || isNoTime(end.text) {
+		if _, hasReturn, _ := d.time(row, d.timeName()); !hasReturn { // an error is reported when the row is read
 			return ""
 		}
 	}

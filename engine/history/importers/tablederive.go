@@ -30,19 +30,19 @@ func (m *Mapping) assignDerived(name, value string) bool {
 	base, op, isForOne := strings.Cut(name, ".")
 	switch {
 	case isForOne && op != "" && (slices.Contains(namesByOperation, base) || base == "f" || base == "outcome"):
-		name = base + "." + opName(unescape(op))
+		name = base + "." + opName(logtext.Unescape(op))
 		if m.byOperation == nil {
 			m.byOperation = map[string]bool{}
 		}
 		m.byOperation[name] = false
-	case name == "outcome" && len(cutEscaped(value, '+')) > 1:
+	case name == "outcome" && len(logtext.SplitEscaped(value, '+')) > 1:
 	case !slices.Contains([]string{
 		"statement", "if", "if-absent", "version", "prefix", "receipt", "pair", "steps",
 	}, name):
 		return false
 	}
 	m.derives = true
-	for _, text := range cutEscaped(value, '+') {
+	for _, text := range logtext.SplitEscaped(value, '+') {
 		m.columns[name] = append(m.columns[name], newColumn(text))
 	}
 	return true

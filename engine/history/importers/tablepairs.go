@@ -14,6 +14,10 @@ import (
 // answerPrefix starts the path of a column of the response, as in answer.status.
 const answerPrefix = "answer"
 
+// positionColumn is a column that paired rows have besides their own: the position of each in the file. It serves as
+// the clock of a log that has none.
+const positionColumn = "(row)"
+
 // rows calls visit with each row of the table, or with those that pair= or steps= make of them.
 func (r *tableReader) rows(visit func(*tableRow) error) error {
 	if r.m.columns["steps"] != nil {
@@ -23,9 +27,12 @@ func (r *tableReader) rows(visit func(*tableRow) error) error {
 		return r.src.rows(r.checkNames, visit)
 	}
 	var requests []*tableRow
+	position := 0
 	waiting := map[history.Value]*tableRow{}
 	err := r.src.rows(r.checkNames, func(reused *tableRow) error {
 		row := *reused
+		position++
+		row.position = position
 		row.cells = slices.Clone(row.cells)
 		row.fields = slices.Clone(row.fields)
 		id, err := r.get(&row, "pair")

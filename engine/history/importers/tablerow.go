@@ -27,6 +27,7 @@ type tableRow struct {
 	name, status string
 	options      []column
 	answer       *tableRow // the response to this request; see tablepairs.go
+	position     int       // counts requests and responses from 1; 0 in other tables
 }
 
 // csvTable is what all rows of a CSV table share.
@@ -50,7 +51,11 @@ type cell struct {
 // each object of JSON Lines or an array. check sees the names of the columns
 // first, and refuses those that are none; of JSON there are none.
 func (s *source) rows(check func(names []string) error, visit func(*tableRow) error) error {
-	if first := strings.TrimLeft(s.text, " \t\r\n"); first == "" || first[0] == '{' || first[0] == '[' {
+	if s.layout.header != nil {
+		return s.rowsWithoutHeader(check, visit)
+	}
+	if first := strings.TrimLeft(s.text, " \t\r\n"); first == "" || first[0] == '{' || first[0] == '[' ||
+		s.layout.rowsAt != nil {
 		s.isTable = true
 		return s.objects(func(es []entry, at int) error {
 			return visit(&tableRow{src: s, line: s.line(at), at: at, fields: es})
@@ -102,6 +107,12 @@ func (s *source) header(check func(names []string) error) (*csvTable, error) {
 		}
 		at += len(line) + 1
 	}
+	// Spaces come last, because a title has them too.
+	if first := firstLine(s.text); !strings.ContainsAny(first, ",\t;|#") {
+		if t, names, err := s.tableAt(0, ' ', 0); err == nil && check(names) == nil {
+			return t, nil
+		}
+	}
 	return nil, worst
 }
 
@@ -146,12 +157,7 @@ func inLine(err error, line int) error {
 
 // tableAt reads the names of columns at an offset.
 func (s *source) tableAt(at int, comma rune, above int) (*csvTable, []string, error) {
-	t := &csvTable{r: csv.NewReader(strings.NewReader(s.text[at:])), above: above, found: map[string]int{}}
-	t.r.Comma, t.r.FieldsPerRecord, t.r.ReuseRecord = comma, -1, true
-	t.r.TrimLeadingSpace = comma != '\t' // a space before a quoted cell
-	// A program that joins its cells with tabs or bars seldom quotes them. If no cell starts with a quote, then a quote
-	// within a cell is just a character.
-	t.r.LazyQuotes = comma != ',' && !quotesCells(s.text[at:], byte(comma))
+	t := &csvTable{r: newCSVReader(s.text[at:], comma), above: above, found: map[string]int{}}
 	header, err := t.r.Read()
 	if err != nil {
 		return nil, nil, s.csvError(err, above)
@@ -163,6 +169,19 @@ func (s *source) tableAt(at int, comma rune, above int) (*csvTable, []string, er
 		}
 	}
 	return t, t.names, nil
+}
+
+// newCSVReader returns a reader for rows whose cells are separated by comma.
+func newCSVReader(text string, comma rune) *csv.Reader {
+	r := csv.NewReader(strings.NewReader(text))
+	r.Comma = comma
+	r.FieldsPerRecord = -1
+	r.ReuseRecord = true
+	r.TrimLeadingSpace = comma != '\t' // a space before a quoted cell
+	// A program that joins its cells with tabs or bars seldom quotes them. If no cell starts with a quote, then a quote
+	// within a cell is just a character.
+	r.LazyQuotes = comma != ',' && !quotesCells(text, byte(comma))
+	return r
 }
 
 // quotesCells reports whether some cell of a table starts with a quote.
@@ -302,6 +321,9 @@ func byElement(columns []column, lists []history.Value) history.Value {
 
 // column returns the whole value of a column.
 func (r *tableRow) column(name string) (cell, bool) {
+	if r.position > 0 && name == positionColumn {
+		return cell{line: int(r.line)}.holding(history.Int(int64(r.position))), true
+	}
 	if r.table == nil {
 		for i := range r.fields {
 			if e := &r.fields[i]; e.key == name {

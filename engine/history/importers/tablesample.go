@@ -21,10 +21,13 @@ type Sample struct {
 	// Lines has the line of each of those rows, and Total counts all the rows of the table.
 	Lines []int
 	Total int
-	_     struct{}
+	// Unnamed has the cells of the first row if the table has no header. The sample then has no rows.
+	Unnamed []string
+	_       struct{}
 }
 
-// ReadSample reads a CSV table or JSON Lines. Of the options, it uses only those that say where the text is.
+// ReadSample reads a CSV table or JSON Lines. Of the options, it uses only those that say where the text is,
+// and rows= and header= of the mapping.
 func ReadSample(path string, o Options) (*Sample, error) {
 	const firstRows, mostRows, fewTexts = 1000, 10000, 50
 	src, err := open(path, &o)
@@ -32,10 +35,14 @@ func ReadSample(path string, o Options) (*Sample, error) {
 		return nil, err
 	}
 	defer src.close()
+	if m, _ := o.Mapping(); m != nil { // it may be incomplete
+		src.layout = m.layout
+	}
 	isHeader := func(names []string) error {
 		isNumber := func(name string) bool { return name != "" && isDigit(name[0]) }
-		if len(names)-countBlank(names) < 3 || slices.ContainsFunc(names, isNumber) {
-			return errors.New("the file has no header")
+		if src.layout.header == nil && (len(names)-countBlank(names) < minColumns ||
+			slices.ContainsFunc(names, isNumber)) {
+			return errNoHeader
 		}
 		return nil
 	}
@@ -69,7 +76,26 @@ func ReadSample(path string, o Options) (*Sample, error) {
 		}
 		return nil
 	})
+	if err == errNoHeader {
+		if sample.Unnamed = src.unnamedCells(); sample.Unnamed != nil {
+			return sample, nil
+		}
+	}
 	return sample, err
+}
+
+// minColumns is the fewest columns that a text must have to count as a table without a mapping.
+const minColumns = 3
+
+var errNoHeader = errors.New("the file has no header")
+
+// unnamedCells returns the cells of the first row, if all rows have equally many. Otherwise it returns nil.
+func (s *source) unnamedCells() []string {
+	t := s.firstRow(func(cells int) bool { return cells >= minColumns })
+	if t == nil || s.csvRows(t, func(*tableRow) error { return nil }) != nil {
+		return nil
+	}
+	return t.names
 }
 
 // add adds a row that has the values in the columns with these names.
@@ -86,8 +112,11 @@ func (s *Sample) add(names []string, values []history.Value, line int) {
 }
 
 // Time returns a cell as a time or a duration in nanoseconds, and whether it is one. A number counts in the unit given.
+// One so great that it stands for "never" gives history.Never.
 func (*Sample) Time(v history.Value, unit time.Duration) (int64, bool) {
-	if n, isInt := v.Int64(); isInt {
+	if n, isInt := v.Int64(); isInt && n >= endless {
+		return history.Never, true
+	} else if isInt {
 		return n * int64(unit), true
 	}
 	c := cell{}.holding(v)
@@ -95,6 +124,9 @@ func (*Sample) Time(v history.Value, unit time.Duration) (int64, bool) {
 		return 0, false
 	}
 	ns, _, problem := new(tableClock).parse(c, int64(unit))
+	if ns >= endless {
+		ns = history.Never
+	}
 	return ns, problem == ""
 }
 

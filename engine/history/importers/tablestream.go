@@ -63,11 +63,7 @@ func (r *tableReader) streamStep(i int) (call, result history.Value, err error) 
 	h := r.x.h
 	op := h.Op(i)
 	key := history.ParseLabel(op.Key)
-	name := op.F
-	if r.src.names.vocabulary != nil {
-		operation, _ := r.src.names.vocabulary.Operation(op.F)
-		name = operation.Name
-	}
+	name := r.src.names.resolve(op.F).Name
 	verb := history.String(name)
 	switch {
 	case name == "send" && key != history.Absent && op.In != history.Absent:

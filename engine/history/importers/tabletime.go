@@ -54,6 +54,9 @@ func (r *tableReader) time(row *tableRow, name string) (ns int64, ok bool, err e
 	if err != nil || c.text == "" || c.v == history.Null || c.v.Kind() != history.KindInt && isNoTime(c.text) {
 		return 0, false, err
 	}
+	if r.m.pending != nil && name == r.timeName() && slices.Contains(r.m.pending, c.text) {
+		return 0, false, nil
+	}
 	clock := &r.clock
 	if name == "took" {
 		clock = &r.took

@@ -100,8 +100,8 @@ func hasReadStep(transaction history.Value) bool {
 	})
 }
 
-// inputOf returns the input of the operation f from its invocation's value. It also keeps the position from which a read
-// starts, if the chosen model needs one.
+// inputOf returns the input of the operation f from its invocation's value. It also keeps the position from which a
+// read starts, if the chosen model needs one.
 func (s *source) inputOf(f string, v history.Literal) history.Literal {
 	in := s.resolve(f).input(v)
 	if in == "" && v != history.NullLiteral && isPosition(v) {

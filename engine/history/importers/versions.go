@@ -55,7 +55,8 @@ func (b *builder) looksVersioned() bool {
 		switch {
 		case !p.ok || p.key != history.NullLiteral && !(isInt && ev.kind == evOK):
 			b.notVersioned = true
-		case ev.kind == evInvoke && (kind.Finds() && p.value != history.NullLiteral || kind == opname.Cas && !split(p.value).ok):
+		case ev.kind == evInvoke && kind.Finds() && p.value != history.NullLiteral,
+			ev.kind == evInvoke && kind == opname.Cas && !split(p.value).ok:
 			b.notVersioned = true
 		}
 		b.anyVersion = b.anyVersion || isInt || ev.kind == evInvoke && kind.Finds()

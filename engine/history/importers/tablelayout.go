@@ -1,0 +1,141 @@
+package importers
+
+// This file finds the rows of a table that is laid out in an unusual way. With rows= in the mapping, they are a list
+// inside one JSON object. With header=, the file has no line that names its columns.
+
+import (
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/internal/algo"
+	"pinyon/internal/logtext"
+	"pinyon/internal/phrase"
+)
+
+// layout says where the rows of a table are. The zero value is for an ordinary table.
+type layout struct {
+	rowsAt []string // the path of the list of rows
+	header []string // the names of the columns, if the file has none
+}
+
+// assignLayout takes rows= and header=, and reports whether name is one of them.
+func (l *layout) assignLayout(name, value string) bool {
+	switch name {
+	case "rows":
+		l.rowsAt = newColumn(value).parts
+	case "header":
+		l.header = phrase.Each(logtext.SplitEscaped(value, '+'), logtext.Unescape)
+	default:
+		return false
+	}
+	return true
+}
+
+// enter narrows the cursor from an object to the value at a path in it. It returns the names of the fields that it
+// passes over.
+func (r *jsonRows) enter(path []string) (others []string, err error) {
+	for _, wanted := range path {
+		start := r.at
+		fields, err := r.fieldSpans()
+		if err != nil {
+			return nil, err
+		}
+		if r.next() != 0 {
+			return nil, r.src.errorAt(r.at, "unexpected text after the object that has the rows")
+		}
+		at := slices.IndexFunc(fields, func(f fieldSpan) bool { return f.name == wanted })
+		names := algo.Map(fields, func(f fieldSpan) string { return f.name })
+		if at < 0 {
+			return nil, r.src.errorAt(start, "there is no field %q for rows=%s", wanted,
+				likely(wanted, names, "the fields are "))
+		}
+		r.at = fields[at].from
+		r.end = fields[at].to
+		others = append(others, slices.Delete(names, at, at+1)...)
+	}
+	if r.next() != '[' {
+		return nil, r.src.errorAt(r.at, "expected a list, because the mapping has rows=%s", strings.Join(path, "."))
+	}
+	return others, nil
+}
+
+// fieldSpan is the name of a field, and the offsets between which its value stands.
+type fieldSpan struct {
+	name     string
+	from, to int
+}
+
+// fieldSpans passes the object at the current place, without parsing its values.
+func (r *jsonRows) fieldSpans() (fields []fieldSpan, err error) {
+	start := r.at
+	if r.next() != '{' {
+		return nil, r.src.errorAt(r.at, "expected a JSON object, because the mapping has rows=")
+	}
+	r.at++
+	for r.next() != '}' {
+		if fields != nil {
+			if r.next() != ',' {
+				return nil, r.unclosed(start, "expected ',' or '}'")
+			}
+			r.at++
+		}
+		if r.next() != '"' {
+			return nil, r.unclosed(start, "expected a quoted field name")
+		}
+		name, _, err := nextJSON(r, history.ParseValue)
+		if err != nil {
+			return nil, err
+		}
+		if r.next() != ':' {
+			return nil, r.unclosed(start, "expected ':'")
+		}
+		r.at++
+		r.skip()
+		field := fieldSpan{name: fName(name), from: r.at, to: r.extent()}
+		if slices.ContainsFunc(fields, func(other fieldSpan) bool { return other.name == field.name }) {
+			return nil, r.src.errorAt(r.at, "duplicate field %q", field.name)
+		}
+		fields = append(fields, field)
+		r.at = field.to
+	}
+	r.at++
+	return fields, nil
+}
+
+// warnOfFieldsBesideRows names the fields of the object around the rows, since nothing reads them.
+func (r *tableReader) warnOfFieldsBesideRows() {
+	if names := r.src.besideRows; len(names) > 0 {
+		r.rep.warn("the fields beside the rows are not read (%s); an initial value must be given with --init",
+			orNone(strings.Join(names, ", ")))
+	}
+}
+
+// firstRow returns the table that starts after any blank lines and comments, without having read a row of it. The
+// separator is the first with which the first row has a number of cells that fits. If there is none, the table is nil.
+func (s *source) firstRow(fits func(cells int) bool) *csvTable {
+	at := len(s.text) - len(afterComments(s.text))
+	above := strings.Count(s.text[:at], "\n")
+	for _, separator := range ",\t;| " {
+		if t, names, err := s.tableAt(at, separator, above); err == nil && fits(len(names)) {
+			t.r = newCSVReader(s.text[at:], separator)
+			t.width = len(names)
+			return t
+		}
+	}
+	return nil
+}
+
+// rowsWithoutHeader is source.rows for a table whose columns are named by header=.
+func (s *source) rowsWithoutHeader(check func(names []string) error, visit func(*tableRow) error) error {
+	names := s.layout.header
+	t := s.firstRow(func(cells int) bool { return cells == len(names) })
+	if t == nil {
+		return s.errorOn(1, "header= names %d columns, but the first row does not have that many cells", len(names))
+	}
+	t.names = names
+	if err := check(names); err != nil {
+		return err
+	}
+	return s.csvRows(t, visit)
+}
