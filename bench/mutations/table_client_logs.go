@@ -8,6 +8,8 @@ func init() {
 	const verdicts = "TestProposedFlagsGiveTheRightVerdict"
 	const logs = "TestProposalsForClientLogs"
 	const refusals = "TestNoProposalLeavesOutWhatItCannotCheck"
+	const answers = "TestTrueAnswersLeadToTheRightVerdict"
+	const proposeDir = "internal/pipeline/internal/propose"
 	const proposal = "internal/pipeline/propose_flags.go"
 	add([]mutation{
 		by("internal/pipeline", refusals, "No command is proposed if two readings give different verdicts.", proposal,
@@ -18,6 +20,13 @@ func init() {
 		by("internal/pipeline", refusals, "No command is proposed that leaves a cell unexplained.",
 			"internal/pipeline/internal/propose/leftovers.go", `if !t.isHarmless(op, column) {`,
 			`if !t.isHarmless(op, column) && false {`),
+		by(proposeDir, answers, "A column that may be a part of the key is a question.", proposeDir+"/keys.go",
+			`isPart = t.isInKey(column, question, !all(texts(op.rows, column), isNumber), whole)`, `isPart = true`),
+		by(proposeDir, answers, "A column that may name a server is not simply the key.", proposeDir+"/keys.go",
+			`if isCertain || main != ""`, `if isCertain || isLikely || main != ""`),
+		by(proposeDir, answers, "JSON with other fields than Jepsen's does not get its defaults.", detectGo,
+			`return isTyped && (!hasOthers || hasProcess && hasOperation)`,
+			`return isTyped || !hasOthers || hasProcess && hasOperation`),
 		by("internal/pipeline", logs, "A refusal of one operation makes its answer false.",
 			"engine/history/importers/tableanswers.go", `out = status.holding(history.False)`,
 			`out = status.holding(history.True)`),

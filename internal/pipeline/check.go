@@ -67,7 +67,7 @@ func File(ctx context.Context, path string, o Options) (*Result, error) {
 		r.Report.Import = input.imported.Lines()
 		r.Report.Notices = input.notices()
 		if err := r.runStages(ctx, path, input, &o); err != nil {
-			return err
+			return withRestOfMapping(ctx, path, o, err)
 		}
 		// The output of etcd's robustness tests also records watches, which need a check of their own.
 		return r.checkWatches(ctx, path, input, &o)

@@ -68,7 +68,7 @@ func (d *dryRun) run(ctx context.Context, path string) (err error) {
 	d.listKinds()
 	d.listUnused()
 	d.listRemarks()
-	return err
+	return withRestOfMapping(ctx, path, *d.options, err)
 }
 
 // describeFile reports what is known without a model.

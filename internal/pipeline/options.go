@@ -6,6 +6,7 @@ package pipeline
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -71,6 +72,7 @@ type Options struct {
 	// said about the oracles that may be guessed, and is not changed by a check.
 	EarlierGuess *OracleGuess
 
+	isDraft bool      // the options come from a proposal, so an error needs no further one
 	started time.Time // when the history had been read
 }
 
@@ -110,8 +112,8 @@ func (o *Options) Validate() error {
 	}
 	// --map assigns the columns of a table to the parts of an operation, or only renames operations.
 	if o.Parse.Map != "" {
-		m, err := importers.ParseMapping(o.Parse.Map)
-		if err != nil {
+		m, err := o.Parse.Mapping()
+		if err != nil && !errors.Is(err, importers.ErrIncomplete) { // Load refuses that, and a proposal completes it
 			return errs.Usagef("--map: %v", err)
 		}
 		if m.HasColumns() && o.Parse.Format != "" && o.Parse.Format != "table" {

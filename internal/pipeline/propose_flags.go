@@ -10,7 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 
 	"pinyon/engine/history"
@@ -21,50 +20,98 @@ import (
 	"pinyon/internal/pipeline/internal/propose"
 )
 
+// convertAdvice leads to the way in that is always open.
+const convertAdvice = "Any log can be converted with jq or a short script: see docs/guides/converting-a-log.md."
+
 // withProposal returns the error for the file at path, which could not be read because of cause. If the file is a
-// table and the user has not described it, the error proposes flags. Otherwise it is cause.
+// table that the user has not fully described, the error proposes flags or asks a question. Otherwise it is cause.
 func withProposal(ctx context.Context, path string, o Options, cause error) error {
+	mapping, mappingErr := o.Parse.Mapping()
 	malformed, isMalformed := errors.AsType[*history.Error](cause)
-	if !isMalformed || o.Parse.Map != "" || cmp.Or(o.Parse.Format, "table") != "table" || len(o.Together) > 0 {
+	switch {
+	case errors.Is(mappingErr, importers.ErrIncomplete):
+		return completeMapping(ctx, path, o, cause)
+	case !isMalformed, mappingErr != nil, cmp.Or(o.Parse.Format, "table") != "table":
 		return cause
+	case mapping.HasColumns():
+		return withRestOfMapping(ctx, path, o, cause)
 	}
-	// If the format was recognized, its own error helps more, and a mapping might only hide the mistake. But if the
-	// very first row does not fit, the format may have been mistaken.
-	isRecognized := !strings.HasPrefix(malformed.Msg, "unknown history format")
-	if isRecognized && (malformed.Line < 1 || malformed.Line > 2) {
+	isUnknown := o.Parse.Format == "table" || strings.HasPrefix(malformed.Msg, "unknown history format") ||
+		strings.Contains(malformed.Msg, "not in a known format")
+	log := readLog(ctx, path, o)
+	reworded := *malformed
+	switch {
+	case log == nil && isUnknown:
+		reworded.Msg += "\n" + convertAdvice
+	case isUnknown:
+		advice, _ := advise(ctx, path, o, log)
+		reworded.Msg = "the file is a table in no known format, so --map must say what its columns mean. " + advice
+	// A format's own error helps more, and a mapping might only hide the mistake. But if the very first row does not
+	// fit, the format may have been mistaken.
+	case log == nil, !log.StartsAt(malformed.Line), log.Has("pinyon"), log.Has("f") && log.Has("process"):
 		return cause
-	}
-	// A pipe cannot be read a second time.
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || o.Parse.Content != nil {
-		return cause
-	}
-	sample, err := importers.ReadSample(path, importers.Options{Context: ctx, MaxUnpacked: o.Parse.MaxUnpacked})
-	if err != nil || len(sample.Rows) == 0 {
-		return cause
-	}
-	// Many logs have a field type or event, which is enough to suggest a format. Few have the field f of those formats.
-	has := func(column string) bool { return slices.Contains(sample.Columns, column) }
-	if isRecognized && (has("f") || has("pinyon") || !has("type") && !has("event")) {
-		return cause
-	}
-	draft, err := chooseDraft(ctx, path, o, sample)
-	if isRecognized && draft.Map == "" {
-		return cause
-	}
-	message := "the file is a table in no known format, so --map must say what its columns mean. "
-	if err == nil {
-		message += "Pinyon proposes:\n\n" + draft.Advice(path)
-	} else {
-		message += phrase.Printable(fmt.Sprintf("They are %s.", strings.Join(sample.Columns, ", "))) +
-			"\nPinyon cannot propose a command: " + phrase.Printable(err.Error()) + "."
-		if draft.Map != "" {
-			message += "\nIf you settle that, this mapping is a start: " + phrase.Printable(phrase.ShellWord(draft.Map))
+	default:
+		reworded.Msg += "\nIf the file is not in that format, add --format table, and Pinyon will propose a mapping."
+		if advice, isCommand := advise(ctx, path, o, log); isCommand {
+			reworded.Msg = malformed.Msg + "\nThe file can also be read as a table. " + advice
 		}
-		message += "\nSee `pinyon help formats`."
 	}
-	proposal := *malformed
-	proposal.Msg = message
-	return errs.Classify(&proposal)
+	return errs.Classify(&reworded)
+}
+
+// withRestOfMapping returns cause, which may be nil. If it is about a history whose mapping has no inputs or no
+// outputs, it gets a proposal for the rest.
+func withRestOfMapping(ctx context.Context, path string, o Options, cause error) error {
+	if cause == nil || o.Parse.Map == "" {
+		return cause
+	}
+	if mapping, _ := o.Parse.Mapping(); mapping == nil || !mapping.HasColumns() || mapping.HasValues() {
+		return cause
+	}
+	return completeMapping(ctx, path, o, cause)
+}
+
+// completeMapping adds a proposal or a question to an error that a partial mapping has caused.
+func completeMapping(ctx context.Context, path string, o Options, cause error) error {
+	log := readLog(ctx, path, o)
+	if log == nil {
+		return cause
+	}
+	advice, _ := advise(ctx, path, o, log)
+	return fmt.Errorf("%w\n%s", errs.Classify(cause), advice)
+}
+
+// readLog reads the file at path as a table. It returns nil if the file is none, or cannot be read a second time.
+func readLog(ctx context.Context, path string, o Options) *propose.Log {
+	info, err := os.Stat(path)
+	if err != nil || !info.Mode().IsRegular() || o.Parse.Content != nil || len(o.Together) > 0 || o.isDraft {
+		return nil
+	}
+	return propose.Read(path, importers.Options{Context: ctx, MaxUnpacked: o.Parse.MaxUnpacked, Map: o.Parse.Map})
+}
+
+// advise returns a proposal for a log, or else what the user must settle first. It reports which of the two it is.
+func advise(ctx context.Context, path string, o Options, log *propose.Log) (text string, isCommand bool) {
+	draft, err := chooseDraft(ctx, path, o, log)
+	if err == nil {
+		return "Pinyon proposes:\n\n" + draft.Advice(path), true
+	}
+	var lines []string
+	if columns := log.Columns(); columns != nil {
+		lines = append(lines, "The columns are "+strings.Join(columns, ", ")+".")
+	}
+	lines = append(lines, "Pinyon cannot propose a command: "+err.Error()+".")
+	switch {
+	case draft.Map != "":
+		lines = append(lines, "Once you have settled that, these flags are a start: "+draft.Flags())
+	case o.Parse.Map != "":
+		lines = append(lines, "Run the command again with your answer, and Pinyon will propose the rest. Keep --map "+
+			phrase.ShellWord(o.Parse.Map)+", and add to it after a comma.")
+	default:
+		lines = append(lines, "Run the command again with your answer, and Pinyon will propose the rest.")
+	}
+	lines = append(lines, "`pinyon help formats` describes --map. "+convertAdvice)
+	return phrase.Join(lines, "\n", phrase.Printable), false
 }
 
 // Limits on the work of comparing drafts. They count rows and states, so that the advice is the same on every machine.
@@ -74,23 +121,25 @@ const (
 )
 
 // chooseDraft returns the likeliest draft with which the file can be read, provided that no doubt about it bears on the
-// verdict. Otherwise the error says what the user must settle, and the draft, if any, is the one to start from.
-func chooseDraft(ctx context.Context, path string, o Options, sample *importers.Sample) (propose.Draft, error) {
-	given := propose.Given{Model: o.Model, Level: cmp.Or(o.Level, o.MaxStaleness)}
+// verdict. Otherwise the error says what the user must settle. If no flag can settle it, there is also a draft to
+// start from.
+func chooseDraft(ctx context.Context, path string, o Options, log *propose.Log) (propose.Draft, error) {
+	given := propose.Given{Model: o.Model, Level: cmp.Or(o.Level, o.MaxStaleness), InOrder: o.Parse.Order == "file"}
 	given.HasInit = o.InitUnknown || o.Init != history.Absent
-	drafts, err := propose.Drafts(sample, given)
+	drafts, err := log.Drafts(given)
 	if err != nil {
 		return propose.Draft{}, err
 	}
-	if len(drafts)*sample.Total > maxRowsToCompare && len(drafts) > 1 {
-		return drafts[0], fmt.Errorf("the file is too large to compare its readings. %s",
+	if len(drafts)*log.Rows() > maxRowsToCompare && len(drafts) > 1 {
+		return propose.Draft{}, fmt.Errorf("the file is too large to compare its readings. %s",
 			drafts[0].Difference(drafts[1]))
 	}
 	var chosen *propose.Draft
 	var verdict spec.Kind
-	var firstErr error
-	for _, draft := range drafts {
-		trial := adoptOptions(&draft, o)
+	var firstErr, doubt error
+	for i := range drafts {
+		draft := &drafts[i]
+		trial := adoptOptions(draft, o)
 		if _, err := DryRun(ctx, path, trial); err != nil {
 			// The advice in such an error is about the draft, and could mislead if the draft is wrong.
 			problem, _, _ := strings.Cut(err.Error(), "; ")
@@ -98,28 +147,30 @@ func chooseDraft(ctx context.Context, path string, o Options, sample *importers.
 			continue
 		}
 		if len(drafts) == 1 && draft.MayHide == nil && draft.MayExcuse == nil {
-			return draft, nil
+			return *draft, nil
 		}
 		kind, err := verdictOf(ctx, path, trial)
 		switch {
 		case err != nil:
-			return draft, err
-		case kind == spec.Violation && draft.MayExcuse != nil:
-			return draft, errors.New(draft.MayExcuse[0])
-		case kind != spec.Violation && draft.MayHide != nil:
-			return draft, errors.New(draft.MayHide[0])
+			return *draft, err
 		case chosen == nil:
-			chosen = &draft
+			chosen = draft
 			verdict = kind
 		case kind != verdict:
-			return *chosen, fmt.Errorf("the verdict depends on something that the log does not say. %s",
-				chosen.Difference(draft))
+			return propose.Draft{}, fmt.Errorf("the verdict depends on something that the log does not say. %s",
+				chosen.Difference(*draft))
+		}
+		switch {
+		case kind == spec.Violation && draft.MayExcuse != nil:
+			doubt = cmp.Or(doubt, errors.New(draft.MayExcuse[0]))
+		case kind != spec.Violation && draft.MayHide != nil:
+			doubt = cmp.Or(doubt, errors.New(draft.MayHide[0]))
 		}
 	}
 	if chosen == nil {
 		return drafts[0], firstErr
 	}
-	return *chosen, nil
+	return *chosen, doubt
 }
 
 // adoptOptions puts the user's flags into a draft, in place of its own, and returns the options for trying it.
@@ -128,6 +179,7 @@ func adoptOptions(draft *propose.Draft, o Options) Options {
 	draft.Level = cmp.Or(o.Level, draft.Level)
 	draft.Ignore = o.Ignore
 	draft.Async = o.Parse.Async
+	draft.Order = o.Parse.Order
 	draft.NilRead = o.NilRead
 	draft.FailCas = o.FailCas
 	draft.Numeric = o.Numeric
@@ -146,11 +198,12 @@ func adoptOptions(draft *propose.Draft, o Options) Options {
 	trial := Options{
 		Model: draft.Model, Level: draft.Level, MaxStaleness: o.MaxStaleness, Ignore: o.Ignore,
 		ClockError: o.ClockError, NilRead: o.NilRead, FailCas: o.FailCas, Numeric: o.Numeric, Ties: o.Ties,
-		InitUnknown: draft.Init == "unknown", NoAdvice: true,
+		InitUnknown: draft.Init == "unknown", NoAdvice: true, isDraft: true,
 		Answers: o.Answers, ExactAnswers: true, // the proposed command will ask about doubtful results
 	}
 	trial.Init, _ = history.ParseValue(draft.Init) // it stays Absent for "" and "unknown"
 	trial.Parse = importers.Options{Map: draft.Map, Async: o.Parse.Async, MaxUnpacked: o.Parse.MaxUnpacked}
+	trial.Parse.Order = o.Parse.Order
 	trial.Engine.MaxStates = maxStatesToCompare
 	return trial
 }

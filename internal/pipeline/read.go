@@ -75,6 +75,9 @@ type Input struct {
 // Load reads the history at path. It returns as soon as ctx is done, even if
 // reading is blocked on a pipe.
 func Load(ctx context.Context, path string, o *Options) (*Input, error) {
+	if _, err := o.Parse.Mapping(); err != nil {
+		return nil, errs.Usagef("--map: %w", err)
+	}
 	how := o.Parse
 	how.Context = ctx
 	// The importer needs some facts about the model. The output of etcd's robustness tests has both operations and

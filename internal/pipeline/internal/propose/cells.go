@@ -17,8 +17,10 @@ import (
 type table struct {
 	sample      *importers.Sample
 	given       Given
-	answers     []int // to the first calls of choose
-	wholeValues bool  // an object is one value, even if a single field of it is read back
+	stated      stated
+	beside      []logtext.Part // see Log
+	answers     []int          // to the first calls of choose
+	wholeValues bool           // an object is one value, even if a single field of it is read back
 
 	rows       []*row
 	operations []*operation
@@ -26,6 +28,7 @@ type table struct {
 	f          string          // the column that names the operation
 	isSQL      bool            // that column has whole statements
 	schema     logtext.Schema
+	isUntimed  bool // the rows do not have both a call and a return
 	spansRows  bool // some statement is on several rows
 	family     family
 	written    map[string]bool // the texts of all inputs
@@ -61,10 +64,17 @@ type operation struct {
 	rows    []*row
 	columns map[string][]string // by their role in the mapping, such as key or out
 	taken   map[string]bool     // the columns that are accounted for in these rows
+	stated  map[string]bool     // the roles whose columns the user has named
+
+	placeholders []string // the results that mean that it found nothing
 }
 
-func newTable(sample *importers.Sample, given Given, answers []int) *table {
-	t := &table{sample: sample, given: given, answers: answers, taken: map[string]bool{}, written: map[string]bool{}}
+func newTable(l *Log, given Given, answers []int) *table {
+	sample := l.sample
+	t := &table{
+		sample: sample, given: given, stated: l.stated, beside: l.beside, answers: answers,
+		taken: map[string]bool{}, written: map[string]bool{},
+	}
 	if column, verb := findSteps(sample); column != "" {
 		sample = splitSteps(sample, column, verb)
 		t.sample = sample
@@ -244,6 +254,14 @@ func filling(rows []*row, column string) []*row {
 // isFull reports whether every row has something in a column.
 func isFull(rows []*row, column string) bool { return len(filling(rows, column)) == len(rows) }
 
+// isZeroField reports whether a column is a field that an operation does not use, in a log that prints the same fields
+// for all operations. It then has 0 or false in all rows of that operation.
+func (t *table) isZeroField(op *operation, column string) bool {
+	isPrinted := func(r *row) bool { return r.cells[column] != history.Absent }
+	isZero := func(r *row) bool { return r.text(column) == "0" || strings.EqualFold(r.text(column), "false") }
+	return len(op.rows) < len(t.rows) && all(t.rows, isPrinted) && all(op.rows, isZero)
+}
+
 // all reports whether every element of a list fits.
 func all[T any](list []T, fits func(T) bool) bool {
 	return !slices.ContainsFunc(list, func(element T) bool { return !fits(element) })
@@ -336,9 +354,9 @@ func (t *table) free(op *operation) []string {
 // freeInAll returns the columns that some row fills, and that have no role that all rows share.
 func (t *table) freeInAll() []string { return t.free(&operation{rows: t.rows}) }
 
-// set gives columns a role in an operation. It does nothing if the last is "".
+// set gives columns a role in an operation. It does nothing if the last is "", or if the user has named others.
 func (op *operation) set(role string, columns ...string) {
-	if len(columns) == 0 || columns[len(columns)-1] == "" {
+	if len(columns) == 0 || columns[len(columns)-1] == "" || op.stated[role] {
 		return
 	}
 	op.columns[role] = columns

@@ -38,29 +38,53 @@ func isCall(event string) bool {
 	return logtext.HasWord(event, callWords) || slices.Contains([]string{">", ">>", "->", "-->", "=>", "C"}, event)
 }
 
-// pairRows joins each response to its request, if the table has a row for each.
-func (t *table) pairRows() error {
-	var requests []*row
-	direction := ""
+// positionColumn is the reader's name for the position of a request or a response in the file.
+const positionColumn = "(row)"
+
+// findDirection returns the column that tells requests from responses, and the text that it has in a request. It
+// returns "" if each row is a whole operation.
+func (t *table) findDirection() (column, call string) {
+	if column := t.stated.one("type"); column != "" {
+		return column, cmp.Or(t.stated.one("start"), t.rows[0].text(column))
+	}
 	for _, column := range t.freeInAll() {
 		calls := where(t.rows, func(r *row) bool { return isCall(r.text(column)) })
+		if !isFull(t.rows, column) || 2*len(calls) < len(t.rows) || len(calls) == len(t.rows) ||
+			len(texts(calls, column)) > 1 {
+			continue
+		}
+		// Words such as send and receive may also be operations, unless another column names those.
+		hasOperations := slices.ContainsFunc(t.freeInAll(), func(c string) bool {
+			return c != column && t.verbsIn(c) > 0
+		})
+		endsCall := func(r *row) bool { return isCall(r.text(column)) || logtext.HasWord(r.text(column), answerWords) }
 		isType := named(column, "type event phase kind stage dir direction ev evt msg message state")
-		if isType && isFull(t.rows, column) && 2*len(calls) >= len(t.rows) && len(calls) < len(t.rows) &&
-			len(texts(calls, column)) == 1 && verbOf(t.rows[len(t.rows)-1].text(column)) != "dequeue" ||
-			isType && len(texts(t.rows, column)) == 2 && 2*len(calls) >= len(t.rows) && len(calls) < len(t.rows) &&
-				slices.ContainsFunc(t.freeInAll(), func(c string) bool { return c != column && t.verbsIn(c) > 0 }) {
-			direction = column
-			requests = calls
-			break
+		if isType && verbOf(t.rows[len(t.rows)-1].text(column)) != "dequeue" ||
+			hasOperations && (isType && len(texts(t.rows, column)) == 2 || all(t.rows, endsCall)) {
+			return column, calls[0].text(column)
 		}
 	}
+	return "", ""
+}
+
+// pairRows joins each response to its request, if the table has a row for each.
+func (t *table) pairRows() error {
+	direction, call := t.findDirection()
 	if direction == "" {
 		return nil
 	}
-	id := t.findPairing(direction)
+	isRequest := func(r *row) bool { return r.text(direction) == call }
+	requests := where(t.rows, isRequest)
+	id := t.stated.columns("pair")
 	if id == nil {
+		id = t.findPairing(direction, isRequest)
+	}
+	if id == nil || len(requests) == 0 {
 		return fmt.Errorf("by %s, requests and responses are separate rows, but no column pairs them; name it with %s",
 			direction, inMap("pair", "COLUMN"))
+	}
+	for i, r := range t.rows {
+		r.cells[positionColumn] = history.Int(int64(i + 1))
 	}
 	t.assign("type", direction)
 	t.assignWords("start", texts(requests, direction)...)
@@ -68,11 +92,15 @@ func (t *table) pairRows() error {
 	for _, column := range append(id, direction) {
 		t.taken[column] = true
 	}
-	for request, answer := range t.pairsBy(direction, id) {
+	for request, answer := range t.pairsBy(isRequest, id) {
 		request.addAnswer(answer)
 	}
 	// The type of a response may also be its outcome.
-	isPlain := func(text string) bool { return logtext.HasWord(text, answerWords) || len(logtext.Words(text)) == 0 }
+	isOnlyType := t.stated.has("type") && len(texts(requests, answerPrefix+direction)) == 1
+	isPlain := func(text string) bool {
+		return logtext.HasWord(text, answerWords) || len(logtext.Words(text)) == 0 ||
+			isOnlyType && !looksLikeError(text)
+	}
 	t.taken[answerPrefix+direction] = all(texts(requests, answerPrefix+direction), isPlain)
 	for _, text := range texts(requests, answerPrefix+direction) {
 		if isPlain(text) && !looksLikeError(text) || history.WordOfText(text) == history.WordSuccess {
@@ -88,9 +116,9 @@ func (t *table) pairRows() error {
 }
 
 // findPairing returns the columns by which every response follows exactly one open request, or nil.
-func (t *table) findPairing(direction string) []string {
+func (t *table) findPairing(direction string, isRequest func(*row) bool) []string {
 	isFit := func(column string) bool { return column != direction && isFull(t.rows, column) }
-	process := find(t.freeInAll(), processWords, isFit)
+	process := cmp.Or(t.stated.one("process"), find(t.freeInAll(), processWords, isFit))
 	for _, words := range []string{"correlation corr request req call op rid xid seq id tag opaque span",
 		processWords} {
 		for _, word := range strings.Fields(words) {
@@ -100,27 +128,30 @@ func (t *table) findPairing(direction string) []string {
 					continue
 				}
 				for _, id := range [][]string{{column}, {process, column}} {
-					if id[0] != "" && t.pairsBy(direction, id) != nil {
+					if id[0] != "" && t.pairsBy(isRequest, id) != nil {
 						return id
 					}
 				}
 			}
 		}
 	}
+	if process != "" && t.pairsBy(isRequest, []string{process}) != nil {
+		return []string{process}
+	}
 	return nil
 }
 
 // pairsBy returns the response of each request that has one. It returns nil if the columns id do not pair the rows.
-func (t *table) pairsBy(direction string, id []string) map[*row]*row {
+func (t *table) pairsBy(isRequest func(*row) bool, id []string) map[*row]*row {
 	pairs := map[*row]*row{}
 	waiting := map[string]*row{}
 	isComplete := len(t.rows) == t.sample.Total
 	for _, r := range t.rows {
 		name := r.text(id[0]) + "\n" + r.text(id[len(id)-1])
 		switch {
-		case isCall(r.text(direction)) && waiting[name] != nil && isComplete && !named(id[len(id)-1], processWords):
+		case isRequest(r) && waiting[name] != nil && isComplete && !named(id[len(id)-1], processWords):
 			return nil
-		case isCall(r.text(direction)):
+		case isRequest(r):
 			waiting[name] = r
 		case waiting[name] != nil:
 			pairs[waiting[name]] = r
@@ -160,21 +191,75 @@ func (t *table) verbsIn(column string) (count int) {
 	return count
 }
 
-// findOperationColumn finds the column with the most cells that are names of operations, commands or statements.
-func (t *table) findOperationColumn() error {
+// likeliestOperationColumn returns the column with the most cells that are names of operations, commands or statements.
+func (t *table) likeliestOperationColumn(candidates []string) (likeliest string) {
 	best := 0
-	for _, column := range t.freeInAll() {
+	for _, column := range candidates {
 		score := 2 * t.verbsIn(column)
 		if named(column, operationWords) {
 			score = 2*score + 1
+		} else if score < len(t.rows) { // a few values or keys may look like operations by chance
+			continue
 		}
-		if score > best && isFull(t.rows, column) && !isResult(column) {
+		if score > best {
 			best = score
-			t.f = column
+			likeliest = column
 		}
 	}
+	return likeliest
+}
+
+// chooseOperationColumn returns the column that names the operations, or "".
+func (t *table) chooseOperationColumn() string {
+	candidates := slices.DeleteFunc(t.freeInAll(), func(c string) bool {
+		return !isFull(t.rows, c) || isResult(c) || t.stated.isUnused(c)
+	})
+	best := t.likeliestOperationColumn(candidates)
+	var rivals []string
+	for _, column := range candidates {
+		isVerb := func(r *row) bool { return verbOf(r.text(column)) != "" }
+		agrees := func(r *row) bool { return verbOf(r.text(column)) == verbOf(r.text(best)) }
+		isShorter := func(r *row) bool { return len(r.text(column)) < len(r.text(best)) }
+		hasOneWord := func(r *row) bool { return !strings.ContainsAny(r.text(best), " (") }
+		switch {
+		case column == best, !all(t.rows, isVerb):
+		case !all(t.rows, agrees):
+			if len(texts(t.rows, column)) > 1 {
+				rivals = append(rivals, column)
+			}
+		// Labels such as write-1 and write-2 say the same as the name write, in more words.
+		case all(t.rows, hasOneWord) && all(t.rows, isShorter):
+			best = column
+		}
+	}
+	if len(rivals) == 0 {
+		return best
+	}
+	rivals = slices.Insert(rivals, 0, best)
+	answers := phrase.Each(rivals, func(column string) string { return inMap("f", column) })
+	return rivals[t.choose("Which column names the operation?", answers...)]
+}
+
+// findOperationColumn sets t.f, and takes its cells apart if they have arguments.
+func (t *table) findOperationColumn() error {
+	// The first word of a command is named by a path, such as command.0.
+	t.f = strings.TrimSuffix(cmp.Or(t.stated.one("f"), t.stated.one("statement")), ".0")
 	if t.f == "" {
-		return errors.New("no column seems to name the operation")
+		t.f = t.chooseOperationColumn()
+	}
+	switch {
+	case t.f == "" && slices.ContainsFunc(t.rows[0].leaves, t.rows[0].isList):
+		return fmt.Errorf("no column seems to name the operation; name it with %s. If each row is a transaction, "+
+			`write the whole mapping: in= and out= take steps such as [["w","x",1]], and steps= a list of objects`,
+			inMap("f", "COLUMN"))
+	case t.f == "":
+		return fmt.Errorf("no column seems to name the operation; name it with %s. If calls and returns are separate "+
+			"rows, name the column that tells them apart with %s", inMap("f", "COLUMN"), inMap("type", "COLUMN"))
+	case !isFull(t.rows, t.f):
+		return fmt.Errorf("not every row has a column %s that could name its operation. If calls and returns are "+
+			"separate rows, name the column that tells them apart with %s", t.f, inMap("type", "COLUMN"))
+	case verbOf(t.f) != "" && slices.Contains(texts(t.rows, t.f), t.f) && !t.stated.has("header"):
+		return askForHeader(t.sample.Columns) // the first row was taken for one
 	}
 	t.isSQL = slices.ContainsFunc(t.rows, func(r *row) bool {
 		return logtext.HasWord(r.text(t.f), "where values") && len(strings.Fields(r.text(t.f))) > 3
@@ -236,9 +321,14 @@ func (t *table) findTimes() error {
 			"id offset code status seq version timeout ttl value key commit read bytes size server modified expires")
 	})
 	isInAll := func(column string) bool { return isFull(t.rows, column) }
-	took := find(candidates, tookWords, nil)
-	candidates = slices.DeleteFunc(candidates, func(column string) bool { return column == took })
-	invoke := find(candidates, startWords, isInAll)
+	if t.stated.has("time") && !t.stated.has("type") {
+		return t.useRowOrder(t.stated.one("time"))
+	}
+	took := cmp.Or(t.stated.one("took"), find(candidates, tookWords, nil))
+	candidates = slices.DeleteFunc(candidates, func(column string) bool {
+		return column == took || column == t.stated.one("return") || t.stated.isUnused(column)
+	})
+	invoke := cmp.Or(t.stated.one("invoke"), t.stated.one("time"), find(candidates, startWords, isInAll))
 	unlabelled := find(candidates, timeWords, func(c string) bool { return isInAll(c) && !named(c, endWords) })
 	first := cmp.Or(invoke, unlabelled)
 	// A return has the same form as its call, and in most rows follows it.
@@ -246,26 +336,37 @@ func (t *table) findTimes() error {
 		later := where(t.rows, func(r *row) bool {
 			start, _ := t.timeOf(r, first, t.unitByEvidence(first))
 			end, _ := t.timeOf(r, column, t.unitByEvidence(column))
-			return end >= start && (start < 1e9 || end < 2*start)
+			return end == history.Never || end >= start && (start < 1e9 || end < 2*start)
 		})
 		return column != first && (first == "" || 2*len(later) > len(filling(t.rows, column)))
 	}
-	ret := cmp.Or(find(candidates, endWords, isReturn), find(candidates, timeWords, func(c string) bool {
+	isOtherTime := func(c string) bool {
 		return first != "" && (invoke != "" || c == answerPrefix+first) && isReturn(c)
-	}))
+	}
+	ret := cmp.Or(t.stated.one("return"), find(candidates, endWords, isReturn),
+		find(candidates, timeWords, isOtherTime))
 	if took == "" && (ret == "" || first == "") {
 		took = find(candidates, "response ms millis us micros ns nanos seconds time", func(c string) bool {
 			return c != first && c != ret
 		})
 	}
+	isPaired := t.rows[0].has(positionColumn)
 	switch {
-	case first != "" && ret != "":
+	case first != "" && ret != "" && !t.stated.has("took"):
 		t.taken[took] = true
 		return t.assignTimes(first, ret, "")
+	case isPaired && (took == "" || first == "" && ret == ""):
+		clock := t.clockOfPairs()
+		return t.assignTimes(clock, answerPrefix+clock, "")
+	case (took == "" || first == "" && ret == "") && (t.given.InOrder || t.wantsWeakerLevel()):
+		return t.useRowOrder("")
 	case took == "" || first == "" && ret == "":
-		return fmt.Errorf("no two columns hold the times of the call and the return, so real time cannot be "+
-			"checked. If each row has one time, add %s", inMap("time", "COLUMN"))
-	case first == "":
+		return errors.New("no two columns hold the times of the call and the return. Name them with " +
+			"invoke=COLUMN,return=COLUMN in --map. If calls and returns are separate rows, name the column that " +
+			"tells them apart with type=COLUMN in --map. If each row ended before the next one began, add --order " +
+			"file. If only the order within each client is known, add --level sequential, or for " +
+			"transactions a level such as --level serializable")
+	case first == "", t.stated.has("return"):
 		return t.assignTimes("", ret, took)
 	case invoke == "" && !t.isLoggedOnReturn(first, took) &&
 		t.choose(fmt.Sprintf("Is %s the time of the call or of the return?", first),
@@ -273,6 +374,36 @@ func (t *table) findTimes() error {
 		return t.assignTimes("", first, took)
 	}
 	return t.assignTimes(first, "", took)
+}
+
+// clockOfPairs returns a column that grows from each request to its response. If there is none, the positions of the
+// rows serve as the clock.
+func (t *table) clockOfPairs() string {
+	answered := filling(t.rows, answerPrefix+positionColumn)
+	for _, column := range t.freeInAll() {
+		grows := func(r *row) bool {
+			start, hasStart := t.timeOf(r, column, "")
+			end, hasEnd := t.timeOf(r, answerPrefix+column, "")
+			return hasStart && hasEnd && start < end
+		}
+		if isFull(t.rows, column) && !t.stated.isUnused(column) && all(answered, grows) {
+			return column
+		}
+	}
+	remark(&t.out.Notes, "The log has no clock, so the order of its rows is taken as real time.")
+	return positionColumn
+}
+
+// useRowOrder accepts a table that does not show which operations overlapped. column has the one time of each row, or
+// is "".
+func (t *table) useRowOrder(column string) error {
+	t.isUntimed = true
+	t.taken[column] = true
+	for i, r := range t.rows {
+		r.start = int64(2 * i)
+		r.end = r.start + 1
+	}
+	return nil
 }
 
 // isLoggedOnReturn reports whether the order of the rows shows that a column has the times of the calls: it is the
@@ -299,7 +430,7 @@ func (t *table) assignTimes(invoke, ret, took string) error {
 		name := []string{"invoke", "return", "took"}[i]
 		t.assign(name, column)
 		t.taken[column] = true
-		switch units[i] = t.unitOf(column, common, took); {
+		switch units[i] = t.unitOf(name, column, common, took); {
 		case units[i] == "" || units[i] == common:
 		case common == "":
 			common = units[i]
@@ -308,6 +439,7 @@ func (t *table) assignTimes(invoke, ret, took string) error {
 			t.assignWords("unit."+name, units[i])
 		}
 	}
+	pending := t.stated.words("pending")
 	for _, r := range t.rows {
 		r.start, _ = t.timeOf(r, invoke, units[0])
 		r.end, r.returned = t.timeOf(r, ret, units[1])
@@ -319,12 +451,23 @@ func (t *table) assignTimes(invoke, ret, took string) error {
 			r.end = r.start + latency
 			r.returned = hasLatency
 		}
+		last := r.text(cmp.Or(ret, took))
+		// No call returns before it began, so a return at 0 or -1 stands for none.
+		if r.returned && r.end < r.start && (last == "0" || last == "-1") && !slices.Contains(pending, last) {
+			pending = append(pending, last)
+			remark(&t.out.Notes, "%s in %s is taken to mean that the call never returned.", last, cmp.Or(ret, took))
+		}
+		if r.end == history.Never || slices.Contains(pending, last) {
+			r.returned = false
+			r.end = 0
+		}
 		if r.returned && r.end < r.start {
 			return fmt.Errorf("on line %d, %s is before %s, so they may not be the times of the return and the call",
 				r.line, cmp.Or(ret, took), invoke)
 		}
 		t.duration = max(t.duration, r.start-t.rows[0].start, r.end-t.rows[0].start)
 	}
+	t.assignWords("pending", pending...)
 	return nil
 }
 
@@ -353,12 +496,16 @@ func (t *table) firstNumber(column string) (float64, bool) {
 }
 
 // unitOf returns the unit of a column of numbers, and "" for any other column. common is the unit of the other times,
-// if it is known, and took is the column of latencies, if there is one.
-func (t *table) unitOf(column, common, took string) string {
-	if _, isNumber := t.firstNumber(column); !isNumber {
+// if it is known, and took is the column of latencies, if there is one. role is the mapping's name for column.
+func (t *table) unitOf(role, column, common, took string) string {
+	if _, isNumber := t.firstNumber(column); !isNumber || strings.HasSuffix(column, positionColumn) {
 		return ""
 	}
-	if unit := t.unitByEvidence(column); unit != "" {
+	unit := cmp.Or(t.stated.one("unit."+role), t.stated.one("unit"), t.unitByEvidence(column))
+	if role == "took" {
+		unit = cmp.Or(t.stated.one("unit.took"), t.unitByEvidence(column))
+	}
+	if unit != "" {
 		return unit
 	}
 	// Microseconds are seldom logged with a fraction, and seconds without one.
@@ -369,9 +516,14 @@ func (t *table) unitOf(column, common, took string) string {
 	_, tookIsNumber := t.firstNumber(took)
 	if took == "" || column != took && tookIsNumber && t.unitByEvidence(took) == "" {
 		if common == "" {
-			remark(&t.out.Notes, "The unit of %s is taken to be ms.", column)
+			// So many milliseconds would be more nanoseconds than a time can have.
+			common = "ms"
+			if number, _ := t.firstNumber(column); number > 1e11 {
+				common = "ns"
+			}
+			remark(&t.out.Notes, "The unit of %s is taken to be %s.", column, common)
 		}
-		return cmp.Or(common, "ms")
+		return common
 	}
 	// The unit decides which calls overlap.
 	if other := cmp.Or(common, t.unitByEvidence(took)); other != "" {
@@ -384,8 +536,12 @@ func (t *table) unitOf(column, common, took string) string {
 
 // findProcess finds the client. A client makes one call at a time, so a column in which calls overlap is none.
 func (t *table) findProcess() error {
+	if all(t.checked(), func(op *operation) bool { return op.stated["process"] }) {
+		return nil
+	}
 	isProcess := func(column string) bool {
-		return !under(column, "version timeout group request count ms key") && !isResult(column)
+		return !under(column, "version timeout group request count ms key") && !isResult(column) &&
+			!t.stated.isUnused(column) && !slices.Contains(t.stated.columns("key"), column)
 	}
 	words := processWords
 	if t.family == locks {
@@ -415,7 +571,7 @@ func (t *table) findProcess() error {
 	if all(t.checked(), func(op *operation) bool { return op.column("process") != "" }) {
 		return nil
 	}
-	if t.family == locks || t.family == streams || t.wantsWeakerLevel() {
+	if t.family == locks || t.family == streams || t.wantsWeakerLevel() || t.isUntimed && !t.given.InOrder {
 		return fmt.Errorf("no column seems to name the client; name it with %s", inMap("process", "COLUMN"))
 	}
 	remark(&t.out.Notes, "No column names a client that makes one call at a time, so each row is a client of its own.")

@@ -25,14 +25,18 @@ func (t *table) findConditions() error {
 		return nil
 	}
 	for _, op := range t.having("put insert update replace cas delete compare-and-delete") {
-		if op.column("in") != "" { // the holder of a lock
+		// The input may be the holder of a lock, or a list that has the condition too.
+		if in := op.column("in"); in != "" && (!op.stated["in"] || len(op.columns["in"]) > 1 || op.rows[0].isList(in)) ||
+			op.stated["if"] {
 			continue
 		}
 		candidates := slices.DeleteFunc(t.free(op), func(c string) bool {
 			// These parts of etcd's comparisons say only what is compared, and how.
 			isForm := under(c, conditionWords) && strings.Contains(c, ".") && named(c, "target result op operator") ||
 				t.repeatsKey(op, c)
-			return isResult(c) || isForm || named(c, "consistency serial term policy")
+			isForOthers := t.has("cas") && !op.is("cas") && t.isZeroField(op, c)
+			return isResult(c) || isForm || isForOthers || t.stated.isUnused(c) ||
+				named(c, "consistency serial term policy")
 		})
 		condition := ""
 		for _, column := range candidates {

@@ -13,19 +13,58 @@ import (
 	"pinyon/internal/phrase"
 )
 
-// chooseInitialState proposes --init unknown if the log seems to start with data in the store.
+// besidePrefix starts the name under which table.taken has a field beside the rows.
+const besidePrefix = "(beside) "
+
+// initialBesideRows returns the field beside the rows that states the initial value. Its name is "" if there is none.
+func (t *table) initialBesideRows() logtext.Part {
+	at := slices.IndexFunc(t.beside, func(part logtext.Part) bool { return named(part.Name, "init initial") })
+	if at < 0 {
+		return logtext.Part{}
+	}
+	return t.beside[at]
+}
+
+// isEmpty reports whether a value stands for no data, which is how every model starts by default.
+func isEmpty(v history.Value) bool { return !(&row{cells: map[string]history.Value{"": v}}).has("") }
+
+// takeInitialBesideRows proposes the initial value that the JSON object around the rows states, if it is one value for
+// all keys or an object with a value for each. It reports whether it did so.
+func (t *table) takeInitialBesideRows() bool {
+	initial := t.initialBesideRows()
+	namesKey := func(r *row) bool { return initial.Value.Get(r.in("key")) != history.Absent }
+	isUnderstood := !logtext.IsContainer(initial.Value) || isEmpty(initial.Value) ||
+		slices.ContainsFunc(t.rows, namesKey)
+	if initial.Name == "" || t.given.HasInit || !isUnderstood {
+		return false
+	}
+	t.taken[besidePrefix+initial.Name] = true
+	remark(&t.out.Notes, "%s is taken as the initial value.", initial.Name)
+	if !isEmpty(initial.Value) {
+		t.out.Init = initial.Value.Text()
+	}
+	return true
+}
+
+// accountForInitial asks for --init if the log states an initial value that the draft has not taken.
+func (t *table) accountForInitial() error {
+	initial := t.initialBesideRows()
+	if initial.Name == "" || t.given.HasInit || isEmpty(initial.Value) || t.taken[besidePrefix+initial.Name] {
+		return nil
+	}
+	return fmt.Errorf("it cannot tell how %s describes the initial value; give that as JSON with --init VALUE, as "+
+		"`pinyon models %s` describes", initial.Name, t.out.Model)
+}
+
+// chooseInitialState proposes --init if the log seems to start with data in the store.
 func (t *table) chooseInitialState() {
-	if t.given.HasInit || t.out.Init != "" {
+	if t.takeInitialBesideRows() || t.given.HasInit || t.out.Init != "" {
 		return
 	}
 	rows := where(t.rows, func(r *row) bool { return !r.op.is("skip begin commit rollback control") })
 	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Compare(a.start, b.start) })
-	isWritten := map[string]bool{}
-	for _, r := range rows {
-		isWritten[r.in("key")+"\n"+r.in("in")] = true
-	}
 	seen := map[string]bool{}
-	for i, r := range rows {
+	for _, r := range rows {
 		key := r.in("key")
 		isFirst := !seen[key]
 		seen[key] = true
@@ -36,13 +75,38 @@ func (t *table) chooseInitialState() {
 		if !isFirst || !needsData || r.op.is("cas") && r.in("if") == "" {
 			continue
 		}
-		isCertain := i == 0 && r.op.is("get") && !isWritten[key+"\n"+r.in("out")]
-		if isCertain || t.choose("Did the store hold data before the log began?", "yes (--init unknown)", "no") == 0 {
+		if t.choose("Did the store hold data before the log began?", "yes (--init unknown)", "no (--init null)") == 0 {
 			t.out.Init = "unknown"
 			remark(&t.out.Notes, "Line %d finds data that no earlier row wrote. If the store began empty, leave out "+
 				"--init.", r.line)
 		}
 		return
+	}
+	t.chooseDefaultValue(rows)
+}
+
+// chooseDefaultValue asks whether every key began with a value that some read returns. That may be 0, a number that
+// nobody wrote, or any such value that is read before a write of its key has ended. rows are in the order of their
+// calls.
+func (t *table) chooseDefaultValue(rows []*row) {
+	writtenAt := map[string]int64{} // by key: when its first write ended
+	reads := where(rows, func(r *row) bool {
+		end, isWritten := writtenAt[r.in("key")]
+		if r.op.is(storingVerbs) && r.returned && (!isWritten || r.end < end) {
+			writtenAt[r.in("key")] = r.end
+		}
+		value := r.in("out")
+		mayBeInitial := value == "0" || !t.written[value] && (isNumber(value) || !isWritten || r.start <= end)
+		return r.op.is("get") && r.meaning == "ok" && value != "" && mayBeInitial
+	})
+	if len(reads) == 0 || t.has(countingVerbs+" append") {
+		return
+	}
+	first := reads[0]
+	value := first.cells[first.op.column("out")].Text()
+	answers := []string{"no (--init null)", "yes (--init " + phrase.ShellWord(value) + ")"}
+	if t.choose(fmt.Sprintf("Did every key begin with the value %s?", value), answers...) == 1 {
+		t.out.Init = value
 	}
 }
 
@@ -83,6 +147,9 @@ func (t *table) accesses() (list []access) {
 // chooseInitialRows gives --init the rows that a log of transactions uses before it has inserted them. Each starts with
 // the value that is read first, or else with one that nothing wrote.
 func (t *table) chooseInitialRows() error {
+	if t.takeInitialBesideRows() {
+		return nil
+	}
 	accesses := t.accesses()
 	isWritten := map[string]bool{}
 	for _, a := range accesses {
@@ -123,7 +190,7 @@ func (t *table) chooseInitialRows() error {
 	}
 	rows, _ := history.Object(initial...)
 	yes := "yes (--init " + phrase.ShellWord(rows.Text()) + ")"
-	if isCertain || t.choose("Did the store hold data before the log began?", yes, "no") == 0 {
+	if isCertain || t.choose("Did the store hold data before the log began?", yes, "no (--init null)") == 0 {
 		t.out.Init = rows.Text()
 		remark(&t.out.Notes, "The log uses rows that it has not written, so --init has the values that it reads first.")
 	}

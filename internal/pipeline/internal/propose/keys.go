@@ -11,8 +11,10 @@ import (
 
 // Words in the names of columns, with the likeliest first.
 const (
-	keyWords = "key pk k rowkey path znode blob object doc document docid row lock mutex resource counter sequence " +
-		"file filename secret name url uri id item entity register account target"
+	keyWords = objectWords + " name url uri id item entity register account target"
+	// objectWords can name only an object of the store. The other keyWords may as well name a server or a request.
+	objectWords = "key pk k rowkey path znode blob object doc document docid row lock mutex resource counter sequence " +
+		"file filename secret"
 	notKeyWords = "request req trace span correlation message msg client session thread txn tx op operation event " +
 		"routing worker conn connection lease value val size count version idempotency partition user host node " +
 		"owner error code span call type new"
@@ -34,9 +36,11 @@ func (t *table) findKeys() error {
 	}
 	// A read has little else than its key, so it shows best what the key is called.
 	model := operations[max(0, slices.IndexFunc(operations, func(op *operation) bool { return op.is("get") }))]
-	model.set("key", t.keyOf(model)...)
+	if !model.stated["key"] {
+		model.set("key", t.keyOf(model)...)
+	}
 	for _, op := range operations {
-		if op == model {
+		if op == model || op.stated["key"] {
 			continue
 		}
 		var key []string
@@ -70,14 +74,8 @@ func (t *table) findKeys() error {
 func (t *table) keyOf(op *operation) (key []string) {
 	candidates := slices.DeleteFunc(t.free(op), func(column string) bool {
 		return !isFull(op.rows, column) && t.family != streams || isResult(column) && t.family != streams ||
-			strings.Contains(column, ".*")
+			strings.Contains(column, ".*") || t.stated.isUnused(column)
 	})
-	varies := func(column string) bool {
-		return slices.ContainsFunc(columnsOf(t.rows), func(other string) bool {
-			return ownName(other) == ownName(column) &&
-				len(slices.Compact(slices.Concat(texts(op.rows, column), texts(t.rows, other)))) > 1
-		})
-	}
 	position := slices.IndexFunc(candidates, func(c string) bool {
 		return isPositional(c) && (under(c, requestWords) || strings.HasPrefix(c, strings.TrimSuffix(t.f, "0")))
 	})
@@ -113,31 +111,86 @@ func (t *table) keyOf(op *operation) (key []string) {
 	// The first argument of a read is its key, even if a column names the map that it is in.
 	if position >= 0 && (main == "" || op.is("get") && candidates[position] != main &&
 		!slices.Equal(texts(op.rows, main), texts(op.rows, candidates[position]))) {
-		if main != "" && varies(main) {
+		if main != "" && t.varies(op, main) {
 			key = append(key, main)
 		}
 		main = candidates[position]
 	}
-	for _, column := range candidates {
-		isPart := named(column, parts) || t.family == keyValues && (under(column, "key") ||
-			named(column, "partition") && named(column, "key"))
-		if column != main && !isPart && named(column, scopeWords) && isFull(t.rows, column) && varies(column) {
-			isPart = t.choose(fmt.Sprintf("Is %s a part of the key?", column), "no", "yes (add it to key= with +)") == 1
-		}
-		if column != main && isPart && varies(column) && !isPositional(column) && !named(column, "version consumer") &&
-			!(t.family == streams && named(column, "key")) {
-			key = append(key, column)
-		}
-	}
-	if main != "" {
-		key = append(key, main)
-	}
+	key = t.addKeyParts(op, key, main, candidates, parts)
+	key = t.addMainKey(op, key, main, candidates)
 	// The commands on a Redis hash name a field after the key.
-	if strings.HasPrefix(op.base, "h") && verbByName()[op.base[1:]] != "" && position >= 0 {
+	if strings.HasPrefix(op.base, "h") && verbNamed(op.base[1:]) != "" && position >= 0 {
 		key = append(key, candidates[position+1:min(position+2, len(candidates))]...)
 		key = slices.DeleteFunc(key, func(column string) bool { return column != main && !isPositional(column) })
 	}
 	return key
+}
+
+// varies reports whether a column of an operation has several texts, together with those of the same name in other
+// operations.
+func (t *table) varies(op *operation, column string) bool {
+	return slices.ContainsFunc(columnsOf(t.rows), func(other string) bool {
+		return ownName(other) == ownName(column) &&
+			len(slices.Compact(slices.Concat(texts(op.rows, column), texts(t.rows, other)))) > 1
+	})
+}
+
+// addKeyParts appends to key the candidates that name an object together with the column main. The name of such a
+// column may have one of partWords.
+func (t *table) addKeyParts(op *operation, key []string, main string, candidates []string, partWords string) []string {
+	const question = "Is %s a part of the key?"
+	for _, column := range candidates {
+		if column == main || isPositional(column) || named(column, "version consumer") || !t.varies(op, column) ||
+			t.family == streams && named(column, "key") {
+			continue
+		}
+		whole := slices.DeleteFunc(slices.Concat(key, []string{column, main}), func(c string) bool { return c == "" })
+		isPart := false
+		switch {
+		case t.family == keyValues && under(column, "key"), t.family == streams && named(column, partWords):
+			isPart = true
+		case named(column, partWords):
+			isPart = t.isInKey(column, question, !all(texts(op.rows, column), isNumber), whole)
+		case named(column, scopeWords) && isFull(t.rows, column):
+			isPart = t.isInKey(column, question, false /* isLikely */, whole)
+		}
+		if isPart {
+			key = append(key, column)
+		}
+	}
+	return key
+}
+
+// addMainKey appends the column main to the other parts of a key. It is a question whether main belongs there, unless
+// its name or its cells show that it names objects. If main is "", one of the candidates may still be the key.
+func (t *table) addMainKey(op *operation, key []string, main string, candidates []string) []string {
+	isPath := func(text string) bool { return strings.HasPrefix(text, "/") } // unlike a URL, it names no server
+	isLikely := main != ""
+	isCertain := isLikely && (t.family != keyValues && t.family != locks || isPositional(main) ||
+		named(main, objectWords) || under(main, "key") || !t.varies(op, main) || all(texts(op.rows, main), isPath))
+	if main == "" && key == nil && t.family == keyValues {
+		main = t.unlikelyKey(candidates)
+	}
+	whole := append(slices.Clone(key), main)
+	if isCertain || main != "" && t.isInKey(main, "Is %s the key?", isLikely, whole) {
+		return whole
+	}
+	return key
+}
+
+// isInKey chooses whether a column is in the key, which would then be whole. Both mistakes matter: a column too many
+// splits an object and hides stale reads, and one too few joins objects and invents them.
+func (t *table) isInKey(column, question string, isLikely bool, whole []string) bool {
+	answers := []string{"yes (" + inMap("key", whole...) + ")", "no (" + inMap("unused", column) + ")"}
+	if !isLikely {
+		slices.Reverse(answers)
+	}
+	isIn := (t.choose(fmt.Sprintf(question, column), answers...) == 0) == isLikely
+	if !isIn {
+		t.taken[column] = true
+		remark(&t.out.Notes, "Not used: %s.", column)
+	}
+	return isIn
 }
 
 // unnamedKey returns the one column that can only be the key, or "": every row has a word in it, some of those repeat,
@@ -155,10 +208,22 @@ func (t *table) unnamedKey(candidates []string) string {
 	if len(candidates) != 1 || t.family != keyValues && t.family != locks {
 		return ""
 	}
-	if len(texts(t.rows, candidates[0])) > 1 {
-		remark(&t.out.Notes, "%s is taken as the key, since it has no other role.", candidates[0])
-	}
 	return candidates[0]
+}
+
+// unlikelyKey returns a column that would be left out as harmless, but that puts the rows into groups, or "". If no
+// other column is the key, it may be.
+func (t *table) unlikelyKey(candidates []string) string {
+	for _, column := range candidates {
+		count := len(texts(t.rows, column))
+		groupsRows := isFull(t.rows, column) && count > 1 && count < len(t.rows)
+		hasOtherRole := under(column, processWords+" "+valueWords+" "+requestWords+" "+consistencyWords) ||
+			statusRoleOf(column) != noStatus
+		if groupsRows && !hasOtherRole && (under(column, noiseWords) || t.followsFrom(column, "process")) {
+			return column
+		}
+	}
+	return ""
 }
 
 // counterpart returns the column that is to op what column is to the operation model, or "".

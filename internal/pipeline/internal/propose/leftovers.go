@@ -44,15 +44,21 @@ func (t *table) accountForLeftovers() error {
 		t.checkVersions(op.column("version"))
 		for _, column := range t.free(op) {
 			if !t.isHarmless(op, column) {
-				return fmt.Errorf("it cannot tell what %s means for %s, as on line %d. If it is a condition, a "+
-					"value or "+
-					"an answer, map it with if=, in=, out= or outcome=", column, op.name,
-					filling(op.rows, column)[0].line)
+				return fmt.Errorf("it cannot tell what %s means for %s, as on line %d. Say so with one of %s in --map. "+
+					"The last means that it does not bear on the verdict", column, op.name,
+					filling(op.rows, column)[0].line, t.possibleRoles(op, column))
 			}
-			t.checkRequest(op, column)
+			if !t.stated.isUnused(column) {
+				t.checkRequest(op, column)
+			}
 			if !slices.Contains(unused, column) {
 				unused = append(unused, column)
 			}
+		}
+	}
+	for _, part := range t.beside {
+		if !strings.HasPrefix(t.stated.one("rows")+".", part.Name+".") && !t.taken[besidePrefix+part.Name] {
+			unused = append(unused, part.Name+" (beside the rows)")
 		}
 	}
 	for i, column := range unused {
@@ -77,6 +83,20 @@ func (t *table) accountForLeftovers() error {
 	return nil
 }
 
+// possibleRoles lists the assignments that would account for a column in the rows of an operation.
+func (t *table) possibleRoles(op *operation, column string) string {
+	var answers []string
+	if !t.stated.has("key") {
+		answers = append(answers, assignment("key", "+", append([]string{column}, op.columns["key"]...)))
+	}
+	for _, name := range []string{"process", "in." + op.name, "out." + op.name, "if." + op.name, "outcome"} {
+		if !t.stated.has(name) {
+			answers = append(answers, assignment(name, "", []string{column}))
+		}
+	}
+	return strings.Join(append(answers, assignment("unused", "", []string{column})), ", ")
+}
+
 // isHarmless reports whether the verdict can do without a column in the rows of an operation. It may add a doubt to the
 // draft, which then holds only for one of the verdicts.
 func (t *table) isHarmless(op *operation, column string) bool {
@@ -87,7 +107,8 @@ func (t *table) isHarmless(op *operation, column string) bool {
 	isFlag := all(own, func(text string) bool { return isYesOrNo(text) && !isNumber(text) })
 	holdsValues := slices.ContainsFunc(own, func(text string) bool { return t.written[text] && !isNumber(text) })
 	switch {
-	case t.repeatsRole(op, column), all(rows, func(r *row) bool { return r.meaning == "fail" }):
+	case t.isExcused(op, column), t.repeatsRole(op, column),
+		all(rows, func(r *row) bool { return r.meaning == "fail" }):
 		return true
 	case named(column, consistencyWords) && !named(column, "token"):
 		t.checkConsistency(op, column)
@@ -95,8 +116,7 @@ func (t *table) isHarmless(op *operation, column string) bool {
 	case named(column, ttlWords) && !named(column, "id") && t.holdsTimes(column):
 		t.noteExpiry(op, column, "")
 		return true
-	case op.is("poll") && isPositional(column) && all(own,
-		func(text string) bool { return text == "-" || text == "+" }):
+	case op.is("poll") && isPositional(column) && strings.Trim(strings.Join(own, ""), "-+") == "":
 		return true // Redis's bounds of a whole stream
 	case statusRoleOf(column) == doubtRole && isFlag:
 		return true
@@ -158,6 +178,16 @@ func (t *table) isHarmless(op *operation, column string) bool {
 		return true
 	}
 	return false
+}
+
+// isExcused reports whether a column needs no role in an operation, whatever its name: because the user says so,
+// because it is printed only for the sake of other operations, or because it numbers the requests and responses.
+func (t *table) isExcused(op *operation, column string) bool {
+	isUsedElsewhere := slices.ContainsFunc(t.operations, func(other *operation) bool { return other.taken[column] })
+	ofRequest, isOfAnswer := strings.CutPrefix(column, answerPrefix)
+	numbersRows := isOfAnswer && isFull(t.rows, ofRequest) && t.isID(ofRequest) && t.isID(column) &&
+		all(texts(t.rows, column), isNumber) && !named(column, valueWords+" "+resultWords)
+	return t.stated.isUnused(column) || isUsedElsewhere && t.isZeroField(op, column) || numbersRows
 }
 
 // mayChangeEffect reports whether a column with only one text may change what an operation does. isEverywhere says

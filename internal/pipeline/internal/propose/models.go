@@ -79,8 +79,9 @@ func (t *table) chooseFamily() error {
 			continue
 		}
 		if verb == "" {
-			return fmt.Errorf("no model has the operation %s on line %d together with the others", op.name,
-				op.rows[0].line)
+			return fmt.Errorf("no model has the operation %s on line %d together with the others; give it "+
+				"another name with %s, or leave it out with %s", op.name, op.rows[0].line,
+				inMap("op."+op.name, "NAME"), inMap("skip", op.name))
 		}
 		op.verb = verb
 		// Memcached's add stores a value, and a counter's adds to it.
@@ -95,6 +96,7 @@ func (t *table) chooseFamily() error {
 		id := find(t.freeInAll(), "txn tx transaction txid txnid xid trx", func(c string) bool {
 			return !named(c, "status state isolation level mode ts")
 		})
+		id = cmp.Or(t.stated.one("txn"), id)
 		t.taken[id] = true
 		t.assign("txn", id)
 	}

@@ -2,12 +2,10 @@ package propose
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
-	"pinyon/engine/history/importers"
 	"pinyon/internal/phrase"
 )
 
@@ -17,7 +15,7 @@ type Draft struct {
 	MaxStaleness            string
 	ClockError              string
 	NilRead, FailCas        string
-	Numeric, Ties           string
+	Numeric, Ties, Order    string
 	Async                   bool
 	Ignore                  []string
 	// Notes has a sentence for each guess that the user should confirm.
@@ -36,21 +34,25 @@ type Choice struct {
 	Chosen   int
 }
 
-// Given is what the user has already said about the table.
+// Given is what the user has said about the table with flags other than --map.
 type Given struct {
 	Model, Level string
 	HasInit      bool
+	InOrder      bool // each row ended before the next one began
 }
 
 // maxDrafts limits the combinations of answers that are tried.
 const maxDrafts = 96
 
 // Drafts returns the ways to read a table, the likeliest first. If there is none, the error says what is in the way.
-func Drafts(sample *importers.Sample, given Given) ([]Draft, error) {
-	drafts, err := draftsWith(sample, given, false)
+func (l *Log) Drafts(given Given) ([]Draft, error) {
+	if l.question != nil {
+		return nil, l.question
+	}
+	drafts, err := l.draftsWith(given, false)
 	if len(drafts) == 0 {
 		// A document with several fields that change is one value.
-		if drafts, _ = draftsWith(sample, given, true); len(drafts) == 0 {
+		if drafts, _ = l.draftsWith(given, true); len(drafts) == 0 {
 			return nil, err
 		}
 	}
@@ -58,10 +60,10 @@ func Drafts(sample *importers.Sample, given Given) ([]Draft, error) {
 }
 
 // draftsWith makes a draft for each combination of answers. It returns the error of the first that fails.
-func draftsWith(sample *importers.Sample, given Given, wholeValues bool) (drafts []Draft, firstErr error) {
+func (l *Log) draftsWith(given Given, wholeValues bool) (drafts []Draft, firstErr error) {
 	var answers []int
 	for range maxDrafts {
-		t := newTable(sample, given, answers)
+		t := newTable(l, given, answers)
 		t.wholeValues = wholeValues
 		if err := t.draft(); err != nil {
 			firstErr = cmp.Or(firstErr, err)
@@ -83,15 +85,19 @@ func draftsWith(sample *importers.Sample, given Given, wholeValues bool) (drafts
 		}
 		answers[len(answers)-1]++
 	}
-	return nil, cmp.Or(firstErr, errors.New("too many of its statuses and columns have more than one reading"))
+	if len(drafts) > 1 {
+		firstErr = fmt.Errorf("it has too many readings to compare. %s", drafts[0].Difference(drafts[len(drafts)-1]))
+	}
+	return nil, firstErr
 }
 
 // draft gives the cells their roles. Each step takes cells that the later ones then leave alone.
 func (t *table) draft() error {
 	for _, step := range []func() error{
-		t.pairRows, t.findOperationColumn, t.findTimes, t.groupRows, t.chooseFamily, t.findProcess, t.findKeys,
-		t.findConditions, t.findValues, t.readStatuses, t.resolveConditions, t.chooseModel, t.accountForLeftovers,
-		t.assignOperations, t.assignStatuses,
+		t.takeStatedColumns, t.pairRows, t.findOperationColumn, t.findTimes, t.groupRows, t.chooseFamily,
+		t.setStatedRoles, t.findProcess, t.findKeys, t.findConditions, t.findValues, t.readStatuses,
+		t.resolveConditions, t.chooseModel, t.accountForInitial, t.accountForLeftovers, t.assignOperations,
+		t.assignStatuses,
 	} {
 		if err := step(); err != nil {
 			return err
@@ -101,10 +107,12 @@ func (t *table) draft() error {
 		t.assignWords("end", t.plainResponses...) // otherwise the reader would take them for outcomes
 	}
 	t.assignSpellings()
+	t.addOtherStated()
 	return nil
 }
 
 // choose returns the index of the answer that this draft gives to a question. The likeliest answer comes first.
+// Each answer must name a flag or an assignment with which the question is not asked again.
 func (t *table) choose(question string, answers ...string) int {
 	made := t.out.Choices
 	if at := slices.IndexFunc(made, func(c Choice) bool { return c.Question == question }); at >= 0 {
@@ -136,7 +144,7 @@ func (t *table) assignOperations() error {
 		}
 	}
 	t.assignWords("skip", skipped...)
-	for _, role := range []string{"process", "key", "prefix", "if", "version", "receipt", "in", "out"} {
+	for _, role := range roles {
 		if !t.isSQL || role != "key" && role != "in" {
 			t.assignByOperation(role)
 		}
@@ -194,8 +202,8 @@ func assignment(name, separator string, values []string) string {
 var escape = strings.NewReplacer(`\`, `\\`, ",", `\,`, "|", `\|`, "+", `\+`, "=", `\=`).Replace
 
 // inMap returns advice to add an assignment to the mapping, quoted so that a shell expands nothing.
-func inMap(name, value string) string {
-	return phrase.ShellWord(assignment(name, "", []string{value})) + " in --map"
+func inMap(name string, columns ...string) string {
+	return phrase.ShellWord(assignment(name, "+", columns)) + " in --map"
 }
 
 // remark adds a sentence to one of the lists of the draft.
@@ -205,13 +213,14 @@ func remark(list *[]string, format string, args ...any) {
 	}
 }
 
-// Advice returns the text that proposes the draft for the file at path.
-func (d Draft) Advice(path string) string {
-	words := []string{"pinyon", "check"}
+// Flags returns the flags of the draft, quoted for a shell.
+func (d Draft) Flags() string {
+	var words []string
 	for _, flag := range [][2]string{
 		{"--model", d.Model}, {"--level", d.Level}, {"--max-staleness", d.MaxStaleness}, {"--init", d.Init},
 		{"--ignore", strings.Join(d.Ignore, ",")}, {"--clock-error", d.ClockError}, {"--nil-read", d.NilRead},
-		{"--fail-cas", d.FailCas}, {"--numeric", d.Numeric}, {"--ties", d.Ties}, {"--map", d.Map},
+		{"--fail-cas", d.FailCas}, {"--numeric", d.Numeric}, {"--ties", d.Ties}, {"--order", d.Order},
+		{"--map", d.Map},
 	} {
 		if flag[1] != "" {
 			words = append(words, flag[0], phrase.ShellWord(flag[1]))
@@ -220,10 +229,15 @@ func (d Draft) Advice(path string) string {
 	if d.Async {
 		words = append(words, "--async")
 	}
+	return strings.Join(words, " ")
+}
+
+// Advice returns the text that proposes the draft for the file at path.
+func (d Draft) Advice(path string) string {
 	if strings.HasPrefix(path, "-") {
 		path = "./" + path
 	}
-	text := "  " + phrase.Printable(strings.Join(append(words, phrase.ShellWord(path)), " ")) +
+	text := "  " + phrase.Printable("pinyon check "+d.Flags()+" "+phrase.ShellWord(path)) +
 		"\n\nThe flags are a guess from the names and the cells, and a wrong guess gives a wrong verdict.\n" +
 		"Before you trust one, or use them for another file, add --dry-run to see what each row is taken to mean."
 	notes := slices.Clone(d.Notes)
@@ -239,12 +253,11 @@ func (d Draft) Advice(path string) string {
 	return text
 }
 
-// Difference returns the first question that two drafts answer differently, with both answers.
+// Difference returns the first question that two drafts answer differently, with all its answers.
 func (d Draft) Difference(other Draft) string {
 	for i, c := range d.Choices {
 		if i < len(other.Choices) && other.Choices[i].Chosen != c.Chosen {
-			return fmt.Sprintf("%s Either %s, or %s", c.Question, c.Answers[c.Chosen],
-				c.Answers[other.Choices[i].Chosen])
+			return c.Question + " Either " + strings.Join(c.Answers, ", or ")
 		}
 	}
 	return ""

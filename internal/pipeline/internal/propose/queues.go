@@ -5,10 +5,15 @@ package propose
 import (
 	"cmp"
 	"slices"
+
+	"pinyon/internal/logtext"
 )
 
 // chooseQueue chooses between a queue that keeps its order and one that may reorder and redeliver.
 func (t *table) chooseQueue() {
+	if t.chooseStack() {
+		return
+	}
 	const question = "Does the queue deliver each element once and in order?"
 	isOrdered := t.mentions("fifo enqueue offer basic tube group ordering ordered")
 	// The queues of clouds hand out receipts, and may deliver an element again even after its ack.
@@ -39,6 +44,27 @@ func (t *table) chooseQueue() {
 			op.taken[column] = true
 		}
 	}
+}
+
+// chooseStack chooses between a stack and a queue if the elements are popped, since both have an operation of that
+// name. It reports whether the model is a stack.
+func (t *table) chooseStack() bool {
+	const stack = "stack"
+	pops := slices.ContainsFunc(t.having("dequeue"), func(op *operation) bool {
+		return logtext.HasWord(op.name+" "+t.stated.one("op."+op.name), "pop")
+	})
+	model := t.given.Model
+	if pops && !t.has("ack nack") {
+		model = t.chooseAmong("Does pop return the newest element, or the oldest?", stack, "queue")
+	}
+	if model != stack {
+		return false
+	}
+	t.out.Model = stack
+	for _, op := range t.having("enqueue dequeue") {
+		op.verb = map[string]string{"enqueue": "push", "dequeue": "pop"}[op.verb]
+	}
+	return true
 }
 
 // redelivery is the cause of the second delivery of an element.

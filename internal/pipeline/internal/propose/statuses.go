@@ -5,11 +5,13 @@ package propose
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/internal/logtext"
+	"pinyon/internal/opname"
 )
 
 // askingVerbs are those to which a store answers yes or no.
@@ -22,6 +24,7 @@ func (t *table) readStatuses() error {
 		if op.is("skip") {
 			continue
 		}
+		t.findPlaceholders(op)
 		t.findStatusColumns(op)
 		signals := map[*row]signal{}
 		for _, r := range op.rows {
@@ -49,11 +52,50 @@ func (t *table) readStatuses() error {
 	return nil
 }
 
+// findPlaceholders finds the results with which a read says that it found nothing, such as -1 or <none>. Such a result
+// was never written, and does not look like data. It may also be an initial or an invented value, so that is a
+// question.
+func (t *table) findPlaceholders(op *operation) {
+	out := op.column("out")
+	if !op.is("get dequeue peek pop-front pop-back") || t.has(countingVerbs+" append add") {
+		return
+	}
+	// Without deletes, a key is absent only at the start, which a stated initial value describes.
+	startIsKnown := op.is("get") && !t.has("delete") && (t.given.HasInit || t.initialBesideRows().Name != "")
+	for _, r := range filling(op.rows, out) {
+		text := r.text(out)
+		isOdd := text == "0" && !startIsKnown || text == "-1" || decoratedWord.MatchString(text)
+		isCandidate := isOdd && !t.written[r.value(out)] && r.returned && t.signalIn(r, out) == silent
+		if (isCandidate || t.stated.meaningOf(op, text) == "missing") &&
+			t.askMeaning(r, text, []signal{notFound, answered}) == notFound && !slices.Contains(op.placeholders, text) {
+			op.placeholders = append(op.placeholders, text)
+		}
+	}
+}
+
+// decoratedWord matches a word between signs, such as <none> or __absent__, or only signs.
+var decoratedWord = regexp.MustCompile(`^[^\pL\pN"'\[{]+(\pL[\pL _-]*[^\pL\pN]+)?$`)
+
 // findStatusColumns gives the role outcome to the columns that say how the rows of an operation ended.
 func (t *table) findStatusColumns(op *operation) {
 	var columns []string
 	for _, column := range t.free(op) {
 		role := statusRoleOf(column)
+		if slices.Contains(slices.Concat(t.stated.columns("outcome"), t.stated.columns("outcome."+op.name)), column) {
+			columns = append(columns, column)
+			continue
+		}
+		if t.stated.isUnused(column) {
+			continue
+		}
+		// A plain write asks nothing, and a read that returns a value has found one. So their "no" is no answer.
+		isPlain := op.is("put append enqueue") && op.column("if") == "" && op.options == nil ||
+			op.is("get") && all(op.rows, func(r *row) bool { return r.in("out") != "" && r.in("out") != "0" }) &&
+				!named(column, "found exists hit")
+		if isPlain && (role == answerRole || role == replyRole) && t.isZeroField(op, column) {
+			op.taken[column] = true
+			continue
+		}
 		signalsAnything := func(r *row) bool { return t.signalIn(r, column) != silent }
 		isAsked := under(column, requestWords+" "+conditionWords) && strings.Contains(column, ".") && !isResult(column)
 		// A number that is neither a code nor a yes or no is data, such as a length or an id.
@@ -98,6 +140,8 @@ func (t *table) signalIn(r *row, column string) signal {
 	switch {
 	case !r.has(column), !slices.Contains(r.leaves, column) && column != r.op.column("out"):
 		return silent
+	case column == r.op.column("out") && slices.Contains(r.op.placeholders, text):
+		return notFound
 	case column == r.op.column("out") && r.op.is("acquire") && text == "0":
 		return no
 	case column == r.op.column("out") && strings.EqualFold(text, "false") && !t.written[text]:
@@ -153,6 +197,9 @@ func (t *table) signalOfRow(r *row) (strongest signal) {
 		if s == no && statusRoleOf(column) == answerRole && r.text(column) == "0" {
 			s = t.signalOfZero(r, column)
 		}
+		if s == no && r.op.is("delete") && t.isZeroField(r.op, column) {
+			s = t.askMeaning(r, r.text(column), []signal{no, answered})
+		}
 		signals = append(signals, s)
 		if s > strongest {
 			strongest = s
@@ -161,6 +208,9 @@ func (t *table) signalOfRow(r *row) (strongest signal) {
 		}
 	}
 	has := func(s signal) bool { return slices.Contains(signals, s) }
+	if stated := t.statedSignal(r, strongest); stated != silent {
+		return stated
+	}
 	ask := func(among ...signal) signal { return t.askMeaning(r, text, among) }
 	hasCondition := r.op.is(askingVerbs+" release insert") || r.in("if") != ""
 	answer := map[bool]signal{true: no, false: notFound}[hasCondition]
@@ -200,14 +250,30 @@ func (t *table) signalOfRow(r *row) (strongest signal) {
 		return ask(indefinite, failed, answer)
 	case strongest == unfamiliar && !isCode:
 		// It may be a result of any kind, so no list of readings is sure to have the right one.
-		t.unexplained = cmp.Or(t.unexplained, fmt.Errorf("it does not know what %s on line %d says about %s; list it "+
-			"in ok=, refused=, fail= or info=, or map its column with out=", text, r.line, r.op.name))
+		t.unexplained = cmp.Or(t.unexplained, fmt.Errorf("it does not know what %s on line %d says about %s. Either %s",
+			text, r.line, r.op.name, strings.Join(readingsOf(r, text, answered, no, failed, indefinite), ", or ")))
 	case strongest == unfamiliar:
 		return ask(indefinite, failed, answer, answered)
 	case strongest == no && r.op.is("rename"):
 		return ask(notFound, failed)
 	}
 	return strongest
+}
+
+// statedSignal returns what the user has said about the statuses of a row, or silent. guessed is what they seem to
+// signal.
+func (t *table) statedSignal(r *row, guessed signal) (stated signal) {
+	for _, column := range r.op.columns["outcome"] {
+		if r.shows(column) {
+			stated = max(stated, signalsOfWords[t.stated.meaningOf(r.op, r.text(column))])
+		}
+	}
+	// ok= says only that the store answered, which it also does with a 404.
+	isAnswer := guessed == yes || guessed == notFound || guessed == refusal
+	if stated == answered && isAnswer {
+		return guessed
+	}
+	return stated
 }
 
 // signalOfZero returns what a count of 0 signals. If another answer in its row says yes, it may count something else.
@@ -281,16 +347,24 @@ func (t *table) isUsualStatus(r *row, column string) bool {
 
 // askMeaning chooses among the signals that a status may stand for.
 func (t *table) askMeaning(r *row, status string, among []signal) signal {
+	if stated := signalsOfWords[t.stated.meaningOf(r.op, status)]; stated != silent {
+		return stated
+	}
+	question := fmt.Sprintf("What does the status %s mean for %s?", status, r.op.name)
+	return among[t.choose(question, readingsOf(r, status, among...)...)]
+}
+
+// readingsOf describes each signal that the status of a row may stand for, with the assignment that says so.
+func readingsOf(r *row, status string, among ...signal) (answers []string) {
 	readings := map[signal][2]string{
 		indefinite: {"it may have taken effect", "info"}, failed: {"it had no effect", "fail"},
 		no: {"the store said no", "refused"}, refusal: {"the store said no", "refused"},
 		notFound: {"nothing was found", "missing"}, answered: {"it succeeded", "ok"},
 	}
-	var answers []string
 	for _, s := range among {
 		answers = append(answers, readings[s][0]+" ("+inMap(readings[s][1]+"."+r.op.name, status)+")")
 	}
-	return among[t.choose(fmt.Sprintf("What does the status %s mean for %s?", status, r.op.name), answers...)]
+	return answers
 }
 
 // settleVerb decides whether an insert overwrites, and whether an update creates. shows reports whether some row of the
@@ -337,13 +411,7 @@ func (t *table) meaningOf(r *row, s signal, shows func(...signal) bool) string {
 	case s == yes && op.is("delete add remove insert update") && (t.family != keyValues || t.counts(r)):
 		return "accepted"
 	case s <= yes && op.is("delete") && t.family == keyValues:
-		mayBeBlind := strings.Join(logtext.Words(op.name), "") == "deleteobject" // as in S3
-		if shows(no, notFound) || !mayBeBlind && t.choose(fmt.Sprintf("Does %s succeed only if the key exists?",
-			op.name),
-			"no", "yes (list its status in "+inMap("accepted."+op.name, "STATUS")+")") == 1 {
-			return "accepted"
-		}
-		return "ok"
+		return t.meaningOfDelete(r, shows(no, notFound))
 	case s == yes && op.is(readingVerbs) && r.in("out") == "" && t.family == keyValues:
 		remark(&t.out.MayExcuse, "the %s on line %d found something, but has no value", op.name, r.line)
 		return "ok"
@@ -366,10 +434,37 @@ func (t *table) meaningOf(r *row, s signal, shows func(...signal) bool) string {
 	case op.is("ack nack enqueue send"):
 		return "fail"
 	}
+	if t.askMeaning(r, r.status(), []signal{failed, answered}) == answered {
+		return "ok"
+	}
 	remark(&t.out.MayHide, "the %s on line %d was refused, but the log shows no condition; if it has one, name the "+
 		"column with %s", op.name, r.line, inMap("if."+op.name, "COLUMN"))
 	remark(&t.out.MayExcuse, "the status of the %s on line %d is taken as a failure without effect", op.name, r.line)
 	return "fail"
+}
+
+// status returns the first cell of a row that says how it ended, or "".
+func (r *row) status() string {
+	if at := slices.IndexFunc(r.op.columns["outcome"], r.shows); at >= 0 {
+		return r.text(r.op.columns["outcome"][at])
+	}
+	return ""
+}
+
+// meaningOfDelete returns accepted if the success of a delete says that its key existed, and otherwise ok.
+// reportsAbsence says that some other delete found no key.
+func (t *table) meaningOfDelete(r *row, reportsAbsence bool) string {
+	name := r.op.name
+	switch stated := t.stated.meaningOf(r.op, r.status()); {
+	case stated == "accepted", reportsAbsence:
+		return "accepted"
+	// S3 does not say whether the key existed, and neither does a row without a status.
+	case stated == "ok", opname.Squeeze(name) == "deleteobject", r.status() == "":
+		return "ok"
+	}
+	chosen := t.choose(fmt.Sprintf("Does %s succeed only if the key exists?", name),
+		"no ("+inMap("ok."+name, r.status())+")", "yes ("+inMap("accepted."+name, r.status())+")")
+	return []string{"ok", "accepted"}[chosen]
 }
 
 // counts reports whether the yes of a row is a count, or in a column that is named for what it found. A bare true may

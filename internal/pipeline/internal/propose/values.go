@@ -30,7 +30,7 @@ const (
 const (
 	storingVerbs = "put put-if-absent insert update replace cas swap get-or-put append enqueue send push-front " +
 		"push-back add remove contains"
-	readingVerbs  = "get swap get-and-delete get-or-put dequeue peek poll pop-front pop-back members generate"
+	readingVerbs  = "pop get swap get-and-delete get-or-put dequeue peek poll pop-front pop-back members generate"
 	countingVerbs = "incr decr get-and-add"
 )
 
@@ -39,7 +39,7 @@ func (t *table) findValues() error {
 	t.takeTimesToLive()
 	var read []string
 	for _, op := range t.having(readingVerbs) {
-		for _, column := range t.valueCandidates(op) {
+		for _, column := range append(t.valueCandidates(op), op.columns["out"]...) {
 			read = append(read, texts(op.rows, column)...)
 		}
 	}
@@ -186,6 +186,9 @@ func (t *table) bestValue(op *operation, others []string, fits func(column strin
 		if all(own, isStatus) {
 			score -= map[bool]int{true: 5, false: 12}[isShared]
 		}
+		if t.isZeroField(op, column) { // it holds the value only if no other column does
+			score = min(score, 1)
+		}
 		if score > bestScore {
 			bestScore = score
 			best = column
@@ -310,6 +313,7 @@ func (t *table) findOtherValues(op *operation) error {
 	hasInteger := func(column string) bool { return slices.ContainsFunc(texts(op.rows, column), isNumber) }
 	free := t.free(op)
 	switch {
+	case op.stated["receipt"], op.stated["in"] && op.is("ack nack"), op.is("poll") && len(op.columns["out"]) > 1:
 	case op.is("send"):
 		op.set("out", cmp.Or(find(free, positionWords, nil), find(free, resultWords+" id", func(c string) bool {
 			return !named(c, notKeyWords)
@@ -378,7 +382,7 @@ func (t *table) findPaths(op *operation) error {
 			path = ""
 		}
 	}
-	if path == "" || op.is("rename") && len(op.columns["in"]) < 2 {
+	if path == "" && !op.stated["in"] || op.is("rename") && len(op.columns["in"]) < 2 {
 		return fmt.Errorf("it cannot tell which columns hold the paths of %s; name them with %s", op.name,
 			inMap("in."+op.name, "COLUMN"))
 	}
@@ -449,7 +453,7 @@ func (t *table) findReceipt(op *operation) error {
 
 // assignSpellings maps the placeholders that mean null, and says if values are printed in more than one way.
 func (t *table) assignSpellings() {
-	var nulls []string
+	nulls := t.stated.words("nil")
 	spellings := map[string]history.Value{}
 	isPrinted := false
 	for _, r := range t.rows {
@@ -471,6 +475,7 @@ func (t *table) assignSpellings() {
 	}
 	t.assignWords("nil", nulls...)
 	switch {
+	case t.stated.has("values"):
 	case t.family == keyValues && t.has("append"):
 		t.assignWords("values", "text")
 	case isPrinted && !t.isSQL:

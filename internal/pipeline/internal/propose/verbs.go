@@ -3,6 +3,8 @@ package propose
 // This file guesses what each operation is, from its name and its options.
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -11,16 +13,18 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/logtext"
+	"pinyon/internal/opname"
+	"pinyon/internal/phrase"
 )
 
-// namesOfVerbs lists what clients call each operation, in lower case and without separators. Most verbs are operations
-// of some model. The others are settled later: an insert may or may not overwrite, and an update may or may not create.
+// namesOfVerbs lists what client libraries call each operation, in lower case and without separators, beyond the names
+// that package opname knows. No reader accepts these, so a draft translates them with op.NAME=. Most verbs are
+// operations of some model. The others are settled later: an insert may or may not overwrite, and an update may or may
+// not create.
 var namesOfVerbs = [][2]string{
-	{"put-if-absent", "putifabsent setifabsent setnx hsetnx putnx insertifnotexists putifnotexists setifnotexists " +
-		"createifnotexists createifabsent insertifabsent create insertone createexclusive putifnonematch tryadd " +
-		"creat kvcreate"},
+	{"put-if-absent", "hsetnx create insertone createexclusive tryadd creat kvcreate"},
 	{"mkdir", "mkdir"}, {"mkdirs", "mkdirs makedirs"}, {"rename", "rename move mv"},
-	{"cas", "cas compareandset compareandswap compareandput checkandset checkandput checkandmutate replaceifsame " +
+	{"cas", "compareandput checkandset checkandput checkandmutate replaceifsame " +
 		"replaceifequals replaceifunmodified replacewithversion putifversion putifmatch putifequals updateif putif " +
 		"setif conditionalput conditionalupdate conditionalwrite txn testandset checkandmutaterow"},
 	{"compare-and-delete", "compareanddelete checkanddelete deleteif removeif removeifsame removeifequals " +
@@ -34,7 +38,7 @@ var namesOfVerbs = [][2]string{
 	{"incr", "incr incrby increment inc addandget incrementandget hincrby incrementcolumnvalue atomicadd"},
 	{"decr", "decr decrby decrement dec decrementandget"},
 	{"push-front", "lpush pushfront addfirst offerfirst"}, {"push-back", "rpush pushback addlast offerlast"},
-	{"pop-front", "lpop blpop popfront pollfirst"}, {"pop-back", "rpop brpop popback polllast"},
+	{"pop-front", "lpop blpop popfront pollfirst removefirst"}, {"pop-back", "rpop brpop popback polllast removelast"},
 	{"sadd", "sadd addtoset setadd"}, {"srem", "srem setremove"}, {"contains", "sismember ismember"},
 	{"members", "smembers members toarray elements"},
 	{"size", "llen scard xlen size length len qsize count endoffset endoffsets getendoffset " +
@@ -43,10 +47,10 @@ var namesOfVerbs = [][2]string{
 		"getfileinfo getattr"},
 	{"nack", "nack nak requeue reject abandon negativeacknowledge negativeack"},
 	{"ack", "ack xack acknowledge deletemessage complete"},
-	{"enqueue", "send publish pub produce enqueue offer push xadd putrecord putmessage addentry appendtostream"},
-	{"dequeue", "receive recv consume poll dequeue pop take pull deliver basicget xread xreadgroup xrange " +
+	{"enqueue", "send publish pub produce xadd putrecord putmessage addentry appendtostream"},
+	{"dequeue", "recv pull deliver basicget xread xreadgroup xrange " +
 		"getrecords next nextmsg readnext getmessage getmessages reserve reservewithtimeout readstream readentries"},
-	{"peek", "peek"}, {"seek", "seek"},
+	{"peek", "peek"}, {"peek-end", "peekfront peekback"}, {"seek", "seek"},
 	{"acquire-read", "readlock rlock lockshared lockread acquireread acquireshared sharedlock"},
 	{"release", "release unlock unlockshared runlock readunlock writeunlock resign"},
 	{"renew", "renew keepalive extend refresh"},
@@ -55,20 +59,20 @@ var namesOfVerbs = [][2]string{
 	{"begin", "begin start starttransaction createtransaction begintxn starttxn"},
 	{"commit", "commit committxn commitsync commitoffset commitoffsets offsetcommit"},
 	{"rollback", "rollback abort aborttxn"},
-	{"delete", "delete del hdel remove rm destroy unlink erase clear rmdir deleteone deleterange"},
+	{"delete", "hdel remove rm destroy unlink erase clear rmdir deleteone deleterange"},
 	{"insert", "insert post"},
 	{"update", "update patch"},
 	{"add", "add"},
 	{"append", "append"},
-	{"list", "scan list keys listkeys readdir listdir liststatus ls getchildren"},
-	{"get", "get gets read select find findone fetch load lookup range download query hget getex pread cat " +
+	{"list", "keys listkeys readdir listdir liststatus ls getchildren"},
+	{"get", "gets select find findone lookup range download query hget getex pread cat " +
 		"retrieve selectforupdate getforupdate"},
-	{"put", "put set write upsert store save upload index hset setex psetex pwrite writefile mutaterow updateitem " +
+	{"put", "upsert upload index hset setex psetex pwrite writefile mutaterow updateitem " +
 		"overwrite"},
 	{"skip", "ping connect reconnect auth hello sync fsync flush heartbeat subscribe noop"},
 }
 
-var verbByName = sync.OnceValue(func() map[string]string {
+var verbsOfNames = sync.OnceValue(func() map[string]string {
 	verbs := map[string]string{}
 	for _, verb := range namesOfVerbs {
 		for _, name := range strings.Fields(verb[1]) {
@@ -78,26 +82,38 @@ var verbByName = sync.OnceValue(func() map[string]string {
 	return verbs
 })
 
+// verbsOfKinds has the verb for the names that package opname knows.
+var verbsOfKinds = map[opname.Kind]string{
+	opname.Read: "get", opname.Take: "dequeue", opname.Receive: "dequeue", opname.Write: "put",
+	opname.Insert: "enqueue", opname.Delete: "delete", opname.Cas: "cas", opname.PutIfAbsent: "put-if-absent",
+	opname.Scan: "list",
+}
+
+// verbNamed returns the verb for a name in lower case and without separators, or "".
+func verbNamed(name string) string {
+	return cmp.Or(verbsOfNames()[name], verbsOfKinds[opname.KindOf(name)])
+}
+
 // verbOf returns the verb for the name of an operation, or "". The longest run of words that is a known name decides.
 // The other words must not change its meaning: GetObject is a get, but GetAll and GetAndTouch are unknown.
 func verbOf(name string) string {
 	words := logtext.Words(name[strings.LastIndexAny(name, "./:")+1:])
-	if verb := verbByName()[strings.Join(logtext.Words(name), "")]; verb != "" || len(words) > 8 {
+	if verb := verbNamed(strings.Join(logtext.Words(name), "")); verb != "" || len(words) > 8 {
 		return verb
 	}
 	const significant = "if not and or all multi batch bulk many range prefix unless nx xx conditional cond when " +
 		"previous prev children version versions ttl metadata acl tags session count front back first last at"
 	for length := len(words); length > 0; length-- {
 		for from := 0; from+length <= len(words); from++ {
-			verb := verbByName()[strings.Join(words[from:from+length], "")]
-			if verb == "" {
+			verb := verbNamed(strings.Join(words[from:from+length], ""))
+			if verb == "" || length == 1 && len(words[from]) == 1 { // r and w count only as whole names
 				continue
 			}
 			changesMeaning := func(word string) bool {
 				isLockOfLock := word == "lock" && slices.Contains([]string{"acquire", "release", "renew"}, verb)
 				isNoun := slices.Contains([]string{"store", "index", "query", "sync"}, word)
 				return slices.Contains(strings.Fields(significant), word) ||
-					verbByName()[word] != "" && verbByName()[word] != verb && !isLockOfLock && !isNoun
+					verbNamed(word) != "" && verbNamed(word) != verb && !isLockOfLock && !isNoun
 			}
 			if !slices.ContainsFunc(slices.Concat(words[:from], words[from+length:]), changesMeaning) {
 				return verb
@@ -165,6 +181,7 @@ func (t *table) groupRows() error {
 		}
 		name = func(r *row) string { return verbs[r] }
 	}
+	var unknown []*operation
 	for _, op := range groupBy(t.rows, name) {
 		first := op.rows[0]
 		op.verb = verbOf(first.text(t.f))
@@ -178,9 +195,10 @@ func (t *table) groupRows() error {
 		} else if strings.Contains(op.name, "savepoint") || word == "set" && strings.Contains(op.name, " transaction") {
 			op.verb = "control"
 		}
+		op.verb = cmp.Or(t.statedVerb(op), op.verb)
 		if op.verb == "" && !t.skipIfOnlyReads(op) {
-			return fmt.Errorf("it does not know the operation %s on line %d; say what it is with %s", op.name,
-				first.line, inMap("op."+op.name, "NAME"))
+			unknown = append(unknown, op)
+			continue
 		}
 		if op.name == logtext.SelectRows { // the reader takes the rows apart
 			op.set("out", find(t.sample.Columns, resultWords+" data values", func(c string) bool {
@@ -192,7 +210,38 @@ func (t *table) groupRows() error {
 			return err
 		}
 	}
-	return nil
+	return t.askForVerbs(unknown)
+}
+
+// statedVerb returns the verb that the user has given to an operation, or "".
+func (t *table) statedVerb(op *operation) string {
+	if slices.ContainsFunc(t.stated.words("skip"), func(name string) bool { return strings.EqualFold(name, op.name) }) {
+		return "skip"
+	}
+	return verbOf(t.stated.one("op." + op.name))
+}
+
+// askForVerbs returns the question about operations whose names Pinyon does not know, or nil if there are none.
+func (t *table) askForVerbs(unknown []*operation) error {
+	const most = 8
+	if len(unknown) == 0 {
+		return nil
+	}
+	first := unknown[0]
+	if t.stated.has("op." + first.name) {
+		return fmt.Errorf("it knows no operation like %s, so you must write the whole mapping",
+			t.stated.one("op."+first.name))
+	}
+	answer := phrase.Join(unknown[:min(len(unknown), most)], ",", func(op *operation) string {
+		return assignment("op."+op.name, "", []string{"NAME"})
+	})
+	question := fmt.Sprintf("it does not know the operation %s on line %d; say what it is with %s in --map, where a "+
+		"NAME is one such as get, put, cas or delete. To leave it out, add %s", first.name, first.rows[0].line,
+		phrase.ShellWord(answer), inMap("skip", first.name))
+	if !t.stated.has("f") && !named(t.f, operationWords) {
+		question += fmt.Sprintf(". If another column than %s names the operations, add %s", t.f, inMap("f", "COLUMN"))
+	}
+	return errors.New(question)
 }
 
 // skipIfOnlyReads leaves out an operation that no model has, if its name says that it changes nothing. That can only
@@ -201,7 +250,7 @@ func (t *table) skipIfOnlyReads(op *operation) bool {
 	name := op.rows[0].text(t.f)
 	onlyReads := func(word string) bool {
 		return word != "and" && word != "or" && slices.Contains([]string{"", "get", "list", "exists", "size", "peek"},
-			verbByName()[word])
+			verbNamed(word))
 	}
 	if t.isSQL || !all(logtext.Words(name), onlyReads) ||
 		!logtext.HasWord(name, "get mget list scan describe count size "+
@@ -221,7 +270,10 @@ func groupBy(rows []*row, nameOf func(*row) string) (operations []*operation) {
 	for _, r := range rows {
 		name := nameOf(r)
 		if byName[name] == nil {
-			byName[name] = &operation{name: name, base: name, columns: map[string][]string{}, taken: map[string]bool{}}
+			byName[name] = &operation{
+				name: name, base: name,
+				columns: map[string][]string{}, taken: map[string]bool{}, stated: map[string]bool{},
+			}
 			operations = append(operations, byName[name])
 		}
 		r.op = byName[name]
@@ -241,6 +293,9 @@ const (
 // returns their verbs.
 func (t *table) splitStatements() (map[*row]string, error) {
 	parameters := find(t.sample.Columns, "params parameters args binds bind values bindings", nil)
+	if stated := t.stated.columns("statement"); len(stated) > 1 {
+		parameters = stated[1]
+	}
 	t.taken[parameters] = true
 	t.assign("statement", t.f, parameters)
 	schema := logtext.Schema{}
@@ -363,9 +418,9 @@ func (t *table) addVariants(op *operation) error {
 		for _, column := range options {
 			variant.taken[column] = effectOf(column, first.text(column)) != ""
 		}
-		if variant.verb = withEffects(op.verb, effects[first]); variant.verb == "" {
-			return fmt.Errorf("it does not know the operation %s on line %d; say what it is with %s", variant.name,
-				first.line, inMap("op."+variant.name, "NAME"))
+		variant.verb = cmp.Or(t.statedVerb(variant), withEffects(op.verb, effects[first]))
+		if variant.verb == "" {
+			return t.askForVerbs([]*operation{variant})
 		}
 		t.operations = append(t.operations, variant)
 	}

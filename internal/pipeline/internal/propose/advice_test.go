@@ -1,0 +1,182 @@
+//go:build full
+
+package propose_test
+
+// These tests act as a user who does only what Pinyon's messages say.
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/internal/pipeline"
+)
+
+// example is a log in a file, its verdict, and the answers that its author knows.
+type example struct {
+	path  string
+	want  spec.Kind
+	knows []string
+}
+
+// eachExample runs test on both variants of each log in testdata/logs.txt.
+func eachExample(t *testing.T, test func(*testing.T, example)) {
+	text, err := os.ReadFile("testdata/logs.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	alternatives := regexp.MustCompile(`<<(.*?)//(.*?)>>`)
+	for _, section := range strings.Split(string(text), "\n-- ")[1:] {
+		lines := strings.SplitN(section, "\n", 3)
+		for choice, want := range map[string]spec.Kind{"$1": spec.Consistent, "$2": spec.Violation} {
+			t.Run(lines[0]+"/"+want.String(), func(t *testing.T) {
+				e := example{path: filepath.Join(t.TempDir(), "log"), want: want, knows: strings.Fields(lines[1])[1:]}
+				log := alternatives.ReplaceAllString(lines[2], choice) + "\n"
+				if err := os.WriteFile(e.path, []byte(log), 0o600); err != nil {
+					t.Fatal(err)
+				}
+				test(t, e)
+			})
+		}
+	}
+}
+
+// optionsOf returns the options for answers. Each is a flag such as --init=0, or an assignment for --map.
+func optionsOf(answers []string) (o pipeline.Options) {
+	var mapping []string
+	for _, answer := range answers {
+		switch flag, value, _ := strings.Cut(answer, "="); flag {
+		case "--model":
+			o.Model = value
+		case "--level":
+			o.Level = value
+		case "--order":
+			o.Parse.Order = value
+		case "--init":
+			o.InitUnknown = value == "unknown"
+			o.Init, _ = history.ParseValue(value)
+		case "--map":
+			mapping = append(mapping, value)
+		default:
+			mapping = append(mapping, answer)
+		}
+	}
+	o.Parse.Map = strings.Join(mapping, ",")
+	return o
+}
+
+var (
+	command    = regexp.MustCompile(`\n  pinyon check (.*)`)
+	start      = regexp.MustCompile(`these flags are a start: (.*)`)
+	question   = regexp.MustCompile(`cannot propose a command: (.*)`)
+	flag       = regexp.MustCompile(`(--(?:model|level|order|init|map)) ('[^']*'|[^\s),]+(?:,[^\s)]+)*)`)
+	assignment = regexp.MustCompile(`[\w.]+=[^\s,')]*`)
+)
+
+// flagsIn returns the flags that a text names, as answers.
+func flagsIn(text string) (answers []string) {
+	for _, m := range flag.FindAllStringSubmatch(text, -1) {
+		answers = append(answers, m[1]+"="+strings.Trim(m[2], "'"))
+	}
+	return answers
+}
+
+// offers returns the answers that a question names.
+func offers(asked string) []string {
+	asked = strings.ReplaceAll(asked+" ", " in --map", "")
+	asked = strings.ReplaceAll(asked, ". ", " ")
+	return append(flagsIn(asked), assignment.FindAllString(asked, -1)...)
+}
+
+// hasBlank reports whether the user must fill in a part of an answer.
+func hasBlank(answer string) bool {
+	return strings.Contains(answer, "NAME") || strings.Contains(answer, "COLUMN") || strings.Contains(answer, "VALUE")
+}
+
+// ask checks the log with some answers, and returns the error, which must be there.
+func (e example) ask(t *testing.T, answers []string) string {
+	_, err := pipeline.File(t.Context(), e.path, optionsOf(answers))
+	if err == nil {
+		t.Fatalf("with %q, a guess was applied without the user", answers)
+	}
+	return err.Error()
+}
+
+func TestTrueAnswersLeadToTheRightVerdict(t *testing.T) {
+	eachExample(t, func(t *testing.T, e example) {
+		var answers []string
+		message := e.ask(t, answers)
+		for !command.MatchString(message) {
+			offered := offers(question.FindString(message))
+			before := len(answers)
+			for _, known := range e.knows {
+				name, _, _ := strings.Cut(known, "=")
+				fits := func(offer string) bool {
+					return offer == known || hasBlank(offer) && strings.HasPrefix(offer, name+"=")
+				}
+				if slices.ContainsFunc(offered, fits) && !slices.Contains(answers, known) {
+					answers = append(answers, known)
+				}
+			}
+			if len(answers) == before {
+				t.Fatalf("after %q, the message offers no true answer:\n%s", answers, message)
+			}
+			message = e.ask(t, answers)
+		}
+		r, err := pipeline.File(t.Context(), e.path, optionsOf(flagsIn(command.FindString(message))))
+		if err != nil || r.Kind != e.want {
+			t.Errorf("got %v, %v; want %v after\n%s", r.Kind, err, e.want, message)
+		}
+	})
+}
+
+// Whichever answer the user picks, Pinyon accepts it and does not ask the same again. Whatever it proposes can be run.
+func TestEveryAnswerLeadsSomewhere(t *testing.T) {
+	eachExample(t, func(t *testing.T, e example) { e.tryAnswers(t, nil, nil) })
+}
+
+// tryAnswers follows each answer to the next question. earlier has the questions that led to the answers so far.
+func (e example) tryAnswers(t *testing.T, answers, earlier []string) {
+	message := e.ask(t, answers)
+	if flags := command.FindString(message); flags != "" {
+		if _, err := pipeline.File(t.Context(), e.path, optionsOf(flagsIn(flags))); err != nil {
+			t.Errorf("%s fails: %v", flags, err)
+		}
+		return
+	}
+	asked := question.FindString(message)
+	if asked == "" || slices.Contains(earlier, asked) || offers(asked) == nil && !start.MatchString(message) {
+		t.Errorf("after %q, the advice leads nowhere:\n%s", answers, message)
+		return
+	}
+	for _, answer := range slices.DeleteFunc(offers(asked), hasBlank) {
+		if len(answers) < 3 {
+			e.tryAnswers(t, append(slices.Clone(answers), answer), append(slices.Clone(earlier), asked))
+		}
+	}
+}
+
+func TestFreeTextLeadsToTheGuide(t *testing.T) {
+	const guide = "docs/guides/converting-a-log.md"
+	if _, err := os.Stat("../../../../" + guide); err != nil {
+		t.Error(err)
+	}
+	for _, log := range []string{
+		"c1 [1ms, 2ms] put(k, v)\nc2 [3ms, 4ms] get(k) -> v\n",
+		`[[0,"invoke","read",null],[0,"ok","read",1]]`,
+		`{"a": [{"op": "put", "value": 1}], "b": [{"op": "get", "value": 1}]}`,
+	} {
+		e := example{path: filepath.Join(t.TempDir(), "log")}
+		if err := os.WriteFile(e.path, []byte(log), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if message := e.ask(t, nil); !strings.Contains(message, guide) {
+			t.Errorf("%s gets\n%s", log, message)
+		}
+	}
+}

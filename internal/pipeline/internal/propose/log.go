@@ -1,0 +1,93 @@
+package propose
+
+// This file finds the rows of a log, which may be a list inside one JSON object, or lack a header.
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
+	"pinyon/internal/logtext"
+	"pinyon/internal/phrase"
+)
+
+// Log is a sample of a table, and what the user's mapping says about it.
+type Log struct {
+	sample *importers.Sample
+	stated stated
+	// beside has the other fields of the JSON object that holds the rows.
+	beside []logtext.Part
+	// question is what the user must say before there are any rows.
+	question error
+}
+
+// Read returns the log at path, or nil if the file is no table. o.Map may be a part of a mapping.
+func Read(path string, o importers.Options) *Log {
+	l := &Log{stated: parseStated(o.Map)}
+	o.Map = l.stated.only("header").String()
+	var err error
+	l.sample, err = importers.ReadSample(path, o)
+	switch {
+	case err != nil, l.sample.Total == 0 && l.sample.Unnamed == nil:
+		return nil
+	case l.sample.Unnamed != nil:
+		l.question = askForHeader(l.sample.Unnamed)
+		return l
+	case l.sample.Total > 1:
+		return l
+	}
+	object := &row{cells: map[string]history.Value{}}
+	for _, column := range l.sample.Columns {
+		l.beside = append(l.beside, logtext.Part{Name: column, Value: l.sample.Rows[0][column]})
+		object.leaves = append(object.leaves, object.add(column, l.sample.Rows[0][column])...)
+	}
+	lists := slices.DeleteFunc(object.leaves, func(leaf string) bool {
+		elements, _ := object.cells[leaf].Elems()
+		return len(elements) == 0 || elements[0].Kind() != history.KindObject
+	})
+	switch {
+	case l.stated.has("rows"):
+	case len(lists) == 0:
+		l.beside = nil
+		return l
+	case len(lists) == 1:
+		l.stated = append(l.stated, statedPart{name: "rows", value: escape(lists[0])})
+	default:
+		l.question = fmt.Errorf("the file has several lists. Which one has all the operations? Either %s",
+			phrase.Join(lists, ", or ", func(list string) string { return inMap("rows", list) }))
+		return l
+	}
+	o.Map = l.stated.only("rows").String()
+	rows, err := importers.ReadSample(path, o)
+	if err != nil || rows.Total == 0 {
+		l.question = cmp.Or(err, errors.New("the list of rows is empty"))
+		return l
+	}
+	l.sample = rows
+	return l
+}
+
+// askForHeader returns the question about a table that has no header. cells are those of its first row.
+func askForHeader(cells []string) error {
+	return fmt.Errorf("the table has no header. Its first row has %d cells: %s. Name them in that order with "+
+		"header=%s in --map. Use the names client, op, key, value, result, status, start and end where they fit",
+		len(cells), strings.Join(cells, " | "), "NAME"+strings.Repeat("+NAME", len(cells)-1))
+}
+
+// Columns returns the names of the columns that some row fills.
+func (l *Log) Columns() []string { return l.sample.Columns }
+
+// Has reports whether some row fills a column.
+func (l *Log) Has(column string) bool { return slices.Contains(l.sample.Columns, column) }
+
+// Rows returns the number of rows in the whole table.
+func (l *Log) Rows() int { return l.sample.Total }
+
+// StartsAt reports whether a line of the file belongs to the first row, or comes before it.
+func (l *Log) StartsAt(line int) bool {
+	return line >= 1 && (line <= 2 || len(l.sample.Lines) < 2 || line < l.sample.Lines[1])
+}

@@ -1,0 +1,142 @@
+package propose
+
+// This file handles the part of a mapping that the user has given, usually in answer to a question. Each step of a
+// draft looks here before it guesses.
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"pinyon/internal/logtext"
+	"pinyon/internal/phrase"
+)
+
+// stated is the assignments that the user has given, in order.
+type stated []statedPart
+
+// statedPart is one assignment. Its value still has its backslashes.
+type statedPart struct{ name, value string }
+
+// roles are the names of a mapping whose columns may differ from one operation to another.
+var roles = []string{"process", "key", "prefix", "if", "version", "receipt", "in", "out"}
+
+// signalsOfWords has what a status signals if the mapping lists it under each name.
+var signalsOfWords = map[string]signal{
+	"ok": answered, "accepted": yes, "refused": no, "missing": notFound, "fail": failed, "info": indefinite,
+}
+
+func parseStated(mapping string) (s stated) {
+	if mapping == "" {
+		return nil
+	}
+	for _, part := range logtext.SplitEscaped(mapping, ',') {
+		sides := logtext.SplitEscaped(part, '=')
+		name := logtext.Unescape(strings.TrimSpace(sides[0]))
+		if !strings.HasPrefix(name, "field.") && !strings.HasPrefix(name, "hint.") {
+			name = strings.ToLower(name) // the names of operations may have any case
+		}
+		s = append(s, statedPart{name: name, value: strings.Join(sides[1:], "=")})
+	}
+	return s
+}
+
+// String returns the assignments as a mapping.
+func (s stated) String() string {
+	return phrase.Join(s, ",", func(p statedPart) string { return escape(p.name) + "=" + p.value })
+}
+
+// only returns the assignments to one name.
+func (s stated) only(name string) stated {
+	return slices.DeleteFunc(slices.Clone(s), func(p statedPart) bool { return p.name != name })
+}
+
+func (s stated) has(name string) bool {
+	return slices.ContainsFunc(s, func(p statedPart) bool { return p.name == name })
+}
+
+// split returns the columns or words that are assigned to a name.
+func (s stated) split(name string, separator byte) (list []string) {
+	for _, part := range s {
+		if part.name == name {
+			list = append(list, phrase.Each(logtext.SplitEscaped(part.value, separator), logtext.Unescape)...)
+		}
+	}
+	return list
+}
+
+func (s stated) columns(name string) []string { return s.split(name, '+') }
+func (s stated) words(name string) []string   { return s.split(name, '|') }
+
+// one returns the column or the word that is assigned to a name, or "".
+func (s stated) one(name string) string { return cmp.Or(s.columns(name)...) }
+
+// isUnused reports whether the user has said that a column does not bear on the verdict.
+func (s stated) isUnused(column string) bool {
+	return slices.ContainsFunc(s.words("unused"), func(unused string) bool {
+		return strings.HasPrefix(column+".", unused+".") || column == answerPrefix+unused
+	})
+}
+
+// meaningOf returns the name, such as fail, under which a status of an operation is listed, or "".
+func (s stated) meaningOf(op *operation, status string) string {
+	for _, suffix := range []string{"." + op.name, ""} {
+		for _, part := range s {
+			meaning, isForOp := strings.CutSuffix(part.name, suffix)
+			if isForOp && signalsOfWords[meaning] != silent && slices.Contains(s.words(part.name), status) {
+				return meaning
+			}
+		}
+	}
+	return ""
+}
+
+// takeStatedColumns accounts for the columns that the user has given a role which no step looks for.
+func (t *table) takeStatedColumns() error {
+	for _, part := range t.stated {
+		base, _, _ := strings.Cut(part.name, ".")
+		if slices.Contains([]string{"node", "hint", "found", "if-absent"}, base) {
+			t.taken[logtext.Unescape(part.value)] = true
+		}
+	}
+	return nil
+}
+
+// setStatedRoles gives the operations the columns that the user has named. An assignment for all operations applies
+// to those that fill its column, and that can have that role.
+func (t *table) setStatedRoles() error {
+	for _, op := range t.operations {
+		for _, role := range roles {
+			columns := t.stated.columns(role + "." + op.name)
+			isFilled := func(column string) bool { return len(filling(op.rows, column)) > 0 }
+			returnsValue := op.is(readingVerbs) || op.is(countingVerbs) && t.stated.one("in") != t.stated.one("out")
+			cannotHave := role == "in" && op.is(readingVerbs) && !op.is(storingVerbs) || role == "out" && !returnsValue
+			if columns == nil && !cannotHave {
+				columns = slices.DeleteFunc(t.stated.columns(role), func(c string) bool { return !isFilled(c) })
+			}
+			op.set(role, columns...)
+			op.stated[role] = len(columns) > 0
+		}
+	}
+	return nil
+}
+
+// addOtherStated adds the user's assignments that the draft has not made in its own words.
+func (t *table) addOtherStated() {
+	var first, last stated
+	for _, part := range t.stated {
+		base, _, _ := strings.Cut(part.name, ".")
+		isMade := slices.ContainsFunc(t.assignments, func(a string) bool {
+			return strings.HasPrefix(a, escape(part.name)+"=")
+		})
+		switch {
+		case isMade, slices.Contains(roles, base), signalsOfWords[base] != silent, base == "outcome":
+		case base == "rows", base == "header":
+			first = append(first, part)
+		default:
+			last = append(last, part)
+		}
+	}
+	t.assignments = slices.DeleteFunc(slices.Concat([]string{first.String()}, t.assignments, []string{last.String()}),
+		func(a string) bool { return a == "" })
+}
