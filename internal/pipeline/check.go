@@ -74,8 +74,8 @@ func File(ctx context.Context, path string, o Options) (*Result, error) {
 	})
 }
 
-// runStages takes a history that has been read and interpreted through the remaining stages. path is "" for a history in
-// memory.
+// runStages takes a history that has been read and interpreted through the remaining stages. path is "" for a history
+// in memory.
 func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Options) error {
 	err := r.Decide(ctx, input, o)
 	if path != "" {

@@ -1,7 +1,7 @@
 package pipeline
 
-// This file is the stage that reaches a verdict under one reading of the history. It completes the definitions, binds the
-// history to its model, and runs the engine. decide_analysis.go runs an analysis instead.
+// This file is the stage that reaches a verdict under one reading of the history. It completes the definitions, binds
+// the history to its model, and runs the engine. decide_analysis.go runs an analysis instead.
 
 import (
 	"cmp"

@@ -13,7 +13,8 @@
 //     or infer them (package infer, oracle_guess.go). Bind the history to the model, and run the engine or an analysis.
 //  4. Try the other readings (readings.go): decide again under the alternatives of each guess. The other designs of a
 //     store are tried within stage 3, because all further work uses the design that is adopted (oracle_designs.go).
-//  5. Explain (explain.go): add notices and warnings. A pass that misses a requirement becomes vacuous (package require).
+//  5. Explain (explain.go): add notices and warnings. A pass that misses a requirement becomes vacuous (package
+//     require).
 //
 // Everything is gathered in a [Result]. A violation is explained only later, on demand; explain_violation.go prepares
 // for that. [DryRun] stops before the engine runs, and reports how the history was understood (dryrun.go).

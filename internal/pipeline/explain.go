@@ -1,8 +1,8 @@
 package pipeline
 
-// This file is the last stage of a check, which adds what the user must know beside the verdict. It has the remarks about
-// the file. explain_hints.go has those about hints and oracles, and explain_violation.go prepares the explanation of a
-// violation.
+// This file is the last stage of a check, which adds what the user must know beside the verdict. It has the remarks
+// about the file. explain_hints.go has those about hints and oracles, and explain_violation.go prepares the explanation
+// of a violation.
 
 import (
 	"fmt"

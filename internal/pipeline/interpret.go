@@ -1,8 +1,8 @@
 package pipeline
 
-// This file is the stage that settles what a history means. prepare chooses the reading rules (an option, else the header,
-// else the format's default), writes them into the header, applies them, and validates the result, which is an Input.
-// inferHeader later adds the model and the level that nobody named.
+// This file is the stage that settles what a history means. prepare chooses the reading rules (an option, else the
+// header, else the format's default), writes them into the header, applies them, and validates the result, which is an
+// Input. inferHeader later adds the model and the level that nobody named.
 
 import (
 	"cmp"
@@ -232,9 +232,9 @@ func (input *Input) DropRefusals(level consistency.Level, o *Options) (notices [
 		level.Name, dropped)}
 }
 
-// nilMayBeEmptySet decides Header.NilReadAssumed. In Jepsen's formats, a read of nil is by default a result that was not
-// recorded. But Jepsen's own checkers of sets take it for the empty set, and so do the analyses set-full and set-final,
-// unless somebody chose the rule.
+// nilMayBeEmptySet decides Header.NilReadAssumed. In Jepsen's formats, a read of nil is by default a result that was
+// not recorded. But Jepsen's own checkers of sets take it for the empty set, and so do the analyses set-full and
+// set-final, unless somebody chose the rule.
 //
 // It reports whether nil reads are unknown only by default, and the history may be that of a set
 // with such a read: it has an operation that adds an element, and a completed operation that returned nil.

@@ -324,6 +324,22 @@ func TestViolationThatNoDesignExplainsIsTheOneReported(t *testing.T) {
 	}
 }
 
+func TestDesignExcusesOneKeyAndNotAnother(t *testing.T) {
+	text := timedHistory(`1-2 put a 1 "version":1`, `3-4 put a 2 "version":2`, `5-6 put a 3 "version":3`,
+		"7-8 delete a - -", `9-10 put a 4 "version":1`, `11-12 get a 4 "version":1`,
+		`1-2 put b 1 "version":1`, `3-4 put b 2 "version":2`, `5-6 get b 1 "version":1`)
+	for _, failFast := range []bool{false, true} {
+		o := withOracle("key-version")
+		o.FailFast = failFast
+		result := checkText(t, o, text)
+		parts := result.Report.Verdict.Parts
+		if parts[0].Kind != pinyon.Consistent || parts[1].Kind != pinyon.Violation ||
+			!strings.Contains(result.String(), "--oracle key-version:deletes=restart") {
+			t.Errorf("want only key b to fail, and key a to need only deletes=restart, got %s", result)
+		}
+	}
+}
+
 func TestReadComesBeforeTheWriteAfterTheOneThatItNames(t *testing.T) {
 	const head = "oracle: named\nversion: 1\nfields: {id: int, saw: int}\nreads_from: {read: saw, write: id}\n"
 	writes := []string{`1-2 put a 1 "id":1`, `3-4 put a 2 "id":2`, `5-6 put a 1 "id":3`}

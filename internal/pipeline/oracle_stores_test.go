@@ -122,9 +122,10 @@ func asConsul(answersWithNewIndex bool) func(*counters, *storeCall) hints {
 }
 
 func hintedStores() []hintedStore {
-	plain := func(n int) any { return n }
-	pair := func(n int) any { return []int{n / 4, n % 4} }
-	const strict = "idle-writes=new,deletes=continue"
+	return slices.Concat(storesWithOneLog(), storesThatNumberEachKey())
+}
+
+func storesWithOneLog() []hintedStore {
 	return []hintedStore{
 		{name: "log", oracle: "applied-index", settings: "idle-writes=new", hints: loggedBy("index", "applied")},
 		{name: "counter", oracle: "applied-index", settings: "idle-writes=same", hints: countedBy("index", "applied")},
@@ -148,13 +149,44 @@ func hintedStores() []hintedStore {
 			}
 			return hints{"revision": n.log, "mod_revision": previous}
 		}},
+		{oracle: "holipaxos", hints: func(n *counters, c *storeCall) hints { return hints{"instance": n.next("")} }},
+		{oracle: "raft", hints: func(n *counters, c *storeCall) hints {
+			h := loggedBy("index", "index")(n, c)
+			h["term"] = n.term
+			return h
+		}},
+		{oracle: "redisraft", hints: loggedBy("logidx", "applied")},
+		{oracle: "skyros", settings: "logs=alike", hidesStaleReads: true, hints: func(n *counters, c *storeCall) hints {
+			if !c.writes {
+				return hints{"view": n.term, "CIdx": n.log}
+			}
+			at := n.next(c.key)
+			return hints{"view": n.term, "leader": 0, "DIdx": []int{at, at, at}}
+		}},
+		{oracle: "zookeeper", hints: func(n *counters, c *storeCall) hints {
+			h := loggedBy("zxid", "zxid")(n, c)
+			if c.storesOrRemoves() {
+				n.ofKey[c.key] = n.log
+			}
+			if c.leaves != 0 {
+				h["mzxid"] = n.ofKey[c.key]
+			}
+			return h
+		}},
+	}
+}
+
+func storesThatNumberEachKey() []hintedStore {
+	plain := func(n int) any { return n }
+	pair := func(n int) any { return []int{n / 4, n % 4} }
+	const strict = "idle-writes=new,deletes=continue"
+	return []hintedStore{
 		{oracle: "gryff", hints: func(n *counters, c *storeCall) hints {
 			if c.writes {
 				n.next(c.key)
 			}
 			return hints{"carstamp": []int{n.ofKey[c.key], 0, 0}}
 		}},
-		{oracle: "holipaxos", hints: func(n *counters, c *storeCall) hints { return hints{"instance": n.next("")} }},
 		{name: "tombstones", oracle: "key-version", settings: strict, hints: func(n *counters, c *storeCall) hints {
 			if c.writes {
 				n.ofKey[c.key]++
@@ -182,33 +214,10 @@ func hintedStores() []hintedStore {
 			name: "zero if absent", oracle: "postgres", settings: "deletes=restart", reusesNumbers: true,
 			hints: storedWith("lsn", true, plain),
 		},
-		{oracle: "raft", hints: func(n *counters, c *storeCall) hints {
-			h := loggedBy("index", "index")(n, c)
-			h["term"] = n.term
-			return h
-		}},
 		{oracle: "redis", hints: func(n *counters, c *storeCall) hints {
 			h := storedWith("offset", false, plain)(n, c)
 			if h != nil {
 				h["replid"] = "one"
-			}
-			return h
-		}},
-		{oracle: "redisraft", hints: loggedBy("logidx", "applied")},
-		{oracle: "skyros", settings: "logs=alike", hidesStaleReads: true, hints: func(n *counters, c *storeCall) hints {
-			if !c.writes {
-				return hints{"view": n.term, "CIdx": n.log}
-			}
-			at := n.next(c.key)
-			return hints{"view": n.term, "leader": 0, "DIdx": []int{at, at, at}}
-		}},
-		{oracle: "zookeeper", hints: func(n *counters, c *storeCall) hints {
-			h := loggedBy("zxid", "zxid")(n, c)
-			if c.storesOrRemoves() {
-				n.ofKey[c.key] = n.log
-			}
-			if c.leaves != 0 {
-				h["mzxid"] = n.ofKey[c.key]
 			}
 			return h
 		}},

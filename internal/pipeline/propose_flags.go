@@ -180,6 +180,7 @@ func adoptOptions(draft *propose.Draft, o Options) Options {
 	draft.Ignore = o.Ignore
 	draft.Async = o.Parse.Async
 	draft.Order = o.Parse.Order
+	draft.Answers = o.Answers
 	draft.NilRead = o.NilRead
 	draft.FailCas = o.FailCas
 	draft.Numeric = o.Numeric

@@ -1,8 +1,8 @@
 package pipeline
 
-// This file is the first stage of a check. Load reads a history from a file, from several files, or from the directory of
-// a run of the test harness. It tells the importer what that must know of the model and the level, and hands the history
-// to prepare, in interpret.go.
+// This file is the first stage of a check. Load reads a history from a file, from several files, or from the directory
+// of a run of the test harness. It tells the importer what that must know of the model and the level, and hands the
+// history to prepare, in interpret.go.
 
 import (
 	"context"

@@ -1,15 +1,16 @@
 package pipeline
 
 // This file is the stage that tries the other readings of a history. A recording leaves some things unsaid, such as
-// whether a result of 0 is a refusal, or whether the store's versions start again after a delete. A check has to assume an
-// answer. If the verdict may rest on an assumption that the user has not stated, the history is checked again under each
-// other answer that real systems give. If that cannot be decided within the budget, the verdict stands, with a warning.
+// whether a result of 0 is a refusal, or whether the store's versions start again after a delete. A check has to assume
+// an answer. If the verdict may rest on an assumption that the user has not stated, the history is checked again under
+// each other answer that real systems give. If that cannot be decided within the budget, the verdict stands, with a
+// warning.
 //
 // Readings come from two sources:
 //
-//   - The designs of stores (oracle_designs.go) are tried after a violation, and the best one is adopted. If the history
-//     passes under one, it passes, with a warning that says how to state either answer. If it fails under all, the
-//     violation that is reported is one that no other answer explains.
+//   - The designs of stores (oracle_designs.go) are tried after a violation, and the best one is adopted. If the
+//     history passes under one, it passes, with a warning that says how to state either answer. If it fails under all,
+//     the violation that is reported is one that no other answer explains.
 //   - Guesses about the recording (readings_guesses.go) are never adopted. If one gives the opposite verdict, there is
 //     no verdict if the guess was inferred from the data, and a warning if it is a documented default.
 
@@ -27,11 +28,11 @@ type reading struct {
 	check func() (*spec.Verdict, error)
 	// adopt makes this the reading of the result.
 	adopt func()
-	// disagrees takes the place of adopt and excused in a reading that is never adopted. It is called if only one of this
-	// reading and the first finds a violation. If it returns an error, there is no verdict.
+	// disagrees takes the place of adopt and excused in a reading that is never adopted. It is called if only one of
+	// this reading and the first finds a violation. If it returns an error, there is no verdict.
 	disagrees func(other *spec.Verdict) error
-	// excused and undecided return the warning for keys that pass under this reading, or that it leaves undecided. where
-	// says which keys these are, and where the first reading failed.
+	// excused and undecided return the warning for keys that pass under this reading, or that it leaves undecided.
+	// where says which keys these are, and where the first reading failed.
 	excused, undecided func(where string) spec.Warning
 }
 
@@ -99,13 +100,20 @@ func excusedParts(first, other *spec.Verdict) []*spec.Part {
 	return slices.DeleteFunc(violatedParts(first), func(part *spec.Part) bool { return !passes[part.Key] })
 }
 
-// explainsMore reports whether the violation other is the better one to report. That is so if it passes a key that fails in
-// best, or if it gets past the operations at which best fails, and only fails later.
+// explainsMore reports whether the violation other is the better one to report. It must fail no key that best passes.
+// And it must pass a key that fails in best, or get past the operations at which best fails, and only fail later.
 func explainsMore(v *history.View, other, best *spec.Verdict) bool {
-	if len(excusedParts(best, other)) > 0 {
-		return len(violatedParts(other)) < len(violatedParts(best))
+	if len(excusedParts(other, best)) > 0 {
+		return false
 	}
-	earlier, later := suspects(violatedParts(best)[0]), suspects(violatedParts(other)[0])
+	if len(excusedParts(best, other)) > 0 {
+		return true
+	}
+	firstOfBest, firstOfOther := violatedParts(best)[0], violatedParts(other)[0]
+	if firstOfBest.Key != firstOfOther.Key {
+		return false
+	}
+	earlier, later := suspects(firstOfBest), suspects(firstOfOther)
 	if len(earlier) == 0 || len(later) == 0 {
 		return false
 	}

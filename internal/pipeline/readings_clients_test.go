@@ -2,8 +2,8 @@
 
 package pipeline_test
 
-// The law of clients: however a real client words the results of a store, a correct store gets no violation, and a faulty
-// one does not pass without a warning. The flags that a message offers give the verdicts that it promises.
+// The law of clients: however a real client words the results of a store, a correct store gets no violation, and a
+// faulty one does not pass without a warning. The flags that a message offers give the verdicts that it promises.
 
 import (
 	"cmp"
@@ -24,7 +24,8 @@ import (
 type plainCall struct {
 	process int
 	f, in   string
-	// says is "yes", "no", "done", "nothing" or "count" for a result that a client may word in its own way, and else "".
+	// says is "yes", "no", "done", "nothing" or "count" for a result that a client may word in its own way, and else
+	// "".
 	says    string
 	plain   string // the result as the manual asks for it
 	number  int    // a position, a length or a version that the client may return with a success

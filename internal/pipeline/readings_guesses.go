@@ -123,8 +123,8 @@ func (input *Input) guessesOfImport(o *Options, r *Result) (guesses []guessed.Gu
 	return guesses
 }
 
-// passFitsTimes reports whether the verdict is a pass whose linearizations also obey the recorded times of h. That saves
-// a second check of the many histories whose times run backwards by a few microseconds.
+// passFitsTimes reports whether the verdict is a pass whose linearizations also obey the recorded times of h. That
+// saves a second check of the many histories whose times run backwards by a few microseconds.
 func passFitsTimes(verdict *spec.Verdict, v *history.View, h *history.Raw) bool {
 	for _, part := range verdict.Parts {
 		if part.Kind == spec.Violation || part.Kind == spec.Consistent && part.Witness == nil {
@@ -162,8 +162,8 @@ func (r *Result) guessesOfModel() (guesses []guessed.Guess) {
 	return guesses
 }
 
-// combinations returns the readings to try. A client may differ from what was inferred in several ways at once, so those
-// guesses are combined, and come first. Each of the others is tried by itself.
+// combinations returns the readings to try. A client may differ from what was inferred in several ways at once, so
+// those guesses are combined, and come first. Each of the others is tried by itself.
 func combinations(guesses []guessed.Guess) []otherReading {
 	combined := []otherReading{{}}
 	var single []otherReading

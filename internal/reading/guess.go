@@ -23,7 +23,8 @@ const (
 
 // Alternative sets another reading beside the chosen one.
 type Alternative struct {
-	// Question completes the sentence "the verdict depends on ...". If it can, it names a line that the readings differ on.
+	// Question completes the sentence "the verdict depends on ...". If it can, it names a line that the readings differ
+	// on.
 	Question      string
 	Chosen, Other Choice
 }

@@ -24,7 +24,8 @@ type Operation struct {
 
 // resolved is what a recorded name means.
 type resolved struct {
-	// Operation is the model's. If the model is unknown or lacks the name, it has only a Name: the recorded one, folded.
+	// Operation is the model's. If the model is unknown or lacks the name, it has only a Name: the recorded one,
+	// folded.
 	Operation
 	kind     opname.Kind
 	recorded string

@@ -63,7 +63,8 @@ func TestOrdinaryFiles(t *testing.T) {
 
 func TestVersionsClaimTheirOracle(t *testing.T) {
 	h, _, err := load("[0 :invoke :write [nil 2]] [0 :ok :write [1 2]]", Options{})
-	if err != nil || fmt.Sprint(h.Header.Oracles) != "[key-version]" || show(h) != "0 write(2) ok @0..1 version=1\n" {
+	if err != nil || fmt.Sprint(h.Header.Oracles) != "[key-version:idle-writes=new]" ||
+		show(h) != "0 write(2) ok @0..1 version=1\n" {
 		t.Errorf("%+v, %v", h, err)
 	}
 }

@@ -2,8 +2,8 @@ package decode
 
 // This file records the other ways in which real clients mean the results of a history. The rest of the package has to
 // choose one reading, and a wrong choice would blame a correct store or hide a fault. So each choice becomes a
-// reading.Guess, whose alternatives package pipeline checks too. guesses_refusals.go has the guesses about which results
-// are refusals.
+// reading.Guess, whose alternatives package pipeline checks too. guesses_refusals.go has the guesses about which
+// results are refusals.
 //
 // An alternative that is too lenient turns true violations into questions. So each is offered only if all results of
 // the operation look as they would with such a client.

@@ -43,7 +43,8 @@ func isNull(v history.Value) bool { return v == history.Null }
 // returns, such as a fencing token.
 func (t *tally) conventions(returnsData bool) (fitting []convention) {
 	isZero := between(0, 0)
-	// A void function returns null, and so does Redis for a refusal. A script may return null, or else the time to wait.
+	// A void function returns null, and so does Redis for a refusal. A script may return null, or else the time to
+	// wait.
 	if t.has(isNull) {
 		fitting = append(fitting, conventionOf(history.Null, false))
 		if t.has(IsInt) && !returnsData {

@@ -15,6 +15,7 @@ type Draft struct {
 	MaxStaleness            string
 	ClockError              string
 	NilRead, FailCas        string
+	Answers                 string
 	Numeric, Ties, Order    string
 	Async                   bool
 	Ignore                  []string
@@ -220,7 +221,7 @@ func (d Draft) Flags() string {
 		{"--model", d.Model}, {"--level", d.Level}, {"--max-staleness", d.MaxStaleness}, {"--init", d.Init},
 		{"--ignore", strings.Join(d.Ignore, ",")}, {"--clock-error", d.ClockError}, {"--nil-read", d.NilRead},
 		{"--fail-cas", d.FailCas}, {"--numeric", d.Numeric}, {"--ties", d.Ties}, {"--order", d.Order},
-		{"--map", d.Map},
+		{"--answer", d.Answers}, {"--map", d.Map},
 	} {
 		if flag[1] != "" {
 			words = append(words, flag[0], phrase.ShellWord(flag[1]))
