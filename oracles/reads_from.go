@@ -298,7 +298,8 @@ func (w *namedWrites) addEdgesToOtherValues(amongWrites *order.Clock) {
 			if named < 0 || w.stores[named] == history.Absent {
 				continue
 			}
-			i := sort.Search(len(writes), func(i int) bool { return amongWrites.In[writes[i]] > amongWrites.Out[named] })
+			end := amongWrites.Out[named]
+			i := sort.Search(len(writes), func(i int) bool { return amongWrites.In[writes[i]] > end })
 			if i < len(writes) && w.stores[writes[i]] == w.stores[named] {
 				i = nextOther[i]
 			}
