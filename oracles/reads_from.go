@@ -48,6 +48,7 @@ type keyWrites struct {
 	near   int     // where the last read found its write
 	// unhinted has what the other writes store, and Absent if that is unknown for some.
 	unhinted map[history.Value]bool
+	ops      []int32 // all operations of the key, in ascending order
 	// firstOfValue leads from a value to the first hinted write that stores it. It is made when it is needed.
 	firstOfValue map[history.Value]int32
 }
@@ -103,6 +104,7 @@ func (w *namedWrites) groupWrites() {
 	w.keys = make([]keyWrites, len(w.KeyName))
 	for key, ops := range w.Keys() {
 		k := &w.keys[key]
+		k.ops = ops
 		k.hinted = make([]int32, 0, len(ops)/2)
 		k.unhinted = map[history.Value]bool{}
 		for _, op := range ops {
@@ -139,6 +141,16 @@ func (w *namedWrites) follow(read int32, number int64, byHints *order.Clock) {
 	if isNamed {
 		w.edges = append(w.edges, [2]int32{named[0], read})
 	}
+	next := int32(-1)
+	// A number below all others may only stand for an absent key, as etcd's mod_revision 0 does.
+	isAmongWrites := w.grows && end > 0
+	if isAmongWrites {
+		next = w.nextUnorderedWrite(read, k.hinted[end:], byHints)
+	}
+	// Most reads add nothing more. That is cheaper to see from the recorded value than by asking the model.
+	if w.grows && next < 0 && w.Out != nil && len(named) > 0 && w.Out.At(int(read)) == w.stores[named[0]] {
+		return
+	}
 	found, seesWhole := valueFound(w.View, read)
 	if !seesWhole {
 		return
@@ -146,25 +158,28 @@ func (w *namedWrites) follow(read int32, number int64, byHints *order.Clock) {
 	if len(named) == 1 && !w.grows {
 		w.named[read] = named[0]
 	}
-	// A number below all others may only stand for an absent key, as etcd's mod_revision 0 does.
-	if !w.grows || end == 0 {
-		w.compareValues(read, number, found, named)
-		return
-	}
 	if len(named) > 0 {
 		w.compareValues(read, number, found, named)
-	} else {
+	} else if isAmongWrites {
 		w.findTrueWrite(read, number, found)
 	}
-	for _, next := range k.hinted[end:] {
-		if byHints != nil && byHints.Precedes(read, next) { // as it nearly always does, which saves the edge
-			return
+	if next >= 0 {
+		w.edges = append(w.edges, [2]int32{read, next})
+	}
+}
+
+// nextUnorderedWrite returns the first of the later writes that has a number of its own. It returns -1 if there is
+// none, or if byHints puts the read before it, as it nearly always does.
+func (w *namedWrites) nextUnorderedWrite(read int32, later []int32, byHints *order.Clock) int32 {
+	for _, next := range later {
+		if byHints != nil && byHints.Precedes(read, next) {
+			return -1
 		}
 		if w.hasOwnNumber(next) {
-			w.edges = append(w.edges, [2]int32{read, next})
-			return
+			return next
 		}
 	}
+	return -1
 }
 
 // valueFound reports whether a read saw the whole object, and returns its value, or Absent. Only such a read must have
@@ -192,7 +207,13 @@ func (w *namedWrites) compareValues(read int32, number int64, found history.Valu
 // findTrueWrite adds a finding if the read names no acknowledged write, although only such writes stored its value.
 func (w *namedWrites) findTrueWrite(read int32, number int64, found history.Value) {
 	k := &w.keys[w.Key[read]]
-	if found == history.Absent || found == history.Null {
+	if found == history.Absent || found == history.Null || k.unhinted[found] || k.unhinted[history.Absent] {
+		return
+	}
+	// Asking the model about every read is slow. If one of them rewrote the value, it is nearly always a recent one.
+	at, _ := slices.BinarySearch(k.ops, read)
+	w.noteRewrites(k, k.ops[max(0, at-recentOps):at])
+	if k.unhinted[found] {
 		return
 	}
 	if k.firstOfValue == nil {
@@ -200,23 +221,32 @@ func (w *namedWrites) findTrueWrite(read int32, number int64, found history.Valu
 		for _, write := range slices.Backward(k.hinted) {
 			k.firstOfValue[w.stores[write]] = write
 		}
-		// A compare-and-set from a value to itself counts as a read, and yet a store may give it a number.
-		for op := range int32(w.N) {
-			if w.Read[op] && w.Key[op] == w.Key[read] {
-				if stored := w.Effect(op).Stores; stored != history.Absent {
-					k.unhinted[stored] = true
-				}
-			}
-		}
+		w.noteRewrites(k, k.ops)
 	}
 	write, wasWritten := k.firstOfValue[found]
 	_, someAreUnknown := k.firstOfValue[history.Absent]
-	if !wasWritten || someAreUnknown || k.unhinted[found] || k.unhinted[history.Absent] {
+	if !wasWritten || someAreUnknown || k.unhinted[found] {
 		return
 	}
 	trueNumber, _ := w.Hints[w.write].Int(write)
 	w.addWrongValue(write, read, fmt.Sprintf(
 		"the read returned the value written with %s %d, but its %s is %d", w.write, trueNumber, w.read, number))
+}
+
+// recentOps is how many operations before a read are searched first for a rewrite of its value.
+const recentOps = 16
+
+// noteRewrites adds what the reads among ops store to k.unhinted. A compare-and-set from a value to itself counts as a
+// read, and yet a store may give it a number.
+func (w *namedWrites) noteRewrites(k *keyWrites, ops []int32) {
+	for _, op := range ops {
+		if !w.Read[op] {
+			continue
+		}
+		if stored := w.Effect(op).Stores; stored != history.Absent {
+			k.unhinted[stored] = true
+		}
+	}
 }
 
 // addWrongValue adds the finding that the hints of a write and a read disagree with their values.
