@@ -25,10 +25,12 @@ type claimedRow struct {
 	// nullReads are the indexes in Steps of the reads that come from a read of null, and not from a count of rows.
 	nullReads []int
 	// firstFound is the earliest end of a transaction whose first update found the row. firstInsert is the earliest
-	// start of one whose first update may have inserted it.
+	// start of any other transaction that may have inserted it.
 	firstFound, firstInsert int64
 	// lastUpdater is the transaction of the latest update, or -1.
 	lastUpdater int32
+	// lastUpdaterFound says that the first update of that transaction found the row.
+	lastUpdaterFound bool
 	// getsNull says that a write stores null, which may or may not remove the row.
 	getsNull bool
 	// hasUncountedUpdate says that an update may or may not have inserted the row.
@@ -108,14 +110,15 @@ func (row *claimedRow) addUpdate(x int32, step textStep, committed bool, start, 
 		row.add(x, spec.CellWrite, !deletes)
 	}
 	// Only a transaction's first update can find the initial state.
-	if x == row.lastUpdater {
-		return
+	if x != row.lastUpdater {
+		row.lastUpdater = x
+		row.lastUpdaterFound = found == rowPresent && committed
 	}
-	row.lastUpdater = x
-	if found == rowPresent && committed {
+	switch {
+	// Even if this transaction deletes the row and inserts it again, it was not the first to insert it.
+	case row.lastUpdaterFound:
 		row.firstFound = min(row.firstFound, end)
-	}
-	if found != rowPresent && !deletes {
+	case found != rowPresent && !deletes:
 		row.firstInsert = min(row.firstInsert, start)
 	}
 }

@@ -28,7 +28,8 @@ type sqlTable [8]int
 // run performs a transaction, and reports whether each statement finds what it says.
 func (t *sqlTable) run(statements []statement) bool {
 	for _, s := range statements {
-		if s.verb == "r" && t[s.key] != s.value || s.verb != "r" && (t[s.key] == 0) != (s.verb == "create") {
+		countsRows := s.verb != "r" && s.verb != "delete"
+		if s.verb == "r" && t[s.key] != s.value || countsRows && (t[s.key] == 0) != (s.verb == "create") {
 			return false
 		}
 		t[s.key] = s.value
@@ -46,10 +47,10 @@ func (t sqlTable) hasSerialOrder(txns [][]statement) bool {
 	return len(txns) == 0
 }
 
-// randomStatements runs n transactions on some rows, which at first hold 1. Each transaction sees an older table with
-// the probability stale.
-func randomStatements(rng *rand.Rand, n, rows int, stale float64) (txns [][]statement) {
-	tables := []sqlTable{fullTable}
+// randomStatements runs n transactions on some rows, beginning with the table start. Each transaction sees an older
+// table with the probability stale.
+func randomStatements(rng *rand.Rand, start sqlTable, n, rows int, stale float64) (txns [][]statement) {
+	tables := []sqlTable{start}
 	for x := range n {
 		latest := tables[x]
 		seen := latest
@@ -59,10 +60,13 @@ func randomStatements(rng *rand.Rand, n, rows int, stale float64) (txns [][]stat
 		var statements []statement
 		for i := range 1 + rng.IntN(3) {
 			s := statement{verb: "update-existing", key: rng.IntN(rows), value: 10*(x+1) + i}
-			switch kind := rng.IntN(4); {
+			switch kind := rng.IntN(5); {
 			case kind <= 1:
 				s.verb = "r"
 				s.value = seen[s.key]
+			case kind == 4: // this delete does not say whether it found a row
+				s.verb = "delete"
+				s.value = 0
 			case seen[s.key] == 0:
 				s.verb = "create"
 			case kind == 2:
@@ -83,8 +87,11 @@ func randomStatements(rng *rand.Rand, n, rows int, stale float64) (txns [][]stat
 
 var fullTable = sqlTable{1, 1, 1, 1, 1, 1, 1, 1}
 
-// bindStatements records each transaction as overlapping a few of its neighbors.
-func bindStatements(t *testing.T, rng *rand.Rand, txns [][]statement) *spec.Subject {
+// startingTables are the tables from which the tests start, in turn.
+var startingTables = [2]sqlTable{fullTable, {}}
+
+// bindStatements records each transaction as overlapping a few of its neighbors. start is one of startingTables.
+func bindStatements(t *testing.T, rng *rand.Rand, start sqlTable, txns [][]statement) *spec.Subject {
 	h := &history.Records{}
 	for x, statements := range txns {
 		var steps []string
@@ -97,7 +104,9 @@ func bindStatements(t *testing.T, rng *rand.Rand, txns [][]statement) *spec.Subj
 			Process: x, F: "txn", In: list, Out: list, Invoke: at - rng.Int64N(30), Return: at + 1 + rng.Int64N(30),
 		})
 	}
-	h.Header.Initial = history.ParseLabel(`{"0":1,"1":1,"2":1,"3":1,"4":1,"5":1,"6":1,"7":1}`)
+	if start == fullTable {
+		h.Header.Initial = history.ParseLabel(`{"0":1,"1":1,"2":1,"3":1,"4":1,"5":1,"6":1,"7":1}`)
+	}
 	entry, _ := models.Lookup("rw-register")
 	s, err := entry.Bind(history.Pack(h), models.Options{})
 	if err != nil {
@@ -108,16 +117,17 @@ func bindStatements(t *testing.T, rng *rand.Rand, txns [][]statement) *spec.Subj
 
 func TestRowClaimsAgreeWithSerialOrders(t *testing.T) {
 	warned := 0
-	for seed := range uint64(effort.Cases(1000, 10_000)) {
+	for seed := range uint64(effort.Cases(2000, 20_000)) {
 		rng := rand.New(rand.NewPCG(seed, 5))
-		txns := randomStatements(rng, 3+rng.IntN(4), 2, .4)
-		s := bindStatements(t, rng, txns)
+		start := startingTables[seed%2]
+		txns := randomStatements(rng, start, 3+rng.IntN(4), 2, .4)
+		s := bindStatements(t, rng, start, txns)
 		if s.Refute != nil { // counting also uses real time, which this level ignores
 			continue
 		}
 		v := decide(t, s, "serializable", consistency.Options{})
 		isClean := v.Kind != spec.Violation && len(v.Warnings) == 0
-		if v.Kind != spec.Vacuous && isClean != fullTable.hasSerialOrder(txns) {
+		if v.Kind != spec.Vacuous && isClean != start.hasSerialOrder(txns) {
 			t.Fatalf("seed %d: %v with the warnings %v\n%v", seed, v.Kind, v.Warnings, txns)
 		}
 		warned += len(v.Warnings)
@@ -131,7 +141,8 @@ func TestRowClaimsOfACorrectStoreGetNoWarning(t *testing.T) {
 	effort.Slow(t)
 	for seed := range uint64(effort.Cases(10, 100)) {
 		rng := rand.New(rand.NewPCG(seed, 6))
-		s := bindStatements(t, rng, randomStatements(rng, 200, len(fullTable), 0))
+		start := startingTables[seed%2]
+		s := bindStatements(t, rng, start, randomStatements(rng, start, 200, len(fullTable), 0))
 		for _, level := range []string{
 			"strict-serializable", "serializable", "snapshot-isolation", "read-atomic", "read-committed",
 		} {
@@ -139,5 +150,17 @@ func TestRowClaimsOfACorrectStoreGetNoWarning(t *testing.T) {
 				t.Errorf("seed %d, %s: %v with the warnings %v", seed, level, v.Kind, v.Warnings)
 			}
 		}
+	}
+}
+
+// A transaction that finds an unlisted row shows that the row was there at first, even if it then inserts the row anew.
+func TestRowClaimsOfAnUnlistedRowThatIsReplaced(t *testing.T) {
+	txns := [][]statement{
+		{{verb: "delete-existing"}, {verb: "create", value: 7}},
+		{{verb: "r", value: 7}},
+	}
+	s := bindStatements(t, rand.New(rand.NewPCG(0, 7)), sqlTable{}, txns)
+	if v := decide(t, s, "serializable", consistency.Options{}); v.Kind != spec.Consistent || len(v.Warnings) > 0 {
+		t.Errorf("%v with the warnings %v", v.Kind, v.Warnings)
 	}
 }
