@@ -91,7 +91,6 @@ func (v *verifier) verify(ctx context.Context, path string) (r verify.Result, er
 
 // check checks the proof against the history, which has been loaded from path.
 func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err error) {
-	o := &v.options
 	d := &v.options.Definitions
 	if _, ok := d.Model.Analysis(); ok || v.adoptEventual() {
 		return v.reanalyse(ctx)
@@ -100,8 +99,7 @@ func (v *verifier) check(ctx context.Context, path string) (r verify.Result, err
 		return r, err
 	}
 	v.AdoptHints(d.Oracles) // as in the check, rename hints that are spelled differently than the oracles expect
-	v.dropRefusalsAsChecked(o)
-	s, err := v.Bind(d.Model, o)
+	s, err := v.bindAsChecked()
 	if err != nil {
 		return r, err
 	}
@@ -421,9 +419,18 @@ func (v *verifier) reanalyse(ctx context.Context) (verify.Result, error) {
 	return r, nil
 }
 
-// dropRefusalsAsChecked leaves out the refused conditional writes that the check left out at the proof's level.
-func (v *verifier) dropRefusalsAsChecked(o *pipeline.Options) {
-	if level, err := definitions.Levels.Named(v.proof.Level); err == nil && v.proof.LevelText == "" {
-		v.DropRefusals(level, o)
+// bindAsChecked binds the history to the model, without the refused conditional writes if the check left those out.
+// The check does so only for an explicit --fail-cas drop, but a proof also says drop where that was the default. So
+// the digest decides.
+func (v *verifier) bindAsChecked() (*spec.Subject, error) {
+	o := &v.options
+	s, err := v.Bind(o.Definitions.Model, o)
+	level, levelErr := definitions.Levels.Named(v.proof.Level)
+	if levelErr != nil || v.proof.LevelText != "" || err == nil && verify.Digest(s) == v.proof.Digest {
+		return s, err
 	}
+	if notices := v.DropRefusals(level, o); len(notices) == 0 { // there was nothing to drop
+		return s, err
+	}
+	return v.Bind(o.Definitions.Model, o)
 }
