@@ -77,7 +77,7 @@ func CountAnomalies(ctx context.Context, s *spec.Subject, level Level, o Options
 		}
 	}
 	// A model may have a rule of its own for every level, such as that no SQL row is inserted twice.
-	if proof := brokenModelRule(s, c.view); proof != nil {
+	if proof := c.brokenModelRule(); proof != nil {
 		proof.Translate(func(x int32) int32 { return c.whole[x] })
 		classes = append(classes, AnomalyClass{Name: proof.Finding.Name, Cases: [][]int32{proof.Ops}})
 		found.Complete = false // the rule gives only its first case

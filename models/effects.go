@@ -60,7 +60,7 @@ func (w *wholeStore) effect(in *storeIn, out *history.Value) history.Effect {
 }
 
 // etcdEffect returns the effect of a request on the whole store. Granting or revoking a lease gets a revision only if
-// it deletes keys, and a compaction never does. Every put is a change, because it raises the version of its key.
+// it deletes keys. Every put is a change, because it raises the version of its key.
 func etcdEffect(in EtcdIn, out *history.Value) history.Effect {
 	answer := history.Absent
 	if out != nil {
@@ -77,7 +77,7 @@ func etcdEffect(in EtcdIn, out *history.Value) history.Effect {
 	mayTakeThen := succeeded != history.False
 	mayTakeElse := succeeded != history.True && (in.Compare.Len() > 0 || !mayTakeThen)
 	results, _ := answer.Get("results").Elems()
-	effect := history.Effect{Removal: history.Keeps, Incidental: in.Lease != history.Absent || in.F == "compact"}
+	effect := history.Effect{Removal: history.Keeps, Incidental: in.Lease != history.Absent}
 	alwaysPuts := (!mayTakeThen || puts(in.Then)) && (!mayTakeElse || puts(in.Else))
 	if alwaysPuts || deletedSome(answer) || slices.ContainsFunc(results, deletedSome) {
 		effect.Change = history.Changes

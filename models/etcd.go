@@ -75,8 +75,7 @@ func EtcdLease(grant bool, lease history.Value) EtcdIn {
 	return EtcdIn{F: "lease-revoke", Lease: lease}
 }
 
-// EtcdCompact forgets what was before a revision, which must exist, and be later than
-// that of every earlier compaction. A compaction at 0 does nothing.
+// EtcdCompact forgets what was before a revision, which must exist.
 func EtcdCompact(revision int64) EtcdIn { return EtcdIn{F: "compact", Revision: revision} }
 
 // EtcdDefragment changes nothing that a client can see.
@@ -94,8 +93,6 @@ type EtcdState struct {
 	Revision int64
 	Keys     Tree[EtcdKey]
 	Leases   Map
-	// Compacted is the revision of the latest compaction, or 0 if none is known.
-	Compacted int64
 }
 
 // Etcd is a whole etcd store, empty at the given revision (a new one is at 1).
@@ -104,9 +101,9 @@ type EtcdState struct {
 // revision (of the store after the request; -1 for not known), for range kvs
 // and count, for delete deleted, for txn succeeded and results. A revision or
 // version of 0 is not known either, except for the revision of a store that
-// starts at 0. A range as of an earlier revision only needs that revision to
-// exist and not to be compacted: states do not keep the past. Leases do not
-// expire, and a put under a lease that is not there is impossible.
+// starts at 0. A range as of an earlier revision, and a compaction, only need
+// the revision to exist: states do not keep the past. Leases do not expire, and
+// a put under a lease that is not there is impossible.
 func Etcd(revision int64) spec.Model[EtcdState, EtcdIn, history.Value] {
 	step := etcdStep
 	if revision == 0 {
@@ -126,11 +123,7 @@ func Etcd(revision int64) spec.Model[EtcdState, EtcdIn, history.Value] {
 }
 
 func describeEtcd(s EtcdState) string {
-	text := fmt.Sprintf("revision %d %s", s.Revision, listed("{", s.Keys.Len(), pairLabels(s.Keys), ", ", "}"))
-	if s.Compacted > 0 {
-		text += fmt.Sprintf(", compacted at revision %d", s.Compacted)
-	}
-	return text
+	return fmt.Sprintf("revision %d %s", s.Revision, listed("{", s.Keys.Len(), pairLabels(s.Keys), ", ", "}"))
 }
 
 // String writes a key's value with its numbers.
@@ -143,8 +136,7 @@ func etcdStep(s EtcdState, in EtcdIn, out *history.Value) (next EtcdState, ok bo
 	var answer []history.Member
 	switch in.F {
 	case "range":
-		// A compaction keeps its own revision.
-		if in.Revision > s.Revision || in.Revision != 0 && in.Revision < s.Compacted {
+		if in.Revision > s.Revision {
 			return s, false
 		}
 		answer, ok = t.all(in, in.Revision == 0 || in.Revision == s.Revision)
@@ -156,9 +148,8 @@ func etcdStep(s EtcdState, in EtcdIn, out *history.Value) (next EtcdState, ok bo
 		t.revoke(in.Lease)
 		ok = s.Leases.has(in.Lease)
 	case "compact":
-		// The revision 0 may stand for one that was not recorded.
-		ok = in.Revision == 0 || s.Compacted < in.Revision && in.Revision <= s.Revision
-		t.Compacted = max(s.Compacted, in.Revision)
+		// etcd_compactions.go compares compactions with each other.
+		ok = in.Revision <= s.Revision
 	case "defragment":
 		ok = true
 	default:
@@ -225,10 +216,8 @@ func field(name string, v history.Value) history.Member {
 // says that there was nothing to delete.
 func etcdReadOnly(in EtcdIn, out *history.Value) bool {
 	switch in.F {
-	case "range", "defragment":
+	case "range", "compact", "defragment":
 		return true
-	case "compact":
-		return in.Revision == 0
 	case "lease-grant", "lease-revoke":
 		return false
 	case "put", "delete":

@@ -272,6 +272,7 @@ func etcdEntry() Entry {
 		s, err := bind(h, o)
 		if err == nil {
 			warnOfZeroNumbers(s, h, o.initial(h) == history.Int(0))
+			addCompactionRule(s, h)
 		}
 		return s, err
 	}

@@ -328,7 +328,10 @@ func (m *mixture) subject(name string) *spec.Subject {
 			all.Doubt = m.doubt
 		}
 		if s.Refute != nil {
-			all.Refute = m.refute
+			all.Refute = func(v *history.View) *spec.Proof { return m.brokenRule(v, "") }
+		}
+		if s.RefuteLinearizable != nil {
+			all.RefuteLinearizable = func(v *history.View) *spec.Proof { return m.brokenRule(v, "linearizable") }
 		}
 		if s.RowClaims != nil {
 			all.RowClaims = m.rowClaims
@@ -414,15 +417,12 @@ func (m *mixture) delegateOperations(all *spec.Subject) {
 	}
 }
 
-// refute implements spec.Subject.Refute, which applies the rules of a model that no single step can test. It asks each
-// group in turn about its operations in v.
-func (m *mixture) refute(v *history.View) *spec.Proof {
+// brokenRule applies the rules of the models that no single step can test, at the given level (see
+// spec.Subject.BrokenRule). It asks each group in turn about its operations in v.
+func (m *mixture) brokenRule(v *history.View, level string) *spec.Proof {
 	for _, group := range m.byModel(v) {
 		s, own := m.soleGroup(v.Slice(group.Ops))
-		if s.Refute == nil {
-			continue
-		}
-		if proof := s.Refute(own); proof != nil {
+		if proof := s.BrokenRule(own, level); proof != nil {
 			// from positions in the group to positions in v
 			proof.Translate(func(x int32) int32 { return group.Ops[x] })
 			return proof

@@ -41,10 +41,6 @@ type leaseKey struct{ id history.Value }
 
 func (l leaseKey) String() string { return "lease " + l.id.Label() }
 
-// compactionPart is a made-up key of the description that a compaction writes. The description cannot compare the
-// revisions of two compactions, and leaves that to the step function.
-const compactionPart statePart = "the compacted revision"
-
 // keyExists returns the condition that key exists, if n is 1, or that it does not, if n is 0.
 func keyExists(key any, n int64) spec.Cond { return spec.Cond{Key: key, Field: spec.FieldExists, N: n} }
 
@@ -86,11 +82,6 @@ func etcdCases(in EtcdIn, out *history.Value) (cases []spec.Case) {
 		return nil
 	case in.F == "defragment":
 		cases = []spec.Case{{}} // one case, without conditions or changes
-	case in.F == "compact" && in.Revision != 0:
-		cases = []spec.Case{{
-			If:      []spec.Cond{revisionIs(">", in.Revision-1)},
-			Changes: []spec.Change{{Key: compactionPart, Value: in.Revision}},
-		}}
 	case in.F == "compact", in.F == "range" && in.Revision != 0 && in.Revision != revision:
 		cases = []spec.Case{readOnlyCase(revisionIs(">", in.Revision-1))} // that revision must exist by now
 	case in.F == "lease-grant":

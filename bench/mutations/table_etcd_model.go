@@ -4,15 +4,22 @@ package main
 
 const (
 	etcdGo             = "models/etcd.go"
+	etcdCompactionsGo  = "models/etcd_compactions.go"
 	etcdCompactionTest = "TestEtcdCompactionsOnlyAdvance"
 	etcdZeroTest       = "TestEtcdFieldsAtTheirZeroValue"
 )
 
 var _ = add([]mutation{
-	by("internal/pipeline", etcdCompactionTest, "etcd compacts a revision only once.", etcdGo,
-		`s.Compacted < in.Revision &&`, `s.Compacted <= in.Revision &&`),
-	by("internal/pipeline", etcdCompactionTest, "A range cannot read a revision before a compaction.", etcdGo,
-		` || in.Revision != 0 && in.Revision < s.Compacted`, ``),
+	by("internal/pipeline", etcdCompactionTest, "etcd compacts a revision only once.", etcdCompactionsGo,
+		`byRevision[c.revision] = c`, ``),
+	by("internal/pipeline", etcdCompactionTest, "A range cannot read a compacted revision.", etcdCompactionsGo,
+		`revisionRequests(s, store, "range")`, `revisionRequests(s, store, "")`),
+	by("internal/pipeline", etcdCompactionTest, "A compaction keeps its own revision.", etcdCompactionsGo,
+		`r.revision < c.revision`, `r.revision <= c.revision`),
+	by("internal/pipeline", "TestEtcdCompactionsAreNoWrites", "A compaction is no version.", etcdGo,
+		`case "range", "compact", "defragment":`, `case "compact": return false; case "range", "defragment":`),
+	by("internal/pipeline", "TestEtcdCompactionsAreNoWrites", "A stale replica may miss a compaction.",
+		"engine/spec/spec.go", `proof == nil && isLinearizable &&`, `(proof == nil || isLinearizable) &&`),
 	by("internal/pipeline", etcdZeroTest, "Lease 0 is no lease.", "models/etcd_decode.go",
 		`op.Lease = unlessZero(field.Value)`, `op.Lease = field.Value`),
 	by("internal/pipeline", etcdZeroTest, "A revision or version of 0 was not recorded.", "models/etcd_zero.go",

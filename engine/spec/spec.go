@@ -236,6 +236,8 @@ type Subject struct {
 	// a row cannot be created twice. It returns the proof that v, the View or a Slice of it, breaks the rule, or
 	// nil. Refute may be nil if no part of the history breaks such a rule.
 	Refute func(v *history.View) *Proof
+	// RefuteLinearizable is like Refute, for a rule that holds only if the store is linearizable.
+	RefuteLinearizable func(v *history.View) *Proof
 	// RowClaims returns what the transactions of v, the View or a Slice of it, say about whether their rows existed.
 	// The Machine does not check that. RowClaims may be nil.
 	RowClaims func(v *history.View) []RowClaims
@@ -289,6 +291,19 @@ type Subject struct {
 
 	OK, Failed, Unanswered int // operations by outcome, the failed ones too
 	Constrained            int // outputs that had to fit
+}
+
+// BrokenRule returns the proof that v, the View or a Slice of it, breaks a rule that the model imposes at the built-in
+// level with the given name, or nil. See Refute and RefuteLinearizable.
+func (s *Subject) BrokenRule(v *history.View, level string) (proof *Proof) {
+	if s.Refute != nil {
+		proof = s.Refute(v)
+	}
+	isLinearizable := level == "linearizable" || level == "strict-serializable"
+	if proof == nil && isLinearizable && s.RefuteLinearizable != nil {
+		proof = s.RefuteLinearizable(v)
+	}
+	return proof
 }
 
 // Tests reports whether operation i completed and could have been wrong.

@@ -5,15 +5,16 @@ package verify
 
 import "pinyon/engine/spec"
 
-// checkModelRule judges the proof f if the history s breaks a rule that its model imposes at every level: f is
+// checkModelRule judges the proof f if the history s breaks a rule that its model imposes at the level of f: f is
 // accepted if its verdict is a violation, and refused otherwise. Like the model's steps, the rule is part of the
 // specification, so the verifier needs no other evidence. decided is false if the history keeps the rule.
 func (f *File) checkModelRule(s *spec.Subject) (r Result, decided bool) {
-	if s.Refute == nil {
-		return r, false
+	level := f.Level
+	if f.LevelText != "" { // a level from a file may have any name
+		level = ""
 	}
 	// The result is nil, or a proof whose Words describe the violation.
-	broken := s.Refute(s.View)
+	broken := s.BrokenRule(s.View, level)
 	switch {
 	case broken == nil:
 		return r, false

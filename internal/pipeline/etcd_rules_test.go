@@ -2,15 +2,18 @@ package pipeline_test
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
 	"pinyon"
 )
 
-// checkEtcd checks requests that ran one after the other. Each is "F INPUT OUTPUT", with info or fail as the output of
-// one that did not succeed. The result is the verdict, with "+warning" if it has one, or else the error.
-func checkEtcd(t *testing.T, header string, requests ...string) string {
+// etcdHistory writes requests that ran one after the other. Each is "F INPUT OUTPUT", with info or fail as the output
+// of one that did not succeed.
+func etcdHistory(header string, requests ...string) string {
 	text := `{"pinyon":"history","version":1,"model":"etcd"` + header + "}\n"
 	for i, request := range requests {
 		parts := strings.Fields(request)
@@ -23,6 +26,12 @@ func checkEtcd(t *testing.T, header string, requests ...string) string {
 		}
 		text += fmt.Sprintf(`{"process":%d,"f":%q,"in":%s,"invoke":%d,%s}`+"\n", i, parts[0], parts[1], 10*i, end)
 	}
+	return text
+}
+
+// checkEtcd checks an etcdHistory. The result is the verdict, with "+warning" if it has one, or else the error.
+func checkEtcd(t *testing.T, header string, requests ...string) string {
+	text := etcdHistory(header, requests...)
 	r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(text)})
 	switch {
 	case err != nil:
@@ -50,6 +59,67 @@ func TestEtcdCompactionsOnlyAdvance(t *testing.T) {
 	} {
 		if got := checkEtcd(t, "", strings.Split(puts+requests, "; ")...); got != want {
 			t.Errorf("%s: got %s, want %s", requests, got, want)
+		}
+	}
+}
+
+func TestEtcdCompactionsThatOverlap(t *testing.T) {
+	for _, c := range []struct{ second, says string }{
+		{second: "2", says: "consistent"},
+		{second: "3", says: "compacted revision used"},
+	} {
+		text := etcdHistory("", `put {"key":"k","value":"1"} {}`, `put {"key":"k","value":"2"} {}`,
+			`compact 3 {}`, `compact `+c.second+` {}`)
+		text = strings.Replace(text, `"invoke":30`, `"invoke":22`, 1)
+		r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(text)})
+		if err != nil || !strings.Contains(r.String(), c.says) || strings.Contains(r.String(), "lost update") {
+			t.Errorf("compactions at 3 and %s: got %v, error %v; want %s", c.second, r, err, c.says)
+		}
+	}
+}
+
+func TestEtcdCompactionsOfSeparateStores(t *testing.T) {
+	text := etcdHistory("", `compact 1 {"revision":1}`, `compact 1 {"revision":1}`)
+	text = strings.Replace(text, `"process":0`, `"key":"a","process":0`, 1)
+	text = strings.Replace(text, `"process":1`, `"key":"b","process":1`, 1)
+	r, err := pinyon.CheckFile(t.Context(), "-", pinyon.Options{Stdin: strings.NewReader(text)})
+	if err != nil || r.Kind == pinyon.Violation {
+		t.Errorf("got %v, error %v", r, err)
+	}
+}
+
+func TestEtcdCompactionsAreNoWrites(t *testing.T) {
+	oracle := filepath.Join(t.TempDir(), "unique.yaml")
+	const rules = "oracle: u\nversion: 1\nfields: {revision: int}\nscope: all\norder_by: revision\n" +
+		"ties: write_before_read\nunique: revision\n"
+	if err := os.WriteFile(oracle, []byte(rules), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	const compacted = `put {"key":"k","value":"1"} {"revision":2}; put {"key":"k","value":"2"} {"revision":3}; ` +
+		`compact 2 {"revision":3}; compact 3 {"revision":3}; `
+	const fresh = `range {"key":"k"} {"kvs":[{"value":"2"}],"revision":3}`
+	const stale = `range {"key":"k"} {"kvs":[{"value":"1"}],"revision":2}`
+	const staleAtRevision = `range {"key":"k","revision":2} {"kvs":[{"value":"1"}],"revision":2}`
+	noOracle := []string{"none"}
+	answeredRevision := regexp.MustCompile(`("revision":\d+\}),"return"`)
+	for _, c := range []struct {
+		last    string
+		options pinyon.Options
+	}{
+		{fresh, pinyon.Options{Oracles: []string{oracle}}},
+		{stale, pinyon.Options{MaxStaleness: "1", Oracles: []string{"etcd"}}},
+		{stale, pinyon.Options{MaxStaleness: "1", Oracles: noOracle}},
+		{stale, pinyon.Options{Level: "k-linearizability:k=2"}},
+		{stale, pinyon.Options{Level: "prefix-staleness:k=2", Oracles: noOracle}},
+		{stale, pinyon.Options{Level: "bounded-staleness:k=2", Oracles: noOracle}},
+		{staleAtRevision, pinyon.Options{Level: "bounded-staleness:k=2", Oracles: noOracle}},
+		{staleAtRevision, pinyon.Options{Level: "sequential"}},
+	} {
+		text := etcdHistory("", strings.Split(compacted+c.last, "; ")...)
+		c.options.Stdin = strings.NewReader(answeredRevision.ReplaceAllString(text, `$1,"hints":{$1,"return"`))
+		r, err := pinyon.CheckFile(t.Context(), "-", c.options)
+		if err != nil || r.Kind != pinyon.Consistent || strings.Contains(r.String(), "warning") {
+			t.Errorf("%s, level %q, oracles %v: got %v, error %v", c.last, c.options.Level, c.options.Oracles, r, err)
 		}
 	}
 }

@@ -102,6 +102,8 @@ var Table = []Kind{
 		Meaning: "A write started from a revision (or version, or tail) below one that the store had already reached."},
 	{Name: "revision skipped", Breaks: "linearizable", By: Revisions,
 		Meaning: "The store reached a revision that the writes so far, pending ones included, cannot account for."},
+	{Name: "compacted revision used", Breaks: "linearizable", By: Values,
+		Meaning: "etcd compacted at or below a revision at which it had already compacted, or read below it."},
 	{Name: "duplicate insert", Breaks: AnyLevel, By: Values,
 		Meaning: "An SQL insert created a row that had been written, and no delete can have removed it in between."},
 	{Name: "deleted row found", Breaks: AnyLevel, By: Values,
