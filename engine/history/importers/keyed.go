@@ -74,6 +74,11 @@ func (b *builder) decideKeyed() error {
 	return err
 }
 
+// keyAdvice is for a history in which only some values are [key value]. It must not suggest leaving out the other
+// operations, because they may be writes.
+const keyAdvice = "If the operations have keys, rewrite each value as [key value], and a cas as [key [old new]]: " +
+	"see docs/guides/converting-a-log.md"
+
 // looksKeyed looks at every call and, where none of them tells, at the answers.
 func (b *builder) looksKeyed() (bool, error) {
 	t := &b.shapes
@@ -103,7 +108,7 @@ func (b *builder) looksKeyed() (bool, error) {
 	switch {
 	case keyed != nil && plain != nil:
 		return false, b.src.errorOn(max(keyed.line, plain.line), "%s looks like [key value], but %s (line %d) does not: "+
-			"remove the operations without a key, or pass --keyed no if no value has one", text(keyed), text(plain), plain.line)
+			"pass --keyed no if no value has a key. %s", text(keyed), text(plain), plain.line, keyAdvice)
 	case t.undecided():
 		p := split(either.value)
 		return false, b.src.errorOn(either.line, "%s may mean %s of the key %s, or a value that is the list %s: pass --keyed yes or --keyed no",
@@ -122,7 +127,8 @@ func (b *builder) unwrap(i int32, op *history.Op[history.Value, history.Value]) 
 	}
 	p := split(ev.value)
 	if !p.ok {
-		return p.value, b.src.errorOn(ev.line, "%s invokes %s with %s, not with [key value]", ev.who(), op.F, orNone(b.src.written(ev.value)))
+		return p.value, b.src.errorOn(ev.line, "%s invokes %s with %s, not with [key value]. %s", ev.who(), op.F,
+			orNone(b.src.written(ev.value)), keyAdvice)
 	}
 	op.Key = label(p.key)
 	return p.value, nil

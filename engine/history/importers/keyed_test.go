@@ -29,7 +29,10 @@ var keyings = []struct{ name, text, want string }{
 	{"a tuple with a tag", "[1 :invoke :read #independent/tuple [3 nil]]", "keyed"},
 	{"a list of another type", "[1 :invoke :add #ordered/set (1 2)]", "plain"},
 	{"one operation without a key", "[1 :invoke :write [3 5]]\n[2 :invoke :read [3 nil]]\n[4 :invoke :drain nil]",
-		"-:3: read [3 nil] looks like [key value], but drain nil (line 3) does not: remove"},
+		"-:3: read [3 nil] looks like [key value], but drain nil (line 3) does not: pass --keyed no"},
+	{"a cas with its key in the same list", "[1 :invoke :read [3 nil]]\n[2 :invoke :cas [3 5 6]]",
+		"-:2: read [3 nil] looks like [key value], but cas [3 5 6] (line 2) does not: pass --keyed no if no value " +
+			"has a key. " + keyAdvice},
 	{"what the nemesis does", "[1 :invoke :read [3 nil]] [:nemesis :info :kill nil]", "keyed"},
 }
 

@@ -106,8 +106,7 @@ func (r *jsonRows) fieldSpans() (fields []fieldSpan, err error) {
 // warnOfFieldsBesideRows names the fields of the object around the rows, since nothing reads them.
 func (r *tableReader) warnOfFieldsBesideRows() {
 	if names := r.src.besideRows; len(names) > 0 {
-		r.rep.warn("the fields beside the rows are not read (%s); an initial value must be given with --init",
-			orNone(strings.Join(names, ", ")))
+		r.rep.warn("the fields beside the rows are not read (%s)", orNone(strings.Join(names, ", ")))
 	}
 }
 
