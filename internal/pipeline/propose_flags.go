@@ -71,13 +71,17 @@ func withRestOfMapping(ctx context.Context, path string, o Options, cause error)
 	return completeMapping(ctx, path, o, cause)
 }
 
-// completeMapping adds a proposal or a question to an error that a partial mapping has caused.
+// completeMapping returns a proposal or a question for an error that a partial mapping has caused.
 func completeMapping(ctx context.Context, path string, o Options, cause error) error {
 	log := readLog(ctx, path, o)
 	if log == nil {
 		return cause
 	}
 	advice, _ := advise(ctx, path, o, log)
+	// Pinyon's own questions ask for one part of a mapping at a time, so it is no mistake that the rest is missing.
+	if _, err := o.Parse.Mapping(); errors.Is(err, importers.ErrIncomplete) {
+		return errs.Usagef("--map does not yet describe the whole file. %s", advice)
+	}
 	return fmt.Errorf("%w\n%s", errs.Classify(cause), advice)
 }
 
@@ -90,6 +94,9 @@ func readLog(ctx context.Context, path string, o Options) *propose.Log {
 	return propose.Read(path, importers.Options{Context: ctx, MaxUnpacked: o.Parse.MaxUnpacked, Map: o.Parse.Map})
 }
 
+// maxColumnsToList keeps a question short if the fields of some object are data, such as keys.
+const maxColumnsToList = 40
+
 // advise returns a proposal for a log, or else what the user must settle first. It reports which of the two it is.
 func advise(ctx context.Context, path string, o Options, log *propose.Log) (text string, isCommand bool) {
 	draft, err := chooseDraft(ctx, path, o, log)
@@ -98,12 +105,16 @@ func advise(ctx context.Context, path string, o Options, log *propose.Log) (text
 	}
 	var lines []string
 	if columns := log.Columns(); columns != nil {
+		if len(columns) > maxColumnsToList {
+			columns = append(columns[:maxColumnsToList], "and others")
+		}
 		lines = append(lines, "The columns are "+strings.Join(columns, ", ")+".")
 	}
 	lines = append(lines, "Pinyon cannot propose a command: "+err.Error()+".")
 	switch {
 	case draft.Map != "":
 		lines = append(lines, "Once you have settled that, these flags are a start: "+draft.Flags())
+	case !strings.Contains(err.Error(), "--"): // every question names the flag that answers it
 	case o.Parse.Map != "":
 		lines = append(lines, "Run the command again with your answer, and Pinyon will propose the rest. Keep --map "+
 			phrase.ShellWord(o.Parse.Map)+", and add to it after a comma.")

@@ -144,7 +144,8 @@ func TestNoProposalLeavesOutWhatItCannotCheck(t *testing.T) {
 			"1,2,a,put,k,x,E42\n3,4,b,get,k,x,\n",
 		"version disagrees between the lines 2 and 3": "start,end,client,op,key,value,version\n" +
 			"1,2,a,put,k,x,7\n3,4,b,put,k,y,6\n",
-		"some reads may be stale":  "start,end,client,op,key,value,consistency\n1,2,a,put,k,x,ALL\n3,4,b,get,k,,ONE\n",
+		"some reads may be stale": "start,end,client,op,key,value,consistency\n1,2,a,put,k,x,ALL\n" +
+			"3,4,b,get,k,x,ONE\n5,6,b,get,k,,ONE\n",
 		"the length on line 3":     "start,end,client,op,key,value,reply\n1,2,a,rpush,k,x,1\n3,4,a,rpush,k,y,1\n",
 		"some stores stop there":   "start,end,client,op,key,amount,result\n1,2,a,incr,k,1,1\n3,4,a,decr,k,5,0\n",
 		"the operation frobnicate": "start,end,client,op,key,value\n1,2,a,put,k,x\n3,4,a,frobnicate,k,x\n",

@@ -168,15 +168,51 @@ func TestFreeTextLeadsToTheGuide(t *testing.T) {
 	}
 	for _, log := range []string{
 		"c1 [1ms, 2ms] put(k, v)\nc2 [3ms, 4ms] get(k) -> v\n",
+		`{"start": 0, "log": [["call", 1, "put", 5], ["return", 1]]}`,
 		`[[0,"invoke","read",null],[0,"ok","read",1]]`,
 		`{"a": [{"op": "put", "value": 1}], "b": [{"op": "get", "value": 1}]}`,
 	} {
-		e := example{path: filepath.Join(t.TempDir(), "log")}
-		if err := os.WriteFile(e.path, []byte(log), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if message := e.ask(t, nil); !strings.Contains(message, guide) {
+		if message := exampleOf(t, log).ask(t, nil); !strings.Contains(message, guide) {
 			t.Errorf("%s gets\n%s", log, message)
 		}
+	}
+}
+
+// exampleOf returns an example with a log, and without a verdict.
+func exampleOf(t *testing.T, log string) example {
+	e := example{path: filepath.Join(t.TempDir(), "log")}
+	if err := os.WriteFile(e.path, []byte(log), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return e
+}
+
+func TestWhatMessagesSay(t *testing.T) {
+	const (
+		steps = `{"session": 1, "steps": [{"op": "write", "key": "a", "rev": "r1"}]}
+{"session": 2, "steps": [{"op": "read", "key": "a", "rev": "r1"}]}`
+		wrapped = `{"seed": 1, "ops": [{"op": "put", "value": 1, "start": 1, "end": 2},
+{"op": "get", "value": 1, "start": 3, "end": 4}]}`
+		tuples = `{"seed": 1, "log": [["call", 1, "write", 5], ["return", 1], ["call", 2, "read"], ["return", 2, 5]]}`
+		zero   = "client,op,value,start,end\n1,put,7,1,2\n2,get,0,3,4\n"
+	)
+	for _, c := range []struct{ name, log, answers, want, unwanted string }{
+		{"the fields of steps are columns", steps, "", "steps.key, steps.rev.", "pinyon check"},
+		{"reads keep their results", steps, "--level=read-committed in.write=steps.rev", "out.read=steps.rev",
+			"pinyon check"},
+		{"a read of 0 is a value", zero, "", "pinyon check", "missing"},
+		{"also beside deletes", zero + "1,delete,,5,6\n", "", "pinyon check", ",missing"},
+		{"only rows is given", wrapped, "rows=ops", "pinyon check", "apply only"},
+		{"only the client is given", zero, "process=client", "pinyon check", "names no column"},
+		{"a file is not one operation", tuples, "--order=file", "must be converted", "pinyon check"},
+		{"rows without names", tuples, "rows=log", "must be converted", "your answer"},
+		{"rows that do not exist", wrapped, "rows=opps", "no field", "your answer"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			message := exampleOf(t, c.log).ask(t, strings.Fields(c.answers))
+			if !strings.Contains(message, c.want) || strings.Contains(message, c.unwanted) {
+				t.Errorf("want %q and not %q in\n%s", c.want, c.unwanted, message)
+			}
+		})
 	}
 }

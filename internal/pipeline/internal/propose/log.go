@@ -21,7 +21,7 @@ type Log struct {
 	stated stated
 	// beside has the other fields of the JSON object that holds the rows.
 	beside []logtext.Part
-	// question is what the user must say before there are any rows.
+	// question is what the user must say or do before there are any rows.
 	question error
 }
 
@@ -45,12 +45,23 @@ func Read(path string, o importers.Options) *Log {
 		l.beside = append(l.beside, logtext.Part{Name: column, Value: l.sample.Rows[0][column]})
 		object.leaves = append(object.leaves, object.add(column, l.sample.Rows[0][column])...)
 	}
-	lists := slices.DeleteFunc(object.leaves, func(leaf string) bool {
-		elements, _ := object.cells[leaf].Elems()
-		return len(elements) == 0 || elements[0].Kind() != history.KindObject
-	})
+	var lists, otherLists []string // of objects, and of anything else
+	for _, leaf := range object.leaves {
+		switch elements, _ := object.cells[leaf].Elems(); {
+		case len(elements) == 0:
+		case elements[0].Kind() == history.KindObject:
+			lists = append(lists, leaf)
+		default:
+			otherLists = append(otherLists, leaf)
+		}
+	}
 	switch {
-	case l.stated.has("rows"):
+	case l.stated.has("rows") && !slices.Contains(otherLists, l.stated.one("rows")):
+	// The operations are more likely to be in such a list than the whole file to be one operation.
+	case l.stated.has("rows"), len(lists) == 0 && len(otherLists) > 0:
+		l.question = fmt.Errorf("the elements of %s are not objects with named fields, so the file must be converted",
+			cmp.Or(l.stated.one("rows"), strings.Join(otherLists, " and ")))
+		return l
 	case len(lists) == 0:
 		l.beside = nil
 		return l
@@ -78,8 +89,14 @@ func askForHeader(cells []string) error {
 		len(cells), strings.Join(cells, " | "), "NAME"+strings.Repeat("+NAME", len(cells)-1))
 }
 
-// Columns returns the names of the columns that some row fills.
-func (l *Log) Columns() []string { return l.sample.Columns }
+// Columns returns the columns that some row fills, as a mapping names them. The fields of an object or of a list of
+// steps are columns too, such as ops.key. It returns nil if the rows have not been found.
+func (l *Log) Columns() []string {
+	if l.question != nil {
+		return nil
+	}
+	return columnsOf(newTable(l, Given{}, nil).rows)
+}
 
 // Has reports whether some row fills a column.
 func (l *Log) Has(column string) bool { return slices.Contains(l.sample.Columns, column) }

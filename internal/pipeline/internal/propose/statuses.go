@@ -12,6 +12,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/internal/logtext"
 	"pinyon/internal/opname"
+	"pinyon/internal/phrase"
 )
 
 // askingVerbs are those to which a store answers yes or no.
@@ -33,6 +34,9 @@ func (t *table) readStatuses() error {
 		if t.unexplained != nil {
 			return t.unexplained
 		}
+		if err := t.askForResult(op, where(op.rows, func(r *row) bool { return signals[r] <= yes })); err != nil {
+			return err
+		}
 		shows := func(wanted ...signal) bool {
 			return slices.ContainsFunc(op.rows, func(r *row) bool { return slices.Contains(wanted, signals[r]) })
 		}
@@ -52,6 +56,24 @@ func (t *table) readStatuses() error {
 	return nil
 }
 
+// askForResult returns a question if a read has no column for its result, although its successful rows have cells
+// without a role. Otherwise the draft would say that every read found nothing, and might drop what they returned.
+func (t *table) askForResult(op *operation, successes []*row) error {
+	if !op.is(readingVerbs) || op.column("out") != "" || t.stated.meaningOf(op, "") == "missing" {
+		return nil
+	}
+	successes = where(successes, func(r *row) bool { return r.returned })
+	candidates := slices.DeleteFunc(t.free(op), func(column string) bool {
+		return len(filling(successes, column)) == 0 || t.stated.isUnused(column)
+	})
+	if len(candidates) == 0 {
+		return nil
+	}
+	return fmt.Errorf("it cannot tell which column holds what %s returned. Either %s, or no %s found anything (%s)",
+		op.name, phrase.Join(candidates, ", or ", func(column string) string { return inMap("out."+op.name, column) }),
+		op.name, inMap("missing."+op.name))
+}
+
 // findPlaceholders finds the results with which a read says that it found nothing, such as -1 or <none>. Such a result
 // was never written, and does not look like data. It may also be an initial or an invented value, so that is a
 // question.
@@ -60,14 +82,19 @@ func (t *table) findPlaceholders(op *operation) {
 	if !op.is("get dequeue peek pop-front pop-back") || t.has(countingVerbs+" append add") {
 		return
 	}
-	// Without deletes, a key is absent only at the start, which a stated initial value describes.
-	startIsKnown := op.is("get") && !t.has("delete") && (t.given.HasInit || t.initialBesideRows().Name != "")
+	// Without deletes, a key is absent only at the start. A read of 0 is then a question about the initial value, which
+	// chooseDefaultValue asks.
+	zeroIsData := op.is("get") && !t.has("delete")
 	for _, r := range filling(op.rows, out) {
 		text := r.text(out)
-		isOdd := text == "0" && !startIsKnown || text == "-1" || decoratedWord.MatchString(text)
+		isOdd := text == "0" && !zeroIsData || text == "-1" || decoratedWord.MatchString(text)
 		isCandidate := isOdd && !t.written[r.value(out)] && r.returned && t.signalIn(r, out) == silent
+		readings := []signal{notFound, answered}
+		if text == "0" { // another run may well write 0, and the user may keep the mapping for it
+			slices.Reverse(readings)
+		}
 		if (isCandidate || t.stated.meaningOf(op, text) == "missing") &&
-			t.askMeaning(r, text, []signal{notFound, answered}) == notFound && !slices.Contains(op.placeholders, text) {
+			t.askMeaning(r, text, readings) == notFound && !slices.Contains(op.placeholders, text) {
 			op.placeholders = append(op.placeholders, text)
 		}
 	}

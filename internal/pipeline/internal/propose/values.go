@@ -407,8 +407,8 @@ func (t *table) findPositions(op *operation) error {
 		}
 	}
 	if position == "" && len(filling(op.rows, value)) > 0 {
-		return fmt.Errorf("no column seems to hold the offsets of what %s returned; map them with out=OFFSET+VALUE",
-			op.name)
+		return fmt.Errorf("no column seems to hold the offsets of what %s returned; name them with %s", op.name,
+			inMap("out", "OFFSET", "VALUE"))
 	}
 	if position != "" {
 		op.set("out", position, value)
