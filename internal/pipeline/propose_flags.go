@@ -191,7 +191,7 @@ func adoptOptions(draft *propose.Draft, o Options) Options {
 	draft.Ignore = o.Ignore
 	draft.Async = o.Parse.Async
 	draft.Order = o.Parse.Order
-	draft.Answers = o.Answers
+	draft.Answers = cmp.Or(o.Answers, draft.Answers)
 	draft.NilRead = o.NilRead
 	draft.FailCas = o.FailCas
 	draft.Numeric = o.Numeric
@@ -211,7 +211,7 @@ func adoptOptions(draft *propose.Draft, o Options) Options {
 		Model: draft.Model, Level: draft.Level, MaxStaleness: o.MaxStaleness, Ignore: o.Ignore,
 		ClockError: o.ClockError, NilRead: o.NilRead, FailCas: o.FailCas, Numeric: o.Numeric, Ties: o.Ties,
 		InitUnknown: draft.Init == "unknown", NoAdvice: true, isDraft: true,
-		Answers: o.Answers, ExactAnswers: true, // the proposed command will ask about doubtful results
+		Answers: draft.Answers, ExactAnswers: true, // the proposed command will ask about doubtful results
 	}
 	trial.Init, _ = history.ParseValue(draft.Init) // it stays Absent for "" and "unknown"
 	trial.Parse = importers.Options{Map: draft.Map, Async: o.Parse.Async, MaxUnpacked: o.Parse.MaxUnpacked}

@@ -57,6 +57,8 @@ func optionsOf(answers []string) (o pipeline.Options) {
 			o.Level = value
 		case "--order":
 			o.Parse.Order = value
+		case "--answer":
+			o.Answers = value
 		case "--init":
 			o.InitUnknown = value == "unknown"
 			o.Init, _ = history.ParseValue(value)
@@ -74,7 +76,7 @@ var (
 	command    = regexp.MustCompile(`\n  pinyon check (.*)`)
 	start      = regexp.MustCompile(`these flags are a start: (.*)`)
 	question   = regexp.MustCompile(`cannot propose a command: (.*)`)
-	flag       = regexp.MustCompile(`(--(?:model|level|order|init|map)) ('[^']*'|[^\s),]+(?:,[^\s)]+)*)`)
+	flag       = regexp.MustCompile(`(--(?:model|level|order|init|answer|map)) ('[^']*'|[^\s),]+(?:,[^\s)]+)*)`)
 	assignment = regexp.MustCompile(`[\w.]+=[^\s,')]*`)
 )
 

@@ -108,6 +108,7 @@ func (t *table) draft() error {
 		t.assignWords("end", t.plainResponses...) // otherwise the reader would take them for outcomes
 	}
 	t.assignSpellings()
+	t.keepStatedValues()
 	t.addOtherStated()
 	return nil
 }

@@ -100,6 +100,21 @@ func (t *table) findPlaceholders(op *operation) {
 	}
 }
 
+// keepStatedValues puts it into --answer if the user has said that a negative result is a value. The mapping does not
+// record that, so the proposed command would ask again.
+func (t *table) keepStatedValues() {
+	var answers []string
+	for _, op := range t.checked() {
+		for _, text := range texts(op.rows, op.column("out")) {
+			if isNumber(text) && text[0] == '-' && !t.written[text] && t.stated.meaningOf(op, text) == "ok" &&
+				!slices.Contains(op.columns["outcome"], op.column("out")) {
+				answers = append(answers, op.verb+":"+text+"=value")
+			}
+		}
+	}
+	t.out.Answers = strings.Join(answers, ",")
+}
+
 // decoratedWord matches a word between signs, such as <none> or __absent__, or only signs.
 var decoratedWord = regexp.MustCompile(`^[^\pL\pN"'\[{]+(\pL[\pL _-]*[^\pL\pN]+)?$`)
 
