@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -309,13 +310,14 @@ func (b *Binder) decodeOut(o *Decoder, i int, given history.Value, out any) (kno
 	}
 	known, problem := o.out(Recorded{In: given, Out: answer, MayRepeatInput: b.mayRepeatInput, unused: &b.unused}, out)
 	if problem != nil {
+		complaint := problem.complaint(o.returns, "output", answer)
 		hint := ""
 		if o.nilRead && null {
 			hint = b.emptyReadAdvice(o, given, answer)
-		} else if _, isRecord := answer.Members(); !isRecord && !IsList(answer) && answer != history.Absent {
+		} else if answer != history.Absent && !strings.Contains(complaint, "--map") { // one flag is advice enough
 			hint = AnswerAdvice
 		}
-		return false, b.malformed(i, problem.complaint(o.returns, "output", answer)+hint)
+		return false, b.malformed(i, complaint+hint)
 	}
 	return known, nil
 }
