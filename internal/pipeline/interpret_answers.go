@@ -64,6 +64,13 @@ func applyToOperation(h *history.Raw, i int, about guessed.Answers) {
 	if s := about.For(result); s != nil && op.Outcome == history.OK && !op.NoOut {
 		meaning = s.Meaning
 		op.Out = cmp.Or(s.Replacement, op.Out)
+		if s.Part != "" {
+			op.Out = s.Part.Select(result)
+		}
+		// Messages speak of a stated success as true, so the true=ignored that they offer must cover it.
+		if next := about.For(history.True); meaning == guessed.OK && next != nil && next.Meaning == guessed.Ignored {
+			meaning = guessed.Ignored
+		}
 	}
 	switch meaning {
 	case guessed.Number:

@@ -139,6 +139,7 @@ func swapStore() simulatedStore {
 }
 
 // client is how a library words results. In words, N stands for the number of the call, and M for N plus one.
+// The entry "value" is the wrapper, with a %s, around any other plain result.
 type client struct {
 	name, model string
 	store       func() simulatedStore
@@ -193,6 +194,16 @@ var clients = []client{
 	{"swap's exit status", "kv", swapStore, answering("0", "1"), "cas:0=ok,1=refused"},
 	{"redis-cli", "kv", swapStore, answering("1", "0", "nothing", `"(nil)"`), "cas:1=ok,0=refused,get:(nil)=null"},
 	{"memcached", "kv", swapStore, answering(`"STORED"`, `"EXISTS"`, "nothing", "false"), "get:false=null"},
+	{"sync.Map", "kv", swapStore, wrapping("[%s,true]", "[0,false]"), "get:[0,false]=null,*=.0"},
+	{"ets:lookup", "kv", swapStore, wrapping(`[["k",%s]]`, "[]"), "get:*=.0.1"},
+	{"Rust's Option", "kv", swapStore, wrapping(`{"Some":%s}`, `"None"`), "get:None=null,*=.Some"},
+	{"CouchDB", "kv", swapStore, wrapping("%s", `{"error":"not_found"}`), "get:*=.value"},
+	{"TryDequeue", "queue", queueStore(0), wrapping("[true,%s]", "[false,0]"), "dequeue:[false,0]=null,*=.1"},
+	{"try_recv", "queue", queueStore(0), wrapping(`{"Ok":%s}`, `{"Err":"Empty"}`), "dequeue:*=.Ok"},
+}
+
+func wrapping(value, nothing string) map[string]string {
+	return map[string]string{"value": value, "nothing": nothing}
 }
 
 // recorded writes the calls as a native history in which neighbors may overlap. Without words, the results are plain.
@@ -209,6 +220,9 @@ func (c client) recorded(calls []plainCall, words map[string]string, overlap int
 			continue
 		}
 		out := cmp.Or(words[call.says], call.plain)
+		if call.says == "" && words["value"] != "" {
+			out = fmt.Sprintf(words["value"], out)
+		}
 		numbers := map[string]int{"N": call.number, "M": call.number + 1}
 		if n, isNumber := numbers[strings.Trim(out, `"`)]; isNumber {
 			out = strings.Replace(out, strings.Trim(out, `"`), strconv.Itoa(n), 1)
@@ -274,6 +288,48 @@ func TestClientsNeverDecideTheVerdict(t *testing.T) {
 				t.Error("no fault was planted")
 			}
 		})
+	}
+}
+
+func TestResultsOfUpdatesThatClientsMeanOtherwise(t *testing.T) {
+	const put, deletes = `put "a" null;get - "a";`, "delete - true;delete - true"
+	for _, c := range []struct{ model, calls, answers, want string }{
+		{"set", `add "a" true;add "a" true`, "", "add:true=ignored"},
+		{"set", `add "a" true;add "a" true`, "add:true=value", "violation"},
+		{"set", `add "a" true;add "a" true;remove "b" false`, "", "violation"},
+		{"counter", "inc - 0;inc - 1;get - 2", "", "inc:*=ignored"},
+		{"counter", "inc - 1;inc - 2;inc - 2", "", "violation"},
+		{"kv", `get-or-put "a" "a";get-or-put "b" "a"`, "", "get-or-put:*=ignored"},
+		{"kv", `get-or-put "a" null;get-or-put "b" "b"`, "", "violation"},
+		{"fenced-mutex", "try-lock - 1;try-lock - 0", "", "try-lock:0=refused,*=value"},
+		{"kv", put + "delete - 0;delete - 0", "delete:0=ok,*=refused", "violation"},
+		{"kv", put + deletes, "", "warning"},
+		{"kv", put + deletes, "delete:true=value", "violation"},
+		{"kv", put + deletes + ";get - null", "delete:true=ignored", "pass"},
+		{"kv", put + `swap "b" {"Some":"a"}`, "", "swap:*=.Some"},
+		{"kv", `put "a" null;get - ["a",true];get - ["z",true]`, "", "violation"},
+		{"kv", put + `get - ["a","z"]`, "", "violation"},
+	} {
+		var calls []plainCall
+		for i, call := range strings.Split(c.calls, ";") {
+			words := strings.Fields(call)
+			calls = append(calls, plainCall{process: i, f: words[0], in: strings.Trim(words[1], "-"), plain: words[2]})
+		}
+		text := client{model: c.model}.recorded(calls, nil, 0)
+		r, err := checkNative(t, text, pinyon.Options{Answers: c.answers})
+		got := "pass"
+		switch {
+		case err != nil:
+			got = err.Error()
+			followOffers(t, text, err)
+		case r.Kind == spec.Violation:
+			got = "violation"
+		case len(r.Report.Verdict.Warnings) > 0:
+			got = "warning"
+		}
+		if got != c.want && !(strings.Contains(c.want, "=") && strings.Contains(got, c.want)) {
+			t.Errorf("%s with --answer %q: want %s, got %s", c.calls, c.answers, c.want, got)
+		}
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"pinyon/engine/history"
 )
 
-// The meanings that are words. Any other meaning is a JSON value, which replaces the result.
+// The meanings that are words. Any other meaning is a Path, or a JSON value that replaces the result.
 const (
 	OK      = "ok"      // the operation succeeded, as if it had returned true
 	Refused = "refused" // the store declined it, as if it had returned false
@@ -34,6 +34,8 @@ type Statement struct {
 	Meaning   string
 	// Replacement is the result that the model gets instead, or Absent for a meaning that is not a result.
 	Replacement history.Value
+	// Part is the part of the result that the model gets instead, or "".
+	Part Path
 
 	text      string // Result without its quotes
 	isRange   bool
@@ -64,10 +66,12 @@ func ParseAnswers(text string) (answers Answers, err error) {
 		switch {
 		case meaning == OK || meaning == Refused:
 			s.Replacement = history.Bool(meaning == OK)
+		case isPath(meaning):
+			s.Part = Path(meaning)
 		case !slices.Contains(meanings, meaning):
 			if s.Replacement, err = history.ParseValue(meaning); err != nil {
-				return nil, fmt.Errorf("unknown meaning %q; expected one of %s, or a JSON value such as null",
-					meaning, strings.Join(meanings, ", "))
+				return nil, fmt.Errorf("unknown meaning %q; expected one of %s, or a JSON value such as null, "+
+					"or a part of the result such as .0", meaning, strings.Join(meanings, ", "))
 			}
 		}
 		answers = append(answers, s)
@@ -148,6 +152,7 @@ func (a Answers) For(result history.Value) *Statement {
 	for i := range a {
 		switch s := &a[i]; {
 		case s.Meaning == Number && AsNumber(result) == result:
+		case s.Part != "" && !IsCompound(result):
 		case s.Result == anyOther:
 			if !isPlain {
 				fallback = cmp.Or(fallback, s)
@@ -169,12 +174,17 @@ func Rewrites(text string) bool {
 	return err != nil || slices.ContainsFunc(answers, func(s Statement) bool { return s.Meaning != Value })
 }
 
-// Remaining returns the statements that a history still needs after all of them have been applied to it.
+// Remaining returns the statements that a history still needs after all of them have been applied to it. If both a
+// success and a refusal are stated, the true that stands for the success is an answer, and no mere acknowledgement.
 func (a Answers) Remaining() string {
 	var kept []string
 	for _, s := range a {
 		if s.Meaning == Value {
 			kept = append(kept, s.String())
+		}
+		isRefusal := func(other Statement) bool { return other.Meaning == Refused }
+		if s.Meaning == OK && slices.ContainsFunc(a.About(s.Operation), isRefusal) {
+			kept = append(kept, Statement{Operation: s.Operation, Result: "true", Meaning: Value}.String())
 		}
 	}
 	return strings.Join(slices.Compact(kept), ",")

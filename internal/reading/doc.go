@@ -4,5 +4,6 @@
 // [Guess] with the other readings that real systems call for (guess.go). Package pipeline checks the history again
 // under each. Every reading is a [Choice]: the value of a flag, so that the user can state it.
 //
-// [Answers] are the value of the flag --answer, which states what the results of an operation mean (answers.go).
+// [Answers] are the value of the flag --answer, which states what the results of an operation mean (answers.go). A
+// meaning may be a [Path] to a part of the result (paths.go).
 package reading

@@ -19,6 +19,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/reading"
 )
 
 // Question says what the output of an operation answers, and so which of the rules above apply to it.
@@ -50,6 +51,7 @@ type answerStyle struct {
 	counts       bool // some answer is 0 or 1, and does not repeat its input
 	otherNumbers bool // some answer is another integer, and does not repeat its input
 	statuses     bool // one of those other integers is an HTTP status
+	trueIsStated bool // the user has stated that true is an answer, and no mere acknowledgement
 }
 
 // note adds the answer of one call.
@@ -148,10 +150,11 @@ func (b *Binder) answerStyles() map[string]*answerStyle {
 		return nil
 	}
 	styles := map[string]*answerStyle{}
+	stated, _ := reading.ParseAnswers(b.History.Header.Answers) // package pipeline reports a mistake in them
 	note := func(o *Decoder, f string, r Recorded) {
 		name := styleName(o, f)
 		if styles[name] == nil {
-			styles[name] = new(answerStyle)
+			styles[name] = &answerStyle{trueIsStated: stated.About(f).For(history.True) != nil}
 		}
 		styles[name].note(o.asks, r)
 	}
@@ -190,7 +193,8 @@ func (b *Binder) settleAnswers() (err error) {
 		if answer == r.Out || err != nil {
 			return err == nil
 		}
-		if !told[o] && !IsZeroOrOne(r.Out) && r.Out != r.In { // a count or a status needs no explanation
+		isStated := r.Out == history.True && style.trueIsStated
+		if !told[o] && !IsZeroOrOne(r.Out) && r.Out != r.In && !isStated { // a count or a status needs no explanation
 			told[o] = true
 			b.noticeSettled(i, o, r, style)
 		}
@@ -212,7 +216,8 @@ func (b *Binder) settledAnswer(i int, o *Decoder, r Recorded, style *answerStyle
 				"%s returned null, and other calls a number, which may be a count or the old "+
 					"value; record every count, or call the operation get-and-delete if it returns the old value", f)
 		}
-		if r.Result() == history.ResultSucceeded && !IsZeroOrOne(r.Out) && style.absence != history.Absent {
+		tellsApart := style.absence != history.Absent || r.Out == history.True && style.trueIsStated
+		if r.Result() == history.ResultSucceeded && !IsZeroOrOne(r.Out) && tellsApart {
 			return history.Int(1), nil
 		}
 	case o.asks == WhetherChanged && r.Out != r.In: // it is a word such as OK

@@ -3,7 +3,8 @@ package decode
 // This file records the other ways in which real clients mean the results of a history. The rest of the package has to
 // choose one reading, and a wrong choice would blame a correct store or hide a fault. So each choice becomes a
 // reading.Guess, whose alternatives package pipeline checks too. guesses_refusals.go has the guesses about which
-// results are refusals.
+// results are refusals, guesses_updates.go has others about updates, and guesses_wrappers.go those about wrapped
+// values.
 //
 // An alternative that is too lenient turns true violations into questions. So each is offered only if all results of
 // the operation look as they would with such a client.
@@ -32,8 +33,12 @@ func (b *Binder) Guesses(violated bool) (guesses []reading.Guess) {
 		if violated {
 			b.addStatusAlternative(&g, t)
 			b.addNothingAlternatives(&g, t)
+			b.addOtherValueAlternative(&g, t)
+			b.addInvalidTokenAlternatives(&g, t)
+			add(b.guessWrappers(t))
 		}
 		add(g)
+		add(b.guessConstantTrue(t, violated))
 	}
 	if violated {
 		add(b.guessDigits(stated))
@@ -60,8 +65,10 @@ type tally struct {
 	stated  reading.Answers
 	results []result // in the order of their first calls
 	// hasMore says that results lacks some. The operation then returns data, such as ids.
-	hasMore    bool
-	hasSuccess bool // some call returned true
+	hasMore      bool
+	hasSuccess   bool // some call returned true
+	firstSuccess int  // the first such call
+	hasCompound  bool // some call returned an array or an object
 	// echoes says that some call returned its input, which is neither 0 nor 1. differs says that some did not.
 	echoes, differs bool
 }
@@ -84,7 +91,9 @@ func (b *Binder) tallyResults(stated reading.Answers, violated bool) (tallies []
 		}
 		// A pass can rest on results that were taken for successes without being understood.
 		mayHide := b.dropsResults(o) || b.mayBeDeclined(o) && h.Len() <= fewOperations
-		if mayHide || violated && (b.mayBeDeclined(o) || o.completion == CompletionMayEcho || o.mayFindNothing()) {
+		mayHide = mayHide || o.asks == WhetherFound
+		mayBlame := b.mayBeDeclined(o) || o.completion == CompletionMayEcho || o.mayFindNothing() || o.returnsOldValue()
+		if mayHide || violated && (mayBlame || b.returnsToken(o)) {
 			byName[f] = &tally{f: f, o: o, stated: stated.About(f)}
 			tallies = append(tallies, byName[f])
 		}
@@ -104,15 +113,20 @@ func (b *Binder) tallyResults(stated reading.Answers, violated bool) (tallies []
 
 // note counts the result of call i.
 func (t *tally) note(i int, in, out history.Value) {
-	t.hasSuccess = t.hasSuccess || out == history.True
+	if out == history.True && !t.hasSuccess {
+		t.hasSuccess = true
+		t.firstSuccess = i
+	}
 	if out.Kind() == history.KindBool && !t.o.mayFindNothing() || t.stated.For(out) != nil {
 		return
 	}
-	if out == in && !IsZeroOrOne(out) && out != history.Null && t.o.completion != CompletionMayEcho {
+	mayEqualInput := t.o.completion == CompletionMayEcho || t.o.returnsOldValue()
+	if out == in && !IsZeroOrOne(out) && out != history.Null && !mayEqualInput {
 		t.echoes = true
 		return
 	}
 	t.differs = t.differs || out != in
+	t.hasCompound = t.hasCompound || reading.IsCompound(out)
 	if at := slices.IndexFunc(t.results, func(r result) bool { return r.value == out }); at >= 0 {
 		t.results[at].calls++
 	} else if len(t.results) < maxResults || len(t.results) < 2*maxResults && (meansNothing(out) || isUnknownWord(out)) {

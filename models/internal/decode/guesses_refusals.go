@@ -156,6 +156,23 @@ func (b *Binder) guessRefusals(t *tally, violated bool) (g reading.Guess) {
 	return g
 }
 
+// returnsToken reports whether o acquires a lock whose grants are numbers that the model checks.
+func (b *Binder) returnsToken(o *Decoder) bool {
+	isAcquire := b.IsRelease != nil && !b.IsRelease(o.F)
+	return isAcquire && o.asks == NoQuestion && o.acceptsOutput(history.Absent, history.Int(7))
+}
+
+// addInvalidTokenAlternatives is for a lock that reserves a token, such as 0 or -1, to say that it refused.
+func (b *Binder) addInvalidTokenAlternatives(g *reading.Guess, t *tally) {
+	for _, r := range t.results {
+		if b.returnsToken(t.o) && between(-1, 0)(r.value) {
+			rest := ",*=" + reading.Value
+			g.Alternatives = append(g.Alternatives, b.alternative(t, r, "*="+reading.Value, "is a fencing token",
+				reading.Spelling(r.value)+"="+reading.Refused+rest, meaningInWords(true)))
+		}
+	}
+}
+
 // zerosThatSucceed returns a statement for each operation of a lock, other than except, whose result 0 was read as a
 // success. A lock reads it so only beside larger numbers.
 func (b *Binder) zerosThatSucceed(except string) (statements []string) {
@@ -229,7 +246,8 @@ func (b *Binder) mayHideFault(t *tally, c convention, chosen map[history.Value]s
 	// by chance, but only a few calls.
 	areExitStatuses := c.namesGrant && c.named == "0" && t.all(IsZeroOrOne)
 	if !b.dropsResults(t.o) || !t.has(becomesRefusal) {
-		return areExitStatuses && t.calls() <= fewCalls
+		wasCounted := b.dropsResults(t.o) || b.recorded.Len() <= fewOperations
+		return areExitStatuses && wasCounted && t.calls() <= fewCalls
 	}
 	if t.has(isKnownSuccess) && !areExitStatuses {
 		return false

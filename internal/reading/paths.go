@@ -1,0 +1,63 @@
+package reading
+
+// This file has the meanings that select a part of a result. Many clients wrap what they read, as in ["a",true] or
+// {"Some":"a"}.
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"pinyon/engine/history"
+)
+
+// Path leads to a part of an array or an object. Each step is a dot and then a position, from 0, or the name of a
+// field, as in .0 or .Ok.value.
+type Path string
+
+// isPath reports whether a meaning is a Path.
+func isPath(meaning string) bool {
+	steps := strings.Split(meaning, ".")
+	return len(steps) > 1 && steps[0] == "" && !slices.Contains(steps[1:], "")
+}
+
+// Part is an element of an array, or a field of an object.
+type Part struct {
+	Name  string // the position, or the name of the field
+	Value history.Value
+}
+
+// IsCompound reports whether v is an array or an object.
+func IsCompound(v history.Value) bool {
+	_, isObject := v.Members()
+	return isObject || v.Kind() == history.KindArray
+}
+
+// Parts returns the elements of an array or the fields of an object, and nil for any other value.
+func Parts(v history.Value) (parts []Part) {
+	if v.Kind() == history.KindArray {
+		elements, _ := v.Elems()
+		for i, element := range elements {
+			parts = append(parts, Part{Name: strconv.Itoa(i), Value: element})
+		}
+		return parts
+	}
+	fields, _ := v.Members()
+	for _, field := range fields {
+		parts = append(parts, Part{Name: Spelling(field.Key), Value: field.Value})
+	}
+	return parts
+}
+
+// Select returns the part of v to which p leads, or null if v has no such part.
+func (p Path) Select(v history.Value) history.Value {
+	for _, step := range strings.Split(string(p), ".")[1:] {
+		parts := Parts(v)
+		at := slices.IndexFunc(parts, func(part Part) bool { return part.Name == step })
+		if at < 0 {
+			return history.Null
+		}
+		v = parts[at].Value
+	}
+	return v
+}
