@@ -247,7 +247,9 @@ func (b *Binder) mayHideFault(t *tally, c convention, chosen map[history.Value]s
 	areExitStatuses := c.namesGrant && c.named == "0" && t.all(IsZeroOrOne)
 	if !b.dropsResults(t.o) || !t.has(becomesRefusal) {
 		wasCounted := b.dropsResults(t.o) || b.recorded.Len() <= fewOperations
-		return areExitStatuses && wasCounted && t.calls() <= fewCalls
+		// A command that has only ever exited with 0 does not show that it tells a missing key from a deleted one.
+		saysNothing := t.o.asks == WhetherFound && t.all(between(0, 0))
+		return areExitStatuses && wasCounted && !saysNothing && t.calls() <= fewCalls
 	}
 	if t.has(isKnownSuccess) && !areExitStatuses {
 		return false

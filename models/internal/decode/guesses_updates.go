@@ -56,11 +56,16 @@ func (b *Binder) addOtherValueAlternative(g *reading.Guess, t *tally) {
 			"*="+reading.Value, chosenText, "*="+reading.Ignored, otherText))
 	}
 	switch {
-	case t.o.completion == CompletionMayEcho && b.countsBeginWithInitial():
+	case t.o.returnsNewCount() && b.countsBeginWithInitial():
 		offer("is the value after the call", "is the value before the call")
 	case t.o.F == "get-or-put" && b.neverSaysStored(t.f):
 		offer("is the value that the call found", "may be the value that the call stored")
 	}
+}
+
+// returnsNewCount reports whether o adds to a number and returns the sum. An append to a log does not.
+func (o *Decoder) returnsNewCount() bool {
+	return o.completion == CompletionMayEcho && !o.acceptsInput(history.String("a"))
 }
 
 // countsBeginWithInitial reports whether, on most keys, an increment that may have been the first returned the initial
@@ -73,7 +78,7 @@ func (b *Binder) countsBeginWithInitial() bool {
 	}
 	isCount := func(i int) bool {
 		o := b.decoderNamed(h.F(i))
-		return o != nil && o.completion == CompletionMayEcho && h.Outcome(i) == history.OK && IsInt(h.Out(i))
+		return o != nil && o.returnsNewCount() && h.Outcome(i) == history.OK && IsInt(h.Out(i))
 	}
 	firstReturn := map[string]int64{} // by key
 	for i := range h.Len() {

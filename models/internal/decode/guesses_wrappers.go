@@ -33,6 +33,10 @@ func (b *Binder) guessWrappers(t *tally) (g reading.Guess) {
 	if !t.o.returnsStoredValue() || !t.hasCompound {
 		return g
 	}
+	// Jepsen's format says that the value of a read is what it read, so a wrapper there is a bug in the test's client.
+	if b.recorded.Format == "jepsen-edn" || b.recorded.Header.Completions != "" {
+		g.Basis = reading.Default
+	}
 	w := b.wrappersOf(t)
 	offer := func(r result, statements []string, text string) {
 		g.Alternatives = append(g.Alternatives, b.alternative(t, r,
