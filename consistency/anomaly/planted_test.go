@@ -58,7 +58,8 @@ func plant(t *testing.T, line string) (*pinyon.Result, *anomaly.Anomaly) {
 	t.Helper()
 	head, ops, _ := strings.Cut(line, ": ")
 	var text strings.Builder
-	text.WriteString(`{"pinyon":"history","version":1}` + "\n")
+	// A single result such as 0 could be another client's way to say yes, so the header states that it is not.
+	text.WriteString(`{"pinyon":"history","version":1,"answers":"*:*=value"}` + "\n")
 	for n, op := range strings.Split(ops, ";") {
 		text.WriteString(native(n, op))
 	}

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"io"
 	"strconv"
+	"strings"
 
 	"pinyon/internal/algo"
 	"pinyon/internal/opname"
@@ -82,9 +83,20 @@ func newNativeWriter(h *Raw) (*nativeWriter, error) {
 	return nw, nil
 }
 
+// ignoredResult is written in place of a result that --answer has declared meaningless. The header then has a
+// statement that says so again (reading.Answers.Remaining).
+const ignoredResult = `"(ignored)"`
+
+func (nw *nativeWriter) canWriteIgnored() bool {
+	return strings.Contains(nw.header.Answers, "*:"+ignoredResult+"=ignored")
+}
+
 // unrecorded finds a way to write answers that were not recorded. The format
 // can only say that a read's null means nothing, and says it of all reads.
 func (nw *nativeWriter) unrecorded() error {
+	if nw.canWriteIgnored() {
+		return nil
+	}
 	first, null := -1, false
 	for i := range nw.h.n {
 		op := nw.h.Op(i)
@@ -127,6 +139,8 @@ func (nw *nativeWriter) appendOp(b []byte, i int32) []byte {
 	}
 	b = append(append(append(b, `,"outcome":"`...), op.Outcome.String()...), '"')
 	switch {
+	case op.Outcome == OK && op.NoOut && nw.canWriteIgnored():
+		b = appendField(b, "out", ignoredResult)
 	case op.Outcome == OK && op.NoOut:
 		b = append(b, `,"out":null`...)
 	case op.Outcome == OK:

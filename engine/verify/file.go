@@ -32,8 +32,10 @@ type File struct {
 	Ignore         []string          `json:"ignore,omitempty"`  // names of operations that were left out
 	Async          bool              `json:"async,omitempty"`   // a process may have several calls in flight
 	Answers        string            `json:"answers,omitempty"` // what results were stated to mean
-	NilRead        string            `json:"nil_read,omitempty"`
-	Level          string            `json:"level"` // its full name, without oracles
+	// KeyedByField says that the field key of Jepsen's events names their key.
+	KeyedByField bool   `json:"keyed_by_field,omitempty"`
+	NilRead      string `json:"nil_read,omitempty"`
+	Level        string `json:"level"` // its full name, without oracles
 	// LevelText is the file that defines a level per operation. Whoever reads the
 	// proof turns it into Entitled before Check.
 	LevelText string                                          `json:"level_text,omitempty"`

@@ -55,6 +55,7 @@ func (r *Result) define(ctx context.Context, input *Input, o *Options) error {
 	r.Report.Raw = input.Raw
 	r.Report.Rules = input.rules
 	r.Answers = input.answers
+	r.KeyedByField = o.Parse.Keyed == keyedByField
 	o.Parse.Context = ctx
 	o.started = time.Now()
 	// inferHeader adds the model, level and initial value that nobody named to the header. inferred has the

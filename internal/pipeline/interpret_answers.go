@@ -14,7 +14,7 @@ import (
 )
 
 // applyAnswers rewrites the results of h as the statements in text say. The header keeps only the statements that the
-// rewritten history still needs. The notices are about statements whose operation the history lacks.
+// rewritten history still needs. The notices are about statements whose operation or result the history lacks.
 func applyAnswers(h *history.Raw, text string) (notices []string, err error) {
 	if text == "" {
 		return nil, nil
@@ -30,9 +30,12 @@ func applyAnswers(h *history.Raw, text string) (notices []string, err error) {
 		byName[f] = answers.About(f)
 	}
 	rewrites := guessed.Rewrites(text)
+	used := map[[2]string]bool{} // the operation and the result of each statement that was applied
 	for i := 0; rewrites && i < h.Len(); i++ {
 		if about := byName[h.F(i)]; len(about) > 0 {
-			applyToOperation(h, i, about)
+			if s := applyToOperation(h, i, about); s != nil {
+				used[[2]string{s.Operation, s.Result}] = true
+			}
 		}
 	}
 	for n, s := range answers {
@@ -40,13 +43,15 @@ func applyAnswers(h *history.Raw, text string) (notices []string, err error) {
 		if len(names) > 0 && !slices.ContainsFunc(names, isAbout) {
 			notices = append(notices, fmt.Sprintf("--answer: no operation is named %q; %s", s.Operation,
 				didYouMean(s.Operation, names, "that statement had no effect")))
+		} else if rewrites && h.Len() > 0 && s.NamesOneResult() && !used[[2]string{s.Operation, s.Result}] {
+			notices = append(notices, fmt.Sprintf("--answer: no result matches %s, so that statement had no effect", s))
 		}
 	}
 	return slices.Compact(notices), nil
 }
 
-// applyToOperation rewrites operation i by the statements about its name.
-func applyToOperation(h *history.Raw, i int, about guessed.Answers) {
+// applyToOperation rewrites operation i by the statements about its name. It returns the one that applied, or nil.
+func applyToOperation(h *history.Raw, i int, about guessed.Answers) (applied *guessed.Statement) {
 	op := h.Op(i)
 	result := op.Out
 	// The importers of Jepsen's formats leave out a result that repeats the input.
@@ -62,6 +67,7 @@ func applyToOperation(h *history.Raw, i int, about guessed.Answers) {
 	}
 	meaning := ""
 	if s := about.For(result); s != nil && op.Outcome == history.OK && !op.NoOut {
+		applied = s
 		meaning = s.Meaning
 		op.Out = cmp.Or(s.Replacement, op.Out)
 		if s.Part != "" {
@@ -85,6 +91,7 @@ func applyToOperation(h *history.Raw, i int, about guessed.Answers) {
 		nameProcesses(h)
 		MakePending(h, i)
 	}
+	return applied
 }
 
 // nameProcesses makes a list of the names of the processes, if they are only known by their numbers.

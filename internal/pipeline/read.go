@@ -157,7 +157,7 @@ func (o *Options) OverriddenFields() map[string]bool {
 	return map[string]bool{
 		"model": d.HasModel(), "level": d.Level.Name != "" || o.Verifying, "oracle": d.Oracles != nil || o.Verifying,
 		"init": o.Init != history.Absent || o.InitUnknown, "nil-read": o.NilRead != "", "fail-cas": o.FailCas != "",
-		"ties": o.Ties != "", "answer": o.Answers != "", "clock-error": o.ClockError != nil,
+		"ties": o.Ties != "", "clock-error": o.ClockError != nil,
 	}
 }
 

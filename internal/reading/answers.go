@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/opname"
 )
 
 // The meanings that are words. Any other meaning is a Path, or a JSON value that replaces the result.
@@ -63,6 +64,10 @@ func ParseAnswers(text string) (answers Answers, err error) {
 		s := Statement{Operation: operation, Result: results, Meaning: meaning}
 		s.text = unquoted(strings.TrimPrefix(results, ":")) // the colon of one of Jepsen's keywords
 		s.low, s.high, s.isRange = parseRange(results)
+		isBare := !strings.ContainsAny(results, `"[{`)
+		if s.isRange && s.low > s.high || !s.isRange && isBare && strings.Contains(results, "..") {
+			return nil, fmt.Errorf("%q is no range; write LOW..HIGH, as in 200..299, or put a text in quotes", results)
+		}
 		switch {
 		case meaning == OK || meaning == Refused:
 			s.Replacement = history.Bool(meaning == OK)
@@ -133,10 +138,11 @@ func Quote(text string) string {
 	return text
 }
 
-// About returns the statements about the operation that the history calls f. Letter case does not matter.
+// About returns the statements about the operation that the history calls f. Letter case and separators do not
+// matter.
 func (a Answers) About(f string) Answers {
 	return slices.DeleteFunc(slices.Clone(a), func(s Statement) bool {
-		return s.Operation != anyOther && !strings.EqualFold(s.Operation, f)
+		return s.Operation != anyOther && opname.Squeeze(s.Operation) != opname.Squeeze(f)
 	})
 }
 
@@ -174,13 +180,19 @@ func Rewrites(text string) bool {
 	return err != nil || slices.ContainsFunc(answers, func(s Statement) bool { return s.Meaning != Value })
 }
 
+// NamesOneResult reports whether s is about one result, rather than a range, any other result, or none.
+func (s Statement) NamesOneResult() bool { return !s.isRange && s.Result != anyOther && s.Result != "" }
+
 // Remaining returns the statements that a history still needs after all of them have been applied to it. If both a
 // success and a refusal are stated, the true that stands for the success is an answer, and no mere acknowledgement.
 func (a Answers) Remaining() string {
 	var kept []string
 	for _, s := range a {
-		if s.Meaning == Value {
+		switch s.Meaning {
+		case Value:
 			kept = append(kept, s.String())
+		case Ignored: // the result is gone, and history.WriteNative writes this text in its place
+			kept = append(kept, `*:"(ignored)"=`+Ignored)
 		}
 		isRefusal := func(other Statement) bool { return other.Meaning == Refused }
 		if s.Meaning == OK && slices.ContainsFunc(a.About(s.Operation), isRefusal) {

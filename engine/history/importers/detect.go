@@ -147,6 +147,7 @@ func isJepsenEvent(es []entry) bool {
 			_, isTyped = kinds[e.name()]
 		case "process":
 			hasProcess = true
+			hasOperation = hasOperation || e.name() == "nemesis" // its events need no name
 		case "f":
 			hasOperation = true
 		case "value":

@@ -49,6 +49,7 @@ func Of(r *pipeline.Result) (*verify.File, error) {
 	p.InitialUnknown = report.Raw != nil && report.Raw.Header.InitialUnknown
 	p.Ignore = r.Ignore
 	p.Answers = r.Answers
+	p.KeyedByField = r.KeyedByField
 	p.ModelTexts = modelTexts(d.Model)
 	p.LevelText = d.Level.Text()
 	p.ModelText = d.Model.Text

@@ -202,6 +202,9 @@ func (v *verifier) adoptOptions() (err error) {
 		o.ClockByNode = p.Rules.ByNode
 	}
 	o.Answers = cmp.Or(o.Answers, p.Answers)
+	if p.KeyedByField {
+		o.Parse.Keyed = "field"
+	}
 	o.NilRead = cmp.Or(o.NilRead, p.NilRead)
 	o.FailCas = cmp.Or(o.FailCas, p.Rules.FailCas)
 	o.Ties = cmp.Or(o.Ties, p.Rules.Ties)

@@ -114,7 +114,9 @@ func (b *Binder) chosenMeaning(r result) (meaning string, isData bool) {
 // guessRefusals returns the conventions that read some result in t otherwise than decoding did.
 func (b *Binder) guessRefusals(t *tally, violated bool) (g reading.Guess) {
 	isJepsensNil := t.has(isNull) && b.recorded.Header.Completions != ""
-	if !b.mayBeDeclined(t.o) || t.echoes && !t.differs || isJepsensNil {
+	// Even 0 and 1 are only echoes if the operation has no reason to refuse.
+	onlyEchoes := !t.differs && (t.echoes || t.o.asks == NoQuestion)
+	if !b.mayBeDeclined(t.o) || onlyEchoes || isJepsensNil {
 		return g
 	}
 	chosen := map[history.Value]string{}

@@ -217,13 +217,17 @@ func (l nodeLog) addHeader(to *history.About, overridden map[string]bool) error 
 		{"init", mergeField(&all.Initial, own.Initial)},
 		{"nil-read", mergeField(&all.NilRead, own.NilRead)},
 		{"fail-cas", mergeField(&all.FailCas, own.FailCas)},
-		{"answer", mergeField(&all.Answers, own.Answers)},
 		{"ties", !own.HasTies || own.Ties == all.Ties},
 		{"clock-error", widenClockError(&all.ClockError, own.ClockError)},
 	} {
 		if !field.agrees && !overridden[field.flag] {
 			return fmt.Errorf("its header contradicts that of another file; decide with --%s", field.flag)
 		}
+	}
+	// --answer cannot settle this, because it adds to the statements of the header.
+	if !mergeField(&all.Answers, own.Answers) {
+		return errors.New(`its header has other "answers" than that of another file; state the same in all, ` +
+			"or apply them first with pinyon convert")
 	}
 	return nil
 }
