@@ -13,7 +13,7 @@ var _ = add([]mutation{
 	by("models", "TestNumbersThatAreNotAnswers", "A tag that equals a status is not a refusal.",
 		"models/lock_answers.go", `case isRelease(f), isNumber && numbers.HasData:`, `case isRelease(f):`),
 	by("models", "TestDeleteAnswers", "True only acknowledges a delete, unless another answers false.",
-		"models/internal/decode/answer_style.go", ` && style.absence != history.Absent {`, ` {`),
+		"models/internal/decode/answer_style.go", `!IsZeroOrOne(r.Out) && tellsApart {`, `!IsZeroOrOne(r.Out) && (tellsApart || true) {`),
 	by("models", "TestDeleteAnswers", "A delete says whether its key existed.",
 		"models/kv_presence.go", `return history.Bool(s != gone)`, `return recorded`),
 	by("models", "TestListingsOfNames", "A listed name must exist.",

@@ -42,7 +42,7 @@ func withProposal(ctx context.Context, path string, o Options, cause error) erro
 	reworded := *malformed
 	switch {
 	case log == nil && isUnknown:
-		reworded.Msg += "\n" + convertAdvice
+		reworded.Msg += ". " + convertAdvice
 	case isUnknown:
 		advice, _ := advise(ctx, path, o, log)
 		reworded.Msg = "the file is a table in no known format, so --map must say what its columns mean. " + advice
@@ -50,8 +50,9 @@ func withProposal(ctx context.Context, path string, o Options, cause error) erro
 	// fit, the format may have been mistaken.
 	case log == nil, !log.StartsAt(malformed.Line), log.Has("pinyon"), log.Has("f") && log.Has("process"):
 		return cause
-	default:
-		reworded.Msg += "\nIf the file is not in that format, add --format table, and Pinyon will propose a mapping."
+	// Many logs have a field type or event, which is enough to suggest a format.
+	case log.Has("type") || log.Has("event"):
+		reworded.Msg += ". If the file is not in that format, add --format table, and Pinyon will propose a mapping."
 		if advice, isCommand := advise(ctx, path, o, log); isCommand {
 			reworded.Msg = malformed.Msg + "\nThe file can also be read as a table. " + advice
 		}

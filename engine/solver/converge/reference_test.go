@@ -70,6 +70,7 @@ func (h *trial) recorded(state int) any {
 // String returns the history in the native format.
 func (h *trial) String() string {
 	header := map[string]any{"pinyon": "history", "version": 1, "model": h.model, "level": h.level()}
+	header["answers"] = "*:*=value" // the reference takes every result at its word
 	switch {
 	case h.startUnknown:
 		header["initial_unknown"] = true
