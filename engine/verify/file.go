@@ -79,8 +79,8 @@ type File struct {
 type OracleText struct {
 	Name string `json:"name"`
 	Text string `json:"text,omitempty"`
-	// Settings describe the design of the store, such as "deletes=restart".
-	Settings []string `json:"settings,omitempty"`
+	// Settings describe the design of the store, separated by commas, as in "idle-writes=new,deletes=restart".
+	Settings string `json:"settings,omitempty"`
 }
 
 // OracleScope limits a guessed oracle to the part of the history that agrees with it.

@@ -6,6 +6,7 @@ package proof
 import (
 	"encoding/json"
 	"errors"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -55,7 +56,8 @@ func Of(r *pipeline.Result) (*verify.File, error) {
 	p.ModelText = d.Model.Text
 	p.Async = r.Async
 	for _, o := range d.Oracles {
-		text := verify.OracleText{Name: o.Name, Text: definitions.OracleSource(o), Settings: o.Settings}
+		text := verify.OracleText{Name: o.Name, Text: definitions.OracleSource(o)}
+		text.Settings = strings.Join(o.Settings, ",")
 		p.Oracles = append(p.Oracles, text)
 	}
 	// A guessed oracle may have been in force on only a part of the history.

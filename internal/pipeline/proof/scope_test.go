@@ -23,7 +23,7 @@ func TestProofRecordsTheDesignOfTheStore(t *testing.T) {
 	}
 	proof := proofOf(t, result)
 	wantAnswer(t, dir, path, proof, verify.Accepted)
-	proof.Oracles[0].Settings = nil
+	proof.Oracles[0].Settings = ""
 	wantAnswer(t, dir, path, proof, verify.Refused)
 	// Earlier releases recorded the rule that they had not used.
 	proof.OracleScope = &verify.OracleScope{ExceptRules: []string{"skyros: write-read"}}

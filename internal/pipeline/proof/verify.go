@@ -224,11 +224,11 @@ func (v *verifier) oracles() (list []order.Oracle, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if len(t.Settings) > 0 && o.WithSettings == nil {
+		if t.Settings != "" && o.WithSettings == nil {
 			return nil, errs.Malformedf("%s: oracle %s has no settings", v.proofPath, t.Name)
 		}
-		if len(t.Settings) > 0 {
-			if o, err = o.WithSettings(t.Settings); err != nil {
+		if t.Settings != "" {
+			if o, err = o.WithSettings(strings.Split(t.Settings, ",")); err != nil {
 				return nil, errs.Malformedf("%s: oracle %s: %w", v.proofPath, t.Name, err)
 			}
 		}
@@ -344,7 +344,8 @@ func (v *verifier) differences() (list []string) {
 		statedInHeader := func(setting string) bool {
 			return slices.ContainsFunc(h.Oracles, func(name string) bool { return strings.Contains(name, setting) })
 		}
-		if others := slices.DeleteFunc(slices.Clone(o.Settings), statedInHeader); len(others) > 0 {
+		isComma := func(r rune) bool { return r == ',' }
+		if others := slices.DeleteFunc(strings.FieldsFunc(o.Settings, isComma), statedInHeader); len(others) > 0 {
 			list = append(list, fmt.Sprintf("the proof uses oracle %s with %s", o.Name, strings.Join(others, " and ")))
 		}
 	}

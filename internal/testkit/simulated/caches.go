@@ -18,10 +18,13 @@ func cacheStores() []*Store {
 	deleted := script(keyZ, scripted{"put", "901"}, scripted{"delete"},
 		scripted{"wait"}, scripted{"+get", "", "901"})
 	return []*Store{
-		newStore(Store{Model: "cache", UnknownStart: true, violation: reappears}, cache{}.choose),
-		newStore(Store{Model: "cache:ttl=9ms", UnknownStart: true, violation: expired}, cache{ttl: 9}.choose),
-		newStore(Store{Model: "cache:dropped", UnknownStart: true, violation: reappears}, cache{dropsWrites: true}.choose),
-		newStore(Store{Model: "cache:late:ttl=30ms", violation: deleted},
+		newStore(Store{Model: "cache", Answers: getOrPutAnswers, UnknownStart: true, violation: reappears},
+			cache{}.choose),
+		newStore(Store{Model: "cache:ttl=9ms", Answers: getOrPutAnswers, UnknownStart: true, violation: expired},
+			cache{ttl: 9}.choose),
+		newStore(Store{Model: "cache:dropped", Answers: getOrPutAnswers, UnknownStart: true, violation: reappears},
+			cache{dropsWrites: true}.choose),
+		newStore(Store{Model: "cache:late:ttl=30ms", Answers: getOrPutAnswers, violation: deleted},
 			cache{ttl: 30, dropsWrites: true, buffersWrites: true}.choose),
 	}
 }
@@ -118,3 +121,7 @@ func (kind cache) access(s *cacheState, c *client, f string, entry cacheEntry) (
 	}
 	return out
 }
+
+// getOrPutAnswers states that a get-or-put returns what it found. A faulty one may return its own input, as some
+// correct clients do.
+const getOrPutAnswers = "*:*=value"

@@ -47,7 +47,7 @@ func containerStores() []*Store {
 			container(front, "enqueue", "dequeue")),
 		newKeyedStore(Store{Model: "at-least-once-queue", finalCalls: drains, uniqueValues: true, violation: lost},
 			redeliveringQueue),
-		newKeyedStore(Store{Model: "set", UnknownStart: true, violation: missing},
+		newKeyedStore(Store{Model: "set", Answers: "*:*=value", UnknownStart: true, violation: missing},
 			set("add", "add", "remove", "contains", "read")),
 		newKeyedStore(Store{Model: "set-full", finalCalls: reads, violation: missing}, set("add", "add", "read")),
 		newKeyedStore(Store{Model: "set-final", finalCalls: reads, violation: missing}, set("add")),
