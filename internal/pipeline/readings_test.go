@@ -51,6 +51,7 @@ func TestOtherReadingsOfResults(t *testing.T) {
 		{"queue", emptied, "dequeue:*=value", "not linearizable"},
 		{"queue", emptied + "; dequeue - 5", "", "the explanation may be about the wrong operations"},
 		{"queue", "enqueue -1 -; dequeue - -1; dequeue - -1", "", "not linearizable"},
+		{"queue", "dequeue - -1; enqueue -1 -", "", "not linearizable"},
 		// A pass needs the other reading too, unless the history speaks against it.
 		{"mutex", "lock - 256; unlock - -; lock - 0", "", "If 0 is a refusal, there is a violation"},
 		{"mutex", "lock - null", "", "but not with --answer"},
