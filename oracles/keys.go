@@ -45,7 +45,7 @@ var documentKeys = yamlkey.List{
 	{
 		Name: "reads_from",
 		Doc: "`{read: f, write: g}` says that a read's hint `f` equals the hint `g` of the write that it saw. " +
-			"That write must come before the read. If the model tells that the read found the whole value of " +
+			"That write must come before the read. If the model says that the read found the whole value of " +
 			"its key, their values must match, and the read must come before the next write of that key.",
 	},
 	{
