@@ -62,7 +62,7 @@ func (c *checker) withConditions(d leveldef.Definition, s *spec.Subject) levelde
 	if c.hasWindow() {
 		d = leveldef.WithHints(d)
 	}
-	if len(c.rules.Numberings) == 0 {
+	if !c.rules.HasConditions() {
 		return d
 	}
 	fits := NumberingTest(c.budget.Context(), s, c.rules.Hard, c.rules)

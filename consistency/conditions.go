@@ -1,8 +1,8 @@
 package consistency
 
 // This file enforces the conditions of a check: the rules about a whole order that hard order cannot express. A
-// Numbering of an oracle is one (numbering.go), and so is the window of a level whose reads are placed by hints
-// (hinted_reads.go).
+// Numbering of an oracle is one (numbering.go), and so are the gaps of a log (gaps.go) and the window of a level whose
+// reads are placed by hints (hinted_reads.go).
 //
 // The strategies know nothing of conditions, so that they stay fast. They decide the history under hard order alone,
 // and their violations hold all the more. The order of a pass is then tested, and nearly always meets the conditions.
@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
+	"pinyon/engine/solver/walk"
 	"pinyon/engine/spec"
 )
 
@@ -63,22 +64,37 @@ func (all monitors) place(op int32) bool {
 // hasConditions reports whether the order of a pass must meet conditions. They need one legal order of all operations.
 // At other levels, only hard order is checked.
 func (c *checker) hasConditions() bool {
-	return c.oneOrder() && (len(c.rules.Numberings) > 0 || c.hasWindow())
+	return c.oneOrder() && (c.rules.HasConditions() || c.hasWindow())
 }
 
 func (c *checker) hasWindow() bool { return c.level.window != nil && c.level.window.fullOrder != nil }
 
 // newMonitors returns the monitors for the subhistory that has the rules r.
 func (c *checker) newMonitors(r *order.Rules) (all monitors, err error) {
-	for _, n := range r.Numberings {
-		model := spec.Interruptible(c.subject.Machine(c.budget.Context(), r.View, false))
-		all = append(all, newNumberingMonitor(n, r, c.subject, model))
-	}
+	all = monitorsOfHints(r, c.subject, c.plainMachines(r.View))
 	if !c.hasWindow() {
 		return all, nil
 	}
 	window, err := newWindowMonitor(c.level.window, r.View)
 	return append(all, window), err
+}
+
+// plainMachines returns a function that makes a machine for v, without the level's validity.
+func (c *checker) plainMachines(v *history.View) func() spec.Machine {
+	return func() spec.Machine { return spec.Interruptible(c.subject.Machine(c.budget.Context(), v, false)) }
+}
+
+// monitorsOfHints returns the monitors of the conditions that the oracles have added to r.
+func monitorsOfHints(r *order.Rules, s *spec.Subject, newMachine func() spec.Machine) (all monitors) {
+	for _, n := range r.Numberings {
+		all = append(all, newNumberingMonitor(n, r, s, newMachine()))
+	}
+	for i := range r.Logs {
+		if r.Logs[i].OwnPositions {
+			all = append(all, newGapMonitor(&r.Logs[i], r, s, newMachine))
+		}
+	}
+	return all
 }
 
 // runWithConditions decides the history, with its conditions.
@@ -161,6 +177,16 @@ func (c *checker) decideWithConditions(b budget.Budget, t task, witness []int32)
 	}
 	if tryOrder(witness) {
 		return p, nil
+	}
+	if log := walk.LogOf(rules); log != nil && log.OwnPositions {
+		fitted, err := c.fitIntoLog(b, rules, positionsIn(t.keep, c.view.N, witness))
+		fitted.Translate(func(x int32) int32 { return t.keep[x] })
+		if err != nil || fitted.Kind == spec.Violation {
+			return fitted, err
+		}
+		if fitted.Kind == spec.Consistent && tryOrder(fitted.Witness) {
+			return p, nil
+		}
 	}
 	if c.hasWindow() && !c.level.window.aged {
 		// A check within a bound puts each read as early as the bound allows, so the order for a tighter bound is more
@@ -287,16 +313,13 @@ func (c *checker) decideWithinBound(b budget.Budget, t task, writes int) (spec.P
 	return spec.Part{Kind: spec.Unknown}, nil
 }
 
-// NumberingTest returns a function that reports whether an order of some operations of s fits the Numberings of the
-// hints. levelOrder and hints are what Level.OrderWith returned for s. It is for those who check a proof.
+// NumberingTest returns a function that reports whether an order of some operations of s fits the Numberings and the Logs
+// of the hints. levelOrder and hints are what Level.OrderWith returned for s. It is for those who check a proof.
 func NumberingTest(
 	ctx context.Context, s *spec.Subject, levelOrder []order.Source, hints *order.Rules,
 ) func(ops []int32) bool {
-	rules := &order.Rules{View: s.View, Hard: levelOrder}
-	var all monitors
-	for _, n := range hints.Numberings {
-		all = append(all, newNumberingMonitor(n, rules, s, s.Machine(ctx, s.View, false)))
-	}
+	rules := &order.Rules{View: s.View, Hard: levelOrder, Numberings: hints.Numberings, Logs: hints.Logs}
+	all := monitorsOfHints(rules, s, func() spec.Machine { return s.Machine(ctx, s.View, false) })
 	return func(ops []int32) bool {
 		trial := all.clone()
 		return !slices.ContainsFunc(ops, func(op int32) bool { return !trial.place(op) })

@@ -241,9 +241,8 @@ func (c *checker) lagsByValues(r *order.Rules) *lag.Key {
 }
 
 // hintClock returns the clock of s, if s orders operations by numbers from their hints. Otherwise it returns nil.
-// An oracle may also repeat real time, under a name that ends in that of real time; that is no hint.
 func hintClock(s order.Source) *order.Clock {
-	if c, ok := s.Relation.(*order.Clock); ok && s.Hint && !strings.HasSuffix(s.Name, ": "+order.RealTimeName) {
+	if c, ok := s.Relation.(*order.Clock); ok && s.Hint && !s.RepeatsRealTime() {
 		return c
 	}
 	return nil

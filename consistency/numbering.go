@@ -68,7 +68,7 @@ type writeOutcome struct{ changes, removes bool }
 
 // newNumberingMonitor returns the monitor of n for the subhistory of s that has the rules r. model is a new machine for
 // r.View.
-func newNumberingMonitor(n order.Numbering, r *order.Rules, s *spec.Subject, model spec.Machine) monitor {
+func newNumberingMonitor(n order.Numbering, r *order.Rules, s *spec.Subject, model spec.Machine) *numberingMonitor {
 	v := r.View
 	facts := &numberingFacts{
 		Numbering: n,

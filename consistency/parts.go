@@ -101,7 +101,10 @@ func (c *checker) runEngine(b budget.Budget, t task, rules *order.Rules) (plan.O
 func (c *checker) engineTask(b budget.Budget, rules *order.Rules) (engine.Task, error) {
 	m, err := c.machine(rules.View)
 	eager := c.engine != plan.WingGong && (c.level.Validity.Over == nil || c.level.Validity.EagerReads)
-	return engine.Task{Rules: rules, Machine: m, Eager: eager, Engine: c.engine, Budget: b, Focus: -1}, err
+	job := engine.Task{Rules: rules, Machine: m, Eager: eager, Engine: c.engine, Budget: b, Focus: -1}
+	// A bound on missed writes leaves the states of the model as they are, whereas other validities keep old versions.
+	job.ShowsChanges = !c.subject.Learns && (c.level.Validity.Over == nil || c.level.isMaxStaleness)
+	return job, err
 }
 
 // machine builds the machine of a view under the level's validity.

@@ -17,6 +17,7 @@ import (
 	"slices"
 
 	"pinyon/engine"
+	"pinyon/engine/budget"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/paths"
@@ -179,45 +180,54 @@ func (c *checker) decideAllKeys(t task) (plan.Outcome, error) {
 // byMerging adds the linearization of each key to hard order, as edges. If the resulting graph has no cycle, any
 // topological order of it is a linearization of the whole history.
 func (c *checker) byMerging() (plan.Outcome, error) {
-	placed := make([]bool, c.view.N) // by operation: the linearization of its key has it
-	for _, p := range c.passed {
+	linearization, err := mergeKeys(c.budget, c.rules, c.passed)
+	if linearization == nil {
+		return plan.CannotTell(""), err
+	}
+	return c.mergedOutcome(linearization), nil
+}
+
+// mergeKeys returns an order that obeys r and keeps the witness of each of the parts, or nil if there is none.
+func mergeKeys(b budget.Budget, r *order.Rules, parts []spec.Part) ([]int32, error) {
+	placed := make([]bool, r.View.N) // by operation: the linearization of its key has it
+	for _, p := range parts {
 		for _, x := range p.Witness {
 			placed[x] = true
 		}
 	}
 	// The pending operations that the keys leave out constrain nothing. keep has the positions of all others.
 	var keep []int32
-	for _, x := range c.all() {
+	for _, x := range r.View.Positions() {
 		if placed[x] {
 			keep = append(keep, x)
 		}
 	}
-	view := c.view.Slice(keep)
-	rules := c.rules.Slice(keep, view)
-	indexInView := order.Places(keep, c.view.N) // by position in c.view: the position in view
+	view := r.View.Slice(keep)
+	rules := r.Slice(keep, view)
+	indexInView := order.Places(keep, r.View.N) // by position in r.View: the position in view
 	var pairs [][2]int32
-	for _, p := range c.passed {
+	for _, p := range parts {
 		for i := 1; i < len(p.Witness); i++ {
 			pairs = append(pairs, [2]int32{indexInView[p.Witness[i-1]], indexInView[p.Witness[i]]})
 		}
 	}
 	edges, err := order.NewEdges(view.N, pairs, nil) // the edges need no reason for explanations
 	if err != nil {
-		return plan.Outcome{}, err
+		return nil, err
 	}
 	sources := append(slices.Clip(rules.Hard), order.Source{Relation: edges, Name: "merge"})
 	optional := make([]bool, view.N) // none is: the merged order must have all operations of view
 	// The times of the calls add no order. They only help to keep the graph small.
-	g := order.NewGraph(view.N, sources, optional, view.Call, c.budget.Stopped)
+	g := order.NewGraph(view.N, sources, optional, view.Call, b.Stopped)
 	if g == nil { // the budget has run out
-		return plan.CannotTell(""), nil
+		return nil, nil
 	}
 	linearization, ok := g.Linear() // a topological order
 	if !ok {
-		return plan.CannotTell(""), nil
+		return nil, nil
 	}
 	for i, x := range linearization {
 		linearization[i] = keep[x]
 	}
-	return c.mergedOutcome(linearization), nil
+	return linearization, nil
 }

@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/guided"
 	"pinyon/engine/solver/paths"
+	"pinyon/engine/solver/walk"
 	"pinyon/engine/spec"
 )
 
@@ -23,6 +24,8 @@ type Task struct {
 
 	Acyclic        bool // the caller knows that hard order has no cycle
 	PreferRealTime bool // a linearization that obeys real time is worth a brief look; see Interleave
+	// ShowsChanges says that a write leads to another state of the Machine only if it changes the object.
+	ShowsChanges bool
 	// Lags decides one key under a bound on staleness, or is nil. Its witness is a guess.
 	Lags func(b budget.Budget, r *order.Rules) plan.Outcome
 	// Guess is spec.Subject.Guess for this part, or nil.
@@ -84,6 +87,7 @@ type job struct {
 	paused, pausedRegister *search
 	callOrder              *callOrderSearch
 	guided                 *guided.Search
+	walk                   *walk.Walk
 }
 
 func newJob(t Task) *job {

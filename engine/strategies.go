@@ -31,7 +31,7 @@ var Strategies []strategy
 // Some strategies run the table again, so as an initializer of the variable it would refer to itself.
 func init() {
 	mayTakeLong := withTurnsWithoutHints(slices.Concat(solvers(), searches())) // see ignoring_hints.go
-	Strategies = slices.Concat(beforeOrderStep(), initialValues(), fastPaths(), mayTakeLong)
+	Strategies = slices.Concat(beforeOrderStep(), initialValues(), fastPaths(), forPendingWrites(), mayTakeLong)
 }
 
 // autoOrSearch are the engines that use the general search with all its rules.
@@ -55,8 +55,18 @@ func beforeOrderStep() []strategy {
 		Applies: plan.If((*job).mayRepairHintedOrder), Run: (*job).nearHintedOrder,
 		Doc: "the hinted order is illegal, and the model is no queue, stack or log: reorders it where the " +
 			"hints allow, and inserts pending operations",
+	}}
+}
+
+// forPendingWrites lists the strategies that fit pending writes into the order of the hints. They follow the fast paths,
+// which explain a violation better.
+func forPendingWrites() []strategy {
+	return []strategy{{
+		Name: "walk", Proves: plan.Both, Guesses: true,
+		Applies: plan.If((*job).mayWalk), Share: (*job).walkShare, Run: (*job).byWalk,
+		Doc: "one key with over 50 operations, some pending, that hints sort: walks along the log (section 31)",
 	}, {
-		Name: "along-hints", Proves: plan.Pass, Engines: autoOrHints, Guesses: true, ChecksOrderItself: true,
+		Name: "along-hints", Proves: plan.Pass, Guesses: true,
 		Applies: plan.If((*job).mayFitPendingOps), Share: (*job).shareWithHints, Run: (*job).alongHintedOrder,
 		Doc: "the hinted order is illegal, not on a register: runs this table to insert pending operations into it",
 	}}

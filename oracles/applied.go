@@ -17,5 +17,6 @@ no oracle, --max-staleness and --staleness choose this one when they find its hi
 	return numberedBy("applied-index", doc, []string{"index", "applied"}, document{
 		allKeys: true,
 		orderBy: numberLine("index", "applied"),
+		design:  design{}.withOwnPositions(),
 	})
 }

@@ -95,6 +95,9 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 	if d.inGo {
 		c.Name = d.orderBy.write[0].name
 	}
+	if !d.orderBy.soft {
+		n.addLog(p, c, r)
+	}
 	withReads := c
 	// The measurement of staleness follows the first clock, so the one that has the reads comes first.
 	if d.placesReadsByName() && n.Hints[d.readsFrom.read] != nil {

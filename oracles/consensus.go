@@ -22,7 +22,7 @@ write in that entry. Two acknowledged writes with the same index are a violation
 		allKeys: true,
 		orderBy: tupleLine(WriteBeforeRead, "term", "index"),
 		unique:  anyParts([]string{"index"}),
-		design:  logDesign,
+		design:  logDesign.withOwnPositions(),
 	})
 }
 

@@ -26,11 +26,17 @@ const (
 	deletes         = "deletes"
 	deletesContinue = "continue" // the numbers of a key go on growing after a delete
 	deletesRestart  = "restart"  // they may start again
+
+	positions       = "positions"
+	positionsOwn    = "own"    // each write has a number of its own, so the gaps between numbers are evidence
+	positionsShared = "shared" // several writes may have one number, as in a batch
 )
 
 // design says how a store numbers its writes. An empty field has not been stated.
 type design struct {
 	idleWrites, deletes string
+	// positions is shared unless it is stated, and so has no alternatives that a check would try.
+	positions string
 	// putsCount qualifies idleSame: a write that stores a value gets a new number even if it is the same value, as in
 	// etcd.
 	putsCount bool
@@ -41,6 +47,12 @@ var logDesign = design{idleWrites: idleNew, deletes: deletesContinue}
 
 // etcdDesign is the design of a counter that grows only when a key is stored or removed.
 var etcdDesign = design{idleWrites: idleSame, deletes: deletesContinue, putsCount: true}
+
+// withOwnPositions returns d for a store that never gives two writes one number.
+func (d design) withOwnPositions() design {
+	d.positions = positionsOwn
+	return d
+}
 
 func (d design) hasIdleWrites() bool { return d.idleWrites == idleSame || d.idleWrites == idleUnseen }
 
@@ -60,6 +72,8 @@ func (d *document) choices(setting string) []string {
 		return []string{deletesContinue}
 	case setting == deletes:
 		return []string{deletesContinue, deletesRestart}
+	case setting == positions:
+		return []string{positionsOwn, positionsShared}
 	}
 	return nil
 }
@@ -74,13 +88,16 @@ func (d *document) oracle(base order.Oracle) order.Oracle {
 	o.WithSettings = func(settings []string) (order.Oracle, error) {
 		stated := *d
 		for _, setting := range settings {
-			name, value, err := parseSetting(setting, []string{idleWrites, deletes}, d.choices)
+			name, value, err := parseSetting(setting, []string{idleWrites, deletes, positions}, d.choices)
 			if err != nil {
 				return order.Oracle{}, err
 			}
-			if name == deletes {
+			switch name {
+			case deletes:
 				stated.design.deletes = value
-			} else {
+			case positions:
+				stated.design.positions = value
+			default:
 				stated.design.idleWrites = value
 			}
 		}

@@ -15,6 +15,6 @@ comes after that write and before the next write of its key.`
 		orderBy:   numberLine("revision", "revision"),
 		unique:    anyParts([]string{"revision"}),
 		readsFrom: &readsFrom{read: "mod_revision", write: "revision", grows: true},
-		design:    etcdDesign,
+		design:    etcdDesign.withOwnPositions(),
 	})
 }

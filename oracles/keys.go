@@ -78,4 +78,9 @@ var documentKeys = yamlkey.List{
 		Name: "deletes",
 		Doc:  "What the numbers of a key do after a delete: `continue`, `restart` or `unknown` (the default).",
 	},
+	{
+		Name: "positions",
+		Doc: "`own` says that each write has a position of its own in the last field of `order_by`, so that a " +
+			"timed-out write needs a [gap](#gaps-in-the-log). The default is `shared`.",
+	},
 }

@@ -9,6 +9,7 @@ are a violation.`
 	return numberedBy("key-version", doc, []string{"version"}, document{
 		orderBy: numberLine("version", "version"),
 		unique:  anyParts([]string{"version"}),
+		design:  design{}.withOwnPositions(),
 
 		mayHaveUnseenWrites: true, // as Consul 1.7 has
 	})

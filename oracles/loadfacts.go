@@ -33,7 +33,7 @@ func (l *loader) countsChanges(root *strictyaml.Node) (err error) {
 	return err
 }
 
-// design reads idle_writes and deletes. It must run last, since their values and defaults depend on the other keys.
+// design reads idle_writes, deletes and positions. It must run last, since their values and defaults depend on the other keys.
 func (l *loader) design(root *strictyaml.Node) (err error) {
 	d := &l.doc
 	if d.changes != "" {
@@ -48,7 +48,10 @@ func (l *loader) design(root *strictyaml.Node) (err error) {
 	if d.design.idleWrites, err = l.setting(root, idleWrites, d.design.idleWrites); err != nil {
 		return err
 	}
-	d.design.deletes, err = l.setting(root, deletes, d.design.deletes)
+	if d.design.deletes, err = l.setting(root, deletes, d.design.deletes); err != nil {
+		return err
+	}
+	d.design.positions, err = l.setting(root, positions, "")
 	return err
 }
 

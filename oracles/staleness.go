@@ -211,6 +211,7 @@ func appliedStaleness(name string) (order.Oracle, error) {
 		orderBy:   numberLine(s.write, s.read),
 		unique:    anyParts([]string{s.write}),
 		staleness: s,
+		design:    design{}.withOwnPositions(),
 		inGo:      true,
 	}
 	base := order.Oracle{Name: name, Text: name, Hints: []string{s.write, s.read}}

@@ -29,6 +29,9 @@ type Tuple struct {
 	Reads   []string // as many as Writes, often the same; nil: reads are unordered
 	Ties    Ties
 	AllKeys bool // also order operations on different keys
+	// OwnPositions says that each write has a position of its own in the last hint, as with the index of a log. A
+	// timed-out write can then have taken effect only at a position that no completed write reports.
+	OwnPositions bool
 
 	_ struct{}
 }
@@ -49,7 +52,11 @@ func OrderBy(name string, t Tuple) order.Oracle {
 		if o.write == nil || o.read != nil && len(o.read) != len(o.write) {
 			return errors.New("a Tuple needs hints in Writes, and as many in Reads, or none")
 		}
-		return (&document{inGo: true, allKeys: t.AllKeys, orderBy: o, design: logDesign}).order(v, r)
+		d := &document{inGo: true, allKeys: t.AllKeys, orderBy: o, design: logDesign}
+		if t.OwnPositions {
+			d.design = logDesign.withOwnPositions()
+		}
+		return d.order(v, r)
 	}
 	return order.Oracle{Name: name, AllKeys: t.AllKeys, Hints: hints, Order: addOrder}
 }

@@ -31,6 +31,7 @@
 //   - line: a topological order of all operations. circle: a cycle. link: an edge of a cycle.
 //   - finding: hints that contradict each other, whatever the order.
 //   - numbering: a rule about the numbers of writes that holds of a whole order, and not of pairs ([Numbering]).
+//   - free position: a position in a store's log that no completed write is known to occupy ([Log]).
 //   - lengths: bounds on where in the order an operation can stand (spread.go).
 //
 // # Files

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"pinyon/engine/history"
 )
@@ -74,6 +75,9 @@ type Source struct {
 	PerKey, CrossKey bool
 }
 
+// RepeatsRealTime reports whether s is real time that an oracle has added, and so says nothing about the hints.
+func (s Source) RepeatsRealTime() bool { return strings.HasSuffix(s.Name, ": "+RealTimeName) }
+
 // Rules collects the order of a problem.
 type Rules struct {
 	View *history.View
@@ -88,6 +92,8 @@ type Rules struct {
 	Findings []Finding
 	// Numberings are the conditions on hints that depend on what the writes did, and so cannot be relations.
 	Numberings []Numbering
+	// Logs give the operations their positions in a log, whose gaps say where pending writes can be.
+	Logs []Log
 	// LevelOrder is the hard order that the level requires. An oracle may read it, to derive further order.
 	LevelOrder []Source
 	// Defined lets an oracle say whether its rules are defined on any pair of
@@ -141,6 +147,11 @@ func (r *Rules) Contradictions() (list [][]int32) {
 		list = append(list, f.Ops)
 	}
 	return list
+}
+
+// HasConditions reports whether the oracles require more of an order than that it obeys hard order.
+func (r *Rules) HasConditions() bool {
+	return len(r.Numberings) > 0 || slices.ContainsFunc(r.Logs, func(log Log) bool { return log.OwnPositions })
 }
 
 // Notice adds a line for people.
@@ -198,6 +209,11 @@ func (o *Oracle) Apply(r *Rules) error {
 	for _, n := range sub.Numberings {
 		n.AllKeys = n.AllKeys && o.AllKeys
 		r.Numberings = append(r.Numberings, n)
+	}
+	for _, log := range sub.Logs {
+		if sub.View.Read != nil && log.findFreePositions(sub.View, o.AllKeys) {
+			r.Logs = append(r.Logs, log)
+		}
 	}
 	for _, n := range sub.Notices {
 		r.Notice("oracle %s: %s", o.Name, n)

@@ -10,6 +10,9 @@ func (r *Rules) Slice(keep []int32, v *history.View) *Rules {
 	for _, n := range r.Numberings {
 		sliced.Numberings = append(sliced.Numberings, n.slice(keep))
 	}
+	for _, log := range r.Logs {
+		sliced.Logs = append(sliced.Logs, log.slice(keep))
+	}
 	return sliced
 }
 

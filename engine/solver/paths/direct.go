@@ -112,3 +112,6 @@ func (p *Problem) legal(linearization []int32) bool {
 	}
 	return !slices.ContainsFunc(replays, func(replay Replay) bool { return replay(linearization) < len(linearization) })
 }
+
+// Obeys reports whether no operation of ops stands before one that hard order puts directly before it.
+func (p *Problem) Obeys(ops []int32) bool { return p.obeysEach(ops, p.Rules.Hard) }

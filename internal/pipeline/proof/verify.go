@@ -256,7 +256,7 @@ func (v *verifier) hintOrder(ctx context.Context, s *spec.Subject) (func(a, b in
 		return nil, err
 	}
 	v.proof.Contradictions = rules.Contradictions
-	if len(rules.Numberings) > 0 {
+	if rules.HasConditions() {
 		v.proof.FitsHints = consistency.NumberingTest(ctx, s, levelOrder, rules)
 	}
 	return precedesIn(rules), nil

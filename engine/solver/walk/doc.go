@@ -1,0 +1,42 @@
+// Package walk decides one key of a history whose hints sort most of its completed operations, as log indexes or
+// timestamps do. It works with any model, and is meant for histories with pending writes, which have no hints.
+//
+// # The idea
+//
+// The general search may place a pending write anywhere after its call, so each timeout can double its work. But the
+// hints already give the order of the completed operations, and the gaps between log indexes say where other writes can
+// be (order.Log). So the walk goes along the log, and has a choice only at a gap: which pending write, if any, has that
+// position? It is the just-in-time linearization of Lowe ("Testing for linearizability", 2017), with the order of the
+// hints in place of the order of the returns.
+//
+// # Terms
+//
+//   - The backbone is the completed operations that the hints sort, in one order that obeys hard order.
+//   - A configuration is at stage i if backbone[i], its target, is the first of them that it has not placed.
+//   - Each operation is released at the first stage at which hard order may let it be placed. It then waits until it
+//     is placed. An operation that has no hint, or ties with others, may wait for several stages. Pending writes that
+//     precede nothing do not wait: once released they stay available, and a configuration lists those that it has used.
+//   - The cursor of a configuration counts the free positions of the log that it has passed or filled.
+//
+// # Two searches
+//
+// Wrong choices soon meet a result that refutes them, but right ones need not be unique: many pairs of deposits have
+// the same sum. Configurations that differ only in the pending writes that they have used can therefore multiply without
+// end. Two searches over the same configurations deal with that (search.go).
+//
+// The exact search is best first, like the stack algorithm for decoding (Jelinek, "Fast Sequential Decoding Algorithm
+// Using a Stack", 1969). It prefers few pending writes, and those that were called recently. After a dead end it changes
+// a late choice before an early one. It finds a pass in about linear time, and proves a violation if it runs out of
+// configurations.
+//
+// The relaxed search proves most violations. It goes stage by stage, and merges the configurations that have the same
+// state, keeping only the pending writes that all of them have used. That allows more than the history does, so if it
+// reaches a dead end, there is no order. It runs only while the exact search is stuck.
+//
+// If the oracle does not say that each write has a position of its own, the gaps only guide the exact search.
+//
+// # Several keys
+//
+// Keys that share a log compete for its free positions. Each key is walked alone, within the [Bounds] that the other
+// keys give it, and [Fit] then hands out the positions.
+package walk

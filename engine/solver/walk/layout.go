@@ -1,0 +1,234 @@
+package walk
+
+// This file prepares a subhistory for the walk: it chooses the backbone, and finds the stage at which each operation is
+// released.
+
+import (
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/engine/order"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+)
+
+// Problem is the operations of one key.
+type Problem struct {
+	Rules   *order.Rules
+	Machine spec.Machine // deterministic
+	// Linear lists at least the completed operations, in an order that obeys hard order.
+	Linear []int32
+	// EagerReads says that a read which is legal now may be placed at once.
+	EagerReads bool
+	// ShowsChanges says that a write leads to another state of the Machine only if it changes the object.
+	ShowsChanges bool
+	// Bounds, if not nil, replaces what the log says about the operations of this key alone.
+	Bounds *Bounds
+	// IgnoreGaps makes the gaps a mere guide, whatever the oracle guarantees.
+	IgnoreGaps bool
+}
+
+// SortingClock returns the clock of hints that sorts the most completed operations of r, or nil if none sorts at least
+// half of the completed writes.
+func SortingClock(r *order.Rules) (best *order.Clock) {
+	v := r.View
+	mostSorted := 0
+	for _, source := range r.Hard {
+		clock, isClock := source.Relation.(*order.Clock)
+		if !isClock || !source.Hint || source.RepeatsRealTime() {
+			continue
+		}
+		sorted, sortedWrites, writes := 0, 0, 0
+		group := firstGroup(clock, v)
+		for op := range int32(v.N) {
+			isSorted := sorts(clock, group, v, op)
+			isWrite := !v.Info[op] && !isRead(v, op)
+			sorted += count(isSorted)
+			writes += count(isWrite)
+			sortedWrites += count(isSorted && isWrite)
+		}
+		if sorted > mostSorted && 2*sortedWrites >= writes {
+			best = clock
+			mostSorted = sorted
+		}
+	}
+	return best
+}
+
+func count(holds bool) int {
+	if holds {
+		return 1
+	}
+	return 0
+}
+
+func isRead(v *history.View, op int32) bool { return v.Read != nil && v.Read[op] }
+
+// firstGroup returns the group of the first completed operation that has a place on the clock.
+func firstGroup(c *order.Clock, v *history.View) int32 {
+	for op, group := range c.Within {
+		if group >= 0 && !v.Info[op] && c.In[op] != order.InNever {
+			return group
+		}
+	}
+	return 0
+}
+
+// sorts reports whether op is completed, and has a place in the given group of the clock.
+func sorts(c *order.Clock, group int32, v *history.View, op int32) bool {
+	return !v.Info[op] && c.In[op] != order.InNever && c.Out[op] != order.OutNever &&
+		(c.Within == nil || c.Within[op] == group)
+}
+
+// layout is what all searches know of a Problem.
+type layout struct {
+	Problem
+	view     *history.View
+	clocks   []*order.Clock
+	others   []order.Relation // the hard order that is no clock. It is obeyed only among the waiting operations
+	backbone []int32
+	// releases has, for each stage, the operations that begin to wait there. There is a stage after the backbone.
+	releases algo.Lists
+	rank     []int32 // by operation: its index in Linear, or -1 if it is pending. Waiting operations are sorted by it
+	release  []int32 // by operation: its stage
+
+	// pending has the pending writes that precede nothing, in the order of their release.
+	pending []int32
+	// released counts, for each stage, the entries of pending that have been released by then.
+	released []int32
+	// classOf numbers the entries of pending that are interchangeable, by operation. members lists them by class.
+	classOf []int32
+	members algo.Lists
+	// firstExempt is the index of the first entry of pending that needs no free position, or their number.
+	firstExempt int32
+
+	log    *order.Log // nil if the hints are no positions
+	bounds *Bounds    // nil if log is
+	// gapsBind says that a pending write needs a free position.
+	gapsBind bool
+}
+
+func newLayout(p Problem) *layout {
+	v := p.Rules.View
+	l := &layout{Problem: p, view: v, rank: slices.Repeat([]int32{-1}, v.N), bounds: p.Bounds}
+	for _, source := range p.Rules.Hard {
+		if clock, isClock := source.Relation.(*order.Clock); isClock {
+			l.clocks = append(l.clocks, clock)
+		} else {
+			l.others = append(l.others, source.Relation)
+		}
+	}
+	if l.log = LogOf(p.Rules); l.log != nil {
+		l.gapsBind = l.log.OwnPositions && !p.IgnoreGaps
+		if l.bounds == nil {
+			l.bounds = ownBounds(l.log, v.N)
+		}
+	}
+	completed := slices.DeleteFunc(slices.Clone(p.Linear), func(op int32) bool { return v.Info[op] })
+	sorting := SortingClock(p.Rules)
+	for i, op := range completed {
+		l.rank[op] = int32(i)
+	}
+	if sorting != nil {
+		group := firstGroup(sorting, v)
+		isUnsorted := func(op int32) bool { return !sorts(sorting, group, v, op) }
+		l.backbone = slices.DeleteFunc(slices.Clone(completed), isUnsorted)
+	}
+	var waiting []int32 // the pending writes that precede something
+	for op := range int32(v.N) {
+		switch {
+		case !v.Info[op] || v.Idle != nil && v.Idle[op]:
+		case slices.ContainsFunc(l.clocks, func(c *order.Clock) bool { return c.Out[op] != order.OutNever }):
+			waiting = append(waiting, op)
+		default:
+			l.pending = append(l.pending, op)
+		}
+	}
+	l.findReleases(completed, waiting)
+	l.groupPendingWrites()
+	return l
+}
+
+// LogOf returns the log that a walk follows, or nil if r has none. It prefers one whose gaps are evidence.
+func LogOf(r *order.Rules) *order.Log {
+	if len(r.Logs) == 0 {
+		return nil
+	}
+	return &r.Logs[max(0, slices.IndexFunc(r.Logs, func(log order.Log) bool { return log.OwnPositions }))]
+}
+
+// findReleases sets release and releases. completed obeys hard order, and hinted has the pending writes that precede
+// something.
+//
+// An operation cannot be placed at a stage whose target precedes it, nor before a completed predecessor is released.
+// So when it is released, each completed predecessor is placed or waiting.
+func (l *layout) findReleases(completed, hinted []int32) {
+	stages := make([]int64, l.view.N)
+	var backbones []*backboneClock
+	var maxima []*predecessorMaxima
+	for _, clock := range l.clocks {
+		backbones = append(backbones, newBackboneClock(clock, l.backbone))
+		maxima = append(maxima, newPredecessorMaxima(clock, completed, stages))
+	}
+	l.release = make([]int32, l.view.N)
+	for _, op := range slices.Concat(completed, hinted, l.pending) {
+		for i := range l.clocks {
+			stages[op] = max(stages[op], int64(backbones[i].preceding(op)), maxima[i].of(op))
+		}
+		l.release[op] = int32(stages[op])
+	}
+	// The hints of a pending write may be false. If they put it before what precedes it, it can never be placed.
+	hinted = slices.DeleteFunc(hinted, func(op int32) bool {
+		return slices.ContainsFunc(backbones, func(c *backboneClock) bool { return c.precedesAny(op, l.release[op]) })
+	})
+	stageOf := func(op int32) int32 { return l.release[op] }
+	l.releases = algo.Group(len(l.backbone)+1, slices.Concat(hinted, completed), stageOf)
+}
+
+// groupPendingWrites sorts pending, and sets the fields that describe it.
+func (l *layout) groupPendingWrites() {
+	order.SortBy(l.pending, l.view.Call)
+	byStage := algo.Group(len(l.backbone)+1, l.pending, func(op int32) int32 { return l.release[op] })
+	l.pending = byStage.All
+	l.released = byStage.From[1:]
+	for int(l.firstExempt) < len(l.pending) && l.needsPosition(l.pending[l.firstExempt]) {
+		l.firstExempt++
+	}
+	type kind struct {
+		class         int32
+		needsPosition bool
+	}
+	classes := map[kind]int32{}
+	l.classOf = make([]int32, l.view.N)
+	for _, op := range l.pending {
+		k := kind{spec.ClassOf(l.Machine, op), l.needsPosition(op)}
+		if _, known := classes[k]; !known {
+			classes[k] = int32(len(classes))
+		}
+		l.classOf[op] = classes[k]
+	}
+	l.members = algo.Group(len(classes), l.pending, func(op int32) int32 { return l.classOf[op] })
+}
+
+func (l *layout) needsPosition(op int32) bool {
+	return l.log != nil && l.log.Need(op) == order.NeedsAny
+}
+
+// precedes reports whether hard order puts a directly before b.
+func (l *layout) precedes(a, b int32) bool {
+	for _, clock := range l.clocks {
+		if clock.Precedes(a, b) {
+			return true
+		}
+	}
+	// Pending writes of one class are interchangeable only under the clocks.
+	if l.view.Info[b] {
+		return false
+	}
+	for _, relation := range l.others {
+		if relation.Precedes(a, b) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,254 @@
+package walk
+
+// This file has the exact and the relaxed search. They differ in the order in which they try the choices, and in what
+// they do with a second configuration that has the same stage, state and waiting operations as an earlier one.
+
+import (
+	"math/bits"
+	"slices"
+
+	"pinyon/internal/algo"
+)
+
+// node is a configuration that has a choice.
+type node struct {
+	configuration
+	// cost says how unlikely the choices that led here are, roughly in bits.
+	cost int32
+	// sibling is an earlier node under the same key of search.seen, or -1.
+	sibling int32
+	// replaced says that another node can do all that this one can.
+	replaced bool
+}
+
+// choice is something to try from a node: an operation, or one of the constants below, which stand for many.
+type choice struct{ node, op, cost int32 }
+
+const (
+	likelyOps int32 = -1 - iota // the waiting operations and the most recent pending writes
+	otherOps                    // the other pending writes
+)
+
+// nodeKey is equal for the nodes that may replace each other.
+type nodeKey struct {
+	stage, state int32
+	waiting      uint64 // a hash
+}
+
+// search is one of the two searches.
+type search struct {
+	*mover
+	guide   *guide // nil for the relaxed search
+	nodes   []node
+	seen    map[nodeKey]int32
+	choices []choice
+	queue   algo.Heap // of the complements of indexes into choices, so that of equal keys the newest comes first
+	// waitingLists is the storage for the lists of the next nodes, and storedOps counts what all nodes hold.
+	waitingLists []int32
+	storedOps    int64
+	scratch      []int32
+
+	furthest configuration // the one that has come furthest
+	complete bool          // furthest has placed all completed operations
+}
+
+func newSearch(m *mover, g *guide) *search {
+	s := &search{mover: m, guide: g, seen: map[nodeKey]int32{}}
+	s.furthest.stage = -1
+	s.arrive(m.start(), 0)
+	return s
+}
+
+func (s *search) isExhausted() bool { return len(s.queue) == 0 && !s.complete }
+
+// bytes estimates the memory that s holds.
+func (s *search) bytes() int64 {
+	const perNode, perChoice, perOp = 112, 28, 4
+	return perNode*int64(len(s.nodes)) + perChoice*int64(len(s.choices)) + perOp*s.storedOps
+}
+
+// tryNext tries the first choice of the queue.
+func (s *search) tryNext() {
+	next := s.choices[^s.queue.Pop()]
+	from := &s.nodes[next.node]
+	switch {
+	case from.replaced:
+	case next.op == likelyOps:
+		s.offerLikelyOps(next.node)
+	case next.op == otherOps:
+		s.offerOtherOps(next.node)
+	default:
+		c := from.configuration
+		c.waiting = append(s.scratch[:0], c.waiting...)
+		placed, fits := s.place(&c, next.op)
+		if !placed {
+			return
+		}
+		if !fits && !s.view.Info[next.op] { // a pending write has paid for that already
+			next.cost += costWithoutRoom
+		}
+		s.arrive(c, next.cost)
+	}
+}
+
+// arrive goes on from c until there is a choice, and makes a node there. c must own its list of waiting operations.
+func (s *search) arrive(c configuration, cost int32) {
+	isAlive := s.settle(&c)
+	s.scratch = c.waiting
+	s.complete = s.isComplete(&c)
+	if s.complete || c.stage > s.furthest.stage ||
+		c.stage == s.furthest.stage && len(c.waiting) < len(s.furthest.waiting) {
+		waiting := append(s.furthest.waiting[:0], c.waiting...)
+		s.furthest = c
+		s.furthest.waiting = waiting
+		if s.guide != nil {
+			s.guide.reach(c.stage, cost)
+		}
+	}
+	if !isAlive || s.complete {
+		return
+	}
+	n := node{configuration: c, cost: cost}
+	if !s.remember(&n) {
+		return
+	}
+	n.waiting = s.store(c.waiting)
+	s.nodes = append(s.nodes, n)
+	index := int32(len(s.nodes) - 1)
+	if len(c.waiting) > 1 || s.target(&c) < 0 || s.mayPlacePending(&n.configuration) {
+		s.offer(index, likelyOps, s.guide.leastCost())
+	}
+	if target := s.target(&c); target >= 0 && s.isReady(target, c.waiting) {
+		s.offer(index, target, s.guide.costOfTarget(&c, target))
+	}
+}
+
+// store returns a copy of a list that lasts.
+func (s *search) store(list []int32) []int32 {
+	const chunk = 4096
+	if len(list) > cap(s.waitingLists)-len(s.waitingLists) {
+		s.waitingLists = make([]int32, 0, max(len(list), min(chunk, s.view.N)))
+	}
+	start := len(s.waitingLists)
+	s.waitingLists = append(s.waitingLists, list...)
+	s.storedOps += int64(len(list))
+	return s.waitingLists[start:]
+}
+
+// remember enters n, which is about to become the last node, into seen. It reports false if n is of no use, because an
+// earlier node can do all that it can.
+func (s *search) remember(n *node) bool {
+	key := nodeKey{stage: n.stage, state: n.state}
+	for _, op := range n.waiting {
+		key.waiting = bits.RotateLeft64(key.waiting, 7)*0x9e3779b97f4a7c15 + uint64(op) + 1
+	}
+	first, isKnown := s.seen[key]
+	if !isKnown {
+		first = -1
+	}
+	var weaker []*node
+	for i := first; i >= 0; i = s.nodes[i].sibling {
+		earlier := &s.nodes[i]
+		s.work++
+		if earlier.replaced || !slices.Equal(earlier.waiting, n.waiting) {
+			continue
+		}
+		earlierUsesLess, usesLess, common := s.compareUse(earlier.used, n.used)
+		switch {
+		case earlierUsesLess && (earlier.cursor <= n.cursor || !s.gapsBind):
+			return false
+		case usesLess && (n.cursor <= earlier.cursor || !s.gapsBind):
+			weaker = append(weaker, earlier)
+		case s.guide == nil:
+			n.used = common
+			n.cursor = min(n.cursor, earlier.cursor)
+			weaker = append(weaker, earlier)
+		default:
+			n.cost += costOfRepeat
+		}
+	}
+	for _, earlier := range weaker {
+		earlier.replaced = true
+		n.cost = min(n.cost, earlier.cost)
+	}
+	for first >= 0 && s.nodes[first].replaced {
+		first = s.nodes[first].sibling
+	}
+	n.sibling = first
+	s.seen[key] = int32(len(s.nodes))
+	return true
+}
+
+// offer adds a choice to the queue. extra is what it costs.
+func (s *search) offer(from, op, extra int32) {
+	n := &s.nodes[from]
+	cost := n.cost + extra
+	// The relaxed search goes by stages, and within one by the number of pending writes. It then merges the
+	// configurations before it goes on from them.
+	key := int64(n.stage)<<32 + int64(s.usedLists.nodes[n.used].length)
+	if s.guide != nil {
+		key = s.guide.priority(n.stage, cost)
+	}
+	s.queue.Push(key, ^int32(len(s.choices)))
+	s.choices = append(s.choices, choice{node: from, op: op, cost: cost})
+}
+
+// recentWrites is how many of the last released pending writes count as likely.
+const recentWrites = 6
+
+func (s *search) offerLikelyOps(from int32) {
+	c := &s.nodes[from].configuration
+	s.work++
+	for i, op := range slices.Backward(c.waiting) {
+		s.work += int64(i / waitingPerStep)
+		if op != s.target(c) && s.isReady(op, c.waiting) {
+			s.offer(from, op, s.guide.leastCost())
+		}
+	}
+	if !s.mayPlacePending(c) {
+		return
+	}
+	released := s.pending[:s.released[c.stage]]
+	if s.guide == nil {
+		s.offerOtherOps(from)
+		return
+	}
+	if len(released) > recentWrites {
+		s.offer(from, otherOps, s.guide.costOfPending(c, released[len(released)-recentWrites-1]))
+	}
+	s.selectUsed(c)
+	for _, op := range released[max(0, len(released)-recentWrites):] {
+		if s.isUsed[op] {
+			continue
+		}
+		class := s.classOf[op]
+		if best := s.bestOfClass(c, class); best >= 0 && s.members.Of(class)[best] == op {
+			s.offerPending(from, op)
+		}
+	}
+}
+
+// offerOtherOps offers the pending writes that offerLikelyOps has not.
+func (s *search) offerOtherOps(from int32) {
+	c := &s.nodes[from].configuration
+	released := s.pending[:s.released[c.stage]]
+	var offered []int32
+	if s.guide != nil {
+		offered = released[len(released)-recentWrites:]
+	}
+	s.selectUsed(c)
+	// The classes are numbered in the order of their first release.
+	for class := int32(0); class < s.members.Len() && s.release[s.members.Of(class)[0]] <= c.stage; class++ {
+		s.work++
+		if best := s.bestOfClass(c, class); best >= 0 && !slices.Contains(offered, s.members.Of(class)[best]) {
+			s.offerPending(from, s.members.Of(class)[best])
+		}
+	}
+}
+
+func (s *search) offerPending(from, op int32) {
+	c := &s.nodes[from].configuration
+	if !s.gapsBind || !s.needsPosition(op) || s.hasRoom(c) {
+		s.offer(from, op, s.guide.costOfPending(c, op))
+	}
+}

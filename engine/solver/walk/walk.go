@@ -1,0 +1,123 @@
+package walk
+
+// This file lets the two searches take turns, and reports what they found.
+
+import (
+	"slices"
+
+	"pinyon/engine/budget"
+	"pinyon/engine/spec"
+)
+
+// Walk decides one Problem. It can be continued after its budget of states has run out.
+type Walk struct {
+	mover   *mover
+	exact   *search
+	relaxed *search // nil before it is needed, and once it has failed to prove a violation
+	// relaxedWork is how much of the work the relaxed search has done.
+	relaxedWork int64
+	mayRefute   bool
+	// stage is the furthest that the exact search has reached, and exactWorkAtStage its work up to then.
+	stage            int32
+	exactWorkAtStage int64
+}
+
+// Result is a verdict with its evidence.
+type Result struct {
+	Kind   spec.Kind
+	Budget string // if the verdict is unknown, the limit that ran out
+	States int64  // the work of all calls of Run so far
+	// Order is the witness of a pass, and otherwise the longest legal order that was found. Only the clocks of hard
+	// order are sure to be obeyed, so the caller must check a witness.
+	Order []int32
+	// State is that of the machine after Order.
+	State int32
+	// Stuck is, for a violation, an operation that no order gets past.
+	Stuck int32
+}
+
+// New prepares a walk. It calls the model, so it must run within a budget.
+func New(p Problem) *Walk {
+	m := newMover(newLayout(p))
+	m.restartWatcher()
+	return &Walk{mover: m, exact: newSearch(m, newGuide(m)), mayRefute: true}
+}
+
+// workBeforeStuck is how much work the exact search may do at one stage before the relaxed search helps.
+const workBeforeStuck = 2000
+
+// Run walks on until there is a verdict or b has run out.
+func (w *Walk) Run(b budget.Budget) Result {
+	m := w.mover
+	m.restartWatcher()
+	for turn := 0; !w.exact.complete && !w.exact.isExhausted(); turn++ {
+		if turn%64 == 0 && b.Spent(m.work, w.bytes()) {
+			result := w.result(spec.Unknown)
+			result.Budget = b.Why(m.work)
+			return result
+		}
+		exactWork := m.work - w.relaxedWork
+		if w.exact.furthest.stage > w.stage {
+			w.stage = w.exact.furthest.stage
+			w.exactWorkAtStage = exactWork
+		}
+		// The relaxed search starts at the beginning of the log, so its work so far was not in vain. It gets most of
+		// the turns, because an exact search that has been stuck for long seldom gets free.
+		const relaxedShare = 4
+		if !w.mayRefute || w.relaxedWork >= relaxedShare*(exactWork-w.exactWorkAtStage-workBeforeStuck) {
+			w.exact.tryNext()
+		} else if w.stepRelaxed() {
+			return w.violation(&w.relaxed.furthest)
+		}
+	}
+	if w.exact.complete {
+		return w.result(spec.Consistent)
+	}
+	return w.violation(&w.exact.furthest)
+}
+
+// stepRelaxed lets the relaxed search do one step, and reports whether it has proved a violation.
+func (w *Walk) stepRelaxed() bool {
+	before := w.mover.work
+	if w.relaxed == nil {
+		w.relaxed = newSearch(w.mover, nil)
+	} else {
+		w.relaxed.tryNext()
+	}
+	w.relaxedWork += w.mover.work - before
+	if w.relaxed.complete {
+		w.relaxed = nil
+		w.mayRefute = false
+		return false
+	}
+	return w.relaxed.isExhausted()
+}
+
+func (w *Walk) bytes() int64 {
+	const perListNode = 12
+	bytes := w.exact.bytes() + spec.BytesOf(w.mover.Machine)
+	bytes += perListNode * int64(len(w.mover.orders.nodes)+len(w.mover.usedLists.nodes))
+	if w.relaxed != nil {
+		bytes += w.relaxed.bytes()
+	}
+	return bytes
+}
+
+func (w *Walk) result(kind spec.Kind) Result {
+	c := &w.exact.furthest
+	return Result{Kind: kind, States: w.mover.work, Order: w.mover.orders.ops(c.placed), State: c.state, Stuck: -1}
+}
+
+// violation returns the result for a search whose furthest configuration is c.
+func (w *Walk) violation(c *configuration) Result {
+	m := w.mover
+	result := w.result(spec.Violation)
+	// The target is stuck, unless it only waits for another operation. That one is then stuck, or waits in turn.
+	result.Stuck = m.target(c)
+	for _, op := range slices.Backward(c.waiting) {
+		if !m.view.Info[op] && (result.Stuck < 0 || op != result.Stuck && m.precedes(op, result.Stuck)) {
+			result.Stuck = op
+		}
+	}
+	return result
+}

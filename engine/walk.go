@@ -1,0 +1,88 @@
+package engine
+
+// This file makes a strategy of package walk, which fits the pending writes into the order that the hints give.
+
+import (
+	"slices"
+
+	"pinyon/engine/plan"
+	"pinyon/engine/solver/walk"
+	"pinyon/engine/spec"
+)
+
+// WalkEngine is the Engine of a verdict from the walk along the log.
+const WalkEngine = "walk"
+
+// mayWalk reports whether the walk applies. Without pending writes, it is no better than the general search.
+func (j *job) mayWalk() bool {
+	v := j.Rules.View
+	isPendingWrite := func(x int32) bool { return v.Info[x] && (v.Idle == nil || !v.Idle[x]) }
+	return v.N > FewOps && j.hasHints() && slices.ContainsFunc(v.Positions(), isPendingWrite) && j.oneKey() &&
+		walk.SortingClock(j.Rules) != nil
+}
+
+// walkShare returns the states for the first turn of the walk. A state is about one step of the model here, and so
+// costs much less than in the general search.
+func (j *job) walkShare() int64 { return WalkStates(j.Rules.View.N) }
+
+// WalkStates returns how many states suffice for a walk over n operations, unless the hints leave very much open.
+func WalkStates(n int) int64 { return 50_000 + 50*int64(n) }
+
+// byWalk starts the walk, or continues it where it paused.
+func (j *job) byWalk() (plan.Outcome, error) {
+	w := j.walk
+	j.walk = nil // if the budget interrupts the walk, it cannot be continued
+	if w == nil {
+		w = walk.New(j.walkProblem())
+	}
+	result := w.Run(j.Budget)
+	if result.Kind == spec.Unknown {
+		j.walk = w
+	}
+	return j.walkOutcome(result), nil
+}
+
+// walkProblem returns the subhistory, whose hard order must have no cycle, as the walk takes it.
+func (j *job) walkProblem() walk.Problem {
+	linear := j.hintedOrder()
+	if linear == nil || !j.fast.Obeys(linear) {
+		linear, _ = j.graph().Linear()
+	}
+	return walk.Problem{
+		Rules: j.Rules, Machine: j.Machine, Linear: linear, EagerReads: j.Eager, ShowsChanges: j.ShowsChanges,
+	}
+}
+
+func (j *job) walkOutcome(result walk.Result) (o plan.Outcome) {
+	o.Kind = result.Kind
+	o.States = result.States
+	o.Budget = result.Budget
+	o.Engine = WalkEngine
+	switch result.Kind {
+	case spec.Consistent:
+		o.Witness = result.Order
+		if j.can.Watcher == nil {
+			o.Confirm = j.fast.CheckDirectly
+		}
+	case spec.Violation:
+		o.Proof = &spec.Proof{Kind: spec.ProofExhausted}
+		o.Later = plan.Later{Searched: true, Stuck: []int32{result.Stuck}, Explain: func() *spec.Explanation {
+			states := map[int32]int32{j.Rules.View.Key[0]: result.State}
+			longest := Result{Kind: spec.Violation, Deepest: result.Order, DeepestState: states}
+			problem := j.problem()
+			problem.NoPins = true
+			return Explain(problem, longest, result.Stuck)
+		}}
+	default:
+		o.Placed = len(result.Order)
+	}
+	return o
+}
+
+// Walk runs only the walk along the log, on a task with one key whose hard order has no cycle. adjust may change the
+// problem first. The caller must check the witness of a pass. Call it within t.Budget.Run.
+func Walk(t Task, adjust func(*walk.Problem)) walk.Result {
+	problem := newJob(t).walkProblem()
+	adjust(&problem)
+	return walk.New(problem).Run(t.Budget)
+}
