@@ -133,10 +133,11 @@ func (c *checker) meetConditions(o *plan.Outcome) error {
 
 // meetConditionsIn is meetConditions for the part p, which is the verdict of t.
 func (c *checker) meetConditionsIn(p *spec.Part, t task) (err error) {
+	defer c.blame(t.keep, &err)
+	defer c.explainLackOfRoom(p, t)
 	if p.Kind != spec.Consistent || len(p.Witness) == 0 { // a level that is several has no witness of its own
 		return nil
 	}
-	defer c.blame(t.keep, &err)
 	b := c.budget.Renew()
 	var result spec.Part
 	if ranOut := b.Run(func() { result, err = c.decideWithConditions(b, t, p.Witness) }); ranOut != "" {

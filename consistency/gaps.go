@@ -224,7 +224,12 @@ func (c *checker) walkKeys(b budget.Budget, r *order.Rules, keys [][]int32, igno
 		case spec.Consistent:
 			part.Witness = result.Order
 		case spec.Violation:
-			part.Proof = &spec.Proof{Kind: spec.ProofExhausted, Ops: []int32{result.Stuck}}
+			part.Proof = &spec.Proof{Kind: spec.ProofExhausted}
+			state := spec.DescribeState(job.Machine, result.State)
+			part.Explain = &spec.Explanation{Prefix: result.Order, Op: result.Stuck, Before: -1, State: state}
+			if len(keys) > 1 && bounds == nil {
+				part.Culprit = r.View.KeyName[r.View.Key[ops[0]]]
+			}
 		}
 		part.Translate(func(x int32) int32 { return ops[x] })
 		parts = append(parts, part)

@@ -30,6 +30,8 @@ type Case struct {
 	keys    map[string][]int32 // positions in the Subject's View
 	revived *spec.Subject
 	start   string // see initialAdvice
+	// hardWithoutHints is what HardWithoutHints reports.
+	hardWithoutHints bool
 }
 
 // Recording is what a history holds beyond its Subject.
@@ -106,6 +108,8 @@ type explainer struct {
 
 	// These say that a search stopped early: for a more severe anomaly, and for a smaller core.
 	mayHaveMoreSevere, mayHaveSmallerCore bool
+	// needsEarlierUpdates says that no smaller core was looked for, since results depend on all earlier updates.
+	needsEarlierUpdates bool
 }
 
 func (c *Case) newExplainer(b budget.Budget, p *spec.Part) *explainer {

@@ -60,6 +60,9 @@ func (e *explainer) statesPerCheck(p *spec.Part) int64 {
 // tellWithinLimit returns the story of the part p.
 func (e *explainer) tellWithinLimit(p *spec.Part) *story {
 	c := e.c
+	if s := e.alongLog(p); s != nil {
+		return s
+	}
 	// Do not begin what cannot be finished.
 	if c.MaxWork == 0 || minChecks*stateWork*e.statesPerCheck(p) < int64(c.MaxWork-c.worked) {
 		s := e.tell()

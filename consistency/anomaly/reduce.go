@@ -79,7 +79,9 @@ func (e *explainer) check(c core) *spec.Verdict {
 	if len(e.hints.Hard) > 0 {
 		known = []order.Oracle{{Name: "hints", AllKeys: true, Order: func(v *history.View, r *order.Rules) error {
 			e.work -= e.v.N / scansPerUnit
-			r.Hard = e.hints.Slice(c.ops, v).Hard
+			sliced := e.hints.Slice(c.ops, v)
+			r.Hard = sliced.Hard
+			r.Logs = sliced.Logs
 			return nil
 		}}}
 	}

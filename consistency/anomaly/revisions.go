@@ -12,6 +12,12 @@ import "pinyon/internal/algo"
 func (e *explainer) revisionViolation() *story {
 	f := e.proof.Finding
 	named := union(e.proof.Ops)
+	e.widenUntilViolation(named)
+	return e.tellWords(Name(f.Name), algo.SortedFunc(named, e.byCall), sentence(f.Text))
+}
+
+// widenUntilViolation makes the core a violation by itself that has the named operations as its seeds.
+func (e *explainer) widenUntilViolation(named []int32) {
 	e.widen(named, e.pool, func(more []int32) bool {
 		c := e.cut(e.closure(union(named, more)))
 		if !e.violates(c) {
@@ -22,5 +28,4 @@ func (e *explainer) revisionViolation() *story {
 	})
 	e.supportOracles()
 	e.core.seeds = named
-	return e.tellWords(Name(f.Name), algo.SortedFunc(named, e.byCall), sentence(f.Text))
 }

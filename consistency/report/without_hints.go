@@ -56,7 +56,9 @@ func (x *explanations) verdictWithoutHints(ctx context.Context, p *spec.Part) (s
 		// Restart tests whether another initial value would make the history pass. It does so with the
 		// hints, and no initial value can remove their contradiction.
 		x.unhinted.Restart = nil
-		x.unhintedParts = checkBriefly(ctx, x.unhinted)
+		if !x.of.HardWithoutHints() {
+			x.unhintedParts = checkBriefly(ctx, x.unhinted)
+		}
 	}
 	// The report's headline names p's key, so the new violation must be on the same one. That is Key if the
 	// keys were checked separately, and otherwise Culprit, the one key that shows the violation, if any.

@@ -211,7 +211,8 @@ func (o *Oracle) Apply(r *Rules) error {
 		r.Numberings = append(r.Numberings, n)
 	}
 	for _, log := range sub.Logs {
-		if sub.View.Read != nil && log.findFreePositions(sub.View, o.AllKeys) {
+		isSliced := log.free != nil // from other Rules, which know more of the log
+		if isSliced || sub.View.Read != nil && log.findFreePositions(sub.View, o.AllKeys) {
 			r.Logs = append(r.Logs, log)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"pinyon/consistency"
+	"pinyon/engine"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -69,10 +70,13 @@ func checkDesigns(
 	for _, part := range violatedParts(first) {
 		firstStates = max(firstStates, part.States)
 	}
-	// Most violations need no hints at all, and then no design can explain them.
-	plain, err := recheck(nil, maxStatesForGuess+firstStates, first)
-	if err == nil && plain.Kind == spec.Violation && failsWherever(plain, first) {
-		return first, oracles, nil
+	// Most violations need no hints at all, and then no design can explain them. But where it took the walk along the
+	// log to find one, a check without hints is much harder than that of another design.
+	if !slices.ContainsFunc(violatedParts(first), func(p *spec.Part) bool { return p.Engine == engine.WalkEngine }) {
+		plain, err := recheck(nil, maxStatesForGuess+firstStates, first)
+		if err == nil && plain.Kind == spec.Violation && failsWherever(plain, first) {
+			return first, oracles, nil
+		}
 	}
 	states := baseStatesForDesign + statesPerOpForDesign*int64(s.View.N) + firstCheckMultiple*firstStates
 	var readings []reading

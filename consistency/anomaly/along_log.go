@@ -1,0 +1,59 @@
+package anomaly
+
+// This file explains a violation that the walk along the log has found. The usual search for a small core suits it badly
+// in two cases. If a timed-out write would explain everything but has no room in the log, the values alone show nothing
+// wrong. And if each result depends on all earlier updates, leaving out reads only makes the timeouts hard to decide.
+
+import (
+	"fmt"
+
+	"pinyon/engine"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+)
+
+// alongLog returns the story of the part p, or nil if the usual patterns should tell it.
+func (e *explainer) alongLog(p *spec.Part) *story {
+	if p.Engine != engine.WalkEngine || e.stuck < 0 || e.bare {
+		return nil
+	}
+	lacksRoom := e.proof.Finding != nil
+	needsAllUpdates := !e.knowsWrittenValues() && (e.elements == nil || !e.plain) && e.txns == nil
+	isLarge := len(p.Explain.Prefix) > ownCore
+	if !lacksRoom && !(needsAllUpdates && isLarge) {
+		return nil
+	}
+	named := union(e.proof.Ops, []int32{e.stuck})
+	e.core = core{ops: e.v.Positions(), seeds: named, whole: true} // other keys occupy positions too
+	if needsAllUpdates && isLarge {
+		e.needsEarlierUpdates = true
+		e.c.hardWithoutHints = true
+	} else {
+		e.widenUntilViolation(named)
+	}
+	s := e.endOfLongestOrder(p)
+	if p.Explain.State != "" && len(s.ops) == 1 {
+		s.conclusion += fmt.Sprintf(" The state is then %s.", Clip(p.Explain.State, quoted))
+	}
+	if lacksRoom {
+		s.ops = algo.SortedFunc(union(s.ops, named), e.byCall)
+		s.links = nil
+		s.linkInOrder()
+		s.conclusion += " " + sentence(e.proof.Finding.Text)
+		s.anyStart = true
+	}
+	return s
+}
+
+// HardWithoutHints reports whether an explanation so far has shown that a brief check without the hints would be in
+// vain: the history is long, has timeouts, and its results depend on all earlier updates.
+func (c *Case) HardWithoutHints() bool { return c.hardWithoutHints }
+
+// knowsWrittenValues reports whether the object is like a register, and most updates say which value they write.
+func (e *explainer) knowsWrittenValues() bool {
+	if e.registers == nil {
+		return false
+	}
+	updates := filter(e.pool, e.isUpdate)
+	return 2*algo.Count(updates, func(x int32) bool { return e.registers.leaves[x] >= 0 }) > len(updates)
+}
