@@ -23,11 +23,12 @@ func CasRegister(initial history.Value) spec.Model[history.Value, RegisterIn, hi
 		ReadOnly: func(in RegisterIn, out *history.Value) bool {
 			return in.F == "read" || in.F == "cas" && (in.Value == in.To || out != nil && *out == history.False)
 		},
-		Holds:   func(s history.Value) any { return s },
-		Demands: func(in RegisterIn, out *history.Value) (any, bool) { return demanded(registerValues(in, out)) },
-		Writes:  func(in RegisterIn, out *history.Value) (any, bool) { return written(registerValues(in, out)) },
-		Values:  registerValues,
-		Effect:  registerEffect,
+		Holds:    func(s history.Value) any { return s },
+		HoldsAll: true,
+		Demands:  func(in RegisterIn, out *history.Value) (any, bool) { return demanded(registerValues(in, out)) },
+		Writes:   func(in RegisterIn, out *history.Value) (any, bool) { return written(registerValues(in, out)) },
+		Values:   registerValues,
+		Effect:   registerEffect,
 		Avoids: func(in RegisterIn, out *history.Value) (any, bool) {
 			return in.Value, in.F == "cas" && out != nil && *out == history.False
 		},

@@ -60,13 +60,14 @@ func KV(initial history.Value) spec.Model[history.Value, KVIn, history.Value] {
 		ReadOnly: func(in KVIn, out *history.Value) bool {
 			return kvReadOnly(in, out, gone)
 		},
-		Effect:  func(in KVIn, out *history.Value) history.Effect { return kvEffect(in, out, gone) },
-		Holds:   func(s history.Value) any { return s },
-		Demands: func(in KVIn, out *history.Value) (any, bool) { return demanded(kvValues(in, out, gone)) },
-		Writes:  func(in KVIn, out *history.Value) (any, bool) { return written(kvValues(in, out, gone)) },
-		Values:  func(in KVIn, out *history.Value) spec.ValueUse { return kvValues(in, out, gone) },
-		Cells:   kvCells(members, gone),
-		Texts:   kvTexts(),
+		Effect:   func(in KVIn, out *history.Value) history.Effect { return kvEffect(in, out, gone) },
+		Holds:    func(s history.Value) any { return s },
+		HoldsAll: true,
+		Demands:  func(in KVIn, out *history.Value) (any, bool) { return demanded(kvValues(in, out, gone)) },
+		Writes:   func(in KVIn, out *history.Value) (any, bool) { return written(kvValues(in, out, gone)) },
+		Values:   func(in KVIn, out *history.Value) spec.ValueUse { return kvValues(in, out, gone) },
+		Cells:    kvCells(members, gone),
+		Texts:    kvTexts(),
 		Avoids: func(in KVIn, out *history.Value) (any, bool) {
 			if in.F == listedName || in.F == "exists" {
 				return gone, out != nil && *out == history.True && gone == history.Null

@@ -18,17 +18,12 @@ func (e *explainer) alongLog(p *spec.Part) *story {
 		return nil
 	}
 	lacksRoom := e.proof.Finding != nil
-	needsAllUpdates := !e.knowsWrittenValues() && (e.elements == nil || !e.plain) && e.txns == nil
-	isLarge := len(p.Explain.Prefix) > ownCore
-	if !lacksRoom && !(needsAllUpdates && isLarge) {
+	if !lacksRoom && !e.reliesOnHints {
 		return nil
 	}
 	named := union(e.proof.Ops, []int32{e.stuck})
 	e.core = core{ops: e.v.Positions(), seeds: named, whole: true} // other keys occupy positions too
-	if needsAllUpdates && isLarge {
-		e.needsEarlierUpdates = true
-		e.c.hardWithoutHints = true
-	} else {
+	if !e.reliesOnHints {
 		e.widenUntilViolation(named)
 	}
 	s := e.endOfLongestOrder(p)
@@ -46,8 +41,21 @@ func (e *explainer) alongLog(p *spec.Part) *story {
 }
 
 // HardWithoutHints reports whether an explanation so far has shown that a brief check without the hints would be in
-// vain: the history is long, has timeouts, and its results depend on all earlier updates.
+// vain.
 func (c *Case) HardWithoutHints() bool { return c.hardWithoutHints }
+
+// findRelianceOnHints sets reliesOnHints: the part is long, has many pending updates, and its results may depend on all
+// earlier updates. Only the walk decides that, and it needs both the hints and the reads.
+func (e *explainer) findRelianceOnHints() {
+	const fewPendingUpdates = 12
+	if len(e.hints.Hard) == 0 || len(e.pool) <= ownCore || e.bare {
+		return
+	}
+	pending := algo.Count(e.pool, func(x int32) bool { return !e.completed(x) && e.isUpdate(x) })
+	hasSmallCores := e.knowsWrittenValues() || e.plain && e.elements != nil || e.txns != nil
+	e.reliesOnHints = pending > fewPendingUpdates && !hasSmallCores
+	e.c.hardWithoutHints = e.c.hardWithoutHints || e.reliesOnHints
+}
 
 // knowsWrittenValues reports whether the object is like a register, and most updates say which value they write.
 func (e *explainer) knowsWrittenValues() bool {

@@ -183,7 +183,7 @@ func (e *explainer) staleFinding() *story {
 	}
 	switch {
 	case e.bare: // the budget ran out, so the core stays as it is
-	case e.registers != nil:
+	case e.registers != nil && !e.reliesOnHints:
 		// withSources adds the writes that ops may have read. Leaving out the writes that nobody saw only makes reads
 		// less stale, so this core is faithful.
 		e.core = core{ops: e.withSources(union(ops)), seeds: union(ops)}

@@ -24,7 +24,7 @@ type core struct {
 func (e *explainer) closure(seeds []int32) core {
 	c := core{seeds: union(seeds)}
 	switch {
-	case e.projects && e.registers != nil:
+	case e.projects && e.registers != nil && !e.reliesOnHints:
 		c.ops = e.withSources(c.seeds)
 	case e.plain && e.elements != nil:
 		c.ops = e.withElements(c.seeds)

@@ -108,8 +108,8 @@ type explainer struct {
 
 	// These say that a search stopped early: for a more severe anomaly, and for a smaller core.
 	mayHaveMoreSevere, mayHaveSmallerCore bool
-	// needsEarlierUpdates says that no smaller core was looked for, since results depend on all earlier updates.
-	needsEarlierUpdates bool
+	// reliesOnHints says that a check of a core is either decided at once or hopeless; see findRelianceOnHints.
+	reliesOnHints bool
 }
 
 func (c *Case) newExplainer(b budget.Budget, p *spec.Part) *explainer {
@@ -139,6 +139,7 @@ func (c *Case) newExplainer(b budget.Budget, p *spec.Part) *explainer {
 	if p.Explain != nil {
 		e.stuck = local(p.Explain.Op)
 	}
+	e.findRelianceOnHints()
 	return e
 }
 

@@ -57,11 +57,18 @@ func (e *explainer) run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
 	if e.work -= checkWork + s.View.N; e.spent() {
 		return &spec.Verdict{Kind: spec.Unknown}
 	}
+	states := spareStates + 2*int64(s.View.N)
+	if e.reliesOnHints {
+		states = spareStates / 10
+	}
 	v, err := e.c.checkWithinLimit(e.ctx, s, e.c.Level, consistency.Options{
-		Oracles: oracles, MaxStates: spareStates + 2*int64(s.View.N), MaxMemory: checkMemory, Timeout: -1, Workers: 1, Mute: true,
+		Oracles: oracles, MaxStates: states, MaxMemory: checkMemory, Timeout: -1, Workers: 1, Mute: true,
 	})
 	if err != nil {
 		return &spec.Verdict{Kind: spec.Unknown}
+	}
+	if e.reliesOnHints && v.Kind == spec.Unknown {
+		e.work = 0
 	}
 	for i := range v.Parts {
 		e.work -= stateWork * int(v.Parts[i].States)

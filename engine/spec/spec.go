@@ -83,6 +83,9 @@ type Model[S, In, Out any] struct {
 	Holds   func(s S) any
 	Demands func(in In, out *Out) (what any, ok bool)
 	Writes  func(in In, out *Out) (what any, ok bool)
+	// HoldsAll, beside these three, says that different states never hold the same thing. A read then tells the whole
+	// state, and a proof of a violation need not go back further than such a read.
+	HoldsAll bool
 	// Values, beside these three, says at once what Demands and Writes say, where
 	// what is held is a recorded value: long histories are read faster by it.
 	Values func(in In, out *Out) ValueUse

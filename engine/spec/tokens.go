@@ -93,6 +93,12 @@ func (k *tokened) Demand(op int32) int32 {
 	return -1
 }
 
+// ShowsWholeState reports whether op is legal in only one state of m.
+func ShowsWholeState(m Machine, op int32) bool {
+	tokens := CapabilitiesOf(m).Tokens
+	return tokens != nil && baseMachine(m) != nil && baseMachine(m).model.holdsAll && tokens.Demand(op) >= 0
+}
+
 // Want implements Tokens.
 func (k *tokened) Want(op int32) int32 { return k.use(op).wants }
 
@@ -148,8 +154,12 @@ func (k *tokened) columns() (finds, leaves []int32) {
 	}
 	finds, leaves = make([]int32, k.view.N), make([]int32, k.view.N)
 	k.numbers.expect(k.view.N)
+	ask := k.ask
+	if k.model.values == nil { // such a model is slow to ask, and several strategies want the columns
+		ask = k.use
+	}
 	for op := range int32(k.view.N) {
-		u := k.ask(op)
+		u := ask(op)
 		if finds[op], leaves[op] = u.wants, u.writes; k.view.Read[op] {
 			if leaves[op] = -1; !u.known {
 				finds[op] = -1

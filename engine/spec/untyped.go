@@ -61,6 +61,7 @@ type untyped struct {
 	readOnly, refusable func(call) bool
 	// These describe a register: the value that a state holds, and the value that an operation must find, writes, or
 	// must not find. values gives the results of demands and writes in one call.
+	holdsAll                bool
 	holds                   func(s any) any
 	demands, writes, avoids func(call) (what any, ok bool)
 	values                  func(call) ValueUse
@@ -163,6 +164,7 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 		}
 		return numbers
 	})
+	u.holdsAll = m.HoldsAll
 	u.holds = provided(m.Holds != nil, func(s any) any { return m.Holds(*s.(*S)) })
 	// These setters wrap seldom-used functions by reflection (reflected.go).
 	u.setExplainers(m.Apply, m.Why, m.Describe)

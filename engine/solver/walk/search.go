@@ -52,10 +52,13 @@ type search struct {
 	complete bool          // furthest has placed all completed operations
 }
 
-func newSearch(m *mover, g *guide) *search {
+// newSearch returns a search from the given configurations.
+func newSearch(m *mover, g *guide, starts ...configuration) *search {
 	s := &search{mover: m, guide: g, seen: map[nodeKey]int32{}}
 	s.furthest.stage = -1
-	s.arrive(m.start(), 0)
+	for i := 0; i < len(starts) && !s.complete; i++ {
+		s.arrive(starts[i], 0)
+	}
 	return s
 }
 

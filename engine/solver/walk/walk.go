@@ -3,6 +3,7 @@ package walk
 // This file lets the two searches take turns, and reports what they found.
 
 import (
+	"math"
 	"slices"
 
 	"pinyon/engine/budget"
@@ -13,10 +14,14 @@ import (
 type Walk struct {
 	mover   *mover
 	exact   *search
-	relaxed *search // nil before it is needed, and once it has failed to prove a violation
+	relaxed *search // nil until it is needed
 	// relaxedWork is how much of the work the relaxed search has done.
 	relaxedWork int64
-	mayRefute   bool
+	// lookBack is how many stages before the dead end of the exact search the next relaxed search starts, if it can. It
+	// is 0 once a relaxed search has gone through the whole log.
+	lookBack int
+	// relaxedUntil is the stage beyond which the relaxed search gives way to one that starts earlier.
+	relaxedUntil int32
 	// stage is the furthest that the exact search has reached, and exactWorkAtStage its work up to then.
 	stage            int32
 	exactWorkAtStage int64
@@ -40,7 +45,7 @@ type Result struct {
 func New(p Problem) *Walk {
 	m := newMover(newLayout(p))
 	m.restartWatcher()
-	return &Walk{mover: m, exact: newSearch(m, newGuide(m)), mayRefute: true}
+	return &Walk{mover: m, exact: newSearch(m, newGuide(m), m.start()), lookBack: firstLookBack}
 }
 
 // workBeforeStuck is how much work the exact search may do at one stage before the relaxed search helps.
@@ -61,10 +66,10 @@ func (w *Walk) Run(b budget.Budget) Result {
 			w.stage = w.exact.furthest.stage
 			w.exactWorkAtStage = exactWork
 		}
-		// The relaxed search starts at the beginning of the log, so its work so far was not in vain. It gets most of
-		// the turns, because an exact search that has been stuck for long seldom gets free.
+		// The relaxed search gets most of the turns, because an exact search that has been stuck for long seldom gets
+		// free.
 		const relaxedShare = 4
-		if !w.mayRefute || w.relaxedWork >= relaxedShare*(exactWork-w.exactWorkAtStage-workBeforeStuck) {
+		if w.lookBack == 0 || w.relaxedWork >= relaxedShare*(exactWork-w.exactWorkAtStage-workBeforeStuck) {
 			w.exact.tryNext()
 		} else if w.stepRelaxed() {
 			return w.violation(&w.relaxed.furthest)
@@ -80,17 +85,41 @@ func (w *Walk) Run(b budget.Budget) Result {
 func (w *Walk) stepRelaxed() bool {
 	before := w.mover.work
 	if w.relaxed == nil {
-		w.relaxed = newSearch(w.mover, nil)
+		w.startRelaxed()
 	} else {
 		w.relaxed.tryNext()
 	}
 	w.relaxedWork += w.mover.work - before
-	if w.relaxed.complete {
-		w.relaxed = nil
-		w.mayRefute = false
-		return false
+	if w.relaxed.isExhausted() {
+		return true
 	}
-	return w.relaxed.isExhausted()
+	if w.relaxed.complete || w.relaxed.furthest.stage > w.relaxedUntil {
+		w.lookBack *= lookBackGrowth
+		if w.relaxedUntil == math.MaxInt32 {
+			w.lookBack = 0
+		}
+		w.relaxed = nil
+	}
+	return false
+}
+
+// A relaxed search that starts in the middle of the log goes back, and on beyond the dead end, by this many stages.
+const (
+	firstLookBack  = 32
+	lookBackGrowth = 8
+)
+
+// startRelaxed starts a relaxed search shortly before the dead end of the exact search, or else at the beginning.
+func (w *Walk) startRelaxed() {
+	m := w.mover
+	furthest := &w.exact.furthest
+	starts := m.startsInTheMiddle(m.orders.ops(furthest.placed), int(furthest.stage)-w.lookBack)
+	w.relaxedUntil = furthest.stage + int32(min(w.lookBack, m.view.N))
+	if starts == nil {
+		starts = []configuration{m.start()}
+		w.relaxedUntil = math.MaxInt32
+	}
+	w.relaxed = newSearch(m, nil, starts...)
 }
 
 func (w *Walk) bytes() int64 {

@@ -209,6 +209,7 @@ func (l *modelLoader) model(name string, initial history.Value) spec.Model[histo
 		Step:     fileStep,
 		ReadOnly: func(in fileIn, out *fileOut) bool { return in.readOnly(out) },
 		Holds:    func(s history.Value) any { return s },
+		HoldsAll: true,
 		Demands:  func(in fileIn, out *fileOut) (any, bool) { return in.demands(out) },
 		Writes:   func(in fileIn, out *fileOut) (any, bool) { return in.writes(out) },
 		Text:     fileText,
