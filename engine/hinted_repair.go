@@ -88,6 +88,13 @@ func (j *job) stepOnValues() func(held, op int32) (int32, bool) {
 	if j.can.Tokens == nil || v.Read == nil {
 		return nil
 	}
+	// The first few updates mostly show already that the model cannot tell, which saves asking about all.
+	const sample = 64
+	for x := range int32(min(v.N, sample)) {
+		if !v.Read[x] && (v.Idle == nil || !v.Idle[x]) && j.can.Tokens.Write(x) < 0 {
+			return nil
+		}
+	}
 	// By operation: the token of the value that it expects, and of the value that it writes, or -1.
 	valueRead, valueWritten := spec.TokenColumns(j.can.Tokens, v)
 	for x, value := range valueWritten {

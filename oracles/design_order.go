@@ -18,10 +18,17 @@ type writeEffects struct {
 	change  []history.Change
 	removal []history.Removal
 	stores  []history.Value
+	// incidental is Effect.Incidental.
+	incidental []bool
 }
 
 func effectsOfWrites(v *history.View) *writeEffects {
-	w := &writeEffects{make([]history.Change, v.N), make([]history.Removal, v.N), make([]history.Value, v.N)}
+	w := &writeEffects{
+		change:     make([]history.Change, v.N),
+		removal:    make([]history.Removal, v.N),
+		stores:     make([]history.Value, v.N),
+		incidental: make([]bool, v.N),
+	}
 	for op := range int32(v.N) {
 		if v.Read[op] {
 			continue
@@ -30,6 +37,7 @@ func effectsOfWrites(v *history.View) *writeEffects {
 		w.change[op] = effect.Change
 		w.removal[op] = effect.Removal
 		w.stores[op] = effect.Stores
+		w.incidental[op] = effect.Incidental
 	}
 	return w
 }

@@ -51,10 +51,13 @@ func (n *numberedView) needsNoPosition(op int32) bool {
 	if n.isExcepted(op) {
 		return true
 	}
-	if !n.Info[op] && (n.mayBeIdle == nil || !n.mayBeIdle[op]) {
-		return false
+	var effect history.Effect
+	switch {
+	case n.Info[op]:
+		effect = n.Effect(op)
+	case n.mayBeIdle != nil && n.mayBeIdle[op]: // the effects of all writes are known then
+		effect = history.Effect{Incidental: n.effects().incidental[op], Removal: n.effects().removal[op]}
 	}
-	effect := n.Effect(op)
 	// A store that numbers the values of each key may have no number for a delete.
 	return effect.Incidental || !n.allKeys && effect.Removal != history.Keeps
 }

@@ -35,8 +35,9 @@ func (e *explainer) alongLog(p *spec.Part) *story {
 		s.links = nil
 		s.linkInOrder()
 		s.conclusion += " " + sentence(e.proof.Finding.Text)
-		s.anyStart = true
 	}
+	// Another initial value would have spoiled the results of a long order.
+	s.anyStart = lacksRoom || len(p.Explain.Prefix) > ownCore
 	return s
 }
 

@@ -8,10 +8,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"pinyon/consistency"
-	"pinyon/engine"
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
@@ -27,6 +27,9 @@ const (
 	statesPerOpForDesign = 100
 	firstCheckMultiple   = 4
 )
+
+// fewTimeouts is the number of pending operations up to which they hardly slow a check down.
+const fewTimeouts = 12
 
 // onlyIf begins the Brief of the warning about a pass that needs another design.
 const onlyIf = "only if "
@@ -70,13 +73,14 @@ func checkDesigns(
 	for _, part := range violatedParts(first) {
 		firstStates = max(firstStates, part.States)
 	}
-	// Most violations need no hints at all, and then no design can explain them. But where it took the walk along the
-	// log to find one, a check without hints is much harder than that of another design.
-	if !slices.ContainsFunc(violatedParts(first), func(p *spec.Part) bool { return p.Engine == engine.WalkEngine }) {
+	// Most violations need no hints at all, and then no design can explain them.
+	needsNoHints := sync.OnceValue(func() bool {
 		plain, err := recheck(nil, maxStatesForGuess+firstStates, first)
-		if err == nil && plain.Kind == spec.Violation && failsWherever(plain, first) {
-			return first, oracles, nil
-		}
+		return err == nil && plain.Kind == spec.Violation && failsWherever(plain, first)
+	})
+	// With timeouts, a check without hints can be much harder than one under another design.
+	if (s.Unanswered <= fewTimeouts || len(designs) > 1) && needsNoHints() {
+		return first, oracles, nil
 	}
 	states := baseStatesForDesign + statesPerOpForDesign*int64(s.View.N) + firstCheckMultiple*firstStates
 	var readings []reading
@@ -85,7 +89,13 @@ func checkDesigns(
 		if err != nil {
 			return nil, nil, err
 		}
-		check := func() (*spec.Verdict, error) { return recheck(weaker, states, first) }
+		check := func() (*spec.Verdict, error) {
+			verdict, err := recheck(weaker, states, first)
+			if err == nil && verdict.Kind == spec.Unknown && needsNoHints() {
+				return nil, nil
+			}
+			return verdict, err
+		}
 		if isExclusive(design) {
 			check = func() (*spec.Verdict, error) { return unlessRefuted(recheck(weaker, states, nil)) }
 		}
