@@ -5,6 +5,7 @@ package engine
 import (
 	"slices"
 
+	"pinyon/engine/budget"
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/walk"
 	"pinyon/engine/spec"
@@ -31,12 +32,12 @@ func WalkStates(n int) int64 { return 50_000 + 50*int64(n) }
 // byWalk starts the walk, or continues it where it paused.
 func (j *job) byWalk() (plan.Outcome, error) {
 	w := j.walk
-	j.walk = nil // if the budget interrupts the walk, it cannot be continued
+	j.walk = nil
 	if w == nil {
 		w = walk.New(j.walkProblem())
 	}
 	result := w.Run(j.Budget)
-	if result.Kind == spec.Unknown {
+	if result.Budget == budget.States {
 		j.walk = w
 	}
 	return j.walkOutcome(result), nil

@@ -53,16 +53,19 @@ func (e *explainer) findRelianceOnHints() {
 		return
 	}
 	pending := algo.Count(e.pool, func(x int32) bool { return !e.completed(x) && e.isUpdate(x) })
-	hasSmallCores := e.knowsWrittenValues() || e.plain && e.elements != nil || e.txns != nil
+	hasSmallCores := e.isOftenOverwritten() || e.plain && e.elements != nil || e.txns != nil
 	e.reliesOnHints = pending > fewPendingUpdates && !hasSmallCores
 	e.c.hardWithoutHints = e.c.hardWithoutHints || e.reliesOnHints
 }
 
-// knowsWrittenValues reports whether the object is like a register, and most updates say which value they write.
-func (e *explainer) knowsWrittenValues() bool {
+// isOftenOverwritten reports whether the object is like a register, and a fair part of its updates store a known value
+// whatever they find. What came before such an update does not matter to later results.
+func (e *explainer) isOftenOverwritten() bool {
 	if e.registers == nil {
 		return false
 	}
-	updates := filter(e.pool, e.isUpdate)
-	return 2*algo.Count(updates, func(x int32) bool { return e.registers.leaves[x] >= 0 }) > len(updates)
+	const maxUpdatesPerOverwrite = 10
+	updates := filter(e.pool, func(x int32) bool { return e.isUpdate(x) && e.completed(x) })
+	overwrites := algo.Count(updates, func(x int32) bool { return e.registers.leaves[x] >= 0 && e.registers.finds[x] < 0 })
+	return maxUpdatesPerOverwrite*overwrites >= len(updates)
 }

@@ -6,6 +6,9 @@ package walk
 import (
 	"math/bits"
 	"slices"
+
+	"pinyon/engine/order"
+	"pinyon/internal/algo"
 )
 
 const (
@@ -14,8 +17,10 @@ const (
 	// costOfRepeat is added for each earlier configuration that differs only in the pending writes that it used. A dead
 	// end is seldom due to those.
 	costOfRepeat = 8
-	// costOfEmptyPosition is the cost of leaving a position of a dense log to an entry of no client.
+	// costOfEmptyPosition is the cost of leaving a position of a dense log to an entry of no client. Such entries may
+	// come in runs, so only the first maxEmptyPositions of a gap count.
 	costOfEmptyPosition = 3
+	maxEmptyPositions   = 4
 	// costInSparseLog is added for each pending write if the gaps say little.
 	costInSparseLog = 3
 	// maxFreePerPending is the number of free positions for each pending write up to which a log counts as dense.
@@ -26,6 +31,8 @@ const (
 type guide struct {
 	*mover
 	isDense bool
+	// readsHaveEntries says that the store seems to give each read a position of its own.
+	readsHaveEntries bool
 	// usualDelay is the usual number of stages from the call of a write to its place in the log.
 	usualDelay int32
 	// progress counts, for each stage, the stages up to it at which pending writes are released.
@@ -44,9 +51,7 @@ func newGuide(m *mover) *guide {
 		return g
 	}
 	if m.log != nil {
-		first := m.bounds.low[m.backbone[0]]
-		last := m.bounds.low[m.backbone[len(m.backbone)-1]]
-		g.isDense = first != beforeLog && last-first <= maxFreePerPending*int64(len(m.pending))
+		g.studyLog()
 	}
 	// By Little's law, a write is overtaken by about as many operations as are under way at once.
 	v := m.view
@@ -59,15 +64,42 @@ func newGuide(m *mover) *guide {
 	return g
 }
 
+// studyLog sets readsHaveEntries and isDense.
+func (g *guide) studyLog() {
+	g.readsHaveEntries = true
+	for i, op := range g.backbone[1:] {
+		if g.log.Position[op] == g.log.Position[g.backbone[i]] {
+			g.readsHaveEntries = false
+		}
+	}
+	first := g.bounds.low[g.backbone[0]]
+	free := g.bounds.low[g.backbone[len(g.backbone)-1]] - first - int64(algo.Count(g.backbone, g.seemsToOccupy))
+	g.isDense = first != beforeLog && free <= maxFreePerPending*int64(len(g.pending))
+}
+
+// seemsToOccupy reports whether a completed operation probably occupies its position, although that counts as free.
+func (g *guide) seemsToOccupy(op int32) bool {
+	return g.log.Need(op) == order.NeedsOwnIfChanging || g.readsHaveEntries && isRead(g.view, op)
+}
+
+// likelyRoom returns how many positions before the target of c are probably free.
+func (g *guide) likelyRoom(c *configuration) int64 {
+	target := g.target(c)
+	if target < 0 {
+		return afterLog
+	}
+	return g.bounds.high[target] - c.cursor - int64(count(g.seemsToOccupy(target)))
+}
+
 // leastCost returns the least that a choice other than the target can cost.
 func (g *guide) leastCost() int32 { return int32(count(g != nil)) }
 
 // costOfTarget returns the cost of placing the target of c next, which leaves the free positions before it empty.
-func (g *guide) costOfTarget(c *configuration, target int32) int32 {
-	if g == nil || !g.isDense || c.cursor >= g.bounds.low[target] || c.stage == 0 {
+func (g *guide) costOfTarget(c *configuration) int32 {
+	if g == nil || !g.isDense || c.stage == 0 {
 		return 0
 	}
-	return costOfEmptyPosition
+	return costOfEmptyPosition * int32(min(max(g.likelyRoom(c), 0), maxEmptyPositions))
 }
 
 // costOfPending returns the cost of placing a pending write next. Most take effect soon after their call, or never.
@@ -79,7 +111,7 @@ func (g *guide) costOfPending(c *configuration, op int32) int32 {
 	switch {
 	case !g.isDense:
 		cost += costInSparseLog
-	case g.needsPosition(op) && !g.hasRoom(c):
+	case g.needsPosition(op) && g.likelyRoom(c) <= 0:
 		cost += costWithoutRoom
 	}
 	return cost

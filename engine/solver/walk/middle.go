@@ -1,7 +1,8 @@
 package walk
 
-// This file lets the relaxed search start in the middle of the log, at a read that is legal in only one state. Whatever
-// came before that read, every order has that state there. So the proof of a violation need not repeat the whole walk.
+// This file lets the relaxed search start in the middle of the log, at an anchor: an operation that is legal in only one
+// state, such as a read. Whatever came before it, every order has the same state there. So the proof of a violation need
+// not repeat the whole walk.
 
 import (
 	"slices"
@@ -9,12 +10,12 @@ import (
 	"pinyon/engine/spec"
 )
 
-// maxUncertainWrites limits the writes that may come either before or after the read. Each doubles the configurations.
+// maxUncertainWrites limits the writes that may come either before or after the anchor. Each doubles the configurations.
 const maxUncertainWrites = 4
 
 // startsInTheMiddle returns configurations of which any order passes through one, or one that can do more. They are at a
-// stage no later than latest. order is legal, and has placed the backbone up to that stage. The result is nil if no read
-// near that stage will do.
+// stage no later than latest. order is legal, and has placed the backbone up to that stage. The result is nil if there is
+// no anchor near that stage.
 func (m *mover) startsInTheMiddle(order []int32, latest int) []configuration {
 	const maxDistance, maxAttempts = 256, 8
 	// A watcher would have to know what was placed before.
@@ -23,34 +24,34 @@ func (m *mover) startsInTheMiddle(order []int32, latest int) []configuration {
 	}
 	attempts := 0
 	for stage := latest; stage >= max(0, latest-maxDistance) && attempts < maxAttempts; stage-- {
-		read := m.backbone[stage]
-		if !m.view.Read[read] || !spec.ShowsWholeState(m.Machine, read) {
+		anchor := m.backbone[stage]
+		if !spec.ShowsWholeState(m.Machine, anchor) {
 			continue
 		}
 		attempts++
-		following, uncertain := m.around(read, int32(stage))
+		following, uncertain := m.around(anchor, int32(stage))
 		if len(uncertain) > maxUncertainWrites {
 			continue
 		}
-		after := configuration{stage: int32(stage), state: m.stateAt(order, read), cursor: beforeLog}
+		after := configuration{stage: int32(stage), state: m.stateAt(order, anchor), cursor: beforeLog}
 		if m.log != nil {
-			after.cursor = m.bounds.low[read]
+			after.cursor = m.bounds.low[anchor]
 		}
 		return m.withEachSubset(after, following, uncertain)
 	}
 	return nil
 }
 
-// around sorts the operations that are released by the stage of a read, and that need not come before it. following has
-// those that come after it or are pending, and uncertain the other writes. The other reads are left out, as if they had
+// around sorts the operations that are released by the stage of the anchor, and that need not come before it. following has
+// those that come after it or are pending, and uncertain the other writes. The reads are left out, as if they had
 // been placed.
-func (m *mover) around(read, stage int32) (following, uncertain []int32) {
+func (m *mover) around(anchor, stage int32) (following, uncertain []int32) {
 	released := m.releases.All[:m.releases.From[stage+1]]
 	m.work += int64(len(released) / waitingPerStep)
 	for _, op := range released {
 		switch {
-		case op == read || m.precedes(op, read):
-		case m.view.Info[op] || m.precedes(read, op):
+		case op == anchor || m.precedes(op, anchor):
+		case m.view.Info[op] || m.precedes(anchor, op):
 			following = append(following, op)
 		case !m.view.Read[op]:
 			uncertain = append(uncertain, op)

@@ -122,7 +122,7 @@ func (s *search) arrive(c configuration, cost int32) {
 		s.offer(index, likelyOps, s.guide.leastCost())
 	}
 	if target := s.target(&c); target >= 0 && s.isReady(target, c.waiting) {
-		s.offer(index, target, s.guide.costOfTarget(&c, target))
+		s.offer(index, target, s.guide.costOfTarget(&c))
 	}
 }
 

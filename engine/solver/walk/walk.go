@@ -53,6 +53,16 @@ const workBeforeStuck = 2000
 
 // Run walks on until there is a verdict or b has run out.
 func (w *Walk) Run(b budget.Budget) Result {
+	var result Result
+	// The model may stop in the middle of a step, when time is up. The walk must not be continued after that.
+	if ranOut := b.Run(func() { result = w.run(b) }); ranOut != "" {
+		result = w.result(spec.Unknown)
+		result.Budget = ranOut
+	}
+	return result
+}
+
+func (w *Walk) run(b budget.Budget) Result {
 	m := w.mover
 	m.restartWatcher()
 	for turn := 0; !w.exact.complete && !w.exact.isExhausted(); turn++ {
@@ -66,10 +76,8 @@ func (w *Walk) Run(b budget.Budget) Result {
 			w.stage = w.exact.furthest.stage
 			w.exactWorkAtStage = exactWork
 		}
-		// The relaxed search gets most of the turns, because an exact search that has been stuck for long seldom gets
-		// free.
-		const relaxedShare = 4
-		if w.lookBack == 0 || w.relaxedWork >= relaxedShare*(exactWork-w.exactWorkAtStage-workBeforeStuck) {
+		// The relaxed search gets as much work as the exact one has done in vain.
+		if w.lookBack == 0 || w.relaxedWork >= exactWork-w.exactWorkAtStage-workBeforeStuck {
 			w.exact.tryNext()
 		} else if w.stepRelaxed() {
 			return w.violation(&w.relaxed.furthest)
