@@ -59,7 +59,7 @@ func (n *numberedView) needsNoPosition(op int32) bool {
 		effect = history.Effect{Incidental: n.effects().incidental[op], Removal: n.effects().removal[op]}
 	}
 	// A store that numbers the values of each key may have no number for a delete.
-	return effect.Incidental || !n.allKeys && effect.Removal != history.Keeps
+	return effect.Incidental || !n.allKeys && effect.Removal == history.Removes
 }
 
 // lastNumbers returns the last hint of each operation that has a place on the clock, and order.InNever for the others.
