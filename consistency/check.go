@@ -43,8 +43,9 @@ type checker struct {
 
 	isOneOfSeveralModels bool // byGroups will combine its verdict with those of the other models
 
-	warnings  []spec.Warning // for the verdict
-	unchecked []int32        // the operations whose results a pass has not checked, in ascending order
+	warnings    []spec.Warning // for the verdict
+	ignoresGaps bool           // see spec.Verdict.IgnoresGaps
+	unchecked   []int32        // the operations whose results a pass has not checked, in ascending order
 
 	// What rows leave for later ones.
 	acyclic   bool        // hard order has no cycle, and hints do not contradict each other
@@ -114,6 +115,7 @@ func (c *checker) check() (*spec.Verdict, error) {
 	c.markVacuous(v)
 	c.onlyConvicts(v)
 	v.Kind = worstVerdict(v.Parts)
+	c.warnOfIgnoredGaps(v)
 	c.warnOfUncheckedResults(v)
 	c.warnOfRowCounts(v)
 	for _, use := range c.oracleUses {

@@ -17,8 +17,8 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
-	"pinyon/engine/solver/walk"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // ConditionsEngine is the Engine of a verdict that needed the search for an order which meets the conditions.
@@ -101,6 +101,7 @@ func monitorsOfHints(r *order.Rules, s *spec.Subject, newMachine func() spec.Mac
 func (c *checker) runWithConditions() (plan.Outcome, error) {
 	if fresh := c.withoutStaleReads(); fresh != nil {
 		if o, err := fresh.runWithConditions(); err == nil && o.Kind == spec.Consistent {
+			c.ignoresGaps = fresh.ignoresGaps
 			return o, nil
 		}
 	}
@@ -140,7 +141,14 @@ func (c *checker) meetConditionsIn(p *spec.Part, t task) (err error) {
 	}
 	b := c.budget.Renew()
 	var result spec.Part
-	if ranOut := b.Run(func() { result, err = c.decideWithConditions(b, t, p.Witness) }); ranOut != "" {
+	decide := func() {
+		_, rules := c.viewAndRulesOf(t)
+		result, err = c.decideWithConditions(b, t, rules, p.Witness)
+		if err == nil && result.Budget == budget.States && hasGaps(rules) {
+			result, err = c.decideWithoutGaps(b, t, rules, p.Witness)
+		}
+	}
+	if ranOut := b.Run(decide); ranOut != "" {
 		result = spec.Part{Kind: spec.Unknown, Engine: ConditionsEngine, Budget: ranOut}
 	}
 	if result.Engine == "" { // the order of the pass will do
@@ -157,10 +165,13 @@ func (c *checker) meetConditionsIn(p *spec.Part, t task) (err error) {
 	return err
 }
 
-// decideWithConditions decides t, of which witness is an order that obeys everything but the conditions. If that order
-// meets them too, at most after a repair, the result has no Engine. Operations are positions in the checker's view.
-func (c *checker) decideWithConditions(b budget.Budget, t task, witness []int32) (p spec.Part, err error) {
-	view, rules := c.viewAndRulesOf(t)
+// decideWithConditions decides t, which has the given rules. witness is an order that obeys everything but the
+// conditions. If that order meets them too, at most after a repair, the result has no Engine. Operations are positions
+// in the checker's view.
+func (c *checker) decideWithConditions(
+	b budget.Budget, t task, rules *order.Rules, witness []int32,
+) (p spec.Part, err error) {
+	view := rules.View
 	start, err := c.newMonitors(rules)
 	if err != nil {
 		return p, err
@@ -179,15 +190,19 @@ func (c *checker) decideWithConditions(b budget.Budget, t task, witness []int32)
 	if tryOrder(witness) {
 		return p, nil
 	}
-	if log := walk.LogOf(rules); log != nil && log.OwnPositions {
-		fitted, err := c.fitIntoLog(b, rules, positionsIn(t.keep, c.view.N, witness))
-		fitted.Translate(func(x int32) int32 { return t.keep[x] })
+	if hasGaps(rules) {
+		tryLocal := func(local []int32) bool {
+			return tryOrder(algo.Map(local, func(x int32) int32 { return t.keep[x] }))
+		}
+		fitted, err := c.fitIntoLog(b, rules, positionsIn(t.keep, c.view.N, witness), tryLocal)
+		if fitted.Kind == spec.Consistent {
+			return p, err
+		}
 		if err != nil || fitted.Kind == spec.Violation {
+			fitted.Translate(func(x int32) int32 { return t.keep[x] })
 			return fitted, err
 		}
-		if fitted.Kind == spec.Consistent && tryOrder(fitted.Witness) {
-			return p, nil
-		}
+		b = b.Share(statesWithGaps)
 	}
 	if c.hasWindow() && !c.level.window.aged {
 		// A check within a bound puts each read as early as the bound allows, so the order for a tighter bound is more
@@ -236,6 +251,9 @@ func (c *checker) confirmPart(b budget.Budget, r *order.Rules, witness []int32) 
 // a hint may need one: a delete that kept the revision shows that another had removed the key. The caller must confirm
 // an order that has grown.
 func withPendingWrites(v *history.View, all monitors, witness []int32, b budget.Budget) []int32 {
+	if len(all) == 0 {
+		return witness
+	}
 	var unused map[int32][]int32 // by key, in the order of their calls; made at the first refusal
 	result := make([]int32, 0, len(witness))
 	for i, op := range witness {

@@ -15,27 +15,28 @@ import (
 	"pinyon/internal/taxonomy"
 )
 
-// explainLackOfRoom adds a Finding to the verdict p of t, if it is a violation that the walk has found, and if the key
-// at which the walk got stuck passes where pending writes need no free position.
+// explainLackOfRoom adds a Finding to the verdict p of t, if it is a violation that the walk has found, and if the same
+// operations pass where pending writes need no free position.
 func (c *checker) explainLackOfRoom(p *spec.Part, t task) {
 	if p.Kind != spec.Violation || p.Engine != engine.WalkEngine || p.Explain == nil || c.opts.Mute {
 		return
 	}
 	_, rules := c.viewAndRulesOf(t)
-	log := walk.LogOf(rules)
-	if log == nil || !log.OwnPositions {
+	if !hasGaps(rules) {
 		return
 	}
-	stuck := positionsIn(t.keep, c.view.N, []int32{p.Explain.Op})[0]
-	ops := rules.View.Keys()[rules.View.Key[stuck]]
+	ops := rules.View.Positions()
+	if p.Culprit != "" {
+		ops = rules.View.Keys()[c.view.Key[p.Explain.Op]]
+	}
 	b := c.budget.Renew().Share(statesToPassOnce(len(ops)))
 	var proof *spec.Proof
 	// The verdict stands without this explanation, and the model need not expect an order that the log forbids.
 	b.Run(func() {
 		spec.Speculate(func() {
-			parts, err := c.walkKeys(b, rules, [][]int32{ops}, true)
-			if err == nil && parts[0].Kind == spec.Consistent {
-				proof = c.firstOverflow(t, rules, parts[0].Witness)
+			lenient, err := c.walk(b, rules, ops, func(p *walk.Problem) { p.IgnoreGaps = true })
+			if err == nil && lenient.Kind == spec.Consistent {
+				proof = c.firstOverflow(t, rules, lenient.Witness)
 			}
 		})
 	})
@@ -48,7 +49,7 @@ func (c *checker) explainLackOfRoom(p *spec.Part, t task) {
 // statesToPassOnce returns enough states for a walk over n operations that seldom goes back.
 func statesToPassOnce(n int) int64 { return 20_000 + 3*int64(n) }
 
-// firstOverflow returns the proof that names the first pending writes in an order of one key that have no room in the
+// firstOverflow returns the proof that names the first pending writes in an order that have no room in the
 // log, or nil if all have.
 func (c *checker) firstOverflow(t task, r *order.Rules, witness []int32) *spec.Proof {
 	log := walk.LogOf(r)
@@ -57,6 +58,9 @@ func (c *checker) firstOverflow(t task, r *order.Rules, witness []int32) *spec.P
 		before, occupies := m.placeAndTell(op)
 		if before < 0 {
 			continue
+		}
+		if before == op { // no pending write is to blame
+			return nil
 		}
 		writes := slices.DeleteFunc(slices.Clone(witness[slices.Index(witness, before):i]), func(x int32) bool {
 			return log.Need(x) != order.NeedsAny

@@ -64,7 +64,7 @@ func forPendingWrites() []strategy {
 	return []strategy{{
 		Name: "walk", Proves: plan.Both, Guesses: true,
 		Applies: plan.If((*job).mayWalk), Share: (*job).walkShare, Run: (*job).byWalk,
-		Doc: "one key with over 50 operations, some pending, that hints sort: walks along the log (section 31)",
+		Doc: "over 50 operations, some pending, that hints sort: walks along the log (section 31)",
 	}, {
 		Name: "along-hints", Proves: plan.Pass, Guesses: true,
 		Applies: plan.If((*job).mayFitPendingOps), Share: (*job).shareWithHints, Run: (*job).alongHintedOrder,

@@ -18,7 +18,7 @@ const WalkEngine = "walk"
 func (j *job) mayWalk() bool {
 	v := j.Rules.View
 	isPendingWrite := func(x int32) bool { return v.Info[x] && (v.Idle == nil || !v.Idle[x]) }
-	return v.N > FewOps && j.hasHints() && slices.ContainsFunc(v.Positions(), isPendingWrite) && j.oneKey() &&
+	return v.N > FewOps && j.hasHints() && slices.ContainsFunc(v.Positions(), isPendingWrite) &&
 		walk.SortingClock(j.Rules) != nil
 }
 
@@ -68,8 +68,7 @@ func (j *job) walkOutcome(result walk.Result) (o plan.Outcome) {
 	case spec.Violation:
 		o.Proof = &spec.Proof{Kind: spec.ProofExhausted}
 		o.Later = plan.Later{Searched: true, Stuck: []int32{result.Stuck}, Explain: func() *spec.Explanation {
-			states := map[int32]int32{j.Rules.View.Key[0]: result.State}
-			longest := Result{Kind: spec.Violation, Deepest: result.Order, DeepestState: states}
+			longest := Result{Kind: spec.Violation, Deepest: result.Order, DeepestState: j.statesAfter(result.Order)}
 			problem := j.problem()
 			problem.NoPins = true
 			return Explain(problem, longest, result.Stuck)
@@ -80,7 +79,26 @@ func (j *job) walkOutcome(result walk.Result) (o plan.Outcome) {
 	return o
 }
 
-// Walk runs only the walk along the log, on a task with one key whose hard order has no cycle. adjust may change the
+// statesAfter returns the state of each key after a legal order.
+func (j *job) statesAfter(ops []int32) map[int32]int32 {
+	v := j.Rules.View
+	states := map[int32]int32{}
+	for _, key := range v.Key {
+		if _, known := states[key]; !known {
+			states[key] = j.Machine.Init(key)
+		}
+	}
+	watcher := restarted(j.can.Watcher)
+	for _, op := range ops {
+		states[v.Key[op]], _ = j.Machine.Step(states[v.Key[op]], op)
+		if watcher != nil {
+			watcher.Placed(op)
+		}
+	}
+	return states
+}
+
+// Walk runs only the walk along the log, on a task whose hard order has no cycle. adjust may change the
 // problem first. The caller must check the witness of a pass. Call it within t.Budget.Run.
 func Walk(t Task, adjust func(*walk.Problem)) walk.Result {
 	problem := newJob(t).walkProblem()

@@ -96,7 +96,7 @@ func (d *document) sort(n *numberedView, r *order.Rules) *order.Clock {
 		c.Name = d.orderBy.write[0].name
 	}
 	if !d.orderBy.soft {
-		n.addLog(p, c, r)
+		n.addLog(p, c, d.isUnique(d.orderBy), r)
 	}
 	withReads := c
 	// The measurement of staleness follows the first clock, so the one that has the reads comes first.

@@ -10,8 +10,8 @@ import (
 )
 
 // addLog adds the log to r if some write is pending. clock is the order of p. The position of an operation is the last
-// of its hints, such as the index that follows a term.
-func (n *numberedView) addLog(p *places, clock *order.Clock, r *order.Rules) {
+// of its hints, such as the index that follows a term. unique says that no two writes that need a place have the same.
+func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *order.Rules) {
 	if n.Read == nil || !n.hasPendingWrite() {
 		return
 	}
@@ -32,6 +32,7 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, r *order.Rules) {
 		Position:     position,
 		OwnPositions: own,
 		MayBeIdle:    n.mayBeIdle,
+		NoBatches:    unique,
 		Exempt:       func(op int32) bool { return !p.about(op) || n.needsNoPosition(op) },
 		Describe:     p.describe,
 	})

@@ -27,6 +27,9 @@ type Log struct {
 	OwnPositions bool
 	// MayBeIdle marks the writes that need no position of their own if they change nothing. It may be nil.
 	MayBeIdle []bool
+	// NoBatches says that writes which may be idle share a position only if all but one of them are idle. Otherwise such
+	// writes may be a batch, and nothing is required of them.
+	NoBatches bool
 	// Exempt selects the writes that need no position of their own, whatever they change. It may be nil.
 	Exempt func(op int32) bool
 	// Describe returns the hints of an operation for people, such as "index 5". It may be nil.
@@ -47,9 +50,11 @@ const (
 	NeedsNothing Need = iota
 	// NeedsAny is true of a pending write, if it takes effect.
 	NeedsAny
-	// NeedsOwnIfChanging is true of a completed write that may be idle, and whose position no other write reports. If
-	// it changes the state, it occupies that position, which FreeUpTo counts as free.
+	// NeedsOwnIfChanging is true of a completed write that may be idle. If it changes the state, it occupies its
+	// position, which FreeUpTo counts as free.
 	NeedsOwnIfChanging
+	// NeedsNoChange is true of such a write if another certainly occupies its position.
+	NeedsNoChange
 )
 
 // maxPosition limits the positions, so that no sum of them overflows.
@@ -136,7 +141,7 @@ func (l *Log) occupy(v *history.View, writes []int32) (occupied []int64) {
 		case l.MayBeIdle != nil && l.MayBeIdle[op]:
 			isShared := i > 0 && l.Position[writes[i-1]] == position ||
 				i+1 < len(writes) && l.Position[writes[i+1]] == position
-			if !isShared {
+			if !isShared || l.NoBatches && !hasSibling(v, op) {
 				l.needs[op] = NeedsOwnIfChanging
 			}
 		case owner < 0 || l.Position[owner] != position:
@@ -144,6 +149,14 @@ func (l *Log) occupy(v *history.View, writes []int32) (occupied []int64) {
 			occupied = append(occupied, position)
 		case !v.Siblings(owner, op):
 			l.OwnPositions = false // the store writes in batches
+		}
+	}
+	for _, op := range writes {
+		if l.needs[op] != NeedsOwnIfChanging {
+			continue
+		}
+		if _, isTaken := slices.BinarySearch(occupied, l.Position[op]); isTaken {
+			l.needs[op] = NeedsNoChange
 		}
 	}
 	return occupied

@@ -65,6 +65,9 @@ type Verdict struct {
 	// ReadsByHints says that each read stands at the version that it saw in the witnesses, although the level, such as
 	// bounded-staleness:k, places reads in real time unless there are hints.
 	ReadsByHints bool
+	// IgnoresGaps says that a pending write of some witness may have no free position in the log, because a brief
+	// search could not tell whether a better order exists. A pass then has a warning.
+	IgnoresGaps bool
 	// Plan is how the history was decided. If it was split, each Part has the rest.
 	Plan []Attempt
 }

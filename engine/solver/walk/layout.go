@@ -12,7 +12,7 @@ import (
 	"pinyon/internal/algo"
 )
 
-// Problem is the operations of one key.
+// Problem is the operations of one key, or of several that the hints sort together.
 type Problem struct {
 	Rules   *order.Rules
 	Machine spec.Machine // deterministic
@@ -118,7 +118,9 @@ func newLayout(p Problem) *layout {
 			l.others = append(l.others, source.Relation)
 		}
 	}
-	if l.log = LogOf(p.Rules); l.log != nil {
+	isOtherKey := func(key int32) bool { return key != v.Key[0] }
+	if log := LogOf(p.Rules); log != nil && (log.AllKeys() || !slices.ContainsFunc(v.Key, isOtherKey)) {
+		l.log = log
 		l.gapsBind = l.log.OwnPositions && !p.IgnoreGaps
 		if l.bounds == nil {
 			l.bounds = ownBounds(l.log, v.N)
@@ -195,13 +197,13 @@ func (l *layout) groupPendingWrites() {
 		l.firstExempt++
 	}
 	type kind struct {
-		class         int32
+		key, class    int32
 		needsPosition bool
 	}
 	classes := map[kind]int32{}
 	l.classOf = make([]int32, l.view.N)
 	for _, op := range l.pending {
-		k := kind{spec.ClassOf(l.Machine, op), l.needsPosition(op)}
+		k := kind{l.view.Key[op], spec.ClassOf(l.Machine, op), l.needsPosition(op)}
 		if _, known := classes[k]; !known {
 			classes[k] = int32(len(classes))
 		}

@@ -12,7 +12,7 @@ import (
 // configuration is a legal order of some operations, and all that its continuations depend on.
 type configuration struct {
 	stage  int32
-	state  int32 // of the machine
+	state  int32 // of all keys, as mover.states numbers them
 	cursor int64
 	// waiting has the released operations that are not placed, sorted by rank. Pending ones come first.
 	waiting []int32
@@ -25,6 +25,7 @@ type mover struct {
 	*layout
 	step      func(state, op int32) (int32, bool)
 	watcher   spec.Watcher // may be nil
+	states    *jointStates
 	orders    *listTree
 	usedLists *listTree
 	// isUsed and usedOfClass describe the current list of usedLists, by operation and by class.
@@ -40,6 +41,7 @@ func newMover(l *layout) *mover {
 		layout:      l,
 		step:        spec.Trying(l.Machine).Try,
 		watcher:     spec.CapabilitiesOf(l.Machine).Watcher,
+		states:      newJointStates(l.view, l.Machine),
 		orders:      newListTree(),
 		usedLists:   newListTree(),
 		isUsed:      make([]bool, l.view.N),
@@ -53,7 +55,7 @@ func newMover(l *layout) *mover {
 // start returns the configuration in which nothing is placed.
 func (m *mover) start() configuration {
 	return configuration{
-		state:   m.Machine.Init(m.view.Key[0]),
+		state:   m.states.initial,
 		cursor:  beforeLog,
 		waiting: slices.Clone(m.releases.Of(0)),
 	}
@@ -93,27 +95,30 @@ func (m *mover) isReady(op int32, others []int32) bool {
 	return true
 }
 
-// stateAfter returns the state after op in c, and whether op is legal there.
-func (m *mover) stateAfter(c *configuration, op int32) (int32, bool) {
+// stepIn returns the states of the key of op before and after op, and whether op is legal in c.
+func (m *mover) stepIn(c *configuration, op int32) (before, after int32, legal bool) {
 	m.work++
 	if m.watcher != nil {
 		m.orders.moveTo(c.placed, m.watcher.Unplaced, m.watcher.Placed)
 	}
-	return m.step(c.state, op)
+	before = m.states.of(c.state, m.view.Key[op])
+	after, legal = m.step(before, op)
+	return before, after, legal
 }
 
-// cursorAfter returns the cursor once op has led from the state of c to next, and whether the log has room for that.
-func (m *mover) cursorAfter(c *configuration, op, next int32) (cursor int64, fits bool) {
+// cursorAfter returns the cursor once op has led its key from one state to another in c, and whether the log has room for
+// that.
+func (m *mover) cursorAfter(c *configuration, op, before, after int32) (cursor int64, fits bool) {
 	if m.log == nil {
 		return c.cursor, true
 	}
 	cursor = max(c.cursor, m.bounds.low[op])
 	limit := m.bounds.high[op]
-	switch m.log.Need(op) {
-	case order.NeedsAny:
+	switch need := m.log.Need(op); {
+	case need == order.NeedsAny:
 		cursor++
-	case order.NeedsOwnIfChanging:
-		if c.cursor == limit && m.ShowsChanges && !spec.MayLeaveUnchanged(m.Machine, c.state, op, next) {
+	case need == order.NeedsNoChange || need == order.NeedsOwnIfChanging && c.cursor == limit:
+		if m.ShowsChanges && !spec.MayLeaveUnchanged(m.Machine, before, op, after) {
 			return cursor, false
 		}
 	}
@@ -132,19 +137,21 @@ func (m *mover) hasRoom(c *configuration) bool {
 // place appends op, which must be ready, to the order of c if that is allowed. It reports whether it did, and whether
 // the log had room. c must own its list of waiting operations.
 func (m *mover) place(c *configuration, op int32) (placed, fits bool) {
-	next, legal := m.stateAfter(c, op)
+	before, after, legal := m.stepIn(c, op)
 	// A pending write that changes nothing might as well be left out.
-	if !legal || next == c.state && m.view.Info[op] {
+	if !legal || after == before && m.view.Info[op] {
 		return false, false
 	}
-	cursor, fits := m.cursorAfter(c, op, next)
+	cursor, fits := m.cursorAfter(c, op, before, after)
 	if !fits && m.gapsBind {
 		return false, false
 	}
-	c.state = next
+	if after != before {
+		c.state = m.states.with(c.state, m.view.Key[op], after)
+	}
 	c.cursor = cursor
 	c.placed = m.orders.add(c.placed, op)
-	before := len(c.waiting)
+	m.work += int64(len(c.waiting) / waitingPerStep)
 	wasWaiting := slices.Contains(c.waiting, op)
 	c.waiting = slices.DeleteFunc(c.waiting, func(other int32) bool {
 		return other == op || m.view.Info[other] && m.precedes(other, op) // that one has lost its chance
@@ -152,7 +159,6 @@ func (m *mover) place(c *configuration, op int32) (placed, fits bool) {
 	if !wasWaiting {
 		c.used = m.usedLists.add(c.used, op)
 	}
-	m.work += int64(before / waitingPerStep)
 	return true, fits
 }
 
@@ -233,7 +239,7 @@ func (m *mover) isHarmlessRead(c *configuration, op int32, earlier []int32) bool
 		}
 	}
 	m.work += int64(len(earlier) / waitingPerStep)
-	if next, legal := m.stateAfter(c, op); !legal || next != c.state {
+	if before, after, legal := m.stepIn(c, op); !legal || after != before {
 		return false
 	}
 	if m.log != nil {

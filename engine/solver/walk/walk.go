@@ -35,10 +35,8 @@ type Result struct {
 	// Order is the witness of a pass, and otherwise the longest legal order that was found. Only the clocks of hard
 	// order are sure to be obeyed, so the caller must check a witness.
 	Order []int32
-	// State is that of the machine after Order.
-	State int32
-	// Stuck is, for a violation, an operation that no order gets past.
-	Stuck int32
+	// Stuck is, for a violation, an operation that no order gets past, and State the state of its key after Order.
+	Stuck, State int32
 }
 
 // New prepares a walk. It calls the model, so it must run within a budget.
@@ -132,7 +130,7 @@ func (w *Walk) startRelaxed() {
 
 func (w *Walk) bytes() int64 {
 	const perListNode = 12
-	bytes := w.exact.bytes() + spec.BytesOf(w.mover.Machine)
+	bytes := w.exact.bytes() + w.mover.states.bytes() + spec.BytesOf(w.mover.Machine)
 	bytes += perListNode * int64(len(w.mover.orders.nodes)+len(w.mover.usedLists.nodes))
 	if w.relaxed != nil {
 		bytes += w.relaxed.bytes()
@@ -142,7 +140,7 @@ func (w *Walk) bytes() int64 {
 
 func (w *Walk) result(kind spec.Kind) Result {
 	c := &w.exact.furthest
-	return Result{Kind: kind, States: w.mover.work, Order: w.mover.orders.ops(c.placed), State: c.state, Stuck: -1}
+	return Result{Kind: kind, States: w.mover.work, Order: w.mover.orders.ops(c.placed), Stuck: -1}
 }
 
 // violation returns the result for a search whose furthest configuration is c.
@@ -156,5 +154,6 @@ func (w *Walk) violation(c *configuration) Result {
 			result.Stuck = op
 		}
 	}
+	result.State = m.states.of(w.exact.furthest.state, m.view.Key[result.Stuck])
 	return result
 }
