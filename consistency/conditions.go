@@ -202,7 +202,10 @@ func (c *checker) decideWithConditions(
 			fitted.Translate(func(x int32) int32 { return t.keep[x] })
 			return fitted, err
 		}
-		b = b.Share(statesWithGaps)
+		if view.N > maxOpsToSearchGaps {
+			return spec.Part{Kind: spec.Unknown, Engine: ConditionsEngine, Budget: budget.States}, nil
+		}
+		b = b.Share(statesToSearchGaps)
 	}
 	if c.hasWindow() && !c.level.window.aged {
 		// A check within a bound puts each read as early as the bound allows, so the order for a tighter bound is more

@@ -6,6 +6,7 @@ package consistency
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"pinyon/engine"
 	"pinyon/engine/order"
@@ -25,6 +26,7 @@ func (c *checker) explainLackOfRoom(p *spec.Part, t task) {
 	if !hasGaps(rules) {
 		return
 	}
+	stuck := positionsIn(t.keep, c.view.N, []int32{p.Explain.Op})[0]
 	ops := rules.View.Positions()
 	if p.Culprit != "" {
 		ops = rules.View.Keys()[c.view.Key[p.Explain.Op]]
@@ -36,7 +38,7 @@ func (c *checker) explainLackOfRoom(p *spec.Part, t task) {
 		spec.Speculate(func() {
 			lenient, err := c.walk(b, rules, ops, func(p *walk.Problem) { p.IgnoreGaps = true })
 			if err == nil && lenient.Kind == spec.Consistent {
-				proof = c.firstOverflow(t, rules, lenient.Witness)
+				proof = c.lastOverflow(t, rules, lenient.Witness[:slices.Index(lenient.Witness, stuck)+1])
 			}
 		})
 	})
@@ -49,38 +51,46 @@ func (c *checker) explainLackOfRoom(p *spec.Part, t task) {
 // statesToPassOnce returns enough states for a walk over n operations that seldom goes back.
 func statesToPassOnce(n int) int64 { return 20_000 + 3*int64(n) }
 
-// firstOverflow returns the proof that names the first pending writes in an order that have no room in the
-// log, or nil if all have.
-func (c *checker) firstOverflow(t task, r *order.Rules, witness []int32) *spec.Proof {
+// lastOverflow returns the proof that names the last pending writes of an order that have no room in the log, or nil if
+// all have.
+func (c *checker) lastOverflow(t task, r *order.Rules, ops []int32) *spec.Proof {
 	log := walk.LogOf(r)
 	m := newGapMonitor(log, r, c.subject, c.plainMachines(r.View))
-	for i, op := range witness {
+	var from, to int // indexes into ops
+	var room int64
+	for i, op := range ops {
 		before, occupies := m.placeAndTell(op)
+		if before == op { // the order breaks a rule for which no pending write is to blame
+			return nil
+		}
 		if before < 0 {
 			continue
 		}
-		if before == op { // no pending write is to blame
-			return nil
-		}
-		writes := slices.DeleteFunc(slices.Clone(witness[slices.Index(witness, before):i]), func(x int32) bool {
-			return log.Need(x) != order.NeedsAny
-		})
-		if len(writes) == 0 {
-			return nil
-		}
-		text := func(x int32) string { return `"` + phrase.Printable(c.subject.Text(c.whole[t.keep[x]])) + `"` }
-		room := "no free position"
-		if free := m.room(before, op, occupies); free > 0 {
-			room = "only " + phrase.Count(int(free), "free position")
-		}
-		words := fmt.Sprintf("the timed-out %s could explain the results, between %s and %s. "+
-			"But each write has a position of its own, and the log has %s there",
-			phrase.And(phrase.Each(writes, text)), m.withPosition(before, text), m.withPosition(op, text), room)
-		return &spec.Proof{
-			Kind:    spec.ProofExhausted,
-			Ops:     slices.Concat([]int32{before}, writes, []int32{op}),
-			Finding: &spec.Finding{Name: taxonomy.Impossible, Text: words},
-		}
+		from = slices.Index(ops, before)
+		to = i
+		room = m.room(before, op, occupies)
+		m.cursorOf(op).last = -1 // so that the monitor takes op, and goes on from there
+		m.placeAndTell(op)
 	}
-	return nil
+	writes := slices.DeleteFunc(slices.Clone(ops[from:to]), func(x int32) bool {
+		return log.Need(x) != order.NeedsAny || m.cursorOf(x) != m.cursorOf(ops[to])
+	})
+	if len(writes) == 0 {
+		return nil
+	}
+	text := func(x int32) string {
+		return `"` + strings.TrimSuffix(phrase.Printable(c.subject.Text(c.whole[t.keep[x]])), " (no answer)") + `"`
+	}
+	free := "no free position"
+	if room > 0 {
+		free = "only " + phrase.Count(int(room), "free position")
+	}
+	words := fmt.Sprintf("the timed-out %s could explain that, by taking effect between %s and %s. "+
+		"But each write has a position of its own, and the log has %s there",
+		phrase.And(phrase.Each(writes, text)), m.withPosition(ops[from], text), m.withPosition(ops[to], text), free)
+	return &spec.Proof{
+		Kind:    spec.ProofExhausted,
+		Ops:     slices.Concat([]int32{ops[from]}, writes, []int32{ops[to]}),
+		Finding: &spec.Finding{Name: taxonomy.Impossible, Text: words},
+	}
 }

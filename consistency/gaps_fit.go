@@ -15,9 +15,12 @@ import (
 	"pinyon/engine/spec"
 )
 
-// statesWithGaps limits the general search for an order that fits the gaps. It is far worse at that than the walk, and
-// only settles the short histories whose other conditions the walk does not know.
-const statesWithGaps = 20_000
+// The limits of the general search for an order that fits the gaps. It is far worse at that than the walk, and only
+// settles the short histories whose other conditions the walk does not know.
+const (
+	maxOpsToSearchGaps = 1000
+	statesToSearchGaps = 50_000
+)
 
 // hasGaps reports whether a pending write of r needs a free position.
 func hasGaps(r *order.Rules) bool {
@@ -88,16 +91,24 @@ func (c *checker) handOutPositions(b budget.Budget, r *order.Rules, witness []in
 // walkEachKey walks along the log for each key alone. The result is the first violation, or a pass with the merged
 // orders, or unknown. keys are lists of positions in r.View.
 func (c *checker) walkEachKey(b budget.Budget, r *order.Rules, keys [][]int32) (spec.Part, error) {
+	var bounds *walk.Bounds
+	if log := walk.LogOf(r); log.AllKeys() {
+		bounds = walk.BoundsOf(r, log)
+	}
 	var parts []spec.Part
 	for _, ops := range keys {
-		part, err := c.walk(b, r, ops, func(*walk.Problem) {})
+		part, err := c.walk(b, r, ops, func(p *walk.Problem) {
+			if bounds != nil {
+				p.Bounds = bounds.Slice(ops)
+			}
+		})
 		if err != nil || part.Kind != spec.Consistent {
 			part.Culprit = r.View.KeyName[r.View.Key[ops[0]]]
 			return part, err
 		}
 		parts = append(parts, part)
 	}
-	merged, err := mergeKeys(b, r, parts)
+	merged, err := mergeKeys(b, r, parts, c.readsCommute())
 	if merged == nil {
 		return spec.Part{Kind: spec.Unknown}, err
 	}

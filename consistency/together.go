@@ -18,10 +18,12 @@ import (
 
 	"pinyon/engine"
 	"pinyon/engine/budget"
+	"pinyon/engine/history"
 	"pinyon/engine/order"
 	"pinyon/engine/plan"
 	"pinyon/engine/solver/paths"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 )
 
 // maxOpsForGraphMerge is the size up to which byMerging is the first attempt to merge. It builds a graph of hard
@@ -180,15 +182,46 @@ func (c *checker) decideAllKeys(t task) (plan.Outcome, error) {
 // byMerging adds the linearization of each key to hard order, as edges. If the resulting graph has no cycle, any
 // topological order of it is a linearization of the whole history.
 func (c *checker) byMerging() (plan.Outcome, error) {
-	linearization, err := mergeKeys(c.budget, c.rules, c.passed)
+	readsCommute := c.readsCommute()
+	linearization, err := mergeKeys(c.budget, c.rules, c.passed, readsCommute)
 	if linearization == nil {
 		return plan.CannotTell(""), err
 	}
-	return c.mergedOutcome(linearization), nil
+	o := c.mergedOutcome(linearization)
+	if readsCommute {
+		o.Confirm = nil // the order of a key may have changed, so the plan must replay it
+	}
+	return o, nil
+}
+
+// readsCommute reports whether reads that follow each other are legal in any order.
+func (c *checker) readsCommute() bool {
+	machine := c.subject.Machine(c.budget.Context(), c.view, false)
+	return c.view.Read != nil && c.level.Validity.Over == nil && !c.subject.Learns &&
+		spec.CapabilitiesOf(machine).Nondeterministic == nil
+}
+
+// edgesAlong appends the pairs that keep an order of one key as it is. If readsCommute, they leave the reads between two
+// writes unordered, which lets more orders merge.
+func edgesAlong(pairs [][2]int32, v *history.View, ops []int32, readsCommute bool) [][2]int32 {
+	lastWrite := -1 // an index into ops
+	for i, op := range ops {
+		if lastWrite >= 0 {
+			pairs = append(pairs, [2]int32{ops[lastWrite], op})
+		}
+		if readsCommute && v.Read[op] {
+			continue
+		}
+		for _, read := range ops[lastWrite+1 : i] {
+			pairs = append(pairs, [2]int32{read, op})
+		}
+		lastWrite = i
+	}
+	return pairs
 }
 
 // mergeKeys returns an order that obeys r and keeps the witness of each of the parts, or nil if there is none.
-func mergeKeys(b budget.Budget, r *order.Rules, parts []spec.Part) ([]int32, error) {
+func mergeKeys(b budget.Budget, r *order.Rules, parts []spec.Part, readsCommute bool) ([]int32, error) {
 	placed := make([]bool, r.View.N) // by operation: the linearization of its key has it
 	for _, p := range parts {
 		for _, x := range p.Witness {
@@ -207,9 +240,8 @@ func mergeKeys(b budget.Budget, r *order.Rules, parts []spec.Part) ([]int32, err
 	indexInView := order.Places(keep, r.View.N) // by position in r.View: the position in view
 	var pairs [][2]int32
 	for _, p := range parts {
-		for i := 1; i < len(p.Witness); i++ {
-			pairs = append(pairs, [2]int32{indexInView[p.Witness[i-1]], indexInView[p.Witness[i]]})
-		}
+		ops := algo.Map(p.Witness, func(x int32) int32 { return indexInView[x] })
+		pairs = edgesAlong(pairs, view, ops, readsCommute)
 	}
 	edges, err := order.NewEdges(view.N, pairs, nil) // the edges need no reason for explanations
 	if err != nil {

@@ -77,7 +77,7 @@ func (c *Case) brief(ctx context.Context, l consistency.Level) spec.Kind {
 // briefStates returns the states that a short check at the level l may take.
 func (c *Case) briefStates(l consistency.Level) int64 {
 	n := int64(c.Subject.View.N)
-	states := 2000 + 2*n
+	states := 2000 + consistency.BriefStates(c.Subject.View, 2*n)
 	// The causal and session levels try assignments of reads to writes, if values repeat. Each counts as one state,
 	// but takes a pass over the history. The level of the case is exempt, because a linearization may show that it
 	// holds without the hints.

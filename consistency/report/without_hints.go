@@ -127,7 +127,7 @@ func checkBriefly(ctx context.Context, c *anomaly.Case) []spec.Part {
 	}
 	states := baseStatesPerKey + (sharedStates+sharedStatesPerOp*v.N)/max(1, len(v.KeyName))
 	verdict, err := consistency.CheckSubject(ctx, c.Subject, c.Level, consistency.Options{
-		MaxStates: int64(states),
+		MaxStates: consistency.BriefStates(v, int64(states)),
 		Timeout:   -1, // none
 		Workers:   1,
 		Mute:      true, // only verdicts; the caller explains the one that it needs

@@ -75,7 +75,7 @@ func checkDesigns(
 	}
 	// Most violations need no hints at all, and then no design can explain them.
 	needsNoHints := sync.OnceValue(func() bool {
-		plain, err := recheck(nil, maxStatesForGuess+firstStates, first)
+		plain, err := recheck(nil, consistency.BriefStates(s.View, maxStatesForGuess+firstStates), first)
 		return err == nil && plain.Kind == spec.Violation && failsWherever(plain, first)
 	})
 	// With timeouts, a check without hints can be much harder than one under another design.

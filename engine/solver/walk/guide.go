@@ -108,10 +108,10 @@ func (g *guide) costOfPending(c *configuration, op int32) int32 {
 		return 0
 	}
 	cost := 1 + 2*int32(bits.Len32(uint32((c.stage-g.release[op])/g.usualDelay)))
-	switch {
-	case !g.isDense:
+	if !g.isDense {
 		cost += costInSparseLog
-	case g.needsPosition(op) && g.likelyRoom(c) <= 0:
+	}
+	if g.needsPosition(op) && g.likelyRoom(c) <= 0 {
 		cost += costWithoutRoom
 	}
 	return cost
