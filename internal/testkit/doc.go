@@ -13,6 +13,8 @@
 //     linearizable and sequential.
 //   - isolation makes tiny histories of transactions that tell the isolation levels apart, and has the
 //     reference implementation of those levels. Use it for anything that depends on an isolation level.
+//   - loggen makes histories of a replicated log whose clients time out, and has reference implementations of the
+//     rule that a pending write needs a free position. Use it for anything that depends on the gaps in a log.
 //   - simulated has a correct store for every model and analysis. Its histories pass by construction, and
 //     can be given a certain violation. Use it for a property that all models must have.
 //   - soak writes a history of any length as text, in constant memory. Use it for --follow.
@@ -22,7 +24,7 @@
 // The generators do not replace each other. For example, simulated can also make faulty banks and transactions,
 // but its histories let nearly half of the mutations survive that a test on those of cellgen kills.
 //
-// histgen, isolation and simulated implement their objects themselves, and do not share them with each other
+// histgen, isolation, loggen and simulated implement their objects themselves, and do not share them with each other
 // or with package models. A mistake in one description of an object therefore shows up as a disagreement.
 //
 // # Other support
