@@ -198,7 +198,7 @@ func (d *reader) depends(b, a int32) (yes, known bool) {
 	return inst <= deps[replica], true
 }
 
-func positions(n int32) (all []int32) {
+func allOps(n int32) (all []int32) {
 	for i := range n {
 		all = append(all, i)
 	}

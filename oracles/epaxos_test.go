@@ -29,7 +29,7 @@ func (d *reader) hasGraphHints(i int32) bool {
 
 // opsOfInstance lists the operations with hints in one instance of a replica.
 func (d *reader) opsOfInstance(replica, inst int64) []int32 {
-	return slices.DeleteFunc(positions(int32(d.N)), func(i int32) bool {
+	return slices.DeleteFunc(allOps(int32(d.N)), func(i int32) bool {
 		q, _ := d.int("replica", i)
 		k, _ := d.int("inst", i)
 		return !d.hasGraphHints(i) || q != replica || k != inst
@@ -49,7 +49,7 @@ func (d *reader) batchOf(i int32) []int32 {
 // mayBeBatched reports whether the history has the hint pos, or a batch.
 func (d *reader) mayBeBatched() bool {
 	shares := func(i int32) bool { return len(d.batchOf(i)) > 1 }
-	return d.Hints["pos"] != nil || slices.ContainsFunc(positions(int32(d.N)), shares)
+	return d.Hints["pos"] != nil || slices.ContainsFunc(allOps(int32(d.N)), shares)
 }
 
 func (d *reader) epaxosOrder() func(a, b int32) bool {
@@ -61,7 +61,7 @@ func (d *reader) epaxosOrder() func(a, b int32) bool {
 }
 
 func (d *reader) revisitedOrder() func(a, b int32) bool {
-	all := positions(int32(d.N))
+	all := allOps(int32(d.N))
 	writes := func(i int32) bool {
 		return !d.Read[i] || slices.ContainsFunc(all, func(j int32) bool { return d.F[j] == d.F[i] && !d.Read[j] && !d.Info[j] })
 	}
@@ -85,7 +85,7 @@ func (d *reader) revisitedOrder() func(a, b int32) bool {
 
 // mayDependOnUnrecorded reports whether the dependencies of b may include an operation without hints.
 func (d *reader) mayDependOnUnrecorded(b int32, g graphRules) bool {
-	all := positions(int32(d.N))
+	all := allOps(int32(d.N))
 	unhinted := slices.ContainsFunc(all, func(u int32) bool {
 		return !d.hasGraphHints(u) && d.Call[u] <= d.Ret[b] && (!g.perKey || g.reads != nil || d.Key[u] == d.Key[b])
 	})
@@ -116,7 +116,7 @@ func (d *reader) mayDependOnUnrecorded(b int32, g graphRules) bool {
 
 // components is the order of a dependency graph, from its transitive closure.
 func (d *reader) components(g graphRules) func(a, b int32) bool {
-	all := positions(int32(d.N))
+	all := allOps(int32(d.N))
 	writes := func(i int32) bool { return g.reads == nil || !g.reads[i] }
 	waits, reach, open := make([][]bool, d.N), make([][]bool, d.N), make([]bool, d.N)
 	for _, b := range all {
@@ -233,7 +233,7 @@ func TestEPaxosOrdersEqualTheReference(t *testing.T) {
 				t.Fatal(err)
 			}
 			got, want := rules.Hard[0], defined[name](&reader{View: v}).hard
-			list := positions(int32(v.N))
+			list := allOps(int32(v.N))
 			find := got.Relation.(order.Indexed).Index(list)
 			for _, b := range list {
 				last := int32(-1)
