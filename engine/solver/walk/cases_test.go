@@ -94,7 +94,8 @@ func (c *boundCase) problem(t *testing.T, rules *order.Rules, completed []int32)
 	}
 	return walk.Problem{
 		Rules: rules, Machine: spec.Deterministic(machine), Linear: completed,
-		EagerReads: validity.Over == nil || validity.EagerReads, ShowsChanges: !c.subject.Learns,
+		EagerReads:   validity.Over == nil || validity.EagerReads,
+		ShowsChanges: !c.subject.Learns && c.Level.Versions == 0,
 	}
 }
 

@@ -1,14 +1,33 @@
 package walk
 
+import "pinyon/engine/budget"
+
 // RefutesWhenRelaxed runs the relaxed search alone, which Run starts only on large problems.
 func RefutesWhenRelaxed(p Problem) bool {
+	m := New(p).mover
+	return refutesFrom(m, m.start())
+}
+
+// RefutesFromTheMiddle starts a relaxed search at every stride-th stage that the exact search passes, where it can. It
+// returns how often it could, and whether one of those searches has refuted the problem.
+func RefutesFromTheMiddle(p Problem, stride int) (starts int, refutes bool) {
 	w := New(p)
-	for w.mayRefute {
-		if w.stepRelaxed() {
-			return true
+	longest := w.Run(budget.Budget{}).Order
+	for stage := 0; stage < int(w.exact.furthest.stage); stage += stride {
+		if from := w.mover.startsInTheMiddle(longest, stage); from != nil {
+			starts++
+			refutes = refutes || refutesFrom(w.mover, from...)
 		}
 	}
-	return false
+	return starts, refutes
+}
+
+func refutesFrom(m *mover, starts ...configuration) bool {
+	s := newSearch(m, nil, starts...)
+	for !s.complete && !s.isExhausted() {
+		s.tryNext()
+	}
+	return !s.complete
 }
 
 // Range returns the least and the greatest cursor at which op can be placed.

@@ -21,10 +21,11 @@ func smallProblem(t *testing.T, r *rand.Rand) (*boundCase, func() walk.Problem) 
 	for {
 		shape := loggen.SmallShape(r)
 		shape.Keys = 1
-		if shape.Level.Versions > 0 { // its window is a condition, which the walk does not know
+		c := bind(t, loggen.Generate(r, shape))
+		// The window of such a level is a condition, which the walk does not know.
+		if c.level.PlacesReadsByHints(c.subject.View, c.oracles) {
 			continue
 		}
-		c := bind(t, loggen.Generate(r, shape))
 		rules := c.rules()
 		if completed := linear(r, rules); completed != nil {
 			return c, func() walk.Problem { return c.problem(t, rules, completed) }
@@ -47,7 +48,7 @@ func TestWalkEqualsTryingEveryOrder(t *testing.T) {
 			t.Fatalf("the result is %+v\n%v", result, c)
 		case passes && !knowsAllRules:
 			continue
-		case passes && !c.AllowsOrder(result.Order):
+		case passes && c.Level.Versions == 0 && !c.AllowsOrder(result.Order):
 			t.Fatalf("the order %v is no witness\n%v", result.Order, c)
 		}
 		verdicts.compare(t, c, passes)
@@ -89,6 +90,30 @@ func TestRelaxedSearchRefutesMostViolationsAndNothingElse(t *testing.T) {
 	t.Logf("%d passes; %d of %d violations are refuted", passes, refuted, violations)
 	if 3*passes < violations || 3*violations < passes || 10*refuted < 9*violations {
 		t.Error("one verdict is too rare, or too few violations are refuted")
+	}
+}
+
+func TestRelaxedSearchCanStartInTheMiddle(t *testing.T) {
+	r := newRand(7)
+	passes, refuted := 0, 0
+	cases := effort.Cases(5000, 150_000)
+	for range cases {
+		c, problem := smallProblem(t, r)
+		starts, refutes := walk.RefutesFromTheMiddle(problem(), 1)
+		switch {
+		case starts == 0:
+		case c.Allows(loggen.Strict):
+			passes++
+			if refutes {
+				t.Fatalf("a consistent history is refuted\n%v", c)
+			}
+		case refutes:
+			refuted++
+		}
+	}
+	t.Logf("%d passes, and %d violations that are refuted", passes, refuted)
+	if 20*min(passes, refuted) < cases {
+		t.Error("one verdict is too rare")
 	}
 }
 
@@ -159,6 +184,9 @@ func TestLongHistoriesEqualASimpleWalk(t *testing.T) {
 		if got := walk.New(c.problem(t, rules, completed)).Run(budget.Budget{States: 5_000_000}).Kind; got != want {
 			t.Fatalf("the walk says %v, want %v\n%v", got, want, c)
 		}
+		if _, refutes := walk.RefutesFromTheMiddle(c.problem(t, rules, completed), 37); refutes && allowed {
+			t.Fatalf("a relaxed search from the middle refutes a consistent history\n%v", c)
+		}
 		if walk.RefutesWhenRelaxed(c.problem(t, rules, completed)) {
 			refutedWhenRelaxed++
 			if allowed {
@@ -190,7 +218,6 @@ func TestLongHistoriesOfACorrectStorePass(t *testing.T) {
 		case spec.Violation:
 			t.Fatalf("a correct store is blamed\n%v", c)
 		case spec.Unknown:
-			t.Logf("unknown: %s %+v", shape.Object.Model, shape)
 			unknown++
 		}
 	}

@@ -21,6 +21,7 @@ type Shape struct {
 	IdleWritesStay bool // a write that changes nothing keeps the last position, and the oracle says so
 	Exempt         bool // one kind of update takes no position, and the oracle says so
 	Sparse         bool // positions grow in leaps, as timestamps do
+	UnhintedReads  bool // no read has a hint
 	UnknownInitial bool // of a Register
 	StartsWithRead bool // a read of position 0 returns before all other calls
 
@@ -67,7 +68,7 @@ func SmallShape(r *rand.Rand) Shape {
 		Object: Objects[r.IntN(len(Objects))], Ops: 5 + r.IntN(8), Clients: 1 + r.IntN(4), Keys: max(1, r.IntN(4)),
 		Level:  Levels[max(0, r.IntN(len(Levels)+2)-2)],
 		OneLog: r.IntN(3) > 0, OwnPositions: r.IntN(6) > 0, IdleWritesStay: r.IntN(5) == 0, Exempt: r.IntN(8) == 0,
-		Sparse: r.IntN(10) == 0, StartsWithRead: r.IntN(2) == 0,
+		Sparse: r.IntN(10) == 0, UnhintedReads: r.IntN(10) == 0, StartsWithRead: r.IntN(2) == 0,
 		Timeouts: 0.25 + 0.35*r.Float64(), EmptyEntries: sometimes(3, 0.25), Unhinted: sometimes(3, 0.3),
 		PendingHints: sometimes(4, 0.5), Batches: sometimes(10, 0.3), StaleReads: sometimes(3, 0.5),
 		HiddenWrites: sometimes(2, 0.7), WrongResults: int(sometimes(5, 1)), WrongHints: int(sometimes(4, 1)),
@@ -177,7 +178,7 @@ func (c *Case) execute(r *rand.Rand) {
 		if op.pending {
 			op.hinted = r.Float64() < c.PendingHints
 		}
-		op.hinted = op.hinted && !c.isExemptKind(op)
+		op.hinted = op.hinted && !c.isExemptKind(op) && !(c.UnhintedReads && op.isRead())
 	}
 }
 

@@ -148,8 +148,8 @@ func (c *Case) mayBeIdle(op *operation) bool {
 func (c *Case) certainlyOccupies(op *operation) bool { return op.isNumberedWrite() && !c.mayBeIdle(op) }
 
 // isExempt reports whether a write needs no position. In a log for each key, that is true of most deletes.
-func (c *Case) isExempt(op *operation) bool {
-	return c.isExemptKind(op) || !c.OneLog && op.f == "delete" && (op.pending || c.mayBeIdle(op))
+func (j *judge) isExempt(op *operation) bool {
+	return j.isExemptKind(op) || !j.OneLog && op.f == "delete" && (op.pending || j.rule == Lenient && j.mayBeIdle(op))
 }
 
 // decide tries each combination of initial states.
