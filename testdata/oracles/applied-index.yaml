@@ -5,3 +5,4 @@ fields: {index: int, applied: int}
 scope: all
 order_by: {write: index, read: applied}
 ties: write_before_read
+positions: own              # so a timed-out write needs a gap between the others

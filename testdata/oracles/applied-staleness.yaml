@@ -10,3 +10,4 @@ ties: write_before_read
 unique: index
 staleness: {write: index, read: applied, entries: 0, time: 0s}
 idle_writes: unknown        # some stores repeat the number if a write changes nothing
+positions: own              # so a timed-out write needs a gap between the others

@@ -8,3 +8,4 @@ ties: write_before_read     # the write made the revision that the read saw
 counts_changes: revision    # an operation that changes no key is ordered as a read
 unique: revision
 reads_from: {read: mod_revision, write: revision}
+positions: own              # so a timed-out write needs a gap between the others

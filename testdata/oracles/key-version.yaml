@@ -7,3 +7,4 @@ order_by: version
 ties: write_before_read
 unique: version
 idle_writes: unknown        # some stores repeat the number if a write changes nothing
+positions: own              # so a timed-out write needs a gap between the others

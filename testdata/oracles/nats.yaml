@@ -6,3 +6,4 @@ scope: key
 order_by: sequence
 ties: write_before_read
 unique: sequence
+positions: own              # so a timed-out write needs a gap between the others

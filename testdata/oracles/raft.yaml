@@ -7,3 +7,4 @@ scope: all
 order_by: [term, index]
 ties: write_before_read
 unique: index
+positions: own              # so a timed-out write needs a gap between the others

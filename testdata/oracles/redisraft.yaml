@@ -8,3 +8,4 @@ order_by: {write: logidx, read: applied}
 ties: write_before_read     # logidx <= applied: the read saw the write
 unique: logidx
 deletes: continue
+positions: own              # so a timed-out write needs a gap between the others

@@ -8,3 +8,4 @@ order_by: zxid
 ties: write_before_read
 unique: zxid
 reads_from: {read: mzxid, write: zxid}
+positions: own              # so a timed-out write needs a gap between the others
