@@ -18,8 +18,9 @@
 //     orders of the processes meet the definition, and every step of the proof of a violation follows.
 //   - At an isolation level: the level allows the commit order, or allows no order of the transactions named.
 //
-// A violation that only a search found is verified by trying every order, if the history or a violating key has at
-// most 12 operations (maxTried). Otherwise it is not checkable. The text of a reason is not verified.
+// A violation that only a search found is verified by a walk along the store's log, if hints give the operations their
+// positions there ([Log]). If that does not confirm it, every order is tried, provided that the history or a violating
+// key has at most 12 operations (maxTried). Otherwise it is not checkable. The text of a reason is not verified.
 //
 // # Terms
 //
@@ -82,6 +83,6 @@
 // # Files
 //
 // Start with check.go, and file.go for the format. witness.go, inorder.go, lag.go and join.go check a witness.
-// cycle.go, stale.go, model_rule.go and exhaust.go check a violation. weak*.go, sights.go, pattern.go and
+// cycle.go, stale.go, model_rule.go, log.go and exhaust.go check a violation. weak*.go, sights.go, pattern.go and
 // session.go cover the levels without a single order, and isolation*.go the isolation levels.
 package verify

@@ -44,7 +44,7 @@ func (c *checker) violation(p *FilePart, members []int32) Result {
 	if r.Answer != NotCheckable || c.file.TryOrders == nil || len(p.Hints) > 0 {
 		return r
 	}
-	if c.contradicted(members) {
+	if c.contradicted(members) || c.refutesAlongLog(members) {
 		return Result{}
 	}
 	return exhaust(c.subject, p.Key, members, func(part *spec.Subject, ops []int32) (bool, error) {

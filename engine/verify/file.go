@@ -59,6 +59,9 @@ type File struct {
 	// FitsHints reports whether an order of some operations meets what the oracles say beyond pairs, such as that only
 	// a write that changes nothing may repeat a number. nil: they say nothing of the kind.
 	FitsHints func(order []int32) bool `json:"-"`
+	// Logs give the operations their positions in a store's log. With them, a violation that a search found can be
+	// checked at any length.
+	Logs []Log `json:"-"`
 	// ReadsByHints says that hints place each read at the version that it saw, although the level, such as
 	// bounded-staleness:k, otherwise places it in real time.
 	ReadsByHints bool `json:"reads_by_hints,omitempty"`

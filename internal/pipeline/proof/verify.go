@@ -243,8 +243,8 @@ func (v *verifier) oracles() (list []order.Oracle, err error) {
 }
 
 // hintOrder returns a function that tells whether the proof's oracles put operation a before b, or nil if the
-// proof has no oracle. It also lets the verifier ask which hints contradict each other, and whether an order fits
-// the hints that pairs cannot express.
+// proof has no oracle. It also lets the verifier ask which hints contradict each other, whether an order fits the
+// hints that pairs cannot express, and where the operations stand in a log.
 func (v *verifier) hintOrder(ctx context.Context, s *spec.Subject) (func(a, b int32) bool, error) {
 	if len(v.proof.Oracles) == 0 {
 		return nil, nil
@@ -256,10 +256,25 @@ func (v *verifier) hintOrder(ctx context.Context, s *spec.Subject) (func(a, b in
 		return nil, err
 	}
 	v.proof.Contradictions = rules.Contradictions
+	v.proof.Logs = nil // they may be from another reading of the history
 	if rules.HasConditions() {
 		v.proof.FitsHints = consistency.NumberingTest(ctx, s, levelOrder, rules)
 	}
+	for i := range rules.Logs {
+		v.proof.Logs = append(v.proof.Logs, positionsIn(&rules.Logs[i]))
+	}
 	return precedesIn(rules), nil
+}
+
+// positionsIn returns a log in the form that the verifier takes.
+func positionsIn(log *order.Log) verify.Log {
+	return verify.Log{
+		AllKeys: log.AllKeys(),
+		Position: func(op int32) (position, free int64, ok bool) {
+			return log.Position[op], log.FreeUpTo(op), log.FreeUpTo(op) != order.InNever
+		},
+		NeedsFree: func(op int32) bool { return log.OwnPositions && log.Need(op) == order.NeedsAny },
+	}
 }
 
 // defineLevel prepares the verifier for a level that the program registered, and of which the verifier has no
@@ -280,8 +295,9 @@ func (v *verifier) defineLevel(ctx context.Context, level consistency.Level, s *
 	if over == nil {
 		return nil
 	}
-	// TryCore, which checks a counterexample, relies on the model's own steps.
+	// The checks of a counterexample and of a log rely on the model's own steps.
 	v.proof.TryCore = nil
+	v.proof.Logs = nil
 	s.Machine = func(ctx context.Context, v *history.View, debug bool) spec.Machine {
 		m, err := over(plain(ctx, v, debug), v)
 		if err != nil {
