@@ -1,0 +1,48 @@
+package main
+
+// This file has the mutations for the rule that a pending write needs a free position in the store's log, for the walk
+// along that log, and for the verifier's own walk. doc.go explains the columns of a row.
+
+const verifyLogGo = "engine/verify/log.go"
+
+var gapRules = []mutation{
+	walked("TestWalkEqualsTryingEveryOrder", "A pending write fills a free position.",
+		"engine/solver/walk/moves.go", `		cursor++
+`, ``),
+	walked("TestRelaxedSearchRefutesMostViolationsAndNothingElse",
+		"The relaxed search keeps only the pending writes that both configurations have used.",
+		"engine/solver/walk/search.go", `			n.used = common
+`, ``),
+	walked("TestRelaxedSearchCanStartInTheMiddle", "A write that is not ordered against a read may come after it.",
+		"engine/solver/walk/middle.go", `uncertain = append(uncertain, op)`, `_ = op`),
+	walked("TestCheckEqualsTryingEveryOrder", "The pending writes of a gap may fill it, but not exceed it.",
+		"consistency/gaps.go", `int64(cursor.filled) > m.room(`, `int64(cursor.filled)-1 > m.room(`),
+	walked("TestCheckEqualsTryingEveryOrder", "A write that may be idle occupies its position if it changes the state.",
+		"consistency/gaps.go", `		room--
+`, ``),
+	walked("TestCheckEqualsTryingEveryOrder", "Only a known delete is exempt from the positions of its key.",
+		"oracles/positions.go", `effect.Removal == history.Removes`, `effect.Removal != history.Keeps`),
+	by("oracles", "TestABatchShowsThatPositionsAreShared", "Two writes with one position turn the gaps off.",
+		"engine/order/log.go", `l.OwnPositions = false`, `_ = op`),
+
+	verifiedLog("TestProofsOfSmallLogs", "The verifier lets a write without a position take effect.",
+		`key.loose = append(key.loose, op)`, `_ = op`),
+	verifiedLog("TestProofsOfSmallLogs", "The verifier fills every free position of a gap.",
+		`min(room, key.pending)`, `min(room, key.pending, 1)`),
+	verifiedLog("TestLongLogsWithoutRoom", "The verifier puts no pending write where there is no room.",
+		`room = next.free - chain[i-1].free`, `room = next.free - chain[i-1].free + 1`),
+	verifiedLog("TestWalkAlongTheLogGivesUp", "A walk that has reached its limit proves nothing.",
+		`if w.stepsLeft < 0 { // the sets may lack some states`, `if false {`),
+}
+
+// walked makes a row for a test of package walk.
+func walked(test, name, file, from, to string) mutation {
+	return by("engine/solver/walk", test, name, file, from, to)
+}
+
+// verifiedLog makes a row for the verifier's walk.
+func verifiedLog(test, name, from, to string) mutation {
+	return by("internal/pipeline/proof", test, name, verifyLogGo, from, to)
+}
+
+func init() { add(gapRules) }
