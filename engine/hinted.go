@@ -68,8 +68,8 @@ func (j *job) alongHintedOrder() (plan.Outcome, error) {
 	t := j.Task
 	t.Rules = j.rulesAlongHints()
 	t.Engine = plan.Auto
-	if j.solverTakesHints() {
-		t.Engine = plan.Fast // the solver will get its turn anyway, and can then prove a violation too
+	if j.solverTakesHints() || j.mayWalk() {
+		t.Engine = plan.Fast // the solver or the walk will get its turn anyway, and can then prove a violation too
 	}
 	t.Mute = true // a violation of this stricter order means nothing, and needs no explanation
 	t.Guess = nil // nor are unknown initial values guessed here

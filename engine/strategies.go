@@ -31,7 +31,7 @@ var Strategies []strategy
 // Some strategies run the table again, so as an initializer of the variable it would refer to itself.
 func init() {
 	mayTakeLong := withTurnsWithoutHints(slices.Concat(solvers(), searches())) // see ignoring_hints.go
-	Strategies = slices.Concat(beforeOrderStep(), initialValues(), fastPaths(), forPendingWrites(), mayTakeLong)
+	Strategies = slices.Concat(beforeOrderStep(), initialValues(), fastPaths(), alongLog(), mayTakeLong)
 }
 
 // autoOrSearch are the engines that use the general search with all its rules.
@@ -55,20 +55,20 @@ func beforeOrderStep() []strategy {
 		Applies: plan.If((*job).mayRepairHintedOrder), Run: (*job).nearHintedOrder,
 		Doc: "the hinted order is illegal, and the model is no queue, stack or log: reorders it where the " +
 			"hints allow, and inserts pending operations",
+	}, {
+		Name: "along-hints", Proves: plan.Pass, Engines: autoOrHints, Guesses: true, ChecksOrderItself: true,
+		Applies: plan.If((*job).mayFitPendingOps), Share: (*job).shareWithHints, Run: (*job).alongHintedOrder,
+		Doc: "the hinted order is illegal, not on a register: runs the fast paths to insert pending operations " +
+			"into it, or this table if the hints are no numbers",
 	}}
 }
 
-// forPendingWrites lists the strategies that fit pending writes into the order of the hints. They follow the fast paths,
-// which explain a violation better.
-func forPendingWrites() []strategy {
+// alongLog is the strategy of walk.go. It follows the fast paths, which explain a violation better.
+func alongLog() []strategy {
 	return []strategy{{
 		Name: "walk", Proves: plan.Both, Guesses: true,
 		Applies: plan.If((*job).mayWalk), Share: (*job).walkShare, Run: (*job).byWalk,
 		Doc: "over 50 operations, some pending, that hints sort: walks along the log (section 31)",
-	}, {
-		Name: "along-hints", Proves: plan.Pass, Guesses: true,
-		Applies: plan.If((*job).mayFitPendingOps), Share: (*job).shareWithHints, Run: (*job).alongHintedOrder,
-		Doc: "the hinted order is illegal, not on a register: runs this table to insert pending operations into it",
 	}}
 }
 

@@ -87,6 +87,9 @@ func (f *File) Check(s *spec.Subject, extra func(a, b int32) bool) (Result, erro
 		return cannot("an oracle order was provided, but the proof uses no oracle"), nil
 	}
 	d, notes := f.withHints(d, s)
+	if f.IgnoresGaps {
+		notes = append(notes, "the proof does not claim that the log has room for its pending writes")
+	}
 	c := &checker{Detailed: leveldef.Detail(d), file: f, subject: s, extra: extra, at: indexOf(s), notes: notes}
 	if f.LevelOrder != nil {
 		c.extra = func(a, b int32) bool { return a != b && f.LevelOrder(a, b) || extra != nil && extra(a, b) }

@@ -67,7 +67,9 @@ type File struct {
 	ReadsByHints bool `json:"reads_by_hints,omitempty"`
 	// ExactHints says that the order of a pass claims to follow FitsHints and ReadsByHints. Without it, the order
 	// claims only to obey the pairs of the oracles.
-	ExactHints  bool         `json:"exact_hints,omitempty"`
+	ExactHints bool `json:"exact_hints,omitempty"`
+	// IgnoresGaps says that the order of a pass does not claim that each pending write has a free position in the log.
+	IgnoresGaps bool         `json:"ignores_gaps,omitempty"`
 	Oracles     []OracleText `json:"oracles,omitempty"`
 	OracleScope *OracleScope `json:"oracle_scope,omitempty"` // nil: the oracles apply to the whole history
 	Rules       Rules        `json:"rules"`
@@ -189,6 +191,7 @@ func NewFile(s *spec.Subject, level string, v *spec.Verdict) *File {
 	}
 	f.ReadsByHints = v.ReadsByHints
 	f.ExactHints = len(v.Oracles) > 0
+	f.IgnoresGaps = v.IgnoresGaps && v.Kind != spec.Violation
 	for i := range v.Parts {
 		p := &v.Parts[i]
 		part := FilePart{Key: p.Key, Verdict: p.Kind.String(), Reason: p.Reason}

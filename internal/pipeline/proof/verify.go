@@ -256,6 +256,9 @@ func (v *verifier) hintOrder(ctx context.Context, s *spec.Subject) (func(a, b in
 		return nil, err
 	}
 	v.proof.Contradictions = rules.Contradictions
+	if v.proof.IgnoresGaps {
+		rules.Logs = nil
+	}
 	v.proof.Logs = nil // they may be from another reading of the history
 	if rules.HasConditions() {
 		v.proof.FitsHints = consistency.NumberingTest(ctx, s, levelOrder, rules)
