@@ -186,6 +186,12 @@ func againstDefinition(t *testing.T, rng *rand.Rand, name, level string, k int) 
 	if k%2 == 1 && info.Name != appliedName {
 		oracle = fileOf(t, name)
 	}
+	// The definitions here are about pairs. The rule about gaps has its own reference, in package loggen.
+	if oracle.WithSettings != nil {
+		if withoutGaps, err := oracle.WithSettings([]string{"positions=shared"}); err == nil {
+			oracle = withoutGaps
+		}
+	}
 	s := subject(t, newRun(rng).history(info.Hints))
 	d := defined[name](&reader{s.View})
 	want, _, err := brute.Decide(s, level, d.hard)

@@ -164,6 +164,12 @@ var cases = []benchCase{
 		history: generated(gen.Shape{Model: "queue", Clients: 12, Ops: 600, Reads: 0.2, Crash: 0.1, Hint: "zxid"}),
 	},
 	{
+		name: "stack, three values, pending, hints", needs: []string{"subhistory/walk"}, oracles: executionOrder(),
+		history: generated(gen.Shape{
+			Model: "stack", Clients: 12, Ops: 600, Reads: 0.2, Values: 3, Crash: 0.1, Hint: "zxid",
+		}),
+	},
+	{
 		name: "queue, violation, hints", needs: []string{"subhistory/without-hints"}, oracles: executionOrder(),
 		history: generated(gen.Shape{
 			Model: "queue", Clients: 12, Ops: 600, Reads: 0.2, Crash: 0.1, Stale: true, Hint: "zxid",
