@@ -54,7 +54,7 @@ var _ = add([]mutation{
 	by("docs", "TestReasons", "Sessions that go beyond real time forbid splitting by key.", "consistency/split.go", `!s.PerKey && !c.sessionInRealTime(s)`, `!s.PerKey && false`),
 	by("consistency", "TestCulpritAmongKeys", "A key that is vacuous alone convicts nobody.", togetherGo, `return p.Kind == spec.Violation })]`, `return p.Kind != spec.Consistent })]`),
 	twin("The orders of the keys are merged under all hard order.", togetherGo, `slices.Clip(rules.Hard)`, `slices.Clip(rules.Hard[:0])`),
-	twin("The merged order keeps the orders of the keys.", togetherGo, `pairs = append(pairs, [2]int32{indexInView[p.Witness[i-1]], indexInView[p.Witness[i]]})`, `_ = indexInView`),
+	twin("The merged order keeps the orders of the keys.", togetherGo, `pairs = append(pairs, [2]int32{ops[lastWrite], op})`, `_ = op`),
 	by("consistency", "TestUnknownKeyIsNoPass", "Orders are merged only when every key has one.", togetherGo, `case spec.Consistent:`, `case spec.Consistent, spec.Unknown:`),
 	by("consistency", "TestKeysOverTheirShareOfMemory", "A key over its share of the memory is decided again with all of it.", "consistency/keys.go",
 		`if workers > 1 && parts[i].Budget == budget.Memory {`, `if false {`),
