@@ -11,8 +11,7 @@ var gapRules = []mutation{
 `, ``),
 	walked("TestRelaxedSearchRefutesMostViolationsAndNothingElse",
 		"The relaxed search keeps only the pending writes that both configurations have used.",
-		"engine/solver/walk/search.go", `			n.used = common
-`, ``),
+		"engine/solver/walk/search.go", `n.used = common`, `_ = common`),
 	walked("TestRelaxedSearchCanStartInTheMiddle", "A write that is not ordered against a read may come after it.",
 		"engine/solver/walk/middle.go", `uncertain = append(uncertain, op)`, `_ = op`),
 	walked("TestCheckEqualsTryingEveryOrder", "The pending writes of a gap may fill it, but not exceed it.",
@@ -29,8 +28,6 @@ var gapRules = []mutation{
 		`key.loose = append(key.loose, op)`, `_ = op`),
 	verifiedLog("TestProofsOfSmallLogs", "The verifier fills every free position of a gap.",
 		`min(room, key.pending)`, `min(room, key.pending, 1)`),
-	verifiedLog("TestLongLogsWithoutRoom", "The verifier puts no pending write where there is no room.",
-		`room = next.free - chain[i-1].free`, `room = next.free - chain[i-1].free + 1`),
 	verifiedLog("TestWalkAlongTheLogGivesUp", "A walk that has reached its limit proves nothing.",
 		`if w.stepsLeft < 0 { // the sets may lack some states`, `if false {`),
 }
