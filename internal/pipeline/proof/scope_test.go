@@ -31,7 +31,9 @@ func TestProofRecordsTheDesignOfTheStore(t *testing.T) {
 }
 
 func TestOrderMustShowThatAWriteWasIdle(t *testing.T) {
-	const repeated = `{"pinyon":"history","version":1,"model":"kv","oracle":"key-version:idle-writes=same"}
+	// The pending put has no version of its own, so positions must be shared.
+	const repeated = `{"pinyon":"history","version":1,"model":"kv",` +
+		`"oracle":"key-version:idle-writes=same,positions=shared"}
 {"process":0,"f":"get","key":"a","out":null,"invoke":1,"return":2,"outcome":"ok","hints":{"version":2}}
 {"process":1,"f":"put","key":"a","in":1,"invoke":3,"outcome":"info"}
 {"process":0,"f":"put","key":"a","in":1,"invoke":5,"return":6,"outcome":"ok","hints":{"version":2}}
