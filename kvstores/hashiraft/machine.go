@@ -13,7 +13,7 @@ import (
 
 // command is an entry of the log.
 type command struct {
-	Op     string `json:"op"` // get, put or cas
+	Op     string `json:"op"` // get, put, cas or add
 	Key    string `json:"key"`
 	Value  int64  `json:"value"`
 	Expect *int64 `json:"expect"` // of a cas; nil if the key must be absent
@@ -63,7 +63,10 @@ func (m *machine) Apply(entry *raft.Log) any {
 		r.Value = &old
 		asExpected = c.Expect != nil && *c.Expect == old
 	}
-	r.Wrote = c.Op == "put" || c.Op == "cas" && asExpected
+	if c.Op == "add" { // to the key's running checksum, which checksum-model.yaml describes
+		c.Value = (3*m.Values[c.Key] + c.Value) % 1_000_003
+	}
+	r.Wrote = c.Op == "put" || c.Op == "add" || c.Op == "cas" && asExpected
 	if r.Wrote {
 		m.Values[c.Key] = c.Value
 	}

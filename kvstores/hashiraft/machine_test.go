@@ -24,6 +24,8 @@ func TestCommands(t *testing.T) {
 		{`{"op":"cas","expect":2,"value":4}`, `{"value":2,"wrote":true,"term":1,"index":5}`},
 		{`{"op":"put","value":5}`, `{"value":4,"wrote":true,"term":1,"index":6}`},
 		{`{"op":"get"}`, `{"value":5,"wrote":false,"term":1,"index":7}`},
+		{`{"op":"add","value":1000000}`, `{"value":5,"wrote":true,"term":1,"index":8}`},
+		{`{"op":"get"}`, `{"value":12,"wrote":false,"term":1,"index":9}`},
 	} {
 		if got := apply(m, step[0]); got != step[1] {
 			t.Errorf("%s: got %s, want %s", step[0], got, step[1])

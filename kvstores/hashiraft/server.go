@@ -24,6 +24,7 @@ func (s *server) routes() http.Handler {
 	mux.HandleFunc("GET /kv/{key}", s.operation("get"))
 	mux.HandleFunc("PUT /kv/{key}", s.operation("put"))
 	mux.HandleFunc("POST /kv/{key}", s.operation("cas"))
+	mux.HandleFunc("POST /kv/{key}/add", s.operation("add"))
 	mux.HandleFunc("GET /state", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, s.machine.state()) })
 	mux.HandleFunc("GET /leader", s.leader)
 	mux.HandleFunc("POST /snapshot", s.snapshot)
@@ -31,7 +32,7 @@ func (s *server) routes() http.Handler {
 	return mux
 }
 
-// operation returns the handler of a get, a put or a cas. The statuses 307 and 503 promise that the command never
+// operation returns the handler of one kind of command. The statuses 307 and 503 promise that the command never
 // entered the log. After a 500, it may still be committed.
 func (s *server) operation(op string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
