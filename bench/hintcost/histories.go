@@ -129,6 +129,7 @@ var customModels = map[string]func(*history.Raw) (*spec.Subject, error){
 	"own-jobs":      customModel(own.Jobs),
 	"own-scans":     customModel(own.Scans),
 	"own-cache":     customModel(own.Cache),
+	"own-checksum":  customModel(own.Checksum),
 }
 
 func customModel[S any](m own.Model[S]) func(*history.Raw) (*spec.Subject, error) {

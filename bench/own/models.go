@@ -19,6 +19,7 @@ var Named = map[string]Untyped{
 	"own-jobs":      Jobs.untyped(),
 	"own-scans":     Scans.untyped(),
 	"own-cache":     Cache.untyped(),
+	"own-checksum":  Checksum.untyped(),
 }
 
 func zeroValue[S any]() (s S) { return s }
@@ -120,6 +121,24 @@ var Bank = Model[[numKeys]int]{
 		from := c.Rand.IntN(numKeys)
 		to := (from + 1 + c.Rand.IntN(numKeys-1)) % numKeys // any other account
 		return In{F: "transfer", A: from, B: to, C: 1 + c.Rand.IntN(5)}
+	},
+}
+
+// Checksum is a number that depends on all updates so far, and on their order. get returns it as N. mix(A) folds one of
+// only three values into it, and returns nothing.
+var Checksum = Model[int]{
+	Init: zeroValue[int],
+	Apply: func(s int, in In) (int, Out) {
+		if in.F == "get" {
+			return s, Out{N: s}
+		}
+		return (3*s + in.A) % 1_000_003, Out{}
+	},
+	Choose: func(c Choice) In {
+		if !c.Update {
+			return In{F: "get"}
+		}
+		return In{F: "mix", A: 1 + c.Rand.IntN(3)}
 	},
 }
 

@@ -96,6 +96,7 @@ var typedChecks = map[string]typedCheck{
 	"own-jobs":      newTypedCheck(own.Jobs),
 	"own-scans":     newTypedCheck(own.Scans),
 	"own-cache":     newTypedCheck(own.Cache),
+	"own-checksum":  newTypedCheck(own.Checksum),
 }
 
 // newTypedCheck returns the check of the model m, whose state has the type S, through Pinyon's generic API.

@@ -89,6 +89,10 @@ func suiteScenarios(opts *Options) ([]hintScenario, error) {
 		generatedScenario(hintbench.NeedsSearch, "5 values, 20% timeouts",
 			gen.Shape{Model: "cas-register", Clients: 32, Values: 5, Cas: .3, FailedCas: .5, Crash: .2}),
 		generatedScenario(hintbench.NeedsSearch, "custom model: bank", gen.Shape{Model: "own-bank", Clients: 16}),
+		generatedScenario(hintbench.NeedsSearch, "custom model: bank, timeouts",
+			gen.Shape{Model: "own-bank", Clients: 16, Crash: .1}),
+		generatedScenario(hintbench.NeedsSearch, "custom model: checksum, timeouts",
+			gen.Shape{Model: "own-checksum", Clients: 16, Crash: .1}),
 		generatedScenario(hintbench.NeedsSearch, "custom model: scans, timeouts",
 			gen.Shape{Model: "own-scans", Clients: 16, Crash: .1}))
 	// kvzab is the example store that imitates ZooKeeper. Sequential consistency is harder to check than
