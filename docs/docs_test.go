@@ -61,6 +61,7 @@ func TestCodeOfTheDocs(t *testing.T) {
 		"json": append(glob(t, "testdata/*/*.jsonl"), glob(t, "testdata/examples/*.json")...),
 		"csv":  glob(t, "testdata/examples/*.csv"),
 	}
+	sources["yaml"] = append(sources["yaml"], "kvstores/hashiraft/checksum-model.yaml")
 	code := map[string]string{}
 	for language, files := range sources {
 		for _, f := range files {
