@@ -34,6 +34,7 @@
 // subhistories, such as the operations of one key, and have package engine decide these (checker.decide in
 // parts.go). The order of a pass must then meet the conditions, which are the rules that hard order cannot express
 // (conditions.go). Last, a pass that tested nothing is marked as vacuous. Read check.go first, and then strategies.go.
+// A report may afterwards ask what the order of a pass did with the pending writes (placements.go).
 //
 // There are three kinds of levels:
 //

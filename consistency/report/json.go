@@ -50,6 +50,8 @@ type fileReport struct {
 	Census   *censusReport `json:"anomalies,omitempty"` // with --anomalies
 	Lags     *lagsReport   `json:"staleness,omitempty"` // with --staleness
 	Stream   *Stream       `json:"stream,omitempty"`    // with --follow
+
+	PendingWrites *placementsReport `json:"pending_writes,omitempty"` // of a pass
 	runReport
 }
 
@@ -223,6 +225,7 @@ func reportOf(in *Input) fileReport {
 	f.Repeat, f.Unmet, f.Stream = in.repeat(), v.Unmet, in.Stream
 	f.Ladder, f.Census, f.Lags = ladderOf(in.Ladder), censusReportOf(in), lagsReportOf(in.Staleness)
 	f.Warnings = in.warnings()
+	f.PendingWrites = placementsReportOf(in)
 	f.Engine, f.Holds = engines(v), in.StillHolds()
 	anomalies := in.anomalies()
 	for i := range v.Parts {

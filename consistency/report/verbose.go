@@ -36,6 +36,7 @@ func (t *text) details() {
 	}
 	t.table(rows)
 	t.plan()
+	t.pendingWrites()
 	t.line("  elapsed      %s", v.Elapsed.Round(time.Millisecond))
 }
 

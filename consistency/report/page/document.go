@@ -26,6 +26,7 @@ type document struct {
 	Logs          []logExcerpt
 	Lags          *lagSection
 	Census        *census
+	Pending       *pendingSection
 	Summary       string
 	Keys          []keyRow
 	MoreKeys      int
@@ -91,6 +92,7 @@ func (b builder) document(o Options) (doc *document, err error) {
 	doc.MoreFaults = len(b.faults) - len(doc.Faults)
 	doc.Statistics = b.statistics()
 	doc.Disk = b.diskSection()
+	doc.Pending = b.pendingSection()
 	doc.Logs = b.logExcerpts(o.Timeline)
 	doc.Census, d.Run.Kinds = b.census()
 	doc.Lags, d.Lags = b.lagSection()

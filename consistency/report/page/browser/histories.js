@@ -61,6 +61,10 @@ export const histories = {
   backwards: [1, jepsen([10, 20, 25, 30, 60, 61, 62, 50, 70]), "--model", "register"],
   crowded: [1, [header("kv"), ...traffic(9000, 3000, 2000), ...staleRead("x", 5000)]],
   consistent: [0, [header("kv"), ...traffic(300)]],
+  timeouts: [0, [header("kv", { oracle: "applied-index" }), ...[[1, 10], [markup, 12], [3, 16]].flatMap(([value, index], i) => [
+    op(i + 1, "put", 10 * i, 0, { key: "x", in: value, outcome: "info", return: undefined }),
+    op(0, "get", 10 * i + 2, 10 * i + 3, { key: "x", out: value, hints: { applied: index } }),
+    op(0, "put", 10 * i + 4, 10 * i + 5, { key: "x", in: 0, hints: { index: index + 1 } })])]],
   allowed: [0, [header("kv", { level: "sequential" }), ...staleRead("x", 0)]],
   unknown: [2, [header("kv"), ...traffic(300)], "--engine", "search", "--max-states", "1"],
   vacuous: [3, [header("register"), op(0, "write", 0, 1, { in: 1, outcome: "info", return: undefined })]],

@@ -302,6 +302,18 @@ test("a sweep's page fits its window, and leads to a run's page from wherever it
   }
 });
 
+test("a pass lists where its pending writes stand, and keeps their values as text", async t => {
+  for (const width of [1400, 390]) {
+    const page = await open(t, "timeouts", { viewport: { width, height: 900 } });
+    assert.match(await text(page, "#pending-writes .why"), /places 3 pending writes, and leaves out 0/);
+    const rows = await page.$$eval("#pending-writes tbody tr", list => list.map(row => [...row.cells].map(c => c.textContent)));
+    assert.deepEqual(rows.map(row => row[1]), ["10 or earlier", "12", "14 to 16"]);
+    assert.ok(rows[1][0].includes(markup.slice(0, 17)) && rows[1][2].includes(markup.slice(0, 17)));
+    assert.equal(await page.locator("#pending-writes :is(script, img)").count(), 0);
+    assert.deepEqual(await cutOff(page), []);
+  }
+});
+
 test("the page of bench hints plots every check, and fits its window", async t => {
   fs.writeFileSync("rival", `#!/bin/sh\necho '{"verdict":"unknown","cpu_s":2}'\n`, { mode: 0o755 });
   const run = pinyon("bench", "hints", "--only", "register", "--budget", "100ms", "--rival", "./rival", "--html", "hints.html");
