@@ -78,8 +78,9 @@ func File(ctx context.Context, path string, o Options) (*Result, error) {
 
 // runStages takes a history that has been read and interpreted through the remaining stages. path is "" for a history
 // in memory.
-func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Options) error {
-	err := r.Decide(ctx, input, o)
+func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Options) (err error) {
+	defer func() { err = r.reportUnknownOperations(input, o, err) }()
+	err = r.Decide(ctx, input, o)
 	if path != "" {
 		// The beginning of an endless run may have been dropped, which changes the result or the error.
 		err = r.adaptToTruncation(path, input, err)

@@ -188,7 +188,7 @@ func TestFollowWaitsForTheModel(t *testing.T) {
 		return fmt.Sprintf(`{"event":"invoke","id":%d,"process":0,"f":%q%s,"time":%[1]d0}`+"\n"+`{"event":"complete","id":%[1]d,"time":%[1]d5,"outcome":"ok"%[4]s}`+"\n", id, f, in, out)
 	}
 	from, to := io.Pipe()
-	go io.WriteString(to, `{"pinyon":"history","version":1}`+"\n"+call(1, "read", "", `,"out":0`))
+	go io.WriteString(to, `{"pinyon":"history","version":1}`+"\n"+call(1, "read", "", `,"out":7`))
 	var said []string
 	r, err := pinyon.Follow(t.Context(), "-", pinyon.Options{Stdin: from}, func(text string) {
 		if said = append(said, text); len(said) == 1 {

@@ -44,11 +44,12 @@ func prepare(h *history.Raw, imported *importers.Report, o *Options) (*Input, er
 		imported.Warnings = slices.DeleteFunc(imported.Warnings, advisesThat)
 	}
 	input.answers = guessed.Join(o.Answers, h.Header.Answers)
-	notices, err := applyAnswers(h, input.answers)
+	remarks, err := applyAnswers(h, input.answers)
 	if err != nil {
 		return nil, err
 	}
-	imported.Warnings = append(imported.Warnings, notices...)
+	input.answerRemarks = remarks
+	imported.Warnings = slices.Concat(imported.Warnings, remarks.unknown, remarks.notices)
 	if len(o.Ignore) > 0 {
 		input.ignore(o.Ignore)
 		h = input.Raw

@@ -9,19 +9,28 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
-	"pinyon/internal/algo"
+	"pinyon/engine/spec"
+	"pinyon/internal/opname"
+	"pinyon/internal/phrase"
 	guessed "pinyon/internal/reading"
 )
 
+// answerRemarks are what the user must know about the effect of their statements.
+type answerRemarks struct {
+	notices   []string            // about statements whose result the history lacks
+	unknown   []string            // about statements whose operation the history lacks, which may be misspelled
+	unchecked []guessed.Unchecked // results of which the statements have discarded something
+}
+
 // applyAnswers rewrites the results of h as the statements in text say. The header keeps only the statements that the
-// rewritten history still needs. The notices are about statements whose operation or result the history lacks.
-func applyAnswers(h *history.Raw, text string) (notices []string, err error) {
+// rewritten history still needs.
+func applyAnswers(h *history.Raw, text string) (remarks answerRemarks, err error) {
 	if text == "" {
-		return nil, nil
+		return remarks, nil
 	}
 	answers, err := guessed.ParseAnswers(text)
 	if err != nil {
-		return nil, &history.Error{Path: h.Path, Msg: `header: "answers": ` + err.Error()}
+		return remarks, &history.Error{Path: h.Path, Msg: `header: "answers": ` + err.Error()}
 	}
 	h.Header.Answers = answers.Remaining()
 	names := h.OperationNames()
@@ -31,23 +40,53 @@ func applyAnswers(h *history.Raw, text string) (notices []string, err error) {
 	}
 	rewrites := guessed.Rewrites(text)
 	used := map[[2]string]bool{} // the operation and the result of each statement that was applied
+	losses := newLosses(h)
 	for i := 0; rewrites && i < h.Len(); i++ {
-		if about := byName[h.F(i)]; len(about) > 0 {
-			if s := applyToOperation(h, i, about); s != nil {
-				used[[2]string{s.Operation, s.Result}] = true
-			}
+		about := byName[h.F(i)]
+		if len(about) == 0 {
+			continue
 		}
+		result := h.Out(i)
+		s := applyToOperation(h, i, about)
+		if s != nil {
+			used[[2]string{s.Operation, s.Result}] = true
+		}
+		losses.note(i, result, s, about)
 	}
+	remarks.unchecked = losses.found
 	for n, s := range answers {
 		isAbout := func(f string) bool { return len(answers[n:n+1].About(f)) > 0 }
 		if len(names) > 0 && !slices.ContainsFunc(names, isAbout) {
-			notices = append(notices, fmt.Sprintf("--answer: no operation is named %q; %s", s.Operation,
+			remarks.unknown = append(remarks.unknown, fmt.Sprintf("--answer: no operation is named %q; %s", s.Operation,
 				didYouMean(s.Operation, names, "that statement had no effect")))
 		} else if rewrites && h.Len() > 0 && s.NamesOneResult() && !used[[2]string{s.Operation, s.Result}] {
-			notices = append(notices, fmt.Sprintf("--answer: no result matches %s, so that statement had no effect", s))
+			remarks.notices = append(remarks.notices,
+				fmt.Sprintf("--answer: no result matches %s, so that statement had no effect", s))
 		}
 	}
-	return slices.Compact(notices), nil
+	remarks.notices = slices.Compact(remarks.notices)
+	remarks.unknown = slices.Compact(remarks.unknown)
+	return remarks, nil
+}
+
+// reportUnknownOperations makes sure that the user sees each statement about an operation that the history lacks. It adds
+// them to the error of the check if there is one, and otherwise to the warnings. They are no error by themselves, since
+// a short recording need not have every operation.
+func (r *Result) reportUnknownOperations(input *Input, o *Options, err error) error {
+	unknown := input.answerRemarks.unknown
+	if len(unknown) == 0 || o.Resume != nil { // later lines of a growing history may have the operation
+		return err
+	}
+	r.Report.Notices = slices.DeleteFunc(r.Report.Notices, func(notice string) bool {
+		return slices.Contains(unknown, notice)
+	})
+	if err != nil {
+		return fmt.Errorf("%w\n  %s", err, phrase.Join(unknown, "\n  ", phrase.Printable))
+	}
+	for _, text := range unknown {
+		r.warn(spec.Warning{Brief: "a statement of --answer had no effect", Text: text})
+	}
+	return nil
 }
 
 // applyToOperation rewrites operation i by the statements about its name. It returns the one that applied, or nil.
@@ -60,10 +99,7 @@ func applyToOperation(h *history.Raw, i int, about guessed.Answers) (applied *gu
 	}
 	// A store that returns numbers as text takes them as text too.
 	if slices.ContainsFunc(about, func(s guessed.Statement) bool { return s.Meaning == guessed.Number }) {
-		op.In = guessed.AsNumber(op.In)
-		if parts, _ := op.In.Elems(); op.In.Kind() == history.KindArray {
-			op.In = history.Array(algo.Map(parts, guessed.AsNumber)...)
-		}
+		op.In = guessed.AsNumbers(op.In)
 	}
 	meaning := ""
 	if s := about.For(result); s != nil && op.Outcome == history.OK && !op.NoOut {
@@ -80,7 +116,9 @@ func applyToOperation(h *history.Raw, i int, about guessed.Answers) (applied *gu
 	}
 	switch meaning {
 	case guessed.Number:
-		op.Out = guessed.AsNumber(op.Out)
+		op.Out = guessed.AsNumbers(op.Out)
+	case guessed.Old:
+		op.Out = history.Bool(result == expectedValue(op.F, op.In))
 	case guessed.Ignored:
 		op.NoOut = true
 	case guessed.Fail:
@@ -92,6 +130,19 @@ func applyToOperation(h *history.Raw, i int, about guessed.Answers) (applied *gu
 		MakePending(h, i)
 	}
 	return applied
+}
+
+// expectedValue returns the value that the conditional write f must find, to succeed with the input in. A
+// compare-and-set names it first, and a compare-and-delete alone. A put-if-absent must find null.
+func expectedValue(f string, in history.Value) history.Value {
+	pair, _ := in.Elems()
+	switch {
+	case opname.Squeeze(f) == "compareanddelete":
+		return in
+	case len(pair) == 2 && opname.KindOf(f) != opname.PutIfAbsent:
+		return pair[0]
+	}
+	return history.Null
 }
 
 // nameProcesses makes a list of the names of the processes, if they are only known by their numbers.

@@ -70,6 +70,8 @@ type Input struct {
 	Claim      history.Header
 	unfiltered *history.Raw // with the ignored operations; nil: there are none
 	answers    string       // the statements of --answer and of the header, which have been applied
+	// answerRemarks says what those statements did.
+	answerRemarks answerRemarks
 }
 
 // Load reads the history at path. It returns as soon as ctx is done, even if

@@ -296,7 +296,8 @@ func TestResultsOfUpdatesThatClientsMeanOtherwise(t *testing.T) {
 	for _, c := range []struct{ model, calls, answers, want string }{
 		{"set", `add "a" true;add "a" true`, "", "add:true=ignored"},
 		{"set", `add "a" true;add "a" true`, "add:true=value", "violation"},
-		{"set", `add "a" true;add "a" true;remove "b" false`, "", "violation"},
+		{"set", `add "a" true;add "a" true;remove "b" false`, "", "add:true=ignored"},
+		{"set", `add "a" true;add "a" true;add "a" false`, "", "violation"},
 		{"counter", "inc - 0;inc - 1;get - 2", "", "inc:*=ignored"},
 		{"log", "append 1 0;append 2 1;append 3 1", "", "violation"},
 		{"counter", "inc - 1;inc - 2;inc - 2", "", "violation"},

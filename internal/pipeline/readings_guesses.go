@@ -47,6 +47,13 @@ func (r *Result) tryOtherReadings(ctx context.Context, input *Input, o *Options)
 		return nil
 	}
 	guesses := r.guesses(input, o)
+	unchecked := slices.Clone(input.answerRemarks.unchecked)
+	for _, g := range guesses {
+		if g.Unchecked != nil {
+			unchecked = append(unchecked, *g.Unchecked)
+		}
+	}
+	defer r.warnOfUnchecked(unchecked) // after the warnings about other readings, which are more specific
 	others := combinations(guesses)
 	if len(others) == 0 {
 		return nil
@@ -99,7 +106,12 @@ func (r *Result) guesses(input *Input, o *Options) (guesses []guessed.Guess) {
 		guessed.NilRead: o.NilRead != "" || input.Claim.NilRead != "" && !input.Claim.NilReadAssumed,
 		guessed.Model:   r.Definitions.Model.Rules != nil, // one name cannot stand for a mix of models
 	}
-	return slices.DeleteFunc(guesses, func(g guessed.Guess) bool { return isStated[g.Alternatives[0].Other.Flag] })
+	return slices.DeleteFunc(guesses, func(g guessed.Guess) bool {
+		if g.Unchecked != nil {
+			return isStated[guessed.Answer]
+		}
+		return isStated[g.Alternatives[0].Chosen.Flag] || isStated[g.Alternatives[0].Other.Flag]
+	})
 }
 
 // guessesOfImport returns what the importer assumed about keys and about the order of events. r has the verdict.
@@ -260,6 +272,13 @@ func (input *Input) choose(choices []guessed.Choice, o *Options) error {
 			if _, err := applyAnswers(h, guessed.Join(h.Header.Answers, c.Value)); err != nil {
 				return err
 			}
+		case guessed.Init:
+			initial, err := history.ParseValue(c.Value)
+			if err != nil {
+				return err
+			}
+			h.Header.Initial = initial
+			h.Header.InitialUnknown = false
 		case guessed.Keyed:
 			takeKeysFromField(h)
 		case guessed.Model:
@@ -371,7 +390,7 @@ func (other otherReading) untriedWarning() spec.Warning {
 func (r *Result) warnOfMisreadResults(guesses []guessed.Guess) {
 	for _, g := range guesses {
 		if g.Misread != "" {
-			likeliest := g.Alternatives[len(g.Alternatives)-1].Other
+			likeliest := g.Alternatives[0].Other
 			r.warn(spec.Warning{
 				Brief: "a result is probably misread",
 				Text: fmt.Sprintf("the explanation may be about the wrong operations. %s %s", g.Misread,

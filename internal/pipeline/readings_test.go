@@ -42,9 +42,10 @@ func TestOtherReadingsOfResults(t *testing.T) {
 	const emptied = "enqueue 5 -; dequeue - 5; dequeue - -1"
 	for _, c := range []struct{ model, script, answers, want string }{
 		{"queue:capacity=2", positions, "", "there is no violation: --answer 'enqueue:*=ok'"},
-		{"queue:capacity=2", positions, "enqueue:*=ok", "consistent: linearizable ("},
+		{"queue:capacity=2", positions, "enqueue:*=ok", "linearizable, but results of enqueue were not fully checked"},
+		{"queue:capacity=2", positions, "enqueue:0..=ok", "consistent: linearizable ("},
 		{"queue:capacity=2", positions, "enqueue:0=refused,*=ok", "wrongly full"},
-		{"queue:capacity=4", "enqueue 7 0; enqueue 0 0; dequeue - 7; dequeue - 0", "", "consistent: linearizable ("},
+		{"queue:capacity=4", "enqueue 7 0; enqueue 0 0; dequeue - 7; dequeue - 0", "", "consistent: linearizable, but results"},
 		{"queue", emptied, "", "contradicts the model every time"},
 		{"total-queue", emptied, "", "dequeue:-1=null"},
 		{"queue", emptied, "dequeue:..-1=null", "consistent: linearizable ("},

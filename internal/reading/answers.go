@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/algo"
 	"pinyon/internal/opname"
 )
 
@@ -20,10 +21,11 @@ const (
 	Fail    = "fail"    // the operation had no effect, and is not checked
 	Info    = "info"    // the operation may or may not have taken effect
 	Number  = "number"  // a text of digits is the number that it spells
+	Old     = "old"     // the result is the value that a conditional write found, which shows whether it succeeded
 	Value   = "value"   // the result is what the model's description says, and needs no guess
 )
 
-var meanings = []string{OK, Refused, Ignored, Fail, Info, Number, Value}
+var meanings = []string{OK, Refused, Ignored, Fail, Info, Number, Old, Value}
 
 // anyOther stands for every operation, or for every result that no other statement names.
 const anyOther = "*"
@@ -147,7 +149,7 @@ func (a Answers) About(f string) Answers {
 }
 
 // For returns the statement that says what a result means, or nil. A * leaves true, false and null alone, which the
-// other statements produce, so that it does no harm to apply the statements twice.
+// other statements produce. The exception is the meaning Old, for which null is a value like any other.
 func (a Answers) For(result history.Value) *Statement {
 	if len(a) == 0 {
 		return nil
@@ -157,10 +159,12 @@ func (a Answers) For(result history.Value) *Statement {
 	var fallback *Statement
 	for i := range a {
 		switch s := &a[i]; {
-		case s.Meaning == Number && AsNumber(result) == result:
+		case s.Operation == anyOther && fallback != nil && fallback.Operation != anyOther:
+			// An earlier * about this very operation has covered the result.
+		case s.Meaning == Number && AsNumbers(result) == result:
 		case s.Part != "" && !IsCompound(result):
 		case s.Result == anyOther:
-			if !isPlain {
+			if !isPlain || s.Meaning == Old && result == history.Null {
 				fallback = cmp.Or(fallback, s)
 			}
 		case s.isRange:
@@ -183,6 +187,9 @@ func Rewrites(text string) bool {
 // NamesOneResult reports whether s is about one result, rather than a range, any other result, or none.
 func (s Statement) NamesOneResult() bool { return !s.isRange && s.Result != anyOther && s.Result != "" }
 
+// NamesAnyOther reports whether s is about the results that no other statement names.
+func (s Statement) NamesAnyOther() bool { return s.Result == anyOther }
+
 // Remaining returns the statements that a history still needs after all of them have been applied to it. If both a
 // success and a refusal are stated, the true that stands for the success is an answer, and no mere acknowledgement.
 func (a Answers) Remaining() string {
@@ -193,13 +200,15 @@ func (a Answers) Remaining() string {
 			kept = append(kept, s.String())
 		case Ignored: // the result is gone, and history.WriteNative writes this text in its place
 			kept = append(kept, `*:"(ignored)"=`+Ignored)
+		case Refused, Old: // the false that stands for a refusal needs no guess
+			kept = append(kept, Statement{Operation: s.Operation, Result: "false", Meaning: Value}.String())
 		}
 		isRefusal := func(other Statement) bool { return other.Meaning == Refused }
 		if s.Meaning == OK && slices.ContainsFunc(a.About(s.Operation), isRefusal) {
 			kept = append(kept, Statement{Operation: s.Operation, Result: "true", Meaning: Value}.String())
 		}
 	}
-	return strings.Join(slices.Compact(kept), ",")
+	return strings.Join(slices.Compact(algo.Sorted(kept)), ",")
 }
 
 // String returns the statement as ParseAnswers reads it.
@@ -228,4 +237,13 @@ func AsNumber(v history.Value) history.Value {
 		return history.Int(n)
 	}
 	return v
+}
+
+// AsNumbers is AsNumber for v itself, or for its elements if it is an array.
+func AsNumbers(v history.Value) history.Value {
+	if v.Kind() != history.KindArray {
+		return AsNumber(v)
+	}
+	elements, _ := v.Elems()
+	return history.Array(algo.Map(elements, AsNumber)...)
 }

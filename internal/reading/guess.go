@@ -1,5 +1,7 @@
 package reading
 
+import "pinyon/engine/history"
+
 // Guess is one question that a recording leaves open, and that Pinyon has answered for the user.
 type Guess struct {
 	Basis Basis
@@ -7,6 +9,15 @@ type Guess struct {
 	Alternatives []Alternative
 	// Misread, if not "", is a sentence that says why the chosen reading is probably wrong.
 	Misread string
+	// Unchecked is set in place of Alternatives, for a pass. The guess is that some results say no more than "done".
+	Unchecked *Unchecked
+}
+
+// Unchecked describes results that may say something about the state of the store, and that the model did not get.
+type Unchecked struct {
+	Operation string
+	Example   history.Value
+	Where     string // the place of the example
 }
 
 // Basis says on what a guess rests, and so what happens if an alternative gives another verdict.
@@ -45,6 +56,7 @@ type Flag string
 // The flags under which package pipeline can check a history again.
 const (
 	Answer  Flag = "answer"
+	Init    Flag = "init"
 	Keyed   Flag = "keyed"
 	Model   Flag = "model"
 	NilRead Flag = "nil-read"

@@ -61,3 +61,23 @@ func (p Path) Select(v history.Value) history.Value {
 	}
 	return v
 }
+
+// IntegersOutside returns the integers in the array or object v as one text, without those at or below the path p. Such
+// numbers may be versions or counts. With the path "", it returns all of them.
+func IntegersOutside(v history.Value, p Path) string {
+	var text strings.Builder
+	var visit func(v history.Value, at Path)
+	visit = func(v history.Value, at Path) {
+		if at == p && p != "" {
+			return
+		}
+		if v.Kind() == history.KindInt {
+			text.WriteString(string(at) + "=" + v.Text() + " ")
+		}
+		for _, part := range Parts(v) {
+			visit(part.Value, at+"."+Path(part.Name))
+		}
+	}
+	visit(v, "")
+	return text.String()
+}

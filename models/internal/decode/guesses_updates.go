@@ -1,7 +1,8 @@
 package decode
 
 // This file has the guesses about updates whose result is valid for the model, but which some clients mean otherwise:
-// a constant true, the old value of a counter, and the value that a get-or-put has just stored. See guesses.go.
+// a constant success, a false that means success, an old value, and the value that a get-or-put has just stored. See
+// guesses.go.
 
 import (
 	"slices"
@@ -10,19 +11,32 @@ import (
 	"pinyon/internal/reading"
 )
 
-// guessConstantTrue is for an update that returned true, in a history where none said that it changed nothing. A set
-// takes that true for a change, which may blame a correct store. A delete takes it for an acknowledgement, which may
-// hide a fault.
-func (b *Binder) guessConstantTrue(t *tally, violated bool) (g reading.Guess) {
-	isStated := slices.ContainsFunc(t.stated, func(s reading.Statement) bool {
-		return s.Meaning == reading.Value && (s.Result == "*" || s.Result == "true")
-	})
-	mayDecide := violated && t.o.asks == WhetherChanged || !violated && t.o.asks == WhetherFound
-	if !t.hasSuccess || isStated || !mayDecide || !b.mayBeDeclined(t.o) || b.someUpdateDeclined(t.o.asks) {
+// guessConstantSuccess is for an update that always returned the same success, and never said that it changed
+// nothing. The count 1, and a set's true, are taken for a change, which may blame a correct store. Any other success is
+// taken for an acknowledgement, which may hide a fault.
+func (b *Binder) guessConstantSuccess(t *tally, violated bool) (g reading.Guess) {
+	if t.o.asks != WhetherChanged && t.o.asks != WhetherFound || !b.mayBeDeclined(t.o) {
 		return g
 	}
-	a := b.alternative(t, result{value: history.True, first: t.firstSuccess},
-		"true="+reading.Value, "says that the call changed something", "true="+reading.Ignored, "is only a status")
+	const saysChanged, isStatus = "says that the call changed something", "is only a status"
+	isSuccessWord := func(v history.Value) bool { return history.WordOf(v) == history.WordSuccess }
+	r := result{value: history.True, first: t.firstSuccess}
+	changed := "true=" + reading.Value
+	switch {
+	case t.hasSuccess && !t.isStated(history.True) && violated == (t.o.asks == WhetherChanged):
+	case violated && t.all(between(1, 1)) && t.booleans == 0:
+		r = t.results[0]
+		changed = nameOf(r.value) + "=" + reading.Value
+	case !violated && len(t.results) == 1 && t.all(isSuccessWord) && !b.isJepsen():
+		r = t.results[0]
+		changed = nameOf(r.value) + "=1"
+	default:
+		return g
+	}
+	if b.someCallDeclined(t.o) {
+		return g
+	}
+	a := b.alternative(t, r, changed, saysChanged, nameOf(r.value)+"="+reading.Ignored, isStatus)
 	if !violated {
 		g.Basis = reading.Default
 		a.Chosen, a.Other = a.Other, a.Chosen
@@ -31,14 +45,71 @@ func (b *Binder) guessConstantTrue(t *tally, violated bool) (g reading.Guess) {
 	return g
 }
 
-// someUpdateDeclined reports whether an update that answers this question said no, anywhere in the recording.
-func (b *Binder) someUpdateDeclined(asks Question) (declined bool) {
+// guessInverted is for an update that may return the state which it found, or an error flag, instead of its
+// success. A test-and-set returns false if the lock was free, and some maps and sets say whether the key was present.
+// Any other update is suspected only if its results are unlikely to fit the wrong way round by chance.
+func (b *Binder) guessInverted(t *tally, violated bool) (g reading.Guess) {
+	isAcquire := b.IsRelease != nil && !b.IsRelease(t.o.F)
+	takesWhatIsFree := isAcquire || t.o.F == "put-if-absent" || t.o.asks == WhetherChanged
+	if t.booleans == 0 || t.isStated(history.False) || len(t.results) > 0 || !b.mayBeDeclined(t.o) || b.isJepsen() {
+		return g
+	}
+	h := b.recorded
+	returned := func(v history.Value) func(int) bool {
+		return func(i int) bool { return h.F(i) == t.f && h.Out(i) == v }
+	}
+	switch {
+	case violated && t.hasRefusal && t.booleans > fewCalls:
+	// Some call must have taken what was free. The true and false of a table may be what its mapping has stated.
+	case violated && takesWhatIsFree && (t.hasRefusal || isAcquire && t.hasPending) && h.Format != "table":
+	// A pass is in doubt only if the clients behave as if false had given them the lock.
+	case !violated && isAcquire && b.someLockWasReleased(returned(history.False)) &&
+		!b.someLockWasReleased(returned(history.True)):
+		g.Basis = reading.Default
+	default:
+		return g
+	}
+	r := result{value: history.False, first: t.firstRefusal}
+	if !t.hasRefusal {
+		r = result{value: history.True, first: t.firstSuccess}
+	}
+	g.Alternatives = []reading.Alternative{b.alternative(t, r, "false="+reading.Value, meaningInWords(t.hasRefusal),
+		"false="+reading.OK+",true="+reading.Refused, meaningInWords(!t.hasRefusal))}
+	return g
+}
+
+// addOldValueAlternative is for a compare-and-set that returns the value which it found, as compare-exchange does. Such
+// values may be 0, 1 or null, and so look like answers.
+func (b *Binder) addOldValueAlternative(g *reading.Guess, t *tally) {
+	if t.o.F != "cas" || len(t.results) == 0 || t.booleans > 0 || b.isJepsen() {
+		return
+	}
+	stored := b.storedValues()
+	if t.all(func(v history.Value) bool { return stored[v] || v == history.Null }) {
+		g.Alternatives = append(g.Alternatives, b.alternative(t, t.results[0], "*="+reading.Value,
+			"says whether the call succeeded", "*="+reading.Old, "is the value that the call found"))
+	}
+}
+
+// testsPresence reports whether o only says whether a key or an element is there.
+func (o *Decoder) testsPresence() bool { return o.F == "contains" || o.F == "exists" }
+
+// addPresenceAlternative is for a test that returns 0 if it finds something, as a C function or a command does.
+func (b *Binder) addPresenceAlternative(g *reading.Guess, t *tally) {
+	if t.o.testsPresence() && t.booleans == 0 && t.all(IsZeroOrOne) {
+		g.Alternatives = append(g.Alternatives, b.alternative(t, t.results[0], "0="+reading.Refused+",1="+reading.OK,
+			"is a count", "0="+reading.OK+",1="+reading.Refused, "is an exit status"))
+	}
+}
+
+// someCallDeclined reports whether a call of the operation said no, anywhere in the recording.
+func (b *Binder) someCallDeclined(operation *Decoder) (declined bool) {
 	for _, h := range []*history.Raw{b.recorded, b.Options.Recording} {
 		if h == nil || declined {
 			continue
 		}
 		b.eachAnswer(h, func(_ int, o *Decoder, r Recorded) bool {
-			declined = o.asks == asks && b.mayBeDeclined(o) && Declines(r.Out)
+			declined = o == operation && Declines(r.Out)
 			return !declined
 		})
 	}

@@ -4,7 +4,7 @@ package decode
 // contradicts the model every time, because nobody stored it, although somebody stored a part of it. See guesses.go.
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -20,104 +20,35 @@ const (
 )
 
 // wrappers are the results of one operation that are arrays or objects, and that nobody stored.
-type wrappers struct {
-	results []result // distinct, in the order of their first calls
-	// alsoPlain says that another call returned a stored value as it is, so the client does not wrap values.
-	alsoPlain bool
-	stored    map[history.Value]bool
-}
+type wrappers unstored
 
-// guessWrappers returns the readings in which a part of each result is the value, and some results say that there was
-// nothing.
-func (b *Binder) guessWrappers(t *tally) (g reading.Guess) {
-	if !t.o.returnsStoredValue() || !t.hasCompound {
-		return g
-	}
-	// Jepsen's format says that the value of a read is what it read, so a wrapper there is a bug in the test's client.
-	if b.recorded.Format == "jepsen-edn" || b.recorded.Header.Completions != "" {
-		g.Basis = reading.Default
-	}
-	w := b.wrappersOf(t)
+// addWrapperAlternatives adds the readings in which a part of each result is the value, and some results say that there
+// was nothing. It returns the results that these readings leave unexplained.
+func (b *Binder) addWrapperAlternatives(g *reading.Guess, t *tally, u unstored) (unexplained []result) {
+	w := wrappers(u)
+	w.results = resultsWhere(u.results, reading.IsCompound)
 	offer := func(r result, statements []string, text string) {
-		g.Alternatives = append(g.Alternatives, b.alternative(t, r,
-			"*="+reading.Value, "is a stored value", strings.Join(statements, ","), text))
-		g.Misread = fmt.Sprintf("No operation stored %s, so it contradicts the model every time that %s returns it, "+
-			"and is probably misread.", Brief(r.value), t.f)
+		g.Alternatives = append(g.Alternatives, b.otherThanStored(t, r, strings.Join(statements, ","), text))
+		g.Misread = cmp.Or(g.Misread, neverStored(t, r))
 	}
-	for _, path := range w.paths() {
+	paths := w.paths()
+	for _, path := range paths {
 		at := slices.IndexFunc(w.results, func(r result) bool { return w.stored[path.Select(r.value)] })
 		statements := append(meaningNothing(w.missesBeside(path)), "*="+string(path))
 		offer(w.results[at], statements, "wraps the value "+Brief(path.Select(w.results[at].value)))
 	}
-	if misses := w.misses(); len(misses) > 0 && len(g.Alternatives) == 0 {
+	if len(paths) > 0 {
+		return nil
+	}
+	misses := w.misses()
+	if len(misses) > 0 {
 		offer(misses[0], meaningNothing(misses), "means that there was nothing")
 	}
-	return g
-}
-
-// returnsStoredValue reports whether o returns one stored value of any type, as opposed to a count or a list.
-func (o *Decoder) returnsStoredValue() bool {
-	return o.mayFindNothing() && o.acceptsOutput(history.Absent, history.String("a")) || o.returnsOldValue()
-}
-
-// returnsOldValue reports whether o is an update, such as a swap, that returns whatever its key held.
-func (o *Decoder) returnsOldValue() bool {
-	return o.returns.form == Anything.form && o.returns.IsDeclared()
-}
-
-// meaningNothing returns the statements that read some results as null.
-func meaningNothing(results []result) []string {
-	return algo.Map(results[:min(len(results), maxResults)], func(r result) string { return r.value.Text() + "=null" })
-}
-
-// storedValues returns the values that the inputs and the initial value may have stored.
-func (b *Binder) storedValues() map[history.Value]bool {
-	h := b.History
-	stored := map[history.Value]bool{}
-	addParts := func(v history.Value) {
-		for _, part := range reading.Parts(v) {
-			stored[part.Value] = true
-		}
+	isMiss := map[history.Value]bool{}
+	for _, r := range misses {
+		isMiss[r.value] = true
 	}
-	stored[b.Options.InitialOf(h)] = true
-	addParts(b.Options.InitialOf(h))
-	takesValue := map[string]bool{} // otherwise the value is a part of the input, as in a compare-and-set
-	for _, f := range h.OperationNames() {
-		o := b.decoderNamed(f)
-		takesValue[f] = o != nil && o.acceptsInput(history.String("a"))
-	}
-	for i := range h.Len() {
-		if in := h.In(i); takesValue[h.F(i)] || !reading.IsCompound(in) {
-			stored[in] = true
-		} else {
-			addParts(in)
-		}
-	}
-	delete(stored, history.Absent)
-	delete(stored, history.Null)
-	return stored
-}
-
-// wrappersOf collects the wrappers among the results of the operation in t.
-func (b *Binder) wrappersOf(t *tally) wrappers {
-	h := b.recorded
-	w := wrappers{stored: b.storedValues()}
-	isUnstored := func(part reading.Part) bool { return !w.stored[part.Value] }
-	seen := map[history.Value]bool{}
-	for i := range h.Len() {
-		if h.F(i) != t.f || h.Outcome(i) != history.OK || h.NoOut(i) || seen[h.Out(i)] {
-			continue
-		}
-		out := h.Out(i)
-		seen[out] = true
-		isBatch := t.o.F == "dequeue" && IsList(out) && !slices.ContainsFunc(reading.Parts(out), isUnstored)
-		if w.stored[out] || isBatch {
-			w.alsoPlain = true
-		} else if reading.IsCompound(out) && t.stated.For(out) == nil {
-			w.results = append(w.results, result{value: out, first: i})
-		}
-	}
-	return w
+	return resultsWhere(u.results, func(v history.Value) bool { return !isMiss[v] })
 }
 
 // eachPart calls visit for the parts of v at any depth up to maxWrapperDepth. prefix is the path to v.
@@ -207,7 +138,7 @@ func (w wrappers) misses() (misses []result) {
 		}
 	}
 	for _, r := range w.results {
-		saysNothing := r.value == history.Array() || MayBeRefusal(r.value, false)
+		saysNothing := r.value == history.Array() || meansNothing(r.value) || MayBeRefusal(r.value, false)
 		eachPart(r.value, "", func(_ reading.Path, part history.Value) {
 			saysNothing = saysNothing || meansNothing(part) && !IsInt(part)
 		})
