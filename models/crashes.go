@@ -14,6 +14,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/opname"
 	"pinyon/models/internal/decode"
 )
 
@@ -41,7 +42,7 @@ func NamesNodes(note string) bool { return isCrash(note) || isRestart(note) }
 
 // isCrash reports whether the name of a note has a word for a crash, as "kill-primary" and "power failure" have.
 func isCrash(note string) bool {
-	return slices.ContainsFunc(strings.FieldsFunc(decode.FoldName(note), func(r rune) bool {
+	return slices.ContainsFunc(strings.FieldsFunc(opname.Fold(note), func(r rune) bool {
 		return r < 'a' || r > 'z'
 	}), func(word string) bool {
 		return slices.Contains([]string{"crash", "crashed", "kill", "killed", "sigkill", "power"}, word)
@@ -49,7 +50,7 @@ func isCrash(note string) bool {
 }
 
 func isRestart(note string) bool {
-	return slices.Contains([]string{"restart", "restarted", "start", "started"}, decode.FoldName(note))
+	return slices.Contains([]string{"restart", "restarted", "start", "started"}, opname.Fold(note))
 }
 
 // readCrashes reads the notes of the whole recording. The signs of life of a node are the calls and returns of its

@@ -53,7 +53,7 @@
 // Values. A history.Value is a JSON value, or a keyword or set of Jepsen's EDN. Absent is the lack of a value, and
 // differs from Null; decode.IsNil tests for either. Label writes a value for people, and ParseLabel reads that back;
 // the key of an operation is such a label. decode.BareName is the text of a value without quotes, decode.Unquoted turns
-// "7" into 7, and decode.FoldName spells a name in lower case with hyphens. A history.Literal is a value as JSON text,
+// "7" into 7, and opname.Fold spells a name in lower case with hyphens. A history.Literal is a value as JSON text,
 // and "" is the lack of one. A Cursor walks a literal without parsing it: Enter steps into an array, More reports
 // whether another element follows (and otherwise steps out), and Literal, Value and Name consume one element.
 //

@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/opname"
 	"pinyon/internal/phrase"
 	"pinyon/models/internal/decode"
 )
@@ -35,7 +36,7 @@ func unlessZero(v history.Value) history.Value {
 
 // countsFromOne reports whether a field of an answer is a revision or a version. Any spelling of its name will do.
 func countsFromOne(name history.Value) bool {
-	switch decode.SqueezeName(decode.BareName(name)) {
+	switch opname.Squeeze(decode.BareName(name)) {
 	case "revision", "modrevision", "createrevision", "version":
 		return true
 	}
@@ -84,7 +85,7 @@ func hasZeroNumber(answer history.Value, storeRevision bool) bool {
 	}
 	fields, _ := answer.Members()
 	return slices.ContainsFunc(fields, func(m history.Member) bool {
-		switch name := decode.SqueezeName(decode.BareName(m.Key)); {
+		switch name := opname.Squeeze(decode.BareName(m.Key)); {
 		case name == "value", name == "header", name == "revision" && !storeRevision:
 			return false
 		case countsFromOne(m.Key):

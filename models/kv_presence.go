@@ -12,6 +12,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/opname"
 	"pinyon/models/internal/decode"
 )
 
@@ -72,7 +73,7 @@ var replaceAnswer = decode.Custom("true or false, 1 or 0, or a status such as 20
 		}
 		word := history.WordOf(r.Out)
 		text, _ := r.Out.Str()
-		saysAbsent := word == history.WordNo || word == history.WordNotFound || decode.SqueezeName(text) == "notstored"
+		saysAbsent := word == history.WordNo || word == history.WordNotFound || opname.Squeeze(text) == "notstored"
 		return history.False, saysAbsent
 	})
 

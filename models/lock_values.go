@@ -17,6 +17,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/lazyregexp"
+	"pinyon/internal/opname"
 	"pinyon/models/internal/decode"
 )
 
@@ -113,7 +114,7 @@ func awaitsFirstAnswer(h *history.Raw, name func(i int) string) bool {
 var uidPattern = lazyregexp.New(
 	`(?i)^\W*(u?uid|(owner|client|session)[-_ ]?\w{1,3}\b|[0-9a-f]{8}(-?[0-9a-f]{4}){4})`)
 
-// The fields that an object may have as the input of a lock, as decode.SqueezeName spells them.
+// The fields that an object may have as the input of a lock, as opname.Squeeze spells them.
 var (
 	nameFields   = []string{"lock", "lockname", "name", "key", "resource"}
 	ownerFields  = []string{"owner", "client", "clientid", "holder", "session"}
@@ -129,7 +130,7 @@ func (l *lockReader) noticeUnusedFields() {
 	}
 	for _, c := range l.calls {
 		for key := range l.History.InLiteral(c.op).Members() {
-			if !slices.Contains(known, decode.SqueezeName(decode.NameIn(key))) {
+			if !slices.Contains(known, opname.Squeeze(decode.NameIn(key))) {
 				l.Notice("the field %s in the input of %s is not used; the model reads only the lock, the owner "+
 					"and the permits", decode.Brief(key.Value()), decode.Where(l.History, c.op))
 				return

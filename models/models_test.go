@@ -14,8 +14,8 @@ import (
 	"pinyon/consistency"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/opname"
 	"pinyon/internal/testkit/effort"
-	"pinyon/models/internal/decode"
 )
 
 // value reads a value as a test writes it: JSON, :word for a keyword, nothing
@@ -602,7 +602,7 @@ func TestRegistry(t *testing.T) {
 		seen := map[string]bool{}
 		for _, o := range e.Ops {
 			for _, name := range append([]string{o.F}, o.Aliases...) {
-				if seen[name] || name != decode.FoldName(name) {
+				if seen[name] || name != opname.Fold(name) {
 					t.Errorf("%s: the name %s is there twice, or cannot be found", e.Name, name)
 				}
 				seen[name] = true

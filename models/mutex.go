@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/opname"
 	"pinyon/internal/traits"
 	"pinyon/models/internal/decode"
 )
@@ -155,7 +156,7 @@ func holdersRelease(h *history.Raw) bool {
 	}
 	states := map[hold]state{}
 	for i := range h.Len() {
-		f := decode.SqueezeName(h.F(i))
+		f := opname.Squeeze(h.F(i))
 		refused := history.ResultOf(h.Out(i)) == history.ResultRefused || h.Out(i) == history.Null && statesSuccess[h.F(i)]
 		if h.Outcome(i) == history.Fail || refused && !releases(f) {
 			continue

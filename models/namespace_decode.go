@@ -16,6 +16,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/opname"
 	"pinyon/models/internal/decode"
 )
 
@@ -322,7 +323,7 @@ func (slashes slashMeaning) bindNamespace(
 		op := &s.Ops[i]
 		in := op.In
 		in.recordedName = op.F
-		in.alias = decode.SqueezeName(op.F)
+		in.alias = opname.Squeeze(op.F)
 		in.dir = op.Key
 		in.to.dir = cmp.Or(in.to.dir, op.Key)
 		if op.Out.unsorted && in.offset != wholeListing && s.History.Out(i).Kind() == history.KindArray {

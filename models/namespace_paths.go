@@ -15,6 +15,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/opname"
 	"pinyon/models/internal/decode"
 )
 
@@ -362,7 +363,7 @@ func namespaceKeysWith(h *history.Raw, key string) map[string]bool {
 	isKey := map[string]bool{}
 	for i := range h.Len() {
 		isKey[h.Key(i)] = true
-		if f := decode.SqueezeName(h.F(i)); f == "rename" || f == "move" {
+		if f := opname.Squeeze(h.F(i)); f == "rename" || f == "move" {
 			normal, _ := renameShape.Read(h.In(i)) // binding reports a malformed input
 			wanted[h.Key(i)] = true
 			wanted[cmp.Or(renameInput(normal).to.dir, key)] = true

@@ -13,6 +13,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/opname"
 	"pinyon/models/internal/decode"
 )
 
@@ -64,10 +65,10 @@ func (g glob) weight(spellings ...string) (best int) {
 
 // MatchesOperation reports whether an operation's name matches the NAMES of a
 // Rule's pattern. As in models, case does not matter and _ is -.
-func MatchesOperation(names, f string) bool { return nameGlob(names).weight(decode.FoldName(f)) > 0 }
+func MatchesOperation(names, f string) bool { return nameGlob(names).weight(opname.Fold(f)) > 0 }
 
 // nameGlob compiles a pattern for the names of operations. It may begin with a colon, as Jepsen writes names.
-func nameGlob(names string) glob { return newGlob(decode.FoldName(strings.TrimPrefix(names, ":"))) }
+func nameGlob(names string) glob { return newGlob(opname.Fold(strings.TrimPrefix(names, ":"))) }
 
 // matcher is the compiled pattern of a Rule.
 type matcher struct{ keys, names glob }
@@ -84,7 +85,7 @@ func newMatcher(pattern string) matcher {
 // rank returns how specifically the pattern matches an operation named f on key, or 0 if it does not match. The weight
 // of the name is in the high bits, so it counts first. The key may match with or without its quotes.
 func (m matcher) rank(key, f string) int64 {
-	byName := m.names.weight(decode.FoldName(f))
+	byName := m.names.weight(opname.Fold(f))
 	byKey := m.keys.weight(key, decode.BareName(history.ParseLabel(key)))
 	if byName == 0 || byKey == 0 {
 		return 0

@@ -7,6 +7,7 @@ package pipeline
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -64,17 +65,26 @@ func (r *Result) tryOtherReadings(ctx context.Context, input *Input, o *Options)
 	costLeft := baseCostOfReadings + costOf(first, input.Raw)
 	var readings []reading
 	for n, other := range others {
+		if other.basis == guessed.Costly {
+			r.warn(other.untriedWarning("would take longer than the check itself"))
+			continue
+		}
+		why := "ran out of budget"
 		readings = append(readings, reading{
 			check: func() (*spec.Verdict, error) {
 				if costLeft <= 0 || n >= maxCombinations {
 					return other.untried(), nil
 				}
-				v := r.checkUnder(ctx, input, *o, other)
+				v, err := r.checkUnder(ctx, input, *o, other)
 				costLeft -= costOf(v, input.Raw)
+				if err != nil {
+					why = "ended in an error (" + err.Error() + ")"
+					return other.untried(), nil
+				}
 				return v, nil
 			},
 			disagrees: func(v *spec.Verdict) error { return r.reportDisagreement(other, v) },
-			undecided: func(string) spec.Warning { return other.untriedWarning() },
+			undecided: func(string) spec.Warning { return other.untriedWarning(why) },
 		})
 	}
 	warned := len(first.Warnings)
@@ -161,10 +171,18 @@ func (r *Result) guessesOfModel() (guesses []guessed.Guess) {
 	choice := func(name string) guessed.Choice {
 		return guessed.Choice{Flag: guessed.Model, Value: name, Text: "it is " + name}
 	}
+	// For Jepsen's formats, the manual says which model is preferred: the one that Jepsen's own tests use.
+	inferred := guessed.Guess{}
+	if r.Report.Raw.Header.Completions != "" {
+		inferred.Basis = guessed.Default
+	}
 	for _, rival := range r.rivalModels {
-		guesses = append(guesses, guessed.Guess{Basis: guessed.Default, Alternatives: []guessed.Alternative{{
+		inferred.Alternatives = append(inferred.Alternatives, guessed.Alternative{
 			Question: "the model, which nobody named", Chosen: choice(model.Name), Other: choice(rival),
-		}}})
+		})
+	}
+	if len(inferred.Alternatives) > 0 {
+		guesses = append(guesses, inferred)
 	}
 	if relaxed := model.Traits.Relaxed; relaxed.Model != "" {
 		other := choice(relaxed.Model)
@@ -206,8 +224,9 @@ func costOf(v *spec.Verdict, h *history.Raw) int64 {
 	return cost
 }
 
-// checkUnder returns the verdict under another reading, or nil if the history cannot be read in that way.
-func (r *Result) checkUnder(ctx context.Context, input *Input, o Options, other otherReading) *spec.Verdict {
+// checkUnder returns the verdict under another reading, or nil if the history cannot be read in that way. An error says
+// that the check failed for another reason, and so shows nothing about the reading.
+func (r *Result) checkUnder(ctx context.Context, input *Input, o Options, other otherReading) (*spec.Verdict, error) {
 	h := *input.Raw.Whole()
 	copied := *input
 	copied.Raw = &h
@@ -226,8 +245,13 @@ func (r *Result) checkUnder(ctx context.Context, input *Input, o Options, other 
 		}
 		return again.Decide(ctx, &copied, &o)
 	})
+	err = errs.Classify(err)
+	isOtherModel := other.alternatives[0].Other.Flag == guessed.Model // which the options may rule out
+	if errors.Is(err, errs.ErrMalformed) || isOtherModel && errors.Is(err, errs.ErrOptions) {
+		return nil, nil
+	}
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	v := again.Report.Verdict
 	// An analysis is undecided if the history ends too early to show a loss, which is no violation either.
@@ -237,11 +261,11 @@ func (r *Result) checkUnder(ctx context.Context, input *Input, o Options, other 
 	}
 	switch {
 	case v.Kind == spec.Unknown:
-		return other.untried()
+		return other.untried(), nil
 	case v.Kind == spec.Vacuous && other.basis != guessed.Inferred:
-		return nil
+		return nil, nil
 	}
-	return v
+	return v, nil
 }
 
 // askOnlyForVerdict turns off all work that a second check does not need, and limits the states of each key.
@@ -375,14 +399,14 @@ func (r *Result) reportDisagreement(other otherReading, v *spec.Verdict) error {
 	return nil
 }
 
-// untriedWarning is for a reading that was not decided within the budget.
-func (other otherReading) untriedWarning() spec.Warning {
+// untriedWarning is for a reading that was not decided. why completes the clause "because they ...".
+func (other otherReading) untriedWarning(why string) spec.Warning {
 	flags := flagsOf(other.choices(false))
 	return spec.Warning{
 		Brief: flags + " was not tried",
 		Text: fmt.Sprintf("the verdict may depend on %s. Pinyon assumed that %s (%s). Other readings were not tried to the "+
-			"end, because they ran out of budget. If %s, pass %s", other.question(), conditionOf(other.choices(true)),
-			flagsOf(other.choices(true)), conditionOf(other.choices(false)), flags),
+			"end, because they %s. If %s, pass %s", other.question(), conditionOf(other.choices(true)),
+			flagsOf(other.choices(true)), why, conditionOf(other.choices(false)), flags),
 	}
 }
 

@@ -28,6 +28,9 @@ const (
 	Inferred Basis = iota
 	// Default is a documented rule. The verdict stands, with a warning.
 	Default
+	// Costly is a Default whose alternative is not worth a check. The verdict stands, with a warning that it may depend
+	// on the guess.
+	Costly
 	// Advice is for a reading that the user has chosen. The verdict stands, and the Text of the other is a notice.
 	Advice
 )

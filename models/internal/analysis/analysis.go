@@ -8,6 +8,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/opname"
 	"pinyon/internal/reading"
 	"pinyon/internal/traits"
 	"pinyon/models/internal/decode"
@@ -121,7 +122,7 @@ func uses(h *history.Raw, f string) bool {
 	other := map[string]bool{}
 	for i := range h.Len() {
 		if name := h.F(i); !other[name] {
-			if decode.SqueezeName(name) == f {
+			if opname.Squeeze(name) == f {
 				return true
 			}
 			other[name] = true

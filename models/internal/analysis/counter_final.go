@@ -20,6 +20,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/opname"
 	"pinyon/internal/traits"
 	"pinyon/models/internal/decode"
 )
@@ -62,7 +63,7 @@ func isFinalRead(op *history.Op[counterIn, history.Value]) bool {
 
 // marksFinal reports whether a hint is called "final" and does not say no.
 func marksFinal(hint history.Hint) bool {
-	if decode.SqueezeName(hint.Name) != "final" {
+	if opname.Squeeze(hint.Name) != "final" {
 		return false
 	}
 	yes, known := history.FlagOf(hint.Value)

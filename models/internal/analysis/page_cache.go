@@ -17,6 +17,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
+	"pinyon/internal/opname"
 	"pinyon/internal/traits"
 	"pinyon/models/internal/decode"
 )
@@ -59,7 +60,7 @@ func pageCache() Analysis {
 		// The nodes that have a cache. NodeOf is an operation's node, or its client if no node was recorded.
 		caches := map[string]bool{}
 		for i := range h.Len() {
-			if decode.SqueezeName(h.F(i)) == "invalidate" {
+			if opname.Squeeze(h.F(i)) == "invalidate" {
 				caches[decode.NodeOf(h, i)] = true
 			}
 		}

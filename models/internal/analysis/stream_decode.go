@@ -17,6 +17,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/lazyregexp"
+	"pinyon/internal/opname"
 	"pinyon/models/internal/decode"
 )
 
@@ -90,7 +91,7 @@ func saysNoError(v history.Value) bool {
 		return true
 	}
 	text, _ := v.Str()
-	return strings.HasSuffix(decode.SqueezeName(text), "noerror") || v.Literal() == "[]" || v.Literal() == "{}"
+	return strings.HasSuffix(opname.Squeeze(text), "noerror") || v.Literal() == "[]" || v.Literal() == "{}"
 }
 
 // groupShape is the input of a subscribe. Its normal form is the name of the group, if it has one.

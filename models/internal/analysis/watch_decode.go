@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"pinyon/engine/history"
+	"pinyon/internal/opname"
 	"pinyon/models/internal/decode"
 )
 
@@ -336,7 +337,7 @@ func (e *event) decode(l history.Literal) (object objectName, ok bool) {
 		case name == "key":
 			e.key = decode.NameIn(value)
 		case name == "type":
-			kind = decode.FoldName(decode.NameIn(value))
+			kind = opname.Fold(decode.NameIn(value))
 		case name == "create" && value.Kind() == history.KindBool:
 			// The event says whether its key was absent before.
 			e.saysCreated = value

@@ -11,8 +11,8 @@ import (
 )
 
 // readCounts rewrites the results 0 and 1 of the adds as false and true, if some add returned 0 after another on its key
-// had returned 1. Ids grow, so such numbers cannot be ids. It returns an error if they look like positions too.
-func readCounts(r *Reading, isAdd func(i int) bool) error {
+// had returned 1. Ids grow, so such numbers cannot be ids. guessRefusals offers the reading as positions.
+func readCounts(r *Reading, isAdd func(i int) bool) {
 	h := cmp.Or(r.unsettled, r.History) // settleAnswers may have rewritten a result that equals its element
 	resultOf := resultsOfAdds(h, isAdd)
 	var zeros, ones []int
@@ -39,16 +39,7 @@ func readCounts(r *Reading, isAdd func(i int) bool) error {
 		for _, i := range zeros { // they are taken for ids, also where the element is 0 too
 			r.SetOp(i, h.Key(i), h.In(i), history.Absent)
 		}
-		return nil
-	}
-	// Positions begin with a 0 whose element does go in. After a 1, such an add is left to be reported as a violation.
-	taken := elementsThatNeedAZero(h, isAdd, resultOf)
-	initial, _ := r.Options.InitialOf(h).Elems()
-	for _, i := range zeros {
-		if !followsOne(i) && taken[keyedElement{key: h.Key(i), element: h.In(i)}] && !slices.Contains(initial, h.In(i)) {
-			return h.Errorf(i, "%s returned 0, but its element %s came out, so it is not clear whether 0 is a refusal or a "+
-				"position; record true or false for whether each element was added%s", h.F(i), Brief(h.In(i)), AnswerAdvice)
-		}
+		return
 	}
 	for _, i := range zeros {
 		r.SetOp(i, h.Key(i), h.In(i), history.False)
@@ -56,7 +47,6 @@ func readCounts(r *Reading, isAdd func(i int) bool) error {
 	for _, i := range ones {
 		r.SetOp(i, h.Key(i), h.In(i), history.True)
 	}
-	return nil
 }
 
 // resultsOfAdds returns a function that gives the result of an add, or Absent if the add only repeated its element.
@@ -83,31 +73,4 @@ func resultsOfAdds(h *history.Raw, isAdd func(i int) bool) func(i int) history.V
 		}
 		return Unquoted(result)
 	}
-}
-
-// keyedElement is an element of the container that has this key.
-type keyedElement struct {
-	key     string
-	element history.Value
-}
-
-// elementsThatNeedAZero returns the elements that came out of their container, although every add of them returned 0.
-func elementsThatNeedAZero(h *history.Raw, isAdd func(i int) bool, resultOf func(i int) history.Value) map[keyedElement]bool {
-	taken := map[keyedElement]bool{}
-	for i := range h.Len() {
-		if isAdd(i) {
-			continue
-		}
-		taken[keyedElement{key: h.Key(i), element: h.Out(i)}] = true
-		batch, _ := h.Out(i).Elems()
-		for _, element := range batch {
-			taken[keyedElement{key: h.Key(i), element: element}] = true
-		}
-	}
-	for i := range h.Len() {
-		if isAdd(i) && h.Outcome(i) != history.Fail && resultOf(i) != history.Int(0) {
-			delete(taken, keyedElement{key: h.Key(i), element: h.In(i)})
-		}
-	}
-	return taken
 }

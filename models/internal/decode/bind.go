@@ -68,6 +68,7 @@ type Binder struct {
 	mayRepeatInput bool // see Recorded.MayRepeatInput
 	met            []met
 	unused         unusedFields
+	stored         map[history.Value]bool // see storedValues; nil until that is called
 }
 
 // NewBinder reads h as the model of t does.
@@ -231,19 +232,11 @@ func find(ops []Decoder, f string) int {
 	return opname.Find(f, len(ops), func(i int) (string, []string) { return ops[i].F, ops[i].Aliases })
 }
 
-// SqueezeName is FoldName without punctuation: compareAndSet is compare-and-set, and
-// contains? is contains.
-func SqueezeName(name string) string { return opname.Squeeze(name) }
-
 // met is a name as a history spells it, and what it means.
 type met struct {
 	f   string
 	row int
 }
-
-// FoldName maps the spellings of one name together: PUSH is push, and add_and_get
-// is add-and-get.
-func FoldName(name string) string { return opname.Fold(name) }
 
 // UnknownName returns the error for operation i, whose name the model does not have. It lists the valid names.
 func (b *Binder) UnknownName(i int) error {

@@ -12,7 +12,7 @@
 // are history.Values: parsed JSON, extended by the keywords and sets of Jepsen's EDN. Absent is the lack of a value,
 // which differs from Null; IsNil tests for either. A history.Literal is a value as JSON text, and "" is the lack of
 // one. Unquoted turns "7" into 7, BareName is the text of a value without quotes, and Label and Brief write a value for
-// a message. FoldName spells a name in lower case with hyphens, and SqueezeName without any punctuation.
+// a message. opname.Fold spells a name in lower case with hyphens, and opname.Squeeze without any punctuation.
 //
 // An answer is an output that says whether an operation succeeded, such as true, 0, "ok" or the HTTP status 412.
 // history.ResultOf is the one table of answers. It classifies a value as succeeded, refused, not found, or other. A

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"pinyon/engine/history"
+	"pinyon/internal/opname"
 )
 
 // FieldOf returns the first of the named fields that the object v has and that is not null, or Absent. The names must
@@ -17,7 +18,7 @@ func FieldOf(v history.Value, names ...string) history.Value {
 	fields, _ := v.Members()
 	for _, name := range names {
 		for _, m := range fields {
-			if key, _ := m.Key.Str(); SqueezeName(key) == name && m.Value != history.Null {
+			if key, _ := m.Key.Str(); opname.Squeeze(key) == name && m.Value != history.Null {
 				return m.Value
 			}
 		}

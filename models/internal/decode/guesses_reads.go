@@ -10,7 +10,6 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"sync"
 	"unicode"
 
 	"pinyon/engine/history"
@@ -40,6 +39,9 @@ func (b *Binder) guessesAboutReads(t *tally) []reading.Guess {
 		return nil
 	}
 	u := b.unstoredOf(t)
+	if len(u.results) == 0 && u.zero.value == history.Absent {
+		return nil
+	}
 	forms := formsOf(u.stored)
 	var nothing, failure, value reading.Guess
 	b.addNothingAlternatives(&nothing, t, u, forms)
@@ -74,7 +76,6 @@ func (b *Binder) unstoredOf(t *tally) unstored {
 			continue
 		}
 		out := h.Out(i)
-		seen[out] = true
 		isStated := t.isStated(out)
 		if isZeroValue(out) && !isStated && u.zero.value == history.Absent {
 			u.zero = result{value: out, first: i}
@@ -86,6 +87,7 @@ func (b *Binder) unstoredOf(t *tally) unstored {
 		case u.stored[out] || isBatch || IsInt(out) && computesNumbers && !isErrorNumber(out):
 			u.alsoPlain = true
 		case !isStated:
+			seen[out] = true
 			u.results = append(u.results, result{value: out, first: i})
 		}
 	}
@@ -273,8 +275,12 @@ func meaningNothing(results []result) []string {
 
 // storedValues returns the values that the inputs and the initial value may have stored.
 func (b *Binder) storedValues() map[history.Value]bool {
+	if b.stored != nil {
+		return b.stored
+	}
 	h := b.History
 	stored := map[history.Value]bool{}
+	b.stored = stored
 	addParts := func(v history.Value) {
 		for _, part := range reading.Parts(v) {
 			stored[part.Value] = true
@@ -321,7 +327,7 @@ func (b *Binder) guessDigits(stated reading.Answers) reading.Guess {
 	if !computesNumbers && b.isJepsen() {
 		return reading.Guess{}
 	}
-	forms := sync.OnceValue(func() storedForms { return storedForms{stored: b.storedValues()} })
+	forms := storedForms{stored: b.storedValues()}
 	returnsValues := map[string]bool{}
 	for _, f := range h.OperationNames() {
 		o := b.decoderNamed(f)
@@ -338,7 +344,7 @@ func (b *Binder) guessDigits(stated reading.Answers) reading.Guess {
 		}
 		for _, v := range suspects {
 			isText := reading.AsNumber(v) != v
-			changedForm := !computesNumbers && (isText || IsInt(v)) && !forms().stored[v] && forms().hasDigitsOf(v)
+			changedForm := !computesNumbers && (isText || IsInt(v)) && !forms.stored[v] && forms.hasDigitsOf(v)
 			if !(computesNumbers && isText || changedForm) || stated.About(h.F(i)).For(v) != nil {
 				continue
 			}

@@ -11,6 +11,9 @@ import (
 	"pinyon/internal/reading"
 )
 
+// manyOperations is the length above which a pass is not checked again only to save a warning.
+const manyOperations = 10_000
+
 // guessConstantSuccess is for an update that always returned the same success, and never said that it changed
 // nothing. The count 1, and a set's true, are taken for a change, which may blame a correct store. Any other success is
 // taken for an acknowledgement, which may hide a fault.
@@ -40,6 +43,10 @@ func (b *Binder) guessConstantSuccess(t *tally, violated bool) (g reading.Guess)
 	if !violated {
 		g.Basis = reading.Default
 		a.Chosen, a.Other = a.Other, a.Chosen
+		// An update that must have changed something takes much longer to check than one that may have.
+		if b.recorded.Len() > manyOperations {
+			g.Basis = reading.Costly
+		}
 	}
 	g.Alternatives = []reading.Alternative{a}
 	return g

@@ -40,13 +40,10 @@ func IgnoreMessageIDs(adds ...string) func(r *Reading, name func(i int) string) 
 				numbers.Note(id)
 			}
 		}
-		// An id is returned only once, so a repeated 200 is an HTTP status. Then 400 and above are errors.
-		areStatuses := ids[history.Int(200)] > 1 || numbers.AreStatuses()
+		areStatuses := numbers.AreStatuses() // then 400 and above are errors
 		mayBeCounts := ids[history.Int(0)]+ids[history.Int(1)] > 0 && !numbers.HasData && !numbers.hasStatus
 		if mayBeCounts {
-			if err := readCounts(r, isAdd); err != nil {
-				return err
-			}
+			readCounts(r, isAdd)
 		}
 		for _, i := range answered {
 			in := r.History.In(i)

@@ -11,6 +11,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/algo"
+	"pinyon/internal/opname"
 )
 
 // Shape describes the values that may stand in one place of a recorded operation. The same declaration reads a value,
@@ -257,12 +258,12 @@ func OneOf(choices ...Shape) Shape {
 //
 //go:noinline
 func Word(words ...string) Shape {
-	squeezed := algo.Map(words, SqueezeName)
+	squeezed := algo.Map(words, opname.Squeeze)
 	return Custom(`"`+strings.Join(words, `" or "`)+`"`, func(r Recorded) (history.Value, bool) {
 		text, isText := r.Out.Str()
 		at := slices.Index(words, text)
 		if at < 0 {
-			at = slices.Index(squeezed, SqueezeName(text))
+			at = slices.Index(squeezed, opname.Squeeze(text))
 		}
 		if !isText || at < 0 {
 			return history.Absent, false

@@ -19,6 +19,7 @@ import (
 	"pinyon/engine/history/suggest"
 	"pinyon/internal/algo"
 	"pinyon/internal/lazyregexp"
+	"pinyon/internal/opname"
 	"pinyon/internal/phrase"
 )
 
@@ -26,7 +27,7 @@ import (
 type Field struct {
 	name      string
 	key       history.Value // the name as a string
-	spellings []string      // the name and its aliases, as SqueezeName writes them
+	spellings []string      // the name and its aliases, as opname.Squeeze writes them
 	shape     Shape
 	optional  bool
 	unlisted  bool // the record's form leaves it out
@@ -35,7 +36,7 @@ type Field struct {
 // Required returns a field that must be there. A record may spell its name, or an alias, in any letter case and with
 // any punctuation: mod_revision is also modRevision.
 func Required(name string, shape Shape, aliases ...string) Field {
-	spellings := algo.Map(append([]string{name}, aliases...), SqueezeName)
+	spellings := algo.Map(append([]string{name}, aliases...), opname.Squeeze)
 	return Field{name: name, key: history.String(name), spellings: spellings, shape: shape}
 }
 
@@ -157,7 +158,7 @@ func findField(fields []Field, key history.Value) int {
 			return i
 		}
 	}
-	spelling := SqueezeName(BareName(key))
+	spelling := opname.Squeeze(BareName(key))
 	return slices.IndexFunc(fields, func(f Field) bool { return slices.Contains(f.spellings, spelling) })
 }
 
@@ -201,7 +202,7 @@ func (s Shape) Fields(normal history.Value) []history.Value {
 	return values
 }
 
-// requestFields matches the names, as SqueezeName writes them, of fields that identify, time or place a request.
+// requestFields matches the names, as opname.Squeeze writes them, of fields that identify, time or place a request.
 // Fields that might be a store's answer, such as id, ts, time or version, are left out on purpose.
 var requestFields = lazyregexp.New(`^(x|xamz)?(trace|traceparent|span|request|req|correlation|rpc|call)(id)?$|` +
 	`^(latency|elapsed|took|duration|rtt)(ns|us|ms|s|sec|secs|seconds|millis|micros|nanos)?$|` +
@@ -209,7 +210,7 @@ var requestFields = lazyregexp.New(`^(x|xamz)?(trace|traceparent|span|request|re
 
 // describesRequest reports whether a field of this name cannot bear on a verdict.
 func describesRequest(name string) bool {
-	spelling := SqueezeName(name)
+	spelling := opname.Squeeze(name)
 	// A field that is called only "request" or "call" may hold the whole request.
 	return spelling != "request" && spelling != "req" && spelling != "call" && requestFields().MatchString(spelling)
 }

@@ -10,6 +10,7 @@ import (
 	"pinyon/engine/history"
 	"pinyon/engine/history/strictyaml"
 	"pinyon/engine/spec"
+	"pinyon/internal/opname"
 	"pinyon/models/internal/decode"
 	"pinyon/oracles/rule"
 )
@@ -231,7 +232,7 @@ func (l *modelLoader) opNames(n *strictyaml.Node, o *fileOp) error {
 		if err != nil {
 			return err
 		}
-		name = decode.FoldName(name)
+		name = opname.Fold(name)
 		if line := l.names[name]; line > 0 {
 			return l.At(item, "duplicate operation %s; first defined on line %d", name, line)
 		}
