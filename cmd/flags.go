@@ -61,7 +61,7 @@ func (f *readFlags) add(cmd *cobra.Command) {
 		"unknown", "absent")
 	fs.StringArrayVar(&f.answers, "answer", nil,
 		"say what results mean, as `OP:RESULT=MEANING,...`, such as 'try-lock:0=ok,*=refused'; "+
-			"a MEANING is ok, refused, ignored, fail, info, number, value, a part such as .0, or JSON such as null")
+			"a MEANING is ok, refused, ignored, fail, info, number, old, value, a part such as .0, or JSON such as null")
 	f.ties = cli.AddChoice(fs, "ties", "",
 		"the `RULE` for a return and a call with the same timestamp (precede puts the return first)",
 		"concurrent", "precede")

@@ -99,12 +99,6 @@ func TestCountsAndPositionsOfEnqueues(t *testing.T) {
 				[3]string{"queue:capacity=1", counts + "; 1 dequeue nil > " + refused, "violation"},
 				[3]string{"total-queue", counts + "; 1 dequeue nil", "got false"})
 		}
-		positions := "0 enqueue 5 > 0; 0 enqueue " + element + " > 1; 1 dequeue nil > 5; 1 dequeue nil > " + element + "; 0 enqueue 6 > 0"
-		for _, model := range []string{"queue", "queue:capacity=2", "total-queue"} {
-			rows = append(rows,
-				[3]string{model, positions, "whether 0 is a refusal or a position"},
-				[3]string{model, "0 enqueue 5 > :fail; " + positions, "whether 0 is a refusal or a position"})
-		}
 	}
 	expect(t, rows)
 }

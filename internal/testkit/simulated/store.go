@@ -3,6 +3,7 @@ package simulated
 // This file defines a Store, and the helpers with which the other files describe their stores.
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -43,8 +44,17 @@ func (s *Store) Name() string {
 
 // All returns every store.
 func All() []*Store {
-	return slices.Concat(registerStores(), terseStores(), cacheStores(), containerStores(), lockStores(),
+	all := slices.Concat(registerStores(), terseStores(), cacheStores(), containerStores(), lockStores(),
 		transactionStores(), fileSystemStores(), streamStores())
+	for _, s := range all {
+		// A fault in a short history may look like a client that means false the other way round, or like one whose
+		// offsets are only statuses.
+		if s.Model == "stream" || s.Model == "watch" {
+			s.Answers = cmp.Or(s.Answers, "*:*=value")
+		}
+		s.Answers = cmp.Or(s.Answers, "*:false=value")
+	}
+	return all
 }
 
 // finalCall is the name and key of an operation that ends every history of a store.

@@ -57,7 +57,9 @@ func stream() Analysis {
 			if err != nil {
 				return nil, err
 			}
-			return s.judge(), nil
+			result := s.judge()
+			result.Guesses = decode.GuessStatuses(h, decodersOf(streamOps()), "send")
+			return result, nil
 		},
 	}
 }

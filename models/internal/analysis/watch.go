@@ -58,7 +58,9 @@ func watch(etcdTxn decode.Shape) Analysis {
 			if err := scan(&w.scanner, o, w, watchOps(etcdTxn)); err != nil {
 				return nil, err
 			}
-			return w.judge(), nil
+			result := w.judge()
+			result.Guesses = decode.GuessStatuses(h, decodersOf(watchOps(etcdTxn)), "put", "delete")
+			return result, nil
 		},
 	}
 }

@@ -55,6 +55,32 @@ func (r Reading) GuessesAbout(recorded *history.Raw, ops []Decoder) reading.Gues
 	return (&Binder{Reading: r, Ops: ops}).Guesses
 }
 
+// GuessStatuses is the reading.Guesser of an analysis that reads the history h by itself. numbered are the names of
+// its updates that may return a position or a revision, in place of which some clients return a status.
+func GuessStatuses(h *history.Raw, ops []Decoder, numbered ...string) reading.Guesser {
+	return func(violated bool) (guesses []reading.Guess) {
+		if !violated {
+			return nil
+		}
+		b := &Binder{Reading: Reading{History: h, recorded: h}}
+		for _, o := range ops {
+			if slices.Contains(numbered, o.F) {
+				o.completion = CompletionMayEcho
+				b.Ops = append(b.Ops, o)
+			}
+		}
+		stated, _ := reading.ParseAnswers(h.Header.Answers)
+		for _, t := range b.tallyResults(stated, violated) {
+			var g reading.Guess
+			b.addStatusAlternative(&g, t)
+			if len(g.Alternatives) > 0 {
+				guesses = append(guesses, g)
+			}
+		}
+		return guesses
+	}
+}
+
 // maxResults is how many distinct results a tally holds, apart from as many again that look like a way to say no.
 const maxResults = 8
 

@@ -6,6 +6,7 @@ package decode
 
 import (
 	"slices"
+	"strings"
 
 	"pinyon/engine/history"
 	"pinyon/internal/reading"
@@ -57,7 +58,8 @@ func (b *Binder) guessConstantSuccess(t *tally, violated bool) (g reading.Guess)
 // Any other update is suspected only if its results are unlikely to fit the wrong way round by chance.
 func (b *Binder) guessInverted(t *tally, violated bool) (g reading.Guess) {
 	isAcquire := b.IsRelease != nil && !b.IsRelease(t.o.F)
-	takesWhatIsFree := isAcquire || t.o.F == "put-if-absent" || t.o.asks == WhetherChanged
+	isTestAndSet := isAcquire && strings.HasSuffix(t.o.F, "acquire") // and not one mode of a read-write lock
+	takesWhatIsFree := isTestAndSet || t.o.F == "put-if-absent" || t.o.asks == WhetherChanged
 	if t.booleans == 0 || t.isStated(history.False) || len(t.results) > 0 || !b.mayBeDeclined(t.o) || b.isJepsen() {
 		return g
 	}
@@ -66,12 +68,13 @@ func (b *Binder) guessInverted(t *tally, violated bool) (g reading.Guess) {
 		return func(i int) bool { return h.F(i) == t.f && h.Out(i) == v }
 	}
 	switch {
-	case violated && t.hasRefusal && t.booleans > fewCalls:
+	case isAcquire && b.someLockWasReleased(returned(history.True)): // so its clients took true for a success
+		return g
+	case violated && t.hasRefusal && t.hasSuccess && t.booleans > fewCalls:
 	// Some call must have taken what was free. The true and false of a table may be what its mapping has stated.
 	case violated && takesWhatIsFree && (t.hasRefusal || isAcquire && t.hasPending) && h.Format != "table":
 	// A pass is in doubt only if the clients behave as if false had given them the lock.
-	case !violated && isAcquire && b.someLockWasReleased(returned(history.False)) &&
-		!b.someLockWasReleased(returned(history.True)):
+	case !violated && isAcquire && b.someLockWasReleased(returned(history.False)):
 		g.Basis = reading.Default
 	default:
 		return g

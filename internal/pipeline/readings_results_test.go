@@ -1,0 +1,147 @@
+package pipeline_test
+
+// These tests are about what Pinyon says if it may have misread a result, or has not checked one.
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"pinyon"
+)
+
+// reportCase is a history in the notation of sequence. Its report must contain want or, after a !, must not.
+type reportCase struct{ model, script, answers, want string }
+
+func checkReports(t *testing.T, cases []reportCase) {
+	t.Helper()
+	for _, c := range cases {
+		got := reportOf(t, sequence(fmt.Sprintf(`"model":%q`, c.model), c.script), pinyon.Options{Answers: c.answers})
+		text, isUnwanted := strings.CutPrefix(c.want, "!")
+		if strings.Contains(got, text) == isUnwanted {
+			t.Errorf("%s, --answer %q: %.200s: want %q, got %s", c.model, c.answers, c.script, c.want, got)
+		}
+	}
+}
+
+const (
+	saysViolation = "not linearizable"
+	saysPlainPass = "consistent: linearizable ("
+)
+
+func TestReadsOfWhatNobodyStored(t *testing.T) {
+	checkReports(t, []reportCase{
+		{"kv", `put "a" -; delete - 1; get - ""`, "", `there is no violation: --answer 'get:""=null'`},
+		{"kv", `put "a" -; delete - 1; get - ""`, "get:*=value", saysViolation},
+		{"kv", `put "a" -; get - ""`, "", saysViolation},
+		{"kv", `get - null; put "a" -; delete - 1; get - ""`, "", saysViolation},
+		{"kv", "get - 0; put 0 -; get - 0", "", "there is no violation: --init 0"},
+		{"kv", "get - 0; incr - 1; delete - -; get - 0", "", "there is no violation: --init 0"},
+		{"register", "read - 0; write 5 -; read - 5", "", "there is no violation: --init 0"},
+		{"register", "read - 7; write 5 -; read - 5", "", saysViolation},
+		{"kv", `get - "v9"; put "v1" -`, "", saysViolation},
+		{"kv", `get - "MISSING"; put "v1" -`, "", "get:MISSING=null"},
+		{"kv", "put 5 -; delete - -; get - 4294967295", "", "get:4294967295=null"},
+		{"kv", `put 5 -; get - "timeout"; get - 5`, "", "get:timeout=info"},
+		{"kv", `put "v1" -; get - "djE="`, "", "No get returned a value that was stored"},
+		{"kv", `put "v1" -; get - "v1"; get - "djE="`, "", saysViolation},
+		{"kv", `put 5 -; get - "5"`, "", "*:*=number"},
+		{"kv", `put 5 -; put 6 -; get - "5"`, "", saysViolation},
+		{"set", `add 5 -; read - ["5"]`, "", "*:*=number"},
+	})
+}
+
+func TestAnswersThatMayBeInverted(t *testing.T) {
+	const testAndSet = "try-lock - false; try-lock - true"
+	const exchanges = "write 0 -; cas [0,1] 0; cas [1,0] 1"
+	checkReports(t, []reportCase{
+		{"mutex", testAndSet, "", "there is no violation: --answer try-lock:false=ok,true=refused"},
+		{"mutex", testAndSet, "try-lock:false=value", saysViolation},
+		{"mutex", "try-lock - true; try-lock - true", "", saysViolation},
+		{"mutex", "try-lock - 16; try-lock - 0", "try-lock:0=ok,16=refused", saysViolation},
+		{"cas-register", "write 1 -; cas [1,2] false", "", saysViolation},
+		{"kv", "put 1 -; exists - 0", "", "exists:0=ok,1=refused"},
+		{"cas-register", exchanges, "", "cas:*=old"},
+		{"cas-register", exchanges, "cas:*=old", saysPlainPass},
+		{"cas-register", exchanges + "; cas [0,1] 7", "cas:*=old", saysViolation},
+		{"kv", "put-if-absent 5 null; put-if-absent 6 5; get - 5", "put-if-absent:*=old", "consistent"},
+		{"kv", "put-if-absent 5 null; put-if-absent 6 null", "put-if-absent:*=old", saysViolation},
+	})
+}
+
+func TestPassSaysWhichResultsWereNotChecked(t *testing.T) {
+	const lengths = `enqueue "a" 1; enqueue "b" 1; dequeue - "a"`
+	const oldValues = `put "a" null; put "b" "z"; get - "b"`
+	checkReports(t, []reportCase{
+		{"queue", lengths, "", "but results of enqueue were not fully checked"},
+		{"queue", lengths, "enqueue:1=ok", saysPlainPass},
+		{"queue", `enqueue "a" "m-71"; enqueue "b" "m-39"; dequeue - "a"`, "", saysPlainPass},
+		{"set", `add "a" 201; add "a" 201; contains "a" true`, "", "but not with --answer add:201=1"},
+		{"set", `add "a" 201; add "a" 201; add "a" 200; contains "a" true`, "", "results of add were not fully checked"},
+		{"kv", `put "a" 201; put "b" 201; get - "b"`, "", "results of put were not fully checked"},
+		{"kv", `put "a" 200; put "b" 200; get - "b"`, "", saysPlainPass},
+		{"kv", oldValues, "put:*=ignored", "results of put were not fully checked"},
+		{"kv", `put "a" "new"; put "b" "old"; get - "b"`, "put:new=ok,old=ok", "results of put were not fully checked"},
+		{"kv", `put "a" -; get - ["a",7]; get - ["a",6]`, "get:*=.0", "results of get were not fully checked"},
+		{"kv", `put "a" -; get - ["a",true]; get - ["a",true]`, "get:*=.0", saysPlainPass},
+		{"kv", oldValues + `; get - "a"`, "put:*=ignored", "!not fully checked"},
+		// A * about one operation comes before a later statement about all.
+		{"kv", `del - "yes"; replace 1 "no"`, "del:*=ignored,*:yes=ok,no=refused", "consistent"},
+	})
+}
+
+func TestStatementAboutAnUnknownOperationIsNeverLost(t *testing.T) {
+	const complaint = `no operation is named "lokc"`
+	checkReports(t, []reportCase{
+		{"mutex", "lock - true", "lokc:0=ok", "but a statement of --answer had no effect"},
+		{"mutex", "lock - true; lock - true", "lokc:0=ok", "warning: "},
+		{"mutex", "lock - 0; lock - 16", "lokc:0=ok", complaint},
+	})
+}
+
+func TestViolationNeedsAModelThatIsNotInDoubt(t *testing.T) {
+	const header, pushes = `"source":"test"`, "push 1 -; push 2 -; "
+	for script, want := range map[string]string{
+		pushes + "pop - 1": "If it is queue, there is no violation: --model queue",
+		pushes + "pop - 3": saysViolation,
+		pushes + "pop - 2": saysPlainPass,
+	} {
+		if got := reportOf(t, sequence(header, script), pinyon.Options{}); !strings.Contains(got, want) {
+			t.Errorf("%s: want %q, got %s", script, want, got)
+		}
+	}
+}
+
+func TestWarningIfAReadingWasNotTried(t *testing.T) {
+	// The first reading fails at once. Under the other, the order of the writes takes a search.
+	text := sequence(`"model":"cas-register"`, "read - 0")
+	for i := range 12 {
+		const write = `{"process":%d,"f":"write","in":%d,"invoke":10,"return":90,"outcome":"ok"}` + "\n"
+		const swap = `{"process":%d,"f":"cas","in":[%d,%d],"out":true,"invoke":10,"return":90,"outcome":"ok"}` + "\n"
+		text += fmt.Sprintf(write+swap, 10+i, 1+i%3, 30+i, 1+i%3, 1+(i+1)%3)
+	}
+	got := reportOf(t, text, pinyon.Options{MaxStates: 3})
+	if !strings.Contains(got, saysViolation) || !strings.Contains(got, "because they ran out of budget") {
+		t.Errorf("want a violation with a warning, got %s", got)
+	}
+	deletes := strings.Repeat("put 1 -; delete - true; ", 5001) + "get - null"
+	checkReports(t, []reportCase{
+		{"kv", deletes, "", "but --answer delete:true=value was not tried"},
+		{"kv", deletes, "delete:true=ignored", saysPlainPass},
+	})
+}
+
+func TestStalenessSaysWhichDesignItAssumed(t *testing.T) {
+	text := timedHistory(`1-2 put a 1 "version":1`, `3-4 put a 2 "version":2`, `5-6 get a 2 "version":2`,
+		"7-8 delete a - -", `9-10 put a 1 "version":1`, `11-12 get a 1 "version":1`)
+	for _, o := range []pinyon.Options{{}, withOracle("key-version")} {
+		for _, level := range []string{"", "sequential"} {
+			o.Staleness = true
+			o.Level = level
+			got := reportOf(t, text, o)
+			if !strings.Contains(got, "With hints (oracle key-version)") || !strings.Contains(got, "The hints fit if") {
+				t.Errorf("level %q: the design is not named: %s", level, got)
+			}
+		}
+	}
+}
