@@ -107,7 +107,6 @@ func TestCountsAndPositionsOfEnqueues(t *testing.T) {
 func TestCountsOfEnqueuesInTheNativeFormat(t *testing.T) {
 	for _, test := range []struct{ model, initial, script, want string }{
 		{"queue:capacity=2", "[]", "offer 7 1; enqueue 0; dequeue null 7; dequeue null 0", "consistent"},
-		{"queue:capacity=2", "[]", "enqueue 0 0; enqueue 1 1; dequeue null 0; dequeue null 1; enqueue 2 0", "a refusal or a position"},
 		{"queue:capacity=1", "[5]", "enqueue 5 0; dequeue null 5; enqueue 7 1; enqueue 8 0", "consistent"},
 		{"queue:capacity=1", "[]", `enqueue 7 1; enqueue 8 0; enqueue 9 "0"`, "consistent"},
 		{"queue:capacity=1", "[]", "enqueue 1 1; enqueue 2 0; dequeue null 1; dequeue null 2", "violation"},

@@ -69,9 +69,9 @@ func applyAnswers(h *history.Raw, text string) (remarks answerRemarks, err error
 	return remarks, nil
 }
 
-// reportUnknownOperations makes sure that the user sees each statement about an operation that the history lacks. It adds
-// them to the error of the check if there is one, and otherwise to the warnings. They are no error by themselves, since
-// a short recording need not have every operation.
+// reportUnknownOperations makes sure that the user sees each statement about an operation that the history lacks. It
+// adds them to the error of the check if there is one, and otherwise to the warnings. They are no error by themselves,
+// since a short recording need not have every operation.
 func (r *Result) reportUnknownOperations(input *Input, o *Options, err error) error {
 	unknown := input.answerRemarks.unknown
 	if len(unknown) == 0 || o.Resume != nil { // later lines of a growing history may have the operation

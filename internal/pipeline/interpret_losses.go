@@ -1,7 +1,7 @@
 package pipeline
 
-// This file notices if --answer discards something that a result says. For example, push:*=ok discards the new length of
-// a queue. That may be the only sign of a fault, so a pass says what was not checked.
+// This file notices if --answer discards something that a result says. For example, push:*=ok discards the new length
+// of a queue. That may be the only sign of a fault, so a pass says what was not checked.
 
 import (
 	"fmt"
@@ -38,8 +38,8 @@ func (l *losses) note(i int, result history.Value, s *guessed.Statement, about g
 	l.found = append(l.found, guessed.Unchecked{Operation: f, Example: result, Where: l.h.Where(i)})
 }
 
-// loses reports whether s discards something that may depend on the state of the store. That is so if it covers a result
-// that the user has not named, or if it has treated another result alike.
+// loses reports whether s discards something that may depend on the state of the store. That is so if it covers a
+// result that the user has not named, or if it has treated another result alike.
 func (l *losses) loses(i int, result history.Value, s *guessed.Statement, about guessed.Answers) bool {
 	if s == nil {
 		// A * does not cover null. But a null that stands for data, such as an old value, is not checked either.

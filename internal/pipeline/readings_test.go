@@ -47,6 +47,7 @@ func TestOtherReadingsOfResults(t *testing.T) {
 		{"queue:capacity=2", positions, "enqueue:0=refused,*=ok", "wrongly full"},
 		{"queue:capacity=4", "enqueue 7 0; enqueue 0 0; dequeue - 7; dequeue - 0", "", "consistent: linearizable, but results"},
 		{"queue:capacity=2", "enqueue 5 0; enqueue 7 1; dequeue - 5; dequeue - 7; enqueue 6 0", "", "'enqueue:*=ok'"},
+		{"queue:capacity=2", "enqueue 0 0; enqueue 1 1; dequeue - 0; dequeue - 1; enqueue 2 0", "", "'enqueue:*=ok'"},
 		{"queue", "enqueue 1 200; enqueue 2 200; enqueue 3 399; enqueue 4 400; dequeue - 1", "", "consistent"},
 		{"queue", "enqueue 4 429; enqueue 1 200; enqueue 2 200; enqueue 3 202; dequeue - 1", "", "300..599=fail"},
 		{"stream", `send "a" 200; send "b" 200`, "", "Every send returned 200"},

@@ -20,9 +20,9 @@
 // has the helpers for both. FieldIn returns a field of an object, NameIn a string without its quotes, IsBlank tests for
 // nothing or null, and Brief shortens a value for a message. For parsed values, BareName is NameIn, Unquoted turns "7"
 // into 7, and Label writes a value for people; the key of an operation is such a label, and ParseLabel reads it back.
-// opname.Fold and opname.Squeeze spell a name in lower case, with hyphens or without punctuation. A decode.Recorded is the
-// input and output of one call, and its Acknowledges reports whether the output only says "done". A result named want
-// describes what a valid value would look like, and is "" if the value is valid; decode.Unless(ok, want) makes it.
+// opname.Fold and opname.Squeeze spell a name in lower case, with hyphens or without punctuation. A decode.Recorded is
+// the input and output of one call, and its Acknowledges reports whether the output only says "done". A result named
+// want describes what a valid value would look like, and is "" if the value is valid; decode.Unless(ok, want) makes it.
 //
 // # Time
 //

@@ -61,7 +61,8 @@ func (b *Binder) isJepsen() bool {
 	return b.recorded.Format == "jepsen-edn" || b.recorded.Header.Completions != ""
 }
 
-// definesResults reports whether the history's format, or the user's own model file, says what a result of o looks like.
+// definesResults reports whether the history's format, or the user's own model file, says what a result of o looks
+// like.
 func (b *Binder) definesResults(o *Decoder) bool { return b.isJepsen() || !o.returns.IsDeclared() }
 
 // unstoredOf collects the results of the operation in t that nobody stored.

@@ -1,7 +1,7 @@
 package decode
 
-// This file finds the results that decoding takes for a mere success, although they may say more, such as the new length
-// of a queue. No reading checks them, so a pass comes with a warning. See guesses.go.
+// This file finds the results that decoding takes for a mere success, although they may say more, such as the new
+// length of a queue. No reading checks them, so a pass comes with a warning. See guesses.go.
 
 import (
 	"slices"

@@ -56,8 +56,8 @@ func TestEveryResultCanBeIgnored(t *testing.T) {
 				garbled.Ops[i].Out = `"noise"`
 			}
 		}
-		// A call without a result counts as a success, which may be wrong. So a model may ask for the result, but it must
-		// not see the one that is ignored.
+		// A call without a result counts as a success, which may be wrong. So a model may ask for the result, but it
+		// must not see the one that is ignored.
 		_, err := checkText(garbled.String(), pinyon.Options{Answers: guessed.Quote(f) + ":*=ignored"})
 		if err != nil && !strings.Contains(err.Error(), "is not recorded, but model") {
 			x.fail(&garbled, "with the results of %s ignored: %v", f, err)
