@@ -46,7 +46,8 @@ func (b *Binder) Guesses(violated bool) (guesses []reading.Guess) {
 	} else {
 		add(b.guessNilReads())
 	}
-	return slices.DeleteFunc(guesses, func(g reading.Guess) bool { return len(g.Alternatives) == 0 && g.Unchecked == nil })
+	isEmpty := func(g reading.Guess) bool { return len(g.Alternatives) == 0 && g.Unchecked == nil }
+	return slices.DeleteFunc(guesses, isEmpty)
 }
 
 // GuessesAbout is Binder.Guesses for a caller that has run a Prepare hook itself. r was made from the history recorded.

@@ -61,9 +61,11 @@ func (b *Binder) isJepsen() bool {
 	return b.recorded.Format == "jepsen-edn" || b.recorded.Header.Completions != ""
 }
 
-// definesResults reports whether the history's format, or the user's own model file, says what a result of o looks
-// like.
-func (b *Binder) definesResults(o *Decoder) bool { return b.isJepsen() || !o.returns.IsDeclared() }
+// definesResults reports whether the history's format or the model says what a result of o looks like. A model file
+// does, and so does a model whose reads put their result together, as from the writes to a file.
+func (b *Binder) definesResults(o *Decoder) bool {
+	return b.isJepsen() || !o.returnsOldValue() && o.returns.form != ElementOrEmpty.form
+}
 
 // unstoredOf collects the results of the operation in t that nobody stored.
 func (b *Binder) unstoredOf(t *tally) unstored {
