@@ -469,6 +469,10 @@ func (b *builder) result(at int, call, ev *event) error {
 	if keepsCall {
 		b.h.SetIn(at, call.own.input(called))
 	}
+	if b.src.names.resolve(b.h.F(at)).repeatsAnswer(called, done) {
+		b.h.SetIn(at, call.own.input(""))
+		out = done
+	}
 	b.h.SetOut(at, ev.own.output(out))
 	return nil
 }

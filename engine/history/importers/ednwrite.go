@@ -292,6 +292,9 @@ func (e *ednWriter) readInput(op *rawOp, call, done history.Value) history.Value
 	name := e.operations.resolve(op.F)
 	in := name.input(e.untuple(call)).Value()
 	_, keepsCall := name.settle(e.untuple(call), e.untuple(done))
+	if op.Outcome == history.OK && name.repeatsAnswer(e.untuple(call), e.untuple(done)) {
+		return history.Absent
+	}
 	if keepsCall && op.Outcome == history.OK && in == op.In {
 		return e.untuple(call).Value()
 	}

@@ -18,6 +18,8 @@ import (
 //     carries a value, the file is an old one that wrote the answer there; it is ignored.
 //     Two exceptions keep it: a list of micro-operations, and a position from
 //     which a list was read.
+//   - A read of another name, such as get, may have an input, such as its key. The value
+//     of its invocation is ignored only if it is the answer.
 //   - txn: the input is the invocation's micro-operations and the output the
 //     completion's, always.
 //   - cas and transfer: Jepsen reports success as ok, so ok means true, unless
@@ -76,6 +78,14 @@ func (op *resolved) settle(called, done history.Literal) (out history.Literal, k
 		return "", false
 	}
 	return orNil(done), false
+}
+
+// repeatsAnswer reports whether this is a read without an input, whose invocation has the value that it returned. If no
+// model is known, a get of an integer may be the read of a log at that position.
+func (op *resolved) repeatsAnswer(called, done history.Literal) bool {
+	mayHaveInput := op.HasInput || !op.HasOutput && op.squeezed == "get" && isPosition(called)
+	return op.kind == opname.Read && called == done && orNil(called) != history.NullLiteral && !mayHaveInput &&
+		!microOps(called)
 }
 
 // hasSteps reports whether an operation whose invocation has the value called is a transaction.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"pinyon/engine/history"
 	"pinyon/internal/opname"
 	"pinyon/internal/testkit/simulated"
 	"pinyon/models"
@@ -50,13 +51,27 @@ func withOtherNames(h *simulated.History, n int, spell func(string) string) (ren
 	return &other, hasNth
 }
 
+// asOldEDN saves a history as Knossos completes it: the call of a read has the value that the read returned.
+var asOldEDN = &change{name: "save as EDN with answers in the calls", apply: func(h *simulated.History) (recording, bool) {
+	ops := operationsOf(h.Store.Model)
+	completed := *h
+	completed.Ops = slices.Clone(h.Ops)
+	for i, op := range completed.Ops {
+		at := opname.Find(op.F, len(ops), func(i int) (string, []string) { return ops[i].F, ops[i].Aliases })
+		if at >= 0 && opname.KindOf(ops[at].F) == opname.Read && ops[at].In == "" && op.Outcome == history.OK {
+			completed.Ops[i].In = op.Out
+		}
+	}
+	return asEDN(&completed)
+}}
+
 func TestNoAliasChangesAVerdict(t *testing.T) {
 	asNative := &change{name: "native", apply: func(h *simulated.History) (recording, bool) { return native(h), true }}
 	for _, store := range simulated.All() {
 		t.Run(store.Name(), func(t *testing.T) {
 			t.Parallel()
 			x := &trial{T: t, store: store, count: map[string]int{}, seed: *firstSeed + 1}
-			for _, format := range append([]*change{asNative}, otherFormats...) {
+			for _, format := range append([]*change{asNative, asOldEDN}, otherFormats...) {
 				for _, h := range x.passingAndFailing() {
 					x.compareNames(h, format)
 				}
