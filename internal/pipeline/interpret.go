@@ -39,7 +39,10 @@ func prepare(h *history.Raw, imported *importers.Report, o *Options) (*Input, er
 		return nil, &history.Error{Path: h.Path, Msg: msg}
 	}
 	if o.Parse.Keyed == keyedByField {
-		takeKeysFromField(h)
+		if !takeKeysFromField(h) && h.Len() > 0 {
+			const msg = `--keyed field: no operation has a field "key" that is not its key already; leave the flag out`
+			return nil, &history.Error{Path: h.Path, Msg: msg}
+		}
 		advisesThat := func(notice string) bool { return strings.HasSuffix(notice, "--keyed "+keyedByField) }
 		imported.Warnings = slices.DeleteFunc(imported.Warnings, advisesThat)
 	}

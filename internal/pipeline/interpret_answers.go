@@ -160,8 +160,9 @@ func nameProcesses(h *history.Raw) {
 // keyedByField is the value of --keyed that makes the field "key" of Jepsen's events the key of their operation.
 const keyedByField = "field"
 
-// takeKeysFromField gives each operation without a key the value of its hint "key".
-func takeKeysFromField(h *history.Raw) {
+// takeKeysFromField gives each operation without a key the value of its hint "key". It reports whether there was
+// such an operation.
+func takeKeysFromField(h *history.Raw) (tookAny bool) {
 	for i := range h.Len() {
 		op := h.Op(i)
 		at := slices.IndexFunc(op.Hints, func(hint history.Hint) bool { return hint.Name == "key" })
@@ -169,6 +170,8 @@ func takeKeysFromField(h *history.Raw) {
 			op.Key = op.Hints[at].Value.Label()
 			op.Hints = slices.Delete(slices.Clone(op.Hints), at, at+1)
 			h.Set(i, &op)
+			tookAny = true
 		}
 	}
+	return tookAny
 }

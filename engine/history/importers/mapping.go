@@ -113,6 +113,7 @@ also be durations (12ms), times of day, or dates (2020-05-13 10:57:38.07).`
 type Mapping struct {
 	layout  layout
 	pending []string            // see MappingText
+	unused  []column            // see MappingText
 	columns map[string][]column // by name; several only for key, in and out
 	words   map[string][]string
 	ops     map[string]string // the model's names of operations, by those in the file, in lower case
@@ -241,7 +242,9 @@ func (m *Mapping) assign(name, value string) error {
 		m.choices[name] = value
 	case operation != "" && slices.Contains(wordsByOperation, base):
 		return m.assignOwnWords(base, operation, value)
-	case m.assignDerived(name, value), m.layout.assignLayout(name, value), name == "unused":
+	case m.assignDerived(name, value), m.layout.assignLayout(name, value):
+	case name == "unused":
+		m.unused = append(m.unused, algo.Map(logtext.SplitEscaped(value, '|'), newColumn)...)
 	case name == "pending":
 		m.pending = append(m.pending, phrase.Each(logtext.SplitEscaped(value, '|'), logtext.Unescape)...)
 	case name == "in" || name == "out" || name == "key":
@@ -298,8 +301,8 @@ func (m *Mapping) check(order string) error {
 	switch {
 	case !m.HasColumns() && (m.ownWords != nil || m.words["skip"] != nil):
 		return incomplete("skip and the words for one operation apply only to a table, whose columns must be mapped")
-	case !m.HasColumns() && (m.layout.rowsAt != nil || m.layout.header != nil || m.pending != nil):
-		return incomplete("rows, header and pending apply only to a table, whose columns must be mapped")
+	case !m.HasColumns() && (m.layout.rowsAt != nil || m.layout.header != nil || m.pending != nil || m.unused != nil):
+		return incomplete("rows, header, pending and unused apply only to a table, whose columns must be mapped")
 	case !m.HasColumns():
 	case has("pair") && !has("direction"):
 		return incomplete("the mapping has pair, but no type that tells a request from its response")

@@ -155,7 +155,8 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 	if err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(r.checkSeen(), r.checkNulls(), r.checkDecimals(o.EqualNumbers)); err != nil {
+	err = cmp.Or(r.checkSeen(), src.checkUnused(m.unused, r.checkNames), r.checkNulls(), r.checkDecimals(o.EqualNumbers))
+	if err != nil {
 		return nil, err
 	}
 	o.Transcript.noteTable(r)

@@ -27,7 +27,7 @@ type Sample struct {
 }
 
 // ReadSample reads a CSV table or JSON Lines. Of the options, it uses only those that say where the text is,
-// and rows= and header= of the mapping.
+// and rows=, header= and unused= of the mapping.
 func ReadSample(path string, o Options) (*Sample, error) {
 	const firstRows, mostRows, fewTexts = 1000, 10000, 50
 	src, err := open(path, &o)
@@ -35,8 +35,10 @@ func ReadSample(path string, o Options) (*Sample, error) {
 		return nil, err
 	}
 	defer src.close()
+	var unused []column
 	if m, _ := o.Mapping(); m != nil { // it may be incomplete
 		src.layout = m.layout
+		unused = m.unused
 	}
 	isHeader := func(names []string) error {
 		isNumber := func(name string) bool { return name != "" && isDigit(name[0]) }
@@ -81,7 +83,10 @@ func ReadSample(path string, o Options) (*Sample, error) {
 			return sample, nil
 		}
 	}
-	return sample, err
+	if err != nil {
+		return sample, err
+	}
+	return sample, src.checkUnused(unused, isHeader)
 }
 
 // minColumns is the fewest columns that a text must have to count as a table without a mapping.

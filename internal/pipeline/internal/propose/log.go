@@ -37,9 +37,28 @@ func Read(path string, o importers.Options) *Log {
 	case l.sample.Unnamed != nil:
 		l.question = askForHeader(l.sample.Unnamed)
 		return l
-	case l.sample.Total > 1:
-		return l
+	case l.sample.Total == 1:
+		l.question = l.findListOfRows()
 	}
+	if l.question == nil && (l.stated.has("rows") || l.stated.has("unused")) {
+		o.Map = l.stated.only("header", "rows", "unused").String()
+		l.question = l.readAgain(path, o)
+	}
+	return l
+}
+
+// readAgain replaces the sample with one that is read with more of the mapping.
+func (l *Log) readAgain(path string, o importers.Options) error {
+	sample, err := importers.ReadSample(path, o)
+	if err != nil || sample.Total == 0 {
+		return cmp.Or(err, errors.New("the list of rows is empty"))
+	}
+	l.sample = sample
+	return nil
+}
+
+// findListOfRows is for a file that is one JSON object. If the object has a list of rows, it adds rows= to l.stated.
+func (l *Log) findListOfRows() error {
 	object := &row{cells: map[string]history.Value{}}
 	for _, column := range l.sample.Columns {
 		l.beside = append(l.beside, logtext.Part{Name: column, Value: l.sample.Rows[0][column]})
@@ -59,27 +78,17 @@ func Read(path string, o importers.Options) *Log {
 	case l.stated.has("rows") && !slices.Contains(otherLists, l.stated.one("rows")):
 	// The operations are more likely to be in such a list than the whole file to be one operation.
 	case l.stated.has("rows"), len(lists) == 0 && len(otherLists) > 0:
-		l.question = fmt.Errorf("the elements of %s are not objects with named fields, so the file must be converted",
+		return fmt.Errorf("the elements of %s are not objects with named fields, so the file must be converted",
 			cmp.Or(l.stated.one("rows"), strings.Join(otherLists, " and ")))
-		return l
 	case len(lists) == 0:
 		l.beside = nil
-		return l
 	case len(lists) == 1:
 		l.stated = append(l.stated, statedPart{name: "rows", value: escape(lists[0])})
 	default:
-		l.question = fmt.Errorf("the file has several lists. Which one has all the operations? Either %s",
+		return fmt.Errorf("the file has several lists. Which one has all the operations? Either %s",
 			phrase.Join(lists, ", or ", func(list string) string { return inMap("rows", list) }))
-		return l
 	}
-	o.Map = l.stated.only("rows").String()
-	rows, err := importers.ReadSample(path, o)
-	if err != nil || rows.Total == 0 {
-		l.question = cmp.Or(err, errors.New("the list of rows is empty"))
-		return l
-	}
-	l.sample = rows
-	return l
+	return nil
 }
 
 // askForHeader returns the question about a table that has no header. cells are those of its first row.

@@ -46,9 +46,9 @@ func (s stated) String() string {
 	return phrase.Join(s, ",", func(p statedPart) string { return escape(p.name) + "=" + p.value })
 }
 
-// only returns the assignments to one name.
-func (s stated) only(name string) stated {
-	return slices.DeleteFunc(slices.Clone(s), func(p statedPart) bool { return p.name != name })
+// only returns the assignments to some names.
+func (s stated) only(names ...string) stated {
+	return slices.DeleteFunc(slices.Clone(s), func(p statedPart) bool { return !slices.Contains(names, p.name) })
 }
 
 func (s stated) has(name string) bool {

@@ -1,0 +1,57 @@
+package importers
+
+// This file checks the columns that a mapping lists in unused=. Nothing reads them, but a misspelt name would leave the
+// user believing that a question about the real column has been answered.
+
+import (
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+)
+
+// checkUnused returns an error if no row has one of the columns. isHeader recognizes the header, as for source.rows.
+func (s *source) checkUnused(unused []column, isHeader func(names []string) error) error {
+	if len(unused) == 0 {
+		return nil
+	}
+	missing := slices.Clone(unused)
+	var names []string
+	err := s.rows(isHeader, func(row *tableRow) error {
+		if row.table != nil {
+			names = row.table.names
+		}
+		missing = slices.DeleteFunc(missing, func(c column) bool {
+			ofResponse, _ := c.ofAnswer()
+			return row.has(c) || row.has(ofResponse)
+		})
+		if len(missing) == 0 {
+			return errEnough
+		}
+		return nil
+	})
+	switch {
+	case len(missing) == 0:
+		return nil
+	case err != nil:
+		return err
+	case names == nil:
+		names = s.firstNames()
+	}
+	return s.errorOn(1, "no row has the column %q of unused=%s", missing[0].text,
+		likely(missing[0].text, names, "the first row has "))
+}
+
+// has reports whether a row has a column, even if its cell is empty. In a list, as for steps=, any element may have it.
+func (r *tableRow) has(c column) bool {
+	for n := len(c.parts); n > 0; n-- {
+		found, isColumn := r.column(strings.Join(c.parts[:n], "."))
+		if !isColumn {
+			continue
+		}
+		elements, _ := found.v.Elems()
+		hasPath := func(v history.Value) bool { return inside(v, c.parts[n:]) != history.Absent }
+		return n == len(c.parts) || hasPath(found.v) || slices.ContainsFunc(elements, hasPath)
+	}
+	return false
+}
