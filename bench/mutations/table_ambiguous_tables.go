@@ -12,7 +12,7 @@ var _ = add([]mutation{
 		importersDir+"tablesavepoints.go", `kept = kept[:savepoints[k]+1]`, `_ = k`),
 	tableRule("TestCellsAreReadByTheirOperation", "an unknown status is no grant.",
 		importersDir+"tablestatus.go", `!r.mayBeDeclined(f)`, `true`),
-	tableRule("TestCellsAreReadByTheirOperation", "a time bound needs the unit of the times.",
+	tableRule("TestUnixTimesFromAPipeNeedTheirUnit", "a time bound needs the unit of the times.",
 		importersDir+"table.go", `if o.MeasuresTime {`, `if false {`),
 	tableRule("TestTextFormats", "a range is no key in any format.",
 		importersDir+"importers.go", `if o.RefuseRangeKeys &&`, `if false &&`),

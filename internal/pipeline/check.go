@@ -61,6 +61,7 @@ type Details struct {
 // error.
 func File(ctx context.Context, path string, o Options) (*Result, error) {
 	return check(o.Title(path), &o, func(r *Result) error {
+		o.triesUnits = o.canReadAgain(path)
 		input, err := Load(ctx, path, &o)
 		if err != nil {
 			return withProposal(ctx, path, o, err)
@@ -86,6 +87,9 @@ func (r *Result) runStages(ctx context.Context, path string, input *Input, o *Op
 		err = r.adaptToTruncation(path, input, err)
 	}
 	if err != nil {
+		return err
+	}
+	if err := r.tryOtherUnits(ctx, path, input, o); err != nil {
 		return err
 	}
 	if err := r.tryOtherReadings(ctx, input, o); err != nil {

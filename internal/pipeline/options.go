@@ -72,8 +72,9 @@ type Options struct {
 	// said about the oracles that may be guessed, and is not changed by a check.
 	EarlierGuess *OracleGuess
 
-	isDraft bool      // the options come from a proposal, so an error needs no further one
-	started time.Time // when the history had been read
+	isDraft    bool      // the options come from a proposal, so an error needs no further one
+	triesUnits bool      // the check itself finds out whether the unit of the times matters; see read_units.go
+	started    time.Time // when the history had been read
 }
 
 // Validate checks everything but the names of definitions.

@@ -96,7 +96,7 @@ func Load(ctx context.Context, path string, o *Options) (*Input, error) {
 	}
 	how.Vocabulary = vocabulary(o.Definitions.Model.Ops)
 	how.RefuseRangeKeys = !o.Verifying
-	how.MeasuresTime = o.measuresTime()
+	how.MeasuresTime = o.measuresTime() && !o.triesUnits
 	if how.Keyed == keyedByField { // the values are no pairs, and prepare moves the field
 		how.Keyed = "no"
 	}

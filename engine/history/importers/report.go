@@ -35,7 +35,19 @@ type Report struct {
 	MayHide           []string        // those of Warnings that tell of a reading which can hide a violation
 	RowCounts         bool            // SQL statements became operations of kv, so their results are row counts
 	KeyField          string          // where an operation has a field "key" that was not taken as its key, or ""
+	BareTime          BareTime        // about a table whose times have no unit
 	_                 struct{}
+}
+
+// BareTime is the first time in a table that is a plain number without a unit, and was read as nanoseconds. It is zero
+// if there is none, or if the log shows that the unit is right.
+type BareTime struct {
+	Text     string
+	Line     int
+	UnixUnit string // s, ms or us, if all such numbers are Unix times of our days in that unit
+	// IsBesideUnits says that the calls or the latencies do have a unit. The unit then decides which operations overlap.
+	IsBesideUnits bool
+	_             struct{}
 }
 
 // OriginWarning starts the one of Report.Warnings that gives Header.TimeOrigin.

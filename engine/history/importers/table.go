@@ -160,6 +160,7 @@ func readRows(src *source, m *Mapping, rows rowKind, decimalsAreText bool, o *Op
 		return nil, err
 	}
 	o.Transcript.noteTable(r)
+	rep.BareTime = r.bareTime()
 	if o.MeasuresTime {
 		if err := r.checkUnit(); err != nil {
 			return nil, err

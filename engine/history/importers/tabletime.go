@@ -115,27 +115,44 @@ func (k *tableClock) see(c cell, n int64, way string) (problem string) {
 	return ""
 }
 
-// checkUnit deals with times that are bare numbers, if the verdict depends on lengths of time. They are read as
-// nanoseconds, so in any other unit they would make every staleness bound hold. Numbers that may be Unix times in
-// another unit are refused, and others earn a warning.
+// bareTime returns the first time that was read as nanoseconds for lack of a unit.
+func (r *tableReader) bareTime() BareTime {
+	instants := r.timeName()
+	if instants == "took" {
+		instants = cmp.Or(r.m.timestamp, "invoke")
+	}
+	unixUnit := map[uint8]string{1: "s", 2: "ms", 4: "us", 8: "ns"}[r.clock.unix]
+	isBare := func(name string, clock *tableClock) bool {
+		_, given := r.m.unit(name)
+		return !given && clock.way == wayNumber && !namesNanoseconds(r.m.columns[name][0].text)
+	}
+	if r.m.noClock || r.m.goStructs() {
+		return BareTime{}
+	}
+	hasBareLatency := isBare("took", &r.took)
+	switch {
+	case isBare(instants, &r.clock) && unixUnit != "ns":
+		first := r.clock.first
+		return BareTime{
+			Text: first.text, Line: first.line, UnixUnit: unixUnit, IsBesideUnits: r.took.way != "" && !hasBareLatency,
+		}
+	case hasBareLatency:
+		return BareTime{Text: r.took.first.text, Line: r.took.first.line, IsBesideUnits: true}
+	}
+	return BareTime{}
+}
+
+// checkUnit is for a verdict that depends on lengths of time, if the caller will not try other units itself. In any
+// unit but nanoseconds, bare numbers would make every staleness bound hold. Numbers that may be Unix times in another
+// unit are refused, and others earn a warning.
 func (r *tableReader) checkUnit() error {
-	name := r.timeName()
-	if name == "took" {
-		name = cmp.Or(r.m.timestamp, "invoke")
-	}
-	columns := r.m.columns[name]
-	_, given := r.m.unit(name)
-	if given || r.m.noClock || r.clock.way != wayNumber || r.m.goStructs() || namesNanoseconds(columns[0].text) {
-		return nil
-	}
-	switch unit := map[uint8]string{1: "s", 2: "ms", 4: "us", 8: "ns"}[r.clock.unix]; unit {
-	case "ns":
-	case "":
+	switch bare := r.rep.BareTime; {
+	case bare.UnixUnit != "":
+		return r.fail(r.clock.first, r.timeName(), "the verdict depends on the unit of the times, and %s may be a Unix "+
+			"time in %s or a count of nanoseconds; add unit=%[2]s or unit=ns to the mapping", bare.Text, bare.UnixUnit)
+	case bare.Text != "":
 		r.rep.warnMayHide("the times have no unit, so they are read as nanoseconds; add unit=ns to the mapping to " +
 			"confirm that, or else unit=us, unit=ms or unit=s")
-	default:
-		return r.fail(r.clock.first, name, "the verdict depends on the unit of the times, and %s may be a Unix time "+
-			"in %s or a count of nanoseconds; add unit=%[2]s or unit=ns to the mapping", r.clock.first.text, unit)
 	}
 	return nil
 }

@@ -83,6 +83,7 @@ func mergeLogs(
 		Defaults: first.report.Defaults,
 		Timed:    true,
 		Keyed:    first.report.Keyed,
+		BareTime: first.report.BareTime,
 		Dropped:  map[string]int{},
 	}
 	all.Header.TimeOrigin = first.raw.Header.TimeOrigin
@@ -161,6 +162,10 @@ func (l nodeLog) checkCompatible(first nodeLog) error {
 	case l.raw.Format != first.raw.Format:
 		return fmt.Errorf("its format (%s) differs from that of %s (%s); all files of a run must be written alike",
 			l.raw.Format, first.raw.Path, first.raw.Format)
+	case l.report.BareTime.UnixUnit != first.report.BareTime.UnixUnit:
+		return fmt.Errorf("its times, such as %s on line %d, seem to have another unit than those of %s, such as %s; "+
+			"all files of a run must use one. If they do, state it with unit= in the mapping", l.report.BareTime.Text,
+			l.report.BareTime.Line, first.raw.Path, first.report.BareTime.Text)
 	case l.report.Keyed != first.report.Keyed:
 		return fmt.Errorf("either this file or %s seems to have [key value] pairs, but not both; "+
 			"use --keyed yes or --keyed no", first.raw.Path)
