@@ -6,7 +6,6 @@ package main
 func init() {
 	const conditions = "engine/history/importers/tableconditions.go"
 	const verdicts = "TestProposedFlagsGiveTheRightVerdict"
-	const logs = "TestProposalsForClientLogs"
 	const refusals = "TestNoProposalLeavesOutWhatItCannotCheck"
 	const answers = "TestTrueAnswersLeadToTheRightVerdict"
 	const proposeDir = "internal/pipeline/internal/propose"
@@ -18,19 +17,20 @@ func init() {
 			proposal,
 			`kind != spec.Violation && draft.MayHide != nil`, `false && draft.MayHide != nil`),
 		by("internal/pipeline", refusals, "No command is proposed that leaves a cell unexplained.",
-			"internal/pipeline/internal/propose/leftovers.go", `if !t.isHarmless(op, column) {`,
-			`if !t.isHarmless(op, column) && false {`),
+			"internal/pipeline/internal/propose/leftovers.go", `return errors.New(t.askAbout(op, column))`,
+			`_ = errors.New(t.askAbout(op, column))`),
 		by(proposeDir, answers, "A column that may be a part of the key is a question.", proposeDir+"/keys.go",
-			`isPart = t.isInKey(column, question, !all(texts(op.rows, column), isNumber), whole)`, `isPart = true`),
+			`isPart = t.isInKey(column, "Is %s a part of the key?", isLikely, whole)`,
+			`isPart = isLikely || len(whole) > 0`),
 		by(proposeDir, answers, "A column that may name a server is not simply the key.", proposeDir+"/keys.go",
-			`if isCertain || main != ""`, `if isCertain || isLikely || main != ""`),
+			`(isCertain || t.isInKey(`, `(isCertain || true || t.isInKey(`),
 		by(proposeDir, answers, "JSON with other fields than Jepsen's does not get its defaults.", detectGo,
 			`return isTyped && (!hasOthers || hasProcess && hasOperation)`,
 			`return isTyped || !hasOthers || hasProcess && hasOperation`),
-		by("internal/pipeline", logs, "A refusal of one operation makes its answer false.",
+		by(proposeDir, answers, "A refusal of one operation makes its answer false.",
 			"engine/history/importers/tableanswers.go", `out = status.holding(history.False)`,
 			`out = status.holding(history.True)`),
-		by("internal/pipeline", logs, "A get-and-add returns the count before its addition.", conditions,
+		by(proposeDir, answers, "A get-and-add returns the count before its addition.", conditions,
 			`history.Int(old + amount)`, `history.Int(old)`),
 		by("internal/pipeline", "TestIncrementsWithOneColumn", "Only a read of their sum shows that cells are amounts.",
 			"engine/history/importers/tableoperations.go", `sum > limit && slices.Contains(read, history.Int(sum))`,

@@ -138,6 +138,7 @@ const (
 func chooseDraft(ctx context.Context, path string, o Options, log *propose.Log) (propose.Draft, error) {
 	given := propose.Given{Model: o.Model, Level: cmp.Or(o.Level, o.MaxStaleness), InOrder: o.Parse.Order == "file"}
 	given.HasInit = o.InitUnknown || o.Init != history.Absent
+	given.MeasuresTime = o.measuresTime()
 	drafts, err := log.Drafts(given)
 	if err != nil {
 		return propose.Draft{}, err

@@ -60,12 +60,6 @@ func TestProposedFlagsGiveTheRightVerdict(t *testing.T) {
 1,2,a,PUT,k,x,*,201
 3,4,b,PUT,k,y,*,@
 `},
-		{"a test for a key", "404", "200", `t0,t1,worker,method,object,body,status
-1,2,a,PUT,k,x,200
-3,4,a,GET,k,x,200
-5,6,a,DELETE,k,,204
-7,8,b,HEAD,k,,@
-`},
 		{"a field named action, and an error without a status", "b", "c", `{"start":1,"end":2,"thread":1,"action":"Set","req":{"key":"k","value":"a"},"status":200}
 {"start":3,"end":4,"thread":1,"action":"Set","req":{"key":"k","value":"b"},"error":"no answer"}
 {"start":5,"end":6,"thread":2,"action":"Get","req":{"key":"k"},"status":200,"result":"a"}
@@ -75,17 +69,6 @@ func TestProposedFlagsGiveTheRightVerdict(t *testing.T) {
 1,2,a,upsert,k,x,SUCCESS
 3,4,b,get,k,x,SUCCESS
 5,6,b,get,@,,DocumentNotFound
-`},
-		{"whole SQL statements", "40001", "00000", `start;end;conn;sql;sqlstate;result
-1;2;a;INSERT INTO t (id, v) VALUES (1, 'x');00000;
-3;4;a;BEGIN;00000;
-5;6;b;BEGIN;00000;
-7;8;a;SELECT v FROM t WHERE id = 1;00000;x
-9;10;b;SELECT v FROM t WHERE id = 1;00000;x
-11;12;a;UPDATE t SET v = 'y' WHERE id = 1;00000;
-13;14;a;COMMIT;00000;
-15;16;b;UPDATE t SET v = 'z' WHERE id = 1;00000;
-17;18;b;COMMIT;@;
 `},
 		{"a queue that is found empty", "receive,q,m,OK", "receive,q,,OK", `start,end,client,op,queue,body,status
 1,2,a,send,q,m,OK
@@ -105,29 +88,9 @@ func TestProposedFlagsGiveTheRightVerdict(t *testing.T) {
 	}
 }
 
-func TestProposalsForClientLogs(t *testing.T) {
-	text, err := os.ReadFile("testdata/client_logs.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	alternatives := regexp.MustCompile(`<<(.*?)//(.*?)>>`)
-	for _, section := range strings.Split(string(text), "\n-- ")[1:] {
-		name, log, _ := strings.Cut(section, "\n")
-		t.Run(name, func(t *testing.T) {
-			for choice, want := range map[string]spec.Kind{"$1": spec.Consistent, "$2": spec.Violation} {
-				path := tableFile(t, alternatives.ReplaceAllString(log, choice)+"\n")
-				o, message := proposedOptions(t, path)
-				if r, err := File(t.Context(), path, o); err != nil || r.Kind != want {
-					t.Errorf("got %v, %v; want %v after\n%s", r.Kind, err, want, message)
-				}
-			}
-		})
-	}
-}
-
 func TestNoProposalLeavesOutWhatItCannotCheck(t *testing.T) {
 	for want, log := range map[string]string{
-		"size < 3 is an expression": "start,end,client,op,key,value,condition\n" +
+		"what condition means for put": "start,end,client,op,key,value,condition\n" +
 			"1,2,a,put,k,x,size < 3\n",
 		"which write made the version": "start,end,client,op,key,value,expected_version,version\n" +
 			"1,2,a,put,k,x,,1\n3,4,a,put,k,x,,2\n5,6,a,put,k,y,1,3\n",
@@ -142,13 +105,13 @@ func TestNoProposalLeavesOutWhatItCannotCheck(t *testing.T) {
 		"Either it may have taken effect (info.put=E42 in --map), or it had no " +
 			"effect": "start,end,client,op,key,value,error\n" +
 			"1,2,a,put,k,x,E42\n3,4,b,get,k,x,\n",
-		"version disagrees between the lines 2 and 3": "start,end,client,op,key,value,version\n" +
+		"what version means for put": "start,end,client,op,key,value,version\n" +
 			"1,2,a,put,k,x,7\n3,4,b,put,k,y,6\n",
-		"some reads may be stale": "start,end,client,op,key,value,consistency\n1,2,a,put,k,x,ALL\n" +
+		"what consistency means": "start,end,client,op,key,value,consistency\n1,2,a,put,k,x,ALL\n" +
 			"3,4,b,get,k,x,ONE\n5,6,b,get,k,,ONE\n",
-		"the length on line 3":     "start,end,client,op,key,value,reply\n1,2,a,rpush,k,x,1\n3,4,a,rpush,k,y,1\n",
-		"some stores stop there":   "start,end,client,op,key,amount,result\n1,2,a,incr,k,1,1\n3,4,a,decr,k,5,0\n",
-		"the operation frobnicate": "start,end,client,op,key,value\n1,2,a,put,k,x\n3,4,a,frobnicate,k,x\n",
+		"what reply means for rpush": "start,end,client,op,key,value,reply\n1,2,a,rpush,k,x,1\n3,4,a,rpush,k,y,1\n",
+		"some stores stop there":     "start,end,client,op,key,amount,result\n1,2,a,incr,k,1,1\n3,4,a,decr,k,5,0\n",
+		"the operation frobnicate":   "start,end,client,op,key,value\n1,2,a,put,k,x\n3,4,a,frobnicate,k,x\n",
 	} {
 		if o, message := proposedOptions(t, tableFile(t, log)); o.Parse.Map != "" || !strings.Contains(message, want) {
 			t.Errorf("want no command, and %q in\n%s", want, message)
@@ -160,15 +123,15 @@ func TestNoProposalLeavesOutWhatItCannotCheck(t *testing.T) {
 func TestNoProposalDropsWhatExplainsAViolation(t *testing.T) {
 	for _, c := range [][2]string{
 		{"Is user a part of the key?", "op,user,key,value\n1,2,a,put,u,k,x\n3,4,b,put,v,k,y\n5,6,b,get,u,k,x"},
-		{"qty is not used", "op,key,qty,result\n1,2,a,incr,k,5,5\n3,4,a,incr,k,5,10"},
-		{"status 0 mean", "op,key,value,matched,changes\n1,2,a,put,k,x,,\n3,4,a,replace,k,x,1,0"},
-		{"was retried", "op,key,result,attempts\n1,2,a,incr,k,1,1\n3,4,a,incr,k,3,2"},
-		{"was retried", "op,key,result,attempts\n1,2,a,incr,k,1,0\n3,4,a,incr,k,3,1"},
-		{"a shared lock", "op,lock,mode,status\n1,2,a,lock,l,shared,OK\n3,4,b,lock,l,shared,OK"},
-		{"an old version", "op,key,value,at_revision\n1,2,a,put,k,x,\n3,4,a,put,k,y,\n5,6,a,get,k,x,2"},
-		{"dry_run is not used", "op,key,value,dry_run\n1,2,a,put,k,x,\n3,4,a,delete,k,,true\n5,6,a,delete,k,,true\n" +
+		{"what qty means", "op,key,qty,result\n1,2,a,incr,k,5,5\n3,4,a,incr,k,5,10"},
+		{"changes says no but matched says yes", "op,key,value,matched,changes\n1,2,a,put,k,x,,\n3,4,a,replace,k,x,1,0"},
+		{"what attempts means", "op,key,result,attempts\n1,2,a,incr,k,1,1\n3,4,a,incr,k,3,2"},
+		{"what attempts means", "op,key,result,attempts\n1,2,a,incr,k,1,0\n3,4,a,incr,k,3,1"},
+		{"what mode means", "op,lock,mode,status\n1,2,a,lock,l,shared,OK\n3,4,b,lock,l,shared,OK"},
+		{"what at_revision means", "op,key,value,at_revision\n1,2,a,put,k,x,\n3,4,a,put,k,y,\n5,6,a,get,k,x,2"},
+		{"what dry_run means", "op,key,value,dry_run\n1,2,a,put,k,x,\n3,4,a,delete,k,,true\n5,6,a,delete,k,,true\n" +
 			"7,8,a,get,k,x,"},
-		{"requeue is not used", "op,body,tag,requeue\n1,2,a,send,x,,\n3,4,a,send,y,,\n5,6,b,receive,x,7,\n" +
+		{"what requeue means", "op,body,tag,requeue\n1,2,a,send,x,,\n3,4,a,send,y,,\n5,6,b,receive,x,7,\n" +
 			"7,8,b,nack,,7,false\n9,10,b,receive,y,8,\n11,12,b,nack,,8,false\n13,14,b,receive,,,"},
 		{"tests one column twice", "sql,result\n1,2,a,UPDATE t SET v = 5 WHERE id = 2,UPDATE 1\n" +
 			"3,4,a,SELECT v FROM t WHERE id = 1 AND id = 2,"},

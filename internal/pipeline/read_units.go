@@ -37,7 +37,7 @@ func (input *Input) guessOfUnit(o *Options) (guess guessed.Guess) {
 		if o.Parse.Map != "" {
 			mapping = o.Parse.Map + "," + mapping
 		}
-		return guessed.Choice{Flag: mapFlag, Value: mapping, Text: fmt.Sprintf("%s counts %s", bare.Text, unitNames[unit])}
+		return guessed.Choice{Flag: mapFlag, Value: mapping, Text: bare.Text + " counts " + unitNames[unit]}
 	}
 	// Nanoseconds are the documented default. But a Unix time of our days is evidence against that, and for one unit.
 	guess.Basis = guessed.Default

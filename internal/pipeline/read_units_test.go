@@ -21,7 +21,7 @@ func TestTheUnitOfTimeNeverDecidesSilently(t *testing.T) {
 	skewed := pinyon.Options{ClockError: new(time.Millisecond)}
 	const lease = "1,1700000000000,1700000000001,lock,m; 2,1700000005000,1700000005001,lock,m"
 	callLog.check(t, []tableCase{
-		{name: "the line", rows: staleAt(unixMillis), options: within("1s"), want: "refused", says: "times, as on line 2"},
+		{name: "the line", rows: staleAt(unixMillis), options: within("1s"), want: "refused", says: "as on line 2"},
 		{name: "one reading", rows: staleAt(unixMillis), options: within("1s"), want: "refused",
 			says: "If 1700000000000 counts nanoseconds, there is no violation: --map " + callLog.mapping + ",unit=ns"},
 		{name: "the other", rows: staleAt(unixMillis), options: within("1s"), want: "refused",
@@ -34,7 +34,8 @@ func TestTheUnitOfTimeNeverDecidesSilently(t *testing.T) {
 		{name: "default", rows: staleAt(10), options: within("1s"), want: "consistent", says: "but not with --map"},
 	})
 	latencies := tableKind{
-		"session,start,took,op,key,value", "process=session,invoke=start,took=took,f=op,key=key,in=value,out=value", "kv",
+		"session,start,took,op,key,value",
+		"process=session,invoke=start,took=took,f=op,key=key,in=value,out=value", "kv",
 	}
 	latencies.check(t, []tableCase{
 		{name: "latency with a unit", rows: "1,1700000000000,1ms,put,k,1; 2,1700000005000,1ms,get,k,null",

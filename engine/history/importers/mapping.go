@@ -84,7 +84,8 @@ Words, with alternatives separated by | and defaults in brackets:
     ok.x     ok for the operation x alone; likewise the five names after it.
              Here Timeout* stands for every status that starts with Timeout
     skip     operations that are left out, such as skip=ping [none]
-    unused   columns that a proposal need not explain [none]
+    unused   columns that a proposal need not explain [none]; with unused.x,
+             only in the rows of the operation x
     pending  return times that mean "never", such as pending=-1 [none]
     committed the numbers with which a successful commit answers [none]
     start    [invoke, invocation, call, start, request]
@@ -243,7 +244,7 @@ func (m *Mapping) assign(name, value string) error {
 	case operation != "" && slices.Contains(wordsByOperation, base):
 		return m.assignOwnWords(base, operation, value)
 	case m.assignDerived(name, value), m.layout.assignLayout(name, value):
-	case name == "unused":
+	case base == "unused":
 		m.unused = append(m.unused, algo.Map(logtext.SplitEscaped(value, '|'), newColumn)...)
 	case name == "pending":
 		m.pending = append(m.pending, phrase.Each(logtext.SplitEscaped(value, '|'), logtext.Unescape)...)

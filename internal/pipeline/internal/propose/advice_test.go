@@ -14,6 +14,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/logtext"
 	"pinyon/internal/pipeline"
 )
 
@@ -24,18 +25,25 @@ type example struct {
 	knows []string
 }
 
-// eachExample runs test on both variants of each log in testdata/logs.txt.
+// eachExample runs test on both variants of each log in testdata.
 func eachExample(t *testing.T, test func(*testing.T, example)) {
-	text, err := os.ReadFile("testdata/logs.txt")
-	if err != nil {
-		t.Fatal(err)
+	var sections []string
+	for _, path := range []string{"testdata/logs.txt", "testdata/client_logs.txt"} {
+		text, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		sections = append(sections, strings.Split(string(text), "\n-- ")[1:]...)
 	}
 	alternatives := regexp.MustCompile(`<<(.*?)//(.*?)>>`)
-	for _, section := range strings.Split(string(text), "\n-- ")[1:] {
+	for _, section := range sections {
 		lines := strings.SplitN(section, "\n", 3)
 		for choice, want := range map[string]spec.Kind{"$1": spec.Consistent, "$2": spec.Violation} {
 			t.Run(lines[0]+"/"+want.String(), func(t *testing.T) {
-				e := example{path: filepath.Join(t.TempDir(), "log"), want: want, knows: strings.Fields(lines[1])[1:]}
+				e := example{path: filepath.Join(t.TempDir(), "log"), want: want}
+				for _, known := range word.FindAllString(lines[1], -1)[1:] {
+					e.knows = append(e.knows, strings.Trim(known, "'"))
+				}
 				log := alternatives.ReplaceAllString(lines[2], choice) + "\n"
 				if err := os.WriteFile(e.path, []byte(log), 0o600); err != nil {
 					t.Fatal(err)
@@ -55,6 +63,8 @@ func optionsOf(answers []string) (o pipeline.Options) {
 			o.Model = value
 		case "--level":
 			o.Level = value
+		case "--max-staleness":
+			o.MaxStaleness = value
 		case "--order":
 			o.Parse.Order = value
 		case "--answer":
@@ -73,11 +83,12 @@ func optionsOf(answers []string) (o pipeline.Options) {
 }
 
 var (
-	command    = regexp.MustCompile(`\n  pinyon check (.*)`)
-	start      = regexp.MustCompile(`these flags are a start: (.*)`)
-	question   = regexp.MustCompile(`cannot propose a command: (.*)`)
-	flag       = regexp.MustCompile(`(--(?:model|level|order|init|answer|map)) ('[^']*'|[^\s),]+(?:,[^\s)]+)*)`)
-	assignment = regexp.MustCompile(`[\w.]+=[^\s,')]*`)
+	command     = regexp.MustCompile(`\n  pinyon check (.*)`)
+	start       = regexp.MustCompile(`these flags are a start: (.*)`)
+	question    = regexp.MustCompile(`cannot propose a command: (.*)`)
+	flag        = regexp.MustCompile(`(--(?:model|level|order|init|answer|map)) ('[^']*'|[^\s),]+(?:,[^\s)]+)*)`)
+	assignments = regexp.MustCompile(`'[^']*=[^']*'|[\w.:-]+=[^\s')]*`)
+	word        = regexp.MustCompile(`'[^']*'|\S+`)
 )
 
 // flagsIn returns the flags that a text names, as answers.
@@ -90,9 +101,14 @@ func flagsIn(text string) (answers []string) {
 
 // offers returns the answers that a question names.
 func offers(asked string) []string {
+	asked, _, _ = strings.Cut(asked, "its best guess fails") // what follows is an error, and no question
 	asked = strings.ReplaceAll(asked+" ", " in --map", "")
 	asked = strings.ReplaceAll(asked, ". ", " ")
-	return append(flagsIn(asked), assignment.FindAllString(asked, -1)...)
+	answers := flagsIn(asked)
+	for _, found := range assignments.FindAllString(flag.ReplaceAllString(asked, ""), -1) {
+		answers = append(answers, logtext.SplitEscaped(strings.Trim(found, "',"), ',')...)
+	}
+	return answers
 }
 
 // hasBlank reports whether the user must fill in a part of an answer.
@@ -196,6 +212,7 @@ func TestWhatMessagesSay(t *testing.T) {
 		wrapped = `{"seed": 1, "ops": [{"op": "put", "value": 1, "start": 1, "end": 2},
 {"op": "get", "value": 1, "start": 3, "end": 4}]}`
 		tuples = `{"seed": 1, "log": [["call", 1, "write", 5], ["return", 1], ["call", 2, "read"], ["return", 2, 5]]}`
+		late   = "client,op,value,start,end\n1,put,7,1,2\n1,put,8,3,4\n2,get,7,5000,5001\n"
 		zero   = "client,op,value,start,end\n1,put,7,1,2\n2,get,0,3,4\n"
 	)
 	for _, c := range []struct{ name, log, answers, want, unwanted string }{
@@ -204,6 +221,8 @@ func TestWhatMessagesSay(t *testing.T) {
 			"pinyon check"},
 		{"a read of 0 is a value", zero, "", "pinyon check", "missing"},
 		{"also beside deletes", zero + "1,delete,,5,6\n", "", "pinyon check", ",missing"},
+		{"a unit that decides", late, "--max-staleness=1s", "unit of start? Either unit=ms", "pinyon check"},
+		{"a unit that does not", late, "--max-staleness=1000h", "pinyon check", "cannot propose"},
 		{"only rows is given", wrapped, "rows=ops", "pinyon check", "apply only"},
 		{"only the client is given", zero, "process=client", "pinyon check", "names no column"},
 		{"a file is not one operation", tuples, "--order=file", "must be converted", "pinyon check"},

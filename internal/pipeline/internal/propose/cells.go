@@ -27,14 +27,12 @@ type table struct {
 	taken      map[string]bool // the columns that have the same role in all rows
 	f          string          // the column that names the operation
 	isSQL      bool            // that column has whole statements
-	schema     logtext.Schema
-	isUntimed  bool // the rows do not have both a call and a return
-	spansRows  bool // some statement is on several rows
+	isUntimed  bool            // the rows do not have both a call and a return
+	spansRows  bool            // some statement is on several rows
 	family     family
 	written    map[string]bool // the texts of all inputs
-	duration   int64           // from the first call to the last return, in nanoseconds
-
-	unexplained error // about the first status that is neither known nor an error
+	// timesAreGuessed says that another draft has other intervals for the rows.
+	timesAreGuessed bool
 
 	assignments []string
 	mapped      []string // the columns in the assignments
@@ -49,22 +47,22 @@ type row struct {
 	cells      map[string]history.Value // by path; also those that have been taken apart
 	leaves     []string                 // the paths of the cells that have not been taken apart
 	op         *operation
-	statement  logtext.Statement
-	start, end int64 // in nanoseconds
+	name       string // of its operation, as the log has it
+	start, end int64  // in nanoseconds
 	returned   bool
+	signal     signal // what its statuses say together
 	meaning    string // the mapping's name for its status, such as ok or refused
 }
 
 // operation is all rows with one name.
 type operation struct {
-	name    string   // as the mapping has it
-	base    string   // the same without the options
-	options []string // the columns whose words follow base in name
-	verb    string   // a name from namesOfVerbs, and in the end the model's name for the operation
-	rows    []*row
-	columns map[string][]string // by their role in the mapping, such as key or out
-	taken   map[string]bool     // the columns that are accounted for in these rows
-	stated  map[string]bool     // the roles whose columns the user has named
+	name       string // as the mapping has it
+	hasOptions bool   // they are the end of name
+	verb       string // the model's name for the operation, or skip
+	rows       []*row
+	columns    map[string][]string // by their role in the mapping, such as key or out
+	taken      map[string]bool     // the columns that are accounted for in these rows
+	stated     map[string]bool     // the roles whose columns the user has named
 
 	placeholders []string // the results that mean that it found nothing
 }
@@ -241,9 +239,9 @@ func texts(rows []*row, column string) (list []string) {
 	return list
 }
 
-// where returns the rows that fit.
-func where(rows []*row, fits func(*row) bool) []*row {
-	return slices.DeleteFunc(slices.Clone(rows), func(r *row) bool { return !fits(r) })
+// where returns the elements of a list that fit.
+func where[T any](list []T, fits func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(list), func(element T) bool { return !fits(element) })
 }
 
 // filling returns the rows that have something in a column.
@@ -281,60 +279,9 @@ func overlap(a, b []string) (count int) {
 	return count
 }
 
-// find returns the column that fits and whose own name has one of the words, or "". Earlier words are preferred, and
-// then names with fewer other words.
-func find(columns []string, words string, fits func(column string) bool) (best string) {
-	names := map[string][]string{}
-	for _, column := range columns {
-		names[column] = logtext.Words(ownName(column))
-	}
-	for _, word := range strings.Fields(words) {
-		for _, column := range columns {
-			isShorter := best == "" || len(names[column]) < len(names[best])
-			if isShorter && slices.Contains(names[column], word) && (fits == nil || fits(column)) {
-				best = column
-			}
-		}
-		if best != "" {
-			break
-		}
-	}
-	return best
-}
-
-// unnamedPart matches the end of a path that names nothing: a position, or a type as DynamoDB and MongoDB write it.
-var unnamedPart = regexp.MustCompile(`(\.(\d+|\*|[SNB]|BOOL|\$number\w+|\$oid|(string|integer)Value))+$`)
-
-// ownName returns the last name in a path: pk for Item.pk.S.
-func ownName(column string) string {
-	column = unnamedPart.ReplaceAllString(column, "")
-	return column[strings.LastIndex(column, ".")+1:]
-}
-
-// named reports whether the own name of a column has one of the words, and under whether any name in its path does.
-func named(column, words string) bool { return logtext.HasWord(ownName(column), words) }
-func under(column, words string) bool {
-	return logtext.HasWord(strings.TrimPrefix(column, answerPrefix), words)
-}
-
-// isPositional reports whether a column is named only by its position in a list or a text.
-func isPositional(column string) bool { return isNumber(column[strings.LastIndex(column, ".")+1:]) }
-
 func isNumber(text string) bool {
 	digits := strings.TrimPrefix(text, "-")
 	return digits != "" && strings.Trim(digits, "0123456789") == ""
-}
-
-// Words in the names of the columns that hold what a client sent, and what it got.
-const (
-	requestWords = "args arg arguments argv params parameters request req input in options opts filter query headers"
-	resultWords  = "result results output out reply response resp res ret retval return returned answer rows records"
-)
-
-// isResult reports whether a column belongs to the response, by its name.
-func isResult(column string) bool {
-	first, _, _ := strings.Cut(column, ".")
-	return first+"." == answerPrefix || logtext.HasWord(first, resultWords)
 }
 
 // free returns the columns that the rows of an operation fill, and that have no role yet.
@@ -376,17 +323,14 @@ func (op *operation) column(role string) string {
 // is reports whether the operation has one of the verbs.
 func (op *operation) is(verbs string) bool { return slices.Contains(strings.Fields(verbs), op.verb) }
 
-// isSkipped reports whether the mapping leaves the operation out.
-func (op *operation) isSkipped() bool { return op.is("skip size") }
-
 // checked returns the operations that are not skipped.
 func (t *table) checked() []*operation {
-	return slices.DeleteFunc(slices.Clone(t.operations), (*operation).isSkipped)
+	return where(t.operations, func(op *operation) bool { return !op.is("skip") })
 }
 
 // having returns the operations that have one of the verbs.
 func (t *table) having(verbs string) []*operation {
-	return slices.DeleteFunc(slices.Clone(t.operations), func(op *operation) bool { return !op.is(verbs) })
+	return where(t.operations, func(op *operation) bool { return op.is(verbs) })
 }
 
 // has reports whether some operation has one of the verbs.

@@ -1,18 +1,21 @@
 // Package propose drafts the flags with which Pinyon can read a table that it does not know. A draft is only ever shown
 // to the user, and never applied.
 //
-// It first finds the rows (log.go), and notes what a partial mapping says already (stated.go).
+// It first finds the rows (log.go, pairs.go, steps.go) and takes them apart into simple cells (cells.go). Then each
+// step of table.draft gives some columns their role: the operation (operations.go, options.go, verbs.go), the times and
+// the client (times.go), the key (keys.go), the condition (conditions.go), the values (values.go, others.go) and the
+// status (signals.go, statuses.go, statuswords.go). The model and its initial value come last (models.go, initial.go).
 //
-// It takes each row apart into simple cells (cells.go), and gives each cell a role: the operation, its times and its
-// client (columns.go, verbs.go, models.go), its key (keys.go), its condition (conditions.go), its values (values.go)
-// and its status (signals.go, statuses.go, statuswords.go). Three rules keep a wrong guess from becoming a wrong
-// verdict:
+// The steps know little about any store. Three rules keep a wrong guess from becoming a wrong verdict:
 //
-//   - Every filled cell must have a role in its row, or be shown not to bear on the verdict (leftovers.go). Otherwise
-//     there is no draft.
-//   - Where the log allows several readings, the code calls table.choose, and there is a draft for each. The caller
-//     checks them all, and proposes one only if their verdicts agree. Otherwise it asks the question. Each answer is
-//     a flag or an assignment, with which the next proposal goes further.
-//   - Where a draft leaves out something that can only hide a violation, or only excuse one, it says so in MayHide or
-//     MayExcuse. The caller proposes it only if its verdict could not change for that reason.
+//   - A step describes the column that it wants, and table.pick finds it (pick.go). What the user has stated in a
+//     partial mapping always wins (stated.go).
+//   - Where the log allows several readings, the step calls table.choose, and there is a draft for each. The caller
+//     checks them all, and proposes one only if their verdicts agree. Otherwise it asks the question. So a step need
+//     not work out whether a question matters.
+//   - A column without a role is a question too, unless it is plainly harmless (leftovers.go). If it can only hide a
+//     violation, or only excuse one, the draft says so in MayHide or MayExcuse, and the caller asks only after that
+//     verdict.
+//
+// Each answer is a flag or an assignment, with which the next proposal goes further.
 package propose

@@ -1,6 +1,6 @@
 package propose
 
-// This file proposes --init for a log that starts with data in the store.
+// This file proposes --init for a log that may start with data in the store.
 
 import (
 	"cmp"
@@ -10,189 +10,94 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/logtext"
-	"pinyon/internal/phrase"
 )
 
 // besidePrefix starts the name under which table.taken has a field beside the rows.
 const besidePrefix = "(beside) "
 
-// initialBesideRows returns the field beside the rows that states the initial value. Its name is "" if there is none.
-func (t *table) initialBesideRows() logtext.Part {
-	at := slices.IndexFunc(t.beside, func(part logtext.Part) bool { return named(part.Name, "init initial") })
-	if at < 0 {
-		return logtext.Part{}
-	}
-	return t.beside[at]
-}
-
-// isEmpty reports whether a value stands for no data, which is how every model starts by default.
-func isEmpty(v history.Value) bool { return !(&row{cells: map[string]history.Value{"": v}}).has("") }
-
-// takeInitialBesideRows proposes the initial value that the JSON object around the rows states, if it is one value for
-// all keys or an object with a value for each. It reports whether it did so.
-func (t *table) takeInitialBesideRows() bool {
-	initial := t.initialBesideRows()
-	namesKey := func(r *row) bool { return initial.Value.Get(r.in("key")) != history.Absent }
-	isUnderstood := !logtext.IsContainer(initial.Value) || isEmpty(initial.Value) ||
-		slices.ContainsFunc(t.rows, namesKey)
-	if initial.Name == "" || t.given.HasInit || !isUnderstood {
-		return false
-	}
-	t.taken[besidePrefix+initial.Name] = true
-	remark(&t.out.Notes, "%s is taken as the initial value.", initial.Name)
-	if !isEmpty(initial.Value) {
-		t.out.Init = initial.Value.Text()
-	}
-	return true
-}
-
-// accountForInitial asks for --init if the log states an initial value that the draft has not taken.
-func (t *table) accountForInitial() error {
-	initial := t.initialBesideRows()
-	if initial.Name == "" || t.given.HasInit || isEmpty(initial.Value) || t.taken[besidePrefix+initial.Name] {
+// chooseInitialValue sets --init to what the JSON object around the rows states. If that states nothing, and the log
+// may start with data, the initial value is a question.
+func (t *table) chooseInitialValue() error {
+	if t.given.HasInit {
 		return nil
 	}
-	return fmt.Errorf("it cannot tell how %s describes the initial value; give that as JSON with --init VALUE, as "+
-		"`pinyon models %s` describes", initial.Name, t.out.Model)
-}
-
-// chooseInitialState proposes --init if the log seems to start with data in the store.
-func (t *table) chooseInitialState() {
-	if t.takeInitialBesideRows() || t.given.HasInit || t.out.Init != "" {
-		return
-	}
-	rows := where(t.rows, func(r *row) bool { return !r.op.is("skip begin commit rollback control") })
-	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Compare(a.start, b.start) })
-	seen := map[string]bool{}
-	for _, r := range rows {
-		key := r.in("key")
-		isFirst := !seen[key]
-		seen[key] = true
-		needsData := r.op.is("get") && r.in("out") != "" && r.meaning == "ok" && r.in("out") != "0" ||
-			r.op.is("replace update cas exists") && r.meaning == "accepted" &&
-				(r.in("if") != "0" || r.op.is("replace")) ||
-			r.op.is("incr") && r.in("out") != "" && r.in("out") != cmp.Or(r.in("in"), "1")
-		if !isFirst || !needsData || r.op.is("cas") && r.in("if") == "" {
-			continue
+	for _, field := range t.beside {
+		if named(field.Name, "init initial") {
+			return t.takeInitialValue(field)
 		}
-		if t.choose("Did the store hold data before the log began?", "yes (--init unknown)", "no (--init null)") == 0 {
-			t.out.Init = "unknown"
-			remark(&t.out.Notes, "Line %d finds data that no earlier row wrote. If the store began empty, leave out "+
-				"--init.", r.line)
-		}
-		return
 	}
-	t.chooseDefaultValue(rows)
-}
-
-// chooseDefaultValue asks whether every key began with a value that some read returns. That may be 0, a number that
-// nobody wrote, or any such value that is read before a write of its key has ended. rows are in the order of their
-// calls.
-func (t *table) chooseDefaultValue(rows []*row) {
-	writtenAt := map[string]int64{} // by key: when its first write ended
-	reads := where(rows, func(r *row) bool {
-		end, isWritten := writtenAt[r.in("key")]
-		if r.op.is(storingVerbs) && r.returned && (!isWritten || r.end < end) {
-			writtenAt[r.in("key")] = r.end
-		}
-		value := r.in("out")
-		mayBeInitial := value == "0" || !t.written[value] && (isNumber(value) || !isWritten || r.start <= end)
-		return r.op.is("get") && r.meaning == "ok" && value != "" && mayBeInitial
-	})
-	if len(reads) == 0 || t.has(countingVerbs+" append") {
-		return
+	if t.family != keyValues && t.family != transactions {
+		return nil
 	}
-	first := reads[0]
-	value := first.cells[first.op.column("out")].Text()
-	answers := []string{"no (--init null)", "yes (--init " + phrase.ShellWord(value) + ")"}
-	if t.choose(fmt.Sprintf("Did every key begin with the value %s?", value), answers...) == 1 {
+	first := t.firstUseOfData()
+	if t.family == transactions && first != nil { // their models cannot start from an unknown state
+		return fmt.Errorf("line %d may find data from before the log. If the store began empty, add --init null. "+
+			"Otherwise add --init VALUE, with a JSON object that has the value of each key, such as %s", first.line,
+			strings.ReplaceAll(first.in("key"), "\n", "/"))
+	}
+	values := []string{"null"}
+	if r := t.readOfDefault(); r != nil {
+		values = append(values, r.cells[r.op.column("out")].Text())
+	}
+	if first != nil {
+		values = append(values, "unknown")
+	}
+	if value := t.chooseFlag("What did each key hold before the log began?", "--init", values...); value != "null" {
 		t.out.Init = value
 	}
+	return nil
 }
 
-// access is a read or a write of one key in a log of transactions.
-type access struct {
-	row   *row
-	key   string
-	value history.Value
+// takeInitialValue proposes the value of a field beside the rows, if it is one value for all keys or an object with a
+// value for each. Otherwise it asks for --init.
+func (t *table) takeInitialValue(field logtext.Part) error {
+	isEmpty := !(&row{cells: map[string]history.Value{"": field.Value}}).has("")
+	namesKey := func(r *row) bool { return field.Value.Get(r.in("key")) != history.Absent }
+	isUnderstood := !logtext.IsContainer(field.Value) || slices.ContainsFunc(t.rows, namesKey)
+	if !isEmpty && (!isUnderstood || t.family != keyValues && t.family != transactions) {
+		return fmt.Errorf("it cannot tell how %s describes the initial value; give that as JSON with --init VALUE, as "+
+			"`pinyon models %s` describes", field.Name, t.out.Model)
+	}
+	t.taken[besidePrefix+field.Name] = true
+	remark(&t.out.Notes, "%s is taken as the initial value.", field.Name)
+	if !isEmpty {
+		t.out.Init = field.Value.Text()
+	}
+	return nil
 }
 
-// accesses returns the reads and the writes of a log of transactions, in the order of their calls.
-func (t *table) accesses() (list []access) {
-	rows := where(t.rows, func(r *row) bool { return !r.op.is("skip begin commit rollback control") })
+// readOfDefault returns a read of a value with which every key may have begun: 0, or one that nobody wrote.
+func (t *table) readOfDefault() *row {
+	for _, r := range t.rowsOf("get") {
+		value := r.in("out")
+		isUnwritten := !t.written[value] && !t.has(countingVerbs+" add append") && !t.isSQL
+		if r.meaning == "ok" && (value == "0" || value != "" && isUnwritten) {
+			return r
+		}
+	}
+	return nil
+}
+
+// firstUseOfData returns a row that is the first of its key, and that may have found data there.
+func (t *table) firstUseOfData() *row {
+	rows := where(t.rows, func(r *row) bool {
+		return !r.op.is("skip") && !t.isControl(r.op) && r.meaning != "fail" && r.meaning != "info"
+	})
 	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Compare(a.start, b.start) })
+	// A statement on several rows does not show its keys, so one that inserts may have inserted any.
+	if t.spansRows && len(rows) > 0 && rows[0].op.is("insert") {
+		return nil
+	}
+	isSeen := map[string]bool{}
 	for _, r := range rows {
-		value := r.cells[cmp.Or(r.op.column("out"), r.op.column("in"))]
-		if r.op.is("get") && (r.meaning != "ok" || r.in("out") == "") {
-			value = history.Null
+		findsNothing := r.meaning == "missing" || r.op.is("get") && r.in("out") == "" ||
+			r.op.is("put-if-absent insert") && r.meaning != "refused"
+		needsNothing := r.op.is("put") && r.in("if") == "" ||
+			t.family == transactions && r.op.is("add append") && !t.isSQL
+		if !isSeen[r.in("key")] && !findsNothing && !needsNothing {
+			return r
 		}
-		switch {
-		case r.statement.Verb == logtext.SelectRows:
-			reads, _ := t.schema.RowsRead(r.statement, value) // reading the file will report an error
-			for _, read := range reads {
-				list = append(list, access{row: r, key: read.Key, value: read.Value})
-			}
-		case r.statement.Each != nil:
-			for _, one := range r.statement.Each {
-				_, key, _, _ := t.schema.Split(one)
-				list = append(list, access{row: r, key: key})
-			}
-		default:
-			list = append(list, access{row: r, key: strings.ReplaceAll(r.in("key"), "\n", "/"), value: value})
-		}
-	}
-	return list
-}
-
-// chooseInitialRows gives --init the rows that a log of transactions uses before it has inserted them. Each starts with
-// the value that is read first, or else with one that nothing wrote.
-func (t *table) chooseInitialRows() error {
-	if t.takeInitialBesideRows() {
-		return nil
-	}
-	accesses := t.accesses()
-	isWritten := map[string]bool{}
-	for _, a := range accesses {
-		isWritten[a.key+"\n"+logtext.Printed(textOf(a.value))] = isWritten[a.key+"\n"+logtext.Printed(textOf(a.value))] ||
-			!a.row.op.is("get")
-	}
-	isNew := func(a access) bool { return !isWritten[a.key+"\n"+logtext.Printed(textOf(a.value))] }
-	var initial []history.Member
-	seen := map[string]bool{}
-	isCertain := false
-	for i, a := range accesses {
-		isFirst := !seen[a.key]
-		seen[a.key] = true
-		finds := a.row.op.is("update delete cas") && a.row.meaning == "accepted" || a.row.op.is("add") && t.isSQL
-		switch {
-		case !isFirst, a.row.op.is("get") && a.value == history.Null, !a.row.op.is("get") && !finds, t.given.HasInit:
-			continue
-		case a.row.op.is("add"):
-			return fmt.Errorf("the log does not show what %s held before line %d; give it with --init", a.key,
-				a.row.line)
-		case finds:
-			at := slices.IndexFunc(accesses, func(b access) bool {
-				return b.key == a.key && isNew(b) &&
-					b.value != history.Null
-			})
-			if a.value = history.String("unread"); at >= 0 {
-				a.value = accesses[at].value
-			}
-		}
-		if text := logtext.Printed(textOf(a.value)); t.isSQL && isNumber(text) {
-			a.value, _ = history.Number(text)
-		}
-		isCertain = isCertain || i == 0 && isNew(a)
-		initial = append(initial, history.Member{Key: history.String(a.key), Value: a.value})
-	}
-	if initial == nil {
-		return nil
-	}
-	rows, _ := history.Object(initial...)
-	yes := "yes (--init " + phrase.ShellWord(rows.Text()) + ")"
-	if isCertain || t.choose("Did the store hold data before the log began?", yes, "no (--init null)") == 0 {
-		t.out.Init = rows.Text()
-		remark(&t.out.Notes, "The log uses rows that it has not written, so --init has the values that it reads first.")
+		isSeen[r.in("key")] = true
 	}
 	return nil
 }

@@ -40,8 +40,8 @@ func Read(path string, o importers.Options) *Log {
 	case l.sample.Total == 1:
 		l.question = l.findListOfRows()
 	}
-	if l.question == nil && (l.stated.has("rows") || l.stated.has("unused")) {
-		o.Map = l.stated.only("header", "rows", "unused").String()
+	if more := l.stated.only("header", "rows", "unused").String(); l.question == nil && more != o.Map {
+		o.Map = more
 		l.question = l.readAgain(path, o)
 	}
 	return l

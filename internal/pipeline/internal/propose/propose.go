@@ -2,10 +2,13 @@ package propose
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
+	"pinyon/engine/history/importers"
+	"pinyon/internal/algo"
 	"pinyon/internal/phrase"
 )
 
@@ -39,11 +42,15 @@ type Choice struct {
 type Given struct {
 	Model, Level string
 	HasInit      bool
+	MeasuresTime bool // the verdict may depend on lengths of time, as with a bound on staleness
 	InOrder      bool // each row ended before the next one began
 }
 
 // maxDrafts limits the combinations of answers that are tried.
 const maxDrafts = 96
+
+// errImpossible ends a draft that the log itself refutes. Any other error of a draft is a question.
+var errImpossible = errors.New("its guess cannot be right")
 
 // Drafts returns the ways to read a table, the likeliest first. If there is none, the error says what is in the way.
 func (l *Log) Drafts(given Given) ([]Draft, error) {
@@ -51,54 +58,63 @@ func (l *Log) Drafts(given Given) ([]Draft, error) {
 		return nil, l.question
 	}
 	drafts, err := l.draftsWith(given, false)
-	if len(drafts) == 0 {
+	if err != nil {
 		// A document with several fields that change is one value.
-		if drafts, _ = l.draftsWith(given, true); len(drafts) == 0 {
-			return nil, err
+		if drafts, wholeErr := l.draftsWith(given, true); wholeErr == nil {
+			return drafts, nil
 		}
+	}
+	return drafts, err
+}
+
+// draftsWith makes a draft for each combination of answers. If one of them raises a further question, the drafts cannot
+// be compared, and the error asks it, or asks which is right.
+func (l *Log) draftsWith(given Given, wholeValues bool) (drafts []Draft, err error) {
+	var answers []int
+	var unfinished *Draft
+	for range maxDrafts {
+		t := newTable(l, given, answers)
+		t.wholeValues = wholeValues
+		switch draftErr := t.draft(); {
+		case draftErr == nil:
+			drafts = append(drafts, t.out)
+		case errors.Is(draftErr, errImpossible):
+			err = cmp.Or(err, draftErr)
+		case unfinished == nil:
+			unfinished = &t.out
+			err = draftErr
+		}
+		if answers = nextAnswers(t.out.Choices); answers == nil {
+			break
+		}
+	}
+	switch {
+	case drafts == nil:
+		return nil, err
+	case unfinished != nil:
+		return nil, fmt.Errorf("the log can be read in several ways. %s", drafts[0].Difference(*unfinished))
+	case answers != nil:
+		return nil, fmt.Errorf("it has too many readings to compare. %s", drafts[0].Difference(drafts[len(drafts)-1]))
 	}
 	return drafts, nil
 }
 
-// draftsWith makes a draft for each combination of answers. It returns the error of the first that fails.
-func (l *Log) draftsWith(given Given, wholeValues bool) (drafts []Draft, firstErr error) {
-	var answers []int
-	for range maxDrafts {
-		t := newTable(l, given, answers)
-		t.wholeValues = wholeValues
-		if err := t.draft(); err != nil {
-			firstErr = cmp.Or(firstErr, err)
-		} else {
-			t.out.Map = strings.Join(t.assignments, ",")
-			drafts = append(drafts, t.out)
+// nextAnswers goes on to the next answer of the last question that has one. It returns nil if there is none.
+func nextAnswers(made []Choice) []int {
+	for i, choice := range slices.Backward(made) {
+		if choice.Chosen+1 < len(choice.Answers) {
+			return append(algo.Map(made[:i], func(c Choice) int { return c.Chosen }), choice.Chosen+1)
 		}
-		// Go on to the next answer of the last question that has one.
-		made := t.out.Choices
-		for len(made) > 0 && made[len(made)-1].Chosen == len(made[len(made)-1].Answers)-1 {
-			made = made[:len(made)-1]
-		}
-		if len(made) == 0 {
-			return drafts, firstErr
-		}
-		answers = nil
-		for _, choice := range made {
-			answers = append(answers, choice.Chosen)
-		}
-		answers[len(answers)-1]++
 	}
-	if len(drafts) > 1 {
-		firstErr = fmt.Errorf("it has too many readings to compare. %s", drafts[0].Difference(drafts[len(drafts)-1]))
-	}
-	return nil, firstErr
+	return nil
 }
 
 // draft gives the cells their roles. Each step takes cells that the later ones then leave alone.
 func (t *table) draft() error {
 	for _, step := range []func() error{
-		t.takeStatedColumns, t.pairRows, t.findOperationColumn, t.findTimes, t.groupRows, t.chooseFamily,
-		t.setStatedRoles, t.findProcess, t.findKeys, t.findConditions, t.findValues, t.readStatuses,
-		t.resolveConditions, t.chooseModel, t.accountForInitial, t.accountForLeftovers, t.assignOperations,
-		t.assignStatuses,
+		t.takeStatedColumns, t.pairRows, t.findOperationColumn, t.findTimes, t.groupRows, t.setStatedRoles,
+		t.findProcess, t.findKeys, t.findConditions, t.findValues, t.findOtherRoles, t.readStatuses, t.findVersions,
+		t.chooseModel, t.chooseInitialValue, t.accountForLeftovers, t.assignOperations, t.assignStatuses,
 	} {
 		if err := step(); err != nil {
 			return err
@@ -110,12 +126,16 @@ func (t *table) draft() error {
 	t.assignSpellings()
 	t.keepStatedValues()
 	t.addOtherStated()
+	t.out.Map = strings.Join(t.assignments, ",")
 	return nil
 }
 
 // choose returns the index of the answer that this draft gives to a question. The likeliest answer comes first.
 // Each answer must name a flag or an assignment with which the question is not asked again.
 func (t *table) choose(question string, answers ...string) int {
+	if len(answers) == 1 {
+		return 0
+	}
 	made := t.out.Choices
 	if at := slices.IndexFunc(made, func(c Choice) bool { return c.Question == question }); at >= 0 {
 		return made[at].Chosen
@@ -132,16 +152,13 @@ func (t *table) choose(question string, answers ...string) int {
 func (t *table) assignOperations() error {
 	var skipped []string
 	for _, op := range t.operations {
-		if !slices.Contains(t.assignments, assignment("f."+op.base, "+", op.options)) {
-			t.assign("f."+op.base, op.options...)
-		}
-	}
-	for _, op := range t.operations {
 		switch {
-		case op.isSkipped():
+		case op.is("skip"):
 			skipped = append(skipped, op.name)
+		// The reader knows these statements by their own names.
+		case t.family == transactions && t.isSQL, t.isControl(op) && importers.StatementName(op.name) == op.verb:
 		// Only a mapping can ask for exists.
-		case op.verb != op.name && !(t.isSQL && t.family == transactions), op.is("exists"):
+		case op.verb != op.name, op.is("exists"):
 			t.assignWords("op."+op.name, op.verb)
 		}
 	}
@@ -187,6 +204,14 @@ func (t *table) assign(name string, columns ...string) {
 	if len(columns) > 0 {
 		t.mapped = append(t.mapped, columns...)
 		t.assignments = append(t.assignments, assignment(name, "+", columns))
+	}
+}
+
+// take is assign for a role that is the same in all rows. The columns can then have no other.
+func (t *table) take(name string, columns ...string) {
+	t.assign(name, columns...)
+	for _, column := range columns {
+		t.taken[column] = true
 	}
 }
 
@@ -247,6 +272,7 @@ func (d Draft) Advice(path string) string {
 		notes = append(notes, fmt.Sprintf("%s Assumed: %s.", c.Question, c.Answers[c.Chosen]))
 	}
 	for _, doubt := range slices.Concat(d.MayHide, d.MayExcuse) {
+		doubt, _, _ = strings.Cut(doubt, ". ") // the rest says how to settle it
 		notes = append(notes, "For another file, it may matter that "+doubt+".")
 	}
 	for _, note := range notes {

@@ -7,9 +7,9 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
 	"pinyon/engine/history"
+	"pinyon/engine/history/importers"
 	"pinyon/internal/logtext"
 )
 
@@ -42,8 +42,7 @@ func statusRoleOf(column string) statusRole {
 	case named(column, "ok success successful acknowledged confirmed"):
 		return flagRole
 	case named(column, "succeeded applied acquired granted swapped matched affected rowcount rows found exists "+
-		"existed "+
-		"hit locked released renewed stored deleted removed added count n changes updated inserted") &&
+		"existed hit locked released renewed stored deleted removed added count n changes updated inserted") &&
 		!named(column, "if not prev") && (!isPositional(column) || !named(column, "rows")):
 		return answerRole
 	case named(column, resultWords+" tag statusmessage") && !named(column, "value data body delivery consumer"),
@@ -80,20 +79,11 @@ const (
 	refusal // a condition was false
 )
 
-var guessedWords sync.Map
+// guessWord is history.GuessWord, which is slow.
+var guessWord = memoized(history.GuessWord)
 
-// guessWord is history.GuessWord, which is slow, for texts that repeat.
-func guessWord(text string) history.Word {
-	if word, isKnown := guessedWords.Load(text); isKnown {
-		return word.(history.Word)
-	}
-	word := history.GuessWord(text)
-	guessedWords.Store(text, word)
-	return word
-}
-
-var errorText = regexp.MustCompile(`(?i:err\b|error|exception|fail|invalid|refused|denied|timed? ?out)|^(-?ERR|E[A-Z]{2,}$)|` +
-	`^-?[A-Z]{4,} [A-Za-z]+ [A-Za-z]`)
+var errorText = regexp.MustCompile(`(?i:err\b|error|exception|fail|invalid|refused|denied|timed? ?out)|` +
+	`^(-?ERR|E[A-Z]{2,}$)|^-?[A-Z]{4,} [A-Za-z]+ [A-Za-z]`)
 
 func looksLikeError(text string) bool {
 	word := guessWord(text)
@@ -140,7 +130,7 @@ func signalOf(text string, role statusRole) signal {
 	case history.WordOfText(text) == history.WordError, slices.Contains([]string{"err", "ko", "nok", "exception"},
 		strings.ToLower(text)):
 		return notOK
-	case word == history.WordOther && role != errorRole && (verbOf(text) == "begin" || text == "SET" ||
+	case word == history.WordOther && role != errorRole && (importers.StatementName(text) == "begin" || text == "SET" ||
 		logtext.HasWord(text, "savepoint")):
 		return answered // PostgreSQL repeats the statement
 	}

@@ -46,9 +46,12 @@ func (s stated) String() string {
 	return phrase.Join(s, ",", func(p statedPart) string { return escape(p.name) + "=" + p.value })
 }
 
-// only returns the assignments to some names.
+// only returns the assignments to some names, also those for single operations.
 func (s stated) only(names ...string) stated {
-	return slices.DeleteFunc(slices.Clone(s), func(p statedPart) bool { return !slices.Contains(names, p.name) })
+	return where(s, func(p statedPart) bool {
+		base, _, _ := strings.Cut(p.name, ".")
+		return slices.Contains(names, base)
+	})
 }
 
 func (s stated) has(name string) bool {
@@ -71,13 +74,6 @@ func (s stated) words(name string) []string   { return s.split(name, '|') }
 // one returns the column or the word that is assigned to a name, or "".
 func (s stated) one(name string) string { return cmp.Or(s.columns(name)...) }
 
-// isUnused reports whether the user has said that a column does not bear on the verdict.
-func (s stated) isUnused(column string) bool {
-	return slices.ContainsFunc(s.words("unused"), func(unused string) bool {
-		return strings.HasPrefix(column+".", unused+".") || column == answerPrefix+unused
-	})
-}
-
 // meaningOf returns the name, such as fail, under which a status of an operation is listed, or "".
 func (s stated) meaningOf(op *operation, status string) string {
 	for _, suffix := range []string{"." + op.name, ""} {
@@ -91,8 +87,12 @@ func (s stated) meaningOf(op *operation, status string) string {
 	return ""
 }
 
-// takeStatedColumns accounts for the columns that the user has given a role which no step looks for.
+// takeStatedColumns accounts for the columns that the user has given a role which no step looks for, or none.
 func (t *table) takeStatedColumns() error {
+	for _, column := range t.stated.words("unused") {
+		t.taken[column] = true
+		t.taken[answerPrefix+column] = true
+	}
 	for _, part := range t.stated {
 		base, _, _ := strings.Cut(part.name, ".")
 		if slices.Contains([]string{"node", "hint", "found", "if-absent"}, base) {
@@ -100,6 +100,13 @@ func (t *table) takeStatedColumns() error {
 		}
 	}
 	return nil
+}
+
+// takeUnused accounts for the columns that the user has declared unused in the rows of one operation.
+func (t *table) takeUnused(op *operation) {
+	for _, column := range t.stated.words("unused." + op.name) {
+		op.taken[column] = true
+	}
 }
 
 // setStatedRoles gives the operations the columns that the user has named. An assignment for all operations applies

@@ -1,9 +1,9 @@
 package propose
 
-// This file works out how each row ended, from all its cells of statuses together.
+// This file works out how each row ended, from all its cells of statuses together. A status that can be read in several
+// ways is a question.
 
 import (
-	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -11,61 +11,43 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/internal/logtext"
-	"pinyon/internal/opname"
 	"pinyon/internal/phrase"
 )
 
-// askingVerbs are those to which a store answers yes or no.
-const askingVerbs = "put-if-absent cas compare-and-delete replace exists contains acquire acquire-read renew write " +
-	"create lookup unlink rename"
-
 // readStatuses sets the meaning of each row.
-func (t *table) readStatuses() error {
-	for _, op := range t.operations {
-		if op.is("skip") {
-			continue
-		}
+func (t *table) readStatuses() (err error) {
+	for _, op := range t.checked() {
 		t.findPlaceholders(op)
 		t.findStatusColumns(op)
-		signals := map[*row]signal{}
 		for _, r := range op.rows {
-			signals[r] = t.signalOfRow(r)
+			if r.signal, err = t.signalOfRow(r); err != nil {
+				return err
+			}
 		}
-		if t.unexplained != nil {
-			return t.unexplained
-		}
-		if err := t.askForResult(op, where(op.rows, func(r *row) bool { return signals[r] <= yes })); err != nil {
+		if err := t.askForResult(op); err != nil {
 			return err
 		}
-		shows := func(wanted ...signal) bool {
-			return slices.ContainsFunc(op.rows, func(r *row) bool { return slices.Contains(wanted, signals[r]) })
-		}
-		if op.is("mkdirs") { // it also succeeds if the directory exists
-			if len(texts(op.rows, op.column("in"))) < len(op.rows) {
-				remark(&t.out.MayExcuse, "%s is taken to fail if the directory exists", op.name)
-			}
-			op.verb = "create"
-		}
-		if t.family == keyValues {
-			t.settleVerb(op, shows)
-		}
+		t.settleVerb(op)
 		for _, r := range op.rows {
-			r.meaning = t.meaningOf(r, signals[r], shows)
+			r.meaning = t.meaningOf(r)
 		}
 	}
 	return nil
 }
 
+// shows reports whether some row of an operation has one of the signals.
+func (op *operation) shows(signals ...signal) bool {
+	return slices.ContainsFunc(op.rows, func(r *row) bool { return slices.Contains(signals, r.signal) })
+}
+
 // askForResult returns a question if a read has no column for its result, although its successful rows have cells
 // without a role. Otherwise the draft would say that every read found nothing, and might drop what they returned.
-func (t *table) askForResult(op *operation, successes []*row) error {
+func (t *table) askForResult(op *operation) error {
 	if !op.is(readingVerbs) || op.column("out") != "" || t.stated.meaningOf(op, "") == "missing" {
 		return nil
 	}
-	successes = where(successes, func(r *row) bool { return r.returned })
-	candidates := slices.DeleteFunc(t.free(op), func(column string) bool {
-		return len(filling(successes, column)) == 0 || t.stated.isUnused(column)
-	})
+	successes := where(op.rows, func(r *row) bool { return r.returned && r.signal <= yes })
+	candidates := where(t.free(op), func(column string) bool { return len(filling(successes, column)) > 0 })
 	if len(candidates) == 0 {
 		return nil
 	}
@@ -83,7 +65,7 @@ func (t *table) findPlaceholders(op *operation) {
 		return
 	}
 	// Without deletes, a key is absent only at the start. A read of 0 is then a question about the initial value, which
-	// chooseDefaultValue asks.
+	// chooseInitialValue asks.
 	zeroIsData := op.is("get") && !t.has("delete")
 	for _, r := range filling(op.rows, out) {
 		text := r.text(out)
@@ -100,79 +82,40 @@ func (t *table) findPlaceholders(op *operation) {
 	}
 }
 
-// keepStatedValues puts it into --answer if the user has said that a negative result is a value. The mapping does not
-// record that, so the proposed command would ask again.
-func (t *table) keepStatedValues() {
-	var answers []string
-	for _, op := range t.checked() {
-		for _, text := range texts(op.rows, op.column("out")) {
-			if isNumber(text) && text[0] == '-' && !t.written[text] && t.stated.meaningOf(op, text) == "ok" &&
-				!slices.Contains(op.columns["outcome"], op.column("out")) {
-				answers = append(answers, op.verb+":"+text+"=value")
-			}
-		}
-	}
-	t.out.Answers = strings.Join(answers, ",")
-}
-
 // decoratedWord matches a word between signs, such as <none> or __absent__, or only signs.
 var decoratedWord = regexp.MustCompile(`^[^\pL\pN"'\[{]+(\pL[\pL _-]*[^\pL\pN]+)?$`)
 
 // findStatusColumns gives the role outcome to the columns that say how the rows of an operation ended.
 func (t *table) findStatusColumns(op *operation) {
+	signals := func(c string) bool {
+		return slices.ContainsFunc(op.rows, func(r *row) bool { return t.signalIn(r, c) != silent })
+	}
+	// A plain write asks nothing, and a read that returns a value has found one. So their "no" is no answer.
+	isPlain := op.is("put append enqueue") && op.column("if") == "" && !op.hasOptions ||
+		op.is("get") && all(op.rows, func(r *row) bool { return r.in("out") != "" && r.in("out") != "0" })
+	stated := slices.Concat(t.stated.columns("outcome"), t.stated.columns("outcome."+op.name))
 	var columns []string
 	for _, column := range t.free(op) {
 		role := statusRoleOf(column)
-		if slices.Contains(slices.Concat(t.stated.columns("outcome"), t.stated.columns("outcome."+op.name)), column) {
+		isAnswer := role == answerRole || role == replyRole
+		switch {
+		case slices.Contains(stated, column):
 			columns = append(columns, column)
-			continue
-		}
-		if t.stated.isUnused(column) {
-			continue
-		}
-		// A plain write asks nothing, and a read that returns a value has found one. So their "no" is no answer.
-		isPlain := op.is("put append enqueue") && op.column("if") == "" && op.options == nil ||
-			op.is("get") && all(op.rows, func(r *row) bool { return r.in("out") != "" && r.in("out") != "0" }) &&
-				!named(column, "found exists hit")
-		if isPlain && (role == answerRole || role == replyRole) && t.isZeroField(op, column) {
+		case isPlain && isAnswer && t.isZeroField(op, column) && !(op.is("get") && named(column, "found exists hit")):
 			op.taken[column] = true
-			continue
-		}
-		signalsAnything := func(r *row) bool { return t.signalIn(r, column) != silent }
-		isAsked := under(column, requestWords+" "+conditionWords) && strings.Contains(column, ".") && !isResult(column)
-		// A number that is neither a code nor a yes or no is data, such as a length or an id.
-		// Such a column numbers the rows, or says the same in each.
-		if count := len(texts(t.rows, column)); isFull(t.rows, column) && len(t.rows) > 2 &&
-			(role == answerRole && count == len(t.rows) || role == remarkRole && count == 1) {
-			continue
-		}
-		if op.is("size") && role == replyRole && slices.ContainsFunc(texts(op.rows, column), isYesOrNo) {
-			continue
-		}
-		if op.is("size") && slices.ContainsFunc(texts(op.rows, column), isNumber) && role != codeRole &&
-			role != errorRole &&
-			role != flagRole {
-			continue
-		}
-		isData := (role == replyRole || role == answerRole) && !t.isSyscall(column) && t.family != transactions &&
-			!slices.ContainsFunc(op.rows, func(r *row) bool { return looksLikeError(r.text(column)) }) &&
-			(op.is("enqueue push-front push-back append send") || role == answerRole && op.is("poll dequeue list")) &&
-			all(texts(op.rows, column), isNumber) && !slices.Contains(texts(op.rows, column), "200")
-		if role != noStatus && !isAsked && !isData && !strings.Contains(column, ".*") &&
-			slices.ContainsFunc(op.rows, signalsAnything) {
+		case role == noStatus, isOfElements(column), t.isLabel(column), t.isArgument(column):
+		case role == remarkRole && isFull(t.rows, column) && len(texts(t.rows, column)) == 1:
+		// These return a length, an id or a count of elements.
+		case isAnswer && op.is("enqueue push-front push-back append send poll dequeue list") &&
+			op.hasIntegers(column) && !op.hasOneOf([]string{"0", "-1"})(column) && t.family != transactions:
+		case signals(column):
 			columns = append(columns, column)
 		}
 	}
-	out := op.column("out")
-	if out != "" && slices.ContainsFunc(op.rows, func(r *row) bool { return t.signalIn(r, out) != silent }) {
+	if out := op.column("out"); signals(out) {
 		columns = append(columns, out)
 	}
 	op.set("outcome", columns...)
-}
-
-// isSyscall reports whether a column holds what a system call returned, which is negative after an error.
-func (t *table) isSyscall(column string) bool {
-	return named(column, "ret retval") && find(t.sample.Columns, "errno", nil) != ""
 }
 
 // signalIn returns what one cell of a row signals.
@@ -180,44 +123,40 @@ func (t *table) signalIn(r *row, column string) signal {
 	text := r.text(column)
 	role := statusRoleOf(column)
 	switch {
-	case !r.has(column), !slices.Contains(r.leaves, column) && column != r.op.column("out"):
+	case !r.has(column):
 		return silent
-	case column == r.op.column("out") && slices.Contains(r.op.placeholders, text):
-		return notFound
-	case column == r.op.column("out") && r.op.is("acquire") && text == "0":
-		return no
-	case column == r.op.column("out") && strings.EqualFold(text, "false") && !t.written[text]:
-		return no // some clients say so if they find nothing
 	case column == r.op.column("out"):
-		word := guessWord(text)
-		isWord := word == history.WordNotFound || word == history.WordEmpty || word == history.WordNo && text != "0" &&
-			r.op.is("acquire")
-		isCode := isNumber(text) && len(text) == 3 && text[0] >= '4' && role == replyRole && len(t.written) > 0 &&
-			t.family == keyValues && !t.has(countingVerbs) && !t.writesNumbers()
-		if t.written[r.value(column)] || isNumber(text) && !isCode || history.KindString != r.cells[column].Kind() &&
-			!isCode && !isWord || !isWord && !isCode && (role != replyRole || !looksLikeError(text)) {
-			return silent
-		}
-		role = replyRole
+		return t.signalOfOutput(r, column)
+	case !slices.Contains(r.leaves, column):
+		return silent
 	case role == replyRole && r.value(column) == r.in("key") && !isNumber(text):
 		return silent // a create may return the name of what it made
-	case t.isSyscall(column) && isNumber(text):
-		return map[bool]signal{true: notOK, false: answered}[text[0] == '-']
-	case r.op.is("enqueue push-front push-back send") && isNumber(r.value(column)) && role == replyRole &&
-		len(text) != 3:
-		return answered // the new length, or an id
+	case named(column, "ret retval") && isNumber(text) && text[0] != '-' && anyNamed(t.sample.Columns, "errno"):
+		return answered // as system calls do
 	}
 	return signalOf(text, role)
 }
 
-// writesNumbers reports whether some input is a number.
-func (t *table) writesNumbers() bool {
-	for text := range t.written {
-		if isNumber(text) {
-			return true
-		}
+// signalOfOutput returns what the output of a row signals, which is nothing if it is a value.
+func (t *table) signalOfOutput(r *row, column string) signal {
+	text := r.text(column)
+	word := guessWord(text)
+	isReply := statusRoleOf(column) == replyRole
+	isErrorCode := isNumber(text) && len(text) == 3 && text[0] >= '4' && isReply && t.family == keyValues &&
+		!t.has(countingVerbs) && !slices.ContainsFunc(t.writtenTexts(), isNumber)
+	switch {
+	case slices.Contains(r.op.placeholders, text):
+		return notFound
+	case t.written[r.value(column)]:
+		return silent
+	// Some clients return false if they find nothing.
+	case strings.EqualFold(text, "false"), r.op.is("acquire") && word == history.WordNo:
+		return no
+	case isErrorCode, !isNumber(text) && (word == history.WordNotFound || word == history.WordEmpty),
+		isReply && r.cells[column].Kind() == history.KindString && looksLikeError(text):
+		return signalOf(text, replyRole)
 	}
-	return false
+	return silent
 }
 
 // answerHints are words of which an error is likely to have one if it is really an answer about the key.
@@ -225,81 +164,79 @@ const answerHints = "no not non missing absent exist exists found empty held own
 	"expected wrong stale changed modified duplicate already key cas etag revision generation"
 
 // signalOfRow combines the signals of a row. The one that says most counts.
-func (t *table) signalOfRow(r *row) (strongest signal) {
-	var signals []signal
-	text := ""
-	isCode := false
+func (t *table) signalOfRow(r *row) (signal, error) {
+	columnOf := map[signal]string{}
+	strongest := silent
 	for _, column := range r.op.columns["outcome"] {
 		s := t.signalIn(r, column)
-		// An unknown word beside a success, or one that most rows have, is another way to say OK.
-		if s == unfamiliar && statusRoleOf(column) != errorRole && !looksLikeError(r.text(column)) &&
-			t.isUsualStatus(r, column) {
-			s = answered
-		}
-		if s == no && statusRoleOf(column) == answerRole && r.text(column) == "0" {
-			s = t.signalOfZero(r, column)
-		}
-		if s == no && r.op.is("delete") && t.isZeroField(r.op, column) {
-			s = t.askMeaning(r, r.text(column), []signal{no, answered})
-		}
-		signals = append(signals, s)
-		if s > strongest {
-			strongest = s
-			text = r.text(column)
-			isCode = statusRoleOf(column) == codeRole || statusRoleOf(column) == errorRole
-		}
+		columnOf[s] = column
+		strongest = max(strongest, s)
 	}
-	has := func(s signal) bool { return slices.Contains(signals, s) }
-	if stated := t.statedSignal(r, strongest); stated != silent {
-		return stated
-	}
-	ask := func(among ...signal) signal { return t.askMeaning(r, text, among) }
-	hasCondition := r.op.is(askingVerbs+" release insert") || r.in("if") != ""
-	answer := map[bool]signal{true: no, false: notFound}[hasCondition]
-	switch {
-	case !r.returned && strongest != silent:
-		return indefinite
+	column := columnOf[strongest]
+	text := r.text(column)
+	role := statusRoleOf(column)
+	leaveOut := inMap(t.unusedFor(r.op, column), column)
+	switch stated := t.statedSignal(r, strongest); {
+	case strongest == no && columnOf[yes] != "" && !r.op.is(readingVerbs):
+		return silent, fmt.Errorf("on line %d, %s says no but %s says yes. Leave out the one that means "+
+			"something else: either %s, or %s", r.line, column, columnOf[yes], leaveOut,
+			inMap(t.unusedFor(r.op, columnOf[yes]), columnOf[yes]))
+	case stated != silent:
+		return stated, nil
+	case !r.returned:
+		return indefinite, nil
 	case strongest == silent:
-		return t.signalOfSilence(r)
-	case r.op.is("rollback") && strongest == failed:
-		return answered
-	case strongest == no && has(notOK) && !hasCondition, strongest == no && has(unfamiliar):
-		return ask(indefinite, failed, no) // the no may be only the default beside an error
-	case strongest == indefinite && has(failed):
-		return ask(indefinite, failed)
-	case strongest == indefinite && r.op.is("dequeue pop-front pop-back") && text == "TIMED_OUT":
-		return notFound // so beanstalkd says that there is no job
-	case strongest == indefinite && r.op.is("dequeue pop-front pop-back") &&
-		strings.Contains(strings.ToLower(text), "time") &&
-		!logtext.HasWord(text, "exception error"):
-		return ask(indefinite, notFound)
-	case strongest == conflict && hasCondition && t.family != transactions:
-		return ask(refusal, failed)
-	case strongest == notOK && hasCondition && !looksLikeError(text) && t.explainsErrors():
-		return no
-	case strongest == notOK && hasCondition:
-		return ask(no, indefinite, failed)
-	case strongest == notOK && strings.HasPrefix(strings.ToLower(text), "fail") && t.mentions("info unknown timeout"):
-		return failed
-	case strongest == notOK && r.op.is("get") && !looksLikeError(text):
-		return ask(notFound, indefinite)
-	case strongest == notOK:
-		return ask(indefinite, failed)
-	case strongest == unfamiliar && looksLikeError(text) && len(logtext.Words(text)) > 2 &&
-		!logtext.HasWord(text, answerHints):
-		return ask(indefinite, failed)
-	case strongest == unfamiliar && (looksLikeError(text) || has(notOK)):
-		return ask(indefinite, failed, answer)
-	case strongest == unfamiliar && !isCode:
-		// It may be a result of any kind, so no list of readings is sure to have the right one.
-		t.unexplained = cmp.Or(t.unexplained, fmt.Errorf("it does not know what %s on line %d says about %s. Either %s",
-			text, r.line, r.op.name, strings.Join(readingsOf(r, text, answered, no, failed, indefinite), ", or ")))
-	case strongest == unfamiliar:
-		return ask(indefinite, failed, answer, answered)
-	case strongest == no && r.op.is("rename"):
-		return ask(notFound, failed)
+		return t.signalOfSilence(r), nil
+	// It may be a result of any kind, so no list of readings is sure to have the right one.
+	case strongest == unfamiliar && role != codeRole && role != errorRole && !looksLikeError(text):
+		readings := append(readingsOf(r, text, answered, no, failed, indefinite), "it is no status ("+leaveOut+")")
+		return silent, fmt.Errorf("it does not know what %s on line %d says about %s. Either %s", text, r.line,
+			r.op.name, strings.Join(readings, ", or "))
 	}
-	return strongest
+	has := func(s signal) bool { return columnOf[s] != "" }
+	return t.askMeaning(r, text, t.possibleSignals(r, strongest, text, has)), nil
+}
+
+// possibleSignals returns what the strongest signal of a row may stand for, the likeliest first. text is its cell, and
+// has reports whether some cell of the row has a signal.
+func (t *table) possibleSignals(r *row, strongest signal, text string, has func(signal) bool) []signal {
+	op := r.op
+	hasCondition := op.is(askingVerbs+" release insert") || r.in("if") != ""
+	isProse := len(logtext.Words(text)) > 2 && !logtext.HasWord(text, answerHints)
+	mayBeAnswer := !looksLikeError(text) || !isProse && (hasCondition || strongest != notOK)
+	// An error may or may not have had an effect, or it may be the store's answer.
+	readings := []signal{indefinite, failed}
+	if op.is("get peek exists contains members list") {
+		readings = readings[:1] // which does not matter for a read
+	}
+	if mayBeAnswer && hasCondition {
+		readings = append(readings, no)
+	} else if mayBeAnswer && !op.is("put append enqueue send") && !t.isControl(op) {
+		readings = append(readings, notFound)
+	}
+	switch {
+	case op.is("abort") && strongest == failed:
+		return []signal{answered}
+	case strongest == notOK, strongest == unfamiliar && (looksLikeError(text) || has(notOK)):
+		return readings
+	case strongest == unfamiliar:
+		return append(readings, answered)
+	// The no may be only the default beside an error, or a field that this operation does not use.
+	case strongest == no && (has(unfamiliar) || has(notOK) && !hasCondition):
+		return []signal{indefinite, failed, no}
+	case strongest == no && op.is("delete") && all(op.rows, func(other *row) bool { return other.status() == text }):
+		return []signal{no, answered}
+	case strongest == no && op.is("rename"):
+		return []signal{notFound, failed}
+	case strongest == indefinite && has(failed):
+		return []signal{indefinite, failed}
+	// A read of a queue may wait for an element until its time is up.
+	case strongest == indefinite && op.is("dequeue pop-front pop-back") && !logtext.HasWord(text, "exception error"):
+		return []signal{indefinite, notFound}
+	case strongest == conflict && hasCondition && t.family != transactions:
+		return []signal{refusal, failed}
+	}
+	return []signal{strongest}
 }
 
 // statedSignal returns what the user has said about the statuses of a row, or silent. guessed is what they seem to
@@ -318,81 +255,44 @@ func (t *table) statedSignal(r *row, guessed signal) (stated signal) {
 	return stated
 }
 
-// signalOfZero returns what a count of 0 signals. If another answer in its row says yes, it may count something else.
-func (t *table) signalOfZero(r *row, column string) signal {
-	for _, other := range r.op.columns["outcome"] {
-		switch {
-		case statusRoleOf(other) != answerRole || t.signalIn(r, other) != yes || r.op.is(readingVerbs):
-		case named(column, "modified upserted inserted"): // an update that matched need not have done any of these
-			return answered
-		default:
-			return t.askMeaning(r, "0", []signal{no, answered})
-		}
-	}
-	return no
-}
-
 // signalOfSilence returns what it means that a row has no status at all.
 func (t *table) signalOfSilence(r *row) signal {
-	if r.in("out") != "" {
-		return silent
-	}
-	// Other rows of this operation return a number, so this one has not simply succeeded.
-	if out := r.op.column("out"); r.op.is(countingVerbs+" acquire") && len(filling(r.op.rows, out)) > 0 && r.returned {
-		answer := map[bool]signal{true: no, false: notFound}[r.op.is("acquire")]
-		if r.text(out) != "" || r.cells[out] == history.Null {
-			return answer
-		}
-		return t.askMeaning(r, "", []signal{answer, indefinite, answered})
-	}
-	for _, column := range r.op.columns["outcome"] {
-		isStated := slices.ContainsFunc(r.op.rows, func(other *row) bool {
-			return t.signalIn(other, column) == answered || t.signalIn(other, column) == yes
+	op := r.op
+	// Other rows of this operation say that they succeeded, or return a number.
+	statesSuccess := func(roles ...statusRole) bool {
+		return slices.ContainsFunc(op.columns["outcome"], func(c string) bool {
+			return slices.Contains(roles, statusRoleOf(c)) && slices.ContainsFunc(op.rows, func(other *row) bool {
+				return t.signalIn(other, c) == answered || t.signalIn(other, c) == yes
+			})
 		})
-		switch role := statusRoleOf(column); {
-		case !isStated, role == errorRole, role == remarkRole:
-		case role == codeRole, role == flagRole:
-			return indefinite
-		case r.op.is(readingVerbs):
-		case r.op.is(askingVerbs) && role == replyRole:
-			return no // as Redis answers SET NX with OK or null
-		default:
-			return t.askMeaning(r, "", []signal{indefinite, no, answered})
-		}
 	}
-	if r.op.is(countingVerbs) && slices.ContainsFunc(r.leaves, func(c string) bool {
+	returnsNumbers := op.is(countingVerbs+" acquire") && op.column("out") != ""
+	isNull := slices.ContainsFunc(r.leaves, func(c string) bool {
 		return isResult(c) && !r.shows(c) && (r.text(c) != "" || r.cells[c] == history.Null)
-	}) {
-		return t.askMeaning(r, "", []signal{notFound, answered})
-	}
-	if strings.Contains(r.op.name, " nx") || strings.Contains(r.op.name, " xx") {
-		return t.askMeaning(r, "", []signal{no, answered})
+	})
+	switch {
+	case r.in("out") != "":
+		return silent
+	case statesSuccess(codeRole, flagRole):
+		return indefinite
+	case op.is(readingVerbs):
+		return silent
+	case op.is(askingVerbs) && isNull && (returnsNumbers || statesSuccess(replyRole)):
+		return no // as Redis answers SET NX with OK or null
+	case op.is(countingVerbs) && (returnsNumbers || isNull):
+		return t.askMeaning(r, "", []signal{notFound, indefinite, answered})
+	case returnsNumbers, statesSuccess(replyRole, answerRole), op.is(askingVerbs) && (isNull || op.hasOptions):
+		return t.askMeaning(r, "", []signal{indefinite, no, answered})
 	}
 	return silent
 }
 
-// explainsErrors reports whether the log has a column for errors, so that a bare false is none.
-func (t *table) explainsErrors() bool {
-	return slices.ContainsFunc(t.sample.Columns, func(c string) bool { return statusRoleOf(c) == errorRole })
-}
-
-// isUsualStatus reports whether an unknown status of a row is evidently a success.
-func (t *table) isUsualStatus(r *row, column string) bool {
-	same := where(t.rows, func(other *row) bool { return other.text(column) == r.text(column) })
-	isReadBack := func(other *row) bool { return other.op.is(readingVerbs) && t.written[other.in("out")] }
-	isOnly := len(texts(r.op.rows, column)) == 1 && len(r.op.rows) > 1 && !r.op.is(askingVerbs)
-	// The ids that a queue returns differ from row to row.
-	isID := r.op.is("enqueue send") && len(same) == 1 && strings.ContainsAny(r.text(column), "0123456789") &&
-		statusRoleOf(column) == replyRole
-	return slices.ContainsFunc(same, isReadBack) || isOnly || isID
-}
-
 // askMeaning chooses among the signals that a status may stand for.
 func (t *table) askMeaning(r *row, status string, among []signal) signal {
-	if stated := signalsOfWords[t.stated.meaningOf(r.op, status)]; stated != silent {
+	if stated := signalsOfWords[t.stated.meaningOf(r.op, status)]; stated != silent && len(among) > 1 {
 		return stated
 	}
-	question := fmt.Sprintf("What does the status %s mean for %s?", status, r.op.name)
+	question := fmt.Sprintf("What does the status %q mean for %s?", status, r.op.name)
 	return among[t.choose(question, readingsOf(r, status, among...)...)]
 }
 
@@ -409,42 +309,37 @@ func readingsOf(r *row, status string, among ...signal) (answers []string) {
 	return answers
 }
 
-// settleVerb decides whether an insert overwrites, and whether an update creates. shows reports whether some row of the
-// operation has one of the signals.
-func (t *table) settleVerb(op *operation, shows func(...signal) bool) {
-	ask := func(question string, verbs ...string) string {
-		return verbs[t.choose(fmt.Sprintf(question, op.name), inMap("op."+op.name, verbs[0]),
-			inMap("op."+op.name, verbs[1]))]
-	}
+// settleVerb decides whether the insert of a key-value store overwrites, and whether its update creates. A refusal
+// shows that they do not.
+func (t *table) settleVerb(op *operation) {
 	switch {
-	case op.is("insert") && (shows(no, refusal, conflict) || !t.isCQL() && (t.isSQL || t.has("put"))):
+	case t.family != keyValues:
+	case op.is("insert") && op.shows(no, refusal, conflict):
 		op.verb = "put-if-absent"
-	case op.is("update") && (shows(no, notFound) || !t.isCQL() && (t.isSQL || shows(yes))):
+	case op.is("update") && op.shows(no, notFound):
 		op.verb = "replace"
-	case op.is("insert update") && t.isCQL(), op.is("update") && isFull(op.rows, op.column("if")):
+	// The weaker levels take only plain writes.
+	case op.is("update") && isFull(op.rows, op.column("if")),
+		op.is("update replace") && t.wantsWeakerLevel() && !op.shows(no, notFound, refusal):
 		op.verb = "put"
 	case op.is("insert"):
-		op.verb = ask("Does %s fail if the key exists?", "put-if-absent", "put")
+		op.verb = t.chooseValue("Does "+op.name+" fail if the key exists?", "op."+op.name, "put-if-absent", "put")
 	case op.is("update"):
-		op.verb = ask("Does %s create a key that is absent?", "put", "replace")
-	}
-	// The weaker levels take only plain writes.
-	if op.is("replace") && t.wantsWeakerLevel() && !shows(no, notFound, refusal) {
-		op.verb = "put"
+		op.verb = t.chooseValue("Does "+op.name+" create an absent key?", "op."+op.name, "put", "replace")
 	}
 }
 
-// meaningOf returns the mapping's name for the status of a row whose signal is s.
-func (t *table) meaningOf(r *row, s signal, shows func(...signal) bool) string {
+// meaningOf returns the mapping's name for the status of a row.
+func (t *table) meaningOf(r *row) string {
 	op := r.op
+	s := r.signal
 	isConditional := op.is(askingVerbs) || r.in("if") != ""
 	inTransaction := t.family == transactions
 	switch {
 	case !r.returned, s == indefinite:
 		return "info"
-	case op.isSkipped():
-		return map[bool]string{true: "ok", false: "fail"}[s <= yes || s == no]
-	case s == failed, s == conflict && !op.is("release"), inTransaction && op.is("commit") && s >= no && s != no:
+	case s == failed, s == conflict && (inTransaction || !op.is("release")),
+		inTransaction && op.is("commit") && s > no:
 		return "fail"
 	case s <= yes && op.is("delete") && op.column("if") != "" && !isFull(op.rows, op.column("if")):
 		return "ok" // the same status must do for the rows with and without a condition
@@ -453,13 +348,13 @@ func (t *table) meaningOf(r *row, s signal, shows func(...signal) bool) string {
 	case s == yes && op.is("delete add remove insert update") && (t.family != keyValues || t.counts(r)):
 		return "accepted"
 	case s <= yes && op.is("delete") && t.family == keyValues:
-		return t.meaningOfDelete(r, shows(no, notFound))
+		return t.meaningOfDelete(r)
 	case s == yes && op.is(readingVerbs) && r.in("out") == "" && t.family == keyValues:
 		remark(&t.out.MayExcuse, "the %s on line %d found something, but has no value", op.name, r.line)
 		return "ok"
 	case s <= no && op.is(readingVerbs) && op.column("out") == "":
 		return "missing"
-	case s <= yes, op.is("begin rollback control commit") && inTransaction:
+	case s <= yes, t.isControl(op):
 		return "ok"
 	case t.family == directories && (s == notFound || s == no && op.is("lookup unlink rename")):
 		return "missing"
@@ -471,17 +366,18 @@ func (t *table) meaningOf(r *row, s signal, shows func(...signal) bool) string {
 		return "missing"
 	case isConditional, op.is("release add remove"), inTransaction && op.is("insert update delete"):
 		return "refused"
-	case s == no && op.is("put") && (op.base == "hset" || op.options != nil):
-		return "ok" // it says whether the key is new
 	case op.is("ack nack enqueue send"):
 		return "fail"
 	}
-	if t.askMeaning(r, r.status(), []signal{failed, answered}) == answered {
+	// The no of a plain write may also say only that its key is not new, or be about a condition that was overlooked.
+	if t.stated.meaningOf(op, r.status()) == "ok" {
 		return "ok"
 	}
-	remark(&t.out.MayHide, "the %s on line %d was refused, but the log shows no condition; if it has one, name the "+
-		"column with %s", op.name, r.line, inMap("if."+op.name, "COLUMN"))
-	remark(&t.out.MayExcuse, "the status of the %s on line %d is taken as a failure without effect", op.name, r.line)
+	doubt := fmt.Sprintf("the %s on line %d says no, but has no condition. If it has one, name the column with %s. "+
+		"Otherwise either %s", op.name, r.line, inMap("if."+op.name, "COLUMN"),
+		strings.Join(readingsOf(r, r.status(), failed, answered), ", or "))
+	remark(&t.out.MayHide, "%s", doubt)
+	remark(&t.out.MayExcuse, "%s", doubt)
 	return "fail"
 }
 
@@ -494,14 +390,12 @@ func (r *row) status() string {
 }
 
 // meaningOfDelete returns accepted if the success of a delete says that its key existed, and otherwise ok.
-// reportsAbsence says that some other delete found no key.
-func (t *table) meaningOfDelete(r *row, reportsAbsence bool) string {
+func (t *table) meaningOfDelete(r *row) string {
 	name := r.op.name
 	switch stated := t.stated.meaningOf(r.op, r.status()); {
-	case stated == "accepted", reportsAbsence:
+	case stated == "accepted", r.op.shows(no, notFound):
 		return "accepted"
-	// S3 does not say whether the key existed, and neither does a row without a status.
-	case stated == "ok", opname.Squeeze(name) == "deleteobject", r.status() == "":
+	case stated == "ok", r.status() == "":
 		return "ok"
 	}
 	chosen := t.choose(fmt.Sprintf("Does %s succeed only if the key exists?", name),

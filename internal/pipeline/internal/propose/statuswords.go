@@ -1,57 +1,91 @@
 package propose
 
-// This file puts the meanings of the rows into the mapping. It finds an order of the columns of statuses in which the
-// first filled cell of a row is enough to tell its meaning, and lists the words.
+// This file puts the meanings of the rows into the mapping. For each operation, it finds an order of the columns of
+// statuses in which the first filled cell of a row is enough to tell its meaning, and lists the words.
 
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
-
-	"pinyon/engine/history"
 )
 
-// status is a text in the column of outcomes, for one operation.
-type status struct {
-	op   *operation
-	text string
+// assignStatuses maps the columns of statuses and their words.
+func (t *table) assignStatuses() error {
+	meanings := map[*operation]map[string]string{}
+	for _, op := range t.checked() {
+		if meanings[op] = t.orderStatusColumns(op); meanings[op] == nil {
+			return fmt.Errorf("the outcome of %s depends on a combination of %s, which a mapping cannot express",
+				op.name, strings.Join(op.columns["outcome"], " and "))
+		}
+	}
+	t.assignByOperation("outcome")
+	for _, op := range t.checked() {
+		statuses := slices.Sorted(maps.Keys(meanings[op]))
+		for _, meaning := range []string{"ok", "accepted", "refused", "missing", "fail", "info"} {
+			t.assignWords(meaning+"."+op.name, where(statuses, func(status string) bool {
+				return meanings[op][status] == meaning && (status != "" || meaning != "ok") // which is the default
+			})...)
+		}
+	}
+	if slices.ContainsFunc(t.rows, func(r *row) bool { return r.meaning == "fail" }) {
+		remark(&t.out.Notes, "A status under fail must mean that the call had no effect. If in doubt, move it to info.")
+	}
+	return nil
 }
 
-// statusList is an order of columns, and the meaning of the first filled cell of each row.
-type statusList struct {
-	columns  []string
-	meanings map[status]string
-	order    []status
+// orderStatusColumns puts the columns of statuses of an operation into an order in which each text has one meaning. It
+// returns the meanings by those texts, or nil if there is no such order.
+func (t *table) orderStatusColumns(op *operation) map[string]string {
+	rows := op.rows
+	left := slices.Clone(op.columns["outcome"])
+	// Short texts make a short mapping.
+	length := func(column string) int { return len(strings.Join(texts(op.rows, column), "")) }
+	slices.SortStableFunc(left, func(a, b string) int { return cmp.Compare(length(a), length(b)) })
+	out := op.column("out")
+	if op.is(countingVerbs+" acquire") && out != "" && !isFull(op.rows, out) && !slices.Contains(left, out) {
+		left = append(left, out) // that a row has a number may be all that shows its success
+	}
+	var ordered []string
+	meanings := map[string]string{}
+	for i := 0; i < len(left); i++ {
+		column := left[i]
+		decided := where(rows, func(r *row) bool { return r.shows(column) })
+		more := t.withMeanings(meanings, column, decided)
+		if more == nil {
+			continue
+		}
+		meanings = more
+		rows = where(rows, func(r *row) bool { return !r.shows(column) })
+		if len(decided) > 0 {
+			ordered = append(ordered, column)
+		}
+		left = slices.Delete(left, i, i+1)
+		i = -1 // a column that was ambiguous may not be so in the remaining rows
+	}
+	if meanings = t.withMeanings(meanings, "", where(rows, func(r *row) bool { return r.returned })); meanings != nil {
+		op.columns["outcome"] = ordered
+	}
+	return meanings
 }
 
-// add returns the list with one more column, whose cells decide the rows. It reports whether all rows with the same
-// cell have the same meaning. The column "" stands for having no status.
-func (t *table) add(list statusList, column string, rows []*row) (statusList, bool) {
-	next := statusList{columns: slices.Clone(list.columns), meanings: map[status]string{},
-		order: slices.Clone(list.order)}
-	for s, meaning := range list.meanings {
-		next.meanings[s] = meaning
-	}
-	if column != "" {
-		next.columns = append(next.columns, column)
-	}
+// withMeanings returns meanings with the texts that the rows have in a column, or nil if a text would get two. The
+// column "" stands for having no status.
+func (t *table) withMeanings(meanings map[string]string, column string, rows []*row) map[string]string {
+	meanings = maps.Clone(meanings)
 	for _, r := range rows {
-		s := status{r.op, t.shortened(r, column)}
+		text := t.shortened(r, column)
 		if column != "" && t.signalIn(r, column) == silent {
-			s.text = "*"
+			text = "*"
 		}
-		switch earlier := next.meanings[s]; {
-		case column == "" && !r.returned:
-		case earlier == "":
-			next.meanings[s] = r.meaning
-			next.order = append(next.order, s)
-		case earlier != r.meaning:
-			return list, false
+		if cmp.Or(meanings[text], r.meaning) != r.meaning {
+			return nil
 		}
+		meanings[text] = r.meaning
 	}
-	return next, true
+	return meanings
 }
 
 // unfitForCommand matches what should not be in a command line: an address, which may have a password in it, and
@@ -76,99 +110,4 @@ func (t *table) shortened(r *row, column string) string {
 		}
 	}
 	return text[:end] + "*"
-}
-
-// listStatuses returns one list of statuses for the operations, if there is one.
-func (t *table) listStatuses(operations []*operation) (list statusList, found bool) {
-	var rows []*row
-	var columns []string
-	for _, op := range operations {
-		rows = append(rows, op.rows...)
-		for _, column := range op.columns["outcome"] {
-			if !slices.Contains(columns, column) {
-				columns = append(columns, column)
-			}
-		}
-	}
-	for _, column := range columns {
-		if slices.ContainsFunc(rows, func(r *row) bool {
-			return r.shows(column) && !slices.Contains(r.op.columns["outcome"], column) && column != r.op.column("out")
-		}) {
-			return list, false
-		}
-	}
-	// Short texts make a short mapping.
-	length := func(column string) int { return len(strings.Join(texts(rows, column), "")) }
-	slices.SortStableFunc(columns, func(a, b string) int { return cmp.Compare(length(a), length(b)) })
-	for i := 0; i < len(columns); i++ {
-		column := columns[i]
-		if list, found = t.add(list, column, where(rows, func(r *row) bool { return r.shows(column) })); found {
-			rows = where(rows, func(r *row) bool { return !r.shows(column) })
-			columns = slices.Delete(columns, i, i+1)
-			i = -1
-		}
-	}
-	return t.add(list, "", rows)
-}
-
-// assignStatuses maps the columns of statuses and their words.
-func (t *table) assignStatuses() error {
-	whole, isShared := t.listStatuses(t.checked())
-	if isShared {
-		t.assign("outcome", whole.columns...)
-	} else {
-		whole = statusList{meanings: map[status]string{}}
-		for _, op := range t.checked() {
-			list, found := t.listStatuses([]*operation{op})
-			if !found {
-				return fmt.Errorf("the outcome of %s depends on a combination of %s, which a mapping cannot express",
-					op.name, strings.Join(op.columns["outcome"], " and "))
-			}
-			op.columns["outcome"] = list.columns
-			whole.order = append(whole.order, list.order...)
-			for s, meaning := range list.meanings {
-				whole.meanings[s] = meaning
-			}
-		}
-		t.assignByOperation("outcome")
-	}
-	t.assignStatusWords(whole)
-	return nil
-}
-
-// assignStatusWords lists each status for all operations if it can, and otherwise for its own.
-func (t *table) assignStatusWords(list statusList) {
-	var names []string
-	words := map[string][]string{}
-	shared := map[string]string{}
-	for _, s := range list.order {
-		meaning := list.meanings[s]
-		// The reader takes these as answers, whichever outcome lists them.
-		isAnswer := history.WordOfText(s.text).Result() > history.ResultSucceeded &&
-			history.WordOfText(s.text) != history.WordNo
-		isSecondOK := meaning == "ok" && slices.ContainsFunc(list.order, func(other status) bool {
-			return other.op == s.op && other != s && list.meanings[other] == "ok"
-		})
-		mayBeData := isNumber(s.text) && slices.ContainsFunc(list.order, func(o status) bool { return o.text == "*" })
-		name := meaning + "." + s.op.name
-		switch {
-		case s.text == "" && meaning == "ok", shared[s.text] == meaning && !isSecondOK:
-			continue
-		case s.text == "", strings.HasSuffix(s.text, "*"), shared[s.text] != "", isAnswer, isSecondOK, mayBeData:
-		case meaning == "ok", meaning == "fail", meaning == "info":
-			shared[s.text] = meaning
-			name = meaning
-		}
-		if words[name] == nil {
-			names = append(names, name)
-		}
-		words[name] = append(words[name], s.text)
-	}
-	for _, name := range names {
-		t.assignWords(name, words[name]...)
-	}
-	if slices.ContainsFunc(t.operations, func(op *operation) bool { return op.meant("fail") }) {
-		remark(&t.out.Notes, "A status in fail= must mean that the operation had no effect. If in doubt, move it to "+
-			"info=.")
-	}
 }

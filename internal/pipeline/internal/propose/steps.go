@@ -44,7 +44,7 @@ func splitSteps(sample *importers.Sample, column, verb string) *importers.Sample
 			one := maps.Clone(cells)
 			maps.DeleteFunc(one, func(name string, _ history.Value) bool {
 				isStatus := statusRoleOf(name) != noStatus && !named(name, endWords) || name == "finish" &&
-					verbOf(textOf(cells[name])) != ""
+					isOperation(textOf(cells[name]))
 				return name == column || isStatus && n <= len(steps)
 			})
 			for _, field := range fields {

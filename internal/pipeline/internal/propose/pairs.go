@@ -1,0 +1,159 @@
+package propose
+
+// This file joins each response to its request, if they are separate rows.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"pinyon/engine/history"
+	"pinyon/internal/logtext"
+)
+
+// answerPrefix starts the path of a column of the response, once that has been joined to its request.
+const answerPrefix = "answer."
+
+const (
+	callWords = "invoke invocation call start started request req begin send sent issue issued submit tx out " +
+		"outbound c2s"
+	answerWords = "return returned response resp res rsp reply end complete completed completion done finish " +
+		"finished recv receive received rx in inbound s2c"
+	processWords = "thread tid goroutine process worker conn connection client pid spid session sess sid channel " +
+		"agent actor caller consumer producer proc app instance pod member user owner holder who requester " +
+		"principal identity source src node host"
+)
+
+// isCall reports whether the type of a row says that it is a request.
+func isCall(event string) bool {
+	return logtext.HasWord(event, callWords) || slices.Contains([]string{">", ">>", "->", "-->", "=>", "C"}, event)
+}
+
+// positionColumn is the reader's name for the position of a request or a response in the file.
+const positionColumn = "(row)"
+
+// findDirection returns the column that tells requests from responses, and the text that it has in a request. It
+// returns "" if each row is a whole operation.
+func (t *table) findDirection() (column, call string) {
+	if column := t.stated.one("type"); column != "" {
+		return column, cmp.Or(t.stated.one("start"), t.rows[0].text(column))
+	}
+	for _, column := range t.freeInAll() {
+		calls := where(t.rows, func(r *row) bool { return isCall(r.text(column)) })
+		if !isFull(t.rows, column) || 2*len(calls) < len(t.rows) || len(calls) == len(t.rows) ||
+			len(texts(calls, column)) > 1 {
+			continue
+		}
+		// Words such as send and receive may also be operations, unless another column names those.
+		hasOperations := slices.ContainsFunc(t.freeInAll(), func(c string) bool {
+			return c != column && t.namesOperations(c)
+		})
+		endsCall := func(r *row) bool { return isCall(r.text(column)) || logtext.HasWord(r.text(column), answerWords) }
+		isType := named(column, "type event phase kind stage dir direction ev evt msg message state")
+		if isType && queues.verbOf(t.rows[len(t.rows)-1].text(column)) != "dequeue" ||
+			hasOperations && (isType && len(texts(t.rows, column)) == 2 || all(t.rows, endsCall)) {
+			return column, calls[0].text(column)
+		}
+	}
+	return "", ""
+}
+
+// pairRows joins each response to its request, if the table has a row for each.
+func (t *table) pairRows() error {
+	direction, call := t.findDirection()
+	if direction == "" {
+		return nil
+	}
+	isRequest := func(r *row) bool { return r.text(direction) == call }
+	requests := where(t.rows, isRequest)
+	id := t.stated.columns("pair")
+	if id == nil {
+		id = t.findPairing(direction, isRequest)
+	}
+	if id == nil || len(requests) == 0 {
+		return fmt.Errorf("by %s, requests and responses are separate rows, but no column pairs them; name it with %s",
+			direction, inMap("pair", "COLUMN"))
+	}
+	for i, r := range t.rows {
+		r.cells[positionColumn] = history.Int(int64(i + 1))
+	}
+	t.take("type", direction)
+	t.assignWords("start", texts(requests, direction)...)
+	t.assign("pair", id...)
+	for request, answer := range t.pairsBy(isRequest, id) {
+		request.addAnswer(answer)
+	}
+	// The type of a response may also be its outcome.
+	isOnlyType := t.stated.has("type") && len(texts(requests, answerPrefix+direction)) == 1
+	isPlain := func(text string) bool {
+		return logtext.HasWord(text, answerWords) || len(logtext.Words(text)) == 0 ||
+			isOnlyType && !looksLikeError(text)
+	}
+	t.taken[answerPrefix+direction] = all(texts(requests, answerPrefix+direction), isPlain)
+	for _, text := range texts(requests, answerPrefix+direction) {
+		if isPlain(text) && !looksLikeError(text) || history.WordOfText(text) == history.WordSuccess {
+			t.plainResponses = append(t.plainResponses, text)
+		}
+	}
+	t.rows = requests
+	// A column that pairs the rows may also be the client.
+	for _, column := range id {
+		t.taken[column] = !named(column, processWords)
+	}
+	return nil
+}
+
+// findPairing returns the columns by which every response follows exactly one open request, or nil. These are an id, an
+// id that is unique only within its client, or the client alone.
+func (t *table) findPairing(direction string, isRequest func(*row) bool) []string {
+	candidates := where(t.freeInAll(), func(c string) bool { return c != direction && isFull(t.rows, c) })
+	process := t.pick(candidates, wanted{name: "process", words: processWords})
+	pairs := func(id ...string) bool { return id[0] != "" && t.pairsBy(isRequest, id) != nil }
+	id := t.pick(candidates, wanted{
+		name: "pair", words: "correlation corr request req call op rid xid seq id tag opaque span",
+		must: func(c string) bool { return c != process && !t.namesOperations(c) && (pairs(c) || pairs(process, c)) },
+	})
+	switch {
+	case pairs(id):
+		return []string{id}
+	case id != "":
+		return []string{process, id}
+	case pairs(process):
+		return []string{process}
+	}
+	return nil
+}
+
+// pairsBy returns the response of each request that has one. It returns nil if the columns id do not pair the rows.
+func (t *table) pairsBy(isRequest func(*row) bool, id []string) map[*row]*row {
+	pairs := map[*row]*row{}
+	waiting := map[string]*row{}
+	isComplete := len(t.rows) == t.sample.Total
+	for _, r := range t.rows {
+		name := r.text(id[0]) + "\n" + r.text(id[len(id)-1])
+		switch {
+		case isRequest(r) && waiting[name] != nil && isComplete && !named(id[len(id)-1], processWords):
+			return nil
+		case isRequest(r):
+			waiting[name] = r
+		case waiting[name] != nil:
+			pairs[waiting[name]] = r
+			delete(waiting, name)
+		case isComplete:
+			return nil
+		}
+	}
+	return pairs
+}
+
+// addAnswer adds the cells of a response to its request. Those that repeat the request need no explanation.
+func (r *row) addAnswer(answer *row) {
+	for path, v := range answer.cells {
+		r.cells[answerPrefix+path] = v
+	}
+	for _, leaf := range answer.leaves {
+		if answer.cells[leaf] != r.cells[leaf] || named(leaf, timeWords+" "+valueWords) {
+			r.leaves = append(r.leaves, answerPrefix+leaf)
+		}
+	}
+}
