@@ -84,17 +84,16 @@ func (t *table) chooseQueue() {
 		models = append(models, "at-least-once-queue")
 	}
 	t.chooseAmong("In which order are elements delivered, and may one be delivered again?", models...)
+	own := vocabularyOf(t.out.Model)
 	for _, op := range t.checked() {
 		switch {
-		case t.out.Model == "stack" && op.is("enqueue"):
-			op.verb = "push"
-		case t.out.Model == "stack" && op.is("dequeue"):
-			op.verb = "pop"
-		// Only one model has acknowledgments.
-		case op.is("ack nack") && t.out.Model != "at-least-once-queue":
-			if op.is("nack") {
-				remark(&t.out.MayExcuse, "the model %s does not know that %s returns an element", t.out.Model, op.name)
-			}
+		case len(own) == 0, own[op.verb] != "":
+		case op.is("enqueue dequeue"): // a stack has other names for them
+			op.verb = map[string]string{"enqueue": "push", "dequeue": "pop"}[op.verb]
+		case op.is("nack"):
+			remark(&t.out.MayExcuse, "the model %s does not know that %s returns an element", t.out.Model, op.name)
+			op.verb = "skip"
+		case op.is("ack"):
 			op.verb = "skip"
 		}
 	}
@@ -114,7 +113,7 @@ func (t *table) chooseLock() error {
 	switch {
 	case err != nil:
 		return err
-	case t.mentions("semaphore permit permits sem"), t.given.Model == "semaphore":
+	case t.mentions("semaphore permit permits sem"):
 		if t.given.Model == "" || !t.given.HasInit {
 			return errors.New("for a semaphore, add --model semaphore, and its number of permits with --init VALUE")
 		}

@@ -370,8 +370,11 @@ func (t *table) meaningOf(r *row) string {
 		return "fail"
 	}
 	// The no of a plain write may also say only that its key is not new, or be about a condition that was overlooked.
-	if t.stated.meaningOf(op, r.status()) == "ok" {
+	switch t.stated.meaningOf(op, r.status()) {
+	case "ok", "accepted":
 		return "ok"
+	case "refused", "missing":
+		return "fail"
 	}
 	doubt := fmt.Sprintf("the %s on line %d says no, but has no condition. If it has one, name the column with %s. "+
 		"Otherwise either %s", op.name, r.line, inMap("if."+op.name, "COLUMN"),

@@ -72,32 +72,32 @@ const (
 	controlVerbs = "begin commit abort setting savepoint release rollback-to"
 )
 
-// vocabularies has, for each family, the model's own name for each name and alias, as opname.Squeeze spells those.
-var vocabularies = sync.OnceValue(func() (vocabularies [len(families)]map[string]string) {
-	for f, family := range families {
-		vocabularies[f] = map[string]string{}
-		for _, model := range slices.Backward(strings.Fields(family.models)) {
-			entry, err := models.Lookup(model)
-			if analysis, analysisErr := models.LookupAnalysis(model); err != nil && analysisErr == nil {
-				entry = analysis.Entry()
-			}
-			for _, op := range entry.Ops {
-				for _, name := range append([]string{op.F}, op.Aliases...) {
-					vocabularies[f][opname.Squeeze(name)] = op.F
-				}
-			}
+// vocabularyOf returns the verb for each name and alias of a built-in model, as opname.Squeeze spells those. It is
+// empty for any other model.
+var vocabularyOf = memoized(func(model string) map[string]string {
+	entry, _ := models.Lookup(model)
+	if analysis, err := models.LookupAnalysis(model); err == nil {
+		entry = analysis.Entry()
+	}
+	verbs := map[string]string{}
+	for _, op := range entry.Ops {
+		for _, name := range append([]string{op.F}, op.Aliases...) {
+			verbs[opname.Squeeze(name)] = op.F
 		}
 	}
-	return vocabularies
+	return verbs
 })
 
 // verbNamed returns the verb that has exactly these words as a name in the family, or "".
 func (f family) verbNamed(words []string) string {
-	candidates := []string{vocabularies()[f][strings.Join(words, "")]}
+	var candidates []string
+	for _, model := range strings.Fields(families[f].models) {
+		candidates = append(candidates, vocabularyOf(model)[strings.Join(words, "")])
+	}
 	if f == keyValues || f == transactions {
 		candidates = append(candidates, importers.StatementName(strings.Join(words, " ")))
 	}
-	for _, candidate := range candidates {
+	for _, candidate := range where(candidates, func(verb string) bool { return verb != "" }) {
 		for _, verb := range strings.Fields(families[f].verbs) {
 			if own, _, _ := strings.Cut(verb, ":"); own == candidate {
 				return verb[strings.Index(verb, ":")+1:]
