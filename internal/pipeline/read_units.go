@@ -68,13 +68,17 @@ func (r *Result) tryOtherUnits(ctx context.Context, path string, input *Input, o
 	for _, alternative := range guess.Alternatives {
 		other := otherReading{basis: guess.Basis, alternatives: []guessed.Alternative{alternative}}
 		verdict := first // a wrong unit may well be why the first check was undecided
+		var err error
 		if first.Kind != spec.Unknown {
-			verdict = r.checkWithMapping(ctx, path, *o, alternative.Other.Value)
+			verdict, err = r.checkWithMapping(ctx, path, *o, alternative.Other.Value)
 		}
 		switch {
+		case err != nil:
+			r.warn(other.untriedWarning("ended in an error (" + err.Error() + ")"))
+			return nil
 		case verdict == nil: // the times cannot have that unit
 		case verdict.Kind == spec.Unknown:
-			r.warn(other.untriedWarning())
+			r.warn(other.untriedWarning("ran out of budget"))
 			return nil
 		case (verdict.Kind == spec.Violation) != (first.Kind == spec.Violation):
 			return r.reportDisagreement(other, verdict)
@@ -84,12 +88,12 @@ func (r *Result) tryOtherUnits(ctx context.Context, path string, input *Input, o
 }
 
 // checkWithMapping returns the verdict on the file at path with another mapping, or nil if it cannot be read with that.
-func (r *Result) checkWithMapping(ctx context.Context, path string, o Options, mapping string) *spec.Verdict {
+func (r *Result) checkWithMapping(ctx context.Context, path string, o Options, mapping string) (*spec.Verdict, error) {
 	o.Parse.Map = mapping
 	o.Parse.Transcript = nil
 	reread, err := Load(ctx, path, &o)
 	if err != nil {
-		return nil
+		return nil, nil
 	}
 	return r.checkUnder(ctx, reread, o, otherReading{})
 }

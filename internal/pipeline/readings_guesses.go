@@ -247,7 +247,8 @@ func (r *Result) checkUnder(ctx context.Context, input *Input, o Options, other 
 		return again.Decide(ctx, &copied, &o)
 	})
 	err = errs.Classify(err)
-	isOtherModel := other.alternatives[0].Other.Flag == guessed.Model // which the options may rule out
+	// The options may rule out another model.
+	isOtherModel := len(other.alternatives) > 0 && other.alternatives[0].Other.Flag == guessed.Model
 	if errors.Is(err, errs.ErrMalformed) || isOtherModel && errors.Is(err, errs.ErrOptions) {
 		return nil, nil
 	}

@@ -3,6 +3,7 @@ package proof
 // This file verifies the proofs of sets and leases that an earlier release wrote. It took a word such as "yes", in answer
 // to an add, a remove or a release, for a mere acknowledgement. Today such a word may say that the set changed, or that
 // the lease was still held. The answer is part of the digest, so these proofs fit the history only as it was read then.
+// Likewise, that release left a refused write unordered if it had only the hints of a write.
 
 import (
 	"context"
@@ -25,19 +26,42 @@ func (v *verifier) checkAsReadEarlier(ctx context.Context, path string, refusal 
 	today := v.Raw
 	earlier := withoutWordsOfChange(today, v.options.Definitions.Model)
 	if earlier == nil {
-		return refusal, nil
+		return v.checkWithoutHintsOfRefusals(ctx, path, refusal)
 	}
 	v.Raw = earlier
 	r, err := v.check(ctx, path)
 	v.Raw = today
 	if err != nil || r.Answer != verify.Accepted {
-		return refusal, nil
+		return v.checkWithoutHintsOfRefusals(ctx, path, refusal)
 	}
 	r.Notes = append(r.Notes, "the proof is from a release that ignored words such as yes in some answers")
 	if v.proof.Verdict == spec.Violation.String() {
 		return r, nil // further answers cannot undo a violation
 	}
-	// A pass says nothing about the answers that it ignored, so the check is repeated with them.
+	return v.repeatCheck(ctx, r, "those answers")
+}
+
+// checkWithoutHintsOfRefusals is for the proof of a pass that was refused. Releases whose proofs lack ExactHints did not
+// order a refused write by the hints of a write, so their witnesses may have it elsewhere.
+func (v *verifier) checkWithoutHintsOfRefusals(
+	ctx context.Context, path string, refusal verify.Result,
+) (verify.Result, error) {
+	if v.proof.ExactHints || len(v.proof.Oracles) == 0 || v.proof.Verdict != spec.Consistent.String() {
+		return refusal, nil
+	}
+	v.ignoresHintsOfRefusals = true
+	r, err := v.check(ctx, path)
+	v.ignoresHintsOfRefusals = false
+	if err != nil || r.Answer != verify.Accepted {
+		return refusal, nil
+	}
+	r.Notes = append(r.Notes, "the proof is from a release that ignored the hints of refused writes")
+	return v.repeatCheck(ctx, r, "those hints")
+}
+
+// repeatCheck completes r, which accepts the proof of a pass. That pass says nothing about what it ignored, so the
+// history is checked again with it.
+func (v *verifier) repeatCheck(ctx context.Context, r verify.Result, ignored string) (_ verify.Result, err error) {
 	level := &v.options.Definitions.Level
 	if v.proof.LevelText != "" {
 		*level, err = definitions.Levels.Stored(v.proofPath, v.proof.Level, v.proof.LevelText)
@@ -54,12 +78,12 @@ func (v *verifier) checkAsReadEarlier(ctx context.Context, path string, refusal 
 	switch kind := again.Report.Verdict.Kind; kind {
 	case spec.Violation:
 		r.Answer = verify.Refused
-		r.Reason = fmt.Sprintf("with those answers the history is a violation, but the proof says %s", v.proof.Verdict)
+		r.Reason = fmt.Sprintf("with %s the history is a violation, but the proof says %s", ignored, v.proof.Verdict)
 	case spec.Unknown:
 		r.Answer = verify.NotCheckable
-		r.Reason = "with those answers the verdict is unknown"
+		r.Reason = "with " + ignored + " the verdict is unknown"
 	default:
-		r.Notes = append(r.Notes, "checking the history again with those answers found no violation")
+		r.Notes = append(r.Notes, "checking the history again with "+ignored+" found no violation")
 	}
 	return r, nil
 }

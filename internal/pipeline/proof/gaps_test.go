@@ -103,3 +103,22 @@ func TestUndecidedGapsLeaveAPassWithAWarning(t *testing.T) {
 		t.Errorf("a proof that claims to fit the gaps got %+v", got)
 	}
 }
+
+// A release whose proofs lack exact_hints did not order a refused write by its index.
+func TestEarlierProofMayMisplaceARefusedWrite(t *testing.T) {
+	const history = `{"pinyon": "history", "version": 1, "model": "cas-register", "oracle": "applied-index", "initial": 0}
+{"process": 0, "f": "write", "in": 1, "invoke": 1, "return": 9, "hints": {"index": 1}}
+{"process": 1, "f": "cas", "in": [5, 6], "out": false, "invoke": 2, "return": 8, "hints": {"index": 2}}
+`
+	dir := t.TempDir()
+	files := &logFiles{dir: dir, path: writeFile(t, dir, "history.jsonl", history)}
+	proof := proofOf(t, files.check(t))
+	slices.Reverse(proof.Parts[0].Order)
+	if got := files.verify(t, proof); got.Answer != verify.Refused {
+		t.Errorf("a proof of today got %+v", got)
+	}
+	proof.ExactHints = false
+	if got := files.verify(t, proof); got.Answer != verify.Accepted {
+		t.Errorf("an earlier proof got %+v", got)
+	}
+}

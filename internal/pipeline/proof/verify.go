@@ -24,6 +24,7 @@ import (
 	"pinyon/engine/order"
 	"pinyon/engine/spec"
 	"pinyon/engine/verify"
+	"pinyon/internal/algo"
 	"pinyon/internal/pipeline"
 	"pinyon/internal/pipeline/definitions"
 	"pinyon/internal/pipeline/errs"
@@ -52,6 +53,8 @@ type verifier struct {
 	options   pipeline.Options
 	proof     *verify.File
 	*pipeline.Input
+	// ignoresHintsOfRefusals leaves refused writes unordered by the oracles; see checkWithoutHintsOfRefusals.
+	ignoresHintsOfRefusals bool
 }
 
 // verify reads the proof and the history, and checks the one against the other.
@@ -266,7 +269,12 @@ func (v *verifier) hintOrder(ctx context.Context, s *spec.Subject) (func(a, b in
 	for i := range rules.Logs {
 		v.proof.Logs = append(v.proof.Logs, positionsIn(&rules.Logs[i]))
 	}
-	return precedesIn(rules), nil
+	precedes := precedesIn(rules)
+	if !v.ignoresHintsOfRefusals || s.View.Read == nil {
+		return precedes, nil
+	}
+	isRefused := algo.Map(s.View.Positions(), func(op int32) bool { return s.View.Read[op] && s.View.Effect(op).Refused })
+	return func(a, b int32) bool { return !isRefused[a] && !isRefused[b] && precedes(a, b) }, nil
 }
 
 // positionsIn returns a log in the form that the verifier takes.
