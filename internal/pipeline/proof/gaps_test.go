@@ -21,15 +21,19 @@ import (
 func TestTimeoutsCostFewStates(t *testing.T) {
 	const ops, statesPerOp = 4000, 30
 	for name, change := range map[string]func(*loggen.Shape){
-		"one key":                       func(*loggen.Shape) {},
-		"entries of no client":          func(s *loggen.Shape) { s.EmptyEntries = 0.02 },
-		"no claim of own positions":     func(s *loggen.Shape) { s.OwnPositions = false },
-		"timestamps":                    func(s *loggen.Shape) { s.Sparse = true },
-		"reads without hints":           func(s *loggen.Shape) { s.UnhintedReads = true },
-		"several keys":                  func(s *loggen.Shape) { s.Keys = 5 },
-		"several keys, some lack hints": func(s *loggen.Shape) { s.Keys, s.Object, s.UnhintedReads = 4, loggen.Register, true },
-		"an account":                    func(s *loggen.Shape) { s.Object = loggen.Account },
-		"a queue":                       func(s *loggen.Shape) { s.Object = loggen.Queue },
+		"one key":                   func(*loggen.Shape) {},
+		"entries of no client":      func(s *loggen.Shape) { s.EmptyEntries = 0.02 },
+		"no claim of own positions": func(s *loggen.Shape) { s.OwnPositions = false },
+		"timestamps":                func(s *loggen.Shape) { s.Sparse = true },
+		"reads without hints":       func(s *loggen.Shape) { s.UnhintedReads = true },
+		"several keys":              func(s *loggen.Shape) { s.Keys = 5 },
+		"several keys, reads without hints": func(s *loggen.Shape) {
+			s.Keys = 4
+			s.Object = loggen.Register
+			s.UnhintedReads = true
+		},
+		"an account": func(s *loggen.Shape) { s.Object = loggen.Account },
+		"a queue":    func(s *loggen.Shape) { s.Object = loggen.Queue },
 	} {
 		t.Run(name, func(t *testing.T) {
 			shape := loggen.Shape{
@@ -52,7 +56,8 @@ func TestTimeoutsCostFewStates(t *testing.T) {
 func visibleWithoutRoom(puts, gap int) string {
 	var b strings.Builder
 	b.WriteString(`{"pinyon": "history", "version": 1, "model": "register", "oracle": "raft"}` + "\n")
-	const line = `{"process": %d, "f": %q, %s, "invoke": %d, "return": %d, "hints": {"term": 1, "index": %d}}` + "\n"
+	const line = `{"process": %d, "f": %q, %s, "invoke": %d, "return": %d, "outcome": "ok", ` +
+		`"hints": {"term": 1, "index": %d}}` + "\n"
 	for i := 1; i <= puts; i++ {
 		fmt.Fprintf(&b, line, 0, "write", fmt.Sprintf(`"in": %d`, i%2), 10*i, 10*i+5, i)
 	}
@@ -107,8 +112,8 @@ func TestUndecidedGapsLeaveAPassWithAWarning(t *testing.T) {
 // A release whose proofs lack exact_hints did not order a refused write by its index.
 func TestEarlierProofMayMisplaceARefusedWrite(t *testing.T) {
 	const history = `{"pinyon": "history", "version": 1, "model": "cas-register", "oracle": "applied-index", "initial": 0}
-{"process": 0, "f": "write", "in": 1, "invoke": 1, "return": 9, "hints": {"index": 1}}
-{"process": 1, "f": "cas", "in": [5, 6], "out": false, "invoke": 2, "return": 8, "hints": {"index": 2}}
+{"process": 0, "f": "write", "in": 1, "invoke": 1, "return": 9, "outcome": "ok", "hints": {"index": 1}}
+{"process":1, "f": "cas", "in": [5,6], "out": false, "invoke": 2, "return": 8, "outcome": "ok", "hints": {"index": 2}}
 `
 	dir := t.TempDir()
 	files := &logFiles{dir: dir, path: writeFile(t, dir, "history.jsonl", history)}
