@@ -88,6 +88,7 @@ type job struct {
 	callOrder              *callOrderSearch
 	guided                 *guided.Search
 	walk                   *walk.Walk
+	queue                  queueTurns
 }
 
 func newJob(t Task) *job {

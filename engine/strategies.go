@@ -85,7 +85,7 @@ func initialValues() []strategy {
 // entry from a name, a path and a Doc.
 func fastPaths() []strategy {
 	return []strategy{
-		fastPath("queue", paths.Queue, "a queue in which few elements repeat"),
+		unlessManyCopies(fastPath("queue", paths.Queue, "a queue in which few elements repeat")),
 		fastPath("stack", paths.Stack, "a stack in which few elements repeat"),
 		fastPath("priority-queue", paths.PriorityQueue,
 			"a priority queue in which few elements repeat, and different elements have different priorities"),
@@ -122,6 +122,10 @@ func solvers() []strategy {
 		Name: "sums", Proves: plan.Both,
 		Applies: plan.If((*job).hasSums), Run: (*job).bySums,
 		Doc: "operations on counters and accounts",
+	}, {
+		Name: "queue-repeats", Proves: plan.Both,
+		Applies: plan.If((*job).isQueueWithRepeats), Share: (*job).queueShare, Run: (*job).byQueueSearch,
+		Doc: "a queue in which elements repeat: matches the enqueues and the dequeues in step (section 19)",
 	}}
 }
 

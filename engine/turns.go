@@ -118,15 +118,15 @@ func (j *job) inCallOrder(pause func(*callOrderSearch) bool) plan.Outcome {
 		s.release(res) // frees the search's memory, and keeps only its result
 	}
 	// The function is called later, and only if a violation is to be explained.
-	o := j.outcome(res, func() *spec.Explanation { return j.explainCallOrder(res) })
+	o := j.outcome(res, func() *spec.Explanation { return j.explainByOrder(res) })
 	o.Engine = "search"       // verdicts do not tell the searches apart
 	o.Confirm = j.confirmOnce // checks a witness without adding its states to the machine's tables
 	return o
 }
 
-// explainCallOrder explains the violation that the search in call order found. A small history is explained by the
-// general search, if that is quick. Otherwise the explanation shows res.Deepest, the longest legal order.
-func (j *job) explainCallOrder(res Result) *spec.Explanation {
+// explainByOrder explains a violation that another search than the general one found. A small history is explained by
+// the general search, if that is quick. Otherwise the explanation shows res.Deepest, the longest legal order.
+func (j *job) explainByOrder(res Result) *spec.Explanation {
 	// retell is that explanation by the general search, or nil.
 	if e := j.retell(); e != nil {
 		return e

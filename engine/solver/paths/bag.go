@@ -53,7 +53,7 @@ func (b *bag) exit(item int32) int32 {
 // newBag sorts the operations by element. twice lists, where an element was
 // taken twice, an add and two takes that exclude each other.
 func newBag(p *Problem) (b *bag, twice []int32) {
-	a, v := p.access(), p.Rules.View
+	a, v := p.Accesses(), p.Rules.View
 	in, out, _ := p.Intervals()
 	b = &bag{in: in, out: out, ops: algo.Identity(v.N), budget: p.Budget, discipline: a.Discipline}
 	add, take, peeks := filled(a.Count, -1), filled(a.Count, -1), []int32(nil)
@@ -94,7 +94,7 @@ func newBag(p *Problem) (b *bag, twice []int32) {
 // add was answered. An unanswered add that nobody saw need not have happened,
 // and without it the rest is as legal.
 func (b *bag) number(p *Problem, add, take []int32, peeks algo.Lists) {
-	a, v := p.access(), p.Rules.View
+	a, v := p.Accesses(), p.Rules.View
 	b.peeks, b.peekFrom = peeks.All, []int32{0}
 	for x := range peeks.Len() {
 		if take[x] < 0 && len(peeks.Of(x)) == 0 && (add[x] < 0 || v.Info[add[x]]) {

@@ -57,9 +57,9 @@ type matchingSearch struct {
 }
 
 // decide decides a container, whether its elements are unique or not. decideUnique is the path for unique
-// elements, and p.repeats reports whether some element is added twice.
+// elements, and p.Repeats reports whether some element is added twice.
 func (c *container) decide(p *Problem) Answer {
-	if !p.repeats() {
+	if !p.Repeats() {
 		return c.decideUnique(p)
 	}
 	k, a := newMatchingSearch(p)

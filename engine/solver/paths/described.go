@@ -11,7 +11,7 @@ import "pinyon/engine/spec"
 // there is none.
 func (p *Problem) Described(linearization []int32) int {
 	// access is what the operations do to a container, or nil if the object is none.
-	if p.access() != nil {
+	if p.Accesses() != nil {
 		return p.replayOnPlainContainer(linearization)
 	}
 	// Otherwise it is a counter, which Tallies describes. For each operation, By is the amount that it adds. Sum

@@ -105,8 +105,8 @@ func (p *Problem) legal(linearization []int32) bool {
 	replays := []Replay{p.can().Replayer.Replay}
 	// A container (p.access) may be replayed on a plain slice, if all its operations are supported (understood)
 	// and no element repeats. acceptPlain chooses the replays: a long order skips the slow one on the model.
-	if p.access() != nil {
-		if plain, _ := p.understood(); plain && !p.repeats() {
+	if p.Accesses() != nil {
+		if plain, _ := p.understood(); plain && !p.Repeats() {
 			replays = p.acceptPlain(linearization, p.replayOnPlainContainer).Replays
 		}
 	}

@@ -30,7 +30,7 @@ func logApplies(p *Problem) (ok bool, reason string) { return p.readable(spec.By
 
 func decideLog(p *Problem) Answer {
 	l := newLog(p)
-	if l.gather(p.access()); l.bad == nil {
+	if l.gather(p.Accesses()); l.bad == nil {
 		l.field.bag.idle = l.entries.idle
 		l.bounds()
 	}
@@ -81,7 +81,7 @@ func newLog(p *Problem) *logged {
 }
 
 func newEntries(p *Problem) entries {
-	n := p.access().Count
+	n := p.Accesses().Count
 	return entries{info: p.Rules.View.Info, add: filled(n, -1), witness: filled(n, -1), position: slices.Repeat([]int64{-1}, n)}
 }
 

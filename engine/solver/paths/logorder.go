@@ -26,7 +26,7 @@ import (
 var OrderedLog = &Path{"log", orderedLogApplies, decideOrderedLog}
 
 func orderedLogApplies(p *Problem) (ok bool, reason string) {
-	if a := p.access(); a == nil || a.Discipline != spec.ByIndex {
+	if a := p.Accesses(); a == nil || a.Discipline != spec.ByIndex {
 		return false, ""
 	}
 	if _, _, timed := p.Intervals(); timed || p.graph() == nil { // Log has decided an interval order already
@@ -40,7 +40,7 @@ func orderedLogApplies(p *Problem) (ok bool, reason string) {
 
 func decideOrderedLog(p *Problem) Answer {
 	l := &orderedLog{entries: newEntries(p), p: p}
-	if l.gather(p.access()); l.bad == nil {
+	if l.gather(p.Accesses()); l.bad == nil {
 		l.own()
 	}
 	if l.bad != nil {
@@ -109,7 +109,7 @@ func (l *orderedLog) meet() {
 
 // seen reports whether x is an append whose position somebody saw.
 func (l *orderedLog) seen(x int32) bool {
-	a := l.p.access()
+	a := l.p.Accesses()
 	return a.Kind[x] == spec.AccessAdd && l.position[a.Value[x]] >= 0
 }
 

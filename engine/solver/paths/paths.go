@@ -125,8 +125,8 @@ func General(s order.Source) bool {
 	return true
 }
 
-// access is what the operations do, where the Machine knows; nil otherwise.
-func (p *Problem) access() *spec.Accesses {
+// Accesses is what the operations do, where the Machine knows; nil otherwise.
+func (p *Problem) Accesses() *spec.Accesses {
 	if c := p.can().Containers; c != nil && p.accesses == nil {
 		p.accesses = c.Accesses()
 	}
@@ -135,7 +135,7 @@ func (p *Problem) access() *spec.Accesses {
 
 // readable is what every path over containers needs.
 func (p *Problem) readable(d spec.Discipline) (ok bool, reason string) {
-	if a := p.access(); a == nil || a.Discipline != d {
+	if a := p.Accesses(); a == nil || a.Discipline != d {
 		return false, ""
 	}
 	if _, _, ok := p.Intervals(); !ok {
@@ -158,14 +158,14 @@ func (p *Problem) understood() (ok bool, reason string) {
 			return false, "the result of a removal was not recorded"
 		}
 	}
-	if p.accesses.Discipline == spec.ByIndex && p.repeats() {
+	if p.accesses.Discipline == spec.ByIndex && p.Repeats() {
 		return false, "two operations add the same element"
 	}
 	return true, ""
 }
 
-// repeats reports whether two operations add the same element.
-func (p *Problem) repeats() bool {
+// Repeats reports whether two operations add the same element.
+func (p *Problem) Repeats() bool {
 	added := make([]bool, p.accesses.Count)
 	for i, kind := range p.accesses.Kind {
 		if kind == spec.AccessAdd {

@@ -112,6 +112,11 @@ func (p *Problem) acceptPlain(linearization []int32, plain Replay) Answer {
 	return p.accept(linearization, plain, p.can().Replayer.Replay)
 }
 
+// CheckContainer is Check for a linearization of a container that no path has found.
+func (p *Problem) CheckContainer(linearization []int32) error {
+	return p.Check(linearization, p.acceptPlain(linearization, p.replayOnPlainContainer).Replays...)
+}
+
 // replayOnPlainContainer is the Replay on a plain queue, stack, priority queue or log, without the model.
 func (p *Problem) replayOnPlainContainer(linearization []int32) int {
 	// replayed performs the accesses on a simple container of tokens.
