@@ -233,6 +233,7 @@ func busyInputs(t *testing.T) []input {
 		{name: "few values", subject: of(gen.Shape{Model: "register", Values: 3}), level: "linearizable"},
 		{name: "own model", subject: ownRegister(t, made(gen.Shape{Model: "register", Values: 3, Clients: 8}), false), level: "linearizable"},
 		{name: "own model, stale", subject: ownRegister(t, made(gen.Shape{Model: "register", Values: 30, Stale: true}), false), level: "linearizable"},
+		{name: "three elements", subject: of(gen.Shape{Model: "queue", Values: 3}), level: "linearizable"},
 		{name: "repeated elements", subject: of(gen.Shape{Model: "queue", Clients: 12, Values: 100}), level: "linearizable"},
 		{name: "forgetting", subject: ownRegister(t, made(gen.Shape{Model: "register", Stale: true}), true), level: "linearizable"},
 		{name: "staleness", subject: of(gen.Shape{Model: "register", Clients: 12, Ops: 3000}), level: "bounded-staleness:k=2"},

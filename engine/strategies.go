@@ -31,11 +31,20 @@ var Strategies []strategy
 // Some strategies run the table again, so as an initializer of the variable it would refer to itself.
 func init() {
 	mayTakeLong := withTurnsWithoutHints(slices.Concat(solvers(), searches())) // see ignoring_hints.go
-	Strategies = slices.Concat(beforeOrderStep(), initialValues(), fastPaths(), alongLog(), mayTakeLong)
+	Strategies = slices.Concat(obvious(), beforeOrderStep(), initialValues(), fastPaths(), alongLog(), mayTakeLong)
 }
 
 // autoOrSearch are the engines that use the general search with all its rules.
 const autoOrSearch = plan.Auto | plan.Search
+
+// obvious is the strategy of obvious.go. It is cheap, and finds violations that every other strategy may miss.
+func obvious() []strategy {
+	return []strategy{{
+		Name: "obvious", Proves: plan.Violation, ChecksOrderItself: true,
+		Applies: (*job).canCountElements, Run: (*job).byCounting,
+		Doc: "a container, unless a fast path has its unique elements: counts how often each went in and came out",
+	}}
+}
 
 // beforeOrderStep lists the strategies that check their own order against every edge of hard order. They come
 // first, so that a subhistory which they decide needs no search for cycles. The flag --max-staleness selects a

@@ -82,6 +82,15 @@ func bounded[S any, In element](
 	m := plain
 	m.Name = name
 	m.Container = nil // the fast path knows nothing of capacities
+	m.Elements = new(*plain.Elements)
+	m.Elements.Access = func(in In, out *history.Value) spec.Access {
+		if refused(in, out) {
+			return spec.Access{Kind: spec.AccessNothing}
+		} else if isAdd(in) {
+			out = nil // the plain container's add has no output
+		}
+		return plain.Elements.Access(in, out)
+	}
 	m.Refusable = hasOutput[In, history.Value]
 	if plain.Apply != nil {
 		m.Apply = func(s S, in In) (S, history.Value, bool) {
@@ -122,7 +131,7 @@ func bounded[S any, In element](
 		_, next, _ := plain.Apply(s, in)
 		return shouldReturn(orNull(next, "empty"))
 	}
-	return m
+	return m.Sealed()
 }
 
 // countPiles returns the number of elements in the state of an unordered or priority queue. That state has a Pile for

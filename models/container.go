@@ -6,6 +6,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
+	"pinyon/internal/algo"
 	"pinyon/models/internal/decode"
 )
 
@@ -16,6 +17,17 @@ func containerOf[In, Out any](d spec.Discipline, initial int, access func(in In,
 		return nil
 	}
 	return &spec.Container[In, Out]{Discipline: d, Access: access}
+}
+
+// describeElements returns the Elements of a container with the given initial elements. The model must then be sealed.
+func describeElements[In any](
+	initial []history.Value, access func(in In, out *history.Value) spec.Access,
+) *spec.Elements[In, history.Value] {
+	return &spec.Elements[In, history.Value]{Initial: asAny(initial), Access: access}
+}
+
+func asAny(elements []history.Value) []any {
+	return algo.Map(elements, func(v history.Value) any { return v })
 }
 
 // elementOps names the operations of a queue, stack or priority queue: add adds an

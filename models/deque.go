@@ -136,9 +136,16 @@ func Deque(initial ...history.Value) spec.Model[Line, DequeIn, history.Value] {
 			return answered(in.F, out, "empty")
 		},
 		Describe: func(s Line) string { return listed("[", s.Len(), s.words(), " ", "]") },
+		Elements: describeElements(initial, dequeAccess),
 
 		Refusable: returnsValue[DequeIn],
-	}
+	}.Sealed()
+}
+
+// dequeAccess says what an operation does to the elements, whichever end it uses.
+func dequeAccess(in DequeIn, out *history.Value) spec.Access {
+	verb, _, _ := strings.Cut(in.F, "-")
+	return elementOps[DequeIn]{"push", "pop"}.access(DequeIn{verb, in.Elem}, out)
 }
 
 func dequeApply(s Line, in DequeIn) (next Line, out history.Value, ok bool) {

@@ -68,9 +68,10 @@ func priorityQueue(least bool, initial []history.Value) spec.Model[Tree[Pile], P
 		Text:      ops.text,
 		Describe:  describePiles,
 		Container: elements,
+		Elements:  describeElements(initial, ops.access),
 
 		Refusable: returnsValue[PriorityIn],
-	}
+	}.Sealed()
 }
 
 // comparePriorities orders two elements as their keys do.

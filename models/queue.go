@@ -37,9 +37,10 @@ func Queue(initial ...history.Value) spec.Model[Run, QueueIn, history.Value] {
 		Text:      ops.text,
 		Describe:  func(s Run) string { return listed("[", s.n, s.words(), " ", "]") },
 		Container: containerOf(spec.FIFO, len(initial), ops.access),
+		Elements:  describeElements(initial, ops.access),
 
 		Refusable: returnsValue[QueueIn],
-	}
+	}.Sealed()
 }
 
 func queueApply(s Run, in QueueIn) (next Run, out history.Value, ok bool) {

@@ -8,6 +8,8 @@ package models
 // its fast path. A history with batches gets a model that allows for such dequeues, wrapped in a batchQueue.
 
 import (
+	"slices"
+
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
 	"pinyon/internal/algo"
@@ -81,7 +83,24 @@ func (q batchQueue[S]) model() queueModel[S] {
 		}
 		return q.plain.ReadOnly(in, out)
 	}
-	return m
+	m.Elements = new(*q.plain.Elements)
+	m.Elements.Access = q.access
+	return m.Sealed()
+}
+
+// access says what an operation does to the elements.
+func (q batchQueue[S]) access(in QueueIn, out *history.Value) spec.Access {
+	if out == nil {
+		return q.plain.Elements.Access(in, nil)
+	}
+	answers := q.answers(in, *out)
+	access := q.plain.Elements.Access(in, &answers[0])
+	if len(answers) > 1 {
+		// A null in a batch is no element, but says that the queue was empty.
+		isNull := func(v history.Value) bool { return v == history.Null }
+		access.List = asAny(slices.DeleteFunc(slices.Clone(answers), isNull))
+	}
+	return access
 }
 
 // answers returns the outputs of the single operations for which an operation with the output out stands. An empty
@@ -185,6 +204,7 @@ func unorderedQueueWithPendingBatches(initial ...history.Value) queueModel[uncer
 		Refusable: m.Refusable,
 		Steps:     uncertainQueueSteps,
 		ReadOnly:  m.ReadOnly,
+		Elements:  m.Elements,
 		Learns:    true,
 		Init:      func() uncertainQueue { return uncertainQueue{sure: m.Init()} },
 		Why:       func(s uncertainQueue, in QueueIn, out *history.Value) string { return m.Why(s.sure, in, out) },

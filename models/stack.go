@@ -38,9 +38,10 @@ func Stack(initial ...history.Value) spec.Model[List[history.Value], StackIn, hi
 			return listed("[", s.Len(), Run{s, s.Len()}.words(), " ", "]")
 		},
 		Container: containerOf(spec.LIFO, len(initial), ops.access),
+		Elements:  describeElements(initial, ops.access),
 
 		Refusable: returnsValue[StackIn],
-	}
+	}.Sealed()
 }
 
 func stackApply(s List[history.Value], in StackIn) (next List[history.Value], out history.Value, ok bool) {

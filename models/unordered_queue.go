@@ -24,10 +24,11 @@ func UnorderedQueue(initial ...history.Value) spec.Model[Tree[Pile], QueueIn, hi
 		ReadOnly: ops.readOnly,
 		Text:     ops.text,
 		Describe: describePiles,
+		Elements: describeElements(initial, ops.access),
 
 		Refusable: func(in QueueIn, out *history.Value) bool { return out != nil && in.F != "enqueue" },
 		Why:       unorderedWhy,
-	}
+	}.Sealed()
 }
 
 func unorderedSteps(s Tree[Pile], in QueueIn, out *history.Value) []Tree[Pile] {

@@ -204,6 +204,14 @@ var cases = []benchCase{
 		history: generated(gen.Shape{Model: "queue", Clients: 12, Ops: 600, Reads: 0.2, Stale: true}),
 	},
 	{
+		name: "queue, three values", needs: []string{"subhistory/queue-repeats"},
+		history: generated(gen.Shape{Model: "queue", Clients: 4, Ops: 600, Reads: 0.2, Values: 3}),
+	},
+	{
+		name: "stack, an element that nobody pushed", needs: []string{"subhistory/obvious"},
+		history: generated(gen.Shape{Model: "stack", Clients: 12, Ops: 600, Values: 3}, lastResultUnheardOf),
+	},
+	{
 		name: "stack", needs: []string{"subhistory/stack"},
 		history: generated(gen.Shape{Model: "stack", Clients: 12, Ops: 600, Stale: true}),
 	},

@@ -190,3 +190,14 @@ func preferCallOrder() []order.Oracle {
 	}
 	return []order.Oracle{{Name: "calls", Order: suggest}}
 }
+
+// lastResultUnheardOf is an edit that replaces the last result which is a number by one that no operation has as input.
+func lastResultUnheardOf(h *history.Raw) {
+	for i := h.Len() - 1; i >= 0; i-- {
+		if op := h.Op(i); op.Out.Kind() == history.KindInt {
+			op.Out = history.Int(999_999)
+			h.Set(i, &op)
+			return
+		}
+	}
+}

@@ -2,7 +2,8 @@ package anomaly
 
 // This file explains violations in stores that number their writes with revisions, as etcd does. An example is a
 // write that returns revision 9 when only seven writes can have happened. The engine's solver for revisions has
-// already named and described such a violation in a spec.Finding.
+// already named and described such a violation in a spec.Finding. The engine does the same for an element that came out
+// of a container more often than it went in, which is another count of all earlier operations.
 
 import "pinyon/internal/algo"
 

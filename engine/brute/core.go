@@ -26,7 +26,8 @@ var ErrCore = errors.New("not a counterexample")
 //     register-like objects, and for each operation of ops that finds a value all
 //     that leaves it in its key is in ops: what stands between it and the one that
 //     it read from is then of no value to it, and can be left out. Or s is a
-//     history of a lock, of members or of a number; see closure.effects.
+//     history of a lock, of members or of a number; see closure.effects. Or ops is one
+//     operation that returned an element of a container which nobody adds.
 //  2. No order of ops is legal: every one is tried.
 //
 // A take without an answer may have taken an element of ops that no answered
@@ -118,6 +119,9 @@ func closed(s *spec.Subject, ops []int32, realTime bool, before func(a, b int32)
 		return closedRegister(s.View, t, ops, in)
 	}
 	m, ok := machine.(spec.Containers)
+	if !ok && len(ops) == 1 && returnsStranger(spec.ElementsOf(machine), ops[0]) {
+		return nil
+	}
 	if !ok {
 		return errors.New("the model is neither a container nor register-like")
 	}
@@ -162,6 +166,24 @@ func closed(s *spec.Subject, ops []int32, realTime bool, before func(a, b int32)
 		return fmt.Errorf("%w: pending removals can be left out only under real-time order", leveldef.ErrUnclear)
 	}
 	return spared(s.View, inside, outside, open)
+}
+
+// returnsStranger reports whether x returned an element that is neither there at the start nor added by any operation.
+// a may be nil.
+func returnsStranger(a *spec.Accesses, x int32) bool {
+	if a == nil || slices.Contains(a.Kind, spec.AccessOther) {
+		return false
+	}
+	known := map[int32]bool{-1: true} // the Value of a batch
+	for _, element := range a.Initial {
+		known[element] = true
+	}
+	for y, kind := range a.Kind {
+		if kind == spec.AccessAdd {
+			known[a.Value[y]] = true
+		}
+	}
+	return !known[a.Value[x]] || slices.ContainsFunc(a.List[x], func(element int32) bool { return !known[element] })
 }
 
 func (e *element) count(kind spec.AccessKind) {

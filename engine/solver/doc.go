@@ -10,6 +10,8 @@
 //   - revisions decides stores that number their writes, such as etcd. The numbers in later results
 //     show which pending writes took effect.
 //   - sums decides counters and bank accounts, where a read is the sum of some of the additions.
+//   - fifo decides queues whose elements repeat, by building the sequences of the enqueues and of the
+//     dequeues in step.
 //   - txn decides the isolation levels of transactions, and txn/exhaustive does so for very small
 //     histories by trying every commit order.
 //   - lag measures how stale the reads of one key were, and decides the level max-staleness.

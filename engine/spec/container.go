@@ -60,9 +60,10 @@ type Accesses struct {
 	Kind       []AccessKind
 	Value      []int32           // -1: none
 	Index      []int64           // ByIndex; else nil
-	List       map[int32][]int32 // ByIndex: what AccessList saw
+	List       map[int32][]int32 // ByIndex: what AccessList saw; from ElementsOf: the batches
 	Rank       []int32           // ByPriority: by value; the greatest comes out first
 	Count      int
+	Initial    []int32 // from ElementsOf: the elements at the start
 }
 
 // Containers is implemented by a Machine over a container.
@@ -76,12 +77,16 @@ type Containers interface {
 type contained struct{ replaying }
 
 // Accesses implements Containers.
-func (c contained) Accesses() *Accesses {
-	k, n := &c.model.container, c.view.N
+func (c contained) Accesses() *Accesses { return c.accesses(&c.model.container, c.model.access, nil) }
+
+// accesses asks access about every operation, and numbers the elements. k has the discipline and the priorities.
+func (t *machine) accesses(k *Container[any, any], access func(call) Access, initial []any) *Accesses {
+	n := t.view.N
 	a := &Accesses{Discipline: k.Discipline, Kind: make([]AccessKind, n), Value: make([]int32, n)}
 	if k.Discipline == ByIndex {
-		a.Index, a.List = make([]int64, n), map[int32][]int32{}
+		a.Index = make([]int64, n)
 	}
+	a.List = map[int32][]int32{}
 	var numbers numbering
 	var values []any // by number; only where they are compared
 	number := func(v any) int32 {
@@ -91,18 +96,20 @@ func (c contained) Accesses() *Accesses {
 		}
 		return x
 	}
+	a.Initial = algo.Map(initial, number)
 	for op := range int32(n) {
-		what := ask(c.machine, op, c.model.access)
+		what := ask(t, op, access)
 		a.Kind[op], a.Value[op] = what.Kind, -1
-		switch what.Kind {
-		case AccessAdd, AccessTake, AccessPeek:
-			a.Value[op] = number(what.Value)
-		case AccessList:
+		isBatch := what.Kind == AccessTake && what.List != nil && k.Discipline == NoDiscipline
+		switch {
+		case what.Kind == AccessList, isBatch:
 			list := make([]int32, len(what.List))
 			for i, v := range what.List {
 				list[i] = number(v)
 			}
 			a.List[op] = list
+		case what.Kind == AccessAdd, what.Kind == AccessTake, what.Kind == AccessPeek:
+			a.Value[op] = number(what.Value)
 		}
 		if a.Index != nil {
 			a.Index[op] = what.Index

@@ -34,6 +34,7 @@
 // [Lock], a set ([Members]), a number ([Count]), keys that transactions read and write ([Cells]), or a store that
 // numbers its writes ([Revisions]). A description must say no more than the step does. (A fast path decides one
 // kind of object in polynomial time. A solver is also for one kind of object, but may have to search.)
+// [Elements] says less of a container, and serves only to find violations.
 //
 // A Machine offers these descriptions, and other abilities, through optional interfaces, which [Capabilities]
 // lists. A wrapper is a Machine built on another, such as [KStale] or [Deterministic]. It hides the capabilities

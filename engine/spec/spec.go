@@ -111,7 +111,9 @@ type Model[S, In, Out any] struct {
 	// Container, where set, lets a fast path decide in place of a search. The
 	// object must then start empty.
 	Container *Container[In, Out]
-	// Lock, Members and Count do the same for locks with owners, for sets and
+	// Elements says less of a container, and lets a check find at once an element that nobody added.
+	Elements *Elements[In, Out]
+	// Lock, Members and Count are like Container: for locks with owners, for sets and
 	// flags, and for numbers that are added to.
 	Lock    *Lock[In, Out]
 	Members *Members[In, Out]

@@ -92,6 +92,10 @@ type descriptions struct {
 	cases      func(call) []Case
 	touches    func(call) []Places          // the parts of the object that a pending update reads or writes
 	needs      func(s any, c call) []Places // the parts that matter to a completed operation
+
+	// These are the fields of Elements.
+	elementAccess   func(call) Access
+	initialElements []any
 }
 
 // cursor holds one state of a Machine, and numbers the states that it held.
@@ -176,8 +180,11 @@ func eraseModel[S, In, Out any](m *Model[S, In, Out]) *untyped {
 		demands: m.Demands, writes: m.Writes, avoids: m.Avoids, items: m.Items,
 		texts: m.Texts, container: m.Container, lock: m.Lock, members: m.Members, count: m.Count,
 	}
-	// Cells and Revisions are left out if their seal shows that they were written for other functions than m
+	// Elements, Cells and Revisions are left out if their seal shows that they were written for other functions than m
 	// has (seal.go).
+	if d := m.Elements; d != nil && d.of.holdsFor(m) {
+		rest.elements = d
+	}
 	if d := m.Cells; d != nil && d.of.holdsFor(m) {
 		rest.cells = d
 	}
@@ -204,6 +211,7 @@ type stateless[In, Out any] struct {
 
 	texts     *Texts[In]
 	container *Container[In, Out]
+	elements  *Elements[In, Out]
 	lock      *Lock[In, Out]
 	members   *Members[In, Out]
 	count     *Count[In, Out]
@@ -256,6 +264,10 @@ func eraseDescriptions[In, Out any](m *stateless[In, Out], to *descriptions) {
 		to.container.Discipline = d.Discipline
 		to.container.Compare = d.Compare
 		to.access = func(c call) Access { return d.Access(unpack[In, Out](c)) }
+	}
+	if d := m.elements; d != nil {
+		to.initialElements = d.Initial
+		to.elementAccess = func(c call) Access { return d.Access(unpack[In, Out](c)) }
 	}
 	if d := m.lock; d != nil {
 		to.lock.Reentrant = d.Reentrant

@@ -55,6 +55,7 @@ func bindTyped[S, In, Out any](m spec.Model[S, In, Out], h *history.Raw, o model
 		// These declare that the object is a queue, a lock, a counter and so on, for special fast algorithms.
 		// Those assume the model's own initial state, so they are turned off.
 		m.Container = nil
+		m.Elements = nil
 		m.Lock = nil
 		m.Members = nil
 		m.Count = nil

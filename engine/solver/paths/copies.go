@@ -237,9 +237,7 @@ func (k *matchingSearch) involved(ops []int32) (list []*repeatedElement) {
 }
 
 // violation completes ops to a counterexample that holds for the recorded elements. That needs every add and
-// removal of its repeated elements. A pending removal may have taken an element that nobody is known to have
-// removed. So for each such element it also needs one pending removal, and the earliest ones are the most
-// permissive.
+// removal of its repeated elements, and perhaps pending removals.
 func (k *matchingSearch) violation(ops []int32) Answer {
 	a := k.p.accesses
 	ops = slices.Clone(ops)
@@ -247,7 +245,13 @@ func (k *matchingSearch) violation(ops []int32) Answer {
 		takes := slices.DeleteFunc(slices.Clone(r.observers), func(x int32) bool { return a.Kind[x] != spec.AccessTake })
 		ops = slices.Concat(ops, r.adds, takes)
 	}
-	ops = algo.SortedSet(ops)
+	return refutes(k.p.withPendingTakes(algo.SortedSet(ops), k.p.in))
+}
+
+// withPendingTakes adds to ops one pending removal for each element that ops leave in the container. A pending removal
+// may have taken such an element, and those with the earliest calls are the most permissive.
+func (p *Problem) withPendingTakes(ops []int32, call []int64) []int32 {
+	a := p.accesses
 	left := map[int32]int{} // by element: its adds less its removals
 	leftInside := 0
 	for _, x := range ops {
@@ -262,6 +266,6 @@ func (k *matchingSearch) violation(ops []int32) Answer {
 	}
 	hasKnownResult := func(x int32) bool { return a.Kind[x] != spec.AccessUnknown }
 	pendingTakes := slices.DeleteFunc(algo.Identity(len(a.Kind)), hasKnownResult)
-	algo.Sort32StableFunc(pendingTakes, func(x, y int32) int { return cmp.Compare(k.p.in[x], k.p.in[y]) })
-	return refutes(append(ops, pendingTakes[:min(leftInside, len(pendingTakes))]...))
+	algo.Sort32StableFunc(pendingTakes, func(x, y int32) int { return cmp.Compare(call[x], call[y]) })
+	return append(ops, pendingTakes[:min(leftInside, len(pendingTakes))]...)
 }

@@ -10,6 +10,7 @@
 //     and Hamza ("On Reducing Linearizability to State Reachability", ICALP 2015), Lee and Mathur ("Efficient
 //     Decrease-and-Conquer Linearizability Monitoring", OOPSLA 2025) and Abdulla and others ("Efficient
 //     Linearizability Monitoring", PLDI 2025), and add peeks and pending operations.
+//   - Any container of which an element came out more often than it went in: obvious.go. It finds only violations.
 //   - A log of unique entries that is never trimmed: log.go, logorder.go.
 //   - A register whose results each identify one write: readsfrom.go, register.go, aside.go. For several keys:
 //     many.go.

@@ -37,6 +37,8 @@ type Problem struct {
 	locks    *spec.Locks
 	members  *spec.Memberships
 	tallies  *spec.Tallies
+
+	looseAccesses *spec.Accesses // by spec.ElementsOf
 }
 
 // Answer is what a path says.
@@ -47,8 +49,9 @@ type Answer struct {
 	Core    []int32   // Violation: operations that are impossible by themselves, ascending
 	// Words say what is wrong with the core where it is too large, or not closed
 	// enough, to be looked at alone.
-	Words  string
-	Reason string // Unknown: why
+	Words   string
+	Anomaly string // the name of what Words describe, or ""
+	Reason  string // Unknown: why
 }
 
 // Common reasons why a path does not apply.
