@@ -172,8 +172,8 @@ var cases = []benchCase{
 	{
 		name: "queue, violation, hints", needs: []string{"subhistory/without-hints"}, oracles: executionOrder(),
 		history: generated(gen.Shape{
-			Model: "queue", Clients: 12, Ops: 600, Reads: 0.2, Crash: 0.1, Stale: true, Hint: "zxid",
-		}),
+			Model: "queue", Clients: 12, Ops: 600, Reads: 0.2, Crash: 0.1, Hint: "zxid",
+		}, lastDequeueFindsNothing),
 	},
 	{
 		name: "20 queues, pending, hints", needs: []string{"history/keys-along-hints"}, oracles: executionOrder(),

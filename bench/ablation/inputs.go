@@ -201,3 +201,14 @@ func lastResultUnheardOf(h *history.Raw) {
 		}
 	}
 }
+
+// lastDequeueFindsNothing is an edit that makes the last dequeue which returned an element find the queue empty.
+func lastDequeueFindsNothing(h *history.Raw) {
+	for i := h.Len() - 1; i >= 0; i-- {
+		if op := h.Op(i); op.F == "dequeue" && op.Out.Kind() == history.KindInt {
+			op.Out = history.Null
+			h.Set(i, &op)
+			return
+		}
+	}
+}

@@ -48,7 +48,6 @@ func canCountElements(p *Problem) (ok bool, reason string) {
 
 func countElements(p *Problem) Answer {
 	for _, c := range p.clocksOfAll() {
-		p.Budget.Check()
 		if s, found := p.firstShortage(c); found {
 			return p.proveShortage(s)
 		}
@@ -100,6 +99,7 @@ func (p *Problem) firstShortage(c *order.Clock) (s shortage, found bool) {
 		copies[element]++
 	}
 	for _, x := range observers {
+		p.Budget.Check()
 		for ; len(adds) > 0 && c.In[adds[0]] <= c.Out[x]; adds = adds[1:] {
 			copies[a.Value[adds[0]]]++
 		}
@@ -148,6 +148,8 @@ func (p *Problem) proveShortage(s shortage) Answer {
 	const format = "the element that these operations returned had come out %d times when it can have gone in only %s"
 	words := fmt.Sprintf(format, s.copies+1, phrase.Count(int(s.copies), "time"))
 	answer := convicts(algo.SortedSet([]int32{s.previous, s.op}), false, words)
-	answer.Anomaly = taxonomy.DuplicateElement
+	if 2*s.copies >= maxCore { // no counterexample is small enough to show, so the numbers explain it best
+		answer.Anomaly = taxonomy.DuplicateElement
+	}
 	return answer
 }
