@@ -119,15 +119,21 @@ func closed(s *spec.Subject, ops []int32, realTime bool, before func(a, b int32)
 		return closedRegister(s.View, t, ops, in)
 	}
 	m, ok := machine.(spec.Containers)
-	if !ok && len(ops) == 1 && returnsStranger(spec.ElementsOf(machine), ops[0]) {
-		return nil
+	var a *spec.Accesses
+	if ok {
+		a = m.Accesses()
+	} else {
+		a = spec.ElementsOf(machine)
 	}
-	if !ok {
+	switch {
+	case a == nil:
 		return errors.New("the model is neither a container nor register-like")
-	}
-	a := m.Accesses()
-	if a.Discipline == spec.ByIndex {
+	case a.Discipline == spec.ByIndex:
 		return errors.New("the entries of a log have positions, so none can be left out")
+	case len(ops) == 1 && returnsStranger(a, ops[0]):
+		return nil
+	case !ok:
+		return errors.New("the elements of this container may depend on each other")
 	}
 	of := map[int32]*element{}
 	for _, x := range ops {
@@ -169,9 +175,8 @@ func closed(s *spec.Subject, ops []int32, realTime bool, before func(a, b int32)
 }
 
 // returnsStranger reports whether x returned an element that is neither there at the start nor added by any operation.
-// a may be nil.
 func returnsStranger(a *spec.Accesses, x int32) bool {
-	if a == nil || slices.Contains(a.Kind, spec.AccessOther) {
+	if slices.Contains(a.Kind, spec.AccessOther) {
 		return false
 	}
 	known := map[int32]bool{-1: true} // the Value of a batch
