@@ -23,7 +23,7 @@ import (
 )
 
 // pendingPenalty is the number of completed operations that placing a pending one is worth.
-const pendingPenalty = 4
+const pendingPenalty = 8
 
 // Search decides one Problem. It can pause, and continue later.
 type Search struct {
