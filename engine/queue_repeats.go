@@ -3,8 +3,8 @@ package engine
 // This file makes a strategy of package fifo, which decides a queue whose elements repeat. Its time grows linearly with
 // the length of the history, but exponentially with the number of clients. So it takes turns with the searches.
 //
-// The fast path for queues also copes with repeated elements, by trying matchings of dequeues to enqueues. That does not
-// depend on the number of clients, and it gives a small counterexample, which `pinyon verify` can check. But if the
+// The fast path for queues also copes with repeated elements, by trying matchings of dequeues to enqueues. That does
+// not depend on the number of clients, and it gives a small counterexample, which `pinyon verify` can check. But if the
 // elements have many copies, it seldom succeeds, and is slow to give up. Then it is put off until the first turn of
 // package fifo has found no linearization.
 

@@ -125,7 +125,8 @@ func searchOf(t *testing.T, task engine.Task) *fifo.Search {
 	if !ok {
 		return nil
 	}
-	p := fifo.Problem{Accesses: task.Machine.(spec.Containers).Accesses(), Pending: task.Rules.View.Info, In: in, Out: out}
+	accesses := task.Machine.(spec.Containers).Accesses()
+	p := fifo.Problem{Accesses: accesses, Pending: task.Rules.View.Info, In: in, Out: out}
 	if !p.Supported() {
 		t.Fatal("the history is not supported")
 	}
@@ -225,7 +226,8 @@ func TestLateCallWaitsForEmptyResult(t *testing.T) {
 func TestLongHistoriesTakeFewStates(t *testing.T) {
 	for _, pending := range []float64{0, 0.02} {
 		const n = 5000
-		ops := correct(rand.New(rand.NewPCG(70, 1)), shape{ops: n, values: 3, gap: 100, duration: 300, pending: pending})
+		r := rand.New(rand.NewPCG(70, 1))
+		ops := correct(r, shape{ops: n, values: 3, gap: 100, duration: 300, pending: pending})
 		_, task := taskOf(t, ops, history.TiesConcurrent)
 		task.Budget.States = 4 * n
 		part, err := engine.Decide(task)

@@ -76,7 +76,8 @@ func checkAt(t *testing.T, s *spec.Subject, levelName string, maxStates int64) s
 	if err != nil {
 		t.Fatal(err)
 	}
-	v, err := consistency.CheckSubject(context.Background(), s, level, consistency.Options{MaxStates: maxStates, Mute: true})
+	options := consistency.Options{MaxStates: maxStates, Mute: true}
+	v, err := consistency.CheckSubject(context.Background(), s, level, options)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,7 +105,8 @@ func TestObviousEqualsReference(t *testing.T) {
 			got := checkAt(t, s, level, 0)
 			want, _, err := brute.Decide(s, level, nil)
 			if err != nil || want == (got.Kind == spec.Violation) {
-				t.Fatalf("%v at %s: %v by %s, want consistent = %v (%v)\n%s", k, level, got.Kind, got.Engine, want, err, show(s))
+				t.Fatalf("%v at %s: %v by %s, want consistent = %v (%v)\n%s",
+					k, level, got.Kind, got.Engine, want, err, show(s))
 			}
 			if want {
 				passes++
