@@ -164,9 +164,9 @@ var cases = []benchCase{
 		history: generated(gen.Shape{Model: "queue", Clients: 12, Ops: 600, Reads: 0.2, Crash: 0.1, Hint: "zxid"}),
 	},
 	{
-		name: "stack, three values, pending, hints", needs: []string{"subhistory/walk"}, oracles: executionOrder(),
+		name: "queue, five values, pending, hints", needs: []string{"subhistory/walk"}, oracles: executionOrder(),
 		history: generated(gen.Shape{
-			Model: "stack", Clients: 12, Ops: 600, Reads: 0.2, Values: 3, Crash: 0.1, Hint: "zxid",
+			Model: "queue", Clients: 16, Ops: 1000, Reads: 0.2, Values: 5, Crash: 0.05, Hint: "zxid",
 		}),
 	},
 	{
