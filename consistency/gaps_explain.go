@@ -49,7 +49,7 @@ func (c *checker) explainLackOfRoom(p *spec.Part, t task) {
 }
 
 // statesToPassOnce returns enough states for a walk over n operations that seldom goes back.
-func statesToPassOnce(n int) int64 { return 20_000 + 3*int64(n) }
+func statesToPassOnce(n int) int64 { return 1000 + int64(n)/5 }
 
 // lastOverflow returns the proof that names the last pending writes of an order that have no room in the log, or nil if
 // all have.

@@ -22,12 +22,11 @@ func (j *job) mayWalk() bool {
 		walk.SortingClock(j.Rules) != nil
 }
 
-// walkShare returns the states for the first turn of the walk. A state is about one step of the model here, and so
-// costs much less than in the general search.
+// walkShare returns the states for the first turn of the walk.
 func (j *job) walkShare() int64 { return WalkStates(j.Rules.View.N) }
 
 // WalkStates returns how many states suffice for a walk over n operations, unless the hints leave very much open.
-func WalkStates(n int) int64 { return 50_000 + 50*int64(n) }
+func WalkStates(n int) int64 { return statesBeforeStuck(n) }
 
 // byWalk starts the walk, or continues it where it paused.
 func (j *job) byWalk() (plan.Outcome, error) {

@@ -59,7 +59,7 @@ func (e *explainer) run(s *spec.Subject, oracles []order.Oracle) *spec.Verdict {
 	}
 	states := spareStates + 2*int64(s.View.N)
 	if e.reliesOnHints {
-		states = spareStates / 10
+		states = spareStates / 20
 	}
 	v, err := e.c.checkWithinLimit(e.ctx, s, e.c.Level, consistency.Options{
 		Oracles: oracles, MaxStates: states, MaxMemory: checkMemory, Timeout: -1, Workers: 1, Mute: true,

@@ -39,6 +39,13 @@ func (c *Clock) Precedes(a, b int32) bool {
 	return c.Out[a] < c.In[b]
 }
 
+// DenseGroups returns Within, renumbered if necessary so that its groups are below a limit that is not far above the
+// number of operations. The result must not be changed.
+func (c *Clock) DenseGroups() (within []int32, limit int) {
+	within, n := dense(c.Within)
+	return within, int(n)
+}
+
 // Why implements Relation.
 func (c *Clock) Why(a, b int32) string {
 	if c.Reason != nil {

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"pinyon/consistency"
 	"pinyon/consistency/report"
 	"pinyon/engine/history"
 	"pinyon/engine/spec"
@@ -30,6 +31,7 @@ const (
 	baseStatesForReading  = 20_000 // for each key
 	statesPerOpForReading = 20     // enough for a search that hardly backtracks
 	maxCombinations       = 64
+	longHistory           = 5000 // operations
 )
 
 // otherReading departs from the chosen reading in one or more guesses.
@@ -232,12 +234,17 @@ func (r *Result) checkUnder(ctx context.Context, input *Input, o Options, other 
 	copied := *input
 	copied.Raw = &h
 	o.Engine.Timeout = o.timeLeft() // the budget of the first check is for all
-	var states int64
+	var states, firstStates int64
 	parts := r.Report.Verdict.Parts
 	for _, part := range parts {
+		firstStates = max(firstStates, part.States)
 		states = max(states, part.States+statesPerOpForReading*int64(part.Ops))
 	}
 	states += max(baseStatesForReading, baseCostOfReadings/int64(max(len(parts), 1)))
+	// In a long history with many timeouts, that allowance would take far longer than a check that hints made easy.
+	if s := r.Report.Subject; s != nil && s.View != nil && s.Unanswered > fewTimeouts && s.View.N > longHistory {
+		states = firstStates + consistency.BriefStates(s.View, 2*int64(s.View.N))
+	}
 	o.askOnlyForVerdict(min(states, cmp.Or(o.Engine.MaxStates, states)))
 	var again Result
 	err := errs.Guarded(func() error {

@@ -127,7 +127,23 @@ func newRegister(p *Problem) *register {
 	return r
 }
 
+// earlyUpdateIsUnknown reports whether one of the first updates of a long history does not say what it writes. It can
+// take long to ask a model about all operations.
+func earlyUpdateIsUnknown(p *Problem) bool {
+	const sample, longHistory = 64, 1000
+	v := p.Rules.View
+	if v.N < longHistory || p.can().Appends != nil {
+		return false
+	}
+	return slices.ContainsFunc(v.Positions()[:sample], func(x int32) bool {
+		return !v.Read[x] && !v.Info[x] && p.can().Tokens.Write(x) < 0
+	})
+}
+
 func decideRegister(p *Problem) Answer {
+	if earlyUpdateIsUnknown(p) {
+		return cannotTell(reasonUnknownWrite)
+	}
 	r := newRegister(p)
 	reason, appends := r.classify(r.postpone)
 	if reason != "" {

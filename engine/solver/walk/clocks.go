@@ -67,60 +67,60 @@ func (c *backboneClock) precedesAny(op, n int32) bool {
 type predecessorMaxima struct {
 	clock  *order.Clock
 	values []int64 // by operation
-	groups map[int32]*sortedGroup
-	last   *sortedGroup // the group that was looked up last
-}
-
-// sortedGroup has the operations of one group of a clock, sorted by Out.
-type sortedGroup struct {
-	number int32
-	ops    []int32
-	outs   []int64
-	maxima []int64 // for each index i so far, the greatest value among ops[:i+1]
-	guess  int
+	group  []int32 // by operation; nil if the clock has one group
+	// sorted has the operations of each group by their Out. outs and maxima have an entry for each of sorted.All: its
+	// Out, and the greatest value in its group up to it.
+	sorted       algo.Lists
+	outs, maxima []int64
+	// known counts, for each group, the entries of maxima that are set. guess is its last number of predecessors.
+	known, guess []int
 }
 
 // newPredecessorMaxima considers only the predecessors that are among ops.
 func newPredecessorMaxima(clock *order.Clock, ops []int32, values []int64) *predecessorMaxima {
-	m := &predecessorMaxima{clock: clock, values: values, groups: map[int32]*sortedGroup{}}
-	sorted := slices.DeleteFunc(slices.Clone(ops), func(op int32) bool {
-		return clock.Out[op] == order.OutNever || groupOf(clock, op) < 0
-	})
-	order.SortBy(sorted, clock.Out)
-	for _, op := range sorted {
-		group := m.groupOf(op)
-		group.ops = append(group.ops, op)
-		group.outs = append(group.outs, clock.Out[op])
+	m := &predecessorMaxima{clock: clock, values: values}
+	groups := 1
+	if clock.Within != nil {
+		m.group, groups = clock.DenseGroups()
 	}
+	ops = slices.DeleteFunc(slices.Clone(ops), func(op int32) bool { return clock.Out[op] == order.OutNever })
+	m.sorted = algo.Group(groups, ops, m.groupOf)
+	for group := range m.sorted.Len() {
+		order.SortBy(m.sorted.Of(group), clock.Out)
+	}
+	m.outs = algo.Map(m.sorted.All, func(op int32) int64 { return clock.Out[op] })
+	m.maxima = make([]int64, len(m.outs))
+	m.known = make([]int, groups)
+	m.guess = make([]int, groups)
 	return m
 }
 
-func (m *predecessorMaxima) groupOf(op int32) *sortedGroup {
-	number := groupOf(m.clock, op)
-	if m.last != nil && m.last.number == number {
-		return m.last
+func (m *predecessorMaxima) groupOf(op int32) int32 {
+	if m.group == nil {
+		return 0
 	}
-	if m.groups[number] == nil {
-		m.groups[number] = &sortedGroup{number: number}
-	}
-	m.last = m.groups[number]
-	return m.last
+	return m.group[op]
 }
 
 // of returns the greatest value of a predecessor of op, or order.InNever if it has none.
 func (m *predecessorMaxima) of(op int32) int64 {
 	group := m.groupOf(op)
-	predecessors := algo.CountLess(group.outs, group.guess, m.clock.In[op])
-	group.guess = predecessors
+	if group < 0 {
+		return order.InNever
+	}
+	from, to := m.sorted.From[group], m.sorted.From[group+1]
+	predecessors := algo.CountLess(m.outs[from:to], m.guess[group], m.clock.In[op])
+	m.guess[group] = predecessors
 	if predecessors == 0 {
 		return order.InNever
 	}
-	for i := len(group.maxima); i < predecessors; i++ {
-		greatest := m.values[group.ops[i]]
+	ops, maxima := m.sorted.All[from:to], m.maxima[from:to]
+	for i := m.known[group]; i < predecessors; i++ {
+		maxima[i] = m.values[ops[i]]
 		if i > 0 {
-			greatest = max(greatest, group.maxima[i-1])
+			maxima[i] = max(maxima[i], maxima[i-1])
 		}
-		group.maxima = append(group.maxima, greatest)
 	}
-	return group.maxima[predecessors-1]
+	m.known[group] = max(m.known[group], predecessors)
+	return maxima[predecessors-1]
 }

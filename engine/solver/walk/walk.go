@@ -64,9 +64,9 @@ func (w *Walk) run(b budget.Budget) Result {
 	m := w.mover
 	m.restartWatcher()
 	for turn := 0; !w.exact.complete && !w.exact.isExhausted(); turn++ {
-		if turn%64 == 0 && b.Spent(m.work, w.bytes()) {
+		if turn%64 == 0 && b.Spent(w.states(), w.bytes()) {
 			result := w.result(spec.Unknown)
-			result.Budget = b.Why(m.work)
+			result.Budget = b.Why(w.states())
 			return result
 		}
 		exactWork := m.work - w.relaxedWork
@@ -128,6 +128,13 @@ func (w *Walk) startRelaxed() {
 	w.relaxed = newSearch(m, nil, starts...)
 }
 
+// states converts the work so far to the unit of budgets. A state of the general search takes about as long as
+// workPerState steps here.
+func (w *Walk) states() int64 {
+	const workPerState = 16
+	return (w.mover.work + workPerState - 1) / workPerState
+}
+
 func (w *Walk) bytes() int64 {
 	const perListNode = 12
 	bytes := w.exact.bytes() + w.mover.states.bytes() + spec.BytesOf(w.mover.Machine)
@@ -140,7 +147,7 @@ func (w *Walk) bytes() int64 {
 
 func (w *Walk) result(kind spec.Kind) Result {
 	c := &w.exact.furthest
-	return Result{Kind: kind, States: w.mover.work, Order: w.mover.orders.ops(c.placed), Stuck: -1}
+	return Result{Kind: kind, States: w.states(), Order: w.mover.orders.ops(c.placed), Stuck: -1}
 }
 
 // violation returns the result for a search whose furthest configuration is c.

@@ -19,7 +19,7 @@ import (
 )
 
 func TestTimeoutsCostFewStates(t *testing.T) {
-	const ops, statesPerOp = 4000, 30
+	const ops, statesPerOp = 4000, 2
 	for name, change := range map[string]func(*loggen.Shape){
 		"one key":                   func(*loggen.Shape) {},
 		"entries of no client":      func(s *loggen.Shape) { s.EmptyEntries = 0.02 },
@@ -91,8 +91,23 @@ func TestAWriteWithoutRoomIsShown(t *testing.T) {
 
 func TestUndecidedGapsLeaveAPassWithAWarning(t *testing.T) {
 	dir := t.TempDir()
-	files := &logFiles{dir: dir, path: writeFile(t, dir, "history.jsonl", visibleWithoutRoom(3000, 0))}
-	files.options = pinyon.Options{MaxStates: 10}
+	// Six timed-out additions could explain the read, but the gap holds five. The walk must try many ways to fill it.
+	var b strings.Builder
+	b.WriteString(`{"pinyon": "history", "version": 1, "model": "counter", "oracle": "applied-index"}` + "\n")
+	const read = `{"process": 0, "f": "read", "out": %d, "invoke": %d, "return": %d, "outcome": "ok", ` +
+		`"hints": {"applied": %d}}` + "\n"
+	for i := range 1200 {
+		fmt.Fprintf(&b, read, 0, 10*i, 10*i+5, 0)
+	}
+	for i := range 12 {
+		fmt.Fprintf(&b, `{"process": %d, "f": "add", "in": %d, "invoke": 20000, "outcome": "info"}`+"\n", i+1, 1<<i)
+	}
+	fmt.Fprintf(&b, read, 0b111111, 30_000, 30_005, 5)
+	files := &logFiles{dir: dir, path: writeFile(t, dir, "history.jsonl", b.String())}
+	if got := files.check(t).Report.Verdict.Kind; got != spec.Violation {
+		t.Fatalf("with the whole budget, got %v", got)
+	}
+	files.options = pinyon.Options{MaxStates: 100}
 	result := files.check(t)
 	verdict := result.Report.Verdict
 	isAboutGaps := func(w spec.Warning) bool { return w.Brief == "the gaps in the log were not checked" }

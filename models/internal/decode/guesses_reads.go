@@ -166,7 +166,8 @@ func (b *Binder) addNothingAlternatives(g *reading.Guess, t *tally, u unstored, 
 		}
 	}
 	// A store may also treat an absent key as if it held the zero value, which clients can then write or compare with.
-	if isKeyed && isOpen && u.zero.value != history.Absent && initial == history.Absent {
+	// But if the history writes that value, a read of it shows nothing unusual, and the documented default holds.
+	if isKeyed && isOpen && u.zero.value != history.Absent && !u.stored[u.zero.value] && initial == history.Absent {
 		a := b.otherThanStored(t, u.zero, "", "")
 		a.Other = reading.Choice{
 			Flag: reading.Init, Value: u.zero.value.Text(), Text: "whatever nobody has written reads as " + Brief(u.zero.value),
