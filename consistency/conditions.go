@@ -335,8 +335,8 @@ func (c *checker) decideWithinBound(b budget.Budget, t task, writes int) (spec.P
 	return spec.Part{Kind: spec.Unknown}, nil
 }
 
-// NumberingTest returns a function that reports whether an order of some operations of s fits the Numberings and the Logs
-// of the hints. levelOrder and hints are what Level.OrderWith returned for s. It is for those who check a proof.
+// NumberingTest returns a function that reports whether an order of some operations of s fits the Numberings and the
+// Logs of the hints. levelOrder and hints are what Level.OrderWith returned for s. It is for those who check a proof.
 func NumberingTest(
 	ctx context.Context, s *spec.Subject, levelOrder []order.Source, hints *order.Rules,
 ) func(ops []int32) bool {

@@ -66,8 +66,8 @@ func (c *checker) fitIntoLog(
 	return whole, err
 }
 
-// handOutPositions moves the pending writes of a legal order among the operations of other keys, so that each has a free
-// position in the log that the keys share. The result is a guess, or nil.
+// handOutPositions moves the pending writes of a legal order among the operations of other keys, so that each has a
+// free position in the log that the keys share. The result is a guess, or nil.
 func (c *checker) handOutPositions(b budget.Budget, r *order.Rules, witness []int32) []int32 {
 	v := r.View
 	// The other conditions may need more pending writes, and those need positions too.
@@ -145,8 +145,8 @@ func withoutGaps(r *order.Rules) *order.Rules {
 	return &lenient
 }
 
-// decideWithoutGaps is decideWithConditions for a subhistory that passes by all other rules, but whose gaps are too hard
-// to decide. A pass with a warning says more than no verdict.
+// decideWithoutGaps is decideWithConditions for a subhistory that passes by all other rules, but whose gaps are too
+// hard to decide. A pass with a warning says more than no verdict.
 func (c *checker) decideWithoutGaps(b budget.Budget, t task, r *order.Rules, witness []int32) (spec.Part, error) {
 	part, err := c.decideWithConditions(b, t, withoutGaps(r), witness)
 	c.ignoresGaps = c.ignoresGaps || part.Kind == spec.Consistent

@@ -109,8 +109,8 @@ func placementsIn(v *history.View, parts []spec.Part) (placed []Placement) {
 
 // logGap is the pending writes that an order has between two neighboring operations with positions in one log.
 type logGap struct {
-	// The writes can have the free positions whose counts (order.Log.FreeUpTo) are above from, and at most upTo. Each is
-	// order.InNever if the order has no operation with a position on that side.
+	// The writes can have the free positions whose counts (order.Log.FreeUpTo) are above from, and at most upTo. Each
+	// is order.InNever if the order has no operation with a position on that side.
 	from, upTo int64
 	writes     []*Placement
 }

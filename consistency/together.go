@@ -201,8 +201,8 @@ func (c *checker) readsCommute() bool {
 		spec.CapabilitiesOf(machine).Nondeterministic == nil
 }
 
-// edgesAlong appends the pairs that keep an order of one key as it is. If readsCommute, they leave the reads between two
-// writes unordered, which lets more orders merge.
+// edgesAlong appends the pairs that keep an order of one key as it is. If readsCommute, they leave the reads between
+// two writes unordered, which lets more orders merge.
 func edgesAlong(pairs [][2]int32, v *history.View, ops []int32, readsCommute bool) [][2]int32 {
 	lastWrite := -1 // an index into ops
 	for i, op := range ops {

@@ -54,6 +54,7 @@
 //     with a method get, such as job.hinted, is computed on first use and then kept in its field value.
 //   - The Result of a search has the longest legal order that it found in Deepest. Hopeless is a read that no write
 //     explains, or -1.
+//   - The walk (package walk) fits pending writes into the order of the hints, for any model.
 //   - A fast path (package paths) decides one kind of object in polynomial time. A solver is also for one kind of
 //     object, but may have to search.
 //

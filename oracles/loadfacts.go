@@ -33,7 +33,8 @@ func (l *loader) countsChanges(root *strictyaml.Node) (err error) {
 	return err
 }
 
-// design reads idle_writes, deletes and positions. It must run last, since their values and defaults depend on the other keys.
+// design reads idle_writes, deletes and positions. It must run last, since their values and defaults depend on the
+// other keys.
 func (l *loader) design(root *strictyaml.Node) (err error) {
 	d := &l.doc
 	if d.changes != "" {

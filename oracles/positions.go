@@ -1,6 +1,7 @@
 package oracles
 
-// This file turns the numbers of order_by into an order.Log, which tells where the pending writes can have taken effect.
+// This file turns the numbers of order_by into an order.Log, which tells where the pending writes can have taken
+// effect.
 
 import (
 	"slices"

@@ -1,8 +1,9 @@
 package anomaly
 
-// This file explains a violation that the walk along the log has found. The usual search for a small core suits it badly
-// in two cases. If a timed-out write would explain everything but has no room in the log, the values alone show nothing
-// wrong. And if each result depends on all earlier updates, leaving out reads only makes the timeouts hard to decide.
+// This file explains a violation that the walk along the log has found. The usual search for a small core suits it
+// badly in two cases. If a timed-out write would explain everything but has no room in the log, the values alone show
+// nothing wrong. And if each result depends on all earlier updates, leaving out reads only makes the timeouts hard to
+// decide.
 
 import (
 	"fmt"

@@ -27,8 +27,8 @@ type Log struct {
 	OwnPositions bool
 	// MayBeIdle marks the writes that need no position of their own if they change nothing. It may be nil.
 	MayBeIdle []bool
-	// NoBatches says that writes which may be idle share a position only if all but one of them are idle. Otherwise such
-	// writes may be a batch, and nothing is required of them.
+	// NoBatches says that writes which may be idle share a position only if all but one of them are idle. Otherwise
+	// such writes may be a batch, and nothing is required of them.
 	NoBatches bool
 	// Exempt selects the writes that need no position of their own, whatever they change. It may be nil.
 	Exempt func(op int32) bool

@@ -172,7 +172,8 @@ func (w *logWalk) allPrecede(ops []int32, later int32) bool {
 	})
 }
 
-// releases groups the writes by how many stages must have begun before they can take effect. That number may be too low.
+// releases groups the writes by how many stages must have begun before they can take effect. That number may be too
+// low.
 func (w *logWalk) releases(chain []stage, writes []int32) [][]int32 {
 	// firstToReturn has, for each stage, the operation that returned first in that stage or a later one.
 	firstToReturn := make([]int32, len(chain))

@@ -123,7 +123,18 @@ func (r *Result) guesses(input *Input, o *Options) (guesses []guessed.Guess) {
 		if g.Unchecked != nil {
 			return isStated[guessed.Answer]
 		}
+		if g.Reverses && hasLongLegalOrder(r.Report.Verdict) {
+			return true
+		}
 		return isStated[g.Alternatives[0].Chosen.Flag] || isStated[g.Alternatives[0].Other.Flag]
+	})
+}
+
+// hasLongLegalOrder reports whether every violation of the verdict comes only after a long order that is legal.
+func hasLongLegalOrder(verdict *spec.Verdict) bool {
+	const longOrder = 1000
+	return algo.All(violatedParts(verdict), func(p *spec.Part) bool {
+		return p.Explain != nil && len(p.Explain.Prefix) > longOrder
 	})
 }
 

@@ -4,6 +4,9 @@ import "pinyon/engine/history"
 
 // Guess is one question that a recording leaves open, and that Pinyon has answered for the user.
 type Guess struct {
+	// Reverses says that the alternatives turn every result of an operation into its opposite. The chosen reading
+	// could then hardly have explained a long run of them.
+	Reverses bool
 	Basis Basis
 	// Alternatives are the other answers, the likeliest first. They exclude each other.
 	Alternatives []Alternative

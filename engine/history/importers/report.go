@@ -45,7 +45,8 @@ type BareTime struct {
 	Text     string
 	Line     int
 	UnixUnit string // s, ms or us, if all such numbers are Unix times of our days in that unit
-	// IsBesideUnits says that the calls or the latencies do have a unit. The unit then decides which operations overlap.
+	// IsBesideUnits says that the calls or the latencies do have a unit. The unit then decides which operations
+	// overlap.
 	IsBesideUnits bool
 	_             struct{}
 }

@@ -65,8 +65,8 @@ func statementName(text string) string {
 	return ""
 }
 
-// StatementName returns the name under which the reader of tables knows a statement, such as read for SELECT FOR UPDATE.
-// It returns "" if the text is no such statement.
+// StatementName returns the name under which the reader of tables knows a statement, such as read for SELECT FOR
+// UPDATE. It returns "" if the text is no such statement.
 func StatementName(text string) string { return statementName(text) }
 
 // firstWord returns the verb of a statement, in lower case.

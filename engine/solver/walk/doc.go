@@ -1,4 +1,4 @@
-// Package walk decides one key of a history whose hints sort most of its completed operations, as log indexes or
+// Package walk decides a subhistory whose hints sort most of its completed operations, as log indexes or
 // timestamps do. It works with any model, and is meant for histories with pending writes, which have no hints.
 //
 // # The idea
@@ -21,22 +21,24 @@
 // # Two searches
 //
 // Wrong choices soon meet a result that refutes them, but right ones need not be unique: many pairs of deposits have
-// the same sum. Configurations that differ only in the pending writes that they have used can therefore multiply without
-// end. Two searches over the same configurations deal with that (search.go).
+// the same sum. Configurations that differ only in the pending writes that they have used can therefore multiply
+// without end. Two searches over the same configurations deal with that (search.go).
 //
 // The exact search is best first, like the stack algorithm for decoding (Jelinek, "Fast Sequential Decoding Algorithm
-// Using a Stack", 1969). It prefers few pending writes, and those that were called recently. After a dead end it changes
-// a late choice before an early one. It finds a pass in about linear time, and proves a violation if it runs out of
-// configurations.
+// Using a Stack", 1969). It prefers few pending writes, and those that were called recently. After a dead end it
+// changes a late choice before an early one. It finds a pass in about linear time, and proves a violation if it runs
+// out of configurations.
 //
 // The relaxed search proves most violations. It goes stage by stage, and merges the configurations that have the same
 // state, keeping only the pending writes that all of them have used. That allows more than the history does, so if it
-// reaches a dead end, there is no order. It runs only while the exact search is stuck.
+// reaches a dead end, there is no order. It runs only while the exact search is stuck, and may start
+// shortly before that point (middle.go).
 //
 // If the oracle does not say that each write has a position of its own, the gaps only guide the exact search.
 //
 // # Several keys
 //
-// Keys that share a log compete for its free positions. Each key is walked alone, within the [Bounds] that the other
-// keys give it, and [Fit] then hands out the positions.
+// Keys that share a log compete for its free positions. A walk over all of them (states.go) gets that right, but the
+// open choices of different keys multiply. So it is cheaper to walk each key alone, within the [Bounds] that the other
+// keys give it, and to let [Fit] hand out the positions.
 package walk

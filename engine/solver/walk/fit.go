@@ -15,8 +15,8 @@ import (
 // otherwise a guess, which the caller must check. occupying lists the writes that may be idle, but that occupy their
 // positions in this order.
 //
-// Each pending write gets the first free position that it can have, and the writes that are needed earlier choose first.
-// That is earliest-deadline-first scheduling, which is optimal for tasks of equal length.
+// Each pending write gets the first free position that it can have, and the writes that are needed earlier choose
+// first. That is earliest-deadline-first scheduling, which is optimal for tasks of equal length.
 func Fit(r *order.Rules, log *order.Log, witness, occupying []int32) []int32 {
 	v := r.View
 	f := &fitting{

@@ -1,7 +1,7 @@
 package walk
 
-// This file stores the many lists of operations that configurations have. Each list extends another by one operation, so
-// together they form a tree, and a list is the number of its last node.
+// This file stores the many lists of operations that configurations have. Each list extends another by one operation,
+// so together they form a tree, and a list is the number of its last node.
 
 import "slices"
 

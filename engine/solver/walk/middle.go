@@ -1,8 +1,8 @@
 package walk
 
-// This file lets the relaxed search start in the middle of the log, at an anchor: an operation that is legal in only one
-// state, such as a read. Whatever came before it, every order has the same state there. So the proof of a violation need
-// not repeat the whole walk.
+// This file lets the relaxed search start in the middle of the log, at an anchor: an operation that is legal in only
+// one state, such as a read. Whatever came before it, every order has the same state there. So the proof of a violation
+// need not repeat the whole walk.
 
 import (
 	"slices"
@@ -10,12 +10,13 @@ import (
 	"pinyon/engine/spec"
 )
 
-// maxUncertainWrites limits the writes that may come either before or after the anchor. Each doubles the configurations.
+// maxUncertainWrites limits the writes that may come either before or after the anchor. Each doubles the
+// configurations.
 const maxUncertainWrites = 4
 
-// startsInTheMiddle returns configurations of which any order passes through one, or one that can do more. They are at a
-// stage no later than latest. order is legal, and has placed the backbone up to that stage. The result is nil if there is
-// no anchor near that stage.
+// startsInTheMiddle returns configurations of which any order passes through one, or one that can do more. They are at
+// a stage no later than latest. order is legal, and has placed the backbone up to that stage. The result is nil if
+// there is no anchor near that stage.
 func (m *mover) startsInTheMiddle(order []int32, latest int) []configuration {
 	const maxDistance, maxAttempts = 256, 8
 	// A watcher would have to know what was placed before.
@@ -42,8 +43,8 @@ func (m *mover) startsInTheMiddle(order []int32, latest int) []configuration {
 	return nil
 }
 
-// around sorts the operations that are released by the stage of the anchor, and that need not come before it. following has
-// those that come after it or are pending, and uncertain the other writes. The reads are left out, as if they had
+// around sorts the operations that are released by the stage of the anchor, and that need not come before it. following
+// has those that come after it or are pending, and uncertain the other writes. The reads are left out, as if they had
 // been placed.
 func (m *mover) around(anchor, stage int32) (following, uncertain []int32) {
 	released := m.releases.All[:m.releases.From[stage+1]]

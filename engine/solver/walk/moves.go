@@ -106,8 +106,8 @@ func (m *mover) stepIn(c *configuration, op int32) (before, after int32, legal b
 	return before, after, legal
 }
 
-// cursorAfter returns the cursor once op has led its key from one state to another in c, and whether the log has room for
-// that.
+// cursorAfter returns the cursor once op has led its key from one state to another in c, and whether the log has room
+// for that.
 func (m *mover) cursorAfter(c *configuration, op, before, after int32) (cursor int64, fits bool) {
 	if m.log == nil {
 		return c.cursor, true
@@ -287,8 +287,8 @@ func (m *mover) bestOfClass(c *configuration, class int32) int {
 	return best
 }
 
-// compareUse reports whether the list a has at most as many pending writes of each class as b, and whether b has at most
-// as many as a. It also returns their common prefix.
+// compareUse reports whether the list a has at most as many pending writes of each class as b, and whether b has at
+// most as many as a. It also returns their common prefix.
 func (m *mover) compareUse(a, b int32) (aUsesLess, bUsesLess bool, common int32) {
 	var classes []int32
 	tally := func(change int32) func(int32) {

@@ -41,8 +41,8 @@ func (v *verifier) checkAsReadEarlier(ctx context.Context, path string, refusal 
 	return v.repeatCheck(ctx, r, "those answers")
 }
 
-// checkWithoutHintsOfRefusals is for the proof of a pass that was refused. Releases whose proofs lack ExactHints did not
-// order a refused write by the hints of a write, so their witnesses may have it elsewhere.
+// checkWithoutHintsOfRefusals is for the proof of a pass that was refused. Releases whose proofs lack ExactHints did
+// not order a refused write by the hints of a write, so their witnesses may have it elsewhere.
 func (v *verifier) checkWithoutHintsOfRefusals(
 	ctx context.Context, path string, refusal verify.Result,
 ) (verify.Result, error) {

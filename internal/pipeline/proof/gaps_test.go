@@ -2,7 +2,8 @@
 
 package proof_test
 
-// This file tests what a user gets for long histories with timeouts in a log: the verdict, its cost and its explanation.
+// This file tests what a user gets for long histories with timeouts in a log: the verdict, its cost and its
+// explanation.
 
 import (
 	"fmt"
@@ -51,8 +52,8 @@ func TestTimeoutsCostFewStates(t *testing.T) {
 	}
 }
 
-// visibleWithoutRoom returns a history of a register that ends with a read of a timed-out write, although the puts before
-// it have all positions of the log. If gap is 1, one position is free.
+// visibleWithoutRoom returns a history of a register that ends with a read of a timed-out write, although the puts
+// before it have all positions of the log. If gap is 1, one position is free.
 func visibleWithoutRoom(puts, gap int) string {
 	var b strings.Builder
 	b.WriteString(`{"pinyon": "history", "version": 1, "model": "register", "oracle": "raft"}` + "\n")

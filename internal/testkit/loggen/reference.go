@@ -105,8 +105,8 @@ func (c *Case) Allows(rule Rule) bool {
 	return !slices.ContainsFunc(groups, func(members []int) bool { return !c.newJudge(rule, members).decide() })
 }
 
-// AllowsOrder reports whether order is a witness, under the rule Lenient, for the keys that it has operations of. If the
-// level has Versions, each read must stand at the version that it saw.
+// AllowsOrder reports whether order is a witness, under the rule Lenient, for the keys that it has operations of. If
+// the level has Versions, each read must stand at the version that it saw.
 func (c *Case) AllowsOrder(order []int32) bool {
 	var members []int
 	for i, op := range c.ops {

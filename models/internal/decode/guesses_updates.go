@@ -71,6 +71,7 @@ func (b *Binder) guessInverted(t *tally, violated bool) (g reading.Guess) {
 	case isAcquire && b.someLockWasReleased(returned(history.True)): // so its clients took true for a success
 		return g
 	case violated && t.hasRefusal && t.hasSuccess && t.booleans > fewCalls:
+		g.Reverses = t.booleans > h.Len()/10 // so that any long order has many of these results
 	// Some call must have taken what was free. The true and false of a table may be what its mapping has stated.
 	case violated && takesWhatIsFree && (t.hasRefusal || isAcquire && t.hasPending) && h.Format != "table":
 	// A pass is in doubt only if the clients behave as if false had given them the lock.
