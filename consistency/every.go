@@ -22,6 +22,7 @@ func (c *checker) byEveryLevel() (plan.Outcome, error) {
 		if err != nil {
 			return plan.Outcome{}, err
 		}
+		c.ignoresGaps = c.ignoresGaps || k.ignoresGaps
 		if len(one.Parts) != 1 {
 			return plan.Outcome{}, fmt.Errorf("level %s: %s was decided in %d subhistories",
 				c.level.Name, l.Name, len(one.Parts))

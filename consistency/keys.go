@@ -55,6 +55,7 @@ func (c *checker) byKeys() (plan.Outcome, error) {
 	for i, t := range tasks {
 		if passed := c.earlierPass(i); passed != nil {
 			parts[i] = *passed
+			c.ignoresGaps = c.ignoresGaps || c.opts.Stricter.IgnoresGaps
 			continue
 		}
 		open = append(open, t)

@@ -67,6 +67,6 @@ func (e *explainer) isOftenOverwritten() bool {
 	}
 	const maxUpdatesPerOverwrite = 10
 	updates := filter(e.pool, func(x int32) bool { return e.isUpdate(x) && e.completed(x) })
-	overwrites := algo.Count(updates, func(x int32) bool { return e.registers.leaves[x] >= 0 && e.registers.finds[x] < 0 })
-	return maxUpdatesPerOverwrite*overwrites >= len(updates)
+	overwrites := func(x int32) bool { return e.registers.leaves[x] >= 0 && e.registers.finds[x] < 0 }
+	return maxUpdatesPerOverwrite*algo.Count(updates, overwrites) >= len(updates)
 }

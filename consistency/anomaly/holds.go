@@ -23,7 +23,10 @@ func (c *Case) Holds(ctx context.Context, a *Anomaly) (level string, exact bool)
 	if c.Level.Name == "" || c.Level.IsEventual() || a.Name == NeverWritten || a.Name == FailedWrite {
 		return "", true
 	}
-	if c.hardWithoutHints || v.N > quick || v.N > quickSearch && spec.CapabilitiesOf(c.Subject.Machine(ctx, v, false)).Tokens == nil {
+	if c.hardWithoutHints {
+		return "", false
+	}
+	if v.N > quick || v.N > quickSearch && spec.CapabilitiesOf(c.Subject.Machine(ctx, v, false)).Tokens == nil {
 		return "", false
 	}
 	if len(c.Oracles) > 0 && c.brief(ctx, c.Level) == spec.Consistent {

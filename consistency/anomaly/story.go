@@ -190,8 +190,8 @@ func (e *explainer) omitted(size, shown int) string {
 	case size <= shown:
 		return ""
 	case e.core.whole && e.reliesOnHints:
-		return fmt.Sprintf("Only some of the %d operations are shown, since a result may depend on all earlier updates.",
-			size)
+		return fmt.Sprintf("Only some of the %d operations are shown, "+
+			"since a result may depend on all earlier updates.", size)
 	case e.core.whole:
 		return fmt.Sprintf("Only some of the %d operations are shown. "+
 			"The search for a smaller counterexample found none within its budget.", size)

@@ -4,14 +4,14 @@ import "pinyon/engine/history"
 
 // Guess is one question that a recording leaves open, and that Pinyon has answered for the user.
 type Guess struct {
-	// Reverses says that the alternatives turn every result of an operation into its opposite. The chosen reading
-	// could then hardly have explained a long run of them.
-	Reverses bool
 	Basis Basis
 	// Alternatives are the other answers, the likeliest first. They exclude each other.
 	Alternatives []Alternative
 	// Misread, if not "", is a sentence that says why the chosen reading is probably wrong.
 	Misread string
+	// Reverses says that the alternatives turn every result of an operation into its opposite. The chosen reading
+	// could then hardly have explained a long run of them.
+	Reverses bool
 	// Unchecked is set in place of Alternatives, for a pass. The guess is that some results say no more than "done".
 	Unchecked *Unchecked
 }

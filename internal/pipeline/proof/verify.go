@@ -273,7 +273,8 @@ func (v *verifier) hintOrder(ctx context.Context, s *spec.Subject) (func(a, b in
 	if !v.ignoresHintsOfRefusals || s.View.Read == nil {
 		return precedes, nil
 	}
-	isRefused := algo.Map(s.View.Positions(), func(op int32) bool { return s.View.Read[op] && s.View.Effect(op).Refused })
+	view := s.View
+	isRefused := algo.Map(view.Positions(), func(op int32) bool { return view.Read[op] && view.Effect(op).Refused })
 	return func(a, b int32) bool { return !isRefused[a] && !isRefused[b] && precedes(a, b) }, nil
 }
 
