@@ -19,13 +19,14 @@ import (
 // explainLackOfRoom adds a Finding to the verdict p of t, if it is a violation that the walk has found, and if the same
 // operations pass where pending writes need no free position.
 func (c *checker) explainLackOfRoom(p *spec.Part, t task) {
-	if p.Kind != spec.Violation || p.Engine != engine.WalkEngine || p.Explain == nil || c.opts.Mute {
+	if p.Kind != spec.Violation || !hasGaps(c.rules) {
+		return
+	}
+	p.MayRestOnGaps = p.Engine == engine.WalkEngine || p.Engine == ConditionsEngine
+	if p.Engine != engine.WalkEngine || p.Explain == nil || c.opts.Mute {
 		return
 	}
 	_, rules := c.viewAndRulesOf(t)
-	if !hasGaps(rules) {
-		return
-	}
 	stuck := positionsIn(t.keep, c.view.N, []int32{p.Explain.Op})[0]
 	ops := rules.View.Positions()
 	if p.Culprit != "" {
@@ -37,6 +38,7 @@ func (c *checker) explainLackOfRoom(p *spec.Part, t task) {
 	b.Run(func() {
 		spec.Speculate(func() {
 			lenient, err := c.walk(b, rules, ops, func(p *walk.Problem) { p.IgnoreGaps = true })
+			p.MayRestOnGaps = err != nil || lenient.Kind != spec.Violation
 			if err == nil && lenient.Kind == spec.Consistent {
 				proof = c.lastOverflow(t, rules, lenient.Witness[:slices.Index(lenient.Witness, stuck)+1])
 			}

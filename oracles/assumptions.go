@@ -19,7 +19,7 @@ func assumptionsOf(name string) []order.Assumption {
 	)
 	switch name {
 	case "applied-index", appliedName:
-		return untestable(oneLog, atomicRead)
+		return untestable(oneLog, atomicRead, "No two writes share an index; if they do, state positions=shared.")
 	case "commit-order":
 		return untestable(
 			"One clock or counter orders the commits of all keys.",

@@ -32,6 +32,8 @@ const (
 	positionsShared = "shared" // several writes may have one number, as in a batch
 )
 
+var designSettings = []string{idleWrites, deletes, positions}
+
 // design says how a store numbers its writes. An empty field has not been stated.
 type design struct {
 	idleWrites, deletes string
@@ -88,7 +90,7 @@ func (d *document) oracle(base order.Oracle) order.Oracle {
 	o.WithSettings = func(settings []string) (order.Oracle, error) {
 		stated := *d
 		for _, setting := range settings {
-			name, value, err := parseSetting(setting, []string{idleWrites, deletes, positions}, d.choices)
+			name, value, err := parseSetting(setting, designSettings, d.choices)
 			if err != nil {
 				return order.Oracle{}, err
 			}

@@ -113,7 +113,7 @@ func splitSettings(name string) (base string, settings []string) {
 	}
 	var bounds []string
 	for item := range strings.SplitSeq(list, ",") {
-		if base == appliedName && !strings.HasPrefix(item, idleWrites) && !strings.HasPrefix(item, deletes) {
+		if name, _, _ := strings.Cut(item, "="); base == appliedName && !slices.Contains(designSettings, name) {
 			bounds = append(bounds, item)
 		} else {
 			settings = append(settings, item)

@@ -8,6 +8,7 @@ import (
 
 	"pinyon/engine/history"
 	"pinyon/engine/order"
+	"pinyon/internal/algo"
 )
 
 // addLog adds the log to r if some write is pending. clock is the order of p. The position of an operation is the last
@@ -16,8 +17,7 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 	if n.Read == nil || !n.hasPendingWrite() {
 		return
 	}
-	// Under these designs, the numbers of the operations of a key need not grow along their order.
-	if n.design.idleWrites == idleUnseen || n.design.deletes == deletesRestart && !n.allKeys {
+	if n.design.deletes == deletesRestart && !n.allKeys { // the numbers of a key need not grow along its order
 		return
 	}
 	own := n.design.positions == positionsOwn
@@ -29,14 +29,74 @@ func (n *numberedView) addLog(p *places, clock *order.Clock, unique bool, r *ord
 		}
 		return
 	}
+	if own {
+		n.correctReads(p, position)
+	}
+	isNeverNumbered := n.neverNumbered(position)
+	isExempt := func(op int32) bool { return !p.about(op) || isNeverNumbered[n.F[op]] || n.needsNoPosition(op) }
 	r.Logs = append(r.Logs, order.Log{
 		Position:     position,
 		OwnPositions: own,
 		MayBeIdle:    n.mayBeIdle,
 		NoBatches:    unique,
-		Exempt:       func(op int32) bool { return !p.about(op) || n.needsNoPosition(op) },
+		Exempt:       isExempt,
 		Describe:     p.describe,
 	})
+}
+
+// correctReads makes the position of each read that of the last entry which it saw, or removes it if that is not known.
+func (n *numberedView) correctReads(p *places, position []int64) {
+	for op := range int32(n.N) {
+		switch {
+		case !n.Read[op] || position[op] == order.InNever || p.o.ties == WriteBeforeRead:
+		case p.o.ties == ReadBeforeWrite && !p.usesWriteHints(op):
+			position[op]--
+		default:
+			position[op] = order.InNever
+		}
+	}
+	if n.design.idleWrites != idleUnseen || n.mayBeIdle == nil {
+		return
+	}
+	// A read that does not see idle writes may follow one that has a higher number. It cannot follow a later change.
+	for _, ops := range n.Keys() {
+		ops = slices.DeleteFunc(ops, func(op int32) bool { return n.Info[op] || position[op] == order.InNever })
+		order.SortBy(ops, position)
+		nextWriteMayBeIdle := false
+		for len(ops) > 0 {
+			first := len(ops) - 1 // of the operations with the highest number
+			for first > 0 && position[ops[first-1]] == position[ops[first]] {
+				first--
+			}
+			writes := slices.DeleteFunc(slices.Clone(ops[first:]), func(op int32) bool { return n.Read[op] })
+			for _, op := range ops[first:] {
+				if n.Read[op] && nextWriteMayBeIdle {
+					position[op] = order.InNever
+				}
+			}
+			if len(writes) > 0 {
+				nextWriteMayBeIdle = algo.All(writes, func(op int32) bool { return n.mayBeIdle[op] })
+			}
+			ops = ops[:first]
+		}
+	}
+}
+
+// neverNumbered marks, by the code of their name, the writes that have completed, but never with a position. The store
+// may not log them at all, as when a waiting client gets a lock that another releases.
+func (n *numberedView) neverNumbered(position []int64) []bool {
+	hasCompleted := make([]bool, len(n.FName))
+	hasPosition := make([]bool, len(n.FName))
+	for op, name := range n.F {
+		if !n.Info[op] && !n.Read[op] {
+			hasCompleted[name] = true
+			hasPosition[name] = hasPosition[name] || position[op] != order.InNever
+		}
+	}
+	for name := range hasCompleted {
+		hasCompleted[name] = hasCompleted[name] && !hasPosition[name]
+	}
+	return hasCompleted
 }
 
 func (n *numberedView) hasPendingWrite() bool {

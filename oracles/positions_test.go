@@ -147,3 +147,49 @@ func TestACounterThatRestartsInEachTermHasNoGaps(t *testing.T) {
 		t.Errorf("want a violation without notices; the notices are %q", notices)
 	}
 }
+
+func TestTiesSayWhichEntryAReadSaw(t *testing.T) {
+	// The read has the number of the entry that follows it, which is that of the timed-out put.
+	const history = `{"process":0,"f":"put","key":"k","in":1,"invoke":0,"return":1,"outcome":"ok","hints":{"idx":1}}
+{"process":0,"f":"get","key":"k","out":1,"invoke":2,"return":3,"outcome":"ok","hints":{"idx":2}}
+{"process":1,"f":"put","key":"k","in":2,"invoke":4,"outcome":"info"}
+{"process":0,"f":"cas","key":"k","in":[2,3],"out":true,"invoke":5,"return":6,"outcome":"ok","hints":{"idx":3}}
+`
+	for ties, want := range map[string]bool{"read_before_write": false, "concurrent": false, "write_before_read": true} {
+		if got := violates(t, load(t, "order_by: idx\npositions: own\nties: "+ties), "kv", history); got != want {
+			t.Errorf("%s: violation is %v, want %v", ties, got, want)
+		}
+	}
+}
+
+func TestAWriteThatNeverHasAPositionNeedsNoGap(t *testing.T) {
+	const history = `{"process":0,"f":"acquire","invoke":0,"return":1,"outcome":"ok"}
+{"process":0,"f":"release","invoke":2,"return":3,"outcome":"ok","hints":{"idx":4}}
+{"process":1,"f":"acquire","invoke":4,"outcome":"info"}
+{"process":2,"f":"release","invoke":6,"return":7,"outcome":"ok","hints":{"idx":5}}
+`
+	o := load(t, "order_by: idx\nties: write_before_read\npositions: own")
+	if violates(t, o, "mutex", history) {
+		t.Error("no acquire has a position, so the one that timed out needs none")
+	}
+	numbered := strings.Replace(history, `"return":1,"outcome":"ok"`, `"return":1,"outcome":"ok","hints":{"idx":3}`, 1)
+	if !violates(t, o, "mutex", numbered) {
+		t.Error("acquires have positions, so the one that timed out needs one too")
+	}
+}
+
+func TestSettingsOfGaps(t *testing.T) {
+	for name, want := range map[string]bool{
+		"key-version:idle-writes=unseen":          true,
+		"applied-staleness:t=1s":                  true,
+		"applied-staleness:t=1s,positions=shared": false,
+	} {
+		o, err := Lookup(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := violates(t, o, "kv", withNumbers(o.Hints, 1, 1, 2)); got != want {
+			t.Errorf("%s: violation is %v, want %v", name, got, want)
+		}
+	}
+}

@@ -107,7 +107,9 @@ type Part struct {
 	Advice  string // unknown: what may help, or ""
 	Placed  int    // unknown: most operations placed
 	Culprit string // violation of the whole that one key's operations show alone: the key
-	Skipped bool   // not checked: --fail-fast stopped before it
+	// MayRestOnGaps says of a violation that the history may pass if pending writes need no free position in the log.
+	MayRestOnGaps bool
+	Skipped       bool // not checked: --fail-fast stopped before it
 
 	Plan []Attempt // of a key; see Verdict.Plan
 

@@ -17,8 +17,9 @@ import (
 
 // Each reason completes the sentence "possible violation, but ...".
 const (
-	pendingOpsLackHints = "pending operations have no hints yet (try --oracle none)"
-	inFlightOpsMissing  = "operations in flight may be missing (record invoke and complete events)"
+	pendingOpsLackHints   = "pending operations have no hints yet (try --oracle none)"
+	laterLinesMayShowRoom = "later lines may show that the log had room for a pending write"
+	inFlightOpsMissing    = "operations in flight may be missing (record invoke and complete events)"
 )
 
 // laterOpMayExplain is the reason for a level without real time, at which a read may see a write that is called later.

@@ -130,6 +130,9 @@ func (s *stream) whyProvisional(p problem) string {
 	// see a write that is called later.
 	case s.level.Order == nil && !isLinearizability(level), subject.View.NoRealTime():
 		return laterOpMayExplain(level.Name)
+	// An operation in flight counts as pending, and later writes may show that the store writes in batches.
+	case p.part.MayRestOnGaps:
+		return laterLinesMayShowRoom
 	// The hints of an operation that is still in flight could undo the violation, unless hints are a total order.
 	case usesHints && (s.whyKeepAll != "" || !s.hintsAreOrdered(p.windowCheck)):
 		return pendingOpsLackHints

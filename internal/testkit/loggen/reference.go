@@ -149,7 +149,22 @@ func (c *Case) certainlyOccupies(op *operation) bool { return op.isNumberedWrite
 
 // isExempt reports whether a write needs no position. In a log for each key, that is true of most deletes.
 func (j *judge) isExempt(op *operation) bool {
-	return j.isExemptKind(op) || !j.OneLog && op.f == "delete" && (op.pending || j.rule == Lenient && j.mayBeIdle(op))
+	return j.isExemptKind(op) || j.isNeverNumbered(op.f) ||
+		!j.OneLog && op.f == "delete" && (op.pending || j.rule == Lenient && j.mayBeIdle(op))
+}
+
+// isNeverNumbered reports whether writes named f have completed, but never with a hint.
+func (c *Case) isNeverNumbered(f string) bool {
+	completed := false
+	for i := range c.ops {
+		if op := &c.ops[i]; op.f == f && !op.pending && !op.isRead() {
+			if op.hinted {
+				return false
+			}
+			completed = true
+		}
+	}
+	return completed
 }
 
 // decide tries each combination of initial states.
