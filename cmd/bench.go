@@ -94,7 +94,7 @@ func (a *app) benchCommand() *cobra.Command {
 			case f.Seeds < 1 || f.RivalSeeds < 0 || f.Budget <= 0 || f.RivalTimeout <= 0 || f.RecordFor < 0:
 				return cli.Usagef("--seeds, --budget, --rival-timeout and --record-for must be positive")
 			}
-			hints, files, names, err := f.hintFiles(cmd, names)
+			hints, files, names, err := f.hintFiles(a.Console, cmd, names)
 			if err != nil {
 				return err
 			}
@@ -153,7 +153,9 @@ func (f *benchCommandFlags) add(cmd *cobra.Command) {
 }
 
 // hintFiles takes the hints suite out of names, and with it the files, which are its histories.
-func (f *benchCommandFlags) hintFiles(cmd *cobra.Command, names []string) (hints bool, files, rest []string, err error) {
+func (f *benchCommandFlags) hintFiles(
+	console *cli.Console, cmd *cobra.Command, names []string,
+) (hints bool, files, rest []string, err error) {
 	hints = slices.Contains(names, bench.HintsSuite)
 	for _, name := range names {
 		if hints && !slices.Contains(bench.SuiteNames(), name) {
@@ -173,8 +175,10 @@ func (f *benchCommandFlags) hintFiles(cmd *cobra.Command, names []string) (hints
 			"so they cannot be used with a file")
 	case f.Level == cli.AllLevels:
 		err = cli.Usagef("--level %s cannot be measured; name one level", cli.AllLevels)
+	case cmd.Flags().Changed("model-command"):
+		err = cli.Usagef("--model-command cannot be measured here; time pinyon check with and without --oracle none")
 	default:
-		err = f.readFlags.parse(cmd)
+		err = f.readFlags.parse(console, cmd)
 	}
 	return hints, files, rest, err
 }

@@ -78,7 +78,7 @@ Before you trust the verdict on a new kind of log, run the same command with
 				return cli.Usagef("--dry-run only reads the history and gives no verdict, so it cannot be used with --%s",
 					verdictFlags[i])
 			}
-			if err := f.parse(cmd); err != nil {
+			if err := f.parse(a.Console, cmd); err != nil {
 				return err
 			}
 			if files = f.histories(files); f.Follow && len(files) > 1 {
@@ -160,11 +160,12 @@ func (f *checkFlags) add(cmd *cobra.Command) {
 	fs.StringVar(&f.Counterexample, "counterexample", "",
 		"write a small counterexample for the first violation to `FILE`, as a history that can be checked")
 	fs.BoolVar(&f.debug, "debug", false,
-		"for a custom model, verify that its steps do not modify the state that they are given")
+		"for a custom model, verify that its steps do not modify the state that they are given; "+
+			"for a model program, show its standard error and ask for each step twice")
 }
 
-func (f *checkFlags) parse(cmd *cobra.Command) error {
-	if err := f.readFlags.parse(cmd); err != nil {
+func (f *checkFlags) parse(console *cli.Console, cmd *cobra.Command) error {
+	if err := f.readFlags.parse(console, cmd); err != nil {
 		return err
 	}
 	o := &f.options

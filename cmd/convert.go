@@ -32,7 +32,7 @@ An existing output file is replaced only once the new one is complete. If its
 name ends in .gz, it is compressed.`,
 		Args: args(f.arity(1), "one file"),
 		RunE: func(cmd *cobra.Command, files []string) error {
-			if err := f.parse(cmd); err != nil {
+			if err := f.parse(a.Console, cmd); err != nil {
 				return err
 			}
 			if out != "" && slices.ContainsFunc(files, func(file string) bool { return cli.SameFile(out, file) }) {

@@ -25,6 +25,7 @@ import (
 type readFlags struct {
 	format, init   string
 	model          modelFlag
+	modelCommand   string
 	ignore         []string
 	answers        []string
 	together       bool   // all files are parts of one history
@@ -44,6 +45,7 @@ func (f *readFlags) add(cmd *cobra.Command) {
 	fs.Var(&f.model, "model",
 		"what the operations mean: a `NAME` from pinyon models, or a YAML file; for several models, "+
 			"repeat it as 'KEYS=NAME' or 'op:OPERATIONS=NAME' (default: from the header, otherwise inferred)")
+	fs.StringVar(&f.modelCommand, "model-command", "", cli.ModelCommandHelp)
 	fs.BoolVar(&f.together, "together", false,
 		"merge the files into one history, as for the logs of several nodes of one run")
 	fs.StringSliceVar(&f.ignore, "ignore", nil, "leave out the operations with these `NAMES`, separated by commas")
@@ -95,8 +97,8 @@ func initialValue(text string) (history.Value, error) {
 	return v, err
 }
 
-// parse validates the flags, and sets f.options from them.
-func (f *readFlags) parse(cmd *cobra.Command) (err error) {
+// parse validates the flags, and sets f.options from them. It starts the program of --model-command.
+func (f *readFlags) parse(console *cli.Console, cmd *cobra.Command) (err error) {
 	o := &f.options
 	*o = pinyon.Options{
 		Model: f.model.String(), Ignore: f.ignore, InitUnknown: f.init == "unknown",
@@ -120,7 +122,12 @@ func (f *readFlags) parse(cmd *cobra.Command) (err error) {
 		}
 		o.ClockError = &d
 	}
-	return nil
+	if cmd.Flags().Changed("model-command") && f.modelCommand == "" { // as from an unset shell variable
+		return cli.Usagef("--model-command is empty")
+	}
+	debug, _ := cmd.Flags().GetBool("debug") // only some commands have that flag
+	o.Model, err = console.StartModel(o.Model, f.modelCommand, debug)
+	return err
 }
 
 // modelFlag collects the occurrences of --model. An occurrence is either a rule that gives a model to some keys

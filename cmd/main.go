@@ -46,8 +46,14 @@ func invocation() string {
 // execute runs one command line, without the program's name, and returns the exit status. It reports a panic as
 // an internal error. If the environment variable PINYON_TRACE is set, that report includes the stack.
 func execute(args []string, stdin io.Reader, stdout, stderr io.Writer) (code int) {
+	console := &cli.Console{Stdin: stdin, Stdout: stdout, Stderr: stderr}
 	defer func() {
-		if r := recover(); r != nil {
+		r := recover()
+		// A model program may fail as late as while a report is written. An exit status of an error means that the
+		// failure has been reported.
+		if err := console.StopModel(); err != nil && code < cli.ExitUsage {
+			code = console.Exit(err)
+		} else if r != nil {
 			fmt.Fprintf(stderr, "pinyon: internal error: %s\n", phrase.PrintableLines(fmt.Sprint(r)))
 			if os.Getenv("PINYON_TRACE") != "" {
 				stderr.Write(debug.Stack())
@@ -57,7 +63,8 @@ func execute(args []string, stdin io.Reader, stdout, stderr io.Writer) (code int
 	}()
 	ctx, stop := cli.Interruptible()
 	defer stop()
-	a := &app{Console: &cli.Console{Context: ctx, Stdin: stdin, Stdout: stdout, Stderr: stderr}}
+	console.Context = ctx
+	a := &app{Console: console}
 	root := a.command()
 	root.SetArgs(append([]string{}, args...)) // given nil, cobra would use os.Args
 	root.SetIn(stdin)

@@ -44,7 +44,7 @@ func (f *draftFlags) add(cmd *cobra.Command) {
 // draft validates the flags, and runs --suggest or --try. names are the arguments: first the oracle, if the
 // mode is --try, and then with --together the further files of the history.
 func (a *app) draft(cmd *cobra.Command, f *draftFlags, names []string) (err error) {
-	if err := f.parse(cmd); err != nil {
+	if err := f.parse(a.Console, cmd); err != nil {
 		return err
 	}
 	o := &f.options

@@ -50,7 +50,7 @@ faults, and links to the report of each run. Any of those reports that are
 missing are written too.`,
 		Args: args(cobra.MinimumNArgs(1), "at least one directory of a run or sweep"),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			if err := f.parse(cmd); err != nil {
+			if err := f.parse(a.Console, cmd); err != nil {
 				return err
 			}
 			f.Options.Checker = f.options

@@ -36,7 +36,7 @@ if the proof cannot be checked, because the history is too large or the verdict
 is unknown.`,
 		Args: args(f.arity(2), "a history and a proof"),
 		RunE: func(cmd *cobra.Command, files []string) error {
-			if err := f.parse(cmd); err != nil {
+			if err := f.parse(a.Console, cmd); err != nil {
 				return err
 			}
 			files, proof := files[:len(files)-1], files[len(files)-1]

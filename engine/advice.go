@@ -18,11 +18,11 @@ func (j *job) advice() string {
 	case !spec.Opaque(j.Machine):
 		return ""
 	case j.resembles != "" && like == "": // the guided search has noticed that the model acts like a queue, say
-		return fmt.Sprintf("the model acts like a %s; if it is one, set its Like and Items to get a fast path "+
-			"(docs/reference/models.md)", j.resembles)
+		return fmt.Sprintf("the model acts like a %s; if it is one, use the built-in model, or in Go set Like and "+
+			"Items, to get a fast path (docs/reference/models.md)", j.resembles)
 	case j.Rules.View.Read == nil:
-		return "set the model's ReadOnly, so that the search need not try every order of the reads " +
-			"(docs/reference/models.md)"
+		return "set the model's ReadOnly (in a program, reads), so that the search need not try every order of " +
+			"the reads (docs/reference/models.md)"
 	// Neither hard nor soft order comes from hints.
 	case !slices.ContainsFunc(j.Rules.Hard, isHint) && len(j.Rules.Soft) == 0:
 		return "if the store reports an order, such as revisions, record it as hints to shorten the search " +

@@ -34,6 +34,10 @@ func (f *ClusterFile) Name() string { return f.parsed.Name }
 // Level returns the level that the file claims, or "" if it leaves that to the adapter.
 func (f *ClusterFile) Level() string { return f.parsed.Claim.Level }
 
+// ModelCommand returns the command line of the file's model program, or "". A caller that uses the file must pass it to
+// [StartModelProgram], and name that model in its [Config].
+func (f *ClusterFile) ModelCommand() string { return f.parsed.Claim.ModelCommand }
+
 // Options returns the adapter's options that the file sets. The caller may modify the result, which is never nil.
 func (f *ClusterFile) Options() map[string]string { return maps.Clone(f.parsed.Options) }
 

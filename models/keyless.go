@@ -54,6 +54,19 @@ func checkKeyless(h *history.Raw, s *spec.Subject, model string, ops []decode.De
 	return nil
 }
 
+// refuseKeyless returns an error if only some operations of v, the View of h, have a key. It is for a model from a
+// file, whose author may expect an operation without a key to act on all keys.
+func refuseKeyless(h *history.Raw, v *history.View, model string) error {
+	x := slices.IndexFunc(v.Key, func(key int32) bool { return v.KeyName[key] == "" })
+	if x < 0 || len(v.KeyName) < 2 {
+		return nil
+	}
+	i := int(v.Ops[x])
+	return h.Errorf(i, "%s has no key, but other operations do, and model %s checks each key as a separate object. "+
+		"Record its key or, if it acts on several keys, write the model as a program "+
+		"(see docs/guides/writing-a-model-program.md)", h.F(i), model)
+}
+
 // namesIn returns the parts of v that may be keys: the names of an object's fields, the strings in a list, and the
 // first part of each pair in a list.
 func namesIn(v history.Value) (names []history.Value) {

@@ -2,7 +2,11 @@ package models
 
 // This file is the public entry to package models/internal/yamlmodel, which compiles models that users write in YAML.
 
-import "pinyon/models/internal/yamlmodel"
+import (
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/models/internal/yamlmodel"
+)
 
 // ErrKind is the error with which a model from a file stops when a value has the wrong
 // kind, such as null in a sum. It is no verdict about the store.
@@ -41,5 +45,14 @@ func Load(path string, data []byte) (Entry, error) {
 	initialDoc := "The state starts as " + file.Initial.Label() + ". To change that, give --init any value."
 	e := Entry{Name: file.Name, Doc: file.Doc, Initial: initialDoc, Text: string(data)}
 	// bindable gives e its Bind, from the file's operations and the constructor of its model.
-	return bindable(e, file.Ops, file.NewModel), nil
+	e = bindable(e, file.Ops, file.NewModel)
+	bind := e.Bind
+	e.Bind = func(h *history.Raw, o Options) (*spec.Subject, error) {
+		s, err := bind(h, o)
+		if err != nil {
+			return nil, err
+		}
+		return s, refuseKeyless(h, s.View, e.Name)
+	}
+	return e, nil
 }

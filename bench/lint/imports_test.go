@@ -24,7 +24,7 @@ var layers = [][]string{
 	{"engine/budget", "engine/plan", "engine/verify", "internal/leveldef"},
 	{"engine", "internal/taxonomy"},
 	{"models", "oracles", "consistency"},
-	{"internal/pipeline", "internal/gomodel"},
+	{"internal/pipeline", "internal/gomodel", "internal/modelprogram"},
 	{"internal/recorder"},
 	{"."},
 	{"harness", "faultnet", "kvstores"},

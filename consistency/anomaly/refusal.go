@@ -25,12 +25,9 @@ func (r *replay) prefix() []int32 {
 }
 
 // why returns the model's own reason to refuse the culprit after the prefix, or "". A nondeterministic model has
-// no single state to give a reason for.
+// a reason only if it is the same in all its possible states.
 func (r *replay) why() string {
-	if spec.CapabilitiesOf(r.base).Nondeterministic != nil {
-		return ""
-	}
-	return spec.WhyRefused(r.base, r.states[len(r.prefix())], position(r.ops, r.x))
+	return spec.WhyRefused(r.machine, r.states[len(r.prefix())], position(r.ops, r.x))
 }
 
 // sayRefusal sets the conclusion of s: the culprit fits no order, with the reason why it cannot follow the prefix.

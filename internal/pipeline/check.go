@@ -144,14 +144,16 @@ func check(path string, o *Options, fill func(*Result) error) (r *Result, err er
 	if o.Definitions, err = o.Resolve(nil); err == nil {
 		err = errs.Guarded(func() error { return fill(r) })
 	}
-	if err != nil {
+	if err == nil {
+		// A store that refuses every write passes trivially, which the report must point out.
+		effects.NoteNoWrites(&r.Report)
+	}
+	if err = r.Definitions.Settle(err); err != nil {
 		r.Report.Subject = nil
 		r.Report.Verdict = nil
 		r.Report.Err = errs.Classify(err)
 		return r, r.Report.Err
 	}
-	// A store that refuses every write passes trivially, which the report must point out.
-	effects.NoteNoWrites(&r.Report)
 	if h := r.Report.Raw; h != nil {
 		// Requirements count the operations as they were recorded, before the model split any (Raw.Whole).
 		require.Apply(o.Require, r.Report.Verdict, h.Whole(), &h.Whole().About)

@@ -12,6 +12,9 @@ type Of struct {
 	// history goes on. All analyses have it. If only some histories are like that, the
 	// model says so when it decodes one of them, in spec.Subject.Provisional.
 	NeedsWhole bool
+	// Settle is set for a model that is a program. It must be called before a verdict is given, and returns an error
+	// if the program's answers cannot be trusted.
+	Settle func() error
 
 	// How a history is read.
 

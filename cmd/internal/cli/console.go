@@ -20,6 +20,9 @@ type Console struct {
 	Context        context.Context // is cancelled by the first Ctrl-C or SIGTERM
 	Stdin          io.Reader
 	Stdout, Stderr io.Writer
+
+	model        *harness.ModelProgram // nil unless StartModel has started one
+	modelCommand string                // its command line
 }
 
 // Say writes a message to standard error, after the prefix "pinyon:". It removes passwords and other secrets

@@ -26,7 +26,7 @@ import (
 func choosesProgram(flag string) bool {
 	// The store option "flags" holds further arguments for a real store's server.
 	return strings.HasPrefix(flag, "target=") || strings.HasPrefix(flag, "server=") ||
-		strings.HasPrefix(flag, "option=flags=")
+		strings.HasPrefix(flag, "option=flags=") || strings.HasPrefix(flag, "model-command=")
 }
 
 // confirmInheritedFlags tells the user of each flag from the earlier run that chooses a program, or the directory to

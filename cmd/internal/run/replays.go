@@ -43,7 +43,8 @@ func (f *Flags) validateRepeat() error {
 func recordRepeatedly(
 	ctx context.Context, console *cli.Console, f *Flags, config harness.Config, open target.Opener,
 ) error {
-	quiet := &cli.Console{Context: console.Context, Stdin: console.Stdin, Stdout: io.Discard, Stderr: console.Stderr}
+	quiet := new(*console)
+	quiet.Stdout = io.Discard
 	var results []harness.CaseResult
 	worst := cli.ExitConsistent
 	metOnce := false

@@ -53,6 +53,9 @@ func runWithText(console *cli.Console, cmd *cobra.Command, f *Flags, args []stri
 	if err := f.validateRepeat(); err != nil {
 		return err
 	}
+	if err := f.startModel(console); err != nil {
+		return err
+	}
 	if f.draws && !f.IsRunningStore() {
 		if err := drawSettings(cmd.Context(), console, cmd, f); err != nil {
 			return err
@@ -60,6 +63,18 @@ func runWithText(console *cli.Console, cmd *cobra.Command, f *Flags, args []stri
 	}
 	f.givenFlags = flagsToRecord(cmd)
 	return recordAndCheck(cmd.Context(), console, f)
+}
+
+// startModel starts the model program that a flag or the cluster file names, if any, and makes it the run's model.
+func (f *Flags) startModel(console *cli.Console) (err error) {
+	var cluster *target.Cluster
+	if f.Cluster != "" {
+		if cluster, err = f.LoadCluster(); err != nil {
+			return err
+		}
+	}
+	f.model, err = console.StartModel(f.model, cluster.ModelCommandUnless(f.model, f.modelCommand), false)
+	return err
 }
 
 // recordAndCheck finds the store, and carries out the run as often as --repeat says.
@@ -202,13 +217,17 @@ func (f *Flags) checkOptions() (o pinyon.Options, repeatFlags []string) {
 // from the history's header, where the harness wrote them.
 func checkHistory(console *cli.Console, f *Flags, config *harness.Config, summary *harness.Summary) report.Input {
 	if f.continuous {
-		return continuousResult(config.Dir, summary)
+		return continuousResult(console, config.Dir, summary)
 	}
 	o, repeatFlags := f.checkOptions()
 	ctx := cli.AfterLoadContext(console.Context) // a Ctrl-C that has ended the load does not cancel the check
 	result := check.WithProgress(ctx, console, pinyon.CheckFile, summary.History, o, repeatFlags).Report
 	result.Context = ctx // after an interrupt, the check and its explanations share one deadline
+	result.Repeat += console.ModelFlag()
 	check.VerdictFirst(console, &result)
+	if err := console.SettleModel(&result); err != nil {
+		return report.Input{Path: result.Path, Err: err}
+	}
 	return result
 }
 

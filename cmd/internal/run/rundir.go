@@ -137,6 +137,10 @@ func SetFromYAML(cmd *cobra.Command, path string, text []byte) error {
 	}
 	given := map[string]bool{}
 	cmd.Flags().Visit(func(f *pflag.Flag) { given[f.Name] = true })
+	if given["model"] || given["model-command"] { // either replaces the earlier run's model
+		given["model"] = true
+		given["model-command"] = true
+	}
 	list := root.Get("flags")
 	if list == nil || list.Form != strictyaml.List {
 		return file.Errorf(1, 1, `missing key "flags"; expected a list of "NAME=VALUE"`)

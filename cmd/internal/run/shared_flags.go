@@ -16,6 +16,7 @@ import (
 // those flags is the value that its variable has already.
 type SharedFlags struct {
 	Cluster, Bug, Server, Target, Workload, Mix, Model, Level *string
+	ModelCommand                                              *string
 	Options, Upgrades, Oracles, MaxStaleness, Require         *[]string
 	Nodes, Clients, Keys                                      *int
 	Duration, Timeout, Budget                                 *time.Duration
@@ -58,6 +59,7 @@ func (s SharedFlags) Add(fs *pflag.FlagSet) (network *cli.Choice) {
 	AddRecoveryFlags(fs, s.Recovery)
 
 	fs.StringVar(s.Model, "model", "", "model `NAME` or YAML file (default: the store's claim)")
+	fs.StringVar(s.ModelCommand, "model-command", "", cli.ModelCommandHelp)
 	fs.StringVar(s.Level, "level", "", "level `NAME` or YAML file (default: the store's claim)")
 	fs.StringArrayVar(s.Oracles, "oracle", nil,
 		"oracle `NAME`, YAML file or none; repeatable (default: the store's claim)")

@@ -59,7 +59,10 @@ func shrinkRun(
 		}
 	}
 	f.givenFlags = flagsToRecord(cmd)
-	f.schedule = dir // start from the schedule that the run saved
+	f.schedule = dir                              // start from the schedule that the run saved
+	if err := f.startModel(console); err != nil { // it is running already
+		return err
+	}
 	config, err := f.config()
 	if err != nil {
 		return err

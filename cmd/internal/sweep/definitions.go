@@ -60,7 +60,8 @@ func (opts *Options) harnessOracles() []string {
 	return opts.Oracles
 }
 
-// hashOfDefinitionFiles returns a hash of the YAML files that --model and --oracle name, or "" if they name none.
+// hashOfDefinitionFiles returns a hash of the YAML files that --model and --oracle name, and of the model program's
+// arguments and the files that they name. It returns "" if there are none.
 func (opts *Options) hashOfDefinitionFiles() string {
 	var texts [][]byte
 	for _, name := range append([]string{opts.Model}, opts.Oracles...) {
@@ -68,6 +69,14 @@ func (opts *Options) hashOfDefinitionFiles() string {
 			text, _ := os.ReadFile(name) // it has just been loaded
 			texts = append(texts, text)
 		}
+	}
+	words, _ := cli.SplitCommand(opts.modelProgram) // it has just been started
+	for _, word := range words {
+		text := []byte(word)
+		if info, err := os.Stat(word); err == nil && info.Mode().IsRegular() {
+			text, _ = os.ReadFile(word)
+		}
+		texts = append(texts, text)
 	}
 	if texts == nil {
 		return ""

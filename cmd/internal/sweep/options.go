@@ -45,7 +45,8 @@ type Options struct {
 	run.RecoveryFlags
 
 	// The check of each run.
-	Model        string
+	Model        string // with a model program, Run sets it to the name of that model
+	ModelCommand string
 	Oracles      []string // --oracle
 	MaxStaleness []string
 	Level        string
@@ -53,6 +54,8 @@ type Options struct {
 	Budget       time.Duration // its time limit
 	Online       bool          // check during the run, and end it at the first violation
 	Shrink       bool          // afterwards, search for fewer faults that still cause a violation
+
+	modelProgram string // its command line, from --model-command or the cluster file
 
 	// The sweep as a whole.
 	TimeLimit time.Duration // after which no run begins; 0: none

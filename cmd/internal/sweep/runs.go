@@ -51,7 +51,8 @@ func (opts *Options) runFlags(c harness.Case) (flags []string) {
 	}
 	add("level", c.Level, c.Level != "")
 	add("oracle", "none", c.Level != "" && opts.Oracles == nil) // in a sweep, --level turns off the claim's oracles
-	add("model", opts.Model, opts.Model != "")
+	add("model", opts.Model, opts.Model != "" && opts.modelProgram == "")
+	add("model-command", opts.ModelCommand, opts.ModelCommand != "")
 	for _, oracle := range opts.Oracles {
 		add("oracle", oracle, true)
 	}
@@ -94,7 +95,7 @@ func saveRunReport(console *cli.Console, opts *Options, c harness.Case, r *pinyo
 	result := &r.Report
 	dir := filepath.Dir(r.Report.Path)
 	// Repeat is the command line that the report shows for checking the run again.
-	result.Repeat = cli.ProgramName + " check " + report.ShellWord(dir)
+	result.Repeat = cli.ProgramName + " check " + report.ShellWord(dir) + console.ModelFlag()
 	for _, condition := range opts.Require {
 		result.Repeat += " --require " + report.ShellWord(condition)
 	}

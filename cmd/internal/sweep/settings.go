@@ -287,7 +287,7 @@ func (s sweepSettings) differences(other sweepSettings) (list []string) {
 		list = append(list, "another version of the cluster file "+s.Cluster)
 	}
 	if s.Model == other.Model && s.Oracles == other.Oracles && s.DefinitionsSHA256 != other.DefinitionsSHA256 {
-		list = append(list, "another version of the file that --model or --oracle names")
+		list = append(list, "another version of the file that --model, --model-command or --oracle names")
 	}
 	return list
 }

@@ -56,7 +56,7 @@ func resolveStores(ctx context.Context, console *cli.Console, opts *Options) err
 				cli.DidYouMean(opts.Workload, harness.Workloads(), "pinyon stores NAME lists a store's workloads"))
 		}
 	}
-	selection, err := opts.selectStore()
+	selection, err := opts.selectStore(console)
 	if err != nil {
 		return err
 	}
@@ -78,8 +78,8 @@ func resolveStores(ctx context.Context, console *cli.Console, opts *Options) err
 }
 
 // selectStore returns the flags that choose a store, except for its name. It reads the cluster file, which all runs
-// then share, and sets opts.ClusterSHA256 and opts.privateNetwork.
-func (opts *Options) selectStore() (selection target.Selection, err error) {
+// then share, and sets opts.ClusterSHA256 and opts.privateNetwork. It also starts the model program, if any.
+func (opts *Options) selectStore(console *cli.Console) (selection target.Selection, err error) {
 	selection = target.Selection{
 		Cluster:      opts.Cluster,
 		Bug:          opts.Bug,
@@ -89,9 +89,9 @@ func (opts *Options) selectStore() (selection target.Selection, err error) {
 		Workload:     opts.Workload,
 		StoreOptions: opts.StoreOptions,
 	}
+	var file *target.Cluster
 	if opts.Cluster != "" {
-		file, err := selection.LoadCluster()
-		if err != nil {
+		if file, err = selection.LoadCluster(); err != nil {
 			return selection, err
 		}
 		// The hash is already set in a Slurm task, which gets it from the command that submitted the sweep.
@@ -100,6 +100,13 @@ func (opts *Options) selectStore() (selection target.Selection, err error) {
 				"restore it to resume the sweep, or choose another --out", opts.Cluster)
 		}
 		opts.ClusterSHA256 = file.SHA256
+	}
+	// With Kubernetes, the program has to exist in the image and not on this machine.
+	if opts.On != "kubernetes" {
+		opts.modelProgram = file.ModelCommandUnless(opts.Model, opts.ModelCommand)
+		if opts.Model, err = console.StartModel(opts.Model, opts.modelProgram, false); err != nil {
+			return selection, err
+		}
 	}
 	opts.privateNetwork, err = run.UsesPrivateNetwork(opts.Network, selection)
 	return selection, err

@@ -8,6 +8,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -17,6 +18,7 @@ import (
 	"pinyon/harness"
 	"pinyon/harness/adapter"
 	"pinyon/harness/httpadapter"
+	"pinyon/internal/phrase"
 	"pinyon/kvstores/catalog"
 )
 
@@ -28,6 +30,30 @@ var ClusterHelp = "start the store described in this cluster `FILE` (see docs/re
 type Cluster struct {
 	*harness.ClusterFile
 	SHA256 string // of the file's text, in hexadecimal; it tells whether the file has changed
+
+	modelCommand string // the file's model_command, with its paths made absolute
+}
+
+// ModelCommandUnless returns the command line of the model program to use, or "". That is the file's, unless the user
+// has chosen a model with --model or --model-command, whose values are the arguments. c may be nil.
+func (c *Cluster) ModelCommandUnless(model, command string) string {
+	if c == nil || model != "" || command != "" {
+		return command
+	}
+	return c.modelCommand
+}
+
+// locateFiles returns a command line from a cluster file in dir, as it must be given in the working directory. A word
+// counts as a path if it has a dot or a slash, and names something in dir.
+func locateFiles(line, dir string) (string, error) {
+	words, err := cli.SplitCommand(line)
+	for i, word := range words {
+		path, _ := filepath.Abs(filepath.Join(dir, word))
+		if _, err := os.Stat(path); err == nil && strings.ContainsAny(word, "./") && !filepath.IsAbs(word) {
+			words[i] = path
+		}
+	}
+	return phrase.Join(words, " ", report.ShellWord), err
 }
 
 // LoadCluster reads the cluster file that --cluster names. Later calls, and Resolve, use that same reading, even if
@@ -49,7 +75,15 @@ func (sel *Selection) LoadCluster() (*Cluster, error) {
 			return nil, err
 		}
 	}
-	sel.loadedCluster = &Cluster{ClusterFile: file, SHA256: fmt.Sprintf("%x", sha256.Sum256(text))}
+	command, err := locateFiles(file.ModelCommand(), filepath.Dir(path))
+	if err != nil {
+		return nil, cli.Malformedf("%s: model_command: %v", path, err)
+	}
+	sel.loadedCluster = &Cluster{
+		ClusterFile:  file,
+		SHA256:       fmt.Sprintf("%x", sha256.Sum256(text)),
+		modelCommand: command,
+	}
 	return sel.loadedCluster, nil
 }
 

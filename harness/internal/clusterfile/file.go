@@ -72,7 +72,7 @@ type Overrides struct {
 	Rate                                         float64
 	Startup, Failover, Timeout, RecoverWithin    time.Duration
 	Unprivileged, AllowCrashes, AllowUnavailable bool
-	Model, Level                                 string
+	Model, ModelCommand, Level                   string
 	Oracles                                      []string
 
 	PrimaryOnly, Converges, Durable *bool // nil leaves that part of the claim to the adapter
@@ -236,7 +236,11 @@ func (r *reader) readClaim(file *File) {
 		Unprivileged: r.choice("unprivileged", "true", "false") == "true",
 		AllowCrashes: r.choice("allow_crashes", "true", "false") == "true",
 		Model:        r.text("model"),
+		ModelCommand: r.text("model_command"),
 		Level:        r.text("level"),
+	}
+	if file.Claim.Model != "" && file.Claim.ModelCommand != "" {
+		r.reject("model_command", "specify either model or model_command")
 	}
 	if oracles := r.root.Get("oracles"); oracles != nil && oracles.Form == strictyaml.List {
 		file.Claim.Oracles = []string{} // an empty list overrides the adapter's oracles too

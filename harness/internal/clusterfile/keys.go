@@ -53,6 +53,11 @@ var fileKeys = yamlkey.List{
 		Default: "the adapter's",
 	},
 	{
+		Name: "model_command",
+		Doc: "A [model program](model-programs.md) in place of `model`, such as `python3 permits.py`. " +
+			"It runs without a shell, and may name files relative to the cluster file.",
+	},
+	{
 		Name:    "level",
 		Doc:     "The consistency level that the store promises: a name or a file, as for `model`.",
 		Default: "the adapter's",

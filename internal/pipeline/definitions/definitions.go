@@ -140,13 +140,17 @@ var (
 // lookupModel finds a built-in analysis or model. Unless the name has parameters, after a colon, the error lists
 // the choices.
 func lookupModel(name string) (models.Entry, error) {
+	if strings.HasPrefix(name, ProgramPrefix) {
+		return models.Entry{}, notRunning(name)
+	}
 	if a, err := models.LookupAnalysis(name); err == nil {
 		return a.Entry(), nil
 	}
 	e, err := models.Lookup(name)
 	if err != nil && !strings.Contains(name, ":") {
 		all := phrase.Each(models.Analyses(), func(a models.Analysis) string { return a.Name })
-		err = fmt.Errorf("%w; analyses are %s; a file ends in .yaml", err, strings.Join(all, ", "))
+		err = fmt.Errorf("%w; analyses are %s; a file ends in .yaml; a program needs --model-command",
+			err, strings.Join(all, ", "))
 	}
 	return e, err
 }

@@ -63,14 +63,14 @@ func Classify(err error) error {
 	return err
 }
 
-// modelStopped reports whether a YAML model met a value of the wrong kind.
+// modelStopped reports whether a YAML model met a value of the wrong kind, or a model program failed.
 func modelStopped(err error) bool {
 	var step *spec.StepError
 	if !errors.As(err, &step) {
 		return false
 	}
 	cause, ok := step.Cause.(error)
-	return ok && errors.Is(cause, models.ErrKind)
+	return ok && (errors.Is(cause, models.ErrKind) || errors.Is(cause, ErrMalformed))
 }
 
 // Located prefixes an error with path, unless it already names it.

@@ -40,7 +40,7 @@ func Verify(ctx context.Context, path, proofPath string, o pipeline.Options) (ve
 		result, err = v.verify(ctx, path)
 		return err
 	})
-	if err != nil {
+	if err = v.options.Definitions.Settle(err); err != nil {
 		return verify.Result{Answer: verify.NotCheckable, Reason: err.Error()}, nil, errs.Classify(err)
 	}
 	result.Notes = append(v.differences(), result.Notes...)

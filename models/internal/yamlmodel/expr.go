@@ -152,7 +152,8 @@ func (c *exprCompiler) expr(e ast.Expr) (*expr, error) {
 	case *ast.CallExpr:
 		return c.call(e)
 	case *ast.SelectorExpr, *ast.IndexExpr:
-		return nil, c.errorf(e.Pos(), "%s: fields and indexes are not supported; name the parts under input instead", c.source(e))
+		return nil, c.errorf(e.Pos(), "%s: fields and indexes are not supported; name the parts under input instead, "+
+			"or write the model as a program (--model-command)", c.source(e))
 	}
 	return nil, c.errorf(e.Pos(), "unsupported syntax; %s", c.supported())
 }
@@ -272,7 +273,8 @@ func (c *exprCompiler) name(e *ast.Ident) (*expr, error) {
 		}
 		return nil, c.errorf(e.Pos(), "next (the new state) can only be used in output")
 	case name == "output":
-		return nil, c.errorf(e.Pos(), "an expression cannot use the output; write the model in Go for that")
+		return nil, c.errorf(e.Pos(),
+			"an expression cannot use the output; write the model as a program for that (--model-command)")
 	case name == "any":
 		return nil, c.errorf(e.Pos(), "any can only be used as output: any")
 	}

@@ -294,13 +294,13 @@ func (l *modelLoader) cases(n *strictyaml.Node, c *exprCompiler, o *fileOp) (err
 		if when.Form != strictyaml.Scalar {
 			return l.At(when, "when must be a condition such as state == null, got %s", when.Form)
 		}
-		if k.when, err = l.expression(when, c.condition); err != nil {
+		if k.when, err = l.expression(when, o, c.condition); err != nil {
 			return err
 		}
 	}
 	c.next = nil
 	if next != nil {
-		if k.next, err = l.expression(next, c.compile); err != nil {
+		if k.next, err = l.expression(next, o, c.compile); err != nil {
 			return err
 		}
 	}
@@ -311,7 +311,7 @@ func (l *modelLoader) cases(n *strictyaml.Node, c *exprCompiler, o *fileOp) (err
 		k.next = nil
 	}
 	if k.output.any = output != nil && output.Form == strictyaml.Scalar && output.Text == "any"; output != nil && !k.output.any {
-		if k.output.value, err = l.expression(output, c.compile); err != nil {
+		if k.output.value, err = l.expression(output, o, c.compile); err != nil {
 			return err
 		}
 	}
@@ -332,9 +332,12 @@ func (l *modelLoader) cases(n *strictyaml.Node, c *exprCompiler, o *fileOp) (err
 }
 
 // expression compiles the text of a node; what YAML reads as no text is the
-// value itself.
-func (l *modelLoader) expression(n *strictyaml.Node, compile func(string) (*expr, error)) (*expr, error) {
+// value itself. The node belongs to the operation o.
+func (l *modelLoader) expression(n *strictyaml.Node, o *fileOp, compile func(string) (*expr, error)) (*expr, error) {
 	if n.Form != strictyaml.Scalar {
+		if err := l.refuseNamesInConstant(n, o); err != nil {
+			return nil, err
+		}
 		v, err := l.value(n)
 		return literalOf(v, v.Text()), err
 	}

@@ -1,0 +1,102 @@
+package modelprogram
+
+// This file has an operation as a program sees it, and writes the request for a step.
+
+import (
+	"cmp"
+	"strconv"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+)
+
+// call is the input of the model. It has only what the program is told, so operations with equal calls are
+// interchangeable. It includes the result. The model's output type is empty, and only says that the operation completed.
+type call struct {
+	F                string
+	key, in, process history.Value
+	out              history.Value // Absent if none was recorded
+	invoke, ret      int64
+}
+
+// completion is the output of the model.
+type completion struct{}
+
+// result returns the result of c, or Absent if it is not known. An explanation may treat a completed operation as
+// pending, so the engine has to say which it is.
+func (c *call) result(completed bool) history.Value {
+	if completed {
+		return c.out
+	}
+	return history.Absent
+}
+
+// appendRequest appends the line that asks for the step of c in a state.
+func (d *description) appendRequest(line []byte, state string, c *call, completed bool) []byte {
+	line = append(line, `{"call":"step","state":`...)
+	line = append(line, state...)
+	line = appendField(line, `,"f":`, history.String(c.F))
+	line = appendField(line, `,"key":`, c.key)
+	line = appendField(line, `,"in":`, cmp.Or(c.in, history.Null))
+	line = appendField(line, `,"out":`, c.result(completed))
+	line = appendField(line, `,"process":`, c.process)
+	if d.needsTimes {
+		line = strconv.AppendInt(append(line, `,"invoke":`...), c.invoke, 10)
+	}
+	if d.needsTimes && completed {
+		line = strconv.AppendInt(append(line, `,"return":`...), c.ret, 10)
+	}
+	return append(line, "}\n"...)
+}
+
+// appendField appends a prefix and a value, unless the value is Absent.
+func appendField(line []byte, prefix string, value history.Value) []byte {
+	if value == history.Absent {
+		return line
+	}
+	return value.AppendText(append(line, prefix...))
+}
+
+// text writes an operation for people. Proofs hold a digest of these texts, so the wording cannot change.
+func text(c call, done *completion) string {
+	words := c.F
+	if c.key != history.Absent && c.key != history.Null {
+		words += " " + c.key.Label()
+	}
+	if c.in != history.Absent && c.in != history.Null {
+		words += " " + c.in.Label()
+	}
+	switch {
+	case done == nil:
+		return words + spec.NoResult
+	case c.out != history.Absent:
+		return words + " = " + c.out.Label()
+	}
+	return words
+}
+
+// Recorded gives the guided search the input and the result, in which it looks for values (see spec.ContentsOf).
+func (c call) Recorded() (in, out any) { return plainValue(c.in), plainValue(c.out) }
+
+// plainValue returns the integers and strings of v as Go values.
+func plainValue(v history.Value) any {
+	if n, ok := v.Int64(); ok {
+		return n
+	}
+	if s, ok := v.Str(); ok {
+		return s
+	}
+	var parts []any
+	elements, _ := v.Elems()
+	for _, element := range elements {
+		parts = append(parts, plainValue(element))
+	}
+	members, _ := v.Members()
+	for _, member := range members {
+		parts = append(parts, plainValue(member.Key), plainValue(member.Value))
+	}
+	if parts == nil {
+		return nil
+	}
+	return parts
+}

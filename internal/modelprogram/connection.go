@@ -1,0 +1,191 @@
+package modelprogram
+
+// This file sends a line to a program and reads one back. It turns each way in which that can fail into a message.
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+)
+
+// Process is a program that has been started.
+type Process struct {
+	Stdin  io.WriteCloser
+	Stdout io.Reader // it ends when the program does
+	// Stop gives the program a moment to exit, and then kills it and all that it has started. It returns the exit
+	// status, or "" if the program had to be killed. It may be called more than once, and concurrently.
+	Stop func() (status string)
+	// Stderr has the end of the program's standard error, which is complete once Stop has returned.
+	Stderr *Tail
+}
+
+// TimeoutVariable is the environment variable that replaces defaultTimeout.
+const TimeoutVariable = "PINYON_MODEL_TIMEOUT"
+
+const (
+	defaultTimeout = 10 * time.Second // for one reply
+	maxReplyBytes  = 16 << 20
+	maxTailBytes   = 4000
+)
+
+// replyTimeout returns how long a program may take for one reply.
+func replyTimeout() (time.Duration, error) {
+	text := os.Getenv(TimeoutVariable)
+	if text == "" {
+		return defaultTimeout, nil
+	}
+	timeout, err := time.ParseDuration(text)
+	if err != nil || timeout < time.Millisecond {
+		return 0, fmt.Errorf("%s=%s: expected a duration such as 1m", TimeoutVariable, text)
+	}
+	return timeout, nil
+}
+
+// connection exchanges lines with a process, for one goroutine at a time.
+type connection struct {
+	Process
+	replies *bufio.Reader
+	timeout time.Duration
+	// events counts the requests and the replies, so it is odd while a reply is due.
+	events   atomic.Int64
+	timedOut atomic.Bool
+	closed   chan struct{}
+}
+
+func newConnection(process Process, timeout time.Duration) *connection {
+	c := &connection{
+		Process: process,
+		replies: bufio.NewReaderSize(process.Stdout, 64<<10),
+		timeout: timeout,
+		closed:  make(chan struct{}),
+	}
+	go c.watch()
+	return c
+}
+
+// watch stops the program if a reply is overdue. It counts ticks and does not compare times, so that the time for
+// which Pinyon itself was suspended is not held against the program.
+func (c *connection) watch() {
+	const ticksPerTimeout = 10
+	ticker := time.NewTicker(c.timeout / ticksPerTimeout)
+	defer ticker.Stop()
+	var seen int64
+	for waited := 0; waited < ticksPerTimeout; {
+		select {
+		case <-c.closed:
+			return
+		case <-ticker.C:
+		}
+		now := c.events.Load()
+		if now == seen && now%2 == 1 {
+			waited++
+		} else {
+			waited = 0
+		}
+		seen = now
+	}
+	c.timedOut.Store(true)
+	c.stop()
+}
+
+// stop ends the program's input and then the program. It returns what Process.Stop does.
+func (c *connection) stop() string {
+	_ = c.Stdin.Close() // it may be closed already
+	return c.Stop()
+}
+
+// errTooLong is the error of readLine for a line of more than maxReplyBytes.
+var errTooLong = fmt.Errorf("wrote a reply of more than %d MiB; keep its states smaller", maxReplyBytes>>20)
+
+// exchange sends a request, which ends in a newline, and returns the reply, which is valid until the next call. The
+// text of an error continues a sentence whose subject is the program.
+func (c *connection) exchange(request []byte) ([]byte, error) {
+	c.events.Add(1)
+	defer c.events.Add(1)
+	// If the program has exited, the write fails, but the read has more to tell.
+	_, _ = c.Stdin.Write(request)
+	reply, err := c.readLine()
+	switch {
+	case errors.Is(err, errTooLong):
+		return nil, err
+	case c.timedOut.Load() && len(reply) > 0:
+		// The end of its input made the program write out what it had held back.
+		return nil, fmt.Errorf("wrote %s, but no complete line within %v; end each reply with a newline, and flush "+
+			"standard output after it", excerpt(string(reply)), c.timeout)
+	case c.timedOut.Load():
+		return nil, fmt.Errorf("did not reply within %v. It hangs, or does not flush standard output after each "+
+			"reply. If it is only slow, set %s=1m", c.timeout, TimeoutVariable)
+	case err == nil:
+		return reply, nil
+	}
+	what := "closed its standard output without a reply"
+	if status := c.stop(); status != "" {
+		what = "ended without a reply (" + status + ")"
+	}
+	if len(reply) > 0 {
+		what += ", after writing " + excerpt(string(reply))
+	}
+	return nil, errors.New(what)
+}
+
+// readLine returns the next line, or with an error what there is of it.
+func (c *connection) readLine() ([]byte, error) {
+	var start []byte // of a line that is longer than the buffer
+	for {
+		part, err := c.replies.ReadSlice('\n')
+		switch {
+		case len(start)+len(part) > maxReplyBytes:
+			return nil, errTooLong
+		case errors.Is(err, bufio.ErrBufferFull):
+			start = append(start, part...)
+		case start == nil:
+			return part, err
+		default:
+			return append(start, part...), err
+		}
+	}
+}
+
+// excerpt returns a line for a message, with its middle left out if it is long.
+func excerpt(line string) string {
+	const kept = 200 // bytes at each end
+	line = strings.TrimSpace(line)
+	if line == "" {
+		return "an empty line"
+	}
+	if len(line) > 2*kept {
+		line = line[:kept] + " ... " + line[len(line)-kept:]
+	}
+	return strings.ToValidUTF8(line, "?")
+}
+
+// Tail is a writer that keeps the end of what it is given.
+type Tail struct {
+	mutex sync.Mutex
+	text  []byte
+}
+
+// Write implements io.Writer.
+func (t *Tail) Write(more []byte) (int, error) {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	t.text = append(t.text, more...)
+	if len(t.text) > maxTailBytes {
+		t.text = append([]byte("..."), t.text[len(t.text)-maxTailBytes:]...)
+	}
+	return len(more), nil
+}
+
+// String returns the text that was kept.
+func (t *Tail) String() string {
+	t.mutex.Lock()
+	defer t.mutex.Unlock()
+	return strings.ToValidUTF8(string(bytes.TrimSpace(t.text)), "?")
+}

@@ -1,0 +1,16 @@
+// Package modelprogram makes a model of a program in any language. The program answers one line of JSON with another,
+// as docs/reference/model-programs.md describes. Package harness starts the process, and [Connect] takes it from there.
+//
+// # Errors
+//
+// A program can fail in two ways. It may answer a step with an error, which is like a panic of a model in Go: a
+// strategy that only guessed the step gives up, and anywhere else the check ends. Or it may break the protocol, as by
+// crashing. Nothing that it said can be trusted then, so every later step fails too, and so does [Program.Settle],
+// which every check calls before it gives a verdict.
+//
+// # Files
+//
+// connection.go exchanges lines with the process, and notices a crash or a hang. program.go asks for steps, and
+// remembers the answers. replies.go reads the replies, with the help of json.go. entry.go joins a history with the
+// program.
+package modelprogram

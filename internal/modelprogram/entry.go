@@ -1,0 +1,165 @@
+package modelprogram
+
+// This file makes a models.Entry of a program, which is the form that built-in models have. Its Bind turns each
+// recorded operation into a call. It interprets no value, since only the program knows what they mean.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+	"pinyon/engine/spec"
+	"pinyon/internal/algo"
+	"pinyon/internal/phrase"
+	"pinyon/internal/traits"
+	"pinyon/models"
+)
+
+// Entry returns the program's model.
+func (p *Program) Entry() models.Entry {
+	return models.Entry{
+		Name:    p.Name(),
+		Doc:     "The model of the program " + p.command + ".",
+		Initial: "The state starts as " + p.initial + ". To change that, give --init any value.",
+		Traits:  traits.Of{Settle: p.Settle},
+		Bind:    p.bind,
+	}
+}
+
+// model returns the specification whose steps the program answers. A state is its JSON text.
+func (p *Program) model(initial string) spec.Model[string, call, completion] {
+	m := spec.Model[string, call, completion]{
+		Name:     p.Name(),
+		Init:     func() string { return initial },
+		Steps:    func(state string, c call, done *completion) []string { return p.step(state, &c, done != nil).next },
+		Why:      func(state string, c call, done *completion) string { return p.step(state, &c, done != nil).why },
+		Text:     text,
+		Describe: func(state string) string { return state },
+	}
+	if p.reads != nil {
+		m.ReadOnly = func(c call, done *completion) bool { return p.isRead(c.F, c.result(done != nil)) }
+	}
+	return m
+}
+
+// bind is the Bind of the program's Entry.
+func (p *Program) bind(h *history.Raw, o models.Options) (*spec.Subject, error) {
+	if h.Header.InitialUnknown && o.Initial == history.Absent {
+		return nil, fmt.Errorf("model %s %w", p.Name(), models.ErrNeedsInitial)
+	}
+	if p.needsTimes && h.Untimed {
+		return nil, &history.Error{Path: h.Path, Msg: "model " + p.Name() + " needs times, but some events have none"}
+	}
+	v := history.NewView(h)
+	v.In, v.Out = h.Recorded(v)
+	notices, err := p.settleKeys(h, v)
+	if err != nil {
+		return nil, err
+	}
+	calls := p.callsOf(h, v, cmp.Or(o.NilRead, h.Header.NilRead) == "unknown")
+	initial := cmp.Or(o.Initial.Text(), h.Header.Initial.Text(), p.initial)
+	s, err := spec.EraseOperations(&h.About, v, calls, p.model(sortMembers(initial)))
+	if err != nil {
+		return nil, err
+	}
+	s.Traits.Settle = p.Settle
+	s.Notices = notices
+	s.Warnings = p.warnOfMissingResults(h, v, calls.In)
+	// A growing history is pruned key by key, which would tear shared keys apart.
+	s.Separable = p.keys != "shared"
+	return s, nil
+}
+
+// callsOf returns the operations of v, the View of h. nilIsUnknown is the rule --nil-read unknown.
+func (p *Program) callsOf(h *history.Raw, v *history.View, nilIsUnknown bool) *spec.Decoded[call, completion] {
+	calls := &spec.Decoded[call, completion]{
+		In:    make([]call, v.N),
+		Out:   make([]completion, v.N),
+		Known: make([]bool, v.N),
+	}
+	// If each of two intervals grows by half of the clock error at both ends, their distance allows for all of it.
+	clockError := h.Header.ClockError.All
+	for _, ofNode := range h.Header.ClockError.ByNode {
+		clockError = max(clockError, ofNode)
+	}
+	margin := (clockError + 1) / 2
+	for x, index := range v.Ops {
+		i := int(index)
+		c := call{F: h.F(i), in: h.In(i), out: h.Out(i)}
+		mayBeRead := p.reads == nil || p.isRead(c.F, history.Absent)
+		if nilIsUnknown && c.out == history.Null && mayBeRead {
+			c.out = history.Absent
+		}
+		if p.keys == "shared" {
+			c.key = cmp.Or(history.ParseLabel(h.Key(i)), history.Null)
+		}
+		if p.needsProcess {
+			c.process = h.ClientOf(h.Process(i))
+		}
+		if p.needsTimes {
+			c.invoke = v.TimeOrigin + v.Invoke[x] - margin
+		}
+		if p.needsTimes && !v.Info[x] {
+			c.ret = v.TimeOrigin + v.Return[x] + margin
+		}
+		calls.In[x] = c
+		calls.Known[x] = !v.Info[x]
+	}
+	return calls
+}
+
+// settleKeys makes one object of all keys of v, the View of h, if the program asks for that. Otherwise it refuses a
+// history in which only some operations have a key. It returns notices about what was assumed.
+func (p *Program) settleKeys(h *history.Raw, v *history.View) (notices []string, err error) {
+	hasSeveralKeys := len(v.KeyName) > 1
+	if p.keys == "shared" {
+		v.Key = make([]int32, v.N)
+		v.KeyName = []string{""}[:min(1, len(v.KeyName))]
+		if hasSeveralKeys && len(v.Hints) > 0 {
+			notices = append(notices, "model "+p.Name()+" makes one object of all keys, "+
+				"so an oracle compares the hints of different keys too")
+		}
+		return notices, nil
+	}
+	keyless := slices.IndexFunc(v.Key, func(key int32) bool { return v.KeyName[key] == "" })
+	if hasSeveralKeys && keyless >= 0 {
+		i := int(v.Ops[keyless])
+		return nil, h.Errorf(i, `%s has no key, but other operations do, and model %s checks each key as a separate `+
+			`object. Record its key or, if it acts on several keys, add "keys": "shared" to the program's description`,
+			h.F(i), p.Name())
+	}
+	if hasSeveralKeys && p.keys == "" {
+		notices = append(notices, "each key was checked as a separate object; "+
+			`to confirm or change that, add "keys": "separate" or "shared" to the program's description`)
+	}
+	return notices, nil
+}
+
+// warnOfMissingResults warns of completed operations that should have a result and have none: reads, and those of
+// which others with the same name have one. The program cannot tell them from pending ones, and accepts any result.
+func (p *Program) warnOfMissingResults(h *history.Raw, v *history.View, calls []call) []spec.Warning {
+	hasResults := map[string]bool{}
+	lacksResults := map[string]bool{}
+	for x, c := range calls {
+		switch recorded := h.Out(int(v.Ops[x])); {
+		case v.Info[x]:
+		case recorded == history.Absent:
+			lacksResults[c.F] = true
+		default:
+			hasResults[c.F] = true
+		}
+	}
+	names := slices.DeleteFunc(algo.SortedKeys(lacksResults), func(f string) bool {
+		return !hasResults[f] && !p.isRead(f, history.Absent)
+	})
+	if len(names) == 0 {
+		return nil
+	}
+	return []spec.Warning{{
+		Brief: "some results were not recorded",
+		Text: "some calls of " + phrase.Printable(strings.Join(names, ", ")) + " completed without a recorded " +
+			`result, so any result was accepted. If a call returned nothing, record "out": null`,
+	}}
+}

@@ -1,0 +1,159 @@
+package modelprogram
+
+// This file reads a program's replies. It is strict, since a misspelled field or a stray line that is ignored could
+// change a verdict. The text of each error continues a sentence whose subject is the program.
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"pinyon/engine/history"
+)
+
+// description is the reply to the call describe.
+type description struct {
+	name    string
+	initial string // the state, as JSON
+	reads   []read // nil if the program does not say
+	keys    string // "separate", "shared", or "" if the program does not say
+
+	needsProcess, needsTimes bool
+}
+
+// read describes operations that change nothing: those with the name f and, unless out is Absent, with that result.
+type read struct {
+	f   string
+	out history.Value
+}
+
+// answer is the reply to the call step.
+type answer struct {
+	next []string // the possible states, as JSON
+	why  string   // why there is none; may be ""
+	err  string   // if not "", the program cannot judge the step
+}
+
+// fieldsOf returns the values of the fields with the given names, as JSON, or "" for those that a reply lacks.
+func fieldsOf(reply []byte, names ...string) ([]string, error) {
+	var compact bytes.Buffer
+	if json.Compact(&compact, reply) != nil || compact.Bytes()[0] != '{' {
+		return nil, fmt.Errorf("wrote %s, which is not one JSON object. Standard output is only for replies, "+
+			"each on one line; print anything else to standard error", excerpt(string(reply)))
+	}
+	values := make([]string, len(names))
+	for _, member := range items(compact.String()) {
+		name, value := cutMember(member)
+		i := slices.Index(names, name[1:len(name)-1])
+		if i < 0 {
+			return nil, fmt.Errorf("replied %s, with the unknown field %s; expected only %s",
+				excerpt(string(reply)), excerpt(name), strings.Join(names, ", "))
+		}
+		if values[i] != "" {
+			return nil, fmt.Errorf("replied %s, which has the field %s twice", excerpt(string(reply)), name)
+		}
+		values[i] = value
+	}
+	return values, nil
+}
+
+// decodeField decodes the value of an optional field into target, and reports whether it has the right type.
+func decodeField(value string, target any) bool {
+	return value == "" || json.Unmarshal([]byte(value), target) == nil
+}
+
+// parseAnswer reads the reply to a step.
+func parseAnswer(reply []byte) (*answer, error) {
+	fields, err := fieldsOf(reply, "next", "why", "error")
+	if err != nil {
+		return nil, err
+	}
+	a := &answer{}
+	next := fields[0]
+	switch {
+	case !decodeField(fields[1], &a.why) || !decodeField(fields[2], &a.err):
+		return nil, fmt.Errorf(`replied %s, but "why" and "error" must be strings`, excerpt(string(reply)))
+	case a.err != "":
+		return a, nil
+	case !strings.HasPrefix(next, "["):
+		return nil, fmt.Errorf(`replied %s, but "next" must be a list of states: [STATE] if the step is possible, `+
+			"and [] if not", excerpt(string(reply)))
+	}
+	a.next = items(next)
+	for i, state := range a.next {
+		a.next[i] = sortMembers(state)
+	}
+	return a, nil
+}
+
+// parseDescription reads the reply to describe.
+func parseDescription(reply []byte) (d description, err error) {
+	fields, err := fieldsOf(reply, "name", "initial", "reads", "keys", "needs")
+	if err != nil {
+		return d, err
+	}
+	if err := d.set(fields[0], fields[1], fields[2], fields[3], fields[4]); err != nil {
+		return d, fmt.Errorf("replied %s, but %w", excerpt(string(reply)), err)
+	}
+	return d, nil
+}
+
+// set fills d from the values of its fields, as JSON.
+func (d *description) set(name, initial, reads, keys, needs string) (err error) {
+	if !decodeField(name, &d.name) || !regexp.MustCompile(`^[\w.-]+$`).MatchString(d.name) {
+		return errors.New(`"name" must be a string of letters, digits, "-", "_" and "."`)
+	}
+	if initial == "" {
+		return errors.New(`"initial" is missing; it is the first state, which may be null`)
+	}
+	d.initial = sortMembers(initial)
+	if !decodeField(keys, &d.keys) || !slices.Contains([]string{"", "separate", "shared"}, d.keys) {
+		return errors.New(`"keys" must be "separate" or "shared"`)
+	}
+	var needed []string
+	isUnknown := func(word string) bool { return word != "process" && word != "times" }
+	if !decodeField(needs, &needed) || slices.ContainsFunc(needed, isUnknown) {
+		return errors.New(`"needs" must be a list of "process", "times" or both`)
+	}
+	d.needsProcess = slices.Contains(needed, "process")
+	d.needsTimes = slices.Contains(needed, "times")
+	if reads != "" && reads != "null" {
+		d.reads, err = parseReads(reads)
+	}
+	return err
+}
+
+// parseReads reads the field reads of a description.
+func parseReads(text string) ([]read, error) {
+	malformed := errors.New(`"reads" must be a list of names, or of objects such as {"f": "cas", "out": false}`)
+	list, err := history.ParseValue(text)
+	if err != nil || list.Kind() != history.KindArray {
+		return nil, malformed
+	}
+	reads := []read{}
+	elements, _ := list.Elems()
+	for _, element := range elements {
+		name := element
+		out := element.Get("out")
+		if members, _ := element.Members(); len(members) == 2 && out != history.Absent {
+			name = element.Get("f")
+		}
+		f, isString := name.Str()
+		if !isString {
+			return nil, malformed
+		}
+		reads = append(reads, read{f: f, out: out})
+	}
+	return reads, nil
+}
+
+// isRead reports whether an operation changes nothing. out is Absent if its result is not known.
+func (d *description) isRead(f string, out history.Value) bool {
+	return slices.ContainsFunc(d.reads, func(r read) bool {
+		return r.f == f && (r.out == history.Absent || r.out == out)
+	})
+}
