@@ -28,8 +28,9 @@ var lawHistories = flag.Int("laws.n", effort.Cases(6, 24), "random histories for
 var (
 	// meaningFlags may change a verdict.
 	meaningFlags = map[string][]string{
-		"answer": {"*:*=value", "*:0=ignored", "*:*=info"},
-		"level":  nil, "init": {"unknown", "unknown", "0", "null", "{}"}, "nil-read": {"unknown", "absent"}, "ties": {"precede"}, "order": {"time"},
+		"answer":        {"*:*=value", "*:0=ignored", "*:*=info"},
+		"model-command": nil, // testdata/script/model-program.txtar has its tests
+		"level":         nil, "init": {"unknown", "unknown", "0", "null", "{}"}, "nil-read": {"unknown", "absent"}, "ties": {"precede"}, "order": {"time"},
 		"fail-cas": {"observe"}, "numeric": {"equal"}, "clock-error": {"3ms"}, "strict": {""}, "key": {"x", "y"}, "ignore": {"read,get", "*"},
 		"oracle": {"none", "etcd"}, "require": {"ok > 3", "ok during faults"}, "max-states": {"1", "4"}, "keyed": {"yes"}, "together": {""}, "async": {""},
 		"model": {"register", "kv", "queue", "x=kv"}, "map": {"op.read=get"}, "expect": {"violation"}, "max-staleness": {"1", "20ns", "0,1ms"},

@@ -25,7 +25,8 @@ func TestMain(m *testing.M) {
 		effort.Overlap(4)
 	}
 	testscript.Main(m, map[string]func(){"pinyon": func() { Main() }, "jobcheck": jobcheck, "squatter": squatter,
-		"folderstore": folderStore, "idleserver": idleServer, "httpstore": httpStore, "httpfront": httpFront})
+		"folderstore": folderStore, "idleserver": idleServer, "httpstore": httpStore, "httpfront": httpFront,
+		"registerprogram": registerProgram})
 }
 
 // TestScripts runs the scripts of testdata/script against the real main. Each

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"runtime"
 	"sync"
 	"time"
 
@@ -75,6 +76,11 @@ func startPiped(command []string, log io.Writer) (modelprogram.Process, error) {
 		stdout.Close()
 		stderr.Close()
 		return modelprogram.Process{}, err
+	}
+	if runtime.GOOS == "linux" {
+		// Fd makes reads block, which saves several system calls for each reply. Close then cannot end a read, but
+		// the supervisor can.
+		stdout.Fd()
 	}
 	tail := &modelprogram.Tail{}
 	copied := make(chan struct{})
